@@ -200,7 +200,17 @@ func (c change) dropEvents() error {
 }
 
 func (c change) holdEvents() error {
+	if len(c.batch.Events) == 0 {
+		return nil
+	}
+	settles := make(map[*demes.Event]bool, len(c.batch.Settled))
+	for i := range c.batch.Settled {
+		settles[c.batch.Settled[i].Event] = true
+	}
 	for _, e := range c.batch.Events {
+		if settles[e] {
+			continue
+		}
 		if err := c.hold(e); err != nil {
 			return err
 		}

@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"path/filepath"
+	"reflect"
 	"strings"
 	"time"
 
@@ -19,10 +20,10 @@ import (
 
 // Limits of a connection.
 const (
-	// writerCacheKiB holds the right edges of all tables of the chats that are
-	// busy; readerCacheKiB a page of messages. They are most of what an open
+	// writerCacheKiB holds the changed pages of a full redo log, and the right edges of all tables
+	// of the chats that are busy; readerCacheKiB a page of messages. They are most of what an open
 	// profile costs in memory.
-	writerCacheKiB = 1024
+	writerCacheKiB = 4096
 	readerCacheKiB = 512
 
 	// busyTimeout bounds the wait for another connection of this process: only
@@ -256,7 +257,7 @@ func bind(s *sqlite3.Stmt, args []any) (err error) {
 		case nil:
 			err = s.BindNull(i + 1)
 		default:
-			panic(fmt.Sprintf("store: cannot bind a %T", arg))
+			panic("store: cannot bind a " + reflect.TypeOf(arg).String()) // fmt would move all arguments to the heap
 		}
 		if err != nil {
 			return err

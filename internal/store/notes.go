@@ -2,6 +2,8 @@ package store
 
 import (
 	"fmt"
+	"reflect"
+	"slices"
 
 	"github.com/demes-chat/demes/internal/store/redo"
 )
@@ -14,7 +16,7 @@ import (
 //	number of the text (‖ text, if it is new in this record) ‖ count ‖ arguments
 type notes struct {
 	record content
-	texts  map[string]uint64
+	texts  []string // a record has few
 }
 
 // Kinds of arguments.
@@ -26,7 +28,7 @@ const (
 )
 
 func (n *notes) reset() *notes {
-	n.record, n.texts = n.record[:0], map[string]uint64{}
+	n.record, n.texts = n.record[:0], n.texts[:0]
 	return n
 }
 
@@ -35,13 +37,11 @@ func (n *notes) add(sql string, args []any) {
 	if len(n.record) > redo.Size {
 		return
 	}
-	number, known := n.texts[sql]
-	if !known {
-		number = uint64(len(n.texts))
-		n.texts[sql] = number
-	}
-	n.record.uint(number)
-	if !known {
+	if number := slices.Index(n.texts, sql); number >= 0 {
+		n.record.uint(uint64(number))
+	} else {
+		n.record.uint(uint64(len(n.texts)))
+		n.texts = append(n.texts, sql)
 		n.record.bytes([]byte(sql))
 	}
 	n.record.uint(uint64(len(args)))
@@ -67,7 +67,7 @@ func (c *content) argument(arg any) {
 		c.uint(argBlob)
 		c.bytes(v)
 	default:
-		panic(fmt.Sprintf("store: cannot note a %T", arg))
+		panic("store: cannot note a " + reflect.TypeOf(arg).String()) // fmt would move all arguments to the heap
 	}
 }
 

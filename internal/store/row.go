@@ -50,7 +50,7 @@ type rowKey struct {
 }
 
 func (k rowKey) check(content []byte) []byte {
-	head := make([]byte, 0, 25+len(k.name))
+	head := make([]byte, 0, 64)
 	head = append(head, byte(k.table))
 	head = binary.BigEndian.AppendUint64(head, uint64(k.chat))
 	head = binary.BigEndian.AppendUint64(head, k.number)

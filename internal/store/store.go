@@ -68,8 +68,9 @@ type Store struct {
 	mu sync.Mutex // guards what follows
 	// Invariant: writer is the only connection that writes; nil once closed.
 	writer   *writer
-	used     time.Time // when somebody last wrote or read
-	indexing bool      // indexNew will run
+	used     time.Time   // when somebody last wrote or read
+	settling *time.Timer // calls settle; nil: nothing has waited yet
+	indexing bool        // indexNew will run
 }
 
 // Option changes how Open works.
@@ -215,7 +216,10 @@ func (s *Store) write(doing string, relaxed bool, change func(*conn) error) erro
 	waited := s.writer.waits()
 	err := s.writer.write(relaxed, change)
 	if !waited && s.writer.waits() {
-		s.later(s.maxWait, s.settle)
+		if s.settling != nil {
+			s.settling.Stop() // the log was full before its time
+		}
+		s.settling = s.later(s.maxWait, s.settle)
 	}
 	if err == nil {
 		s.planIndex()
@@ -224,8 +228,8 @@ func (s *Store) write(doing string, relaxed bool, change func(*conn) error) erro
 }
 
 // later calls f after a time, on a goroutine where nobody else would catch a panic.
-func (s *Store) later(wait time.Duration, f func()) {
-	time.AfterFunc(wait, func() {
+func (s *Store) later(wait time.Duration, f func()) *time.Timer {
+	return time.AfterFunc(wait, func() {
 		defer func() {
 			if fault := recover(); fault != nil {
 				s.log.Error("panic in the store", slog.Any("fault", fault), slog.String("stack", string(debug.Stack())))

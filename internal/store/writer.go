@@ -12,9 +12,9 @@ import (
 )
 
 // maxWait is how long changes wait in the redo log until the database gets them. It also
-// bounds the time after which relaxed batches are durable. All commits of a second share
-// one transaction then, and write each page once.
-const maxWait = time.Second
+// bounds the time after which relaxed batches are durable. All commits of that time share
+// one transaction, and write each page once.
+const maxWait = 5 * time.Second
 
 // redoValue names the profile value with the key of the redo log's run.
 const redoValue = "redo"
