@@ -46,7 +46,8 @@ func (s *Server) serveLive(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	defer s.live.leave()
-	conn, err := websocket.Accept(w, r, &websocket.AcceptOptions{Subprotocols: []string{liveProtocol}})
+	cork := &cork{}
+	conn, err := websocket.Accept(corked{w, cork}, r, &websocket.AcceptOptions{Subprotocols: []string{liveProtocol}})
 	if err != nil {
 		s.cfg.Log.Debug("a live socket was not accepted", "error", err)
 		return
@@ -63,7 +64,7 @@ func (s *Server) serveLive(w http.ResponseWriter, r *http.Request) {
 		defer leave()
 		hear(conn)
 	}()
-	s.feed(gone, conn, s.browsers.gone(s.guard.inSubprotocol(r)), r.URL.Query().Get("run"), since)
+	s.feed(gone, conn, cork, s.browsers.gone(s.guard.inSubprotocol(r)), r.URL.Query().Get("run"), since)
 	_ = conn.CloseNow()
 	<-heard
 }
@@ -104,7 +105,7 @@ func liveRequest(r *http.Request) (since uint64, problem *Problem) {
 
 // feed writes events until there are no more, or the browser is signed out. Pings
 // find a client that is gone.
-func (s *Server) feed(gone context.Context, conn *websocket.Conn, signedOut <-chan struct{}, run string, since uint64) {
+func (s *Server) feed(gone context.Context, conn *websocket.Conn, cork *cork, signedOut <-chan struct{}, run string, since uint64) {
 	ctx, cancel := context.WithCancel(gone)
 	defer cancel()
 	events, missed := s.node().Live(ctx, run, since)
@@ -120,7 +121,10 @@ func (s *Server) feed(gone context.Context, conn *websocket.Conn, signedOut <-ch
 			if missed {
 				event, missed = asReset(event), false
 			}
-			if writeEvent(ctx, conn, event) != nil {
+			cork.hold(len(events) > 0)
+			err := writeEvent(conn, event)
+			cork.hold(false) // pings and their answers never wait
+			if err != nil {
 				return
 			}
 		case <-ping.C:
@@ -155,16 +159,15 @@ func asReset(event demes.LiveEvent) demes.LiveEvent {
 	return demes.LiveEvent{Seq: event.Seq, Run: event.Run, Type: EventReset}
 }
 
-func writeEvent(ctx context.Context, conn *websocket.Conn, event demes.LiveEvent) error {
+// writeEvent writes one event. The cork limits how long that takes.
+func writeEvent(conn *websocket.Conn, event demes.LiveEvent) error {
 	var frame bytes.Buffer
 	encoder := json.NewEncoder(&frame)
 	encoder.SetEscapeHTML(false)
 	if err := encoder.Encode(shownEvent(event)); err != nil {
 		return err
 	}
-	ctx, cancel := context.WithTimeout(ctx, writeWithin)
-	defer cancel()
-	return conn.Write(ctx, websocket.MessageText, bytes.TrimSuffix(frame.Bytes(), []byte("\n")))
+	return conn.Write(context.Background(), websocket.MessageText, bytes.TrimSuffix(frame.Bytes(), []byte("\n")))
 }
 
 // shownEvent fills the lists of what an event carries, and reads its messages.

@@ -24,6 +24,9 @@ const endings = `com|org|net|edu|gov|int|info|biz|app|dev|io|chat|eu|ac|at|au|be
 // links finds the addresses in a text. Only http, https and mailto become
 // links; everything else stays text.
 func links(text string) []link {
+	if !strings.ContainsAny(text, ".:") { // every address has one of them, and the search is slow
+		return nil
+	}
 	var found []link
 	for _, place := range candidate.FindAllStringIndex(text, -1) {
 		if before, _ := utf8.DecodeLastRuneInString(text[:place[0]]); place[0] > 0 && (isWord(before) || strings.ContainsRune("@/._-:#?=&%+", before)) {
