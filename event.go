@@ -70,7 +70,7 @@ type Event struct {
 	Chat      ChatID
 	Kind      Kind
 	Prev      Hash   // hash of the device's previous event here; zero for the first
-	After     []Mark // per other device, the last unsettled seq its author was shown
+	After     []Mark // per other device, the last unsettled seq its author was shown, unless an earlier event names it
 	Seen      Head   // the author's head
 	Lamport   uint64 // above all that the author had seen
 	SentAt    int64  // Unix milliseconds; shown, never used for order

@@ -38,6 +38,14 @@ type Meter struct {
 // surveyProbes of them, even if nothing has changed.
 func (m *Meter) Survey() { m.survey, m.fresh = true, 0 }
 
+// Surveying reports whether a survey needs more probes.
+func (m *Meter) Surveying() bool { return m.survey && m.fresh < surveyProbes }
+
+// SurveyPace returns the time between two probes of a survey in a chat of so many members, in ms.
+// A member sends about a hundred probes a second at most. More would delay each other, and that
+// would look like a change that needs another survey.
+func SurveyPace(members int) int64 { return min(max(10*int64(members), 100), 2_000) }
+
 // Probe records a round trip; +Inf means that the probe was lost. It returns true when
 // Report has something new for the host. Direct and relayed paths are never mixed: when
 // that changes, the Meter starts again.

@@ -1,6 +1,8 @@
 package chat
 
 import (
+	"slices"
+
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat/session"
 	"github.com/demes-chat/demes/internal/journal"
@@ -38,6 +40,7 @@ func (c *Chat) recordSettled(s ledger.Entry, void string) {
 	c.snapshots.unkept++
 	c.Hosting.StatusSent = false
 	c.Log.MovedAt = c.Now.Mono
+	c.Log.Remember(c.State.Head)
 	if s.Event != nil {
 		if s.Event.Kind.HasContent() {
 			c.haste.saidAt = c.Now.Mono
@@ -69,10 +72,17 @@ func (c *Chat) recordSettled(s ledger.Entry, void string) {
 	c.afterApply(s, void)
 }
 
-// dropEvents deletes pending events, and what was read in them. settled is the event that
-// took the place of one of them, or nil.
+// dropEvents deletes pending events, and what was read in them. ids are sorted. settled is the
+// event that took the place of one of them, or nil.
 func (c *Chat) dropEvents(ids []demes.EventID, settled *demes.Event) {
+	if len(ids) == 0 {
+		return
+	}
 	b := c.Batch()
+	b.Events = slices.DeleteFunc(b.Events, func(e *demes.Event) bool { // the store would keep these
+		_, dropped := slices.BinarySearchFunc(ids, e.ID, demes.EventID.Compare)
+		return dropped
+	})
 	b.Drop = append(b.Drop, ids...)
 	for _, id := range ids {
 		if settled == nil || id != settled.ID || settled.Plain == nil {

@@ -52,9 +52,10 @@ type Chat struct {
 	haste      *haste
 	early      *early
 
-	catchUp *catchUp
-	reach   reach
-	pollAt  int64 // Mono ms when what is waited for is looked at again
+	catchUp  *catchUp
+	reach    reach
+	pollAt   int64 // Mono ms when what is waited for is looked at again
+	storeNow bool  // the next output must not postpone its batch
 }
 
 func newChat(cfg session.Config, now demes.Now, fold *ledger.State) *Chat {
@@ -187,7 +188,7 @@ func Open(cfg session.Config, now demes.Now, saved *journal.Saved) (*Chat, error
 	if err := c.history.Restore(saved.Values); err != nil {
 		return nil, fmt.Errorf("open chat: %w", err)
 	}
-	c.Checked = len(c.State.Members) == 1 || c.IsKeeper()
+	c.Checked = c.isAlone() || c.IsKeeper()
 	if err := c.audit.Restore(saved.Values["signed"]); err != nil {
 		return nil, fmt.Errorf("open chat: %w", err)
 	}
@@ -196,6 +197,16 @@ func Open(cfg session.Config, now demes.Now, saved *journal.Saved) (*Chat, error
 		c.voting.EnterLine(saved, false)
 	}
 	return c, nil
+}
+
+// isAlone reports whether there is no other member, or all others have left and have no vote.
+func (c *Chat) isAlone() bool {
+	for d, m := range c.State.Members {
+		if d != c.Self && (!m.Leaving || c.State.Votes(d)) {
+			return false
+		}
+	}
+	return true
 }
 
 func (c *Chat) readValues(values map[string][]byte) error {
@@ -263,7 +274,7 @@ func (c *Chat) Output() (session.Output, bool) {
 		c.stage()
 		c.Hosting.ProposePending()
 		c.takeReady()
-		c.serving.relay()
+		c.serving.relay(c.Hosting.IsLarge())
 		c.audit.SaveSigned()
 		c.receipts.send()
 		c.audit.WatchHost()
@@ -273,6 +284,10 @@ func (c *Chat) Output() (session.Output, bool) {
 	c.Keys.Save()
 	out := c.Out
 	c.Out, c.promises.stored = session.Output{}, c.State.Head
+	if c.canPostpone(out) {
+		c.Out.Batch, out.Batch = out.Batch, nil
+	}
+	c.storeNow = false
 	if out.Batch == nil && len(out.Frames) == 0 && len(out.Notices) == 0 && !c.promises.due() {
 		if c.Raft.Ready {
 			return session.Output{}, true

@@ -366,13 +366,13 @@ func TestAConvictedHostCannotForgiveItself(t *testing.T) {
 	const line, term = 7, 3
 	judge.chat.Lies = map[uint64]session.Lie{line: {Host: liar.ID, Term: term}}
 	says := func(g *guest, term uint64) {
-		judge.chat.Peer(g.ID).Hosting = &wire.Hosting{Line: line, Term: term, Host: liar.ID[:]}
+		judge.chat.NoteHosting(g.ID, &wire.Hosting{Line: line, Term: term, Host: liar.ID[:]})
 	}
 	for _, c := range []struct {
 		liar, other uint64 // the terms in which they say that the liar hosts; 0: they do not say so
 		follows     bool
 	}{{term + 1, 0, false}, {term, term, false}, {term + 1, term + 1, true}} {
-		judge.chat.Peer(other.ID).Hosting = nil
+		judge.chat.NoteHosting(other.ID, nil)
 		if says(liar, c.liar); c.other != 0 {
 			says(other, c.other)
 		}

@@ -45,6 +45,15 @@ func (h *haste) alarm() {
 	}
 }
 
+// patience returns how long an event may wait before this device wants quick heartbeats. In a large
+// chat, those who elect nobody wait longer: their heartbeats would make a slow host slower.
+func (h *haste) patience() int64 {
+	if h.State.Votes(h.Self) {
+		return hasteAfter
+	}
+	return h.Calm(hasteAfter)
+}
+
 // update ends waits that are over, and tells the Raft group since when there is one.
 func (h *haste) update() {
 	now := h.Now.Mono
@@ -58,7 +67,7 @@ func (h *haste) update() {
 	if now >= h.calmAt {
 		h.every, h.calmAt = wire.CalmBeat, 0
 	}
-	h.quick = h.alarmedAt != 0 || h.pendingAt != 0 && now >= h.pendingAt+hasteAfter
+	h.quick = h.alarmedAt != 0 || h.pendingAt != 0 && now >= h.pendingAt+h.patience()
 	if g := h.Raft.Group; g != nil {
 		g.Await(h.Now, session.Earlier(h.pendingAt, h.alarmedAt))
 	}
@@ -70,7 +79,7 @@ func (h *haste) due() int64 {
 	if h.pendingAt != 0 {
 		wait := int64(hasteMost)
 		if !h.quick {
-			wait = hasteAfter
+			wait = h.patience()
 		}
 		at = session.Earlier(at, h.pendingAt+wait)
 	}

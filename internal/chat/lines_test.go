@@ -264,7 +264,7 @@ func TestWhoStandsWhere(t *testing.T) {
 	}
 	follow := func(line uint64, host demes.DeviceID, by ...int) {
 		for _, i := range by {
-			c.Peer(r.guests[i].ID).Hosting = &wire.Hosting{Line: line, Host: host[:]}
+			c.NoteHosting(r.guests[i].ID, &wire.Hosting{Line: line, Host: host[:]})
 		}
 	}
 	check := func(when string, desperate bool, people int, stands map[uint64]int, alive ...uint64) {
@@ -283,8 +283,8 @@ func TestWhoStandsWhere(t *testing.T) {
 		}
 	}
 	c.Raft.Group = nil // from here on it hears only what follows
-	for _, p := range c.Peers {
-		p.Hosting = nil
+	for d := range c.Peers {
+		c.NoteHosting(d, nil)
 	}
 	all := map[uint64]int{7: 1, 8: 3, 9: 1}
 	check("without a host", false, 5, all)

@@ -41,7 +41,8 @@ func (c *Chat) Disconnected(now demes.Now, d demes.DeviceID) {
 	if !p.Connected {
 		return
 	}
-	p.Connected, p.Silent, p.LostAt, p.Hosting, p.Live, p.Ping = false, false, now.Mono, nil, false, nil
+	p.Connected, p.Silent, p.LostAt, p.Live, p.Ping = false, false, now.Mono, false, nil
+	c.NoteHosting(d, nil)
 	p.Flaps++
 	if c.Gone() || !c.State.Includes(d) {
 		return
@@ -78,7 +79,8 @@ func (c *Chat) Heard(now demes.Now, d demes.DeviceID, intervalMs uint32, h *wire
 // heardMember takes a member's word on who hosts.
 func (c *Chat) heardMember(d demes.DeviceID, intervalMs uint32, h *wire.Hosting) {
 	p := c.Peer(d)
-	p.Hosting, p.HeardAt, p.Interval = h, c.Now.Mono, int64(intervalMs)
+	c.NoteHosting(d, h)
+	p.HeardAt, p.Interval = c.Now.Mono, int64(intervalMs)
 	if p.Silent {
 		c.setSilent(p, false)
 	}

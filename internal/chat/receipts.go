@@ -24,9 +24,11 @@ func (r *receipts) owe(to, author demes.DeviceID) {
 		r.owed[to] = map[demes.DeviceID]bool{}
 	}
 	r.owed[to][author] = true
-	if r.due == 0 {
-		r.due = r.Now.Mono + receiptWait
+	wait := int64(receiptWait)
+	if to == r.Raft.Host { // it does not send again, and a busy host must not hear from everybody at once
+		wait = r.Calm(wait)
 	}
+	r.due = session.Earlier(r.due, r.Now.Mono+wait)
 }
 
 // send tells the senders up to where this device has the logs of the authors, except for what

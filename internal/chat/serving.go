@@ -2,6 +2,7 @@ package chat
 
 import (
 	"fmt"
+	"slices"
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat/audit"
@@ -173,29 +174,57 @@ const (
 // serving sends events and settled entries to the members that lack them.
 type serving struct {
 	*session.Session
-	audit  *audit.Audit
-	fresh  []journal.Entry // consumed this turn
-	spread []spread        // held for the first time this turn
+	audit    *audit.Audit
+	fresh    []journal.Entry // consumed this turn
+	spread   []spread        // held for the first time this turn
+	withheld []spread        // not sent on yet, oldest first
 }
 
 // spread is an event that was accepted in this turn, and who sent it.
 type spread struct {
 	event *demes.Event
 	from  demes.DeviceID
+	at    int64 // Mono ms
 }
 
-// relay sends on what was accepted and settled in this turn.
-func (v *serving) relay() {
-	fresh, news := v.fresh, v.spread
+// withholdFor is how long the host of a large chat waits for an event to settle before it sends the
+// event to members without a vote, in ms. If it settles in time, each of them gets one frame instead
+// of two.
+const withholdFor = 25
+
+// withheldUntil returns when withheld events have to be sent, in Mono ms; 0: there are none.
+func (v *serving) withheldUntil() int64 {
+	if len(v.withheld) == 0 {
+		return 0
+	}
+	return v.withheld[0].at + withholdFor
+}
+
+// takeNews returns the events to send on now. If they may wait, that is none until the oldest one
+// has waited long enough, or they fill a frame.
+func (v *serving) takeNews(mayWait bool) []spread {
+	v.withheld = slices.DeleteFunc(v.withheld, func(n spread) bool { return v.Pending.Get(n.event.ID) == nil })
+	v.withheld = append(v.withheld, v.spread...)
+	size := 0
+	for _, n := range v.withheld {
+		size += n.event.Size()
+	}
+	if mayWait && size < wire.MaxBatch && v.Now.Mono < v.withheldUntil() {
+		return nil
+	}
+	news := v.withheld
+	v.withheld = nil
+	return news
+}
+
+// relay sends on what was accepted and settled in this turn. large says whether the chat is large.
+func (v *serving) relay(large bool) {
+	fresh, news := v.fresh, v.takeNews(large && v.Raft.IsHost())
 	v.fresh, v.spread = nil, nil
 	if len(fresh) == 0 && len(news) == 0 {
 		return
 	}
-	for _, n := range news {
-		if n.from == v.Self {
-			v.sendOwn(n.event)
-		}
-	}
+	v.sendOwn(news)
 	if v.Raft.IsHost() {
 		for _, d := range v.ConnectedPeers() {
 			if !v.Raft.Group.Serves(d) || v.Peers[d].LostVote {
@@ -271,11 +300,20 @@ func (v *serving) bringUp(to demes.DeviceID) {
 	_ = v.answerFetch(to, &wire.Fetch{From: next}) // if it cannot be read, the device asks
 }
 
-// sendOwn sends an event of this device to the host and to the next two in line, who keep
-// it in case the host dies (docs/protocol.md#submit).
-func (v *serving) sendOwn(e *demes.Event) {
+// sendOwn sends this device's new events to the host and to the next two in line, who keep
+// them in case the host dies (docs/protocol.md#submit).
+func (v *serving) sendOwn(news []spread) {
+	var own []*demes.Event
+	for _, n := range news {
+		if n.from == v.Self {
+			own = append(own, n.event)
+		}
+	}
+	if len(own) == 0 {
+		return
+	}
 	for _, d := range v.Targets() {
-		v.SendEvents(d, []*demes.Event{e})
+		v.SendEvents(d, own)
 	}
 }
 

@@ -208,7 +208,7 @@ func (c *Chat) accepted(e *demes.Event, from demes.DeviceID) {
 		c.Outbox.Wait = c.Config.Timing.Resend
 		c.Outbox.RetryAt = c.Now.Mono + c.Outbox.Wait
 	}
-	c.serving.spread = append(c.serving.spread, spread{event: e, from: from})
+	c.serving.spread = append(c.serving.spread, spread{event: e, from: from, at: c.Now.Mono})
 }
 
 func (c *Chat) stepAppended(from demes.DeviceID, m *wire.Appended) {

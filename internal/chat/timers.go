@@ -9,6 +9,9 @@ import (
 	"github.com/demes-chat/demes/internal/chat/session"
 )
 
+// pollPace is how often a device that leaves or moves checks whether it can go on, in ms.
+const pollPace = 200
+
 // timer is something that a chat does by itself when its time has come.
 type timer struct {
 	// at returns when it is due, in Mono ms; 0: not now. What is overdue is due at once.
@@ -37,6 +40,7 @@ var timers = []timer{
 	{at: func(c *Chat) int64 { return c.promises.syncBy }},
 	{at: func(c *Chat) int64 { return c.receipts.due }},
 	{at: func(c *Chat) int64 { return c.haste.due() }},
+	{at: func(c *Chat) int64 { return c.serving.withheldUntil() }},
 	{at: moveAt},
 	{at: noHostAt},
 	{at: func(c *Chat) int64 { return c.Membership.AddAt() }},
@@ -78,7 +82,7 @@ func (c *Chat) Tick(now demes.Now) {
 		}
 	}
 	if c.pollAt <= now.Mono {
-		c.pollAt = now.Mono + hosting.MarksPace
+		c.pollAt = now.Mono + pollPace
 	}
 }
 
@@ -101,7 +105,7 @@ func dutiesAt(c *Chat) int64 {
 // compareAt returns when to compare notes with some member again.
 func compareAt(c *Chat) (next int64) {
 	for d, p := range c.Peers {
-		if p.Connected && c.State.Includes(d) && p.CompareAt != 0 && (next == 0 || p.CompareAt < next) {
+		if p.CompareAt != 0 && p.Connected && c.State.Includes(d) && (next == 0 || p.CompareAt < next) {
 			next = p.CompareAt
 		}
 	}
@@ -114,7 +118,7 @@ func fetchAt(c *Chat) int64 {
 	switch {
 	case c.Behind():
 		return max(c.catchUp.askAt, 1)
-	case c.FurtherThan(c.State.Head.Index): // Raft should bring it
+	case c.Lag(c.Self) > 0 && c.FurtherThan(c.State.Head.Index): // Raft should bring it
 		return c.Log.MovedAt + session.StuckAfter
 	}
 	return 0

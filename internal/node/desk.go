@@ -12,6 +12,7 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat"
+	"github.com/demes-chat/demes/internal/journal"
 	"github.com/demes-chat/demes/internal/richtext"
 	"github.com/demes-chat/demes/internal/wire"
 )
@@ -113,6 +114,16 @@ func readUpTo(v *demes.ChatView) (position uint64) {
 		}
 	}
 	return position
+}
+
+// settled counts a message that has just settled, so that countUnread need not read it.
+func (d *desk) settled(c *chat.Chat, entry journal.Entry) {
+	if u := &d.unread; entry.Position == u.at+1 {
+		u.at++
+		if !d.isMine(c, entry.Event.ID.Device) {
+			u.count++
+		}
+	}
 }
 
 // countUnread returns how many messages are unread. It reads only new ones from the store.

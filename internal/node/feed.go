@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"cmp"
 	"context"
+	"slices"
 	"sync"
 
 	"github.com/demes-chat/demes"
@@ -53,6 +54,7 @@ func newFeed(n *services, id demes.ChatID) *feed {
 
 // publish turns what a chat says into live events.
 func (f *feed) publish(c *chat.Chat, out *session.Output) {
+	f.showNew(c, out)
 	settled := map[demes.EventID]journal.Entry{}
 	said := map[demes.EventID]bool{}
 	if out.Batch != nil {
@@ -108,16 +110,21 @@ func (f *feed) showChat(c *chat.Chat, kind session.NoticeKind, text string) {
 	f.send(demes.LiveEvent{Type: string(kind), Detail: f.view(c), Text: text})
 }
 
-// showNew publishes another member's message that is not settled. It returns false for all others.
-func (f *feed) showNew(c *chat.Chat, id demes.EventID) bool {
-	if id.Device == f.me.Device {
-		return false
-	}
-	view, known := f.messages.pending(c, id)
-	if known {
-		f.showView(c, view)
-	}
-	return known
+// showNew publishes the messages of other members that are not settled, with one notification for
+// all. It removes their notices from the output.
+func (f *feed) showNew(c *chat.Chat, out *session.Output) {
+	var views []demes.MessageView
+	out.Notices = slices.DeleteFunc(out.Notices, func(n session.Notice) bool {
+		if n.Kind != session.NoticeMessage || n.Event.Device == f.me.Device {
+			return false
+		}
+		view, known := f.messages.pending(c, n.Event)
+		if known {
+			views = append(views, view)
+		}
+		return known
+	})
+	f.showViews(c, views...)
 }
 
 // showMessage publishes one message that is new or has changed. One that has just got
@@ -130,12 +137,14 @@ func (f *feed) showMessage(c *chat.Chat, id demes.EventID, settled map[demes.Eve
 	if err != nil || !known { // a failing disk is reported by the chat's problem
 		return
 	}
-	f.showView(c, view)
+	f.showViews(c, view)
 }
 
-func (f *feed) showView(c *chat.Chat, view demes.MessageView) {
-	f.send(demes.LiveEvent{Type: string(session.NoticeMessage), Message: &view})
-	f.notify(c, []demes.MessageView{view})
+func (f *feed) showViews(c *chat.Chat, views ...demes.MessageView) {
+	for i := range views {
+		f.send(demes.LiveEvent{Type: string(session.NoticeMessage), Message: &views[i]})
+	}
+	f.notify(c, views)
 }
 
 // showSettled publishes messages that got their positions, and settled ones that could
@@ -147,6 +156,7 @@ func (f *feed) showSettled(c *chat.Chat, ids []demes.EventID, settled map[demes.
 		for _, id := range ids[:n] {
 			if entry, here := settled[id]; here {
 				f.stats.messages.Add(1)
+				f.desk.settled(c, entry)
 				views = append(views, f.messages.view(c, entry))
 			} else if view, known, err := f.messages.find(c, id); known && err == nil {
 				views = append(views, view)

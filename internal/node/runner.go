@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"runtime"
 	"runtime/debug"
 	"slices"
 	"sync"
@@ -224,6 +225,7 @@ func (r *runner) apply(now demes.Now, beats []links.Beat) {
 		}
 	}
 	for _, c := range r.calls {
+		r.chat.StoreNow() // the answer may be read from the store
 		if c.do != nil {
 			c.err = c.do(r.chat, now)
 		}
@@ -248,23 +250,15 @@ func (r *runner) complete(out *session.Output) bool {
 
 // carryOut does what the chat wants, in the only right order: store, send, show. It returns
 // false if the output could not be stored: then the same output is tried first from now on, and
-// nothing of it has happened (promise D1). But two things need not wait for the store: questions,
-// which others answer meanwhile, and new messages, which others still have.
+// nothing was acknowledged (promise D1).
 func (r *runner) carryOut(out *session.Output) bool {
-	out.Frames = slices.DeleteFunc(out.Frames, func(f session.Outgoing) bool {
-		return f.When == session.Unstored && r.transport.Send(f.To, wire.Marshal(f.Frame))
-	})
 	if out.Batch != nil {
-		r.keys.addTo(out.Batch)
 		if slices.ContainsFunc(r.calls, func(c *call) bool { return c.do != nil }) {
 			out.Batch.Relaxed = false // the callers are told that it is stored
 		}
+		r.goAhead(out)
+		r.keys.addTo(out.Batch)
 		r.files.addTo(out.Batch)
-		if out.Batch.Relaxed {
-			out.Notices = slices.DeleteFunc(out.Notices, func(n session.Notice) bool {
-				return n.Kind == session.NoticeMessage && r.feed.showNew(r.chat, n.Event)
-			})
-		}
 		if err := r.save(out.Batch); err != nil {
 			r.storageFailed(out, err)
 			return false
@@ -273,12 +267,39 @@ func (r *runner) carryOut(out *session.Output) bool {
 	}
 	r.note(out)
 	for _, f := range out.Frames {
-		if !r.transport.Send(f.To, wire.Marshal(f.Frame)) {
-			r.chat.Dropped(r.now(), f.To)
-		}
+		r.send(f)
+	}
+	if len(out.Frames) > 0 {
+		runtime.Gosched() // let the transport write them first
 	}
 	r.feed.publish(r.chat, out)
 	return true
+}
+
+// goAhead does the part of an output that need not wait for the store, and removes it from the
+// output: frames that promise nothing, and new messages, which others still have.
+func (r *runner) goAhead(out *session.Output) {
+	before := len(out.Frames) + len(out.Notices)
+	out.Frames = slices.DeleteFunc(out.Frames, func(f session.Outgoing) bool {
+		early := out.Batch.Relaxed || f.When == session.Unstored
+		if early {
+			r.send(f)
+		}
+		return early
+	})
+	if out.Batch.Relaxed {
+		r.feed.showNew(r.chat, out)
+	}
+	if len(out.Frames)+len(out.Notices) < before {
+		runtime.Gosched() // or those who write to the sockets would wait behind the store
+	}
+}
+
+// send sends a frame, or tells the chat that it was dropped.
+func (r *runner) send(f session.Outgoing) {
+	if !r.transport.Send(f.To, wire.Marshal(f.Frame)) {
+		r.chat.Dropped(r.now(), f.To)
+	}
 }
 
 // manySettled is how many entries make it worth storing them in another goroutine.

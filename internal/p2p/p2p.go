@@ -15,6 +15,7 @@
 package p2p
 
 import (
+	"bytes"
 	"context"
 	"crypto/ed25519"
 	"crypto/rand"
@@ -23,6 +24,7 @@ import (
 	"fmt"
 	"log/slog"
 	"net/netip"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -351,11 +353,18 @@ func (t *Transport) allPairs() []*pair {
 // node follows as host in the chats that both are in (at most 4,096). The list
 // belongs to the transport.
 func (t *Transport) SetHosting(to demes.DeviceID, hosting []*wire.Hosting) {
-	next := &hostingList{version: t.hostingOf(to).version + 1, chats: hosting[:min(len(hosting), maxHosting)]}
+	last := t.hostingOf(to)
+	next := &hostingList{version: last.version + 1, chats: hosting[:min(len(hosting), maxHosting)]}
 	t.hosting.Store(to, next)
-	if p := t.pairOf(to); p != nil {
+	if p := t.pairOf(to); p != nil && !slices.EqualFunc(last.chats, next.chats, sameHost) {
 		p.beatNow()
 	}
+}
+
+// sameHost reports whether two claims differ in their heads at most. A new head can wait for the
+// next beat.
+func sameHost(a, b *wire.Hosting) bool {
+	return bytes.Equal(a.GetChat(), b.GetChat()) && bytes.Equal(a.GetHost(), b.GetHost()) && a.GetLine() == b.GetLine() && a.GetTerm() == b.GetTerm()
 }
 
 func (t *Transport) hostingOf(device demes.DeviceID) *hostingList {

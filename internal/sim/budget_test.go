@@ -22,8 +22,9 @@ func TestAMessageKeepsToItsBudget(t *testing.T) {
 		pace    int64 // ms between two messages
 		budget  expense
 	}{
-		{3, 50, expense{syncs: 4.2, commits: 9.5, signatures: 4, frames: 9, bytes: 3_400}},
-		{10, 50, expense{syncs: 7.6, commits: 27.5, signatures: 18, frames: 29, bytes: 11_900}},
+		{3, 50, expense{syncs: 4.1, commits: 8.2, signatures: 4, frames: 8.6, bytes: 3_350}},
+		{10, 50, expense{syncs: 6.7, commits: 19.5, signatures: 18, frames: 27.2, bytes: 11_600}},
+		{20, 50, expense{syncs: 7, commits: 29.5, signatures: 38, frames: 32.5, bytes: 19_400}},
 	} {
 		t.Run(fmt.Sprintf("%d members, every %d ms", c.members, c.pace), func(t *testing.T) {
 			cost := expenseOf(t, c.members, c.pace)

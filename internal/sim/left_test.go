@@ -3,6 +3,9 @@ package sim
 import (
 	"slices"
 	"testing"
+
+	"github.com/demes-chat/demes/internal/journal"
+	"github.com/demes-chat/demes/internal/journal/journaltest"
 )
 
 // TestWhoReturnsFindsTheOnlyOneLeft: while C is away, B leaves and A goes on alone. B's
@@ -101,5 +104,30 @@ func TestWhoReturnsFindsAHostThatItDoesNotKnow(t *testing.T) {
 	settle(t, w, 30_000)
 	if len(c.chat.State.Members) != 4 {
 		t.Fatalf("C has not caught up:\n%s", w.Describe())
+	}
+}
+
+// TestWhoRestartsRightAfterTheOtherHasLeftGoesOn: A's power fails when B has left, but is not removed
+// yet. B will never say what it remembers of A, so A must not wait for that.
+func TestWhoRestartsRightAfterTheOtherHasLeftGoesOn(t *testing.T) {
+	w := live(t, 3, 2, lan)
+	w.Run(15_000)
+	a := w.Host()
+	b := others(w, a)[0]
+	var left *journaltest.Disk
+	w.kept = func(n *Node, _ *journal.Batch) {
+		if m := n.chat.State.Members[b.ID]; n == a && m != nil && m.Leaving {
+			left = n.disk.Clone()
+		}
+	}
+	b.input(func() { _ = b.chat.Leave(b.clock()) })
+	w.Run(1_000)
+	a.insert(left)
+	a.PowerCut()
+	if err := a.Start(); err != nil {
+		t.Fatal(err)
+	}
+	if !w.Until(10_000, func() bool { return a.chat.IsHost() && len(a.chat.State.Members) == 1 }) {
+		t.Fatalf("A does not go on alone:\n%s", w.Describe())
 	}
 }

@@ -38,8 +38,8 @@ func (w *World) probe(a, b *Node) {
 				a.chat.Hosting.Latency(a.clock(), b.ID, micro(sample.P50), micro(sample.P95), uint32(sample.Loss*1e6), false)
 			})
 		}
-		if a.surveyed != 0 && w.now < a.surveyed+3_000 {
-			pace = wire.FastBeat
+		if w.meters[[2]*Node{a, b}].Surveying() {
+			pace = centrality.SurveyPace(len(w.Nodes))
 		}
 	}
 	w.At(pace, func() { w.probe(a, b) })

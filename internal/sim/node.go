@@ -49,7 +49,6 @@ type Node struct {
 	spent    time.Duration           // real time in the chat, for benchmarks; nothing depends on it
 	surveys  uint64                  // that its chat had asked for
 	beats    map[demes.DeviceID]beat // the last one to each other node
-	surveyed int64                   // when it did the last one
 	received int                     // bytes of frames
 	keys     *mls.KeyPackageSecrets  // of its newest join request
 	wrote    uint64                  // its last event in the log when it left and forgot everything; 0: it did not
@@ -245,7 +244,7 @@ func (n *Node) send(f session.Outgoing) {
 		}
 	}
 	if w.Rand.Float64() < w.Net.Loss {
-		n.input(func() { n.chat.Dropped(n.clock(), f.To) })
+		n.chat.Dropped(n.clock(), f.To) // as a real node does: a new turn would overtake this output
 		return
 	}
 	copies := 1
@@ -338,7 +337,6 @@ func (n *Node) goOn() {
 
 // survey measures all links anew, as the chat wants.
 func (n *Node) survey() {
-	n.surveyed = n.world.now
 	for _, other := range n.world.Nodes {
 		if meter := n.world.meters[[2]*Node{n, other}]; meter != nil {
 			meter.Survey()

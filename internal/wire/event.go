@@ -70,8 +70,32 @@ func SealWith(key ed25519.PrivateKey, d Draft, payload func(context demes.Hash) 
 	return e, nil
 }
 
-// payloadHashField is the number of EventBody.payload_hash.
-const payloadHashField = 10
+// Numbers of fields in EventBody.
+const (
+	deviceField      = 2
+	seqField         = 3
+	payloadHashField = 10
+)
+
+// GuessID returns the id at the beginning of an event's body, without reading the rest. A crafted
+// body can have another id, so use it only to find an event to compare with.
+func GuessID(body []byte) (id demes.EventID) {
+	for id.Seq == 0 {
+		number, _, n := protowire.ConsumeField(body)
+		if n < 0 {
+			break
+		}
+		switch value := body[1:n]; number {
+		case deviceField:
+			device, _ := protowire.ConsumeBytes(value)
+			id.Device = Device(device)
+		case seqField:
+			id.Seq, _ = protowire.ConsumeVarint(value)
+		}
+		body = body[n:]
+	}
+	return id
+}
 
 // Context returns the hash of an event's body without its payload hash. It is the
 // authenticated data of the encrypted payload (docs/protocol.md#payloads). The field is
@@ -238,10 +262,15 @@ func PutContent(salt [16]byte, content *MessageContent) (plain []byte, commit de
 
 // readContent reads a plaintext without checking what it says.
 func readContent(plain []byte) (*MessageContent, error) {
-	sealed, content := &Message{}, &MessageContent{}
+	sealed := &Message{}
 	if err := Unmarshal(plain, sealed); err != nil {
 		return nil, err
 	}
+	return contentOf(sealed)
+}
+
+func contentOf(sealed *Message) (*MessageContent, error) {
+	content := &MessageContent{}
 	if err := Unmarshal(sealed.GetContent(), content); err != nil {
 		return nil, err
 	}
@@ -275,6 +304,10 @@ func Commitment(plain []byte) (demes.Hash, error) {
 	if err := Unmarshal(plain, sealed); err != nil {
 		return demes.Hash{}, err
 	}
+	return commitmentOf(sealed)
+}
+
+func commitmentOf(sealed *Message) (demes.Hash, error) {
 	if len(sealed.GetSalt()) != 16 {
 		return demes.Hash{}, fmt.Errorf("salt of %d bytes: %w", len(sealed.GetSalt()), ErrMalformed)
 	}
@@ -284,14 +317,18 @@ func Commitment(plain []byte) (demes.Hash, error) {
 // OpenContent reads the content of an event from its plaintext. It checks it against the
 // commitment that the event's author signed, and checks that it fits the event's kind.
 func OpenContent(e *demes.Event, plain []byte) (*MessageContent, error) {
-	commit, err := Commitment(plain)
+	sealed := &Message{}
+	if err := Unmarshal(plain, sealed); err != nil {
+		return nil, err
+	}
+	commit, err := commitmentOf(sealed)
 	if err != nil {
 		return nil, err
 	}
 	if commit != e.Content {
 		return nil, fmt.Errorf("content of %s is not the committed one: %w", e.ID, ErrMalformed)
 	}
-	content, err := readContent(plain)
+	content, err := contentOf(sealed)
 	if err != nil {
 		return nil, err
 	}

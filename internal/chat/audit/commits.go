@@ -13,9 +13,12 @@ func (a *Audit) AcceptsEntry(index uint64, data []byte) bool {
 	if wire.Unmarshal(data, entry) != nil || entry.GetEvent() == nil {
 		return true
 	}
-	e, err := wire.ReadEvent(entry.GetEvent())
-	if err != nil {
-		return true
+	e := a.Known(entry.GetEvent())
+	if e == nil {
+		var err error
+		if e, err = wire.ReadEvent(entry.GetEvent()); err != nil {
+			return true
+		}
 	}
 	author := a.State.Members[e.ID.Device]
 	return author == nil || e.ID.Seq <= author.LastSeq || a.Accepts(e, index == a.Raft.Group.Applied()+1)

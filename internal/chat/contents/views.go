@@ -85,8 +85,11 @@ func FileView(f *wire.File) demes.FileView {
 
 // heldBy counts the members that have the settled messages up to a position.
 func (c *Contents) heldBy(position uint64) (n int) {
-	for d := range c.State.Members {
-		if d == c.Self && c.State.Position >= position || d != c.Self && c.Peer(d).Held >= position {
+	if c.State.IsMember(c.Self) && c.State.Position >= position {
+		n++
+	}
+	for d, p := range c.Peers {
+		if p.Held >= position && d != c.Self && c.State.IsMember(d) {
 			n++
 		}
 	}
@@ -97,7 +100,7 @@ func (c *Contents) heldBy(position uint64) (n int) {
 func (c *Contents) heldUnsettled(id demes.EventID) int {
 	n := 1
 	for d, p := range c.Peers {
-		if c.State.Members[d] != nil && d != c.Self && (p.Holds[id.Device] >= id.Seq || d == id.Device) {
+		if (p.Holds[id.Device] >= id.Seq || d == id.Device) && d != c.Self && c.State.IsMember(d) {
 			n++
 		}
 	}

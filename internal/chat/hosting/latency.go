@@ -101,10 +101,13 @@ func (h *Hosting) StepLatency(from demes.DeviceID, m *wire.Latency) {
 		if old == nil && len(h.Reports) >= MaxReports {
 			continue
 		}
-		h.Urgent = h.Urgent || old == nil || markedChange(old.GetP50Us(), r.GetP50Us())
+		if h.near(pair) { // other pairs connect one by one, for many minutes
+			h.Urgent = h.Urgent || old == nil || markedChange(old.GetP50Us(), r.GetP50Us())
+			h.StatusSent = false
+		}
 		h.Reports[pair] = r
 		h.noteSurveyed(pair)
-		h.Dirty, h.StatusSent = true, false
+		h.Dirty = true
 	}
 	h.WakeHost(h.Calm(50))
 	h.Notify(session.Notice{Kind: session.NoticeLatency})

@@ -14,7 +14,7 @@ const (
 	DutyPace   = 1_000   // between two looks at the council while something is to be done
 	PlanPace   = 1_000   // between two new successions
 	MatrixPace = 5_000   // between two times that everybody is sent the matrix
-	MarksPace  = 200     // between two reports of how far a member has settled and read
+	MarksPace  = 500     // between two reports of how far a member has settled and read
 	SwapGap    = 60_000  // between two votes that are given for a place in the succession
 	MoveGap    = 10_000  // between two moves of the host that members ask for
 	GrowMost   = 120_000 // that a device whose connection keeps breaking waits at most before it can get a vote

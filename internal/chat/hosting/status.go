@@ -28,7 +28,11 @@ func (h *Hosting) StepMarks(from demes.DeviceID, m *wire.Marks) {
 // tells everybody.
 func (h *Hosting) TellMarks() {
 	host, known := h.CurrentHost()
-	if !known || host == h.Self || h.IsKeeper() || h.outbox.Marks == h.State.Head && h.outbox.MarksAt != 0 {
+	if !known || h.IsKeeper() || h.outbox.Marks == h.State.Head && h.outbox.MarksAt != 0 {
+		return
+	}
+	if host == h.Self { // its own marks are part of the status
+		h.outbox.Marks, h.outbox.MarksAt, h.StatusSent = h.State.Head, h.Now.Mono, false
 		return
 	}
 	if h.outbox.MarksAt != 0 && h.Now.Mono-h.outbox.MarksAt < h.Calm(MarksPace) {

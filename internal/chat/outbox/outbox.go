@@ -45,7 +45,7 @@ type Outbox struct {
 	Left      bool                 // the leave event is written, and nothing may follow it
 	Read      uint64               // position up to which the user has read the chat
 	MarksAt   int64                // Mono ms when Read and Marks were last sent; 0: send them now
-	Marks     demes.Head           // the head that was sent with Read
+	Marks     demes.Head           // the head that was sent with Read; zero: Read has changed since
 	appSent   float64              // updates of mini apps that count against AppBurst
 	appSentAt int64                // Mono ms of the last one
 }
@@ -146,15 +146,16 @@ func (o *Outbox) WindowFull() bool {
 // IsCrowded reports whether the user writes faster than the group can follow.
 func (o *Outbox) IsCrowded() bool { return len(o.Unsigned) > 0 && o.WindowFull() }
 
-// dependencies returns the After of an event that is signed now.
+// dependencies returns the After of an event that is signed now. It leaves out what this device's
+// latest pending events name, because they settle first. So in a burst, only the first event grows
+// with the number of people who write.
 func (o *Outbox) dependencies() []demes.Mark {
-	var out []demes.Mark
-	for _, m := range o.Pending.Dependencies() {
-		if m.Device != o.Self && len(out) < wire.MaxAfter {
-			out = append(out, m)
-		}
+	out := slices.DeleteFunc(o.Pending.Dependencies(), func(m demes.Mark) bool { return m.Device == o.Self })
+	own := o.Pending.Logs[o.Self]
+	for _, e := range own[max(0, len(own)-Window):] {
+		out = slices.DeleteFunc(out, func(m demes.Mark) bool { return slices.Contains(e.After, m) })
 	}
-	return out
+	return out[:min(len(out), wire.MaxAfter)]
 }
 
 // Commitment returns the content_commit of an item. It is zero if the item has no content.
@@ -186,7 +187,7 @@ func (o *Outbox) MarkRead(now demes.Now, position uint64) {
 	if position = min(position, o.State.Position); position > o.Read {
 		o.Read = position
 		o.Put("read", journal.Number(position))
-		o.MarksAt = 0
+		o.Marks = demes.Head{} // the last report is out of date
 	}
 }
 

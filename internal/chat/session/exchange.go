@@ -1,6 +1,7 @@
 package session
 
 import (
+	"bytes"
 	"slices"
 
 	"github.com/demes-chat/demes"
@@ -102,7 +103,9 @@ func Fresh(opened []Opened) (out []*demes.Event) {
 // OpenAhead checks events that are about to come, because many together cost a fraction for
 // each, and returns the valid new ones. OpenEvents then has nothing left to check.
 func (s *Session) OpenAhead(raws []*wire.Event) []*demes.Event {
-	s.ahead = nil
+	if s.ahead = nil; len(raws) == 0 {
+		return nil
+	}
 	opened := s.openAll(raws, true)
 	s.ahead = make(map[*wire.Event]Opened, len(raws))
 	for i, o := range opened {
@@ -124,12 +127,15 @@ func (s *Session) isOld(e *demes.Event) bool {
 	return m != nil && (e.ID.Seq < m.LastSeq || e.ID.Seq == m.LastSeq && e.Hash == m.LastHash)
 }
 
+// manyEvents is how many events make it worth waking other cores to read them.
+const manyEvents = 64
+
 // openAll checks many events, and skips old ones if that is allowed. Signatures are most of
 // the work of catching up, so they are checked together, and several cores share the work.
 func (s *Session) openAll(raws []*wire.Event, skipOld bool) []Opened {
 	out := make([]Opened, len(raws))
 	read := func(i int) { out[i] = s.read(raws[i], skipOld) }
-	if s.Config.Parallel != nil && len(raws) > 1 {
+	if s.Config.Parallel != nil && len(raws) >= manyEvents {
 		s.Config.Parallel(len(raws), read)
 	} else {
 		for i := range raws {
@@ -169,10 +175,23 @@ func (s *Session) OpenEntries(entries []*wire.SettledEntry) []Opened {
 // OpenLogged checks the events in entries of the council's log. One that is nil has an error.
 func (s *Session) OpenLogged(raws []*wire.Event) []Opened { return s.openAll(raws, false) }
 
+// Known returns the pending or buffered event with exactly these bytes, or nil. Voters get most
+// events twice: from the author, and in the council's log.
+func (s *Session) Known(raw *wire.Event) *demes.Event {
+	e := s.Pending.Find(wire.GuessID(raw.GetBody()))
+	if e == nil || !bytes.Equal(e.Body, raw.GetBody()) || !bytes.Equal(e.Signature, raw.GetSignature()) || !bytes.Equal(e.Payload, raw.GetPayload()) {
+		return nil
+	}
+	return e
+}
+
 // read reads an event. It is fresh unless the same one is here and was checked before.
 func (s *Session) read(raw *wire.Event, skipOld bool) Opened {
 	if raw == nil {
 		return Opened{Err: wire.ErrInvalid}
+	}
+	if known := s.Known(raw); known != nil {
+		return Opened{Event: known}
 	}
 	o, checked := s.ahead[raw]
 	if !checked {
@@ -182,9 +201,6 @@ func (s *Session) read(raw *wire.Event, skipOld bool) Opened {
 	e := o.Event
 	if o.Err != nil {
 		return o
-	}
-	if known := s.Pending.Find(e.ID); known != nil && known.Hash == e.Hash && slices.Equal(known.Signature, e.Signature) {
-		return Opened{Event: known}
 	}
 	if skipOld && s.isOld(e) {
 		return Opened{Event: e}
@@ -203,7 +219,7 @@ func (s *Session) Behind() bool {
 // FurtherThan reports whether a connected device is known to have settled more than index.
 func (s *Session) FurtherThan(index uint64) bool {
 	for d, p := range s.Peers {
-		if p.Connected && s.SettledBy(d) > index {
+		if p.Connected && p.Head.Index > index && s.SettledBy(d) > index {
 			return true
 		}
 	}

@@ -59,13 +59,25 @@ func (s *Session) CurrentHost() (demes.DeviceID, bool) {
 	return s.hostByOthers()
 }
 
+// NoteHosting notes whom a device follows as host; nil: nobody.
+func (s *Session) NoteHosting(d demes.DeviceID, h *wire.Hosting) {
+	s.Peer(d).Hosting = h
+	s.claimants = slices.DeleteFunc(s.claimants, func(other demes.DeviceID) bool { return other == d })
+	if wire.Device(h.GetHost()) == d {
+		s.claimants = append(s.claimants, d)
+	}
+}
+
 // hostByOthers returns the connected device that says it is host and is confirmed by
 // others. If there are several, the one with the highest term counts.
 func (s *Session) hostByOthers() (host demes.DeviceID, known bool) {
 	var term uint64
-	for d, p := range s.Peers {
-		h := p.Hosting
-		if h == nil || !p.Connected || wire.Device(h.GetHost()) != d || h.GetLine() != s.State.Head.Line || d == s.lyingHost() || s.State.Members[d] == nil {
+	for _, d := range s.claimants {
+		if !s.IsConnected(d) {
+			continue
+		}
+		h := s.Peers[d].Hosting
+		if h.GetLine() != s.State.Head.Line || d == s.lyingHost() || s.State.Members[d] == nil {
 			continue
 		}
 		if h.GetTerm() < max(term, s.State.Term) || h.GetTerm() == term && host.Compare(d) < 0 || !s.IsConfirmedHost(d) {
@@ -114,8 +126,8 @@ func (s *Session) IsConfirmedHost(host demes.DeviceID) bool {
 // own person is one of them.
 func (s *Session) CountFollowers(host demes.DeviceID) int {
 	people := map[demes.AccountID]bool{}
-	for d := range s.Peers {
-		if s.SameLine(d) && s.State.Members[d] != nil && s.follows(d, host) {
+	for d, p := range s.Peers {
+		if p.Hosting != nil && s.SameLine(d) && s.State.Members[d] != nil && s.follows(d, host) {
 			people[s.State.AccountOf(d)] = true
 		}
 	}

@@ -56,7 +56,16 @@ type settledLog struct {
 	Durable uint64     // entries up to this index are stored: Config.Log has them
 	Safe    demes.Head // the head at Durable
 	Synced  demes.Head // a head that no power cut takes back; zero: not known yet
+
+	recent [recentHeads]demes.Head // each at its index modulo recentHeads
 }
+
+// recentHeads is how many of the newest heads are kept in memory. The host names one with every
+// entry that it sends, and voters name one that is a second old.
+const recentHeads = 64
+
+// Remember notes the head after an entry that has just settled.
+func (l *settledLog) Remember(head demes.Head) { l.recent[head.Index%recentHeads] = head }
 
 // HashAt returns the running hash at an index, if the log has it here.
 func (s *Session) HashAt(index uint64) (demes.Hash, bool) {
@@ -65,6 +74,9 @@ func (s *Session) HashAt(index uint64) (demes.Hash, bool) {
 	}
 	if index > s.Log.Durable || index < s.Log.First {
 		return demes.Hash{}, false
+	}
+	if head := s.Log.recent[index%recentHeads]; head.Index == index && index != 0 {
+		return head.Hash, true
 	}
 	entries, err := s.Config.Log.Settled(s.ChatID, index, 1)
 	if err != nil || len(entries) == 0 {

@@ -13,8 +13,8 @@ import (
 //  3. call Advance.
 //
 // If Batch cannot be stored, nothing of the output may be sent or shown (promise D1), except
-// Unstored frames and, if Batch is Relaxed, pending messages of others. If the caller tells a
-// user that something is stored, that turn's Batch must not be Relaxed.
+// Unstored frames and, if Batch is Relaxed, all frames and pending messages of others. If the
+// caller tells a user that something is stored, that turn's Batch must not be Relaxed.
 type Output struct {
 	Batch   *journal.Batch // nil: nothing to store
 	Frames  []Outgoing
@@ -53,7 +53,7 @@ func whenOf(f *wire.Frame) When {
 	switch f.GetKind().(type) {
 	case *wire.Frame_Marks:
 		return WithNextSync
-	case *wire.Frame_Events, *wire.Frame_Typing:
+	case *wire.Frame_Events, *wire.Frame_Typing, *wire.Frame_Latency:
 		return AtOnce
 	case *wire.Frame_Fetch:
 		return Unstored

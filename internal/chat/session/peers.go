@@ -25,7 +25,7 @@ type Peer struct {
 	LostVote    bool                      // it is on the council of its line and cannot vote
 	Keyless     bool                      // it has no keys, so it cannot continue the chat
 	Clock       int64                     // its wall clock minus our Mono, which never jumps; 0: not known
-	Hosting     *wire.Hosting             // whom it follows as host; nil: not known
+	Hosting     *wire.Hosting             // whom it follows as host; nil: not known. Set by NoteHosting
 	Holds       map[demes.DeviceID]uint64 // by author, the highest sequence number that it has
 	Cursor      uint64                    // settled entries up to this index were sent to it, in order
 	Live        bool                      // it gets entries as they settle

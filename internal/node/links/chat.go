@@ -2,21 +2,15 @@ package links
 
 import (
 	"slices"
-	"sync/atomic"
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/centrality"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
-const (
-	// maxBeats bounds the beats that wait for a chat: at the fastest pace, those of
-	// a council in more than a second. Beyond it the oldest are dropped.
-	maxBeats = 64
-	// surveyFor is how long the beats to all members are fast while their round
-	// trips are measured anew, in milliseconds: three times what ten beats take.
-	surveyFor = 3_000
-)
+// maxBeats bounds the beats that wait for a chat: at the fastest pace, those of
+// a council in more than a second. Beyond it the oldest are dropped.
+const maxBeats = 64
 
 // Chat is one chat's side of the table: here it says what it wants of the
 // connections, and asks what is new.
@@ -24,8 +18,6 @@ type Chat struct {
 	table *Table
 	id    demes.ChatID
 	wake  func()
-
-	surveying atomic.Int64 // Mono ms until which beats to all members are fast
 
 	// Guarded by table.mu.
 	contacts Contacts
@@ -191,11 +183,11 @@ func (c *Chat) SetPace(every int64, to []demes.DeviceID) {
 // to most members of a large chat they are seconds apart.
 func (c *Chat) Survey() {
 	t := c.table
-	c.surveying.Store(t.now().Mono + surveyFor)
 	t.mu.Lock()
 	for d, l := range t.up {
 		if _, contact := c.contacts.Addresses[d]; contact && c.isNear(d) {
 			l.meter.Survey()
+			l.surveyPace = uint32(centrality.SurveyPace(len(c.contacts.Addresses)))
 		}
 	}
 	t.mu.Unlock()
@@ -239,7 +231,7 @@ func (c *Chat) addBeat(l *link, from demes.DeviceID, at int64) {
 	if len(c.beats) >= maxBeats {
 		c.beats = c.beats[1:]
 	}
-	c.beats = append(c.beats, Beat{From: from, IntervalMs: interval, At: at, Hosting: l.hosting(c.id)})
+	c.beats = append(c.beats, Beat{From: from, IntervalMs: interval, At: at, Hosting: l.hosts[c.id]})
 }
 
 // interval returns the time between the beats of a device, as this chat wants them: 0 until
@@ -262,15 +254,6 @@ func (c *Chat) pace(d demes.DeviceID) uint32 {
 		return wire.SlowBeat
 	}
 	return wire.RareBeat
-}
-
-// hosting returns whom the device follows as host of a chat; nil when it names nobody.
-func (l *link) hosting(id demes.ChatID) *wire.Hosting {
-	c, hosts := l.hosts[id]
-	if !hosts {
-		return nil
-	}
-	return &wire.Hosting{Chat: id[:], Line: c.line, Term: c.term, Host: c.host[:], Head: wire.PutHead(c.head)}
 }
 
 // Beats returns the beats of council members that arrived since the last call.
@@ -304,7 +287,7 @@ func (c *Chat) read(d demes.DeviceID, marks *change) Change {
 		return out
 	}
 	if marks.connected || marks.heard {
-		out.IntervalMs, out.Hosting = c.interval(l, d), l.hosting(c.id)
+		out.IntervalMs, out.Hosting = c.interval(l, d), l.hosts[c.id]
 	}
 	if sample, known := l.meter.Report(); known && (marks.connected || marks.measured) {
 		out.Latency = &sample

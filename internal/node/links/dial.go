@@ -122,7 +122,7 @@ func (t *Table) plan() plan {
 	defer t.mu.Unlock()
 	for _, c := range t.chats {
 		p.addContacts(c, p.waitsInLAN(c, now))
-		p.addPace(c, now)
+		p.addPace(c)
 	}
 	for d, until := range t.wanted {
 		if _, contact := p.peers[d]; !contact || until <= now {
@@ -183,16 +183,11 @@ func (p *plan) addContacts(c *Chat, inLAN bool) {
 	}
 }
 
-func (p *plan) addPace(c *Chat, now int64) {
-	left := c.surveying.Load() - now
-	if left > 0 {
-		p.wait(left)
-	}
+func (p *plan) addPace(c *Chat) {
 	for d := range c.contacts.Addresses {
-		if left > 0 && c.isNear(d) {
-			p.quicken(d, wire.FastBeat)
-		} else {
-			p.quicken(d, c.pace(d))
+		p.quicken(d, c.pace(d))
+		if l := c.table.up[d]; l != nil && l.meter.Surveying() {
+			p.quicken(d, l.surveyPace)
 		}
 	}
 }

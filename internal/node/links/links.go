@@ -40,10 +40,12 @@ type Table struct {
 
 // link is one connected device.
 type link struct {
-	places   []string // where it says that it can be dialled, best first
-	interval uint32   // between its beats, in ms; 0 until the first one arrives
-	hosts    map[demes.ChatID]claim
-	meter    centrality.Meter
+	places     []string                       // where it says that it can be dialled, best first
+	interval   uint32                         // between its beats, in ms; 0 until the first one arrives
+	list       []*wire.Hosting                // whom it follows as host, as its last beat said
+	hosts      map[demes.ChatID]*wire.Hosting // the same by chat; nobody changes them
+	meter      centrality.Meter
+	surveyPace uint32 // ms between beats while the meter makes a survey
 }
 
 // claim is what the beats of a device say about one chat: whom it follows as host.
@@ -173,22 +175,18 @@ func (t *Table) Beat(from demes.DeviceID, intervalMs uint32, hosting []*wire.Hos
 // setHosting stores whom a device follows as host, and tells the chats for which
 // that has changed. It needs t.mu.
 func (t *Table) setHosting(from demes.DeviceID, l *link, hosting []*wire.Hosting) {
-	same := len(hosting) == len(l.hosts)
-	for _, h := range hosting {
-		same = same && l.hosts[demes.ChatID(wire.HashOf(h.GetChat()))] == claimOf(h)
-	}
-	if same {
+	if slices.Equal(hosting, l.list) {
 		return // as in nearly every beat
 	}
 	before := l.hosts
-	l.hosts = make(map[demes.ChatID]claim, len(hosting))
+	l.list, l.hosts = hosting, make(map[demes.ChatID]*wire.Hosting, len(hosting))
 	for _, h := range hosting {
-		l.hosts[demes.ChatID(wire.HashOf(h.GetChat()))] = claimOf(h)
+		l.hosts[demes.ChatID(wire.HashOf(h.GetChat()))] = h
 	}
 	for _, c := range t.chats {
 		now, hosts := l.hosts[c.id]
 		was, hosted := before[c.id]
-		if hosts != hosted || now != was {
+		if hosts != hosted || claimOf(now) != claimOf(was) {
 			c.tell(from, (*change).hear)
 		}
 	}
@@ -202,8 +200,16 @@ func (t *Table) Delay(to demes.DeviceID, rttMs float64, lost, relayed bool) {
 	if lost {
 		rttMs = math.Inf(1)
 	}
-	if l := t.up[to]; l != nil && l.meter.Probe(now, rttMs, relayed) {
+	l := t.up[to]
+	if l == nil {
+		return
+	}
+	surveying := l.meter.Surveying()
+	if l.meter.Probe(now, rttMs, relayed) {
 		t.tell(to, (*change).measure)
+	}
+	if surveying != l.meter.Surveying() {
+		t.wakeDialer() // the beats slow down again
 	}
 }
 

@@ -1,0 +1,208 @@
+package chat
+
+import (
+	"slices"
+	"testing"
+
+	"google.golang.org/protobuf/proto"
+
+	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/chat/hosting"
+	"github.com/demes-chat/demes/internal/wire"
+)
+
+// These tests are about work that a chat puts off or leaves out, and what must hold all the same.
+
+// brings hands events of one guest to another, and lets that one finish its turn.
+func (g *guest) brings(to *guest, events ...*wire.Event) error {
+	err := g.tells(to, &wire.Frame{Kind: &wire.Frame_Events{Events: &wire.Events{Events: events}}})
+	for to.turn() {
+	}
+	return err
+}
+
+// writes has a guest send a message, and finish its turn.
+func (g *guest) writes() demes.EventID {
+	g.room.t.Helper()
+	id, err := g.chat.Outbox.SendText(g.room.clock(), "hello", nil, "")
+	if err != nil {
+		g.room.t.Fatal(err)
+	}
+	for g.turn() {
+	}
+	return id
+}
+
+// followers returns all guests but the host, those without a vote first.
+func (r *room) followers() (out []*guest) {
+	for _, votes := range []bool{false, true} {
+		for _, g := range r.guests {
+			if g != r.host() && g.chat.HasVote() == votes {
+				out = append(out, g)
+			}
+		}
+	}
+	return out
+}
+
+func TestAPostponedMessageIsStoredInTime(t *testing.T) {
+	for name, then := range map[string]func(from, to *guest){
+		"when its receipt is due, even if nobody gets that": func(from, to *guest) {
+			to.chat.Disconnected(to.room.clock(), from.ID)
+			to.room.now += receiptWait
+			to.chat.Tick(to.room.clock())
+		},
+		"before the store is read":           func(_, to *guest) { to.chat.StoreNow() },
+		"before the device says what it has": func(from, to *guest) { to.chat.SendHave(from.ID, true) },
+		"before the device answers it":       func(_, to *guest) { to.writes() },
+		"when too many wait": func(_, to *guest) {
+			third := to.room.host()
+			_ = third.brings(to, signed(to.room, third, maxPostponed)...)
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			r := newRoom(t, 3)
+			from, to := r.followers()[0], r.followers()[1]
+			id := from.writes()
+			for to.turn() {
+			}
+			if v, _ := to.chat.Contents.Find(id); v.Text != "hello" || len(to.disk.Load().Tail) != 0 {
+				t.Fatalf("a new message shows %q, and %d events are stored; want its text, and none", v.Text, len(to.disk.Load().Tail))
+			}
+			then(from, to)
+			to.turn()
+			if entry, stored, _ := to.disk.Event(to.chat.ChatID, id); !stored || wire.TextIn(entry.Event.Plain) != "hello" {
+				t.Error("the next output does not store the message with its text")
+			}
+		})
+	}
+}
+
+func TestAPostponedMessageCanBeReadAfterACrash(t *testing.T) {
+	r := newRoom(t, 3)
+	id := r.followers()[0].writes()
+	r.followers()[1].turn()
+	r = r.reopened(t)
+	r.goesOn()
+	for _, g := range r.guests {
+		if entry, _, _ := g.disk.Event(g.chat.ChatID, id); entry.Position == 0 || wire.TextIn(entry.Event.Plain) != "hello" {
+			t.Errorf("%s has not settled the message with its text", g.Name)
+		}
+	}
+}
+
+func TestAPostponedMessageThatIsDroppedIsNotStored(t *testing.T) {
+	r := newRoom(t, 3)
+	from, to := r.followers()[0], r.followers()[1]
+	from.writes()
+	to.turn()
+	to.chat.dropEvents(to.chat.Pending.Drop(from.ID), nil)
+	to.turn()
+	if n := len(to.disk.Load().Tail); n != 0 {
+		t.Errorf("%d dropped events are on the disk", n)
+	}
+}
+
+func TestABurstNamesEachDependencyOnce(t *testing.T) {
+	r := newRoom(t, 3)
+	ann, bo, host := r.followers()[0], r.followers()[1], r.host()
+	host.busy = true
+	order := []demes.EventID{ann.writes(), bo.writes(), bo.writes(), ann.writes(), bo.writes()}
+	events := make([]*wire.Event, len(order))
+	for i, want := range []int{0, 1, 0, 1, 1} {
+		e := bo.chat.Pending.Get(order[i])
+		if events[i] = wire.PutEvent(e); len(e.After) != want {
+			t.Errorf("message %d has %d dependencies, want %d", i+1, len(e.After), want)
+		}
+	}
+	host.busy = false
+	for _, e := range slices.Backward(events) {
+		_ = bo.brings(host, e)
+	}
+	r.pump()
+	for i, id := range order {
+		if entry, _, _ := host.disk.Event(host.chat.ChatID, id); entry.Position != uint64(i+1) {
+			t.Errorf("message %d has settled at position %d", i+1, entry.Position)
+		}
+	}
+}
+
+func TestAChangedCopyOfAPendingEventIsRefused(t *testing.T) {
+	r := newRoom(t, 3)
+	from, to := r.followers()[0], r.followers()[1]
+	good := wire.PutEvent(from.chat.Pending.Get(from.writes()))
+	if to.chat.Known(good) == nil {
+		t.Fatal("a pending event is not recognized")
+	}
+	bad := proto.CloneOf(good)
+	for name, part := range map[string][]byte{"body": bad.Body, "signature": bad.Signature, "payload": bad.Payload} {
+		for i := range part {
+			part[i] ^= 0x81
+			if from.brings(to, bad) == nil {
+				t.Fatalf("a copy is accepted although byte %d of its %s differs", i, name)
+			}
+			part[i] ^= 0x81
+		}
+	}
+}
+
+func TestALargeChatShowsWhatDoesNotSettle(t *testing.T) {
+	r := newRoom(t, hosting.MatrixShown+1)
+	host, reader := r.host(), r.followers()[0]
+	r.run(10_000) // no other timer is due soon
+	id := host.writes() // no voter gets a turn to answer
+	if reader.chat.Pending.Get(id) != nil {
+		t.Fatal("the host did not wait for the message to settle")
+	}
+	if r.now += withholdFor; host.chat.Deadline() > r.now {
+		t.Fatalf("the host sleeps %d ms too long", host.chat.Deadline()-r.now)
+	}
+	host.chat.Tick(r.clock())
+	host.turn()
+	if reader.chat.Pending.Get(id) == nil {
+		t.Error("a member without a vote does not get the message")
+	}
+}
+
+func TestReadingIsReportedNowAndThen(t *testing.T) {
+	r := newRoom(t, 3)
+	for range 5 {
+		r.goesOn()
+	}
+	for _, reader := range []*guest{r.backup(), r.host()} {
+		r.run(3_000)
+		reports := 0
+		r.tap = func(raw []byte) {
+			if f := (&wire.Frame{}); wire.Unmarshal(raw, f) == nil && f.GetMarks() != nil {
+				reports++
+			}
+		}
+		last := reader.chat.State.Position
+		for position := range last {
+			reader.chat.Outbox.MarkRead(r.clock(), position+1)
+			r.pump()
+		}
+		r.run(2_000)
+		if reports > 2 {
+			t.Errorf("%s reads %d messages and sends %d reports, want the first and the last", reader.Name, last, reports)
+		}
+		for _, g := range r.guests {
+			if g != reader && g.chat.Peer(reader.ID).Read != last {
+				t.Errorf("%s thinks that %s has read %d of %d messages", g.Name, reader.Name, g.chat.Peer(reader.ID).Read, last)
+			}
+		}
+	}
+}
+
+func TestRememberedHashesAreThoseOfTheLog(t *testing.T) {
+	r := newRoom(t, 3)
+	for range 30 {
+		r.goesOn()
+	}
+	g := r.host()
+	for _, entry := range g.disk.Entries {
+		if hash, here := g.chat.HashAt(entry.Index); !here || hash != entry.Hash {
+			t.Fatalf("the hash at index %d is not that of the log", entry.Index)
+		}
+	}
+}

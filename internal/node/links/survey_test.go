@@ -1,0 +1,32 @@
+package links
+
+import (
+	"testing"
+
+	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/wire"
+)
+
+func TestASurveyIsSlowerInALargeChatAndEndsByItself(t *testing.T) {
+	for members, want := range map[int]uint32{2: 100, 50: 500, 250: 2000} {
+		table := NewTable(self, func() demes.Now { return demes.Now{Mono: 1000} })
+		c, _ := newChat(table)
+		all := []demes.DeviceID{bo}
+		for i := range members - 1 {
+			all = append(all, demes.DeviceID{7, byte(i)})
+		}
+		c.SetContacts(wanted(all...))
+		table.Connected(bo, nil)
+		c.Survey()
+		<-table.wake
+		for probe := range 10 {
+			if pace := table.plan().pace[bo]; pace != want {
+				t.Fatalf("%d members, before probe %d: a beat every %d ms, want %d", members, probe+1, pace, want)
+			}
+			table.Delay(bo, 5, false, false)
+		}
+		if pace := table.plan().pace[bo]; pace != wire.SlowBeat || len(table.wake) == 0 {
+			t.Errorf("%d members, after the survey: a beat every %d ms, and the dialer has %d wake-ups", members, pace, len(table.wake))
+		}
+	}
+}
