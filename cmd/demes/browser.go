@@ -37,7 +37,7 @@ func openBrowser(file string) error {
 		}
 	}
 	started := exec.Command(command[0], command[1:]...) // #nosec G204 -- the file is our own
-	if err := started.Start(); err != nil {
+	if err := startOther(started); err != nil {
 		return err
 	}
 	go func() { _ = started.Wait() }() // ends with the program it started

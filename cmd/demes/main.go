@@ -23,6 +23,9 @@ func main() {
 	}
 	ctx, stop := signal.NotifyContext(context.Background(), leave...)
 	context.AfterFunc(ctx, stop)
+	if os.Getenv("GOMAXPROCS") == "" {
+		go adjustCores(ctx)
+	}
 	p := &program{
 		console: console{stdin: os.Stdin, stdout: os.Stdout, stderr: os.Stderr}, profile: profile{env: os.Getenv},
 		open: openNode, browse: openBrowser, keyring: store.SystemRing(), notify: showNotification,

@@ -1,0 +1,69 @@
+package main
+
+import (
+	"context"
+	"os/exec"
+	"runtime"
+	"syscall"
+	"time"
+
+	"github.com/demes-chat/demes/internal/pace"
+)
+
+// A message passes through half a dozen goroutines, one after the other. With a free core, Go wakes
+// another thread for each of them, which takes longer than most of their work. So a node uses one
+// core until it is busy (docs/decisions/few-wake-ups.md).
+const (
+	coresEvery = time.Second // between two looks at the load
+	busyLoad   = 0.6         // share of a core from which on all cores are used
+	quietLoad  = 0.3         // and below which one is enough again
+)
+
+// adjustCores chooses between one core and all of them. It ends with the context.
+func adjustCores(ctx context.Context) {
+	defer runtime.SetDefaultGOMAXPROCS()
+	for {
+		since, used := time.Now(), processorTime()
+		select {
+		case <-time.After(pace.Until(coresEvery)):
+		case <-ctx.Done():
+			return
+		}
+		setCores(float64(processorTime()-used) / float64(time.Since(since)))
+	}
+}
+
+// setCores chooses the cores for a load, which is a share of one core.
+func setCores(load float64) {
+	switch {
+	case load < quietLoad:
+		runtime.GOMAXPROCS(1)
+	case load > busyLoad && runtime.GOMAXPROCS(0) == 1:
+		runtime.SetDefaultGOMAXPROCS()
+	}
+}
+
+// processorTime returns how much of it this process has used.
+func processorTime() time.Duration {
+	var use syscall.Rusage
+	_ = syscall.Getrusage(syscall.RUSAGE_SELF, &use) // fails only for wrong arguments
+	return time.Duration(use.Utime.Nano() + use.Stime.Nano())
+}
+
+// How late Linux may end a sleep: in this program (slack_linux.go), and by default.
+const (
+	ownSlack   = time.Millisecond
+	usualSlack = 50 * time.Microsecond
+)
+
+// startOther starts another program, such as the browser, which must not inherit ownSlack.
+func startOther(command *exec.Cmd) error {
+	runtime.LockOSThread()
+	defer runtime.UnlockOSThread()
+	set := func(slack time.Duration) {
+		_, _, _ = syscall.RawSyscall(syscall.SYS_PRCTL, syscall.PR_SET_TIMERSLACK, uintptr(slack), 0)
+	}
+	set(usualSlack)
+	defer set(ownSlack)
+	return command.Start()
+}
