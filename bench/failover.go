@@ -47,6 +47,7 @@ func (b *bench) failover(n int, write bool, down, up func(*group.Node)) (all gap
 		up(host)
 		traffic.CheckSettled(g.UntilEqual())
 	}
+	b.noteTimes(fmt.Sprintf("new host known, %d in a row", n), all.hosts)
 	return all
 }
 

@@ -8,6 +8,8 @@ import (
 	"strconv"
 	"strings"
 	"time"
+
+	"github.com/demes-chat/demes/internal/chat/keys"
 )
 
 // idle measures three nodes that share so many live chats and say nothing.
@@ -18,6 +20,10 @@ func (b *bench) idle(chats int) string {
 	g := b.live(3)
 	for i := 1; i < chats; i++ {
 		g.Another(fmt.Sprint("Chat ", i))
+	}
+	if chats > 1 { // with one chat, this hardly ever falls into the measurement
+		b.Logf("%s: waiting %s until all new members have renewed their keys", b.name, renewed)
+		<-time.After(renewed)
 	}
 	for _, n := range g.Nodes {
 		n.Send("then silence")
@@ -36,8 +42,11 @@ func (b *bench) idle(chats int) string {
 		worstCPU = max(worstCPU, 100*(n.ProcessorTime().Seconds()-before[i])/time.Since(begin).Seconds())
 		worstMB = max(worstMB, b.memoryMB(n.PID(), "VmRSS:"))
 	}
-	return fmt.Sprintf("%.0f MB RSS, %.2f %% of a core (the worst of three)", worstMB, worstCPU)
+	return fmt.Sprintf("%.0f MB RSS, %.2f %% of a core (the worst of three)", b.note("MB", worstMB), b.note("% of a core", worstCPU))
 }
+
+// renewed is when the last new member renews its keys.
+const renewed = (keys.RefreshFirst + keys.RefreshSpan) * time.Millisecond
 
 // settleDown is what a group gets to become idle: a chat counts as active, and
 // its council's beats are fast, for a minute after its last message.
@@ -73,7 +82,7 @@ func ready(b *bench) string {
 		again = append(again, time.Since(begin))
 		n.Kill()
 	}
-	return fmt.Sprintf("new: %s; with a chat: %s", fresh, again)
+	return fmt.Sprintf("new: %s; with a chat: %s", b.noteTimes("new", fresh), b.noteTimes("with a chat", again))
 }
 
 // size builds the binary as it is given to users.
@@ -88,7 +97,7 @@ func size(b *bench) string {
 	if err != nil {
 		b.Fatalf("%v", err)
 	}
-	return fmt.Sprintf("%.1f MB", float64(info.Size())/1e6)
+	return fmt.Sprintf("%.1f MB", b.note("MB", float64(info.Size())/1e6))
 }
 
 // load is what else this machine does.

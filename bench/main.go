@@ -1,8 +1,9 @@
 // Bench measures real nodes on this machine: the binary itself, through its
 // command line and local API, as docs/benchmarks.md has it.
 //
-//	go run ./bench                 everything, about six minutes
+//	go run ./bench                 everything, about half an hour
 //	go run ./bench -only failover  what begins with that name
+//	go run ./bench -against HEAD~3 beside the program of that commit, with ratios
 //	go run ./bench torture         random faults, and a verdict; see -help
 //	go run ./bench networks        real nodes behind routers; see -help
 //
@@ -74,10 +75,11 @@ var measurements = []measurement{
 
 // bench is one run: the group's Reporter, and where its data goes.
 type bench struct {
-	name   string // of the measurement
-	binary string
-	dir    string
-	groups []*group.Group
+	name    string // of the measurement
+	binary  string
+	dir     string
+	groups  []*group.Group
+	figures []figure // what it has found, for comparisons
 }
 
 func main() {
@@ -89,10 +91,12 @@ func main() {
 		}
 		return
 	}
-	only := flag.String("only", "", "measure only what begins with this name")
+	only := flag.String("only", "", "measure only these: names or their beginnings, separated by commas")
 	list := flag.Bool("list", false, "list the names")
 	verbose := flag.Bool("v", false, "print every single time")
 	flag.StringVar(&profiles, "profile", "", "write processor profiles of all nodes into this folder")
+	against := flag.String("against", "", "compare with the programs of these commits, separated by commas")
+	rounds := flag.Int("rounds", 3, "how often -against measures each program")
 	flag.Parse()
 	if *list {
 		for _, m := range measurements {
@@ -101,7 +105,7 @@ func main() {
 		return
 	}
 	printTimes = *verbose
-	if err := run(*only); err != nil {
+	if err := run(*only, *against, max(*rounds, 1)); err != nil {
 		fmt.Fprintln(os.Stderr, "bench:", err)
 		os.Exit(1)
 	}
@@ -113,10 +117,26 @@ var profiles string
 // printTimes makes times print themselves, to see what a percentile hides.
 var printTimes bool
 
-func run(only string) error {
-	chosen := slices.DeleteFunc(slices.Clone(measurements), func(m measurement) bool { return !strings.HasPrefix(m.name, only) })
-	if len(chosen) == 0 {
-		return fmt.Errorf("nothing is named %s…: see -list", only)
+// choose returns the measurements in a list of names. If none has a name, it stands for all that
+// begin with it.
+func choose(list string) (chosen []measurement, err error) {
+	for name := range strings.SplitSeq(list, ",") {
+		found := slices.DeleteFunc(slices.Clone(measurements), func(m measurement) bool { return !strings.HasPrefix(m.name, name) })
+		if len(found) == 0 {
+			return nil, fmt.Errorf("nothing is named %s…: see -list", name)
+		}
+		if i := slices.IndexFunc(found, func(m measurement) bool { return m.name == name }); i >= 0 {
+			found = found[i : i+1]
+		}
+		chosen = append(chosen, found...)
+	}
+	return chosen, nil
+}
+
+func run(only, against string, rounds int) error {
+	chosen, err := choose(only)
+	if err != nil {
+		return err
 	}
 	dir, err := os.MkdirTemp("", "demes-bench")
 	if err != nil {
@@ -128,6 +148,9 @@ func run(only string) error {
 		return err
 	}
 	fmt.Printf("%s/%s, %d cores, %s, load %s\n\n", runtime.GOOS, runtime.GOARCH, runtime.NumCPU(), runtime.Version(), load())
+	if against != "" {
+		return compare(chosen, dir, binary, strings.Split(against, ","), rounds)
+	}
 	fmt.Println("| name | what | aim | measured |\n|---|---|---|---|")
 	failed := 0
 	for _, m := range chosen {

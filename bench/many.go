@@ -28,6 +28,7 @@ func (b *bench) many(n int) string {
 	begin, profiled := time.Now(), b.profile(g, "-joining", manyProfile)
 	b.gather(g)
 	in := time.Since(begin)
+	b.note("all in, s", in.Seconds())
 	joined := g.ProcessorTime().Seconds() - started
 	g.UntilWhole()
 	profiled()
@@ -69,7 +70,8 @@ func (b *bench) many(n int) string {
 	<-time.After(manyIdle)
 	idle := (g.ProcessorTime().Seconds() - before) / float64(n) / manyIdle.Seconds()
 	return fmt.Sprintf("all in after %s (%.2f s of processor time each); shown at all %s; settled at all %s; %.2f ms of processor time per member and message; idle %.2f %% of a core each, %.0f MB",
-		short(in), joined/float64(n), shown, settled, 1000*spent/float64(n*len(sent)), 100*idle, b.memoryMB(g.Nodes[n-1].PID(), "VmRSS:"))
+		short(in), joined/float64(n), b.noteTimes("shown at all", shown), b.noteTimes("settled at all", settled),
+		b.note(perMessage, 1000*spent/float64(n*len(sent))), b.note("idle, % of a core", 100*idle), b.memoryMB(g.Nodes[n-1].PID(), "VmRSS:"))
 }
 
 // gather founds the group's chat at its first node, and lets all others join by one link at

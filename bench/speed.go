@@ -9,40 +9,40 @@ import (
 
 // trip sends messages one by one, each when the one before it is everywhere,
 // and measures from the call to what is asked for. All take turns as author.
-func (b *bench) trip(nodes int, measure func(w *watcher, author int, text string) time.Time) times {
+func (b *bench) trip(nodes int, what string, measure func(w *watcher, author int, text string) time.Time) string {
 	g := b.live(nodes)
 	w := watch(g, g.Nodes...)
 	defer w.close()
-	var out times
+	var out, all times
 	for i := range trips {
 		author := i % nodes
 		text := fmt.Sprint("trip ", i)
 		begin := time.Now()
 		g.Nodes[author].Send(text)
-		var end time.Time
+		var end, settled time.Time
 		if !w.await(group.Patience, func() bool {
-			end = measure(w, author, text)
-			return !end.IsZero() && !last(w.settled[text]).IsZero()
+			end, settled = measure(w, author, text), last(w.settled[text])
+			return !end.IsZero() && !settled.IsZero()
 		}) {
 			b.Fatalf("%q did not arrive everywhere\n%s", text, g.State())
 		}
-		out = append(out, end.Sub(begin))
+		out, all = append(out, end.Sub(begin)), append(all, settled.Sub(begin))
 	}
 	g.UntilEqual()
-	return out
+	return fmt.Sprintf("%s; settled at all %s", b.noteTimes(what, out), b.noteTimes("settled at all", all))
 }
 
 func (b *bench) delivery(nodes int) string {
-	return b.trip(nodes, func(w *watcher, _ int, text string) time.Time { return last(w.shown[text]) }).String()
+	return b.trip(nodes, "shown at all", func(w *watcher, _ int, text string) time.Time { return last(w.shown[text]) })
 }
 
 func (b *bench) settle(nodes int) string {
-	return b.trip(nodes, func(w *watcher, author int, text string) time.Time {
+	return b.trip(nodes, "settled at its author", func(w *watcher, author int, text string) time.Time {
 		if w.settled[text] == nil {
 			return time.Time{}
 		}
 		return w.settled[text][author]
-	}).String()
+	})
 }
 
 // throughput counts what is settled at all nodes, from the first call to the
@@ -62,7 +62,7 @@ func (b *bench) throughput(nodes int) string {
 	traffic.CheckSettled(g.UntilEqual())
 	n := float64(traffic.Accepted())
 	return fmt.Sprintf("%.0f/s (%.0f accepted in %s, all settled after %s), %.2f ms of processor time a node and message",
-		n/all.Seconds(), n, short(sent), short(all), 1000*spent/n/float64(nodes))
+		b.note("messages/s", n/all.Seconds()), n, short(sent), short(all), b.note(perMessage, 1000*spent/n/float64(nodes)))
 }
 
 // steady measures what a message costs the processors while one member writes 20 a
@@ -78,8 +78,11 @@ func (b *bench) steady(nodes int) string {
 	g.UntilSettled(traffic.Accepted())
 	spent := g.ProcessorTime().Seconds() - before
 	traffic.CheckSettled(g.UntilEqual())
-	return fmt.Sprintf("%.2f ms a node and message", 1000*spent/float64(traffic.Accepted()*nodes))
+	return fmt.Sprintf("%.2f ms a node and message", b.note(perMessage, 1000*spent/float64(traffic.Accepted()*nodes)))
 }
+
+// perMessage names a figure that several measurements have.
+const perMessage = "processor ms a node and message"
 
 // settleIn is what a new group gets until its council is complete.
 const settleIn = 8 * time.Second
@@ -122,6 +125,7 @@ func catchUp(b *bench) string {
 	defer b.profile(g, "", catchUpFor)()
 	g.UntilSettled(traffic.Accepted())
 	all := time.Since(begin)
+	b.note("s", all.Seconds())
 	spent := away.ProcessorTime()
 	traffic.CheckSettled(g.UntilEqual())
 	return fmt.Sprintf("%s, of which %s to start (%d messages), %s of processor time", short(all), short(up), traffic.Accepted(), short(spent))

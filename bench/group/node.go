@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"os"
 	"os/exec"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -46,8 +47,26 @@ func (n *Node) Start(args ...string) {
 	n.Device = self.Device
 }
 
+// withDHT has the answers of hasDHT, by program.
+var withDHT sync.Map
+
+// hasDHT reports whether a program has to be told to stay away from the DHT. Benchmarks also run old
+// ones, which have neither the DHT nor the flag.
+func hasDHT(binary string) bool {
+	has, known := withDHT.Load(binary)
+	if !known {
+		out, _ := exec.Command(binary, "run", "--no-dht", "--help").CombinedOutput() // a start reports what else is wrong
+		has = !strings.Contains(string(out), "unknown flag")
+		withDHT.Store(binary, has)
+	}
+	return has.(bool)
+}
+
 func (n *Node) start(args ...string) error {
-	args = append([]string{"run", "--data", n.Dir, "--name", n.Name, "--port", "0", "--no-browser", "--faults", "--no-dht"}, args...)
+	args = append([]string{"run", "--data", n.Dir, "--name", n.Name, "--port", "0", "--no-browser", "--faults"}, args...)
+	if hasDHT(n.g.binary) {
+		args = append(args, "--no-dht")
+	}
 	process := exec.Command(n.g.binary, args...)
 	process.Env = append(append(os.Environ(), "DEMES_KEYCHAIN=off"), n.Env...) // a measurement leaves nothing in anybody's keychain
 	n.logs = &tail{}
