@@ -149,7 +149,7 @@ func TestAChangedCopyOfAPendingEventIsRefused(t *testing.T) {
 func TestALargeChatShowsWhatDoesNotSettle(t *testing.T) {
 	r := newRoom(t, hosting.MatrixShown+1)
 	host, reader := r.host(), r.followers()[0]
-	r.run(10_000) // no other timer is due soon
+	r.run(10_000)       // no other timer is due soon
 	id := host.writes() // no voter gets a turn to answer
 	if reader.chat.Pending.Get(id) != nil {
 		t.Fatal("the host did not wait for the message to settle")
