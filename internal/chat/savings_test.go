@@ -8,6 +8,7 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat/hosting"
+	"github.com/demes-chat/demes/internal/chat/session"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
@@ -204,5 +205,17 @@ func TestRememberedHashesAreThoseOfTheLog(t *testing.T) {
 		if hash, here := g.chat.HashAt(entry.Index); !here || hash != entry.Hash {
 			t.Fatalf("the hash at index %d is not that of the log", entry.Index)
 		}
+	}
+}
+
+func TestAHostCanHandOverRightAfterAFlood(t *testing.T) {
+	r := newRoom(t, 3)
+	host := r.host()
+	for range session.CheckpointEvery + 50 { // no time passes, so no report is due by the clock
+		host.writes()
+		r.pump()
+	}
+	if err := host.chat.Hosting.Handover(r.clock(), nil); err != nil {
+		t.Errorf("everybody has all messages, but the host says: %v", err)
 	}
 }

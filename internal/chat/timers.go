@@ -162,7 +162,7 @@ func statusAt(c *Chat) int64 {
 }
 
 func marksAt(c *Chat) int64 {
-	if host, known := c.CurrentHost(); known && host != c.Self && !c.IsKeeper() && c.Outbox.Marks != c.State.Head {
+	if host, known := c.CurrentHost(); known && host != c.Self && !c.IsKeeper() && c.Outbox.HasNewMarks() {
 		return c.Outbox.MarksAt + c.Calm(hosting.MarksPace)
 	}
 	return 0

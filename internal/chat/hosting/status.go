@@ -28,17 +28,19 @@ func (h *Hosting) StepMarks(from demes.DeviceID, m *wire.Marks) {
 // tells everybody.
 func (h *Hosting) TellMarks() {
 	host, known := h.CurrentHost()
-	if !known || h.IsKeeper() || h.outbox.Marks == h.State.Head && h.outbox.MarksAt != 0 {
+	if !known || h.IsKeeper() || !h.outbox.HasNewMarks() && h.outbox.MarksAt != 0 {
 		return
 	}
 	if host == h.Self { // its own marks are part of the status
-		h.outbox.Marks, h.outbox.MarksAt, h.StatusSent = h.State.Head, h.Now.Mono, false
+		h.outbox.MarksTold()
+		h.StatusSent = false
 		return
 	}
-	if h.outbox.MarksAt != 0 && h.Now.Mono-h.outbox.MarksAt < h.Calm(MarksPace) {
+	far := h.State.Head.Index >= h.outbox.Marks.Index+session.CheckpointEvery/2 // soon it would seem too far behind for a vote
+	if !far && h.outbox.MarksAt != 0 && h.Now.Mono-h.outbox.MarksAt < h.Calm(MarksPace) {
 		return
 	}
-	h.outbox.Marks, h.outbox.MarksAt = h.State.Head, h.Now.Mono
+	h.outbox.MarksTold()
 	h.Send(host, &wire.Frame{Kind: &wire.Frame_Marks{Marks: &wire.Marks{
 		Held: h.State.Position, Read: h.outbox.Read, Head: wire.PutHead(h.State.Head), WallMs: h.Now.Wall, Seatless: h.LostVote(),
 	}}})

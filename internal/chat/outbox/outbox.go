@@ -45,7 +45,8 @@ type Outbox struct {
 	Left      bool                 // the leave event is written, and nothing may follow it
 	Read      uint64               // position up to which the user has read the chat
 	MarksAt   int64                // Mono ms when Read and Marks were last sent; 0: send them now
-	Marks     demes.Head           // the head that was sent with Read; zero: Read has changed since
+	Marks     demes.Head           // the head that was sent with Read
+	toldRead  uint64               // Read, as it was sent
 	appSent   float64              // updates of mini apps that count against AppBurst
 	appSentAt int64                // Mono ms of the last one
 }
@@ -181,13 +182,18 @@ func (o *Outbox) Save() {
 // RetryNow has what the host lacks sent again at once.
 func (o *Outbox) RetryNow() { o.RetryAt, o.Wait = o.Now.Mono, 0 }
 
+// HasNewMarks reports whether this device has settled or read more than it has told the host.
+func (o *Outbox) HasNewMarks() bool { return o.Marks != o.State.Head || o.toldRead != o.Read }
+
+// MarksTold notes that the host is told now.
+func (o *Outbox) MarksTold() { o.Marks, o.toldRead, o.MarksAt = o.State.Head, o.Read, o.Now.Mono }
+
 // MarkRead notes that the user has read the chat up to a position.
 func (o *Outbox) MarkRead(now demes.Now, position uint64) {
 	o.Now = now
 	if position = min(position, o.State.Position); position > o.Read {
 		o.Read = position
 		o.Put("read", journal.Number(position))
-		o.Marks = demes.Head{} // the last report is out of date
 	}
 }
 
