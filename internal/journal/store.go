@@ -10,8 +10,7 @@ type Store interface {
 	Log
 
 	// Commit applies the batches in one transaction. It syncs it, unless all of them are
-	// relaxed. Those are durable with the next commit that is synced, or within a quarter of a
-	// second.
+	// relaxed. Those are durable with the next commit that is synced, or within five seconds.
 	Commit(batches []*Batch) error
 
 	// Chats returns every chat of the profile, oldest first.

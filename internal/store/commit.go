@@ -31,27 +31,36 @@ func (s *Store) Commit(batches []*journal.Batch) error {
 	strict := slices.ContainsFunc(batches, func(b *journal.Batch) bool { return !b.Relaxed })
 	return s.write("commit", !strict, func(c *conn) error {
 		for _, b := range batches {
-			number, err := s.writer.number(b.Chat)
-			if err != nil {
-				return err
-			}
-			if err := (change{c, number, b}).apply(); err != nil {
+			if err := s.writer.apply(b); err != nil {
 				return fmt.Errorf("chat %s: %w", b.Chat.Short(), err)
 			}
 		}
 		s.used = time.Now()
 		if c.fresh > freshMost {
-			return c.indexFresh(max(freshBatch, c.fresh-freshMost))
+			return c.indexFresh(c.fresh - freshMost + 4*freshBatch)
 		}
 		return nil
 	})
 }
 
+// apply applies a batch to its chat.
+func (w *writer) apply(b *journal.Batch) (err error) {
+	chat := w.chats[b.Chat]
+	if chat == nil {
+		chat = &knownChat{}
+		if chat.number, err = w.number(b.Chat); err != nil {
+			return err
+		}
+		if err := (change{w.conn, chat.number, &chat.ends, b}).readEnds(); err != nil {
+			return err
+		}
+		w.chats[b.Chat] = chat
+	}
+	return change{w.conn, chat.number, &chat.ends, b}.apply()
+}
+
 // number returns the chat's number and makes the chat when it is new.
 func (w *writer) number(id demes.ChatID) (number int64, err error) {
-	if number, ok := w.chats[id]; ok {
-		return number, nil
-	}
 	err = w.each(sqlChatNumber, func(r row) error { number = r.ColumnInt64(0); return nil }, id[:])
 	if err == nil && number == 0 {
 		if err = w.exec(sqlChatInsert, id[:]); err == nil {
@@ -59,7 +68,6 @@ func (w *writer) number(id demes.ChatID) (number int64, err error) {
 			err = w.exec(sqlChatUpdate, seal(chatKey(number, id), chatContent(0)), number)
 		}
 	}
-	w.chats[id] = number
 	return number, err
 }
 
@@ -77,6 +85,7 @@ func chatContent(line uint64) []byte {
 type change struct {
 	*conn
 	chat  int64
+	ends  *ends
 	batch *journal.Batch
 }
 
@@ -86,23 +95,23 @@ type change struct {
 func (c change) apply() error {
 	for _, step := range []struct {
 		name string
-		run  func() error
+		run  func(change) error
 	}{
-		{"put values", c.putValues},
-		{"change the council's log", c.changeRaft},
-		{"unsettle", c.unsettle},
-		{"drop events", c.dropEvents},
-		{"hold events", c.holdEvents},
-		{"settle", c.settle},
-		{"drop settled entries", c.dropSettled},
-		{"keep the past", c.keepPast},
-		{"keep contents", c.keepContents},
-		{"forget contents", c.forgetContents},
-		{"remove outdated texts from the search", c.outdate},
-		{"change the outbox", c.changeOutbox},
-		{"change secrets", c.changeSecrets},
+		{"put values", change.putValues},
+		{"change the council's log", change.changeRaft},
+		{"unsettle", change.unsettle},
+		{"drop events", change.dropEvents},
+		{"hold events", change.holdEvents},
+		{"settle", change.settle},
+		{"drop settled entries", change.dropSettled},
+		{"keep the past", change.keepPast},
+		{"keep contents", change.keepContents},
+		{"forget contents", change.forgetContents},
+		{"remove outdated texts from the search", change.outdate},
+		{"change the outbox", change.changeOutbox},
+		{"change secrets", change.changeSecrets},
 	} {
-		if err := step.run(); err != nil {
+		if err := step.run(c); err != nil {
 			return wrap(step.name, err)
 		}
 	}
@@ -111,16 +120,13 @@ func (c change) apply() error {
 
 func (c change) putValues() error {
 	for _, v := range c.batch.Put {
+		row := lateRow{table: tableValue, chat: c.chat, name: v.Name}
 		if len(v.Data) == 0 {
-			if err := c.exec(sqlValueDelete, c.chat, v.Name); err != nil {
-				return err
-			}
+			c.setLate(row, sqlValueDelete, c.chat, v.Name)
 			continue
 		}
-		sealed := seal(rowKey{table: tableValue, chat: c.chat, name: []byte(v.Name)}, v.Data)
-		if err := c.exec(sqlValuePut, c.chat, v.Name, sealed); err != nil {
-			return err
-		}
+		sealed := seal(rowKey{table: tableValue, chat: c.chat, name: []byte(v.Name)}, slices.Clip(v.Data))
+		c.setLate(row, sqlValuePut, c.chat, v.Name, sealed)
 	}
 	return nil
 }
@@ -130,53 +136,30 @@ func (c change) changeRaft() error {
 	if r == nil {
 		return nil
 	}
-	other, err := c.raftLine(r.Line)
-	if err != nil {
-		return err
+	if r.Reset || r.Line != c.ends.line {
+		c.ends.line, c.ends.raft = r.Line, 0
+		c.execLate(sqlChatUpdate, seal(chatKey(c.chat, c.batch.Chat), chatContent(r.Line)), c.chat)
+		c.execLate(sqlRaftForget, c.chat)
 	}
-	if r.Reset || other {
-		if err := c.exec(sqlRaftForget, c.chat); err != nil {
-			return err
-		}
+	if len(r.Entries) > 0 && r.Entries[0].Index <= c.ends.raft {
+		c.execLate(sqlRaftCut, c.chat, r.Entries[0].Index)
 	}
-	if len(r.Entries) > 0 {
-		if err := c.exec(sqlRaftCut, c.chat, r.Entries[0].Index); err != nil {
-			return err
-		}
-	}
+	row := func(index uint64) lateRow { return lateRow{table: tableRaft, chat: c.chat, number: index} }
 	for i := range r.Entries {
 		e := &r.Entries[i]
 		if err := storable(e.Index); err != nil {
 			return err
 		}
+		extend(&c.ends.raft, e.Index)
 		sealed := seal(rowKey{table: tableRaft, chat: c.chat, number: e.Index}, raftContent(e))
-		if err := c.exec(sqlRaftInsert, c.chat, e.Index, sealed); err != nil {
-			return err
+		c.setLate(row(e.Index), sqlRaftInsert, c.chat, e.Index, sealed)
+	}
+	if r.CompactedTo != 0 {
+		for index := r.CompactedTo; c.late.cancel(row(index)); index-- {
 		}
+		c.execLate(sqlRaftCompact, c.chat, bound(r.CompactedTo))
 	}
-	if r.CompactedTo == 0 {
-		return nil
-	}
-	return c.exec(sqlRaftCompact, c.chat, bound(r.CompactedTo))
-}
-
-// raftLine notes which line the council's log is of and reports whether it was
-// another one.
-func (c change) raftLine(line uint64) (other bool, err error) {
-	key := chatKey(c.chat, c.batch.Chat)
-	err = c.each(sqlChatData, func(r row) error {
-		raw, err := r.unseal(0, key)
-		if err != nil {
-			return err
-		}
-		kept := reader{rest: raw}
-		other = kept.uint() != line
-		return kept.err
-	}, c.chat)
-	if err != nil || !other {
-		return false, err
-	}
-	return true, c.exec(sqlChatUpdate, seal(key, chatContent(line)), c.chat)
+	return nil
 }
 
 func (c change) unsettle() error {
@@ -187,14 +170,19 @@ func (c change) unsettle() error {
 	if err := c.exec(sqlUnsettleHold, c.chat, index); err != nil {
 		return err
 	}
-	return c.exec(sqlUnsettleCut, c.chat, index)
+	if err := c.exec(sqlUnsettleCut, c.chat, index); err != nil {
+		return err
+	}
+	return c.readEnds()
 }
 
 func (c change) dropEvents() error {
 	for _, id := range c.batch.Drop {
-		if err := c.release(id); err != nil {
+		author, err := c.endsOf(id)
+		if err != nil {
 			return err
 		}
+		c.release(author, id)
 	}
 	return nil
 }
@@ -247,13 +235,22 @@ func (c change) settleOne(e *journal.Entry) error {
 	if err != nil {
 		return err
 	}
+	isNew := extend(&c.ends.index, e.Index)
+	isNew = (e.Position == 0 || extend(&c.ends.position, e.Position)) && isNew
 	if e.Event != nil {
-		if err := c.release(e.Event.ID); err != nil {
+		author, err := c.endsOf(e.Event.ID)
+		if err != nil {
 			return err
 		}
+		isNew = extend(&author.settled, e.Event.ID.Seq) && isNew
+		c.release(author, e.Event.ID)
 	}
-	err = c.exec(sqlSettledInsert, c.chat, e.Index, row.position, row.device, row.seq, row.event, row.data)
-	if !errors.Is(err, sqlite3.CONSTRAINT) {
+	args := []any{c.chat, e.Index, row.position, row.device, row.seq, row.event, row.data}
+	if isNew {
+		c.execLate(sqlSettledInsert, args...)
+		return nil
+	}
+	if err = c.exec(sqlSettledInsert, args...); !errors.Is(err, sqlite3.CONSTRAINT) {
 		return err
 	}
 	return c.requireSame(e.Index, row.event, row.data, err)
@@ -277,7 +274,7 @@ func (c change) entryRow(e *journal.Entry) (row entryRow, err error) {
 			return row, err
 		}
 		row.device, row.seq = e.Event.ID.Device[:], e.Event.ID.Seq
-		row.event = c.heldRow(e.Event)
+		row.event = seal(eventKey(c.chat, e.Event.ID), eventContent(e.Event))
 	}
 	row.data = seal(entryKey(c.chat, e.Index), entryContent(e))
 	return row, nil
@@ -305,14 +302,10 @@ func (c change) changeOutbox() error {
 			return err
 		}
 		sealed := seal(rowKey{table: tableOutbox, chat: c.chat, number: item.Seq}, outboxContent(item))
-		if err := c.exec(sqlOutboxPut, c.chat, item.Seq, sealed); err != nil {
-			return err
-		}
+		c.setLate(lateRow{table: tableOutbox, chat: c.chat, number: item.Seq}, sqlOutboxPut, c.chat, item.Seq, sealed)
 	}
 	for _, seq := range c.batch.OutboxDone {
-		if err := c.exec(sqlOutboxDelete, c.chat, bound(seq)); err != nil {
-			return err
-		}
+		c.setLate(lateRow{table: tableOutbox, chat: c.chat, number: seq}, sqlOutboxDelete, c.chat, bound(seq))
 	}
 	return nil
 }
@@ -321,7 +314,6 @@ const (
 	sqlChatNumber = `SELECT number FROM chat WHERE id = ?`
 	sqlChatInsert = `INSERT INTO chat (id, data) VALUES (?, x'')`
 	sqlChatUpdate = `UPDATE chat SET data = ? WHERE number = ?`
-	sqlChatData   = `SELECT data FROM chat WHERE number = ?`
 
 	sqlValuePut    = `INSERT OR REPLACE INTO value (chat, name, data) VALUES (?, ?, ?)`
 	sqlValueDelete = `DELETE FROM value WHERE chat = ? AND name = ?`

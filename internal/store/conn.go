@@ -67,11 +67,11 @@ func newSource(path string, key []byte, vfs string) (source, error) {
 // a time.
 type conn struct {
 	db         *sqlite3.Conn
-	statements map[string]statement
+	statements map[string]*sqlite3.Stmt
 	box        cipher.AEAD
-	notes      *notes                // of what exec changes; nil: nobody needs them
-	logged     int                   // pages in the write-ahead log after the last commit
-	late       map[lateKey]lateEvent // see late.go
+	notes      *notes // of what exec changes; nil: nobody needs them
+	logged     int    // pages in the write-ahead log after the last commit
+	late       late
 
 	// fresh is about how many texts wait for the search index; 0: none. After opening, nobody
 	// knows.
@@ -88,7 +88,7 @@ func (s source) open(flags sqlite3.OpenFlag) (*conn, error) {
 	if err != nil {
 		return nil, fmt.Errorf("open database: %w", err)
 	}
-	c := &conn{db: db, box: s.box, statements: map[string]statement{}, late: map[lateKey]lateEvent{}}
+	c := &conn{db: db, box: s.box, statements: map[string]*sqlite3.Stmt{}, late: late{byRow: map[lateRow]int{}}}
 	// The key goes in by PRAGMA and not in the name, which anybody in the
 	// process may ask for.
 	err = db.Exec("PRAGMA hexkey = '" + hex.EncodeToString(s.key) + "'")
@@ -157,7 +157,7 @@ func (s source) openWriter(makeFiles func() error, log redo.File) (_ *writer, er
 		return nil, fmt.Errorf("set up database: %w", err)
 	}
 	c.db.WALHook(func(_ *sqlite3.Conn, _ string, pages int) error { c.logged = pages; return nil })
-	w := &writer{conn: c, chats: map[demes.ChatID]int64{}}
+	w := &writer{conn: c, chats: map[demes.ChatID]*knownChat{}}
 	if format > 0 {
 		err = w.openLog(log) // in the format in which its changes were made
 	}
@@ -221,26 +221,17 @@ func (c *conn) transact(begin string, work func() error) error {
 	return err
 }
 
-// statement is a prepared statement.
-type statement struct {
-	*sqlite3.Stmt
-	needsHeld bool // late events have to be in their table first
-}
-
+// statement returns a prepared statement.
 func (c *conn) statement(sql string) (*sqlite3.Stmt, error) {
-	s, known := c.statements[sql]
-	if !known {
-		prepared, _, err := c.db.PrepareFlags(sql, sqlite3.PREPARE_PERSISTENT)
-		if err != nil {
-			return nil, fmt.Errorf("prepare %.40q: %w", sql, err)
-		}
-		s = statement{prepared, needsHeld(sql)}
-		c.statements[sql] = s
+	if s := c.statements[sql]; s != nil {
+		return s, nil
 	}
-	if s.needsHeld && len(c.late) > 0 {
-		return s.Stmt, c.fill()
+	s, _, err := c.db.PrepareFlags(sql, sqlite3.PREPARE_PERSISTENT)
+	if err != nil {
+		return nil, fmt.Errorf("prepare %.40q: %w", sql, err)
 	}
-	return s.Stmt, nil
+	c.statements[sql] = s
+	return s, nil
 }
 
 func bind(s *sqlite3.Stmt, args []any) (err error) {
@@ -266,8 +257,8 @@ func bind(s *sqlite3.Stmt, args []any) (err error) {
 	return nil
 }
 
-// exec changes something. Every change of a transaction goes through here, because the
-// redo log has what exec notes.
+// exec changes something. Every change of a transaction goes through here or through execLate,
+// because the redo log has what they note.
 func (c *conn) exec(sql string, args ...any) error {
 	err := c.run(sql, args...)
 	if err == nil {
@@ -285,6 +276,14 @@ func (c *conn) note(sql string, args ...any) {
 
 // run runs a statement that answers nothing.
 func (c *conn) run(sql string, args ...any) error {
+	if err := c.runLate(); err != nil {
+		return err
+	}
+	return c.runAhead(sql, args...)
+}
+
+// runAhead is run before the late statements.
+func (c *conn) runAhead(sql string, args ...any) error {
 	s, err := c.statement(sql)
 	if err != nil {
 		return err
@@ -300,6 +299,9 @@ var errEnough = errors.New("enough")
 
 // each calls visit for every row of the answer, until it returns an error.
 func (c *conn) each(sql string, visit func(row) error, args ...any) error {
+	if err := c.runLate(); err != nil {
+		return err
+	}
 	s, err := c.statement(sql)
 	if err != nil {
 		return err
@@ -321,6 +323,9 @@ func (c *conn) each(sql string, visit func(row) error, args ...any) error {
 
 // pragma reads a number that the database's header keeps.
 func (c *conn) pragma(name string) (int, error) {
+	if err := c.runLate(); err != nil {
+		return 0, err
+	}
 	s, _, err := c.db.Prepare("PRAGMA " + name)
 	if err != nil {
 		return 0, fmt.Errorf("read %s: %w", name, err)

@@ -40,11 +40,21 @@ func (c change) keepContent(kept *journal.Content) error {
 	}
 	sealed := seal(contentKey(c.chat, id), plainContent(kept))
 	row := []any{c.chat, id.Device[:], id.Seq, expires, target, sealed}
+	author, err := c.endsOf(id)
+	if err != nil {
+		return err
+	}
+	if extend(&author.content, id.Seq) {
+		c.execLate(sqlContentInsert, row...)
+		c.indexLater(id, kept.Plain, kept.SentMs)
+		return nil
+	}
 	if err := c.exec(sqlContentInsert, row...); err != nil {
 		return err
 	}
 	if c.db.Changes() > 0 { // it is new, so the index has nothing of it
-		return wrap("index for the search", c.indexLater(id, kept.Plain, kept.SentMs))
+		c.indexLater(id, kept.Plain, kept.SentMs)
+		return nil
 	}
 	if err := c.reindex(id, kept.Plain, kept.SentMs); err != nil {
 		return wrap("index for the search", err)

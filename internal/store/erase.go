@@ -41,16 +41,6 @@ func (s *Store) Erase() error {
 	return problem("erase", errors.Join(err, s.writer.db.BusyTimeout(busyTimeout)))
 }
 
-// replace updates the row that has the key, or inserts one. Both statements
-// take the same arguments. A row that is there with the same data stays.
-func (c *conn) replace(update, insert string, args ...any) error {
-	err := c.remove(update, args...)
-	if err != nil || c.db.Changes() > 0 {
-		return err
-	}
-	return c.exec(insert, args...)
-}
-
 // remove runs a statement that deletes or overwrites rows that must not come
 // back from the disk.
 func (c *conn) remove(sql string, args ...any) error {

@@ -16,7 +16,7 @@ func WithVFS(name string) Option { return func(o *options) { o.vfs = name } }
 // Lookups are the queries that must not walk through a table.
 var Lookups = []string{
 	sqlSettled, sqlMessagesUp, sqlMessagesDown, sqlSettledEvent, sqlHeldEvent, sqlHeld, sqlSecrets, sqlExpiring,
-	sqlAmendsSettled, sqlAmendsHeld, sqlIsStored, sqlContentDelete, sqlSecretReset,
+	sqlAmendsSettled, sqlAmendsHeld, sqlEnds, sqlAuthorEnds, sqlContentDelete, sqlSecretReset,
 }
 
 // LogPages is the bound of the write-ahead log.
@@ -95,4 +95,11 @@ func (s *Store) Fresh() int {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return s.writer.fresh
+}
+
+// ChangedRows returns how many rows SQLite has changed since the store was opened.
+func (s *Store) ChangedRows() int64 {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.writer.db.TotalChanges()
 }

@@ -1,86 +1,75 @@
 package store
 
-import (
-	"strings"
+// The usual changes of a busy chat cannot be refused: they replace a row, delete one, or add one
+// behind all others (ends.go). The redo log gets such a change at once, but SQLite only before it
+// runs any other statement. By then many of these rows were replaced or deleted again, and the rest
+// costs a fraction, because it is written in one go. The size of the redo log bounds what waits.
 
-	"github.com/demes-chat/demes"
-)
-
-// Most events settle some milliseconds after they came. Until then they are held, and the redo
-// log has them. So their rows of the table "held" wait in memory until a statement uses that
-// table, or the transaction ends. By then most of these events have settled.
-
-// lateKey names an event.
-type lateKey struct {
-	chat int64
-	id   demes.EventID
+// late holds the statements that SQLite has not run yet.
+type late struct {
+	queue []lateStatement
+	byRow map[lateRow]int // places in queue
 }
 
-// lateEvent is an event that is held, but not in the table yet.
-type lateEvent struct {
-	event *demes.Event
-	row   []byte
+// lateStatement is one of them. The zero value is one that was cancelled.
+type lateStatement struct {
+	sql  string
+	args []any
 }
 
-// hold holds an event, unless it is held or settled already.
-func (c change) hold(e *demes.Event) error {
-	if err := storable(e.ID.Seq); err != nil {
-		return err
+// lateRow names a row like rowKey, but can be compared.
+type lateRow struct {
+	table  table
+	chat   int64
+	name   string
+	number uint64
+}
+
+// cancel drops the statement that waits for a row, and reports whether there was one.
+func (l *late) cancel(r lateRow) bool {
+	at, waits := l.byRow[r]
+	if waits {
+		l.queue[at] = lateStatement{}
+		delete(l.byRow, r)
 	}
-	key := lateKey{c.chat, e.ID}
-	_, stored := c.late[key]
-	if stored {
+	return waits
+}
+
+// reset drops all statements.
+func (l *late) reset() {
+	clear(l.queue)
+	clear(l.byRow)
+	l.queue = l.queue[:0]
+}
+
+// execLate is exec for a statement that cannot be refused. Nobody may change its arguments afterwards.
+func (c *conn) execLate(sql string, args ...any) {
+	c.note(sql, args...)
+	c.late.queue = append(c.late.queue, lateStatement{sql, args})
+}
+
+// setLate is execLate for a statement that replaces or deletes a row, whatever was done to it before.
+func (c *conn) setLate(r lateRow, sql string, args ...any) {
+	c.late.cancel(r)
+	c.late.byRow[r] = len(c.late.queue)
+	c.execLate(sql, args...)
+}
+
+// runLate runs the statements that wait. After an error, those that have not run still wait.
+func (c *conn) runLate() error {
+	if len(c.late.queue) == 0 {
 		return nil
 	}
-	err := c.each(sqlIsStored, func(row) error { stored = true; return nil }, c.chat, e.ID.Device[:], e.ID.Seq)
-	if err != nil || stored {
-		return err
-	}
-	row := seal(eventKey(c.chat, e.ID), eventContent(e))
-	c.late[key] = lateEvent{e, row}
-	c.note(sqlHeldInsert, c.chat, e.ID.Device[:], e.ID.Seq, row)
-	return nil
-}
-
-// release ends the holding of an event.
-func (c change) release(id demes.EventID) error {
-	key, args := lateKey{c.chat, id}, []any{c.chat, id.Device[:], bound(id.Seq)}
-	if _, late := c.late[key]; late {
-		delete(c.late, key)
-		c.note(sqlHeldDelete, args...)
-		return nil
-	}
-	return c.exec(sqlHeldDelete, args...)
-}
-
-// heldRow returns an event as its row has it.
-func (c change) heldRow(e *demes.Event) []byte {
-	if late := c.late[lateKey{c.chat, e.ID}]; late.event == e {
-		return late.row
-	}
-	return seal(eventKey(c.chat, e.ID), eventContent(e))
-}
-
-// needsHeld reports whether a statement has to find all held events in their table. Those of hold
-// and release do not.
-func needsHeld(sql string) bool {
-	return strings.Contains(sql, "held") && sql != sqlIsStored && sql != sqlHeldInsert && sql != sqlHeldDelete
-}
-
-// fill writes the rows that wait into their table.
-func (c *conn) fill() error {
-	for key, late := range c.late {
-		if err := c.run(sqlHeldInsert, key.chat, key.id.Device[:], key.id.Seq, late.row); err != nil {
+	clear(c.late.byRow) // what has run cannot be cancelled
+	for i, s := range c.late.queue {
+		if s.sql == "" {
+			continue
+		}
+		if err := c.runAhead(s.sql, s.args...); err != nil {
 			return err
 		}
-		delete(c.late, key)
+		c.late.queue[i] = lateStatement{}
 	}
+	c.late.reset()
 	return nil
 }
-
-const (
-	sqlIsStored = `SELECT 1 FROM settled WHERE chat = ?1 AND device = ?2 AND seq = ?3
-		UNION ALL SELECT 1 FROM held WHERE chat = ?1 AND device = ?2 AND seq = ?3`
-	sqlHeldInsert = `INSERT OR IGNORE INTO held (chat, device, seq, event) VALUES (?, ?, ?, ?)`
-	sqlHeldDelete = `DELETE FROM held WHERE chat = ? AND device = ? AND seq = ?`
-)

@@ -26,7 +26,7 @@ func TestLookupsUseAnIndex(t *testing.T) {
 		for _, step := range plan(sql) {
 			// A search by nothing but the chat walks through all of it, which is only right if all of it is asked for.
 			wholeChat := strings.HasSuffix(step, "(chat=?)") && strings.Contains(sql, "chat = ? AND")
-			if wholeChat || strings.Contains(step, "SCAN") || strings.Contains(step, "TEMP B-TREE") || strings.Contains(step, "AUTOMATIC") {
+			if wholeChat || strings.Contains(step, "SCAN") && step != "SCAN CONSTANT ROW" || strings.Contains(step, "TEMP B-TREE") || strings.Contains(step, "AUTOMATIC") {
 				return true
 			}
 		}

@@ -29,7 +29,7 @@ func (c change) keepPast() error {
 			return err
 		}
 	}
-	return nil
+	return c.readEnds()
 }
 
 const (

@@ -2,7 +2,6 @@ package store
 
 import (
 	"bytes"
-	"crypto/sha256"
 	"encoding/binary"
 	"errors"
 	"fmt"
@@ -49,23 +48,21 @@ type rowKey struct {
 	number uint64 // an index or a seq
 }
 
-func (k rowKey) check(content []byte) []byte {
+func (k rowKey) check(content []byte) [checkSize]byte {
 	head := make([]byte, 0, 64)
 	head = append(head, byte(k.table))
 	head = binary.BigEndian.AppendUint64(head, uint64(k.chat))
 	head = binary.BigEndian.AppendUint64(head, k.number)
 	head = binary.BigEndian.AppendUint64(head, uint64(len(k.name)))
 	head = append(head, k.name...)
-	h := sha256.New()
-	h.Write(head)
-	h.Write(content)
-	return h.Sum(nil)[:checkSize]
+	sum := demes.Sum(head, content)
+	return [checkSize]byte(sum[:])
 }
 
-// seal returns what is stored for a content.
+// seal appends the checksum to a content, and returns what is stored.
 func seal(k rowKey, content []byte) []byte {
 	check := k.check(content)
-	return append(content[:len(content):len(content)], check...)
+	return append(content, check[:]...)
 }
 
 // row is one row of an answer, valid until the next one.
@@ -78,7 +75,7 @@ func (r row) unseal(column int, k rowKey) ([]byte, error) {
 		return nil, fmt.Errorf("table %d, chat %d, row %d: %w", k.table, k.chat, k.number, errDamaged)
 	}
 	end := len(raw) - checkSize
-	if !bytes.Equal(k.check(raw[:end]), raw[end:]) {
+	if k.check(raw[:end]) != [checkSize]byte(raw[end:]) {
 		return nil, fmt.Errorf("table %d, chat %d, row %d: %w", k.table, k.chat, k.number, errDamaged)
 	}
 	return bytes.Clone(raw[:end]), nil
@@ -165,7 +162,7 @@ func (r *reader) hash() (out demes.Hash) {
 }
 
 func eventContent(e *demes.Event) []byte {
-	c := make(content, 0, e.Size()+16)
+	c := make(content, 0, e.Size()+len(e.Signature)+16+checkSize)
 	c.bytes(e.Body)
 	c.bytes(e.Signature)
 	c.bytes(e.Payload)
@@ -216,7 +213,7 @@ func readEntry(index uint64, raw []byte) (e journal.Entry, hasEvent bool, err er
 }
 
 func raftContent(e *journal.RaftEntry) []byte {
-	c := make(content, 0, 24+len(e.Data))
+	c := make(content, 0, 24+len(e.Data)+checkSize)
 	c.uint(e.Term)
 	c.int(int64(e.Type))
 	c.bytes(e.Data)

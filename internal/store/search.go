@@ -107,19 +107,18 @@ func (c change) reindex(id demes.EventID, plain []byte, sentMs int64) error {
 		}
 		err = errors.Join(c.remove(sqlTermsDelete, number, old), c.remove(sqlFoundDelete, number))
 	}
-	if err != nil {
-		return err
+	if err == nil {
+		c.indexLater(id, plain, sentMs)
 	}
-	return c.indexLater(id, plain, sentMs)
+	return err
 }
 
-// indexLater has a content indexed when nobody uses the store, if it says anything.
-func (c change) indexLater(id demes.EventID, plain []byte, sentMs int64) error {
-	if wire.TextIn(plain) == "" && wire.NamesIn(plain) == "" {
-		return nil
+// indexLater has a content indexed when nobody uses the store, unless it is only a marker.
+func (c change) indexLater(id demes.EventID, plain []byte, sentMs int64) {
+	if len(plain) > 1 {
+		c.fresh++
+		c.execLate(sqlFreshInsert, c.chat, id.Device[:], id.Seq, sentMs)
 	}
-	c.fresh++
-	return c.exec(sqlFreshInsert, c.chat, id.Device[:], id.Seq, sentMs)
 }
 
 // planIndex has new texts indexed when nobody writes or reads, if there are many.

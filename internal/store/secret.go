@@ -61,17 +61,19 @@ func (c change) changeSpace(s *journal.SecretChange) error {
 		}
 	}
 	for _, name := range s.Delete {
-		if err := c.remove(sqlSecretDelete, c.chat, s.Space, name); err != nil {
-			return err
-		}
+		c.setSecret(secretKey(c.batch.Chat, s.Space, name), sqlSecretDelete, c.chat, s.Space, name)
 	}
 	for _, v := range s.Put {
-		sealed := c.box.Seal(nil, nil, v.Data, secretKey(c.batch.Chat, s.Space, v.Name))
-		if err := c.replace(sqlSecretUpdate, sqlSecretInsert, c.chat, s.Space, v.Name, sealed); err != nil {
-			return err
-		}
+		key := secretKey(c.batch.Chat, s.Space, v.Name)
+		c.setSecret(key, sqlSecretPut, c.chat, s.Space, v.Name, c.box.Seal(nil, nil, v.Data, key))
 	}
 	return nil
+}
+
+// setSecret replaces or deletes a record. If there was one, it has to be erased.
+func (c change) setSecret(key []byte, sql string, args ...any) {
+	c.setLate(lateRow{table: tableSecret, name: string(key)}, sql, args...)
+	c.stale = true
 }
 
 // secrets reads the records that hold keys. A space in which one is damaged is
@@ -103,6 +105,5 @@ const (
 	sqlSecrets      = `SELECT space, name, data FROM secret WHERE chat = ? ORDER BY space, name`
 	sqlSecretReset  = `DELETE FROM secret WHERE chat = ? AND space = ?`
 	sqlSecretDelete = `DELETE FROM secret WHERE chat = ? AND space = ? AND name = ?`
-	sqlSecretInsert = `INSERT OR IGNORE INTO secret (chat, space, name, data) VALUES (?1, ?2, ?3, ?4)`
-	sqlSecretUpdate = `UPDATE secret SET data = ?4 WHERE chat = ?1 AND space = ?2 AND name = ?3`
+	sqlSecretPut    = `INSERT OR REPLACE INTO secret (chat, space, name, data) VALUES (?, ?, ?, ?)`
 )

@@ -46,6 +46,7 @@ import (
 	"log/slog"
 	"os"
 	"runtime/debug"
+	"slices"
 	"sync"
 	"time"
 
@@ -280,7 +281,7 @@ func (c *conn) setProfileValue(name string, data []byte) error {
 	if len(data) == 0 {
 		return c.exec(sqlProfileDelete, name)
 	}
-	return c.exec(sqlProfilePut, name, seal(rowKey{table: tableProfile, name: []byte(name)}, data))
+	return c.exec(sqlProfilePut, name, seal(rowKey{table: tableProfile, name: []byte(name)}, slices.Clip(data)))
 }
 
 const (

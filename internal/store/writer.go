@@ -22,16 +22,22 @@ const redoValue = "redo"
 // writer is the connection that writes, with the redo log in front of it.
 //
 // Each change is made in the database first, in a transaction that stays open. So what
-// SQLite refuses never reaches the log. Only the table "held" may lag behind (late.go). Then
+// SQLite refuses never reaches the log. Only what it cannot refuse may wait (late.go). Then
 // the log makes the change durable. Later, one COMMIT moves all that waits into the
 // database. If the transaction is lost on the way, because a change was refused or the disk
 // was full, the next one begins with what the log has.
 type writer struct {
 	*conn
 	log   *redo.Log
-	made  notes                  // of the latest change
-	chats map[demes.ChatID]int64 // numbers of chats, as the open transaction has them
+	made  notes                       // of the latest change
+	chats map[demes.ChatID]*knownChat // as the open transaction has them
 	size  size
+}
+
+// knownChat is what the writer remembers of a chat.
+type knownChat struct {
+	number int64
+	ends   ends
 }
 
 // openLog opens the redo log, and moves into the database what the last run left there.
@@ -57,7 +63,7 @@ func (w *writer) begin() error {
 	if !w.db.GetAutocommit() {
 		return nil
 	}
-	clear(w.late) // of a transaction that was taken back
+	w.late.reset() // of a transaction that was taken back
 	err := w.run("BEGIN IMMEDIATE")
 	if err == nil {
 		err = w.log.Replay(w.redo)
@@ -70,6 +76,7 @@ func (w *writer) begin() error {
 
 // takeBack ends the transaction without a trace.
 func (w *writer) takeBack() {
+	w.late.reset()
 	if !w.db.GetAutocommit() {
 		_ = w.run("ROLLBACK") // SQLite has done so itself where this fails
 	}
@@ -129,9 +136,6 @@ func (w *writer) transfer() error {
 // log of this run is worth nothing, and so it takes no more.
 func (w *writer) complete(key []byte) error {
 	err := w.begin()
-	if err == nil {
-		err = w.fill()
-	}
 	if err == nil {
 		err = w.setProfileValue(redoValue, key)
 	}

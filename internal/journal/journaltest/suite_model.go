@@ -40,8 +40,11 @@ func testModel(s *storeTest) {
 		actions := []func(*rapid.T){m.commit, m.commit, m.commit, m.erase, m.restart}
 		for range rapid.IntRange(1, maxSteps).Draw(t, "steps") {
 			rapid.SampledFrom(actions).Draw(t, "action")(t)
-			m.compare(t)
+			if rapid.Bool().Draw(t, "read") { // a store may put work off until somebody reads
+				m.compare(t)
+			}
 		}
+		m.compare(t)
 	})
 }
 

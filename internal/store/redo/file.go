@@ -20,5 +20,5 @@ func OpenFile(path string) (File, error) {
 	if err != nil {
 		return nil, errors.Join(err, file.Close())
 	}
-	return diskFile{file}, nil
+	return newDiskFile(file), nil
 }

@@ -4,5 +4,5 @@ package redo
 
 import "os"
 
-// diskFile syncs through the disk's own cache, as os.File does everywhere.
-type diskFile struct{ *os.File }
+// newDiskFile returns the file as it is: os.File syncs through the disk's own cache everywhere.
+func newDiskFile(file *os.File) File { return file }
