@@ -1,6 +1,7 @@
 package mls
 
 import (
+	"crypto"
 	"crypto/hkdf"
 	"crypto/hmac"
 	"crypto/hpke"
@@ -39,13 +40,17 @@ func (s *suite) extract(salt, ikm []byte) (out []byte, err error) {
 
 // expandWithLabel is ExpandWithLabel of RFC 9420 §8.
 func (s *suite) expandWithLabel(secret []byte, name string, context []byte, length int) (out []byte, err error) {
-	info := make([]byte, 0, 2+1+len(label)+len(name)+4+len(context))
+	info := make([]byte, 0, maxShortInfo)
 	info = binary.BigEndian.AppendUint16(info, uint16(length))
 	info = appendLength(info, len(label)+len(name))
 	info = append(info, label...)
 	info = append(info, name...)
 	info = appendLength(info, len(context))
 	info = append(info, context...)
+	if s.hash == crypto.SHA256 && len(secret) == s.nh && length <= s.nh && len(info) <= maxShortInfo {
+		inSecret(func() { out = expandShort(secret, info, length) })
+		return out, nil
+	}
 	inSecret(func() { out, err = hkdf.Expand(s.newHash, secret, string(info), length) })
 	return out, err
 }
