@@ -15,21 +15,26 @@ import (
 // core until it is busy (docs/decisions/few-wake-ups.md).
 const (
 	coresEvery = time.Second // between two looks at the load
-	busyLoad   = 0.6         // share of a core from which on all cores are used
+	idleLoad   = 0.01        // share of a core below which it looks half as often, together with the heartbeats
+	busyLoad   = 0.6         // from which on all cores are used
 	quietLoad  = 0.3         // and below which one is enough again
 )
 
 // adjustCores chooses between one core and all of them. It ends with the context.
 func adjustCores(ctx context.Context) {
 	defer runtime.SetDefaultGOMAXPROCS()
-	for {
+	for every := coresEvery; ; {
 		since, used := time.Now(), processorTime()
 		select {
-		case <-time.After(pace.Until(coresEvery)):
+		case <-time.After(pace.Until(every)):
 		case <-ctx.Done():
 			return
 		}
-		setCores(float64(processorTime()-used) / float64(time.Since(since)))
+		load := float64(processorTime()-used) / float64(time.Since(since))
+		setCores(load)
+		if every = coresEvery; load < idleLoad {
+			every *= 2
+		}
 	}
 }
 

@@ -43,7 +43,7 @@ func TestKnockIsForgottenWhenItIsNotHeardAgain(t *testing.T) {
 	r := newRoom(t, 2)
 	joiner := ledgertest.NewAuthor(50)
 	r.ask(r.guests[1], joiner, r.wish(joiner, nil, ledgertest.Start+hour))
-	r.run(membership.KnockFor + 1_000)
+	r.run(membership.KnockFor + 2*wire.CalmBeat) // a quiet chat learns the time from its heartbeats
 	for _, g := range r.guests {
 		if knocks := g.chat.View().Knocks; len(knocks) != 0 {
 			t.Errorf("%s still sees %+v at the door", g.Name, knocks)

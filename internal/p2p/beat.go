@@ -9,6 +9,7 @@ import (
 	"google.golang.org/protobuf/encoding/protowire"
 	"google.golang.org/protobuf/proto"
 
+	"github.com/demes-chat/demes/internal/pace"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
@@ -169,7 +170,7 @@ func (b *beats) rest() time.Duration {
 	if b.follows() && b.heard > 0 {
 		return every + every/followSlack
 	}
-	return every - time.Since(b.link.pair.t.began)%every
+	return pace.Next(every)
 }
 
 func (b *beats) follows() bool { return !b.link.pair.first }

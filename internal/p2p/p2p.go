@@ -95,7 +95,6 @@ type Transport struct {
 	key        ed25519.PrivateKey
 	port       int
 	session    uint64
-	began      time.Time
 	serial     atomic.Uint64
 	host       host.Host
 	swarm      *swarm.Swarm
@@ -148,7 +147,6 @@ func Open(cfg Config) (*Transport, error) {
 	t := &Transport{
 		log: cfg.Log, handler: cfg.Handler, key: cfg.Key, port: port,
 		session: binary.BigEndian.Uint64(random[:]) | 1,
-		began:   time.Now(),
 		gate:    newGate(),
 		faults:  newFaults(),
 		pairs:   make(map[demes.DeviceID]*pair),

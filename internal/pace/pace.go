@@ -7,9 +7,18 @@ import (
 	"time"
 )
 
+// began is where all periods begin. It differs between devices, so that the members of a large chat do
+// not all send at once.
+var began = time.Now()
+
+// Next returns how long it is until the next period of this length begins.
+func Next(every time.Duration) time.Duration {
+	return every - (time.Since(began)%every+every)%every // the clock of a test may be before began
+}
+
 // Until returns how long a loop with this period has to wait for its next turn.
 func Until(every time.Duration) time.Duration {
-	left := every - time.Duration(time.Now().UnixNano())%every
+	left := Next(every)
 	if left < every/8 {
 		left += every // it woke up a little too early, and has just run
 	}

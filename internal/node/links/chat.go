@@ -1,16 +1,13 @@
 package links
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/centrality"
 	"github.com/demes-chat/demes/internal/wire"
 )
-
-// maxBeats bounds the beats that wait for a chat: at the fastest pace, those of
-// a council in more than a second. Beyond it the oldest are dropped.
-const maxBeats = 64
 
 // Chat is one chat's side of the table: here it says what it wants of the
 // connections, and asks what is new.
@@ -28,7 +25,7 @@ type Chat struct {
 	near     []demes.DeviceID           // whom to reach soon; nil: all contacts
 	aloneAt  int64                      // Mono ms since when nobody of the council is connected; 0: somebody is
 	changes  map[demes.DeviceID]*change // what the chat has not been told yet
-	beats    []Beat
+	beats    uint64                     // number of the last beat that it has looked at
 }
 
 // Contacts are the devices that a chat wants to be connected to.
@@ -88,7 +85,7 @@ func (t *Table) Chat(id demes.ChatID, wake func()) *Chat {
 func (c *Chat) Close() {
 	t := c.table
 	t.mu.Lock()
-	t.setCouncil(c, nil)
+	c.council = nil
 	t.chats = slices.DeleteFunc(t.chats, func(other *Chat) bool { return other == c })
 	t.mu.Unlock()
 	t.wakeDialer()
@@ -125,8 +122,7 @@ func (c *Chat) SetHosting(hosting *wire.Hosting, council, near []demes.DeviceID)
 	t.mu.Lock()
 	changed := claimOf(hosting) != claimOf(c.hosting) || !slices.Equal(council, c.council) || !slices.Equal(near, c.near)
 	if changed {
-		c.hosting, c.near = hosting, near
-		t.setCouncil(c, council)
+		c.hosting, c.council, c.near = hosting, council, near
 	}
 	t.mu.Unlock()
 	if changed {
@@ -136,23 +132,6 @@ func (c *Chat) SetHosting(hosting *wire.Hosting, council, near []demes.DeviceID)
 
 // isNear needs table.mu.
 func (c *Chat) isNear(d demes.DeviceID) bool { return c.near == nil || slices.Contains(c.near, d) }
-
-// setCouncil needs t.mu.
-func (t *Table) setCouncil(c *Chat, council []demes.DeviceID) {
-	for _, d := range c.council {
-		if rest := slices.DeleteFunc(t.council[d], func(other *Chat) bool { return other == c }); len(rest) > 0 {
-			t.council[d] = rest
-		} else {
-			delete(t.council, d)
-		}
-	}
-	c.council = council
-	for _, d := range council {
-		if d != t.self {
-			t.council[d] = append(t.council[d], c)
-		}
-	}
-}
 
 // Connected returns the contacts that are connected now.
 func (c *Chat) Connected() map[demes.DeviceID]bool {
@@ -214,26 +193,6 @@ func (c *Chat) note(d demes.DeviceID, what func(*change)) {
 	c.wake()
 }
 
-// addBeat keeps a beat until the chat asks for news, and does not wake it: a beat only
-// says that nothing has to be done. Whoever would suspect its sender does so at a
-// deadline, and counts the beats that came until then first. So an idle chat works
-// once in three beats or more, however many members it has. It needs table.mu.
-func (c *Chat) addBeat(l *link, from demes.DeviceID, at int64) {
-	if _, contact := c.contacts.Addresses[from]; !contact || c.changes[from] != nil && c.changes[from].connected {
-		return // the chat is told of the connection first
-	}
-	interval := c.interval(l, from)
-	for _, b := range c.beats {
-		if b.From == from && at < b.At+int64(interval-l.interval/2) {
-			return // another chat wants it
-		}
-	}
-	if len(c.beats) >= maxBeats {
-		c.beats = c.beats[1:]
-	}
-	c.beats = append(c.beats, Beat{From: from, IntervalMs: interval, At: at, Hosting: l.hosts[c.id]})
-}
-
 // interval returns the time between the beats of a device, as this chat wants them: 0 until
 // the first has come. Another chat may want more beats. If this one expected them as well, it
 // would notice their absence sooner, and so have to look more often. It needs table.mu.
@@ -256,12 +215,41 @@ func (c *Chat) pace(d demes.DeviceID) uint32 {
 	return wire.RareBeat
 }
 
-// Beats returns the beats of council members that arrived since the last call.
-func (c *Chat) Beats() []Beat {
-	c.table.mu.Lock()
-	defer c.table.mu.Unlock()
-	beats := c.beats
-	c.beats = nil
+// Beats returns the beats of council members that arrived since the last call, oldest first. A beat
+// wakes no chat: it only says that nothing has to be done. Whoever would suspect its sender does so at
+// a deadline, and counts the beats that came until then first.
+func (c *Chat) Beats() (beats []Beat) {
+	t := c.table
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	if c.beats == t.beats {
+		return nil
+	}
+	for _, d := range c.council {
+		_, contact := c.contacts.Addresses[d]
+		untold := c.changes[d] != nil && c.changes[d].connected // the chat is told of the connection first
+		if l := t.up[d]; l != nil && contact && !untold {
+			beats = c.appendBeats(beats, d, l.beats)
+		}
+	}
+	c.beats = t.beats
+	slices.SortStableFunc(beats, func(a, b Beat) int { return cmp.Compare(a.At, b.At) })
+	return beats
+}
+
+// appendBeats appends the new beats of a device, except for those that only another chat wanted. It
+// needs table.mu.
+func (c *Chat) appendBeats(beats []Beat, from demes.DeviceID, all []arrival) []Beat {
+	first := len(all)
+	for first > 0 && all[first-1].number > c.beats {
+		first--
+	}
+	for i, a := range all[first:] {
+		interval := max(a.interval, c.pace(from))
+		if i == 0 || a.at >= beats[len(beats)-1].At+int64(interval-a.interval/2) {
+			beats = append(beats, Beat{From: from, IntervalMs: interval, At: a.at, Hosting: a.hosts[c.id]})
+		}
+	}
 	return beats
 }
 

@@ -33,7 +33,7 @@ type Table struct {
 	mu      sync.Mutex
 	up      map[demes.DeviceID]*link
 	chats   []*Chat                     // oldest first
-	council map[demes.DeviceID][]*Chat  // the chats that need every beat of a device
+	beats   uint64                      // how many have arrived, on all links
 	reached map[demes.DeviceID][]string // where devices were reached since the dialer last looked
 	wanted  map[demes.DeviceID]int64    // Mono ms until which a device has to be reached soon, whatever the chats say
 }
@@ -44,8 +44,21 @@ type link struct {
 	interval   uint32                         // between its beats, in ms; 0 until the first one arrives
 	list       []*wire.Hosting                // whom it follows as host, as its last beat said
 	hosts      map[demes.ChatID]*wire.Hosting // the same by chat; nobody changes them
+	beats      []arrival                      // the last maxBeats, oldest first
 	meter      centrality.Meter
 	surveyPace uint32 // ms between beats while the meter makes a survey
+}
+
+// maxBeats bounds the beats that a link keeps for chats: at the fastest pace, more than those of the
+// five seconds that a chat sleeps at most.
+const maxBeats = 64
+
+// arrival is a beat that came over a link.
+type arrival struct {
+	number   uint64 // among those of all links
+	at       int64  // Mono ms
+	interval uint32
+	hosts    map[demes.ChatID]*wire.Hosting
 }
 
 // claim is what the beats of a device say about one chat: whom it follows as host.
@@ -63,7 +76,7 @@ func claimOf(h *wire.Hosting) claim {
 func NewTable(self demes.DeviceID, now func() demes.Now) *Table {
 	return &Table{
 		self: self, now: now, wake: make(chan struct{}, 1),
-		up: map[demes.DeviceID]*link{}, council: map[demes.DeviceID][]*Chat{}, reached: map[demes.DeviceID][]string{}, wanted: map[demes.DeviceID]int64{},
+		up: map[demes.DeviceID]*link{}, reached: map[demes.DeviceID][]string{}, wanted: map[demes.DeviceID]int64{},
 	}
 }
 
@@ -167,9 +180,11 @@ func (t *Table) Beat(from demes.DeviceID, intervalMs uint32, hosting []*wire.Hos
 	if first {
 		t.tell(from, (*change).hear)
 	}
-	for _, c := range t.council[from] {
-		c.addBeat(l, from, now)
+	if len(l.beats) == maxBeats {
+		l.beats = l.beats[1:]
 	}
+	t.beats++
+	l.beats = append(l.beats, arrival{number: t.beats, at: now, interval: intervalMs, hosts: l.hosts})
 }
 
 // setHosting stores whom a device follows as host, and tells the chats for which

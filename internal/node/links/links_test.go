@@ -206,7 +206,7 @@ func TestAQuietChatKeepsItsPace(t *testing.T) {
 		table.Beat(bo, wire.IdleBeat, nil)
 		now.Mono += wire.IdleBeat
 	}
-	for c, want := range map[*Chat]struct{ beats, interval int }{quiet: {3, wire.CalmBeat}, busy: {21, wire.IdleBeat}} {
+	for c, want := range map[*Chat]struct{ beats, interval int }{quiet: {3, wire.CalmBeat}, busy: {2*wire.CalmBeat/wire.IdleBeat + 1, wire.IdleBeat}} {
 		if got := c.Beats(); len(got) != want.beats || got[0].IntervalMs != uint32(want.interval) {
 			t.Errorf("got %d beats, the first %+v; want %d every %d ms", len(got), got[0], want.beats, want.interval)
 		}
