@@ -62,10 +62,16 @@ var textEncoding = base32.NewEncoding("abcdefghijklmnopqrstuvwxyz234567").WithPa
 // ErrMalformedID says that a text is not the form of an identifier.
 var ErrMalformedID = errors.New("malformed identifier")
 
-func (d DeviceID) String() string  { return textEncoding.EncodeToString(d[:]) }
-func (a AccountID) String() string { return textEncoding.EncodeToString(a[:]) }
-func (c ChatID) String() string    { return textEncoding.EncodeToString(c[:]) }
+func (d DeviceID) String() string  { return idText(d) }
+func (a AccountID) String() string { return idText(a) }
+func (c ChatID) String() string    { return idText(c) }
 func (h Hash) String() string      { return hex.EncodeToString(h[:]) }
+
+func idText(id [32]byte) string {
+	var text [52]byte
+	textEncoding.Encode(text[:], id[:])
+	return string(text[:])
+}
 
 // String gives the form used by the local API: device/seq.
 func (id EventID) String() string { return id.Device.String() + "/" + strconv.FormatUint(id.Seq, 10) }
@@ -169,7 +175,7 @@ func Sum(parts ...[]byte) Hash {
 	for _, p := range parts {
 		h.Write(p)
 	}
-	return Hash(h.Sum(nil))
+	return Hash(h.Sum(make([]byte, 0, sha256.Size)))
 }
 
 // MarshalText implements encoding.TextMarshaler.

@@ -47,6 +47,7 @@ const (
 	MaxCommitPayload  = 1 << 20  // a commit's payload: join requests and MLS bytes
 	MaxOtherPayload   = 8 << 10  // the payload of every other kind
 	MaxEventBody      = 24 << 10 // the signed part: grows with the devices named in After
+	MaxEventSignature = 160      // 64, and three hashes if eight events share it: more would cost more bytes than they save time
 	MaxName           = 64       // a display name, in characters
 	MaxTitle          = 100      // a chat's title, in characters
 	MaxFileName       = 200      // a file's name, in characters
@@ -93,5 +94,6 @@ func (e *Event) Before(other *Event) bool {
 	return e.ID.Compare(other.ID) < 0
 }
 
-// Size is what the event costs in memory and on the wire, in bytes.
-func (e *Event) Size() int { return len(e.Body) + len(e.Signature) + len(e.Payload) }
+// Size is what the event costs in memory and on the wire, in bytes. The signature is left out,
+// because an author counts its event before it signs it.
+func (e *Event) Size() int { return len(e.Body) + len(e.Payload) }

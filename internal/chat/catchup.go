@@ -125,7 +125,7 @@ func (u *catchUp) applyFrom(from demes.DeviceID, m *wire.Settled) error {
 	if skip >= uint64(len(m.GetEntries())) {
 		return nil
 	}
-	if u.audit.UnconfirmedFrom == 0 && known && (host != from || u.CountFollowers(host) < 2) {
+	if u.audit.UnconfirmedFrom == 0 && known && (host != from || !u.HasFollowers(host, 2)) {
 		u.audit.UnconfirmedFrom = u.State.Head.Index + 1
 	}
 	return u.applyAll(from, m.GetEntries()[skip:], false)

@@ -16,34 +16,48 @@ func (c *Chat) seal() {
 	if me := c.State.Members[c.Self]; me == nil || me.Leaving {
 		return // nobody accepts it any more
 	}
-	for len(c.Outbox.Unsigned) > 0 {
-		if c.Outbox.WindowFull() && !c.Membership.WantsCommit() { // a commit can only come after all that was written before
-			return
-		}
-		item := c.Outbox.Unsigned[0]
-		seq, _ := c.Pending.End(c.State, c.Self)
-		draft := c.Outbox.Draft(item)
-		if item.Seq != seq+1 || !c.Pending.HasRoom(c.State, c.Self, draft.Lamport, len(item.Payload)+wire.MaxSealing) {
-			return // the tail is full: it waits
-		}
-		payload := func(demes.Hash) ([]byte, error) { return item.Payload, nil }
-		if item.Kind.HasContent() {
-			if c.Keys.Group == nil || c.Outbox.WaitsForRemoval() {
-				return
-			}
-			payload = func(context demes.Hash) ([]byte, error) { return c.Keys.SealContent(item.Payload, context) }
-		}
-		e, err := wire.SealWith(c.Config.Key, draft, payload)
-		if err != nil || c.Pending.Accept(c.State, e) != ledger.Accepted {
-			return
-		}
-		c.Outbox.Unsigned = c.Outbox.Unsigned[1:]
-		if item.Seq <= c.Outbox.Kept {
-			c.Batch().OutboxDone = append(c.Batch().OutboxDone, item.Seq)
-		}
-		if item.Kind.HasContent() {
-			c.Contents.Save(e, item.Payload)
-		}
+	var burst []*demes.Event
+	for e := c.buildNext(); e != nil; e = c.buildNext() {
+		burst = append(burst, e)
+	}
+	wire.SignEvents(c.Config.Key, burst...)
+	for _, e := range burst {
 		c.accepted(e, c.Self)
 	}
+}
+
+// buildNext makes the first item of the outbox a pending event, without a signature yet. It returns
+// nil if there is none, or it has to wait.
+func (c *Chat) buildNext() *demes.Event {
+	if len(c.Outbox.Unsigned) == 0 {
+		return nil
+	}
+	if c.Outbox.WindowFull() && !c.Membership.WantsCommit() { // a commit can only come after all that was written before
+		return nil
+	}
+	item := c.Outbox.Unsigned[0]
+	seq, _ := c.Pending.End(c.State, c.Self)
+	draft := c.Outbox.Draft(item)
+	if item.Seq != seq+1 || !c.Pending.HasRoom(c.State, c.Self, draft.Lamport, len(item.Payload)+wire.MaxSealing) {
+		return nil // the tail is full
+	}
+	payload := func(demes.Hash) ([]byte, error) { return item.Payload, nil }
+	if item.Kind.HasContent() {
+		if c.Keys.Group == nil || c.Outbox.WaitsForRemoval() {
+			return nil
+		}
+		payload = func(context demes.Hash) ([]byte, error) { return c.Keys.SealContent(item.Payload, context) }
+	}
+	e, err := wire.Build(draft, payload)
+	if err != nil || c.Pending.Accept(c.State, e) != ledger.Accepted {
+		return nil
+	}
+	c.Outbox.Unsigned = c.Outbox.Unsigned[1:]
+	if item.Seq <= c.Outbox.Kept {
+		c.Batch().OutboxDone = append(c.Batch().OutboxDone, item.Seq)
+	}
+	if item.Kind.HasContent() {
+		c.Contents.Save(e, item.Payload)
+	}
+	return e
 }

@@ -66,3 +66,18 @@ func TestExpectedEventsAreCheckedOnce(t *testing.T) {
 		t.Errorf("%d events are pending, want 9", n)
 	}
 }
+
+func TestWhatIsWrittenInOneTurnSharesASignature(t *testing.T) {
+	r := newRoom(t, 3)
+	author, reader := r.guests[1], r.guests[2]
+	before, position := reader.chat.Verified, reader.chat.State.Position
+	for range 8 {
+		if _, err := author.chat.Outbox.SendText(r.clock(), "hello", nil, ""); err != nil {
+			t.Fatal(err)
+		}
+	}
+	r.pump()
+	if settled, checked := reader.chat.State.Position-position, reader.chat.Verified-before; settled != 8 || checked != 9 {
+		t.Errorf("%d messages have settled after %d checks, want 8 after one for all events and one for each MLS message", settled, checked)
+	}
+}

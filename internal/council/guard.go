@@ -319,10 +319,16 @@ func (g *Group) afterStep(m *pb.Message) {
 	}
 }
 
+// snapshotField is the number of the snapshot in a message of the library.
+const snapshotField = 9
+
 // SnapshotData returns the data of the snapshot that a message carries: what the sender
 // passed to SetCheckpoint. ok is false if there is none. The chat fetches and verifies
 // the settled log up to there before it passes the message to Step.
 func SnapshotData(m *wire.Raft) (data []byte, ok bool) {
+	if !wire.HasField(m.GetMessage(), snapshotField) {
+		return nil, false
+	}
 	message := &pb.Message{}
 	if len(m.GetMessage()) > wire.MaxFrame || proto.Unmarshal(m.GetMessage(), message) != nil || message.GetType() != pb.MsgSnap {
 		return nil, false

@@ -208,8 +208,13 @@ func (g *Group) envelope(m *pb.Message) *wire.Raft {
 	return out
 }
 
-// compact drops old entries from memory, and tells the driver to do the same on disk.
+// compact tells the driver to drop old entries from the disk, and drops still older ones from memory.
 func (g *Group) compact(r *Ready) {
+	if g.log.applied >= g.log.dropped+2*keepOnDisk {
+		g.log.dropped = g.log.applied - keepOnDisk
+		r.CompactTo = g.log.dropped
+		r.CompactTerm, _ = g.log.Term(r.CompactTo) // memory has all that the disk has
+	}
 	if !g.log.overfull() {
 		return
 	}
@@ -223,7 +228,6 @@ func (g *Group) compact(r *Ready) {
 	}
 	if to := g.log.surplus(needed); to != 0 {
 		g.log.compactTo(to)
-		r.CompactTo, r.CompactTerm = to, g.log.before.Term
 	}
 }
 

@@ -24,6 +24,9 @@ const (
 	// compactStep is the least number of entries that are dropped at once, so that
 	// compaction is rare.
 	compactStep = 512
+	// keepOnDisk is how many applied entries stay on the disk at least; at twice as many, half of
+	// them go. The settled log has them too, so they only save a snapshot after a restart.
+	keepOnDisk = 64
 	// MaxCheckpoint bounds the data of SetCheckpoint, in bytes: a head fits.
 	MaxCheckpoint = 4 << 10
 )
@@ -62,6 +65,7 @@ type storage struct {
 	appliedTerm uint64
 	checkpoint  checkpoint
 	bytes       int    // size of the entries' data
+	dropped     uint64 // index up to which the disk has no entries; never below before.Index
 	checkedAt   uint64 // value of applied when surplus last ran
 }
 
@@ -80,7 +84,7 @@ func newStorage(saved *Saved, voters []uint64) (*storage, error) {
 		s := &storage{
 			hard:   &pb.HardState{Term: new(uint64(1)), Vote: new(uint64(0)), Commit: new(uint64(1))},
 			conf:   &pb.ConfState{Voters: voters, AutoLeave: new(false)},
-			before: beginning, applied: 1, appliedTerm: 1,
+			before: beginning, dropped: 1, applied: 1, appliedTerm: 1,
 		}
 		s.checkpoint = checkpoint{index: 1, term: 1, conf: s.conf}
 		return s, nil
@@ -89,6 +93,7 @@ func newStorage(saved *Saved, voters []uint64) (*storage, error) {
 	if s.before.Index == 0 {
 		s.before = beginning
 	}
+	s.dropped = s.before.Index
 	if err := proto.Unmarshal(saved.Hard, s.hard); err != nil {
 		return nil, fmt.Errorf("read saved term and vote: %w", err)
 	}
@@ -142,7 +147,10 @@ func (s *storage) append(entries []*pb.Entry) {
 			}
 		}
 	}
-	s.entries = append(s.entries[:keep:keep], entries...)
+	if keep < uint64(len(s.entries)) {
+		s.entries = s.entries[:keep:keep] // messages may still refer to those that are replaced
+	}
+	s.entries = append(s.entries, entries...)
 	for _, e := range entries {
 		s.note(e)
 	}
@@ -161,7 +169,7 @@ func (s *storage) restore(snap *pb.Snapshot) {
 	meta := snap.GetMetadata()
 	s.conf = meta.GetConfState()
 	s.before = Entry{Index: meta.GetIndex(), Term: meta.GetTerm()}
-	s.entries, s.bytes, s.confIndex = nil, 0, 0
+	s.entries, s.bytes, s.confIndex, s.dropped = nil, 0, 0, meta.GetIndex()
 	s.applied, s.appliedTerm = meta.GetIndex(), meta.GetTerm()
 	s.checkpoint = checkpoint{index: meta.GetIndex(), term: meta.GetTerm(), conf: s.conf, data: snap.GetData()}
 }
@@ -193,7 +201,7 @@ func (s *storage) surplus(needed uint64) uint64 {
 		}
 		index--
 	}
-	if index = min(index, s.checkpoint.index); index < s.before.Index+compactStep {
+	if index = min(index, s.checkpoint.index, s.dropped); index < s.before.Index+compactStep {
 		return 0
 	}
 	return index

@@ -30,8 +30,8 @@ func TestSlowAndNewVotersContinueFromASnapshot(t *testing.T) {
 	if kept := len(host.group.log.entries); kept > KeepEntries+compactStep*2 {
 		t.Errorf("%d entries are kept in memory, at most %d", kept, KeepEntries)
 	}
-	if on := len(host.disk.saved.Entries); on != len(host.group.log.entries) {
-		t.Errorf("%d entries on the disk, %d in memory", on, len(host.group.log.entries))
+	if on := len(host.disk.saved.Entries); on < keepOnDisk || on >= 2*keepOnDisk {
+		t.Errorf("%d entries on the disk, want %d or up to twice as many", on, keepOnDisk)
 	}
 	w.node(3).restart()
 	w.wants(1, 2, 3, 4) // 4 begins with an empty log

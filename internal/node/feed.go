@@ -55,12 +55,12 @@ func newFeed(n *services, id demes.ChatID) *feed {
 // publish turns what a chat says into live events.
 func (f *feed) publish(c *chat.Chat, out *session.Output) {
 	f.showNew(c, out)
-	settled := map[demes.EventID]journal.Entry{}
+	settled := map[demes.EventID]*journal.Entry{}
 	said := map[demes.EventID]bool{}
 	if out.Batch != nil {
-		for _, entry := range out.Batch.Settled {
+		for i, entry := range out.Batch.Settled {
 			if entry.Event != nil && entry.Event.Kind == demes.KindMessage {
-				settled[entry.Event.ID] = entry
+				settled[entry.Event.ID] = &out.Batch.Settled[i]
 			}
 		}
 		for _, content := range out.Batch.Contents { // an edit shows before it is settled
@@ -129,8 +129,8 @@ func (f *feed) showNew(c *chat.Chat, out *session.Output) {
 
 // showMessage publishes one message that is new or has changed. One that has just got
 // its position is left to showSettled.
-func (f *feed) showMessage(c *chat.Chat, id demes.EventID, settled map[demes.EventID]journal.Entry) {
-	if settled[id].Position != 0 {
+func (f *feed) showMessage(c *chat.Chat, id demes.EventID, settled map[demes.EventID]*journal.Entry) {
+	if entry := settled[id]; entry != nil && entry.Position != 0 {
 		return
 	}
 	view, known, err := f.messages.find(c, id)
@@ -149,15 +149,15 @@ func (f *feed) showViews(c *chat.Chat, views ...demes.MessageView) {
 
 // showSettled publishes messages that got their positions, and settled ones that could
 // be decrypted only now.
-func (f *feed) showSettled(c *chat.Chat, ids []demes.EventID, settled map[demes.EventID]journal.Entry) {
+func (f *feed) showSettled(c *chat.Chat, ids []demes.EventID, settled map[demes.EventID]*journal.Entry) {
 	for len(ids) > 0 {
 		n := min(len(ids), maxShown)
 		views := make([]demes.MessageView, 0, n)
 		for _, id := range ids[:n] {
 			if entry, here := settled[id]; here {
 				f.stats.messages.Add(1)
-				f.desk.settled(c, entry)
-				views = append(views, f.messages.view(c, entry))
+				f.desk.settled(c, *entry)
+				views = append(views, f.messages.view(c, *entry))
 			} else if view, known, err := f.messages.find(c, id); known && err == nil {
 				views = append(views, view)
 			}

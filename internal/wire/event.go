@@ -1,6 +1,7 @@
 package wire
 
 import (
+	"bytes"
 	"crypto/ed25519"
 	"fmt"
 	"unicode"
@@ -39,6 +40,15 @@ func Seal(key ed25519.PrivateKey, d Draft) *demes.Event {
 // SealWith signs a draft whose payload depends on the draft's context, because an
 // encrypted payload names the event that it belongs to (docs/protocol.md#payloads).
 func SealWith(key ed25519.PrivateKey, d Draft, payload func(context demes.Hash) ([]byte, error)) (*demes.Event, error) {
+	e, err := Build(d, payload)
+	if err == nil {
+		SignEvents(key, e)
+	}
+	return e, err
+}
+
+// Build is SealWith without the signature. Pass the event to SignEvents before it is stored or sent.
+func Build(d Draft, payload func(context demes.Hash) ([]byte, error)) (*demes.Event, error) {
 	body := &EventBody{
 		Device: d.ID.Device[:], Seq: d.ID.Seq, Prev: d.Prev[:], Seen: PutHead(d.Seen), Lamport: d.Lamport,
 		SentAtMs: d.SentAt, Kind: uint32(d.Kind),
@@ -62,7 +72,6 @@ func SealWith(key ed25519.PrivateKey, d Draft, payload func(context demes.Hash) 
 	e := &demes.Event{
 		ID: d.ID, Chat: d.Chat, Kind: d.Kind, Prev: d.Prev, After: d.After, Seen: d.Seen, Lamport: d.Lamport,
 		SentAt: d.SentAt, Hash: demes.Sum(raw), Content: d.Content, Body: raw, Payload: d.Payload,
-		Signature: Sign(key, LabelEvent, raw),
 	}
 	if d.Chat.IsZero() {
 		e.Chat = demes.ChatID(e.Hash)
@@ -147,35 +156,44 @@ func OpenBody(body, signature []byte) (*demes.Event, error) {
 	if err != nil {
 		return nil, err
 	}
-	if !Verify(event.ID.Device[:], LabelEvent, body, signature) {
-		return nil, fmt.Errorf("event %s: %w", event.ID, ErrSignature)
-	}
 	event.Body, event.Signature, event.Hash = body, signature, demes.Sum(body)
+	if err := CheckSignature(event); err != nil {
+		return nil, err
+	}
 	return event, nil
 }
 
 // CheckSignature checks the signature of an event that ReadEvent has read.
 func CheckSignature(e *demes.Event) error {
-	if !Verify(e.ID.Device[:], LabelEvent, e.Body, e.Signature) {
+	if !signedEvent(e).Valid() {
 		return fmt.Errorf("event %s: %w", e.ID, ErrSignature)
 	}
 	return nil
 }
 
 // CheckSignatures does the same for many events, at a fraction of the cost. Its results are in
-// the order of the events. parallel may be nil (see signature.Check).
-func CheckSignatures(events []*demes.Event, parallel func(n int, f func(int))) []error {
-	all := make([]signature.Signed, len(events))
+// the order of the events. checked is how many signatures that took. parallel may be nil (see
+// signature.Check).
+func CheckSignatures(events []*demes.Event, parallel func(n int, f func(int))) (errs []error, checked int) {
+	var all []signature.Signed
+	places := make([]int, len(events)) // in all
+	last := map[demes.DeviceID]int{}   // the same for each author's last event
 	for i, e := range events {
-		all[i] = signed(e.ID.Device[:], LabelEvent, e.Body, e.Signature)
+		s := signedEvent(e)
+		at, seen := last[e.ID.Device]
+		if !seen || !bytes.Equal(s.Signature, all[at].Signature) || !bytes.Equal(s.Message, all[at].Message) {
+			at, all = len(all), append(all, s)
+		}
+		places[i], last[e.ID.Device] = at, at
 	}
-	errs := make([]error, len(events))
-	for i, valid := range signature.Check(all, parallel) {
-		if !valid {
+	valid := signature.Check(all, parallel)
+	errs = make([]error, len(events))
+	for i, at := range places {
+		if !valid[at] {
 			errs[i] = fmt.Errorf("event %s: %w", events[i].ID, ErrSignature)
 		}
 	}
-	return errs
+	return errs, len(all)
 }
 
 // ReadEvent reads an event without checking its signature. Use it for events that this

@@ -14,6 +14,7 @@ import (
 	"errors"
 	"fmt"
 
+	"google.golang.org/protobuf/encoding/protowire"
 	"google.golang.org/protobuf/proto"
 
 	"github.com/demes-chat/demes"
@@ -26,6 +27,7 @@ type Label string
 // The labels of all signed objects.
 const (
 	LabelEvent      Label = "DeMes 1 event\x00"
+	LabelBurst      Label = "DeMes 1 burst\x00"
 	LabelRecord     Label = "DeMes 1 record\x00"
 	LabelCert       Label = "DeMes 1 device\x00"
 	LabelJoinDevice Label = "DeMes 1 join device\x00"
@@ -71,6 +73,17 @@ func Marshal(m proto.Message) []byte {
 		panic(fmt.Sprintf("wire: own message does not encode: %v", err)) // only invalid UTF-8 of ours could
 	}
 	return out
+}
+
+// HasField reports whether an encoded message has a field, without decoding it.
+func HasField(data []byte, field protowire.Number) bool {
+	for {
+		number, _, n := protowire.ConsumeField(data)
+		if n < 0 || number == field {
+			return n >= 0
+		}
+		data = data[n:]
+	}
 }
 
 // Unmarshal decodes a message from a peer or from disk. It ignores unknown fields.

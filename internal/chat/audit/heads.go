@@ -208,7 +208,7 @@ func (a *Audit) CompareHost(host demes.DeviceID, head demes.Head) {
 	switch mine, here := a.HashAt(head.Index); {
 	case here && mine == head.Hash:
 		a.BackTo = 0
-	case here && a.CountFollowers(host) >= 2:
+	case here && a.HasFollowers(host, 2):
 		a.Misinformed = true
 	}
 }

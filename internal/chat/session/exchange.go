@@ -148,8 +148,8 @@ func (s *Session) openAll(raws []*wire.Event, skipOld bool) []Opened {
 			fresh = append(fresh, o.Event)
 		}
 	}
-	s.Verified += len(fresh)
-	errs := wire.CheckSignatures(fresh, s.Config.Parallel)
+	errs, checked := wire.CheckSignatures(fresh, s.Config.Parallel)
+	s.Verified += checked
 	for i := range out {
 		if !out[i].fresh {
 			continue

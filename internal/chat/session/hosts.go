@@ -119,19 +119,21 @@ func (s *Session) IsConfirmedHost(host demes.DeviceID) bool {
 	if waited && (pro > 0 || pro+against == 0 && (left > 0 || !s.HasVote())) {
 		enough = 1
 	}
-	return s.CountFollowers(host) >= enough && against <= len(s.State.Council)/2
+	return s.HasFollowers(host, enough) && against <= len(s.State.Council)/2
 }
 
-// CountFollowers returns how many people in this line say that a device is host. The host's
-// own person is one of them.
-func (s *Session) CountFollowers(host demes.DeviceID) int {
+// HasFollowers reports whether at least n people in this line say that a device is host. The
+// host's own person is one of them.
+func (s *Session) HasFollowers(host demes.DeviceID, n int) bool {
 	people := map[demes.AccountID]bool{}
 	for d, p := range s.Peers {
 		if p.Hosting != nil && s.SameLine(d) && s.State.Members[d] != nil && s.follows(d, host) {
-			people[s.State.AccountOf(d)] = true
+			if people[s.State.AccountOf(d)] = true; len(people) >= n {
+				return true
+			}
 		}
 	}
-	return len(people)
+	return false
 }
 
 // follows reports whether a connected device says that host is its host.
