@@ -160,6 +160,7 @@ func (u *catchUp) applyAll(from demes.DeviceID, entries []*wire.SettledEntry, pr
 			return fmt.Errorf("entry %d from %s is a commit that cannot be processed: %w", u.State.Head.Index+1, from.Short(), wire.ErrInvalid)
 		}
 		if out := u.apply(s); out != ledger.Consumed {
+			u.audit.Misfit(from, s.Line)
 			return fmt.Errorf("entry %d from %s is not the next: %w", u.State.Head.Index+1, from.Short(), wire.ErrInvalid)
 		}
 	}

@@ -79,6 +79,11 @@ func (g *Group) majority(yes func(id uint64) bool) bool {
 	return true
 }
 
+// IsMajority is majority by device.
+func (g *Group) IsMajority(yes func(demes.DeviceID) bool) bool {
+	return g.majority(func(id uint64) bool { return yes(g.device(id)) })
+}
+
 // Suspected reports whether this device suspects that there is no host.
 func (g *Group) Suspected() bool { return g.election.suspecting }
 

@@ -39,3 +39,35 @@ func TestALateVoterTakesTheCouncilAsItIs(t *testing.T) {
 	_ = host.Say("we are three of five")
 	settle(t, w, 60_000)
 }
+
+// TestAnOldVoterAndANewOneAreLeft: a voter is cut off while another one is replaced. When it is back,
+// all voters that it knows are lost. With the new one it is a majority, but it cannot know that.
+func TestAnOldVoterAndANewOneAreLeft(t *testing.T) {
+	w := live(t, 3, 4, lan)
+	w.Run(120_000)
+	host := w.Host()
+	var voters []*Node
+	var fresh *Node
+	for _, n := range others(w, host) {
+		if host.chat.State.Votes(n.ID) {
+			voters = append(voters, n)
+		} else {
+			fresh = n
+		}
+	}
+	late, leaver := voters[0], voters[1]
+	w.Partition(late.index)
+	leaver.input(func() { _ = leaver.chat.Leave(leaver.clock()) })
+	if !w.Until(20_000, func() bool { return fresh.chat.HasVote() && !fresh.chat.Raft.Group.Changing() }) || !fresh.chat.State.Votes(late.ID) {
+		t.Fatalf("the one who left is not replaced:\n%s", w.Describe())
+	}
+	host.Crash()
+	leaver.Crash()
+	w.Run(20_000)
+	w.Partition()
+	before := late.chat.State.Head
+	if w.Run(60_000); late.chat.State.Head != before || len(late.chat.Recovery.CouldContinue()) != 2 {
+		t.Fatalf("a voter takes the log on a stranger's word, or its user is not asked:\n%s", w.Describe())
+	}
+	goOn(t, w, late)
+}

@@ -23,8 +23,9 @@ import (
 const seeds = 100
 
 // fewSeeds are the worlds that run otherwise. When they were chosen, they reached
-// every state of sometimes together.
-var fewSeeds = []uint64{1, 27, 38, 39, 50, 79, 80, 89, 96}
+// every state of sometimes together. In 801 a host that lied leaves a member with a log that nothing
+// fits onto. In 1094 the old council loses its majority in the middle of a change.
+var fewSeeds = []uint64{1, 27, 38, 39, 50, 79, 80, 89, 96, 801, 1094}
 
 func TestSeeds(t *testing.T) {
 	if one := os.Getenv("DEMES_SEED"); one != "" {

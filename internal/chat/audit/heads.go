@@ -212,3 +212,14 @@ func (a *Audit) CompareHost(host demes.DeviceID, head demes.Head) {
 		a.Misinformed = true
 	}
 }
+
+// Misfit notes that a device sent an entry of a line that does not fit onto the log here. If that is a
+// host whom others follow, and this device is stuck, their logs differ. CompareHost cannot see it,
+// because the host's head is out of reach.
+func (a *Audit) Misfit(from demes.DeviceID, line uint64) {
+	host, known := a.CurrentHost()
+	stuck := a.Now.Mono-a.Log.MovedAt >= session.StuckAfter
+	if known && host == from && line == a.State.Head.Line && stuck && !a.IsSplit() && a.HasFollowers(host, 2) {
+		a.Misinformed = true
+	}
+}

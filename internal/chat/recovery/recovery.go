@@ -57,12 +57,11 @@ type Recovery struct {
 	chosen   uint64              // the line in which everybody should be, when Review compared all lines last
 	DeadEnd  demes.Head          // the settled head if nobody can lead this device on from there; zero: none
 
-	Requested  bool                    // somebody wants to continue without the missing devices
-	Without    map[demes.DeviceID]bool // devices that count as missing even if they are connected
-	heardAt    int64                   // Mono ms when something new was heard about lines
-	LookAt     int64                   // Mono ms of the next Review; 0: no need
-	reviewedAt int64                   // Mono ms of the last comparison of all lines
-	askAt      int64                   // Mono ms when others are next asked to continue the chat
+	Requested  bool  // somebody wants to continue without the missing devices
+	heardAt    int64 // Mono ms when something new was heard about lines
+	LookAt     int64 // Mono ms of the next Review; 0: no need
+	reviewedAt int64 // Mono ms of the last comparison of all lines
+	askAt      int64 // Mono ms when others are next asked to continue the chat
 }
 
 // New returns the recovery part of a chat.
@@ -159,9 +158,13 @@ func (r *Recovery) councilLost() bool {
 	if r.IsSplit() {
 		return true
 	}
+	remains := func(d demes.DeviceID) bool { return !r.lostVote(d) && !r.isGone(d) }
+	if g := r.Raft.Group; g != nil && r.hasQuorum() && !g.IsMajority(remains) {
+		return true // the new council is here, but needs the old one to finish the change
+	}
 	left := 0
 	for _, d := range r.State.Council {
-		if !r.lostVote(d) && !r.isGone(d) {
+		if remains(d) {
 			left++
 		}
 	}

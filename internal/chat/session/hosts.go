@@ -96,12 +96,14 @@ const FollowAfter = 8_000
 // majority of the council does. Two people do if this device was away while the council
 // changed, unless a majority of the old council is here and says otherwise. After FollowAfter
 // without a host, one voter is enough. If no voter is here and this device has no vote, the
-// host's own word is. All others may have left meanwhile. If one of them says so, even a voter
-// believes the host's word (docs/protocol.md#beats).
+// host's own word is. All others may have left meanwhile. If one of them says so, or the user
+// says that they are lost, even a voter believes the host's word (docs/protocol.md#beats).
 func (s *Session) IsConfirmedHost(host demes.DeviceID) bool {
 	pro, against, left := 0, 0, 0
 	for _, d := range s.State.Council {
 		switch {
+		case s.Without[d] && !s.SameLine(d):
+			left++
 		case d == s.Self || !s.SameLine(d):
 		case s.Peers[d].Goodbye:
 			left++

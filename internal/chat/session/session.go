@@ -46,9 +46,10 @@ type Session struct {
 	Checked bool               // another member remembers no more of this device than it does itself: it may sign and vote
 	Out     Output             // of this turn, so far
 
-	claimants []demes.DeviceID       // the peers that say they are host, so that nobody has to ask all peers
-	ahead     map[*wire.Event]Opened // checked by OpenAhead, in this turn
-	Verified  int                    // signatures that were checked, of events and of what is encrypted in them
+	claimants []demes.DeviceID        // the peers that say they are host, so that nobody has to ask all peers
+	ahead     map[*wire.Event]Opened  // checked by OpenAhead, in this turn
+	Without   map[demes.DeviceID]bool // devices that the user has called lost, until there is a host again
+	Verified  int                     // signatures that were checked, of events and of what is encrypted in them
 }
 
 // New returns the session of a chat in the given state, without any connection.
