@@ -71,6 +71,26 @@ func TestLateStatementsAreNotLost(t *testing.T) {
 	}
 }
 
+// TestTheStoreKnowsWhereMovedRowsAre moves rows to another table, and then names them again.
+func TestTheStoreKnowsWhereMovedRowsAre(t *testing.T) {
+	events := newEvents(1, 3)
+	entries := newEntries(events)
+	for name, batches := range map[string][]*journal.Batch{
+		"unsettled": {{Settled: entries}, {Unsettle: new(uint64(1))}, {Settled: entries[1:]}},
+		"adopted":   {{Settled: entries[:1]}, {Past: entries[1:], Adopt: 2}, {Events: events}, {Settled: entries}},
+	} {
+		s, model := openStore(t, t.TempDir(), patient), journaltest.NewMemoryStore()
+		for _, b := range batches {
+			b.Chat = chatID
+			commit(t, s, b)
+			_ = model.Commit([]*journal.Batch{b})
+		}
+		if got, want := summary(t, s), summary(t, model); got != want {
+			t.Errorf("with %s entries the store has\n%s\nwant\n%s", name, got, want)
+		}
+	}
+}
+
 // summary describes what a store has of the chat.
 func summary(t *testing.T, s journal.Store) string {
 	saved, err := s.Load(chatID)

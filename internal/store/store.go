@@ -5,7 +5,8 @@
 // Its one idea: a batch is everything or nothing, and what a batch answered for
 // is there after any crash. One connection writes (writer.go). Each Commit is made
 // durable in the redo log (package redo), and SQLite completes one transaction for
-// many of them (write-ahead log, synchronous=FULL). While changes wait for that,
+// many of them (write-ahead log, synchronous=FULL). It runs the usual statements of a
+// message only then, or when somebody reads (late.go). While changes wait for that,
 // reads use the same connection; else a few others read beside it, each from one
 // consistent snapshot.
 //
