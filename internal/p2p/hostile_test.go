@@ -26,7 +26,7 @@ import (
 )
 
 const (
-	frames protocol.ID = "/demes/frames/1"
+	frames protocol.ID = "/demes/frames/2"
 	beats  protocol.ID = "/demes/beats/1"
 	join   protocol.ID = "/demes/join/1"
 )

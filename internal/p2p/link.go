@@ -18,7 +18,7 @@ import (
 
 // The protocols between members (docs/protocol.md#links).
 const (
-	framesProtocol protocol.ID = "/demes/frames/1"
+	framesProtocol protocol.ID = "/demes/frames/2"
 	beatsProtocol  protocol.ID = "/demes/beats/1"
 )
 
