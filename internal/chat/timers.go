@@ -7,6 +7,7 @@ import (
 	"github.com/demes-chat/demes/internal/chat/hosting"
 	"github.com/demes-chat/demes/internal/chat/recovery"
 	"github.com/demes-chat/demes/internal/chat/session"
+	"github.com/demes-chat/demes/internal/wire"
 )
 
 // pollPace is how often a device that leaves or moves checks whether it can go on, in ms.
@@ -23,8 +24,10 @@ type timer struct {
 
 // timers lists all of them, in the order in which they run. Tick and Deadline read
 // nothing else, so nothing can be due without being done.
-var timers = []timer{
-	{raftAt, func(c *Chat) { c.Raft.Group.Tick(c.Now) }},
+var timers = append([]timer{{raftAt, func(c *Chat) { c.Raft.Group.Tick(c.Now) }}}, otherTimers...)
+
+// otherTimers are all but Raft's.
+var otherTimers = []timer{
 	{func(c *Chat) int64 { return c.Outbox.RetryAt }, (*Chat).retry},
 	{dutiesAt, (*Chat).duties},
 	{compareAt, (*Chat).compare},
@@ -57,11 +60,23 @@ var timers = []timer{
 
 // Deadline returns when Tick has something to do, in Mono ms; 0: never. A chat in which
 // everything is settled has nothing to do.
-func (c *Chat) Deadline() (next int64) {
+func (c *Chat) Deadline() int64 { return c.earliest(timers) }
+
+// RestsUntil returns the deadline of a quiet chat for as long as the heartbeats of its council come on
+// time. ok is false if the chat is not quiet, or has more to do in the council than to listen.
+func (c *Chat) RestsUntil() (next int64, ok bool) {
+	if c.haste.every != wire.CalmBeat || raftAt(c) == 0 || !c.Raft.Group.OnlyListens() {
+		return 0, false
+	}
+	return c.earliest(otherTimers), true
+}
+
+// earliest returns when the first of some timers is due; 0: never.
+func (c *Chat) earliest(of []timer) (next int64) {
 	if c.Gone() {
 		return 0
 	}
-	for _, t := range timers {
+	for _, t := range of {
 		next = session.Earlier(next, t.at(c))
 	}
 	return next
@@ -211,8 +226,8 @@ func (c *Chat) compare() {
 // retry sends the host, or whoever stands in for it, what it is not known to have.
 func (c *Chat) retry() {
 	c.Outbox.RetryAt = 0
-	if c.Pending.Len() == 0 || c.Raft.IsHost() {
-		return
+	if c.Pending.Len() == 0 || c.Raft.IsHost() || len(c.ConnectedPeers()) == 0 {
+		return // a new event, host or connection starts it again
 	}
 	waited, most := c.Outbox.Wait, c.Config.Timing.ResendMost
 	c.Outbox.Wait = min(max(2*waited, c.Config.Timing.Resend), most)

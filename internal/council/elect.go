@@ -230,6 +230,9 @@ func (g *Group) watchDeadline() int64 {
 		}
 		return max(g.hostSilentAt(), g.now)
 	}
+	if g.isAlone() {
+		return e.campaignAt // whoever connects is told of the suspicion
+	}
 	at := e.repeatAt
 	if e.campaignAt != 0 {
 		at = min(at, e.campaignAt)

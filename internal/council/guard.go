@@ -60,7 +60,7 @@ func (g *Group) Step(now demes.Now, from demes.DeviceID, m *wire.Raft) error {
 	if err != nil {
 		return err
 	}
-	g.member(from).heard = g.now
+	g.hear(g.member(from))
 	if message.GetType() == pb.MsgTimeoutNow {
 		g.grant(m.GetNote())
 	}

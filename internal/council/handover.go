@@ -192,7 +192,7 @@ func (g *Group) HandoverNote(now demes.Now, from demes.DeviceID, note *wire.Hand
 	if err := g.checkNote(note, g.view.term, g.self); err != nil {
 		return err
 	}
-	g.member(from).heard = g.now
+	g.hear(g.member(from))
 	g.grant(note)
 	return g.do(func() error {
 		return g.node.Step(&pb.Message{Type: pb.MsgTimeoutNow.Enum(), From: &id, To: &g.self, Term: new(g.view.term)})

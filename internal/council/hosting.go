@@ -48,6 +48,17 @@ func (g *Group) Deadline() int64 {
 	return g.due
 }
 
+// OnlyListens reports whether Deadline is only the time when another device would count as silent.
+func (g *Group) OnlyListens() bool {
+	if g.election.awaits != 0 || g.handover.deadline() != 0 {
+		return false
+	}
+	if g.IsHost() {
+		return g.hosting.quiet
+	}
+	return !g.election.suspecting
+}
+
 func (g *Group) nextDeadline() int64 {
 	if !g.alive() {
 		return 0
@@ -73,7 +84,7 @@ func (g *Group) hostDeadline() int64 {
 	at := int64(0)
 	for _, id := range g.voterIDs() {
 		p := g.peer(id)
-		if id == g.self || p.gone {
+		if id == g.self || !g.present(id) {
 			continue
 		}
 		if due := p.heard + p.timeout(g.cfg.Beat) + 1; at == 0 || due < at {
@@ -131,25 +142,26 @@ func (g *Group) answerNow() {
 	}
 }
 
-// voterSilent reports whether another voter is silent.
+// voterSilent reports whether another voter is connected, but silent.
 func (g *Group) voterSilent() bool {
-	return slices.ContainsFunc(g.voterIDs(), func(id uint64) bool { return id != g.self && g.silent(g.peer(id)) })
+	return slices.ContainsFunc(g.voterIDs(), func(id uint64) bool { return id != g.self && g.present(id) && g.silent(g.peer(id)) })
 }
 
-// nothingUnderWay reports whether a host may stop ticking: all voters are connected and
-// have the whole log, and all of it is applied.
+// nothingUnderWay reports whether a host may stop ticking: the connected voters have the whole log, and
+// all of it is applied. A voter that connects again wakes the host.
 func (g *Group) nothingUnderWay() bool {
 	last := g.log.last()
 	return g.log.applied == last && !g.Changing() && g.handover.to == 0 && !g.voterSilent() && g.everywhere(last)
 }
 
-// everywhere reports whether all voters have the log up to an index, and it is committed.
+// everywhere reports whether the log is committed up to an index, all connected voters have that much,
+// and they are a majority.
 func (g *Group) everywhere(index uint64) bool {
 	behind := g.view.commit < index
-	g.node.WithProgress(func(_ uint64, _ raft.ProgressType, p tracker.Progress) {
-		behind = behind || p.Match < index
+	g.node.WithProgress(func(id uint64, _ raft.ProgressType, p tracker.Progress) {
+		behind = behind || p.Match < index && g.present(id)
 	})
-	return !behind
+	return !behind && g.majority(g.present)
 }
 
 // unreachable tells RawNode that messages on their way to a device are lost.

@@ -59,6 +59,30 @@ func (g *Group) peer(id uint64) *peer {
 // device returns the member with a Raft id; zero if there is none.
 func (g *Group) device(id uint64) demes.DeviceID { return g.peer(id).device }
 
+// present reports whether a member is this device, or is known to be connected.
+func (g *Group) present(id uint64) bool {
+	p := g.peer(id)
+	return id == g.self || !p.gone && p.heard != never
+}
+
+// hear notes that something has arrived from a member.
+func (g *Group) hear(p *peer) {
+	if p.heard == never && g.hasVote(p.id) {
+		g.wake() // it was connected before the group knew of it, and may have missed entries
+	}
+	p.heard = g.now
+}
+
+// isAlone reports whether no other member is connected.
+func (g *Group) isAlone() bool {
+	for id := range g.peers {
+		if id != g.self && g.present(id) {
+			return false
+		}
+	}
+	return true
+}
+
 // Connected notes that a device is connected again.
 func (g *Group) Connected(now demes.Now, device demes.DeviceID) {
 	g.clock(now)

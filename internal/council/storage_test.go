@@ -121,6 +121,46 @@ func TestAQuietCouncilCostsNothing(t *testing.T) {
 	}
 }
 
+// withoutOne returns a council of three whose host is quiet, while voter 3 is offline and lacks an entry.
+func withoutOne(t *testing.T) (w *world, host *node) {
+	w = settled(t, 1, 3, 3)
+	w.node(3).crash(true)
+	if err := w.propose("x"); err != nil {
+		t.Fatal(err)
+	}
+	w.run(5000)
+	if !w.host().group.Quiet() {
+		t.Fatal("the host still ticks for a voter that is offline")
+	}
+	return w, w.host()
+}
+
+func TestAQuietHostWakesForAVoterThatReturns(t *testing.T) {
+	w, host := withoutOne(t)
+	host.group.Connected(w.clock(), testDevice(3))
+	if host.group.Quiet() {
+		t.Error("not when it connects")
+	}
+
+	w, host = withoutOne(t)
+	delete(host.group.peers, id(3)) // as after a restart
+	host.group.Heard(w.clock(), testDevice(3), 100)
+	if host.group.Quiet() {
+		t.Error("not when it is heard for the first time")
+	}
+}
+
+func TestAHostWithoutAMajorityDoesNotFallQuiet(t *testing.T) {
+	w, host := withoutOne(t)
+	if err := w.propose("y"); err != nil || !w.agree("x", "y") {
+		t.Fatalf("two of three do not agree: %v", err)
+	}
+	w.node(2).crash(true) // it has answered since Raft last counted
+	if !w.runUntil(4000, func() bool { return !host.group.IsHost() }) {
+		t.Error("it still hosts")
+	}
+}
+
 func TestAnInactiveGroupTakesNoPart(t *testing.T) {
 	w := newWorld(t, 1, 3)
 	g, err := New(w.node(1).config(), nil)

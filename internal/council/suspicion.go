@@ -87,8 +87,9 @@ func (g *Group) Heard(now demes.Now, from demes.DeviceID, intervalMs uint32) {
 	g.clock(now)
 	if p := g.member(from); p != nil {
 		p.noteBeat(g.now, int64(intervalMs))
-		p.heard = g.now
+		g.hear(p)
 		g.watch()
+		g.due = g.nextDeadline() // whoever tells many beats at once was not stopped between them
 	}
 }
 
@@ -101,7 +102,7 @@ func (g *Group) Confirmed(now demes.Now, from demes.DeviceID, term uint64) {
 	if p == nil || p.gone || term < g.view.term || term >= maxTerm || !g.alive() {
 		return
 	}
-	p.heard = g.now
+	g.hear(p)
 	if g.IsHost() {
 		g.wake() // the leader of a later term answers this host's next beat with it
 		return
@@ -153,7 +154,7 @@ func (g *Group) Suspicion(now demes.Now, from demes.DeviceID, m *wire.Suspicion)
 	if p == nil || !g.alive() {
 		return
 	}
-	p.heard = g.now
+	g.hear(p)
 	known := g.now < p.suspects
 	p.suspects = 0
 	if !m.GetWithdrawn() {

@@ -123,6 +123,20 @@ func TestVoterDoubtsItselfWhenAllFallSilent(t *testing.T) {
 			t.Error("nothing vetoes: after two S the host is suspected")
 		}
 	})
+	t.Run("it is told of many beats at once", func(t *testing.T) {
+		g, now := follower(t)
+		g.Deadline()
+		for range 10 {
+			now += wire.FastBeat
+			g.Confirmed(at(now), testDevice(1), g.Term())
+			hear(g, now, 1, 3, 4, 5)
+		}
+		hear(g, now+340, 3, 4, 5)
+		g.Tick(at(now + 351))
+		if !g.Suspected() {
+			t.Error("it doubts itself, although it has missed no deadline")
+		}
+	})
 	t.Run("its own loop stalled", func(t *testing.T) {
 		g, now := follower(t)
 		due := g.Deadline()
