@@ -12,8 +12,8 @@ import (
 	"github.com/demes-chat/demes/internal/chat/keys"
 )
 
-// idle measures three nodes that share so many live chats and say nothing.
-func (b *bench) idle(chats int) string {
+// idle measures three nodes that share so many live chats and say nothing. Only some stay online.
+func (b *bench) idle(chats, online int) string {
 	if _, err := os.Stat("/proc/self/stat"); err != nil {
 		return "this system has no /proc"
 	}
@@ -29,28 +29,31 @@ func (b *bench) idle(chats int) string {
 		n.Send("then silence")
 	}
 	g.UntilEqual()
+	for _, n := range g.Nodes[online:] {
+		n.Kill()
+	}
 	<-time.After(settleDown)
 	defer b.profile(g, "", idleFor)()
 	var before []float64
-	for _, n := range g.Nodes {
+	for _, n := range g.Running() {
 		before = append(before, n.ProcessorTime().Seconds())
 	}
 	begin := time.Now()
 	<-time.After(idleFor)
 	worstMB, worstCPU := 0.0, 0.0
-	for i, n := range g.Nodes {
+	for i, n := range g.Running() {
 		worstCPU = max(worstCPU, 100*(n.ProcessorTime().Seconds()-before[i])/time.Since(begin).Seconds())
 		worstMB = max(worstMB, b.memoryMB(n.PID(), "VmRSS:"))
 	}
-	return fmt.Sprintf("%.0f MB RSS, %.2f %% of a core (the worst of three)", b.note("MB", worstMB), b.note("% of a core", worstCPU))
+	return fmt.Sprintf("%.0f MB RSS, %.2f %% of a core (the worst node)", b.note("MB", worstMB), b.note("% of a core", worstCPU))
 }
 
 // renewed is when the last new member renews its keys.
 const renewed = (keys.RefreshFirst + keys.RefreshSpan) * time.Millisecond
 
 // settleDown is what a group gets to become idle: a chat counts as active, and
-// its council's beats are fast, for a minute after its last message.
-const settleDown = 65 * time.Second
+// its council's beats are fast, for a minute after its last message. It rests a little later.
+const settleDown = 80 * time.Second
 
 // memoryMB returns a line of what the system says about a process: "VmRSS:" is the memory that it
 // has now, "VmHWM:" the most that it ever had.

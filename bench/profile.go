@@ -15,7 +15,7 @@ import (
 func (b *bench) profile(g *group.Group, part string, lasts time.Duration) (done func()) {
 	var all sync.WaitGroup
 	if profiles != "" {
-		for _, n := range g.Nodes {
+		for _, n := range g.Running() {
 			all.Go(func() {
 				raw, err := n.API().Profile(context.Background(), lasts)
 				if err == nil {
