@@ -17,6 +17,7 @@ type Stats struct {
 	Connections       int     // devices that are connected now
 	Messages          uint64  // messages settled on this device, total
 	Elections         uint64  // changes of host that this device saw, total
+	WakeUps           uint64  // how often a chat looked for work, total
 	Commits           uint64  // transactions of the store, total
 	CommitSeconds     float64 // time that they took, total
 	CommitSecondsMost float64 // the longest of them
@@ -37,6 +38,7 @@ var metrics = []metric{
 	newMetric("connections", "Devices that are connected.", prometheus.GaugeValue, func(s Stats) float64 { return float64(s.Connections) }),
 	newMetric("messages_total", "Messages settled on this device.", prometheus.CounterValue, func(s Stats) float64 { return float64(s.Messages) }),
 	newMetric("elections_total", "Changes of host that this device saw.", prometheus.CounterValue, func(s Stats) float64 { return float64(s.Elections) }),
+	newMetric("chat_wakeups_total", "How often a chat looked for work.", prometheus.CounterValue, func(s Stats) float64 { return float64(s.WakeUps) }),
 	newMetric("store_commits_total", "Transactions of the store.", prometheus.CounterValue, func(s Stats) float64 { return float64(s.Commits) }),
 	newMetric("store_commit_seconds_total", "Time that the transactions took.", prometheus.CounterValue, func(s Stats) float64 { return s.CommitSeconds }),
 	newMetric("store_commit_seconds_max", "The longest transaction.", prometheus.GaugeValue, func(s Stats) float64 { return s.CommitSecondsMost }),

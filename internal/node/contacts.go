@@ -27,8 +27,8 @@ func (t *contacts) tellBeats(c *chat.Chat, now demes.Now, beats []links.Beat) {
 }
 
 // tellChanges tells the chat what is new about the connections to its members: first which
-// ones have ended.
-func (t *contacts) tellChanges(c *chat.Chat, now demes.Now) {
+// ones have ended. It reports whether anything is new.
+func (t *contacts) tellChanges(c *chat.Chat, now demes.Now) bool {
 	changes := t.links.Changes()
 	for _, l := range changes {
 		if l.Lost {
@@ -50,6 +50,7 @@ func (t *contacts) tellChanges(c *chat.Chat, now demes.Now) {
 			c.Membership.KeeperAt(now, l.Device, l.Places)
 		}
 	}
+	return len(changes) > 0
 }
 
 func micro(ms float64) int64 { return int64(math.Round(ms * 1000)) }

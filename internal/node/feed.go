@@ -293,6 +293,7 @@ func (f *feed) keep(v demes.ChatView) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	f.last = v
+	f.stats.views.Add(1)
 }
 
 // lastView returns the view that was built last. Any goroutine may call it.

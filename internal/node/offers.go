@@ -45,7 +45,11 @@ type offers struct {
 	chats  *chats
 	cancel context.CancelFunc
 	done   chan struct{}
-	sent   map[string]int64 // Mono ms when an offer was taken; only for the goroutine
+
+	// Only the goroutine uses these.
+	sent  map[string]int64 // Mono ms when an offer was taken
+	own   []demes.DeviceID // this user's devices
+	views uint64           // how many views had been built when own was read from them
 
 	mu    sync.Mutex
 	open  []offer
@@ -149,7 +153,7 @@ func (o *offers) look(ctx context.Context) {
 			r.showMembers(ctx)
 		}
 	}
-	if own := o.chats.online(o.chats.me.Account.String()); len(own) > 0 {
+	if own := o.ownOnline(); len(own) > 0 {
 		for _, r := range o.chats.runners() {
 			o.share(ctx, r, own)
 		}

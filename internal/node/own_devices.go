@@ -10,6 +10,15 @@ import (
 	"github.com/demes-chat/demes/internal/wire"
 )
 
+// ownOnline returns this user's other devices that are connected. It reads the members of all chats only
+// if one of them has changed.
+func (o *offers) ownOnline() []demes.DeviceID {
+	if views := o.chats.stats.views.Load(); views != o.views {
+		o.views, o.own = views, o.chats.devicesOf(o.chats.me.Account.String())
+	}
+	return slices.DeleteFunc(slices.Clone(o.own), func(d demes.DeviceID) bool { return !o.chats.links.IsUp(d) })
+}
+
 // share tells this user's other devices that are online of a chat that they are not in. They need no invite. A
 // device that has left the chat, or was removed, does not hear of it again.
 func (o *offers) share(ctx context.Context, r *runner, own []demes.DeviceID) {

@@ -30,6 +30,9 @@ const (
 	maxIdleWait = 50
 	// crowdWait is the longest that a caller waits who writes faster than the group can follow.
 	crowdWait = time.Second
+	// restAfter is how long a chat gets nothing but unchanged beats before it may rest, in milliseconds.
+	// It is longer than any wait for a silent device: if these beats were not enough, the chat has noticed.
+	restAfter = 12_000
 )
 
 // runner runs one chat in one goroutine. Other goroutines use only its inbox, its channels,
@@ -54,6 +57,7 @@ type runner struct {
 	broken   error      // why the chat has stopped until a restart; nil: it has not
 	unstored unstored
 	idle     int     // turns in a row that the timer started and that did nothing
+	activeAt int64   // Mono ms of the last output, or of the last input that was no beat
 	calls    []*call // of this turn, not answered yet
 	expected taken   // frames for the next turn that the chat has checked already; nil: none
 	keys     *idempotency
@@ -133,7 +137,11 @@ func (r *runner) run() {
 		case <-timer.C:
 			timed = true
 		}
+		r.stats.wakeUps.Add(1)
 		did := r.guard(r.turn)
+		if did {
+			r.activeAt = r.now().Mono
+		}
 		if timed && !did {
 			r.idle++
 		} else {
@@ -213,11 +221,14 @@ func (r *runner) turn() (did bool) {
 // apply hands the chat its inputs.
 func (r *runner) apply(now demes.Now, beats []links.Beat) {
 	r.contacts.tellBeats(r.chat, now, beats) // they are older than any change of the links
-	r.contacts.tellChanges(r.chat, now)
+	changed := r.contacts.tellChanges(r.chat, now)
 	frames := r.expected
 	if r.expected = nil; frames == nil {
 		frames = r.inbox.takeFrames()
 		r.chat.Expect(frames.senders)
+	}
+	if changed || len(frames) > 0 {
+		r.activeAt = now.Mono
 	}
 	for _, f := range frames {
 		if err := r.chat.Step(now, f.from, f.frame); err != nil {
@@ -404,18 +415,31 @@ func (r *runner) sleep() (wait time.Duration, wanted bool) {
 	if r.broken != nil {
 		return 0, false
 	}
-	next := r.feed.waiting.due
-	if r.unstored.output != nil {
-		next = session.Earlier(next, r.unstored.retryAt)
-	} else {
-		next = session.Earlier(session.Earlier(next, r.chat.Deadline()), r.contacts.former.next)
+	next, exact := r.unstored.retryAt, false
+	if r.unstored.output == nil {
+		next, exact = r.deadline()
+		next = session.Earlier(next, r.contacts.former.next)
 	}
-	if next == 0 {
+	if next = session.Earlier(next, r.feed.waiting.due); next == 0 {
 		return 0, false
 	}
 	now := r.now()
 	left := max(next-now.Mono, int64(min(r.idle, maxIdleWait)))
-	return time.Duration(pace.Stretch(now.Wall, left)) * time.Millisecond, true
+	if !exact {
+		left = pace.Stretch(now.Wall, left)
+	}
+	return time.Duration(left) * time.Millisecond, true
+}
+
+// deadline returns when the chat has something to do. A quiet chat rests if it can: it leaves it to the
+// links to notice that a beat is late. If it cannot, its deadline is exact. Woken late, it would
+// believe that this computer had stalled, and wait twice as long for a dead host.
+func (r *runner) deadline() (at int64, exact bool) {
+	at, quiet := r.chat.RestsUntil()
+	if quiet && r.now().Mono >= r.activeAt+restAfter && r.contacts.links.Rest() {
+		return at, false
+	}
+	return r.chat.Deadline(), quiet
 }
 
 // watch returns a channel that closes when the members or their admissions change.

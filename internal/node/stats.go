@@ -10,6 +10,7 @@ type Stats struct {
 	Connections       int     // devices that are connected now
 	Messages          uint64  // messages settled on this device, total
 	Elections         uint64  // changes of host that this device has seen, total
+	WakeUps           uint64  // how often a chat looked for work, total
 	Commits           uint64  // transactions of the store, total
 	CommitSeconds     float64 // time that they took, total
 	CommitSecondsMost float64 // the longest of them
@@ -19,6 +20,8 @@ type Stats struct {
 type counters struct {
 	messages  atomic.Uint64
 	elections atomic.Uint64
+	wakeUps   atomic.Uint64
+	views     atomic.Uint64 // of chats, built
 }
 
 // Stats returns the current numbers.
@@ -28,6 +31,7 @@ func (n *Node) Stats() Stats {
 	defer w.mu.Unlock()
 	return Stats{
 		Chats: len(n.runners()), Connections: n.links.Count(), Messages: n.stats.messages.Load(),
-		Elections: n.stats.elections.Load(), Commits: w.commits, CommitSeconds: w.seconds, CommitSecondsMost: w.secondsMost,
+		Elections: n.stats.elections.Load(), WakeUps: n.stats.wakeUps.Load(),
+		Commits: w.commits, CommitSeconds: w.seconds, CommitSecondsMost: w.secondsMost,
 	}
 }

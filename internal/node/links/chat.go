@@ -26,6 +26,7 @@ type Chat struct {
 	aloneAt  int64                      // Mono ms since when nobody of the council is connected; 0: somebody is
 	changes  map[demes.DeviceID]*change // what the chat has not been told yet
 	beats    uint64                     // number of the last beat that it has looked at
+	resting  bool                       // it wants to be woken when a beat is late
 }
 
 // Contacts are the devices that a chat wants to be connected to.
@@ -222,6 +223,7 @@ func (c *Chat) Beats() (beats []Beat) {
 	t := c.table
 	t.mu.Lock()
 	defer t.mu.Unlock()
+	c.resting = false
 	if c.beats == t.beats {
 		return nil
 	}

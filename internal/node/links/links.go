@@ -13,6 +13,7 @@ import (
 	"math"
 	"slices"
 	"sync"
+	"time"
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/centrality"
@@ -45,12 +46,13 @@ type link struct {
 	list       []*wire.Hosting                // whom it follows as host, as its last beat said
 	hosts      map[demes.ChatID]*wire.Hosting // the same by chat; nobody changes them
 	beats      []arrival                      // the last maxBeats, oldest first
+	alarm      *time.Timer                    // fires when a beat is late; nil: no chat rests on this link
 	meter      centrality.Meter
 	surveyPace uint32 // ms between beats while the meter makes a survey
 }
 
 // maxBeats bounds the beats that a link keeps for chats: at the fastest pace, more than those of the
-// five seconds that a chat sleeps at most.
+// five seconds that a chat sleeps at most, unless it rests.
 const maxBeats = 64
 
 // arrival is a beat that came over a link.
@@ -185,6 +187,7 @@ func (t *Table) Beat(from demes.DeviceID, intervalMs uint32, hosting []*wire.Hos
 	}
 	t.beats++
 	l.beats = append(l.beats, arrival{number: t.beats, at: now, interval: intervalMs, hosts: l.hosts})
+	t.onTime(from, l, now)
 }
 
 // setHosting stores whom a device follows as host, and tells the chats for which
