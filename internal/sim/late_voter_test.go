@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"fmt"
 	"slices"
 	"testing"
 )
@@ -42,7 +43,14 @@ func TestALateVoterTakesTheCouncilAsItIs(t *testing.T) {
 
 // TestAnOldVoterAndANewOneAreLeft: a voter is cut off while another one is replaced. When it is back,
 // all voters that it knows are lost. With the new one it is a majority, but it cannot know that.
+// Meanwhile the new voter is elected and steps down again and again. The user may continue at any moment.
 func TestAnOldVoterAndANewOneAreLeft(t *testing.T) {
+	for wait := int64(60_000); wait < 62_000; wait += 500 {
+		t.Run(fmt.Sprintf("after %d ms", wait), func(t *testing.T) { oldVoterContinues(t, wait) })
+	}
+}
+
+func oldVoterContinues(t *testing.T, wait int64) {
 	w := live(t, 3, 4, lan)
 	w.Run(120_000)
 	host := w.Host()
@@ -66,7 +74,7 @@ func TestAnOldVoterAndANewOneAreLeft(t *testing.T) {
 	w.Run(20_000)
 	w.Partition()
 	before := late.chat.State.Head
-	if w.Run(60_000); late.chat.State.Head != before || len(late.chat.Recovery.CouldContinue()) != 2 {
+	if w.Run(wait); late.chat.State.Head != before || len(late.chat.Recovery.CouldContinue()) != 2 {
 		t.Fatalf("a voter takes the log on a stranger's word, or its user is not asked:\n%s", w.Describe())
 	}
 	goOn(t, w, late)

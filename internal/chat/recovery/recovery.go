@@ -253,14 +253,15 @@ func (r *Recovery) Review() {
 	}
 }
 
-// lacksHost reports whether there is no host. If there is one, it also drops the wish
-// to continue the chat without it.
+// lacksHost reports whether there is no host. If there is one, it also drops the wish to
+// continue the chat, but not before the log names the host as a voter: until then, this device
+// may believe the host only because of that wish.
 func (r *Recovery) lacksHost() bool {
-	if _, known := r.CurrentHost(); !known {
-		return true
+	host, known := r.CurrentHost()
+	if known && r.State.Votes(host) {
+		r.Requested, r.Without = false, nil
 	}
-	r.Requested, r.Without = false, nil
-	return false
+	return !known
 }
 
 // hopeless reports whether this device expects nothing of its line any more: it is
