@@ -257,7 +257,7 @@ func (g *Group) observe() {
 	switch leads, led := g.IsHost(), before.state == raft.StateLeader; {
 	case leads && (!led || before.term != g.view.term):
 		g.guard.leaderTerm, g.guard.leader = g.view.term, g.self
-		g.hosting = hosting{since: g.now, nextTick: g.now + g.cfg.Beat}
+		g.hosting = hosting{since: g.now, nextTick: g.now + g.cfg.Beat, owes: true}
 		g.handover.clear()
 		g.election.end(g.now)
 	case led && !leads:
@@ -292,7 +292,7 @@ func (g *Group) Propose(data ...[]byte) error {
 		}
 		entries[i] = &pb.Entry{Type: pb.EntryNormal.Enum(), Data: d}
 	}
-	g.wake()
+	g.startClock()
 	err := g.do(func() error {
 		return g.node.Step(&pb.Message{Type: pb.MsgProp.Enum(), From: &g.self, Entries: entries})
 	})

@@ -27,6 +27,7 @@ type election struct {
 	delta      int64    // δ
 
 	hostHeard   int64  // when a host of the current or a later term was last heard
+	appendedAt  int64  // when its last Raft message came
 	awaits      int64  // since when this device waits for the host; 0: it does not
 	lastLead    uint64 // the last known host
 	lastTerm    uint64 // its term

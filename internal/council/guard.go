@@ -315,7 +315,7 @@ func (g *Group) afterStep(m *pb.Message) {
 		return
 	}
 	if leads {
-		g.election.hostHeard = g.now
+		g.election.hostHeard, g.election.appendedAt = g.now, g.now
 	}
 }
 

@@ -24,6 +24,8 @@ type hosting struct {
 	// it stops only right after a passed check, so that there is time for a full round
 	// of answers before the next one.
 	quiet bool
+	// owes says that the next tick must not be left out: somebody may need a heartbeat.
+	owes bool
 	// proposedConf says that a change of the council was proposed and is not in a Ready
 	// yet.
 	proposedConf bool
@@ -106,6 +108,9 @@ func (g *Group) tickHost() {
 	if g.now < h.nextTick {
 		return
 	}
+	if h.quiet = h.ticks == 0 && !h.owes && g.nothingUnderWay(); h.quiet {
+		return // appends and their answers were enough
+	}
 	h.nextTick = max(h.nextTick+g.cfg.Beat, g.now+1)
 	if h.nextTick < g.now+g.cfg.Beat/2 {
 		h.nextTick = g.now + g.cfg.Beat
@@ -114,7 +119,7 @@ func (g *Group) tickHost() {
 	if h.last = g.log.last(); h.last > before && before > 0 && !g.Changing() && g.handover.to == 0 && g.everywhere(before) {
 		return // the log flows: appends and their answers do the work of heartbeats
 	}
-	h.ticks++
+	h.ticks, h.owes = h.ticks+1, false
 	_ = g.do(func() error { g.node.Tick(); return nil })
 	if !g.IsHost() {
 		return
@@ -126,8 +131,14 @@ func (g *Group) tickHost() {
 	}
 }
 
-// wake makes a quiet host tick again.
+// wake makes the host send heartbeats.
 func (g *Group) wake() {
+	g.startClock()
+	g.hosting.owes = true
+}
+
+// startClock makes a quiet host look again after a beat.
+func (g *Group) startClock() {
 	if g.hosting.quiet {
 		g.hosting.quiet, g.hosting.nextTick = false, g.now+g.cfg.Beat
 	}

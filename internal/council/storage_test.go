@@ -121,6 +121,46 @@ func TestAQuietCouncilCostsNothing(t *testing.T) {
 	}
 }
 
+// quietCouncil returns a council of three on fast links, whose host is quiet.
+func quietCouncil(t *testing.T) *world {
+	w := settled(t, 1, 3, 3)
+	w.latency = func(int, int) int64 { return 10 }
+	w.run(5000)
+	return w
+}
+
+func TestOneEntryNeedsNoHeartbeats(t *testing.T) {
+	w := quietCouncil(t)
+	sent := w.raftSent
+	if err := w.propose("x"); err != nil || !w.agree("x") {
+		t.Fatalf("x does not settle: %v", err)
+	}
+	w.run(5000)
+	if got := w.raftSent - sent; got != 6 {
+		t.Errorf("%d messages, want an append, its answer and the commit for each of two voters", got)
+	}
+}
+
+func TestAVoterAsksForACommitThatItMissed(t *testing.T) {
+	w := quietCouncil(t)
+	host, voter := w.host().group, w.node(3).group
+	last := voter.LastIndex()
+	if err := w.propose("x"); err != nil || !w.runUntil(1000, func() bool { return voter.LastIndex() > last }) {
+		t.Fatalf("3 does not get x: %v", err)
+	}
+	w.cut[[2]int{1, 3}] = true
+	if !w.runUntil(1000, host.Quiet) || voter.Commit() > last {
+		t.Fatalf("the host is not quiet, or 3 has not missed the commit\n%v", w.trace)
+	}
+	w.cut[[2]int{1, 3}] = false
+	if !w.runUntil(1000, func() bool { return voter.Commit() > last }) {
+		t.Error("3 never learns that x is committed")
+	}
+	if len(w.trace) > 0 {
+		t.Errorf("somebody suspected the host: %v", w.trace)
+	}
+}
+
 // withoutOne returns a council of three whose host is quiet, while voter 3 is offline and lacks an entry.
 func withoutOne(t *testing.T) (w *world, host *node) {
 	w = settled(t, 1, 3, 3)

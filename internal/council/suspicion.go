@@ -117,10 +117,18 @@ func (g *Group) Confirmed(now demes.Now, from demes.DeviceID, term uint64) {
 	e := &g.election
 	e.hostHeard, e.suspectedAt, e.lastLead, e.lastTerm = g.now, never, p.id, term
 	g.watch()
-	if g.view.lead != p.id && g.expectsLog() && g.now >= e.askedAt+g.cfg.Beat {
+	if (g.view.lead != p.id || g.missedCommit()) && g.expectsLog() && g.now >= e.askedAt+g.cfg.Beat {
 		e.askedAt = g.now
 		g.sendSuspicion(p.id, true)
 	}
+}
+
+// missedCommit reports whether the host has fallen quiet while entries are not committed here. It says
+// only once what is committed, and that may have been lost. A device that complains does not ask for it,
+// because that would withdraw the complaint.
+func (g *Group) missedCommit() bool {
+	e := &g.election
+	return g.view.commit < g.log.last() && g.now >= e.appendedAt+3*g.cfg.Beat && g.now >= e.complainsUntil
 }
 
 // believes reports whether a device may be host of a term, as it says.
