@@ -51,9 +51,8 @@ type Audit struct {
 	complainingSince int64            // Mono ms of the first complaint since an entry settled
 	beatHead         demes.Head       // the head in this voter's beats
 	beatHeadAt       int64            // Mono ms when it last changed
-	signed           *wire.SignedHead // the newest head signed by the host that agrees with the log here
-	newSigned        *wire.SignedHead // a newer one that is not settled here yet; nil: none
-	signedTo         uint64           // index of signed
+	signed           signedHead       // the newest head signed by the host that agrees with the log here
+	newSigned        signedHead       // a newer one that is not settled here yet
 	saved            *wire.SignedHead // signed as a keeper stored it last
 	// Doubt is an index at which another voter has another hash, and which the host has
 	// not signed yet; 0: none.

@@ -59,10 +59,10 @@ func (a *Audit) Compare(from demes.DeviceID, head demes.Head) {
 		return
 	}
 	a.checkSigned()
-	if a.signed != nil {
-		a.Send(from, &wire.Frame{Kind: &wire.Frame_Head{Head: a.signed}})
+	if a.signed.raw != nil {
+		a.Send(from, &wire.Frame{Kind: &wire.Frame_Head{Head: a.signed.raw}})
 	}
-	if a.Doubt == 0 && a.signedTo < head.Index {
+	if a.Doubt == 0 && a.signed.head.Index < head.Index {
 		a.Doubt, a.DoubtAt = head.Index, a.Now.Mono
 	}
 }
@@ -71,10 +71,11 @@ func (a *Audit) Compare(from demes.DeviceID, head demes.Head) {
 // sent to. If it contradicts what this device settled on the host's word, that proves
 // that the host tells different orders.
 func (a *Audit) StepHead(from demes.DeviceID, m *wire.SignedHead) error {
-	head, signer, err := wire.OpenHead(m, a.ChatID)
+	signed, err := a.open(m)
 	if err != nil {
 		return fmt.Errorf("from %s: %w", from.Short(), err)
 	}
+	head, signer := signed.head, signed.signer
 	if head.Line != a.State.Head.Line || signer != a.State.Host || signer == a.Self || a.IsSplit() {
 		return nil
 	}
@@ -84,27 +85,41 @@ func (a *Audit) StepHead(from demes.DeviceID, m *wire.SignedHead) error {
 	}
 	if signer == from {
 		a.checkSigned()
-		a.newSigned = m // it is compared once that index is settled here
+		a.newSigned = signed // it is compared once that index is settled here
 	}
 	return nil
+}
+
+// signedHead is a head whose signature was checked. The zero value is none.
+type signedHead struct {
+	raw    *wire.SignedHead
+	head   demes.Head
+	signer demes.DeviceID
+}
+
+// open checks the signature of a head.
+func (a *Audit) open(m *wire.SignedHead) (signedHead, error) {
+	a.Verified++
+	head, signer, err := wire.OpenHead(m, a.ChatID)
+	return signedHead{m, head, signer}, err
 }
 
 // checkSigned compares the host's newest signed head with the log, once the log reaches
 // it. That may end a doubt.
 func (a *Audit) checkSigned() {
-	if a.newSigned == nil {
+	if a.newSigned.raw == nil {
 		return
 	}
-	head, signer, _ := wire.OpenHead(a.newSigned, a.ChatID)
+	head, signer := a.newSigned.head, a.newSigned.signer
 	mine, here := a.HashAt(head.Index)
 	switch {
 	case head.Line != a.State.Head.Line || signer != a.State.Host:
-		a.newSigned = nil
+		a.newSigned = signedHead{}
 	case here && mine != head.Hash:
-		a.recordLie(signer, a.newSigned)
+		a.recordLie(signer, a.newSigned.raw)
 	case here:
-		a.signed, a.signedTo, a.newSigned = a.newSigned, head.Index, nil
-		if a.signedTo >= a.Doubt {
+		a.signed, a.newSigned = a.newSigned, signedHead{}
+		if head.Index >= a.Doubt {
 			a.Doubt, a.DoubtAt = 0, 0
 		}
 	}
@@ -112,16 +127,16 @@ func (a *Audit) checkSigned() {
 
 // Signed returns the newest head that a host has signed and that agrees with the log here;
 // nil: none.
-func (a *Audit) Signed() *wire.SignedHead { return a.signed }
+func (a *Audit) Signed() *wire.SignedHead { return a.signed.raw }
 
 // SaveSigned stores it on a keeper, which proves the order with it after a restart, too.
 func (a *Audit) SaveSigned() {
 	if !a.IsKeeper() {
 		return
 	}
-	if a.checkSigned(); a.signed != a.saved {
-		a.saved = a.signed
-		a.Put("signed", wire.Marshal(a.signed))
+	if a.checkSigned(); a.signed.raw != a.saved {
+		a.saved = a.signed.raw
+		a.Put("signed", wire.Marshal(a.saved))
 	}
 }
 
@@ -130,8 +145,12 @@ func (a *Audit) Restore(raw []byte) error {
 	if len(raw) == 0 {
 		return nil
 	}
-	a.newSigned = &wire.SignedHead{}
-	return wire.Unmarshal(raw, a.newSigned)
+	m := &wire.SignedHead{}
+	err := wire.Unmarshal(raw, m)
+	if err == nil {
+		a.newSigned, err = a.open(m)
+	}
+	return err
 }
 
 // checkDoubt holds the host for a liar if it has not signed its head within SignWithin
@@ -169,7 +188,7 @@ func (a *Audit) recordLie(liar demes.DeviceID, head *wire.SignedHead) {
 		a.Put("lie:"+liar.String(), wire.Marshal(head)) // the proof
 	}
 	for _, d := range a.ConnectedPeers() {
-		for _, one := range []*wire.SignedHead{head, a.signed, a.newSigned} {
+		for _, one := range []*wire.SignedHead{head, a.signed.raw, a.newSigned.raw} {
 			if one != nil {
 				a.Send(d, &wire.Frame{Kind: &wire.Frame_Head{Head: one}})
 			}

@@ -49,7 +49,7 @@ type Session struct {
 	claimants []demes.DeviceID        // the peers that say they are host, so that nobody has to ask all peers
 	ahead     map[*wire.Event]Opened  // checked by OpenAhead, in this turn
 	Without   map[demes.DeviceID]bool // devices that the user has called lost, until there is a host again
-	Verified  int                     // signatures that were checked, of events and of what is encrypted in them
+	Verified  int                     // signatures that were checked: of events, of what is encrypted in them, and of heads
 }
 
 // New returns the session of a chat in the given state, without any connection.
