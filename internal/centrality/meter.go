@@ -86,9 +86,13 @@ func (m *Meter) Probe(nowMs int64, rttMs float64, relayed bool) bool {
 // old.
 func (m *Meter) moved(nowMs int64, sample Sample) bool {
 	age, told := m.toldAt.age(nowMs)
-	by := math.Abs(sample.P50 - m.told.P50)
-	moved := by > movedByMs && by > movedShare*m.told.P50
-	return !told || moved && age >= movedEveryMs || age >= repeatEveryMs
+	return !told || isFar(sample.P50, m.told.P50) && age >= movedEveryMs || age >= repeatEveryMs
+}
+
+// isFar reports whether a round trip differs from an earlier one by more than noise.
+func isFar(nowMs, beforeMs float64) bool {
+	by := math.Abs(nowMs - beforeMs)
+	return by > movedByMs && by > movedShare*beforeMs
 }
 
 // Report returns the last report, and false if there is none yet.

@@ -40,6 +40,15 @@ func (s Sample) CostMs() (cost float64, known bool) {
 	return e.cost.ms(), e.known
 }
 
+// Differs reports whether a sample says something that an earlier one of the same path did not.
+func (s Sample) Differs(before Sample) bool {
+	now, then := s.edge(), before.edge()
+	if now.known != then.known || now.relayed != then.relayed || (now.cost == unreachable) != (then.cost == unreachable) {
+		return true
+	}
+	return isFar(s.P50, before.P50) || isFar(2*now.cost.ms(), 2*then.cost.ms()) // a cost is for one way
+}
+
 // micros is a delay in microseconds.
 //
 // Invariant: it is at most 16 s (MaxRTTMs with full loss, relayed), or exactly

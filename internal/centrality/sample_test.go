@@ -104,3 +104,26 @@ func TestCostGrowsWithEachMeasure(t *testing.T) {
 		}
 	})
 }
+
+func TestSamplesDifferByMoreThanNoise(t *testing.T) {
+	before := centrality.Sample{P50: 40, P95: 50, Known: true}
+	for what, c := range map[string]struct {
+		change func(*centrality.Sample)
+		want   bool
+	}{
+		"the same":          {func(*centrality.Sample) {}, false},
+		"a little slower":   {func(s *centrality.Sample) { s.P50, s.P95 = 43, 54 }, false},
+		"slower":            {func(s *centrality.Sample) { s.P50 = 45 }, true},
+		"more spikes":       {func(s *centrality.Sample) { s.P95 = 70 }, true},
+		"one lost of 128":   {func(s *centrality.Sample) { s.Loss = 1.0 / 128 }, false},
+		"a tenth is lost":   {func(s *centrality.Sample) { s.Loss = 0.1 }, true},
+		"relayed":           {func(s *centrality.Sample) { s.Relayed = true }, true},
+		"out of reach":      {func(s *centrality.Sample) { s.P50 = math.Inf(1) }, true},
+		"not a measurement": {func(s *centrality.Sample) { s.P50 = math.NaN() }, true},
+	} {
+		now := before
+		if c.change(&now); now.Differs(before) != c.want {
+			t.Errorf("%s: differs is %v, want %v", what, !c.want, c.want)
+		}
+	}
+}

@@ -38,7 +38,7 @@ func (c *Chat) recordSettled(s ledger.Entry, void string) {
 	c.shelf.add(sizeOf(entry))
 	c.serving.fresh = append(c.serving.fresh, entry)
 	c.snapshots.unkept++
-	c.Hosting.StatusSent = false
+	c.Hosting.Settled()
 	c.Log.MovedAt = c.Now.Mono
 	c.Log.Remember(c.State.Head)
 	if s.Event != nil {

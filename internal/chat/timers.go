@@ -47,7 +47,7 @@ var otherTimers = []timer{
 	{at: moveAt},
 	{at: noHostAt},
 	{at: func(c *Chat) int64 { return c.Membership.AddAt() }},
-	{at: statusAt},
+	{at: func(c *Chat) int64 { return c.Hosting.StatusAt() }},
 	{at: marksAt},
 	{at: rejoinAt},
 	{at: contentsAt},
@@ -168,13 +168,6 @@ func noHostAt(c *Chat) int64 {
 
 // provisionalAfter is how long there may be no host before the user is told.
 func (c *Chat) provisionalAfter() int64 { return c.Config.Timing.Silence + 3*c.Config.Timing.Slot }
-
-func statusAt(c *Chat) int64 {
-	if c.Raft.IsHost() && !c.Hosting.StatusSent {
-		return max(c.Hosting.StatusAt+c.Calm(c.Config.Timing.Status), 1)
-	}
-	return 0
-}
 
 func marksAt(c *Chat) int64 {
 	if host, known := c.CurrentHost(); known && host != c.Self && !c.IsKeeper() && c.Outbox.HasNewMarks() {

@@ -2,6 +2,7 @@ package sim
 
 import (
 	"fmt"
+	"strings"
 	"testing"
 
 	"github.com/demes-chat/demes/internal/chat/session"
@@ -22,9 +23,12 @@ func TestAMessageKeepsToItsBudget(t *testing.T) {
 		pace    int64 // ms between two messages
 		budget  expense
 	}{
-		{3, 50, expense{syncs: 4.1, commits: 8.2, signatures: 4, frames: 8.6, bytes: 3_350}},
-		{10, 50, expense{syncs: 6.7, commits: 19.5, signatures: 18, frames: 27.2, bytes: 11_600}},
-		{20, 50, expense{syncs: 7, commits: 29.5, signatures: 38, frames: 32.5, bytes: 19_400}},
+		{3, 50, expense{syncs: 4.1, commits: 8.2, signatures: 4.3, frames: 8.6, bytes: 4_400}},
+		{10, 50, expense{syncs: 6.7, commits: 19.5, signatures: 19, frames: 27.2, bytes: 14_200}},
+		{20, 50, expense{syncs: 7, commits: 29.5, signatures: 39.5, frames: 32.5, bytes: 25_000}},
+		// At the pace at which people write, each message has its own marks and status.
+		{3, 3_000, expense{syncs: 7, commits: 11, signatures: 6, frames: 12, bytes: 5_300}},
+		{10, 3_000, expense{syncs: 16, commits: 28, signatures: 27, frames: 43, bytes: 22_500}},
 	} {
 		t.Run(fmt.Sprintf("%d members, every %d ms", c.members, c.pace), func(t *testing.T) {
 			cost := expenseOf(t, c.members, c.pace)
@@ -51,6 +55,7 @@ func TestAMessageKeepsToItsBudget(t *testing.T) {
 func expenseOf(t *testing.T, members int, pace int64) (cost expense) {
 	w := live(t, uint64(members), members, Net{DelayMin: 1, DelayMax: 2, Fsync: 1, Suite: mls.XWing})
 	w.Run(30_000) // the council is complete, and everybody is at rest
+	keepKeys(w)
 	w.watch = func(_ *Node, f session.Outgoing) {
 		cost.frames++
 		cost.bytes += float64(len(wire.Marshal(f.Frame)))
@@ -67,11 +72,11 @@ func expenseOf(t *testing.T, members int, pace int64) (cost expense) {
 		}
 		return sum
 	}
-	const messages = 100
+	const messages = 50
 	before := verified()
 	author := others(w, w.Host())[0]
 	for range messages {
-		if err := author.Say("a message of some forty characters"); err != nil {
+		if err := author.Say(strings.Repeat("twenty characters.  ", 10)); err != nil {
 			t.Fatal(err)
 		}
 		w.Run(pace)

@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/chat/hosting"
 )
 
 // TestNewHostKnowsWhatItMeasuredItself has a member measure something new just
@@ -26,6 +27,26 @@ func TestNewHostKnowsWhatItMeasuredItself(t *testing.T) {
 	w.Run(6_000)
 	if rtt := shownRTT(last.chat.View().Latency, next.ID, last.ID); rtt < 179 {
 		t.Errorf("the host tells a round trip of %.1f ms; it measured 180", rtt)
+	}
+}
+
+// TestEverybodyLearnsOfAChangedDelay has two delays change, one right after the other, in a chat that
+// was quiet for long. Nothing else happens that the host would tell the members.
+func TestEverybodyLearnsOfAChangedDelay(t *testing.T) {
+	w := live(t, 1, 4, Net{DelayMin: 10, DelayMax: 11, Fsync: 1})
+	w.Run(60_000)
+	keepKeys(w)
+	n := others(w, w.Host())
+	for _, to := range n[1:] {
+		n[0].links[to.ID].delay = 12
+		n[0].measure(to)
+		w.Run(2_000)
+	}
+	w.Run(hosting.MatrixPace)
+	for _, to := range n[1:] {
+		if rtt := shownRTT(n[1].chat.View().Latency, n[0].ID, to.ID); rtt != 24 {
+			t.Errorf("%s shows %.1f ms from %s to %s, want 24", n[1].Name, rtt, n[0].Name, to.Name)
+		}
 	}
 }
 

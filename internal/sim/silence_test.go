@@ -4,8 +4,10 @@ import (
 	"fmt"
 	"testing"
 
+	"github.com/demes-chat/demes/internal/centrality"
 	"github.com/demes-chat/demes/internal/chat/session"
 	"github.com/demes-chat/demes/internal/journal"
+	"github.com/demes-chat/demes/internal/wire"
 )
 
 // TestSilenceCostsNothingWhoeverIsOffline counts what a chat does, heartbeats apart, in ten minutes in
@@ -42,9 +44,7 @@ func TestSilenceCostsNothingWhoeverIsOffline(t *testing.T) {
 				if err := w.Up()[0].Say("is anybody there?"); err != nil {
 					t.Fatal(err)
 				}
-				for _, n := range w.Up() {
-					n.chat.Keys.RefreshAt = 0 // new members would renew their keys
-				}
+				keepKeys(w)
 				w.Run(2 * 60_000)
 				if frames, commits, wakeUps := costOfSilence(w); frames > c.frames || commits > 0 || wakeUps > c.wakeUps {
 					t.Errorf("%s: %d frames, %d commits and %d wake-ups; want at most %d, 0 and %d", when, frames, commits, wakeUps, c.frames, c.wakeUps)
@@ -64,6 +64,13 @@ func TestSilenceCostsNothingWhoeverIsOffline(t *testing.T) {
 	}
 }
 
+// keepKeys stops new members from renewing their keys, which they would do within minutes.
+func keepKeys(w *World) {
+	for _, n := range w.Up() {
+		n.chat.Keys.RefreshAt = 0
+	}
+}
+
 // costOfSilence lets ten minutes pass.
 func costOfSilence(w *World) (frames, commits, wakeUps int) {
 	before := w.ticked
@@ -80,5 +87,44 @@ func startAll(t *testing.T, nodes []*Node) {
 		if err := n.Start(); err != nil {
 			t.Fatal(err)
 		}
+	}
+}
+
+// TestMeasuringCostsASilentChatLittle counts what the host sends while nobody writes and all members
+// measure their connections. They connected at different times, so their reports come one by one.
+func TestMeasuringCostsASilentChatLittle(t *testing.T) {
+	const minutes = 10
+	for _, c := range []struct {
+		what           string
+		jitter         int64
+		bytesPerSecond int // at most
+	}{
+		{"steady links", 0, 0},
+		{"links with jitter", 12, 500},
+	} {
+		t.Run(c.what, func(t *testing.T) {
+			w := live(t, 1, 8, Net{DelayMin: 10, DelayMax: 20, Jitter: c.jitter, Fsync: 1})
+			w.Measure()
+			keepKeys(w)
+			for _, a := range w.Nodes {
+				for _, b := range others(w, a) {
+					w.At(w.Rand.Int64N(minutes*60_000), func() { *w.meters[[2]*Node{a, b}] = centrality.Meter{} })
+				}
+			}
+			w.Run((minutes + 1) * 60_000)
+			sent, head := 0, w.Host().chat.State.Head
+			w.watch = func(n *Node, f session.Outgoing) {
+				if n.chat.IsHost() {
+					sent += len(wire.Marshal(f.Frame))
+				}
+			}
+			w.Run(minutes * 60_000)
+			if grown := w.Host().chat.State.Head.Index - head.Index; grown > 0 {
+				t.Errorf("the log has grown by %d entries", grown)
+			}
+			if got := sent / (minutes * 60); got > c.bytesPerSecond {
+				t.Errorf("the host sends %d bytes a second, and its budget is %d", got, c.bytesPerSecond)
+			}
+		})
 	}
 }

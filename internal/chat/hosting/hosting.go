@@ -75,9 +75,10 @@ type Hosting struct {
 	movedAt     int64          // Mono ms when the host last moved because a member asked for it
 
 	// The host's status for all members.
-	StatusAt   int64 // Mono ms when it was last sent
-	StatusSent bool  // nothing has changed since
-	matrixAt   int64 // Mono ms when the matrix was last part of it
+	StatusSent bool  // nothing has changed since the last one, except for the matrix
+	statusAt   int64 // Mono ms before which no further one is sent
+	matrixSent bool  // the matrix has not changed since it was last part of one
+	matrixAt   int64 // Mono ms before which it is not sent again
 }
 
 // New returns the hosting part of a chat.

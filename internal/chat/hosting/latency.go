@@ -91,6 +91,7 @@ func (h *Hosting) StepLatency(from demes.DeviceID, m *wire.Latency) {
 		h.stepSurvey(from)
 		return
 	}
+	news := false
 	for _, r := range m.GetReports() {
 		to := wire.Device(r.GetTo())
 		if wire.Device(r.GetFrom()) != from || h.State.Members[to] == nil || to == from {
@@ -98,17 +99,35 @@ func (h *Hosting) StepLatency(from demes.DeviceID, m *wire.Latency) {
 		}
 		pair := [2]demes.DeviceID{from, to}
 		old := h.Reports[pair]
-		if old == nil && len(h.Reports) >= MaxReports {
+		if old == nil && len(h.Reports) >= MaxReports || !h.isNews(pair, r) {
 			continue
 		}
 		if h.near(pair) { // other pairs connect one by one, for many minutes
 			h.Urgent = h.Urgent || old == nil || markedChange(old.GetP50Us(), r.GetP50Us())
-			h.StatusSent = false
 		}
 		h.Reports[pair] = r
 		h.noteSurveyed(pair)
-		h.Dirty = true
+		h.matrixSent = h.matrixSent && !h.isShown(from, to)
+		h.Dirty, news = true, true
 	}
-	h.WakeHost(h.Calm(50))
-	h.Notify(session.Notice{Kind: session.NoticeLatency})
+	if news {
+		h.WakeHost(h.Calm(50))
+		h.Notify(session.Notice{Kind: session.NoticeLatency})
+	}
+}
+
+// newFor is how long all reports count after a member has connected or the host has changed, in ms.
+// They also make the host send the matrix, which that member may lack.
+const newFor = 30_000
+
+// isNews reports whether a report should replace the one that is here. Most only repeat it, with some noise.
+// If the host took those, members with about equal delays would change places in the succession all day,
+// and each time that is an entry of the log.
+func (h *Hosting) isNews(pair [2]demes.DeviceID, r *wire.Report) bool {
+	old, since := h.Reports[pair], h.hostSince
+	if p := h.Peers[pair[0]]; p != nil {
+		since = max(since, p.Since)
+	}
+	asked := h.survey.at != 0 && !h.survey.fresh[pair]
+	return old == nil || asked || !h.State.Live || h.Now.Mono < since+newFor || sample(r, true).Differs(sample(old, true))
 }

@@ -46,13 +46,36 @@ func (h *Hosting) TellMarks() {
 	}}})
 }
 
+// marksWait is how long the status waits after an entry has settled, in ms. By then most members have
+// reported that they hold it, and one status says all of that.
+const marksWait = 250
+
+// Settled notes that an entry has settled.
+func (h *Hosting) Settled() {
+	if h.StatusSent {
+		h.StatusSent, h.statusAt = false, max(h.statusAt, h.Now.Mono+marksWait)
+	}
+}
+
+// StatusAt returns when TellStatus has something to do, in Mono ms; 0: it has not.
+func (h *Hosting) StatusAt() int64 {
+	switch {
+	case !h.Raft.IsHost() || h.StatusSent && h.matrixSent:
+		return 0
+	case h.StatusSent:
+		return max(h.statusAt, h.matrixAt, 1)
+	}
+	return max(h.statusAt, 1)
+}
+
 // TellStatus sends everybody the host's view of the chat, when it has changed: who is
 // online, how far each member is, the latency matrix, and the host's signed head.
 func (h *Hosting) TellStatus() {
-	if !h.Raft.IsHost() || h.StatusSent || h.Now.Mono-h.StatusAt < h.Calm(h.Config.Timing.Status) {
+	if at := h.StatusAt(); at == 0 || h.Now.Mono < at {
 		return
 	}
-	h.StatusSent, h.StatusAt = len(h.State.Keepers) == 0 || h.Log.Safe == h.State.Head, h.Now.Mono // a keeper needs the last head, too
+	h.StatusSent = len(h.State.Keepers) == 0 || h.Log.Safe == h.State.Head // a keeper needs the last head, too
+	h.statusAt = h.Now.Mono + h.Calm(h.Config.Timing.Status)
 	status := &wire.Status{Term: h.HostTerm(), Online: [][]byte{h.Self[:]}}
 	if (len(h.State.Council) > 1 || len(h.State.Keepers) > 0) && h.Log.Safe.Line == h.State.Head.Line {
 		status.Head = wire.SealHead(h.Config.Key, h.ChatID, h.Log.Safe)
@@ -70,9 +93,11 @@ func (h *Hosting) TellStatus() {
 			status.Held = append(status.Held, &wire.Held{Device: d[:], Held: p.Held, Read: p.Read})
 		}
 	}
-	if h.Now.Mono-h.matrixAt >= h.Calm(MatrixPace) || h.matrixAt == 0 || !h.State.Live && !h.IsLarge() {
-		h.matrixAt = h.Now.Mono
-		status.Reports = h.shownMatrix()
+	if !h.matrixSent && h.Now.Mono >= h.matrixAt {
+		h.matrixSent, status.Reports = true, h.shownMatrix()
+		if h.State.Live || h.IsLarge() { // people in a lobby watch it
+			h.matrixAt = h.Now.Mono + h.Calm(MatrixPace)
+		}
 	}
 	for _, d := range h.ConnectedPeers() {
 		h.Send(d, &wire.Frame{Kind: &wire.Frame_Status{Status: status}})
@@ -83,7 +108,7 @@ func (h *Hosting) TellStatus() {
 // keeper can prove the order to members who come later.
 func (h *Hosting) SignLast() {
 	if len(h.State.Keepers) > 0 {
-		h.StatusSent, h.StatusAt = false, h.Now.Mono-h.Calm(h.Config.Timing.Status)
+		h.StatusSent, h.statusAt = false, 0
 		h.TellStatus()
 	}
 }
@@ -92,13 +117,17 @@ func (h *Hosting) SignLast() {
 // measured and shown.
 func (h *Hosting) IsLarge() bool { return len(h.State.Members) > MatrixShown }
 
-// shownMatrix returns the reports that everybody gets: all of them in small chats, in
-// large ones only those from and about the host.
+// isShown reports whether everybody gets the reports of a pair: of all pairs in small chats, in
+// large ones only of those with the host.
+func (h *Hosting) isShown(from, to demes.DeviceID) bool {
+	return !h.IsLarge() || from == h.Self || to == h.Self
+}
+
+// shownMatrix returns the reports that everybody gets.
 func (h *Hosting) shownMatrix() (out []*wire.Report) {
 	for _, from := range demes.SortedDevices(h.State.Members) {
 		for _, to := range demes.SortedDevices(h.State.Members) {
-			r := h.Reports[[2]demes.DeviceID{from, to}]
-			if r != nil && (!h.IsLarge() || from == h.Self || to == h.Self) {
+			if r := h.Reports[[2]demes.DeviceID{from, to}]; r != nil && h.isShown(from, to) {
 				out = append(out, r)
 			}
 		}
