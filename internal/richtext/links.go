@@ -24,11 +24,8 @@ const endings = `com|org|net|edu|gov|int|info|biz|app|dev|io|chat|eu|ac|at|au|be
 // links finds the addresses in a text. Only http, https and mailto become
 // links; everything else stays text.
 func links(text string) []link {
-	if !strings.ContainsAny(text, ".:") { // every address has one of them, and the search is slow
-		return nil
-	}
 	var found []link
-	for _, place := range candidate.FindAllStringIndex(text, -1) {
+	for _, place := range candidates(text) {
 		if before, _ := utf8.DecodeLastRuneInString(text[:place[0]]); place[0] > 0 && (isWord(before) || strings.ContainsRune("@/._-:#?=&%+", before)) {
 			continue
 		}
@@ -38,6 +35,24 @@ func links(text string) []link {
 		}
 	}
 	return found
+}
+
+// candidates returns where candidate matches. That search is slow, so it gets only the words with a dot
+// or a colon before their end: every address has one, and none has a space.
+func candidates(text string) (places [][]int) {
+	for at := 0; at < len(text); at++ {
+		word := text[at:]
+		if end := strings.IndexAny(word, " \t\n\f\r"); end >= 0 {
+			word = word[:end]
+		}
+		if mark := strings.IndexAny(word, ".:"); mark >= 0 && mark < len(word)-1 {
+			for _, place := range candidate.FindAllStringIndex(word, -1) {
+				places = append(places, []int{at + place[0], at + place[1]})
+			}
+		}
+		at += len(word)
+	}
+	return places
 }
 
 // withoutEnd leaves out what ends the sentence, not the address: dots, commas,

@@ -2,6 +2,7 @@ package richtext
 
 import (
 	"fmt"
+	"reflect"
 	"strings"
 	"testing"
 	"unicode/utf8"
@@ -146,6 +147,18 @@ func FuzzParse(f *testing.F) {
 	})
 }
 
+// Looking at single words is only faster: it finds what a search of the whole text finds.
+func FuzzCandidates(f *testing.F) {
+	for _, text := range []string{"", "a. b.de\nc:", "www. www.a\thttp://b  mailto:c.", "a.de\vb.de\u00a0c.de/ä x@y.org"} {
+		f.Add(text)
+	}
+	f.Fuzz(func(t *testing.T, text string) {
+		if got, want := candidates(text), candidate.FindAllStringIndex(text, -1); !reflect.DeepEqual(got, want) {
+			t.Errorf("%q: found %v, want %v", text, got, want)
+		}
+	})
+}
+
 func depth(nodes []demes.TextNode) int {
 	most := 0
 	for _, node := range nodes {
@@ -163,7 +176,7 @@ func TestUnkindTextsComeToAnEnd(t *testing.T) {
 }
 
 func BenchmarkParse(b *testing.B) {
-	for _, part := range []string{"Hello **you**, see https://example.org. ", "*a ", "`a``", "https://a)"} {
+	for _, part := range []string{"Nothing but plain words. ", "Hello **you**, see https://example.org. ", "*a ", "`a``", "https://a)"} {
 		text := strings.Repeat(part, 16<<10/len(part))
 		b.Run(fmt.Sprintf("%.10s", part), func(b *testing.B) {
 			for b.Loop() {
