@@ -46,8 +46,12 @@ func (c *Chat) recordSettled(s ledger.Entry, void string) {
 			c.haste.saidAt = c.Now.Mono
 		}
 		c.Contents.OpenSettled(&entry)
+		branch := c.Pending.Logs[s.Event.ID.Device]
 		dropped := c.Pending.Settle(s.Event)
 		c.dropEvents(dropped, s.Event)
+		if len(dropped) > 1 && s.Event.ID.Device != c.Self {
+			c.reportFork(branch[1:])
+		}
 		if void == ledger.VoidFork {
 			c.saveForkProof(s.Event)
 		}
@@ -172,6 +176,15 @@ func (c *Chat) requeueEarly(e *demes.Event) {
 		c.Pending.Buffer(e)
 	}
 	c.Hosting.Requeue = true
+}
+
+// reportFork sends the host, or who stands in for it, the rest of a branch after another one has settled.
+// That proves the fork, and silences its author. Otherwise what others wrote on top of the branch would wait
+// forever.
+func (c *Chat) reportFork(rest []*demes.Event) {
+	for _, d := range c.Targets() {
+		c.SendEvents(d, rest)
+	}
 }
 
 // saveForkProof keeps an event that contradicts an earlier one of its author. The newest

@@ -180,7 +180,7 @@ func (c *Chat) stepEvents(from demes.DeviceID, m *wire.Events) error {
 			c.early.came(from)
 		case ledger.Forked:
 			c.saveForkProof(e)
-			c.Hosting.ProposeFork(e)
+			c.Hosting.ProposeFork(e, from)
 			if e.ID.Device == c.Self {
 				c.StopAsOldCopy(from, e) // a copy of this device wrote it
 			}

@@ -2,10 +2,13 @@ package sim
 
 import (
 	"fmt"
+	"slices"
 	"testing"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/chat/session"
 	"github.com/demes-chat/demes/internal/ledger"
+	"github.com/demes-chat/demes/internal/wire"
 )
 
 // stale reports whether a node says that its copy of the chat is old.
@@ -158,6 +161,39 @@ func TestTwoClonesAreOneTooMany(t *testing.T) {
 			t.Fatal(err)
 		}
 		isOut(t, w, n)
+	}
+}
+
+// TestAForkMakesNobodyMute has a member show a branch of its log to one other, who answers. At the same
+// moment, it gives the host a shorter branch, which settles. The answer depends on events that nobody
+// has any more.
+func TestAForkMakesNobodyMute(t *testing.T) {
+	for _, reachesHost := range []bool{true, false} {
+		t.Run(fmt.Sprint("the proof reaches the host directly: ", reachesHost), func(t *testing.T) {
+			w, v := besieged(t, 120, 5)
+			host := w.Host()
+			victim := others(w, host)[0]
+			w.tamper = func(from *Node, f session.Outgoing) bool {
+				events := f.Frame.GetEvents()
+				if reachesHost || from != victim || f.To != host.ID || events == nil {
+					return false
+				}
+				events.Events = slices.DeleteFunc(events.Events, func(e *wire.Event) bool { return wire.GuessID(e.GetBody()).Device == v.ID })
+				return true
+			}
+			other := *v
+			for i := range 3 {
+				v.offer(victim, other.write(other.draft(fmt.Sprint("shown to one alone ", i))))
+			}
+			if err := victim.Say("said upon it"); err != nil {
+				t.Fatal(err)
+			}
+			v.offer(host, v.write(v.draft("to the rest")))
+			goesOn(t, w)
+			if m := host.chat.State.Members[v.ID]; m != nil && !m.Leaving {
+				t.Error("who wrote two histories is a member still")
+			}
+		})
 	}
 }
 

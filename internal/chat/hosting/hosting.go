@@ -256,11 +256,17 @@ func (h *Hosting) Stamp() int64 {
 
 // ProposeFork proposes an event that contradicts the settled log of its author, which
 // proves that the author signed two logs. When it settles, the author is silenced.
-// Otherwise the events that depend on the dropped log would wait forever.
-func (h *Hosting) ProposeFork(e *demes.Event) {
+// Otherwise the events that depend on the dropped log would wait forever. A device
+// that is not the host sends the event there, unless it came from there.
+func (h *Hosting) ProposeFork(e *demes.Event, from demes.DeviceID) {
 	m := h.State.Members[e.ID.Device]
-	if !h.Raft.IsHost() || h.Term != h.Raft.Group.Term() || h.Moving || h.Trouble != nil ||
-		m == nil || m.Leaving || e.ID.Seq != m.LastSeq+1 || e.Prev == m.LastHash || h.proposedUpTo(e.ID.Device) != m.LastSeq {
+	if m == nil || m.Leaving || e.ID.Seq != m.LastSeq+1 || e.Prev == m.LastHash || h.Moving || h.Trouble != nil {
+		return
+	}
+	if host, known := h.CurrentHost(); known && host != h.Self && host != from {
+		h.SendEvents(host, []*demes.Event{e})
+	}
+	if !h.Raft.IsHost() || h.Term != h.Raft.Group.Term() || h.proposedUpTo(e.ID.Device) != m.LastSeq {
 		return
 	}
 	entry := wire.Marshal(&wire.Entry{
