@@ -134,7 +134,8 @@ func (c *Chat) finishMove() {
 
 // refetchTerm takes the log back by one term when it differs from the host's, and by
 // another one if that was not enough. What only this device had settled becomes pending
-// again.
+// again. If it took the end of the term on one person's word, it tries without that end first: at
+// the beginning of the term, it may know nobody but the liar.
 func (c *Chat) refetchTerm() {
 	if !c.audit.Misinformed || c.Raft.Ready || c.Log.Durable != c.State.Head.Index {
 		return
@@ -142,6 +143,8 @@ func (c *Chat) refetchTerm() {
 	back := c.snapshots.before(c.State.Term)
 	if entries, err := c.Config.Log.Settled(c.ChatID, c.audit.BackTo, 1); c.audit.BackTo != 0 && err == nil && len(entries) > 0 {
 		back = c.snapshots.before(entries[0].Term)
+	} else if from := c.audit.UnconfirmedFrom; from != 0 && from <= c.State.Head.Index {
+		back = max(back, from-1)
 	}
 	c.audit.Misinformed, c.audit.UnconfirmedFrom, c.audit.BackTo = false, 0, back
 	c.voting.LeaveLine(c.State.Head.Line) // its vote was for the host's order, its log is not

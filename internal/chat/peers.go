@@ -92,6 +92,9 @@ func (c *Chat) heardMember(d demes.DeviceID, intervalMs uint32, h *wire.Hosting)
 	}
 	head := wire.GetHead(h.GetHead())
 	c.audit.Compare(d, head)
+	if head.Index != 0 && d != c.State.Host { // a host that the log here does not name cannot be held to its signature
+		c.audit.CompareHost(d, head)
+	}
 	if head.Line == c.State.Head.Line && head.Index > c.State.Head.Index && c.Now.Mono-c.Log.MovedAt >= session.StuckAfter {
 		p.NoteHead(head) // frames were lost: a device that is too busy drops some, and nobody is told
 	}

@@ -70,6 +70,7 @@ func (c *Chat) takeReady() {
 	if c.Config.Planted.Swap && c.Self[0]%2 == 0 {
 		slices.Reverse(r.Committed)
 	}
+	c.audit.CompareRaft()
 	for _, e := range r.Committed {
 		c.applyCommitted(e)
 	}

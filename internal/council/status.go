@@ -140,6 +140,15 @@ func (g *Group) LastIndex() uint64 { return g.log.last() }
 // Commit returns the highest index that is known to be committed.
 func (g *Group) Commit() uint64 { return g.view.commit }
 
+// CommittedTerm returns the term of the committed entry at an index; 0: it is not in the log here.
+func (g *Group) CommittedTerm(index uint64) uint64 {
+	if index > g.log.applied {
+		return 0
+	}
+	term, _ := g.log.Term(index)
+	return term
+}
+
 // Applied returns the highest index that Ready has returned as committed.
 func (g *Group) Applied() uint64 { return g.log.applied }
 

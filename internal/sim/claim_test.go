@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 	"testing"
@@ -46,7 +47,13 @@ func TestAClaimAloneMakesNobodyHost(t *testing.T) {
 // lies, settles what that one tells after a while. Once it meets the others it has
 // their order again.
 func TestWhoWasAloneWithALiarFindsBack(t *testing.T) {
-	w := live(t, 53, 5, lan)
+	for seed := range worlds(10) { // in half of them, the lie is as long as what the others settle before it is back
+		t.Run(fmt.Sprint("seed ", 53+seed), func(t *testing.T) { aloneWithALiar(t, 53+seed) })
+	}
+}
+
+func aloneWithALiar(t *testing.T, seed uint64) {
+	w := live(t, seed, 5, lan)
 	w.Run(10_000)
 	_ = w.Nodes[0].Say("all is well")
 	settle(t, w, 10_000)

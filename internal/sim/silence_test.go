@@ -111,7 +111,7 @@ func TestMeasuringCostsASilentChatLittle(t *testing.T) {
 					w.At(w.Rand.Int64N(minutes*60_000), func() { *w.meters[[2]*Node{a, b}] = centrality.Meter{} })
 				}
 			}
-			w.Run((minutes + 1) * 60_000)
+			w.Run((2*minutes + 1) * 60_000) // a first report is rough, and the second one corrects it
 			sent, head := 0, w.Host().chat.State.Head
 			w.watch = func(n *Node, f session.Outgoing) {
 				if n.chat.IsHost() {

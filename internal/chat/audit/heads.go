@@ -232,6 +232,15 @@ func (a *Audit) CompareHost(host demes.DeviceID, head demes.Head) {
 	}
 }
 
+// CompareRaft checks a log that this voter took on one person's word. If the council has committed an
+// entry of a later term at the place of its last one, that person has lied. Otherwise this device
+// could be elected, sign that log, and count as the liar.
+func (a *Audit) CompareRaft() {
+	if a.UnconfirmedFrom != 0 && !a.IsSplit() && a.Raft.Group.CommittedTerm(a.State.Slot) > a.State.Term {
+		a.Misinformed = true
+	}
+}
+
 // Misfit notes that a device sent an entry of a line that does not fit onto the log here. If that is a
 // host whom others follow, and this device is stuck, their logs differ. CompareHost cannot see it,
 // because the host's head is out of reach.
