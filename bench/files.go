@@ -73,7 +73,7 @@ func disk(b *bench) string {
 	})
 	traffic.Stop()
 	g.UntilEqual()
-	return fmt.Sprintf("%.0f bytes (%d messages of about 20 characters)", b.note("bytes", float64(restart()-before)/float64(traffic.Accepted())), traffic.Accepted())
+	return fmt.Sprintf("%.0f bytes (%d messages)", b.note("bytes", float64(restart()-before)/float64(traffic.Accepted())), traffic.Accepted())
 }
 
 // sizeOf adds up the files in a folder.

@@ -37,12 +37,15 @@ type measurement struct {
 const (
 	trips         = 500              // single messages, one after the other
 	loadFor       = 10 * time.Second // sustained sending
-	loadClients   = 16               // senders per node
+	steadyPace    = time.Second / 20 // between two messages in a very busy chat
+	talkPace      = 3 * time.Second  // and in a conversation
+	talkFor       = 30 * time.Second
+	loadClients   = 16 // senders per node
 	kills         = 20
 	stops         = 5
 	leaves        = 10
 	awayMessages  = 10_000
-	idleFor       = 2 * time.Minute // Go collects garbage once in this time
+	idleFor       = 10 * time.Minute // members report their round trips once in this time
 	idleChats     = 100
 	starts        = 10
 	failoverWarms = 100 // messages before a host is killed, so that the chat is active
@@ -55,8 +58,11 @@ var measurements = []measurement{
 	{"settle-10", "send → settled at its author, one of ten, the same", "≤ 6 ms", func(b *bench) string { return b.settle(10) }},
 	{"throughput-3", fmt.Sprintf("settled messages per second, 3 nodes, %d senders each, %s", loadClients, loadFor), "≥ 2,500/s", func(b *bench) string { return b.throughput(3) }},
 	{"throughput-10", fmt.Sprintf("the same with 10 nodes, %d senders each", loadClients), "≥ 800/s", func(b *bench) string { return b.throughput(10) }},
-	{"steady-3", fmt.Sprintf("processor time, 3 nodes, 20 messages/s for %s", loadFor), "≤ 1 ms a node and message", func(b *bench) string { return b.steady(3) }},
-	{"steady-10", "the same with 10 nodes", "≤ 1 ms a node and message", func(b *bench) string { return b.steady(10) }},
+	{"steady-3", fmt.Sprintf("processor time, 3 nodes, 20 messages/s for %s", loadFor), "≤ 1 ms a node and message", func(b *bench) string { return b.steady(3, steadyPace, loadFor) }},
+	{"steady-10", "the same with 10 nodes", "≤ 1 ms a node and message", func(b *bench) string { return b.steady(10, steadyPace, loadFor) }},
+	{"floor", "steady-3 for a program that only sends, signs and syncs", "–", steadyFloor},
+	{"talk-3", fmt.Sprintf("processor time, 3 nodes, a message every %s", talkPace), "–", func(b *bench) string { return b.steady(3, talkPace, talkFor) }},
+	{"talk-10", "the same with 10 nodes", "–", func(b *bench) string { return b.steady(10, talkPace, talkFor) }},
 	{"failover-kill", fmt.Sprintf("host killed (kill -9), %d times", kills), "p50 < 0.6 s", failoverKill},
 	{"failover-silent", "the same while nobody writes", "p50 < 0.6 s", failoverSilent},
 	{"failover-stop", fmt.Sprintf("host stopped (SIGSTOP), %d times, in a new group each", stops), "p50 < 0.6 s", failoverStop},
@@ -85,7 +91,7 @@ type bench struct {
 }
 
 func main() {
-	programs := map[string]func([]string) error{"torture": tortureRun, "networks": networksRun}
+	programs := map[string]func([]string) error{"torture": tortureRun, "networks": networksRun, "floor-node": floorRun}
 	if len(os.Args) > 1 && programs[os.Args[1]] != nil {
 		if err := programs[os.Args[1]](os.Args[2:]); err != nil {
 			fmt.Fprintln(os.Stderr, "bench:", err)
@@ -202,10 +208,15 @@ func (b *bench) group() *group.Group {
 // folder is a new one, for the data of a group.
 func (b *bench) folder() string {
 	dir, err := os.MkdirTemp(b.dir, "group")
+	b.must(err)
+	return dir
+}
+
+// must ends the measurement if there is an error.
+func (b *bench) must(err error) {
 	if err != nil {
 		b.Fatalf("%v", err)
 	}
-	return dir
 }
 
 // failure carries what ended a measurement up to measure.

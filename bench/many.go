@@ -11,7 +11,6 @@ import (
 
 // How a large chat is measured: at the pace of a lively evening, not at the limit.
 const (
-	manyEvery   = 50 * time.Millisecond
 	manyFor     = 15 * time.Second
 	manyIdle    = 20 * time.Second
 	manyProfile = 10 * time.Second // of the joining
@@ -38,9 +37,9 @@ func (b *bench) many(n int) string {
 	before, begin := g.ProcessorTime().Seconds(), time.Now()
 	var shown, settled times
 	sent := map[string]time.Time{}
-	pace := time.NewTicker(manyEvery)
+	pace := time.NewTicker(steadyPace)
 	for i := 0; time.Since(begin) < manyFor; i++ {
-		text := fmt.Sprint("word ", i)
+		text := group.Text(fmt.Sprint("word ", i))
 		sent[text] = time.Now()
 		g.Nodes[i%n].Send(text)
 		<-pace.C

@@ -16,7 +16,7 @@ func (b *bench) trip(nodes int, what string, measure func(w *watcher, author int
 	var out, all times
 	for i := range trips {
 		author := i % nodes
-		text := fmt.Sprint("trip ", i)
+		text := group.Text(fmt.Sprint("trip ", i))
 		begin := time.Now()
 		g.Nodes[author].Send(text)
 		var end, settled time.Time
@@ -65,15 +65,14 @@ func (b *bench) throughput(nodes int) string {
 		b.note("messages/s", n/all.Seconds()), n, short(sent), short(all), b.note(perMessage, 1000*spent/n/float64(nodes)))
 }
 
-// steady measures what a message costs the processors while one member writes 20 a
-// second.
-func (b *bench) steady(nodes int) string {
+// steady measures what a message costs the processors while one member writes at a pace.
+func (b *bench) steady(nodes int, pace, lasts time.Duration) string {
 	g := b.live(nodes)
 	<-time.After(settleIn)
-	defer b.profile(g, "", loadFor)()
+	defer b.profile(g, "", lasts)()
 	before := g.ProcessorTime().Seconds()
-	traffic := g.Send(50*time.Millisecond, 1, g.Others(g.Host())[0])
-	<-time.After(loadFor)
+	traffic := g.Send(pace, 1, g.Others(g.Host())[0])
+	<-time.After(lasts - pace/2)
 	traffic.Stop()
 	g.UntilSettled(traffic.Accepted())
 	spent := g.ProcessorTime().Seconds() - before

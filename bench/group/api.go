@@ -2,8 +2,8 @@ package group
 
 import (
 	"context"
+	"crypto/sha256"
 	"fmt"
-	"strings"
 
 	"github.com/demes-chat/demes"
 )
@@ -62,7 +62,7 @@ func (n *Node) Send(text string) demes.MessageView {
 // TrySend sends a text to a chat. However often it is called with the same text, the
 // message is stored once.
 func (n *Node) TrySend(ctx context.Context, chat, text string) (demes.MessageView, error) {
-	return n.API().Send(ctx, chat, text, "outside-test-key-"+strings.ReplaceAll(text, " ", "-"))
+	return n.API().Send(ctx, chat, text, fmt.Sprintf("%.16x", sha256.Sum256([]byte(text))))
 }
 
 // SetFaults replaces the faults of the node's links.

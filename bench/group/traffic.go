@@ -4,11 +4,15 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"hash/crc32"
 	"maps"
+	"math/rand/v2"
 	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
+
+	"github.com/tyler-smith/go-bip39/wordlists"
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/api/client"
@@ -67,7 +71,7 @@ func (t *Traffic) run(n *Node, c int64, every time.Duration) {
 	pace := time.NewTicker(every)
 	defer pace.Stop()
 	for i := 0; ; i++ {
-		text := fmt.Sprintf("%s %d says %d", n.Name, c, i)
+		text := Text(fmt.Sprintf("%s %d says %d", n.Name, c, i))
 		for !t.once(n, c, text) {
 			select {
 			case <-t.stop:
@@ -137,4 +141,17 @@ func (t *Traffic) Messages() ([][]demes.MessageView, error) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	return slices.Collect(maps.Values(t.acked)), t.refuse
+}
+
+// TextBytes is the length of what Traffic sends, and of every text that is measured.
+const TextBytes = 200
+
+// Text returns a text that begins with a label and goes on with English words, which depend on the label.
+func Text(label string) string {
+	text := []byte(label + ":")
+	words := rand.New(rand.NewPCG(uint64(crc32.ChecksumIEEE(text)), 0))
+	for len(text) < TextBytes {
+		text = append(append(text, ' '), wordlists.English[words.IntN(len(wordlists.English))]...)
+	}
+	return string(text[:TextBytes-1]) + "."
 }
