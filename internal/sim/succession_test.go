@@ -2,9 +2,11 @@ package sim
 
 import (
 	"fmt"
+	"slices"
 	"testing"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/chat/hosting"
 )
 
 // others are the running nodes but one.
@@ -320,6 +322,35 @@ func TestDelayedDroppedDoubledAndReorderedMessages(t *testing.T) {
 		settle(t, w, 15_000)
 		if got := w.Nodes[0].chat.State.Position; got != 60 {
 			t.Fatalf("seed %d: position %d, want 60", seed, got)
+		}
+	}
+}
+
+// TestTheNextInLineGetsAVote: a member without a vote gets better connections, and is second in the succession.
+func TestTheNextInLineGetsAVote(t *testing.T) {
+	for _, members := range []int{4, 7} {
+		w := live(t, 1, members, Net{DelayMin: 40, DelayMax: 41, Fsync: 1})
+		w.Run(30_000) // the council is complete
+		keepKeys(w)
+		host := w.Host()
+		next := w.Nodes[slices.IndexFunc(w.Nodes, func(n *Node) bool { return !host.chat.State.Votes(n.ID) })]
+		costs := map[demes.DeviceID]int64{}
+		for _, n := range w.Nodes {
+			costs[n.ID] = 20
+		}
+		costs[host.ID], costs[next.ID] = 1, 10
+		w.Costs(costs)
+		for _, a := range w.Nodes {
+			for _, b := range others(w, a) {
+				a.measure(b)
+			}
+		}
+		w.Run(2 * hosting.SwapGap)
+		if !next.chat.HasVote() || host.chat.View().Next.Device != next.ID.String() {
+			t.Errorf("%d members: %s has no vote, or is not shown as next\n%s", members, next.Name, w.Describe())
+		}
+		if frames, commits, _ := costOfSilence(w); frames+commits > 0 {
+			t.Errorf("%d members: %d frames and %d commits in ten silent minutes", members, frames, commits)
 		}
 	}
 }

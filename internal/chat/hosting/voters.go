@@ -111,7 +111,7 @@ func (h *Hosting) forgotVotes(d demes.DeviceID) bool {
 
 // promote gives a vote to the successor of a hand-over, and to the first two of the
 // succession, so that the member that is shown as next is the one that would take over.
-// The latter happens once in SwapGap.
+// The latter begins once in SwapGap, and is complete some calls later.
 func (h *Hosting) promote(voters, come []demes.DeviceID) []demes.DeviceID {
 	if len(voters) < 3 {
 		return voters
@@ -122,7 +122,8 @@ func (h *Hosting) promote(voters, come []demes.DeviceID) []demes.DeviceID {
 		if slices.Contains(voters, d) || !slices.Contains(come, d) {
 			continue
 		}
-		if left := h.swapAt + SwapGap - h.Now.Mono; d != h.successor && h.swapAt != 0 && left > 0 {
+		begun := slices.Contains(h.announced, d)
+		if left := h.swapAt + SwapGap - h.Now.Mono; d != h.successor && !begun && h.swapAt != 0 && left > 0 {
 			h.WakeHost(left)
 			return voters
 		}
