@@ -146,8 +146,9 @@ func (c *checker) auditAll(n *Node) {
 		seen[id.Device] = id.Seq
 		left[id.Device] = left[id.Device] || s.Event.Kind == demes.KindLeave || s.Void == ledger.VoidFork
 		for _, m := range s.Event.After {
-			if author := n.chat.State.Members[m.Device]; author != nil && author.SinceIndex > s.Index {
-				continue // it was no member of this line yet, and came in again
+			_, was := n.chat.State.Gone[m.Device]
+			if author := n.chat.State.Members[m.Device]; author == nil && !was || author != nil && author.SinceIndex > s.Index {
+				continue // it joined in another line, and was no member of this one yet
 			}
 			if whole && seen[m.Device] < m.Seq && !left[m.Device] && !c.world.removed[m.Device] {
 				c.fail("S5: %s consumed %s/%d before %s/%d", n.Name, c.world.node(id.Device).Name, id.Seq, c.world.node(m.Device).Name, m.Seq)

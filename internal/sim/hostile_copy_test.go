@@ -116,6 +116,30 @@ func TestABackupThatMissedNothingGoesOn(t *testing.T) {
 	goesOn(t, w)
 }
 
+// TestNoHostKeepsNamingWhoGaveUpItsVote restores the backup of a voter, of which the others remember a
+// newer head. It never votes again, though the council has room for it.
+func TestNoHostKeepsNamingWhoGaveUpItsVote(t *testing.T) {
+	for _, members := range []int{3, 5} {
+		w := live(t, 80, members, lan)
+		w.Run(30_000) // the council is complete
+		n := others(w, w.Host())[0]
+		backup := n.disk.Clone()
+		_ = w.Host().Say("the others write on")
+		w.Run(5_000)
+		n.Crash()
+		w.Run(1_000)
+		n.restore(backup)
+		startAll(t, []*Node{n})
+		if !w.Until(20_000, func() bool { return n.chat.Raft.Group == nil }) {
+			t.Fatalf("%d members: the old copy votes on\n%s", members, w.Describe())
+		}
+		if err := w.fallSilent(); err != nil {
+			t.Errorf("%d members: %v", members, err)
+		}
+		goesOn(t, w)
+	}
+}
+
 // TestTwoClonesAreOneTooMany runs a device and its clone one after the other, each
 // with friends who do not know what the other wrote: both sign the same seq.
 func TestTwoClonesAreOneTooMany(t *testing.T) {

@@ -13,6 +13,7 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat/keys"
+	"github.com/demes-chat/demes/internal/chat/session"
 	"github.com/demes-chat/demes/internal/ledger"
 	"github.com/demes-chat/demes/internal/planted"
 	"github.com/demes-chat/demes/mls"
@@ -223,13 +224,43 @@ func chaos(seed uint64, bugs Net, trace *strings.Builder, seen map[string]int) (
 		late = late[1:]
 	}
 	w.watch, w.kept, w.tamper = nil, nil, nil // no more crashes and lies
-	if err := w.recover(); err != nil || len(w.lost) == 0 {
+	if err := w.recover(); err != nil {
 		return err
 	}
-	if err := w.letIn(); err != nil {
-		return err
+	if len(w.lost) > 0 {
+		if err := w.letIn(); err != nil {
+			return err
+		}
+		if err := w.returnLate(r.IntN(3), rare); err != nil {
+			return err
+		}
 	}
-	return w.returnLate(r.IntN(3), rare)
+	return w.fallSilent()
+}
+
+// fallSilent demands that a chat comes to rest, whatever has happened to it: within ten minutes, there are
+// two in which nobody sends a frame. That does not hold while a device is left behind in another line.
+func (w *World) fallSilent() error {
+	line := w.furthest().chat.State.Head.Line
+	apart := func(n *Node) bool { return n.up && n.chat != nil && !n.chat.Gone() && n.chat.State.Head.Line != line }
+	if slices.ContainsFunc(w.Nodes, apart) {
+		return nil
+	}
+	const rest, most = 2 * 60_000, 10 * 60_000
+	lastAt, end, sent := w.now, w.now+most, map[string]int{}
+	w.watch = func(n *Node, f session.Outgoing) {
+		if lastAt = w.now; w.now > end-rest {
+			_, kind, _ := strings.Cut(fmt.Sprintf("%T", f.Frame.GetKind()), "_")
+			sent[n.Name+"→"+w.node(f.To).Name+" "+kind]++
+		}
+	}
+	for ; w.now < lastAt+rest; w.Run(10_000) {
+		if w.now > end {
+			return fmt.Errorf("seed %d: the chat never rests: %v\n%s", w.Seed, sent, w.Describe())
+		}
+		keepKeys(w)
+	}
+	return w.Err()
 }
 
 // lose takes so many devices away for good, but never the last that has the keys.

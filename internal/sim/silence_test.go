@@ -67,7 +67,9 @@ func TestSilenceCostsNothingWhoeverIsOffline(t *testing.T) {
 // keepKeys stops new members from renewing their keys, which they would do within minutes.
 func keepKeys(w *World) {
 	for _, n := range w.Up() {
-		n.chat.Keys.RefreshAt = 0
+		if n.chat != nil {
+			n.chat.Keys.RefreshAt = 0
+		}
 	}
 }
 

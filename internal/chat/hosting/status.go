@@ -18,7 +18,7 @@ func (h *Hosting) StepMarks(from demes.DeviceID, m *wire.Marks) {
 	}
 	h.StatusSent = false
 	p.Line, p.LostVote = p.Head.Line, m.GetSeatless()
-	if p.LostVote || len(h.State.Council) < 3 {
+	if p.LostVote && h.State.Votes(from) || len(h.State.Council) < 3 {
 		h.WakeHost(20)
 	}
 	h.Notify(session.Notice{Kind: session.NoticeMembers})
@@ -42,7 +42,7 @@ func (h *Hosting) TellMarks() {
 	}
 	h.outbox.MarksTold()
 	h.Send(host, &wire.Frame{Kind: &wire.Frame_Marks{Marks: &wire.Marks{
-		Held: h.State.Position, Read: h.outbox.Read, Head: wire.PutHead(h.State.Head), WallMs: h.Now.Wall, Seatless: h.LostVote(),
+		Held: h.State.Position, Read: h.outbox.Read, Head: wire.PutHead(h.State.Head), WallMs: h.Now.Wall, Seatless: h.Seatless(),
 	}}})
 }
 

@@ -57,7 +57,7 @@ func (h *Hosting) WantedVoters() []demes.DeviceID {
 			come = append(come, d)
 		case votes:
 			asleep = append(asleep, d)
-		default:
+		case !h.Peer(d).LostVote:
 			away = append(away, d)
 		}
 	}

@@ -12,6 +12,7 @@ import (
 // Raft is this device's part in the Raft group of the council.
 type Raft struct {
 	Group        *council.Group // nil: this device never had a vote in this line, or forgot how it voted
+	GaveUp       bool           // this device never votes in this line again
 	Ready        bool           // a Ready was taken from Group and is not stored yet
 	MustSync     bool           // that Ready has to be synced
 	Logged       []InLog        // entries that are appended and not committed, by index
@@ -35,6 +36,10 @@ func (r *Raft) IsHost() bool { return r.Group != nil && r.Group.IsHost() }
 func (s *Session) LostVote() bool {
 	return s.Raft.Group == nil && slices.Contains(s.State.Council, s.Self)
 }
+
+// Seatless reports whether this device tells the others that it does not vote: it has lost the vote
+// that it has, or could not use a new one.
+func (s *Session) Seatless() bool { return s.LostVote() || s.Raft.GaveUp }
 
 // HasVote reports whether this device votes, by the log and by its Raft group.
 func (s *Session) HasVote() bool {

@@ -22,7 +22,7 @@ type Peer struct {
 	Held        uint64                    // position up to which it has the messages
 	Read        uint64                    // position up to which its user has read them
 	Line        uint64                    // in which it is
-	LostVote    bool                      // it is on the council of its line and cannot vote
+	LostVote    bool                      // it cannot vote in its line, whether it is on the council or not
 	Keyless     bool                      // it has no keys, so it cannot continue the chat
 	Clock       int64                     // its wall clock minus our Mono, which never jumps; 0: not known
 	Hosting     *wire.Hosting             // whom it follows as host; nil: not known. Set by NoteHosting

@@ -9,11 +9,13 @@ import (
 	"github.com/demes-chat/demes/internal/journal"
 )
 
-// Term is the newest term in which it may have voted. Last is the last index that it
-// may have acknowledged.
 // Record is what a device remembers of a line that it left, so that it never votes twice
-// there.
+// there. Term is the newest term in which it may have voted. Last is the last index that it
+// may have acknowledged.
 type Record struct{ Term, Last uint64 }
+
+// forGood is the record of a device that gave up its vote: no host record can give it back.
+var forGood = Record{math.MaxUint64, math.MaxUint64}
 
 // ForgotVote reports whether a member remembers that this device had settled more of its
 // line. Then it may also have voted for what it has lost.
@@ -24,7 +26,7 @@ func (v *Voting) ForgotVote(remembered demes.Head) bool {
 // GiveUpVote ends this device's part in the council of its line for good: it may have
 // forgotten how it voted.
 func (v *Voting) GiveUpVote() {
-	v.Remember(v.State.Head.Line, Record{math.MaxUint64, math.MaxUint64}) // no later record can give it back
+	v.Remember(v.State.Head.Line, forGood)
 	v.EnterLine(nil, false)
 }
 
@@ -44,6 +46,7 @@ func (v *Voting) Remember(line uint64, was Record) {
 		v.Left = map[uint64]Record{}
 	}
 	v.Left[line] = was
+	v.Raft.GaveUp = v.Left[v.State.Head.Line] == forGood
 	var left []byte
 	for _, line := range slices.Sorted(maps.Keys(v.Left)) {
 		left = slices.Concat(left, journal.Number(line), journal.Number(v.Left[line].Term), journal.Number(v.Left[line].Last))

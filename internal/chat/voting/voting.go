@@ -42,7 +42,7 @@ type place struct{ index, term uint64 }
 // a restart, when saved is not nil. first says that the line begins with this device as its
 // only voter.
 func (v *Voting) EnterLine(saved *journal.Saved, first bool) {
-	v.Raft, v.named = session.Raft{LostAt: v.Now.Mono}, place{}
+	v.Raft, v.named = session.Raft{LostAt: v.Now.Mono, GaveUp: v.Left[v.State.Head.Line] == forGood}, place{}
 	if saved == nil {
 		v.Batch().Raft = &journal.RaftChange{Line: v.State.Head.Line, Reset: true}
 		for _, name := range []string{"raft.hard", "raft.config", "raft.compacted", "raft.applied", "raft.from"} {
