@@ -5,51 +5,64 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
 
+	"github.com/demes-chat/demes/bench/group"
 	"github.com/demes-chat/demes/internal/chat/keys"
+	"github.com/demes-chat/demes/internal/ledger"
 )
 
-// idle measures three nodes that share so many live chats and say nothing. Only some stay online.
-func (b *bench) idle(chats, online int) string {
+// idle measures three nodes that share so many live chats and say nothing. With many chats, it does so
+// again after one of them has gone offline, and after two have.
+func (b *bench) idle(chats int) string {
 	if _, err := os.Stat("/proc/self/stat"); err != nil {
 		return "this system has no /proc"
 	}
 	g := b.live(3)
+	if chats == 1 { // its few renewals of keys hardly count
+		return b.silence(g)
+	}
 	for i := 1; i < chats; i++ {
 		g.Another(fmt.Sprint("Chat ", i))
 	}
-	if chats > 1 { // with one chat, this hardly ever falls into the measurement
-		b.Logf("%s: waiting %s until all new members have renewed their keys", b.name, renewed)
-		<-time.After(renewed)
-	}
-	for _, n := range g.Nodes {
-		n.Send("then silence")
-	}
-	g.UntilEqual()
-	for _, n := range g.Nodes[online:] {
+	b.Logf("%s: waiting %s until all members have renewed their keys", b.name, renewed)
+	<-time.After(renewed)
+	var results []string
+	for _, n := range slices.Backward(g.Nodes) {
+		results = append(results, b.silence(g))
 		n.Kill()
 	}
+	return strings.Join(results, "; ")
+}
+
+// silence measures the nodes that run, after their last messages.
+func (b *bench) silence(g *group.Group) string {
+	nodes := g.Running()
+	online := fmt.Sprintf("%d online", len(nodes))
+	for _, n := range nodes {
+		n.Send("then silence, with " + online)
+	}
 	<-time.After(settleDown)
-	defer b.profile(g, "", idleFor)()
+	defer b.profile(g, fmt.Sprint("-", len(nodes)), idleFor)()
 	var before []float64
-	for _, n := range g.Running() {
+	for _, n := range nodes {
 		before = append(before, n.ProcessorTime().Seconds())
 	}
 	begin := time.Now()
 	<-time.After(idleFor)
 	worstMB, worstCPU := 0.0, 0.0
-	for i, n := range g.Running() {
+	for i, n := range nodes {
 		worstCPU = max(worstCPU, 100*(n.ProcessorTime().Seconds()-before[i])/time.Since(begin).Seconds())
 		worstMB = max(worstMB, b.memoryMB(n.PID(), "VmRSS:"))
 	}
-	return fmt.Sprintf("%.0f MB RSS, %.2f %% of a core (the worst node)", b.note("MB", worstMB), b.note("% of a core", worstCPU))
+	return fmt.Sprintf("%s: %.0f MB RSS, %.2f %% of a core (the worst node)", online, b.note(online+", MB", worstMB), b.note(online+", % of a core", worstCPU))
 }
 
-// renewed is when the last new member renews its keys.
-const renewed = (keys.RefreshFirst + keys.RefreshSpan) * time.Millisecond
+// renewed is when the last of three members has renewed its keys. A chat takes one renewal in RefreshGap.
+const renewed = (keys.RefreshFirst + keys.RefreshSpan + 2*ledger.RefreshGap) * time.Millisecond
 
 // settleDown is what a group gets to become idle: a chat counts as active, and
 // its council's beats are fast, for a minute after its last message. It rests a little later.

@@ -1,7 +1,7 @@
 // Bench measures real nodes on this machine: the binary itself, through its
 // command line and local API, as docs/benchmarks.md has it.
 //
-//	go run ./bench                 everything, about half an hour
+//	go run ./bench                 everything, about two hours; more than one of them is idle
 //	go run ./bench -only failover  what begins with that name
 //	go run ./bench -against HEAD~3 beside the program of that commit, with ratios
 //	go run ./bench torture         random faults, and a verdict; see -help
@@ -68,10 +68,8 @@ var measurements = []measurement{
 	{"failover-stop", fmt.Sprintf("host stopped (SIGSTOP), %d times, in a new group each", stops), "p50 < 0.6 s", failoverStop},
 	{"failover-leave", fmt.Sprintf("host leaves (SIGTERM), %d times", leaves), "no gap", failoverLeave},
 	{"catch-up", fmt.Sprintf("back after %d messages: start → all of them settled here", awayMessages), "≤ 1 s", catchUp},
-	{"idle-1", fmt.Sprintf("idle, one live chat of three, %s", idleFor), "< 60 MB, ≤ 0.2 % of a core", func(b *bench) string { return b.idle(1, 3) }},
-	{"idle-100", fmt.Sprintf("idle, %d live chats of three, %s", idleChats, idleFor), "< 90 MB, ≤ 0.2 % of a core", func(b *bench) string { return b.idle(idleChats, 3) }},
-	{"idle-away", "the same while one of the three is offline", "≤ 0.2 % of a core", func(b *bench) string { return b.idle(idleChats, 2) }},
-	{"idle-alone", "the same while two are offline", "≤ 0.2 % of a core", func(b *bench) string { return b.idle(idleChats, 1) }},
+	{"idle-1", fmt.Sprintf("idle, one live chat of three, %s", idleFor), "< 60 MB, ≤ 0.2 % of a core", func(b *bench) string { return b.idle(1) }},
+	{"idle-100", fmt.Sprintf("idle, %d live chats of three, %s each with 3, 2 and 1 online", idleChats, idleFor), "< 90 MB, ≤ 0.2 % of a core", func(b *bench) string { return b.idle(idleChats) }},
 	{"many-3", "one chat of 3: joining at once, 20 messages/s, silence", "≤ 1 ms a message", func(b *bench) string { return b.many(3) }},
 	{"many-25", "the same with 25", "≤ 1 ms a message", func(b *bench) string { return b.many(25) }},
 	{"many-50", "the same with 50", "all in within 10 s; ≤ 1 ms a message", func(b *bench) string { return b.many(50) }},
