@@ -24,7 +24,7 @@ type hosting struct {
 	// it stops only right after a passed check, so that there is time for a full round
 	// of answers before the next one.
 	quiet bool
-	// owes says that the next tick must not be left out: somebody may need a heartbeat.
+	// owes says that somebody may need a heartbeat: the clock must not stop before one was sent.
 	owes bool
 	// proposedConf says that a change of the council was proposed and is not in a Ready
 	// yet.

@@ -116,8 +116,8 @@ func (h *Hosting) StepLatency(from demes.DeviceID, m *wire.Latency) {
 	}
 }
 
-// newFor is how long all reports count after a member has connected or the host has changed, in ms.
-// They also make the host send the matrix, which that member may lack.
+// newFor is how long the host takes every report of a member that has just connected, in ms. A new host
+// does so for all members. Each report makes it send the matrix, which that member may lack.
 const newFor = 30_000
 
 // isNews reports whether a report should replace the one that is here. Most only repeat it, with some noise.

@@ -111,7 +111,7 @@ func (h *Hosting) forgotVotes(d demes.DeviceID) bool {
 
 // promote gives a vote to the successor of a hand-over, and to the first two of the
 // succession, so that the member that is shown as next is the one that would take over.
-// The latter begins once in SwapGap, and is complete some calls later.
+// It begins such a swap at most once in SwapGap, but always completes one that it has announced.
 func (h *Hosting) promote(voters, come []demes.DeviceID) []demes.DeviceID {
 	if len(voters) < 3 {
 		return voters

@@ -37,8 +37,8 @@ func (s *Session) LostVote() bool {
 	return s.Raft.Group == nil && slices.Contains(s.State.Council, s.Self)
 }
 
-// Seatless reports whether this device tells the others that it does not vote: it has lost the vote
-// that it has, or could not use a new one.
+// Seatless reports whether this device tells the others that it does not vote: it has forgotten
+// how it voted, or has given up its vote for good.
 func (s *Session) Seatless() bool { return s.LostVote() || s.Raft.GaveUp }
 
 // HasVote reports whether this device votes, by the log and by its Raft group.
