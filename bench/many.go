@@ -80,6 +80,15 @@ func (b *bench) gather(g *group.Group) {
 	var chat demes.ChatView
 	founder.Must("POST", "/chats", map[string]any{"title": "Many"}, &chat)
 	g.Chat = chat.ID
+	if chat.Phase == demes.PhaseLobby { // in early commits, every chat begins so
+		founder.Must("POST", "/chats/"+g.Chat+"/start", nil, nil)
+		g.Until(group.Patience, "the start", func() error {
+			if phase := founder.Chats()[0].Phase; phase != demes.PhaseLive {
+				return fmt.Errorf("the chat is in phase %s", phase)
+			}
+			return nil
+		})
+	}
 	var invite demes.InviteView
 	founder.Must("POST", "/chats/"+g.Chat+"/invites", map[string]any{"uses": len(others)}, &invite)
 	var joins sync.WaitGroup
