@@ -62,7 +62,7 @@ func pieces(text string) iter.Seq[piece] {
 // kindOf tells characters without spaces ('u'), letters of words ('w') and all others (' ').
 func kindOf(r rune) rune {
 	switch {
-	case unicode.In(r, unspaced...), r == 'ー', r == 'ｰ':
+	case r >= utf8.RuneSelf && unicode.In(r, unspaced...), r == 'ー', r == 'ｰ':
 		return 'u'
 	case unicode.IsLetter(r), unicode.IsNumber(r), unicode.IsMark(r):
 		return 'w'
@@ -74,6 +74,9 @@ func kindOf(r rune) rune {
 func (p piece) fold() string {
 	if p.unspaced {
 		return strings.Map(foldRune, p.text)
+	}
+	if !strings.ContainsFunc(p.text, func(r rune) bool { return r >= utf8.RuneSelf }) {
+		return strings.ToLower(p.text) // ASCII has no accents
 	}
 	return strings.Map(func(r rune) rune {
 		if unicode.Is(accents, r) || kindOf(r) == ' ' { // some characters stand for several words

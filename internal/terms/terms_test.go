@@ -92,3 +92,11 @@ func FuzzTerms(f *testing.F) {
 		}
 	})
 }
+
+func BenchmarkTerms(b *testing.B) {
+	text := "Shall we meet at the station on Friday? I could bring the tent, and Anna has two sleeping bags. " +
+		"The train leaves at 9:15, so please be there ten minutes before. Tell me if that is too early."
+	for b.Loop() {
+		terms.Of(text)
+	}
+}
