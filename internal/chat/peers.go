@@ -14,7 +14,7 @@ func (c *Chat) Connected(now demes.Now, d demes.DeviceID) {
 		return
 	}
 	p.Connected, p.Since, p.Goodbye, p.Silent, p.ToldRemoved, p.Keyless, p.Live, p.Cursor = true, now.Mono, false, false, false, false, false, 0
-	p.Holds = map[demes.DeviceID]uint64{}
+	p.Holds, p.Answered = map[demes.DeviceID]uint64{}, false
 	delete(c.history.Skipped, d)
 	p.HaveAt, p.FetchAt, p.Ranges = now.Mono, 0, nil
 	if c.Gone() || !c.State.Includes(d) {

@@ -269,6 +269,7 @@ func (c *Chat) stepHave(from demes.DeviceID, m *wire.Have) error {
 // what the member has will arrive, signed by this device, and prove that this is an old
 // copy (docs/protocol.md#old-copies).
 func (c *Chat) compareMemory(from demes.DeviceID, m *wire.Have) {
+	c.Peer(from).Answered = true
 	seq, _ := c.Pending.End(c.State, c.Self)
 	if !c.Checked && c.voting.ForgotVote(wire.GetHead(m.GetRememberedHead())) {
 		c.voting.GiveUpVote() // what it voted for is lost, perhaps also what it wrote

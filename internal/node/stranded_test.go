@@ -65,6 +65,35 @@ func TestFriendsWhoNeverMetFindEachOther(t *testing.T) {
 	})
 }
 
+// TestAFriendWhoNeverMetMeHereDoesNotHoldMeUp: Carol joined while Bob was away, and the only laptop that
+// knew both is lost. The two are connected because of another chat, but in this one Bob never answers her.
+func TestAFriendWhoNeverMetMeHereDoesNotHoldMeUp(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		w := newWorld(t)
+		id, all := w.group("Alice", "Bob")
+		alice, bob, carol := all[0], all[1], w.add("Carol")
+		carol.join(bob.invite(bob.lobby("Another chat")), "")
+		away := bob.device()
+		bob.close()
+		carol.join(alice.invite(id), "")
+		w.until("Carol is in", func() bool { return carol.online(id) == 2 })
+		lost := alice.device()
+		alice.kill()
+		carol.close()
+		bob.open()
+		carol.open()
+		w.until("Carol is connected to Bob", func() bool { return carol.online(id) == 2 })
+		w.until("Carol can continue without both", func() bool { return len(carol.chat(id).CanContinue) == 2 })
+		carol.continuesWithout(id, lost, away)
+		carol.say(id, "I go on")
+		w.haveSettled(id, []*party{carol}, "I go on")
+		bob.continuesWithout(id, lost)
+		carol.join(bob.invite(id), "")
+		bob.say(id, "we are back")
+		w.haveSettled(id, []*party{bob, carol}, "I go on", "we are back")
+	})
+}
+
 // TestWhoIsJustBackIsNotAlone: Bob uses Carol's invite right after his start, before he can know that she
 // came while he was away. He is in the chat already, and nothing is wrong.
 func TestWhoIsJustBackIsNotAlone(t *testing.T) {
@@ -108,11 +137,11 @@ func TestALonelyMemberIsNotLuredAway(t *testing.T) {
 	})
 }
 
-// continuesWithout waits until the page offers to continue without a lost device, and does so.
-func (p *party) continuesWithout(id demes.ChatID, lost demes.DeviceID) {
+// continuesWithout waits until the page offers to continue without lost devices, and does so.
+func (p *party) continuesWithout(id demes.ChatID, lost ...demes.DeviceID) {
 	p.w.t.Helper()
 	p.w.until(p.name+" can continue", func() bool { return len(p.chat(id).CanContinue) > 0 })
-	if err := p.ContinueChat(context.Background(), id, []demes.DeviceID{lost}); err != nil {
+	if err := p.ContinueChat(context.Background(), id, lost); err != nil {
 		p.w.t.Fatal(err)
 	}
 	p.w.until(p.name+" hosts", func() bool { return p.chat(id).Mode == demes.ModeSettled })

@@ -25,8 +25,9 @@ const seeds = 100
 
 // fewSeeds are the worlds that run otherwise. When they were chosen, they reached
 // every state of sometimes together. In 801 a host that lied leaves a member with a log that nothing
-// fits onto. In 1094 the old council loses its majority in the middle of a change.
-var fewSeeds = []uint64{1, 27, 38, 39, 50, 79, 80, 89, 96, 801, 1094}
+// fits onto. In 1094 the old council loses its majority in the middle of a change. In 1305 the only
+// voter does not know the only other member.
+var fewSeeds = []uint64{1, 27, 38, 39, 50, 79, 80, 89, 96, 801, 1094, 1305}
 
 func TestSeeds(t *testing.T) {
 	if one := os.Getenv("DEMES_SEED"); one != "" {
@@ -347,7 +348,12 @@ func (w *World) recover() error {
 			n.goOn() // who has a host does not
 		}
 	}
+	keylessAt := int64(0)
 	whole := func() bool {
+		if w.keyless() {
+			keylessAt = w.now
+		}
+		w.acceptOffers()
 		w.readmit()
 		return w.Settled() && w.entered()
 	}
@@ -355,7 +361,7 @@ func (w *World) recover() error {
 	if len(w.lost) > 0 {
 		most = 60_000 // somebody has to continue without them first (L5)
 	}
-	if !w.Until(most, whole) && w.Err() == nil && w.keyless() {
+	if !w.Until(most, whole) && w.Err() == nil && w.now-keylessAt < 5_000 { // with its keys, it needs a moment to read what it missed
 		// Who lost its keys twice waits before it comes back again, by a log time that
 		// may be of a clock that ran ahead.
 		for _, node := range w.Nodes {
@@ -379,6 +385,21 @@ func (w *World) recover() error {
 		}
 	}
 	return w.Final()
+}
+
+// acceptOffers has the users continue whose devices have heard from no member since their start,
+// once the page offers that.
+func (w *World) acceptOffers() {
+	for _, n := range w.members() {
+		if len(w.lost) == 0 || n.chat.Checked || n.writing != nil {
+			continue
+		}
+		without := slices.DeleteFunc(demes.SortedDevices(n.chat.State.Members), func(d demes.DeviceID) bool { return d == n.ID })
+		if len(n.chat.View().CanContinue) == len(without) {
+			w.trace(n, "goes on", "as offered")
+			n.input(func() { _ = n.chat.Recovery.Continue(n.clock(), without) })
+		}
+	}
 }
 
 // readmit lets members in again who were added in a part of the log that the others lack. They use

@@ -112,7 +112,7 @@ func (r *Recovery) CouldContinue() (out []demes.Peer) {
 		return nil
 	}
 	// It may write only after it has met another member, unless all others are gone.
-	stays := func(d demes.DeviceID) bool { return !r.Peers[d].Goodbye }
+	stays := func(d demes.DeviceID) bool { return !r.Peers[d].Goodbye && !r.ignores(d) }
 	if !r.Checked && !slices.ContainsFunc(r.ConnectedMembers(), stays) {
 		for _, d := range demes.SortedDevices(r.State.Members) {
 			if d != r.Self {
@@ -134,8 +134,12 @@ func (r *Recovery) canVote(d demes.DeviceID) bool {
 	if d == r.Self {
 		return r.Raft.Group != nil
 	}
-	return r.Attends(d) && !r.lostVote(d) && !r.Without[d]
+	return r.Attends(d) && !r.ignores(d) && !r.lostVote(d) && !r.Without[d]
 }
+
+// ignores reports whether this device still waits for the first answer of a connected member. It never
+// comes if that member was away when this device joined, and is connected because of another chat.
+func (r *Recovery) ignores(d demes.DeviceID) bool { return !r.Checked && !r.Peers[d].Answered }
 
 // hasQuorum reports whether a majority of the council is here and able to vote.
 func (r *Recovery) hasQuorum() bool {

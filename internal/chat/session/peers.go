@@ -40,6 +40,7 @@ type Peer struct {
 	HeardAt     int64                     // when its last beat came
 	Interval    int64                     // ms until the next one, as it said
 	Silent      bool                      // it was the host, and was replaced because nobody heard it; until it is heard again
+	Answered    bool                      // it has sent a Have since it connected
 	Goodbye     bool                      // it said that it goes offline, or has left the chat
 	ToldRemoved bool                      // it was sent the entry that removes it
 }
