@@ -23,3 +23,53 @@ func TestTwoPassTheHostOn(t *testing.T) {
 		settle(t, w, 10_000)
 	}
 }
+
+// TestAHandOverBetweenTwoIsInterrupted stops a hand-over in a chat of two at each moment. The one who
+// gets the vote has had it before, so its Raft log knows an old council.
+func TestAHandOverBetweenTwoIsInterrupted(t *testing.T) {
+	interrupted := func(t *testing.T, after int64) (w *World, from, to *Node) {
+		w = live(t, 1, 2, Net{DelayMin: 10, DelayMax: 10, Jitter: 1, Fsync: 2})
+		w.Run(10_000)
+		to = w.Host()
+		from = others(w, to)[0]
+		to.input(func() { _ = to.chat.Hosting.Handover(to.clock(), nil) })
+		if w.Run(10_000); w.Host() != from {
+			t.Fatalf("the first hand-over failed\n%s", w.Describe())
+		}
+		from.input(func() { _ = from.chat.Hosting.Handover(from.clock(), nil) })
+		w.Run(after)
+		return w, from, to
+	}
+	for after := int64(0); after < 200; after += 50 / int64(worlds(10)) {
+		t.Run(fmt.Sprintf("no connection after %d ms", after), func(t *testing.T) {
+			w, from, to := interrupted(t, after)
+			w.Partition(from.index)
+			w.Run(15_000)
+			_ = to.Say("are you there?")
+			w.Partition()
+			settle(t, w, 30_000)
+		})
+		t.Run(fmt.Sprintf("a restart after %d ms", after), func(t *testing.T) {
+			w, from, to := interrupted(t, after)
+			to.Crash()
+			w.Run(60_000)
+			_ = from.Say("are you there?")
+			if err := to.Start(); err != nil {
+				t.Fatal(err)
+			}
+			settle(t, w, 30_000)
+		})
+		t.Run(fmt.Sprintf("a loss after %d ms", after), func(t *testing.T) {
+			w, from, to := interrupted(t, after)
+			from.Crash()
+			if w.Run(30_000); w.Host() != to && len(to.chat.View().CanContinue) == 0 {
+				t.Fatalf("there is no host, and no way to go on is offered\n%s", w.Describe())
+			}
+			goOn(t, w, to)
+			if err := from.Start(); err != nil {
+				t.Fatal(err)
+			}
+			settle(t, w, 60_000)
+		})
+	}
+}

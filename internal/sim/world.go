@@ -310,10 +310,22 @@ func (w *World) ask(n *Node, door int, request *wire.JoinAsk) {
 			n.entered, n.stayed = c.State.Head, false
 			w.welcome, w.entering = len(raw), time.Since(begun)
 			n.begin(c)
+			w.askUnlessStored(n, door, request)
 			return
 		}
 	}
 	w.At(200, func() { w.ask(n, door, request) })
+}
+
+// askUnlessStored has a joiner ask again if it crashes before it has stored the chat.
+func (w *World) askUnlessStored(n *Node, door int, request *wire.JoinAsk) {
+	switch {
+	case !n.disk.Chat.IsZero():
+	case n.chat == nil:
+		w.ask(n, door, request)
+	default:
+		w.At(200, func() { w.askUnlessStored(n, door, request) })
+	}
 }
 
 // remembers reports whether a node has all that another one settled before it left and forgot

@@ -199,9 +199,10 @@ func (a *Audit) recordLie(liar demes.DeviceID, head *wire.SignedHead) {
 }
 
 // Forgive forgets the lie of this line: this device has come back to stay, and takes the log that
-// the others have.
+// the others have. Until a voter confirms its own, that may be the liar's.
 func (a *Audit) Forgive() {
 	if a.IsSplit() {
+		a.UnconfirmedFrom = 1
 		delete(a.Lies, a.State.Head.Line)
 		a.saveLies()
 	}

@@ -162,6 +162,9 @@ func (r *Recovery) councilLost() bool {
 	if r.IsSplit() {
 		return true
 	}
+	if r.IsOnlyVoter() && r.Now.Mono-r.Raft.LostAt >= NoElection {
+		return true // the old council has not finished handing over the vote
+	}
 	remains := func(d demes.DeviceID) bool { return !r.lostVote(d) && !r.isGone(d) }
 	if g := r.Raft.Group; g != nil && r.hasQuorum() && !g.IsMajority(remains) {
 		return true // the new council is here, but needs the old one to finish the change
@@ -223,7 +226,7 @@ func (r *Recovery) isGone(d demes.DeviceID) bool {
 // another one. It also sets LookAt.
 func (r *Recovery) Review() {
 	r.LookAt = 0
-	if r.Trouble != nil || r.Moving || !r.lacksHost() && len(r.Lines.Known) == 0 {
+	if r.Trouble != nil || r.Moving || !r.lacksHost() && len(r.Lines.Known) == 0 && !r.IsSplit() {
 		return
 	}
 	if !r.Checked { // it may not sign anything yet, but others may
@@ -251,6 +254,8 @@ func (r *Recovery) Review() {
 	switch {
 	case r.excluded[r.chosen] && !r.Requested: // its user is told
 	case r.chosen != r.State.Head.Line && !r.excluded[r.chosen]:
+		r.GoTo(line)
+	case ok && line == r.State.Head.Line && r.IsSplit(): // the others were not convinced of the lie, and have elected a host since
 		r.GoTo(line)
 	case r.lacksHost() && !r.IsKeeper():
 		r.continueHere()

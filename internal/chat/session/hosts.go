@@ -46,6 +46,11 @@ func (s *Session) HasVote() bool {
 	return s.Raft.Group != nil && s.Raft.Group.IsVoter() && s.State.Votes(s.Self)
 }
 
+// IsOnlyVoter reports whether the log names only this device as a voter, and it may vote.
+func (s *Session) IsOnlyVoter() bool {
+	return s.Checked && len(s.State.Council) == 1 && s.State.Council[0] == s.Self
+}
+
 // CurrentHost returns the host: the leader of this device's Raft group, or else the one
 // that the other members follow. A voter that has just lost its host does not ask the
 // others yet, because what they say may be old.
@@ -102,7 +107,8 @@ const FollowAfter = 8_000
 // changed, unless a majority of the old council is here and says otherwise. After FollowAfter
 // without a host, one voter is enough. If no voter is here and this device has no vote, the
 // host's own word is. All others may have left meanwhile. If one of them says so, or the user
-// says that they are lost, even a voter believes the host's word (docs/protocol.md#beats).
+// says that they are lost, even a voter believes the host's word. So does the only voter: it would
+// have elected itself by then, if its vote had not been taken back (docs/protocol.md#beats).
 func (s *Session) IsConfirmedHost(host demes.DeviceID) bool {
 	pro, against, left := 0, 0, 0
 	for _, d := range s.State.Council {
@@ -123,7 +129,7 @@ func (s *Session) IsConfirmedHost(host demes.DeviceID) bool {
 	}
 	enough := 2
 	waited := s.Raft.Host == host || s.Raft.LostAt != 0 && s.Now.Mono-s.Raft.LostAt >= FollowAfter
-	if waited && (pro > 0 || pro+against == 0 && (left > 0 || !s.HasVote())) {
+	if waited && (pro > 0 || pro+against == 0 && (left > 0 || !s.HasVote() || s.IsOnlyVoter())) {
 		enough = 1
 	}
 	return s.HasFollowers(host, enough) && against <= len(s.State.Council)/2
