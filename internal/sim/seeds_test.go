@@ -27,8 +27,8 @@ const seeds = 100
 // every state of sometimes together. In 801 a host that lied leaves a member with a log that nothing
 // fits onto. In 1094 the old council loses its majority in the middle of a change. In 1305 the only
 // voter does not know the only other member. In 1528 and 1698 one member alone convicts a host. In 1659 and 1673 the
-// only voter cannot elect itself.
-var fewSeeds = []uint64{1, 27, 38, 39, 50, 79, 80, 89, 96, 801, 1094, 1305, 1528, 1659, 1673, 1698}
+// only voter cannot elect itself. In 3759 the device that is asked to continue believes that its council is there.
+var fewSeeds = []uint64{1, 27, 38, 39, 50, 79, 80, 89, 96, 801, 1094, 1305, 1528, 1659, 1673, 1698, 3759}
 
 func TestSeeds(t *testing.T) {
 	if one := os.Getenv("DEMES_SEED"); one != "" {

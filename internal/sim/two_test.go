@@ -9,6 +9,7 @@ import (
 func TestTwoPassTheHostOn(t *testing.T) {
 	for seed := range worlds(10) {
 		w := live(t, seed, 2, Net{DelayMin: 1, DelayMax: 1 + int64(seed)*10, Jitter: 3, Fsync: 5})
+		w.Run(30_000)
 		for i := range 6 {
 			host := w.Host()
 			if host == nil {
@@ -21,6 +22,9 @@ func TestTwoPassTheHostOn(t *testing.T) {
 			}
 		}
 		settle(t, w, 10_000)
+		if len(w.Host().chat.Lines.Known) > 0 {
+			t.Fatalf("seed %d: somebody continued the chat without need\n%s", seed, w.Describe())
+		}
 	}
 }
 
@@ -29,7 +33,7 @@ func TestTwoPassTheHostOn(t *testing.T) {
 func TestAHandOverBetweenTwoIsInterrupted(t *testing.T) {
 	interrupted := func(t *testing.T, after int64) (w *World, from, to *Node) {
 		w = live(t, 1, 2, Net{DelayMin: 10, DelayMax: 10, Jitter: 1, Fsync: 2})
-		w.Run(10_000)
+		w.Run(30_000)
 		to = w.Host()
 		from = others(w, to)[0]
 		to.input(func() { _ = to.chat.Hosting.Handover(to.clock(), nil) })
@@ -48,6 +52,9 @@ func TestAHandOverBetweenTwoIsInterrupted(t *testing.T) {
 			_ = to.Say("are you there?")
 			w.Partition()
 			settle(t, w, 30_000)
+			if len(to.chat.Lines.Known) > 0 {
+				t.Fatalf("the chat was continued without need\n%s", w.Describe())
+			}
 		})
 		t.Run(fmt.Sprintf("a restart after %d ms", after), func(t *testing.T) {
 			w, from, to := interrupted(t, after)

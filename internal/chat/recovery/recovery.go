@@ -10,6 +10,7 @@
 package recovery
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/demes-chat/demes"
@@ -108,7 +109,7 @@ const OfferAfter = 20_000
 // before OfferAfter. By then a majority of the council would have elected a host, unless one of
 // them cannot vote.
 func (r *Recovery) CouldContinue() (out []demes.Peer) {
-	if r.Raft.LostAt == 0 || r.Now.Mono-r.Raft.LostAt < OfferAfter || r.Gone() {
+	if r.Now.Mono-r.lostAt() < OfferAfter || r.Gone() {
 		return nil
 	}
 	// It may write only after it has met another member, unless all others are gone.
@@ -162,7 +163,7 @@ func (r *Recovery) councilLost() bool {
 	if r.IsSplit() {
 		return true
 	}
-	if r.IsOnlyVoter() && r.Now.Mono-r.Raft.LostAt >= NoElection {
+	if r.IsOnlyVoter() && r.Now.Mono-r.lostAt() >= NoElection {
 		return true // the old council has not finished handing over the vote
 	}
 	remains := func(d demes.DeviceID) bool { return !r.lostVote(d) && !r.isGone(d) }
@@ -189,7 +190,7 @@ func (r *Recovery) lostVote(d demes.DeviceID) bool {
 		return r.Peers[d].LostVote
 	}
 	stand, moved := r.Lines.Stands[d]
-	return r.IsConnected(d) && (moved && stand.Line != r.State.Head.Line || r.Now.Mono-r.Raft.LostAt >= NoElection)
+	return r.IsConnected(d) && (moved && stand.Line != r.State.Head.Line || r.Now.Mono-r.lostAt() >= NoElection)
 }
 
 // isGone reports whether a device has left, or its own person has removed or replaced
@@ -285,17 +286,20 @@ func (r *Recovery) hopeless() bool {
 		r.lookAgain(r.Now.Mono + LookPace) // it was just elected, and has not said so yet
 		return false
 	}
-	since := r.Now.Mono - r.Raft.LostAt
+	since := r.Now.Mono - r.lostAt()
 	if r.hasQuorum() && since < NoElection {
-		r.lookAgain(r.Raft.LostAt + NoElection)
+		r.lookAgain(r.lostAt() + NoElection)
 		return false
 	}
 	if since < session.FollowAfter && !r.Requested {
-		r.lookAgain(r.Raft.LostAt + session.FollowAfter)
+		r.lookAgain(r.lostAt() + session.FollowAfter)
 		return false
 	}
 	return true
 }
+
+// lostAt returns since when there is no host. In the turn in which the host goes, that is not noted yet.
+func (r *Recovery) lostAt() int64 { return cmp.Or(r.Raft.LostAt, r.Now.Mono) }
 
 // lookAgain asks for a Review at the given time, or earlier.
 func (r *Recovery) lookAgain(at int64) {
@@ -307,15 +311,15 @@ func (r *Recovery) lookAgain(at int64) {
 // continueHere begins a new line from here, if somebody wants that or the council is
 // certainly lost. If another device is better suited, it asks that one to do it.
 func (r *Recovery) continueHere() {
-	since := r.Now.Mono - r.Raft.LostAt
+	since := r.Now.Mono - r.lostAt()
 	if since < NoElection {
-		r.lookAgain(r.Raft.LostAt + NoElection)
+		r.lookAgain(r.lostAt() + NoElection)
 	}
 	if !r.Requested && !r.councilLost() || r.hasQuorum() && since < NoElection || r.Census(true).Alive(r.State.Head.Line) {
 		return
 	}
 	if since < ContinueAfter {
-		r.lookAgain(r.Raft.LostAt + ContinueAfter)
+		r.lookAgain(r.lostAt() + ContinueAfter)
 		return
 	}
 	if better := r.betterDevices(); len(better) > 0 || !r.canContinue() {
@@ -378,12 +382,12 @@ func (r *Recovery) newLine() *lines.Continuation {
 
 // StepContinueAsk takes a member's wish that this device continues the chat, because it
 // has settled the most or has the keys. This device checks for itself that the council
-// is lost.
+// is missing, or cannot elect a host.
 func (r *Recovery) StepContinueAsk(from demes.DeviceID) {
 	if p := r.Peer(from); p.Head.Index > r.State.Head.Index {
 		p.Keyless = true // it has settled more, so it lacks the keys: else it would do it itself
 	}
-	if _, known := r.CurrentHost(); !known && !r.hasQuorum() {
+	if _, known := r.CurrentHost(); !known && (!r.hasQuorum() || r.Now.Mono-r.lostAt() >= NoElection) {
 		r.Requested = true
 	}
 }
