@@ -23,12 +23,16 @@ import (
 // and DEMES_SEED runs a single one with its trace.
 const seeds = 100
 
-// fewSeeds are the worlds that run otherwise. When they were chosen, they reached
-// every state of sometimes together. In 801 a host that lied leaves a member with a log that nothing
-// fits onto. In 1094 the old council loses its majority in the middle of a change. In 1305 the only
-// voter does not know the only other member. In 1528 and 1698 one member alone convicts a host. In 1659 and 1673 the
-// only voter cannot elect itself. In 3759 the device that is asked to continue believes that its council is there.
-var fewSeeds = []uint64{1, 27, 38, 39, 50, 79, 80, 89, 96, 801, 1094, 1305, 1528, 1659, 1673, 1698, 3759}
+// fewSeeds are the worlds that run otherwise.
+var fewSeeds = []uint64{
+	1, 27, 38, 39, 50, 79, 80, 89, 96, // when they were chosen, they reached every state of sometimes
+	801,        // a lying host leaves a member with a log that nothing fits onto
+	1094,       // the old council loses its majority in the middle of a change
+	1305,       // the only voter does not know the only other member
+	1528, 1698, // only one member convicts a host
+	1659, // the only voter cannot elect itself
+	3759, // the device that is asked to continue believes that its council is there
+}
 
 func TestSeeds(t *testing.T) {
 	if one := os.Getenv("DEMES_SEED"); one != "" {

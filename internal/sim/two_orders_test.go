@@ -135,3 +135,18 @@ func TestAHostThatLeavesSomebodyOutIsReplaced(t *testing.T) {
 		})
 	}
 }
+
+// TestAConvictionEndsWithTheNextHost: only one member has convicted the host, who hands over at that
+// moment. That member must not stay apart, because it would no longer compare its log with the others'.
+func TestAConvictionEndsWithTheNextHost(t *testing.T) {
+	w := live(t, 51, 4, lan)
+	w.Run(30_000)
+	host := w.Host()
+	alone := w.Nodes[slices.IndexFunc(w.Nodes, func(n *Node) bool { return !host.chat.State.Votes(n.ID) })]
+	alone.input(func() { alone.chat.Lies = map[uint64]session.Lie{0: {Host: host.ID, Term: host.chat.State.Term}} })
+	host.input(func() { _ = host.chat.Hosting.Handover(host.clock(), nil) })
+	if w.Run(10_000); w.Host() == host || alone.chat.IsSplit() {
+		t.Fatalf("%s is still apart\n%s", alone.Name, w.Describe())
+	}
+	settle(t, w, 10_000)
+}
