@@ -80,7 +80,7 @@ func (b *bench) gather(g *group.Group) {
 	var chat demes.ChatView
 	founder.Must("POST", "/chats", map[string]any{"title": "Many"}, &chat)
 	g.Chat = chat.ID
-	if chat.Phase == demes.PhaseLobby { // in early commits, every chat begins so
+	if chat.Phase == demes.PhaseLobby { // in early commits, every chat begins as a lobby
 		founder.Must("POST", "/chats/"+g.Chat+"/start", nil, nil)
 		g.Until(group.Patience, "the start", func() error {
 			if phase := founder.Chats()[0].Phase; phase != demes.PhaseLive {

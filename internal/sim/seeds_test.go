@@ -366,7 +366,7 @@ func (w *World) recover() error {
 	if len(w.lost) > 0 {
 		most = 60_000 // somebody has to continue without them first (L5)
 	}
-	if !w.Until(most, whole) && w.Err() == nil && w.now-keylessAt < 5_000 { // with its keys, it needs a moment to read what it missed
+	if !w.Until(most, whole) && w.Err() == nil && w.now-keylessAt < 5_000 { // new keys may have come just now
 		// Who lost its keys twice waits before it comes back again, by a log time that
 		// may be of a clock that ran ahead.
 		for _, node := range w.Nodes {
@@ -392,8 +392,8 @@ func (w *World) recover() error {
 	return w.Final()
 }
 
-// acceptOffers has the users continue whose devices have heard from no member since their start,
-// once the page offers that.
+// acceptOffers acts for users whose devices have heard from no member since they started. They continue
+// without all others as soon as the page offers it.
 func (w *World) acceptOffers() {
 	for _, n := range w.members() {
 		if len(w.lost) == 0 || n.chat.Checked || n.writing != nil {

@@ -199,7 +199,7 @@ func (a *Audit) recordLie(liar demes.DeviceID, head *wire.SignedHead) {
 }
 
 // Forgive forgets the lie of this line: this device has come back to stay, and takes the log that
-// the others have. Until a voter confirms its own, that may be the liar's.
+// the others have. Its own log may come from the liar, so it counts as unconfirmed.
 func (a *Audit) Forgive() {
 	if a.IsSplit() {
 		a.UnconfirmedFrom = 1

@@ -113,7 +113,7 @@ func (r *Recovery) CouldContinue() (out []demes.Peer) {
 		return nil
 	}
 	// It may write only after it has met another member, unless all others are gone.
-	stays := func(d demes.DeviceID) bool { return !r.Peers[d].Goodbye && !r.ignores(d) }
+	stays := func(d demes.DeviceID) bool { return !r.Peers[d].Goodbye && !r.awaitsAnswer(d) }
 	if !r.Checked && !slices.ContainsFunc(r.ConnectedMembers(), stays) {
 		for _, d := range demes.SortedDevices(r.State.Members) {
 			if d != r.Self {
@@ -135,12 +135,12 @@ func (r *Recovery) canVote(d demes.DeviceID) bool {
 	if d == r.Self {
 		return r.Raft.Group != nil
 	}
-	return r.Attends(d) && !r.ignores(d) && !r.lostVote(d) && !r.Without[d]
+	return r.Attends(d) && !r.awaitsAnswer(d) && !r.lostVote(d) && !r.Without[d]
 }
 
-// ignores reports whether this device still waits for the first answer of a connected member. It never
-// comes if that member was away when this device joined, and is connected because of another chat.
-func (r *Recovery) ignores(d demes.DeviceID) bool { return !r.Checked && !r.Peers[d].Answered }
+// awaitsAnswer reports whether this device needs the first answer of a connected member. A member who
+// was away when this device joined does not know it, and never answers.
+func (r *Recovery) awaitsAnswer(d demes.DeviceID) bool { return !r.Checked && !r.Peers[d].Answered }
 
 // hasQuorum reports whether a majority of the council is here and able to vote.
 func (r *Recovery) hasQuorum() bool {
@@ -298,7 +298,7 @@ func (r *Recovery) hopeless() bool {
 	return true
 }
 
-// lostAt returns since when there is no host. In the turn in which the host goes, that is not noted yet.
+// lostAt returns when the host was lost. Raft.LostAt is set only at the end of that turn.
 func (r *Recovery) lostAt() int64 { return cmp.Or(r.Raft.LostAt, r.Now.Mono) }
 
 // lookAgain asks for a Review at the given time, or earlier.

@@ -107,8 +107,8 @@ const FollowAfter = 8_000
 // changed, unless a majority of the old council is here and says otherwise. After FollowAfter
 // without a host, one voter is enough. If no voter is here and this device has no vote, the
 // host's own word is. All others may have left meanwhile. If one of them says so, or the user
-// says that they are lost, even a voter believes the host's word. So does the only voter: it would
-// have elected itself by then, if its vote had not been taken back (docs/protocol.md#beats).
+// says that they are lost, even a voter believes the host's word. So does the only voter: if it has not
+// elected itself by then, its vote was taken back (docs/protocol.md#beats).
 func (s *Session) IsConfirmedHost(host demes.DeviceID) bool {
 	pro, against, left := 0, 0, 0
 	for _, d := range s.State.Council {
