@@ -7,6 +7,7 @@ import (
 	"github.com/demes-chat/demes/internal/chat/session"
 	"github.com/demes-chat/demes/internal/journal"
 	"github.com/demes-chat/demes/internal/ledger"
+	"github.com/demes-chat/demes/internal/planted"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
@@ -15,7 +16,7 @@ import (
 func (c *Chat) apply(s ledger.Entry) ledger.Outcome {
 	council := c.State.Council
 	out, void := c.State.Apply(s)
-	if c.Config.Planted.Diverge && c.Self[0]%2 == 0 {
+	if c.Config.Planted.Has(planted.Diverge) && c.Self[0]%2 == 0 {
 		c.State.Lamport++
 	}
 	switch out {

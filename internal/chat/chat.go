@@ -28,6 +28,7 @@ import (
 	"github.com/demes-chat/demes/internal/chat/voting"
 	"github.com/demes-chat/demes/internal/journal"
 	"github.com/demes-chat/demes/internal/ledger"
+	"github.com/demes-chat/demes/internal/planted"
 	"github.com/demes-chat/demes/internal/wire"
 	"github.com/demes-chat/demes/mls"
 )
@@ -168,10 +169,10 @@ func Open(cfg session.Config, now demes.Now, saved *journal.Saved) (*Chat, error
 	if err := c.readValues(saved.Values); err != nil {
 		return nil, fmt.Errorf("open chat: %w", err)
 	}
-	if err := c.snapshots.replay(); err != nil && !cfg.Planted.Rewind {
+	if err := c.snapshots.replay(); err != nil && !cfg.Planted.Has(planted.Rewind) {
 		return nil, fmt.Errorf("open chat: %w", err)
 	}
-	if c.Config.Planted.Forget {
+	if c.Config.Planted.Has(planted.Forget) {
 		saved.Tail, saved.Outbox = nil, nil
 	}
 	c.Pending.Restore(c.State, saved.Tail)

@@ -4,6 +4,7 @@ import (
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat/session"
 	"github.com/demes-chat/demes/internal/journal"
+	"github.com/demes-chat/demes/internal/planted"
 )
 
 // promiseWait is how long a frame may wait for a sync that happens anyway, in ms. It is well
@@ -70,7 +71,7 @@ func (p *promises) sync(out session.Output) session.Output {
 		out.Batch = &journal.Batch{Chat: p.ChatID}
 	}
 	if out.Batch != nil {
-		out.Batch.Relaxed = p.Config.Planted.Rash
+		out.Batch.Relaxed = p.Config.Planted.Has(planted.Rash)
 	}
 	out.Frames = append(p.waiting, out.Frames...)
 	p.waiting, p.syncBy, p.syncNext, p.unsynced = nil, 0, false, false

@@ -9,6 +9,7 @@ import (
 	"github.com/demes-chat/demes/internal/council"
 	"github.com/demes-chat/demes/internal/journal"
 	"github.com/demes-chat/demes/internal/ledger"
+	"github.com/demes-chat/demes/internal/planted"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
@@ -67,7 +68,7 @@ func (c *Chat) takeReady() {
 	}
 	c.Keys.OpenAhead(c.voting.NoteEntries(r.Entries))
 	c.deliver(r.Entries)
-	if c.Config.Planted.Swap && c.Self[0]%2 == 0 {
+	if c.Config.Planted.Has(planted.Swap) && c.Self[0]%2 == 0 {
 		slices.Reverse(r.Committed)
 	}
 	c.audit.CompareRaft()

@@ -3,6 +3,7 @@ package chat
 import (
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/ledger"
+	"github.com/demes-chat/demes/internal/planted"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
@@ -10,7 +11,7 @@ import (
 // device is known not to be an old copy, and somebody can take it
 // (docs/protocol.md#sealing).
 func (c *Chat) seal() {
-	if len(c.Outbox.Unsigned) == 0 || !c.Checked && !c.Config.Planted.Unasked || c.Trouble != nil || !c.Outbox.HasAudience() {
+	if len(c.Outbox.Unsigned) == 0 || !c.Checked && !c.Config.Planted.Has(planted.Unasked) || c.Trouble != nil || !c.Outbox.HasAudience() {
 		return
 	}
 	if me := c.State.Members[c.Self]; me == nil || me.Leaving {

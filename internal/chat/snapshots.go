@@ -13,6 +13,7 @@ import (
 	"github.com/demes-chat/demes/internal/chat/session"
 	"github.com/demes-chat/demes/internal/journal"
 	"github.com/demes-chat/demes/internal/ledger"
+	"github.com/demes-chat/demes/internal/planted"
 	"github.com/demes-chat/demes/internal/wire"
 	"github.com/demes-chat/demes/mls"
 )
@@ -53,7 +54,7 @@ func (n *snapshots) saveState(force bool) {
 
 // replay brings a state that was read from disk up to the end of the settled log.
 func (n *snapshots) replay() error {
-	if n.Config.Planted.Rewind {
+	if n.Config.Planted.Has(planted.Rewind) {
 		return nil
 	}
 	for {

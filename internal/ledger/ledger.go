@@ -17,6 +17,7 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/council"
+	"github.com/demes-chat/demes/internal/planted"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
@@ -109,11 +110,11 @@ func (s *State) applyEvent(entry Entry) (Outcome, string) {
 		return s.applyFound(entry)
 	}
 	author := s.Members[e.ID.Device]
-	if e.Chat != s.Chat || author == nil || author.Leaving || e.ID.Seq <= author.LastSeq && !s.Planted.Twice {
+	if e.Chat != s.Chat || author == nil || author.Leaving || e.ID.Seq <= author.LastSeq && !s.Planted.Has(planted.Twice) {
 		return Ignored, ""
 	}
-	forks := e.ID.Seq == author.LastSeq+1 && e.Prev != author.LastHash && !s.Planted.Twice
-	if e.ID.Seq > author.LastSeq+1 || !forks && !s.DependenciesSettled(e.After) && !s.Planted.Unshown {
+	forks := e.ID.Seq == author.LastSeq+1 && e.Prev != author.LastHash && !s.Planted.Has(planted.Twice)
+	if e.ID.Seq > author.LastSeq+1 || !forks && !s.DependenciesSettled(e.After) && !s.Planted.Has(planted.Unshown) {
 		return Early, ""
 	}
 	s.advance(entry, e.Hash)

@@ -61,7 +61,7 @@ func (a Acceptance) String() string {
 // Accept adds an event to its author's log if everything before it is here. The caller has
 // checked its signature.
 func (p *Pending) Accept(s *State, e *demes.Event) Acceptance {
-	return p.accept(s, e, p.dependenciesHeld(s, e.After) || p.Planted.Unshown)
+	return p.accept(s, e, p.dependenciesHeld(s, e.After) || p.Planted.Has(planted.Unshown))
 }
 
 func (p *Pending) accept(s *State, e *demes.Event, complete bool) Acceptance {

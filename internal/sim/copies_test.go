@@ -7,6 +7,7 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/journal/journaltest"
+	"github.com/demes-chat/demes/internal/planted"
 )
 
 // backups are disks that were copied in a seed's world, to be started by mistake.
@@ -21,7 +22,7 @@ type backups struct {
 // which they are to find.
 func (w *World) drawBackups(seen func(string)) *backups {
 	b := &backups{rand: rand.New(rand.NewPCG(w.Seed, 2)), disks: map[*Node]*journaltest.Disk{}, seen: seen}
-	if b.rand.IntN(4) == 0 || w.Net.Planted.Unasked {
+	if b.rand.IntN(4) == 0 || w.Net.Planted.Has(planted.Unasked) {
 		b.odds = 0.1 + 0.2*b.rand.Float64()
 		for _, n := range w.Nodes {
 			b.disks[n] = n.disk.Clone()

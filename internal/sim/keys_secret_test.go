@@ -270,9 +270,6 @@ func TestAReadersDiskOpensNothingTwice(t *testing.T) {
 			t.Errorf("seed %d: %s", seed, strings.Join(twice, "\n"))
 		}
 	}
-	if len(reopened(t, 0, planted.Bugs{Keep: true})) == 0 {
-		t.Error("keys that stay are not noticed")
-	}
 }
 
 // spent lists what a node has read and its disk opens a second time.

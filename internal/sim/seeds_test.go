@@ -4,7 +4,6 @@ import (
 	"errors"
 	"fmt"
 	"os"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -15,7 +14,6 @@ import (
 	"github.com/demes-chat/demes/internal/chat/keys"
 	"github.com/demes-chat/demes/internal/chat/session"
 	"github.com/demes-chat/demes/internal/ledger"
-	"github.com/demes-chat/demes/internal/planted"
 	"github.com/demes-chat/demes/mls"
 )
 
@@ -96,53 +94,6 @@ func TestOneSeedReproducesEverything(t *testing.T) {
 	if traces[0].String() != traces[1].String() {
 		t.Fatal("the same seed gave two different traces")
 	}
-}
-
-// TestPlantedBugsAreCaught proves that the checks can fail: each bug breaks the
-// promise that it is named for within a few seeds.
-func TestPlantedBugsAreCaught(t *testing.T) {
-	for _, bug := range []struct {
-		name   string
-		net    Net
-		breaks string // what the failure must speak of
-	}{
-		{"another order on some devices", Net{Planted: planted.Bugs{Swap: true}}, "S1|S4|not settled"},
-		{"a disk that syncs later", Net{Lazy: true}, "S1|S2|S6|S8|S9|S10|S11|old|not settled"},
-		{"frames leave before the commit is durable", Net{Hasty: true}, "S1|S2|S6|S8|S9|S10|S11|old|does not open|not settled"},
-		{"promises leave before a sync", Net{Planted: planted.Bugs{Rash: true}}, "S1|S2|S8|S11|old|not settled"},
-		{"no look at what is consumed already", Net{Planted: planted.Bugs{Twice: true}}, "S3|no store would take"},
-		{"the tail dropped at a restart", Net{Planted: planted.Bugs{Forget: true}}, "S11|not settled|old"},
-		{"a restart at an old state", Net{Planted: planted.Bugs{Rewind: true}}, "S8"},
-		{"a state that depends on who folds it", Net{Planted: planted.Bugs{Diverge: true}}, "S9"},
-		{"keys of messages that stay", Net{Planted: planted.Bugs{Keep: true}}, "C2"},
-		{"message keys that are not stored as used", Net{Planted: planted.Bugs{Reuse: true}}, "S11"},
-		{"a device that signs before anybody's memory was compared", Net{Planted: planted.Bugs{Unasked: true}}, "S11"},
-	} {
-		t.Run(bug.name, func(t *testing.T) {
-			if bug.net.Planted.Swap || bug.net.Planted.Unasked {
-				onlyLong(t) // it shows late, or in few worlds
-			}
-			for seed := range uint64(60) {
-				cryptotest.SetGlobalRandom(t, seed)
-				err := chaos(seed, bug.net, nil, nil)
-				if err == nil {
-					continue
-				}
-				if !regexp.MustCompile(bug.breaks).MatchString(err.Error()) {
-					t.Fatalf("seed %d broke something else than %s: %v", seed, bug.breaks, err)
-				}
-				t.Logf("seed %d: %s", seed, strings.SplitN(err.Error(), "\n", 2)[0])
-				return
-			}
-			t.Fatal("60 seeds did not catch it")
-		})
-	}
-	t.Run("an author who did not seal it", func(t *testing.T) { // which takes a villain
-		_, v := keyBesieged(t, 0, planted.Bugs{Credulous: true})
-		if got := v.plays(keyAttack{do: accomplice}); !strings.Contains(got, `"evil" took effect`) {
-			t.Errorf("not caught: %q", got)
-		}
-	})
 }
 
 // errKeysGone ends a world whose faults have hit the keys of every member. Such a chat is over

@@ -2,7 +2,6 @@ package sim
 
 import (
 	"fmt"
-	"strings"
 	"testing"
 
 	"github.com/demes-chat/demes/internal/planted"
@@ -49,30 +48,30 @@ func TestThreePeopleChat(t *testing.T) {
 // answer: the one who answers is near to both, the one who asks is far from the
 // host (S5).
 func TestAnswerWaitsForItsQuestion(t *testing.T) {
-	ask := func(unshown bool) error {
-		w := live(t, 3, 3, Net{DelayMin: 1, DelayMax: 5, Planted: planted.Bugs{Unshown: unshown}})
-		w.Run(3_000)
-		host := w.Host()
-		rest := others(w, host)
-		asker, answerer := rest[0], rest[1]
-		asker.links[host.ID].delay = 400 // and from then on nothing comes by another way
-		_ = asker.Say("who brings the cake?")
-		if !w.Until(200, func() bool { return len(answerer.chat.Contents.Unsettled()) == 1 }) {
-			t.Fatal("the question did not reach who is near")
-		}
-		_ = answerer.Say("I do")
-		if !w.Until(20_000, w.Settled) {
-			t.Fatalf("not settled\n%s%v", w.Describe(), w.Err())
-		}
-		w.check.auditAll(w.Nodes[0])
-		return w.Err()
-	}
-	if err := ask(false); err != nil {
+	if err := answerFirst(t, planted.Bugs{}); err != nil {
 		t.Fatal(err)
 	}
-	if err := ask(true); err == nil || !strings.Contains(err.Error(), "S5") {
-		t.Fatalf("without a look at what was shown: %v, want S5 broken", err)
+}
+
+// answerFirst plays that conversation and returns the promise that it broke, if any.
+func answerFirst(t *testing.T, bugs planted.Bugs) error {
+	t.Helper()
+	w := live(t, 3, 3, Net{DelayMin: 1, DelayMax: 5, Planted: bugs})
+	w.Run(3_000)
+	host := w.Host()
+	rest := others(w, host)
+	asker, answerer := rest[0], rest[1]
+	asker.links[host.ID].delay = 400 // and from then on nothing comes by another way
+	_ = asker.Say("who brings the cake?")
+	if !w.Until(200, func() bool { return len(answerer.chat.Contents.Unsettled()) == 1 }) {
+		t.Fatal("the question did not reach who is near")
 	}
+	_ = answerer.Say("I do")
+	if !w.Until(20_000, w.Settled) {
+		t.Fatalf("not settled\n%s%v", w.Describe(), w.Err())
+	}
+	w.check.auditAll(w.Nodes[0])
+	return w.Err()
 }
 
 func TestEverybodyLearnsWhoHoldsWhat(t *testing.T) {

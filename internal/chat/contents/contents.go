@@ -19,6 +19,7 @@ import (
 	"github.com/demes-chat/demes/internal/chat/session"
 	"github.com/demes-chat/demes/internal/journal"
 	"github.com/demes-chat/demes/internal/ledger"
+	"github.com/demes-chat/demes/internal/planted"
 	"github.com/demes-chat/demes/internal/wire"
 	"github.com/demes-chat/demes/mls"
 )
@@ -167,7 +168,7 @@ func (c *Contents) Open(e *demes.Event) (waits, noKeys bool) {
 func (c *Contents) isOf(e *demes.Event, opened *mls.Received) bool {
 	context, err := wire.Context(e)
 	if err != nil || opened.Kind != mls.ContentApplication || string(opened.AuthenticatedData) != string(context[:]) ||
-		ledger.LeafDevice(opened.Leaf) != e.ID.Device && !c.Config.Planted.Credulous {
+		ledger.LeafDevice(opened.Leaf) != e.ID.Device && !c.Config.Planted.Has(planted.Credulous) {
 		return false
 	}
 	_, err = wire.OpenContent(e, opened.Data)

@@ -21,6 +21,7 @@ import (
 	"github.com/demes-chat/demes/internal/chat/session"
 	"github.com/demes-chat/demes/internal/council"
 	"github.com/demes-chat/demes/internal/ledger"
+	"github.com/demes-chat/demes/internal/planted"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
@@ -155,7 +156,7 @@ func (h *Hosting) fillQueue() {
 	h.Requeue = false
 	h.proposed = map[demes.DeviceID]uint64{}
 	for _, in := range h.Raft.Logged {
-		if in.Event != nil && !h.Config.Planted.Twice {
+		if in.Event != nil && !h.Config.Planted.Has(planted.Twice) {
 			h.proposed[in.Event.ID.Device] = max(h.proposed[in.Event.ID.Device], in.Event.ID.Seq)
 		}
 	}
@@ -223,7 +224,7 @@ func (h *Hosting) isNext(e *demes.Event) bool {
 		return false
 	}
 	for _, m := range e.After {
-		if h.Config.Planted.Unshown {
+		if h.Config.Planted.Has(planted.Unshown) {
 			break
 		}
 		if member := h.State.Members[m.Device]; member != nil && !member.Leaving && h.proposedUpTo(m.Device) < m.Seq {

@@ -20,6 +20,7 @@ import (
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat/session"
 	"github.com/demes-chat/demes/internal/journal"
+	"github.com/demes-chat/demes/internal/planted"
 	"github.com/demes-chat/demes/internal/wire"
 	"github.com/demes-chat/demes/mls"
 )
@@ -319,7 +320,7 @@ func (k *Keys) OpenContent(message []byte, epoch uint64) (r *mls.Received, known
 		if group == nil || group.Epoch() != epoch {
 			return false
 		}
-		*changed, known = *changed || !k.Config.Planted.Keep, true
+		*changed, known = *changed || !k.Config.Planted.Has(planted.Keep), true
 		k.Verified++
 		r, err = group.Receive(message, time.Time{})
 		return err == nil
@@ -373,7 +374,7 @@ func (k *Keys) SealContent(plain []byte, context demes.Hash) ([]byte, error) {
 	if k.Group == nil {
 		return nil, errors.New("no keys")
 	}
-	k.Changed = k.Changed || !k.Config.Planted.Reuse
+	k.Changed = k.Changed || !k.Config.Planted.Has(planted.Reuse)
 	return k.Group.Send(plain, mls.Envelope{AuthenticatedData: context[:], PadTo: PadTo})
 }
 
