@@ -3,9 +3,12 @@ package group
 import (
 	"bufio"
 	"bytes"
+	"errors"
 	"fmt"
+	"net"
 	"os"
 	"os/exec"
+	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -47,25 +50,39 @@ func (n *Node) Start(args ...string) {
 	n.Device = self.Device
 }
 
-// withDHT has the answers of hasDHT, by program.
-var withDHT sync.Map
+// withLoopback has the answers of hasLoopback, by program.
+var withLoopback sync.Map
 
-// hasDHT reports whether a program has to be told to stay away from the DHT. Benchmarks also run old
-// ones, which have neither the DHT nor the flag.
-func hasDHT(binary string) bool {
-	has, known := withDHT.Load(binary)
+// hasLoopback reports whether a program can be told to keep to this machine. Benchmarks also run
+// old ones, which cannot.
+func hasLoopback(binary string) bool {
+	has, known := withLoopback.Load(binary)
 	if !known {
-		out, _ := exec.Command(binary, "run", "--no-dht", "--help").CombinedOutput() // a start reports what else is wrong
+		out, _ := exec.Command(binary, "run", "--loopback", "--help").CombinedOutput() // a start reports what else is wrong
 		has = !strings.Contains(string(out), "unknown flag")
-		withDHT.Store(binary, has)
+		withLoopback.Store(binary, has)
 	}
 	return has.(bool)
 }
 
+// Offline reports whether loopback is the only network here, as in a new network namespace.
+// Only then does a node start with a program that has no --loopback.
+func Offline() bool {
+	all, err := net.Interfaces()
+	return err == nil && !slices.ContainsFunc(all, func(i net.Interface) bool {
+		return i.Flags&net.FlagUp != 0 && i.Flags&net.FlagLoopback == 0
+	})
+}
+
+var errOnline = errors.New("this program has no --loopback and would ask your router and the public DHT; " +
+	"run it without a network: unshare -rn sh -c 'ip link set lo up && COMMAND'")
+
 func (n *Node) start(args ...string) error {
 	args = append([]string{"run", "--data", n.Dir, "--name", n.Name, "--port", "0", "--no-browser", "--faults"}, args...)
-	if hasDHT(n.g.binary) {
-		args = append(args, "--no-dht")
+	if hasLoopback(n.g.binary) {
+		args = append(args, "--loopback")
+	} else if !Offline() {
+		return errOnline
 	}
 	process := exec.Command(n.g.binary, args...)
 	process.Env = append(append(os.Environ(), "DEMES_KEYCHAIN=off"), n.Env...) // a measurement leaves nothing in anybody's keychain

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"errors"
 	"fmt"
 	"net"
 	"net/netip"
@@ -13,6 +14,7 @@ import (
 // netFlags are the flags about how other members reach the node, and how it finds them.
 type netFlags struct {
 	public   string
+	loopback bool
 	noDHT    bool
 	dhtNodes []string
 }
@@ -23,8 +25,8 @@ var publicDHT = []string{"router.bittorrent.com:6881", "dht.transmissionbt.com:6
 func (n *netFlags) add(f *pflag.FlagSet) {
 	f.StringVar(&n.public, "public", "", "the `HOST[:PORT]` where anyone can reach this node, such as a server")
 	f.BoolVar(&n.noDHT, "no-dht", false, "do not use the BitTorrent DHT to find members who have a new address")
-	f.StringArrayVar(&n.dhtNodes, "dht-node", publicDHT, "enter the DHT through the node at `HOST:PORT`; can be repeated")
-	f.Lookup("dht-node").DefValue = "[]" // too long for the help
+	f.StringArrayVar(&n.dhtNodes, "dht-node", nil, "enter the DHT through the node at `HOST:PORT`; can be repeated")
+	f.BoolVar(&n.loopback, "loopback", false, "keep to this machine: no local network, router or public DHT (also: DEMES_LOOPBACK=1)")
 }
 
 // check finds mistakes before anything is opened.
@@ -36,6 +38,9 @@ func (n *netFlags) check() error {
 	}
 	if n.public != "" && !isHostPort(n.public) && !isHostPort(net.JoinHostPort(n.public, "1")) {
 		return usageError{fmt.Errorf("--public takes HOST or HOST:PORT, not %q", plain(n.public))}
+	}
+	if n.public != "" && n.loopback {
+		return usageError{errors.New("nobody else can reach a node that keeps to this machine: use either --public or --loopback")}
 	}
 	return nil
 }
@@ -60,8 +65,11 @@ func isHostPort(text string) bool {
 
 // dht lists the nodes through which to enter the DHT. Without any, the DHT is not used.
 func (n *netFlags) dht() []string {
-	if n.noDHT {
+	switch {
+	case n.noDHT:
 		return nil
+	case len(n.dhtNodes) > 0 || n.loopback:
+		return n.dhtNodes
 	}
-	return n.dhtNodes
+	return publicDHT
 }

@@ -43,7 +43,7 @@ func newHome(t *testing.T) home { return home{t, t.TempDir()} }
 
 func (h home) command(args ...string) *exec.Cmd {
 	command := exec.Command(os.Args[0], args...)
-	command.Env = append(os.Environ(), "DEMES_TEST_MAIN=1", "DEMES_KEYCHAIN=off", "HOME="+h.dir, "TMPDIR="+h.dir, "LOCALAPPDATA="+h.dir, "XDG_DATA_HOME="+filepath.Join(h.dir, "data"), "DISPLAY=", "WAYLAND_DISPLAY=")
+	command.Env = append(os.Environ(), "DEMES_TEST_MAIN=1", "DEMES_KEYCHAIN=off", "DEMES_LOOPBACK=1", "HOME="+h.dir, "TMPDIR="+h.dir, "LOCALAPPDATA="+h.dir, "XDG_DATA_HOME="+filepath.Join(h.dir, "data"), "DISPLAY=", "WAYLAND_DISPLAY=")
 	return command
 }
 
@@ -78,7 +78,7 @@ func (h home) start(args ...string) *process {
 // startTold is start with something on standard input.
 func (h home) startTold(input string, args ...string) *process {
 	h.t.Helper()
-	p := &process{Cmd: h.command(append([]string{"run", "--no-browser", "--no-dht"}, args...)...)}
+	p := &process{Cmd: h.command(append([]string{"run", "--no-browser"}, args...)...)}
 	p.Stdin = strings.NewReader(input)
 	p.Stderr = &p.stderr
 	out, err := p.StdoutPipe()

@@ -191,6 +191,7 @@ func (p *program) configure(ctx context.Context, flags runFlags) (cfg nodeConfig
 	if cfg.name == "" && p.data == "" && p.profile.name != defaultProfile && isNew(cfg.dir) {
 		cfg.name = p.profile.name
 	}
+	cfg.net.loopback = flags.net.loopback || p.env("DEMES_LOOPBACK") == "1"
 	if cfg.skew, err = p.clockSkew(flags.faults); err != nil {
 		return cfg, err
 	}

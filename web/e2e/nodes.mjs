@@ -46,7 +46,7 @@ export async function realNodes(binary, guests = ['bob', 'carol']) {
   const ports = new Map()
   const alicePort = await freePort()
   const start = async (name, port, ...more) => {
-    const args = ['run', '--profile', name, '--data', join(folder, name), '--name', name, '--port', String(port), '--no-browser', '--no-dht', ...more]
+    const args = ['run', '--profile', name, '--data', join(folder, name), '--name', name, '--port', String(port), '--no-browser', '--loopback', ...more]
     const env = { ...process.env, DEMES_KEYCHAIN: 'off' } // a test leaves nothing in anybody's keychain
     const child = spawn(binary, args, { env, stdio: ['ignore', 'pipe', process.env.DEMES_LOGS ? 'inherit' : 'pipe'] })
     children.set(name, child)
