@@ -69,6 +69,7 @@ type beats struct {
 	hosting   []*wire.Hosting
 	listHeard uint64 // version of hosting
 	echoed    uint64 // newest own beat that came back
+	known     uint32 // ms between beats that this side wanted in that one
 	samples   int    // round trips measured; the first is not told
 	missed    int    // losses told since the last beat
 	tokens    float64
@@ -76,8 +77,9 @@ type beats struct {
 }
 
 type sentBeat struct {
-	seq uint64
-	at  time.Time
+	seq  uint64
+	at   time.Time
+	wish uint32
 }
 
 func newBeats(l *link) *beats {
@@ -88,7 +90,7 @@ func newBeats(l *link) *beats {
 		kicked:  make(chan struct{}, 1),
 		outLine: newDelayLine(faults, device, l.closed),
 		inLine:  newDelayLine(faults, device, l.closed),
-		heardAt: now, wish: wire.SlowBeat, tokens: beatBurst, tokensAt: now,
+		heardAt: now, wish: wire.SlowBeat, known: wire.SlowBeat, tokens: beatBurst, tokensAt: now,
 	}
 }
 
@@ -186,11 +188,11 @@ func (b *beats) beat(out *outlet) error {
 	p := b.link.pair
 	fault, _ := p.t.faults.of(p.device)
 	list := p.t.hostingOf(p.device)
-	now := time.Now()
+	now, wish := time.Now(), p.pace()
 	b.mu.Lock()
 	b.seq++
 	seq := b.seq
-	b.sent[seq%sentKept] = sentBeat{seq, now}
+	b.sent[seq%sentKept] = sentBeat{seq, now, wish}
 	if fault.Cut || lost(fault) {
 		b.mu.Unlock()
 		return nil
@@ -199,7 +201,7 @@ func (b *beats) beat(out *outlet) error {
 	full := b.listSent != list.version
 	b.listSent = list.version
 	b.mu.Unlock()
-	beat := &wire.Beat{Seq: seq, IntervalMs: p.pace(), Echo: heard, HostingVersion: list.version}
+	beat := &wire.Beat{Seq: seq, IntervalMs: wish, Echo: heard, HostingVersion: list.version}
 	if heard > 0 {
 		beat.EchoDelayUs = uint64(max(0, now.Sub(heardAt).Microseconds()))
 	}
@@ -222,21 +224,27 @@ func (b *beats) beat(out *outlet) error {
 	return nil
 }
 
-// listen tells of losses while the other side is silent: one per interval after the
-// time in which a beat must have come.
+// listen tells of losses while the other side is silent.
 func (b *beats) listen() {
 	b.mu.Lock()
-	every := b.every()
-	allowed := max(leastSilence, time.Duration(missedBeats*float64(every)))
-	missing := 0
-	if quiet := time.Since(b.heardAt); b.heard > 0 && quiet > allowed {
-		missing = min(1+int((quiet-allowed)/every), b.missed+1) - b.missed
-		b.missed += missing
-	}
+	missing := b.overdue(time.Now(), b.link.pair.pace())
 	b.mu.Unlock()
 	if missing > 0 {
 		b.lose(missing)
 	}
+}
+
+// overdue counts one lost beat per interval after the time in which one must have come. This side's
+// wish for more beats counts only when the other side has echoed it: it cannot act on it before.
+// It needs b.mu.
+func (b *beats) overdue(now time.Time, wish uint32) (missing int) {
+	every := time.Duration(min(b.wish, max(wish, b.known))) * time.Millisecond
+	allowed := max(leastSilence, time.Duration(missedBeats*float64(every)))
+	if quiet := now.Sub(b.heardAt); b.heard > 0 && quiet > allowed {
+		missing = max(0, min(1+int((quiet-allowed)/every), b.missed+1)-b.missed)
+		b.missed += missing
+	}
+	return missing
 }
 
 func (b *beats) lose(n int) {
@@ -340,6 +348,7 @@ func (b *beats) roundTrip(beat *wire.Beat, now time.Time) (ms float64, ok bool) 
 	if sent.seq != beat.Echo {
 		return 0, false
 	}
+	b.known = sent.wish
 	took := now.Sub(sent.at)
 	held := time.Duration(min(beat.EchoDelayUs, uint64(time.Hour/time.Microsecond))) * time.Microsecond
 	if held > took {
