@@ -71,13 +71,14 @@ func exactly(rtt float64) centrality.Sample {
 // trial counts what happened in some virtual days.
 type trial struct {
 	windows, rawMoves, moves int
+	reports, marked          int
 	excess                   float64 // how much worse the host was than the best one: a share, summed over all windows
 }
 
 // run lives through the days with two hosts at once: one that is always the best by the
 // latest probes, and one that Steering chooses.
 func (w *world8) run(t *testing.T, days int64, total *trial) {
-	var windows [eight][eight]centrality.Window
+	var meters [eight][eight]centrality.Meter
 	var steering centrality.Steering
 	rawHost, host := id(0), id(0)
 	steering.Changed() // the chat starts when every path was measured once
@@ -85,9 +86,15 @@ func (w *world8) run(t *testing.T, days int64, total *trial) {
 		var latest [eight][eight]float64
 		for i := range eight {
 			for j := range i {
-				for range probesPerWindow {
+				for probe := range int64(probesPerWindow) {
 					latest[i][j] = w.probe(now, i, j)
-					windows[i][j].Answer(latest[i][j])
+					before, _ := meters[i][j].Report()
+					if meters[i][j].Probe(now+probe*centrality.WindowMs/probesPerWindow, latest[i][j], false) {
+						total.reports++
+						if sample, _ := meters[i][j].Report(); sample.IsMarked(before) {
+							total.marked++
+						}
+					}
 				}
 			}
 		}
@@ -96,7 +103,10 @@ func (w *world8) run(t *testing.T, days int64, total *trial) {
 			rawHost = raw[0].ID
 			total.rawMoves++
 		}
-		measured := succession(t, func(i, j int) centrality.Sample { return windows[i][j].Sample(false) })
+		measured := succession(t, func(i, j int) centrality.Sample {
+			sample, _ := meters[i][j].Report()
+			return sample
+		})
 		if to, move := advise(&steering, now, host, measured); move {
 			host = to
 			total.moves++
@@ -123,6 +133,11 @@ func TestSteeringMovesAboutOnceADay(t *testing.T) {
 	perDay := float64(total.moves) / days
 	excess := 100 * total.excess / float64(total.windows)
 	t.Logf("raw minimum: %.0f moves a day; steering: %.1f at +%.1f %% delay", rawPerDay, perDay, excess)
+	const paths, repeats = eight * (eight - 1) / 2, 24 * 6 // a report is repeated every ten minutes
+	reports, marked := float64(total.reports)/days/paths, float64(total.marked)/days/paths
+	if t.Logf("%.0f reports a day for each path, %.2f of them marked", reports, marked); reports > 1.15*repeats || marked > 1 {
+		t.Error("noise alone causes reports or surveys")
+	}
 	if rawPerDay < 2000 {
 		t.Errorf("raw minimum: got %.0f moves a day, want thousands, or this trial shows nothing", rawPerDay)
 	}

@@ -7,17 +7,21 @@ const (
 	// firstProbes are enough for a first report. The transport sends them right after
 	// connecting.
 	firstProbes = 4
-	// sumEveryMs is how often a Meter evaluates its probes.
-	sumEveryMs = 500
-	// A Meter reports again when the median has moved by a tenth and by 2 ms, at most
-	// once in movedEveryMs. Without any change, it repeats its report once in
-	// repeatEveryMs.
-	movedEveryMs  = 10_000
-	movedShare    = 0.10
-	movedByMs     = 2.0
+	// watchEveryMs is how often a Meter looks for a marked change.
+	watchEveryMs = 500
+	// A Meter sums up its probes once in periodMs, and forgets those that are more than keptPeriods
+	// old, except for the last leastProbes. It reports again when movedPeriods sums in a row differ
+	// from its last report. So a wrong report stands for less than two minutes.
+	periodMs     = 10_000
+	keptPeriods  = 7
+	leastProbes  = 8
+	movedPeriods = 3
+	// repeatEveryMs is how often a Meter repeats its report if nothing changes.
 	repeatEveryMs = 600_000
-	// surveyProbes is the number of probes behind the report of a survey.
-	surveyProbes = 10
+	// The report of a survey needs surveyProbes probes, over at least surveyLeastMs: a computer that
+	// stalls once delays several probes in a row.
+	surveyProbes  = 10
+	surveyLeastMs = 1_500
 )
 
 // Meter measures one connection and decides when to report it to the host. The zero
@@ -27,19 +31,28 @@ type Meter struct {
 	watch   Watch
 	relayed bool
 	probes  int
-	lookAt  int64  // when the probes are evaluated next
-	told    Sample // the last report
-	toldAt  instant
-	survey  bool // a survey is under way
-	fresh   int  // probes since it began
+	watchAt int64 // when to look for a marked change next
+
+	period  instant          // when the current period began
+	periods [keptPeriods]int // how many probes there were before each of the last periods, oldest first
+	moved   int              // sums in a row that differed from the last report
+
+	told   Sample // the last report
+	toldAt instant
+
+	survey   bool    // a survey is under way
+	fresh    int     // probes since it began
+	surveyAt instant // of the first of them
 }
 
-// Survey makes the next report use only probes from now on. It is due after
-// surveyProbes of them, even if nothing has changed.
-func (m *Meter) Survey() { m.survey, m.fresh = true, 0 }
+// Survey makes the next report use only probes from now on. It is due when there are enough
+// of them, even if nothing has changed.
+func (m *Meter) Survey() { m.survey, m.fresh, m.surveyAt = true, 0, instant{} }
 
 // Surveying reports whether a survey needs more probes.
-func (m *Meter) Surveying() bool { return m.survey && m.fresh < surveyProbes }
+func (m *Meter) Surveying() bool { return m.survey && !m.isSurveyed() }
+
+func (m *Meter) isSurveyed() bool { return m.fresh >= surveyProbes && !m.surveyAt.isSet }
 
 // SurveyPace returns the time between two probes of a survey in a chat of so many members, in ms.
 // A member sends about a hundred probes a second at most. More would delay each other, and that
@@ -58,41 +71,77 @@ func (m *Meter) Probe(nowMs int64, rttMs float64, relayed bool) bool {
 	} else {
 		m.window.Answer(rttMs)
 	}
-	m.probes++
-	m.fresh++
-	due := m.survey && m.fresh >= surveyProbes
-	if m.probes < firstProbes || nowMs < m.lookAt && !due {
+	if m.probes++; !m.isDue(nowMs) {
 		return false
-	}
-	m.lookAt = nowMs + sumEveryMs
-	switch {
-	case due:
-		m.window.Forget(surveyProbes)
-	case m.watch.Marked(nowMs, m.window.RecentMs()):
-		m.window.Forget(RecentProbes)
-		due = true
 	}
 	sample := m.window.Sample(relayed)
-	if !sample.Known || math.IsInf(sample.P50, 0) || !due && !m.moved(nowMs, sample) {
+	if !sample.isPath() {
 		return false
 	}
-	m.told, m.survey = sample, m.survey && m.fresh < surveyProbes
+	m.told, m.survey, m.moved = sample, false, 0
 	m.toldAt.set(nowMs)
-	m.watch.Rebase(sample.P50)
+	m.watch.Rebase(sample)
 	return true
 }
 
-// moved reports whether a sample differs enough from the last report, or that one is
-// old.
-func (m *Meter) moved(nowMs int64, sample Sample) bool {
-	age, told := m.toldAt.age(nowMs)
-	return !told || isFar(sample.P50, m.told.P50) && age >= movedEveryMs || age >= repeatEveryMs
+// isDue reports whether it is time for a report, and forgets the probes that must not be part of it.
+func (m *Meter) isDue(nowMs int64) bool {
+	switch {
+	case m.survey:
+		return m.endsSurvey(nowMs)
+	case !m.toldAt.isSet:
+		return m.probes >= firstProbes
+	case m.endsMarkedChange(nowMs):
+		m.window.Forget(RecentProbes)
+		return true
+	}
+	return m.endsPeriod(nowMs) && m.isOutdated(nowMs)
 }
 
-// isFar reports whether a round trip differs from an earlier one by more than noise.
-func isFar(nowMs, beforeMs float64) bool {
-	by := math.Abs(nowMs - beforeMs)
-	return by > movedByMs && by > movedShare*beforeMs
+// endsSurvey counts a probe of a survey, and reports whether there are enough.
+func (m *Meter) endsSurvey(nowMs int64) bool {
+	if m.fresh++; m.fresh == 1 {
+		m.surveyAt.set(nowMs)
+	}
+	if age, _ := m.surveyAt.age(nowMs); age >= surveyLeastMs {
+		m.surveyAt = instant{}
+	}
+	m.window.Forget(m.fresh)
+	return m.isSurveyed()
+}
+
+func (m *Meter) endsMarkedChange(nowMs int64) bool {
+	if nowMs < m.watchAt {
+		return false
+	}
+	m.watchAt = nowMs + watchEveryMs
+	return m.watch.Marked(nowMs, m.window.RecentMs())
+}
+
+// endsPeriod reports whether a period is over. Then it forgets the oldest one.
+func (m *Meter) endsPeriod(nowMs int64) bool {
+	if age, begun := m.period.age(nowMs); begun && age < periodMs {
+		return false
+	}
+	m.period.set(nowMs)
+	m.window.Forget(max(m.probes-m.periods[0], leastProbes))
+	copy(m.periods[:], m.periods[1:])
+	m.periods[keptPeriods-1] = m.probes
+	return true
+}
+
+// isOutdated reports whether the last report has been wrong for a while, or is old. While a marked
+// change may be under way, the probes are a mix of before and after, and the report waits.
+func (m *Meter) isOutdated(nowMs int64) bool {
+	sample := m.window.Sample(m.relayed)
+	m.watch.noteSpread(sample)
+	if sample.Differs(m.told) {
+		m.moved++
+		return m.moved >= movedPeriods && !m.watch.isBusy() || m.moved > movedPeriods
+	}
+	m.moved = 0
+	age, _ := m.toldAt.age(nowMs)
+	return age >= repeatEveryMs && !m.watch.isBusy()
 }
 
 // Report returns the last report, and false if there is none yet.

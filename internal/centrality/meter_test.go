@@ -44,13 +44,13 @@ func TestSurveyReportsOnlyWhatIsNew(t *testing.T) {
 	var m centrality.Meter
 	probing(&m, 0, 60_000, 100)
 	m.Survey()
-	told := probing(&m, 60_000, 65_000, 130)
-	if len(told) != 1 || told[0] != 60_900 {
-		t.Fatalf("told at %v, want once, after ten probes", told)
+	told := probing(&m, 60_000, 65_000, 105)
+	if len(told) != 1 || told[0] != 61_500 {
+		t.Fatalf("told at %v, want once, after 1.5 s", told)
 	}
-	wantReport(t, &m, 130)
+	wantReport(t, &m, 105)
 	m.Survey()
-	if told := probing(&m, 65_000, 70_000, 130); len(told) != 1 {
+	if told := probing(&m, 65_000, 70_000, 105); len(told) != 1 {
 		t.Errorf("nothing has changed: told at %v, want once all the same", told)
 	}
 }
@@ -64,5 +64,31 @@ func TestSurveyOfASilentPathWaitsForAnAnswer(t *testing.T) {
 	}
 	if told := probing(&m, 15_000, 15_100, 50); len(told) != 1 {
 		t.Error("the first answer was not told")
+	}
+}
+
+// TestAWrongReportIsCorrectedWithinTwoMinutes has a path get better in a way that is no marked change,
+// at the pace of a silent chat.
+func TestAWrongReportIsCorrectedWithinTwoMinutes(t *testing.T) {
+	for name, before := range map[string]func(probe int64) float64{
+		"a little slower":  func(int64) float64 { return 48 },
+		"every third late": func(probe int64) float64 { return []float64{40, 40, 300}[probe%3] },
+		"every third lost": func(probe int64) float64 { return []float64{40, 40, math.Inf(1)}[probe%3] },
+	} {
+		t.Run(name, func(t *testing.T) {
+			var m centrality.Meter
+			for now := int64(0); now < 400_000; now += 2_000 {
+				m.Probe(now, before(now/2_000), false)
+			}
+			if sample, _ := m.Report(); !sample.Differs(exactly(40)) {
+				t.Fatalf("the report is %+v before the path gets better", sample)
+			}
+			for now := int64(400_000); now < 520_000; now += 2_000 {
+				m.Probe(now, 40, false)
+			}
+			if sample, _ := m.Report(); sample.Differs(exactly(40)) {
+				t.Errorf("the report is still %+v", sample)
+			}
+		})
 	}
 }

@@ -46,7 +46,42 @@ func (s Sample) Differs(before Sample) bool {
 	if now.known != then.known || now.relayed != then.relayed || (now.cost == unreachable) != (then.cost == unreachable) {
 		return true
 	}
-	return isFar(s.P50, before.P50) || isFar(2*now.cost.ms(), 2*then.cost.ms()) // a cost is for one way
+	// The smaller spread counts: a sample that late probes have spoilt must not hide its own correction.
+	noiseMs := movedSpreads * min(s.spreadMs(), before.spreadMs())
+	return isFar(s.P50, before.P50, noiseMs) || isFar(2*now.cost.ms(), 2*then.cost.ms(), noiseMs) // a cost is for one way
+}
+
+// A sample differs from an earlier one if it has moved by a tenth, by 2 ms, and by more than the path's
+// own spread.
+const (
+	movedShare   = 0.10
+	movedByMs    = 2.0
+	movedSpreads = 1.25
+)
+
+// isFar reports whether a round trip differs from an earlier one by more than noise.
+func isFar(nowMs, beforeMs, noiseMs float64) bool {
+	return math.Abs(nowMs-beforeMs) > max(movedByMs, movedShare*beforeMs, noiseMs)
+}
+
+// IsMarked reports whether the step from an earlier sample of the same path to this one is a marked
+// change (see Watch). A path that begins or ends is none.
+func (s Sample) IsMarked(before Sample) bool {
+	return s.isPath() && before.isPath() && changed(boundRTT(before.P50), boundRTT(s.P50), max(s.spreadMs(), before.spreadMs())) != 0
+}
+
+// isPath reports whether the sample says that the other is in reach.
+func (s Sample) isPath() bool {
+	e := s.edge()
+	return e.known && e.cost < unreachable
+}
+
+// spreadMs returns how much the round trips of the path vary.
+func (s Sample) spreadMs() float64 {
+	if !s.isPath() {
+		return 0
+	}
+	return max(min(s.P95, MaxRTTMs)-s.P50, 0)
 }
 
 // micros is a delay in microseconds.

@@ -113,8 +113,10 @@ func TestSamplesDifferByMoreThanNoise(t *testing.T) {
 	}{
 		"the same":          {func(*centrality.Sample) {}, false},
 		"a little slower":   {func(s *centrality.Sample) { s.P50, s.P95 = 43, 54 }, false},
-		"slower":            {func(s *centrality.Sample) { s.P50 = 45 }, true},
-		"more spikes":       {func(s *centrality.Sample) { s.P95 = 70 }, true},
+		"slower":            {func(s *centrality.Sample) { s.P50, s.P95 = 53, 63 }, true},
+		"slower and steady": {func(s *centrality.Sample) { s.P50, s.P95 = 45, 46 }, true},
+		"within its spread": {func(s *centrality.Sample) { s.P50, s.P95 = 48, 58 }, false},
+		"more spikes":       {func(s *centrality.Sample) { s.P95 = 80 }, true},
 		"one lost of 128":   {func(s *centrality.Sample) { s.Loss = 1.0 / 128 }, false},
 		"a tenth is lost":   {func(s *centrality.Sample) { s.Loss = 0.1 }, true},
 		"relayed":           {func(s *centrality.Sample) { s.Relayed = true }, true},

@@ -55,7 +55,7 @@ type Steering struct {
 	rivals     bool    // somebody was better than the host when Advise was called last
 	changed    bool    // something has changed since the last survey
 	survey     instant // when the survey under way was advised
-	surveyed   bool    // that survey is complete
+	surveyed   bool    // a survey is complete
 	advised    bool    // the last move was advised here, at lastMove
 }
 
@@ -63,9 +63,9 @@ type Steering struct {
 // member then seems to be better, a survey decides instead of several comparisons.
 func (s *Steering) Changed() { s.changed = true }
 
-// Surveyed notes that the survey is complete: the succession uses only measurements
-// made since it was advised.
-func (s *Steering) Surveyed() { s.surveyed = s.survey.isSet }
+// Surveyed notes that a survey is complete, whoever wanted it: the succession uses only
+// measurements made since it began.
+func (s *Steering) Surveyed() { s.surveyed = true }
 
 // Moved notes that the host has moved on purpose, but not by advice of this Steering.
 func (s *Steering) Moved(nowMs int64) {
@@ -76,12 +76,20 @@ func (s *Steering) Moved(nowMs int64) {
 
 func (s *Steering) endSurvey() { s.survey, s.surveyed = instant{}, false }
 
+// NextLook returns in how many ms to call Advise again while HasRivals is true.
+func (s *Steering) NextLook(nowMs int64) int64 {
+	if age, moved := s.lastMove.age(nowMs); moved && age < MinChangeGapMs {
+		return MinChangeGapMs - age
+	}
+	return WindowMs
+}
+
 // HasRivals reports whether somebody is better than the host, or was in the last comparison that
 // counts. If not, Advise has nothing new to say until the succession changes.
 func (s *Steering) HasRivals() bool { return s.rivals || len(s.rows) > 0 }
 
 // Advise says what to do now, and to whom to move. Call it with the newest succession
-// whenever that has changed, after Changed and Surveyed, and every WindowMs while HasRivals
+// whenever that has changed, after Changed and Surveyed, and at NextLook while HasRivals
 // is true; more often does no harm. The succession must hold only members that can be host.
 // After the advice to move, the host counts as moved. If it has not moved after
 // MinChangeGapMs, the hand-over has failed, and that counts as a change.

@@ -1,13 +1,18 @@
 package centrality
 
-import "math"
+import (
+	"cmp"
+	"math"
+)
 
 // When a round trip has changed so much that the host has to know at once.
 const (
-	// markedFactor and markedMs say what a marked change is: the round trip has doubled
-	// or halved, and changed by 20 ms.
-	markedFactor = 2.0
-	markedMs     = 20.0
+	// A marked change is one by a tenth and by markedMs, which stands out from the path's noise: it
+	// is markedSpreads times the path's spread, or the round trip has doubled or halved. Smaller
+	// changes than markedMs are mostly those of a busy computer.
+	markedMs      = 10.0
+	markedSpreads = 3.0
+	markedFactor  = 2.0
 	// MarkedAfterMs is how long a change has to last, so that a burst of other traffic
 	// does not count.
 	MarkedAfterMs = 5_000
@@ -17,6 +22,7 @@ const (
 // compares with the first value that it gets.
 type Watch struct {
 	baselineMs float64
+	spreadMs   float64
 	hasBegun   bool
 	direction  int // of a change that does not count yet: +1 slower, -1 faster, 0 none
 	since      instant
@@ -31,10 +37,10 @@ func (w *Watch) Marked(nowMs int64, rttMs float64) bool {
 	}
 	rttMs = boundRTT(rttMs)
 	if !w.hasBegun {
-		w.Rebase(rttMs)
+		w.rebase(rttMs)
 		return false
 	}
-	direction := changed(w.baselineMs, rttMs)
+	direction := changed(w.baselineMs, rttMs, w.spreadMs)
 	if direction != w.direction {
 		w.direction = direction
 		w.since.set(nowMs)
@@ -42,17 +48,32 @@ func (w *Watch) Marked(nowMs int64, rttMs float64) bool {
 	if age, _ := w.since.age(nowMs); direction == 0 || age < MarkedAfterMs {
 		return false
 	}
-	w.Rebase(rttMs)
+	w.rebase(rttMs)
 	return true
 }
 
-// Rebase sets the round trip that later ones are compared with. Call it when rttMs was
-// reported for another reason.
-func (w *Watch) Rebase(rttMs float64) {
-	if isMeasure(rttMs) {
-		*w = Watch{baselineMs: boundRTT(rttMs), hasBegun: true}
+// Rebase sets the sample that later round trips are compared with. Call it when that was reported.
+func (w *Watch) Rebase(told Sample) {
+	if isMeasure(told.P50) {
+		w.spreadMs = told.spreadMs()
+		w.rebase(boundRTT(told.P50))
 	}
 }
+
+func (w *Watch) rebase(rttMs float64) {
+	*w = Watch{baselineMs: rttMs, spreadMs: w.spreadMs, hasBegun: true}
+}
+
+// noteSpread learns the path's noise from more probes than a report may have. Those of a change that
+// has begun are no noise.
+func (w *Watch) noteSpread(s Sample) {
+	if !w.isBusy() {
+		w.spreadMs = max(w.spreadMs, s.spreadMs())
+	}
+}
+
+// isBusy reports whether a marked change may have begun.
+func (w *Watch) isBusy() bool { return w.direction != 0 }
 
 func boundRTT(rttMs float64) float64 {
 	if math.IsInf(rttMs, 1) {
@@ -62,13 +83,12 @@ func boundRTT(rttMs float64) float64 {
 }
 
 // changed returns the direction of a marked change, or 0.
-func changed(fromMs, toMs float64) int {
-	switch {
-	case toMs >= fromMs*markedFactor && toMs-fromMs >= markedMs:
-		return +1
-	case toMs*markedFactor <= fromMs && fromMs-toMs >= markedMs:
-		return -1
-	default:
-		return 0 // also from Inf to Inf: the difference is NaN
+func changed(fromMs, toMs, spreadMs float64) int {
+	low, high := min(fromMs, toMs), max(fromMs, toMs)
+	isLarge := high-low >= max(markedMs, movedShare*low) // not from Inf to Inf: the difference is NaN
+	standsOut := high-low >= markedSpreads*spreadMs || high >= markedFactor*low
+	if !isLarge || !standsOut {
+		return 0
 	}
+	return cmp.Compare(toMs, fromMs)
 }

@@ -14,13 +14,12 @@ func TestMarkedChange(t *testing.T) {
 		from, to float64
 		marked   bool
 	}{
-		{"doubled and moved by 20 ms", 20, 40, true},
-		{"doubled but moved by less", 19, 38.9, false},
-		{"moved by 20 ms but not doubled", 100, 199, false},
-		{"doubled", 100, 200, true},
-		{"halved and moved by 20 ms", 40, 20, true},
-		{"halved but moved by less", 38, 19, false},
-		{"moved by 20 ms but not halved", 100, 51, false},
+		{"by 10 ms", 20, 30, true},
+		{"by less than 10 ms", 2, 11.9, false},
+		{"by a tenth", 200, 220, true},
+		{"by less than a tenth", 200, 219, false},
+		{"faster by 10 ms", 30, 20, true},
+		{"faster by less", 30, 21, false},
 		{"unchanged", 100, 100, false},
 		{"lost", 100, inf, true},
 		{"back", inf, 100, true},
@@ -28,7 +27,7 @@ func TestMarkedChange(t *testing.T) {
 		{"NaN says nothing", 100, math.NaN(), false},
 		{"negative says nothing", 100, -5, false},
 		{"huge counts as the greatest", centrality.MaxRTTMs, 1e300, false},
-		{"zero counts as the least", 0, 20.9, false},
+		{"zero counts as the least", 0, 10.9, false},
 	}
 	for _, test := range tests {
 		t.Run(test.name, func(t *testing.T) {
@@ -53,7 +52,7 @@ func TestMarkedChangeMustLast(t *testing.T) {
 		marked bool
 	}{
 		{0, 50, false},
-		{1000, 150, false}, {5900, 150, false}, {6000, 60, false}, // a burst of 5 s
+		{1000, 150, false}, {5900, 150, false}, {6000, 55, false}, // a burst of 5 s
 		{7000, 150, false}, {11_900, 20, false}, // slower, then faster: two changes
 		{16_800, 20, false}, {16_900, 20, true}, // this one lasts
 		{17_000, 20, false}, {30_000, 20, false}, // it is the baseline now
@@ -70,12 +69,33 @@ func TestMarkedChangeMustLast(t *testing.T) {
 func TestRebaseFollowsSlowDrift(t *testing.T) {
 	var w centrality.Watch
 	now := int64(0)
-	for rtt := 50.0; rtt < 500; rtt += 10 {
+	for rtt := 50.0; rtt < 500; rtt *= 1.09 {
 		if w.Marked(now, rtt) || w.Marked(now+6000, rtt) {
 			t.Fatalf("marked at %v ms, want no mark for slow drift", rtt)
 		}
-		w.Rebase(rtt)
-		w.Rebase(math.NaN())
+		w.Rebase(exactly(rtt))
+		w.Rebase(exactly(math.NaN()))
 		now += 60_000
+	}
+}
+
+func TestAMarkedChangeStandsOutFromTheNoise(t *testing.T) {
+	for _, c := range []struct {
+		p95, to float64
+		marked  bool
+	}{
+		{p95: 110, to: 129},
+		{p95: 110, to: 130, marked: true},
+		{p95: 400, to: 199},
+		{p95: 400, to: 200, marked: true},
+	} {
+		before := centrality.Sample{P50: 100, P95: c.p95, Known: true}
+		var w centrality.Watch
+		w.Rebase(before)
+		w.Marked(0, c.to)
+		byMember, byHost := w.Marked(centrality.MarkedAfterMs, c.to), exactly(c.to).IsMarked(before)
+		if byMember != c.marked || byHost != c.marked {
+			t.Errorf("%+v: marked for the member %v, for the host %v", c, byMember, byHost)
+		}
 	}
 }

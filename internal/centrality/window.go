@@ -6,10 +6,12 @@ import (
 )
 
 const (
-	// WindowProbes is how many probes a Window remembers. With half as many, the rare
-	// spikes (one probe in a hundred) lift the p95 often enough to move the host
-	// several times a day.
+	// WindowProbes is how many probes a Window remembers.
 	WindowProbes = 128
+	// spikes is how many of the slowest answers are above the p95 of a full Window. A Window with fewer
+	// probes leaves out as many, up to a quarter. Otherwise its p95 would be its slowest answer, and
+	// one hiccup of a computer would decide who hosts.
+	spikes = WindowProbes * 5 / 100
 	// RecentProbes is how many of them describe the path right now. One or two spikes
 	// do not change their median.
 	RecentProbes = 5
@@ -51,8 +53,8 @@ func (w *Window) record(rtt float32) {
 	w.probes++
 }
 
-// Sample summarizes the remembered probes: nearest-rank percentiles of the answers, and
-// the share of losses. It is not Known without any answer and with fewer than three
+// Sample summarizes the remembered probes: the median of the answers, the slowest one that is
+// no spike, and the share of losses. It is not Known without any answer and with fewer than three
 // losses.
 func (w *Window) Sample(relayed bool) Sample {
 	n := min(w.probes, WindowProbes)
@@ -67,7 +69,7 @@ func (w *Window) Sample(relayed bool) Sample {
 	}
 	return Sample{
 		P50:     percentile(sorted[:answers], 50),
-		P95:     percentile(sorted[:answers], 95),
+		P95:     float64(sorted[answers-1-min(spikes, answers/4)]),
 		Loss:    float64(n-answers) / float64(n),
 		Relayed: relayed,
 		Known:   true,
@@ -88,6 +90,9 @@ func (w *Window) RecentMs() float64 {
 // Forget drops all but the latest probes. After a marked change, the older ones say
 // nothing about the path any more.
 func (w *Window) Forget(butLatest int) {
+	if butLatest >= min(w.probes, WindowProbes) {
+		return
+	}
 	recent := w.latest(butLatest)
 	*w = Window{warm: w.warm}
 	for _, rtt := range recent {

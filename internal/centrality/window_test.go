@@ -44,6 +44,7 @@ func TestWindowSumsUpItsProbes(t *testing.T) {
 		{"two lost say nothing", []float64{900, lose, lose}, centrality.Sample{P50: inf, P95: inf, Loss: 1}},
 		{"three lost: unreachable", []float64{900, lose, lose, lose}, centrality.Sample{P50: inf, P95: inf, Loss: 1, Known: true}},
 		{"losses are not in the percentiles", []float64{900, 30, lose, 10, 20}, centrality.Sample{P50: 20, P95: 30, Loss: 0.25, Known: true}},
+		{"two spikes in ten are left out", []float64{900, 40, 40, 700, 800, 40, 41, 40, 40, 40, 40}, centrality.Sample{P50: 40, P95: 41, Known: true}},
 		{"only the latest 128 count", many, centrality.Sample{P50: 136, P95: 194, Known: true}}, // 73 … 200
 		{"old ones are forgotten", mostlyOld, centrality.Sample{P50: 5, P95: 5, Known: true}},
 		{"NaN and negative are ignored", []float64{900, math.NaN(), -1, 40}, centrality.Sample{P50: 40, P95: 40, Known: true}},
@@ -95,13 +96,13 @@ func TestRecentIsTheMedianOfTheLatestFive(t *testing.T) {
 func TestForgetKeepsTheLatestFive(t *testing.T) {
 	w := windowOf(900, 40, 40, 40, 90, lose, 91, 92, 93)
 	w.Forget(centrality.RecentProbes)
-	want := centrality.Sample{P50: 91, P95: 93, Loss: 0.2, Known: true}
+	want := centrality.Sample{P50: 91, P95: 92, Loss: 0.2, Known: true}
 	if got := w.Sample(false); got != want {
 		t.Errorf("got %+v, want %+v", got, want)
 	}
 	w.Answer(95)
-	if got := w.Sample(false).P95; got != 95 {
-		t.Errorf("p95 with one more: got %v, want 95", got)
+	if got := w.Sample(false).P95; got != 93 {
+		t.Errorf("p95 with one more: got %v, want 93", got)
 	}
 	fresh := windowOf()
 	fresh.Forget(centrality.RecentProbes)

@@ -52,6 +52,7 @@ func (c *Chat) Disconnected(now demes.Now, d demes.DeviceID) {
 			c.Raft.Group.Lost(now, d)
 		}
 		c.Hosting.Dirty = true
+		c.Hosting.LostPath()
 	}
 	c.Hosting.StatusSent = false
 	c.WakeHost(c.Calm(50))

@@ -32,6 +32,7 @@ var otherTimers = []timer{
 	{dutiesAt, (*Chat).duties},
 	{compareAt, (*Chat).compare},
 	{func(c *Chat) int64 { return c.early.due() }, func(c *Chat) { c.early.ask() }},
+	{func(c *Chat) int64 { return c.Hosting.ApartAt() }, func(c *Chat) { c.Hosting.TellApart() }},
 	{reachAt, (*Chat).reachOut},
 	{fetchAt, func(c *Chat) { c.catchUp.requestMore() }},
 	{leaveAt, (*Chat).tryLeave},

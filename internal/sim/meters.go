@@ -9,7 +9,16 @@ import (
 )
 
 // meters measure each link from each end, by the beats that travel on it.
-type meters map[[2]*Node]*centrality.Meter
+type meters map[[2]*Node]*meter
+
+// meter is one end of a link.
+type meter struct {
+	centrality.Meter
+	next int // counts the probes that were scheduled: only the last one is sent
+}
+
+// spikeMs is how late a probe can be on a busy machine or link.
+const spikeMs = 400
 
 // Measure has all nodes find out the delays of their links by themselves, as real
 // nodes do. Without it they are told each delay once, right after connecting.
@@ -18,31 +27,46 @@ func (w *World) Measure() {
 	for _, a := range w.Nodes {
 		for _, b := range w.Nodes {
 			if a != b {
-				w.meters[[2]*Node{a, b}] = &centrality.Meter{}
-				w.At(w.Rand.Int64N(wire.SlowBeat), func() { w.probe(a, b) })
+				w.meters[[2]*Node{a, b}] = &meter{}
+				w.probeAfter(w.Rand.Int64N(wire.SlowBeat), a, b)
 			}
 		}
 	}
 }
 
+// probeAfter schedules the next probe of a link, in place of the one that was scheduled.
+func (w *World) probeAfter(wait int64, a, b *Node) {
+	m := w.meters[[2]*Node{a, b}]
+	m.next++
+	number := m.next
+	w.At(wait, func() {
+		if m.next == number {
+			w.probe(m, a, b)
+		}
+	})
+}
+
 // probe measures one round trip, and the next at the pace of the pair's beats.
-func (w *World) probe(a, b *Node) {
+func (w *World) probe(m *meter, a, b *Node) {
 	l := a.links[b.ID]
-	pace := int64(wire.SlowBeat)
 	if a.up && b.up && l.connected && a.chat != nil && b.chat != nil {
 		rtt := float64(2*l.delay+w.jitter()+w.jitter()) + w.Rand.Float64()
-		if meter := w.meters[[2]*Node{a, b}]; meter.Probe(w.now, rtt, false) {
-			sample, _ := meter.Report()
+		if w.Net.Spikes > 0 && w.Rand.Float64() < w.Net.Spikes {
+			rtt += spikeMs * w.Rand.Float64()
+		}
+		if m.Probe(w.now, rtt, false) {
+			sample, _ := m.Report()
 			micro := func(ms float64) int64 { return int64(math.Round(ms * 1000)) }
 			a.input(func() {
 				a.chat.Hosting.Latency(a.clock(), b.ID, micro(sample.P50), micro(sample.P95), uint32(sample.Loss*1e6), false)
 			})
 		}
-		if w.meters[[2]*Node{a, b}].Surveying() {
-			pace = centrality.SurveyPace(len(w.Nodes))
-		}
 	}
-	w.At(pace, func() { w.probe(a, b) })
+	pace := min(a.pace(b), b.pace(a))
+	if m.Surveying() {
+		pace = min(pace, centrality.SurveyPace(len(w.Nodes)))
+	}
+	w.probeAfter(pace, a, b)
 }
 
 // Costs sets the one-way delay of each link to the sum of what its two ends cost.

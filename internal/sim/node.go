@@ -340,6 +340,7 @@ func (n *Node) survey() {
 	for _, other := range n.world.Nodes {
 		if meter := n.world.meters[[2]*Node{n, other}]; meter != nil {
 			meter.Survey()
+			n.world.probeAfter(2*n.links[other.ID].delay, n, other)
 		} else if other != n {
 			n.world.At(1_000, func() { n.measure(other) })
 		}

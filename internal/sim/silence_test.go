@@ -110,7 +110,7 @@ func TestMeasuringCostsASilentChatLittle(t *testing.T) {
 			keepKeys(w)
 			for _, a := range w.Nodes {
 				for _, b := range others(w, a) {
-					w.At(w.Rand.Int64N(minutes*60_000), func() { *w.meters[[2]*Node{a, b}] = centrality.Meter{} })
+					w.At(w.Rand.Int64N(minutes*60_000), func() { w.meters[[2]*Node{a, b}].Meter = centrality.Meter{} })
 				}
 			}
 			w.Run((2*minutes + 1) * 60_000) // a first report is rough, and the second one corrects it

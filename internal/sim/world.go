@@ -66,6 +66,7 @@ type Net struct {
 	Loss               float64
 	Duplicate          float64
 	Reorder            float64 // a frame overtakes
+	Spikes             float64 // a probe of a meter comes back up to spikeMs late
 	Beat               int64   // between two quick beats; zero: wire.FastBeat
 	Fsync              int64   // a commit takes up to this long
 	LostWrite          float64 // a crash during a commit loses it (else it is kept)

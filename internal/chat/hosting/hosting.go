@@ -62,6 +62,7 @@ type Hosting struct {
 	// The succession.
 	Reports map[[2]demes.DeviceID]*wire.Report // round trips by (from, to), as the members reported them
 	Dirty   bool                               // the succession may have changed
+	apartAt int64                              // Mono ms when to tell the host of connections that have ended; 0: none has
 	planAt  int64                              // Mono ms when it was last computed
 
 	// Moving the host.
@@ -115,7 +116,10 @@ func (h *Hosting) openTerm() bool {
 	}
 	h.hostSince, h.successor, h.lastHost = h.Now.Mono, demes.DeviceID{}, h.State.Host
 	h.Term, h.Dirty, h.StatusSent, h.Urgent = term, true, false, !h.Raft.Group.HandedOver()
-	h.DutyAt = h.Now.Mono
+	h.DutyAt, h.survey = h.Now.Mono, survey{asked: h.survey.asked}
+	if h.Raft.Group.HandedOver() {
+		h.planAt = h.Now.Mono // the succession is good, and the members' reports are still on their way
+	}
 	if last := h.State.Host; last != h.Self && !last.IsZero() {
 		h.steering.Moved(h.Now.Mono) // do not move on at once (promise L4)
 	}

@@ -77,11 +77,27 @@ func (h *Hosting) OwnReports() (out []*wire.Report) {
 	return out
 }
 
-// markedChange reports whether a round trip has doubled or halved, and changed by 20
-// ms. Then the host need not wait before it moves.
-func markedChange(before, now int64) bool {
-	low, high := max(min(before, now), 0), max(before, now)
-	return high-low >= 20_000 && high/2 >= low
+// apartAfter is how long a connection must be gone before the host is told, in ms. Most come back
+// sooner, or end because a member went offline, which the host sees by itself.
+const apartAfter = 5_000
+
+// LostPath notes that this device's connection to a member has ended.
+func (h *Hosting) LostPath() { h.apartAt = h.Now.Mono + apartAfter }
+
+// ApartAt returns when TellApart is due, in Mono ms; 0: it is not.
+func (h *Hosting) ApartAt() int64 { return h.apartAt }
+
+// TellApart tells the host which members are online, but no longer connected to this device.
+func (h *Hosting) TellApart() {
+	var reports []*wire.Report
+	for _, d := range demes.SortedDevices(h.State.Members) {
+		if p := h.Peers[d]; p != nil && !p.Connected && p.LostAt != 0 && h.Now.Mono >= p.LostAt+apartAfter && h.Online(d) {
+			reports = append(reports, &wire.Report{From: h.Self[:], To: d[:], Unreachable: true})
+		}
+	}
+	if h.TellLatency(reports); h.Now.Mono >= h.apartAt {
+		h.apartAt = 0
+	}
 }
 
 // StepLatency takes a member's measurements of its own connections. A frame without any
@@ -103,7 +119,7 @@ func (h *Hosting) StepLatency(from demes.DeviceID, m *wire.Latency) {
 			continue
 		}
 		if h.near(pair) { // other pairs connect one by one, for many minutes
-			h.Urgent = h.Urgent || old == nil || markedChange(old.GetP50Us(), r.GetP50Us())
+			h.noteChange(old, r)
 		}
 		h.Reports[pair] = r
 		h.noteSurveyed(pair)
@@ -113,6 +129,16 @@ func (h *Hosting) StepLatency(from demes.DeviceID, m *wire.Latency) {
 	if news {
 		h.WakeHost(h.Calm(50))
 		h.Notify(session.Notice{Kind: session.NoticeLatency})
+	}
+}
+
+// noteChange notes what a report means for the choice of the host. old is the one that it replaces, or nil.
+func (h *Hosting) noteChange(old, r *wire.Report) {
+	switch {
+	case old == nil || old.GetUnreachable() != r.GetUnreachable():
+		h.Urgent = true
+	case h.State.Live && h.HasOpened() && sample(r, true).IsMarked(sample(old, true)):
+		h.survey.marked = true
 	}
 }
 
@@ -128,6 +154,5 @@ func (h *Hosting) isNews(pair [2]demes.DeviceID, r *wire.Report) bool {
 	if p := h.Peers[pair[0]]; p != nil {
 		since = max(since, p.Since)
 	}
-	asked := h.survey.at != 0 && !h.survey.fresh[pair]
-	return old == nil || asked || !h.State.Live || h.Now.Mono < since+newFor || sample(r, true).Differs(sample(old, true))
+	return old == nil || h.isAsked(pair) || !h.State.Live || h.Now.Mono < since+newFor || sample(r, true).Differs(sample(old, true))
 }

@@ -43,7 +43,7 @@ func (h *Hosting) SteerCouncil() {
 // Plan ranks the members, and proposes the new succession if it differs from the
 // settled one (docs/protocol.md#election).
 func (h *Hosting) Plan() {
-	if !h.Dirty {
+	if h.measure(); !h.Dirty || h.survey.isMixed() {
 		return
 	}
 	if left := h.planAt + h.Calm(PlanPace) - h.Now.Mono; left > 0 && h.planAt != 0 {
@@ -86,7 +86,7 @@ func (h *Hosting) rank() []ledger.Rank {
 }
 
 // planChanged reports whether a succession is worth an entry of the log: the order is
-// another one, or a score has changed by more than a quarter.
+// another one, or a score has changed by more than a tenth and 3 ms.
 func planChanged(old, ranks []ledger.Rank) bool {
 	if len(old) != len(ranks) {
 		return true
@@ -95,7 +95,7 @@ func planChanged(old, ranks []ledger.Rank) bool {
 		if old[i].Device != ranks[i].Device || (old[i].ScoreUs < 0) != (ranks[i].ScoreUs < 0) {
 			return true
 		}
-		if diff := old[i].ScoreUs - ranks[i].ScoreUs; max(diff, -diff) > 1000+old[i].ScoreUs/4 {
+		if diff := old[i].ScoreUs - ranks[i].ScoreUs; max(diff, -diff) > 3000+old[i].ScoreUs/10 {
 			return true
 		}
 	}
@@ -110,8 +110,8 @@ func (h *Hosting) steerHost() {
 		h.Urgent = false
 		h.steering.Changed()
 	}
-	if h.surveyed() {
-		h.steering.Surveyed()
+	if h.survey.isMixed() {
+		return
 	}
 	matrix := h.matrix()
 	if matrix == nil {
@@ -133,6 +133,6 @@ func (h *Hosting) steerHost() {
 		h.startHandover(to)
 	}
 	if h.steering.HasRivals() {
-		h.WakeHost(centrality.WindowMs)
+		h.WakeHost(h.steering.NextLook(h.Now.Mono))
 	}
 }
