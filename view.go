@@ -110,6 +110,8 @@ type MemberView struct {
 	// Verified: the user compared safety numbers with this account, and none of its
 	// devices has changed since.
 	Verified bool `json:"verified"`
+	// Deprecated: Use Council, which has the same value.
+	Elector bool `json:"elector"`
 }
 
 // RankView is one place in the succession.
@@ -176,6 +178,8 @@ type ChatView struct {
 	CatchingUp  *Progress    `json:"catching_up,omitempty"`
 	History     *Progress    `json:"history,omitempty"` // of what settled before this device came
 	Desk        DeskView     `json:"desk"`
+	// Deprecated: Use Head.Index, which has the same value: no step follows settling.
+	Final uint64 `json:"final"`
 }
 
 // RestoreFrom is what a person has of an account that they used before: its words, an exported
@@ -270,12 +274,16 @@ type KeysState string
 const (
 	KeysGood KeysState = "good"
 	KeysLost KeysState = "lost" // this device comes back with new keys as soon as a member helps
+	// Deprecated: Keys never have this state, because they change as soon as the change is settled.
+	KeysWaiting KeysState = "waiting"
 )
 
 // KeysView describes the encryption of a chat on this device.
 type KeysView struct {
 	State   KeysState `json:"state"`
 	Missing *Progress `json:"missing,omitempty"` // messages that this device asks other members for
+	// Deprecated: It is always empty, because keys wait for nobody.
+	Waits string `json:"waits_for,omitempty"`
 }
 
 // ReactionView is one emoji that members put to a message.

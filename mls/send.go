@@ -89,9 +89,15 @@ func (k messageKey) erase() {
 
 // Propose makes a proposal for others to commit by reference (RFC 9420 §12.1).
 // Prefer a commit that holds its proposals by value; this is for groups in which
-// members that may propose are not those that commit. What would not be valid alone is
-// refused; at judges the lifetime of an added key package.
-func (g *Group) Propose(p Proposal, o Envelope, at time.Time) ([]byte, error) {
+// members that may propose are not those that commit.
+//
+// Pass one time as at. Then what would not be valid alone is refused, and at judges the
+// lifetime of an added key package. A call without a time is deprecated: it leaves these
+// checks to the commit.
+func (g *Group) Propose(p Proposal, o Envelope, at ...time.Time) ([]byte, error) {
+	if len(at) > 1 {
+		return nil, fmt.Errorf("propose at %d times: %w", len(at), ErrProposal)
+	}
 	if err := g.usable(); err != nil {
 		return nil, fmt.Errorf("propose: %w", err)
 	}
@@ -104,12 +110,15 @@ func (g *Group) Propose(p Proposal, o Envelope, at time.Time) ([]byte, error) {
 	if p.Type == ProposalPSK && p.PSK.Nonce == nil {
 		p.PSK.Nonce = g.freshNonce()
 	}
+	if len(at) == 0 {
+		return g.propose(proposed{Proposal: p}, o)
+	}
 	if p.Type == ProposalAdd {
 		if err := p.KeyPackage.Leaf.lists(g.epoch.suite); err != nil {
 			return nil, fmt.Errorf("propose: %w", err)
 		}
 	}
-	if _, err := g.epoch.try(proposed{Proposal: p, from: memberSender(g.epoch.self)}, sender{}, &g.policy, at); err != nil {
+	if _, err := g.epoch.try(proposed{Proposal: p, from: memberSender(g.epoch.self)}, sender{}, &g.policy, at[0]); err != nil {
 		return nil, fmt.Errorf("propose: %w", err)
 	}
 	return g.propose(proposed{Proposal: p}, o)

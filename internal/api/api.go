@@ -70,6 +70,8 @@ type Server struct {
 
 	running atomic.Pointer[running] // nil while the profile is locked
 
+	started sync.Map // the ids of this user's own chats for which start was called
+
 	live live
 	runs runs
 }

@@ -2,6 +2,7 @@ package api
 
 import (
 	"context"
+	"errors"
 	"net/http"
 	"time"
 
@@ -24,8 +25,8 @@ func (s *Server) registerChats() {
 	register(s, call("list-chats", http.MethodGet, "/chats", http.StatusOK, "All chats of this node"), s.listChats)
 	register(s, call("found-chat", http.MethodPost, "/chats", http.StatusCreated, "Create a chat. This user is its founder and first host"), s.foundChat)
 	register(s, call("get-chat", http.MethodGet, "/chats/{chat}", http.StatusOK, "One chat"), s.getChat)
-	register(s, call("start-chat", http.MethodPost, "/chats/{chat}/start", http.StatusAccepted, "Start a chat that is in its lobby. Only the founder can do that"),
-		s.onChat(func(ctx context.Context, id demes.ChatID) error { return s.node().StartChat(ctx, id) }))
+	register(s, call("start-chat", http.MethodPost, "/chats/{chat}/start", http.StatusAccepted, "Start a chat that is in its lobby. Only the founder can do that. The founder's first call also succeeds in a chat that needs no start"),
+		s.onChat(s.startChat))
 	register(s, call("leave-chat", http.MethodPost, "/chats/{chat}/leave", http.StatusAccepted, "Leave a chat"),
 		s.onChat(func(ctx context.Context, id demes.ChatID) error { return s.node().LeaveChat(ctx, id) }))
 	register(s, call("say-typing", http.MethodPost, "/chats/{chat}/typing", http.StatusAccepted, "Tell the other members that the user is typing"),
@@ -51,7 +52,7 @@ func (s *Server) onChat(act func(context.Context, demes.ChatID) error) func(cont
 	}
 }
 
-// whole fills a chat's lists, so that no answer says null for a list.
+// whole fills a chat's deprecated fields, and its lists, so that no answer says null for a list.
 func whole(chat demes.ChatView) demes.ChatView {
 	chat.Members = list(chat.Members)
 	chat.Succession = list(chat.Succession)
@@ -60,7 +61,7 @@ func whole(chat demes.ChatView) demes.ChatView {
 	if chat.Desk.Notify == "" { // of a chat that could not be opened
 		chat.Desk.Notify = demes.NotifyAll
 	}
-	return chat
+	return withDeprecated(chat)
 }
 
 type chatsOutput struct {
@@ -115,6 +116,25 @@ func (s *Server) getChat(ctx context.Context, in *ChatPath) (*answer[demes.ChatV
 	}
 	chat, err := s.node().Chat(ctx, id)
 	return answered(whole(chat), err)
+}
+
+// startChat starts a lobby. A program may also start the chat that it has created without one,
+// so only the founder's second call is told that the chat has started.
+func (s *Server) startChat(ctx context.Context, id demes.ChatID) error {
+	err := s.node().StartChat(ctx, id)
+	if err == nil {
+		s.started.Store(id, true)
+	}
+	if !errors.Is(err, &demes.Error{Code: demes.CodeWrongPhase}) {
+		return err
+	}
+	if chat, unknown := s.node().Chat(ctx, id); unknown != nil || chat.Phase != demes.PhaseLive || chat.Me != chat.Founder {
+		return err
+	}
+	if _, again := s.started.LoadOrStore(id, true); again {
+		return err
+	}
+	return nil
 }
 
 type readInput struct {

@@ -150,7 +150,7 @@ func refine(schemas map[string]*huma.Schema) {
 		{"Desk", "notify", words(demes.NotifyAll, demes.NotifyMentions, demes.NotifyNone)},
 		{"Member", "role", words(demes.RoleFounder, demes.RoleAdmin, demes.RoleMember)},
 		{"Member", "path", append(words(demes.PathDirect, demes.PathRelayed), nil)},
-		{"Keys", "state", words(demes.KeysGood, demes.KeysLost)},
+		{"Keys", "state", words(demes.KeysGood, keysWaiting, demes.KeysLost)},
 		{"Message", "state", words(demes.StatePending, demes.StateSent, demes.StateSettled, demes.StateFailed)},
 		{"TextNode", "kind", words(demes.TextParagraph, demes.TextCodeBlock, demes.TextQuote, demes.TextList, demes.TextItem,
 			demes.TextPlain, demes.TextBold, demes.TextItalic, demes.TextStruck, demes.TextCode, demes.TextLink, demes.TextMention)},
@@ -160,6 +160,7 @@ func refine(schemas map[string]*huma.Schema) {
 	} {
 		schemas[field.schema].Properties[field.name].Enum = field.words
 	}
+	markDeprecated(schemas)
 	for name, schema := range schemas {
 		if !strings.Contains(name, "Input") {
 			schema.AdditionalProperties = nil // answers may grow
