@@ -31,9 +31,9 @@ func (c *console) printf(format string, args ...any) {
 	_, _ = fmt.Fprintf(c.stdout, format, args...) // nobody is left to tell
 }
 
-// addJSONFlag is for commands that print by answer or printJSON.
+// addJSONFlag is for commands that print by answer or printJSON, or whose subcommands do.
 func (c *console) addJSONFlag(command *cobra.Command) {
-	command.Flags().BoolVar(&c.json, "json", false, "print the answer as JSON")
+	command.PersistentFlags().BoolVar(&c.json, "json", false, "print the answer as JSON")
 }
 
 // answer prints a value as JSON with --json, unless it is nil, and otherwise the text.

@@ -66,6 +66,7 @@ To add a device:
 		Args: noCommand,
 		RunE: func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
 	}
+	p.addJSONFlag(command)
 	command.AddCommand(addDeviceCommand(p), confirmDeviceCommand(p), revokeDeviceCommand(p), renewDeviceCommand(p))
 	return command
 }

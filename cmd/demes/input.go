@@ -8,6 +8,7 @@ import (
 	"io"
 	"os"
 	"strings"
+	"time"
 	"unicode/utf8"
 
 	"golang.org/x/term"
@@ -123,8 +124,37 @@ func (c *console) confirm(ctx context.Context, question string) (bool, error) {
 	case err != nil:
 		return false, usageError{errors.New("there was no answer; use --yes to skip the question")}
 	}
-	answer = strings.ToLower(strings.TrimSpace(answer))
-	return answer == "y" || answer == "yes", nil
+	return isYes(answer), nil
+}
+
+// scriptAnswersWithin ends the wait for an input that stays open and empty, as that of a
+// command which another program has started.
+const scriptAnswersWithin = 2 * time.Second
+
+// confirmUnlessScript asks a person. A script that gives no answer agrees.
+func (c *console) confirmUnlessScript(ctx context.Context, question string) (bool, error) {
+	if isTerminal(c.stdin) {
+		return c.confirm(ctx, question)
+	}
+	_, _ = fmt.Fprintf(c.stderr, "%s [y/N] \n", question) // a program may wait for it, and then answer
+	waiting, cancel := context.WithTimeout(ctx, scriptAnswersWithin)
+	defer cancel()
+	answer, err := untilDone(waiting, func() (string, error) {
+		return bufio.NewReader(io.LimitReader(c.stdin, maxSecret)).ReadString('\n')
+	})
+	switch {
+	case ctx.Err() != nil:
+		return false, ctx.Err()
+	case err != nil && answer == "" || isYes(answer):
+		return true, nil
+	}
+	c.warn("nothing was done, because standard input does not say yes; use --yes to skip the question", "")
+	return false, nil
+}
+
+func isYes(answer string) bool {
+	answer = strings.ToLower(strings.TrimSpace(strings.TrimPrefix(answer, "\ufeff")))
+	return answer == "y" || answer == "yes"
 }
 
 // readHidden reads a line from a terminal without showing it.

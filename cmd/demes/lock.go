@@ -74,6 +74,7 @@ account, but not the messages on this device.`,
 		Args: noCommand,
 		RunE: func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
 	}
+	p.addJSONFlag(command)
 	for _, c := range []passphraseChange{
 		{verb: "set", asksNew: true, done: "Your passphrase is set."},
 		{verb: "change", asksOld: true, asksNew: true, done: "Your passphrase is changed."},
