@@ -171,41 +171,60 @@ func TestCrashAtEveryPersistStep(t *testing.T) {
 // caught is a testing.TB whose Fatalf ends only the run that it watches.
 type caught struct {
 	testing.TB
-	what string
+	what   string
+	broken invariant // empty if it was no check of an invariant
 }
 
 func (c *caught) Fatalf(format string, args ...any) {
 	c.what = fmt.Sprintf(format, args...)
+	if len(args) > 0 {
+		c.broken, _ = args[0].(invariant)
+	}
 	panic(c)
 }
 
+// during runs a world until it ends or calls Fatalf.
+func (c *caught) during(run func()) {
+	defer func() {
+		if fault := recover(); fault != nil && fault != c {
+			panic(fault)
+		}
+	}()
+	run()
+}
+
+// catches demands that a planted bug breaks its own invariant. Other failures count for nothing.
+func catches(t *testing.T, want invariant, world func(watch *caught, seed uint64)) {
+	t.Helper()
+	const most = 400
+	for seed := range uint64(most) {
+		watch := &caught{TB: t}
+		if watch.during(func() { world(watch, seed) }); watch.broken == want {
+			t.Log(watch.what)
+			return
+		}
+	}
+	t.Errorf("the check %q did not catch it in %d worlds", want, most)
+}
+
 func TestTheCheckerCatchesRottenDisks(t *testing.T) {
-	for name, rot := range map[string]func(x *node){
-		"a forgotten vote":              func(x *node) { x.forgetsVote = true },
-		"acknowledged and lost entries": func(x *node) { x.losesTail = true },
+	for name, c := range map[string]struct {
+		rot    func(x *node)
+		breaks invariant
+		first  uint64 // the seed to begin with: few worlds have a device asked twice in a term
+	}{
+		"a forgotten vote":              {func(x *node) { x.forgetsVote = true }, oneVote, 177},
+		"acknowledged and lost entries": {func(x *node) { x.losesTail = true }, neverBack, 0},
 	} {
 		t.Run(name, func(t *testing.T) {
-			for seed := range uint64(400) {
-				if what := rotten(t, seed, rot); what != "" {
-					t.Logf("caught at seed %d: %s", seed, what)
-					return
-				}
-			}
-			t.Error("400 seeds did not catch it")
+			catches(t, c.breaks, func(watch *caught, seed uint64) { rotten(watch, c.first+seed, c.rot) })
 		})
 	}
 }
 
-// rotten runs misfortunes on bad disks and returns what the checker said.
-func rotten(t *testing.T, seed uint64, rot func(*node)) (what string) {
-	watch := &caught{TB: t}
-	defer func() {
-		if recover() != nil {
-			what = watch.what + " "
-		}
-	}()
+// rotten runs misfortunes on bad disks.
+func rotten(t testing.TB, seed uint64, rot func(*node)) {
 	w := settled(t, seed, 5, 3)
-	w.t = watch
 	for _, x := range w.nodes {
 		rot(x)
 	}
@@ -213,5 +232,4 @@ func rotten(t *testing.T, seed uint64, rot func(*node)) (what string) {
 		w.misfortune(i)
 		w.run(w.rng.Int64N(400))
 	}
-	return ""
 }

@@ -2,6 +2,7 @@ package council
 
 import (
 	"bytes"
+	"fmt"
 
 	pb "go.etcd.io/raft/v3/raftpb"
 	"google.golang.org/protobuf/proto"
@@ -17,6 +18,22 @@ type checker struct {
 	led     map[[2]uint64]bool
 }
 
+// invariant names one of the checks.
+type invariant string
+
+const (
+	oneLeader    invariant = "one leader per term"
+	leaderHasAll invariant = "a leader has all that is committed"
+	neverBack    invariant = "what is applied stays"
+	oneOrder     invariant = "one order"
+	oneVote      invariant = "S7, one vote per term"
+)
+
+// broke ends the test. Its first argument tells a caught which check has failed.
+func (w *world) broke(which invariant, format string, args ...any) {
+	w.t.Fatalf("%s: seed %d, %d ms: %s", which, w.seed, w.now, fmt.Sprintf(format, args...))
+}
+
 func newChecker() checker {
 	return checker{map[uint64]int{}, map[[2]uint64]uint64{}, map[uint64]Entry{}, 0, map[int]uint64{}, map[[2]uint64]bool{}}
 }
@@ -26,13 +43,13 @@ func newChecker() checker {
 func (c *checker) leads(x *node) {
 	term := x.group.Term()
 	if other, known := c.leaders[term]; known && other != x.n {
-		x.w.t.Fatalf("seed %d, %d ms: %d and %d both lead term %d", x.w.seed, x.w.now, other, x.n, term)
+		x.w.broke(oneLeader, "%d and %d both lead term %d", other, x.n, term)
 	}
 	c.leaders[term] = x.n
 	if key := [2]uint64{uint64(x.n), term}; !c.led[key] {
 		c.led[key] = true
 		if x.group.LastIndex() < c.last && x.group.log.before.Index < c.last {
-			x.w.t.Fatalf("seed %d, %d ms: %d leads term %d with a log up to %d, committed is %d", x.w.seed, x.w.now, x.n, term, x.group.LastIndex(), c.last)
+			x.w.broke(leaderHasAll, "%d leads term %d with a log up to %d, committed is %d", x.n, term, x.group.LastIndex(), c.last)
 		}
 	}
 }
@@ -40,12 +57,12 @@ func (c *checker) leads(x *node) {
 // persisted checks that committed entries are the same everywhere and never change.
 func (c *checker) persisted(x *node, r Ready) {
 	if r.Applied < c.applied[x.n] {
-		x.w.t.Fatalf("seed %d, %d ms: %d went back from %d to %d", x.w.seed, x.w.now, x.n, c.applied[x.n], r.Applied)
+		x.w.broke(neverBack, "%d went back from %d to %d", x.n, c.applied[x.n], r.Applied)
 	}
 	c.applied[x.n] = r.Applied
 	for _, e := range r.Committed {
 		if known, ok := c.order[e.Index]; ok && (known.Term != e.Term || !bytes.Equal(known.Data, e.Data)) {
-			x.w.t.Fatalf("seed %d, %d ms: %d has %q at %d, others %q", x.w.seed, x.w.now, x.n, e.Data, e.Index, known.Data)
+			x.w.broke(oneOrder, "%d has %q at %d, others %q", x.n, e.Data, e.Index, known.Data)
 		}
 		c.order[e.Index] = e
 		c.last = max(c.last, e.Index)
@@ -91,7 +108,7 @@ func (c *checker) sent(x *node, m Message) {
 func (c *checker) voted(x *node, term, candidate uint64) {
 	key := [2]uint64{uint64(x.n), term}
 	if before, ok := c.votes[key]; ok && before != candidate {
-		x.w.t.Fatalf("seed %d, %d ms: %d voted for %d and %d in term %d", x.w.seed, x.w.now, x.n, before, candidate, term)
+		x.w.broke(oneVote, "%d voted for %d and %d in term %d", x.n, before, candidate, term)
 	}
 	c.votes[key] = candidate
 }

@@ -240,17 +240,9 @@ func (w *world) mayForget(x *node) bool {
 
 // forgetful runs a council whose members change while one device at a time loses its
 // Raft state. It returns what the checker found.
-func forgetful(t *testing.T, seed uint64, careless bool) (what string) {
-	watch := &caught{TB: t}
-	defer func() {
-		if fault := recover(); fault == watch {
-			what = watch.what
-		} else if fault != nil {
-			panic(fault)
-		}
-	}()
+func forgetful(t testing.TB, seed uint64, careless bool) {
 	w := settled(t, seed, 5, 3)
-	w.t, w.careless, w.want, w.loss, w.reorder = watch, careless, w.awake, 0.05, true
+	w.careless, w.want, w.loss, w.reorder = careless, w.awake, 0.05, true
 	for i := range 200 {
 		x := w.nodes[w.rng.IntN(5)]
 		switch r := w.rng.IntN(100); {
@@ -269,25 +261,16 @@ func forgetful(t *testing.T, seed uint64, careless bool) (what string) {
 		}
 		w.run(w.rng.Int64N(400))
 	}
-	return ""
 }
 
 // TestForgetfulVotersLoseNoEntry brings devices back that have lost their Raft state.
 // They vote again once a new entry has named them, and no entry is lost.
 func TestForgetfulVotersLoseNoEntry(t *testing.T) {
 	for seed := range seeds(60) {
-		if what := forgetful(t, seed, false); what != "" {
-			t.Fatal(what)
-		}
+		forgetful(t, seed, false)
 	}
 }
 
 func TestCheckerCatchesForgetfulVotes(t *testing.T) {
-	for seed := range uint64(400) {
-		if what := forgetful(t, seed, true); what != "" {
-			t.Logf("caught at seed %d: %s", seed, what)
-			return
-		}
-	}
-	t.Error("400 seeds did not catch devices that vote although they have forgotten")
+	catches(t, oneOrder, func(watch *caught, seed uint64) { forgetful(watch, seed, true) })
 }
