@@ -37,6 +37,15 @@
 #endif
 #define is_most(n, people) (2 * (n) > (people) || (people) == 2 && (n) == 1)
 
+/* The rules, by the names of README.md. -DONLY=NAME checks one of them alone. */
+mtype = { ONE_LINE, HAS_HOST, NOTHING_LOST, MOVING_ENDS, FINDS_HOST, NOBODY_LURED, SETTLED_STAYS };
+#ifdef ONLY
+#define checked(which) (which == ONLY)
+#else
+#define checked(which) true
+#endif
+#define rule(which, holds) if :: checked(which) && !(holds) -> printf("broken: %e\n", which); assert(false) :: else fi
+
 /* What can be written. */
 #define MESSAGE 1                    /* by the last of the honest people */
 #define REMOVAL 2                    /* of the liar, by the first */
@@ -233,14 +242,14 @@ inline gather() {
            /* the liar alone takes nobody away from people who have their council */
            n = 0;
            for (j : 0 .. HONEST - 1) { if :: stands_in(p[i].stand[j]) == goes[i] || p[j].line == goes[i] -> n = 1 :: else fi }
-           assert(n || !goes[i] || PEOPLE == 2 && !removed(i) || !(sure[p[i].line] && with[p[i].line] >= ENOUGH));
-           assert(hosts[goes[i]]);   /* it finds a host there */
+           rule(NOBODY_LURED, n || !goes[i] || PEOPLE == 2 && !removed(i) || !(sure[p[i].line] && with[p[i].line] >= ENOUGH));
+           rule(FINDS_HOST, hosts[goes[i]]);   /* it finds a host there */
            go_to(goes[i]); moved = 1
         :: else
         fi
      }
      rounds++;
-     assert(rounds < 13);            /* it comes to an end */
+     rule(MOVING_ENDS, rounds < 13);            /* it comes to an end */
      if :: !moved && early -> early = 0 :: !moved && !early -> break :: else fi
   od
 }
@@ -252,7 +261,7 @@ inline settle() {
      if
      :: hosts[c] ->
         /* what honest voters settled in this line does not move */
-        assert(!honest[c] || !(line[c].log & ~logs[c]));
+        rule(SETTLED_STAYS, !honest[c] || !(line[c].log & ~logs[c]));
         n = 0; top = 0;
         for (i : 0 .. HONEST - 1) {
            if :: has(here, i) && p[i].line == c -> logs[c] = logs[c] | p[i].tail; n = n | (1 << i) :: else fi
@@ -384,8 +393,8 @@ active proctype people() {
        if
        :: met == MEETINGS ->
           look(); x = p[HONEST - 1].line;
-          assert(hosts[x]);
-          for (i : 0 .. HONEST - 1) { if :: has(here, i) -> assert(p[i].line == x); assert(!(held & ~p[i].log)) :: else fi }
+          rule(HAS_HOST, hosts[x]);
+          for (i : 0 .. HONEST - 1) { if :: has(here, i) -> rule(ONE_LINE, p[i].line == x); rule(NOTHING_LOST, !(held & ~p[i].log)) :: else fi }
        :: else
        fi;
        met++; here = 0; helps = 0; by = 0; num = 0

@@ -28,41 +28,44 @@ func TestRulesHold(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			if steps := broken(t, model); steps != "" {
-				t.Errorf("the rules do not hold. What happens:\n%s", steps)
+			if rule, steps := broken(t, model); rule != "" {
+				t.Errorf("the rule %s does not hold. What happens:\n%s", rule, steps)
 			}
 		})
 	}
 }
 
 // TestPlantedMistakesAreFound shows that the models look at what they should: each
-// mistake of README.md breaks a rule.
+// mistake of README.md breaks its own rule, with all other rules switched off.
 func TestPlantedMistakesAreFound(t *testing.T) {
-	for mistake, model := range map[string][]string{
-		"OWN_LINE":        lines,
-		"ANY_LINE":        lines,
-		"NO_LOOK":         lines,
-		"NO_MINUTE":       lines,
-		"STAYS_AHEAD":     lines,
-		"ONE_IS_ENOUGH":   lines,
-		"CLAIM_IS_ENOUGH": lines,
-		"NO_RETURN":       crowd,
-		"NO_NUMBER":       lines,
-		"TAIL_DROPPED":    lines,
-		"REMOVAL_VOID":    lines,
-		"REMOVED_COUNT":   {"lines.pml", "-DHONEST=1"},
+	for mistake, c := range map[string]struct {
+		model  []string
+		breaks string
+	}{
+		"OWN_LINE":        {lines, "ONE_LINE"},
+		"ANY_LINE":        {lines, "FINDS_HOST"},
+		"NO_LOOK":         {lines, "NOBODY_LURED"},
+		"NO_MINUTE":       {lines, "HAS_HOST"},
+		"STAYS_AHEAD":     {lines, "ONE_LINE"},
+		"ONE_IS_ENOUGH":   {lines, "NOBODY_LURED"},
+		"CLAIM_IS_ENOUGH": {lines, "FINDS_HOST"},
+		"NO_RETURN":       {crowd, "ONE_LINE"},
+		"NO_NUMBER":       {lines, "ONE_LINE"},
+		"TAIL_DROPPED":    {lines, "NOTHING_LOST"},
+		"REMOVAL_VOID":    {lines, "NOTHING_LOST"},
+		"REMOVED_COUNT":   {[]string{"lines.pml", "-DHONEST=1"}, "NOBODY_LURED"},
 
-		"KEEPS_SEAT":    voters,
-		"OLD_RECORD":    voters,
-		"VOTES_AT_ONCE": voters,
-		"FORGETS_TERM":  voters,
-		"NO_JOINT":      voters,
+		"KEEPS_SEAT":    {voters, "LEADER_HAS_ALL"},
+		"OLD_RECORD":    {voters, "LEADER_HAS_ALL"},
+		"VOTES_AT_ONCE": {voters, "LEADER_HAS_ALL"},
+		"FORGETS_TERM":  {voters, "ONE_LEADER"},
+		"NO_JOINT":      {voters, "COMMITTED_STAYS"},
 	} {
 		t.Run(mistake, func(t *testing.T) {
 			t.Parallel()
-			steps := broken(t, append(model[:len(model):len(model)], "-D"+mistake))
-			if steps == "" {
-				t.Errorf("%s with the mistake %s breaks no rule", model[0], mistake)
+			rule, steps := broken(t, slices.Concat(c.model, []string{"-D" + mistake, "-DONLY=" + c.breaks}))
+			if rule != c.breaks {
+				t.Errorf("%s with the mistake %s breaks the rule %q, want %s", c.model[0], mistake, rule, c.breaks)
 			}
 			t.Log("\n" + steps)
 		})
@@ -72,8 +75,8 @@ func TestPlantedMistakesAreFound(t *testing.T) {
 var unfinished = regexp.MustCompile(`max search depth too small|out of memory|aborting`)
 
 // broken goes through all that can happen in a model, a file and its flags. It
-// returns the steps that lead to a broken rule, or nothing when all rules hold.
-func broken(t *testing.T, model []string) (steps string) {
+// returns the first broken rule and the steps that lead to it, or nothing when all rules hold.
+func broken(t *testing.T, model []string) (rule, steps string) {
 	t.Helper()
 	if smallest := slices.Contains(model, "-DHONEST=1"); !smallest && os.Getenv("DEMES_LONG") == "" {
 		t.Skip("takes a while: run it with DEMES_LONG=1")
@@ -107,12 +110,20 @@ func broken(t *testing.T, model []string) (steps string) {
 	case unfinished.MatchString(out):
 		t.Fatalf("the search did not end:\n%s", out)
 	case strings.Contains(out, "errors: 0"):
-		return ""
+		return "", ""
 	}
-	for line := range strings.Lines(run("spin", append(append([]string{"-t"}, flags...), file)...)) {
-		if said, is := strings.CutPrefix(line, "      "); is || strings.Contains(line, "failed assertion") {
-			steps += strings.TrimSpace(said) + "\n"
+	trail := run("spin", slices.Concat([]string{"-t"}, flags, []string{file})...)
+	for line := range strings.Lines(trail) {
+		said, is := strings.CutPrefix(line, "      ")
+		if !is {
+			continue
 		}
+		said = strings.TrimSpace(said)
+		if rule, is := strings.CutPrefix(said, "broken: "); is {
+			return rule, steps
+		}
+		steps += said + "\n"
 	}
-	return steps
+	t.Fatalf("Spin found an error that is no broken rule:\n%s\n%s", out, trail)
+	return "", ""
 }

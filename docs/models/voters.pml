@@ -15,6 +15,15 @@
 #define DEVICES 4
 #define NOBODY 15
 
+/* The rules, by the names of README.md. -DONLY=NAME checks one of them alone. */
+mtype = { COMMITTED_STAYS, LEADER_HAS_ALL, ONE_LEADER };
+#ifdef ONLY
+#define checked(which) (which == ONLY)
+#else
+#define checked(which) true
+#endif
+#define rule(which, holds) if :: checked(which) && !(holds) -> printf("broken: %e\n", which); assert(false) :: else fi
+
 /* Entries of the log: 8 * term + kind. */
 #define HOST 1                       /* a term begins; it names the same council again */
 #define NAME_A 2                     /* the record that names a council... */
@@ -91,7 +100,7 @@ inline advance(i) {
   :: n ->
      d[i].commit = n;
      for (k : 0 .. n - 1) {
-        assert(k >= nsettled || settled[k] == d[i].log[k]);    /* what is settled stays */
+        rule(COMMITTED_STAYS, k >= nsettled || settled[k] == d[i].log[k]);    /* what is settled stays */
         settled[k] = d[i].log[k]
      }
      if :: n > nsettled -> nsettled = n :: else fi;
@@ -127,10 +136,10 @@ inline grant(j, i) {
      if
      :: majority(d[i].got) ->
         printf("%d leads term %d\n", i, d[i].term);
-        assert(!leader[d[i].term]);                            /* one leader in a term */
+        rule(ONE_LEADER, !leader[d[i].term]);                            /* one leader in a term */
         leader[d[i].term] = i + 1;
         if
-        :: settledterm < d[i].term -> for (k : 0 .. nsettled - 1) { assert(k < d[i].size && d[i].log[k] == settled[k]) }
+        :: settledterm < d[i].term -> for (k : 0 .. nsettled - 1) { rule(LEADER_HAS_ALL, k < d[i].size && d[i].log[k] == settled[k]) }
         :: else
         fi;
         d[i].leads = 1; d[i].got = 0;
