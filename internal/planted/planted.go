@@ -25,4 +25,6 @@ const (
 	Unasked              // S11: a restarted device signs before a member has confirmed that it is no old copy
 	Reuse                // S11: a message key that was used to encrypt is not deleted from the disk
 	Rash                 // S2: a device promises what its disk has not synced
+
+	Count // how many there are
 )

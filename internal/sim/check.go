@@ -3,6 +3,7 @@ package sim
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"slices"
 
 	"github.com/demes-chat/demes"
@@ -14,14 +15,16 @@ import (
 
 // checker holds the world to the promises, at every step.
 type checker struct {
-	world *World
-	err   error
+	world    *World
+	err      error
+	failedAt int64 // when err was set
 
 	hashes  map[[2]uint64]demes.Hash         // S1, S10: (line, index) → running hash
 	states  map[[2]uint64]demes.Hash         // S9: (line, index) → state
 	heads   map[*Node]demes.Head             // S8: the highest head shown by each node
 	named   map[*Node]demes.Head             // S8: the highest head that each node has told others of
 	own     map[*Node]map[demes.EventID]bool // S6: said and not seen settled
+	stored  map[*Node]map[demes.EventID]bool // S6: those of own that the disk has held since the node started
 	held    map[demes.EventID]map[*Node]bool // S2: who has ever held it durably; true: as settled
 	checked map[*Node]uint64                 // audited up to this index
 	keys    map[string]string                // B5: public state of the group → authenticator
@@ -37,7 +40,7 @@ func (c *checker) init(w *World) {
 		world: w, hashes: map[[2]uint64]demes.Hash{}, states: map[[2]uint64]demes.Hash{},
 		heads: map[*Node]demes.Head{}, named: map[*Node]demes.Head{}, own: map[*Node]map[demes.EventID]bool{}, held: map[demes.EventID]map[*Node]bool{},
 		checked: map[*Node]uint64{}, keys: map[string]string{}, texts: map[demes.EventID][]string{},
-		signed: newSignatures(), misled: map[*Node]bool{},
+		signed: newSignatures(), misled: map[*Node]bool{}, stored: map[*Node]map[demes.EventID]bool{},
 	}
 }
 
@@ -49,13 +52,6 @@ func (c *checker) said(n *Node, id demes.EventID, text string) {
 		c.own[n] = map[demes.EventID]bool{}
 	}
 	c.own[n][id] = true
-}
-
-// fail keeps the first broken promise.
-func (c *checker) fail(format string, args ...any) {
-	if c.err == nil {
-		c.err = fmt.Errorf("seed %d at %d ms: %s", c.world.Seed, c.world.now, fmt.Sprintf(format, args...))
-	}
 }
 
 // settled checks entries as they become durable on a node.
@@ -73,11 +69,12 @@ func (c *checker) settled(n *Node, b *journal.Batch) {
 		switch {
 		case c.misled[n]: // what the host told it may be false for a moment; in the end all logs are compared
 		case was && have != s.Hash && !c.lied:
-			c.fail("S1: %s settled %d:%d as %s, another as %s", n.Name, s.Line, s.Index, s.Hash.String()[:8], have.String()[:8])
+			c.broke(S1, "%s settled %d:%d as %s, another as %s", n.Name, s.Line, s.Index, s.Hash.String()[:8], have.String()[:8])
 		default:
 			c.hashes[at] = s.Hash
 		}
 		if s.Event != nil {
+			c.once(n, s)
 			c.holds(n, s.Event.ID, true)
 			delete(c.own[n], s.Event.ID)
 			n.world.trace(n, "settles", fmt.Sprintf("%d:%d %s of %s/%d%s", s.Line, s.Index, s.Event.Kind, n.world.node(s.Event.ID.Device).Name, s.Event.ID.Seq, void(s.Void)))
@@ -89,7 +86,49 @@ func (c *checker) settled(n *Node, b *journal.Batch) {
 		n.world.trace(n, "unsettles", fmt.Sprint("back to ", *b.Unsettle))
 		c.checked[n] = 0
 	}
+	c.keepsOwn(n)
 	c.audit(n)
+}
+
+// once checks that a node has not settled an entry's event at another index (S3).
+func (c *checker) once(n *Node, s journal.Entry) {
+	if first, _, _ := n.disk.Event(n.disk.Chat, s.Event.ID); first.Index != 0 && first.Index != s.Index {
+		c.broke(S3, "%s settles %s/%d at %d and again at %d", n.Name, c.world.node(s.Event.ID.Device).Name, s.Event.ID.Seq, first.Index, s.Index)
+	}
+}
+
+// keepsOwn checks that a member's disk drops no message of its user that it has not seen settled (S6).
+func (c *checker) keepsOwn(n *Node) {
+	stored := map[demes.EventID]bool{}
+	for id := range c.own[n] {
+		stored[id] = n.stores(id)
+		if c.stored[n][id] && !stored[id] && n.chat != nil && n.isMember(n.chat) {
+			c.broke(S6, "%s drops its message %d from its disk, and has not seen it settled", n.Name, id.Seq)
+		}
+	}
+	c.stored[n] = stored
+}
+
+// stores reports whether a node's disk has an event of its own, signed or not.
+func (n *Node) stores(id demes.EventID) bool {
+	_, waits := n.disk.Outbox[id.Seq]
+	return waits || n.disk.Has(id)
+}
+
+// isMember reports whether a node is a member by the state of its chat.
+func (n *Node) isMember(of *chat.Chat) bool {
+	m := of.State.Members[n.ID]
+	return m != nil && !m.Leaving
+}
+
+// survived checks, after a power cut of all, that every event that was settled is still on a disk (S2).
+func (c *checker) survived() {
+	for id, by := range c.held {
+		onDisk := slices.ContainsFunc(c.world.Nodes, func(n *Node) bool { return n.disk.Has(id) })
+		if !onDisk && slices.Contains(slices.Collect(maps.Values(by)), true) {
+			c.broke(S2, "%s/%d was settled, and no disk has it after the power cut", c.world.node(id.Device).Name, id.Seq)
+		}
+	}
 }
 
 // holds notes that a node has an event on its disk: while it is there, the chat
@@ -108,7 +147,7 @@ func void(reason string) string {
 	return " void: " + reason
 }
 
-// audit checks the node's whole settled log: no event twice (S3), each author's
+// audit checks the node's whole settled log: each author's
 // events in order without a gap (S4), nothing before what its author had been
 // shown (S5), positions without a gap.
 func (c *checker) audit(n *Node) {
@@ -125,7 +164,7 @@ func (c *checker) auditAll(n *Node) {
 	for i, s := range n.disk.Entries {
 		if i == 0 && s.Index != 1 || i > 0 && s.Index != n.disk.Entries[i-1].Index+1 {
 			if i > 0 && s.Index != n.entered.Index+1 { // it came in again there
-				c.fail("S4: the log of %s has a gap at %d", n.Name, s.Index)
+				c.broke(S4, "the log of %s has a gap at %d", n.Name, s.Index)
 			}
 			position, whole = 0, false
 			clear(seen)
@@ -141,7 +180,7 @@ func (c *checker) auditAll(n *Node) {
 		}
 		id := s.Event.ID
 		if last, any := seen[id.Device]; any && id.Seq != last+1 {
-			c.fail("S3/S4: %s settled %s/%d after %d", n.Name, c.world.node(id.Device).Name, id.Seq, last)
+			c.broke(S4, "%s settled %s/%d after %d", n.Name, c.world.node(id.Device).Name, id.Seq, last)
 		}
 		seen[id.Device] = id.Seq
 		left[id.Device] = left[id.Device] || s.Event.Kind == demes.KindLeave || s.Void == ledger.VoidFork
@@ -151,7 +190,7 @@ func (c *checker) auditAll(n *Node) {
 				continue // it joined in another line, and was no member of this one yet
 			}
 			if whole && seen[m.Device] < m.Seq && !left[m.Device] && !c.world.removed[m.Device] {
-				c.fail("S5: %s consumed %s/%d before %s/%d", n.Name, c.world.node(id.Device).Name, id.Seq, c.world.node(m.Device).Name, m.Seq)
+				c.broke(S5, "%s consumed %s/%d before %s/%d", n.Name, c.world.node(id.Device).Name, id.Seq, c.world.node(m.Device).Name, m.Seq)
 			}
 		}
 	}
@@ -162,7 +201,7 @@ func (c *checker) look(n *Node) {
 	f := n.chat.State
 	last := c.heads[n]
 	if f.Head.Line == last.Line && f.Head.Index < last.Index && !c.lied && !c.misled[n] {
-		c.fail("S8: the head of %s went from %s back to %s", n.Name, last, f.Head)
+		c.broke(S8, "the head of %s went from %s back to %s", n.Name, last, f.Head)
 	}
 	if f.Head != last {
 		at := [2]uint64{f.Head.Line, f.Head.Index}
@@ -175,7 +214,7 @@ func (c *checker) look(n *Node) {
 			c.title = f.Title
 		}
 		if have, was := c.states[at]; was && have != state && !c.lied && !c.misled[n] {
-			c.fail("S9: the state of %s at %s is not that of another", n.Name, f.Head)
+			c.broke(S9, "the state of %s at %s is not that of another", n.Name, f.Head)
 		}
 		if !c.misled[n] {
 			c.states[at] = state
@@ -194,7 +233,7 @@ func (c *checker) sameKeys(n *Node) {
 	}
 	group := string(n.chat.State.GroupState())
 	if have, was := c.keys[group]; was && have != string(secret) {
-		c.fail("B5: %s has other keys in epoch %d than another", n.Name, epoch)
+		c.broke(B5, "%s has other keys in epoch %d than another", n.Name, epoch)
 	}
 	c.keys[group] = string(secret)
 }
@@ -213,7 +252,7 @@ func (c *checker) unread(n *Node) string {
 		}
 		name := fmt.Sprintf("%s/%d at %d", c.world.node(s.Event.ID.Device).Name, s.Event.ID.Seq, s.Index)
 		if view.Text != "" {
-			c.fail("B2: %s shows %s as %q, not one of %q", n.Name, name, view.Text, want)
+			c.broke(B2, "%s shows %s as %q, not one of %q", n.Name, name, view.Text, want)
 		}
 		if !c.readable(s.Event.ID) {
 			continue
@@ -237,29 +276,28 @@ func (n *Node) shows(id demes.EventID) demes.MessageView {
 	return n.chat.Contents.Message(entry)
 }
 
-// reopened checks that a restart remembers everything that the device has signed. Who was removed
-// signs nothing before it comes in again, and reads it then.
-func (c *checker) reopened(n *Node, opened *chat.Chat, saved *journal.Saved) {
-	if m := opened.State.Members[n.ID]; m == nil || m.Leaving {
+// reopened checks that a restart remembers everything that the device has signed, and all that
+// waits to be signed (S6). Who was removed signs nothing before it comes in again, and reads it then.
+func (c *checker) reopened(n *Node, opened *chat.Chat) {
+	if !n.isMember(opened) {
 		return
 	}
+	saved := n.disk.Load() // anew: the chat may have changed what it was given
 	last, _ := opened.Pending.End(opened.State, n.ID)
 	for _, e := range saved.Tail {
 		if e.ID.Device == n.ID && e.ID.Seq > last {
-			c.fail("%s forgot its event %d at a restart; the last one that it remembers is %d", n.Name, e.ID.Seq, last)
+			c.broke(S6, "%s forgot its event %d at a restart; the last one that it remembers is %d", n.Name, e.ID.Seq, last)
 		}
+	}
+	if len(opened.Outbox.Unsigned) < len(saved.Outbox) {
+		c.broke(S6, "%s remembers %d of the %d events in its outbox at a restart", n.Name, len(opened.Outbox.Unsigned), len(saved.Outbox))
 	}
 }
 
 // crashed forgets what a node's user had said and was not told is stored.
 func (c *checker) crashed(n *Node) {
-	for id := range c.own[n] {
-		if !n.disk.Has(id) {
-			if _, waits := n.disk.Outbox[id.Seq]; !waits {
-				delete(c.own[n], id) // it was never acknowledged to its user
-			}
-		}
-	}
+	delete(c.stored, n)
+	maps.DeleteFunc(c.own[n], func(id demes.EventID, _ bool) bool { return !n.stores(id) })
 }
 
 // furthest is who has the newest log of the line in which most running nodes are.
@@ -344,10 +382,10 @@ func (w *World) Final() error {
 			return len(have) > 0 && have[len(have)-1].Index == uint64(len(have))
 		}
 		if at := slices.IndexFunc(members, func(n *Node) bool { return whole(n) && lacks(n) }); settled && at >= 0 {
-			w.check.fail("S2: %s lacks %s/%d, which a member had settled", members[at].Name, author.Name, id.Seq)
+			w.check.broke(S2, "%s lacks %s/%d, which a member had settled", members[at].Name, author.Name, id.Seq)
 		}
 		if slices.Contains(members, author) && !slices.ContainsFunc(members, func(n *Node) bool { return !lacks(n) }) {
-			w.check.fail("S2: nobody has %s/%d any more, which a member held", author.Name, id.Seq)
+			w.check.broke(S2, "nobody has %s/%d any more, which a member held", author.Name, id.Seq)
 		}
 	}
 	return w.check.err

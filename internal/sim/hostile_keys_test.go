@@ -255,8 +255,11 @@ func (v *keyVillain) plays(a keyAttack) (problem string) {
 	}
 	for text := range settledTexts(w.Up()[0]) {
 		if !before[text] && text != "" && !strings.HasPrefix(text, "and on we go") && !strings.HasPrefix(text, "rightly ") {
-			problem += fmt.Sprintf("seed %d: %q took effect", w.Seed, text)
+			w.check.broke(B2, "%q took effect", text)
 		}
+	}
+	if w.Err() != nil {
+		problem += w.Err().Error()
 	}
 	return problem
 }

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-	"strings"
 	"testing"
 	"testing/cryptotest"
 	"time"
@@ -244,7 +243,7 @@ func TestAJoinersDiskOpensNothingEarlier(t *testing.T) {
 
 // reopened lets a group chat, and reports what a disk opens a second time (C2: the
 // keys of a message go when it was read).
-func reopened(t *testing.T, seed uint64, planted planted.Bugs) (twice []string) {
+func reopened(t *testing.T, seed uint64, planted planted.Bugs) error {
 	t.Helper()
 	cryptotest.SetGlobalRandom(t, seed)
 	w := live(t, seed, 3, Net{DelayMin: 1, DelayMax: 20, Jitter: 5, Fsync: 4, Planted: planted})
@@ -259,27 +258,26 @@ func reopened(t *testing.T, seed uint64, planted planted.Bugs) (twice []string) 
 	w.Partition()
 	chatter(t, w, "read later", 2)
 	for _, n := range w.Nodes {
-		twice = append(twice, w.check.spent(n)...)
+		w.check.spent(n)
 	}
-	return twice
+	return w.Err()
 }
 
 func TestAReadersDiskOpensNothingTwice(t *testing.T) {
 	for seed := range uint64(4) {
-		if twice := reopened(t, seed, planted.Bugs{}); len(twice) > 0 {
-			t.Errorf("seed %d: %s", seed, strings.Join(twice, "\n"))
+		if err := reopened(t, seed, planted.Bugs{}); err != nil {
+			t.Error(err)
 		}
 	}
 }
 
-// spent lists what a node has read and its disk opens a second time.
-func (c *checker) spent(n *Node) (twice []string) {
+// spent checks that a node's disk opens nothing a second time that the node has read.
+func (c *checker) spent(n *Node) {
 	keys := steal(n.disk)
 	for _, s := range messages(n.disk, 1, endOfLog) {
 		content, read := n.disk.Contents[s.Event.ID]
 		if read && len(content.Plain) > 1 && s.Event.ID.Device != n.ID && keys.opens(s.Event.Payload) {
-			twice = append(twice, fmt.Sprintf("C2: the disk of %s opens entry %d, which it has read, a second time", n.Name, s.Index))
+			c.broke(C2, "the disk of %s opens entry %d, which it has read, a second time", n.Name, s.Index)
 		}
 	}
-	return twice
 }

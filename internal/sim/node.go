@@ -412,12 +412,11 @@ func (n *Node) Start() error {
 	if n.disk.Chat.IsZero() {
 		return nil // it never was in the chat
 	}
-	saved := n.disk.Load()
-	c, err := chat.Open(n.config(), n.clock(), saved)
+	c, err := chat.Open(n.config(), n.clock(), n.disk.Load())
 	if err != nil {
 		return fmt.Errorf("%s does not open again: %w", n.Name, err)
 	}
-	n.world.check.reopened(n, c, saved)
+	n.world.check.reopened(n, c)
 	n.begin(c)
 	return nil
 }

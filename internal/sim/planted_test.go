@@ -3,7 +3,7 @@
 package sim
 
 import (
-	"regexp"
+	"errors"
 	"strings"
 	"testing"
 	"testing/cryptotest"
@@ -11,59 +11,84 @@ import (
 	"github.com/demes-chat/demes/internal/planted"
 )
 
-// TestPlantedBugsAreCaught proves that the checks can fail: each bug breaks the
-// promise that it is named for within a few seeds.
+// trial plays with a bug, and returns the failure. A random one has another world for each seed.
+type trial func(t *testing.T, seed uint64, bug Net) error
+
+// trialSeeds is how many worlds a bug gets to show itself.
+const trialSeeds = 60
+
+// plantedBugs are the bugs, each with the one promise whose check has to find it.
+var plantedBugs = []struct {
+	name   string
+	bug    Net
+	breaks Promise
+	trial  trial
+	slow   bool // it shows late, or in few worlds
+}{
+	{"another order on some devices", with(planted.Swap), S1, inChaos, true},
+	{"promises leave before a sync", with(planted.Rash), S2, inPowerCut, false},
+	{"no look at what is consumed already", with(planted.Twice), S3, inChaos, false},
+	{"an answer before its question", with(planted.Unshown), S5, inConversation, false},
+	{"the tail dropped at a restart", with(planted.Forget), S6, inChaos, false},
+	{"a restart at an old state", with(planted.Rewind), S8, inChaos, false},
+	{"a disk that syncs later", Net{Lazy: true}, S8, inChaos, false},
+	{"a state that depends on who folds it", with(planted.Diverge), S9, inChaos, false},
+	{"frames leave before the commit is durable", Net{Hasty: true}, S11, inChaos, false},
+	{"message keys that are not stored as used", with(planted.Reuse), S11, inChaos, false},
+	{"a device that signs before anybody's memory was compared", with(planted.Unasked), S11, inChaos, true},
+	{"an author who did not seal it", with(planted.Credulous), B2, underAttack, false},
+	{"keys of messages that stay", with(planted.Keep), C2, inChaos, false},
+	{"keys that stay in a chat without faults", with(planted.Keep), C2, inCalm, false},
+}
+
+// TestPlantedBugsAreCaught proves that the checks can fail. A world that fails for another
+// reason than the bug's own promise counts for nothing.
 func TestPlantedBugsAreCaught(t *testing.T) {
-	for _, bug := range []struct {
-		name   string
-		net    Net
-		breaks string // what the failure must speak of
-	}{
-		{"another order on some devices", Net{Planted: planted.Only(planted.Swap)}, "S1|S4|not settled"},
-		{"a disk that syncs later", Net{Lazy: true}, "S1|S2|S6|S8|S9|S10|S11|old|not settled"},
-		{"frames leave before the commit is durable", Net{Hasty: true}, "S1|S2|S6|S8|S9|S10|S11|old|does not open|not settled"},
-		{"promises leave before a sync", Net{Planted: planted.Only(planted.Rash)}, "S1|S2|S8|S11|old|not settled"},
-		{"no look at what is consumed already", Net{Planted: planted.Only(planted.Twice)}, "S3|no store would take"},
-		{"the tail dropped at a restart", Net{Planted: planted.Only(planted.Forget)}, "S11|not settled|old"},
-		{"a restart at an old state", Net{Planted: planted.Only(planted.Rewind)}, "S8"},
-		{"a state that depends on who folds it", Net{Planted: planted.Only(planted.Diverge)}, "S9"},
-		{"keys of messages that stay", Net{Planted: planted.Only(planted.Keep)}, "C2"},
-		{"message keys that are not stored as used", Net{Planted: planted.Only(planted.Reuse)}, "S11"},
-		{"a device that signs before anybody's memory was compared", Net{Planted: planted.Only(planted.Unasked)}, "S11"},
-	} {
-		t.Run(bug.name, func(t *testing.T) {
-			if bug.net.Planted.Has(planted.Swap) || bug.net.Planted.Has(planted.Unasked) {
-				onlyLong(t) // it shows late, or in few worlds
+	tried := map[planted.Bugs]bool{}
+	for _, c := range plantedBugs {
+		tried[c.bug.Planted] = true
+		t.Run(c.name, func(t *testing.T) {
+			if c.slow {
+				onlyLong(t)
 			}
-			for seed := range uint64(60) {
+			for seed := range uint64(trialSeeds) {
 				cryptotest.SetGlobalRandom(t, seed)
-				err := chaos(seed, bug.net, nil, nil)
-				if err == nil {
-					continue
+				err := c.trial(t, seed, c.bug)
+				if errors.Is(err, c.breaks) {
+					t.Logf("caught: %v", err)
+					return
 				}
-				if !regexp.MustCompile(bug.breaks).MatchString(err.Error()) {
-					t.Fatalf("seed %d broke something else than %s: %v", seed, bug.breaks, err)
+				if err != nil {
+					first, _, _ := strings.Cut(err.Error(), "\n")
+					t.Logf("does not count: %s", first)
 				}
-				t.Logf("seed %d: %s", seed, strings.SplitN(err.Error(), "\n", 2)[0])
-				return
 			}
-			t.Fatal("60 seeds did not catch it")
+			t.Fatalf("the check of %s did not catch it in %d worlds", c.breaks, trialSeeds)
 		})
 	}
-	t.Run("an author who did not seal it", func(t *testing.T) { // which takes a villain
-		_, v := keyBesieged(t, 0, planted.Only(planted.Credulous))
-		if got := v.plays(keyAttack{do: accomplice}); !strings.Contains(got, `"evil" took effect`) {
-			t.Errorf("not caught: %q", got)
+	for bug := range planted.Count {
+		if !tried[planted.Only(bug)] {
+			t.Errorf("bug %d of package planted is in no trial", bug)
 		}
-	})
-	t.Run("an answer before its question", func(t *testing.T) {
-		if err := answerFirst(t, planted.Only(planted.Unshown)); err == nil || !strings.Contains(err.Error(), "S5") {
-			t.Fatalf("%v, want S5 broken", err)
-		}
-	})
-	t.Run("keys that stay in a chat without faults", func(t *testing.T) {
-		if len(reopened(t, 0, planted.Only(planted.Keep))) == 0 {
-			t.Error("keys that stay are not noticed")
-		}
-	})
+	}
+}
+
+func with(bug planted.Bug) Net { return Net{Planted: planted.Only(bug)} }
+
+func inChaos(_ *testing.T, seed uint64, bug Net) error { return chaos(seed, bug, nil, nil) }
+
+func inCalm(t *testing.T, seed uint64, bug Net) error { return reopened(t, seed, bug.Planted) }
+
+func inConversation(t *testing.T, _ uint64, bug Net) error { return answerFirst(t, bug.Planted) }
+
+func inPowerCut(t *testing.T, seed uint64, bug Net) error {
+	net := lan
+	net.Planted = bug.Planted
+	return cutAllPower(t, seed, net)
+}
+
+func underAttack(t *testing.T, seed uint64, bug Net) error {
+	w, v := keyBesieged(t, seed, bug.Planted)
+	v.plays(keyAttack{do: accomplice})
+	return w.Err()
 }

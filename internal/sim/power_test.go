@@ -1,43 +1,57 @@
 package sim
 
-import "testing"
+import (
+	"fmt"
+	"testing"
+)
 
 // TestSettledMessagesSurviveAPowerCutOfAll cuts the power of all devices as soon as one of
 // them shows a message as settled. All disks lose what they have not synced (S2).
 func TestSettledMessagesSurviveAPowerCutOfAll(t *testing.T) {
 	for seed := range uint64(10) {
-		w := live(t, seed, 3+int(seed%4), lan)
-		author := w.Nodes[seed%3]
-		before := w.Host().chat.State.Position
-		if err := author.Say("settled"); err != nil {
+		if err := cutAllPower(t, seed, lan); err != nil {
 			t.Fatal(err)
 		}
-		shown := func() bool {
-			for _, n := range w.Nodes {
-				if n.chat.State.Position > before {
-					return true
-				}
-			}
-			return false
-		}
-		for i := 0; !shown(); i++ {
-			if w.Run(1); i > 5_000 {
-				t.Fatalf("seed %d: it does not settle\n%s", seed, w.Describe())
-			}
-		}
+	}
+}
+
+func cutAllPower(t *testing.T, seed uint64, net Net) error {
+	t.Helper()
+	w := live(t, seed, 3+int(seed%4), net)
+	author := w.Nodes[seed%3]
+	before := w.Host().chat.State.Position
+	if err := author.Say("settled"); err != nil {
+		t.Fatal(err)
+	}
+	shown := func() bool {
 		for _, n := range w.Nodes {
-			n.PowerCut()
-		}
-		w.Run(1_000)
-		for _, n := range w.Nodes {
-			if err := n.Start(); err != nil {
-				t.Fatal(err)
+			if n.chat.State.Position > before {
+				return true
 			}
 		}
-		if !w.Until(30_000, func() bool { return w.Settled() && shown() }) || w.Final() != nil {
-			t.Fatalf("seed %d: the message is lost, or not settled again: %v\n%s", seed, w.Err(), w.Describe())
+		return false
+	}
+	for i := 0; !shown(); i++ {
+		if w.Run(1); i > 5_000 {
+			t.Fatalf("seed %d: it does not settle\n%s", seed, w.Describe())
 		}
 	}
+	for _, n := range w.Nodes {
+		n.PowerCut()
+	}
+	if w.check.survived(); w.Err() != nil {
+		return w.Err()
+	}
+	w.Run(1_000)
+	for _, n := range w.Nodes {
+		if err := n.Start(); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if !w.Until(30_000, func() bool { return w.Settled() && shown() }) || w.Final() != nil {
+		return fmt.Errorf("seed %d: the message is lost, or not settled again: %w\n%s", seed, w.Err(), w.Describe())
+	}
+	return nil
 }
 
 // TestAHostVotesAgainAfterAPowerCut cuts the host's power when its disk has not synced what

@@ -21,7 +21,7 @@ import (
 // and DEMES_SEED runs a single one with its trace.
 const seeds = 100
 
-// fewSeeds are the worlds that run otherwise.
+// fewSeeds are the worlds that always run.
 var fewSeeds = []uint64{
 	1, 27, 38, 39, 50, 79, 80, 89, 96, // when they were chosen, they reached every state of sometimes
 	801,        // a lying host leaves a member with a log that nothing fits onto
@@ -42,9 +42,7 @@ func TestSeeds(t *testing.T) {
 		cryptotest.SetGlobalRandom(t, seed)
 		err = chaos(seed, Net{}, trace, nil)
 		t.Log("\n" + trace.String())
-		if err != nil {
-			t.Fatal(err)
-		}
+		judge(t, err)
 		return
 	}
 	n := 0
@@ -56,19 +54,27 @@ func TestSeeds(t *testing.T) {
 	}
 	run := fewSeeds
 	if n > 0 {
-		run = nil
+		run = slices.Clone(fewSeeds)
 		for seed := range uint64(n) {
 			run = append(run, seed)
 		}
+		slices.Sort(run)
+		run = slices.Compact(run)
 	}
-	seen := map[string]int{}
+	seen, ended := map[string]int{}, 0
 	for _, seed := range run {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			cryptotest.SetGlobalRandom(t, seed)
-			if err := chaos(seed, Net{}, nil, seen); err != nil {
-				t.Fatal(err)
+			err := chaos(seed, Net{}, nil, seen)
+			if errors.Is(err, errKeysGone) {
+				ended++
 			}
+			judge(t, err)
 		})
+	}
+	t.Logf("%6d  of %d worlds ended early: %v", ended, len(run), errKeysGone)
+	if most := 1 + len(run)/worldsPerLostKeys; ended > most {
+		t.Errorf("all members lost their keys in %d of %d worlds, want at most %d", ended, len(run), most)
 	}
 	for _, what := range rarely {
 		t.Logf("%6d  %s", seen[what], what)
@@ -78,6 +84,21 @@ func TestSeeds(t *testing.T) {
 		if seen[what] == 0 && n >= seeds {
 			t.Errorf("never reached: %s", what)
 		}
+	}
+}
+
+// worldsPerLostKeys bounds how many worlds may end with errKeysGone. The faults spare the keys of
+// one member, so it takes a coincidence. More of them mean that the chat itself loses keys.
+const worldsPerLostKeys = 50
+
+// judge ends the test of a world. One in which all lost their keys has not been through the last checks.
+func judge(t *testing.T, err error) {
+	t.Helper()
+	if errors.Is(err, errKeysGone) {
+		t.Skipf("the world ended before its last checks: %v", err)
+	}
+	if err != nil {
+		t.Fatal(err)
 	}
 }
 
@@ -104,12 +125,7 @@ var errKeysGone = errors.New("no member has the keys any more")
 // faults and asks for everything to be settled everywhere within 30 s (L2). In a
 // part of the seeds some devices are lost on the way, and do not come back or come
 // late. What it reaches is counted in seen.
-func chaos(seed uint64, bugs Net, trace *strings.Builder, seen map[string]int) (err error) {
-	defer func() {
-		if errors.Is(err, errKeysGone) {
-			err = nil
-		}
-	}()
+func chaos(seed uint64, bugs Net, trace *strings.Builder, seen map[string]int) error {
 	sizes := []int{2, 3, 3, 4, 5, 5, 6, 7}
 	r := New(seed, 0, Net{}).Rand
 	n := sizes[r.IntN(len(sizes))]
@@ -336,9 +352,7 @@ func (w *World) recover() error {
 		return fmt.Errorf("seed %d, %d nodes: not settled %d s after the last fault\n%s", w.Seed, len(w.Nodes), most/1000, w.Describe())
 	}
 	for _, n := range w.members() {
-		for _, twice := range w.check.spent(n) {
-			w.check.fail("%s", twice)
-		}
+		w.check.spent(n)
 	}
 	return w.Final()
 }

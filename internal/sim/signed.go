@@ -108,7 +108,7 @@ func (c *checker) signs(n *Node, events []*demes.Event) {
 			continue
 		}
 		if len(before) > 0 && !s.excused(n, e.ID) {
-			c.fail("S11: %s signs two events of number %d", n.Name, e.ID.Seq)
+			c.broke(S11, "%s signs two events of number %d", n.Name, e.ID.Seq)
 		}
 		s.events[e.ID] = append(before, e.Hash)
 		if e.Kind.HasContent() {
@@ -122,12 +122,12 @@ func (c *checker) seals(n *Node, e *demes.Event) {
 	s := &c.signed
 	key, err := s.keyOf(n, e.Payload)
 	if err != nil {
-		c.fail("S11: no key is known that %s/%d was sealed with: %v", n.Name, e.ID.Seq, err)
+		c.broke(S11, "no key is known that %s/%d was sealed with: %v", n.Name, e.ID.Seq, err)
 		return
 	}
 	first, again := s.keys[key]
 	if again && !s.excused(n, first) {
-		c.fail("S11: %s seals its events %d and %d with one message key", n.Name, first.Seq, e.ID.Seq)
+		c.broke(S11, "%s seals its events %d and %d with one message key", n.Name, first.Seq, e.ID.Seq)
 	}
 	s.keys[key] = e.ID
 }
