@@ -11,12 +11,14 @@ import (
 )
 
 // The vectors are in the formats of test-vectors.md of mlswg/mls-implementations.
-// Those of the working group are looked for beside the project; testdata/vectors
-// holds a small set made by this package (go test -run TestWriteVectors -update), which
-// also covers the suites that have no official ones.
-var vectorFolders = []struct{ name, path string }{
-	{"official", "../../shared/mls-vectors"},
-	{"own", "testdata/vectors"},
+// Those of the working group are in the folder that DEMES_MLS_VECTORS names (README.md
+// says how to get them); testdata/vectors holds a small set made by this package
+// (go test -run TestWriteVectors -update), which also covers the suites that have no official ones.
+func vectorFolders() []struct{ name, path string } {
+	return []struct{ name, path string }{
+		{"official", os.Getenv("DEMES_MLS_VECTORS")},
+		{"own", "testdata/vectors"},
+	}
 }
 
 // unsupportedReason names why a suite's vectors are passed over.
@@ -55,11 +57,17 @@ func (v vectorSuite) suiteOf() Suite { return v.CipherSuite }
 // runVectors runs every case of one file in each folder that has it. A case of a
 // suite that cannot be built is skipped by name; one of no listed reason fails.
 func runVectors[T any](t *testing.T, file string, run func(t *testing.T, v T)) {
-	for _, folder := range vectorFolders {
+	for _, folder := range vectorFolders() {
 		t.Run(folder.name, func(t *testing.T) {
+			if folder.path == "" {
+				t.Skip("DEMES_MLS_VECTORS names no folder with the official vectors: see mls/README.md")
+			}
+			if _, err := os.Stat(folder.path); err != nil {
+				t.Fatalf("the folder of the %s vectors (a relative path starts in mls): %v", folder.name, err)
+			}
 			raw, err := os.ReadFile(filepath.Join(folder.path, file))
 			if os.IsNotExist(err) && folder.name == "official" {
-				t.Skipf("official vectors are not on this machine: %s", file)
+				t.Skipf("the folder of the official vectors lacks %s", file)
 			} else if err != nil {
 				t.Fatal(err)
 			}
