@@ -94,6 +94,9 @@ func TestEveryPackageKeepsToItsLayer(t *testing.T) {
 		}
 		if own.pure {
 			checkStatements(t, path, file)
+			for _, name := range globalRandomness(file) {
+				t.Errorf("%s uses global randomness (%s) in a pure package", path, name)
+			}
 		}
 	}
 }
@@ -139,6 +142,50 @@ func checkStatements(t *testing.T, path string, file *ast.File) {
 		}
 		return true
 	})
+}
+
+// seeded are the names in math/rand/v2 that do not draw from its global source.
+var seeded = []string{"New", "NewPCG", "NewChaCha8", "NewZipf", "Rand", "Source", "PCG", "ChaCha8", "Zipf"}
+
+// globalRandomness lists what a file draws from the global source of math/rand/v2.
+func globalRandomness(file *ast.File) (names []string) {
+	for _, spec := range file.Imports {
+		if spec.Path.Value != `"math/rand/v2"` {
+			continue
+		}
+		local := "rand"
+		if spec.Name != nil {
+			local = spec.Name.Name
+		}
+		if local == "." {
+			names = append(names, "a dot import")
+		}
+		for n := range ast.Preorder(file) {
+			if use, ok := n.(*ast.SelectorExpr); ok && !slices.Contains(seeded, use.Sel.Name) {
+				if x, ok := use.X.(*ast.Ident); ok && x.Name == local {
+					names = append(names, use.Sel.Name)
+				}
+			}
+		}
+	}
+	return names
+}
+
+func TestGlobalRandomnessIsNoticed(t *testing.T) {
+	for source, want := range map[string][]string{
+		`import "math/rand/v2"; var x = rand.IntN(6)`:                        {"IntN"},
+		`import dice "math/rand/v2"; var f = dice.Uint64`:                    {"Uint64"},
+		`import . "math/rand/v2"; var x = IntN(6)`:                           {"a dot import"},
+		`import "math/rand/v2"; var x = rand.New(rand.NewPCG(1, 2)).IntN(6)`: nil,
+	} {
+		file, err := parser.ParseFile(token.NewFileSet(), "", "package p; "+source, 0)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got := globalRandomness(file); !slices.Equal(got, want) {
+			t.Errorf("%s: found %q, want %q", source, got, want)
+		}
+	}
 }
 
 // sources parses every file of the module that is not a test.
