@@ -1,6 +1,7 @@
 package test
 
 import (
+	"strings"
 	"testing"
 
 	"github.com/demes-chat/demes/bench/networks"
@@ -19,7 +20,13 @@ func TestNetworks(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
+			if len(steps) == 0 {
+				t.Fatal("the scene played no step")
+			}
 			for _, step := range steps {
+				if why, skipped := strings.CutPrefix(step.Name, "skipped: "); skipped {
+					t.Skip(why)
+				}
 				if step.Works {
 					t.Logf("%s: %.1f s", step.Name, step.Took.Seconds())
 				} else {
