@@ -1,0 +1,119 @@
+package main
+
+import (
+	"bytes"
+	"errors"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"testing"
+)
+
+const sample = `package sample
+
+import ("os"; "testing")
+
+func TestPasses(t *testing.T) {}
+func TestLong(t *testing.T) { if os.Getenv("MODE") != "long" { t.Skip("takes a while") } }
+func TestParent(t *testing.T) { t.Run("tool", func(t *testing.T) { t.Skip("needs a tool") }) }
+func TestFlaky(t *testing.T) {
+	t.Run("case", func(t *testing.T) {
+		switch os.Getenv("MODE") {
+		case "fail": t.Error("got 1, want 2")
+		case "crash": os.Exit(3)
+		}
+	})
+}
+`
+
+func write(t *testing.T, dir, name, text string) string {
+	t.Helper()
+	path := filepath.Join(dir, name)
+	if err := os.WriteFile(path, []byte(text), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	return path
+}
+
+// goTest returns what the go command says about a package of one file.
+func goTest(t *testing.T, source, mode string) string {
+	t.Helper()
+	dir := t.TempDir()
+	write(t, dir, "go.mod", "module sample\n")
+	write(t, dir, "sample_test.go", source)
+	command := exec.Command("go", "test", "-json", "-vet=off")
+	command.Dir, command.Env = dir, append(os.Environ(), "MODE="+mode)
+	out, err := command.Output()
+	if len(out) == 0 {
+		t.Fatalf("go test said nothing: %v", err)
+	}
+	return string(out)
+}
+
+func TestVerdict(t *testing.T) {
+	short, long := goTest(t, sample, ""), goTest(t, sample, "long")
+	const tool = "sample TestParent/.* | needs a tool | nobody has it\n"
+	const vitest = `{"testResults":[{"name":"/x/web/src/a.test.ts","status":"passed","assertionResults":[
+		{"fullName":"a b","status":"passed"},{"fullName":"a b","status":"skipped"},{"fullName":"c","status":"todo"}]}]}`
+	for _, c := range []struct {
+		name, list, kind string
+		steps            []string
+		green            bool
+		says, count      string
+	}{
+		{"skipped in one step and run in another", tool, "go.json", []string{short, long, short}, true, "nobody has it\n    sample TestParent/tool", "3 passed, 0 failed, 1 skipped"},
+		{"skipped in all steps", tool, "go.json", []string{short}, false, "not on the list: sample TestLong: sample_test.go:6: takes a while", "2 passed, 0 failed, 2 skipped"},
+		{"skipped for another cause", "sample TestParent/tool | needs root | why", "go.json", []string{long}, false, "not on the list: sample TestParent/tool", "3 passed, 0 failed, 1 skipped"},
+		{"a stale entry", tool + "sample TestLong | a while | why", "go.json", []string{short, long}, false, "not skipped: sample TestLong", "3 passed, 0 failed, 1 skipped"},
+		{"entries under conditions", "[there]\nsample TestGone | x | why\n[here]\n" + tool, "go.json", []string{long}, true, "nobody has it", "3 passed, 0 failed, 1 skipped"},
+		{"failed once and passed later", tool, "go.json", []string{goTest(t, sample, "fail"), long}, false, "FAILED: sample TestFlaky/case", "2 passed, 1 failed, 1 skipped"},
+		{"a crash", tool, "go.json", []string{goTest(t, sample, "crash"), long}, false, "FAILED: sample TestFlaky/case", "2 passed, 1 failed, 1 skipped"},
+		{"no build", tool, "go.json", []string{goTest(t, sample+"var _ = missing", ""), long}, false, "FAILED: sample\n", "3 passed, 1 failed, 1 skipped"},
+		{"a step without tests", tool, "go.json", []string{long, ""}, false, "it has no test", "3 passed, 1 failed, 1 skipped"},
+		{"results that are cut off", "", "go.json", []string{`{"Action":`}, false, "unexpected EOF", "0 passed, 1 failed, 0 skipped"},
+		{"Vitest", "", "vitest.json", []string{vitest}, false, "not on the list: web/src/a.test.ts c: todo", "1 passed, 0 failed, 2 skipped"},
+		{"a browser", "", "e2e.log", []string{"   12 ms  a step\n  950 ms  apps passed\n"}, true, "", "1 passed, 0 failed, 0 skipped"},
+		{"no browser", "", "e2e.log", []string{"e2e: skipped, there is no Chromium\n"}, false, "web/e2e all: there is no Chromium", "0 passed, 0 failed, 1 skipped"},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			dir := t.TempDir()
+			args := []string{"verdict", write(t, dir, "skips", c.list), "here"}
+			for i, step := range c.steps {
+				args = append(args, write(t, dir, fmt.Sprint(i, ".", c.kind), step))
+			}
+			var out bytes.Buffer
+			err := run(args, nil, &out)
+			if c.green && err != nil || !c.green && !errors.Is(err, errRed) {
+				t.Errorf("the error is %v, want green: %t", err, c.green)
+			}
+			if got := out.String(); !strings.Contains(got, c.says) || !strings.HasSuffix(got, c.count+"\n") {
+				t.Errorf("it says\n%swant %q, and at the end %q", got, c.says, c.count)
+			}
+		})
+	}
+}
+
+func TestProgressShowsWhyATestFailed(t *testing.T) {
+	for want, events := range map[string]string{
+		"got 1, want 2":      goTest(t, sample, "fail"),
+		"undefined: missing": goTest(t, sample+"var _ = missing", ""),
+	} {
+		var out bytes.Buffer
+		if err := run([]string{"progress"}, strings.NewReader(events), &out); err != nil || !strings.Contains(out.String(), want) {
+			t.Errorf("it says %q with the error %v, want %q", &out, err, want)
+		}
+	}
+}
+
+func TestAnEntryNeedsAMessageAndAReason(t *testing.T) {
+	for _, line := range []string{"a TestB", "a TestB | words", "a TestB | words | ", "a TestB |  | why", "a Test( | words | why"} {
+		if _, err := readSkips(write(t, t.TempDir(), "skips", line), ""); err == nil {
+			t.Errorf("%q is accepted", line)
+		}
+	}
+	if _, err := readSkips("../skips", ""); err != nil {
+		t.Error(err)
+	}
+}
