@@ -6,6 +6,9 @@ import (
 	"github.com/demes-chat/demes/internal/release"
 )
 
+// Script stands in place of a file for what scripts see of a running node.
+const Script = "script"
+
 // known are the differences that cannot be avoided, by file and release. docs/compatibility.md
 // tells users of each. A new one needs a reason as good as these.
 var known = []struct{ file, release, difference, reason string }{
