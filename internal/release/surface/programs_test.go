@@ -9,14 +9,14 @@ import (
 	"github.com/demes-chat/demes/internal/release"
 )
 
+// withPrograms are the releases whose Go names conflict.
+var withPrograms = release.All()[:2]
+
 // checkProgram runs the program in testdata that was written against a release, with the
-// packages of a module. Only releases with deprecated names need such a program.
+// packages of a module.
 func checkProgram(t *testing.T, r release.Release, module string) {
 	dir := must(filepath.Abs(filepath.Join("testdata", r.String())))(t)
-	want, err := os.ReadFile(filepath.Join(dir, "output.txt"))
-	if os.IsNotExist(err) {
-		t.Skipf("no program was written against %s", r)
-	}
+	want := must(os.ReadFile(filepath.Join(dir, "output.txt")))(t)
 	must(os.Stat(filepath.Join(dir, "main.go")))(t) // for the cache of go test, as in publicPackages
 	if got := must(goTool(module, "run", filepath.Join(dir, "main.go")))(t); string(got) != string(want) {
 		t.Errorf("the program prints\n%swant\n%s", got, want)
@@ -24,7 +24,7 @@ func checkProgram(t *testing.T, r release.Release, module string) {
 }
 
 func TestGoProgramsOfReleasesRun(t *testing.T) {
-	for _, r := range release.All() {
+	for _, r := range withPrograms {
 		t.Run(r.String(), func(t *testing.T) { checkProgram(t, r, root) })
 	}
 }
@@ -33,7 +33,7 @@ func TestGoProgramsPrintTheSameWithTheirReleases(t *testing.T) {
 	if os.Getenv("DEMES_LONG") == "" {
 		t.Skip("builds with every release: DEMES_LONG=1")
 	}
-	for _, r := range release.All() {
+	for _, r := range withPrograms {
 		t.Run(r.String(), func(t *testing.T) { checkProgram(t, r, must(r.Source())(t)) })
 	}
 }
