@@ -107,7 +107,7 @@ export class World {
     return {
       id: room.id, title: room.title, phase: room.left.has(me) ? 'left' : room.phase, mode: provisional ? 'provisional' : 'settled',
       host: provisional ? null : named(room.host), next: room.phase === 'live' && next ? named(next.device) : null,
-      term: room.term, generation: room.generation, position: room.position,
+      term: room.term, generation: room.generation, position: room.position, final: room.position * 2,
       head: { generation: room.generation, index: room.position * 2, hash: `h${room.position}` },
       members: room.members.map((device) => this.member(room, device, me)),
       succession: ranked,
@@ -123,7 +123,7 @@ export class World {
     const held = room.sent.filter((sent) => sent.position !== null && sent.holders.has(device)).length
     return {
       device, account, name, online, ...(online ? {} : { last_seen }), role: device === room.founder ? 'founder' : room.admins.has(account) ? 'admin' : 'member', council: room.council.includes(device),
-      held, read: held, rtt_ms: device === me ? 0 : this.rtt(me, device), verified: this.verified.has(account), keeper: false, ...pathTo(this, room, device, me),
+      elector: room.council.includes(device), held, read: held, rtt_ms: device === me ? 0 : this.rtt(me, device), verified: this.verified.has(account), keeper: false, ...pathTo(this, room, device, me),
     }
   }
 

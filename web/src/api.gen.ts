@@ -620,7 +620,7 @@ export interface paths {
         };
         get?: never;
         put?: never;
-        /** Start a chat that is in its lobby. Only the founder can do that */
+        /** Start a chat that is in its lobby. Only the founder can do that. The founder's first call also succeeds in a chat that needs no start */
         post: operations["start-chat"];
         delete?: never;
         options?: never;
@@ -1008,6 +1008,12 @@ export interface components {
             /** Format: int64 */
             epoch: number;
             epoch_code?: string;
+            /**
+             * Format: int64
+             * @deprecated
+             * @description The same as head.index.
+             */
+            final: number;
             founder: string;
             /** Format: int64 */
             generation: number;
@@ -1313,7 +1319,12 @@ export interface components {
         Keys: {
             missing?: components["schemas"]["Progress"];
             /** @enum {string} */
-            state: "good" | "lost";
+            state: "good" | "waiting" | "lost";
+            /**
+             * @deprecated
+             * @description Always missing, and the state is never waiting.
+             */
+            waits_for?: string;
         };
         Knock: {
             address: string;
@@ -1362,6 +1373,11 @@ export interface components {
             account: string;
             council: boolean;
             device: string;
+            /**
+             * @deprecated
+             * @description The same as council.
+             */
+            elector: boolean;
             /** Format: int64 */
             held: number;
             history?: boolean;
