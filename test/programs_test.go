@@ -82,6 +82,37 @@ func TestScriptsGetWhatTheyGotFromEachRelease(t *testing.T) {
 	}
 }
 
+// TestOwnTestsOfEachReleasePass lets the tests of each release drive today's program, with
+// the client and the flags that they had.
+func TestOwnTestsOfEachReleasePass(t *testing.T) {
+	long(t)
+	if !group.Offline() {
+		t.Skip("old tests start nodes that ask the router and the public DHT: run this in a network namespace")
+	}
+	for _, r := range release.All() {
+		t.Run(r.String(), func(t *testing.T) {
+			source, err := r.Source()
+			if errors.Is(err, release.ErrUnavailable) {
+				t.Skip(err)
+			} else if err != nil {
+				t.Fatal(err)
+			}
+			names := []string{"TestThreeTerminalsChat", "TestNewMemberJoinsByLinkOfAnOfflineMember", "TestASecondDeviceIsAdded"}
+			command := exec.CommandContext(t.Context(), "go", "test", "-count=1", "-v", "-run", strings.Join(names, "|"), "./test")
+			command.Dir, command.Env = source, append(os.Environ(), "GOWORK=off", "DEMES_BIN="+binary)
+			if r.Format == 1 {
+				command.Env = append(command.Env, "DEMES_PRINT_TOKEN=1")
+			}
+			out, err := command.CombinedOutput()
+			for _, name := range names {
+				if !bytes.Contains(out, []byte("--- PASS: "+name)) {
+					t.Fatalf("%s did not pass: %v\n%s", name, err, out)
+				}
+			}
+		})
+	}
+}
+
 // playScript runs the steps that a release has with a program, and returns what a script sees.
 func playScript(t *testing.T, r release.Release, program string) surface.Facts {
 	dir := t.TempDir()

@@ -1,9 +1,13 @@
 package main
 
 import (
+	"context"
+	"fmt"
 	"path/filepath"
 	"testing"
 
+	"github.com/demes-chat/demes/internal/api/apitest"
+	"github.com/demes-chat/demes/internal/api/client"
 	"github.com/demes-chat/demes/internal/release"
 	"github.com/demes-chat/demes/internal/release/surface"
 )
@@ -18,5 +22,22 @@ func TestCommandsOfEveryReleaseStay(t *testing.T) {
 		for _, problem := range surface.Unexplained(r, surface.CommandsFile, old.Breaks(today)) {
 			t.Errorf("since %s: %s", r, problem)
 		}
+	}
+}
+
+func TestFirstLineHasTheTokenOnRequest(t *testing.T) {
+	dir := t.TempDir()
+	term := newTerminal(apitest.NewNode())
+	term.env = func(name string) string { return map[string]string{"DEMES_PRINT_TOKEN": "1"}[name] }
+	ctx, stop := context.WithCancel(t.Context())
+	defer stop()
+	term.stdout = writerFunc(func(line []byte) {
+		defer stop()
+		if node, err := client.Find(dir); err != nil || string(line) != fmt.Sprintf("demes: http://127.0.0.1:%d/#token=%s\n", node.Port, node.Token) {
+			t.Errorf("the first line is %q (%v), want the page with its token", line, err)
+		}
+	})
+	if code := term.execute(ctx, []string{"run", "--data", dir, "--port", "0", "--no-browser"}); code != exitOK {
+		t.Errorf("exit code %d\n%s", code, term.err.String())
 	}
 }

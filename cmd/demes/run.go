@@ -279,7 +279,7 @@ func (p *program) serve(ctx context.Context, s service) error {
 	ended := make(chan error, 1)
 	go func() { ended <- server.Serve(ctx, s.listeners, callsWithin) }()
 	page := fmt.Sprintf("http://127.0.0.1:%d/", s.port)
-	if isTerminal(p.stdout) {
+	if isTerminal(p.stdout) || p.env("DEMES_PRINT_TOKEN") == "1" { // docs/compatibility.md
 		p.printf("demes: %s#token=%s\n", page, s.token)
 	} else { // others may read it in a log
 		p.printf("demes: %s\n", page)
