@@ -7,10 +7,12 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"slices"
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/identity"
 	"github.com/demes-chat/demes/internal/wire"
+	"github.com/demes-chat/demes/mls"
 )
 
 // valueWordsSaved says that the user has written the 24 words down.
@@ -170,11 +172,15 @@ func (e *Exported) Import(values Values) error {
 // readBackup checks what a file holds. Whoever made it knew the passphrase, but may have
 // used another version or another program.
 func readBackup(raw []byte) (b backup, seed []byte, err error) {
-	if err := json.Unmarshal(raw, &b); err != nil {
-		return b, nil, badBackup(err)
-	}
-	if b.Version != backupVersion {
+	err = json.Unmarshal(raw, &b) // it reads the version even if another field has another type
+	if b.Version > backupVersion || err == nil && b.Version != backupVersion {
 		return b, nil, demes.Problem(demes.CodeBadInput, "The file was made by another version of DeMes", "Update DeMes, then import it again.")
+	}
+	if err == nil {
+		err = readFirstReleaseChats(raw, b.Chats)
+	}
+	if err != nil {
+		return b, nil, badBackup(err)
 	}
 	seed, err = base64.StdEncoding.DecodeString(b.Seed)
 	switch {
@@ -198,6 +204,27 @@ func readBackup(raw []byte) (b backup, seed []byte, err error) {
 		}
 	}
 	return b, seed, nil
+}
+
+// readFirstReleaseChats fills in the chats of a file of the first release. It has other names
+// for them, lists all members, and has no suite, because all its chats had the same.
+func readFirstReleaseChats(raw []byte, chats []Return) error {
+	var first struct {
+		Chats []struct {
+			ID      string          `json:"id"`
+			Members []ReturnContact `json:"members"`
+		} `json:"chats"`
+	}
+	if err := json.Unmarshal(raw, &first); err != nil {
+		return err
+	}
+	for i, c := range first.Chats[:min(len(first.Chats), len(chats))] {
+		if chats[i].Chat == "" {
+			slices.SortStableFunc(c.Members, func(a, b ReturnContact) int { return min(len(b.Addresses), 1) - min(len(a.Addresses), 1) })
+			chats[i].Chat, chats[i].Suite, chats[i].Contacts = c.ID, uint32(mls.XWing), c.Members[:min(len(c.Members), MaxReturnContacts)]
+		}
+	}
+	return nil
 }
 
 func badBackup(cause error) error {
