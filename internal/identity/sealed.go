@@ -4,6 +4,7 @@ import (
 	"crypto/aes"
 	"crypto/cipher"
 	"encoding/binary"
+	"errors"
 	"fmt"
 	"io"
 	"unicode/utf8"
@@ -51,6 +52,9 @@ const (
 	// MaxPassphrase bounds a passphrase in bytes; nobody types more.
 	MaxPassphrase = 1024
 )
+
+// ErrNewer is the cause of the error when a sealed file has a version that this program does not know.
+var ErrNewer = errors.New("unknown version of a sealed file")
 
 // work is how much deriving the key costs: about 0.2 s and 64 MiB, the second
 // choice of RFC 9106 §4.
@@ -133,7 +137,7 @@ func readHeader(purpose Purpose, sealed []byte) (c cost, err error) {
 	}
 	fields := sealed[len(sealedMagic):]
 	if fields[0] != sealedVersion {
-		return c, badSealed("The file was saved by a newer version of DeMes", "Update DeMes, then try again.")
+		return c, &demes.Error{Code: demes.CodeBadInput, Title: "The file was saved by a newer version of DeMes", Detail: "Update DeMes, then try again.", Cause: ErrNewer}
 	}
 	if Purpose(fields[1]) != purpose {
 		return c, badSealed("This file is for something else", "Choose a file that demes export has saved.")

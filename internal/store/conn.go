@@ -15,7 +15,6 @@ import (
 	"github.com/ncruces/go-sqlite3/ext/fts5"
 
 	"github.com/demes-chat/demes"
-	"github.com/demes-chat/demes/internal/store/redo"
 )
 
 // Limits of a connection.
@@ -113,8 +112,8 @@ func (s source) uri() string {
 
 // openWriter opens the connection that writes, and makes or migrates the
 // database. A newer or a foreign one is refused with nothing written.
-func (s source) openWriter(makeFiles func() error, log redo.File) (_ *writer, err error) {
-	if err := makeFiles(); err != nil {
+func (s source) openWriter(p *profile, o options) (_ *writer, err error) {
+	if err := p.makeFiles(); err != nil {
 		return nil, err
 	}
 	c, err := s.open(sqlite3.OPEN_READWRITE)
@@ -133,6 +132,15 @@ func (s source) openWriter(makeFiles func() error, log redo.File) (_ *writer, er
 	if err != nil {
 		return nil, err
 	}
+	log, err := p.openRedoLog(c, o.redo)
+	if err != nil {
+		return nil, err
+	}
+	defer func() {
+		if err != nil {
+			err = errors.Join(err, log.Close())
+		}
+	}()
 	if _, err := c.db.Config(sqlite3.DBCONFIG_NO_CKPT_ON_CLOSE, false); err != nil {
 		return nil, fmt.Errorf("set up database: %w", err)
 	}
@@ -151,7 +159,7 @@ func (s source) openWriter(makeFiles func() error, log redo.File) (_ *writer, er
 		err = c.requireLog()
 	}
 	if err == nil {
-		err = makeFiles() // a new database's log is made anew by SQLite
+		err = p.makeFiles() // a new database's log is made anew by SQLite
 	}
 	if err != nil {
 		return nil, fmt.Errorf("set up database: %w", err)
@@ -162,7 +170,7 @@ func (s source) openWriter(makeFiles func() error, log redo.File) (_ *writer, er
 		err = w.openLog(log) // in the format in which its changes were made
 	}
 	if err == nil {
-		err = c.migrate(format, formats, schemaStep)
+		err = c.migrate(format, formats, schemaStep, o.log)
 	}
 	if err == nil && format == 0 {
 		err = w.openLog(log)

@@ -49,8 +49,17 @@ func (s *Store) Settle() error {
 
 // MigrateWith raises an open profile's database by steps of the test's own.
 func (s *Store) MigrateWith(known int, step func(int) (string, error)) error {
-	return errors.Join(s.Settle(), s.writer.migrate(formats, known, step))
+	return errors.Join(s.Settle(), s.writer.migrate(formats, known, step, s.log))
 }
+
+// Formats is the format that this program writes.
+const Formats = formats
+
+// SchemaStep returns the step that leads to a format.
+var SchemaStep = schemaStep
+
+// UpgradeTell is how many entries a migration rewrites between two reports.
+const UpgradeTell = upgradeTell
 
 // Format reads the database's format.
 func (s *Store) Format() (int, error) { return s.writer.pragma("user_version") }

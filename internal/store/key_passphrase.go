@@ -59,6 +59,9 @@ func readPassphraseFile(dir string) ([]byte, error) {
 // openKeyFile takes the key out of key.locked.
 func openKeyFile(dir, passphrase string, sealed []byte) ([]byte, error) {
 	key, err := identity.Open(identity.PurposeLock, passphrase, sealed)
+	if errors.Is(err, identity.ErrNewer) {
+		return nil, demes.Problem(demes.CodeProfileNewer, "The key of this profile was saved by a newer version of DeMes", updateAdvice)
+	}
 	if errors.Is(err, &demes.Error{Code: demes.CodeBadInput}) && len(passphrase) <= identity.MaxPassphrase || err == nil && len(key) != KeySize {
 		return nil, damaged("the file "+filepath.Join(dir, passphraseFile)+" does not hold a sealed key", err)
 	}

@@ -80,8 +80,10 @@ func damaged(what string, cause error) *demes.Error {
 func newer(found, known int) error {
 	return demes.Problem(demes.CodeProfileNewer,
 		fmt.Sprintf("This profile was saved by a newer version of DeMes (format %d, this version supports up to %d)", found, known),
-		"Update DeMes, or choose another folder with --data FOLDER. Nothing was changed.")
+		updateAdvice)
 }
+
+const updateAdvice = "Update DeMes, or choose another folder with --data FOLDER. Nothing was changed."
 
 // isFull also takes it for a full disk when the index of the write-ahead log
 // cannot grow: its space is asked for by a path of its own (disk.go).

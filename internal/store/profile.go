@@ -1,6 +1,7 @@
 package store
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -43,6 +44,8 @@ type profile struct {
 	lock *os.File
 	had  bool // there is a database
 	made bool // there was one before, with everything beside it
+
+	killed bool // the last run did not end well: it has left the index of the write-ahead log
 }
 
 // prepareProfile makes the folder, locks it and looks what is in it.
@@ -91,24 +94,33 @@ func (p *profile) look() error {
 	if p.made = err == nil; p.made && !p.had {
 		return damaged("the database "+p.database()+" is missing or empty", nil)
 	}
-	return p.lookForLogs()
+	return p.lookForLog()
 }
 
-// lookForLogs finds out whether somebody took the write-ahead log or the redo log of a
-// run that did not end well: what was stored last stood there. The index of the
-// write-ahead log is made after both and taken away before, so it never is there alone;
-// except where a first start was cut short, which left nothing to lose.
-func (p *profile) lookForLogs() error {
-	_, indexErr := os.Stat(p.database() + "-shm")
-	if !p.made || indexErr != nil {
-		return nil
-	}
-	for _, log := range []string{p.database() + "-wal", p.file(redoFile)} {
-		if _, err := os.Stat(log); errors.Is(err, fs.ErrNotExist) {
-			return withoutLatest("the file "+log+" with the latest messages is missing", "delete demes.db-shm too", nil)
-		}
+// lookForLog finds out whether somebody took the write-ahead log of a run that did not end
+// well: what was stored last stood there. The index of that log is made after it and taken away
+// before, so it never is there alone; except where a first start was cut short, which left
+// nothing to lose.
+func (p *profile) lookForLog() error {
+	_, err := os.Stat(p.database() + "-shm")
+	p.killed = p.made && err == nil
+	if _, err := os.Stat(p.database() + "-wal"); p.killed && errors.Is(err, fs.ErrNotExist) {
+		return missingLog(p.database() + "-wal")
 	}
 	return nil
+}
+
+func missingLog(path string) error {
+	return withoutLatest("the file "+path+" with the latest messages is missing", "delete demes.db-shm too", nil)
+}
+
+// removeEmptyLog takes away the files that SQLite needed to look at a database that was then
+// refused, so that the folder is as it was.
+func (p *profile) removeEmptyLog() {
+	if info, err := os.Stat(p.database() + "-wal"); !p.killed && err == nil && info.Size() == 0 {
+		_ = os.Remove(p.database() + "-shm") // where they stay, they do no harm
+		_ = os.Remove(p.database() + "-wal")
+	}
 }
 
 // withoutLatest is the error of a log that is lost: the database without it is sound.
@@ -119,10 +131,16 @@ func withoutLatest(what, how string, cause error) error {
 	return problem
 }
 
-// openRedoLog opens the file of the redo log. A new one is there whole or not at all.
-func (p *profile) openRedoLog(open func(path string) (redo.File, error)) (redo.File, error) {
+// openRedoLog opens the file of the redo log. A new one is there whole or not at all. The
+// file is missed only if the database has the key of a run in it: the first release had none.
+func (p *profile) openRedoLog(c *conn, open func(path string) (redo.File, error)) (redo.File, error) {
 	path := p.file(redoFile)
 	if _, err := os.Stat(path); errors.Is(err, fs.ErrNotExist) {
+		if p.killed {
+			if key, err := c.profileValue(redoValue); err != nil || len(key) > 0 {
+				return nil, cmp.Or(err, missingLog(path))
+			}
+		}
 		if err := writeDurably(p.dir, redoFile, make([]byte, redo.Size)); err != nil {
 			return nil, fmt.Errorf("make redo log: %w", err)
 		}
@@ -169,9 +187,9 @@ func (p *profile) makeFiles() error {
 	return nil
 }
 
-// markMade writes the notice once the database is there.
+// markMade writes the notice once the database is there, or replaces that of another release.
 func (p *profile) markMade() error {
-	if p.made {
+	if text, _ := os.ReadFile(p.file(noticeFile)); string(text) == notice {
 		return nil
 	}
 	return wrap("write profile notice", writeDurably(p.dir, noticeFile, []byte(notice)))

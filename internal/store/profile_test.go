@@ -131,15 +131,21 @@ func TestNewerProfileIsLeftAlone(t *testing.T) {
 	dir := someProfile(t)
 	s := openStore(t, dir)
 	commit(t, s, &journal.Batch{Chat: chatID, Put: []journal.Value{{Name: "in the log", Data: []byte("x")}}})
-	err := s.MigrateWith(2, func(int) (string, error) { return "CREATE TABLE novelty (x)", nil })
+	err := s.MigrateWith(store.Formats+1, func(int) (string, error) { return "CREATE TABLE novelty (x)", nil })
 	if err != nil {
 		t.Fatal(err)
 	}
 	crashed := copyProfile(t, dir) // with its write-ahead log, as after a crash
 	s.Close()
 	for _, dir := range []string{dir, crashed} {
-		before := contents(t, dir)
-		wantProblem(t, failToOpen(t, dir), demes.CodeProfileNewer, "newer version of DeMes")
+		if err := os.Remove(filepath.Join(dir, "demes.redo")); err != nil { // a newer version may do without it
+			t.Fatal(err)
+		}
+		before, names := contents(t, dir), fileNames(t, dir)
+		wantProblem(t, failToOpen(t, dir), demes.CodeProfileNewer, "Update DeMes")
+		if after := fileNames(t, dir); dir != crashed && after != names {
+			t.Errorf("opening a newer profile left the files %s, want %s", after, names)
+		}
 		for name, data := range contents(t, dir) {
 			if !bytes.Equal(data, before[name]) {
 				t.Errorf("opening a newer profile changed %s", name)
@@ -151,20 +157,21 @@ func TestNewerProfileIsLeftAlone(t *testing.T) {
 func TestMigrationIsAllOrNothing(t *testing.T) {
 	dir := someProfile(t)
 	s := openStore(t, dir)
-	steps := map[int]string{2: "ALTER TABLE profile ADD COLUMN extra", 3: "ALTER TABLE nothing ADD COLUMN extra"}
+	const last = store.Formats + 2
+	steps := map[int]string{last - 1: "ALTER TABLE profile ADD COLUMN extra", last: "ALTER TABLE nothing ADD COLUMN extra"}
 	step := func(n int) (string, error) { return steps[n], nil }
-	if err := s.MigrateWith(3, step); err == nil {
+	if err := s.MigrateWith(last, step); err == nil {
 		t.Fatal("a migration with a broken step succeeded")
 	}
-	if format, err := s.Format(); format != 1 || err != nil {
-		t.Errorf("format after a failed migration: got %d, %v, want 1", format, err)
+	if format, err := s.Format(); format != store.Formats || err != nil {
+		t.Errorf("format after a failed migration: got %d, %v, want %d", format, err, store.Formats)
 	}
-	steps[3] = "CREATE TABLE extra (extra)"
-	if err := s.MigrateWith(3, step); err != nil {
+	steps[last] = "CREATE TABLE extra (extra)"
+	if err := s.MigrateWith(last, step); err != nil {
 		t.Fatal(err)
 	}
-	if format, err := s.Format(); format != 3 || err != nil {
-		t.Errorf("format after the migration: got %d, %v, want 3", format, err)
+	if format, err := s.Format(); format != last || err != nil {
+		t.Errorf("format after the migration: got %d, %v, want %d", format, err, last)
 	}
 	if page, err := s.Messages(chatID, 0, 0, 100); err != nil || len(page) != 50 {
 		t.Errorf("messages after the migration: got %d, %v, want 50", len(page), err)
@@ -372,6 +379,19 @@ func contents(t *testing.T, dir string) map[string][]byte {
 		}
 	}
 	return out
+}
+
+// fileNames lists the files of a folder.
+func fileNames(t *testing.T, dir string) (names string) {
+	t.Helper()
+	files, err := os.ReadDir(dir)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, file := range files {
+		names += file.Name() + " "
+	}
+	return names
 }
 
 // copyProfile copies a profile as it stands on disk.

@@ -3,6 +3,7 @@ package store
 import (
 	"embed"
 	"fmt"
+	"log/slog"
 	"strconv"
 )
 
@@ -12,8 +13,14 @@ import (
 //go:embed schema/*.sql
 var schemaFiles embed.FS
 
-// formats is how many steps there are, and so the format this program writes.
-const formats = 1
+// formats is how many steps there are, and so the format this program writes. It is the
+// version of everything in a profile: the rows, the values of chats and of the profile, the
+// redo log and the files. Whoever changes one of them so that an older program would misread
+// it adds a step, if need be an empty one (docs/compatibility.md).
+const formats = 2
+
+// rewrites are the parts of steps that SQL cannot do. Each runs after the step of its format.
+var rewrites = map[int]func(*conn, *slog.Logger) error{2: (*conn).joinGenerations}
 
 // applicationID marks the database as one of DeMes ("DeMe").
 const applicationID = 0x44654d65
@@ -42,7 +49,7 @@ func (c *conn) checkFormat(known int) (format int, err error) {
 
 // migrate brings the database from its format to the known one, all in one
 // transaction: an error leaves it as it was.
-func (c *conn) migrate(format, known int, step func(int) (string, error)) error {
+func (c *conn) migrate(format, known int, step func(int) (string, error), log *slog.Logger) error {
 	if format == known {
 		return nil
 	}
@@ -52,7 +59,11 @@ func (c *conn) migrate(format, known int, step func(int) (string, error)) error 
 			if err != nil {
 				return fmt.Errorf("find schema %d: %w", next, err)
 			}
-			if err := c.db.Exec(text); err != nil {
+			err = c.db.Exec(text)
+			if rewrite := rewrites[next]; err == nil && rewrite != nil {
+				err = rewrite(c, log)
+			}
+			if err != nil {
 				return fmt.Errorf("migrate to format %d: %w", next, err)
 			}
 		}

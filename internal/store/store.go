@@ -127,13 +127,10 @@ func open(dir string, o options) (_ *Store, err error) {
 	if err != nil {
 		return nil, err
 	}
-	log, err := p.openRedoLog(o.redo)
+	writer, err := source.openWriter(p, o)
 	if err != nil {
+		p.removeEmptyLog()
 		return nil, err
-	}
-	writer, err := source.openWriter(p.makeFiles, log)
-	if err != nil {
-		return nil, errors.Join(err, log.Close())
 	}
 	restored, err := p.renewMark(writer.conn)
 	if err == nil {

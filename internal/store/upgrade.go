@@ -1,0 +1,85 @@
+package store
+
+import (
+	"errors"
+	"fmt"
+	"log/slog"
+)
+
+const (
+	upgradeBatch = 1_000  // entries that are in memory at once
+	upgradeTell  = 20_000 // entries between two reports of progress; fewer are not worth one
+)
+
+// sqlFirstRelease selects the rows of chats that the first release has saved.
+const sqlFirstRelease = `chat NOT IN (SELECT chat FROM value WHERE name = 'raft.line')`
+
+// joinGenerations puts all entries of the first release's chats into line 0. That release
+// counted generations 1, 2, 3 in the place of the line, and each went on where the last one
+// ended. SQL cannot do this, because the rows have checksums.
+func (c *conn) joinGenerations(log *slog.Logger) error {
+	tables := []string{"settled", "past"}
+	var done, total int64
+	for _, table := range tables {
+		err := c.each("SELECT count(*) FROM "+table+" WHERE "+sqlFirstRelease, func(r row) error { total += r.ColumnInt64(0); return nil })
+		if err != nil {
+			return err
+		}
+	}
+	for _, table := range tables {
+		for last := (rowKey{}); ; {
+			rows, err := c.entriesAfter(table, last)
+			if err != nil {
+				return err
+			}
+			if len(rows) == 0 {
+				break
+			}
+			for _, r := range rows {
+				if total > upgradeTell && done%upgradeTell == 0 {
+					log.Info("updating the profile for this version of DeMes; nothing is lost if you stop it", "done", fmt.Sprintf("%d%%", 100*done/total))
+				}
+				if err := c.putInLineZero(table, r); err != nil {
+					return err
+				}
+				last, done = r.key, done+1
+			}
+		}
+	}
+	return nil
+}
+
+// storedEntry is the column data of an entry, without its checksum.
+type storedEntry struct {
+	key     rowKey
+	content []byte // nil: the row is damaged
+}
+
+// entriesAfter reads the next entries of the first release's chats.
+func (c *conn) entriesAfter(table string, last rowKey) (out []storedEntry, err error) {
+	sql := "SELECT chat, idx, data FROM " + table + " WHERE (chat, idx) > (?, ?) AND +" + sqlFirstRelease + " ORDER BY chat, idx LIMIT ?"
+	err = c.each(sql, func(r row) error {
+		key := rowKey{table: tableEntry, chat: r.ColumnInt64(0), number: r.number(1)}
+		content, err := r.unseal(2, key)
+		if out = append(out, storedEntry{key, content}); errors.Is(err, errDamaged) {
+			return nil // it shows when its chat is read, and must not keep the other chats closed
+		}
+		return err
+	}, last.chat, last.number, int64(upgradeBatch))
+	return out, err
+}
+
+// putInLineZero rewrites one entry. It knows only how an entry begins in format 1, so that it
+// stays right when later formats change the rest.
+func (c *conn) putInLineZero(table string, e storedEntry) error {
+	r := reader{rest: e.content}
+	hasEvent, position, generation := r.uint(), r.uint(), r.uint()
+	if r.err != nil || generation == 0 {
+		return nil
+	}
+	var next content
+	next.uint(hasEvent)
+	next.uint(position)
+	next.uint(0)
+	return c.run("UPDATE "+table+" SET data = ? WHERE chat = ? AND idx = ?", seal(e.key, append(next, r.rest...)), e.key.chat, e.key.number)
+}
