@@ -55,8 +55,9 @@ type Chat struct {
 
 	catchUp  *catchUp
 	reach    reach
-	pollAt   int64 // Mono ms when what is waited for is looked at again
-	storeNow bool  // the next output must not postpone its batch
+	pollAt   int64    // Mono ms when what is waited for is looked at again
+	storeNow bool     // the next output must not postpone its batch
+	final    []uint64 // in a line of the first release: see setFinal
 }
 
 func newChat(cfg session.Config, now demes.Now, fold *ledger.State) *Chat {
@@ -121,6 +122,9 @@ func Enter(cfg session.Config, now demes.Now, base *wire.Base, secrets *mls.KeyP
 	if err != nil {
 		return nil, fmt.Errorf("enter chat: %w", err)
 	}
+	if fold.FirstRelease() { // nobody hosts such a line, and a liar must not switch on its rules
+		return nil, demes.Problem(demes.CodeWrongPhase, "This chat waits for its members to update DeMes", "Use the link again when most of them have.")
+	}
 	c := newChat(cfg, now, fold)
 	c.Checked = true // a device that just entered has written nothing that anyone could remember
 	if m := fold.Members[c.Self]; m != nil && m.LastSeq != 0 {
@@ -156,6 +160,12 @@ func Enter(cfg session.Config, now demes.Now, base *wire.Base, secrets *mls.KeyP
 
 // Open loads a chat after a restart.
 func Open(cfg session.Config, now demes.Now, saved *journal.Saved) (*Chat, error) {
+	old := isFirstRelease(saved)
+	if old {
+		if err := upgradeValues(saved.Values); err != nil {
+			return nil, fmt.Errorf("open chat of the first release: %w", err)
+		}
+	}
 	state := &wire.State{}
 	if err := wire.Unmarshal(saved.Values["fold"], state); err != nil {
 		return nil, fmt.Errorf("open chat: %w", err)
@@ -181,7 +191,11 @@ func Open(cfg session.Config, now demes.Now, saved *journal.Saved) (*Chat, error
 		c.Outbox.Kept = max(c.Outbox.Kept, item.Seq)
 	}
 	c.Outbox.Restore()
-	c.Keys.Load(saved)
+	if !old {
+		c.Keys.Load(saved)
+	} else if err := c.upgrade(saved); err != nil {
+		return nil, fmt.Errorf("open chat of the first release: %w", err)
+	}
 	c.Keys.PlanRefresh()
 	if err := c.Contents.Restore(saved.Values); err != nil {
 		return nil, fmt.Errorf("open chat: %w", err)
@@ -194,7 +208,7 @@ func Open(cfg session.Config, now demes.Now, saved *journal.Saved) (*Chat, error
 		return nil, fmt.Errorf("open chat: %w", err)
 	}
 	c.setPhase()
-	if c.State.IsMember(c.Self) { // who left votes on until it is replaced
+	if c.State.IsMember(c.Self) && !old { // who left votes on until it is replaced
 		c.voting.EnterLine(saved, false)
 	}
 	return c, nil
@@ -231,6 +245,7 @@ func (c *Chat) readValues(values map[string][]byte) error {
 	c.Lies = session.ReadLies(values["lies"])
 	c.Log.First = first.GetIndex() + 1
 	c.snapshots.readStarts(values)
+	c.final = readFinal(values["final.indices"])
 	c.Outbox.Read, c.shelf.size = journal.ReadNumber(values["read"]), int(journal.ReadNumber(values["shelf"]))
 	if detail := values["stale"]; len(detail) > 0 {
 		c.Trouble = session.OldCopyProblem(string(detail))
@@ -266,6 +281,7 @@ func (c *Chat) Output() (session.Output, bool) {
 	if !c.Gone() {
 		c.Recovery.Review()
 		c.refetchTerm()
+		c.leaveFirstRelease()
 		c.continueMove()
 		c.Contents.OpenWaiting()
 		c.Keys.RequestRejoin()

@@ -148,8 +148,13 @@ func (s *State) DependenciesSettled(after []demes.Mark) bool {
 // The first host record of a term says who hosts in it: Raft has elected its author.
 func (s *State) applyRecord(entry Entry) Outcome {
 	body, device, err := wire.OpenRecord(entry.Record)
-	if err != nil || wire.HashOf(body.GetChat()) != demes.Hash(s.Chat) || body.GetLine() != entry.Line ||
-		body.GetTerm() != entry.Term || s.Members[device] == nil {
+	if err != nil || wire.HashOf(body.GetChat()) != demes.Hash(s.Chat) || body.GetTerm() != entry.Term {
+		return Ignored
+	}
+	if s.FirstRelease() || s.beginsFirstRelease(body) {
+		return s.applyFirstReleaseRecord(entry, body, device)
+	}
+	if body.GetLine() != entry.Line || s.Members[device] == nil {
 		return Ignored
 	}
 	switch kind := body.GetKind().(type) {
@@ -221,6 +226,9 @@ func NextHash(prev demes.Hash, logMs int64, entry demes.Hash) demes.Hash {
 // the future, a wrong clock stamped it, and there is no wait.
 func (s *State) TooSoon(last Instant, gapMs int64) bool {
 	since := s.LogMs - last.Ms
+	if s.FirstRelease() {
+		return last.Index != 0 && since < gapMs
+	}
 	return last.Index != 0 && since >= 0 && since < gapMs && s.Head.Index-last.Index < GapEntries
 }
 

@@ -1,0 +1,301 @@
+package chat
+
+import (
+	"fmt"
+	"slices"
+
+	"google.golang.org/protobuf/encoding/protowire"
+
+	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/chat/contents"
+	"github.com/demes-chat/demes/internal/journal"
+	"github.com/demes-chat/demes/internal/ledger"
+	"github.com/demes-chat/demes/internal/wire"
+)
+
+// A chat that the first release has saved becomes line 0 without a host. Its electors stand in
+// for the council, and each of them has lost its vote. So the chat is continued in a new line as
+// soon as half of them have met, like any chat whose council is lost
+// (docs/compatibility.md#chats-of-the-first-release).
+//
+// All changes go into the chat's first batch. Until that is stored, the disk has the old form.
+
+// isFirstRelease reports whether the first release has saved a chat.
+func isFirstRelease(saved *journal.Saved) bool { return len(saved.Values["raft.line"]) == 0 }
+
+// upgradeValues rewrites in memory the values that Open could not read.
+func upgradeValues(values map[string][]byte) error {
+	found := &wire.Event{}
+	if err := wire.Unmarshal(values["found"], found); err != nil {
+		return err
+	}
+	first, err := wire.ReadEvent(found)
+	if err != nil {
+		return err
+	}
+	for _, name := range []string{"fold", "start"} {
+		if values[name], err = upgradeState(values[name], first.ID.Device); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// Fields of the first release's messages that wire has no longer.
+const (
+	stateMembers   = 16 // State.members
+	stateRefreshed = 24 // State.refreshed_ms
+	memberRejoined = 11 // MemberState.rejoined_ms
+	proofReceipts  = 1  // FinalProof.receipts
+	chainCerts     = 1  // Chain.certificates
+	certValue      = 1  // Certificate.value; the value is like a Continuation
+	receiptBody    = 1  // Receipt.body; the body is like a HeadBody
+)
+
+// upgradeState returns a state of the first release as replaying its log gives it today, except
+// for the council: these are its electors.
+func upgradeState(raw []byte, founder demes.DeviceID) ([]byte, error) {
+	state := &wire.State{}
+	if err := wire.Unmarshal(raw, state); err != nil {
+		return nil, err
+	}
+	state.Line, state.Term, state.Host, state.Plan = 0, 0, nil, nil
+	if state.GetIndex() > 1 {
+		state.Host = founder[:]
+	}
+	state.Refreshed = instantIn(raw, stateRefreshed)
+	for i, member := range fieldsIn(raw, stateMembers, protowire.BytesType) {
+		member, _ = protowire.ConsumeBytes(member)
+		state.Members[i].Rejoined = instantIn(member, memberRejoined)
+	}
+	return wire.Marshal(state), nil
+}
+
+// fieldsIn returns the encoded values of a field in a message, up to where that is malformed.
+func fieldsIn(raw []byte, field protowire.Number, kind protowire.Type) (values [][]byte) {
+	for {
+		number, is, size := protowire.ConsumeField(raw)
+		if size < 0 {
+			return values
+		}
+		if _, _, tag := protowire.ConsumeTag(raw); number == field && is == kind {
+			values = append(values, raw[tag:size])
+		}
+		raw = raw[size:]
+	}
+}
+
+// messageIn returns the first message in a field; nil if there is none.
+func messageIn(raw []byte, field protowire.Number) (message []byte) {
+	if values := fieldsIn(raw, field, protowire.BytesType); len(values) > 0 {
+		message, _ = protowire.ConsumeBytes(values[0])
+	}
+	return message
+}
+
+// instantIn reads a field with a log time; nil if there is none.
+func instantIn(raw []byte, field protowire.Number) *wire.Instant {
+	values := fieldsIn(raw, field, protowire.VarintType)
+	if len(values) == 0 {
+		return nil
+	}
+	ms, _ := protowire.ConsumeVarint(values[0])
+	at := ledger.FirstReleaseInstant(int64(ms))
+	return &wire.Instant{Ms: at.Ms, Index: at.Index}
+}
+
+// upgrade loads the keys of a chat of the first release, and stores the chat in today's form. The
+// state is at the end of the log. It also rewrites the values that Open has still to read.
+func (c *Chat) upgrade(saved *journal.Saved) error {
+	start, err := c.snapshots.startState()
+	if err != nil {
+		return err
+	}
+	if err := c.upgradeKeys(saved); err != nil {
+		return fmt.Errorf("upgrade keys: %w", err)
+	}
+	if err := c.upgradeTitle(string(saved.Values["title"])); err != nil {
+		return fmt.Errorf("upgrade title: %w", err)
+	}
+	c.upgradeHistory(saved.Values, start)
+	if err := c.startAtFound(); err != nil {
+		return err
+	}
+	c.setFinal(c.finalIndices(saved.Values, start.Head.Index)...)
+	for _, name := range []string{"chain", "final", "rekey", "title", "title.at"} {
+		c.Put(name, nil)
+	}
+	c.snapshots.putStart()
+	c.snapshots.saveState(true)
+	c.voting.EnterLine(nil, false)
+	c.Out.Strict = true
+	return nil
+}
+
+// startState returns the state from which this device can rebuild its line.
+func (n *snapshots) startState() (*ledger.State, error) {
+	state := &wire.State{}
+	if err := wire.Unmarshal(n.start.state, state); err != nil {
+		return nil, err
+	}
+	return ledger.Decode(state, n.start.tree, true)
+}
+
+// upgradeKeys loads the keys, and takes the commits that were settled and not final: the first
+// release waited with these. All members may be in that state, so nobody could help with a rejoin.
+func (c *Chat) upgradeKeys(saved *journal.Saved) (err error) {
+	end := c.State
+	defer func() { c.State = end }()
+	if from := journal.ReadNumber(saved.Values["rekey"]); from != 0 {
+		if c.State, err = c.snapshots.stateAt(from - 1); err != nil {
+			return err
+		}
+	}
+	c.Keys.Load(saved)
+	for c.State.Head.Index < end.Head.Index {
+		entries, err := c.Config.Log.Settled(c.ChatID, c.State.Head.Index+1, wire.MaxBatch)
+		if err != nil || len(entries) == 0 {
+			return err
+		}
+		for i, entry := range entries {
+			if err := replayInto(c.State, entries[i:i+1]); err != nil {
+				return err
+			}
+			if e := entry.Event; e != nil && e.Kind == demes.KindCommit && entry.Void == "" {
+				c.Keys.CommitSettled(e)
+			}
+		}
+	}
+	return nil
+}
+
+// upgradeTitle finds the event that gave the chat its title. Newcomers need it as proof.
+func (c *Chat) upgradeTitle(text string) error {
+	if text == "" {
+		return nil
+	}
+	changes, err := c.Config.Log.Amends(c.ChatID, nil)
+	for _, entry := range changes {
+		title, bad := contents.OpenTitle(c.ChatID, &wire.Retitled{Event: wire.PutEvent(entry.Event), Plain: entry.Event.Plain, Index: entry.Index})
+		if bad == nil && entry.Index != 0 && title.Text == text {
+			c.Contents.SetTitle(title)
+		}
+	}
+	return err
+}
+
+// upgradeHistory gives a fetch of the history that was under way an end that can be checked
+// today. What was fetched and not proven yet is fetched again.
+func (c *Chat) upgradeHistory(values map[string][]byte, start *ledger.State) {
+	if len(values["history"]) == 0 {
+		return
+	}
+	replayed := *start
+	replayed.Council = []demes.DeviceID{start.Host} // the log does not name the electors
+	hash := replayed.Hash()
+	values["history"] = wire.Marshal(&wire.HistoryEnd{Head: wire.PutHead(start.Head), StateHash: hash[:]})
+	values["history.fold"], values["history.tree"] = nil, nil
+	for _, name := range []string{"history", "history.fold", "history.tree"} {
+		c.Put(name, values[name])
+	}
+	c.Batch().DropPast = len(values["history.proven"]) == 0
+}
+
+// startAtFound lets a device that has the whole log go back to any entry. The first release could
+// go back only within a generation, but members who updated earlier may continue from before it.
+func (c *Chat) startAtFound() error {
+	if c.Log.First > 1 {
+		return nil
+	}
+	entries, err := c.Config.Log.Settled(c.ChatID, 1, 1)
+	if err != nil || len(entries) == 0 {
+		return err
+	}
+	found := ledger.New(c.ChatID)
+	if err := replayInto(found, entries[:1]); err != nil {
+		return err
+	}
+	c.snapshots.start = lineStart{found.Encode(), found.Group.Tree()}
+	return nil
+}
+
+// finalIndices returns where the first release has made the log final, the newest first: at its last
+// proof, and where its generations began. They go back as far as this device can, as a member.
+func (c *Chat) finalIndices(values map[string][]byte, start uint64) []uint64 {
+	proof := &wire.HeadBody{}
+	_ = wire.Unmarshal(messageIn(messageIn(values["final"], proofReceipts), receiptBody), proof) // there may be none
+	indices, oldest := []uint64{start, proof.GetHead().GetIndex()}, start
+	for _, cert := range fieldsIn(values["chain"], chainCerts, protowire.BytesType) {
+		cert, _ = protowire.ConsumeBytes(cert)
+		if value := (&wire.Continuation{}); wire.Unmarshal(messageIn(cert, certValue), value) == nil {
+			indices = append(indices, value.GetBase().GetIndex())
+		}
+	}
+	if me := c.State.Members[c.Self]; me != nil && c.Log.First <= 1 {
+		oldest = me.SinceIndex
+	}
+	slices.Sort(indices)
+	slices.Reverse(indices)
+	return slices.DeleteFunc(slices.Compact(indices), func(index uint64) bool { return index < oldest })
+}
+
+// setFinal notes the final indices that this device has not gone back to yet.
+func (c *Chat) setFinal(indices ...uint64) {
+	var value []byte
+	for _, index := range indices {
+		value = append(value, journal.Number(index)...)
+	}
+	c.final = indices
+	c.Put("final.indices", value)
+}
+
+// readFinal reads what setFinal has stored.
+func readFinal(value []byte) (indices []uint64) {
+	for number := range slices.Chunk(value, 8) {
+		indices = append(indices, journal.ReadNumber(number))
+	}
+	return indices
+}
+
+// leaveFirstRelease prepares a move out of the first release's line. Others may have another end of
+// it: that release dropped what was not final when it began a generation, and members may have gone
+// on with it after some had updated. If so, this device goes back to what was final before, and the
+// events after that become pending again.
+func (c *Chat) leaveFirstRelease() {
+	if !c.Moving || !c.State.FirstRelease() || c.Log.Durable != c.State.Head.Index {
+		return
+	}
+	next, _ := c.Recovery.NextLine(c.State.Head.Line)
+	if next == nil {
+		return
+	}
+	start := &wire.State{}
+	if wire.Unmarshal(c.snapshots.start.state, start) != nil || next.Base.Index < start.GetIndex() {
+		c.Recovery.GiveUp(next.Line) // it cannot go back so far, and needs a new invite
+		return
+	}
+	back := slices.IndexFunc(c.final, func(index uint64) bool { return index < min(next.Base.Index, c.State.Head.Index) })
+	if back < 0 || !c.differsFrom(next.Base) {
+		return
+	}
+	electors := c.State.Council
+	if err := c.rollBack(c.final[back]); err != nil {
+		c.Halt(err)
+		return
+	}
+	c.State.Council = electors // the log does not name them
+	c.snapshots.saveState(true)
+	c.setFinal(c.final[back+1:]...)
+	for _, p := range c.Peers {
+		p.Distrusted = false // it was this device's log that did not fit
+	}
+}
+
+// differsFrom reports whether the log here does not lead to a head. For a head that is further on,
+// that shows when a member's entries do not lead there.
+func (c *Chat) differsFrom(head demes.Head) bool {
+	if hash, here := c.HashAt(head.Index); here {
+		return hash != head.Hash
+	}
+	return slices.ContainsFunc(c.ConnectedPeers(), func(d demes.DeviceID) bool { return c.Peers[d].Distrusted })
+}
