@@ -19,7 +19,9 @@ func (s *State) applyCommit(author *Member, e *demes.Event) (void string) {
 		return VoidMalformed
 	}
 	if commit.GetEpoch() != s.Epoch {
-		s.silence(author, commit)
+		if !s.FirstRelease() {
+			s.silence(author, commit)
+		}
 		return VoidEpoch
 	}
 	seen, err := s.Group.Commit(commit.GetMls(), time.UnixMilli(s.LogMs))
@@ -82,7 +84,7 @@ func (s *State) silence(author *Member, commit *wire.Commit) {
 // the same account, else one of the longest-standing admin, else one of the
 // longest-standing member. All devices of that account become founder.
 func (s *State) replaceFounder() {
-	if s.Members[s.Founder] != nil {
+	if s.Members[s.Founder] != nil || s.FirstRelease() {
 		return
 	}
 	var heir *Member
@@ -120,11 +122,11 @@ func (s *State) checkCommit(author *Member, e *demes.Event, commit *wire.Commit,
 		if s.TooSoon(s.Refreshed, RefreshGap) {
 			return VoidRate
 		}
-		s.Refreshed = Instant{s.LogMs, s.Head.Index}
+		s.Refreshed = s.now()
 		return ""
 	}
 	proposals := newProposals(s.Group, seen)
-	if len(proposals.adds) > MaxCommitAdds {
+	if len(proposals.adds) > MaxCommitAdds && !s.FirstRelease() {
 		return VoidFull
 	}
 	for _, change := range commit.GetChanges() {
@@ -215,7 +217,7 @@ func (s *State) Rejoin(commit *wire.Commit, seen *mls.Observed) (void string) {
 		return VoidRate
 	}
 	back := *m
-	back.Rejoined = Instant{s.LogMs, s.Head.Index}
+	back.Rejoined = s.now()
 	s.Members[device] = &back
 	return ""
 }

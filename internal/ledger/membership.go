@@ -68,7 +68,7 @@ func (s *State) TryAdd(author demes.DeviceID, request *wire.JoinRequest, keys *m
 // the beginning of the log on more devices than the founder's.
 func (s *State) grantHistory(m *Member) {
 	m.VisibleFrom = s.VisibleFrom(m.Account, m.SinceIndex)
-	if s.Live && s.isFirstGuest(m.Account) {
+	if s.Live && !s.FirstRelease() && s.isFirstGuest(m.Account) {
 		m.VisibleFrom = 1
 	}
 	if m.History = m.VisibleFrom < m.SinceIndex; !s.Live {
@@ -170,7 +170,7 @@ func (s *State) joinsWithoutInvite(author, device demes.DeviceID, devices int) b
 	case !s.Live:
 		return author == s.Founder
 	}
-	return !was && devices == 0 && s.MayInvite(author)
+	return !was && devices == 0 && s.MayInvite(author) && !s.FirstRelease()
 }
 
 // MayInvite reports whether a device may invite people, and let in those who knock.

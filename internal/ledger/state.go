@@ -6,7 +6,6 @@ import (
 	"slices"
 
 	"github.com/demes-chat/demes"
-	"github.com/demes-chat/demes/internal/council"
 	"github.com/demes-chat/demes/internal/planted"
 	"github.com/demes-chat/demes/internal/wire"
 	"github.com/demes-chat/demes/mls"
@@ -242,7 +241,7 @@ func decode(state *wire.State) (*State, error) {
 	s.LogMs, s.Lamport, s.Epoch, s.Live = state.GetLogMs(), state.GetLamport(), state.GetEpoch(), state.GetLive()
 	s.Refreshed = readInstant(state.GetRefreshed())
 	s.Settings = readSettings(state.GetSettings())
-	if len(state.GetMembers()) > MaxMembers || len(state.GetGone()) > MaxGone || len(state.GetInvites()) > MaxInvites || len(state.GetCouncil()) > council.MaxVoters || len(state.GetPlan()) > MaxMembers || len(state.GetKeepers()) > MaxKeepers {
+	if len(state.GetMembers()) > MaxMembers || len(state.GetGone()) > MaxGone || len(state.GetInvites()) > MaxInvites || len(state.GetCouncil()) > s.maxCouncil() || len(state.GetPlan()) > MaxMembers || len(state.GetKeepers()) > MaxKeepers {
 		return nil, wire.ErrTooLarge
 	}
 	for _, m := range state.GetMembers() {
