@@ -35,8 +35,12 @@ func (h *Hosting) SteerCouncil() {
 	if h.outbox.Left || me != nil && me.Leaving || h.BeingRemoved[h.Self] {
 		h.Depart(h.Now)
 	}
-	if !h.continueHandover() && !h.adjustCouncil() && h.State.Live {
+	switch founder := h.State.Founder; {
+	case h.continueHandover() || h.adjustCouncil():
+	case h.State.Live:
 		h.steerHost()
+	case founder != h.Self && h.SameLine(founder) && !h.isGoing(founder):
+		_ = h.handoverAsHost(&founder) // it starts the chat only as host; if this fails, the next duty tries again
 	}
 }
 
