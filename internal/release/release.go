@@ -11,6 +11,7 @@ package release
 import (
 	"archive/tar"
 	"bytes"
+	_ "embed"
 	"errors"
 	"fmt"
 	"io"
@@ -18,20 +19,26 @@ import (
 	"os/exec"
 	"path/filepath"
 	"runtime"
+	"strings"
 )
 
 // Release is a commit that people have used.
 type Release struct {
 	Commit string // the full hash
-	Format int    // 1 for the first release, and one more for each that changed what is stored or sent
+	Format int    // 1 for the first release, and one more for each later one
 }
 
+// list has the commits of the releases, one in each line. The program in ./add appends to it.
+//
+//go:embed releases.txt
+var list string
+
 // All returns the releases, the oldest first.
-func All() []Release {
-	return []Release{
-		{Commit: "bb69c40c774b01d8552c9a9e976623b81edb029b", Format: 1},
-		{Commit: "2b75ff3f175285673ce4522bcd1dce30f3c4ffdf", Format: 2},
+func All() (all []Release) {
+	for i, commit := range strings.Fields(list) {
+		all = append(all, Release{Commit: commit, Format: i + 1})
 	}
+	return all
 }
 
 // Last returns the newest release.
