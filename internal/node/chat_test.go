@@ -210,10 +210,10 @@ func TestPagesKeepTheirBounds(t *testing.T) {
 }
 
 func TestAwayForThousandsOfMessages(t *testing.T) {
+	if testing.Short() {
+		t.Skip("thousands of messages take a while: run without -short")
+	}
 	synctest.Test(t, func(t *testing.T) {
-		if testing.Short() {
-			t.Skip("thousands of messages take a while: run without -short")
-		}
 		w := newWorld(t)
 		id, all := w.group("Alice", "Bob", "Carol")
 		host, others := w.host(id, all...)

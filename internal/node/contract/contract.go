@@ -50,10 +50,17 @@ func TestTransport(t *testing.T, simulated bool, open OpenTransport) {
 	}
 	for _, test := range tests {
 		t.Run(test.name, func(t *testing.T) {
-			if simulated {
-				synctest.Test(t, func(t *testing.T) { test.run(t, open) })
-			} else {
+			if !simulated {
 				test.run(t, open)
+				return
+			}
+			var inBubble *testing.T
+			synctest.Test(t, func(t *testing.T) {
+				inBubble = t
+				test.run(t, open)
+			})
+			if inBubble.Skipped() { // synctest.Test reports that as a pass
+				t.SkipNow()
 			}
 		})
 	}
