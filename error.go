@@ -39,6 +39,7 @@ const (
 	CodeUnknownFile    Code = "unknown-file"
 	CodeFileTooLarge   Code = "file-too-large"
 	CodeUnknownDevice  Code = "unknown-device"
+	CodeNeedsUpdate    Code = "needs-update"
 
 	CodeLocked          Code = "locked"
 	CodeWrongPassphrase Code = "wrong-passphrase"

@@ -112,7 +112,20 @@ type MemberView struct {
 	Verified bool `json:"verified"`
 	// Deprecated: Use Council, which has the same value.
 	Elector bool `json:"elector"`
+	// Release compares the device's DeMes with this one; missing if it is the same, or not known.
+	Release Release `json:"release,omitempty"`
+	// Incompatible: the two cannot chat until the older one is updated. Online is false then.
+	Incompatible bool `json:"incompatible,omitempty"`
 }
+
+// Release says how another device's DeMes compares with this one.
+type Release string
+
+// The releases of other devices.
+const (
+	ReleaseOlder Release = "older"
+	ReleaseNewer Release = "newer"
+)
 
 // RankView is one place in the succession.
 type RankView struct {
@@ -331,6 +344,8 @@ type MessageView struct {
 	Poll      *PollView      `json:"poll,omitempty"`
 	App       *AppView       `json:"app,omitempty"`
 	ExpiresAt *time.Time     `json:"expires_at,omitempty"` // when it disappears
+	// Newer: a part of the message, or a change to it, can be shown only by a newer version of DeMes.
+	Newer bool `json:"newer,omitempty"`
 }
 
 // FileView is a file that was sent to a chat.

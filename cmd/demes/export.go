@@ -14,6 +14,7 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/minutes"
+	"github.com/demes-chat/demes/internal/wire"
 )
 
 // part says what demes export puts into a file.
@@ -119,6 +120,10 @@ func (c *console) checkMinutes(name string) error {
 		return demes.Problem(demes.CodeBadInput, name+" cannot be read: "+reason(err), "Choose a file that demes export has saved.")
 	}
 	m, err := minutes.Check(file)
+	if errors.Is(err, wire.ErrNewer) {
+		return demes.Problem(demes.CodeNeedsUpdate, "This file needs a newer version of DeMes",
+			"It was not checked: it may be genuine or not. Update DeMes, and run this command again.")
+	}
 	if err != nil {
 		return demes.Problem(demes.CodeBadInput, "This file is not as it was: "+err.Error(), "Ask for the original, or for a new export.")
 	}

@@ -91,6 +91,12 @@ func (t *task) known(ctx context.Context, names []string) (accounts []string, er
 // presence says whether a member is online, or when this device last saw it online.
 func presence(m demes.MemberView) string {
 	switch {
+	case m.Incompatible && m.Release == demes.ReleaseNewer:
+		return "cannot connect: update your DeMes"
+	case m.Incompatible:
+		return "cannot connect: has to update DeMes"
+	case m.Online && m.Release == demes.ReleaseNewer:
+		return "yes, with a newer DeMes"
 	case m.Online:
 		return "yes"
 	case m.LastSeen != nil:

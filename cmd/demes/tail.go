@@ -135,6 +135,11 @@ func (t *tail) print(messages ...demes.MessageView) {
 // textOf is what tail shows of a message.
 func textOf(m demes.MessageView) string {
 	switch {
+	case m.Problem != nil && m.Problem.Code == demes.CodeNeedsUpdate:
+		return "(needs a newer version of DeMes)"
+	case m.Newer:
+		m.Newer = false
+		return textOf(m) + " (a part needs a newer version of DeMes)"
 	case m.Deleted:
 		return "(deleted)"
 	case m.Problem != nil && m.Problem.Code == demes.CodeNoKeys:

@@ -149,6 +149,7 @@ func refine(schemas map[string]*huma.Schema) {
 		{"Chat", "mode", words(demes.ModeSettled, demes.ModeProvisional)},
 		{"Desk", "notify", words(demes.NotifyAll, demes.NotifyMentions, demes.NotifyNone)},
 		{"Member", "role", words(demes.RoleFounder, demes.RoleAdmin, demes.RoleMember)},
+		{"Member", "release", words(demes.ReleaseOlder, demes.ReleaseNewer)},
 		{"Member", "path", append(words(demes.PathDirect, demes.PathRelayed), nil)},
 		{"Keys", "state", words(demes.KeysGood, keysWaiting, demes.KeysLost)},
 		{"Message", "state", words(demes.StatePending, demes.StateSent, demes.StateSettled, demes.StateFailed)},

@@ -47,6 +47,7 @@ var statuses = map[demes.Code]int{
 	demes.CodeWrongPhase:     http.StatusConflict,
 	demes.CodeNotHost:        http.StatusConflict,
 	demes.CodeStaleCopy:      http.StatusConflict,
+	demes.CodeNeedsUpdate:    http.StatusConflict,
 	demes.CodeChatFull:       http.StatusConflict,
 	demes.CodeNotAllowed:     http.StatusForbidden,
 	demes.CodeRefused:        http.StatusForbidden,

@@ -14,6 +14,9 @@ import (
 // apply applies one entry of the order to the state, and adds what follows from it to
 // this turn's output. Nothing else changes the state.
 func (c *Chat) apply(s ledger.Entry) ledger.Outcome {
+	if wire.RulesIn(s.Record) > c.Config.Rules {
+		panic("chat: an entry with unknown rules was accepted") // neither a voter nor catchUp does
+	}
 	council := c.State.Council
 	out, void := c.State.Apply(s)
 	if c.Config.Planted.Has(planted.Diverge) && c.Self[0]%2 == 0 {
@@ -118,6 +121,9 @@ func (c *Chat) announce(entry journal.Entry) {
 // afterApply reacts to changes of membership, and to the start of the chat.
 func (c *Chat) afterApply(s ledger.Entry, void string) {
 	if s.Record != nil {
+		if wire.RulesIn(s.Record) != 0 {
+			c.snapshots.saveState(true) // Open reads the rules from the saved state
+		}
 		return
 	}
 	if void == ledger.VoidFork || s.Event.Kind.Decides() {

@@ -156,6 +156,9 @@ func (u *catchUp) applyAll(from demes.DeviceID, entries []*wire.SettledEntry, pr
 			u.request(from) // it named an event that is not held here
 			return fmt.Errorf("entry %d from %s: %w", u.State.Head.Index+1, from.Short(), err)
 		}
+		if wire.RulesIn(s.Record) > u.Config.Rules {
+			return fmt.Errorf("entry %d from %s: %w", u.State.Head.Index+1, from.Short(), wire.ErrNewer)
+		}
 		if !proven && s.Event != nil && !u.audit.Accepts(s.Event, true) {
 			return fmt.Errorf("entry %d from %s is a commit that cannot be processed: %w", u.State.Head.Index+1, from.Short(), wire.ErrInvalid)
 		}

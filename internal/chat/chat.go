@@ -55,6 +55,7 @@ type Chat struct {
 
 	catchUp  *catchUp
 	reach    reach
+	rules    rulesSeen
 	pollAt   int64    // Mono ms when what is waited for is looked at again
 	storeNow bool     // the next output must not postpone its batch
 	final    []uint64 // in a line of the first release: see setFinal
@@ -118,6 +119,9 @@ func Create(cfg session.Config, now demes.Now, title, name string, nonce [16]byt
 // Enter starts a chat that this device has just joined, from a base that CheckBase
 // accepted. secrets belong to the key package in its join request.
 func Enter(cfg session.Config, now demes.Now, base *wire.Base, secrets *mls.KeyPackageSecrets) (*Chat, error) {
+	if err := checkRules(base.GetState(), cfg); err != nil {
+		return nil, err
+	}
 	fold, err := ledger.Decode(base.GetState(), base.GetTree(), true)
 	if err != nil {
 		return nil, fmt.Errorf("enter chat: %w", err)
@@ -170,6 +174,9 @@ func Open(cfg session.Config, now demes.Now, saved *journal.Saved) (*Chat, error
 	if err := wire.Unmarshal(saved.Values["fold"], state); err != nil {
 		return nil, fmt.Errorf("open chat: %w", err)
 	}
+	if err := checkRules(state, cfg); err != nil {
+		return nil, err
+	}
 	fold, err := ledger.Decode(state, saved.Values["tree"], true)
 	if err != nil {
 		return nil, fmt.Errorf("open chat: %w", err)
@@ -203,6 +210,10 @@ func Open(cfg session.Config, now demes.Now, saved *journal.Saved) (*Chat, error
 	if err := c.history.Restore(saved.Values); err != nil {
 		return nil, fmt.Errorf("open chat: %w", err)
 	}
+	if err := c.RestoreVersions(saved.Values); err != nil {
+		return nil, fmt.Errorf("open chat: %w", err)
+	}
+	c.reviewOwnVersion()
 	c.Checked = c.isAlone() || c.IsKeeper()
 	if err := c.audit.Restore(saved.Values["signed"]); err != nil {
 		return nil, fmt.Errorf("open chat: %w", err)

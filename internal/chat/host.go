@@ -9,6 +9,7 @@ import (
 // noticeHost keeps track of who hosts and whether a majority is there. It runs at the end
 // of each turn.
 func (c *Chat) noticeHost() {
+	c.noticeRules()
 	host, known := c.CurrentHost()
 	c.Raft.ByOthers = known && !c.knownByRaft()
 	if known {

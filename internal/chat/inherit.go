@@ -22,7 +22,7 @@ func (c *Chat) Inherit(saved *journal.Saved, stayed bool) {
 		c.voting.Remember(line, was)
 	}
 	for name := range saved.Values {
-		if slices.Contains([]string{"stale", "unread", "lacks", "ahead", "raft.hard", "raft.config", "raft.compacted", "raft.applied", "raft.from"}, name) && !c.puts(name) {
+		if slices.Contains([]string{"stale", "versions", "unread", "lacks", "ahead", "raft.hard", "raft.config", "raft.compacted", "raft.applied", "raft.from"}, name) && !c.puts(name) {
 			c.Put(name, nil)
 		}
 	}

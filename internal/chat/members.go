@@ -2,6 +2,7 @@ package chat
 
 import (
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/chat/session"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
@@ -27,6 +28,9 @@ func (c *Chat) Decide(now demes.Now, device demes.DeviceID, in bool) error {
 // Remove takes a member's whole account out of the chat; of the user's own account only
 // the one device, which can never come back.
 func (c *Chat) Remove(now demes.Now, device demes.DeviceID) error {
+	if c.isOutdated() {
+		return session.UpdateProblem()
+	}
 	err := c.Membership.Remove(now, device)
 	c.stage()
 	return err
@@ -41,6 +45,9 @@ func (c *Chat) Leave(now demes.Now) error {
 	}
 	if c.Gone() || c.Phase == demes.PhaseLeft || c.Outbox.Left {
 		return nil
+	}
+	if c.isOutdated() {
+		return session.UpdateProblem()
 	}
 	c.Outbox.Leaving = true
 	c.tryLeave()

@@ -13,6 +13,10 @@ func (c *Chat) Connected(now demes.Now, d demes.DeviceID) {
 	if p.Connected || d == c.Self {
 		return
 	}
+	if p.Foreign, p.Barred = "", c.Misfits(d); p.Barred {
+		c.SendHave(d, true) // one of the two may have been updated
+		return
+	}
 	p.Connected, p.Since, p.Goodbye, p.Silent, p.ToldRemoved, p.Keyless, p.Live, p.Cursor = true, now.Mono, false, false, false, false, false, 0
 	p.Holds, p.Answered = map[demes.DeviceID]uint64{}, false
 	delete(c.history.Skipped, d)
@@ -38,7 +42,7 @@ func (c *Chat) Connected(now demes.Now, d demes.DeviceID) {
 func (c *Chat) Disconnected(now demes.Now, d demes.DeviceID) {
 	c.Now = now
 	p := c.Peer(d)
-	if !p.Connected {
+	if p.Barred = false; !p.Connected {
 		return
 	}
 	p.Connected, p.Silent, p.LostAt, p.Live, p.Ping = false, false, now.Mono, false, nil
@@ -63,7 +67,7 @@ func (c *Chat) Disconnected(now demes.Now, d demes.DeviceID) {
 // chat it follows; nil if it knows none.
 func (c *Chat) Heard(now demes.Now, d demes.DeviceID, intervalMs uint32, h *wire.Hosting) {
 	c.Now = now
-	if c.Gone() || !c.State.Includes(d) {
+	if c.Gone() || !c.State.Includes(d) || c.Peer(d).Barred {
 		return
 	}
 	p := c.Peer(d)

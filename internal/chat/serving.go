@@ -16,7 +16,7 @@ import (
 func (v *serving) tellGone(from demes.DeviceID, f *wire.Frame) error {
 	err := v.tellRemoval(from, f)
 	if m := f.GetHave(); m != nil && !m.GetAnswer() {
-		v.Send(from, &wire.Frame{Kind: &wire.Frame_Have{Have: &wire.Have{Answer: true, Remembered: v.State.Gone[from].LastSeq}}})
+		v.Send(from, &wire.Frame{Kind: &wire.Frame_Have{Have: &wire.Have{Answer: true, Remembered: v.State.Gone[from].LastSeq, Version: v.OwnVersion()}}})
 	}
 	return err
 }

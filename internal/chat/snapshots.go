@@ -18,7 +18,7 @@ import (
 	"github.com/demes-chat/demes/mls"
 )
 
-// FoldEvery is how many entries may be applied before the state is written again. A
+// SaveEvery is how many entries may be applied before the state is written again. A
 // restart replays at most that many.
 const SaveEvery = 256
 

@@ -42,6 +42,9 @@ func (c *Chat) Step(now demes.Now, from demes.DeviceID, f *wire.Frame) error {
 		c.declineHave(from, f)
 		return nil
 	}
+	if !c.hearVersion(from, f) {
+		return nil
+	}
 	if _, was := c.State.Gone[from]; was && (f.GetHave() != nil || f.GetFetch() != nil) {
 		return c.serving.tellGone(from, f)
 	}

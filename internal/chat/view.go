@@ -33,6 +33,9 @@ func (c *Chat) View() demes.ChatView {
 	}
 	v.History = c.history.Progress()
 	host, known := c.CurrentHost()
+	if v.Problem == nil && !known && !c.Gone() && c.PeopleAhead() > 0 { // one person's word, which stops nothing
+		v.Problem = session.UpdateProblem().View()
+	}
 	if known && !c.Gone() {
 		v.Host = c.PeerView(host)
 	}
@@ -45,7 +48,7 @@ func (c *Chat) View() demes.ChatView {
 		v.Succession = append(v.Succession, rank)
 	}
 	v.Next = nextHost(c, host, known)
-	if c.Mode == demes.ModeProvisional {
+	if c.Mode == demes.ModeProvisional && !c.isOutdated() {
 		v.WaitingFor, v.WaitingText = waiting(c)
 		v.CanContinue = c.Recovery.CouldContinue()
 	}
@@ -147,6 +150,7 @@ func memberViews(c *Chat) []demes.MemberView {
 			rtt := float64(p.Ping.GetP50Us()) / 1000
 			view.RTTms = &rtt
 		}
+		c.showVersion(&view, d)
 		out = append(out, view)
 	}
 	for _, d := range demes.SortedDevices(c.State.Keepers) {
@@ -155,6 +159,7 @@ func memberViews(c *Chat) []demes.MemberView {
 		out = append(out, demes.MemberView{
 			Device: d.String(), Account: account.String(), Name: k.Name, Online: c.Online(d), Role: demes.RoleMember, Keeper: true,
 		})
+		c.showVersion(&out[len(out)-1], d)
 	}
 	return out
 }

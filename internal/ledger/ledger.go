@@ -169,6 +169,11 @@ func (s *State) applyRecord(entry Entry) Outcome {
 			return Ignored
 		}
 		s.Plan = readRanks(kind.Plan.GetRanks())
+	case *wire.RecordBody_Rules: // the caller has checked that it knows them
+		if entry.Term != s.Term || device != s.Host || kind.Rules.GetRules() <= s.Rules() {
+			return Ignored
+		}
+		s.Switched = kind.Rules.GetRules()
 	default:
 		return Ignored
 	}

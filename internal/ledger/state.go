@@ -34,6 +34,7 @@ type State struct {
 	Invites   map[[32]byte]*Invite    // by public invite key
 	Plan      []Rank                  // the succession, best first
 	Settings  Settings
+	Switched  uint32  // the rules that the newest rules record names; 0: there is none. See Rules
 	Refreshed Instant // the last commit that only renewed keys
 	// Group is the public side of the chat's MLS group. Invariant: its leaves are the
 	// devices of Members, and its epoch is Epoch (promise B5).
@@ -122,6 +123,9 @@ func readRanks(ranks []*wire.Rank) []Rank {
 	return out
 }
 
+// Rules returns the rules by which the next entry is applied (docs/protocol.md#rules).
+func (s *State) Rules() uint32 { return wire.RulesOr(s.Switched) }
+
 // Encode returns the canonical bytes of the state.
 func (s *State) Encode() []byte { return wire.Marshal(s.Wire()) }
 
@@ -143,7 +147,7 @@ func (s *State) Wire() *wire.State {
 		Chat: s.Chat[:], Format: s.Format, Suite: uint32(s.Suite), Title: s.Title, Founder: s.Founder[:],
 		Line: s.Head.Line, Term: s.Term, Host: s.Host[:], Index: s.Head.Index, Position: s.Position,
 		Hash: s.Head.Hash[:], LogMs: s.LogMs, Lamport: s.Lamport, Epoch: s.Epoch, Live: s.Live, Slot: s.Slot,
-		Group: s.Group.State(), Refreshed: s.Refreshed.encode(),
+		Group: s.Group.State(), Refreshed: s.Refreshed.encode(), Rules: s.Switched,
 		Settings: &wire.Settings{
 			AdminsInvite: s.Settings.AdminsInvite, DisappearAfterMs: s.Settings.DisappearAfter, Copies: uint32(s.Settings.Copies),
 		},
@@ -239,7 +243,7 @@ func decode(state *wire.State) (*State, error) {
 	s.Head = demes.Head{Line: state.GetLine(), Index: state.GetIndex(), Hash: wire.HashOf(state.GetHash())}
 	s.Slot, s.Position, s.Term, s.Host = state.GetSlot(), state.GetPosition(), state.GetTerm(), wire.Device(state.GetHost())
 	s.LogMs, s.Lamport, s.Epoch, s.Live = state.GetLogMs(), state.GetLamport(), state.GetEpoch(), state.GetLive()
-	s.Refreshed = readInstant(state.GetRefreshed())
+	s.Refreshed, s.Switched = readInstant(state.GetRefreshed()), state.GetRules()
 	s.Settings = readSettings(state.GetSettings())
 	if len(state.GetMembers()) > MaxMembers || len(state.GetGone()) > MaxGone || len(state.GetInvites()) > MaxInvites || len(state.GetCouncil()) > s.maxCouncil() || len(state.GetPlan()) > MaxMembers || len(state.GetKeepers()) > MaxKeepers {
 		return nil, wire.ErrTooLarge

@@ -7,6 +7,8 @@ import (
 	"fmt"
 	"html/template"
 	"strings"
+
+	"github.com/demes-chat/demes/internal/wire"
 )
 
 // line is an entry as JSON Lines have it: what it says, and its proof.
@@ -85,7 +87,7 @@ func (m *Minutes) HTML() []byte {
 	return out.Bytes()
 }
 
-// Check verifies a file of either kind.
+// Check verifies a file of either kind. The error is wire.ErrNewer if only a newer release can judge it.
 func Check(file []byte) (*Minutes, error) {
 	data, isPage := file, false
 	if _, after, found := bytes.Cut(file, []byte(dataBegin)); found {
@@ -93,7 +95,9 @@ func Check(file []byte) (*Minutes, error) {
 	}
 	decoder := json.NewDecoder(bytes.NewReader(data))
 	var header Header
-	if err := decoder.Decode(&header); err != nil || header.Format == 0 {
+	if err := decoder.Decode(&header); header.Format > Format {
+		return nil, wire.ErrNewer
+	} else if err != nil || header.Format == 0 {
 		return nil, errors.New("this is no file that demes export has written")
 	}
 	var entries []Proof
@@ -109,6 +113,9 @@ func Check(file []byte) (*Minutes, error) {
 		return nil, err
 	}
 	if again := map[bool]func() []byte{true: m.HTML, false: m.JSON}[isPage](); !bytes.Equal(again, file) {
+		if m.hasNewer {
+			return nil, wire.ErrNewer
+		}
 		return nil, errors.New("the text that people see was changed: the proof says something else")
 	}
 	return m, nil

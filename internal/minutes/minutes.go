@@ -94,6 +94,7 @@ type Minutes struct {
 	Vouched  map[demes.DeviceID]uint64 // up to which message each author has signed the order
 	Signers  []Signer
 
+	hasNewer        bool // some content is genuine, and a newer release may show more of it
 	chat            demes.ChatID
 	index, position uint64
 	line            uint64 // of the last entry
@@ -168,8 +169,11 @@ func (m *Minutes) add(p *Proof) error {
 	m.index++
 	if len(p.Device) > 0 {
 		record, _, err := wire.OpenRecord(&wire.Record{Device: p.Device, Body: p.Body, Signature: p.Signature})
-		if err != nil || record.GetKind() == nil || len(record.ProtoReflect().GetUnknown()) > 0 || string(record.GetChat()) != string(m.chat[:]) {
+		if err != nil || string(record.GetChat()) != string(m.chat[:]) || isEvent(p.Body) {
 			return errors.New("is not what its author signed")
+		}
+		if record.GetKind() == nil {
+			return wire.ErrNewer
 		}
 		m.next(p)
 		return nil
@@ -190,12 +194,20 @@ func (m *Minutes) add(p *Proof) error {
 		m.amend(e, p)
 	}
 	if len(p.Plain) > 0 {
-		if _, err := wire.OpenContent(e, p.Plain); err != nil {
+		said, err := wire.OpenContent(e, p.Plain)
+		if !wire.IsKept(err) {
 			return errors.New("has another text than its author signed")
 		}
+		m.hasNewer = m.hasNewer || err != nil || wire.HasNewer(said)
 	}
 	m.next(p)
 	return nil
+}
+
+// isEvent reports whether a body is an event's. Signed as a record, it would hide a message.
+func isEvent(body []byte) bool {
+	e := &wire.EventBody{}
+	return wire.Unmarshal(body, e) == nil && len(e.GetDevice()) > 0
 }
 
 // next computes the running hash.

@@ -36,6 +36,9 @@ func (t *contacts) tellChanges(c *chat.Chat, now demes.Now) bool {
 		}
 	}
 	for _, l := range changes {
+		if l.Foreign != "" {
+			c.Foreign(now, l.Device, l.Foreign)
+		}
 		if l.Connected {
 			c.Connected(now, l.Device)
 			t.stale = t.stale || l.Former // its time to learn that it is out starts

@@ -75,6 +75,9 @@ type Handler interface {
 	// Found reports where a connected device says that it can be dialled, best first.
 	Found(device demes.DeviceID, addresses []string)
 	Disconnected(device demes.DeviceID)
+	// Foreign says that no link to a device can be set up, because its release speaks another protocol.
+	// It may come at the same time as other calls about the device.
+	Foreign(device demes.DeviceID, release demes.Release)
 	Frame(from demes.DeviceID, frame []byte)
 	// Beat reports a beat: the time until the next one, and whom the sender follows as host
 	// (the last full list if the beat had none).

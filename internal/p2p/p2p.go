@@ -52,6 +52,9 @@ type Handler interface {
 	Found(device demes.DeviceID, addresses []string)
 	// Disconnected says that frames on the way may be lost.
 	Disconnected(device demes.DeviceID)
+	// Foreign says that no link to a device can be set up, because its release speaks another protocol.
+	// It may come at the same time as other calls about the device.
+	Foreign(device demes.DeviceID, release demes.Release)
 	// Frame hands over a frame; it belongs to the Handler.
 	Frame(from demes.DeviceID, frame []byte)
 	// Beat hands over a beat that arrived: the sender's interval, and what it
@@ -219,6 +222,9 @@ func (t *Transport) start(cfg Config) error {
 		DisconnectedF: func(_ network.Network, conn network.Conn) { t.forget(conn) },
 	})
 	if err := t.reach.watch(); err != nil {
+		return err
+	}
+	if err := t.watchProtocols(); err != nil {
 		return err
 	}
 	t.gate.setOpen(true)

@@ -25,6 +25,8 @@ const (
 	Unasked              // S11: a restarted device signs before a member has confirmed that it is no old copy
 	Reuse                // S11: a message key that was used to encrypt is not deleted from the disk
 	Rash                 // S2: a device promises what its disk has not synced
+	Mixed                // L7: the host decides while it has old and new measurements side by side
+	Impatient            // U1: the host switches on rules that a device in use does not know
 
 	Count // how many there are
 )

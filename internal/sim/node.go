@@ -40,7 +40,8 @@ type Node struct {
 	inbox   []func()
 	timer   int64 // the deadline that is scheduled; 0: none
 	lastAt  map[demes.DeviceID]int64
-	keeper  bool // it joins as a keeper
+	keeper  bool   // it joins as a keeper
+	rules   uint32 // the newest rules of the log that its program knows; 0: those of this one
 	Sent    []demes.EventID
 
 	entered demes.Head // where it was let in
@@ -91,7 +92,7 @@ func (n *Node) config() session.Config {
 	salt := uint64(0)
 	return session.Config{
 		Key: n.key, Cert: n.cert, Log: n.disk, Rand: n.world.Rand.Uint64,
-		Suite: n.world.Net.Suite, Planted: n.world.Net.Planted,
+		Suite: n.world.Net.Suite, Planted: n.world.Net.Planted, Rules: n.rules,
 		Salt: func() (out [16]byte) {
 			salt++
 			out[0], out[1] = byte(salt), byte(salt>>8)

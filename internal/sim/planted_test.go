@@ -39,6 +39,8 @@ var plantedBugs = []struct {
 	{"an author who did not seal it", with(planted.Credulous), B2, underAttack, false},
 	{"keys of messages that stay", with(planted.Keep), C2, inChaos, false},
 	{"keys that stay in a chat without faults", with(planted.Keep), C2, inCalm, false},
+	{"a decision on old and new delays", with(planted.Mixed), L7, inChange, false},
+	{"new rules before everybody knows them", with(planted.Impatient), U1, inUpdate, false},
 }
 
 // TestPlantedBugsAreCaught proves that the checks can fail. A world that fails for another
@@ -91,4 +93,18 @@ func underAttack(t *testing.T, seed uint64, bug Net) error {
 	w, v := keyBesieged(t, seed, bug.Planted)
 	v.plays(keyAttack{do: accomplice})
 	return w.Err()
+}
+
+func inChange(t *testing.T, seed uint64, bug Net) error {
+	w := silentWorld(t, seed, 4, Net{DelayMin: 1, DelayMax: 2, Jitter: 2, Fsync: 2, Planted: bug.Planted})
+	w.Run(15_000)
+	w.drawCosts()
+	_, err := w.followChange()
+	return err
+}
+
+func inUpdate(t *testing.T, seed uint64, bug Net) error {
+	net := lan
+	net.Planted = bug.Planted
+	return updateOneByOne(t, live(t, seed, 3, net))
 }

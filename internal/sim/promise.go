@@ -23,6 +23,8 @@ const (
 	B2  Promise = "B2"
 	B5  Promise = "B5"
 	C2  Promise = "C2"
+	L7  Promise = "L7"
+	U1  Promise = "U1"
 )
 
 func (p Promise) Error() string { return string(p) }

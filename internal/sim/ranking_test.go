@@ -58,7 +58,7 @@ func (w *World) followChange() (movedAfter int64, err error) {
 		}
 		if plan := best.chat.State.Plan; err == nil && !slices.Equal(plan, oldPlan) {
 			if err = w.judgePlan(plan, 0.2); err != nil {
-				err = fmt.Errorf("a wrong succession was published: %w", err)
+				err = fmt.Errorf("%w: a wrong succession was published: %w", L7, err)
 			}
 		}
 		return false
@@ -68,14 +68,14 @@ func (w *World) followChange() (movedAfter int64, err error) {
 		movedAfter = w.Now() - begin
 	}
 	if host := hosts[len(hosts)-1]; w.isClearlyBetter(best, host, 0.13) {
-		return 0, fmt.Errorf("%s hosts (%.0f), want %s (%.0f)", host.Name, w.trueScore(host), best.Name, w.trueScore(best))
+		return 0, fmt.Errorf("%w: %s hosts (%.0f), want %s (%.0f)", L7, host.Name, w.trueScore(host), best.Name, w.trueScore(best))
 	}
 	w.Until(orderWithin, watch)
 	for _, n := range w.Nodes {
 		err = cmp.Or(err, w.judgePlan(n.chat.State.Plan, 0.2))
 	}
 	if w.Until(correctWithin, watch); len(hosts) > 2 {
-		return 0, fmt.Errorf("the host moved %d times", len(hosts)-1)
+		return 0, fmt.Errorf("%w: the host moved %d times", L7, len(hosts)-1)
 	}
 	return movedAfter, cmp.Or(err, w.Err())
 }

@@ -243,7 +243,7 @@ func (n *Node) request(invite ed25519.PrivateKey) *wire.JoinAsk {
 	w := n.world
 	if n.keeper {
 		return &wire.JoinAsk{Request: wire.SealJoin(n.key, invite, &wire.JoinBody{
-			Chat: w.Chat[:], Cert: n.cert, Name: n.Name, NotAfterMs: w.now + 400*day + epoch, Keeper: true,
+			Chat: w.Chat[:], Cert: n.cert, Name: n.Name, NotAfterMs: w.now + 400*day + epoch, Keeper: true, Rules: n.rules,
 		})}
 	}
 	secrets, err := keys.NewKeyPackage(n.config(), w.Chat, uint32(w.Net.Suite))
@@ -255,7 +255,7 @@ func (n *Node) request(invite ed25519.PrivateKey) *wire.JoinAsk {
 	sum := demes.Sum(keys)
 	return &wire.JoinAsk{KeyPackage: keys, Request: wire.SealJoin(n.key, invite, &wire.JoinBody{
 		Chat: w.Chat[:], Cert: n.cert, Name: n.Name, Nonce: []byte{byte(n.index)}, NotAfterMs: w.now + 400*day + epoch,
-		KeyPackageHash: sum[:],
+		KeyPackageHash: sum[:], Rules: n.rules,
 	})}
 }
 

@@ -77,7 +77,7 @@ func (x JoinAnswer_State) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use JoinAnswer_State.Descriptor instead.
 func (JoinAnswer_State) EnumDescriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{86, 0}
+	return file_demes_proto_rawDescGZIP(), []int{90, 0}
 }
 
 type Event struct {
@@ -534,6 +534,7 @@ type RecordBody struct {
 	//
 	//	*RecordBody_Host
 	//	*RecordBody_Plan
+	//	*RecordBody_Rules
 	Kind          isRecordBody_Kind `protobuf_oneof:"kind"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -615,6 +616,15 @@ func (x *RecordBody) GetPlan() *PlanRecord {
 	return nil
 }
 
+func (x *RecordBody) GetRules() *RulesRecord {
+	if x != nil {
+		if x, ok := x.Kind.(*RecordBody_Rules); ok {
+			return x.Rules
+		}
+	}
+	return nil
+}
+
 type isRecordBody_Kind interface {
 	isRecordBody_Kind()
 }
@@ -627,9 +637,15 @@ type RecordBody_Plan struct {
 	Plan *PlanRecord `protobuf:"bytes,5,opt,name=plan,proto3,oneof"`
 }
 
+type RecordBody_Rules struct {
+	Rules *RulesRecord `protobuf:"bytes,6,opt,name=rules,proto3,oneof"`
+}
+
 func (*RecordBody_Host) isRecordBody_Kind() {}
 
 func (*RecordBody_Plan) isRecordBody_Kind() {}
+
+func (*RecordBody_Rules) isRecordBody_Kind() {}
 
 // HostRecord names the voters; its author is the host. It is the first record of
 // a term, and precedes each change of the council.
@@ -722,6 +738,51 @@ func (x *PlanRecord) GetRanks() []*Rank {
 	return nil
 }
 
+// RulesRecord switches on newer rules for all later entries (docs/protocol.md#rules).
+type RulesRecord struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Rules         uint32                 `protobuf:"varint,1,opt,name=rules,proto3" json:"rules,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *RulesRecord) Reset() {
+	*x = RulesRecord{}
+	mi := &file_demes_proto_msgTypes[9]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *RulesRecord) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*RulesRecord) ProtoMessage() {}
+
+func (x *RulesRecord) ProtoReflect() protoreflect.Message {
+	mi := &file_demes_proto_msgTypes[9]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use RulesRecord.ProtoReflect.Descriptor instead.
+func (*RulesRecord) Descriptor() ([]byte, []int) {
+	return file_demes_proto_rawDescGZIP(), []int{9}
+}
+
+func (x *RulesRecord) GetRules() uint32 {
+	if x != nil {
+		return x.Rules
+	}
+	return 0
+}
+
 type Rank struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Device        []byte                 `protobuf:"bytes,1,opt,name=device,proto3" json:"device,omitempty"`
@@ -732,7 +793,7 @@ type Rank struct {
 
 func (x *Rank) Reset() {
 	*x = Rank{}
-	mi := &file_demes_proto_msgTypes[9]
+	mi := &file_demes_proto_msgTypes[10]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -744,7 +805,7 @@ func (x *Rank) String() string {
 func (*Rank) ProtoMessage() {}
 
 func (x *Rank) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[9]
+	mi := &file_demes_proto_msgTypes[10]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -757,7 +818,7 @@ func (x *Rank) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Rank.ProtoReflect.Descriptor instead.
 func (*Rank) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{9}
+	return file_demes_proto_rawDescGZIP(), []int{10}
 }
 
 func (x *Rank) GetDevice() []byte {
@@ -791,7 +852,7 @@ type Found struct {
 
 func (x *Found) Reset() {
 	*x = Found{}
-	mi := &file_demes_proto_msgTypes[10]
+	mi := &file_demes_proto_msgTypes[11]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -803,7 +864,7 @@ func (x *Found) String() string {
 func (*Found) ProtoMessage() {}
 
 func (x *Found) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[10]
+	mi := &file_demes_proto_msgTypes[11]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -816,7 +877,7 @@ func (x *Found) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Found.ProtoReflect.Descriptor instead.
 func (*Found) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{10}
+	return file_demes_proto_rawDescGZIP(), []int{11}
 }
 
 func (x *Found) GetFormat() uint32 {
@@ -884,7 +945,7 @@ type Start struct {
 
 func (x *Start) Reset() {
 	*x = Start{}
-	mi := &file_demes_proto_msgTypes[11]
+	mi := &file_demes_proto_msgTypes[12]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -896,7 +957,7 @@ func (x *Start) String() string {
 func (*Start) ProtoMessage() {}
 
 func (x *Start) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[11]
+	mi := &file_demes_proto_msgTypes[12]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -909,7 +970,7 @@ func (x *Start) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Start.ProtoReflect.Descriptor instead.
 func (*Start) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{11}
+	return file_demes_proto_rawDescGZIP(), []int{12}
 }
 
 // Commit changes members and keys.
@@ -925,7 +986,7 @@ type Commit struct {
 
 func (x *Commit) Reset() {
 	*x = Commit{}
-	mi := &file_demes_proto_msgTypes[12]
+	mi := &file_demes_proto_msgTypes[13]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -937,7 +998,7 @@ func (x *Commit) String() string {
 func (*Commit) ProtoMessage() {}
 
 func (x *Commit) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[12]
+	mi := &file_demes_proto_msgTypes[13]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -950,7 +1011,7 @@ func (x *Commit) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Commit.ProtoReflect.Descriptor instead.
 func (*Commit) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{12}
+	return file_demes_proto_rawDescGZIP(), []int{13}
 }
 
 func (x *Commit) GetEpoch() uint64 {
@@ -994,7 +1055,7 @@ type Change struct {
 
 func (x *Change) Reset() {
 	*x = Change{}
-	mi := &file_demes_proto_msgTypes[13]
+	mi := &file_demes_proto_msgTypes[14]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1006,7 +1067,7 @@ func (x *Change) String() string {
 func (*Change) ProtoMessage() {}
 
 func (x *Change) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[13]
+	mi := &file_demes_proto_msgTypes[14]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1019,7 +1080,7 @@ func (x *Change) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Change.ProtoReflect.Descriptor instead.
 func (*Change) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{13}
+	return file_demes_proto_rawDescGZIP(), []int{14}
 }
 
 func (x *Change) GetKind() isChange_Kind {
@@ -1071,7 +1132,7 @@ type Leave struct {
 
 func (x *Leave) Reset() {
 	*x = Leave{}
-	mi := &file_demes_proto_msgTypes[14]
+	mi := &file_demes_proto_msgTypes[15]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1083,7 +1144,7 @@ func (x *Leave) String() string {
 func (*Leave) ProtoMessage() {}
 
 func (x *Leave) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[14]
+	mi := &file_demes_proto_msgTypes[15]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1096,7 +1157,7 @@ func (x *Leave) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Leave.ProtoReflect.Descriptor instead.
 func (*Leave) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{14}
+	return file_demes_proto_rawDescGZIP(), []int{15}
 }
 
 // KeeperChange lets a keeper in, takes one out, or says where one is now. A keeper
@@ -1115,7 +1176,7 @@ type KeeperChange struct {
 
 func (x *KeeperChange) Reset() {
 	*x = KeeperChange{}
-	mi := &file_demes_proto_msgTypes[15]
+	mi := &file_demes_proto_msgTypes[16]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1127,7 +1188,7 @@ func (x *KeeperChange) String() string {
 func (*KeeperChange) ProtoMessage() {}
 
 func (x *KeeperChange) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[15]
+	mi := &file_demes_proto_msgTypes[16]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1140,7 +1201,7 @@ func (x *KeeperChange) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use KeeperChange.ProtoReflect.Descriptor instead.
 func (*KeeperChange) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{15}
+	return file_demes_proto_rawDescGZIP(), []int{16}
 }
 
 func (x *KeeperChange) GetKind() isKeeperChange_Kind {
@@ -1210,7 +1271,7 @@ type KeeperPlace struct {
 
 func (x *KeeperPlace) Reset() {
 	*x = KeeperPlace{}
-	mi := &file_demes_proto_msgTypes[16]
+	mi := &file_demes_proto_msgTypes[17]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1222,7 +1283,7 @@ func (x *KeeperPlace) String() string {
 func (*KeeperPlace) ProtoMessage() {}
 
 func (x *KeeperPlace) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[16]
+	mi := &file_demes_proto_msgTypes[17]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1235,7 +1296,7 @@ func (x *KeeperPlace) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use KeeperPlace.ProtoReflect.Descriptor instead.
 func (*KeeperPlace) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{16}
+	return file_demes_proto_rawDescGZIP(), []int{17}
 }
 
 func (x *KeeperPlace) GetDevice() []byte {
@@ -1265,7 +1326,7 @@ type Invite struct {
 
 func (x *Invite) Reset() {
 	*x = Invite{}
-	mi := &file_demes_proto_msgTypes[17]
+	mi := &file_demes_proto_msgTypes[18]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1277,7 +1338,7 @@ func (x *Invite) String() string {
 func (*Invite) ProtoMessage() {}
 
 func (x *Invite) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[17]
+	mi := &file_demes_proto_msgTypes[18]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1290,7 +1351,7 @@ func (x *Invite) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Invite.ProtoReflect.Descriptor instead.
 func (*Invite) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{17}
+	return file_demes_proto_rawDescGZIP(), []int{18}
 }
 
 func (x *Invite) GetInviteKey() []byte {
@@ -1337,7 +1398,7 @@ type Revoke struct {
 
 func (x *Revoke) Reset() {
 	*x = Revoke{}
-	mi := &file_demes_proto_msgTypes[18]
+	mi := &file_demes_proto_msgTypes[19]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1349,7 +1410,7 @@ func (x *Revoke) String() string {
 func (*Revoke) ProtoMessage() {}
 
 func (x *Revoke) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[18]
+	mi := &file_demes_proto_msgTypes[19]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1362,7 +1423,7 @@ func (x *Revoke) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Revoke.ProtoReflect.Descriptor instead.
 func (*Revoke) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{18}
+	return file_demes_proto_rawDescGZIP(), []int{19}
 }
 
 func (x *Revoke) GetInviteKey() []byte {
@@ -1382,7 +1443,7 @@ type Profile struct {
 
 func (x *Profile) Reset() {
 	*x = Profile{}
-	mi := &file_demes_proto_msgTypes[19]
+	mi := &file_demes_proto_msgTypes[20]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1394,7 +1455,7 @@ func (x *Profile) String() string {
 func (*Profile) ProtoMessage() {}
 
 func (x *Profile) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[19]
+	mi := &file_demes_proto_msgTypes[20]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1407,7 +1468,7 @@ func (x *Profile) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Profile.ProtoReflect.Descriptor instead.
 func (*Profile) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{19}
+	return file_demes_proto_rawDescGZIP(), []int{20}
 }
 
 func (x *Profile) GetName() string {
@@ -1435,7 +1496,7 @@ type Role struct {
 
 func (x *Role) Reset() {
 	*x = Role{}
-	mi := &file_demes_proto_msgTypes[20]
+	mi := &file_demes_proto_msgTypes[21]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1447,7 +1508,7 @@ func (x *Role) String() string {
 func (*Role) ProtoMessage() {}
 
 func (x *Role) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[20]
+	mi := &file_demes_proto_msgTypes[21]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1460,7 +1521,7 @@ func (x *Role) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Role.ProtoReflect.Descriptor instead.
 func (*Role) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{20}
+	return file_demes_proto_rawDescGZIP(), []int{21}
 }
 
 func (x *Role) GetAccount() []byte {
@@ -1489,7 +1550,7 @@ type Settings struct {
 
 func (x *Settings) Reset() {
 	*x = Settings{}
-	mi := &file_demes_proto_msgTypes[21]
+	mi := &file_demes_proto_msgTypes[22]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1501,7 +1562,7 @@ func (x *Settings) String() string {
 func (*Settings) ProtoMessage() {}
 
 func (x *Settings) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[21]
+	mi := &file_demes_proto_msgTypes[22]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1514,7 +1575,7 @@ func (x *Settings) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Settings.ProtoReflect.Descriptor instead.
 func (*Settings) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{21}
+	return file_demes_proto_rawDescGZIP(), []int{22}
 }
 
 func (x *Settings) GetAdminsInvite() bool {
@@ -1550,7 +1611,7 @@ type Credential struct {
 
 func (x *Credential) Reset() {
 	*x = Credential{}
-	mi := &file_demes_proto_msgTypes[22]
+	mi := &file_demes_proto_msgTypes[23]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1562,7 +1623,7 @@ func (x *Credential) String() string {
 func (*Credential) ProtoMessage() {}
 
 func (x *Credential) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[22]
+	mi := &file_demes_proto_msgTypes[23]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1575,7 +1636,7 @@ func (x *Credential) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Credential.ProtoReflect.Descriptor instead.
 func (*Credential) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{22}
+	return file_demes_proto_rawDescGZIP(), []int{23}
 }
 
 func (x *Credential) GetCert() *DeviceCert {
@@ -1604,7 +1665,7 @@ type Voucher struct {
 
 func (x *Voucher) Reset() {
 	*x = Voucher{}
-	mi := &file_demes_proto_msgTypes[23]
+	mi := &file_demes_proto_msgTypes[24]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1616,7 +1677,7 @@ func (x *Voucher) String() string {
 func (*Voucher) ProtoMessage() {}
 
 func (x *Voucher) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[23]
+	mi := &file_demes_proto_msgTypes[24]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1629,7 +1690,7 @@ func (x *Voucher) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Voucher.ProtoReflect.Descriptor instead.
 func (*Voucher) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{23}
+	return file_demes_proto_rawDescGZIP(), []int{24}
 }
 
 func (x *Voucher) GetDevice() []byte {
@@ -1658,7 +1719,7 @@ type JoinRequest struct {
 
 func (x *JoinRequest) Reset() {
 	*x = JoinRequest{}
-	mi := &file_demes_proto_msgTypes[24]
+	mi := &file_demes_proto_msgTypes[25]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1670,7 +1731,7 @@ func (x *JoinRequest) String() string {
 func (*JoinRequest) ProtoMessage() {}
 
 func (x *JoinRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[24]
+	mi := &file_demes_proto_msgTypes[25]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1683,7 +1744,7 @@ func (x *JoinRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JoinRequest.ProtoReflect.Descriptor instead.
 func (*JoinRequest) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{24}
+	return file_demes_proto_rawDescGZIP(), []int{25}
 }
 
 func (x *JoinRequest) GetBody() []byte {
@@ -1718,6 +1779,7 @@ type JoinBody struct {
 	NotAfterMs     int64                  `protobuf:"varint,7,opt,name=not_after_ms,json=notAfterMs,proto3" json:"not_after_ms,omitempty"`
 	Addresses      []string               `protobuf:"bytes,8,rep,name=addresses,proto3" json:"addresses,omitempty"`
 	Replaces       []byte                 `protobuf:"bytes,9,opt,name=replaces,proto3" json:"replaces,omitempty"` // a device of the same account that this one replaces
+	Rules          uint32                 `protobuf:"varint,10,opt,name=rules,proto3" json:"rules,omitempty"`     // the newest rules of the log that the device knows; 0: the base rules
 	Keeper         bool                   `protobuf:"varint,20,opt,name=keeper,proto3" json:"keeper,omitempty"`   // the device wants to be a keeper: it has no key package
 	unknownFields  protoimpl.UnknownFields
 	sizeCache      protoimpl.SizeCache
@@ -1725,7 +1787,7 @@ type JoinBody struct {
 
 func (x *JoinBody) Reset() {
 	*x = JoinBody{}
-	mi := &file_demes_proto_msgTypes[25]
+	mi := &file_demes_proto_msgTypes[26]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1737,7 +1799,7 @@ func (x *JoinBody) String() string {
 func (*JoinBody) ProtoMessage() {}
 
 func (x *JoinBody) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[25]
+	mi := &file_demes_proto_msgTypes[26]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1750,7 +1812,7 @@ func (x *JoinBody) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JoinBody.ProtoReflect.Descriptor instead.
 func (*JoinBody) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{25}
+	return file_demes_proto_rawDescGZIP(), []int{26}
 }
 
 func (x *JoinBody) GetChat() []byte {
@@ -1816,6 +1878,13 @@ func (x *JoinBody) GetReplaces() []byte {
 	return nil
 }
 
+func (x *JoinBody) GetRules() uint32 {
+	if x != nil {
+		return x.Rules
+	}
+	return 0
+}
+
 func (x *JoinBody) GetKeeper() bool {
 	if x != nil {
 		return x.Keeper
@@ -1834,7 +1903,7 @@ type Message struct {
 
 func (x *Message) Reset() {
 	*x = Message{}
-	mi := &file_demes_proto_msgTypes[26]
+	mi := &file_demes_proto_msgTypes[27]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1846,7 +1915,7 @@ func (x *Message) String() string {
 func (*Message) ProtoMessage() {}
 
 func (x *Message) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[26]
+	mi := &file_demes_proto_msgTypes[27]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1859,7 +1928,7 @@ func (x *Message) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Message.ProtoReflect.Descriptor instead.
 func (*Message) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{26}
+	return file_demes_proto_rawDescGZIP(), []int{27}
 }
 
 func (x *Message) GetSalt() []byte {
@@ -1897,7 +1966,7 @@ type MessageContent struct {
 
 func (x *MessageContent) Reset() {
 	*x = MessageContent{}
-	mi := &file_demes_proto_msgTypes[27]
+	mi := &file_demes_proto_msgTypes[28]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1909,7 +1978,7 @@ func (x *MessageContent) String() string {
 func (*MessageContent) ProtoMessage() {}
 
 func (x *MessageContent) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[27]
+	mi := &file_demes_proto_msgTypes[28]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1922,7 +1991,7 @@ func (x *MessageContent) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MessageContent.ProtoReflect.Descriptor instead.
 func (*MessageContent) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{27}
+	return file_demes_proto_rawDescGZIP(), []int{28}
 }
 
 func (x *MessageContent) GetText() string {
@@ -1982,7 +2051,7 @@ type Activity struct {
 
 func (x *Activity) Reset() {
 	*x = Activity{}
-	mi := &file_demes_proto_msgTypes[28]
+	mi := &file_demes_proto_msgTypes[29]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1994,7 +2063,7 @@ func (x *Activity) String() string {
 func (*Activity) ProtoMessage() {}
 
 func (x *Activity) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[28]
+	mi := &file_demes_proto_msgTypes[29]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2007,7 +2076,7 @@ func (x *Activity) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Activity.ProtoReflect.Descriptor instead.
 func (*Activity) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{28}
+	return file_demes_proto_rawDescGZIP(), []int{29}
 }
 
 func (x *Activity) GetKind() isActivity_Kind {
@@ -2061,7 +2130,7 @@ type App struct {
 
 func (x *App) Reset() {
 	*x = App{}
-	mi := &file_demes_proto_msgTypes[29]
+	mi := &file_demes_proto_msgTypes[30]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2073,7 +2142,7 @@ func (x *App) String() string {
 func (*App) ProtoMessage() {}
 
 func (x *App) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[29]
+	mi := &file_demes_proto_msgTypes[30]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2086,7 +2155,7 @@ func (x *App) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use App.ProtoReflect.Descriptor instead.
 func (*App) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{29}
+	return file_demes_proto_rawDescGZIP(), []int{30}
 }
 
 func (x *App) GetName() string {
@@ -2108,7 +2177,7 @@ type Poll struct {
 
 func (x *Poll) Reset() {
 	*x = Poll{}
-	mi := &file_demes_proto_msgTypes[30]
+	mi := &file_demes_proto_msgTypes[31]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2120,7 +2189,7 @@ func (x *Poll) String() string {
 func (*Poll) ProtoMessage() {}
 
 func (x *Poll) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[30]
+	mi := &file_demes_proto_msgTypes[31]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2133,7 +2202,7 @@ func (x *Poll) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Poll.ProtoReflect.Descriptor instead.
 func (*Poll) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{30}
+	return file_demes_proto_rawDescGZIP(), []int{31}
 }
 
 func (x *Poll) GetOptions() []string {
@@ -2172,7 +2241,7 @@ type Action struct {
 
 func (x *Action) Reset() {
 	*x = Action{}
-	mi := &file_demes_proto_msgTypes[31]
+	mi := &file_demes_proto_msgTypes[32]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2184,7 +2253,7 @@ func (x *Action) String() string {
 func (*Action) ProtoMessage() {}
 
 func (x *Action) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[31]
+	mi := &file_demes_proto_msgTypes[32]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2197,7 +2266,7 @@ func (x *Action) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Action.ProtoReflect.Descriptor instead.
 func (*Action) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{31}
+	return file_demes_proto_rawDescGZIP(), []int{32}
 }
 
 func (x *Action) GetCert() *DeviceCert {
@@ -2263,7 +2332,7 @@ type AppUpdate struct {
 
 func (x *AppUpdate) Reset() {
 	*x = AppUpdate{}
-	mi := &file_demes_proto_msgTypes[32]
+	mi := &file_demes_proto_msgTypes[33]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2275,7 +2344,7 @@ func (x *AppUpdate) String() string {
 func (*AppUpdate) ProtoMessage() {}
 
 func (x *AppUpdate) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[32]
+	mi := &file_demes_proto_msgTypes[33]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2288,7 +2357,7 @@ func (x *AppUpdate) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AppUpdate.ProtoReflect.Descriptor instead.
 func (*AppUpdate) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{32}
+	return file_demes_proto_rawDescGZIP(), []int{33}
 }
 
 func (x *AppUpdate) GetPayload() string {
@@ -2344,7 +2413,7 @@ type AppNotice struct {
 
 func (x *AppNotice) Reset() {
 	*x = AppNotice{}
-	mi := &file_demes_proto_msgTypes[33]
+	mi := &file_demes_proto_msgTypes[34]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2356,7 +2425,7 @@ func (x *AppNotice) String() string {
 func (*AppNotice) ProtoMessage() {}
 
 func (x *AppNotice) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[33]
+	mi := &file_demes_proto_msgTypes[34]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2369,7 +2438,7 @@ func (x *AppNotice) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AppNotice.ProtoReflect.Descriptor instead.
 func (*AppNotice) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{33}
+	return file_demes_proto_rawDescGZIP(), []int{34}
 }
 
 func (x *AppNotice) GetAccount() []byte {
@@ -2397,7 +2466,7 @@ type Choice struct {
 
 func (x *Choice) Reset() {
 	*x = Choice{}
-	mi := &file_demes_proto_msgTypes[34]
+	mi := &file_demes_proto_msgTypes[35]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2409,7 +2478,7 @@ func (x *Choice) String() string {
 func (*Choice) ProtoMessage() {}
 
 func (x *Choice) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[34]
+	mi := &file_demes_proto_msgTypes[35]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2422,7 +2491,7 @@ func (x *Choice) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Choice.ProtoReflect.Descriptor instead.
 func (*Choice) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{34}
+	return file_demes_proto_rawDescGZIP(), []int{35}
 }
 
 func (x *Choice) GetOption() uint32 {
@@ -2457,7 +2526,7 @@ type File struct {
 
 func (x *File) Reset() {
 	*x = File{}
-	mi := &file_demes_proto_msgTypes[35]
+	mi := &file_demes_proto_msgTypes[36]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2469,7 +2538,7 @@ func (x *File) String() string {
 func (*File) ProtoMessage() {}
 
 func (x *File) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[35]
+	mi := &file_demes_proto_msgTypes[36]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2482,7 +2551,7 @@ func (x *File) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use File.ProtoReflect.Descriptor instead.
 func (*File) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{35}
+	return file_demes_proto_rawDescGZIP(), []int{36}
 }
 
 func (x *File) GetId() []byte {
@@ -2567,7 +2636,7 @@ type Amend struct {
 
 func (x *Amend) Reset() {
 	*x = Amend{}
-	mi := &file_demes_proto_msgTypes[36]
+	mi := &file_demes_proto_msgTypes[37]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2579,7 +2648,7 @@ func (x *Amend) String() string {
 func (*Amend) ProtoMessage() {}
 
 func (x *Amend) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[36]
+	mi := &file_demes_proto_msgTypes[37]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2592,7 +2661,7 @@ func (x *Amend) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Amend.ProtoReflect.Descriptor instead.
 func (*Amend) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{36}
+	return file_demes_proto_rawDescGZIP(), []int{37}
 }
 
 func (x *Amend) GetTarget() *EventRef {
@@ -2713,7 +2782,7 @@ type EventRef struct {
 
 func (x *EventRef) Reset() {
 	*x = EventRef{}
-	mi := &file_demes_proto_msgTypes[37]
+	mi := &file_demes_proto_msgTypes[38]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2725,7 +2794,7 @@ func (x *EventRef) String() string {
 func (*EventRef) ProtoMessage() {}
 
 func (x *EventRef) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[37]
+	mi := &file_demes_proto_msgTypes[38]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2738,7 +2807,7 @@ func (x *EventRef) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EventRef.ProtoReflect.Descriptor instead.
 func (*EventRef) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{37}
+	return file_demes_proto_rawDescGZIP(), []int{38}
 }
 
 func (x *EventRef) GetDevice() []byte {
@@ -2772,7 +2841,7 @@ type Entry struct {
 
 func (x *Entry) Reset() {
 	*x = Entry{}
-	mi := &file_demes_proto_msgTypes[38]
+	mi := &file_demes_proto_msgTypes[39]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2784,7 +2853,7 @@ func (x *Entry) String() string {
 func (*Entry) ProtoMessage() {}
 
 func (x *Entry) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[38]
+	mi := &file_demes_proto_msgTypes[39]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2797,7 +2866,7 @@ func (x *Entry) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Entry.ProtoReflect.Descriptor instead.
 func (*Entry) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{38}
+	return file_demes_proto_rawDescGZIP(), []int{39}
 }
 
 func (x *Entry) GetLine() uint64 {
@@ -2877,7 +2946,7 @@ type Continuation struct {
 
 func (x *Continuation) Reset() {
 	*x = Continuation{}
-	mi := &file_demes_proto_msgTypes[39]
+	mi := &file_demes_proto_msgTypes[40]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2889,7 +2958,7 @@ func (x *Continuation) String() string {
 func (*Continuation) ProtoMessage() {}
 
 func (x *Continuation) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[39]
+	mi := &file_demes_proto_msgTypes[40]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2902,7 +2971,7 @@ func (x *Continuation) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Continuation.ProtoReflect.Descriptor instead.
 func (*Continuation) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{39}
+	return file_demes_proto_rawDescGZIP(), []int{40}
 }
 
 func (x *Continuation) GetChat() []byte {
@@ -2952,7 +3021,7 @@ type Stand struct {
 
 func (x *Stand) Reset() {
 	*x = Stand{}
-	mi := &file_demes_proto_msgTypes[40]
+	mi := &file_demes_proto_msgTypes[41]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2964,7 +3033,7 @@ func (x *Stand) String() string {
 func (*Stand) ProtoMessage() {}
 
 func (x *Stand) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[40]
+	mi := &file_demes_proto_msgTypes[41]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2977,7 +3046,7 @@ func (x *Stand) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Stand.ProtoReflect.Descriptor instead.
 func (*Stand) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{40}
+	return file_demes_proto_rawDescGZIP(), []int{41}
 }
 
 func (x *Stand) GetBody() []byte {
@@ -3012,7 +3081,7 @@ type StandBody struct {
 
 func (x *StandBody) Reset() {
 	*x = StandBody{}
-	mi := &file_demes_proto_msgTypes[41]
+	mi := &file_demes_proto_msgTypes[42]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3024,7 +3093,7 @@ func (x *StandBody) String() string {
 func (*StandBody) ProtoMessage() {}
 
 func (x *StandBody) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[41]
+	mi := &file_demes_proto_msgTypes[42]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3037,7 +3106,7 @@ func (x *StandBody) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use StandBody.ProtoReflect.Descriptor instead.
 func (*StandBody) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{41}
+	return file_demes_proto_rawDescGZIP(), []int{42}
 }
 
 func (x *StandBody) GetChat() []byte {
@@ -3072,7 +3141,7 @@ type Lines struct {
 
 func (x *Lines) Reset() {
 	*x = Lines{}
-	mi := &file_demes_proto_msgTypes[42]
+	mi := &file_demes_proto_msgTypes[43]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3084,7 +3153,7 @@ func (x *Lines) String() string {
 func (*Lines) ProtoMessage() {}
 
 func (x *Lines) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[42]
+	mi := &file_demes_proto_msgTypes[43]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3097,7 +3166,7 @@ func (x *Lines) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Lines.ProtoReflect.Descriptor instead.
 func (*Lines) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{42}
+	return file_demes_proto_rawDescGZIP(), []int{43}
 }
 
 func (x *Lines) GetContinuations() [][]byte {
@@ -3144,13 +3213,14 @@ type State struct {
 	Settings      *Settings              `protobuf:"bytes,23,opt,name=settings,proto3" json:"settings,omitempty"`
 	Refreshed     *Instant               `protobuf:"bytes,24,opt,name=refreshed,proto3" json:"refreshed,omitempty"` // the last commit that only renewed keys
 	Keepers       []*KeeperState         `protobuf:"bytes,28,rep,name=keepers,proto3" json:"keepers,omitempty"`
+	Rules         uint32                 `protobuf:"varint,29,opt,name=rules,proto3" json:"rules,omitempty"` // that the newest rules record names; 0: there is none
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *State) Reset() {
 	*x = State{}
-	mi := &file_demes_proto_msgTypes[43]
+	mi := &file_demes_proto_msgTypes[44]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3162,7 +3232,7 @@ func (x *State) String() string {
 func (*State) ProtoMessage() {}
 
 func (x *State) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[43]
+	mi := &file_demes_proto_msgTypes[44]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3175,7 +3245,7 @@ func (x *State) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use State.ProtoReflect.Descriptor instead.
 func (*State) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{43}
+	return file_demes_proto_rawDescGZIP(), []int{44}
 }
 
 func (x *State) GetChat() []byte {
@@ -3353,6 +3423,13 @@ func (x *State) GetKeepers() []*KeeperState {
 	return nil
 }
 
+func (x *State) GetRules() uint32 {
+	if x != nil {
+		return x.Rules
+	}
+	return 0
+}
+
 // Instant is a position in the log, with its log time.
 type Instant struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -3364,7 +3441,7 @@ type Instant struct {
 
 func (x *Instant) Reset() {
 	*x = Instant{}
-	mi := &file_demes_proto_msgTypes[44]
+	mi := &file_demes_proto_msgTypes[45]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3376,7 +3453,7 @@ func (x *Instant) String() string {
 func (*Instant) ProtoMessage() {}
 
 func (x *Instant) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[44]
+	mi := &file_demes_proto_msgTypes[45]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3389,7 +3466,7 @@ func (x *Instant) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Instant.ProtoReflect.Descriptor instead.
 func (*Instant) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{44}
+	return file_demes_proto_rawDescGZIP(), []int{45}
 }
 
 func (x *Instant) GetMs() int64 {
@@ -3429,7 +3506,7 @@ type MemberState struct {
 
 func (x *MemberState) Reset() {
 	*x = MemberState{}
-	mi := &file_demes_proto_msgTypes[45]
+	mi := &file_demes_proto_msgTypes[46]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3441,7 +3518,7 @@ func (x *MemberState) String() string {
 func (*MemberState) ProtoMessage() {}
 
 func (x *MemberState) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[45]
+	mi := &file_demes_proto_msgTypes[46]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3454,7 +3531,7 @@ func (x *MemberState) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MemberState.ProtoReflect.Descriptor instead.
 func (*MemberState) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{45}
+	return file_demes_proto_rawDescGZIP(), []int{46}
 }
 
 func (x *MemberState) GetDevice() []byte {
@@ -3570,7 +3647,7 @@ type KeeperState struct {
 
 func (x *KeeperState) Reset() {
 	*x = KeeperState{}
-	mi := &file_demes_proto_msgTypes[46]
+	mi := &file_demes_proto_msgTypes[47]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3582,7 +3659,7 @@ func (x *KeeperState) String() string {
 func (*KeeperState) ProtoMessage() {}
 
 func (x *KeeperState) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[46]
+	mi := &file_demes_proto_msgTypes[47]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3595,7 +3672,7 @@ func (x *KeeperState) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use KeeperState.ProtoReflect.Descriptor instead.
 func (*KeeperState) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{46}
+	return file_demes_proto_rawDescGZIP(), []int{47}
 }
 
 func (x *KeeperState) GetDevice() []byte {
@@ -3656,7 +3733,7 @@ type GoneState struct {
 
 func (x *GoneState) Reset() {
 	*x = GoneState{}
-	mi := &file_demes_proto_msgTypes[47]
+	mi := &file_demes_proto_msgTypes[48]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3668,7 +3745,7 @@ func (x *GoneState) String() string {
 func (*GoneState) ProtoMessage() {}
 
 func (x *GoneState) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[47]
+	mi := &file_demes_proto_msgTypes[48]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3681,7 +3758,7 @@ func (x *GoneState) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GoneState.ProtoReflect.Descriptor instead.
 func (*GoneState) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{47}
+	return file_demes_proto_rawDescGZIP(), []int{48}
 }
 
 func (x *GoneState) GetDevice() []byte {
@@ -3747,7 +3824,7 @@ type InviteState struct {
 
 func (x *InviteState) Reset() {
 	*x = InviteState{}
-	mi := &file_demes_proto_msgTypes[48]
+	mi := &file_demes_proto_msgTypes[49]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3759,7 +3836,7 @@ func (x *InviteState) String() string {
 func (*InviteState) ProtoMessage() {}
 
 func (x *InviteState) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[48]
+	mi := &file_demes_proto_msgTypes[49]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3772,7 +3849,7 @@ func (x *InviteState) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use InviteState.ProtoReflect.Descriptor instead.
 func (*InviteState) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{48}
+	return file_demes_proto_rawDescGZIP(), []int{49}
 }
 
 func (x *InviteState) GetInviteKey() []byte {
@@ -3829,7 +3906,7 @@ type HistoryEnd struct {
 
 func (x *HistoryEnd) Reset() {
 	*x = HistoryEnd{}
-	mi := &file_demes_proto_msgTypes[49]
+	mi := &file_demes_proto_msgTypes[50]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3841,7 +3918,7 @@ func (x *HistoryEnd) String() string {
 func (*HistoryEnd) ProtoMessage() {}
 
 func (x *HistoryEnd) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[49]
+	mi := &file_demes_proto_msgTypes[50]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3854,7 +3931,7 @@ func (x *HistoryEnd) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HistoryEnd.ProtoReflect.Descriptor instead.
 func (*HistoryEnd) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{49}
+	return file_demes_proto_rawDescGZIP(), []int{50}
 }
 
 func (x *HistoryEnd) GetHead() *Head {
@@ -3886,7 +3963,7 @@ type Base struct {
 
 func (x *Base) Reset() {
 	*x = Base{}
-	mi := &file_demes_proto_msgTypes[50]
+	mi := &file_demes_proto_msgTypes[51]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3898,7 +3975,7 @@ func (x *Base) String() string {
 func (*Base) ProtoMessage() {}
 
 func (x *Base) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[50]
+	mi := &file_demes_proto_msgTypes[51]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3911,7 +3988,7 @@ func (x *Base) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Base.ProtoReflect.Descriptor instead.
 func (*Base) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{50}
+	return file_demes_proto_rawDescGZIP(), []int{51}
 }
 
 func (x *Base) GetState() *State {
@@ -3969,7 +4046,7 @@ type Retitled struct {
 
 func (x *Retitled) Reset() {
 	*x = Retitled{}
-	mi := &file_demes_proto_msgTypes[51]
+	mi := &file_demes_proto_msgTypes[52]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3981,7 +4058,7 @@ func (x *Retitled) String() string {
 func (*Retitled) ProtoMessage() {}
 
 func (x *Retitled) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[51]
+	mi := &file_demes_proto_msgTypes[52]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3994,7 +4071,7 @@ func (x *Retitled) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Retitled.ProtoReflect.Descriptor instead.
 func (*Retitled) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{51}
+	return file_demes_proto_rawDescGZIP(), []int{52}
 }
 
 func (x *Retitled) GetEvent() *Event {
@@ -4055,7 +4132,7 @@ type Frame struct {
 
 func (x *Frame) Reset() {
 	*x = Frame{}
-	mi := &file_demes_proto_msgTypes[52]
+	mi := &file_demes_proto_msgTypes[53]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4067,7 +4144,7 @@ func (x *Frame) String() string {
 func (*Frame) ProtoMessage() {}
 
 func (x *Frame) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[52]
+	mi := &file_demes_proto_msgTypes[53]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4080,7 +4157,7 @@ func (x *Frame) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Frame.ProtoReflect.Descriptor instead.
 func (*Frame) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{52}
+	return file_demes_proto_rawDescGZIP(), []int{53}
 }
 
 func (x *Frame) GetChat() []byte {
@@ -4479,7 +4556,7 @@ type Knock struct {
 
 func (x *Knock) Reset() {
 	*x = Knock{}
-	mi := &file_demes_proto_msgTypes[53]
+	mi := &file_demes_proto_msgTypes[54]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4491,7 +4568,7 @@ func (x *Knock) String() string {
 func (*Knock) ProtoMessage() {}
 
 func (x *Knock) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[53]
+	mi := &file_demes_proto_msgTypes[54]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4504,7 +4581,7 @@ func (x *Knock) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Knock.ProtoReflect.Descriptor instead.
 func (*Knock) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{53}
+	return file_demes_proto_rawDescGZIP(), []int{54}
 }
 
 func (x *Knock) GetAsk() *JoinAsk {
@@ -4534,7 +4611,7 @@ type SignedHead struct {
 
 func (x *SignedHead) Reset() {
 	*x = SignedHead{}
-	mi := &file_demes_proto_msgTypes[54]
+	mi := &file_demes_proto_msgTypes[55]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4546,7 +4623,7 @@ func (x *SignedHead) String() string {
 func (*SignedHead) ProtoMessage() {}
 
 func (x *SignedHead) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[54]
+	mi := &file_demes_proto_msgTypes[55]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4559,7 +4636,7 @@ func (x *SignedHead) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SignedHead.ProtoReflect.Descriptor instead.
 func (*SignedHead) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{54}
+	return file_demes_proto_rawDescGZIP(), []int{55}
 }
 
 func (x *SignedHead) GetBody() []byte {
@@ -4593,7 +4670,7 @@ type HeadBody struct {
 
 func (x *HeadBody) Reset() {
 	*x = HeadBody{}
-	mi := &file_demes_proto_msgTypes[55]
+	mi := &file_demes_proto_msgTypes[56]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4605,7 +4682,7 @@ func (x *HeadBody) String() string {
 func (*HeadBody) ProtoMessage() {}
 
 func (x *HeadBody) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[55]
+	mi := &file_demes_proto_msgTypes[56]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4618,7 +4695,7 @@ func (x *HeadBody) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HeadBody.ProtoReflect.Descriptor instead.
 func (*HeadBody) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{55}
+	return file_demes_proto_rawDescGZIP(), []int{56}
 }
 
 func (x *HeadBody) GetChat() []byte {
@@ -4645,7 +4722,7 @@ type ContinueAsk struct {
 
 func (x *ContinueAsk) Reset() {
 	*x = ContinueAsk{}
-	mi := &file_demes_proto_msgTypes[56]
+	mi := &file_demes_proto_msgTypes[57]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4657,7 +4734,7 @@ func (x *ContinueAsk) String() string {
 func (*ContinueAsk) ProtoMessage() {}
 
 func (x *ContinueAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[56]
+	mi := &file_demes_proto_msgTypes[57]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4670,7 +4747,7 @@ func (x *ContinueAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ContinueAsk.ProtoReflect.Descriptor instead.
 func (*ContinueAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{56}
+	return file_demes_proto_rawDescGZIP(), []int{57}
 }
 
 // KeysAsk asks for the GroupInfo that an external commit needs.
@@ -4683,7 +4760,7 @@ type KeysAsk struct {
 
 func (x *KeysAsk) Reset() {
 	*x = KeysAsk{}
-	mi := &file_demes_proto_msgTypes[57]
+	mi := &file_demes_proto_msgTypes[58]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4695,7 +4772,7 @@ func (x *KeysAsk) String() string {
 func (*KeysAsk) ProtoMessage() {}
 
 func (x *KeysAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[57]
+	mi := &file_demes_proto_msgTypes[58]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4708,7 +4785,7 @@ func (x *KeysAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use KeysAsk.ProtoReflect.Descriptor instead.
 func (*KeysAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{57}
+	return file_demes_proto_rawDescGZIP(), []int{58}
 }
 
 func (x *KeysAsk) GetEpoch() uint64 {
@@ -4728,7 +4805,7 @@ type KeysInfo struct {
 
 func (x *KeysInfo) Reset() {
 	*x = KeysInfo{}
-	mi := &file_demes_proto_msgTypes[58]
+	mi := &file_demes_proto_msgTypes[59]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4740,7 +4817,7 @@ func (x *KeysInfo) String() string {
 func (*KeysInfo) ProtoMessage() {}
 
 func (x *KeysInfo) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[58]
+	mi := &file_demes_proto_msgTypes[59]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4753,7 +4830,7 @@ func (x *KeysInfo) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use KeysInfo.ProtoReflect.Descriptor instead.
 func (*KeysInfo) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{58}
+	return file_demes_proto_rawDescGZIP(), []int{59}
 }
 
 func (x *KeysInfo) GetEpoch() uint64 {
@@ -4781,7 +4858,7 @@ type Rejoin struct {
 
 func (x *Rejoin) Reset() {
 	*x = Rejoin{}
-	mi := &file_demes_proto_msgTypes[59]
+	mi := &file_demes_proto_msgTypes[60]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4793,7 +4870,7 @@ func (x *Rejoin) String() string {
 func (*Rejoin) ProtoMessage() {}
 
 func (x *Rejoin) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[59]
+	mi := &file_demes_proto_msgTypes[60]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4806,7 +4883,7 @@ func (x *Rejoin) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Rejoin.ProtoReflect.Descriptor instead.
 func (*Rejoin) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{59}
+	return file_demes_proto_rawDescGZIP(), []int{60}
 }
 
 func (x *Rejoin) GetEpoch() uint64 {
@@ -4834,7 +4911,7 @@ type Judge struct {
 
 func (x *Judge) Reset() {
 	*x = Judge{}
-	mi := &file_demes_proto_msgTypes[60]
+	mi := &file_demes_proto_msgTypes[61]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4846,7 +4923,7 @@ func (x *Judge) String() string {
 func (*Judge) ProtoMessage() {}
 
 func (x *Judge) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[60]
+	mi := &file_demes_proto_msgTypes[61]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4859,7 +4936,7 @@ func (x *Judge) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Judge.ProtoReflect.Descriptor instead.
 func (*Judge) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{60}
+	return file_demes_proto_rawDescGZIP(), []int{61}
 }
 
 func (x *Judge) GetEvent() []byte {
@@ -4887,7 +4964,7 @@ type RevealAsk struct {
 
 func (x *RevealAsk) Reset() {
 	*x = RevealAsk{}
-	mi := &file_demes_proto_msgTypes[61]
+	mi := &file_demes_proto_msgTypes[62]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4899,7 +4976,7 @@ func (x *RevealAsk) String() string {
 func (*RevealAsk) ProtoMessage() {}
 
 func (x *RevealAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[61]
+	mi := &file_demes_proto_msgTypes[62]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4912,7 +4989,7 @@ func (x *RevealAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RevealAsk.ProtoReflect.Descriptor instead.
 func (*RevealAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{61}
+	return file_demes_proto_rawDescGZIP(), []int{62}
 }
 
 func (x *RevealAsk) GetFrom() uint64 {
@@ -4940,7 +5017,7 @@ type Revealed struct {
 
 func (x *Revealed) Reset() {
 	*x = Revealed{}
-	mi := &file_demes_proto_msgTypes[62]
+	mi := &file_demes_proto_msgTypes[63]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4952,7 +5029,7 @@ func (x *Revealed) String() string {
 func (*Revealed) ProtoMessage() {}
 
 func (x *Revealed) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[62]
+	mi := &file_demes_proto_msgTypes[63]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4965,7 +5042,7 @@ func (x *Revealed) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Revealed.ProtoReflect.Descriptor instead.
 func (*Revealed) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{62}
+	return file_demes_proto_rawDescGZIP(), []int{63}
 }
 
 func (x *Revealed) GetFrom() uint64 {
@@ -5001,7 +5078,7 @@ type Content struct {
 
 func (x *Content) Reset() {
 	*x = Content{}
-	mi := &file_demes_proto_msgTypes[63]
+	mi := &file_demes_proto_msgTypes[64]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5013,7 +5090,7 @@ func (x *Content) String() string {
 func (*Content) ProtoMessage() {}
 
 func (x *Content) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[63]
+	mi := &file_demes_proto_msgTypes[64]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5026,7 +5103,7 @@ func (x *Content) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Content.ProtoReflect.Descriptor instead.
 func (*Content) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{63}
+	return file_demes_proto_rawDescGZIP(), []int{64}
 }
 
 func (x *Content) GetDevice() []byte {
@@ -5062,7 +5139,7 @@ type Raft struct {
 
 func (x *Raft) Reset() {
 	*x = Raft{}
-	mi := &file_demes_proto_msgTypes[64]
+	mi := &file_demes_proto_msgTypes[65]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5074,7 +5151,7 @@ func (x *Raft) String() string {
 func (*Raft) ProtoMessage() {}
 
 func (x *Raft) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[64]
+	mi := &file_demes_proto_msgTypes[65]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5087,7 +5164,7 @@ func (x *Raft) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Raft.ProtoReflect.Descriptor instead.
 func (*Raft) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{64}
+	return file_demes_proto_rawDescGZIP(), []int{65}
 }
 
 func (x *Raft) GetMessage() []byte {
@@ -5113,7 +5190,7 @@ type Events struct {
 
 func (x *Events) Reset() {
 	*x = Events{}
-	mi := &file_demes_proto_msgTypes[65]
+	mi := &file_demes_proto_msgTypes[66]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5125,7 +5202,7 @@ func (x *Events) String() string {
 func (*Events) ProtoMessage() {}
 
 func (x *Events) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[65]
+	mi := &file_demes_proto_msgTypes[66]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5138,7 +5215,7 @@ func (x *Events) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Events.ProtoReflect.Descriptor instead.
 func (*Events) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{65}
+	return file_demes_proto_rawDescGZIP(), []int{66}
 }
 
 func (x *Events) GetEvents() []*Event {
@@ -5159,7 +5236,7 @@ type Appended struct {
 
 func (x *Appended) Reset() {
 	*x = Appended{}
-	mi := &file_demes_proto_msgTypes[66]
+	mi := &file_demes_proto_msgTypes[67]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5171,7 +5248,7 @@ func (x *Appended) String() string {
 func (*Appended) ProtoMessage() {}
 
 func (x *Appended) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[66]
+	mi := &file_demes_proto_msgTypes[67]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5184,7 +5261,7 @@ func (x *Appended) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Appended.ProtoReflect.Descriptor instead.
 func (*Appended) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{66}
+	return file_demes_proto_rawDescGZIP(), []int{67}
 }
 
 func (x *Appended) GetMarks() []*Mark {
@@ -5211,7 +5288,7 @@ type Settled struct {
 
 func (x *Settled) Reset() {
 	*x = Settled{}
-	mi := &file_demes_proto_msgTypes[67]
+	mi := &file_demes_proto_msgTypes[68]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5223,7 +5300,7 @@ func (x *Settled) String() string {
 func (*Settled) ProtoMessage() {}
 
 func (x *Settled) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[67]
+	mi := &file_demes_proto_msgTypes[68]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5236,7 +5313,7 @@ func (x *Settled) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Settled.ProtoReflect.Descriptor instead.
 func (*Settled) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{67}
+	return file_demes_proto_rawDescGZIP(), []int{68}
 }
 
 func (x *Settled) GetTerm() uint64 {
@@ -5314,7 +5391,7 @@ type SettledEntry struct {
 
 func (x *SettledEntry) Reset() {
 	*x = SettledEntry{}
-	mi := &file_demes_proto_msgTypes[68]
+	mi := &file_demes_proto_msgTypes[69]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5326,7 +5403,7 @@ func (x *SettledEntry) String() string {
 func (*SettledEntry) ProtoMessage() {}
 
 func (x *SettledEntry) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[68]
+	mi := &file_demes_proto_msgTypes[69]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5339,7 +5416,7 @@ func (x *SettledEntry) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SettledEntry.ProtoReflect.Descriptor instead.
 func (*SettledEntry) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{68}
+	return file_demes_proto_rawDescGZIP(), []int{69}
 }
 
 func (x *SettledEntry) GetTerm() uint64 {
@@ -5437,13 +5514,14 @@ type Have struct {
 	RememberedHead *Head                  `protobuf:"bytes,6,opt,name=remembered_head,json=rememberedHead,proto3" json:"remembered_head,omitempty"` // the newest settled head that the receiver ever reported to the sender
 	Lines          []byte                 `protobuf:"bytes,7,opt,name=lines,proto3" json:"lines,omitempty"`                                         // hash of the sender's Lines; empty: it knows none
 	Seatless       bool                   `protobuf:"varint,8,opt,name=seatless,proto3" json:"seatless,omitempty"`                                  // the sender may have forgotten how it voted in this line, so it does not vote
+	Version        *Version               `protobuf:"bytes,9,opt,name=version,proto3" json:"version,omitempty"`                                     // absent: release 2, which knows the base rules
 	unknownFields  protoimpl.UnknownFields
 	sizeCache      protoimpl.SizeCache
 }
 
 func (x *Have) Reset() {
 	*x = Have{}
-	mi := &file_demes_proto_msgTypes[69]
+	mi := &file_demes_proto_msgTypes[70]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5455,7 +5533,7 @@ func (x *Have) String() string {
 func (*Have) ProtoMessage() {}
 
 func (x *Have) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[69]
+	mi := &file_demes_proto_msgTypes[70]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5468,7 +5546,7 @@ func (x *Have) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Have.ProtoReflect.Descriptor instead.
 func (*Have) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{69}
+	return file_demes_proto_rawDescGZIP(), []int{70}
 }
 
 func (x *Have) GetHead() *Head {
@@ -5527,6 +5605,179 @@ func (x *Have) GetSeatless() bool {
 	return false
 }
 
+func (x *Have) GetVersion() *Version {
+	if x != nil {
+		return x.Version
+	}
+	return nil
+}
+
+// Version says what a device understands (docs/protocol.md#versions).
+type Version struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Release       uint32                 `protobuf:"varint,1,opt,name=release,proto3" json:"release,omitempty"` // counts the releases of DeMes
+	Rules         uint32                 `protobuf:"varint,2,opt,name=rules,proto3" json:"rules,omitempty"`     // the newest rules of the log that it knows
+	Needs         uint32                 `protobuf:"varint,3,opt,name=needs,proto3" json:"needs,omitempty"`     // the rules that are on in its settled log
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Version) Reset() {
+	*x = Version{}
+	mi := &file_demes_proto_msgTypes[71]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Version) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Version) ProtoMessage() {}
+
+func (x *Version) ProtoReflect() protoreflect.Message {
+	mi := &file_demes_proto_msgTypes[71]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Version.ProtoReflect.Descriptor instead.
+func (*Version) Descriptor() ([]byte, []int) {
+	return file_demes_proto_rawDescGZIP(), []int{71}
+}
+
+func (x *Version) GetRelease() uint32 {
+	if x != nil {
+		return x.Release
+	}
+	return 0
+}
+
+func (x *Version) GetRules() uint32 {
+	if x != nil {
+		return x.Rules
+	}
+	return 0
+}
+
+func (x *Version) GetNeeds() uint32 {
+	if x != nil {
+		return x.Needs
+	}
+	return 0
+}
+
+// Versions are what a device remembers of the others' versions. They are never sent.
+type Versions struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Devices       []*VersionKnown        `protobuf:"bytes,1,rep,name=devices,proto3" json:"devices,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Versions) Reset() {
+	*x = Versions{}
+	mi := &file_demes_proto_msgTypes[72]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Versions) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Versions) ProtoMessage() {}
+
+func (x *Versions) ProtoReflect() protoreflect.Message {
+	mi := &file_demes_proto_msgTypes[72]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Versions.ProtoReflect.Descriptor instead.
+func (*Versions) Descriptor() ([]byte, []int) {
+	return file_demes_proto_rawDescGZIP(), []int{72}
+}
+
+func (x *Versions) GetDevices() []*VersionKnown {
+	if x != nil {
+		return x.Devices
+	}
+	return nil
+}
+
+type VersionKnown struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Device        []byte                 `protobuf:"bytes,1,opt,name=device,proto3" json:"device,omitempty"`
+	Version       *Version               `protobuf:"bytes,2,opt,name=version,proto3" json:"version,omitempty"`
+	SeenMs        int64                  `protobuf:"varint,3,opt,name=seen_ms,json=seenMs,proto3" json:"seen_ms,omitempty"` // log time when it said so
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *VersionKnown) Reset() {
+	*x = VersionKnown{}
+	mi := &file_demes_proto_msgTypes[73]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *VersionKnown) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*VersionKnown) ProtoMessage() {}
+
+func (x *VersionKnown) ProtoReflect() protoreflect.Message {
+	mi := &file_demes_proto_msgTypes[73]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use VersionKnown.ProtoReflect.Descriptor instead.
+func (*VersionKnown) Descriptor() ([]byte, []int) {
+	return file_demes_proto_rawDescGZIP(), []int{73}
+}
+
+func (x *VersionKnown) GetDevice() []byte {
+	if x != nil {
+		return x.Device
+	}
+	return nil
+}
+
+func (x *VersionKnown) GetVersion() *Version {
+	if x != nil {
+		return x.Version
+	}
+	return nil
+}
+
+func (x *VersionKnown) GetSeenMs() int64 {
+	if x != nil {
+		return x.SeenMs
+	}
+	return 0
+}
+
 // Fetch asks for a part of the settled log.
 type Fetch struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -5538,7 +5789,7 @@ type Fetch struct {
 
 func (x *Fetch) Reset() {
 	*x = Fetch{}
-	mi := &file_demes_proto_msgTypes[70]
+	mi := &file_demes_proto_msgTypes[74]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5550,7 +5801,7 @@ func (x *Fetch) String() string {
 func (*Fetch) ProtoMessage() {}
 
 func (x *Fetch) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[70]
+	mi := &file_demes_proto_msgTypes[74]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5563,7 +5814,7 @@ func (x *Fetch) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Fetch.ProtoReflect.Descriptor instead.
 func (*Fetch) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{70}
+	return file_demes_proto_rawDescGZIP(), []int{74}
 }
 
 func (x *Fetch) GetFrom() uint64 {
@@ -5592,7 +5843,7 @@ type Suspicion struct {
 
 func (x *Suspicion) Reset() {
 	*x = Suspicion{}
-	mi := &file_demes_proto_msgTypes[71]
+	mi := &file_demes_proto_msgTypes[75]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5604,7 +5855,7 @@ func (x *Suspicion) String() string {
 func (*Suspicion) ProtoMessage() {}
 
 func (x *Suspicion) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[71]
+	mi := &file_demes_proto_msgTypes[75]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5617,7 +5868,7 @@ func (x *Suspicion) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Suspicion.ProtoReflect.Descriptor instead.
 func (*Suspicion) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{71}
+	return file_demes_proto_rawDescGZIP(), []int{75}
 }
 
 func (x *Suspicion) GetTerm() uint64 {
@@ -5652,7 +5903,7 @@ type Latency struct {
 
 func (x *Latency) Reset() {
 	*x = Latency{}
-	mi := &file_demes_proto_msgTypes[72]
+	mi := &file_demes_proto_msgTypes[76]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5664,7 +5915,7 @@ func (x *Latency) String() string {
 func (*Latency) ProtoMessage() {}
 
 func (x *Latency) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[72]
+	mi := &file_demes_proto_msgTypes[76]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5677,7 +5928,7 @@ func (x *Latency) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Latency.ProtoReflect.Descriptor instead.
 func (*Latency) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{72}
+	return file_demes_proto_rawDescGZIP(), []int{76}
 }
 
 func (x *Latency) GetReports() []*Report {
@@ -5702,7 +5953,7 @@ type Report struct {
 
 func (x *Report) Reset() {
 	*x = Report{}
-	mi := &file_demes_proto_msgTypes[73]
+	mi := &file_demes_proto_msgTypes[77]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5714,7 +5965,7 @@ func (x *Report) String() string {
 func (*Report) ProtoMessage() {}
 
 func (x *Report) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[73]
+	mi := &file_demes_proto_msgTypes[77]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5727,7 +5978,7 @@ func (x *Report) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Report.ProtoReflect.Descriptor instead.
 func (*Report) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{73}
+	return file_demes_proto_rawDescGZIP(), []int{77}
 }
 
 func (x *Report) GetFrom() []byte {
@@ -5793,7 +6044,7 @@ type Status struct {
 
 func (x *Status) Reset() {
 	*x = Status{}
-	mi := &file_demes_proto_msgTypes[74]
+	mi := &file_demes_proto_msgTypes[78]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5805,7 +6056,7 @@ func (x *Status) String() string {
 func (*Status) ProtoMessage() {}
 
 func (x *Status) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[74]
+	mi := &file_demes_proto_msgTypes[78]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5818,7 +6069,7 @@ func (x *Status) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Status.ProtoReflect.Descriptor instead.
 func (*Status) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{74}
+	return file_demes_proto_rawDescGZIP(), []int{78}
 }
 
 func (x *Status) GetTerm() uint64 {
@@ -5868,7 +6119,7 @@ type Held struct {
 
 func (x *Held) Reset() {
 	*x = Held{}
-	mi := &file_demes_proto_msgTypes[75]
+	mi := &file_demes_proto_msgTypes[79]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5880,7 +6131,7 @@ func (x *Held) String() string {
 func (*Held) ProtoMessage() {}
 
 func (x *Held) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[75]
+	mi := &file_demes_proto_msgTypes[79]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5893,7 +6144,7 @@ func (x *Held) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Held.ProtoReflect.Descriptor instead.
 func (*Held) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{75}
+	return file_demes_proto_rawDescGZIP(), []int{79}
 }
 
 func (x *Held) GetDevice() []byte {
@@ -5932,7 +6183,7 @@ type Marks struct {
 
 func (x *Marks) Reset() {
 	*x = Marks{}
-	mi := &file_demes_proto_msgTypes[76]
+	mi := &file_demes_proto_msgTypes[80]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5944,7 +6195,7 @@ func (x *Marks) String() string {
 func (*Marks) ProtoMessage() {}
 
 func (x *Marks) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[76]
+	mi := &file_demes_proto_msgTypes[80]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5957,7 +6208,7 @@ func (x *Marks) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Marks.ProtoReflect.Descriptor instead.
 func (*Marks) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{76}
+	return file_demes_proto_rawDescGZIP(), []int{80}
 }
 
 func (x *Marks) GetHeld() uint64 {
@@ -6004,7 +6255,7 @@ type Goodbye struct {
 
 func (x *Goodbye) Reset() {
 	*x = Goodbye{}
-	mi := &file_demes_proto_msgTypes[77]
+	mi := &file_demes_proto_msgTypes[81]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6016,7 +6267,7 @@ func (x *Goodbye) String() string {
 func (*Goodbye) ProtoMessage() {}
 
 func (x *Goodbye) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[77]
+	mi := &file_demes_proto_msgTypes[81]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6029,7 +6280,7 @@ func (x *Goodbye) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Goodbye.ProtoReflect.Descriptor instead.
 func (*Goodbye) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{77}
+	return file_demes_proto_rawDescGZIP(), []int{81}
 }
 
 // Handover is a host's signed permission for a device to campaign at once.
@@ -6044,7 +6295,7 @@ type Handover struct {
 
 func (x *Handover) Reset() {
 	*x = Handover{}
-	mi := &file_demes_proto_msgTypes[78]
+	mi := &file_demes_proto_msgTypes[82]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6056,7 +6307,7 @@ func (x *Handover) String() string {
 func (*Handover) ProtoMessage() {}
 
 func (x *Handover) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[78]
+	mi := &file_demes_proto_msgTypes[82]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6069,7 +6320,7 @@ func (x *Handover) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Handover.ProtoReflect.Descriptor instead.
 func (*Handover) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{78}
+	return file_demes_proto_rawDescGZIP(), []int{82}
 }
 
 func (x *Handover) GetBody() []byte {
@@ -6105,7 +6356,7 @@ type HandoverBody struct {
 
 func (x *HandoverBody) Reset() {
 	*x = HandoverBody{}
-	mi := &file_demes_proto_msgTypes[79]
+	mi := &file_demes_proto_msgTypes[83]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6117,7 +6368,7 @@ func (x *HandoverBody) String() string {
 func (*HandoverBody) ProtoMessage() {}
 
 func (x *HandoverBody) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[79]
+	mi := &file_demes_proto_msgTypes[83]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6130,7 +6381,7 @@ func (x *HandoverBody) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HandoverBody.ProtoReflect.Descriptor instead.
 func (*HandoverBody) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{79}
+	return file_demes_proto_rawDescGZIP(), []int{83}
 }
 
 func (x *HandoverBody) GetChat() []byte {
@@ -6169,7 +6420,7 @@ type Typing struct {
 
 func (x *Typing) Reset() {
 	*x = Typing{}
-	mi := &file_demes_proto_msgTypes[80]
+	mi := &file_demes_proto_msgTypes[84]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6181,7 +6432,7 @@ func (x *Typing) String() string {
 func (*Typing) ProtoMessage() {}
 
 func (x *Typing) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[80]
+	mi := &file_demes_proto_msgTypes[84]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6194,7 +6445,7 @@ func (x *Typing) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Typing.ProtoReflect.Descriptor instead.
 func (*Typing) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{80}
+	return file_demes_proto_rawDescGZIP(), []int{84}
 }
 
 // HandoverAsk asks the host to hand over.
@@ -6207,7 +6458,7 @@ type HandoverAsk struct {
 
 func (x *HandoverAsk) Reset() {
 	*x = HandoverAsk{}
-	mi := &file_demes_proto_msgTypes[81]
+	mi := &file_demes_proto_msgTypes[85]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6219,7 +6470,7 @@ func (x *HandoverAsk) String() string {
 func (*HandoverAsk) ProtoMessage() {}
 
 func (x *HandoverAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[81]
+	mi := &file_demes_proto_msgTypes[85]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6232,7 +6483,7 @@ func (x *HandoverAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HandoverAsk.ProtoReflect.Descriptor instead.
 func (*HandoverAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{81}
+	return file_demes_proto_rawDescGZIP(), []int{85}
 }
 
 func (x *HandoverAsk) GetTo() []byte {
@@ -6258,7 +6509,7 @@ type Beat struct {
 
 func (x *Beat) Reset() {
 	*x = Beat{}
-	mi := &file_demes_proto_msgTypes[82]
+	mi := &file_demes_proto_msgTypes[86]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6270,7 +6521,7 @@ func (x *Beat) String() string {
 func (*Beat) ProtoMessage() {}
 
 func (x *Beat) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[82]
+	mi := &file_demes_proto_msgTypes[86]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6283,7 +6534,7 @@ func (x *Beat) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Beat.ProtoReflect.Descriptor instead.
 func (*Beat) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{82}
+	return file_demes_proto_rawDescGZIP(), []int{86}
 }
 
 func (x *Beat) GetSeq() uint64 {
@@ -6341,7 +6592,7 @@ type Hosting struct {
 
 func (x *Hosting) Reset() {
 	*x = Hosting{}
-	mi := &file_demes_proto_msgTypes[83]
+	mi := &file_demes_proto_msgTypes[87]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6353,7 +6604,7 @@ func (x *Hosting) String() string {
 func (*Hosting) ProtoMessage() {}
 
 func (x *Hosting) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[83]
+	mi := &file_demes_proto_msgTypes[87]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6366,7 +6617,7 @@ func (x *Hosting) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Hosting.ProtoReflect.Descriptor instead.
 func (*Hosting) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{83}
+	return file_demes_proto_rawDescGZIP(), []int{87}
 }
 
 func (x *Hosting) GetChat() []byte {
@@ -6420,7 +6671,7 @@ type JoinAsk struct {
 
 func (x *JoinAsk) Reset() {
 	*x = JoinAsk{}
-	mi := &file_demes_proto_msgTypes[84]
+	mi := &file_demes_proto_msgTypes[88]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6432,7 +6683,7 @@ func (x *JoinAsk) String() string {
 func (*JoinAsk) ProtoMessage() {}
 
 func (x *JoinAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[84]
+	mi := &file_demes_proto_msgTypes[88]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6445,7 +6696,7 @@ func (x *JoinAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JoinAsk.ProtoReflect.Descriptor instead.
 func (*JoinAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{84}
+	return file_demes_proto_rawDescGZIP(), []int{88}
 }
 
 func (x *JoinAsk) GetRequest() *JoinRequest {
@@ -6502,7 +6753,7 @@ type DeviceAsk struct {
 
 func (x *DeviceAsk) Reset() {
 	*x = DeviceAsk{}
-	mi := &file_demes_proto_msgTypes[85]
+	mi := &file_demes_proto_msgTypes[89]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6514,7 +6765,7 @@ func (x *DeviceAsk) String() string {
 func (*DeviceAsk) ProtoMessage() {}
 
 func (x *DeviceAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[85]
+	mi := &file_demes_proto_msgTypes[89]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6527,7 +6778,7 @@ func (x *DeviceAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeviceAsk.ProtoReflect.Descriptor instead.
 func (*DeviceAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{85}
+	return file_demes_proto_rawDescGZIP(), []int{89}
 }
 
 func (x *DeviceAsk) GetProof() []byte {
@@ -6563,7 +6814,7 @@ type JoinAnswer struct {
 
 func (x *JoinAnswer) Reset() {
 	*x = JoinAnswer{}
-	mi := &file_demes_proto_msgTypes[86]
+	mi := &file_demes_proto_msgTypes[90]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6575,7 +6826,7 @@ func (x *JoinAnswer) String() string {
 func (*JoinAnswer) ProtoMessage() {}
 
 func (x *JoinAnswer) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[86]
+	mi := &file_demes_proto_msgTypes[90]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6588,7 +6839,7 @@ func (x *JoinAnswer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JoinAnswer.ProtoReflect.Descriptor instead.
 func (*JoinAnswer) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{86}
+	return file_demes_proto_rawDescGZIP(), []int{90}
 }
 
 func (x *JoinAnswer) GetState() JoinAnswer_State {
@@ -6674,7 +6925,7 @@ type DeviceAdded struct {
 
 func (x *DeviceAdded) Reset() {
 	*x = DeviceAdded{}
-	mi := &file_demes_proto_msgTypes[87]
+	mi := &file_demes_proto_msgTypes[91]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6686,7 +6937,7 @@ func (x *DeviceAdded) String() string {
 func (*DeviceAdded) ProtoMessage() {}
 
 func (x *DeviceAdded) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[87]
+	mi := &file_demes_proto_msgTypes[91]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6699,7 +6950,7 @@ func (x *DeviceAdded) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeviceAdded.ProtoReflect.Descriptor instead.
 func (*DeviceAdded) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{87}
+	return file_demes_proto_rawDescGZIP(), []int{91}
 }
 
 func (x *DeviceAdded) GetCert() *DeviceCert {
@@ -6742,7 +6993,7 @@ type AddedChat struct {
 
 func (x *AddedChat) Reset() {
 	*x = AddedChat{}
-	mi := &file_demes_proto_msgTypes[88]
+	mi := &file_demes_proto_msgTypes[92]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6754,7 +7005,7 @@ func (x *AddedChat) String() string {
 func (*AddedChat) ProtoMessage() {}
 
 func (x *AddedChat) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[88]
+	mi := &file_demes_proto_msgTypes[92]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6767,7 +7018,7 @@ func (x *AddedChat) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AddedChat.ProtoReflect.Descriptor instead.
 func (*AddedChat) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{88}
+	return file_demes_proto_rawDescGZIP(), []int{92}
 }
 
 func (x *AddedChat) GetChat() []byte {
@@ -6810,7 +7061,7 @@ type Contact struct {
 
 func (x *Contact) Reset() {
 	*x = Contact{}
-	mi := &file_demes_proto_msgTypes[89]
+	mi := &file_demes_proto_msgTypes[93]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6822,7 +7073,7 @@ func (x *Contact) String() string {
 func (*Contact) ProtoMessage() {}
 
 func (x *Contact) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[89]
+	mi := &file_demes_proto_msgTypes[93]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6835,7 +7086,7 @@ func (x *Contact) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Contact.ProtoReflect.Descriptor instead.
 func (*Contact) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{89}
+	return file_demes_proto_rawDescGZIP(), []int{93}
 }
 
 func (x *Contact) GetDevice() []byte {
@@ -6880,7 +7131,7 @@ type Ways struct {
 
 func (x *Ways) Reset() {
 	*x = Ways{}
-	mi := &file_demes_proto_msgTypes[90]
+	mi := &file_demes_proto_msgTypes[94]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6892,7 +7143,7 @@ func (x *Ways) String() string {
 func (*Ways) ProtoMessage() {}
 
 func (x *Ways) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[90]
+	mi := &file_demes_proto_msgTypes[94]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6905,7 +7156,7 @@ func (x *Ways) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Ways.ProtoReflect.Descriptor instead.
 func (*Ways) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{90}
+	return file_demes_proto_rawDescGZIP(), []int{94}
 }
 
 func (x *Ways) GetAddresses() []string {
@@ -6950,7 +7201,7 @@ type FileAsk struct {
 
 func (x *FileAsk) Reset() {
 	*x = FileAsk{}
-	mi := &file_demes_proto_msgTypes[91]
+	mi := &file_demes_proto_msgTypes[95]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6962,7 +7213,7 @@ func (x *FileAsk) String() string {
 func (*FileAsk) ProtoMessage() {}
 
 func (x *FileAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[91]
+	mi := &file_demes_proto_msgTypes[95]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6975,7 +7226,7 @@ func (x *FileAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FileAsk.ProtoReflect.Descriptor instead.
 func (*FileAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{91}
+	return file_demes_proto_rawDescGZIP(), []int{95}
 }
 
 func (x *FileAsk) GetChat() []byte {
@@ -7025,7 +7276,7 @@ type FileAnswer struct {
 
 func (x *FileAnswer) Reset() {
 	*x = FileAnswer{}
-	mi := &file_demes_proto_msgTypes[92]
+	mi := &file_demes_proto_msgTypes[96]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7037,7 +7288,7 @@ func (x *FileAnswer) String() string {
 func (*FileAnswer) ProtoMessage() {}
 
 func (x *FileAnswer) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[92]
+	mi := &file_demes_proto_msgTypes[96]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7050,7 +7301,7 @@ func (x *FileAnswer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FileAnswer.ProtoReflect.Descriptor instead.
 func (*FileAnswer) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{92}
+	return file_demes_proto_rawDescGZIP(), []int{96}
 }
 
 func (x *FileAnswer) GetList() []byte {
@@ -7085,7 +7336,7 @@ type FilesHeld struct {
 
 func (x *FilesHeld) Reset() {
 	*x = FilesHeld{}
-	mi := &file_demes_proto_msgTypes[93]
+	mi := &file_demes_proto_msgTypes[97]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7097,7 +7348,7 @@ func (x *FilesHeld) String() string {
 func (*FilesHeld) ProtoMessage() {}
 
 func (x *FilesHeld) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[93]
+	mi := &file_demes_proto_msgTypes[97]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7110,7 +7361,7 @@ func (x *FilesHeld) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FilesHeld.ProtoReflect.Descriptor instead.
 func (*FilesHeld) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{93}
+	return file_demes_proto_rawDescGZIP(), []int{97}
 }
 
 func (x *FilesHeld) GetFiles() [][]byte {
@@ -7138,7 +7389,7 @@ type ConfirmAsk struct {
 
 func (x *ConfirmAsk) Reset() {
 	*x = ConfirmAsk{}
-	mi := &file_demes_proto_msgTypes[94]
+	mi := &file_demes_proto_msgTypes[98]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7150,7 +7401,7 @@ func (x *ConfirmAsk) String() string {
 func (*ConfirmAsk) ProtoMessage() {}
 
 func (x *ConfirmAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[94]
+	mi := &file_demes_proto_msgTypes[98]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7163,7 +7414,7 @@ func (x *ConfirmAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConfirmAsk.ProtoReflect.Descriptor instead.
 func (*ConfirmAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{94}
+	return file_demes_proto_rawDescGZIP(), []int{98}
 }
 
 func (x *ConfirmAsk) GetAfter() *Head {
@@ -7192,7 +7443,7 @@ type Confirmation struct {
 
 func (x *Confirmation) Reset() {
 	*x = Confirmation{}
-	mi := &file_demes_proto_msgTypes[95]
+	mi := &file_demes_proto_msgTypes[99]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7204,7 +7455,7 @@ func (x *Confirmation) String() string {
 func (*Confirmation) ProtoMessage() {}
 
 func (x *Confirmation) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[95]
+	mi := &file_demes_proto_msgTypes[99]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7217,7 +7468,7 @@ func (x *Confirmation) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Confirmation.ProtoReflect.Descriptor instead.
 func (*Confirmation) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{95}
+	return file_demes_proto_rawDescGZIP(), []int{99}
 }
 
 func (x *Confirmation) GetBody() []byte {
@@ -7255,7 +7506,7 @@ type ConfirmationBody struct {
 
 func (x *ConfirmationBody) Reset() {
 	*x = ConfirmationBody{}
-	mi := &file_demes_proto_msgTypes[96]
+	mi := &file_demes_proto_msgTypes[100]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7267,7 +7518,7 @@ func (x *ConfirmationBody) String() string {
 func (*ConfirmationBody) ProtoMessage() {}
 
 func (x *ConfirmationBody) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[96]
+	mi := &file_demes_proto_msgTypes[100]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7280,7 +7531,7 @@ func (x *ConfirmationBody) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConfirmationBody.ProtoReflect.Descriptor instead.
 func (*ConfirmationBody) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{96}
+	return file_demes_proto_rawDescGZIP(), []int{100}
 }
 
 func (x *ConfirmationBody) GetChat() []byte {
@@ -7336,7 +7587,7 @@ type FilesWanted struct {
 
 func (x *FilesWanted) Reset() {
 	*x = FilesWanted{}
-	mi := &file_demes_proto_msgTypes[97]
+	mi := &file_demes_proto_msgTypes[101]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7348,7 +7599,7 @@ func (x *FilesWanted) String() string {
 func (*FilesWanted) ProtoMessage() {}
 
 func (x *FilesWanted) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[97]
+	mi := &file_demes_proto_msgTypes[101]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7361,7 +7612,7 @@ func (x *FilesWanted) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FilesWanted.ProtoReflect.Descriptor instead.
 func (*FilesWanted) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{97}
+	return file_demes_proto_rawDescGZIP(), []int{101}
 }
 
 func (x *FilesWanted) GetFiles() []*FileWanted {
@@ -7381,7 +7632,7 @@ type FileWanted struct {
 
 func (x *FileWanted) Reset() {
 	*x = FileWanted{}
-	mi := &file_demes_proto_msgTypes[98]
+	mi := &file_demes_proto_msgTypes[102]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7393,7 +7644,7 @@ func (x *FileWanted) String() string {
 func (*FileWanted) ProtoMessage() {}
 
 func (x *FileWanted) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[98]
+	mi := &file_demes_proto_msgTypes[102]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7406,7 +7657,7 @@ func (x *FileWanted) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FileWanted.ProtoReflect.Descriptor instead.
 func (*FileWanted) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{98}
+	return file_demes_proto_rawDescGZIP(), []int{102}
 }
 
 func (x *FileWanted) GetId() []byte {
@@ -7434,7 +7685,7 @@ type FilesKnown struct {
 
 func (x *FilesKnown) Reset() {
 	*x = FilesKnown{}
-	mi := &file_demes_proto_msgTypes[99]
+	mi := &file_demes_proto_msgTypes[103]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7446,7 +7697,7 @@ func (x *FilesKnown) String() string {
 func (*FilesKnown) ProtoMessage() {}
 
 func (x *FilesKnown) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[99]
+	mi := &file_demes_proto_msgTypes[103]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7459,7 +7710,7 @@ func (x *FilesKnown) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FilesKnown.ProtoReflect.Descriptor instead.
 func (*FilesKnown) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{99}
+	return file_demes_proto_rawDescGZIP(), []int{103}
 }
 
 func (x *FilesKnown) GetDevices() [][]byte {
@@ -7489,7 +7740,7 @@ type FileKnown struct {
 
 func (x *FileKnown) Reset() {
 	*x = FileKnown{}
-	mi := &file_demes_proto_msgTypes[100]
+	mi := &file_demes_proto_msgTypes[104]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7501,7 +7752,7 @@ func (x *FileKnown) String() string {
 func (*FileKnown) ProtoMessage() {}
 
 func (x *FileKnown) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[100]
+	mi := &file_demes_proto_msgTypes[104]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7514,7 +7765,7 @@ func (x *FileKnown) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FileKnown.ProtoReflect.Descriptor instead.
 func (*FileKnown) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{100}
+	return file_demes_proto_rawDescGZIP(), []int{104}
 }
 
 func (x *FileKnown) GetId() []byte {
@@ -7567,7 +7818,7 @@ type Link struct {
 
 func (x *Link) Reset() {
 	*x = Link{}
-	mi := &file_demes_proto_msgTypes[101]
+	mi := &file_demes_proto_msgTypes[105]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7579,7 +7830,7 @@ func (x *Link) String() string {
 func (*Link) ProtoMessage() {}
 
 func (x *Link) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[101]
+	mi := &file_demes_proto_msgTypes[105]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7592,7 +7843,7 @@ func (x *Link) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Link.ProtoReflect.Descriptor instead.
 func (*Link) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{101}
+	return file_demes_proto_rawDescGZIP(), []int{105}
 }
 
 func (x *Link) GetChat() []byte {
@@ -7650,7 +7901,7 @@ type DeviceLink struct {
 
 func (x *DeviceLink) Reset() {
 	*x = DeviceLink{}
-	mi := &file_demes_proto_msgTypes[102]
+	mi := &file_demes_proto_msgTypes[106]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7662,7 +7913,7 @@ func (x *DeviceLink) String() string {
 func (*DeviceLink) ProtoMessage() {}
 
 func (x *DeviceLink) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[102]
+	mi := &file_demes_proto_msgTypes[106]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7675,7 +7926,7 @@ func (x *DeviceLink) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeviceLink.ProtoReflect.Descriptor instead.
 func (*DeviceLink) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{102}
+	return file_demes_proto_rawDescGZIP(), []int{106}
 }
 
 func (x *DeviceLink) GetAccount() []byte {
@@ -7747,21 +7998,24 @@ const file_demes_proto_rawDesc = "" +
 	"\x06Record\x12\x12\n" +
 	"\x04body\x18\x01 \x01(\fR\x04body\x12\x16\n" +
 	"\x06device\x18\x02 \x01(\fR\x06device\x12\x1c\n" +
-	"\tsignature\x18\x03 \x01(\fR\tsignature\"\xa8\x01\n" +
+	"\tsignature\x18\x03 \x01(\fR\tsignature\"\xd7\x01\n" +
 	"\n" +
 	"RecordBody\x12\x12\n" +
 	"\x04chat\x18\x01 \x01(\fR\x04chat\x12\x12\n" +
 	"\x04line\x18\x02 \x01(\x04R\x04line\x12\x12\n" +
 	"\x04term\x18\x03 \x01(\x04R\x04term\x12*\n" +
 	"\x04host\x18\x04 \x01(\v2\x14.demes.v1.HostRecordH\x00R\x04host\x12*\n" +
-	"\x04plan\x18\x05 \x01(\v2\x14.demes.v1.PlanRecordH\x00R\x04planB\x06\n" +
+	"\x04plan\x18\x05 \x01(\v2\x14.demes.v1.PlanRecordH\x00R\x04plan\x12-\n" +
+	"\x05rules\x18\x06 \x01(\v2\x15.demes.v1.RulesRecordH\x00R\x05rulesB\x06\n" +
 	"\x04kind\"&\n" +
 	"\n" +
 	"HostRecord\x12\x18\n" +
 	"\acouncil\x18\x01 \x03(\fR\acouncil\"2\n" +
 	"\n" +
 	"PlanRecord\x12$\n" +
-	"\x05ranks\x18\x01 \x03(\v2\x0e.demes.v1.RankR\x05ranks\"9\n" +
+	"\x05ranks\x18\x01 \x03(\v2\x0e.demes.v1.RankR\x05ranks\"#\n" +
+	"\vRulesRecord\x12\x14\n" +
+	"\x05rules\x18\x01 \x01(\rR\x05rules\"9\n" +
 	"\x04Rank\x12\x16\n" +
 	"\x06device\x18\x01 \x01(\fR\x06device\x12\x19\n" +
 	"\bscore_us\x18\x02 \x01(\x03R\ascoreUs\"\xcf\x01\n" +
@@ -7824,7 +8078,7 @@ const file_demes_proto_rawDesc = "" +
 	"\vJoinRequest\x12\x12\n" +
 	"\x04body\x18\x01 \x01(\fR\x04body\x12)\n" +
 	"\x10device_signature\x18\x02 \x01(\fR\x0fdeviceSignature\x12)\n" +
-	"\x10invite_signature\x18\x03 \x01(\fR\x0finviteSignature\"\xaf\x02\n" +
+	"\x10invite_signature\x18\x03 \x01(\fR\x0finviteSignature\"\xc5\x02\n" +
 	"\bJoinBody\x12\x12\n" +
 	"\x04chat\x18\x01 \x01(\fR\x04chat\x12\x1d\n" +
 	"\n" +
@@ -7836,7 +8090,9 @@ const file_demes_proto_rawDesc = "" +
 	"\fnot_after_ms\x18\a \x01(\x03R\n" +
 	"notAfterMs\x12\x1c\n" +
 	"\taddresses\x18\b \x03(\tR\taddresses\x12\x1a\n" +
-	"\breplaces\x18\t \x01(\fR\breplaces\x12\x16\n" +
+	"\breplaces\x18\t \x01(\fR\breplaces\x12\x14\n" +
+	"\x05rules\x18\n" +
+	" \x01(\rR\x05rules\x12\x16\n" +
 	"\x06keeper\x18\x14 \x01(\bR\x06keeper\"U\n" +
 	"\aMessage\x12\x12\n" +
 	"\x04salt\x18\x01 \x01(\fR\x04salt\x12\x18\n" +
@@ -7924,7 +8180,7 @@ const file_demes_proto_rawDesc = "" +
 	"\x01n\x18\x03 \x01(\x04R\x01n\"V\n" +
 	"\x05Lines\x12$\n" +
 	"\rcontinuations\x18\x01 \x03(\fR\rcontinuations\x12'\n" +
-	"\x06stands\x18\x02 \x03(\v2\x0f.demes.v1.StandR\x06stands\"\xdb\x05\n" +
+	"\x06stands\x18\x02 \x03(\v2\x0f.demes.v1.StandR\x06stands\"\xf1\x05\n" +
 	"\x05State\x12\x12\n" +
 	"\x04chat\x18\x01 \x01(\fR\x04chat\x12\x16\n" +
 	"\x06format\x18\x02 \x01(\rR\x06format\x12\x14\n" +
@@ -7951,7 +8207,8 @@ const file_demes_proto_rawDesc = "" +
 	"\x05group\x18\x16 \x01(\fR\x05group\x12.\n" +
 	"\bsettings\x18\x17 \x01(\v2\x12.demes.v1.SettingsR\bsettings\x12/\n" +
 	"\trefreshed\x18\x18 \x01(\v2\x11.demes.v1.InstantR\trefreshed\x12/\n" +
-	"\akeepers\x18\x1c \x03(\v2\x15.demes.v1.KeeperStateR\akeepers\"/\n" +
+	"\akeepers\x18\x1c \x03(\v2\x15.demes.v1.KeeperStateR\akeepers\x12\x14\n" +
+	"\x05rules\x18\x1d \x01(\rR\x05rules\"/\n" +
 	"\aInstant\x12\x0e\n" +
 	"\x02ms\x18\x01 \x01(\x03R\x02ms\x12\x14\n" +
 	"\x05index\x18\x02 \x01(\x04R\x05index\"\xac\x03\n" +
@@ -8104,7 +8361,7 @@ const file_demes_proto_rawDesc = "" +
 	"\x06record\x18\x05 \x01(\v2\x10.demes.v1.RecordH\x00R\x06record\x12$\n" +
 	"\x04held\x18\x06 \x01(\v2\x0e.demes.v1.MarkH\x00R\x04held\x12\x12\n" +
 	"\x04slot\x18\a \x01(\x04R\x04slotB\x06\n" +
-	"\x04what\"\x9c\x02\n" +
+	"\x04what\"\xc9\x02\n" +
 	"\x04Have\x12\"\n" +
 	"\x04head\x18\x01 \x01(\v2\x0e.demes.v1.HeadR\x04head\x12$\n" +
 	"\x05marks\x18\x02 \x03(\v2\x0e.demes.v1.MarkR\x05marks\x12\x16\n" +
@@ -8115,7 +8372,18 @@ const file_demes_proto_rawDesc = "" +
 	"\x0fremembered_hash\x18\x05 \x01(\fR\x0erememberedHash\x127\n" +
 	"\x0fremembered_head\x18\x06 \x01(\v2\x0e.demes.v1.HeadR\x0erememberedHead\x12\x14\n" +
 	"\x05lines\x18\a \x01(\fR\x05lines\x12\x1a\n" +
-	"\bseatless\x18\b \x01(\bR\bseatless\";\n" +
+	"\bseatless\x18\b \x01(\bR\bseatless\x12+\n" +
+	"\aversion\x18\t \x01(\v2\x11.demes.v1.VersionR\aversion\"O\n" +
+	"\aVersion\x12\x18\n" +
+	"\arelease\x18\x01 \x01(\rR\arelease\x12\x14\n" +
+	"\x05rules\x18\x02 \x01(\rR\x05rules\x12\x14\n" +
+	"\x05needs\x18\x03 \x01(\rR\x05needs\"<\n" +
+	"\bVersions\x120\n" +
+	"\adevices\x18\x01 \x03(\v2\x16.demes.v1.VersionKnownR\adevices\"l\n" +
+	"\fVersionKnown\x12\x16\n" +
+	"\x06device\x18\x01 \x01(\fR\x06device\x12+\n" +
+	"\aversion\x18\x02 \x01(\v2\x11.demes.v1.VersionR\aversion\x12\x17\n" +
+	"\aseen_ms\x18\x03 \x01(\x03R\x06seenMs\";\n" +
 	"\x05Fetch\x12\x12\n" +
 	"\x04from\x18\x01 \x01(\x04R\x04from\x12\x18\n" +
 	"\ahistory\x18\x03 \x01(\bR\ahistoryJ\x04\b\x02\x10\x03\"W\n" +
@@ -8301,7 +8569,7 @@ func file_demes_proto_rawDescGZIP() []byte {
 }
 
 var file_demes_proto_enumTypes = make([]protoimpl.EnumInfo, 1)
-var file_demes_proto_msgTypes = make([]protoimpl.MessageInfo, 103)
+var file_demes_proto_msgTypes = make([]protoimpl.MessageInfo, 107)
 var file_demes_proto_goTypes = []any{
 	(JoinAnswer_State)(0),    // 0: demes.v1.JoinAnswer.State
 	(*Event)(nil),            // 1: demes.v1.Event
@@ -8313,220 +8581,228 @@ var file_demes_proto_goTypes = []any{
 	(*RecordBody)(nil),       // 7: demes.v1.RecordBody
 	(*HostRecord)(nil),       // 8: demes.v1.HostRecord
 	(*PlanRecord)(nil),       // 9: demes.v1.PlanRecord
-	(*Rank)(nil),             // 10: demes.v1.Rank
-	(*Found)(nil),            // 11: demes.v1.Found
-	(*Start)(nil),            // 12: demes.v1.Start
-	(*Commit)(nil),           // 13: demes.v1.Commit
-	(*Change)(nil),           // 14: demes.v1.Change
-	(*Leave)(nil),            // 15: demes.v1.Leave
-	(*KeeperChange)(nil),     // 16: demes.v1.KeeperChange
-	(*KeeperPlace)(nil),      // 17: demes.v1.KeeperPlace
-	(*Invite)(nil),           // 18: demes.v1.Invite
-	(*Revoke)(nil),           // 19: demes.v1.Revoke
-	(*Profile)(nil),          // 20: demes.v1.Profile
-	(*Role)(nil),             // 21: demes.v1.Role
-	(*Settings)(nil),         // 22: demes.v1.Settings
-	(*Credential)(nil),       // 23: demes.v1.Credential
-	(*Voucher)(nil),          // 24: demes.v1.Voucher
-	(*JoinRequest)(nil),      // 25: demes.v1.JoinRequest
-	(*JoinBody)(nil),         // 26: demes.v1.JoinBody
-	(*Message)(nil),          // 27: demes.v1.Message
-	(*MessageContent)(nil),   // 28: demes.v1.MessageContent
-	(*Activity)(nil),         // 29: demes.v1.Activity
-	(*App)(nil),              // 30: demes.v1.App
-	(*Poll)(nil),             // 31: demes.v1.Poll
-	(*Action)(nil),           // 32: demes.v1.Action
-	(*AppUpdate)(nil),        // 33: demes.v1.AppUpdate
-	(*AppNotice)(nil),        // 34: demes.v1.AppNotice
-	(*Choice)(nil),           // 35: demes.v1.Choice
-	(*File)(nil),             // 36: demes.v1.File
-	(*Amend)(nil),            // 37: demes.v1.Amend
-	(*EventRef)(nil),         // 38: demes.v1.EventRef
-	(*Entry)(nil),            // 39: demes.v1.Entry
-	(*Continuation)(nil),     // 40: demes.v1.Continuation
-	(*Stand)(nil),            // 41: demes.v1.Stand
-	(*StandBody)(nil),        // 42: demes.v1.StandBody
-	(*Lines)(nil),            // 43: demes.v1.Lines
-	(*State)(nil),            // 44: demes.v1.State
-	(*Instant)(nil),          // 45: demes.v1.Instant
-	(*MemberState)(nil),      // 46: demes.v1.MemberState
-	(*KeeperState)(nil),      // 47: demes.v1.KeeperState
-	(*GoneState)(nil),        // 48: demes.v1.GoneState
-	(*InviteState)(nil),      // 49: demes.v1.InviteState
-	(*HistoryEnd)(nil),       // 50: demes.v1.HistoryEnd
-	(*Base)(nil),             // 51: demes.v1.Base
-	(*Retitled)(nil),         // 52: demes.v1.Retitled
-	(*Frame)(nil),            // 53: demes.v1.Frame
-	(*Knock)(nil),            // 54: demes.v1.Knock
-	(*SignedHead)(nil),       // 55: demes.v1.SignedHead
-	(*HeadBody)(nil),         // 56: demes.v1.HeadBody
-	(*ContinueAsk)(nil),      // 57: demes.v1.ContinueAsk
-	(*KeysAsk)(nil),          // 58: demes.v1.KeysAsk
-	(*KeysInfo)(nil),         // 59: demes.v1.KeysInfo
-	(*Rejoin)(nil),           // 60: demes.v1.Rejoin
-	(*Judge)(nil),            // 61: demes.v1.Judge
-	(*RevealAsk)(nil),        // 62: demes.v1.RevealAsk
-	(*Revealed)(nil),         // 63: demes.v1.Revealed
-	(*Content)(nil),          // 64: demes.v1.Content
-	(*Raft)(nil),             // 65: demes.v1.Raft
-	(*Events)(nil),           // 66: demes.v1.Events
-	(*Appended)(nil),         // 67: demes.v1.Appended
-	(*Settled)(nil),          // 68: demes.v1.Settled
-	(*SettledEntry)(nil),     // 69: demes.v1.SettledEntry
-	(*Have)(nil),             // 70: demes.v1.Have
-	(*Fetch)(nil),            // 71: demes.v1.Fetch
-	(*Suspicion)(nil),        // 72: demes.v1.Suspicion
-	(*Latency)(nil),          // 73: demes.v1.Latency
-	(*Report)(nil),           // 74: demes.v1.Report
-	(*Status)(nil),           // 75: demes.v1.Status
-	(*Held)(nil),             // 76: demes.v1.Held
-	(*Marks)(nil),            // 77: demes.v1.Marks
-	(*Goodbye)(nil),          // 78: demes.v1.Goodbye
-	(*Handover)(nil),         // 79: demes.v1.Handover
-	(*HandoverBody)(nil),     // 80: demes.v1.HandoverBody
-	(*Typing)(nil),           // 81: demes.v1.Typing
-	(*HandoverAsk)(nil),      // 82: demes.v1.HandoverAsk
-	(*Beat)(nil),             // 83: demes.v1.Beat
-	(*Hosting)(nil),          // 84: demes.v1.Hosting
-	(*JoinAsk)(nil),          // 85: demes.v1.JoinAsk
-	(*DeviceAsk)(nil),        // 86: demes.v1.DeviceAsk
-	(*JoinAnswer)(nil),       // 87: demes.v1.JoinAnswer
-	(*DeviceAdded)(nil),      // 88: demes.v1.DeviceAdded
-	(*AddedChat)(nil),        // 89: demes.v1.AddedChat
-	(*Contact)(nil),          // 90: demes.v1.Contact
-	(*Ways)(nil),             // 91: demes.v1.Ways
-	(*FileAsk)(nil),          // 92: demes.v1.FileAsk
-	(*FileAnswer)(nil),       // 93: demes.v1.FileAnswer
-	(*FilesHeld)(nil),        // 94: demes.v1.FilesHeld
-	(*ConfirmAsk)(nil),       // 95: demes.v1.ConfirmAsk
-	(*Confirmation)(nil),     // 96: demes.v1.Confirmation
-	(*ConfirmationBody)(nil), // 97: demes.v1.ConfirmationBody
-	(*FilesWanted)(nil),      // 98: demes.v1.FilesWanted
-	(*FileWanted)(nil),       // 99: demes.v1.FileWanted
-	(*FilesKnown)(nil),       // 100: demes.v1.FilesKnown
-	(*FileKnown)(nil),        // 101: demes.v1.FileKnown
-	(*Link)(nil),             // 102: demes.v1.Link
-	(*DeviceLink)(nil),       // 103: demes.v1.DeviceLink
+	(*RulesRecord)(nil),      // 10: demes.v1.RulesRecord
+	(*Rank)(nil),             // 11: demes.v1.Rank
+	(*Found)(nil),            // 12: demes.v1.Found
+	(*Start)(nil),            // 13: demes.v1.Start
+	(*Commit)(nil),           // 14: demes.v1.Commit
+	(*Change)(nil),           // 15: demes.v1.Change
+	(*Leave)(nil),            // 16: demes.v1.Leave
+	(*KeeperChange)(nil),     // 17: demes.v1.KeeperChange
+	(*KeeperPlace)(nil),      // 18: demes.v1.KeeperPlace
+	(*Invite)(nil),           // 19: demes.v1.Invite
+	(*Revoke)(nil),           // 20: demes.v1.Revoke
+	(*Profile)(nil),          // 21: demes.v1.Profile
+	(*Role)(nil),             // 22: demes.v1.Role
+	(*Settings)(nil),         // 23: demes.v1.Settings
+	(*Credential)(nil),       // 24: demes.v1.Credential
+	(*Voucher)(nil),          // 25: demes.v1.Voucher
+	(*JoinRequest)(nil),      // 26: demes.v1.JoinRequest
+	(*JoinBody)(nil),         // 27: demes.v1.JoinBody
+	(*Message)(nil),          // 28: demes.v1.Message
+	(*MessageContent)(nil),   // 29: demes.v1.MessageContent
+	(*Activity)(nil),         // 30: demes.v1.Activity
+	(*App)(nil),              // 31: demes.v1.App
+	(*Poll)(nil),             // 32: demes.v1.Poll
+	(*Action)(nil),           // 33: demes.v1.Action
+	(*AppUpdate)(nil),        // 34: demes.v1.AppUpdate
+	(*AppNotice)(nil),        // 35: demes.v1.AppNotice
+	(*Choice)(nil),           // 36: demes.v1.Choice
+	(*File)(nil),             // 37: demes.v1.File
+	(*Amend)(nil),            // 38: demes.v1.Amend
+	(*EventRef)(nil),         // 39: demes.v1.EventRef
+	(*Entry)(nil),            // 40: demes.v1.Entry
+	(*Continuation)(nil),     // 41: demes.v1.Continuation
+	(*Stand)(nil),            // 42: demes.v1.Stand
+	(*StandBody)(nil),        // 43: demes.v1.StandBody
+	(*Lines)(nil),            // 44: demes.v1.Lines
+	(*State)(nil),            // 45: demes.v1.State
+	(*Instant)(nil),          // 46: demes.v1.Instant
+	(*MemberState)(nil),      // 47: demes.v1.MemberState
+	(*KeeperState)(nil),      // 48: demes.v1.KeeperState
+	(*GoneState)(nil),        // 49: demes.v1.GoneState
+	(*InviteState)(nil),      // 50: demes.v1.InviteState
+	(*HistoryEnd)(nil),       // 51: demes.v1.HistoryEnd
+	(*Base)(nil),             // 52: demes.v1.Base
+	(*Retitled)(nil),         // 53: demes.v1.Retitled
+	(*Frame)(nil),            // 54: demes.v1.Frame
+	(*Knock)(nil),            // 55: demes.v1.Knock
+	(*SignedHead)(nil),       // 56: demes.v1.SignedHead
+	(*HeadBody)(nil),         // 57: demes.v1.HeadBody
+	(*ContinueAsk)(nil),      // 58: demes.v1.ContinueAsk
+	(*KeysAsk)(nil),          // 59: demes.v1.KeysAsk
+	(*KeysInfo)(nil),         // 60: demes.v1.KeysInfo
+	(*Rejoin)(nil),           // 61: demes.v1.Rejoin
+	(*Judge)(nil),            // 62: demes.v1.Judge
+	(*RevealAsk)(nil),        // 63: demes.v1.RevealAsk
+	(*Revealed)(nil),         // 64: demes.v1.Revealed
+	(*Content)(nil),          // 65: demes.v1.Content
+	(*Raft)(nil),             // 66: demes.v1.Raft
+	(*Events)(nil),           // 67: demes.v1.Events
+	(*Appended)(nil),         // 68: demes.v1.Appended
+	(*Settled)(nil),          // 69: demes.v1.Settled
+	(*SettledEntry)(nil),     // 70: demes.v1.SettledEntry
+	(*Have)(nil),             // 71: demes.v1.Have
+	(*Version)(nil),          // 72: demes.v1.Version
+	(*Versions)(nil),         // 73: demes.v1.Versions
+	(*VersionKnown)(nil),     // 74: demes.v1.VersionKnown
+	(*Fetch)(nil),            // 75: demes.v1.Fetch
+	(*Suspicion)(nil),        // 76: demes.v1.Suspicion
+	(*Latency)(nil),          // 77: demes.v1.Latency
+	(*Report)(nil),           // 78: demes.v1.Report
+	(*Status)(nil),           // 79: demes.v1.Status
+	(*Held)(nil),             // 80: demes.v1.Held
+	(*Marks)(nil),            // 81: demes.v1.Marks
+	(*Goodbye)(nil),          // 82: demes.v1.Goodbye
+	(*Handover)(nil),         // 83: demes.v1.Handover
+	(*HandoverBody)(nil),     // 84: demes.v1.HandoverBody
+	(*Typing)(nil),           // 85: demes.v1.Typing
+	(*HandoverAsk)(nil),      // 86: demes.v1.HandoverAsk
+	(*Beat)(nil),             // 87: demes.v1.Beat
+	(*Hosting)(nil),          // 88: demes.v1.Hosting
+	(*JoinAsk)(nil),          // 89: demes.v1.JoinAsk
+	(*DeviceAsk)(nil),        // 90: demes.v1.DeviceAsk
+	(*JoinAnswer)(nil),       // 91: demes.v1.JoinAnswer
+	(*DeviceAdded)(nil),      // 92: demes.v1.DeviceAdded
+	(*AddedChat)(nil),        // 93: demes.v1.AddedChat
+	(*Contact)(nil),          // 94: demes.v1.Contact
+	(*Ways)(nil),             // 95: demes.v1.Ways
+	(*FileAsk)(nil),          // 96: demes.v1.FileAsk
+	(*FileAnswer)(nil),       // 97: demes.v1.FileAnswer
+	(*FilesHeld)(nil),        // 98: demes.v1.FilesHeld
+	(*ConfirmAsk)(nil),       // 99: demes.v1.ConfirmAsk
+	(*Confirmation)(nil),     // 100: demes.v1.Confirmation
+	(*ConfirmationBody)(nil), // 101: demes.v1.ConfirmationBody
+	(*FilesWanted)(nil),      // 102: demes.v1.FilesWanted
+	(*FileWanted)(nil),       // 103: demes.v1.FileWanted
+	(*FilesKnown)(nil),       // 104: demes.v1.FilesKnown
+	(*FileKnown)(nil),        // 105: demes.v1.FileKnown
+	(*Link)(nil),             // 106: demes.v1.Link
+	(*DeviceLink)(nil),       // 107: demes.v1.DeviceLink
 }
 var file_demes_proto_depIdxs = []int32{
 	3,   // 0: demes.v1.EventBody.after:type_name -> demes.v1.Mark
 	4,   // 1: demes.v1.EventBody.seen:type_name -> demes.v1.Head
 	8,   // 2: demes.v1.RecordBody.host:type_name -> demes.v1.HostRecord
 	9,   // 3: demes.v1.RecordBody.plan:type_name -> demes.v1.PlanRecord
-	10,  // 4: demes.v1.PlanRecord.ranks:type_name -> demes.v1.Rank
-	5,   // 5: demes.v1.Found.cert:type_name -> demes.v1.DeviceCert
-	14,  // 6: demes.v1.Commit.changes:type_name -> demes.v1.Change
-	25,  // 7: demes.v1.Change.add:type_name -> demes.v1.JoinRequest
-	25,  // 8: demes.v1.KeeperChange.add:type_name -> demes.v1.JoinRequest
-	17,  // 9: demes.v1.KeeperChange.moved:type_name -> demes.v1.KeeperPlace
-	5,   // 10: demes.v1.Credential.cert:type_name -> demes.v1.DeviceCert
-	5,   // 11: demes.v1.JoinBody.cert:type_name -> demes.v1.DeviceCert
-	38,  // 12: demes.v1.MessageContent.reply_to:type_name -> demes.v1.EventRef
-	37,  // 13: demes.v1.MessageContent.amend:type_name -> demes.v1.Amend
-	36,  // 14: demes.v1.MessageContent.file:type_name -> demes.v1.File
-	29,  // 15: demes.v1.MessageContent.activity:type_name -> demes.v1.Activity
-	36,  // 16: demes.v1.MessageContent.more_files:type_name -> demes.v1.File
-	31,  // 17: demes.v1.Activity.poll:type_name -> demes.v1.Poll
-	30,  // 18: demes.v1.Activity.app:type_name -> demes.v1.App
-	5,   // 19: demes.v1.Action.cert:type_name -> demes.v1.DeviceCert
-	35,  // 20: demes.v1.Action.choice:type_name -> demes.v1.Choice
-	33,  // 21: demes.v1.Action.app_update:type_name -> demes.v1.AppUpdate
-	34,  // 22: demes.v1.AppUpdate.notices:type_name -> demes.v1.AppNotice
-	38,  // 23: demes.v1.Amend.target:type_name -> demes.v1.EventRef
-	32,  // 24: demes.v1.Amend.action:type_name -> demes.v1.Action
-	1,   // 25: demes.v1.Entry.event:type_name -> demes.v1.Event
-	6,   // 26: demes.v1.Entry.record:type_name -> demes.v1.Record
-	4,   // 27: demes.v1.Continuation.base:type_name -> demes.v1.Head
-	41,  // 28: demes.v1.Lines.stands:type_name -> demes.v1.Stand
-	46,  // 29: demes.v1.State.members:type_name -> demes.v1.MemberState
-	48,  // 30: demes.v1.State.gone:type_name -> demes.v1.GoneState
-	49,  // 31: demes.v1.State.invites:type_name -> demes.v1.InviteState
-	10,  // 32: demes.v1.State.plan:type_name -> demes.v1.Rank
-	22,  // 33: demes.v1.State.settings:type_name -> demes.v1.Settings
-	45,  // 34: demes.v1.State.refreshed:type_name -> demes.v1.Instant
-	47,  // 35: demes.v1.State.keepers:type_name -> demes.v1.KeeperState
-	5,   // 36: demes.v1.MemberState.cert:type_name -> demes.v1.DeviceCert
-	45,  // 37: demes.v1.MemberState.rejoined:type_name -> demes.v1.Instant
-	5,   // 38: demes.v1.KeeperState.cert:type_name -> demes.v1.DeviceCert
-	4,   // 39: demes.v1.HistoryEnd.head:type_name -> demes.v1.Head
-	44,  // 40: demes.v1.Base.state:type_name -> demes.v1.State
-	43,  // 41: demes.v1.Base.lines:type_name -> demes.v1.Lines
-	1,   // 42: demes.v1.Base.found:type_name -> demes.v1.Event
-	52,  // 43: demes.v1.Base.title:type_name -> demes.v1.Retitled
-	1,   // 44: demes.v1.Retitled.event:type_name -> demes.v1.Event
-	65,  // 45: demes.v1.Frame.raft:type_name -> demes.v1.Raft
-	66,  // 46: demes.v1.Frame.events:type_name -> demes.v1.Events
-	68,  // 47: demes.v1.Frame.settled:type_name -> demes.v1.Settled
-	70,  // 48: demes.v1.Frame.have:type_name -> demes.v1.Have
-	71,  // 49: demes.v1.Frame.fetch:type_name -> demes.v1.Fetch
-	72,  // 50: demes.v1.Frame.suspicion:type_name -> demes.v1.Suspicion
-	43,  // 51: demes.v1.Frame.lines:type_name -> demes.v1.Lines
-	57,  // 52: demes.v1.Frame.continue_ask:type_name -> demes.v1.ContinueAsk
-	73,  // 53: demes.v1.Frame.latency:type_name -> demes.v1.Latency
-	75,  // 54: demes.v1.Frame.status:type_name -> demes.v1.Status
-	78,  // 55: demes.v1.Frame.goodbye:type_name -> demes.v1.Goodbye
-	79,  // 56: demes.v1.Frame.handover:type_name -> demes.v1.Handover
-	82,  // 57: demes.v1.Frame.handover_ask:type_name -> demes.v1.HandoverAsk
-	81,  // 58: demes.v1.Frame.typing:type_name -> demes.v1.Typing
-	77,  // 59: demes.v1.Frame.marks:type_name -> demes.v1.Marks
-	67,  // 60: demes.v1.Frame.appended:type_name -> demes.v1.Appended
-	58,  // 61: demes.v1.Frame.keys_ask:type_name -> demes.v1.KeysAsk
-	59,  // 62: demes.v1.Frame.keys_info:type_name -> demes.v1.KeysInfo
-	60,  // 63: demes.v1.Frame.rejoin:type_name -> demes.v1.Rejoin
-	61,  // 64: demes.v1.Frame.judge:type_name -> demes.v1.Judge
-	62,  // 65: demes.v1.Frame.reveal_ask:type_name -> demes.v1.RevealAsk
-	63,  // 66: demes.v1.Frame.revealed:type_name -> demes.v1.Revealed
-	55,  // 67: demes.v1.Frame.head:type_name -> demes.v1.SignedHead
-	54,  // 68: demes.v1.Frame.knock:type_name -> demes.v1.Knock
-	85,  // 69: demes.v1.Knock.ask:type_name -> demes.v1.JoinAsk
-	4,   // 70: demes.v1.HeadBody.head:type_name -> demes.v1.Head
-	64,  // 71: demes.v1.Revealed.contents:type_name -> demes.v1.Content
-	79,  // 72: demes.v1.Raft.note:type_name -> demes.v1.Handover
-	1,   // 73: demes.v1.Events.events:type_name -> demes.v1.Event
-	3,   // 74: demes.v1.Appended.marks:type_name -> demes.v1.Mark
-	69,  // 75: demes.v1.Settled.entries:type_name -> demes.v1.SettledEntry
-	4,   // 76: demes.v1.Settled.head:type_name -> demes.v1.Head
-	55,  // 77: demes.v1.Settled.signed:type_name -> demes.v1.SignedHead
-	1,   // 78: demes.v1.SettledEntry.event:type_name -> demes.v1.Event
-	6,   // 79: demes.v1.SettledEntry.record:type_name -> demes.v1.Record
-	3,   // 80: demes.v1.SettledEntry.held:type_name -> demes.v1.Mark
-	4,   // 81: demes.v1.Have.head:type_name -> demes.v1.Head
-	3,   // 82: demes.v1.Have.marks:type_name -> demes.v1.Mark
-	4,   // 83: demes.v1.Have.remembered_head:type_name -> demes.v1.Head
-	74,  // 84: demes.v1.Latency.reports:type_name -> demes.v1.Report
-	76,  // 85: demes.v1.Status.held:type_name -> demes.v1.Held
-	74,  // 86: demes.v1.Status.reports:type_name -> demes.v1.Report
-	55,  // 87: demes.v1.Status.head:type_name -> demes.v1.SignedHead
-	4,   // 88: demes.v1.Marks.head:type_name -> demes.v1.Head
-	84,  // 89: demes.v1.Beat.hosting:type_name -> demes.v1.Hosting
-	4,   // 90: demes.v1.Hosting.head:type_name -> demes.v1.Head
-	25,  // 91: demes.v1.JoinAsk.request:type_name -> demes.v1.JoinRequest
-	86,  // 92: demes.v1.JoinAsk.device:type_name -> demes.v1.DeviceAsk
-	102, // 93: demes.v1.JoinAsk.offer:type_name -> demes.v1.Link
-	89,  // 94: demes.v1.JoinAsk.own:type_name -> demes.v1.AddedChat
-	0,   // 95: demes.v1.JoinAnswer.state:type_name -> demes.v1.JoinAnswer.State
-	51,  // 96: demes.v1.JoinAnswer.base:type_name -> demes.v1.Base
-	90,  // 97: demes.v1.JoinAnswer.contacts:type_name -> demes.v1.Contact
-	88,  // 98: demes.v1.JoinAnswer.added:type_name -> demes.v1.DeviceAdded
-	5,   // 99: demes.v1.DeviceAdded.cert:type_name -> demes.v1.DeviceCert
-	89,  // 100: demes.v1.DeviceAdded.chats:type_name -> demes.v1.AddedChat
-	90,  // 101: demes.v1.AddedChat.contacts:type_name -> demes.v1.Contact
-	94,  // 102: demes.v1.FileAsk.held:type_name -> demes.v1.FilesHeld
-	98,  // 103: demes.v1.FileAsk.wanted:type_name -> demes.v1.FilesWanted
-	95,  // 104: demes.v1.FileAsk.confirm:type_name -> demes.v1.ConfirmAsk
-	4,   // 105: demes.v1.ConfirmAsk.after:type_name -> demes.v1.Head
-	4,   // 106: demes.v1.ConfirmAsk.last:type_name -> demes.v1.Head
-	4,   // 107: demes.v1.ConfirmationBody.after:type_name -> demes.v1.Head
-	4,   // 108: demes.v1.ConfirmationBody.last:type_name -> demes.v1.Head
-	99,  // 109: demes.v1.FilesWanted.files:type_name -> demes.v1.FileWanted
-	101, // 110: demes.v1.FilesKnown.files:type_name -> demes.v1.FileKnown
-	90,  // 111: demes.v1.Link.contacts:type_name -> demes.v1.Contact
-	90,  // 112: demes.v1.DeviceLink.contacts:type_name -> demes.v1.Contact
-	113, // [113:113] is the sub-list for method output_type
-	113, // [113:113] is the sub-list for method input_type
-	113, // [113:113] is the sub-list for extension type_name
-	113, // [113:113] is the sub-list for extension extendee
-	0,   // [0:113] is the sub-list for field type_name
+	10,  // 4: demes.v1.RecordBody.rules:type_name -> demes.v1.RulesRecord
+	11,  // 5: demes.v1.PlanRecord.ranks:type_name -> demes.v1.Rank
+	5,   // 6: demes.v1.Found.cert:type_name -> demes.v1.DeviceCert
+	15,  // 7: demes.v1.Commit.changes:type_name -> demes.v1.Change
+	26,  // 8: demes.v1.Change.add:type_name -> demes.v1.JoinRequest
+	26,  // 9: demes.v1.KeeperChange.add:type_name -> demes.v1.JoinRequest
+	18,  // 10: demes.v1.KeeperChange.moved:type_name -> demes.v1.KeeperPlace
+	5,   // 11: demes.v1.Credential.cert:type_name -> demes.v1.DeviceCert
+	5,   // 12: demes.v1.JoinBody.cert:type_name -> demes.v1.DeviceCert
+	39,  // 13: demes.v1.MessageContent.reply_to:type_name -> demes.v1.EventRef
+	38,  // 14: demes.v1.MessageContent.amend:type_name -> demes.v1.Amend
+	37,  // 15: demes.v1.MessageContent.file:type_name -> demes.v1.File
+	30,  // 16: demes.v1.MessageContent.activity:type_name -> demes.v1.Activity
+	37,  // 17: demes.v1.MessageContent.more_files:type_name -> demes.v1.File
+	32,  // 18: demes.v1.Activity.poll:type_name -> demes.v1.Poll
+	31,  // 19: demes.v1.Activity.app:type_name -> demes.v1.App
+	5,   // 20: demes.v1.Action.cert:type_name -> demes.v1.DeviceCert
+	36,  // 21: demes.v1.Action.choice:type_name -> demes.v1.Choice
+	34,  // 22: demes.v1.Action.app_update:type_name -> demes.v1.AppUpdate
+	35,  // 23: demes.v1.AppUpdate.notices:type_name -> demes.v1.AppNotice
+	39,  // 24: demes.v1.Amend.target:type_name -> demes.v1.EventRef
+	33,  // 25: demes.v1.Amend.action:type_name -> demes.v1.Action
+	1,   // 26: demes.v1.Entry.event:type_name -> demes.v1.Event
+	6,   // 27: demes.v1.Entry.record:type_name -> demes.v1.Record
+	4,   // 28: demes.v1.Continuation.base:type_name -> demes.v1.Head
+	42,  // 29: demes.v1.Lines.stands:type_name -> demes.v1.Stand
+	47,  // 30: demes.v1.State.members:type_name -> demes.v1.MemberState
+	49,  // 31: demes.v1.State.gone:type_name -> demes.v1.GoneState
+	50,  // 32: demes.v1.State.invites:type_name -> demes.v1.InviteState
+	11,  // 33: demes.v1.State.plan:type_name -> demes.v1.Rank
+	23,  // 34: demes.v1.State.settings:type_name -> demes.v1.Settings
+	46,  // 35: demes.v1.State.refreshed:type_name -> demes.v1.Instant
+	48,  // 36: demes.v1.State.keepers:type_name -> demes.v1.KeeperState
+	5,   // 37: demes.v1.MemberState.cert:type_name -> demes.v1.DeviceCert
+	46,  // 38: demes.v1.MemberState.rejoined:type_name -> demes.v1.Instant
+	5,   // 39: demes.v1.KeeperState.cert:type_name -> demes.v1.DeviceCert
+	4,   // 40: demes.v1.HistoryEnd.head:type_name -> demes.v1.Head
+	45,  // 41: demes.v1.Base.state:type_name -> demes.v1.State
+	44,  // 42: demes.v1.Base.lines:type_name -> demes.v1.Lines
+	1,   // 43: demes.v1.Base.found:type_name -> demes.v1.Event
+	53,  // 44: demes.v1.Base.title:type_name -> demes.v1.Retitled
+	1,   // 45: demes.v1.Retitled.event:type_name -> demes.v1.Event
+	66,  // 46: demes.v1.Frame.raft:type_name -> demes.v1.Raft
+	67,  // 47: demes.v1.Frame.events:type_name -> demes.v1.Events
+	69,  // 48: demes.v1.Frame.settled:type_name -> demes.v1.Settled
+	71,  // 49: demes.v1.Frame.have:type_name -> demes.v1.Have
+	75,  // 50: demes.v1.Frame.fetch:type_name -> demes.v1.Fetch
+	76,  // 51: demes.v1.Frame.suspicion:type_name -> demes.v1.Suspicion
+	44,  // 52: demes.v1.Frame.lines:type_name -> demes.v1.Lines
+	58,  // 53: demes.v1.Frame.continue_ask:type_name -> demes.v1.ContinueAsk
+	77,  // 54: demes.v1.Frame.latency:type_name -> demes.v1.Latency
+	79,  // 55: demes.v1.Frame.status:type_name -> demes.v1.Status
+	82,  // 56: demes.v1.Frame.goodbye:type_name -> demes.v1.Goodbye
+	83,  // 57: demes.v1.Frame.handover:type_name -> demes.v1.Handover
+	86,  // 58: demes.v1.Frame.handover_ask:type_name -> demes.v1.HandoverAsk
+	85,  // 59: demes.v1.Frame.typing:type_name -> demes.v1.Typing
+	81,  // 60: demes.v1.Frame.marks:type_name -> demes.v1.Marks
+	68,  // 61: demes.v1.Frame.appended:type_name -> demes.v1.Appended
+	59,  // 62: demes.v1.Frame.keys_ask:type_name -> demes.v1.KeysAsk
+	60,  // 63: demes.v1.Frame.keys_info:type_name -> demes.v1.KeysInfo
+	61,  // 64: demes.v1.Frame.rejoin:type_name -> demes.v1.Rejoin
+	62,  // 65: demes.v1.Frame.judge:type_name -> demes.v1.Judge
+	63,  // 66: demes.v1.Frame.reveal_ask:type_name -> demes.v1.RevealAsk
+	64,  // 67: demes.v1.Frame.revealed:type_name -> demes.v1.Revealed
+	56,  // 68: demes.v1.Frame.head:type_name -> demes.v1.SignedHead
+	55,  // 69: demes.v1.Frame.knock:type_name -> demes.v1.Knock
+	89,  // 70: demes.v1.Knock.ask:type_name -> demes.v1.JoinAsk
+	4,   // 71: demes.v1.HeadBody.head:type_name -> demes.v1.Head
+	65,  // 72: demes.v1.Revealed.contents:type_name -> demes.v1.Content
+	83,  // 73: demes.v1.Raft.note:type_name -> demes.v1.Handover
+	1,   // 74: demes.v1.Events.events:type_name -> demes.v1.Event
+	3,   // 75: demes.v1.Appended.marks:type_name -> demes.v1.Mark
+	70,  // 76: demes.v1.Settled.entries:type_name -> demes.v1.SettledEntry
+	4,   // 77: demes.v1.Settled.head:type_name -> demes.v1.Head
+	56,  // 78: demes.v1.Settled.signed:type_name -> demes.v1.SignedHead
+	1,   // 79: demes.v1.SettledEntry.event:type_name -> demes.v1.Event
+	6,   // 80: demes.v1.SettledEntry.record:type_name -> demes.v1.Record
+	3,   // 81: demes.v1.SettledEntry.held:type_name -> demes.v1.Mark
+	4,   // 82: demes.v1.Have.head:type_name -> demes.v1.Head
+	3,   // 83: demes.v1.Have.marks:type_name -> demes.v1.Mark
+	4,   // 84: demes.v1.Have.remembered_head:type_name -> demes.v1.Head
+	72,  // 85: demes.v1.Have.version:type_name -> demes.v1.Version
+	74,  // 86: demes.v1.Versions.devices:type_name -> demes.v1.VersionKnown
+	72,  // 87: demes.v1.VersionKnown.version:type_name -> demes.v1.Version
+	78,  // 88: demes.v1.Latency.reports:type_name -> demes.v1.Report
+	80,  // 89: demes.v1.Status.held:type_name -> demes.v1.Held
+	78,  // 90: demes.v1.Status.reports:type_name -> demes.v1.Report
+	56,  // 91: demes.v1.Status.head:type_name -> demes.v1.SignedHead
+	4,   // 92: demes.v1.Marks.head:type_name -> demes.v1.Head
+	88,  // 93: demes.v1.Beat.hosting:type_name -> demes.v1.Hosting
+	4,   // 94: demes.v1.Hosting.head:type_name -> demes.v1.Head
+	26,  // 95: demes.v1.JoinAsk.request:type_name -> demes.v1.JoinRequest
+	90,  // 96: demes.v1.JoinAsk.device:type_name -> demes.v1.DeviceAsk
+	106, // 97: demes.v1.JoinAsk.offer:type_name -> demes.v1.Link
+	93,  // 98: demes.v1.JoinAsk.own:type_name -> demes.v1.AddedChat
+	0,   // 99: demes.v1.JoinAnswer.state:type_name -> demes.v1.JoinAnswer.State
+	52,  // 100: demes.v1.JoinAnswer.base:type_name -> demes.v1.Base
+	94,  // 101: demes.v1.JoinAnswer.contacts:type_name -> demes.v1.Contact
+	92,  // 102: demes.v1.JoinAnswer.added:type_name -> demes.v1.DeviceAdded
+	5,   // 103: demes.v1.DeviceAdded.cert:type_name -> demes.v1.DeviceCert
+	93,  // 104: demes.v1.DeviceAdded.chats:type_name -> demes.v1.AddedChat
+	94,  // 105: demes.v1.AddedChat.contacts:type_name -> demes.v1.Contact
+	98,  // 106: demes.v1.FileAsk.held:type_name -> demes.v1.FilesHeld
+	102, // 107: demes.v1.FileAsk.wanted:type_name -> demes.v1.FilesWanted
+	99,  // 108: demes.v1.FileAsk.confirm:type_name -> demes.v1.ConfirmAsk
+	4,   // 109: demes.v1.ConfirmAsk.after:type_name -> demes.v1.Head
+	4,   // 110: demes.v1.ConfirmAsk.last:type_name -> demes.v1.Head
+	4,   // 111: demes.v1.ConfirmationBody.after:type_name -> demes.v1.Head
+	4,   // 112: demes.v1.ConfirmationBody.last:type_name -> demes.v1.Head
+	103, // 113: demes.v1.FilesWanted.files:type_name -> demes.v1.FileWanted
+	105, // 114: demes.v1.FilesKnown.files:type_name -> demes.v1.FileKnown
+	94,  // 115: demes.v1.Link.contacts:type_name -> demes.v1.Contact
+	94,  // 116: demes.v1.DeviceLink.contacts:type_name -> demes.v1.Contact
+	117, // [117:117] is the sub-list for method output_type
+	117, // [117:117] is the sub-list for method input_type
+	117, // [117:117] is the sub-list for extension type_name
+	117, // [117:117] is the sub-list for extension extendee
+	0,   // [0:117] is the sub-list for field type_name
 }
 
 func init() { file_demes_proto_init() }
@@ -8537,25 +8813,26 @@ func file_demes_proto_init() {
 	file_demes_proto_msgTypes[6].OneofWrappers = []any{
 		(*RecordBody_Host)(nil),
 		(*RecordBody_Plan)(nil),
+		(*RecordBody_Rules)(nil),
 	}
-	file_demes_proto_msgTypes[13].OneofWrappers = []any{
+	file_demes_proto_msgTypes[14].OneofWrappers = []any{
 		(*Change_Add)(nil),
 		(*Change_Remove)(nil),
 	}
-	file_demes_proto_msgTypes[15].OneofWrappers = []any{
+	file_demes_proto_msgTypes[16].OneofWrappers = []any{
 		(*KeeperChange_Add)(nil),
 		(*KeeperChange_Remove)(nil),
 		(*KeeperChange_Moved)(nil),
 	}
-	file_demes_proto_msgTypes[28].OneofWrappers = []any{
+	file_demes_proto_msgTypes[29].OneofWrappers = []any{
 		(*Activity_Poll)(nil),
 		(*Activity_App)(nil),
 	}
-	file_demes_proto_msgTypes[31].OneofWrappers = []any{
+	file_demes_proto_msgTypes[32].OneofWrappers = []any{
 		(*Action_Choice)(nil),
 		(*Action_AppUpdate)(nil),
 	}
-	file_demes_proto_msgTypes[36].OneofWrappers = []any{
+	file_demes_proto_msgTypes[37].OneofWrappers = []any{
 		(*Amend_Edit)(nil),
 		(*Amend_Delete)(nil),
 		(*Amend_React)(nil),
@@ -8563,11 +8840,11 @@ func file_demes_proto_init() {
 		(*Amend_Title)(nil),
 		(*Amend_Action)(nil),
 	}
-	file_demes_proto_msgTypes[38].OneofWrappers = []any{
+	file_demes_proto_msgTypes[39].OneofWrappers = []any{
 		(*Entry_Event)(nil),
 		(*Entry_Record)(nil),
 	}
-	file_demes_proto_msgTypes[52].OneofWrappers = []any{
+	file_demes_proto_msgTypes[53].OneofWrappers = []any{
 		(*Frame_Raft)(nil),
 		(*Frame_Events)(nil),
 		(*Frame_Settled)(nil),
@@ -8593,7 +8870,7 @@ func file_demes_proto_init() {
 		(*Frame_Head)(nil),
 		(*Frame_Knock)(nil),
 	}
-	file_demes_proto_msgTypes[68].OneofWrappers = []any{
+	file_demes_proto_msgTypes[69].OneofWrappers = []any{
 		(*SettledEntry_Event)(nil),
 		(*SettledEntry_Record)(nil),
 		(*SettledEntry_Held)(nil),
@@ -8604,7 +8881,7 @@ func file_demes_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_demes_proto_rawDesc), len(file_demes_proto_rawDesc)),
 			NumEnums:      1,
-			NumMessages:   103,
+			NumMessages:   107,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

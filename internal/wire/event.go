@@ -289,7 +289,7 @@ func readContent(plain []byte) (*MessageContent, error) {
 
 func contentOf(sealed *Message) (*MessageContent, error) {
 	content := &MessageContent{}
-	if err := Unmarshal(sealed.GetContent(), content); err != nil {
+	if err := unmarshal(sealed.GetContent(), content, true); err != nil { // for HasNewer
 		return nil, err
 	}
 	takeKeys(content, sealed)
@@ -333,7 +333,8 @@ func commitmentOf(sealed *Message) (demes.Hash, error) {
 }
 
 // OpenContent reads the content of an event from its plaintext. It checks it against the
-// commitment that the event's author signed, and checks that it fits the event's kind.
+// commitment that the event's author signed, and checks that it fits the event's kind. If it says
+// nothing but what a newer release knows, it is returned with ErrNewer.
 func OpenContent(e *demes.Event, plain []byte) (*MessageContent, error) {
 	sealed := &Message{}
 	if err := Unmarshal(plain, sealed); err != nil {
@@ -350,6 +351,9 @@ func OpenContent(e *demes.Event, plain []byte) (*MessageContent, error) {
 	if err != nil {
 		return nil, err
 	}
+	if isOnlyNewer(e.Kind, content) {
+		return content, ErrNewer
+	}
 	if e.Kind == demes.KindAmend {
 		return content, checkAmend(content.GetAmend())
 	}
@@ -363,6 +367,13 @@ func OpenContent(e *demes.Event, plain []byte) (*MessageContent, error) {
 		return content, CheckFiles(content)
 	}
 	return content, checkText(content.GetText())
+}
+
+// isOnlyNewer reports whether a content has an unknown part in place of all that its kind of event
+// can say. So whatever is stored of it holds nothing that this program would use unchecked.
+func isOnlyNewer(kind demes.Kind, c *MessageContent) bool {
+	saysNothing := c.GetText() == "" && c.GetFile() == nil && c.GetActivity().GetKind() == nil && c.GetAmend().GetKind() == nil
+	return saysNothing && (HasNewer(c) || !kind.HasContent())
 }
 
 // TextIn returns the text of a stored content: that of a message, or the new text of an edit.

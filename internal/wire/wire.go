@@ -87,8 +87,10 @@ func HasField(data []byte, field protowire.Number) bool {
 }
 
 // Unmarshal decodes a message from a peer or from disk. It ignores unknown fields.
-func Unmarshal(data []byte, m proto.Message) error {
-	if err := (proto.UnmarshalOptions{DiscardUnknown: true, RecursionLimit: 32}).Unmarshal(data, m); err != nil {
+func Unmarshal(data []byte, m proto.Message) error { return unmarshal(data, m, false) }
+
+func unmarshal(data []byte, m proto.Message, keepUnknown bool) error {
+	if err := (proto.UnmarshalOptions{DiscardUnknown: !keepUnknown, RecursionLimit: 32}).Unmarshal(data, m); err != nil {
 		return fmt.Errorf("%w: %w", ErrMalformed, err)
 	}
 	return nil

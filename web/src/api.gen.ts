@@ -1381,6 +1381,7 @@ export interface components {
             /** Format: int64 */
             held: number;
             history?: boolean;
+            incompatible?: boolean;
             keeper: boolean;
             /** Format: date-time */
             last_seen?: string;
@@ -1393,6 +1394,8 @@ export interface components {
             read: number;
             /** Format: date-time */
             rejoined_at?: string;
+            /** @enum {string} */
+            release?: "older" | "newer";
             /** @enum {string} */
             role: "founder" | "admin" | "member";
             /** Format: double */
@@ -1415,6 +1418,7 @@ export interface components {
             id: string;
             /** Format: int64 */
             members: number;
+            newer?: boolean;
             poll?: components["schemas"]["Poll"];
             /** Format: int64 */
             position: number | null;

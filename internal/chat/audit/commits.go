@@ -10,7 +10,13 @@ import (
 // has not.
 func (a *Audit) AcceptsEntry(index uint64, data []byte) bool {
 	entry := &wire.Entry{}
-	if wire.Unmarshal(data, entry) != nil || entry.GetEvent() == nil {
+	if wire.Unmarshal(data, entry) != nil {
+		return true
+	}
+	if wire.RulesIn(entry.GetRecord()) > a.Config.Rules { // so rules that most voters do not know never settle
+		return index <= a.State.Slot
+	}
+	if entry.GetEvent() == nil {
 		return true
 	}
 	e := a.Known(entry.GetEvent())

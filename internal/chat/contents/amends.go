@@ -19,7 +19,7 @@ const MaxReactions = 32
 // opened late.
 func (c *Contents) applyAmend(e *demes.Event, index uint64) {
 	said, err := wire.OpenContent(e, e.Plain)
-	if err != nil {
+	if !wire.IsKept(err) {
 		return
 	}
 	a := said.GetAmend()
@@ -128,7 +128,7 @@ type amend struct {
 // readable opens amends, and leaves out those that it cannot read.
 func readable(entries []journal.Entry) (out []amend) {
 	for _, entry := range entries {
-		if said, err := wire.OpenContent(entry.Event, entry.Event.Plain); err == nil {
+		if said, err := wire.OpenContent(entry.Event, entry.Event.Plain); wire.IsKept(err) {
 			out = append(out, amend{entry, said.GetAmend()})
 		}
 	}
@@ -157,6 +157,7 @@ func (c *Contents) showAmends(v *demes.MessageView, id demes.EventID, amends []a
 	var order []string
 	for _, about := range amends {
 		by := about.Event.ID.Device
+		v.Newer = v.Newer || wire.HasNewer(&wire.MessageContent{Amend: about.says})
 		if !c.State.MayAmend(by, id.Device, about.says) {
 			continue
 		}
@@ -182,6 +183,7 @@ func (c *Contents) showAmends(v *demes.MessageView, id demes.EventID, amends []a
 	}
 	if v.Deleted {
 		v.Text, v.ReplyTo, v.EditedAt, v.Problem, v.Poll, v.App, v.Files = "", "", nil, nil, nil, nil, nil
+		v.Newer = false
 		return
 	}
 	for _, emoji := range order {

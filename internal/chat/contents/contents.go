@@ -172,7 +172,7 @@ func (c *Contents) isOf(e *demes.Event, opened *mls.Received) bool {
 		return false
 	}
 	_, err = wire.OpenContent(e, opened.Data)
-	return err == nil
+	return wire.IsKept(err)
 }
 
 // Save stores the content of an event with this turn.
@@ -181,7 +181,7 @@ func (c *Contents) Save(e *demes.Event, plain []byte) {
 	content := journal.Content{Event: e.ID, Plain: plain, SentMs: e.SentAt}
 	if e.Kind == demes.KindAmend {
 		content.Amends = true
-		if said, err := wire.OpenContent(e, plain); err == nil && said.GetAmend().GetTarget() != nil {
+		if said, err := wire.OpenContent(e, plain); wire.IsKept(err) && said.GetAmend().GetTarget() != nil {
 			target := wire.GetRef(said.GetAmend().GetTarget())
 			content.Target = &target
 		}

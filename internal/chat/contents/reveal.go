@@ -175,7 +175,7 @@ func (c *Contents) StepRevealed(from demes.DeviceID, m *wire.Revealed) error {
 				}
 				return nil
 			}
-			if _, err := wire.OpenContent(e, plain); err != nil {
+			if _, err := wire.OpenContent(e, plain); !wire.IsKept(err) {
 				c.markUnavailable(from, entry.Index, ids)
 				return fmt.Errorf("%s revealed a wrong content of %s: %w", from.Short(), e.ID, err)
 			}

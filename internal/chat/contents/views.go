@@ -1,6 +1,8 @@
 package contents
 
 import (
+	"errors"
+
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/activity"
 	"github.com/demes-chat/demes/internal/chat/outbox"
@@ -55,10 +57,13 @@ func (c *Contents) show(v *demes.MessageView, e *demes.Event, index uint64) {
 			at := session.TimeOf(e.SentAt)
 			v.ExpiresAt = &at
 		}
+	case errors.Is(err, wire.ErrNewer):
+		v.Newer = true
+		v.Problem = &demes.ProblemView{Code: demes.CodeNeedsUpdate, Title: "This message needs a newer version of DeMes", Detail: "It is kept, and you can read it after the update."}
 	case err != nil:
 		v.Problem = &demes.ProblemView{Code: demes.CodeBadInput, Title: "This message cannot be read", Detail: "Its author sent something that is not a message. Ask them to send it again."}
 	default:
-		v.Text = content.GetText()
+		v.Text, v.Newer = content.GetText(), wire.HasNewer(content)
 		for _, file := range wire.Files(content) {
 			v.Files = append(v.Files, FileView(file))
 		}

@@ -6,6 +6,7 @@ import (
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/centrality"
 	"github.com/demes-chat/demes/internal/chat/session"
+	"github.com/demes-chat/demes/internal/planted"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
@@ -139,6 +140,9 @@ func (h *Hosting) noteChange(old, r *wire.Report) {
 		h.Urgent = true
 	case h.State.Live && h.HasOpened() && sample(r, true).IsMarked(sample(old, true)):
 		h.survey.marked = true
+		if h.Config.Planted.Has(planted.Mixed) {
+			h.survey.marked, h.Urgent = false, true
+		}
 	}
 }
 

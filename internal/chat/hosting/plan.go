@@ -38,6 +38,7 @@ func (h *Hosting) SteerCouncil() {
 	switch founder := h.State.Founder; {
 	case h.continueHandover() || h.adjustCouncil():
 	case h.State.Live:
+		h.switchRules()
 		h.steerHost()
 	case founder != h.Self && h.SameLine(founder) && !h.isGoing(founder):
 		_ = h.handoverAsHost(&founder) // it starts the chat only as host; if this fails, the next duty tries again

@@ -62,7 +62,7 @@ func (o *Outbox) CheckWritable() error {
 	if me := o.State.Members[o.Self]; o.Gone() || me == nil || me.Leaving || o.Left {
 		return demes.Problem(demes.CodeWrongPhase, "You are not in this chat any more", "Ask a member for a new invite.")
 	}
-	if o.Trouble != nil && o.Trouble.Code == demes.CodeStaleCopy {
+	if o.Trouble != nil && (o.Trouble.Code == demes.CodeStaleCopy || o.Trouble.Code == demes.CodeNeedsUpdate) {
 		return demes.Problem(o.Trouble.Code, o.Trouble.Title, o.Trouble.Detail)
 	}
 	if len(o.Unsigned) >= MaxOutbox {

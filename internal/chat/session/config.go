@@ -18,6 +18,9 @@ type Config struct {
 	Salt   func() [16]byte // secret randomness for the salt of a message
 	Timing Timing
 	Suite  mls.Suite // of new chats; zero: the post-quantum hybrid
+	// Rules are the newest rules of the log that this device knows; zero: wire.Rules. Tests set it, to play
+	// another release.
+	Rules uint32
 	// Parallel calls f(0) to f(n-1), possibly at the same time, and returns when all are
 	// done. nil: they are called one after the other.
 	Parallel func(n int, f func(int))

@@ -13,6 +13,8 @@ import (
 // Peer is what this device knows of another one. Times are Mono ms; 0 means never.
 type Peer struct {
 	Connected   bool
+	Barred      bool                      // its link is up, but one of the two has to update: in this chat it counts as not connected
+	Foreign     demes.Release             // its link cannot be set up, because it speaks another protocol; empty: it does not
 	Since       int64                     // when it connected last
 	LostAt      int64                     // when its connection was lost last
 	Flaps       int                       // lost connections since it was last stable: each doubles Timing.Grow

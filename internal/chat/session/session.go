@@ -10,6 +10,7 @@
 package session
 
 import (
+	"cmp"
 	"crypto/ed25519"
 	"fmt"
 
@@ -47,6 +48,7 @@ type Session struct {
 	Out     Output             // of this turn, so far
 
 	claimants []demes.DeviceID        // the peers that say they are host, so that nobody has to ask all peers
+	versions  versions                // what other devices understand
 	ahead     map[*wire.Event]Opened  // checked by OpenAhead, in this turn
 	Without   map[demes.DeviceID]bool // devices that the user has called lost, until there is a host again
 	Verified  int                     // signatures that were checked: of events, of what is encrypted in them, and of heads
@@ -54,7 +56,7 @@ type Session struct {
 
 // New returns the session of a chat in the given state, without any connection.
 func New(cfg Config, now demes.Now, state *ledger.State) *Session {
-	cfg.Timing = cfg.Timing.orDefaults()
+	cfg.Timing, cfg.Rules = cfg.Timing.orDefaults(), cmp.Or(cfg.Rules, wire.Rules)
 	state.Planted = cfg.Planted
 	s := &Session{
 		Config: cfg, Self: demes.DeviceID(cfg.Key.Public().(ed25519.PublicKey)), ChatID: state.Chat, Now: now, State: state, Pending: ledger.NewPending(),
@@ -114,6 +116,9 @@ func (s *Session) Send(to demes.DeviceID, f *wire.Frame) { s.SendWhen(whenOf(f),
 
 // SendWhen queues a frame that waits for something else than others of its kind.
 func (s *Session) SendWhen(when When, to demes.DeviceID, f *wire.Frame) {
+	if f.GetHave() == nil && !s.mayTell(to) {
+		return
+	}
 	f.Chat, f.Line = s.ChatID[:], s.State.Head.Line
 	s.Out.Frames = append(s.Out.Frames, Outgoing{To: to, Frame: f, When: when})
 }

@@ -41,6 +41,7 @@ type Heard struct {
 	IntervalMs  uint32
 	Hosting     []*wire.Hosting
 	Delays      []float64
+	Foreign     demes.Release
 	Lost        int
 	Relayed     int
 }
@@ -111,6 +112,11 @@ func (r *Recorder) Beat(from demes.DeviceID, intervalMs uint32, hosting []*wire.
 		h.Beats++
 		h.IntervalMs, h.Hosting = intervalMs, hosting
 	})
+}
+
+// Foreign implements node.Handler.
+func (r *Recorder) Foreign(device demes.DeviceID, release demes.Release) {
+	r.note(device, func(h *Heard) { h.Foreign = release })
 }
 
 // Delay implements node.Handler.

@@ -159,6 +159,8 @@ func (j *join) refusal(code demes.Code) error {
 	case code == demes.CodeChatFull:
 		return demes.Problem(demes.CodeChatFull, "The chat is full",
 			fmt.Sprintf("A chat has at most %d devices, and %d of one person.", ledger.MaxMembers, ledger.MaxDevices))
+	case code == demes.CodeNeedsUpdate:
+		return demes.Problem(code, "Update DeMes to join this chat", "Its members use a newer version. The same link works after the update.")
 	case j.returns:
 		return demes.Problem(demes.CodeRefused, "This device cannot join the chat",
 			"You are no longer a member, or this device was revoked. Ask a member for an invite link.")

@@ -70,7 +70,7 @@ func (j *join) sign(invite ed25519.PrivateKey) error {
 	addresses := j.joins.cfg.Network.Addresses()
 	body := &wire.JoinBody{
 		Chat: j.chat[:], Cert: me.Cert, Name: j.name, Nonce: nonce, NotAfterMs: j.notAfter,
-		Addresses: addresses[:min(len(addresses), wire.MaxAddresses)], Keeper: j.joins.cfg.Keeper,
+		Addresses: addresses[:min(len(addresses), wire.MaxAddresses)], Keeper: j.joins.cfg.Keeper, Rules: wire.Rules,
 	}
 	if !body.Keeper {
 		if err := j.makeKeys(); err != nil {

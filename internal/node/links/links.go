@@ -166,6 +166,13 @@ func (t *Table) Disconnected(device demes.DeviceID) {
 	}
 }
 
+// Foreign notes that no link to a device can be set up, because its release speaks another protocol.
+func (t *Table) Foreign(device demes.DeviceID, release demes.Release) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	t.tell(device, func(c *change) { c.foreign = release })
+}
+
 // Beat notes a beat of a device. Chats that have it on their council get each beat;
 // the others only learn when it names another host than before.
 func (t *Table) Beat(from demes.DeviceID, intervalMs uint32, hosting []*wire.Hosting) {

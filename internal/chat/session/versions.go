@@ -1,0 +1,142 @@
+package session
+
+import (
+	"bytes"
+	"maps"
+
+	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/wire"
+)
+
+// versions is what other devices have said that they understand (docs/protocol.md#versions).
+type versions struct {
+	of    map[demes.DeviceID]Version
+	saved []byte // as they are on the disk
+}
+
+// Version is what a device understands, by its last word.
+type Version struct {
+	Release uint32
+	Rules   uint32 // the newest rules of the log that it knows
+	Needs   uint32 // the rules that are on in its log
+	SeenMs  int64  // log time when it said so, to the day
+}
+
+const dayMs = 24 * 3_600_000
+
+// OwnVersion returns what this device tells others that it understands.
+func (s *Session) OwnVersion() *wire.Version {
+	return &wire.Version{Release: wire.Release, Rules: s.Config.Rules, Needs: s.State.Rules()}
+}
+
+// VersionOf returns what a device understands, if it has ever said so.
+func (s *Session) VersionOf(d demes.DeviceID) (v Version, known bool) {
+	v, known = s.versions.of[d]
+	return v, known
+}
+
+// NoteVersion takes a device's word on what it understands, and reports whether that is news.
+func (s *Session) NoteVersion(d demes.DeviceID, m *wire.Version) (changed bool) {
+	v := readVersion(m, s.State.LogMs-s.State.LogMs%dayMs)
+	if old, known := s.versions.of[d]; known && old == v {
+		return false
+	}
+	if s.versions.of == nil {
+		s.versions.of = map[demes.DeviceID]Version{}
+	}
+	s.versions.of[d] = v
+	s.saveVersions()
+	return true
+}
+
+func readVersion(m *wire.Version, seenMs int64) Version {
+	return Version{Release: wire.ReleaseOf(m), Rules: wire.RulesOr(m.GetRules()), Needs: wire.RulesOr(m.GetNeeds()), SeenMs: seenMs}
+}
+
+// Needs returns the rules that a device has to know to take part: those that are on, or that the
+// council is about to switch on.
+func (s *Session) Needs() uint32 {
+	rules := s.State.Rules()
+	if rules == s.Config.Rules {
+		return rules
+	}
+	for _, in := range s.Raft.Logged {
+		rules = max(rules, wire.RulesIn(in.Entry.GetRecord()))
+	}
+	return min(rules, s.Config.Rules)
+}
+
+// Misfits reports whether another device is known to lack rules that this one needs, or the other way round.
+func (s *Session) Misfits(d demes.DeviceID) bool {
+	v, known := s.versions.of[d]
+	return known && (v.Rules < s.Needs() || v.Needs > s.Config.Rules)
+}
+
+// mayTell reports whether a device may be sent more than a Have. Release 2 would ignore a rules record,
+// and compute another state. So beyond the base rules, a member has to say first what it knows.
+func (s *Session) mayTell(d demes.DeviceID) bool {
+	if _, known := s.versions.of[d]; known {
+		return !s.Misfits(d)
+	}
+	if s.Needs() == wire.BaseRules || !s.Knows(d) {
+		return true
+	}
+	s.SendHave(d, false) // its own may be lost
+	return false
+}
+
+// Knows reports whether a device is in the chat, or was.
+func (s *Session) Knows(d demes.DeviceID) bool {
+	_, was := s.State.Gone[d]
+	return was || s.State.Includes(d)
+}
+
+// PeopleAhead counts the people who say that the chat needs rules that this device does not know.
+func (s *Session) PeopleAhead() int {
+	people := map[demes.AccountID]bool{}
+	for d, v := range s.versions.of {
+		if m := s.State.Members[d]; m != nil && v.Needs > s.Config.Rules {
+			people[m.Account] = true
+		}
+	}
+	return len(people)
+}
+
+// saveVersions stores the versions with this turn. In a chat where all have the same release and its rules
+// are on, there is nothing to store.
+func (s *Session) saveVersions() {
+	maps.DeleteFunc(s.versions.of, func(d demes.DeviceID, _ Version) bool { return !s.Knows(d) })
+	all := &wire.Versions{}
+	for _, d := range demes.SortedDevices(s.versions.of) {
+		v := s.versions.of[d]
+		if v.Release == wire.Release && v.Rules == s.Config.Rules && v.Needs == s.Config.Rules {
+			continue
+		}
+		all.Devices = append(all.Devices, &wire.VersionKnown{
+			Device: d[:], Version: &wire.Version{Release: v.Release, Rules: v.Rules, Needs: v.Needs}, SeenMs: v.SeenMs,
+		})
+	}
+	if raw := wire.Marshal(all); !bytes.Equal(raw, s.versions.saved) {
+		s.versions.saved = raw
+		s.Put("versions", raw)
+	}
+}
+
+// RestoreVersions reads the saved versions after a restart.
+func (s *Session) RestoreVersions(values map[string][]byte) error {
+	all := &wire.Versions{}
+	if err := wire.Unmarshal(values["versions"], all); err != nil {
+		return err
+	}
+	s.versions = versions{of: map[demes.DeviceID]Version{}, saved: values["versions"]}
+	for _, one := range all.GetDevices() {
+		s.versions.of[wire.Device(one.GetDevice())] = readVersion(one.GetVersion(), one.GetSeenMs())
+	}
+	return nil
+}
+
+// UpdateProblem returns what a device says that does not know the rules of its chat.
+func UpdateProblem() *demes.Error {
+	return demes.Problem(demes.CodeNeedsUpdate, "Update DeMes to go on in this chat",
+		"The other members use a newer version. Your messages are kept, and you catch up after the update.")
+}

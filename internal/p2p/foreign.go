@@ -1,0 +1,68 @@
+package p2p
+
+import (
+	"fmt"
+	"strconv"
+	"strings"
+
+	"github.com/libp2p/go-libp2p/core/event"
+	"github.com/libp2p/go-libp2p/core/protocol"
+
+	"github.com/demes-chat/demes"
+)
+
+// watchProtocols tells the Handler of members with whom no link can be set up, because they speak only other
+// versions of the frame protocol. libp2p's identify names them whenever two devices connect.
+func (t *Transport) watchProtocols() error {
+	identified, err := t.host.EventBus().Subscribe(new(event.EvtPeerIdentificationCompleted))
+	if err != nil {
+		return fmt.Errorf("watch protocols: %w", err)
+	}
+	t.spawn(func() {
+		defer func() { _ = identified.Close() }()
+		for {
+			select {
+			case <-t.ctx.Done():
+				return
+			case e := <-identified.Out():
+				if done, ok := e.(event.EvtPeerIdentificationCompleted); ok {
+					t.noteProtocols(done)
+				}
+			}
+		}
+	})
+	return nil
+}
+
+func (t *Transport) noteProtocols(done event.EvtPeerIdentificationCompleted) {
+	device, err := deviceOf(done.Peer)
+	if release := foreignRelease(done.Protocols); release != "" && err == nil {
+		t.handler.Foreign(device, release)
+	}
+}
+
+// foreignRelease says whether a device with these protocols is too old or too new for a link; "": neither.
+func foreignRelease(spoken []protocol.ID) (release demes.Release) {
+	own := framesVersion(framesProtocol)
+	for _, id := range spoken {
+		switch version := framesVersion(id); {
+		case version == own:
+			return ""
+		case version > own:
+			release = demes.ReleaseNewer
+		case version > 0 && release == "":
+			release = demes.ReleaseOlder
+		}
+	}
+	return release
+}
+
+// framesVersion returns 0 for another protocol.
+func framesVersion(id protocol.ID) int {
+	number, is := strings.CutPrefix(string(id), "/demes/frames/")
+	version, err := strconv.Atoi(number)
+	if !is || err != nil {
+		return 0
+	}
+	return version
+}

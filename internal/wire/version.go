@@ -1,0 +1,51 @@
+package wire
+
+import (
+	"cmp"
+	"errors"
+
+	"google.golang.org/protobuf/proto"
+)
+
+// What this program understands (docs/protocol.md#versions).
+const (
+	// Release counts the releases of DeMes. Members tell it each other, to show who is ahead.
+	Release = 3
+	// Rules are the newest rules of the log that this program knows.
+	Rules = 2
+)
+
+const (
+	// BaseRules hold in a log without a rules record.
+	BaseRules = 2
+	// silentRelease is the one that does not name its version.
+	silentRelease = 2
+)
+
+// ErrNewer means that something is genuine, and of a kind that only a newer release knows.
+var ErrNewer = errors.New("it needs a newer version of DeMes")
+
+// RulesOr returns the rules that a field names: the base rules if it is absent.
+func RulesOr(field uint32) uint32 { return max(field, BaseRules) }
+
+// ReleaseOf returns the release that a version names. It may be nil.
+func ReleaseOf(v *Version) uint32 { return cmp.Or(v.GetRelease(), silentRelease) }
+
+// RulesIn returns the rules that a record switches on; 0 if it is of another kind. It checks nothing.
+func RulesIn(r *Record) uint32 {
+	body := &RecordBody{}
+	if r == nil || Unmarshal(r.GetBody(), body) != nil {
+		return 0
+	}
+	return body.GetRules().GetRules()
+}
+
+// HasNewer reports whether a content has a part that this program does not know, whatever else it says.
+func HasNewer(c *MessageContent) bool {
+	return hasUnknown(c) || hasUnknown(c.GetActivity()) || hasUnknown(c.GetAmend()) || hasUnknown(c.GetAmend().GetAction())
+}
+
+func hasUnknown(m proto.Message) bool { return len(m.ProtoReflect().GetUnknown()) > 0 }
+
+// IsKept reports whether a content is stored that OpenContent has returned with this error.
+func IsKept(err error) bool { return err == nil || errors.Is(err, ErrNewer) }
