@@ -37,6 +37,8 @@ export function Banners({ chat }: { chat: Chat }) {
           <Icon name="failed" />
           {chat.problem.code === 'stale-copy' ? (
             <StaleCopy problem={chat.problem} />
+          ) : chat.problem.code === 'needs-update' ? (
+            <p><strong>{t('Update DeMes to go on in this chat.')}</strong> {t('The other members use a newer version. Your messages are kept, and you catch up after the update.')}</p>
           ) : (
             <p><strong>{chat.problem.title}.</strong> {chat.problem.detail}</p>
           )}

@@ -1,4 +1,5 @@
 import type { Chat } from '../api/types'
+import { whyApart } from '../members/versions'
 import { useSession } from '../shell/context'
 import { people } from '../state/people'
 import { harmlessName } from '../text/harmless'
@@ -34,6 +35,8 @@ function Presence({ chat, me, names }: Pick<ChatBarProps, 'chat' | 'me' | 'names
   if (others.length > 1) return <>{t('{here} of {n} online', { here: all.filter((person) => person.online).length, n: all.length })}</>
   const name = <Name>{names.get(other.primary.device) ?? ''}</Name>
   if (other.online) return <span>{tRich('{name} is online', { name })}</span>
+  const apart = whyApart(other.devices)
+  if (apart !== null) return <span>{name}: {apart}</span>
   return <span>{tRich('{name} is offline', { name })}{other.lastSeen !== null && ` · ${lastSeen(other.lastSeen, Date.now())}`}</span>
 }
 

@@ -19,6 +19,9 @@ export function placeholderFor(message: Message): { icon: IconName; title: strin
   if (message.problem?.code === 'no-keys') {
     return { icon: 'lock', title: t('Waiting for this message…'), detail: message.problem.detail }
   }
+  if (message.problem?.code === 'needs-update') {
+    return { icon: 'hourglass', title: t('This message needs a newer version of DeMes'), detail: t('It is kept, and you can read it after the update.') }
+  }
   return { icon: 'failed', title: message.problem?.title ?? t('This message can’t be shown'), detail: message.problem?.detail ?? '' }
 }
 
@@ -31,6 +34,7 @@ export function MessageBody({ message }: { message: Message }) {
         {message.app !== undefined && message.files?.[0] !== undefined && <AppCard message={message} app={message.app} file={message.files[0]} />}
         {message.app === undefined && message.files !== undefined && <MessageFiles chat={message.chat} files={message.files} members={message.members} />}
         {message.text !== '' && <MessageText text={message.text} tree={message.tree} />}
+        {message.newer === true && <p className="message-placeholder">{t('A part of this needs a newer version of DeMes')}</p>}
       </>
     )
   }

@@ -3,6 +3,7 @@ import type { Chat, Member } from '../api/types'
 import { Banners } from '../chat/Banners'
 import { ChatMenu } from '../chat/ChatMenu'
 import { InviteCard } from '../members/InviteCard'
+import { whyApart } from '../members/versions'
 import { useNames, useSession, useStore } from '../shell/context'
 import { people } from '../state/people'
 import { ownDevice, type Room } from '../state/state'
@@ -21,7 +22,7 @@ function Guest({ member, name, you }: { member: Member; name: string; you: boole
       <Avatar account={member.account} name={name} size="large" online={member.online} />
       <span className="guest-name"><Name you={you}>{name}</Name></span>
       <span className="hint">
-        {member.leaving === true ? t('left') : member.role === 'founder' ? t('founder') : member.online ? t('online') : t('offline')}
+        {member.leaving === true ? t('left') : member.role === 'founder' ? t('founder') : member.online ? t('online') : (whyApart([member]) ?? t('offline'))}
       </span>
     </li>
   )

@@ -7,6 +7,7 @@ import { IconButton } from '../ui/Button'
 import { ConfirmDialog } from '../ui/ConfirmDialog'
 import { useLastValue } from '../ui/useLastValue'
 import { t } from '../words/words'
+import { whyApart } from './versions'
 
 /** Lists the devices that store and relay messages without being able to read them. */
 export function Keepers({ chat, names, me }: { chat: Chat; names: Map<string, string>; me: string }) {
@@ -25,7 +26,7 @@ export function Keepers({ chat, names, me }: { chat: Chat; names: Map<string, st
             <Avatar account={keeper.account} name={nameOf(keeper)} online={keeper.online} />
             <span className="member-words">
               <span className="member-name">{nameOf(keeper)}</span>
-              <span className="hint">{keeper.online ? t('online') : t('offline')}</span>
+              <span className="hint">{keeper.online ? t('online') : (whyApart([keeper]) ?? t('offline'))}</span>
             </span>
             {canRemove(chat, me, keeper) && (
               <IconButton label={t('Remove {name}', { name: nameOf(keeper) })} icon="close" onClick={() => setRemoving(keeper)} />

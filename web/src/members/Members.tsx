@@ -9,6 +9,7 @@ import { IconButton } from '../ui/Button'
 import { Name } from '../ui/Name'
 import { t } from '../words/words'
 import { Safety } from './Safety'
+import { versionNote, whyApart } from './versions'
 
 interface MembersProps {
   chat: Chat
@@ -22,7 +23,8 @@ export function roleName(role: Person['primary']['role']): string {
 
 function presence(person: Person): string {
   if (person.devices.every((device) => device.leaving === true)) return t('leaving…')
-  const here = person.online ? t('online') : person.lastSeen === null ? t('offline') : lastSeen(person.lastSeen, Date.now())
+  const away = whyApart(person.devices) ?? (person.lastSeen === null ? t('offline') : lastSeen(person.lastSeen, Date.now()))
+  const here = person.online ? t('online') : away
   return person.devices.length > 1 ? `${here} · ${t('{n} devices', { n: person.devices.length })}` : here
 }
 
@@ -30,6 +32,7 @@ function presence(person: Person): string {
 function OnePerson({ person, name, onSafety, onMessage }: { person: Person; name: string; onSafety: (() => void) | null; onMessage: (() => void) | null }) {
   const { primary, devices, online, you } = person
   const back = devices.find((device) => device.rejoined_at !== undefined)?.rejoined_at
+  const version = versionNote(devices)
   return (
     <li className={online ? 'member' : 'member member-away'}>
       <Avatar account={primary.account} name={name} online={online} />
@@ -47,6 +50,7 @@ function OnePerson({ person, name, onSafety, onMessage }: { person: Person; name
             </>
           )}
         </span>
+        {version !== null && <span className="hint member-back">{version}</span>}
         {back !== undefined && (
           <span className="hint member-back" title={fullTime(back)}>{t('rejoined with new keys on {date}', { date: formatDate(back) })}</span>
         )}

@@ -48,7 +48,7 @@ function needed(chat: Chat, missingDevices: number): number {
 /** What waits in a room and for whom; null if nothing does. Friends who are offline are no news of their own. */
 export function waitingIn(room: Room, names: ReadonlyMap<string, string>, me: string): Waiting | null {
   const { chat } = room
-  if (chat.phase !== 'live' || chat.mode !== 'provisional' || chat.problem?.code === 'stale-copy') return null
+  if (chat.phase !== 'live' || chat.mode !== 'provisional' || chat.problem?.code === 'stale-copy' || chat.problem?.code === 'needs-update') return null
   const devices = missing(chat)
   const named = devices.map((member) => nameOf(chat, names, me, member))
   const away = [...new Set(named.map(({ name }) => name))]

@@ -11,6 +11,20 @@
 import type { Translations } from './words'
 
 export const catalogue = {
+  // Versions
+  'can’t connect until you update DeMes': ['keine Verbindung, bis du DeMes aktualisierst', 'تا DeMes را به‌روز نکنید وصل نمی‌شود'],
+  'can’t connect until they update DeMes': ['keine Verbindung, bis DeMes dort aktualisiert ist', 'تا DeMes را به‌روز نکند وصل نمی‌شود'],
+  'uses a newer version of DeMes': ['nutzt eine neuere Version von DeMes', 'از نسخهٔ جدیدتر DeMes استفاده می‌کند'],
+  'one device has to be updated': ['ein Gerät muss aktualisiert werden', 'یک دستگاه باید به‌روز شود'],
+  'Update DeMes to go on in this chat.': ['Aktualisiere DeMes, um in diesem Chat weiterzumachen.', 'برای ادامه در این گفتگو DeMes را به‌روز کنید.'],
+  'The other members use a newer version. Your messages are kept, and you catch up after the update.': [
+    'Die anderen nutzen eine neuere Version. Deine Nachrichten bleiben erhalten, und nach dem Update holst du alles nach.',
+    'اعضای دیگر از نسخهٔ جدیدتری استفاده می‌کنند. پیام‌های شما می‌مانند و پس از به‌روزرسانی بقیه را دریافت می‌کنید.',
+  ],
+  'This message needs a newer version of DeMes': ['Diese Nachricht braucht eine neuere Version von DeMes', 'این پیام به نسخهٔ جدیدتر DeMes نیاز دارد'],
+  'It is kept, and you can read it after the update.': ['Sie bleibt erhalten, und nach dem Update kannst du sie lesen.', 'نگه داشته می‌شود و پس از به‌روزرسانی می‌توانید آن را بخوانید.'],
+  'A part of this needs a newer version of DeMes': ['Ein Teil davon braucht eine neuere Version von DeMes', 'بخشی از این به نسخهٔ جدیدتر DeMes نیاز دارد'],
+
   // Writing
   'Message': ['Nachricht', 'پیام'],
   'Messages': ['Nachrichten', 'پیام‌ها'],
