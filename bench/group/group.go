@@ -98,7 +98,13 @@ func (g *Group) StartSoon() {
 // Add makes and starts one more node.
 func (g *Group) Add(args ...string) *Node {
 	g.Helper()
-	n := &Node{g: g, Name: names[len(g.Nodes)%len(names)], late: g.live, Dir: g.Folder(len(g.Nodes))}
+	return g.AddWith("", args...)
+}
+
+// AddWith is Add with another program than the group's.
+func (g *Group) AddWith(binary string, args ...string) *Node {
+	g.Helper()
+	n := &Node{g: g, Binary: binary, Name: names[len(g.Nodes)%len(names)], late: g.live, Dir: g.Folder(len(g.Nodes))}
 	g.Nodes = append(g.Nodes, n)
 	n.Start(args...)
 	return n

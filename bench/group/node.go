@@ -3,6 +3,7 @@ package group
 import (
 	"bufio"
 	"bytes"
+	"cmp"
 	"errors"
 	"fmt"
 	"net"
@@ -29,6 +30,7 @@ type Node struct {
 	Dir    string
 	Device string
 	Env    []string // more of its environment, from the next start on
+	Binary string   // its program from the next start on; empty: the group's
 	late   bool     // it joined the live chat
 
 	api atomic.Pointer[client.Client] // a new one at each start, while others go on calling
@@ -79,12 +81,13 @@ var errOnline = errors.New("this program has no --loopback and would ask your ro
 
 func (n *Node) start(args ...string) error {
 	args = append([]string{"run", "--data", n.Dir, "--name", n.Name, "--port", "0", "--no-browser", "--faults"}, args...)
-	if hasLoopback(n.g.binary) {
+	binary := cmp.Or(n.Binary, n.g.binary)
+	if hasLoopback(binary) {
 		args = append(args, "--loopback")
 	} else if !Offline() {
 		return errOnline
 	}
-	process := exec.Command(n.g.binary, args...)
+	process := exec.Command(binary, args...)
 	process.Env = append(append(os.Environ(), "DEMES_KEYCHAIN=off"), n.Env...) // a measurement leaves nothing in anybody's keychain
 	n.logs = &tail{}
 	process.Stderr = n.logs
