@@ -21,10 +21,37 @@ type Search string
 
 // The states of the search.
 const (
-	SearchOff    Search = "off"
-	SearchWorks  Search = "works"
-	SearchSilent Search = "silent" // nobody of the DHT answers
+	SearchOff      Search = "off"
+	SearchIdle     Search = "idle"     // there is nobody to look for, so the DHT is not asked
+	SearchStarting Search = "starting" // the first round is under way
+	SearchWorks    Search = "works"    // this node's record is stored, and was found again
+	SearchSilent   Search = "silent"   // nobody of the DHT answers, or keeps the record
 )
+
+// Router says whether the home router opens a port for a node.
+type Router string
+
+// The states of the router.
+const (
+	RouterOff    Router = "off"
+	RouterIdle   Router = "idle" // it has not been asked
+	RouterOpen   Router = "open"
+	RouterClosed Router = "closed" // it was asked in vain
+)
+
+// NetworkSettings says whom a node may ask for help when it has a reason to.
+type NetworkSettings struct {
+	DHT              bool `json:"dht"`                // the BitTorrent DHT, to find members
+	PortMapping      bool `json:"port_mapping"`       // the home router, to open a port
+	DHTFixed         bool `json:"dht_fixed"`          // a flag of demes run keeps it off
+	PortMappingFixed bool `json:"port_mapping_fixed"` // the same
+}
+
+// NetworkChange changes the NetworkSettings that are not nil.
+type NetworkChange struct {
+	DHT         *bool `json:"dht,omitempty"`
+	PortMapping *bool `json:"port_mapping,omitempty"`
+}
 
 // NetworkView is how a node is connected.
 type NetworkView struct {
@@ -36,4 +63,5 @@ type NetworkView struct {
 	Connected int      `json:"connected"`    // devices of members
 	Search    Search   `json:"search"`       // for members that have moved
 	ClockOff  int64    `json:"clock_off_ms"` // how far this clock is ahead of the members'; 0 when nobody is there
+	Router    Router   `json:"router"`
 }

@@ -8,6 +8,8 @@ import (
 	"path/filepath"
 	"strings"
 	"time"
+
+	"github.com/demes-chat/demes/internal/p2p/dht/dhttest"
 )
 
 // lost has an exported account come back from another home, when the addresses in its
@@ -15,7 +17,8 @@ import (
 func lost(s *stage) {
 	_, bobs := s.home("bob", cone)
 	home, carols := s.home("carol", cone)
-	entry := s.strangers(16)
+	s.strangers()
+	entry := dhttest.Entry.String()
 	bob, carol := s.node(bobs, "Bob", "--dht-node", entry), s.node(carols, "Carol", "--dht-node", entry)
 	if !s.gather(bob, carol) {
 		return

@@ -19,6 +19,9 @@ import (
 // endWithin is what a node gets to end when it is asked to.
 const endWithin = 20 * time.Second
 
+// defaults is a flag that changes nothing, for nodes that are to enter the DHT as everybody's do.
+const defaults = "--no-dht=false"
+
 // node is the binary on one computer, with the folder that outlives it.
 type node struct {
 	at      *computer
@@ -40,11 +43,11 @@ func (n *node) start() error {
 	}
 	defer func() { _ = log.Close() }()
 	args := []string{"netns", "exec", n.at.space, n.binary, "run", "--data", n.dir, "--name", n.name, "--port", "3000", "--no-browser", "--verbose"}
-	if !slices.Contains(n.args, "--dht-node") {
+	if !slices.Contains(n.args, "--dht-node") && !slices.Contains(n.args, defaults) {
 		args = append(args, "--no-dht")
 	}
 	n.process = exec.Command("ip", append(args, n.args...)...)
-	n.process.Env = append(os.Environ(), "DEMES_KEYCHAIN=off")
+	n.process.Env = append(os.Environ(), "DEMES_KEYCHAIN=off", "DEMES_LOOPBACK=")
 	n.process.Stderr = log
 	n.process.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
 	if err := n.process.Start(); err != nil {

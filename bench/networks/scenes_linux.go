@@ -7,13 +7,16 @@ import (
 	"time"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/p2p/dht/dhttest"
 )
 
 // scenes are all stories, the quick ones first.
 var scenes = []scene{
 	{"lan", "three computers in one home", true, lan},
 	{"homes", "two homes, and one member with a public address, who goes away", true, homes},
-	{"meeting", "two homes, nobody else, and a DHT of strangers", true, meeting},
+	{"meeting", "two homes, nobody else, and a simulated DHT of 4 million nodes", true, meeting},
+	{"libtorrent", "the same with 40 real nodes of libtorrent", true, libtorrent},
+	{"consent", "whom a node asks: nobody without a reason, and nobody who is turned off", true, consent},
 	{"cloud", "a machine whose public address is not its own, as at most providers", true, cloud},
 	{"page", "a browser in one of two homes, which are connected through a third member", true, page},
 	{"six", "IPv6 alone: a server, and two homes whose routers drop what comes unasked", false, six},
@@ -114,7 +117,10 @@ func mapped(s *stage) {
 	}
 	forget()
 	bob, carol := s.node(bobs, "Bob"), s.node(carols, "Carol")
-	s.step("Bob's router opens a port", soon, func() error {
+	if !s.gather(bob, carol) {
+		return
+	}
+	s.step("Bob's router has opened a port", soon, func() error {
 		var self demes.NodeView
 		if err := bob.call("GET", "/node", nil, &self); err != nil {
 			return err
@@ -124,18 +130,21 @@ func mapped(s *stage) {
 		}
 		return nil
 	})
-	if !s.gather(bob, carol) {
-		return
-	}
 	s.talk("messages of both", soon, bob, carol)
 	s.restart(func() { s.longOff(); forget() }, bob, carol)
 	s.meet("both were off for long, and find each other", 60*time.Second, bob, carol)
 }
 
 func meeting(s *stage) {
+	network := s.strangers()
+	s.twoHomes(network.CloseEntry) // then only the saved nodes lead into the DHT
+}
+
+// twoHomes plays with the DHT at dhttest.Entry. whileOff happens while both nodes are off.
+func (s *stage) twoHomes(whileOff func()) {
 	_, bobs := s.home("bob", cone)
 	_, carols := s.home("carol", cone)
-	entry := s.strangers(16)
+	entry := dhttest.Entry.String()
 	bob, carol := s.node(bobs, "Bob", "--dht-node", entry), s.node(carols, "Carol", "--dht-node", entry)
 	if !s.gather(bob, carol) {
 		return
@@ -144,6 +153,7 @@ func meeting(s *stage) {
 	moved, err := s.lab.home("cafe", cone)
 	s.must(err)
 	s.restart(func() {
+		whileOff()
 		s.must(carols.unplug())
 		s.must(carols.plug(moved, 33))
 	}, bob, carol)

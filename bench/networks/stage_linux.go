@@ -155,8 +155,13 @@ func (s *stage) gather(first *node, others ...*node) bool {
 			return false
 		}
 	}
+	return s.live(append(others, first)...)
+}
+
+// live waits until these nodes know the host of their chat.
+func (s *stage) live(nodes ...*node) bool {
 	return s.step("the chat is live", soon, func() error {
-		for _, n := range append(others, first) {
+		for _, n := range nodes {
 			c, err := n.chat()
 			if err != nil {
 				return err
@@ -177,7 +182,7 @@ func (s *stage) join(name string, inviter, n *node, options any) bool {
 	s.must(inviter.call("POST", "/chats/"+c.ID+"/invites", options, &made))
 	var begun demes.JoinView
 	s.must(n.call("POST", "/joins", map[string]string{"link": made.Link}, &begun))
-	return s.step(name, 2*soon, func() error { return n.joined(begun.Join) })
+	return s.step(name, 3*soon, func() error { return n.joined(begun.Join) })
 }
 
 // joined says why a join has not brought the node into a chat.

@@ -2,8 +2,6 @@ package p2p
 
 import (
 	"context"
-	"crypto/ed25519"
-	"crypto/rand"
 	"slices"
 	"time"
 
@@ -16,11 +14,11 @@ import (
 // answerWithin is how long the DHT may take to show a sign of life.
 const answerWithin = 3 * time.Second
 
-// Network shows how this node is connected. It asks the DHT where nothing else lets
-// others in, and waits for its answer as long as the context lets it.
+// Network shows how this node is connected. It asks nobody.
 func (t *Transport) Network(ctx context.Context) demes.NetworkView {
-	r := t.reach
-	v := demes.NetworkView{Reach: demes.ReachNear, Port: t.port, Open: []string{}, Mapped: len(r.mapped()) > 0, Relays: len(r.relays()), Search: demes.SearchOff}
+	r, search := t.reach, t.search(ctx)
+	v := demes.NetworkView{Reach: demes.ReachNear, Port: t.port, Open: []string{}, Mapped: len(r.mapped()) > 0, Relays: len(r.relays()), Search: search}
+	v.Router = t.router()
 	confirmed, _ := r.seen()
 	for _, addr := range ma.Unique(slices.Concat(r.public, confirmed, r.likely())) {
 		v.Open = append(v.Open, addr.String())
@@ -39,9 +37,6 @@ func (t *Transport) Network(ctx context.Context) demes.NetworkView {
 	}
 	if len(v.Open) > 0 || v.Relays > 0 {
 		v.Reach = demes.ReachAll
-	}
-	if t.meeting != nil {
-		v.Search = t.meeting.state(ctx, v.Reach == demes.ReachNear)
 	}
 	if v.Reach == demes.ReachNear && v.Search == demes.SearchWorks {
 		v.Reach = demes.ReachSought
@@ -70,18 +65,38 @@ func (r *reach) likely() []ma.Multiaddr {
 	})
 }
 
-// state says whether the DHT answers; it is asked only if that matters.
-func (m *meeting) state(ctx context.Context, ask bool) demes.Search {
-	if !m.client.Outside().IsValid() && ask {
-		ctx, cancel := context.WithTimeout(ctx, answerWithin)
-		defer cancel()
-		nobody := make(ed25519.PublicKey, ed25519.PublicKeySize)
-		_, _ = rand.Read(nobody) // never fails
-		_, _ = m.client.Get(ctx, nobody)
-		m.t.reach.seenAt(m.client.Outside())
+// search says how the search in the DHT goes. It waits a little for one that has just begun.
+func (t *Transport) search(ctx context.Context) demes.Search {
+	if !t.settings.get().DHT {
+		return demes.SearchOff
 	}
-	if m.client.Outside().IsValid() {
-		return demes.SearchWorks
+	ctx, cancel := context.WithTimeout(ctx, answerWithin)
+	defer cancel()
+	for {
+		state := t.meeting.state()
+		if state == demes.SearchIdle && t.reasons.awaitsGuests() {
+			state = demes.SearchStarting
+		}
+		if state != demes.SearchStarting {
+			return state
+		}
+		select {
+		case <-ctx.Done():
+			return state
+		case <-time.After(answerWithin / 10):
+		}
 	}
-	return demes.SearchSilent
+}
+
+// router says what came of asking the router for a port.
+func (t *Transport) router() demes.Router {
+	switch {
+	case !t.settings.get().PortMapping:
+		return demes.RouterOff
+	case len(t.reach.mapped()) > 0:
+		return demes.RouterOpen
+	case isClosed(t.reach.mapper.settled()):
+		return demes.RouterClosed
+	}
+	return demes.RouterIdle
 }

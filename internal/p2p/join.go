@@ -290,7 +290,7 @@ const sliceTime = 4 * time.Second
 // because a dial that has begun does not learn of new addresses.
 func (t *Transport) dialPatiently(ctx context.Context, id peer.ID) (network.Conn, error) {
 	device, err := deviceOf(id)
-	if err != nil || !t.meeting.seeks(device) {
+	if err != nil || !t.reasons.seeks(device) {
 		return t.swarm.DialPeer(ctx, id)
 	}
 	for {

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"net"
 	"net/netip"
 	"sync"
@@ -13,6 +14,8 @@ import (
 	natpmp "github.com/jackpal/go-nat-pmp"
 	"github.com/libp2p/go-netroute"
 	ma "github.com/multiformats/go-multiaddr"
+
+	"github.com/demes-chat/demes/internal/pace"
 )
 
 const (
@@ -22,6 +25,8 @@ const (
 	renewEvery = 10 * time.Minute
 	// askTime bounds the talk with routers in one round.
 	askTime = 8 * time.Second
+	// shutTime bounds the closing of a port: the user may wait for the node to end.
+	shutTime = 500 * time.Millisecond
 	// portsTried is how many outside ports are tried: other computers of the home may
 	// have the first ones.
 	portsTried = 8
@@ -41,64 +46,115 @@ type gateway interface {
 type mapper struct {
 	port   int
 	find   func(context.Context) gateway
-	change func()        // the addresses are others now
-	moved  chan struct{} // there may be another router
+	wanted func() bool // the user allows it, and there is a reason
+	change func()      // the addresses are others now
+	wake   chan struct{}
+	router gateway // the last one that answered; only run uses it
 
 	mu      sync.Mutex
 	outside map[string]netip.AddrPort // by protocol
+	due     time.Time                 // of the next round
+	asked   chan struct{}             // closed once a round has ended since the ports are wanted
 }
 
-func newMapper(port int, change func()) *mapper {
-	return &mapper{port: port, find: findGateway, change: change, moved: make(chan struct{}, 1), outside: map[string]netip.AddrPort{}}
+func newMapper(port int, wanted func() bool, change func()) *mapper {
+	return &mapper{port: port, find: findGateway, wanted: wanted, change: change, wake: make(chan struct{}, 1), asked: make(chan struct{})}
 }
 
-// run works until the context ends, and then closes the ports.
+// run keeps the ports open while they are wanted, and closes them when the context ends.
 func (m *mapper) run(ctx context.Context) {
-	timer := time.NewTimer(0)
-	defer timer.Stop()
-	var router gateway
+	defer m.close()
 	for {
 		select {
 		case <-ctx.Done():
-			m.close(router)
 			return
-		case <-m.moved:
-		case <-timer.C:
+		case <-m.wake:
+		case <-time.After(pace.Until(placeEvery)):
 		}
-		router = m.renew(ctx)
-		timer.Reset(renewEvery)
+		if !m.wanted() {
+			if m.close() {
+				m.change()
+			}
+		} else if m.begin() {
+			m.renew(ctx)
+		}
 	}
 }
 
-// look asks again soon: the network has changed.
-func (m *mapper) look() {
+// begin reports whether a round is due, and plans the next one.
+func (m *mapper) begin() bool {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	if time.Now().Before(m.due) {
+		return false
+	}
+	m.due = time.Now().Add(renewEvery)
+	return true
+}
+
+// nudge has run look now whether the ports are wanted.
+func (m *mapper) nudge() {
 	select {
-	case m.moved <- struct{}{}:
+	case m.wake <- struct{}{}:
 	default:
 	}
 }
 
+// look asks again soon: there may be another router, or the lease has ended during a sleep.
+func (m *mapper) look() {
+	m.mu.Lock()
+	m.due = time.Time{}
+	m.mu.Unlock()
+	m.nudge()
+}
+
+// settled is closed once the router has had its chance to open the ports.
+func (m *mapper) settled() <-chan struct{} {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	return m.asked
+}
+
+func isClosed(c <-chan struct{}) bool {
+	select {
+	case <-c:
+		return true
+	default:
+		return false
+	}
+}
+
 // renew opens the ports, again or for the first time.
-func (m *mapper) renew(ctx context.Context) gateway {
+func (m *mapper) renew(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(ctx, askTime)
 	defer cancel()
-	router := m.find(ctx)
+	if found := m.find(ctx); found != nil { // else the last one may have missed the search
+		m.router = found
+	}
+	if errors.Is(ctx.Err(), context.Canceled) {
+		return // the node ends, and closes what is open
+	}
 	opened := map[string]netip.AddrPort{}
-	if router != nil {
+	if m.router != nil {
 		for _, protocol := range []string{"udp", "tcp"} {
-			if at, err := m.open(ctx, router, protocol); err == nil {
+			if at, err := m.open(ctx, m.router, protocol); err == nil {
 				opened[protocol] = at
 			}
 		}
 	}
 	m.mu.Lock()
-	same := opened["udp"] == m.outside["udp"] && opened["tcp"] == m.outside["tcp"]
+	same := maps.Equal(opened, m.outside)
 	m.outside = opened
+	if !isClosed(m.asked) {
+		close(m.asked)
+	}
 	m.mu.Unlock()
+	if len(opened) == 0 {
+		m.router = nil
+	}
 	if !same {
 		m.change()
 	}
-	return router
 }
 
 func (m *mapper) open(ctx context.Context, router gateway, protocol string) (at netip.AddrPort, err error) {
@@ -110,17 +166,21 @@ func (m *mapper) open(ctx context.Context, router gateway, protocol string) (at 
 	return at, err
 }
 
-func (m *mapper) close(router gateway) {
-	if router == nil {
-		return
-	}
-	ctx, cancel := context.WithTimeout(context.Background(), time.Second)
-	defer cancel()
+// close closes the ports, and reports whether any were open.
+func (m *mapper) close() bool {
 	m.mu.Lock()
-	defer m.mu.Unlock()
-	for protocol, at := range m.outside {
-		router.shut(ctx, protocol, m.port, int(at.Port()))
+	opened := m.outside
+	m.outside, m.due = nil, time.Time{}
+	if isClosed(m.asked) {
+		m.asked = make(chan struct{})
 	}
+	m.mu.Unlock()
+	for protocol, at := range opened {
+		ctx, cancel := context.WithTimeout(context.Background(), shutTime)
+		m.router.shut(ctx, protocol, m.port, int(at.Port()))
+		cancel()
+	}
+	return len(opened) > 0
 }
 
 // addresses are where the router lets others in.
@@ -167,12 +227,16 @@ func findGateway(ctx context.Context) gateway {
 // pmpGateway speaks NAT-PMP (RFC 6886).
 type pmpGateway struct{ client *natpmp.Client }
 
+// anywhere stands for the internet when the system is asked for its route there: Linux names
+// none for 0.0.0.0. Nothing is sent to it.
+var anywhere = net.IPv4(192, 0, 2, 1)
+
 func findNATPMP(context.Context) (gateway, error) {
 	routes, err := netroute.New()
 	if err != nil {
 		return nil, err
 	}
-	_, router, _, err := routes.Route(net.IPv4zero)
+	_, router, _, err := routes.Route(anywhere)
 	if err != nil || router == nil {
 		return nil, errors.Join(err, errors.New("no router"))
 	}

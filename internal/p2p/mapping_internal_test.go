@@ -4,7 +4,10 @@ import (
 	"context"
 	"errors"
 	"net/netip"
+	"sync"
+	"sync/atomic"
 	"testing"
+	"testing/synctest"
 	"time"
 )
 
@@ -40,15 +43,52 @@ func TestTheAddressOutsideStaysTheSame(t *testing.T) {
 			router := &homeRouter{test.taken}
 			for start := range 3 {
 				changes := 0
-				m := newMapper(4001, func() { changes++ })
+				m := newMapper(4001, nil, func() { changes++ })
 				m.find = func(context.Context) gateway { return router }
 				m.renew(t.Context())
 				m.renew(t.Context())
 				if at := m.addresses(); len(at) != 1 || at[0].String() != test.want || changes != 1 {
 					t.Errorf("start %d: reached at %v after %d changes, want %s", start, at, changes, test.want)
 				}
-				m.close(router)
+				m.close()
 			}
 		})
 	}
+}
+
+// TestThePortIsOpenOnlyWhileItIsWanted also lets the computer sleep until the lease is over.
+func TestThePortIsOpenOnlyWhileItIsWanted(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		router := &homeRouter{map[int]int{}}
+		var wanted atomic.Bool
+		var slept atomic.Int64
+		searches := 0
+		m := newMapper(4001, wanted.Load, func() {})
+		m.find = func(context.Context) gateway { searches++; return router }
+		var running sync.WaitGroup
+		t.Cleanup(running.Wait)
+		running.Go(func() { m.run(t.Context()) })
+		running.Go(func() {
+			now := func() time.Time { return time.Now().Add(time.Duration(slept.Load())) }
+			watchPlace(t.Context(), now, func() string { return "home" }, m.look)
+		})
+		soon := func(when string, wantPorts, wantSearches int) {
+			t.Helper()
+			time.Sleep(2 * placeEvery)
+			synctest.Wait()
+			if len(router.taken) != wantPorts || len(m.addresses()) != wantPorts || searches != wantSearches {
+				t.Errorf("%s: %d ports are open after %d searches, want %d after %d", when, len(router.taken), searches, wantPorts, wantSearches)
+			}
+		}
+		soon("without a reason", 0, 0)
+		wanted.Store(true)
+		soon("with one", 1, 1)
+		clear(router.taken)
+		slept.Store(int64(leaseTime))
+		soon("after a sleep", 1, 2)
+		wanted.Store(false)
+		soon("turned off", 0, 2)
+		time.Sleep(2 * renewEvery)
+		soon("much later", 0, 2)
+	})
 }

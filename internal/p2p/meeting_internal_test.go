@@ -3,13 +3,22 @@ package p2p
 import (
 	"bytes"
 	"crypto/ed25519"
+	"encoding/hex"
+	"errors"
+	"fmt"
 	"log/slog"
+	"math/rand/v2"
 	"net"
+	"net/netip"
+	"sync"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/p2p/dht"
+	"github.com/demes-chat/demes/internal/p2p/dht/dhttest"
+	"github.com/demes-chat/demes/internal/p2p/dht/krpc"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
@@ -34,7 +43,7 @@ func TestTwoDevicesMeetWhereNobodyElseLooks(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		p, err := placeOf(secret, author, when)
+		p, err := placeOf(secret, author, weekOf(when))
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -61,36 +70,141 @@ func TestTwoDevicesMeetWhereNobodyElseLooks(t *testing.T) {
 
 // TestNobodyIsAskedAboutALocalChat looks at where members were known.
 func TestNobodyIsAskedAboutALocalChat(t *testing.T) {
+	here := parseAddresses([]string{"192.168.1.12:4001", "[2a05:d0:7::12]:4001"}, "")
 	for text, want := range map[string]bool{
-		"192.168.1.11:4001": false, "10.0.0.1:4001": false, "127.0.0.1:4001": false, "[fe80::1]:4001": false, "[fd00::1]:4001": false,
+		"[2a05:d0:7::11]:4001": false,
+		"192.168.1.11:4001":    false, "10.0.0.1:4001": false, "127.0.0.1:4001": false, "[fe80::1]:4001": false, "[fd00::1]:4001": false,
 		"/ip4/5.0.1.2/udp/4001/quic-v1/p2p/12D3KooWA946Mp6LeZzzNtH9zUTUd9dHeCVS4iWDuKM69mDtMfBX/p2p-circuit": false,
 		"5.0.1.2:4001": true, "[2a05:d0:1::2]:4001": true,
 	} {
-		if addrs, _, err := parseAddress(text); err != nil || knownOutside(addrs) != want {
-			t.Errorf("%s: %v (%v), want %v", text, knownOutside(addrs), err, want)
+		if addrs, _, err := parseAddress(text); err != nil || knownOutside(addrs, here) != want {
+			t.Errorf("%s: %v (%v), want %v", text, !want, err, want)
 		}
 	}
 }
 
-// TestTheDHTSeesTheSocketOfTheMembers has a node ask the DHT: what answers see is the
-// port where members are awaited.
+// TestRecordsAreWhereReleasesLookForThem has values that the release 2b75ff3 computed.
+func TestRecordsAreWhereReleasesLookForThem(t *testing.T) {
+	p, err := placeOf([]byte("secret"), make(ed25519.PublicKey, 32), weekOf(time.Unix(1_800_000_000, 0)))
+	if err != nil {
+		t.Fatal(err)
+	}
+	if got := hex.EncodeToString(p.key.Public().(ed25519.PublicKey)); got != "382270edb64893d0ef4c9eb7986f435496a0923d0a51adb8f8c6bab89bfa3b06" {
+		t.Errorf("the record's key is %s", got)
+	}
+	sealed, _ := hex.DecodeString("906bd024c7fb8f2a5d7c77bcc07a0f403824cddf3c01817f0e1ac047901aa0f2396dda863596c7f96ae93d2e8942340e10fad0")
+	if ways, good := p.open(sealed); !good || fmt.Sprint(ways) != "[/ip4/5.0.1.2/tcp/4001]" {
+		t.Errorf("the record says %v (%v)", ways, good)
+	}
+}
+
+// values is a profile in memory.
+type values struct{ sync.Map }
+
+func (v *values) Value(name string) ([]byte, error) {
+	kept, _ := v.Load(name)
+	data, _ := kept.([]byte)
+	return data, nil
+}
+
+func (v *values) SetValue(name string, data []byte) error {
+	v.Store(name, data)
+	return nil
+}
+
+func TestKnownNodesAreSavedInTheProfile(t *testing.T) {
+	entries := []string{"dht.example.org:6881"}
+	node := []byte(krpc.PutNodes([]krpc.Node{{At: netip.MustParseAddrPort("10.0.0.1:6881")}}))
+	first, kept := dht.New(nil, nil), &values{}
+	first.Know(node)
+	if err := loadNodes(first, kept, entries).save(); err != nil {
+		t.Fatal(err)
+	}
+	saved, _ := kept.Value(valueNodes)
+	for name, test := range map[string]struct {
+		saved, want []byte
+		entries     []string
+	}{
+		"as it was saved":   {saved, node, entries},
+		"cut short":         {saved[:len(saved)-1], nil, entries},
+		"one byte":          {saved[:1], nil, entries},
+		"of a later format": {append([]byte{nodesVersion + 1}, saved[1:]...), nil, entries},
+		"of another DHT":    {saved, nil, []string{"10.0.0.2:6881"}},
+	} {
+		next := dht.New(nil, nil)
+		_ = kept.SetValue(valueNodes, test.saved)
+		if loadNodes(next, kept, test.entries); !bytes.Equal(next.Known(), test.want) {
+			t.Errorf("%s: knows %x, want %x", name, next.Known(), test.want)
+		}
+	}
+}
+
+func TestSettingsAreKept(t *testing.T) {
+	cfg := Config{DHT: []string{"dht.example.org:6881"}, Values: &values{}}
+	want := func(when string, cfg Config, want demes.NetworkSettings) {
+		t.Helper()
+		if got := openSettings(cfg).get(); got != want {
+			t.Errorf("%s: %+v, want %+v", when, got, want)
+		}
+	}
+	want("at first", cfg, demes.NetworkSettings{DHT: true, PortMapping: true})
+	flags := Config{NoPortMapping: true, Values: cfg.Values}
+	want("with flags", flags, demes.NetworkSettings{DHTFixed: true, PortMappingFixed: true})
+	if err := openSettings(flags).change(demes.NetworkChange{PortMapping: new(true)}); !errors.Is(err, &demes.Error{Code: demes.CodeNotAllowed}) {
+		t.Errorf("turning on against a flag: %v", err)
+	}
+	if err := openSettings(flags).change(demes.NetworkChange{DHT: new(false)}); err != nil {
+		t.Fatal(err)
+	}
+	want("the DHT was turned off", cfg, demes.NetworkSettings{PortMapping: true})
+	_ = cfg.Values.SetValue(valueSettings, []byte(`{"dht":fa`))
+	want("damaged", cfg, demes.NetworkSettings{})
+}
+
+// TestTheSearchWorksOnlyIfItsRecordIsFound is what demes doctor goes by.
+func TestTheSearchWorksOnlyIfItsRecordIsFound(t *testing.T) {
+	for cfg, want := range map[dhttest.Config]demes.Search{
+		{Bits: 22}: demes.SearchWorks, {Bits: 22, Silent: 1}: demes.SearchSilent, {Bits: 22, Forgers: 1}: demes.SearchSilent,
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			var running sync.WaitGroup
+			t.Cleanup(running.Wait)
+			network, seeded := dhttest.New(cfg), rand.NewChaCha8([32]byte{})
+			h := newHome(network, "5.0.1.2:4001", seeded, 0)
+			if got := h.state(); got != demes.SearchIdle {
+				t.Errorf("before any search: %s", got)
+			}
+			h.look(t.Context(), &running, newHome(network, "5.0.2.2:4001", seeded, 0), nil, awaitMost)
+			time.Sleep(2 * seekTime)
+			if got := h.state(); got != want {
+				t.Errorf("%+v: %s, want %s", cfg, got, want)
+			}
+		})
+	}
+}
+
+// TestTheDHTSeesTheSocketOfTheMembers has a node with an invite ask the DHT: the question comes
+// from the port where members are awaited.
 func TestTheDHTSeesTheSocketOfTheMembers(t *testing.T) {
-	conn, err := net.ListenPacket("udp4", "127.0.0.1:0")
+	conn, err := net.ListenUDP("udp4", &net.UDPAddr{IP: net.IPv4(127, 0, 0, 1)})
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer func() { _ = conn.Close() }()
-	dht.Serve(conn)
-	_, key := newKey(t)
+	invite, key := newKey(t)
 	node, err := Open(Config{Key: key, Handler: struct{ Handler }{}, Log: slog.New(slog.DiscardHandler), Loopback: true, DHT: []string{conn.LocalAddr().String()}})
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer func() { _ = node.Close() }()
-	if v := node.Network(t.Context()); v.Search != demes.SearchWorks || v.Reach != demes.ReachSought {
-		t.Errorf("the network is %+v, want one where the search works", v)
+	if v := node.Network(t.Context()); v.Search != demes.SearchIdle {
+		t.Errorf("without an invite, the search is %s", v.Search)
 	}
-	if at := node.meeting.client.Outside(); int(at.Port()) != node.Port() {
-		t.Errorf("seen at %s, want port %d", at, node.Port())
+	node.SetInvites([]ed25519.PublicKey{invite})
+	packet := make([]byte, 1500)
+	_ = conn.SetReadDeadline(time.Now().Add(time.Minute))
+	n, from, err := conn.ReadFromUDPAddrPort(packet)
+	if m, _ := krpc.Decode(packet[:n]); err != nil || int(from.Port()) != node.Port() || m["q"] != "find_node" || m["ro"] != int64(1) {
+		t.Errorf("got %q from %s (%v), want a read-only find_node from port %d", packet[:n], from, err, node.Port())
 	}
 }

@@ -81,6 +81,10 @@ type Config struct {
 	// DHT names nodes of the BitTorrent DHT, HOST:PORT, where members that have moved
 	// are looked for; none: the DHT is not used.
 	DHT []string
+	// NoPortMapping keeps the node from asking the router, whatever the settings say.
+	NoPortMapping bool
+	// Values keeps the settings and the known nodes of the DHT; nil: nothing is kept.
+	Values Values
 	// Public is HOST or HOST:PORT where others reach this node from everywhere, as its
 	// user says; it implies Reachable.
 	Public string
@@ -109,7 +113,9 @@ type Transport struct {
 	crowd      atomic.Int64 // devices that this node wants to be connected to
 	reach      *reach
 	sockets    *sockets
-	meeting    *meeting // nil: the DHT is not used
+	meeting    *meeting // nil: there is no DHT to use
+	reasons    *reasons
+	settings   *settings
 	lan        *lan
 	joins      *joins
 	complaints complaints
@@ -167,8 +173,12 @@ func Open(cfg Config) (*Transport, error) {
 			t.meeting.client.Receive(packet, from)
 		}
 	}}
+	if cfg.Values == nil {
+		cfg.Values = noValues{}
+	}
+	t.settings, t.reasons = openSettings(cfg), newReasons(t, cfg.Values)
 	if len(cfg.DHT) > 0 {
-		t.meeting = newMeeting(t, cfg.DHT)
+		t.meeting = t.openMeeting(cfg)
 	}
 	if t.host, err = newHost(key, port, cfg.Loopback, t.gate, t.sockets, t.rank); err != nil {
 		t.cancel()
@@ -229,7 +239,7 @@ func (t *Transport) start(cfg Config) error {
 	}
 	t.gate.setOpen(true)
 	if t.meeting != nil {
-		t.spawn(t.meeting.run)
+		t.spawn(func() { t.meeting.run(t.ctx) })
 	}
 	return nil
 }

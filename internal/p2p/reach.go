@@ -22,8 +22,6 @@ import (
 	"github.com/libp2p/go-libp2p/p2p/protocol/circuitv2/util"
 	ma "github.com/multiformats/go-multiaddr"
 	manet "github.com/multiformats/go-multiaddr/net"
-
-	"github.com/demes-chat/demes/internal/pace"
 )
 
 const (
@@ -35,8 +33,6 @@ const (
 	// relayEvery is how often that is looked after.
 	relayEvery  = 30 * time.Second
 	reserveTime = 10 * time.Second
-	// placeEvery is how often this node looks whether its machine has moved.
-	placeEvery = 2 * time.Second
 	// reserveAgain is the pause after a relay that gave no place.
 	reserveAgain = 3 * time.Second
 	// placeTime is how long a relay keeps a place that is not renewed.
@@ -54,7 +50,7 @@ type reach struct {
 	t      *Transport
 	always bool           // the user says so
 	public []ma.Multiaddr // where, if the user says that, too
-	mapper *mapper        // nil: this node keeps to its machine
+	mapper *mapper        // nil: the router is never asked
 	events event.Subscription
 	look   chan struct{} // a relay may be found or lost now
 
@@ -76,8 +72,8 @@ type reservation struct {
 
 func newReach(t *Transport, cfg Config) *reach {
 	r := &reach{t: t, always: cfg.Reachable || cfg.Public != "", public: publicAddresses(cfg.Public, t.port), look: make(chan struct{}, 1), reserved: make(map[peer.ID]reservation)}
-	if !cfg.Loopback && !r.always {
-		r.mapper = newMapper(t.port, r.remapped)
+	if cfg.mayMapPorts() {
+		r.mapper = newMapper(t.port, t.reasons.forRouter, r.remapped)
 	}
 	return r
 }
@@ -126,6 +122,7 @@ func (r *reach) watch() (err error) {
 		r.t.spawn(func() { r.mapper.run(r.t.ctx) })
 	}
 	r.t.spawn(r.listen)
+	r.t.spawn(func() { watchPlace(r.t.ctx, time.Now, r.place, r.moved) })
 	r.t.spawn(r.maintain)
 	return nil
 }
@@ -141,25 +138,10 @@ func (r *reach) close() {
 	}
 }
 
-// listen drains the events, because libp2p blocks on those who do not, and notices when this
-// machine moves.
+// listen drains the events, because libp2p blocks on those who do not.
 func (r *reach) listen() {
-	place, look := r.place(), time.NewTimer(pace.Until(placeEvery))
-	defer look.Stop()
-	for {
-		select {
-		case _, open := <-r.events.Out():
-			if !open {
-				return
-			}
-			r.nudge()
-		case <-look.C:
-			look.Reset(pace.Until(placeEvery))
-			if now := r.place(); now != place {
-				place = now
-				r.moved()
-			}
-		}
+	for range r.events.Out() {
+		r.nudge()
 	}
 }
 
@@ -254,11 +236,10 @@ func (r *reach) learn(addr ma.Multiaddr) bool {
 	return true
 }
 
-// open reports whether others can come in from everywhere.
-func (r *reach) open() bool {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	return r.always || len(r.confirmed) > 0
+// doors lists the public addresses where others come in: a member has, or the router says so.
+func (r *reach) doors() []ma.Multiaddr {
+	confirmed, _ := r.seen()
+	return ma.FilterAddrs(slices.Concat(confirmed, r.mapped()), manet.IsPublicAddr)
 }
 
 // check has the member at the other end of a connection look whether it finds this

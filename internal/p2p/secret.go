@@ -7,7 +7,12 @@ import (
 	"crypto/hkdf"
 	"crypto/sha256"
 	"fmt"
+	"slices"
 	"time"
+
+	ma "github.com/multiformats/go-multiaddr"
+
+	"github.com/demes-chat/demes/internal/wire"
 )
 
 const (
@@ -16,11 +21,22 @@ const (
 	// placeTurn is how long two devices meet at one place in the DHT. Whoever watches
 	// it then has to find the next one.
 	placeTurn = 7 * 24 * time.Hour
+	// placeOverlap is how long before and after a change both places are used. So records
+	// are at the next one in time, and clocks may differ.
+	placeOverlap = time.Hour
 )
 
+// weekOf numbers the turn that a time is in.
+func weekOf(now time.Time) int64 { return now.Unix() / int64(placeTurn.Seconds()) }
+
+// weeksAt lists the turns whose places are in use.
+func weeksAt(now time.Time) []int64 {
+	return slices.Compact([]int64{weekOf(now.Add(-placeOverlap)), weekOf(now.Add(placeOverlap))})
+}
+
 // placeOf derives where the author's record for the other holder of a secret is.
-func placeOf(secret []byte, author ed25519.PublicKey, now time.Time) (p place, err error) {
-	info := fmt.Sprintf("demes meeting\x00%x\x00%d", author, now.Unix()/int64(placeTurn.Seconds()))
+func placeOf(secret []byte, author ed25519.PublicKey, week int64) (p place, err error) {
+	info := fmt.Sprintf("demes meeting\x00%x\x00%d", author, week)
 	keys, err := hkdf.Key(sha256.New, secret, nil, info, ed25519.SeedSize+32)
 	if err != nil {
 		return p, err
@@ -32,4 +48,23 @@ func placeOf(secret []byte, author ed25519.PublicKey, now time.Time) (p place, e
 	p.key = ed25519.NewKeyFromSeed(keys[:ed25519.SeedSize])
 	p.seal, err = cipher.NewGCMWithRandomNonce(block)
 	return p, err
+}
+
+// place is where one device's record for another is in the DHT, and how it is sealed.
+type place struct {
+	key  ed25519.PrivateKey
+	seal cipher.AEAD
+}
+
+// open reads a record.
+func (p place) open(raw []byte) (ways []ma.Multiaddr, good bool) {
+	plain, err := p.seal.Open(nil, nil, raw, nil)
+	if err != nil {
+		return nil, false
+	}
+	w := &wire.Ways{}
+	if wire.Unmarshal(plain, w) != nil {
+		return nil, false
+	}
+	return parseAddresses(w.GetAddresses(), ""), true
 }

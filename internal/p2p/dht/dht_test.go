@@ -1,149 +1,148 @@
 package dht
 
 import (
-	"bytes"
 	"context"
 	"crypto/ed25519"
-	"encoding/hex"
 	"errors"
-	"net"
 	"net/netip"
 	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/demes-chat/demes/internal/p2p/dht/dhttest"
+	"github.com/demes-chat/demes/internal/p2p/dht/krpc"
 )
 
-// cloud runs servers on loopback and returns their addresses.
-func cloud(t *testing.T, n int) (servers []*Server, at []netip.AddrPort) {
-	t.Helper()
-	for range n {
-		conn, err := net.ListenPacket("udp4", "127.0.0.1:0")
-		if err != nil {
-			t.Fatal(err)
-		}
-		t.Cleanup(func() { _ = conn.Close() })
-		servers = append(servers, Serve(conn))
-		at = append(at, netip.MustParseAddrPort(conn.LocalAddr().String()))
-	}
-	Meet(servers...)
-	return servers, at
+var home = netip.MustParseAddrPort("5.0.1.2:4001")
+
+func entries(context.Context) []netip.AddrPort { return []netip.AddrPort{dhttest.Entry} }
+
+func clientOf(network *dhttest.Network) (c *Client) {
+	c = New(network.Sender(home, func(p []byte, from netip.AddrPort) { c.Receive(p, from) }), entries)
+	return c
 }
 
-// client is one with a socket of its own, which knows one server.
-func client(t *testing.T, start netip.AddrPort) (*Client, netip.AddrPort) {
-	t.Helper()
-	conn, err := net.ListenUDP("udp4", &net.UDPAddr{IP: net.IPv4(127, 0, 0, 1)})
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() { _ = conn.Close() })
-	c := New(func(p []byte, to netip.AddrPort) error {
-		_, err := conn.WriteToUDPAddrPort(p, to)
-		return err
-	}, func(context.Context) []netip.AddrPort { return []netip.AddrPort{start} })
-	go func() {
-		packet := make([]byte, 4096)
-		for {
-			n, from, err := conn.ReadFromUDPAddrPort(packet)
-			if err != nil {
-				return
-			}
-			if !IsPacket(packet[:n]) {
-				t.Errorf("%q does not look like a packet of the DHT", packet[:n])
-			}
-			c.Receive(packet[:n], from)
-		}
-	}()
-	return c, netip.MustParseAddrPort(conn.LocalAddr().String())
+func keyOf(n byte) (ed25519.PublicKey, ed25519.PrivateKey) {
+	key := ed25519.NewKeyFromSeed(append(make([]byte, 31), n))
+	return key.Public().(ed25519.PublicKey), key
 }
 
 func TestARecordIsFoundByItsKey(t *testing.T) {
-	servers, at := cloud(t, 60)
-	writer, own := client(t, at[0])
-	reader, _ := client(t, at[13])
-	public, key, err := ed25519.GenerateKey(nil)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if _, err := reader.Get(t.Context(), public); !errors.Is(err, ErrNotFound) {
-		t.Errorf("before it is written: %v", err)
-	}
-	for _, text := range []string{"at home", "in a café"} {
-		if err := writer.Put(t.Context(), key, []byte(text)); err != nil {
-			t.Fatal(err)
+	synctest.Test(t, func(t *testing.T) {
+		network := dhttest.New(dhttest.Config{Bits: 22})
+		writer, reader := clientOf(network), clientOf(network)
+		public, key := keyOf(1)
+		for range 2 { // the second time, it gets to know more nodes
+			if _, err := reader.Get(t.Context(), public); !errors.Is(err, ErrNotFound) {
+				t.Errorf("before it is written: %v", err)
+			}
 		}
-		if got, err := reader.Get(t.Context(), public); err != nil || string(got) != text {
-			t.Errorf("got %q (%v), want %q", got, err, text)
+		for _, text := range []string{"at home", "in a café"} {
+			if err := writer.Put(t.Context(), key, []byte(text)); err != nil {
+				t.Fatal(err)
+			}
+			before := network.Questions()
+			if got, err := reader.Get(t.Context(), public); err != nil || string(got) != text {
+				t.Errorf("got %q (%v), want %q", got, err, text)
+			}
+			if took := network.Questions() - before; took > copies+atOnce {
+				t.Errorf("looking again took %d questions", took)
+			}
 		}
-	}
-	load := func() (records, questions int) {
-		for _, s := range servers {
-			r, q := s.Load()
-			records, questions = records+r, questions+q
+		if writer.Outside() != home {
+			t.Errorf("the nodes see the socket at %s, want %s", writer.Outside(), home)
 		}
-		return records, questions
-	}
-	kept, before := load()
-	if kept != copies {
-		t.Errorf("%d nodes keep the record, want %d", kept, copies)
-	}
-	if _, err := reader.Get(t.Context(), public); err != nil {
-		t.Error(err)
-	}
-	if _, after := load(); after-before > copies+atOnce {
-		t.Errorf("looking again took %d questions", after-before)
-	}
-	if writer.Outside() != own {
-		t.Errorf("the nodes see the socket at %s, want %s", writer.Outside(), own)
-	}
+	})
 }
 
 func TestNobodyAnswers(t *testing.T) {
-	conn, err := net.ListenPacket("udp4", "127.0.0.1:0") // never read
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer func() { _ = conn.Close() }()
-	c, _ := client(t, netip.MustParseAddrPort(conn.LocalAddr().String()))
-	if _, err := c.Get(t.Context(), make(ed25519.PublicKey, 32)); err == nil || errors.Is(err, ErrNotFound) {
-		t.Errorf("got %v, want that nobody answers", err)
-	}
-}
-
-// TestTheVectorOfBEP44 checks the signature that the specification shows.
-func TestTheVectorOfBEP44(t *testing.T) {
-	unhex := func(text string) []byte {
-		raw, err := hex.DecodeString(text)
-		if err != nil {
-			t.Fatal(err)
-		}
-		return raw
-	}
-	key := ed25519.PublicKey(unhex("77ff84905a91936367c01360803104f92432fcd904a43511876df5cdf3e7e548"))
-	answer := dict{"v": "Hello World!", "seq": int64(1), "sig": string(unhex(
-		"305ac8aeb6c9c151fa120f120ea2cfb923564e11552d06a5d856091e5e853cff1260d3f39e4999684aa92eb73ffd136e6f4f3ecbfda0ce53a1608ecd7ae21f01"))}
-	if _, ok := readRecord(key, answer); !ok {
-		t.Error("the signature is refused")
-	}
-	if at := target(key); hex.EncodeToString(at[:]) != "4a533d47ec9c7d95b1ad75f576cffc641853b750" {
-		t.Errorf("the target is %x", at)
-	}
-	answer["v"] = "Hello world!"
-	if _, ok := readRecord(key, answer); ok {
-		t.Error("an altered record is taken")
-	}
-}
-
-func FuzzDecode(f *testing.F) {
-	f.Add([]byte("d1:ad2:id3:abce1:q4:ping1:t2:aa1:y1:qe"))
-	f.Add([]byte("d1:eli201e4:oopse1:t0:e"))
-	f.Fuzz(func(t *testing.T, raw []byte) {
-		d, err := decodeDict(raw)
-		if err != nil {
-			return
-		}
-		once := encode(nil, d)
-		again, err := decodeDict(once)
-		if err != nil || !bytes.Equal(encode(nil, again), once) {
-			t.Errorf("%q becomes %q, which is read differently (%v)", raw, once, err)
+	synctest.Test(t, func(t *testing.T) {
+		public, _ := keyOf(1)
+		if _, err := clientOf(dhttest.New(dhttest.Config{Bits: 10, Silent: 1})).Get(t.Context(), public); !errors.Is(err, errSilent) {
+			t.Errorf("got %v, want that nobody answers", err)
 		}
 	})
+}
+
+func TestARecordThatIsDroppedDoesNotCountAsStored(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		network := dhttest.New(dhttest.Config{Bits: 16, Forgers: 1})
+		_, key := keyOf(1)
+		if err := clientOf(network).Put(t.Context(), key, []byte("here")); !errors.Is(err, errNotKept) {
+			t.Errorf("among forgers only: %v, want %v", err, errNotKept)
+		}
+	})
+}
+
+func TestKnownNodesReplaceTheEntry(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		network := dhttest.New(dhttest.Config{Bits: 22, Silent: 0.5})
+		public, key := keyOf(1)
+		first := clientOf(network)
+		if err := first.Put(t.Context(), key, []byte("here")); err != nil {
+			t.Fatal(err)
+		}
+		network.CloseEntry()
+		saved := first.Known()
+		damaged := append([]byte{^saved[0]}, saved[1:len(saved)-3]...)
+		for name, test := range map[string]struct {
+			saved []byte
+			want  error
+		}{"whole": {saved, nil}, "damaged": {damaged, nil}, "nothing": {nil, errSilent}, "other bytes": {make([]byte, 1<<20), errSilent}} {
+			next := clientOf(network)
+			next.Know(test.saved)
+			if _, err := next.Get(t.Context(), public); !errors.Is(err, test.want) {
+				t.Errorf("%s: %v, want %v", name, err, test.want)
+			}
+		}
+	})
+}
+
+func TestTheEntryIsAskedWhenAllKnownNodesAreGone(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		_, key := keyOf(1)
+		old, next := clientOf(dhttest.New(dhttest.Config{Seed: 1, Bits: 22})), clientOf(dhttest.New(dhttest.Config{Seed: 2, Bits: 22}))
+		if err := old.Put(t.Context(), key, []byte("here")); err != nil {
+			t.Fatal(err)
+		}
+		next.Know(old.Known())
+		if err := next.Put(t.Context(), key, []byte("here")); err != nil {
+			t.Error(err)
+		}
+	})
+}
+
+func TestTablesAreBounded(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		network := dhttest.New(dhttest.Config{Bits: 22, Forgers: 0.2})
+		c := clientOf(network)
+		for i := range maxTargets + 10 {
+			public, _ := keyOf(byte(i))
+			w, err := c.lookup(t.Context(), public)
+			if err != nil || w.questions > maxQuestions || w.doubtful > maxDoubtful || len(w.holders()) > 3*copies {
+				t.Fatalf("walk %d: %d questions, %d of them to doubtful nodes, %d holders (%v)", i, w.questions, w.doubtful, len(w.holders()), err)
+			}
+		}
+		if len(c.waiting) > 0 || len(c.known.targets) > maxTargets || len(c.outside.votes) > maxVotes {
+			t.Errorf("left: %d questions, %d targets, %d votes", len(c.waiting), len(c.known.targets), len(c.outside.votes))
+		}
+		if c.Outside() != home {
+			t.Errorf("forgers made it believe that it is at %s", c.Outside())
+		}
+		time.Sleep(answerTime) // late answers
+	})
+}
+
+func TestAStrangerNamesOneNodeAtAnAddressAndNoLocalOne(t *testing.T) {
+	public, _ := keyOf(1)
+	w, stranger := newWalk(public), krpc.Node{At: netip.MustParseAddrPort("64.1.1.1:6881")}
+	w.begin([]krpc.Node{stranger})
+	var named []krpc.Node
+	for i, at := range []string{"65.1.1.1:1", "65.1.1.1:2", "64.1.1.1:2", "192.168.1.1:80", "127.0.0.1:53", "224.0.0.1:1", "255.255.255.255:1"} {
+		named = append(named, krpc.Node{ID: krpc.ID{byte(i + 1)}, At: netip.MustParseAddrPort(at)})
+	}
+	w.take(answer{stranger, krpc.Dict{"nodes": krpc.PutNodes(named)}})
+	if len(w.nodes) != 2 || w.byHost[hostOf(named[0].At)].Node != named[0] {
+		t.Errorf("the walk knows %d nodes, want the stranger and %s", len(w.nodes), named[0].At)
+	}
 }

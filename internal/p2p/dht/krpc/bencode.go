@@ -1,4 +1,4 @@
-package dht
+package krpc
 
 import (
 	"bytes"
@@ -13,11 +13,11 @@ const maxDepth = 8
 
 var errBencode = errors.New("not bencoded")
 
-// dict is a bencoded dictionary. Its values are int64, string, []any and dict.
-type dict map[string]any
+// Dict is a bencoded dictionary. Its values are int64, string, []any and Dict.
+type Dict map[string]any
 
-// encode writes a value as BEP 3 says, with the keys in order.
-func encode(out []byte, value any) []byte {
+// Encode writes a value as BEP 3 says, with the keys in order.
+func Encode(out []byte, value any) []byte {
 	switch v := value.(type) {
 	case int64:
 		out = append(strconv.AppendInt(append(out, 'i'), v, 10), 'e')
@@ -26,23 +26,23 @@ func encode(out []byte, value any) []byte {
 	case []any:
 		out = append(out, 'l')
 		for _, item := range v {
-			out = encode(out, item)
+			out = Encode(out, item)
 		}
 		out = append(out, 'e')
-	case dict:
+	case Dict:
 		out = append(out, 'd')
 		for _, key := range slices.Sorted(maps.Keys(v)) {
-			out = encode(encode(out, key), v[key])
+			out = Encode(Encode(out, key), v[key])
 		}
 		out = append(out, 'e')
 	}
 	return out
 }
 
-// decodeDict reads a packet, which must be one dictionary.
-func decodeDict(raw []byte) (dict, error) {
+// Decode reads a packet, which must be one dictionary.
+func Decode(raw []byte) (Dict, error) {
 	value, rest, err := decode(raw, maxDepth)
-	d, is := value.(dict)
+	d, is := value.(Dict)
 	if err != nil || !is || len(rest) > 0 {
 		return nil, errBencode
 	}
@@ -70,7 +70,7 @@ func decode(raw []byte, depth int) (value any, rest []byte, err error) {
 		}
 		return list, raw[min(1, len(raw)):], ended(raw)
 	case 'd':
-		d := dict{}
+		d := Dict{}
 		for raw = raw[1:]; len(raw) > 0 && raw[0] != 'e'; {
 			var key string
 			if key, raw, err = decodeString(raw); err != nil {

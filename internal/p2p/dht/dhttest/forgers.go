@@ -1,0 +1,43 @@
+package dhttest
+
+import (
+	"net/netip"
+
+	"github.com/demes-chat/demes/internal/p2p/dht/krpc"
+)
+
+// falseAddress is where all forgers say that they see the asker.
+var falseAddress = netip.MustParseAddrPort("71.255.255.1:1")
+
+// forge is what a forger answers. It claims an id next to the target, accepts records and drops
+// them, and names only accomplices, new ones each time:
+//
+//   - four at any addresses, whose ids BEP 42 does not allow,
+//   - two at ports of the one address of the forgers that may have an id next to the target,
+//   - two with such ids at addresses where nobody answers.
+func (n *Network) forge(self netip.AddrPort, target krpc.ID) krpc.Dict {
+	var named []krpc.Node
+	for j := range uint64(bucketSize) {
+		lie := n.draw(drawLie, n.questions, j)
+		at := netip.AddrPortFrom(netip.AddrFrom4([4]byte{68, byte(lie), byte(lie >> 8), byte(lie>>16) | 1}), FirstPort)
+		switch {
+		case j < 4:
+			n.liars[at] = true
+		case j < 6:
+			at = netip.AddrPortFrom(bound(target, 0x3f).At.Addr(), FirstPort+uint16(lie%Ports))
+			n.liars[at] = true
+		default:
+			at = bound(target, 0x10|byte(lie)&0x1f).At
+		}
+		named = append(named, krpc.Node{ID: beside(target, at), At: at})
+	}
+	id := beside(target, self)
+	return krpc.Dict{"id": string(id[:]), "token": "any", "nodes": krpc.PutNodes(named)}
+}
+
+// beside is the id that a forger at an address claims: closer to the target than any honest one.
+func beside(target krpc.ID, at netip.AddrPort) krpc.ID {
+	id := bound(target, 0).ID
+	copy(id[krpc.IDBytes-7:], krpc.PutAddress(at))
+	return id
+}

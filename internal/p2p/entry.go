@@ -1,0 +1,105 @@
+package p2p
+
+import (
+	"bytes"
+	"context"
+	"crypto/sha256"
+	"net"
+	"net/netip"
+	"slices"
+	"strconv"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/demes-chat/demes/internal/p2p/dht"
+)
+
+const (
+	// valueNodes is the profile's value with the known nodes of the DHT: nodesVersion, eight
+	// bytes that name the entry nodes, and the list of dht.Client.Known.
+	valueNodes   = "dht nodes"
+	nodesVersion = 1
+	// saveEvery is how often it is written at most.
+	saveEvery = 10 * time.Minute
+	// resolveTime bounds the look-up of the entry nodes' names.
+	resolveTime = 5 * time.Second
+)
+
+// openMeeting connects a meeting with this transport, and with the nodes that it knew last time.
+func (t *Transport) openMeeting(cfg Config) *meeting {
+	send := func(packet []byte, to netip.AddrPort) error {
+		if !t.settings.get().DHT { // a round may be under way when the user turns it off
+			return net.ErrClosed
+		}
+		return t.sockets.send(packet, to)
+	}
+	client := dht.New(send, func(ctx context.Context) []netip.AddrPort { return resolve(ctx, cfg.DHT) })
+	saved := loadNodes(client, cfg.Values, cfg.DHT)
+	return &meeting{
+		key: t.key, client: client, log: t.log, now: time.Now, wanted: t.reasons.forDHT,
+		ways: func(seen netip.AddrPort) []string {
+			t.reach.seenAt(seen)
+			return t.ways()
+		},
+		worked: func() {
+			if err := saved.save(); err != nil {
+				t.log.Debug("the known nodes of the DHT were not saved", "err", err)
+			}
+		},
+	}
+}
+
+// resolve looks up entry nodes, HOST:PORT, all at once: a name that hangs holds up no other.
+func resolve(ctx context.Context, entries []string) []netip.AddrPort {
+	ctx, cancel := context.WithTimeout(ctx, resolveTime)
+	defer cancel()
+	found := make([][]netip.AddrPort, len(entries))
+	var all sync.WaitGroup
+	for i, text := range entries {
+		host, digits, _ := net.SplitHostPort(text)
+		port, err := strconv.ParseUint(digits, 10, 16)
+		if err != nil {
+			continue
+		}
+		all.Go(func() {
+			ips, _ := net.DefaultResolver.LookupNetIP(ctx, "ip4", host)
+			for _, ip := range ips {
+				found[i] = append(found[i], netip.AddrPortFrom(ip.Unmap(), uint16(port)))
+			}
+		})
+	}
+	all.Wait()
+	return slices.Concat(found...)
+}
+
+// savedNodes keeps a client's known nodes in the profile, so that a start needs no entry node.
+type savedNodes struct {
+	client *dht.Client
+	values Values
+	head   []byte
+
+	mu sync.Mutex
+	at time.Time
+}
+
+// loadNodes gives a client the nodes that were saved. It does without those of another version,
+// and those behind other entry nodes: who changes to a DHT of their own leaves the public one.
+func loadNodes(client *dht.Client, values Values, entries []string) *savedNodes {
+	sum := sha256.Sum256([]byte(strings.Join(entries, " ")))
+	s := &savedNodes{client: client, values: values, head: append([]byte{nodesVersion}, sum[:8]...)}
+	if raw, err := values.Value(valueNodes); err == nil && bytes.HasPrefix(raw, s.head) {
+		client.Know(raw[len(s.head):])
+	}
+	return s
+}
+
+func (s *savedNodes) save() error {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if time.Since(s.at) < saveEvery {
+		return nil
+	}
+	s.at = time.Now()
+	return s.values.SetValue(valueNodes, slices.Concat(s.head, s.client.Known()))
+}

@@ -1,0 +1,194 @@
+package p2p
+
+import (
+	"context"
+	"crypto/ed25519"
+	"fmt"
+	"log/slog"
+	"math/rand/v2"
+	"net/netip"
+	"os"
+	"slices"
+	"sync"
+	"sync/atomic"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	ma "github.com/multiformats/go-multiaddr"
+
+	"github.com/demes-chat/demes/internal/p2p/dht"
+	"github.com/demes-chat/demes/internal/p2p/dht/dhttest"
+	"github.com/demes-chat/demes/internal/pace"
+	"github.com/demes-chat/demes/internal/wire"
+)
+
+// How long a join waits, and its pause between two rounds, as in internal/node/join.
+const (
+	joinWaits = 90 * time.Second
+	joinPause = 4 * time.Second
+)
+
+// trial is one join through a simulated DHT.
+type trial struct {
+	dhttest.Config
+	story    string
+	sleep    time.Duration // of the inviter's computer, just before the join
+	weekEnds time.Duration // so long after the join begins, by the inviter's clock; 0: in days
+	ahead    time.Duration // the joiner's clock
+	saved    bool          // no entry node answers, and the joiner knows nodes from an earlier start
+}
+
+func rough(forgers float64) dhttest.Config {
+	return dhttest.Config{Bits: 22, Silent: 0.5, Unverified: 0.4, Forgers: forgers, Loss: 0.05}
+}
+
+var trials = []trial{
+	{Config: dhttest.Config{Bits: 4}},
+	{Config: dhttest.Config{Bits: 16}},
+	{Config: dhttest.Config{Bits: 22}},
+	{Config: dhttest.Config{Bits: 22, Silent: 0.25}},
+	{Config: dhttest.Config{Bits: 22, Silent: 0.5}},
+	{Config: dhttest.Config{Bits: 22, Silent: 0.65}},
+	{Config: dhttest.Config{Bits: 16, Forgers: 0.1}},
+	{Config: dhttest.Config{Bits: 22, Forgers: 0.1}},
+	{Config: dhttest.Config{Bits: 22, Silent: 0.25, Forgers: 0.1}},
+	{Config: dhttest.Config{Bits: 22, Silent: 0.5, Forgers: 0.1}},
+	{Config: dhttest.Config{Bits: 22, Silent: 0.65, Forgers: 0.1}},
+	{Config: rough(0)},
+	{Config: rough(0.05)},
+	{Config: rough(0.05), story: "after a sleep of 3 h", sleep: 3 * time.Hour},
+	{Config: rough(0.05), story: "the week has just changed", weekEnds: -time.Second},
+	{Config: rough(0.05), story: "the week changes during the join", weekEnds: 10 * time.Second},
+	{Config: rough(0.05), story: "the clocks are in different weeks", weekEnds: 20 * time.Minute, ahead: 90 * time.Minute},
+	{Config: rough(0.05), story: "saved nodes, and no entry node", saved: true},
+}
+
+// TestJoinsThroughALargeDHT has two homes look for each other. With DEMES_LONG=1 and -v it prints
+// the table of docs/benchmarks.md.
+func TestJoinsThroughALargeDHT(t *testing.T) {
+	runs := 3
+	if os.Getenv("DEMES_LONG") != "" {
+		runs = 100
+	}
+	table := "\n| nodes | silent | forgers | unverified | loss | and | joins | median | slowest | questions |\n|---|---|---|---|---|---|---|---|---|---|\n"
+	for _, trial := range trials {
+		var times []time.Duration
+		var failed []uint64
+		questions := 0
+		for run := range runs {
+			trial.Seed = uint64(run + 1)
+			synctest.Test(t, func(t *testing.T) {
+				took, asked := trial.play(t)
+				if questions += asked; took < joinWaits {
+					times = append(times, took)
+				} else {
+					failed = append(failed, trial.Seed)
+				}
+			})
+		}
+		if len(failed) > runs/100 {
+			t.Errorf("%+v: the seeds %v of %d fail", trial, failed, runs)
+		}
+		if slices.Sort(times); len(times) > 0 {
+			table += fmt.Sprintf("| %d | %.0f %% | %.0f %% | %.0f %% | %.0f %% | %s | %d of %d | %.0f s | %.0f s | %d |\n",
+				1<<trial.Bits, 100*trial.Silent, 100*trial.Forgers, 100*trial.Unverified, 100*trial.Loss, trial.story,
+				len(times), runs, times[len(times)/2].Seconds(), times[len(times)-1].Seconds(), questions/runs)
+		}
+	}
+	t.Log(table)
+}
+
+// play returns how long it takes until each side has the other's address, and how many questions
+// both have asked since the invite was made.
+func (tr trial) play(t *testing.T) (took time.Duration, questions int) {
+	time.Sleep(pace.Next(placeEvery)) // where the periods begin differs from process to process
+	seeded := rand.NewChaCha8([32]byte{byte(tr.Seed), byte(tr.Seed >> 8)})
+	network := dhttest.New(tr.Config)
+	before := time.Minute + time.Duration(seeded.Uint64()%uint64(awaitMost))
+	joinAt := time.Unix(3000*int64(placeTurn.Seconds()), 0).Add(-tr.weekEnds)
+	if tr.weekEnds == 0 {
+		joinAt = joinAt.Add(-placeTurn / 2)
+	}
+	clock := time.Until(joinAt) - before
+	inviter := newHome(network, "5.0.1.2:4001", seeded, clock-tr.sleep)
+	joiner := newHome(network, "5.0.2.2:4001", seeded, clock+tr.ahead) // its key is the invite's
+	secret, err := wire.SharedSecret(joiner.key, inviter.public())
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	var running sync.WaitGroup
+	defer running.Wait()
+	ctx, cancel := context.WithCancel(t.Context())
+	defer cancel()
+	hasJoiner := inviter.look(ctx, &running, joiner, nil, awaitMost)
+	time.Sleep(before)
+	inviter.clock.Add(int64(tr.sleep))
+	network.Skip(tr.sleep)
+	if tr.saved {
+		earlier := newHome(network, "5.0.2.2:4001", seeded, 0)
+		for range 5 { // nodes are saved after the first round that works
+			if earlier.client.Put(ctx, earlier.key, nil) == nil {
+				break
+			}
+		}
+		joiner.client.Know(earlier.client.Known())
+		network.CloseEntry()
+	}
+
+	begin, late := time.Now(), time.After(joinWaits)
+	time.Sleep(joinAfter)
+	for _, found := range []<-chan struct{}{joiner.look(ctx, &running, inviter, secret, joinPause), hasJoiner} {
+		select {
+		case <-found:
+		case <-late:
+			return joinWaits, network.Questions()
+		}
+	}
+	return time.Since(begin), network.Questions()
+}
+
+// home is a node's meeting and client, without the rest of the transport.
+type home struct {
+	*meeting
+	at    netip.AddrPort
+	clock atomic.Int64 // how far its wall clock is ahead of its timers
+}
+
+func newHome(network *dhttest.Network, at string, seeded *rand.ChaCha8, clock time.Duration) *home {
+	h := &home{at: netip.MustParseAddrPort(at)}
+	h.clock.Store(int64(clock))
+	seed := make([]byte, ed25519.SeedSize)
+	_, _ = seeded.Read(seed)
+	h.meeting = &meeting{
+		key: ed25519.NewKeyFromSeed(seed), log: slog.New(slog.DiscardHandler), worked: func() {},
+		now:  func() time.Time { return time.Now().Add(time.Duration(h.clock.Load())) },
+		ways: func(seen netip.AddrPort) []string { return []string{quicAt(seen)} },
+		client: dht.New(network.Sender(h.at, func(p []byte, from netip.AddrPort) { h.client.Receive(p, from) }),
+			func(context.Context) []netip.AddrPort { return []netip.AddrPort{dhttest.Entry} }),
+	}
+	return h
+}
+
+func (h *home) public() ed25519.PublicKey { return h.key.Public().(ed25519.PublicKey) }
+
+func quicAt(at netip.AddrPort) string {
+	return fmt.Sprintf("/ip4/%s/udp/%d/quic-v1", at.Addr(), at.Port())
+}
+
+// look searches for another home. The channel is closed once it has that home's true address.
+func (h *home) look(ctx context.Context, running *sync.WaitGroup, other *home, secret []byte, most time.Duration) <-chan struct{} {
+	found := make(chan struct{})
+	once := sync.OnceFunc(func() { close(found) })
+	h.wanted = func() []sought {
+		return []sought{{secret: secret, own: h.public(), other: other.public(), most: most, found: func(ways []ma.Multiaddr) {
+			if len(ways) == 1 && ways[0].String() == quicAt(other.at) {
+				once()
+			}
+		}}}
+	}
+	running.Go(func() { h.run(ctx) })
+	running.Go(func() { watchPlace(ctx, h.now, func() string { return "home" }, h.moved) })
+	return found
+}
