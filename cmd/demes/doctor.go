@@ -22,6 +22,8 @@ const (
 	leastFree = 200 << 20
 	// mostOff is how wrong the clock may be.
 	mostOff = 2 * time.Minute
+	// networkTries is how often the node is asked while its search has no result: half a minute.
+	networkTries = 10
 )
 
 // check is one result of demes doctor.
@@ -85,7 +87,7 @@ func (p *program) checkNode(ctx context.Context) []check {
 	node, err := p.node()
 	if err == nil {
 		var network demes.NetworkView
-		if network, err = client.Get[demes.NetworkView](ctx, node, "/network"); err == nil {
+		if network, err = settledNetwork(ctx, node); err == nil {
 			return []check{checkReach(network), checkRouter(network), checkSearch(network), checkClock(network)}
 		}
 	}
@@ -94,6 +96,16 @@ func (p *program) checkNode(ctx context.Context) []check {
 		c.Detail, c.Advice = problem.Title+", so the network and the clock are not checked", problem.Detail
 	}
 	return []check{c}
+}
+
+// settledNetwork gives a search that has just begun some time. Each call waits for it a little.
+func settledNetwork(ctx context.Context, node *client.Client) (v demes.NetworkView, err error) {
+	for range networkTries {
+		if v, err = client.Get[demes.NetworkView](ctx, node, "/network"); err != nil || v.Search != demes.SearchStarting {
+			break
+		}
+	}
+	return v, err
 }
 
 // checkReach says who can connect to the node.
@@ -108,24 +120,42 @@ func checkReach(v demes.NetworkView) check {
 		return check{Name: "reach", Detail: "This computer has no network", Advice: "Connect it by Wi-Fi or cable. What you write is sent then."}
 	case v.Reach == demes.ReachSought:
 		return check{Name: "reach", OK: true, Detail: "People in other networks can connect to this node, but it may take a minute and fails with some routers", Advice: advice}
+	case v.Search == demes.SearchIdle || v.Search == demes.SearchOff && v.Router == demes.RouterIdle:
+		return check{Name: "reach", OK: true, Detail: "People in your local network can connect to this node. Other networks are not checked",
+			Advice: "To check them, create an invite (demes invite) and run demes doctor again."}
 	}
 	return check{Name: "reach", Detail: "Only people in your local network can connect to this node", Advice: advice}
 }
 
+// checkRouter is never bad by itself: checkReach says what follows from it.
 func checkRouter(v demes.NetworkView) check {
-	if v.Mapped {
-		return check{Name: "router", OK: true, Detail: "Your router opens a port for this node"}
+	c := check{Name: "router", OK: true, Detail: "Your router does not open a port for this node (UPnP or NAT-PMP)"}
+	switch {
+	case v.Mapped:
+		c.Detail = "Your router opens a port for this node"
+	case v.Router == demes.RouterOff:
+		c.Detail = "Asking your router for a port is turned off (see demes network)"
+	case v.Router == demes.RouterIdle:
+		c.Detail = "Not checked: your router is asked for a port once you invite somebody"
 	}
-	return check{Name: "router", OK: true, Detail: "Your router does not open a port for this node (UPnP or NAT-PMP)"}
+	return c
 }
 
 // checkSearch says whether members who have a new address can be found.
 func checkSearch(v demes.NetworkView) check {
-	return check{Name: "search", OK: true, Detail: map[demes.Search]string{
-		demes.SearchOff:    "The search for members with a new address is turned off (--no-dht)",
-		demes.SearchWorks:  "The search for members with a new address works",
-		demes.SearchSilent: "The search for members with a new address has not been needed yet, or gets no answer",
-	}[v.Search]}
+	const search = "The search for members in the BitTorrent network "
+	switch v.Search {
+	case demes.SearchOff:
+		return check{Name: "search", OK: true, Detail: search + "is turned off (see demes network)"}
+	case demes.SearchIdle:
+		return check{Name: "search", OK: true, Detail: "Not checked: there is nobody to look for in the BitTorrent network"}
+	case demes.SearchWorks:
+		return check{Name: "search", OK: true, Detail: search + "works"}
+	case demes.SearchStarting:
+		return check{Name: "search", Detail: search + "has no result yet", Advice: "Run demes doctor again in a minute."}
+	}
+	return check{Name: "search", Detail: search + "does not work",
+		Advice: "Your network may block it, or UDP. A member on a server makes it unnecessary: see docs/server.md."}
 }
 
 func checkClock(v demes.NetworkView) check {

@@ -13,19 +13,21 @@ import (
 
 // netFlags are the flags about how other members reach the node, and how it finds them.
 type netFlags struct {
-	public   string
-	loopback bool
-	noDHT    bool
-	dhtNodes []string
+	public    string
+	loopback  bool
+	noDHT     bool
+	noMapping bool
+	dhtNodes  []string
 }
 
 // publicDHT are well-known nodes of the BitTorrent DHT. One of them is enough to enter it.
-var publicDHT = []string{"router.bittorrent.com:6881", "dht.transmissionbt.com:6881", "dht.libtorrent.org:25401", "router.utorrent.com:6881"}
+var publicDHT = []string{"dht.libtorrent.org:25401", "dht.transmissionbt.com:6881", "router.bt.ouinet.work:6881"}
 
 func (n *netFlags) add(f *pflag.FlagSet) {
 	f.StringVar(&n.public, "public", "", "the `HOST[:PORT]` where anyone can reach this node, such as a server")
 	f.BoolVar(&n.noDHT, "no-dht", false, "do not use the BitTorrent DHT to find members who have a new address")
 	f.StringArrayVar(&n.dhtNodes, "dht-node", nil, "enter the DHT through the node at `HOST:PORT`; can be repeated")
+	f.BoolVar(&n.noMapping, "no-port-mapping", false, "do not ask the router to open a port")
 	f.BoolVar(&n.loopback, "loopback", false, "keep to this machine: no local network, router or public DHT (also: DEMES_LOOPBACK=1)")
 }
 

@@ -73,7 +73,7 @@ func openNode(cfg nodeConfig) (*openedNode, error) {
 		return nil, err
 	}
 	if cfg.enroll != nil {
-		if err := cfg.enroll(kept, p2p.Config{Port: cfg.p2pPort, Log: cfg.log, Loopback: cfg.net.loopback}); err != nil {
+		if err := cfg.enroll(kept, p2p.Config{Port: cfg.p2pPort, Log: cfg.log, Loopback: cfg.net.loopback, NoPortMapping: true}); err != nil {
 			return nil, errors.Join(err, kept.Close())
 		}
 	}
@@ -88,7 +88,10 @@ func openNode(cfg nodeConfig) (*openedNode, error) {
 	n, err := node.New(node.Config{
 		Store: kept, Files: files, MaxFiles: maxFiles,
 		OpenTransport: func(key ed25519.PrivateKey, handler node.Handler) (node.Transport, error) {
-			return openTransport(kept, p2p.Config{Key: key, Port: cfg.p2pPort, Handler: handler, Log: cfg.log, Loopback: cfg.net.loopback, Public: cfg.net.public, DHT: cfg.net.dht()})
+			return openTransport(kept, p2p.Config{
+				Key: key, Port: cfg.p2pPort, Handler: handler, Log: cfg.log, Values: kept,
+				Loopback: cfg.net.loopback, Public: cfg.net.public, DHT: cfg.net.dht(), NoPortMapping: cfg.net.noMapping,
+			})
 		},
 		Name: cfg.name, Version: currentVersion(), DataDir: cfg.dir, OpenLobby: cfg.openLobby, Keeper: cfg.keeper, Faults: cfg.faults, Log: cfg.log,
 		Restored: kept.Restored(), Now: node.Clock(cfg.skew),

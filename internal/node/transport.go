@@ -47,6 +47,15 @@ type Transport interface {
 	// Network shows how this node is connected. It may take some seconds.
 	Network(ctx context.Context) demes.NetworkView
 
+	// Settings says whether the DHT and the router may be asked. ChangeSettings keeps the
+	// user's choice for later starts, and follows it at once.
+	Settings() demes.NetworkSettings
+	ChangeSettings(change demes.NetworkChange) error
+
+	// Expect is called before Addresses are put into a link, and may take some seconds to get
+	// better ones. invite is the public key of the link's invite; nil for a device link.
+	Expect(ctx context.Context, invite ed25519.PublicKey)
+
 	// Path returns the device that relays the connection to another one, if it is relayed.
 	Path(device demes.DeviceID) (relay demes.DeviceID, relayed bool)
 
