@@ -157,7 +157,8 @@ func refine(schemas map[string]*huma.Schema) {
 			demes.TextPlain, demes.TextBold, demes.TextItalic, demes.TextStruck, demes.TextCode, demes.TextLink, demes.TextMention)},
 		{"Join", "state", words(demes.JoinConnecting, demes.JoinKnocking, demes.JoinWaiting, demes.JoinJoined, demes.JoinRefused, demes.JoinFailed)},
 		{"Network", "reach", words(demes.ReachAll, demes.ReachSought, demes.ReachNear, demes.ReachNone)},
-		{"Network", "search", words(demes.SearchOff, demes.SearchWorks, demes.SearchSilent)},
+		{"Network", "search", words(demes.SearchOff, demes.SearchIdle, demes.SearchStarting, demes.SearchWorks, demes.SearchSilent)},
+		{"Network", "router", words(demes.RouterOff, demes.RouterIdle, demes.RouterOpen, demes.RouterClosed)},
 	} {
 		schemas[field.schema].Properties[field.name].Enum = field.words
 	}

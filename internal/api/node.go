@@ -117,6 +117,9 @@ type Node interface {
 
 	// Network shows how the node is connected. It may take some seconds.
 	Network(ctx context.Context) demes.NetworkView
+	// NetworkSettings says whether the DHT and the router may be asked.
+	NetworkSettings(ctx context.Context) demes.NetworkSettings
+	ChangeNetworkSettings(ctx context.Context, change demes.NetworkChange) error
 
 	Faults(ctx context.Context) []demes.LinkFault
 	SetFaults(ctx context.Context, faults []demes.LinkFault) error

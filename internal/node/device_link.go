@@ -37,11 +37,12 @@ type deviceLink struct {
 }
 
 // AddDevice makes a link with which one new device can join this account.
-func (l *deviceLinks) AddDevice(context.Context) (link string, expires time.Time, err error) {
+func (l *deviceLinks) AddDevice(ctx context.Context) (link string, expires time.Time, err error) {
 	if !l.me.HasWords() {
 		return "", time.Time{}, demes.Problem(demes.CodeNoWords, "This device cannot add another",
 			"Another device added it to the account. Use the one that has the account's words.")
 	}
+	l.transport.Expect(ctx, nil)
 	secret := make([]byte, 16)
 	_, _ = rand.Read(secret) // never fails
 	expires = time.UnixMilli(l.now().Wall).Add(deviceLinkFor)

@@ -62,6 +62,7 @@ func (cs calls) makeLink(ctx context.Context, id demes.ChatID, invite func(*chat
 	if err != nil {
 		return "", time.Time{}, err
 	}
+	cs.transport.Expect(ctx, key.Public().(ed25519.PublicKey))
 	var notAfter int64 // only the chat's goroutine uses it
 	made, err := ask(ctx, r, func(c *chat.Chat, now demes.Now) (err error) {
 		notAfter, err = invite(c, now, key.Public().(ed25519.PublicKey))

@@ -36,7 +36,7 @@ type Node struct {
 	watchers  map[chan demes.LiveEvent]bool
 	buffer    int
 
-	wordsSaved, verified bool
+	wordsSaved, verified, noPortMapping bool
 
 	pending *demes.PendingDevice // asks to be a device of the account
 	second  bool                 // it is one

@@ -409,5 +409,5 @@ func (e *Endpoint) Seek(context.Context, []*wire.Meeting) bool { return false }
 
 // Network implements node.Transport.
 func (e *Endpoint) Network(context.Context) demes.NetworkView {
-	return demes.NetworkView{Reach: demes.ReachNear, Open: []string{}, Search: demes.SearchOff}
+	return demes.NetworkView{Reach: demes.ReachNear, Open: []string{}, Search: demes.SearchOff, Router: demes.RouterOff}
 }
