@@ -15,6 +15,11 @@ func (s *Server) registerNode() {
 		func(ctx context.Context, _ *empty) (*answer[demes.NetworkView], error) {
 			return answered(s.node().Network(ctx), nil)
 		})
+	register(s, call("get-network-settings", http.MethodGet, "/network/settings", http.StatusOK, "Whether this node may ask the BitTorrent DHT and the router"),
+		func(ctx context.Context, _ *empty) (*answer[demes.NetworkSettings], error) {
+			return answered(s.node().NetworkSettings(ctx), nil)
+		})
+	register(s, call("change-network-settings", http.MethodPatch, "/network/settings", http.StatusOK, "Turn either on or off, at once and for later starts"), s.changeNetwork)
 	register(s, call("shut-down", http.MethodPost, "/shutdown", http.StatusAccepted, "Stop the node. It first hands over the chats that it hosts"),
 		func(context.Context, *empty) (*empty, error) {
 			if s.cfg.Shutdown != nil {
@@ -48,6 +53,21 @@ func (s *Server) renameNode(ctx context.Context, in *renameInput) (*answer[demes
 		return nil, err
 	}
 	return answered(s.describeNode(), nil)
+}
+
+type networkInput struct {
+	Body struct {
+		DHT         *bool `json:"dht,omitempty" doc:"Look for members in the BitTorrent DHT when there is no other way to them."`
+		PortMapping *bool `json:"port_mapping,omitempty" doc:"Ask the router to open a port for invited people and for members elsewhere."`
+	}
+}
+
+func (s *Server) changeNetwork(ctx context.Context, in *networkInput) (*answer[demes.NetworkSettings], error) {
+	if in.Body.DHT == nil && in.Body.PortMapping == nil {
+		return nil, badField("body", "must have dht or port_mapping")
+	}
+	err := s.node().ChangeNetworkSettings(ctx, demes.NetworkChange(in.Body))
+	return answered(s.node().NetworkSettings(ctx), err)
 }
 
 type sessionInput struct {

@@ -770,6 +770,24 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/network/settings": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** Whether this node may ask the BitTorrent DHT and the router */
+        get: operations["get-network-settings"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        /** Turn either on or off, at once and for later starts */
+        patch: operations["change-network-settings"];
+        trace?: never;
+    };
     "/node": {
         parameters: {
             query?: never;
@@ -1461,7 +1479,21 @@ export interface components {
             /** Format: int64 */
             relays: number;
             /** @enum {string} */
-            search: "off" | "works" | "silent";
+            router: "off" | "idle" | "open" | "closed";
+            /** @enum {string} */
+            search: "off" | "idle" | "starting" | "works" | "silent";
+        };
+        NetworkInputBody: {
+            /** @description Look for members in the BitTorrent DHT when there is no other way to them. */
+            dht?: boolean;
+            /** @description Ask the router to open a port for invited people and for members elsewhere. */
+            port_mapping?: boolean;
+        };
+        NetworkSettings: {
+            dht: boolean;
+            dht_fixed: boolean;
+            port_mapping: boolean;
+            port_mapping_fixed: boolean;
         };
         Node: {
             account: string;
@@ -3804,6 +3836,68 @@ export interface operations {
                 };
                 content: {
                     "application/json": components["schemas"]["Network"];
+                };
+            };
+            /** @description Error */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    "get-network-settings": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["NetworkSettings"];
+                };
+            };
+            /** @description Error */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    "change-network-settings": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["NetworkInputBody"];
+            };
+        };
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["NetworkSettings"];
                 };
             };
             /** @description Error */
