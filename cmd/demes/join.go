@@ -70,6 +70,7 @@ can use it to read the chat.`,
 		if err != nil {
 			return err
 		}
+		t.tellWhoIsAsked(ctx)
 		if err := t.showLink(invite, qr); err != nil || t.json {
 			return err
 		}
@@ -108,6 +109,10 @@ func (t *task) warnAboutReach(ctx context.Context) {
 	network, err := client.Get[demes.NetworkView](ctx, t.node, "/network")
 	if err != nil {
 		return // the link is good all the same
+	}
+	if network.Reach == demes.ReachNear && (network.Search == demes.SearchIdle || network.Search == demes.SearchStarting) {
+		t.warn("It is not known yet whether people elsewhere can use this link", "Stay online until they have joined. demes doctor checks it.")
+		return
 	}
 	switch network.Reach {
 	case demes.ReachNone:

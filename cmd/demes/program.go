@@ -58,7 +58,7 @@ var groups = []struct {
 	{"Chats:", []func(*program) *cobra.Command{chatsCommand, startCommand, settingsCommand, retitleCommand, notifyCommand, pinCommand, archiveCommand, handoverCommand, continueCommand, leaveCommand}},
 	{"Members:", []func(*program) *cobra.Command{membersCommand, addCommand, knocksCommand, roleCommand, pingCommand, safetyCommand, verifyCommand}},
 	{"Your account and devices:", []func(*program) *cobra.Command{accountCommand, renameCommand, wordsCommand, recoverCommand, importCommand, devicesCommand, deviceCommand, browsersCommand}},
-	{"This node:", []func(*program) *cobra.Command{statusCommand, storageCommand, doctorCommand, lockCommand, unlockCommand, passphraseCommand, stopCommand, versionCommand}},
+	{"This node:", []func(*program) *cobra.Command{statusCommand, storageCommand, networkCommand, doctorCommand, lockCommand, unlockCommand, passphraseCommand, stopCommand, versionCommand}},
 }
 
 func init() { cobra.EnableCommandSorting = false } // the help keeps the order of groups
