@@ -246,7 +246,7 @@ export async function everyday({ browser, nodes, watch, step }) {
   await composer(alice).press('Enter')
   await row(alice, 'who is first?').waitFor()
   assert.deepEqual(await axe(alice, 'alone in a chat'), [])
-  await alice.getByRole('button', { name: 'Copy invite' }).click()
+  for (const name of ['Create invite link', 'Copy invite']) await alice.getByRole('button', { name }).click()
   const invitation = await copied(alice)
   assert.match(invitation, /^alice invites you to “Second” on DeMes/)
   await bob.keyboard.press('Alt+n')

@@ -61,9 +61,11 @@ export async function realNodes(binary, guests = ['bob', 'carol']) {
   return {
     urls,
     needsAdmission: false,
-    kill: (name) => children.get(name).kill('SIGKILL'),
-    restart: async (name) => { await start(name, ports.get(name)); return urls[name] },
-    add: async (name) => { await start(name, await freePort()); return urls[name] },
+    kill: (name) => new Promise((ended) => {
+      if (!children.get(name).once('exit', ended).kill('SIGKILL')) ended()
+    }),
+    restart: async (name, ...flags) => { await start(name, ports.get(name), ...flags); return urls[name] },
+    add: async (name, ...flags) => { await start(name, await freePort(), ...flags); return urls[name] },
     address: (name) => `localhost:${ports.get(name)}`,
     close: () => {
       for (const child of children.values()) child.kill('SIGKILL')

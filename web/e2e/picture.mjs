@@ -63,6 +63,7 @@ async function gallery(browser, url, problems) {
       await shot('people')
       await page.keyboard.press(size === '390' ? 'Escape' : 'Alt+m')
       await page.keyboard.press('Alt+i')
+      await page.getByRole('dialog').getByRole('button', { name: 'Create invite link' }).click()
       await page.locator('.invite-text').waitFor()
       await shot('invite')
       await page.keyboard.press('Escape')

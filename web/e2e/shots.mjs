@@ -35,7 +35,7 @@ const SHOTS = {
   },
   lobby: {
     scene: 'lobby', who: 'alice',
-    act: async (page) => { await openChat(page); await page.getByRole('button', { name: 'Let in' }).waitFor(); await page.locator('.invite-text').waitFor() },
+    act: async (page) => { await openChat(page); await page.getByRole('button', { name: 'Let in' }).waitFor(); await page.locator('.network-notice').waitFor() },
   },
   'lobby-guest': { scene: 'lobby', who: 'bob', act: openChat },
   chat: { scene: 'chat', who: 'alice', act: async (page) => { await openChat(page); await page.getByRole('log').getByText('See you there').waitFor() } },
@@ -48,7 +48,8 @@ const SHOTS = {
     scene: 'chat', who: 'carol',
     act: async (page) => { await openChat(page); await page.getByRole('button', { name: 'Members' }).click(); await page.locator('summary', { hasText: 'Connection' }).click(); await page.getByText('To host', { exact: true }).waitFor(); await pause(600) },
   },
-  invite: { scene: 'chat', who: 'alice', act: async (page) => { await openChat(page); await page.getByRole('button', { name: 'Invite', exact: true }).click(); await page.locator('.invite-text').waitFor() } },
+  invite: { scene: 'chat', who: 'alice', act: async (page) => { await openChat(page); await page.getByRole('button', { name: 'Invite', exact: true }).click(); await page.locator('[role=dialog] .invite-card > button').click(); await page.locator('.invite-text').waitFor() } },
+  'invite-network': { scene: 'chat', who: 'alice', act: async (page) => { await openChat(page); await page.keyboard.press('Alt+i'); await page.locator('.network-notice summary').click() } },
   menu: { scene: 'chat', who: 'alice', act: async (page) => { await openChat(page); await page.locator('.bar .icon-menu').click(); await page.getByRole('menu').waitFor() } },
   details: { scene: 'chat', who: 'alice', act: async (page) => { await openChat(page); await page.locator('.bar .icon-menu').click(); await page.locator('.menu .icon-settings').click(); await page.locator('.details').waitFor() } },
   add: { scene: 'chat', who: 'alice', act: async (page) => { await openChat(page); await page.locator('.composer-add').click(); await page.getByRole('menu').waitFor() } },

@@ -52,6 +52,7 @@ async function openAll(browser, nodes, watch) {
 async function invited({ alice, ...others }) {
   await alice.getByLabel('Chat name').fill('Trio')
   await alice.getByRole('button', { name: 'Create chat' }).click()
+  await alice.getByRole('button', { name: 'Create invite link' }).click()
   const invitation = await alice.getByLabel('Send this to the people you want to invite').inputValue()
   for (const page of Object.values(others)) {
     await page.getByLabel('Invite link', { exact: true }).fill(invitation)
@@ -62,7 +63,7 @@ async function invited({ alice, ...others }) {
 /** Alice has a lobby with the others in it, as the manual's three terminals make it; each opens it, and she starts. */
 async function fromLobby(pages) {
   for (const page of Object.values(pages)) await page.locator('.list-item').first().click()
-  await pages.alice.getByRole('button', { name: 'Copy invite' }).waitFor()
+  await pages.alice.getByRole('button', { name: 'Create invite link' }).waitFor()
   await pages.alice.getByRole('heading', { name: '3 online' }).waitFor()
   assert.deepEqual(await axe(pages.alice, 'lobby'), [])
   await pages.alice.getByRole('button', { name: 'Start chat' }).click()

@@ -4,6 +4,8 @@ import type { Room, World } from './world.ts'
 
 /** The space for files, on all nodes. */
 const storage = { limit: 20e9, used: 1.2e9, free: 80e9 }
+/** Whom they may ask. */
+const network = { dht: true, port_mapping: true, dht_fixed: false, port_mapping_fixed: false }
 
 export function changes(world: World, device: string, find: (id: string | undefined) => Room): [string, RegExp, Handler][] {
   const amend = (id: string | undefined, message: string | undefined, change: Parameters<World['amend']>[2]): [number, unknown] => {
@@ -14,6 +16,8 @@ export function changes(world: World, device: string, find: (id: string | undefi
     return [202, {}]
   }
   return [
+    ['GET', /^\/network\/settings$/, () => [200, network]],
+    ['PATCH', /^\/network\/settings$/, (_, body) => [200, Object.assign(network, body)]],
     ['GET', /^\/storage$/, () => [200, storage]],
     ['PATCH', /^\/storage$/, (_, body) => [200, Object.assign(storage, body)]],
     ['PATCH', /^\/chats\/([^/]+)\/messages\/([^/]+\/\d+)$/, ([id, message], body) => amend(id, message, (sent) => {

@@ -15,5 +15,5 @@ export function pathTo(world: World, room: Room, device: string, me: string): Pi
 /** Nobody here has an open port: who is elsewhere cannot come. */
 export function networkOf(world: World, device: string): Network {
   const connected = world.people.filter((other) => other.device !== device && other.online).length
-  return { reach: 'near', port: 4001, open: [], mapped: false, relays: 0, connected, search: 'off', clock_off_ms: 0 }
+  return { reach: 'near', port: 4001, open: [], mapped: false, relays: 0, connected, search: 'off', router: 'closed', clock_off_ms: 0 }
 }

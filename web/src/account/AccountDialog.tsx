@@ -5,6 +5,7 @@ import { useSession } from '../shell/context'
 import { t, type Text } from '../words/words'
 import { DevicesPart } from './DevicesPart'
 import { ExportPart } from './ExportPart'
+import { NetworkPart } from './NetworkPart'
 import { PassphrasePart } from './PassphrasePart'
 import { StoragePart } from './StoragePart'
 import type { AccountState } from './useAccount'
@@ -47,6 +48,7 @@ export function AccountDialog({ state, devices, open, onClose }: AccountDialogPr
         {devices !== null && <DevicesPart state={devices} />}
         <LockPart lock={lock} onDone={refresh} />
         <StoragePart />
+        <NetworkPart />
         {account.has_words && <ExportPart lock={lock} />}
         <dl className="account-ids">
           <dt>{t('Account ID')}</dt>

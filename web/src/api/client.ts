@@ -3,7 +3,7 @@ import type { Prepared } from '../files/prepare'
 import { t } from '../words/words'
 import { type AboutFiles, download, type OnProgress, upload } from './transfer'
 import type {
-  Account, AppRun, AppUpdates, Chat, ChatChange, ChatFile, ChatList, Desk, DeskChange, Devices, Hit, Invite, Join, JoinTarget, LiveEvent, Lock, Message, MessagePage, Network, NewPoll, NewUpdate, Node, Problem, RestoreFrom, Safety, SearchQuery, Storage,
+  Account, AppRun, AppUpdates, Chat, ChatChange, ChatFile, ChatList, Desk, DeskChange, Devices, Hit, Invite, Join, JoinTarget, LiveEvent, Lock, Message, MessagePage, Network, NetworkChange, NetworkSettings, NewPoll, NewUpdate, Node, Problem, RestoreFrom, Safety, SearchQuery, Storage,
 } from './types'
 
 const BASE = '/api/v1'
@@ -172,6 +172,8 @@ export class Api {
 
   node = () => this.#call<Node>('/node')
   network = () => this.#call<Network>('/network')
+  networkSettings = () => this.#call<NetworkSettings>('/network/settings')
+  changeNetwork = (change: NetworkChange) => this.#call<NetworkSettings>('/network/settings', { method: 'PATCH', body: change })
   rename = (name: string) => this.#call<Node>('/node', { method: 'PATCH', body: { name } })
   chats = () => this.#call<ChatList>('/chats')
   chat = (chat: string) => this.#call<Chat>(`/chats/${part(chat)}`)

@@ -17,6 +17,8 @@ export type Named = Schemas['Person']
 export type Node = Schemas['Node']
 /** How the node is connected, and who can reach it. */
 export type Network = Schemas['Network']
+export type NetworkSettings = Schemas['NetworkSettings']
+export type NetworkChange = Partial<Pick<NetworkSettings, 'dht' | 'port_mapping'>>
 /** One of the user's own devices. `Device` is anybody's. */
 export type OwnDevice = Schemas['Device']
 export type Devices = Schemas['Devices']

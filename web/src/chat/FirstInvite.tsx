@@ -10,7 +10,7 @@ export function FirstInvite({ chat }: { chat: Chat }) {
       <h2 id="alone">{t('Invite people')}</h2>
       <p className="hint">{t('You can start writing now. People who join will see your messages.')}</p>
       <AddKnown chat={chat} history />
-      <InviteCard chat={chat.id} immediately sharesHistory />
+      <InviteCard key={chat.id} chat={chat.id} sharesHistory />
     </section>
   )
 }

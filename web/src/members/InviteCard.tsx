@@ -1,4 +1,5 @@
 import { useEffect, useId, useState } from 'react'
+import { NetworkNotice } from '../account/NetworkPart'
 import type { Invite } from '../api/types'
 import { useSession, useStore } from '../shell/context'
 import { harmlessName } from '../text/harmless'
@@ -16,7 +17,7 @@ function LocalOnlyHint() {
   const session = useSession()
   const [localOnly, setLocalOnly] = useState(false)
   useEffect(() => {
-    const check = () => session.inBackground(session.api.network().then(({ reach }) => setLocalOnly(reach === 'near')))
+    const check = () => session.inBackground(session.api.network().then(({ reach, search }) => setLocalOnly(reach === 'near' && search !== 'idle' && search !== 'starting')))
     check()
     const timer = setInterval(check, CHECK_MS)
     return () => clearInterval(timer)
@@ -25,7 +26,7 @@ function LocalOnlyHint() {
   return <p className="hint">{t('Right now, this link only works on your network. Other people can join once a member they can reach is online.')}</p>
 }
 
-function InviteText({ chat, invite, primary, focus }: { chat: string; invite: Invite; primary: boolean; focus: boolean }) {
+function InviteText({ chat, invite, primary }: { chat: string; invite: Invite; primary: boolean }) {
   const id = useId()
   const name = useStore((state) => state.node?.name ?? '')
   const title = useStore((state) => state.rooms[chat]?.chat.title ?? '')
@@ -43,7 +44,7 @@ function InviteText({ chat, invite, primary, focus }: { chat: string; invite: In
         onFocus={(event) => event.target.select()}
       />
       <div className="invite-buttons">
-        <CopyButton autoFocus={focus} look={primary ? 'primary' : 'plain'} text={text} label={t('Copy invite')} />
+        <CopyButton autoFocus look={primary ? 'primary' : 'plain'} text={text} label={t('Copy invite')} />
         <CopyButton text={invite.link} label={t('Copy link only')} />
       </div>
       <p className="hint">{t('Anyone with this link can join until {date}.', { date: formatDate(invite.expires_at) })}</p>
@@ -69,8 +70,6 @@ function ShareHistory({ shared, onChange }: { shared: boolean; onChange: (shared
 
 interface InviteCardProps {
   chat: string
-  /** Creates the link without a click. */
-  immediately?: boolean
   /** Asks whether to share earlier messages. */
   offersHistory?: boolean
   /** Whether its button is the most important one on the screen. */
@@ -79,15 +78,17 @@ interface InviteCardProps {
   sharesHistory?: boolean
 }
 
-/** Creates an invite link and shows it in a message to send. */
-export function InviteCard({ chat, immediately = false, offersHistory = false, primary = true, sharesHistory = false }: InviteCardProps) {
+/** Creates an invite link and shows it in a message to send. That takes a click, because an invite makes the node ask others. */
+export function InviteCard({ chat, offersHistory = false, primary = true, sharesHistory = false }: InviteCardProps) {
   const session = useSession()
   const [invite, setInvite] = useState<Invite | null>(null)
   const [shared, setShared] = useState(sharesHistory)
   const [busy, setBusy] = useState(false)
+  const notice = useId()
   const create = async (history: boolean) => {
     setBusy(true)
-    const worked = await session.attempt(session.invite(chat, history).then(setInvite))
+    // Both at once: the button that takes the focus must be visible.
+    const worked = await session.attempt(session.invite(chat, history).then((made) => { setInvite(made); setBusy(false) }))
     setBusy(false)
     return worked
   }
@@ -96,20 +97,18 @@ export function InviteCard({ chat, immediately = false, offersHistory = false, p
     setShared(history)
     if (invite !== null && !(await create(history))) setShared(!history)
   }
-  useEffect(() => {
-    if (immediately) void create(sharesHistory)
-  }, [chat, immediately]) // oxlint-disable-line -- the link must not change when somebody joins
   return (
     <div className="invite-card">
       {invite !== null && (
         // Not usable while another link is being created, because it would share the wrong messages.
-        <div className={busy ? 'invite-busy' : undefined}><InviteText chat={chat} invite={invite} primary={primary} focus={offersHistory} /></div>
+        <div className={busy ? 'invite-busy' : undefined}><InviteText chat={chat} invite={invite} primary={primary} /></div>
       )}
       {invite === null && (
-        <Button look={primary ? 'primary' : 'plain'} icon="link" disabled={busy} onClick={() => void create(shared)}>
+        <Button look={primary ? 'primary' : 'plain'} icon="link" autoFocus={offersHistory} aria-describedby={notice} disabled={busy} onClick={() => void create(shared)}>
           {busy ? t('Creating link…') : t('Create invite link')}
         </Button>
       )}
+      <NetworkNotice id={notice} />
       {offersHistory && <ShareHistory shared={shared} onChange={(history) => void changeHistory(history)} />}
     </div>
   )

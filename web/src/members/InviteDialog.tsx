@@ -14,7 +14,7 @@ export function InviteDialog({ chat, open, onClose }: { chat: Chat; open: boolea
     >
       <AddKnown chat={chat} />
       {/* Who wrote alone wrote to everybody who is about to join. */}
-      <InviteCard chat={chat.id} immediately offersHistory sharesHistory={chat.members.length === 1} />
+      <InviteCard key={chat.id} chat={chat.id} offersHistory sharesHistory={chat.members.length === 1} />
     </Dialog>
   )
 }

@@ -13,7 +13,24 @@ afterEach(cleanup)
 /** A node whose invites are good for whom `reach` says. */
 const reachedFrom = (reach: Network['reach']) => vi.fn(() => Promise.resolve({ reach }))
 
+const create = () => fireEvent.click(screen.getByRole('button', { name: 'Create invite link' }))
+
 describe('an invite', () => {
+  it('is not made before the user could read whom it asks, and turn that off', async () => {
+    const drawn = draw(<></>)
+    const settings = { dht: true, port_mapping: true, dht_fixed: false, port_mapping_fixed: false }
+    const kept = { ...settings }
+    const api = { invite: vi.fn(), networkSettings: async () => settings, changeNetwork: async (change: object) => ({ ...Object.assign(kept, change) }) }
+    Object.defineProperty(drawn.session, 'api', { get: () => api })
+    drawn.draw(<InviteDialog chat={chat()} open onClose={() => undefined} />)
+    screen.getByRole('button', { name: 'Create invite link', description: /your router.*BitTorrent/ })
+    fireEvent.click(await screen.findByLabelText('Find people through the BitTorrent network'))
+    await screen.findByText('For an invite, DeMes asks your router to open a port.')
+    fireEvent.click(screen.getByLabelText('Ask my router to open a port'))
+    await screen.findByText('DeMes asks neither your router nor the BitTorrent network.')
+    expect(api.invite).not.toHaveBeenCalled()
+  })
+
   it('shares what was said before only if the user says so', async () => {
     const drawn = draw(<></>)
     const invite = vi.fn((_chat: string, history: boolean) => Promise.resolve({
@@ -21,6 +38,7 @@ describe('an invite', () => {
     }))
     Object.defineProperty(drawn.session, 'api', { get: () => ({ invite, network: reachedFrom('everywhere') }) })
     drawn.draw(<InviteDialog chat={chat()} open onClose={() => undefined} />)
+    create()
     const shown = await screen.findByLabelText<HTMLTextAreaElement>('Send this to the people you want to invite')
     expect(shown.value).toMatch(/\ndemes:\/\/join#plain$/)
     const box = screen.getByRole<HTMLInputElement>('checkbox', { name: 'Share earlier messages' })
@@ -38,9 +56,10 @@ describe('an invite', () => {
     Object.defineProperty(drawn.session, 'api', { get: () => ({ invite, network: reachedFrom('everywhere') }) })
     const alone = chat({ members: [member('alice')] })
     drawn.draw(<InviteDialog chat={alone} open onClose={() => undefined} />)
+    create()
     await screen.findByLabelText('Send this to the people you want to invite')
     drawn.draw(<InviteDialog chat={chat({ members: [member('alice'), member('bob')] })} open onClose={() => undefined} />)
-    expect(screen.getByRole<HTMLInputElement>('checkbox').checked).toBe(true)
+    expect(screen.getByRole<HTMLInputElement>('checkbox', { name: 'Share earlier messages' }).checked).toBe(true)
     expect(invite.mock.calls).toEqual([['c1', true]]) // the link stays as it is when the first one joins
   })
 
@@ -50,8 +69,9 @@ describe('an invite', () => {
     invite.mockRejectedValueOnce(new Error('no'))
     Object.defineProperty(drawn.session, 'api', { get: () => ({ invite, network: reachedFrom('everywhere') }) })
     drawn.draw(<InviteDialog chat={chat()} open onClose={() => undefined} />)
+    create()
     await screen.findByLabelText('Send this to the people you want to invite')
-    const box = screen.getByRole<HTMLInputElement>('checkbox')
+    const box = screen.getByRole<HTMLInputElement>('checkbox', { name: 'Share earlier messages' })
     fireEvent.click(box)
     await waitFor(() => expect(box.checked).toBe(false))
   })
@@ -62,6 +82,7 @@ describe('an invite', () => {
     const invite = () => Promise.resolve({ link: 'demes://join#plain', qr_svg: '<svg/>', expires_at: '2126-01-01T00:00:00Z' })
     Object.defineProperty(drawn.session, 'api', { get: () => ({ invite, network }) })
     drawn.draw(<InviteDialog chat={chat()} open onClose={() => undefined} />)
+    create()
     await screen.findByLabelText('Send this to the people you want to invite')
     await act(async () => { await network.mock.results[0]?.value })
     expect(screen.queryAllByText(/^Right now, this link only works on your network/)).toHaveLength(lines)

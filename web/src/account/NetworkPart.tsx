@@ -1,0 +1,99 @@
+import { useEffect, useId, useState } from 'react'
+import type { NetworkChange, NetworkSettings } from '../api/types'
+import { useSession } from '../shell/context'
+import { Icon } from '../ui/Icon'
+import { ProblemText } from '../ui/ProblemText'
+import { t, type Text } from '../words/words'
+import { useRequest } from './useRequest'
+
+/** Loads whether this node may ask the router and the BitTorrent network, and changes it. */
+function useNetworkSettings() {
+  const session = useSession()
+  const [settings, setSettings] = useState<NetworkSettings | null>(null)
+  const { problem, run } = useRequest()
+  useEffect(() => void run(async () => setSettings(await session.api.networkSettings())), [session, run])
+  const change = (wanted: NetworkChange) => void run(async () => setSettings(await session.api.changeNetwork(wanted)))
+  return { settings, problem, change }
+}
+
+interface SwitchProps {
+  label: Text
+  hint: Text
+  on: boolean
+  /** A flag of the program keeps it off. */
+  fixed: boolean
+  onChange: (on: boolean) => void
+}
+
+function Switch({ label, hint, on, fixed, onChange }: SwitchProps) {
+  const id = useId()
+  return (
+    <div>
+      <label className="check">
+        <input type="checkbox" checked={on} disabled={fixed} aria-describedby={id} onChange={(event) => onChange(event.target.checked)} />
+        <span>{t(label)}</span>
+      </label>
+      <p id={id} className="hint">{t(fixed ? 'DeMes was started with an option that turns this off.' : hint)}</p>
+    </div>
+  )
+}
+
+function Switches({ settings, problem, change }: ReturnType<typeof useNetworkSettings>) {
+  return (
+    <div className="network-switches">
+      {settings !== null && (
+        <>
+          <Switch
+            label="Ask my router to open a port"
+            hint="People in other networks can then connect to this device directly."
+            on={settings.port_mapping}
+            fixed={settings.port_mapping_fixed}
+            onChange={(on) => change({ port_mapping: on })}
+          />
+          <Switch
+            label="Find people through the BitTorrent network"
+            hint="Used when there is no other way. No files are shared there. Some workplaces don’t allow it."
+            on={settings.dht}
+            fixed={settings.dht_fixed}
+            onChange={(on) => change({ dht: on })}
+          />
+        </>
+      )}
+      <ProblemText problem={problem} />
+    </div>
+  )
+}
+
+/** The two switches, among the user's settings. */
+export function NetworkPart() {
+  const id = useId()
+  return (
+    <section className="account-part" aria-labelledby={id}>
+      <h3 id={id}>{t('Reaching other networks')}</h3>
+      <Switches {...useNetworkSettings()} />
+    </section>
+  )
+}
+
+/** Says whom an invite makes this node ask. Until the settings are known, it may be both. */
+function sentenceOf(settings: NetworkSettings | null): Text {
+  const { dht, port_mapping: router } = settings ?? { dht: true, port_mapping: true }
+  if (dht && router) return 'For an invite, DeMes asks your router to open a port. If that fails, it looks for your guests in the BitTorrent network, where strangers see your IP address but no messages.'
+  if (dht) return 'For an invite, DeMes looks for your guests in the BitTorrent network, where strangers see your IP address but no messages.'
+  if (router) return 'For an invite, DeMes asks your router to open a port.'
+  return 'DeMes asks neither your router nor the BitTorrent network.'
+}
+
+/** What the user should know before creating an invite, with the switches. */
+export function NetworkNotice({ id }: { id: string }) {
+  const state = useNetworkSettings()
+  return (
+    <div className="network-notice">
+      <p id={id} className="hint">{t(sentenceOf(state.settings))}</p>
+      <details>
+        <summary><Icon name="chevron" /> {t('Network settings')}</summary>
+        <Switches {...state} />
+      </details>
+    </div>
+  )
+}
