@@ -53,7 +53,7 @@ func networksRun(args []string) error {
 			return err
 		}
 		for _, step := range steps {
-			if !step.Works {
+			if !step.Works && !step.Skipped {
 				failed++
 			}
 		}

@@ -1,7 +1,6 @@
 package test
 
 import (
-	"strings"
 	"testing"
 
 	"github.com/demes-chat/demes/bench/networks"
@@ -24,8 +23,8 @@ func TestNetworks(t *testing.T) {
 				t.Fatal("the scene played no step")
 			}
 			for _, step := range steps {
-				if why, skipped := strings.CutPrefix(step.Name, "skipped: "); skipped {
-					t.Skip(why)
+				if step.Skipped {
+					t.Skip(step.Problem)
 				}
 				if step.Works {
 					t.Logf("%s: %.1f s", step.Name, step.Took.Seconds())

@@ -23,6 +23,7 @@ import (
 type Step struct {
 	Scene, Name string
 	Works       bool
+	Skipped     bool // the scene cannot play here, and Problem says why
 	Took        time.Duration
 	Problem     string // what was seen last, when it does not work
 }
@@ -61,7 +62,9 @@ func Print(w io.Writer, steps []Step) error {
 	var text strings.Builder
 	for _, s := range steps {
 		works := "yes"
-		if !s.Works {
+		if s.Skipped {
+			works = "skipped: " + s.Problem
+		} else if !s.Works {
 			works = "**no**: " + strings.ReplaceAll(s.Problem, "|", "/")
 		}
 		fmt.Fprintf(&text, "| %s: %s | %s | %.1f |\n", s.Scene, s.Name, works, s.Took.Seconds())

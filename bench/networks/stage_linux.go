@@ -100,7 +100,7 @@ func (s *stage) step(name string, within time.Duration, works func() error) bool
 
 // skip notes why a scene does not play here.
 func (s *stage) skip(why string) {
-	s.steps = append(s.steps, Step{Scene: s.scene, Name: "skipped: " + why, Works: true})
+	s.steps = append(s.steps, Step{Scene: s.scene, Name: "not played", Skipped: true, Problem: why})
 }
 
 // note adds what was measured.
