@@ -360,7 +360,18 @@ type FileView struct {
 	Here    bool   `json:"here"`              // this device has all of it
 	Copies  int    `json:"copies"`            // members' devices that are known to have all of it
 	Keepers int    `json:"keepers,omitempty"` // keepers that have it too, without the key
+	Place   Place  `json:"place,omitempty"`   // only in the answer to a call that asked to remove it
 }
+
+// Place says what became of the place where a photo or video was taken.
+type Place string
+
+// What can become of a place.
+const (
+	PlaceRemoved Place = "removed" // all metadata that could tell it is gone
+	PlaceNone    Place = "none"    // unchanged: no such metadata, or neither picture nor video
+	PlaceUnsure  Place = "unsure"  // unchanged, and may tell it: damaged, or of an unknown format
+)
 
 // SentFile is a file with the message that sent it.
 type SentFile struct {
@@ -379,6 +390,8 @@ type NewFile struct {
 	Width   uint32
 	Height  uint32
 	ReplyTo *EventID // the message that it replies to, if any
+
+	RemovePlace bool // remove what could tell where a photo or video was taken
 }
 
 // TextKind says what a part of a message's text is.
