@@ -48,6 +48,8 @@ type UploadInput struct {
 	Height  uint32 `query:"height" doc:"Of a picture or film, in pixels."`
 	Preview string `header:"Demes-Preview" doc:"A small picture in base64. It is part of the message: all previews have up to 16 KiB with the caption."`
 
+	RemovePlace bool `query:"remove_place" doc:"Remove from a photo or video all metadata that could tell where it was taken. The file in the answer then has a place: removed; none (unchanged: it has no such metadata, or is neither picture nor video); or unsure (unchanged: damaged, or of an unknown format). send-file refuses an unsure file. Without this, the exact bytes are stored."`
+
 	body io.Reader
 	size int64 // -1: unknown
 }
@@ -67,7 +69,7 @@ func (in *UploadInput) file() (demes.NewFile, error) {
 	if err != nil {
 		return demes.NewFile{}, badField("header.Demes-Preview", "must be base64")
 	}
-	return demes.NewFile{Name: fileName(in.Name), Type: fileType(in.Type), Preview: preview, Width: in.Width, Height: in.Height}, nil
+	return demes.NewFile{Name: fileName(in.Name), Type: fileType(in.Type), Preview: preview, Width: in.Width, Height: in.Height, RemovePlace: in.RemovePlace}, nil
 }
 
 func (s *Server) uploadFile(ctx context.Context, in *UploadInput) (*answer[demes.FileView], error) {

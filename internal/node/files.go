@@ -130,12 +130,20 @@ func (cs calls) SendFile(ctx context.Context, id demes.ChatID, file demes.NewFil
 	if err != nil {
 		return demes.MessageView{}, err
 	}
+	if stored.place == demes.PlaceUnsure { // the caller could not decide any more
+		cs.drive.Tidy(wire.HashOf(stored.GetId()))
+		return demes.MessageView{}, errPlaceUnsure
+	}
 	ctx = context.WithoutCancel(ctx) // if the caller is gone now, the file is still sent
 	sent, err := cs.send(ctx, id, key, func(c *chat.Chat, now demes.Now) (demes.EventID, error) {
 		return sendStored(c, now, []storedFile{stored}, file.Caption, file.ReplyTo, key)
 	})
 	if !isStorage(err) { // else the message is stored later
 		cs.drive.Tidy(wire.HashOf(stored.GetId())) // it was not sent, or with an earlier call
+	}
+	if len(sent.Files) == 1 {
+		sent.Files = slices.Clone(sent.Files) // live events may share them
+		sent.Files[0].Place = stored.place
 	}
 	return sent, err
 }
@@ -147,8 +155,17 @@ func isStorage(err error) bool {
 
 var errFileTooLarge = demes.Problem(demes.CodeFileTooLarge, "This file is too large", "A file can have up to 2 GB. Send it in parts.")
 
-// storeFile encrypts and stores a file under a new key, and returns what the message says of it.
-func (cs calls) storeFile(file demes.NewFile, size int64, body io.Reader) (out storedFile, err error) {
+// storeFile stores a file of the user, without its place if that is asked for.
+func (cs calls) storeFile(file demes.NewFile, size int64, body io.Reader) (storedFile, error) {
+	stored, err := cs.storeBytes(file, size, body)
+	if err != nil || !file.RemovePlace {
+		return stored, err
+	}
+	return cs.withoutPlace(stored, file)
+}
+
+// storeBytes encrypts and stores a file under a new key, and returns what the message says of it.
+func (cs calls) storeBytes(file demes.NewFile, size int64, body io.Reader) (out storedFile, err error) {
 	switch {
 	case cs.drive == nil:
 		return out, errNoFiles

@@ -19,7 +19,8 @@ const maxUploads = 100
 // storedFile is a file of the user that is stored, as its message will describe it.
 type storedFile struct {
 	*wire.File
-	app string // the name of the mini app that it is; else empty
+	app   string      // the name of the mini app that it is; else empty
+	place demes.Place // empty if its removal was not asked for
 }
 
 // uploads are files that are stored, and whose message is not sent yet. Their keys are only in
@@ -68,7 +69,7 @@ func (cs calls) Upload(_ context.Context, file demes.NewFile, size int64, body i
 		cs.drive.Tidy(wire.HashOf(old.GetId()))
 	}
 	view := contents.FileView(stored.File)
-	view.Here, view.Copies = true, 1
+	view.Here, view.Copies, view.Place = true, 1, stored.place
 	return view, nil
 }
 

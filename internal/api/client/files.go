@@ -14,6 +14,9 @@ import (
 // Upload stores a file for a message that SendFiles sends.
 func (c *Client) Upload(ctx context.Context, file demes.NewFile, size int64, content io.Reader) (stored demes.FileView, err error) {
 	query := url.Values{"name": {file.Name}, "type": {file.Type}}
+	if file.RemovePlace {
+		query.Set("remove_place", "true")
+	}
 	response, err := c.stream(ctx, http.MethodPost, "/uploads?"+query.Encode(), http.Header{"Content-Type": {"application/octet-stream"}}, content, size)
 	if err != nil {
 		return stored, err

@@ -1,0 +1,40 @@
+package node
+
+import (
+	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/chunks"
+	"github.com/demes-chat/demes/internal/place"
+	"github.com/demes-chat/demes/internal/wire"
+)
+
+var errPlaceUnsure = demes.Problem(demes.CodeBadInput, "The place where this was taken cannot be removed",
+	"Nothing was sent. The file is damaged, or its format is unknown. To send it as it is, do not ask for the removal.")
+
+// withoutPlace replaces a stored file by one that does not tell where it was taken. After an
+// error, neither is stored.
+//
+// A video may say only at its end what its bytes are. So the original is stored first, which
+// keeps it out of memory and never puts it on the disk unencrypted. No message has it, so no
+// member can fetch it.
+func (cs calls) withoutPlace(original storedFile, file demes.NewFile) (out storedFile, err error) {
+	id := wire.HashOf(original.GetId())
+	defer func() {
+		if out.File != original.File {
+			cs.drive.Tidy(id)
+		}
+	}()
+	disk, err := cs.drive.Shelf.Open(id)
+	if err != nil {
+		return out, err
+	}
+	defer func() { _ = disk.Close() }()
+	plan, err := place.Examine(disk.Plain(chunks.Key(original.GetKey())), disk.Size, file.Name, file.Type)
+	if err != nil {
+		return out, err
+	}
+	if out = original; plan.Outcome == demes.PlaceRemoved {
+		out, err = cs.storeBytes(file, disk.Size, plan.Reader())
+	}
+	out.place = plan.Outcome
+	return out, err
+}
