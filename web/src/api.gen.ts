@@ -1229,6 +1229,7 @@ export interface components {
             /** Format: int64 */
             keepers?: number;
             name: string;
+            place?: string;
             preview?: string;
             /** Format: int64 */
             size: number;
@@ -1726,6 +1727,7 @@ export interface components {
             keepers?: number;
             message: string;
             name: string;
+            place?: string;
             preview?: string;
             /** Format: date-time */
             sent_at: string;
@@ -2721,6 +2723,8 @@ export interface operations {
                 width?: number;
                 /** @description Of a picture or film, in pixels. */
                 height?: number;
+                /** @description Remove from a photo or video all metadata that could tell where it was taken. The file in the answer then has a place: removed; none (unchanged: it has no such metadata, or is neither picture nor video); or unsure (unchanged: damaged, or of an unknown format). send-file refuses an unsure file. Without this, the exact bytes are stored. */
+                remove_place?: boolean;
                 /** @description A caption. */
                 text?: string;
                 /** @description The id of the message that this one replies to. */
@@ -4212,6 +4216,8 @@ export interface operations {
                 width?: number;
                 /** @description Of a picture or film, in pixels. */
                 height?: number;
+                /** @description Remove from a photo or video all metadata that could tell where it was taken. The file in the answer then has a place: removed; none (unchanged: it has no such metadata, or is neither picture nor video); or unsure (unchanged: damaged, or of an unknown format). send-file refuses an unsure file. Without this, the exact bytes are stored. */
+                remove_place?: boolean;
             };
             header?: {
                 /** @description A small picture in base64. It is part of the message: all previews have up to 16 KiB with the caption. */
