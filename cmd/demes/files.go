@@ -19,7 +19,7 @@ import (
 )
 
 // sendFiles sends a message with files, and the arguments as their caption.
-func (t *task) sendFiles(ctx context.Context, paths []string) error {
+func (t *task) sendFiles(ctx context.Context, paths []string, original bool) error {
 	if len(paths) > demes.MaxFiles {
 		return demes.Problem(demes.CodeBadInput, fmt.Sprintf("A message can have up to %d files", demes.MaxFiles), "Send the others in a further message.")
 	}
@@ -32,13 +32,28 @@ func (t *task) sendFiles(ctx context.Context, paths []string) error {
 	}
 	var ids []string
 	for _, path := range paths {
-		stored, err := t.upload(ctx, path)
+		stored, err := t.upload(ctx, path, original)
 		if err != nil {
 			return err
+		}
+		if !original {
+			t.warnOfPlace(path, stored.Place)
 		}
 		ids = append(ids, stored.ID)
 	}
 	return t.sendUploads(ctx, caption, ids...)
+}
+
+// warnOfPlace warns if a file may still tell where it was taken.
+func (t *task) warnOfPlace(path string, place demes.Place) {
+	switch place {
+	case demes.PlaceUnsure:
+		t.warn(path+" is sent as it is, and may tell where it was taken",
+			"It is damaged, or DeMes does not know its format. To take it back, delete the message.")
+	case "":
+		t.warn(path+" is sent as it is: the running DeMes is too old to remove the place from photos and videos",
+			"Restart DeMes to use this version.")
+	}
 }
 
 // sendUploads sends a message with files that the node has.
@@ -51,8 +66,8 @@ func (t *task) sendUploads(ctx context.Context, caption string, ids ...string) e
 	return nil
 }
 
-// upload hands a file to the node.
-func (t *task) upload(ctx context.Context, path string) (demes.FileView, error) {
+// upload hands a file to the node. Unless the original is wanted, the node removes its place.
+func (t *task) upload(ctx context.Context, path string, original bool) (demes.FileView, error) {
 	file, err := os.Open(path)
 	if err != nil {
 		return demes.FileView{}, demes.Problem(demes.CodeBadInput, "The file cannot be read: "+err.Error(), "Check its name.")
@@ -62,7 +77,7 @@ func (t *task) upload(ctx context.Context, path string) (demes.FileView, error) 
 	if err != nil || !info.Mode().IsRegular() {
 		return demes.FileView{}, demes.Problem(demes.CodeBadInput, path+" is not a file", "To send a folder, pack it first.")
 	}
-	described := demes.NewFile{Name: filepath.Base(path), Type: mime.TypeByExtension(filepath.Ext(path))}
+	described := demes.NewFile{Name: filepath.Base(path), Type: mime.TypeByExtension(filepath.Ext(path)), RemovePlace: !original}
 	return t.node.Upload(ctx, described, info.Size(), t.progress(file, 0, info.Size()))
 }
 

@@ -14,6 +14,7 @@ import (
 
 func sendCommand(p *program) *cobra.Command {
 	var files []string
+	var original bool
 	command := &cobra.Command{
 		Use:   "send TEXT...",
 		Short: "Send a message or files",
@@ -21,7 +22,11 @@ func sendCommand(p *program) *cobra.Command {
 reads the message from standard input.
 
 With --file it sends a file of up to 2 GB, and the text is its caption. Repeat
---file to send up to 10 files in one message.`,
+--file to send up to 10 files in one message.
+
+Photos and videos lose the place where they were taken, with their other
+metadata. One that is damaged or of an unknown format is sent as it is, with a
+warning.`,
 		Example: `  demes send we meet at eight
   demes send --file lake.jpg --file duck.jpg our trip`,
 		Args: func(cmd *cobra.Command, args []string) error {
@@ -32,9 +37,10 @@ With --file it sends a file of up to 2 GB, and the text is its caption. Repeat
 		},
 	}
 	command.Flags().StringArrayVar(&files, "file", nil, "send the file at `PATH`")
+	command.Flags().BoolVar(&original, "original", false, "send photos and videos as they are, with the place where they were taken")
 	return p.chatCommand(command, func(ctx context.Context, t *task) error {
 		if len(files) > 0 {
-			return t.sendFiles(ctx, files)
+			return t.sendFiles(ctx, files, original)
 		}
 		text, err := t.readMessage(t.args)
 		if err != nil {
