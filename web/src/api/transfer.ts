@@ -15,6 +15,7 @@ export interface AboutFiles {
 /** Sends a file to the node. Only XMLHttpRequest reports how much has been sent. */
 export function upload(url: string, token: string, file: Prepared, onProgress: OnProgress, signal: AbortSignal): Promise<ChatFile> {
   const query = new URLSearchParams({ name: file.name, type: file.type })
+  if (file.original !== true) query.set('remove_place', 'true')
   if (file.width !== undefined) query.set('width', String(file.width))
   if (file.height !== undefined) query.set('height', String(file.height))
   return new Promise((done, failed) => {

@@ -1,8 +1,9 @@
 import { type RefObject, useEffect } from 'react'
 import { harmlessFileName } from '../text/harmless'
-import { IconButton } from '../ui/Button'
+import { Button, IconButton } from '../ui/Button'
 import { Icon } from '../ui/Icon'
 import { t } from '../words/words'
+import { mayHavePlace, placeQuestion } from './place'
 import { LARGE, LARGEST, sizeText } from './size'
 import { attach, changeUpload, detach, type Upload, useUploads } from './uploads'
 
@@ -15,21 +16,28 @@ function note({ file, problem }: Upload): string {
 }
 
 function Attachment({ chat, upload }: { chat: string; upload: Upload }) {
-  const { key, file, original, progress } = upload
+  const { key, file, original, progress, agree } = upload
   const name = harmlessFileName(file.name)
   const about = note(upload)
   return (
     <li className="attachment">
       <Icon name={file.type.startsWith('image/') ? 'picture' : 'file'} />
       <span className="attachment-name"><bdi>{name}</bdi> <span className="file-size">{sizeText(file.size)}</span></span>
-      {progress === null && file.type.startsWith('image/') && (
-        <label className="attachment-original" title={t('A photo can contain the place where it was taken.')}>
+      {progress === null && mayHavePlace(file) && (
+        <label className="attachment-original" title={t('A photo or video can contain the place where it was taken.')}>
           <input type="checkbox" checked={original} onChange={(event) => changeUpload(chat, key, { original: event.target.checked })} /> {t('Send the original')}
         </label>
       )}
-      {progress !== null && <progress value={progress} aria-label={t('Sending {name}', { name })} />}
+      {progress !== null && agree === null && <progress value={progress} aria-label={t('Sending {name}', { name })} />}
       <IconButton label={progress === null ? t('Remove {name}', { name }) : t('Stop sending {name}', { name })} icon="close" onClick={() => detach(chat, key)} />
-      {about !== '' && <p className="attachment-note" role="status">{about}</p>}
+      {about !== '' && agree === null && <p className="attachment-note" role="status">{about}</p>}
+      {agree !== null && (
+        <div className="attachment-question">
+          <p role="alert">{placeQuestion(file.name)}</p>
+          <Button onClick={() => detach(chat, key)}>{t('Don’t send')}</Button>
+          <Button onClick={() => agree()}>{t('Send the original')}</Button>
+        </div>
+      )}
     </li>
   )
 }

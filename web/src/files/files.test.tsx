@@ -7,9 +7,10 @@ import { Composer } from '../chat/Composer'
 import { draw } from '../testing/draw'
 import { chat, message, settled } from '../testing/samples'
 import { Attachments, FileInput } from './Attachments'
+import { forwardFiles } from './forward'
 import { MessageFiles } from './MessageFiles'
 import { LARGE, LARGEST, sizeText } from './size'
-import { attach } from './uploads'
+import { attach, sendAttached } from './uploads'
 import { VoiceButton } from './VoiceButton'
 
 afterEach(cleanup)
@@ -83,6 +84,34 @@ it('sends what was chosen together in one message, without what fails', async ()
   const ids = names.filter((name) => name !== 'bad').map((name) => `id of ${name}`)
   await waitFor(() => expect(sent).toEqual([[ids.slice(0, 9), { caption: 'here it is', replyTo: 'dev-bob/1' }], [ids.slice(9), { caption: '' }]]))
   expect(screen.getByRole('button', { name: 'Remove bad' })).toBeTruthy()
+})
+
+/** A node that cannot remove the place from files that end in .avi. */
+function unsureOfFilms() {
+  const upload: Api['upload'] = async ({ name }) => file({ id: name, place: name.endsWith('.avi') ? 'unsure' : 'removed' })
+  const sendFiles = vi.fn<Api['sendFiles']>(async () => message('alice', 1))
+  const { session } = draw(<Attachments chat="c5" />)
+  Object.defineProperty(session, 'api', { value: { upload, sendFiles, readFile: async () => new Blob(['x']) } })
+  return { api: session.api, sent: () => sendFiles.mock.calls.map(([, , files, about]) => [files, about.caption]) }
+}
+
+it.each([['Send the original', ['film.avi', 'lake']], ['Don’t send', ['lake']]])('lets a message wait if a place may be in it: %s', async (answer, files) => {
+  const { api, sent } = unsureOfFilms()
+  act(() => attach('c5', [fileOf('film.avi', 10), fileOf('lake', 10)]))
+  void sendAttached(api, 'c5', { caption: 'our trip' })
+  expect((await screen.findByRole('alert')).textContent).toContain('film.avi may tell where it was taken')
+  expect(sent()).toEqual([])
+  fireEvent.click(screen.getByRole('button', { name: answer }))
+  await waitFor(() => expect(sent()).toEqual([[files, 'our trip']]))
+})
+
+it.each([[true, ['film.avi', 'lake']], [false, ['lake']]])('asks before it forwards a place: %s', async (agrees, files) => {
+  const { api, sent } = unsureOfFilms()
+  vi.stubGlobal('confirm', () => agrees)
+  const forwarded = message('bob', 1)
+  await forwardFiles(api, forwarded, [file({ name: 'film.avi' }), file({ name: 'lake' })], 'c6')
+  expect(sent()).toEqual([[files, forwarded.text]])
+  vi.unstubAllGlobals()
 })
 
 it('says how large a file is', () => {

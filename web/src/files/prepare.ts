@@ -1,12 +1,14 @@
 /**
- * Prepares a file for sending. Pictures are drawn anew, so that the place, the time and the camera in them are gone. The
- * preview is made here too: no node ever decodes a picture.
+ * Prepares a file for sending. The preview is made here: no node ever decodes a picture. The node removes the place where a
+ * photo or video was taken.
  */
 
 export interface Prepared {
   name: string
   type: string
   content: Blob
+  /** The node stores the exact bytes. Otherwise it removes the place. */
+  original?: boolean
   preview?: string
   width?: number
   height?: number
@@ -26,9 +28,10 @@ export function previewRoom(files: number, caption: string): number {
 }
 const QUALITY = 0.92
 
-/** Formats that can be drawn anew without losing anything that people see. A GIF would stop moving. */
-const REDRAWN = new Set(['image/jpeg', 'image/png', 'image/webp', 'image/avif', 'image/bmp', 'image/heic'])
-const KEPT_FORMATS = new Set(['image/jpeg', 'image/png', 'image/webp'])
+/** Formats that the page does not show. They are sent as JPEG if this browser can read them. */
+const CONVERTED = new Set(['image/bmp', 'image/heic'])
+/** Some browsers change a canvas's colours by so much, which nobody sees. */
+const UNSEEN_NOISE = 8
 
 function draw(picture: ImageBitmap, side: number, type: string, quality: number): Promise<Blob | null> {
   const scale = Math.min(1, side / Math.max(picture.width, picture.height))
@@ -55,12 +58,22 @@ async function previewOf(picture: ImageBitmap, room: number): Promise<string | u
   return undefined
 }
 
+/** Reports whether a canvas gives back what was drawn. Browsers that resist fingerprinting give stripes or white instead. */
+function canvasIsTrue(): boolean {
+  const side = 4
+  const drawn = Uint8ClampedArray.from({ length: 4 * side * side }, (_, at) => (at % 4 === 3 ? 255 : (at * 37) % 256))
+  const pen = document.createElement('canvas').getContext('2d')
+  if (pen === null) return false
+  pen.putImageData(new ImageData(drawn, side), 0, 0)
+  return pen.getImageData(0, 0, side, side).data.every((value, at) => Math.abs(value - (drawn[at] ?? 0)) <= UNSEEN_NOISE)
+}
+
 /**
  * `original` sends the file as it is, with everything that its camera wrote into it. `room` is how many bytes the preview
  * may have.
  */
 export async function prepare(file: File, original: boolean, room: number): Promise<Prepared> {
-  const plain: Prepared = { name: file.name, type: file.type, content: file }
+  const plain: Prepared = { name: file.name, type: file.type, content: file, original }
   if (!file.type.startsWith('image/') || file.type === 'image/svg+xml') return plain
   let picture: ImageBitmap
   try {
@@ -68,11 +81,9 @@ export async function prepare(file: File, original: boolean, room: number): Prom
   } catch {
     return plain // the browser cannot read it
   }
-  const size = { width: picture.width, height: picture.height, preview: await previewOf(picture, room) }
-  if (original || !REDRAWN.has(file.type)) return { ...plain, ...size }
-  const type = KEPT_FORMATS.has(file.type) ? file.type : 'image/jpeg'
-  const content = await draw(picture, Infinity, type, QUALITY)
-  if (content === null) throw new Error('the picture could not be drawn without its metadata')
-  const name = type === file.type ? file.name : file.name.replace(/\.\w+$/u, '') + '.jpg'
-  return { name, type, content, ...size }
+  const measured = { ...plain, width: picture.width, height: picture.height }
+  if (!canvasIsTrue()) return measured
+  const previewed = { ...measured, preview: await previewOf(picture, room) }
+  const content = original || !CONVERTED.has(file.type) ? null : await draw(picture, Infinity, 'image/jpeg', QUALITY)
+  return content === null ? previewed : { ...previewed, name: file.name.replace(/\.\w+$/u, '') + '.jpg', type: 'image/jpeg', content }
 }

@@ -4,19 +4,22 @@ import type { Api } from '../api/client'
 import { problemOf } from '../api/client'
 import type { AboutFiles } from '../api/transfer'
 import type { Problem } from '../api/types'
+import { mayTellPlace } from './place'
 import { prepare, previewRoom } from './prepare'
 import { LARGEST } from './size'
 
 export interface Upload {
   key: string
   file: File
-  /** Send the picture as it is, with its metadata. */
+  /** Send the photo or video as it is, with its metadata. */
   original: boolean
   /** From 0 to 1; null before it is sent. */
   progress: number | null
   problem: Problem | null
   /** The id of the file once the node has it. */
   stored: string | null
+  /** Lets it be sent although it may tell where it was taken. While this is set, its message waits. */
+  agree: (() => void) | null
   stop: AbortController
 }
 
@@ -45,7 +48,7 @@ export function changeUpload(chat: string, key: string, change: Partial<Upload>)
 
 export function attach(chat: string, files: Iterable<File>): void {
   const added = Array.from(files, (file): Upload => ({
-    key: crypto.randomUUID(), file, original: false, progress: null, problem: null, stored: null, stop: new AbortController(),
+    key: crypto.randomUUID(), file, original: false, progress: null, problem: null, stored: null, agree: null, stop: new AbortController(),
   }))
   set(chat, [...get(chat), ...added])
 }
@@ -92,12 +95,21 @@ async function sendTogether(api: Api, chat: string, uploads: readonly Upload[], 
   return true
 }
 
+/** Waits until the user agrees to send a file as it is, or removes it. */
+function ask(chat: string, key: string, removed: AbortSignal): Promise<void> {
+  return new Promise((answered) => {
+    removed.addEventListener('abort', () => answered())
+    changeUpload(chat, key, { agree: answered })
+  })
+}
+
 /** Hands a file to the node. */
 async function store(api: Api, chat: string, { key, file, original, stop }: Upload, room: number): Promise<void> {
   if (stop.signal.aborted) return
   try {
-    const { id } = await api.upload(await prepare(file, original, room), (progress) => changeUpload(chat, key, { progress }), stop.signal)
-    changeUpload(chat, key, { stored: id })
+    const { id, place } = await api.upload(await prepare(file, original, room), (progress) => changeUpload(chat, key, { progress }), stop.signal)
+    if (!original && mayTellPlace(place) && !stop.signal.aborted) await ask(chat, key, stop.signal)
+    changeUpload(chat, key, { stored: id, agree: null })
   } catch (error) {
     if (!stop.signal.aborted) changeUpload(chat, key, { progress: null, problem: problemOf(error) })
   }
