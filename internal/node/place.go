@@ -1,6 +1,9 @@
 package node
 
 import (
+	"bytes"
+	"io"
+
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chunks"
 	"github.com/demes-chat/demes/internal/place"
@@ -35,6 +38,19 @@ func (cs calls) withoutPlace(original storedFile, file demes.NewFile) (out store
 	if out = original; plan.Outcome == demes.PlaceRemoved {
 		out, err = cs.storeBytes(file, disk.Size, plan.Reader())
 	}
-	out.place = plan.Outcome
+	if err == nil {
+		out.place, out.Preview = plan.Outcome, previewWithoutPlace(file.Preview)
+	}
 	return out, err
+}
+
+// previewWithoutPlace cleans a preview, to which a program may have copied the photo's metadata.
+// It returns none if it cannot be sure.
+func previewWithoutPlace(preview []byte) []byte {
+	plan, err := place.Examine(bytes.NewReader(preview), int64(len(preview)), "", "image/*")
+	if err != nil || plan.Outcome == demes.PlaceUnsure || len(preview) == 0 {
+		return nil
+	}
+	clean, _ := io.ReadAll(plan.Reader()) // memory does not fail
+	return clean
 }

@@ -28,8 +28,10 @@ func TestThePlaceIsRemovedOnRequest(t *testing.T) {
 		t.Fatal(err)
 	}
 	photo := plain.String()[:33] + "\x00\x00\x00\x06tEXtBerlin...." + plain.String()[33:]
+	preview := photo[:51] + photo[len(photo)-12:] // without pixels
 	send := func(content string, remove bool) (demes.MessageView, error) {
-		return ann.SendFile(ctx, id, demes.NewFile{Name: "lake", Type: "image/png", RemovePlace: remove}, -1, strings.NewReader(content), "")
+		file := demes.NewFile{Name: "lake", Type: "image/png", Preview: []byte(preview), RemovePlace: remove}
+		return ann.SendFile(ctx, id, file, -1, strings.NewReader(content), "")
 	}
 	cases := []struct {
 		content, stored string
@@ -40,6 +42,9 @@ func TestThePlaceIsRemovedOnRequest(t *testing.T) {
 		sent, err := send(c.content, c.remove)
 		if err != nil {
 			t.Fatal(err)
+		}
+		if got := sent.Files[0].Preview; len(got) == 0 || bytes.Contains(got, []byte("Berlin")) == c.remove {
+			t.Errorf("removal: %t, and the preview is %q", c.remove, got)
 		}
 		file, _ := demes.ParseHash(sent.Files[0].ID)
 		_, reader, err := ann.OpenFile(ctx, id, file)
