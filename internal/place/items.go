@@ -3,7 +3,7 @@ package place
 import "bytes"
 
 // pictureItems are the kinds of items in HEIC and AVIF that are pictures or put them together.
-const pictureItems = "hvc1 lhv1 av01 avc1 vvc1 unci grid iden iovl tmap"
+const pictureItems = "hvc1 lhv1 av01 avc1 vvc1 unci grid iden iovl tmap sato"
 
 // maxItems is what the first version of the format can count.
 const maxItems = 1 << 16
