@@ -19,6 +19,10 @@ func (c *Chat) Connected(now demes.Now, d demes.DeviceID) {
 	}
 	p.Connected, p.Since, p.Goodbye, p.Silent, p.ToldRemoved, p.Keyless, p.Live, p.Cursor = true, now.Mono, false, false, false, false, false, 0
 	p.Holds, p.Answered = map[demes.DeviceID]uint64{}, false
+	p.Clock = 0 // Mono stands still while a computer sleeps
+	if d == c.Raft.Host {
+		c.Outbox.MarksAt = 0 // it has forgotten this device's clock too
+	}
 	delete(c.history.Skipped, d)
 	p.HaveAt, p.FetchAt, p.Ranges = now.Mono, 0, nil
 	if c.Gone() || !c.State.Includes(d) {

@@ -20,7 +20,6 @@ import (
 	"github.com/demes-chat/demes/internal/chat/outbox"
 	"github.com/demes-chat/demes/internal/chat/session"
 	"github.com/demes-chat/demes/internal/council"
-	"github.com/demes-chat/demes/internal/ledger"
 	"github.com/demes-chat/demes/internal/planted"
 	"github.com/demes-chat/demes/internal/wire"
 )
@@ -113,10 +112,11 @@ func (h *Hosting) ProposePending() {
 // openTerm begins this device's term as host with its host record.
 func (h *Hosting) openTerm() bool {
 	term := h.Raft.Group.Term()
+	h.hostSince = h.Now.Mono
 	if !h.proposeCouncil(h.Raft.Group.Voters()) {
 		return false
 	}
-	h.hostSince, h.successor, h.lastHost = h.Now.Mono, demes.DeviceID{}, h.State.Host
+	h.successor, h.lastHost = demes.DeviceID{}, h.State.Host
 	h.Term, h.Dirty, h.StatusSent, h.Urgent = term, true, false, !h.Raft.Group.HandedOver()
 	h.DutyAt, h.survey = h.Now.Mono, survey{asked: h.survey.asked}
 	if h.Raft.Group.HandedOver() {
@@ -188,12 +188,18 @@ func (h *Hosting) propose() bool {
 // entries. rest is what stays in the queue.
 func (h *Hosting) nextBatch() (events []*demes.Event, entries [][]byte, rest []*demes.Event) {
 	size, stamp := 0, h.Stamp()
+	untimed := h.State.Settings.DisappearAfter > 0 && h.clocksDue() > 0 // a message would lose its time
 	for i, e := range h.Queue {
 		if e.ID.Seq <= h.proposedUpTo(e.ID.Device) {
 			continue
 		}
 		if !h.isNext(e) {
 			rest = append(rest, e)
+			continue
+		}
+		if untimed && e.Kind == demes.KindMessage {
+			rest = append(rest, e)
+			h.WakeHost(h.clocksDue())
 			continue
 		}
 		if len(events) == ProposeBatch || size > ProposeBytes {
@@ -238,27 +244,6 @@ func (h *Hosting) isNext(e *demes.Event) bool {
 		}
 	}
 	return true
-}
-
-// Stamp returns the log time for an entry that is proposed now. It is this device's
-// clock, at most MaxAheadMs away from the median of the connected members' clocks (the
-// lower one of two). So a clock that jumps cannot take log time far ahead, from where
-// it would not come back, nor hold it up, which would stretch all waits that the log
-// measures (docs/protocol.md#log-time).
-func (h *Hosting) Stamp() int64 {
-	clocks, there := []int64{h.Now.Wall}, h.ConnectedMembers()
-	for _, d := range there {
-		if at := h.Peers[d].Clock; at != 0 {
-			clocks = append(clocks, h.Now.Mono+at)
-		}
-	}
-	if len(clocks) == 1 && len(there) > 0 {
-		return h.State.LogMs // a new host: the members have not told it their clocks yet
-	}
-	slices.Sort(clocks)
-	median := clocks[(len(clocks)-1)/2]
-	stamp := min(max(h.Now.Wall, median-MaxAheadMs), median+MaxAheadMs)
-	return ledger.NextLogMs(h.State.LogMs, stamp)
 }
 
 // ProposeFork proposes an event that contradicts the settled log of its author, which
