@@ -36,3 +36,11 @@ it('offers nothing before the node does', () => {
   expect(screen.getByText('1 message will be delivered when they’re back.', { exact: false })).toBeTruthy()
   expect(screen.queryByRole('button')).toBeNull()
 })
+
+it('does not call members offline who cannot connect because of their version', () => {
+  const apart = (name: string, release: 'older' | 'newer') => member(name, { online: false, incompatible: true, release })
+  const all = [...members, apart('carol', 'older'), apart('dave', 'newer')]
+  const room = roomOf(after(chat({ mode: 'provisional', host: null, members: all }), loaded(message('alice', 1))))
+  draw(<WaitingLine room={room} names={displayNames(all)} me="dev-alice" />)
+  expect(screen.getByRole('status').textContent).toBe('carol has to update DeMes. dave uses a newer DeMes: update yours. bob is offline.')
+})

@@ -3,9 +3,14 @@ import type { Chat, Device, Member } from '../api/types'
 import { t } from '../words/words'
 import type { Room } from './state'
 
+/** A device is offline, or cannot connect because its version of DeMes is older or newer than this one. */
+export type Absence = 'offline' | 'older' | 'newer'
+
 export interface Waiting {
   /** Who is offline: people by name, or the missing devices of people who are here. */
   away: string[]
+  /** Why each of them is missing, in the same order. */
+  why: Absence[]
   /** What waits for them: "3 messages will be delivered when they’re back." */
   words: string
   /** The devices that the chat can continue without; empty until it is worth asking. */
@@ -56,5 +61,9 @@ export function waitingIn(room: Room, names: ReadonlyMap<string, string>, me: st
   const when = oneIsEnough ? t('when one of them is back') : away.length === 1 && named[0]?.isDevice === true ? t('when it’s back') : t('when they’re back')
   const words = sentences(room, when)
   if (devices.length === 0 || words.length === 0) return null
-  return { away, words: words.join(' '), without: chat.can_continue ?? [] }
+  const why = away.map((name): Absence => {
+    const apart = devices.find((member, at) => named[at]?.name === name && member.incompatible === true)
+    return apart === undefined ? 'offline' : apart.release === 'newer' ? 'newer' : 'older'
+  })
+  return { away, why, words: words.join(' '), without: chat.can_continue ?? [] }
 }

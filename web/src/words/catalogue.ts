@@ -214,6 +214,16 @@ export const catalogue = {
   '{here} of {n} online': ['{here} von {n} online', '{here} از {n} نفر آنلاین'],
   '{n} online': ['{n} online', '{n} نفر آنلاین'],
   'Just you so far': ['Bisher nur du', 'فعلاً فقط شما'],
+  '{who} have to update DeMes.': [
+    { one: '{who} muss DeMes aktualisieren.', other: '{who} müssen DeMes aktualisieren.' },
+    '{who} باید DeMes را به‌روز کند.',
+    { one: '{who} has to update DeMes.', other: '{who} have to update DeMes.' },
+  ],
+  '{who} use a newer DeMes: update yours.': [
+    { one: '{who} nutzt ein neueres DeMes: Aktualisiere deins.', other: '{who} nutzen ein neueres DeMes: Aktualisiere deins.' },
+    '{who} از نسخهٔ جدیدتر DeMes استفاده می‌کند: نسخهٔ خود را به‌روز کنید.',
+    { one: '{who} uses a newer DeMes: update yours.', other: '{who} use a newer DeMes: update yours.' },
+  ],
   '{who} are offline.': [{ one: '{who} ist offline.', other: '{who} sind offline.' }, '{who} آفلاین است.', { one: '{who} is offline.', other: '{who} are offline.' }],
   '{n} messages will be delivered {when}.': [
     { one: 'Eine Nachricht wird zugestellt, {when}.', other: '{n} Nachrichten werden zugestellt, {when}.' }, '{n} پیام {when} تحویل داده می‌شود.',
