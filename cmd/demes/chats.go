@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -91,7 +92,9 @@ func stateOf(chat demes.ChatView) string {
 	state := string(chat.Phase)
 	if chat.Phase == demes.PhaseLive && chat.Mode == demes.ModeProvisional {
 		state += ", waiting for " + cmp.Or(chat.WaitingText, "members")
-		if len(chat.CanContinue) > 0 {
+		if slices.ContainsFunc(chat.Members, func(m demes.MemberView) bool { return m.Incompatible }) {
+			state += " (an update is needed: see demes members)"
+		} else if len(chat.CanContinue) > 0 {
 			state += " (see demes continue)"
 		}
 	}

@@ -31,7 +31,8 @@ func (p *program) nodeCommand(command *cobra.Command, run func(context.Context, 
 		if err != nil {
 			return err
 		}
-		return run(cmd.Context(), &task{console: &p.console, node: node, args: args})
+		t := &task{console: &p.console, node: node, args: args}
+		return t.explainVersion(cmd.Context(), run(cmd.Context(), t))
 	}
 	return command
 }
@@ -131,6 +132,12 @@ func choosePeer(peers []demes.Peer, wanted, what string) (demes.Peer, error) {
 		if isMeant(wanted, peer.Device, peer.Name) {
 			found = append(found, peer)
 		}
+	}
+	listed := peers
+	if len(found) > 1 {
+		listed = found
+	}
+	for _, peer := range listed {
 		names = append(names, nameOf(&peer))
 	}
 	switch {

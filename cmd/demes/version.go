@@ -1,10 +1,18 @@
 package main
 
 import (
+	"context"
+	"errors"
+	"fmt"
+	"net/http"
 	"runtime"
 	"runtime/debug"
+	"strings"
 
 	"github.com/spf13/cobra"
+
+	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/api/client"
 )
 
 // version is set when a release is built: -ldflags "-X main.version=1.2.3".
@@ -28,6 +36,26 @@ func currentVersion() string {
 		}
 	}
 	return "development"
+}
+
+// explainVersion adds the likely cause to the error of a call that the running node does not know.
+func (t *task) explainVersion(ctx context.Context, err error) error {
+	var refusal *demes.Error
+	var status client.Status
+	if !errors.As(err, &refusal) || !errors.As(err, &status) {
+		return err
+	}
+	if refusal.Code != "not-found" && status != http.StatusMethodNotAllowed && !strings.Contains(refusal.Detail, "unexpected property") {
+		return err
+	}
+	node, unknown := client.Get[demes.NodeView](ctx, t.node, "/node")
+	if unknown != nil || node.Version == currentVersion() {
+		return err
+	}
+	return &demes.Error{
+		Code: refusal.Code, Title: "The DeMes that is running cannot do this", Cause: err,
+		Detail: fmt.Sprintf("It is version %s, and this command is %s. Stop it with demes stop, and start it again.", node.Version, currentVersion()),
+	}
 }
 
 func versionCommand(p *program) *cobra.Command {
