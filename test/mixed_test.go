@@ -3,6 +3,8 @@ package test
 import (
 	"errors"
 	"fmt"
+	"os/exec"
+	"strings"
 	"testing"
 	"time"
 
@@ -121,4 +123,38 @@ func TestAMemberWithTheFirstReleaseIsShownAsThat(t *testing.T) {
 	shown(g, g.Nodes[0], g.Nodes[1], demes.ReleaseOlder, true)
 	update(g.Nodes[1], binary)
 	shown(g, g.Nodes[0], g.Nodes[1], "", false)
+}
+
+func TestAJoinerIsToldThatTheMembersHaveToUpdate(t *testing.T) {
+	g := lobbyWith(t, released(t, release.All()[0]), 3)
+	g.StartSoon()
+	members, link := g.Running(), g.Nodes[0].Invite()
+	guest := g.AddWith(binary)
+	var join demes.JoinView
+	guest.Must("POST", "/joins", map[string]string{"link": link}, &join)
+	until := func(what string, is func() bool) {
+		g.Until(group.Patience, what, func() error {
+			if guest.Must("GET", "/joins/"+join.Join, nil, &join); join.State == demes.JoinFailed {
+				t.Fatalf("%+v\n%s", join.Problem, g.State())
+			} else if !is() {
+				return fmt.Errorf("%s: %+v, tried %+v", join.State, join.Problem, join.Tried)
+			}
+			return nil
+		})
+	}
+	until("the advice", func() bool { return join.Problem != nil && strings.Contains(join.Problem.Title, "have to update") })
+	for _, n := range members {
+		update(n, binary)
+	}
+	until("the join", func() bool { return join.State == demes.JoinJoined })
+}
+
+func TestACommandSaysThatAnOlderNodeIsRunning(t *testing.T) {
+	for _, r := range release.All()[:2] {
+		g := lobbyWith(t, released(t, r), 1)
+		out, err := exec.Command(binary, "network", "--dht", "off", "--data", g.Folder(0)).CombinedOutput()
+		if err == nil || !strings.Contains(string(out), "demes stop") {
+			t.Errorf("%v: %v: %s", r, err, out)
+		}
+	}
 }

@@ -127,7 +127,7 @@ func Enter(cfg session.Config, now demes.Now, base *wire.Base, secrets *mls.KeyP
 		return nil, fmt.Errorf("enter chat: %w", err)
 	}
 	if fold.FirstRelease() { // nobody hosts such a line, and a liar must not switch on its rules
-		return nil, demes.Problem(demes.CodeWrongPhase, "This chat waits for its members to update DeMes", "Use the link again when most of them have.")
+		return nil, wire.ErrFirstRelease
 	}
 	c := newChat(cfg, now, fold)
 	c.Checked = true // a device that just entered has written nothing that anyone could remember

@@ -27,6 +27,7 @@ type verdict int
 
 const (
 	silent   verdict = iota // nobody answered
+	outdated                // the members have to update first
 	busy                    // there was no room for the question, or no time to answer it
 	declined                // refused, as far as this member knows
 	unready                 // the invite is not settled yet
@@ -143,6 +144,8 @@ func (m *answers) explain(best answer) (state demes.JoinState, why *demes.Proble
 		return state, say(demes.CodeUnreachable, "No member who can let you in is online", "You will join as soon as one of them is back.")
 	case best.verdict == silent:
 		return state, say(demes.CodeUnreachable, "No member has answered yet", "Still trying. One member who is online is enough.")
+	case best.verdict == outdated:
+		return state, say(demes.CodeUnreachable, "The members of this chat have to update DeMes", "Their version is too old for yours. You will join when most of them have updated.")
 	case best.verdict == busy:
 		return state, say(demes.CodeTooMany, "The members are busy right now", "Many people may be joining. Trying again in a moment.")
 	case best.verdict == declined:

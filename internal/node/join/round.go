@@ -99,6 +99,10 @@ func (j *join) attempt(ctx context.Context, target wire.Target, entering *sync.M
 		}
 		return answer{}
 	}
+	if wire.IsFirstWelcome(raw) {
+		j.tried(target, "has to update DeMes")
+		return answer{verdict: outdated}
+	}
 	a := &wire.JoinAnswer{}
 	if wire.Unmarshal(raw, a) != nil {
 		j.tried(target, "sent an answer that cannot be read")
@@ -117,6 +121,9 @@ func (j *join) attempt(ctx context.Context, target wire.Target, entering *sync.M
 	// Entering must end even when the other questions are cancelled.
 	if err := j.enter(context.WithoutCancel(ctx), a.GetBase()); errors.Is(err, ErrEarly) {
 		return answer{verdict: admitted}
+	} else if errors.Is(err, wire.ErrFirstRelease) {
+		j.tried(target, "waits for the others to update DeMes")
+		return answer{verdict: outdated}
 	} else if err != nil {
 		j.joins.cfg.Log.Warn("a welcome cannot be used", "err", err)
 		var coded *demes.Error
