@@ -77,7 +77,7 @@ func (x JoinAnswer_State) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use JoinAnswer_State.Descriptor instead.
 func (JoinAnswer_State) EnumDescriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{90, 0}
+	return file_demes_proto_rawDescGZIP(), []int{93, 0}
 }
 
 type Event struct {
@@ -976,10 +976,11 @@ func (*Start) Descriptor() ([]byte, []int) {
 // Commit changes members and keys.
 type Commit struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
-	Epoch         uint64                 `protobuf:"varint,1,opt,name=epoch,proto3" json:"epoch,omitempty"`    // that it ends
-	Changes       []*Change              `protobuf:"bytes,2,rep,name=changes,proto3" json:"changes,omitempty"` // none: its author renews its keys, or a member rejoins
-	Mls           []byte                 `protobuf:"bytes,3,opt,name=mls,proto3" json:"mls,omitempty"`         // the MLS commit, a PublicMessage
-	Welcome       []byte                 `protobuf:"bytes,4,opt,name=welcome,proto3" json:"welcome,omitempty"` // the MLS Welcome for the added devices
+	Epoch         uint64                 `protobuf:"varint,1,opt,name=epoch,proto3" json:"epoch,omitempty"`                             // that it ends
+	Changes       []*Change              `protobuf:"bytes,2,rep,name=changes,proto3" json:"changes,omitempty"`                          // none: its author renews its keys, or a member rejoins
+	Mls           []byte                 `protobuf:"bytes,3,opt,name=mls,proto3" json:"mls,omitempty"`                                  // the MLS commit, a PublicMessage
+	Welcome       []byte                 `protobuf:"bytes,4,opt,name=welcome,proto3" json:"welcome,omitempty"`                          // the MLS Welcome for the added devices
+	RevokedOwn    bool                   `protobuf:"varint,5,opt,name=revoked_own,json=revokedOwn,proto3" json:"revoked_own,omitempty"` // its author has revoked its own invites from before the removals: its other ones stay
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1040,6 +1041,13 @@ func (x *Commit) GetWelcome() []byte {
 		return x.Welcome
 	}
 	return nil
+}
+
+func (x *Commit) GetRevokedOwn() bool {
+	if x != nil {
+		return x.RevokedOwn
+	}
+	return false
 }
 
 type Change struct {
@@ -1392,6 +1400,7 @@ func (x *Invite) GetKeeper() bool {
 type Revoke struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	InviteKey     []byte                 `protobuf:"bytes,1,opt,name=invite_key,json=inviteKey,proto3" json:"invite_key,omitempty"`
+	Removal       bool                   `protobuf:"varint,2,opt,name=removal,proto3" json:"removal,omitempty"` // because somebody is removed: an offer is made again with a new invite
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1433,6 +1442,228 @@ func (x *Revoke) GetInviteKey() []byte {
 	return nil
 }
 
+func (x *Revoke) GetRemoval() bool {
+	if x != nil {
+		return x.Removal
+	}
+	return false
+}
+
+// Exclusions are whom and what a device keeps out of a chat, whatever becomes of the log. They
+// are only stored.
+type Exclusions struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Removals      []*Removal             `protobuf:"bytes,1,rep,name=removals,proto3" json:"removals,omitempty"` // oldest first
+	Invites       []*CancelledInvite     `protobuf:"bytes,2,rep,name=invites,proto3" json:"invites,omitempty"`   // oldest first
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Exclusions) Reset() {
+	*x = Exclusions{}
+	mi := &file_demes_proto_msgTypes[20]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Exclusions) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Exclusions) ProtoMessage() {}
+
+func (x *Exclusions) ProtoReflect() protoreflect.Message {
+	mi := &file_demes_proto_msgTypes[20]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Exclusions.ProtoReflect.Descriptor instead.
+func (*Exclusions) Descriptor() ([]byte, []int) {
+	return file_demes_proto_rawDescGZIP(), []int{20}
+}
+
+func (x *Exclusions) GetRemovals() []*Removal {
+	if x != nil {
+		return x.Removals
+	}
+	return nil
+}
+
+func (x *Exclusions) GetInvites() []*CancelledInvite {
+	if x != nil {
+		return x.Invites
+	}
+	return nil
+}
+
+// Removal ends one membership of a device.
+type Removal struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Device        []byte                 `protobuf:"bytes,1,opt,name=device,proto3" json:"device,omitempty"`
+	Account       []byte                 `protobuf:"bytes,2,opt,name=account,proto3" json:"account,omitempty"`
+	SinceIndex    uint64                 `protobuf:"varint,3,opt,name=since_index,json=sinceIndex,proto3" json:"since_index,omitempty"` // where that membership began
+	Person        bool                   `protobuf:"varint,4,opt,name=person,proto3" json:"person,omitempty"`                           // the whole account is out, not only this device
+	By            []byte                 `protobuf:"bytes,5,opt,name=by,proto3" json:"by,omitempty"`                                    // the device that removed it
+	Line          uint64                 `protobuf:"varint,6,opt,name=line,proto3" json:"line,omitempty"`                               // where its commit settled last
+	Index         uint64                 `protobuf:"varint,7,opt,name=index,proto3" json:"index,omitempty"`                             // 0: it has not settled
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Removal) Reset() {
+	*x = Removal{}
+	mi := &file_demes_proto_msgTypes[21]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Removal) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Removal) ProtoMessage() {}
+
+func (x *Removal) ProtoReflect() protoreflect.Message {
+	mi := &file_demes_proto_msgTypes[21]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Removal.ProtoReflect.Descriptor instead.
+func (*Removal) Descriptor() ([]byte, []int) {
+	return file_demes_proto_rawDescGZIP(), []int{21}
+}
+
+func (x *Removal) GetDevice() []byte {
+	if x != nil {
+		return x.Device
+	}
+	return nil
+}
+
+func (x *Removal) GetAccount() []byte {
+	if x != nil {
+		return x.Account
+	}
+	return nil
+}
+
+func (x *Removal) GetSinceIndex() uint64 {
+	if x != nil {
+		return x.SinceIndex
+	}
+	return 0
+}
+
+func (x *Removal) GetPerson() bool {
+	if x != nil {
+		return x.Person
+	}
+	return false
+}
+
+func (x *Removal) GetBy() []byte {
+	if x != nil {
+		return x.By
+	}
+	return nil
+}
+
+func (x *Removal) GetLine() uint64 {
+	if x != nil {
+		return x.Line
+	}
+	return 0
+}
+
+func (x *Removal) GetIndex() uint64 {
+	if x != nil {
+		return x.Index
+	}
+	return 0
+}
+
+type CancelledInvite struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	InviteKey     []byte                 `protobuf:"bytes,1,opt,name=invite_key,json=inviteKey,proto3" json:"invite_key,omitempty"`
+	Removal       bool                   `protobuf:"varint,2,opt,name=removal,proto3" json:"removal,omitempty"` // as in Revoke
+	Line          uint64                 `protobuf:"varint,3,opt,name=line,proto3" json:"line,omitempty"`       // the device's head when it learned of it
+	Index         uint64                 `protobuf:"varint,4,opt,name=index,proto3" json:"index,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *CancelledInvite) Reset() {
+	*x = CancelledInvite{}
+	mi := &file_demes_proto_msgTypes[22]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *CancelledInvite) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*CancelledInvite) ProtoMessage() {}
+
+func (x *CancelledInvite) ProtoReflect() protoreflect.Message {
+	mi := &file_demes_proto_msgTypes[22]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use CancelledInvite.ProtoReflect.Descriptor instead.
+func (*CancelledInvite) Descriptor() ([]byte, []int) {
+	return file_demes_proto_rawDescGZIP(), []int{22}
+}
+
+func (x *CancelledInvite) GetInviteKey() []byte {
+	if x != nil {
+		return x.InviteKey
+	}
+	return nil
+}
+
+func (x *CancelledInvite) GetRemoval() bool {
+	if x != nil {
+		return x.Removal
+	}
+	return false
+}
+
+func (x *CancelledInvite) GetLine() uint64 {
+	if x != nil {
+		return x.Line
+	}
+	return 0
+}
+
+func (x *CancelledInvite) GetIndex() uint64 {
+	if x != nil {
+		return x.Index
+	}
+	return 0
+}
+
 type Profile struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Name          string                 `protobuf:"bytes,1,opt,name=name,proto3" json:"name,omitempty"`
@@ -1443,7 +1674,7 @@ type Profile struct {
 
 func (x *Profile) Reset() {
 	*x = Profile{}
-	mi := &file_demes_proto_msgTypes[20]
+	mi := &file_demes_proto_msgTypes[23]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1455,7 +1686,7 @@ func (x *Profile) String() string {
 func (*Profile) ProtoMessage() {}
 
 func (x *Profile) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[20]
+	mi := &file_demes_proto_msgTypes[23]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1468,7 +1699,7 @@ func (x *Profile) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Profile.ProtoReflect.Descriptor instead.
 func (*Profile) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{20}
+	return file_demes_proto_rawDescGZIP(), []int{23}
 }
 
 func (x *Profile) GetName() string {
@@ -1496,7 +1727,7 @@ type Role struct {
 
 func (x *Role) Reset() {
 	*x = Role{}
-	mi := &file_demes_proto_msgTypes[21]
+	mi := &file_demes_proto_msgTypes[24]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1508,7 +1739,7 @@ func (x *Role) String() string {
 func (*Role) ProtoMessage() {}
 
 func (x *Role) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[21]
+	mi := &file_demes_proto_msgTypes[24]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1521,7 +1752,7 @@ func (x *Role) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Role.ProtoReflect.Descriptor instead.
 func (*Role) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{21}
+	return file_demes_proto_rawDescGZIP(), []int{24}
 }
 
 func (x *Role) GetAccount() []byte {
@@ -1550,7 +1781,7 @@ type Settings struct {
 
 func (x *Settings) Reset() {
 	*x = Settings{}
-	mi := &file_demes_proto_msgTypes[22]
+	mi := &file_demes_proto_msgTypes[25]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1562,7 +1793,7 @@ func (x *Settings) String() string {
 func (*Settings) ProtoMessage() {}
 
 func (x *Settings) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[22]
+	mi := &file_demes_proto_msgTypes[25]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1575,7 +1806,7 @@ func (x *Settings) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Settings.ProtoReflect.Descriptor instead.
 func (*Settings) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{22}
+	return file_demes_proto_rawDescGZIP(), []int{25}
 }
 
 func (x *Settings) GetAdminsInvite() bool {
@@ -1611,7 +1842,7 @@ type Credential struct {
 
 func (x *Credential) Reset() {
 	*x = Credential{}
-	mi := &file_demes_proto_msgTypes[23]
+	mi := &file_demes_proto_msgTypes[26]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1623,7 +1854,7 @@ func (x *Credential) String() string {
 func (*Credential) ProtoMessage() {}
 
 func (x *Credential) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[23]
+	mi := &file_demes_proto_msgTypes[26]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1636,7 +1867,7 @@ func (x *Credential) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Credential.ProtoReflect.Descriptor instead.
 func (*Credential) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{23}
+	return file_demes_proto_rawDescGZIP(), []int{26}
 }
 
 func (x *Credential) GetCert() *DeviceCert {
@@ -1665,7 +1896,7 @@ type Voucher struct {
 
 func (x *Voucher) Reset() {
 	*x = Voucher{}
-	mi := &file_demes_proto_msgTypes[24]
+	mi := &file_demes_proto_msgTypes[27]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1677,7 +1908,7 @@ func (x *Voucher) String() string {
 func (*Voucher) ProtoMessage() {}
 
 func (x *Voucher) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[24]
+	mi := &file_demes_proto_msgTypes[27]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1690,7 +1921,7 @@ func (x *Voucher) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Voucher.ProtoReflect.Descriptor instead.
 func (*Voucher) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{24}
+	return file_demes_proto_rawDescGZIP(), []int{27}
 }
 
 func (x *Voucher) GetDevice() []byte {
@@ -1719,7 +1950,7 @@ type JoinRequest struct {
 
 func (x *JoinRequest) Reset() {
 	*x = JoinRequest{}
-	mi := &file_demes_proto_msgTypes[25]
+	mi := &file_demes_proto_msgTypes[28]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1731,7 +1962,7 @@ func (x *JoinRequest) String() string {
 func (*JoinRequest) ProtoMessage() {}
 
 func (x *JoinRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[25]
+	mi := &file_demes_proto_msgTypes[28]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1744,7 +1975,7 @@ func (x *JoinRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JoinRequest.ProtoReflect.Descriptor instead.
 func (*JoinRequest) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{25}
+	return file_demes_proto_rawDescGZIP(), []int{28}
 }
 
 func (x *JoinRequest) GetBody() []byte {
@@ -1787,7 +2018,7 @@ type JoinBody struct {
 
 func (x *JoinBody) Reset() {
 	*x = JoinBody{}
-	mi := &file_demes_proto_msgTypes[26]
+	mi := &file_demes_proto_msgTypes[29]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1799,7 +2030,7 @@ func (x *JoinBody) String() string {
 func (*JoinBody) ProtoMessage() {}
 
 func (x *JoinBody) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[26]
+	mi := &file_demes_proto_msgTypes[29]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1812,7 +2043,7 @@ func (x *JoinBody) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JoinBody.ProtoReflect.Descriptor instead.
 func (*JoinBody) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{26}
+	return file_demes_proto_rawDescGZIP(), []int{29}
 }
 
 func (x *JoinBody) GetChat() []byte {
@@ -1903,7 +2134,7 @@ type Message struct {
 
 func (x *Message) Reset() {
 	*x = Message{}
-	mi := &file_demes_proto_msgTypes[27]
+	mi := &file_demes_proto_msgTypes[30]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1915,7 +2146,7 @@ func (x *Message) String() string {
 func (*Message) ProtoMessage() {}
 
 func (x *Message) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[27]
+	mi := &file_demes_proto_msgTypes[30]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1928,7 +2159,7 @@ func (x *Message) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Message.ProtoReflect.Descriptor instead.
 func (*Message) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{27}
+	return file_demes_proto_rawDescGZIP(), []int{30}
 }
 
 func (x *Message) GetSalt() []byte {
@@ -1966,7 +2197,7 @@ type MessageContent struct {
 
 func (x *MessageContent) Reset() {
 	*x = MessageContent{}
-	mi := &file_demes_proto_msgTypes[28]
+	mi := &file_demes_proto_msgTypes[31]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1978,7 +2209,7 @@ func (x *MessageContent) String() string {
 func (*MessageContent) ProtoMessage() {}
 
 func (x *MessageContent) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[28]
+	mi := &file_demes_proto_msgTypes[31]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1991,7 +2222,7 @@ func (x *MessageContent) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MessageContent.ProtoReflect.Descriptor instead.
 func (*MessageContent) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{28}
+	return file_demes_proto_rawDescGZIP(), []int{31}
 }
 
 func (x *MessageContent) GetText() string {
@@ -2051,7 +2282,7 @@ type Activity struct {
 
 func (x *Activity) Reset() {
 	*x = Activity{}
-	mi := &file_demes_proto_msgTypes[29]
+	mi := &file_demes_proto_msgTypes[32]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2063,7 +2294,7 @@ func (x *Activity) String() string {
 func (*Activity) ProtoMessage() {}
 
 func (x *Activity) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[29]
+	mi := &file_demes_proto_msgTypes[32]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2076,7 +2307,7 @@ func (x *Activity) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Activity.ProtoReflect.Descriptor instead.
 func (*Activity) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{29}
+	return file_demes_proto_rawDescGZIP(), []int{32}
 }
 
 func (x *Activity) GetKind() isActivity_Kind {
@@ -2130,7 +2361,7 @@ type App struct {
 
 func (x *App) Reset() {
 	*x = App{}
-	mi := &file_demes_proto_msgTypes[30]
+	mi := &file_demes_proto_msgTypes[33]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2142,7 +2373,7 @@ func (x *App) String() string {
 func (*App) ProtoMessage() {}
 
 func (x *App) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[30]
+	mi := &file_demes_proto_msgTypes[33]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2155,7 +2386,7 @@ func (x *App) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use App.ProtoReflect.Descriptor instead.
 func (*App) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{30}
+	return file_demes_proto_rawDescGZIP(), []int{33}
 }
 
 func (x *App) GetName() string {
@@ -2177,7 +2408,7 @@ type Poll struct {
 
 func (x *Poll) Reset() {
 	*x = Poll{}
-	mi := &file_demes_proto_msgTypes[31]
+	mi := &file_demes_proto_msgTypes[34]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2189,7 +2420,7 @@ func (x *Poll) String() string {
 func (*Poll) ProtoMessage() {}
 
 func (x *Poll) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[31]
+	mi := &file_demes_proto_msgTypes[34]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2202,7 +2433,7 @@ func (x *Poll) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Poll.ProtoReflect.Descriptor instead.
 func (*Poll) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{31}
+	return file_demes_proto_rawDescGZIP(), []int{34}
 }
 
 func (x *Poll) GetOptions() []string {
@@ -2241,7 +2472,7 @@ type Action struct {
 
 func (x *Action) Reset() {
 	*x = Action{}
-	mi := &file_demes_proto_msgTypes[32]
+	mi := &file_demes_proto_msgTypes[35]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2253,7 +2484,7 @@ func (x *Action) String() string {
 func (*Action) ProtoMessage() {}
 
 func (x *Action) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[32]
+	mi := &file_demes_proto_msgTypes[35]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2266,7 +2497,7 @@ func (x *Action) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Action.ProtoReflect.Descriptor instead.
 func (*Action) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{32}
+	return file_demes_proto_rawDescGZIP(), []int{35}
 }
 
 func (x *Action) GetCert() *DeviceCert {
@@ -2332,7 +2563,7 @@ type AppUpdate struct {
 
 func (x *AppUpdate) Reset() {
 	*x = AppUpdate{}
-	mi := &file_demes_proto_msgTypes[33]
+	mi := &file_demes_proto_msgTypes[36]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2344,7 +2575,7 @@ func (x *AppUpdate) String() string {
 func (*AppUpdate) ProtoMessage() {}
 
 func (x *AppUpdate) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[33]
+	mi := &file_demes_proto_msgTypes[36]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2357,7 +2588,7 @@ func (x *AppUpdate) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AppUpdate.ProtoReflect.Descriptor instead.
 func (*AppUpdate) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{33}
+	return file_demes_proto_rawDescGZIP(), []int{36}
 }
 
 func (x *AppUpdate) GetPayload() string {
@@ -2413,7 +2644,7 @@ type AppNotice struct {
 
 func (x *AppNotice) Reset() {
 	*x = AppNotice{}
-	mi := &file_demes_proto_msgTypes[34]
+	mi := &file_demes_proto_msgTypes[37]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2425,7 +2656,7 @@ func (x *AppNotice) String() string {
 func (*AppNotice) ProtoMessage() {}
 
 func (x *AppNotice) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[34]
+	mi := &file_demes_proto_msgTypes[37]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2438,7 +2669,7 @@ func (x *AppNotice) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AppNotice.ProtoReflect.Descriptor instead.
 func (*AppNotice) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{34}
+	return file_demes_proto_rawDescGZIP(), []int{37}
 }
 
 func (x *AppNotice) GetAccount() []byte {
@@ -2466,7 +2697,7 @@ type Choice struct {
 
 func (x *Choice) Reset() {
 	*x = Choice{}
-	mi := &file_demes_proto_msgTypes[35]
+	mi := &file_demes_proto_msgTypes[38]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2478,7 +2709,7 @@ func (x *Choice) String() string {
 func (*Choice) ProtoMessage() {}
 
 func (x *Choice) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[35]
+	mi := &file_demes_proto_msgTypes[38]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2491,7 +2722,7 @@ func (x *Choice) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Choice.ProtoReflect.Descriptor instead.
 func (*Choice) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{35}
+	return file_demes_proto_rawDescGZIP(), []int{38}
 }
 
 func (x *Choice) GetOption() uint32 {
@@ -2526,7 +2757,7 @@ type File struct {
 
 func (x *File) Reset() {
 	*x = File{}
-	mi := &file_demes_proto_msgTypes[36]
+	mi := &file_demes_proto_msgTypes[39]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2538,7 +2769,7 @@ func (x *File) String() string {
 func (*File) ProtoMessage() {}
 
 func (x *File) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[36]
+	mi := &file_demes_proto_msgTypes[39]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2551,7 +2782,7 @@ func (x *File) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use File.ProtoReflect.Descriptor instead.
 func (*File) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{36}
+	return file_demes_proto_rawDescGZIP(), []int{39}
 }
 
 func (x *File) GetId() []byte {
@@ -2636,7 +2867,7 @@ type Amend struct {
 
 func (x *Amend) Reset() {
 	*x = Amend{}
-	mi := &file_demes_proto_msgTypes[37]
+	mi := &file_demes_proto_msgTypes[40]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2648,7 +2879,7 @@ func (x *Amend) String() string {
 func (*Amend) ProtoMessage() {}
 
 func (x *Amend) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[37]
+	mi := &file_demes_proto_msgTypes[40]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2661,7 +2892,7 @@ func (x *Amend) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Amend.ProtoReflect.Descriptor instead.
 func (*Amend) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{37}
+	return file_demes_proto_rawDescGZIP(), []int{40}
 }
 
 func (x *Amend) GetTarget() *EventRef {
@@ -2782,7 +3013,7 @@ type EventRef struct {
 
 func (x *EventRef) Reset() {
 	*x = EventRef{}
-	mi := &file_demes_proto_msgTypes[38]
+	mi := &file_demes_proto_msgTypes[41]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2794,7 +3025,7 @@ func (x *EventRef) String() string {
 func (*EventRef) ProtoMessage() {}
 
 func (x *EventRef) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[38]
+	mi := &file_demes_proto_msgTypes[41]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2807,7 +3038,7 @@ func (x *EventRef) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EventRef.ProtoReflect.Descriptor instead.
 func (*EventRef) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{38}
+	return file_demes_proto_rawDescGZIP(), []int{41}
 }
 
 func (x *EventRef) GetDevice() []byte {
@@ -2841,7 +3072,7 @@ type Entry struct {
 
 func (x *Entry) Reset() {
 	*x = Entry{}
-	mi := &file_demes_proto_msgTypes[39]
+	mi := &file_demes_proto_msgTypes[42]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2853,7 +3084,7 @@ func (x *Entry) String() string {
 func (*Entry) ProtoMessage() {}
 
 func (x *Entry) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[39]
+	mi := &file_demes_proto_msgTypes[42]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2866,7 +3097,7 @@ func (x *Entry) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Entry.ProtoReflect.Descriptor instead.
 func (*Entry) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{39}
+	return file_demes_proto_rawDescGZIP(), []int{42}
 }
 
 func (x *Entry) GetLine() uint64 {
@@ -2946,7 +3177,7 @@ type Continuation struct {
 
 func (x *Continuation) Reset() {
 	*x = Continuation{}
-	mi := &file_demes_proto_msgTypes[40]
+	mi := &file_demes_proto_msgTypes[43]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2958,7 +3189,7 @@ func (x *Continuation) String() string {
 func (*Continuation) ProtoMessage() {}
 
 func (x *Continuation) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[40]
+	mi := &file_demes_proto_msgTypes[43]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2971,7 +3202,7 @@ func (x *Continuation) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Continuation.ProtoReflect.Descriptor instead.
 func (*Continuation) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{40}
+	return file_demes_proto_rawDescGZIP(), []int{43}
 }
 
 func (x *Continuation) GetChat() []byte {
@@ -3021,7 +3252,7 @@ type Stand struct {
 
 func (x *Stand) Reset() {
 	*x = Stand{}
-	mi := &file_demes_proto_msgTypes[41]
+	mi := &file_demes_proto_msgTypes[44]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3033,7 +3264,7 @@ func (x *Stand) String() string {
 func (*Stand) ProtoMessage() {}
 
 func (x *Stand) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[41]
+	mi := &file_demes_proto_msgTypes[44]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3046,7 +3277,7 @@ func (x *Stand) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Stand.ProtoReflect.Descriptor instead.
 func (*Stand) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{41}
+	return file_demes_proto_rawDescGZIP(), []int{44}
 }
 
 func (x *Stand) GetBody() []byte {
@@ -3081,7 +3312,7 @@ type StandBody struct {
 
 func (x *StandBody) Reset() {
 	*x = StandBody{}
-	mi := &file_demes_proto_msgTypes[42]
+	mi := &file_demes_proto_msgTypes[45]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3093,7 +3324,7 @@ func (x *StandBody) String() string {
 func (*StandBody) ProtoMessage() {}
 
 func (x *StandBody) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[42]
+	mi := &file_demes_proto_msgTypes[45]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3106,7 +3337,7 @@ func (x *StandBody) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use StandBody.ProtoReflect.Descriptor instead.
 func (*StandBody) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{42}
+	return file_demes_proto_rawDescGZIP(), []int{45}
 }
 
 func (x *StandBody) GetChat() []byte {
@@ -3141,7 +3372,7 @@ type Lines struct {
 
 func (x *Lines) Reset() {
 	*x = Lines{}
-	mi := &file_demes_proto_msgTypes[43]
+	mi := &file_demes_proto_msgTypes[46]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3153,7 +3384,7 @@ func (x *Lines) String() string {
 func (*Lines) ProtoMessage() {}
 
 func (x *Lines) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[43]
+	mi := &file_demes_proto_msgTypes[46]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3166,7 +3397,7 @@ func (x *Lines) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Lines.ProtoReflect.Descriptor instead.
 func (*Lines) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{43}
+	return file_demes_proto_rawDescGZIP(), []int{46}
 }
 
 func (x *Lines) GetContinuations() [][]byte {
@@ -3220,7 +3451,7 @@ type State struct {
 
 func (x *State) Reset() {
 	*x = State{}
-	mi := &file_demes_proto_msgTypes[44]
+	mi := &file_demes_proto_msgTypes[47]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3232,7 +3463,7 @@ func (x *State) String() string {
 func (*State) ProtoMessage() {}
 
 func (x *State) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[44]
+	mi := &file_demes_proto_msgTypes[47]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3245,7 +3476,7 @@ func (x *State) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use State.ProtoReflect.Descriptor instead.
 func (*State) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{44}
+	return file_demes_proto_rawDescGZIP(), []int{47}
 }
 
 func (x *State) GetChat() []byte {
@@ -3441,7 +3672,7 @@ type Instant struct {
 
 func (x *Instant) Reset() {
 	*x = Instant{}
-	mi := &file_demes_proto_msgTypes[45]
+	mi := &file_demes_proto_msgTypes[48]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3453,7 +3684,7 @@ func (x *Instant) String() string {
 func (*Instant) ProtoMessage() {}
 
 func (x *Instant) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[45]
+	mi := &file_demes_proto_msgTypes[48]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3466,7 +3697,7 @@ func (x *Instant) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Instant.ProtoReflect.Descriptor instead.
 func (*Instant) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{45}
+	return file_demes_proto_rawDescGZIP(), []int{48}
 }
 
 func (x *Instant) GetMs() int64 {
@@ -3506,7 +3737,7 @@ type MemberState struct {
 
 func (x *MemberState) Reset() {
 	*x = MemberState{}
-	mi := &file_demes_proto_msgTypes[46]
+	mi := &file_demes_proto_msgTypes[49]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3518,7 +3749,7 @@ func (x *MemberState) String() string {
 func (*MemberState) ProtoMessage() {}
 
 func (x *MemberState) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[46]
+	mi := &file_demes_proto_msgTypes[49]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3531,7 +3762,7 @@ func (x *MemberState) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MemberState.ProtoReflect.Descriptor instead.
 func (*MemberState) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{46}
+	return file_demes_proto_rawDescGZIP(), []int{49}
 }
 
 func (x *MemberState) GetDevice() []byte {
@@ -3647,7 +3878,7 @@ type KeeperState struct {
 
 func (x *KeeperState) Reset() {
 	*x = KeeperState{}
-	mi := &file_demes_proto_msgTypes[47]
+	mi := &file_demes_proto_msgTypes[50]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3659,7 +3890,7 @@ func (x *KeeperState) String() string {
 func (*KeeperState) ProtoMessage() {}
 
 func (x *KeeperState) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[47]
+	mi := &file_demes_proto_msgTypes[50]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3672,7 +3903,7 @@ func (x *KeeperState) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use KeeperState.ProtoReflect.Descriptor instead.
 func (*KeeperState) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{47}
+	return file_demes_proto_rawDescGZIP(), []int{50}
 }
 
 func (x *KeeperState) GetDevice() []byte {
@@ -3733,7 +3964,7 @@ type GoneState struct {
 
 func (x *GoneState) Reset() {
 	*x = GoneState{}
-	mi := &file_demes_proto_msgTypes[48]
+	mi := &file_demes_proto_msgTypes[51]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3745,7 +3976,7 @@ func (x *GoneState) String() string {
 func (*GoneState) ProtoMessage() {}
 
 func (x *GoneState) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[48]
+	mi := &file_demes_proto_msgTypes[51]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3758,7 +3989,7 @@ func (x *GoneState) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GoneState.ProtoReflect.Descriptor instead.
 func (*GoneState) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{48}
+	return file_demes_proto_rawDescGZIP(), []int{51}
 }
 
 func (x *GoneState) GetDevice() []byte {
@@ -3824,7 +4055,7 @@ type InviteState struct {
 
 func (x *InviteState) Reset() {
 	*x = InviteState{}
-	mi := &file_demes_proto_msgTypes[49]
+	mi := &file_demes_proto_msgTypes[52]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3836,7 +4067,7 @@ func (x *InviteState) String() string {
 func (*InviteState) ProtoMessage() {}
 
 func (x *InviteState) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[49]
+	mi := &file_demes_proto_msgTypes[52]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3849,7 +4080,7 @@ func (x *InviteState) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use InviteState.ProtoReflect.Descriptor instead.
 func (*InviteState) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{49}
+	return file_demes_proto_rawDescGZIP(), []int{52}
 }
 
 func (x *InviteState) GetInviteKey() []byte {
@@ -3906,7 +4137,7 @@ type HistoryEnd struct {
 
 func (x *HistoryEnd) Reset() {
 	*x = HistoryEnd{}
-	mi := &file_demes_proto_msgTypes[50]
+	mi := &file_demes_proto_msgTypes[53]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3918,7 +4149,7 @@ func (x *HistoryEnd) String() string {
 func (*HistoryEnd) ProtoMessage() {}
 
 func (x *HistoryEnd) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[50]
+	mi := &file_demes_proto_msgTypes[53]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3931,7 +4162,7 @@ func (x *HistoryEnd) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HistoryEnd.ProtoReflect.Descriptor instead.
 func (*HistoryEnd) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{50}
+	return file_demes_proto_rawDescGZIP(), []int{53}
 }
 
 func (x *HistoryEnd) GetHead() *Head {
@@ -3963,7 +4194,7 @@ type Base struct {
 
 func (x *Base) Reset() {
 	*x = Base{}
-	mi := &file_demes_proto_msgTypes[51]
+	mi := &file_demes_proto_msgTypes[54]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3975,7 +4206,7 @@ func (x *Base) String() string {
 func (*Base) ProtoMessage() {}
 
 func (x *Base) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[51]
+	mi := &file_demes_proto_msgTypes[54]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3988,7 +4219,7 @@ func (x *Base) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Base.ProtoReflect.Descriptor instead.
 func (*Base) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{51}
+	return file_demes_proto_rawDescGZIP(), []int{54}
 }
 
 func (x *Base) GetState() *State {
@@ -4046,7 +4277,7 @@ type Retitled struct {
 
 func (x *Retitled) Reset() {
 	*x = Retitled{}
-	mi := &file_demes_proto_msgTypes[52]
+	mi := &file_demes_proto_msgTypes[55]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4058,7 +4289,7 @@ func (x *Retitled) String() string {
 func (*Retitled) ProtoMessage() {}
 
 func (x *Retitled) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[52]
+	mi := &file_demes_proto_msgTypes[55]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4071,7 +4302,7 @@ func (x *Retitled) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Retitled.ProtoReflect.Descriptor instead.
 func (*Retitled) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{52}
+	return file_demes_proto_rawDescGZIP(), []int{55}
 }
 
 func (x *Retitled) GetEvent() *Event {
@@ -4132,7 +4363,7 @@ type Frame struct {
 
 func (x *Frame) Reset() {
 	*x = Frame{}
-	mi := &file_demes_proto_msgTypes[53]
+	mi := &file_demes_proto_msgTypes[56]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4144,7 +4375,7 @@ func (x *Frame) String() string {
 func (*Frame) ProtoMessage() {}
 
 func (x *Frame) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[53]
+	mi := &file_demes_proto_msgTypes[56]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4157,7 +4388,7 @@ func (x *Frame) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Frame.ProtoReflect.Descriptor instead.
 func (*Frame) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{53}
+	return file_demes_proto_rawDescGZIP(), []int{56}
 }
 
 func (x *Frame) GetChat() []byte {
@@ -4556,7 +4787,7 @@ type Knock struct {
 
 func (x *Knock) Reset() {
 	*x = Knock{}
-	mi := &file_demes_proto_msgTypes[54]
+	mi := &file_demes_proto_msgTypes[57]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4568,7 +4799,7 @@ func (x *Knock) String() string {
 func (*Knock) ProtoMessage() {}
 
 func (x *Knock) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[54]
+	mi := &file_demes_proto_msgTypes[57]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4581,7 +4812,7 @@ func (x *Knock) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Knock.ProtoReflect.Descriptor instead.
 func (*Knock) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{54}
+	return file_demes_proto_rawDescGZIP(), []int{57}
 }
 
 func (x *Knock) GetAsk() *JoinAsk {
@@ -4611,7 +4842,7 @@ type SignedHead struct {
 
 func (x *SignedHead) Reset() {
 	*x = SignedHead{}
-	mi := &file_demes_proto_msgTypes[55]
+	mi := &file_demes_proto_msgTypes[58]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4623,7 +4854,7 @@ func (x *SignedHead) String() string {
 func (*SignedHead) ProtoMessage() {}
 
 func (x *SignedHead) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[55]
+	mi := &file_demes_proto_msgTypes[58]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4636,7 +4867,7 @@ func (x *SignedHead) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SignedHead.ProtoReflect.Descriptor instead.
 func (*SignedHead) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{55}
+	return file_demes_proto_rawDescGZIP(), []int{58}
 }
 
 func (x *SignedHead) GetBody() []byte {
@@ -4670,7 +4901,7 @@ type HeadBody struct {
 
 func (x *HeadBody) Reset() {
 	*x = HeadBody{}
-	mi := &file_demes_proto_msgTypes[56]
+	mi := &file_demes_proto_msgTypes[59]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4682,7 +4913,7 @@ func (x *HeadBody) String() string {
 func (*HeadBody) ProtoMessage() {}
 
 func (x *HeadBody) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[56]
+	mi := &file_demes_proto_msgTypes[59]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4695,7 +4926,7 @@ func (x *HeadBody) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HeadBody.ProtoReflect.Descriptor instead.
 func (*HeadBody) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{56}
+	return file_demes_proto_rawDescGZIP(), []int{59}
 }
 
 func (x *HeadBody) GetChat() []byte {
@@ -4722,7 +4953,7 @@ type ContinueAsk struct {
 
 func (x *ContinueAsk) Reset() {
 	*x = ContinueAsk{}
-	mi := &file_demes_proto_msgTypes[57]
+	mi := &file_demes_proto_msgTypes[60]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4734,7 +4965,7 @@ func (x *ContinueAsk) String() string {
 func (*ContinueAsk) ProtoMessage() {}
 
 func (x *ContinueAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[57]
+	mi := &file_demes_proto_msgTypes[60]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4747,7 +4978,7 @@ func (x *ContinueAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ContinueAsk.ProtoReflect.Descriptor instead.
 func (*ContinueAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{57}
+	return file_demes_proto_rawDescGZIP(), []int{60}
 }
 
 // KeysAsk asks for the GroupInfo that an external commit needs.
@@ -4760,7 +4991,7 @@ type KeysAsk struct {
 
 func (x *KeysAsk) Reset() {
 	*x = KeysAsk{}
-	mi := &file_demes_proto_msgTypes[58]
+	mi := &file_demes_proto_msgTypes[61]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4772,7 +5003,7 @@ func (x *KeysAsk) String() string {
 func (*KeysAsk) ProtoMessage() {}
 
 func (x *KeysAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[58]
+	mi := &file_demes_proto_msgTypes[61]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4785,7 +5016,7 @@ func (x *KeysAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use KeysAsk.ProtoReflect.Descriptor instead.
 func (*KeysAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{58}
+	return file_demes_proto_rawDescGZIP(), []int{61}
 }
 
 func (x *KeysAsk) GetEpoch() uint64 {
@@ -4805,7 +5036,7 @@ type KeysInfo struct {
 
 func (x *KeysInfo) Reset() {
 	*x = KeysInfo{}
-	mi := &file_demes_proto_msgTypes[59]
+	mi := &file_demes_proto_msgTypes[62]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4817,7 +5048,7 @@ func (x *KeysInfo) String() string {
 func (*KeysInfo) ProtoMessage() {}
 
 func (x *KeysInfo) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[59]
+	mi := &file_demes_proto_msgTypes[62]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4830,7 +5061,7 @@ func (x *KeysInfo) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use KeysInfo.ProtoReflect.Descriptor instead.
 func (*KeysInfo) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{59}
+	return file_demes_proto_rawDescGZIP(), []int{62}
 }
 
 func (x *KeysInfo) GetEpoch() uint64 {
@@ -4858,7 +5089,7 @@ type Rejoin struct {
 
 func (x *Rejoin) Reset() {
 	*x = Rejoin{}
-	mi := &file_demes_proto_msgTypes[60]
+	mi := &file_demes_proto_msgTypes[63]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4870,7 +5101,7 @@ func (x *Rejoin) String() string {
 func (*Rejoin) ProtoMessage() {}
 
 func (x *Rejoin) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[60]
+	mi := &file_demes_proto_msgTypes[63]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4883,7 +5114,7 @@ func (x *Rejoin) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Rejoin.ProtoReflect.Descriptor instead.
 func (*Rejoin) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{60}
+	return file_demes_proto_rawDescGZIP(), []int{63}
 }
 
 func (x *Rejoin) GetEpoch() uint64 {
@@ -4911,7 +5142,7 @@ type Judge struct {
 
 func (x *Judge) Reset() {
 	*x = Judge{}
-	mi := &file_demes_proto_msgTypes[61]
+	mi := &file_demes_proto_msgTypes[64]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4923,7 +5154,7 @@ func (x *Judge) String() string {
 func (*Judge) ProtoMessage() {}
 
 func (x *Judge) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[61]
+	mi := &file_demes_proto_msgTypes[64]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4936,7 +5167,7 @@ func (x *Judge) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Judge.ProtoReflect.Descriptor instead.
 func (*Judge) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{61}
+	return file_demes_proto_rawDescGZIP(), []int{64}
 }
 
 func (x *Judge) GetEvent() []byte {
@@ -4964,7 +5195,7 @@ type RevealAsk struct {
 
 func (x *RevealAsk) Reset() {
 	*x = RevealAsk{}
-	mi := &file_demes_proto_msgTypes[62]
+	mi := &file_demes_proto_msgTypes[65]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4976,7 +5207,7 @@ func (x *RevealAsk) String() string {
 func (*RevealAsk) ProtoMessage() {}
 
 func (x *RevealAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[62]
+	mi := &file_demes_proto_msgTypes[65]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4989,7 +5220,7 @@ func (x *RevealAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RevealAsk.ProtoReflect.Descriptor instead.
 func (*RevealAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{62}
+	return file_demes_proto_rawDescGZIP(), []int{65}
 }
 
 func (x *RevealAsk) GetFrom() uint64 {
@@ -5017,7 +5248,7 @@ type Revealed struct {
 
 func (x *Revealed) Reset() {
 	*x = Revealed{}
-	mi := &file_demes_proto_msgTypes[63]
+	mi := &file_demes_proto_msgTypes[66]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5029,7 +5260,7 @@ func (x *Revealed) String() string {
 func (*Revealed) ProtoMessage() {}
 
 func (x *Revealed) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[63]
+	mi := &file_demes_proto_msgTypes[66]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5042,7 +5273,7 @@ func (x *Revealed) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Revealed.ProtoReflect.Descriptor instead.
 func (*Revealed) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{63}
+	return file_demes_proto_rawDescGZIP(), []int{66}
 }
 
 func (x *Revealed) GetFrom() uint64 {
@@ -5078,7 +5309,7 @@ type Content struct {
 
 func (x *Content) Reset() {
 	*x = Content{}
-	mi := &file_demes_proto_msgTypes[64]
+	mi := &file_demes_proto_msgTypes[67]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5090,7 +5321,7 @@ func (x *Content) String() string {
 func (*Content) ProtoMessage() {}
 
 func (x *Content) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[64]
+	mi := &file_demes_proto_msgTypes[67]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5103,7 +5334,7 @@ func (x *Content) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Content.ProtoReflect.Descriptor instead.
 func (*Content) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{64}
+	return file_demes_proto_rawDescGZIP(), []int{67}
 }
 
 func (x *Content) GetDevice() []byte {
@@ -5139,7 +5370,7 @@ type Raft struct {
 
 func (x *Raft) Reset() {
 	*x = Raft{}
-	mi := &file_demes_proto_msgTypes[65]
+	mi := &file_demes_proto_msgTypes[68]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5151,7 +5382,7 @@ func (x *Raft) String() string {
 func (*Raft) ProtoMessage() {}
 
 func (x *Raft) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[65]
+	mi := &file_demes_proto_msgTypes[68]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5164,7 +5395,7 @@ func (x *Raft) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Raft.ProtoReflect.Descriptor instead.
 func (*Raft) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{65}
+	return file_demes_proto_rawDescGZIP(), []int{68}
 }
 
 func (x *Raft) GetMessage() []byte {
@@ -5190,7 +5421,7 @@ type Events struct {
 
 func (x *Events) Reset() {
 	*x = Events{}
-	mi := &file_demes_proto_msgTypes[66]
+	mi := &file_demes_proto_msgTypes[69]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5202,7 +5433,7 @@ func (x *Events) String() string {
 func (*Events) ProtoMessage() {}
 
 func (x *Events) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[66]
+	mi := &file_demes_proto_msgTypes[69]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5215,7 +5446,7 @@ func (x *Events) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Events.ProtoReflect.Descriptor instead.
 func (*Events) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{66}
+	return file_demes_proto_rawDescGZIP(), []int{69}
 }
 
 func (x *Events) GetEvents() []*Event {
@@ -5236,7 +5467,7 @@ type Appended struct {
 
 func (x *Appended) Reset() {
 	*x = Appended{}
-	mi := &file_demes_proto_msgTypes[67]
+	mi := &file_demes_proto_msgTypes[70]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5248,7 +5479,7 @@ func (x *Appended) String() string {
 func (*Appended) ProtoMessage() {}
 
 func (x *Appended) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[67]
+	mi := &file_demes_proto_msgTypes[70]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5261,7 +5492,7 @@ func (x *Appended) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Appended.ProtoReflect.Descriptor instead.
 func (*Appended) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{67}
+	return file_demes_proto_rawDescGZIP(), []int{70}
 }
 
 func (x *Appended) GetMarks() []*Mark {
@@ -5288,7 +5519,7 @@ type Settled struct {
 
 func (x *Settled) Reset() {
 	*x = Settled{}
-	mi := &file_demes_proto_msgTypes[68]
+	mi := &file_demes_proto_msgTypes[71]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5300,7 +5531,7 @@ func (x *Settled) String() string {
 func (*Settled) ProtoMessage() {}
 
 func (x *Settled) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[68]
+	mi := &file_demes_proto_msgTypes[71]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5313,7 +5544,7 @@ func (x *Settled) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Settled.ProtoReflect.Descriptor instead.
 func (*Settled) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{68}
+	return file_demes_proto_rawDescGZIP(), []int{71}
 }
 
 func (x *Settled) GetTerm() uint64 {
@@ -5391,7 +5622,7 @@ type SettledEntry struct {
 
 func (x *SettledEntry) Reset() {
 	*x = SettledEntry{}
-	mi := &file_demes_proto_msgTypes[69]
+	mi := &file_demes_proto_msgTypes[72]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5403,7 +5634,7 @@ func (x *SettledEntry) String() string {
 func (*SettledEntry) ProtoMessage() {}
 
 func (x *SettledEntry) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[69]
+	mi := &file_demes_proto_msgTypes[72]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5416,7 +5647,7 @@ func (x *SettledEntry) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SettledEntry.ProtoReflect.Descriptor instead.
 func (*SettledEntry) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{69}
+	return file_demes_proto_rawDescGZIP(), []int{72}
 }
 
 func (x *SettledEntry) GetTerm() uint64 {
@@ -5521,7 +5752,7 @@ type Have struct {
 
 func (x *Have) Reset() {
 	*x = Have{}
-	mi := &file_demes_proto_msgTypes[70]
+	mi := &file_demes_proto_msgTypes[73]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5533,7 +5764,7 @@ func (x *Have) String() string {
 func (*Have) ProtoMessage() {}
 
 func (x *Have) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[70]
+	mi := &file_demes_proto_msgTypes[73]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5546,7 +5777,7 @@ func (x *Have) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Have.ProtoReflect.Descriptor instead.
 func (*Have) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{70}
+	return file_demes_proto_rawDescGZIP(), []int{73}
 }
 
 func (x *Have) GetHead() *Head {
@@ -5624,7 +5855,7 @@ type Version struct {
 
 func (x *Version) Reset() {
 	*x = Version{}
-	mi := &file_demes_proto_msgTypes[71]
+	mi := &file_demes_proto_msgTypes[74]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5636,7 +5867,7 @@ func (x *Version) String() string {
 func (*Version) ProtoMessage() {}
 
 func (x *Version) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[71]
+	mi := &file_demes_proto_msgTypes[74]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5649,7 +5880,7 @@ func (x *Version) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Version.ProtoReflect.Descriptor instead.
 func (*Version) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{71}
+	return file_demes_proto_rawDescGZIP(), []int{74}
 }
 
 func (x *Version) GetRelease() uint32 {
@@ -5683,7 +5914,7 @@ type Versions struct {
 
 func (x *Versions) Reset() {
 	*x = Versions{}
-	mi := &file_demes_proto_msgTypes[72]
+	mi := &file_demes_proto_msgTypes[75]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5695,7 +5926,7 @@ func (x *Versions) String() string {
 func (*Versions) ProtoMessage() {}
 
 func (x *Versions) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[72]
+	mi := &file_demes_proto_msgTypes[75]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5708,7 +5939,7 @@ func (x *Versions) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Versions.ProtoReflect.Descriptor instead.
 func (*Versions) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{72}
+	return file_demes_proto_rawDescGZIP(), []int{75}
 }
 
 func (x *Versions) GetDevices() []*VersionKnown {
@@ -5729,7 +5960,7 @@ type VersionKnown struct {
 
 func (x *VersionKnown) Reset() {
 	*x = VersionKnown{}
-	mi := &file_demes_proto_msgTypes[73]
+	mi := &file_demes_proto_msgTypes[76]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5741,7 +5972,7 @@ func (x *VersionKnown) String() string {
 func (*VersionKnown) ProtoMessage() {}
 
 func (x *VersionKnown) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[73]
+	mi := &file_demes_proto_msgTypes[76]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5754,7 +5985,7 @@ func (x *VersionKnown) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use VersionKnown.ProtoReflect.Descriptor instead.
 func (*VersionKnown) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{73}
+	return file_demes_proto_rawDescGZIP(), []int{76}
 }
 
 func (x *VersionKnown) GetDevice() []byte {
@@ -5789,7 +6020,7 @@ type Fetch struct {
 
 func (x *Fetch) Reset() {
 	*x = Fetch{}
-	mi := &file_demes_proto_msgTypes[74]
+	mi := &file_demes_proto_msgTypes[77]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5801,7 +6032,7 @@ func (x *Fetch) String() string {
 func (*Fetch) ProtoMessage() {}
 
 func (x *Fetch) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[74]
+	mi := &file_demes_proto_msgTypes[77]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5814,7 +6045,7 @@ func (x *Fetch) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Fetch.ProtoReflect.Descriptor instead.
 func (*Fetch) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{74}
+	return file_demes_proto_rawDescGZIP(), []int{77}
 }
 
 func (x *Fetch) GetFrom() uint64 {
@@ -5843,7 +6074,7 @@ type Suspicion struct {
 
 func (x *Suspicion) Reset() {
 	*x = Suspicion{}
-	mi := &file_demes_proto_msgTypes[75]
+	mi := &file_demes_proto_msgTypes[78]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5855,7 +6086,7 @@ func (x *Suspicion) String() string {
 func (*Suspicion) ProtoMessage() {}
 
 func (x *Suspicion) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[75]
+	mi := &file_demes_proto_msgTypes[78]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5868,7 +6099,7 @@ func (x *Suspicion) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Suspicion.ProtoReflect.Descriptor instead.
 func (*Suspicion) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{75}
+	return file_demes_proto_rawDescGZIP(), []int{78}
 }
 
 func (x *Suspicion) GetTerm() uint64 {
@@ -5903,7 +6134,7 @@ type Latency struct {
 
 func (x *Latency) Reset() {
 	*x = Latency{}
-	mi := &file_demes_proto_msgTypes[76]
+	mi := &file_demes_proto_msgTypes[79]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5915,7 +6146,7 @@ func (x *Latency) String() string {
 func (*Latency) ProtoMessage() {}
 
 func (x *Latency) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[76]
+	mi := &file_demes_proto_msgTypes[79]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5928,7 +6159,7 @@ func (x *Latency) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Latency.ProtoReflect.Descriptor instead.
 func (*Latency) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{76}
+	return file_demes_proto_rawDescGZIP(), []int{79}
 }
 
 func (x *Latency) GetReports() []*Report {
@@ -5953,7 +6184,7 @@ type Report struct {
 
 func (x *Report) Reset() {
 	*x = Report{}
-	mi := &file_demes_proto_msgTypes[77]
+	mi := &file_demes_proto_msgTypes[80]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5965,7 +6196,7 @@ func (x *Report) String() string {
 func (*Report) ProtoMessage() {}
 
 func (x *Report) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[77]
+	mi := &file_demes_proto_msgTypes[80]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5978,7 +6209,7 @@ func (x *Report) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Report.ProtoReflect.Descriptor instead.
 func (*Report) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{77}
+	return file_demes_proto_rawDescGZIP(), []int{80}
 }
 
 func (x *Report) GetFrom() []byte {
@@ -6044,7 +6275,7 @@ type Status struct {
 
 func (x *Status) Reset() {
 	*x = Status{}
-	mi := &file_demes_proto_msgTypes[78]
+	mi := &file_demes_proto_msgTypes[81]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6056,7 +6287,7 @@ func (x *Status) String() string {
 func (*Status) ProtoMessage() {}
 
 func (x *Status) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[78]
+	mi := &file_demes_proto_msgTypes[81]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6069,7 +6300,7 @@ func (x *Status) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Status.ProtoReflect.Descriptor instead.
 func (*Status) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{78}
+	return file_demes_proto_rawDescGZIP(), []int{81}
 }
 
 func (x *Status) GetTerm() uint64 {
@@ -6119,7 +6350,7 @@ type Held struct {
 
 func (x *Held) Reset() {
 	*x = Held{}
-	mi := &file_demes_proto_msgTypes[79]
+	mi := &file_demes_proto_msgTypes[82]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6131,7 +6362,7 @@ func (x *Held) String() string {
 func (*Held) ProtoMessage() {}
 
 func (x *Held) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[79]
+	mi := &file_demes_proto_msgTypes[82]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6144,7 +6375,7 @@ func (x *Held) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Held.ProtoReflect.Descriptor instead.
 func (*Held) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{79}
+	return file_demes_proto_rawDescGZIP(), []int{82}
 }
 
 func (x *Held) GetDevice() []byte {
@@ -6183,7 +6414,7 @@ type Marks struct {
 
 func (x *Marks) Reset() {
 	*x = Marks{}
-	mi := &file_demes_proto_msgTypes[80]
+	mi := &file_demes_proto_msgTypes[83]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6195,7 +6426,7 @@ func (x *Marks) String() string {
 func (*Marks) ProtoMessage() {}
 
 func (x *Marks) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[80]
+	mi := &file_demes_proto_msgTypes[83]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6208,7 +6439,7 @@ func (x *Marks) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Marks.ProtoReflect.Descriptor instead.
 func (*Marks) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{80}
+	return file_demes_proto_rawDescGZIP(), []int{83}
 }
 
 func (x *Marks) GetHeld() uint64 {
@@ -6255,7 +6486,7 @@ type Goodbye struct {
 
 func (x *Goodbye) Reset() {
 	*x = Goodbye{}
-	mi := &file_demes_proto_msgTypes[81]
+	mi := &file_demes_proto_msgTypes[84]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6267,7 +6498,7 @@ func (x *Goodbye) String() string {
 func (*Goodbye) ProtoMessage() {}
 
 func (x *Goodbye) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[81]
+	mi := &file_demes_proto_msgTypes[84]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6280,7 +6511,7 @@ func (x *Goodbye) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Goodbye.ProtoReflect.Descriptor instead.
 func (*Goodbye) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{81}
+	return file_demes_proto_rawDescGZIP(), []int{84}
 }
 
 // Handover is a host's signed permission for a device to campaign at once.
@@ -6295,7 +6526,7 @@ type Handover struct {
 
 func (x *Handover) Reset() {
 	*x = Handover{}
-	mi := &file_demes_proto_msgTypes[82]
+	mi := &file_demes_proto_msgTypes[85]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6307,7 +6538,7 @@ func (x *Handover) String() string {
 func (*Handover) ProtoMessage() {}
 
 func (x *Handover) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[82]
+	mi := &file_demes_proto_msgTypes[85]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6320,7 +6551,7 @@ func (x *Handover) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Handover.ProtoReflect.Descriptor instead.
 func (*Handover) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{82}
+	return file_demes_proto_rawDescGZIP(), []int{85}
 }
 
 func (x *Handover) GetBody() []byte {
@@ -6356,7 +6587,7 @@ type HandoverBody struct {
 
 func (x *HandoverBody) Reset() {
 	*x = HandoverBody{}
-	mi := &file_demes_proto_msgTypes[83]
+	mi := &file_demes_proto_msgTypes[86]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6368,7 +6599,7 @@ func (x *HandoverBody) String() string {
 func (*HandoverBody) ProtoMessage() {}
 
 func (x *HandoverBody) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[83]
+	mi := &file_demes_proto_msgTypes[86]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6381,7 +6612,7 @@ func (x *HandoverBody) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HandoverBody.ProtoReflect.Descriptor instead.
 func (*HandoverBody) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{83}
+	return file_demes_proto_rawDescGZIP(), []int{86}
 }
 
 func (x *HandoverBody) GetChat() []byte {
@@ -6420,7 +6651,7 @@ type Typing struct {
 
 func (x *Typing) Reset() {
 	*x = Typing{}
-	mi := &file_demes_proto_msgTypes[84]
+	mi := &file_demes_proto_msgTypes[87]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6432,7 +6663,7 @@ func (x *Typing) String() string {
 func (*Typing) ProtoMessage() {}
 
 func (x *Typing) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[84]
+	mi := &file_demes_proto_msgTypes[87]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6445,7 +6676,7 @@ func (x *Typing) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Typing.ProtoReflect.Descriptor instead.
 func (*Typing) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{84}
+	return file_demes_proto_rawDescGZIP(), []int{87}
 }
 
 // HandoverAsk asks the host to hand over.
@@ -6458,7 +6689,7 @@ type HandoverAsk struct {
 
 func (x *HandoverAsk) Reset() {
 	*x = HandoverAsk{}
-	mi := &file_demes_proto_msgTypes[85]
+	mi := &file_demes_proto_msgTypes[88]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6470,7 +6701,7 @@ func (x *HandoverAsk) String() string {
 func (*HandoverAsk) ProtoMessage() {}
 
 func (x *HandoverAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[85]
+	mi := &file_demes_proto_msgTypes[88]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6483,7 +6714,7 @@ func (x *HandoverAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HandoverAsk.ProtoReflect.Descriptor instead.
 func (*HandoverAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{85}
+	return file_demes_proto_rawDescGZIP(), []int{88}
 }
 
 func (x *HandoverAsk) GetTo() []byte {
@@ -6509,7 +6740,7 @@ type Beat struct {
 
 func (x *Beat) Reset() {
 	*x = Beat{}
-	mi := &file_demes_proto_msgTypes[86]
+	mi := &file_demes_proto_msgTypes[89]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6521,7 +6752,7 @@ func (x *Beat) String() string {
 func (*Beat) ProtoMessage() {}
 
 func (x *Beat) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[86]
+	mi := &file_demes_proto_msgTypes[89]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6534,7 +6765,7 @@ func (x *Beat) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Beat.ProtoReflect.Descriptor instead.
 func (*Beat) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{86}
+	return file_demes_proto_rawDescGZIP(), []int{89}
 }
 
 func (x *Beat) GetSeq() uint64 {
@@ -6592,7 +6823,7 @@ type Hosting struct {
 
 func (x *Hosting) Reset() {
 	*x = Hosting{}
-	mi := &file_demes_proto_msgTypes[87]
+	mi := &file_demes_proto_msgTypes[90]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6604,7 +6835,7 @@ func (x *Hosting) String() string {
 func (*Hosting) ProtoMessage() {}
 
 func (x *Hosting) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[87]
+	mi := &file_demes_proto_msgTypes[90]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6617,7 +6848,7 @@ func (x *Hosting) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Hosting.ProtoReflect.Descriptor instead.
 func (*Hosting) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{87}
+	return file_demes_proto_rawDescGZIP(), []int{90}
 }
 
 func (x *Hosting) GetChat() []byte {
@@ -6671,7 +6902,7 @@ type JoinAsk struct {
 
 func (x *JoinAsk) Reset() {
 	*x = JoinAsk{}
-	mi := &file_demes_proto_msgTypes[88]
+	mi := &file_demes_proto_msgTypes[91]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6683,7 +6914,7 @@ func (x *JoinAsk) String() string {
 func (*JoinAsk) ProtoMessage() {}
 
 func (x *JoinAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[88]
+	mi := &file_demes_proto_msgTypes[91]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6696,7 +6927,7 @@ func (x *JoinAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JoinAsk.ProtoReflect.Descriptor instead.
 func (*JoinAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{88}
+	return file_demes_proto_rawDescGZIP(), []int{91}
 }
 
 func (x *JoinAsk) GetRequest() *JoinRequest {
@@ -6753,7 +6984,7 @@ type DeviceAsk struct {
 
 func (x *DeviceAsk) Reset() {
 	*x = DeviceAsk{}
-	mi := &file_demes_proto_msgTypes[89]
+	mi := &file_demes_proto_msgTypes[92]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6765,7 +6996,7 @@ func (x *DeviceAsk) String() string {
 func (*DeviceAsk) ProtoMessage() {}
 
 func (x *DeviceAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[89]
+	mi := &file_demes_proto_msgTypes[92]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6778,7 +7009,7 @@ func (x *DeviceAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeviceAsk.ProtoReflect.Descriptor instead.
 func (*DeviceAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{89}
+	return file_demes_proto_rawDescGZIP(), []int{92}
 }
 
 func (x *DeviceAsk) GetProof() []byte {
@@ -6814,7 +7045,7 @@ type JoinAnswer struct {
 
 func (x *JoinAnswer) Reset() {
 	*x = JoinAnswer{}
-	mi := &file_demes_proto_msgTypes[90]
+	mi := &file_demes_proto_msgTypes[93]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6826,7 +7057,7 @@ func (x *JoinAnswer) String() string {
 func (*JoinAnswer) ProtoMessage() {}
 
 func (x *JoinAnswer) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[90]
+	mi := &file_demes_proto_msgTypes[93]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6839,7 +7070,7 @@ func (x *JoinAnswer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JoinAnswer.ProtoReflect.Descriptor instead.
 func (*JoinAnswer) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{90}
+	return file_demes_proto_rawDescGZIP(), []int{93}
 }
 
 func (x *JoinAnswer) GetState() JoinAnswer_State {
@@ -6925,7 +7156,7 @@ type DeviceAdded struct {
 
 func (x *DeviceAdded) Reset() {
 	*x = DeviceAdded{}
-	mi := &file_demes_proto_msgTypes[91]
+	mi := &file_demes_proto_msgTypes[94]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6937,7 +7168,7 @@ func (x *DeviceAdded) String() string {
 func (*DeviceAdded) ProtoMessage() {}
 
 func (x *DeviceAdded) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[91]
+	mi := &file_demes_proto_msgTypes[94]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6950,7 +7181,7 @@ func (x *DeviceAdded) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeviceAdded.ProtoReflect.Descriptor instead.
 func (*DeviceAdded) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{91}
+	return file_demes_proto_rawDescGZIP(), []int{94}
 }
 
 func (x *DeviceAdded) GetCert() *DeviceCert {
@@ -6993,7 +7224,7 @@ type AddedChat struct {
 
 func (x *AddedChat) Reset() {
 	*x = AddedChat{}
-	mi := &file_demes_proto_msgTypes[92]
+	mi := &file_demes_proto_msgTypes[95]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7005,7 +7236,7 @@ func (x *AddedChat) String() string {
 func (*AddedChat) ProtoMessage() {}
 
 func (x *AddedChat) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[92]
+	mi := &file_demes_proto_msgTypes[95]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7018,7 +7249,7 @@ func (x *AddedChat) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AddedChat.ProtoReflect.Descriptor instead.
 func (*AddedChat) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{92}
+	return file_demes_proto_rawDescGZIP(), []int{95}
 }
 
 func (x *AddedChat) GetChat() []byte {
@@ -7061,7 +7292,7 @@ type Contact struct {
 
 func (x *Contact) Reset() {
 	*x = Contact{}
-	mi := &file_demes_proto_msgTypes[93]
+	mi := &file_demes_proto_msgTypes[96]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7073,7 +7304,7 @@ func (x *Contact) String() string {
 func (*Contact) ProtoMessage() {}
 
 func (x *Contact) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[93]
+	mi := &file_demes_proto_msgTypes[96]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7086,7 +7317,7 @@ func (x *Contact) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Contact.ProtoReflect.Descriptor instead.
 func (*Contact) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{93}
+	return file_demes_proto_rawDescGZIP(), []int{96}
 }
 
 func (x *Contact) GetDevice() []byte {
@@ -7131,7 +7362,7 @@ type Ways struct {
 
 func (x *Ways) Reset() {
 	*x = Ways{}
-	mi := &file_demes_proto_msgTypes[94]
+	mi := &file_demes_proto_msgTypes[97]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7143,7 +7374,7 @@ func (x *Ways) String() string {
 func (*Ways) ProtoMessage() {}
 
 func (x *Ways) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[94]
+	mi := &file_demes_proto_msgTypes[97]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7156,7 +7387,7 @@ func (x *Ways) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Ways.ProtoReflect.Descriptor instead.
 func (*Ways) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{94}
+	return file_demes_proto_rawDescGZIP(), []int{97}
 }
 
 func (x *Ways) GetAddresses() []string {
@@ -7201,7 +7432,7 @@ type FileAsk struct {
 
 func (x *FileAsk) Reset() {
 	*x = FileAsk{}
-	mi := &file_demes_proto_msgTypes[95]
+	mi := &file_demes_proto_msgTypes[98]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7213,7 +7444,7 @@ func (x *FileAsk) String() string {
 func (*FileAsk) ProtoMessage() {}
 
 func (x *FileAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[95]
+	mi := &file_demes_proto_msgTypes[98]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7226,7 +7457,7 @@ func (x *FileAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FileAsk.ProtoReflect.Descriptor instead.
 func (*FileAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{95}
+	return file_demes_proto_rawDescGZIP(), []int{98}
 }
 
 func (x *FileAsk) GetChat() []byte {
@@ -7276,7 +7507,7 @@ type FileAnswer struct {
 
 func (x *FileAnswer) Reset() {
 	*x = FileAnswer{}
-	mi := &file_demes_proto_msgTypes[96]
+	mi := &file_demes_proto_msgTypes[99]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7288,7 +7519,7 @@ func (x *FileAnswer) String() string {
 func (*FileAnswer) ProtoMessage() {}
 
 func (x *FileAnswer) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[96]
+	mi := &file_demes_proto_msgTypes[99]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7301,7 +7532,7 @@ func (x *FileAnswer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FileAnswer.ProtoReflect.Descriptor instead.
 func (*FileAnswer) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{96}
+	return file_demes_proto_rawDescGZIP(), []int{99}
 }
 
 func (x *FileAnswer) GetList() []byte {
@@ -7336,7 +7567,7 @@ type FilesHeld struct {
 
 func (x *FilesHeld) Reset() {
 	*x = FilesHeld{}
-	mi := &file_demes_proto_msgTypes[97]
+	mi := &file_demes_proto_msgTypes[100]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7348,7 +7579,7 @@ func (x *FilesHeld) String() string {
 func (*FilesHeld) ProtoMessage() {}
 
 func (x *FilesHeld) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[97]
+	mi := &file_demes_proto_msgTypes[100]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7361,7 +7592,7 @@ func (x *FilesHeld) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FilesHeld.ProtoReflect.Descriptor instead.
 func (*FilesHeld) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{97}
+	return file_demes_proto_rawDescGZIP(), []int{100}
 }
 
 func (x *FilesHeld) GetFiles() [][]byte {
@@ -7389,7 +7620,7 @@ type ConfirmAsk struct {
 
 func (x *ConfirmAsk) Reset() {
 	*x = ConfirmAsk{}
-	mi := &file_demes_proto_msgTypes[98]
+	mi := &file_demes_proto_msgTypes[101]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7401,7 +7632,7 @@ func (x *ConfirmAsk) String() string {
 func (*ConfirmAsk) ProtoMessage() {}
 
 func (x *ConfirmAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[98]
+	mi := &file_demes_proto_msgTypes[101]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7414,7 +7645,7 @@ func (x *ConfirmAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConfirmAsk.ProtoReflect.Descriptor instead.
 func (*ConfirmAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{98}
+	return file_demes_proto_rawDescGZIP(), []int{101}
 }
 
 func (x *ConfirmAsk) GetAfter() *Head {
@@ -7443,7 +7674,7 @@ type Confirmation struct {
 
 func (x *Confirmation) Reset() {
 	*x = Confirmation{}
-	mi := &file_demes_proto_msgTypes[99]
+	mi := &file_demes_proto_msgTypes[102]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7455,7 +7686,7 @@ func (x *Confirmation) String() string {
 func (*Confirmation) ProtoMessage() {}
 
 func (x *Confirmation) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[99]
+	mi := &file_demes_proto_msgTypes[102]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7468,7 +7699,7 @@ func (x *Confirmation) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Confirmation.ProtoReflect.Descriptor instead.
 func (*Confirmation) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{99}
+	return file_demes_proto_rawDescGZIP(), []int{102}
 }
 
 func (x *Confirmation) GetBody() []byte {
@@ -7506,7 +7737,7 @@ type ConfirmationBody struct {
 
 func (x *ConfirmationBody) Reset() {
 	*x = ConfirmationBody{}
-	mi := &file_demes_proto_msgTypes[100]
+	mi := &file_demes_proto_msgTypes[103]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7518,7 +7749,7 @@ func (x *ConfirmationBody) String() string {
 func (*ConfirmationBody) ProtoMessage() {}
 
 func (x *ConfirmationBody) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[100]
+	mi := &file_demes_proto_msgTypes[103]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7531,7 +7762,7 @@ func (x *ConfirmationBody) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConfirmationBody.ProtoReflect.Descriptor instead.
 func (*ConfirmationBody) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{100}
+	return file_demes_proto_rawDescGZIP(), []int{103}
 }
 
 func (x *ConfirmationBody) GetChat() []byte {
@@ -7587,7 +7818,7 @@ type FilesWanted struct {
 
 func (x *FilesWanted) Reset() {
 	*x = FilesWanted{}
-	mi := &file_demes_proto_msgTypes[101]
+	mi := &file_demes_proto_msgTypes[104]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7599,7 +7830,7 @@ func (x *FilesWanted) String() string {
 func (*FilesWanted) ProtoMessage() {}
 
 func (x *FilesWanted) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[101]
+	mi := &file_demes_proto_msgTypes[104]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7612,7 +7843,7 @@ func (x *FilesWanted) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FilesWanted.ProtoReflect.Descriptor instead.
 func (*FilesWanted) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{101}
+	return file_demes_proto_rawDescGZIP(), []int{104}
 }
 
 func (x *FilesWanted) GetFiles() []*FileWanted {
@@ -7632,7 +7863,7 @@ type FileWanted struct {
 
 func (x *FileWanted) Reset() {
 	*x = FileWanted{}
-	mi := &file_demes_proto_msgTypes[102]
+	mi := &file_demes_proto_msgTypes[105]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7644,7 +7875,7 @@ func (x *FileWanted) String() string {
 func (*FileWanted) ProtoMessage() {}
 
 func (x *FileWanted) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[102]
+	mi := &file_demes_proto_msgTypes[105]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7657,7 +7888,7 @@ func (x *FileWanted) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FileWanted.ProtoReflect.Descriptor instead.
 func (*FileWanted) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{102}
+	return file_demes_proto_rawDescGZIP(), []int{105}
 }
 
 func (x *FileWanted) GetId() []byte {
@@ -7685,7 +7916,7 @@ type FilesKnown struct {
 
 func (x *FilesKnown) Reset() {
 	*x = FilesKnown{}
-	mi := &file_demes_proto_msgTypes[103]
+	mi := &file_demes_proto_msgTypes[106]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7697,7 +7928,7 @@ func (x *FilesKnown) String() string {
 func (*FilesKnown) ProtoMessage() {}
 
 func (x *FilesKnown) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[103]
+	mi := &file_demes_proto_msgTypes[106]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7710,7 +7941,7 @@ func (x *FilesKnown) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FilesKnown.ProtoReflect.Descriptor instead.
 func (*FilesKnown) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{103}
+	return file_demes_proto_rawDescGZIP(), []int{106}
 }
 
 func (x *FilesKnown) GetDevices() [][]byte {
@@ -7740,7 +7971,7 @@ type FileKnown struct {
 
 func (x *FileKnown) Reset() {
 	*x = FileKnown{}
-	mi := &file_demes_proto_msgTypes[104]
+	mi := &file_demes_proto_msgTypes[107]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7752,7 +7983,7 @@ func (x *FileKnown) String() string {
 func (*FileKnown) ProtoMessage() {}
 
 func (x *FileKnown) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[104]
+	mi := &file_demes_proto_msgTypes[107]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7765,7 +7996,7 @@ func (x *FileKnown) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FileKnown.ProtoReflect.Descriptor instead.
 func (*FileKnown) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{104}
+	return file_demes_proto_rawDescGZIP(), []int{107}
 }
 
 func (x *FileKnown) GetId() []byte {
@@ -7818,7 +8049,7 @@ type Link struct {
 
 func (x *Link) Reset() {
 	*x = Link{}
-	mi := &file_demes_proto_msgTypes[105]
+	mi := &file_demes_proto_msgTypes[108]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7830,7 +8061,7 @@ func (x *Link) String() string {
 func (*Link) ProtoMessage() {}
 
 func (x *Link) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[105]
+	mi := &file_demes_proto_msgTypes[108]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7843,7 +8074,7 @@ func (x *Link) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Link.ProtoReflect.Descriptor instead.
 func (*Link) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{105}
+	return file_demes_proto_rawDescGZIP(), []int{108}
 }
 
 func (x *Link) GetChat() []byte {
@@ -7901,7 +8132,7 @@ type DeviceLink struct {
 
 func (x *DeviceLink) Reset() {
 	*x = DeviceLink{}
-	mi := &file_demes_proto_msgTypes[106]
+	mi := &file_demes_proto_msgTypes[109]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7913,7 +8144,7 @@ func (x *DeviceLink) String() string {
 func (*DeviceLink) ProtoMessage() {}
 
 func (x *DeviceLink) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[106]
+	mi := &file_demes_proto_msgTypes[109]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7926,7 +8157,7 @@ func (x *DeviceLink) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeviceLink.ProtoReflect.Descriptor instead.
 func (*DeviceLink) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{106}
+	return file_demes_proto_rawDescGZIP(), []int{109}
 }
 
 func (x *DeviceLink) GetAccount() []byte {
@@ -8028,12 +8259,14 @@ const file_demes_proto_rawDesc = "" +
 	"\x05nonce\x18\x06 \x01(\fR\x05nonce\x12\x10\n" +
 	"\x03mls\x18\a \x01(\fR\x03mls\x12\x1c\n" +
 	"\taddresses\x18\b \x03(\tR\taddresses\"\a\n" +
-	"\x05Start\"v\n" +
+	"\x05Start\"\x97\x01\n" +
 	"\x06Commit\x12\x14\n" +
 	"\x05epoch\x18\x01 \x01(\x04R\x05epoch\x12*\n" +
 	"\achanges\x18\x02 \x03(\v2\x10.demes.v1.ChangeR\achanges\x12\x10\n" +
 	"\x03mls\x18\x03 \x01(\fR\x03mls\x12\x18\n" +
-	"\awelcome\x18\x04 \x01(\fR\awelcome\"U\n" +
+	"\awelcome\x18\x04 \x01(\fR\awelcome\x12\x1f\n" +
+	"\vrevoked_own\x18\x05 \x01(\bR\n" +
+	"revokedOwn\"U\n" +
 	"\x06Change\x12)\n" +
 	"\x03add\x18\x01 \x01(\v2\x15.demes.v1.JoinRequestH\x00R\x03add\x12\x18\n" +
 	"\x06remove\x18\x02 \x01(\fH\x00R\x06removeB\x06\n" +
@@ -8054,10 +8287,30 @@ const file_demes_proto_rawDesc = "" +
 	"\fnot_after_ms\x18\x03 \x01(\x03R\n" +
 	"notAfterMs\x12\x18\n" +
 	"\ahistory\x18\x04 \x01(\bR\ahistory\x12\x16\n" +
-	"\x06keeper\x18\x14 \x01(\bR\x06keeper\"'\n" +
+	"\x06keeper\x18\x14 \x01(\bR\x06keeper\"A\n" +
 	"\x06Revoke\x12\x1d\n" +
 	"\n" +
-	"invite_key\x18\x01 \x01(\fR\tinviteKey\";\n" +
+	"invite_key\x18\x01 \x01(\fR\tinviteKey\x12\x18\n" +
+	"\aremoval\x18\x02 \x01(\bR\aremoval\"p\n" +
+	"\n" +
+	"Exclusions\x12-\n" +
+	"\bremovals\x18\x01 \x03(\v2\x11.demes.v1.RemovalR\bremovals\x123\n" +
+	"\ainvites\x18\x02 \x03(\v2\x19.demes.v1.CancelledInviteR\ainvites\"\xae\x01\n" +
+	"\aRemoval\x12\x16\n" +
+	"\x06device\x18\x01 \x01(\fR\x06device\x12\x18\n" +
+	"\aaccount\x18\x02 \x01(\fR\aaccount\x12\x1f\n" +
+	"\vsince_index\x18\x03 \x01(\x04R\n" +
+	"sinceIndex\x12\x16\n" +
+	"\x06person\x18\x04 \x01(\bR\x06person\x12\x0e\n" +
+	"\x02by\x18\x05 \x01(\fR\x02by\x12\x12\n" +
+	"\x04line\x18\x06 \x01(\x04R\x04line\x12\x14\n" +
+	"\x05index\x18\a \x01(\x04R\x05index\"t\n" +
+	"\x0fCancelledInvite\x12\x1d\n" +
+	"\n" +
+	"invite_key\x18\x01 \x01(\fR\tinviteKey\x12\x18\n" +
+	"\aremoval\x18\x02 \x01(\bR\aremoval\x12\x12\n" +
+	"\x04line\x18\x03 \x01(\x04R\x04line\x12\x14\n" +
+	"\x05index\x18\x04 \x01(\x04R\x05index\";\n" +
 	"\aProfile\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12\x1c\n" +
 	"\taddresses\x18\x02 \x03(\tR\taddresses\"4\n" +
@@ -8569,7 +8822,7 @@ func file_demes_proto_rawDescGZIP() []byte {
 }
 
 var file_demes_proto_enumTypes = make([]protoimpl.EnumInfo, 1)
-var file_demes_proto_msgTypes = make([]protoimpl.MessageInfo, 107)
+var file_demes_proto_msgTypes = make([]protoimpl.MessageInfo, 110)
 var file_demes_proto_goTypes = []any{
 	(JoinAnswer_State)(0),    // 0: demes.v1.JoinAnswer.State
 	(*Event)(nil),            // 1: demes.v1.Event
@@ -8592,93 +8845,96 @@ var file_demes_proto_goTypes = []any{
 	(*KeeperPlace)(nil),      // 18: demes.v1.KeeperPlace
 	(*Invite)(nil),           // 19: demes.v1.Invite
 	(*Revoke)(nil),           // 20: demes.v1.Revoke
-	(*Profile)(nil),          // 21: demes.v1.Profile
-	(*Role)(nil),             // 22: demes.v1.Role
-	(*Settings)(nil),         // 23: demes.v1.Settings
-	(*Credential)(nil),       // 24: demes.v1.Credential
-	(*Voucher)(nil),          // 25: demes.v1.Voucher
-	(*JoinRequest)(nil),      // 26: demes.v1.JoinRequest
-	(*JoinBody)(nil),         // 27: demes.v1.JoinBody
-	(*Message)(nil),          // 28: demes.v1.Message
-	(*MessageContent)(nil),   // 29: demes.v1.MessageContent
-	(*Activity)(nil),         // 30: demes.v1.Activity
-	(*App)(nil),              // 31: demes.v1.App
-	(*Poll)(nil),             // 32: demes.v1.Poll
-	(*Action)(nil),           // 33: demes.v1.Action
-	(*AppUpdate)(nil),        // 34: demes.v1.AppUpdate
-	(*AppNotice)(nil),        // 35: demes.v1.AppNotice
-	(*Choice)(nil),           // 36: demes.v1.Choice
-	(*File)(nil),             // 37: demes.v1.File
-	(*Amend)(nil),            // 38: demes.v1.Amend
-	(*EventRef)(nil),         // 39: demes.v1.EventRef
-	(*Entry)(nil),            // 40: demes.v1.Entry
-	(*Continuation)(nil),     // 41: demes.v1.Continuation
-	(*Stand)(nil),            // 42: demes.v1.Stand
-	(*StandBody)(nil),        // 43: demes.v1.StandBody
-	(*Lines)(nil),            // 44: demes.v1.Lines
-	(*State)(nil),            // 45: demes.v1.State
-	(*Instant)(nil),          // 46: demes.v1.Instant
-	(*MemberState)(nil),      // 47: demes.v1.MemberState
-	(*KeeperState)(nil),      // 48: demes.v1.KeeperState
-	(*GoneState)(nil),        // 49: demes.v1.GoneState
-	(*InviteState)(nil),      // 50: demes.v1.InviteState
-	(*HistoryEnd)(nil),       // 51: demes.v1.HistoryEnd
-	(*Base)(nil),             // 52: demes.v1.Base
-	(*Retitled)(nil),         // 53: demes.v1.Retitled
-	(*Frame)(nil),            // 54: demes.v1.Frame
-	(*Knock)(nil),            // 55: demes.v1.Knock
-	(*SignedHead)(nil),       // 56: demes.v1.SignedHead
-	(*HeadBody)(nil),         // 57: demes.v1.HeadBody
-	(*ContinueAsk)(nil),      // 58: demes.v1.ContinueAsk
-	(*KeysAsk)(nil),          // 59: demes.v1.KeysAsk
-	(*KeysInfo)(nil),         // 60: demes.v1.KeysInfo
-	(*Rejoin)(nil),           // 61: demes.v1.Rejoin
-	(*Judge)(nil),            // 62: demes.v1.Judge
-	(*RevealAsk)(nil),        // 63: demes.v1.RevealAsk
-	(*Revealed)(nil),         // 64: demes.v1.Revealed
-	(*Content)(nil),          // 65: demes.v1.Content
-	(*Raft)(nil),             // 66: demes.v1.Raft
-	(*Events)(nil),           // 67: demes.v1.Events
-	(*Appended)(nil),         // 68: demes.v1.Appended
-	(*Settled)(nil),          // 69: demes.v1.Settled
-	(*SettledEntry)(nil),     // 70: demes.v1.SettledEntry
-	(*Have)(nil),             // 71: demes.v1.Have
-	(*Version)(nil),          // 72: demes.v1.Version
-	(*Versions)(nil),         // 73: demes.v1.Versions
-	(*VersionKnown)(nil),     // 74: demes.v1.VersionKnown
-	(*Fetch)(nil),            // 75: demes.v1.Fetch
-	(*Suspicion)(nil),        // 76: demes.v1.Suspicion
-	(*Latency)(nil),          // 77: demes.v1.Latency
-	(*Report)(nil),           // 78: demes.v1.Report
-	(*Status)(nil),           // 79: demes.v1.Status
-	(*Held)(nil),             // 80: demes.v1.Held
-	(*Marks)(nil),            // 81: demes.v1.Marks
-	(*Goodbye)(nil),          // 82: demes.v1.Goodbye
-	(*Handover)(nil),         // 83: demes.v1.Handover
-	(*HandoverBody)(nil),     // 84: demes.v1.HandoverBody
-	(*Typing)(nil),           // 85: demes.v1.Typing
-	(*HandoverAsk)(nil),      // 86: demes.v1.HandoverAsk
-	(*Beat)(nil),             // 87: demes.v1.Beat
-	(*Hosting)(nil),          // 88: demes.v1.Hosting
-	(*JoinAsk)(nil),          // 89: demes.v1.JoinAsk
-	(*DeviceAsk)(nil),        // 90: demes.v1.DeviceAsk
-	(*JoinAnswer)(nil),       // 91: demes.v1.JoinAnswer
-	(*DeviceAdded)(nil),      // 92: demes.v1.DeviceAdded
-	(*AddedChat)(nil),        // 93: demes.v1.AddedChat
-	(*Contact)(nil),          // 94: demes.v1.Contact
-	(*Ways)(nil),             // 95: demes.v1.Ways
-	(*FileAsk)(nil),          // 96: demes.v1.FileAsk
-	(*FileAnswer)(nil),       // 97: demes.v1.FileAnswer
-	(*FilesHeld)(nil),        // 98: demes.v1.FilesHeld
-	(*ConfirmAsk)(nil),       // 99: demes.v1.ConfirmAsk
-	(*Confirmation)(nil),     // 100: demes.v1.Confirmation
-	(*ConfirmationBody)(nil), // 101: demes.v1.ConfirmationBody
-	(*FilesWanted)(nil),      // 102: demes.v1.FilesWanted
-	(*FileWanted)(nil),       // 103: demes.v1.FileWanted
-	(*FilesKnown)(nil),       // 104: demes.v1.FilesKnown
-	(*FileKnown)(nil),        // 105: demes.v1.FileKnown
-	(*Link)(nil),             // 106: demes.v1.Link
-	(*DeviceLink)(nil),       // 107: demes.v1.DeviceLink
+	(*Exclusions)(nil),       // 21: demes.v1.Exclusions
+	(*Removal)(nil),          // 22: demes.v1.Removal
+	(*CancelledInvite)(nil),  // 23: demes.v1.CancelledInvite
+	(*Profile)(nil),          // 24: demes.v1.Profile
+	(*Role)(nil),             // 25: demes.v1.Role
+	(*Settings)(nil),         // 26: demes.v1.Settings
+	(*Credential)(nil),       // 27: demes.v1.Credential
+	(*Voucher)(nil),          // 28: demes.v1.Voucher
+	(*JoinRequest)(nil),      // 29: demes.v1.JoinRequest
+	(*JoinBody)(nil),         // 30: demes.v1.JoinBody
+	(*Message)(nil),          // 31: demes.v1.Message
+	(*MessageContent)(nil),   // 32: demes.v1.MessageContent
+	(*Activity)(nil),         // 33: demes.v1.Activity
+	(*App)(nil),              // 34: demes.v1.App
+	(*Poll)(nil),             // 35: demes.v1.Poll
+	(*Action)(nil),           // 36: demes.v1.Action
+	(*AppUpdate)(nil),        // 37: demes.v1.AppUpdate
+	(*AppNotice)(nil),        // 38: demes.v1.AppNotice
+	(*Choice)(nil),           // 39: demes.v1.Choice
+	(*File)(nil),             // 40: demes.v1.File
+	(*Amend)(nil),            // 41: demes.v1.Amend
+	(*EventRef)(nil),         // 42: demes.v1.EventRef
+	(*Entry)(nil),            // 43: demes.v1.Entry
+	(*Continuation)(nil),     // 44: demes.v1.Continuation
+	(*Stand)(nil),            // 45: demes.v1.Stand
+	(*StandBody)(nil),        // 46: demes.v1.StandBody
+	(*Lines)(nil),            // 47: demes.v1.Lines
+	(*State)(nil),            // 48: demes.v1.State
+	(*Instant)(nil),          // 49: demes.v1.Instant
+	(*MemberState)(nil),      // 50: demes.v1.MemberState
+	(*KeeperState)(nil),      // 51: demes.v1.KeeperState
+	(*GoneState)(nil),        // 52: demes.v1.GoneState
+	(*InviteState)(nil),      // 53: demes.v1.InviteState
+	(*HistoryEnd)(nil),       // 54: demes.v1.HistoryEnd
+	(*Base)(nil),             // 55: demes.v1.Base
+	(*Retitled)(nil),         // 56: demes.v1.Retitled
+	(*Frame)(nil),            // 57: demes.v1.Frame
+	(*Knock)(nil),            // 58: demes.v1.Knock
+	(*SignedHead)(nil),       // 59: demes.v1.SignedHead
+	(*HeadBody)(nil),         // 60: demes.v1.HeadBody
+	(*ContinueAsk)(nil),      // 61: demes.v1.ContinueAsk
+	(*KeysAsk)(nil),          // 62: demes.v1.KeysAsk
+	(*KeysInfo)(nil),         // 63: demes.v1.KeysInfo
+	(*Rejoin)(nil),           // 64: demes.v1.Rejoin
+	(*Judge)(nil),            // 65: demes.v1.Judge
+	(*RevealAsk)(nil),        // 66: demes.v1.RevealAsk
+	(*Revealed)(nil),         // 67: demes.v1.Revealed
+	(*Content)(nil),          // 68: demes.v1.Content
+	(*Raft)(nil),             // 69: demes.v1.Raft
+	(*Events)(nil),           // 70: demes.v1.Events
+	(*Appended)(nil),         // 71: demes.v1.Appended
+	(*Settled)(nil),          // 72: demes.v1.Settled
+	(*SettledEntry)(nil),     // 73: demes.v1.SettledEntry
+	(*Have)(nil),             // 74: demes.v1.Have
+	(*Version)(nil),          // 75: demes.v1.Version
+	(*Versions)(nil),         // 76: demes.v1.Versions
+	(*VersionKnown)(nil),     // 77: demes.v1.VersionKnown
+	(*Fetch)(nil),            // 78: demes.v1.Fetch
+	(*Suspicion)(nil),        // 79: demes.v1.Suspicion
+	(*Latency)(nil),          // 80: demes.v1.Latency
+	(*Report)(nil),           // 81: demes.v1.Report
+	(*Status)(nil),           // 82: demes.v1.Status
+	(*Held)(nil),             // 83: demes.v1.Held
+	(*Marks)(nil),            // 84: demes.v1.Marks
+	(*Goodbye)(nil),          // 85: demes.v1.Goodbye
+	(*Handover)(nil),         // 86: demes.v1.Handover
+	(*HandoverBody)(nil),     // 87: demes.v1.HandoverBody
+	(*Typing)(nil),           // 88: demes.v1.Typing
+	(*HandoverAsk)(nil),      // 89: demes.v1.HandoverAsk
+	(*Beat)(nil),             // 90: demes.v1.Beat
+	(*Hosting)(nil),          // 91: demes.v1.Hosting
+	(*JoinAsk)(nil),          // 92: demes.v1.JoinAsk
+	(*DeviceAsk)(nil),        // 93: demes.v1.DeviceAsk
+	(*JoinAnswer)(nil),       // 94: demes.v1.JoinAnswer
+	(*DeviceAdded)(nil),      // 95: demes.v1.DeviceAdded
+	(*AddedChat)(nil),        // 96: demes.v1.AddedChat
+	(*Contact)(nil),          // 97: demes.v1.Contact
+	(*Ways)(nil),             // 98: demes.v1.Ways
+	(*FileAsk)(nil),          // 99: demes.v1.FileAsk
+	(*FileAnswer)(nil),       // 100: demes.v1.FileAnswer
+	(*FilesHeld)(nil),        // 101: demes.v1.FilesHeld
+	(*ConfirmAsk)(nil),       // 102: demes.v1.ConfirmAsk
+	(*Confirmation)(nil),     // 103: demes.v1.Confirmation
+	(*ConfirmationBody)(nil), // 104: demes.v1.ConfirmationBody
+	(*FilesWanted)(nil),      // 105: demes.v1.FilesWanted
+	(*FileWanted)(nil),       // 106: demes.v1.FileWanted
+	(*FilesKnown)(nil),       // 107: demes.v1.FilesKnown
+	(*FileKnown)(nil),        // 108: demes.v1.FileKnown
+	(*Link)(nil),             // 109: demes.v1.Link
+	(*DeviceLink)(nil),       // 110: demes.v1.DeviceLink
 }
 var file_demes_proto_depIdxs = []int32{
 	3,   // 0: demes.v1.EventBody.after:type_name -> demes.v1.Mark
@@ -8689,120 +8945,122 @@ var file_demes_proto_depIdxs = []int32{
 	11,  // 5: demes.v1.PlanRecord.ranks:type_name -> demes.v1.Rank
 	5,   // 6: demes.v1.Found.cert:type_name -> demes.v1.DeviceCert
 	15,  // 7: demes.v1.Commit.changes:type_name -> demes.v1.Change
-	26,  // 8: demes.v1.Change.add:type_name -> demes.v1.JoinRequest
-	26,  // 9: demes.v1.KeeperChange.add:type_name -> demes.v1.JoinRequest
+	29,  // 8: demes.v1.Change.add:type_name -> demes.v1.JoinRequest
+	29,  // 9: demes.v1.KeeperChange.add:type_name -> demes.v1.JoinRequest
 	18,  // 10: demes.v1.KeeperChange.moved:type_name -> demes.v1.KeeperPlace
-	5,   // 11: demes.v1.Credential.cert:type_name -> demes.v1.DeviceCert
-	5,   // 12: demes.v1.JoinBody.cert:type_name -> demes.v1.DeviceCert
-	39,  // 13: demes.v1.MessageContent.reply_to:type_name -> demes.v1.EventRef
-	38,  // 14: demes.v1.MessageContent.amend:type_name -> demes.v1.Amend
-	37,  // 15: demes.v1.MessageContent.file:type_name -> demes.v1.File
-	30,  // 16: demes.v1.MessageContent.activity:type_name -> demes.v1.Activity
-	37,  // 17: demes.v1.MessageContent.more_files:type_name -> demes.v1.File
-	32,  // 18: demes.v1.Activity.poll:type_name -> demes.v1.Poll
-	31,  // 19: demes.v1.Activity.app:type_name -> demes.v1.App
-	5,   // 20: demes.v1.Action.cert:type_name -> demes.v1.DeviceCert
-	36,  // 21: demes.v1.Action.choice:type_name -> demes.v1.Choice
-	34,  // 22: demes.v1.Action.app_update:type_name -> demes.v1.AppUpdate
-	35,  // 23: demes.v1.AppUpdate.notices:type_name -> demes.v1.AppNotice
-	39,  // 24: demes.v1.Amend.target:type_name -> demes.v1.EventRef
-	33,  // 25: demes.v1.Amend.action:type_name -> demes.v1.Action
-	1,   // 26: demes.v1.Entry.event:type_name -> demes.v1.Event
-	6,   // 27: demes.v1.Entry.record:type_name -> demes.v1.Record
-	4,   // 28: demes.v1.Continuation.base:type_name -> demes.v1.Head
-	42,  // 29: demes.v1.Lines.stands:type_name -> demes.v1.Stand
-	47,  // 30: demes.v1.State.members:type_name -> demes.v1.MemberState
-	49,  // 31: demes.v1.State.gone:type_name -> demes.v1.GoneState
-	50,  // 32: demes.v1.State.invites:type_name -> demes.v1.InviteState
-	11,  // 33: demes.v1.State.plan:type_name -> demes.v1.Rank
-	23,  // 34: demes.v1.State.settings:type_name -> demes.v1.Settings
-	46,  // 35: demes.v1.State.refreshed:type_name -> demes.v1.Instant
-	48,  // 36: demes.v1.State.keepers:type_name -> demes.v1.KeeperState
-	5,   // 37: demes.v1.MemberState.cert:type_name -> demes.v1.DeviceCert
-	46,  // 38: demes.v1.MemberState.rejoined:type_name -> demes.v1.Instant
-	5,   // 39: demes.v1.KeeperState.cert:type_name -> demes.v1.DeviceCert
-	4,   // 40: demes.v1.HistoryEnd.head:type_name -> demes.v1.Head
-	45,  // 41: demes.v1.Base.state:type_name -> demes.v1.State
-	44,  // 42: demes.v1.Base.lines:type_name -> demes.v1.Lines
-	1,   // 43: demes.v1.Base.found:type_name -> demes.v1.Event
-	53,  // 44: demes.v1.Base.title:type_name -> demes.v1.Retitled
-	1,   // 45: demes.v1.Retitled.event:type_name -> demes.v1.Event
-	66,  // 46: demes.v1.Frame.raft:type_name -> demes.v1.Raft
-	67,  // 47: demes.v1.Frame.events:type_name -> demes.v1.Events
-	69,  // 48: demes.v1.Frame.settled:type_name -> demes.v1.Settled
-	71,  // 49: demes.v1.Frame.have:type_name -> demes.v1.Have
-	75,  // 50: demes.v1.Frame.fetch:type_name -> demes.v1.Fetch
-	76,  // 51: demes.v1.Frame.suspicion:type_name -> demes.v1.Suspicion
-	44,  // 52: demes.v1.Frame.lines:type_name -> demes.v1.Lines
-	58,  // 53: demes.v1.Frame.continue_ask:type_name -> demes.v1.ContinueAsk
-	77,  // 54: demes.v1.Frame.latency:type_name -> demes.v1.Latency
-	79,  // 55: demes.v1.Frame.status:type_name -> demes.v1.Status
-	82,  // 56: demes.v1.Frame.goodbye:type_name -> demes.v1.Goodbye
-	83,  // 57: demes.v1.Frame.handover:type_name -> demes.v1.Handover
-	86,  // 58: demes.v1.Frame.handover_ask:type_name -> demes.v1.HandoverAsk
-	85,  // 59: demes.v1.Frame.typing:type_name -> demes.v1.Typing
-	81,  // 60: demes.v1.Frame.marks:type_name -> demes.v1.Marks
-	68,  // 61: demes.v1.Frame.appended:type_name -> demes.v1.Appended
-	59,  // 62: demes.v1.Frame.keys_ask:type_name -> demes.v1.KeysAsk
-	60,  // 63: demes.v1.Frame.keys_info:type_name -> demes.v1.KeysInfo
-	61,  // 64: demes.v1.Frame.rejoin:type_name -> demes.v1.Rejoin
-	62,  // 65: demes.v1.Frame.judge:type_name -> demes.v1.Judge
-	63,  // 66: demes.v1.Frame.reveal_ask:type_name -> demes.v1.RevealAsk
-	64,  // 67: demes.v1.Frame.revealed:type_name -> demes.v1.Revealed
-	56,  // 68: demes.v1.Frame.head:type_name -> demes.v1.SignedHead
-	55,  // 69: demes.v1.Frame.knock:type_name -> demes.v1.Knock
-	89,  // 70: demes.v1.Knock.ask:type_name -> demes.v1.JoinAsk
-	4,   // 71: demes.v1.HeadBody.head:type_name -> demes.v1.Head
-	65,  // 72: demes.v1.Revealed.contents:type_name -> demes.v1.Content
-	83,  // 73: demes.v1.Raft.note:type_name -> demes.v1.Handover
-	1,   // 74: demes.v1.Events.events:type_name -> demes.v1.Event
-	3,   // 75: demes.v1.Appended.marks:type_name -> demes.v1.Mark
-	70,  // 76: demes.v1.Settled.entries:type_name -> demes.v1.SettledEntry
-	4,   // 77: demes.v1.Settled.head:type_name -> demes.v1.Head
-	56,  // 78: demes.v1.Settled.signed:type_name -> demes.v1.SignedHead
-	1,   // 79: demes.v1.SettledEntry.event:type_name -> demes.v1.Event
-	6,   // 80: demes.v1.SettledEntry.record:type_name -> demes.v1.Record
-	3,   // 81: demes.v1.SettledEntry.held:type_name -> demes.v1.Mark
-	4,   // 82: demes.v1.Have.head:type_name -> demes.v1.Head
-	3,   // 83: demes.v1.Have.marks:type_name -> demes.v1.Mark
-	4,   // 84: demes.v1.Have.remembered_head:type_name -> demes.v1.Head
-	72,  // 85: demes.v1.Have.version:type_name -> demes.v1.Version
-	74,  // 86: demes.v1.Versions.devices:type_name -> demes.v1.VersionKnown
-	72,  // 87: demes.v1.VersionKnown.version:type_name -> demes.v1.Version
-	78,  // 88: demes.v1.Latency.reports:type_name -> demes.v1.Report
-	80,  // 89: demes.v1.Status.held:type_name -> demes.v1.Held
-	78,  // 90: demes.v1.Status.reports:type_name -> demes.v1.Report
-	56,  // 91: demes.v1.Status.head:type_name -> demes.v1.SignedHead
-	4,   // 92: demes.v1.Marks.head:type_name -> demes.v1.Head
-	88,  // 93: demes.v1.Beat.hosting:type_name -> demes.v1.Hosting
-	4,   // 94: demes.v1.Hosting.head:type_name -> demes.v1.Head
-	26,  // 95: demes.v1.JoinAsk.request:type_name -> demes.v1.JoinRequest
-	90,  // 96: demes.v1.JoinAsk.device:type_name -> demes.v1.DeviceAsk
-	106, // 97: demes.v1.JoinAsk.offer:type_name -> demes.v1.Link
-	93,  // 98: demes.v1.JoinAsk.own:type_name -> demes.v1.AddedChat
-	0,   // 99: demes.v1.JoinAnswer.state:type_name -> demes.v1.JoinAnswer.State
-	52,  // 100: demes.v1.JoinAnswer.base:type_name -> demes.v1.Base
-	94,  // 101: demes.v1.JoinAnswer.contacts:type_name -> demes.v1.Contact
-	92,  // 102: demes.v1.JoinAnswer.added:type_name -> demes.v1.DeviceAdded
-	5,   // 103: demes.v1.DeviceAdded.cert:type_name -> demes.v1.DeviceCert
-	93,  // 104: demes.v1.DeviceAdded.chats:type_name -> demes.v1.AddedChat
-	94,  // 105: demes.v1.AddedChat.contacts:type_name -> demes.v1.Contact
-	98,  // 106: demes.v1.FileAsk.held:type_name -> demes.v1.FilesHeld
-	102, // 107: demes.v1.FileAsk.wanted:type_name -> demes.v1.FilesWanted
-	99,  // 108: demes.v1.FileAsk.confirm:type_name -> demes.v1.ConfirmAsk
-	4,   // 109: demes.v1.ConfirmAsk.after:type_name -> demes.v1.Head
-	4,   // 110: demes.v1.ConfirmAsk.last:type_name -> demes.v1.Head
-	4,   // 111: demes.v1.ConfirmationBody.after:type_name -> demes.v1.Head
-	4,   // 112: demes.v1.ConfirmationBody.last:type_name -> demes.v1.Head
-	103, // 113: demes.v1.FilesWanted.files:type_name -> demes.v1.FileWanted
-	105, // 114: demes.v1.FilesKnown.files:type_name -> demes.v1.FileKnown
-	94,  // 115: demes.v1.Link.contacts:type_name -> demes.v1.Contact
-	94,  // 116: demes.v1.DeviceLink.contacts:type_name -> demes.v1.Contact
-	117, // [117:117] is the sub-list for method output_type
-	117, // [117:117] is the sub-list for method input_type
-	117, // [117:117] is the sub-list for extension type_name
-	117, // [117:117] is the sub-list for extension extendee
-	0,   // [0:117] is the sub-list for field type_name
+	22,  // 11: demes.v1.Exclusions.removals:type_name -> demes.v1.Removal
+	23,  // 12: demes.v1.Exclusions.invites:type_name -> demes.v1.CancelledInvite
+	5,   // 13: demes.v1.Credential.cert:type_name -> demes.v1.DeviceCert
+	5,   // 14: demes.v1.JoinBody.cert:type_name -> demes.v1.DeviceCert
+	42,  // 15: demes.v1.MessageContent.reply_to:type_name -> demes.v1.EventRef
+	41,  // 16: demes.v1.MessageContent.amend:type_name -> demes.v1.Amend
+	40,  // 17: demes.v1.MessageContent.file:type_name -> demes.v1.File
+	33,  // 18: demes.v1.MessageContent.activity:type_name -> demes.v1.Activity
+	40,  // 19: demes.v1.MessageContent.more_files:type_name -> demes.v1.File
+	35,  // 20: demes.v1.Activity.poll:type_name -> demes.v1.Poll
+	34,  // 21: demes.v1.Activity.app:type_name -> demes.v1.App
+	5,   // 22: demes.v1.Action.cert:type_name -> demes.v1.DeviceCert
+	39,  // 23: demes.v1.Action.choice:type_name -> demes.v1.Choice
+	37,  // 24: demes.v1.Action.app_update:type_name -> demes.v1.AppUpdate
+	38,  // 25: demes.v1.AppUpdate.notices:type_name -> demes.v1.AppNotice
+	42,  // 26: demes.v1.Amend.target:type_name -> demes.v1.EventRef
+	36,  // 27: demes.v1.Amend.action:type_name -> demes.v1.Action
+	1,   // 28: demes.v1.Entry.event:type_name -> demes.v1.Event
+	6,   // 29: demes.v1.Entry.record:type_name -> demes.v1.Record
+	4,   // 30: demes.v1.Continuation.base:type_name -> demes.v1.Head
+	45,  // 31: demes.v1.Lines.stands:type_name -> demes.v1.Stand
+	50,  // 32: demes.v1.State.members:type_name -> demes.v1.MemberState
+	52,  // 33: demes.v1.State.gone:type_name -> demes.v1.GoneState
+	53,  // 34: demes.v1.State.invites:type_name -> demes.v1.InviteState
+	11,  // 35: demes.v1.State.plan:type_name -> demes.v1.Rank
+	26,  // 36: demes.v1.State.settings:type_name -> demes.v1.Settings
+	49,  // 37: demes.v1.State.refreshed:type_name -> demes.v1.Instant
+	51,  // 38: demes.v1.State.keepers:type_name -> demes.v1.KeeperState
+	5,   // 39: demes.v1.MemberState.cert:type_name -> demes.v1.DeviceCert
+	49,  // 40: demes.v1.MemberState.rejoined:type_name -> demes.v1.Instant
+	5,   // 41: demes.v1.KeeperState.cert:type_name -> demes.v1.DeviceCert
+	4,   // 42: demes.v1.HistoryEnd.head:type_name -> demes.v1.Head
+	48,  // 43: demes.v1.Base.state:type_name -> demes.v1.State
+	47,  // 44: demes.v1.Base.lines:type_name -> demes.v1.Lines
+	1,   // 45: demes.v1.Base.found:type_name -> demes.v1.Event
+	56,  // 46: demes.v1.Base.title:type_name -> demes.v1.Retitled
+	1,   // 47: demes.v1.Retitled.event:type_name -> demes.v1.Event
+	69,  // 48: demes.v1.Frame.raft:type_name -> demes.v1.Raft
+	70,  // 49: demes.v1.Frame.events:type_name -> demes.v1.Events
+	72,  // 50: demes.v1.Frame.settled:type_name -> demes.v1.Settled
+	74,  // 51: demes.v1.Frame.have:type_name -> demes.v1.Have
+	78,  // 52: demes.v1.Frame.fetch:type_name -> demes.v1.Fetch
+	79,  // 53: demes.v1.Frame.suspicion:type_name -> demes.v1.Suspicion
+	47,  // 54: demes.v1.Frame.lines:type_name -> demes.v1.Lines
+	61,  // 55: demes.v1.Frame.continue_ask:type_name -> demes.v1.ContinueAsk
+	80,  // 56: demes.v1.Frame.latency:type_name -> demes.v1.Latency
+	82,  // 57: demes.v1.Frame.status:type_name -> demes.v1.Status
+	85,  // 58: demes.v1.Frame.goodbye:type_name -> demes.v1.Goodbye
+	86,  // 59: demes.v1.Frame.handover:type_name -> demes.v1.Handover
+	89,  // 60: demes.v1.Frame.handover_ask:type_name -> demes.v1.HandoverAsk
+	88,  // 61: demes.v1.Frame.typing:type_name -> demes.v1.Typing
+	84,  // 62: demes.v1.Frame.marks:type_name -> demes.v1.Marks
+	71,  // 63: demes.v1.Frame.appended:type_name -> demes.v1.Appended
+	62,  // 64: demes.v1.Frame.keys_ask:type_name -> demes.v1.KeysAsk
+	63,  // 65: demes.v1.Frame.keys_info:type_name -> demes.v1.KeysInfo
+	64,  // 66: demes.v1.Frame.rejoin:type_name -> demes.v1.Rejoin
+	65,  // 67: demes.v1.Frame.judge:type_name -> demes.v1.Judge
+	66,  // 68: demes.v1.Frame.reveal_ask:type_name -> demes.v1.RevealAsk
+	67,  // 69: demes.v1.Frame.revealed:type_name -> demes.v1.Revealed
+	59,  // 70: demes.v1.Frame.head:type_name -> demes.v1.SignedHead
+	58,  // 71: demes.v1.Frame.knock:type_name -> demes.v1.Knock
+	92,  // 72: demes.v1.Knock.ask:type_name -> demes.v1.JoinAsk
+	4,   // 73: demes.v1.HeadBody.head:type_name -> demes.v1.Head
+	68,  // 74: demes.v1.Revealed.contents:type_name -> demes.v1.Content
+	86,  // 75: demes.v1.Raft.note:type_name -> demes.v1.Handover
+	1,   // 76: demes.v1.Events.events:type_name -> demes.v1.Event
+	3,   // 77: demes.v1.Appended.marks:type_name -> demes.v1.Mark
+	73,  // 78: demes.v1.Settled.entries:type_name -> demes.v1.SettledEntry
+	4,   // 79: demes.v1.Settled.head:type_name -> demes.v1.Head
+	59,  // 80: demes.v1.Settled.signed:type_name -> demes.v1.SignedHead
+	1,   // 81: demes.v1.SettledEntry.event:type_name -> demes.v1.Event
+	6,   // 82: demes.v1.SettledEntry.record:type_name -> demes.v1.Record
+	3,   // 83: demes.v1.SettledEntry.held:type_name -> demes.v1.Mark
+	4,   // 84: demes.v1.Have.head:type_name -> demes.v1.Head
+	3,   // 85: demes.v1.Have.marks:type_name -> demes.v1.Mark
+	4,   // 86: demes.v1.Have.remembered_head:type_name -> demes.v1.Head
+	75,  // 87: demes.v1.Have.version:type_name -> demes.v1.Version
+	77,  // 88: demes.v1.Versions.devices:type_name -> demes.v1.VersionKnown
+	75,  // 89: demes.v1.VersionKnown.version:type_name -> demes.v1.Version
+	81,  // 90: demes.v1.Latency.reports:type_name -> demes.v1.Report
+	83,  // 91: demes.v1.Status.held:type_name -> demes.v1.Held
+	81,  // 92: demes.v1.Status.reports:type_name -> demes.v1.Report
+	59,  // 93: demes.v1.Status.head:type_name -> demes.v1.SignedHead
+	4,   // 94: demes.v1.Marks.head:type_name -> demes.v1.Head
+	91,  // 95: demes.v1.Beat.hosting:type_name -> demes.v1.Hosting
+	4,   // 96: demes.v1.Hosting.head:type_name -> demes.v1.Head
+	29,  // 97: demes.v1.JoinAsk.request:type_name -> demes.v1.JoinRequest
+	93,  // 98: demes.v1.JoinAsk.device:type_name -> demes.v1.DeviceAsk
+	109, // 99: demes.v1.JoinAsk.offer:type_name -> demes.v1.Link
+	96,  // 100: demes.v1.JoinAsk.own:type_name -> demes.v1.AddedChat
+	0,   // 101: demes.v1.JoinAnswer.state:type_name -> demes.v1.JoinAnswer.State
+	55,  // 102: demes.v1.JoinAnswer.base:type_name -> demes.v1.Base
+	97,  // 103: demes.v1.JoinAnswer.contacts:type_name -> demes.v1.Contact
+	95,  // 104: demes.v1.JoinAnswer.added:type_name -> demes.v1.DeviceAdded
+	5,   // 105: demes.v1.DeviceAdded.cert:type_name -> demes.v1.DeviceCert
+	96,  // 106: demes.v1.DeviceAdded.chats:type_name -> demes.v1.AddedChat
+	97,  // 107: demes.v1.AddedChat.contacts:type_name -> demes.v1.Contact
+	101, // 108: demes.v1.FileAsk.held:type_name -> demes.v1.FilesHeld
+	105, // 109: demes.v1.FileAsk.wanted:type_name -> demes.v1.FilesWanted
+	102, // 110: demes.v1.FileAsk.confirm:type_name -> demes.v1.ConfirmAsk
+	4,   // 111: demes.v1.ConfirmAsk.after:type_name -> demes.v1.Head
+	4,   // 112: demes.v1.ConfirmAsk.last:type_name -> demes.v1.Head
+	4,   // 113: demes.v1.ConfirmationBody.after:type_name -> demes.v1.Head
+	4,   // 114: demes.v1.ConfirmationBody.last:type_name -> demes.v1.Head
+	106, // 115: demes.v1.FilesWanted.files:type_name -> demes.v1.FileWanted
+	108, // 116: demes.v1.FilesKnown.files:type_name -> demes.v1.FileKnown
+	97,  // 117: demes.v1.Link.contacts:type_name -> demes.v1.Contact
+	97,  // 118: demes.v1.DeviceLink.contacts:type_name -> demes.v1.Contact
+	119, // [119:119] is the sub-list for method output_type
+	119, // [119:119] is the sub-list for method input_type
+	119, // [119:119] is the sub-list for extension type_name
+	119, // [119:119] is the sub-list for extension extendee
+	0,   // [0:119] is the sub-list for field type_name
 }
 
 func init() { file_demes_proto_init() }
@@ -8824,15 +9082,15 @@ func file_demes_proto_init() {
 		(*KeeperChange_Remove)(nil),
 		(*KeeperChange_Moved)(nil),
 	}
-	file_demes_proto_msgTypes[29].OneofWrappers = []any{
+	file_demes_proto_msgTypes[32].OneofWrappers = []any{
 		(*Activity_Poll)(nil),
 		(*Activity_App)(nil),
 	}
-	file_demes_proto_msgTypes[32].OneofWrappers = []any{
+	file_demes_proto_msgTypes[35].OneofWrappers = []any{
 		(*Action_Choice)(nil),
 		(*Action_AppUpdate)(nil),
 	}
-	file_demes_proto_msgTypes[37].OneofWrappers = []any{
+	file_demes_proto_msgTypes[40].OneofWrappers = []any{
 		(*Amend_Edit)(nil),
 		(*Amend_Delete)(nil),
 		(*Amend_React)(nil),
@@ -8840,11 +9098,11 @@ func file_demes_proto_init() {
 		(*Amend_Title)(nil),
 		(*Amend_Action)(nil),
 	}
-	file_demes_proto_msgTypes[39].OneofWrappers = []any{
+	file_demes_proto_msgTypes[42].OneofWrappers = []any{
 		(*Entry_Event)(nil),
 		(*Entry_Record)(nil),
 	}
-	file_demes_proto_msgTypes[53].OneofWrappers = []any{
+	file_demes_proto_msgTypes[56].OneofWrappers = []any{
 		(*Frame_Raft)(nil),
 		(*Frame_Events)(nil),
 		(*Frame_Settled)(nil),
@@ -8870,7 +9128,7 @@ func file_demes_proto_init() {
 		(*Frame_Head)(nil),
 		(*Frame_Knock)(nil),
 	}
-	file_demes_proto_msgTypes[69].OneofWrappers = []any{
+	file_demes_proto_msgTypes[72].OneofWrappers = []any{
 		(*SettledEntry_Event)(nil),
 		(*SettledEntry_Record)(nil),
 		(*SettledEntry_Held)(nil),
@@ -8881,7 +9139,7 @@ func file_demes_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_demes_proto_rawDesc), len(file_demes_proto_rawDesc)),
 			NumEnums:      1,
-			NumMessages:   107,
+			NumMessages:   110,
 			NumExtensions: 0,
 			NumServices:   0,
 		},
