@@ -45,6 +45,7 @@ func (h *Hosting) WantedVoters() []demes.DeviceID {
 	if rest := slices.DeleteFunc(slices.Clone(voters), h.forgotVotes); len(rest) < len(voters) {
 		return rest // they have forgotten how they voted; once off the council, they can get a new vote
 	}
+	urgent := len(voters) == 1 || slices.ContainsFunc(voters, func(d demes.DeviceID) bool { return h.BeingRemoved[d] })
 	var stay, come, asleep, away []demes.DeviceID
 	for _, d := range h.State.Succession() {
 		votes := slices.Contains(voters, d)
@@ -53,7 +54,7 @@ func (h *Hosting) WantedVoters() []demes.DeviceID {
 			stay = append(stay, d)
 		case len(voters) == 1 && d == h.lastHost && h.Now.Mono-h.hostSince < h.Config.Timing.Grow:
 			h.WakeHost(DutyPace) // it handed over to this device just now, perhaps to leave: do not give the vote back yet
-		case h.mayVote(d, len(voters) == 1):
+		case h.mayVote(d, urgent):
 			come = append(come, d)
 		case votes:
 			asleep = append(asleep, d)
@@ -175,9 +176,9 @@ func (h *Hosting) stillThere(d demes.DeviceID) bool {
 
 // mayVote reports whether a device can get a vote. It is connected, has not lost an
 // earlier vote, and holds the settled log. And it has been connected for long enough:
-// Timing.Grow, doubled for each recent loss of its connection. With alone the last rule
-// does not count: where one device votes alone, a second one is urgent.
-func (h *Hosting) mayVote(d demes.DeviceID, alone bool) bool {
+// Timing.Grow, doubled for each recent loss of its connection. With urgent the last rule
+// does not count: one device votes alone, or a voter is about to be removed.
+func (h *Hosting) mayVote(d demes.DeviceID, urgent bool) bool {
 	p := h.Peer(d)
 	if !h.SameLine(d) || p.LostVote || p.Goodbye || h.isGoing(d) || h.HasLied(d) {
 		return false
@@ -187,7 +188,7 @@ func (h *Hosting) mayVote(d demes.DeviceID, alone bool) bool {
 		return false
 	}
 	need := min(h.Config.Timing.Grow<<min(p.Flaps, 10), GrowMost)
-	if wait := p.Since + need - h.Now.Mono; wait > 0 && !alone {
+	if wait := p.Since + need - h.Now.Mono; wait > 0 && !urgent {
 		h.WakeHost(wait)
 		return false
 	}
