@@ -18,12 +18,14 @@ func (c *Chat) apply(s ledger.Entry) ledger.Outcome {
 		panic("chat: an entry with unknown rules was accepted") // neither a voter nor catchUp does
 	}
 	council := c.State.Council
+	removals := c.RemovalsIn(s.Event) // by the members before it
 	out, void := c.State.Apply(s)
 	if c.Config.Planted.Has(planted.Diverge) && c.Self[0]%2 == 0 {
 		c.State.Lamport++
 	}
 	switch out {
 	case ledger.Consumed:
+		c.Membership.Settled(s.Event, void, removals)
 		c.recordSettled(s, void)
 		if s.Record != nil {
 			c.voting.CouncilNamed(council, s.Term, s.Slot)
@@ -233,6 +235,7 @@ func (c *Chat) rollBack(to uint64) error {
 	c.Keys.Unsettle()
 	c.Contents.Unsettle(to)
 	c.Outbox.Restore()
+	c.Membership.Unsettle()
 	c.Contents.LowerTitle(to)
 	b.Events = append(b.Events, loose...)
 	c.Log.Durable, c.Log.Synced, c.serving.fresh = to, back.Head, nil

@@ -252,6 +252,9 @@ func (c *Chat) readValues(values map[string][]byte) error {
 	if _, err := c.Lines.Merge(c.ChatID, known, lines.Anyone); err != nil {
 		return err
 	}
+	if err := c.Membership.Restore(values); err != nil {
+		return err
+	}
 	c.voting.Left = voting.ReadRecords(values["left"])
 	c.Lies = session.ReadLies(values["lies"])
 	c.Log.First = first.GetIndex() + 1
@@ -298,6 +301,7 @@ func (c *Chat) Output() (session.Output, bool) {
 		c.Keys.RequestRejoin()
 		c.history.Continue()
 		c.Contents.RequestContents()
+		c.Membership.Enforce()
 		c.seal()
 		c.stage()
 		c.Hosting.ProposePending()

@@ -51,6 +51,7 @@ func (c *Chat) Inherit(saved *journal.Saved, stayed bool) {
 		}
 	}
 	c.inheritOutbox(saved, stayed)
+	c.Membership.Inherit(saved.Values, stayed)
 }
 
 // inheritOutbox takes over what the user wrote and nobody has got. Whoever was removed or has left

@@ -26,12 +26,13 @@ func (c *Chat) Decide(now demes.Now, device demes.DeviceID, in bool) error {
 }
 
 // Remove takes a member's whole account out of the chat; of the user's own account only
-// the one device, which can never come back.
+// the one device, which can never come back. Removing a person cancels all open invites.
 func (c *Chat) Remove(now demes.Now, device demes.DeviceID) error {
 	if c.isOutdated() {
 		return session.UpdateProblem()
 	}
 	err := c.Membership.Remove(now, device)
+	c.seal() // the commit comes after the revokes, and before what the user writes next
 	c.stage()
 	return err
 }

@@ -27,6 +27,9 @@ const (
 	Rash                 // S2: a device promises what its disk has not synced
 	Mixed                // L7: the host decides while it has old and new measurements side by side
 	Impatient            // U1: the host switches on rules that a device in use does not know
+	Lenient              // C4: contents are revealed to a device that is being removed
+	Ajar                 // C4: a removal cancels no invite
+	Fickle               // C4: a removal is forgotten when its commit is void, or at a restart
 
 	Count // how many there are
 )

@@ -7,6 +7,7 @@ import (
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat/session"
 	"github.com/demes-chat/demes/internal/journal"
+	"github.com/demes-chat/demes/internal/planted"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
@@ -114,7 +115,7 @@ func (c *Contents) Sources() (out []demes.DeviceID) {
 }
 
 // StepRevealAsk supplies the contents that a member asks for, as far back as it may see
-// them.
+// them. A member that is on its way out is told that there are none.
 func (c *Contents) StepRevealAsk(from demes.DeviceID, m *wire.RevealAsk) error {
 	since := c.State.MayReadFrom(from)
 	if m.GetFrom() == 0 || m.GetTo() < m.GetFrom() {
@@ -122,6 +123,10 @@ func (c *Contents) StepRevealAsk(from demes.DeviceID, m *wire.RevealAsk) error {
 	}
 	if m.GetFrom() > c.Log.Durable {
 		return nil // this device is behind: an empty answer would mean that it has nothing to supply
+	}
+	if c.IsOut(from) && !c.Config.Planted.Has(planted.Lenient) {
+		c.Send(from, &wire.Frame{Kind: &wire.Frame_Revealed{Revealed: &wire.Revealed{From: m.GetFrom(), To: m.GetFrom()}}})
+		return nil
 	}
 	first := max(m.GetFrom(), since)
 	answer := &wire.Revealed{From: m.GetFrom(), To: m.GetTo()}

@@ -48,6 +48,7 @@ type Keys struct {
 	*session.Session
 	Group     *mls.Group      // in its newest epoch; nil: lost, and this device rejoins
 	suspended *mls.Group      // put aside when the log was taken back; used again if the same commits settle
+	Aside     *mls.Group      // of this device alone and never stored, for what a removed device must not decrypt; nil: not needed yet
 	Past      []PastKeys      // of earlier epochs, oldest first
 	Own       *ownCommit      // this device's commit that is not settled; nil: none
 	Rejoin    *ExternalCommit // this device's external commit that is not settled; nil: none
@@ -122,6 +123,15 @@ func NewKeyPackage(cfg session.Config, chat demes.ChatID, suite uint32) (*mls.Ke
 
 // FoundGroup creates the group of a new chat. It returns the GroupInfo for the found event.
 func (k *Keys) FoundGroup(suite mls.Suite, id []byte) (info []byte, err error) {
+	if k.Group, err = k.newGroup(suite, id); err != nil {
+		return nil, err
+	}
+	k.Changed = true
+	return k.Group.GroupInfo(true)
+}
+
+// newGroup creates a group of this device alone, in epoch 0.
+func (k *Keys) newGroup(suite mls.Suite, id []byte) (*mls.Group, error) {
 	profile, err := NewProfile(&k.Config, suite, id)
 	if err != nil {
 		return nil, err
@@ -130,11 +140,7 @@ func (k *Keys) FoundGroup(suite mls.Suite, id []byte) (info []byte, err error) {
 	if err != nil {
 		return nil, err
 	}
-	if k.Group, err = mls.Create(id, first, k.Policy()); err != nil {
-		return nil, err
-	}
-	k.Changed = true
-	return k.Group.GroupInfo(true)
+	return mls.Create(id, first, k.Policy())
 }
 
 // EnterGroup joins the group by the welcome of a base. If that does not fit, this device
@@ -374,8 +380,12 @@ func (k *Keys) SealContent(plain []byte, context demes.Hash) ([]byte, error) {
 	if k.Group == nil {
 		return nil, errors.New("no keys")
 	}
+	group, err := k.sealingGroup()
+	if err != nil {
+		return nil, err
+	}
 	k.Changed = k.Changed || !k.Config.Planted.Has(planted.Reuse)
-	return k.Group.Send(plain, mls.Envelope{AuthenticatedData: context[:], PadTo: PadTo})
+	return group.Send(plain, mls.Envelope{AuthenticatedData: context[:], PadTo: PadTo})
 }
 
 // Authenticator returns the epoch of this device's keys and the epoch authenticator

@@ -140,7 +140,7 @@ func (m *Membership) addAdmitted(commit *wire.Commit, order *mls.Commit, leaves 
 	for _, d := range demes.SortedDevices(m.Admitted) {
 		who := m.Admitted[d]
 		body, device, err := wire.OpenJoin(who.request)
-		if err != nil || m.corrected().CheckJoin(m.Self, body, device) != "" {
+		if err != nil || m.corrected().CheckJoin(m.Self, body, device) != "" || m.shutsOut(body) || m.isBeingRemoved(accountOf(body)) {
 			delete(m.Admitted, d)
 			continue
 		}
@@ -177,6 +177,7 @@ func (m *Membership) addRemovals(commit *wire.Commit, order *mls.Commit, leaves 
 			continue
 		}
 		order.Remove = append(order.Remove, at)
+		commit.RevokedOwn = commit.RevokedOwn || m.RemovalOf(m.State.Members[d]).GetPerson()
 		commit.Changes = append(commit.Changes, &wire.Change{Kind: &wire.Change_Remove{Remove: d[:]}})
 	}
 }

@@ -26,6 +26,9 @@ func (m *Membership) AnswerJoin(now demes.Now, from demes.DeviceID, address stri
 	if body.GetKeeper() {
 		return m.answerKeeper(device, body, ask.GetRequest())
 	}
+	if m.isBeingRemoved(accountOf(body)) || m.RemovalOf(m.State.Members[device]) != nil {
+		return m.answerRemoved(body)
+	}
 	if m.State.Members[device] != nil {
 		delete(m.Admitted, device)
 		delete(m.knocks, device)
@@ -42,6 +45,8 @@ func (m *Membership) AnswerJoin(now demes.Now, from demes.DeviceID, address stri
 		return refuse(demes.CodeRefused)
 	}
 	switch reason := m.corrected().CheckJoin(m.Self, body, device); {
+	case m.shutsOut(body):
+		return refuse(demes.CodeRefused)
 	case reason == ledger.VoidFull:
 		return refuse(demes.CodeChatFull)
 	case reason == "" && isKnock(m.State, body) && ask.GetReturns():
@@ -54,6 +59,15 @@ func (m *Membership) AnswerJoin(now demes.Now, from demes.DeviceID, address stri
 		return m.waitForInvite()
 	}
 	return refuse(demes.CodeRefused)
+}
+
+// answerRemoved answers a device whose removal has not taken effect yet. With a new invite, it
+// has to wait for that: it would inherit what the old membership may read.
+func (m *Membership) answerRemoved(body *wire.JoinBody) *wire.JoinAnswer {
+	if len(body.GetInviteKey()) == 0 || m.shutsOut(body) {
+		return refuse(demes.CodeRefused)
+	}
+	return m.waitForInvite()
 }
 
 // waitForInvite answers a device whose invite has not settled yet.

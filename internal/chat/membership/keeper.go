@@ -18,6 +18,8 @@ func (m *Membership) answerKeeper(device demes.DeviceID, body *wire.JoinBody, re
 		return m.welcomeKeeper()
 	}
 	switch reason := m.corrected().CheckKeeper(body, device); {
+	case m.shutsOut(body):
+		return refuse(demes.CodeRefused)
 	case reason == "":
 		return m.sayWhoIsMissing(m.admitKeeper(device, request))
 	case reason == ledger.VoidFull:

@@ -85,7 +85,7 @@ func (m *Membership) StepKnock(from demes.DeviceID, msg *wire.Knock) error {
 	if err != nil {
 		return err
 	}
-	if m.State.Live && m.corrected().CheckJoin(m.Self, body, device) == "" {
+	if m.State.Live && m.corrected().CheckJoin(m.Self, body, device) == "" && !m.shutsOut(body) {
 		m.noteKnock(device, msg.GetAddress(), who, from)
 	}
 	return nil

@@ -8,6 +8,10 @@
 // The caller passes in what it hears (AnswerJoin, StepKnock, StepRejoin) and what the
 // user decides (Decide, Remove). After each of these, and whenever an entry settles, it
 // calls NextCommit, and saves and sends the event that this returns.
+//
+// Removals and cancelled invites must outlast a log that is taken back, so each device also
+// keeps them for itself. The caller reports what settles (Settled), and calls Enforce in each
+// turn.
 package membership
 
 import (
@@ -48,6 +52,7 @@ type Membership struct {
 	places        map[demes.DeviceID]*place     // where keepers say that they are
 	bases         map[demes.DeviceID]*joinBase  // the states with which newly added devices begin, until these have arrived
 	RefreshWanted bool                          // this device wants new keys: a commit without other changes will do
+	enforced      bool                          // nothing has changed since Enforce last did its work
 	addedAt       int64                         // Mono ms when this device last made a commit that adds members; 0: never
 }
 
@@ -84,7 +89,7 @@ func (m *Membership) StillAdmits(device demes.DeviceID) bool {
 
 // Remove removes all devices of a member's account from the chat. Of this user's own
 // account it removes only the given device, which can never come back. The removal
-// takes effect when its commit is settled.
+// is stored with this turn, and takes effect when its commit is settled.
 func (m *Membership) Remove(now demes.Now, device demes.DeviceID) error {
 	m.Now = now
 	if keeper := m.State.Keepers[device]; keeper != nil {
@@ -103,11 +108,20 @@ func (m *Membership) Remove(now demes.Now, device demes.DeviceID) error {
 	case !ledger.MayRemove(me, target):
 		return demes.Problem(demes.CodeNotAllowed, "You may not remove this member", "Ask the founder or an admin.")
 	}
-	goes := func(member *ledger.Member) bool {
-		return member.Device == device || member.Account == target.Account && target.Account != me.Account
+	if err := m.Outbox.CheckWritable(); err != nil {
+		return err
 	}
+	person := target.Account != me.Account && ledger.RoleNumber(me.Role) > ledger.RoleNumber(target.Role)
+	if person || target.Account == me.Account {
+		m.remember(m.Removals(target, person, m.Self))
+	}
+	if person {
+		m.cancelAll(func(Invite) bool { return true })
+		m.revokeCancelled()
+	}
+	m.Out.Strict = true
 	for d, member := range m.State.Members {
-		if goes(member) {
+		if d == device || member.Account == target.Account && target.Account != me.Account {
 			m.removals[d] = true
 		}
 	}
@@ -138,11 +152,13 @@ func (m *Membership) StepRejoin(from demes.DeviceID, msg *wire.Rejoin) {
 	m.rejoins[from] = msg.GetMls()
 }
 
-// MembersChanged forgets the knocks and admissions of devices that are members by now, and
-// tells the user. Otherwise this device might add one again after it was removed. Call it when an entry that may change the members has settled.
+// MembersChanged forgets the knocks and admissions of devices that are members by now and the
+// removals that are done, and tells the user. Otherwise this device might add one again after it was
+// removed, or remove one that has returned. Call it when an entry that may change the members has settled.
 func (m *Membership) MembersChanged() {
 	in := func(device demes.DeviceID) bool { return m.State.Members[device] != nil }
 	maps.DeleteFunc(m.knocks, func(device demes.DeviceID, _ *knock) bool { return in(device) })
 	maps.DeleteFunc(m.Admitted, func(device demes.DeviceID, _ *applicant) bool { return in(device) })
+	maps.DeleteFunc(m.removals, func(device demes.DeviceID, _ bool) bool { return !in(device) })
 	m.Notify(session.Notice{Kind: session.NoticeMembers})
 }

@@ -36,6 +36,7 @@ type Session struct {
 	Raft         Raft
 	Lines        lines.Lines             // the known continuations of the chat
 	Lies         map[uint64]Lie          // hosts that told two orders, by line
+	Excluded     *wire.Exclusions        // removals and cancelled invites, in whatever line
 	Found        *wire.Event             // the chat's first event
 	OnlineByHost map[demes.DeviceID]bool // who is online, by the host's last status
 	Moving       bool                    // to another line: this log does not yet end where the two part
@@ -61,6 +62,7 @@ func New(cfg Config, now demes.Now, state *ledger.State) *Session {
 	s := &Session{
 		Config: cfg, Self: demes.DeviceID(cfg.Key.Public().(ed25519.PublicKey)), ChatID: state.Chat, Now: now, State: state, Pending: ledger.NewPending(),
 		Peers: map[demes.DeviceID]*Peer{}, OnlineByHost: map[demes.DeviceID]bool{}, Phase: demes.PhaseLobby, Mode: demes.ModeSettled,
+		Excluded: &wire.Exclusions{},
 	}
 	s.Pending.Planted = cfg.Planted
 	s.Raft.LostAt, s.Log.MovedAt = now.Mono, now.Mono

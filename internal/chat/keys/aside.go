@@ -1,0 +1,41 @@
+package keys
+
+import (
+	"fmt"
+
+	"github.com/demes-chat/demes/internal/ledger"
+	"github.com/demes-chat/demes/internal/wire"
+	"github.com/demes-chat/demes/mls"
+)
+
+// A removed device has the keys until its removal takes effect, and again when lines merge. Contents
+// cannot wait for that, because the commit may have to follow them in this device's log. So they are
+// encrypted for nobody, and the members ask for them (docs/protocol.md#removals).
+
+// sealingGroup returns the group to encrypt a content for.
+func (k *Keys) sealingGroup() (*mls.Group, error) {
+	if !k.sharedWithRemoved() {
+		return k.Group, nil
+	}
+	if k.Aside == nil {
+		aside, err := k.newGroup(k.State.Suite, k.Group.ID())
+		if err != nil {
+			return nil, fmt.Errorf("make keys for nobody: %w", err)
+		}
+		k.Aside = aside
+	}
+	return k.Aside, nil
+}
+
+// sharedWithRemoved reports whether a removed device has the keys, and somebody is here who will take
+// it out. If nobody is, it stays, and the others would reveal the contents to it.
+func (k *Keys) sharedWithRemoved() bool {
+	me := k.State.Members[k.Self]
+	for _, r := range k.Excluded.GetRemovals() {
+		m := k.State.Members[wire.Device(r.GetDevice())]
+		if me != nil && m != me && k.RemovalOf(m) != nil && (ledger.MayRemove(me, m) || k.IsConnected(wire.Device(r.GetBy()))) {
+			return true
+		}
+	}
+	return false
+}

@@ -1,0 +1,172 @@
+package membership
+
+import (
+	"slices"
+
+	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/chat/session"
+	"github.com/demes-chat/demes/internal/ledger"
+	"github.com/demes-chat/demes/internal/planted"
+	"github.com/demes-chat/demes/internal/wire"
+)
+
+// A log can be taken back, and a commit can be void. So each device keeps removals and cancelled
+// invites for itself, and brings the log in line with them as far as it has the right
+// (docs/protocol.md#removals).
+
+// valueExcluded is the name under which the exclusions are stored.
+const valueExcluded = "excluded"
+
+// Restore reads the exclusions after a restart.
+func (m *Membership) Restore(values map[string][]byte) error {
+	if m.Config.Planted.Has(planted.Fickle) {
+		return nil
+	}
+	return wire.Unmarshal(values[valueExcluded], m.Excluded)
+}
+
+// Inherit takes over the exclusions of an earlier membership. A device that has been out of the
+// chat has missed who returned, and begins without any.
+func (m *Membership) Inherit(values map[string][]byte, stayed bool) {
+	if !stayed || m.Restore(values) != nil {
+		m.Excluded.Reset()
+	}
+	m.reviewReturns(nil)
+	m.save()
+}
+
+// Unsettle notes that the log was taken back: who was removed may be a member again.
+func (m *Membership) Unsettle() { m.enforced = false }
+
+func (m *Membership) save() {
+	m.enforced = false
+	m.Put(valueExcluded, wire.Marshal(m.Excluded))
+}
+
+// Settled takes an event that has just been applied; nil for a record. removals is what
+// RemovalsIn said of it before.
+func (m *Membership) Settled(e *demes.Event, void string, removals []*wire.Removal) {
+	if e == nil || !e.Kind.Decides() {
+		return
+	}
+	m.enforced = false
+	switch {
+	case e.Kind == demes.KindCommit && void != ledger.VoidFork:
+		m.commitSettled(e, void, removals)
+	case e.Kind == demes.KindInvite && void == "":
+		m.inviteSettled(e)
+	case e.Kind == demes.KindRevoke:
+		if key, removal, counts := m.readRevoke(e); void == "" || counts {
+			m.cancel(key, removal)
+		}
+	}
+}
+
+// commitSettled remembers the removals of a commit, cancels the invites that the removed people
+// could know, and looks at whom it has added.
+func (m *Membership) commitSettled(e *demes.Event, void string, removals []*wire.Removal) {
+	commit := &wire.Commit{}
+	if wire.Unmarshal(e.Payload, commit) != nil {
+		return
+	}
+	if void == "" {
+		m.reviewReturns(commit)
+	}
+	for _, r := range removals {
+		r.Line, r.Index = m.State.Head.Line, m.State.Head.Index
+	}
+	m.remember(removals)
+	if slices.ContainsFunc(removals, (*wire.Removal).GetPerson) {
+		m.cancelAll(func(i Invite) bool { return !commit.GetRevokedOwn() || i.Author != e.ID.Device })
+	}
+}
+
+// remember stores removals. Of too many, the oldest are forgotten.
+func (m *Membership) remember(removals []*wire.Removal) {
+	for _, r := range removals {
+		all := slices.DeleteFunc(m.Excluded.Removals, func(old *wire.Removal) bool { return slices.Equal(old.GetDevice(), r.GetDevice()) })
+		m.Excluded.Removals = append(all[max(0, len(all)+1-ledger.MaxGone):], r)
+	}
+	if len(removals) > 0 {
+		m.save()
+	}
+}
+
+// reviewReturns looks at the members who are new devices or memberships of removed people. Such a person
+// is back if a new invite let them in after the removal took effect. Otherwise the removal covers
+// the newcomer too. commit has just taken effect; nil: it is not known how they came.
+func (m *Membership) reviewReturns(commit *wire.Commit) {
+	if len(m.Excluded.GetRemovals()) == 0 {
+		return
+	}
+	for _, d := range demes.SortedDevices(m.State.Members) {
+		member := m.State.Members[d]
+		if !m.WasRemoved(member.Account) || m.RemovalOf(member) != nil {
+			continue
+		}
+		if m.isStillIn(member.Account) || m.cameUninvited(d, commit) {
+			m.remember([]*wire.Removal{{Device: d[:], Account: member.Account[:], SinceIndex: member.SinceIndex, Person: true}})
+			continue
+		}
+		m.Excluded.Removals = slices.DeleteFunc(m.Excluded.Removals, func(r *wire.Removal) bool { return session.IsOfPerson(r, member.Account) })
+		m.save()
+	}
+}
+
+// cameUninvited reports whether a commit adds a device without an invite, or by one that was
+// cancelled before.
+func (m *Membership) cameUninvited(device demes.DeviceID, commit *wire.Commit) bool {
+	for _, change := range commit.GetChanges() {
+		if body, d, err := wire.OpenJoin(change.GetAdd()); err == nil && d == device {
+			key, invited := wire.Bytes32(body.GetInviteKey())
+			gone := m.Cancelled(key)
+			later := gone.GetLine() == m.State.Head.Line && gone.GetIndex() >= m.State.Head.Index // the log is applied again
+			return !invited || gone != nil && !later
+		}
+	}
+	return false
+}
+
+// isStillIn reports whether a removed person has a membership left that the removal has to end.
+func (m *Membership) isStillIn(account demes.AccountID) bool {
+	return slices.ContainsFunc(m.Excluded.GetRemovals(), func(r *wire.Removal) bool {
+		return session.IsOfPerson(r, account) && m.RemovalOf(m.State.Members[wire.Device(r.GetDevice())]) != nil
+	})
+}
+
+// isBeingRemoved reports whether the removal of a person has yet to take effect.
+func (m *Membership) isBeingRemoved(account demes.AccountID) bool {
+	return m.isStillIn(account) || slices.ContainsFunc(m.PendingRemovals(), func(r *wire.Removal) bool { return session.IsOfPerson(r, account) })
+}
+
+// shutsOut reports whether this device refuses a request that the log may allow: its invite is
+// cancelled, or a removed person has none.
+func (m *Membership) shutsOut(body *wire.JoinBody) bool {
+	if key, invited := wire.Bytes32(body.GetInviteKey()); invited {
+		return m.closed()[key]
+	}
+	return m.WasRemoved(accountOf(body))
+}
+
+// Enforce revokes the cancelled invites that the log has as open, and has the removed devices
+// removed that it has as members.
+func (m *Membership) Enforce() {
+	me := m.State.Members[m.Self]
+	if m.enforced || me == nil || m.Moving || !m.Checked || m.Outbox.CheckWritable() != nil {
+		return
+	}
+	m.enforced = true
+	m.revokeCancelled()
+	if m.Config.Planted.Has(planted.Fickle) {
+		return
+	}
+	for _, r := range m.Excluded.GetRemovals() {
+		member := m.State.Members[wire.Device(r.GetDevice())]
+		if m.RemovalOf(member) == nil || member.Leaving { // the host takes out who is silenced
+			continue
+		}
+		if ledger.MayRemove(me, member) && r.GetPerson() == (member.Account != me.Account) {
+			m.removals[member.Device] = true
+		}
+	}
+}
