@@ -14,6 +14,7 @@ const (
 	CodeUnknownChat    Code = "unknown-chat"
 	CodeUnknownMember  Code = "unknown-member"
 	CodeUnknownJoin    Code = "unknown-join"
+	CodeUnknownInvite  Code = "unknown-invite"
 	CodeWrongPhase     Code = "wrong-phase"
 	CodeNotAllowed     Code = "not-allowed"
 	CodeInviteUsed     Code = "invite-used"

@@ -481,6 +481,7 @@ type InviteView struct {
 	Link      string    `json:"link"`
 	QRSVG     string    `json:"qr_svg"`
 	ExpiresAt time.Time `json:"expires_at"`
+	ID        string    `json:"id,omitempty" doc:"By which the link of a chat is listed and cancelled. A link for a new device has none."`
 }
 
 // LinkFault is what the fault API does to the traffic with one peer ("*": all),

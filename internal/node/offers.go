@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/chat"
 	"github.com/demes-chat/demes/internal/node/join"
 	"github.com/demes-chat/demes/internal/pace"
 	"github.com/demes-chat/demes/internal/wire"
@@ -37,6 +38,7 @@ type offer struct {
 	Account string `json:"account"`
 	Name    string `json:"name"`
 	Link    string `json:"link"`
+	History bool   `json:"history,omitempty"` // the link shares the history
 }
 
 // offers brings people into chats without a link that they have to paste
@@ -138,7 +140,7 @@ func (o *offers) look(ctx context.Context) {
 	for _, one := range o.all() {
 		id, _ := demes.ParseChatID(one.Chat) // a wrong one has no runner
 		r := o.chats.runner(id)
-		if r != nil && !one.isOver(r.feed.lastView(), o.chats.now()) && !o.isRefused(ctx, one) {
+		if r != nil && !one.isOver(r.feed.lastView(), o.chats.now()) && o.pursue(ctx, r, one) {
 			continue
 		}
 		err := o.update(func(all []offer) []offer {
@@ -165,6 +167,46 @@ func (one offer) isOver(v demes.ChatView, now demes.Now) bool {
 	link, err := wire.GetLink(one.Link)
 	return err != nil || now.Wall > link.GetNotAfterMs() || v.Phase == demes.PhaseLeft || v.Phase == demes.PhaseRemoved ||
 		slices.ContainsFunc(v.Members, func(m demes.MemberView) bool { return m.Account == one.Account })
+}
+
+// pursue sends an offer, or gives it a new link if a removal has cancelled its own. It reports
+// whether the offer stays open.
+func (o *offers) pursue(ctx context.Context, r *runner, one offer) bool {
+	key, _ := inviteKey(one.Link)                   // isOver has read it
+	account, _ := demes.ParseAccountID(one.Account) // this device wrote it
+	type fate struct{ cancelled, renews bool }
+	is, err := ask(ctx, r, nil, func(c *chat.Chat) (fate, error) {
+		why := c.Membership.Cancelled(key)
+		return fate{why != nil, why.GetRemoval() && !c.WasRemoved(account) && c.State.MayInvite(c.Self)}, nil
+	})
+	switch {
+	case err != nil:
+		return true
+	case !is.cancelled:
+		return !o.isRefused(ctx, one)
+	case is.renews:
+		if err := o.renew(ctx, r.id, one); err != nil {
+			o.chats.log.Warn("an offer has no new link yet", "err", err)
+		}
+	}
+	return is.renews
+}
+
+// renew replaces the link of an offer by one that ends at the same time.
+func (o *offers) renew(ctx context.Context, id demes.ChatID, one offer) error {
+	old, _ := wire.GetLink(one.Link) // isOver has read it
+	left := time.Duration(old.GetNotAfterMs()-o.chats.now().Wall) * time.Millisecond
+	link, _, err := calls{o.chats}.Invite(ctx, id, 1, min(left, offerFor), one.History)
+	if err != nil {
+		return err
+	}
+	delete(o.sent, one.Link)
+	return o.update(func(all []offer) []offer {
+		if at := slices.Index(all, one); at >= 0 {
+			all[at].Link = link
+		}
+		return all
+	})
 }
 
 // isRefused sends an offer to a device of the person that is online, and reports whether it

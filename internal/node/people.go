@@ -125,7 +125,7 @@ func (cs calls) AddPeople(ctx context.Context, id demes.ChatID, people []demes.A
 		if err != nil {
 			return err
 		}
-		one := offer{Chat: id.String(), Account: account.String(), Name: cs.nameOf(account.String()), Link: link}
+		one := offer{Chat: id.String(), Account: account.String(), Name: cs.nameOf(account.String()), Link: link, History: history}
 		err = cs.offers.update(func(all []offer) []offer {
 			return append(slices.DeleteFunc(all, func(o offer) bool { return o.Chat == one.Chat && o.Account == one.Account }), one)
 		})

@@ -149,7 +149,7 @@ func (m *answers) explain(best answer) (state demes.JoinState, why *demes.Proble
 	case best.verdict == busy:
 		return state, say(demes.CodeTooMany, "The members are busy right now", "Many people may be joining. Trying again in a moment.")
 	case best.verdict == declined:
-		return state, say(demes.CodeRefused, "Not let in yet", "The member who answered does not know this invite link yet. Trying to reach the others.")
+		return state, say(demes.CodeRefused, "Not let in yet", "The member who answered does not accept this invite link: it is very new, or no longer works. Trying to reach the others.")
 	case best.verdict == unready:
 		return state, say(demes.CodeUnreachable, "The invite link is not ready yet", "It works as soon as more members are online.")
 	}
@@ -175,7 +175,7 @@ func (j *join) refusal(code demes.Code) error {
 			"It was valid until "+time.UnixMilli(j.link.GetNotAfterMs()).UTC().Format("2 January 2006 15:04 UTC")+". Ask for a new link.")
 	}
 	return demes.Problem(demes.CodeRefused, "This invite link no longer works",
-		"It was used too often, it has expired, or the member who created it has left. Ask for a new link.")
+		"It was cancelled, it was used too often, it has expired, or the member who created it has left. Ask for a new link.")
 }
 
 // overdue tells the user that nobody has decided in the whole time that the join had.

@@ -1,0 +1,65 @@
+package node
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/chat"
+	"github.com/demes-chat/demes/internal/chat/membership"
+)
+
+// inviteID names an invite by its public key, which lets nobody in.
+func inviteID(key [32]byte) string { return demes.Hash(key).String() }
+
+// InviteID returns the id of the invite that a link leads to; empty if it is no invite link.
+func (cs calls) InviteID(link string) string {
+	key, err := inviteKey(link)
+	if err != nil {
+		return ""
+	}
+	return inviteID(key)
+}
+
+// Invites lists the open invites of a chat. Those that expire first come first.
+func (cs calls) Invites(ctx context.Context, id demes.ChatID) ([]demes.OpenInviteView, error) {
+	r, err := cs.find(id)
+	if err != nil {
+		return nil, err
+	}
+	named := map[string]string{}
+	for _, one := range cs.offers.all() {
+		named[cs.InviteID(one.Link)] = one.Name
+	}
+	return ask(ctx, r, func(c *chat.Chat, now demes.Now) error {
+		c.Now = now // a quiet chat has not looked at the clock for long
+		return nil
+	}, func(c *chat.Chat) (out []demes.OpenInviteView, _ error) {
+		if c.Gone() {
+			return nil, nil // it does not hear what becomes of them
+		}
+		for _, i := range c.Membership.Invites() {
+			out = append(out, demes.OpenInviteView{
+				ID: inviteID(i.Key), By: demes.Peer{Device: i.Author.String(), Name: c.Name(i.Author)}, UsesLeft: int(i.UsesLeft),
+				ExpiresAt: time.UnixMilli(i.NotAfter).UTC(), History: i.History, Keeper: i.Keeper,
+				For: named[inviteID(i.Key)], CanCancel: c.Membership.MayRevoke(c.Self, i.Author),
+			})
+		}
+		return out, nil
+	})
+}
+
+// CancelInvite cancels an open invite. This device refuses it at once, and each other member when
+// it hears of it.
+func (cs calls) CancelInvite(ctx context.Context, id demes.ChatID, invite string) error {
+	return cs.actIn(ctx, id, func(c *chat.Chat, now demes.Now) error {
+		open := c.Membership.Invites()
+		at := slices.IndexFunc(open, func(i membership.Invite) bool { return inviteID(i.Key) == invite })
+		if at < 0 {
+			return demes.Problem(demes.CodeUnknownInvite, "There is no such open link",
+				"It may be used up, expired or cancelled already. See the open links with: demes invites.")
+		}
+		return c.Membership.CancelInvite(now, open[at])
+	})
+}
