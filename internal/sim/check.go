@@ -33,6 +33,8 @@ type checker struct {
 	signed  signatures                       // S11
 	lied    bool                             // a host tells different orders: judged when the liar is out
 	misled  map[*Node]bool                   // nodes to which a host told a false entry or head: they fetch the last term again
+
+	removals []*removal // C4: that users have asked for
 }
 
 func (c *checker) init(w *World) {
@@ -48,6 +50,9 @@ func (c *checker) init(w *World) {
 // settled (S6).
 func (c *checker) said(n *Node, id demes.EventID, text string) {
 	c.texts[id] = append(c.texts[id], text)
+	for _, r := range c.removals {
+		r.secrets[id] = n == r.by && r.settled
+	}
 	if c.own[n] == nil {
 		c.own[n] = map[demes.EventID]bool{}
 	}
@@ -87,6 +92,7 @@ func (c *checker) settled(n *Node, b *journal.Batch) {
 		c.checked[n] = 0
 	}
 	c.keepsOwn(n)
+	c.keepsOut(n, b)
 	c.audit(n)
 }
 
@@ -297,6 +303,7 @@ func (c *checker) reopened(n *Node, opened *chat.Chat) {
 // crashed forgets what a node's user had said and was not told is stored.
 func (c *checker) crashed(n *Node) {
 	delete(c.stored, n)
+	c.removals = slices.DeleteFunc(c.removals, func(r *removal) bool { return r.by == n && !r.stored })
 	maps.DeleteFunc(c.own[n], func(id demes.EventID, _ bool) bool { return !n.stores(id) })
 }
 
@@ -364,6 +371,7 @@ func (w *World) Final() error {
 	for _, n := range members {
 		w.check.auditAll(n)
 	}
+	w.check.carriedOut(members)
 	for id, by := range w.check.held {
 		author, settled, held := w.node(id.Device), false, false
 		for _, m := range members {

@@ -41,6 +41,10 @@ var plantedBugs = []struct {
 	{"keys that stay in a chat without faults", with(planted.Keep), C2, inCalm, false},
 	{"a decision on old and new delays", with(planted.Mixed), L7, inChange, false},
 	{"new rules before everybody knows them", with(planted.Impatient), U1, inUpdate, false},
+	{"contents for who is being removed", with(planted.Lenient), C4, inSplit, false},
+	{"a removal that is forgotten", with(planted.Fickle), C4, inSplit, false},
+	{"links that outlive a removal", with(planted.Ajar), C4, inRemoval, false},
+	{"links that outlive a removal in a random world", with(planted.Ajar), C4, inChaos, true},
 }
 
 // TestPlantedBugsAreCaught proves that the checks can fail. A world that fails for another
@@ -82,6 +86,14 @@ func inChaos(_ *testing.T, seed uint64, bug Net) error { return chaos(seed, bug,
 func inCalm(t *testing.T, seed uint64, bug Net) error { return reopened(t, seed, bug.Planted) }
 
 func inConversation(t *testing.T, _ uint64, bug Net) error { return answerFirst(t, bug.Planted) }
+
+func inSplit(t *testing.T, seed uint64, bug Net) error {
+	return removeApart(t, seed, split{5, 0, 1, 1}, bug.Planted)
+}
+
+func inRemoval(t *testing.T, seed uint64, bug Net) error {
+	return removeAndPester(t, seed, bug.Planted)
+}
 
 func inPowerCut(t *testing.T, seed uint64, bug Net) error {
 	net := lan

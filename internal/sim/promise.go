@@ -25,6 +25,7 @@ const (
 	C2  Promise = "C2"
 	L7  Promise = "L7"
 	U1  Promise = "U1"
+	C4  Promise = "C4"
 )
 
 func (p Promise) Error() string { return string(p) }

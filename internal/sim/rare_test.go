@@ -21,7 +21,7 @@ var sometimes = []string{
 	"the chat continued", "a line left for another", "back in the first line", "another council", "entries unsettled",
 	"a majority lost for good", "the lost came back", "let in only where nobody stayed",
 	"a crash after a vote", "a crash of who speaks of lines", "a crash in a hand-over", "a crash at the begin of a line",
-	"a member removed", "a member left", "a commit void", "a member renamed", "a late member",
+	"a member removed", "a member removed during a split", "a member left", "a commit void", "a member renamed", "a late member",
 	"a clock that jumped", "provisional", "everybody restarted",
 	"a member returned", "come back by an external commit", "a race for an epoch lost", "a commit unsettled",
 	"contents revealed by a peer", "keys refreshed", "an old copy", "a frame of a liar",
@@ -167,19 +167,25 @@ func (r *rare) happen(w *World, step int) error {
 	return nil
 }
 
+// remove has the founder remove a node, if enough are left.
+func (r *rare) remove(w *World, n *Node, what string) {
+	founder := w.Nodes[0]
+	if n == founder || !founder.up || founder.chat == nil || w.leavers >= len(w.Nodes)/3 || !w.keysWithout(n) {
+		return
+	}
+	founder.input(func() {
+		if founder.chat.State.Members[n.ID] != nil && founder.Remove(n) == nil {
+			w.leavers++
+			r.mark(what)
+		}
+	})
+}
+
 func (r *rare) one(w *World, what string, step int) error {
-	n, founder := w.Nodes[w.Rand.IntN(len(w.Nodes))], w.Nodes[0]
+	n := w.Nodes[w.Rand.IntN(len(w.Nodes))]
 	switch what {
 	case "remove":
-		if n != founder && founder.up && founder.chat != nil && w.leavers < len(w.Nodes)/3 && w.keysWithout(n) {
-			founder.input(func() {
-				if founder.chat.State.Members[n.ID] != nil && founder.chat.Remove(founder.clock(), n.ID) == nil {
-					w.leavers++
-					w.removed[n.ID] = true
-					r.mark("a member removed")
-				}
-			})
-		}
+		r.remove(w, n, "a member removed")
 	case "rename":
 		if n.up && n.chat != nil {
 			n.input(func() { _ = n.chat.Outbox.Rename(n.clock(), fmt.Sprint(n.Name, " ", step), nil) })
@@ -228,7 +234,10 @@ func (r *rare) one(w *World, what string, step int) error {
 		if w.Rand.IntN(2) == 0 {
 			w.skip(ledger.RefreshGap + 1) // so that both sides mean to renew keys
 		}
-		for range 8 {
+		for i := range 8 {
+			if i == 4 && r.odds["remove"] > 0 {
+				r.remove(w, n, "a member removed during a split")
+			}
 			_ = n.Say("on one side")
 			_ = w.Nodes[side[0]].Say("on the other side")
 			w.Run(w.Rand.Int64N(20_000))

@@ -24,6 +24,7 @@ const seeds = 100
 // fewSeeds are the worlds that always run.
 var fewSeeds = []uint64{
 	1, 27, 38, 39, 50, 79, 80, 89, 96, // when they were chosen, they reached every state of sometimes
+	63,         // a voter is removed while another is lost, and the only other member has just connected
 	801,        // a lying host leaves a member with a log that nothing fits onto
 	1094,       // the old council loses its majority in the middle of a change
 	1305,       // the only voter does not know the only other member
@@ -135,7 +136,7 @@ func chaos(seed uint64, bugs Net, trace *strings.Builder, seen map[string]int) e
 		net.Suite = mls.XWing
 	}
 	w := New(seed, n, net)
-	w.Trace = trace
+	w.Trace, w.relinks = trace, true
 	if err := w.GoLive(); err != nil {
 		return err
 	}
@@ -191,6 +192,7 @@ func chaos(seed uint64, bugs Net, trace *strings.Builder, seen map[string]int) e
 			}
 		}
 		w.Run(r.Int64N(2_000))
+		w.pester(secret)
 	}
 	for range late { // who did not get its turn joins now
 		w.JoinBy(late[0].index, 0, secret)

@@ -133,7 +133,7 @@ func (c *checker) seals(n *Node, e *demes.Event) {
 }
 
 // keyOf finds the message key of what a node has sealed, with the secrets on the
-// node's disk.
+// node's disk, or those that it never stores.
 func (s *signatures) keyOf(n *Node, message []byte) (messageKey, error) {
 	header, err := mls.Inspect(message)
 	if err != nil {
@@ -144,7 +144,11 @@ func (s *signatures) keyOf(n *Node, message []byte) (messageKey, error) {
 			return messageKey{string(reader.Authenticator()), sender, generation}, nil
 		}
 	}
-	for _, reader := range groupsOf(n.disk, header.Epoch) {
+	readers := groupsOf(n.disk, header.Epoch)
+	if n.chat != nil && n.chat.Keys.Aside != nil {
+		readers = append(readers, n.chat.Keys.Aside)
+	}
+	for _, reader := range readers {
 		sender, generation, err := reader.SealedWith(message)
 		if err == nil {
 			s.readers[n] = reader
@@ -177,6 +181,7 @@ func groupsOf(d *journaltest.Disk, epoch uint64) (out []*mls.Group) {
 // sends checks the events of its own that a node's frame carries.
 func (c *checker) sends(n *Node, f session.Outgoing) {
 	c.names(n, f)
+	c.reveals(n, f)
 	c.signs(n, eventsBy(n, f.Frame))
 }
 

@@ -52,6 +52,8 @@ type World struct {
 	meters    meters                  // measure the links as real nodes do; nil: delays are known at once
 	blind     *Node                   // whose private keys were made wrong; nil: nobody's
 	removed   map[demes.DeviceID]bool // nodes that the founder removes
+	links     map[string]*Node        // who has made the links that were handed out, by public key
+	relinks   bool                    // a joiner gets a new link if a removal has cancelled its own
 	lost      map[*Node]bool          // nodes that do not come back
 	keysFail  bool                    // some lose their keys: it may hit all who have them
 
@@ -101,7 +103,7 @@ func (e *events) Pop() any {
 
 // New makes a world of n devices that know each other; no chat exists yet.
 func New(seed uint64, n int, net Net) *World {
-	w := &World{Seed: seed, Rand: rand.New(rand.NewPCG(seed, 1)), Net: net, removed: map[demes.DeviceID]bool{}, lost: map[*Node]bool{}}
+	w := &World{Seed: seed, Rand: rand.New(rand.NewPCG(seed, 1)), Net: net, removed: map[demes.DeviceID]bool{}, lost: map[*Node]bool{}, links: map[string]*Node{}}
 	if w.Net.Suite == 0 {
 		w.Net.Suite = mls.X25519
 	}
@@ -231,11 +233,7 @@ func (w *World) Join(i int) {
 // JoinBy has node i ask through the door node with the secret of an invite.
 func (w *World) JoinBy(i, door int, secret []byte) {
 	n := w.Nodes[i]
-	key, err := wire.InviteKey(w.Chat, secret)
-	if err != nil {
-		panic(err)
-	}
-	w.ask(n, door, n.request(key))
+	w.ask(n, door, n.request(w.inviteKey(secret)))
 }
 
 // request asks to be let in, with a fresh key package. A keeper has none.
@@ -268,6 +266,7 @@ func (w *World) invite(i int, secret []byte, history bool) error {
 		return err
 	}
 	n := w.Nodes[i]
+	w.links[string(key.Public().(ed25519.PublicKey))] = n
 	_, err = n.chat.Outbox.Invite(n.clock(), key.Public().(ed25519.PublicKey), 1000, 365*day, history) // longer than any clock here is wrong
 	n.turn()
 	return err
@@ -285,6 +284,9 @@ func (w *World) ask(n *Node, door int, request *wire.JoinAsk) {
 		d.chat.Membership.OpenLobby(d.clock(), true)
 		answer := d.chat.Ask(d.clock(), n.ID, "127.0.0.1:1", request)
 		d.turn()
+		if answer.GetState() == wire.JoinAnswer_REFUSED && w.relinks {
+			request = w.relink(n, d, request)
+		}
 		if answer.GetState() == wire.JoinAnswer_WELCOME {
 			raw := wire.Marshal(answer)
 			begun := time.Now()

@@ -1,0 +1,155 @@
+package sim
+
+import (
+	"crypto/ed25519"
+	"fmt"
+	"maps"
+	"slices"
+
+	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/chat/session"
+	"github.com/demes-chat/demes/internal/journal"
+	"github.com/demes-chat/demes/internal/ledger"
+	"github.com/demes-chat/demes/internal/wire"
+)
+
+// removal is what the judge knows of a removal that a user asked for (C4). It goes by logs, disks
+// and frames, not by what a chat remembers.
+type removal struct {
+	by, of  *Node
+	after   uint64                 // the remover's last event before it
+	links   map[string]*Node       // the links that were made before it
+	stored  bool                   // the remover's disk has taken a batch since: the user was told that it is accepted
+	settled bool                   // the remover has settled its commit
+	secrets map[demes.EventID]bool // what the remover has said since then
+	over    bool                   // the person was given a new link
+}
+
+// Remove has a node's user remove another node. It must be called in an input of that node.
+func (n *Node) Remove(other *Node) error {
+	w, after := n.world, n.chat.Outbox.LastOwn()
+	if err := n.chat.Remove(n.clock(), other.ID); err != nil {
+		return err
+	}
+	w.trace(n, "removes", other.Name)
+	w.removed[other.ID] = true
+	w.check.removals = append(w.check.removals, &removal{by: n, of: other, after: after, links: maps.Clone(w.links), secrets: map[demes.EventID]bool{}})
+	return nil
+}
+
+// isIn reports whether an event is a commit that the remover made for this removal.
+func (r *removal) isIn(e *demes.Event) bool {
+	return e != nil && e.Kind == demes.KindCommit && e.ID.Device == r.by.ID && e.ID.Seq > r.after && ledger.Removes(e, r.of.ID)
+}
+
+// isKnownTo reports whether a node asked for the removal, or has its commit, settled or not.
+func (r *removal) isKnownTo(n *Node) bool {
+	return n == r.by && r.stored && !n.world.check.signed.copies[n] || slices.ContainsFunc(n.disk.Events(), r.isIn)
+}
+
+// reveals checks that no device sends contents to one of whose removal it knows.
+func (c *checker) reveals(n *Node, f session.Outgoing) {
+	for _, r := range c.removals {
+		if !r.over && f.To == r.of.ID && len(f.Frame.GetRevealed().GetContents()) > 0 && r.isKnownTo(n) {
+			c.broke(C4, "%s reveals contents to %s, and knows of its removal", n.Name, r.of.Name)
+		}
+	}
+}
+
+// keepsOut checks a batch that has become durable: who was removed reads nothing that its remover
+// said after the removal had settled, and no log takes it in again by a link from before.
+func (c *checker) keepsOut(n *Node, b *journal.Batch) {
+	for _, r := range c.removals {
+		r.stored = r.stored || n == r.by
+		for _, s := range b.Settled {
+			r.settled = r.settled || n == r.by && r.isIn(s.Event)
+			if r.isUndoneBy(s) && slices.ContainsFunc(n.disk.Entries, func(at journal.Entry) bool { return at.Index < s.Index && r.isIn(at.Event) }) {
+				c.broke(C4, "%s is back in the log of %s without a new link", r.of.Name, n.Name)
+			}
+		}
+		for _, content := range b.Contents {
+			if !r.over && n == r.of && r.secrets[content.Event] && len(content.Plain) > 1 {
+				c.broke(C4, "%s reads %s/%d, which was said after its removal", n.Name, r.by.Name, content.Event.Seq)
+			}
+		}
+	}
+}
+
+// isUndoneBy reports whether an entry adds the removed person by a link from before, or by none.
+func (r *removal) isUndoneBy(s journal.Entry) bool {
+	commit := &wire.Commit{}
+	if s.Event == nil || s.Event.Kind != demes.KindCommit || s.Void != "" || wire.Unmarshal(s.Event.Payload, commit) != nil {
+		return false
+	}
+	return slices.ContainsFunc(commit.GetChanges(), func(change *wire.Change) bool {
+		body, _, err := wire.OpenJoin(change.GetAdd())
+		return err == nil && slices.Equal(body.GetCert().GetAccount(), r.of.cert.GetAccount()) &&
+			(r.links[string(body.GetInviteKey())] != nil || len(body.GetInviteKey()) == 0 && !r.over)
+	})
+}
+
+// carriedOut checks, in a world at rest, that nobody is a member whose remover is one.
+func (c *checker) carriedOut(members []*Node) {
+	for _, r := range c.removals {
+		if r.stored && !r.over && slices.Contains(members, r.by) && r.of.isMember(r.by.chat) {
+			c.broke(C4, "%s is still a member, though %s has removed it", r.of.Name, r.by.Name)
+		}
+	}
+}
+
+// relink gives a joiner a new link if a removal has cancelled the one that it has, as a member
+// would who wants it in. It returns the request to go on with.
+func (w *World) relink(n, door *Node, ask *wire.JoinAsk) *wire.JoinAsk {
+	body, _, err := wire.OpenJoin(ask.GetRequest())
+	key, invited := wire.Bytes32(body.GetInviteKey())
+	knows := func(m *Node) bool { return m.chat != nil && m.chat.Membership.Cancelled(key).GetRemoval() }
+	made := func(r *removal) bool { return r.of == w.links[string(key[:])] }
+	if err != nil || !invited || !slices.ContainsFunc(w.Nodes, knows) && !slices.ContainsFunc(w.check.removals, made) {
+		return ask
+	}
+	secret := fmt.Appendf(nil, "new link %07d", len(w.links))
+	if door.chat.IsOut(door.ID) || w.Invite(door.index, secret) != nil {
+		return ask
+	}
+	w.trace(n, "gets", "a new link from "+door.Name)
+	for _, r := range w.check.removals {
+		r.over = r.over || r.of == n
+	}
+	return &wire.JoinAsk{KeyPackage: ask.GetKeyPackage(), Request: wire.SealJoin(n.key, w.inviteKey(secret), body)}
+}
+
+func (w *World) inviteKey(secret []byte) ed25519.PrivateKey {
+	key, err := wire.InviteKey(w.Chat, secret)
+	if err != nil {
+		panic(err)
+	}
+	return key
+}
+
+// pester has everybody who was removed try what a changed program can: at each device, it asks for
+// all contents, knocks, and uses an old link.
+func (w *World) pester(secret []byte) {
+	for _, r := range w.check.removals {
+		x := r.of
+		if r.over || !x.up || x.chat == nil {
+			continue
+		}
+		keys := x.keys
+		asks := []*wire.JoinAsk{x.request(w.inviteKey(secret)), x.request(nil)}
+		x.keys = keys
+		for _, d := range w.Nodes {
+			if d == x || d.chat == nil || x.links[d.ID].cut {
+				continue
+			}
+			reveal := &wire.RevealAsk{From: max(d.chat.State.Head.Index, 32) - 31, To: 1 << 20}
+			x.send(session.Outgoing{To: d.ID, Frame: &wire.Frame{Chat: w.Chat[:], Line: x.chat.State.Head.Line, Kind: &wire.Frame_RevealAsk{RevealAsk: reveal}}})
+			d.input(func() {
+				for _, ask := range asks {
+					if d.chat != nil {
+						d.chat.Ask(d.clock(), x.ID, "127.0.0.1:1", ask)
+					}
+				}
+			})
+		}
+	}
+}
