@@ -246,7 +246,7 @@ func TestMethodsThatACallDoesNotTake(t *testing.T) {
 	taken := map[string]string{
 		"node": "GET HEAD PATCH", "chats": "GET HEAD POST", "chats/" + chat: "GET HEAD PATCH", "chats/" + chat + "/start": "POST",
 		"chats/" + chat + "/leave": "POST", "chats/" + chat + "/typing": "POST", "chats/" + chat + "/read": "POST",
-		"chats/" + chat + "/invites": "POST", "chats/" + chat + "/messages": "GET HEAD POST", "chats/" + chat + "/handover": "POST", "chats/" + chat + "/continue": "POST",
+		"chats/" + chat + "/invites": "GET HEAD POST", "chats/" + chat + "/messages": "GET HEAD POST", "chats/" + chat + "/handover": "POST", "chats/" + chat + "/continue": "POST",
 		"chats/" + chat + "/knocks/" + apitest.Other.String(): "POST", "chats/" + chat + "/members/" + apitest.Other.String(): "DELETE",
 		"chats/" + chat + "/messages/x/1": "DELETE GET HEAD PATCH", "chats/" + chat + "/messages/x/1/reactions/x": "DELETE PUT", "chats/" + chat + "/members/x/role": "PUT",
 		"joins": "POST", "joins/x": "GET HEAD", "faults": "GET HEAD PUT", "shutdown": "POST", "session": "POST", "contact": "GET HEAD",

@@ -34,11 +34,12 @@ func (s *Server) registerChats() {
 	register(s, call("mark-read", http.MethodPost, "/chats/{chat}/read", http.StatusAccepted, "Tell the other members up to which message the user has read"), s.markRead)
 	register(s, call("set-desk", http.MethodPatch, "/chats/{chat}/desk", http.StatusOK, "Save a draft, choose the notifications of a chat, pin it or archive it"), s.setDesk)
 	register(s, call("make-invite", http.MethodPost, "/chats/{chat}/invites", http.StatusCreated, "Create an invite link"), s.makeInvite)
+	s.registerInvites()
 	register(s, call("add-people", http.MethodPost, "/chats/{chat}/members", http.StatusAccepted, "Add people who share another chat with this user. They join by themselves when they are online"), s.addPeople)
 	register(s, call("decide-knock", http.MethodPost, "/chats/{chat}/knocks/{device}", http.StatusAccepted, "Admit or refuse a person who asks to join"), s.decideKnock)
 	register(s, call("hand-over", http.MethodPost, "/chats/{chat}/handover", http.StatusAccepted, "Let another member host the chat, or the next one in line"), s.handOver)
 	register(s, call("continue-chat", http.MethodPost, "/chats/{chat}/continue", http.StatusAccepted, "Continue a chat without members who are gone for good"), s.continueChat)
-	register(s, call("remove-member", http.MethodDelete, "/chats/{chat}/members/{device}", http.StatusAccepted, "Remove a member with all their devices"), s.removeMember)
+	register(s, call("remove-member", http.MethodDelete, "/chats/{chat}/members/{device}", http.StatusAccepted, "Remove a member with all their devices. This cancels all open invite links of the chat"), s.removeMember)
 }
 
 // onChat makes a handler of what is done to a chat and needs no other input.
@@ -191,7 +192,7 @@ func (s *Server) makeInvite(ctx context.Context, in *inviteInput) (*answer[demes
 	}
 	if in.Body != nil && in.Body.Keeper {
 		link, expires, err := s.node().InviteKeeper(ctx, id)
-		return answered(inviteView(link, expires), err)
+		return answered(s.chatInviteView(link, expires), err)
 	}
 	var uses, seconds int
 	history := false
@@ -199,7 +200,7 @@ func (s *Server) makeInvite(ctx context.Context, in *inviteInput) (*answer[demes
 		uses, seconds, history = in.Body.Uses, in.Body.ExpiresIn, in.Body.History
 	}
 	link, expires, err := s.node().Invite(ctx, id, uses, time.Duration(seconds)*time.Second, history)
-	return answered(inviteView(link, expires), err)
+	return answered(s.chatInviteView(link, expires), err)
 }
 
 // inviteView shows a link with its QR code. A link that no QR code can hold is still good.

@@ -27,6 +27,10 @@ type Node interface {
 	StartChat(ctx context.Context, id demes.ChatID) error
 	Invite(ctx context.Context, id demes.ChatID, uses int, validFor time.Duration, history bool) (link string, expires time.Time, err error)
 	InviteKeeper(ctx context.Context, id demes.ChatID) (link string, expires time.Time, err error)
+	// InviteID returns the id under which Invites lists a link.
+	InviteID(link string) string
+	Invites(ctx context.Context, id demes.ChatID) ([]demes.OpenInviteView, error)
+	CancelInvite(ctx context.Context, id demes.ChatID, invite string) error
 	DecideKnock(ctx context.Context, id demes.ChatID, device demes.DeviceID, admit bool) error
 	Handover(ctx context.Context, id demes.ChatID, to *demes.DeviceID) error
 	// ContinueChat goes on without devices; without all that are missing when none is named.

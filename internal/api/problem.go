@@ -40,6 +40,7 @@ var statuses = map[demes.Code]int{
 	demes.CodeUnknownChat:    http.StatusNotFound,
 	demes.CodeUnknownMember:  http.StatusNotFound,
 	demes.CodeUnknownJoin:    http.StatusNotFound,
+	demes.CodeUnknownInvite:  http.StatusNotFound,
 	demes.CodeUnknownMessage: http.StatusNotFound,
 	demes.CodeUnknownFile:    http.StatusNotFound,
 	demes.CodeFileTooLarge:   http.StatusRequestEntityTooLarge,

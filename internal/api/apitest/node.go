@@ -49,6 +49,7 @@ type room struct {
 	view     demes.ChatView
 	messages []demes.MessageView
 	files    []file
+	invites  []demes.OpenInviteView
 	keys     map[string]int
 }
 
@@ -216,12 +217,17 @@ func (f *Node) StartChat(_ context.Context, id demes.ChatID) error {
 	})
 }
 
-func (f *Node) Invite(_ context.Context, id demes.ChatID, uses int, validFor time.Duration, _ bool) (string, time.Time, error) {
+func (f *Node) Invite(_ context.Context, id demes.ChatID, uses int, validFor time.Duration, history bool) (string, time.Time, error) {
 	if validFor == 0 {
 		validFor = 7 * 24 * time.Hour
 	}
-	err := f.onChat(id, func(*room) error { return nil })
-	return fmt.Sprintf("https://demes.example/#invite-%d", uses), time.Unix(0, 0).Add(validFor), err
+	link, expires := fmt.Sprintf("https://demes.example/#invite-%d", uses), time.Unix(0, 0).Add(validFor)
+	return link, expires, f.onChat(id, func(c *room) error {
+		c.invites = append(c.invites, demes.OpenInviteView{
+			ID: f.InviteID(link), By: demes.Peer{Device: f.View.Device, Name: f.View.Name}, UsesLeft: cmp.Or(uses, 10), ExpiresAt: expires, History: history, CanCancel: true,
+		})
+		return nil
+	})
 }
 
 // InviteKeeper implements api.Node.
