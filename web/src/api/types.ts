@@ -57,6 +57,8 @@ export type AppUpdates = Schemas['AppUpdates']
 export type AppRun = Omit<Schemas['RunOutput'], '$schema'>
 export type NewUpdate = Omit<Schemas['UpdateInputBody'], '$schema'>
 export type Invite = Schemas['Invite']
+/** An invite link that still lets somebody in. */
+export type OpenInvite = Schemas['OpenInvite']
 export type Join = Schemas['Join']
 export type JoinState = Join['state']
 export type LiveEvent = Schemas['LiveEvent']

@@ -67,7 +67,7 @@ export function MemberRoles({ chat, names, me }: { chat: Chat; names: Map<string
       <ConfirmDialog
         open={removing !== null}
         title={t('Remove {name}?', { name: names.get(shown?.device ?? '') ?? '' })}
-        description={t('They leave the chat on all their devices and can’t read new messages. They keep the messages they have.')}
+        description={t('They leave the chat on all their devices and can’t read new messages. They keep the messages they have. All open invite links are cancelled.')}
         action={t('Remove')}
         icon="leave"
         onConfirm={async () => removing !== null && session.attempt(session.api.removeMember(chat.id, removing.device))}

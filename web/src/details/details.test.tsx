@@ -11,6 +11,7 @@ afterEach(cleanup)
 
 const api = {
   changeChat: vi.fn(() => Promise.resolve()), setRole: vi.fn(() => Promise.resolve()), removeMember: vi.fn(() => Promise.resolve()),
+  invites: () => Promise.resolve({ invites: [] }),
 }
 
 function show(of: Chat, me = 'dev-alice') {
