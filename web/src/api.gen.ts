@@ -392,11 +392,29 @@ export interface paths {
             path?: never;
             cookie?: never;
         };
-        get?: never;
+        /** The invite links that still let somebody in */
+        get: operations["list-invites"];
         put?: never;
         /** Create an invite link */
         post: operations["make-invite"];
         delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/chats/{chat}/invites/{id}": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        post?: never;
+        /** Cancel an invite link. The device that made it, the founder and admins can do that */
+        delete: operations["cancel-invite"];
         options?: never;
         head?: never;
         patch?: never;
@@ -480,7 +498,7 @@ export interface paths {
         get?: never;
         put?: never;
         post?: never;
-        /** Remove a member with all their devices */
+        /** Remove a member with all their devices. This cancels all open invite links of the chat */
         delete: operations["remove-member"];
         options?: never;
         head?: never;
@@ -1281,6 +1299,8 @@ export interface components {
         Invite: {
             /** Format: date-time */
             expires_at: string;
+            /** @description By which the link of a chat is listed and cancelled. A link for a new device has none. */
+            id?: string;
             link: string;
             qr_svg: string;
         };
@@ -1299,6 +1319,10 @@ export interface components {
              * @description How many people can join with it. Default: 10.
              */
             uses?: number;
+        };
+        InvitesOutput: {
+            /** @description Those that expire first come first. */
+            invites: components["schemas"]["OpenInvite"][];
         };
         Join: {
             chat?: string;
@@ -1530,6 +1554,26 @@ export interface components {
             seq: number;
             /** @enum {string} */
             type: "notify";
+        };
+        OpenInvite: {
+            /** @description The device that made it. */
+            by: components["schemas"]["Peer"];
+            /** @description This device made it, or this user is the founder or an admin. */
+            can_cancel: boolean;
+            /** Format: date-time */
+            expires_at: string;
+            /** @description The person whom this device has invited by name with it. */
+            for?: string;
+            /** @description People who join with it can see earlier messages. */
+            history: boolean;
+            id: string;
+            /** @description Only a keeper can join with it. */
+            keeper: boolean;
+            /**
+             * Format: int64
+             * @description How many more can join with it.
+             */
+            uses_left: number;
         };
         Page: {
             head: components["schemas"]["PageHead"];
@@ -2837,6 +2881,38 @@ export interface operations {
             };
         };
     };
+    "list-invites": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The chat's id. */
+                chat: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["InvitesOutput"];
+                };
+            };
+            /** @description Error */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
     "make-invite": {
         parameters: {
             query?: never;
@@ -2861,6 +2937,38 @@ export interface operations {
                 content: {
                     "application/json": components["schemas"]["Invite"];
                 };
+            };
+            /** @description Error */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    "cancel-invite": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The chat's id. */
+                chat: string;
+                /** @description The invite's id. */
+                id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description Accepted */
+            202: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content?: never;
             };
             /** @description Error */
             default: {
