@@ -104,6 +104,9 @@ func (m *answers) decide(now time.Time, best answer, targets []wire.Target) (ref
 		return false, len(m.hopeful) == 0 && now.Sub(m.answeredAt) > m.patience
 	}
 	m.answeredAt = now
+	if best.verdict == busy {
+		return false, false // it takes no refusal back
+	}
 	if best.verdict > declined {
 		m.best = best
 	}
@@ -146,9 +149,9 @@ func (m *answers) explain(best answer) (state demes.JoinState, why *demes.Proble
 		return state, say(demes.CodeUnreachable, "No member has answered yet", "Still trying. One member who is online is enough.")
 	case best.verdict == outdated:
 		return state, say(demes.CodeUnreachable, "The members of this chat have to update DeMes", "Their version is too old for yours. You will join when most of them have updated.")
-	case best.verdict == busy:
+	case best.verdict == busy && m.certain == 0 && m.doubtSince.IsZero():
 		return state, say(demes.CodeTooMany, "The members are busy right now", "Many people may be joining. Trying again in a moment.")
-	case best.verdict == declined:
+	case best.verdict == declined || best.verdict == busy:
 		return state, say(demes.CodeRefused, "Not let in yet", "The member who answered does not accept this invite link: it is very new, or no longer works. Trying to reach the others.")
 	case best.verdict == unready:
 		return state, say(demes.CodeUnreachable, "The invite link is not ready yet", "It works as soon as more members are online.")

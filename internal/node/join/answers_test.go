@@ -76,3 +76,19 @@ func TestWhoIsTooBusyToAnswerCanBeReached(t *testing.T) {
 		}
 	}
 }
+
+// TestARefusalEndsAJoinThoughEveryOtherRoundIsBusy has a member answer one question on each connection.
+func TestARefusalEndsAJoinThoughEveryOtherRoundIsBusy(t *testing.T) {
+	member, now := demes.DeviceID{1}, time.Unix(0, 0)
+	heard, targets := newAnswers(now), []wire.Target{{Device: member[:]}}
+	for round, said := range []verdict{declined, busy, declined} {
+		clear(heard.refused)
+		heard.note(member, answer{verdict: said})
+		if refused, _ := heard.decide(now, answer{verdict: said}, targets); refused != (round == 2) {
+			t.Errorf("round %d: refused is %t", round, refused)
+		}
+		if _, why := heard.explain(answer{verdict: said}); why.Code != demes.CodeRefused {
+			t.Errorf("round %d: the user is told %q", round, why.Title)
+		}
+	}
+}
