@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"errors"
 	"fmt"
 	"testing"
 	"testing/cryptotest"
@@ -88,8 +89,8 @@ func removeApart(t *testing.T, seed uint64, s split, bugs planted.Bugs) error {
 		}
 		w.pester(oldLink)
 	}
-	if !w.Until(100_000, w.Settled) && w.Err() == nil {
-		return fmt.Errorf("not settled\n%s", w.Describe())
+	if !w.Until(100_000, w.Settled) {
+		return errors.Join(w.Final(), fmt.Errorf("not settled\n%s", w.Describe()))
 	}
 	w.Run(5_000)
 	return w.Final()
