@@ -135,7 +135,7 @@ func (s *Server) firstPage(ctx context.Context, id demes.ChatID, limit int) (dem
 	if err != nil {
 		return demes.PageView{}, err
 	}
-	if len(first) > 0 && first[0].Position == nil {
+	if len(first) > 0 && first[len(first)-1].Position == nil {
 		first = nil // unsettled ones come last
 	}
 	if len(first) < limit {

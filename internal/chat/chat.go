@@ -192,7 +192,7 @@ func Open(cfg session.Config, now demes.Now, saved *journal.Saved) (*Chat, error
 	if c.Config.Planted.Has(planted.Forget) {
 		saved.Tail, saved.Outbox = nil, nil
 	}
-	c.Pending.Restore(c.State, saved.Tail)
+	c.Pending.Restore(c.State, c.Contents.RestoreAside(saved.Values, saved.Tail))
 	c.Outbox.Unsigned = saved.Outbox
 	for _, item := range c.Outbox.Unsigned {
 		c.Outbox.Kept = max(c.Outbox.Kept, item.Seq)
@@ -312,6 +312,7 @@ func (c *Chat) Output() (session.Output, bool) {
 		c.audit.WatchHost()
 		c.noticeHost()
 	}
+	c.Contents.SaveAside()
 	c.Outbox.Save()
 	c.Keys.Save()
 	out := c.Out

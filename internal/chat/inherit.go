@@ -1,9 +1,11 @@
 package chat
 
 import (
+	"maps"
 	"slices"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/chat/contents"
 	"github.com/demes-chat/demes/internal/chat/keys"
 	"github.com/demes-chat/demes/internal/chat/voting"
 	"github.com/demes-chat/demes/internal/council"
@@ -45,13 +47,51 @@ func (c *Chat) Inherit(saved *journal.Saved, stayed bool) {
 	}
 	keep := min(c.Lines.SharedUpTo(before.GetLine(), c.State.Head.Line), c.State.Head.Index)
 	b.Unsettle = &keep
-	for _, e := range append(c.settledAbove(max(keep, first.GetIndex())), saved.Tail...) {
-		if c.Pending.Accept(c.State, e) != ledger.Accepted {
-			b.Drop = append(b.Drop, e.ID)
-		}
+	settled, end := c.settledAbove(keep)
+	if end < first.GetIndex() { // the log has a gap where that membership began
+		more, _ := c.settledAbove(first.GetIndex())
+		settled = append(settled, more...)
 	}
+	c.inheritEvents(saved, before, settled)
 	c.inheritOutbox(saved, stayed)
 	c.Membership.Inherit(saved.Values, stayed)
+}
+
+// inheritEvents takes over the events that are not in the settled log any more, or not yet. What
+// the new line can still settle becomes pending. Of the rest, all that was shown is set aside.
+func (c *Chat) inheritEvents(saved *journal.Saved, before *wire.State, settled []journal.Entry) {
+	held := map[demes.EventID]*demes.Event{}
+	for _, e := range saved.Tail {
+		held[e.ID] = e
+	}
+	var entries []journal.Entry // in the order in which they were shown
+	for _, id := range contents.AsideIn(saved.Values) {
+		if e := held[id]; e != nil {
+			entries = append(entries, journal.Entry{Event: e})
+			delete(held, id)
+		}
+	}
+	entries = append(entries, settled...)
+	tail, unsettled := slices.Collect(maps.Values(held)), map[demes.EventID]bool{}
+	ledger.SortEvents(tail)
+	for _, e := range tail {
+		entries, unsettled[e.ID] = append(entries, journal.Entry{Event: e}), true
+	}
+	var aside []*demes.Event
+	for _, entry := range entries {
+		e := entry.Event
+		if c.Pending.Accept(c.State, e) == ledger.Accepted {
+			continue
+		}
+		last, _ := c.Pending.End(c.State, c.Self)
+		reused := e.ID.Device == c.Self && e.ID.Seq > last // this device's next events get these numbers
+		if e.Plain == nil || entry.Void != "" || reused {
+			c.Batch().Drop = append(c.Batch().Drop, e.ID)
+			continue
+		}
+		aside = append(aside, e)
+	}
+	c.Contents.Inherit(saved.Values, before, aside, unsettled)
 }
 
 // inheritOutbox takes over what the user wrote and nobody has got. Whoever was removed or has left
@@ -72,16 +112,16 @@ func (c *Chat) inheritOutbox(saved *journal.Saved, stayed bool) {
 }
 
 // settledAbove returns the events that this device had settled above an index, in a line that
-// it does not return to. Nobody else may have them.
-func (c *Chat) settledAbove(index uint64) (events []*demes.Event) {
+// it does not return to. Nobody else may have them. end is where the log ends or has a gap.
+func (c *Chat) settledAbove(index uint64) (events []journal.Entry, end uint64) {
 	for {
 		entries, err := c.Config.Log.Settled(c.ChatID, index+1, wire.MaxBatch)
 		if err != nil || len(entries) == 0 {
-			return events // an error shows at the next commit
+			return events, index // an error shows at the next commit
 		}
 		for _, entry := range entries {
 			if index = entry.Index; entry.Event != nil {
-				events = append(events, entry.Event)
+				events = append(events, entry)
 			}
 		}
 	}

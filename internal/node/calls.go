@@ -71,7 +71,7 @@ func (cs calls) FoundChat(ctx context.Context, title string) (demes.ChatView, er
 	if err != nil {
 		return demes.ChatView{}, err
 	}
-	r, err := cs.begin(ctx, c)
+	r, err := cs.begin(ctx, c, nil)
 	if err != nil {
 		return demes.ChatView{}, err
 	}

@@ -8,6 +8,7 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat"
+	"github.com/demes-chat/demes/internal/journal"
 	"github.com/demes-chat/demes/internal/node/profile"
 )
 
@@ -128,8 +129,11 @@ func (cs *chats) room() error {
 
 // begin starts the goroutine of a new chat and returns when the chat is stored. If it cannot
 // be stored, nothing of it is left.
-func (cs *chats) begin(ctx context.Context, c *chat.Chat) (*runner, error) {
+func (cs *chats) begin(ctx context.Context, c *chat.Chat, earlier *journal.Saved) (*runner, error) {
 	r := newRunner(cs.services, c.ChatID, c)
+	if earlier != nil {
+		r.files.restore(earlier) // the files of an earlier membership go with their messages
+	}
 	cs.add(r)
 	r.start()
 	if err := r.act(ctx, func(*chat.Chat, demes.Now) error { return nil }); err != nil {

@@ -8,6 +8,7 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat"
+	"github.com/demes-chat/demes/internal/journal"
 	"github.com/demes-chat/demes/internal/node/join"
 	"github.com/demes-chat/demes/internal/wire"
 	"github.com/demes-chat/demes/mls"
@@ -123,15 +124,15 @@ func (e *entrance) Enter(ctx context.Context, id demes.ChatID, base *wire.Base, 
 	if c.Phase == demes.PhaseLeft || c.Phase == demes.PhaseRemoved {
 		return demes.Problem(demes.CodeWrongPhase, "You have just left this chat", "The members are still removing you, for which most of them have to be online. Use the link again in a few minutes.")
 	}
+	var saved *journal.Saved
 	if old := e.runner(id); old != nil { // this device was a member before
 		stayed := e.IsMember(ctx, id)
 		e.end(old)
-		saved, err := e.store.Load(id)
-		if err != nil {
+		if saved, err = e.store.Load(id); err != nil {
 			return err
 		}
 		c.Inherit(saved, stayed)
 	}
-	_, err = e.begin(ctx, c)
+	_, err = e.begin(ctx, c, saved)
 	return err
 }

@@ -3,6 +3,7 @@ package node
 import (
 	"context"
 	"errors"
+	"slices"
 	"sort"
 	"time"
 
@@ -22,6 +23,7 @@ type page struct {
 // Messages returns at most limit settled messages, in position order: those right after a
 // position, or those right before one. 0 is no bound; without both it returns the newest. If
 // the page reaches the last settled message, the unsettled ones follow in provisional order.
+// Messages that were set aside come in addition, where this device entered again.
 func (cs calls) Messages(ctx context.Context, id demes.ChatID, after, before uint64, limit int) ([]demes.MessageView, demes.PageHead, error) {
 	r, err := cs.find(id)
 	if err != nil {
@@ -182,6 +184,22 @@ func (m messages) page(c *chat.Chat, after, before uint64, limit int) (page, err
 		p.messages = append(p.messages, m.view(c, entry))
 	}
 	reachesEnd := before == 0 && (len(entries) == 0 || entries[len(entries)-1].Position == head.Position)
+	// What was set aside stands before the first message that settled after it, or last if there is none.
+	aside := c.Contents.AsidePosition()
+	at := slices.IndexFunc(entries, func(e journal.Entry) bool { return e.Position == aside+1 })
+	if reachesEnd && head.Position <= aside {
+		at = len(entries)
+	}
+	if at >= 0 {
+		views, err := c.Contents.Aside()
+		if err != nil {
+			return page{}, err
+		}
+		for i := range views {
+			views[i] = m.withFiles(views[i])
+		}
+		p.messages = slices.Insert(p.messages, at, views...)
+	}
 	if reachesEnd {
 		for _, v := range c.Contents.Unsettled() {
 			p.messages = append(p.messages, m.withFiles(v))

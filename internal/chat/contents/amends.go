@@ -103,7 +103,7 @@ func (c *Contents) amendsOf(target demes.EventID) []journal.Entry {
 	if err != nil {
 		return nil // the user hears of a disk error elsewhere
 	}
-	return entries
+	return c.placeAside(entries)
 }
 
 // pendingAmends returns the amends of an event that were sent and have not settled.

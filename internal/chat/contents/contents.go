@@ -65,6 +65,7 @@ type Contents struct {
 	AskedAt     int64                   // Mono ms; 0: ask at once
 	NoKeysTotal uint64                  // length of NoKeys when it began, to show the progress
 
+	aside    aside                      // what an earlier membership has shown, and has no place in the log here
 	amended  bool                       // some event of the chat amends another
 	persons  map[string]demes.AccountID // accounts of checked certificates
 	apps     map[demes.EventID]*keptApp // by message
@@ -126,6 +127,7 @@ func (c *Contents) Unsettle(to uint64) {
 // turn, which also deletes the message key. waits means that the keys may still come,
 // noKeys that they never will.
 func (c *Contents) Open(e *demes.Event) (waits, noKeys bool) {
+	c.takeBack(e)
 	if !e.Kind.HasContent() || e.Plain != nil || c.IsKeeper() {
 		return false, false
 	}
@@ -205,6 +207,7 @@ func (c *Contents) keep(id demes.EventID) {
 // OpenSettled opens an event that has just settled, and does what its content says.
 func (c *Contents) OpenSettled(entry *journal.Entry) {
 	e := entry.Event
+	c.takeBack(e)
 	if !e.Kind.HasContent() || entry.Void != "" || c.IsKeeper() {
 		return
 	}
@@ -388,13 +391,18 @@ func numberOrNone(n uint64) []byte {
 }
 
 // Restore reads the saved values after a restart.
-func (c *Contents) Restore(values map[string][]byte) (err error) {
+func (c *Contents) Restore(values map[string][]byte) error {
 	c.WaitingFrom, c.NewKeys = journal.ReadNumber(values["unread"]), true
 	if lacks := values["lacks"]; len(lacks) == 16 {
 		c.NoKeys = Span{journal.ReadNumber(lacks), journal.ReadNumber(lacks[8:])}
 		c.NoKeysTotal = c.NoKeys.To - c.NoKeys.From + 1
 	}
 	c.restoreAhead(values["ahead"])
+	return c.restoreStored(values)
+}
+
+// restoreStored looks up whether stored contents amend others, and when the next one expires.
+func (c *Contents) restoreStored(values map[string][]byte) (err error) {
 	c.amended = len(values["amended"]) > 0
 	_, c.ExpireMs, err = c.Config.Log.Expiring(c.ChatID, 0, 0)
 	return err

@@ -16,7 +16,7 @@ import (
 func (c *Contents) Message(entry journal.Entry) demes.MessageView {
 	e := entry.Event
 	v := demes.MessageView{
-		ID: e.ID.String(), Chat: c.ChatID.String(), Author: *c.PeerView(e.ID.Device), SentAt: session.TimeOf(e.SentAt),
+		ID: e.ID.String(), Chat: c.ChatID.String(), Author: c.author(e.ID.Device), SentAt: session.TimeOf(e.SentAt),
 		State: demes.StateSettled, Members: len(c.State.Members),
 	}
 	c.show(&v, e, entry.Index)
@@ -31,6 +31,8 @@ func (c *Contents) Message(entry journal.Entry) demes.MessageView {
 		position := entry.Position
 		v.Position = &position
 		v.HeldBy = c.heldBy(position)
+	case c.isAside(entry):
+		v.HeldBy = 1 // nothing is known of the others
 	default:
 		v.HeldBy = c.heldUnsettled(e.ID)
 		v.State = demes.StateSent
