@@ -35,7 +35,7 @@ type MessageState string
 const (
 	StatePending MessageState = "pending" // only on this device
 	StateSent    MessageState = "sent"    // at least one other device holds it
-	StateSettled MessageState = "settled" // it has its position
+	StateSettled MessageState = "settled" // it has its position, unless it is from before this device entered the chat again
 	StateFailed  MessageState = "failed"  // consumed void; Problem says why
 )
 
@@ -432,7 +432,8 @@ type PageHead struct {
 }
 
 // PageView is a page of a chat's messages: settled ones by position, then those that are
-// not settled yet.
+// not settled yet. What this device has kept from before it entered the chat again stands
+// where it entered, without a position.
 type PageView struct {
 	Messages []MessageView `json:"messages"`
 	Head     PageHead      `json:"head"`

@@ -42,11 +42,16 @@ func (l leftBehind) write(texts ...string) (ids []demes.EventID) {
 	return ids
 }
 
-// abandon has Alice return to the line of Bob and Dave, where these texts settle again.
+// abandon has Alice return to the line of Bob and Dave, where these texts settle again. Those two have
+// let Frank in first, so the commit that added Carol is void there.
 func (l leftBehind) abandon(texts ...string) {
 	l.carol.close()
+	l.alice.close()
 	l.bob.open()
 	l.dave.open()
+	l.until("Bob has a host", func() bool { return l.bob.chat(l.id).Mode == demes.ModeSettled })
+	l.add("Frank").join(l.bob.invite(l.id), "")
+	l.alice.open()
 	l.haveSettled(l.id, []*party{l.bob}, texts...)
 	l.bob.say(l.id, "not for Carol")
 	l.haveSettled(l.id, []*party{l.alice, l.bob}, "not for Carol")
@@ -157,8 +162,8 @@ func TestWhatIsKeptStillExpires(t *testing.T) {
 	})
 }
 
-// TestEnteringAgainKeepsWhatNobodyElseHas: Alice's laptop is lost, and Erin's too. The other line has removed
-// the one and never knew the other, so it takes the messages of neither.
+// TestEnteringAgainKeepsWhatNobodyElseHas: Alice's laptop is lost, and Erin is away. The other line has removed
+// the one and never knew the other, so it takes the messages of neither. When Erin comes, hers settles after all.
 func TestEnteringAgainKeepsWhatNobodyElseHas(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		l := newLeftBehind(t)
@@ -171,7 +176,7 @@ func TestEnteringAgainKeepsWhatNobodyElseHas(t *testing.T) {
 		l.haveSettled(l.id, []*party{l.carol}, "mine")
 		lost := l.alice.device()
 		l.alice.kill()
-		erin.kill()
+		erin.close()
 		l.bob.open()
 		l.bob.continuesWithout(l.id, lost, l.away)
 		l.enter(l.bob.invite(l.id))
@@ -181,5 +186,10 @@ func TestEnteringAgainKeepsWhatNobodyElseHas(t *testing.T) {
 			want = append(want, m.Author.Name+": "+m.Text)
 		}
 		l.wantShown(want...)
+
+		erin.open()
+		erin.join(l.bob.invite(l.id), "")
+		l.haveSettled(l.id, []*party{l.bob, l.carol}, "hello")
+		l.wantShown(append(want[1:], "Erin: hello")...)
 	})
 }
