@@ -12,18 +12,23 @@ function newer(known: Message, incoming: Message): Message {
   return incoming.held_by >= known.held_by ? incoming : { ...incoming, held_by: known.held_by }
 }
 
-/** Sorts settled messages by position and failed ones by time. The others follow in the given order. */
+/** Whether a message has no position and still waits for one. A failed one never gets one, nor one from before the device entered again. */
+export function awaitsPosition(message: Message): boolean {
+  return message.position === null && (message.state === 'pending' || message.state === 'sent')
+}
+
+/** Sorts messages by position, and those that never get one by time. The others follow in the given order. */
 function inOrder(messages: Iterable<Message>): Message[] {
   const settled: Message[] = []
-  const failed: Message[] = []
+  const unplaced: Message[] = []
   const tail: Message[] = []
   for (const message of messages) {
     if (message.position !== null) settled.push(message)
-    else if (message.state === 'failed') failed.push(message)
-    else tail.push(message)
+    else if (awaitsPosition(message)) tail.push(message)
+    else unplaced.push(message)
   }
   settled.sort((a, b) => (a.position ?? 0) - (b.position ?? 0))
-  for (const message of failed) {
+  for (const message of unplaced) {
     const before = settled.findLastIndex((other) => other.sent_at <= message.sent_at)
     settled.splice(before + 1, 0, message)
   }

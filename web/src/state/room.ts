@@ -43,10 +43,16 @@ export function withLast(room: Room, message: Message, now: number): Room {
   return { ...room, last: message, lastActivity: Math.max(room.lastActivity, Number.isNaN(sent) ? 0 : Math.min(sent, now)) }
 }
 
+/** Whether a message is from before this device entered the chat again, and has no place in the order here. */
+function isAside(message: Message): boolean {
+  return message.position === null && message.state === 'settled'
+}
+
 function newest(a: Message | null, b: Message | null): Message | null {
   if (a === null || b === null) return a ?? b
   if (a.id === b.id) return b
   if (a.position !== null && b.position !== null) return a.position > b.position ? a : b
+  if (isAside(a) !== isAside(b)) return a.sent_at > b.sent_at ? a : b
   return b.position === null ? b : a
 }
 
@@ -90,7 +96,7 @@ export function withMessages(room: Room, incoming: readonly Message[], me: strin
   const position = Math.max(room.chat.position, highest(incoming))
   const settled = new Set(incoming.filter((message) => message.position !== null).map((message) => message.id))
   const fresh = incoming.filter(
-    (message) => message.position === null && !isMine(message) && !room.unseen.includes(message.id),
+    (message) => message.position === null && !isAside(message) && !isMine(message) && !room.unseen.includes(message.id),
   )
   const unseen = [...room.unseen.filter((id) => !settled.has(id)), ...fresh.map((message) => message.id)]
   const counts = incoming.filter((message) => (message.position ?? 0) > room.chat.position && !isMine(message)).length

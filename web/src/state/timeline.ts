@@ -53,7 +53,7 @@ export function timeline(room: Timeline, isMine: (message: Message) => boolean):
     const today = dayKey(message.sent_at)
     if (today !== day) rows.push({ kind: 'day', key: `day-${today}-${message.id}`, time: message.sent_at })
     day = today
-    if (!newShown && !isMine(message) && (message.position === null || message.position > (room.newAfter ?? 0))) {
+    if (!newShown && !isMine(message) && (message.position === null ? message.state !== 'settled' : message.position > (room.newAfter ?? 0))) {
       rows.push({ kind: 'new', key: 'new' })
       newShown = true
     }

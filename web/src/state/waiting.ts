@@ -1,6 +1,7 @@
 /** What cannot go on in a chat while some of its members are offline, in words. */
 import type { Chat, Device, Member } from '../api/types'
 import { t } from '../words/words'
+import { awaitsPosition } from './messages'
 import type { Room } from './state'
 
 /** A device is offline, or cannot connect because its version of DeMes is older or newer than this one. */
@@ -34,7 +35,7 @@ function nameOf(chat: Chat, names: ReadonlyMap<string, string>, me: string, memb
 /** A sentence for each kind of thing that waits. */
 function sentences(room: Room, when: string): string[] {
   const messages =
-    room.messages.filter((message) => message.position === null && message.state !== 'failed' && message.deleted !== true).length +
+    room.messages.filter((message) => awaitsPosition(message) && message.deleted !== true).length +
     room.outbox.filter((item) => item.echo === undefined && item.problem === undefined).length
   const knocks = room.chat.knocks?.length ?? 0
   return [
