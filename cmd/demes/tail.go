@@ -32,7 +32,8 @@ func tailCommand(p *program) *cobra.Command {
 press Ctrl-C.
 
 Before each message are its number and its time. A dot instead of the number
-means that the message does not have its final place yet.
+means that the message does not have its final place yet, or is from before
+this device entered the chat again.
 
 With --json, the first line has the latest messages. With --since, there is one
 such line for every 1000 messages. Each further line is a live event of any of
