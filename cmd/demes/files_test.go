@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/longtest"
 )
 
 // eventually repeats a command until what it prints is as wanted.
@@ -77,6 +78,7 @@ func (h home) kept(profile string) int {
 
 // TestALargeFileIsCopiedAgainWhenAMemberLeaves has two copies of a file, on real nodes.
 func TestALargeFileIsCopiedAgainWhenAMemberLeaves(t *testing.T) {
+	longtest.Only(t)
 	h := newHome(t)
 	names := []string{"ann", "bo", "cy"}
 	nodes, people := h.group(names...)

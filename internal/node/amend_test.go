@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/longtest"
 )
 
 func eventID(t testing.TB, text string) demes.EventID {
@@ -175,6 +176,7 @@ func TestTitleRulesAndRolesReachEverybody(t *testing.T) {
 }
 
 func TestEpochCodesAreEqualAndChangeWithTheKeys(t *testing.T) {
+	longtest.Only(t)
 	w := newWorld(t)
 	id, all := w.group("Alice", "Bob", "Carol")
 	ctx := context.Background()

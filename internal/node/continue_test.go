@@ -7,9 +7,11 @@ import (
 	"testing"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/longtest"
 )
 
 func TestAChatGoesOnWithoutThoseWhoAreGone(t *testing.T) {
+	longtest.Only(t)
 	w := newWorld(t)
 	id, all := w.group("Alice", "Bob", "Carol")
 	alice, bob, carol := all[0], all[1], all[2]

@@ -10,6 +10,7 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/journal/journaltest"
+	"github.com/demes-chat/demes/internal/longtest"
 	"github.com/demes-chat/demes/internal/node"
 )
 
@@ -156,6 +157,7 @@ func TestADeviceLinkIsGoodForOneDevice(t *testing.T) {
 }
 
 func TestARenewedDeviceTakesTheOldOnesPlace(t *testing.T) {
+	longtest.Only(t)
 	w, ctx := newWorld(t), context.Background()
 	id, all := w.group("ann", "bob", "cy")
 	w.live(id, all...)

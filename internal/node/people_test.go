@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/longtest"
 	"github.com/demes-chat/demes/internal/node"
 	"github.com/demes-chat/demes/internal/wire"
 )
@@ -105,6 +106,7 @@ func TestWhoLeftIsNotBroughtBack(t *testing.T) {
 }
 
 func TestOffersThatAreRefused(t *testing.T) {
+	longtest.Only(t)
 	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(t)
 		_, all := w.group("Alice", "Bob")

@@ -11,6 +11,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/demes-chat/demes/internal/longtest"
 )
 
 const (
@@ -21,6 +23,7 @@ const (
 // TestTheProgramContainsNoPlantedBug reads the machine code of the program's packages. With the
 // tag it finds every switch of the source, and the code of its bug. Without it finds neither.
 func TestTheProgramContainsNoPlantedBug(t *testing.T) {
+	longtest.Only(t)
 	packages, files := users(t)
 	switches, guarded := findSwitches(t, files)
 	if len(switches) == 0 || len(guarded) == 0 {

@@ -14,12 +14,12 @@ import (
 // TestPlantedBugsAreCaught runs the test of the same name in planted_test.go, which needs
 // a build that contains the bugs, and reports each of its subtests as its own.
 func TestPlantedBugsAreCaught(t *testing.T) {
+	onlyLong(t)
 	pattern := "^" + t.Name() + "$"
 	if _, subtests, some := strings.Cut(flag.Lookup("test.run").Value.String(), "/"); some {
 		pattern += "/" + subtests
 	}
-	_ = long // go test caches a result by the variables that this process reads, and the other one reads DEMES_LONG
-	rerun := exec.CommandContext(t.Context(), "go", "test", "-json", "-vet=off", "-tags=planted", "-run", pattern, ".")
+	rerun := exec.CommandContext(t.Context(), "go", "test", "-json", "-count=1", "-vet=off", "-tags=planted", "-run", pattern, ".")
 	var all strings.Builder
 	rerun.Stderr = &all
 	events, failure := rerun.Output()

@@ -37,6 +37,7 @@ func (w *World) count(n int, do func()) (out work) {
 // TestWorkDoesNotGrowWithTheGroup counts what a message, silence and a crowd that joins cost
 // each member, in groups of all sizes.
 func TestWorkDoesNotGrowWithTheGroup(t *testing.T) {
+	onlyLong(t)
 	for _, n := range []int{3, 25, 50} {
 		t.Run(fmt.Sprint(n, " members"), func(t *testing.T) {
 			w := New(1, n, Net{DelayMin: 1, DelayMax: 3, Beat: 1_000})

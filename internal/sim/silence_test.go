@@ -95,6 +95,7 @@ func startAll(t *testing.T, nodes []*Node) {
 // TestMeasuringCostsASilentChatLittle counts what the host sends while nobody writes and all members
 // measure their connections. They connected at different times, so their reports come one by one.
 func TestMeasuringCostsASilentChatLittle(t *testing.T) {
+	onlyLong(t)
 	const minutes = 10
 	for _, c := range []struct {
 		what           string

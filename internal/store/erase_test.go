@@ -11,6 +11,7 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/journal"
+	"github.com/demes-chat/demes/internal/longtest"
 	"github.com/demes-chat/demes/internal/store"
 )
 
@@ -205,6 +206,7 @@ func TestErasedIsNowhere(t *testing.T) {
 
 // TestErasingIsNeeded plants the bugs that the test above is there to find.
 func TestErasingIsNeeded(t *testing.T) {
+	longtest.Only(t)
 	t.Parallel() // it waits for the disk
 	store.RegisterUnscrubbedVFS("unscrubbed")
 	for name, test := range map[string]struct {

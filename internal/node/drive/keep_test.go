@@ -7,6 +7,7 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chunks"
+	"github.com/demes-chat/demes/internal/longtest"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
@@ -70,6 +71,7 @@ func TestADeviceWithoutRoomIsPassedOver(t *testing.T) {
 
 // TestACopyIsWithSomebodyElse although Ann's own devices have enough.
 func TestACopyIsWithSomebodyElse(t *testing.T) {
+	longtest.Only(t)
 	g, all := newGroup(t, 'a', 'b', 'c', 'd')
 	for _, m := range all {
 		m.Limits.Small, m.person = 5, 1
