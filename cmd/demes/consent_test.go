@@ -4,10 +4,13 @@ import (
 	"net"
 	"strings"
 	"testing"
+
+	"github.com/demes-chat/demes/internal/longtest"
 )
 
 // TestTheUserIsToldAndCanSayNo runs a node whose DHT is a socket that never answers.
 func TestTheUserIsToldAndCanSayNo(t *testing.T) {
+	longtest.Only(t)
 	entry, err := net.ListenPacket("udp4", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)

@@ -103,6 +103,7 @@ func TestALargeFileIsCopiedAgainWhenAMemberLeaves(t *testing.T) {
 
 // TestAKeeperHasFilesForSomebodyWhoIsAway between two people who are never online together.
 func TestAKeeperHasFilesForSomebodyWhoIsAway(t *testing.T) {
+	longtest.Only(t)
 	h := newHome(t)
 	nodes, people := h.group("ann", "bo")
 	ann, bo := people[0], people[1]

@@ -13,6 +13,7 @@ import (
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/identity"
 	"github.com/demes-chat/demes/internal/journal/journaltest"
+	"github.com/demes-chat/demes/internal/longtest"
 	"github.com/demes-chat/demes/internal/node"
 	"github.com/demes-chat/demes/internal/node/profile"
 	"github.com/demes-chat/demes/internal/wire"
@@ -201,6 +202,7 @@ func TestExportedAccountCanBeImported(t *testing.T) {
 }
 
 func TestImportTakesNothingButAccounts(t *testing.T) {
+	longtest.Only(t)
 	seed := base64.StdEncoding.EncodeToString(make([]byte, 32))
 	contact := `{"device":"` + demes.DeviceID{1}.String() + `","name":"Bo","addresses":[]}`
 	returns := func(contacts string) string {

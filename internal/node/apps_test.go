@@ -18,6 +18,7 @@ import (
 	"github.com/demes-chat/demes/internal/chat/contents"
 	"github.com/demes-chat/demes/internal/journal"
 	"github.com/demes-chat/demes/internal/journal/journaltest"
+	"github.com/demes-chat/demes/internal/longtest"
 	"github.com/demes-chat/demes/internal/miniapp"
 	"github.com/demes-chat/demes/internal/node"
 	"github.com/demes-chat/demes/internal/shelf"
@@ -54,6 +55,7 @@ func (p *party) updates(id demes.ChatID, app string) (out string) {
 
 // TestAllCopiesOfAnAppAreToldTheSame has three people use an app in the same moment.
 func TestAllCopiesOfAnAppAreToldTheSame(t *testing.T) {
+	longtest.Only(t)
 	w := newWorld(t)
 	ann, bo, cem := w.add("Ann", withFiles(t)), w.add("Bo", withFiles(t)), w.add("Cem", withFiles(t))
 	all := []*party{ann, bo, cem}

@@ -10,6 +10,7 @@ import (
 	"testing/synctest"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/longtest"
 )
 
 func TestTheSameKeyStoresOneMessage(t *testing.T) {
@@ -210,6 +211,7 @@ func TestPagesKeepTheirBounds(t *testing.T) {
 }
 
 func TestAwayForThousandsOfMessages(t *testing.T) {
+	longtest.Only(t)
 	if testing.Short() {
 		t.Skip("thousands of messages take a while: run without -short")
 	}

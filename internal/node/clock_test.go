@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/longtest"
 	"github.com/demes-chat/demes/internal/node"
 )
 
@@ -22,6 +23,7 @@ func wrongBy(wrong time.Duration) func(*node.Config) {
 }
 
 func TestClocksThatAreYearsOff(t *testing.T) {
+	longtest.Only(t)
 	w := newWorld(t)
 	alice, bob, carol := w.add("Alice"), w.add("Bob", wrongBy(years)), w.add("Carol", wrongBy(-years))
 	id := alice.lobby("Ducks")

@@ -7,10 +7,12 @@ import (
 	"testing"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/longtest"
 )
 
 // TestAFileDisappearsWithItsMessage from the disks of all members.
 func TestAFileDisappearsWithItsMessage(t *testing.T) {
+	longtest.Only(t)
 	w := newWorld(t)
 	w.files = true
 	id, all := w.group("Ann", "Bo")

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/longtest"
 	"github.com/demes-chat/demes/internal/node"
 	"github.com/demes-chat/demes/internal/wire"
 )
@@ -141,6 +142,7 @@ func (w *world) pair() (link string, alice, bob *doorman) {
 }
 
 func TestOneRefusalIsNotTheLastWord(t *testing.T) {
+	longtest.Only(t)
 	refuses := answering(wire.JoinAnswer_REFUSED, "")
 	for _, c := range []struct {
 		name  string

@@ -8,11 +8,13 @@ import (
 	"testing"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/longtest"
 )
 
 // TestFourClaimThreeTickets has four people tap at the same moment: all see the same three
 // names, and who is next.
 func TestFourClaimThreeTickets(t *testing.T) {
+	longtest.Only(t)
 	w := newWorld(t)
 	id, all := w.group("Ann", "Bo", "Cem", "Dora")
 	ctx := context.Background()

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/longtest"
 )
 
 // finds returns the texts that a node finds, newest first.
@@ -24,6 +25,7 @@ func (p *party) finds(q demes.SearchQuery) string {
 }
 
 func TestASearchFindsWhatTheUserSees(t *testing.T) {
+	longtest.Only(t)
 	w := newWorld(t)
 	id, all := w.group("Alice", "Bob")
 	alice, bob := all[0], all[1]

@@ -7,6 +7,7 @@ import (
 	"testing/synctest"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/longtest"
 )
 
 // TestFriendsWhoNeverMetGoOnTogether: Carol joined while Bob was away. Then the only laptop that
@@ -68,6 +69,7 @@ func TestFriendsWhoNeverMetFindEachOther(t *testing.T) {
 // TestAFriendWhoNeverMetMeHereDoesNotHoldMeUp: Carol joined while Bob was away, and the only laptop that
 // knew both is lost. The two are connected because of another chat, but in this one Bob never answers her.
 func TestAFriendWhoNeverMetMeHereDoesNotHoldMeUp(t *testing.T) {
+	longtest.Only(t)
 	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(t)
 		id, all := w.group("Alice", "Bob")

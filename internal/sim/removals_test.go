@@ -97,6 +97,7 @@ func removeApart(t *testing.T, seed uint64, s split, bugs planted.Bugs) error {
 }
 
 func TestARemovalOutlivesItsLine(t *testing.T) {
+	onlyLong(t)
 	splits := []split{{3, 0, 0, 0}, {5, 0, 1, 1}, {5, 1, 0, 1}, {5, 0, 2, 1}}
 	for i := 0; long && i < 9; i++ {
 		splits = append(splits, split{3, 0, i / 3, i % 3}, split{5, 0, i / 3, i % 3}, split{5, 1, i / 3, i % 3})

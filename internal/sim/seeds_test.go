@@ -21,7 +21,10 @@ import (
 // and DEMES_SEED runs a single one with its trace.
 const seeds = 100
 
-// fewSeeds are the worlds that always run.
+// quickSeeds is how many of fewSeeds run without DEMES_LONG.
+const quickSeeds = 6
+
+// fewSeeds are the chosen worlds.
 var fewSeeds = []uint64{
 	1, 27, 38, 39, 50, 79, 80, 89, 96, // when they were chosen, they reached every state of sometimes
 	63,         // a voter is removed while another is lost, and the only other member has just connected
@@ -53,7 +56,7 @@ func TestSeeds(t *testing.T) {
 	if more := os.Getenv("DEMES_SEEDS"); more != "" {
 		n, _ = strconv.Atoi(more)
 	}
-	run := fewSeeds
+	run := fewSeeds[:quickSeeds]
 	if n > 0 {
 		run = slices.Clone(fewSeeds)
 		for seed := range uint64(n) {

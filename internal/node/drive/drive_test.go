@@ -16,6 +16,7 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chunks"
+	"github.com/demes-chat/demes/internal/longtest"
 	"github.com/demes-chat/demes/internal/shelf"
 	"github.com/demes-chat/demes/internal/wire"
 )
@@ -265,6 +266,7 @@ func startAll(all []*member) {
 }
 
 func TestASmallFileReachesEverybodyAndOutlivesItsSender(t *testing.T) {
+	longtest.Only(t)
 	g, all := newGroup(t, 'a', 'b', 'c')
 	startAll(all)
 	id, key, plain := g.send(all[0], chunks.Size+10)

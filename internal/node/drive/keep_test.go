@@ -23,6 +23,7 @@ func copiesOf(id demes.Hash, all []*member) (n int) {
 
 // TestALargeFileHasEnoughCopies lets a member leave that has one.
 func TestALargeFileHasEnoughCopies(t *testing.T) {
+	longtest.Only(t)
 	g, all := newGroup(t, 'a', 'b', 'c', 'd', 'e')
 	for _, m := range all {
 		m.Limits.Small = 5
@@ -47,6 +48,7 @@ func TestALargeFileHasEnoughCopies(t *testing.T) {
 
 // TestADeviceWithoutRoomIsPassedOver lets others keep what it cannot.
 func TestADeviceWithoutRoomIsPassedOver(t *testing.T) {
+	longtest.Only(t)
 	g, all := newGroup(t, 'a', 'b', 'c', 'd', 'e', 'f')
 	for i, m := range all {
 		if m.Limits.Small = 5; i > 2 {
@@ -126,6 +128,7 @@ func TestNoMemberFillsAnothersDisk(t *testing.T) {
 
 // TestWhoHasAFileIsKnownAfterARestart also when that device is offline then.
 func TestWhoHasAFileIsKnownAfterARestart(t *testing.T) {
+	longtest.Only(t)
 	g, all := newGroup(t, 'a', 'b', 'c')
 	startAll(all)
 	id, _, plain := g.send(all[0], 10)
@@ -152,6 +155,7 @@ func TestWhoHasAFileIsKnownAfterARestart(t *testing.T) {
 // TestAKeeperHasFilesForMembersWhoNeverMeet sends a file over it. It has no key, and deletes the
 // file when the message is deleted.
 func TestAKeeperHasFilesForMembersWhoNeverMeet(t *testing.T) {
+	longtest.Only(t)
 	g, all := newGroup(t, 'a', 'b', 'k')
 	ann, bo, keeper := all[0], all[1], all[2]
 	restart := func(m *member) {
