@@ -64,38 +64,16 @@ func upgradeState(raw []byte, founder demes.DeviceID) ([]byte, error) {
 		state.Host = founder[:]
 	}
 	state.Refreshed = instantIn(raw, stateRefreshed)
-	for i, member := range fieldsIn(raw, stateMembers, protowire.BytesType) {
+	for i, member := range wire.FieldsIn(raw, stateMembers, protowire.BytesType) {
 		member, _ = protowire.ConsumeBytes(member)
 		state.Members[i].Rejoined = instantIn(member, memberRejoined)
 	}
 	return wire.Marshal(state), nil
 }
 
-// fieldsIn returns the encoded values of a field in a message, up to where that is malformed.
-func fieldsIn(raw []byte, field protowire.Number, kind protowire.Type) (values [][]byte) {
-	for {
-		number, is, size := protowire.ConsumeField(raw)
-		if size < 0 {
-			return values
-		}
-		if _, _, tag := protowire.ConsumeTag(raw); number == field && is == kind {
-			values = append(values, raw[tag:size])
-		}
-		raw = raw[size:]
-	}
-}
-
-// messageIn returns the first message in a field; nil if there is none.
-func messageIn(raw []byte, field protowire.Number) (message []byte) {
-	if values := fieldsIn(raw, field, protowire.BytesType); len(values) > 0 {
-		message, _ = protowire.ConsumeBytes(values[0])
-	}
-	return message
-}
-
 // instantIn reads a field with a log time; nil if there is none.
 func instantIn(raw []byte, field protowire.Number) *wire.Instant {
-	values := fieldsIn(raw, field, protowire.VarintType)
+	values := wire.FieldsIn(raw, field, protowire.VarintType)
 	if len(values) == 0 {
 		return nil
 	}
@@ -223,11 +201,11 @@ func (c *Chat) startAtFound() error {
 // proof, and where its generations began. They go back as far as this device can, as a member.
 func (c *Chat) finalIndices(values map[string][]byte, start uint64) []uint64 {
 	proof := &wire.HeadBody{}
-	_ = wire.Unmarshal(messageIn(messageIn(values["final"], proofReceipts), receiptBody), proof) // there may be none
+	_ = wire.Unmarshal(wire.MessageIn(wire.MessageIn(values["final"], proofReceipts), receiptBody), proof) // there may be none
 	indices, oldest := []uint64{start, proof.GetHead().GetIndex()}, start
-	for _, cert := range fieldsIn(values["chain"], chainCerts, protowire.BytesType) {
+	for _, cert := range wire.FieldsIn(values["chain"], chainCerts, protowire.BytesType) {
 		cert, _ = protowire.ConsumeBytes(cert)
-		if value := (&wire.Continuation{}); wire.Unmarshal(messageIn(cert, certValue), value) == nil {
+		if value := (&wire.Continuation{}); wire.Unmarshal(wire.MessageIn(cert, certValue), value) == nil {
 			indices = append(indices, value.GetBase().GetIndex())
 		}
 	}
