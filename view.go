@@ -67,6 +67,8 @@ type NodeView struct {
 type Peer struct {
 	Device string `json:"device"`
 	Name   string `json:"name"`
+	// Account is set for the author of a message, a reaction or a note, also if the device is gone.
+	Account string `json:"account,omitempty"`
 }
 
 // HeadView is a Head as the local API shows it.
@@ -94,7 +96,7 @@ type MemberView struct {
 	Role    Role     `json:"role"`
 	Council bool     `json:"council"`
 	Held    uint64   `json:"held"` // position up to which this member holds the chat
-	Read    uint64   `json:"read"` // position up to which this member has shown it
+	Read    uint64   `json:"read"` // position up to which its person has read it, on any device
 	RTTms   *float64 `json:"rtt_ms"`
 	Path    *Path    `json:"path"`              // how this device reaches the member; null: it does not
 	Through string   `json:"through,omitempty"` // the name of the member between the two, when relayed
@@ -337,6 +339,7 @@ type MessageView struct {
 	ReplyTo  string       `json:"reply_to,omitempty"`
 	Problem  *ProblemView `json:"problem,omitempty"`
 	Files    []FileView   `json:"files,omitempty"`
+	Mine     bool         `json:"mine,omitempty"` // the user wrote it, on any device
 
 	EditedAt  *time.Time     `json:"edited_at,omitempty"`
 	Deleted   bool           `json:"deleted,omitempty"`

@@ -19,6 +19,7 @@ func (c *Chat) apply(s ledger.Entry) ledger.Outcome {
 	}
 	council := c.State.Council
 	removals := c.RemovalsIn(s.Event) // by the members before it
+	c.NoteBefore(s.Event, c.State)
 	out, void := c.State.Apply(s)
 	if c.Config.Planted.Has(planted.Diverge) && c.Self[0]%2 == 0 {
 		c.State.Lamport++
@@ -228,6 +229,7 @@ func (c *Chat) rollBack(to uint64) error {
 	}
 	tail := append(loose, c.Pending.InOrder()...)
 	back.Planted = c.Config.Planted
+	c.NoteMembers(c.State.WireMembers())
 	c.State, c.Pending = back, ledger.NewPending()
 	c.Pending.Restore(c.State, tail)
 	b := c.Batch()
@@ -237,6 +239,7 @@ func (c *Chat) rollBack(to uint64) error {
 	c.Outbox.Restore()
 	c.Membership.Unsettle()
 	c.Contents.LowerTitle(to)
+	c.LowerMarks()
 	b.Events = append(b.Events, loose...)
 	c.Log.Durable, c.Log.Synced, c.serving.fresh = to, back.Head, nil
 	c.snapshots.saveState(true)

@@ -53,12 +53,13 @@ type Chat struct {
 	haste      *haste
 	early      *early
 
-	catchUp  *catchUp
-	reach    reach
-	rules    rulesSeen
-	pollAt   int64    // Mono ms when what is waited for is looked at again
-	storeNow bool     // the next output must not postpone its batch
-	final    []uint64 // in a line of the first release: see setFinal
+	catchUp    *catchUp
+	reach      reach
+	rules      rulesSeen
+	pollAt     int64    // Mono ms when what is waited for is looked at again
+	sharedRead uint64   // the read mark that the user's other devices were told
+	storeNow   bool     // the next output must not postpone its batch
+	final      []uint64 // in a line of the first release: see setFinal
 }
 
 func newChat(cfg session.Config, now demes.Now, fold *ledger.State) *Chat {
@@ -145,6 +146,7 @@ func Enter(cfg session.Config, now demes.Now, base *wire.Base, secrets *mls.KeyP
 	c.Contents.SetTitle(title)
 	c.Contents.LowerTitle(fold.Head.Index) // it may have changed after the state of the base
 	c.Keys.EnterGroup(base, secrets)
+	c.Outbox.MarkRead(now, base.GetRead())
 	c.Log.First, c.Log.Durable = fold.Head.Index+1, fold.Head.Index
 	c.Put("found", wire.Marshal(c.Found))
 	if len(c.Lines.Known) > 0 {
@@ -187,6 +189,12 @@ func Open(cfg session.Config, now demes.Now, saved *journal.Saved) (*Chat, error
 		return nil, fmt.Errorf("open chat: %w", err)
 	}
 	if err := c.snapshots.replay(); err != nil && !cfg.Planted.Has(planted.Rewind) {
+		return nil, fmt.Errorf("open chat: %w", err)
+	}
+	if err := c.restoreRoster(saved.Values); err != nil {
+		return nil, fmt.Errorf("open chat: %w", err)
+	}
+	if err := c.RestoreMarks(saved.Values); err != nil {
 		return nil, fmt.Errorf("open chat: %w", err)
 	}
 	if c.Config.Planted.Has(planted.Forget) {
@@ -310,6 +318,7 @@ func (c *Chat) Output() (session.Output, bool) {
 		c.audit.SaveSigned()
 		c.receipts.send()
 		c.audit.WatchHost()
+		c.syncReads()
 		c.noticeHost()
 	}
 	c.Contents.SaveAside()

@@ -24,7 +24,7 @@ func (c *Chat) Inherit(saved *journal.Saved, stayed bool) {
 		c.voting.Remember(line, was)
 	}
 	for name := range saved.Values {
-		if slices.Contains([]string{"stale", "versions", "unread", "lacks", "ahead", "raft.hard", "raft.config", "raft.compacted", "raft.applied", "raft.from"}, name) && !c.puts(name) {
+		if slices.Contains([]string{"stale", "versions", "unread", "lacks", "ahead", "reads", "raft.hard", "raft.config", "raft.compacted", "raft.applied", "raft.from"}, name) && !c.puts(name) {
 			c.Put(name, nil)
 		}
 	}
@@ -41,6 +41,9 @@ func (c *Chat) Inherit(saved *journal.Saved, stayed bool) {
 	before, first := &wire.State{}, &wire.Head{}
 	_ = wire.Unmarshal(saved.Values["fold"], before) // a malformed one is of the first line
 	_ = wire.Unmarshal(saved.Values["first"], first)
+	_ = c.RestoreRoster(saved.Values) // what is malformed is learned again
+	c.NoteMembers(before)
+	c.Outbox.MarkRead(c.Now, journal.ReadNumber(saved.Values["read"]))
 	if len(saved.Values["raft.hard"]) > 0 {
 		term, last := council.Sworn(voting.ReadRaft(saved, journal.ReadNumber(saved.Values["raft.line"])))
 		c.voting.Remember(journal.ReadNumber(saved.Values["raft.line"]), voting.Record{Term: term, Last: last})

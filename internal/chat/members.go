@@ -11,7 +11,10 @@ import (
 func (c *Chat) Ask(now demes.Now, from demes.DeviceID, address string, ask *wire.JoinAsk) *wire.JoinAnswer {
 	answer := c.Membership.AnswerJoin(now, from, address, ask)
 	if base := answer.GetBase(); base != nil && c.State.IsMember(from) {
-		base.Title = c.Contents.Title.Wire()
+		base.Title, base.Read = c.Contents.Title.Wire(), c.ReadBy(from)
+		if c.IsMine(from) {
+			base.Read = c.Outbox.Read
+		}
 	}
 	c.stage()
 	return answer
@@ -75,6 +78,7 @@ func (c *Chat) tryLeave() {
 func (c *Chat) SayGoodbye(now demes.Now) {
 	c.Now = now
 	c.Hosting.SignLast()
+	c.SaveMarks()
 	for _, d := range c.ConnectedPeers() {
 		c.Send(d, &wire.Frame{Kind: &wire.Frame_Goodbye{Goodbye: &wire.Goodbye{}}})
 	}

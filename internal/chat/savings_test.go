@@ -188,8 +188,8 @@ func TestReadingIsReportedNowAndThen(t *testing.T) {
 			t.Errorf("%s reads %d messages and sends %d reports, want the first and the last", reader.Name, last, reports)
 		}
 		for _, g := range r.guests {
-			if g != reader && g.chat.Peer(reader.ID).Read != last {
-				t.Errorf("%s thinks that %s has read %d of %d messages", g.Name, reader.Name, g.chat.Peer(reader.ID).Read, last)
+			if g != reader && g.chat.ReadBy(reader.ID) != last {
+				t.Errorf("%s thinks that %s has read %d of %d messages", g.Name, reader.Name, g.chat.ReadBy(reader.ID), last)
 			}
 		}
 	}

@@ -238,6 +238,9 @@ func (c *Chat) stepHave(from demes.DeviceID, m *wire.Have) error {
 	c.compareMemory(from, m)
 	p.NoteHead(wire.GetHead(m.GetHead()))
 	p.LostVote = m.GetSeatless()
+	if c.IsMine(from) {
+		c.sharedRead = 0 // it may have been away
+	}
 	behind := false
 	theirs := map[demes.DeviceID]uint64{}
 	for _, raw := range m.GetMarks() {

@@ -35,6 +35,7 @@ var otherTimers = []timer{
 	{func(c *Chat) int64 { return c.Hosting.ApartAt() }, func(c *Chat) { c.Hosting.TellApart() }},
 	{reachAt, (*Chat).reachOut},
 	{fetchAt, func(c *Chat) { c.catchUp.requestMore() }},
+	{func(c *Chat) int64 { return c.SaveMarksAt() }, func(c *Chat) { c.SaveMarks() }},
 	{leaveAt, (*Chat).tryLeave},
 	{func(c *Chat) int64 { return c.shelf.due() }, func(c *Chat) { c.shelf.clear() }},
 	{func(c *Chat) int64 { return c.Keys.RefreshAt }, func(c *Chat) { c.Membership.RefreshKeys() }},

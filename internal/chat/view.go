@@ -137,15 +137,18 @@ func memberViews(c *Chat) []demes.MemberView {
 		m, p := c.State.Members[d], c.Peer(d)
 		view := demes.MemberView{
 			Device: d.String(), Account: m.Account.String(), Name: m.Name, Online: c.Online(d), Role: m.Role,
-			Council: c.State.Votes(d), Held: p.Held, Read: p.Read, Leaving: m.Leaving,
+			Council: c.State.Votes(d), Held: c.HeldBy(d), Read: c.ReadBy(d), Leaving: m.Leaving,
 			History: m.History,
 		}
 		if m.Rejoined.Index != 0 {
 			at := session.TimeOf(m.Rejoined.Ms)
 			view.RejoinedAt = &at
 		}
+		if c.IsMine(d) {
+			view.Read = c.Outbox.Read
+		}
 		if d == c.Self {
-			view.Online, view.Held, view.Read = !c.Gone(), c.State.Position, c.Outbox.Read
+			view.Online = !c.Gone()
 		} else if p.Ping != nil {
 			rtt := float64(p.Ping.GetP50Us()) / 1000
 			view.RTTms = &rtt

@@ -1,6 +1,7 @@
 package ledger
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/demes-chat/demes"
@@ -76,20 +77,21 @@ func (s *State) MayReadFrom(d demes.DeviceID) uint64 {
 	return max(s.VisibleFrom(m.Account, m.SinceIndex), 1)
 }
 
-// MayAmend reports whether by may make an amend to what of wrote. The author's account may
-// edit and delete, the founder and admins may delete and change the title, and everybody
-// may react.
-func (s *State) MayAmend(by, of demes.DeviceID, a *wire.Amend) bool {
-	author, target := s.Members[by], s.Members[of]
-	own := by == of || author != nil && target != nil && author.Account == target.Account
-	leads := author != nil && author.Role != demes.RoleMember
-	switch a.GetKind().(type) {
-	case *wire.Amend_Edit:
-		return own
-	case *wire.Amend_Delete:
-		return own || leads
-	case *wire.Amend_Title:
-		return leads
+// FirstDeviceOf returns the device of an account that has been a member longest; nil: none is.
+func (s *State) FirstDeviceOf(account demes.AccountID) (first *Member) {
+	for _, m := range s.Members {
+		if m.Account == account && (first == nil || cmp.Or(cmp.Compare(m.SinceIndex, first.SinceIndex), m.Device.Compare(first.Device)) < 0) {
+			first = m
+		}
 	}
-	return true
+	return first
+}
+
+// WireMembers returns only the members and the index of what Wire returns.
+func (s *State) WireMembers() *wire.State {
+	out := &wire.State{Index: s.Head.Index}
+	for _, d := range demes.SortedDevices(s.Members) {
+		out.Members = append(out.Members, s.Members[d].encode())
+	}
+	return out
 }

@@ -45,7 +45,7 @@ type Proof struct {
 }
 
 // Person is a device in the file. Its name is not proven. The certificate proves the account;
-// who has left the chat has none here.
+// it is missing for a former device that the file's maker never saw as a member.
 type Person struct {
 	Device string `json:"device"`
 	Name   string `json:"name"`

@@ -100,27 +100,11 @@ type unread struct {
 	count    int
 }
 
-// readUpTo returns the position up to which any device of this account has read.
-func readUpTo(v *demes.ChatView) (position uint64) {
-	account := ""
-	for _, m := range v.Members {
-		if m.Device == v.Me {
-			account = m.Account
-		}
-	}
-	for _, m := range v.Members {
-		if m.Account == account {
-			position = max(position, m.Read)
-		}
-	}
-	return position
-}
-
 // settled counts a message that has just settled, so that countUnread need not read it.
 func (d *desk) settled(c *chat.Chat, entry journal.Entry) {
 	if u := &d.unread; entry.Position == u.at+1 {
 		u.at++
-		if !d.isMine(c, entry.Event.ID.Device) {
+		if !c.IsMine(entry.Event.ID.Device) {
 			u.count++
 		}
 	}
@@ -128,7 +112,7 @@ func (d *desk) settled(c *chat.Chat, entry journal.Entry) {
 
 // countUnread returns how many messages are unread. It reads only new ones from the store.
 func (d *desk) countUnread(c *chat.Chat, v *demes.ChatView) int {
-	u, read, filling := &d.unread, readUpTo(v), v.History != nil
+	u, read, filling := &d.unread, c.Outbox.Read, v.History != nil
 	if u.read != read || u.line != v.Generation || u.filling != filling {
 		*u = unread{read: read, at: read, line: v.Generation, filling: filling}
 	}
@@ -143,7 +127,7 @@ func (d *desk) countUnread(c *chat.Chat, v *demes.ChatView) int {
 		}
 		u.at = v.Position
 		for _, e := range entries {
-			if !d.isMine(c, e.Event.ID.Device) {
+			if !c.IsMine(e.Event.ID.Device) {
 				u.count++
 			}
 		}
@@ -157,7 +141,7 @@ func (d *desk) countUnread(c *chat.Chat, v *demes.ChatView) int {
 // show adds the desk to a view, and reports whether it has changed since pages saw it.
 func (d *desk) show(c *chat.Chat, v *demes.ChatView) (changed bool) {
 	v.Desk = demes.DeskView{
-		Unread: d.countUnread(c, v), Read: readUpTo(v), Draft: d.kept.Draft, Notify: d.kept.Notify,
+		Unread: d.countUnread(c, v), Read: c.Outbox.Read, Draft: d.kept.Draft, Notify: d.kept.Notify,
 		Pinned: d.kept.Pinned, Archived: d.kept.Archived,
 	}
 	if v.Desk.Notify == "" {
@@ -243,7 +227,7 @@ func (d *desk) notification(c *chat.Chat, messages []demes.MessageView) (note de
 	text := ""
 	for _, m := range messages {
 		device, err := demes.ParseDeviceID(m.Author.Device)
-		if err != nil || m.Deleted || m.Text == "" || d.isMine(c, device) || !d.notified.first(m.ID) {
+		if err != nil || m.Deleted || m.Text == "" || c.IsMine(device) || !d.notified.first(m.ID) {
 			continue
 		}
 		if m.Position != nil && *m.Position <= d.unread.read {
@@ -268,7 +252,7 @@ func (d *desk) notification(c *chat.Chat, messages []demes.MessageView) (note de
 func (d *desk) appNotice(c *chat.Chat, e *demes.Event) (note demes.NotifyView, wanted bool) {
 	said, err := wire.OpenContent(e, e.Plain)
 	notices := said.GetAmend().GetAction().GetAppUpdate().GetNotices()
-	if err != nil || len(notices) == 0 || d.isMine(c, e.ID.Device) || d.muted() {
+	if err != nil || len(notices) == 0 || c.IsMine(e.ID.Device) || d.muted() {
 		return note, false
 	}
 	for _, n := range notices {
@@ -277,7 +261,7 @@ func (d *desk) appNotice(c *chat.Chat, e *demes.Event) (note demes.NotifyView, w
 			continue
 		}
 		note = demes.NotifyView{
-			From: c.Contents.Name(e.ID.Device), Text: n.GetText(), Message: wire.GetRef(said.GetAmend().GetTarget()).String(), Mention: !toAll, Count: 1,
+			From: c.PersonName(e.ID.Device), Text: n.GetText(), Message: wire.GetRef(said.GetAmend().GetTarget()).String(), Mention: !toAll, Count: 1,
 		}
 	}
 	return note, note.Count > 0 && d.kept.Notify != demes.NotifyNone && (note.Mention || d.kept.Notify != demes.NotifyMentions)

@@ -134,7 +134,7 @@ func (r *runner) forOwnDevice(ctx context.Context, most int) (*wire.AddedChat, e
 		}
 		contacts := r.linkContacts(c, most)
 		for _, one := range contacts {
-			if d := wire.Device(one.GetDevice()); !r.isMine(c, d) {
+			if d := wire.Device(one.GetDevice()); !c.IsMine(d) {
 				one.Name = c.State.Members[d].Name
 			}
 		}

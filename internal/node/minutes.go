@@ -52,14 +52,12 @@ func (cs calls) Minutes(ctx context.Context, id demes.ChatID, part minutes.Part)
 
 // peopleIn names all devices that are in the chat, or were.
 func peopleIn(c *chat.Chat) (out []minutes.Person) {
-	for _, d := range demes.SortedDevices(c.State.Members) {
-		m := c.State.Members[d]
-		out = append(out, minutes.Person{Device: d.String(), Name: m.Name, Cert: wire.Marshal(m.Cert)})
-	}
-	for _, d := range demes.SortedDevices(c.State.Gone) {
-		if c.State.Members[d] == nil {
-			out = append(out, minutes.Person{Device: d.String(), Name: c.State.Gone[d].Name})
+	for _, d := range c.Devices() {
+		person := minutes.Person{Device: d.String(), Name: c.PersonName(d)}
+		if cert := c.CertOf(d); cert != nil {
+			person.Cert = wire.Marshal(cert)
 		}
+		out = append(out, person)
 	}
 	return out
 }

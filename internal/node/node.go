@@ -33,7 +33,6 @@ import (
 	"time"
 
 	"github.com/demes-chat/demes"
-	"github.com/demes-chat/demes/internal/chat"
 	"github.com/demes-chat/demes/internal/chat/session"
 	"github.com/demes-chat/demes/internal/node/drive"
 	"github.com/demes-chat/demes/internal/node/join"
@@ -185,12 +184,6 @@ func (s *services) chatConfig() session.Config {
 			return salt
 		},
 	}
-}
-
-// isMine reports whether a device belongs to this device's account.
-func (s *services) isMine(c *chat.Chat, d demes.DeviceID) bool {
-	m := c.State.Members[d]
-	return d == s.me.Device || m != nil && m.Account == s.me.Account
 }
 
 // Describe shows this device and how it can be reached.

@@ -90,13 +90,9 @@ func authors(c *chat.Chat, word string) (out []demes.DeviceID) {
 		return nil
 	}
 	name := terms.Parse(word)
-	for d, m := range c.State.Members {
-		if len(name.Find(m.Name)) > 0 || m.Account.String() == word || d.String() == word {
-			out = append(out, d)
-		}
-	}
-	for d, m := range c.State.Gone {
-		if len(name.Find(m.Name)) > 0 || d.String() == word {
+	for _, d := range c.Devices() {
+		account := c.CertOf(d) != nil && c.PersonOf(d).String() == word
+		if account || d.String() == word || len(name.Find(c.PersonName(d))) > 0 {
 			out = append(out, d)
 		}
 	}

@@ -77,7 +77,7 @@ func (x JoinAnswer_State) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use JoinAnswer_State.Descriptor instead.
 func (JoinAnswer_State) EnumDescriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{93, 0}
+	return file_demes_proto_rawDescGZIP(), []int{95, 0}
 }
 
 type Event struct {
@@ -4125,6 +4125,75 @@ func (x *InviteState) GetKeeper() bool {
 	return false
 }
 
+// KnownDevice is what a device remembers of one that is or was a member. It is never sent.
+type KnownDevice struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Cert          *DeviceCert            `protobuf:"bytes,1,opt,name=cert,proto3" json:"cert,omitempty"`
+	Name          string                 `protobuf:"bytes,2,opt,name=name,proto3" json:"name,omitempty"`
+	Addresses     []string               `protobuf:"bytes,3,rep,name=addresses,proto3" json:"addresses,omitempty"`
+	LedUntil      uint64                 `protobuf:"varint,4,opt,name=led_until,json=ledUntil,proto3" json:"led_until,omitempty"` // the last index at which it was seen as founder or admin
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *KnownDevice) Reset() {
+	*x = KnownDevice{}
+	mi := &file_demes_proto_msgTypes[53]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *KnownDevice) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*KnownDevice) ProtoMessage() {}
+
+func (x *KnownDevice) ProtoReflect() protoreflect.Message {
+	mi := &file_demes_proto_msgTypes[53]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use KnownDevice.ProtoReflect.Descriptor instead.
+func (*KnownDevice) Descriptor() ([]byte, []int) {
+	return file_demes_proto_rawDescGZIP(), []int{53}
+}
+
+func (x *KnownDevice) GetCert() *DeviceCert {
+	if x != nil {
+		return x.Cert
+	}
+	return nil
+}
+
+func (x *KnownDevice) GetName() string {
+	if x != nil {
+		return x.Name
+	}
+	return ""
+}
+
+func (x *KnownDevice) GetAddresses() []string {
+	if x != nil {
+		return x.Addresses
+	}
+	return nil
+}
+
+func (x *KnownDevice) GetLedUntil() uint64 {
+	if x != nil {
+		return x.LedUntil
+	}
+	return 0
+}
+
 // HistoryEnd is the head and state with which a device joined. The device checks
 // the earlier log against them.
 type HistoryEnd struct {
@@ -4137,7 +4206,7 @@ type HistoryEnd struct {
 
 func (x *HistoryEnd) Reset() {
 	*x = HistoryEnd{}
-	mi := &file_demes_proto_msgTypes[53]
+	mi := &file_demes_proto_msgTypes[54]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4149,7 +4218,7 @@ func (x *HistoryEnd) String() string {
 func (*HistoryEnd) ProtoMessage() {}
 
 func (x *HistoryEnd) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[53]
+	mi := &file_demes_proto_msgTypes[54]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4162,7 +4231,7 @@ func (x *HistoryEnd) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HistoryEnd.ProtoReflect.Descriptor instead.
 func (*HistoryEnd) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{53}
+	return file_demes_proto_rawDescGZIP(), []int{54}
 }
 
 func (x *HistoryEnd) GetHead() *Head {
@@ -4188,13 +4257,14 @@ type Base struct {
 	Tree          []byte                 `protobuf:"bytes,4,opt,name=tree,proto3" json:"tree,omitempty"`       // ratchet tree of the MLS group in state
 	Welcome       []byte                 `protobuf:"bytes,5,opt,name=welcome,proto3" json:"welcome,omitempty"` // MLS Welcome into the epoch of state; empty: the joiner needs an external commit
 	Title         *Retitled              `protobuf:"bytes,6,opt,name=title,proto3" json:"title,omitempty"`     // absent: the title is that of the found event
+	Read          uint64                 `protobuf:"varint,7,opt,name=read,proto3" json:"read,omitempty"`      // position up to which the joiner's person has read on other devices
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *Base) Reset() {
 	*x = Base{}
-	mi := &file_demes_proto_msgTypes[54]
+	mi := &file_demes_proto_msgTypes[55]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4206,7 +4276,7 @@ func (x *Base) String() string {
 func (*Base) ProtoMessage() {}
 
 func (x *Base) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[54]
+	mi := &file_demes_proto_msgTypes[55]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4219,7 +4289,7 @@ func (x *Base) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Base.ProtoReflect.Descriptor instead.
 func (*Base) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{54}
+	return file_demes_proto_rawDescGZIP(), []int{55}
 }
 
 func (x *Base) GetState() *State {
@@ -4264,6 +4334,13 @@ func (x *Base) GetTitle() *Retitled {
 	return nil
 }
 
+func (x *Base) GetRead() uint64 {
+	if x != nil {
+		return x.Read
+	}
+	return 0
+}
+
 // Retitled is the last change of a chat's title, with its plaintext, because a
 // joiner has no keys to read it.
 type Retitled struct {
@@ -4277,7 +4354,7 @@ type Retitled struct {
 
 func (x *Retitled) Reset() {
 	*x = Retitled{}
-	mi := &file_demes_proto_msgTypes[55]
+	mi := &file_demes_proto_msgTypes[56]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4289,7 +4366,7 @@ func (x *Retitled) String() string {
 func (*Retitled) ProtoMessage() {}
 
 func (x *Retitled) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[55]
+	mi := &file_demes_proto_msgTypes[56]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4302,7 +4379,7 @@ func (x *Retitled) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Retitled.ProtoReflect.Descriptor instead.
 func (*Retitled) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{55}
+	return file_demes_proto_rawDescGZIP(), []int{56}
 }
 
 func (x *Retitled) GetEvent() *Event {
@@ -4363,7 +4440,7 @@ type Frame struct {
 
 func (x *Frame) Reset() {
 	*x = Frame{}
-	mi := &file_demes_proto_msgTypes[56]
+	mi := &file_demes_proto_msgTypes[57]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4375,7 +4452,7 @@ func (x *Frame) String() string {
 func (*Frame) ProtoMessage() {}
 
 func (x *Frame) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[56]
+	mi := &file_demes_proto_msgTypes[57]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4388,7 +4465,7 @@ func (x *Frame) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Frame.ProtoReflect.Descriptor instead.
 func (*Frame) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{56}
+	return file_demes_proto_rawDescGZIP(), []int{57}
 }
 
 func (x *Frame) GetChat() []byte {
@@ -4787,7 +4864,7 @@ type Knock struct {
 
 func (x *Knock) Reset() {
 	*x = Knock{}
-	mi := &file_demes_proto_msgTypes[57]
+	mi := &file_demes_proto_msgTypes[58]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4799,7 +4876,7 @@ func (x *Knock) String() string {
 func (*Knock) ProtoMessage() {}
 
 func (x *Knock) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[57]
+	mi := &file_demes_proto_msgTypes[58]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4812,7 +4889,7 @@ func (x *Knock) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Knock.ProtoReflect.Descriptor instead.
 func (*Knock) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{57}
+	return file_demes_proto_rawDescGZIP(), []int{58}
 }
 
 func (x *Knock) GetAsk() *JoinAsk {
@@ -4842,7 +4919,7 @@ type SignedHead struct {
 
 func (x *SignedHead) Reset() {
 	*x = SignedHead{}
-	mi := &file_demes_proto_msgTypes[58]
+	mi := &file_demes_proto_msgTypes[59]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4854,7 +4931,7 @@ func (x *SignedHead) String() string {
 func (*SignedHead) ProtoMessage() {}
 
 func (x *SignedHead) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[58]
+	mi := &file_demes_proto_msgTypes[59]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4867,7 +4944,7 @@ func (x *SignedHead) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SignedHead.ProtoReflect.Descriptor instead.
 func (*SignedHead) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{58}
+	return file_demes_proto_rawDescGZIP(), []int{59}
 }
 
 func (x *SignedHead) GetBody() []byte {
@@ -4901,7 +4978,7 @@ type HeadBody struct {
 
 func (x *HeadBody) Reset() {
 	*x = HeadBody{}
-	mi := &file_demes_proto_msgTypes[59]
+	mi := &file_demes_proto_msgTypes[60]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4913,7 +4990,7 @@ func (x *HeadBody) String() string {
 func (*HeadBody) ProtoMessage() {}
 
 func (x *HeadBody) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[59]
+	mi := &file_demes_proto_msgTypes[60]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4926,7 +5003,7 @@ func (x *HeadBody) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HeadBody.ProtoReflect.Descriptor instead.
 func (*HeadBody) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{59}
+	return file_demes_proto_rawDescGZIP(), []int{60}
 }
 
 func (x *HeadBody) GetChat() []byte {
@@ -4953,7 +5030,7 @@ type ContinueAsk struct {
 
 func (x *ContinueAsk) Reset() {
 	*x = ContinueAsk{}
-	mi := &file_demes_proto_msgTypes[60]
+	mi := &file_demes_proto_msgTypes[61]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4965,7 +5042,7 @@ func (x *ContinueAsk) String() string {
 func (*ContinueAsk) ProtoMessage() {}
 
 func (x *ContinueAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[60]
+	mi := &file_demes_proto_msgTypes[61]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4978,7 +5055,7 @@ func (x *ContinueAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ContinueAsk.ProtoReflect.Descriptor instead.
 func (*ContinueAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{60}
+	return file_demes_proto_rawDescGZIP(), []int{61}
 }
 
 // KeysAsk asks for the GroupInfo that an external commit needs.
@@ -4991,7 +5068,7 @@ type KeysAsk struct {
 
 func (x *KeysAsk) Reset() {
 	*x = KeysAsk{}
-	mi := &file_demes_proto_msgTypes[61]
+	mi := &file_demes_proto_msgTypes[62]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5003,7 +5080,7 @@ func (x *KeysAsk) String() string {
 func (*KeysAsk) ProtoMessage() {}
 
 func (x *KeysAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[61]
+	mi := &file_demes_proto_msgTypes[62]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5016,7 +5093,7 @@ func (x *KeysAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use KeysAsk.ProtoReflect.Descriptor instead.
 func (*KeysAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{61}
+	return file_demes_proto_rawDescGZIP(), []int{62}
 }
 
 func (x *KeysAsk) GetEpoch() uint64 {
@@ -5036,7 +5113,7 @@ type KeysInfo struct {
 
 func (x *KeysInfo) Reset() {
 	*x = KeysInfo{}
-	mi := &file_demes_proto_msgTypes[62]
+	mi := &file_demes_proto_msgTypes[63]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5048,7 +5125,7 @@ func (x *KeysInfo) String() string {
 func (*KeysInfo) ProtoMessage() {}
 
 func (x *KeysInfo) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[62]
+	mi := &file_demes_proto_msgTypes[63]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5061,7 +5138,7 @@ func (x *KeysInfo) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use KeysInfo.ProtoReflect.Descriptor instead.
 func (*KeysInfo) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{62}
+	return file_demes_proto_rawDescGZIP(), []int{63}
 }
 
 func (x *KeysInfo) GetEpoch() uint64 {
@@ -5089,7 +5166,7 @@ type Rejoin struct {
 
 func (x *Rejoin) Reset() {
 	*x = Rejoin{}
-	mi := &file_demes_proto_msgTypes[63]
+	mi := &file_demes_proto_msgTypes[64]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5101,7 +5178,7 @@ func (x *Rejoin) String() string {
 func (*Rejoin) ProtoMessage() {}
 
 func (x *Rejoin) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[63]
+	mi := &file_demes_proto_msgTypes[64]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5114,7 +5191,7 @@ func (x *Rejoin) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Rejoin.ProtoReflect.Descriptor instead.
 func (*Rejoin) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{63}
+	return file_demes_proto_rawDescGZIP(), []int{64}
 }
 
 func (x *Rejoin) GetEpoch() uint64 {
@@ -5142,7 +5219,7 @@ type Judge struct {
 
 func (x *Judge) Reset() {
 	*x = Judge{}
-	mi := &file_demes_proto_msgTypes[64]
+	mi := &file_demes_proto_msgTypes[65]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5154,7 +5231,7 @@ func (x *Judge) String() string {
 func (*Judge) ProtoMessage() {}
 
 func (x *Judge) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[64]
+	mi := &file_demes_proto_msgTypes[65]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5167,7 +5244,7 @@ func (x *Judge) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Judge.ProtoReflect.Descriptor instead.
 func (*Judge) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{64}
+	return file_demes_proto_rawDescGZIP(), []int{65}
 }
 
 func (x *Judge) GetEvent() []byte {
@@ -5195,7 +5272,7 @@ type RevealAsk struct {
 
 func (x *RevealAsk) Reset() {
 	*x = RevealAsk{}
-	mi := &file_demes_proto_msgTypes[65]
+	mi := &file_demes_proto_msgTypes[66]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5207,7 +5284,7 @@ func (x *RevealAsk) String() string {
 func (*RevealAsk) ProtoMessage() {}
 
 func (x *RevealAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[65]
+	mi := &file_demes_proto_msgTypes[66]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5220,7 +5297,7 @@ func (x *RevealAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RevealAsk.ProtoReflect.Descriptor instead.
 func (*RevealAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{65}
+	return file_demes_proto_rawDescGZIP(), []int{66}
 }
 
 func (x *RevealAsk) GetFrom() uint64 {
@@ -5248,7 +5325,7 @@ type Revealed struct {
 
 func (x *Revealed) Reset() {
 	*x = Revealed{}
-	mi := &file_demes_proto_msgTypes[66]
+	mi := &file_demes_proto_msgTypes[67]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5260,7 +5337,7 @@ func (x *Revealed) String() string {
 func (*Revealed) ProtoMessage() {}
 
 func (x *Revealed) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[66]
+	mi := &file_demes_proto_msgTypes[67]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5273,7 +5350,7 @@ func (x *Revealed) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Revealed.ProtoReflect.Descriptor instead.
 func (*Revealed) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{66}
+	return file_demes_proto_rawDescGZIP(), []int{67}
 }
 
 func (x *Revealed) GetFrom() uint64 {
@@ -5309,7 +5386,7 @@ type Content struct {
 
 func (x *Content) Reset() {
 	*x = Content{}
-	mi := &file_demes_proto_msgTypes[67]
+	mi := &file_demes_proto_msgTypes[68]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5321,7 +5398,7 @@ func (x *Content) String() string {
 func (*Content) ProtoMessage() {}
 
 func (x *Content) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[67]
+	mi := &file_demes_proto_msgTypes[68]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5334,7 +5411,7 @@ func (x *Content) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Content.ProtoReflect.Descriptor instead.
 func (*Content) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{67}
+	return file_demes_proto_rawDescGZIP(), []int{68}
 }
 
 func (x *Content) GetDevice() []byte {
@@ -5370,7 +5447,7 @@ type Raft struct {
 
 func (x *Raft) Reset() {
 	*x = Raft{}
-	mi := &file_demes_proto_msgTypes[68]
+	mi := &file_demes_proto_msgTypes[69]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5382,7 +5459,7 @@ func (x *Raft) String() string {
 func (*Raft) ProtoMessage() {}
 
 func (x *Raft) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[68]
+	mi := &file_demes_proto_msgTypes[69]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5395,7 +5472,7 @@ func (x *Raft) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Raft.ProtoReflect.Descriptor instead.
 func (*Raft) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{68}
+	return file_demes_proto_rawDescGZIP(), []int{69}
 }
 
 func (x *Raft) GetMessage() []byte {
@@ -5421,7 +5498,7 @@ type Events struct {
 
 func (x *Events) Reset() {
 	*x = Events{}
-	mi := &file_demes_proto_msgTypes[69]
+	mi := &file_demes_proto_msgTypes[70]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5433,7 +5510,7 @@ func (x *Events) String() string {
 func (*Events) ProtoMessage() {}
 
 func (x *Events) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[69]
+	mi := &file_demes_proto_msgTypes[70]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5446,7 +5523,7 @@ func (x *Events) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Events.ProtoReflect.Descriptor instead.
 func (*Events) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{69}
+	return file_demes_proto_rawDescGZIP(), []int{70}
 }
 
 func (x *Events) GetEvents() []*Event {
@@ -5467,7 +5544,7 @@ type Appended struct {
 
 func (x *Appended) Reset() {
 	*x = Appended{}
-	mi := &file_demes_proto_msgTypes[70]
+	mi := &file_demes_proto_msgTypes[71]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5479,7 +5556,7 @@ func (x *Appended) String() string {
 func (*Appended) ProtoMessage() {}
 
 func (x *Appended) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[70]
+	mi := &file_demes_proto_msgTypes[71]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5492,7 +5569,7 @@ func (x *Appended) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Appended.ProtoReflect.Descriptor instead.
 func (*Appended) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{70}
+	return file_demes_proto_rawDescGZIP(), []int{71}
 }
 
 func (x *Appended) GetMarks() []*Mark {
@@ -5519,7 +5596,7 @@ type Settled struct {
 
 func (x *Settled) Reset() {
 	*x = Settled{}
-	mi := &file_demes_proto_msgTypes[71]
+	mi := &file_demes_proto_msgTypes[72]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5531,7 +5608,7 @@ func (x *Settled) String() string {
 func (*Settled) ProtoMessage() {}
 
 func (x *Settled) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[71]
+	mi := &file_demes_proto_msgTypes[72]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5544,7 +5621,7 @@ func (x *Settled) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Settled.ProtoReflect.Descriptor instead.
 func (*Settled) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{71}
+	return file_demes_proto_rawDescGZIP(), []int{72}
 }
 
 func (x *Settled) GetTerm() uint64 {
@@ -5622,7 +5699,7 @@ type SettledEntry struct {
 
 func (x *SettledEntry) Reset() {
 	*x = SettledEntry{}
-	mi := &file_demes_proto_msgTypes[72]
+	mi := &file_demes_proto_msgTypes[73]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5634,7 +5711,7 @@ func (x *SettledEntry) String() string {
 func (*SettledEntry) ProtoMessage() {}
 
 func (x *SettledEntry) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[72]
+	mi := &file_demes_proto_msgTypes[73]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5647,7 +5724,7 @@ func (x *SettledEntry) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SettledEntry.ProtoReflect.Descriptor instead.
 func (*SettledEntry) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{72}
+	return file_demes_proto_rawDescGZIP(), []int{73}
 }
 
 func (x *SettledEntry) GetTerm() uint64 {
@@ -5752,7 +5829,7 @@ type Have struct {
 
 func (x *Have) Reset() {
 	*x = Have{}
-	mi := &file_demes_proto_msgTypes[73]
+	mi := &file_demes_proto_msgTypes[74]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5764,7 +5841,7 @@ func (x *Have) String() string {
 func (*Have) ProtoMessage() {}
 
 func (x *Have) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[73]
+	mi := &file_demes_proto_msgTypes[74]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5777,7 +5854,7 @@ func (x *Have) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Have.ProtoReflect.Descriptor instead.
 func (*Have) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{73}
+	return file_demes_proto_rawDescGZIP(), []int{74}
 }
 
 func (x *Have) GetHead() *Head {
@@ -5855,7 +5932,7 @@ type Version struct {
 
 func (x *Version) Reset() {
 	*x = Version{}
-	mi := &file_demes_proto_msgTypes[74]
+	mi := &file_demes_proto_msgTypes[75]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5867,7 +5944,7 @@ func (x *Version) String() string {
 func (*Version) ProtoMessage() {}
 
 func (x *Version) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[74]
+	mi := &file_demes_proto_msgTypes[75]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5880,7 +5957,7 @@ func (x *Version) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Version.ProtoReflect.Descriptor instead.
 func (*Version) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{74}
+	return file_demes_proto_rawDescGZIP(), []int{75}
 }
 
 func (x *Version) GetRelease() uint32 {
@@ -5914,7 +5991,7 @@ type Versions struct {
 
 func (x *Versions) Reset() {
 	*x = Versions{}
-	mi := &file_demes_proto_msgTypes[75]
+	mi := &file_demes_proto_msgTypes[76]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5926,7 +6003,7 @@ func (x *Versions) String() string {
 func (*Versions) ProtoMessage() {}
 
 func (x *Versions) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[75]
+	mi := &file_demes_proto_msgTypes[76]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5939,7 +6016,7 @@ func (x *Versions) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Versions.ProtoReflect.Descriptor instead.
 func (*Versions) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{75}
+	return file_demes_proto_rawDescGZIP(), []int{76}
 }
 
 func (x *Versions) GetDevices() []*VersionKnown {
@@ -5960,7 +6037,7 @@ type VersionKnown struct {
 
 func (x *VersionKnown) Reset() {
 	*x = VersionKnown{}
-	mi := &file_demes_proto_msgTypes[76]
+	mi := &file_demes_proto_msgTypes[77]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5972,7 +6049,7 @@ func (x *VersionKnown) String() string {
 func (*VersionKnown) ProtoMessage() {}
 
 func (x *VersionKnown) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[76]
+	mi := &file_demes_proto_msgTypes[77]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5985,7 +6062,7 @@ func (x *VersionKnown) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use VersionKnown.ProtoReflect.Descriptor instead.
 func (*VersionKnown) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{76}
+	return file_demes_proto_rawDescGZIP(), []int{77}
 }
 
 func (x *VersionKnown) GetDevice() []byte {
@@ -6020,7 +6097,7 @@ type Fetch struct {
 
 func (x *Fetch) Reset() {
 	*x = Fetch{}
-	mi := &file_demes_proto_msgTypes[77]
+	mi := &file_demes_proto_msgTypes[78]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6032,7 +6109,7 @@ func (x *Fetch) String() string {
 func (*Fetch) ProtoMessage() {}
 
 func (x *Fetch) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[77]
+	mi := &file_demes_proto_msgTypes[78]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6045,7 +6122,7 @@ func (x *Fetch) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Fetch.ProtoReflect.Descriptor instead.
 func (*Fetch) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{77}
+	return file_demes_proto_rawDescGZIP(), []int{78}
 }
 
 func (x *Fetch) GetFrom() uint64 {
@@ -6074,7 +6151,7 @@ type Suspicion struct {
 
 func (x *Suspicion) Reset() {
 	*x = Suspicion{}
-	mi := &file_demes_proto_msgTypes[78]
+	mi := &file_demes_proto_msgTypes[79]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6086,7 +6163,7 @@ func (x *Suspicion) String() string {
 func (*Suspicion) ProtoMessage() {}
 
 func (x *Suspicion) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[78]
+	mi := &file_demes_proto_msgTypes[79]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6099,7 +6176,7 @@ func (x *Suspicion) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Suspicion.ProtoReflect.Descriptor instead.
 func (*Suspicion) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{78}
+	return file_demes_proto_rawDescGZIP(), []int{79}
 }
 
 func (x *Suspicion) GetTerm() uint64 {
@@ -6134,7 +6211,7 @@ type Latency struct {
 
 func (x *Latency) Reset() {
 	*x = Latency{}
-	mi := &file_demes_proto_msgTypes[79]
+	mi := &file_demes_proto_msgTypes[80]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6146,7 +6223,7 @@ func (x *Latency) String() string {
 func (*Latency) ProtoMessage() {}
 
 func (x *Latency) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[79]
+	mi := &file_demes_proto_msgTypes[80]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6159,7 +6236,7 @@ func (x *Latency) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Latency.ProtoReflect.Descriptor instead.
 func (*Latency) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{79}
+	return file_demes_proto_rawDescGZIP(), []int{80}
 }
 
 func (x *Latency) GetReports() []*Report {
@@ -6184,7 +6261,7 @@ type Report struct {
 
 func (x *Report) Reset() {
 	*x = Report{}
-	mi := &file_demes_proto_msgTypes[80]
+	mi := &file_demes_proto_msgTypes[81]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6196,7 +6273,7 @@ func (x *Report) String() string {
 func (*Report) ProtoMessage() {}
 
 func (x *Report) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[80]
+	mi := &file_demes_proto_msgTypes[81]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6209,7 +6286,7 @@ func (x *Report) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Report.ProtoReflect.Descriptor instead.
 func (*Report) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{80}
+	return file_demes_proto_rawDescGZIP(), []int{81}
 }
 
 func (x *Report) GetFrom() []byte {
@@ -6275,7 +6352,7 @@ type Status struct {
 
 func (x *Status) Reset() {
 	*x = Status{}
-	mi := &file_demes_proto_msgTypes[81]
+	mi := &file_demes_proto_msgTypes[82]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6287,7 +6364,7 @@ func (x *Status) String() string {
 func (*Status) ProtoMessage() {}
 
 func (x *Status) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[81]
+	mi := &file_demes_proto_msgTypes[82]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6300,7 +6377,7 @@ func (x *Status) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Status.ProtoReflect.Descriptor instead.
 func (*Status) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{81}
+	return file_demes_proto_rawDescGZIP(), []int{82}
 }
 
 func (x *Status) GetTerm() uint64 {
@@ -6338,7 +6415,7 @@ func (x *Status) GetHead() *SignedHead {
 	return nil
 }
 
-// Held says up to which message a device holds the chat, and has read it.
+// Held says up to which message a device holds the chat, and its person has read it.
 type Held struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Device        []byte                 `protobuf:"bytes,1,opt,name=device,proto3" json:"device,omitempty"`
@@ -6350,7 +6427,7 @@ type Held struct {
 
 func (x *Held) Reset() {
 	*x = Held{}
-	mi := &file_demes_proto_msgTypes[82]
+	mi := &file_demes_proto_msgTypes[83]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6362,7 +6439,7 @@ func (x *Held) String() string {
 func (*Held) ProtoMessage() {}
 
 func (x *Held) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[82]
+	mi := &file_demes_proto_msgTypes[83]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6375,7 +6452,7 @@ func (x *Held) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Held.ProtoReflect.Descriptor instead.
 func (*Held) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{82}
+	return file_demes_proto_rawDescGZIP(), []int{83}
 }
 
 func (x *Held) GetDevice() []byte {
@@ -6399,8 +6476,53 @@ func (x *Held) GetRead() uint64 {
 	return 0
 }
 
-// Marks report the sender's progress to the host: the last message that it holds,
-// the last that was read, and its settled head.
+// KnownMarks are what a device remembers of how far the members are. They are never sent.
+type KnownMarks struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Devices       []*Held                `protobuf:"bytes,1,rep,name=devices,proto3" json:"devices,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *KnownMarks) Reset() {
+	*x = KnownMarks{}
+	mi := &file_demes_proto_msgTypes[84]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *KnownMarks) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*KnownMarks) ProtoMessage() {}
+
+func (x *KnownMarks) ProtoReflect() protoreflect.Message {
+	mi := &file_demes_proto_msgTypes[84]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use KnownMarks.ProtoReflect.Descriptor instead.
+func (*KnownMarks) Descriptor() ([]byte, []int) {
+	return file_demes_proto_rawDescGZIP(), []int{84}
+}
+
+func (x *KnownMarks) GetDevices() []*Held {
+	if x != nil {
+		return x.Devices
+	}
+	return nil
+}
+
+// Marks report the sender's progress to the host and to its person's other devices: the
+// last message that it holds, the last that was read, and its settled head.
 type Marks struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Held          uint64                 `protobuf:"varint,1,opt,name=held,proto3" json:"held,omitempty"`
@@ -6414,7 +6536,7 @@ type Marks struct {
 
 func (x *Marks) Reset() {
 	*x = Marks{}
-	mi := &file_demes_proto_msgTypes[83]
+	mi := &file_demes_proto_msgTypes[85]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6426,7 +6548,7 @@ func (x *Marks) String() string {
 func (*Marks) ProtoMessage() {}
 
 func (x *Marks) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[83]
+	mi := &file_demes_proto_msgTypes[85]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6439,7 +6561,7 @@ func (x *Marks) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Marks.ProtoReflect.Descriptor instead.
 func (*Marks) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{83}
+	return file_demes_proto_rawDescGZIP(), []int{85}
 }
 
 func (x *Marks) GetHeld() uint64 {
@@ -6486,7 +6608,7 @@ type Goodbye struct {
 
 func (x *Goodbye) Reset() {
 	*x = Goodbye{}
-	mi := &file_demes_proto_msgTypes[84]
+	mi := &file_demes_proto_msgTypes[86]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6498,7 +6620,7 @@ func (x *Goodbye) String() string {
 func (*Goodbye) ProtoMessage() {}
 
 func (x *Goodbye) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[84]
+	mi := &file_demes_proto_msgTypes[86]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6511,7 +6633,7 @@ func (x *Goodbye) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Goodbye.ProtoReflect.Descriptor instead.
 func (*Goodbye) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{84}
+	return file_demes_proto_rawDescGZIP(), []int{86}
 }
 
 // Handover is a host's signed permission for a device to campaign at once.
@@ -6526,7 +6648,7 @@ type Handover struct {
 
 func (x *Handover) Reset() {
 	*x = Handover{}
-	mi := &file_demes_proto_msgTypes[85]
+	mi := &file_demes_proto_msgTypes[87]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6538,7 +6660,7 @@ func (x *Handover) String() string {
 func (*Handover) ProtoMessage() {}
 
 func (x *Handover) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[85]
+	mi := &file_demes_proto_msgTypes[87]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6551,7 +6673,7 @@ func (x *Handover) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Handover.ProtoReflect.Descriptor instead.
 func (*Handover) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{85}
+	return file_demes_proto_rawDescGZIP(), []int{87}
 }
 
 func (x *Handover) GetBody() []byte {
@@ -6587,7 +6709,7 @@ type HandoverBody struct {
 
 func (x *HandoverBody) Reset() {
 	*x = HandoverBody{}
-	mi := &file_demes_proto_msgTypes[86]
+	mi := &file_demes_proto_msgTypes[88]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6599,7 +6721,7 @@ func (x *HandoverBody) String() string {
 func (*HandoverBody) ProtoMessage() {}
 
 func (x *HandoverBody) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[86]
+	mi := &file_demes_proto_msgTypes[88]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6612,7 +6734,7 @@ func (x *HandoverBody) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HandoverBody.ProtoReflect.Descriptor instead.
 func (*HandoverBody) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{86}
+	return file_demes_proto_rawDescGZIP(), []int{88}
 }
 
 func (x *HandoverBody) GetChat() []byte {
@@ -6651,7 +6773,7 @@ type Typing struct {
 
 func (x *Typing) Reset() {
 	*x = Typing{}
-	mi := &file_demes_proto_msgTypes[87]
+	mi := &file_demes_proto_msgTypes[89]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6663,7 +6785,7 @@ func (x *Typing) String() string {
 func (*Typing) ProtoMessage() {}
 
 func (x *Typing) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[87]
+	mi := &file_demes_proto_msgTypes[89]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6676,7 +6798,7 @@ func (x *Typing) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Typing.ProtoReflect.Descriptor instead.
 func (*Typing) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{87}
+	return file_demes_proto_rawDescGZIP(), []int{89}
 }
 
 // HandoverAsk asks the host to hand over.
@@ -6689,7 +6811,7 @@ type HandoverAsk struct {
 
 func (x *HandoverAsk) Reset() {
 	*x = HandoverAsk{}
-	mi := &file_demes_proto_msgTypes[88]
+	mi := &file_demes_proto_msgTypes[90]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6701,7 +6823,7 @@ func (x *HandoverAsk) String() string {
 func (*HandoverAsk) ProtoMessage() {}
 
 func (x *HandoverAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[88]
+	mi := &file_demes_proto_msgTypes[90]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6714,7 +6836,7 @@ func (x *HandoverAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HandoverAsk.ProtoReflect.Descriptor instead.
 func (*HandoverAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{88}
+	return file_demes_proto_rawDescGZIP(), []int{90}
 }
 
 func (x *HandoverAsk) GetTo() []byte {
@@ -6740,7 +6862,7 @@ type Beat struct {
 
 func (x *Beat) Reset() {
 	*x = Beat{}
-	mi := &file_demes_proto_msgTypes[89]
+	mi := &file_demes_proto_msgTypes[91]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6752,7 +6874,7 @@ func (x *Beat) String() string {
 func (*Beat) ProtoMessage() {}
 
 func (x *Beat) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[89]
+	mi := &file_demes_proto_msgTypes[91]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6765,7 +6887,7 @@ func (x *Beat) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Beat.ProtoReflect.Descriptor instead.
 func (*Beat) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{89}
+	return file_demes_proto_rawDescGZIP(), []int{91}
 }
 
 func (x *Beat) GetSeq() uint64 {
@@ -6823,7 +6945,7 @@ type Hosting struct {
 
 func (x *Hosting) Reset() {
 	*x = Hosting{}
-	mi := &file_demes_proto_msgTypes[90]
+	mi := &file_demes_proto_msgTypes[92]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6835,7 +6957,7 @@ func (x *Hosting) String() string {
 func (*Hosting) ProtoMessage() {}
 
 func (x *Hosting) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[90]
+	mi := &file_demes_proto_msgTypes[92]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6848,7 +6970,7 @@ func (x *Hosting) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Hosting.ProtoReflect.Descriptor instead.
 func (*Hosting) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{90}
+	return file_demes_proto_rawDescGZIP(), []int{92}
 }
 
 func (x *Hosting) GetChat() []byte {
@@ -6902,7 +7024,7 @@ type JoinAsk struct {
 
 func (x *JoinAsk) Reset() {
 	*x = JoinAsk{}
-	mi := &file_demes_proto_msgTypes[91]
+	mi := &file_demes_proto_msgTypes[93]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6914,7 +7036,7 @@ func (x *JoinAsk) String() string {
 func (*JoinAsk) ProtoMessage() {}
 
 func (x *JoinAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[91]
+	mi := &file_demes_proto_msgTypes[93]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6927,7 +7049,7 @@ func (x *JoinAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JoinAsk.ProtoReflect.Descriptor instead.
 func (*JoinAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{91}
+	return file_demes_proto_rawDescGZIP(), []int{93}
 }
 
 func (x *JoinAsk) GetRequest() *JoinRequest {
@@ -6984,7 +7106,7 @@ type DeviceAsk struct {
 
 func (x *DeviceAsk) Reset() {
 	*x = DeviceAsk{}
-	mi := &file_demes_proto_msgTypes[92]
+	mi := &file_demes_proto_msgTypes[94]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6996,7 +7118,7 @@ func (x *DeviceAsk) String() string {
 func (*DeviceAsk) ProtoMessage() {}
 
 func (x *DeviceAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[92]
+	mi := &file_demes_proto_msgTypes[94]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7009,7 +7131,7 @@ func (x *DeviceAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeviceAsk.ProtoReflect.Descriptor instead.
 func (*DeviceAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{92}
+	return file_demes_proto_rawDescGZIP(), []int{94}
 }
 
 func (x *DeviceAsk) GetProof() []byte {
@@ -7045,7 +7167,7 @@ type JoinAnswer struct {
 
 func (x *JoinAnswer) Reset() {
 	*x = JoinAnswer{}
-	mi := &file_demes_proto_msgTypes[93]
+	mi := &file_demes_proto_msgTypes[95]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7057,7 +7179,7 @@ func (x *JoinAnswer) String() string {
 func (*JoinAnswer) ProtoMessage() {}
 
 func (x *JoinAnswer) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[93]
+	mi := &file_demes_proto_msgTypes[95]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7070,7 +7192,7 @@ func (x *JoinAnswer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JoinAnswer.ProtoReflect.Descriptor instead.
 func (*JoinAnswer) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{93}
+	return file_demes_proto_rawDescGZIP(), []int{95}
 }
 
 func (x *JoinAnswer) GetState() JoinAnswer_State {
@@ -7156,7 +7278,7 @@ type DeviceAdded struct {
 
 func (x *DeviceAdded) Reset() {
 	*x = DeviceAdded{}
-	mi := &file_demes_proto_msgTypes[94]
+	mi := &file_demes_proto_msgTypes[96]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7168,7 +7290,7 @@ func (x *DeviceAdded) String() string {
 func (*DeviceAdded) ProtoMessage() {}
 
 func (x *DeviceAdded) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[94]
+	mi := &file_demes_proto_msgTypes[96]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7181,7 +7303,7 @@ func (x *DeviceAdded) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeviceAdded.ProtoReflect.Descriptor instead.
 func (*DeviceAdded) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{94}
+	return file_demes_proto_rawDescGZIP(), []int{96}
 }
 
 func (x *DeviceAdded) GetCert() *DeviceCert {
@@ -7224,7 +7346,7 @@ type AddedChat struct {
 
 func (x *AddedChat) Reset() {
 	*x = AddedChat{}
-	mi := &file_demes_proto_msgTypes[95]
+	mi := &file_demes_proto_msgTypes[97]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7236,7 +7358,7 @@ func (x *AddedChat) String() string {
 func (*AddedChat) ProtoMessage() {}
 
 func (x *AddedChat) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[95]
+	mi := &file_demes_proto_msgTypes[97]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7249,7 +7371,7 @@ func (x *AddedChat) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AddedChat.ProtoReflect.Descriptor instead.
 func (*AddedChat) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{95}
+	return file_demes_proto_rawDescGZIP(), []int{97}
 }
 
 func (x *AddedChat) GetChat() []byte {
@@ -7292,7 +7414,7 @@ type Contact struct {
 
 func (x *Contact) Reset() {
 	*x = Contact{}
-	mi := &file_demes_proto_msgTypes[96]
+	mi := &file_demes_proto_msgTypes[98]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7304,7 +7426,7 @@ func (x *Contact) String() string {
 func (*Contact) ProtoMessage() {}
 
 func (x *Contact) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[96]
+	mi := &file_demes_proto_msgTypes[98]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7317,7 +7439,7 @@ func (x *Contact) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Contact.ProtoReflect.Descriptor instead.
 func (*Contact) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{96}
+	return file_demes_proto_rawDescGZIP(), []int{98}
 }
 
 func (x *Contact) GetDevice() []byte {
@@ -7362,7 +7484,7 @@ type Ways struct {
 
 func (x *Ways) Reset() {
 	*x = Ways{}
-	mi := &file_demes_proto_msgTypes[97]
+	mi := &file_demes_proto_msgTypes[99]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7374,7 +7496,7 @@ func (x *Ways) String() string {
 func (*Ways) ProtoMessage() {}
 
 func (x *Ways) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[97]
+	mi := &file_demes_proto_msgTypes[99]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7387,7 +7509,7 @@ func (x *Ways) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Ways.ProtoReflect.Descriptor instead.
 func (*Ways) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{97}
+	return file_demes_proto_rawDescGZIP(), []int{99}
 }
 
 func (x *Ways) GetAddresses() []string {
@@ -7432,7 +7554,7 @@ type FileAsk struct {
 
 func (x *FileAsk) Reset() {
 	*x = FileAsk{}
-	mi := &file_demes_proto_msgTypes[98]
+	mi := &file_demes_proto_msgTypes[100]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7444,7 +7566,7 @@ func (x *FileAsk) String() string {
 func (*FileAsk) ProtoMessage() {}
 
 func (x *FileAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[98]
+	mi := &file_demes_proto_msgTypes[100]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7457,7 +7579,7 @@ func (x *FileAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FileAsk.ProtoReflect.Descriptor instead.
 func (*FileAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{98}
+	return file_demes_proto_rawDescGZIP(), []int{100}
 }
 
 func (x *FileAsk) GetChat() []byte {
@@ -7507,7 +7629,7 @@ type FileAnswer struct {
 
 func (x *FileAnswer) Reset() {
 	*x = FileAnswer{}
-	mi := &file_demes_proto_msgTypes[99]
+	mi := &file_demes_proto_msgTypes[101]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7519,7 +7641,7 @@ func (x *FileAnswer) String() string {
 func (*FileAnswer) ProtoMessage() {}
 
 func (x *FileAnswer) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[99]
+	mi := &file_demes_proto_msgTypes[101]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7532,7 +7654,7 @@ func (x *FileAnswer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FileAnswer.ProtoReflect.Descriptor instead.
 func (*FileAnswer) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{99}
+	return file_demes_proto_rawDescGZIP(), []int{101}
 }
 
 func (x *FileAnswer) GetList() []byte {
@@ -7567,7 +7689,7 @@ type FilesHeld struct {
 
 func (x *FilesHeld) Reset() {
 	*x = FilesHeld{}
-	mi := &file_demes_proto_msgTypes[100]
+	mi := &file_demes_proto_msgTypes[102]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7579,7 +7701,7 @@ func (x *FilesHeld) String() string {
 func (*FilesHeld) ProtoMessage() {}
 
 func (x *FilesHeld) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[100]
+	mi := &file_demes_proto_msgTypes[102]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7592,7 +7714,7 @@ func (x *FilesHeld) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FilesHeld.ProtoReflect.Descriptor instead.
 func (*FilesHeld) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{100}
+	return file_demes_proto_rawDescGZIP(), []int{102}
 }
 
 func (x *FilesHeld) GetFiles() [][]byte {
@@ -7620,7 +7742,7 @@ type ConfirmAsk struct {
 
 func (x *ConfirmAsk) Reset() {
 	*x = ConfirmAsk{}
-	mi := &file_demes_proto_msgTypes[101]
+	mi := &file_demes_proto_msgTypes[103]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7632,7 +7754,7 @@ func (x *ConfirmAsk) String() string {
 func (*ConfirmAsk) ProtoMessage() {}
 
 func (x *ConfirmAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[101]
+	mi := &file_demes_proto_msgTypes[103]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7645,7 +7767,7 @@ func (x *ConfirmAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConfirmAsk.ProtoReflect.Descriptor instead.
 func (*ConfirmAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{101}
+	return file_demes_proto_rawDescGZIP(), []int{103}
 }
 
 func (x *ConfirmAsk) GetAfter() *Head {
@@ -7674,7 +7796,7 @@ type Confirmation struct {
 
 func (x *Confirmation) Reset() {
 	*x = Confirmation{}
-	mi := &file_demes_proto_msgTypes[102]
+	mi := &file_demes_proto_msgTypes[104]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7686,7 +7808,7 @@ func (x *Confirmation) String() string {
 func (*Confirmation) ProtoMessage() {}
 
 func (x *Confirmation) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[102]
+	mi := &file_demes_proto_msgTypes[104]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7699,7 +7821,7 @@ func (x *Confirmation) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Confirmation.ProtoReflect.Descriptor instead.
 func (*Confirmation) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{102}
+	return file_demes_proto_rawDescGZIP(), []int{104}
 }
 
 func (x *Confirmation) GetBody() []byte {
@@ -7737,7 +7859,7 @@ type ConfirmationBody struct {
 
 func (x *ConfirmationBody) Reset() {
 	*x = ConfirmationBody{}
-	mi := &file_demes_proto_msgTypes[103]
+	mi := &file_demes_proto_msgTypes[105]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7749,7 +7871,7 @@ func (x *ConfirmationBody) String() string {
 func (*ConfirmationBody) ProtoMessage() {}
 
 func (x *ConfirmationBody) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[103]
+	mi := &file_demes_proto_msgTypes[105]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7762,7 +7884,7 @@ func (x *ConfirmationBody) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConfirmationBody.ProtoReflect.Descriptor instead.
 func (*ConfirmationBody) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{103}
+	return file_demes_proto_rawDescGZIP(), []int{105}
 }
 
 func (x *ConfirmationBody) GetChat() []byte {
@@ -7818,7 +7940,7 @@ type FilesWanted struct {
 
 func (x *FilesWanted) Reset() {
 	*x = FilesWanted{}
-	mi := &file_demes_proto_msgTypes[104]
+	mi := &file_demes_proto_msgTypes[106]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7830,7 +7952,7 @@ func (x *FilesWanted) String() string {
 func (*FilesWanted) ProtoMessage() {}
 
 func (x *FilesWanted) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[104]
+	mi := &file_demes_proto_msgTypes[106]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7843,7 +7965,7 @@ func (x *FilesWanted) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FilesWanted.ProtoReflect.Descriptor instead.
 func (*FilesWanted) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{104}
+	return file_demes_proto_rawDescGZIP(), []int{106}
 }
 
 func (x *FilesWanted) GetFiles() []*FileWanted {
@@ -7863,7 +7985,7 @@ type FileWanted struct {
 
 func (x *FileWanted) Reset() {
 	*x = FileWanted{}
-	mi := &file_demes_proto_msgTypes[105]
+	mi := &file_demes_proto_msgTypes[107]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7875,7 +7997,7 @@ func (x *FileWanted) String() string {
 func (*FileWanted) ProtoMessage() {}
 
 func (x *FileWanted) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[105]
+	mi := &file_demes_proto_msgTypes[107]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7888,7 +8010,7 @@ func (x *FileWanted) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FileWanted.ProtoReflect.Descriptor instead.
 func (*FileWanted) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{105}
+	return file_demes_proto_rawDescGZIP(), []int{107}
 }
 
 func (x *FileWanted) GetId() []byte {
@@ -7916,7 +8038,7 @@ type FilesKnown struct {
 
 func (x *FilesKnown) Reset() {
 	*x = FilesKnown{}
-	mi := &file_demes_proto_msgTypes[106]
+	mi := &file_demes_proto_msgTypes[108]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7928,7 +8050,7 @@ func (x *FilesKnown) String() string {
 func (*FilesKnown) ProtoMessage() {}
 
 func (x *FilesKnown) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[106]
+	mi := &file_demes_proto_msgTypes[108]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7941,7 +8063,7 @@ func (x *FilesKnown) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FilesKnown.ProtoReflect.Descriptor instead.
 func (*FilesKnown) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{106}
+	return file_demes_proto_rawDescGZIP(), []int{108}
 }
 
 func (x *FilesKnown) GetDevices() [][]byte {
@@ -7971,7 +8093,7 @@ type FileKnown struct {
 
 func (x *FileKnown) Reset() {
 	*x = FileKnown{}
-	mi := &file_demes_proto_msgTypes[107]
+	mi := &file_demes_proto_msgTypes[109]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7983,7 +8105,7 @@ func (x *FileKnown) String() string {
 func (*FileKnown) ProtoMessage() {}
 
 func (x *FileKnown) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[107]
+	mi := &file_demes_proto_msgTypes[109]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7996,7 +8118,7 @@ func (x *FileKnown) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FileKnown.ProtoReflect.Descriptor instead.
 func (*FileKnown) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{107}
+	return file_demes_proto_rawDescGZIP(), []int{109}
 }
 
 func (x *FileKnown) GetId() []byte {
@@ -8049,7 +8171,7 @@ type Link struct {
 
 func (x *Link) Reset() {
 	*x = Link{}
-	mi := &file_demes_proto_msgTypes[108]
+	mi := &file_demes_proto_msgTypes[110]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8061,7 +8183,7 @@ func (x *Link) String() string {
 func (*Link) ProtoMessage() {}
 
 func (x *Link) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[108]
+	mi := &file_demes_proto_msgTypes[110]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8074,7 +8196,7 @@ func (x *Link) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Link.ProtoReflect.Descriptor instead.
 func (*Link) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{108}
+	return file_demes_proto_rawDescGZIP(), []int{110}
 }
 
 func (x *Link) GetChat() []byte {
@@ -8132,7 +8254,7 @@ type DeviceLink struct {
 
 func (x *DeviceLink) Reset() {
 	*x = DeviceLink{}
-	mi := &file_demes_proto_msgTypes[109]
+	mi := &file_demes_proto_msgTypes[111]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8144,7 +8266,7 @@ func (x *DeviceLink) String() string {
 func (*DeviceLink) ProtoMessage() {}
 
 func (x *DeviceLink) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[109]
+	mi := &file_demes_proto_msgTypes[111]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8157,7 +8279,7 @@ func (x *DeviceLink) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeviceLink.ProtoReflect.Descriptor instead.
 func (*DeviceLink) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{109}
+	return file_demes_proto_rawDescGZIP(), []int{111}
 }
 
 func (x *DeviceLink) GetAccount() []byte {
@@ -8508,19 +8630,25 @@ const file_demes_proto_rawDesc = "" +
 	"\fnot_after_ms\x18\x04 \x01(\x03R\n" +
 	"notAfterMs\x12\x18\n" +
 	"\ahistory\x18\x05 \x01(\bR\ahistory\x12\x16\n" +
-	"\x06keeper\x18\x14 \x01(\bR\x06keeper\"O\n" +
+	"\x06keeper\x18\x14 \x01(\bR\x06keeper\"\x86\x01\n" +
+	"\vKnownDevice\x12(\n" +
+	"\x04cert\x18\x01 \x01(\v2\x14.demes.v1.DeviceCertR\x04cert\x12\x12\n" +
+	"\x04name\x18\x02 \x01(\tR\x04name\x12\x1c\n" +
+	"\taddresses\x18\x03 \x03(\tR\taddresses\x12\x1b\n" +
+	"\tled_until\x18\x04 \x01(\x04R\bledUntil\"O\n" +
 	"\n" +
 	"HistoryEnd\x12\"\n" +
 	"\x04head\x18\x01 \x01(\v2\x0e.demes.v1.HeadR\x04head\x12\x1d\n" +
 	"\n" +
-	"state_hash\x18\x02 \x01(\fR\tstateHash\"\xd3\x01\n" +
+	"state_hash\x18\x02 \x01(\fR\tstateHash\"\xe7\x01\n" +
 	"\x04Base\x12%\n" +
 	"\x05state\x18\x01 \x01(\v2\x0f.demes.v1.StateR\x05state\x12%\n" +
 	"\x05lines\x18\x02 \x01(\v2\x0f.demes.v1.LinesR\x05lines\x12%\n" +
 	"\x05found\x18\x03 \x01(\v2\x0f.demes.v1.EventR\x05found\x12\x12\n" +
 	"\x04tree\x18\x04 \x01(\fR\x04tree\x12\x18\n" +
 	"\awelcome\x18\x05 \x01(\fR\awelcome\x12(\n" +
-	"\x05title\x18\x06 \x01(\v2\x12.demes.v1.RetitledR\x05title\"]\n" +
+	"\x05title\x18\x06 \x01(\v2\x12.demes.v1.RetitledR\x05title\x12\x12\n" +
+	"\x04read\x18\a \x01(\x04R\x04read\"]\n" +
 	"\bRetitled\x12%\n" +
 	"\x05event\x18\x01 \x01(\v2\x0f.demes.v1.EventR\x05event\x12\x14\n" +
 	"\x05plain\x18\x02 \x01(\fR\x05plain\x12\x14\n" +
@@ -8663,7 +8791,10 @@ const file_demes_proto_rawDesc = "" +
 	"\x04Held\x12\x16\n" +
 	"\x06device\x18\x01 \x01(\fR\x06device\x12\x12\n" +
 	"\x04held\x18\x02 \x01(\x04R\x04held\x12\x12\n" +
-	"\x04read\x18\x03 \x01(\x04R\x04read\"\x88\x01\n" +
+	"\x04read\x18\x03 \x01(\x04R\x04read\"6\n" +
+	"\n" +
+	"KnownMarks\x12(\n" +
+	"\adevices\x18\x01 \x03(\v2\x0e.demes.v1.HeldR\adevices\"\x88\x01\n" +
 	"\x05Marks\x12\x12\n" +
 	"\x04held\x18\x01 \x01(\x04R\x04held\x12\x12\n" +
 	"\x04read\x18\x02 \x01(\x04R\x04read\x12\"\n" +
@@ -8822,7 +8953,7 @@ func file_demes_proto_rawDescGZIP() []byte {
 }
 
 var file_demes_proto_enumTypes = make([]protoimpl.EnumInfo, 1)
-var file_demes_proto_msgTypes = make([]protoimpl.MessageInfo, 110)
+var file_demes_proto_msgTypes = make([]protoimpl.MessageInfo, 112)
 var file_demes_proto_goTypes = []any{
 	(JoinAnswer_State)(0),    // 0: demes.v1.JoinAnswer.State
 	(*Event)(nil),            // 1: demes.v1.Event
@@ -8878,63 +9009,65 @@ var file_demes_proto_goTypes = []any{
 	(*KeeperState)(nil),      // 51: demes.v1.KeeperState
 	(*GoneState)(nil),        // 52: demes.v1.GoneState
 	(*InviteState)(nil),      // 53: demes.v1.InviteState
-	(*HistoryEnd)(nil),       // 54: demes.v1.HistoryEnd
-	(*Base)(nil),             // 55: demes.v1.Base
-	(*Retitled)(nil),         // 56: demes.v1.Retitled
-	(*Frame)(nil),            // 57: demes.v1.Frame
-	(*Knock)(nil),            // 58: demes.v1.Knock
-	(*SignedHead)(nil),       // 59: demes.v1.SignedHead
-	(*HeadBody)(nil),         // 60: demes.v1.HeadBody
-	(*ContinueAsk)(nil),      // 61: demes.v1.ContinueAsk
-	(*KeysAsk)(nil),          // 62: demes.v1.KeysAsk
-	(*KeysInfo)(nil),         // 63: demes.v1.KeysInfo
-	(*Rejoin)(nil),           // 64: demes.v1.Rejoin
-	(*Judge)(nil),            // 65: demes.v1.Judge
-	(*RevealAsk)(nil),        // 66: demes.v1.RevealAsk
-	(*Revealed)(nil),         // 67: demes.v1.Revealed
-	(*Content)(nil),          // 68: demes.v1.Content
-	(*Raft)(nil),             // 69: demes.v1.Raft
-	(*Events)(nil),           // 70: demes.v1.Events
-	(*Appended)(nil),         // 71: demes.v1.Appended
-	(*Settled)(nil),          // 72: demes.v1.Settled
-	(*SettledEntry)(nil),     // 73: demes.v1.SettledEntry
-	(*Have)(nil),             // 74: demes.v1.Have
-	(*Version)(nil),          // 75: demes.v1.Version
-	(*Versions)(nil),         // 76: demes.v1.Versions
-	(*VersionKnown)(nil),     // 77: demes.v1.VersionKnown
-	(*Fetch)(nil),            // 78: demes.v1.Fetch
-	(*Suspicion)(nil),        // 79: demes.v1.Suspicion
-	(*Latency)(nil),          // 80: demes.v1.Latency
-	(*Report)(nil),           // 81: demes.v1.Report
-	(*Status)(nil),           // 82: demes.v1.Status
-	(*Held)(nil),             // 83: demes.v1.Held
-	(*Marks)(nil),            // 84: demes.v1.Marks
-	(*Goodbye)(nil),          // 85: demes.v1.Goodbye
-	(*Handover)(nil),         // 86: demes.v1.Handover
-	(*HandoverBody)(nil),     // 87: demes.v1.HandoverBody
-	(*Typing)(nil),           // 88: demes.v1.Typing
-	(*HandoverAsk)(nil),      // 89: demes.v1.HandoverAsk
-	(*Beat)(nil),             // 90: demes.v1.Beat
-	(*Hosting)(nil),          // 91: demes.v1.Hosting
-	(*JoinAsk)(nil),          // 92: demes.v1.JoinAsk
-	(*DeviceAsk)(nil),        // 93: demes.v1.DeviceAsk
-	(*JoinAnswer)(nil),       // 94: demes.v1.JoinAnswer
-	(*DeviceAdded)(nil),      // 95: demes.v1.DeviceAdded
-	(*AddedChat)(nil),        // 96: demes.v1.AddedChat
-	(*Contact)(nil),          // 97: demes.v1.Contact
-	(*Ways)(nil),             // 98: demes.v1.Ways
-	(*FileAsk)(nil),          // 99: demes.v1.FileAsk
-	(*FileAnswer)(nil),       // 100: demes.v1.FileAnswer
-	(*FilesHeld)(nil),        // 101: demes.v1.FilesHeld
-	(*ConfirmAsk)(nil),       // 102: demes.v1.ConfirmAsk
-	(*Confirmation)(nil),     // 103: demes.v1.Confirmation
-	(*ConfirmationBody)(nil), // 104: demes.v1.ConfirmationBody
-	(*FilesWanted)(nil),      // 105: demes.v1.FilesWanted
-	(*FileWanted)(nil),       // 106: demes.v1.FileWanted
-	(*FilesKnown)(nil),       // 107: demes.v1.FilesKnown
-	(*FileKnown)(nil),        // 108: demes.v1.FileKnown
-	(*Link)(nil),             // 109: demes.v1.Link
-	(*DeviceLink)(nil),       // 110: demes.v1.DeviceLink
+	(*KnownDevice)(nil),      // 54: demes.v1.KnownDevice
+	(*HistoryEnd)(nil),       // 55: demes.v1.HistoryEnd
+	(*Base)(nil),             // 56: demes.v1.Base
+	(*Retitled)(nil),         // 57: demes.v1.Retitled
+	(*Frame)(nil),            // 58: demes.v1.Frame
+	(*Knock)(nil),            // 59: demes.v1.Knock
+	(*SignedHead)(nil),       // 60: demes.v1.SignedHead
+	(*HeadBody)(nil),         // 61: demes.v1.HeadBody
+	(*ContinueAsk)(nil),      // 62: demes.v1.ContinueAsk
+	(*KeysAsk)(nil),          // 63: demes.v1.KeysAsk
+	(*KeysInfo)(nil),         // 64: demes.v1.KeysInfo
+	(*Rejoin)(nil),           // 65: demes.v1.Rejoin
+	(*Judge)(nil),            // 66: demes.v1.Judge
+	(*RevealAsk)(nil),        // 67: demes.v1.RevealAsk
+	(*Revealed)(nil),         // 68: demes.v1.Revealed
+	(*Content)(nil),          // 69: demes.v1.Content
+	(*Raft)(nil),             // 70: demes.v1.Raft
+	(*Events)(nil),           // 71: demes.v1.Events
+	(*Appended)(nil),         // 72: demes.v1.Appended
+	(*Settled)(nil),          // 73: demes.v1.Settled
+	(*SettledEntry)(nil),     // 74: demes.v1.SettledEntry
+	(*Have)(nil),             // 75: demes.v1.Have
+	(*Version)(nil),          // 76: demes.v1.Version
+	(*Versions)(nil),         // 77: demes.v1.Versions
+	(*VersionKnown)(nil),     // 78: demes.v1.VersionKnown
+	(*Fetch)(nil),            // 79: demes.v1.Fetch
+	(*Suspicion)(nil),        // 80: demes.v1.Suspicion
+	(*Latency)(nil),          // 81: demes.v1.Latency
+	(*Report)(nil),           // 82: demes.v1.Report
+	(*Status)(nil),           // 83: demes.v1.Status
+	(*Held)(nil),             // 84: demes.v1.Held
+	(*KnownMarks)(nil),       // 85: demes.v1.KnownMarks
+	(*Marks)(nil),            // 86: demes.v1.Marks
+	(*Goodbye)(nil),          // 87: demes.v1.Goodbye
+	(*Handover)(nil),         // 88: demes.v1.Handover
+	(*HandoverBody)(nil),     // 89: demes.v1.HandoverBody
+	(*Typing)(nil),           // 90: demes.v1.Typing
+	(*HandoverAsk)(nil),      // 91: demes.v1.HandoverAsk
+	(*Beat)(nil),             // 92: demes.v1.Beat
+	(*Hosting)(nil),          // 93: demes.v1.Hosting
+	(*JoinAsk)(nil),          // 94: demes.v1.JoinAsk
+	(*DeviceAsk)(nil),        // 95: demes.v1.DeviceAsk
+	(*JoinAnswer)(nil),       // 96: demes.v1.JoinAnswer
+	(*DeviceAdded)(nil),      // 97: demes.v1.DeviceAdded
+	(*AddedChat)(nil),        // 98: demes.v1.AddedChat
+	(*Contact)(nil),          // 99: demes.v1.Contact
+	(*Ways)(nil),             // 100: demes.v1.Ways
+	(*FileAsk)(nil),          // 101: demes.v1.FileAsk
+	(*FileAnswer)(nil),       // 102: demes.v1.FileAnswer
+	(*FilesHeld)(nil),        // 103: demes.v1.FilesHeld
+	(*ConfirmAsk)(nil),       // 104: demes.v1.ConfirmAsk
+	(*Confirmation)(nil),     // 105: demes.v1.Confirmation
+	(*ConfirmationBody)(nil), // 106: demes.v1.ConfirmationBody
+	(*FilesWanted)(nil),      // 107: demes.v1.FilesWanted
+	(*FileWanted)(nil),       // 108: demes.v1.FileWanted
+	(*FilesKnown)(nil),       // 109: demes.v1.FilesKnown
+	(*FileKnown)(nil),        // 110: demes.v1.FileKnown
+	(*Link)(nil),             // 111: demes.v1.Link
+	(*DeviceLink)(nil),       // 112: demes.v1.DeviceLink
 }
 var file_demes_proto_depIdxs = []int32{
 	3,   // 0: demes.v1.EventBody.after:type_name -> demes.v1.Mark
@@ -8979,88 +9112,90 @@ var file_demes_proto_depIdxs = []int32{
 	5,   // 39: demes.v1.MemberState.cert:type_name -> demes.v1.DeviceCert
 	49,  // 40: demes.v1.MemberState.rejoined:type_name -> demes.v1.Instant
 	5,   // 41: demes.v1.KeeperState.cert:type_name -> demes.v1.DeviceCert
-	4,   // 42: demes.v1.HistoryEnd.head:type_name -> demes.v1.Head
-	48,  // 43: demes.v1.Base.state:type_name -> demes.v1.State
-	47,  // 44: demes.v1.Base.lines:type_name -> demes.v1.Lines
-	1,   // 45: demes.v1.Base.found:type_name -> demes.v1.Event
-	56,  // 46: demes.v1.Base.title:type_name -> demes.v1.Retitled
-	1,   // 47: demes.v1.Retitled.event:type_name -> demes.v1.Event
-	69,  // 48: demes.v1.Frame.raft:type_name -> demes.v1.Raft
-	70,  // 49: demes.v1.Frame.events:type_name -> demes.v1.Events
-	72,  // 50: demes.v1.Frame.settled:type_name -> demes.v1.Settled
-	74,  // 51: demes.v1.Frame.have:type_name -> demes.v1.Have
-	78,  // 52: demes.v1.Frame.fetch:type_name -> demes.v1.Fetch
-	79,  // 53: demes.v1.Frame.suspicion:type_name -> demes.v1.Suspicion
-	47,  // 54: demes.v1.Frame.lines:type_name -> demes.v1.Lines
-	61,  // 55: demes.v1.Frame.continue_ask:type_name -> demes.v1.ContinueAsk
-	80,  // 56: demes.v1.Frame.latency:type_name -> demes.v1.Latency
-	82,  // 57: demes.v1.Frame.status:type_name -> demes.v1.Status
-	85,  // 58: demes.v1.Frame.goodbye:type_name -> demes.v1.Goodbye
-	86,  // 59: demes.v1.Frame.handover:type_name -> demes.v1.Handover
-	89,  // 60: demes.v1.Frame.handover_ask:type_name -> demes.v1.HandoverAsk
-	88,  // 61: demes.v1.Frame.typing:type_name -> demes.v1.Typing
-	84,  // 62: demes.v1.Frame.marks:type_name -> demes.v1.Marks
-	71,  // 63: demes.v1.Frame.appended:type_name -> demes.v1.Appended
-	62,  // 64: demes.v1.Frame.keys_ask:type_name -> demes.v1.KeysAsk
-	63,  // 65: demes.v1.Frame.keys_info:type_name -> demes.v1.KeysInfo
-	64,  // 66: demes.v1.Frame.rejoin:type_name -> demes.v1.Rejoin
-	65,  // 67: demes.v1.Frame.judge:type_name -> demes.v1.Judge
-	66,  // 68: demes.v1.Frame.reveal_ask:type_name -> demes.v1.RevealAsk
-	67,  // 69: demes.v1.Frame.revealed:type_name -> demes.v1.Revealed
-	59,  // 70: demes.v1.Frame.head:type_name -> demes.v1.SignedHead
-	58,  // 71: demes.v1.Frame.knock:type_name -> demes.v1.Knock
-	92,  // 72: demes.v1.Knock.ask:type_name -> demes.v1.JoinAsk
-	4,   // 73: demes.v1.HeadBody.head:type_name -> demes.v1.Head
-	68,  // 74: demes.v1.Revealed.contents:type_name -> demes.v1.Content
-	86,  // 75: demes.v1.Raft.note:type_name -> demes.v1.Handover
-	1,   // 76: demes.v1.Events.events:type_name -> demes.v1.Event
-	3,   // 77: demes.v1.Appended.marks:type_name -> demes.v1.Mark
-	73,  // 78: demes.v1.Settled.entries:type_name -> demes.v1.SettledEntry
-	4,   // 79: demes.v1.Settled.head:type_name -> demes.v1.Head
-	59,  // 80: demes.v1.Settled.signed:type_name -> demes.v1.SignedHead
-	1,   // 81: demes.v1.SettledEntry.event:type_name -> demes.v1.Event
-	6,   // 82: demes.v1.SettledEntry.record:type_name -> demes.v1.Record
-	3,   // 83: demes.v1.SettledEntry.held:type_name -> demes.v1.Mark
-	4,   // 84: demes.v1.Have.head:type_name -> demes.v1.Head
-	3,   // 85: demes.v1.Have.marks:type_name -> demes.v1.Mark
-	4,   // 86: demes.v1.Have.remembered_head:type_name -> demes.v1.Head
-	75,  // 87: demes.v1.Have.version:type_name -> demes.v1.Version
-	77,  // 88: demes.v1.Versions.devices:type_name -> demes.v1.VersionKnown
-	75,  // 89: demes.v1.VersionKnown.version:type_name -> demes.v1.Version
-	81,  // 90: demes.v1.Latency.reports:type_name -> demes.v1.Report
-	83,  // 91: demes.v1.Status.held:type_name -> demes.v1.Held
-	81,  // 92: demes.v1.Status.reports:type_name -> demes.v1.Report
-	59,  // 93: demes.v1.Status.head:type_name -> demes.v1.SignedHead
-	4,   // 94: demes.v1.Marks.head:type_name -> demes.v1.Head
-	91,  // 95: demes.v1.Beat.hosting:type_name -> demes.v1.Hosting
-	4,   // 96: demes.v1.Hosting.head:type_name -> demes.v1.Head
-	29,  // 97: demes.v1.JoinAsk.request:type_name -> demes.v1.JoinRequest
-	93,  // 98: demes.v1.JoinAsk.device:type_name -> demes.v1.DeviceAsk
-	109, // 99: demes.v1.JoinAsk.offer:type_name -> demes.v1.Link
-	96,  // 100: demes.v1.JoinAsk.own:type_name -> demes.v1.AddedChat
-	0,   // 101: demes.v1.JoinAnswer.state:type_name -> demes.v1.JoinAnswer.State
-	55,  // 102: demes.v1.JoinAnswer.base:type_name -> demes.v1.Base
-	97,  // 103: demes.v1.JoinAnswer.contacts:type_name -> demes.v1.Contact
-	95,  // 104: demes.v1.JoinAnswer.added:type_name -> demes.v1.DeviceAdded
-	5,   // 105: demes.v1.DeviceAdded.cert:type_name -> demes.v1.DeviceCert
-	96,  // 106: demes.v1.DeviceAdded.chats:type_name -> demes.v1.AddedChat
-	97,  // 107: demes.v1.AddedChat.contacts:type_name -> demes.v1.Contact
-	101, // 108: demes.v1.FileAsk.held:type_name -> demes.v1.FilesHeld
-	105, // 109: demes.v1.FileAsk.wanted:type_name -> demes.v1.FilesWanted
-	102, // 110: demes.v1.FileAsk.confirm:type_name -> demes.v1.ConfirmAsk
-	4,   // 111: demes.v1.ConfirmAsk.after:type_name -> demes.v1.Head
-	4,   // 112: demes.v1.ConfirmAsk.last:type_name -> demes.v1.Head
-	4,   // 113: demes.v1.ConfirmationBody.after:type_name -> demes.v1.Head
-	4,   // 114: demes.v1.ConfirmationBody.last:type_name -> demes.v1.Head
-	106, // 115: demes.v1.FilesWanted.files:type_name -> demes.v1.FileWanted
-	108, // 116: demes.v1.FilesKnown.files:type_name -> demes.v1.FileKnown
-	97,  // 117: demes.v1.Link.contacts:type_name -> demes.v1.Contact
-	97,  // 118: demes.v1.DeviceLink.contacts:type_name -> demes.v1.Contact
-	119, // [119:119] is the sub-list for method output_type
-	119, // [119:119] is the sub-list for method input_type
-	119, // [119:119] is the sub-list for extension type_name
-	119, // [119:119] is the sub-list for extension extendee
-	0,   // [0:119] is the sub-list for field type_name
+	5,   // 42: demes.v1.KnownDevice.cert:type_name -> demes.v1.DeviceCert
+	4,   // 43: demes.v1.HistoryEnd.head:type_name -> demes.v1.Head
+	48,  // 44: demes.v1.Base.state:type_name -> demes.v1.State
+	47,  // 45: demes.v1.Base.lines:type_name -> demes.v1.Lines
+	1,   // 46: demes.v1.Base.found:type_name -> demes.v1.Event
+	57,  // 47: demes.v1.Base.title:type_name -> demes.v1.Retitled
+	1,   // 48: demes.v1.Retitled.event:type_name -> demes.v1.Event
+	70,  // 49: demes.v1.Frame.raft:type_name -> demes.v1.Raft
+	71,  // 50: demes.v1.Frame.events:type_name -> demes.v1.Events
+	73,  // 51: demes.v1.Frame.settled:type_name -> demes.v1.Settled
+	75,  // 52: demes.v1.Frame.have:type_name -> demes.v1.Have
+	79,  // 53: demes.v1.Frame.fetch:type_name -> demes.v1.Fetch
+	80,  // 54: demes.v1.Frame.suspicion:type_name -> demes.v1.Suspicion
+	47,  // 55: demes.v1.Frame.lines:type_name -> demes.v1.Lines
+	62,  // 56: demes.v1.Frame.continue_ask:type_name -> demes.v1.ContinueAsk
+	81,  // 57: demes.v1.Frame.latency:type_name -> demes.v1.Latency
+	83,  // 58: demes.v1.Frame.status:type_name -> demes.v1.Status
+	87,  // 59: demes.v1.Frame.goodbye:type_name -> demes.v1.Goodbye
+	88,  // 60: demes.v1.Frame.handover:type_name -> demes.v1.Handover
+	91,  // 61: demes.v1.Frame.handover_ask:type_name -> demes.v1.HandoverAsk
+	90,  // 62: demes.v1.Frame.typing:type_name -> demes.v1.Typing
+	86,  // 63: demes.v1.Frame.marks:type_name -> demes.v1.Marks
+	72,  // 64: demes.v1.Frame.appended:type_name -> demes.v1.Appended
+	63,  // 65: demes.v1.Frame.keys_ask:type_name -> demes.v1.KeysAsk
+	64,  // 66: demes.v1.Frame.keys_info:type_name -> demes.v1.KeysInfo
+	65,  // 67: demes.v1.Frame.rejoin:type_name -> demes.v1.Rejoin
+	66,  // 68: demes.v1.Frame.judge:type_name -> demes.v1.Judge
+	67,  // 69: demes.v1.Frame.reveal_ask:type_name -> demes.v1.RevealAsk
+	68,  // 70: demes.v1.Frame.revealed:type_name -> demes.v1.Revealed
+	60,  // 71: demes.v1.Frame.head:type_name -> demes.v1.SignedHead
+	59,  // 72: demes.v1.Frame.knock:type_name -> demes.v1.Knock
+	94,  // 73: demes.v1.Knock.ask:type_name -> demes.v1.JoinAsk
+	4,   // 74: demes.v1.HeadBody.head:type_name -> demes.v1.Head
+	69,  // 75: demes.v1.Revealed.contents:type_name -> demes.v1.Content
+	88,  // 76: demes.v1.Raft.note:type_name -> demes.v1.Handover
+	1,   // 77: demes.v1.Events.events:type_name -> demes.v1.Event
+	3,   // 78: demes.v1.Appended.marks:type_name -> demes.v1.Mark
+	74,  // 79: demes.v1.Settled.entries:type_name -> demes.v1.SettledEntry
+	4,   // 80: demes.v1.Settled.head:type_name -> demes.v1.Head
+	60,  // 81: demes.v1.Settled.signed:type_name -> demes.v1.SignedHead
+	1,   // 82: demes.v1.SettledEntry.event:type_name -> demes.v1.Event
+	6,   // 83: demes.v1.SettledEntry.record:type_name -> demes.v1.Record
+	3,   // 84: demes.v1.SettledEntry.held:type_name -> demes.v1.Mark
+	4,   // 85: demes.v1.Have.head:type_name -> demes.v1.Head
+	3,   // 86: demes.v1.Have.marks:type_name -> demes.v1.Mark
+	4,   // 87: demes.v1.Have.remembered_head:type_name -> demes.v1.Head
+	76,  // 88: demes.v1.Have.version:type_name -> demes.v1.Version
+	78,  // 89: demes.v1.Versions.devices:type_name -> demes.v1.VersionKnown
+	76,  // 90: demes.v1.VersionKnown.version:type_name -> demes.v1.Version
+	82,  // 91: demes.v1.Latency.reports:type_name -> demes.v1.Report
+	84,  // 92: demes.v1.Status.held:type_name -> demes.v1.Held
+	82,  // 93: demes.v1.Status.reports:type_name -> demes.v1.Report
+	60,  // 94: demes.v1.Status.head:type_name -> demes.v1.SignedHead
+	84,  // 95: demes.v1.KnownMarks.devices:type_name -> demes.v1.Held
+	4,   // 96: demes.v1.Marks.head:type_name -> demes.v1.Head
+	93,  // 97: demes.v1.Beat.hosting:type_name -> demes.v1.Hosting
+	4,   // 98: demes.v1.Hosting.head:type_name -> demes.v1.Head
+	29,  // 99: demes.v1.JoinAsk.request:type_name -> demes.v1.JoinRequest
+	95,  // 100: demes.v1.JoinAsk.device:type_name -> demes.v1.DeviceAsk
+	111, // 101: demes.v1.JoinAsk.offer:type_name -> demes.v1.Link
+	98,  // 102: demes.v1.JoinAsk.own:type_name -> demes.v1.AddedChat
+	0,   // 103: demes.v1.JoinAnswer.state:type_name -> demes.v1.JoinAnswer.State
+	56,  // 104: demes.v1.JoinAnswer.base:type_name -> demes.v1.Base
+	99,  // 105: demes.v1.JoinAnswer.contacts:type_name -> demes.v1.Contact
+	97,  // 106: demes.v1.JoinAnswer.added:type_name -> demes.v1.DeviceAdded
+	5,   // 107: demes.v1.DeviceAdded.cert:type_name -> demes.v1.DeviceCert
+	98,  // 108: demes.v1.DeviceAdded.chats:type_name -> demes.v1.AddedChat
+	99,  // 109: demes.v1.AddedChat.contacts:type_name -> demes.v1.Contact
+	103, // 110: demes.v1.FileAsk.held:type_name -> demes.v1.FilesHeld
+	107, // 111: demes.v1.FileAsk.wanted:type_name -> demes.v1.FilesWanted
+	104, // 112: demes.v1.FileAsk.confirm:type_name -> demes.v1.ConfirmAsk
+	4,   // 113: demes.v1.ConfirmAsk.after:type_name -> demes.v1.Head
+	4,   // 114: demes.v1.ConfirmAsk.last:type_name -> demes.v1.Head
+	4,   // 115: demes.v1.ConfirmationBody.after:type_name -> demes.v1.Head
+	4,   // 116: demes.v1.ConfirmationBody.last:type_name -> demes.v1.Head
+	108, // 117: demes.v1.FilesWanted.files:type_name -> demes.v1.FileWanted
+	110, // 118: demes.v1.FilesKnown.files:type_name -> demes.v1.FileKnown
+	99,  // 119: demes.v1.Link.contacts:type_name -> demes.v1.Contact
+	99,  // 120: demes.v1.DeviceLink.contacts:type_name -> demes.v1.Contact
+	121, // [121:121] is the sub-list for method output_type
+	121, // [121:121] is the sub-list for method input_type
+	121, // [121:121] is the sub-list for extension type_name
+	121, // [121:121] is the sub-list for extension extendee
+	0,   // [0:121] is the sub-list for field type_name
 }
 
 func init() { file_demes_proto_init() }
@@ -9102,7 +9237,7 @@ func file_demes_proto_init() {
 		(*Entry_Event)(nil),
 		(*Entry_Record)(nil),
 	}
-	file_demes_proto_msgTypes[56].OneofWrappers = []any{
+	file_demes_proto_msgTypes[57].OneofWrappers = []any{
 		(*Frame_Raft)(nil),
 		(*Frame_Events)(nil),
 		(*Frame_Settled)(nil),
@@ -9128,7 +9263,7 @@ func file_demes_proto_init() {
 		(*Frame_Head)(nil),
 		(*Frame_Knock)(nil),
 	}
-	file_demes_proto_msgTypes[72].OneofWrappers = []any{
+	file_demes_proto_msgTypes[73].OneofWrappers = []any{
 		(*SettledEntry_Event)(nil),
 		(*SettledEntry_Record)(nil),
 		(*SettledEntry_Held)(nil),
@@ -9139,7 +9274,7 @@ func file_demes_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_demes_proto_rawDesc), len(file_demes_proto_rawDesc)),
 			NumEnums:      1,
-			NumMessages:   110,
+			NumMessages:   112,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

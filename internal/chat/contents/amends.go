@@ -25,7 +25,7 @@ func (c *Contents) applyAmend(e *demes.Event, index uint64) {
 	a := said.GetAmend()
 	target := wire.GetRef(a.GetTarget())
 	c.settledInApp(target, amend{journal.Entry{Index: index, Event: e}, a})
-	if !c.State.MayAmend(e.ID.Device, target.Device, a) {
+	if !c.MayAmend(e.ID.Device, target.Device, a, index) {
 		return
 	}
 	switch kind := a.GetKind().(type) {
@@ -86,7 +86,7 @@ func (c *Contents) isDeleted(target demes.EventID) bool {
 		return false // a deletion would have taken it
 	}
 	for _, about := range readable(c.amendsOf(target)) {
-		if _, deletes := about.says.GetKind().(*wire.Amend_Delete); deletes && c.State.MayAmend(about.Event.ID.Device, target.Device, about.says) {
+		if _, deletes := about.says.GetKind().(*wire.Amend_Delete); deletes && c.counts(about, target) {
 			return true
 		}
 	}
@@ -125,6 +125,11 @@ type amend struct {
 	says *wire.Amend
 }
 
+// counts reports whether the author of an amend had the right to make it.
+func (c *Contents) counts(about amend, target demes.EventID) bool {
+	return c.MayAmend(about.Event.ID.Device, target.Device, about.says, about.Index)
+}
+
 // readable opens amends, and leaves out those that it cannot read.
 func readable(entries []journal.Entry) (out []amend) {
 	for _, entry := range entries {
@@ -157,8 +162,9 @@ func (c *Contents) showAmends(v *demes.MessageView, id demes.EventID, amends []a
 	var order []string
 	for _, about := range amends {
 		by := about.Event.ID.Device
+		samePerson := func(d demes.DeviceID) bool { return c.SamePerson(d, by) }
 		v.Newer = v.Newer || wire.HasNewer(&wire.MessageContent{Amend: about.says})
-		if !c.State.MayAmend(by, id.Device, about.says) {
+		if !c.counts(about, id) {
 			continue
 		}
 		switch kind := about.says.GetKind().(type) {
@@ -174,11 +180,11 @@ func (c *Contents) showAmends(v *demes.MessageView, id demes.EventID, amends []a
 			if _, known := reactions[kind.React]; !known {
 				order = append(order, kind.React)
 			}
-			if !slices.Contains(reactions[kind.React], by) {
+			if !slices.ContainsFunc(reactions[kind.React], samePerson) {
 				reactions[kind.React] = append(reactions[kind.React], by)
 			}
 		case *wire.Amend_Unreact:
-			reactions[kind.Unreact] = slices.DeleteFunc(reactions[kind.Unreact], func(d demes.DeviceID) bool { return d == by })
+			reactions[kind.Unreact] = slices.DeleteFunc(reactions[kind.Unreact], samePerson)
 		}
 	}
 	if v.Deleted {
@@ -188,9 +194,9 @@ func (c *Contents) showAmends(v *demes.MessageView, id demes.EventID, amends []a
 	}
 	for _, emoji := range order {
 		if by := reactions[emoji]; len(by) > 0 && len(v.Reactions) < MaxReactions {
-			shown := demes.ReactionView{Emoji: emoji, Mine: slices.Contains(by, c.Self)}
+			shown := demes.ReactionView{Emoji: emoji, Mine: slices.ContainsFunc(by, c.IsMine)}
 			for _, d := range by {
-				shown.By = append(shown.By, *c.PeerView(d))
+				shown.By = append(shown.By, c.author(d))
 			}
 			v.Reactions = append(v.Reactions, shown)
 		}

@@ -109,7 +109,7 @@ func (c *Contents) showApp(app *keptApp, amends []amend) *demes.AppView {
 	for _, about := range app.notes {
 		said := about.says.GetAction().GetAppUpdate()
 		v.Notes = append(v.Notes, demes.AppNoteView{
-			Text: said.GetInfo(), Href: said.GetHref(), By: *c.PeerView(about.Event.ID.Device), SentAt: session.TimeOf(about.Event.SentAt),
+			Text: said.GetInfo(), Href: said.GetHref(), By: c.author(about.Event.ID.Device), SentAt: session.TimeOf(about.Event.SentAt),
 		})
 	}
 	if n := len(app.updates); n > 0 {
@@ -169,7 +169,7 @@ func (c *Contents) AppUpdates(entry journal.Entry, after uint64) (out demes.AppU
 		update := content.GetAmend().GetAction().GetAppUpdate()
 		out.Last = at.index
 		out.Updates = append(out.Updates, demes.AppUpdateView{
-			AppUpdate: updateView(update), Serial: at.index, By: demes.PersonView{Account: at.by.String(), Name: c.Name(at.event.Device)}, SentAt: session.TimeOf(said.Event.SentAt),
+			AppUpdate: updateView(update), Serial: at.index, By: demes.PersonView{Account: at.by.String(), Name: c.PersonName(at.event.Device)}, SentAt: session.TimeOf(said.Event.SentAt),
 		})
 	}
 	return out, true

@@ -174,7 +174,10 @@ func (c *Contents) isAside(entry journal.Entry) bool {
 
 // author names who wrote an event, also if only an earlier membership knew them.
 func (c *Contents) author(d demes.DeviceID) demes.Peer {
-	peer := *c.PeerView(d)
+	peer := demes.Peer{Device: d.String(), Name: c.PersonName(d)}
+	if account := c.PersonOf(d); account != (demes.AccountID{}) {
+		peer.Account = account.String()
+	}
 	if name := c.aside.names[d]; name != "" && peer.Name == d.Short() {
 		peer.Name = name
 	}

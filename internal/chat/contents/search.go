@@ -36,7 +36,7 @@ func (c *Contents) settledEdits(target demes.EventID) (out []journal.Entry) {
 	for _, about := range readable(c.amendsOf(target)) {
 		_, edits := about.says.GetKind().(*wire.Amend_Edit)
 		pending := about.Index == 0 && c.Pending.Get(about.Event.ID) != nil
-		if edits && !pending && c.State.MayAmend(about.Event.ID.Device, target.Device, about.says) {
+		if edits && !pending && c.counts(about, target) {
 			out = append(out, about.Entry)
 		}
 	}

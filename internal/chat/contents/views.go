@@ -17,7 +17,7 @@ func (c *Contents) Message(entry journal.Entry) demes.MessageView {
 	e := entry.Event
 	v := demes.MessageView{
 		ID: e.ID.String(), Chat: c.ChatID.String(), Author: c.author(e.ID.Device), SentAt: session.TimeOf(e.SentAt),
-		State: demes.StateSettled, Members: len(c.State.Members),
+		State: demes.StateSettled, Members: len(c.State.Members), Mine: c.IsMine(e.ID.Device),
 	}
 	c.show(&v, e, entry.Index)
 	if e.ExpiresMs != 0 {
@@ -92,11 +92,8 @@ func FileView(f *wire.File) demes.FileView {
 
 // heldBy counts the members that have the settled messages up to a position.
 func (c *Contents) heldBy(position uint64) (n int) {
-	if c.State.IsMember(c.Self) && c.State.Position >= position {
-		n++
-	}
-	for d, p := range c.Peers {
-		if p.Held >= position && d != c.Self && c.State.IsMember(d) {
+	for d := range c.State.Members {
+		if c.HeldBy(d) >= position {
 			n++
 		}
 	}
@@ -136,8 +133,8 @@ func (c *Contents) pendingMessage(item journal.OutboxItem) demes.MessageView {
 	id := demes.EventID{Device: c.Self, Seq: item.Seq}
 	e := &demes.Event{ID: id, Kind: item.Kind, Plain: item.Payload, Content: outbox.Commitment(item)}
 	v := demes.MessageView{
-		ID: id.String(), Chat: c.ChatID.String(), Author: *c.PeerView(c.Self), SentAt: session.TimeOf(item.SentAt), State: demes.StatePending,
-		HeldBy: 1, Members: len(c.State.Members),
+		ID: id.String(), Chat: c.ChatID.String(), Author: c.author(c.Self), SentAt: session.TimeOf(item.SentAt), State: demes.StatePending,
+		HeldBy: 1, Members: len(c.State.Members), Mine: true,
 	}
 	c.show(&v, e, 0)
 	return v

@@ -249,6 +249,7 @@ func (h *History) replay(raw *wire.SettledEntry, event session.Opened) (journal.
 		}
 		s.Event = event.Event
 	}
+	h.NoteBefore(s.Event, f)
 	out, void := f.Apply(s)
 	if out != ledger.Consumed {
 		return journal.Entry{}, fmt.Errorf("it is not the next: %w", wire.ErrInvalid)

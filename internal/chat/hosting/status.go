@@ -10,7 +10,7 @@ import (
 // clock says.
 func (h *Hosting) StepMarks(from demes.DeviceID, m *wire.Marks) {
 	p := h.Peer(from)
-	p.Held, p.Read = m.GetHeld(), m.GetRead()
+	h.NoteMarks(from, m.GetHeld(), m.GetRead())
 	p.NoteHead(wire.GetHead(m.GetHead()))
 	p.Clock = h.Now.Wall - h.Now.Mono // a clock that is out of range counts as this device's own
 	if ms := m.GetWallMs(); ms > 0 && ms <= MaxWallMs {
@@ -41,9 +41,12 @@ func (h *Hosting) TellMarks() {
 		return
 	}
 	h.outbox.MarksTold()
-	h.Send(host, &wire.Frame{Kind: &wire.Frame_Marks{Marks: &wire.Marks{
-		Held: h.State.Position, Read: h.outbox.Read, Head: wire.PutHead(h.State.Head), WallMs: h.Now.Wall, Seatless: h.Seatless(),
-	}}})
+	h.Send(host, &wire.Frame{Kind: &wire.Frame_Marks{Marks: h.OwnMarks()}})
+}
+
+// OwnMarks returns this device's report.
+func (h *Hosting) OwnMarks() *wire.Marks {
+	return &wire.Marks{Held: h.State.Position, Read: h.outbox.Read, Head: wire.PutHead(h.State.Head), WallMs: h.Now.Wall, Seatless: h.Seatless()}
 }
 
 // marksWait is how long the status waits after an entry has settled, in ms. By then most members have
@@ -90,7 +93,7 @@ func (h *Hosting) TellStatus() {
 			status.Online = append(status.Online, d[:])
 		}
 		if h.State.IsMember(d) {
-			status.Held = append(status.Held, &wire.Held{Device: d[:], Held: p.Held, Read: p.Read})
+			status.Held = append(status.Held, &wire.Held{Device: d[:], Held: h.HeldBy(d), Read: h.ReadBy(d)})
 		}
 	}
 	if !h.matrixSent && h.Now.Mono >= h.matrixAt {
@@ -147,10 +150,7 @@ func (h *Hosting) StepStatus(from demes.DeviceID, m *wire.Status) (takes bool) {
 		}
 	}
 	for _, one := range m.GetHeld() {
-		if d := wire.Device(one.GetDevice()); h.State.Members[d] != nil && d != h.Self {
-			p := h.Peer(d)
-			p.Held, p.Read = one.GetHeld(), one.GetRead()
-		}
+		h.NoteMarks(wire.Device(one.GetDevice()), one.GetHeld(), one.GetRead())
 	}
 	for _, r := range m.GetReports() {
 		pair := [2]demes.DeviceID{wire.Device(r.GetFrom()), wire.Device(r.GetTo())}

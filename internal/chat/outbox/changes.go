@@ -66,7 +66,7 @@ func notAllowed() error {
 
 // submitAmend queues an amend, if this device's user may make it.
 func (o *Outbox) submitAmend(target demes.EventID, a *wire.Amend) error {
-	if !o.State.MayAmend(o.Self, target.Device, a) {
+	if !o.MayAmend(o.Self, target.Device, a, 0) {
 		return demes.Problem(demes.CodeNotAllowed, "This message is not yours",
 			"Only its author can change it. The founder and admins can delete it.")
 	}

@@ -21,8 +21,6 @@ type Peer struct {
 	Head        demes.Head                // its settled head, as it says
 	newest      demes.Head                // the highest head that it ever named in its line
 	Compared    demes.Head                // the newest of its heads that agrees with the log here
-	Held        uint64                    // position up to which it has the messages
-	Read        uint64                    // position up to which its user has read them
 	Line        uint64                    // in which it is
 	LostVote    bool                      // it cannot vote in its line, whether it is on the council or not
 	Keyless     bool                      // it has no keys, so it cannot continue the chat

@@ -48,11 +48,13 @@ type Session struct {
 	Checked bool               // another member remembers no more of this device than it does itself: it may sign and vote
 	Out     Output             // of this turn, so far
 
-	claimants []demes.DeviceID        // the peers that say they are host, so that nobody has to ask all peers
-	versions  versions                // what other devices understand
-	ahead     map[*wire.Event]Opened  // checked by OpenAhead, in this turn
-	Without   map[demes.DeviceID]bool // devices that the user has called lost, until there is a host again
-	Verified  int                     // signatures that were checked: of events, of what is encrypted in them, and of heads
+	claimants []demes.DeviceID                     // the peers that say they are host, so that nobody has to ask all peers
+	roster    map[demes.DeviceID]*wire.KnownDevice // devices that are or were members
+	reads     reads                                // how far the members are
+	versions  versions                             // what other devices understand
+	ahead     map[*wire.Event]Opened               // checked by OpenAhead, in this turn
+	Without   map[demes.DeviceID]bool              // devices that the user has called lost, until there is a host again
+	Verified  int                                  // signatures that were checked: of events, of what is encrypted in them, and of heads
 }
 
 // New returns the session of a chat in the given state, without any connection.
@@ -62,7 +64,7 @@ func New(cfg Config, now demes.Now, state *ledger.State) *Session {
 	s := &Session{
 		Config: cfg, Self: demes.DeviceID(cfg.Key.Public().(ed25519.PublicKey)), ChatID: state.Chat, Now: now, State: state, Pending: ledger.NewPending(),
 		Peers: map[demes.DeviceID]*Peer{}, OnlineByHost: map[demes.DeviceID]bool{}, Phase: demes.PhaseLobby, Mode: demes.ModeSettled,
-		Excluded: &wire.Exclusions{},
+		Excluded: &wire.Exclusions{}, roster: map[demes.DeviceID]*wire.KnownDevice{}, reads: newReads(),
 	}
 	s.Pending.Planted = cfg.Planted
 	s.Raft.LostAt, s.Log.MovedAt = now.Mono, now.Mono

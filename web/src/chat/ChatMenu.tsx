@@ -52,7 +52,7 @@ export function ChatMenu({ chat, onDetails, onDate }: ChatMenuProps) {
       <Menu trigger={<IconButton label={t('More')} icon="menu" />}>
         {onDetails !== undefined && <MenuItem icon="settings" onClick={onDetails}>{t('Chat details')}</MenuItem>}
         {onDate !== undefined && <MenuItem icon="calendar" onClick={onDate}>{t('Jump to a date')}</MenuItem>}
-        {onDetails !== undefined && <MenuItem icon="down" onClick={save}>{t('Save as a file')}</MenuItem>}
+        {chat.phase !== 'lobby' && <MenuItem icon="down" onClick={save}>{t('Save as a file')}</MenuItem>}
         <MenuItem icon="pin" onClick={() => change({ pinned: desk.pinned !== true })}>{desk.pinned === true ? t('Unpin') : t('Pin')}</MenuItem>
         <MenuItem icon="archive" onClick={() => change({ archived: desk.archived !== true })}>{desk.archived === true ? t('Unarchive') : t('Archive')}</MenuItem>
         <MenuLine />

@@ -1,6 +1,6 @@
 import type { Message } from '../api/types'
 import { useStore } from '../shell/context'
-import { people } from '../state/people'
+import { authorOf, people } from '../state/people'
 import { fullTime } from '../text/time'
 import { Dialog } from '../ui/Dialog'
 import { Icon } from '../ui/Icon'
@@ -19,7 +19,7 @@ export function Recipients({ message, names, me }: MessageInfoProps) {
   const chat = useStore((state) => state.rooms[message.chat]?.chat)
   const { position } = message
   if (position === null || chat === undefined) return null
-  const others = people(chat, me).filter((person) => !person.devices.some((device) => device.device === message.author.device))
+  const others = people(chat, me).filter((person) => person.account !== authorOf(chat, message))
   return (
     <ul className="recipients">
       {others.map(({ account, primary, you, held, read }) => (

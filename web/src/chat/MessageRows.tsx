@@ -59,7 +59,7 @@ export const MessageRows = memo(function MessageRows(props: MessageRowsProps) {
             message={message}
             quoted={messages.get(message.reply_to ?? '') ?? null}
             {...(mine ? deliveryOf(message) : NO_DELIVERY)}
-            account={members.account(message.author.device)}
+            account={members.account(message)}
             names={names}
             me={me}
             mine={mine}

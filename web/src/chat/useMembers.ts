@@ -1,6 +1,6 @@
 import { useMemo, useState } from 'react'
 import type { Chat, Message } from '../api/types'
-import { accountOf, isSamePerson } from '../state/people'
+import { accountOf, authorOf, isOwn } from '../state/people'
 import { type Rights, rightsFor } from '../state/rights'
 import { mentioned } from '../text/mentions'
 
@@ -24,7 +24,6 @@ export function useMembers(now: Chat, me: string) {
       const account = mentioned(chat, name, me)
       return account === null ? null : account === mine ? 'you' : 'member'
     }
-    const accounts = new Map(chat.members.map((member) => [member.device, member.account]))
-    return { rights, mention, account: (device: string) => accounts.get(device) ?? device, isMine: (message: Message) => isSamePerson(chat, me, message.author.device) }
+    return { rights, mention, account: (message: Message) => authorOf(chat, message), isMine: (message: Message) => isOwn(chat, me, message) }
   }, [chat, me])
 }

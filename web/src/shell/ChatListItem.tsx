@@ -1,7 +1,7 @@
 import { memo } from 'react'
 import type { Chat } from '../api/types'
 import { placeholderFor } from '../chat/MessageBody'
-import { isSamePerson, people } from '../state/people'
+import { isOwn, people } from '../state/people'
 import { isMuted, ownDevice, type Room, unreadOf } from '../state/state'
 import { graphemes } from '../text/graphemes'
 import { harmlessName, harmlessText, displayName } from '../text/harmless'
@@ -28,7 +28,7 @@ function Preview({ room, names, me }: { room: Room; names: Map<string, string>; 
   if (knock !== undefined) return <span>{tRich('{name} wants to join', { name: <bdi>{harmlessName(knock.name)}</bdi> })}</span>
   if (waiting !== undefined) return <><span>{t('You')}:</span> <bdi>{harmlessText(waiting.text)}</bdi></>
   if (last === null || chat.phase !== 'live') return <span>{presenceOf(chat, me)}</span>
-  const author = isSamePerson(chat, me, last.author.device) ? t('You') : displayName(names, last.author)
+  const author = isOwn(chat, me, last) ? t('You') : displayName(names, last.author)
   return <><span><bdi>{author}</bdi>:</span> <bdi>{placeholderFor(last)?.title ?? plainText(last)}</bdi></>
 }
 

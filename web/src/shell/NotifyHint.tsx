@@ -1,6 +1,6 @@
 import { useEffect, useState } from 'react'
 import { storedAnswers } from '../state/storage'
-import { isSamePerson } from '../state/people'
+import { isOwn } from '../state/people'
 import type { State } from '../state/state'
 import { Button } from '../ui/Button'
 import { t } from '../words/words'
@@ -21,7 +21,7 @@ export function useNotifications(): void {
 }
 
 const somebodyWrote = (state: State) =>
-  Object.values(state.rooms).some(({ chat, last }) => last !== null && !isSamePerson(chat, chat.me, last.author.device))
+  Object.values(state.rooms).some(({ chat, last }) => last !== null && !isOwn(chat, chat.me, last))
 
 /** Offers notifications once, after the first message from somebody else. */
 export function NotifyHint() {

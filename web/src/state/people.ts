@@ -1,5 +1,5 @@
 /** Groups the devices of a chat by person. The API lists devices; the page shows people. */
-import type { Chat, Member, Named } from '../api/types'
+import type { Chat, Member, Message, Named } from '../api/types'
 import type { State } from './state'
 
 export interface Person {
@@ -23,6 +23,16 @@ export function accountOf(chat: Chat, device: string): string {
 
 export function isSamePerson(chat: Chat, a: string, b: string): boolean {
   return a === b || accountOf(chat, a) === accountOf(chat, b)
+}
+
+/** Returns the account of a message's author. The node knows it also if the device is gone. */
+export function authorOf(chat: Chat, { author }: Pick<Message, 'author'>): string {
+  return author.account ?? accountOf(chat, author.device)
+}
+
+/** Whether the user wrote a message, on any device. */
+export function isOwn(chat: Chat, me: string, message: Pick<Message, 'author' | 'mine'>): boolean {
+  return message.mine === true || authorOf(chat, message) === accountOf(chat, me)
 }
 
 /** Returns the devices that can read the chat. The API lists the keepers, too. */
@@ -53,7 +63,7 @@ export function people(chat: Pick<Chat, 'members'>, me: string): Person[] {
       account, primary, devices, online,
       you: primary.device === me,
       lastSeen: online ? null : (devices.flatMap((member) => member.last_seen ?? []).sort().at(-1) ?? null),
-      held: Math.max(...devices.map((member) => member.held)),
+      held: Math.max(...devices.flatMap((member) => [member.held, member.read])),
       read: Math.max(...devices.map((member) => member.read)),
     }]
   })

@@ -1,6 +1,6 @@
 /** What the user is allowed to do. The nodes of all members enforce the same rules. */
 import type { Chat, Member, Message } from '../api/types'
-import { isSamePerson } from './people'
+import { isOwn, isSamePerson } from './people'
 
 export interface Rights {
   reply: boolean
@@ -28,7 +28,7 @@ export function isReadable(message: Message): boolean {
 
 export function rightsFor(chat: Chat, me: string, message: Message): Rights {
   if (chat.phase !== 'live' || message.deleted === true || message.state === 'failed') return NONE
-  const own = isSamePerson(chat, me, message.author.device)
+  const own = isOwn(chat, me, message)
   const readable = isReadable(message)
   return { reply: readable, react: readable, edit: own && readable && message.poll === undefined, remove: own || canManage(chat, me) }
 }
@@ -45,5 +45,5 @@ export function canChangeRole(chat: Chat, me: string, member: Member): boolean {
 
 /** Returns the user's last message that can be edited, for Arrow-Up. */
 export function lastEditable(chat: Chat, me: string, messages: readonly Message[]): Message | undefined {
-  return messages.findLast((message) => isSamePerson(chat, me, message.author.device) && rightsFor(chat, me, message).edit)
+  return messages.findLast((message) => isOwn(chat, me, message) && rightsFor(chat, me, message).edit)
 }

@@ -2,7 +2,7 @@
 import type { Chat, Desk, LiveEvent, Message, MessagePage } from '../api/types'
 import { cutWindow, firstPosition, lastPosition, mergeLive, mergePage } from './messages'
 import { noticesAfter } from './notices'
-import { isSamePerson } from './people'
+import { isOwn } from './people'
 import { type PageWhere, QUOTED_LIMIT, type Queued, type Room, WINDOW_LIMIT } from './state'
 
 export function newRoom(chat: Chat, asOf: number, at: number, lastActivity = at): Room {
@@ -92,7 +92,7 @@ function inWindow(room: Room, incoming: readonly Message[]): Message[] {
 
 /** Adds messages from the live socket, or from the answer to a request. `watched` means that the user sees them. */
 export function withMessages(room: Room, incoming: readonly Message[], me: string, watched: boolean, at: number): Room {
-  const isMine = (message: Message) => isSamePerson(room.chat, me, message.author.device)
+  const isMine = (message: Message) => isOwn(room.chat, me, message)
   const position = Math.max(room.chat.position, highest(incoming))
   const settled = new Set(incoming.filter((message) => message.position !== null).map((message) => message.id))
   const fresh = incoming.filter(

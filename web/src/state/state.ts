@@ -1,6 +1,6 @@
 /** The state of the page. Only `reduce` changes it. */
 import type { AppRun, Chat, Desk, Device, Join, LiveEvent, Message, MessagePage, Node, Problem } from '../api/types'
-import { isSamePerson, type Person, readers } from './people'
+import { isOwn, type Person, readers } from './people'
 
 /** How many messages of a chat the page keeps. The node has the others. */
 export const WINDOW_LIMIT = 600
@@ -174,8 +174,8 @@ export function unreadOf(room: Room): number {
   const { chat, read } = room
   if (read >= chat.position) return room.unseen.length
   const reported = chat.desk.read_position
-  const since = read <= reported ? [] : room.messages.filter(({ position, author }) =>
-    position !== null && position > reported && position <= read && !isSamePerson(chat, chat.me, author.device))
+  const since = read <= reported ? [] : room.messages.filter(({ position, author, mine }) =>
+    position !== null && position > reported && position <= read && !isOwn(chat, chat.me, { author, mine }))
   return Math.max(0, chat.desk.unread + room.uncounted - since.length) + room.unseen.length
 }
 

@@ -14,7 +14,7 @@ export type Row =
   | { kind: 'queued'; key: string; item: Queued }
 
 function isSameGroup(a: Message, b: Message, isMine: (message: Message) => boolean): boolean {
-  return (a.author.device === b.author.device || (isMine(a) && isMine(b))) && Math.abs(Date.parse(b.sent_at) - Date.parse(a.sent_at)) < GROUP_MS
+  return ((a.author.account ?? a.author.device) === (b.author.account ?? b.author.device) || (isMine(a) && isMine(b))) && Math.abs(Date.parse(b.sent_at) - Date.parse(a.sent_at)) < GROUP_MS
 }
 
 function noticesByAnchor(notices: readonly Notice[]): Map<string | null, Notice[]> {

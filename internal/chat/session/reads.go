@@ -1,0 +1,122 @@
+package session
+
+import (
+	"maps"
+	"slices"
+
+	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/wire"
+)
+
+// A device holds messages, and a person reads them. Both only grow, so this device stores the most
+// that it has heard: it stays true while the others are away, and when the device that said it is
+// gone (docs/protocol.md#read-marks).
+
+// readsValue is the name under which the marks are stored.
+const readsValue = "reads"
+
+// readsPace is the least time between two writes of the marks, in ms.
+const readsPace = 1_000
+
+// reads are the positions up to which the members have the chat, and have read it.
+type reads struct {
+	held map[demes.DeviceID]uint64
+	read map[demes.AccountID]uint64
+	// ahead are reports beyond the log here. They count as far as it grows, and are never stored:
+	// otherwise one false report would mark all future messages as read.
+	ahead   map[demes.DeviceID]report
+	changed bool  // since they were stored
+	nextAt  int64 // Mono ms before which they are not stored again
+}
+
+type report struct{ held, read uint64 }
+
+func newReads() reads {
+	return reads{held: map[demes.DeviceID]uint64{}, read: map[demes.AccountID]uint64{}, ahead: map[demes.DeviceID]report{}}
+}
+
+// HeldBy returns up to which position a device is known to have the messages.
+func (s *Session) HeldBy(d demes.DeviceID) uint64 {
+	if d == s.Self {
+		return s.State.Position
+	}
+	return s.reads.held[d]
+}
+
+// ReadBy returns up to which position the person of a device is known to have read, on any device.
+func (s *Session) ReadBy(d demes.DeviceID) uint64 { return s.reads.read[s.PersonOf(d)] }
+
+// NoteMarks takes a report on how far a member holds and has read the chat.
+func (s *Session) NoteMarks(d demes.DeviceID, held, read uint64) {
+	r, m, end := &s.reads, s.State.Members[d], s.State.Position
+	if delete(r.ahead, d); m == nil {
+		return
+	}
+	if max(held, read) > end {
+		r.ahead[d] = report{held, read}
+	}
+	if held = min(held, end); held > r.held[d] && d != s.Self {
+		r.held[d], r.changed = held, true
+	}
+	if read = min(read, end); read > r.read[m.Account] {
+		r.read[m.Account], r.changed = read, true
+	}
+}
+
+// ReviewMarks counts the reports that were ahead of the log as far as it goes now.
+func (s *Session) ReviewMarks() {
+	for _, d := range demes.SortedDevices(s.reads.ahead) {
+		s.NoteMarks(d, s.reads.ahead[d].held, s.reads.ahead[d].read)
+	}
+}
+
+// LowerMarks forgets what was said of positions that the log has no more: other messages may get them.
+func (s *Session) LowerMarks() {
+	r := &s.reads
+	for d := range r.held {
+		r.held[d] = min(r.held[d], s.State.Position)
+	}
+	for account := range r.read {
+		r.read[account] = min(r.read[account], s.State.Position)
+	}
+	clear(r.ahead)
+	r.changed = true
+	s.SaveMarks()
+}
+
+// SaveMarksAt returns when SaveMarks is due, in Mono ms; 0: nothing has changed.
+func (s *Session) SaveMarksAt() int64 {
+	if !s.reads.changed || s.IsKeeper() {
+		return 0
+	}
+	return max(s.reads.nextAt, 1)
+}
+
+// SaveMarks stores the marks with this turn, without those of people whom the state has forgotten.
+func (s *Session) SaveMarks() {
+	if s.SaveMarksAt() == 0 {
+		return
+	}
+	r, all := &s.reads, &wire.KnownMarks{}
+	maps.DeleteFunc(r.held, func(d demes.DeviceID, _ uint64) bool { return !s.State.IsMember(d) })
+	for _, d := range slices.Concat(demes.SortedDevices(s.State.Members), demes.SortedDevices(s.State.Gone)) {
+		if held, read := r.held[d], s.ReadBy(d); held != 0 || read != 0 {
+			all.Devices = append(all.Devices, &wire.Held{Device: d[:], Held: held, Read: read})
+		}
+	}
+	s.Put(readsValue, wire.Marshal(all))
+	r.changed, r.nextAt = false, s.Now.Mono+s.Calm(readsPace)
+}
+
+// RestoreMarks reads the marks after a restart, when the roster has been read.
+func (s *Session) RestoreMarks(values map[string][]byte) error {
+	all := &wire.KnownMarks{}
+	if err := wire.Unmarshal(values[readsValue], all); err != nil {
+		return err
+	}
+	for _, one := range all.GetDevices() {
+		d := wire.Device(one.GetDevice())
+		s.reads.held[d], s.reads.read[s.PersonOf(d)] = one.GetHeld(), one.GetRead()
+	}
+	return nil
+}
