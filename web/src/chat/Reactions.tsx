@@ -1,5 +1,5 @@
 import type { Message, Reaction } from '../api/types'
-import { useSession } from '../shell/context'
+import { useSession, useStore } from '../shell/context'
 import { harmlessEmoji, displayName } from '../text/harmless'
 import { formatNumber, formatList } from '../text/time'
 import { t } from '../words/words'
@@ -13,14 +13,15 @@ interface ReactionsProps {
 }
 
 /** Describes a reaction: "👍 2 by Ann and you". */
-function described(reaction: Reaction, names: Map<string, string>, me: string): string {
-  const who = reaction.by.map((peer) => (peer.device === me ? t('you') : displayName(names, peer)))
+function described(reaction: Reaction, names: Map<string, string>, me: string, account: string | undefined): string {
+  const who = reaction.by.map((peer) => (peer.device === me || (account !== undefined && peer.account === account) ? t('you') : displayName(names, peer)))
   return t('{emoji} {n} by {who}', { emoji: harmlessEmoji(reaction.emoji), n: reaction.by.length, who: formatList(who) })
 }
 
 /** The reactions to a message. A click adds or removes the user's own. */
 export function Reactions({ message, names, me, open }: ReactionsProps) {
   const session = useSession()
+  const account = useStore((state) => state.node?.account)
   const { reactions } = message
   if (reactions === undefined || reactions.length === 0) return null
   return (
@@ -31,8 +32,8 @@ export function Reactions({ message, names, me, open }: ReactionsProps) {
             type="button"
             className="reaction"
             aria-pressed={reaction.mine}
-            aria-label={described(reaction, names, me)}
-            title={described(reaction, names, me)}
+            aria-label={described(reaction, names, me, account)}
+            title={described(reaction, names, me, account)}
             disabled={!open}
             onClick={() => void session.react(message, reaction.emoji, !reaction.mine)}
           >

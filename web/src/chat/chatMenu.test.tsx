@@ -41,3 +41,9 @@ it('pins and archives', async () => {
   fireEvent.click(screen.getByRole('menuitem', { name: 'Unarchive' }))
   expect(setDesk).toHaveBeenCalledWith('c1', { archived: false })
 })
+
+it.each(['left', 'removed'] as const)('offers to save a chat in the phase %s', async (phase) => {
+  draw(<ChatMenu chat={chat({ phase })} />)
+  fireEvent.click(screen.getByRole('button', { name: 'More' }))
+  expect(await screen.findByRole('menuitem', { name: 'Save as a file' })).toBeTruthy()
+})

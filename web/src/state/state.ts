@@ -174,8 +174,8 @@ export function unreadOf(room: Room): number {
   const { chat, read } = room
   if (read >= chat.position) return room.unseen.length
   const reported = chat.desk.read_position
-  const since = read <= reported ? [] : room.messages.filter(({ position, author, mine }) =>
-    position !== null && position > reported && position <= read && !isOwn(chat, chat.me, { author, mine }))
+  const since = read <= reported ? [] : room.messages.filter((message) =>
+    message.position !== null && message.position > reported && message.position <= read && !isOwn(chat, chat.me, message))
   return Math.max(0, chat.desk.unread + room.uncounted - since.length) + room.unseen.length
 }
 
