@@ -1461,6 +1461,7 @@ export interface components {
             id: string;
             /** Format: int64 */
             members: number;
+            mine?: boolean;
             newer?: boolean;
             poll?: components["schemas"]["Poll"];
             /** Format: int64 */
@@ -1593,6 +1594,7 @@ export interface components {
             old?: string;
         };
         Peer: {
+            account?: string;
             device: string;
             name: string;
         };
