@@ -29,6 +29,8 @@ func (s *Server) registerChats() {
 		s.onChat(s.startChat))
 	register(s, call("leave-chat", http.MethodPost, "/chats/{chat}/leave", http.StatusAccepted, "Leave a chat"),
 		s.onChat(func(ctx context.Context, id demes.ChatID) error { return s.node().LeaveChat(ctx, id) }))
+	registerLong(s, call("delete-chat", http.MethodDelete, "/chats/{chat}", http.StatusAccepted, "Delete a chat from this device, after leaving it if need be. Its messages and files are gone when the call returns. The other members keep theirs"),
+		s.onChat(func(ctx context.Context, id demes.ChatID) error { return s.node().DeleteChat(ctx, id) }))
 	register(s, call("say-typing", http.MethodPost, "/chats/{chat}/typing", http.StatusAccepted, "Tell the other members that the user is typing"),
 		s.onChat(func(ctx context.Context, id demes.ChatID) error { return s.node().Typing(ctx, id) }))
 	register(s, call("mark-read", http.MethodPost, "/chats/{chat}/read", http.StatusAccepted, "Tell the other members up to which message the user has read"), s.markRead)

@@ -93,6 +93,13 @@ type NotifyEvent struct {
 	Detail *demes.NotifyView `json:"detail,omitempty"`
 }
 
+// DeletedEvent tells that the user has deleted a chat from this device.
+type DeletedEvent struct {
+	EventPlace
+	Type string `json:"type" enum:"deleted"`
+	Chat string `json:"chat"`
+}
+
 // StreamEvent opens a stream. After reset, fetch anew what is shown.
 type StreamEvent struct {
 	EventPlace
@@ -102,7 +109,7 @@ type StreamEvent struct {
 var eventTypes = []reflect.Type{
 	reflect.TypeFor[MessageEvent](), reflect.TypeFor[ChatEvent](), reflect.TypeFor[KnockEvent](),
 	reflect.TypeFor[JoinEvent](), reflect.TypeFor[DeviceEvent](), reflect.TypeFor[TypingEvent](), reflect.TypeFor[DeskEvent](), reflect.TypeFor[NotifyEvent](),
-	reflect.TypeFor[StreamEvent](),
+	reflect.TypeFor[DeletedEvent](), reflect.TypeFor[StreamEvent](),
 }
 
 // describeLive adds the live stream and the shapes of its events.

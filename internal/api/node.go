@@ -37,6 +37,8 @@ type Node interface {
 	ContinueChat(ctx context.Context, id demes.ChatID, without []demes.DeviceID) error
 	RemoveMember(ctx context.Context, id demes.ChatID, device demes.DeviceID) error
 	LeaveChat(ctx context.Context, id demes.ChatID) error
+	// DeleteChat deletes a chat from this device, after leaving it if need be.
+	DeleteChat(ctx context.Context, id demes.ChatID) error
 	Retitle(ctx context.Context, id demes.ChatID, title string) error
 	SetSettings(ctx context.Context, id demes.ChatID, change demes.SettingsChange) error
 	SetRole(ctx context.Context, id demes.ChatID, account demes.AccountID, role demes.Role) error

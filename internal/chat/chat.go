@@ -53,6 +53,8 @@ type Chat struct {
 	haste      *haste
 	early      *early
 
+	DeletedAt int64 // Unix ms when the user deleted the chat; 0: it is not deleted
+
 	catchUp    *catchUp
 	reach      reach
 	rules      rulesSeen
@@ -230,6 +232,7 @@ func Open(cfg session.Config, now demes.Now, saved *journal.Saved) (*Chat, error
 	if c.State.IsMember(c.Self) && !old { // who left votes on until it is replaced
 		c.voting.EnterLine(saved, false)
 	}
+	c.resumeDelete(saved.Values)
 	return c, nil
 }
 
@@ -324,6 +327,9 @@ func (c *Chat) Output() (session.Output, bool) {
 	c.Contents.SaveAside()
 	c.Outbox.Save()
 	c.Keys.Save()
+	if c.DeletedAt != 0 && c.Out.Batch != nil {
+		c.Out.Batch.Contents = nil // they were opened only to use up their keys
+	}
 	out := c.Out
 	c.Out, c.promises.stored = session.Output{}, c.State.Head
 	if c.canPostpone(out) {

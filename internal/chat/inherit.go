@@ -20,6 +20,9 @@ import (
 // left: the others went on without it. Then it also sends what was not sent yet.
 func (c *Chat) Inherit(saved *journal.Saved, stayed bool) {
 	b := c.Batch()
+	if IsRemnant(saved) {
+		c.Put(valueRemnant, nil)
+	}
 	for line, was := range voting.ReadRecords(saved.Values["left"]) {
 		c.voting.Remember(line, was)
 	}

@@ -20,6 +20,12 @@ type Batch struct {
 	// is not relaxed makes all earlier ones safe with itself, even if it is empty.
 	Relaxed bool
 
+	// DeleteContents deletes all contents of the chat, and every value of the profile whose name
+	// contains the chat's id. DeleteAll also deletes everything else but the id. Both happen
+	// before the other changes of the batch.
+	DeleteContents bool
+	DeleteAll      bool
+
 	// Put are small named values of the chat. An empty value deletes the name.
 	Put []Value
 

@@ -34,7 +34,7 @@ type Store interface {
 	Erase() error
 
 	// Value and SetValue store small values of the profile itself. An empty value deletes
-	// the name.
+	// the name. A value with a chat's id in its name is deleted with that chat.
 	Value(name string) ([]byte, error)
 	SetValue(name string, data []byte) error
 

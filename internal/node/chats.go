@@ -18,13 +18,15 @@ const MaxChats = profile.MaxChats
 // chats holds the runners of the profile's chats.
 type chats struct {
 	confirming sync.Mutex // guards the memory that a part of a log needs: see confirm
+	entering   sync.Mutex // one chat at a time is entered or deleted
 	*services
 
-	mu      sync.RWMutex
-	all     map[demes.ChatID]*runner
-	order   []demes.ChatID // oldest first
-	closing bool           // no call is accepted any more
-	unread  bool           // a chat could not be read at the start, so nobody knows its files
+	mu       sync.RWMutex
+	all      map[demes.ChatID]*runner
+	order    []demes.ChatID        // oldest first
+	remnants map[demes.ChatID]bool // chats that were deleted; a runner is of a later membership
+	closing  bool                  // no call is accepted any more
+	unread   bool                  // a chat could not be read at the start, so nobody knows its files
 }
 
 // openChats opens every stored chat. One that cannot be opened is listed with its problem;
@@ -41,11 +43,16 @@ func (cs *chats) openChats() error {
 			cs.add(brokenRunner(cs.services, id, nil, err))
 			continue
 		}
+		if chat.IsRemnant(saved) {
+			cs.setRemnant(id)
+			continue
+		}
 		r, err := openRunner(cs.services, saved)
 		if err != nil {
 			cs.log.Error("a chat cannot be opened", "chat", id.Short(), "err", err)
 			r = brokenRunner(cs.services, id, saved, err)
 		}
+		r.feed.hidden.Store(chat.IsDeleted(saved))
 		cs.add(r)
 	}
 	return nil
@@ -92,7 +99,7 @@ func (cs *chats) find(id demes.ChatID) (*runner, error) {
 	if cs.closing {
 		return nil, demes.ShuttingDown()
 	}
-	if r := cs.all[id]; r != nil {
+	if r := cs.all[id]; r != nil && !r.feed.hidden.Load() {
 		return r, nil
 	}
 	if cs.returns.Has(id) {
@@ -101,8 +108,13 @@ func (cs *chats) find(id demes.ChatID) (*runner, error) {
 	return nil, demes.Problem(demes.CodeUnknownChat, "There is no such chat", "See the chats of this profile with: demes chats.")
 }
 
-// runners returns the runners of all chats, oldest first.
+// runners returns the runners of the user's chats, oldest first.
 func (cs *chats) runners() []*runner {
+	return slices.DeleteFunc(cs.running(), func(r *runner) bool { return r.feed.hidden.Load() })
+}
+
+// running is runners with the deleted chats that other members still need.
+func (cs *chats) running() []*runner {
 	cs.mu.RLock()
 	defer cs.mu.RUnlock()
 	out := make([]*runner, 0, len(cs.order))

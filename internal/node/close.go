@@ -30,10 +30,10 @@ func (n *Node) Close(ctx context.Context) error {
 	n.joins.Close()
 	n.awaitLeaves(ctx)
 	n.handOver(ctx)
-	for _, r := range n.runners() {
+	for _, r := range n.running() {
 		r.stop()
 	}
-	for _, r := range n.runners() {
+	for _, r := range n.running() {
 		<-r.done
 	}
 	n.lastSeen.close(n.now())
@@ -54,7 +54,7 @@ func (n *Node) Close(ctx context.Context) error {
 func (cs *chats) awaitLeaves(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(ctx, leaveTime)
 	defer cancel()
-	for _, r := range cs.runners() {
+	for _, r := range cs.running() {
 		repeat(ctx, func() (again bool) {
 			leaving, err := ask(ctx, r, nil, func(c *chat.Chat) (bool, error) { return c.LeavingNow(), nil })
 			return err == nil && leaving
@@ -67,7 +67,7 @@ func (cs *chats) awaitLeaves(ctx context.Context) {
 func (cs *chats) handOver(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(ctx, handoverTime)
 	defer cancel()
-	all := cs.runners()
+	all := cs.running()
 	repeat(ctx, func() (again bool) {
 		for _, r := range all {
 			var busy bool // only the chat's goroutine uses it

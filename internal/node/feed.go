@@ -6,6 +6,7 @@ import (
 	"context"
 	"slices"
 	"sync"
+	"sync/atomic"
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat"
@@ -26,7 +27,7 @@ const (
 )
 
 // feed shows one chat to its user: it builds the chat's view and publishes live events.
-// Only the chat's goroutine uses it, except for lastView.
+// Only the chat's goroutine uses it, except for lastView and hidden.
 type feed struct {
 	*services
 	id       demes.ChatID
@@ -35,6 +36,7 @@ type feed struct {
 	problem  *demes.ProblemView // why nothing can be stored now; nil: everything can
 	code     epochCode
 	waiting  waiting
+	hidden   atomic.Bool // the user has deleted the chat, and is shown nothing of it
 
 	mu   sync.Mutex
 	last demes.ChatView // the view that was built last: all there is of a chat that has stopped
@@ -101,6 +103,9 @@ func (f *feed) publish(c *chat.Chat, out *session.Output) {
 }
 
 func (f *feed) send(e demes.LiveEvent) {
+	if f.hidden.Load() {
+		return
+	}
 	e.Chat = f.id.String()
 	f.hub.Publish(e)
 }

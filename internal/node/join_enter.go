@@ -4,7 +4,6 @@ import (
 	"context"
 	"crypto/ed25519"
 	"fmt"
-	"sync"
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat"
@@ -18,10 +17,7 @@ import (
 type joins = join.Joins
 
 // entrance lets joins into the chats of this node. It implements join.Chats.
-type entrance struct {
-	*chats
-	entering sync.Mutex // one join enters at a time
-}
+type entrance struct{ *chats }
 
 // Room implements join.Chats.
 func (e *entrance) Room() error { return e.room() }
@@ -65,7 +61,7 @@ func (e *entrance) isIn(ctx context.Context, id demes.ChatID, sent *chat.Chat) b
 // holds reports whether this device is in a chat of which something is true.
 func (e *entrance) holds(ctx context.Context, id demes.ChatID, what func(*chat.Chat) bool) bool {
 	r := e.runner(id)
-	if r == nil {
+	if r == nil || r.feed.hidden.Load() {
 		return false
 	}
 	yes, err := ask(ctx, r, nil, func(c *chat.Chat) (bool, error) {
@@ -123,6 +119,9 @@ func (e *entrance) Enter(ctx context.Context, id demes.ChatID, base *wire.Base, 
 	}
 	if c.Phase == demes.PhaseLeft || c.Phase == demes.PhaseRemoved {
 		return demes.Problem(demes.CodeWrongPhase, "You have just left this chat", "The members are still removing you, for which most of them have to be online. Use the link again in a few minutes.")
+	}
+	if e.isDeleted(id) {
+		return e.enterDeleted(ctx, id, c)
 	}
 	var saved *journal.Saved
 	if old := e.runner(id); old != nil { // this device was a member before

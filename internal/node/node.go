@@ -18,6 +18,7 @@
 //	who is connected         package links, contacts.go, former.go
 //	joining a chat           package join; join_answer.go for the members' side
 //	adding people by name    people.go, offers.go
+//	deleting a chat          delete.go, join_deleted.go
 //	the user's devices       devices.go, device_link.go, device_link_client.go
 //	account, name, verified  package profile, account.go, safety.go
 package node
@@ -116,7 +117,7 @@ func New(cfg Config) (*Node, error) {
 		cfg.Now = Clock(0)
 	}
 	s := &services{log: cfg.Log, now: cfg.Now, timing: cfg.Timing, store: cfg.Store, hub: live.NewHub(), uploads: &uploads{}}
-	all := &chats{services: s, all: map[demes.ChatID]*runner{}}
+	all := &chats{services: s, all: map[demes.ChatID]*runner{}, remnants: map[demes.ChatID]bool{}}
 	n := &Node{cfg: cfg, services: s, chats: all, calls: calls{all}, deviceLinks: &deviceLinks{chats: all}}
 	var err error
 	if n.me, err = profile.Open(cfg.Store, cfg.Name, cfg.Now()); err != nil {
@@ -147,7 +148,7 @@ func New(cfg Config) (*Node, error) {
 	n.writer = newWriter(cfg.Store)
 	n.dialer = links.NewDialer(n.links, n.transport, n.store, n.log)
 	n.publisher = newPublisher(n.chats)
-	for _, r := range n.runners() {
+	for _, r := range n.running() {
 		r.start()
 	}
 	if n.drive != nil {

@@ -94,6 +94,7 @@ func (o *offers) run(ctx context.Context) {
 			return
 		case <-look.C:
 			o.look(ctx)
+			o.chats.purgeParted() // on this timer, so that an idle node wakes up no more often
 			look.Reset(pace.Until(offerEvery))
 		}
 	}
@@ -240,7 +241,7 @@ func (o *offers) ready() *join.Joins {
 }
 
 // take joins the chat that a member of another chat brings this device into. Somebody who has
-// left a chat does not come back by an offer.
+// left or deleted a chat does not come back by an offer.
 func (o *offers) take(ctx context.Context, from demes.DeviceID, link *wire.Link) []byte {
 	shared, account := 0, ""
 	o.chats.with(func(m demes.MemberView) {
@@ -248,9 +249,10 @@ func (o *offers) take(ctx context.Context, from demes.DeviceID, link *wire.Link)
 			shared, account = shared+1, m.Account
 		}
 	})
-	r := o.chats.runner(demes.ChatID(wire.HashOf(link.GetChat())))
+	id := demes.ChatID(wire.HashOf(link.GetChat()))
+	r := o.chats.runner(id)
 	if shared == 0 || shared >= MaxBrought || account != demes.AccountID(wire.HashOf(link.GetAccount())).String() ||
-		r != nil && r.feed.lastView().Phase != demes.PhaseLive {
+		r != nil && r.feed.lastView().Phase != demes.PhaseLive || o.chats.isDeleted(id) {
 		return refused(demes.CodeRefused)
 	}
 	joins := o.ready()

@@ -58,7 +58,8 @@ func (r *runner) forNewDevice(ctx context.Context, device demes.DeviceID) *wire.
 func (o *offers) takeOwn(from demes.DeviceID, one *wire.AddedChat) []byte {
 	isOwn := slices.Contains(o.chats.devicesOf(o.chats.me.Account.String()), from)
 	joins := o.ready()
-	if !isOwn || joins == nil || o.chats.runner(demes.ChatID(wire.HashOf(one.GetChat()))) != nil {
+	id := demes.ChatID(wire.HashOf(one.GetChat()))
+	if !isOwn || joins == nil || o.chats.runner(id) != nil || o.chats.isDeleted(id) {
 		return refused(demes.CodeRefused)
 	}
 	if err := joins.Return(profile.NewReturn(one)); err != nil {

@@ -14,7 +14,7 @@ import (
 // effect at the next start. With a device link it has to be called again until the user has
 // compared the code and confirmed it on the other device.
 func (n *Node) Restore(ctx context.Context, from demes.RestoreFrom) (demes.RestoreView, error) {
-	if len(n.runners()) > 0 || len(n.Returns(ctx)) > 0 {
+	if len(n.running()) > 0 || len(n.Returns(ctx)) > 0 {
 		return demes.RestoreView{}, demes.Problem(demes.CodeProfileExists, "This profile has chats already", "Use a new one: demes run --profile NAME")
 	}
 	draft := profile.Draft{}

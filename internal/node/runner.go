@@ -39,10 +39,11 @@ const (
 // the atomic fields and what mu guards.
 type runner struct {
 	*services
-	id    demes.ChatID
-	inbox *inbox
-	quit  chan struct{}
-	done  chan struct{}
+	id       demes.ChatID
+	inbox    *inbox
+	quit     chan struct{}
+	quitOnce sync.Once
+	done     chan struct{}
 
 	mu      sync.Mutex
 	changed chan struct{} // closed and replaced when the members or their admissions change
@@ -50,6 +51,8 @@ type runner struct {
 
 	knocks  atomic.Int32               // whether the chat takes knocks: knocksNone, knocksLive or knocksLobby
 	open    atomic.Bool                // opened to everybody with --open-lobby
+	stopped atomic.Bool                // see broken
+	partsAt atomic.Int64               // Unix ms until which a deleted chat runs; 0: it is not deleted
 	inDrive atomic.Pointer[drive.Chat] // who is in the chat; nil: it is not open yet
 
 	// Only the chat's goroutine uses these.
@@ -105,6 +108,7 @@ func openRunner(n *services, saved *journal.Saved) (r *runner, err error) {
 func brokenRunner(n *services, id demes.ChatID, saved *journal.Saved, why error) *runner {
 	r := newRunner(n, id, nil)
 	r.broken = why
+	r.stopped.Store(true)
 	state := &wire.State{}
 	if saved != nil {
 		r.files.restore(saved)                          // its files stay
@@ -121,7 +125,7 @@ func brokenRunner(n *services, id demes.ChatID, saved *journal.Saved, why error)
 func (r *runner) start() { go r.run() }
 
 // stop ends the chat's goroutine; done is closed then.
-func (r *runner) stop() { close(r.quit) }
+func (r *runner) stop() { r.quitOnce.Do(func() { close(r.quit) }) }
 
 func (r *runner) run() {
 	defer close(r.done)
@@ -170,6 +174,7 @@ func (r *runner) guard(turn func() bool) (did bool) {
 // breakDown stops the chat until a restart, and tells its user.
 func (r *runner) breakDown(why error) {
 	r.broken, r.unstored = why, unstored{}
+	r.stopped.Store(true)
 	r.knocks.Store(knocksNone)
 	r.refuse(r.calls, brokenError(why))
 	r.calls = nil
@@ -204,6 +209,7 @@ func (r *runner) turn() (did bool) {
 		}
 		r.noteKnocks(r.chat) // before the callers are answered: somebody may knock right then
 		r.noteCrowd()
+		r.noteParting()
 		r.finish()
 		if r.contacts.update(r.chat, r.me.Device, r.now()) && r.drive != nil {
 			r.inDrive.Store(driveView(r.chat, r.me.Device))
@@ -275,6 +281,9 @@ func (r *runner) carryOut(out *session.Output) bool {
 			return false
 		}
 		r.files.stored()
+		if out.Batch.DeleteContents {
+			r.emptied()
+		}
 	}
 	r.note(out)
 	for _, f := range out.Frames {

@@ -62,6 +62,11 @@ func (s *sentFiles) addTo(b *journal.Batch) {
 	if s.drive == nil {
 		return
 	}
+	if b.DeleteContents {
+		for event := range s.known {
+			s.set(b, event, nil)
+		}
+	}
 	for _, item := range b.Outbox {
 		if item.Kind == demes.KindMessage {
 			s.set(b, demes.EventID{Device: s.drive.Self, Seq: item.Seq}, filesIn(item.Payload))

@@ -97,6 +97,8 @@ func (c change) apply() error {
 		name string
 		run  func(change) error
 	}{
+		{"delete contents", change.deleteContents},
+		{"delete the chat", change.deleteAll},
 		{"put values", change.putValues},
 		{"change the council's log", change.changeRaft},
 		{"unsettle", change.unsettle},

@@ -173,6 +173,7 @@ func (o *Outbox) Save() {
 	for _, item := range o.Unsigned {
 		if item.Seq > o.Kept {
 			o.Batch().Outbox = append(o.Batch().Outbox, item)
+			o.Batch().OutboxDone = slices.DeleteFunc(o.Batch().OutboxDone, func(seq uint64) bool { return seq == item.Seq }) // see DropContents
 			o.Out.Strict = true
 			o.Kept = item.Seq
 		}

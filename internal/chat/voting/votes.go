@@ -47,11 +47,15 @@ func (v *Voting) Remember(line uint64, was Record) {
 	}
 	v.Left[line] = was
 	v.Raft.GaveUp = v.Left[v.State.Head.Line] == forGood
-	var left []byte
-	for _, line := range slices.Sorted(maps.Keys(v.Left)) {
-		left = slices.Concat(left, journal.Number(line), journal.Number(v.Left[line].Term), journal.Number(v.Left[line].Last))
+	v.Put("left", WriteRecords(v.Left))
+}
+
+// WriteRecords returns records as they are saved.
+func WriteRecords(all map[uint64]Record) (left []byte) {
+	for _, line := range slices.Sorted(maps.Keys(all)) {
+		left = slices.Concat(left, journal.Number(line), journal.Number(all[line].Term), journal.Number(all[line].Last))
 	}
-	v.Put("left", left)
+	return left
 }
 
 // ReadRecords reads the saved records, by line.

@@ -65,6 +65,13 @@ func (d *Disk) Apply(b *journal.Batch) error {
 	if err := checkNumbers(b); err != nil {
 		return err
 	}
+	if b.DeleteAll {
+		*d = *NewDisk()
+	}
+	if b.DeleteContents {
+		clear(d.Contents)
+		clear(d.Outdated)
+	}
 	d.Chat = b.Chat
 	for _, v := range b.Put {
 		if d.Values[v.Name] = v.Data; len(v.Data) == 0 {

@@ -60,6 +60,7 @@ func TestStore(t *testing.T, open Open) {
 		{"a search finds messages by their files", testSearchFiles},
 		{"a batch that fails takes secrets and contents with it", testSecretsAtomic},
 		{"erasing takes nothing that is there", testErase},
+		{"a chat is deleted in two steps", testDelete},
 		{"chats do not see each other", testApart},
 		{"payloads of 1 MiB", testLarge},
 		{"10,000 entries", testMany},

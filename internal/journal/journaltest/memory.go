@@ -2,7 +2,9 @@ package journaltest
 
 import (
 	"cmp"
+	"maps"
 	"slices"
+	"strings"
 	"sync"
 
 	"github.com/demes-chat/demes"
@@ -89,6 +91,11 @@ func (m *MemoryStore) Commit(batches []*journal.Batch) error {
 	}
 	if m.disks = disks; !relaxed {
 		m.synced = disks
+	}
+	for _, b := range batches {
+		if b != nil && (b.DeleteContents || b.DeleteAll) {
+			maps.DeleteFunc(m.values, func(name string, _ []byte) bool { return strings.Contains(name, b.Chat.String()) })
+		}
 	}
 	return nil
 }

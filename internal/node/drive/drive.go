@@ -204,6 +204,31 @@ func (d *Drive) Drop(m Message, id demes.Hash) {
 	}
 }
 
+// DropChat notes that all messages of a chat are deleted.
+func (d *Drive) DropChat(chat demes.ChatID) {
+	var unused []demes.Hash
+	d.mu.Lock()
+	for id, f := range d.files {
+		if !f.isIn(chat) {
+			continue
+		}
+		delete(f.shown, chat)
+		if maps.DeleteFunc(f.sent, func(m Message, _ bool) bool { return m.Chat == chat }); len(f.sent) == 0 {
+			d.forget(f)
+			unused = append(unused, id)
+		}
+	}
+	for _, files := range []map[source]idSet{d.held, d.noRoom} {
+		maps.DeleteFunc(files, func(by source, _ idSet) bool { return by.chat == chat })
+	}
+	d.unsaved[chat] = true // in case what was known is being stored right now
+	d.stir()
+	d.mu.Unlock()
+	for _, id := range unused {
+		d.remove(id)
+	}
+}
+
 // forget ends everything about a file but what is on the disk. It needs d.mu.
 func (d *Drive) forget(f *file) {
 	delete(d.files, f.id)

@@ -344,3 +344,14 @@ func (j *join) ended() bool {
 func over(v demes.JoinView) bool {
 	return v.State == demes.JoinJoined || v.State == demes.JoinRefused || v.State == demes.JoinFailed
 }
+
+// Forget drops the joins that have ended in a chat: it is deleted.
+func (s *Joins) Forget(id demes.ChatID) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	for _, j := range s.all {
+		if j.ended() && j.state().Chat == id.String() {
+			s.drop(j)
+		}
+	}
+}

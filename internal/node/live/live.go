@@ -6,6 +6,7 @@ import (
 	"context"
 	"crypto/rand"
 	"math"
+	"slices"
 	"sync"
 
 	"github.com/demes-chat/demes"
@@ -103,6 +104,19 @@ func (h *Hub) keep(event demes.LiveEvent) {
 		h.kept[0] = demes.LiveEvent{} // frees its texts
 		h.kept = h.kept[1:]
 	}
+}
+
+// Forget drops the kept events of a chat. Listeners that come back do not miss them: the chat is
+// deleted.
+func (h *Hub) Forget(chat string) {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	h.kept = slices.DeleteFunc(h.kept, func(event demes.LiveEvent) bool {
+		if event.Chat == chat {
+			h.bytes -= sizeOf(event)
+		}
+		return event.Chat == chat
+	})
 }
 
 func sizeOf(event demes.LiveEvent) int {

@@ -1,0 +1,56 @@
+package store
+
+import "github.com/demes-chat/demes"
+
+// deleteContents deletes all that was read in a chat: its contents with their rows in the
+// search index, and the profile's values about it.
+func (c change) deleteContents() error {
+	if !c.batch.DeleteContents && !c.batch.DeleteAll {
+		return nil
+	}
+	c.stale = true // the batch may also delete unsent messages
+	var indexed []demes.EventID
+	err := c.each(sqlFoundInChat, func(r row) error {
+		indexed = append(indexed, r.eventID(0))
+		return nil
+	}, c.chat)
+	if err != nil {
+		return err
+	}
+	for _, id := range indexed {
+		if err := c.reindex(id, nil, 0); err != nil {
+			return wrap("remove from the search", err)
+		}
+	}
+	if err := c.emptyTables("found", "fresh", "content"); err != nil {
+		return err
+	}
+	return c.remove(sqlProfileDeleteAbout, c.batch.Chat.String())
+}
+
+// deleteAll deletes the rest of a chat. Its row in the table "chat" stays, so its number is
+// never that of another one.
+func (c change) deleteAll() error {
+	if !c.batch.DeleteAll {
+		return nil
+	}
+	if err := c.emptyTables("value", "raft", "held", "settled", "past", "outbox", "secret"); err != nil {
+		return err
+	}
+	return c.readEnds()
+}
+
+// emptyTables deletes the chat's rows from tables.
+func (c change) emptyTables(names ...string) error {
+	for _, name := range names {
+		if err := c.remove("DELETE FROM "+name+" WHERE chat = ?", c.chat); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+const (
+	sqlFoundInChat        = `SELECT device, seq FROM found WHERE chat = ? ORDER BY number`
+	sqlProfileDeleteAbout = `DELETE FROM profile WHERE instr(name, ?) > 0`
+)
