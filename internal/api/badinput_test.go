@@ -244,7 +244,7 @@ func TestMethodsThatACallDoesNotTake(t *testing.T) {
 	s, _ := newTestServer(t)
 	chat := started(t, s)
 	taken := map[string]string{
-		"node": "GET HEAD PATCH", "chats": "GET HEAD POST", "chats/" + chat: "GET HEAD PATCH", "chats/" + chat + "/start": "POST",
+		"node": "GET HEAD PATCH", "chats": "GET HEAD POST", "chats/" + chat: "DELETE GET HEAD PATCH", "chats/" + chat + "/start": "POST",
 		"chats/" + chat + "/leave": "POST", "chats/" + chat + "/typing": "POST", "chats/" + chat + "/read": "POST",
 		"chats/" + chat + "/invites": "GET HEAD POST", "chats/" + chat + "/messages": "GET HEAD POST", "chats/" + chat + "/handover": "POST", "chats/" + chat + "/continue": "POST",
 		"chats/" + chat + "/knocks/" + apitest.Other.String(): "POST", "chats/" + chat + "/members/" + apitest.Other.String(): "DELETE",

@@ -206,7 +206,8 @@ export interface paths {
         get: operations["get-chat"];
         put?: never;
         post?: never;
-        delete?: never;
+        /** Delete a chat from this device, after leaving it if need be. Its messages and files are gone when the call returns. The other members keep theirs */
+        delete: operations["delete-chat"];
         options?: never;
         head?: never;
         /** Change the title and the settings of a chat. Only the founder and admins can do that */
@@ -1127,6 +1128,18 @@ export interface components {
             /** @description The id of the chat that continues. */
             chat: string;
         };
+        DeletedEvent: {
+            chat: string;
+            /** @description Identifies one start of the node. Sequence numbers are only valid in their own run. */
+            run: string;
+            /**
+             * Format: int64
+             * @description The number of the event in this run. To resume, pass the last one as since.
+             */
+            seq: number;
+            /** @enum {string} */
+            type: "deleted";
+        };
         Desk: {
             archived?: boolean;
             draft?: string;
@@ -1406,7 +1419,7 @@ export interface components {
             peer: string;
         };
         /** @description An event of the live stream. Its type says which one. */
-        LiveEvent: components["schemas"]["MessageEvent"] | components["schemas"]["ChatEvent"] | components["schemas"]["KnockEvent"] | components["schemas"]["JoinEvent"] | components["schemas"]["DeviceEvent"] | components["schemas"]["TypingEvent"] | components["schemas"]["DeskEvent"] | components["schemas"]["NotifyEvent"] | components["schemas"]["StreamEvent"];
+        LiveEvent: components["schemas"]["MessageEvent"] | components["schemas"]["ChatEvent"] | components["schemas"]["KnockEvent"] | components["schemas"]["JoinEvent"] | components["schemas"]["DeviceEvent"] | components["schemas"]["TypingEvent"] | components["schemas"]["DeskEvent"] | components["schemas"]["NotifyEvent"] | components["schemas"]["DeletedEvent"] | components["schemas"]["StreamEvent"];
         Lock: {
             has_passphrase: boolean;
             key: string;
@@ -2380,6 +2393,36 @@ export interface operations {
                 content: {
                     "application/json": components["schemas"]["Chat"];
                 };
+            };
+            /** @description Error */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    "delete-chat": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The chat's id. */
+                chat: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description Accepted */
+            202: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content?: never;
             };
             /** @description Error */
             default: {

@@ -182,6 +182,7 @@ export class Api {
   addPeople = (chat: string, accounts: string[], history: boolean) => this.#post<void>(`/chats/${part(chat)}/members`, { accounts, history })
   start = (chat: string) => this.#post<void>(`/chats/${part(chat)}/start`)
   leave = (chat: string) => this.#post<void>(`/chats/${part(chat)}/leave`)
+  deleteChat = (chat: string) => this.#call<void>(`/chats/${part(chat)}`, { method: 'DELETE', timeoutMs: UNLOCK_TIMEOUT_MS })
   invite = (chat: string, history = false) =>
     this.#post<Invite>(`/chats/${part(chat)}/invites`, history ? { history } : {})
   join = (target: JoinTarget) => this.#post<{ join: string }>('/joins', target)

@@ -9,6 +9,7 @@ import { download } from '../ui/download'
 import type { IconName } from '../ui/Icon'
 import { Menu, MenuChoice, MenuItem, MenuLine } from '../ui/Menu'
 import { t } from '../words/words'
+import { DeleteChatDialog } from './DeleteChatDialog'
 
 const HOUR_MS = 3_600_000
 /** The menu offers to mute a chat for this many hours. */
@@ -44,6 +45,7 @@ interface ChatMenuProps {
 export function ChatMenu({ chat, onDetails, onDate }: ChatMenuProps) {
   const session = useSession()
   const [leaving, setLeaving] = useState(false)
+  const [deleting, setDeleting] = useState(false)
   const { desk } = chat
   const change = (next: DeskChange) => void session.attempt(session.api.setDesk(chat.id, next))
   const save = () => void session.attempt(session.api.exportChat(chat.id).then((page) => download(`${harmlessName(chat.title)}.html`, page)))
@@ -62,13 +64,11 @@ export function ChatMenu({ chat, onDetails, onDate }: ChatMenuProps) {
           options={notificationOptions(desk)}
           onChange={(choice) => change(notificationChange(choice, Date.now()))}
         />
-        {chat.phase !== 'left' && chat.phase !== 'removed' && (
-          <>
-            <MenuLine />
-            <MenuItem icon="leave" danger onClick={() => setLeaving(true)}>{t('Leave chat')}</MenuItem>
-          </>
-        )}
+        <MenuLine />
+        {chat.phase !== 'left' && chat.phase !== 'removed' && <MenuItem icon="leave" danger onClick={() => setLeaving(true)}>{t('Leave chat')}</MenuItem>}
+        <MenuItem icon="trash" danger onClick={() => setDeleting(true)}>{t('Delete chat')}</MenuItem>
       </Menu>
+      <DeleteChatDialog chat={chat} open={deleting} onClose={() => setDeleting(false)} />
       <LeaveDialog chat={chat} open={leaving} onClose={() => setLeaving(false)} />
     </>
   )

@@ -51,10 +51,23 @@ function anotherRun(state: State, event: LiveEvent): State {
   return { ...state, run: event.run, seq: event.seq, rooms: Object.fromEntries(rooms) }
 }
 
+function withoutChat(state: State, id: string): State {
+  const { [id]: _deleted, ...rooms } = state.rooms
+  return {
+    ...state,
+    rooms,
+    selected: state.selected === id ? null : state.selected,
+    wanted: state.wanted?.chat === id ? null : state.wanted,
+    app: state.app?.message.chat === id ? null : state.app,
+    returning: state.returning.filter((join) => join.chat !== id),
+  }
+}
+
 function live(state: State, event: LiveEvent, at: number): State {
   const known = event.run === state.run ? { ...state, seq: Math.max(state.seq, event.seq) } : anotherRun(state, event)
   if (event.type === 'device') return { ...known, deviceRequests: known.deviceRequests + 1 }
   if (!('chat' in event) || event.chat === undefined) return known
+  if (event.type === 'deleted') return withoutChat(known, event.chat)
   if (event.type === 'typing') return typed(known, event, at)
   if (event.type === 'desk') {
     const { detail, seq } = event

@@ -3,6 +3,7 @@ import { Api, exchangeCode, problemOf } from '../api/client'
 import type { Invite, JoinTarget, LiveEvent, Message, Problem } from '../api/types'
 import { Connection } from './connection'
 import { Desk } from './desk'
+import { forgetDeleted } from './forgetDeleted'
 import { followJoin } from './joining'
 import { storedChat, storedToken } from './storage'
 import { Outbox } from './outbox'
@@ -36,6 +37,7 @@ export class Session {
     this.#pages = new Pages(store, () => this.api)
     this.#desk = new Desk(store, () => this.api)
     storeOutboxes(store)
+    forgetDeleted(store, (chat) => [true, false].forEach((history) => this.#invites.delete(`${chat} ${history}`)))
     store.subscribe(() => this.#loadSelected())
     store.subscribe(() => this.#chooseFirst())
     setInterval(() => store.dispatch({ type: 'clock', at: Date.now() }), CLOCK_MS)
@@ -137,7 +139,7 @@ export class Session {
     const missing = run !== null && event.run !== run ? 'all' : missingFrom(event)
     if (missing === 'all') return this.inBackground(this.refetch())
     if (event.type === 'join' && event.detail?.title !== undefined) this.inBackground(this.#loadReturning())
-    if (!('chat' in event) || event.chat === undefined) return
+    if (!('chat' in event) || event.chat === undefined || event.type === 'deleted') return
     const unknown = rooms[event.chat] === undefined && chatOf(event) === null
     if (missing === 'chat' || unknown) this.inBackground(this.#loadChat(event.chat))
     if (missing === 'messages') this.inBackground(this.#pages.load(event.chat, 'latest'))

@@ -25,6 +25,19 @@ export const catalogue = {
   'It is kept, and you can read it after the update.': ['Sie bleibt erhalten, und nach dem Update kannst du sie lesen.', 'نگه داشته می‌شود و پس از به‌روزرسانی می‌توانید آن را بخوانید.'],
   'A part of this needs a newer version of DeMes': ['Ein Teil davon braucht eine neuere Version von DeMes', 'بخشی از این به نسخهٔ جدیدتر DeMes نیاز دارد'],
 
+  // Deleting a chat
+  'Delete chat': ['Chat löschen', 'حذف گفتگو'],
+  'Delete {title}?': ['{title} löschen?', '{title} حذف شود؟'],
+  'Its messages and files are deleted from this device for good. The others keep theirs.': [
+    'Die Nachrichten und Dateien werden endgültig von diesem Gerät gelöscht. Die anderen behalten ihre.',
+    'پیام‌ها و فایل‌های آن برای همیشه از این دستگاه حذف می‌شوند. دیگران نسخهٔ خود را نگه می‌دارند.',
+  ],
+  'You also leave the chat. To come back, you need a new invite link.': [
+    'Du verlässt den Chat auch. Um zurückzukommen, brauchst du einen neuen Einladungslink.',
+    'گفتگو را هم ترک می‌کنید. برای بازگشت به پیوند دعوت تازه‌ای نیاز دارید.',
+  ],
+  'Leave and delete': ['Verlassen und löschen', 'ترک و حذف'],
+
   // Writing
   'Message': ['Nachricht', 'پیام'],
   'Messages': ['Nachrichten', 'پیام‌ها'],
