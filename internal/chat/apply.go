@@ -55,7 +55,7 @@ func (c *Chat) recordSettled(s ledger.Entry, void string) {
 		c.Contents.OpenSettled(&entry)
 		branch := c.Pending.Logs[s.Event.ID.Device]
 		dropped := c.Pending.Settle(s.Event)
-		c.dropEvents(dropped, s.Event)
+		c.dropEvents(branch[:len(dropped)], s.Event)
 		if len(dropped) > 1 && s.Event.ID.Device != c.Self {
 			c.reportFork(branch[1:])
 		}
@@ -83,9 +83,19 @@ func (c *Chat) recordSettled(s ledger.Entry, void string) {
 	c.afterApply(s, void)
 }
 
-// dropEvents deletes pending events, and what was read in them. ids are sorted. settled is the
-// event that took the place of one of them, or nil.
-func (c *Chat) dropEvents(ids []demes.EventID, settled *demes.Event) {
+// dropEvents deletes the log of a device that was pending, and what was read in it. What had
+// settled before is set aside instead. settled is the event that took the place of one, or nil.
+func (c *Chat) dropEvents(log []*demes.Event, settled *demes.Event) {
+	var ids []demes.EventID
+	var shown []*demes.Event
+	for _, e := range log {
+		if c.Contents.HadSettled(e) && (settled == nil || e.ID != settled.ID) {
+			shown = append(shown, e)
+		} else {
+			ids = append(ids, e.ID)
+		}
+	}
+	c.Contents.SetAside(shown)
 	if len(ids) == 0 {
 		return
 	}
@@ -155,7 +165,8 @@ func (c *Chat) afterApply(s ledger.Entry, void string) {
 func (c *Chat) dropSilenced() {
 	for _, d := range demes.SortedDevices(c.Pending.Logs) {
 		if m := c.State.Members[d]; d != c.Self && (m == nil || m.Leaving) {
-			c.dropEvents(c.Pending.Drop(d), nil)
+			c.dropEvents(c.Pending.Logs[d], nil)
+			c.Pending.Drop(d)
 			c.Notify(session.Notice{Kind: session.NoticeMode}) // messages are gone: look again
 		}
 	}
@@ -236,6 +247,8 @@ func (c *Chat) rollBack(to uint64) error {
 	b.Unsettle, b.Settled = &to, nil
 	c.Keys.Unsettle()
 	c.Contents.Unsettle(to)
+	c.Contents.NoteSettled(loose)
+	c.setAsideRefused(tail, func(e *demes.Event) bool { return e.Plain != nil })
 	c.Outbox.Restore()
 	c.Membership.Unsettle()
 	c.Contents.LowerTitle(to)
@@ -244,4 +257,10 @@ func (c *Chat) rollBack(to uint64) error {
 	c.Log.Durable, c.Log.Synced, c.serving.fresh = to, back.Head, nil
 	c.snapshots.saveState(true)
 	return nil
+}
+
+// setAsideRefused sets aside the shown ones of some events that have not become pending again: their
+// authors are no members here.
+func (c *Chat) setAsideRefused(events []*demes.Event, shown func(*demes.Event) bool) {
+	c.Contents.SetAside(slices.DeleteFunc(slices.Clone(events), func(e *demes.Event) bool { return c.Pending.Get(e.ID) != nil || !shown(e) }))
 }

@@ -58,6 +58,7 @@ type Chat struct {
 	catchUp    *catchUp
 	reach      reach
 	rules      rulesSeen
+	lingering  lingering
 	pollAt     int64    // Mono ms when what is waited for is looked at again
 	sharedRead uint64   // the read mark that the user's other devices were told
 	storeNow   bool     // the next output must not postpone its batch
@@ -202,7 +203,9 @@ func Open(cfg session.Config, now demes.Now, saved *journal.Saved) (*Chat, error
 	if c.Config.Planted.Has(planted.Forget) {
 		saved.Tail, saved.Outbox = nil, nil
 	}
-	c.Pending.Restore(c.State, c.Contents.RestoreAside(saved.Values, saved.Tail))
+	held := c.Contents.RestoreAside(saved.Values, saved.Tail)
+	c.Pending.Restore(c.State, held)
+	c.setAsideRefused(held, c.Contents.HadSettled) // its own, if it is out
 	c.Outbox.Unsigned = saved.Outbox
 	for _, item := range c.Outbox.Unsigned {
 		c.Outbox.Kept = max(c.Outbox.Kept, item.Seq)
@@ -313,6 +316,7 @@ func (c *Chat) Output() (session.Output, bool) {
 		c.history.Continue()
 		c.Contents.RequestContents()
 		c.Membership.Enforce()
+		c.watchRemovals()
 		c.seal()
 		c.stage()
 		c.Hosting.ProposePending()

@@ -58,14 +58,15 @@ func (c *Chat) Inherit(saved *journal.Saved, stayed bool) {
 		more, _ := c.settledAbove(first.GetIndex())
 		settled = append(settled, more...)
 	}
-	c.inheritEvents(saved, before, settled)
+	c.writeAgain(c.inheritEvents(saved, before, settled))
 	c.inheritOutbox(saved, stayed)
 	c.Membership.Inherit(saved.Values, stayed)
 }
 
 // inheritEvents takes over the events that are not in the settled log any more, or not yet. What
 // the new line can still settle becomes pending. Of the rest, all that was shown is set aside.
-func (c *Chat) inheritEvents(saved *journal.Saved, before *wire.State, settled []journal.Entry) {
+// It returns the events of this device whose numbers its next events get.
+func (c *Chat) inheritEvents(saved *journal.Saved, before *wire.State, settled []journal.Entry) (reused []journal.Entry) {
 	held := map[demes.EventID]*demes.Event{}
 	for _, e := range saved.Tail {
 		held[e.ID] = e
@@ -83,21 +84,56 @@ func (c *Chat) inheritEvents(saved *journal.Saved, before *wire.State, settled [
 	for _, e := range tail {
 		entries, unsettled[e.ID] = append(entries, journal.Entry{Event: e}), true
 	}
-	var aside []*demes.Event
+	var refused []journal.Entry
+	var aside, wereSettled []*demes.Event
 	for _, entry := range entries {
+		if c.Pending.Accept(c.State, entry.Event) != ledger.Accepted {
+			refused = append(refused, entry)
+		}
+		if !unsettled[entry.Event.ID] {
+			wereSettled = append(wereSettled, entry.Event)
+		}
+	}
+	last, _ := c.Pending.End(c.State, c.Self)
+	for _, entry := range refused {
 		e := entry.Event
-		if c.Pending.Accept(c.State, e) == ledger.Accepted {
+		if e.ID.Device == c.Self && e.ID.Seq > last {
+			reused = append(reused, entry)
+		} else if e.Plain != nil && entry.Void == "" {
+			aside = append(aside, e)
 			continue
 		}
-		last, _ := c.Pending.End(c.State, c.Self)
-		reused := e.ID.Device == c.Self && e.ID.Seq > last // this device's next events get these numbers
-		if e.Plain == nil || entry.Void != "" || reused {
-			c.Batch().Drop = append(c.Batch().Drop, e.ID)
-			continue
-		}
-		aside = append(aside, e)
+		c.Batch().Drop, c.Batch().Forget = append(c.Batch().Drop, e.ID), append(c.Batch().Forget, e.ID)
 	}
 	c.Contents.Inherit(saved.Values, before, aside, unsettled)
+	c.Contents.NoteSettled(wereSettled)
+	return reused
+}
+
+// writeAgain queues the contents of this device's events that cannot settle here, because they build
+// on an event that nobody has. Each keeps its number, so that edits and replies still name it. The
+// other numbers go to profile events that change nothing.
+func (c *Chat) writeAgain(entries []journal.Entry) {
+	me := c.State.Members[c.Self]
+	if len(entries) == 0 || me == nil {
+		return
+	}
+	said, last := map[uint64]*demes.Event{}, uint64(0)
+	for _, entry := range entries {
+		e := entry.Event
+		if last = max(last, e.ID.Seq); len(e.Plain) > 1 && entry.Void == "" {
+			said[e.ID.Seq] = e
+		}
+	}
+	same := wire.Marshal(&wire.Profile{Name: me.Name, Addresses: me.Addresses})
+	for seq := c.Outbox.LastOwn() + 1; seq <= last; seq++ {
+		item := journal.OutboxItem{Seq: seq, Kind: demes.KindProfile, Payload: same, SentAt: c.Now.Wall}
+		if e := said[seq]; e != nil {
+			item.Kind, item.Payload, item.SentAt = e.Kind, e.Plain, e.SentAt
+		}
+		c.Outbox.Unsigned = append(c.Outbox.Unsigned, item)
+	}
+	c.Outbox.Save()
 }
 
 // inheritOutbox takes over what the user wrote and nobody has got. Whoever was removed or has left
@@ -109,7 +145,7 @@ func (c *Chat) inheritOutbox(saved *journal.Saved, stayed bool) {
 		return
 	}
 	if stayed && len(saved.Values["stale"]) == 0 && unsent[0].Seq == c.Outbox.LastOwn()+1 {
-		c.Outbox.Unsigned, c.Outbox.Kept = unsent, unsent[len(unsent)-1].Seq
+		c.Outbox.Unsigned, c.Outbox.Kept = append(c.Outbox.Unsigned, unsent...), unsent[len(unsent)-1].Seq
 		return
 	}
 	for _, item := range unsent {

@@ -95,6 +95,7 @@ func (c *Chat) Step(now demes.Now, from demes.DeviceID, f *wire.Frame) error {
 	case *wire.Frame_RevealAsk:
 		return c.Contents.StepRevealAsk(from, kind.RevealAsk)
 	case *wire.Frame_Revealed:
+		c.Membership.HearRemovals(kind.Revealed.GetRemovals())
 		return c.Contents.StepRevealed(from, kind.Revealed)
 	}
 	if f.GetLine() != c.State.Head.Line {
@@ -236,6 +237,7 @@ func (c *Chat) stepHave(from demes.DeviceID, m *wire.Have) error {
 	}
 	p := c.Peer(from)
 	c.compareMemory(from, m)
+	c.Membership.HearRemovals(m.GetRemovals())
 	p.NoteHead(wire.GetHead(m.GetHead()))
 	p.LostVote = m.GetSeatless()
 	if c.IsMine(from) {

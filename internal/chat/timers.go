@@ -54,6 +54,7 @@ var otherTimers = []timer{
 	{at: rejoinAt},
 	{at: contentsAt},
 	{at: doubtAt},
+	{at: lingerAt},
 	{at: func(c *Chat) int64 { return c.audit.HeadAt() }},
 	{at: func(c *Chat) int64 { return c.Recovery.LookAt }},
 	{at: func(c *Chat) int64 { return c.audit.LookAt }},

@@ -33,6 +33,9 @@ func (c *Chat) View() demes.ChatView {
 	}
 	v.History = c.history.Progress()
 	host, known := c.CurrentHost()
+	if v.Problem == nil {
+		v.Problem = c.lingerProblem()
+	}
 	if v.Problem == nil && !known && !c.Gone() && c.PeopleAhead() > 0 { // one person's word, which stops nothing
 		v.Problem = session.UpdateProblem().View()
 	}

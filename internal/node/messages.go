@@ -185,13 +185,15 @@ func (m messages) page(c *chat.Chat, after, before uint64, limit int) (page, err
 	}
 	reachesEnd := before == 0 && (len(entries) == 0 || entries[len(entries)-1].Position == head.Position)
 	// What was set aside stands before the first message that settled after it, or last if there is none.
-	aside := c.Contents.AsidePosition()
-	at := slices.IndexFunc(entries, func(e journal.Entry) bool { return e.Position == aside+1 })
-	if reachesEnd && head.Position <= aside {
-		at = len(entries)
-	}
-	if at >= 0 {
-		views, err := c.Contents.Aside()
+	for _, aside := range slices.Backward(c.Contents.AsidePositions()) {
+		at := slices.IndexFunc(entries, func(e journal.Entry) bool { return e.Position == aside+1 })
+		if reachesEnd && head.Position <= aside {
+			at = len(entries)
+		}
+		if at < 0 {
+			continue
+		}
+		views, err := c.Contents.AsideAfter(aside)
 		if err != nil {
 			return page{}, err
 		}

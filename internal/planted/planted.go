@@ -30,6 +30,8 @@ const (
 	Lenient              // C4: contents are revealed to a device that is being removed
 	Ajar                 // C4: a removal cancels no invite
 	Fickle               // C4: a removal is forgotten when its commit is void, or at a restart
+	Careless             // S12: a message that had settled goes with its author
+	Deaf                 // C4: the note of a removal is ignored
 
 	Count // how many there are
 )

@@ -51,7 +51,7 @@ func (c *checker) init(w *World) {
 func (c *checker) said(n *Node, id demes.EventID, text string) {
 	c.texts[id] = append(c.texts[id], text)
 	for _, r := range c.removals {
-		r.secrets[id] = n == r.by && r.settled
+		r.secrets[id] = n == r.by && r.settled || n != r.of && r.isSettledBy(n)
 	}
 	if c.own[n] == nil {
 		c.own[n] = map[demes.EventID]bool{}
@@ -92,6 +92,7 @@ func (c *checker) settled(n *Node, b *journal.Batch) {
 		c.checked[n] = 0
 	}
 	c.keepsOwn(n)
+	c.keepsShown(n, b)
 	c.keepsOut(n, b)
 	c.audit(n)
 }
@@ -228,6 +229,7 @@ func (c *checker) look(n *Node) {
 	}
 	c.heads[n] = f.Head
 	c.sameKeys(n)
+	c.stillShown(n)
 }
 
 // sameKeys checks that keys change in one way: all who are in an epoch have the

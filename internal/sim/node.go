@@ -30,6 +30,7 @@ type Node struct {
 	chat    *chat.Chat
 	disk    *journaltest.Disk
 	platter platter
+	shown   shown
 	before  *journaltest.Disk // the disk without its last commit, when disks are lazy
 	links   map[demes.DeviceID]*link
 	up      bool
@@ -77,7 +78,7 @@ func newNode(w *World, i int) *Node {
 		Name: string(rune('A'+i%26)) + suffix(i), ID: demes.DeviceID(k.Public().(ed25519.PublicKey)), index: i, world: w, key: k,
 		disk: journaltest.NewDisk(), platter: platter{disk: journaltest.NewDisk()}, links: map[demes.DeviceID]*link{}, beats: map[demes.DeviceID]beat{}, up: true, lastAt: map[demes.DeviceID]int64{},
 	}
-	n.cert = wire.SealCert(account, n.ID, 1)
+	n.cert, n.shown.texts = wire.SealCert(account, n.ID, 1), map[demes.EventID]string{}
 	return n
 }
 
@@ -110,7 +111,7 @@ func (n *Node) Chat() *chat.Chat { return n.chat }
 
 // begin starts a chat on this node and connects it to everybody.
 func (n *Node) begin(c *chat.Chat) {
-	n.chat = c
+	n.chat, n.shown.shaken = c, true
 	n.turn()
 	for _, other := range n.world.Nodes {
 		if other == n {

@@ -43,6 +43,8 @@ var plantedBugs = []struct {
 	{"new rules before everybody knows them", with(planted.Impatient), U1, inUpdate, false},
 	{"contents for who is being removed", with(planted.Lenient), C4, inSplit, false},
 	{"a removal that is forgotten", with(planted.Fickle), C4, inSplit, false},
+	{"a removal that is lost with its remover", with(planted.Deaf), C4, withoutRemover, false},
+	{"a settled message that goes with its author", with(planted.Careless), S12, inReturn, false},
 	{"links that outlive a removal", with(planted.Ajar), C4, inRemoval, false},
 	{"links that outlive a removal in a random world", with(planted.Ajar), C4, inChaos, true},
 }
@@ -89,6 +91,14 @@ func inConversation(t *testing.T, _ uint64, bug Net) error { return answerFirst(
 
 func inSplit(t *testing.T, seed uint64, bug Net) error {
 	return removeApart(t, seed, split{5, 0, 1, 1}, bug.Planted)
+}
+
+func withoutRemover(t *testing.T, seed uint64, bug Net) error {
+	return loseTheRemover(t, seed, false, bug.Planted)
+}
+
+func inReturn(t *testing.T, seed uint64, bug Net) error {
+	return returnWithoutTheAuthor(t, seed, false, bug.Planted)
 }
 
 func inRemoval(t *testing.T, seed uint64, bug Net) error {

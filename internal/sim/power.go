@@ -36,7 +36,10 @@ func (p *platter) sync(count int) error {
 }
 
 // insert gives the node another disk. Whoever kept the disk may go on using it.
-func (n *Node) insert(d *journaltest.Disk) { n.disk, n.platter = d.Clone(), platter{disk: d.Clone()} }
+func (n *Node) insert(d *journaltest.Disk) {
+	n.disk, n.platter = d.Clone(), platter{disk: d.Clone()}
+	n.forgetShown()
+}
 
 // PowerCut ends the node, and its disk loses all that was not synced.
 func (n *Node) PowerCut() {

@@ -20,6 +20,7 @@ const (
 	S8  Promise = "S8"
 	S9  Promise = "S9"
 	S11 Promise = "S11"
+	S12 Promise = "S12"
 	B2  Promise = "B2"
 	B5  Promise = "B5"
 	C2  Promise = "C2"

@@ -21,7 +21,7 @@ type removal struct {
 	links   map[string]*Node       // the links that were made before it
 	stored  bool                   // the remover's disk has taken a batch since: the user was told that it is accepted
 	settled bool                   // the remover has settled its commit
-	secrets map[demes.EventID]bool // what the remover has said since then
+	secrets map[demes.EventID]bool // what the remover has said since then, and others whose log has the commit
 	over    bool                   // the person was given a new link
 }
 
@@ -42,6 +42,11 @@ func (r *removal) isIn(e *demes.Event) bool {
 	return e != nil && e.Kind == demes.KindCommit && e.ID.Device == r.by.ID && e.ID.Seq > r.after && ledger.Removes(e, r.of.ID)
 }
 
+// isSettledBy reports whether the log of a node has the commit of the removal.
+func (r *removal) isSettledBy(n *Node) bool {
+	return slices.ContainsFunc(n.disk.Entries, func(at journal.Entry) bool { return r.isIn(at.Event) })
+}
+
 // isKnownTo reports whether a node asked for the removal, or has its commit, settled or not.
 func (r *removal) isKnownTo(n *Node) bool {
 	return n == r.by && r.stored && !n.world.check.signed.copies[n] || slices.ContainsFunc(n.disk.Events(), r.isIn)
@@ -56,8 +61,8 @@ func (c *checker) reveals(n *Node, f session.Outgoing) {
 	}
 }
 
-// keepsOut checks a batch that has become durable: who was removed reads nothing that its remover
-// said after the removal had settled, and no log takes it in again by a link from before.
+// keepsOut checks a batch that has become durable: who was removed reads nothing that anybody
+// said whose log had the removal, and no log takes it in again by a link from before.
 func (c *checker) keepsOut(n *Node, b *journal.Batch) {
 	for _, r := range c.removals {
 		r.stored = r.stored || n == r.by
@@ -69,7 +74,7 @@ func (c *checker) keepsOut(n *Node, b *journal.Batch) {
 		}
 		for _, content := range b.Contents {
 			if !r.over && n == r.of && r.secrets[content.Event] && len(content.Plain) > 1 {
-				c.broke(C4, "%s reads %s/%d, which was said after its removal", n.Name, r.by.Name, content.Event.Seq)
+				c.broke(C4, "%s reads %s/%d, which was said after its removal", n.Name, c.world.node(content.Event.Device).Name, content.Event.Seq)
 			}
 		}
 	}

@@ -389,13 +389,18 @@ func (w *World) readmit() {
 		if host >= 0 {
 			door = w.members()[host].index
 		}
-		w.trace(n, "asks again", "to be let in")
-		n.before, n.chat, n.timer, n.stayed = nil, nil, 0, true
-		n.life++
-		delete(w.check.heads, n) // it may come in again below what it had settled
-		delete(w.check.named, n)
-		w.JoinBy(n.index, door, []byte("sixteen bytes !!"))
+		w.enterAgain(n, door, []byte("sixteen bytes !!"))
 	}
+}
+
+// enterAgain has a member that has never left ask to be let in by a link.
+func (w *World) enterAgain(n *Node, door int, secret []byte) {
+	w.trace(n, "asks again", "to be let in")
+	n.before, n.chat, n.timer, n.stayed = nil, nil, 0, true
+	n.life++
+	delete(w.check.heads, n) // it may come in again below what it had settled
+	delete(w.check.named, n)
+	w.JoinBy(n.index, door, secret)
 }
 
 // misfortune is one fault, or its end.

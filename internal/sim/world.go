@@ -54,6 +54,7 @@ type World struct {
 	removed   map[demes.DeviceID]bool // nodes that the founder removes
 	links     map[string]*Node        // who has made the links that were handed out, by public key
 	relinks   bool                    // a joiner gets a new link if a removal has cancelled its own
+	oneDoor   bool                    // a joiner asks nobody but the member that it was sent to
 	lost      map[*Node]bool          // nodes that do not come back
 	keysFail  bool                    // some lose their keys: it may hit all who have them
 
@@ -277,7 +278,7 @@ func (w *World) ask(n *Node, door int, request *wire.JoinAsk) {
 	if n.chat != nil {
 		return
 	}
-	if up := w.members(); len(up) > 0 && !slices.Contains(up, d) {
+	if up := w.members(); len(up) > 0 && !slices.Contains(up, d) && !w.oneDoor {
 		d = up[w.Rand.IntN(len(up))]
 	}
 	if n.up && d.up && d.chat != nil && d.remembers(n) && !n.links[d.ID].cut {

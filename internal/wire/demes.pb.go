@@ -77,7 +77,7 @@ func (x JoinAnswer_State) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use JoinAnswer_State.Descriptor instead.
 func (JoinAnswer_State) EnumDescriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{95, 0}
+	return file_demes_proto_rawDescGZIP(), []int{97, 0}
 }
 
 type Event struct {
@@ -981,6 +981,7 @@ type Commit struct {
 	Mls           []byte                 `protobuf:"bytes,3,opt,name=mls,proto3" json:"mls,omitempty"`                                  // the MLS commit, a PublicMessage
 	Welcome       []byte                 `protobuf:"bytes,4,opt,name=welcome,proto3" json:"welcome,omitempty"`                          // the MLS Welcome for the added devices
 	RevokedOwn    bool                   `protobuf:"varint,5,opt,name=revoked_own,json=revokedOwn,proto3" json:"revoked_own,omitempty"` // its author has revoked its own invites from before the removals: its other ones stay
+	Notes         []*RemovalNote         `protobuf:"bytes,6,rep,name=notes,proto3" json:"notes,omitempty"`                              // for the people that it removes
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1048,6 +1049,13 @@ func (x *Commit) GetRevokedOwn() bool {
 		return x.RevokedOwn
 	}
 	return false
+}
+
+func (x *Commit) GetNotes() []*RemovalNote {
+	if x != nil {
+		return x.Notes
+	}
+	return nil
 }
 
 type Change struct {
@@ -1513,6 +1521,8 @@ type Removal struct {
 	By            []byte                 `protobuf:"bytes,5,opt,name=by,proto3" json:"by,omitempty"`                                    // the device that removed it
 	Line          uint64                 `protobuf:"varint,6,opt,name=line,proto3" json:"line,omitempty"`                               // where its commit settled last
 	Index         uint64                 `protobuf:"varint,7,opt,name=index,proto3" json:"index,omitempty"`                             // 0: it has not settled
+	Note          *RemovalNote           `protobuf:"bytes,8,opt,name=note,proto3" json:"note,omitempty"`                                // absent for one's own device, and if release 2 removed it
+	Heard         bool                   `protobuf:"varint,9,opt,name=heard,proto3" json:"heard,omitempty"`                             // it is known only from its note
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1596,6 +1606,149 @@ func (x *Removal) GetIndex() uint64 {
 	return 0
 }
 
+func (x *Removal) GetNote() *RemovalNote {
+	if x != nil {
+		return x.Note
+	}
+	return nil
+}
+
+func (x *Removal) GetHeard() bool {
+	if x != nil {
+		return x.Heard
+	}
+	return false
+}
+
+// RemovalNote proves a removal to members whose log does not have it (docs/protocol.md#removals).
+type RemovalNote struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Body          []byte                 `protobuf:"bytes,1,opt,name=body,proto3" json:"body,omitempty"`     // RemovalBody
+	Device        []byte                 `protobuf:"bytes,2,opt,name=device,proto3" json:"device,omitempty"` // of the remover
+	Signature     []byte                 `protobuf:"bytes,3,opt,name=signature,proto3" json:"signature,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *RemovalNote) Reset() {
+	*x = RemovalNote{}
+	mi := &file_demes_proto_msgTypes[22]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *RemovalNote) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*RemovalNote) ProtoMessage() {}
+
+func (x *RemovalNote) ProtoReflect() protoreflect.Message {
+	mi := &file_demes_proto_msgTypes[22]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use RemovalNote.ProtoReflect.Descriptor instead.
+func (*RemovalNote) Descriptor() ([]byte, []int) {
+	return file_demes_proto_rawDescGZIP(), []int{22}
+}
+
+func (x *RemovalNote) GetBody() []byte {
+	if x != nil {
+		return x.Body
+	}
+	return nil
+}
+
+func (x *RemovalNote) GetDevice() []byte {
+	if x != nil {
+		return x.Device
+	}
+	return nil
+}
+
+func (x *RemovalNote) GetSignature() []byte {
+	if x != nil {
+		return x.Signature
+	}
+	return nil
+}
+
+type RemovalBody struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Chat          []byte                 `protobuf:"bytes,1,opt,name=chat,proto3" json:"chat,omitempty"`
+	Device        []byte                 `protobuf:"bytes,2,opt,name=device,proto3" json:"device,omitempty"`                            // of the person who is removed
+	SinceIndex    uint64                 `protobuf:"varint,3,opt,name=since_index,json=sinceIndex,proto3" json:"since_index,omitempty"` // where its membership began
+	Invites       [][]byte               `protobuf:"bytes,4,rep,name=invites,proto3" json:"invites,omitempty"`                          // the keys of the remover's own invites that this cancels
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *RemovalBody) Reset() {
+	*x = RemovalBody{}
+	mi := &file_demes_proto_msgTypes[23]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *RemovalBody) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*RemovalBody) ProtoMessage() {}
+
+func (x *RemovalBody) ProtoReflect() protoreflect.Message {
+	mi := &file_demes_proto_msgTypes[23]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use RemovalBody.ProtoReflect.Descriptor instead.
+func (*RemovalBody) Descriptor() ([]byte, []int) {
+	return file_demes_proto_rawDescGZIP(), []int{23}
+}
+
+func (x *RemovalBody) GetChat() []byte {
+	if x != nil {
+		return x.Chat
+	}
+	return nil
+}
+
+func (x *RemovalBody) GetDevice() []byte {
+	if x != nil {
+		return x.Device
+	}
+	return nil
+}
+
+func (x *RemovalBody) GetSinceIndex() uint64 {
+	if x != nil {
+		return x.SinceIndex
+	}
+	return 0
+}
+
+func (x *RemovalBody) GetInvites() [][]byte {
+	if x != nil {
+		return x.Invites
+	}
+	return nil
+}
+
 type CancelledInvite struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	InviteKey     []byte                 `protobuf:"bytes,1,opt,name=invite_key,json=inviteKey,proto3" json:"invite_key,omitempty"`
@@ -1608,7 +1761,7 @@ type CancelledInvite struct {
 
 func (x *CancelledInvite) Reset() {
 	*x = CancelledInvite{}
-	mi := &file_demes_proto_msgTypes[22]
+	mi := &file_demes_proto_msgTypes[24]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1620,7 +1773,7 @@ func (x *CancelledInvite) String() string {
 func (*CancelledInvite) ProtoMessage() {}
 
 func (x *CancelledInvite) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[22]
+	mi := &file_demes_proto_msgTypes[24]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1633,7 +1786,7 @@ func (x *CancelledInvite) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CancelledInvite.ProtoReflect.Descriptor instead.
 func (*CancelledInvite) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{22}
+	return file_demes_proto_rawDescGZIP(), []int{24}
 }
 
 func (x *CancelledInvite) GetInviteKey() []byte {
@@ -1674,7 +1827,7 @@ type Profile struct {
 
 func (x *Profile) Reset() {
 	*x = Profile{}
-	mi := &file_demes_proto_msgTypes[23]
+	mi := &file_demes_proto_msgTypes[25]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1686,7 +1839,7 @@ func (x *Profile) String() string {
 func (*Profile) ProtoMessage() {}
 
 func (x *Profile) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[23]
+	mi := &file_demes_proto_msgTypes[25]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1699,7 +1852,7 @@ func (x *Profile) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Profile.ProtoReflect.Descriptor instead.
 func (*Profile) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{23}
+	return file_demes_proto_rawDescGZIP(), []int{25}
 }
 
 func (x *Profile) GetName() string {
@@ -1727,7 +1880,7 @@ type Role struct {
 
 func (x *Role) Reset() {
 	*x = Role{}
-	mi := &file_demes_proto_msgTypes[24]
+	mi := &file_demes_proto_msgTypes[26]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1739,7 +1892,7 @@ func (x *Role) String() string {
 func (*Role) ProtoMessage() {}
 
 func (x *Role) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[24]
+	mi := &file_demes_proto_msgTypes[26]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1752,7 +1905,7 @@ func (x *Role) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Role.ProtoReflect.Descriptor instead.
 func (*Role) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{24}
+	return file_demes_proto_rawDescGZIP(), []int{26}
 }
 
 func (x *Role) GetAccount() []byte {
@@ -1781,7 +1934,7 @@ type Settings struct {
 
 func (x *Settings) Reset() {
 	*x = Settings{}
-	mi := &file_demes_proto_msgTypes[25]
+	mi := &file_demes_proto_msgTypes[27]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1793,7 +1946,7 @@ func (x *Settings) String() string {
 func (*Settings) ProtoMessage() {}
 
 func (x *Settings) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[25]
+	mi := &file_demes_proto_msgTypes[27]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1806,7 +1959,7 @@ func (x *Settings) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Settings.ProtoReflect.Descriptor instead.
 func (*Settings) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{25}
+	return file_demes_proto_rawDescGZIP(), []int{27}
 }
 
 func (x *Settings) GetAdminsInvite() bool {
@@ -1842,7 +1995,7 @@ type Credential struct {
 
 func (x *Credential) Reset() {
 	*x = Credential{}
-	mi := &file_demes_proto_msgTypes[26]
+	mi := &file_demes_proto_msgTypes[28]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1854,7 +2007,7 @@ func (x *Credential) String() string {
 func (*Credential) ProtoMessage() {}
 
 func (x *Credential) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[26]
+	mi := &file_demes_proto_msgTypes[28]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1867,7 +2020,7 @@ func (x *Credential) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Credential.ProtoReflect.Descriptor instead.
 func (*Credential) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{26}
+	return file_demes_proto_rawDescGZIP(), []int{28}
 }
 
 func (x *Credential) GetCert() *DeviceCert {
@@ -1896,7 +2049,7 @@ type Voucher struct {
 
 func (x *Voucher) Reset() {
 	*x = Voucher{}
-	mi := &file_demes_proto_msgTypes[27]
+	mi := &file_demes_proto_msgTypes[29]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1908,7 +2061,7 @@ func (x *Voucher) String() string {
 func (*Voucher) ProtoMessage() {}
 
 func (x *Voucher) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[27]
+	mi := &file_demes_proto_msgTypes[29]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1921,7 +2074,7 @@ func (x *Voucher) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Voucher.ProtoReflect.Descriptor instead.
 func (*Voucher) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{27}
+	return file_demes_proto_rawDescGZIP(), []int{29}
 }
 
 func (x *Voucher) GetDevice() []byte {
@@ -1950,7 +2103,7 @@ type JoinRequest struct {
 
 func (x *JoinRequest) Reset() {
 	*x = JoinRequest{}
-	mi := &file_demes_proto_msgTypes[28]
+	mi := &file_demes_proto_msgTypes[30]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1962,7 +2115,7 @@ func (x *JoinRequest) String() string {
 func (*JoinRequest) ProtoMessage() {}
 
 func (x *JoinRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[28]
+	mi := &file_demes_proto_msgTypes[30]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1975,7 +2128,7 @@ func (x *JoinRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JoinRequest.ProtoReflect.Descriptor instead.
 func (*JoinRequest) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{28}
+	return file_demes_proto_rawDescGZIP(), []int{30}
 }
 
 func (x *JoinRequest) GetBody() []byte {
@@ -2018,7 +2171,7 @@ type JoinBody struct {
 
 func (x *JoinBody) Reset() {
 	*x = JoinBody{}
-	mi := &file_demes_proto_msgTypes[29]
+	mi := &file_demes_proto_msgTypes[31]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2030,7 +2183,7 @@ func (x *JoinBody) String() string {
 func (*JoinBody) ProtoMessage() {}
 
 func (x *JoinBody) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[29]
+	mi := &file_demes_proto_msgTypes[31]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2043,7 +2196,7 @@ func (x *JoinBody) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JoinBody.ProtoReflect.Descriptor instead.
 func (*JoinBody) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{29}
+	return file_demes_proto_rawDescGZIP(), []int{31}
 }
 
 func (x *JoinBody) GetChat() []byte {
@@ -2134,7 +2287,7 @@ type Message struct {
 
 func (x *Message) Reset() {
 	*x = Message{}
-	mi := &file_demes_proto_msgTypes[30]
+	mi := &file_demes_proto_msgTypes[32]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2146,7 +2299,7 @@ func (x *Message) String() string {
 func (*Message) ProtoMessage() {}
 
 func (x *Message) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[30]
+	mi := &file_demes_proto_msgTypes[32]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2159,7 +2312,7 @@ func (x *Message) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Message.ProtoReflect.Descriptor instead.
 func (*Message) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{30}
+	return file_demes_proto_rawDescGZIP(), []int{32}
 }
 
 func (x *Message) GetSalt() []byte {
@@ -2197,7 +2350,7 @@ type MessageContent struct {
 
 func (x *MessageContent) Reset() {
 	*x = MessageContent{}
-	mi := &file_demes_proto_msgTypes[31]
+	mi := &file_demes_proto_msgTypes[33]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2209,7 +2362,7 @@ func (x *MessageContent) String() string {
 func (*MessageContent) ProtoMessage() {}
 
 func (x *MessageContent) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[31]
+	mi := &file_demes_proto_msgTypes[33]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2222,7 +2375,7 @@ func (x *MessageContent) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MessageContent.ProtoReflect.Descriptor instead.
 func (*MessageContent) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{31}
+	return file_demes_proto_rawDescGZIP(), []int{33}
 }
 
 func (x *MessageContent) GetText() string {
@@ -2282,7 +2435,7 @@ type Activity struct {
 
 func (x *Activity) Reset() {
 	*x = Activity{}
-	mi := &file_demes_proto_msgTypes[32]
+	mi := &file_demes_proto_msgTypes[34]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2294,7 +2447,7 @@ func (x *Activity) String() string {
 func (*Activity) ProtoMessage() {}
 
 func (x *Activity) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[32]
+	mi := &file_demes_proto_msgTypes[34]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2307,7 +2460,7 @@ func (x *Activity) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Activity.ProtoReflect.Descriptor instead.
 func (*Activity) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{32}
+	return file_demes_proto_rawDescGZIP(), []int{34}
 }
 
 func (x *Activity) GetKind() isActivity_Kind {
@@ -2361,7 +2514,7 @@ type App struct {
 
 func (x *App) Reset() {
 	*x = App{}
-	mi := &file_demes_proto_msgTypes[33]
+	mi := &file_demes_proto_msgTypes[35]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2373,7 +2526,7 @@ func (x *App) String() string {
 func (*App) ProtoMessage() {}
 
 func (x *App) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[33]
+	mi := &file_demes_proto_msgTypes[35]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2386,7 +2539,7 @@ func (x *App) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use App.ProtoReflect.Descriptor instead.
 func (*App) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{33}
+	return file_demes_proto_rawDescGZIP(), []int{35}
 }
 
 func (x *App) GetName() string {
@@ -2408,7 +2561,7 @@ type Poll struct {
 
 func (x *Poll) Reset() {
 	*x = Poll{}
-	mi := &file_demes_proto_msgTypes[34]
+	mi := &file_demes_proto_msgTypes[36]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2420,7 +2573,7 @@ func (x *Poll) String() string {
 func (*Poll) ProtoMessage() {}
 
 func (x *Poll) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[34]
+	mi := &file_demes_proto_msgTypes[36]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2433,7 +2586,7 @@ func (x *Poll) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Poll.ProtoReflect.Descriptor instead.
 func (*Poll) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{34}
+	return file_demes_proto_rawDescGZIP(), []int{36}
 }
 
 func (x *Poll) GetOptions() []string {
@@ -2472,7 +2625,7 @@ type Action struct {
 
 func (x *Action) Reset() {
 	*x = Action{}
-	mi := &file_demes_proto_msgTypes[35]
+	mi := &file_demes_proto_msgTypes[37]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2484,7 +2637,7 @@ func (x *Action) String() string {
 func (*Action) ProtoMessage() {}
 
 func (x *Action) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[35]
+	mi := &file_demes_proto_msgTypes[37]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2497,7 +2650,7 @@ func (x *Action) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Action.ProtoReflect.Descriptor instead.
 func (*Action) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{35}
+	return file_demes_proto_rawDescGZIP(), []int{37}
 }
 
 func (x *Action) GetCert() *DeviceCert {
@@ -2563,7 +2716,7 @@ type AppUpdate struct {
 
 func (x *AppUpdate) Reset() {
 	*x = AppUpdate{}
-	mi := &file_demes_proto_msgTypes[36]
+	mi := &file_demes_proto_msgTypes[38]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2575,7 +2728,7 @@ func (x *AppUpdate) String() string {
 func (*AppUpdate) ProtoMessage() {}
 
 func (x *AppUpdate) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[36]
+	mi := &file_demes_proto_msgTypes[38]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2588,7 +2741,7 @@ func (x *AppUpdate) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AppUpdate.ProtoReflect.Descriptor instead.
 func (*AppUpdate) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{36}
+	return file_demes_proto_rawDescGZIP(), []int{38}
 }
 
 func (x *AppUpdate) GetPayload() string {
@@ -2644,7 +2797,7 @@ type AppNotice struct {
 
 func (x *AppNotice) Reset() {
 	*x = AppNotice{}
-	mi := &file_demes_proto_msgTypes[37]
+	mi := &file_demes_proto_msgTypes[39]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2656,7 +2809,7 @@ func (x *AppNotice) String() string {
 func (*AppNotice) ProtoMessage() {}
 
 func (x *AppNotice) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[37]
+	mi := &file_demes_proto_msgTypes[39]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2669,7 +2822,7 @@ func (x *AppNotice) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AppNotice.ProtoReflect.Descriptor instead.
 func (*AppNotice) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{37}
+	return file_demes_proto_rawDescGZIP(), []int{39}
 }
 
 func (x *AppNotice) GetAccount() []byte {
@@ -2697,7 +2850,7 @@ type Choice struct {
 
 func (x *Choice) Reset() {
 	*x = Choice{}
-	mi := &file_demes_proto_msgTypes[38]
+	mi := &file_demes_proto_msgTypes[40]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2709,7 +2862,7 @@ func (x *Choice) String() string {
 func (*Choice) ProtoMessage() {}
 
 func (x *Choice) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[38]
+	mi := &file_demes_proto_msgTypes[40]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2722,7 +2875,7 @@ func (x *Choice) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Choice.ProtoReflect.Descriptor instead.
 func (*Choice) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{38}
+	return file_demes_proto_rawDescGZIP(), []int{40}
 }
 
 func (x *Choice) GetOption() uint32 {
@@ -2757,7 +2910,7 @@ type File struct {
 
 func (x *File) Reset() {
 	*x = File{}
-	mi := &file_demes_proto_msgTypes[39]
+	mi := &file_demes_proto_msgTypes[41]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2769,7 +2922,7 @@ func (x *File) String() string {
 func (*File) ProtoMessage() {}
 
 func (x *File) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[39]
+	mi := &file_demes_proto_msgTypes[41]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2782,7 +2935,7 @@ func (x *File) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use File.ProtoReflect.Descriptor instead.
 func (*File) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{39}
+	return file_demes_proto_rawDescGZIP(), []int{41}
 }
 
 func (x *File) GetId() []byte {
@@ -2867,7 +3020,7 @@ type Amend struct {
 
 func (x *Amend) Reset() {
 	*x = Amend{}
-	mi := &file_demes_proto_msgTypes[40]
+	mi := &file_demes_proto_msgTypes[42]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2879,7 +3032,7 @@ func (x *Amend) String() string {
 func (*Amend) ProtoMessage() {}
 
 func (x *Amend) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[40]
+	mi := &file_demes_proto_msgTypes[42]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2892,7 +3045,7 @@ func (x *Amend) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Amend.ProtoReflect.Descriptor instead.
 func (*Amend) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{40}
+	return file_demes_proto_rawDescGZIP(), []int{42}
 }
 
 func (x *Amend) GetTarget() *EventRef {
@@ -3013,7 +3166,7 @@ type EventRef struct {
 
 func (x *EventRef) Reset() {
 	*x = EventRef{}
-	mi := &file_demes_proto_msgTypes[41]
+	mi := &file_demes_proto_msgTypes[43]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3025,7 +3178,7 @@ func (x *EventRef) String() string {
 func (*EventRef) ProtoMessage() {}
 
 func (x *EventRef) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[41]
+	mi := &file_demes_proto_msgTypes[43]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3038,7 +3191,7 @@ func (x *EventRef) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EventRef.ProtoReflect.Descriptor instead.
 func (*EventRef) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{41}
+	return file_demes_proto_rawDescGZIP(), []int{43}
 }
 
 func (x *EventRef) GetDevice() []byte {
@@ -3072,7 +3225,7 @@ type Entry struct {
 
 func (x *Entry) Reset() {
 	*x = Entry{}
-	mi := &file_demes_proto_msgTypes[42]
+	mi := &file_demes_proto_msgTypes[44]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3084,7 +3237,7 @@ func (x *Entry) String() string {
 func (*Entry) ProtoMessage() {}
 
 func (x *Entry) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[42]
+	mi := &file_demes_proto_msgTypes[44]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3097,7 +3250,7 @@ func (x *Entry) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Entry.ProtoReflect.Descriptor instead.
 func (*Entry) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{42}
+	return file_demes_proto_rawDescGZIP(), []int{44}
 }
 
 func (x *Entry) GetLine() uint64 {
@@ -3177,7 +3330,7 @@ type Continuation struct {
 
 func (x *Continuation) Reset() {
 	*x = Continuation{}
-	mi := &file_demes_proto_msgTypes[43]
+	mi := &file_demes_proto_msgTypes[45]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3189,7 +3342,7 @@ func (x *Continuation) String() string {
 func (*Continuation) ProtoMessage() {}
 
 func (x *Continuation) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[43]
+	mi := &file_demes_proto_msgTypes[45]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3202,7 +3355,7 @@ func (x *Continuation) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Continuation.ProtoReflect.Descriptor instead.
 func (*Continuation) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{43}
+	return file_demes_proto_rawDescGZIP(), []int{45}
 }
 
 func (x *Continuation) GetChat() []byte {
@@ -3252,7 +3405,7 @@ type Stand struct {
 
 func (x *Stand) Reset() {
 	*x = Stand{}
-	mi := &file_demes_proto_msgTypes[44]
+	mi := &file_demes_proto_msgTypes[46]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3264,7 +3417,7 @@ func (x *Stand) String() string {
 func (*Stand) ProtoMessage() {}
 
 func (x *Stand) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[44]
+	mi := &file_demes_proto_msgTypes[46]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3277,7 +3430,7 @@ func (x *Stand) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Stand.ProtoReflect.Descriptor instead.
 func (*Stand) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{44}
+	return file_demes_proto_rawDescGZIP(), []int{46}
 }
 
 func (x *Stand) GetBody() []byte {
@@ -3312,7 +3465,7 @@ type StandBody struct {
 
 func (x *StandBody) Reset() {
 	*x = StandBody{}
-	mi := &file_demes_proto_msgTypes[45]
+	mi := &file_demes_proto_msgTypes[47]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3324,7 +3477,7 @@ func (x *StandBody) String() string {
 func (*StandBody) ProtoMessage() {}
 
 func (x *StandBody) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[45]
+	mi := &file_demes_proto_msgTypes[47]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3337,7 +3490,7 @@ func (x *StandBody) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use StandBody.ProtoReflect.Descriptor instead.
 func (*StandBody) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{45}
+	return file_demes_proto_rawDescGZIP(), []int{47}
 }
 
 func (x *StandBody) GetChat() []byte {
@@ -3372,7 +3525,7 @@ type Lines struct {
 
 func (x *Lines) Reset() {
 	*x = Lines{}
-	mi := &file_demes_proto_msgTypes[46]
+	mi := &file_demes_proto_msgTypes[48]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3384,7 +3537,7 @@ func (x *Lines) String() string {
 func (*Lines) ProtoMessage() {}
 
 func (x *Lines) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[46]
+	mi := &file_demes_proto_msgTypes[48]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3397,7 +3550,7 @@ func (x *Lines) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Lines.ProtoReflect.Descriptor instead.
 func (*Lines) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{46}
+	return file_demes_proto_rawDescGZIP(), []int{48}
 }
 
 func (x *Lines) GetContinuations() [][]byte {
@@ -3451,7 +3604,7 @@ type State struct {
 
 func (x *State) Reset() {
 	*x = State{}
-	mi := &file_demes_proto_msgTypes[47]
+	mi := &file_demes_proto_msgTypes[49]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3463,7 +3616,7 @@ func (x *State) String() string {
 func (*State) ProtoMessage() {}
 
 func (x *State) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[47]
+	mi := &file_demes_proto_msgTypes[49]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3476,7 +3629,7 @@ func (x *State) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use State.ProtoReflect.Descriptor instead.
 func (*State) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{47}
+	return file_demes_proto_rawDescGZIP(), []int{49}
 }
 
 func (x *State) GetChat() []byte {
@@ -3672,7 +3825,7 @@ type Instant struct {
 
 func (x *Instant) Reset() {
 	*x = Instant{}
-	mi := &file_demes_proto_msgTypes[48]
+	mi := &file_demes_proto_msgTypes[50]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3684,7 +3837,7 @@ func (x *Instant) String() string {
 func (*Instant) ProtoMessage() {}
 
 func (x *Instant) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[48]
+	mi := &file_demes_proto_msgTypes[50]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3697,7 +3850,7 @@ func (x *Instant) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Instant.ProtoReflect.Descriptor instead.
 func (*Instant) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{48}
+	return file_demes_proto_rawDescGZIP(), []int{50}
 }
 
 func (x *Instant) GetMs() int64 {
@@ -3737,7 +3890,7 @@ type MemberState struct {
 
 func (x *MemberState) Reset() {
 	*x = MemberState{}
-	mi := &file_demes_proto_msgTypes[49]
+	mi := &file_demes_proto_msgTypes[51]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3749,7 +3902,7 @@ func (x *MemberState) String() string {
 func (*MemberState) ProtoMessage() {}
 
 func (x *MemberState) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[49]
+	mi := &file_demes_proto_msgTypes[51]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3762,7 +3915,7 @@ func (x *MemberState) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MemberState.ProtoReflect.Descriptor instead.
 func (*MemberState) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{49}
+	return file_demes_proto_rawDescGZIP(), []int{51}
 }
 
 func (x *MemberState) GetDevice() []byte {
@@ -3878,7 +4031,7 @@ type KeeperState struct {
 
 func (x *KeeperState) Reset() {
 	*x = KeeperState{}
-	mi := &file_demes_proto_msgTypes[50]
+	mi := &file_demes_proto_msgTypes[52]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3890,7 +4043,7 @@ func (x *KeeperState) String() string {
 func (*KeeperState) ProtoMessage() {}
 
 func (x *KeeperState) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[50]
+	mi := &file_demes_proto_msgTypes[52]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3903,7 +4056,7 @@ func (x *KeeperState) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use KeeperState.ProtoReflect.Descriptor instead.
 func (*KeeperState) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{50}
+	return file_demes_proto_rawDescGZIP(), []int{52}
 }
 
 func (x *KeeperState) GetDevice() []byte {
@@ -3964,7 +4117,7 @@ type GoneState struct {
 
 func (x *GoneState) Reset() {
 	*x = GoneState{}
-	mi := &file_demes_proto_msgTypes[51]
+	mi := &file_demes_proto_msgTypes[53]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3976,7 +4129,7 @@ func (x *GoneState) String() string {
 func (*GoneState) ProtoMessage() {}
 
 func (x *GoneState) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[51]
+	mi := &file_demes_proto_msgTypes[53]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3989,7 +4142,7 @@ func (x *GoneState) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GoneState.ProtoReflect.Descriptor instead.
 func (*GoneState) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{51}
+	return file_demes_proto_rawDescGZIP(), []int{53}
 }
 
 func (x *GoneState) GetDevice() []byte {
@@ -4055,7 +4208,7 @@ type InviteState struct {
 
 func (x *InviteState) Reset() {
 	*x = InviteState{}
-	mi := &file_demes_proto_msgTypes[52]
+	mi := &file_demes_proto_msgTypes[54]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4067,7 +4220,7 @@ func (x *InviteState) String() string {
 func (*InviteState) ProtoMessage() {}
 
 func (x *InviteState) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[52]
+	mi := &file_demes_proto_msgTypes[54]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4080,7 +4233,7 @@ func (x *InviteState) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use InviteState.ProtoReflect.Descriptor instead.
 func (*InviteState) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{52}
+	return file_demes_proto_rawDescGZIP(), []int{54}
 }
 
 func (x *InviteState) GetInviteKey() []byte {
@@ -4138,7 +4291,7 @@ type KnownDevice struct {
 
 func (x *KnownDevice) Reset() {
 	*x = KnownDevice{}
-	mi := &file_demes_proto_msgTypes[53]
+	mi := &file_demes_proto_msgTypes[55]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4150,7 +4303,7 @@ func (x *KnownDevice) String() string {
 func (*KnownDevice) ProtoMessage() {}
 
 func (x *KnownDevice) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[53]
+	mi := &file_demes_proto_msgTypes[55]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4163,7 +4316,7 @@ func (x *KnownDevice) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use KnownDevice.ProtoReflect.Descriptor instead.
 func (*KnownDevice) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{53}
+	return file_demes_proto_rawDescGZIP(), []int{55}
 }
 
 func (x *KnownDevice) GetCert() *DeviceCert {
@@ -4206,7 +4359,7 @@ type HistoryEnd struct {
 
 func (x *HistoryEnd) Reset() {
 	*x = HistoryEnd{}
-	mi := &file_demes_proto_msgTypes[54]
+	mi := &file_demes_proto_msgTypes[56]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4218,7 +4371,7 @@ func (x *HistoryEnd) String() string {
 func (*HistoryEnd) ProtoMessage() {}
 
 func (x *HistoryEnd) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[54]
+	mi := &file_demes_proto_msgTypes[56]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4231,7 +4384,7 @@ func (x *HistoryEnd) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HistoryEnd.ProtoReflect.Descriptor instead.
 func (*HistoryEnd) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{54}
+	return file_demes_proto_rawDescGZIP(), []int{56}
 }
 
 func (x *HistoryEnd) GetHead() *Head {
@@ -4264,7 +4417,7 @@ type Base struct {
 
 func (x *Base) Reset() {
 	*x = Base{}
-	mi := &file_demes_proto_msgTypes[55]
+	mi := &file_demes_proto_msgTypes[57]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4276,7 +4429,7 @@ func (x *Base) String() string {
 func (*Base) ProtoMessage() {}
 
 func (x *Base) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[55]
+	mi := &file_demes_proto_msgTypes[57]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4289,7 +4442,7 @@ func (x *Base) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Base.ProtoReflect.Descriptor instead.
 func (*Base) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{55}
+	return file_demes_proto_rawDescGZIP(), []int{57}
 }
 
 func (x *Base) GetState() *State {
@@ -4354,7 +4507,7 @@ type Retitled struct {
 
 func (x *Retitled) Reset() {
 	*x = Retitled{}
-	mi := &file_demes_proto_msgTypes[56]
+	mi := &file_demes_proto_msgTypes[58]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4366,7 +4519,7 @@ func (x *Retitled) String() string {
 func (*Retitled) ProtoMessage() {}
 
 func (x *Retitled) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[56]
+	mi := &file_demes_proto_msgTypes[58]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4379,7 +4532,7 @@ func (x *Retitled) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Retitled.ProtoReflect.Descriptor instead.
 func (*Retitled) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{56}
+	return file_demes_proto_rawDescGZIP(), []int{58}
 }
 
 func (x *Retitled) GetEvent() *Event {
@@ -4440,7 +4593,7 @@ type Frame struct {
 
 func (x *Frame) Reset() {
 	*x = Frame{}
-	mi := &file_demes_proto_msgTypes[57]
+	mi := &file_demes_proto_msgTypes[59]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4452,7 +4605,7 @@ func (x *Frame) String() string {
 func (*Frame) ProtoMessage() {}
 
 func (x *Frame) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[57]
+	mi := &file_demes_proto_msgTypes[59]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4465,7 +4618,7 @@ func (x *Frame) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Frame.ProtoReflect.Descriptor instead.
 func (*Frame) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{57}
+	return file_demes_proto_rawDescGZIP(), []int{59}
 }
 
 func (x *Frame) GetChat() []byte {
@@ -4864,7 +5017,7 @@ type Knock struct {
 
 func (x *Knock) Reset() {
 	*x = Knock{}
-	mi := &file_demes_proto_msgTypes[58]
+	mi := &file_demes_proto_msgTypes[60]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4876,7 +5029,7 @@ func (x *Knock) String() string {
 func (*Knock) ProtoMessage() {}
 
 func (x *Knock) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[58]
+	mi := &file_demes_proto_msgTypes[60]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4889,7 +5042,7 @@ func (x *Knock) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Knock.ProtoReflect.Descriptor instead.
 func (*Knock) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{58}
+	return file_demes_proto_rawDescGZIP(), []int{60}
 }
 
 func (x *Knock) GetAsk() *JoinAsk {
@@ -4919,7 +5072,7 @@ type SignedHead struct {
 
 func (x *SignedHead) Reset() {
 	*x = SignedHead{}
-	mi := &file_demes_proto_msgTypes[59]
+	mi := &file_demes_proto_msgTypes[61]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4931,7 +5084,7 @@ func (x *SignedHead) String() string {
 func (*SignedHead) ProtoMessage() {}
 
 func (x *SignedHead) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[59]
+	mi := &file_demes_proto_msgTypes[61]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4944,7 +5097,7 @@ func (x *SignedHead) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SignedHead.ProtoReflect.Descriptor instead.
 func (*SignedHead) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{59}
+	return file_demes_proto_rawDescGZIP(), []int{61}
 }
 
 func (x *SignedHead) GetBody() []byte {
@@ -4978,7 +5131,7 @@ type HeadBody struct {
 
 func (x *HeadBody) Reset() {
 	*x = HeadBody{}
-	mi := &file_demes_proto_msgTypes[60]
+	mi := &file_demes_proto_msgTypes[62]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4990,7 +5143,7 @@ func (x *HeadBody) String() string {
 func (*HeadBody) ProtoMessage() {}
 
 func (x *HeadBody) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[60]
+	mi := &file_demes_proto_msgTypes[62]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5003,7 +5156,7 @@ func (x *HeadBody) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HeadBody.ProtoReflect.Descriptor instead.
 func (*HeadBody) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{60}
+	return file_demes_proto_rawDescGZIP(), []int{62}
 }
 
 func (x *HeadBody) GetChat() []byte {
@@ -5030,7 +5183,7 @@ type ContinueAsk struct {
 
 func (x *ContinueAsk) Reset() {
 	*x = ContinueAsk{}
-	mi := &file_demes_proto_msgTypes[61]
+	mi := &file_demes_proto_msgTypes[63]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5042,7 +5195,7 @@ func (x *ContinueAsk) String() string {
 func (*ContinueAsk) ProtoMessage() {}
 
 func (x *ContinueAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[61]
+	mi := &file_demes_proto_msgTypes[63]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5055,7 +5208,7 @@ func (x *ContinueAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ContinueAsk.ProtoReflect.Descriptor instead.
 func (*ContinueAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{61}
+	return file_demes_proto_rawDescGZIP(), []int{63}
 }
 
 // KeysAsk asks for the GroupInfo that an external commit needs.
@@ -5068,7 +5221,7 @@ type KeysAsk struct {
 
 func (x *KeysAsk) Reset() {
 	*x = KeysAsk{}
-	mi := &file_demes_proto_msgTypes[62]
+	mi := &file_demes_proto_msgTypes[64]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5080,7 +5233,7 @@ func (x *KeysAsk) String() string {
 func (*KeysAsk) ProtoMessage() {}
 
 func (x *KeysAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[62]
+	mi := &file_demes_proto_msgTypes[64]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5093,7 +5246,7 @@ func (x *KeysAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use KeysAsk.ProtoReflect.Descriptor instead.
 func (*KeysAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{62}
+	return file_demes_proto_rawDescGZIP(), []int{64}
 }
 
 func (x *KeysAsk) GetEpoch() uint64 {
@@ -5113,7 +5266,7 @@ type KeysInfo struct {
 
 func (x *KeysInfo) Reset() {
 	*x = KeysInfo{}
-	mi := &file_demes_proto_msgTypes[63]
+	mi := &file_demes_proto_msgTypes[65]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5125,7 +5278,7 @@ func (x *KeysInfo) String() string {
 func (*KeysInfo) ProtoMessage() {}
 
 func (x *KeysInfo) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[63]
+	mi := &file_demes_proto_msgTypes[65]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5138,7 +5291,7 @@ func (x *KeysInfo) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use KeysInfo.ProtoReflect.Descriptor instead.
 func (*KeysInfo) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{63}
+	return file_demes_proto_rawDescGZIP(), []int{65}
 }
 
 func (x *KeysInfo) GetEpoch() uint64 {
@@ -5166,7 +5319,7 @@ type Rejoin struct {
 
 func (x *Rejoin) Reset() {
 	*x = Rejoin{}
-	mi := &file_demes_proto_msgTypes[64]
+	mi := &file_demes_proto_msgTypes[66]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5178,7 +5331,7 @@ func (x *Rejoin) String() string {
 func (*Rejoin) ProtoMessage() {}
 
 func (x *Rejoin) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[64]
+	mi := &file_demes_proto_msgTypes[66]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5191,7 +5344,7 @@ func (x *Rejoin) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Rejoin.ProtoReflect.Descriptor instead.
 func (*Rejoin) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{64}
+	return file_demes_proto_rawDescGZIP(), []int{66}
 }
 
 func (x *Rejoin) GetEpoch() uint64 {
@@ -5219,7 +5372,7 @@ type Judge struct {
 
 func (x *Judge) Reset() {
 	*x = Judge{}
-	mi := &file_demes_proto_msgTypes[65]
+	mi := &file_demes_proto_msgTypes[67]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5231,7 +5384,7 @@ func (x *Judge) String() string {
 func (*Judge) ProtoMessage() {}
 
 func (x *Judge) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[65]
+	mi := &file_demes_proto_msgTypes[67]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5244,7 +5397,7 @@ func (x *Judge) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Judge.ProtoReflect.Descriptor instead.
 func (*Judge) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{65}
+	return file_demes_proto_rawDescGZIP(), []int{67}
 }
 
 func (x *Judge) GetEvent() []byte {
@@ -5272,7 +5425,7 @@ type RevealAsk struct {
 
 func (x *RevealAsk) Reset() {
 	*x = RevealAsk{}
-	mi := &file_demes_proto_msgTypes[66]
+	mi := &file_demes_proto_msgTypes[68]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5284,7 +5437,7 @@ func (x *RevealAsk) String() string {
 func (*RevealAsk) ProtoMessage() {}
 
 func (x *RevealAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[66]
+	mi := &file_demes_proto_msgTypes[68]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5297,7 +5450,7 @@ func (x *RevealAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RevealAsk.ProtoReflect.Descriptor instead.
 func (*RevealAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{66}
+	return file_demes_proto_rawDescGZIP(), []int{68}
 }
 
 func (x *RevealAsk) GetFrom() uint64 {
@@ -5319,13 +5472,14 @@ type Revealed struct {
 	From          uint64                 `protobuf:"varint,1,opt,name=from,proto3" json:"from,omitempty"`
 	To            uint64                 `protobuf:"varint,2,opt,name=to,proto3" json:"to,omitempty"` // the answer covers from to this index
 	Contents      []*Content             `protobuf:"bytes,3,rep,name=contents,proto3" json:"contents,omitempty"`
+	Removals      []*RemovalNote         `protobuf:"bytes,4,rep,name=removals,proto3" json:"removals,omitempty"` // as in Have: who gets a content learns who must not
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *Revealed) Reset() {
 	*x = Revealed{}
-	mi := &file_demes_proto_msgTypes[67]
+	mi := &file_demes_proto_msgTypes[69]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5337,7 +5491,7 @@ func (x *Revealed) String() string {
 func (*Revealed) ProtoMessage() {}
 
 func (x *Revealed) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[67]
+	mi := &file_demes_proto_msgTypes[69]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5350,7 +5504,7 @@ func (x *Revealed) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Revealed.ProtoReflect.Descriptor instead.
 func (*Revealed) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{67}
+	return file_demes_proto_rawDescGZIP(), []int{69}
 }
 
 func (x *Revealed) GetFrom() uint64 {
@@ -5374,6 +5528,13 @@ func (x *Revealed) GetContents() []*Content {
 	return nil
 }
 
+func (x *Revealed) GetRemovals() []*RemovalNote {
+	if x != nil {
+		return x.Removals
+	}
+	return nil
+}
+
 // Content is the plaintext of an event; content_commit in the event's body proves it.
 type Content struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -5386,7 +5547,7 @@ type Content struct {
 
 func (x *Content) Reset() {
 	*x = Content{}
-	mi := &file_demes_proto_msgTypes[68]
+	mi := &file_demes_proto_msgTypes[70]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5398,7 +5559,7 @@ func (x *Content) String() string {
 func (*Content) ProtoMessage() {}
 
 func (x *Content) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[68]
+	mi := &file_demes_proto_msgTypes[70]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5411,7 +5572,7 @@ func (x *Content) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Content.ProtoReflect.Descriptor instead.
 func (*Content) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{68}
+	return file_demes_proto_rawDescGZIP(), []int{70}
 }
 
 func (x *Content) GetDevice() []byte {
@@ -5447,7 +5608,7 @@ type Raft struct {
 
 func (x *Raft) Reset() {
 	*x = Raft{}
-	mi := &file_demes_proto_msgTypes[69]
+	mi := &file_demes_proto_msgTypes[71]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5459,7 +5620,7 @@ func (x *Raft) String() string {
 func (*Raft) ProtoMessage() {}
 
 func (x *Raft) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[69]
+	mi := &file_demes_proto_msgTypes[71]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5472,7 +5633,7 @@ func (x *Raft) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Raft.ProtoReflect.Descriptor instead.
 func (*Raft) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{69}
+	return file_demes_proto_rawDescGZIP(), []int{71}
 }
 
 func (x *Raft) GetMessage() []byte {
@@ -5498,7 +5659,7 @@ type Events struct {
 
 func (x *Events) Reset() {
 	*x = Events{}
-	mi := &file_demes_proto_msgTypes[70]
+	mi := &file_demes_proto_msgTypes[72]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5510,7 +5671,7 @@ func (x *Events) String() string {
 func (*Events) ProtoMessage() {}
 
 func (x *Events) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[70]
+	mi := &file_demes_proto_msgTypes[72]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5523,7 +5684,7 @@ func (x *Events) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Events.ProtoReflect.Descriptor instead.
 func (*Events) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{70}
+	return file_demes_proto_rawDescGZIP(), []int{72}
 }
 
 func (x *Events) GetEvents() []*Event {
@@ -5544,7 +5705,7 @@ type Appended struct {
 
 func (x *Appended) Reset() {
 	*x = Appended{}
-	mi := &file_demes_proto_msgTypes[71]
+	mi := &file_demes_proto_msgTypes[73]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5556,7 +5717,7 @@ func (x *Appended) String() string {
 func (*Appended) ProtoMessage() {}
 
 func (x *Appended) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[71]
+	mi := &file_demes_proto_msgTypes[73]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5569,7 +5730,7 @@ func (x *Appended) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Appended.ProtoReflect.Descriptor instead.
 func (*Appended) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{71}
+	return file_demes_proto_rawDescGZIP(), []int{73}
 }
 
 func (x *Appended) GetMarks() []*Mark {
@@ -5596,7 +5757,7 @@ type Settled struct {
 
 func (x *Settled) Reset() {
 	*x = Settled{}
-	mi := &file_demes_proto_msgTypes[72]
+	mi := &file_demes_proto_msgTypes[74]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5608,7 +5769,7 @@ func (x *Settled) String() string {
 func (*Settled) ProtoMessage() {}
 
 func (x *Settled) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[72]
+	mi := &file_demes_proto_msgTypes[74]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5621,7 +5782,7 @@ func (x *Settled) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Settled.ProtoReflect.Descriptor instead.
 func (*Settled) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{72}
+	return file_demes_proto_rawDescGZIP(), []int{74}
 }
 
 func (x *Settled) GetTerm() uint64 {
@@ -5699,7 +5860,7 @@ type SettledEntry struct {
 
 func (x *SettledEntry) Reset() {
 	*x = SettledEntry{}
-	mi := &file_demes_proto_msgTypes[73]
+	mi := &file_demes_proto_msgTypes[75]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5711,7 +5872,7 @@ func (x *SettledEntry) String() string {
 func (*SettledEntry) ProtoMessage() {}
 
 func (x *SettledEntry) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[73]
+	mi := &file_demes_proto_msgTypes[75]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5724,7 +5885,7 @@ func (x *SettledEntry) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SettledEntry.ProtoReflect.Descriptor instead.
 func (*SettledEntry) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{73}
+	return file_demes_proto_rawDescGZIP(), []int{75}
 }
 
 func (x *SettledEntry) GetTerm() uint64 {
@@ -5823,13 +5984,14 @@ type Have struct {
 	Lines          []byte                 `protobuf:"bytes,7,opt,name=lines,proto3" json:"lines,omitempty"`                                         // hash of the sender's Lines; empty: it knows none
 	Seatless       bool                   `protobuf:"varint,8,opt,name=seatless,proto3" json:"seatless,omitempty"`                                  // the sender may have forgotten how it voted in this line, so it does not vote
 	Version        *Version               `protobuf:"bytes,9,opt,name=version,proto3" json:"version,omitempty"`                                     // absent: release 2, which knows the base rules
+	Removals       []*RemovalNote         `protobuf:"bytes,10,rep,name=removals,proto3" json:"removals,omitempty"`                                  // that the receiver's log may lack
 	unknownFields  protoimpl.UnknownFields
 	sizeCache      protoimpl.SizeCache
 }
 
 func (x *Have) Reset() {
 	*x = Have{}
-	mi := &file_demes_proto_msgTypes[74]
+	mi := &file_demes_proto_msgTypes[76]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5841,7 +6003,7 @@ func (x *Have) String() string {
 func (*Have) ProtoMessage() {}
 
 func (x *Have) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[74]
+	mi := &file_demes_proto_msgTypes[76]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5854,7 +6016,7 @@ func (x *Have) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Have.ProtoReflect.Descriptor instead.
 func (*Have) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{74}
+	return file_demes_proto_rawDescGZIP(), []int{76}
 }
 
 func (x *Have) GetHead() *Head {
@@ -5920,6 +6082,13 @@ func (x *Have) GetVersion() *Version {
 	return nil
 }
 
+func (x *Have) GetRemovals() []*RemovalNote {
+	if x != nil {
+		return x.Removals
+	}
+	return nil
+}
+
 // Version says what a device understands (docs/protocol.md#versions).
 type Version struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -5932,7 +6101,7 @@ type Version struct {
 
 func (x *Version) Reset() {
 	*x = Version{}
-	mi := &file_demes_proto_msgTypes[75]
+	mi := &file_demes_proto_msgTypes[77]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5944,7 +6113,7 @@ func (x *Version) String() string {
 func (*Version) ProtoMessage() {}
 
 func (x *Version) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[75]
+	mi := &file_demes_proto_msgTypes[77]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5957,7 +6126,7 @@ func (x *Version) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Version.ProtoReflect.Descriptor instead.
 func (*Version) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{75}
+	return file_demes_proto_rawDescGZIP(), []int{77}
 }
 
 func (x *Version) GetRelease() uint32 {
@@ -5991,7 +6160,7 @@ type Versions struct {
 
 func (x *Versions) Reset() {
 	*x = Versions{}
-	mi := &file_demes_proto_msgTypes[76]
+	mi := &file_demes_proto_msgTypes[78]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6003,7 +6172,7 @@ func (x *Versions) String() string {
 func (*Versions) ProtoMessage() {}
 
 func (x *Versions) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[76]
+	mi := &file_demes_proto_msgTypes[78]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6016,7 +6185,7 @@ func (x *Versions) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Versions.ProtoReflect.Descriptor instead.
 func (*Versions) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{76}
+	return file_demes_proto_rawDescGZIP(), []int{78}
 }
 
 func (x *Versions) GetDevices() []*VersionKnown {
@@ -6037,7 +6206,7 @@ type VersionKnown struct {
 
 func (x *VersionKnown) Reset() {
 	*x = VersionKnown{}
-	mi := &file_demes_proto_msgTypes[77]
+	mi := &file_demes_proto_msgTypes[79]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6049,7 +6218,7 @@ func (x *VersionKnown) String() string {
 func (*VersionKnown) ProtoMessage() {}
 
 func (x *VersionKnown) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[77]
+	mi := &file_demes_proto_msgTypes[79]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6062,7 +6231,7 @@ func (x *VersionKnown) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use VersionKnown.ProtoReflect.Descriptor instead.
 func (*VersionKnown) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{77}
+	return file_demes_proto_rawDescGZIP(), []int{79}
 }
 
 func (x *VersionKnown) GetDevice() []byte {
@@ -6097,7 +6266,7 @@ type Fetch struct {
 
 func (x *Fetch) Reset() {
 	*x = Fetch{}
-	mi := &file_demes_proto_msgTypes[78]
+	mi := &file_demes_proto_msgTypes[80]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6109,7 +6278,7 @@ func (x *Fetch) String() string {
 func (*Fetch) ProtoMessage() {}
 
 func (x *Fetch) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[78]
+	mi := &file_demes_proto_msgTypes[80]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6122,7 +6291,7 @@ func (x *Fetch) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Fetch.ProtoReflect.Descriptor instead.
 func (*Fetch) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{78}
+	return file_demes_proto_rawDescGZIP(), []int{80}
 }
 
 func (x *Fetch) GetFrom() uint64 {
@@ -6151,7 +6320,7 @@ type Suspicion struct {
 
 func (x *Suspicion) Reset() {
 	*x = Suspicion{}
-	mi := &file_demes_proto_msgTypes[79]
+	mi := &file_demes_proto_msgTypes[81]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6163,7 +6332,7 @@ func (x *Suspicion) String() string {
 func (*Suspicion) ProtoMessage() {}
 
 func (x *Suspicion) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[79]
+	mi := &file_demes_proto_msgTypes[81]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6176,7 +6345,7 @@ func (x *Suspicion) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Suspicion.ProtoReflect.Descriptor instead.
 func (*Suspicion) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{79}
+	return file_demes_proto_rawDescGZIP(), []int{81}
 }
 
 func (x *Suspicion) GetTerm() uint64 {
@@ -6211,7 +6380,7 @@ type Latency struct {
 
 func (x *Latency) Reset() {
 	*x = Latency{}
-	mi := &file_demes_proto_msgTypes[80]
+	mi := &file_demes_proto_msgTypes[82]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6223,7 +6392,7 @@ func (x *Latency) String() string {
 func (*Latency) ProtoMessage() {}
 
 func (x *Latency) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[80]
+	mi := &file_demes_proto_msgTypes[82]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6236,7 +6405,7 @@ func (x *Latency) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Latency.ProtoReflect.Descriptor instead.
 func (*Latency) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{80}
+	return file_demes_proto_rawDescGZIP(), []int{82}
 }
 
 func (x *Latency) GetReports() []*Report {
@@ -6261,7 +6430,7 @@ type Report struct {
 
 func (x *Report) Reset() {
 	*x = Report{}
-	mi := &file_demes_proto_msgTypes[81]
+	mi := &file_demes_proto_msgTypes[83]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6273,7 +6442,7 @@ func (x *Report) String() string {
 func (*Report) ProtoMessage() {}
 
 func (x *Report) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[81]
+	mi := &file_demes_proto_msgTypes[83]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6286,7 +6455,7 @@ func (x *Report) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Report.ProtoReflect.Descriptor instead.
 func (*Report) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{81}
+	return file_demes_proto_rawDescGZIP(), []int{83}
 }
 
 func (x *Report) GetFrom() []byte {
@@ -6352,7 +6521,7 @@ type Status struct {
 
 func (x *Status) Reset() {
 	*x = Status{}
-	mi := &file_demes_proto_msgTypes[82]
+	mi := &file_demes_proto_msgTypes[84]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6364,7 +6533,7 @@ func (x *Status) String() string {
 func (*Status) ProtoMessage() {}
 
 func (x *Status) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[82]
+	mi := &file_demes_proto_msgTypes[84]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6377,7 +6546,7 @@ func (x *Status) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Status.ProtoReflect.Descriptor instead.
 func (*Status) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{82}
+	return file_demes_proto_rawDescGZIP(), []int{84}
 }
 
 func (x *Status) GetTerm() uint64 {
@@ -6427,7 +6596,7 @@ type Held struct {
 
 func (x *Held) Reset() {
 	*x = Held{}
-	mi := &file_demes_proto_msgTypes[83]
+	mi := &file_demes_proto_msgTypes[85]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6439,7 +6608,7 @@ func (x *Held) String() string {
 func (*Held) ProtoMessage() {}
 
 func (x *Held) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[83]
+	mi := &file_demes_proto_msgTypes[85]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6452,7 +6621,7 @@ func (x *Held) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Held.ProtoReflect.Descriptor instead.
 func (*Held) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{83}
+	return file_demes_proto_rawDescGZIP(), []int{85}
 }
 
 func (x *Held) GetDevice() []byte {
@@ -6486,7 +6655,7 @@ type KnownMarks struct {
 
 func (x *KnownMarks) Reset() {
 	*x = KnownMarks{}
-	mi := &file_demes_proto_msgTypes[84]
+	mi := &file_demes_proto_msgTypes[86]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6498,7 +6667,7 @@ func (x *KnownMarks) String() string {
 func (*KnownMarks) ProtoMessage() {}
 
 func (x *KnownMarks) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[84]
+	mi := &file_demes_proto_msgTypes[86]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6511,7 +6680,7 @@ func (x *KnownMarks) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use KnownMarks.ProtoReflect.Descriptor instead.
 func (*KnownMarks) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{84}
+	return file_demes_proto_rawDescGZIP(), []int{86}
 }
 
 func (x *KnownMarks) GetDevices() []*Held {
@@ -6536,7 +6705,7 @@ type Marks struct {
 
 func (x *Marks) Reset() {
 	*x = Marks{}
-	mi := &file_demes_proto_msgTypes[85]
+	mi := &file_demes_proto_msgTypes[87]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6548,7 +6717,7 @@ func (x *Marks) String() string {
 func (*Marks) ProtoMessage() {}
 
 func (x *Marks) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[85]
+	mi := &file_demes_proto_msgTypes[87]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6561,7 +6730,7 @@ func (x *Marks) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Marks.ProtoReflect.Descriptor instead.
 func (*Marks) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{85}
+	return file_demes_proto_rawDescGZIP(), []int{87}
 }
 
 func (x *Marks) GetHeld() uint64 {
@@ -6608,7 +6777,7 @@ type Goodbye struct {
 
 func (x *Goodbye) Reset() {
 	*x = Goodbye{}
-	mi := &file_demes_proto_msgTypes[86]
+	mi := &file_demes_proto_msgTypes[88]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6620,7 +6789,7 @@ func (x *Goodbye) String() string {
 func (*Goodbye) ProtoMessage() {}
 
 func (x *Goodbye) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[86]
+	mi := &file_demes_proto_msgTypes[88]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6633,7 +6802,7 @@ func (x *Goodbye) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Goodbye.ProtoReflect.Descriptor instead.
 func (*Goodbye) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{86}
+	return file_demes_proto_rawDescGZIP(), []int{88}
 }
 
 // Handover is a host's signed permission for a device to campaign at once.
@@ -6648,7 +6817,7 @@ type Handover struct {
 
 func (x *Handover) Reset() {
 	*x = Handover{}
-	mi := &file_demes_proto_msgTypes[87]
+	mi := &file_demes_proto_msgTypes[89]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6660,7 +6829,7 @@ func (x *Handover) String() string {
 func (*Handover) ProtoMessage() {}
 
 func (x *Handover) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[87]
+	mi := &file_demes_proto_msgTypes[89]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6673,7 +6842,7 @@ func (x *Handover) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Handover.ProtoReflect.Descriptor instead.
 func (*Handover) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{87}
+	return file_demes_proto_rawDescGZIP(), []int{89}
 }
 
 func (x *Handover) GetBody() []byte {
@@ -6709,7 +6878,7 @@ type HandoverBody struct {
 
 func (x *HandoverBody) Reset() {
 	*x = HandoverBody{}
-	mi := &file_demes_proto_msgTypes[88]
+	mi := &file_demes_proto_msgTypes[90]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6721,7 +6890,7 @@ func (x *HandoverBody) String() string {
 func (*HandoverBody) ProtoMessage() {}
 
 func (x *HandoverBody) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[88]
+	mi := &file_demes_proto_msgTypes[90]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6734,7 +6903,7 @@ func (x *HandoverBody) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HandoverBody.ProtoReflect.Descriptor instead.
 func (*HandoverBody) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{88}
+	return file_demes_proto_rawDescGZIP(), []int{90}
 }
 
 func (x *HandoverBody) GetChat() []byte {
@@ -6773,7 +6942,7 @@ type Typing struct {
 
 func (x *Typing) Reset() {
 	*x = Typing{}
-	mi := &file_demes_proto_msgTypes[89]
+	mi := &file_demes_proto_msgTypes[91]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6785,7 +6954,7 @@ func (x *Typing) String() string {
 func (*Typing) ProtoMessage() {}
 
 func (x *Typing) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[89]
+	mi := &file_demes_proto_msgTypes[91]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6798,7 +6967,7 @@ func (x *Typing) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Typing.ProtoReflect.Descriptor instead.
 func (*Typing) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{89}
+	return file_demes_proto_rawDescGZIP(), []int{91}
 }
 
 // HandoverAsk asks the host to hand over.
@@ -6811,7 +6980,7 @@ type HandoverAsk struct {
 
 func (x *HandoverAsk) Reset() {
 	*x = HandoverAsk{}
-	mi := &file_demes_proto_msgTypes[90]
+	mi := &file_demes_proto_msgTypes[92]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6823,7 +6992,7 @@ func (x *HandoverAsk) String() string {
 func (*HandoverAsk) ProtoMessage() {}
 
 func (x *HandoverAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[90]
+	mi := &file_demes_proto_msgTypes[92]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6836,7 +7005,7 @@ func (x *HandoverAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HandoverAsk.ProtoReflect.Descriptor instead.
 func (*HandoverAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{90}
+	return file_demes_proto_rawDescGZIP(), []int{92}
 }
 
 func (x *HandoverAsk) GetTo() []byte {
@@ -6862,7 +7031,7 @@ type Beat struct {
 
 func (x *Beat) Reset() {
 	*x = Beat{}
-	mi := &file_demes_proto_msgTypes[91]
+	mi := &file_demes_proto_msgTypes[93]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6874,7 +7043,7 @@ func (x *Beat) String() string {
 func (*Beat) ProtoMessage() {}
 
 func (x *Beat) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[91]
+	mi := &file_demes_proto_msgTypes[93]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6887,7 +7056,7 @@ func (x *Beat) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Beat.ProtoReflect.Descriptor instead.
 func (*Beat) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{91}
+	return file_demes_proto_rawDescGZIP(), []int{93}
 }
 
 func (x *Beat) GetSeq() uint64 {
@@ -6945,7 +7114,7 @@ type Hosting struct {
 
 func (x *Hosting) Reset() {
 	*x = Hosting{}
-	mi := &file_demes_proto_msgTypes[92]
+	mi := &file_demes_proto_msgTypes[94]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6957,7 +7126,7 @@ func (x *Hosting) String() string {
 func (*Hosting) ProtoMessage() {}
 
 func (x *Hosting) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[92]
+	mi := &file_demes_proto_msgTypes[94]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6970,7 +7139,7 @@ func (x *Hosting) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Hosting.ProtoReflect.Descriptor instead.
 func (*Hosting) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{92}
+	return file_demes_proto_rawDescGZIP(), []int{94}
 }
 
 func (x *Hosting) GetChat() []byte {
@@ -7024,7 +7193,7 @@ type JoinAsk struct {
 
 func (x *JoinAsk) Reset() {
 	*x = JoinAsk{}
-	mi := &file_demes_proto_msgTypes[93]
+	mi := &file_demes_proto_msgTypes[95]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7036,7 +7205,7 @@ func (x *JoinAsk) String() string {
 func (*JoinAsk) ProtoMessage() {}
 
 func (x *JoinAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[93]
+	mi := &file_demes_proto_msgTypes[95]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7049,7 +7218,7 @@ func (x *JoinAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JoinAsk.ProtoReflect.Descriptor instead.
 func (*JoinAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{93}
+	return file_demes_proto_rawDescGZIP(), []int{95}
 }
 
 func (x *JoinAsk) GetRequest() *JoinRequest {
@@ -7106,7 +7275,7 @@ type DeviceAsk struct {
 
 func (x *DeviceAsk) Reset() {
 	*x = DeviceAsk{}
-	mi := &file_demes_proto_msgTypes[94]
+	mi := &file_demes_proto_msgTypes[96]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7118,7 +7287,7 @@ func (x *DeviceAsk) String() string {
 func (*DeviceAsk) ProtoMessage() {}
 
 func (x *DeviceAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[94]
+	mi := &file_demes_proto_msgTypes[96]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7131,7 +7300,7 @@ func (x *DeviceAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeviceAsk.ProtoReflect.Descriptor instead.
 func (*DeviceAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{94}
+	return file_demes_proto_rawDescGZIP(), []int{96}
 }
 
 func (x *DeviceAsk) GetProof() []byte {
@@ -7167,7 +7336,7 @@ type JoinAnswer struct {
 
 func (x *JoinAnswer) Reset() {
 	*x = JoinAnswer{}
-	mi := &file_demes_proto_msgTypes[95]
+	mi := &file_demes_proto_msgTypes[97]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7179,7 +7348,7 @@ func (x *JoinAnswer) String() string {
 func (*JoinAnswer) ProtoMessage() {}
 
 func (x *JoinAnswer) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[95]
+	mi := &file_demes_proto_msgTypes[97]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7192,7 +7361,7 @@ func (x *JoinAnswer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JoinAnswer.ProtoReflect.Descriptor instead.
 func (*JoinAnswer) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{95}
+	return file_demes_proto_rawDescGZIP(), []int{97}
 }
 
 func (x *JoinAnswer) GetState() JoinAnswer_State {
@@ -7278,7 +7447,7 @@ type DeviceAdded struct {
 
 func (x *DeviceAdded) Reset() {
 	*x = DeviceAdded{}
-	mi := &file_demes_proto_msgTypes[96]
+	mi := &file_demes_proto_msgTypes[98]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7290,7 +7459,7 @@ func (x *DeviceAdded) String() string {
 func (*DeviceAdded) ProtoMessage() {}
 
 func (x *DeviceAdded) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[96]
+	mi := &file_demes_proto_msgTypes[98]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7303,7 +7472,7 @@ func (x *DeviceAdded) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeviceAdded.ProtoReflect.Descriptor instead.
 func (*DeviceAdded) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{96}
+	return file_demes_proto_rawDescGZIP(), []int{98}
 }
 
 func (x *DeviceAdded) GetCert() *DeviceCert {
@@ -7346,7 +7515,7 @@ type AddedChat struct {
 
 func (x *AddedChat) Reset() {
 	*x = AddedChat{}
-	mi := &file_demes_proto_msgTypes[97]
+	mi := &file_demes_proto_msgTypes[99]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7358,7 +7527,7 @@ func (x *AddedChat) String() string {
 func (*AddedChat) ProtoMessage() {}
 
 func (x *AddedChat) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[97]
+	mi := &file_demes_proto_msgTypes[99]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7371,7 +7540,7 @@ func (x *AddedChat) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AddedChat.ProtoReflect.Descriptor instead.
 func (*AddedChat) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{97}
+	return file_demes_proto_rawDescGZIP(), []int{99}
 }
 
 func (x *AddedChat) GetChat() []byte {
@@ -7414,7 +7583,7 @@ type Contact struct {
 
 func (x *Contact) Reset() {
 	*x = Contact{}
-	mi := &file_demes_proto_msgTypes[98]
+	mi := &file_demes_proto_msgTypes[100]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7426,7 +7595,7 @@ func (x *Contact) String() string {
 func (*Contact) ProtoMessage() {}
 
 func (x *Contact) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[98]
+	mi := &file_demes_proto_msgTypes[100]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7439,7 +7608,7 @@ func (x *Contact) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Contact.ProtoReflect.Descriptor instead.
 func (*Contact) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{98}
+	return file_demes_proto_rawDescGZIP(), []int{100}
 }
 
 func (x *Contact) GetDevice() []byte {
@@ -7484,7 +7653,7 @@ type Ways struct {
 
 func (x *Ways) Reset() {
 	*x = Ways{}
-	mi := &file_demes_proto_msgTypes[99]
+	mi := &file_demes_proto_msgTypes[101]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7496,7 +7665,7 @@ func (x *Ways) String() string {
 func (*Ways) ProtoMessage() {}
 
 func (x *Ways) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[99]
+	mi := &file_demes_proto_msgTypes[101]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7509,7 +7678,7 @@ func (x *Ways) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Ways.ProtoReflect.Descriptor instead.
 func (*Ways) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{99}
+	return file_demes_proto_rawDescGZIP(), []int{101}
 }
 
 func (x *Ways) GetAddresses() []string {
@@ -7554,7 +7723,7 @@ type FileAsk struct {
 
 func (x *FileAsk) Reset() {
 	*x = FileAsk{}
-	mi := &file_demes_proto_msgTypes[100]
+	mi := &file_demes_proto_msgTypes[102]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7566,7 +7735,7 @@ func (x *FileAsk) String() string {
 func (*FileAsk) ProtoMessage() {}
 
 func (x *FileAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[100]
+	mi := &file_demes_proto_msgTypes[102]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7579,7 +7748,7 @@ func (x *FileAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FileAsk.ProtoReflect.Descriptor instead.
 func (*FileAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{100}
+	return file_demes_proto_rawDescGZIP(), []int{102}
 }
 
 func (x *FileAsk) GetChat() []byte {
@@ -7629,7 +7798,7 @@ type FileAnswer struct {
 
 func (x *FileAnswer) Reset() {
 	*x = FileAnswer{}
-	mi := &file_demes_proto_msgTypes[101]
+	mi := &file_demes_proto_msgTypes[103]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7641,7 +7810,7 @@ func (x *FileAnswer) String() string {
 func (*FileAnswer) ProtoMessage() {}
 
 func (x *FileAnswer) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[101]
+	mi := &file_demes_proto_msgTypes[103]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7654,7 +7823,7 @@ func (x *FileAnswer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FileAnswer.ProtoReflect.Descriptor instead.
 func (*FileAnswer) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{101}
+	return file_demes_proto_rawDescGZIP(), []int{103}
 }
 
 func (x *FileAnswer) GetList() []byte {
@@ -7689,7 +7858,7 @@ type FilesHeld struct {
 
 func (x *FilesHeld) Reset() {
 	*x = FilesHeld{}
-	mi := &file_demes_proto_msgTypes[102]
+	mi := &file_demes_proto_msgTypes[104]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7701,7 +7870,7 @@ func (x *FilesHeld) String() string {
 func (*FilesHeld) ProtoMessage() {}
 
 func (x *FilesHeld) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[102]
+	mi := &file_demes_proto_msgTypes[104]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7714,7 +7883,7 @@ func (x *FilesHeld) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FilesHeld.ProtoReflect.Descriptor instead.
 func (*FilesHeld) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{102}
+	return file_demes_proto_rawDescGZIP(), []int{104}
 }
 
 func (x *FilesHeld) GetFiles() [][]byte {
@@ -7742,7 +7911,7 @@ type ConfirmAsk struct {
 
 func (x *ConfirmAsk) Reset() {
 	*x = ConfirmAsk{}
-	mi := &file_demes_proto_msgTypes[103]
+	mi := &file_demes_proto_msgTypes[105]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7754,7 +7923,7 @@ func (x *ConfirmAsk) String() string {
 func (*ConfirmAsk) ProtoMessage() {}
 
 func (x *ConfirmAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[103]
+	mi := &file_demes_proto_msgTypes[105]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7767,7 +7936,7 @@ func (x *ConfirmAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConfirmAsk.ProtoReflect.Descriptor instead.
 func (*ConfirmAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{103}
+	return file_demes_proto_rawDescGZIP(), []int{105}
 }
 
 func (x *ConfirmAsk) GetAfter() *Head {
@@ -7796,7 +7965,7 @@ type Confirmation struct {
 
 func (x *Confirmation) Reset() {
 	*x = Confirmation{}
-	mi := &file_demes_proto_msgTypes[104]
+	mi := &file_demes_proto_msgTypes[106]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7808,7 +7977,7 @@ func (x *Confirmation) String() string {
 func (*Confirmation) ProtoMessage() {}
 
 func (x *Confirmation) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[104]
+	mi := &file_demes_proto_msgTypes[106]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7821,7 +7990,7 @@ func (x *Confirmation) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Confirmation.ProtoReflect.Descriptor instead.
 func (*Confirmation) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{104}
+	return file_demes_proto_rawDescGZIP(), []int{106}
 }
 
 func (x *Confirmation) GetBody() []byte {
@@ -7859,7 +8028,7 @@ type ConfirmationBody struct {
 
 func (x *ConfirmationBody) Reset() {
 	*x = ConfirmationBody{}
-	mi := &file_demes_proto_msgTypes[105]
+	mi := &file_demes_proto_msgTypes[107]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7871,7 +8040,7 @@ func (x *ConfirmationBody) String() string {
 func (*ConfirmationBody) ProtoMessage() {}
 
 func (x *ConfirmationBody) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[105]
+	mi := &file_demes_proto_msgTypes[107]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7884,7 +8053,7 @@ func (x *ConfirmationBody) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConfirmationBody.ProtoReflect.Descriptor instead.
 func (*ConfirmationBody) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{105}
+	return file_demes_proto_rawDescGZIP(), []int{107}
 }
 
 func (x *ConfirmationBody) GetChat() []byte {
@@ -7940,7 +8109,7 @@ type FilesWanted struct {
 
 func (x *FilesWanted) Reset() {
 	*x = FilesWanted{}
-	mi := &file_demes_proto_msgTypes[106]
+	mi := &file_demes_proto_msgTypes[108]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7952,7 +8121,7 @@ func (x *FilesWanted) String() string {
 func (*FilesWanted) ProtoMessage() {}
 
 func (x *FilesWanted) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[106]
+	mi := &file_demes_proto_msgTypes[108]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7965,7 +8134,7 @@ func (x *FilesWanted) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FilesWanted.ProtoReflect.Descriptor instead.
 func (*FilesWanted) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{106}
+	return file_demes_proto_rawDescGZIP(), []int{108}
 }
 
 func (x *FilesWanted) GetFiles() []*FileWanted {
@@ -7985,7 +8154,7 @@ type FileWanted struct {
 
 func (x *FileWanted) Reset() {
 	*x = FileWanted{}
-	mi := &file_demes_proto_msgTypes[107]
+	mi := &file_demes_proto_msgTypes[109]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7997,7 +8166,7 @@ func (x *FileWanted) String() string {
 func (*FileWanted) ProtoMessage() {}
 
 func (x *FileWanted) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[107]
+	mi := &file_demes_proto_msgTypes[109]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8010,7 +8179,7 @@ func (x *FileWanted) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FileWanted.ProtoReflect.Descriptor instead.
 func (*FileWanted) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{107}
+	return file_demes_proto_rawDescGZIP(), []int{109}
 }
 
 func (x *FileWanted) GetId() []byte {
@@ -8038,7 +8207,7 @@ type FilesKnown struct {
 
 func (x *FilesKnown) Reset() {
 	*x = FilesKnown{}
-	mi := &file_demes_proto_msgTypes[108]
+	mi := &file_demes_proto_msgTypes[110]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8050,7 +8219,7 @@ func (x *FilesKnown) String() string {
 func (*FilesKnown) ProtoMessage() {}
 
 func (x *FilesKnown) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[108]
+	mi := &file_demes_proto_msgTypes[110]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8063,7 +8232,7 @@ func (x *FilesKnown) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FilesKnown.ProtoReflect.Descriptor instead.
 func (*FilesKnown) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{108}
+	return file_demes_proto_rawDescGZIP(), []int{110}
 }
 
 func (x *FilesKnown) GetDevices() [][]byte {
@@ -8093,7 +8262,7 @@ type FileKnown struct {
 
 func (x *FileKnown) Reset() {
 	*x = FileKnown{}
-	mi := &file_demes_proto_msgTypes[109]
+	mi := &file_demes_proto_msgTypes[111]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8105,7 +8274,7 @@ func (x *FileKnown) String() string {
 func (*FileKnown) ProtoMessage() {}
 
 func (x *FileKnown) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[109]
+	mi := &file_demes_proto_msgTypes[111]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8118,7 +8287,7 @@ func (x *FileKnown) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FileKnown.ProtoReflect.Descriptor instead.
 func (*FileKnown) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{109}
+	return file_demes_proto_rawDescGZIP(), []int{111}
 }
 
 func (x *FileKnown) GetId() []byte {
@@ -8171,7 +8340,7 @@ type Link struct {
 
 func (x *Link) Reset() {
 	*x = Link{}
-	mi := &file_demes_proto_msgTypes[110]
+	mi := &file_demes_proto_msgTypes[112]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8183,7 +8352,7 @@ func (x *Link) String() string {
 func (*Link) ProtoMessage() {}
 
 func (x *Link) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[110]
+	mi := &file_demes_proto_msgTypes[112]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8196,7 +8365,7 @@ func (x *Link) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Link.ProtoReflect.Descriptor instead.
 func (*Link) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{110}
+	return file_demes_proto_rawDescGZIP(), []int{112}
 }
 
 func (x *Link) GetChat() []byte {
@@ -8254,7 +8423,7 @@ type DeviceLink struct {
 
 func (x *DeviceLink) Reset() {
 	*x = DeviceLink{}
-	mi := &file_demes_proto_msgTypes[111]
+	mi := &file_demes_proto_msgTypes[113]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8266,7 +8435,7 @@ func (x *DeviceLink) String() string {
 func (*DeviceLink) ProtoMessage() {}
 
 func (x *DeviceLink) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[111]
+	mi := &file_demes_proto_msgTypes[113]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8279,7 +8448,7 @@ func (x *DeviceLink) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeviceLink.ProtoReflect.Descriptor instead.
 func (*DeviceLink) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{111}
+	return file_demes_proto_rawDescGZIP(), []int{113}
 }
 
 func (x *DeviceLink) GetAccount() []byte {
@@ -8381,14 +8550,15 @@ const file_demes_proto_rawDesc = "" +
 	"\x05nonce\x18\x06 \x01(\fR\x05nonce\x12\x10\n" +
 	"\x03mls\x18\a \x01(\fR\x03mls\x12\x1c\n" +
 	"\taddresses\x18\b \x03(\tR\taddresses\"\a\n" +
-	"\x05Start\"\x97\x01\n" +
+	"\x05Start\"\xc4\x01\n" +
 	"\x06Commit\x12\x14\n" +
 	"\x05epoch\x18\x01 \x01(\x04R\x05epoch\x12*\n" +
 	"\achanges\x18\x02 \x03(\v2\x10.demes.v1.ChangeR\achanges\x12\x10\n" +
 	"\x03mls\x18\x03 \x01(\fR\x03mls\x12\x18\n" +
 	"\awelcome\x18\x04 \x01(\fR\awelcome\x12\x1f\n" +
 	"\vrevoked_own\x18\x05 \x01(\bR\n" +
-	"revokedOwn\"U\n" +
+	"revokedOwn\x12+\n" +
+	"\x05notes\x18\x06 \x03(\v2\x15.demes.v1.RemovalNoteR\x05notes\"U\n" +
 	"\x06Change\x12)\n" +
 	"\x03add\x18\x01 \x01(\v2\x15.demes.v1.JoinRequestH\x00R\x03add\x12\x18\n" +
 	"\x06remove\x18\x02 \x01(\fH\x00R\x06removeB\x06\n" +
@@ -8417,7 +8587,7 @@ const file_demes_proto_rawDesc = "" +
 	"\n" +
 	"Exclusions\x12-\n" +
 	"\bremovals\x18\x01 \x03(\v2\x11.demes.v1.RemovalR\bremovals\x123\n" +
-	"\ainvites\x18\x02 \x03(\v2\x19.demes.v1.CancelledInviteR\ainvites\"\xae\x01\n" +
+	"\ainvites\x18\x02 \x03(\v2\x19.demes.v1.CancelledInviteR\ainvites\"\xef\x01\n" +
 	"\aRemoval\x12\x16\n" +
 	"\x06device\x18\x01 \x01(\fR\x06device\x12\x18\n" +
 	"\aaccount\x18\x02 \x01(\fR\aaccount\x12\x1f\n" +
@@ -8426,7 +8596,19 @@ const file_demes_proto_rawDesc = "" +
 	"\x06person\x18\x04 \x01(\bR\x06person\x12\x0e\n" +
 	"\x02by\x18\x05 \x01(\fR\x02by\x12\x12\n" +
 	"\x04line\x18\x06 \x01(\x04R\x04line\x12\x14\n" +
-	"\x05index\x18\a \x01(\x04R\x05index\"t\n" +
+	"\x05index\x18\a \x01(\x04R\x05index\x12)\n" +
+	"\x04note\x18\b \x01(\v2\x15.demes.v1.RemovalNoteR\x04note\x12\x14\n" +
+	"\x05heard\x18\t \x01(\bR\x05heard\"W\n" +
+	"\vRemovalNote\x12\x12\n" +
+	"\x04body\x18\x01 \x01(\fR\x04body\x12\x16\n" +
+	"\x06device\x18\x02 \x01(\fR\x06device\x12\x1c\n" +
+	"\tsignature\x18\x03 \x01(\fR\tsignature\"t\n" +
+	"\vRemovalBody\x12\x12\n" +
+	"\x04chat\x18\x01 \x01(\fR\x04chat\x12\x16\n" +
+	"\x06device\x18\x02 \x01(\fR\x06device\x12\x1f\n" +
+	"\vsince_index\x18\x03 \x01(\x04R\n" +
+	"sinceIndex\x12\x18\n" +
+	"\ainvites\x18\x04 \x03(\fR\ainvites\"t\n" +
 	"\x0fCancelledInvite\x12\x1d\n" +
 	"\n" +
 	"invite_key\x18\x01 \x01(\fR\tinviteKey\x12\x18\n" +
@@ -8709,11 +8891,12 @@ const file_demes_proto_rawDesc = "" +
 	"\x04good\x18\x02 \x01(\bR\x04good\"/\n" +
 	"\tRevealAsk\x12\x12\n" +
 	"\x04from\x18\x01 \x01(\x04R\x04from\x12\x0e\n" +
-	"\x02to\x18\x02 \x01(\x04R\x02to\"]\n" +
+	"\x02to\x18\x02 \x01(\x04R\x02to\"\x90\x01\n" +
 	"\bRevealed\x12\x12\n" +
 	"\x04from\x18\x01 \x01(\x04R\x04from\x12\x0e\n" +
 	"\x02to\x18\x02 \x01(\x04R\x02to\x12-\n" +
-	"\bcontents\x18\x03 \x03(\v2\x11.demes.v1.ContentR\bcontents\"I\n" +
+	"\bcontents\x18\x03 \x03(\v2\x11.demes.v1.ContentR\bcontents\x121\n" +
+	"\bremovals\x18\x04 \x03(\v2\x15.demes.v1.RemovalNoteR\bremovals\"I\n" +
 	"\aContent\x12\x16\n" +
 	"\x06device\x18\x01 \x01(\fR\x06device\x12\x10\n" +
 	"\x03seq\x18\x02 \x01(\x04R\x03seq\x12\x14\n" +
@@ -8742,7 +8925,7 @@ const file_demes_proto_rawDesc = "" +
 	"\x06record\x18\x05 \x01(\v2\x10.demes.v1.RecordH\x00R\x06record\x12$\n" +
 	"\x04held\x18\x06 \x01(\v2\x0e.demes.v1.MarkH\x00R\x04held\x12\x12\n" +
 	"\x04slot\x18\a \x01(\x04R\x04slotB\x06\n" +
-	"\x04what\"\xc9\x02\n" +
+	"\x04what\"\xfc\x02\n" +
 	"\x04Have\x12\"\n" +
 	"\x04head\x18\x01 \x01(\v2\x0e.demes.v1.HeadR\x04head\x12$\n" +
 	"\x05marks\x18\x02 \x03(\v2\x0e.demes.v1.MarkR\x05marks\x12\x16\n" +
@@ -8754,7 +8937,9 @@ const file_demes_proto_rawDesc = "" +
 	"\x0fremembered_head\x18\x06 \x01(\v2\x0e.demes.v1.HeadR\x0erememberedHead\x12\x14\n" +
 	"\x05lines\x18\a \x01(\fR\x05lines\x12\x1a\n" +
 	"\bseatless\x18\b \x01(\bR\bseatless\x12+\n" +
-	"\aversion\x18\t \x01(\v2\x11.demes.v1.VersionR\aversion\"O\n" +
+	"\aversion\x18\t \x01(\v2\x11.demes.v1.VersionR\aversion\x121\n" +
+	"\bremovals\x18\n" +
+	" \x03(\v2\x15.demes.v1.RemovalNoteR\bremovals\"O\n" +
 	"\aVersion\x12\x18\n" +
 	"\arelease\x18\x01 \x01(\rR\arelease\x12\x14\n" +
 	"\x05rules\x18\x02 \x01(\rR\x05rules\x12\x14\n" +
@@ -8953,7 +9138,7 @@ func file_demes_proto_rawDescGZIP() []byte {
 }
 
 var file_demes_proto_enumTypes = make([]protoimpl.EnumInfo, 1)
-var file_demes_proto_msgTypes = make([]protoimpl.MessageInfo, 112)
+var file_demes_proto_msgTypes = make([]protoimpl.MessageInfo, 114)
 var file_demes_proto_goTypes = []any{
 	(JoinAnswer_State)(0),    // 0: demes.v1.JoinAnswer.State
 	(*Event)(nil),            // 1: demes.v1.Event
@@ -8978,96 +9163,98 @@ var file_demes_proto_goTypes = []any{
 	(*Revoke)(nil),           // 20: demes.v1.Revoke
 	(*Exclusions)(nil),       // 21: demes.v1.Exclusions
 	(*Removal)(nil),          // 22: demes.v1.Removal
-	(*CancelledInvite)(nil),  // 23: demes.v1.CancelledInvite
-	(*Profile)(nil),          // 24: demes.v1.Profile
-	(*Role)(nil),             // 25: demes.v1.Role
-	(*Settings)(nil),         // 26: demes.v1.Settings
-	(*Credential)(nil),       // 27: demes.v1.Credential
-	(*Voucher)(nil),          // 28: demes.v1.Voucher
-	(*JoinRequest)(nil),      // 29: demes.v1.JoinRequest
-	(*JoinBody)(nil),         // 30: demes.v1.JoinBody
-	(*Message)(nil),          // 31: demes.v1.Message
-	(*MessageContent)(nil),   // 32: demes.v1.MessageContent
-	(*Activity)(nil),         // 33: demes.v1.Activity
-	(*App)(nil),              // 34: demes.v1.App
-	(*Poll)(nil),             // 35: demes.v1.Poll
-	(*Action)(nil),           // 36: demes.v1.Action
-	(*AppUpdate)(nil),        // 37: demes.v1.AppUpdate
-	(*AppNotice)(nil),        // 38: demes.v1.AppNotice
-	(*Choice)(nil),           // 39: demes.v1.Choice
-	(*File)(nil),             // 40: demes.v1.File
-	(*Amend)(nil),            // 41: demes.v1.Amend
-	(*EventRef)(nil),         // 42: demes.v1.EventRef
-	(*Entry)(nil),            // 43: demes.v1.Entry
-	(*Continuation)(nil),     // 44: demes.v1.Continuation
-	(*Stand)(nil),            // 45: demes.v1.Stand
-	(*StandBody)(nil),        // 46: demes.v1.StandBody
-	(*Lines)(nil),            // 47: demes.v1.Lines
-	(*State)(nil),            // 48: demes.v1.State
-	(*Instant)(nil),          // 49: demes.v1.Instant
-	(*MemberState)(nil),      // 50: demes.v1.MemberState
-	(*KeeperState)(nil),      // 51: demes.v1.KeeperState
-	(*GoneState)(nil),        // 52: demes.v1.GoneState
-	(*InviteState)(nil),      // 53: demes.v1.InviteState
-	(*KnownDevice)(nil),      // 54: demes.v1.KnownDevice
-	(*HistoryEnd)(nil),       // 55: demes.v1.HistoryEnd
-	(*Base)(nil),             // 56: demes.v1.Base
-	(*Retitled)(nil),         // 57: demes.v1.Retitled
-	(*Frame)(nil),            // 58: demes.v1.Frame
-	(*Knock)(nil),            // 59: demes.v1.Knock
-	(*SignedHead)(nil),       // 60: demes.v1.SignedHead
-	(*HeadBody)(nil),         // 61: demes.v1.HeadBody
-	(*ContinueAsk)(nil),      // 62: demes.v1.ContinueAsk
-	(*KeysAsk)(nil),          // 63: demes.v1.KeysAsk
-	(*KeysInfo)(nil),         // 64: demes.v1.KeysInfo
-	(*Rejoin)(nil),           // 65: demes.v1.Rejoin
-	(*Judge)(nil),            // 66: demes.v1.Judge
-	(*RevealAsk)(nil),        // 67: demes.v1.RevealAsk
-	(*Revealed)(nil),         // 68: demes.v1.Revealed
-	(*Content)(nil),          // 69: demes.v1.Content
-	(*Raft)(nil),             // 70: demes.v1.Raft
-	(*Events)(nil),           // 71: demes.v1.Events
-	(*Appended)(nil),         // 72: demes.v1.Appended
-	(*Settled)(nil),          // 73: demes.v1.Settled
-	(*SettledEntry)(nil),     // 74: demes.v1.SettledEntry
-	(*Have)(nil),             // 75: demes.v1.Have
-	(*Version)(nil),          // 76: demes.v1.Version
-	(*Versions)(nil),         // 77: demes.v1.Versions
-	(*VersionKnown)(nil),     // 78: demes.v1.VersionKnown
-	(*Fetch)(nil),            // 79: demes.v1.Fetch
-	(*Suspicion)(nil),        // 80: demes.v1.Suspicion
-	(*Latency)(nil),          // 81: demes.v1.Latency
-	(*Report)(nil),           // 82: demes.v1.Report
-	(*Status)(nil),           // 83: demes.v1.Status
-	(*Held)(nil),             // 84: demes.v1.Held
-	(*KnownMarks)(nil),       // 85: demes.v1.KnownMarks
-	(*Marks)(nil),            // 86: demes.v1.Marks
-	(*Goodbye)(nil),          // 87: demes.v1.Goodbye
-	(*Handover)(nil),         // 88: demes.v1.Handover
-	(*HandoverBody)(nil),     // 89: demes.v1.HandoverBody
-	(*Typing)(nil),           // 90: demes.v1.Typing
-	(*HandoverAsk)(nil),      // 91: demes.v1.HandoverAsk
-	(*Beat)(nil),             // 92: demes.v1.Beat
-	(*Hosting)(nil),          // 93: demes.v1.Hosting
-	(*JoinAsk)(nil),          // 94: demes.v1.JoinAsk
-	(*DeviceAsk)(nil),        // 95: demes.v1.DeviceAsk
-	(*JoinAnswer)(nil),       // 96: demes.v1.JoinAnswer
-	(*DeviceAdded)(nil),      // 97: demes.v1.DeviceAdded
-	(*AddedChat)(nil),        // 98: demes.v1.AddedChat
-	(*Contact)(nil),          // 99: demes.v1.Contact
-	(*Ways)(nil),             // 100: demes.v1.Ways
-	(*FileAsk)(nil),          // 101: demes.v1.FileAsk
-	(*FileAnswer)(nil),       // 102: demes.v1.FileAnswer
-	(*FilesHeld)(nil),        // 103: demes.v1.FilesHeld
-	(*ConfirmAsk)(nil),       // 104: demes.v1.ConfirmAsk
-	(*Confirmation)(nil),     // 105: demes.v1.Confirmation
-	(*ConfirmationBody)(nil), // 106: demes.v1.ConfirmationBody
-	(*FilesWanted)(nil),      // 107: demes.v1.FilesWanted
-	(*FileWanted)(nil),       // 108: demes.v1.FileWanted
-	(*FilesKnown)(nil),       // 109: demes.v1.FilesKnown
-	(*FileKnown)(nil),        // 110: demes.v1.FileKnown
-	(*Link)(nil),             // 111: demes.v1.Link
-	(*DeviceLink)(nil),       // 112: demes.v1.DeviceLink
+	(*RemovalNote)(nil),      // 23: demes.v1.RemovalNote
+	(*RemovalBody)(nil),      // 24: demes.v1.RemovalBody
+	(*CancelledInvite)(nil),  // 25: demes.v1.CancelledInvite
+	(*Profile)(nil),          // 26: demes.v1.Profile
+	(*Role)(nil),             // 27: demes.v1.Role
+	(*Settings)(nil),         // 28: demes.v1.Settings
+	(*Credential)(nil),       // 29: demes.v1.Credential
+	(*Voucher)(nil),          // 30: demes.v1.Voucher
+	(*JoinRequest)(nil),      // 31: demes.v1.JoinRequest
+	(*JoinBody)(nil),         // 32: demes.v1.JoinBody
+	(*Message)(nil),          // 33: demes.v1.Message
+	(*MessageContent)(nil),   // 34: demes.v1.MessageContent
+	(*Activity)(nil),         // 35: demes.v1.Activity
+	(*App)(nil),              // 36: demes.v1.App
+	(*Poll)(nil),             // 37: demes.v1.Poll
+	(*Action)(nil),           // 38: demes.v1.Action
+	(*AppUpdate)(nil),        // 39: demes.v1.AppUpdate
+	(*AppNotice)(nil),        // 40: demes.v1.AppNotice
+	(*Choice)(nil),           // 41: demes.v1.Choice
+	(*File)(nil),             // 42: demes.v1.File
+	(*Amend)(nil),            // 43: demes.v1.Amend
+	(*EventRef)(nil),         // 44: demes.v1.EventRef
+	(*Entry)(nil),            // 45: demes.v1.Entry
+	(*Continuation)(nil),     // 46: demes.v1.Continuation
+	(*Stand)(nil),            // 47: demes.v1.Stand
+	(*StandBody)(nil),        // 48: demes.v1.StandBody
+	(*Lines)(nil),            // 49: demes.v1.Lines
+	(*State)(nil),            // 50: demes.v1.State
+	(*Instant)(nil),          // 51: demes.v1.Instant
+	(*MemberState)(nil),      // 52: demes.v1.MemberState
+	(*KeeperState)(nil),      // 53: demes.v1.KeeperState
+	(*GoneState)(nil),        // 54: demes.v1.GoneState
+	(*InviteState)(nil),      // 55: demes.v1.InviteState
+	(*KnownDevice)(nil),      // 56: demes.v1.KnownDevice
+	(*HistoryEnd)(nil),       // 57: demes.v1.HistoryEnd
+	(*Base)(nil),             // 58: demes.v1.Base
+	(*Retitled)(nil),         // 59: demes.v1.Retitled
+	(*Frame)(nil),            // 60: demes.v1.Frame
+	(*Knock)(nil),            // 61: demes.v1.Knock
+	(*SignedHead)(nil),       // 62: demes.v1.SignedHead
+	(*HeadBody)(nil),         // 63: demes.v1.HeadBody
+	(*ContinueAsk)(nil),      // 64: demes.v1.ContinueAsk
+	(*KeysAsk)(nil),          // 65: demes.v1.KeysAsk
+	(*KeysInfo)(nil),         // 66: demes.v1.KeysInfo
+	(*Rejoin)(nil),           // 67: demes.v1.Rejoin
+	(*Judge)(nil),            // 68: demes.v1.Judge
+	(*RevealAsk)(nil),        // 69: demes.v1.RevealAsk
+	(*Revealed)(nil),         // 70: demes.v1.Revealed
+	(*Content)(nil),          // 71: demes.v1.Content
+	(*Raft)(nil),             // 72: demes.v1.Raft
+	(*Events)(nil),           // 73: demes.v1.Events
+	(*Appended)(nil),         // 74: demes.v1.Appended
+	(*Settled)(nil),          // 75: demes.v1.Settled
+	(*SettledEntry)(nil),     // 76: demes.v1.SettledEntry
+	(*Have)(nil),             // 77: demes.v1.Have
+	(*Version)(nil),          // 78: demes.v1.Version
+	(*Versions)(nil),         // 79: demes.v1.Versions
+	(*VersionKnown)(nil),     // 80: demes.v1.VersionKnown
+	(*Fetch)(nil),            // 81: demes.v1.Fetch
+	(*Suspicion)(nil),        // 82: demes.v1.Suspicion
+	(*Latency)(nil),          // 83: demes.v1.Latency
+	(*Report)(nil),           // 84: demes.v1.Report
+	(*Status)(nil),           // 85: demes.v1.Status
+	(*Held)(nil),             // 86: demes.v1.Held
+	(*KnownMarks)(nil),       // 87: demes.v1.KnownMarks
+	(*Marks)(nil),            // 88: demes.v1.Marks
+	(*Goodbye)(nil),          // 89: demes.v1.Goodbye
+	(*Handover)(nil),         // 90: demes.v1.Handover
+	(*HandoverBody)(nil),     // 91: demes.v1.HandoverBody
+	(*Typing)(nil),           // 92: demes.v1.Typing
+	(*HandoverAsk)(nil),      // 93: demes.v1.HandoverAsk
+	(*Beat)(nil),             // 94: demes.v1.Beat
+	(*Hosting)(nil),          // 95: demes.v1.Hosting
+	(*JoinAsk)(nil),          // 96: demes.v1.JoinAsk
+	(*DeviceAsk)(nil),        // 97: demes.v1.DeviceAsk
+	(*JoinAnswer)(nil),       // 98: demes.v1.JoinAnswer
+	(*DeviceAdded)(nil),      // 99: demes.v1.DeviceAdded
+	(*AddedChat)(nil),        // 100: demes.v1.AddedChat
+	(*Contact)(nil),          // 101: demes.v1.Contact
+	(*Ways)(nil),             // 102: demes.v1.Ways
+	(*FileAsk)(nil),          // 103: demes.v1.FileAsk
+	(*FileAnswer)(nil),       // 104: demes.v1.FileAnswer
+	(*FilesHeld)(nil),        // 105: demes.v1.FilesHeld
+	(*ConfirmAsk)(nil),       // 106: demes.v1.ConfirmAsk
+	(*Confirmation)(nil),     // 107: demes.v1.Confirmation
+	(*ConfirmationBody)(nil), // 108: demes.v1.ConfirmationBody
+	(*FilesWanted)(nil),      // 109: demes.v1.FilesWanted
+	(*FileWanted)(nil),       // 110: demes.v1.FileWanted
+	(*FilesKnown)(nil),       // 111: demes.v1.FilesKnown
+	(*FileKnown)(nil),        // 112: demes.v1.FileKnown
+	(*Link)(nil),             // 113: demes.v1.Link
+	(*DeviceLink)(nil),       // 114: demes.v1.DeviceLink
 }
 var file_demes_proto_depIdxs = []int32{
 	3,   // 0: demes.v1.EventBody.after:type_name -> demes.v1.Mark
@@ -9078,124 +9265,128 @@ var file_demes_proto_depIdxs = []int32{
 	11,  // 5: demes.v1.PlanRecord.ranks:type_name -> demes.v1.Rank
 	5,   // 6: demes.v1.Found.cert:type_name -> demes.v1.DeviceCert
 	15,  // 7: demes.v1.Commit.changes:type_name -> demes.v1.Change
-	29,  // 8: demes.v1.Change.add:type_name -> demes.v1.JoinRequest
-	29,  // 9: demes.v1.KeeperChange.add:type_name -> demes.v1.JoinRequest
-	18,  // 10: demes.v1.KeeperChange.moved:type_name -> demes.v1.KeeperPlace
-	22,  // 11: demes.v1.Exclusions.removals:type_name -> demes.v1.Removal
-	23,  // 12: demes.v1.Exclusions.invites:type_name -> demes.v1.CancelledInvite
-	5,   // 13: demes.v1.Credential.cert:type_name -> demes.v1.DeviceCert
-	5,   // 14: demes.v1.JoinBody.cert:type_name -> demes.v1.DeviceCert
-	42,  // 15: demes.v1.MessageContent.reply_to:type_name -> demes.v1.EventRef
-	41,  // 16: demes.v1.MessageContent.amend:type_name -> demes.v1.Amend
-	40,  // 17: demes.v1.MessageContent.file:type_name -> demes.v1.File
-	33,  // 18: demes.v1.MessageContent.activity:type_name -> demes.v1.Activity
-	40,  // 19: demes.v1.MessageContent.more_files:type_name -> demes.v1.File
-	35,  // 20: demes.v1.Activity.poll:type_name -> demes.v1.Poll
-	34,  // 21: demes.v1.Activity.app:type_name -> demes.v1.App
-	5,   // 22: demes.v1.Action.cert:type_name -> demes.v1.DeviceCert
-	39,  // 23: demes.v1.Action.choice:type_name -> demes.v1.Choice
-	37,  // 24: demes.v1.Action.app_update:type_name -> demes.v1.AppUpdate
-	38,  // 25: demes.v1.AppUpdate.notices:type_name -> demes.v1.AppNotice
-	42,  // 26: demes.v1.Amend.target:type_name -> demes.v1.EventRef
-	36,  // 27: demes.v1.Amend.action:type_name -> demes.v1.Action
-	1,   // 28: demes.v1.Entry.event:type_name -> demes.v1.Event
-	6,   // 29: demes.v1.Entry.record:type_name -> demes.v1.Record
-	4,   // 30: demes.v1.Continuation.base:type_name -> demes.v1.Head
-	45,  // 31: demes.v1.Lines.stands:type_name -> demes.v1.Stand
-	50,  // 32: demes.v1.State.members:type_name -> demes.v1.MemberState
-	52,  // 33: demes.v1.State.gone:type_name -> demes.v1.GoneState
-	53,  // 34: demes.v1.State.invites:type_name -> demes.v1.InviteState
-	11,  // 35: demes.v1.State.plan:type_name -> demes.v1.Rank
-	26,  // 36: demes.v1.State.settings:type_name -> demes.v1.Settings
-	49,  // 37: demes.v1.State.refreshed:type_name -> demes.v1.Instant
-	51,  // 38: demes.v1.State.keepers:type_name -> demes.v1.KeeperState
-	5,   // 39: demes.v1.MemberState.cert:type_name -> demes.v1.DeviceCert
-	49,  // 40: demes.v1.MemberState.rejoined:type_name -> demes.v1.Instant
-	5,   // 41: demes.v1.KeeperState.cert:type_name -> demes.v1.DeviceCert
-	5,   // 42: demes.v1.KnownDevice.cert:type_name -> demes.v1.DeviceCert
-	4,   // 43: demes.v1.HistoryEnd.head:type_name -> demes.v1.Head
-	48,  // 44: demes.v1.Base.state:type_name -> demes.v1.State
-	47,  // 45: demes.v1.Base.lines:type_name -> demes.v1.Lines
-	1,   // 46: demes.v1.Base.found:type_name -> demes.v1.Event
-	57,  // 47: demes.v1.Base.title:type_name -> demes.v1.Retitled
-	1,   // 48: demes.v1.Retitled.event:type_name -> demes.v1.Event
-	70,  // 49: demes.v1.Frame.raft:type_name -> demes.v1.Raft
-	71,  // 50: demes.v1.Frame.events:type_name -> demes.v1.Events
-	73,  // 51: demes.v1.Frame.settled:type_name -> demes.v1.Settled
-	75,  // 52: demes.v1.Frame.have:type_name -> demes.v1.Have
-	79,  // 53: demes.v1.Frame.fetch:type_name -> demes.v1.Fetch
-	80,  // 54: demes.v1.Frame.suspicion:type_name -> demes.v1.Suspicion
-	47,  // 55: demes.v1.Frame.lines:type_name -> demes.v1.Lines
-	62,  // 56: demes.v1.Frame.continue_ask:type_name -> demes.v1.ContinueAsk
-	81,  // 57: demes.v1.Frame.latency:type_name -> demes.v1.Latency
-	83,  // 58: demes.v1.Frame.status:type_name -> demes.v1.Status
-	87,  // 59: demes.v1.Frame.goodbye:type_name -> demes.v1.Goodbye
-	88,  // 60: demes.v1.Frame.handover:type_name -> demes.v1.Handover
-	91,  // 61: demes.v1.Frame.handover_ask:type_name -> demes.v1.HandoverAsk
-	90,  // 62: demes.v1.Frame.typing:type_name -> demes.v1.Typing
-	86,  // 63: demes.v1.Frame.marks:type_name -> demes.v1.Marks
-	72,  // 64: demes.v1.Frame.appended:type_name -> demes.v1.Appended
-	63,  // 65: demes.v1.Frame.keys_ask:type_name -> demes.v1.KeysAsk
-	64,  // 66: demes.v1.Frame.keys_info:type_name -> demes.v1.KeysInfo
-	65,  // 67: demes.v1.Frame.rejoin:type_name -> demes.v1.Rejoin
-	66,  // 68: demes.v1.Frame.judge:type_name -> demes.v1.Judge
-	67,  // 69: demes.v1.Frame.reveal_ask:type_name -> demes.v1.RevealAsk
-	68,  // 70: demes.v1.Frame.revealed:type_name -> demes.v1.Revealed
-	60,  // 71: demes.v1.Frame.head:type_name -> demes.v1.SignedHead
-	59,  // 72: demes.v1.Frame.knock:type_name -> demes.v1.Knock
-	94,  // 73: demes.v1.Knock.ask:type_name -> demes.v1.JoinAsk
-	4,   // 74: demes.v1.HeadBody.head:type_name -> demes.v1.Head
-	69,  // 75: demes.v1.Revealed.contents:type_name -> demes.v1.Content
-	88,  // 76: demes.v1.Raft.note:type_name -> demes.v1.Handover
-	1,   // 77: demes.v1.Events.events:type_name -> demes.v1.Event
-	3,   // 78: demes.v1.Appended.marks:type_name -> demes.v1.Mark
-	74,  // 79: demes.v1.Settled.entries:type_name -> demes.v1.SettledEntry
-	4,   // 80: demes.v1.Settled.head:type_name -> demes.v1.Head
-	60,  // 81: demes.v1.Settled.signed:type_name -> demes.v1.SignedHead
-	1,   // 82: demes.v1.SettledEntry.event:type_name -> demes.v1.Event
-	6,   // 83: demes.v1.SettledEntry.record:type_name -> demes.v1.Record
-	3,   // 84: demes.v1.SettledEntry.held:type_name -> demes.v1.Mark
-	4,   // 85: demes.v1.Have.head:type_name -> demes.v1.Head
-	3,   // 86: demes.v1.Have.marks:type_name -> demes.v1.Mark
-	4,   // 87: demes.v1.Have.remembered_head:type_name -> demes.v1.Head
-	76,  // 88: demes.v1.Have.version:type_name -> demes.v1.Version
-	78,  // 89: demes.v1.Versions.devices:type_name -> demes.v1.VersionKnown
-	76,  // 90: demes.v1.VersionKnown.version:type_name -> demes.v1.Version
-	82,  // 91: demes.v1.Latency.reports:type_name -> demes.v1.Report
-	84,  // 92: demes.v1.Status.held:type_name -> demes.v1.Held
-	82,  // 93: demes.v1.Status.reports:type_name -> demes.v1.Report
-	60,  // 94: demes.v1.Status.head:type_name -> demes.v1.SignedHead
-	84,  // 95: demes.v1.KnownMarks.devices:type_name -> demes.v1.Held
-	4,   // 96: demes.v1.Marks.head:type_name -> demes.v1.Head
-	93,  // 97: demes.v1.Beat.hosting:type_name -> demes.v1.Hosting
-	4,   // 98: demes.v1.Hosting.head:type_name -> demes.v1.Head
-	29,  // 99: demes.v1.JoinAsk.request:type_name -> demes.v1.JoinRequest
-	95,  // 100: demes.v1.JoinAsk.device:type_name -> demes.v1.DeviceAsk
-	111, // 101: demes.v1.JoinAsk.offer:type_name -> demes.v1.Link
-	98,  // 102: demes.v1.JoinAsk.own:type_name -> demes.v1.AddedChat
-	0,   // 103: demes.v1.JoinAnswer.state:type_name -> demes.v1.JoinAnswer.State
-	56,  // 104: demes.v1.JoinAnswer.base:type_name -> demes.v1.Base
-	99,  // 105: demes.v1.JoinAnswer.contacts:type_name -> demes.v1.Contact
-	97,  // 106: demes.v1.JoinAnswer.added:type_name -> demes.v1.DeviceAdded
-	5,   // 107: demes.v1.DeviceAdded.cert:type_name -> demes.v1.DeviceCert
-	98,  // 108: demes.v1.DeviceAdded.chats:type_name -> demes.v1.AddedChat
-	99,  // 109: demes.v1.AddedChat.contacts:type_name -> demes.v1.Contact
-	103, // 110: demes.v1.FileAsk.held:type_name -> demes.v1.FilesHeld
-	107, // 111: demes.v1.FileAsk.wanted:type_name -> demes.v1.FilesWanted
-	104, // 112: demes.v1.FileAsk.confirm:type_name -> demes.v1.ConfirmAsk
-	4,   // 113: demes.v1.ConfirmAsk.after:type_name -> demes.v1.Head
-	4,   // 114: demes.v1.ConfirmAsk.last:type_name -> demes.v1.Head
-	4,   // 115: demes.v1.ConfirmationBody.after:type_name -> demes.v1.Head
-	4,   // 116: demes.v1.ConfirmationBody.last:type_name -> demes.v1.Head
-	108, // 117: demes.v1.FilesWanted.files:type_name -> demes.v1.FileWanted
-	110, // 118: demes.v1.FilesKnown.files:type_name -> demes.v1.FileKnown
-	99,  // 119: demes.v1.Link.contacts:type_name -> demes.v1.Contact
-	99,  // 120: demes.v1.DeviceLink.contacts:type_name -> demes.v1.Contact
-	121, // [121:121] is the sub-list for method output_type
-	121, // [121:121] is the sub-list for method input_type
-	121, // [121:121] is the sub-list for extension type_name
-	121, // [121:121] is the sub-list for extension extendee
-	0,   // [0:121] is the sub-list for field type_name
+	23,  // 8: demes.v1.Commit.notes:type_name -> demes.v1.RemovalNote
+	31,  // 9: demes.v1.Change.add:type_name -> demes.v1.JoinRequest
+	31,  // 10: demes.v1.KeeperChange.add:type_name -> demes.v1.JoinRequest
+	18,  // 11: demes.v1.KeeperChange.moved:type_name -> demes.v1.KeeperPlace
+	22,  // 12: demes.v1.Exclusions.removals:type_name -> demes.v1.Removal
+	25,  // 13: demes.v1.Exclusions.invites:type_name -> demes.v1.CancelledInvite
+	23,  // 14: demes.v1.Removal.note:type_name -> demes.v1.RemovalNote
+	5,   // 15: demes.v1.Credential.cert:type_name -> demes.v1.DeviceCert
+	5,   // 16: demes.v1.JoinBody.cert:type_name -> demes.v1.DeviceCert
+	44,  // 17: demes.v1.MessageContent.reply_to:type_name -> demes.v1.EventRef
+	43,  // 18: demes.v1.MessageContent.amend:type_name -> demes.v1.Amend
+	42,  // 19: demes.v1.MessageContent.file:type_name -> demes.v1.File
+	35,  // 20: demes.v1.MessageContent.activity:type_name -> demes.v1.Activity
+	42,  // 21: demes.v1.MessageContent.more_files:type_name -> demes.v1.File
+	37,  // 22: demes.v1.Activity.poll:type_name -> demes.v1.Poll
+	36,  // 23: demes.v1.Activity.app:type_name -> demes.v1.App
+	5,   // 24: demes.v1.Action.cert:type_name -> demes.v1.DeviceCert
+	41,  // 25: demes.v1.Action.choice:type_name -> demes.v1.Choice
+	39,  // 26: demes.v1.Action.app_update:type_name -> demes.v1.AppUpdate
+	40,  // 27: demes.v1.AppUpdate.notices:type_name -> demes.v1.AppNotice
+	44,  // 28: demes.v1.Amend.target:type_name -> demes.v1.EventRef
+	38,  // 29: demes.v1.Amend.action:type_name -> demes.v1.Action
+	1,   // 30: demes.v1.Entry.event:type_name -> demes.v1.Event
+	6,   // 31: demes.v1.Entry.record:type_name -> demes.v1.Record
+	4,   // 32: demes.v1.Continuation.base:type_name -> demes.v1.Head
+	47,  // 33: demes.v1.Lines.stands:type_name -> demes.v1.Stand
+	52,  // 34: demes.v1.State.members:type_name -> demes.v1.MemberState
+	54,  // 35: demes.v1.State.gone:type_name -> demes.v1.GoneState
+	55,  // 36: demes.v1.State.invites:type_name -> demes.v1.InviteState
+	11,  // 37: demes.v1.State.plan:type_name -> demes.v1.Rank
+	28,  // 38: demes.v1.State.settings:type_name -> demes.v1.Settings
+	51,  // 39: demes.v1.State.refreshed:type_name -> demes.v1.Instant
+	53,  // 40: demes.v1.State.keepers:type_name -> demes.v1.KeeperState
+	5,   // 41: demes.v1.MemberState.cert:type_name -> demes.v1.DeviceCert
+	51,  // 42: demes.v1.MemberState.rejoined:type_name -> demes.v1.Instant
+	5,   // 43: demes.v1.KeeperState.cert:type_name -> demes.v1.DeviceCert
+	5,   // 44: demes.v1.KnownDevice.cert:type_name -> demes.v1.DeviceCert
+	4,   // 45: demes.v1.HistoryEnd.head:type_name -> demes.v1.Head
+	50,  // 46: demes.v1.Base.state:type_name -> demes.v1.State
+	49,  // 47: demes.v1.Base.lines:type_name -> demes.v1.Lines
+	1,   // 48: demes.v1.Base.found:type_name -> demes.v1.Event
+	59,  // 49: demes.v1.Base.title:type_name -> demes.v1.Retitled
+	1,   // 50: demes.v1.Retitled.event:type_name -> demes.v1.Event
+	72,  // 51: demes.v1.Frame.raft:type_name -> demes.v1.Raft
+	73,  // 52: demes.v1.Frame.events:type_name -> demes.v1.Events
+	75,  // 53: demes.v1.Frame.settled:type_name -> demes.v1.Settled
+	77,  // 54: demes.v1.Frame.have:type_name -> demes.v1.Have
+	81,  // 55: demes.v1.Frame.fetch:type_name -> demes.v1.Fetch
+	82,  // 56: demes.v1.Frame.suspicion:type_name -> demes.v1.Suspicion
+	49,  // 57: demes.v1.Frame.lines:type_name -> demes.v1.Lines
+	64,  // 58: demes.v1.Frame.continue_ask:type_name -> demes.v1.ContinueAsk
+	83,  // 59: demes.v1.Frame.latency:type_name -> demes.v1.Latency
+	85,  // 60: demes.v1.Frame.status:type_name -> demes.v1.Status
+	89,  // 61: demes.v1.Frame.goodbye:type_name -> demes.v1.Goodbye
+	90,  // 62: demes.v1.Frame.handover:type_name -> demes.v1.Handover
+	93,  // 63: demes.v1.Frame.handover_ask:type_name -> demes.v1.HandoverAsk
+	92,  // 64: demes.v1.Frame.typing:type_name -> demes.v1.Typing
+	88,  // 65: demes.v1.Frame.marks:type_name -> demes.v1.Marks
+	74,  // 66: demes.v1.Frame.appended:type_name -> demes.v1.Appended
+	65,  // 67: demes.v1.Frame.keys_ask:type_name -> demes.v1.KeysAsk
+	66,  // 68: demes.v1.Frame.keys_info:type_name -> demes.v1.KeysInfo
+	67,  // 69: demes.v1.Frame.rejoin:type_name -> demes.v1.Rejoin
+	68,  // 70: demes.v1.Frame.judge:type_name -> demes.v1.Judge
+	69,  // 71: demes.v1.Frame.reveal_ask:type_name -> demes.v1.RevealAsk
+	70,  // 72: demes.v1.Frame.revealed:type_name -> demes.v1.Revealed
+	62,  // 73: demes.v1.Frame.head:type_name -> demes.v1.SignedHead
+	61,  // 74: demes.v1.Frame.knock:type_name -> demes.v1.Knock
+	96,  // 75: demes.v1.Knock.ask:type_name -> demes.v1.JoinAsk
+	4,   // 76: demes.v1.HeadBody.head:type_name -> demes.v1.Head
+	71,  // 77: demes.v1.Revealed.contents:type_name -> demes.v1.Content
+	23,  // 78: demes.v1.Revealed.removals:type_name -> demes.v1.RemovalNote
+	90,  // 79: demes.v1.Raft.note:type_name -> demes.v1.Handover
+	1,   // 80: demes.v1.Events.events:type_name -> demes.v1.Event
+	3,   // 81: demes.v1.Appended.marks:type_name -> demes.v1.Mark
+	76,  // 82: demes.v1.Settled.entries:type_name -> demes.v1.SettledEntry
+	4,   // 83: demes.v1.Settled.head:type_name -> demes.v1.Head
+	62,  // 84: demes.v1.Settled.signed:type_name -> demes.v1.SignedHead
+	1,   // 85: demes.v1.SettledEntry.event:type_name -> demes.v1.Event
+	6,   // 86: demes.v1.SettledEntry.record:type_name -> demes.v1.Record
+	3,   // 87: demes.v1.SettledEntry.held:type_name -> demes.v1.Mark
+	4,   // 88: demes.v1.Have.head:type_name -> demes.v1.Head
+	3,   // 89: demes.v1.Have.marks:type_name -> demes.v1.Mark
+	4,   // 90: demes.v1.Have.remembered_head:type_name -> demes.v1.Head
+	78,  // 91: demes.v1.Have.version:type_name -> demes.v1.Version
+	23,  // 92: demes.v1.Have.removals:type_name -> demes.v1.RemovalNote
+	80,  // 93: demes.v1.Versions.devices:type_name -> demes.v1.VersionKnown
+	78,  // 94: demes.v1.VersionKnown.version:type_name -> demes.v1.Version
+	84,  // 95: demes.v1.Latency.reports:type_name -> demes.v1.Report
+	86,  // 96: demes.v1.Status.held:type_name -> demes.v1.Held
+	84,  // 97: demes.v1.Status.reports:type_name -> demes.v1.Report
+	62,  // 98: demes.v1.Status.head:type_name -> demes.v1.SignedHead
+	86,  // 99: demes.v1.KnownMarks.devices:type_name -> demes.v1.Held
+	4,   // 100: demes.v1.Marks.head:type_name -> demes.v1.Head
+	95,  // 101: demes.v1.Beat.hosting:type_name -> demes.v1.Hosting
+	4,   // 102: demes.v1.Hosting.head:type_name -> demes.v1.Head
+	31,  // 103: demes.v1.JoinAsk.request:type_name -> demes.v1.JoinRequest
+	97,  // 104: demes.v1.JoinAsk.device:type_name -> demes.v1.DeviceAsk
+	113, // 105: demes.v1.JoinAsk.offer:type_name -> demes.v1.Link
+	100, // 106: demes.v1.JoinAsk.own:type_name -> demes.v1.AddedChat
+	0,   // 107: demes.v1.JoinAnswer.state:type_name -> demes.v1.JoinAnswer.State
+	58,  // 108: demes.v1.JoinAnswer.base:type_name -> demes.v1.Base
+	101, // 109: demes.v1.JoinAnswer.contacts:type_name -> demes.v1.Contact
+	99,  // 110: demes.v1.JoinAnswer.added:type_name -> demes.v1.DeviceAdded
+	5,   // 111: demes.v1.DeviceAdded.cert:type_name -> demes.v1.DeviceCert
+	100, // 112: demes.v1.DeviceAdded.chats:type_name -> demes.v1.AddedChat
+	101, // 113: demes.v1.AddedChat.contacts:type_name -> demes.v1.Contact
+	105, // 114: demes.v1.FileAsk.held:type_name -> demes.v1.FilesHeld
+	109, // 115: demes.v1.FileAsk.wanted:type_name -> demes.v1.FilesWanted
+	106, // 116: demes.v1.FileAsk.confirm:type_name -> demes.v1.ConfirmAsk
+	4,   // 117: demes.v1.ConfirmAsk.after:type_name -> demes.v1.Head
+	4,   // 118: demes.v1.ConfirmAsk.last:type_name -> demes.v1.Head
+	4,   // 119: demes.v1.ConfirmationBody.after:type_name -> demes.v1.Head
+	4,   // 120: demes.v1.ConfirmationBody.last:type_name -> demes.v1.Head
+	110, // 121: demes.v1.FilesWanted.files:type_name -> demes.v1.FileWanted
+	112, // 122: demes.v1.FilesKnown.files:type_name -> demes.v1.FileKnown
+	101, // 123: demes.v1.Link.contacts:type_name -> demes.v1.Contact
+	101, // 124: demes.v1.DeviceLink.contacts:type_name -> demes.v1.Contact
+	125, // [125:125] is the sub-list for method output_type
+	125, // [125:125] is the sub-list for method input_type
+	125, // [125:125] is the sub-list for extension type_name
+	125, // [125:125] is the sub-list for extension extendee
+	0,   // [0:125] is the sub-list for field type_name
 }
 
 func init() { file_demes_proto_init() }
@@ -9217,15 +9408,15 @@ func file_demes_proto_init() {
 		(*KeeperChange_Remove)(nil),
 		(*KeeperChange_Moved)(nil),
 	}
-	file_demes_proto_msgTypes[32].OneofWrappers = []any{
+	file_demes_proto_msgTypes[34].OneofWrappers = []any{
 		(*Activity_Poll)(nil),
 		(*Activity_App)(nil),
 	}
-	file_demes_proto_msgTypes[35].OneofWrappers = []any{
+	file_demes_proto_msgTypes[37].OneofWrappers = []any{
 		(*Action_Choice)(nil),
 		(*Action_AppUpdate)(nil),
 	}
-	file_demes_proto_msgTypes[40].OneofWrappers = []any{
+	file_demes_proto_msgTypes[42].OneofWrappers = []any{
 		(*Amend_Edit)(nil),
 		(*Amend_Delete)(nil),
 		(*Amend_React)(nil),
@@ -9233,11 +9424,11 @@ func file_demes_proto_init() {
 		(*Amend_Title)(nil),
 		(*Amend_Action)(nil),
 	}
-	file_demes_proto_msgTypes[42].OneofWrappers = []any{
+	file_demes_proto_msgTypes[44].OneofWrappers = []any{
 		(*Entry_Event)(nil),
 		(*Entry_Record)(nil),
 	}
-	file_demes_proto_msgTypes[57].OneofWrappers = []any{
+	file_demes_proto_msgTypes[59].OneofWrappers = []any{
 		(*Frame_Raft)(nil),
 		(*Frame_Events)(nil),
 		(*Frame_Settled)(nil),
@@ -9263,7 +9454,7 @@ func file_demes_proto_init() {
 		(*Frame_Head)(nil),
 		(*Frame_Knock)(nil),
 	}
-	file_demes_proto_msgTypes[73].OneofWrappers = []any{
+	file_demes_proto_msgTypes[75].OneofWrappers = []any{
 		(*SettledEntry_Event)(nil),
 		(*SettledEntry_Record)(nil),
 		(*SettledEntry_Held)(nil),
@@ -9274,7 +9465,7 @@ func file_demes_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_demes_proto_rawDesc), len(file_demes_proto_rawDesc)),
 			NumEnums:      1,
-			NumMessages:   112,
+			NumMessages:   114,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

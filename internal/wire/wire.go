@@ -34,6 +34,7 @@ const (
 	LabelJoinInvite Label = "DeMes 1 join invite\x00"
 	LabelHandover   Label = "DeMes 1 handover\x00"
 	LabelStand      Label = "DeMes 1 stand\x00"
+	LabelRemoval    Label = "DeMes 1 removal\x00"
 	LabelHead       Label = "DeMes 1 head\x00"
 	LabelConfirm    Label = "DeMes 1 confirm\x00"
 	LabelLeaf       Label = "DeMes 1 leaf\x00"

@@ -1,33 +1,48 @@
 package contents
 
 import (
+	"cmp"
 	"encoding/binary"
+	"math"
 	"slices"
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/journal"
+	"github.com/demes-chat/demes/internal/planted"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
-// A device that enters a chat again may have shown events that cannot settle here any more: the
-// new line has settled them before it came, or does not take them. They are set aside. The store
+// A device that takes its log back, or enters a chat again, may have shown events that cannot settle
+// here any more: the new line has settled them before it came, or does not take them. They are set aside. The store
 // holds them like unsettled events, with their contents, so they are found, edited, deleted and
 // expire like all others. But they are not pending, and have no position
 // (docs/protocol.md#entering-again).
 
 // Names of the stored values.
 const (
-	asideValue = "aside"       // index and position, then the ids
-	asideName  = "aside.name:" // and a device: what its person was called
+	asideValue   = "aside"         // the anchor of the first, then the ids
+	asideAnchors = "aside.anchors" // the anchor of each; without it, all have that of the first
+	asideName    = "aside.name:"   // and a device: what its person was called
+	settledValue = "aside.settled" // the last event of each device that had settled, and was taken back
 )
 
 // aside are the events that were set aside.
 type aside struct {
-	index, position uint64          // of the log when this device entered: they are shown there
-	order           []demes.EventID // as they were shown; it may have ids that are no longer in has
-	has             map[demes.EventID]bool
-	names           map[demes.DeviceID]string // of their authors, whom the new line may not know
-	changed         bool                      // has differs from what is stored
+	order   []demes.EventID // as they were shown; it may have ids that are no longer in at
+	at      map[demes.EventID]anchor
+	names   map[demes.DeviceID]string // of their authors, whom the new line may not know
+	settled map[demes.DeviceID]uint64 // pending events up to this number had settled before
+	changed bool                      // at differs from what is stored
+}
+
+// anchor is where the log ended when an event was set aside: it is shown there.
+type anchor struct{ index, position uint64 }
+
+func (c *Contents) here() anchor { return anchor{c.State.Head.Index, c.State.Position} }
+
+func (a *aside) has(id demes.EventID) bool {
+	_, is := a.at[id]
+	return is
 }
 
 // Inherit continues with the contents that an earlier membership left in the store. before is the
@@ -44,9 +59,9 @@ func (c *Contents) Inherit(values map[string][]byte, before *wire.State, events 
 	for _, m := range before.GetGone() {
 		names[wire.Device(m.GetDevice())] = m.GetName()
 	}
-	c.aside = aside{index: c.State.Head.Index, position: c.State.Position}
+	c.aside = aside{settled: readSettled(values)}
 	for _, e := range events {
-		c.aside.add(e.ID, values)
+		c.aside.add(e.ID, c.here(), values)
 		if d := e.ID.Device; names[d] != "" && c.aside.names[d] != names[d] {
 			c.aside.names[d] = names[d]
 			c.Put(asideName+d.String(), []byte(names[d]))
@@ -71,55 +86,133 @@ func (c *Contents) settleAside(e *demes.Event, after int64) {
 	}
 	for _, about := range readable([]journal.Entry{{Event: e}}) {
 		if _, deletes := about.says.GetKind().(*wire.Amend_Delete); deletes {
-			c.applyAmend(e, c.aside.index)
+			c.applyAmend(e, c.aside.at[e.ID].index)
 		}
 	}
 }
 
-func (a *aside) add(id demes.EventID, values map[string][]byte) {
-	if a.has == nil {
-		a.has, a.names = map[demes.EventID]bool{}, map[demes.DeviceID]string{}
+// SetAside keeps showing events that are neither settled nor pending any more, where the log ends now.
+func (c *Contents) SetAside(events []*demes.Event) {
+	if len(events) == 0 {
+		return
 	}
-	a.order, a.has[id] = append(a.order, id), true
+	c.aside.order = slices.DeleteFunc(c.aside.order, func(id demes.EventID) bool { return !c.aside.has(id) })
+	for _, e := range events {
+		c.aside.add(e.ID, c.here(), nil)
+	}
+	c.aside.changed = true
+}
+
+// lowerAside moves what was set aside above the end of the log to that end.
+func (c *Contents) lowerAside() {
+	for id, at := range c.aside.at {
+		if at.index > c.State.Head.Index {
+			c.aside.at[id], c.aside.changed = c.here(), true
+		}
+	}
+}
+
+// NoteSettled remembers that events had settled. If they are pending again and then dropped, they
+// have to be set aside.
+func (c *Contents) NoteSettled(events []*demes.Event) {
+	last := map[demes.DeviceID]uint64{}
+	for d, seq := range c.aside.settled {
+		if m := c.State.Members[d]; m == nil || m.LastSeq < seq {
+			last[d] = seq
+		}
+	}
+	for _, e := range events {
+		last[e.ID.Device] = max(last[e.ID.Device], e.ID.Seq)
+	}
+	var value []byte
+	for _, d := range demes.SortedDevices(last) {
+		value = appendID(value, demes.EventID{Device: d, Seq: last[d]})
+	}
+	c.aside.settled = last
+	c.Put(settledValue, value)
+}
+
+// HadSettled reports whether a pending event has a content that was shown as settled before.
+func (c *Contents) HadSettled(e *demes.Event) bool {
+	return e.Plain != nil && e.ID.Seq <= c.aside.settled[e.ID.Device] && !c.Config.Planted.Has(planted.Careless)
+}
+
+func readSettled(values map[string][]byte) map[demes.DeviceID]uint64 {
+	last := map[demes.DeviceID]uint64{}
+	for _, id := range readIDs(values[settledValue]) {
+		last[id.Device] = id.Seq
+	}
+	return last
+}
+
+func (a *aside) add(id demes.EventID, at anchor, values map[string][]byte) {
+	if a.at == nil {
+		a.at, a.names = map[demes.EventID]anchor{}, map[demes.DeviceID]string{}
+	}
+	a.order, a.at[id] = append(a.order, id), at
 	if _, known := a.names[id.Device]; !known {
 		a.names[id.Device] = string(values[asideName+id.Device.String()])
 	}
 }
 
-// AsideIn returns the events that saved values set aside, in the order in which they are shown.
-func AsideIn(values map[string][]byte) (ids []demes.EventID) {
+// anchorSize is the length of a stored anchor.
+const anchorSize = 16
+
+func appendAnchor(to []byte, at anchor) []byte {
+	return binary.BigEndian.AppendUint64(binary.BigEndian.AppendUint64(to, at.index), at.position)
+}
+
+func readAnchor(from []byte) anchor {
+	return anchor{journal.ReadNumber(from), journal.ReadNumber(from[8:])}
+}
+
+func appendID(to []byte, id demes.EventID) []byte {
+	return binary.BigEndian.AppendUint64(append(to, id.Device[:]...), id.Seq)
+}
+
+func readIDs(value []byte) (ids []demes.EventID) {
 	const device = len(demes.DeviceID{})
-	value := values[asideValue]
-	for value = value[min(len(value), 16):]; len(value) >= device+8; value = value[device+8:] {
+	for ; len(value) >= device+8; value = value[device+8:] {
 		ids = append(ids, demes.EventID{Device: demes.DeviceID(value[:device]), Seq: journal.ReadNumber(value[device:])})
 	}
 	return ids
 }
 
+// AsideIn returns the events that saved values set aside, in the order in which they are shown.
+func AsideIn(values map[string][]byte) []demes.EventID {
+	value := values[asideValue]
+	return readIDs(value[min(len(value), anchorSize):])
+}
+
 // RestoreAside reads after a restart which events are set aside. It returns the other ones of
 // those that the store holds: they are pending.
 func (c *Contents) RestoreAside(values map[string][]byte, held []*demes.Event) (pending []*demes.Event) {
-	for _, id := range AsideIn(values) {
-		c.aside.add(id, values)
+	c.aside.settled = readSettled(values)
+	for i, id := range AsideIn(values) {
+		at := readAnchor(values[asideValue])
+		if anchors := values[asideAnchors]; len(anchors) >= (i+1)*anchorSize {
+			at = readAnchor(anchors[i*anchorSize:])
+		}
+		c.aside.add(id, at, values)
 	}
-	if len(c.aside.has) == 0 {
+	if len(c.aside.at) == 0 {
 		return held
 	}
-	c.aside.index, c.aside.position = journal.ReadNumber(values[asideValue]), journal.ReadNumber(values[asideValue][8:])
-	return slices.DeleteFunc(slices.Clone(held), func(e *demes.Event) bool { return c.aside.has[e.ID] })
+	return slices.DeleteFunc(slices.Clone(held), func(e *demes.Event) bool { return c.aside.has(e.ID) })
 }
 
 func (c *Contents) saveAside() {
 	a := &c.aside
-	a.order = slices.DeleteFunc(a.order, func(id demes.EventID) bool { return !a.has[id] })
-	var value []byte
+	a.order = slices.DeleteFunc(a.order, func(id demes.EventID) bool { return !a.has(id) })
+	var value, anchors []byte
 	if len(a.order) > 0 {
-		value = append(journal.Number(a.index), journal.Number(a.position)...)
+		value = appendAnchor(nil, a.at[a.order[0]])
 	}
 	for _, id := range a.order {
-		value = binary.BigEndian.AppendUint64(append(value, id.Device[:]...), id.Seq)
+		value, anchors = appendID(value, id), appendAnchor(anchors, a.at[id])
 	}
 	c.Put(asideValue, value)
+	c.Put(asideAnchors, anchors)
 	a.changed = false
 }
 
@@ -134,10 +227,10 @@ func (c *Contents) SaveAside() {
 // longer, and gets its content back. If another event had its id, that one goes: the store has one
 // place for both.
 func (c *Contents) takeBack(e *demes.Event) {
-	if !c.aside.has[e.ID] {
+	if !c.aside.has(e.ID) {
 		return
 	}
-	delete(c.aside.has, e.ID)
+	delete(c.aside.at, e.ID)
 	c.aside.changed = true
 	switch entry, known, err := c.Config.Log.Event(c.ChatID, e.ID); {
 	case err != nil || !known: // the user hears of a disk error elsewhere
@@ -151,12 +244,30 @@ func (c *Contents) takeBack(e *demes.Event) {
 	}
 }
 
-// AsidePosition returns the position after which the messages that were set aside are shown.
-func (c *Contents) AsidePosition() uint64 { return c.aside.position }
+// AsidePositions returns the positions after which messages are set aside, lowest first.
+func (c *Contents) AsidePositions() (out []uint64) {
+	for _, at := range c.aside.at {
+		out = append(out, at.position)
+	}
+	slices.Sort(out)
+	return slices.Compact(out)
+}
 
 // Aside returns the messages that were set aside, without those that the history has brought since.
-func (c *Contents) Aside() (out []demes.MessageView, _ error) {
+func (c *Contents) Aside() ([]demes.MessageView, error) {
+	return c.asideWhere(func(anchor) bool { return true })
+}
+
+// AsideAfter returns those of them that are shown after a position.
+func (c *Contents) AsideAfter(position uint64) ([]demes.MessageView, error) {
+	return c.asideWhere(func(at anchor) bool { return at.position == position })
+}
+
+func (c *Contents) asideWhere(wanted func(anchor) bool) (out []demes.MessageView, _ error) {
 	for _, id := range c.aside.order {
+		if at, is := c.aside.at[id]; !is || !wanted(at) {
+			continue
+		}
 		entry, known, err := c.Config.Log.Event(c.ChatID, id)
 		if err != nil {
 			return nil, err
@@ -169,7 +280,7 @@ func (c *Contents) Aside() (out []demes.MessageView, _ error) {
 }
 
 func (c *Contents) isAside(entry journal.Entry) bool {
-	return entry.Index == 0 && c.aside.has[entry.Event.ID]
+	return entry.Index == 0 && c.aside.has(entry.Event.ID)
 }
 
 // author names who wrote an event, also if only an earlier membership knew them.
@@ -184,25 +295,27 @@ func (c *Contents) author(d demes.DeviceID) demes.Peer {
 	return peer
 }
 
-// placeAside lets the amends that were set aside count where this device entered: before all that
+// placeAside lets the amends that were set aside count where that happened: before all that
 // settled since. Updates of mini apps stay without an index, because each needs its own.
 func (c *Contents) placeAside(amends []journal.Entry) []journal.Entry {
-	if len(c.aside.has) == 0 {
+	if len(c.aside.at) == 0 {
 		return amends
 	}
-	var earlier, between, later []journal.Entry
-	for _, entry := range amends {
+	after := map[demes.EventID]uint64{} // the index at or behind which each counts
+	for i, entry := range amends {
+		id := entry.Event.ID
 		switch {
 		case c.isAside(entry):
+			after[id] = c.aside.at[id].index
 			if said, _ := wire.OpenContent(entry.Event, entry.Event.Plain); said.GetAmend().GetAction().GetAppUpdate() == nil {
-				entry.Index = c.aside.index
+				amends[i].Index = after[id]
 			}
-			between = append(between, entry)
-		case entry.Index != 0 && entry.Index <= c.aside.index:
-			earlier = append(earlier, entry)
+		case entry.Index == 0:
+			after[id] = math.MaxUint64
 		default:
-			later = append(later, entry)
+			after[id] = entry.Index
 		}
 	}
-	return slices.Concat(earlier, between, later)
+	slices.SortStableFunc(amends, func(a, b journal.Entry) int { return cmp.Compare(after[a.Event.ID], after[b.Event.ID]) })
+	return amends
 }

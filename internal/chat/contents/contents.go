@@ -111,6 +111,7 @@ func (s Span) with(other Span) Span {
 // when they settle.
 func (c *Contents) Unsettle(to uint64) {
 	c.apps = nil
+	c.lowerAside()
 	if c.WaitingFrom > to {
 		c.WaitingFrom = 0
 		c.Put("unread", nil)
@@ -375,7 +376,7 @@ func (c *Contents) openLate(entry *journal.Entry) (waits, noKeys bool) {
 	if !waits || !c.isAhead(entry) {
 		return waits, noKeys
 	}
-	if len(c.Lines.Known) > 0 {
+	if len(c.Lines.Known) > 0 || entry.Event.Seen.Line != c.State.Head.Line {
 		return false, true // it came from another line, whose members may supply it
 	}
 	c.Save(entry.Event, Unreadable)

@@ -143,6 +143,7 @@ func (c *Contents) StepRevealAsk(from demes.DeviceID, m *wire.RevealAsk) error {
 			answer.Contents = append(answer.Contents, &wire.Content{Device: e.ID.Device[:], Seq: e.ID.Seq, Plain: e.Plain})
 		}
 	}
+	answer.Removals = c.NotesFor(c.Peer(from))
 	c.Send(from, &wire.Frame{Kind: &wire.Frame_Revealed{Revealed: answer}})
 	return nil
 }

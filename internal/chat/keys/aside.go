@@ -2,8 +2,8 @@ package keys
 
 import (
 	"fmt"
+	"slices"
 
-	"github.com/demes-chat/demes/internal/ledger"
 	"github.com/demes-chat/demes/internal/wire"
 	"github.com/demes-chat/demes/mls"
 )
@@ -27,15 +27,10 @@ func (k *Keys) sealingGroup() (*mls.Group, error) {
 	return k.Aside, nil
 }
 
-// sharedWithRemoved reports whether a removed device has the keys, and somebody is here who will take
-// it out. If nobody is, it stays, and the others would reveal the contents to it.
+// sharedWithRemoved reports whether a removed device has the keys.
 func (k *Keys) sharedWithRemoved() bool {
-	me := k.State.Members[k.Self]
-	for _, r := range k.Excluded.GetRemovals() {
+	return slices.ContainsFunc(k.Excluded.GetRemovals(), func(r *wire.Removal) bool {
 		m := k.State.Members[wire.Device(r.GetDevice())]
-		if me != nil && m != me && k.RemovalOf(m) != nil && (ledger.MayRemove(me, m) || k.IsConnected(wire.Device(r.GetBy()))) {
-			return true
-		}
-	}
-	return false
+		return m != nil && m.Device != k.Self && m.SinceIndex == r.GetSinceIndex()
+	})
 }

@@ -177,7 +177,11 @@ func (m *Membership) addRemovals(commit *wire.Commit, order *mls.Commit, leaves 
 			continue
 		}
 		order.Remove = append(order.Remove, at)
-		commit.RevokedOwn = commit.RevokedOwn || m.RemovalOf(m.State.Members[d]).GetPerson()
+		removal := m.RemovalOf(m.State.Members[d])
+		commit.RevokedOwn = commit.RevokedOwn || removal.GetPerson()
+		if note := removal.GetNote(); note != nil {
+			commit.Notes = append(commit.Notes, note)
+		}
 		commit.Changes = append(commit.Changes, &wire.Change{Kind: &wire.Change_Remove{Remove: d[:]}})
 	}
 }

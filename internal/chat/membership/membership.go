@@ -111,11 +111,14 @@ func (m *Membership) Remove(now demes.Now, device demes.DeviceID) error {
 	if err := m.Outbox.CheckWritable(); err != nil {
 		return err
 	}
-	person := target.Account != me.Account && ledger.RoleNumber(me.Role) > ledger.RoleNumber(target.Role)
-	if person || target.Account == me.Account {
-		m.remember(m.Removals(target, person, m.Self))
+	person := outranks(me, target)
+	removals := m.Removals(target, person, m.Self)
+	if target.Account == me.Account {
+		m.remember(removals)
 	}
 	if person {
+		m.sign(removals)
+		m.remember(removals)
 		m.cancelAll(func(Invite) bool { return true })
 		m.revokeCancelled()
 	}
@@ -126,6 +129,11 @@ func (m *Membership) Remove(now demes.Now, device demes.DeviceID) error {
 		}
 	}
 	return nil
+}
+
+// outranks reports whether a member may remove the whole person of another.
+func outranks(by, target *ledger.Member) bool {
+	return target.Account != by.Account && ledger.RoleNumber(by.Role) > ledger.RoleNumber(target.Role)
 }
 
 // PlanRemovals makes the host remove the members that have left. A voter stays until

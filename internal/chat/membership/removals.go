@@ -75,6 +75,7 @@ func (m *Membership) commitSettled(e *demes.Event, void string, removals []*wire
 	for _, r := range removals {
 		r.Line, r.Index = m.State.Head.Line, m.State.Head.Index
 	}
+	m.attachNotes(removals, commit.GetNotes())
 	m.remember(removals)
 	if slices.ContainsFunc(removals, (*wire.Removal).GetPerson) {
 		m.cancelAll(func(i Invite) bool { return !commit.GetRevokedOwn() || i.Author != e.ID.Device })
@@ -84,7 +85,14 @@ func (m *Membership) commitSettled(e *demes.Event, void string, removals []*wire
 // remember stores removals. Of too many, the oldest are forgotten.
 func (m *Membership) remember(removals []*wire.Removal) {
 	for _, r := range removals {
-		all := slices.DeleteFunc(m.Excluded.Removals, func(old *wire.Removal) bool { return slices.Equal(old.GetDevice(), r.GetDevice()) })
+		m.forgetHeardOf(r)
+		all := slices.DeleteFunc(m.Excluded.Removals, func(old *wire.Removal) bool {
+			same := slices.Equal(old.GetDevice(), r.GetDevice())
+			if same && r.GetNote() == nil && old.GetSinceIndex() == r.GetSinceIndex() {
+				r.Note = old.GetNote()
+			}
+			return same
+		})
 		m.Excluded.Removals = append(all[max(0, len(all)+1-ledger.MaxGone):], r)
 	}
 	if len(removals) > 0 {

@@ -107,3 +107,16 @@ func (s *Session) namesAll(account demes.AccountID, named map[demes.DeviceID]boo
 func (s *Session) SeenBy(e *demes.Event) uint64 {
 	return min(e.Seen.Index, s.Lines.SharedUpTo(e.Seen.Line, s.State.Head.Line))
 }
+
+// NotesFor returns the newest notes of removals that the log of a peer may lack: this device's own
+// log lacks them, or the peer is in another line.
+func (s *Session) NotesFor(p *Peer) (out []*wire.RemovalNote) {
+	for _, r := range slices.Backward(s.Excluded.GetRemovals()) {
+		m := s.State.Members[wire.Device(r.GetDevice())]
+		undone := m != nil && !m.Leaving && m.SinceIndex == r.GetSinceIndex()
+		if r.GetNote() != nil && len(out) < wire.MaxNotes && (undone || p.Line != s.State.Head.Line) {
+			out = append(out, r.GetNote())
+		}
+	}
+	return out
+}

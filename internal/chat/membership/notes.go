@@ -1,0 +1,107 @@
+package membership
+
+import (
+	"slices"
+
+	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/chat/session"
+	"github.com/demes-chat/demes/internal/planted"
+	"github.com/demes-chat/demes/internal/wire"
+)
+
+// A removal can be lost together with its remover, when the chat goes on from an older copy. So the
+// remover also signs a note, which any member can show to those whose log lacks the commit
+// (docs/protocol.md#removals).
+
+// sign gives the removals of a person their notes.
+func (m *Membership) sign(removals []*wire.Removal) {
+	var own [][]byte
+	for _, i := range m.known() {
+		if i.Author == m.Self {
+			own = append(own, i.Key[:])
+		}
+	}
+	for _, r := range removals {
+		r.Note = wire.SealRemoval(m.Config.Key, &wire.RemovalBody{Chat: m.ChatID[:], Device: r.GetDevice(), SinceIndex: r.GetSinceIndex(), Invites: own})
+	}
+}
+
+// attachNotes gives the removals of a commit the notes that it carries for them.
+func (m *Membership) attachNotes(removals []*wire.Removal, notes []*wire.RemovalNote) {
+	for _, note := range notes {
+		body, err := wire.ReadRemoval(note, m.ChatID)
+		for _, r := range removals {
+			if err == nil && r.GetNote() == nil && names(body, r) && wire.IsSignedRemoval(note) {
+				r.Note = note
+			}
+		}
+	}
+}
+
+// names reports whether a note is about the membership of a removal.
+func names(body *wire.RemovalBody, r *wire.Removal) bool {
+	return slices.Equal(body.GetDevice(), r.GetDevice()) && body.GetSinceIndex() == r.GetSinceIndex()
+}
+
+// HearRemovals takes the notes of another device, and passes on those that are news. A note counts if
+// its signer may remove the membership that it names, by this device's state.
+func (m *Membership) HearRemovals(notes []*wire.RemovalNote) {
+	if m.IsKeeper() || m.Config.Planted.Has(planted.Deaf) {
+		return
+	}
+	news := false
+	for _, note := range notes[:min(len(notes), wire.MaxNotes)] {
+		news = m.hear(note) || news
+	}
+	if !news {
+		return
+	}
+	m.Notify(session.Notice{Kind: session.NoticeMembers})
+	for _, d := range m.ConnectedMembers() {
+		m.Peer(d).HaveAt = 0
+		m.SendHave(d, false)
+	}
+}
+
+// hear remembers the removal of one note, and reports whether it was new.
+func (m *Membership) hear(note *wire.RemovalNote) bool {
+	body, err := wire.ReadRemoval(note, m.ChatID)
+	by, target := m.State.Members[wire.Device(note.GetDevice())], m.State.Members[wire.Device(body.GetDevice())]
+	isNew := err == nil && target != nil && target.SinceIndex == body.GetSinceIndex() && m.RemovalOf(target) == nil
+	if !isNew || by == nil || !outranks(by, target) || m.IsOut(by.Device) || !wire.IsSignedRemoval(note) {
+		return false
+	}
+	removals := m.Removals(target, true, by.Device)
+	for _, r := range removals {
+		if r.Heard = true; names(body, r) {
+			r.Note = note
+		}
+	}
+	m.remember(removals)
+	m.cancelAll(func(i Invite) bool { return i.Author != by.Device })
+	for _, raw := range body.GetInvites() {
+		if key, ok := wire.Bytes32(raw); ok {
+			m.cancel(key, true)
+		}
+	}
+	return true
+}
+
+// forgetHeardOf forgets the notes of a device whose person was removed. It may have signed them
+// afterwards, for members who had not heard of that yet.
+func (m *Membership) forgetHeardOf(removed *wire.Removal) {
+	m.Excluded.Removals = slices.DeleteFunc(m.Excluded.Removals, func(r *wire.Removal) bool {
+		return removed.GetPerson() && r.GetHeard() && slices.Equal(r.GetBy(), removed.GetDevice())
+	})
+}
+
+// Lingers reports whether a removed person's device is a member in a log that has a host, and no
+// commit is under way that takes it out.
+func (m *Membership) Lingers(d demes.DeviceID) bool {
+	member := m.State.Members[d]
+	if !m.RemovalOf(member).GetPerson() || member.Leaving || m.Moving {
+		return false
+	}
+	_, hosted := m.CurrentHost()
+	return hosted && !slices.ContainsFunc(m.PendingRemovals(), func(r *wire.Removal) bool { return wire.Device(r.GetDevice()) == d })
+}

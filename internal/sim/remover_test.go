@@ -1,0 +1,93 @@
+package sim
+
+import (
+	"errors"
+	"fmt"
+	"strings"
+	"testing"
+
+	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/planted"
+	"github.com/demes-chat/demes/internal/wire"
+)
+
+// loseTheRemover has the founder continue alone, admit Carol and remove somebody. Then she is lost. The others
+// go on from before, and let Carol in again: only she knows of the removal, and nobody may make it again. With
+// away, the removed person is offline until the end.
+func loseTheRemover(t *testing.T, seed uint64, away bool, bugs planted.Bugs) error {
+	w := linked(t, seed, 5, bugs)
+	a, b, x, carol := w.Nodes[0], w.Nodes[1], w.Nodes[4], w.addLate(1)[0]
+	goesOnAlone(t, w, carol.index)
+	w.comesInAt(carol, a)
+	removes(t, a, x)
+	w.Run(3_000)
+	_ = carol.Say("he is out")
+	w.Run(1_000)
+	a.Crash()
+	w.lost[a] = true
+	if away {
+		x.Crash()
+	}
+	w.enterAgain(carol, b.index, oldLink)
+	w.Partition()
+	if !w.Until(30_000, func() bool { return carol.chat != nil && carol.chat.State.Head == b.chat.State.Head }) {
+		return errors.Join(w.Err(), fmt.Errorf("she is not in again\n%s", w.Describe()))
+	}
+	w.Run(500) // she connects
+	for i := range 20 {
+		_ = b.Say(fmt.Sprint("among us ", i))
+		w.Run(400)
+		w.pester(oldLink)
+	}
+	if away {
+		for _, n := range w.Up() {
+			if p := n.chat.View().Problem; p == nil || !strings.HasSuffix(p.Title, x.Name) {
+				t.Errorf("%s is not warned: %v", n.Name, p)
+			}
+		}
+		startAll(t, []*Node{x})
+	}
+	if !w.Until(30_000, func() bool { return w.Settled() && !b.chat.State.IsMember(x.ID) }) {
+		return errors.Join(w.Err(), fmt.Errorf("he is still in\n%s", w.Describe()))
+	}
+	for _, id := range b.Sent {
+		if x.disk.Has(id) && x.shows(id).Text != "" {
+			t.Errorf("he reads %q", x.shows(id).Text)
+		}
+	}
+	if p := b.chat.View().Problem; p != nil || b.chat.State.Invites[[32]byte(w.inviteKey(oldLink)[32:])] != nil {
+		t.Errorf("the old link is still open, or a problem is left: %v", p)
+	}
+	return w.Err()
+}
+
+func TestARemovalOutlivesItsRemover(t *testing.T) {
+	onlyLong(t)
+	for _, away := range []bool{false, true} {
+		if err := loseTheRemover(t, 1, away, lan.Planted); err != nil {
+			t.Error(err)
+		}
+	}
+}
+
+// TestANoteNeedsTheRightToRemove shows a member notes that must not count, and then one that does.
+func TestANoteNeedsTheRightToRemove(t *testing.T) {
+	w := live(t, 6, 4, lan)
+	a, b, c, x := w.Nodes[0], w.Nodes[1], w.Nodes[2], w.Nodes[3]
+	note := func(by, of *Node, chat demes.ChatID, later uint64) *wire.RemovalNote {
+		return wire.SealRemoval(by.key, &wire.RemovalBody{Chat: chat[:], Device: of.ID[:], SinceIndex: b.chat.State.Members[of.ID].SinceIndex + later})
+	}
+	forged := note(c, x, w.Chat, 0)
+	forged.Device = a.ID[:]
+	for what, bad := range map[string]*wire.RemovalNote{
+		"a member's": note(c, x, w.Chat, 0), "against the founder": note(c, a, w.Chat, 0), "in the founder's name": forged,
+		"of another chat": note(a, x, demes.ChatID{1}, 0), "of another membership": note(a, x, w.Chat, 1), "empty": {},
+	} {
+		if b.chat.Membership.HearRemovals([]*wire.RemovalNote{bad}); len(b.chat.Excluded.GetRemovals()) > 0 {
+			t.Fatalf("a note counts that is %s", what)
+		}
+	}
+	if b.chat.Membership.HearRemovals([]*wire.RemovalNote{note(a, x, w.Chat, 0)}); !b.chat.IsOut(x.ID) {
+		t.Error("the founder's note does not count")
+	}
+}

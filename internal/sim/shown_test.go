@@ -1,0 +1,114 @@
+package sim
+
+import (
+	"fmt"
+	"testing"
+
+	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/planted"
+)
+
+// goesOnAlone cuts the founder and some others off, and has her continue without the rest.
+func goesOnAlone(t *testing.T, w *World, with ...int) {
+	t.Helper()
+	a := w.Nodes[0]
+	w.Partition(append(with, 0)...)
+	w.Run(30_000)
+	var without []demes.DeviceID
+	for _, n := range w.Nodes[1:] {
+		if a.links[n.ID].cut && a.chat.State.IsMember(n.ID) {
+			without = append(without, n.ID)
+		}
+	}
+	a.input(func() { _ = a.chat.Recovery.Continue(a.clock(), without) })
+	if !w.Until(30_000, func() bool { return a.chat.State.Head.Line != 0 && a.chat.Raft.IsHost() }) {
+		t.Fatalf("she did not continue\n%s", w.Describe())
+	}
+}
+
+// returnWithoutTheAuthor has a member return from the founder's line, in which somebody has written whom
+// the other line does not have: he was only admitted in hers, or an admin has removed him over there.
+func returnWithoutTheAuthor(t *testing.T, seed uint64, admitted bool, bugs planted.Bugs) error {
+	w := linked(t, seed, 7, bugs)
+	a, admin, author := w.Nodes[0], w.Nodes[1], w.Nodes[6]
+	a.input(func() {
+		_ = a.chat.Outbox.SetRole(a.clock(), admin.chat.State.Members[admin.ID].Account, demes.RoleAdmin)
+	})
+	w.Run(1_000)
+	if admitted {
+		author = w.addLate(1)[0]
+	}
+	goesOnAlone(t, w, author.index)
+	if admitted {
+		w.comesInAt(author, a)
+		renews(w, admin) // so her commit is void over there
+	} else {
+		removes(t, admin, author)
+	}
+	w.Run(15_000)
+	_ = author.Say("only here")
+	if w.Run(3_000); a.shown.texts[author.Sent[0]] == "" {
+		t.Fatalf("she has not shown it\n%s", w.Describe())
+	}
+	author.Crash()
+	w.lost[author] = true
+	w.Partition()
+	if !w.Until(90_000, func() bool { return a.chat.State.Head.Line == 0 && w.Settled() }) && w.Err() == nil {
+		return fmt.Errorf("not settled\n%s", w.Describe())
+	}
+	a.Crash()
+	startAll(t, []*Node{a})
+	w.Run(1_000)
+	return w.Err()
+}
+
+func TestMovingKeepsWhatWasShown(t *testing.T) {
+	onlyLong(t)
+	for _, admitted := range []bool{true, false} {
+		if err := returnWithoutTheAuthor(t, 1, admitted, lan.Planted); err != nil {
+			t.Error(err)
+		}
+	}
+}
+
+// comesInAt has a newcomer come in at one member, whatever line the others are in.
+func (w *World) comesInAt(n, door *Node) {
+	w.oneDoor = true
+	w.JoinBy(n.index, door.index, oldLink)
+	w.Until(10_000, func() bool { return n.chat != nil })
+	w.Run(3_000)
+}
+
+// TestEnteringAgainKeepsWhatBuildsOnTheLost: a newcomer answers a question that is still pending. Its author
+// is lost, and nobody else has his earlier events. So the answer can never settle as it was signed.
+func TestEnteringAgainKeepsWhatBuildsOnTheLost(t *testing.T) {
+	w := linked(t, 4, 5, lan.Planted)
+	a, b, asks, carol := w.Nodes[0], w.Nodes[1], w.Nodes[4], w.addLate(1)[0]
+	goesOnAlone(t, w, asks.index, carol.index)
+	w.Run(15_000)
+	_ = asks.Say("before she came")
+	w.Run(1_000)
+	w.comesInAt(carol, a)
+	question, err := asks.chat.Outbox.SendText(asks.clock(), "question", nil, "")
+	if asks.turn(); err != nil || !w.Until(1_000, func() bool { return carol.chat.Pending.Get(question) != nil }) {
+		t.Fatalf("she has not seen the question pending (%v)", err)
+	}
+	_ = carol.Say("answer")
+	w.Run(3_000)
+	answer := carol.Sent[0]
+	if carol.shown.texts[answer] == "" {
+		t.Fatalf("the answer has not settled\n%s", w.Describe())
+	}
+	for _, n := range []*Node{a, asks} {
+		n.Crash()
+		w.lost[n] = true
+	}
+	for seq := range carol.chat.Outbox.LastOwn() {
+		w.check.signed.forget(demes.EventID{Device: carol.ID, Seq: seq + 1}) // she has to use her numbers again
+	}
+	w.enterAgain(carol, b.index, oldLink)
+	w.Partition()
+	if !w.Until(60_000, func() bool { return b.disk.Has(answer) && b.shows(answer).Text == "answer" }) || w.Err() != nil {
+		t.Fatalf("%v\n%s", w.Err(), w.Describe())
+	}
+}
