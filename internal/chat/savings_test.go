@@ -97,7 +97,8 @@ func TestAPostponedMessageThatIsDroppedIsNotStored(t *testing.T) {
 	from, to := r.followers()[0], r.followers()[1]
 	from.writes()
 	to.turn()
-	to.chat.dropEvents(to.chat.Pending.Drop(from.ID), nil)
+	to.chat.dropEvents(to.chat.Pending.Logs[from.ID], nil)
+	to.chat.Pending.Drop(from.ID)
 	to.turn()
 	if n := len(to.disk.Load().Tail); n != 0 {
 		t.Errorf("%d dropped events are on the disk", n)

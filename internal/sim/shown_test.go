@@ -71,10 +71,12 @@ func TestMovingKeepsWhatWasShown(t *testing.T) {
 	}
 }
 
-// comesInAt has a newcomer come in at one member, whatever line the others are in.
+// comesInAt has a newcomer come in at one member, whatever line the others are in. It gets no history.
 func (w *World) comesInAt(n, door *Node) {
 	w.oneDoor = true
-	w.JoinBy(n.index, door.index, oldLink)
+	secret := []byte("without the past")
+	_ = w.Invite(door.index, secret)
+	w.JoinBy(n.index, door.index, secret)
 	w.Until(10_000, func() bool { return n.chat != nil })
 	w.Run(3_000)
 }
@@ -99,6 +101,7 @@ func TestEnteringAgainKeepsWhatBuildsOnTheLost(t *testing.T) {
 	if carol.shown.texts[answer] == "" {
 		t.Fatalf("the answer has not settled\n%s", w.Describe())
 	}
+	signed, _, _ := carol.disk.Event(w.Chat, answer)
 	for _, n := range []*Node{a, asks} {
 		n.Crash()
 		w.lost[n] = true
@@ -110,5 +113,8 @@ func TestEnteringAgainKeepsWhatBuildsOnTheLost(t *testing.T) {
 	w.Partition()
 	if !w.Until(60_000, func() bool { return b.disk.Has(answer) && b.shows(answer).Text == "answer" }) || w.Err() != nil {
 		t.Fatalf("%v\n%s", w.Err(), w.Describe())
+	}
+	if again, _, _ := b.disk.Event(w.Chat, answer); again.Event.Hash == signed.Event.Hash {
+		t.Error("the answer has settled as it was: the test proves nothing")
 	}
 }
