@@ -9,6 +9,12 @@ type AccountView struct {
 	DeviceNumber uint64 `json:"device_number"` // of two devices of an account, the newer one has the higher number
 	HasWords     bool   `json:"has_words"`     // the account's 24 words can be shown on this device
 	WordsSaved   bool   `json:"words_saved"`   // the user has said that they are written down
+	// BackupSaved: the account was exported to a file on this device, or came from one.
+	BackupSaved bool `json:"backup_saved,omitempty"`
+	// Recovered: the account came here by its 24 words, which bring no chats.
+	Recovered bool `json:"recovered,omitempty"`
+	// Revoked: another device has removed this one from the account. It can only show what it has.
+	Revoked bool `json:"revoked,omitempty"`
 }
 
 // DeviceView is one device of the account that this node is of.
@@ -19,6 +25,10 @@ type DeviceView struct {
 	AddedAt  time.Time  `json:"added_at"`            // when the account took it in
 	LastSeen *time.Time `json:"last_seen,omitempty"` // when this node last knew it to be online
 	Chats    int        `json:"chats"`               // of this node's chats, those in which it is
+	// Name is what the user calls it. Only the account's own devices learn it; missing if this one has not.
+	Name string `json:"name,omitempty"`
+	// Revoked: it was removed from the account. Another device is listed until it is out of all chats.
+	Revoked bool `json:"revoked,omitempty"`
 }
 
 // PendingDevice wants to be a device of the account: both screens show the code.

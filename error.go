@@ -32,6 +32,7 @@ const (
 	CodeProfileDamaged Code = "profile-damaged"
 	CodePortTaken      Code = "port-taken"
 	CodeStaleCopy      Code = "stale-copy"
+	CodeDeviceRevoked  Code = "device-revoked"
 	CodeNotHost        Code = "not-host"
 	CodeShuttingDown   Code = "shutting-down"
 	CodeInternal       Code = "internal"

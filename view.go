@@ -102,6 +102,9 @@ type MemberView struct {
 	Through string   `json:"through,omitempty"` // the name of the member between the two, when relayed
 	Leaving bool     `json:"leaving,omitempty"` // has left; its removal is under way
 	History bool     `json:"history,omitempty"` // may see messages from before it came
+	// Revoked: its person has removed the device from their account. It gets nothing more, and only
+	// keeps their place in the chat until another device of theirs takes it.
+	Revoked bool `json:"revoked,omitempty"`
 	// Keeper: it is no member. It stores and relays messages, and cannot read them.
 	Keeper bool `json:"keeper"`
 	// RejoinedAt is when the device last came back with new keys by itself.
@@ -204,6 +207,7 @@ type RestoreFrom struct {
 	File       []byte
 	Passphrase string
 	Link       string
+	Name       string // with Words, which do not contain it; empty: the profile's present name
 }
 
 // RestoreView says how far restoring an account is.

@@ -35,10 +35,17 @@ func accountCommand(p *program) *cobra.Command {
 		case account.WordsSaved:
 			words = "written down"
 		}
-		t.answerTable(account, [][]string{
-			{"account", account.Account}, {"device", account.Device},
-			{"24 words", words}, {"protected by", protections[lock.Key]},
-		})
+		device := account.Device
+		if account.Revoked {
+			device += " (removed from your account)"
+		}
+		rows := [][]string{{"account", account.Account}, {"device", device}, {"24 words", words}}
+		if account.BackupSaved {
+			rows = append(rows, []string{"backup file", "saved; it knows only the chats that you had then"})
+		} else if account.HasWords {
+			rows = append(rows, []string{"backup file", "none yet; unlike the words, it brings back your chats: demes export --account FILE"})
+		}
+		t.answerTable(account, append(rows, []string{"protected by", protections[lock.Key]}))
 		return nil
 	})
 }
@@ -67,7 +74,8 @@ func wordsCommand(p *program) *cobra.Command {
 		Short: "Show the 24 words that restore your account",
 		Long: `Show the 24 words that restore your account when you lose this device: see demes
 recover. Write them down on paper, and keep them secret: anyone who has them can
-act as you.` + aboutPassphrase,
+act as you. They bring back neither your name nor your chats. A backup file does:
+demes export --account FILE.` + aboutPassphrase,
 		Args: optionalDash,
 	}, func(ctx context.Context, t *task) error {
 		body, err := t.currentPassphrase(ctx, "passphrase")
@@ -140,7 +148,8 @@ func recoverCommand(p *program) *cobra.Command {
 		Use:   "recover [-]",
 		Short: "Restore your account from its 24 words",
 		Long: `Restore your account from its 24 words, in a new profile. The words do not
-contain your chats: ask a member of each chat for a new invite.
+contain your name or your chats. If you have a backup file, use demes import
+instead: it brings back both.
 
 The words stay hidden while you type. "-" reads them from standard input.
 Numbers and line breaks between the words do not matter.`,
@@ -154,11 +163,42 @@ Numbers and line breaks between the words do not matter.`,
 			if err != nil {
 				return err
 			}
-			return p.createProfile(func(kept *store.Store) error { return nodeprofile.Recover(kept, seed, name) })
+			if name == "" && len(args) == 0 {
+				if name, err = p.askName(cmd.Context()); err != nil {
+					return err
+				}
+			}
+			if err := p.createProfile(func(kept *store.Store) error { return nodeprofile.Recover(kept, seed, name) }); err != nil {
+				return err
+			}
+			if name == "" {
+				p.printf("\nThe words do not contain your name. Others will see you as %q, your login\nname, unless you change it: demes rename NAME\n", plain(nodeprofile.SystemName()))
+			}
+			p.printf("%s", afterRecovery)
+			return nil
 		},
 	}
 	command.Flags().StringVar(&name, "name", "", "your `NAME`, as others see it")
 	return command
+}
+
+// afterRecovery says what the 24 words have not done.
+const afterRecovery = `
+The words do not contain your chats. To get them back:
+
+  1. Ask somebody for an invite link, and join:   demes join LINK
+  2. Remove the device that you have lost:        demes devices
+                                                  demes device revoke DEVICE
+     Then its other chats with these people come here by themselves.
+  3. Ask for invite links to the remaining chats.
+  4. Save a backup file, which brings back chats: demes export --account FILE
+`
+
+// askName asks on the terminal what others should see; empty: the user has given no name.
+func (c *console) askName(ctx context.Context) (string, error) {
+	_, _ = fmt.Fprintf(c.stderr, "Your name, as others see it [%s]: ", plain(nodeprofile.SystemName()))
+	name, err := untilDone(ctx, func() (string, error) { return c.readLine("name") })
+	return strings.TrimSpace(name), err
 }
 
 func (c *console) readWords(ctx context.Context, fromInput bool) (string, error) {

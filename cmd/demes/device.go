@@ -30,10 +30,14 @@ func (t *task) showDevices(view demes.DevicesView, err error) error {
 	if err != nil {
 		return err
 	}
-	rows := [][]string{{"DEVICE", "ADDED", "CHATS", "STATE"}}
+	rows := [][]string{{"DEVICE", "NAME", "ADDED", "CHATS", "STATE"}}
 	for _, d := range view.Devices {
 		state := "offline"
 		switch {
+		case d.This && d.Revoked:
+			state = "this device; it was removed from your account"
+		case d.Revoked:
+			state = "revoked; it is being taken out of the chats"
 		case d.This:
 			state = "this device"
 		case d.Online:
@@ -41,7 +45,7 @@ func (t *task) showDevices(view demes.DevicesView, err error) error {
 		case d.LastSeen != nil:
 			state = "offline since " + d.LastSeen.Local().Format("2 January 15:04")
 		}
-		rows = append(rows, []string{d.Device, d.AddedAt.Local().Format("2 January 2006"), fmt.Sprint(d.Chats), state})
+		rows = append(rows, []string{d.Device, d.Name, d.AddedAt.Local().Format("2 January 2006"), fmt.Sprint(d.Chats), state})
 	}
 	t.answerTable(view, rows)
 	if pending := view.Pending; pending != nil && !t.json {
@@ -54,7 +58,7 @@ func (t *task) showDevices(view demes.DevicesView, err error) error {
 func deviceCommand(p *program) *cobra.Command {
 	command := &cobra.Command{
 		Use:   "device",
-		Short: "Add or remove a device",
+		Short: "Add, rename or remove a device",
 		Long: `Use your account on several devices. All of them are in all your chats, and each
 has its own keys. Only the first device has the 24 words of your account.
 
@@ -67,7 +71,7 @@ To add a device:
 		RunE: func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
 	}
 	p.addJSONFlag(command)
-	command.AddCommand(addDeviceCommand(p), confirmDeviceCommand(p), revokeDeviceCommand(p), renewDeviceCommand(p))
+	command.AddCommand(addDeviceCommand(p), confirmDeviceCommand(p), renameDeviceCommand(p), revokeDeviceCommand(p), renewDeviceCommand(p))
 	return command
 }
 
@@ -109,27 +113,75 @@ func confirmDeviceCommand(p *program) *cobra.Command {
 	})
 }
 
+func renameDeviceCommand(p *program) *cobra.Command {
+	return p.nodeCommand(&cobra.Command{
+		Use:   "rename DEVICE NAME",
+		Short: "Change the name of a device",
+		Long: `Change the name of one of your devices. Only your own devices see it. DEVICE is
+its name, its id or the start of it, from demes devices.`,
+		Args: needs("a device", "a name"),
+	}, func(ctx context.Context, t *task) error {
+		return t.changeDevice(ctx, "PATCH", map[string]string{"name": t.args[1]})
+	})
+}
+
 func revokeDeviceCommand(p *program) *cobra.Command {
 	return p.nodeCommand(&cobra.Command{
 		Use:   "revoke DEVICE",
-		Short: "Remove a lost device from all your chats",
-		Long: `Remove a lost device from all your chats. It cannot come back. DEVICE is its id,
-or the start of it, from demes devices.`,
+		Short: "Remove a lost device from your account",
+		Long: `Remove a lost device from your account, for good. DEVICE is its name, its id or
+the start of it, from demes devices.
+
+Everybody who hears of it stops sending to that device, in all chats, and tells
+the other members. Tell people who share no chat with them or with this device
+yourself. The device keeps the messages it has. If it has your 24 words, whoever
+can unlock it can still act as you: then you need a new account.`,
 		Args: needs("a device"),
 	}, func(ctx context.Context, t *task) error {
-		devices, err := client.Get[demes.DevicesView](ctx, t.node, devicesPath)
-		if err != nil {
-			return err
+		err := t.changeDevice(ctx, "DELETE", nil)
+		if err == nil && !t.json {
+			t.printf("\nThe device is revoked. Keep DeMes running until your contacts have been online:\neach stops sending to it when they hear of it.\n")
 		}
-		device := t.args[0]
-		for _, d := range devices.Devices {
-			if strings.HasPrefix(d.Device, device) && !d.This {
-				device = d.Device
-			}
-		}
-		err = t.node.Call(ctx, "DELETE", devicesPath+client.Path(device), nil, &devices)
-		return t.showDevices(devices, err)
+		return err
 	})
+}
+
+// changeDevice makes a call about the device that the first argument names, and shows all devices.
+func (t *task) changeDevice(ctx context.Context, method string, body any) error {
+	before, err := client.Get[demes.DevicesView](ctx, t.node, devicesPath)
+	if err != nil {
+		return err
+	}
+	device, err := findDevice(before.Devices, t.args[0])
+	if err != nil {
+		return err
+	}
+	var after demes.DevicesView
+	err = t.node.Call(ctx, method, devicesPath+client.Path(device), body, &after)
+	return t.showDevices(after, err)
+}
+
+// findDevice returns the id of the one device that has a name, or whose id begins so. If there is none, the
+// node is left to say that.
+func findDevice(all []demes.DeviceView, text string) (string, error) {
+	var found []string
+	for _, d := range all {
+		if d.Device == text { // no name can hide an id
+			return text, nil
+		}
+		if text != "" && (d.Name == text || strings.HasPrefix(d.Device, text)) {
+			found = append(found, d.Device)
+		}
+	}
+	switch {
+	case text == "":
+		return "", usageError{errors.New("the device is empty")}
+	case len(found) > 1:
+		return "", demes.Problem(demes.CodeBadInput, "This fits several of your devices", "Nothing was changed. Use the id from demes devices.")
+	case len(found) == 1:
+		return found[0], nil
+	}
+	return text, nil
 }
 
 func renewDeviceCommand(p *program) *cobra.Command {
@@ -153,6 +205,12 @@ one in all your chats. Your messages stay.`,
 	})
 }
 
+// computerName is what a device is called until its user renames it; empty: the system does not say.
+func computerName() string {
+	name, _ := os.Hostname()
+	return name
+}
+
 // enroller makes a new profile another device of the user's account.
 type enroller func(*store.Store, p2p.Config) error
 
@@ -165,10 +223,9 @@ func (p *program) enroll(ctx context.Context, link string) (enroller, error) {
 	if err != nil {
 		return nil, err
 	}
-	label, _ := os.Hostname()
 	return func(kept *store.Store, cfg p2p.Config) error {
 		err := node.Enrol(ctx, node.Enrolment{
-			Store: kept, Link: link, Label: label,
+			Store: kept, Link: link, Label: computerName(),
 			OpenTransport: func(key ed25519.PrivateKey, handler node.Handler) (node.Transport, error) {
 				cfg.Key, cfg.Handler = key, handler
 				return openTransport(kept, cfg)

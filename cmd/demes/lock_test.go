@@ -123,6 +123,7 @@ func TestAccountComesBack(t *testing.T) {
 	}
 	h.wants(exitOK, "demes run --profile new", words, "recover", "--profile", "new", "--name", "Ann B", "-")
 	h.wants(exitError, "--profile NAME", words, "recover", "--profile", "new", "-")
+	h.wants(exitOK, "your login\nname, unless you change it: demes rename NAME\n"+afterRecovery, words, "recover", "--profile", "nameless", "-")
 	h.wants(exitError, "wrong", "another\n", "import", file, "--profile", "third", "-")
 	h.wants(exitError, "not a file that DeMes has saved", "x\n", "import", filepath.Join(h.dir, "data", "demes", "default", "profile.txt"), "--profile", "third", "-")
 	h.wants(exitError, "cannot be read", "x\n", "import", h.dir+"/none", "--profile", "third", "-")

@@ -91,6 +91,8 @@ func (t *task) known(ctx context.Context, names []string) (accounts []string, er
 // presence says whether a member is online, or when this device last saw it online.
 func presence(m demes.MemberView) string {
 	switch {
+	case m.Revoked:
+		return "revoked by its owner"
 	case m.Incompatible && m.Release == demes.ReleaseNewer:
 		return "cannot connect: update your DeMes"
 	case m.Incompatible:

@@ -93,7 +93,7 @@ func openNode(cfg nodeConfig) (*openedNode, error) {
 				Loopback: cfg.net.loopback, Public: cfg.net.public, DHT: cfg.net.dht(), NoPortMapping: cfg.net.noMapping,
 			})
 		},
-		Name: cfg.name, Version: currentVersion(), DataDir: cfg.dir, OpenLobby: cfg.openLobby, Keeper: cfg.keeper, Faults: cfg.faults, Log: cfg.log,
+		Name: cfg.name, DeviceName: computerName(), Version: currentVersion(), DataDir: cfg.dir, OpenLobby: cfg.openLobby, Keeper: cfg.keeper, Faults: cfg.faults, Log: cfg.log,
 		Restored: kept.Restored(), Now: node.Clock(cfg.skew),
 	})
 	if err != nil {

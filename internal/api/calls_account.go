@@ -65,6 +65,7 @@ type restoreInput struct {
 		File       []byte `json:"file,omitempty" doc:"Or an exported file, as base64."`
 		Passphrase string `json:"passphrase,omitempty" doc:"The passphrase of the file."`
 		Link       string `json:"link,omitempty" doc:"Or a device link. Repeat the call until it is done: the user has to confirm the code on the other device."`
+		Name       string `json:"name,omitempty" doc:"With the words, which do not contain it: the name that others see. Without it, the profile keeps its present name."`
 	}
 }
 

@@ -15,6 +15,7 @@ func (s *Server) registerDevices() {
 	register(s, call("add-device", http.MethodPost, "/account/devices", http.StatusCreated, "Create a link for a new device. It works for one device and for 10 minutes"), s.addDevice)
 	register(s, call("confirm-device", http.MethodPost, "/account/devices/confirm", http.StatusOK, "Add the new device, after the user has seen the same code on both"), s.confirmDevice)
 	register(s, call("renew-device", http.MethodPost, "/account/devices/renew", http.StatusOK, "Make this profile a new device that replaces the old one, after a restore from an old backup"), s.renewDevice)
+	register(s, call("rename-device", http.MethodPatch, "/account/devices/{device}", http.StatusOK, "Change the name of a device of this account. Only its own devices see it"), s.renameDevice)
 	register(s, call("revoke-device", http.MethodDelete, "/account/devices/{device}", http.StatusOK, "Remove a device of this account from all chats"), s.revokeDevice)
 }
 
@@ -46,12 +47,28 @@ type DevicePath struct {
 	Device string `path:"device" maxLength:"256" doc:"The device's id."`
 }
 
+type renameDeviceInput struct {
+	DevicePath
+	Body struct {
+		Name string `json:"name"`
+	}
+}
+
+func (s *Server) renameDevice(ctx context.Context, in *renameDeviceInput) (*answer[demes.DevicesView], error) {
+	return s.changeDevice(ctx, in.Device, func(d demes.DeviceID) error { return s.node().RenameDevice(ctx, d, in.Body.Name) })
+}
+
 func (s *Server) revokeDevice(ctx context.Context, in *DevicePath) (*answer[demes.DevicesView], error) {
-	device, err := demes.ParseDeviceID(in.Device)
+	return s.changeDevice(ctx, in.Device, func(d demes.DeviceID) error { return s.node().RevokeDevice(ctx, d) })
+}
+
+// changeDevice does something to a device of the account, and answers with all of them.
+func (s *Server) changeDevice(ctx context.Context, id string, change func(demes.DeviceID) error) (*answer[demes.DevicesView], error) {
+	device, err := demes.ParseDeviceID(id)
 	if err != nil {
 		return nil, demes.Problem(demes.CodeUnknownDevice, "You have no such device", "Choose one from the list of your devices.")
 	}
-	if err := s.node().RevokeDevice(ctx, device); err != nil {
+	if err := change(device); err != nil {
 		return nil, err
 	}
 	return answered(s.node().Devices(ctx))

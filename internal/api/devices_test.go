@@ -26,6 +26,11 @@ func TestDevicesAreAddedConfirmedAndRevoked(t *testing.T) {
 	if len(devices.Devices) != 2 {
 		t.Errorf("devices once it is confirmed: %+v", devices)
 	}
+	want(t, s, 200, ask{method: http.MethodPatch, path: path + "/" + apitest.Other.String(), body: `{"name":"tower"}`}, &devices)
+	if devices.Devices[1].Name != "tower" {
+		t.Errorf("devices once it is renamed: %+v", devices)
+	}
+	refused(t, s, 404, demes.CodeUnknownDevice, ask{method: http.MethodPatch, path: path + "/nobody", body: `{"name":"tower"}`})
 	refused(t, s, 404, demes.CodeUnknownDevice, ask{method: http.MethodDelete, path: path + "/nobody"})
 	want(t, s, 200, ask{method: http.MethodDelete, path: path + "/" + apitest.Other.String()}, &devices)
 	refused(t, s, 404, demes.CodeUnknownDevice, ask{method: http.MethodDelete, path: path + "/" + apitest.Other.String()})

@@ -61,6 +61,12 @@ type JoinEvent struct {
 	Detail *demes.JoinView `json:"detail,omitempty"`
 }
 
+// AccountEvent tells that the account or its devices may have changed: one was renamed or revoked.
+type AccountEvent struct {
+	EventPlace
+	Type string `json:"type" enum:"account"`
+}
+
 // DeviceEvent tells that a device wants to be one of this account's.
 type DeviceEvent struct {
 	EventPlace
@@ -109,7 +115,7 @@ type StreamEvent struct {
 var eventTypes = []reflect.Type{
 	reflect.TypeFor[MessageEvent](), reflect.TypeFor[ChatEvent](), reflect.TypeFor[KnockEvent](),
 	reflect.TypeFor[JoinEvent](), reflect.TypeFor[DeviceEvent](), reflect.TypeFor[TypingEvent](), reflect.TypeFor[DeskEvent](), reflect.TypeFor[NotifyEvent](),
-	reflect.TypeFor[DeletedEvent](), reflect.TypeFor[StreamEvent](),
+	reflect.TypeFor[DeletedEvent](), reflect.TypeFor[StreamEvent](), reflect.TypeFor[AccountEvent](),
 }
 
 // describeLive adds the live stream and the shapes of its events.

@@ -113,6 +113,7 @@ type Node interface {
 	AddDevice(ctx context.Context) (link string, expires time.Time, err error)
 	Devices(ctx context.Context) (demes.DevicesView, error)
 	ConfirmDevice(ctx context.Context) error
+	RenameDevice(ctx context.Context, device demes.DeviceID, name string) error
 	RevokeDevice(ctx context.Context, device demes.DeviceID) error
 	// RenewDevice gives the profile a new device key, from the next start on.
 	RenewDevice(ctx context.Context) error

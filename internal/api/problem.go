@@ -51,6 +51,7 @@ var statuses = map[demes.Code]int{
 	demes.CodeNeedsUpdate:    http.StatusConflict,
 	demes.CodeChatFull:       http.StatusConflict,
 	demes.CodeNotAllowed:     http.StatusForbidden,
+	demes.CodeDeviceRevoked:  http.StatusForbidden,
 	demes.CodeRefused:        http.StatusForbidden,
 	demes.CodeInviteUsed:     http.StatusGone,
 	demes.CodeInviteExpired:  http.StatusGone,

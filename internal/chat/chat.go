@@ -239,10 +239,10 @@ func Open(cfg session.Config, now demes.Now, saved *journal.Saved) (*Chat, error
 	return c, nil
 }
 
-// isAlone reports whether there is no other member, or all others have left and have no vote.
+// isAlone reports whether there is no other member, or all others are revoked, or have left and have no vote.
 func (c *Chat) isAlone() bool {
 	for d, m := range c.State.Members {
-		if d != c.Self && (!m.Leaving || c.State.Votes(d)) {
+		if d != c.Self && !c.IsRevoked(d) && (!m.Leaving || c.State.Votes(d)) {
 			return false
 		}
 	}
@@ -286,7 +286,7 @@ func (c *Chat) setPhase() {
 	before := c.Phase
 	me := c.State.Members[c.Self]
 	switch {
-	case me == nil && !c.IsKeeper():
+	case me == nil && !c.IsKeeper() || c.IsRevoked(c.Self):
 		c.Phase = demes.PhaseRemoved
 	case me != nil && me.Leaving || c.Outbox.Left:
 		c.Phase = demes.PhaseLeft
@@ -307,6 +307,7 @@ func (c *Chat) Output() (session.Output, bool) {
 		return c.promises.sync(session.Output{}), true
 	}
 	if !c.Gone() {
+		c.shutOutRevoked()
 		c.Recovery.Review()
 		c.refetchTerm()
 		c.leaveFirstRelease()

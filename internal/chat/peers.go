@@ -10,7 +10,7 @@ import (
 func (c *Chat) Connected(now demes.Now, d demes.DeviceID) {
 	c.Now = now
 	p := c.Peer(d)
-	if p.Connected || d == c.Self {
+	if p.Connected || d == c.Self || c.IsRevoked(d) {
 		return
 	}
 	if p.Foreign, p.Barred = "", c.Misfits(d); p.Barred {
@@ -71,7 +71,7 @@ func (c *Chat) Disconnected(now demes.Now, d demes.DeviceID) {
 // chat it follows; nil if it knows none.
 func (c *Chat) Heard(now demes.Now, d demes.DeviceID, intervalMs uint32, h *wire.Hosting) {
 	c.Now = now
-	if c.Gone() || !c.State.Includes(d) || c.Peer(d).Barred {
+	if c.Gone() || !c.State.Includes(d) || c.Peer(d).Barred || c.IsRevoked(d) {
 		return
 	}
 	p := c.Peer(d)

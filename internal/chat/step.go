@@ -42,7 +42,7 @@ func (c *Chat) Step(now demes.Now, from demes.DeviceID, f *wire.Frame) error {
 		c.declineHave(from, f)
 		return nil
 	}
-	if !c.hearVersion(from, f) {
+	if c.IsRevoked(from) || !c.hearVersion(from, f) {
 		return nil
 	}
 	if _, was := c.State.Gone[from]; was && (f.GetHave() != nil || f.GetFetch() != nil) {

@@ -25,6 +25,9 @@ func (c *Chat) View() demes.ChatView {
 	if v.Untitled = v.Title == ""; v.Untitled {
 		v.Title = others(c)
 	}
+	if c.IsRevoked(c.Self) {
+		v.Problem = session.RevokedProblem().View()
+	}
 	if v.Problem == nil && c.Recovery.LeftBehind() {
 		v.Problem = &demes.ProblemView{
 			Code: demes.CodeWrongPhase, Title: "The others continue without this device",
@@ -51,7 +54,7 @@ func (c *Chat) View() demes.ChatView {
 		v.Succession = append(v.Succession, rank)
 	}
 	v.Next = nextHost(c, host, known)
-	if c.Mode == demes.ModeProvisional && !c.isOutdated() {
+	if c.Mode == demes.ModeProvisional && !c.isOutdated() && !c.Gone() {
 		v.WaitingFor, v.WaitingText = waiting(c)
 		v.CanContinue = c.Recovery.CouldContinue()
 	}
@@ -141,7 +144,7 @@ func memberViews(c *Chat) []demes.MemberView {
 		view := demes.MemberView{
 			Device: d.String(), Account: m.Account.String(), Name: m.Name, Online: c.Online(d), Role: m.Role,
 			Council: c.State.Votes(d), Held: c.HeldBy(d), Read: c.ReadBy(d), Leaving: m.Leaving,
-			History: m.History,
+			History: m.History, Revoked: c.IsRevoked(d),
 		}
 		if m.Rejoined.Index != 0 {
 			at := session.TimeOf(m.Rejoined.Ms)
@@ -216,14 +219,17 @@ func (c *Chat) Beat() *wire.Hosting {
 // IsHost reports whether this device hosts the chat.
 func (c *Chat) IsHost() bool { return c.Raft.IsHost() && !c.Gone() && c.Trouble == nil }
 
-// Contacts returns the members and keepers to connect to, with their addresses.
+// Contacts returns the members and keepers to connect to, with their addresses. A revoked device keeps
+// them: some may hear of the revocation from nobody else.
 func (c *Chat) Contacts() map[demes.DeviceID][]string {
 	out := map[demes.DeviceID][]string{}
-	if c.Gone() {
+	if c.Gone() && !(c.IsRevoked(c.Self) && c.State.IsMember(c.Self)) {
 		return out
 	}
 	for d, m := range c.State.Members {
-		out[d] = m.Addresses
+		if !c.IsRevoked(d) {
+			out[d] = m.Addresses
+		}
 	}
 	for d, k := range c.State.Keepers {
 		out[d] = k.Addresses

@@ -10,11 +10,9 @@ import (
 
 // Account shows the account of this device.
 func (n *Node) Account(context.Context) (demes.AccountView, error) {
-	saved, err := n.me.WordsSaved()
-	return demes.AccountView{
-		Account: n.me.Account.String(), Device: n.me.Device.String(), DeviceNumber: n.me.Cert.GetN(),
-		HasWords: n.me.HasWords(), WordsSaved: saved,
-	}, err
+	v, err := n.me.View()
+	v.Revoked = n.isRevoked()
+	return v, err
 }
 
 // Words returns the account's 24 words. The caller checks who may see them.

@@ -8,6 +8,7 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat"
+	"github.com/demes-chat/demes/internal/chat/session"
 	"github.com/demes-chat/demes/internal/journal"
 	"github.com/demes-chat/demes/internal/node/profile"
 )
@@ -131,6 +132,8 @@ func (cs *chats) room() error {
 	switch {
 	case cs.closing:
 		return demes.ShuttingDown()
+	case cs.isRevoked():
+		return session.RevokedProblem()
 	case len(cs.all) >= MaxChats:
 		return demes.Problem(demes.CodeTooMany, "This profile has too many chats", "Start another profile with --profile NAME.")
 	case cs.keeper && len(cs.all) >= maxKept:

@@ -27,6 +27,7 @@ func (n *Node) Close(ctx context.Context) error {
 		return nil // somebody else closes it
 	}
 	n.offers.close()
+	n.news.close()
 	n.joins.Close()
 	n.awaitLeaves(ctx)
 	n.handOver(ctx)

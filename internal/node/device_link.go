@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/chat/session"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
@@ -38,6 +39,9 @@ type deviceLink struct {
 
 // AddDevice makes a link with which one new device can join this account.
 func (l *deviceLinks) AddDevice(ctx context.Context) (link string, expires time.Time, err error) {
+	if l.isRevoked() {
+		return "", time.Time{}, session.RevokedProblem()
+	}
 	if !l.me.HasWords() {
 		return "", time.Time{}, demes.Problem(demes.CodeNoWords, "This device cannot add another",
 			"Another device added it to the account. Use the one that has the account's words.")
@@ -58,7 +62,7 @@ func (l *deviceLinks) AddDevice(ctx context.Context) (link string, expires time.
 
 // valid returns the link that works now; nil if there is none. l.mu is held.
 func (l *deviceLinks) valid() *deviceLink {
-	if l.current != nil && l.now().Wall > l.current.link.GetNotAfterMs() {
+	if l.current != nil && (l.now().Wall > l.current.link.GetNotAfterMs() || l.isRevoked()) {
 		l.current = nil
 	}
 	return l.current
@@ -134,14 +138,19 @@ func (l *deviceLinks) answer(ctx context.Context, hold bool, from demes.DeviceID
 		}
 	}
 	if d.isConfirmed() {
-		return l.welcome(ctx, from)
+		return l.welcome(ctx, from, question.GetLabel())
 	}
 	return wire.Marshal(&wire.JoinAnswer{State: wire.JoinAnswer_WAITING})
 }
 
-// welcome certifies a device, and tells it the account's chats.
-func (l *deviceLinks) welcome(ctx context.Context, device demes.DeviceID) []byte {
+// welcome certifies a device, keeps its name, and tells it the account's chats.
+func (l *deviceLinks) welcome(ctx context.Context, device demes.DeviceID, label string) []byte {
 	added := &wire.DeviceAdded{Cert: l.me.Certify(device, l.now()), Name: l.me.Name(), Verified: l.verified.Encode(maxSentMarks)}
+	if wire.ValidName(label) {
+		if err := l.deviceNames.Set(added.GetCert(), label, l.now()); err != nil {
+			l.log.Warn("a new device has no name", "err", err)
+		}
+	}
 	for _, r := range l.runners() {
 		if one, err := r.forOwnDevice(ctx, maxLinkContacts); err == nil && one != nil {
 			added.Chats = append(added.Chats, one)

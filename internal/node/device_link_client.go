@@ -18,7 +18,7 @@ type Enrolment struct {
 	Store         Store
 	OpenTransport func(key ed25519.PrivateKey, handler Handler) (Transport, error)
 	Link          string
-	Label         string                      // how the other device names this one until the user confirms it
+	Label         string                      // what this device is called until its user renames it
 	Show          func(code string)           // called when the other device waits for its user
 	Pause         func(context.Context) error // waits between two questions; nil: for join.RepeatFirst
 }

@@ -43,7 +43,14 @@ func (w *world) enrol(of *party, name string) *party {
 	if err != nil {
 		w.t.Fatal(err)
 	}
-	return w.add(name, func(c *node.Config) { c.Store, c.Name = fresh, "" })
+	return w.addWith(name, fresh)
+}
+
+// addWith starts a node with a profile that has an account already.
+func (w *world) addWith(name string, profile *journaltest.MemoryStore) *party {
+	p := w.add(name, func(c *node.Config) { c.Store, c.Name = profile, "" })
+	p.store = profile
+	return p
 }
 
 // texts are what a party shows of a chat, oldest first.

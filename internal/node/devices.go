@@ -1,33 +1,35 @@
 package node
 
 import (
+	"cmp"
 	"context"
-	"errors"
 	"slices"
 	"strings"
 	"time"
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat"
+	"github.com/demes-chat/demes/internal/chat/session"
 	"github.com/demes-chat/demes/internal/node/profile"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
-// Devices lists this device, the account's other devices that are in any chat, and the device
-// that waits to be confirmed.
+// Devices lists this device, the account's other devices that are known to be in any chat, and the
+// device that waits to be confirmed.
 func (n *Node) Devices(ctx context.Context) (demes.DevicesView, error) {
-	known := map[demes.DeviceID]*demes.DeviceView{
-		n.me.Device: {Device: n.me.Device.String(), This: true, Online: true, AddedAt: certTime(n.me.Cert)},
+	known, err := n.ownDevices(ctx)
+	if err != nil {
+		return demes.DevicesView{}, err
 	}
-	for _, r := range n.runners() {
-		_, err := ask(ctx, r, nil, func(c *chat.Chat) (bool, error) { n.countDevices(c, known); return true, nil })
-		if ctx.Err() != nil {
-			return demes.DevicesView{}, err
+	v := demes.DevicesView{CanAdd: n.me.HasWords() && !n.isRevoked(), Devices: []demes.DeviceView{}, Pending: n.deviceLinks.pending()}
+	for d, one := range known {
+		view := demes.DeviceView{
+			Device: d.String(), Name: n.deviceNames.Of(d), This: d == n.me.Device, Online: one.online, AddedAt: certTime(one.cert),
+			LastSeen: n.lastSeen.of(d), Chats: one.chats, Revoked: n.revocations.Has(n.me.Account, d),
 		}
-	}
-	v := demes.DevicesView{CanAdd: n.me.HasWords(), Devices: []demes.DeviceView{}, Pending: n.deviceLinks.pending()}
-	for _, one := range known {
-		v.Devices = append(v.Devices, *one)
+		if view.This || view.Chats > 0 || !view.Revoked {
+			v.Devices = append(v.Devices, view)
+		}
 	}
 	slices.SortFunc(v.Devices, func(a, b demes.DeviceView) int {
 		if order := a.AddedAt.Compare(b.AddedAt); order != 0 {
@@ -40,45 +42,94 @@ func (n *Node) Devices(ctx context.Context) (demes.DevicesView, error) {
 
 func certTime(cert *wire.DeviceCert) time.Time { return time.Unix(int64(cert.GetN()), 0).UTC() }
 
+// ownDevice is what the chats know about a device of this account.
+type ownDevice struct {
+	cert   *wire.DeviceCert
+	chats  int
+	online bool
+}
+
+// ownDevices returns this device, those of the account that are in its chats, and those that other
+// people have in theirs.
+func (cs *chats) ownDevices(ctx context.Context) (map[demes.DeviceID]*ownDevice, error) {
+	known := map[demes.DeviceID]*ownDevice{cs.me.Device: {cert: cs.me.Cert, online: true}}
+	for _, r := range cs.runners() {
+		_, err := ask(ctx, r, nil, func(c *chat.Chat) (bool, error) { cs.countDevices(c, known); return true, nil })
+		if ctx.Err() != nil {
+			return nil, cmp.Or(err, ctx.Err())
+		}
+	}
+	for _, cert := range cs.news.elsewhere() {
+		if d := wire.Device(cert.GetDevice()); known[d] == nil {
+			known[d] = &ownDevice{cert: cert}
+		}
+	}
+	return known, nil
+}
+
 // countDevices adds what one chat knows about this account's devices.
-func (cs *chats) countDevices(c *chat.Chat, known map[demes.DeviceID]*demes.DeviceView) {
+func (cs *chats) countDevices(c *chat.Chat, known map[demes.DeviceID]*ownDevice) {
 	for d, m := range c.State.Members {
 		if m.Account != cs.me.Account || m.Leaving {
 			continue
 		}
-		one := known[d]
-		if one == nil {
-			one = &demes.DeviceView{Device: d.String(), AddedAt: certTime(m.Cert)}
-			known[d] = one
+		if known[d] == nil {
+			known[d] = &ownDevice{cert: m.Cert}
 		}
-		one.Chats++
 		online, _ := c.Seen(d)
-		one.Online, one.LastSeen = one.Online || online, cs.lastSeen.of(d)
+		known[d].chats++
+		known[d].online = known[d].online || online
 	}
 }
 
-// RevokeDevice removes another device of this account from every chat, for good.
+// ownCert returns the certificate of a device that the user wants to change, or an error for the user.
+func (cs *chats) ownCert(ctx context.Context, device demes.DeviceID) (*wire.DeviceCert, error) {
+	if cs.isRevoked() {
+		return nil, session.RevokedProblem()
+	}
+	known, err := cs.ownDevices(ctx)
+	if err != nil {
+		return nil, err
+	}
+	if known[device] == nil {
+		return nil, demes.Problem(demes.CodeUnknownDevice, "You have no such device", "See your devices with: demes devices")
+	}
+	return known[device].cert, nil
+}
+
+// isRevoked reports whether another device has removed this one from the account.
+func (s *services) isRevoked() bool { return s.revocations.Has(s.me.Account, s.me.Device) }
+
+// RenameDevice changes what the user calls one of their devices, on all of them.
+func (n *Node) RenameDevice(ctx context.Context, device demes.DeviceID, name string) error {
+	if err := profile.CheckName(name); err != nil {
+		return err
+	}
+	cert, err := n.ownCert(ctx, device)
+	if err != nil {
+		return err
+	}
+	if err := n.deviceNames.Set(cert, name, n.now()); err != nil {
+		return storageError(err)
+	}
+	n.news.ownChanged()
+	return nil
+}
+
+// RevokeDevice removes another device from this account, for good. When it returns, this device has
+// stored that and sends the other one nothing more. The members of all chats hear of it by the news.
 func (n *Node) RevokeDevice(ctx context.Context, device demes.DeviceID) error {
 	if device == n.me.Device {
 		return demes.Problem(demes.CodeBadInput, "This is the device that you use", "Revoke it from another one, or leave its chats.")
 	}
-	found := false
-	var problems []error
-	for _, r := range n.runners() {
-		problems = append(problems, r.act(ctx, func(c *chat.Chat, now demes.Now) error {
-			m := c.State.Members[device]
-			if m == nil || m.Account != n.me.Account || c.State.Members[n.me.Device] == nil {
-				return nil
-			}
-			found = true // act returns after this, or with an error
-			return c.Remove(now, device)
-		}))
-	}
-	if err := errors.Join(problems...); err != nil {
+	cert, err := n.ownCert(ctx, device)
+	if err != nil {
 		return err
 	}
-	if !found {
-		return demes.Problem(demes.CodeUnknownDevice, "You have no such device", "See your devices with: demes devices")
+	err = n.revocations.Revoke(n.me, cert)
+	n.news.revoked()
+	if err != nil {
+		return storageError(err)
 	}
 	return nil
 }
@@ -87,6 +138,9 @@ func (n *Node) RevokeDevice(ctx context.Context, device demes.DeviceID) error {
 // every chat. It is for a profile that was restored from an old copy, whose key must not
 // sign anything any more. It takes effect at the next start.
 func (n *Node) RenewDevice(ctx context.Context) error {
+	if n.isRevoked() {
+		return session.RevokedProblem()
+	}
 	if !n.me.HasWords() {
 		return demes.Problem(demes.CodeNoWords, "This device cannot renew itself",
 			"Another device added it to the account. Start with a new --profile, add that one there with demes device add, and revoke this one.")

@@ -52,7 +52,9 @@ func driveView(c *chat.Chat, self demes.DeviceID) *drive.Chat {
 		return out
 	}
 	for d, m := range c.State.Members {
-		out.Peers[d] = drive.Peer{Account: m.Account}
+		if !c.IsRevoked(d) {
+			out.Peers[d] = drive.Peer{Account: m.Account}
+		}
 	}
 	for d := range c.State.Keepers {
 		out.Peers[d] = drive.Peer{Keeper: true}

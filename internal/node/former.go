@@ -30,7 +30,7 @@ type former struct {
 }
 
 // formerMembers returns devices that may still have to learn that they do not share the chat
-// with this one any more: the latest former members, or, if this device itself is out,
+// with this one any more: revoked members and the latest former ones, or, if this device itself is out,
 // everybody to whom it is connected. up are the connected contacts.
 func formerMembers(c *chat.Chat, up map[demes.DeviceID]bool) []demes.DeviceID {
 	if phase := c.Phase; (phase == demes.PhaseLeft || phase == demes.PhaseRemoved) && len(c.Contacts()) == 0 {
@@ -41,7 +41,7 @@ func formerMembers(c *chat.Chat, up map[demes.DeviceID]bool) []demes.DeviceID {
 	slices.SortFunc(out, func(a, b demes.DeviceID) int {
 		return cmp.Or(cmp.Compare(gone[b].Index, gone[a].Index), a.Compare(b))
 	})
-	return out[:min(len(out), maxFormer)]
+	return append(c.RevokedMembers(), out[:min(len(out), maxFormer)]...)
 }
 
 // allow returns the former members that may be connected now. The time of each starts when it

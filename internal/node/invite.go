@@ -115,7 +115,7 @@ func (s *services) linkContacts(c *chat.Chat, most int) []*wire.Contact {
 	for _, text := range order {
 		d, err := demes.ParseDeviceID(text)
 		m := c.State.Members[d]
-		if err != nil || m == nil || m.Leaving || d == s.me.Device || len(contacts) >= most {
+		if err != nil || m == nil || m.Leaving || c.IsRevoked(d) || d == s.me.Device || len(contacts) >= most {
 			continue
 		}
 		contacts = append(contacts, &wire.Contact{Device: d[:], Addresses: fewAddresses(m.Addresses)})

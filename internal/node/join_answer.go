@@ -72,6 +72,9 @@ func (d *door) Joining(ctx context.Context, from demes.DeviceID, address string,
 	if own := question.GetOwn(); own != nil {
 		return d.chats.offers.takeOwn(from, own)
 	}
+	if place := question.GetPlace(); place != nil {
+		return d.chats.offers.takePlace(from, place)
+	}
 	if question.GetRequest() == nil {
 		return d.chats.nameLobby(ctx, address)
 	}

@@ -23,6 +23,7 @@ func newHandler(cs *chats, l *deviceLinks) handler {
 // Connected implements Handler: it notes the connection, over which files can be fetched now.
 func (h handler) Connected(device demes.DeviceID, addresses []string) {
 	h.Table.Connected(device, addresses)
+	h.chats.news.connected(device)
 	if h.chats.drive != nil {
 		h.chats.drive.Wake()
 	}
@@ -33,6 +34,10 @@ func (h handler) Frame(from demes.DeviceID, raw []byte) {
 	f := &wire.Frame{}
 	if err := wire.Unmarshal(raw, f); err != nil {
 		h.chats.log.Debug("a frame cannot be read", "from", from.Short(), "bytes", len(raw), "err", err)
+		return
+	}
+	if news := f.GetNews(); news != nil {
+		h.chats.news.hear(from, news)
 		return
 	}
 	id := demes.ChatID(wire.HashOf(f.GetChat()))

@@ -20,6 +20,7 @@
 //	adding people by name    people.go, offers.go
 //	deleting a chat          delete.go, join_deleted.go
 //	the user's devices       devices.go, device_link.go, device_link_client.go
+//	revoked devices          news.go, directory.go, vacancies.go
 //	account, name, verified  package profile, account.go, safety.go
 package node
 
@@ -57,13 +58,14 @@ type Config struct {
 	// called; nobody is connected before SetPeers.
 	OpenTransport func(key ed25519.PrivateKey, handler Handler) (Transport, error)
 
-	Name      string // what others see; empty: the stored one, or the operating system's
-	Version   string
-	DataDir   string
-	Restored  bool // the profile was restored from an old copy
-	OpenLobby bool // let everybody on this machine and the local network into one chat
-	Keeper    bool // store and relay chats without being able to read them; a profile stays a keeper
-	Faults    bool // faults may be injected, for tests
+	Name       string // what others see; empty: the stored one, or the operating system's
+	DeviceName string // what this device is called until its user renames it; empty: nothing
+	Version    string
+	DataDir    string
+	Restored   bool // the profile was restored from an old copy
+	OpenLobby  bool // let everybody on this machine and the local network into one chat
+	Keeper     bool // store and relay chats without being able to read them; a profile stays a keeper
+	Faults     bool // faults may be injected, for tests
 
 	Log    *slog.Logger     // nil: none
 	Now    func() demes.Now // nil: the real clock
@@ -88,23 +90,26 @@ type Node struct {
 // services are what all parts of a node use. They are complete before the first chat's
 // goroutine starts, and do not change afterwards.
 type services struct {
-	log       *slog.Logger
-	now       func() demes.Now
-	timing    session.Timing
-	store     Store
-	writer    *writer
-	transport Transport
-	drive     *drive.Drive // nil: there is no folder for files
-	uploads   *uploads
-	me        *profile.Profile
-	returns   *profile.Returns  // chats that this device has still to join again
-	verified  *profile.Verified // people whose safety number the user has compared
-	lastSeen  *lastSeen
-	keeper    bool    // this device is a keeper in all its chats
-	offers    *offers // people who are invited by name
-	links     *links.Table
-	hub       *live.Hub
-	stats     counters
+	log         *slog.Logger
+	now         func() demes.Now
+	timing      session.Timing
+	store       Store
+	writer      *writer
+	transport   Transport
+	drive       *drive.Drive // nil: there is no folder for files
+	uploads     *uploads
+	me          *profile.Profile
+	returns     *profile.Returns     // chats that this device has still to join again
+	verified    *profile.Verified    // people whose safety number the user has compared
+	revocations *profile.Revocations // devices that accounts have given up
+	deviceNames *profile.DeviceNames // what the user calls their own
+	news        *news                // tells other devices of both
+	lastSeen    *lastSeen
+	keeper      bool    // this device is a keeper in all its chats
+	offers      *offers // people who are invited by name
+	links       *links.Table
+	hub         *live.Hub
+	stats       counters
 }
 
 // New opens a profile and its chats, and goes online. Errors are for the user. Close closes
@@ -126,6 +131,13 @@ func New(cfg Config) (*Node, error) {
 	if n.verified, err = profile.OpenVerified(cfg.Store); err != nil {
 		return nil, fmt.Errorf("open verified accounts: %w", err)
 	}
+	if n.revocations, err = profile.OpenRevocations(cfg.Store); err != nil {
+		return nil, fmt.Errorf("open revoked devices: %w", err)
+	}
+	if n.deviceNames, err = profile.OpenDeviceNames(n.me, cfg.DeviceName); err != nil {
+		return nil, fmt.Errorf("open names of devices: %w", err)
+	}
+	n.news = newNews(all)
 	n.returns = profile.OpenReturns(cfg.Store)
 	n.lastSeen = openLastSeen(cfg.Store, cfg.Log, cfg.Now())
 	n.links = links.NewTable(n.me.Device, n.now)
@@ -160,6 +172,7 @@ func New(cfg Config) (*Node, error) {
 		Publish: n.hub.Publish, Now: n.now, Log: n.log, Keeper: n.keeper,
 	})
 	n.offers.start(n.joins)
+	go n.news.run()
 	if cfg.OpenLobby {
 		if err := n.openLobby(); err != nil {
 			return nil, errors.Join(err, n.Close(context.Background()))

@@ -156,6 +156,7 @@ func (o *offers) look(ctx context.Context) {
 			r.showMembers(ctx)
 		}
 	}
+	o.offerPlaces(ctx)
 	if own := o.ownOnline(); len(own) > 0 {
 		for _, r := range o.chats.runners() {
 			o.share(ctx, r, own)

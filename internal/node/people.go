@@ -15,7 +15,7 @@ func (cs *chats) with(do func(m demes.MemberView)) {
 			continue
 		}
 		for _, m := range v.Members {
-			if !m.Keeper {
+			if !m.Keeper && !m.Revoked {
 				do(m)
 			}
 		}

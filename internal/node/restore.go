@@ -1,8 +1,8 @@
 package node
 
 import (
+	"cmp"
 	"context"
-	"os"
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/identity"
@@ -33,7 +33,7 @@ func (n *Node) Restore(ctx context.Context, from demes.RestoreFrom) (demes.Resto
 	default:
 		var seed []byte
 		if seed, err = identity.ReadPhrase(from.Words); err == nil {
-			err = profile.Recover(draft, seed, n.me.Name())
+			err = profile.Recover(draft, seed, cmp.Or(from.Name, n.me.Name()))
 		}
 	}
 	if err == nil {
@@ -50,8 +50,7 @@ func (n *Node) enrol(ctx context.Context, text string, draft profile.Draft) (cod
 	if err != nil {
 		return "", err
 	}
-	label, _ := os.Hostname()
-	question := wire.Marshal(&wire.JoinAsk{Device: &wire.DeviceAsk{Proof: wire.ProveDevice(link, n.me.Device), Label: label}})
+	question := wire.Marshal(&wire.JoinAsk{Device: &wire.DeviceAsk{Proof: wire.ProveDevice(link, n.me.Device), Label: n.deviceNames.Of(n.me.Device)}})
 	added, err := readAdded(askDevice(ctx, n.transport, link, question))
 	if err != nil {
 		return "", err

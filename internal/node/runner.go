@@ -54,6 +54,7 @@ type runner struct {
 	stopped atomic.Bool                // see broken
 	partsAt atomic.Int64               // Unix ms until which a deleted chat runs; 0: it is not deleted
 	inDrive atomic.Pointer[drive.Chat] // who is in the chat; nil: it is not open yet
+	members atomic.Pointer[memberList] // whose devices they are; nil: it is not open yet
 
 	// Only the chat's goroutine uses these.
 	chat     *chat.Chat // nil if it could not be opened
@@ -67,6 +68,7 @@ type runner struct {
 	files    *sentFiles
 	contacts contacts
 	feed     *feed
+	revoked  int   // how many revoked devices the chat was told of
 	typedAt  int64 // Mono ms when the members were told last that the user is typing; 0: never
 }
 
@@ -211,9 +213,8 @@ func (r *runner) turn() (did bool) {
 		r.noteCrowd()
 		r.noteParting()
 		r.finish()
-		if r.contacts.update(r.chat, r.me.Device, r.now()) && r.drive != nil {
-			r.inDrive.Store(driveView(r.chat, r.me.Device))
-			r.drive.Wake()
+		if r.contacts.update(r.chat, r.me.Device, r.now()) {
+			r.noteMembers()
 		}
 		r.noteKnocks(r.chat)
 		did = did || any || calls
@@ -226,6 +227,7 @@ func (r *runner) turn() (did bool) {
 
 // apply hands the chat its inputs.
 func (r *runner) apply(now demes.Now, beats []links.Beat) {
+	r.tellRevoked(now)
 	r.contacts.tellBeats(r.chat, now, beats) // they are older than any change of the links
 	changed := r.contacts.tellChanges(r.chat, now)
 	frames := r.expected

@@ -77,7 +77,7 @@ func (x JoinAnswer_State) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use JoinAnswer_State.Descriptor instead.
 func (JoinAnswer_State) EnumDescriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{97, 0}
+	return file_demes_proto_rawDescGZIP(), []int{100, 0}
 }
 
 type Event struct {
@@ -464,6 +464,190 @@ func (x *DeviceCert) GetSignature() []byte {
 	return nil
 }
 
+// Revocation says that a device no longer belongs to its account, in any chat
+// (docs/protocol.md#revocations).
+type Revocation struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Revoked       *DeviceCert            `protobuf:"bytes,1,opt,name=revoked,proto3" json:"revoked,omitempty"`
+	By            *DeviceCert            `protobuf:"bytes,2,opt,name=by,proto3" json:"by,omitempty"`               // another device of the same account
+	Signature     []byte                 `protobuf:"bytes,3,opt,name=signature,proto3" json:"signature,omitempty"` // by that device
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Revocation) Reset() {
+	*x = Revocation{}
+	mi := &file_demes_proto_msgTypes[5]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Revocation) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Revocation) ProtoMessage() {}
+
+func (x *Revocation) ProtoReflect() protoreflect.Message {
+	mi := &file_demes_proto_msgTypes[5]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Revocation.ProtoReflect.Descriptor instead.
+func (*Revocation) Descriptor() ([]byte, []int) {
+	return file_demes_proto_rawDescGZIP(), []int{5}
+}
+
+func (x *Revocation) GetRevoked() *DeviceCert {
+	if x != nil {
+		return x.Revoked
+	}
+	return nil
+}
+
+func (x *Revocation) GetBy() *DeviceCert {
+	if x != nil {
+		return x.By
+	}
+	return nil
+}
+
+func (x *Revocation) GetSignature() []byte {
+	if x != nil {
+		return x.Signature
+	}
+	return nil
+}
+
+// AccountNews is what a device knows about accounts that concern the receiver.
+type AccountNews struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Revocations   []*Revocation          `protobuf:"bytes,1,rep,name=revocations,proto3" json:"revocations,omitempty"` // in the order in which the sender learned them
+	Elsewhere     []*DeviceCert          `protobuf:"bytes,2,rep,name=elsewhere,proto3" json:"elsewhere,omitempty"`     // the receiver's other devices that are only in chats without it
+	Names         []*DeviceName          `protobuf:"bytes,3,rep,name=names,proto3" json:"names,omitempty"`             // only between the devices of one account
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *AccountNews) Reset() {
+	*x = AccountNews{}
+	mi := &file_demes_proto_msgTypes[6]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *AccountNews) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*AccountNews) ProtoMessage() {}
+
+func (x *AccountNews) ProtoReflect() protoreflect.Message {
+	mi := &file_demes_proto_msgTypes[6]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use AccountNews.ProtoReflect.Descriptor instead.
+func (*AccountNews) Descriptor() ([]byte, []int) {
+	return file_demes_proto_rawDescGZIP(), []int{6}
+}
+
+func (x *AccountNews) GetRevocations() []*Revocation {
+	if x != nil {
+		return x.Revocations
+	}
+	return nil
+}
+
+func (x *AccountNews) GetElsewhere() []*DeviceCert {
+	if x != nil {
+		return x.Elsewhere
+	}
+	return nil
+}
+
+func (x *AccountNews) GetNames() []*DeviceName {
+	if x != nil {
+		return x.Names
+	}
+	return nil
+}
+
+// DeviceName is what a person calls a device of their own.
+type DeviceName struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Cert          *DeviceCert            `protobuf:"bytes,1,opt,name=cert,proto3" json:"cert,omitempty"`
+	Name          string                 `protobuf:"bytes,2,opt,name=name,proto3" json:"name,omitempty"`
+	AtMs          int64                  `protobuf:"varint,3,opt,name=at_ms,json=atMs,proto3" json:"at_ms,omitempty"` // when it was chosen; the latest name counts
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *DeviceName) Reset() {
+	*x = DeviceName{}
+	mi := &file_demes_proto_msgTypes[7]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *DeviceName) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*DeviceName) ProtoMessage() {}
+
+func (x *DeviceName) ProtoReflect() protoreflect.Message {
+	mi := &file_demes_proto_msgTypes[7]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use DeviceName.ProtoReflect.Descriptor instead.
+func (*DeviceName) Descriptor() ([]byte, []int) {
+	return file_demes_proto_rawDescGZIP(), []int{7}
+}
+
+func (x *DeviceName) GetCert() *DeviceCert {
+	if x != nil {
+		return x.Cert
+	}
+	return nil
+}
+
+func (x *DeviceName) GetName() string {
+	if x != nil {
+		return x.Name
+	}
+	return ""
+}
+
+func (x *DeviceName) GetAtMs() int64 {
+	if x != nil {
+		return x.AtMs
+	}
+	return 0
+}
+
 // Record is an entry that the host itself adds to the order.
 type Record struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -476,7 +660,7 @@ type Record struct {
 
 func (x *Record) Reset() {
 	*x = Record{}
-	mi := &file_demes_proto_msgTypes[5]
+	mi := &file_demes_proto_msgTypes[8]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -488,7 +672,7 @@ func (x *Record) String() string {
 func (*Record) ProtoMessage() {}
 
 func (x *Record) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[5]
+	mi := &file_demes_proto_msgTypes[8]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -501,7 +685,7 @@ func (x *Record) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Record.ProtoReflect.Descriptor instead.
 func (*Record) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{5}
+	return file_demes_proto_rawDescGZIP(), []int{8}
 }
 
 func (x *Record) GetBody() []byte {
@@ -542,7 +726,7 @@ type RecordBody struct {
 
 func (x *RecordBody) Reset() {
 	*x = RecordBody{}
-	mi := &file_demes_proto_msgTypes[6]
+	mi := &file_demes_proto_msgTypes[9]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -554,7 +738,7 @@ func (x *RecordBody) String() string {
 func (*RecordBody) ProtoMessage() {}
 
 func (x *RecordBody) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[6]
+	mi := &file_demes_proto_msgTypes[9]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -567,7 +751,7 @@ func (x *RecordBody) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RecordBody.ProtoReflect.Descriptor instead.
 func (*RecordBody) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{6}
+	return file_demes_proto_rawDescGZIP(), []int{9}
 }
 
 func (x *RecordBody) GetChat() []byte {
@@ -658,7 +842,7 @@ type HostRecord struct {
 
 func (x *HostRecord) Reset() {
 	*x = HostRecord{}
-	mi := &file_demes_proto_msgTypes[7]
+	mi := &file_demes_proto_msgTypes[10]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -670,7 +854,7 @@ func (x *HostRecord) String() string {
 func (*HostRecord) ProtoMessage() {}
 
 func (x *HostRecord) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[7]
+	mi := &file_demes_proto_msgTypes[10]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -683,7 +867,7 @@ func (x *HostRecord) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HostRecord.ProtoReflect.Descriptor instead.
 func (*HostRecord) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{7}
+	return file_demes_proto_rawDescGZIP(), []int{10}
 }
 
 func (x *HostRecord) GetCouncil() [][]byte {
@@ -703,7 +887,7 @@ type PlanRecord struct {
 
 func (x *PlanRecord) Reset() {
 	*x = PlanRecord{}
-	mi := &file_demes_proto_msgTypes[8]
+	mi := &file_demes_proto_msgTypes[11]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -715,7 +899,7 @@ func (x *PlanRecord) String() string {
 func (*PlanRecord) ProtoMessage() {}
 
 func (x *PlanRecord) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[8]
+	mi := &file_demes_proto_msgTypes[11]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -728,7 +912,7 @@ func (x *PlanRecord) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PlanRecord.ProtoReflect.Descriptor instead.
 func (*PlanRecord) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{8}
+	return file_demes_proto_rawDescGZIP(), []int{11}
 }
 
 func (x *PlanRecord) GetRanks() []*Rank {
@@ -748,7 +932,7 @@ type RulesRecord struct {
 
 func (x *RulesRecord) Reset() {
 	*x = RulesRecord{}
-	mi := &file_demes_proto_msgTypes[9]
+	mi := &file_demes_proto_msgTypes[12]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -760,7 +944,7 @@ func (x *RulesRecord) String() string {
 func (*RulesRecord) ProtoMessage() {}
 
 func (x *RulesRecord) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[9]
+	mi := &file_demes_proto_msgTypes[12]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -773,7 +957,7 @@ func (x *RulesRecord) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RulesRecord.ProtoReflect.Descriptor instead.
 func (*RulesRecord) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{9}
+	return file_demes_proto_rawDescGZIP(), []int{12}
 }
 
 func (x *RulesRecord) GetRules() uint32 {
@@ -793,7 +977,7 @@ type Rank struct {
 
 func (x *Rank) Reset() {
 	*x = Rank{}
-	mi := &file_demes_proto_msgTypes[10]
+	mi := &file_demes_proto_msgTypes[13]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -805,7 +989,7 @@ func (x *Rank) String() string {
 func (*Rank) ProtoMessage() {}
 
 func (x *Rank) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[10]
+	mi := &file_demes_proto_msgTypes[13]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -818,7 +1002,7 @@ func (x *Rank) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Rank.ProtoReflect.Descriptor instead.
 func (*Rank) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{10}
+	return file_demes_proto_rawDescGZIP(), []int{13}
 }
 
 func (x *Rank) GetDevice() []byte {
@@ -852,7 +1036,7 @@ type Found struct {
 
 func (x *Found) Reset() {
 	*x = Found{}
-	mi := &file_demes_proto_msgTypes[11]
+	mi := &file_demes_proto_msgTypes[14]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -864,7 +1048,7 @@ func (x *Found) String() string {
 func (*Found) ProtoMessage() {}
 
 func (x *Found) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[11]
+	mi := &file_demes_proto_msgTypes[14]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -877,7 +1061,7 @@ func (x *Found) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Found.ProtoReflect.Descriptor instead.
 func (*Found) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{11}
+	return file_demes_proto_rawDescGZIP(), []int{14}
 }
 
 func (x *Found) GetFormat() uint32 {
@@ -945,7 +1129,7 @@ type Start struct {
 
 func (x *Start) Reset() {
 	*x = Start{}
-	mi := &file_demes_proto_msgTypes[12]
+	mi := &file_demes_proto_msgTypes[15]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -957,7 +1141,7 @@ func (x *Start) String() string {
 func (*Start) ProtoMessage() {}
 
 func (x *Start) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[12]
+	mi := &file_demes_proto_msgTypes[15]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -970,7 +1154,7 @@ func (x *Start) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Start.ProtoReflect.Descriptor instead.
 func (*Start) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{12}
+	return file_demes_proto_rawDescGZIP(), []int{15}
 }
 
 // Commit changes members and keys.
@@ -988,7 +1172,7 @@ type Commit struct {
 
 func (x *Commit) Reset() {
 	*x = Commit{}
-	mi := &file_demes_proto_msgTypes[13]
+	mi := &file_demes_proto_msgTypes[16]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1000,7 +1184,7 @@ func (x *Commit) String() string {
 func (*Commit) ProtoMessage() {}
 
 func (x *Commit) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[13]
+	mi := &file_demes_proto_msgTypes[16]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1013,7 +1197,7 @@ func (x *Commit) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Commit.ProtoReflect.Descriptor instead.
 func (*Commit) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{13}
+	return file_demes_proto_rawDescGZIP(), []int{16}
 }
 
 func (x *Commit) GetEpoch() uint64 {
@@ -1071,7 +1255,7 @@ type Change struct {
 
 func (x *Change) Reset() {
 	*x = Change{}
-	mi := &file_demes_proto_msgTypes[14]
+	mi := &file_demes_proto_msgTypes[17]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1083,7 +1267,7 @@ func (x *Change) String() string {
 func (*Change) ProtoMessage() {}
 
 func (x *Change) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[14]
+	mi := &file_demes_proto_msgTypes[17]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1096,7 +1280,7 @@ func (x *Change) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Change.ProtoReflect.Descriptor instead.
 func (*Change) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{14}
+	return file_demes_proto_rawDescGZIP(), []int{17}
 }
 
 func (x *Change) GetKind() isChange_Kind {
@@ -1148,7 +1332,7 @@ type Leave struct {
 
 func (x *Leave) Reset() {
 	*x = Leave{}
-	mi := &file_demes_proto_msgTypes[15]
+	mi := &file_demes_proto_msgTypes[18]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1160,7 +1344,7 @@ func (x *Leave) String() string {
 func (*Leave) ProtoMessage() {}
 
 func (x *Leave) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[15]
+	mi := &file_demes_proto_msgTypes[18]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1173,7 +1357,7 @@ func (x *Leave) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Leave.ProtoReflect.Descriptor instead.
 func (*Leave) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{15}
+	return file_demes_proto_rawDescGZIP(), []int{18}
 }
 
 // KeeperChange lets a keeper in, takes one out, or says where one is now. A keeper
@@ -1192,7 +1376,7 @@ type KeeperChange struct {
 
 func (x *KeeperChange) Reset() {
 	*x = KeeperChange{}
-	mi := &file_demes_proto_msgTypes[16]
+	mi := &file_demes_proto_msgTypes[19]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1204,7 +1388,7 @@ func (x *KeeperChange) String() string {
 func (*KeeperChange) ProtoMessage() {}
 
 func (x *KeeperChange) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[16]
+	mi := &file_demes_proto_msgTypes[19]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1217,7 +1401,7 @@ func (x *KeeperChange) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use KeeperChange.ProtoReflect.Descriptor instead.
 func (*KeeperChange) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{16}
+	return file_demes_proto_rawDescGZIP(), []int{19}
 }
 
 func (x *KeeperChange) GetKind() isKeeperChange_Kind {
@@ -1287,7 +1471,7 @@ type KeeperPlace struct {
 
 func (x *KeeperPlace) Reset() {
 	*x = KeeperPlace{}
-	mi := &file_demes_proto_msgTypes[17]
+	mi := &file_demes_proto_msgTypes[20]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1299,7 +1483,7 @@ func (x *KeeperPlace) String() string {
 func (*KeeperPlace) ProtoMessage() {}
 
 func (x *KeeperPlace) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[17]
+	mi := &file_demes_proto_msgTypes[20]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1312,7 +1496,7 @@ func (x *KeeperPlace) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use KeeperPlace.ProtoReflect.Descriptor instead.
 func (*KeeperPlace) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{17}
+	return file_demes_proto_rawDescGZIP(), []int{20}
 }
 
 func (x *KeeperPlace) GetDevice() []byte {
@@ -1342,7 +1526,7 @@ type Invite struct {
 
 func (x *Invite) Reset() {
 	*x = Invite{}
-	mi := &file_demes_proto_msgTypes[18]
+	mi := &file_demes_proto_msgTypes[21]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1354,7 +1538,7 @@ func (x *Invite) String() string {
 func (*Invite) ProtoMessage() {}
 
 func (x *Invite) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[18]
+	mi := &file_demes_proto_msgTypes[21]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1367,7 +1551,7 @@ func (x *Invite) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Invite.ProtoReflect.Descriptor instead.
 func (*Invite) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{18}
+	return file_demes_proto_rawDescGZIP(), []int{21}
 }
 
 func (x *Invite) GetInviteKey() []byte {
@@ -1415,7 +1599,7 @@ type Revoke struct {
 
 func (x *Revoke) Reset() {
 	*x = Revoke{}
-	mi := &file_demes_proto_msgTypes[19]
+	mi := &file_demes_proto_msgTypes[22]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1427,7 +1611,7 @@ func (x *Revoke) String() string {
 func (*Revoke) ProtoMessage() {}
 
 func (x *Revoke) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[19]
+	mi := &file_demes_proto_msgTypes[22]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1440,7 +1624,7 @@ func (x *Revoke) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Revoke.ProtoReflect.Descriptor instead.
 func (*Revoke) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{19}
+	return file_demes_proto_rawDescGZIP(), []int{22}
 }
 
 func (x *Revoke) GetInviteKey() []byte {
@@ -1469,7 +1653,7 @@ type Exclusions struct {
 
 func (x *Exclusions) Reset() {
 	*x = Exclusions{}
-	mi := &file_demes_proto_msgTypes[20]
+	mi := &file_demes_proto_msgTypes[23]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1481,7 +1665,7 @@ func (x *Exclusions) String() string {
 func (*Exclusions) ProtoMessage() {}
 
 func (x *Exclusions) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[20]
+	mi := &file_demes_proto_msgTypes[23]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1494,7 +1678,7 @@ func (x *Exclusions) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Exclusions.ProtoReflect.Descriptor instead.
 func (*Exclusions) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{20}
+	return file_demes_proto_rawDescGZIP(), []int{23}
 }
 
 func (x *Exclusions) GetRemovals() []*Removal {
@@ -1529,7 +1713,7 @@ type Removal struct {
 
 func (x *Removal) Reset() {
 	*x = Removal{}
-	mi := &file_demes_proto_msgTypes[21]
+	mi := &file_demes_proto_msgTypes[24]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1541,7 +1725,7 @@ func (x *Removal) String() string {
 func (*Removal) ProtoMessage() {}
 
 func (x *Removal) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[21]
+	mi := &file_demes_proto_msgTypes[24]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1554,7 +1738,7 @@ func (x *Removal) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Removal.ProtoReflect.Descriptor instead.
 func (*Removal) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{21}
+	return file_demes_proto_rawDescGZIP(), []int{24}
 }
 
 func (x *Removal) GetDevice() []byte {
@@ -1632,7 +1816,7 @@ type RemovalNote struct {
 
 func (x *RemovalNote) Reset() {
 	*x = RemovalNote{}
-	mi := &file_demes_proto_msgTypes[22]
+	mi := &file_demes_proto_msgTypes[25]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1644,7 +1828,7 @@ func (x *RemovalNote) String() string {
 func (*RemovalNote) ProtoMessage() {}
 
 func (x *RemovalNote) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[22]
+	mi := &file_demes_proto_msgTypes[25]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1657,7 +1841,7 @@ func (x *RemovalNote) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RemovalNote.ProtoReflect.Descriptor instead.
 func (*RemovalNote) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{22}
+	return file_demes_proto_rawDescGZIP(), []int{25}
 }
 
 func (x *RemovalNote) GetBody() []byte {
@@ -1693,7 +1877,7 @@ type RemovalBody struct {
 
 func (x *RemovalBody) Reset() {
 	*x = RemovalBody{}
-	mi := &file_demes_proto_msgTypes[23]
+	mi := &file_demes_proto_msgTypes[26]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1705,7 +1889,7 @@ func (x *RemovalBody) String() string {
 func (*RemovalBody) ProtoMessage() {}
 
 func (x *RemovalBody) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[23]
+	mi := &file_demes_proto_msgTypes[26]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1718,7 +1902,7 @@ func (x *RemovalBody) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RemovalBody.ProtoReflect.Descriptor instead.
 func (*RemovalBody) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{23}
+	return file_demes_proto_rawDescGZIP(), []int{26}
 }
 
 func (x *RemovalBody) GetChat() []byte {
@@ -1761,7 +1945,7 @@ type CancelledInvite struct {
 
 func (x *CancelledInvite) Reset() {
 	*x = CancelledInvite{}
-	mi := &file_demes_proto_msgTypes[24]
+	mi := &file_demes_proto_msgTypes[27]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1773,7 +1957,7 @@ func (x *CancelledInvite) String() string {
 func (*CancelledInvite) ProtoMessage() {}
 
 func (x *CancelledInvite) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[24]
+	mi := &file_demes_proto_msgTypes[27]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1786,7 +1970,7 @@ func (x *CancelledInvite) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CancelledInvite.ProtoReflect.Descriptor instead.
 func (*CancelledInvite) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{24}
+	return file_demes_proto_rawDescGZIP(), []int{27}
 }
 
 func (x *CancelledInvite) GetInviteKey() []byte {
@@ -1827,7 +2011,7 @@ type Profile struct {
 
 func (x *Profile) Reset() {
 	*x = Profile{}
-	mi := &file_demes_proto_msgTypes[25]
+	mi := &file_demes_proto_msgTypes[28]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1839,7 +2023,7 @@ func (x *Profile) String() string {
 func (*Profile) ProtoMessage() {}
 
 func (x *Profile) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[25]
+	mi := &file_demes_proto_msgTypes[28]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1852,7 +2036,7 @@ func (x *Profile) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Profile.ProtoReflect.Descriptor instead.
 func (*Profile) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{25}
+	return file_demes_proto_rawDescGZIP(), []int{28}
 }
 
 func (x *Profile) GetName() string {
@@ -1880,7 +2064,7 @@ type Role struct {
 
 func (x *Role) Reset() {
 	*x = Role{}
-	mi := &file_demes_proto_msgTypes[26]
+	mi := &file_demes_proto_msgTypes[29]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1892,7 +2076,7 @@ func (x *Role) String() string {
 func (*Role) ProtoMessage() {}
 
 func (x *Role) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[26]
+	mi := &file_demes_proto_msgTypes[29]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1905,7 +2089,7 @@ func (x *Role) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Role.ProtoReflect.Descriptor instead.
 func (*Role) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{26}
+	return file_demes_proto_rawDescGZIP(), []int{29}
 }
 
 func (x *Role) GetAccount() []byte {
@@ -1934,7 +2118,7 @@ type Settings struct {
 
 func (x *Settings) Reset() {
 	*x = Settings{}
-	mi := &file_demes_proto_msgTypes[27]
+	mi := &file_demes_proto_msgTypes[30]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1946,7 +2130,7 @@ func (x *Settings) String() string {
 func (*Settings) ProtoMessage() {}
 
 func (x *Settings) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[27]
+	mi := &file_demes_proto_msgTypes[30]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1959,7 +2143,7 @@ func (x *Settings) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Settings.ProtoReflect.Descriptor instead.
 func (*Settings) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{27}
+	return file_demes_proto_rawDescGZIP(), []int{30}
 }
 
 func (x *Settings) GetAdminsInvite() bool {
@@ -1995,7 +2179,7 @@ type Credential struct {
 
 func (x *Credential) Reset() {
 	*x = Credential{}
-	mi := &file_demes_proto_msgTypes[28]
+	mi := &file_demes_proto_msgTypes[31]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2007,7 +2191,7 @@ func (x *Credential) String() string {
 func (*Credential) ProtoMessage() {}
 
 func (x *Credential) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[28]
+	mi := &file_demes_proto_msgTypes[31]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2020,7 +2204,7 @@ func (x *Credential) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Credential.ProtoReflect.Descriptor instead.
 func (*Credential) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{28}
+	return file_demes_proto_rawDescGZIP(), []int{31}
 }
 
 func (x *Credential) GetCert() *DeviceCert {
@@ -2049,7 +2233,7 @@ type Voucher struct {
 
 func (x *Voucher) Reset() {
 	*x = Voucher{}
-	mi := &file_demes_proto_msgTypes[29]
+	mi := &file_demes_proto_msgTypes[32]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2061,7 +2245,7 @@ func (x *Voucher) String() string {
 func (*Voucher) ProtoMessage() {}
 
 func (x *Voucher) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[29]
+	mi := &file_demes_proto_msgTypes[32]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2074,7 +2258,7 @@ func (x *Voucher) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Voucher.ProtoReflect.Descriptor instead.
 func (*Voucher) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{29}
+	return file_demes_proto_rawDescGZIP(), []int{32}
 }
 
 func (x *Voucher) GetDevice() []byte {
@@ -2103,7 +2287,7 @@ type JoinRequest struct {
 
 func (x *JoinRequest) Reset() {
 	*x = JoinRequest{}
-	mi := &file_demes_proto_msgTypes[30]
+	mi := &file_demes_proto_msgTypes[33]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2115,7 +2299,7 @@ func (x *JoinRequest) String() string {
 func (*JoinRequest) ProtoMessage() {}
 
 func (x *JoinRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[30]
+	mi := &file_demes_proto_msgTypes[33]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2128,7 +2312,7 @@ func (x *JoinRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JoinRequest.ProtoReflect.Descriptor instead.
 func (*JoinRequest) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{30}
+	return file_demes_proto_rawDescGZIP(), []int{33}
 }
 
 func (x *JoinRequest) GetBody() []byte {
@@ -2171,7 +2355,7 @@ type JoinBody struct {
 
 func (x *JoinBody) Reset() {
 	*x = JoinBody{}
-	mi := &file_demes_proto_msgTypes[31]
+	mi := &file_demes_proto_msgTypes[34]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2183,7 +2367,7 @@ func (x *JoinBody) String() string {
 func (*JoinBody) ProtoMessage() {}
 
 func (x *JoinBody) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[31]
+	mi := &file_demes_proto_msgTypes[34]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2196,7 +2380,7 @@ func (x *JoinBody) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JoinBody.ProtoReflect.Descriptor instead.
 func (*JoinBody) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{31}
+	return file_demes_proto_rawDescGZIP(), []int{34}
 }
 
 func (x *JoinBody) GetChat() []byte {
@@ -2287,7 +2471,7 @@ type Message struct {
 
 func (x *Message) Reset() {
 	*x = Message{}
-	mi := &file_demes_proto_msgTypes[32]
+	mi := &file_demes_proto_msgTypes[35]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2299,7 +2483,7 @@ func (x *Message) String() string {
 func (*Message) ProtoMessage() {}
 
 func (x *Message) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[32]
+	mi := &file_demes_proto_msgTypes[35]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2312,7 +2496,7 @@ func (x *Message) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Message.ProtoReflect.Descriptor instead.
 func (*Message) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{32}
+	return file_demes_proto_rawDescGZIP(), []int{35}
 }
 
 func (x *Message) GetSalt() []byte {
@@ -2350,7 +2534,7 @@ type MessageContent struct {
 
 func (x *MessageContent) Reset() {
 	*x = MessageContent{}
-	mi := &file_demes_proto_msgTypes[33]
+	mi := &file_demes_proto_msgTypes[36]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2362,7 +2546,7 @@ func (x *MessageContent) String() string {
 func (*MessageContent) ProtoMessage() {}
 
 func (x *MessageContent) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[33]
+	mi := &file_demes_proto_msgTypes[36]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2375,7 +2559,7 @@ func (x *MessageContent) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MessageContent.ProtoReflect.Descriptor instead.
 func (*MessageContent) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{33}
+	return file_demes_proto_rawDescGZIP(), []int{36}
 }
 
 func (x *MessageContent) GetText() string {
@@ -2435,7 +2619,7 @@ type Activity struct {
 
 func (x *Activity) Reset() {
 	*x = Activity{}
-	mi := &file_demes_proto_msgTypes[34]
+	mi := &file_demes_proto_msgTypes[37]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2447,7 +2631,7 @@ func (x *Activity) String() string {
 func (*Activity) ProtoMessage() {}
 
 func (x *Activity) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[34]
+	mi := &file_demes_proto_msgTypes[37]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2460,7 +2644,7 @@ func (x *Activity) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Activity.ProtoReflect.Descriptor instead.
 func (*Activity) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{34}
+	return file_demes_proto_rawDescGZIP(), []int{37}
 }
 
 func (x *Activity) GetKind() isActivity_Kind {
@@ -2514,7 +2698,7 @@ type App struct {
 
 func (x *App) Reset() {
 	*x = App{}
-	mi := &file_demes_proto_msgTypes[35]
+	mi := &file_demes_proto_msgTypes[38]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2526,7 +2710,7 @@ func (x *App) String() string {
 func (*App) ProtoMessage() {}
 
 func (x *App) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[35]
+	mi := &file_demes_proto_msgTypes[38]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2539,7 +2723,7 @@ func (x *App) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use App.ProtoReflect.Descriptor instead.
 func (*App) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{35}
+	return file_demes_proto_rawDescGZIP(), []int{38}
 }
 
 func (x *App) GetName() string {
@@ -2561,7 +2745,7 @@ type Poll struct {
 
 func (x *Poll) Reset() {
 	*x = Poll{}
-	mi := &file_demes_proto_msgTypes[36]
+	mi := &file_demes_proto_msgTypes[39]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2573,7 +2757,7 @@ func (x *Poll) String() string {
 func (*Poll) ProtoMessage() {}
 
 func (x *Poll) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[36]
+	mi := &file_demes_proto_msgTypes[39]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2586,7 +2770,7 @@ func (x *Poll) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Poll.ProtoReflect.Descriptor instead.
 func (*Poll) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{36}
+	return file_demes_proto_rawDescGZIP(), []int{39}
 }
 
 func (x *Poll) GetOptions() []string {
@@ -2625,7 +2809,7 @@ type Action struct {
 
 func (x *Action) Reset() {
 	*x = Action{}
-	mi := &file_demes_proto_msgTypes[37]
+	mi := &file_demes_proto_msgTypes[40]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2637,7 +2821,7 @@ func (x *Action) String() string {
 func (*Action) ProtoMessage() {}
 
 func (x *Action) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[37]
+	mi := &file_demes_proto_msgTypes[40]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2650,7 +2834,7 @@ func (x *Action) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Action.ProtoReflect.Descriptor instead.
 func (*Action) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{37}
+	return file_demes_proto_rawDescGZIP(), []int{40}
 }
 
 func (x *Action) GetCert() *DeviceCert {
@@ -2716,7 +2900,7 @@ type AppUpdate struct {
 
 func (x *AppUpdate) Reset() {
 	*x = AppUpdate{}
-	mi := &file_demes_proto_msgTypes[38]
+	mi := &file_demes_proto_msgTypes[41]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2728,7 +2912,7 @@ func (x *AppUpdate) String() string {
 func (*AppUpdate) ProtoMessage() {}
 
 func (x *AppUpdate) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[38]
+	mi := &file_demes_proto_msgTypes[41]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2741,7 +2925,7 @@ func (x *AppUpdate) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AppUpdate.ProtoReflect.Descriptor instead.
 func (*AppUpdate) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{38}
+	return file_demes_proto_rawDescGZIP(), []int{41}
 }
 
 func (x *AppUpdate) GetPayload() string {
@@ -2797,7 +2981,7 @@ type AppNotice struct {
 
 func (x *AppNotice) Reset() {
 	*x = AppNotice{}
-	mi := &file_demes_proto_msgTypes[39]
+	mi := &file_demes_proto_msgTypes[42]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2809,7 +2993,7 @@ func (x *AppNotice) String() string {
 func (*AppNotice) ProtoMessage() {}
 
 func (x *AppNotice) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[39]
+	mi := &file_demes_proto_msgTypes[42]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2822,7 +3006,7 @@ func (x *AppNotice) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AppNotice.ProtoReflect.Descriptor instead.
 func (*AppNotice) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{39}
+	return file_demes_proto_rawDescGZIP(), []int{42}
 }
 
 func (x *AppNotice) GetAccount() []byte {
@@ -2850,7 +3034,7 @@ type Choice struct {
 
 func (x *Choice) Reset() {
 	*x = Choice{}
-	mi := &file_demes_proto_msgTypes[40]
+	mi := &file_demes_proto_msgTypes[43]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2862,7 +3046,7 @@ func (x *Choice) String() string {
 func (*Choice) ProtoMessage() {}
 
 func (x *Choice) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[40]
+	mi := &file_demes_proto_msgTypes[43]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2875,7 +3059,7 @@ func (x *Choice) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Choice.ProtoReflect.Descriptor instead.
 func (*Choice) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{40}
+	return file_demes_proto_rawDescGZIP(), []int{43}
 }
 
 func (x *Choice) GetOption() uint32 {
@@ -2910,7 +3094,7 @@ type File struct {
 
 func (x *File) Reset() {
 	*x = File{}
-	mi := &file_demes_proto_msgTypes[41]
+	mi := &file_demes_proto_msgTypes[44]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2922,7 +3106,7 @@ func (x *File) String() string {
 func (*File) ProtoMessage() {}
 
 func (x *File) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[41]
+	mi := &file_demes_proto_msgTypes[44]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2935,7 +3119,7 @@ func (x *File) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use File.ProtoReflect.Descriptor instead.
 func (*File) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{41}
+	return file_demes_proto_rawDescGZIP(), []int{44}
 }
 
 func (x *File) GetId() []byte {
@@ -3020,7 +3204,7 @@ type Amend struct {
 
 func (x *Amend) Reset() {
 	*x = Amend{}
-	mi := &file_demes_proto_msgTypes[42]
+	mi := &file_demes_proto_msgTypes[45]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3032,7 +3216,7 @@ func (x *Amend) String() string {
 func (*Amend) ProtoMessage() {}
 
 func (x *Amend) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[42]
+	mi := &file_demes_proto_msgTypes[45]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3045,7 +3229,7 @@ func (x *Amend) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Amend.ProtoReflect.Descriptor instead.
 func (*Amend) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{42}
+	return file_demes_proto_rawDescGZIP(), []int{45}
 }
 
 func (x *Amend) GetTarget() *EventRef {
@@ -3166,7 +3350,7 @@ type EventRef struct {
 
 func (x *EventRef) Reset() {
 	*x = EventRef{}
-	mi := &file_demes_proto_msgTypes[43]
+	mi := &file_demes_proto_msgTypes[46]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3178,7 +3362,7 @@ func (x *EventRef) String() string {
 func (*EventRef) ProtoMessage() {}
 
 func (x *EventRef) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[43]
+	mi := &file_demes_proto_msgTypes[46]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3191,7 +3375,7 @@ func (x *EventRef) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EventRef.ProtoReflect.Descriptor instead.
 func (*EventRef) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{43}
+	return file_demes_proto_rawDescGZIP(), []int{46}
 }
 
 func (x *EventRef) GetDevice() []byte {
@@ -3225,7 +3409,7 @@ type Entry struct {
 
 func (x *Entry) Reset() {
 	*x = Entry{}
-	mi := &file_demes_proto_msgTypes[44]
+	mi := &file_demes_proto_msgTypes[47]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3237,7 +3421,7 @@ func (x *Entry) String() string {
 func (*Entry) ProtoMessage() {}
 
 func (x *Entry) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[44]
+	mi := &file_demes_proto_msgTypes[47]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3250,7 +3434,7 @@ func (x *Entry) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Entry.ProtoReflect.Descriptor instead.
 func (*Entry) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{44}
+	return file_demes_proto_rawDescGZIP(), []int{47}
 }
 
 func (x *Entry) GetLine() uint64 {
@@ -3330,7 +3514,7 @@ type Continuation struct {
 
 func (x *Continuation) Reset() {
 	*x = Continuation{}
-	mi := &file_demes_proto_msgTypes[45]
+	mi := &file_demes_proto_msgTypes[48]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3342,7 +3526,7 @@ func (x *Continuation) String() string {
 func (*Continuation) ProtoMessage() {}
 
 func (x *Continuation) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[45]
+	mi := &file_demes_proto_msgTypes[48]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3355,7 +3539,7 @@ func (x *Continuation) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Continuation.ProtoReflect.Descriptor instead.
 func (*Continuation) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{45}
+	return file_demes_proto_rawDescGZIP(), []int{48}
 }
 
 func (x *Continuation) GetChat() []byte {
@@ -3405,7 +3589,7 @@ type Stand struct {
 
 func (x *Stand) Reset() {
 	*x = Stand{}
-	mi := &file_demes_proto_msgTypes[46]
+	mi := &file_demes_proto_msgTypes[49]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3417,7 +3601,7 @@ func (x *Stand) String() string {
 func (*Stand) ProtoMessage() {}
 
 func (x *Stand) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[46]
+	mi := &file_demes_proto_msgTypes[49]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3430,7 +3614,7 @@ func (x *Stand) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Stand.ProtoReflect.Descriptor instead.
 func (*Stand) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{46}
+	return file_demes_proto_rawDescGZIP(), []int{49}
 }
 
 func (x *Stand) GetBody() []byte {
@@ -3465,7 +3649,7 @@ type StandBody struct {
 
 func (x *StandBody) Reset() {
 	*x = StandBody{}
-	mi := &file_demes_proto_msgTypes[47]
+	mi := &file_demes_proto_msgTypes[50]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3477,7 +3661,7 @@ func (x *StandBody) String() string {
 func (*StandBody) ProtoMessage() {}
 
 func (x *StandBody) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[47]
+	mi := &file_demes_proto_msgTypes[50]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3490,7 +3674,7 @@ func (x *StandBody) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use StandBody.ProtoReflect.Descriptor instead.
 func (*StandBody) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{47}
+	return file_demes_proto_rawDescGZIP(), []int{50}
 }
 
 func (x *StandBody) GetChat() []byte {
@@ -3525,7 +3709,7 @@ type Lines struct {
 
 func (x *Lines) Reset() {
 	*x = Lines{}
-	mi := &file_demes_proto_msgTypes[48]
+	mi := &file_demes_proto_msgTypes[51]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3537,7 +3721,7 @@ func (x *Lines) String() string {
 func (*Lines) ProtoMessage() {}
 
 func (x *Lines) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[48]
+	mi := &file_demes_proto_msgTypes[51]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3550,7 +3734,7 @@ func (x *Lines) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Lines.ProtoReflect.Descriptor instead.
 func (*Lines) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{48}
+	return file_demes_proto_rawDescGZIP(), []int{51}
 }
 
 func (x *Lines) GetContinuations() [][]byte {
@@ -3604,7 +3788,7 @@ type State struct {
 
 func (x *State) Reset() {
 	*x = State{}
-	mi := &file_demes_proto_msgTypes[49]
+	mi := &file_demes_proto_msgTypes[52]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3616,7 +3800,7 @@ func (x *State) String() string {
 func (*State) ProtoMessage() {}
 
 func (x *State) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[49]
+	mi := &file_demes_proto_msgTypes[52]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3629,7 +3813,7 @@ func (x *State) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use State.ProtoReflect.Descriptor instead.
 func (*State) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{49}
+	return file_demes_proto_rawDescGZIP(), []int{52}
 }
 
 func (x *State) GetChat() []byte {
@@ -3825,7 +4009,7 @@ type Instant struct {
 
 func (x *Instant) Reset() {
 	*x = Instant{}
-	mi := &file_demes_proto_msgTypes[50]
+	mi := &file_demes_proto_msgTypes[53]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3837,7 +4021,7 @@ func (x *Instant) String() string {
 func (*Instant) ProtoMessage() {}
 
 func (x *Instant) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[50]
+	mi := &file_demes_proto_msgTypes[53]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3850,7 +4034,7 @@ func (x *Instant) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Instant.ProtoReflect.Descriptor instead.
 func (*Instant) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{50}
+	return file_demes_proto_rawDescGZIP(), []int{53}
 }
 
 func (x *Instant) GetMs() int64 {
@@ -3890,7 +4074,7 @@ type MemberState struct {
 
 func (x *MemberState) Reset() {
 	*x = MemberState{}
-	mi := &file_demes_proto_msgTypes[51]
+	mi := &file_demes_proto_msgTypes[54]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3902,7 +4086,7 @@ func (x *MemberState) String() string {
 func (*MemberState) ProtoMessage() {}
 
 func (x *MemberState) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[51]
+	mi := &file_demes_proto_msgTypes[54]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3915,7 +4099,7 @@ func (x *MemberState) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MemberState.ProtoReflect.Descriptor instead.
 func (*MemberState) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{51}
+	return file_demes_proto_rawDescGZIP(), []int{54}
 }
 
 func (x *MemberState) GetDevice() []byte {
@@ -4031,7 +4215,7 @@ type KeeperState struct {
 
 func (x *KeeperState) Reset() {
 	*x = KeeperState{}
-	mi := &file_demes_proto_msgTypes[52]
+	mi := &file_demes_proto_msgTypes[55]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4043,7 +4227,7 @@ func (x *KeeperState) String() string {
 func (*KeeperState) ProtoMessage() {}
 
 func (x *KeeperState) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[52]
+	mi := &file_demes_proto_msgTypes[55]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4056,7 +4240,7 @@ func (x *KeeperState) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use KeeperState.ProtoReflect.Descriptor instead.
 func (*KeeperState) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{52}
+	return file_demes_proto_rawDescGZIP(), []int{55}
 }
 
 func (x *KeeperState) GetDevice() []byte {
@@ -4117,7 +4301,7 @@ type GoneState struct {
 
 func (x *GoneState) Reset() {
 	*x = GoneState{}
-	mi := &file_demes_proto_msgTypes[53]
+	mi := &file_demes_proto_msgTypes[56]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4129,7 +4313,7 @@ func (x *GoneState) String() string {
 func (*GoneState) ProtoMessage() {}
 
 func (x *GoneState) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[53]
+	mi := &file_demes_proto_msgTypes[56]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4142,7 +4326,7 @@ func (x *GoneState) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GoneState.ProtoReflect.Descriptor instead.
 func (*GoneState) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{53}
+	return file_demes_proto_rawDescGZIP(), []int{56}
 }
 
 func (x *GoneState) GetDevice() []byte {
@@ -4208,7 +4392,7 @@ type InviteState struct {
 
 func (x *InviteState) Reset() {
 	*x = InviteState{}
-	mi := &file_demes_proto_msgTypes[54]
+	mi := &file_demes_proto_msgTypes[57]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4220,7 +4404,7 @@ func (x *InviteState) String() string {
 func (*InviteState) ProtoMessage() {}
 
 func (x *InviteState) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[54]
+	mi := &file_demes_proto_msgTypes[57]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4233,7 +4417,7 @@ func (x *InviteState) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use InviteState.ProtoReflect.Descriptor instead.
 func (*InviteState) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{54}
+	return file_demes_proto_rawDescGZIP(), []int{57}
 }
 
 func (x *InviteState) GetInviteKey() []byte {
@@ -4291,7 +4475,7 @@ type KnownDevice struct {
 
 func (x *KnownDevice) Reset() {
 	*x = KnownDevice{}
-	mi := &file_demes_proto_msgTypes[55]
+	mi := &file_demes_proto_msgTypes[58]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4303,7 +4487,7 @@ func (x *KnownDevice) String() string {
 func (*KnownDevice) ProtoMessage() {}
 
 func (x *KnownDevice) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[55]
+	mi := &file_demes_proto_msgTypes[58]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4316,7 +4500,7 @@ func (x *KnownDevice) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use KnownDevice.ProtoReflect.Descriptor instead.
 func (*KnownDevice) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{55}
+	return file_demes_proto_rawDescGZIP(), []int{58}
 }
 
 func (x *KnownDevice) GetCert() *DeviceCert {
@@ -4359,7 +4543,7 @@ type HistoryEnd struct {
 
 func (x *HistoryEnd) Reset() {
 	*x = HistoryEnd{}
-	mi := &file_demes_proto_msgTypes[56]
+	mi := &file_demes_proto_msgTypes[59]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4371,7 +4555,7 @@ func (x *HistoryEnd) String() string {
 func (*HistoryEnd) ProtoMessage() {}
 
 func (x *HistoryEnd) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[56]
+	mi := &file_demes_proto_msgTypes[59]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4384,7 +4568,7 @@ func (x *HistoryEnd) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HistoryEnd.ProtoReflect.Descriptor instead.
 func (*HistoryEnd) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{56}
+	return file_demes_proto_rawDescGZIP(), []int{59}
 }
 
 func (x *HistoryEnd) GetHead() *Head {
@@ -4417,7 +4601,7 @@ type Base struct {
 
 func (x *Base) Reset() {
 	*x = Base{}
-	mi := &file_demes_proto_msgTypes[57]
+	mi := &file_demes_proto_msgTypes[60]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4429,7 +4613,7 @@ func (x *Base) String() string {
 func (*Base) ProtoMessage() {}
 
 func (x *Base) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[57]
+	mi := &file_demes_proto_msgTypes[60]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4442,7 +4626,7 @@ func (x *Base) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Base.ProtoReflect.Descriptor instead.
 func (*Base) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{57}
+	return file_demes_proto_rawDescGZIP(), []int{60}
 }
 
 func (x *Base) GetState() *State {
@@ -4507,7 +4691,7 @@ type Retitled struct {
 
 func (x *Retitled) Reset() {
 	*x = Retitled{}
-	mi := &file_demes_proto_msgTypes[58]
+	mi := &file_demes_proto_msgTypes[61]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4519,7 +4703,7 @@ func (x *Retitled) String() string {
 func (*Retitled) ProtoMessage() {}
 
 func (x *Retitled) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[58]
+	mi := &file_demes_proto_msgTypes[61]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4532,7 +4716,7 @@ func (x *Retitled) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Retitled.ProtoReflect.Descriptor instead.
 func (*Retitled) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{58}
+	return file_demes_proto_rawDescGZIP(), []int{61}
 }
 
 func (x *Retitled) GetEvent() *Event {
@@ -4587,13 +4771,14 @@ type Frame struct {
 	//	*Frame_Head
 	//	*Frame_Knock
 	Kind          isFrame_Kind `protobuf_oneof:"kind"`
+	News          *AccountNews `protobuf:"bytes,27,opt,name=news,proto3" json:"news,omitempty"` // instead of a chat and a kind
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *Frame) Reset() {
 	*x = Frame{}
-	mi := &file_demes_proto_msgTypes[59]
+	mi := &file_demes_proto_msgTypes[62]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4605,7 +4790,7 @@ func (x *Frame) String() string {
 func (*Frame) ProtoMessage() {}
 
 func (x *Frame) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[59]
+	mi := &file_demes_proto_msgTypes[62]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4618,7 +4803,7 @@ func (x *Frame) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Frame.ProtoReflect.Descriptor instead.
 func (*Frame) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{59}
+	return file_demes_proto_rawDescGZIP(), []int{62}
 }
 
 func (x *Frame) GetChat() []byte {
@@ -4858,6 +5043,13 @@ func (x *Frame) GetKnock() *Knock {
 	return nil
 }
 
+func (x *Frame) GetNews() *AccountNews {
+	if x != nil {
+		return x.News
+	}
+	return nil
+}
+
 type isFrame_Kind interface {
 	isFrame_Kind()
 }
@@ -5017,7 +5209,7 @@ type Knock struct {
 
 func (x *Knock) Reset() {
 	*x = Knock{}
-	mi := &file_demes_proto_msgTypes[60]
+	mi := &file_demes_proto_msgTypes[63]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5029,7 +5221,7 @@ func (x *Knock) String() string {
 func (*Knock) ProtoMessage() {}
 
 func (x *Knock) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[60]
+	mi := &file_demes_proto_msgTypes[63]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5042,7 +5234,7 @@ func (x *Knock) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Knock.ProtoReflect.Descriptor instead.
 func (*Knock) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{60}
+	return file_demes_proto_rawDescGZIP(), []int{63}
 }
 
 func (x *Knock) GetAsk() *JoinAsk {
@@ -5072,7 +5264,7 @@ type SignedHead struct {
 
 func (x *SignedHead) Reset() {
 	*x = SignedHead{}
-	mi := &file_demes_proto_msgTypes[61]
+	mi := &file_demes_proto_msgTypes[64]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5084,7 +5276,7 @@ func (x *SignedHead) String() string {
 func (*SignedHead) ProtoMessage() {}
 
 func (x *SignedHead) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[61]
+	mi := &file_demes_proto_msgTypes[64]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5097,7 +5289,7 @@ func (x *SignedHead) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SignedHead.ProtoReflect.Descriptor instead.
 func (*SignedHead) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{61}
+	return file_demes_proto_rawDescGZIP(), []int{64}
 }
 
 func (x *SignedHead) GetBody() []byte {
@@ -5131,7 +5323,7 @@ type HeadBody struct {
 
 func (x *HeadBody) Reset() {
 	*x = HeadBody{}
-	mi := &file_demes_proto_msgTypes[62]
+	mi := &file_demes_proto_msgTypes[65]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5143,7 +5335,7 @@ func (x *HeadBody) String() string {
 func (*HeadBody) ProtoMessage() {}
 
 func (x *HeadBody) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[62]
+	mi := &file_demes_proto_msgTypes[65]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5156,7 +5348,7 @@ func (x *HeadBody) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HeadBody.ProtoReflect.Descriptor instead.
 func (*HeadBody) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{62}
+	return file_demes_proto_rawDescGZIP(), []int{65}
 }
 
 func (x *HeadBody) GetChat() []byte {
@@ -5183,7 +5375,7 @@ type ContinueAsk struct {
 
 func (x *ContinueAsk) Reset() {
 	*x = ContinueAsk{}
-	mi := &file_demes_proto_msgTypes[63]
+	mi := &file_demes_proto_msgTypes[66]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5195,7 +5387,7 @@ func (x *ContinueAsk) String() string {
 func (*ContinueAsk) ProtoMessage() {}
 
 func (x *ContinueAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[63]
+	mi := &file_demes_proto_msgTypes[66]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5208,7 +5400,7 @@ func (x *ContinueAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ContinueAsk.ProtoReflect.Descriptor instead.
 func (*ContinueAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{63}
+	return file_demes_proto_rawDescGZIP(), []int{66}
 }
 
 // KeysAsk asks for the GroupInfo that an external commit needs.
@@ -5221,7 +5413,7 @@ type KeysAsk struct {
 
 func (x *KeysAsk) Reset() {
 	*x = KeysAsk{}
-	mi := &file_demes_proto_msgTypes[64]
+	mi := &file_demes_proto_msgTypes[67]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5233,7 +5425,7 @@ func (x *KeysAsk) String() string {
 func (*KeysAsk) ProtoMessage() {}
 
 func (x *KeysAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[64]
+	mi := &file_demes_proto_msgTypes[67]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5246,7 +5438,7 @@ func (x *KeysAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use KeysAsk.ProtoReflect.Descriptor instead.
 func (*KeysAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{64}
+	return file_demes_proto_rawDescGZIP(), []int{67}
 }
 
 func (x *KeysAsk) GetEpoch() uint64 {
@@ -5266,7 +5458,7 @@ type KeysInfo struct {
 
 func (x *KeysInfo) Reset() {
 	*x = KeysInfo{}
-	mi := &file_demes_proto_msgTypes[65]
+	mi := &file_demes_proto_msgTypes[68]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5278,7 +5470,7 @@ func (x *KeysInfo) String() string {
 func (*KeysInfo) ProtoMessage() {}
 
 func (x *KeysInfo) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[65]
+	mi := &file_demes_proto_msgTypes[68]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5291,7 +5483,7 @@ func (x *KeysInfo) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use KeysInfo.ProtoReflect.Descriptor instead.
 func (*KeysInfo) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{65}
+	return file_demes_proto_rawDescGZIP(), []int{68}
 }
 
 func (x *KeysInfo) GetEpoch() uint64 {
@@ -5319,7 +5511,7 @@ type Rejoin struct {
 
 func (x *Rejoin) Reset() {
 	*x = Rejoin{}
-	mi := &file_demes_proto_msgTypes[66]
+	mi := &file_demes_proto_msgTypes[69]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5331,7 +5523,7 @@ func (x *Rejoin) String() string {
 func (*Rejoin) ProtoMessage() {}
 
 func (x *Rejoin) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[66]
+	mi := &file_demes_proto_msgTypes[69]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5344,7 +5536,7 @@ func (x *Rejoin) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Rejoin.ProtoReflect.Descriptor instead.
 func (*Rejoin) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{66}
+	return file_demes_proto_rawDescGZIP(), []int{69}
 }
 
 func (x *Rejoin) GetEpoch() uint64 {
@@ -5372,7 +5564,7 @@ type Judge struct {
 
 func (x *Judge) Reset() {
 	*x = Judge{}
-	mi := &file_demes_proto_msgTypes[67]
+	mi := &file_demes_proto_msgTypes[70]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5384,7 +5576,7 @@ func (x *Judge) String() string {
 func (*Judge) ProtoMessage() {}
 
 func (x *Judge) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[67]
+	mi := &file_demes_proto_msgTypes[70]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5397,7 +5589,7 @@ func (x *Judge) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Judge.ProtoReflect.Descriptor instead.
 func (*Judge) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{67}
+	return file_demes_proto_rawDescGZIP(), []int{70}
 }
 
 func (x *Judge) GetEvent() []byte {
@@ -5425,7 +5617,7 @@ type RevealAsk struct {
 
 func (x *RevealAsk) Reset() {
 	*x = RevealAsk{}
-	mi := &file_demes_proto_msgTypes[68]
+	mi := &file_demes_proto_msgTypes[71]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5437,7 +5629,7 @@ func (x *RevealAsk) String() string {
 func (*RevealAsk) ProtoMessage() {}
 
 func (x *RevealAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[68]
+	mi := &file_demes_proto_msgTypes[71]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5450,7 +5642,7 @@ func (x *RevealAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RevealAsk.ProtoReflect.Descriptor instead.
 func (*RevealAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{68}
+	return file_demes_proto_rawDescGZIP(), []int{71}
 }
 
 func (x *RevealAsk) GetFrom() uint64 {
@@ -5479,7 +5671,7 @@ type Revealed struct {
 
 func (x *Revealed) Reset() {
 	*x = Revealed{}
-	mi := &file_demes_proto_msgTypes[69]
+	mi := &file_demes_proto_msgTypes[72]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5491,7 +5683,7 @@ func (x *Revealed) String() string {
 func (*Revealed) ProtoMessage() {}
 
 func (x *Revealed) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[69]
+	mi := &file_demes_proto_msgTypes[72]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5504,7 +5696,7 @@ func (x *Revealed) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Revealed.ProtoReflect.Descriptor instead.
 func (*Revealed) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{69}
+	return file_demes_proto_rawDescGZIP(), []int{72}
 }
 
 func (x *Revealed) GetFrom() uint64 {
@@ -5547,7 +5739,7 @@ type Content struct {
 
 func (x *Content) Reset() {
 	*x = Content{}
-	mi := &file_demes_proto_msgTypes[70]
+	mi := &file_demes_proto_msgTypes[73]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5559,7 +5751,7 @@ func (x *Content) String() string {
 func (*Content) ProtoMessage() {}
 
 func (x *Content) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[70]
+	mi := &file_demes_proto_msgTypes[73]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5572,7 +5764,7 @@ func (x *Content) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Content.ProtoReflect.Descriptor instead.
 func (*Content) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{70}
+	return file_demes_proto_rawDescGZIP(), []int{73}
 }
 
 func (x *Content) GetDevice() []byte {
@@ -5608,7 +5800,7 @@ type Raft struct {
 
 func (x *Raft) Reset() {
 	*x = Raft{}
-	mi := &file_demes_proto_msgTypes[71]
+	mi := &file_demes_proto_msgTypes[74]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5620,7 +5812,7 @@ func (x *Raft) String() string {
 func (*Raft) ProtoMessage() {}
 
 func (x *Raft) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[71]
+	mi := &file_demes_proto_msgTypes[74]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5633,7 +5825,7 @@ func (x *Raft) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Raft.ProtoReflect.Descriptor instead.
 func (*Raft) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{71}
+	return file_demes_proto_rawDescGZIP(), []int{74}
 }
 
 func (x *Raft) GetMessage() []byte {
@@ -5659,7 +5851,7 @@ type Events struct {
 
 func (x *Events) Reset() {
 	*x = Events{}
-	mi := &file_demes_proto_msgTypes[72]
+	mi := &file_demes_proto_msgTypes[75]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5671,7 +5863,7 @@ func (x *Events) String() string {
 func (*Events) ProtoMessage() {}
 
 func (x *Events) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[72]
+	mi := &file_demes_proto_msgTypes[75]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5684,7 +5876,7 @@ func (x *Events) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Events.ProtoReflect.Descriptor instead.
 func (*Events) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{72}
+	return file_demes_proto_rawDescGZIP(), []int{75}
 }
 
 func (x *Events) GetEvents() []*Event {
@@ -5705,7 +5897,7 @@ type Appended struct {
 
 func (x *Appended) Reset() {
 	*x = Appended{}
-	mi := &file_demes_proto_msgTypes[73]
+	mi := &file_demes_proto_msgTypes[76]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5717,7 +5909,7 @@ func (x *Appended) String() string {
 func (*Appended) ProtoMessage() {}
 
 func (x *Appended) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[73]
+	mi := &file_demes_proto_msgTypes[76]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5730,7 +5922,7 @@ func (x *Appended) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Appended.ProtoReflect.Descriptor instead.
 func (*Appended) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{73}
+	return file_demes_proto_rawDescGZIP(), []int{76}
 }
 
 func (x *Appended) GetMarks() []*Mark {
@@ -5757,7 +5949,7 @@ type Settled struct {
 
 func (x *Settled) Reset() {
 	*x = Settled{}
-	mi := &file_demes_proto_msgTypes[74]
+	mi := &file_demes_proto_msgTypes[77]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5769,7 +5961,7 @@ func (x *Settled) String() string {
 func (*Settled) ProtoMessage() {}
 
 func (x *Settled) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[74]
+	mi := &file_demes_proto_msgTypes[77]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5782,7 +5974,7 @@ func (x *Settled) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Settled.ProtoReflect.Descriptor instead.
 func (*Settled) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{74}
+	return file_demes_proto_rawDescGZIP(), []int{77}
 }
 
 func (x *Settled) GetTerm() uint64 {
@@ -5860,7 +6052,7 @@ type SettledEntry struct {
 
 func (x *SettledEntry) Reset() {
 	*x = SettledEntry{}
-	mi := &file_demes_proto_msgTypes[75]
+	mi := &file_demes_proto_msgTypes[78]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5872,7 +6064,7 @@ func (x *SettledEntry) String() string {
 func (*SettledEntry) ProtoMessage() {}
 
 func (x *SettledEntry) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[75]
+	mi := &file_demes_proto_msgTypes[78]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5885,7 +6077,7 @@ func (x *SettledEntry) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SettledEntry.ProtoReflect.Descriptor instead.
 func (*SettledEntry) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{75}
+	return file_demes_proto_rawDescGZIP(), []int{78}
 }
 
 func (x *SettledEntry) GetTerm() uint64 {
@@ -5991,7 +6183,7 @@ type Have struct {
 
 func (x *Have) Reset() {
 	*x = Have{}
-	mi := &file_demes_proto_msgTypes[76]
+	mi := &file_demes_proto_msgTypes[79]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6003,7 +6195,7 @@ func (x *Have) String() string {
 func (*Have) ProtoMessage() {}
 
 func (x *Have) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[76]
+	mi := &file_demes_proto_msgTypes[79]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6016,7 +6208,7 @@ func (x *Have) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Have.ProtoReflect.Descriptor instead.
 func (*Have) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{76}
+	return file_demes_proto_rawDescGZIP(), []int{79}
 }
 
 func (x *Have) GetHead() *Head {
@@ -6101,7 +6293,7 @@ type Version struct {
 
 func (x *Version) Reset() {
 	*x = Version{}
-	mi := &file_demes_proto_msgTypes[77]
+	mi := &file_demes_proto_msgTypes[80]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6113,7 +6305,7 @@ func (x *Version) String() string {
 func (*Version) ProtoMessage() {}
 
 func (x *Version) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[77]
+	mi := &file_demes_proto_msgTypes[80]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6126,7 +6318,7 @@ func (x *Version) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Version.ProtoReflect.Descriptor instead.
 func (*Version) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{77}
+	return file_demes_proto_rawDescGZIP(), []int{80}
 }
 
 func (x *Version) GetRelease() uint32 {
@@ -6160,7 +6352,7 @@ type Versions struct {
 
 func (x *Versions) Reset() {
 	*x = Versions{}
-	mi := &file_demes_proto_msgTypes[78]
+	mi := &file_demes_proto_msgTypes[81]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6172,7 +6364,7 @@ func (x *Versions) String() string {
 func (*Versions) ProtoMessage() {}
 
 func (x *Versions) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[78]
+	mi := &file_demes_proto_msgTypes[81]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6185,7 +6377,7 @@ func (x *Versions) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Versions.ProtoReflect.Descriptor instead.
 func (*Versions) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{78}
+	return file_demes_proto_rawDescGZIP(), []int{81}
 }
 
 func (x *Versions) GetDevices() []*VersionKnown {
@@ -6206,7 +6398,7 @@ type VersionKnown struct {
 
 func (x *VersionKnown) Reset() {
 	*x = VersionKnown{}
-	mi := &file_demes_proto_msgTypes[79]
+	mi := &file_demes_proto_msgTypes[82]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6218,7 +6410,7 @@ func (x *VersionKnown) String() string {
 func (*VersionKnown) ProtoMessage() {}
 
 func (x *VersionKnown) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[79]
+	mi := &file_demes_proto_msgTypes[82]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6231,7 +6423,7 @@ func (x *VersionKnown) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use VersionKnown.ProtoReflect.Descriptor instead.
 func (*VersionKnown) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{79}
+	return file_demes_proto_rawDescGZIP(), []int{82}
 }
 
 func (x *VersionKnown) GetDevice() []byte {
@@ -6266,7 +6458,7 @@ type Fetch struct {
 
 func (x *Fetch) Reset() {
 	*x = Fetch{}
-	mi := &file_demes_proto_msgTypes[80]
+	mi := &file_demes_proto_msgTypes[83]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6278,7 +6470,7 @@ func (x *Fetch) String() string {
 func (*Fetch) ProtoMessage() {}
 
 func (x *Fetch) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[80]
+	mi := &file_demes_proto_msgTypes[83]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6291,7 +6483,7 @@ func (x *Fetch) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Fetch.ProtoReflect.Descriptor instead.
 func (*Fetch) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{80}
+	return file_demes_proto_rawDescGZIP(), []int{83}
 }
 
 func (x *Fetch) GetFrom() uint64 {
@@ -6320,7 +6512,7 @@ type Suspicion struct {
 
 func (x *Suspicion) Reset() {
 	*x = Suspicion{}
-	mi := &file_demes_proto_msgTypes[81]
+	mi := &file_demes_proto_msgTypes[84]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6332,7 +6524,7 @@ func (x *Suspicion) String() string {
 func (*Suspicion) ProtoMessage() {}
 
 func (x *Suspicion) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[81]
+	mi := &file_demes_proto_msgTypes[84]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6345,7 +6537,7 @@ func (x *Suspicion) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Suspicion.ProtoReflect.Descriptor instead.
 func (*Suspicion) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{81}
+	return file_demes_proto_rawDescGZIP(), []int{84}
 }
 
 func (x *Suspicion) GetTerm() uint64 {
@@ -6380,7 +6572,7 @@ type Latency struct {
 
 func (x *Latency) Reset() {
 	*x = Latency{}
-	mi := &file_demes_proto_msgTypes[82]
+	mi := &file_demes_proto_msgTypes[85]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6392,7 +6584,7 @@ func (x *Latency) String() string {
 func (*Latency) ProtoMessage() {}
 
 func (x *Latency) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[82]
+	mi := &file_demes_proto_msgTypes[85]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6405,7 +6597,7 @@ func (x *Latency) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Latency.ProtoReflect.Descriptor instead.
 func (*Latency) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{82}
+	return file_demes_proto_rawDescGZIP(), []int{85}
 }
 
 func (x *Latency) GetReports() []*Report {
@@ -6430,7 +6622,7 @@ type Report struct {
 
 func (x *Report) Reset() {
 	*x = Report{}
-	mi := &file_demes_proto_msgTypes[83]
+	mi := &file_demes_proto_msgTypes[86]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6442,7 +6634,7 @@ func (x *Report) String() string {
 func (*Report) ProtoMessage() {}
 
 func (x *Report) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[83]
+	mi := &file_demes_proto_msgTypes[86]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6455,7 +6647,7 @@ func (x *Report) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Report.ProtoReflect.Descriptor instead.
 func (*Report) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{83}
+	return file_demes_proto_rawDescGZIP(), []int{86}
 }
 
 func (x *Report) GetFrom() []byte {
@@ -6521,7 +6713,7 @@ type Status struct {
 
 func (x *Status) Reset() {
 	*x = Status{}
-	mi := &file_demes_proto_msgTypes[84]
+	mi := &file_demes_proto_msgTypes[87]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6533,7 +6725,7 @@ func (x *Status) String() string {
 func (*Status) ProtoMessage() {}
 
 func (x *Status) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[84]
+	mi := &file_demes_proto_msgTypes[87]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6546,7 +6738,7 @@ func (x *Status) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Status.ProtoReflect.Descriptor instead.
 func (*Status) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{84}
+	return file_demes_proto_rawDescGZIP(), []int{87}
 }
 
 func (x *Status) GetTerm() uint64 {
@@ -6596,7 +6788,7 @@ type Held struct {
 
 func (x *Held) Reset() {
 	*x = Held{}
-	mi := &file_demes_proto_msgTypes[85]
+	mi := &file_demes_proto_msgTypes[88]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6608,7 +6800,7 @@ func (x *Held) String() string {
 func (*Held) ProtoMessage() {}
 
 func (x *Held) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[85]
+	mi := &file_demes_proto_msgTypes[88]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6621,7 +6813,7 @@ func (x *Held) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Held.ProtoReflect.Descriptor instead.
 func (*Held) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{85}
+	return file_demes_proto_rawDescGZIP(), []int{88}
 }
 
 func (x *Held) GetDevice() []byte {
@@ -6655,7 +6847,7 @@ type KnownMarks struct {
 
 func (x *KnownMarks) Reset() {
 	*x = KnownMarks{}
-	mi := &file_demes_proto_msgTypes[86]
+	mi := &file_demes_proto_msgTypes[89]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6667,7 +6859,7 @@ func (x *KnownMarks) String() string {
 func (*KnownMarks) ProtoMessage() {}
 
 func (x *KnownMarks) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[86]
+	mi := &file_demes_proto_msgTypes[89]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6680,7 +6872,7 @@ func (x *KnownMarks) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use KnownMarks.ProtoReflect.Descriptor instead.
 func (*KnownMarks) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{86}
+	return file_demes_proto_rawDescGZIP(), []int{89}
 }
 
 func (x *KnownMarks) GetDevices() []*Held {
@@ -6705,7 +6897,7 @@ type Marks struct {
 
 func (x *Marks) Reset() {
 	*x = Marks{}
-	mi := &file_demes_proto_msgTypes[87]
+	mi := &file_demes_proto_msgTypes[90]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6717,7 +6909,7 @@ func (x *Marks) String() string {
 func (*Marks) ProtoMessage() {}
 
 func (x *Marks) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[87]
+	mi := &file_demes_proto_msgTypes[90]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6730,7 +6922,7 @@ func (x *Marks) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Marks.ProtoReflect.Descriptor instead.
 func (*Marks) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{87}
+	return file_demes_proto_rawDescGZIP(), []int{90}
 }
 
 func (x *Marks) GetHeld() uint64 {
@@ -6777,7 +6969,7 @@ type Goodbye struct {
 
 func (x *Goodbye) Reset() {
 	*x = Goodbye{}
-	mi := &file_demes_proto_msgTypes[88]
+	mi := &file_demes_proto_msgTypes[91]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6789,7 +6981,7 @@ func (x *Goodbye) String() string {
 func (*Goodbye) ProtoMessage() {}
 
 func (x *Goodbye) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[88]
+	mi := &file_demes_proto_msgTypes[91]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6802,7 +6994,7 @@ func (x *Goodbye) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Goodbye.ProtoReflect.Descriptor instead.
 func (*Goodbye) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{88}
+	return file_demes_proto_rawDescGZIP(), []int{91}
 }
 
 // Handover is a host's signed permission for a device to campaign at once.
@@ -6817,7 +7009,7 @@ type Handover struct {
 
 func (x *Handover) Reset() {
 	*x = Handover{}
-	mi := &file_demes_proto_msgTypes[89]
+	mi := &file_demes_proto_msgTypes[92]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6829,7 +7021,7 @@ func (x *Handover) String() string {
 func (*Handover) ProtoMessage() {}
 
 func (x *Handover) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[89]
+	mi := &file_demes_proto_msgTypes[92]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6842,7 +7034,7 @@ func (x *Handover) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Handover.ProtoReflect.Descriptor instead.
 func (*Handover) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{89}
+	return file_demes_proto_rawDescGZIP(), []int{92}
 }
 
 func (x *Handover) GetBody() []byte {
@@ -6878,7 +7070,7 @@ type HandoverBody struct {
 
 func (x *HandoverBody) Reset() {
 	*x = HandoverBody{}
-	mi := &file_demes_proto_msgTypes[90]
+	mi := &file_demes_proto_msgTypes[93]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6890,7 +7082,7 @@ func (x *HandoverBody) String() string {
 func (*HandoverBody) ProtoMessage() {}
 
 func (x *HandoverBody) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[90]
+	mi := &file_demes_proto_msgTypes[93]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6903,7 +7095,7 @@ func (x *HandoverBody) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HandoverBody.ProtoReflect.Descriptor instead.
 func (*HandoverBody) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{90}
+	return file_demes_proto_rawDescGZIP(), []int{93}
 }
 
 func (x *HandoverBody) GetChat() []byte {
@@ -6942,7 +7134,7 @@ type Typing struct {
 
 func (x *Typing) Reset() {
 	*x = Typing{}
-	mi := &file_demes_proto_msgTypes[91]
+	mi := &file_demes_proto_msgTypes[94]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6954,7 +7146,7 @@ func (x *Typing) String() string {
 func (*Typing) ProtoMessage() {}
 
 func (x *Typing) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[91]
+	mi := &file_demes_proto_msgTypes[94]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6967,7 +7159,7 @@ func (x *Typing) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Typing.ProtoReflect.Descriptor instead.
 func (*Typing) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{91}
+	return file_demes_proto_rawDescGZIP(), []int{94}
 }
 
 // HandoverAsk asks the host to hand over.
@@ -6980,7 +7172,7 @@ type HandoverAsk struct {
 
 func (x *HandoverAsk) Reset() {
 	*x = HandoverAsk{}
-	mi := &file_demes_proto_msgTypes[92]
+	mi := &file_demes_proto_msgTypes[95]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6992,7 +7184,7 @@ func (x *HandoverAsk) String() string {
 func (*HandoverAsk) ProtoMessage() {}
 
 func (x *HandoverAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[92]
+	mi := &file_demes_proto_msgTypes[95]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7005,7 +7197,7 @@ func (x *HandoverAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HandoverAsk.ProtoReflect.Descriptor instead.
 func (*HandoverAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{92}
+	return file_demes_proto_rawDescGZIP(), []int{95}
 }
 
 func (x *HandoverAsk) GetTo() []byte {
@@ -7031,7 +7223,7 @@ type Beat struct {
 
 func (x *Beat) Reset() {
 	*x = Beat{}
-	mi := &file_demes_proto_msgTypes[93]
+	mi := &file_demes_proto_msgTypes[96]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7043,7 +7235,7 @@ func (x *Beat) String() string {
 func (*Beat) ProtoMessage() {}
 
 func (x *Beat) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[93]
+	mi := &file_demes_proto_msgTypes[96]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7056,7 +7248,7 @@ func (x *Beat) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Beat.ProtoReflect.Descriptor instead.
 func (*Beat) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{93}
+	return file_demes_proto_rawDescGZIP(), []int{96}
 }
 
 func (x *Beat) GetSeq() uint64 {
@@ -7114,7 +7306,7 @@ type Hosting struct {
 
 func (x *Hosting) Reset() {
 	*x = Hosting{}
-	mi := &file_demes_proto_msgTypes[94]
+	mi := &file_demes_proto_msgTypes[97]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7126,7 +7318,7 @@ func (x *Hosting) String() string {
 func (*Hosting) ProtoMessage() {}
 
 func (x *Hosting) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[94]
+	mi := &file_demes_proto_msgTypes[97]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7139,7 +7331,7 @@ func (x *Hosting) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Hosting.ProtoReflect.Descriptor instead.
 func (*Hosting) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{94}
+	return file_demes_proto_rawDescGZIP(), []int{97}
 }
 
 func (x *Hosting) GetChat() []byte {
@@ -7187,13 +7379,14 @@ type JoinAsk struct {
 	Returns       bool                   `protobuf:"varint,4,opt,name=returns,proto3" json:"returns,omitempty"` // the person was a member; if that is over, refuse this and do not treat it as a knock
 	Offer         *Link                  `protobuf:"bytes,5,opt,name=offer,proto3" json:"offer,omitempty"`      // instead of a request: an invite for the receiver (docs/protocol.md#offers)
 	Own           *AddedChat             `protobuf:"bytes,6,opt,name=own,proto3" json:"own,omitempty"`          // instead of a request: a chat of another device of the receiver's account
+	Place         *AddedChat             `protobuf:"bytes,7,opt,name=place,proto3" json:"place,omitempty"`      // instead of a request: a chat of a revoked device of the receiver's account
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *JoinAsk) Reset() {
 	*x = JoinAsk{}
-	mi := &file_demes_proto_msgTypes[95]
+	mi := &file_demes_proto_msgTypes[98]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7205,7 +7398,7 @@ func (x *JoinAsk) String() string {
 func (*JoinAsk) ProtoMessage() {}
 
 func (x *JoinAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[95]
+	mi := &file_demes_proto_msgTypes[98]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7218,7 +7411,7 @@ func (x *JoinAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JoinAsk.ProtoReflect.Descriptor instead.
 func (*JoinAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{95}
+	return file_demes_proto_rawDescGZIP(), []int{98}
 }
 
 func (x *JoinAsk) GetRequest() *JoinRequest {
@@ -7263,6 +7456,13 @@ func (x *JoinAsk) GetOwn() *AddedChat {
 	return nil
 }
 
+func (x *JoinAsk) GetPlace() *AddedChat {
+	if x != nil {
+		return x.Place
+	}
+	return nil
+}
+
 // DeviceAsk asks the device that made a device link to certify the sender for its
 // account.
 type DeviceAsk struct {
@@ -7275,7 +7475,7 @@ type DeviceAsk struct {
 
 func (x *DeviceAsk) Reset() {
 	*x = DeviceAsk{}
-	mi := &file_demes_proto_msgTypes[96]
+	mi := &file_demes_proto_msgTypes[99]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7287,7 +7487,7 @@ func (x *DeviceAsk) String() string {
 func (*DeviceAsk) ProtoMessage() {}
 
 func (x *DeviceAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[96]
+	mi := &file_demes_proto_msgTypes[99]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7300,7 +7500,7 @@ func (x *DeviceAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeviceAsk.ProtoReflect.Descriptor instead.
 func (*DeviceAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{96}
+	return file_demes_proto_rawDescGZIP(), []int{99}
 }
 
 func (x *DeviceAsk) GetProof() []byte {
@@ -7336,7 +7536,7 @@ type JoinAnswer struct {
 
 func (x *JoinAnswer) Reset() {
 	*x = JoinAnswer{}
-	mi := &file_demes_proto_msgTypes[97]
+	mi := &file_demes_proto_msgTypes[100]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7348,7 +7548,7 @@ func (x *JoinAnswer) String() string {
 func (*JoinAnswer) ProtoMessage() {}
 
 func (x *JoinAnswer) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[97]
+	mi := &file_demes_proto_msgTypes[100]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7361,7 +7561,7 @@ func (x *JoinAnswer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JoinAnswer.ProtoReflect.Descriptor instead.
 func (*JoinAnswer) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{97}
+	return file_demes_proto_rawDescGZIP(), []int{100}
 }
 
 func (x *JoinAnswer) GetState() JoinAnswer_State {
@@ -7447,7 +7647,7 @@ type DeviceAdded struct {
 
 func (x *DeviceAdded) Reset() {
 	*x = DeviceAdded{}
-	mi := &file_demes_proto_msgTypes[98]
+	mi := &file_demes_proto_msgTypes[101]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7459,7 +7659,7 @@ func (x *DeviceAdded) String() string {
 func (*DeviceAdded) ProtoMessage() {}
 
 func (x *DeviceAdded) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[98]
+	mi := &file_demes_proto_msgTypes[101]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7472,7 +7672,7 @@ func (x *DeviceAdded) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeviceAdded.ProtoReflect.Descriptor instead.
 func (*DeviceAdded) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{98}
+	return file_demes_proto_rawDescGZIP(), []int{101}
 }
 
 func (x *DeviceAdded) GetCert() *DeviceCert {
@@ -7515,7 +7715,7 @@ type AddedChat struct {
 
 func (x *AddedChat) Reset() {
 	*x = AddedChat{}
-	mi := &file_demes_proto_msgTypes[99]
+	mi := &file_demes_proto_msgTypes[102]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7527,7 +7727,7 @@ func (x *AddedChat) String() string {
 func (*AddedChat) ProtoMessage() {}
 
 func (x *AddedChat) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[99]
+	mi := &file_demes_proto_msgTypes[102]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7540,7 +7740,7 @@ func (x *AddedChat) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AddedChat.ProtoReflect.Descriptor instead.
 func (*AddedChat) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{99}
+	return file_demes_proto_rawDescGZIP(), []int{102}
 }
 
 func (x *AddedChat) GetChat() []byte {
@@ -7583,7 +7783,7 @@ type Contact struct {
 
 func (x *Contact) Reset() {
 	*x = Contact{}
-	mi := &file_demes_proto_msgTypes[100]
+	mi := &file_demes_proto_msgTypes[103]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7595,7 +7795,7 @@ func (x *Contact) String() string {
 func (*Contact) ProtoMessage() {}
 
 func (x *Contact) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[100]
+	mi := &file_demes_proto_msgTypes[103]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7608,7 +7808,7 @@ func (x *Contact) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Contact.ProtoReflect.Descriptor instead.
 func (*Contact) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{100}
+	return file_demes_proto_rawDescGZIP(), []int{103}
 }
 
 func (x *Contact) GetDevice() []byte {
@@ -7653,7 +7853,7 @@ type Ways struct {
 
 func (x *Ways) Reset() {
 	*x = Ways{}
-	mi := &file_demes_proto_msgTypes[101]
+	mi := &file_demes_proto_msgTypes[104]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7665,7 +7865,7 @@ func (x *Ways) String() string {
 func (*Ways) ProtoMessage() {}
 
 func (x *Ways) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[101]
+	mi := &file_demes_proto_msgTypes[104]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7678,7 +7878,7 @@ func (x *Ways) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Ways.ProtoReflect.Descriptor instead.
 func (*Ways) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{101}
+	return file_demes_proto_rawDescGZIP(), []int{104}
 }
 
 func (x *Ways) GetAddresses() []string {
@@ -7723,7 +7923,7 @@ type FileAsk struct {
 
 func (x *FileAsk) Reset() {
 	*x = FileAsk{}
-	mi := &file_demes_proto_msgTypes[102]
+	mi := &file_demes_proto_msgTypes[105]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7735,7 +7935,7 @@ func (x *FileAsk) String() string {
 func (*FileAsk) ProtoMessage() {}
 
 func (x *FileAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[102]
+	mi := &file_demes_proto_msgTypes[105]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7748,7 +7948,7 @@ func (x *FileAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FileAsk.ProtoReflect.Descriptor instead.
 func (*FileAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{102}
+	return file_demes_proto_rawDescGZIP(), []int{105}
 }
 
 func (x *FileAsk) GetChat() []byte {
@@ -7798,7 +7998,7 @@ type FileAnswer struct {
 
 func (x *FileAnswer) Reset() {
 	*x = FileAnswer{}
-	mi := &file_demes_proto_msgTypes[103]
+	mi := &file_demes_proto_msgTypes[106]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7810,7 +8010,7 @@ func (x *FileAnswer) String() string {
 func (*FileAnswer) ProtoMessage() {}
 
 func (x *FileAnswer) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[103]
+	mi := &file_demes_proto_msgTypes[106]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7823,7 +8023,7 @@ func (x *FileAnswer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FileAnswer.ProtoReflect.Descriptor instead.
 func (*FileAnswer) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{103}
+	return file_demes_proto_rawDescGZIP(), []int{106}
 }
 
 func (x *FileAnswer) GetList() []byte {
@@ -7858,7 +8058,7 @@ type FilesHeld struct {
 
 func (x *FilesHeld) Reset() {
 	*x = FilesHeld{}
-	mi := &file_demes_proto_msgTypes[104]
+	mi := &file_demes_proto_msgTypes[107]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7870,7 +8070,7 @@ func (x *FilesHeld) String() string {
 func (*FilesHeld) ProtoMessage() {}
 
 func (x *FilesHeld) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[104]
+	mi := &file_demes_proto_msgTypes[107]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7883,7 +8083,7 @@ func (x *FilesHeld) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FilesHeld.ProtoReflect.Descriptor instead.
 func (*FilesHeld) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{104}
+	return file_demes_proto_rawDescGZIP(), []int{107}
 }
 
 func (x *FilesHeld) GetFiles() [][]byte {
@@ -7911,7 +8111,7 @@ type ConfirmAsk struct {
 
 func (x *ConfirmAsk) Reset() {
 	*x = ConfirmAsk{}
-	mi := &file_demes_proto_msgTypes[105]
+	mi := &file_demes_proto_msgTypes[108]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7923,7 +8123,7 @@ func (x *ConfirmAsk) String() string {
 func (*ConfirmAsk) ProtoMessage() {}
 
 func (x *ConfirmAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[105]
+	mi := &file_demes_proto_msgTypes[108]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7936,7 +8136,7 @@ func (x *ConfirmAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConfirmAsk.ProtoReflect.Descriptor instead.
 func (*ConfirmAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{105}
+	return file_demes_proto_rawDescGZIP(), []int{108}
 }
 
 func (x *ConfirmAsk) GetAfter() *Head {
@@ -7965,7 +8165,7 @@ type Confirmation struct {
 
 func (x *Confirmation) Reset() {
 	*x = Confirmation{}
-	mi := &file_demes_proto_msgTypes[106]
+	mi := &file_demes_proto_msgTypes[109]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7977,7 +8177,7 @@ func (x *Confirmation) String() string {
 func (*Confirmation) ProtoMessage() {}
 
 func (x *Confirmation) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[106]
+	mi := &file_demes_proto_msgTypes[109]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7990,7 +8190,7 @@ func (x *Confirmation) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Confirmation.ProtoReflect.Descriptor instead.
 func (*Confirmation) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{106}
+	return file_demes_proto_rawDescGZIP(), []int{109}
 }
 
 func (x *Confirmation) GetBody() []byte {
@@ -8028,7 +8228,7 @@ type ConfirmationBody struct {
 
 func (x *ConfirmationBody) Reset() {
 	*x = ConfirmationBody{}
-	mi := &file_demes_proto_msgTypes[107]
+	mi := &file_demes_proto_msgTypes[110]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8040,7 +8240,7 @@ func (x *ConfirmationBody) String() string {
 func (*ConfirmationBody) ProtoMessage() {}
 
 func (x *ConfirmationBody) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[107]
+	mi := &file_demes_proto_msgTypes[110]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8053,7 +8253,7 @@ func (x *ConfirmationBody) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConfirmationBody.ProtoReflect.Descriptor instead.
 func (*ConfirmationBody) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{107}
+	return file_demes_proto_rawDescGZIP(), []int{110}
 }
 
 func (x *ConfirmationBody) GetChat() []byte {
@@ -8109,7 +8309,7 @@ type FilesWanted struct {
 
 func (x *FilesWanted) Reset() {
 	*x = FilesWanted{}
-	mi := &file_demes_proto_msgTypes[108]
+	mi := &file_demes_proto_msgTypes[111]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8121,7 +8321,7 @@ func (x *FilesWanted) String() string {
 func (*FilesWanted) ProtoMessage() {}
 
 func (x *FilesWanted) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[108]
+	mi := &file_demes_proto_msgTypes[111]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8134,7 +8334,7 @@ func (x *FilesWanted) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FilesWanted.ProtoReflect.Descriptor instead.
 func (*FilesWanted) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{108}
+	return file_demes_proto_rawDescGZIP(), []int{111}
 }
 
 func (x *FilesWanted) GetFiles() []*FileWanted {
@@ -8154,7 +8354,7 @@ type FileWanted struct {
 
 func (x *FileWanted) Reset() {
 	*x = FileWanted{}
-	mi := &file_demes_proto_msgTypes[109]
+	mi := &file_demes_proto_msgTypes[112]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8166,7 +8366,7 @@ func (x *FileWanted) String() string {
 func (*FileWanted) ProtoMessage() {}
 
 func (x *FileWanted) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[109]
+	mi := &file_demes_proto_msgTypes[112]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8179,7 +8379,7 @@ func (x *FileWanted) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FileWanted.ProtoReflect.Descriptor instead.
 func (*FileWanted) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{109}
+	return file_demes_proto_rawDescGZIP(), []int{112}
 }
 
 func (x *FileWanted) GetId() []byte {
@@ -8207,7 +8407,7 @@ type FilesKnown struct {
 
 func (x *FilesKnown) Reset() {
 	*x = FilesKnown{}
-	mi := &file_demes_proto_msgTypes[110]
+	mi := &file_demes_proto_msgTypes[113]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8219,7 +8419,7 @@ func (x *FilesKnown) String() string {
 func (*FilesKnown) ProtoMessage() {}
 
 func (x *FilesKnown) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[110]
+	mi := &file_demes_proto_msgTypes[113]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8232,7 +8432,7 @@ func (x *FilesKnown) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FilesKnown.ProtoReflect.Descriptor instead.
 func (*FilesKnown) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{110}
+	return file_demes_proto_rawDescGZIP(), []int{113}
 }
 
 func (x *FilesKnown) GetDevices() [][]byte {
@@ -8262,7 +8462,7 @@ type FileKnown struct {
 
 func (x *FileKnown) Reset() {
 	*x = FileKnown{}
-	mi := &file_demes_proto_msgTypes[111]
+	mi := &file_demes_proto_msgTypes[114]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8274,7 +8474,7 @@ func (x *FileKnown) String() string {
 func (*FileKnown) ProtoMessage() {}
 
 func (x *FileKnown) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[111]
+	mi := &file_demes_proto_msgTypes[114]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8287,7 +8487,7 @@ func (x *FileKnown) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FileKnown.ProtoReflect.Descriptor instead.
 func (*FileKnown) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{111}
+	return file_demes_proto_rawDescGZIP(), []int{114}
 }
 
 func (x *FileKnown) GetId() []byte {
@@ -8340,7 +8540,7 @@ type Link struct {
 
 func (x *Link) Reset() {
 	*x = Link{}
-	mi := &file_demes_proto_msgTypes[112]
+	mi := &file_demes_proto_msgTypes[115]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8352,7 +8552,7 @@ func (x *Link) String() string {
 func (*Link) ProtoMessage() {}
 
 func (x *Link) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[112]
+	mi := &file_demes_proto_msgTypes[115]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8365,7 +8565,7 @@ func (x *Link) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Link.ProtoReflect.Descriptor instead.
 func (*Link) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{112}
+	return file_demes_proto_rawDescGZIP(), []int{115}
 }
 
 func (x *Link) GetChat() []byte {
@@ -8423,7 +8623,7 @@ type DeviceLink struct {
 
 func (x *DeviceLink) Reset() {
 	*x = DeviceLink{}
-	mi := &file_demes_proto_msgTypes[113]
+	mi := &file_demes_proto_msgTypes[116]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8435,7 +8635,7 @@ func (x *DeviceLink) String() string {
 func (*DeviceLink) ProtoMessage() {}
 
 func (x *DeviceLink) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[113]
+	mi := &file_demes_proto_msgTypes[116]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8448,7 +8648,7 @@ func (x *DeviceLink) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeviceLink.ProtoReflect.Descriptor instead.
 func (*DeviceLink) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{113}
+	return file_demes_proto_rawDescGZIP(), []int{116}
 }
 
 func (x *DeviceLink) GetAccount() []byte {
@@ -8516,7 +8716,21 @@ const file_demes_proto_rawDesc = "" +
 	"\aaccount\x18\x02 \x01(\fR\aaccount\x12\x16\n" +
 	"\x06device\x18\x03 \x01(\fR\x06device\x12\f\n" +
 	"\x01n\x18\x04 \x01(\x04R\x01n\x12\x1c\n" +
-	"\tsignature\x18\x05 \x01(\fR\tsignature\"R\n" +
+	"\tsignature\x18\x05 \x01(\fR\tsignature\"\x80\x01\n" +
+	"\n" +
+	"Revocation\x12.\n" +
+	"\arevoked\x18\x01 \x01(\v2\x14.demes.v1.DeviceCertR\arevoked\x12$\n" +
+	"\x02by\x18\x02 \x01(\v2\x14.demes.v1.DeviceCertR\x02by\x12\x1c\n" +
+	"\tsignature\x18\x03 \x01(\fR\tsignature\"\xa5\x01\n" +
+	"\vAccountNews\x126\n" +
+	"\vrevocations\x18\x01 \x03(\v2\x14.demes.v1.RevocationR\vrevocations\x122\n" +
+	"\telsewhere\x18\x02 \x03(\v2\x14.demes.v1.DeviceCertR\telsewhere\x12*\n" +
+	"\x05names\x18\x03 \x03(\v2\x14.demes.v1.DeviceNameR\x05names\"_\n" +
+	"\n" +
+	"DeviceName\x12(\n" +
+	"\x04cert\x18\x01 \x01(\v2\x14.demes.v1.DeviceCertR\x04cert\x12\x12\n" +
+	"\x04name\x18\x02 \x01(\tR\x04name\x12\x13\n" +
+	"\x05at_ms\x18\x03 \x01(\x03R\x04atMs\"R\n" +
 	"\x06Record\x12\x12\n" +
 	"\x04body\x18\x01 \x01(\fR\x04body\x12\x16\n" +
 	"\x06device\x18\x02 \x01(\fR\x06device\x12\x1c\n" +
@@ -8834,7 +9048,7 @@ const file_demes_proto_rawDesc = "" +
 	"\bRetitled\x12%\n" +
 	"\x05event\x18\x01 \x01(\v2\x0f.demes.v1.EventR\x05event\x12\x14\n" +
 	"\x05plain\x18\x02 \x01(\fR\x05plain\x12\x14\n" +
-	"\x05index\x18\x03 \x01(\x04R\x05index\"\x95\t\n" +
+	"\x05index\x18\x03 \x01(\x04R\x05index\"\xc0\t\n" +
 	"\x05Frame\x12\x12\n" +
 	"\x04chat\x18\x01 \x01(\fR\x04chat\x12\x12\n" +
 	"\x04line\x18\x02 \x01(\x04R\x04line\x12$\n" +
@@ -8863,7 +9077,8 @@ const file_demes_proto_rawDesc = "" +
 	"reveal_ask\x18\x17 \x01(\v2\x13.demes.v1.RevealAskH\x00R\trevealAsk\x120\n" +
 	"\brevealed\x18\x18 \x01(\v2\x12.demes.v1.RevealedH\x00R\brevealed\x12*\n" +
 	"\x04head\x18\x19 \x01(\v2\x14.demes.v1.SignedHeadH\x00R\x04head\x12'\n" +
-	"\x05knock\x18\x1a \x01(\v2\x0f.demes.v1.KnockH\x00R\x05knockB\x06\n" +
+	"\x05knock\x18\x1a \x01(\v2\x0f.demes.v1.KnockH\x00R\x05knock\x12)\n" +
+	"\x04news\x18\x1b \x01(\v2\x15.demes.v1.AccountNewsR\x04newsB\x06\n" +
 	"\x04kind\"F\n" +
 	"\x05Knock\x12#\n" +
 	"\x03ask\x18\x01 \x01(\v2\x11.demes.v1.JoinAskR\x03ask\x12\x18\n" +
@@ -9012,7 +9227,7 @@ const file_demes_proto_rawDesc = "" +
 	"\x04line\x18\x02 \x01(\x04R\x04line\x12\x12\n" +
 	"\x04term\x18\x03 \x01(\x04R\x04term\x12\x12\n" +
 	"\x04host\x18\x04 \x01(\fR\x04host\x12\"\n" +
-	"\x04head\x18\x05 \x01(\v2\x0e.demes.v1.HeadR\x04head\"\xef\x01\n" +
+	"\x04head\x18\x05 \x01(\v2\x0e.demes.v1.HeadR\x04head\"\x9a\x02\n" +
 	"\aJoinAsk\x12/\n" +
 	"\arequest\x18\x01 \x01(\v2\x15.demes.v1.JoinRequestR\arequest\x12\x1f\n" +
 	"\vkey_package\x18\x02 \x01(\fR\n" +
@@ -9020,7 +9235,8 @@ const file_demes_proto_rawDesc = "" +
 	"\x06device\x18\x03 \x01(\v2\x13.demes.v1.DeviceAskR\x06device\x12\x18\n" +
 	"\areturns\x18\x04 \x01(\bR\areturns\x12$\n" +
 	"\x05offer\x18\x05 \x01(\v2\x0e.demes.v1.LinkR\x05offer\x12%\n" +
-	"\x03own\x18\x06 \x01(\v2\x13.demes.v1.AddedChatR\x03own\"7\n" +
+	"\x03own\x18\x06 \x01(\v2\x13.demes.v1.AddedChatR\x03own\x12)\n" +
+	"\x05place\x18\a \x01(\v2\x13.demes.v1.AddedChatR\x05place\"7\n" +
 	"\tDeviceAsk\x12\x14\n" +
 	"\x05proof\x18\x01 \x01(\fR\x05proof\x12\x14\n" +
 	"\x05label\x18\x02 \x01(\tR\x05label\"\x91\x03\n" +
@@ -9138,7 +9354,7 @@ func file_demes_proto_rawDescGZIP() []byte {
 }
 
 var file_demes_proto_enumTypes = make([]protoimpl.EnumInfo, 1)
-var file_demes_proto_msgTypes = make([]protoimpl.MessageInfo, 114)
+var file_demes_proto_msgTypes = make([]protoimpl.MessageInfo, 117)
 var file_demes_proto_goTypes = []any{
 	(JoinAnswer_State)(0),    // 0: demes.v1.JoinAnswer.State
 	(*Event)(nil),            // 1: demes.v1.Event
@@ -9146,247 +9362,258 @@ var file_demes_proto_goTypes = []any{
 	(*Mark)(nil),             // 3: demes.v1.Mark
 	(*Head)(nil),             // 4: demes.v1.Head
 	(*DeviceCert)(nil),       // 5: demes.v1.DeviceCert
-	(*Record)(nil),           // 6: demes.v1.Record
-	(*RecordBody)(nil),       // 7: demes.v1.RecordBody
-	(*HostRecord)(nil),       // 8: demes.v1.HostRecord
-	(*PlanRecord)(nil),       // 9: demes.v1.PlanRecord
-	(*RulesRecord)(nil),      // 10: demes.v1.RulesRecord
-	(*Rank)(nil),             // 11: demes.v1.Rank
-	(*Found)(nil),            // 12: demes.v1.Found
-	(*Start)(nil),            // 13: demes.v1.Start
-	(*Commit)(nil),           // 14: demes.v1.Commit
-	(*Change)(nil),           // 15: demes.v1.Change
-	(*Leave)(nil),            // 16: demes.v1.Leave
-	(*KeeperChange)(nil),     // 17: demes.v1.KeeperChange
-	(*KeeperPlace)(nil),      // 18: demes.v1.KeeperPlace
-	(*Invite)(nil),           // 19: demes.v1.Invite
-	(*Revoke)(nil),           // 20: demes.v1.Revoke
-	(*Exclusions)(nil),       // 21: demes.v1.Exclusions
-	(*Removal)(nil),          // 22: demes.v1.Removal
-	(*RemovalNote)(nil),      // 23: demes.v1.RemovalNote
-	(*RemovalBody)(nil),      // 24: demes.v1.RemovalBody
-	(*CancelledInvite)(nil),  // 25: demes.v1.CancelledInvite
-	(*Profile)(nil),          // 26: demes.v1.Profile
-	(*Role)(nil),             // 27: demes.v1.Role
-	(*Settings)(nil),         // 28: demes.v1.Settings
-	(*Credential)(nil),       // 29: demes.v1.Credential
-	(*Voucher)(nil),          // 30: demes.v1.Voucher
-	(*JoinRequest)(nil),      // 31: demes.v1.JoinRequest
-	(*JoinBody)(nil),         // 32: demes.v1.JoinBody
-	(*Message)(nil),          // 33: demes.v1.Message
-	(*MessageContent)(nil),   // 34: demes.v1.MessageContent
-	(*Activity)(nil),         // 35: demes.v1.Activity
-	(*App)(nil),              // 36: demes.v1.App
-	(*Poll)(nil),             // 37: demes.v1.Poll
-	(*Action)(nil),           // 38: demes.v1.Action
-	(*AppUpdate)(nil),        // 39: demes.v1.AppUpdate
-	(*AppNotice)(nil),        // 40: demes.v1.AppNotice
-	(*Choice)(nil),           // 41: demes.v1.Choice
-	(*File)(nil),             // 42: demes.v1.File
-	(*Amend)(nil),            // 43: demes.v1.Amend
-	(*EventRef)(nil),         // 44: demes.v1.EventRef
-	(*Entry)(nil),            // 45: demes.v1.Entry
-	(*Continuation)(nil),     // 46: demes.v1.Continuation
-	(*Stand)(nil),            // 47: demes.v1.Stand
-	(*StandBody)(nil),        // 48: demes.v1.StandBody
-	(*Lines)(nil),            // 49: demes.v1.Lines
-	(*State)(nil),            // 50: demes.v1.State
-	(*Instant)(nil),          // 51: demes.v1.Instant
-	(*MemberState)(nil),      // 52: demes.v1.MemberState
-	(*KeeperState)(nil),      // 53: demes.v1.KeeperState
-	(*GoneState)(nil),        // 54: demes.v1.GoneState
-	(*InviteState)(nil),      // 55: demes.v1.InviteState
-	(*KnownDevice)(nil),      // 56: demes.v1.KnownDevice
-	(*HistoryEnd)(nil),       // 57: demes.v1.HistoryEnd
-	(*Base)(nil),             // 58: demes.v1.Base
-	(*Retitled)(nil),         // 59: demes.v1.Retitled
-	(*Frame)(nil),            // 60: demes.v1.Frame
-	(*Knock)(nil),            // 61: demes.v1.Knock
-	(*SignedHead)(nil),       // 62: demes.v1.SignedHead
-	(*HeadBody)(nil),         // 63: demes.v1.HeadBody
-	(*ContinueAsk)(nil),      // 64: demes.v1.ContinueAsk
-	(*KeysAsk)(nil),          // 65: demes.v1.KeysAsk
-	(*KeysInfo)(nil),         // 66: demes.v1.KeysInfo
-	(*Rejoin)(nil),           // 67: demes.v1.Rejoin
-	(*Judge)(nil),            // 68: demes.v1.Judge
-	(*RevealAsk)(nil),        // 69: demes.v1.RevealAsk
-	(*Revealed)(nil),         // 70: demes.v1.Revealed
-	(*Content)(nil),          // 71: demes.v1.Content
-	(*Raft)(nil),             // 72: demes.v1.Raft
-	(*Events)(nil),           // 73: demes.v1.Events
-	(*Appended)(nil),         // 74: demes.v1.Appended
-	(*Settled)(nil),          // 75: demes.v1.Settled
-	(*SettledEntry)(nil),     // 76: demes.v1.SettledEntry
-	(*Have)(nil),             // 77: demes.v1.Have
-	(*Version)(nil),          // 78: demes.v1.Version
-	(*Versions)(nil),         // 79: demes.v1.Versions
-	(*VersionKnown)(nil),     // 80: demes.v1.VersionKnown
-	(*Fetch)(nil),            // 81: demes.v1.Fetch
-	(*Suspicion)(nil),        // 82: demes.v1.Suspicion
-	(*Latency)(nil),          // 83: demes.v1.Latency
-	(*Report)(nil),           // 84: demes.v1.Report
-	(*Status)(nil),           // 85: demes.v1.Status
-	(*Held)(nil),             // 86: demes.v1.Held
-	(*KnownMarks)(nil),       // 87: demes.v1.KnownMarks
-	(*Marks)(nil),            // 88: demes.v1.Marks
-	(*Goodbye)(nil),          // 89: demes.v1.Goodbye
-	(*Handover)(nil),         // 90: demes.v1.Handover
-	(*HandoverBody)(nil),     // 91: demes.v1.HandoverBody
-	(*Typing)(nil),           // 92: demes.v1.Typing
-	(*HandoverAsk)(nil),      // 93: demes.v1.HandoverAsk
-	(*Beat)(nil),             // 94: demes.v1.Beat
-	(*Hosting)(nil),          // 95: demes.v1.Hosting
-	(*JoinAsk)(nil),          // 96: demes.v1.JoinAsk
-	(*DeviceAsk)(nil),        // 97: demes.v1.DeviceAsk
-	(*JoinAnswer)(nil),       // 98: demes.v1.JoinAnswer
-	(*DeviceAdded)(nil),      // 99: demes.v1.DeviceAdded
-	(*AddedChat)(nil),        // 100: demes.v1.AddedChat
-	(*Contact)(nil),          // 101: demes.v1.Contact
-	(*Ways)(nil),             // 102: demes.v1.Ways
-	(*FileAsk)(nil),          // 103: demes.v1.FileAsk
-	(*FileAnswer)(nil),       // 104: demes.v1.FileAnswer
-	(*FilesHeld)(nil),        // 105: demes.v1.FilesHeld
-	(*ConfirmAsk)(nil),       // 106: demes.v1.ConfirmAsk
-	(*Confirmation)(nil),     // 107: demes.v1.Confirmation
-	(*ConfirmationBody)(nil), // 108: demes.v1.ConfirmationBody
-	(*FilesWanted)(nil),      // 109: demes.v1.FilesWanted
-	(*FileWanted)(nil),       // 110: demes.v1.FileWanted
-	(*FilesKnown)(nil),       // 111: demes.v1.FilesKnown
-	(*FileKnown)(nil),        // 112: demes.v1.FileKnown
-	(*Link)(nil),             // 113: demes.v1.Link
-	(*DeviceLink)(nil),       // 114: demes.v1.DeviceLink
+	(*Revocation)(nil),       // 6: demes.v1.Revocation
+	(*AccountNews)(nil),      // 7: demes.v1.AccountNews
+	(*DeviceName)(nil),       // 8: demes.v1.DeviceName
+	(*Record)(nil),           // 9: demes.v1.Record
+	(*RecordBody)(nil),       // 10: demes.v1.RecordBody
+	(*HostRecord)(nil),       // 11: demes.v1.HostRecord
+	(*PlanRecord)(nil),       // 12: demes.v1.PlanRecord
+	(*RulesRecord)(nil),      // 13: demes.v1.RulesRecord
+	(*Rank)(nil),             // 14: demes.v1.Rank
+	(*Found)(nil),            // 15: demes.v1.Found
+	(*Start)(nil),            // 16: demes.v1.Start
+	(*Commit)(nil),           // 17: demes.v1.Commit
+	(*Change)(nil),           // 18: demes.v1.Change
+	(*Leave)(nil),            // 19: demes.v1.Leave
+	(*KeeperChange)(nil),     // 20: demes.v1.KeeperChange
+	(*KeeperPlace)(nil),      // 21: demes.v1.KeeperPlace
+	(*Invite)(nil),           // 22: demes.v1.Invite
+	(*Revoke)(nil),           // 23: demes.v1.Revoke
+	(*Exclusions)(nil),       // 24: demes.v1.Exclusions
+	(*Removal)(nil),          // 25: demes.v1.Removal
+	(*RemovalNote)(nil),      // 26: demes.v1.RemovalNote
+	(*RemovalBody)(nil),      // 27: demes.v1.RemovalBody
+	(*CancelledInvite)(nil),  // 28: demes.v1.CancelledInvite
+	(*Profile)(nil),          // 29: demes.v1.Profile
+	(*Role)(nil),             // 30: demes.v1.Role
+	(*Settings)(nil),         // 31: demes.v1.Settings
+	(*Credential)(nil),       // 32: demes.v1.Credential
+	(*Voucher)(nil),          // 33: demes.v1.Voucher
+	(*JoinRequest)(nil),      // 34: demes.v1.JoinRequest
+	(*JoinBody)(nil),         // 35: demes.v1.JoinBody
+	(*Message)(nil),          // 36: demes.v1.Message
+	(*MessageContent)(nil),   // 37: demes.v1.MessageContent
+	(*Activity)(nil),         // 38: demes.v1.Activity
+	(*App)(nil),              // 39: demes.v1.App
+	(*Poll)(nil),             // 40: demes.v1.Poll
+	(*Action)(nil),           // 41: demes.v1.Action
+	(*AppUpdate)(nil),        // 42: demes.v1.AppUpdate
+	(*AppNotice)(nil),        // 43: demes.v1.AppNotice
+	(*Choice)(nil),           // 44: demes.v1.Choice
+	(*File)(nil),             // 45: demes.v1.File
+	(*Amend)(nil),            // 46: demes.v1.Amend
+	(*EventRef)(nil),         // 47: demes.v1.EventRef
+	(*Entry)(nil),            // 48: demes.v1.Entry
+	(*Continuation)(nil),     // 49: demes.v1.Continuation
+	(*Stand)(nil),            // 50: demes.v1.Stand
+	(*StandBody)(nil),        // 51: demes.v1.StandBody
+	(*Lines)(nil),            // 52: demes.v1.Lines
+	(*State)(nil),            // 53: demes.v1.State
+	(*Instant)(nil),          // 54: demes.v1.Instant
+	(*MemberState)(nil),      // 55: demes.v1.MemberState
+	(*KeeperState)(nil),      // 56: demes.v1.KeeperState
+	(*GoneState)(nil),        // 57: demes.v1.GoneState
+	(*InviteState)(nil),      // 58: demes.v1.InviteState
+	(*KnownDevice)(nil),      // 59: demes.v1.KnownDevice
+	(*HistoryEnd)(nil),       // 60: demes.v1.HistoryEnd
+	(*Base)(nil),             // 61: demes.v1.Base
+	(*Retitled)(nil),         // 62: demes.v1.Retitled
+	(*Frame)(nil),            // 63: demes.v1.Frame
+	(*Knock)(nil),            // 64: demes.v1.Knock
+	(*SignedHead)(nil),       // 65: demes.v1.SignedHead
+	(*HeadBody)(nil),         // 66: demes.v1.HeadBody
+	(*ContinueAsk)(nil),      // 67: demes.v1.ContinueAsk
+	(*KeysAsk)(nil),          // 68: demes.v1.KeysAsk
+	(*KeysInfo)(nil),         // 69: demes.v1.KeysInfo
+	(*Rejoin)(nil),           // 70: demes.v1.Rejoin
+	(*Judge)(nil),            // 71: demes.v1.Judge
+	(*RevealAsk)(nil),        // 72: demes.v1.RevealAsk
+	(*Revealed)(nil),         // 73: demes.v1.Revealed
+	(*Content)(nil),          // 74: demes.v1.Content
+	(*Raft)(nil),             // 75: demes.v1.Raft
+	(*Events)(nil),           // 76: demes.v1.Events
+	(*Appended)(nil),         // 77: demes.v1.Appended
+	(*Settled)(nil),          // 78: demes.v1.Settled
+	(*SettledEntry)(nil),     // 79: demes.v1.SettledEntry
+	(*Have)(nil),             // 80: demes.v1.Have
+	(*Version)(nil),          // 81: demes.v1.Version
+	(*Versions)(nil),         // 82: demes.v1.Versions
+	(*VersionKnown)(nil),     // 83: demes.v1.VersionKnown
+	(*Fetch)(nil),            // 84: demes.v1.Fetch
+	(*Suspicion)(nil),        // 85: demes.v1.Suspicion
+	(*Latency)(nil),          // 86: demes.v1.Latency
+	(*Report)(nil),           // 87: demes.v1.Report
+	(*Status)(nil),           // 88: demes.v1.Status
+	(*Held)(nil),             // 89: demes.v1.Held
+	(*KnownMarks)(nil),       // 90: demes.v1.KnownMarks
+	(*Marks)(nil),            // 91: demes.v1.Marks
+	(*Goodbye)(nil),          // 92: demes.v1.Goodbye
+	(*Handover)(nil),         // 93: demes.v1.Handover
+	(*HandoverBody)(nil),     // 94: demes.v1.HandoverBody
+	(*Typing)(nil),           // 95: demes.v1.Typing
+	(*HandoverAsk)(nil),      // 96: demes.v1.HandoverAsk
+	(*Beat)(nil),             // 97: demes.v1.Beat
+	(*Hosting)(nil),          // 98: demes.v1.Hosting
+	(*JoinAsk)(nil),          // 99: demes.v1.JoinAsk
+	(*DeviceAsk)(nil),        // 100: demes.v1.DeviceAsk
+	(*JoinAnswer)(nil),       // 101: demes.v1.JoinAnswer
+	(*DeviceAdded)(nil),      // 102: demes.v1.DeviceAdded
+	(*AddedChat)(nil),        // 103: demes.v1.AddedChat
+	(*Contact)(nil),          // 104: demes.v1.Contact
+	(*Ways)(nil),             // 105: demes.v1.Ways
+	(*FileAsk)(nil),          // 106: demes.v1.FileAsk
+	(*FileAnswer)(nil),       // 107: demes.v1.FileAnswer
+	(*FilesHeld)(nil),        // 108: demes.v1.FilesHeld
+	(*ConfirmAsk)(nil),       // 109: demes.v1.ConfirmAsk
+	(*Confirmation)(nil),     // 110: demes.v1.Confirmation
+	(*ConfirmationBody)(nil), // 111: demes.v1.ConfirmationBody
+	(*FilesWanted)(nil),      // 112: demes.v1.FilesWanted
+	(*FileWanted)(nil),       // 113: demes.v1.FileWanted
+	(*FilesKnown)(nil),       // 114: demes.v1.FilesKnown
+	(*FileKnown)(nil),        // 115: demes.v1.FileKnown
+	(*Link)(nil),             // 116: demes.v1.Link
+	(*DeviceLink)(nil),       // 117: demes.v1.DeviceLink
 }
 var file_demes_proto_depIdxs = []int32{
 	3,   // 0: demes.v1.EventBody.after:type_name -> demes.v1.Mark
 	4,   // 1: demes.v1.EventBody.seen:type_name -> demes.v1.Head
-	8,   // 2: demes.v1.RecordBody.host:type_name -> demes.v1.HostRecord
-	9,   // 3: demes.v1.RecordBody.plan:type_name -> demes.v1.PlanRecord
-	10,  // 4: demes.v1.RecordBody.rules:type_name -> demes.v1.RulesRecord
-	11,  // 5: demes.v1.PlanRecord.ranks:type_name -> demes.v1.Rank
-	5,   // 6: demes.v1.Found.cert:type_name -> demes.v1.DeviceCert
-	15,  // 7: demes.v1.Commit.changes:type_name -> demes.v1.Change
-	23,  // 8: demes.v1.Commit.notes:type_name -> demes.v1.RemovalNote
-	31,  // 9: demes.v1.Change.add:type_name -> demes.v1.JoinRequest
-	31,  // 10: demes.v1.KeeperChange.add:type_name -> demes.v1.JoinRequest
-	18,  // 11: demes.v1.KeeperChange.moved:type_name -> demes.v1.KeeperPlace
-	22,  // 12: demes.v1.Exclusions.removals:type_name -> demes.v1.Removal
-	25,  // 13: demes.v1.Exclusions.invites:type_name -> demes.v1.CancelledInvite
-	23,  // 14: demes.v1.Removal.note:type_name -> demes.v1.RemovalNote
-	5,   // 15: demes.v1.Credential.cert:type_name -> demes.v1.DeviceCert
-	5,   // 16: demes.v1.JoinBody.cert:type_name -> demes.v1.DeviceCert
-	44,  // 17: demes.v1.MessageContent.reply_to:type_name -> demes.v1.EventRef
-	43,  // 18: demes.v1.MessageContent.amend:type_name -> demes.v1.Amend
-	42,  // 19: demes.v1.MessageContent.file:type_name -> demes.v1.File
-	35,  // 20: demes.v1.MessageContent.activity:type_name -> demes.v1.Activity
-	42,  // 21: demes.v1.MessageContent.more_files:type_name -> demes.v1.File
-	37,  // 22: demes.v1.Activity.poll:type_name -> demes.v1.Poll
-	36,  // 23: demes.v1.Activity.app:type_name -> demes.v1.App
-	5,   // 24: demes.v1.Action.cert:type_name -> demes.v1.DeviceCert
-	41,  // 25: demes.v1.Action.choice:type_name -> demes.v1.Choice
-	39,  // 26: demes.v1.Action.app_update:type_name -> demes.v1.AppUpdate
-	40,  // 27: demes.v1.AppUpdate.notices:type_name -> demes.v1.AppNotice
-	44,  // 28: demes.v1.Amend.target:type_name -> demes.v1.EventRef
-	38,  // 29: demes.v1.Amend.action:type_name -> demes.v1.Action
-	1,   // 30: demes.v1.Entry.event:type_name -> demes.v1.Event
-	6,   // 31: demes.v1.Entry.record:type_name -> demes.v1.Record
-	4,   // 32: demes.v1.Continuation.base:type_name -> demes.v1.Head
-	47,  // 33: demes.v1.Lines.stands:type_name -> demes.v1.Stand
-	52,  // 34: demes.v1.State.members:type_name -> demes.v1.MemberState
-	54,  // 35: demes.v1.State.gone:type_name -> demes.v1.GoneState
-	55,  // 36: demes.v1.State.invites:type_name -> demes.v1.InviteState
-	11,  // 37: demes.v1.State.plan:type_name -> demes.v1.Rank
-	28,  // 38: demes.v1.State.settings:type_name -> demes.v1.Settings
-	51,  // 39: demes.v1.State.refreshed:type_name -> demes.v1.Instant
-	53,  // 40: demes.v1.State.keepers:type_name -> demes.v1.KeeperState
-	5,   // 41: demes.v1.MemberState.cert:type_name -> demes.v1.DeviceCert
-	51,  // 42: demes.v1.MemberState.rejoined:type_name -> demes.v1.Instant
-	5,   // 43: demes.v1.KeeperState.cert:type_name -> demes.v1.DeviceCert
-	5,   // 44: demes.v1.KnownDevice.cert:type_name -> demes.v1.DeviceCert
-	4,   // 45: demes.v1.HistoryEnd.head:type_name -> demes.v1.Head
-	50,  // 46: demes.v1.Base.state:type_name -> demes.v1.State
-	49,  // 47: demes.v1.Base.lines:type_name -> demes.v1.Lines
-	1,   // 48: demes.v1.Base.found:type_name -> demes.v1.Event
-	59,  // 49: demes.v1.Base.title:type_name -> demes.v1.Retitled
-	1,   // 50: demes.v1.Retitled.event:type_name -> demes.v1.Event
-	72,  // 51: demes.v1.Frame.raft:type_name -> demes.v1.Raft
-	73,  // 52: demes.v1.Frame.events:type_name -> demes.v1.Events
-	75,  // 53: demes.v1.Frame.settled:type_name -> demes.v1.Settled
-	77,  // 54: demes.v1.Frame.have:type_name -> demes.v1.Have
-	81,  // 55: demes.v1.Frame.fetch:type_name -> demes.v1.Fetch
-	82,  // 56: demes.v1.Frame.suspicion:type_name -> demes.v1.Suspicion
-	49,  // 57: demes.v1.Frame.lines:type_name -> demes.v1.Lines
-	64,  // 58: demes.v1.Frame.continue_ask:type_name -> demes.v1.ContinueAsk
-	83,  // 59: demes.v1.Frame.latency:type_name -> demes.v1.Latency
-	85,  // 60: demes.v1.Frame.status:type_name -> demes.v1.Status
-	89,  // 61: demes.v1.Frame.goodbye:type_name -> demes.v1.Goodbye
-	90,  // 62: demes.v1.Frame.handover:type_name -> demes.v1.Handover
-	93,  // 63: demes.v1.Frame.handover_ask:type_name -> demes.v1.HandoverAsk
-	92,  // 64: demes.v1.Frame.typing:type_name -> demes.v1.Typing
-	88,  // 65: demes.v1.Frame.marks:type_name -> demes.v1.Marks
-	74,  // 66: demes.v1.Frame.appended:type_name -> demes.v1.Appended
-	65,  // 67: demes.v1.Frame.keys_ask:type_name -> demes.v1.KeysAsk
-	66,  // 68: demes.v1.Frame.keys_info:type_name -> demes.v1.KeysInfo
-	67,  // 69: demes.v1.Frame.rejoin:type_name -> demes.v1.Rejoin
-	68,  // 70: demes.v1.Frame.judge:type_name -> demes.v1.Judge
-	69,  // 71: demes.v1.Frame.reveal_ask:type_name -> demes.v1.RevealAsk
-	70,  // 72: demes.v1.Frame.revealed:type_name -> demes.v1.Revealed
-	62,  // 73: demes.v1.Frame.head:type_name -> demes.v1.SignedHead
-	61,  // 74: demes.v1.Frame.knock:type_name -> demes.v1.Knock
-	96,  // 75: demes.v1.Knock.ask:type_name -> demes.v1.JoinAsk
-	4,   // 76: demes.v1.HeadBody.head:type_name -> demes.v1.Head
-	71,  // 77: demes.v1.Revealed.contents:type_name -> demes.v1.Content
-	23,  // 78: demes.v1.Revealed.removals:type_name -> demes.v1.RemovalNote
-	90,  // 79: demes.v1.Raft.note:type_name -> demes.v1.Handover
-	1,   // 80: demes.v1.Events.events:type_name -> demes.v1.Event
-	3,   // 81: demes.v1.Appended.marks:type_name -> demes.v1.Mark
-	76,  // 82: demes.v1.Settled.entries:type_name -> demes.v1.SettledEntry
-	4,   // 83: demes.v1.Settled.head:type_name -> demes.v1.Head
-	62,  // 84: demes.v1.Settled.signed:type_name -> demes.v1.SignedHead
-	1,   // 85: demes.v1.SettledEntry.event:type_name -> demes.v1.Event
-	6,   // 86: demes.v1.SettledEntry.record:type_name -> demes.v1.Record
-	3,   // 87: demes.v1.SettledEntry.held:type_name -> demes.v1.Mark
-	4,   // 88: demes.v1.Have.head:type_name -> demes.v1.Head
-	3,   // 89: demes.v1.Have.marks:type_name -> demes.v1.Mark
-	4,   // 90: demes.v1.Have.remembered_head:type_name -> demes.v1.Head
-	78,  // 91: demes.v1.Have.version:type_name -> demes.v1.Version
-	23,  // 92: demes.v1.Have.removals:type_name -> demes.v1.RemovalNote
-	80,  // 93: demes.v1.Versions.devices:type_name -> demes.v1.VersionKnown
-	78,  // 94: demes.v1.VersionKnown.version:type_name -> demes.v1.Version
-	84,  // 95: demes.v1.Latency.reports:type_name -> demes.v1.Report
-	86,  // 96: demes.v1.Status.held:type_name -> demes.v1.Held
-	84,  // 97: demes.v1.Status.reports:type_name -> demes.v1.Report
-	62,  // 98: demes.v1.Status.head:type_name -> demes.v1.SignedHead
-	86,  // 99: demes.v1.KnownMarks.devices:type_name -> demes.v1.Held
-	4,   // 100: demes.v1.Marks.head:type_name -> demes.v1.Head
-	95,  // 101: demes.v1.Beat.hosting:type_name -> demes.v1.Hosting
-	4,   // 102: demes.v1.Hosting.head:type_name -> demes.v1.Head
-	31,  // 103: demes.v1.JoinAsk.request:type_name -> demes.v1.JoinRequest
-	97,  // 104: demes.v1.JoinAsk.device:type_name -> demes.v1.DeviceAsk
-	113, // 105: demes.v1.JoinAsk.offer:type_name -> demes.v1.Link
-	100, // 106: demes.v1.JoinAsk.own:type_name -> demes.v1.AddedChat
-	0,   // 107: demes.v1.JoinAnswer.state:type_name -> demes.v1.JoinAnswer.State
-	58,  // 108: demes.v1.JoinAnswer.base:type_name -> demes.v1.Base
-	101, // 109: demes.v1.JoinAnswer.contacts:type_name -> demes.v1.Contact
-	99,  // 110: demes.v1.JoinAnswer.added:type_name -> demes.v1.DeviceAdded
-	5,   // 111: demes.v1.DeviceAdded.cert:type_name -> demes.v1.DeviceCert
-	100, // 112: demes.v1.DeviceAdded.chats:type_name -> demes.v1.AddedChat
-	101, // 113: demes.v1.AddedChat.contacts:type_name -> demes.v1.Contact
-	105, // 114: demes.v1.FileAsk.held:type_name -> demes.v1.FilesHeld
-	109, // 115: demes.v1.FileAsk.wanted:type_name -> demes.v1.FilesWanted
-	106, // 116: demes.v1.FileAsk.confirm:type_name -> demes.v1.ConfirmAsk
-	4,   // 117: demes.v1.ConfirmAsk.after:type_name -> demes.v1.Head
-	4,   // 118: demes.v1.ConfirmAsk.last:type_name -> demes.v1.Head
-	4,   // 119: demes.v1.ConfirmationBody.after:type_name -> demes.v1.Head
-	4,   // 120: demes.v1.ConfirmationBody.last:type_name -> demes.v1.Head
-	110, // 121: demes.v1.FilesWanted.files:type_name -> demes.v1.FileWanted
-	112, // 122: demes.v1.FilesKnown.files:type_name -> demes.v1.FileKnown
-	101, // 123: demes.v1.Link.contacts:type_name -> demes.v1.Contact
-	101, // 124: demes.v1.DeviceLink.contacts:type_name -> demes.v1.Contact
-	125, // [125:125] is the sub-list for method output_type
-	125, // [125:125] is the sub-list for method input_type
-	125, // [125:125] is the sub-list for extension type_name
-	125, // [125:125] is the sub-list for extension extendee
-	0,   // [0:125] is the sub-list for field type_name
+	5,   // 2: demes.v1.Revocation.revoked:type_name -> demes.v1.DeviceCert
+	5,   // 3: demes.v1.Revocation.by:type_name -> demes.v1.DeviceCert
+	6,   // 4: demes.v1.AccountNews.revocations:type_name -> demes.v1.Revocation
+	5,   // 5: demes.v1.AccountNews.elsewhere:type_name -> demes.v1.DeviceCert
+	8,   // 6: demes.v1.AccountNews.names:type_name -> demes.v1.DeviceName
+	5,   // 7: demes.v1.DeviceName.cert:type_name -> demes.v1.DeviceCert
+	11,  // 8: demes.v1.RecordBody.host:type_name -> demes.v1.HostRecord
+	12,  // 9: demes.v1.RecordBody.plan:type_name -> demes.v1.PlanRecord
+	13,  // 10: demes.v1.RecordBody.rules:type_name -> demes.v1.RulesRecord
+	14,  // 11: demes.v1.PlanRecord.ranks:type_name -> demes.v1.Rank
+	5,   // 12: demes.v1.Found.cert:type_name -> demes.v1.DeviceCert
+	18,  // 13: demes.v1.Commit.changes:type_name -> demes.v1.Change
+	26,  // 14: demes.v1.Commit.notes:type_name -> demes.v1.RemovalNote
+	34,  // 15: demes.v1.Change.add:type_name -> demes.v1.JoinRequest
+	34,  // 16: demes.v1.KeeperChange.add:type_name -> demes.v1.JoinRequest
+	21,  // 17: demes.v1.KeeperChange.moved:type_name -> demes.v1.KeeperPlace
+	25,  // 18: demes.v1.Exclusions.removals:type_name -> demes.v1.Removal
+	28,  // 19: demes.v1.Exclusions.invites:type_name -> demes.v1.CancelledInvite
+	26,  // 20: demes.v1.Removal.note:type_name -> demes.v1.RemovalNote
+	5,   // 21: demes.v1.Credential.cert:type_name -> demes.v1.DeviceCert
+	5,   // 22: demes.v1.JoinBody.cert:type_name -> demes.v1.DeviceCert
+	47,  // 23: demes.v1.MessageContent.reply_to:type_name -> demes.v1.EventRef
+	46,  // 24: demes.v1.MessageContent.amend:type_name -> demes.v1.Amend
+	45,  // 25: demes.v1.MessageContent.file:type_name -> demes.v1.File
+	38,  // 26: demes.v1.MessageContent.activity:type_name -> demes.v1.Activity
+	45,  // 27: demes.v1.MessageContent.more_files:type_name -> demes.v1.File
+	40,  // 28: demes.v1.Activity.poll:type_name -> demes.v1.Poll
+	39,  // 29: demes.v1.Activity.app:type_name -> demes.v1.App
+	5,   // 30: demes.v1.Action.cert:type_name -> demes.v1.DeviceCert
+	44,  // 31: demes.v1.Action.choice:type_name -> demes.v1.Choice
+	42,  // 32: demes.v1.Action.app_update:type_name -> demes.v1.AppUpdate
+	43,  // 33: demes.v1.AppUpdate.notices:type_name -> demes.v1.AppNotice
+	47,  // 34: demes.v1.Amend.target:type_name -> demes.v1.EventRef
+	41,  // 35: demes.v1.Amend.action:type_name -> demes.v1.Action
+	1,   // 36: demes.v1.Entry.event:type_name -> demes.v1.Event
+	9,   // 37: demes.v1.Entry.record:type_name -> demes.v1.Record
+	4,   // 38: demes.v1.Continuation.base:type_name -> demes.v1.Head
+	50,  // 39: demes.v1.Lines.stands:type_name -> demes.v1.Stand
+	55,  // 40: demes.v1.State.members:type_name -> demes.v1.MemberState
+	57,  // 41: demes.v1.State.gone:type_name -> demes.v1.GoneState
+	58,  // 42: demes.v1.State.invites:type_name -> demes.v1.InviteState
+	14,  // 43: demes.v1.State.plan:type_name -> demes.v1.Rank
+	31,  // 44: demes.v1.State.settings:type_name -> demes.v1.Settings
+	54,  // 45: demes.v1.State.refreshed:type_name -> demes.v1.Instant
+	56,  // 46: demes.v1.State.keepers:type_name -> demes.v1.KeeperState
+	5,   // 47: demes.v1.MemberState.cert:type_name -> demes.v1.DeviceCert
+	54,  // 48: demes.v1.MemberState.rejoined:type_name -> demes.v1.Instant
+	5,   // 49: demes.v1.KeeperState.cert:type_name -> demes.v1.DeviceCert
+	5,   // 50: demes.v1.KnownDevice.cert:type_name -> demes.v1.DeviceCert
+	4,   // 51: demes.v1.HistoryEnd.head:type_name -> demes.v1.Head
+	53,  // 52: demes.v1.Base.state:type_name -> demes.v1.State
+	52,  // 53: demes.v1.Base.lines:type_name -> demes.v1.Lines
+	1,   // 54: demes.v1.Base.found:type_name -> demes.v1.Event
+	62,  // 55: demes.v1.Base.title:type_name -> demes.v1.Retitled
+	1,   // 56: demes.v1.Retitled.event:type_name -> demes.v1.Event
+	75,  // 57: demes.v1.Frame.raft:type_name -> demes.v1.Raft
+	76,  // 58: demes.v1.Frame.events:type_name -> demes.v1.Events
+	78,  // 59: demes.v1.Frame.settled:type_name -> demes.v1.Settled
+	80,  // 60: demes.v1.Frame.have:type_name -> demes.v1.Have
+	84,  // 61: demes.v1.Frame.fetch:type_name -> demes.v1.Fetch
+	85,  // 62: demes.v1.Frame.suspicion:type_name -> demes.v1.Suspicion
+	52,  // 63: demes.v1.Frame.lines:type_name -> demes.v1.Lines
+	67,  // 64: demes.v1.Frame.continue_ask:type_name -> demes.v1.ContinueAsk
+	86,  // 65: demes.v1.Frame.latency:type_name -> demes.v1.Latency
+	88,  // 66: demes.v1.Frame.status:type_name -> demes.v1.Status
+	92,  // 67: demes.v1.Frame.goodbye:type_name -> demes.v1.Goodbye
+	93,  // 68: demes.v1.Frame.handover:type_name -> demes.v1.Handover
+	96,  // 69: demes.v1.Frame.handover_ask:type_name -> demes.v1.HandoverAsk
+	95,  // 70: demes.v1.Frame.typing:type_name -> demes.v1.Typing
+	91,  // 71: demes.v1.Frame.marks:type_name -> demes.v1.Marks
+	77,  // 72: demes.v1.Frame.appended:type_name -> demes.v1.Appended
+	68,  // 73: demes.v1.Frame.keys_ask:type_name -> demes.v1.KeysAsk
+	69,  // 74: demes.v1.Frame.keys_info:type_name -> demes.v1.KeysInfo
+	70,  // 75: demes.v1.Frame.rejoin:type_name -> demes.v1.Rejoin
+	71,  // 76: demes.v1.Frame.judge:type_name -> demes.v1.Judge
+	72,  // 77: demes.v1.Frame.reveal_ask:type_name -> demes.v1.RevealAsk
+	73,  // 78: demes.v1.Frame.revealed:type_name -> demes.v1.Revealed
+	65,  // 79: demes.v1.Frame.head:type_name -> demes.v1.SignedHead
+	64,  // 80: demes.v1.Frame.knock:type_name -> demes.v1.Knock
+	7,   // 81: demes.v1.Frame.news:type_name -> demes.v1.AccountNews
+	99,  // 82: demes.v1.Knock.ask:type_name -> demes.v1.JoinAsk
+	4,   // 83: demes.v1.HeadBody.head:type_name -> demes.v1.Head
+	74,  // 84: demes.v1.Revealed.contents:type_name -> demes.v1.Content
+	26,  // 85: demes.v1.Revealed.removals:type_name -> demes.v1.RemovalNote
+	93,  // 86: demes.v1.Raft.note:type_name -> demes.v1.Handover
+	1,   // 87: demes.v1.Events.events:type_name -> demes.v1.Event
+	3,   // 88: demes.v1.Appended.marks:type_name -> demes.v1.Mark
+	79,  // 89: demes.v1.Settled.entries:type_name -> demes.v1.SettledEntry
+	4,   // 90: demes.v1.Settled.head:type_name -> demes.v1.Head
+	65,  // 91: demes.v1.Settled.signed:type_name -> demes.v1.SignedHead
+	1,   // 92: demes.v1.SettledEntry.event:type_name -> demes.v1.Event
+	9,   // 93: demes.v1.SettledEntry.record:type_name -> demes.v1.Record
+	3,   // 94: demes.v1.SettledEntry.held:type_name -> demes.v1.Mark
+	4,   // 95: demes.v1.Have.head:type_name -> demes.v1.Head
+	3,   // 96: demes.v1.Have.marks:type_name -> demes.v1.Mark
+	4,   // 97: demes.v1.Have.remembered_head:type_name -> demes.v1.Head
+	81,  // 98: demes.v1.Have.version:type_name -> demes.v1.Version
+	26,  // 99: demes.v1.Have.removals:type_name -> demes.v1.RemovalNote
+	83,  // 100: demes.v1.Versions.devices:type_name -> demes.v1.VersionKnown
+	81,  // 101: demes.v1.VersionKnown.version:type_name -> demes.v1.Version
+	87,  // 102: demes.v1.Latency.reports:type_name -> demes.v1.Report
+	89,  // 103: demes.v1.Status.held:type_name -> demes.v1.Held
+	87,  // 104: demes.v1.Status.reports:type_name -> demes.v1.Report
+	65,  // 105: demes.v1.Status.head:type_name -> demes.v1.SignedHead
+	89,  // 106: demes.v1.KnownMarks.devices:type_name -> demes.v1.Held
+	4,   // 107: demes.v1.Marks.head:type_name -> demes.v1.Head
+	98,  // 108: demes.v1.Beat.hosting:type_name -> demes.v1.Hosting
+	4,   // 109: demes.v1.Hosting.head:type_name -> demes.v1.Head
+	34,  // 110: demes.v1.JoinAsk.request:type_name -> demes.v1.JoinRequest
+	100, // 111: demes.v1.JoinAsk.device:type_name -> demes.v1.DeviceAsk
+	116, // 112: demes.v1.JoinAsk.offer:type_name -> demes.v1.Link
+	103, // 113: demes.v1.JoinAsk.own:type_name -> demes.v1.AddedChat
+	103, // 114: demes.v1.JoinAsk.place:type_name -> demes.v1.AddedChat
+	0,   // 115: demes.v1.JoinAnswer.state:type_name -> demes.v1.JoinAnswer.State
+	61,  // 116: demes.v1.JoinAnswer.base:type_name -> demes.v1.Base
+	104, // 117: demes.v1.JoinAnswer.contacts:type_name -> demes.v1.Contact
+	102, // 118: demes.v1.JoinAnswer.added:type_name -> demes.v1.DeviceAdded
+	5,   // 119: demes.v1.DeviceAdded.cert:type_name -> demes.v1.DeviceCert
+	103, // 120: demes.v1.DeviceAdded.chats:type_name -> demes.v1.AddedChat
+	104, // 121: demes.v1.AddedChat.contacts:type_name -> demes.v1.Contact
+	108, // 122: demes.v1.FileAsk.held:type_name -> demes.v1.FilesHeld
+	112, // 123: demes.v1.FileAsk.wanted:type_name -> demes.v1.FilesWanted
+	109, // 124: demes.v1.FileAsk.confirm:type_name -> demes.v1.ConfirmAsk
+	4,   // 125: demes.v1.ConfirmAsk.after:type_name -> demes.v1.Head
+	4,   // 126: demes.v1.ConfirmAsk.last:type_name -> demes.v1.Head
+	4,   // 127: demes.v1.ConfirmationBody.after:type_name -> demes.v1.Head
+	4,   // 128: demes.v1.ConfirmationBody.last:type_name -> demes.v1.Head
+	113, // 129: demes.v1.FilesWanted.files:type_name -> demes.v1.FileWanted
+	115, // 130: demes.v1.FilesKnown.files:type_name -> demes.v1.FileKnown
+	104, // 131: demes.v1.Link.contacts:type_name -> demes.v1.Contact
+	104, // 132: demes.v1.DeviceLink.contacts:type_name -> demes.v1.Contact
+	133, // [133:133] is the sub-list for method output_type
+	133, // [133:133] is the sub-list for method input_type
+	133, // [133:133] is the sub-list for extension type_name
+	133, // [133:133] is the sub-list for extension extendee
+	0,   // [0:133] is the sub-list for field type_name
 }
 
 func init() { file_demes_proto_init() }
@@ -9394,29 +9621,29 @@ func file_demes_proto_init() {
 	if File_demes_proto != nil {
 		return
 	}
-	file_demes_proto_msgTypes[6].OneofWrappers = []any{
+	file_demes_proto_msgTypes[9].OneofWrappers = []any{
 		(*RecordBody_Host)(nil),
 		(*RecordBody_Plan)(nil),
 		(*RecordBody_Rules)(nil),
 	}
-	file_demes_proto_msgTypes[14].OneofWrappers = []any{
+	file_demes_proto_msgTypes[17].OneofWrappers = []any{
 		(*Change_Add)(nil),
 		(*Change_Remove)(nil),
 	}
-	file_demes_proto_msgTypes[16].OneofWrappers = []any{
+	file_demes_proto_msgTypes[19].OneofWrappers = []any{
 		(*KeeperChange_Add)(nil),
 		(*KeeperChange_Remove)(nil),
 		(*KeeperChange_Moved)(nil),
 	}
-	file_demes_proto_msgTypes[34].OneofWrappers = []any{
+	file_demes_proto_msgTypes[37].OneofWrappers = []any{
 		(*Activity_Poll)(nil),
 		(*Activity_App)(nil),
 	}
-	file_demes_proto_msgTypes[37].OneofWrappers = []any{
+	file_demes_proto_msgTypes[40].OneofWrappers = []any{
 		(*Action_Choice)(nil),
 		(*Action_AppUpdate)(nil),
 	}
-	file_demes_proto_msgTypes[42].OneofWrappers = []any{
+	file_demes_proto_msgTypes[45].OneofWrappers = []any{
 		(*Amend_Edit)(nil),
 		(*Amend_Delete)(nil),
 		(*Amend_React)(nil),
@@ -9424,11 +9651,11 @@ func file_demes_proto_init() {
 		(*Amend_Title)(nil),
 		(*Amend_Action)(nil),
 	}
-	file_demes_proto_msgTypes[44].OneofWrappers = []any{
+	file_demes_proto_msgTypes[47].OneofWrappers = []any{
 		(*Entry_Event)(nil),
 		(*Entry_Record)(nil),
 	}
-	file_demes_proto_msgTypes[59].OneofWrappers = []any{
+	file_demes_proto_msgTypes[62].OneofWrappers = []any{
 		(*Frame_Raft)(nil),
 		(*Frame_Events)(nil),
 		(*Frame_Settled)(nil),
@@ -9454,7 +9681,7 @@ func file_demes_proto_init() {
 		(*Frame_Head)(nil),
 		(*Frame_Knock)(nil),
 	}
-	file_demes_proto_msgTypes[75].OneofWrappers = []any{
+	file_demes_proto_msgTypes[78].OneofWrappers = []any{
 		(*SettledEntry_Event)(nil),
 		(*SettledEntry_Record)(nil),
 		(*SettledEntry_Held)(nil),
@@ -9465,7 +9692,7 @@ func file_demes_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_demes_proto_rawDesc), len(file_demes_proto_rawDesc)),
 			NumEnums:      1,
-			NumMessages:   114,
+			NumMessages:   117,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

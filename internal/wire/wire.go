@@ -38,6 +38,7 @@ const (
 	LabelHead       Label = "DeMes 1 head\x00"
 	LabelConfirm    Label = "DeMes 1 confirm\x00"
 	LabelLeaf       Label = "DeMes 1 leaf\x00"
+	LabelRevocation Label = "DeMes 1 revocation\x00"
 	LabelRejoin     Label = "DeMes 1 rejoin\x00"
 )
 

@@ -88,7 +88,8 @@ export interface paths {
         delete: operations["revoke-device"];
         options?: never;
         head?: never;
-        patch?: never;
+        /** Change the name of a device of this account. Only its own devices see it */
+        patch: operations["rename-device"];
         trace?: never;
     };
     "/account/export": {
@@ -951,11 +952,25 @@ export interface components {
     schemas: {
         Account: {
             account: string;
+            backup_saved?: boolean;
             device: string;
             /** Format: int64 */
             device_number: number;
             has_words: boolean;
+            recovered?: boolean;
+            revoked?: boolean;
             words_saved: boolean;
+        };
+        AccountEvent: {
+            /** @description Identifies one start of the node. Sequence numbers are only valid in their own run. */
+            run: string;
+            /**
+             * Format: int64
+             * @description The number of the event in this run. To resume, pass the last one as since.
+             */
+            seq: number;
+            /** @enum {string} */
+            type: "account";
         };
         App: {
             document?: string;
@@ -1189,7 +1204,9 @@ export interface components {
             device: string;
             /** Format: date-time */
             last_seen?: string;
+            name?: string;
             online: boolean;
+            revoked?: boolean;
             this?: boolean;
         };
         DeviceEvent: {
@@ -1419,7 +1436,7 @@ export interface components {
             peer: string;
         };
         /** @description An event of the live stream. Its type says which one. */
-        LiveEvent: components["schemas"]["MessageEvent"] | components["schemas"]["ChatEvent"] | components["schemas"]["KnockEvent"] | components["schemas"]["JoinEvent"] | components["schemas"]["DeviceEvent"] | components["schemas"]["TypingEvent"] | components["schemas"]["DeskEvent"] | components["schemas"]["NotifyEvent"] | components["schemas"]["DeletedEvent"] | components["schemas"]["StreamEvent"];
+        LiveEvent: components["schemas"]["MessageEvent"] | components["schemas"]["ChatEvent"] | components["schemas"]["KnockEvent"] | components["schemas"]["JoinEvent"] | components["schemas"]["DeviceEvent"] | components["schemas"]["TypingEvent"] | components["schemas"]["DeskEvent"] | components["schemas"]["NotifyEvent"] | components["schemas"]["DeletedEvent"] | components["schemas"]["StreamEvent"] | components["schemas"]["AccountEvent"];
         Lock: {
             has_passphrase: boolean;
             key: string;
@@ -1452,6 +1469,7 @@ export interface components {
             rejoined_at?: string;
             /** @enum {string} */
             release?: "older" | "newer";
+            revoked?: boolean;
             /** @enum {string} */
             role: "founder" | "admin" | "member";
             /** Format: double */
@@ -1712,6 +1730,9 @@ export interface components {
             /** @description A token for this browser. It stops working when the browser is signed out. */
             token: string;
         };
+        RenameDeviceInputBody: {
+            name: string;
+        };
         RenameInputBody: {
             /** @description One line, at most 64 characters. */
             name: string;
@@ -1725,6 +1746,8 @@ export interface components {
             file?: string;
             /** @description Or a device link. Repeat the call until it is done: the user has to confirm the code on the other device. */
             link?: string;
+            /** @description With the words, which do not contain it: the name that others see. Without it, the profile keeps its present name. */
+            name?: string;
             /** @description The passphrase of the file. */
             passphrase?: string;
             /** @description The 24 words of the account. */
@@ -2098,6 +2121,42 @@ export interface operations {
             cookie?: never;
         };
         requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Devices"];
+                };
+            };
+            /** @description Error */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    "rename-device": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The device's id. */
+                device: string;
+            };
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["RenameDeviceInputBody"];
+            };
+        };
         responses: {
             /** @description OK */
             200: {

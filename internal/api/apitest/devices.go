@@ -25,7 +25,7 @@ func (f *Node) Devices(context.Context) (demes.DevicesView, error) {
 		{Device: f.View.Device, This: true, Online: true, AddedAt: time.Unix(1_700_049_600, 0).UTC(), Chats: len(f.chats)},
 	}}
 	if f.second {
-		v.Devices = append(v.Devices, demes.DeviceView{Device: Other.String(), AddedAt: time.Unix(1_800_014_400, 0).UTC()})
+		v.Devices = append(v.Devices, demes.DeviceView{Device: Other.String(), Name: f.secondName, AddedAt: time.Unix(1_800_014_400, 0).UTC()})
 	}
 	return v, f.Fail
 }
@@ -37,6 +37,16 @@ func (f *Node) ConfirmDevice(context.Context) error {
 		return demes.Problem(demes.CodeUnknownDevice, "No device waits to be confirmed", "Make a link.")
 	}
 	f.pending, f.second = nil, true
+	return f.Fail
+}
+
+func (f *Node) RenameDevice(_ context.Context, device demes.DeviceID, name string) error {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	if !f.second || device != Other {
+		return demes.Problem(demes.CodeUnknownDevice, "You have no such device", "Look at the list.")
+	}
+	f.secondName = name
 	return f.Fail
 }
 

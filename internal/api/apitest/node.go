@@ -38,8 +38,9 @@ type Node struct {
 
 	wordsSaved, verified, noPortMapping bool
 
-	pending *demes.PendingDevice // asks to be a device of the account
-	second  bool                 // it is one
+	pending    *demes.PendingDevice // asks to be a device of the account
+	second     bool                 // it is one
+	secondName string
 
 	updates map[demes.EventID][]demes.AppUpdateView // of mini apps
 	stored  map[demes.EventID]map[string]string     // by mini apps

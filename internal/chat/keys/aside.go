@@ -14,7 +14,7 @@ import (
 
 // sealingGroup returns the group to encrypt a content for.
 func (k *Keys) sealingGroup() (*mls.Group, error) {
-	if !k.sharedWithRemoved() {
+	if !k.sharedWithRemoved() && len(k.RevokedMembers()) == 0 {
 		return k.Group, nil
 	}
 	if k.Aside == nil {

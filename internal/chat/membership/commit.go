@@ -140,7 +140,7 @@ func (m *Membership) addAdmitted(commit *wire.Commit, order *mls.Commit, leaves 
 	for _, d := range demes.SortedDevices(m.Admitted) {
 		who := m.Admitted[d]
 		body, device, err := wire.OpenJoin(who.request)
-		if err != nil || m.corrected().CheckJoin(m.Self, body, device) != "" || m.shutsOut(body) || m.isBeingRemoved(accountOf(body)) {
+		if err != nil || m.corrected().CheckJoin(m.Self, body, device) != "" || m.shutsOut(body) || m.isOfRevoked(body) || m.isBeingRemoved(accountOf(body)) {
 			delete(m.Admitted, d)
 			continue
 		}

@@ -109,7 +109,7 @@ func (m *Membership) closed() map[[32]byte]bool {
 		out[key] = true
 	}
 	for key, invite := range m.State.Invites {
-		out[key] = out[key] || m.RemovalOf(m.State.Members[invite.Author]) != nil
+		out[key] = out[key] || m.RemovalOf(m.State.Members[invite.Author]) != nil || m.IsRevoked(invite.Author)
 	}
 	for _, log := range m.Pending.Logs {
 		for _, e := range log {

@@ -20,6 +20,9 @@ func (m *Membership) AnswerJoin(now demes.Now, from demes.DeviceID, address stri
 	if err != nil || device != from || demes.ChatID(wire.HashOf(body.GetChat())) != m.ChatID || m.Gone() || m.IsKeeper() {
 		return refuse(demes.CodeRefused)
 	}
+	if m.isOfRevoked(body) {
+		return refuse(demes.CodeRefused)
+	}
 	if wire.RulesOr(body.GetRules()) < m.Needs() {
 		return refuse(demes.CodeNeedsUpdate)
 	}

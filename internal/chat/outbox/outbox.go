@@ -56,6 +56,9 @@ func New(s *session.Session) *Outbox { return &Outbox{Session: s} }
 
 // CheckWritable returns why the user cannot write in this chat, or nil.
 func (o *Outbox) CheckWritable() error {
+	if o.IsRevoked(o.Self) {
+		return session.RevokedProblem()
+	}
 	if o.IsKeeper() {
 		return demes.Problem(demes.CodeNotAllowed, "This device is a keeper of the chat, not a member", "It only stores and relays messages. Write from a member's device.")
 	}

@@ -193,11 +193,11 @@ func (r *Recovery) lostVote(d demes.DeviceID) bool {
 	return r.IsConnected(d) && (moved && stand.Line != r.State.Head.Line || r.Now.Mono-r.lostAt() >= NoElection)
 }
 
-// isGone reports whether a device has left, or its own person has removed or replaced
+// isGone reports whether a device has left, or its own person has revoked, removed or replaced
 // it. That need not be settled: the person's signature is enough.
 func (r *Recovery) isGone(d demes.DeviceID) bool {
 	m := r.State.Members[d]
-	if m == nil || m.Leaving {
+	if m == nil || m.Leaving || r.IsRevoked(d) {
 		return true
 	}
 	for _, e := range r.Pending.Logs[d] {

@@ -175,7 +175,7 @@ func (s *Session) PeerView(d demes.DeviceID) *demes.Peer {
 // Online reports whether a device is online: connected to this one, or to the host. A host that
 // died is not, although its connections seem to be up for some seconds more.
 func (s *Session) Online(d demes.DeviceID) bool {
-	if p := s.Peers[d]; p != nil && p.Silent {
+	if p := s.Peers[d]; p != nil && p.Silent || s.IsRevoked(d) {
 		return false
 	}
 	if s.Present(d) {

@@ -14,7 +14,7 @@ import (
 // IsOut reports whether a device is no member, has left, or is being removed. It gets no contents.
 func (s *Session) IsOut(d demes.DeviceID) bool {
 	m := s.State.Members[d]
-	return m == nil || m.Leaving || s.RemovalOf(m) != nil ||
+	return m == nil || m.Leaving || s.RemovalOf(m) != nil || s.IsRevoked(d) ||
 		slices.ContainsFunc(s.PendingRemovals(), func(r *wire.Removal) bool { return wire.Device(r.GetDevice()) == d })
 }
 

@@ -50,6 +50,7 @@ type Session struct {
 
 	claimants []demes.DeviceID                     // the peers that say they are host, so that nobody has to ask all peers
 	roster    map[demes.DeviceID]*wire.KnownDevice // devices that are or were members
+	revoked   revoked                              // devices that their accounts have given up
 	reads     reads                                // how far the members are
 	versions  versions                             // what other devices understand
 	ahead     map[*wire.Event]Opened               // checked by OpenAhead, in this turn
@@ -79,7 +80,7 @@ func (s *Session) IsKeeper() bool { return s.State.Keepers[s.Self] != nil }
 // takes part until the council has replaced it.
 func (s *Session) Gone() bool {
 	me := s.State.Members[s.Self]
-	return me == nil && !s.IsKeeper() || me != nil && me.Leaving && (s.Raft.Group == nil || !s.Raft.Group.IsVoter())
+	return s.revoked.self || me == nil && !s.IsKeeper() || me != nil && me.Leaving && (s.Raft.Group == nil || !s.Raft.Group.IsVoter())
 }
 
 // Batch returns the batch of this turn, to be added to.
@@ -120,7 +121,7 @@ func (s *Session) Send(to demes.DeviceID, f *wire.Frame) { s.SendWhen(whenOf(f),
 
 // SendWhen queues a frame that waits for something else than others of its kind.
 func (s *Session) SendWhen(when When, to demes.DeviceID, f *wire.Frame) {
-	if f.GetHave() == nil && !s.mayTell(to) {
+	if s.IsRevoked(to) || f.GetHave() == nil && !s.mayTell(to) {
 		return
 	}
 	f.Chat, f.Line = s.ChatID[:], s.State.Head.Line

@@ -112,6 +112,7 @@ type join struct {
 	link     *wire.Link     // by an invite link; else nil
 	address  string         // by knocking there; else empty
 	returns  bool           // because the account is a member
+	offered  bool           // when returning: only another person says that the account is a member
 	replaces demes.DeviceID // when returning: the device whose place this one takes; zero: none
 	stop     func()         // when returning: ends it, and waits for that
 	name     string

@@ -17,6 +17,21 @@ func (s *Joins) Take(ctx context.Context, link *wire.Link) error {
 	return err
 }
 
+// hasOtherDevice reports whether a welcome has another device of this account as a member. Nobody can
+// make that up: each member has signed its own leaf of the chat's tree, which entering checks.
+func (j *join) hasOtherDevice(base *wire.Base) bool {
+	me := j.joins.cfg.Profile
+	for _, m := range base.GetState().GetMembers() {
+		if demes.AccountID(wire.HashOf(m.GetCert().GetAccount())) != me.Account {
+			continue
+		}
+		if device, _, err := wire.OpenCert(m.GetCert()); err == nil && device != me.Device && device == wire.Device(m.GetDevice()) {
+			return true
+		}
+	}
+	return false
+}
+
 func (s *Joins) isJoining(id demes.ChatID) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()

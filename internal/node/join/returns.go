@@ -80,7 +80,7 @@ func (s *Joins) newReturn(one profile.Return) (*join, error) {
 	if err := one.Check(); err != nil {
 		return nil, err
 	}
-	j := &join{joins: s, id: rand.Text(), name: s.cfg.Profile.Name(), suite: one.Suite, returns: true, notAfter: noEnd}
+	j := &join{joins: s, id: rand.Text(), name: s.cfg.Profile.Name(), suite: one.Suite, returns: true, offered: one.Offered, notAfter: noEnd}
 	j.chat, _ = demes.ParseChatID(one.Chat) // both were checked
 	if one.Replaces != "" {
 		j.replaces, _ = demes.ParseDeviceID(one.Replaces)
@@ -141,6 +141,9 @@ func (j *join) repeatReturn(ctx context.Context, places chan struct{}, one profi
 			j.showReturn(heard, best, others(one))
 		} else if j.state().State == demes.JoinJoined {
 			break
+		} else if j.offered { // the offer was false. A true one is made again
+			j.joins.abandon(j)
+			return
 		}
 		select {
 		case <-time.After(wait):
@@ -224,12 +227,17 @@ func (s *Joins) GiveUp(id demes.ChatID) bool {
 			continue
 		}
 		j.stop()
-		s.forget(id.String())
-		s.mu.Lock()
-		s.drop(j)
-		s.mu.Unlock()
-		j.publish()
+		s.abandon(j)
 		return true
 	}
 	return false
+}
+
+// abandon removes a return that asks no more from all lists.
+func (s *Joins) abandon(j *join) {
+	s.forget(j.chat.String())
+	s.mu.Lock()
+	s.drop(j)
+	s.mu.Unlock()
+	j.publish()
 }

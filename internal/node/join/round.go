@@ -141,6 +141,9 @@ func (j *join) attempt(ctx context.Context, target wire.Target, entering *sync.M
 
 // enter starts the chat from the state that came with a welcome.
 func (j *join) enter(ctx context.Context, base *wire.Base) error {
+	if j.offered && !j.hasOtherDevice(base) {
+		return demes.Problem(demes.CodeRefused, "You were not in this chat", "Ask a member for an invite link.")
+	}
 	var inviter *demes.AccountID
 	if j.link != nil {
 		account := demes.AccountID(wire.HashOf(j.link.GetAccount()))

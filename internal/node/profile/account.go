@@ -15,8 +15,12 @@ import (
 	"github.com/demes-chat/demes/mls"
 )
 
-// valueWordsSaved says that the user has written the 24 words down.
-const valueWordsSaved = "words-saved"
+// The names of the values that say what the user has done about losing the device.
+const (
+	valueWordsSaved  = "words-saved"  // has written the 24 words down
+	valueBackupSaved = "backup-saved" // has exported the account
+	valueRecovered   = "recovered"    // has restored the account from its words
+)
 
 // CheckEmpty returns an error for the user if a profile belongs to somebody: an account
 // never replaces another.
@@ -49,7 +53,7 @@ func Recover(values Values, seed []byte, name string) error {
 			return err
 		}
 	}
-	if err := values.SetValue(valueWordsSaved, []byte{1}); err != nil {
+	if err := errors.Join(values.SetValue(valueWordsSaved, []byte{1}), values.SetValue(valueRecovered, []byte{1})); err != nil {
 		return err
 	}
 	return setAccount(values, seed)
@@ -105,6 +109,9 @@ type backup struct {
 	Name     string          `json:"name"`
 	Verified json.RawMessage `json:"verified,omitempty"` // the value of that name
 	Chats    []Return        `json:"chats,omitempty"`
+	// The values of these names: AccountNews, as base64.
+	Revocations []byte `json:"revocations,omitempty"`
+	DeviceNames []byte `json:"device_names,omitempty"`
 }
 
 const backupVersion = 1
@@ -120,17 +127,37 @@ func (p *Profile) CheckExport(passphrase string) error {
 // Export returns the account as a file that is sealed with a passphrase. chats are those
 // that the account is in.
 func (p *Profile) Export(passphrase string, chats []Return) ([]byte, error) {
-	verified, err := p.values.Value(valueVerified)
+	b := backup{Version: backupVersion, Seed: base64.StdEncoding.EncodeToString(p.seed), Name: p.Name(), Chats: chats}
+	for name, into := range map[string]*[]byte{
+		valueVerified: (*[]byte)(&b.Verified), valueRevocations: &b.Revocations, valueDeviceNames: &b.DeviceNames,
+	} {
+		var err error
+		if *into, err = p.values.Value(name); err != nil {
+			return nil, err
+		}
+	}
+	raw, err := json.Marshal(b)
 	if err != nil {
 		return nil, err
 	}
-	raw, err := json.Marshal(backup{
-		Version: backupVersion, Seed: base64.StdEncoding.EncodeToString(p.seed), Name: p.Name(), Verified: verified, Chats: chats,
-	})
-	if err != nil {
-		return nil, err
+	sealed, err := identity.Seal(identity.PurposeAccount, passphrase, raw, rand.Reader)
+	if err == nil {
+		_ = p.values.SetValue(valueBackupSaved, []byte{1}) // it only ends a reminder, and a full disk must not prevent a backup
 	}
-	return identity.Seal(identity.PurposeAccount, passphrase, raw, rand.Reader)
+	return sealed, err
+}
+
+// View shows the account.
+func (p *Profile) View() (demes.AccountView, error) {
+	v := demes.AccountView{Account: p.Account.String(), Device: p.Device.String(), DeviceNumber: p.Cert.GetN(), HasWords: p.HasWords()}
+	for name, into := range map[string]*bool{valueWordsSaved: &v.WordsSaved, valueBackupSaved: &v.BackupSaved, valueRecovered: &v.Recovered} {
+		set, err := p.values.Value(name)
+		if err != nil {
+			return v, err
+		}
+		*into = len(set) > 0
+	}
+	return v, nil
 }
 
 // Exported is an exported account that was opened.
@@ -161,6 +188,9 @@ func (e *Exported) Import(values Values) error {
 	err := errors.Join(
 		values.SetValue(valueName, []byte(e.content.Name)),
 		values.SetValue(valueVerified, e.content.Verified),
+		values.SetValue(valueRevocations, e.content.Revocations),
+		values.SetValue(valueDeviceNames, e.content.DeviceNames),
+		values.SetValue(valueBackupSaved, []byte{1}),
 		setReturns(values, e.content.Chats),
 	)
 	if err != nil {
@@ -197,6 +227,9 @@ func readBackup(raw []byte) (b backup, seed []byte, err error) {
 		if _, err := readMarks(b.Verified); err != nil {
 			return b, nil, badBackup(err)
 		}
+	}
+	if err := errors.Join(wire.Unmarshal(b.Revocations, &wire.AccountNews{}), wire.Unmarshal(b.DeviceNames, &wire.AccountNews{})); err != nil {
+		return b, nil, badBackup(err)
 	}
 	for _, c := range b.Chats {
 		if err := c.Check(); err != nil {

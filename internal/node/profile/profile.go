@@ -1,5 +1,5 @@
 // Package profile keeps what makes a profile somebody's: the account, the key of this
-// device, the user's name, whom they have verified, and the chats to return to.
+// device, the user's name, whom they have verified, which devices are revoked, and the chats to return to.
 //
 // A device belongs to an account in one of two ways: it has the account's seed, which its
 // user can write down as 24 words, or another device has certified it.
@@ -193,12 +193,6 @@ func noWords() error {
 		"Another device added this one to the account: look there, or on paper.")
 }
 
-// WordsSaved reports whether the user has written the words down.
-func (p *Profile) WordsSaved() (bool, error) {
-	saved, err := p.values.Value(valueWordsSaved)
-	return len(saved) > 0, err
-}
-
 // SetWordsSaved stores whether the user has written the words down.
 func (p *Profile) SetWordsSaved(saved bool) error {
 	if !saved {
@@ -222,7 +216,7 @@ func (p *Profile) openName(wanted string) error {
 		return nil
 	}
 	if wanted == "" {
-		wanted = systemName()
+		wanted = SystemName()
 	}
 	return p.SetName(wanted)
 }
@@ -236,8 +230,8 @@ func CheckName(name string) error {
 		fmt.Sprintf("A name has 1 to %d characters on one line.", demes.MaxName))
 }
 
-// systemName returns what the operating system calls its user.
-func systemName() string {
+// SystemName returns what the operating system calls its user.
+func SystemName() string {
 	u, err := user.Current()
 	if err != nil {
 		return nameless

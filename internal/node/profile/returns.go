@@ -29,6 +29,8 @@ type Return struct {
 	Replaces string          `json:"replaces,omitempty"` // the device whose place this one takes
 	Device   string          `json:"device,omitempty"`   // the device that was in the chat, and shares the contacts' secrets
 	Contacts []ReturnContact `json:"contacts"`
+	// Offered: only another person says that the account is in this chat (docs/protocol.md#revocations).
+	Offered bool `json:"offered,omitempty"`
 }
 
 // ReturnContact is a member to ask.

@@ -49,7 +49,7 @@ export function AccountDialog({ state, devices, open, onClose }: AccountDialogPr
         <LockPart lock={lock} onDone={refresh} />
         <StoragePart />
         <NetworkPart />
-        {account.has_words && <ExportPart lock={lock} />}
+        {account.has_words && <ExportPart lock={lock} onDone={refresh} />}
         <dl className="account-ids">
           <dt>{t('Account ID')}</dt>
           <dd><code>{account.account}</code></dd>

@@ -1,53 +1,69 @@
 import { useEffect, useState } from 'react'
 import type { OwnDevice } from '../api/types'
 import { formatDate, fullTime, lastSeen } from '../text/time'
-import { Button } from '../ui/Button'
+import { Button, IconButton } from '../ui/Button'
 import { Icon } from '../ui/Icon'
 import { t } from '../words/words'
 import { AddDeviceDialog } from './AddDeviceDialog'
 import { notAdding } from './adding'
 import { DeviceHint } from './DeviceHint'
-import { deviceName } from './deviceName'
+import { deviceLabel, deviceName } from './deviceName'
 import { RemoveDeviceDialog } from './RemoveDeviceDialog'
+import { RenameDeviceDialog } from './RenameDeviceDialog'
+import { RevokedHere } from './Revoked'
 import type { DevicesState } from './useDevices'
 
 /** How often to load the list while it is shown. */
 const LOOK_MS = 10_000
 
 function seen(device: OwnDevice): string {
+  if (device.revoked === true) return device.this === true ? t('removed') : t('being removed')
   if (device.this === true || device.online) return t('online')
   return device.last_seen === undefined ? t('offline') : lastSeen(device.last_seen, Date.now())
 }
 
 function chatsWords(chats: number): string {
-  return chats === 0 ? t('in no chats') : t('in {n} chats', { n: chats })
+  return chats === 0 ? t('in none of the chats here') : t('in {n} chats', { n: chats })
 }
 
-function DeviceRow({ device, removing, onRemove }: { device: OwnDevice; removing: boolean; onRemove: () => void }) {
+interface DeviceRowProps {
+  device: OwnDevice
+  /** This device was removed from the account, and can change nothing. */
+  frozen: boolean
+  onRename: () => void
+  onRemove: () => void
+}
+
+function DeviceRow({ device, frozen, onRename, onRemove }: DeviceRowProps) {
+  const name = deviceName(device)
+  const revoked = device.revoked === true
   return (
-    <li className={device.this === true || device.online ? 'device' : 'device device-away'}>
+    <li className={!revoked && (device.this === true || device.online) ? 'device' : 'device device-away'}>
       <Icon name="system" />
       <span className="member-words">
-        <span className="member-name">{deviceName(device)}</span>
-        <span className="hint">{removing ? t('being removed') : seen(device)} · {chatsWords(device.chats)}</span>
+        <span className="member-name"><bdi>{name}</bdi></span>
+        {device.name !== undefined && <span className="hint">{deviceLabel(device)}</span>}
+        <span className="hint">{seen(device)} · {chatsWords(device.chats)}</span>
         <span className="hint" title={fullTime(device.added_at)}>{t('added on {date}', { date: formatDate(device.added_at) })}</span>
       </span>
-      {device.this !== true && !removing && (
+      {!frozen && !revoked && <IconButton label={t('Rename {name}', { name })} icon="pen" onClick={onRename} />}
+      {!frozen && !revoked && device.this !== true && (
         <Button look="quiet" onClick={onRemove}>
-          {t('Remove')}<span className="visually-hidden"> {deviceName(device)}</span>
+          {t('Remove')}<span className="visually-hidden"> {name}</span>
         </Button>
       )}
     </li>
   )
 }
 
-/** Lists the user's devices, and adds or removes one. */
+/** Lists the user's devices, and adds, renames or removes one. */
 export function DevicesPart({ state }: { state: DevicesState }) {
   const { devices, adding, setAdding, setDevices, refresh } = state
   const { pending } = devices
   const [open, setOpen] = useState(false)
   const [removing, setRemoving] = useState<OwnDevice | null>(null)
-  const [removed, setRemoved] = useState<string[]>([])
+  const [renaming, setRenaming] = useState<OwnDevice | null>(null)
+  const frozen = devices.devices.some((device) => device.this === true && device.revoked === true)
   useEffect(() => {
     refresh()
     const look = setInterval(refresh, LOOK_MS)
@@ -67,13 +83,16 @@ export function DevicesPart({ state }: { state: DevicesState }) {
           <DeviceRow
             key={device.device}
             device={device}
-            removing={removed.includes(device.device)}
+            frozen={frozen}
+            onRename={() => setRenaming(device)}
             onRemove={() => setRemoving(device)}
           />
         ))}
       </ul>
       {pending !== undefined && !open && <DeviceHint pending={pending} onOpen={() => setOpen(true)} />}
-      {devices.can_add ? (
+      {frozen ? (
+        <RevokedHere />
+      ) : devices.can_add ? (
         <Button icon="plus" onClick={add}>{t('Add a device')}</Button>
       ) : (
         <p className="hint">
@@ -81,14 +100,8 @@ export function DevicesPart({ state }: { state: DevicesState }) {
         </p>
       )}
       <AddDeviceDialog state={state} open={open} onClose={() => setOpen(false)} />
-      <RemoveDeviceDialog
-        device={removing}
-        onClose={() => setRemoving(null)}
-        onDone={(next) => {
-          if (removing !== null) setRemoved([...removed, removing.device])
-          setDevices(next)
-        }}
-      />
+      <RenameDeviceDialog device={renaming} onClose={() => setRenaming(null)} onDone={setDevices} />
+      <RemoveDeviceDialog device={removing} onClose={() => setRemoving(null)} onDone={setDevices} />
     </section>
   )
 }

@@ -39,15 +39,19 @@ function ExportForm({ lock, onClose }: { lock: Lock; onClose: () => void }) {
 }
 
 /** Saves the account to a file with a passphrase of its own. */
-export function ExportPart({ lock }: { lock: Lock }) {
+export function ExportPart({ lock, onDone }: { lock: Lock; onDone: () => void }) {
   const [open, setOpen] = useState(false)
+  const close = () => {
+    setOpen(false)
+    onDone()
+  }
   return (
     <section className="account-part" aria-labelledby="account-export">
       <h3 id="account-export">{t('Backup file')}</h3>
       <p>
         {t('An encrypted copy of your account, your verified members and your list of chats, without messages. To use it on another device, choose “I already use DeMes” there.')}
       </p>
-      {open ? <ExportForm lock={lock} onClose={() => setOpen(false)} /> : <Button icon="down" onClick={() => setOpen(true)}>{t('Create backup file')}</Button>}
+      {open ? <ExportForm lock={lock} onClose={close} /> : <Button icon="down" onClick={() => setOpen(true)}>{t('Create backup file')}</Button>}
     </section>
   )
 }

@@ -19,11 +19,14 @@ export function RemoveDeviceDialog({ device, onClose, onDone }: RemoveDeviceDial
     <ConfirmDialog
       open={device !== null}
       title={shown === null ? '' : t('Remove {name}?', { name: deviceName(shown) })}
-      description={t('It leaves all your chats for good and can’t read new messages. It keeps the messages it has.')}
+      description={t('It is removed from your account for good. Everyone who hears of it stops sending to it, in all chats. It keeps the messages it has.')}
       action={t('Remove')}
       icon="trash"
       onConfirm={async () => device !== null && session.attempt(session.api.revokeDevice(device.device).then(onDone))}
       onClose={onClose}
-    />
+    >
+      <p className="hint">{t('People hear of it from this device and from the other members of their chats, once they’re online. Tell everyone else yourself.')}</p>
+      <p className="hint">{t('If the device has your 24 words, anyone who can unlock it can still act as you. Then you need a new account.')}</p>
+    </ConfirmDialog>
   )
 }

@@ -72,7 +72,7 @@ async function openAccount() {
 
 describe('your devices', () => {
   it('are listed; another one is revoked after a question', async () => {
-    const revokeDevice = vi.fn(() => Promise.resolve({ ...only, devices: [mine, second] }))
+    const revokeDevice = vi.fn(() => Promise.resolve({ ...only, devices: [mine, { ...second, revoked: true }] }))
     await show({ ...only, devices: [mine, second] }, { revokeDevice })
     const part = await openAccount()
     expect(part.getAllByRole('listitem').map((item) => item.textContent)).toEqual([
@@ -81,10 +81,37 @@ describe('your devices', () => {
     ])
     fireEvent.click(part.getByRole('button', { name: 'Remove Device dev-seco' }))
     const question = within(await screen.findByRole('dialog', { name: 'Remove Device dev-seco?' }))
+    expect(question.getByText(/anyone who can unlock it can still act as you/)).toBeTruthy()
     expect(revokeDevice).not.toHaveBeenCalled()
     fireEvent.click(question.getByRole('button', { name: 'Remove' }))
     await waitFor(() => expect(revokeDevice).toHaveBeenCalledWith('dev-second-one'))
     expect(await part.findByText(/being removed/)).toBeTruthy()
+  })
+
+  it('have names, which can be changed', async () => {
+    const renameDevice = vi.fn((_: string, name: string) => Promise.resolve({ ...only, devices: [mine, { ...second, name }] }))
+    await show({ ...only, devices: [mine, { ...second, name: 'vm' }] }, { renameDevice })
+    const part = await openAccount()
+    fireEvent.click(part.getByRole('button', { name: 'Rename vm' }))
+    const form = within(await screen.findByRole('dialog', { name: 'Rename vm' }))
+    fireEvent.change(form.getByLabelText('Name of the device'), { target: { value: ' tower ' } })
+    fireEvent.click(form.getByRole('button', { name: 'Save' }))
+    expect(await part.findByRole('button', { name: 'Remove tower' })).toBeTruthy()
+    expect(renameDevice).toHaveBeenCalledWith('dev-second-one', 'tower')
+  })
+
+  it('cannot be changed on a device that was removed', async () => {
+    await show({ can_add: false, devices: [{ ...mine, revoked: true }, second] })
+    const part = await openAccount()
+    expect(part.getByText(/This device was removed from your account/)).toBeTruthy()
+    expect(part.queryAllByRole('button')).toEqual([])
+  })
+
+  it('from before the 24 words were used are pointed out', async () => {
+    const restored = { account: 'acc', device: 'dev-alice', device_number: NOW / 1000, has_words: true, words_saved: true, recovered: true }
+    await show({ ...only, devices: [second, { ...mine, added_at: new Date(NOW).toISOString() }] }, { account: () => Promise.resolve(restored) })
+    fireEvent.click(await screen.findByRole('button', { name: 'Show devices' }))
+    expect(await screen.findByRole('button', { name: 'Remove Device dev-seco' })).toBeTruthy()
   })
 
   it('say why none can be added here', async () => {
@@ -95,7 +122,7 @@ describe('your devices', () => {
   })
 
   it('are added by a link, which stays the same while it is good', async () => {
-    const addDevice = vi.fn(() => Promise.resolve(link))
+    const addDevice = vi.fn(() => Promise.resolve({ ...link, expires_at: new Date(Date.now() + 600_000).toISOString() }))
     await show(only, { addDevice })
     const part = await openAccount()
     fireEvent.click(part.getByRole('button', { name: 'Add a device' }))

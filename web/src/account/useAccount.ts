@@ -12,6 +12,7 @@ export interface AccountState {
 export function useAccount(): AccountState | null {
   const session = useSession()
   const device = useStore((state) => state.node?.device)
+  const changes = useStore((state) => state.accountChanges)
   const [state, setState] = useState<Omit<AccountState, 'refresh'> | null>(null)
   const [refreshes, setRefreshes] = useState(0)
   const refresh = useCallback(() => setRefreshes((count) => count + 1), [])
@@ -27,6 +28,6 @@ export function useAccount(): AccountState | null {
     return () => {
       gone = true
     }
-  }, [session, device, refreshes])
+  }, [session, device, changes, refreshes])
   return state === null ? null : { ...state, refresh }
 }

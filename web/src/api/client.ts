@@ -163,6 +163,7 @@ export class Api {
   /** Creates a link for a new device. Earlier links stop working, and a device that used one is declined. */
   addDevice = () => this.#post<Invite>('/account/devices')
   confirmDevice = () => this.#post<Devices>('/account/devices/confirm')
+  renameDevice = (device: string, name: string) => this.#call<Devices>(`/account/devices/${part(device)}`, { method: 'PATCH', body: { name } })
   revokeDevice = (device: string) => this.#call<Devices>(`/account/devices/${part(device)}`, { method: 'DELETE' })
   /** Restarts the node as a new device. With a passphrase, it is locked afterwards. */
   renewDevice = () => this.#slow<Lock>('POST', '/account/devices/renew')

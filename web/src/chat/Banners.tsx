@@ -1,3 +1,4 @@
+import { RevokedHere, RevokedMembers } from '../account/Revoked'
 import type { Chat, Progress } from '../api/types'
 import { Icon } from '../ui/Icon'
 import { t } from '../words/words'
@@ -37,6 +38,8 @@ export function Banners({ chat }: { chat: Chat }) {
           <Icon name="failed" />
           {chat.problem.code === 'stale-copy' ? (
             <StaleCopy problem={chat.problem} />
+          ) : chat.problem.code === 'device-revoked' ? (
+            <RevokedHere />
           ) : chat.problem.code === 'needs-update' ? (
             <p><strong>{t('Update DeMes to go on in this chat.')}</strong> {t('The other members use a newer version. Your messages are kept, and you catch up after the update.')}</p>
           ) : (
@@ -44,6 +47,7 @@ export function Banners({ chat }: { chat: Chat }) {
           )}
         </div>
       )}
+      {live && <RevokedMembers chat={chat} />}
       {live && chat.keys.state === 'lost' && (
         <div className="banner banner-warn">
           <Icon name="lock" />

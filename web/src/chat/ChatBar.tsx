@@ -9,6 +9,7 @@ import { Icon } from '../ui/Icon'
 import { Name } from '../ui/Name'
 import { tRich, t } from '../words/words'
 import { ChatMenu } from './ChatMenu'
+import { whyOver } from './over'
 
 interface ChatBarProps {
   chat: Chat
@@ -24,7 +25,7 @@ interface ChatBarProps {
 
 /** Says who is online. In a chat of two, that is about the other person. */
 function Presence({ chat, me, names }: Pick<ChatBarProps, 'chat' | 'me' | 'names'>) {
-  if (chat.phase !== 'live') return <>{chat.phase === 'left' ? t('You left this chat') : t('You were removed from this chat')}</>
+  if (chat.phase !== 'live') return <>{whyOver(chat)}</>
   const all = people(chat, me)
   const others = all.filter((person) => !person.you)
   const [other] = others

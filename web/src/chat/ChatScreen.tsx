@@ -18,6 +18,7 @@ import { Composer } from './Composer'
 import { MessageList } from './MessageList'
 import { Typing } from './Typing'
 import { WaitingLine } from './WaitingLine'
+import { whyOver } from './over'
 
 /** Remembers which message the user is replying to or editing. */
 function useComposerTarget(room: Room, me: string) {
@@ -106,7 +107,7 @@ export function ChatScreen({ room, onSearch }: { room: Room; onSearch: () => voi
           />
         ) : (
           <p className="chat-over">
-            {chat.phase === 'left' ? t('You left this chat') : t('You were removed from this chat')}
+            {whyOver(chat)}
           </p>
         )}
       </main>

@@ -1,5 +1,6 @@
 import { memo } from 'react'
 import type { Chat } from '../api/types'
+import { whyOver } from '../chat/over'
 import { placeholderFor } from '../chat/MessageBody'
 import { isOwn, people } from '../state/people'
 import { isMuted, ownDevice, type Room, unreadOf } from '../state/state'
@@ -14,8 +15,7 @@ import { useNames, useSession, useStore } from './context'
 
 function presenceOf(chat: Chat, me: string): string {
   const all = people(chat, me)
-  if (chat.phase === 'left') return t('You left this chat')
-  if (chat.phase === 'removed') return t('You were removed from this chat')
+  if (chat.phase === 'left' || chat.phase === 'removed') return whyOver(chat)
   if (all.length === 1) return t('Just you so far')
   const here = all.filter((person) => person.online).length
   return chat.phase === 'lobby' ? t('Not started · {n} online', { n: here }) : t('{here} of {n} online', { here, n: all.length })

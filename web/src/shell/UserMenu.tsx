@@ -1,11 +1,11 @@
 import { type FormEvent, useState } from 'react'
 import { AccountDialog } from '../account/AccountDialog'
+import { AccountHint, useReminder } from '../account/AccountHint'
 import { AddDeviceDialog } from '../account/AddDeviceDialog'
 import { DeviceHint } from '../account/DeviceHint'
 import { useAccount } from '../account/useAccount'
 import { useDevices } from '../account/useDevices'
-import { WordsHint } from '../account/WordsHint'
-import { storedAnswers, storedLanguage, storedTheme, type Theme } from '../state/storage'
+import { storedLanguage, storedTheme, type Theme } from '../state/storage'
 import { harmlessName } from '../text/harmless'
 import { Avatar } from '../ui/Avatar'
 import { Button } from '../ui/Button'
@@ -19,7 +19,7 @@ import { NotifyHint } from './NotifyHint'
 import { chooseTheme } from './theme'
 import type { DialogName } from './useShortcuts'
 
-/** The user is reminded of the 24 words once a chat has this many messages. */
+/** The user is reminded of the 24 words and the backup file once a chat has this many messages. */
 const WORDS_AFTER = 10
 
 const themes = (): { value: Theme; label: string; icon: IconName }[] => [
@@ -57,8 +57,8 @@ export function UserMenu({ onOpen }: { onOpen: (dialog: DialogName) => void }) {
   const devices = useDevices()
   const [accountOpen, setAccountOpen] = useState(false)
   const [comparing, setComparing] = useState(false)
-  const [later, setLater] = useState(() => storedAnswers.get('words'))
   const used = useStore((state) => Object.values(state.rooms).some((room) => room.chat.position >= WORDS_AFTER))
+  const { reminder, later, putOff } = useReminder(account?.account, devices?.devices, used)
   const [renaming, setRenaming] = useState(false)
   const [theme, setTheme] = useState<Theme>(storedTheme.get())
   if (node === null) return null
@@ -71,16 +71,7 @@ export function UserMenu({ onOpen }: { onOpen: (dialog: DialogName) => void }) {
   return (
     <footer className="me">
       {pending !== undefined && !accountOpen && !comparing && <DeviceHint pending={pending} onOpen={() => setComparing(true)} />}
-      {unsaved && used && !later && (
-        <WordsHint
-          onOpen={() => setAccountOpen(true)}
-          onLater={() => {
-            storedAnswers.set('words')
-            setLater(true)
-          }}
-        />
-      )}
-      {(!unsaved || !used || later) && <NotifyHint />}
+      {reminder === undefined ? <NotifyHint /> : <AccountHint reminder={reminder} onOpen={() => setAccountOpen(true)} onLater={later} />}
       <Menu
         side="top"
         align="start"
@@ -90,7 +81,7 @@ export function UserMenu({ onOpen }: { onOpen: (dialog: DialogName) => void }) {
             <span className="me-words">
               <span className="me-name"><bdi>{harmlessName(node.name)}</bdi></span>
             </span>
-            {unsaved && later && <span className="me-dot" title={t('Write down your 24 words.')} />}
+            {unsaved && putOff.includes('words') && <span className="me-dot" title={t('Write down your 24 words.')} />}
             <Icon name="menu" />
             <span className="visually-hidden">, {t('your profile and settings')}</span>
           </button>

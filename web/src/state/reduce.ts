@@ -65,7 +65,7 @@ function withoutChat(state: State, id: string): State {
 
 function live(state: State, event: LiveEvent, at: number): State {
   const known = event.run === state.run ? { ...state, seq: Math.max(state.seq, event.seq) } : anotherRun(state, event)
-  if (event.type === 'device') return { ...known, deviceRequests: known.deviceRequests + 1 }
+  if (event.type === 'device' || event.type === 'account') return { ...known, accountChanges: known.accountChanges + 1 }
   if (!('chat' in event) || event.chat === undefined) return known
   if (event.type === 'deleted') return withoutChat(known, event.chat)
   if (event.type === 'typing') return typed(known, event, at)

@@ -114,8 +114,8 @@ export interface State {
   join: Join | null
   /** Chats that this device is still rejoining. */
   returning: Join[]
-  /** Counts the devices that asked to use the account, so that the page looks at the list again. */
-  deviceRequests: number
+  /** Counts the changes of the account and the devices that asked to use it, so that the page looks at both again. */
+  accountChanges: number
   toasts: Toast[]
   nextToast: number
 }
@@ -133,7 +133,7 @@ export const initialState: State = {
   app: null,
   join: null,
   returning: [],
-  deviceRequests: 0,
+  accountChanges: 0,
   toasts: [],
   nextToast: 1,
 }

@@ -19,10 +19,12 @@ async function base64(file: File): Promise<string> {
   return btoa(Array.from(bytes, (byte) => String.fromCodePoint(byte)).join(''))
 }
 
-/** What the user entered: a file, a device link, or 24 words. */
-async function fromInput(words: string, file: File | null, passphrase: string): Promise<RestoreFrom> {
+const isLink = (text: string) => /demes:\/\//iu.test(text)
+
+/** What the user entered: a file, a device link, or 24 words and a name. */
+async function fromInput(words: string, name: string, file: File | null, passphrase: string): Promise<RestoreFrom> {
   if (file !== null) return { file: await base64(file), passphrase }
-  return /demes:\/\//iu.test(words) ? { link: linkIn(words) } : { words }
+  return isLink(words) ? { link: linkIn(words) } : { words, name }
 }
 
 /** Asks until the account is here, and shows the code that the other device should show. */
@@ -52,13 +54,15 @@ function useRestore() {
 
 function RestoreForm({ begin }: { begin: string }) {
   const [words, setWords] = useState(begin)
+  const [name, setName] = useState('')
   const [file, setFile] = useState<File | null>(null)
   const [passphrase, setPassphrase] = useState('')
   const { problem, busy, code, restore } = useRestore()
   const [field, chooser] = [useId(), useId()]
+  const byWords = file === null && words.trim() !== '' && !isLink(words)
   const submit = (event: FormEvent) => {
     event.preventDefault()
-    void restore(fromInput(words.trim(), file, passphrase))
+    void restore(fromInput(words.trim(), name.trim(), file, passphrase))
   }
   if (code !== null) {
     return (
@@ -78,6 +82,12 @@ function RestoreForm({ begin }: { begin: string }) {
         />
         <p id={`${field}-hint`} className="hint">{t('To get a link, choose “Add a device” under “Your account” on your other device.')}</p>
       </div>
+      {byWords && (
+        <Field
+          label={t('Your name')} hint={t('The 24 words don’t contain it. Other members see this name.')}
+          value={name} onChange={setName} maxLength={64} autoComplete="nickname" required
+        />
+      )}
       <div className="field">
         <label htmlFor={chooser}>{t('Or a backup file')}</label>
         <input id={chooser} type="file" className="input" onChange={(event) => setFile(event.target.files?.[0] ?? null)} />

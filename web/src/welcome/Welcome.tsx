@@ -8,6 +8,7 @@ import { Field } from '../ui/Field'
 import { Logo } from '../ui/Logo'
 import { tRich, t } from '../words/words'
 import { JoinForm } from './JoinForm'
+import { Recovered } from './Recovered'
 import { RestoreDialog } from './RestoreDialog'
 import { StartForm } from './StartForm'
 
@@ -73,6 +74,7 @@ export function Welcome() {
         <h1>DeMes</h1>
         <p>{t('Private group chat, hosted by its members. No server, no sign-up.')}</p>
       </header>
+      <Recovered />
       <Returning />
       {choosing ? (
         <ChooseStep account={node.account} name={harmlessName(node.name)} onRename={() => setNamed(false)} />

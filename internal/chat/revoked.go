@@ -1,0 +1,37 @@
+package chat
+
+import (
+	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/chat/session"
+	"github.com/demes-chat/demes/internal/wire"
+)
+
+// Revoked tells the chat all devices that their accounts have revoked. The chat does not store them: call
+// it before any other input, and again when there are more. It reports whether the chat has one of them.
+func (c *Chat) Revoked(now demes.Now, all map[wire.AccountDevice]bool) (concerned bool) {
+	c.Now = now
+	c.SetRevoked(all)
+	c.setPhase()
+	c.shutOutRevoked()
+	if concerned = c.IsRevoked(c.Self) || len(c.RevokedMembers()) > 0; concerned {
+		c.Notify(session.Notice{Kind: session.NoticeMembers})
+	}
+	return concerned
+}
+
+// shutOutRevoked treats the revoked members as lost for good. It runs in each turn, because a member who
+// has not heard of a revocation may add the device, and so may a move to another line.
+func (c *Chat) shutOutRevoked() {
+	revoked := c.RevokedMembers()
+	if len(revoked) == 0 || c.Gone() {
+		return
+	}
+	for _, d := range revoked {
+		c.Disconnected(c.Now, d)
+		c.Membership.RemoveRevoked(d)
+	}
+	if !c.Checked && c.Trouble == nil && c.isAlone() {
+		c.Checked = true // nobody is left who could remember more of this device
+		c.voting.Activate()
+	}
+}

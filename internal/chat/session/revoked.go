@@ -1,0 +1,67 @@
+package session
+
+import (
+	"slices"
+
+	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/wire"
+)
+
+// A revocation is a fact about an account, and is in no chat's log. The device stores it once, and tells
+// each of its chats (docs/protocol.md#revocations).
+
+// revoked are the devices that their accounts have given up.
+type revoked struct {
+	all  map[wire.AccountDevice]bool
+	self bool // this device is one of them
+}
+
+// SetRevoked says which devices are revoked, in whatever chats they are. The set only grows, and
+// nobody changes the map afterwards.
+func (s *Session) SetRevoked(all map[wire.AccountDevice]bool) {
+	s.revoked = revoked{all: all, self: all[wire.Certified(s.Config.Cert)]}
+}
+
+// HasRevoked reports whether an account has revoked a device.
+func (s *Session) HasRevoked(who wire.AccountDevice) bool { return s.revoked.all[who] }
+
+// IsRevoked reports whether a member, or this device, is revoked.
+func (s *Session) IsRevoked(d demes.DeviceID) bool {
+	if d == s.Self || len(s.revoked.all) == 0 {
+		return s.revoked.self
+	}
+	m := s.State.Members[d]
+	return m != nil && s.revoked.all[wire.AccountDevice{Account: m.Account, Device: d}]
+}
+
+// RevokedMembers returns the other members that are revoked, sorted. They still have the keys.
+func (s *Session) RevokedMembers() (out []demes.DeviceID) {
+	for who := range s.revoked.all {
+		if m := s.State.Members[who.Device]; m != nil && m.Account == who.Account && who.Device != s.Self {
+			out = append(out, who.Device)
+		}
+	}
+	slices.SortFunc(out, demes.DeviceID.Compare)
+	return out
+}
+
+// PeopleWhoRevoked returns the people who stay in the chat, and have revoked a device that is or was in it.
+// Their other devices may not know the chat.
+func (s *Session) PeopleWhoRevoked() (out []demes.AccountID) {
+	people := map[demes.AccountID]bool{}
+	for who := range s.revoked.all {
+		people[who.Account] = people[who.Account] || s.Knows(who.Device)
+	}
+	for _, d := range demes.SortedDevices(s.State.Members) {
+		if m := s.State.Members[d]; people[m.Account] && !m.Leaving && s.RemovalOf(m) == nil {
+			out, people[m.Account] = append(out, m.Account), false
+		}
+	}
+	return out
+}
+
+// RevokedProblem returns the problem that a revoked device shows.
+func RevokedProblem() *demes.Error {
+	return demes.Problem(demes.CodeDeviceRevoked, "This device was removed from your account",
+		"It keeps the messages it has, but gets no new ones and cannot write. To use this computer again, add it as a new device, in a new profile: demes run --profile NAME")
+}

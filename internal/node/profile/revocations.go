@@ -1,0 +1,156 @@
+package profile
+
+import (
+	"maps"
+	"slices"
+	"sync"
+	"sync/atomic"
+
+	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/wire"
+)
+
+const (
+	// valueRevocations is the profile's value with all revocations, as AccountNews.
+	valueRevocations = "revocations"
+	// MaxRevocations bounds those that others can have stored of one account. Each names a device that the
+	// account has certified, so only somebody with its words can reach the limit.
+	MaxRevocations = 256
+	// maxStrangers is the number of revocations above which only those of known accounts are stored. Until
+	// then, one may come before the chat in which it matters.
+	maxStrangers = 1024
+)
+
+// Revocations are the signed revocations that this device knows, of its own account and of others. None is
+// ever forgotten (docs/protocol.md#revocations).
+type Revocations struct {
+	values  Values
+	devices atomic.Pointer[map[wire.AccountDevice]bool] // replaced, never changed
+
+	mu      sync.Mutex
+	all     []*wire.Revocation // in the order in which they were learned
+	signed  map[signedBy]bool
+	count   map[demes.AccountID]int
+	unsaved bool
+}
+
+// signedBy identifies a revocation.
+type signedBy struct{ revoked, by wire.AccountDevice }
+
+func identify(r *wire.Revocation) signedBy {
+	return signedBy{wire.Certified(r.GetRevoked()), wire.Certified(r.GetBy())}
+}
+
+// OpenRevocations loads the revocations of a profile.
+func OpenRevocations(values Values) (*Revocations, error) {
+	stored, err := readNews(values, valueRevocations)
+	if err != nil {
+		return nil, err
+	}
+	r := &Revocations{values: values, signed: map[signedBy]bool{}, count: map[demes.AccountID]int{}}
+	devices := map[wire.AccountDevice]bool{}
+	for _, one := range stored.GetRevocations() {
+		r.add(one, devices)
+	}
+	r.devices.Store(&devices)
+	r.unsaved = false
+	return r, nil
+}
+
+func readNews(values Values, name string) (*wire.AccountNews, error) {
+	raw, err := values.Value(name)
+	if err != nil {
+		return nil, err
+	}
+	news := &wire.AccountNews{}
+	return news, wire.Unmarshal(raw, news)
+}
+
+// Devices returns the revoked devices. The caller must not change the map.
+func (r *Revocations) Devices() map[wire.AccountDevice]bool { return *r.devices.Load() }
+
+// Has reports whether an account has revoked a device.
+func (r *Revocations) Has(account demes.AccountID, device demes.DeviceID) bool {
+	return r.Devices()[wire.AccountDevice{Account: account, Device: device}]
+}
+
+// All returns the revocations in the order in which they were learned. Whoever takes them in this order
+// accepts them all.
+func (r *Revocations) All() []*wire.Revocation {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return slices.Clip(r.all)
+}
+
+// Revoke signs that another device of me's account is revoked. It also signs again what that device has
+// revoked, because its word no longer counts for those who hear of it only now. After an error, the
+// revocation holds until the program ends, or Save succeeds.
+func (r *Revocations) Revoke(me *Profile, cert *wire.DeviceCert) error {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	certs := []*wire.DeviceCert{cert}
+	for _, one := range r.all {
+		if wire.Certified(one.GetBy()) == wire.Certified(cert) {
+			certs = append(certs, one.GetRevoked())
+		}
+	}
+	devices := maps.Clone(r.Devices())
+	for _, cert := range certs {
+		if one := wire.SealRevocation(me.Key, me.Cert, cert); !r.signed[identify(one)] {
+			r.add(one, devices)
+		}
+	}
+	r.devices.Store(&devices)
+	return r.save()
+}
+
+// Learn takes the revocations that another device sends, up to the first forged one. It ignores what a
+// revoked device has signed. known reports whether an account is in a chat of this device. Learn reports
+// whether any was new, and the caller calls Save.
+func (r *Revocations) Learn(sent []*wire.Revocation, known func(demes.AccountID) bool) (learned bool, err error) {
+	if len(sent) > wire.MaxNews {
+		return false, wire.ErrTooLarge
+	}
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	devices := r.Devices()
+	for _, one := range sent {
+		id := identify(one)
+		full := r.count[id.by.Account] >= MaxRevocations || len(r.all) >= maxStrangers && !known(id.by.Account)
+		if r.signed[id] || devices[id.by] || full {
+			continue
+		}
+		if one, err = wire.OpenRevocation(one); err != nil {
+			break
+		}
+		if !learned {
+			devices, learned = maps.Clone(devices), true
+		}
+		r.add(one, devices)
+	}
+	r.devices.Store(&devices)
+	return learned, err
+}
+
+func (r *Revocations) add(one *wire.Revocation, devices map[wire.AccountDevice]bool) {
+	id := identify(one)
+	r.all, r.unsaved = append(r.all, one), true
+	r.signed[id], devices[id.revoked] = true, true
+	r.count[id.revoked.Account]++
+}
+
+// Save stores the revocations if there are new ones.
+func (r *Revocations) Save() error {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return r.save()
+}
+
+func (r *Revocations) save() error {
+	if !r.unsaved {
+		return nil
+	}
+	err := r.values.SetValue(valueRevocations, wire.Marshal(&wire.AccountNews{Revocations: r.all}))
+	r.unsaved = err != nil
+	return err
+}

@@ -1,0 +1,104 @@
+package node
+
+import (
+	"context"
+	"slices"
+
+	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/chat"
+	"github.com/demes-chat/demes/internal/node/profile"
+	"github.com/demes-chat/demes/internal/wire"
+)
+
+// A person who has revoked a device may not know all of its chats: the 24 words bring none. So the members of
+// such a chat offer the revoked device's place to the person's other devices (docs/protocol.md#revocations).
+
+// offerPlaces offers the places of revoked devices to the other devices of their people that are online.
+func (o *offers) offerPlaces(ctx context.Context) {
+	if len(o.chats.revocations.Devices()) == 0 {
+		return
+	}
+	for _, r := range o.chats.runners() {
+		in := r.members.Load()
+		if in == nil {
+			continue
+		}
+		for _, account := range in.vacant {
+			for _, device := range o.chats.online(account.String()) {
+				if _, there := in.devices[device]; !there && account != o.chats.me.Account {
+					o.offerPlace(ctx, r, wire.AccountDevice{Account: account, Device: device})
+				}
+			}
+		}
+	}
+}
+
+func (o *offers) offerPlace(ctx context.Context, r *runner, to wire.AccountDevice) {
+	name := r.id.String() + " " + to.Device.String()
+	if at, sent := o.sent[name]; sent && o.chats.now().Mono-at < offerAgain.Milliseconds() {
+		return
+	}
+	o.sent[name] = o.chats.now().Mono
+	place, err := ask(ctx, r, nil, func(c *chat.Chat) (*wire.AddedChat, error) { return r.placeFor(c, to), nil })
+	if err == nil && place != nil {
+		// Without an answer, it hears of the chat again.
+		_, _, _ = o.chats.transport.Join(ctx, wire.Target{Device: to.Device[:]}, wire.Marshal(&wire.JoinAsk{Place: place}))
+	}
+}
+
+// placeFor returns what another person's device needs to join the chat; nil if it has left the chat before.
+func (r *runner) placeFor(c *chat.Chat, to wire.AccountDevice) *wire.AddedChat {
+	if _, was := c.State.Gone[to.Device]; was || c.Gone() || c.HasRevoked(to) {
+		return nil
+	}
+	view := c.View()
+	place := &wire.AddedChat{Chat: r.id[:], Suite: uint32(c.State.Suite), Title: view.Title, Contacts: r.linkContacts(c, maxLinkContacts)}
+	var others []demes.PersonView
+	for _, one := range place.Contacts {
+		m := c.State.Members[wire.Device(one.GetDevice())]
+		if m.Account == to.Account {
+			continue
+		}
+		one.Name = m.Name
+		if person := (demes.PersonView{Account: m.Account.String(), Name: m.Name}); !slices.Contains(others, person) {
+			others = append(others, person)
+		}
+	}
+	if view.Untitled {
+		place.Title = demes.NamesTitle(others)
+	}
+	return place
+}
+
+// takePlace joins a chat in which, as a member of another chat says, this account has or had a revoked device. The
+// welcome has to prove that: an offer is no way to bring somebody into a new chat.
+func (o *offers) takePlace(from demes.DeviceID, place *wire.AddedChat) []byte {
+	joins, known := o.ready(), false
+	o.chats.with(func(m demes.MemberView) { known = known || m.Device == from.String() })
+	id := demes.ChatID(wire.HashOf(place.GetChat()))
+	if !known || joins == nil || !o.chats.hasRevokedOwn() || o.chats.runner(id) != nil || o.chats.isDeleted(id) {
+		return refused(demes.CodeRefused)
+	}
+	waiting, err := o.chats.returns.All()
+	waiting = slices.DeleteFunc(waiting, func(r profile.Return) bool { return !r.Offered })
+	if err != nil || len(waiting) >= MaxBrought || o.chats.room() != nil {
+		return refused(demes.CodeTooMany)
+	}
+	one := profile.NewReturn(place)
+	one.Offered = true
+	if err := joins.Return(one); err != nil {
+		o.chats.log.Warn("a chat of a revoked device cannot be joined", "err", err)
+		return refused(demes.CodeTooMany)
+	}
+	return wire.Marshal(&wire.JoinAnswer{State: wire.JoinAnswer_WAITING})
+}
+
+// hasRevokedOwn reports whether this account has revoked a device.
+func (s *services) hasRevokedOwn() bool {
+	for who := range s.revocations.Devices() {
+		if who.Account == s.me.Account {
+			return true
+		}
+	}
+	return false
+}

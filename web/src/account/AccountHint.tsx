@@ -1,0 +1,60 @@
+import { useState } from 'react'
+import type { Account, Devices } from '../api/types'
+import { storedAnswers } from '../state/storage'
+import { Button } from '../ui/Button'
+import { t, type Text } from '../words/words'
+
+interface Reminder {
+  /** The name under which "Not now" is remembered. */
+  id: string
+  label: Text
+  title: Text
+  text: Text
+  action: Text
+  /** `used`: the user has something to lose. */
+  isDue: (account: Account, devices: Devices | undefined, used: boolean) => boolean
+}
+
+/** The most urgent comes first. */
+const REMINDERS: Reminder[] = [
+  {
+    id: 'lost device', label: 'Your devices', title: 'Have you lost a device?', text: 'It gets your messages until you remove it.', action: 'Show devices',
+    isDue: (account, devices) => account.recovered === true &&
+      devices?.devices.some((device) => device.revoked !== true && Date.parse(device.added_at) < account.device_number * 1000) === true,
+  },
+  {
+    id: 'words', label: 'Your 24 words', title: 'Write down your 24 words.', text: 'Without them, no one can recover your account.', action: 'Show words',
+    isDue: (account, _, used) => used && account.has_words && !account.words_saved,
+  },
+  {
+    id: 'backup', label: 'Backup file', title: 'Save a backup file.', text: 'Unlike the 24 words, it brings back your name and your chats.', action: 'Your account',
+    isDue: (account, _, used) => used && account.has_words && account.words_saved && account.backup_saved !== true,
+  },
+]
+
+/** Returns what the user should do for their account and has not put off, and a way to put it off. */
+export function useReminder(account: Account | undefined, devices: Devices | undefined, used: boolean) {
+  const [putOff, setPutOff] = useState(() => REMINDERS.map(({ id }) => id).filter((id) => storedAnswers.get(id)))
+  const reminder = account === undefined || account.revoked === true
+    ? undefined
+    : REMINDERS.find(({ id, isDue }) => !putOff.includes(id) && isDue(account, devices, used))
+  const later = () => {
+    if (reminder === undefined) return
+    storedAnswers.set(reminder.id)
+    setPutOff([...putOff, reminder.id])
+  }
+  return { reminder, later, putOff }
+}
+
+/** Reminds the user of one thing that protects their account. */
+export function AccountHint({ reminder, onOpen, onLater }: { reminder: Reminder; onOpen: () => void; onLater: () => void }) {
+  return (
+    <aside className="words-hint" aria-label={t(reminder.label)}>
+      <p><strong>{t(reminder.title)}</strong> {t(reminder.text)}</p>
+      <div className="account-buttons">
+        <Button look="primary" onClick={onOpen}>{t(reminder.action)}</Button>
+        <Button look="quiet" onClick={onLater}>{t('Not now')}</Button>
+      </div>
+    </aside>
+  )
+}

@@ -1,0 +1,19 @@
+import { useAccount } from '../account/useAccount'
+import { t } from '../words/words'
+
+/** Says what the 24 words have brought back, and what is left to do. */
+export function Recovered() {
+  if (useAccount()?.account.recovered !== true) return null
+  return (
+    <section className="card recovered" aria-labelledby="recovered">
+      <h2 id="recovered" role="status">{t('Your account is restored')}</h2>
+      <p>{t('The 24 words don’t contain your chats. To get them back:')}</p>
+      <ol>
+        <li>{t('Ask someone for an invite link, and paste it below.')}</li>
+        <li>{t('Remove your lost device under “Your account”. Its other chats with these people then come here by themselves.')}</li>
+        <li>{t('Ask for invite links to the remaining chats.')}</li>
+      </ol>
+      <p className="hint">{t('If you have a backup file, choose “I already use DeMes” again: it brings back your chats without invites.')}</p>
+    </section>
+  )
+}
