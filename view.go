@@ -270,6 +270,8 @@ type NotifyView struct {
 	Message string `json:"message"` // its id
 	Mention bool   `json:"mention"`
 	Count   int    `json:"count"` // messages that came at once
+	// Change is set if somebody has joined. From is that person then, and there is no message.
+	Change *ChangeView `json:"change,omitempty"`
 }
 
 // SettingsView are the rules of a chat.

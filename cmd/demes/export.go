@@ -144,9 +144,25 @@ func (c *console) checkMinutes(name string) error {
 	if n := m.Unproven(); n > 0 {
 		c.printf("That %d entries had no effect is only what the file says: nobody has signed it.\n", n)
 	}
+	c.printf("%s", vouchedChanges(m))
 	for _, witness := range m.Witnesses() {
 		c.printf("  %s signed the order up to message %d. Account %s\n", plain(witness.Name), witness.Position, witness.Account)
 	}
 	c.printf("Only the accounts prove who somebody is: names can be chosen freely.\n")
 	return nil
+}
+
+// vouchedChanges says how far the lines about members and settings in a file are proven.
+func vouchedChanges(m *minutes.Minutes) string {
+	var names []string
+	for _, signer := range m.Signers {
+		if signer.Changes {
+			names = append(names, plain(signer.Name))
+		}
+	}
+	count := fmt.Sprintf("Lines about members and settings: %d. ", len(m.Changes))
+	if len(names) > 0 {
+		return count + "Signed as true and complete by " + strings.Join(names, ", ") + ".\n"
+	}
+	return count + "Who came and went, and that no such line is missing, is only what the file says: nobody has signed it.\n"
 }

@@ -42,6 +42,9 @@ func notifyFrom(ctx context.Context, node api.Node, pages func() int, show notif
 // notification is the title and the text of a system notification.
 func notification(n demes.NotifyView) (title, text string) {
 	text = plain(n.From + ": " + n.Text)
+	if n.Change != nil {
+		text = plain(n.Change.Sentence())
+	}
 	if n.Count > 1 {
 		text = fmt.Sprintf("%d new messages, the last one from %s", n.Count, text)
 	}

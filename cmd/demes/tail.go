@@ -33,7 +33,8 @@ press Ctrl-C.
 
 Before each message are its number and its time. A dot instead of the number
 means that the message does not have its final place yet, or is from before
-this device entered the chat again.
+this device entered the chat again. A star marks who joined, left or was
+removed, and other changes of the chat.
 
 With --json, the first line has the latest messages. With --since, there is one
 such line for every 1000 messages. Each further line is a live event of any of
@@ -74,6 +75,8 @@ type tail struct {
 	since time.Time         // start here; zero: with the last lines
 	shown map[string]string // the text that was printed of each message, by its id
 	begun bool
+
+	between tailChanges
 }
 
 // begin prints the latest messages, or all since a time.
@@ -87,10 +90,19 @@ func (t *tail) begin(ctx context.Context) error {
 	case t.lines > 0:
 		query = fmt.Sprintf("limit=%d", t.lines)
 	}
-	for query != "" {
+	if err := t.loadChanges(ctx); err != nil {
+		return err
+	}
+	if query == "" && !again {
+		t.skipChanges()
+	}
+	for first := !again; query != ""; first = false {
 		page, err := t.node.Messages(ctx, t.chat.ID, query)
 		if err != nil {
 			return err
+		}
+		if first {
+			t.beginChanges(page)
 		}
 		if t.json && !again {
 			t.printJSON(page)
@@ -98,6 +110,7 @@ func (t *tail) begin(ctx context.Context) error {
 		t.print(page.Messages...)
 		query = t.nextPage(page)
 	}
+	t.printChanges(nil)
 	return nil
 }
 
@@ -116,6 +129,9 @@ func (t *tail) nextPage(page demes.PageView) string {
 
 func (t *tail) print(messages ...demes.MessageView) {
 	for _, m := range messages {
+		if m.Position != nil || m.State != demes.StateSettled { // what was set aside stands among the settled
+			t.printChanges(m.Position)
+		}
 		text := textOf(m)
 		if before, known := t.shown[m.ID]; t.json || known && before == text {
 			continue
@@ -171,18 +187,22 @@ func (t *tail) follow(ctx context.Context) error {
 				return err
 			}
 		}
-		t.show(event)
+		if err := t.show(ctx, event); err != nil {
+			return err
+		}
 	}
 	return nil
 }
 
-func (t *tail) show(event client.Event) {
+func (t *tail) show(ctx context.Context, event client.Event) error {
 	switch {
 	case t.json:
 		t.printJSON(event)
-		return
+		return nil
 	case event.Chat != t.chat.ID:
-		return
+		return nil
+	case event.Type == "changes":
+		return t.followChanges(ctx, event)
 	}
 	if event.Message != nil {
 		t.print(*event.Message)
@@ -191,4 +211,5 @@ func (t *tail) show(event client.Event) {
 	if event.Text != "" {
 		t.printf("%6s  %s\n", "*", plain(event.Text))
 	}
+	return nil
 }

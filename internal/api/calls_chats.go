@@ -37,6 +37,7 @@ func (s *Server) registerChats() {
 	register(s, call("set-desk", http.MethodPatch, "/chats/{chat}/desk", http.StatusOK, "Save a draft, choose the notifications of a chat, pin it or archive it"), s.setDesk)
 	register(s, call("make-invite", http.MethodPost, "/chats/{chat}/invites", http.StatusCreated, "Create an invite link"), s.makeInvite)
 	s.registerInvites()
+	s.registerChanges()
 	register(s, call("add-people", http.MethodPost, "/chats/{chat}/members", http.StatusAccepted, "Add people who share another chat with this user. They join by themselves when they are online"), s.addPeople)
 	register(s, call("decide-knock", http.MethodPost, "/chats/{chat}/knocks/{device}", http.StatusAccepted, "Admit or refuse a person who asks to join"), s.decideKnock)
 	register(s, call("hand-over", http.MethodPost, "/chats/{chat}/handover", http.StatusAccepted, "Let another member host the chat, or the next one in line"), s.handOver)

@@ -90,6 +90,14 @@ type DeskEvent struct {
 	Detail *demes.DeskView `json:"detail,omitempty"`
 }
 
+// ChangesEvent tells of new lines between the messages. Without detail, any may have come or gone: fetch them.
+type ChangesEvent struct {
+	EventPlace
+	Type   string             `json:"type" enum:"changes"`
+	Chat   string             `json:"chat"`
+	Detail *demes.ChangesView `json:"detail,omitempty"`
+}
+
 // NotifyEvent asks for a notification, as the user wants it for the chat. A page shows
 // it while nobody looks at it; the node does when no page is open.
 type NotifyEvent struct {
@@ -115,7 +123,7 @@ type StreamEvent struct {
 var eventTypes = []reflect.Type{
 	reflect.TypeFor[MessageEvent](), reflect.TypeFor[ChatEvent](), reflect.TypeFor[KnockEvent](),
 	reflect.TypeFor[JoinEvent](), reflect.TypeFor[DeviceEvent](), reflect.TypeFor[TypingEvent](), reflect.TypeFor[DeskEvent](), reflect.TypeFor[NotifyEvent](),
-	reflect.TypeFor[DeletedEvent](), reflect.TypeFor[StreamEvent](), reflect.TypeFor[AccountEvent](),
+	reflect.TypeFor[DeletedEvent](), reflect.TypeFor[ChangesEvent](), reflect.TypeFor[StreamEvent](), reflect.TypeFor[AccountEvent](),
 }
 
 // describeLive adds the live stream and the shapes of its events.
@@ -160,6 +168,9 @@ func refine(schemas map[string]*huma.Schema) {
 	}{
 		{"Chat", "phase", words(demes.PhaseLobby, demes.PhaseLive, demes.PhaseLeft, demes.PhaseRemoved)},
 		{"Chat", "mode", words(demes.ModeSettled, demes.ModeProvisional)},
+		{"Change", "kind", words(demes.ChangeJoined, demes.ChangeLeft, demes.ChangeRemoved, demes.ChangeDeviceAdded, demes.ChangeDeviceRemoved, demes.ChangeRole,
+			demes.ChangeName, demes.ChangeTitle, demes.ChangeTimer, demes.ChangeKeeperAdded, demes.ChangeKeeperRemoved, demes.ChangeStarted)},
+		{"Change", "role", words(demes.RoleFounder, demes.RoleAdmin, demes.RoleMember)},
 		{"Desk", "notify", words(demes.NotifyAll, demes.NotifyMentions, demes.NotifyNone)},
 		{"Member", "role", words(demes.RoleFounder, demes.RoleAdmin, demes.RoleMember)},
 		{"Member", "release", words(demes.ReleaseOlder, demes.ReleaseNewer)},

@@ -54,6 +54,8 @@ type Node interface {
 	SendPoll(ctx context.Context, id demes.ChatID, poll demes.NewPoll, key string) (demes.MessageView, error)
 	Choose(ctx context.Context, id demes.ChatID, poll demes.EventID, choice demes.Choice) error
 	Messages(ctx context.Context, id demes.ChatID, after, before uint64, limit int) ([]demes.MessageView, demes.PageHead, error)
+	// Changes are the lines between the messages, oldest first.
+	Changes(ctx context.Context, id demes.ChatID) ([]demes.ChangeView, error)
 	// SendFile stores and sends a file; size is -1 if it is not known yet.
 	SendFile(ctx context.Context, id demes.ChatID, file demes.NewFile, size int64, body io.Reader, key string) (demes.MessageView, error)
 	// Upload stores a file for a message that SendFiles sends.

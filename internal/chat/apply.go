@@ -7,6 +7,7 @@ import (
 	"github.com/demes-chat/demes/internal/chat/session"
 	"github.com/demes-chat/demes/internal/journal"
 	"github.com/demes-chat/demes/internal/ledger"
+	"github.com/demes-chat/demes/internal/lineup"
 	"github.com/demes-chat/demes/internal/planted"
 	"github.com/demes-chat/demes/internal/wire"
 )
@@ -20,6 +21,7 @@ func (c *Chat) apply(s ledger.Entry) ledger.Outcome {
 	council := c.State.Council
 	removals := c.RemovalsIn(s.Event) // by the members before it
 	c.NoteBefore(s.Event, c.State)
+	before := c.Changes.Before(s.Event)
 	out, void := c.State.Apply(s)
 	if c.Config.Planted.Has(planted.Diverge) && c.Self[0]%2 == 0 {
 		c.State.Lamport++
@@ -27,7 +29,7 @@ func (c *Chat) apply(s ledger.Entry) ledger.Outcome {
 	switch out {
 	case ledger.Consumed:
 		c.Membership.Settled(s.Event, void, removals)
-		c.recordSettled(s, void)
+		c.recordSettled(s, void, before)
 		if s.Record != nil {
 			c.voting.CouncilNamed(council, s.Term, s.Slot)
 		}
@@ -38,8 +40,9 @@ func (c *Chat) apply(s ledger.Entry) ledger.Outcome {
 }
 
 // recordSettled writes an entry to the log and updates the parts that care about it.
-func (c *Chat) recordSettled(s ledger.Entry, void string) {
+func (c *Chat) recordSettled(s ledger.Entry, void string, before *lineup.Lineup) {
 	entry := session.EntryOf(c.State, s, void)
+	c.Changes.Settled(before, &entry)
 	b := c.Batch()
 	b.Settled = append(b.Settled, entry)
 	c.shelf.add(sizeOf(entry))
@@ -249,6 +252,7 @@ func (c *Chat) rollBack(to uint64) error {
 	c.Contents.Unsettle(to)
 	c.Contents.NoteSettled(loose)
 	c.setAsideRefused(tail, func(e *demes.Event) bool { return e.Plain != nil })
+	c.Changes.Unsettle(to)
 	c.Outbox.Restore()
 	c.Membership.Unsettle()
 	c.Contents.LowerTitle(to)

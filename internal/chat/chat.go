@@ -16,6 +16,7 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat/audit"
+	"github.com/demes-chat/demes/internal/chat/changes"
 	"github.com/demes-chat/demes/internal/chat/contents"
 	"github.com/demes-chat/demes/internal/chat/history"
 	"github.com/demes-chat/demes/internal/chat/hosting"
@@ -39,6 +40,7 @@ type Chat struct {
 	Outbox     *outbox.Outbox
 	Keys       *keys.Keys
 	Contents   *contents.Contents
+	Changes    *changes.Changes
 	history    *history.History
 	Membership *membership.Membership
 	Hosting    *hosting.Hosting
@@ -72,8 +74,9 @@ func newChat(cfg session.Config, now demes.Now, fold *ledger.State) *Chat {
 	c.haste = &haste{Session: s, saidAt: now.Mono}
 	c.early = &early{Session: s, from: map[demes.DeviceID]bool{}}
 	c.receipts = &receipts{Session: s, owed: map[demes.DeviceID]map[demes.DeviceID]bool{}}
-	c.Contents = contents.New(s, c.Outbox, c.Keys)
-	c.history = history.New(s, c.Contents)
+	c.Changes = changes.New(s)
+	c.Contents = contents.New(s, c.Outbox, c.Keys, c.Changes)
+	c.history = history.New(s, c.Contents, c.Changes)
 	c.Membership = membership.New(s, c.Outbox, c.Keys)
 	c.Hosting = hosting.New(s, c.Outbox, c.Keys)
 	c.voting = voting.New(s, func(index uint64, data []byte) bool { return c.audit.AcceptsEntry(index, data) })
@@ -113,6 +116,7 @@ func Create(cfg session.Config, now demes.Now, title, name string, nonce [16]byt
 		return nil, demes.Problem(demes.CodeInternal, "The chat could not be founded", "Try another title.")
 	}
 	c.Found = wire.PutEvent(e)
+	c.Changes.Begin()
 	c.Put("found", wire.Marshal(c.Found))
 	c.snapshots.saveState(true)
 	c.voting.EnterLine(nil, true)
@@ -159,6 +163,7 @@ func Enter(cfg session.Config, now demes.Now, base *wire.Base, secrets *mls.KeyP
 	c.Put("left", nil)
 	c.Keys.PlanRefresh()
 	c.Put("first", wire.Marshal(wire.PutHead(fold.Head)))
+	c.Changes.Begin()
 	c.history.Begin()
 	c.snapshots.saveState(true)
 	c.setPhase()
@@ -223,6 +228,9 @@ func Open(cfg session.Config, now demes.Now, saved *journal.Saved) (*Chat, error
 	if err := c.history.Restore(saved.Values); err != nil {
 		return nil, fmt.Errorf("open chat: %w", err)
 	}
+	if err := c.restoreChanges(saved.Values); err != nil {
+		return nil, fmt.Errorf("open chat: %w", err)
+	}
 	if err := c.RestoreVersions(saved.Values); err != nil {
 		return nil, fmt.Errorf("open chat: %w", err)
 	}
@@ -237,6 +245,18 @@ func Open(cfg session.Config, now demes.Now, saved *journal.Saved) (*Chat, error
 	}
 	c.resumeDelete(saved.Values)
 	return c, nil
+}
+
+// restoreChanges loads the changes. Those of a chat that an older release has stored are read from its log, once.
+func (c *Chat) restoreChanges(values map[string][]byte) error {
+	if c.Changes.Restore(values) {
+		return nil
+	}
+	start, err := c.snapshots.earliest()
+	if err != nil {
+		return err
+	}
+	return c.Changes.Rebuild(start)
 }
 
 // isAlone reports whether there is no other member, or all others are revoked, or have left and have no vote.

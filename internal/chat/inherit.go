@@ -53,6 +53,7 @@ func (c *Chat) Inherit(saved *journal.Saved, stayed bool) {
 	}
 	keep := min(c.Lines.SharedUpTo(before.GetLine(), c.State.Head.Line), c.State.Head.Index)
 	b.Unsettle = &keep
+	c.Changes.Inherit(saved.Values, keep)
 	settled, end := c.settledAbove(keep)
 	if end < first.GetIndex() { // the log has a gap where that membership began
 		more, _ := c.settledAbove(first.GetIndex())

@@ -132,6 +132,26 @@ func (n *snapshots) stateAt(index uint64) (*ledger.State, error) {
 	return f, nil
 }
 
+// earliest returns the earliest state from which this device can rebuild a line.
+func (n *snapshots) earliest() (*ledger.State, error) {
+	first := n.State
+	starts := []lineStart{n.start}
+	for _, line := range slices.Sorted(maps.Keys(n.earlier)) {
+		starts = append(starts, n.earlier[line])
+	}
+	for _, start := range starts {
+		state := &wire.State{}
+		err := wire.Unmarshal(start.state, state)
+		if err == nil && state.GetIndex()+1 >= max(n.Log.First, 2) && state.GetIndex() < first.Head.Index {
+			first, err = ledger.Decode(state, start.tree, true)
+		}
+		if err != nil {
+			return nil, fmt.Errorf("read where a line began: %w", err)
+		}
+	}
+	return first, nil
+}
+
 // forget prepares for a log without the entries up to an index: from now on this line is
 // rebuilt from there, and this device cannot go back to earlier ones.
 func (n *snapshots) forget(upTo uint64) error {

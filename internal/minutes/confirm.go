@@ -29,6 +29,7 @@ type Signer struct {
 	Name    string
 	Account string // empty if the file does not prove it
 	At      time.Time
+	Changes bool // also that the changes are true and complete; the first releases cannot sign that
 }
 
 // NextEffect returns the running hash over which entries had an effect.
@@ -44,7 +45,7 @@ func NextEffect(prev demes.Hash, void string) demes.Hash {
 func (m *Minutes) Part() *wire.ConfirmAsk {
 	last := demes.Head{Line: m.line, Index: m.index, Hash: m.hashes[len(m.hashes)-1]}
 	after := demes.Head{Line: m.After.Generation, Index: m.After.Index, Hash: m.hashes[0]}
-	return &wire.ConfirmAsk{After: wire.PutHead(after), Last: wire.PutHead(last)}
+	return &wire.ConfirmAsk{After: wire.PutHead(after), Last: wire.PutHead(last), Changes: HashChanges(m.Changes)}
 }
 
 // Sign adds a member's signature to the file, if it is one of the same entries.
@@ -80,11 +81,16 @@ func (m *Minutes) readSignature(s Signature) error {
 		wire.GetHead(body.GetLast()) != wire.GetHead(part.GetLast()) || body.GetPosition() != m.position || wire.HashOf(body.GetEffects()) != m.effects {
 		return fmt.Errorf("%s has signed something else", m.name(device))
 	}
-	signer := Signer{Name: m.name(device), At: time.UnixMilli(body.GetSignedAtMs()).UTC()}
+	changes := len(body.GetChanges()) > 0
+	if changes && !slices.Equal(body.GetChanges(), part.GetChanges()) {
+		return fmt.Errorf("%s has signed other changes", m.name(device))
+	}
+	signer := Signer{Name: m.name(device), At: time.UnixMilli(body.GetSignedAtMs()).UTC(), Changes: changes}
 	if account, known := m.Accounts[device]; known {
 		signer.Account = account.String()
 	}
-	if slices.ContainsFunc(m.Signers, func(other Signer) bool { return other.Name == signer.Name && other.Account == signer.Account }) {
+	if at := slices.IndexFunc(m.Signers, func(other Signer) bool { return other.Name == signer.Name && other.Account == signer.Account }); at >= 0 {
+		m.Signers[at].Changes = m.Signers[at].Changes || changes
 		return nil // another device of the same person
 	}
 	m.Signers = append(m.Signers, signer)

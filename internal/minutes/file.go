@@ -8,6 +8,7 @@ import (
 	"html/template"
 	"strings"
 
+	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
@@ -21,6 +22,7 @@ type line struct {
 	Edited   bool     `json:"edited,omitempty"`
 	Hidden   bool     `json:"hidden,omitempty"`
 	Choices  []choice `json:"choices,omitempty"`
+	Changed  []string `json:"changed,omitempty"` // who came or went, and what else has changed, in words
 	Evidence Proof    `json:"proof"`
 }
 
@@ -37,7 +39,7 @@ func (m *Minutes) JSON() []byte {
 	encoder := json.NewEncoder(&out) // it escapes <, > and &: the lines can stand in a page
 	_ = encoder.Encode(m.Header)     // a buffer and these types give no error
 	for i, proof := range m.Entries {
-		l := line{Evidence: proof}
+		l := line{Changed: sentences(proof), Evidence: proof}
 		if v := m.at[m.After.Index+uint64(i)+1]; v != nil {
 			l.Message, l.Author, l.Text, l.Edited, l.Hidden = v.Position, v.Author, v.Text, v.Edited, v.Hidden
 			l.Files = v.Files
@@ -73,12 +75,17 @@ func (m *Minutes) HTML() []byte {
 	type shown struct {
 		*Message
 		Choices []choice
+		Changes []demes.ChangeView
 	}
-	var messages []shown
-	for _, v := range m.Messages {
-		messages = append(messages, shown{v, m.choices(v)})
+	var entries []shown
+	for i, proof := range m.Entries {
+		one := shown{Message: m.at[m.After.Index+uint64(i)+1], Changes: proof.Changes}
+		if one.Message != nil {
+			one.Choices = m.choices(one.Message)
+		}
+		entries = append(entries, one)
 	}
-	if err := page.Execute(&out, map[string]any{"Title": m.Title, "Messages": messages, "Signers": m.Signers}); err != nil {
+	if err := page.Execute(&out, map[string]any{"Title": m.Title, "Entries": entries, "Signers": m.Signers}); err != nil {
 		panic("minutes: the page cannot be written: " + err.Error()) // the template fits its values
 	}
 	out.WriteString(dataBegin)
@@ -138,13 +145,14 @@ footer { margin-top: 2rem; color: #55645c; }
 </style>
 <main>
 <h1 dir="auto">{{.Title}}</h1>
-{{range .Messages}}<article>
+{{range .Entries}}{{if .Message}}<article>
 <header>{{if .Position}}{{.Position}} · {{end}}<b><bdi>{{.Author}}</bdi></b> · {{.SentAt.Format "2006-01-02 15:04"}} UTC{{if .Edited}} · edited{{end}}{{if .Void}} · had no effect{{end}}</header>
 {{if .Hidden}}<p class="hidden">This message is not shown.</p>{{else if .Text}}<p dir="auto">{{.Text}}</p>{{end}}
 {{range .Files}}<p>File: <bdi>{{.}}</bdi></p>
 {{end}}{{range .Choices}}<p dir="auto">• {{.Option}}: {{join .By ", "}}{{if .Late}} (next in line: {{join .Late ", "}}){{end}}</p>
 {{end}}</article>
-{{end}}<footer>
+{{end}}{{range .Changes}}<article><header>{{.At.UTC.Format "2006-01-02 15:04"}} UTC · <bdi>{{.Sentence}}</bdi></header></article>
+{{end}}{{end}}<footer>
 {{if .Signers}}<p>Signed as complete and unchanged:</p>
 <ul>
 {{range .Signers}}<li><b><bdi>{{.Name}}</bdi></b>, {{.At.Format "2006-01-02 15:04"}} UTC, account {{if .Account}}{{.Account}}{{else}}unknown{{end}}</li>

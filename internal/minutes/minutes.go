@@ -42,6 +42,10 @@ type Proof struct {
 	Body      []byte `json:"body"`
 	Signature []byte `json:"signature"`
 	Plain     []byte `json:"plain,omitempty"` // what an encrypted event says, with its salt
+	// Payload is that of an event that is not encrypted, where ShowsPayload says so.
+	Payload []byte `json:"payload,omitempty"`
+	// Changes are the lines that the entry has in the chat: see changes.go.
+	Changes []demes.ChangeView `json:"changes,omitempty"`
 }
 
 // Person is a device in the file. Its name is not proven. The certificate proves the account;
@@ -89,6 +93,7 @@ type Minutes struct {
 	Header
 	Entries  []Proof
 	Messages []*Message
+	Changes  []demes.ChangeView
 	Accounts map[demes.DeviceID]demes.AccountID
 	Names    map[demes.DeviceID]string
 	Vouched  map[demes.DeviceID]uint64 // up to which message each author has signed the order
@@ -169,7 +174,7 @@ func (m *Minutes) add(p *Proof) error {
 	m.index++
 	if len(p.Device) > 0 {
 		record, _, err := wire.OpenRecord(&wire.Record{Device: p.Device, Body: p.Body, Signature: p.Signature})
-		if err != nil || string(record.GetChat()) != string(m.chat[:]) || isEvent(p.Body) {
+		if err != nil || string(record.GetChat()) != string(m.chat[:]) || isEvent(p.Body) || len(p.Changes)+len(p.Payload) > 0 {
 			return errors.New("is not what its author signed")
 		}
 		if record.GetKind() == nil {
@@ -199,6 +204,9 @@ func (m *Minutes) add(p *Proof) error {
 			return errors.New("has another text than its author signed")
 		}
 		m.hasNewer = m.hasNewer || err != nil || wire.HasNewer(said)
+	}
+	if err := m.takeChanges(e, p); err != nil {
+		return err
 	}
 	m.next(p)
 	return nil

@@ -4,10 +4,12 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"sync"
 	"time"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/chat"
 	"github.com/demes-chat/demes/internal/minutes"
 	"github.com/demes-chat/demes/internal/wire"
 )
@@ -118,5 +120,26 @@ func (cs *chats) confirm(id demes.ChatID, ask *wire.ConfirmAsk) (*wire.Confirmat
 		return nil, errors.New("this device has another entry there")
 	}
 	body.Effects = effects[:]
+	if cs.hasChanges(id, ask) {
+		body.Changes = ask.GetChanges()
+	}
 	return wire.SealConfirmation(cs.me.Key, body), nil
+}
+
+// hasChanges reports whether this device shows the same changes in a part of a chat as the asker. It may
+// lack a title that it cannot read yet.
+func (cs *chats) hasChanges(id demes.ChatID, part *wire.ConfirmAsk) bool {
+	r := cs.runner(id)
+	if r == nil {
+		return false
+	}
+	ctx, cancel := context.WithTimeout(context.Background(), confirmWithin)
+	defer cancel()
+	own, err := ask(ctx, r, nil, func(c *chat.Chat) (all []demes.ChangeView, _ error) {
+		for _, changes := range c.Changes.Between(part.GetAfter().GetIndex(), part.GetLast().GetIndex()) {
+			all = append(all, changes...)
+		}
+		return all, nil
+	})
+	return err == nil && slices.Equal(minutes.HashChanges(own), part.GetChanges())
 }

@@ -57,6 +57,7 @@ func newFeed(n *services, id demes.ChatID) *feed {
 // publish turns what a chat says into live events.
 func (f *feed) publish(c *chat.Chat, out *session.Output) {
 	f.showNew(c, out)
+	defer f.showChanges(c, out.Notices) // behind the messages of this turn, after which they may stand
 	settled := map[demes.EventID]*journal.Entry{}
 	said := map[demes.EventID]bool{}
 	if out.Batch != nil {
@@ -90,6 +91,7 @@ func (f *feed) publish(c *chat.Chat, out *session.Output) {
 		case session.NoticeLatency:
 			f.waiting.latency = true
 			f.updateSoon()
+		case session.NoticeChanges:
 		case session.NoticeKnock:
 			f.showKnock(c, notice.Peer)
 		case session.NoticeTyping:

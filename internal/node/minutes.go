@@ -2,11 +2,13 @@ package node
 
 import (
 	"context"
+	"maps"
 	"slices"
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat"
 	"github.com/demes-chat/demes/internal/journal"
+	"github.com/demes-chat/demes/internal/lineup"
 	"github.com/demes-chat/demes/internal/minutes"
 	"github.com/demes-chat/demes/internal/wire"
 )
@@ -40,7 +42,13 @@ func (cs calls) Minutes(ctx context.Context, id demes.ChatID, part minutes.Part)
 			break
 		}
 	}
-	m, err := minutes.Read(header, proofs(entries, part.Hide))
+	changes, err := ask(ctx, r, nil, func(c *chat.Chat) (map[uint64][]demes.ChangeView, error) {
+		return maps.Collect(c.Changes.Between(header.After.Index, header.After.Index+uint64(len(entries)))), nil
+	})
+	if err != nil {
+		return nil, err
+	}
+	m, err := minutes.Read(header, withChanges(proofs(entries, part.Hide), entries, changes))
 	if err != nil {
 		return nil, demes.Problem(demes.CodeInternal, "The messages do not prove themselves: "+err.Error(), "Choose messages from after the chat was continued.")
 	}
@@ -126,4 +134,26 @@ func proofs(entries []journal.Entry, hide []uint64) (out []minutes.Proof) {
 		out = append(out, p)
 	}
 	return out
+}
+
+// withChanges adds to the proofs of entries what these have changed, and what proves that. changes are by index.
+func withChanges(proofs []minutes.Proof, entries []journal.Entry, changes map[uint64][]demes.ChangeView) []minutes.Proof {
+	for i, entry := range entries {
+		p := &proofs[i]
+		if p.Changes = changes[entry.Index]; len(p.Changes) == 0 || entry.Event == nil {
+			continue
+		}
+		if minutes.ShowsPayload(entry.Event.Kind) {
+			p.Payload = entry.Event.Payload
+		}
+		if p.Changes[0].Kind != demes.ChangeTitle {
+			continue
+		}
+		if _, readable := lineup.TitleIn(&entry); readable {
+			p.Plain = entry.Event.Plain
+		} else {
+			p.Changes = nil
+		}
+	}
+	return proofs
 }

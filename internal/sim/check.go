@@ -374,6 +374,7 @@ func (w *World) Final() error {
 		w.check.auditAll(n)
 	}
 	w.check.carriedOut(members)
+	w.check.sameChanges(members)
 	for id, by := range w.check.held {
 		author, settled, held := w.node(id.Device), false, false
 		for _, m := range members {

@@ -8105,6 +8105,7 @@ type ConfirmAsk struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	After         *Head                  `protobuf:"bytes,1,opt,name=after,proto3" json:"after,omitempty"` // the entry before the first; index 0: the log's begin
 	Last          *Head                  `protobuf:"bytes,2,opt,name=last,proto3" json:"last,omitempty"`
+	Changes       []byte                 `protobuf:"bytes,3,opt,name=changes,proto3" json:"changes,omitempty"` // hash of the changes that the export shows
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -8149,6 +8150,13 @@ func (x *ConfirmAsk) GetAfter() *Head {
 func (x *ConfirmAsk) GetLast() *Head {
 	if x != nil {
 		return x.Last
+	}
+	return nil
+}
+
+func (x *ConfirmAsk) GetChanges() []byte {
+	if x != nil {
+		return x.Changes
 	}
 	return nil
 }
@@ -8222,6 +8230,7 @@ type ConfirmationBody struct {
 	Position      uint64                 `protobuf:"varint,4,opt,name=position,proto3" json:"position,omitempty"` // of the last message up to there
 	Effects       []byte                 `protobuf:"bytes,5,opt,name=effects,proto3" json:"effects,omitempty"`    // hash of which entries had an effect (docs/protocol.md#exports)
 	SignedAtMs    int64                  `protobuf:"varint,6,opt,name=signed_at_ms,json=signedAtMs,proto3" json:"signed_at_ms,omitempty"`
+	Changes       []byte                 `protobuf:"bytes,7,opt,name=changes,proto3" json:"changes,omitempty"` // as asked, if the signer has the same; else empty
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -8296,6 +8305,13 @@ func (x *ConfirmationBody) GetSignedAtMs() int64 {
 		return x.SignedAtMs
 	}
 	return 0
+}
+
+func (x *ConfirmationBody) GetChanges() []byte {
+	if x != nil {
+		return x.Changes
+	}
+	return nil
 }
 
 // FilesWanted lists the files that a chat's messages have. A keeper cannot read this from the
@@ -9292,15 +9308,16 @@ const file_demes_proto_rawDesc = "" +
 	"\x04size\x18\xac\x02 \x01(\x04R\x04size\";\n" +
 	"\tFilesHeld\x12\x14\n" +
 	"\x05files\x18\x01 \x03(\fR\x05files\x12\x18\n" +
-	"\ano_room\x18\xac\x02 \x03(\fR\x06noRoom\"V\n" +
+	"\ano_room\x18\xac\x02 \x03(\fR\x06noRoom\"p\n" +
 	"\n" +
 	"ConfirmAsk\x12$\n" +
 	"\x05after\x18\x01 \x01(\v2\x0e.demes.v1.HeadR\x05after\x12\"\n" +
-	"\x04last\x18\x02 \x01(\v2\x0e.demes.v1.HeadR\x04last\"X\n" +
+	"\x04last\x18\x02 \x01(\v2\x0e.demes.v1.HeadR\x04last\x12\x18\n" +
+	"\achanges\x18\x03 \x01(\fR\achanges\"X\n" +
 	"\fConfirmation\x12\x12\n" +
 	"\x04body\x18\x01 \x01(\fR\x04body\x12\x16\n" +
 	"\x06device\x18\x02 \x01(\fR\x06device\x12\x1c\n" +
-	"\tsignature\x18\x03 \x01(\fR\tsignature\"\xc8\x01\n" +
+	"\tsignature\x18\x03 \x01(\fR\tsignature\"\xe2\x01\n" +
 	"\x10ConfirmationBody\x12\x12\n" +
 	"\x04chat\x18\x01 \x01(\fR\x04chat\x12$\n" +
 	"\x05after\x18\x02 \x01(\v2\x0e.demes.v1.HeadR\x05after\x12\"\n" +
@@ -9308,7 +9325,8 @@ const file_demes_proto_rawDesc = "" +
 	"\bposition\x18\x04 \x01(\x04R\bposition\x12\x18\n" +
 	"\aeffects\x18\x05 \x01(\fR\aeffects\x12 \n" +
 	"\fsigned_at_ms\x18\x06 \x01(\x03R\n" +
-	"signedAtMs\"9\n" +
+	"signedAtMs\x12\x18\n" +
+	"\achanges\x18\a \x01(\fR\achanges\"9\n" +
 	"\vFilesWanted\x12*\n" +
 	"\x05files\x18\x01 \x03(\v2\x14.demes.v1.FileWantedR\x05files\"0\n" +
 	"\n" +

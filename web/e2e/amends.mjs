@@ -141,4 +141,14 @@ export async function amends({ browser, nodes, watch, step }) {
   await row(bob, 'hello <b>all</b>').getByText('edited', { exact: true }).waitFor()
   await row(bob, 'hello').getByRole('button', { name: '🎉 2 by alice and you' }).waitFor()
   assert.equal(await log(bob).getByText(/^Message (?:deleted|disappeared)$/).count(), 2)
+
+  step('amends: who came and went, and what was changed, are the same lines for both')
+  const { members } = await member(nodes.urls.alice).call('GET', `/chats/${id}`)
+  await member(nodes.urls.alice).call('DELETE', `/chats/${id}/members/${members.find(({ name }) => name === 'carol').device}`)
+  const lines = async (page) => {
+    await log(page).getByText('alice removed carol').waitFor()
+    return log(page).locator('.change').allTextContents()
+  }
+  assert.deepEqual(await lines(bob), await lines(alice))
+  assert.match((await lines(bob)).join(' | '), /carol joined.*after 1 day.*“Ridge & <b>lake<\/b>”.*made bob an admin.*after 2 seconds/u)
 }

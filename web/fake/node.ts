@@ -212,6 +212,7 @@ export class FakeNode {
       const link = `demes://join/#k3WqXv9TzB7mJ2nLr5cYhD8sGfA1pEoU6i4tNwMxQ0yRvKbZlHjCgSdFaPeTuIoX.${this.#room(id).id}`
       return [201, { link, qr_svg: qrSvg(link), expires_at: new Date(Date.now() + 7 * 864e5).toISOString() }]
     }],
+    ['GET', /^\/chats\/([^/]+)\/changes$/, () => [200, { changes: [] }]],
     ['GET', /^\/chats\/([^/]+)\/invites$/, () => [200, { invites: [] }]],
     ['POST', /^\/joins$/, (_, body) => this.#join(body)],
     ['GET', /^\/joins\/([^/]+)$/, ([id]) => [200, this.#world.joins.get(id ?? '') ?? {}]],

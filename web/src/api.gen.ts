@@ -284,6 +284,26 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/chats/{chat}/changes": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Who joined, left or was removed, and what else was changed
+         * @description The lines between the messages, oldest first, as far back as this device may see the chat. Each stands after the message with its after_position. Ignore kinds that you do not know.
+         */
+        get: operations["list-changes"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/chats/{chat}/continue": {
         parameters: {
             query?: never;
@@ -1047,11 +1067,49 @@ export interface components {
         BrowsersOutput: {
             browsers: components["schemas"]["Browser"][];
         };
+        Change: {
+            /** Format: int64 */
+            after_position: number;
+            /** Format: date-time */
+            at: string;
+            by?: components["schemas"]["ChangePerson"];
+            /** Format: int64 */
+            disappear_after_s?: number;
+            former_name?: string;
+            id: string;
+            /** @enum {string} */
+            kind: "joined" | "left" | "removed" | "device_added" | "device_removed" | "role" | "name" | "title" | "timer" | "keeper_added" | "keeper_removed" | "started";
+            member?: components["schemas"]["ChangePerson"];
+            /** @enum {string} */
+            role?: "founder" | "admin" | "member";
+            title?: string;
+        };
         ChangeInputBody: {
             /** @description Fields that are left out do not change. */
             settings?: components["schemas"]["RulesInput"];
             /** @description One line, at most 100 characters. */
             title?: string;
+        };
+        ChangePerson: {
+            account: string;
+            device: string;
+            name: string;
+        };
+        Changes: {
+            changes: components["schemas"]["Change"][];
+        };
+        ChangesEvent: {
+            chat: string;
+            detail?: components["schemas"]["Changes"];
+            /** @description Identifies one start of the node. Sequence numbers are only valid in their own run. */
+            run: string;
+            /**
+             * Format: int64
+             * @description The number of the event in this run. To resume, pass the last one as since.
+             */
+            seq: number;
+            /** @enum {string} */
+            type: "changes";
         };
         Chat: {
             can_continue?: components["schemas"]["Peer"][];
@@ -1436,7 +1494,7 @@ export interface components {
             peer: string;
         };
         /** @description An event of the live stream. Its type says which one. */
-        LiveEvent: components["schemas"]["MessageEvent"] | components["schemas"]["ChatEvent"] | components["schemas"]["KnockEvent"] | components["schemas"]["JoinEvent"] | components["schemas"]["DeviceEvent"] | components["schemas"]["TypingEvent"] | components["schemas"]["DeskEvent"] | components["schemas"]["NotifyEvent"] | components["schemas"]["DeletedEvent"] | components["schemas"]["StreamEvent"] | components["schemas"]["AccountEvent"];
+        LiveEvent: components["schemas"]["MessageEvent"] | components["schemas"]["ChatEvent"] | components["schemas"]["KnockEvent"] | components["schemas"]["JoinEvent"] | components["schemas"]["DeviceEvent"] | components["schemas"]["TypingEvent"] | components["schemas"]["DeskEvent"] | components["schemas"]["NotifyEvent"] | components["schemas"]["DeletedEvent"] | components["schemas"]["ChangesEvent"] | components["schemas"]["StreamEvent"] | components["schemas"]["AccountEvent"];
         Lock: {
             has_passphrase: boolean;
             key: string;
@@ -1566,6 +1624,7 @@ export interface components {
             words_saved: boolean;
         };
         Notify: {
+            change?: components["schemas"]["Change"];
             /** Format: int64 */
             count: number;
             from: string;
@@ -2699,6 +2758,38 @@ export interface operations {
                     [name: string]: unknown;
                 };
                 content?: never;
+            };
+            /** @description Error */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    "list-changes": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The chat's id. */
+                chat: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Changes"];
+                };
             };
             /** @description Error */
             default: {

@@ -51,6 +51,7 @@ type room struct {
 	messages []demes.MessageView
 	files    []file
 	invites  []demes.OpenInviteView
+	changes  []demes.ChangeView
 	keys     map[string]int
 }
 

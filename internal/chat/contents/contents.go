@@ -14,6 +14,7 @@ import (
 	"slices"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/chat/changes"
 	"github.com/demes-chat/demes/internal/chat/keys"
 	"github.com/demes-chat/demes/internal/chat/outbox"
 	"github.com/demes-chat/demes/internal/chat/session"
@@ -44,8 +45,9 @@ func IsGone(plain []byte) bool {
 // (NoKeys).
 type Contents struct {
 	*session.Session
-	outbox *outbox.Outbox
-	keys   *keys.Keys
+	outbox  *outbox.Outbox
+	keys    *keys.Keys
+	changes *changes.Changes
 
 	Title Title // of the chat, if it was changed
 
@@ -73,8 +75,8 @@ type Contents struct {
 }
 
 // New returns the contents of a chat of which nothing was opened yet.
-func New(s *session.Session, own *outbox.Outbox, keys *keys.Keys) *Contents {
-	return &Contents{Session: s, outbox: own, keys: keys}
+func New(s *session.Session, own *outbox.Outbox, keys *keys.Keys, changes *changes.Changes) *Contents {
+	return &Contents{Session: s, outbox: own, keys: keys, changes: changes}
 }
 
 // Span is a range of the settled log, including both ends. The zero value is empty.
@@ -244,6 +246,7 @@ func (c *Contents) settleContent(entry *journal.Entry) {
 	}
 	if e.Kind == demes.KindAmend {
 		c.applyAmend(e, entry.Index)
+		c.changes.Opened(entry)
 	}
 }
 

@@ -16,6 +16,7 @@ import (
 	"slices"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/chat/changes"
 	"github.com/demes-chat/demes/internal/chat/contents"
 	"github.com/demes-chat/demes/internal/chat/session"
 	"github.com/demes-chat/demes/internal/journal"
@@ -38,6 +39,8 @@ const (
 type History struct {
 	*session.Session
 	contents *contents.Contents
+	changes  *changes.Changes
+	visible  visible
 
 	target   *wire.HistoryEnd // the head and state with which this device joined; nil: there is nothing to fetch
 	replayed *ledger.State    // the state after the fetched entries; nil: none yet
@@ -58,8 +61,8 @@ type History struct {
 }
 
 // New returns the history part of a chat.
-func New(s *session.Session, reading *contents.Contents) *History {
-	return &History{Session: s, contents: reading}
+func New(s *session.Session, reading *contents.Contents, changes *changes.Changes) *History {
+	return &History{Session: s, contents: reading, changes: changes}
 }
 
 // mayReadEarlier reports whether a member may see anything from before it joined: its
@@ -72,7 +75,7 @@ func (h *History) mayReadEarlier(d demes.DeviceID) bool {
 // Begin starts to fetch the earlier log, if this device may see any of it. Call it when
 // the device has just joined.
 func (h *History) Begin() {
-	for _, name := range []string{"history", "history.proven", "history.fold", "history.tree"} {
+	for _, name := range []string{"history", "history.proven", "history.fold", "history.tree", valueLineup} {
 		h.Put(name, nil) // left by an earlier membership of this device
 	}
 	if !h.mayReadEarlier(h.Self) {
@@ -93,6 +96,7 @@ func (h *History) Restore(values map[string][]byte) error {
 	if err := wire.Unmarshal(values["history"], h.target); err != nil {
 		return err
 	}
+	h.visible.restore(values)
 	if h.proven = len(values["history.proven"]) > 0; h.proven || len(values["history.fold"]) == 0 {
 		return nil
 	}
@@ -250,6 +254,9 @@ func (h *History) replay(raw *wire.SettledEntry, event session.Opened) (journal.
 		s.Event = event.Event
 	}
 	h.NoteBefore(s.Event, f)
+	if f.Head.Index > 0 && f.Head.Index+1 == h.State.MayReadFrom(h.Self) {
+		h.keepLineup(f)
+	}
 	out, void := f.Apply(s)
 	if out != ledger.Consumed {
 		return journal.Entry{}, fmt.Errorf("it is not the next: %w", wire.ErrInvalid)
@@ -306,7 +313,7 @@ func (h *History) reset() {
 }
 
 // adopt moves a part of the proven history into the settled log, newest entries first,
-// as far back as this device may see. Then it has the contents asked for.
+// as far back as this device may see. Then it has its changes read, and its contents asked for.
 func (h *History) adopt() {
 	from := h.State.MayReadFrom(h.Self)
 	h.nextAt = h.Now.Mono + HistoryPace
@@ -317,11 +324,15 @@ func (h *History) adopt() {
 		h.Notify(session.Notice{Kind: session.NoticeMode}) // the user sees more messages now
 		return
 	}
+	if !h.readChanges(from) {
+		return
+	}
 	h.contents.NoKeysFrom(from, h.target.GetHead().GetIndex())
 	h.Batch().DropPast = true // this device may not see the rest
 	h.Put("history", nil)
 	h.Put("history.proven", nil)
-	*h = History{Session: h.Session, contents: h.contents}
+	h.Put(valueLineup, nil)
+	*h = *New(h.Session, h.contents, h.changes)
 	h.Notify(session.Notice{Kind: session.NoticeMembers})
 }
 

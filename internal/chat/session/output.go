@@ -68,6 +68,8 @@ type Notice struct {
 	Ids   []demes.EventID // the messages, for NoticeSettled
 	Peer  demes.DeviceID  // the new host, for NoticeHost; who is typing, for NoticeTyping
 	Text  string          // a line to show in the chat; empty: none
+	// Changes are the new ones, for NoticeChanges. Without them, any may have come or gone.
+	Changes []demes.ChangeView
 }
 
 // NoticeKind says what has changed.
@@ -84,5 +86,6 @@ const (
 	NoticeElection NoticeKind = "election" // the host is lost
 	NoticeTyping   NoticeKind = "typing"
 	NoticeKnock    NoticeKind = "knock"
+	NoticeChanges  NoticeKind = "changes" // the lines between the messages
 	NoticeRemoved  NoticeKind = "removed" // this device is no longer a member
 )

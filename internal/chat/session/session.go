@@ -105,9 +105,9 @@ func (s *Session) Put(name string, data []byte) {
 
 // Notify adds a notice to this turn. One that says nothing new is left out.
 func (s *Session) Notify(n Notice) {
-	if n.Kind != NoticeMessage && n.Kind != NoticeSettled && n.Text == "" {
+	if n.Kind != NoticeMessage && n.Kind != NoticeSettled && n.Text == "" && n.Changes == nil {
 		for _, have := range s.Out.Notices {
-			if have.Kind == n.Kind && have.Peer == n.Peer && have.Text == "" {
+			if have.Kind == n.Kind && have.Peer == n.Peer && have.Text == "" && have.Changes == nil {
 				return
 			}
 		}

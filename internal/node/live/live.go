@@ -127,6 +127,9 @@ func sizeOf(event demes.LiveEvent) int {
 	for i := range event.Messages {
 		size += eventBytes + len(event.Messages[i].Text)
 	}
+	if changes, is := event.Detail.(demes.ChangesView); is {
+		size += eventBytes * len(changes.Changes)
+	}
 	return size
 }
 

@@ -26,6 +26,7 @@ func TestFriendsGoOn(t *testing.T) {
 		if title := eve.view(ducks).Title; title != "Ducks and geese" {
 			t.Errorf("the newcomer sees the title %q", title)
 		}
+		w.sameChanges(ducks, eve, ann, tablet, bo)
 		export := must(minutes.Check(must(eve.Minutes(t.Context(), ducks, minutes.Part{Signed: true}))(t).HTML()))(t)
 		if len(export.Messages) != len(ann.texts(ducks)) || len(export.Signers) < 2 {
 			t.Errorf("the export has %d messages and %d signers, want %d and several", len(export.Messages), len(export.Signers), len(ann.texts(ducks)))
@@ -88,6 +89,7 @@ func TestGuestsGoOn(t *testing.T) {
 		eve := w.blank("Eve").start("Eve").join(cy.invite(notes))
 		eve.getsHistory(notes, cy)
 		w.talk(notes, bo, cy, di, eve)
+		w.sameChanges(notes, eve, cy, di)
 		if sees := slices.Contains(bo.texts(notes), "A note to myself"); sees != saw {
 			w.t.Errorf("the first guest sees the founder's note: %t, and before the update: %t", sees, saw)
 		}

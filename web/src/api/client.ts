@@ -3,7 +3,7 @@ import type { Prepared } from '../files/prepare'
 import { t } from '../words/words'
 import { type AboutFiles, download, type OnProgress, upload } from './transfer'
 import type {
-  Account, AppRun, AppUpdates, Chat, ChatChange, ChatFile, ChatList, Desk, DeskChange, Devices, Hit, Invite, Join, JoinTarget, LiveEvent, Lock, Message, MessagePage, Network, NetworkChange, NetworkSettings, NewPoll, NewUpdate, Node, OpenInvite, Problem, RestoreFrom, Safety, SearchQuery, Storage,
+  Account, AppRun, AppUpdates, Change, Chat, ChatChange, ChatFile, ChatList, Desk, DeskChange, Devices, Hit, Invite, Join, JoinTarget, LiveEvent, Lock, Message, MessagePage, Network, NetworkChange, NetworkSettings, NewPoll, NewUpdate, Node, OpenInvite, Problem, RestoreFrom, Safety, SearchQuery, Storage,
 } from './types'
 
 const BASE = '/api/v1'
@@ -252,6 +252,7 @@ export class Api {
   setRole = (chat: string, account: string, role: 'admin' | 'member') =>
     this.#call<void>(`/chats/${part(chat)}/members/${part(account)}/role`, { method: 'PUT', body: { role } })
 
+  changes = (chat: string) => this.#call<{ changes: Change[] }>(`/chats/${part(chat)}/changes`)
   invites = (chat: string) => this.#call<{ invites: OpenInvite[] }>(`/chats/${part(chat)}/invites`)
   cancelInvite = (chat: string, id: string) => this.#call<void>(`/chats/${part(chat)}/invites/${part(id)}`, { method: 'DELETE' })
 

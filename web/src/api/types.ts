@@ -45,6 +45,8 @@ export type MessageState = Message['state']
 /** A part of a formatted message text. */
 export type TextNode = Schemas['TextNode']
 export type MessagePage = Schemas['Page']
+/** A line between the messages: who came or went, or what was changed. */
+export type Change = Schemas['Change']
 export type Hit = Schemas['Hit']
 /** Empty fields do not matter. */
 export type SearchQuery = { q?: string; chat?: string; from?: string; since?: string; before?: string; files?: boolean }

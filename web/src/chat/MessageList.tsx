@@ -45,10 +45,10 @@ export function MessageList({ room, names, me, onReply, onEdit, choosingDate, on
   const list = useRef<HTMLDivElement>(null)
   const members = useMembers(room.chat, me)
   const { rights, isMine } = members
-  const { hasOlder, hasNewer, loaded, notices, outbox, newAfter } = room
+  const { hasOlder, hasNewer, loaded, changes, notices, outbox, newAfter } = room
   const rows = useMemo(
-    () => timeline({ messages: room.messages, notices, outbox, newAfter, hasOlder, hasNewer }, isMine),
-    [room.messages, notices, outbox, newAfter, hasOlder, hasNewer, isMine],
+    () => timeline({ messages: room.messages, changes: loaded ? changes : [], notices, outbox, newAfter, hasOlder, hasNewer }, isMine),
+    [room.messages, loaded, changes, notices, outbox, newAfter, hasOlder, hasNewer, isMine],
   )
   const messages = useMemo(
     () => new Map([...Object.values(room.quoted).filter((message) => message !== null), ...room.messages].map((message) => [message.id, message])),
@@ -109,12 +109,12 @@ export function MessageList({ room, names, me, onReply, onEdit, choosingDate, on
         >
           <div className="messages-top" />
           {alone && <FirstInvite chat={room.chat} />}
-          {loaded && rows.length === 0 && !alone && <p className="quiet">{t('No messages yet. Say hello!')}</p>}
           {(hasOlder || span.above > 0) && <p className="quiet">{t('Loading earlier messages…')}</p>}
           <MessageRows
             chat={id} rows={span.rows} messages={messages} members={members} names={names} me={me} deliveryOf={deliveryOf}
             focused={focused} selected={actions.selected} onAction={actions.act} onJump={toMessage} onChooseDate={onChooseDate}
           />
+          {loaded && room.messages.length + queued === 0 && !alone && <p className="quiet">{t('No messages yet. Say hello!')}</p>}
         </div>
         {!atEnd && (
           <Button className="to-newest" icon="down" onClick={() => void toNewest()}>

@@ -3,6 +3,7 @@ import type { Message } from '../api/types'
 import type { Row } from '../state/timeline'
 import { dayName } from '../text/time'
 import { t } from '../words/words'
+import { ChangeLine } from './ChangeLine'
 import { MessageRow } from './MessageRow'
 import type { Delivery } from './MessageState'
 import { NoticeLine } from './NoticeLine'
@@ -47,7 +48,9 @@ export const MessageRows = memo(function MessageRows(props: MessageRowsProps) {
       case 'new':
         return <p key={row.key} className="new-line"><span>{t('New')}</span></p>
       case 'notice':
-        return <NoticeLine key={row.key} notice={row.notice} names={names} />
+        return <NoticeLine key={row.key} notice={row.notice} />
+      case 'change':
+        return <ChangeLine key={row.key} change={row.change} names={names} />
       case 'queued':
         return <QueuedRow key={row.key} chat={chat} item={row.item} />
       case 'message': {

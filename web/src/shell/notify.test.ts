@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
 import type { LiveEvent } from '../api/types'
-import { after, chat, live, message } from '../testing/samples'
+import { after, change, chat, live, message } from '../testing/samples'
 import { notificationIn } from './notify'
 
 const told = message('bob', 9, { text: '**hello**', tree: [{ kind: 'paragraph', children: [{ kind: 'bold', children: [{ kind: 'text', text: 'hello' }] }] }] })
@@ -16,4 +16,9 @@ it('tells what the node wants to be told, without the marks', () => {
 
 it('is silent about a message by itself: the node knows what its user wants', () => {
   expect(notificationIn(state, { type: 'message', seq: 9, run: 'r1', chat: 'c1', message: told })).toBeNull()
+})
+
+it('tells of a new member', () => {
+  const detail = { title: 'Hike', from: 'dora', text: 'joined the chat', message: '', mention: false, count: 1, change: change(0) }
+  expect(notificationIn(state, { type: 'notify', seq: 9, run: 'r1', chat: 'c1', detail })?.body).toBe('dora joined')
 })

@@ -3,6 +3,7 @@ import type { LiveEvent } from '../api/types'
 import type { State } from '../state/state'
 import { harmlessName, harmlessText } from '../text/harmless'
 import { plainText } from '../text/plain'
+import { t } from '../words/words'
 
 /** Systems cut longer texts anyway. */
 const TEXT_LIMIT = 200
@@ -16,7 +17,8 @@ export interface ChatNotification {
 /** Returns the notification that a live event contains, if any. */
 export function notificationIn(state: State, event: LiveEvent): ChatNotification | null {
   if (event.type !== 'notify' || event.detail === undefined) return null
-  const { title, from, text, message } = event.detail
+  const { title, from, text, message, change } = event.detail
+  if (change !== undefined) return { chat: event.chat, title: harmlessName(title), body: t('{who} joined', { who: harmlessName(from) }) }
   const last = state.rooms[event.chat]?.last // usually the same message, with its formatting parsed
   const words = last?.id === message && last.app === undefined ? plainText(last) : harmlessText(text) // an app has its own words
   return { chat: event.chat, title: harmlessName(title), body: `${harmlessName(from)}: ${words.slice(0, TEXT_LIMIT)}` }

@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest'
 import type { Api } from '../api/client'
-import { chat, node, settled } from '../testing/samples'
+import type { Change } from '../api/types'
+import { change, chat, node, settled } from '../testing/samples'
 import { Pages } from './pages'
 import { Store } from './store'
 
@@ -14,7 +15,7 @@ function slowNode() {
       const all = Array.from({ length: Math.min(limit, before - after - 1) }, (__, at) => settled('bob', after + at + 1, after + at + 1))
       answers.push(() => resolve({ messages: all, head: { generation: 1, position: LONG, hash: '' } }))
     })
-  return { api: { messages } as unknown as Api, answerNewest: () => answers.pop()?.() }
+  return { api: { messages, changes: () => Promise.resolve({ changes: [] }) } as unknown as Api, answerNewest: () => answers.pop()?.() }
 }
 
 async function open(position: number) {
@@ -49,4 +50,16 @@ it.each(['older', 'newer'] as const)('drops %s messages that arrive after the us
   await late
   const all = positions()
   expect((all.at(-1) ?? 0) - (all[0] ?? 0)).toBe(all.length - 1)
+})
+
+it('keeps the changes of the latest request, whichever answer comes last', async () => {
+  const store = new Store()
+  store.dispatch({ type: 'opened', node, chats: [chat()], asOf: 0, at: 0 })
+  const answers: ((answer: { changes: Change[] }) => void)[] = []
+  const pages = new Pages(store, () => ({ changes: () => new Promise((resolve) => void answers.push(resolve)) }) as unknown as Api)
+  const requests = [pages.loadChanges('c1'), pages.loadChanges('c1')]
+  answers[1]?.({ changes: [change(0), change(1)] })
+  answers[0]?.({ changes: [change(0)] })
+  await Promise.all(requests)
+  expect(store.get().rooms['c1']?.changes).toHaveLength(2)
 })

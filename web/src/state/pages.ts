@@ -22,6 +22,8 @@ export class Pages {
   readonly #loading = new Set<string>()
   readonly #again = new Set<string>()
   readonly #holes = new Set<string>()
+  /** Counts the requests for the changes of each chat. */
+  readonly #asked = new Map<string, number>()
   #looked: Room['messages'] | null = null
 
   constructor(store: Store, api: () => Api) {
@@ -47,9 +49,9 @@ export class Pages {
     this.#loading.add(id + where)
     try {
       const range = rangeOf(room, where, around)
-      const page = await this.#api().messages(id, range)
-      const now = this.#store.get().rooms[id]
       const scrolling = where === 'older' || where === 'newer'
+      const [page] = await Promise.all([this.#api().messages(id, range), scrolling ? null : this.loadChanges(id)])
+      const now = this.#store.get().rooms[id]
       if (now === undefined || (scrolling && rangeOf(now, where, around).after !== range.after)) return // the user has jumped elsewhere
       const full = where === 'older' ? range.after > 0 : page.messages.length >= range.limit
       this.#store.dispatch({ type: 'page', chat: id, page, where, full })
@@ -58,6 +60,14 @@ export class Pages {
     }
     // Somebody asked again meanwhile, and this answer may be older than that.
     if (where === 'latest' && this.#again.delete(id)) await this.load(id, where)
+  }
+
+  /** Loads the lines between the messages. Only the answer to the latest request counts. */
+  async loadChanges(id: string): Promise<void> {
+    const request = (this.#asked.get(id) ?? 0) + 1
+    this.#asked.set(id, request)
+    const { changes } = await this.#api().changes(id)
+    if (this.#asked.get(id) === request) this.#store.dispatch({ type: 'changes', chat: id, changes })
   }
 
   /** Loads a message with those around it, unless it is there already. Asks the node for its position if that is unknown. */

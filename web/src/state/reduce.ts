@@ -143,6 +143,8 @@ function change(state: State, action: Action): State {
     }
     case 'page':
       return inRoom(state, action.chat, (room) => withPage(room, action.page, action.where, action.full))
+    case 'changes':
+      return inRoom(state, action.chat, (room) => ({ ...room, changes: action.changes }))
     case 'last':
       return inRoom(state, action.chat, (room) => (room.last === null ? withLast(room, action.message, action.at) : room))
     case 'quoted':

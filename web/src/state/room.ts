@@ -8,7 +8,7 @@ import { type PageWhere, QUOTED_LIMIT, type Queued, type Room, WINDOW_LIMIT } fr
 export function newRoom(chat: Chat, asOf: number, at: number, lastActivity = at): Room {
   return {
     chat, asOf, deskAsOf: asOf, messages: [], quoted: {}, earlyMessages: [], loaded: false, hasOlder: false, hasNewer: false, last: null, outbox: [],
-    notices: [], typing: [], read: chat.desk.read_position, unseen: [], uncounted: 0, newAfter: null, invited: false, lastHost: chat.host,
+    changes: [], notices: [], typing: [], read: chat.desk.read_position, unseen: [], uncounted: 0, newAfter: null, invited: false, lastHost: chat.host,
     hostlessSince: null, lastActivity,
   }
 }
@@ -199,12 +199,14 @@ export function messagesOf(event: LiveEvent): Message[] {
 }
 
 /** Says what the page has to load because a live event only announces it. */
-export function missingFrom(event: LiveEvent): 'chat' | 'messages' | 'all' | null {
+export function missingFrom(event: LiveEvent): 'chat' | 'messages' | 'changes' | 'all' | null {
   switch (event.type) {
     case 'reset':
       return 'all'
     case 'message': case 'settled':
       return messagesOf(event).length === 0 ? 'messages' : null
+    case 'changes':
+      return 'changes'
     case 'join': case 'typing': case 'hello': case 'notify':
       return null
     case 'desk':

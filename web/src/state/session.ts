@@ -121,7 +121,7 @@ export class Session {
     this.store.dispatch({ type: 'opened', node, chats, asOf, at: Date.now() })
     const room = selectedRoom(this.store.get())
     // A reader who has scrolled far up stays there.
-    if (room !== null && !room.hasNewer) await this.#pages.load(room.chat.id, 'latest')
+    if (room !== null) await (room.hasNewer ? this.#pages.loadChanges(room.chat.id) : this.#pages.load(room.chat.id, 'latest'))
   }
 
   readonly #listeners = new Set<(before: State, event: LiveEvent) => void>()
@@ -143,6 +143,8 @@ export class Session {
     const unknown = rooms[event.chat] === undefined && chatOf(event) === null
     if (missing === 'chat' || unknown) this.inBackground(this.#loadChat(event.chat))
     if (missing === 'messages') this.inBackground(this.#pages.load(event.chat, 'latest'))
+    const shown = rooms[event.chat]?.loaded === true || before.selected === event.chat
+    if (missing === 'changes' && shown) this.inBackground(this.#pages.loadChanges(event.chat))
   }
 
   async #loadReturning(): Promise<void> {

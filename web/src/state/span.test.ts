@@ -3,7 +3,7 @@ import { settled } from '../testing/samples'
 import { firstShown, ROWS_LIMIT, ROWS_STEP, spanFrom, topAt } from './span'
 import { type Row, timeline } from './timeline'
 
-const room = { notices: [], outbox: [], newAfter: null, hasOlder: false, hasNewer: false }
+const room = { changes: [], notices: [], outbox: [], newAfter: null, hasOlder: false, hasNewer: false }
 /** Rows of the messages with these positions, with the heading of their day. */
 const rowsOf = (first: number, last: number): Row[] =>
   timeline({ ...room, messages: Array.from({ length: last - first + 1 }, (_, at) => settled('bob', first + at, first + at)) }, () => false)

@@ -1,5 +1,5 @@
 /** The state of the page. Only `reduce` changes it. */
-import type { AppRun, Chat, Desk, Device, Join, LiveEvent, Message, MessagePage, Node, Problem } from '../api/types'
+import type { AppRun, Change, Chat, Desk, Device, Join, LiveEvent, Message, MessagePage, Node, Problem } from '../api/types'
 import { isOwn, type Person, readers } from './people'
 
 /** How many messages of a chat the page keeps. The node has the others. */
@@ -27,18 +27,14 @@ export interface Queued {
   problem?: Problem
 }
 
-export type NoticeKind = 'started' | 'pause' | 'joined' | 'left'
-
-/** A line between the messages about members or a pause. */
+/** A line between the messages about a pause. */
 export interface Notice {
   id: string
-  kind: NoticeKind
   at: number
   /** The id of the message above it; null at the beginning. */
   after: string | null
-  who: Device | null
   /** How long messages were delayed. */
-  gapMs?: number
+  gapMs: number
 }
 
 export interface Typist extends Device {
@@ -64,6 +60,8 @@ export interface Room {
   /** The newest known message, also if no messages are loaded. */
   last: Message | null
   outbox: Queued[]
+  /** Who came and went, and what was changed: all that the node has, oldest first. They are loaded with the messages. */
+  changes: Change[]
   notices: Notice[]
   /** Who is typing, and when that was last reported. */
   typing: Typist[]
@@ -150,6 +148,7 @@ export type Action =
   | { type: 'live'; event: LiveEvent; at: number }
   | { type: 'chat'; chat: Chat; asOf: number; at: number }
   | { type: 'page'; chat: string; page: MessagePage; where: PageWhere; full: boolean }
+  | { type: 'changes'; chat: string; changes: Change[] }
   | { type: 'last'; chat: string; message: Message; at: number }
   | { type: 'selected'; chat: string | null }
   | { type: 'wanted'; wanted: State['wanted'] }

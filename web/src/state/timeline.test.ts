@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { after, chat, live, loaded, member, message, roomOf, settled } from '../testing/samples'
+import { after, change, chat, live, loaded, message, roomOf, settled } from '../testing/samples'
 import { timeline as rowsOf } from './timeline'
 import type { Room } from './state'
 
@@ -18,13 +18,31 @@ it('puts messages of one author together until something comes between', () => {
   expect(shape).toEqual([[true, false], [false, true], [true, true]])
 })
 
-it('keeps a newcomer behind the message that was there before', () => {
-  const more = [member('alice'), member('bob'), member('carol'), member('dora')]
-  const state = after(
-    chat(), loaded(settled('bob', 1, 1)), live({ type: 'members', detail: chat({ members: more, position: 1 }) }),
-    live({ type: 'message', message: settled('carol', 1, 2) }),
-  )
-  expect(kinds(state)).toEqual(['day', 'message', 'notice', 'message'])
+/** Positions of messages, and a star with its place for each change. */
+function places(room: Partial<Room>): string {
+  const rows = timeline({ ...roomOf(after(chat())), changes: [0, 1, 2, 4, 5, 9].map((position) => change(position)), ...room })
+  return rows.flatMap((row) => (row.kind === 'change' ? `*${row.change.after_position}` : row.kind === 'message' ? (row.message.position ?? row.message.state) : [])).join(' ')
+}
+const range = (...positions: number[]) => positions.map((position) => settled('bob', position, position))
+
+it('puts each change behind the message that was there before', () => {
+  expect(places({ messages: range(1, 2, 3) })).toBe('*0 1 *1 2 *2 3 *4 *5 *9')
+  expect(places({ messages: [] })).toBe('*0 *1 *2 *4 *5 *9')
+  expect(places({ messages: range(1, 6) })).toBe('*0 1 *1 *2 *4 *5 6 *9') // who left and came back has a gap
+})
+
+it('leaves out the changes beyond the loaded messages', () => {
+  expect(places({ messages: range(3, 4), hasOlder: true, hasNewer: true })).toBe('*2 3 4 *4')
+})
+
+it('puts changes below what was set aside, and above what is not settled', () => {
+  const [aside, sent] = [message('bob', 20, { state: 'settled' }), message('bob', 21, { state: 'sent' })]
+  expect(places({ messages: [...range(9), aside, sent], hasOlder: true })).toBe('9 settled *9 sent')
+})
+
+it('gives a change its day', () => {
+  const changes = [change(1, { at: '2026-11-24T10:00:00Z' })]
+  expect(kinds(after(chat(), loaded(settled('bob', 1, 1)), { type: 'changes', chat: 'c1', changes }))).toEqual(['day', 'message', 'day', 'change'])
 })
 
 it('marks the first new message', () => {

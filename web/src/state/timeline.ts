@@ -1,6 +1,7 @@
 /** Turns a room into the rows of its message list, top to bottom. */
-import type { Message } from '../api/types'
+import type { Change, Message } from '../api/types'
 import { dayKey } from '../text/time'
+import { firstPosition, lastPosition } from './messages'
 import type { Notice, Queued, Room } from './state'
 
 /** Messages of one author within this time are grouped under one name. */
@@ -10,6 +11,7 @@ export type Row =
   | { kind: 'day'; key: string; time: string }
   | { kind: 'new'; key: string }
   | { kind: 'notice'; key: string; notice: Notice }
+  | { kind: 'change'; key: string; change: Change }
   | { kind: 'message'; key: string; message: Message; first: boolean; last: boolean }
   | { kind: 'queued'; key: string; item: Queued }
 
@@ -40,19 +42,43 @@ function grouped(rows: Row[], isMine: (message: Message) => boolean): Row[] {
 }
 
 /** What the rows depend on. Other news about a room leaves them as they are. */
-export type Timeline = Pick<Room, 'messages' | 'notices' | 'outbox' | 'newAfter' | 'hasOlder' | 'hasNewer'>
+export type Timeline = Pick<Room, 'messages' | 'changes' | 'notices' | 'outbox' | 'newAfter' | 'hasOlder' | 'hasNewer'>
+
+/** Returns the changes that stand between the messages of the window, or right before or after them. */
+function changesInWindow({ messages, changes, hasOlder, hasNewer }: Timeline): Change[] {
+  const from = hasOlder ? (firstPosition(messages) ?? 1) - 1 : 0
+  const to = hasNewer ? (lastPosition(messages) ?? 0) : Infinity
+  return changes.filter((change) => change.after_position >= from && change.after_position <= to)
+}
+
+/** Changes are settled, so they stand above what is not. A message that was set aside is from before them. */
+function standsAbove(change: Change, message: Message): boolean {
+  return message.position === null ? message.state !== 'settled' : change.after_position < message.position
+}
 
 /** `isMine` recognises what the user wrote on any device: the "New" line never stands above that. */
 export function timeline(room: Timeline, isMine: (message: Message) => boolean): Row[] {
   const rows: Row[] = []
   const notices = noticesByAnchor(room.notices)
   let day = ''
+  const addDay = (time: string, key: string) => {
+    const today = dayKey(time)
+    if (today !== day) rows.push({ kind: 'day', key: `day-${today}-${key}`, time })
+    day = today
+  }
+  const changes = changesInWindow(room)
+  let next = 0
+  const addChanges = (isDue: (change: Change) => boolean) => {
+    for (let change = changes[next]; change !== undefined && isDue(change); change = changes[++next]) {
+      addDay(change.at, change.id)
+      rows.push({ kind: 'change', key: `change-${change.id}`, change })
+    }
+  }
   let newShown = room.newAfter === null
   if (!room.hasOlder) rows.push(...(notices.get(null) ?? []).map(noticeRow))
   for (const message of room.messages) {
-    const today = dayKey(message.sent_at)
-    if (today !== day) rows.push({ kind: 'day', key: `day-${today}-${message.id}`, time: message.sent_at })
-    day = today
+    addChanges((change) => standsAbove(change, message))
+    addDay(message.sent_at, message.id)
     if (!newShown && !isMine(message) && (message.position === null ? message.state !== 'settled' : message.position > (room.newAfter ?? 0))) {
       rows.push({ kind: 'new', key: 'new' })
       newShown = true
@@ -60,6 +86,7 @@ export function timeline(room: Timeline, isMine: (message: Message) => boolean):
     rows.push({ kind: 'message', key: message.id, message, first: true, last: true })
     rows.push(...(notices.get(message.id) ?? []).map(noticeRow))
   }
+  addChanges(() => true)
   const queued = room.hasNewer ? [] : room.outbox.filter((item) => item.echo === undefined)
   rows.push(...queued.map((item): Row => ({ kind: 'queued', key: item.key, item })))
   return grouped(rows, isMine)

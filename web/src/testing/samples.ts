@@ -1,5 +1,5 @@
 /** Sample data for tests. */
-import type { Chat, LiveEvent, Member, Message, Node } from '../api/types'
+import type { Change, Chat, LiveEvent, Member, Message, Node } from '../api/types'
 import { reduce } from '../state/reduce'
 import { type Action, initialState, type Room, type State } from '../state/state'
 
@@ -63,3 +63,9 @@ export const loaded = (...messages: Message[]): Action => ({
   type: 'page', chat: 'c1', where: 'latest', full: false,
   page: { messages, head: { generation: 1, position: messages.length, hash: '' } },
 })
+
+/** Dora joins after a position. */
+export function change(position: number, more: Partial<Change> = {}): Change {
+  const dora = { account: 'acc-dora', device: 'dev-dora', name: 'dora' }
+  return { id: `${position}-0`, kind: 'joined', after_position: position, at: '2026-11-22T10:00:00Z', member: dora, ...more }
+}

@@ -1,0 +1,227 @@
+// Package changes keeps the lines between a chat's messages: who came and went, and what was changed.
+//
+// Package lineup tells them from the settled log. They are stored with the entries that they come
+// from and taken back with them, so that showing them never reads the log
+// (docs/protocol.md#changes).
+//
+// The caller passes each entry that settles to Settled, and each content that settles or comes late
+// to Opened. Fill reads a part of the log that was stored without them.
+package changes
+
+import (
+	"cmp"
+	"encoding/json"
+	"iter"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/chat/session"
+	"github.com/demes-chat/demes/internal/journal"
+	"github.com/demes-chat/demes/internal/ledger"
+	"github.com/demes-chat/demes/internal/lineup"
+	"github.com/demes-chat/demes/internal/wire"
+)
+
+// Names of the stored values.
+const (
+	valueKept   = "changes" // the changes of the whole log are stored; older releases did not do that
+	valueRecord = "change:" // and an index: a record
+)
+
+// Changes are the changes of one chat, as far as this device may see them.
+type Changes struct {
+	*session.Session
+	records []record // by index
+}
+
+// record is what one entry has changed.
+type record struct {
+	index   uint64
+	Changes []demes.ChangeView `json:"changes,omitempty"`
+	Undo    *lineup.Undo       `json:"undo,omitempty"` // leads to the lineup before the entry
+}
+
+// New returns the changes of a chat that has none yet.
+func New(s *session.Session) *Changes { return &Changes{Session: s} }
+
+// Begin notes that this device has just founded or joined the chat.
+func (c *Changes) Begin() {
+	c.Put(valueKept, []byte{1})
+	c.arrive(c.State)
+}
+
+// arrive tells of this device's own arrival. state is the one with which it began.
+func (c *Changes) arrive(state *ledger.State) {
+	if me := state.Members[c.Self]; me != nil && me.SinceIndex > 1 {
+		c.set(record{index: me.SinceIndex, Changes: lineup.Arrivals(state, me)})
+	}
+}
+
+// Restore reads the stored changes. It reports false if the log has to be read for them: see Rebuild.
+func (c *Changes) Restore(values map[string][]byte) (complete bool) {
+	c.records, complete = read(values)
+	return complete && len(values[valueKept]) > 0
+}
+
+// read returns the stored records by index. ok is false if one is damaged.
+func read(values map[string][]byte) (records []record, ok bool) {
+	ok = true
+	for name, data := range values {
+		if number, is := strings.CutPrefix(name, valueRecord); is {
+			index, err := strconv.ParseUint(number, 10, 64)
+			r := record{index: index}
+			ok = err == nil && json.Unmarshal(data, &r) == nil && ok
+			records = append(records, r)
+		}
+	}
+	slices.SortFunc(records, func(a, b record) int { return cmp.Compare(a.index, b.index) })
+	return records, ok
+}
+
+// Inherit takes over the changes of an earlier membership, as far as its log stays.
+func (c *Changes) Inherit(values map[string][]byte, upTo uint64) {
+	fresh := c.records
+	c.records, _ = read(values)
+	c.Unsettle(upTo)
+	for _, r := range fresh {
+		c.set(r)
+	}
+	c.notifyAll()
+}
+
+// List returns all changes, oldest first.
+func (c *Changes) List() (out []demes.ChangeView) {
+	for _, r := range c.records {
+		out = append(out, r.Changes...)
+	}
+	return out
+}
+
+// Between returns the changes of the entries above one index and up to another, by index.
+func (c *Changes) Between(after, last uint64) iter.Seq2[uint64, []demes.ChangeView] {
+	return func(yield func(uint64, []demes.ChangeView) bool) {
+		for _, r := range c.records[c.find(after+1):] {
+			if r.index > last || !yield(r.index, r.Changes) {
+				return
+			}
+		}
+	}
+}
+
+// Before returns what Settled needs of the state before an event is applied; nil if the event
+// cannot change it. Only a message that is not its author's next one can silence that author.
+func (c *Changes) Before(e *demes.Event) *lineup.Lineup {
+	if e == nil || c.IsKeeper() {
+		return nil
+	}
+	if author := c.State.Members[e.ID.Device]; !e.Kind.Decides() && (author == nil || author.LastHash == e.Prev) {
+		return nil
+	}
+	before := lineup.Of(c.State)
+	if author := c.State.Members[e.ID.Device]; e.Kind == demes.KindLeave && author != nil && c.hasLeft(author) {
+		before.NoteFarewell(author.Device)
+	}
+	return before
+}
+
+// hasLeft reports whether a change says that a member has left.
+func (c *Changes) hasLeft(m *ledger.Member) bool {
+	for _, changes := range c.Between(m.SinceIndex, c.State.Head.Index) {
+		if len(changes) > 0 && changes[0].Kind == demes.ChangeLeft && changes[0].Member.Device == m.Device.String() {
+			return true
+		}
+	}
+	return false
+}
+
+// Settled takes an entry that has just been applied, with what Before said.
+func (c *Changes) Settled(before *lineup.Lineup, entry *journal.Entry) {
+	if before != nil && lineup.Concerns(entry) {
+		c.tell(before, entry, c.State.Position)
+	}
+}
+
+// Opened takes a settled entry whose content can be read now. If that is a title, it counts by the
+// role that its author had then.
+func (c *Changes) Opened(entry *journal.Entry) {
+	if _, is := lineup.TitleIn(entry); is && entry.Index >= c.Log.First {
+		c.tell(c.lineupAt(entry.Index), entry, c.positionAt(entry.Index))
+	}
+}
+
+// tell stores what an entry has changed, and tells the user.
+func (c *Changes) tell(before *lineup.Lineup, entry *journal.Entry, position uint64) {
+	changes, undo := before.Apply(entry, position)
+	c.set(record{entry.Index, changes, undo})
+	if len(changes) > 0 {
+		c.Notify(session.Notice{Kind: session.NoticeChanges, Changes: changes})
+	}
+}
+
+// notifyAll tells the user that any of the changes may be different now.
+func (c *Changes) notifyAll() { c.Notify(session.Notice{Kind: session.NoticeChanges}) }
+
+// lineupAt returns the lineup after an index of the settled log, from Log.First-1 on.
+func (c *Changes) lineupAt(index uint64) *lineup.Lineup {
+	r := lineup.Of(c.State)
+	for _, later := range slices.Backward(c.records[c.find(index+1):]) {
+		if later.Undo != nil {
+			r.Undo(later.Undo)
+		}
+	}
+	return r
+}
+
+// positionAt returns the position of the last message up to an index: one less than that of the next.
+func (c *Changes) positionAt(index uint64) uint64 {
+	next := func(e journal.Entry) bool { return e.Index > index && e.Position != 0 }
+	for from := index + 1; from <= c.Log.Durable; {
+		entries, err := c.Config.Log.Settled(c.ChatID, from, wire.MaxBatch)
+		if err != nil || len(entries) == 0 {
+			break // the user hears of a disk error elsewhere
+		}
+		if at := slices.IndexFunc(entries, next); at >= 0 {
+			return entries[at].Position - 1
+		}
+		from = entries[len(entries)-1].Index + 1
+	}
+	if at := slices.IndexFunc(c.Batch().Settled, next); at >= 0 {
+		return c.Batch().Settled[at].Position - 1
+	}
+	return c.State.Position
+}
+
+// Unsettle forgets the changes above an index.
+func (c *Changes) Unsettle(to uint64) {
+	at := c.find(to + 1)
+	for _, r := range c.records[at:] {
+		if c.Put(nameOf(r.index), nil); len(r.Changes) > 0 {
+			c.notifyAll()
+		}
+	}
+	c.records = c.records[:at]
+}
+
+// set stores the record of an entry in place of any earlier one. An empty record is not kept.
+func (c *Changes) set(r record) {
+	at := c.find(r.index)
+	if at < len(c.records) && c.records[at].index == r.index {
+		c.records = slices.Delete(c.records, at, at+1)
+		c.Put(nameOf(r.index), nil)
+	}
+	if len(r.Changes) > 0 || r.Undo != nil {
+		c.records = slices.Insert(c.records, at, r)
+		data, _ := json.Marshal(r) // see demes.ChangeTime: nothing else could fail
+		c.Put(nameOf(r.index), data)
+	}
+}
+
+// find returns the place of the first record at or above an index.
+func (c *Changes) find(index uint64) int {
+	at, _ := slices.BinarySearchFunc(c.records, index, func(r record, index uint64) int { return cmp.Compare(r.index, index) })
+	return at
+}
+
+func nameOf(index uint64) string { return valueRecord + strconv.FormatUint(index, 10) }

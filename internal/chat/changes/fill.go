@@ -1,0 +1,98 @@
+package changes
+
+import (
+	"fmt"
+	"math"
+
+	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/ledger"
+	"github.com/demes-chat/demes/internal/lineup"
+	"github.com/demes-chat/demes/internal/wire"
+)
+
+// Reading is a part of the stored log that is being read for its changes: the history that a device
+// has fetched, or what an older release has stored.
+type Reading struct {
+	lineup   *lineup.Lineup // before next
+	next, to uint64
+	position uint64 // of the last message before next
+}
+
+// Read begins to read the entries from one index to another. before is the lineup before them.
+func (c *Changes) Read(before *lineup.Lineup, from, to uint64) *Reading {
+	r := &Reading{lineup: before, next: from, to: to}
+	if from > 1 {
+		r.position = c.positionAt(from - 1)
+	}
+	return r
+}
+
+// Fill reads about so many entries, and stores their changes. It reports whether it is done.
+func (c *Changes) Fill(r *Reading, most int) (done bool, _ error) {
+	for r.next <= r.to {
+		if most <= 0 {
+			return false, nil
+		}
+		entries, err := c.Config.Log.Settled(c.ChatID, r.next, wire.MaxBatch)
+		if err != nil {
+			return false, fmt.Errorf("read the changes of the log: %w", err)
+		}
+		if len(entries) == 0 {
+			break // this device was not a member from here on
+		}
+		for i := range entries[:min(uint64(len(entries)), r.to-r.next+1)] {
+			entry := &entries[i]
+			changes, undo := r.lineup.Apply(entry, r.position)
+			c.set(record{entry.Index, changes, undo})
+			r.next, r.position = entry.Index+1, max(r.position, entry.Position)
+		}
+		most -= len(entries)
+	}
+	c.notifyAll()
+	return true, nil
+}
+
+// Rebuild reads the whole log for its changes. start is the earliest state that this device has kept.
+func (c *Changes) Rebuild(start *ledger.State) error {
+	head, first := c.State.Head.Index, c.Log.First
+	var parts []*Reading
+	switch began := start.Head.Index; {
+	case c.IsKeeper():
+	case first <= 1:
+		parts = append(parts, c.Read(&lineup.Lineup{}, 1, head))
+	default:
+		c.arrive(start)
+		parts = append(parts,
+			c.Read(&lineup.Lineup{}, 1, first-1), // as far as an earlier membership has left it
+			c.Read(Guess(start, first), first, began),
+			c.Read(lineup.Of(start), max(began+1, first), head))
+	}
+	for _, part := range parts {
+		if _, err := c.Fill(part, math.MaxInt); err != nil {
+			return err
+		}
+	}
+	c.Put(valueKept, []byte{1})
+	return nil
+}
+
+// Guess returns the lineup before an index from a later state, for a history that an older release has
+// fetched from there on. It lacks the accounts of those who have gone since, and takes the names and
+// roles of the others from that state.
+func Guess(later *ledger.State, index uint64) *lineup.Lineup {
+	r := lineup.Of(later)
+	r.TimerMs = 0
+	for d, m := range r.Devices {
+		if m.Leaving = false; m.SinceIndex < index {
+			r.Devices[d] = m
+		} else {
+			delete(r.Devices, d)
+		}
+	}
+	for d, gone := range later.Gone {
+		if gone.Index >= index && !gone.Keeper {
+			r.Devices[d] = lineup.Device{Name: gone.Name, Role: demes.RoleMember}
+		}
+	}
+	return r
+}

@@ -1,0 +1,61 @@
+package sim
+
+import (
+	"maps"
+	"reflect"
+
+	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/lineup"
+)
+
+// sameChanges checks the lines between the messages. A member who has the whole log shows exactly
+// those that follow from it, whatever restarts and moves it has been through. The others show the
+// same, from where they may read.
+func (c *checker) sameChanges(members []*Node) {
+	for _, whole := range members {
+		if whole.chat.Log.First > 1 || whole.chat.View().History != nil || whole.writing != nil {
+			continue
+		}
+		want := c.changesOf(whole)
+		for _, n := range members {
+			if n.chat.State.Head != whole.chat.State.Head || n.chat.View().History != nil {
+				continue
+			}
+			after := max(n.chat.Log.First, 1) - 1
+			got := maps.Collect(n.chat.Changes.Between(after, n.chat.State.Head.Index+1<<20))
+			for index := after + 1; index <= n.chat.State.Head.Index; index++ {
+				if len(got[index])+len(want[index]) > 0 && !reflect.DeepEqual(got[index], want[index]) {
+					c.fail("%s shows entry %d as %q, and the log of %s says %q", n.Name, index, sentences(got[index]), whole.Name, sentences(want[index]))
+				}
+				delete(got, index)
+			}
+			if len(got) > 0 {
+				c.fail("%s shows changes of %d entries that are not in its log", n.Name, len(got))
+			}
+		}
+		return
+	}
+}
+
+// changesOf tells the changes of a whole log by index, and checks that they lead to the node's state.
+func (c *checker) changesOf(n *Node) map[uint64][]demes.ChangeView {
+	all, now, position := map[uint64][]demes.ChangeView{}, &lineup.Lineup{}, uint64(0)
+	for _, stored := range n.disk.Entries {
+		if stored.Event != nil {
+			stored, _, _ = n.disk.Event(n.disk.Chat, stored.Event.ID) // with its content
+		}
+		all[stored.Index], _ = now.Apply(&stored, position)
+		position = max(position, stored.Position)
+	}
+	if state := lineup.Of(n.chat.State); !maps.Equal(now.Devices, state.Devices) || now.TimerMs != state.TimerMs {
+		c.fail("the changes of %s lead to %+v, and its state has %+v", n.Name, now, state)
+	}
+	return all
+}
+
+func sentences(changes []demes.ChangeView) (out []string) {
+	for _, change := range changes {
+		out = append(out, change.Sentence())
+	}
+	return out
+}

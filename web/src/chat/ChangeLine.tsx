@@ -1,0 +1,61 @@
+import { memo, type ReactNode } from 'react'
+import type { Change } from '../api/types'
+import { displayName, harmlessName } from '../text/harmless'
+import { clockTime, formatDuration } from '../text/time'
+import { Icon, type IconName } from '../ui/Icon'
+import { Name } from '../ui/Name'
+import { t, tRich } from '../words/words'
+
+const ICONS: Record<Change['kind'], IconName> = {
+  joined: 'people', left: 'leave', removed: 'leave', device_added: 'system', device_removed: 'system', role: 'crown', name: 'pen', title: 'pen',
+  timer: 'hourglass', keeper_added: 'archive', keeper_removed: 'archive', started: 'people',
+}
+
+/** The name that somebody had then. If it is still theirs, it keeps what tells it from a lookalike. */
+function nameOf(person: Change['member'], names: ReadonlyMap<string, string>): ReactNode {
+  if (person === undefined) return null
+  const [then, now] = [harmlessName(person.name), displayName(names, person)]
+  return <Name>{now.startsWith(`${then} · `) ? now : then}</Name>
+}
+
+function words(change: Change, by: ReactNode, who: ReactNode): ReactNode {
+  switch (change.kind) {
+    case 'joined':
+      return tRich('{who} joined', { who })
+    case 'left':
+      return tRich('{who} left', { who })
+    case 'removed':
+      return by === null ? tRich('{who} was removed', { who }) : tRich('{by} removed {who}', { by, who })
+    case 'device_added':
+      return tRich('{who} added a device', { who })
+    case 'device_removed':
+      return by === null ? tRich('A device of {who} is no longer in the chat', { who }) : tRich('{by} removed a device of {who}', { by, who })
+    case 'role':
+      if (change.role === 'founder') return tRich('{who} is now the founder', { who })
+      return change.role === 'admin' ? tRich('{by} made {who} an admin', { by, who }) : tRich('{by} made {who} an ordinary member', { by, who })
+    case 'name':
+      return tRich('{former} is now called {who}', { former: <Name>{harmlessName(change.former_name ?? '')}</Name>, who })
+    case 'title':
+      return tRich('{by} changed the chat’s name to “{title}”', { by, title: <bdi>{harmlessName(change.title ?? '')}</bdi> })
+    case 'timer': {
+      const seconds = change.disappear_after_s ?? 0
+      return seconds === 0 ? tRich('{by} turned off disappearing messages', { by }) : tRich('{by} set messages to disappear after {time}', { by, time: formatDuration(seconds) })
+    }
+    case 'keeper_added':
+      return tRich('The keeper {who} was added. It stores messages and can’t read them', { who })
+    case 'keeper_removed':
+      return tRich('{by} removed the keeper {who}', { by, who })
+    case 'started':
+      return t('The chat has started')
+  }
+}
+
+/** A line between messages: who came or went, or what was changed. */
+export const ChangeLine = memo(function ChangeLine({ change, names }: { change: Change; names: ReadonlyMap<string, string> }) {
+  return (
+    <p className="notice change">
+      <Icon name={ICONS[change.kind]} />
+      <span>{words(change, nameOf(change.by, names), nameOf(change.member, names))} <time dateTime={change.at}>{clockTime(change.at)}</time></span>
+    </p>
+  )
+})
