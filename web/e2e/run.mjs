@@ -1,6 +1,6 @@
 // `DEMES_BIN=./demes npm run e2e` drives three real nodes; `npm run e2e -- --fake` drives simulated ones, which only tests
 // the page. Then real nodes have their messages and chats changed, one of two goes on alone, and a hostile member and hostile pages try them.
-// Without a program or a browser it says so and ends well. `npm run e2e -- --only hostile` (or workflow, staysOpen, everyday, together, amends, apps, pictures, goOn, consent) runs
+// Without a program or a browser it says so and ends well. `npm run e2e -- --only hostile` (or workflow, staysOpen, everyday, together, amends, apps, pictures, goOn, lostLaptop, consent) runs
 // one of them.
 import { amends } from './amends.mjs'
 import { apps } from './apps.mjs'
@@ -8,6 +8,7 @@ import { browserIsMissing, launch, watch } from './browser.mjs'
 import { consent } from './consent.mjs'
 import { everyday } from './everyday.mjs'
 import { goOn } from './goOn.mjs'
+import { lostLaptop } from './lostLaptop.mjs'
 import { hostile } from './hostile.mjs'
 import { fakeNodes, realNodes } from './nodes.mjs'
 import { pictures } from './pictures.mjs'
@@ -16,7 +17,7 @@ import { together } from './together.mjs'
 import { workflow } from './workflow.mjs'
 
 /** The longest ones first. */
-const TESTS = [everyday, hostile, apps, goOn, amends, together, workflow, pictures, staysOpen, consent]
+const TESTS = [everyday, hostile, apps, goOn, amends, together, workflow, pictures, staysOpen, consent, lostLaptop]
 /** So many run side by side. They mostly wait for each other's nodes, so two processors are enough. */
 const LANES = 3
 /** Ends a test that waits for something that has no limit of its own, such as a pressed key. */

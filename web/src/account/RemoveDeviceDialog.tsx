@@ -25,8 +25,10 @@ export function RemoveDeviceDialog({ device, onClose, onDone }: RemoveDeviceDial
       onConfirm={async () => device !== null && session.attempt(session.api.revokeDevice(device.device).then(onDone))}
       onClose={onClose}
     >
-      <p className="hint">{t('People hear of it from this device and from the other members of their chats, once they’re online. Tell everyone else yourself.')}</p>
-      <p className="hint">{t('If the device has your 24 words, anyone who can unlock it can still act as you. Then you need a new account.')}</p>
+      <div className="stack-small">
+        <p className="hint">{t('People hear of it from this device and from the other members of their chats, once they’re online. Tell everyone else yourself.')}</p>
+        <p className="hint">{t('If the device has your 24 words, anyone who can unlock it can still act as you. Then you need a new account.')}</p>
+      </div>
     </ConfirmDialog>
   )
 }

@@ -122,7 +122,8 @@ describe('your devices', () => {
   })
 
   it('are added by a link, which stays the same while it is good', async () => {
-    const addDevice = vi.fn(() => Promise.resolve({ ...link, expires_at: new Date(Date.now() + 600_000).toISOString() }))
+    const fresh = { ...link, expires_at: new Date(Date.now() + 600_000).toISOString() }
+    const addDevice = vi.fn(() => Promise.resolve(fresh))
     await show(only, { addDevice })
     const part = await openAccount()
     fireEvent.click(part.getByRole('button', { name: 'Add a device' }))

@@ -6,7 +6,7 @@ export function Recovered() {
   if (useAccount()?.account.recovered !== true) return null
   return (
     <section className="card recovered" aria-labelledby="recovered">
-      <h2 id="recovered" role="status">{t('Your account is restored')}</h2>
+      <h2 id="recovered">{t('Your account is restored')}</h2>
       <p>{t('The 24 words don’t contain your chats. To get them back:')}</p>
       <ol>
         <li>{t('Ask someone for an invite link, and paste it below.')}</li>
