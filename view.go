@@ -115,6 +115,8 @@ type MemberView struct {
 	// Verified: the user compared safety numbers with this account, and none of its
 	// devices has changed since.
 	Verified bool `json:"verified"`
+	// Blocked: the user has blocked this account.
+	Blocked bool `json:"blocked,omitempty"`
 	// Deprecated: Use Council, which has the same value.
 	Elector bool `json:"elector"`
 	// Release compares the device's DeMes with this one; missing if it is the same, or not known.
@@ -196,6 +198,11 @@ type ChatView struct {
 	CatchingUp  *Progress    `json:"catching_up,omitempty"`
 	History     *Progress    `json:"history,omitempty"` // of what settled before this device came
 	Desk        DeskView     `json:"desk"`
+	// Request names who has put the user into the chat, until the user accepts it or writes in it. Till then
+	// it sends no notifications, and the others are not told that the user reads or types.
+	Request *PersonView `json:"request,omitempty"`
+	// Blocked: the user has blocked everybody else in the chat. What they write is discarded.
+	Blocked bool `json:"blocked,omitempty"`
 	// Deprecated: Use Head.Index, which has the same value: no step follows settling.
 	Final uint64 `json:"final"`
 }
@@ -353,6 +360,8 @@ type MessageView struct {
 	Poll      *PollView      `json:"poll,omitempty"`
 	App       *AppView       `json:"app,omitempty"`
 	ExpiresAt *time.Time     `json:"expires_at,omitempty"` // when it disappears
+	// Discarded: its author was blocked when it came, so it only keeps its place in the order. Do not show it. Deleted is set too.
+	Discarded bool `json:"discarded,omitempty"`
 	// Newer: a part of the message, or a change to it, can be shown only by a newer version of DeMes.
 	Newer bool `json:"newer,omitempty"`
 }

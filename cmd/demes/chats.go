@@ -104,7 +104,7 @@ func stateOf(chat demes.ChatView) string {
 	if len(chat.Knocks) > 0 {
 		state += fmt.Sprintf(", %d asking to join (see demes knocks)", len(chat.Knocks))
 	}
-	return state + deskState(chat.Desk)
+	return state + consentState(chat) + deskState(chat.Desk)
 }
 
 // rejoinState says in a few words why this device is not back in a chat yet.

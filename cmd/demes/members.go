@@ -27,6 +27,8 @@ Keepers store and relay messages, and cannot read them.`,
 				name += " (you)"
 			case m.Account == me:
 				name += " (your other device)"
+			case m.Blocked:
+				name += " (blocked)"
 			}
 			if m.Keeper {
 				rows = append(rows, []string{short(m.Device), name, "keeper", presence(m), pathTo(m), "-", "-", "-", "-"})

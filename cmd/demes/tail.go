@@ -133,7 +133,7 @@ func (t *tail) print(messages ...demes.MessageView) {
 			t.printChanges(m.Position)
 		}
 		text := textOf(m)
-		if before, known := t.shown[m.ID]; t.json || known && before == text {
+		if before, known := t.shown[m.ID]; t.json || m.Discarded || known && before == text {
 			continue
 		}
 		t.shown[m.ID] = text

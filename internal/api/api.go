@@ -105,6 +105,7 @@ func New(cfg Config) *Server {
 	s.api = newOperations(s.calls)
 	s.registerNode()
 	s.registerChats()
+	s.registerConsent()
 	s.registerMessages()
 	s.registerFiles()
 	s.registerAmends()

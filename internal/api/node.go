@@ -39,6 +39,10 @@ type Node interface {
 	LeaveChat(ctx context.Context, id demes.ChatID) error
 	// DeleteChat deletes a chat from this device, after leaving it if need be.
 	DeleteChat(ctx context.Context, id demes.ChatID) error
+	// AcceptChat ends a request: a chat into which somebody else has put the user.
+	AcceptChat(ctx context.Context, id demes.ChatID) error
+	Blocked(ctx context.Context) []demes.BlockedView
+	SetBlocked(ctx context.Context, account demes.AccountID, blocked bool) error
 	Retitle(ctx context.Context, id demes.ChatID, title string) error
 	SetSettings(ctx context.Context, id demes.ChatID, change demes.SettingsChange) error
 	SetRole(ctx context.Context, id demes.ChatID, account demes.AccountID, role demes.Role) error

@@ -33,6 +33,8 @@ func (c *Chat) Delete(now demes.Now) error {
 	c.DeletedAt = max(now.Wall, 1)
 	c.Put(valueDeleted, journal.Number(uint64(c.DeletedAt)))
 	c.Batch().DeleteContents, c.Out.Strict = true, true
+	c.Outbox.Read = 0 // it may have been held back
+	c.Put("read", nil)
 	c.Outbox.DropContents()
 	_ = c.Leave(now) // a device that cannot write is not needed
 	return nil

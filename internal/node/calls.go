@@ -187,7 +187,7 @@ func (cs calls) Typing(ctx context.Context, id demes.ChatID) error {
 	}
 	return r.enqueue(ctx, &call{answer: func(c *chat.Chat) error {
 		now := cs.now()
-		if c.Phase != demes.PhaseLive || now.Mono < r.typedAt+typingEvery.Milliseconds() && r.typedAt != 0 {
+		if c.Phase != demes.PhaseLive || c.IsSilent() || now.Mono < r.typedAt+typingEvery.Milliseconds() && r.typedAt != 0 {
 			return nil
 		}
 		r.typedAt = now.Mono

@@ -44,6 +44,9 @@ func (cs *chats) openChats() error {
 			cs.add(brokenRunner(cs.services, id, nil, err))
 			continue
 		}
+		if chat.IsRemnant(saved) || chat.IsDeleted(saved) {
+			cs.forgetRequest(id) // the program may have ended before it did
+		}
 		if chat.IsRemnant(saved) {
 			cs.setRemnant(id)
 			continue

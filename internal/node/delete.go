@@ -70,6 +70,7 @@ func (s *services) forget(id demes.ChatID) {
 	if s.drive != nil {
 		s.drive.DropChat(id)
 	}
+	s.forgetRequest(id)
 	s.hub.Forget(id.String())
 	s.hub.Publish(demes.LiveEvent{Type: eventDeleted, Chat: id.String()})
 }

@@ -12,6 +12,7 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat"
+	"github.com/demes-chat/demes/internal/chat/contents"
 	"github.com/demes-chat/demes/internal/journal"
 	"github.com/demes-chat/demes/internal/richtext"
 	"github.com/demes-chat/demes/internal/wire"
@@ -104,7 +105,7 @@ type unread struct {
 func (d *desk) settled(c *chat.Chat, entry journal.Entry) {
 	if u := &d.unread; entry.Position == u.at+1 {
 		u.at++
-		if !c.IsMine(entry.Event.ID.Device) {
+		if !c.IsMine(entry.Event.ID.Device) && !contents.IsDiscarded(entry.Event.Plain) {
 			u.count++
 		}
 	}
@@ -127,7 +128,7 @@ func (d *desk) countUnread(c *chat.Chat, v *demes.ChatView) int {
 		}
 		u.at = v.Position
 		for _, e := range entries {
-			if !c.IsMine(e.Event.ID.Device) {
+			if !c.IsMine(e.Event.ID.Device) && !contents.IsDiscarded(e.Event.Plain) {
 				u.count++
 			}
 		}
@@ -227,7 +228,7 @@ func (d *desk) notification(c *chat.Chat, messages []demes.MessageView) (note de
 	text := ""
 	for _, m := range messages {
 		device, err := demes.ParseDeviceID(m.Author.Device)
-		if err != nil || m.Deleted || m.Text == "" || c.IsMine(device) || !d.notified.first(m.ID) {
+		if err != nil || m.Deleted || m.Text == "" || c.IsMine(device) || c.Blocks(device) || !d.notified.first(m.ID) {
 			continue
 		}
 		if m.Position != nil && *m.Position <= d.unread.read {
@@ -252,7 +253,7 @@ func (d *desk) notification(c *chat.Chat, messages []demes.MessageView) (note de
 func (d *desk) appNotice(c *chat.Chat, e *demes.Event) (note demes.NotifyView, wanted bool) {
 	said, err := wire.OpenContent(e, e.Plain)
 	notices := said.GetAmend().GetAction().GetAppUpdate().GetNotices()
-	if err != nil || len(notices) == 0 || c.IsMine(e.ID.Device) || d.muted() {
+	if err != nil || len(notices) == 0 || c.IsMine(e.ID.Device) || c.Blocks(e.ID.Device) || d.muted() {
 		return note, false
 	}
 	for _, n := range notices {

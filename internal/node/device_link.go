@@ -145,7 +145,7 @@ func (l *deviceLinks) answer(ctx context.Context, hold bool, from demes.DeviceID
 
 // welcome certifies a device, keeps its name, and tells it the account's chats.
 func (l *deviceLinks) welcome(ctx context.Context, device demes.DeviceID, label string) []byte {
-	added := &wire.DeviceAdded{Cert: l.me.Certify(device, l.now()), Name: l.me.Name(), Verified: l.verified.Encode(maxSentMarks)}
+	added := &wire.DeviceAdded{Cert: l.me.Certify(device, l.now()), Name: l.me.Name(), Verified: l.verified.Encode(maxSentMarks), Consent: l.consent.Encode()}
 	if wire.ValidName(label) {
 		if err := l.deviceNames.Set(added.GetCert(), label, l.now()); err != nil {
 			l.log.Warn("a new device has no name", "err", err)

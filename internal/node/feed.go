@@ -95,7 +95,9 @@ func (f *feed) publish(c *chat.Chat, out *session.Output) {
 		case session.NoticeKnock:
 			f.showKnock(c, notice.Peer)
 		case session.NoticeTyping:
-			f.send(demes.LiveEvent{Type: string(notice.Kind), Detail: peerOf(c, notice.Peer)})
+			if !c.IsSilent() && !c.Blocks(notice.Peer) {
+				f.send(demes.LiveEvent{Type: string(notice.Kind), Detail: peerOf(c, notice.Peer)})
+			}
 		case session.NoticeRemoved:
 			f.showChat(c, session.NoticeMembers, notice.Text)
 		default:
@@ -213,6 +215,9 @@ func (f *feed) notifyOfApps(c *chat.Chat, settled []journal.Entry) {
 
 // sendNote publishes a notification. An archived chat returns to the list with it.
 func (f *feed) sendNote(c *chat.Chat, note demes.NotifyView) {
+	if c.IsSilent() {
+		return
+	}
 	if note.Title = f.lastView().Title; note.Title == "" {
 		note.Title = c.State.Title
 	}
@@ -286,6 +291,7 @@ func (f *feed) view(c *chat.Chat) demes.ChatView {
 		v.Title = cmp.Or(demes.NamesTitle(v.Invited), f.me.Name())
 	}
 	f.verified.Show(&v)
+	f.showConsent(c, &v)
 	f.lastSeen.look(f.now(), &v)
 	f.showPaths(&v)
 	if f.desk.show(c, &v) {

@@ -75,6 +75,9 @@ func (d *door) Joining(ctx context.Context, from demes.DeviceID, address string,
 	if place := question.GetPlace(); place != nil {
 		return d.chats.offers.takePlace(from, place)
 	}
+	if part := question.GetConsent(); len(part) > 0 {
+		return d.chats.takeConsent(ctx, from, part)
+	}
 	if question.GetRequest() == nil {
 		return d.chats.nameLobby(ctx, address)
 	}

@@ -18,6 +18,7 @@
 //	who is connected         package links, contacts.go, former.go
 //	joining a chat           package join; join_answer.go for the members' side
 //	adding people by name    people.go, offers.go
+//	blocks and requests      consent.go
 //	deleting a chat          delete.go, join_deleted.go
 //	the user's devices       devices.go, device_link.go, device_link_client.go
 //	revoked devices          news.go, directory.go, vacancies.go
@@ -101,6 +102,7 @@ type services struct {
 	me          *profile.Profile
 	returns     *profile.Returns     // chats that this device has still to join again
 	verified    *profile.Verified    // people whose safety number the user has compared
+	consent     *profile.Consent     // who is blocked, and which chats are requests
 	revocations *profile.Revocations // devices that accounts have given up
 	deviceNames *profile.DeviceNames // what the user calls their own
 	news        *news                // tells other devices of both
@@ -138,6 +140,9 @@ func New(cfg Config) (*Node, error) {
 		return nil, fmt.Errorf("open names of devices: %w", err)
 	}
 	n.news = newNews(all)
+	if n.consent, err = profile.OpenConsent(cfg.Store, n.me.Account, listed{all}); err != nil {
+		return nil, fmt.Errorf("open blocked accounts: %w", err)
+	}
 	n.returns = profile.OpenReturns(cfg.Store)
 	n.lastSeen = openLastSeen(cfg.Store, cfg.Log, cfg.Now())
 	n.links = links.NewTable(n.me.Device, n.now)
@@ -192,7 +197,7 @@ func Clock(skew time.Duration) func() demes.Now {
 // chatConfig returns what every chat of this device is opened with.
 func (s *services) chatConfig() session.Config {
 	return session.Config{
-		Key: s.me.Key, Cert: s.me.Cert, Log: s.store, Rand: rand.Uint64, Timing: s.timing, Parallel: onAllCores,
+		Key: s.me.Key, Cert: s.me.Cert, Log: s.store, Rand: rand.Uint64, Timing: s.timing, Parallel: onAllCores, Consent: s.consent,
 		Salt: func() (salt [16]byte) {
 			_, _ = crand.Read(salt[:]) // never fails
 			return salt

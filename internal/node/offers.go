@@ -49,9 +49,10 @@ type offers struct {
 	done   chan struct{}
 
 	// Only the goroutine uses these.
-	sent  map[string]int64 // Mono ms when an offer was taken
-	own   []demes.DeviceID // this user's devices
-	views uint64           // how many views had been built when own was read from them
+	sent  map[string]int64          // Mono ms when an offer was taken
+	own   []demes.DeviceID          // this user's devices
+	told  map[demes.DeviceID]uint64 // the version of the blocks and requests that each of these has
+	views uint64                    // how many views had been built when own was read from them
 
 	mu    sync.Mutex
 	open  []offer
@@ -60,7 +61,7 @@ type offers struct {
 
 // openOffers loads the offers of a profile.
 func openOffers(cs *chats) (*offers, error) {
-	o := &offers{chats: cs, done: make(chan struct{}), sent: map[string]int64{}}
+	o := &offers{chats: cs, done: make(chan struct{}), sent: map[string]int64{}, told: map[demes.DeviceID]uint64{}}
 	raw, err := cs.store.Value(valueOffers)
 	if err == nil && len(raw) > 0 {
 		err = json.Unmarshal(raw, &o.open)
@@ -157,7 +158,7 @@ func (o *offers) look(ctx context.Context) {
 		}
 	}
 	o.offerPlaces(ctx)
-	if own := o.ownOnline(); len(own) > 0 {
+	if own := o.tellConsent(ctx, o.ownOnline()); len(own) > 0 {
 		for _, r := range o.chats.runners() {
 			o.share(ctx, r, own)
 		}
@@ -176,6 +177,9 @@ func (one offer) isOver(v demes.ChatView, now demes.Now) bool {
 func (o *offers) pursue(ctx context.Context, r *runner, one offer) bool {
 	key, _ := inviteKey(one.Link)                   // isOver has read it
 	account, _ := demes.ParseAccountID(one.Account) // this device wrote it
+	if o.chats.consent.IsBlocked(account) {
+		return false
+	}
 	type fate struct{ cancelled, renews bool }
 	is, err := ask(ctx, r, nil, func(c *chat.Chat) (fate, error) {
 		why := c.Membership.Cancelled(key)
@@ -252,12 +256,13 @@ func (o *offers) take(ctx context.Context, from demes.DeviceID, link *wire.Link)
 	})
 	id := demes.ChatID(wire.HashOf(link.GetChat()))
 	r := o.chats.runner(id)
-	if shared == 0 || shared >= MaxBrought || account != demes.AccountID(wire.HashOf(link.GetAccount())).String() ||
+	by := demes.AccountID(wire.HashOf(link.GetAccount()))
+	if shared == 0 || shared >= MaxBrought || account != by.String() || o.chats.consent.IsBlocked(by) ||
 		r != nil && r.feed.lastView().Phase != demes.PhaseLive || o.chats.isDeleted(id) {
 		return refused(demes.CodeRefused)
 	}
 	joins := o.ready()
-	if joins == nil || joins.Take(ctx, link) != nil {
+	if joins == nil || o.noteRequest(id, by, joins) != nil || joins.Take(ctx, link) != nil {
 		return refused(demes.CodeTooMany)
 	}
 	return wire.Marshal(&wire.JoinAnswer{State: wire.JoinAnswer_WAITING})

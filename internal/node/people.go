@@ -102,7 +102,7 @@ func (cs *chats) between(people []demes.AccountID) *runner {
 
 func (cs *chats) checkKnown(account demes.AccountID) error {
 	if account != cs.me.Account && cs.nameOf(account.String()) != "" {
-		return nil
+		return cs.checkUnblocked(account)
 	}
 	return demes.Problem(demes.CodeUnknownMember, "You share no chat with this person", "Send them an invite link instead.")
 }

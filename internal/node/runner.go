@@ -247,6 +247,7 @@ func (r *runner) apply(now demes.Now, beats []links.Beat) {
 		r.chat.StoreNow() // the answer may be read from the store
 		if c.do != nil {
 			c.err = c.do(r.chat, now)
+			r.acceptByWriting()
 		}
 	}
 	if at := r.chat.Deadline(); at != 0 && at <= now.Mono {

@@ -7380,6 +7380,7 @@ type JoinAsk struct {
 	Offer         *Link                  `protobuf:"bytes,5,opt,name=offer,proto3" json:"offer,omitempty"`      // instead of a request: an invite for the receiver (docs/protocol.md#offers)
 	Own           *AddedChat             `protobuf:"bytes,6,opt,name=own,proto3" json:"own,omitempty"`          // instead of a request: a chat of another device of the receiver's account
 	Place         *AddedChat             `protobuf:"bytes,7,opt,name=place,proto3" json:"place,omitempty"`      // instead of a request: a chat of a revoked device of the receiver's account
+	Consent       []byte                 `protobuf:"bytes,8,opt,name=consent,proto3" json:"consent,omitempty"`  // instead of a request: blocks and requests of the receiver's account (docs/protocol.md#consent)
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -7459,6 +7460,13 @@ func (x *JoinAsk) GetOwn() *AddedChat {
 func (x *JoinAsk) GetPlace() *AddedChat {
 	if x != nil {
 		return x.Place
+	}
+	return nil
+}
+
+func (x *JoinAsk) GetConsent() []byte {
+	if x != nil {
+		return x.Consent
 	}
 	return nil
 }
@@ -7641,6 +7649,7 @@ type DeviceAdded struct {
 	Name          string                 `protobuf:"bytes,2,opt,name=name,proto3" json:"name,omitempty"`         // the person's
 	Chats         []*AddedChat           `protobuf:"bytes,3,rep,name=chats,proto3" json:"chats,omitempty"`       // that the new device can join without an invite
 	Verified      []byte                 `protobuf:"bytes,4,opt,name=verified,proto3" json:"verified,omitempty"` // the people whose safety numbers the person has compared
+	Consent       []byte                 `protobuf:"bytes,5,opt,name=consent,proto3" json:"consent,omitempty"`   // as in JoinAsk
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -7699,6 +7708,13 @@ func (x *DeviceAdded) GetChats() []*AddedChat {
 func (x *DeviceAdded) GetVerified() []byte {
 	if x != nil {
 		return x.Verified
+	}
+	return nil
+}
+
+func (x *DeviceAdded) GetConsent() []byte {
+	if x != nil {
+		return x.Consent
 	}
 	return nil
 }
@@ -9243,7 +9259,7 @@ const file_demes_proto_rawDesc = "" +
 	"\x04line\x18\x02 \x01(\x04R\x04line\x12\x12\n" +
 	"\x04term\x18\x03 \x01(\x04R\x04term\x12\x12\n" +
 	"\x04host\x18\x04 \x01(\fR\x04host\x12\"\n" +
-	"\x04head\x18\x05 \x01(\v2\x0e.demes.v1.HeadR\x04head\"\x9a\x02\n" +
+	"\x04head\x18\x05 \x01(\v2\x0e.demes.v1.HeadR\x04head\"\xb4\x02\n" +
 	"\aJoinAsk\x12/\n" +
 	"\arequest\x18\x01 \x01(\v2\x15.demes.v1.JoinRequestR\arequest\x12\x1f\n" +
 	"\vkey_package\x18\x02 \x01(\fR\n" +
@@ -9252,7 +9268,8 @@ const file_demes_proto_rawDesc = "" +
 	"\areturns\x18\x04 \x01(\bR\areturns\x12$\n" +
 	"\x05offer\x18\x05 \x01(\v2\x0e.demes.v1.LinkR\x05offer\x12%\n" +
 	"\x03own\x18\x06 \x01(\v2\x13.demes.v1.AddedChatR\x03own\x12)\n" +
-	"\x05place\x18\a \x01(\v2\x13.demes.v1.AddedChatR\x05place\"7\n" +
+	"\x05place\x18\a \x01(\v2\x13.demes.v1.AddedChatR\x05place\x12\x18\n" +
+	"\aconsent\x18\b \x01(\fR\aconsent\"7\n" +
 	"\tDeviceAsk\x12\x14\n" +
 	"\x05proof\x18\x01 \x01(\fR\x05proof\x12\x14\n" +
 	"\x05label\x18\x02 \x01(\tR\x05label\"\x91\x03\n" +
@@ -9274,12 +9291,13 @@ const file_demes_proto_rawDesc = "" +
 	"\bKNOCKING\x10\x01\x12\v\n" +
 	"\aWAITING\x10\x02\x12\v\n" +
 	"\aWELCOME\x10\x03\x12\v\n" +
-	"\aREFUSED\x10\x04\"\x92\x01\n" +
+	"\aREFUSED\x10\x04\"\xac\x01\n" +
 	"\vDeviceAdded\x12(\n" +
 	"\x04cert\x18\x01 \x01(\v2\x14.demes.v1.DeviceCertR\x04cert\x12\x12\n" +
 	"\x04name\x18\x02 \x01(\tR\x04name\x12)\n" +
 	"\x05chats\x18\x03 \x03(\v2\x13.demes.v1.AddedChatR\x05chats\x12\x1a\n" +
-	"\bverified\x18\x04 \x01(\fR\bverified\"z\n" +
+	"\bverified\x18\x04 \x01(\fR\bverified\x12\x18\n" +
+	"\aconsent\x18\x05 \x01(\fR\aconsent\"z\n" +
 	"\tAddedChat\x12\x12\n" +
 	"\x04chat\x18\x01 \x01(\fR\x04chat\x12\x14\n" +
 	"\x05suite\x18\x02 \x01(\rR\x05suite\x12\x14\n" +

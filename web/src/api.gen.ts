@@ -143,6 +143,41 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/blocked": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** The people who are blocked */
+        get: operations["list-blocked"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/blocked/{account}": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        /** Block a person. They cannot add the user to chats, and what they write in a chat of two is discarded. In groups it is shown, without notifications */
+        put: operations["block"];
+        post?: never;
+        /** Unblock a person. What was discarded does not come back */
+        delete: operations["unblock"];
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/browsers": {
         parameters: {
             query?: never;
@@ -213,6 +248,23 @@ export interface paths {
         head?: never;
         /** Change the title and the settings of a chat. Only the founder and admins can do that */
         patch: operations["change-chat"];
+        trace?: never;
+    };
+    "/chats/{chat}/accept": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** Accept a chat that is a request. Writing in it does the same */
+        post: operations["accept-chat"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
         trace?: never;
     };
     "/chats/{chat}/apps": {
@@ -1047,6 +1099,15 @@ export interface components {
             address: string;
             result: string;
         };
+        Blocked: {
+            account: string;
+            name: string;
+            /** Format: date-time */
+            since: string;
+        };
+        BlockedOutput: {
+            blocked: components["schemas"]["Blocked"][];
+        };
         Browser: {
             id: string;
             /** Format: date-time */
@@ -1112,6 +1173,7 @@ export interface components {
             type: "changes";
         };
         Chat: {
+            blocked?: boolean;
             can_continue?: components["schemas"]["Peer"][];
             catching_up?: components["schemas"]["Progress"];
             desk: components["schemas"]["Desk"];
@@ -1146,6 +1208,7 @@ export interface components {
             position: number;
             post_quantum: boolean;
             problem?: components["schemas"]["ProblemNote"];
+            request?: components["schemas"]["Person"];
             settings: components["schemas"]["Settings"];
             succession: components["schemas"]["Rank"][];
             suite: string;
@@ -1502,6 +1565,7 @@ export interface components {
         };
         Member: {
             account: string;
+            blocked?: boolean;
             council: boolean;
             device: string;
             /**
@@ -1540,6 +1604,7 @@ export interface components {
             author: components["schemas"]["Peer"];
             chat: string;
             deleted?: boolean;
+            discarded?: boolean;
             /** Format: date-time */
             edited_at?: string;
             /** Format: date-time */
@@ -2336,6 +2401,99 @@ export interface operations {
             };
         };
     };
+    "list-blocked": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["BlockedOutput"];
+                };
+            };
+            /** @description Error */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    block: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The person's account, as in a chat's list of members. */
+                account: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["BlockedOutput"];
+                };
+            };
+            /** @description Error */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    unblock: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The person's account, as in a chat's list of members. */
+                account: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["BlockedOutput"];
+                };
+            };
+            /** @description Error */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
     "list-browsers": {
         parameters: {
             query?: never;
@@ -2568,6 +2726,36 @@ export interface operations {
                 "application/json": components["schemas"]["ChangeInputBody"];
             };
         };
+        responses: {
+            /** @description Accepted */
+            202: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content?: never;
+            };
+            /** @description Error */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    "accept-chat": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The chat's id. */
+                chat: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
         responses: {
             /** @description Accepted */
             202: {

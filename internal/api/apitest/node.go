@@ -27,6 +27,7 @@ type Node struct {
 	Returning []demes.JoinView
 	faults    []demes.LinkFault
 	uploads   []file
+	blocked   []demes.BlockedView
 	limit     int64
 	Lobby     bool  // whether Contact answers
 	Arrives   bool  // whether joins are done when one asks for them

@@ -164,7 +164,7 @@ func (c *Contents) Open(e *demes.Event) (waits, noKeys bool) {
 		c.Save(e, Unreadable)
 		return false, false
 	}
-	c.Save(e, opened.Data)
+	c.Save(e, c.unlessBlocked(e, opened.Data))
 	return false, false
 }
 

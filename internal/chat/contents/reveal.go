@@ -139,7 +139,7 @@ func (c *Contents) StepRevealAsk(from demes.DeviceID, m *wire.RevealAsk) error {
 		answer.To = max(min(m.GetTo(), entries[len(entries)-1].Index), m.GetFrom())
 	}
 	for _, entry := range entries {
-		if e := entry.Event; e != nil && entry.Index <= m.GetTo() && len(e.Plain) > 0 {
+		if e := entry.Event; e != nil && entry.Index <= m.GetTo() && len(e.Plain) > 0 && !IsDiscarded(e.Plain) {
 			answer.Contents = append(answer.Contents, &wire.Content{Device: e.ID.Device[:], Seq: e.ID.Seq, Plain: e.Plain})
 		}
 	}
@@ -184,6 +184,9 @@ func (c *Contents) StepRevealed(from demes.DeviceID, m *wire.Revealed) error {
 			if _, err := wire.OpenContent(e, plain); !wire.IsKept(err) {
 				c.markUnavailable(from, entry.Index, ids)
 				return fmt.Errorf("%s revealed a wrong content of %s: %w", from.Short(), e.ID, err)
+			}
+			if !c.IsMine(from) { // the user's other device has it from before any block
+				plain = c.unlessBlocked(e, plain)
 			}
 			c.keys.UseUp(e.Payload)
 			c.Save(e, plain)

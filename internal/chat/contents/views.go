@@ -50,6 +50,8 @@ func (c *Contents) show(v *demes.MessageView, e *demes.Event, index uint64) {
 	switch {
 	case c.IsKeeper():
 		v.Problem = &demes.ProblemView{Code: demes.CodeNoKeys, Title: "Only members can read this message", Detail: "This device is a keeper: it has no keys."}
+	case IsDiscarded(e.Plain):
+		v.Deleted, v.Discarded = true, true
 	case e.Plain == nil:
 		v.Problem = &demes.ProblemView{Code: demes.CodeNoKeys, Title: "This message cannot be opened yet",
 			Detail: "Wait until a member who can read it is online."}

@@ -46,7 +46,7 @@ func (h *Hosting) TellMarks() {
 
 // OwnMarks returns this device's report.
 func (h *Hosting) OwnMarks() *wire.Marks {
-	return &wire.Marks{Held: h.State.Position, Read: h.outbox.Read, Head: wire.PutHead(h.State.Head), WallMs: h.Now.Wall, Seatless: h.Seatless()}
+	return &wire.Marks{Held: h.State.Position, Read: h.outbox.Receipt(), Head: wire.PutHead(h.State.Head), WallMs: h.Now.Wall, Seatless: h.Seatless()}
 }
 
 // marksWait is how long the status waits after an entry has settled, in ms. By then most members have
@@ -83,7 +83,7 @@ func (h *Hosting) TellStatus() {
 	if (len(h.State.Council) > 1 || len(h.State.Keepers) > 0) && h.Log.Safe.Line == h.State.Head.Line {
 		status.Head = wire.SealHead(h.Config.Key, h.ChatID, h.Log.Safe)
 	}
-	status.Held = append(status.Held, &wire.Held{Device: h.Self[:], Held: h.State.Position, Read: h.outbox.Read})
+	status.Held = append(status.Held, &wire.Held{Device: h.Self[:], Held: h.State.Position, Read: h.outbox.Receipt()})
 	for _, d := range demes.SortedDevices(h.Peers) {
 		if d == h.Self || !h.State.Includes(d) {
 			continue

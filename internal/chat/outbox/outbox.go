@@ -186,11 +186,19 @@ func (o *Outbox) Save() {
 // RetryNow has what the host lacks sent again at once.
 func (o *Outbox) RetryNow() { o.RetryAt, o.Wait = o.Now.Mono, 0 }
 
+// Receipt returns the read mark that others are told.
+func (o *Outbox) Receipt() uint64 {
+	if o.Read == 0 || o.IsSilent() {
+		return 0
+	}
+	return o.Read
+}
+
 // HasNewMarks reports whether this device has settled or read more than it has told the host.
-func (o *Outbox) HasNewMarks() bool { return o.Marks != o.State.Head || o.toldRead != o.Read }
+func (o *Outbox) HasNewMarks() bool { return o.Marks != o.State.Head || o.toldRead != o.Receipt() }
 
 // MarksTold notes that the host is told now.
-func (o *Outbox) MarksTold() { o.Marks, o.toldRead, o.MarksAt = o.State.Head, o.Read, o.Now.Mono }
+func (o *Outbox) MarksTold() { o.Marks, o.toldRead, o.MarksAt = o.State.Head, o.Receipt(), o.Now.Mono }
 
 // MarkRead notes that the user has read the chat up to a position.
 func (o *Outbox) MarkRead(now demes.Now, position uint64) {
@@ -227,6 +235,9 @@ func (o *Outbox) SendText(now demes.Now, text string, replyTo *demes.EventID, ke
 }
 
 func (o *Outbox) submitMessage(content *wire.MessageContent, replyTo *demes.EventID, key string) (demes.EventID, error) {
+	if o.IsBlocked() {
+		return demes.EventID{}, demes.Problem(demes.CodeNotAllowed, "You have blocked this person", "To write here, unblock them: in the chat, or with demes unblock.")
+	}
 	if replyTo != nil {
 		content.ReplyTo = wire.PutRef(*replyTo)
 	}

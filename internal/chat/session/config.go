@@ -11,13 +11,14 @@ import (
 
 // Config is what the device provides for its chats.
 type Config struct {
-	Key    ed25519.PrivateKey // the device's
-	Cert   *wire.DeviceCert   // the account's certificate for the device
-	Log    journal.Log
-	Rand   func() uint64   // spreads waits; it need not be secret
-	Salt   func() [16]byte // secret randomness for the salt of a message
-	Timing Timing
-	Suite  mls.Suite // of new chats; zero: the post-quantum hybrid
+	Key     ed25519.PrivateKey // the device's
+	Cert    *wire.DeviceCert   // the account's certificate for the device
+	Log     journal.Log
+	Rand    func() uint64   // spreads waits; it need not be secret
+	Salt    func() [16]byte // secret randomness for the salt of a message
+	Consent Consent         // nil: nobody is blocked, and no chat is a request
+	Timing  Timing
+	Suite   mls.Suite // of new chats; zero: the post-quantum hybrid
 	// Rules are the newest rules of the log that this device knows; zero: wire.Rules. Tests set it, to play
 	// another release.
 	Rules uint32

@@ -10,7 +10,7 @@ import (
 // Take joins a chat by the invite that a member of another chat has sent, unless this device
 // is in the chat or about to join it.
 func (s *Joins) Take(ctx context.Context, link *wire.Link) error {
-	if s.isJoining(demes.ChatID(wire.HashOf(link.GetChat()))) {
+	if s.IsJoining(demes.ChatID(wire.HashOf(link.GetChat()))) {
 		return nil
 	}
 	_, err := s.Join(ctx, wire.PutLink(link), "", "")
@@ -32,7 +32,8 @@ func (j *join) hasOtherDevice(base *wire.Base) bool {
 	return false
 }
 
-func (s *Joins) isJoining(id demes.ChatID) bool {
+// IsJoining reports whether this device is about to join a chat.
+func (s *Joins) IsJoining(id demes.ChatID) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	for _, j := range s.all {

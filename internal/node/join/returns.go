@@ -41,7 +41,7 @@ func (s *Joins) resume() {
 // Return starts to join a chat that another device of the account is in, unless that has begun.
 func (s *Joins) Return(one profile.Return) error {
 	id, err := demes.ParseChatID(one.Chat)
-	if err != nil || s.isJoining(id) {
+	if err != nil || s.IsJoining(id) {
 		return err
 	}
 	if err := one.Check(); err != nil {

@@ -94,6 +94,11 @@ func Enrol(values Values, account demes.AccountID, key ed25519.PrivateKey, added
 			return err
 		}
 	}
+	if _, err := readChoices(added.GetConsent()); err == nil {
+		if err := values.SetValue(valueConsent, added.GetConsent()); err != nil {
+			return err
+		}
+	}
 	if err := values.SetValue(valueCert, wire.Marshal(added.GetCert())); err != nil {
 		return err
 	}
@@ -108,6 +113,7 @@ type backup struct {
 	Seed     string          `json:"seed"` // base64
 	Name     string          `json:"name"`
 	Verified json.RawMessage `json:"verified,omitempty"` // the value of that name
+	Consent  json.RawMessage `json:"consent,omitempty"`  // the same
 	Chats    []Return        `json:"chats,omitempty"`
 	// The values of these names: AccountNews, as base64.
 	Revocations []byte `json:"revocations,omitempty"`
@@ -129,7 +135,7 @@ func (p *Profile) CheckExport(passphrase string) error {
 func (p *Profile) Export(passphrase string, chats []Return) ([]byte, error) {
 	b := backup{Version: backupVersion, Seed: base64.StdEncoding.EncodeToString(p.seed), Name: p.Name(), Chats: chats}
 	for name, into := range map[string]*[]byte{
-		valueVerified: (*[]byte)(&b.Verified), valueRevocations: &b.Revocations, valueDeviceNames: &b.DeviceNames,
+		valueVerified: (*[]byte)(&b.Verified), valueConsent: (*[]byte)(&b.Consent), valueRevocations: &b.Revocations, valueDeviceNames: &b.DeviceNames,
 	} {
 		var err error
 		if *into, err = p.values.Value(name); err != nil {
@@ -191,6 +197,7 @@ func (e *Exported) Import(values Values) error {
 		values.SetValue(valueRevocations, e.content.Revocations),
 		values.SetValue(valueDeviceNames, e.content.DeviceNames),
 		values.SetValue(valueBackupSaved, []byte{1}),
+		values.SetValue(valueConsent, e.content.Consent),
 		setReturns(values, e.content.Chats),
 	)
 	if err != nil {
@@ -229,6 +236,9 @@ func readBackup(raw []byte) (b backup, seed []byte, err error) {
 		}
 	}
 	if err := errors.Join(wire.Unmarshal(b.Revocations, &wire.AccountNews{}), wire.Unmarshal(b.DeviceNames, &wire.AccountNews{})); err != nil {
+		return b, nil, badBackup(err)
+	}
+	if _, err := readChoices(b.Consent); err != nil {
 		return b, nil, badBackup(err)
 	}
 	for _, c := range b.Chats {

@@ -25,7 +25,7 @@ func (d Draft) SetValue(name string, data []byte) error {
 // the old one was never used.
 func Replace(values Values, by Draft) error {
 	next := map[string][]byte{}
-	for _, name := range []string{valueAccount, valueDevice, valueCert, valueName, valueWordsSaved, valueVerified, valueReturns,
+	for _, name := range []string{valueAccount, valueDevice, valueCert, valueName, valueWordsSaved, valueVerified, valueConsent, valueReturns,
 		valueRevocations, valueDeviceNames, valueRecovered, valueBackupSaved} {
 		next[name] = by[name]
 	}

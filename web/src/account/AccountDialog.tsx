@@ -3,6 +3,7 @@ import { Button } from '../ui/Button'
 import { Dialog } from '../ui/Dialog'
 import { useSession } from '../shell/context'
 import { t, type Text } from '../words/words'
+import { BlockedPart } from './BlockedPart'
 import { DevicesPart } from './DevicesPart'
 import { ExportPart } from './ExportPart'
 import { NetworkPart } from './NetworkPart'
@@ -47,6 +48,7 @@ export function AccountDialog({ state, devices, open, onClose }: AccountDialogPr
         <WordsPart account={account} lock={lock} onDone={refresh} />
         {devices !== null && <DevicesPart state={devices} />}
         <LockPart lock={lock} onDone={refresh} />
+        <BlockedPart />
         <StoragePart />
         <NetworkPart />
         {account.has_words && <ExportPart lock={lock} onDone={refresh} />}

@@ -3,7 +3,7 @@ import type { Prepared } from '../files/prepare'
 import { t } from '../words/words'
 import { type AboutFiles, download, type OnProgress, upload } from './transfer'
 import type {
-  Account, AppRun, AppUpdates, Change, Chat, ChatChange, ChatFile, ChatList, Desk, DeskChange, Devices, Hit, Invite, Join, JoinTarget, LiveEvent, Lock, Message, MessagePage, Network, NetworkChange, NetworkSettings, NewPoll, NewUpdate, Node, OpenInvite, Problem, RestoreFrom, Safety, SearchQuery, Storage,
+  Account, AppRun, AppUpdates, Blocked, Change, Chat, ChatChange, ChatFile, ChatList, Desk, DeskChange, Devices, Hit, Invite, Join, JoinTarget, LiveEvent, Lock, Message, MessagePage, Network, NetworkChange, NetworkSettings, NewPoll, NewUpdate, Node, OpenInvite, Problem, RestoreFrom, Safety, SearchQuery, Storage,
 } from './types'
 
 const BASE = '/api/v1'
@@ -183,6 +183,11 @@ export class Api {
   addPeople = (chat: string, accounts: string[], history: boolean) => this.#post<void>(`/chats/${part(chat)}/members`, { accounts, history })
   start = (chat: string) => this.#post<void>(`/chats/${part(chat)}/start`)
   leave = (chat: string) => this.#post<void>(`/chats/${part(chat)}/leave`)
+  accept = (chat: string) => this.#post<void>(`/chats/${part(chat)}/accept`)
+  blocked = async () => (await this.#call<{ blocked: Blocked[] }>('/blocked')).blocked
+  /** Returns who is blocked afterwards. */
+  setBlocked = async (account: string, blocked: boolean) =>
+    (await this.#call<{ blocked: Blocked[] }>(`/blocked/${part(account)}`, { method: blocked ? 'PUT' : 'DELETE' })).blocked
   deleteChat = (chat: string) => this.#call<void>(`/chats/${part(chat)}`, { method: 'DELETE', timeoutMs: UNLOCK_TIMEOUT_MS })
   invite = (chat: string, history = false) =>
     this.#post<Invite>(`/chats/${part(chat)}/invites`, history ? { history } : {})

@@ -14,6 +14,8 @@ export type Safety = Schemas['Safety']
 export type Device = Schemas['Peer']
 /** A person, by account and name. */
 export type Named = Schemas['Person']
+/** A person whom the user has blocked. */
+export type Blocked = Schemas['Blocked']
 export type Node = Schemas['Node']
 /** How the node is connected, and who can reach it. */
 export type Network = Schemas['Network']

@@ -2,6 +2,7 @@ import { RevokedHere, RevokedMembers } from '../account/Revoked'
 import type { Chat, Progress } from '../api/types'
 import { Icon } from '../ui/Icon'
 import { t } from '../words/words'
+import { RequestBanner } from './RequestBanner'
 import { StaleCopy } from './StaleCopy'
 
 /** The progress of loading earlier messages. It is not announced, because it changes often. */
@@ -33,6 +34,7 @@ export function Banners({ chat }: { chat: Chat }) {
   const live = chat.phase === 'live'
   return (
     <div role="status" className="banners">
+      {chat.request !== undefined && <RequestBanner chat={chat} by={chat.request} />}
       {chat.problem !== undefined && (
         <div className="banner banner-bad">
           <Icon name="failed" />

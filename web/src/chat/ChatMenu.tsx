@@ -1,7 +1,9 @@
 import { useState } from 'react'
 import type { Chat, Desk, DeskChange } from '../api/types'
+import { BlockDialog } from '../members/BlockDialog'
 import { LeaveDialog } from '../members/LeaveDialog'
 import { useSession } from '../shell/context'
+import { accountOf, people } from '../state/people'
 import { harmlessName } from '../text/harmless'
 import { shortTime } from '../text/time'
 import { IconButton } from '../ui/Button'
@@ -46,6 +48,9 @@ export function ChatMenu({ chat, onDetails, onDate }: ChatMenuProps) {
   const session = useSession()
   const [leaving, setLeaving] = useState(false)
   const [deleting, setDeleting] = useState(false)
+  const [blocking, setBlocking] = useState(false)
+  const others = people(chat, chat.me).filter((person) => person.account !== accountOf(chat, chat.me))
+  const other = others.length === 1 ? others[0]?.primary : undefined
   const { desk } = chat
   const change = (next: DeskChange) => void session.attempt(session.api.setDesk(chat.id, next))
   const save = () => void session.attempt(session.api.exportChat(chat.id).then((page) => download(`${harmlessName(chat.title)}.html`, page)))
@@ -66,8 +71,10 @@ export function ChatMenu({ chat, onDetails, onDate }: ChatMenuProps) {
         />
         <MenuLine />
         {chat.phase !== 'left' && chat.phase !== 'removed' && <MenuItem icon="leave" danger onClick={() => setLeaving(true)}>{t('Leave chat')}</MenuItem>}
+        {other !== undefined && other.blocked !== true && <MenuItem icon="block" danger onClick={() => setBlocking(true)}>{t('Block {name}', { name: harmlessName(other.name) })}</MenuItem>}
         <MenuItem icon="trash" danger onClick={() => setDeleting(true)}>{t('Delete chat')}</MenuItem>
       </Menu>
+      {other !== undefined && <BlockDialog person={other} open={blocking} onClose={() => setBlocking(false)} />}
       <DeleteChatDialog chat={chat} open={deleting} onClose={() => setDeleting(false)} />
       <LeaveDialog chat={chat} open={leaving} onClose={() => setLeaving(false)} />
     </>

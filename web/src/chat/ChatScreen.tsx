@@ -13,6 +13,7 @@ import { Hues, huesOf } from '../ui/Avatar'
 import { Dialog } from '../ui/Dialog'
 import { t } from '../words/words'
 import { Banners } from './Banners'
+import { BlockedBar } from './BlockedBar'
 import { ChatBar } from './ChatBar'
 import { Composer } from './Composer'
 import { MessageList } from './MessageList'
@@ -100,7 +101,7 @@ export function ChatScreen({ room, onSearch }: { room: Room; onSearch: () => voi
         <WaitingLine room={room} names={names} me={me} />
         <MessageList room={room} names={names} me={me} onReply={target.reply} onEdit={target.edit} choosingDate={choosingDate} onChooseDate={setChoosingDate} />
         <Typing typing={room.typing} names={names} />
-        {live ? (
+        {chat.blocked === true ? <BlockedBar chat={chat} /> : live ? (
           <Composer
             chat={chat} names={names} replyTo={target.replyTo} onReplyEnd={target.endReply}
             editing={target.editing} onEditEnd={target.endEdit} onEditLast={target.editLast}

@@ -8,6 +8,7 @@ import { Avatar } from '../ui/Avatar'
 import { IconButton } from '../ui/Button'
 import { Name } from '../ui/Name'
 import { t } from '../words/words'
+import { BlockDialog } from './BlockDialog'
 import { Safety } from './Safety'
 import { versionNote, whyApart } from './versions'
 
@@ -26,6 +27,24 @@ function presence(person: Person): string {
   const away = whyApart(person.devices) ?? (person.lastSeen === null ? t('offline') : lastSeen(person.lastSeen, Date.now()))
   const here = person.online ? t('online') : away
   return person.devices.length > 1 ? `${here} · ${t('{n} devices', { n: person.devices.length })}` : here
+}
+
+/** Blocks a member after asking, or unblocks them. */
+function BlockButton({ person, name }: { person: Person; name: string }) {
+  const session = useSession()
+  const [asking, setAsking] = useState(false)
+  const blocked = person.primary.blocked === true
+  const unblock = () => void session.attempt(session.api.setBlocked(person.account, false))
+  return (
+    <>
+      {' · '}
+      <button type="button" className="member-safety" onClick={blocked ? unblock : () => setAsking(true)}>
+        {blocked ? t('unblock') : t('block')}
+        <span className="visually-hidden">, {name}</span>
+      </button>
+      <BlockDialog person={{ account: person.account, name }} open={asking} onClose={() => setAsking(false)} />
+    </>
+  )
 }
 
 /** One member with all their devices. */
@@ -49,6 +68,7 @@ function OnePerson({ person, name, onSafety, onMessage }: { person: Person; name
               </button>
             </>
           )}
+          {!you && <BlockButton person={person} name={name} />}
         </span>
         {version !== null && <span className="hint member-back">{version}</span>}
         {back !== undefined && (
@@ -56,6 +76,7 @@ function OnePerson({ person, name, onSafety, onMessage }: { person: Person; name
         )}
       </span>
       <span className="tags">
+        {primary.blocked === true && <span className="tag">{t('blocked')}</span>}
         {devices.some((device) => device.history === true) && <span className="tag" title={t('Can read earlier messages')}>{t('full history')}</span>}
         {primary.role !== 'member' && <span className="tag">{roleName(primary.role)}</span>}
       </span>
@@ -88,7 +109,7 @@ export function Members({ chat, names, me }: MembersProps) {
             person={person}
             name={names.get(person.primary.device) ?? ''}
             onSafety={person.you ? null : () => setComparing(person.account)}
-            onMessage={person.you || ofTwo ? null : () => void session.createChat('', [person.account])}
+            onMessage={person.you || ofTwo || person.primary.blocked === true ? null : () => void session.createChat('', [person.account])}
           />
         ))}
         {chat.invited?.map(({ account, name }) => (

@@ -120,7 +120,7 @@ describe('the members', () => {
     const here = chat({ members: [member('alice'), member('bob', { online: false }), member('bob', { device: 'dev-pad' }), member('alice', { device: 'dev-desk', online: false })] })
     draw(<Members chat={here} names={displayNames(here.members)} me="dev-alice" />)
     expect(screen.getAllByRole('listitem').map((row) => row.querySelector('.member-words')?.textContent)).toEqual([
-      'alice (you)online · 2 devices', 'bobonline · 2 devices · verify, safety number with bob',
+      'alice (you)online · 2 devices', 'bobonline · 2 devices · verify, safety number with bob · block, bob',
     ])
     expect(screen.getByRole('heading').textContent).toBe('Members 2 of 2 online')
   })

@@ -84,6 +84,8 @@ export const ChatListItem = memo(function ChatListItem({ room, selected }: ChatL
           </span>
           <span className="list-line">
             <span className="list-preview"><Preview room={room} names={names} me={me} /></span>
+            {chat.request !== undefined && <span className="tag">{t('Request')}</span>}
+            {chat.blocked === true && <span className="tag">{t('blocked')}</span>}
             {unread > 0 && <UnreadBadge count={unread} quiet={muted} />}
           </span>
           <span className="visually-hidden">

@@ -46,7 +46,7 @@ export function knownPeople(rooms: State['rooms'], outside?: Chat): Named[] {
   for (const { chat } of Object.values(rooms)) {
     if (chat.phase === 'left' || chat.phase === 'removed') continue
     const own = accountOf(chat, chat.me)
-    for (const { account, name } of readers(chat)) if (account !== own) known.set(account, { account, name })
+    for (const { account, name, blocked } of readers(chat)) if (account !== own && blocked !== true) known.set(account, { account, name })
   }
   for (const { account } of [...(outside?.members ?? []), ...(outside?.invited ?? [])]) known.delete(account)
   return [...known.values()].sort((a, b) => a.name.localeCompare(b.name))

@@ -1,5 +1,6 @@
 /** Loads the newest message of each chat for the chat list. */
 import type { Api } from '../api/client'
+import { isShown } from './room'
 import type { Store } from './store'
 
 /** Chats beyond this show a preview once a new message arrives. */
@@ -14,7 +15,7 @@ export async function loadPreviews(store: Store, api: Api): Promise<void> {
     // One at a time, so that previews do not delay what the user asks for.
     // oxlint-disable-next-line no-await-in-loop
     const page = await api.messages(room.chat.id, { after, limit: MESSAGES_LIMIT })
-    const message = page.messages.at(-1)
+    const message = page.messages.findLast(isShown)
     if (message !== undefined) store.dispatch({ type: 'last', chat: room.chat.id, message, at: Date.now() })
   }
 }

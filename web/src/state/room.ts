@@ -48,6 +48,11 @@ function isAside(message: Message): boolean {
   return message.position === null && message.state === 'settled'
 }
 
+/** What a blocked person wrote only keeps its place in the order. */
+export function isShown(message: Message): boolean {
+  return message.discarded !== true
+}
+
 function newest(a: Message | null, b: Message | null): Message | null {
   if (a === null || b === null) return a ?? b
   if (a.id === b.id) return b
@@ -95,19 +100,20 @@ export function withMessages(room: Room, incoming: readonly Message[], me: strin
   const isMine = (message: Message) => isOwn(room.chat, me, message)
   const position = Math.max(room.chat.position, highest(incoming))
   const settled = new Set(incoming.filter((message) => message.position !== null).map((message) => message.id))
-  const fresh = incoming.filter(
+  const fresh = incoming.filter(isShown).filter(
     (message) => message.position === null && !isAside(message) && !isMine(message) && !room.unseen.includes(message.id),
   )
   const unseen = [...room.unseen.filter((id) => !settled.has(id)), ...fresh.map((message) => message.id)]
-  const counts = incoming.filter((message) => (message.position ?? 0) > room.chat.position && !isMine(message)).length
-  const news = incoming.some((message) => message.position === null || message.position > room.chat.position)
+  const counts = incoming.filter(isShown).filter((message) => (message.position ?? 0) > room.chat.position && !isMine(message)).length
+  const shown = incoming.filter(isShown)
+  const news = shown.some((message) => message.position === null || message.position > room.chat.position)
   const own = incoming.some((message) => isMine(message) && message.position === position)
   const quoted = incoming.filter((message) => room.quoted[message.id] !== undefined)
   const base: Room = {
     ...quoted.reduce((next, message) => withQuoted(next, message.id, message), room),
     chat: position === room.chat.position ? room.chat : { ...room.chat, position },
     outbox: withEcho(room.outbox, incoming, room.messages, me),
-    last: incoming.reduce(newest, room.last),
+    last: shown.reduce(newest, room.last),
     typing: room.typing.filter((typist) => !incoming.some((message) => message.author.device === typist.device)),
     unseen: watched ? [] : unseen,
     uncounted: watched ? 0 : room.uncounted + counts,
@@ -146,7 +152,7 @@ export function withPage(room: Room, page: MessagePage, where: PageWhere, full: 
       loaded: true,
       hasNewer: false,
       hasOlder: window.cutOlder || (joins ? room.hasOlder : first > 1),
-      last: window.messages.at(-1) ?? room.last,
+      last: window.messages.findLast(isShown) ?? room.last,
     }
   }
   const window = cutWindow(mergePage(room.messages, page.messages), where)

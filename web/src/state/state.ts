@@ -168,9 +168,10 @@ export type Action =
   | { type: 'toast'; toast: Omit<Toast, 'id'> }
   | { type: 'toast closed'; id: number }
 
-/** The number of unread messages: the node's count, corrected by what the node does not know yet. */
+/** The number of unread messages: the node's count, corrected by what the node does not know yet. A request has none. */
 export function unreadOf(room: Room): number {
   const { chat, read } = room
+  if (chat.request !== undefined || chat.blocked === true) return 0
   if (read >= chat.position) return room.unseen.length
   const reported = chat.desk.read_position
   const since = read <= reported ? [] : room.messages.filter((message) =>

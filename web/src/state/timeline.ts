@@ -78,6 +78,10 @@ export function timeline(room: Timeline, isMine: (message: Message) => boolean):
   if (!room.hasOlder) rows.push(...(notices.get(null) ?? []).map(noticeRow))
   for (const message of room.messages) {
     addChanges((change) => standsAbove(change, message))
+    if (message.discarded === true) {
+      rows.push(...(notices.get(message.id) ?? []).map(noticeRow))
+      continue
+    }
     addDay(message.sent_at, message.id)
     if (!newShown && !isMine(message) && (message.position === null ? message.state !== 'settled' : message.position > (room.newAfter ?? 0))) {
       rows.push({ kind: 'new', key: 'new' })

@@ -25,6 +25,38 @@ export const catalogue = {
   'It is kept, and you can read it after the update.': ['Sie bleibt erhalten, und nach dem Update kannst du sie lesen.', 'نگه داشته می‌شود و پس از به‌روزرسانی می‌توانید آن را بخوانید.'],
   'A part of this needs a newer version of DeMes': ['Ein Teil davon braucht eine neuere Version von DeMes', 'بخشی از این به نسخهٔ جدیدتر DeMes نیاز دارد'],
 
+  // Requests and blocking
+  'Request': ['Anfrage', 'درخواست'],
+  'Accept': ['Annehmen', 'پذیرفتن'],
+  '{name} added you to this chat.': ['{name} hat dich zu diesem Chat hinzugefügt.', '{name} شما را به این گفتگو افزود.'],
+  'Until you accept or write, it doesn’t notify you, and nobody sees whether you read or type.': [
+    'Bis du annimmst oder schreibst, wirst du nicht benachrichtigt, und niemand sieht, ob du liest oder tippst.',
+    'تا وقتی نپذیرید یا ننویسید، اعلانی نمی‌گیرید و کسی نمی‌بیند که می‌خوانید یا در حال نوشتن هستید.',
+  ],
+  'block': ['blockieren', 'مسدود کردن'],
+  'unblock': ['freigeben', 'رفع مسدودی'],
+  'blocked': ['blockiert', 'مسدود'],
+  'Block': ['Blockieren', 'مسدود کردن'],
+  'Block and delete': ['Blockieren und löschen', 'مسدود و حذف کردن'],
+  'Block {name}': ['{name} blockieren', 'مسدود کردن {name}'],
+  'Block {name}?': ['{name} blockieren?', '{name} مسدود شود؟'],
+  'Unblock {name}': ['{name} freigeben', 'رفع مسدودی {name}'],
+  'They can’t add you to chats. What they write in a chat of two is discarded, and they don’t see whether you read. They aren’t told.': [
+    'Die Person kann dich nicht zu Chats hinzufügen. Was sie in einem Chat zu zweit schreibt, wird verworfen, und sie sieht nicht, ob du liest. Sie wird nicht benachrichtigt.',
+    'این فرد نمی‌تواند شما را به گفتگویی بیفزاید. آنچه در گفتگوی دونفره بنویسد دور ریخته می‌شود و نمی‌بیند که می‌خوانید یا نه. به او اطلاع داده نمی‌شود.',
+  ],
+  'In groups you still see each other’s messages, but theirs don’t notify you.': [
+    'In Gruppen seht ihr eure Nachrichten weiterhin, aber ihre lösen keine Benachrichtigung aus.',
+    'در گروه‌ها همچنان پیام‌های یکدیگر را می‌بینید، اما برای پیام‌های او اعلانی نمی‌گیرید.',
+  ],
+  'You leave this chat, and it is deleted from this device.': ['Du verlässt diesen Chat, und er wird von diesem Gerät gelöscht.', 'این گفتگو را ترک می‌کنید و از این دستگاه حذف می‌شود.'],
+  'Blocked. New messages in this chat are discarded.': ['Blockiert. Neue Nachrichten in diesem Chat werden verworfen.', 'مسدود است. پیام‌های تازهٔ این گفتگو دور ریخته می‌شوند.'],
+  'Blocked people': ['Blockierte Personen', 'افراد مسدود'],
+  'Nobody is blocked. You can block someone in a chat’s list of members.': [
+    'Niemand ist blockiert. Blockieren kannst du in der Mitgliederliste eines Chats.',
+    'کسی مسدود نیست. می‌توانید افراد را از فهرست اعضای گفتگو مسدود کنید.',
+  ],
+
   // Deleting a chat
   'Delete chat': ['Chat löschen', 'حذف گفتگو'],
   'Delete {title}?': ['{title} löschen?', '{title} حذف شود؟'],

@@ -1,0 +1,28 @@
+package contents
+
+import (
+	"bytes"
+
+	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/wire"
+)
+
+// discarded is stored in the place of a blocked person's content. No other device is told
+// (docs/protocol.md#consent).
+var discarded = []byte{4}
+
+// IsDiscarded reports whether a stored content was thrown away because its author was blocked.
+func IsDiscarded(plain []byte) bool { return bytes.Equal(plain, discarded) }
+
+// unlessBlocked returns what to store of a content that has just come. A blocked person can still
+// take back what they wrote before.
+func (c *Contents) unlessBlocked(e *demes.Event, plain []byte) []byte {
+	if !c.Discards(e.ID.Device) {
+		return plain
+	}
+	said, _ := wire.OpenContent(e, plain) // the caller has checked it
+	if _, deletes := said.GetAmend().GetKind().(*wire.Amend_Delete); deletes {
+		return plain
+	}
+	return discarded
+}

@@ -1,0 +1,51 @@
+package session
+
+import "github.com/demes-chat/demes"
+
+// Consent says what the user has not agreed to (docs/protocol.md#consent). The answers can change
+// between two turns.
+type Consent interface {
+	IsBlocked(account demes.AccountID) bool
+	// IsRequest reports whether somebody else has put the user into a chat, and the user has not accepted it.
+	IsRequest(chat demes.ChatID) bool
+}
+
+// Blocks reports whether the user has blocked the person of a device.
+func (s *Session) Blocks(d demes.DeviceID) bool {
+	return s.Config.Consent != nil && s.Config.Consent.IsBlocked(s.PersonOf(d))
+}
+
+// others reports whether there are other people in the chat, and whether one of them is not blocked.
+func (s *Session) others() (some, welcome bool) {
+	for d := range s.State.Members {
+		if s.IsMine(d) {
+			continue
+		}
+		if some = true; !s.Blocks(d) {
+			return true, true
+		}
+	}
+	return some, false
+}
+
+// IsBlocked reports whether the user has blocked everybody else in the chat.
+func (s *Session) IsBlocked() bool {
+	some, welcome := s.others()
+	return some && !welcome
+}
+
+// Discards reports whether what a device writes is thrown away: its person is blocked, and so is
+// everybody else who is here.
+func (s *Session) Discards(d demes.DeviceID) bool {
+	if !s.Blocks(d) {
+		return false
+	}
+	_, welcome := s.others()
+	return !welcome
+}
+
+// IsSilent reports whether the chat must not notify its user, nor tell the others that the user
+// reads or types.
+func (s *Session) IsSilent() bool {
+	return s.Config.Consent != nil && (s.Config.Consent.IsRequest(s.ChatID) || s.IsBlocked())
+}

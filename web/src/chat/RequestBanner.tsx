@@ -1,0 +1,34 @@
+import { useState } from 'react'
+import type { Chat, Named } from '../api/types'
+import { BlockDialog } from '../members/BlockDialog'
+import { useSession } from '../shell/context'
+import { harmlessName } from '../text/harmless'
+import { Button } from '../ui/Button'
+import { Icon } from '../ui/Icon'
+import { t, tRich } from '../words/words'
+import { DeleteChatDialog } from './DeleteChatDialog'
+
+/** Asks whether the user wants a chat into which somebody else has put them. */
+export function RequestBanner({ chat, by }: { chat: Chat; by: Named }) {
+  const session = useSession()
+  const [asking, setAsking] = useState<'delete' | 'block' | null>(null)
+  const close = () => setAsking(null)
+  return (
+    <div className="banner">
+      <Icon name="info" />
+      <div className="banner-words">
+        <p>
+          <strong>{tRich('{name} added you to this chat.', { name: <bdi>{harmlessName(by.name)}</bdi> })}</strong>{' '}
+          {t('Until you accept or write, it doesn’t notify you, and nobody sees whether you read or type.')}
+        </p>
+        <div className="banner-actions">
+          <Button look="primary" onClick={() => void session.attempt(session.api.accept(chat.id))}>{t('Accept')}</Button>
+          <Button onClick={() => setAsking('delete')}>{t('Delete')}</Button>
+          <Button onClick={() => setAsking('block')}>{t('Block')}</Button>
+        </div>
+      </div>
+      <DeleteChatDialog chat={chat} open={asking === 'delete'} onClose={close} />
+      <BlockDialog person={by} request={chat.id} open={asking === 'block'} onClose={close} />
+    </div>
+  )
+}
