@@ -88,9 +88,11 @@ func newBrowsers(cfg Config) *browsers {
 	if err != nil {
 		b.log.Warn("the signed-in browsers cannot be read; open the page once with demes open", "error", err)
 	}
-	b.all = slices.DeleteFunc(b.all, func(r remembered) bool { return b.now().Sub(r.UsedAt) > browserLife })
+	b.all = slices.DeleteFunc(b.all, b.expired)
 	return b
 }
+
+func (b *browsers) expired(r remembered) bool { return b.now().Sub(r.UsedAt) > browserLife }
 
 // keep writes the list. b.mu is held.
 func (b *browsers) keep() {
@@ -163,7 +165,7 @@ func (b *browsers) signIn(id, question string, signature []byte) (token string, 
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	at := slices.IndexFunc(b.all, func(r remembered) bool { return r.ID == id })
-	if at < 0 || b.all[at].Port != b.port || !b.isOwn(id, question) || len(signature) != 64 {
+	if at < 0 || b.all[at].Port != b.port || b.expired(b.all[at]) || !b.isOwn(id, question) || len(signature) != 64 {
 		return "", false
 	}
 	key, err := ecdsa.ParseUncompressedPublicKey(elliptic.P256(), b.all[at].Key)

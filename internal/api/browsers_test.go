@@ -12,6 +12,7 @@ import (
 	"net/http/httptest"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/demes-chat/demes/internal/api/apitest"
 )
@@ -182,6 +183,37 @@ func TestPageHasOneName(t *testing.T) {
 		s.ServeHTTP(w, r)
 		if got := w.Header().Get("Location"); got != want {
 			t.Errorf("%s leads to %q, want %q", host, got, want)
+		}
+	}
+}
+
+func TestQuestionsAndBrowsersExpire(t *testing.T) {
+	now := time.Unix(1_800_000_000, 0)
+	s := New(Config{Node: apitest.NewNode(), Port: 3000, Token: NewToken(), Now: func() time.Time { return now }})
+	defer s.Close()
+	p := newPage(t)
+	p.stay(s, 3000, s.cfg.Token)
+	for _, c := range []struct {
+		away, thinks time.Duration
+		want         int
+	}{
+		{0, time.Minute - time.Second, http.StatusOK}, {0, time.Minute, http.StatusUnauthorized},
+		{179 * 24 * time.Hour, 0, http.StatusOK}, {181 * 24 * time.Hour, 0, http.StatusUnauthorized},
+	} {
+		now = now.Add(c.away)
+		question := p.question(s, 3000)
+		now = now.Add(c.thinks)
+		if status, _ := p.answer(s, 3000, question); status != c.want {
+			t.Errorf("away for %s, answered after %s: %d, want %d", c.away, c.thinks, status, c.want)
+		}
+	}
+}
+
+func TestSigningInSetsNoCookie(t *testing.T) {
+	s, _ := newTestServer(t)
+	for _, a := range []ask{{path: "/", token: "-"}, {method: "POST", path: "session", token: "-", body: `{"code":"` + s.NewCode() + `"}`}, {path: "node"}} {
+		if w := a.to(s); w.Code != http.StatusOK || w.Header().Get("Set-Cookie") != "" {
+			t.Errorf("%s: %d with the headers %v", a.path, w.Code, w.Header())
 		}
 	}
 }
