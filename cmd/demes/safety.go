@@ -17,8 +17,8 @@ func safetyCommand(p *program) *cobra.Command {
 		Use:   "safety [NAME]",
 		Short: "Show the safety number you share with a member",
 		Long: `Show the safety number that you share with a member. Compare it when you meet or
-talk on the phone. If both of you see the same 60 digits, nobody intercepts your
-messages: mark the member as verified with demes verify.
+talk on the phone. If both of you see the same 60 digits, each of you has the
+other's real account: mark the member as verified with demes verify.
 
 Without a name, list the members and whether you have verified them.`,
 		Args: takesOne("name"),

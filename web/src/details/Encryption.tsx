@@ -29,7 +29,7 @@ export function Encryption({ chat }: { chat: Chat }) {
   return (
     <section className="details-part" aria-labelledby="encryption">
       <h3 id="encryption"><Icon name="lock" /> {t('End-to-end encrypted')}</h3>
-      <p className="hint">{t('Only members can read this chat.')} {chat.post_quantum && t('Also protected against future quantum computers.')}</p>
+      <p className="hint">{t('Only members can read this chat.')} {chat.post_quantum && t('New messages are also protected against future quantum computers. Earlier ones that a member passes on may not be.')}</p>
       {chat.epoch_code !== undefined && chat.epoch_code !== '' && <Code digits={chat.epoch_code} />}
     </section>
   )

@@ -62,7 +62,7 @@ export function Safety({ chat, account, name, onClose }: SafetyProps) {
       open
       onClose={onClose}
       title={t('Safety number with {name}', { name })}
-      description={t('Compare it in person or on a call. If you both see the same digits, no one can listen in.')}
+      description={t('Compare it in person or on a call. If you both see the same digits, you each have the other’s real account.')}
     >
       <ProblemText problem={problem} />
       {safety !== null && (
