@@ -49,7 +49,8 @@ func readTestsPage(t *testing.T) (rows []classes, without []string) {
 	anchor := regexp.MustCompile(`\(protocol\.md#([a-z0-9-]+)\)`)
 	limit := regexp.MustCompile("`(Max[A-Z][A-Za-z]*)`")
 	var sections []string
-	for i, line := range strings.Split(string(text), "\n") {
+	inputs, _, _ := strings.Cut(string(text), claimsHeading)
+	for i, line := range strings.Split(inputs, "\n") {
 		var links []string
 		for _, m := range anchor.FindAllStringSubmatch(line, -1) {
 			links = append(links, m[1])
@@ -132,24 +133,34 @@ func wordsOf(node ast.Node) (words, literals map[string]bool) {
 	return words, literals
 }
 
+// testPackages are the tests of the folders that were parsed so far.
+type testPackages map[string]map[string]testFunction
+
+// find returns a test that a line of testsPage names, and fails if it is not there.
+func (packages testPackages) find(t *testing.T, line int, named namedTest) testFunction {
+	t.Helper()
+	if packages[named.dir] == nil {
+		packages[named.dir] = testsOf(t, named.dir)
+	}
+	test, exists := packages[named.dir][named.function]
+	switch {
+	case !exists:
+		t.Errorf("%s:%d: there is no %s in %s", testsPage, line, named.function, named.dir)
+	case named.part != "" && !test.literals[named.part]:
+		t.Errorf("%s:%d: %s in %s has no case %q", testsPage, line, named.function, named.dir, named.part)
+	}
+	return test
+}
+
 // TestNamedTestsExist keeps testsPage true: what it names is there, and a limit stands
 // beside a test that uses it.
 func TestNamedTestsExist(t *testing.T) {
-	packages := map[string]map[string]testFunction{}
+	packages := testPackages{}
 	covered := map[string]bool{}
 	rows, _ := readTestsPage(t)
 	for _, row := range rows {
 		for _, named := range row.tests {
-			if packages[named.dir] == nil {
-				packages[named.dir] = testsOf(t, named.dir)
-			}
-			test, exists := packages[named.dir][named.function]
-			switch {
-			case !exists:
-				t.Errorf("%s:%d: there is no %s in %s", testsPage, row.line, named.function, named.dir)
-			case named.part != "" && !test.literals[named.part]:
-				t.Errorf("%s:%d: %s in %s has no case %q", testsPage, row.line, named.function, named.dir, named.part)
-			}
+			test := packages.find(t, row.line, named)
 			for _, limit := range row.limits {
 				covered[limit] = covered[limit] || test.words[limit]
 			}

@@ -170,6 +170,8 @@ func TestExportedAccountCanBeImported(t *testing.T) {
 		if err := ann.SetVerified(context.Background(), accountOf(bo), true); err != nil {
 			t.Fatal(err)
 		}
+		ann.say(id, "the canary sings")
+		w.settled(id, 1, all...)
 		_, err := ann.ExportAccount(context.Background(), "short")
 		wantCode(t, err, demes.CodeBadInput, "too short")
 		file, err := ann.ExportAccount(context.Background(), exportPassphrase)
@@ -179,6 +181,9 @@ func TestExportedAccountCanBeImported(t *testing.T) {
 		content, err := identity.Open(identity.PurposeAccount, exportPassphrase, file)
 		if err != nil || !strings.Contains(string(content), id.String()) || !strings.Contains(string(content), bo.Describe().Device) {
 			t.Fatalf("the export holds %s, %v", content, err)
+		}
+		if strings.Contains(string(content), "canary") || strings.Contains(string(file), id.String()) {
+			t.Errorf("the export holds a message, or can be read without its passphrase: %s", content)
 		}
 		device, err := ann.store.Value("device")
 		if err != nil || len(device) != 32 || strings.Contains(string(content), base64.StdEncoding.EncodeToString(device)) {

@@ -119,14 +119,14 @@ func TestAHostThatLeavesSomebodyOutIsReplaced(t *testing.T) {
 				return true
 			}
 			_ = author.Say("does anybody hear me?")
-			for i := range 60 {
+			for i := range 20 {
 				_ = others(w, author)[i%(people-1)].Say("nice weather")
 				w.Run(1_000)
 			}
 			id := author.Sent[len(author.Sent)-1]
 			for _, n := range w.Nodes {
 				if n != host && n.chat.State.Members[author.ID].LastSeq < id.Seq {
-					t.Errorf("%s has not settled it after a minute", n.Name)
+					t.Errorf("%s has not settled it after 20 s", n.Name)
 				}
 			}
 			if w.Host() == host || w.Err() != nil {

@@ -24,6 +24,15 @@ export async function staysOpen({ browser, nodes, watch, step }) {
   await went
   await ready(tab)
 
+  step('staysOpen: no script can read the key, and there is no cookie')
+  const readable = await tab.evaluate(() => new Promise((done) => {
+    indexedDB.open('demes').addEventListener('success', ({ target: { result: base } }) => {
+      const [store] = base.objectStoreNames
+      base.transaction(store).objectStore(store).getAll().addEventListener('success', ({ target }) => done(target.result.map(({ key }) => key.extractable)))
+    })
+  }))
+  assert.deepEqual([readable, await context.cookies()], [[false], []])
+
   step('staysOpen: a bookmark opens, also by the IP address')
   for (const address of [bookmark, bookmark.replace('localhost', '127.0.0.1')]) {
     const page = await context.newPage()

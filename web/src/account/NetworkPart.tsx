@@ -52,7 +52,7 @@ function Switches({ settings, problem, change }: ReturnType<typeof useNetworkSet
           />
           <Switch
             label="Find people through the BitTorrent network"
-            hint="Used when there is no other way. No files are shared there. Some workplaces don’t allow it."
+            hint="Used when someone can’t be reached directly. No files are shared there. Some workplaces don’t allow it."
             on={settings.dht}
             fixed={settings.dht_fixed}
             onChange={(on) => change({ dht: on })}

@@ -1,13 +1,16 @@
 import { act, cleanup, fireEvent, screen, waitFor } from '@testing-library/react'
 import { afterEach, expect, it, vi } from 'vitest'
+import { upload } from '../api/transfer'
 import type { AppUpdates, LiveEvent, NewUpdate } from '../api/types'
 import { AddMenu } from '../chat/AddMenu'
 import { MessageBody } from '../chat/MessageBody'
 import { Attachments } from '../files/Attachments'
+import type { Prepared } from '../files/prepare'
+import { sendAttached } from '../files/uploads'
 import { draw } from '../testing/draw'
 import { message } from '../testing/samples'
 import { AppWindow } from './AppWindow'
-import { placeIn } from './AppFrame'
+import { AppFrame, placeIn } from './AppFrame'
 import { Bridge, type Chat } from './bridge'
 import { closesNetwork } from './closed'
 
@@ -131,4 +134,39 @@ it('attaches an app that comes with DeMes', async () => {
   fireEvent.click(await screen.findByRole('menuitem', { name: 'Four in a row' }))
   await waitFor(() => screen.getByText('Four in a row.xdc'))
   vi.unstubAllGlobals()
+})
+
+it('sends a photo from an app only when the user does, and has its place removed', async () => {
+  const asked: string[] = []
+  vi.stubGlobal('XMLHttpRequest', class extends EventTarget {
+    status = 201
+    responseText = '{"id":"f1","place":"removed"}'
+    upload = new EventTarget()
+    open = (_: string, url: string) => asked.push(url)
+    setRequestHeader = () => undefined
+    abort = () => undefined
+    send = () => this.dispatchEvent(new Event('load'))
+  })
+  const { session, draw: redraw } = draw(<div />)
+  const sendFiles = vi.fn(async () => message('alice', 1))
+  Object.defineProperty(session, 'api', {
+    value: { sendFiles, upload: (file: Prepared, onProgress: () => void, signal: AbortSignal) => upload('/uploads', '', file, onProgress, signal) },
+  })
+  const app = message('bob', 1, { chat: 'c8', app: { name: 'Camera', serial: 0 } })
+  redraw(<><AppFrame message={app} path="about:blank" onClose={() => undefined} /><Attachments chat="c8" /></>)
+  const source = new MessageChannel().port1 // stands for the app's window
+  Object.defineProperty(screen.getByTitle('Camera'), 'contentWindow', { value: source })
+  fireEvent(window, new MessageEvent('message', { source, data: { app: 'chat', file: { name: 'lake.jpg', base64: btoa('photo'), original: true } } }))
+  await screen.findByRole('button', { name: 'Remove lake.jpg' })
+  expect(asked).toEqual([])
+  await act(() => sendAttached(session.api, 'c8', { caption: '' }))
+  expect(asked).toEqual([expect.stringContaining('remove_place=true')])
+  expect(sendFiles).toHaveBeenCalledOnce()
+  vi.unstubAllGlobals()
+})
+
+it('tells an app of its user, and of nothing else', () => {
+  draw(<AppFrame message={message('bob', 1, { app: { name: 'Chess', serial: 0 } })} path="about:blank" onClose={() => undefined} />)
+  const told: unknown = JSON.parse(screen.getByTitle('Chess').getAttribute('name') ?? '')
+  expect(told).toEqual({ address: '', name: '', language: 'en', stored: {} })
 })
