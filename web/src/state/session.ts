@@ -148,8 +148,7 @@ export class Session {
   }
 
   async #loadReturning(): Promise<void> {
-    const { returning } = await this.api.chats()
-    this.store.dispatch({ type: 'returning', joins: returning })
+    this.store.dispatch({ type: 'returning', joins: (await this.api.chats()).returning })
   }
 
   /** Removes a chat that this device is still rejoining from the list. */
@@ -159,8 +158,7 @@ export class Session {
 
   async #loadChat(id: string): Promise<void> {
     const asOf = this.store.get().seq
-    const chat = await this.api.chat(id)
-    this.store.dispatch({ type: 'chat', chat, asOf, at: Date.now() })
+    this.store.dispatch({ type: 'chat', chat: await this.api.chat(id), asOf, at: Date.now() })
   }
 
   /** Reloads a chat. Not every change comes as an event, such as how far members have received it. */
