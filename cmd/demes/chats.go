@@ -158,7 +158,7 @@ func leaveCommand(p *program) *cobra.Command {
 	command := &cobra.Command{
 		Use:   "leave",
 		Short: "Leave a chat",
-		Long: `Leave a chat. On a terminal you are asked first.
+		Long: `Leave a chat, on all your devices. On a terminal you are asked first.
 
 A script needs no answer: it leaves unless its standard input holds a line other
 than y or yes. With --yes, the command does not read its input.`,
@@ -166,7 +166,7 @@ than y or yes. With --yes, the command does not read its input.`,
 	command.Flags().BoolVarP(&yes, "yes", "y", false, "do not ask for confirmation")
 	return p.listedChatCommand(command, func(ctx context.Context, t *task) error {
 		if !yes {
-			sure, err := t.confirmUnlessScript(ctx, fmt.Sprintf("Leave %q? You will need a new invite to come back.", plain(t.chat.Title)))
+			sure, err := t.confirmUnlessScript(ctx, fmt.Sprintf("Leave %q on all your devices? You will need a new invite to come back.", plain(t.chat.Title)))
 			if err != nil || !sure {
 				return err
 			}

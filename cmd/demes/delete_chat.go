@@ -15,7 +15,8 @@ func deleteChatCommand(p *program) *cobra.Command {
 		Use:   "delete-chat",
 		Short: "Delete a chat from this device",
 		Long: `Delete a chat from this device, with all its messages and files. If you are still
-a member, you leave it. The other members keep their messages.
+a member, you leave it on all your devices. These and the other members keep
+their messages.
 
 This cannot be undone. To keep a copy, run demes export first.`,
 	}
@@ -23,7 +24,7 @@ This cannot be undone. To keep a copy, run demes export first.`,
 	return p.listedChatCommand(command, func(ctx context.Context, t *task) error {
 		question := "Delete %q from this device, with all its messages and files?"
 		if t.chat.Phase == demes.PhaseLive || t.chat.Phase == demes.PhaseLobby {
-			question = "Leave %q, and delete all its messages and files from this device?"
+			question = "Leave %q on all your devices, and delete all its messages and files from this one?"
 		}
 		if !yes {
 			if sure, err := t.confirm(ctx, fmt.Sprintf(question, plain(t.chat.Title))); err != nil || !sure {

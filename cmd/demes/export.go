@@ -86,6 +86,9 @@ func (t *task) exportChat(ctx context.Context, file string, part part) error {
 	if err != nil {
 		return err
 	}
+	if part.chat == "" && len(list.Chats) == 1 { // also one that the user has left
+		part.chat = list.Chats[0].ID
+	}
 	if t.chat, err = chooseChat(list.Chats, part.chat); err != nil {
 		return err
 	}

@@ -70,4 +70,11 @@ func TestMembersSignAnExport(t *testing.T) {
 	if err != nil || strings.Contains(string(page), "gossip") {
 		t.Errorf("the file has a message that is blacked out: %v", err)
 	}
+	bo, kept := people[1], filepath.Join(h.dir, "kept.html")
+	h.must(append(bo, "leave", "--yes")...)
+	h.eventually("bo has left", func(out string) bool { return strings.Contains(out, "left") }, append(bo, "chats")...)
+	h.must(append(bo, "export", kept)...)
+	if said := stranger.must("verify", kept); !strings.Contains(said, "messages 1 to 3, complete") {
+		t.Errorf("of the chat that bo has left, verify says:\n%s", said)
+	}
 }

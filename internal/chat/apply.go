@@ -28,6 +28,7 @@ func (c *Chat) apply(s ledger.Entry) ledger.Outcome {
 	}
 	switch out {
 	case ledger.Consumed:
+		c.NoteAfter(s.Event, void, c.State)
 		c.Membership.Settled(s.Event, void, removals)
 		c.recordSettled(s, void, before)
 		if s.Record != nil {
@@ -257,6 +258,7 @@ func (c *Chat) rollBack(to uint64) error {
 	c.Membership.Unsettle()
 	c.Contents.LowerTitle(to)
 	c.LowerMarks()
+	c.UnsettleDepartures()
 	b.Events = append(b.Events, loose...)
 	c.Log.Durable, c.Log.Synced, c.serving.fresh = to, back.Head, nil
 	c.snapshots.saveState(true)

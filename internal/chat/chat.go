@@ -306,6 +306,8 @@ func (c *Chat) setPhase() {
 	before := c.Phase
 	me := c.State.Members[c.Self]
 	switch {
+	case !c.IsRevoked(c.Self) && (c.Departed(c.Self) || me != nil && c.PendingDeparture(me.Account) != nil):
+		c.Phase = demes.PhaseLeft
 	case me == nil && !c.IsKeeper() || c.IsRevoked(c.Self):
 		c.Phase = demes.PhaseRemoved
 	case me != nil && me.Leaving || c.Outbox.Left:
@@ -314,6 +316,9 @@ func (c *Chat) setPhase() {
 		c.Phase = demes.PhaseLive
 	default:
 		c.Phase = demes.PhaseLobby
+	}
+	if before == demes.PhaseLeft && c.Phase == demes.PhaseLive { // the device that left was revoked first
+		c.Contents.NewKeys = true
 	}
 	if before != c.Phase && (c.Phase == demes.PhaseRemoved || c.Phase == demes.PhaseLeft) {
 		c.Notify(session.Notice{Kind: session.NoticeRemoved})
@@ -338,6 +343,7 @@ func (c *Chat) Output() (session.Output, bool) {
 		c.Contents.RequestContents()
 		c.Membership.Enforce()
 		c.watchRemovals()
+		c.followDeparture()
 		c.seal()
 		c.stage()
 		c.Hosting.ProposePending()

@@ -46,6 +46,7 @@ func (c *Chat) Inherit(saved *journal.Saved, stayed bool) {
 	_ = wire.Unmarshal(saved.Values["first"], first)
 	_ = c.RestoreRoster(saved.Values) // what is malformed is learned again
 	c.NoteMembers(before)
+	c.NoteMembers(c.State.WireMembers())
 	c.Outbox.MarkRead(c.Now, journal.ReadNumber(saved.Values["read"]))
 	if len(saved.Values["raft.hard"]) > 0 {
 		term, last := council.Sworn(voting.ReadRaft(saved, journal.ReadNumber(saved.Values["raft.line"])))
@@ -60,6 +61,7 @@ func (c *Chat) Inherit(saved *journal.Saved, stayed bool) {
 		settled = append(settled, more...)
 	}
 	c.writeAgain(c.inheritEvents(saved, before, settled))
+	c.Contents.AskForMissed(c.endOfLog(min(before.GetIndex(), keep), keep))
 	c.inheritOutbox(saved, stayed)
 	c.Membership.Inherit(saved.Values, stayed)
 }
@@ -166,6 +168,21 @@ func (c *Chat) settledAbove(index uint64) (events []journal.Entry, end uint64) {
 			if index = entry.Index; entry.Event != nil {
 				events = append(events, entry)
 			}
+		}
+	}
+}
+
+// endOfLog returns the last entry of the stored log, looking from one index up to another.
+func (c *Chat) endOfLog(from, to uint64) (end demes.Head) {
+	for {
+		entries, _ := c.Config.Log.Settled(c.ChatID, from, wire.MaxBatch) // an error shows at the next commit
+		for _, entry := range entries {
+			if from = entry.Index + 1; entry.Index <= to {
+				end = demes.Head{Line: entry.Line, Index: entry.Index, Hash: entry.Hash}
+			}
+		}
+		if len(entries) == 0 || from > to {
+			return end
 		}
 	}
 }

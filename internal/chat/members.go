@@ -40,40 +40,6 @@ func (c *Chat) Remove(now demes.Now, device demes.DeviceID) error {
 	return err
 }
 
-// Leave takes this device out of the chat. Nothing that it writes counts from now on, and
-// the next commit removes it. A host hands over first.
-func (c *Chat) Leave(now demes.Now) error {
-	c.Now = now
-	if c.IsKeeper() {
-		return demes.Problem(demes.CodeNotAllowed, "A keeper cannot leave by itself", "Ask the person who added it, the founder or an admin to remove it: in the page, under Members.")
-	}
-	if c.Gone() || c.Phase == demes.PhaseLeft || c.Outbox.Left {
-		return nil
-	}
-	if c.isOutdated() {
-		return session.UpdateProblem()
-	}
-	c.Outbox.Leaving = true
-	c.tryLeave()
-	return nil
-}
-
-// tryLeave writes the leave event once this device is not the host, or nobody could take
-// over.
-func (c *Chat) tryLeave() {
-	if !c.Outbox.Leaving {
-		return
-	}
-	if c.Raft.IsHost() && c.Hosting.Depart(c.Now) {
-		return
-	}
-	c.Outbox.Leaving = false
-	if _, err := c.Outbox.Submit(demes.KindLeave, wire.Marshal(&wire.Leave{}), ""); err == nil {
-		c.Outbox.Left = true
-		c.setPhase()
-	}
-}
-
 // SayGoodbye tells everybody that this device disconnects now.
 func (c *Chat) SayGoodbye(now demes.Now) {
 	c.Now = now
@@ -110,12 +76,4 @@ func (c *Chat) stepGoodbye(from demes.DeviceID) {
 		c.Raft.Group.Goodbye(c.Now, from)
 	}
 	c.WakeHost(0)
-}
-
-// LeavingNow reports whether this device is leaving, and a connected member has yet to carry
-// that out. If the program ends before, the others wait for this device.
-func (c *Chat) LeavingNow() bool {
-	me := c.State.Members[c.Self]
-	leaves := c.Outbox.Leaving || c.Outbox.Left || me != nil && me.Leaving
-	return leaves && !c.Gone() && len(c.ConnectedMembers()) > 0
 }

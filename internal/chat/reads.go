@@ -9,6 +9,7 @@ import (
 // those directly, because there may be no host (docs/protocol.md#read-marks).
 func (c *Chat) syncReads() {
 	c.ReviewMarks()
+	c.SaveMarksAlong()
 	if read := c.ReadBy(c.Self); read > c.Outbox.Read {
 		c.Outbox.MarkRead(c.Now, read)
 		c.Notify(session.Notice{Kind: session.NoticeMembers})

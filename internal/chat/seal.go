@@ -36,6 +36,9 @@ func (c *Chat) buildNext() *demes.Event {
 	if c.Outbox.WindowFull() && !c.Membership.WantsCommit() { // a commit can only come after all that was written before
 		return nil
 	}
+	if c.Outbox.Unsigned[0].Kind == demes.KindLeave && !c.prepareLeave() {
+		return nil
+	}
 	item := c.Outbox.Unsigned[0]
 	seq, _ := c.Pending.End(c.State, c.Self)
 	draft := c.Outbox.Draft(item)

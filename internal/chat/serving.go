@@ -35,6 +35,15 @@ func (v *serving) tellRemoval(from demes.DeviceID, f *wire.Frame) error {
 	if err != nil {
 		return fmt.Errorf("tell %s that it is removed: %w", from.Short(), err)
 	}
+	if v.Departed(from) && f.GetLine() != v.State.Head.Line { // it takes no entries of this line, but it takes events
+		var events []*demes.Event
+		for _, entry := range entries {
+			if entry.Event != nil && entry.Index <= min(v.LeftAt(from), v.Log.Durable) {
+				events = append(events, entry.Event)
+			}
+		}
+		v.SendEvents(from, events)
+	}
 	answer := &wire.Settled{From: next, Head: wire.PutHead(demes.Head{Line: v.State.Head.Line, Index: last}), Answer: true}
 	for _, entry := range entries {
 		if entry.Index <= min(last, v.Log.Durable) {

@@ -94,6 +94,10 @@ func (c *Chat) Step(now demes.Now, from demes.DeviceID, f *wire.Frame) error {
 		return nil
 	case *wire.Frame_RevealAsk:
 		return c.Contents.StepRevealAsk(from, kind.RevealAsk)
+	case *wire.Frame_DeletionsAsk:
+		return c.Contents.StepDeletionsAsk(from, kind.DeletionsAsk)
+	case *wire.Frame_Deletions:
+		return c.Contents.StepDeletions(from, kind.Deletions)
 	case *wire.Frame_Revealed:
 		c.Membership.HearRemovals(kind.Revealed.GetRemovals())
 		return c.Contents.StepRevealed(from, kind.Revealed)
@@ -205,6 +209,9 @@ func (c *Chat) accepted(e *demes.Event, from demes.DeviceID) {
 	c.Keys.ReportCommit(e)
 	c.Hosting.Queue = append(c.Hosting.Queue, e)
 	c.haste.pending()
+	if e.Kind == demes.KindLeave {
+		c.setPhase() // it may be by another device of the user
+	}
 	if e.Kind == demes.KindMessage {
 		c.Notify(session.Notice{Kind: session.NoticeMessage, Event: e.ID})
 	}
@@ -240,6 +247,7 @@ func (c *Chat) stepHave(from demes.DeviceID, m *wire.Have) error {
 	c.Membership.HearRemovals(m.GetRemovals())
 	p.NoteHead(wire.GetHead(m.GetHead()))
 	p.LostVote = m.GetSeatless()
+	c.Contents.RequestMissed(from)
 	if c.IsMine(from) {
 		c.sharedRead = 0 // it may have been away
 	}

@@ -156,7 +156,7 @@ func (cs calls) RemoveMember(ctx context.Context, id demes.ChatID, device demes.
 	return cs.actIn(ctx, id, func(c *chat.Chat, now demes.Now) error { return c.Remove(now, device) })
 }
 
-// LeaveChat takes this device out of a chat; a host hands over first. If this device is still
+// LeaveChat takes the user out of a chat, with all devices. If this device is still
 // returning to the chat, it stops that.
 func (n *Node) LeaveChat(ctx context.Context, id demes.ChatID) error {
 	if n.joins.GiveUp(id) && n.runner(id) == nil {

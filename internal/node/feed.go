@@ -38,8 +38,9 @@ type feed struct {
 	waiting  waiting
 	hidden   atomic.Bool // the user has deleted the chat, and is shown nothing of it
 
-	mu   sync.Mutex
-	last demes.ChatView // the view that was built last: all there is of a chat that has stopped
+	mu        sync.Mutex
+	followers []follower     // as of the last view
+	last      demes.ChatView // the view that was built last: all there is of a chat that has stopped
 }
 
 // waiting are changes that listeners are told of together.
@@ -298,7 +299,17 @@ func (f *feed) view(c *chat.Chat) demes.ChatView {
 		f.send(demes.LiveEvent{Type: eventDesk, Detail: v.Desk})
 	}
 	f.keep(v)
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	f.followers = followersOf(c)
 	return v
+}
+
+// lastFollowers returns the user's devices that have yet to come back. Any goroutine may call it.
+func (f *feed) lastFollowers() []follower {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	return f.followers
 }
 
 // keep stores a view for lastView.

@@ -70,7 +70,7 @@ func (d *door) Joining(ctx context.Context, from demes.DeviceID, address string,
 		return d.chats.offers.take(ctx, from, link)
 	}
 	if own := question.GetOwn(); own != nil {
-		return d.chats.offers.takeOwn(from, own)
+		return d.chats.offers.takeOwn(ctx, from, own)
 	}
 	if place := question.GetPlace(); place != nil {
 		return d.chats.offers.takePlace(from, place)

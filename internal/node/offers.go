@@ -158,6 +158,9 @@ func (o *offers) look(ctx context.Context) {
 		}
 	}
 	o.offerPlaces(ctx)
+	for _, r := range o.chats.runners() {
+		o.callFollowers(ctx, r)
+	}
 	if own := o.tellConsent(ctx, o.ownOnline()); len(own) > 0 {
 		for _, r := range o.chats.runners() {
 			o.share(ctx, r, own)

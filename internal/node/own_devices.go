@@ -19,8 +19,8 @@ func (o *offers) ownOnline() []demes.DeviceID {
 	return slices.DeleteFunc(slices.Clone(o.own), func(d demes.DeviceID) bool { return !o.chats.links.IsUp(d) })
 }
 
-// share tells this user's other devices that are online of a chat that they are not in. They need no invite. A
-// device that has left the chat, or was removed, does not hear of it again.
+// share tells this user's other devices that are online of a chat that they are not in. They need no invite. For a
+// device that was in the chat before, see callFollowers.
 func (o *offers) share(ctx context.Context, r *runner, own []demes.DeviceID) {
 	v := r.feed.lastView()
 	if v.Phase != demes.PhaseLive {
@@ -55,11 +55,14 @@ func (r *runner) forNewDevice(ctx context.Context, device demes.DeviceID) *wire.
 }
 
 // takeOwn joins a chat that another device of this account is in.
-func (o *offers) takeOwn(from demes.DeviceID, one *wire.AddedChat) []byte {
-	isOwn := slices.Contains(o.chats.devicesOf(o.chats.me.Account.String()), from)
-	joins := o.ready()
+func (o *offers) takeOwn(ctx context.Context, from demes.DeviceID, one *wire.AddedChat) []byte {
+	wanted := slices.Contains(o.chats.devicesOf(o.chats.me.Account.String()), from)
 	id := demes.ChatID(wire.HashOf(one.GetChat()))
-	if !isOwn || joins == nil || o.chats.runner(id) != nil || o.chats.isDeleted(id) {
+	if r := o.chats.runner(id); r != nil {
+		wanted = one.GetAgain() && r.isCalledBy(ctx, from, wanted)
+	}
+	joins := o.ready()
+	if !wanted || joins == nil || o.chats.isDeleted(id) {
 		return refused(demes.CodeRefused)
 	}
 	if err := joins.Return(profile.NewReturn(one)); err != nil {

@@ -175,10 +175,10 @@ func TestALaterChatReachesEveryDeviceOfAPerson(t *testing.T) {
 		if err := laptop.LeaveChat(t.Context(), later); err != nil {
 			t.Fatal(err)
 		}
-		w.until("the laptop is out", func() bool { return len(ann.chat(later).Members) == 1 })
+		w.until("Ann has left on both devices", func() bool { return ann.phase(later) == demes.PhaseLeft })
 		time.Sleep(5 * time.Minute)
-		if n := len(ann.chat(later).Members); n != 1 {
-			t.Errorf("the laptop left and is back: %d members", n)
+		if ann.phase(later) != demes.PhaseLeft || laptop.phase(later) != demes.PhaseLeft {
+			t.Errorf("Ann left and is back\n%s", w)
 		}
 	})
 }

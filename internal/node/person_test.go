@@ -10,6 +10,7 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/journal"
+	"github.com/demes-chat/demes/internal/journal/journaltest"
 	"github.com/demes-chat/demes/internal/longtest"
 	"github.com/demes-chat/demes/internal/minutes"
 )
@@ -81,6 +82,7 @@ func (w *world) tell(id demes.ChatID, want string, all ...*party) {
 func (w *world) secondDevice(of *party, id demes.ChatID) *party {
 	w.t.Helper()
 	p := w.enrol(of, of.name+"'s laptop")
+	p.store = p.config.Store.(*journaltest.MemoryStore)
 	w.until(p.name+" is in the chat", func() bool { return p.phase(id) == demes.PhaseLive && p.chat(id).History == nil })
 	return p
 }

@@ -77,7 +77,7 @@ func (x JoinAnswer_State) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use JoinAnswer_State.Descriptor instead.
 func (JoinAnswer_State) EnumDescriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{100, 0}
+	return file_demes_proto_rawDescGZIP(), []int{103, 0}
 }
 
 type Event struct {
@@ -1324,8 +1324,10 @@ func (*Change_Add) isChange_Kind() {}
 
 func (*Change_Remove) isChange_Kind() {}
 
+// Leave takes its author out of the chat.
 type Leave struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
+	Person        bool                   `protobuf:"varint,1,opt,name=person,proto3" json:"person,omitempty"` // the other devices of its account leave too
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1358,6 +1360,13 @@ func (x *Leave) ProtoReflect() protoreflect.Message {
 // Deprecated: Use Leave.ProtoReflect.Descriptor instead.
 func (*Leave) Descriptor() ([]byte, []int) {
 	return file_demes_proto_rawDescGZIP(), []int{18}
+}
+
+func (x *Leave) GetPerson() bool {
+	if x != nil {
+		return x.Person
+	}
+	return false
 }
 
 // KeeperChange lets a keeper in, takes one out, or says where one is now. A keeper
@@ -4468,7 +4477,9 @@ type KnownDevice struct {
 	Cert          *DeviceCert            `protobuf:"bytes,1,opt,name=cert,proto3" json:"cert,omitempty"`
 	Name          string                 `protobuf:"bytes,2,opt,name=name,proto3" json:"name,omitempty"`
 	Addresses     []string               `protobuf:"bytes,3,rep,name=addresses,proto3" json:"addresses,omitempty"`
-	LedUntil      uint64                 `protobuf:"varint,4,opt,name=led_until,json=ledUntil,proto3" json:"led_until,omitempty"` // the last index at which it was seen as founder or admin
+	LedUntil      uint64                 `protobuf:"varint,4,opt,name=led_until,json=ledUntil,proto3" json:"led_until,omitempty"`       // the last index at which it was seen as founder or admin
+	SinceIndex    uint64                 `protobuf:"varint,5,opt,name=since_index,json=sinceIndex,proto3" json:"since_index,omitempty"` // where its last membership began
+	LeftAt        uint64                 `protobuf:"varint,6,opt,name=left_at,json=leftAt,proto3" json:"left_at,omitempty"`             // where its person left during that membership; 0: it did not
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -4527,6 +4538,20 @@ func (x *KnownDevice) GetAddresses() []string {
 func (x *KnownDevice) GetLedUntil() uint64 {
 	if x != nil {
 		return x.LedUntil
+	}
+	return 0
+}
+
+func (x *KnownDevice) GetSinceIndex() uint64 {
+	if x != nil {
+		return x.SinceIndex
+	}
+	return 0
+}
+
+func (x *KnownDevice) GetLeftAt() uint64 {
+	if x != nil {
+		return x.LeftAt
 	}
 	return 0
 }
@@ -4770,6 +4795,8 @@ type Frame struct {
 	//	*Frame_Revealed
 	//	*Frame_Head
 	//	*Frame_Knock
+	//	*Frame_DeletionsAsk
+	//	*Frame_Deletions
 	Kind          isFrame_Kind `protobuf_oneof:"kind"`
 	News          *AccountNews `protobuf:"bytes,27,opt,name=news,proto3" json:"news,omitempty"` // instead of a chat and a kind
 	unknownFields protoimpl.UnknownFields
@@ -5043,6 +5070,24 @@ func (x *Frame) GetKnock() *Knock {
 	return nil
 }
 
+func (x *Frame) GetDeletionsAsk() *DeletionsAsk {
+	if x != nil {
+		if x, ok := x.Kind.(*Frame_DeletionsAsk); ok {
+			return x.DeletionsAsk
+		}
+	}
+	return nil
+}
+
+func (x *Frame) GetDeletions() *Deletions {
+	if x != nil {
+		if x, ok := x.Kind.(*Frame_Deletions); ok {
+			return x.Deletions
+		}
+	}
+	return nil
+}
+
 func (x *Frame) GetNews() *AccountNews {
 	if x != nil {
 		return x.News
@@ -5150,6 +5195,14 @@ type Frame_Knock struct {
 	Knock *Knock `protobuf:"bytes,26,opt,name=knock,proto3,oneof"` // somebody asked the sender to join without an invite
 }
 
+type Frame_DeletionsAsk struct {
+	DeletionsAsk *DeletionsAsk `protobuf:"bytes,40,opt,name=deletions_ask,json=deletionsAsk,proto3,oneof"`
+}
+
+type Frame_Deletions struct {
+	Deletions *Deletions `protobuf:"bytes,41,opt,name=deletions,proto3,oneof"`
+}
+
 func (*Frame_Raft) isFrame_Kind() {}
 
 func (*Frame_Events) isFrame_Kind() {}
@@ -5198,6 +5251,176 @@ func (*Frame_Head) isFrame_Kind() {}
 
 func (*Frame_Knock) isFrame_Kind() {}
 
+func (*Frame_DeletionsAsk) isFrame_Kind() {}
+
+func (*Frame_Deletions) isFrame_Kind() {}
+
+// DeletionsAsk asks which messages of the sender's earlier membership were deleted while it was out.
+type DeletionsAsk struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Held          *Head                  `protobuf:"bytes,1,opt,name=held,proto3" json:"held,omitempty"`  // where the log of that membership ends
+	From          uint64                 `protobuf:"varint,2,opt,name=from,proto3" json:"from,omitempty"` // index at which to go on looking
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *DeletionsAsk) Reset() {
+	*x = DeletionsAsk{}
+	mi := &file_demes_proto_msgTypes[63]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *DeletionsAsk) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*DeletionsAsk) ProtoMessage() {}
+
+func (x *DeletionsAsk) ProtoReflect() protoreflect.Message {
+	mi := &file_demes_proto_msgTypes[63]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use DeletionsAsk.ProtoReflect.Descriptor instead.
+func (*DeletionsAsk) Descriptor() ([]byte, []int) {
+	return file_demes_proto_rawDescGZIP(), []int{63}
+}
+
+func (x *DeletionsAsk) GetHeld() *Head {
+	if x != nil {
+		return x.Held
+	}
+	return nil
+}
+
+func (x *DeletionsAsk) GetFrom() uint64 {
+	if x != nil {
+		return x.From
+	}
+	return 0
+}
+
+type Deletions struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	From          uint64                 `protobuf:"varint,1,opt,name=from,proto3" json:"from,omitempty"`
+	To            uint64                 `protobuf:"varint,2,opt,name=to,proto3" json:"to,omitempty"` // the answer covers from to this index; 0: the sender does not have that part
+	Deletions     []*Deletion            `protobuf:"bytes,3,rep,name=deletions,proto3" json:"deletions,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Deletions) Reset() {
+	*x = Deletions{}
+	mi := &file_demes_proto_msgTypes[64]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Deletions) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Deletions) ProtoMessage() {}
+
+func (x *Deletions) ProtoReflect() protoreflect.Message {
+	mi := &file_demes_proto_msgTypes[64]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Deletions.ProtoReflect.Descriptor instead.
+func (*Deletions) Descriptor() ([]byte, []int) {
+	return file_demes_proto_rawDescGZIP(), []int{64}
+}
+
+func (x *Deletions) GetFrom() uint64 {
+	if x != nil {
+		return x.From
+	}
+	return 0
+}
+
+func (x *Deletions) GetTo() uint64 {
+	if x != nil {
+		return x.To
+	}
+	return 0
+}
+
+func (x *Deletions) GetDeletions() []*Deletion {
+	if x != nil {
+		return x.Deletions
+	}
+	return nil
+}
+
+// Deletion is an amend that deletes a message, with its plaintext.
+type Deletion struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Event         *Event                 `protobuf:"bytes,1,opt,name=event,proto3" json:"event,omitempty"`
+	Plain         []byte                 `protobuf:"bytes,2,opt,name=plain,proto3" json:"plain,omitempty"` // Message
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Deletion) Reset() {
+	*x = Deletion{}
+	mi := &file_demes_proto_msgTypes[65]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Deletion) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Deletion) ProtoMessage() {}
+
+func (x *Deletion) ProtoReflect() protoreflect.Message {
+	mi := &file_demes_proto_msgTypes[65]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Deletion.ProtoReflect.Descriptor instead.
+func (*Deletion) Descriptor() ([]byte, []int) {
+	return file_demes_proto_rawDescGZIP(), []int{65}
+}
+
+func (x *Deletion) GetEvent() *Event {
+	if x != nil {
+		return x.Event
+	}
+	return nil
+}
+
+func (x *Deletion) GetPlain() []byte {
+	if x != nil {
+		return x.Plain
+	}
+	return nil
+}
+
 // Knock tells the other members of a knock. Any who may invite can admit the device.
 type Knock struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -5209,7 +5432,7 @@ type Knock struct {
 
 func (x *Knock) Reset() {
 	*x = Knock{}
-	mi := &file_demes_proto_msgTypes[63]
+	mi := &file_demes_proto_msgTypes[66]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5221,7 +5444,7 @@ func (x *Knock) String() string {
 func (*Knock) ProtoMessage() {}
 
 func (x *Knock) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[63]
+	mi := &file_demes_proto_msgTypes[66]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5234,7 +5457,7 @@ func (x *Knock) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Knock.ProtoReflect.Descriptor instead.
 func (*Knock) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{63}
+	return file_demes_proto_rawDescGZIP(), []int{66}
 }
 
 func (x *Knock) GetAsk() *JoinAsk {
@@ -5264,7 +5487,7 @@ type SignedHead struct {
 
 func (x *SignedHead) Reset() {
 	*x = SignedHead{}
-	mi := &file_demes_proto_msgTypes[64]
+	mi := &file_demes_proto_msgTypes[67]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5276,7 +5499,7 @@ func (x *SignedHead) String() string {
 func (*SignedHead) ProtoMessage() {}
 
 func (x *SignedHead) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[64]
+	mi := &file_demes_proto_msgTypes[67]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5289,7 +5512,7 @@ func (x *SignedHead) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SignedHead.ProtoReflect.Descriptor instead.
 func (*SignedHead) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{64}
+	return file_demes_proto_rawDescGZIP(), []int{67}
 }
 
 func (x *SignedHead) GetBody() []byte {
@@ -5323,7 +5546,7 @@ type HeadBody struct {
 
 func (x *HeadBody) Reset() {
 	*x = HeadBody{}
-	mi := &file_demes_proto_msgTypes[65]
+	mi := &file_demes_proto_msgTypes[68]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5335,7 +5558,7 @@ func (x *HeadBody) String() string {
 func (*HeadBody) ProtoMessage() {}
 
 func (x *HeadBody) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[65]
+	mi := &file_demes_proto_msgTypes[68]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5348,7 +5571,7 @@ func (x *HeadBody) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HeadBody.ProtoReflect.Descriptor instead.
 func (*HeadBody) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{65}
+	return file_demes_proto_rawDescGZIP(), []int{68}
 }
 
 func (x *HeadBody) GetChat() []byte {
@@ -5375,7 +5598,7 @@ type ContinueAsk struct {
 
 func (x *ContinueAsk) Reset() {
 	*x = ContinueAsk{}
-	mi := &file_demes_proto_msgTypes[66]
+	mi := &file_demes_proto_msgTypes[69]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5387,7 +5610,7 @@ func (x *ContinueAsk) String() string {
 func (*ContinueAsk) ProtoMessage() {}
 
 func (x *ContinueAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[66]
+	mi := &file_demes_proto_msgTypes[69]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5400,7 +5623,7 @@ func (x *ContinueAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ContinueAsk.ProtoReflect.Descriptor instead.
 func (*ContinueAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{66}
+	return file_demes_proto_rawDescGZIP(), []int{69}
 }
 
 // KeysAsk asks for the GroupInfo that an external commit needs.
@@ -5413,7 +5636,7 @@ type KeysAsk struct {
 
 func (x *KeysAsk) Reset() {
 	*x = KeysAsk{}
-	mi := &file_demes_proto_msgTypes[67]
+	mi := &file_demes_proto_msgTypes[70]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5425,7 +5648,7 @@ func (x *KeysAsk) String() string {
 func (*KeysAsk) ProtoMessage() {}
 
 func (x *KeysAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[67]
+	mi := &file_demes_proto_msgTypes[70]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5438,7 +5661,7 @@ func (x *KeysAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use KeysAsk.ProtoReflect.Descriptor instead.
 func (*KeysAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{67}
+	return file_demes_proto_rawDescGZIP(), []int{70}
 }
 
 func (x *KeysAsk) GetEpoch() uint64 {
@@ -5458,7 +5681,7 @@ type KeysInfo struct {
 
 func (x *KeysInfo) Reset() {
 	*x = KeysInfo{}
-	mi := &file_demes_proto_msgTypes[68]
+	mi := &file_demes_proto_msgTypes[71]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5470,7 +5693,7 @@ func (x *KeysInfo) String() string {
 func (*KeysInfo) ProtoMessage() {}
 
 func (x *KeysInfo) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[68]
+	mi := &file_demes_proto_msgTypes[71]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5483,7 +5706,7 @@ func (x *KeysInfo) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use KeysInfo.ProtoReflect.Descriptor instead.
 func (*KeysInfo) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{68}
+	return file_demes_proto_rawDescGZIP(), []int{71}
 }
 
 func (x *KeysInfo) GetEpoch() uint64 {
@@ -5511,7 +5734,7 @@ type Rejoin struct {
 
 func (x *Rejoin) Reset() {
 	*x = Rejoin{}
-	mi := &file_demes_proto_msgTypes[69]
+	mi := &file_demes_proto_msgTypes[72]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5523,7 +5746,7 @@ func (x *Rejoin) String() string {
 func (*Rejoin) ProtoMessage() {}
 
 func (x *Rejoin) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[69]
+	mi := &file_demes_proto_msgTypes[72]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5536,7 +5759,7 @@ func (x *Rejoin) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Rejoin.ProtoReflect.Descriptor instead.
 func (*Rejoin) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{69}
+	return file_demes_proto_rawDescGZIP(), []int{72}
 }
 
 func (x *Rejoin) GetEpoch() uint64 {
@@ -5564,7 +5787,7 @@ type Judge struct {
 
 func (x *Judge) Reset() {
 	*x = Judge{}
-	mi := &file_demes_proto_msgTypes[70]
+	mi := &file_demes_proto_msgTypes[73]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5576,7 +5799,7 @@ func (x *Judge) String() string {
 func (*Judge) ProtoMessage() {}
 
 func (x *Judge) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[70]
+	mi := &file_demes_proto_msgTypes[73]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5589,7 +5812,7 @@ func (x *Judge) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Judge.ProtoReflect.Descriptor instead.
 func (*Judge) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{70}
+	return file_demes_proto_rawDescGZIP(), []int{73}
 }
 
 func (x *Judge) GetEvent() []byte {
@@ -5617,7 +5840,7 @@ type RevealAsk struct {
 
 func (x *RevealAsk) Reset() {
 	*x = RevealAsk{}
-	mi := &file_demes_proto_msgTypes[71]
+	mi := &file_demes_proto_msgTypes[74]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5629,7 +5852,7 @@ func (x *RevealAsk) String() string {
 func (*RevealAsk) ProtoMessage() {}
 
 func (x *RevealAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[71]
+	mi := &file_demes_proto_msgTypes[74]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5642,7 +5865,7 @@ func (x *RevealAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RevealAsk.ProtoReflect.Descriptor instead.
 func (*RevealAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{71}
+	return file_demes_proto_rawDescGZIP(), []int{74}
 }
 
 func (x *RevealAsk) GetFrom() uint64 {
@@ -5671,7 +5894,7 @@ type Revealed struct {
 
 func (x *Revealed) Reset() {
 	*x = Revealed{}
-	mi := &file_demes_proto_msgTypes[72]
+	mi := &file_demes_proto_msgTypes[75]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5683,7 +5906,7 @@ func (x *Revealed) String() string {
 func (*Revealed) ProtoMessage() {}
 
 func (x *Revealed) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[72]
+	mi := &file_demes_proto_msgTypes[75]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5696,7 +5919,7 @@ func (x *Revealed) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Revealed.ProtoReflect.Descriptor instead.
 func (*Revealed) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{72}
+	return file_demes_proto_rawDescGZIP(), []int{75}
 }
 
 func (x *Revealed) GetFrom() uint64 {
@@ -5739,7 +5962,7 @@ type Content struct {
 
 func (x *Content) Reset() {
 	*x = Content{}
-	mi := &file_demes_proto_msgTypes[73]
+	mi := &file_demes_proto_msgTypes[76]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5751,7 +5974,7 @@ func (x *Content) String() string {
 func (*Content) ProtoMessage() {}
 
 func (x *Content) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[73]
+	mi := &file_demes_proto_msgTypes[76]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5764,7 +5987,7 @@ func (x *Content) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Content.ProtoReflect.Descriptor instead.
 func (*Content) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{73}
+	return file_demes_proto_rawDescGZIP(), []int{76}
 }
 
 func (x *Content) GetDevice() []byte {
@@ -5800,7 +6023,7 @@ type Raft struct {
 
 func (x *Raft) Reset() {
 	*x = Raft{}
-	mi := &file_demes_proto_msgTypes[74]
+	mi := &file_demes_proto_msgTypes[77]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5812,7 +6035,7 @@ func (x *Raft) String() string {
 func (*Raft) ProtoMessage() {}
 
 func (x *Raft) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[74]
+	mi := &file_demes_proto_msgTypes[77]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5825,7 +6048,7 @@ func (x *Raft) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Raft.ProtoReflect.Descriptor instead.
 func (*Raft) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{74}
+	return file_demes_proto_rawDescGZIP(), []int{77}
 }
 
 func (x *Raft) GetMessage() []byte {
@@ -5851,7 +6074,7 @@ type Events struct {
 
 func (x *Events) Reset() {
 	*x = Events{}
-	mi := &file_demes_proto_msgTypes[75]
+	mi := &file_demes_proto_msgTypes[78]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5863,7 +6086,7 @@ func (x *Events) String() string {
 func (*Events) ProtoMessage() {}
 
 func (x *Events) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[75]
+	mi := &file_demes_proto_msgTypes[78]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5876,7 +6099,7 @@ func (x *Events) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Events.ProtoReflect.Descriptor instead.
 func (*Events) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{75}
+	return file_demes_proto_rawDescGZIP(), []int{78}
 }
 
 func (x *Events) GetEvents() []*Event {
@@ -5897,7 +6120,7 @@ type Appended struct {
 
 func (x *Appended) Reset() {
 	*x = Appended{}
-	mi := &file_demes_proto_msgTypes[76]
+	mi := &file_demes_proto_msgTypes[79]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5909,7 +6132,7 @@ func (x *Appended) String() string {
 func (*Appended) ProtoMessage() {}
 
 func (x *Appended) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[76]
+	mi := &file_demes_proto_msgTypes[79]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5922,7 +6145,7 @@ func (x *Appended) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Appended.ProtoReflect.Descriptor instead.
 func (*Appended) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{76}
+	return file_demes_proto_rawDescGZIP(), []int{79}
 }
 
 func (x *Appended) GetMarks() []*Mark {
@@ -5949,7 +6172,7 @@ type Settled struct {
 
 func (x *Settled) Reset() {
 	*x = Settled{}
-	mi := &file_demes_proto_msgTypes[77]
+	mi := &file_demes_proto_msgTypes[80]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5961,7 +6184,7 @@ func (x *Settled) String() string {
 func (*Settled) ProtoMessage() {}
 
 func (x *Settled) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[77]
+	mi := &file_demes_proto_msgTypes[80]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5974,7 +6197,7 @@ func (x *Settled) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Settled.ProtoReflect.Descriptor instead.
 func (*Settled) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{77}
+	return file_demes_proto_rawDescGZIP(), []int{80}
 }
 
 func (x *Settled) GetTerm() uint64 {
@@ -6052,7 +6275,7 @@ type SettledEntry struct {
 
 func (x *SettledEntry) Reset() {
 	*x = SettledEntry{}
-	mi := &file_demes_proto_msgTypes[78]
+	mi := &file_demes_proto_msgTypes[81]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6064,7 +6287,7 @@ func (x *SettledEntry) String() string {
 func (*SettledEntry) ProtoMessage() {}
 
 func (x *SettledEntry) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[78]
+	mi := &file_demes_proto_msgTypes[81]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6077,7 +6300,7 @@ func (x *SettledEntry) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SettledEntry.ProtoReflect.Descriptor instead.
 func (*SettledEntry) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{78}
+	return file_demes_proto_rawDescGZIP(), []int{81}
 }
 
 func (x *SettledEntry) GetTerm() uint64 {
@@ -6183,7 +6406,7 @@ type Have struct {
 
 func (x *Have) Reset() {
 	*x = Have{}
-	mi := &file_demes_proto_msgTypes[79]
+	mi := &file_demes_proto_msgTypes[82]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6195,7 +6418,7 @@ func (x *Have) String() string {
 func (*Have) ProtoMessage() {}
 
 func (x *Have) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[79]
+	mi := &file_demes_proto_msgTypes[82]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6208,7 +6431,7 @@ func (x *Have) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Have.ProtoReflect.Descriptor instead.
 func (*Have) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{79}
+	return file_demes_proto_rawDescGZIP(), []int{82}
 }
 
 func (x *Have) GetHead() *Head {
@@ -6293,7 +6516,7 @@ type Version struct {
 
 func (x *Version) Reset() {
 	*x = Version{}
-	mi := &file_demes_proto_msgTypes[80]
+	mi := &file_demes_proto_msgTypes[83]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6305,7 +6528,7 @@ func (x *Version) String() string {
 func (*Version) ProtoMessage() {}
 
 func (x *Version) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[80]
+	mi := &file_demes_proto_msgTypes[83]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6318,7 +6541,7 @@ func (x *Version) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Version.ProtoReflect.Descriptor instead.
 func (*Version) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{80}
+	return file_demes_proto_rawDescGZIP(), []int{83}
 }
 
 func (x *Version) GetRelease() uint32 {
@@ -6352,7 +6575,7 @@ type Versions struct {
 
 func (x *Versions) Reset() {
 	*x = Versions{}
-	mi := &file_demes_proto_msgTypes[81]
+	mi := &file_demes_proto_msgTypes[84]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6364,7 +6587,7 @@ func (x *Versions) String() string {
 func (*Versions) ProtoMessage() {}
 
 func (x *Versions) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[81]
+	mi := &file_demes_proto_msgTypes[84]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6377,7 +6600,7 @@ func (x *Versions) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Versions.ProtoReflect.Descriptor instead.
 func (*Versions) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{81}
+	return file_demes_proto_rawDescGZIP(), []int{84}
 }
 
 func (x *Versions) GetDevices() []*VersionKnown {
@@ -6398,7 +6621,7 @@ type VersionKnown struct {
 
 func (x *VersionKnown) Reset() {
 	*x = VersionKnown{}
-	mi := &file_demes_proto_msgTypes[82]
+	mi := &file_demes_proto_msgTypes[85]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6410,7 +6633,7 @@ func (x *VersionKnown) String() string {
 func (*VersionKnown) ProtoMessage() {}
 
 func (x *VersionKnown) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[82]
+	mi := &file_demes_proto_msgTypes[85]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6423,7 +6646,7 @@ func (x *VersionKnown) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use VersionKnown.ProtoReflect.Descriptor instead.
 func (*VersionKnown) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{82}
+	return file_demes_proto_rawDescGZIP(), []int{85}
 }
 
 func (x *VersionKnown) GetDevice() []byte {
@@ -6458,7 +6681,7 @@ type Fetch struct {
 
 func (x *Fetch) Reset() {
 	*x = Fetch{}
-	mi := &file_demes_proto_msgTypes[83]
+	mi := &file_demes_proto_msgTypes[86]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6470,7 +6693,7 @@ func (x *Fetch) String() string {
 func (*Fetch) ProtoMessage() {}
 
 func (x *Fetch) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[83]
+	mi := &file_demes_proto_msgTypes[86]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6483,7 +6706,7 @@ func (x *Fetch) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Fetch.ProtoReflect.Descriptor instead.
 func (*Fetch) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{83}
+	return file_demes_proto_rawDescGZIP(), []int{86}
 }
 
 func (x *Fetch) GetFrom() uint64 {
@@ -6512,7 +6735,7 @@ type Suspicion struct {
 
 func (x *Suspicion) Reset() {
 	*x = Suspicion{}
-	mi := &file_demes_proto_msgTypes[84]
+	mi := &file_demes_proto_msgTypes[87]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6524,7 +6747,7 @@ func (x *Suspicion) String() string {
 func (*Suspicion) ProtoMessage() {}
 
 func (x *Suspicion) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[84]
+	mi := &file_demes_proto_msgTypes[87]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6537,7 +6760,7 @@ func (x *Suspicion) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Suspicion.ProtoReflect.Descriptor instead.
 func (*Suspicion) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{84}
+	return file_demes_proto_rawDescGZIP(), []int{87}
 }
 
 func (x *Suspicion) GetTerm() uint64 {
@@ -6572,7 +6795,7 @@ type Latency struct {
 
 func (x *Latency) Reset() {
 	*x = Latency{}
-	mi := &file_demes_proto_msgTypes[85]
+	mi := &file_demes_proto_msgTypes[88]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6584,7 +6807,7 @@ func (x *Latency) String() string {
 func (*Latency) ProtoMessage() {}
 
 func (x *Latency) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[85]
+	mi := &file_demes_proto_msgTypes[88]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6597,7 +6820,7 @@ func (x *Latency) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Latency.ProtoReflect.Descriptor instead.
 func (*Latency) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{85}
+	return file_demes_proto_rawDescGZIP(), []int{88}
 }
 
 func (x *Latency) GetReports() []*Report {
@@ -6622,7 +6845,7 @@ type Report struct {
 
 func (x *Report) Reset() {
 	*x = Report{}
-	mi := &file_demes_proto_msgTypes[86]
+	mi := &file_demes_proto_msgTypes[89]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6634,7 +6857,7 @@ func (x *Report) String() string {
 func (*Report) ProtoMessage() {}
 
 func (x *Report) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[86]
+	mi := &file_demes_proto_msgTypes[89]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6647,7 +6870,7 @@ func (x *Report) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Report.ProtoReflect.Descriptor instead.
 func (*Report) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{86}
+	return file_demes_proto_rawDescGZIP(), []int{89}
 }
 
 func (x *Report) GetFrom() []byte {
@@ -6713,7 +6936,7 @@ type Status struct {
 
 func (x *Status) Reset() {
 	*x = Status{}
-	mi := &file_demes_proto_msgTypes[87]
+	mi := &file_demes_proto_msgTypes[90]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6725,7 +6948,7 @@ func (x *Status) String() string {
 func (*Status) ProtoMessage() {}
 
 func (x *Status) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[87]
+	mi := &file_demes_proto_msgTypes[90]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6738,7 +6961,7 @@ func (x *Status) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Status.ProtoReflect.Descriptor instead.
 func (*Status) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{87}
+	return file_demes_proto_rawDescGZIP(), []int{90}
 }
 
 func (x *Status) GetTerm() uint64 {
@@ -6788,7 +7011,7 @@ type Held struct {
 
 func (x *Held) Reset() {
 	*x = Held{}
-	mi := &file_demes_proto_msgTypes[88]
+	mi := &file_demes_proto_msgTypes[91]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6800,7 +7023,7 @@ func (x *Held) String() string {
 func (*Held) ProtoMessage() {}
 
 func (x *Held) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[88]
+	mi := &file_demes_proto_msgTypes[91]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6813,7 +7036,7 @@ func (x *Held) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Held.ProtoReflect.Descriptor instead.
 func (*Held) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{88}
+	return file_demes_proto_rawDescGZIP(), []int{91}
 }
 
 func (x *Held) GetDevice() []byte {
@@ -6847,7 +7070,7 @@ type KnownMarks struct {
 
 func (x *KnownMarks) Reset() {
 	*x = KnownMarks{}
-	mi := &file_demes_proto_msgTypes[89]
+	mi := &file_demes_proto_msgTypes[92]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6859,7 +7082,7 @@ func (x *KnownMarks) String() string {
 func (*KnownMarks) ProtoMessage() {}
 
 func (x *KnownMarks) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[89]
+	mi := &file_demes_proto_msgTypes[92]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6872,7 +7095,7 @@ func (x *KnownMarks) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use KnownMarks.ProtoReflect.Descriptor instead.
 func (*KnownMarks) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{89}
+	return file_demes_proto_rawDescGZIP(), []int{92}
 }
 
 func (x *KnownMarks) GetDevices() []*Held {
@@ -6897,7 +7120,7 @@ type Marks struct {
 
 func (x *Marks) Reset() {
 	*x = Marks{}
-	mi := &file_demes_proto_msgTypes[90]
+	mi := &file_demes_proto_msgTypes[93]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6909,7 +7132,7 @@ func (x *Marks) String() string {
 func (*Marks) ProtoMessage() {}
 
 func (x *Marks) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[90]
+	mi := &file_demes_proto_msgTypes[93]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6922,7 +7145,7 @@ func (x *Marks) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Marks.ProtoReflect.Descriptor instead.
 func (*Marks) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{90}
+	return file_demes_proto_rawDescGZIP(), []int{93}
 }
 
 func (x *Marks) GetHeld() uint64 {
@@ -6969,7 +7192,7 @@ type Goodbye struct {
 
 func (x *Goodbye) Reset() {
 	*x = Goodbye{}
-	mi := &file_demes_proto_msgTypes[91]
+	mi := &file_demes_proto_msgTypes[94]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6981,7 +7204,7 @@ func (x *Goodbye) String() string {
 func (*Goodbye) ProtoMessage() {}
 
 func (x *Goodbye) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[91]
+	mi := &file_demes_proto_msgTypes[94]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6994,7 +7217,7 @@ func (x *Goodbye) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Goodbye.ProtoReflect.Descriptor instead.
 func (*Goodbye) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{91}
+	return file_demes_proto_rawDescGZIP(), []int{94}
 }
 
 // Handover is a host's signed permission for a device to campaign at once.
@@ -7009,7 +7232,7 @@ type Handover struct {
 
 func (x *Handover) Reset() {
 	*x = Handover{}
-	mi := &file_demes_proto_msgTypes[92]
+	mi := &file_demes_proto_msgTypes[95]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7021,7 +7244,7 @@ func (x *Handover) String() string {
 func (*Handover) ProtoMessage() {}
 
 func (x *Handover) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[92]
+	mi := &file_demes_proto_msgTypes[95]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7034,7 +7257,7 @@ func (x *Handover) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Handover.ProtoReflect.Descriptor instead.
 func (*Handover) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{92}
+	return file_demes_proto_rawDescGZIP(), []int{95}
 }
 
 func (x *Handover) GetBody() []byte {
@@ -7070,7 +7293,7 @@ type HandoverBody struct {
 
 func (x *HandoverBody) Reset() {
 	*x = HandoverBody{}
-	mi := &file_demes_proto_msgTypes[93]
+	mi := &file_demes_proto_msgTypes[96]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7082,7 +7305,7 @@ func (x *HandoverBody) String() string {
 func (*HandoverBody) ProtoMessage() {}
 
 func (x *HandoverBody) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[93]
+	mi := &file_demes_proto_msgTypes[96]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7095,7 +7318,7 @@ func (x *HandoverBody) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HandoverBody.ProtoReflect.Descriptor instead.
 func (*HandoverBody) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{93}
+	return file_demes_proto_rawDescGZIP(), []int{96}
 }
 
 func (x *HandoverBody) GetChat() []byte {
@@ -7134,7 +7357,7 @@ type Typing struct {
 
 func (x *Typing) Reset() {
 	*x = Typing{}
-	mi := &file_demes_proto_msgTypes[94]
+	mi := &file_demes_proto_msgTypes[97]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7146,7 +7369,7 @@ func (x *Typing) String() string {
 func (*Typing) ProtoMessage() {}
 
 func (x *Typing) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[94]
+	mi := &file_demes_proto_msgTypes[97]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7159,7 +7382,7 @@ func (x *Typing) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Typing.ProtoReflect.Descriptor instead.
 func (*Typing) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{94}
+	return file_demes_proto_rawDescGZIP(), []int{97}
 }
 
 // HandoverAsk asks the host to hand over.
@@ -7172,7 +7395,7 @@ type HandoverAsk struct {
 
 func (x *HandoverAsk) Reset() {
 	*x = HandoverAsk{}
-	mi := &file_demes_proto_msgTypes[95]
+	mi := &file_demes_proto_msgTypes[98]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7184,7 +7407,7 @@ func (x *HandoverAsk) String() string {
 func (*HandoverAsk) ProtoMessage() {}
 
 func (x *HandoverAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[95]
+	mi := &file_demes_proto_msgTypes[98]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7197,7 +7420,7 @@ func (x *HandoverAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HandoverAsk.ProtoReflect.Descriptor instead.
 func (*HandoverAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{95}
+	return file_demes_proto_rawDescGZIP(), []int{98}
 }
 
 func (x *HandoverAsk) GetTo() []byte {
@@ -7223,7 +7446,7 @@ type Beat struct {
 
 func (x *Beat) Reset() {
 	*x = Beat{}
-	mi := &file_demes_proto_msgTypes[96]
+	mi := &file_demes_proto_msgTypes[99]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7235,7 +7458,7 @@ func (x *Beat) String() string {
 func (*Beat) ProtoMessage() {}
 
 func (x *Beat) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[96]
+	mi := &file_demes_proto_msgTypes[99]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7248,7 +7471,7 @@ func (x *Beat) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Beat.ProtoReflect.Descriptor instead.
 func (*Beat) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{96}
+	return file_demes_proto_rawDescGZIP(), []int{99}
 }
 
 func (x *Beat) GetSeq() uint64 {
@@ -7306,7 +7529,7 @@ type Hosting struct {
 
 func (x *Hosting) Reset() {
 	*x = Hosting{}
-	mi := &file_demes_proto_msgTypes[97]
+	mi := &file_demes_proto_msgTypes[100]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7318,7 +7541,7 @@ func (x *Hosting) String() string {
 func (*Hosting) ProtoMessage() {}
 
 func (x *Hosting) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[97]
+	mi := &file_demes_proto_msgTypes[100]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7331,7 +7554,7 @@ func (x *Hosting) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Hosting.ProtoReflect.Descriptor instead.
 func (*Hosting) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{97}
+	return file_demes_proto_rawDescGZIP(), []int{100}
 }
 
 func (x *Hosting) GetChat() []byte {
@@ -7387,7 +7610,7 @@ type JoinAsk struct {
 
 func (x *JoinAsk) Reset() {
 	*x = JoinAsk{}
-	mi := &file_demes_proto_msgTypes[98]
+	mi := &file_demes_proto_msgTypes[101]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7399,7 +7622,7 @@ func (x *JoinAsk) String() string {
 func (*JoinAsk) ProtoMessage() {}
 
 func (x *JoinAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[98]
+	mi := &file_demes_proto_msgTypes[101]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7412,7 +7635,7 @@ func (x *JoinAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JoinAsk.ProtoReflect.Descriptor instead.
 func (*JoinAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{98}
+	return file_demes_proto_rawDescGZIP(), []int{101}
 }
 
 func (x *JoinAsk) GetRequest() *JoinRequest {
@@ -7483,7 +7706,7 @@ type DeviceAsk struct {
 
 func (x *DeviceAsk) Reset() {
 	*x = DeviceAsk{}
-	mi := &file_demes_proto_msgTypes[99]
+	mi := &file_demes_proto_msgTypes[102]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7495,7 +7718,7 @@ func (x *DeviceAsk) String() string {
 func (*DeviceAsk) ProtoMessage() {}
 
 func (x *DeviceAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[99]
+	mi := &file_demes_proto_msgTypes[102]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7508,7 +7731,7 @@ func (x *DeviceAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeviceAsk.ProtoReflect.Descriptor instead.
 func (*DeviceAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{99}
+	return file_demes_proto_rawDescGZIP(), []int{102}
 }
 
 func (x *DeviceAsk) GetProof() []byte {
@@ -7544,7 +7767,7 @@ type JoinAnswer struct {
 
 func (x *JoinAnswer) Reset() {
 	*x = JoinAnswer{}
-	mi := &file_demes_proto_msgTypes[100]
+	mi := &file_demes_proto_msgTypes[103]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7556,7 +7779,7 @@ func (x *JoinAnswer) String() string {
 func (*JoinAnswer) ProtoMessage() {}
 
 func (x *JoinAnswer) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[100]
+	mi := &file_demes_proto_msgTypes[103]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7569,7 +7792,7 @@ func (x *JoinAnswer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JoinAnswer.ProtoReflect.Descriptor instead.
 func (*JoinAnswer) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{100}
+	return file_demes_proto_rawDescGZIP(), []int{103}
 }
 
 func (x *JoinAnswer) GetState() JoinAnswer_State {
@@ -7656,7 +7879,7 @@ type DeviceAdded struct {
 
 func (x *DeviceAdded) Reset() {
 	*x = DeviceAdded{}
-	mi := &file_demes_proto_msgTypes[101]
+	mi := &file_demes_proto_msgTypes[104]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7668,7 +7891,7 @@ func (x *DeviceAdded) String() string {
 func (*DeviceAdded) ProtoMessage() {}
 
 func (x *DeviceAdded) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[101]
+	mi := &file_demes_proto_msgTypes[104]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7681,7 +7904,7 @@ func (x *DeviceAdded) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeviceAdded.ProtoReflect.Descriptor instead.
 func (*DeviceAdded) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{101}
+	return file_demes_proto_rawDescGZIP(), []int{104}
 }
 
 func (x *DeviceAdded) GetCert() *DeviceCert {
@@ -7725,13 +7948,14 @@ type AddedChat struct {
 	Suite         uint32                 `protobuf:"varint,2,opt,name=suite,proto3" json:"suite,omitempty"`
 	Title         string                 `protobuf:"bytes,3,opt,name=title,proto3" json:"title,omitempty"`
 	Contacts      []*Contact             `protobuf:"bytes,4,rep,name=contacts,proto3" json:"contacts,omitempty"`
+	Again         bool                   `protobuf:"varint,5,opt,name=again,proto3" json:"again,omitempty"` // the receiver has left it with its person, who is back
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *AddedChat) Reset() {
 	*x = AddedChat{}
-	mi := &file_demes_proto_msgTypes[102]
+	mi := &file_demes_proto_msgTypes[105]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7743,7 +7967,7 @@ func (x *AddedChat) String() string {
 func (*AddedChat) ProtoMessage() {}
 
 func (x *AddedChat) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[102]
+	mi := &file_demes_proto_msgTypes[105]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7756,7 +7980,7 @@ func (x *AddedChat) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AddedChat.ProtoReflect.Descriptor instead.
 func (*AddedChat) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{102}
+	return file_demes_proto_rawDescGZIP(), []int{105}
 }
 
 func (x *AddedChat) GetChat() []byte {
@@ -7787,6 +8011,13 @@ func (x *AddedChat) GetContacts() []*Contact {
 	return nil
 }
 
+func (x *AddedChat) GetAgain() bool {
+	if x != nil {
+		return x.Again
+	}
+	return false
+}
+
 type Contact struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Device        []byte                 `protobuf:"bytes,1,opt,name=device,proto3" json:"device,omitempty"`
@@ -7799,7 +8030,7 @@ type Contact struct {
 
 func (x *Contact) Reset() {
 	*x = Contact{}
-	mi := &file_demes_proto_msgTypes[103]
+	mi := &file_demes_proto_msgTypes[106]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7811,7 +8042,7 @@ func (x *Contact) String() string {
 func (*Contact) ProtoMessage() {}
 
 func (x *Contact) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[103]
+	mi := &file_demes_proto_msgTypes[106]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7824,7 +8055,7 @@ func (x *Contact) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Contact.ProtoReflect.Descriptor instead.
 func (*Contact) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{103}
+	return file_demes_proto_rawDescGZIP(), []int{106}
 }
 
 func (x *Contact) GetDevice() []byte {
@@ -7869,7 +8100,7 @@ type Ways struct {
 
 func (x *Ways) Reset() {
 	*x = Ways{}
-	mi := &file_demes_proto_msgTypes[104]
+	mi := &file_demes_proto_msgTypes[107]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7881,7 +8112,7 @@ func (x *Ways) String() string {
 func (*Ways) ProtoMessage() {}
 
 func (x *Ways) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[104]
+	mi := &file_demes_proto_msgTypes[107]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7894,7 +8125,7 @@ func (x *Ways) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Ways.ProtoReflect.Descriptor instead.
 func (*Ways) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{104}
+	return file_demes_proto_rawDescGZIP(), []int{107}
 }
 
 func (x *Ways) GetAddresses() []string {
@@ -7939,7 +8170,7 @@ type FileAsk struct {
 
 func (x *FileAsk) Reset() {
 	*x = FileAsk{}
-	mi := &file_demes_proto_msgTypes[105]
+	mi := &file_demes_proto_msgTypes[108]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7951,7 +8182,7 @@ func (x *FileAsk) String() string {
 func (*FileAsk) ProtoMessage() {}
 
 func (x *FileAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[105]
+	mi := &file_demes_proto_msgTypes[108]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7964,7 +8195,7 @@ func (x *FileAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FileAsk.ProtoReflect.Descriptor instead.
 func (*FileAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{105}
+	return file_demes_proto_rawDescGZIP(), []int{108}
 }
 
 func (x *FileAsk) GetChat() []byte {
@@ -8014,7 +8245,7 @@ type FileAnswer struct {
 
 func (x *FileAnswer) Reset() {
 	*x = FileAnswer{}
-	mi := &file_demes_proto_msgTypes[106]
+	mi := &file_demes_proto_msgTypes[109]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8026,7 +8257,7 @@ func (x *FileAnswer) String() string {
 func (*FileAnswer) ProtoMessage() {}
 
 func (x *FileAnswer) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[106]
+	mi := &file_demes_proto_msgTypes[109]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8039,7 +8270,7 @@ func (x *FileAnswer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FileAnswer.ProtoReflect.Descriptor instead.
 func (*FileAnswer) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{106}
+	return file_demes_proto_rawDescGZIP(), []int{109}
 }
 
 func (x *FileAnswer) GetList() []byte {
@@ -8074,7 +8305,7 @@ type FilesHeld struct {
 
 func (x *FilesHeld) Reset() {
 	*x = FilesHeld{}
-	mi := &file_demes_proto_msgTypes[107]
+	mi := &file_demes_proto_msgTypes[110]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8086,7 +8317,7 @@ func (x *FilesHeld) String() string {
 func (*FilesHeld) ProtoMessage() {}
 
 func (x *FilesHeld) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[107]
+	mi := &file_demes_proto_msgTypes[110]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8099,7 +8330,7 @@ func (x *FilesHeld) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FilesHeld.ProtoReflect.Descriptor instead.
 func (*FilesHeld) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{107}
+	return file_demes_proto_rawDescGZIP(), []int{110}
 }
 
 func (x *FilesHeld) GetFiles() [][]byte {
@@ -8128,7 +8359,7 @@ type ConfirmAsk struct {
 
 func (x *ConfirmAsk) Reset() {
 	*x = ConfirmAsk{}
-	mi := &file_demes_proto_msgTypes[108]
+	mi := &file_demes_proto_msgTypes[111]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8140,7 +8371,7 @@ func (x *ConfirmAsk) String() string {
 func (*ConfirmAsk) ProtoMessage() {}
 
 func (x *ConfirmAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[108]
+	mi := &file_demes_proto_msgTypes[111]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8153,7 +8384,7 @@ func (x *ConfirmAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConfirmAsk.ProtoReflect.Descriptor instead.
 func (*ConfirmAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{108}
+	return file_demes_proto_rawDescGZIP(), []int{111}
 }
 
 func (x *ConfirmAsk) GetAfter() *Head {
@@ -8189,7 +8420,7 @@ type Confirmation struct {
 
 func (x *Confirmation) Reset() {
 	*x = Confirmation{}
-	mi := &file_demes_proto_msgTypes[109]
+	mi := &file_demes_proto_msgTypes[112]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8201,7 +8432,7 @@ func (x *Confirmation) String() string {
 func (*Confirmation) ProtoMessage() {}
 
 func (x *Confirmation) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[109]
+	mi := &file_demes_proto_msgTypes[112]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8214,7 +8445,7 @@ func (x *Confirmation) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Confirmation.ProtoReflect.Descriptor instead.
 func (*Confirmation) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{109}
+	return file_demes_proto_rawDescGZIP(), []int{112}
 }
 
 func (x *Confirmation) GetBody() []byte {
@@ -8253,7 +8484,7 @@ type ConfirmationBody struct {
 
 func (x *ConfirmationBody) Reset() {
 	*x = ConfirmationBody{}
-	mi := &file_demes_proto_msgTypes[110]
+	mi := &file_demes_proto_msgTypes[113]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8265,7 +8496,7 @@ func (x *ConfirmationBody) String() string {
 func (*ConfirmationBody) ProtoMessage() {}
 
 func (x *ConfirmationBody) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[110]
+	mi := &file_demes_proto_msgTypes[113]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8278,7 +8509,7 @@ func (x *ConfirmationBody) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConfirmationBody.ProtoReflect.Descriptor instead.
 func (*ConfirmationBody) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{110}
+	return file_demes_proto_rawDescGZIP(), []int{113}
 }
 
 func (x *ConfirmationBody) GetChat() []byte {
@@ -8341,7 +8572,7 @@ type FilesWanted struct {
 
 func (x *FilesWanted) Reset() {
 	*x = FilesWanted{}
-	mi := &file_demes_proto_msgTypes[111]
+	mi := &file_demes_proto_msgTypes[114]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8353,7 +8584,7 @@ func (x *FilesWanted) String() string {
 func (*FilesWanted) ProtoMessage() {}
 
 func (x *FilesWanted) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[111]
+	mi := &file_demes_proto_msgTypes[114]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8366,7 +8597,7 @@ func (x *FilesWanted) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FilesWanted.ProtoReflect.Descriptor instead.
 func (*FilesWanted) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{111}
+	return file_demes_proto_rawDescGZIP(), []int{114}
 }
 
 func (x *FilesWanted) GetFiles() []*FileWanted {
@@ -8386,7 +8617,7 @@ type FileWanted struct {
 
 func (x *FileWanted) Reset() {
 	*x = FileWanted{}
-	mi := &file_demes_proto_msgTypes[112]
+	mi := &file_demes_proto_msgTypes[115]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8398,7 +8629,7 @@ func (x *FileWanted) String() string {
 func (*FileWanted) ProtoMessage() {}
 
 func (x *FileWanted) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[112]
+	mi := &file_demes_proto_msgTypes[115]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8411,7 +8642,7 @@ func (x *FileWanted) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FileWanted.ProtoReflect.Descriptor instead.
 func (*FileWanted) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{112}
+	return file_demes_proto_rawDescGZIP(), []int{115}
 }
 
 func (x *FileWanted) GetId() []byte {
@@ -8439,7 +8670,7 @@ type FilesKnown struct {
 
 func (x *FilesKnown) Reset() {
 	*x = FilesKnown{}
-	mi := &file_demes_proto_msgTypes[113]
+	mi := &file_demes_proto_msgTypes[116]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8451,7 +8682,7 @@ func (x *FilesKnown) String() string {
 func (*FilesKnown) ProtoMessage() {}
 
 func (x *FilesKnown) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[113]
+	mi := &file_demes_proto_msgTypes[116]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8464,7 +8695,7 @@ func (x *FilesKnown) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FilesKnown.ProtoReflect.Descriptor instead.
 func (*FilesKnown) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{113}
+	return file_demes_proto_rawDescGZIP(), []int{116}
 }
 
 func (x *FilesKnown) GetDevices() [][]byte {
@@ -8494,7 +8725,7 @@ type FileKnown struct {
 
 func (x *FileKnown) Reset() {
 	*x = FileKnown{}
-	mi := &file_demes_proto_msgTypes[114]
+	mi := &file_demes_proto_msgTypes[117]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8506,7 +8737,7 @@ func (x *FileKnown) String() string {
 func (*FileKnown) ProtoMessage() {}
 
 func (x *FileKnown) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[114]
+	mi := &file_demes_proto_msgTypes[117]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8519,7 +8750,7 @@ func (x *FileKnown) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FileKnown.ProtoReflect.Descriptor instead.
 func (*FileKnown) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{114}
+	return file_demes_proto_rawDescGZIP(), []int{117}
 }
 
 func (x *FileKnown) GetId() []byte {
@@ -8572,7 +8803,7 @@ type Link struct {
 
 func (x *Link) Reset() {
 	*x = Link{}
-	mi := &file_demes_proto_msgTypes[115]
+	mi := &file_demes_proto_msgTypes[118]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8584,7 +8815,7 @@ func (x *Link) String() string {
 func (*Link) ProtoMessage() {}
 
 func (x *Link) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[115]
+	mi := &file_demes_proto_msgTypes[118]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8597,7 +8828,7 @@ func (x *Link) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Link.ProtoReflect.Descriptor instead.
 func (*Link) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{115}
+	return file_demes_proto_rawDescGZIP(), []int{118}
 }
 
 func (x *Link) GetChat() []byte {
@@ -8655,7 +8886,7 @@ type DeviceLink struct {
 
 func (x *DeviceLink) Reset() {
 	*x = DeviceLink{}
-	mi := &file_demes_proto_msgTypes[116]
+	mi := &file_demes_proto_msgTypes[119]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8667,7 +8898,7 @@ func (x *DeviceLink) String() string {
 func (*DeviceLink) ProtoMessage() {}
 
 func (x *DeviceLink) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[116]
+	mi := &file_demes_proto_msgTypes[119]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8680,7 +8911,7 @@ func (x *DeviceLink) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeviceLink.ProtoReflect.Descriptor instead.
 func (*DeviceLink) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{116}
+	return file_demes_proto_rawDescGZIP(), []int{119}
 }
 
 func (x *DeviceLink) GetAccount() []byte {
@@ -8808,8 +9039,9 @@ const file_demes_proto_rawDesc = "" +
 	"\x06Change\x12)\n" +
 	"\x03add\x18\x01 \x01(\v2\x15.demes.v1.JoinRequestH\x00R\x03add\x12\x18\n" +
 	"\x06remove\x18\x02 \x01(\fH\x00R\x06removeB\x06\n" +
-	"\x04kind\"\a\n" +
-	"\x05Leave\"\x8a\x01\n" +
+	"\x04kind\"\x1f\n" +
+	"\x05Leave\x12\x16\n" +
+	"\x06person\x18\x01 \x01(\bR\x06person\"\x8a\x01\n" +
 	"\fKeeperChange\x12)\n" +
 	"\x03add\x18\x01 \x01(\v2\x15.demes.v1.JoinRequestH\x00R\x03add\x12\x18\n" +
 	"\x06remove\x18\x02 \x01(\fH\x00R\x06remove\x12-\n" +
@@ -9058,12 +9290,15 @@ const file_demes_proto_rawDesc = "" +
 	"\fnot_after_ms\x18\x04 \x01(\x03R\n" +
 	"notAfterMs\x12\x18\n" +
 	"\ahistory\x18\x05 \x01(\bR\ahistory\x12\x16\n" +
-	"\x06keeper\x18\x14 \x01(\bR\x06keeper\"\x86\x01\n" +
+	"\x06keeper\x18\x14 \x01(\bR\x06keeper\"\xc0\x01\n" +
 	"\vKnownDevice\x12(\n" +
 	"\x04cert\x18\x01 \x01(\v2\x14.demes.v1.DeviceCertR\x04cert\x12\x12\n" +
 	"\x04name\x18\x02 \x01(\tR\x04name\x12\x1c\n" +
 	"\taddresses\x18\x03 \x03(\tR\taddresses\x12\x1b\n" +
-	"\tled_until\x18\x04 \x01(\x04R\bledUntil\"O\n" +
+	"\tled_until\x18\x04 \x01(\x04R\bledUntil\x12\x1f\n" +
+	"\vsince_index\x18\x05 \x01(\x04R\n" +
+	"sinceIndex\x12\x17\n" +
+	"\aleft_at\x18\x06 \x01(\x04R\x06leftAt\"O\n" +
 	"\n" +
 	"HistoryEnd\x12\"\n" +
 	"\x04head\x18\x01 \x01(\v2\x0e.demes.v1.HeadR\x04head\x12\x1d\n" +
@@ -9080,7 +9315,8 @@ const file_demes_proto_rawDesc = "" +
 	"\bRetitled\x12%\n" +
 	"\x05event\x18\x01 \x01(\v2\x0f.demes.v1.EventR\x05event\x12\x14\n" +
 	"\x05plain\x18\x02 \x01(\fR\x05plain\x12\x14\n" +
-	"\x05index\x18\x03 \x01(\x04R\x05index\"\xc0\t\n" +
+	"\x05index\x18\x03 \x01(\x04R\x05index\"\xb4\n" +
+	"\n" +
 	"\x05Frame\x12\x12\n" +
 	"\x04chat\x18\x01 \x01(\fR\x04chat\x12\x12\n" +
 	"\x04line\x18\x02 \x01(\x04R\x04line\x12$\n" +
@@ -9109,9 +9345,21 @@ const file_demes_proto_rawDesc = "" +
 	"reveal_ask\x18\x17 \x01(\v2\x13.demes.v1.RevealAskH\x00R\trevealAsk\x120\n" +
 	"\brevealed\x18\x18 \x01(\v2\x12.demes.v1.RevealedH\x00R\brevealed\x12*\n" +
 	"\x04head\x18\x19 \x01(\v2\x14.demes.v1.SignedHeadH\x00R\x04head\x12'\n" +
-	"\x05knock\x18\x1a \x01(\v2\x0f.demes.v1.KnockH\x00R\x05knock\x12)\n" +
+	"\x05knock\x18\x1a \x01(\v2\x0f.demes.v1.KnockH\x00R\x05knock\x12=\n" +
+	"\rdeletions_ask\x18( \x01(\v2\x16.demes.v1.DeletionsAskH\x00R\fdeletionsAsk\x123\n" +
+	"\tdeletions\x18) \x01(\v2\x13.demes.v1.DeletionsH\x00R\tdeletions\x12)\n" +
 	"\x04news\x18\x1b \x01(\v2\x15.demes.v1.AccountNewsR\x04newsB\x06\n" +
 	"\x04kind\"F\n" +
+	"\fDeletionsAsk\x12\"\n" +
+	"\x04held\x18\x01 \x01(\v2\x0e.demes.v1.HeadR\x04held\x12\x12\n" +
+	"\x04from\x18\x02 \x01(\x04R\x04from\"a\n" +
+	"\tDeletions\x12\x12\n" +
+	"\x04from\x18\x01 \x01(\x04R\x04from\x12\x0e\n" +
+	"\x02to\x18\x02 \x01(\x04R\x02to\x120\n" +
+	"\tdeletions\x18\x03 \x03(\v2\x12.demes.v1.DeletionR\tdeletions\"G\n" +
+	"\bDeletion\x12%\n" +
+	"\x05event\x18\x01 \x01(\v2\x0f.demes.v1.EventR\x05event\x12\x14\n" +
+	"\x05plain\x18\x02 \x01(\fR\x05plain\"F\n" +
 	"\x05Knock\x12#\n" +
 	"\x03ask\x18\x01 \x01(\v2\x11.demes.v1.JoinAskR\x03ask\x12\x18\n" +
 	"\aaddress\x18\x02 \x01(\tR\aaddress\"V\n" +
@@ -9297,12 +9545,13 @@ const file_demes_proto_rawDesc = "" +
 	"\x04name\x18\x02 \x01(\tR\x04name\x12)\n" +
 	"\x05chats\x18\x03 \x03(\v2\x13.demes.v1.AddedChatR\x05chats\x12\x1a\n" +
 	"\bverified\x18\x04 \x01(\fR\bverified\x12\x18\n" +
-	"\aconsent\x18\x05 \x01(\fR\aconsent\"z\n" +
+	"\aconsent\x18\x05 \x01(\fR\aconsent\"\x90\x01\n" +
 	"\tAddedChat\x12\x12\n" +
 	"\x04chat\x18\x01 \x01(\fR\x04chat\x12\x14\n" +
 	"\x05suite\x18\x02 \x01(\rR\x05suite\x12\x14\n" +
 	"\x05title\x18\x03 \x01(\tR\x05title\x12-\n" +
-	"\bcontacts\x18\x04 \x03(\v2\x11.demes.v1.ContactR\bcontacts\"k\n" +
+	"\bcontacts\x18\x04 \x03(\v2\x11.demes.v1.ContactR\bcontacts\x12\x14\n" +
+	"\x05again\x18\x05 \x01(\bR\x05again\"k\n" +
 	"\aContact\x12\x16\n" +
 	"\x06device\x18\x01 \x01(\fR\x06device\x12\x1c\n" +
 	"\taddresses\x18\x02 \x03(\tR\taddresses\x12\x12\n" +
@@ -9390,7 +9639,7 @@ func file_demes_proto_rawDescGZIP() []byte {
 }
 
 var file_demes_proto_enumTypes = make([]protoimpl.EnumInfo, 1)
-var file_demes_proto_msgTypes = make([]protoimpl.MessageInfo, 117)
+var file_demes_proto_msgTypes = make([]protoimpl.MessageInfo, 120)
 var file_demes_proto_goTypes = []any{
 	(JoinAnswer_State)(0),    // 0: demes.v1.JoinAnswer.State
 	(*Event)(nil),            // 1: demes.v1.Event
@@ -9456,60 +9705,63 @@ var file_demes_proto_goTypes = []any{
 	(*Base)(nil),             // 61: demes.v1.Base
 	(*Retitled)(nil),         // 62: demes.v1.Retitled
 	(*Frame)(nil),            // 63: demes.v1.Frame
-	(*Knock)(nil),            // 64: demes.v1.Knock
-	(*SignedHead)(nil),       // 65: demes.v1.SignedHead
-	(*HeadBody)(nil),         // 66: demes.v1.HeadBody
-	(*ContinueAsk)(nil),      // 67: demes.v1.ContinueAsk
-	(*KeysAsk)(nil),          // 68: demes.v1.KeysAsk
-	(*KeysInfo)(nil),         // 69: demes.v1.KeysInfo
-	(*Rejoin)(nil),           // 70: demes.v1.Rejoin
-	(*Judge)(nil),            // 71: demes.v1.Judge
-	(*RevealAsk)(nil),        // 72: demes.v1.RevealAsk
-	(*Revealed)(nil),         // 73: demes.v1.Revealed
-	(*Content)(nil),          // 74: demes.v1.Content
-	(*Raft)(nil),             // 75: demes.v1.Raft
-	(*Events)(nil),           // 76: demes.v1.Events
-	(*Appended)(nil),         // 77: demes.v1.Appended
-	(*Settled)(nil),          // 78: demes.v1.Settled
-	(*SettledEntry)(nil),     // 79: demes.v1.SettledEntry
-	(*Have)(nil),             // 80: demes.v1.Have
-	(*Version)(nil),          // 81: demes.v1.Version
-	(*Versions)(nil),         // 82: demes.v1.Versions
-	(*VersionKnown)(nil),     // 83: demes.v1.VersionKnown
-	(*Fetch)(nil),            // 84: demes.v1.Fetch
-	(*Suspicion)(nil),        // 85: demes.v1.Suspicion
-	(*Latency)(nil),          // 86: demes.v1.Latency
-	(*Report)(nil),           // 87: demes.v1.Report
-	(*Status)(nil),           // 88: demes.v1.Status
-	(*Held)(nil),             // 89: demes.v1.Held
-	(*KnownMarks)(nil),       // 90: demes.v1.KnownMarks
-	(*Marks)(nil),            // 91: demes.v1.Marks
-	(*Goodbye)(nil),          // 92: demes.v1.Goodbye
-	(*Handover)(nil),         // 93: demes.v1.Handover
-	(*HandoverBody)(nil),     // 94: demes.v1.HandoverBody
-	(*Typing)(nil),           // 95: demes.v1.Typing
-	(*HandoverAsk)(nil),      // 96: demes.v1.HandoverAsk
-	(*Beat)(nil),             // 97: demes.v1.Beat
-	(*Hosting)(nil),          // 98: demes.v1.Hosting
-	(*JoinAsk)(nil),          // 99: demes.v1.JoinAsk
-	(*DeviceAsk)(nil),        // 100: demes.v1.DeviceAsk
-	(*JoinAnswer)(nil),       // 101: demes.v1.JoinAnswer
-	(*DeviceAdded)(nil),      // 102: demes.v1.DeviceAdded
-	(*AddedChat)(nil),        // 103: demes.v1.AddedChat
-	(*Contact)(nil),          // 104: demes.v1.Contact
-	(*Ways)(nil),             // 105: demes.v1.Ways
-	(*FileAsk)(nil),          // 106: demes.v1.FileAsk
-	(*FileAnswer)(nil),       // 107: demes.v1.FileAnswer
-	(*FilesHeld)(nil),        // 108: demes.v1.FilesHeld
-	(*ConfirmAsk)(nil),       // 109: demes.v1.ConfirmAsk
-	(*Confirmation)(nil),     // 110: demes.v1.Confirmation
-	(*ConfirmationBody)(nil), // 111: demes.v1.ConfirmationBody
-	(*FilesWanted)(nil),      // 112: demes.v1.FilesWanted
-	(*FileWanted)(nil),       // 113: demes.v1.FileWanted
-	(*FilesKnown)(nil),       // 114: demes.v1.FilesKnown
-	(*FileKnown)(nil),        // 115: demes.v1.FileKnown
-	(*Link)(nil),             // 116: demes.v1.Link
-	(*DeviceLink)(nil),       // 117: demes.v1.DeviceLink
+	(*DeletionsAsk)(nil),     // 64: demes.v1.DeletionsAsk
+	(*Deletions)(nil),        // 65: demes.v1.Deletions
+	(*Deletion)(nil),         // 66: demes.v1.Deletion
+	(*Knock)(nil),            // 67: demes.v1.Knock
+	(*SignedHead)(nil),       // 68: demes.v1.SignedHead
+	(*HeadBody)(nil),         // 69: demes.v1.HeadBody
+	(*ContinueAsk)(nil),      // 70: demes.v1.ContinueAsk
+	(*KeysAsk)(nil),          // 71: demes.v1.KeysAsk
+	(*KeysInfo)(nil),         // 72: demes.v1.KeysInfo
+	(*Rejoin)(nil),           // 73: demes.v1.Rejoin
+	(*Judge)(nil),            // 74: demes.v1.Judge
+	(*RevealAsk)(nil),        // 75: demes.v1.RevealAsk
+	(*Revealed)(nil),         // 76: demes.v1.Revealed
+	(*Content)(nil),          // 77: demes.v1.Content
+	(*Raft)(nil),             // 78: demes.v1.Raft
+	(*Events)(nil),           // 79: demes.v1.Events
+	(*Appended)(nil),         // 80: demes.v1.Appended
+	(*Settled)(nil),          // 81: demes.v1.Settled
+	(*SettledEntry)(nil),     // 82: demes.v1.SettledEntry
+	(*Have)(nil),             // 83: demes.v1.Have
+	(*Version)(nil),          // 84: demes.v1.Version
+	(*Versions)(nil),         // 85: demes.v1.Versions
+	(*VersionKnown)(nil),     // 86: demes.v1.VersionKnown
+	(*Fetch)(nil),            // 87: demes.v1.Fetch
+	(*Suspicion)(nil),        // 88: demes.v1.Suspicion
+	(*Latency)(nil),          // 89: demes.v1.Latency
+	(*Report)(nil),           // 90: demes.v1.Report
+	(*Status)(nil),           // 91: demes.v1.Status
+	(*Held)(nil),             // 92: demes.v1.Held
+	(*KnownMarks)(nil),       // 93: demes.v1.KnownMarks
+	(*Marks)(nil),            // 94: demes.v1.Marks
+	(*Goodbye)(nil),          // 95: demes.v1.Goodbye
+	(*Handover)(nil),         // 96: demes.v1.Handover
+	(*HandoverBody)(nil),     // 97: demes.v1.HandoverBody
+	(*Typing)(nil),           // 98: demes.v1.Typing
+	(*HandoverAsk)(nil),      // 99: demes.v1.HandoverAsk
+	(*Beat)(nil),             // 100: demes.v1.Beat
+	(*Hosting)(nil),          // 101: demes.v1.Hosting
+	(*JoinAsk)(nil),          // 102: demes.v1.JoinAsk
+	(*DeviceAsk)(nil),        // 103: demes.v1.DeviceAsk
+	(*JoinAnswer)(nil),       // 104: demes.v1.JoinAnswer
+	(*DeviceAdded)(nil),      // 105: demes.v1.DeviceAdded
+	(*AddedChat)(nil),        // 106: demes.v1.AddedChat
+	(*Contact)(nil),          // 107: demes.v1.Contact
+	(*Ways)(nil),             // 108: demes.v1.Ways
+	(*FileAsk)(nil),          // 109: demes.v1.FileAsk
+	(*FileAnswer)(nil),       // 110: demes.v1.FileAnswer
+	(*FilesHeld)(nil),        // 111: demes.v1.FilesHeld
+	(*ConfirmAsk)(nil),       // 112: demes.v1.ConfirmAsk
+	(*Confirmation)(nil),     // 113: demes.v1.Confirmation
+	(*ConfirmationBody)(nil), // 114: demes.v1.ConfirmationBody
+	(*FilesWanted)(nil),      // 115: demes.v1.FilesWanted
+	(*FileWanted)(nil),       // 116: demes.v1.FileWanted
+	(*FilesKnown)(nil),       // 117: demes.v1.FilesKnown
+	(*FileKnown)(nil),        // 118: demes.v1.FileKnown
+	(*Link)(nil),             // 119: demes.v1.Link
+	(*DeviceLink)(nil),       // 120: demes.v1.DeviceLink
 }
 var file_demes_proto_depIdxs = []int32{
 	3,   // 0: demes.v1.EventBody.after:type_name -> demes.v1.Mark
@@ -9569,87 +9821,92 @@ var file_demes_proto_depIdxs = []int32{
 	1,   // 54: demes.v1.Base.found:type_name -> demes.v1.Event
 	62,  // 55: demes.v1.Base.title:type_name -> demes.v1.Retitled
 	1,   // 56: demes.v1.Retitled.event:type_name -> demes.v1.Event
-	75,  // 57: demes.v1.Frame.raft:type_name -> demes.v1.Raft
-	76,  // 58: demes.v1.Frame.events:type_name -> demes.v1.Events
-	78,  // 59: demes.v1.Frame.settled:type_name -> demes.v1.Settled
-	80,  // 60: demes.v1.Frame.have:type_name -> demes.v1.Have
-	84,  // 61: demes.v1.Frame.fetch:type_name -> demes.v1.Fetch
-	85,  // 62: demes.v1.Frame.suspicion:type_name -> demes.v1.Suspicion
+	78,  // 57: demes.v1.Frame.raft:type_name -> demes.v1.Raft
+	79,  // 58: demes.v1.Frame.events:type_name -> demes.v1.Events
+	81,  // 59: demes.v1.Frame.settled:type_name -> demes.v1.Settled
+	83,  // 60: demes.v1.Frame.have:type_name -> demes.v1.Have
+	87,  // 61: demes.v1.Frame.fetch:type_name -> demes.v1.Fetch
+	88,  // 62: demes.v1.Frame.suspicion:type_name -> demes.v1.Suspicion
 	52,  // 63: demes.v1.Frame.lines:type_name -> demes.v1.Lines
-	67,  // 64: demes.v1.Frame.continue_ask:type_name -> demes.v1.ContinueAsk
-	86,  // 65: demes.v1.Frame.latency:type_name -> demes.v1.Latency
-	88,  // 66: demes.v1.Frame.status:type_name -> demes.v1.Status
-	92,  // 67: demes.v1.Frame.goodbye:type_name -> demes.v1.Goodbye
-	93,  // 68: demes.v1.Frame.handover:type_name -> demes.v1.Handover
-	96,  // 69: demes.v1.Frame.handover_ask:type_name -> demes.v1.HandoverAsk
-	95,  // 70: demes.v1.Frame.typing:type_name -> demes.v1.Typing
-	91,  // 71: demes.v1.Frame.marks:type_name -> demes.v1.Marks
-	77,  // 72: demes.v1.Frame.appended:type_name -> demes.v1.Appended
-	68,  // 73: demes.v1.Frame.keys_ask:type_name -> demes.v1.KeysAsk
-	69,  // 74: demes.v1.Frame.keys_info:type_name -> demes.v1.KeysInfo
-	70,  // 75: demes.v1.Frame.rejoin:type_name -> demes.v1.Rejoin
-	71,  // 76: demes.v1.Frame.judge:type_name -> demes.v1.Judge
-	72,  // 77: demes.v1.Frame.reveal_ask:type_name -> demes.v1.RevealAsk
-	73,  // 78: demes.v1.Frame.revealed:type_name -> demes.v1.Revealed
-	65,  // 79: demes.v1.Frame.head:type_name -> demes.v1.SignedHead
-	64,  // 80: demes.v1.Frame.knock:type_name -> demes.v1.Knock
-	7,   // 81: demes.v1.Frame.news:type_name -> demes.v1.AccountNews
-	99,  // 82: demes.v1.Knock.ask:type_name -> demes.v1.JoinAsk
-	4,   // 83: demes.v1.HeadBody.head:type_name -> demes.v1.Head
-	74,  // 84: demes.v1.Revealed.contents:type_name -> demes.v1.Content
-	26,  // 85: demes.v1.Revealed.removals:type_name -> demes.v1.RemovalNote
-	93,  // 86: demes.v1.Raft.note:type_name -> demes.v1.Handover
-	1,   // 87: demes.v1.Events.events:type_name -> demes.v1.Event
-	3,   // 88: demes.v1.Appended.marks:type_name -> demes.v1.Mark
-	79,  // 89: demes.v1.Settled.entries:type_name -> demes.v1.SettledEntry
-	4,   // 90: demes.v1.Settled.head:type_name -> demes.v1.Head
-	65,  // 91: demes.v1.Settled.signed:type_name -> demes.v1.SignedHead
-	1,   // 92: demes.v1.SettledEntry.event:type_name -> demes.v1.Event
-	9,   // 93: demes.v1.SettledEntry.record:type_name -> demes.v1.Record
-	3,   // 94: demes.v1.SettledEntry.held:type_name -> demes.v1.Mark
-	4,   // 95: demes.v1.Have.head:type_name -> demes.v1.Head
-	3,   // 96: demes.v1.Have.marks:type_name -> demes.v1.Mark
-	4,   // 97: demes.v1.Have.remembered_head:type_name -> demes.v1.Head
-	81,  // 98: demes.v1.Have.version:type_name -> demes.v1.Version
-	26,  // 99: demes.v1.Have.removals:type_name -> demes.v1.RemovalNote
-	83,  // 100: demes.v1.Versions.devices:type_name -> demes.v1.VersionKnown
-	81,  // 101: demes.v1.VersionKnown.version:type_name -> demes.v1.Version
-	87,  // 102: demes.v1.Latency.reports:type_name -> demes.v1.Report
-	89,  // 103: demes.v1.Status.held:type_name -> demes.v1.Held
-	87,  // 104: demes.v1.Status.reports:type_name -> demes.v1.Report
-	65,  // 105: demes.v1.Status.head:type_name -> demes.v1.SignedHead
-	89,  // 106: demes.v1.KnownMarks.devices:type_name -> demes.v1.Held
-	4,   // 107: demes.v1.Marks.head:type_name -> demes.v1.Head
-	98,  // 108: demes.v1.Beat.hosting:type_name -> demes.v1.Hosting
-	4,   // 109: demes.v1.Hosting.head:type_name -> demes.v1.Head
-	34,  // 110: demes.v1.JoinAsk.request:type_name -> demes.v1.JoinRequest
-	100, // 111: demes.v1.JoinAsk.device:type_name -> demes.v1.DeviceAsk
-	116, // 112: demes.v1.JoinAsk.offer:type_name -> demes.v1.Link
-	103, // 113: demes.v1.JoinAsk.own:type_name -> demes.v1.AddedChat
-	103, // 114: demes.v1.JoinAsk.place:type_name -> demes.v1.AddedChat
-	0,   // 115: demes.v1.JoinAnswer.state:type_name -> demes.v1.JoinAnswer.State
-	61,  // 116: demes.v1.JoinAnswer.base:type_name -> demes.v1.Base
-	104, // 117: demes.v1.JoinAnswer.contacts:type_name -> demes.v1.Contact
-	102, // 118: demes.v1.JoinAnswer.added:type_name -> demes.v1.DeviceAdded
-	5,   // 119: demes.v1.DeviceAdded.cert:type_name -> demes.v1.DeviceCert
-	103, // 120: demes.v1.DeviceAdded.chats:type_name -> demes.v1.AddedChat
-	104, // 121: demes.v1.AddedChat.contacts:type_name -> demes.v1.Contact
-	108, // 122: demes.v1.FileAsk.held:type_name -> demes.v1.FilesHeld
-	112, // 123: demes.v1.FileAsk.wanted:type_name -> demes.v1.FilesWanted
-	109, // 124: demes.v1.FileAsk.confirm:type_name -> demes.v1.ConfirmAsk
-	4,   // 125: demes.v1.ConfirmAsk.after:type_name -> demes.v1.Head
-	4,   // 126: demes.v1.ConfirmAsk.last:type_name -> demes.v1.Head
-	4,   // 127: demes.v1.ConfirmationBody.after:type_name -> demes.v1.Head
-	4,   // 128: demes.v1.ConfirmationBody.last:type_name -> demes.v1.Head
-	113, // 129: demes.v1.FilesWanted.files:type_name -> demes.v1.FileWanted
-	115, // 130: demes.v1.FilesKnown.files:type_name -> demes.v1.FileKnown
-	104, // 131: demes.v1.Link.contacts:type_name -> demes.v1.Contact
-	104, // 132: demes.v1.DeviceLink.contacts:type_name -> demes.v1.Contact
-	133, // [133:133] is the sub-list for method output_type
-	133, // [133:133] is the sub-list for method input_type
-	133, // [133:133] is the sub-list for extension type_name
-	133, // [133:133] is the sub-list for extension extendee
-	0,   // [0:133] is the sub-list for field type_name
+	70,  // 64: demes.v1.Frame.continue_ask:type_name -> demes.v1.ContinueAsk
+	89,  // 65: demes.v1.Frame.latency:type_name -> demes.v1.Latency
+	91,  // 66: demes.v1.Frame.status:type_name -> demes.v1.Status
+	95,  // 67: demes.v1.Frame.goodbye:type_name -> demes.v1.Goodbye
+	96,  // 68: demes.v1.Frame.handover:type_name -> demes.v1.Handover
+	99,  // 69: demes.v1.Frame.handover_ask:type_name -> demes.v1.HandoverAsk
+	98,  // 70: demes.v1.Frame.typing:type_name -> demes.v1.Typing
+	94,  // 71: demes.v1.Frame.marks:type_name -> demes.v1.Marks
+	80,  // 72: demes.v1.Frame.appended:type_name -> demes.v1.Appended
+	71,  // 73: demes.v1.Frame.keys_ask:type_name -> demes.v1.KeysAsk
+	72,  // 74: demes.v1.Frame.keys_info:type_name -> demes.v1.KeysInfo
+	73,  // 75: demes.v1.Frame.rejoin:type_name -> demes.v1.Rejoin
+	74,  // 76: demes.v1.Frame.judge:type_name -> demes.v1.Judge
+	75,  // 77: demes.v1.Frame.reveal_ask:type_name -> demes.v1.RevealAsk
+	76,  // 78: demes.v1.Frame.revealed:type_name -> demes.v1.Revealed
+	68,  // 79: demes.v1.Frame.head:type_name -> demes.v1.SignedHead
+	67,  // 80: demes.v1.Frame.knock:type_name -> demes.v1.Knock
+	64,  // 81: demes.v1.Frame.deletions_ask:type_name -> demes.v1.DeletionsAsk
+	65,  // 82: demes.v1.Frame.deletions:type_name -> demes.v1.Deletions
+	7,   // 83: demes.v1.Frame.news:type_name -> demes.v1.AccountNews
+	4,   // 84: demes.v1.DeletionsAsk.held:type_name -> demes.v1.Head
+	66,  // 85: demes.v1.Deletions.deletions:type_name -> demes.v1.Deletion
+	1,   // 86: demes.v1.Deletion.event:type_name -> demes.v1.Event
+	102, // 87: demes.v1.Knock.ask:type_name -> demes.v1.JoinAsk
+	4,   // 88: demes.v1.HeadBody.head:type_name -> demes.v1.Head
+	77,  // 89: demes.v1.Revealed.contents:type_name -> demes.v1.Content
+	26,  // 90: demes.v1.Revealed.removals:type_name -> demes.v1.RemovalNote
+	96,  // 91: demes.v1.Raft.note:type_name -> demes.v1.Handover
+	1,   // 92: demes.v1.Events.events:type_name -> demes.v1.Event
+	3,   // 93: demes.v1.Appended.marks:type_name -> demes.v1.Mark
+	82,  // 94: demes.v1.Settled.entries:type_name -> demes.v1.SettledEntry
+	4,   // 95: demes.v1.Settled.head:type_name -> demes.v1.Head
+	68,  // 96: demes.v1.Settled.signed:type_name -> demes.v1.SignedHead
+	1,   // 97: demes.v1.SettledEntry.event:type_name -> demes.v1.Event
+	9,   // 98: demes.v1.SettledEntry.record:type_name -> demes.v1.Record
+	3,   // 99: demes.v1.SettledEntry.held:type_name -> demes.v1.Mark
+	4,   // 100: demes.v1.Have.head:type_name -> demes.v1.Head
+	3,   // 101: demes.v1.Have.marks:type_name -> demes.v1.Mark
+	4,   // 102: demes.v1.Have.remembered_head:type_name -> demes.v1.Head
+	84,  // 103: demes.v1.Have.version:type_name -> demes.v1.Version
+	26,  // 104: demes.v1.Have.removals:type_name -> demes.v1.RemovalNote
+	86,  // 105: demes.v1.Versions.devices:type_name -> demes.v1.VersionKnown
+	84,  // 106: demes.v1.VersionKnown.version:type_name -> demes.v1.Version
+	90,  // 107: demes.v1.Latency.reports:type_name -> demes.v1.Report
+	92,  // 108: demes.v1.Status.held:type_name -> demes.v1.Held
+	90,  // 109: demes.v1.Status.reports:type_name -> demes.v1.Report
+	68,  // 110: demes.v1.Status.head:type_name -> demes.v1.SignedHead
+	92,  // 111: demes.v1.KnownMarks.devices:type_name -> demes.v1.Held
+	4,   // 112: demes.v1.Marks.head:type_name -> demes.v1.Head
+	101, // 113: demes.v1.Beat.hosting:type_name -> demes.v1.Hosting
+	4,   // 114: demes.v1.Hosting.head:type_name -> demes.v1.Head
+	34,  // 115: demes.v1.JoinAsk.request:type_name -> demes.v1.JoinRequest
+	103, // 116: demes.v1.JoinAsk.device:type_name -> demes.v1.DeviceAsk
+	119, // 117: demes.v1.JoinAsk.offer:type_name -> demes.v1.Link
+	106, // 118: demes.v1.JoinAsk.own:type_name -> demes.v1.AddedChat
+	106, // 119: demes.v1.JoinAsk.place:type_name -> demes.v1.AddedChat
+	0,   // 120: demes.v1.JoinAnswer.state:type_name -> demes.v1.JoinAnswer.State
+	61,  // 121: demes.v1.JoinAnswer.base:type_name -> demes.v1.Base
+	107, // 122: demes.v1.JoinAnswer.contacts:type_name -> demes.v1.Contact
+	105, // 123: demes.v1.JoinAnswer.added:type_name -> demes.v1.DeviceAdded
+	5,   // 124: demes.v1.DeviceAdded.cert:type_name -> demes.v1.DeviceCert
+	106, // 125: demes.v1.DeviceAdded.chats:type_name -> demes.v1.AddedChat
+	107, // 126: demes.v1.AddedChat.contacts:type_name -> demes.v1.Contact
+	111, // 127: demes.v1.FileAsk.held:type_name -> demes.v1.FilesHeld
+	115, // 128: demes.v1.FileAsk.wanted:type_name -> demes.v1.FilesWanted
+	112, // 129: demes.v1.FileAsk.confirm:type_name -> demes.v1.ConfirmAsk
+	4,   // 130: demes.v1.ConfirmAsk.after:type_name -> demes.v1.Head
+	4,   // 131: demes.v1.ConfirmAsk.last:type_name -> demes.v1.Head
+	4,   // 132: demes.v1.ConfirmationBody.after:type_name -> demes.v1.Head
+	4,   // 133: demes.v1.ConfirmationBody.last:type_name -> demes.v1.Head
+	116, // 134: demes.v1.FilesWanted.files:type_name -> demes.v1.FileWanted
+	118, // 135: demes.v1.FilesKnown.files:type_name -> demes.v1.FileKnown
+	107, // 136: demes.v1.Link.contacts:type_name -> demes.v1.Contact
+	107, // 137: demes.v1.DeviceLink.contacts:type_name -> demes.v1.Contact
+	138, // [138:138] is the sub-list for method output_type
+	138, // [138:138] is the sub-list for method input_type
+	138, // [138:138] is the sub-list for extension type_name
+	138, // [138:138] is the sub-list for extension extendee
+	0,   // [0:138] is the sub-list for field type_name
 }
 
 func init() { file_demes_proto_init() }
@@ -9716,8 +9973,10 @@ func file_demes_proto_init() {
 		(*Frame_Revealed)(nil),
 		(*Frame_Head)(nil),
 		(*Frame_Knock)(nil),
+		(*Frame_DeletionsAsk)(nil),
+		(*Frame_Deletions)(nil),
 	}
-	file_demes_proto_msgTypes[78].OneofWrappers = []any{
+	file_demes_proto_msgTypes[81].OneofWrappers = []any{
 		(*SettledEntry_Event)(nil),
 		(*SettledEntry_Record)(nil),
 		(*SettledEntry_Held)(nil),
@@ -9728,7 +9987,7 @@ func file_demes_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_demes_proto_rawDesc), len(file_demes_proto_rawDesc)),
 			NumEnums:      1,
-			NumMessages:   117,
+			NumMessages:   120,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

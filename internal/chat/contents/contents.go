@@ -68,6 +68,7 @@ type Contents struct {
 	NoKeysTotal uint64                  // length of NoKeys when it began, to show the progress
 
 	aside    aside                      // what an earlier membership has shown, and has no place in the log here
+	missed   missed                     // deletions from between two memberships
 	amended  bool                       // some event of the chat amends another
 	persons  map[string]demes.AccountID // accounts of checked certificates
 	apps     map[demes.EventID]*keptApp // by message
@@ -140,6 +141,9 @@ func (c *Contents) Open(e *demes.Event) (waits, noKeys bool) {
 	}
 	if e.ID.Device == c.Self {
 		return false, true // MLS does not let a sender open its own messages
+	}
+	if c.LeftBefore(e) {
+		return true, false // this device has keys until the commit that removes it, and does not use them
 	}
 	header, err := mls.Inspect(e.Payload)
 	if err != nil || header.WireFormat != mls.WirePrivate || header.ContentType != mls.ContentApplication {
@@ -408,6 +412,7 @@ func (c *Contents) Restore(values map[string][]byte) error {
 // restoreStored looks up whether stored contents amend others, and when the next one expires.
 func (c *Contents) restoreStored(values map[string][]byte) (err error) {
 	c.amended = len(values["amended"]) > 0
+	c.restoreMissed(values)
 	_, c.ExpireMs, err = c.Config.Log.Expiring(c.ChatID, 0, 0)
 	return err
 }

@@ -75,13 +75,19 @@ func (c *Contents) show(v *demes.MessageView, e *demes.Event, index uint64) {
 			v.ReplyTo = wire.GetRef(content.GetReplyTo()).String()
 		}
 		if poll := activity.BeginPoll(content.GetActivity()); poll != nil {
-			v.Poll = c.showPoll(poll, c.actionsAmong(amends), c.WaitingFrom != 0 || c.missing().To > index)
+			v.Poll = c.showPoll(poll, c.actionsAmong(amends), c.lacksAfter(index))
 		}
 		if app != nil {
 			v.App = c.showApp(app, amends)
 		}
 	}
 	c.showAmends(v, e.ID, amends)
+}
+
+// lacksAfter reports whether this device cannot read something that settled after an index: its keys
+// or its content have not come, or it is from between two memberships.
+func (c *Contents) lacksAfter(index uint64) bool {
+	return c.WaitingFrom != 0 || c.missing().To > index || index != 0 && index+1 < c.Log.First
 }
 
 // FileView returns a file as the page shows it: without its key.

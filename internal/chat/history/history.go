@@ -261,6 +261,7 @@ func (h *History) replay(raw *wire.SettledEntry, event session.Opened) (journal.
 	if out != ledger.Consumed {
 		return journal.Entry{}, fmt.Errorf("it is not the next: %w", wire.ErrInvalid)
 	}
+	h.NoteAfter(s.Event, void, f)
 	entry := session.EntryOf(f, s, void)
 	path, _ := h.Lines.Path(h.target.GetHead().GetLine())
 	for _, next := range path {

@@ -34,7 +34,7 @@ func (h *Hosting) mayPropose(e *demes.Event) bool {
 		return true
 	}
 	commit := &wire.Commit{}
-	if wire.Unmarshal(e.Payload, commit) != nil || commit.GetEpoch() < h.State.Epoch {
+	if wire.Unmarshal(e.Payload, commit) != nil || commit.GetEpoch() < h.State.Epoch || ledger.IsDeparture(e) {
 		return true // it will settle without effect
 	}
 	v := h.Verdicts[e.Hash]

@@ -13,7 +13,7 @@ import (
 
 // WantsCommit reports whether this device has something to commit, and no commit under way.
 func (m *Membership) WantsCommit() bool {
-	if me := m.State.Members[m.Self]; m.Outbox.Commit != 0 || m.Gone() || me == nil || me.Leaving || m.Outbox.Left {
+	if me := m.State.Members[m.Self]; m.Outbox.Commit != 0 || m.Gone() || me == nil || me.Leaving || m.Outbox.Left || m.Phase == demes.PhaseLeft {
 		return false
 	}
 	return len(m.Admitted) > 0 && m.AddAt() == 0 || len(m.removals) > 0 || len(m.rejoins) > 0 || m.RefreshWanted
@@ -140,7 +140,8 @@ func (m *Membership) addAdmitted(commit *wire.Commit, order *mls.Commit, leaves 
 	for _, d := range demes.SortedDevices(m.Admitted) {
 		who := m.Admitted[d]
 		body, device, err := wire.OpenJoin(who.request)
-		if err != nil || m.corrected().CheckJoin(m.Self, body, device) != "" || m.shutsOut(body) || m.isOfRevoked(body) || m.isBeingRemoved(accountOf(body)) {
+		if err != nil || m.corrected().CheckJoin(m.Self, body, device) != "" || m.shutsOut(body) || m.isOfRevoked(body) ||
+			m.isBeingRemoved(accountOf(body)) || m.IsDeparting(accountOf(body)) {
 			delete(m.Admitted, d)
 			continue
 		}

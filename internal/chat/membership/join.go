@@ -29,7 +29,7 @@ func (m *Membership) AnswerJoin(now demes.Now, from demes.DeviceID, address stri
 	if body.GetKeeper() {
 		return m.answerKeeper(device, body, ask.GetRequest())
 	}
-	if m.isBeingRemoved(accountOf(body)) || m.RemovalOf(m.State.Members[device]) != nil {
+	if m.isBeingRemoved(accountOf(body)) || m.RemovalOf(m.State.Members[device]) != nil || !m.State.IsMember(device) && m.IsDeparting(accountOf(body)) {
 		return m.answerRemoved(body)
 	}
 	if m.State.Members[device] != nil {
@@ -58,13 +58,15 @@ func (m *Membership) AnswerJoin(now demes.Now, from demes.DeviceID, address stri
 		return m.answerKnock(device, address, who, ask)
 	case reason == "":
 		return m.sayWhoIsMissing(m.admit(device, who))
+	case reason == ledger.VoidInvite && m.follows(device, body, ask):
+		return m.inviteFollower(body)
 	case reason == ledger.VoidInvite && m.mayBecomeValid(body):
 		return m.waitForInvite()
 	}
 	return refuse(demes.CodeRefused)
 }
 
-// answerRemoved answers a device whose removal has not taken effect yet. With a new invite, it
+// answerRemoved answers a device whose removal or departure has not taken effect yet. With a new invite, it
 // has to wait for that: it would inherit what the old membership may read.
 func (m *Membership) answerRemoved(body *wire.JoinBody) *wire.JoinAnswer {
 	if len(body.GetInviteKey()) == 0 || m.shutsOut(body) {

@@ -62,7 +62,7 @@ func (o *Outbox) CheckWritable() error {
 	if o.IsKeeper() {
 		return demes.Problem(demes.CodeNotAllowed, "This device is a keeper of the chat, not a member", "It only stores and relays messages. Write from a member's device.")
 	}
-	if me := o.State.Members[o.Self]; o.Gone() || me == nil || me.Leaving || o.Left {
+	if me := o.State.Members[o.Self]; o.Gone() || me == nil || me.Leaving || o.Left || o.Phase == demes.PhaseLeft && !o.Leaving {
 		return demes.Problem(demes.CodeWrongPhase, "You are not in this chat any more", "Ask a member for a new invite.")
 	}
 	if o.Trouble != nil && (o.Trouble.Code == demes.CodeStaleCopy || o.Trouble.Code == demes.CodeNeedsUpdate) {

@@ -15,8 +15,12 @@ import (
 // readsValue is the name under which the marks are stored.
 const readsValue = "reads"
 
-// readsPace is the least time between two writes of the marks, in ms.
-const readsPace = 1_000
+// When changed marks are stored, in ms: with the next entry that settles after readsPace, and by
+// themselves after readsWait. So they cost no commit while people write.
+const (
+	readsPace = 1_000
+	readsWait = 4_000
+)
 
 // reads are the positions up to which the members have the chat, and have read it.
 type reads struct {
@@ -24,12 +28,18 @@ type reads struct {
 	read map[demes.AccountID]uint64
 	// ahead are reports beyond the log here. They count as far as it grows, and are never stored:
 	// otherwise one false report would mark all future messages as read.
-	ahead   map[demes.DeviceID]report
-	changed bool  // since they were stored
-	nextAt  int64 // Mono ms before which they are not stored again
+	ahead     map[demes.DeviceID]report
+	changed   bool  // since they were stored
+	changedAt int64 // Mono ms of the first such change
 }
 
 type report struct{ held, read uint64 }
+
+func (r *reads) change(now demes.Now) {
+	if !r.changed {
+		r.changed, r.changedAt = true, now.Mono
+	}
+}
 
 func newReads() reads {
 	return reads{held: map[demes.DeviceID]uint64{}, read: map[demes.AccountID]uint64{}, ahead: map[demes.DeviceID]report{}}
@@ -56,10 +66,12 @@ func (s *Session) NoteMarks(d demes.DeviceID, held, read uint64) {
 		r.ahead[d] = report{held, read}
 	}
 	if held = min(held, end); held > r.held[d] && d != s.Self {
-		r.held[d], r.changed = held, true
+		r.held[d] = held
+		r.change(s.Now)
 	}
 	if read = min(read, end); read > r.read[m.Account] {
-		r.read[m.Account], r.changed = read, true
+		r.read[m.Account] = read
+		r.change(s.Now)
 	}
 }
 
@@ -89,7 +101,14 @@ func (s *Session) SaveMarksAt() int64 {
 	if !s.reads.changed || s.IsKeeper() {
 		return 0
 	}
-	return max(s.reads.nextAt, 1)
+	return s.reads.changedAt + s.Calm(readsWait)
+}
+
+// SaveMarksAlong calls SaveMarks if this turn stores settled entries anyway.
+func (s *Session) SaveMarksAlong() {
+	if b := s.Out.Batch; b != nil && len(b.Settled) > 0 && s.Now.Mono >= s.reads.changedAt+s.Calm(readsPace) {
+		s.SaveMarks()
+	}
 }
 
 // SaveMarks stores the marks with this turn, without those of people whom the state has forgotten.
@@ -105,7 +124,7 @@ func (s *Session) SaveMarks() {
 		}
 	}
 	s.Put(readsValue, wire.Marshal(all))
-	r.changed, r.nextAt = false, s.Now.Mono+s.Calm(readsPace)
+	r.changed = false
 }
 
 // RestoreMarks reads the marks after a restart, when the roster has been read.

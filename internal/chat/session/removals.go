@@ -14,7 +14,7 @@ import (
 // IsOut reports whether a device is no member, has left, or is being removed. It gets no contents.
 func (s *Session) IsOut(d demes.DeviceID) bool {
 	m := s.State.Members[d]
-	return m == nil || m.Leaving || s.RemovalOf(m) != nil || s.IsRevoked(d) ||
+	return m == nil || m.Leaving || s.RemovalOf(m) != nil || s.IsRevoked(d) || s.IsDeparting(m.Account) ||
 		slices.ContainsFunc(s.PendingRemovals(), func(r *wire.Removal) bool { return wire.Device(r.GetDevice()) == d })
 }
 
@@ -77,6 +77,7 @@ func (s *Session) RemovalsIn(e *demes.Event) (out []*wire.Removal) {
 		m := s.State.Members[d]
 		switch {
 		case m == nil || m.SinceEpoch > commit.GetEpoch() || s.hadLeft(m, e) || !ledger.MayRemove(author, m):
+		case m.Account == author.Account && ledger.IsDeparture(e): // it leaves with its person
 		case m.Account == author.Account:
 			out = append(out, s.Removals(m, false, author.Device)...)
 		case !people[m.Account] && s.namesAll(m.Account, named, e):

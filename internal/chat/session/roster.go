@@ -23,7 +23,7 @@ const rosterName = "roster:"
 // replaced by another. It may be a state of the past.
 func (s *Session) NoteMembers(state *wire.State) {
 	for _, m := range state.GetMembers() {
-		known := &wire.KnownDevice{Cert: m.GetCert(), Name: m.GetName(), Addresses: m.GetAddresses()}
+		known := &wire.KnownDevice{Cert: m.GetCert(), Name: m.GetName(), Addresses: m.GetAddresses(), SinceIndex: m.GetSinceIndex()}
 		if m.GetRole() != ledger.RoleNumber(demes.RoleMember) {
 			known.LedUntil = state.GetIndex()
 		}
@@ -42,8 +42,13 @@ func (s *Session) NoteBefore(e *demes.Event, state *ledger.State) {
 // NoteDevice adds a device to the roster, or updates its entry. Its certificate has been checked.
 func (s *Session) NoteDevice(known *wire.KnownDevice) {
 	d := wire.Device(known.GetCert().GetDevice())
-	known.LedUntil = max(known.GetLedUntil(), s.roster[d].GetLedUntil())
-	if s.IsKeeper() || proto.Equal(known, s.roster[d]) {
+	old := s.roster[d]
+	known.LedUntil = max(known.GetLedUntil(), old.GetLedUntil())
+	known.SinceIndex = max(known.GetSinceIndex(), old.GetSinceIndex())
+	if known.LeftAt = max(known.GetLeftAt(), old.GetLeftAt()); known.LeftAt <= known.SinceIndex {
+		known.LeftAt = 0 // it has come back
+	}
+	if s.IsKeeper() || proto.Equal(known, old) {
 		return
 	}
 	s.roster[d] = known

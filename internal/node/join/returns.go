@@ -2,6 +2,7 @@ package join
 
 import (
 	"context"
+	"crypto/ed25519"
 	"crypto/rand"
 	"slices"
 	"strings"
@@ -116,7 +117,11 @@ func others(r profile.Return) string {
 // repeatReturn asks to be let into one chat, again and again: whoever could let this device in
 // may be offline for days.
 func (j *join) repeatReturn(ctx context.Context, places chan struct{}, one profile.Return) {
-	if err := j.sign(nil); err != nil {
+	var invite ed25519.PrivateKey
+	if one.Again { // a former device needs an invite: a member makes this key one
+		_, invite, _ = ed25519.GenerateKey(nil) // never fails
+	}
+	if err := j.sign(invite); err != nil {
 		j.fail(err)
 		return
 	}

@@ -28,6 +28,7 @@ type Return struct {
 	Title    string          `json:"title"`
 	Replaces string          `json:"replaces,omitempty"` // the device whose place this one takes
 	Device   string          `json:"device,omitempty"`   // the device that was in the chat, and shares the contacts' secrets
+	Again    bool            `json:"again,omitempty"`    // this device has left it with its person, who is back
 	Contacts []ReturnContact `json:"contacts"`
 	// Offered: only another person says that the account is in this chat (docs/protocol.md#revocations).
 	Offered bool `json:"offered,omitempty"`
@@ -43,7 +44,7 @@ type ReturnContact struct {
 
 // NewReturn reads what a member's device tells about a chat.
 func NewReturn(one *wire.AddedChat) Return {
-	out := Return{Chat: demes.ChatID(wire.HashOf(one.GetChat())).String(), Suite: one.GetSuite(), Title: one.GetTitle()}
+	out := Return{Chat: demes.ChatID(wire.HashOf(one.GetChat())).String(), Suite: one.GetSuite(), Title: one.GetTitle(), Again: one.GetAgain()}
 	for _, c := range one.GetContacts() {
 		out.Contacts = append(out.Contacts, ReturnContact{Device: wire.Device(c.GetDevice()).String(), Name: c.GetName(), Addresses: c.GetAddresses()})
 	}

@@ -13,7 +13,7 @@ export function DeleteChatDialog({ chat, open, onClose }: { chat: Chat; open: bo
     <ConfirmDialog
       open={open}
       title={t('Delete {title}?', { title: harmlessName(chat.title) })}
-      description={member ? `${gone} ${t('You also leave the chat. To come back, you need a new invite link.')}` : gone}
+      description={member ? `${gone} ${t('You also leave the chat, on all your devices. To come back, you need a new invite link.')}` : gone}
       action={member ? t('Leave and delete') : t('Delete')}
       icon="trash"
       onConfirm={() => session.attempt(session.api.deleteChat(chat.id))}

@@ -11,7 +11,7 @@ export function LeaveDialog({ chat, open, onClose }: { chat: Chat; open: boolean
     <ConfirmDialog
       open={open}
       title={t('Leave {title}?', { title: harmlessName(chat.title) })}
-      description={t('You keep the messages you have. To come back, you need a new invite link.')}
+      description={t('You leave on all your devices, and keep the messages you have. To come back, you need a new invite link.')}
       action={t('Leave')}
       icon="leave"
       onConfirm={() => session.attempt(session.api.leave(chat.id))}

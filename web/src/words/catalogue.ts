@@ -64,9 +64,9 @@ export const catalogue = {
     'Die Nachrichten und Dateien werden endgültig von diesem Gerät gelöscht. Die anderen behalten ihre.',
     'پیام‌ها و فایل‌های آن برای همیشه از این دستگاه حذف می‌شوند. دیگران نسخهٔ خود را نگه می‌دارند.',
   ],
-  'You also leave the chat. To come back, you need a new invite link.': [
-    'Du verlässt den Chat auch. Um zurückzukommen, brauchst du einen neuen Einladungslink.',
-    'گفتگو را هم ترک می‌کنید. برای بازگشت به پیوند دعوت تازه‌ای نیاز دارید.',
+  'You also leave the chat, on all your devices. To come back, you need a new invite link.': [
+    'Du verlässt den Chat auch, auf allen deinen Geräten. Um zurückzukommen, brauchst du einen neuen Einladungslink.',
+    'گفتگو را هم در همهٔ دستگاه‌هایتان ترک می‌کنید. برای بازگشت به پیوند دعوت تازه‌ای نیاز دارید.',
   ],
   'Leave and delete': ['Verlassen und löschen', 'ترک و حذف'],
 
@@ -344,7 +344,7 @@ export const catalogue = {
   'unread': ['ungelesen', 'خوانده‌نشده'],
   'Leave chat': ['Chat verlassen', 'ترک گفتگو'],
   'Leave {title}?': ['{title} verlassen?', '{title} را ترک می‌کنید؟'],
-  'You keep the messages you have. To come back, you need a new invite link.': ['Deine bisherigen Nachrichten bleiben. Um zurückzukommen, brauchst du einen neuen Einladungslink.', 'پیام‌هایی که دارید می‌ماند. برای بازگشت به لینک دعوت جدیدی نیاز دارید.'],
+  'You leave on all your devices, and keep the messages you have. To come back, you need a new invite link.': ['Du verlässt den Chat auf allen deinen Geräten. Deine bisherigen Nachrichten bleiben. Um zurückzukommen, brauchst du einen neuen Einladungslink.', 'گفتگو را در همهٔ دستگاه‌هایتان ترک می‌کنید. پیام‌هایی که دارید می‌ماند. برای بازگشت به لینک دعوت جدیدی نیاز دارید.'],
   'Leave': ['Verlassen', 'ترک'],
   'You left this chat': ['Du hast diesen Chat verlassen', 'این گفتگو را ترک کرده‌اید'],
   'You were removed from this chat': ['Du wurdest aus diesem Chat entfernt', 'از این گفتگو حذف شده‌اید'],

@@ -1,0 +1,29 @@
+package membership
+
+import (
+	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/ledger"
+	"github.com/demes-chat/demes/internal/wire"
+)
+
+// followInviteFor is how long the invite for a device that follows its person lasts, in ms.
+const followInviteFor = 600_000
+
+// follows reports whether a request is that of a device which follows its person back into the chat.
+// The log lets a former device in only by an invite, so it has signed with a key of its own, and
+// asks for that to become one (docs/protocol.md#leaving).
+func (m *Membership) follows(device demes.DeviceID, body *wire.JoinBody, ask *wire.JoinAsk) bool {
+	_, hasKey := wire.Bytes32(body.GetInviteKey())
+	return hasKey && ask.GetReturns() && m.MayFollow(device) && m.PersonOf(device) == accountOf(body) && m.State.MayInvite(m.Self)
+}
+
+// inviteFollower makes the key of such a request an invite for one device, unless that is under way.
+func (m *Membership) inviteFollower(body *wire.JoinBody) *wire.JoinAnswer {
+	if !m.mayBecomeValid(body) && len(m.Outbox.Unsigned) == 0 && len(m.State.Invites) < ledger.MaxInvites/2 {
+		invite := &wire.Invite{InviteKey: body.GetInviteKey(), Uses: 1, NotAfterMs: max(m.Now.Wall, m.State.LogMs) + followInviteFor}
+		if _, err := m.Outbox.Submit(demes.KindInvite, wire.Marshal(invite), ""); err != nil {
+			return refuse(demes.CodeRefused)
+		}
+	}
+	return m.waitForInvite()
+}

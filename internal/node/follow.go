@@ -1,0 +1,80 @@
+package node
+
+import (
+	"context"
+	"time"
+
+	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/chat"
+	"github.com/demes-chat/demes/internal/wire"
+)
+
+// A person who comes back into a chat does so on one device. That one calls the others, which left
+// with it (docs/protocol.md#leaving).
+
+const (
+	// callWithin is how long one address of such a device may take to answer.
+	callWithin = 3 * time.Second
+	// callAgain is the pause between two calls.
+	callAgain = 15 * time.Second
+)
+
+// follower is another device of the user that has yet to come back into a chat.
+type follower struct {
+	device    demes.DeviceID
+	addresses []string // where it was last
+}
+
+// followersOf returns the devices that this one has to call.
+func followersOf(c *chat.Chat) (out []follower) {
+	if c.Phase != demes.PhaseLive && c.Phase != demes.PhaseLobby {
+		return nil
+	}
+	for d := range c.State.Gone {
+		if c.IsMine(d) && c.MayFollow(d) {
+			out = append(out, follower{d, fewAddresses(c.LastAddresses(d))})
+		}
+	}
+	return out
+}
+
+// callFollowers tells them of the chat. They may share no other one with this device, and then
+// there is no connection.
+func (o *offers) callFollowers(ctx context.Context, r *runner) {
+	for _, f := range r.feed.lastFollowers() {
+		name := "follow " + r.id.String() + " " + f.device.String()
+		if at, sent := o.sent[name]; sent && o.chats.now().Mono-at < callAgain.Milliseconds() {
+			continue
+		}
+		r.showMembers(ctx) // their time may be over
+		if one, _ := r.forOwnDevice(ctx, maxLinkContacts); one != nil {
+			one.Again = true
+			o.call(ctx, f, wire.Marshal(&wire.JoinAsk{Own: one}))
+		}
+		o.sent[name] = o.chats.now().Mono
+	}
+}
+
+// call sends a question to a device, at the first address that answers.
+func (o *offers) call(ctx context.Context, f follower, question []byte) {
+	addresses := f.addresses
+	if o.chats.links.IsUp(f.device) || len(addresses) == 0 {
+		addresses = []string{""}
+	}
+	for _, address := range addresses {
+		ctx, cancel := context.WithTimeout(ctx, callWithin)
+		_, _, err := o.chats.transport.Join(ctx, wire.Target{Device: f.device[:], Address: address}, question)
+		if cancel(); err == nil {
+			return
+		}
+	}
+}
+
+// isCalledBy reports whether this device has left the chat with its person, and a device of that
+// person calls it back. known says that the caller is the user's in another chat.
+func (r *runner) isCalledBy(ctx context.Context, from demes.DeviceID, known bool) bool {
+	yes, err := ask(ctx, r, nil, func(c *chat.Chat) (bool, error) {
+		return c.Phase == demes.PhaseLeft && (known || c.IsMine(from)) && !c.WasRevoked(from), nil
+	})
+	return err == nil && yes
+}
