@@ -1,0 +1,46 @@
+package chat
+
+import (
+	"testing"
+
+	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/chat/session"
+	"github.com/demes-chat/demes/internal/chat/voting"
+	"github.com/demes-chat/demes/internal/journal"
+	"github.com/demes-chat/demes/internal/journal/journaltest"
+	"github.com/demes-chat/demes/internal/ledger"
+	"github.com/demes-chat/demes/internal/wire"
+)
+
+// The saved state has this device's third event, the log its fourth, and the fifth is pending.
+func TestTheRemnantOfAChatKeepsADeviceFromContradictingItself(t *testing.T) {
+	self, other, disk := demes.DeviceID{1}, demes.DeviceID{2}, journaltest.NewDisk()
+	event := func(d demes.DeviceID, seq uint64) *demes.Event {
+		return &demes.Event{ID: demes.EventID{Device: d, Seq: seq}}
+	}
+	vote := voting.Record{Term: 7, Last: 9}
+	err := disk.Apply(&journal.Batch{
+		Put: []journal.Value{
+			{Name: "fold", Data: wire.Marshal(&wire.State{Members: []*wire.MemberState{{Device: self[:], LastSeq: 3}}})},
+			{Name: "left", Data: voting.WriteRecords(map[uint64]voting.Record{1: vote})},
+		},
+		Settled: []journal.Entry{{Index: 8, Event: event(self, 4)}}, Events: []*demes.Event{event(self, 5), event(other, 1)},
+	})
+	if err == nil {
+		err = disk.Apply(Remnant(disk.Load(), disk, self))
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	saved := disk.Load()
+	if len(saved.Tail) != 1 || saved.Tail[0].ID != event(self, 5).ID || voting.ReadRecords(saved.Values["left"])[1] != vote {
+		t.Errorf("the remnant has the events %v and the values %v", saved.Tail, saved.Values)
+	}
+	for seq, enters := range map[uint64]bool{3: false, 4: true} {
+		state := &ledger.State{Members: map[demes.DeviceID]*ledger.Member{self: {LastSeq: seq}}}
+		c := &Chat{Session: &session.Session{Config: session.Config{Log: disk}, Self: self, State: state, Pending: ledger.NewPending()}}
+		if err := c.CheckRemnant(saved); (err == nil) != enters {
+			t.Errorf("entering a state with this device's event %d: %v", seq, err)
+		}
+	}
+}
