@@ -24,7 +24,7 @@ func (c *checker) sameChanges(members []*Node) {
 			after := max(n.chat.Log.First, 1) - 1
 			got := maps.Collect(n.chat.Changes.Between(after, n.chat.State.Head.Index+1<<20))
 			for index := after + 1; index <= n.chat.State.Head.Index; index++ {
-				if len(got[index])+len(want[index]) > 0 && !reflect.DeepEqual(got[index], want[index]) {
+				if len(got[index])+len(want[index]) > 0 && !reflect.DeepEqual(got[index], want[index]) && !n.awaitsAmend(index) && !whole.awaitsAmend(index) {
 					c.fail("%s shows entry %d as %q, and the log of %s says %q", n.Name, index, sentences(got[index]), whole.Name, sentences(want[index]))
 				}
 				delete(got, index)
@@ -35,6 +35,12 @@ func (c *checker) sameChanges(members []*Node) {
 		}
 		return
 	}
+}
+
+// awaitsAmend reports whether an entry is an amend whose content a node has yet to get. A title is told only then.
+func (n *Node) awaitsAmend(index uint64) bool {
+	entries, _ := n.disk.Settled(n.disk.Chat, index, 1)
+	return len(entries) > 0 && entries[0].Event != nil && entries[0].Event.Kind == demes.KindAmend && entries[0].Event.Plain == nil
 }
 
 // changesOf tells the changes of a whole log by index, and checks that they lead to the node's state.

@@ -43,6 +43,32 @@ type record struct {
 	Undo    *lineup.Undo       `json:"undo,omitempty"` // leads to the lineup before the entry
 }
 
+func (r record) isTitle() bool { return len(r.Changes) == 1 && r.Changes[0].Kind == demes.ChangeTitle }
+
+// withoutTitle returns a record as it is stored. A title was sent encrypted, so it is kept only as a content.
+func (r record) withoutTitle() record {
+	if r.isTitle() {
+		r.Changes = slices.Clone(r.Changes)
+		r.Changes[0].Title = ""
+	}
+	return r
+}
+
+// withTitle puts the title back into a stored record. Without that content, the record tells nothing.
+func (c *Changes) withTitle(r record) record {
+	if !r.isTitle() {
+		return r
+	}
+	readable := false
+	if entries, _ := c.Config.Log.Settled(c.ChatID, r.index, 1); len(entries) > 0 { // the user hears of a disk error elsewhere
+		r.Changes[0].Title, readable = lineup.TitleIn(&entries[0])
+	}
+	if !readable {
+		r.Changes = nil
+	}
+	return r
+}
+
 // New returns the changes of a chat that has none yet.
 func New(s *session.Session) *Changes { return &Changes{Session: s} }
 
@@ -61,19 +87,19 @@ func (c *Changes) arrive(state *ledger.State) {
 
 // Restore reads the stored changes. It reports false if the log has to be read for them: see Rebuild.
 func (c *Changes) Restore(values map[string][]byte) (complete bool) {
-	c.records, complete = read(values)
+	c.records, complete = c.read(values)
 	return complete && len(values[valueKept]) > 0
 }
 
 // read returns the stored records by index. ok is false if one is damaged.
-func read(values map[string][]byte) (records []record, ok bool) {
+func (c *Changes) read(values map[string][]byte) (records []record, ok bool) {
 	ok = true
 	for name, data := range values {
 		if number, is := strings.CutPrefix(name, valueRecord); is {
 			index, err := strconv.ParseUint(number, 10, 64)
 			r := record{index: index}
 			ok = err == nil && json.Unmarshal(data, &r) == nil && ok
-			records = append(records, r)
+			records = append(records, c.withTitle(r))
 		}
 	}
 	slices.SortFunc(records, func(a, b record) int { return cmp.Compare(a.index, b.index) })
@@ -83,7 +109,7 @@ func read(values map[string][]byte) (records []record, ok bool) {
 // Inherit takes over the changes of an earlier membership, as far as its log stays.
 func (c *Changes) Inherit(values map[string][]byte, upTo uint64) {
 	fresh := c.records
-	c.records, _ = read(values)
+	c.records, _ = c.read(values)
 	c.Unsettle(upTo)
 	for _, r := range fresh {
 		c.set(r)
@@ -213,7 +239,7 @@ func (c *Changes) set(r record) {
 	}
 	if len(r.Changes) > 0 || r.Undo != nil {
 		c.records = slices.Insert(c.records, at, r)
-		data, _ := json.Marshal(r) // see demes.ChangeTime: nothing else could fail
+		data, _ := json.Marshal(r.withoutTitle()) // see demes.ChangeTime: nothing else could fail
 		c.Put(nameOf(r.index), data)
 	}
 }
