@@ -222,3 +222,16 @@ func TestAnExportHasTheChanges(t *testing.T) {
 		}
 	})
 }
+
+func TestWhoLeavesWithTwoDevicesHasOneChange(t *testing.T) {
+	longtest.Only(t)
+	synctest.Test(t, func(t *testing.T) {
+		w := newWorld(t)
+		id, all := w.group("Ana", "Ben", "Cleo")
+		laptop := w.enrol(all[1], "Ben's laptop")
+		want := []string{"0 Ben joined", "0 Cleo joined", "0 Ana started the chat", "0 Ben added a device"}
+		w.wantChanges(id, want, laptop)
+		w.step(all[1].LeaveChat(context.Background(), id))
+		w.wantChanges(id, append(want, "0 Ben left"), append(all, laptop)...)
+	})
+}
