@@ -197,6 +197,7 @@ type ChatView struct {
 	Problem     *ProblemView `json:"problem,omitempty"`
 	CatchingUp  *Progress    `json:"catching_up,omitempty"`
 	History     *Progress    `json:"history,omitempty"` // of what settled before this device came
+	Cleared     uint64       `json:"cleared,omitempty"` // position up to which the history is deleted from this device
 	Desk        DeskView     `json:"desk"`
 	// Request names who has put the user into the chat, until the user accepts it or writes in it. Till then
 	// it sends no notifications, and the others are not told that the user reads or types.
@@ -279,6 +280,8 @@ type NotifyView struct {
 	Count   int    `json:"count"` // messages that came at once
 	// Change is set if somebody has joined. From is that person then, and there is no message.
 	Change *ChangeView `json:"change,omitempty"`
+	// Disappears: the message has a timer. Do not give its text to anything that would keep it.
+	Disappears bool `json:"disappears,omitempty"`
 }
 
 // SettingsView are the rules of a chat.
@@ -362,6 +365,8 @@ type MessageView struct {
 	ExpiresAt *time.Time     `json:"expires_at,omitempty"` // when it disappears
 	// Discarded: its author was blocked when it came, so it only keeps its place in the order. Do not show it. Deleted is set too.
 	Discarded bool `json:"discarded,omitempty"`
+	// DeletedHere: with Deleted, the user has deleted it from this device. Other devices may have it.
+	DeletedHere bool `json:"deleted_here,omitempty"`
 	// Newer: a part of the message, or a change to it, can be shown only by a newer version of DeMes.
 	Newer bool `json:"newer,omitempty"`
 }

@@ -85,18 +85,48 @@ func editCommand(p *program) *cobra.Command {
 }
 
 func deleteCommand(p *program) *cobra.Command {
-	return p.chatCommand(&cobra.Command{
+	var here bool
+	command := &cobra.Command{
 		Use:   "delete MESSAGE",
-		Short: "Delete a message for everyone",
+		Short: "Delete a message for everyone, or for you",
 		Long: `Delete a message you sent from the devices of all members. The founder and
-admins can delete any message. People who have read it may have copied it.` + aboutMessage,
+admins can delete any message. People who have read it may have copied it.
+
+With --for-me, delete any message from this device, with its files. The other
+members and your other devices keep it. This cannot be undone.` + aboutMessage,
 		Args: needs("a message"),
-	}, func(ctx context.Context, t *task) error {
+	}
+	command.Flags().BoolVar(&here, "for-me", false, "delete it only from this device")
+	return p.chatCommand(command, func(ctx context.Context, t *task) error {
 		message, err := t.message(ctx, t.args[0])
 		if err != nil {
 			return err
 		}
+		if here {
+			message += client.Path("here")
+		}
 		return t.node.Call(ctx, "DELETE", message, nil, nil)
+	})
+}
+
+func clearCommand(p *program) *cobra.Command {
+	var yes bool
+	command := &cobra.Command{
+		Use:   "clear",
+		Short: "Delete a chat's history from this device",
+		Long: `Delete all messages of a chat so far from this device, with their files. You
+stay in the chat. The other members and your other devices keep them, and
+messages of yours that are not sent yet are still sent. This cannot be undone.`,
+	}
+	command.Flags().BoolVarP(&yes, "yes", "y", false, "do not ask for confirmation")
+	return p.chatCommand(command, func(ctx context.Context, t *task) error {
+		if !yes {
+			sure, err := t.confirm(ctx, fmt.Sprintf("Delete the history of %q from this device? This cannot be undone.", plain(t.chat.Title)))
+			if err != nil || !sure {
+				return err
+			}
+		}
+		return t.node.Call(ctx, "DELETE", t.inChat("history"), nil, nil)
 	})
 }
 

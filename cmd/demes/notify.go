@@ -41,6 +41,9 @@ func notifyFrom(ctx context.Context, node api.Node, pages func() int, show notif
 
 // notification is the title and the text of a system notification.
 func notification(n demes.NotifyView) (title, text string) {
+	if n.Disappears { // the system keeps notifications
+		n.Text = "a disappearing message"
+	}
 	text = plain(n.From + ": " + n.Text)
 	if n.Change != nil {
 		text = plain(n.Change.Sentence())

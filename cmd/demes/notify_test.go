@@ -44,3 +44,9 @@ func TestNotificationsAreShownWhileNoPageIsOpen(t *testing.T) {
 		t.Errorf("shown %q, want %q", shown, want)
 	}
 }
+
+func TestANotificationHasNoDisappearingText(t *testing.T) {
+	if _, text := notification(demes.NotifyView{From: "Bo", Text: "a secret", Count: 1, Disappears: true}); text != "Bo: a disappearing message" {
+		t.Errorf("the system is told %q", text)
+	}
+}

@@ -54,7 +54,7 @@ var groups = []struct {
 	commands []func(*program) *cobra.Command
 }{
 	{"Start here:", []func(*program) *cobra.Command{runCommand, openCommand, newCommand, inviteCommand, joinCommand}},
-	{"Messages:", []func(*program) *cobra.Command{sendCommand, tailCommand, searchCommand, reactCommand, editCommand, deleteCommand, filesCommand, getCommand, pollCommand, claimCommand, appCommand, exportCommand}},
+	{"Messages:", []func(*program) *cobra.Command{sendCommand, tailCommand, searchCommand, reactCommand, editCommand, deleteCommand, clearCommand, filesCommand, getCommand, pollCommand, claimCommand, appCommand, exportCommand}},
 	{"Chats:", []func(*program) *cobra.Command{chatsCommand, acceptCommand, startCommand, settingsCommand, retitleCommand, notifyCommand, pinCommand, archiveCommand, handoverCommand, continueCommand, leaveCommand, deleteChatCommand}},
 	{"Members:", []func(*program) *cobra.Command{membersCommand, changesCommand, addCommand, removeCommand, blockCommand, unblockCommand, invitesCommand, knocksCommand, roleCommand, pingCommand, safetyCommand, verifyCommand}},
 	{"Your account and devices:", []func(*program) *cobra.Command{accountCommand, renameCommand, wordsCommand, recoverCommand, importCommand, devicesCommand, deviceCommand, browsersCommand}},

@@ -157,6 +157,8 @@ func textOf(m demes.MessageView) string {
 	case m.Newer:
 		m.Newer = false
 		return textOf(m) + " (a part needs a newer version of DeMes)"
+	case m.DeletedHere:
+		return "(deleted from this device)"
 	case m.Deleted:
 		return "(deleted)"
 	case m.Problem != nil && m.Problem.Code == demes.CodeNoKeys:

@@ -50,6 +50,24 @@ func TestAMessageIsEditedReactedToAndDeleted(t *testing.T) {
 	refused(t, s, 404, demes.CodeUnknownMessage, ask{method: "GET", path: at + "9"})
 }
 
+func TestMessagesAreDeletedFromThisDevice(t *testing.T) {
+	s, _ := newTestServer(t)
+	chat := started(t, s)
+	var sent demes.MessageView
+	want(t, s, 202, ask{method: "POST", path: "chats/" + chat + "/messages", body: `{"text":"hello"}`}, &sent)
+	at := "chats/" + chat + "/messages/" + sent.ID
+	refused(t, s, 404, demes.CodeUnknownMessage, ask{method: "DELETE", path: at + "9/here"})
+	want(t, s, 204, ask{method: "DELETE", path: at + "/here"}, nil)
+	if m := only(t, s, chat); !m.Deleted || !m.DeletedHere || m.Text != "" {
+		t.Errorf("after the deletion: %+v", m)
+	}
+	want(t, s, 204, ask{method: "DELETE", path: "chats/" + chat + "/history"}, nil)
+	var page demes.PageView
+	if want(t, s, 200, ask{path: "chats/" + chat + "/messages"}, &page); len(page.Messages) != 0 {
+		t.Errorf("after clearing: %+v", page.Messages)
+	}
+}
+
 // TestAnEmojiIsPercentEncoded goes through a real connection: a path in a test's
 // request is not decoded.
 func TestAnEmojiIsPercentEncoded(t *testing.T) {

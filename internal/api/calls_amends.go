@@ -26,6 +26,8 @@ func (s *Server) registerAmends() {
 	register(s, call("message", http.MethodGet, message, http.StatusOK, "Return one message"), s.message)
 	register(s, call("edit-message", http.MethodPatch, message, http.StatusAccepted, "Edit a message of this user"), s.editMessage)
 	register(s, call("delete-message", http.MethodDelete, message, http.StatusAccepted, "Delete a message for everyone. Only its author, the founder and admins can do that"), s.deleteMessage)
+	register(s, call("delete-message-here", http.MethodDelete, message+"/here", http.StatusNoContent, "Delete a message from this device. Other members and devices keep it"), s.deleteHere)
+	register(s, call("clear-history", http.MethodDelete, "/chats/{chat}/history", http.StatusNoContent, "Delete all messages so far from this device, except its own unsent ones. Other members and devices keep them"), s.clearHistory)
 	register(s, call("react", http.MethodPut, message+"/reactions/{emoji}", http.StatusAccepted, "React to a message with an emoji"), s.react(true))
 	register(s, call("unreact", http.MethodDelete, message+"/reactions/{emoji}", http.StatusAccepted, "Remove a reaction"), s.react(false))
 }
@@ -75,6 +77,22 @@ func (s *Server) deleteMessage(ctx context.Context, in *MessagePath) (*empty, er
 		return nil, err
 	}
 	return done(s.node().DeleteMessage(ctx, chat, message))
+}
+
+func (s *Server) deleteHere(ctx context.Context, in *MessagePath) (*empty, error) {
+	chat, message, err := messageOf(*in)
+	if err != nil {
+		return nil, err
+	}
+	return done(s.node().DeleteHere(ctx, chat, message))
+}
+
+func (s *Server) clearHistory(ctx context.Context, in *ChatPath) (*empty, error) {
+	chat, err := chatID(in.Chat)
+	if err != nil {
+		return nil, err
+	}
+	return done(s.node().ClearHistory(ctx, chat))
 }
 
 func (s *Server) react(on bool) func(context.Context, *ReactionPath) (*empty, error) {

@@ -39,7 +39,7 @@ type MessageEvent struct {
 // events that are resumed: fetch the chat then.
 type ChatEvent struct {
 	EventPlace
-	Type   string          `json:"type" enum:"host,members,latency,mode,election"`
+	Type   string          `json:"type" enum:"host,members,latency,mode,election,cleared"`
 	Chat   string          `json:"chat"`
 	Detail *demes.ChatView `json:"detail,omitempty"`
 	Text   string          `json:"text,omitempty" doc:"A line to show in the chat."`

@@ -54,6 +54,8 @@ type Node interface {
 	FindMessage(ctx context.Context, id demes.ChatID, message demes.EventID) (demes.MessageView, error)
 	EditMessage(ctx context.Context, id demes.ChatID, target demes.EventID, text string) error
 	DeleteMessage(ctx context.Context, id demes.ChatID, target demes.EventID) error
+	DeleteHere(ctx context.Context, id demes.ChatID, target demes.EventID) error
+	ClearHistory(ctx context.Context, id demes.ChatID) error
 	React(ctx context.Context, id demes.ChatID, target demes.EventID, emoji string, on bool) error
 	SendPoll(ctx context.Context, id demes.ChatID, poll demes.NewPoll, key string) (demes.MessageView, error)
 	Choose(ctx context.Context, id demes.ChatID, poll demes.EventID, choice demes.Choice) error

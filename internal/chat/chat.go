@@ -164,6 +164,7 @@ func Enter(cfg session.Config, now demes.Now, base *wire.Base, secrets *mls.KeyP
 	c.Keys.PlanRefresh()
 	c.Put("first", wire.Marshal(wire.PutHead(fold.Head)))
 	c.Changes.Begin()
+	c.Contents.BeginSchedule()
 	c.history.Begin()
 	c.snapshots.saveState(true)
 	c.setPhase()
@@ -355,6 +356,7 @@ func (c *Chat) Output() (session.Output, bool) {
 		c.syncReads()
 		c.noticeHost()
 	}
+	c.Contents.TimeOwn(c.Recovery.LeftBehind())
 	c.Contents.SaveAside()
 	c.Outbox.Save()
 	c.Keys.Save()

@@ -1,17 +1,24 @@
 package chat
 
 import (
+	"slices"
+
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat/audit"
 	"github.com/demes-chat/demes/internal/chat/contents"
 	"github.com/demes-chat/demes/internal/chat/hosting"
 	"github.com/demes-chat/demes/internal/chat/recovery"
 	"github.com/demes-chat/demes/internal/chat/session"
+	"github.com/demes-chat/demes/internal/planted"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
 // pollPace is how often a device that leaves or moves checks whether it can go on, in ms.
 const pollPace = 200
+
+// wallPace is the longest that a chat with expiring contents does not look at the wall clock, in
+// ms. That clock jumps when it is set, and when the computer wakes up.
+const wallPace = 60_000
 
 // timer is something that a chat does by itself when its time has come.
 type timer struct {
@@ -27,7 +34,17 @@ type timer struct {
 var timers = append([]timer{{raftAt, func(c *Chat) { c.Raft.Group.Tick(c.Now) }}}, otherTimers...)
 
 // otherTimers are all but Raft's.
-var otherTimers = []timer{
+var otherTimers = slices.Concat(memberTimers, lastingTimers)
+
+// lastingTimers delete things. They also run when this device is out of the chat.
+var lastingTimers = []timer{
+	{func(c *Chat) int64 { return byWallClock(c, c.Keys.PruneAt) }, func(c *Chat) { c.Keys.Prune() }},
+	{expiryAt, func(c *Chat) { c.Contents.ForgetExpired() }},
+	{func(c *Chat) int64 { return c.Contents.ClearAt() }, func(c *Chat) { c.Contents.ClearMore() }},
+}
+
+// memberTimers end when this device is out of the chat.
+var memberTimers = []timer{
 	{func(c *Chat) int64 { return c.Outbox.RetryAt }, (*Chat).retry},
 	{dutiesAt, (*Chat).duties},
 	{compareAt, (*Chat).compare},
@@ -39,8 +56,6 @@ var otherTimers = []timer{
 	{leaveAt, (*Chat).tryLeave},
 	{func(c *Chat) int64 { return c.shelf.due() }, func(c *Chat) { c.shelf.clear() }},
 	{func(c *Chat) int64 { return c.Keys.RefreshAt }, func(c *Chat) { c.Membership.RefreshKeys() }},
-	{func(c *Chat) int64 { return byWallClock(c, c.Keys.PruneAt) }, func(c *Chat) { c.Keys.Prune() }},
-	{func(c *Chat) int64 { return byWallClock(c, c.Contents.ExpireMs) }, func(c *Chat) { c.Contents.ForgetExpired() }},
 
 	{at: func(c *Chat) int64 { return c.promises.syncBy }},
 	{at: func(c *Chat) int64 { return c.receipts.due }},
@@ -76,22 +91,27 @@ func (c *Chat) RestsUntil() (next int64, ok bool) {
 
 // earliest returns when the first of some timers is due; 0: never.
 func (c *Chat) earliest(of []timer) (next int64) {
-	if c.Gone() {
-		return 0
-	}
-	for _, t := range of {
+	for _, t := range c.running(of) {
 		next = session.Earlier(next, t.at(c))
 	}
 	return next
 }
 
+// running returns those of some timers that run on this device.
+func (c *Chat) running(of []timer) []timer {
+	switch {
+	case !c.Gone():
+		return of
+	case c.Config.Planted.Has(planted.Idle):
+		return nil
+	}
+	return lastingTimers
+}
+
 // Tick does everything that is due.
 func (c *Chat) Tick(now demes.Now) {
 	c.Now = now
-	if c.Gone() {
-		return
-	}
-	for _, t := range timers {
+	for _, t := range c.running(timers) {
 		if t.do == nil {
 			continue
 		}
@@ -196,6 +216,14 @@ func contentsAt(c *Chat) int64 {
 func doubtAt(c *Chat) int64 {
 	if c.audit.Doubt != 0 {
 		return c.audit.DoubtAt + audit.SignWithin
+	}
+	return 0
+}
+
+// expiryAt returns when to delete contents, or to look at the clock again.
+func expiryAt(c *Chat) int64 {
+	if at := byWallClock(c, c.Contents.ExpiresAt()); at != 0 {
+		return min(at, c.Now.Mono+wallPace)
 	}
 	return 0
 }

@@ -34,7 +34,7 @@ func (c *Chat) View() demes.ChatView {
 			Detail: "You joined while some members were away, and the chat went on from before that. Ask a member for a new invite. What you wrote stays here.",
 		}
 	}
-	v.History = c.history.Progress()
+	v.History, v.Cleared = c.history.Progress(), c.Contents.ClearedPosition()
 	host, known := c.CurrentHost()
 	if v.Problem == nil {
 		v.Problem = c.lingerProblem()

@@ -163,6 +163,10 @@ type Log interface {
 	// it.
 	Settled(chat demes.ChatID, from uint64, maxBytes int) ([]Entry, error)
 
+	// From returns at most limit entries from an index on, in order. Unlike Settled, it goes on
+	// behind gaps: a device that was out of the chat for a while has some.
+	From(chat demes.ChatID, from uint64, limit int) ([]Entry, error)
+
 	// Event returns one event, settled or held. ok is false if it is not stored.
 	Event(id demes.ChatID, event demes.EventID) (entry Entry, ok bool, err error)
 

@@ -2,6 +2,7 @@ package node
 
 import (
 	"context"
+	"math"
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat"
@@ -11,13 +12,19 @@ import (
 // maxArrivalNotes bounds the notifications about new members in one turn, such as a catch-up.
 const maxArrivalNotes = 3
 
-// Changes returns the lines between the messages of a chat, oldest first.
+// Changes returns the lines between the messages of a chat, oldest first, without those of a cleared history.
 func (cs calls) Changes(ctx context.Context, id demes.ChatID) ([]demes.ChangeView, error) {
 	r, err := cs.find(id)
 	if err != nil {
 		return nil, err
 	}
-	return ask(ctx, r, nil, func(c *chat.Chat) ([]demes.ChangeView, error) { return c.Changes.List(), nil })
+	return ask(ctx, r, nil, func(c *chat.Chat) ([]demes.ChangeView, error) {
+		var out []demes.ChangeView
+		for _, changes := range c.Changes.Between(c.Contents.ClearedIndex(), math.MaxUint64) {
+			out = append(out, changes...)
+		}
+		return out, nil
+	})
 }
 
 // showChanges publishes the changes of a turn as one live event, and notifies of new members. The

@@ -95,48 +95,65 @@ func (d *desk) unarchive() bool {
 
 // unread counts the messages of others above the position that the user has read.
 type unread struct {
-	read, at uint64 // counted from and up to these positions
-	line     uint64 // of the chat, when it was counted
-	filling  bool   // older messages were still being fetched
-	count    int
+	read, at uint64                 // counted from and up to these positions
+	line     uint64                 // of the chat, when it was counted
+	filling  bool                   // older messages were still being fetched
+	ids      map[demes.EventID]bool // that count
+}
+
+// add counts a message, unless it is gone.
+func (u *unread) add(e *demes.Event) {
+	if u.ids == nil {
+		u.ids = map[demes.EventID]bool{}
+	}
+	if !contents.IsGone(e.Plain) && !contents.IsDiscarded(e.Plain) {
+		u.ids[e.ID] = true
+	}
+}
+
+// remove stops counting a message, and reports whether it was counted.
+func (u *unread) remove(id demes.EventID) bool {
+	counted := u.ids[id]
+	delete(u.ids, id)
+	return counted
 }
 
 // settled counts a message that has just settled, so that countUnread need not read it.
 func (d *desk) settled(c *chat.Chat, entry journal.Entry) {
-	if u := &d.unread; entry.Position == u.at+1 {
+	if u := &d.unread; entry.Position == u.at+1 && len(u.ids) < MaxUnread {
 		u.at++
-		if !c.IsMine(entry.Event.ID.Device) && !contents.IsDiscarded(entry.Event.Plain) {
-			u.count++
+		if !c.IsMine(entry.Event.ID.Device) {
+			u.add(entry.Event)
 		}
 	}
 }
 
 // countUnread returns how many messages are unread. It reads only new ones from the store.
 func (d *desk) countUnread(c *chat.Chat, v *demes.ChatView) int {
-	u, read, filling := &d.unread, c.Outbox.Read, v.History != nil
+	u, read, filling := &d.unread, max(c.Outbox.Read, v.Cleared), v.History != nil
 	if u.read != read || u.line != v.Generation || u.filling != filling {
 		*u = unread{read: read, at: read, line: v.Generation, filling: filling}
 	}
-	for u.at < v.Position && u.count < MaxUnread {
+	for u.at < v.Position && len(u.ids) < MaxUnread {
 		after, before := u.at, uint64(0)
 		if after == 0 { // which would mean the newest
 			before = v.Position + 1
 		}
 		entries, err := d.store.Messages(d.id, after, before, MaxUnread)
 		if err != nil {
-			return u.count // a failing disk is reported by the chat's problem
+			return len(u.ids) // a failing disk is reported by the chat's problem
 		}
 		u.at = v.Position
 		for _, e := range entries {
-			if !c.IsMine(e.Event.ID.Device) && !contents.IsDiscarded(e.Event.Plain) {
-				u.count++
+			if !c.IsMine(e.Event.ID.Device) {
+				u.add(e.Event)
 			}
 		}
 		if n := len(entries); n == MaxUnread && after != 0 {
 			u.at = entries[n-1].Position
 		}
 	}
-	return min(u.count, MaxUnread)
+	return min(len(u.ids), MaxUnread)
 }
 
 // show adds the desk to a view, and reports whether it has changed since pages saw it.
@@ -239,7 +256,7 @@ func (d *desk) notification(c *chat.Chat, messages []demes.MessageView) (note de
 			continue
 		}
 		text = m.Text
-		note = demes.NotifyView{From: m.Author.Name, Message: m.ID, Mention: mention || note.Mention, Count: note.Count + 1}
+		note = demes.NotifyView{From: m.Author.Name, Message: m.ID, Mention: mention || note.Mention, Count: note.Count + 1, Disappears: m.ExpiresAt != nil}
 	}
 	if note.Count == 0 || d.muted() {
 		return note, false

@@ -10,6 +10,7 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat"
+	"github.com/demes-chat/demes/internal/chat/contents"
 	"github.com/demes-chat/demes/internal/chat/session"
 	"github.com/demes-chat/demes/internal/identity"
 	"github.com/demes-chat/demes/internal/journal"
@@ -68,6 +69,9 @@ func (f *feed) publish(c *chat.Chat, out *session.Output) {
 			}
 		}
 		for _, content := range out.Batch.Contents { // an edit shows before it is settled
+			if contents.IsGone(content.Plain) && f.desk.unread.remove(content.Event) {
+				f.updateSoon()
+			}
 			if target := content.Target; target != nil && !said[*target] {
 				said[*target] = true
 				f.showMessage(c, *target, settled)
@@ -101,6 +105,9 @@ func (f *feed) publish(c *chat.Chat, out *session.Output) {
 			}
 		case session.NoticeRemoved:
 			f.showChat(c, session.NoticeMembers, notice.Text)
+		case session.NoticeCleared:
+			f.hub.ForgetMessages(f.id.String())
+			f.showChat(c, notice.Kind, "")
 		default:
 			f.showChat(c, notice.Kind, notice.Text)
 		}
@@ -144,7 +151,7 @@ func (f *feed) showMessage(c *chat.Chat, id demes.EventID, settled map[demes.Eve
 		return
 	}
 	view, known, err := f.messages.find(c, id)
-	if err != nil || !known { // a failing disk is reported by the chat's problem
+	if err != nil || !known || isCleared(c, view) { // a failing disk is reported by the chat's problem
 		return
 	}
 	f.showViews(c, view)
@@ -168,7 +175,7 @@ func (f *feed) showSettled(c *chat.Chat, ids []demes.EventID, settled map[demes.
 				f.stats.messages.Add(1)
 				f.desk.settled(c, *entry)
 				views = append(views, f.messages.view(c, *entry))
-			} else if view, known, err := f.messages.find(c, id); known && err == nil {
+			} else if view, known, err := f.messages.find(c, id); known && err == nil && !isCleared(c, view) {
 				views = append(views, view)
 			}
 		}
@@ -206,6 +213,7 @@ func (f *feed) notifyOfApps(c *chat.Chat, settled []journal.Entry) {
 		}
 		if v, known, err := f.messages.find(c, target); known && err == nil && v.App != nil && v.App.Serial >= entry.Index {
 			note.Count += last.Count
+			note.Disappears = v.ExpiresAt != nil
 			last = note
 		}
 	}

@@ -171,10 +171,15 @@ func (m messages) withFiles(v demes.MessageView) demes.MessageView {
 
 // page returns one page of messages: see chats.Messages.
 func (m messages) page(c *chat.Chat, after, before uint64, limit int) (page, error) {
+	cleared := c.Contents.ClearedPosition()
+	if after != 0 {
+		after = max(after, cleared)
+	}
 	entries, err := m.store.Messages(m.chat, after, before, limit)
 	if err != nil {
 		return page{}, err
 	}
+	entries = slices.DeleteFunc(entries, func(e journal.Entry) bool { return e.Position <= cleared })
 	head, err := m.head()
 	if err != nil {
 		return page{}, err
@@ -197,6 +202,7 @@ func (m messages) page(c *chat.Chat, after, before uint64, limit int) (page, err
 		if err != nil {
 			return page{}, err
 		}
+		views = slices.DeleteFunc(views, func(v demes.MessageView) bool { return v.DeletedHere })
 		for i := range views {
 			views[i] = m.withFiles(views[i])
 		}

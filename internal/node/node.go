@@ -216,5 +216,8 @@ func (n *Node) Describe() demes.NodeView {
 
 // Live subscribes to live events: see live.Hub.Subscribe.
 func (n *Node) Live(ctx context.Context, run string, since uint64) (events <-chan demes.LiveEvent, missed bool) {
+	if since != live.FromNow {
+		n.hub.Expire(time.UnixMilli(n.now().Wall))
+	}
 	return n.hub.Subscribe(ctx, run, since)
 }

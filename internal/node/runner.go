@@ -59,6 +59,7 @@ type runner struct {
 	// Only the chat's goroutine uses these.
 	chat     *chat.Chat // nil if it could not be opened
 	broken   error      // why the chat has stopped until a restart; nil: it has not
+	forgetAt int64      // Mono ms when a chat that has stopped deletes expired contents; 0: it has none
 	unstored unstored
 	idle     int     // turns in a row that the timer started and that did nothing
 	activeAt int64   // Mono ms of the last output, or of the last input that was no beat
@@ -175,6 +176,11 @@ func (r *runner) guard(turn func() bool) (did bool) {
 
 // breakDown stops the chat until a restart, and tells its user.
 func (r *runner) breakDown(why error) {
+	if r.broken == nil {
+		r.forgetAt = r.now().Mono
+	} else {
+		r.forgetAt = 0 // deleting has failed too
+	}
 	r.broken, r.unstored = why, unstored{}
 	r.stopped.Store(true)
 	r.knocks.Store(knocksNone)
@@ -188,12 +194,14 @@ func (r *runner) breakDown(why error) {
 // nothing more. It reports whether anything happened.
 func (r *runner) turn() (did bool) {
 	for {
+		did = r.forgetExpired() || did
 		r.calls = r.inbox.takeCalls()
 		beats := r.contacts.links.Beats()
 		if r.broken != nil {
 			r.inbox.takeFrames()
 			r.refuse(r.calls, brokenError(r.broken))
 			r.calls = nil
+			r.forgetStopped()
 			return did
 		}
 		if r.unstored.output != nil && !r.retry() {
@@ -425,7 +433,7 @@ func (r *runner) refuse(calls []*call, err error) {
 // input.
 func (r *runner) sleep() (wait time.Duration, wanted bool) {
 	if r.broken != nil {
-		return 0, false
+		return time.Duration(r.forgetAt-r.now().Mono) * time.Millisecond, r.forgetAt != 0
 	}
 	next, exact := r.unstored.retryAt, false
 	if r.unstored.output == nil {

@@ -32,6 +32,8 @@ const (
 	Fickle               // C4: a removal is forgotten when its commit is void, or at a restart
 	Careless             // S12: a message that had settled goes with its author
 	Deaf                 // C4: the note of a removal is ignored
+	Belated              // C5: the timer that an author saw counts for nothing
+	Idle                 // C5: a device that is out of a chat deletes nothing any more
 
 	Count // how many there are
 )

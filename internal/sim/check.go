@@ -35,6 +35,7 @@ type checker struct {
 	misled  map[*Node]bool                   // nodes to which a host told a false entry or head: they fetch the last term again
 
 	removals []*removal // C4: that users have asked for
+	expiry   expiry     // C5
 }
 
 func (c *checker) init(w *World) {
@@ -50,6 +51,7 @@ func (c *checker) init(w *World) {
 // settled (S6).
 func (c *checker) said(n *Node, id demes.EventID, text string) {
 	c.texts[id] = append(c.texts[id], text)
+	c.saidUnder(n, id)
 	for _, r := range c.removals {
 		r.secrets[id] = n == r.by && r.settled || n != r.of && r.isSettledBy(n)
 	}
@@ -255,7 +257,7 @@ func (c *checker) unread(n *Node) string {
 		}
 		view := n.shows(s.Event.ID)
 		want, said := c.texts[s.Event.ID]
-		if !said || slices.Contains(want, view.Text) {
+		if !said || slices.Contains(want, view.Text) || c.expiry.used && view.Deleted && view.ExpiresAt != nil {
 			continue
 		}
 		name := fmt.Sprintf("%s/%d at %d", c.world.node(s.Event.ID.Device).Name, s.Event.ID.Seq, s.Index)

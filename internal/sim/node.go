@@ -53,6 +53,7 @@ type Node struct {
 	beats    map[demes.DeviceID]beat // the last one to each other node
 	received int                     // bytes of frames
 	keys     *mls.KeyPackageSecrets  // of its newest join request
+	setTimer uint64                  // the event with which its user last set the timer
 	wrote    uint64                  // its last event in the log when it left and forgot everything; 0: it did not
 }
 

@@ -47,6 +47,9 @@ var plantedBugs = []struct {
 	{"a settled message that goes with its author", with(planted.Careless), S12, inReturn, false},
 	{"links that outlive a removal", with(planted.Ajar), C4, inRemoval, false},
 	{"links that outlive a removal in a random world", with(planted.Ajar), C4, inChaos, true},
+	{"the timer of the moment in which it settles", with(planted.Belated), C5, inExpiry, false},
+	{"timers that end with membership", with(planted.Idle), C5, inExpiry, false},
+	{"timers that end with membership in a random world", with(planted.Idle), C5, inTimedChaos, true},
 }
 
 // TestPlantedBugsAreCaught proves that the checks can fail. A world that fails for another
@@ -104,6 +107,10 @@ func inReturn(t *testing.T, seed uint64, bug Net) error {
 func inRemoval(t *testing.T, seed uint64, bug Net) error {
 	return removeAndPester(t, seed, bug.Planted)
 }
+
+func inExpiry(t *testing.T, seed uint64, bug Net) error { return outliveTimers(t, seed, bug.Planted) }
+
+func inTimedChaos(_ *testing.T, seed uint64, bug Net) error { return chaos(8*seed+4, bug, nil, nil) }
 
 func inPowerCut(t *testing.T, seed uint64, bug Net) error {
 	net := lan

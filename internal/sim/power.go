@@ -39,6 +39,7 @@ func (p *platter) sync(count int) error {
 func (n *Node) insert(d *journaltest.Disk) {
 	n.disk, n.platter = d.Clone(), platter{disk: d.Clone()}
 	n.forgetShown()
+	n.world.check.expiry.woke(n.world.now, n)
 }
 
 // PowerCut ends the node, and its disk loses all that was not synced.

@@ -27,6 +27,7 @@ const (
 	L7  Promise = "L7"
 	U1  Promise = "U1"
 	C4  Promise = "C4"
+	C5  Promise = "C5"
 )
 
 func (p Promise) Error() string { return string(p) }

@@ -169,7 +169,9 @@ func chaos(seed uint64, bugs Net, trace *strings.Builder, seen map[string]int) e
 	} else if copies.odds == 0 { // who lies to an old copy can make it sign
 		w.drawLiar(rare.mark)
 	}
+	timers := drawTimers(seed)
 	for step := range steps {
+		timers.happen(w, step, rare)
 		if step == loseAt {
 			w.lose(1+r.IntN(n-1), rare)
 		}

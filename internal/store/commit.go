@@ -303,6 +303,7 @@ func (c change) changeOutbox() error {
 		if err := storable(item.Seq); err != nil {
 			return err
 		}
+		c.stale = c.stale || item.Kind.HasContent() && len(item.Payload) == 1 // a marker takes the place of a text
 		sealed := seal(rowKey{table: tableOutbox, chat: c.chat, number: item.Seq}, outboxContent(item))
 		c.setLate(lateRow{table: tableOutbox, chat: c.chat, number: item.Seq}, sqlOutboxPut, c.chat, item.Seq, sealed)
 	}

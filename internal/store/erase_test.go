@@ -258,6 +258,8 @@ func TestEraseEmptiesTheLogOnlyWhenSomethingIsToGo(t *testing.T) {
 		{"another content", &journal.Batch{Contents: said(1, "two")}, true},
 		{"nothing to forget", &journal.Batch{Forget: []demes.EventID{canaryEvent(9)}}, false},
 		{"a forgotten content", &journal.Batch{Forget: []demes.EventID{canaryEvent(1)}}, true},
+		{"an unsent text", &journal.Batch{Outbox: []journal.OutboxItem{{Seq: 1, Kind: demes.KindMessage, Payload: []byte("one")}}}, false},
+		{"a marker in its place", &journal.Batch{Outbox: []journal.OutboxItem{{Seq: 1, Kind: demes.KindMessage, Payload: []byte{2}}}}, true},
 		{"a secret's next value", &journal.Batch{Secrets: put("a")}, true},
 		{"no such secret", &journal.Batch{Secrets: []journal.SecretChange{{Space: "mls", Delete: []string{"c"}}}}, true},
 		{"a deleted secret", &journal.Batch{Secrets: []journal.SecretChange{{Space: "mls", Delete: []string{"a"}}}}, true},

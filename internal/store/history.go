@@ -41,6 +41,24 @@ func (s *Store) Settled(id demes.ChatID, from uint64, maxBytes int) (entries []j
 	return entries, nil
 }
 
+// From returns at most limit entries from an index on, also behind gaps.
+func (s *Store) From(id demes.ChatID, from uint64, limit int) (entries []journal.Entry, err error) {
+	err = s.history("read settled log", id, func(c *conn, number int64) error {
+		return c.each(sqlSettled, func(r row) error {
+			if len(entries) >= limit {
+				return errEnough
+			}
+			e, err := r.entry(number)
+			entries = append(entries, e)
+			return err
+		}, number, bound(from))
+	})
+	if err != nil {
+		return nil, err
+	}
+	return entries, nil
+}
+
 func entrySize(e *journal.Entry) int {
 	size := entryOverhead + len(e.Record)
 	if e.Event != nil {

@@ -2530,15 +2530,16 @@ func (x *Message) GetFileKeys() [][]byte {
 }
 
 type MessageContent struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	Text          string                 `protobuf:"bytes,1,opt,name=text,proto3" json:"text,omitempty"`
-	ReplyTo       *EventRef              `protobuf:"bytes,2,opt,name=reply_to,json=replyTo,proto3" json:"reply_to,omitempty"`
-	Amend         *Amend                 `protobuf:"bytes,3,opt,name=amend,proto3" json:"amend,omitempty"`                            // of an amend event
-	File          *File                  `protobuf:"bytes,60,opt,name=file,proto3" json:"file,omitempty"`                             // the text is its caption then, and may be empty
-	Activity      *Activity              `protobuf:"bytes,80,opt,name=activity,proto3" json:"activity,omitempty"`                     // what the members can do together in this message
-	MoreFiles     []*File                `protobuf:"bytes,300,rep,name=more_files,json=moreFiles,proto3" json:"more_files,omitempty"` // that were sent together with file
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	state            protoimpl.MessageState `protogen:"open.v1"`
+	Text             string                 `protobuf:"bytes,1,opt,name=text,proto3" json:"text,omitempty"`
+	ReplyTo          *EventRef              `protobuf:"bytes,2,opt,name=reply_to,json=replyTo,proto3" json:"reply_to,omitempty"`
+	Amend            *Amend                 `protobuf:"bytes,3,opt,name=amend,proto3" json:"amend,omitempty"`                                                        // of an amend event
+	DisappearAfterMs *int64                 `protobuf:"varint,4,opt,name=disappear_after_ms,json=disappearAfterMs,proto3,oneof" json:"disappear_after_ms,omitempty"` // the timer that the author saw; of an amend, that of its message
+	File             *File                  `protobuf:"bytes,60,opt,name=file,proto3" json:"file,omitempty"`                                                         // the text is its caption then, and may be empty
+	Activity         *Activity              `protobuf:"bytes,80,opt,name=activity,proto3" json:"activity,omitempty"`                                                 // what the members can do together in this message
+	MoreFiles        []*File                `protobuf:"bytes,300,rep,name=more_files,json=moreFiles,proto3" json:"more_files,omitempty"`                             // that were sent together with file
+	unknownFields    protoimpl.UnknownFields
+	sizeCache        protoimpl.SizeCache
 }
 
 func (x *MessageContent) Reset() {
@@ -2590,6 +2591,13 @@ func (x *MessageContent) GetAmend() *Amend {
 		return x.Amend
 	}
 	return nil
+}
+
+func (x *MessageContent) GetDisappearAfterMs() int64 {
+	if x != nil && x.DisappearAfterMs != nil {
+		return *x.DisappearAfterMs
+	}
+	return 0
 }
 
 func (x *MessageContent) GetFile() *File {
@@ -9132,15 +9140,17 @@ const file_demes_proto_rawDesc = "" +
 	"\aMessage\x12\x12\n" +
 	"\x04salt\x18\x01 \x01(\fR\x04salt\x12\x18\n" +
 	"\acontent\x18\x02 \x01(\fR\acontent\x12\x1c\n" +
-	"\tfile_keys\x18\xac\x02 \x03(\fR\bfileKeys\"\xfe\x01\n" +
+	"\tfile_keys\x18\xac\x02 \x03(\fR\bfileKeys\"\xc8\x02\n" +
 	"\x0eMessageContent\x12\x12\n" +
 	"\x04text\x18\x01 \x01(\tR\x04text\x12-\n" +
 	"\breply_to\x18\x02 \x01(\v2\x12.demes.v1.EventRefR\areplyTo\x12%\n" +
-	"\x05amend\x18\x03 \x01(\v2\x0f.demes.v1.AmendR\x05amend\x12\"\n" +
+	"\x05amend\x18\x03 \x01(\v2\x0f.demes.v1.AmendR\x05amend\x121\n" +
+	"\x12disappear_after_ms\x18\x04 \x01(\x03H\x00R\x10disappearAfterMs\x88\x01\x01\x12\"\n" +
 	"\x04file\x18< \x01(\v2\x0e.demes.v1.FileR\x04file\x12.\n" +
 	"\bactivity\x18P \x01(\v2\x12.demes.v1.ActivityR\bactivity\x12.\n" +
 	"\n" +
-	"more_files\x18\xac\x02 \x03(\v2\x0e.demes.v1.FileR\tmoreFiles\"\\\n" +
+	"more_files\x18\xac\x02 \x03(\v2\x0e.demes.v1.FileR\tmoreFilesB\x15\n" +
+	"\x13_disappear_after_ms\"\\\n" +
 	"\bActivity\x12$\n" +
 	"\x04poll\x18\x01 \x01(\v2\x0e.demes.v1.PollH\x00R\x04poll\x12\"\n" +
 	"\x03app\x18\xc8\x01 \x01(\v2\r.demes.v1.AppH\x00R\x03appB\x06\n" +
@@ -9928,6 +9938,7 @@ func file_demes_proto_init() {
 		(*KeeperChange_Remove)(nil),
 		(*KeeperChange_Moved)(nil),
 	}
+	file_demes_proto_msgTypes[36].OneofWrappers = []any{}
 	file_demes_proto_msgTypes[37].OneofWrappers = []any{
 		(*Activity_Poll)(nil),
 		(*Activity_App)(nil),

@@ -89,11 +89,11 @@ export async function amends({ browser, nodes, watch, step }) {
   await say(bob, 'said too early')
   await row(alice, 'said too early').waitFor()
   await row(bob, 'said too early').click({ button: 'right' })
-  await bob.getByRole('menuitem', { name: 'Delete' }).click()
+  await bob.getByRole('menuitem', { name: 'Delete for everyone' }).click()
   await bob.getByRole('button', { name: 'Cancel' }).click()
   await row(bob, 'said too early').waitFor()
   await row(bob, 'said too early').click({ button: 'right' })
-  await bob.getByRole('menuitem', { name: 'Delete' }).click()
+  await bob.getByRole('menuitem', { name: 'Delete for everyone' }).click()
   assert.deepEqual(await axe(bob, 'delete'), [])
   await bob.getByRole('dialog').getByRole('button', { name: 'Delete', exact: true }).click()
   for (const page of [alice, bob]) {
@@ -151,4 +151,24 @@ export async function amends({ browser, nodes, watch, step }) {
   }
   assert.deepEqual(await lines(bob), await lines(alice))
   assert.match((await lines(bob)).join(' | '), /carol joined.*after 1 day.*“Ridge & <b>lake<\/b>”.*made bob an admin.*after 2 seconds/u)
+
+  step('amends: a message is deleted for one person, by keyboard')
+  await row(bob, 'gone tomorrow').click({ button: 'right' })
+  await bob.getByRole('menuitem', { name: 'Reply' }).click()
+  await row(bob, 'gone tomorrow').focus()
+  await bob.keyboard.press('m')
+  await bob.getByRole('menuitem', { name: 'Delete for me' }).press('Enter')
+  assert.deepEqual(await axe(bob, 'delete for me'), [])
+  await bob.getByRole('dialog').getByRole('button', { name: 'Delete for me' }).press('Enter')
+  await log(bob).getByText('Deleted from this device').waitFor()
+  await until('nothing quotes it', async () => (await bob.getByText('gone tomorrow').count()) === 0)
+
+  step('amends: a cleared history stays empty, and the other keeps it')
+  await bob.getByRole('button', { name: 'More', exact: true }).click()
+  await bob.getByRole('menuitem', { name: 'Clear history' }).click()
+  await bob.getByRole('dialog').getByRole('button', { name: 'Clear history' }).click()
+  await bob.getByText('No messages yet').waitFor()
+  await bob.reload()
+  await bob.getByText('No messages yet').waitFor()
+  await row(alice, 'gone tomorrow').waitFor()
 }

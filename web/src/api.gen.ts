@@ -459,6 +459,23 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/chats/{chat}/history": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        post?: never;
+        /** Delete all messages so far from this device, except its own unsent ones. Other members and devices keep them */
+        delete: operations["clear-history"];
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/chats/{chat}/invites": {
         parameters: {
             query?: never;
@@ -614,6 +631,23 @@ export interface paths {
         head?: never;
         /** Edit a message of this user */
         patch: operations["edit-message"];
+        trace?: never;
+    };
+    "/chats/{chat}/messages/{device}/{seq}/here": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        post?: never;
+        /** Delete a message from this device. Other members and devices keep it */
+        delete: operations["delete-message-here"];
+        options?: never;
+        head?: never;
+        patch?: never;
         trace?: never;
     };
     "/chats/{chat}/messages/{device}/{seq}/reactions/{emoji}": {
@@ -1176,6 +1210,8 @@ export interface components {
             blocked?: boolean;
             can_continue?: components["schemas"]["Peer"][];
             catching_up?: components["schemas"]["Progress"];
+            /** Format: int64 */
+            cleared?: number;
             desk: components["schemas"]["Desk"];
             /** Format: int64 */
             epoch: number;
@@ -1232,7 +1268,7 @@ export interface components {
             /** @description A line to show in the chat. */
             text?: string;
             /** @enum {string} */
-            type: "host" | "members" | "latency" | "mode" | "election";
+            type: "host" | "members" | "latency" | "mode" | "election" | "cleared";
         };
         ChatsOutput: {
             chats: components["schemas"]["Chat"][];
@@ -1604,6 +1640,7 @@ export interface components {
             author: components["schemas"]["Peer"];
             chat: string;
             deleted?: boolean;
+            deleted_here?: boolean;
             discarded?: boolean;
             /** Format: date-time */
             edited_at?: string;
@@ -1692,6 +1729,7 @@ export interface components {
             change?: components["schemas"]["Change"];
             /** Format: int64 */
             count: number;
+            disappears?: boolean;
             from: string;
             mention: boolean;
             message: string;
@@ -3264,6 +3302,36 @@ export interface operations {
             };
         };
     };
+    "clear-history": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The chat's id. */
+                chat: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description No Content */
+            204: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content?: never;
+            };
+            /** @description Error */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
     "list-invites": {
         parameters: {
             query?: never;
@@ -3704,6 +3772,40 @@ export interface operations {
         responses: {
             /** @description Accepted */
             202: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content?: never;
+            };
+            /** @description Error */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    "delete-message-here": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The chat's id. */
+                chat: string;
+                /** @description The first part of the message's id. */
+                device: string;
+                /** @description The second part of the message's id. */
+                seq: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description No Content */
+            204: {
                 headers: {
                     [name: string]: unknown;
                 };

@@ -51,6 +51,21 @@ func (f *Node) DeleteMessage(_ context.Context, id demes.ChatID, target demes.Ev
 	})
 }
 
+func (f *Node) DeleteHere(_ context.Context, id demes.ChatID, target demes.EventID) error {
+	return f.onMessage(id, target, func(m *demes.MessageView) error {
+		m.Text, m.Deleted, m.DeletedHere, m.EditedAt, m.Reactions = "", true, true, nil, nil
+		return nil
+	})
+}
+
+func (f *Node) ClearHistory(_ context.Context, id demes.ChatID) error {
+	return f.onChat(id, func(c *room) error {
+		c.messages, c.view.Cleared = nil, c.view.Position
+		f.publish(demes.LiveEvent{Type: "cleared", Chat: c.view.ID, Detail: c.view})
+		return nil
+	})
+}
+
 func (f *Node) React(_ context.Context, id demes.ChatID, target demes.EventID, emoji string, on bool) error {
 	return f.onMessage(id, target, func(m *demes.MessageView) error {
 		m.Reactions = slices.DeleteFunc(slices.Clone(m.Reactions), func(r demes.ReactionView) bool { return r.Emoji == emoji })

@@ -37,54 +37,17 @@ func (c *Contents) applyAmend(e *demes.Event, index uint64) {
 		c.Notify(session.Notice{Kind: session.NoticeMembers})
 		return
 	case *wire.Amend_Delete:
-		c.deleteMessage(target, e.ID)
+		c.eraseBut(target, Gone, e.ID)
 	default:
-		if c.isDeleted(target) { // its author did not know yet
-			e.Plain = Gone
-			c.Batch().Contents = append(c.Batch().Contents, journal.Content{Event: e.ID, Plain: Gone, Amends: true, Target: &target})
-		} else if a.GetEdit() != "" {
+		if !c.followTarget(e, target) && a.GetEdit() != "" {
 			c.outdate(target, e, index)
 		}
 	}
 	c.Notify(session.Notice{Kind: session.NoticeMessage, Event: target})
 }
 
-// deleteMessage deletes the content of a message and of all amends to it, except for the
-// amend by, which deletes the message.
-func (c *Contents) deleteMessage(target, by demes.EventID) {
-	c.Batch().Contents = append(c.Batch().Contents, journal.Content{Event: target, Plain: Gone})
-	c.deleteAmends(target, Gone, by)
-	if held := c.Pending.Get(target); held != nil {
-		held.Plain = Gone
-	}
-}
-
-// deleteAmends deletes the edits and reactions of a message that was deleted or has
-// expired, all but one event. mark takes their place.
-func (c *Contents) deleteAmends(target demes.EventID, mark []byte, but demes.EventID) {
-	delete(c.apps, target)
-	for _, about := range c.amendsOf(target) {
-		if about.Event.ID != but {
-			c.Batch().Contents = append(c.Batch().Contents, journal.Content{Event: about.Event.ID, Plain: mark, Amends: true, Target: &target})
-		}
-	}
-}
-
-// isDeleted reports whether a message was deleted or has expired, in this turn or before.
+// isDeleted reports whether an amend deletes a message whose content is not here.
 func (c *Contents) isDeleted(target demes.EventID) bool {
-	entry, known, err := c.Config.Log.Event(c.ChatID, target)
-	here := err == nil && known && entry.Event.Plain != nil
-	if here && IsGone(entry.Event.Plain) {
-		return true
-	}
-	for _, content := range c.Batch().Contents {
-		if content.Event == target && IsGone(content.Plain) {
-			return true
-		}
-	}
-	if here {
-		return false // a deletion would have taken it
-	}
 	for _, about := range readable(c.amendsOf(target)) {
 		if _, deletes := about.says.GetKind().(*wire.Amend_Delete); deletes && c.counts(about, target) {
 			return true

@@ -50,7 +50,7 @@ func (a *aside) has(id demes.EventID) bool {
 // Of these, the ones in unsettled had not settled.
 func (c *Contents) Inherit(values map[string][]byte, before *wire.State, events []*demes.Event, unsettled map[demes.EventID]bool) {
 	if c.restoreStored(values) != nil {
-		c.ExpireMs = c.Now.Wall // ForgetExpired tries again
+		c.expireMs = c.Now.Wall // ForgetExpired tries again
 	}
 	names := map[demes.DeviceID]string{}
 	for _, m := range before.GetMembers() {
@@ -84,6 +84,7 @@ func (c *Contents) settleAside(e *demes.Event, after int64) {
 	if after > 0 && e.Kind == demes.KindMessage && len(e.Plain) > 1 && e.ExpiresMs == 0 {
 		c.expire(e, c.Now.Wall+after)
 	}
+	c.expire(e, c.endUnsettled(e))
 	for _, about := range readable([]journal.Entry{{Event: e}}) {
 		if _, deletes := about.says.GetKind().(*wire.Amend_Delete); deletes {
 			c.applyAmend(e, c.aside.at[e.ID].index)
@@ -99,6 +100,7 @@ func (c *Contents) SetAside(events []*demes.Event) {
 	c.aside.order = slices.DeleteFunc(c.aside.order, func(id demes.EventID) bool { return !c.aside.has(id) })
 	for _, e := range events {
 		c.aside.add(e.ID, c.here(), nil)
+		c.expire(e, c.endUnsettled(e))
 	}
 	c.aside.changed = true
 }

@@ -6,7 +6,7 @@
 // content, and the author's signature proves it (docs/protocol.md#revealing).
 //
 // The caller passes new events to Open and settled ones to OpenSettled. It calls
-// OpenWaiting and RequestContents in each turn, and ForgetExpired when ExpireMs has come.
+// OpenWaiting and RequestContents in each turn, and ForgetExpired and ClearMore when they are due.
 package contents
 
 import (
@@ -24,21 +24,6 @@ import (
 	"github.com/demes-chat/demes/internal/wire"
 	"github.com/demes-chat/demes/mls"
 )
-
-// Markers that are stored in the place of a content. No message is one byte long.
-var (
-	Unreadable = []byte{0} // it was decrypted, and is not a valid message of its author
-	Gone       = []byte{1} // it was deleted
-	expired    = []byte{2} // its time was over
-)
-
-// isMarker reports whether a stored content is one of these.
-func isMarker(plain []byte) bool { return len(plain) == 1 && plain[0] <= expired[0] }
-
-// IsGone reports whether a stored content was deleted, or has expired.
-func IsGone(plain []byte) bool {
-	return len(plain) == 1 && (plain[0] == Gone[0] || plain[0] == expired[0])
-}
 
 // Contents knows which contents this device has opened. The others wait for keys
 // (WaitingFrom), or their keys will never come and other members are asked for them
@@ -60,6 +45,7 @@ type Contents struct {
 	laterWait   int64                   // the last wait for that, in ms
 	ahead       ahead                   // settled events whose keys may still come
 	unavailable map[demes.DeviceID]bool // members that cannot supply the first event of NoKeys
+	lackedTo    uint64                  // index up to which all of them lack everything
 	claim       []byte                  // the marker that one of them has instead; nil: none has
 	turn        int                     // whose turn it is to be asked
 	source      demes.DeviceID          // the member that supplied contents last; zero: ask the next
@@ -67,17 +53,23 @@ type Contents struct {
 	AskedAt     int64                   // Mono ms; 0: ask at once
 	NoKeysTotal uint64                  // length of NoKeys when it began, to show the progress
 
-	aside    aside                      // what an earlier membership has shown, and has no place in the log here
-	missed   missed                     // deletions from between two memberships
-	amended  bool                       // some event of the chat amends another
-	persons  map[string]demes.AccountID // accounts of checked certificates
-	apps     map[demes.EventID]*keptApp // by message
-	ExpireMs int64                      // wall-clock ms when the next content expires; 0: none does
+	aside   aside                      // what an earlier membership has shown, and has no place in the log here
+	missed  missed                     // deletions from between two memberships
+	amended bool                       // some event of the chat amends another
+	persons map[string]demes.AccountID // accounts of checked certificates
+	apps    map[demes.EventID]*keptApp // by message
+
+	schedule schedule // of the chat's timers
+	expireMs int64    // wall-clock ms when the next stored content expires; 0: none does
+	timedOwn uint64   // sequence number up to which TimeOwn has seen this device's events
+	cleared  cleared
 }
 
 // New returns the contents of a chat of which nothing was opened yet.
 func New(s *session.Session, own *outbox.Outbox, keys *keys.Keys, changes *changes.Changes) *Contents {
-	return &Contents{Session: s, outbox: own, keys: keys, changes: changes}
+	c := &Contents{Session: s, outbox: own, keys: keys, changes: changes}
+	c.restoreSchedule(nil)
+	return c
 }
 
 // Span is a range of the settled log, including both ends. The zero value is empty.
@@ -123,6 +115,9 @@ func (c *Contents) Unsettle(to uint64) {
 	c.later.cut(to)
 	c.ahead.cut(to)
 	c.saveAhead()
+	c.timedOwn = 0
+	c.cutSchedule(to)
+	c.lowerCleared(to)
 	c.unavailable, c.claim, c.Asked, c.AskedAt = nil, nil, demes.DeviceID{}, 0 // others may be able to supply it in the other line
 	c.saveNoKeys()
 }
@@ -132,11 +127,13 @@ func (c *Contents) Unsettle(to uint64) {
 // noKeys that they never will.
 func (c *Contents) Open(e *demes.Event) (waits, noKeys bool) {
 	c.takeBack(e)
-	if !e.Kind.HasContent() || e.Plain != nil || c.IsKeeper() {
+	if !e.Kind.HasContent() || c.IsKeeper() {
 		return false, false
 	}
 	if mine := c.Pending.Get(e.ID); mine != nil && mine.Hash == e.Hash && mine.Plain != nil {
-		e.Plain = mine.Plain // it came before, and its key was used then
+		e.Plain, e.ExpiresMs = mine.Plain, mine.ExpiresMs // it came before, and its key was used then
+	}
+	if e.Plain != nil {
 		return false, false
 	}
 	if e.ID.Device == c.Self {
@@ -184,24 +181,45 @@ func (c *Contents) isOf(e *demes.Event, opened *mls.Received) bool {
 	return wire.IsKept(err)
 }
 
-// Save stores the content of an event with this turn.
+// Save stores the content of an event with this turn. If it has a timer, its time begins. What is
+// said about a message that is gone is gone at once.
 func (c *Contents) Save(e *demes.Event, plain []byte) {
-	e.Plain = plain
-	content := journal.Content{Event: e.ID, Plain: plain, SentMs: e.SentAt}
-	if e.Kind == demes.KindAmend {
-		content.Amends = true
-		if said, err := wire.OpenContent(e, plain); wire.IsKept(err) && said.GetAmend().GetTarget() != nil {
-			target := wire.GetRef(said.GetAmend().GetTarget())
-			content.Target = &target
-		}
-		if !c.amended {
-			c.amended = true
-			c.Put("amended", []byte{1})
-		}
+	if e.Plain, e.ExpiresMs = plain, 0; e.ID.Device != c.Self {
+		e.ExpiresMs = c.endUnsettled(e) // for this device's own, see TimeOwn
+	}
+	target := targetOf(e)
+	if target == nil || wire.Lasts(wire.AmendIn(plain)) || !c.followTarget(e, *target) {
+		c.put(e)
+	}
+	c.keep(e.ID)
+}
+
+// targetOf returns the event that an amend changes; nil: none, or the chat.
+func targetOf(e *demes.Event) *demes.EventID {
+	if e.Kind != demes.KindAmend {
+		return nil
+	}
+	if said, err := wire.OpenContent(e, e.Plain); wire.IsKept(err) && said.GetAmend().GetTarget() != nil {
+		return new(wire.GetRef(said.GetAmend().GetTarget()))
+	}
+	return nil
+}
+
+// put adds the content of an event to this turn's batch, as it is now.
+func (c *Contents) put(e *demes.Event) {
+	content := journal.Content{
+		Event: e.ID, Plain: e.Plain, SentMs: e.SentAt, ExpiresMs: e.ExpiresMs, Amends: e.Kind == demes.KindAmend, Target: targetOf(e),
+	}
+	if content.Amends && !c.amended {
+		c.amended = true
+		c.Put("amended", []byte{1})
 	}
 	b := c.Batch()
+	if n := len(b.Contents); n > 0 && b.Contents[n-1].Event == e.ID {
+		b.Contents = b.Contents[:n-1]
+	}
 	b.Contents = append(b.Contents, content)
-	c.keep(e.ID)
+	c.expireMs = session.Earlier(c.expireMs, e.ExpiresMs)
 }
 
 // keep stops this turn from deleting a content: the author may have left and joined again in the
@@ -215,6 +233,12 @@ func (c *Contents) keep(id demes.EventID) {
 func (c *Contents) OpenSettled(entry *journal.Entry) {
 	e := entry.Event
 	c.takeBack(e)
+	if e.Kind == demes.KindSettings {
+		c.NoteTimer(entry.Index, c.State.Settings.DisappearAfter)
+	}
+	if held := c.Pending.Get(e.ID); entry.Void != "" && held != nil && held.Hash == e.Hash {
+		c.expire(held, c.endUnsettled(held))
+	}
 	if !e.Kind.HasContent() || entry.Void != "" || c.IsKeeper() {
 		return
 	}
@@ -242,11 +266,14 @@ func (c *Contents) isAhead(entry *journal.Entry) bool {
 	return err != nil || header.Epoch > c.State.Epoch
 }
 
-// settleContent does what a settled content says. If messages disappear, its time begins.
+// settleContent does what a settled content says. If it has a timer, that counts from here.
 func (c *Contents) settleContent(entry *journal.Entry) {
 	e := entry.Event
-	if after := c.State.Settings.DisappearAfter; after > 0 && e.Kind == demes.KindMessage && len(e.Plain) > 1 {
-		c.expire(e, entry.LogMs+after)
+	if c.IsCleared(entry.Index) {
+		c.drop(e)
+	}
+	if len(e.Plain) > 1 {
+		c.expire(e, c.endOf(entry))
 	}
 	if e.Kind == demes.KindAmend {
 		c.applyAmend(e, entry.Index)
@@ -260,22 +287,6 @@ func (c *Contents) settleLate(entry *journal.Entry) {
 	c.settleContent(entry)
 	if id := entry.Event.ID; entry.Event.Kind == demes.KindMessage && len(c.settledEdits(id)) > 0 {
 		c.Batch().Outdated = append(c.Batch().Outdated, id)
-	}
-}
-
-// expire sets when a content is deleted. If that time is over, it deletes the content now.
-func (c *Contents) expire(e *demes.Event, atMs int64) {
-	if atMs <= c.Now.Wall {
-		c.Save(e, expired)
-		c.deleteAmends(e.ID, expired, demes.EventID{})
-		return
-	}
-	c.Save(e, e.Plain)
-	e.ExpiresMs = atMs
-	contents := c.Batch().Contents
-	contents[len(contents)-1].ExpiresMs = atMs
-	if c.ExpireMs == 0 || atMs < c.ExpireMs {
-		c.ExpireMs = atMs
 	}
 }
 
@@ -349,6 +360,9 @@ func (c *Contents) openPart() (more bool) {
 	next := uint64(0)
 	for i := range entries {
 		entry := &entries[i]
+		if entry.Event != nil && IsGone(entry.Event.Plain) {
+			c.keys.UseUp(entry.Event.Payload) // it may have gone before its key came
+		}
 		if entry.Event == nil || !entry.Event.Kind.HasContent() || entry.Void != "" || entry.Event.Plain != nil {
 			continue
 		}
@@ -406,33 +420,21 @@ func (c *Contents) Restore(values map[string][]byte) error {
 		c.NoKeysTotal = c.NoKeys.To - c.NoKeys.From + 1
 	}
 	c.restoreAhead(values["ahead"])
-	return c.restoreStored(values)
-}
-
-// restoreStored looks up whether stored contents amend others, and when the next one expires.
-func (c *Contents) restoreStored(values map[string][]byte) (err error) {
-	c.amended = len(values["amended"]) > 0
-	c.restoreMissed(values)
-	_, c.ExpireMs, err = c.Config.Log.Expiring(c.ChatID, 0, 0)
+	c.restoreSchedule(values[scheduleValue])
+	err := c.restoreStored(values)
+	c.timePending()
 	return err
 }
 
-// ExpireBatch is how many expired contents are deleted in one turn.
-const ExpireBatch = 512
-
-// ForgetExpired deletes contents whose time is over.
-func (c *Contents) ForgetExpired() {
-	ids, next, err := c.Config.Log.Expiring(c.ChatID, c.Now.Wall, ExpireBatch)
-	if err != nil {
-		c.ExpireMs = c.Now.Wall + 1_000 // the user hears of a disk error elsewhere
-		return
+// restoreStored looks up whether stored contents amend others, how far they are cleared, and when
+// the next one expires.
+func (c *Contents) restoreStored(values map[string][]byte) (err error) {
+	c.amended = len(values["amended"]) > 0
+	c.restoreMissed(values)
+	c.restoreCleared(values[clearedValue])
+	if b := c.Out.Batch; b != nil && b.Unsettle != nil { // this device enters again
+		c.lowerCleared(*b.Unsettle)
 	}
-	for _, id := range ids {
-		c.Batch().Contents = append(c.Batch().Contents, journal.Content{Event: id, Plain: expired})
-		c.deleteAmends(id, expired, demes.EventID{})
-		c.Notify(session.Notice{Kind: session.NoticeMessage, Event: id})
-	}
-	if c.ExpireMs = next; len(ids) == ExpireBatch {
-		c.ExpireMs = c.Now.Wall + 1 // the rest follows when these are durable
-	}
+	_, c.expireMs, err = c.Config.Log.Expiring(c.ChatID, 0, 0)
+	return err
 }

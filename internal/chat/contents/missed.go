@@ -114,7 +114,7 @@ func (c *Contents) StepDeletions(from demes.DeviceID, m *wire.Deletions) error {
 		}
 		e.Plain = one.GetPlain()
 		if target, ok := c.deletedBy(e, ask.GetHeld().GetIndex()); ok {
-			c.deleteMessage(target.Event.ID, demes.EventID{})
+			c.erase(target.Event.ID, Gone)
 			c.Notify(session.Notice{Kind: session.NoticeMessage, Event: target.Event.ID})
 		}
 	}

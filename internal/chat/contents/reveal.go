@@ -40,7 +40,7 @@ func (c *Contents) RequestContents() {
 		c.believeClaim()
 		return
 	case !here: // it must not hide those behind it
-		c.putOff(c.NoKeys.From)
+		c.putOff()
 		return
 	}
 	there := c.Sources()
@@ -56,8 +56,13 @@ func (c *Contents) RequestContents() {
 	c.Send(c.Asked, &wire.Frame{Kind: &wire.Frame_RevealAsk{RevealAsk: &wire.RevealAsk{From: c.NoKeys.From, To: c.NoKeys.To}}})
 }
 
-// putOff notes that nobody who is here can supply the first missing content.
-func (c *Contents) putOff(index uint64) {
+// putOff notes that nobody who is here can supply the first missing contents.
+func (c *Contents) putOff() {
+	index := c.NoKeys.From
+	c.later.add(index)
+	if len(c.unavailable) > 0 {
+		index = max(index, c.lackedTo)
+	}
 	if c.later.add(index); c.LaterAt == 0 {
 		c.laterWait = min(max(2*c.laterWait, laterFirst), laterMost)
 		c.LaterAt = c.Now.Mono + c.laterWait
@@ -87,7 +92,7 @@ func (c *Contents) believeClaim() {
 	index := c.NoKeys.From
 	entries, err := c.Config.Log.Settled(c.ChatID, index, 1)
 	if err == nil && len(entries) > 0 && entries[0].Event != nil && entries[0].Event.Plain == nil {
-		c.Save(entries[0].Event, c.claim)
+		c.eraseEvent(entries[0].Event, c.claim)
 		c.Notify(session.Notice{Kind: session.NoticeMessage, Event: entries[0].Event.ID})
 	}
 	c.skipNoKeys(index)
@@ -139,8 +144,8 @@ func (c *Contents) StepRevealAsk(from demes.DeviceID, m *wire.RevealAsk) error {
 		answer.To = max(min(m.GetTo(), entries[len(entries)-1].Index), m.GetFrom())
 	}
 	for _, entry := range entries {
-		if e := entry.Event; e != nil && entry.Index <= m.GetTo() && len(e.Plain) > 0 && !IsDiscarded(e.Plain) {
-			answer.Contents = append(answer.Contents, &wire.Content{Device: e.ID.Device[:], Seq: e.ID.Seq, Plain: e.Plain})
+		if e := entry.Event; e != nil && entry.Index <= m.GetTo() && len(e.Plain) > 0 && !is(e.Plain, dropped) && !IsDiscarded(e.Plain) {
+			answer.Contents = append(answer.Contents, &wire.Content{Device: e.ID.Device[:], Seq: e.ID.Seq, Plain: c.left(e)})
 		}
 	}
 	answer.Removals = c.NotesFor(c.Peer(from))
@@ -168,21 +173,22 @@ func (c *Contents) StepRevealed(from demes.DeviceID, m *wire.Revealed) error {
 			break
 		}
 		e := entry.Event
-		if c.isExpired(entry) {
-			c.Save(e, expired)
-			continue
-		}
 		if e != nil && e.Kind.HasContent() && entry.Void == "" && e.Plain == nil {
+			if mark := c.dueMark(entry); mark != nil {
+				c.eraseEvent(e, mark)
+				ids = append(ids, e.ID)
+				continue
+			}
 			plain := shown[e.ID]
 			if len(plain) <= 1 {
-				c.markUnavailable(from, entry.Index, ids)
+				c.markUnavailable(from, Span{entry.Index, c.lacksUpTo(entries[i:], shown, m.GetTo())}, ids)
 				if isMarker(plain) {
 					c.claim = plain
 				}
 				return nil
 			}
 			if _, err := wire.OpenContent(e, plain); !wire.IsKept(err) {
-				c.markUnavailable(from, entry.Index, ids)
+				c.markUnavailable(from, Span{entry.Index, entry.Index}, ids)
 				return fmt.Errorf("%s revealed a wrong content of %s: %w", from.Short(), e.ID, err)
 			}
 			if !c.IsMine(from) { // the user's other device has it from before any block
@@ -199,22 +205,29 @@ func (c *Contents) StepRevealed(from demes.DeviceID, m *wire.Revealed) error {
 	return nil
 }
 
-// isExpired reports whether an entry's content is missing here and its time is over: then
-// nobody has it any more.
-func (c *Contents) isExpired(entry *journal.Entry) bool {
-	after := c.State.Settings.DisappearAfter
-	return after > 0 && entry.Event != nil && entry.Event.Kind == demes.KindMessage && entry.Event.Plain == nil && entry.LogMs+after <= c.Now.Wall
+// lacksUpTo returns how far an answer says nothing of some entries, the first of which it does not
+// supply, short of the answer's end. A member that has cleared its history lacks thousands in a row.
+func (c *Contents) lacksUpTo(entries []journal.Entry, shown map[demes.EventID][]byte, to uint64) uint64 {
+	index := entries[0].Index
+	for _, entry := range entries {
+		if e := entry.Event; entry.Index >= min(to, c.NoKeys.To) || e != nil && (shown[e.ID] != nil || c.dueMark(&entry) != nil) {
+			break
+		}
+		index = entry.Index
+	}
+	return index
 }
 
-// markUnavailable notes that a member cannot supply the content at index, so that another
-// one is asked. ids are the events whose contents it did supply.
-func (c *Contents) markUnavailable(from demes.DeviceID, index uint64, ids []demes.EventID) {
-	if index > c.NoKeys.From {
-		c.skipNoKeys(index - 1)
+// markUnavailable notes that a member cannot supply some contents, so that another one is
+// asked. ids are the events whose contents it did supply.
+func (c *Contents) markUnavailable(from demes.DeviceID, lacks Span, ids []demes.EventID) {
+	if lacks.From > c.NoKeys.From {
+		c.skipNoKeys(lacks.From - 1)
 	}
 	if c.unavailable == nil {
-		c.unavailable = map[demes.DeviceID]bool{}
+		c.unavailable, c.lackedTo = map[demes.DeviceID]bool{}, lacks.To
 	}
+	c.lackedTo = min(c.lackedTo, lacks.To)
 	c.unavailable[from], c.AskedAt = true, 0
 	c.notifyOpened(ids)
 }

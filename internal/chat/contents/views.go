@@ -45,19 +45,23 @@ func (c *Contents) Message(entry journal.Entry) demes.MessageView {
 
 // show fills in what a message says. index is where it settled.
 func (c *Contents) show(v *demes.MessageView, e *demes.Event, index uint64) {
-	content, err := wire.OpenContent(e, e.Plain)
+	plain := c.left(e)
+	if c.IsCleared(index) {
+		plain = dropped
+	}
+	content, err := wire.OpenContent(e, plain)
 	app, amends := c.saidAbout(e.ID, content)
 	switch {
 	case c.IsKeeper():
 		v.Problem = &demes.ProblemView{Code: demes.CodeNoKeys, Title: "Only members can read this message", Detail: "This device is a keeper: it has no keys."}
 	case IsDiscarded(e.Plain):
 		v.Deleted, v.Discarded = true, true
-	case e.Plain == nil:
+	case plain == nil:
 		v.Problem = &demes.ProblemView{Code: demes.CodeNoKeys, Title: "This message cannot be opened yet",
 			Detail: "Wait until a member who can read it is online."}
-	case IsGone(e.Plain):
-		v.Deleted = true
-		if e.Plain[0] == expired[0] { // the exact time is not stored
+	case IsGone(plain):
+		v.Deleted, v.DeletedHere = true, is(plain, dropped)
+		if is(plain, expired) { // the exact time is not stored
 			at := session.TimeOf(e.SentAt)
 			v.ExpiresAt = &at
 		}
@@ -139,7 +143,7 @@ func (c *Contents) Unsettled() []demes.MessageView {
 // pendingMessage returns a message that was not sent yet as the page shows it.
 func (c *Contents) pendingMessage(item journal.OutboxItem) demes.MessageView {
 	id := demes.EventID{Device: c.Self, Seq: item.Seq}
-	e := &demes.Event{ID: id, Kind: item.Kind, Plain: item.Payload, Content: outbox.Commitment(item)}
+	e := &demes.Event{ID: id, Kind: item.Kind, Plain: item.Payload, Content: outbox.Commitment(item), SentAt: item.SentAt}
 	v := demes.MessageView{
 		ID: id.String(), Chat: c.ChatID.String(), Author: c.author(c.Self), SentAt: session.TimeOf(item.SentAt), State: demes.StatePending,
 		HeldBy: 1, Members: len(c.State.Members), Mine: true,

@@ -263,6 +263,9 @@ func (h *History) replay(raw *wire.SettledEntry, event session.Opened) (journal.
 	}
 	h.NoteAfter(s.Event, void, f)
 	entry := session.EntryOf(f, s, void)
+	if entry.Index < h.target.GetHead().GetIndex() {
+		h.contents.NoteTimer(entry.Index, f.Settings.DisappearAfter)
+	}
 	path, _ := h.Lines.Path(h.target.GetHead().GetLine())
 	for _, next := range path {
 		if next.Parent != f.Head.Line || next.Base.Index != f.Head.Index {
@@ -309,6 +312,7 @@ func (h *History) reset() {
 	h.replayed, h.tree, h.senders, h.asked = nil, nil, nil, demes.DeviceID{}
 	b := h.Batch()
 	b.Past, b.DropPast = nil, true
+	h.contents.ForgetTimersBefore(h.target.GetHead().GetIndex())
 	h.Put("history.fold", nil)
 	h.Put("history.tree", nil)
 }

@@ -283,6 +283,7 @@ func (o *Outbox) submitContent(kind demes.Kind, content *wire.MessageContent, ke
 		return demes.EventID{}, demes.Problem(demes.CodeWrongPhase, "The chat has not started",
 			"Wait until the founder starts it.")
 	}
+	content.DisappearAfterMs = o.timerFor(content)
 	plain, _ := wire.PutContent(o.Config.Salt(), content)
 	return o.Submit(kind, plain, key)
 }

@@ -88,4 +88,5 @@ const (
 	NoticeKnock    NoticeKind = "knock"
 	NoticeChanges  NoticeKind = "changes" // the lines between the messages
 	NoticeRemoved  NoticeKind = "removed" // this device is no longer a member
+	NoticeCleared  NoticeKind = "cleared" // the user has cleared the history
 )

@@ -86,6 +86,14 @@ func (d *Disk) Settled(_ demes.ChatID, from uint64, maxBytes int) (entries []jou
 	return entries, nil
 }
 
+// From implements journal.Log.
+func (d *Disk) From(_ demes.ChatID, from uint64, limit int) (entries []journal.Entry, _ error) {
+	for at, _ := d.find(from); at < len(d.Entries) && len(entries) < limit; at++ {
+		entries = append(entries, d.readEntry(d.Entries[at]))
+	}
+	return entries, nil
+}
+
 // Expiring implements journal.Log.
 func (d *Disk) Expiring(_ demes.ChatID, untilMs int64, limit int) (ids []demes.EventID, nextMs int64, _ error) {
 	var all []journal.Content

@@ -153,6 +153,15 @@ func (m *MemoryStore) Expiring(id demes.ChatID, untilMs int64, limit int) ([]dem
 	return d.Expiring(id, untilMs, limit)
 }
 
+// From implements journal.Log.
+func (m *MemoryStore) From(id demes.ChatID, from uint64, limit int) ([]journal.Entry, error) {
+	d, err := m.disk(id)
+	if err != nil {
+		return nil, err
+	}
+	return d.From(id, from, limit)
+}
+
 // Amends implements journal.Log.
 func (m *MemoryStore) Amends(id demes.ChatID, targets []demes.EventID) ([]journal.Entry, error) {
 	d, err := m.disk(id)

@@ -214,6 +214,11 @@ func testSettledGap(s *storeTest) {
 	s.equal("up to the gap", s.settled(id, 10, 1<<20), settling(10, 6, e[:2]...))
 	s.equal("inside the gap", s.settled(id, 12, 1<<20), []journal.Entry{})
 	s.equal("behind the gap", s.settled(id, 13, 1<<20), settling(13, 9, e[2:]...))
+	over, err := s.From(id, 11, 2)
+	if err != nil {
+		s.Fatal(err)
+	}
+	s.equal("over the gap", over, append(settling(10, 6, e[:2]...)[1:], settling(13, 9, e[2])...))
 }
 
 func testPaging(s *storeTest) {

@@ -41,10 +41,11 @@ type Hub struct {
 	run string // identifies this start of the program; sequence numbers count within it
 
 	mu        sync.Mutex
-	seq       uint64            // of the last event
-	kept      []demes.LiveEvent // oldest first
-	bytes     int               // approximate size of kept
-	forgotten uint64            // seq of the newest event that was dropped from kept
+	seq       uint64             // of the last event
+	kept      []demes.LiveEvent  // oldest first
+	bytes     int                // approximate size of kept
+	said      map[messageKey]int // how often kept has each message that is not deleted
+	forgotten uint64             // seq of the newest event that was dropped from kept
 	listeners map[*listener]struct{}
 	closed    bool
 }
@@ -56,7 +57,7 @@ type listener struct {
 
 // NewHub returns an empty hub with a run of its own.
 func NewHub() *Hub {
-	return &Hub{run: rand.Text(), listeners: map[*listener]struct{}{}}
+	return &Hub{run: rand.Text(), said: map[messageKey]int{}, listeners: map[*listener]struct{}{}}
 }
 
 // Heard reports whether anybody listens.
@@ -96,11 +97,12 @@ func (h *Hub) keep(event demes.LiveEvent) {
 	case demes.ChatView, *demes.ChatView:
 		event.Detail = nil
 	}
+	h.replaceDeleted(event)
 	h.kept = append(h.kept, event)
-	h.bytes += sizeOf(event)
+	h.count(event, 1)
 	for len(h.kept) > keptEvents || h.bytes > keptBytes {
-		h.bytes -= sizeOf(h.kept[0])
-		h.forgotten = h.kept[0].Seq
+		h.count(h.kept[0], -1)
+		h.forgotten = max(h.forgotten, h.kept[0].Seq)
 		h.kept[0] = demes.LiveEvent{} // frees its texts
 		h.kept = h.kept[1:]
 	}
@@ -113,7 +115,7 @@ func (h *Hub) Forget(chat string) {
 	defer h.mu.Unlock()
 	h.kept = slices.DeleteFunc(h.kept, func(event demes.LiveEvent) bool {
 		if event.Chat == chat {
-			h.bytes -= sizeOf(event)
+			h.count(event, -1)
 		}
 		return event.Chat == chat
 	})

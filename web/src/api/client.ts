@@ -236,6 +236,10 @@ export class Api {
 
   deleteMessage = (chat: string, message: string) => this.#call<void>(messagePath(chat, message), { method: 'DELETE' })
 
+  deleteHere = (chat: string, message: string) => this.#call<void>(`${messagePath(chat, message)}/here`, { method: 'DELETE' })
+
+  clearHistory = (chat: string) => this.#call<void>(`/chats/${part(chat)}/history`, { method: 'DELETE' })
+
   react = (chat: string, message: string, emoji: string, on: boolean) =>
     this.#call<void>(`${messagePath(chat, message)}/reactions/${part(emoji)}`, { method: on ? 'PUT' : 'DELETE' })
 

@@ -11,6 +11,7 @@ import { download } from '../ui/download'
 import type { IconName } from '../ui/Icon'
 import { Menu, MenuChoice, MenuItem, MenuLine } from '../ui/Menu'
 import { t } from '../words/words'
+import { ClearDialog } from './ClearDialog'
 import { DeleteChatDialog } from './DeleteChatDialog'
 
 const HOUR_MS = 3_600_000
@@ -47,6 +48,7 @@ interface ChatMenuProps {
 export function ChatMenu({ chat, onDetails, onDate }: ChatMenuProps) {
   const session = useSession()
   const [leaving, setLeaving] = useState(false)
+  const [clearing, setClearing] = useState(false)
   const [deleting, setDeleting] = useState(false)
   const [blocking, setBlocking] = useState(false)
   const others = people(chat, chat.me).filter((person) => person.account !== accountOf(chat, chat.me))
@@ -70,12 +72,14 @@ export function ChatMenu({ chat, onDetails, onDate }: ChatMenuProps) {
           onChange={(choice) => change(notificationChange(choice, Date.now()))}
         />
         <MenuLine />
+        {chat.phase !== 'lobby' && <MenuItem icon="trash" danger onClick={() => setClearing(true)}>{t('Clear history')}</MenuItem>}
         {chat.phase !== 'left' && chat.phase !== 'removed' && <MenuItem icon="leave" danger onClick={() => setLeaving(true)}>{t('Leave chat')}</MenuItem>}
         {other !== undefined && other.blocked !== true && <MenuItem icon="block" danger onClick={() => setBlocking(true)}>{t('Block {name}', { name: harmlessName(other.name) })}</MenuItem>}
         <MenuItem icon="trash" danger onClick={() => setDeleting(true)}>{t('Delete chat')}</MenuItem>
       </Menu>
       {other !== undefined && <BlockDialog person={other} open={blocking} onClose={() => setBlocking(false)} />}
       <DeleteChatDialog chat={chat} open={deleting} onClose={() => setDeleting(false)} />
+      <ClearDialog chat={chat} open={clearing} onClose={() => setClearing(false)} />
       <LeaveDialog chat={chat} open={leaving} onClose={() => setLeaving(false)} />
     </>
   )

@@ -4,8 +4,9 @@ import { DetailsDialog } from '../details/DetailsDialog'
 import { Knocks } from '../lobby/Knocks'
 import { InviteDialog } from '../members/InviteDialog'
 import { Panel } from '../members/Panel'
-import { useNames, useStore } from '../shell/context'
+import { useNames, useSession, useStore } from '../shell/context'
 import { PANEL_BESIDE, useMedia } from '../shell/useMedia'
+import { isGone } from '../state/gone'
 import { storedPanel } from '../state/storage'
 import { lastEditable } from '../state/rights'
 import { ownDevice, type Room } from '../state/state'
@@ -24,6 +25,8 @@ import { whyOver } from './over'
 /** Remembers which message the user is replying to or editing. */
 function useComposerTarget(room: Room, me: string) {
   const [replyTo, setReplyTo] = useState<Message | null>(null)
+  if (replyTo !== null && isGone(room, replyTo, Date.now())) setReplyTo(null)
+  const { store } = useSession()
   const [edited, setEdited] = useState<string | null>(null)
   const editing = room.messages.find((message) => message.id === edited && message.deleted !== true) ?? null
   const edit = useCallback((message: Message) => {
@@ -33,7 +36,8 @@ function useComposerTarget(room: Room, me: string) {
   const reply = useCallback((message: Message) => {
     setEdited(null)
     setReplyTo(message)
-  }, [])
+    store.dispatch({ type: 'quoted', chat: message.chat, id: message.id, message }) // to hear of its end, wherever the chat is scrolled to
+  }, [store])
   const editLast = () => {
     const last = lastEditable(room.chat, me, room.messages)
     if (last !== undefined) edit(last)

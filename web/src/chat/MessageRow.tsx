@@ -17,7 +17,7 @@ import { Reactions } from './Reactions'
 import { useQuoted } from './useQuoted'
 
 /** What the user can do with a message. */
-export type MessageAction = 'reply' | 'react' | 'menu' | 'edit' | 'delete' | 'select' | 'resend' | 'state'
+export type MessageAction = 'reply' | 'react' | 'menu' | 'edit' | 'delete' | 'deleteHere' | 'select' | 'resend' | 'state'
 
 interface MessageRowProps {
   message: Message

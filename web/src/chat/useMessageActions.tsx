@@ -1,6 +1,7 @@
 import { useCallback, useState } from 'react'
 import type { Message } from '../api/types'
 import { useSession } from '../shell/context'
+import { isGone } from '../state/gone'
 import { isReadable, type Rights } from '../state/rights'
 import type { Room } from '../state/state'
 import { Button } from '../ui/Button'
@@ -43,6 +44,7 @@ export function useMessageActions({ room, names, me, rights, isMine, deliveryOf,
   const [state, setState] = useState<AnchoredMessage | null>(null)
   const [info, setInfo] = useState<Message | null>(null)
   const [deleting, setDeleting] = useState<Message | null>(null)
+  const [deletingHere, setDeletingHere] = useState<Message | null>(null)
   const [forwarding, setForwarding] = useState<readonly Message[]>([])
   const [selected, setSelected] = useState<ReadonlySet<string> | null>(null)
 
@@ -60,6 +62,7 @@ export function useMessageActions({ room, names, me, rights, isMine, deliveryOf,
       case 'edit': return onEdit(message)
       case 'react': return setReacting({ message, anchor })
       case 'delete': return setDeleting(message)
+      case 'deleteHere': return setDeletingHere(message)
       case 'state':
         session.refresh(id) // who has received it is not reported at once
         return setState({ message, anchor })
@@ -77,6 +80,12 @@ export function useMessageActions({ room, names, me, rights, isMine, deliveryOf,
   const selection = room.messages.filter((message) => selected?.has(message.id) === true && isReadable(message))
   const endSelection = () => setSelected(null)
   const shown = useLastValue(menu)
+  // Menus and dialogs have a copy of their message. They close when it goes.
+  const gone = (message: Message | null) => message !== null && message.deleted !== true && isGone(room, message, Date.now())
+  if (gone(menu?.message ?? null)) setMenu(null)
+  if (gone(deleting)) setDeleting(null)
+  if (gone(deletingHere)) setDeletingHere(null)
+  if (forwarding.some(gone)) setForwarding(forwarding.filter((message) => !gone(message)))
   const can = shown === null ? null : rights(shown.message)
   const readable = shown !== null && isReadable(shown.message)
   const dialogs = (
@@ -91,13 +100,15 @@ export function useMessageActions({ room, names, me, rights, isMine, deliveryOf,
             {can.edit && <MenuItem icon="pen" keys="E" onClick={() => onEdit(shown.message)}>{t('Edit')}</MenuItem>}
             {readable && <MenuItem icon="select" onClick={() => toggle(shown.message)}>{t('Select')}</MenuItem>}
             <MenuItem icon="info" onClick={() => setInfo(shown.message)}>{t('Info')}</MenuItem>
-            {can.remove && <><MenuLine /><MenuItem icon="trash" keys="Del" danger onClick={() => setDeleting(shown.message)}>{t('Delete')}</MenuItem></>}
+            {shown.message.deleted !== true && <><MenuLine /><MenuItem icon="trash" keys={can.remove ? undefined : 'Del'} danger onClick={() => setDeletingHere(shown.message)}>{t('Delete for me')}</MenuItem></>}
+            {can.remove && <MenuItem icon="trash" keys="Del" danger onClick={() => setDeleting(shown.message)}>{t('Delete for everyone')}</MenuItem>}
           </>
         )}
       </AnchoredMenu>
       <ReactionPicker open={reacting} onClose={() => setReacting(null)} />
       <StateCard open={state} deliveryOf={deliveryOf} names={names} me={me} onClose={() => setState(null)} />
-      <DeleteDialog message={deleting} own={deleting !== null && isMine(deleting)} onClose={() => setDeleting(null)} />
+      <DeleteDialog message={deleting} own={deleting !== null && isMine(deleting)} here={false} onClose={() => setDeleting(null)} />
+      <DeleteDialog message={deletingHere} own={false} here onClose={() => setDeletingHere(null)} />
       <InfoDialog message={info} names={names} me={me} onClose={() => setInfo(null)} />
       <ForwardDialog messages={forwarding} onClose={() => setForwarding([])} />
       {selected !== null && (

@@ -39,7 +39,9 @@ export function useMessageKeys({ list, messages, rights, actions, onEnd }: KeysO
     const can = rights(message)
     if (action === 'copy' || action === 'forward') {
       if (isReadable(message)) actions[action](message)
-    } else if ({ reply: can.reply, edit: can.edit, react: can.react, delete: can.remove, menu: true, select: true, resend: false, state: false }[action]) {
+    } else if (action === 'delete' && !can.remove) {
+      if (message.deleted !== true) actions.act('deleteHere', message, element)
+    } else if ({ reply: can.reply, edit: can.edit, react: can.react, delete: true, deleteHere: true, menu: true, select: true, resend: false, state: false }[action]) {
       actions.act(action, message, element)
     }
     return true

@@ -1,7 +1,7 @@
 import { useEffect, useState } from 'react'
 import { problemOf } from '../api/client'
 import type { Hit, Problem, SearchQuery } from '../api/types'
-import { useSession } from '../shell/context'
+import { useSession, useStore } from '../shell/context'
 
 /** Searches start when the user stops typing for this long. */
 const PAUSE_MS = 120
@@ -22,6 +22,7 @@ const isAsking = ({ q = '', from = '', files = false }: SearchQuery) => /[\p{L}\
 export function useSearch(query: SearchQuery): Found {
   const { api } = useSession()
   const [found, setFound] = useState(NOTHING)
+  const erasures = useStore((state) => state.erasures)
   const key = JSON.stringify(query)
   useEffect(() => {
     const wanted = JSON.parse(key) as SearchQuery
@@ -38,6 +39,6 @@ export function useSearch(query: SearchQuery): Found {
       over = true
       clearTimeout(timer)
     }
-  }, [api, key])
+  }, [api, key, erasures])
   return found
 }

@@ -17,11 +17,12 @@ export interface ChatNotification {
 /** Returns the notification that a live event contains, if any. */
 export function notificationIn(state: State, event: LiveEvent): ChatNotification | null {
   if (event.type !== 'notify' || event.detail === undefined) return null
-  const { title, from, text, message, change } = event.detail
+  const { title, from, text, message, change, disappears } = event.detail
   if (change !== undefined) return { chat: event.chat, title: harmlessName(title), body: t('{who} joined', { who: harmlessName(from) }) }
   const last = state.rooms[event.chat]?.last // usually the same message, with its formatting parsed
   const words = last?.id === message && last.app === undefined ? plainText(last) : harmlessText(text) // an app has its own words
-  return { chat: event.chat, title: harmlessName(title), body: `${harmlessName(from)}: ${words.slice(0, TEXT_LIMIT)}` }
+  const shown = disappears === true ? t('Disappearing message') : words.slice(0, TEXT_LIMIT) // the system keeps notifications
+  return { chat: event.chat, title: harmlessName(title), body: `${harmlessName(from)}: ${shown}` }
 }
 
 export const canNotify = () => 'Notification' in globalThis

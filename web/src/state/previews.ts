@@ -9,7 +9,7 @@ const CHATS_LIMIT = 20
 const MESSAGES_LIMIT = 5
 
 export async function loadPreviews(store: Store, api: Api): Promise<void> {
-  const rooms = Object.values(store.get().rooms).filter((room) => room.last === null && room.chat.position > 0)
+  const rooms = Object.values(store.get().rooms).filter((room) => room.last === null && room.chat.position > (room.chat.cleared ?? 0))
   for (const room of rooms.slice(0, CHATS_LIMIT)) {
     const after = Math.max(0, room.chat.position - 1)
     // One at a time, so that previews do not delay what the user asks for.

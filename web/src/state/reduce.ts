@@ -1,5 +1,6 @@
 /** The page's reducer: pure, and tested without a browser. */
 import type { LiveEvent, Message } from '../api/types'
+import { isExpired, withoutCleared, withoutExpired } from './gone'
 import { isSamePerson } from './people'
 import { chatOf, withoutMessages, messagesOf, newRoom, seen, withChat, withDesk, withLast, withMessages, withPage, withQuoted } from './room'
 import { type Action, initialState, ownDevice, type Queued, type Room, type State, TOAST_LIMIT, TYPING_MS, unreadOf } from './state'
@@ -7,7 +8,7 @@ import { type Action, initialState, ownDevice, type Queued, type Room, type Stat
 function inRoom(state: State, id: string, change: (room: Room) => Room): State {
   const room = state.rooms[id]
   if (room === undefined) return state
-  const next = change(room)
+  const next = withoutCleared(change(room))
   return next === room ? state : { ...state, rooms: { ...state.rooms, [id]: next } }
 }
 
@@ -19,7 +20,7 @@ function opened(state: State, action: Extract<Action, { type: 'opened' }>): Stat
     rooms[chat.id] =
       known === undefined
         ? newRoom(chat, asOf, action.at, -place)
-        : withChat(chat.id === state.selected ? { ...known, quoted: {} } : withoutMessages(known), chat, asOf, action.at)
+        : withoutCleared(withChat(chat.id === state.selected ? { ...known, quoted: {} } : withoutMessages(known), chat, asOf, action.at))
   })
   const selected = state.selected !== null && rooms[state.selected] !== undefined ? state.selected : null
   return { ...state, gate: { kind: 'ready' }, node: action.node, rooms, selected }
@@ -43,6 +44,19 @@ function expired(state: State, now: number): State {
     if (typing.length === room.typing.length && !unmuted) return room
     return { ...room, typing, chat: unmuted ? { ...room.chat, desk } : room.chat }
   }), state)
+}
+
+/** Removes the messages whose timer has run out. */
+function disappeared(state: State, now: number): State {
+  const next = Object.keys(state.rooms).reduce((all, id) => inRoom(all, id, (room) => withoutExpired(room, now)), state)
+  const appEnds = state.app !== null && isExpired(state.app.message, now)
+  return next === state && !appEnds ? state : { ...next, app: appEnds ? null : next.app, erasures: next.erasures + 1 }
+}
+
+/** Forgets all that the page has of a chat whose history was cleared. What is left is loaded again. */
+function cleared(state: State, id: string): State {
+  const next = inRoom(state, id, (room) => ({ ...withoutMessages(room), last: null, unseen: [], uncounted: 0, newAfter: null, notices: [] }))
+  return { ...next, app: next.app?.message.chat === id ? null : next.app, erasures: next.erasures + 1 }
 }
 
 /** Sequence numbers start again with each run of the node. */
@@ -111,7 +125,11 @@ function withApp(state: State, messages: readonly Message[]): State {
 
 export function reduce(state: State, action: Action): State {
   const next = change(state, action)
-  if (action.type === 'live') return withApp(next, messagesOf(action.event))
+  if (action.type === 'live' && action.event.type === 'cleared') return cleared(next, action.event.chat)
+  if (action.type === 'live') {
+    const messages = messagesOf(action.event)
+    return withApp(messages.some((message) => message.deleted === true) ? { ...next, erasures: next.erasures + 1 } : next, messages)
+  }
   return action.type === 'page' ? withApp(next, action.page.messages) : next
 }
 
@@ -156,7 +174,7 @@ function change(state: State, action: Action): State {
     case 'selected':
       return selected(state, action.chat)
     case 'clock':
-      return expired(state, action.at)
+      return disappeared(expired(state, action.at), action.at)
     case 'seen':
       return inRoom(state, action.chat, (room) => seen(room, action.position))
     case 'returned':

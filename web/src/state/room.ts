@@ -99,12 +99,12 @@ function inWindow(room: Room, incoming: readonly Message[]): Message[] {
 export function withMessages(room: Room, incoming: readonly Message[], me: string, watched: boolean, at: number): Room {
   const isMine = (message: Message) => isOwn(room.chat, me, message)
   const position = Math.max(room.chat.position, highest(incoming))
-  const settled = new Set(incoming.filter((message) => message.position !== null).map((message) => message.id))
-  const fresh = incoming.filter(isShown).filter(
-    (message) => message.position === null && !isAside(message) && !isMine(message) && !room.unseen.includes(message.id),
+  const settled = new Set(incoming.filter((message) => message.position !== null || message.deleted === true).map((message) => message.id))
+  const fresh = incoming.filter(
+    (message) => message.position === null && !settled.has(message.id) && !isAside(message) && !isMine(message) && !room.unseen.includes(message.id),
   )
   const unseen = [...room.unseen.filter((id) => !settled.has(id)), ...fresh.map((message) => message.id)]
-  const counts = incoming.filter(isShown).filter((message) => (message.position ?? 0) > room.chat.position && !isMine(message)).length
+  const counts = incoming.filter((message) => (message.position ?? 0) > room.chat.position && !isMine(message) && message.deleted !== true).length
   const shown = incoming.filter(isShown)
   const news = shown.some((message) => message.position === null || message.position > room.chat.position)
   const own = incoming.some((message) => isMine(message) && message.position === position)
@@ -192,7 +192,7 @@ export function withoutMessages(room: Room): Room {
 /** Returns the chat that a live event contains, if any. */
 export function chatOf(event: LiveEvent): Chat | null {
   switch (event.type) {
-    case 'host': case 'members': case 'latency': case 'mode': case 'election':
+    case 'host': case 'members': case 'latency': case 'mode': case 'election': case 'cleared':
       return event.detail !== undefined && Array.isArray(event.detail.members) ? event.detail : null
     default:
       return null

@@ -114,6 +114,8 @@ export interface State {
   returning: Join[]
   /** Counts the changes of the account and the devices that asked to use it, so that the page looks at both again. */
   accountChanges: number
+  /** Counts how often messages were deleted or expired, so that an open search asks again. */
+  erasures: number
   toasts: Toast[]
   nextToast: number
 }
@@ -132,6 +134,7 @@ export const initialState: State = {
   join: null,
   returning: [],
   accountChanges: 0,
+  erasures: 0,
   toasts: [],
   nextToast: 1,
 }

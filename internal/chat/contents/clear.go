@@ -1,0 +1,185 @@
+package contents
+
+import (
+	"slices"
+
+	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/chat/session"
+	"github.com/demes-chat/demes/internal/journal"
+	"github.com/demes-chat/demes/internal/wire"
+)
+
+// The user can delete messages from this device alone: one, or all so far. The events stay in the
+// log, which others rely on, but nothing here can read them any more (docs/protocol.md#deleting-on-one-device).
+
+// clearedValue names the stored value: upTo, position and next.
+const clearedValue = "cleared"
+
+// cleared is how far the user has cleared the history.
+type cleared struct {
+	upTo     uint64 // index; 0: never
+	position uint64 // of the last message up to there
+	next     uint64 // index of the first entry that is not erased yet; 0: all are
+	nextAt   int64  // Mono ms when to go on
+}
+
+// IsCleared reports whether the user has cleared the history at an index of the settled log.
+func (c *Contents) IsCleared(index uint64) bool { return index != 0 && index <= c.cleared.upTo }
+
+// ClearedIndex returns the index up to which the user has cleared the history; 0: none.
+func (c *Contents) ClearedIndex() uint64 { return c.cleared.upTo }
+
+// ClearedPosition returns the position up to which the user has cleared the history; 0: none.
+func (c *Contents) ClearedPosition() uint64 { return c.cleared.position }
+
+// isCleanable reports whether an event goes with a cleared history. An amend that is not opened yet may be the title.
+func isCleanable(e *demes.Event) bool {
+	if e.Kind == demes.KindAmend {
+		return len(e.Plain) > 1 && !wire.Lasts(wire.AmendIn(e.Plain))
+	}
+	return e.Kind == demes.KindMessage && !IsGone(e.Plain) && !IsDiscarded(e.Plain)
+}
+
+// DeleteHere deletes a message from this device, with all that was said about it.
+func (c *Contents) DeleteHere(now demes.Now, id demes.EventID) error {
+	c.Now = now
+	if c.IsKeeper() {
+		return errKeeper
+	}
+	if id.Device == c.Self && c.outbox.IsUnsigned(id.Seq) {
+		if !c.outbox.IsClosed() {
+			return demes.Problem(demes.CodeWrongPhase, "This message has not been sent yet", "Wait until it is sent, or delete it for everyone.")
+		}
+		c.eraseUnsent(id.Seq, dropped)
+		return nil
+	}
+	e := c.Pending.Get(id)
+	if e == nil {
+		entry, _, err := c.Config.Log.Event(c.ChatID, id)
+		if e = entry.Event; err != nil {
+			return err
+		}
+	}
+	if e == nil || e.Kind != demes.KindMessage {
+		return demes.Problem(demes.CodeUnknownMessage, "There is no such message", "Open the chat again.")
+	}
+	c.drop(e)
+	c.Notify(session.Notice{Kind: session.NoticeMessage, Event: id})
+	return nil
+}
+
+var errKeeper = demes.Problem(demes.CodeNotAllowed, "This device is a keeper of the chat, not a member", "It cannot read messages, and deletes them by itself.")
+
+// drop deletes the content of an event from this device. If it was not opened yet, its key goes too.
+func (c *Contents) drop(e *demes.Event) {
+	if !isCleanable(e) {
+		return
+	}
+	if e.Plain == nil {
+		c.keys.UseUp(e.Payload)
+	}
+	c.eraseEvent(e, dropped)
+}
+
+// Clear deletes all messages so far from this device, except the user's own that can still be sent.
+// They are not shown from now on. ClearMore erases the settled ones, also after a restart.
+func (c *Contents) Clear(now demes.Now) error {
+	c.Now = now
+	if c.IsKeeper() {
+		return errKeeper
+	}
+	events := c.Pending.InOrder()
+	for _, id := range c.aside.order {
+		entry, known, err := c.Config.Log.Event(c.ChatID, id)
+		if err != nil {
+			return err
+		}
+		if known && c.isAside(entry) {
+			events = append(events, entry.Event)
+		}
+	}
+	for _, e := range events {
+		c.drop(e)
+		if c.Pending.Get(e.ID) != nil {
+			c.Notify(session.Notice{Kind: session.NoticeMessage, Event: e.ID})
+		}
+	}
+	for _, item := range c.outbox.Unsigned {
+		if item.Kind.HasContent() && c.outbox.IsClosed() {
+			c.eraseUnsent(item.Seq, dropped)
+		}
+	}
+	c.cleared = cleared{upTo: c.State.Head.Index, position: c.State.Position, next: 1}
+	c.saveCleared()
+	c.Notify(session.Notice{Kind: session.NoticeCleared})
+	c.Notify(session.Notice{Kind: session.NoticeChanges})
+	return nil
+}
+
+// ClearAt returns when ClearMore has something to do, in Mono ms; 0: the history is erased as far as it is cleared.
+func (c *Contents) ClearAt() int64 {
+	if c.cleared.next == 0 {
+		return 0
+	}
+	return max(c.cleared.nextAt, 1)
+}
+
+// ClearMore erases the next part of a cleared history.
+func (c *Contents) ClearMore() {
+	k := &c.cleared
+	if k.next == 0 {
+		return
+	}
+	if k.nextAt = c.Now.Mono + 1; c.Log.Durable < k.upTo {
+		return // the log is read from the disk
+	}
+	entries, err := c.Config.Log.From(c.ChatID, k.next, ExpireBatch)
+	if err != nil {
+		k.nextAt = c.Now.Mono + 1_000 // the user hears of a disk error elsewhere
+		return
+	}
+	for _, entry := range entries {
+		if entry.Index <= k.upTo && entry.Event != nil {
+			c.drop(entry.Event)
+		}
+		k.next = entry.Index + 1
+	}
+	if len(entries) == 0 || k.next > k.upTo {
+		k.next = 0
+	}
+	c.saveCleared()
+}
+
+// lowerCleared follows a log that is taken back to an index in this turn: other messages get the
+// places above it.
+func (c *Contents) lowerCleared(to uint64) {
+	k := &c.cleared
+	if k.upTo <= to {
+		return
+	}
+	for from := to + 1; from <= k.upTo; {
+		entries, _ := c.Config.Log.From(c.ChatID, from, ExpireBatch) // the user hears of a disk error elsewhere
+		if at := slices.IndexFunc(entries, func(e journal.Entry) bool { return e.Position != 0 }); at >= 0 {
+			k.position = min(k.position, entries[at].Position-1)
+			break
+		}
+		if len(entries) == 0 {
+			break
+		}
+		from = entries[len(entries)-1].Index + 1
+	}
+	k.upTo, k.position = to, min(k.position, c.State.Position)
+	c.saveCleared()
+	c.Notify(session.Notice{Kind: session.NoticeMembers})
+}
+
+func (c *Contents) saveCleared() {
+	k := c.cleared
+	c.Put(clearedValue, slices.Concat(journal.Number(k.upTo), journal.Number(k.position), journal.Number(k.next)))
+}
+
+func (c *Contents) restoreCleared(value []byte) {
+	if len(value) == 24 {
+		c.cleared = cleared{upTo: journal.ReadNumber(value), position: journal.ReadNumber(value[8:]), next: journal.ReadNumber(value[16:])}
+	}
+}

@@ -1,0 +1,78 @@
+package node
+
+import (
+	"context"
+
+	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/chat"
+	"github.com/demes-chat/demes/internal/chat/contents"
+)
+
+// stoppedPace is the longest that a stopped chat with expiring contents does not look at the clock,
+// in milliseconds.
+const stoppedPace = 60_000
+
+// DeleteHere deletes a message from this device. The other members and devices keep it.
+func (cs calls) DeleteHere(ctx context.Context, id demes.ChatID, target demes.EventID) error {
+	return cs.act(ctx, id, func(c *chat.Chat, now demes.Now) error { return c.Contents.DeleteHere(now, target) })
+}
+
+// ClearHistory deletes all messages so far from this device, and returns when they are erased. That
+// goes on if the context ends before.
+func (cs calls) ClearHistory(ctx context.Context, id demes.ChatID) error {
+	r, err := cs.find(id)
+	if err != nil {
+		return err
+	}
+	step := func(c *chat.Chat, now demes.Now) error { return c.Contents.Clear(now) }
+	for {
+		done, err := ask(ctx, r, step, func(c *chat.Chat) (bool, error) { return c.Contents.ClearAt() == 0, nil })
+		if done || err != nil {
+			return err
+		}
+		step = func(c *chat.Chat, _ demes.Now) error { c.Contents.ClearMore(); return nil }
+	}
+}
+
+// forgetExpired deletes all that has expired. A turn does that before it takes any input, so nobody
+// gets what has run out while this device was off or asleep.
+func (r *runner) forgetExpired() (did bool) {
+	for r.broken == nil && r.unstored.output == nil {
+		r.chat.Now = r.now()
+		if at := r.chat.Contents.ExpiresAt(); at == 0 || at > r.chat.Now.Wall {
+			break
+		}
+		r.chat.Contents.ForgetExpired()
+		did = true
+		if out, any := r.chat.Output(); any {
+			r.complete(&out) // if it cannot be stored, the turn stalls
+		}
+	}
+	return did
+}
+
+// forgetStopped is forgetExpired for a chat that has stopped, or needs a newer program to be opened.
+func (r *runner) forgetStopped() {
+	now := r.now()
+	b, next, err := contents.Expired(r.store, r.id, now.Wall)
+	if b != nil {
+		r.files.addTo(b)
+		if err = r.writer.commit(b); err == nil {
+			r.files.stored()
+			r.hub.ForgetMessages(r.id.String())
+		}
+	}
+	switch {
+	case err != nil:
+		r.forgetAt = now.Mono + stoppedPace
+	case next != 0:
+		r.forgetAt = now.Mono + min(max(next-now.Wall, 1), stoppedPace)
+	default:
+		r.forgetAt = 0
+	}
+}
+
+// isCleared reports whether a message is in the part of the history that the user has cleared. It is not listed.
+func isCleared(c *chat.Chat, v demes.MessageView) bool {
+	return v.Position != nil && *v.Position <= c.Contents.ClearedPosition()
+}

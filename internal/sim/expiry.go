@@ -1,0 +1,142 @@
+package sim
+
+import (
+	"slices"
+
+	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/chat/contents"
+)
+
+const (
+	// sweepPace is how often all disks are searched for expired texts, in ms.
+	sweepPace = 2_000
+	// expiryLate is how long a device may take to delete a text, in ms: it has to store that.
+	expiryLate = 1_000
+	// clockNoticed is when a device has noticed that its clock was set, in ms.
+	clockNoticed = 61_000
+)
+
+// timed is a text that its author wrote under a timer.
+type timed struct {
+	id    demes.EventID
+	after int64         // ms
+	of    demes.EventID // the message that it edits; zero: it is one
+}
+
+// expiry checks that no running device has an expired text, whether it is a member or not (C5). It knows
+// the timers from the users, and asks no chat about them.
+type expiry struct {
+	used    bool // somebody has set a timer
+	texts   []timed
+	devices map[*Node]*watched
+}
+
+// watched is what the check knows of a device.
+type watched struct {
+	since   map[demes.EventID]int64 // when a text was first seen on its disk
+	skew    int64                   // of its clock
+	jumped  bool                    // its clock was set at some time
+	awakeAt int64                   // from when on it has had time to delete
+}
+
+// SetTimer has this node's user set the time after which messages disappear.
+func (n *Node) SetTimer(seconds int64) {
+	n.input(func() {
+		if n.chat != nil && n.chat.Outbox.SetSettings(n.clock(), demes.SettingsView{DisappearAfterS: seconds}) == nil {
+			n.world.check.expiry.used, n.setTimer = true, n.chat.Outbox.LastOwn()
+			n.world.trace(n, "sets timer", "")
+		}
+	})
+}
+
+// Edit has this node's user edit a message of theirs.
+func (n *Node) Edit(id demes.EventID, text string) {
+	n.input(func() {
+		if n.chat == nil || n.chat.Outbox.Edit(n.clock(), id, text) != nil {
+			return
+		}
+		c := &n.world.check
+		c.texts[id] = append(c.texts[id], text)
+		if at := slices.IndexFunc(c.expiry.texts, func(t timed) bool { return t.id == id }); at >= 0 {
+			c.watch(timed{demes.EventID{Device: n.ID, Seq: n.chat.Outbox.LastOwn()}, c.expiry.texts[at].after, id})
+		}
+	})
+}
+
+// saidUnder notes the timer that a user sees while writing a message. There is no telling which one
+// that is while a change of their own is under way.
+func (c *checker) saidUnder(n *Node, id demes.EventID) {
+	c.expiry.texts = slices.DeleteFunc(c.expiry.texts, func(t timed) bool { return t.id == id || t.of == id }) // a crash took it
+	if after := n.chat.State.Settings.DisappearAfter; after > 0 && n.chat.State.Members[n.ID].LastSeq >= n.setTimer {
+		c.watch(timed{id: id, after: after})
+	}
+}
+
+// watch adds a text to those that have to disappear.
+func (c *checker) watch(t timed) {
+	x := &c.expiry
+	if x.devices == nil {
+		x.devices = map[*Node]*watched{}
+		c.world.At(sweepPace, c.sweep)
+	}
+	x.texts = append(slices.DeleteFunc(x.texts, func(was timed) bool { return was.id == t.id }), t)
+	for _, d := range x.devices {
+		delete(d.since, t.id)
+	}
+}
+
+// sweep searches all disks, again and again.
+func (c *checker) sweep() {
+	w := c.world
+	w.At(sweepPace, c.sweep)
+	for _, n := range w.Nodes {
+		d := c.expiry.devices[n]
+		if d == nil {
+			d = &watched{since: map[demes.EventID]int64{}}
+			c.expiry.devices[n] = d
+		}
+		if d.skew != n.skew {
+			d.skew, d.jumped, d.awakeAt = n.skew, true, w.now+clockNoticed
+		}
+		runs := n.up && n.chat != nil && !n.paused && n.writing == nil
+		for _, t := range c.expiry.texts {
+			if len(n.disk.Contents[t.id].Plain) <= 1 || n.hasNotSent(t.id) {
+				delete(d.since, t.id)
+			} else if _, seen := d.since[t.id]; !seen {
+				d.since[t.id] = w.now
+			} else if runs && w.now >= d.awakeAt {
+				c.notExpired(n, d, t)
+			}
+		}
+	}
+}
+
+// hasNotSent reports whether an event is a member's own, and may not have reached anybody yet.
+func (n *Node) hasNotSent(id demes.EventID) bool {
+	return id.Device == n.ID && n.disk.Held[id] != nil && (n.chat == nil || n.isMember(n.chat))
+}
+
+// notExpired checks a text that a running device has.
+func (c *checker) notExpired(n *Node, d *watched, t timed) {
+	name := c.world.node(t.id.Device).Name
+	entry, _, _ := n.disk.Event(n.disk.Chat, t.id)
+	switch here := c.world.now - d.since[t.id]; {
+	case entry.Index != 0 && entry.Void == "" && n.clock().Wall > entry.LogMs+t.after+expiryLate:
+		c.broke(C5, "%s has %s/%d %d ms after it settled, and its timer is %d ms", n.Name, name, t.id.Seq, n.clock().Wall-entry.LogMs, t.after)
+	case !d.jumped && here > t.after+contents.SettleWithin+expiryLate:
+		c.broke(C5, "%s has had %s/%d for %d ms, and its timer is %d ms", n.Name, name, t.id.Seq, here, t.after)
+	case contents.IsGone(n.disk.Contents[t.of].Plain):
+		c.broke(C5, "%s has the edit %s/%d of a message that is gone", n.Name, name, t.id.Seq)
+	}
+}
+
+// woke notes that no device has run for a while, or that one has another disk.
+func (x *expiry) woke(now int64, n *Node) {
+	for other, d := range x.devices {
+		if n == nil {
+			d.awakeAt = max(d.awakeAt, now+expiryLate)
+		} else if other == n {
+			clear(d.since)
+		}
+	}
+}

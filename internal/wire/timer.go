@@ -1,0 +1,26 @@
+package wire
+
+// TimerIn returns the timer that a stored content names, in ms; 0: none. named is false if it
+// says nothing of a timer, as all contents of 2b75ff3 (docs/protocol.md#timers).
+func TimerIn(plain []byte) (afterMs int64, named bool) {
+	content := readStored(plain)
+	if content == nil || content.DisappearAfterMs == nil {
+		return 0, false
+	}
+	return min(max(content.GetDisappearAfterMs(), 0), maxTimer), true
+}
+
+// maxTimer keeps sums with a timer from overflowing, in ms. It is longer than any that a chat can have.
+const maxTimer = 1 << 40
+
+// AmendIn returns the amend in a stored content; nil if it has none.
+func AmendIn(plain []byte) *Amend { return readStored(plain).GetAmend() }
+
+// Lasts reports whether an amend is needed whatever becomes of any message: a title, or a deletion.
+func Lasts(a *Amend) bool {
+	switch a.GetKind().(type) {
+	case *Amend_Title, *Amend_Delete:
+		return true
+	}
+	return false
+}
