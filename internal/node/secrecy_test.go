@@ -155,3 +155,25 @@ func TestAnAppFindsOnlyWhatItHasStored(t *testing.T) {
 		}
 	}
 }
+
+func TestADeletedChatWaitsNinetyDaysAtMost(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		w := newWorld(t)
+		id, all := w.group("Ann", "Bo")
+		ann := all[0]
+		all[1].close()
+		ann.deletes(id)
+		for _, c := range []struct {
+			days   time.Duration
+			purged bool
+		}{{89, false}, {2, true}} {
+			ann.close()
+			time.Sleep(c.days * 24 * time.Hour)
+			ann.open()
+			time.Sleep(time.Minute)
+			if got := ann.isPurged(id); got != c.purged {
+				t.Errorf("after %d more days all of it is gone: %v, want %v", c.days, got, c.purged)
+			}
+		}
+	})
+}
