@@ -45,7 +45,7 @@ function Timer({ seconds, onChange }: { seconds: number; onChange: (seconds: num
         <option value="custom">{TIMERS.includes(seconds) ? t('Custom time…') : timerName(seconds)}</option>
       </select>
       {custom && <CustomTimer key={seconds} seconds={seconds} onSave={onChange} />}
-      <p className="hint">{t('New messages are deleted from every device this long after they’re sent.')}</p>
+      <p className="hint">{t('DeMes deletes new messages on every device this long after they’re sent. People can still keep a copy.')}</p>
     </div>
   )
 }

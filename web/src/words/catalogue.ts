@@ -486,7 +486,7 @@ export const catalogue = {
   'Off': ['Aus', 'خاموش'],
   'After {time}': ['Nach {time}', 'پس از {time}'],
   'Custom time…': ['Eigene Zeit …', 'زمان دلخواه…'],
-  'New messages are deleted from every device this long after they’re sent.': ['Neue Nachrichten werden so lange nach dem Senden auf allen Geräten gelöscht.', 'پیام‌های جدید، این مدت پس از ارسال، از همهٔ دستگاه‌ها حذف می‌شوند.'],
+  'DeMes deletes new messages on every device this long after they’re sent. People can still keep a copy.': ['DeMes löscht neue Nachrichten so lange nach dem Senden auf allen Geräten. Eine Kopie kann trotzdem jeder behalten.', 'DeMes پیام‌های جدید را این مدت پس از ارسال از همهٔ دستگاه‌ها حذف می‌کند. افراد همچنان می‌توانند نسخه‌ای نگه دارند.'],
   'minutes': ['Minuten', 'دقیقه'],
   'hours': ['Stunden', 'ساعت'],
   'days': ['Tage', 'روز'],
