@@ -22,3 +22,8 @@ it('tells of a new member', () => {
   const detail = { title: 'Hike', from: 'dora', text: 'joined the chat', message: '', mention: false, count: 1, change: change(0) }
   expect(notificationIn(state, { type: 'notify', seq: 9, run: 'r1', chat: 'c1', detail })?.body).toBe('dora joined')
 })
+
+it('keeps the text of a disappearing message from the system', () => {
+  const detail = { title: 'Hike', from: 'bob', text: 'hello', message: told.id, mention: false, count: 1, disappears: true }
+  expect(notificationIn(state, { type: 'notify', seq: 9, run: 'r1', chat: 'c1', detail })?.body).toBe('bob: Disappearing message')
+})
