@@ -177,3 +177,18 @@ func TestADeletedChatWaitsNinetyDaysAtMost(t *testing.T) {
 		}
 	})
 }
+
+func TestANotificationSaysThatItsMessageDisappears(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		s := newSecretChat(t, "Ann", "Bo")
+		s.setTimer(20)
+		s.all[0].say(s.id, "a secret")
+		s.all[1].hears("the notification", func(e demes.LiveEvent) bool {
+			note, is := e.Detail.(demes.NotifyView)
+			if is && note.Text == "a secret" && !note.Disappears {
+				t.Errorf("the system would be told %+v", note)
+			}
+			return is && note.Disappears
+		})
+	})
+}
