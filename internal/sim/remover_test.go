@@ -87,7 +87,11 @@ func TestANoteNeedsTheRightToRemove(t *testing.T) {
 			t.Fatalf("a note counts that is %s", what)
 		}
 	}
-	if b.chat.Membership.HearRemovals([]*wire.RemovalNote{note(a, x, w.Chat, 0)}); !b.chat.IsOut(x.ID) {
+	many := append(make([]*wire.RemovalNote, wire.MaxNotes), note(a, x, w.Chat, 0))
+	if b.chat.Membership.HearRemovals(many); b.chat.IsOut(x.ID) {
+		t.Fatal("a note counts beyond the limit")
+	}
+	if b.chat.Membership.HearRemovals(many[1:]); !b.chat.IsOut(x.ID) {
 		t.Error("the founder's note does not count")
 	}
 }

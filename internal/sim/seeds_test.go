@@ -278,10 +278,27 @@ func (w *World) letIn() error {
 	}
 	late := w.addLate(1)[0]
 	w.JoinBy(late.index, by.index, secret)
-	if !w.Until(60_000, func() bool { return late.chat != nil && w.Settled() }) {
+	if !w.Until(60_000, func() bool { w.giveUpLost(); return late.chat != nil && w.Settled() }) {
 		return fmt.Errorf("seed %d: nobody can come in, or what was said is not settled, a minute after others were lost: %w\n%s", w.Seed, w.Err(), w.Describe())
 	}
 	return w.Final()
+}
+
+// giveUpLost acts for users whose page offers to continue without devices that are all lost. A council can lose
+// its majority after they first said so: when a voter is removed whom nobody can replace.
+func (w *World) giveUpLost() {
+	for _, n := range w.members() {
+		if _, hosted := n.chat.CurrentHost(); hosted || n.writing != nil || n.chat.Recovery.Requested {
+			continue
+		}
+		offered := n.chat.View().CanContinue
+		if len(offered) > 0 && !slices.ContainsFunc(offered, func(p demes.Peer) bool {
+			d, _ := demes.ParseDeviceID(p.Device)
+			return !w.lost[w.node(d)]
+		}) {
+			n.goOn()
+		}
+	}
 }
 
 // returnLate brings the lost ones back: none, one by one, or all together.
