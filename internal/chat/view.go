@@ -25,6 +25,9 @@ func (c *Chat) View() demes.ChatView {
 	if v.Untitled = v.Title == ""; v.Untitled {
 		v.Title = others(c)
 	}
+	if v.Phase == demes.PhaseLeft && c.WasRemoved(c.PersonOf(c.Self)) {
+		v.Phase = demes.PhaseRemoved // a void commit has silenced it, or it has left by itself: see watchRemovals
+	}
 	if c.IsRevoked(c.Self) {
 		v.Problem = session.RevokedProblem().View()
 	}

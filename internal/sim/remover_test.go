@@ -50,6 +50,9 @@ func loseTheRemover(t *testing.T, seed uint64, away bool, bugs planted.Bugs) err
 	if !w.Until(30_000, func() bool { return w.Settled() && !b.chat.State.IsMember(x.ID) }) {
 		return errors.Join(w.Err(), fmt.Errorf("he is still in\n%s", w.Describe()))
 	}
+	if phase := x.chat.View().Phase; phase != demes.PhaseRemoved {
+		t.Errorf("his page says %q", phase)
+	}
 	for _, id := range b.Sent {
 		if x.disk.Has(id) && x.shows(id).Text != "" {
 			t.Errorf("he reads %q", x.shows(id).Text)
