@@ -5,6 +5,7 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat/contents"
+	"github.com/demes-chat/demes/internal/wire"
 )
 
 const (
@@ -52,7 +53,7 @@ func (n *Node) SetTimer(seconds int64) {
 // Edit has this node's user edit a message of theirs.
 func (n *Node) Edit(id demes.EventID, text string) {
 	n.input(func() {
-		if n.chat == nil || n.chat.Outbox.Edit(n.clock(), id, text) != nil {
+		if n.chat == nil || n.isGone(id) || n.chat.Outbox.Edit(n.clock(), id, text) != nil {
 			return
 		}
 		c := &n.world.check
@@ -61,6 +62,14 @@ func (n *Node) Edit(id demes.EventID, text string) {
 			c.watch(timed{demes.EventID{Device: n.ID, Seq: n.chat.Outbox.LastOwn()}, c.expiry.texts[at].after, id})
 		}
 	})
+}
+
+// isGone reports whether a node shows a message as deleted. A real one refuses to change it then.
+func (n *Node) isGone(id demes.EventID) bool {
+	if view, unsettled := n.chat.Contents.Find(id); unsettled {
+		return view.Deleted
+	}
+	return !n.disk.Has(id) || n.shows(id).Deleted
 }
 
 // saidUnder notes the timer that a user sees while writing a message. There is no telling which one
@@ -100,7 +109,7 @@ func (c *checker) sweep() {
 		}
 		runs := n.up && n.chat != nil && !n.paused && n.writing == nil
 		for _, t := range c.expiry.texts {
-			if len(n.disk.Contents[t.id].Plain) <= 1 || n.hasNotSent(t.id) {
+			if wire.TextIn(n.disk.Contents[t.id].Plain) == "" || n.hasNotSent(t.id) {
 				delete(d.since, t.id)
 			} else if _, seen := d.since[t.id]; !seen {
 				d.since[t.id] = w.now

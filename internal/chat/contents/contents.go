@@ -273,7 +273,7 @@ func (c *Contents) settleContent(entry *journal.Entry) {
 		c.drop(e)
 	}
 	if len(e.Plain) > 1 {
-		c.expire(e, c.endOf(entry))
+		c.expire(e, session.Earlier(c.endOf(entry), c.endUnsettled(e))) // log time may be ahead of this clock
 	}
 	if e.Kind == demes.KindAmend {
 		c.applyAmend(e, entry.Index)
