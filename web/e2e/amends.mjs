@@ -28,6 +28,11 @@ async function closeDetails(page) {
   await page.getByRole('heading', { name: 'End-to-end encrypted' }).waitFor({ state: 'detached' })
 }
 
+async function changeLines(page) {
+  await log(page).getByText('alice removed carol').waitFor()
+  return log(page).locator('.change').allTextContents()
+}
+
 /** Everybody in, and the chat live: by the API, for the page's part of it is tested elsewhere. */
 async function started(nodes) {
   const alice = member(nodes.urls.alice)
@@ -145,12 +150,8 @@ export async function amends({ browser, nodes, watch, step }) {
   step('amends: who came and went, and what was changed, are the same lines for both')
   const { members } = await member(nodes.urls.alice).call('GET', `/chats/${id}`)
   await member(nodes.urls.alice).call('DELETE', `/chats/${id}/members/${members.find(({ name }) => name === 'carol').device}`)
-  const lines = async (page) => {
-    await log(page).getByText('alice removed carol').waitFor()
-    return log(page).locator('.change').allTextContents()
-  }
-  assert.deepEqual(await lines(bob), await lines(alice))
-  assert.match((await lines(bob)).join(' | '), /carol joined.*after 1 day.*“Ridge & <b>lake<\/b>”.*made bob an admin.*after 2 seconds/u)
+  assert.deepEqual(await changeLines(bob), await changeLines(alice))
+  assert.match((await changeLines(bob)).join(' | '), /carol joined.*after 1 day.*“Ridge & <b>lake<\/b>”.*made bob an admin.*after 2 seconds/u)
 
   step('amends: a message is deleted for one person, by keyboard')
   await row(bob, 'gone tomorrow').click({ button: 'right' })

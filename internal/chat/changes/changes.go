@@ -117,14 +117,6 @@ func (c *Changes) Inherit(values map[string][]byte, upTo uint64) {
 	c.notifyAll()
 }
 
-// List returns all changes, oldest first.
-func (c *Changes) List() (out []demes.ChangeView) {
-	for _, r := range c.records {
-		out = append(out, r.Changes...)
-	}
-	return out
-}
-
 // Between returns the changes of the entries above one index and up to another, by index.
 func (c *Changes) Between(after, last uint64) iter.Seq2[uint64, []demes.ChangeView] {
 	return func(yield func(uint64, []demes.ChangeView) bool) {
