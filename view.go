@@ -363,7 +363,7 @@ type MessageView struct {
 	Poll      *PollView      `json:"poll,omitempty"`
 	App       *AppView       `json:"app,omitempty"`
 	ExpiresAt *time.Time     `json:"expires_at,omitempty"` // when it disappears
-	// Discarded: its author was blocked when it came, so it only keeps its place in the order. Do not show it. Deleted is set too.
+	// Discarded: its author was blocked when it came, or the user was out of the chat. It only keeps its place in the order. Do not show it. Deleted is set too.
 	Discarded bool `json:"discarded,omitempty"`
 	// DeletedHere: with Deleted, the user has deleted it from this device. Other devices may have it.
 	DeletedHere bool `json:"deleted_here,omitempty"`

@@ -37,7 +37,7 @@ id of an account works in the place of a name.
 
 They cannot add you to chats. What they write in a chat of two is discarded, and
 they do not see whether you read. In groups you still see each other's messages,
-but theirs do not notify you. They are not told.`,
+but theirs do not notify you. They are not told, but may guess it.`,
 		Args: takesOne("name"),
 	}, func(ctx context.Context, t *task) error {
 		if len(t.args) == 0 {

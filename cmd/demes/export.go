@@ -107,7 +107,24 @@ func (t *task) exportChat(ctx context.Context, file string, part part) error {
 		return demes.Problem(demes.CodeStorage, "The file cannot be written: "+reason(err), "Choose another name or folder.")
 	}
 	t.answer(struct{}{}, "%s\n", plain(file))
+	if part.from == 0 && part.to == 0 {
+		t.warnOfEarlier(ctx, made)
+	}
 	return nil
+}
+
+// warnOfEarlier says so if this device has messages from before the export of a whole chat.
+func (t *task) warnOfEarlier(ctx context.Context, file []byte) {
+	m, err := minutes.Check(file)
+	if err != nil || m.Position == 0 {
+		return
+	}
+	page, _ := t.node.Messages(ctx, t.chat.ID, fmt.Sprintf("before=%d&limit=1", m.Position+1)) // the file is saved in any case
+	for _, earlier := range page.Messages {
+		if at := earlier.Position; at != nil {
+			_, _ = fmt.Fprintf(t.stderr, "Messages up to %d are from before you came back, and are not in this file. Export them with --to %[1]d.\n", *at)
+		}
+	}
 }
 
 // isMinutes reports whether a word names a file of a chat.

@@ -159,6 +159,8 @@ func textOf(m demes.MessageView) string {
 		return textOf(m) + " (a part needs a newer version of DeMes)"
 	case m.DeletedHere:
 		return "(deleted from this device)"
+	case m.Deleted && m.ExpiresAt != nil && !m.ExpiresAt.After(time.Now()):
+		return "(disappeared)"
 	case m.Deleted:
 		return "(deleted)"
 	case m.Problem != nil && m.Problem.Code == demes.CodeNoKeys:

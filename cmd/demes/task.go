@@ -106,7 +106,7 @@ func chooseChat(all []demes.ChatView, wanted string) (demes.ChatView, error) {
 	case len(all) == 0:
 		return demes.ChatView{}, demes.Problem(demes.CodeUnknownChat, "You have no chats yet", `Create one with demes new "TITLE", or join one with demes join LINK.`)
 	case wanted == "":
-		return demes.ChatView{}, demes.Problem(demes.CodeUnknownChat, "You have left all your chats", `Create one with demes new "TITLE", or join one with demes join LINK.`)
+		return demes.ChatView{}, demes.Problem(demes.CodeUnknownChat, "You are no longer in any of your chats", `Choose an earlier one with --chat, create one with demes new "TITLE", or join one with demes join LINK.`)
 	}
 	return demes.ChatView{}, demes.Problem(demes.CodeUnknownChat, fmt.Sprintf("You have no chat %q", wanted), "Choose one with --chat: "+titles(all))
 }

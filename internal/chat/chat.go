@@ -154,7 +154,7 @@ func Enter(cfg session.Config, now demes.Now, base *wire.Base, secrets *mls.KeyP
 	c.Contents.LowerTitle(fold.Head.Index) // it may have changed after the state of the base
 	c.Keys.EnterGroup(base, secrets)
 	c.Outbox.MarkRead(now, base.GetRead())
-	c.Log.First, c.Log.Durable = fold.Head.Index+1, fold.Head.Index
+	c.Log.Base, c.Log.First, c.Log.Durable = fold.Head, fold.Head.Index+1, fold.Head.Index
 	c.Put("found", wire.Marshal(c.Found))
 	if len(c.Lines.Known) > 0 {
 		c.Recovery.TakeStand()
@@ -292,7 +292,7 @@ func (c *Chat) readValues(values map[string][]byte) error {
 	}
 	c.voting.Left = voting.ReadRecords(values["left"])
 	c.Lies = session.ReadLies(values["lies"])
-	c.Log.First = first.GetIndex() + 1
+	c.Log.Base, c.Log.First = wire.GetHead(first), first.GetIndex()+1
 	c.snapshots.readStarts(values)
 	c.final = readFinal(values["final.indices"])
 	c.Outbox.Read, c.shelf.size = journal.ReadNumber(values["read"]), int(journal.ReadNumber(values["shelf"]))

@@ -37,6 +37,11 @@ func (c *Chat) Remove(now demes.Now, device demes.DeviceID) error {
 	err := c.Membership.Remove(now, device)
 	c.seal() // the commit comes after the revokes, and before what the user writes next
 	c.stage()
+	if err == nil {
+		for _, d := range c.ConnectedMembers() { // they know of it when the user does
+			c.serving.push(d, c.Peers[d].Holds)
+		}
+	}
 	return err
 }
 

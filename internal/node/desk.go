@@ -98,15 +98,17 @@ type unread struct {
 	read, at uint64                 // counted from and up to these positions
 	line     uint64                 // of the chat, when it was counted
 	filling  bool                   // older messages were still being fetched
+	phase    demes.Phase            // of the chat
 	ids      map[demes.EventID]bool // that count
 }
 
 // add counts a message, unless it is gone.
-func (u *unread) add(e *demes.Event) {
+func (u *unread) add(c *chat.Chat, entry journal.Entry) {
+	e := entry.Event
 	if u.ids == nil {
 		u.ids = map[demes.EventID]bool{}
 	}
-	if !contents.IsGone(e.Plain) && !contents.IsDiscarded(e.Plain) {
+	if !contents.IsGone(e.Plain) && !contents.IsDiscarded(e.Plain) && !c.Contents.IsWithheld(e, entry.Index) {
 		u.ids[e.ID] = true
 	}
 }
@@ -123,7 +125,7 @@ func (d *desk) settled(c *chat.Chat, entry journal.Entry) {
 	if u := &d.unread; entry.Position == u.at+1 && len(u.ids) < MaxUnread {
 		u.at++
 		if !c.IsMine(entry.Event.ID.Device) {
-			u.add(entry.Event)
+			u.add(c, entry)
 		}
 	}
 }
@@ -131,8 +133,8 @@ func (d *desk) settled(c *chat.Chat, entry journal.Entry) {
 // countUnread returns how many messages are unread. It reads only new ones from the store.
 func (d *desk) countUnread(c *chat.Chat, v *demes.ChatView) int {
 	u, read, filling := &d.unread, max(c.Outbox.Read, v.Cleared), v.History != nil
-	if u.read != read || u.line != v.Generation || u.filling != filling {
-		*u = unread{read: read, at: read, line: v.Generation, filling: filling}
+	if u.read != read || u.line != v.Generation || u.filling != filling || u.phase != v.Phase {
+		*u = unread{read: read, at: read, line: v.Generation, filling: filling, phase: v.Phase}
 	}
 	for u.at < v.Position && len(u.ids) < MaxUnread {
 		after, before := u.at, uint64(0)
@@ -146,7 +148,7 @@ func (d *desk) countUnread(c *chat.Chat, v *demes.ChatView) int {
 		u.at = v.Position
 		for _, e := range entries {
 			if !c.IsMine(e.Event.ID.Device) {
-				u.add(e.Event)
+				u.add(c, e)
 			}
 		}
 		if n := len(entries); n == MaxUnread && after != 0 {

@@ -1,7 +1,9 @@
 package node
 
 import (
+	"cmp"
 	"context"
+	"fmt"
 	"maps"
 	"slices"
 
@@ -20,11 +22,15 @@ func (cs calls) Minutes(ctx context.Context, id demes.ChatID, part minutes.Part)
 		return nil, err
 	}
 	var first uint64
+	var base demes.Head
 	header, err := ask(ctx, r, nil, func(c *chat.Chat) (minutes.Header, error) {
-		first = max(c.Log.First, 1)
+		first, base = max(c.Log.First, 1), c.Log.Base
 		return minutes.Header{Format: minutes.Format, Chat: id.String(), Title: r.feed.view(c).Title, People: peopleIn(c)}, nil
 	})
 	if err != nil {
+		return nil, err
+	}
+	if first, err = cs.startOf(id, first, part); err != nil {
 		return nil, err
 	}
 	entries, err := cs.entriesOf(ctx, id, first, part)
@@ -32,7 +38,9 @@ func (cs calls) Minutes(ctx context.Context, id demes.ChatID, part minutes.Part)
 		return nil, err
 	}
 	header.After = demes.HeadView{Hash: demes.Hash{}.String()}
-	if entries[0].Index > 1 { // the first entry only says where the others go on
+	if entries[0].Position != 0 && entries[0].Index == base.Index+1 && base.Hash != (demes.Hash{}) && entries[0].Position >= part.From {
+		header.After = demes.HeadView{Generation: base.Line, Index: base.Index, Hash: base.Hash.String()} // the log begins with a message
+	} else if entries[0].Index > 1 { // the first entry only says where the others go on
 		header.After = demes.HeadView{Generation: entries[0].Line, Index: entries[0].Index, Hash: entries[0].Hash.String()}
 		entries = entries[1:]
 	}
@@ -70,32 +78,73 @@ func peopleIn(c *chat.Chat) (out []minutes.Person) {
 	return out
 }
 
-// entriesOf reads the log from the entry before the first message to the last one. first is the
-// first entry that this device holds.
-func (cs calls) entriesOf(ctx context.Context, id demes.ChatID, first uint64, part minutes.Part) (out []journal.Entry, err error) {
-	if part.From > 1 {
-		found, err := cs.store.Messages(id, part.From-1, 0, 1)
-		if err != nil {
-			return nil, err
-		}
-		if len(found) > 0 {
-			first = max(found[0].Index-1, first)
-		}
+// startOf returns the index at which the export of a part begins: the entry before its first message. A device
+// that came back has a log with a gap. Unless the user names messages, it is the part from first on.
+func (cs calls) startOf(id demes.ChatID, first uint64, part minutes.Part) (uint64, error) {
+	if part.From == 0 && part.To == 0 {
+		return first, nil
 	}
+	if part.From <= 1 {
+		oldest, err := cs.store.From(id, 1, 1)
+		if err != nil || len(oldest) == 0 {
+			return first, err
+		}
+		return oldest[0].Index, nil
+	}
+	found, err := cs.store.Messages(id, part.From-1, 0, 1)
+	if err != nil || len(found) == 0 {
+		return 0, cmp.Or(err, noSuchMessages())
+	}
+	before, err := cs.store.From(id, found[0].Index-1, 1)
+	if err != nil || len(before) == 0 {
+		return first, err
+	}
+	return before[0].Index, nil
+}
+
+func noSuchMessages() error {
+	return demes.Problem(demes.CodeUnknownMessage, "There are no such messages", "See their numbers with: demes tail.")
+}
+
+// checkEnd returns an error for the user if a part goes on behind a gap in the log.
+func (cs calls) checkEnd(ctx context.Context, id demes.ChatID, read []journal.Entry, part minutes.Part) ([]journal.Entry, error) {
+	next, err := cs.store.From(id, read[len(read)-1].Index+1, 1)
+	if err != nil || len(next) == 0 || next[0].Index == read[len(read)-1].Index+1 { // the last: it has only just settled
+		return read, err
+	}
+	last := uint64(0)
+	for _, entry := range read {
+		last = max(last, entry.Position)
+	}
+	if last == 0 {
+		return cs.entriesOf(ctx, id, next[0].Index, part)
+	}
+	later, err := cs.store.Messages(id, last, 0, 1)
+	if err != nil || len(later) == 0 || part.To != 0 && later[0].Position > part.To {
+		return read, err
+	}
+	return nil, demes.Problem(demes.CodeBadInput, "This device was out of the chat between these messages",
+		fmt.Sprintf("One file cannot prove both parts. Export one with --to %d, and one with --from %d.", last, later[0].Position))
+}
+
+// entriesOf reads the log from an index to the last message of a part.
+func (cs calls) entriesOf(ctx context.Context, id demes.ChatID, first uint64, part minutes.Part) (out []journal.Entry, err error) {
 	for from := first; ctx.Err() == nil; from = out[len(out)-1].Index + 1 {
 		more, err := cs.store.Settled(id, from, wire.MaxBatch)
 		if err != nil {
 			return nil, err
 		}
 		last := slices.IndexFunc(more, func(e journal.Entry) bool { return part.To != 0 && e.Position >= part.To })
-		if last >= 0 {
+		if last >= 0 && more[last].Position > part.To {
+			return nil, noSuchMessages() // this device has only later ones
+		} else if last >= 0 {
 			return append(out, more[:last+1]...), nil
 		}
 		if out = append(out, more...); len(more) == 0 && len(out) > 0 {
-			return out, nil
+			return cs.checkEnd(ctx, id, out, part)
 		}
 		if len(out) == 0 {
-			return nil, demes.Problem(demes.CodeUnknownMessage, "There are no such messages", "See their numbers with: demes tail.")
+			return nil, noSuchMessages()
 		}
 		if len(out) > minutes.MaxEntries {
 			return nil, demes.Problem(demes.CodeTooMany, "These are too many messages for one file", "Choose a part of the chat with --from and --to.")

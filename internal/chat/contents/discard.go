@@ -26,3 +26,12 @@ func (c *Contents) unlessBlocked(e *demes.Event, plain []byte) []byte {
 	}
 	return discarded
 }
+
+// IsWithheld reports whether this device lacks the content of an event, and is not meant to get it: it is
+// out of the chat, or was at that index.
+func (c *Contents) IsWithheld(e *demes.Event, index uint64) bool {
+	if e.Plain != nil || c.IsKeeper() {
+		return false
+	}
+	return !c.State.IsMember(c.Self) || c.Departed(c.Self) || index != 0 && index < c.State.MayReadFrom(c.Self)
+}

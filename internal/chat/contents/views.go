@@ -54,7 +54,7 @@ func (c *Contents) show(v *demes.MessageView, e *demes.Event, index uint64) {
 	switch {
 	case c.IsKeeper():
 		v.Problem = &demes.ProblemView{Code: demes.CodeNoKeys, Title: "Only members can read this message", Detail: "This device is a keeper: it has no keys."}
-	case IsDiscarded(e.Plain):
+	case IsDiscarded(e.Plain) || c.IsWithheld(e, index):
 		v.Deleted, v.Discarded = true, true
 	case plain == nil:
 		v.Problem = &demes.ProblemView{Code: demes.CodeNoKeys, Title: "This message cannot be opened yet",

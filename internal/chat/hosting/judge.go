@@ -1,6 +1,8 @@
 package hosting
 
 import (
+	"slices"
+
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/ledger"
 	"github.com/demes-chat/demes/internal/wire"
@@ -69,7 +71,9 @@ func (h *Hosting) canSpare(e *demes.Event, voters []demes.DeviceID, v *verdict) 
 			waits, h.BeingRemoved[d] = true, true
 		}
 	}
-	if !waits || len(h.State.Members) == 1 || h.Now.Mono >= v.untilMs+ReplaceWait {
+	// Of three people, two stay. They can have a council of one only afterwards, and nobody else can vote.
+	irreplaceable := len(voters) == 3 && len(h.State.People()) == 3 && slices.ContainsFunc(h.RemovalsIn(e), (*wire.Removal).GetPerson)
+	if !waits || irreplaceable || len(h.State.Members) == 1 || h.Now.Mono >= v.untilMs+ReplaceWait {
 		return true
 	}
 	h.WakeHost(HandPace)

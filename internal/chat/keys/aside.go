@@ -27,9 +27,9 @@ func (k *Keys) sealingGroup() (*mls.Group, error) {
 	return k.Aside, nil
 }
 
-// sharedWithRemoved reports whether a removed device has the keys.
+// sharedWithRemoved reports whether a device has the keys that was removed, or is being removed.
 func (k *Keys) sharedWithRemoved() bool {
-	return slices.ContainsFunc(k.Excluded.GetRemovals(), func(r *wire.Removal) bool {
+	return slices.ContainsFunc(slices.Concat(k.Excluded.GetRemovals(), k.PendingRemovals()), func(r *wire.Removal) bool {
 		m := k.State.Members[wire.Device(r.GetDevice())]
 		return m != nil && m.Device != k.Self && m.SinceIndex == r.GetSinceIndex()
 	})

@@ -52,6 +52,7 @@ type InLog struct {
 // settledLog says which part of the settled log this device has.
 type settledLog struct {
 	First   uint64     // index of the first entry here; a device that joined later has no earlier ones
+	Base    demes.Head // with which this device joined, if the log here begins after it
 	MovedAt int64      // Mono ms when the last entry settled
 	Durable uint64     // entries up to this index are stored: Config.Log has them
 	Safe    demes.Head // the head at Durable

@@ -103,6 +103,7 @@ func (p *person) shows(old *sample.Profile) {
 		if history, is := chat["history"].(map[string]any); is {
 			delete(history, "done") // it may be fetched again
 		}
+		correctMarks(t, chat, old)
 	}
 	p.compare("chats", chats, must(p.Chats(t.Context()))(t))
 	for chat, messages := range old.Messages {
@@ -195,6 +196,27 @@ func (s savedGroup) goesOn(t *testing.T) {
 	for _, reader := range []*mls.Group{ann, bo} {
 		if got := must(reader.Receive(message, s.Time))(t).Data; string(got) != "thanks" {
 			t.Errorf("Cy's message says %q", got)
+		}
+	}
+}
+
+// correctMarks turns what a release showed of a chat into what is right. A read mark is the person's, on
+// whichever device, and a deleted message is not unread.
+func correctMarks(t *testing.T, chat map[string]any, old *sample.Profile) {
+	view, read, own := decode[demes.ChatView](t, chat), map[string]uint64{}, ""
+	for _, m := range view.Members {
+		if read[m.Account] = max(read[m.Account], m.Read); m.Device == view.Me {
+			own = m.Account
+		}
+	}
+	for i, m := range view.Members {
+		chat["members"].([]any)[i].(map[string]any)["read"] = read[m.Account]
+	}
+	desk, _ := chat["desk"].(map[string]any)
+	for _, m := range decode[[]demes.MessageView](t, old.Messages[view.ID]) {
+		mine := slices.ContainsFunc(view.Members, func(of demes.MemberView) bool { return of.Device == m.Author.Device && of.Account == own })
+		if desk != nil && m.Deleted && !mine && m.Position != nil && *m.Position > view.Desk.Read {
+			desk["unread"] = desk["unread"].(float64) - 1
 		}
 	}
 }

@@ -238,5 +238,15 @@ func (p *person) invite(id demes.ChatID) string {
 // only if replaying it gives the very state that the members have.
 func (p *person) getsHistory(id demes.ChatID, of *person) {
 	p.w.t.Helper()
-	p.w.until(p.name+" has the history", func() bool { return p.view(id).History == nil && slices.Equal(p.texts(id), of.texts(id)) })
+	p.w.until(p.name+" has the history", func() bool { return p.view(id).History == nil && slices.Equal(p.ordered(id), of.ordered(id)) })
+}
+
+// ordered returns the texts that have a place in the order: not those that one device has set aside.
+func (p *person) ordered(id demes.ChatID) (texts []string) {
+	for _, m := range p.messages(id) {
+		if m.Position != nil {
+			texts = append(texts, m.Text)
+		}
+	}
+	return texts
 }

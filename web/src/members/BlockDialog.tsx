@@ -23,7 +23,7 @@ export function BlockDialog({ person, request, open, onClose }: BlockDialogProps
     <ConfirmDialog
       open={open}
       title={t('Block {name}?', { name: harmlessName(person.name) })}
-      description={t('They can’t add you to chats. What they write in a chat of two is discarded, and they don’t see whether you read there. They aren’t told.')}
+      description={t('They can’t add you to chats. What they write in a chat of two is discarded, and they don’t see whether you read there. They aren’t told, but may guess it.')}
       action={request === undefined ? t('Block') : t('Block and delete')}
       icon="block"
       onConfirm={() => session.attempt(block())}

@@ -41,9 +41,9 @@ export const catalogue = {
   'Block {name}': ['{name} blockieren', 'مسدود کردن {name}'],
   'Block {name}?': ['{name} blockieren?', '{name} مسدود شود؟'],
   'Unblock {name}': ['{name} freigeben', 'رفع مسدودی {name}'],
-  'They can’t add you to chats. What they write in a chat of two is discarded, and they don’t see whether you read there. They aren’t told.': [
-    'Die Person kann dich nicht zu Chats hinzufügen. Was sie in einem Chat zu zweit schreibt, wird verworfen, und sie sieht nicht, ob du dort liest. Sie wird nicht benachrichtigt.',
-    'این فرد نمی‌تواند شما را به گفتگویی بیفزاید. آنچه در گفتگوی دونفره بنویسد دور ریخته می‌شود و نمی‌بیند که آنجا می‌خوانید یا نه. به او اطلاع داده نمی‌شود.',
+  'They can’t add you to chats. What they write in a chat of two is discarded, and they don’t see whether you read there. They aren’t told, but may guess it.': [
+    'Die Person kann dich nicht zu Chats hinzufügen. Was sie in einem Chat zu zweit schreibt, wird verworfen, und sie sieht nicht, ob du dort liest. Sie wird nicht benachrichtigt, kann es aber erraten.',
+    'این فرد نمی‌تواند شما را به گفتگویی بیفزاید. آنچه در گفتگوی دونفره بنویسد دور ریخته می‌شود و نمی‌بیند که آنجا می‌خوانید یا نه. به او اطلاع داده نمی‌شود، اما ممکن است حدس بزند.',
   ],
   'In groups you still see each other’s messages, but theirs don’t notify you.': [
     'In Gruppen seht ihr eure Nachrichten weiterhin, aber ihre lösen keine Benachrichtigung aus.',
