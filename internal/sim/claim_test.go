@@ -13,6 +13,7 @@ import (
 // TestAClaimAloneMakesNobodyHost: while most of the council is away, a member
 // without a vote says that it hosts, and tells an order of its own.
 func TestAClaimAloneMakesNobodyHost(t *testing.T) {
+	onlyLong(t)
 	w := live(t, 51, 4, lan)
 	w.Run(10_000)
 	_ = w.Nodes[0].Say("all is well")

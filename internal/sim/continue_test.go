@@ -44,6 +44,7 @@ func able(t *testing.T, w *World, by *Node) {
 // TestWhoeverIsLeftGoesOn loses devices for good, in every place, and has one of
 // the others go on. When the lost ones return after all, they follow by themselves.
 func TestWhoeverIsLeftGoesOn(t *testing.T) {
+	onlyLong(t)
 	for _, one := range []struct{ people, lost int }{{2, 1}, {3, 1}, {3, 2}, {4, 2}, {5, 3}, {7, 4}} {
 		for first := range one.people {
 			if first > 0 && !long {

@@ -6,6 +6,7 @@ import "testing"
 // times in five minutes, and counts the elections and the entries in the log. A device that
 // is gone is taken out of the succession, and put back in.
 func TestAFlappingNetworkCostsLittle(t *testing.T) {
+	onlyLong(t)
 	const flaps, mostEntries, mostElections = 50, 2 * 50, 5
 	for seed := range worlds(5) {
 		for _, isHost := range []bool{false, true} {

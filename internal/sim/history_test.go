@@ -63,6 +63,7 @@ func sameHistory(t *testing.T, w *World, n, other *Node) {
 }
 
 func TestANewcomerWithHistorySeesWhatWasSaid(t *testing.T) {
+	onlyLong(t)
 	for seed := range uint64(4) {
 		w, late := withHistory(t, 400+seed, 3, true)
 		w.JoinBy(late.index, 0, historySecret)
@@ -135,6 +136,7 @@ func TestANewcomerWithoutHistoryGetsNone(t *testing.T) {
 // and at which place of the council's log an old event stood is not proven, and
 // changes nothing.
 func TestAHistoryOfLiesIsFoundOut(t *testing.T) {
+	onlyLong(t)
 	lies := map[string]func(entries []*wire.SettledEntry) []*wire.SettledEntry{
 		"one dropped": func(e []*wire.SettledEntry) []*wire.SettledEntry { return append(e[:9:9], e[10:]...) },
 		"two changed places": func(e []*wire.SettledEntry) []*wire.SettledEntry {
@@ -207,6 +209,7 @@ func toldLies(t *testing.T, seed uint64, lie func([]*wire.SettledEntry) []*wire.
 // TestHistoryGoesOnAfterEveryCrash crashes the newcomer after each batch that it
 // keeps.
 func TestHistoryGoesOnAfterEveryCrash(t *testing.T) {
+	onlyLong(t)
 	for step := 1; ; step++ {
 		w, late := withHistory(t, 440, 3, true)
 		kept := 0
@@ -251,6 +254,7 @@ func (n *Node) another(of *Node, replaces bool) *wire.JoinAsk {
 // history, and then with a second device, and with a third that takes the place of
 // the first.
 func TestAFurtherDeviceSeesWhatItsPersonMay(t *testing.T) {
+	onlyLong(t)
 	for seed := range uint64(3) {
 		w, first := withHistory(t, 450+seed, 3, false)
 		w.JoinBy(first.index, 0, historySecret)

@@ -86,6 +86,7 @@ func (v *keyVillain) wrongKey() []byte {
 // TestALyingWayBack has a device that lost its keys be told of a group that is not
 // the chat's as it stands, before anybody tells the truth.
 func TestALyingWayBack(t *testing.T) {
+	onlyLong(t)
 	info := func(v *keyVillain, g *mls.Group) []byte {
 		out, err := g.GroupInfo(false)
 		if err != nil {
@@ -210,6 +211,7 @@ func shownWrongly(t *testing.T, seed uint64) (asked int) {
 // TestTwoRemovalsAtOnce has two members with the right to it remove two others in
 // the same epoch: both take effect.
 func TestTwoRemovalsAtOnce(t *testing.T) {
+	onlyLong(t)
 	for seed := range uint64(4) {
 		cryptotest.SetGlobalRandom(t, seed)
 		w := live(t, 970+seed, 6, lan)

@@ -143,6 +143,7 @@ func TestNoHostKeepsNamingWhoGaveUpItsVote(t *testing.T) {
 // TestTwoClonesAreOneTooMany runs a device and its clone one after the other, each
 // with friends who do not know what the other wrote: both sign the same seq.
 func TestTwoClonesAreOneTooMany(t *testing.T) {
+	onlyLong(t)
 	for seed := range worlds(8) {
 		w := live(t, 90+seed, 5, lan)
 		settleQuiet(t, w)

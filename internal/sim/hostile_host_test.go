@@ -75,6 +75,7 @@ func raftID(n *Node) *uint64 { return new(binary.BigEndian.Uint64(n.ID[:8])) }
 // TestAHostCannotLockEverybodyOut has a host put a change of keys into the order that
 // nobody can process: the others elect another, and go on under the keys they have.
 func TestAHostCannotLockEverybodyOut(t *testing.T) {
+	onlyLong(t)
 	for _, people := range some([]int{3, 4, 5}) {
 		for _, told := range []int{1, people - 1} {
 			t.Run(fmt.Sprintf("%d of %d are told", told, people), func(t *testing.T) {
@@ -103,6 +104,7 @@ func TestAHostCannotLockEverybodyOut(t *testing.T) {
 // the others cannot process, acknowledge nothing, and complain about the host: the
 // others go on all the same.
 func TestALyingVoterDoesNotStopTheOrder(t *testing.T) {
+	onlyLong(t)
 	for _, complains := range []bool{false, true} {
 		t.Run(fmt.Sprint("complains: ", complains), func(t *testing.T) {
 			w, v := badVoter(t, 61, 3, false)

@@ -165,6 +165,7 @@ type attack struct {
 }
 
 func TestNoMemberCanStopOrForkTheOthers(t *testing.T) {
+	onlyLong(t)
 	for i, a := range some(attacks()) {
 		t.Run(a.name, func(t *testing.T) {
 			w, v := besieged(t, uint64(i), 4)
@@ -582,6 +583,7 @@ func emptyFrames() []*wire.Frame {
 // TestAVillainAmongFaults lets a villain do a drawn row of attacks while the
 // others chat over links that lose, double and reorder.
 func TestAVillainAmongFaults(t *testing.T) {
+	onlyLong(t)
 	all := attacks()
 	for seed := range worlds(15) {
 		w, v := besieged(t, 200+seed, 5)

@@ -28,6 +28,7 @@ func keep(t *testing.T, w *World) *Node {
 // TestAKeeperBringsEverythingToWhoIsAlone has members who are never online at the same time.
 // They crash, frames are lost, and the keeper crashes, too.
 func TestAKeeperBringsEverythingToWhoIsAlone(t *testing.T) {
+	onlyLong(t)
 	for seed := range worlds(40) {
 		cryptotest.SetGlobalRandom(t, seed)
 		n := 2 + int(seed%3)

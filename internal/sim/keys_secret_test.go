@@ -134,6 +134,7 @@ func renewed(t *testing.T, w *World) {
 // TestARemovedMembersDiskOpensNothingLater removes a member that is away and keeps
 // all it ever had (C2).
 func TestARemovedMembersDiskOpensNothingLater(t *testing.T) {
+	onlyLong(t)
 	cryptotest.SetGlobalRandom(t, 1)
 	w := live(t, 1, 5, lan)
 	chatter(t, w, "with everybody", 3)

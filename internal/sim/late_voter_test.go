@@ -45,6 +45,7 @@ func TestALateVoterTakesTheCouncilAsItIs(t *testing.T) {
 // all voters that it knows are lost. With the new one it is a majority, but it cannot know that.
 // Meanwhile the new voter is elected and steps down again and again. The user may continue at any moment.
 func TestAnOldVoterAndANewOneAreLeft(t *testing.T) {
+	onlyLong(t)
 	for wait := int64(60_000); wait < 62_000; wait += 500 {
 		t.Run(fmt.Sprintf("after %d ms", wait), func(t *testing.T) { oldVoterContinues(t, wait) })
 	}

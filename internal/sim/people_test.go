@@ -111,6 +111,7 @@ func TestOneOfTwoLeavesAndClosesTheProgram(t *testing.T) {
 // TestWhoLeavesAtNightMutesNobody: twelve people; some close their laptops one after
 // the other, then one of the rest leaves, and those who are awake chat on.
 func TestWhoLeavesAtNightMutesNobody(t *testing.T) {
+	onlyLong(t)
 	w := live(t, 41, 12, lan)
 	for range 7 {
 		host := w.Host()
@@ -188,6 +189,7 @@ func TestAClockThatWasWrongOnce(t *testing.T) {
 // TestADeadHostIsReplacedWhoeverWasAway: a member was away, or quit, and is back when
 // the host dies. A majority is there: it takes seconds, not a minute.
 func TestADeadHostIsReplacedWhoeverWasAway(t *testing.T) {
+	onlyLong(t)
 	for _, people := range []int{3, 5} {
 		for _, away := range []int64{500, 5_000, 30_000, 80_000} {
 			t.Run(fmt.Sprintf("%d people, %d ms", people, away), func(t *testing.T) {

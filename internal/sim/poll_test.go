@@ -23,6 +23,7 @@ func (n *Node) poll(t *testing.T, id demes.EventID) *demes.PollView {
 // TestClaimsAmongCrashesHaveOneResult has everybody claim and give back for a while, as hosts
 // crash and links are cut. Afterwards all see the same names in the same order.
 func TestClaimsAmongCrashesHaveOneResult(t *testing.T) {
+	onlyLong(t)
 	for seed := range uint64(6) {
 		w := live(t, 700+seed, 5, lan)
 		w.Run(5_000)

@@ -8,6 +8,7 @@ import (
 // TestSettledMessagesSurviveAPowerCutOfAll cuts the power of all devices as soon as one of
 // them shows a message as settled. All disks lose what they have not synced (S2).
 func TestSettledMessagesSurviveAPowerCutOfAll(t *testing.T) {
+	onlyLong(t)
 	for seed := range uint64(10) {
 		if err := cutAllPower(t, seed, lan); err != nil {
 			t.Fatal(err)

@@ -102,6 +102,7 @@ func (w *World) drawCosts() map[demes.DeviceID]int64 {
 // TestTheBestMemberHostsAndTheSuccessionIsInOrder is promise L7. The delays are drawn twice: first in a chat that
 // began on one machine, then in one that has had its delays for a while.
 func TestTheBestMemberHostsAndTheSuccessionIsInOrder(t *testing.T) {
+	onlyLong(t)
 	moves, changes, slowest := 0, 0, int64(0)
 	for seed := range worlds(40) {
 		w := silentWorld(t, seed, 3+int(seed%5), Net{DelayMin: 1, DelayMax: 2, Jitter: 2, Fsync: 2, Spikes: float64(seed%3) / 100})
@@ -126,6 +127,7 @@ func TestTheBestMemberHostsAndTheSuccessionIsInOrder(t *testing.T) {
 // TestAWrongEstimateIsCorrectedInSilence has many probes come late for a while, just when the delays have
 // changed and are measured again.
 func TestAWrongEstimateIsCorrectedInSilence(t *testing.T) {
+	onlyLong(t)
 	wrong := 0
 	for seed := range worlds(20) {
 		w := silentWorld(t, seed, 4, Net{DelayMin: 1, DelayMax: 2, Jitter: 2, Fsync: 2})

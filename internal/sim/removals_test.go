@@ -225,6 +225,7 @@ func removeAndPester(t *testing.T, seed uint64, bugs planted.Bugs) error {
 }
 
 func TestWhoKeepsTryingStaysOut(t *testing.T) {
+	onlyLong(t)
 	for seed := range worlds(6) {
 		if err := removeAndPester(t, seed, lan.Planted); err != nil {
 			t.Fatal(err)

@@ -33,6 +33,7 @@ func continuedAlone(t *testing.T) (w *World, a, b, c *Node) {
 // TestNobodyLeavesAHostThatWasJustElected has the two who return elect a host after they have
 // heard of the line that the third one began.
 func TestNobodyLeavesAHostThatWasJustElected(t *testing.T) {
+	onlyLong(t)
 	for wait := range worlds(60) {
 		w, a, b, c := continuedAlone(t)
 		w.Run(5_000 + 10*int64(wait))

@@ -60,6 +60,7 @@ func TestRemovedMemberIsNotWaitedFor(t *testing.T) {
 // TestSubscribersFollowEveryHost has a group with members that do not vote,
 // and hosts that go one after the other.
 func TestSubscribersFollowEveryHost(t *testing.T) {
+	onlyLong(t)
 	for seed := range worlds(10) {
 		w := live(t, seed, 13, Net{DelayMin: 2, DelayMax: 60, Jitter: 5, Fsync: 3})
 		settleQuiet(t, w)

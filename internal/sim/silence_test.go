@@ -13,6 +13,7 @@ import (
 // TestSilenceCostsNothingWhoeverIsOffline counts what a chat does, heartbeats apart, in ten minutes in
 // which nobody writes. In most chats, somebody is offline most of the time.
 func TestSilenceCostsNothingWhoeverIsOffline(t *testing.T) {
+	onlyLong(t)
 	for _, c := range []struct {
 		members, online int
 		hostGoes        bool

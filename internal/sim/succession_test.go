@@ -101,6 +101,7 @@ func TestHostThatReturnsCatchesUp(t *testing.T) {
 // TestADeadHostIsNoticedInSilence has the host of a chat fall silent in which nobody writes any
 // more. Those who look at the chat see another one soon, and who writes then sees it sooner.
 func TestADeadHostIsNoticedInSilence(t *testing.T) {
+	onlyLong(t)
 	for _, c := range []struct {
 		name     string
 		quiet    int64 // ms since the last message
@@ -328,6 +329,7 @@ func TestDelayedDroppedDoubledAndReorderedMessages(t *testing.T) {
 
 // TestTheNextInLineGetsAVote: a member without a vote gets better connections, and is second in the succession.
 func TestTheNextInLineGetsAVote(t *testing.T) {
+	onlyLong(t)
 	for _, members := range []int{4, 7} {
 		w := live(t, 1, members, Net{DelayMin: 40, DelayMax: 41, Fsync: 1})
 		w.Run(30_000) // the council is complete
