@@ -99,7 +99,7 @@ func (m *Membership) forgetHeardOf(removed *wire.Removal) {
 // commit is under way that takes it out.
 func (m *Membership) Lingers(d demes.DeviceID) bool {
 	member := m.State.Members[d]
-	if !m.RemovalOf(member).GetPerson() || member.Leaving || m.Moving {
+	if !m.RemovalOf(member).GetPerson() || member.Leaving || m.Moving || m.Config.Planted.Has(planted.Fickle) {
 		return false
 	}
 	_, hosted := m.CurrentHost()
