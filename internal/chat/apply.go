@@ -265,8 +265,8 @@ func (c *Chat) rollBack(to uint64) error {
 	return nil
 }
 
-// setAsideRefused sets aside the shown ones of some events that have not become pending again: their
-// authors are no members here.
+// setAsideRefused sets aside events that were shown and could not become pending again, usually
+// because their authors are not members here.
 func (c *Chat) setAsideRefused(events []*demes.Event, shown func(*demes.Event) bool) {
 	c.Contents.SetAside(slices.DeleteFunc(slices.Clone(events), func(e *demes.Event) bool { return c.Pending.Get(e.ID) != nil || !shown(e) }))
 }

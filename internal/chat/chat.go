@@ -211,7 +211,7 @@ func Open(cfg session.Config, now demes.Now, saved *journal.Saved) (*Chat, error
 	}
 	held := c.Contents.RestoreAside(saved.Values, saved.Tail)
 	c.Pending.Restore(c.State, held)
-	c.setAsideRefused(held, c.Contents.HadSettled) // its own, if it is out
+	c.setAsideRefused(held, c.Contents.HadSettled) // a device that is out cannot restore its own events
 	c.Outbox.Unsigned = saved.Outbox
 	for _, item := range c.Outbox.Unsigned {
 		c.Outbox.Kept = max(c.Outbox.Kept, item.Seq)

@@ -38,7 +38,7 @@ func (c *Chat) Remove(now demes.Now, device demes.DeviceID) error {
 	c.seal() // the commit comes after the revokes, and before what the user writes next
 	c.stage()
 	if err == nil {
-		for _, d := range c.ConnectedMembers() { // they know of it when the user does
+		for _, d := range c.ConnectedMembers() { // tell them now, so that their next messages are protected
 			c.serving.push(d, c.Peers[d].Holds)
 		}
 	}

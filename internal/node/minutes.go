@@ -109,7 +109,7 @@ func noSuchMessages() error {
 // checkEnd returns an error for the user if a part goes on behind a gap in the log.
 func (cs calls) checkEnd(ctx context.Context, id demes.ChatID, read []journal.Entry, part minutes.Part) ([]journal.Entry, error) {
 	next, err := cs.store.From(id, read[len(read)-1].Index+1, 1)
-	if err != nil || len(next) == 0 || next[0].Index == read[len(read)-1].Index+1 { // the last: it has only just settled
+	if err != nil || len(next) == 0 || next[0].Index == read[len(read)-1].Index+1 { // no gap: that entry settled after the log was read
 		return read, err
 	}
 	last := uint64(0)

@@ -71,7 +71,7 @@ func (h *Hosting) canSpare(e *demes.Event, voters []demes.DeviceID, v *verdict) 
 			waits, h.BeingRemoved[d] = true, true
 		}
 	}
-	// Of three people, two stay. They can have a council of one only afterwards, and nobody else can vote.
+	// When one of three people is removed, nobody can take that vote, so waiting would not help.
 	irreplaceable := len(voters) == 3 && len(h.State.People()) == 3 && slices.ContainsFunc(h.RemovalsIn(e), (*wire.Removal).GetPerson)
 	if !waits || irreplaceable || len(h.State.Members) == 1 || h.Now.Mono >= v.untilMs+ReplaceWait {
 		return true
