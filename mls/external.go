@@ -25,14 +25,22 @@ type ExternalJoin struct {
 func JoinExternal(groupInfo, tree []byte, o ExternalJoin, policy Policy) (g *Group, commit []byte, err error) {
 	b, err := newExternal(groupInfo, tree, &o, policy)
 	if err == nil {
-		defer b.erase()
-		defer b.epoch.secrets.erase()
-		err = b.enterFromOutside(&o)
+		g, commit, err = b.finishExternal(&o)
 	}
 	if err != nil {
 		return nil, nil, fmt.Errorf("join externally: %w", err)
 	}
-	return newGroup(b.staged.next, b.staged.encryption, policy), b.staged.Message, nil
+	return g, commit, nil
+}
+
+// finishExternal makes the commit that was started from outside, and the group that it leads to.
+func (b *commitBuilder) finishExternal(o *ExternalJoin) (g *Group, commit []byte, err error) {
+	defer b.erase()
+	defer b.epoch.secrets.erase()
+	if err := b.enterFromOutside(o); err != nil {
+		return nil, nil, err
+	}
+	return newGroup(b.staged.next, b.staged.encryption, b.group.policy), b.staged.Message, nil
 }
 
 // newExternal verifies a GroupInfo and starts a commit on its epoch.
@@ -49,9 +57,6 @@ func newExternal(message, tree []byte, o *ExternalJoin, policy Policy) (*commitB
 	if err != nil {
 		return nil, err
 	}
-	outside := &epoch{publicEpoch: public, self: nobody, secrets: new(epochSecrets)}
-	b := &commitBuilder{group: &Group{policy: policy, epoch: outside}, epoch: outside, from: sender{kind: senderNewMemberCommit},
-		options: new(Commit), signer: o.Profile.Key, keys: keyRing{}, staged: &Staged{base: outside, External: true}}
 	data, ok := findExtension(info.Extensions, ExtensionExternalPub)
 	if !ok {
 		return nil, fmt.Errorf("group info without external_pub: %w", ErrUnsupported)
@@ -60,6 +65,14 @@ func newExternal(message, tree []byte, o *ExternalJoin, policy Policy) (*commitB
 	if err != nil {
 		return nil, fmt.Errorf("external_pub: %w", err)
 	}
+	return startExternal(s, public, pub, o, policy)
+}
+
+// startExternal starts a commit on an epoch whose external public key is pub.
+func startExternal(s *suite, public publicEpoch, pub []byte, o *ExternalJoin, policy Policy) (b *commitBuilder, err error) {
+	outside := &epoch{publicEpoch: public, self: nobody, secrets: new(epochSecrets)}
+	b = &commitBuilder{group: &Group{policy: policy, epoch: outside}, epoch: outside, from: sender{kind: senderNewMemberCommit},
+		options: new(Commit), signer: o.Profile.Key, keys: keyRing{}, staged: &Staged{base: outside, External: true}}
 	b.kemOutput, outside.secrets.init, err = s.externalInit(pub)
 	return b, err
 }
