@@ -1,44 +1,37 @@
-/* How people continue a chat that lost its council, and how its lines find each other.
+/* How the members of a chat get together again: sides, their rank, and the way back.
+   See docs/protocol.md#sides, #the-watchdog, #the-way-back and #restarting-keys.
 
-   HONEST people and one that lies are in a chat. They meet a few times: some of
-   them are connected for a while and tell each other all that they know. Whoever
-   has no host may then continue the chat, and the others follow by themselves. In
-   the end the honest people meet without the liar's help. Then one click must be
-   enough to have them in one line that has a host, with all that was written.
+   A run has two parts. During the faults, devices continue the chat, go to any
+   line, admit people, leave and fall behind, whatever the ranks are. Then any of
+   them are lost for good, and any lose their keys. From there on the others reach
+   each other and follow the rules, one step at a time and in any order. That must
+   come to an end, with all on one side.
 
-   Raft is taken as correct here, see voters.pml: a majority of a line's voters that
-   remember how they voted has a host, and settles. -DNAME plants a mistake, see
-   README.md. */
+   Each person has one device. Raft is taken as correct, see voters.pml: a line has
+   at most one host, and the host has all that settled there. -DNAME plants a
+   mistake, see README.md. */
 
-#ifndef HONEST
-#define HONEST 3
+#ifndef PEOPLE                       /* who are ever in the chat: at most 5 */
+#define PEOPLE 3
 #endif
-#ifndef MEETINGS                     /* before the last one */
-#define MEETINGS 3
+#ifndef FAULTS                       /* steps before the faults end; 0: any number */
+#define FAULTS 0
 #endif
-#ifndef LINES                        /* continuations before the last meeting */
-#define LINES 2
-#endif
-#define MOST_LINES (LINES + 2)
-#define ALL ((1 << HONEST) - 1)
 
-/* The liar is the last person. In a chat of two honest people there is none. */
-#define LIAR HONEST
-#ifdef NO_LIAR
-#define PEOPLE HONEST
+/* With STRANGERS, two begin the chat, and only those who joined survive. Nobody leaves, and the faults take no keys. */
+#ifdef STRANGERS
+#define LAST_FOUNDER one(1)
+#define MAY_SURVIVE (ALL & ~3)
+#define ALL_FAULTS false
 #else
-#define PEOPLE (HONEST + 1)
+#define LAST_FOUNDER (ALL & ~1)
+#define MAY_SURVIVE ALL
+#define ALL_FAULTS true
 #endif
 
-#if PEOPLE > 2 && !defined(ONE_IS_ENOUGH)
-#define ENOUGH 2
-#else
-#define ENOUGH 1
-#endif
-#define is_most(n, people) (2 * (n) > (people) || (people) == 2 && (n) == 1)
-
-/* The rules, by the names of README.md. -DONLY=NAME checks one of them alone. */
-mtype = { ONE_LINE, HAS_HOST, NOTHING_LOST, MOVING_ENDS, FINDS_HOST, NOBODY_LURED, SETTLED_STAYS };
+/* The rules, by the names of README.md. -DONLY=NAME checks one of them alone.
+   MOVING_ENDS is the label accept at the end: pan -a looks for a run that passes it for ever. */
+mtype = { HAS_HOST, HAS_KEYS, ONE_SIDE, NOBODY_FORGOTTEN, STAYS_OUT, MOVING_ENDS };
 #ifdef ONLY
 #define checked(which) (which == ONLY)
 #else
@@ -46,147 +39,223 @@ mtype = { ONE_LINE, HAS_HOST, NOTHING_LOST, MOVING_ENDS, FINDS_HOST, NOBODY_LURE
 #endif
 #define rule(which, holds) if :: checked(which) && !(holds) -> printf("broken: %e\n", which); assert(false) :: else fi
 
-/* What can be written. */
-#define MESSAGE 1                    /* by the last of the honest people */
-#define REMOVAL 2                    /* of the liar, by the first */
+/* Sets of people. */
+#define ALL ((1 << PEOPLE) - 1)
+#define one(x) (1 << (x))
+#define has(set, x) ((set) & one(x))
+#define add(set, more) set = (set) | (more)
+#define drop(set, less) set = (set) & ~(less)
+#define each(x) for (x : 0 .. PEOPLE - 1)
+#define when(condition, action) if :: condition -> action :: else fi
+#define pick(x, set) if :: has(set, 0) -> x = 0 :: has(set, 1) -> x = 1 :: has(set, 2) -> x = 2 :: has(set, 3) -> x = 3 :: has(set, 4) -> x = 4 fi
+hidden byte size[32];
 
+/* Lines are kept in the order of their numbers, line 0 first. A line is forgotten when
+   nobody can go there any more. Whoever is still in it is in NOWHERE. */
+#define NOWHERE (PEOPLE + 2)
 typedef Line {
-  byte parent;
-  byte number;                       /* a hash: it decides when nothing else does */
-  byte voters;                       /* the council: a set of people */
-  byte left;                         /* voters that went to another line and forgot how they voted */
-  byte log                           /* settled by a majority without the liar */
+  byte here;                         /* the running devices that are in it */
+  byte members;                      /* its newest member list */
+  byte stands;                       /* whose newest stand is in it, as far as is known there */
+  byte moved;                        /* those of them who have signed a newer one */
+  byte host;                         /* one person, or nobody */
+  byte has_leave                     /* the leave has settled in it */
 }
-typedef Person {
-  byte line;
-  byte log;                          /* settled here */
-  byte tail;                         /* held, and not settled */
-  byte stand[HONEST + 1]             /* newest known of each person: 8 * n + 7 - line; 0: none */
+Line line[NOWHERE + 1];
+byte lines;                          /* how many there are beside line 0 */
+
+byte at[PEOPLE];                     /* the line of each device */
+byte knows[PEOPLE];                  /* its member list, which may be behind that of its line */
+byte knew[PEOPLE];                   /* members of the lines that it left, and not of this one */
+byte linked[PEOPLE];                 /* whom it knew or was known by when the faults ended, also through others */
+byte came, running, keys;
+byte leaver;                         /* who has left: one person, or nobody */
+byte holds_leave, saw_leave;         /* who has that event, and who ever had it */
+bool calm;                           /* the faults have ended */
+
+/* What look finds out. */
+byte following;                      /* who is on a side */
+byte higher[PEOPLE];                 /* the hosts of the higher sides that each device can go to */
+byte may_go, may_continue, may_get_keys, may_restart, may_hear;
+
+/* The next step: d does it, with e. */
+mtype = { CONTINUE, GO, ADMIT, LEAVE, END_FAULTS, GET_KEYS, RESTART, HEAR };
+mtype step;
+byte d, e, number, lost, hosts;
+bool keeps_keys;
+
+hidden byte i, j, l, from, is_new, in_sight, seen, was_higher, rank[PEOPLE];
+
+#define side(x) (line[at[x]].here & following)
+#define can_dial(x, y) (has(knows[x] | knew[x], y) || has(knows[y] | knew[y], x))
+#define know_each_other(x, y) (has(knows[x], y) && has(knows[y], x))
+
+/* The rank of the side in line l, with these followers and counting these people. */
+#ifdef NO_NUMBER
+#define by_number(l) 0
+#else
+#define by_number(l) (7 - l)
+#endif
+#define rank_of(l, followers, people) \
+  (followers -> (size[followers] > 1 -> 128 : 64) + 8 * size[line[l].stands & people] + by_number(l) : 0)
+
+/* What i makes of the side of j without its card. It needs seen, from see. */
+#define is_surely_higher (rank_of(at[j], seen, knows[i]) > rank[i])
+#define goes_by_itself (is_surely_higher || side(j) & knows[i] && rank[i] < 128)
+inline see() {
+  seen = 0;
+  each (l) { when(has(side(j), l) && know_each_other(i, l), add(seen, one(l))) }
 }
-Line line[MOST_LINES];               /* 0 is the chat as it began */
-Person p[HONEST];
-byte lines, wrote;
-
-byte here, helps;                    /* who meets, and whether the liar does its part */
-
-#define has(set, x) ((set) & (1 << (x)))
-#define stands_in(s) (7 - (s) % 8)
-#define removed(i) ((p[i].log | p[i].tail) & REMOVAL)
 
 /* Rules that a planted mistake changes. */
-#ifdef REMOVED_COUNT
-#define silenced(i) false
+#ifdef NO_CARDS
+#define is_higher is_surely_higher
+#elif defined(NO_ASKING)
+#define is_higher (rank[j] > rank[i] && goes_by_itself)
+#elif defined(OLD_CARD)
+#define is_higher (rank[j] > rank[i] || was_higher & line[at[j]].host && at[j] != at[i])
 #else
-#define silenced(i) removed(i)
+#define is_higher (rank[j] > rank[i])
 #endif
-#ifdef NO_NUMBER
-#define smaller(c, best) (p[i].line == c)
+#ifdef NO_ENTERING
+#define admits(x) false
 #else
-#define smaller(c, best) (line[c].number < line[best].number)
+#define admits(x) (side(x) & keys)
 #endif
-#ifdef NO_RETURN
-#define stays(l) (choice[l] && p[i].line == l)
+#ifdef CONTINUE_NEEDS_KEYS
+#define can_continue(x) has(keys, x)
 #else
-#define stays(l) choice[l]
+#define can_continue(x) true
 #endif
-#ifdef OWN_LINE
-#define joins(l) (!hosts[p[i].line] && line[l].parent == p[i].line)
-#elif defined(STAYS_AHEAD)
-#define joins(l) (line[l].parent != p[i].line || !(p[i].log & ~logs[l]))
+#ifdef NO_RESTART
+#define can_restart(x) false
 #else
-#define joins(l) true
-#endif
-#ifdef ANY_LINE
-#define can_join(l) (hosts[l] || l)
-#else
-#define can_join(l) hosts[l]
-#endif
-#ifdef NO_LOOK
-#define waits(l) false
-#elif defined(NO_MINUTE)
-#define waits(l) (council[l] && !hosts[l])
-#else
-#define waits(l) (early && council[l] && !hosts[l])
+#define can_restart(x) has(line[at[x]].host, x)
 #endif
 
-/* Is line x line y, or a continuation of it? With y > 0. */
-#define up(x) line[(x) % MOST_LINES].parent
-#define within(x, y) (x == y || x && (up(x) == y || up(x) && up(up(x)) == y))
-
-/* What look finds out about each line. */
-hidden byte logs[MOST_LINES];        /* the longest settled log that is here */
-hidden byte honest[MOST_LINES];      /* honest voters that are here and remember */
-hidden byte sure[MOST_LINES];        /* they are a majority of the council */
-hidden byte council[MOST_LINES];     /* a majority of the council seems to be here */
-hidden byte hosts[MOST_LINES];       /* the line has a host now */
-hidden byte living[MOST_LINES];      /* and enough people are with it */
-hidden byte with[MOST_LINES];        /* honest people that are here and in this line */
-hidden byte choice[MOST_LINES];        /* where may lead there */
-
-hidden byte i, j, k, l, c, n, x, best, most, moved, rounds, top, early, enough, second, held, step;
-hidden byte goes[HONEST];
-
-inline count(set) {
-  n = 0;
-  for (k : 0 .. PEOPLE - 1) { if :: has(set, k) -> n++ :: else fi }
+inline copy_line(to, source) {
+  line[to].here = line[source].here; line[to].members = line[source].members;
+  line[to].stands = line[source].stands; line[to].moved = line[source].moved;
+  line[to].host = line[source].host; line[to].has_leave = line[source].has_leave;
+  each (i) { when(has(line[to].here, i), at[i] = to) }
 }
 
-/* Which lines have a host, by those who are here. Early, nobody has been elected
-   yet, and only a council of one has a host. */
-inline look() {
-  for (l : 0 .. lines) {
-     logs[l] = 0; honest[l] = 0; with[l] = 0;
-     for (j : 0 .. HONEST - 1) {
-        if
-        :: has(here, j) && p[j].line == l ->
-           logs[l] = logs[l] | p[j].log; with[l]++;
-           if :: has(line[l].voters & ~line[l].left, j) -> honest[l]++ :: else fi
-        :: else
-        fi
-     }
-     count(line[l].voters);
-     sure[l] = 2 * honest[l] > n;
-     x = (has(here, LIAR) && has(line[l].voters, LIAR));
-     council[l] = 2 * (honest[l] + x) > n;
-     hosts[l] = 2 * (honest[l] + (x && helps)) > n && (n == 1 || !early);
-     living[l] = hosts[l] && with[l] + (has(here, LIAR) && helps) >= ENOUGH;
-#ifdef CLAIM_IS_ENOUGH
-     if :: has(here, LIAR) && l == 0 -> living[l] = true :: else fi
-#endif
-  }
-}
-
-/* Everybody here learns the newest stand of each person, what waits, and who was removed. */
-inline tell() {
-  n = 0;
-  for (j : 0 .. HONEST - 1) { if :: has(here, j) -> n = n | (p[j].log & REMOVAL) | p[j].tail :: else fi }
-  for (j : 0 .. HONEST - 1) { if :: has(here, j) -> p[j].tail = n & ~p[j].log :: else fi }
-  for (j : 0 .. PEOPLE - 1) {
-     n = 0;
-     for (k : 0 .. HONEST - 1) { if :: has(here, k) && p[k].stand[j] > n -> n = p[k].stand[j] :: else fi }
-     for (k : 0 .. HONEST - 1) { if :: has(here, k) -> p[k].stand[j] = n :: else fi }
-  }
-}
-
-/* Does a line to choose continue line x, or is it x? */
-#define leads(x) (choice[x] || under(x, 1) || under(x, 2) || under(x, 3) || under(x, 4))
-#define under(x, y) (y <= lines && choice[y % MOST_LINES] && within(y, x))
-
-/* In which continuation of line l do most people stand, as far as person i knows? */
-inline favourite() {
-  best = 0; most = 0;
-  for (c : 1 .. lines) {
+/* Forget the lines that nobody is in and, after the faults, those without a host. */
+inline forget_lines() {
+  l = lines + 1;
+  do
+  :: l == 0 -> break
+  :: else ->
+     l--;
      if
-     :: line[c].parent == l && leads(c) ->
-        n = 0;
-        for (j : 0 .. PEOPLE - 1) {
+     :: !line[l].here || calm && !line[l].host ->
+        each (i) { when(has(line[l].here, i), at[i] = NOWHERE) }
+        from = l;
+        if
+        :: l > 0 -> do :: from < lines -> copy_line(from, from + 1); from++ :: else -> break od; lines--
+        :: else
+        fi;
+        copy_line(from, NOWHERE)
+     :: else
+     fi
+  od
+}
+
+/* Device x hands in the leave if it holds it, and takes the log of its line. */
+inline catch_up(x) {
+  when(has(holds_leave, x) && line[at[x]].members & leaver, drop(line[at[x]].members, leaver); line[at[x]].has_leave = true);
+  when(line[at[x]].has_leave && knows[x] & leaver, add(holds_leave, one(x)); add(saw_leave, one(x)));
+#ifndef FORGETS
+  knew[x] = (knew[x] | knows[x]) & ~line[at[x]].members;
+#endif
+  knows[x] = line[at[x]].members
+}
+
+/* Device d signs a stand in line l. The line that it was in may learn that late, or never. */
+inline move() {
+  from = at[d];
+  when(from != l && from != NOWHERE, drop(line[from].here, one(d)); add(line[from].moved, one(d)));
+#ifdef LEAVE_DROPPED
+  when(from != l, drop(holds_leave, one(d)));
+#endif
+  at[d] = l;
+  add(line[l].here, one(d)); add(line[l].members, one(d)); add(line[l].stands, one(d)); drop(line[l].moved, one(d));
+  catch_up(d)
+}
+
+/* Device d begins line l, with the member list that it has. */
+inline begin_line() {
+  printf("%d continues, in a line that is number %d of %d\n", d, number, lines + 1);
+  for (j : 0 .. lines - number) { copy_line(lines + 1 - j, lines - j) }
+  lines++;
+  copy_line(number, NOWHERE);
+  line[number].members = knows[d];
+  when(calm, line[number].host = one(d));
+  l = number
+}
+
+/* Device d sets out for the side of e, which is in line l then. Users do what they are told. */
+inline set_out() {
+  i = d; j = e; see();
+  if
+  :: goes_by_itself -> printf("%d goes to the side of %d by itself\n", d, e)
+  :: else -> printf("%d goes to the side of %d when a user has acted\n", d, e)
+  fi;
+  if
+  :: has(line[at[e]].members, d) -> when(!keeps_keys, drop(keys, one(d)))
+  :: else -> printf("%d enters again\n", d); add(keys, one(d))
+  fi;
+  if
+  :: at[d] != at[e] && hosts != line[at[d]].host -> printf("the set of hosts in its old line is now %d\n", hosts); line[at[d]].host = hosts
+  :: else
+  fi;
+  l = at[e]
+}
+
+/* These devices never do anything again. */
+inline stop(set) {
+  drop(running, set); drop(holds_leave, set); drop(saw_leave, set);
+  each (i) { when(has(set, i), drop(line[at[i]].here, one(i)); at[i] = NOWHERE; knows[i] = 0; knew[i] = 0) }
+}
+
+inline end_faults() {
+  printf("the faults end: the set %d runs, %d has keys, %d are hosts\n", running, keys, hosts);
+  calm = true; came = 0;
+  for (l : 0 .. lines) { line[l].host = line[l].here & hosts }
+  each (i) { each (j) { when(has(running, i) && has(running, j) && can_dial(i, j), add(linked[i], one(j))) } }
+  each (j) { each (i) { when(has(linked[i], j), add(linked[i], linked[j])) } }
+}
+
+/* Who follows a host, what the cards say, and what each device may do next. */
+inline look() {
+  following = 0; may_go = 0; may_continue = 0; may_get_keys = 0; may_restart = 0; may_hear = 0;
+  each (i) { when(knows[i] & line[at[i]].host, add(following, one(i)); catch_up(i)) }
+  each (i) {
+     if
+     :: has(following, i) -> catch_up(i); rank[i] = rank_of(at[i], side(i), knows[i]); add(may_hear, (line[at[i]].moved -> line[at[i]].host : 0))
+     :: else -> rank[i] = 0
+     fi
+  }
+  each (i) {
+     was_higher = (step == GO && d == i -> 0 : higher[i]); higher[i] = 0; in_sight = 0;
+     if
+     :: has(running, i) ->
+        each (j) {
            if
-           :: p[i].stand[j] && within(stands_in(p[i].stand[j]), c) && !(j == LIAR && silenced(i)) -> n++
+           :: has(following, j) && can_dial(i, j) ->
+              in_sight = true;
+#if defined(NO_CARDS) || defined(NO_ASKING)
+              see();
+#endif
+              when(is_higher && (has(line[at[j]].members, i) || admits(j)), add(higher[i], line[at[j]].host); add(may_go, one(i)))
            :: else
            fi
         }
+        when(!in_sight && can_continue(i), add(may_continue, one(i)));
         if
-        :: n > most || n && n == most && smaller(c, best) -> best = c; most = n
+        :: has(following & ~keys, i) ->
+           each (j) { when(has(line[at[i]].here & keys, j) && know_each_other(i, j), add(may_get_keys, one(i))) }
+           when(!has(may_get_keys, i) && can_restart(i), add(may_restart, one(i)))
         :: else
         fi
      :: else
@@ -194,212 +263,125 @@ inline favourite() {
   }
 }
 
-/* Where does person i go? From the first line on, as long as a continuation wins.
-   At first only lines count that have a host and enough people. If that leads
-   nowhere, a host alone is enough, unless the council of i's own line is here and
-   about to elect one. */
-inline decide() {
-  goes[i] = p[i].line; enough = ENOUGH; l = 0; second = 0;
-  for (c : 0 .. lines) { choice[c] = living[c] }
-  do
-  :: true ->
-     favourite();
-     x = PEOPLE - (PEOPLE > HONEST && removed(i));
-     if
-     :: best && (is_most(most, x) || !stays(l) && most >= enough) -> l = best
-     :: else ->
-        if
-        :: choice[l] -> if :: !second || joins(l) -> goes[i] = l :: else fi; break
-        :: !choice[l] && !second && !waits(p[i].line) ->
-           second = 1; enough = 1; l = 0;
-           for (c : 0 .. lines) { choice[c] = can_join(c) }
-        :: else -> break
-        fi
-     fi
-  od
-}
-
-inline go_to(to) {
-#ifndef TAIL_DROPPED
-  p[i].tail = p[i].tail | p[i].log;
-#endif
-  line[p[i].line].left = line[p[i].line].left | (1 << i);
-  p[i].log = logs[to]; p[i].tail = p[i].tail & ~logs[to]; p[i].line = to;
-  p[i].stand[i] = (p[i].stand[i] / 8 + 1) * 8 + 7 - to;
-  printf("%d goes to line %d\n", i, to)
-}
-
-/* All who are here decide at once, and go, until nobody wants to. */
-inline gather() {
-  rounds = 0;
-  do
-  :: true ->
-     tell(); look(); moved = 0;
-     for (i : 0 .. HONEST - 1) { if :: has(here, i) -> decide() :: else -> goes[i] = p[i].line fi }
-     for (i : 0 .. HONEST - 1) {
-        if
-        :: goes[i] != p[i].line ->
-           /* the liar alone takes nobody away from people who have their council */
-           n = 0;
-           for (j : 0 .. HONEST - 1) { if :: stands_in(p[i].stand[j]) == goes[i] || p[j].line == goes[i] -> n = 1 :: else fi }
-           rule(NOBODY_LURED, n || !goes[i] || PEOPLE == 2 && !removed(i) || !(sure[p[i].line] && with[p[i].line] >= ENOUGH));
-           rule(FINDS_HOST, hosts[goes[i]]);   /* it finds a host there */
-           go_to(goes[i]); moved = 1
-        :: else
-        fi
-     }
-     rounds++;
-     rule(MOVING_ENDS, rounds < 13);            /* it comes to an end */
-     if :: !moved && early -> early = 0 :: !moved && !early -> break :: else fi
-  od
-}
-
-/* A line with a host settles what is held here, and its council follows who is there. */
-inline settle() {
-  look();
-  for (c : 0 .. lines) {
-     if
-     :: hosts[c] ->
-        /* what honest voters settled in this line does not move */
-        rule(SETTLED_STAYS, !honest[c] || !(line[c].log & ~logs[c]));
-        n = 0; top = 0;
-        for (i : 0 .. HONEST - 1) {
-           if :: has(here, i) && p[i].line == c -> logs[c] = logs[c] | p[i].tail; n = n | (1 << i) :: else fi
-        }
-#ifdef REMOVAL_VOID                  /* unless its author is there to repeat it */
-        if :: !has(here, 0) && !(line[c].log & REMOVAL) -> logs[c] = logs[c] & ~REMOVAL :: else fi;
-#endif
-        if :: sure[c] -> line[c].log = logs[c] :: else fi;
-        for (i : 0 .. HONEST - 1) { if :: has(n, i) -> p[i].log = logs[c]; p[i].tail = 0 :: else fi }
-        if :: has(here, LIAR) && helps && !(logs[c] & REMOVAL) -> n = n | (1 << LIAR) :: else fi;
-        /* three of those who are here, the liar among them if it can */
-        i = PEOPLE; j = 0;
-        do
-        :: i > 0 && j < 3 -> i--; if :: has(n, i) -> top = top | (1 << i); j++ :: else fi
-        :: else -> break
-        od;
-        if
-        :: j == 2 && PEOPLE > 2 && !(line[c].voters & (line[c].voters - 1)) ->
-           i = 0;                    /* one voter becomes three, of whom one may sleep */
-           do :: has(n, i) -> i++ :: else -> break od;
-           top = top | (1 << i); j = 3
-        :: else
-        fi;
-        if :: j == 3 -> line[c].voters = top; line[c].left = line[c].left & ~(top & n) :: else fi
-     :: else
-     fi
-  }
-}
-
-/* The liar signs that it is in line to, newer than all that those here know of it. To
-   others it may have said something else with the same number. */
-inline lie(to) {
-  printf("the liar says that it is in line %d\n", to);
-  n = 0;
-  for (i : 0 .. HONEST - 1) { if :: has(here, i) && p[i].stand[LIAR] > n -> n = p[i].stand[LIAR] :: else fi }
-  for (i : 0 .. HONEST - 1) { if :: has(here, i) -> p[i].stand[LIAR] = (n / 8 + 1) * 8 + 7 - to :: else fi }
-}
-
-inline begin(from, num, first) {
-  lines++;
-  line[lines].parent = from; line[lines].number = num; line[lines].voters = 1 << (first); line[lines].log = 0; logs[lines] = 0;
-  printf("line %d continues %d, number %d, first %d\n", lines, from, num, first)
-}
-
-/* Person by wants to go on. If it has no host, whoever has settled most of its line continues it. */
-inline click(by, num) {
-  look(); l = p[by].line;
+/* When nobody has anything left to do, all must be well. */
+inline judge() {
   if
-  :: !hosts[l] && !waits(l) ->
-     i = by;
-     for (j : 0 .. HONEST - 1) { if :: has(here, j) && p[j].line == l && p[j].log > p[i].log -> i = j :: else fi }
-     begin(l, num, i);
-     line[lines].log = p[i].log; logs[lines] = p[i].log;
-     go_to(lines)
+  :: !(may_go | may_continue | may_get_keys | may_restart) ->
+     rule(HAS_HOST, following == running);
+     rule(HAS_KEYS, keys == running);
+     each (i) {
+        rule(ONE_SIDE, !(knows[i] & running & ~side(i)));
+        rule(NOBODY_FORGOTTEN, !(linked[i] & ~side(i)));
+        rule(STAYS_OUT, !(knows[i] & leaver && side(i) & (saw_leave | leaver)))
+     }
   :: else
   fi
 }
 
-active proctype people() {
-  byte met, who, by, num;
+#define clear_step() step = 0; d = 0; e = 0; number = 0; lost = 0; hosts = 0; keeps_keys = false
+
+/* A new line's number is a hash, so it falls anywhere among the others, after line 0. */
+#define pick_number() pick(number, one(lines + 1) - 1); number++
+
+/* Whoever takes no part in a fault is asleep or cut off. It asks for no host, keys or rank. */
+inline fault() {
+  if
+  :: pick(d, running); pick_number(); step = CONTINUE
+  :: pick(d, running); pick(e, running); step = GO
+  :: came != ALL -> d = size[came]; pick(e, running); step = ADMIT
+  :: ALL_FAULTS && !leaver -> pick(e, running); pick(d, knows[e] & ~one(e)); step = LEAVE
+  fi;
   d_step {
-    line[0].number = 9;              /* larger than any */
-#if PEOPLE > 2
-    line[0].voters = 3 | (1 << (PEOPLE - 1))
-#else
-    line[0].voters = 1
+    if
+    :: step == LEAVE ->
+       printf("%d leaves, and tells %d\n", d, e);
+       leaver = one(d); holds_leave = one(e); saw_leave = one(e);
+#ifndef LEAVER_RETURNS
+       stop(leaver)
 #endif
+    :: else ->
+       if
+       :: step == CONTINUE -> begin_line()
+       :: step == GO -> printf("%d goes to the line of %d, or catches up there\n", d, e); l = at[e]
+       :: step == ADMIT -> printf("%d admits %d\n", e, d); add(came, one(d)); add(running, one(d)); l = at[e]
+       fi;
+       is_new = !has(line[l].members, d);
+       move();
+       when(is_new, catch_up(e))     /* e has let it in */
+    fi;
+    forget_lines(); clear_step()
+  }
+}
+
+/* Each device is lost for good, or runs: with keys or without, and perhaps as the host of its line. */
+inline pick_survivors() {
+  do
+  :: d == PEOPLE -> break
+  :: d < PEOPLE ->
+     if
+     :: has(running & MAY_SURVIVE, d) ->
+        if :: add(keys, one(d)) :: ALL_FAULTS fi;
+        if :: knows[d] == line[at[d]].members && !(line[at[d]].here & hosts) -> add(hosts, one(d)) :: true fi
+     :: add(lost, one(d))
+     fi;
+     d++
+  od
+}
+
+/* The line that d goes away from keeps its host, elects another, or has lost its majority. */
+inline pick_host() {
+  if
+  :: line[at[d]].host & ~one(d) -> hosts = line[at[d]].host
+  :: has(line[at[d]].host, d) -> pick(hosts, side(d)); hosts = one(hosts) & ~one(d)
+  :: !has(line[at[d]].host, d) -> hosts = 0
+  fi
+}
+
+/* One step after the faults, or their end. News of a stand is optional: judge does not wait for it. */
+inline recover() {
+  if
+  :: !calm -> pick_survivors(); step = END_FAULTS
+  :: pick(d, may_get_keys); step = GET_KEYS
+  :: pick(d, may_restart); step = RESTART
+  :: pick(d, may_continue); pick_number(); step = CONTINUE
+  :: pick(d, may_go); pick(e, higher[d]); pick_host(); step = GO;
+     if :: has(keys, d) -> keeps_keys = true :: true fi
+  :: pick(d, may_hear); pick(e, line[at[d]].moved); step = HEAR
+  fi;
+  d_step {
+    if
+    :: step == END_FAULTS -> stop(lost); end_faults()
+    :: step == CONTINUE || step == GO ->
+       if :: step == CONTINUE -> begin_line() :: else -> set_out() fi;
+       move()
+    :: step == GET_KEYS -> printf("%d gets the keys\n", d); add(keys, one(d))
+    :: step == RESTART -> printf("%d restarts the keys\n", d); drop(keys, line[at[d]].here); add(keys, one(d))
+    :: step == HEAR ->
+       printf("the side of %d hears that %d has moved\n", d, e);
+       drop(line[at[d]].stands, one(e)); drop(line[at[d]].moved, one(e))
+    fi;
+    forget_lines(); look(); judge(); clear_step()
+  }
+}
+
+active proctype chat() {
+  byte faults;
+  atomic {
+    pick(d, LAST_FOUNDER);
+    d_step {
+      for (i : 1 .. ALL) { size[i] = size[i / 2] + i % 2 }
+      came = one(d + 1) - 1; running = came; d = 0;
+      line[0].here = came; line[0].members = came; line[0].stands = came;
+      each (i) { if :: has(came, i) -> knows[i] = came :: else -> at[i] = NOWHERE fi }
+      printf("the set %d is in the chat\n", came)
+    }
   }
   do
-  :: met <= MEETINGS ->
-     atomic {
-     /* who is there, and whether somebody clicks */
-     by = HONEST;
-     if
-     :: met < MEETINGS ->
-        who = 1;
-        do :: who < ALL -> who++ :: break od;
-        if
-        :: true
-#ifndef NO_LIAR
-        :: who = who | (1 << LIAR)
-        :: who = who | (1 << LIAR); helps = 1
-#endif
-        fi;
-        if
-        :: true
-        :: lines < LINES && has(who, 0) -> by = 0
-        :: lines < LINES && HONEST > 1 && has(who, 1) -> by = 1
-        :: lines < LINES && HONEST > 2 && has(who, 2) -> by = 2
-        :: lines < LINES && HONEST > 3 && has(who, 3) -> by = 3
-        fi;
-        if :: num = lines + 1 :: by < HONEST -> num = 7 - lines fi
-     :: else ->                      /* the last time: all, or all but the first */
-        if :: who = ALL :: HONEST > 2 -> who = ALL - 1 fi;
-#ifndef NO_LIAR
-        who = who | (1 << LIAR);     /* silent */
-#endif
-        by = HONEST - 1; num = 8
-     fi;
-     here = who; who = 0;
-     /* what is written */
-     if
-     :: true
-     :: d_step { met < MEETINGS && has(here, HONEST - 1) && !(wrote & MESSAGE) -> wrote = wrote | MESSAGE; p[HONEST - 1].tail = p[HONEST - 1].tail | MESSAGE }
-#ifndef NO_LIAR
-     :: d_step { met < MEETINGS && has(here, 0) && !(wrote & REMOVAL) -> wrote = wrote | REMOVAL; p[0].tail = p[0].tail | REMOVAL }
-#endif
-     fi;
-     /* the liar alone continues the chat, or says that it is in some line */
-     if
-     :: true
-     :: d_step { met < MEETINGS && has(here, LIAR) && lines < LINES -> begin(0, 0, LIAR); lie(lines); n = 0 }
-     :: d_step { met < MEETINGS && has(here, LIAR) && lines > 0 -> lie(1); n = 0 }
-     :: d_step { met < MEETINGS && has(here, LIAR) && lines > 1 -> lie(2); n = 0 }
-     fi;
-     d_step {
-       printf("%d meet, the liar helps: %d\n", here, helps);
-       held = 0;
-       for (i : 0 .. HONEST - 1) { if :: has(here, i) -> held = held | p[i].log | p[i].tail :: else fi }
-       early = 1; step = 0;
-       do
-       :: true ->
-          gather(); settle();
-          if
-          :: step == 0 && by < HONEST && (met == MEETINGS || lines < LINES) -> click(by, num); step = 1
-          :: else -> break
-          fi
-       od;
-       if
-       :: met == MEETINGS ->
-          look(); x = p[HONEST - 1].line;
-          rule(HAS_HOST, hosts[x]);
-          for (i : 0 .. HONEST - 1) { if :: has(here, i) -> rule(ONE_LINE, p[i].line == x); rule(NOTHING_LOST, !(held & ~p[i].log)) :: else fi }
-       :: else
-       fi;
-       met++; here = 0; helps = 0; by = 0; num = 0
-     }
-     }
-  :: else -> break
+  :: faults = 0; break
+  :: atomic { !FAULTS || faults < FAULTS -> faults = faults + (FAULTS > 0); fault() }
+  od;
+accept:
+  do
+  :: atomic { recover() }
   od
 }

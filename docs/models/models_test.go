@@ -13,22 +13,23 @@ import (
 
 // The models, with the sizes that are checked here.
 var (
-	lines  = []string{"lines.pml", "-DHONEST=3"}
-	crowd  = []string{"lines.pml", "-DHONEST=4", "-DMEETINGS=2"}
-	voters = []string{"voters.pml"}
+	pair      = []string{"lines.pml", "-DPEOPLE=2"}
+	lines     = []string{"lines.pml", "-DPEOPLE=3", "-DFAULTS=2"}
+	strangers = []string{"lines.pml", "-DPEOPLE=5", "-DFAULTS=5", "-DSTRANGERS"}
+	voters    = []string{"voters.pml"}
 )
 
 func TestRulesHold(t *testing.T) {
 	for name, model := range map[string][]string{
-		"lines: one honest person and a liar": {"lines.pml", "-DHONEST=1", "-DMEETINGS=4"},
-		"lines: two people":                   {"lines.pml", "-DHONEST=2", "-DNO_LIAR", "-DMEETINGS=5"},
-		"lines: three people and a liar":      lines,
-		"lines: four people and a liar":       crowd,
-		"voters":                              voters,
+		"lines: two people":   pair,
+		"lines: three people": {"lines.pml", "-DPEOPLE=3"},
+		"lines: four people":  {"lines.pml", "-DPEOPLE=4", "-DFAULTS=3"},
+		"lines: strangers":    strangers,
+		"voters":              voters,
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			if rule, steps := broken(t, model); rule != "" {
+			if rule, steps := broken(t, model, longSearch); rule != "" {
 				t.Errorf("the rule %s does not hold. What happens:\n%s", rule, steps)
 			}
 		})
@@ -42,18 +43,16 @@ func TestPlantedMistakesAreFound(t *testing.T) {
 		model  []string
 		breaks string
 	}{
-		"OWN_LINE":        {lines, "ONE_LINE"},
-		"ANY_LINE":        {lines, "FINDS_HOST"},
-		"NO_LOOK":         {lines, "NOBODY_LURED"},
-		"NO_MINUTE":       {lines, "HAS_HOST"},
-		"STAYS_AHEAD":     {lines, "ONE_LINE"},
-		"ONE_IS_ENOUGH":   {lines, "NOBODY_LURED"},
-		"CLAIM_IS_ENOUGH": {lines, "FINDS_HOST"},
-		"NO_RETURN":       {crowd, "ONE_LINE"},
-		"NO_NUMBER":       {lines, "ONE_LINE"},
-		"TAIL_DROPPED":    {lines, "NOTHING_LOST"},
-		"REMOVAL_VOID":    {lines, "NOTHING_LOST"},
-		"REMOVED_COUNT":   {[]string{"lines.pml", "-DHONEST=1"}, "NOBODY_LURED"},
+		"NO_CARDS":            {lines, "ONE_SIDE"},
+		"NO_NUMBER":           {pair, "ONE_SIDE"},
+		"NO_ASKING":           {lines, "ONE_SIDE"},
+		"NO_ENTERING":         {lines, "ONE_SIDE"},
+		"FORGETS":             {strangers, "NOBODY_FORGOTTEN"},
+		"OLD_CARD":            {[]string{"lines.pml", "-DPEOPLE=4", "-DFAULTS=2"}, "MOVING_ENDS"},
+		"CONTINUE_NEEDS_KEYS": {lines, "HAS_HOST"},
+		"NO_RESTART":          {lines, "HAS_KEYS"},
+		"LEAVE_DROPPED":       {lines, "STAYS_OUT"},
+		"LEAVER_RETURNS":      {lines, "STAYS_OUT"},
 
 		"KEEPS_SEAT":    {voters, "LEADER_HAS_ALL"},
 		"OLD_RECORD":    {voters, "LEADER_HAS_ALL"},
@@ -63,7 +62,11 @@ func TestPlantedMistakesAreFound(t *testing.T) {
 	} {
 		t.Run(mistake, func(t *testing.T) {
 			t.Parallel()
-			rule, steps := broken(t, slices.Concat(c.model, []string{"-D" + mistake, "-DONLY=" + c.breaks}))
+			search := shortSearch
+			if slices.Equal(c.model, voters) {
+				search = longSearch
+			}
+			rule, steps := broken(t, slices.Concat(c.model, []string{"-D" + mistake, "-DONLY=" + c.breaks}), search)
 			if rule != c.breaks {
 				t.Errorf("%s with the mistake %s breaks the rule %q, want %s", c.model[0], mistake, rule, c.breaks)
 			}
@@ -72,13 +75,25 @@ func TestPlantedMistakesAreFound(t *testing.T) {
 	}
 }
 
+// How gcc builds a search. Optimizing takes longer than a short search does.
+const (
+	shortSearch = "-O0"
+	longSearch  = "-Og"
+)
+
 var unfinished = regexp.MustCompile(`max search depth too small|out of memory|aborting`)
+
+// checksEnding reports whether MOVING_ENDS is checked, which takes a search for cycles.
+func checksEnding(model []string) bool {
+	only := slices.IndexFunc(model, func(flag string) bool { return strings.HasPrefix(flag, "-DONLY=") })
+	return model[0] == "lines.pml" && (only < 0 || model[only] == "-DONLY=MOVING_ENDS")
+}
 
 // broken goes through all that can happen in a model, a file and its flags. It
 // returns the first broken rule and the steps that lead to it, or nothing when all rules hold.
-func broken(t *testing.T, model []string) (rule, steps string) {
+func broken(t *testing.T, model []string, search string) (rule, steps string) {
 	t.Helper()
-	if smallest := slices.Contains(model, "-DHONEST=1"); !smallest && os.Getenv("DEMES_LONG") == "" {
+	if smallest := slices.Contains(model, "-DPEOPLE=2"); !smallest && os.Getenv("DEMES_LONG") == "" {
 		t.Skip("takes a while: run it with DEMES_LONG=1")
 	}
 	for _, tool := range []string{"spin", "gcc"} {
@@ -104,8 +119,14 @@ func broken(t *testing.T, model []string) (rule, steps string) {
 		return string(out)
 	}
 	run("spin", append(append([]string{"-a"}, flags...), file)...)
-	run("gcc", "-O1", "-DSAFETY", "-DNOREDUCE", "-o", "pan", "pan.c")
-	out := run(filepath.Join(dir, "pan"), "-E", "-m5000", "-w22")
+	build, options := []string{search, "-DNOREDUCE", "-o", "pan", "pan.c"}, []string{"-E", "-m5000", "-w22"}
+	if checksEnding(model) {
+		build, options = append(build, "-DNOFAIR", "-DNOSTUTTER"), append(options, "-a")
+	} else {
+		build = append(build, "-DSAFETY")
+	}
+	run("gcc", build...)
+	out := run(filepath.Join(dir, "pan"), options...)
 	switch {
 	case unfinished.MatchString(out):
 		t.Fatalf("the search did not end:\n%s", out)
@@ -114,6 +135,9 @@ func broken(t *testing.T, model []string) (rule, steps string) {
 	}
 	trail := run("spin", slices.Concat([]string{"-t"}, flags, []string{file})...)
 	for line := range strings.Lines(trail) {
+		if strings.Contains(line, "START OF CYCLE") {
+			steps += "and then, for ever:\n"
+		}
 		said, is := strings.CutPrefix(line, "      ")
 		if !is {
 			continue
@@ -123,6 +147,9 @@ func broken(t *testing.T, model []string) (rule, steps string) {
 			return rule, steps
 		}
 		steps += said + "\n"
+	}
+	if strings.Contains(out, "acceptance cycle") {
+		return "MOVING_ENDS", steps
 	}
 	t.Fatalf("Spin found an error that is no broken rule:\n%s\n%s", out, trail)
 	return "", ""
