@@ -189,8 +189,9 @@ type ChatView struct {
 	WaitingFor  []string     `json:"waiting_for,omitempty"`
 	WaitingText string       `json:"waiting_text,omitempty"` // "2 of Ann, Bo, Cy"
 	// CanContinue names the devices without which the chat could go on: nobody can
-	// order it while they are away.
+	// order it while they are away. It names the host too if that has long done nothing for this device.
 	CanContinue []Peer       `json:"can_continue,omitempty"`
+	Apart       *ApartView   `json:"apart,omitempty"`
 	Knocks      []KnockView  `json:"knocks,omitempty"`
 	Invited     []PersonView `json:"invited,omitempty"`  // by name, and not in the chat yet
 	Untitled    bool         `json:"untitled,omitempty"` // the title names the other members

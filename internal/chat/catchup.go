@@ -80,9 +80,6 @@ func (u *catchUp) step(from demes.DeviceID, m *wire.Settled) error {
 		}
 	}
 	if m.GetFrom() == 0 || m.GetFrom() > u.next(from) {
-		if m.GetAnswer() && len(m.GetEntries()) == 0 && !m.GetLast() && u.shows(from) {
-			u.recovery.DeadEnd = u.State.Head // as the others know it, this device came later
-		}
 		u.request(from)
 		return nil
 	}
@@ -98,13 +95,6 @@ func (u *catchUp) step(from demes.DeviceID, m *wire.Settled) error {
 		u.request(from)
 	}
 	return nil
-}
-
-// shows reports whether this device has to get the log from another one: from its host, or from a
-// member of the line to which it moves.
-func (u *catchUp) shows(d demes.DeviceID) bool {
-	host, known := u.CurrentHost()
-	return u.SameLine(d) && (!known || host == d) || u.Moving && u.Peer(d).Line == u.recovery.Goal
 }
 
 // applyFrom applies entries from a device whose word on the order counts: the host; if there is

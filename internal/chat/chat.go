@@ -82,7 +82,7 @@ func newChat(cfg session.Config, now demes.Now, fold *ledger.State) *Chat {
 	c.voting = voting.New(s, func(index uint64, data []byte) bool { return c.audit.AcceptsEntry(index, data) })
 	c.audit = audit.New(s, c.Keys, c.voting)
 	c.serving.audit = c.audit
-	c.Recovery = recovery.New(s, c.Membership, c.Keys, c.voting)
+	c.Recovery = recovery.New(s, c.Membership, c.Keys, c.voting, c.snapshots.reaches)
 	c.catchUp = &catchUp{Session: s, history: c.history, audit: c.audit, keys: c.Keys, recovery: c.Recovery, apply: c.apply}
 	return c
 }
@@ -154,6 +154,8 @@ func Enter(cfg session.Config, now demes.Now, base *wire.Base, secrets *mls.KeyP
 	c.Contents.LowerTitle(fold.Head.Index) // it may have changed after the state of the base
 	c.Keys.EnterGroup(base, secrets)
 	c.Outbox.MarkRead(now, base.GetRead())
+	c.Membership.KeepAdmission(base.GetAdmission())
+	c.Membership.TakeRemovals(base.GetRemovals())
 	c.Log.Base, c.Log.First, c.Log.Durable = fold.Head, fold.Head.Index+1, fold.Head.Index
 	c.Put("found", wire.Marshal(c.Found))
 	if len(c.Lines.Known) > 0 {
@@ -291,6 +293,7 @@ func (c *Chat) readValues(values map[string][]byte) error {
 		return err
 	}
 	c.voting.Left = voting.ReadRecords(values["left"])
+	c.Dismissed = len(values[recovery.ValueDismissed]) > 0
 	c.Lies = session.ReadLies(values["lies"])
 	c.Log.Base, c.Log.First = wire.GetHead(first), first.GetIndex()+1
 	c.snapshots.readStarts(values)
@@ -307,7 +310,7 @@ func (c *Chat) setPhase() {
 	before := c.Phase
 	me := c.State.Members[c.Self]
 	switch {
-	case !c.IsRevoked(c.Self) && (c.Departed(c.Self) || me != nil && c.PendingDeparture(me.Account) != nil):
+	case !c.IsRevoked(c.Self) && (c.Dismissed || c.Departed(c.Self) || me != nil && c.PendingDeparture(me.Account) != nil):
 		c.Phase = demes.PhaseLeft
 	case me == nil && !c.IsKeeper() || c.IsRevoked(c.Self):
 		c.Phase = demes.PhaseRemoved
@@ -335,11 +338,12 @@ func (c *Chat) Output() (session.Output, bool) {
 	if !c.Gone() {
 		c.shutOutRevoked()
 		c.Recovery.Review()
+		c.unblock()
 		c.refetchTerm()
 		c.leaveFirstRelease()
 		c.continueMove()
 		c.Contents.OpenWaiting()
-		c.Keys.RequestRejoin()
+		c.rejoin()
 		c.history.Continue()
 		c.Contents.RequestContents()
 		c.Membership.Enforce()
@@ -356,6 +360,7 @@ func (c *Chat) Output() (session.Output, bool) {
 		c.syncReads()
 		c.noticeHost()
 	}
+	c.Contents.Withhold()
 	c.Contents.TimeOwn(c.Recovery.LeftBehind())
 	c.Contents.SaveAside()
 	c.Outbox.Save()
@@ -376,6 +381,14 @@ func (c *Chat) Output() (session.Output, bool) {
 		return session.Output{}, false
 	}
 	return c.promises.split(out), true
+}
+
+// rejoin does the next step of a device without keys.
+func (c *Chat) rejoin() {
+	if c.Keys.Lacks() {
+		c.Hosting.AllowRejoin(c.Self)
+	}
+	c.Keys.RequestRejoin()
 }
 
 // stage makes the next commit if one is wanted and none is under way.

@@ -103,7 +103,7 @@ func TestAChatIsContinuedWithoutItsCouncil(t *testing.T) {
 }
 
 // TestAMuteVoterDoesNotHideTheWayOut: two of three voters are online, but one of them votes for
-// nobody. The user must be offered to continue without the third.
+// nobody. Waiting for the third is not the only way out.
 func TestAMuteVoterDoesNotHideTheWayOut(t *testing.T) {
 	r := newRoom(t, 3)
 	lost, by := r.host(), r.backup()
@@ -111,14 +111,14 @@ func TestAMuteVoterDoesNotHideTheWayOut(t *testing.T) {
 	r.guests = r.others(lost)
 	mute := r.others(by)[0]
 	mute.busy = true
-	r.run(recovery.OfferAfter + 1_000)
-	v := by.chat.View()
-	if v.Mode != demes.ModeProvisional || len(v.CanContinue) != 1 || v.CanContinue[0].Device != lost.ID.String() {
-		t.Fatalf("in mode %s the chat can be continued without %v, want the old host", v.Mode, v.CanContinue)
+	if r.run(recovery.Patience - 1_000); by.chat.State.Head.Line != 0 {
+		t.Fatalf("the council was given no time to elect a host\n%s", r)
+	}
+	if r.run(2_000); !by.chat.IsHost() {
+		t.Fatalf("the chat does not go on\n%s", r)
 	}
 	mute.busy = false
-	r.continues(by, lost)
-	r.goesOn()
+	r.meets(lost)
 }
 
 // TestWhatIsOfferedIsAccepted has another member say that it has left, while its device stays
@@ -129,11 +129,11 @@ func TestWhatIsOfferedIsAccepted(t *testing.T) {
 	r.loses(lost)
 	r.guests = r.others(lost)
 	left := r.others(by)[0]
-	left.busy = true
+	left.busy, left.chat.Checked = true, false // it does nothing more
 	if err := by.chat.Step(r.clock(), left.ID, &wire.Frame{Kind: &wire.Frame_Goodbye{Goodbye: &wire.Goodbye{}}}); err != nil {
 		t.Fatal(err)
 	}
-	r.run(recovery.OfferAfter + 1_000)
+	r.run(recovery.Patience + 1_000)
 	if offered := by.chat.View().CanContinue; len(offered) != 2 {
 		t.Fatalf("the chat can be continued without %v, want both others", offered)
 	}
@@ -279,7 +279,7 @@ func TestAMoveInVainEnds(t *testing.T) {
 	if r.run(1_000); !by.chat.Moving {
 		t.Fatal("it does not wait for the log")
 	}
-	if !r.until(20_000, func() bool { return !by.chat.Moving }) {
+	if !r.until(recovery.Patience, func() bool { return !by.chat.Moving }) {
 		t.Error("it waits for ever")
 	}
 }
@@ -317,28 +317,6 @@ func TestAVoteComesBackByANewerRecordOnly(t *testing.T) {
 	}
 }
 
-// TestWhoCameInAgainAndForgotIsTold has the host answer that it knows a member only from a later
-// place of the log on. The word of others does not count.
-func TestWhoCameInAgainAndForgotIsTold(t *testing.T) {
-	r := newRoom(t, 3)
-	host, member := r.host(), r.backup()
-	var other *guest
-	for _, g := range r.guests {
-		if g != host && g != member {
-			other = g
-		}
-	}
-	answer := &wire.Frame{Kind: &wire.Frame_Settled{Settled: &wire.Settled{From: member.chat.State.Head.Index + 9, Answer: true}}}
-	for _, by := range []*guest{other, host} {
-		if err := by.tells(member, answer); err != nil {
-			t.Fatal(err)
-		}
-		if got := member.chat.Recovery.LeftBehind(); got != (by == host) {
-			t.Errorf("told by the host %v: left behind %v", by == host, got)
-		}
-	}
-}
-
 // TestWhoHasLeftIsNobodyToWaitFor: a device that may not write yet is connected to one that has left
 // the chat, and to no other. It may write once its user continues without all others, so it offers that.
 func TestWhoHasLeftIsNobodyToWaitFor(t *testing.T) {
@@ -350,7 +328,7 @@ func TestWhoHasLeftIsNobodyToWaitFor(t *testing.T) {
 	for _, left := range []bool{false, true} {
 		p := g.chat.Peer(gone[1].ID)
 		p.Connected, p.Goodbye, g.chat.Checked = true, left, false
-		g.chat.Raft.LostAt = g.chat.Now.Mono - recovery.OfferAfter
+		g.chat.Raft.LostAt = g.chat.Now.Mono - recovery.Patience
 		if offered := g.chat.Recovery.CouldContinue(); (len(offered) == len(gone)) != left {
 			t.Errorf("left %v: offered to continue without %v", left, offered)
 		}
@@ -376,7 +354,7 @@ func TestAConvictedHostCannotForgiveItself(t *testing.T) {
 		if says(liar, c.liar); c.other != 0 {
 			says(other, c.other)
 		}
-		if judge.chat.Recovery.Census(true).Alive(line) != c.follows || judge.chat.Recovery.Census(false).Alive(line) {
+		if (judge.chat.Recovery.RankOf(line).Followers > 0) != c.follows {
 			t.Errorf("%+v: it follows the liar, or does not", c)
 		}
 	}

@@ -2,7 +2,6 @@ package chat
 
 import (
 	"github.com/demes-chat/demes"
-	"github.com/demes-chat/demes/internal/chat/recovery"
 	"github.com/demes-chat/demes/internal/chat/session"
 )
 
@@ -11,9 +10,12 @@ import (
 func (c *Chat) noticeHost() {
 	c.noticeRules()
 	host, known := c.CurrentHost()
+	if c.State.Votes(c.Raft.Believed) {
+		c.Raft.Believed = demes.DeviceID{}
+	}
 	c.Raft.ByOthers = known && !c.knownByRaft()
 	if known {
-		c.Raft.LostAt, c.Raft.Offered, c.reach = 0, false, reach{}
+		c.Raft.LostAt, c.reach = 0, reach{}
 		if term := c.HostTerm(); host != c.Raft.Host || host == c.Self && term != c.Raft.Term {
 			c.Raft.Term = term
 			c.greetHost(host)
@@ -31,10 +33,6 @@ func (c *Chat) noticeHost() {
 		c.Mode = mode
 		c.Outbox.RetryNow()
 		c.Notify(session.Notice{Kind: session.NoticeMode})
-	}
-	if !known && !c.Raft.Offered && c.Now.Mono-c.Raft.LostAt >= recovery.OfferAfter {
-		c.Raft.Offered = true
-		c.Notify(session.Notice{Kind: session.NoticeMode}) // the view says now without whom it could go on
 	}
 	c.compareWithBest()
 	c.haste.update()
@@ -103,6 +101,9 @@ func (c *Chat) duties() {
 	c.Hosting.Plan()
 	c.Membership.PlanRemovals()
 	c.Membership.TellPlaces()
+	if c.Hosting.MustOutdate() {
+		c.Membership.RefreshWanted = true
+	}
 	c.stage()
 	c.Hosting.SteerCouncil()
 }

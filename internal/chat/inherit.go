@@ -3,10 +3,12 @@ package chat
 import (
 	"maps"
 	"slices"
+	"strings"
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat/contents"
 	"github.com/demes-chat/demes/internal/chat/keys"
+	"github.com/demes-chat/demes/internal/chat/recovery"
 	"github.com/demes-chat/demes/internal/chat/voting"
 	"github.com/demes-chat/demes/internal/council"
 	"github.com/demes-chat/demes/internal/journal"
@@ -27,7 +29,8 @@ func (c *Chat) Inherit(saved *journal.Saved, stayed bool) {
 		c.voting.Remember(line, was)
 	}
 	for name := range saved.Values {
-		if slices.Contains([]string{"stale", "versions", "unread", "lacks", "ahead", "reads", "raft.hard", "raft.config", "raft.compacted", "raft.applied", "raft.from"}, name) && !c.puts(name) {
+		earlierStart := strings.HasPrefix(name, "start/") || strings.HasPrefix(name, "start.tree/") // the log has a gap after it
+		if (earlierStart || slices.Contains([]string{"stale", "lies", recovery.ValueDismissed, "versions", "unread", "lacks", "ahead", "reads", "raft.hard", "raft.config", "raft.compacted", "raft.applied", "raft.from"}, name)) && !c.puts(name) {
 			c.Put(name, nil)
 		}
 	}
@@ -41,6 +44,7 @@ func (c *Chat) Inherit(saved *journal.Saved, stayed bool) {
 	for _, space := range spaces {
 		b.Secrets = append([]journal.SecretChange{{Space: space, Reset: true}}, b.Secrets...)
 	}
+	c.Keys.LoadPast(saved)
 	before, first := &wire.State{}, &wire.Head{}
 	_ = wire.Unmarshal(saved.Values["fold"], before) // a malformed one is of the first line
 	_ = wire.Unmarshal(saved.Values["first"], first)
@@ -52,9 +56,18 @@ func (c *Chat) Inherit(saved *journal.Saved, stayed bool) {
 		term, last := council.Sworn(voting.ReadRaft(saved, journal.ReadNumber(saved.Values["raft.line"])))
 		c.voting.Remember(journal.ReadNumber(saved.Values["raft.line"]), voting.Record{Term: term, Last: last})
 	}
+	if known := (&wire.Lines{}); stayed && wire.Unmarshal(saved.Values["lines"], known) == nil {
+		c.Recovery.Inherit(known)
+	}
 	keep := min(c.Lines.SharedUpTo(before.GetLine(), c.State.Head.Line), c.State.Head.Index)
 	b.Unsettle = &keep
 	c.Changes.Inherit(saved.Values, keep)
+	if c.endOfLog(keep, keep).Hash == c.State.Head.Hash && first.GetIndex() < keep && len(saved.Values["history"]) == 0 { // there is no gap
+		c.history.Cancel()
+		c.Log.Base, c.Log.First = wire.GetHead(first), first.GetIndex()+1
+		c.Put("first", saved.Values["first"])
+		c.Contents.AskOn(saved.Values, keep)
+	}
 	settled, end := c.settledAbove(keep)
 	if end < first.GetIndex() { // the log has a gap where that membership began
 		more, _ := c.settledAbove(first.GetIndex())
@@ -63,6 +76,7 @@ func (c *Chat) Inherit(saved *journal.Saved, stayed bool) {
 	c.writeAgain(c.inheritEvents(saved, before, settled))
 	c.Contents.AskForMissed(c.endOfLog(min(before.GetIndex(), keep), keep))
 	c.inheritOutbox(saved, stayed)
+	c.Outbox.Restore()
 	c.Membership.Inherit(saved.Values, stayed)
 }
 
@@ -90,7 +104,12 @@ func (c *Chat) inheritEvents(saved *journal.Saved, before *wire.State, settled [
 	var refused []journal.Entry
 	var aside, wereSettled []*demes.Event
 	for _, entry := range entries {
-		if c.Pending.Accept(c.State, entry.Event) != ledger.Accepted {
+		pending := c.Pending.Accept(c.State, entry.Event) == ledger.Accepted
+		if !pending && entry.Event.ID.Device == c.Self { // what it builds on may still come: see unblock
+			c.Pending.Restore(c.State, []*demes.Event{entry.Event})
+			pending = c.Pending.Get(entry.Event.ID) == entry.Event
+		}
+		if !pending {
 			refused = append(refused, entry)
 		}
 		if !unsettled[entry.Event.ID] {
@@ -102,7 +121,7 @@ func (c *Chat) inheritEvents(saved *journal.Saved, before *wire.State, settled [
 		e := entry.Event
 		if e.ID.Device == c.Self && e.ID.Seq > last {
 			reused = append(reused, entry)
-		} else if e.Plain != nil && entry.Void == "" {
+		} else if e.Plain != nil && entry.Void == "" || e.ID.Device == c.Self && !e.Kind.HasContent() { // another line may lack its own
 			aside = append(aside, e)
 			continue
 		}
@@ -111,32 +130,6 @@ func (c *Chat) inheritEvents(saved *journal.Saved, before *wire.State, settled [
 	c.Contents.Inherit(saved.Values, before, aside, unsettled)
 	c.Contents.NoteSettled(wereSettled)
 	return reused
-}
-
-// writeAgain queues the contents of this device's events that cannot settle here, because they build
-// on an event that nobody has. Each keeps its number, so that edits and replies still name it. The
-// other numbers go to profile events that change nothing.
-func (c *Chat) writeAgain(entries []journal.Entry) {
-	me := c.State.Members[c.Self]
-	if len(entries) == 0 || me == nil {
-		return
-	}
-	said, last := map[uint64]*demes.Event{}, uint64(0)
-	for _, entry := range entries {
-		e := entry.Event
-		if last = max(last, e.ID.Seq); len(e.Plain) > 1 && entry.Void == "" {
-			said[e.ID.Seq] = e
-		}
-	}
-	same := wire.Marshal(&wire.Profile{Name: me.Name, Addresses: me.Addresses})
-	for seq := c.Outbox.LastOwn() + 1; seq <= last; seq++ {
-		item := journal.OutboxItem{Seq: seq, Kind: demes.KindProfile, Payload: same, SentAt: c.Now.Wall}
-		if e := said[seq]; e != nil {
-			item.Kind, item.Payload, item.SentAt = e.Kind, e.Plain, e.SentAt
-		}
-		c.Outbox.Unsigned = append(c.Outbox.Unsigned, item)
-	}
-	c.Outbox.Save()
 }
 
 // inheritOutbox takes over what the user wrote and nobody has got. Whoever was removed or has left

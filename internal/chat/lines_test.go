@@ -2,12 +2,14 @@ package chat
 
 import (
 	"bytes"
+	"cmp"
 	"errors"
 	"slices"
 	"testing"
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat/lines"
+	"github.com/demes-chat/demes/internal/chat/recovery"
 	"github.com/demes-chat/demes/internal/journal/journaltest"
 	"github.com/demes-chat/demes/internal/ledger"
 	"github.com/demes-chat/demes/internal/ledger/ledgertest"
@@ -26,51 +28,27 @@ func treeOf(parents map[uint64]uint64) *lines.Lines {
 	return l
 }
 
-func TestWhereEverybodyGoes(t *testing.T) {
-	type (
-		tree   = map[uint64]uint64
-		people = map[uint64]int
-	)
-	for _, c := range []struct {
-		name   string
-		of     int // people in the chat
-		tree   tree
-		stands people
-		hosts  []uint64
-		enough int // 0: two
-		want   uint64
-		stay   bool // no line has a host
-	}{
-		{name: "a chat that nobody continued", of: 5, hosts: []uint64{0}},
-		{name: "no host anywhere", of: 5, tree: tree{1: 0}, stands: people{1: 5}, stay: true},
-		{name: "two of five went on, and the others have a host", of: 5, tree: tree{1: 0}, stands: people{1: 2}, hosts: []uint64{0, 1}},
-		{name: "most went on, and the others have a host", of: 5, tree: tree{1: 0}, stands: people{1: 3}, hosts: []uint64{0, 1}, want: 1},
-		{name: "half is not most", of: 4, tree: tree{1: 0}, stands: people{1: 2}, hosts: []uint64{0, 1}},
-		{name: "most went on, and have no host now", of: 5, tree: tree{1: 0}, stands: people{1: 3}, hosts: []uint64{0}},
-		{name: "two went on, and the others have no host", of: 5, tree: tree{1: 0}, stands: people{1: 2}, hosts: []uint64{1}, want: 1},
-		{name: "one went on alone", of: 5, tree: tree{1: 0}, stands: people{1: 1}, hosts: []uint64{1}, stay: true},
-		{name: "one went on alone, to the desperate", of: 5, tree: tree{1: 0}, stands: people{1: 1}, hosts: []uint64{1}, enough: 1, want: 1},
-		{name: "a host in a line in which nobody stands", of: 5, tree: tree{1: 0}, hosts: []uint64{1}, enough: 1, stay: true},
-		{name: "the larger of two", of: 7, tree: tree{1: 0, 2: 0}, stands: people{1: 2, 2: 3}, hosts: []uint64{1, 2}, want: 2},
-		{name: "of two as large the smaller number", of: 5, tree: tree{2: 0, 1: 0}, stands: people{1: 2, 2: 2}, hosts: []uint64{1, 2}, want: 1},
-		{name: "two who went on alone, to the desperate", of: 5, tree: tree{3: 0, 2: 0}, stands: people{2: 1, 3: 1}, hosts: []uint64{2, 3}, enough: 1, want: 2},
-		{name: "the larger has no host", of: 5, tree: tree{1: 0, 2: 0}, stands: people{1: 3, 2: 2}, hosts: []uint64{2}, want: 2},
-		{name: "who went on twice stands in both, the first has a host", of: 5, tree: tree{1: 0, 2: 1}, stands: people{1: 1, 2: 2}, hosts: []uint64{0, 1, 2}, want: 1},
-		{name: "who went on twice stands in both, the first has none", of: 5, tree: tree{1: 0, 2: 1}, stands: people{1: 1, 2: 2}, hosts: []uint64{0, 2}, want: 2},
-		{name: "most went on twice", of: 5, tree: tree{1: 0, 2: 1}, stands: people{2: 3}, hosts: []uint64{0, 1, 2}, want: 2},
-		{name: "a line that is not known", of: 5, tree: tree{1: 0}, stands: people{9: 4}, hosts: []uint64{0, 9}},
-		{name: "of two people one is enough", of: 2, tree: tree{1: 0}, stands: people{1: 1}, hosts: []uint64{0, 1}, enough: 1, want: 1},
-		{name: "of two people each went on", of: 2, tree: tree{1: 0, 2: 0}, stands: people{1: 1, 2: 1}, hosts: []uint64{1, 2}, enough: 1, want: 1},
-	} {
-		if c.enough == 0 {
-			c.enough = 2
+// TestSidesHaveOneOrder lists ranks from the lowest to the highest.
+func TestSidesHaveOneOrder(t *testing.T) {
+	ranks := []recovery.Rank{
+		{People: 9},
+		{Followers: 1, People: 1, Line: 3},
+		{Followers: 1, People: 1, Line: 2},
+		{Followers: 1, People: 1},
+		{Followers: 1, People: 5, Line: 7},
+		{Followers: 2, People: 2, Line: 1},
+		{Followers: 2, People: 2},
+		{Followers: 2, People: 3, Line: 9},
+	}
+	for i, a := range ranks {
+		for j, b := range ranks {
+			if got, want := a.Compare(b), cmp.Compare(i, j); got != want {
+				t.Errorf("%+v compared with %+v is %d, want %d", a, b, got, want)
+			}
 		}
-		line, ok := treeOf(c.tree).Choose(&lines.Census{
-			People: c.of, Stands: c.stands, Enough: c.enough, Alive: func(line uint64) bool { return slices.Contains(c.hosts, line) },
-		})
-		if line != c.want || ok == c.stay {
-			t.Errorf("%s: go to line %d (has a host: %v), want %d (%v)", c.name, line, ok, c.want, !c.stay)
-		}
+	}
+	if (recovery.Rank{People: 1, Line: 4}).Compare(ranks[0]) != 0 {
+		t.Error("of two devices without a host, one would go to the other")
 	}
 }
 
@@ -250,7 +228,7 @@ func TestALineOfAStranger(t *testing.T) {
 }
 
 // TestWhoStandsWhere looks at the people of a chat of five: each counts once, where
-// its newest word says, and a line has a host where that and enough others follow it.
+// its newest word says.
 func TestWhoStandsWhere(t *testing.T) {
 	r := newRoom(t, 5)
 	phone := &guest{Author: r.guests[1].Author.Device(50), room: r, disk: journaltest.NewDisk()}
@@ -267,39 +245,31 @@ func TestWhoStandsWhere(t *testing.T) {
 			c.NoteHosting(r.guests[i].ID, &wire.Hosting{Line: line, Host: host[:]})
 		}
 	}
-	check := func(when string, desperate bool, people int, stands map[uint64]int, alive ...uint64) {
+	check := func(when string, want ...recovery.Rank) {
 		t.Helper()
-		got := c.Recovery.Census(desperate)
-		if got.People != people {
-			t.Errorf("%s: %d people, want %d", when, got.People, people)
-		}
-		for line := range uint64(12) {
-			if got.Stands[line] != stands[line] {
-				t.Errorf("%s: %d people stand in line %d, want %d", when, got.Stands[line], line, stands[line])
-			}
-			if has := slices.Contains(alive, line); got.Alive(line) != has {
-				t.Errorf("%s: line %d has a host: %v, want %v", when, line, !has, has)
+		for _, rank := range want {
+			if got := c.Recovery.RankOf(rank.Line); got != rank {
+				t.Errorf("%s: %+v, want %+v", when, got, rank)
 			}
 		}
 	}
-	c.Raft.Group = nil // from here on it hears only what follows
 	for d := range c.Peers {
 		c.NoteHosting(d, nil)
 	}
-	all := map[uint64]int{7: 1, 8: 3, 9: 1}
-	check("without a host", false, 5, all)
+	rank := func(line uint64, followers, people int) recovery.Rank {
+		return recovery.Rank{Followers: followers, People: people, Line: line}
+	}
+	check("without a host", rank(0, 0, 0), rank(7, 0, 1), rank(8, 0, 3), rank(9, 0, 1))
 	follow(8, r.guests[2].ID, 2)
-	check("with a host alone", false, 5, all)
-	check("with a host alone, to the desperate", true, 5, all, 8)
+	check("with a host alone", rank(8, 1, 3))
 	follow(8, r.guests[2].ID, 3)
-	check("with a host and another", false, 5, all, 8)
+	check("with a host and another", rank(8, 2, 3))
 	follow(9, r.guests[1].ID, 1, 5)
-	check("with a host and its own phone", false, 5, all, 8)
+	check("with a host and its own phone", rank(9, 1, 1))
 	follow(9, r.guests[1].ID, 4)
-	follow(8, r.guests[4].ID, 2, 3)
-	check("with a host that does not follow itself", false, 5, all, 9)
+	check("when somebody has moved, and its stand has not come yet", rank(8, 2, 2), rank(9, 2, 2))
 	follow(8, ledgertest.NewAuthor(99).ID, 2, 3)
-	check("with a host that came while this device was away", false, 5, all, 8, 9)
+	check("with a host that came while this device was away", rank(8, 2, 2))
 	c.State.Members[r.guests[3].ID].Leaving = true
-	check("when one has left", false, 4, map[uint64]int{7: 1, 8: 2, 9: 1}, 8, 9)
+	check("when one has left", rank(8, 1, 1))
 }

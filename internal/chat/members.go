@@ -6,11 +6,20 @@ import (
 	"github.com/demes-chat/demes/internal/wire"
 )
 
-// Ask answers a join request. The joiner repeats the identical request until it is
+// Ask answers a join request, a card, or both. The joiner repeats the identical request until it is
 // refused or welcomed (docs/protocol.md#joining).
 func (c *Chat) Ask(now demes.Now, from demes.DeviceID, address string, ask *wire.JoinAsk) *wire.JoinAnswer {
-	answer := c.Membership.AnswerJoin(now, from, address, ask)
+	c.Now = now
+	answer := &wire.JoinAnswer{State: wire.JoinAnswer_REFUSED, Code: string(demes.CodeRefused)}
+	card := c.Recovery.AnswerCard(from, ask.GetCard())
+	if ask.GetRequest() != nil {
+		answer = c.Membership.AnswerJoin(now, from, address, ask)
+	}
+	answer.Card = card
 	if base := answer.GetBase(); base != nil && c.State.IsMember(from) {
+		if card != nil && !c.closeGap(base, from, wire.GetHead(ask.GetCard().GetHead())) {
+			return &wire.JoinAnswer{State: wire.JoinAnswer_WAITING, Card: card}
+		}
 		base.Title, base.Read = c.Contents.Title.Wire(), c.ReadBy(from)
 		if c.IsMine(from) {
 			base.Read = c.Outbox.Read

@@ -21,12 +21,12 @@ func (c *Chat) continueMove() {
 		}
 		next, ok := g.NextLine(at)
 		if !ok {
-			g.GiveUp(g.Goal)
+			g.GiveUp()
 			return
 		}
 		if next == nil {
 			if !c.snapshots.hasStart(c.Lines.Known[at]) {
-				g.GiveUp(g.Goal) // it joined after the chat was continued
+				g.GiveUp()
 				return
 			}
 			if err := c.goBack(); err != nil {
@@ -59,7 +59,7 @@ func (c *Chat) continueMove() {
 		}
 		begun := g.Lines.Known[at]
 		if !here || hash != next.Base.Hash || begun != nil && next.Base.Index < begun.Base.Index {
-			g.GiveUp(next.Line)
+			g.GiveUp()
 			return
 		}
 		if c.State.Head.Index > next.Base.Index {
@@ -120,11 +120,8 @@ func (c *Chat) beginLine(from uint64, first bool) {
 
 // finishMove ends a move, and tells everybody in which line this device is now.
 func (c *Chat) finishMove() {
-	g := c.Recovery
-	g.Moving, g.Begins, g.Requested, g.Without = false, nil, false, nil
 	c.audit.Forgive()
-	c.Recovery.TakeStand()
-	c.Recovery.TellLines()
+	c.Recovery.Arrive()
 	c.Contents.AskAgain()
 	for _, d := range c.ConnectedPeers() {
 		c.Peers[d].HaveAt = 0

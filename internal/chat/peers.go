@@ -17,7 +17,7 @@ func (c *Chat) Connected(now demes.Now, d demes.DeviceID) {
 		c.SendHave(d, true) // one of the two may have been updated
 		return
 	}
-	p.Connected, p.Since, p.Goodbye, p.Silent, p.ToldRemoved, p.Keyless, p.Live, p.Cursor = true, now.Mono, false, false, false, false, false, 0
+	p.Connected, p.Since, p.Goodbye, p.Silent, p.ToldRemoved, p.Live, p.Cursor = true, now.Mono, false, false, false, false, 0
 	p.Holds, p.Answered = map[demes.DeviceID]uint64{}, false
 	p.Clock = 0 // Mono stands still while a computer sleeps
 	if d == c.Raft.Host {
@@ -30,6 +30,7 @@ func (c *Chat) Connected(now demes.Now, d demes.DeviceID) {
 	}
 	if c.State.IsMember(d) {
 		c.Contents.AskAgain()
+		c.Recovery.Reached(now, d)
 		if c.Raft.Group != nil {
 			c.Raft.Group.Connected(now, d)
 		}

@@ -47,7 +47,7 @@ func (c *Chat) buildNext() *demes.Event {
 	}
 	payload := func(demes.Hash) ([]byte, error) { return item.Payload, nil }
 	if item.Kind.HasContent() {
-		if c.Keys.Group == nil || c.Outbox.WaitsForRemoval() {
+		if c.Keys.Group == nil && !c.Keys.Restarts() || c.Outbox.WaitsForRemoval() {
 			return nil
 		}
 		payload = func(context demes.Hash) ([]byte, error) { return c.Keys.SealContent(item.Payload, context) }

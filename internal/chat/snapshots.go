@@ -104,12 +104,25 @@ func committed(entry journal.Entry) (ledger.Entry, error) {
 }
 
 // stateAt rebuilds the state at an index, from where this line began.
-func (n *snapshots) stateAt(index uint64) (*ledger.State, error) {
+func (n *snapshots) stateAt(index uint64) (*ledger.State, error) { return n.stateFrom(n.start, index) }
+
+// stateNear rebuilds the state at an index, also in a line that this one continues. If this device
+// cannot go back so far, it returns the earliest one.
+func (n *snapshots) stateNear(index uint64) (*ledger.State, error) {
+	start := n.start
+	for at := n.Lines.Known[n.State.Head.Line]; index < start.index() && n.hasStart(at); at = n.Lines.Known[at.Parent] {
+		start = n.earlier[at.Parent]
+	}
+	return n.stateFrom(start, max(index, start.index()))
+}
+
+// stateFrom rebuilds the state at an index of a line from its start.
+func (n *snapshots) stateFrom(start lineStart, index uint64) (*ledger.State, error) {
 	state := &wire.State{}
-	if err := wire.Unmarshal(n.start.state, state); err != nil {
+	if err := wire.Unmarshal(start.state, state); err != nil {
 		return nil, fmt.Errorf("fold again: %w", err)
 	}
-	f, err := ledger.Decode(state, n.start.tree, true)
+	f, err := ledger.Decode(state, start.tree, true)
 	if err != nil {
 		return nil, fmt.Errorf("fold again: %w", err)
 	}
@@ -213,6 +226,29 @@ func (l *snapshots) keepStart(line uint64) {
 // hasStart reports whether this device can go back to where a line was continued.
 func (l *snapshots) hasStart(from *lines.Continuation) bool {
 	return from != nil && l.earlier[from.Parent].state != nil
+}
+
+// reaches reports whether this device can take its log back to where another line parts from it.
+func (l *snapshots) reaches(goal uint64) bool {
+	if _, known := l.Lines.Path(goal); !known {
+		return false
+	}
+	at, start := l.State.Head.Line, l.start
+	for !l.Lines.Continues(goal, at) {
+		if !l.hasStart(l.Lines.Known[at]) {
+			return false
+		}
+		at = l.Lines.Known[at].Parent
+		start = l.earlier[at]
+	}
+	return start.index() <= l.Lines.SharedUpTo(goal, l.State.Head.Line)
+}
+
+// index returns the index of the state; 0 if it is malformed, which shows when it is used.
+func (s lineStart) index() uint64 {
+	state := &wire.State{}
+	_ = wire.Unmarshal(s.state, state)
+	return state.GetIndex()
 }
 
 // takeStart goes back to where an earlier line began.

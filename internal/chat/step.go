@@ -49,7 +49,6 @@ func (c *Chat) Step(now demes.Now, from demes.DeviceID, f *wire.Frame) error {
 		return c.serving.tellGone(from, f)
 	}
 	if c.State.Members[from] == nil && !mayKnowMore(f) && (c.State.Keepers[from] == nil || !keeperSends(f)) {
-		c.Recovery.HeardStranger()
 		return fmt.Errorf("frame from %s: %w", from.Short(), ErrStranger)
 	}
 	p := c.Peer(from)
@@ -85,6 +84,7 @@ func (c *Chat) Step(now demes.Now, from demes.DeviceID, f *wire.Frame) error {
 		c.stepGoodbye(from)
 		return nil
 	case *wire.Frame_KeysAsk:
+		c.Hosting.AllowRejoin(from)
 		return c.Keys.StepKeysAsk(from, kind.KeysAsk)
 	case *wire.Frame_KeysInfo:
 		return c.Keys.StepKeysInfo(from, kind.KeysInfo)
@@ -145,7 +145,7 @@ func (c *Chat) stepLine(from demes.DeviceID, f *wire.Frame) error {
 			return c.Raft.Group.HandoverNote(c.Now, from, kind.Handover)
 		}
 	case *wire.Frame_ContinueAsk:
-		c.Recovery.StepContinueAsk(from)
+		c.Recovery.StepContinueAsk()
 	case *wire.Frame_Latency:
 		c.Hosting.StepLatency(from, kind.Latency)
 	case *wire.Frame_Status:

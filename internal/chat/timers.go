@@ -7,7 +7,6 @@ import (
 	"github.com/demes-chat/demes/internal/chat/audit"
 	"github.com/demes-chat/demes/internal/chat/contents"
 	"github.com/demes-chat/demes/internal/chat/hosting"
-	"github.com/demes-chat/demes/internal/chat/recovery"
 	"github.com/demes-chat/demes/internal/chat/session"
 	"github.com/demes-chat/demes/internal/planted"
 	"github.com/demes-chat/demes/internal/wire"
@@ -176,15 +175,10 @@ func moveAt(c *Chat) int64 {
 	return 0
 }
 
-// noHostAt returns when to tell the user that there is no host, and later when to offer
-// to continue without the missing members.
+// noHostAt returns when to tell the user that there is no host.
 func noHostAt(c *Chat) int64 {
-	switch {
-	case c.Raft.LostAt == 0:
-	case c.Mode == demes.ModeSettled:
+	if c.Raft.LostAt != 0 && c.Mode == demes.ModeSettled {
 		return c.Raft.LostAt + c.provisionalAfter()
-	case !c.Raft.Offered:
-		return c.Raft.LostAt + recovery.OfferAfter
 	}
 	return 0
 }
@@ -200,7 +194,7 @@ func marksAt(c *Chat) int64 {
 }
 
 func rejoinAt(c *Chat) int64 {
-	if c.Keys.Group == nil && !c.IsKeeper() && c.Trouble == nil && len(c.ConnectedMembers()) > 0 {
+	if c.Keys.Lacks() && (c.Raft.IsHost() || len(c.ConnectedMembers()) > 0) {
 		return max(c.Keys.RejoinAt, 1)
 	}
 	return 0

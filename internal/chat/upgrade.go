@@ -249,7 +249,7 @@ func (c *Chat) leaveFirstRelease() {
 	}
 	start := &wire.State{}
 	if wire.Unmarshal(c.snapshots.start.state, start) != nil || next.Base.Index < start.GetIndex() {
-		c.Recovery.GiveUp(next.Line) // it cannot go back so far, and needs a new invite
+		c.Recovery.GiveUp() // it cannot go back so far
 		return
 	}
 	back := slices.IndexFunc(c.final, func(index uint64) bool { return index < min(next.Base.Index, c.State.Head.Index) })

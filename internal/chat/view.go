@@ -31,10 +31,13 @@ func (c *Chat) View() demes.ChatView {
 	if c.IsRevoked(c.Self) {
 		v.Problem = session.RevokedProblem().View()
 	}
-	if v.Problem == nil && c.Recovery.LeftBehind() {
+	if !c.Gone() && !c.isOutdated() {
+		v.Apart, v.CanContinue = c.Recovery.Apart(), c.Recovery.CouldContinue()
+	}
+	if v.Problem == nil && v.Apart != nil && c.Recovery.LeftBehind() {
 		v.Problem = &demes.ProblemView{
 			Code: demes.CodeWrongPhase, Title: "The others continue without this device",
-			Detail: "You joined while some members were away, and the chat went on from before that. Ask a member for a new invite. What you wrote stays here.",
+			Detail: "It is not a member in their copy of the chat. Ask a member for a new invite. What you wrote stays here.",
 		}
 	}
 	v.History, v.Cleared = c.history.Progress(), c.Contents.ClearedPosition()
@@ -59,7 +62,6 @@ func (c *Chat) View() demes.ChatView {
 	v.Next = nextHost(c, host, known)
 	if c.Mode == demes.ModeProvisional && !c.isOutdated() && !c.Gone() {
 		v.WaitingFor, v.WaitingText = waiting(c)
-		v.CanContinue = c.Recovery.CouldContinue()
 	}
 	v.Knocks = c.Membership.Knocks()
 	if ahead := furthest(c); ahead > f.Head.Index+session.CheckpointEvery {
@@ -204,19 +206,13 @@ func (c *Chat) Seen(d demes.DeviceID) (online bool, lostAt int64) {
 	return c.Online(d), lostAt
 }
 
-// Beat returns which host this device follows, for its heartbeats; nil if it knows none.
+// Beat returns which host this device follows, for its heartbeats; nil if it knows none that works.
 func (c *Chat) Beat() *wire.Hosting {
 	host, known := c.CurrentHost()
-	if !known || c.Gone() || c.Trouble != nil {
+	if !known || c.Gone() || c.Trouble != nil || c.Recovery.HostFails() {
 		return nil
 	}
-	term := c.State.Term
-	if g := c.Raft.Group; g != nil {
-		if _, now, votes := g.Host(); votes {
-			term = now
-		}
-	}
-	return &wire.Hosting{Chat: c.ChatID[:], Line: c.State.Head.Line, Term: term, Host: host[:], Head: c.audit.HeadForBeat()}
+	return &wire.Hosting{Chat: c.ChatID[:], Line: c.State.Head.Line, Term: c.CurrentTerm(), Host: host[:], Head: c.audit.HeadForBeat()}
 }
 
 // IsHost reports whether this device hosts the chat.

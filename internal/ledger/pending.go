@@ -61,7 +61,7 @@ func (a Acceptance) String() string {
 // Accept adds an event to its author's log if everything before it is here. The caller has
 // checked its signature.
 func (p *Pending) Accept(s *State, e *demes.Event) Acceptance {
-	return p.accept(s, e, p.dependenciesHeld(s, e.After) || p.Planted.Has(planted.Unshown))
+	return p.accept(s, e, p.DependenciesHeld(s, e.After) || p.Planted.Has(planted.Unshown))
 }
 
 func (p *Pending) accept(s *State, e *demes.Event, complete bool) Acceptance {
@@ -133,9 +133,9 @@ func (p *Pending) End(s *State, d demes.DeviceID) (seq uint64, hash demes.Hash) 
 	return gone.LastSeq, gone.LastHash
 }
 
-// dependenciesHeld reports whether everything in after is here, pending or settled. As in
+// DependenciesHeld reports whether everything in after is here, pending or settled. As in
 // DependenciesSettled, only members that have not left count.
-func (p *Pending) dependenciesHeld(s *State, after []demes.Mark) bool {
+func (p *Pending) DependenciesHeld(s *State, after []demes.Mark) bool {
 	for _, m := range after {
 		member := s.Members[m.Device]
 		if member == nil || member.Leaving {

@@ -18,8 +18,9 @@ type leftBehind struct {
 	away                    demes.DeviceID // Dave's
 }
 
-func newLeftBehind(t *testing.T) leftBehind {
-	w := newWorld(t)
+func newLeftBehind(t *testing.T) leftBehind { return leftBehindIn(newWorld(t)) }
+
+func leftBehindIn(w *world) leftBehind {
 	id, all := w.group("Alice", "Bob", "Dave")
 	l := leftBehind{w, id, all[0], all[1], all[2], w.add("Carol"), all[2].device()}
 	away := []demes.DeviceID{l.bob.device(), l.away}
@@ -43,25 +44,41 @@ func (l leftBehind) write(texts ...string) (ids []demes.EventID) {
 }
 
 // abandon has Alice return to the line of Bob and Dave, where these texts settle again. Those two have
-// let Frank in first, so the commit that added Carol is void there.
-func (l leftBehind) abandon(texts ...string) {
+// let Frank in first, so the commit that added Carol is void there. Carol is away meanwhile.
+func (l leftBehind) abandon(texts ...string) (frank *party) {
 	l.carol.close()
 	l.alice.close()
 	l.bob.open()
 	l.dave.open()
 	l.until("Bob has a host", func() bool { return l.bob.chat(l.id).Mode == demes.ModeSettled })
-	l.add("Frank").join(l.bob.invite(l.id), "")
+	frank = l.add("Frank")
+	frank.join(l.bob.invite(l.id), "")
 	l.alice.open()
 	l.haveSettled(l.id, []*party{l.bob}, texts...)
 	l.bob.say(l.id, "not for Carol")
 	l.haveSettled(l.id, []*party{l.alice, l.bob}, "not for Carol")
-	l.carol.open()
+	return frank
 }
 
-// enter has Carol come in by a link, and Bob greet her.
-func (l leftBehind) enter(link string) {
+// enter starts Carol's node, which comes in by itself.
+func (l leftBehind) enter() {
 	l.t.Helper()
+	l.carol.open()
+	l.greet()
+}
+
+// enterBy is enter for a Carol who opens a link first.
+func (l leftBehind) enterBy(link string) {
+	l.t.Helper()
+	l.carol.open()
 	wantJoin(l.t.(*testing.T), "Carol enters again", l.carol.join(link, ""), demes.JoinJoined, "")
+	l.greet()
+}
+
+// greet waits until Carol is in, and has Bob greet her.
+func (l leftBehind) greet() {
+	l.t.Helper()
+	l.together(l.id, l.bob, l.carol)
 	l.bob.say(l.id, "welcome")
 	l.haveSettled(l.id, []*party{l.carol}, "welcome")
 }
@@ -114,7 +131,7 @@ func TestEnteringAgainKeepsWhatTheOthersHaveSettled(t *testing.T) {
 		l.must(l.alice.DeleteMessage(ctx, l.id, ids[3]))
 		l.write("last")
 		l.abandon("last")
-		l.enter(l.bob.invite(l.id))
+		l.enter()
 		l.wantShown("Alice: plain", "Alice: corrected", "Alice: better", "Alice: secret", "Alice: last", "Bob: welcome")
 
 		l.must(l.alice.EditMessage(ctx, l.id, ids[2], "best"))
@@ -138,7 +155,7 @@ func TestEnteringAgainWithTheHistoryShowsNothingTwice(t *testing.T) {
 		l.abandon("early")
 		link, _, err := l.bob.Invite(context.Background(), l.id, 0, 0, true)
 		l.must(err)
-		l.enter(link)
+		l.enterBy(link)
 		l.haveSettled(l.id, []*party{l.carol}, "early", "not for Carol")
 		l.wantShown("Alice: early", "Bob: not for Carol", "Bob: welcome")
 	})
@@ -153,7 +170,7 @@ func TestWhatIsKeptStillExpires(t *testing.T) {
 		l.must(l.alice.SetSettings(context.Background(), l.id, demes.SettingsChange{DisappearAfterS: new(int64(0))}))
 		l.write("lasting")
 		l.abandon("lasting")
-		l.enter(l.bob.invite(l.id))
+		l.enter()
 		if l.found("fleeting") != 1 {
 			t.Error("the message is gone before its time")
 		}
@@ -179,7 +196,8 @@ func TestEnteringAgainKeepsWhatNobodyElseHas(t *testing.T) {
 		erin.close()
 		l.bob.open()
 		l.bob.continuesWithout(l.id, lost, l.away)
-		l.enter(l.bob.invite(l.id))
+		l.meet(l.id, l.bob, l.carol)
+		l.greet()
 		l.haveSettled(l.id, []*party{l.bob, l.carol}, "mine")
 		want := []string{"Erin: hello", "Alice: farewell"}
 		for _, m := range l.bob.messages(l.id, 10) {
@@ -188,7 +206,7 @@ func TestEnteringAgainKeepsWhatNobodyElseHas(t *testing.T) {
 		l.wantShown(want...)
 
 		erin.open()
-		erin.join(l.bob.invite(l.id), "")
+		l.meet(l.id, l.carol, erin)
 		l.haveSettled(l.id, []*party{l.bob, l.carol}, "hello")
 		l.wantShown(append(want[1:], "Erin: hello")...)
 	})

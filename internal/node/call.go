@@ -7,10 +7,11 @@ import (
 	"github.com/demes-chat/demes/internal/chat"
 )
 
-// call is one call of the user into a chat.
+// call is one call into a chat.
 type call struct {
 	do     func(*chat.Chat, demes.Now) error // changes something; nil: the call only reads
 	answer func(*chat.Chat) error            // reads the answer once the change is stored; may be nil
+	quiet  bool                              // it brings no news, so the chat may go on resting
 	err    error
 	done   chan struct{}
 }

@@ -71,7 +71,7 @@ func (cs calls) FoundChat(ctx context.Context, title string) (demes.ChatView, er
 	if err != nil {
 		return demes.ChatView{}, err
 	}
-	r, err := cs.begin(ctx, c, nil)
+	r, err := cs.begin(ctx, c)
 	if err != nil {
 		return demes.ChatView{}, err
 	}
@@ -133,15 +133,23 @@ func (cs calls) ContinueChat(ctx context.Context, id demes.ChatID, without []dem
 	})
 }
 
+// JoinThem takes this device to the members who go on in another copy of a chat. Its user trusts them.
+func (cs calls) JoinThem(ctx context.Context, id demes.ChatID) error {
+	return cs.actIn(ctx, id, func(c *chat.Chat, now demes.Now) error { return c.Recovery.JoinThem(now) })
+}
+
 // missedBy names a member for whom the chat would still wait if it went on without the listed
 // devices; empty: there is none.
 func missedBy(v demes.ChatView, without []demes.DeviceID) string {
-	if len(without) == 0 || v.Host != nil {
-		return ""
-	}
 	listed := map[string]bool{}
 	for _, d := range without {
 		listed[d.String()] = true
+	}
+	if len(without) > 0 && v.Host != nil && len(v.CanContinue) > 0 && !listed[v.Host.Device] {
+		return v.Host.Name // it fails
+	}
+	if len(without) == 0 || v.Host != nil {
+		return ""
 	}
 	for _, m := range v.Members {
 		if m.Council && !m.Online && !listed[m.Device] {

@@ -128,7 +128,7 @@ func TestChangesGoWithTheLineThatIsLeft(t *testing.T) {
 		l := newLeftBehind(t)
 		l.write("one")
 		l.abandon("one")
-		l.enter(l.bob.inviteWithHistory(l.id))
+		l.enterBy(l.bob.inviteWithHistory(l.id))
 		want := []string{"0 Bob joined", "0 Dave joined", "0 Alice started the chat", "0 Frank joined", "2 Carol joined"}
 		l.wantChanges(l.id, want, l.bob, l.alice, l.carol)
 		l.alice.hears("that changes were taken back", func(e demes.LiveEvent) bool { return e.Type == "changes" && e.Detail == nil })

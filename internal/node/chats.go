@@ -9,7 +9,6 @@ import (
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat"
 	"github.com/demes-chat/demes/internal/chat/session"
-	"github.com/demes-chat/demes/internal/journal"
 	"github.com/demes-chat/demes/internal/node/profile"
 )
 
@@ -98,6 +97,7 @@ func (cs *chats) runner(id demes.ChatID) *runner {
 
 // find is runner for a call of the user: it returns an error that says what to do next.
 func (cs *chats) find(id demes.ChatID) (*runner, error) {
+	cs.awaitSuccessor(id)
 	cs.mu.RLock()
 	defer cs.mu.RUnlock()
 	if cs.closing {
@@ -147,29 +147,34 @@ func (cs *chats) room() error {
 
 // begin starts the goroutine of a new chat and returns when the chat is stored. If it cannot
 // be stored, nothing of it is left.
-func (cs *chats) begin(ctx context.Context, c *chat.Chat, earlier *journal.Saved) (*runner, error) {
+func (cs *chats) begin(ctx context.Context, c *chat.Chat) (*runner, error) {
 	r := newRunner(cs.services, c.ChatID, c)
-	if earlier != nil {
-		r.files.restore(earlier) // the files of an earlier membership go with their messages
-	}
-	cs.add(r)
-	r.start()
-	if err := r.act(ctx, func(*chat.Chat, demes.Now) error { return nil }); err != nil {
-		cs.end(r)
-		var known *demes.Error
-		if errors.As(errors.Unwrap(err), &known) {
-			err = known // without the advice for changes that wait to be stored: this chat is gone
-		}
+	if err := cs.launch(ctx, r); err != nil {
+		cs.remove(r)
 		return nil, err
 	}
 	return r, nil
 }
 
-// end stops a chat's goroutine and removes the chat from the list.
-func (cs *chats) end(r *runner) {
+// launch lists and starts a runner, and returns when its chat is stored. If that fails, it is halted.
+func (cs *chats) launch(ctx context.Context, r *runner) error {
+	cs.add(r)
+	r.start()
+	err := r.act(ctx, func(*chat.Chat, demes.Now) error { return nil })
+	if err != nil {
+		r.halt()
+		var known *demes.Error
+		if errors.As(errors.Unwrap(err), &known) {
+			err = known // without the advice for changes that wait to be stored: this chat is gone
+		}
+	}
+	return err
+}
+
+// halt stops a chat's goroutine, and gives up its connections.
+func (r *runner) halt() {
 	r.stop()
 	<-r.done
-	cs.remove(r)
 	r.contacts.links.Close()
 }
 
@@ -177,7 +182,7 @@ func (cs *chats) end(r *runner) {
 func (r *runner) current(ctx context.Context) (demes.ChatView, error) {
 	v, err := ask(ctx, r, nil, func(c *chat.Chat) (demes.ChatView, error) { return r.feed.view(c), nil })
 	var coded *demes.Error
-	if last := r.feed.lastView(); errors.As(err, &coded) && coded.Code != demes.CodeShuttingDown && last.ID != "" {
+	if last := r.feed.lastView(); errors.As(err, &coded) && (coded.Code != demes.CodeShuttingDown || r.replaced.Load() != nil) && last.ID != "" {
 		return last, nil
 	}
 	return v, err

@@ -29,6 +29,7 @@ func (n *Node) Close(ctx context.Context) error {
 	n.offers.close()
 	n.news.close()
 	n.joins.Close()
+	n.visits.close()
 	n.awaitLeaves(ctx)
 	n.handOver(ctx)
 	for _, r := range n.running() {

@@ -39,6 +39,9 @@ func (t *contacts) tellChanges(c *chat.Chat, now demes.Now) bool {
 		if l.Foreign != "" {
 			c.Foreign(now, l.Device, l.Foreign)
 		}
+		if l.Reached {
+			c.Recovery.Reached(now, l.Device)
+		}
 		if l.Connected {
 			c.Connected(now, l.Device)
 			t.stale = t.stale || l.Former // its time to learn that it is out starts

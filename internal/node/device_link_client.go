@@ -126,6 +126,7 @@ type noHandler struct{}
 func (noHandler) Connected(demes.DeviceID, []string)           {}
 func (noHandler) Found(demes.DeviceID, []string)               {}
 func (noHandler) Disconnected(demes.DeviceID)                  {}
+func (noHandler) Reached(demes.DeviceID)                       {}
 func (noHandler) Foreign(demes.DeviceID, demes.Release)        {}
 func (noHandler) Frame(demes.DeviceID, []byte)                 {}
 func (noHandler) Beat(demes.DeviceID, uint32, []*wire.Hosting) {}

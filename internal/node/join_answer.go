@@ -78,18 +78,22 @@ func (d *door) Joining(ctx context.Context, from demes.DeviceID, address string,
 	if part := question.GetConsent(); len(part) > 0 {
 		return d.chats.takeConsent(ctx, from, part)
 	}
-	if question.GetRequest() == nil {
+	if question.GetRequest() == nil && question.GetCard() == nil {
 		return d.chats.nameLobby(ctx, address)
 	}
 	body := &wire.JoinBody{}
 	if wire.Unmarshal(question.GetRequest().GetBody(), body) != nil {
 		return refused(demes.CodeRefused)
 	}
-	r := d.chats.runner(demes.ChatID(wire.HashOf(body.GetChat())))
+	id := body.GetChat()
+	if question.GetRequest() == nil {
+		id = question.GetCard().GetChat()
+	}
+	r := d.chats.runner(demes.ChatID(wire.HashOf(id)))
 	if r == nil {
 		return refused(demes.CodeRefused)
 	}
-	if !hold {
+	if !hold || question.GetCard() != nil { // a card that waits is out of date
 		answer, _ := r.answerJoin(ctx, from, address, question)
 		return answer
 	}

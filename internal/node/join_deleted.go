@@ -31,6 +31,6 @@ func (e *entrance) enterDeleted(ctx context.Context, id demes.ChatID, sent *chat
 		return err
 	}
 	sent.Inherit(saved, false)
-	_, err = e.begin(ctx, sent, nil)
+	_, err = e.begin(ctx, sent)
 	return err
 }

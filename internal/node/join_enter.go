@@ -2,12 +2,9 @@ package node
 
 import (
 	"context"
-	"crypto/ed25519"
-	"fmt"
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat"
-	"github.com/demes-chat/demes/internal/journal"
 	"github.com/demes-chat/demes/internal/node/join"
 	"github.com/demes-chat/demes/internal/wire"
 	"github.com/demes-chat/demes/mls"
@@ -27,35 +24,9 @@ func (e *entrance) IsMember(ctx context.Context, id demes.ChatID) bool {
 	return e.holds(ctx, id, func(*chat.Chat) bool { return true })
 }
 
-// IsStranded implements join.Chats.
-func (e *entrance) IsStranded(ctx context.Context, id demes.ChatID, invite ed25519.PublicKey) bool {
-	return e.holds(ctx, id, func(c *chat.Chat) bool {
-		if c.Phase != demes.PhaseLive || !c.Recovery.IsAlone() || len(invite) != ed25519.PublicKeySize {
-			return false
-		}
-		known := c.State.Invites[[32]byte(invite)]
-		return known == nil || c.IsConnected(known.Author) && !c.SameLine(known.Author)
-	})
-}
-
-// isIn reports whether this device is in the chat already and stays in it, whatever state somebody
-// has sent. It moves to that state only if
-//   - it has nobody else in the chat that it has,
-//   - it was let in anew there, so the others have gone on without it,
-//   - and a member whom it knows has signed to be there. Otherwise anybody could lure away a member
-//     who is alone.
-func (e *entrance) isIn(ctx context.Context, id demes.ChatID, sent *chat.Chat) bool {
-	return e.holds(ctx, id, func(c *chat.Chat) bool {
-		here, there := c.State.Members[e.me.Device], sent.State.Members[e.me.Device]
-		var moved []demes.DeviceID // whom it knows, and who have signed to be there
-		for d, stand := range sent.Lines.Stands {
-			if stand.Line == sent.State.Head.Line && d != e.me.Device && c.State.IsMember(d) {
-				moved = append(moved, d)
-			}
-		}
-		anew := here != nil && there != nil && (here.SinceIndex != there.SinceIndex || here.SinceMs != there.SinceMs)
-		return !anew || len(moved) == 0 || !c.Recovery.IsAlone(moved...)
-	})
+// IsAlone implements join.Chats.
+func (e *entrance) IsAlone(ctx context.Context, id demes.ChatID) bool {
+	return e.holds(ctx, id, func(c *chat.Chat) bool { return c.Phase == demes.PhaseLive && c.IsAlone() })
 }
 
 // holds reports whether this device is in a chat of which something is true.
@@ -70,37 +41,8 @@ func (e *entrance) holds(ctx context.Context, id demes.ChatID, what func(*chat.C
 	return err == nil && yes
 }
 
-// findInviter returns an error for the user if this device is alone in its chat, and does not know the
-// person who made the invite. Otherwise this device is where the invite leads: another join was
-// faster, or it never left.
-func (e *entrance) findInviter(ctx context.Context, id demes.ChatID, sent *chat.Chat, inviter *demes.AccountID) error {
-	var early, left bool
-	var name string
-	if !e.holds(ctx, id, func(c *chat.Chat) bool {
-		for d, m := range sent.State.Members {
-			if inviter != nil && m.Account == *inviter {
-				_, was := c.State.Gone[d]
-				name, left = m.Name, left || was
-			}
-		}
-		early = c.Recovery.IsSearching(e.now())
-		return name != "" && !c.State.People()[*inviter] && c.Recovery.IsAlone()
-	}) {
-		return nil
-	}
-	switch {
-	case early:
-		return join.ErrEarly
-	case left:
-		return demes.Problem(demes.CodeWrongPhase, name+" is no longer in this chat",
-			"This invite does not lead to the other members. To write to "+name+", start another chat.")
-	}
-	return demes.Problem(demes.CodeWrongPhase, name+" is not in your copy of this chat yet",
-		fmt.Sprintf("%s joined while you were away, and nobody who knows both of you is online. Open the chat, continue without the missing members, and send %s an invite. No messages are lost.", name, name))
-}
-
 // Enter implements join.Chats.
-func (e *entrance) Enter(ctx context.Context, id demes.ChatID, base *wire.Base, inviter *demes.AccountID, keys *mls.KeyPackageSecrets) error {
+func (e *entrance) Enter(ctx context.Context, id demes.ChatID, from demes.DeviceID, base *wire.Base, inviter *demes.AccountID, keys *mls.KeyPackageSecrets) error {
 	e.entering.Lock()
 	defer e.entering.Unlock()
 	check := chat.CheckBase
@@ -114,8 +56,16 @@ func (e *entrance) Enter(ctx context.Context, id demes.ChatID, base *wire.Base, 
 	if err != nil {
 		return err
 	}
-	if e.isIn(ctx, id, c) {
-		return e.findInviter(ctx, id, c, inviter)
+	stayed := e.IsMember(ctx, id)
+	if stayed {
+		enters := false // only the chat's goroutine writes it
+		moves, err := ask(ctx, e.runner(id), func(old *chat.Chat, now demes.Now) (err error) {
+			enters, err = old.Invited(now, from, c)
+			return err
+		}, func(*chat.Chat) (bool, error) { return enters, nil })
+		if !moves {
+			return err
+		}
 	}
 	if c.Phase == demes.PhaseLeft || c.Phase == demes.PhaseRemoved {
 		return demes.Problem(demes.CodeWrongPhase, "You have just left this chat", "The members are still removing you, for which most of them have to be online. Use the link again in a few minutes.")
@@ -123,15 +73,9 @@ func (e *entrance) Enter(ctx context.Context, id demes.ChatID, base *wire.Base, 
 	if e.isDeleted(id) {
 		return e.enterDeleted(ctx, id, c)
 	}
-	var saved *journal.Saved
 	if old := e.runner(id); old != nil { // this device was a member before
-		stayed := e.IsMember(ctx, id)
-		e.end(old)
-		if saved, err = e.store.Load(id); err != nil {
-			return err
-		}
-		c.Inherit(saved, stayed)
+		return e.replace(ctx, old, c, stayed)
 	}
-	_, err = e.begin(ctx, c, saved)
+	_, err = e.begin(ctx, c)
 	return err
 }

@@ -17,6 +17,7 @@
 //	what the user sees       feed.go, desk.go
 //	who is connected         package links, contacts.go, former.go
 //	joining a chat           package join; join_answer.go for the members' side
+//	members who are apart    visits.go, replace.go
 //	adding people by name    people.go, offers.go
 //	blocks and requests      consent.go
 //	deleting a chat          delete.go, join_deleted.go
@@ -111,6 +112,7 @@ type services struct {
 	offers      *offers // people who are invited by name
 	links       *links.Table
 	hub         *live.Hub
+	visits      visits
 	stats       counters
 }
 
@@ -165,6 +167,7 @@ func New(cfg Config) (*Node, error) {
 	n.writer = newWriter(cfg.Store)
 	n.dialer = links.NewDialer(n.links, n.transport, n.store, n.log)
 	n.publisher = newPublisher(n.chats)
+	n.visits.open(n.chats)
 	for _, r := range n.running() {
 		r.start()
 	}

@@ -56,6 +56,8 @@ type runner struct {
 	inDrive atomic.Pointer[drive.Chat] // who is in the chat; nil: it is not open yet
 	members atomic.Pointer[memberList] // whose devices they are; nil: it is not open yet
 
+	replaced atomic.Pointer[chan struct{}] // closed when another runner has taken its place; nil: none is to
+
 	// Only the chat's goroutine uses these.
 	chat     *chat.Chat // nil if it could not be opened
 	broken   error      // why the chat has stopped until a restart; nil: it has not
@@ -211,7 +213,7 @@ func (r *runner) turn() (did bool) {
 			return true
 		}
 		r.apply(r.now(), beats)
-		calls := len(r.calls) > 0
+		calls := slices.ContainsFunc(r.calls, func(c *call) bool { return !c.quiet })
 		out, any := r.chat.Output()
 		if any && !r.complete(&out) {
 			r.stall(pending(r.unstored.why))
@@ -227,6 +229,7 @@ func (r *runner) turn() (did bool) {
 		r.noteKnocks(r.chat)
 		did = did || any || calls
 		if !any {
+			r.visits.start(r, r.chat.Recovery.Visits())
 			r.feed.update(r.chat)
 			return did
 		}

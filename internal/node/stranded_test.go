@@ -5,13 +5,14 @@ import (
 	"slices"
 	"testing"
 	"testing/synctest"
+	"time"
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/longtest"
 )
 
 // TestFriendsWhoNeverMetGoOnTogether: Carol joined while Bob was away. Then the only laptop that
-// knew both is lost. Bob continues without it, and Carol comes to him by a new invite.
+// knew both is lost. Bob continues without it, and the two come together without an invite.
 func TestFriendsWhoNeverMetGoOnTogether(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(t)
@@ -30,7 +31,7 @@ func TestFriendsWhoNeverMetGoOnTogether(t *testing.T) {
 		carol.say(id, "is anybody there?")
 		bob.open()
 		bob.continuesWithout(id, lost)
-		carol.join(bob.invite(id), "")
+		w.meet(id, bob, carol)
 		bob.say(id, "we are back")
 		w.haveSettled(id, []*party{bob, carol}, "only Carol has this", "is anybody there?", "we are back")
 		w.settled(id, 4, bob, carol)
@@ -40,29 +41,75 @@ func TestFriendsWhoNeverMetGoOnTogether(t *testing.T) {
 	})
 }
 
-// TestFriendsWhoNeverMetFindEachOther: Carol joined while Bob was away, and then Alice left, who knew
-// both. Carol's invite cannot bring Bob to her, because her log begins where she joined. He is told
-// what does: to invite her.
+// TestFriendsWhoNeverMetFindEachOther: Carol joined while Bob was away, and the only laptop that knew both
+// is gone. Bob cannot check what Carol says, so he is asked.
 func TestFriendsWhoNeverMetFindEachOther(t *testing.T) {
+	for name, goes := range map[string]func(id demes.ChatID, alice, carol *party){
+		"it has left": func(id demes.ChatID, alice, carol *party) { alice.leavesTo(id, carol) },
+		"it is lost": func(id demes.ChatID, alice, carol *party) {
+			longtest.Only(alice.w.t)
+			lost := alice.device()
+			alice.kill()
+			carol.continuesWithout(id, lost)
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				w := newWorld(t)
+				id, all := w.group("Alice", "Bob")
+				alice, bob, carol := all[0], all[1], w.add("Carol")
+				alice.say(id, "both know this")
+				w.settled(id, 1, all...)
+				bob.close()
+				carol.join(alice.invite(id), "")
+				w.together(id, alice, carol)
+				goes(id, alice, carol)
+				carol.say(id, "only Carol has this")
+				w.haveSettled(id, []*party{carol}, "only Carol has this")
+				bob.open()
+				bob.say(id, "is anybody there?")
+				bob.isTold(id, demes.ApartConfirm, "Carol")
+				time.Sleep(time.Minute)
+				if bob.has(id, "Carol") || carol.reads(id, "is anybody there?") {
+					t.Fatal("Bob went there without being asked")
+				}
+				bob.ok(bob.JoinThem(t.Context(), id))
+				w.together(id, bob, carol)
+				w.haveSettled(id, []*party{carol}, "is anybody there?")
+				w.haveSettled(id, []*party{bob}, "both know this", "only Carol has this", "is anybody there?")
+				bob.wantUnread(id, 2, "there")
+			})
+		})
+	}
+}
+
+// TestAFriendForWhomNobodyVouchesSendsAnInvite: Carol let Dave in, and Bob knows neither. He is shown
+// nothing of a stranger until he opens his invite.
+func TestAFriendForWhomNobodyVouchesSendsAnInvite(t *testing.T) {
+	longtest.Only(t)
 	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(t)
 		id, all := w.group("Alice", "Bob")
-		alice, bob, carol := all[0], all[1], w.add("Carol")
+		alice, bob, carol, dave := all[0], all[1], w.add("Carol"), w.add("Dave")
 		bob.close()
 		carol.join(alice.invite(id), "")
-		w.until("Carol is in", func() bool { return carol.online(id) == 2 })
-		if err := alice.LeaveChat(context.Background(), id); err != nil {
-			t.Fatal(err)
-		}
-		w.until("Carol hosts", func() bool { return len(carol.chat(id).Members) == 2 && carol.chat(id).Mode == demes.ModeSettled })
-		carol.say(id, "only Carol has this")
-		w.settled(id, 1, carol)
+		w.together(id, alice, carol)
+		alice.leavesTo(id, carol)
+		dave.join(carol.invite(id), "")
+		w.together(id, carol, dave)
+		carol.leavesTo(id, dave)
+		dave.say(id, "only Dave has this")
 		bob.open()
-		wantJoin(t, "Bob uses Carol's invite", bob.join(carol.invite(id), ""), demes.JoinFailed, "send Carol an invite")
-		bob.continuesWithout(id, alice.device())
-		carol.join(bob.invite(id), "")
-		bob.say(id, "we are back")
-		w.haveSettled(id, []*party{bob, carol}, "only Carol has this", "we are back")
+		bob.say(id, "is anybody there?")
+		dave.isTold(id, demes.ApartInvite, "Bob")
+		if apart := bob.chat(id).Apart; apart != nil {
+			t.Errorf("a stranger makes Bob's page say %+v", apart)
+		}
+		wantJoin(t, "Bob uses Dave's invite", bob.join(dave.invite(id), ""), demes.JoinJoined, "")
+		bob.isTold(id, demes.ApartConfirm, "Dave")
+		bob.ok(bob.JoinThem(t.Context(), id))
+		w.together(id, bob, dave)
+		w.haveSettled(id, []*party{bob, dave}, "only Dave has this", "is anybody there?")
 	})
 }
 
@@ -90,7 +137,7 @@ func TestAFriendWhoNeverMetMeHereDoesNotHoldMeUp(t *testing.T) {
 		carol.say(id, "I go on")
 		w.haveSettled(id, []*party{carol}, "I go on")
 		bob.continuesWithout(id, lost)
-		carol.join(bob.invite(id), "")
+		w.meet(id, bob, carol)
 		bob.say(id, "we are back")
 		w.haveSettled(id, []*party{bob, carol}, "I go on", "we are back")
 	})
@@ -147,6 +194,55 @@ func (p *party) continuesWithout(id demes.ChatID, lost ...demes.DeviceID) {
 		p.w.t.Fatal(err)
 	}
 	p.w.until(p.name+" hosts", func() bool { return p.chat(id).Mode == demes.ModeSettled })
+}
+
+// leavesTo leaves a chat, and closes the node when another member goes on without it.
+func (p *party) leavesTo(id demes.ChatID, heir *party) {
+	p.w.t.Helper()
+	p.ok(p.LeaveChat(context.Background(), id))
+	p.w.until(heir.name+" hosts", func() bool {
+		v := heir.chat(id)
+		return !heir.has(id, p.name) && v.Host != nil && v.Host.Name == heir.name
+	})
+	p.close()
+}
+
+// isTold waits until the page shows a step that brings this member together with others.
+func (p *party) isTold(id demes.ChatID, step demes.ApartStep, names ...string) (apart *demes.ApartView) {
+	p.w.t.Helper()
+	p.w.until(p.name+" is told: "+string(step), func() bool {
+		apart = p.chat(id).Apart
+		return apart != nil && apart.Step == step && (names == nil || slices.EqualFunc(apart.People, names, func(p demes.Peer, name string) bool { return p.Name == name }))
+	})
+	return apart
+}
+
+// areTogether reports whether two members see each other, follow one host, and have no step to take.
+func areTogether(id demes.ChatID, a, b *party) bool {
+	one, two := a.chat(id), b.chat(id)
+	sees := func(v, other demes.ChatView) bool {
+		return v.Apart == nil && v.Host != nil && slices.ContainsFunc(v.Members, func(m demes.MemberView) bool { return m.Device == other.Me && m.Online })
+	}
+	return sees(one, two) && sees(two, one) && *one.Host == *two.Host && one.Generation == two.Generation
+}
+
+// together waits until two members are together. Neither user does anything.
+func (w *world) together(id demes.ChatID, a, b *party) {
+	w.t.Helper()
+	w.until(a.name+" and "+b.name+" are together", func() bool { return areTogether(id, a, b) })
+}
+
+// meet is together for users who agree to join the other when their page asks them.
+func (w *world) meet(id demes.ChatID, a, b *party) {
+	w.t.Helper()
+	w.until(a.name+" and "+b.name+" meet", func() bool {
+		for _, p := range []*party{a, b} {
+			if apart := p.chat(id).Apart; apart != nil && apart.Step == demes.ApartConfirm {
+				p.ok(p.JoinThem(context.Background(), id))
+			}
+		}
+		return areTogether(id, a, b)
+	})
 }
 
 // haveSettled waits until some members have settled these texts.

@@ -84,6 +84,9 @@ type Handler interface {
 	// Found reports where a connected device says that it can be dialled, best first.
 	Found(device demes.DeviceID, addresses []string)
 	Disconnected(device demes.DeviceID)
+	// Reached says that a device was dialled and is there. No link follows if it does not want this one.
+	// It may come at the same time as other calls about the device.
+	Reached(device demes.DeviceID)
 	// Foreign says that no link to a device can be set up, because its release speaks another protocol.
 	// It may come at the same time as other calls about the device.
 	Foreign(device demes.DeviceID, release demes.Release)

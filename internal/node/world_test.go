@@ -194,8 +194,8 @@ func (w *world) String() (text string) {
 			if v.Next != nil {
 				next = v.Next.Name
 			}
-			text += fmt.Sprintf("%s: %s %s host %s next %s line %d term %d index %d position %d problem %v waiting %q\n", p.name, v.Phase, v.Mode,
-				host, next, v.Generation, v.Term, v.Head.Index, v.Position, v.Problem, v.WaitingText)
+			text += fmt.Sprintf("%s: %s %s host %s next %s line %d term %d index %d position %d problem %v waiting %q apart %v\n", p.name, v.Phase, v.Mode,
+				host, next, v.Generation, v.Term, v.Head.Index, v.Position, v.Problem, v.WaitingText, v.Apart)
 			for _, m := range v.Members {
 				text += fmt.Sprintf("    %s online %v council %v held %d\n", m.Name, m.Online, m.Council, m.Held)
 			}

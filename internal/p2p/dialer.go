@@ -180,6 +180,7 @@ func (d *dialer) dial(ctx context.Context, addrs []ma.Multiaddr) {
 		t.log.Debug("dial failed", "device", d.pair.device.Short(), "err", err)
 		return
 	}
+	t.handler.Reached(d.pair.device)
 	t.linkOf(conn)
 }
 

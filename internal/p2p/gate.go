@@ -45,6 +45,7 @@ type gate struct {
 	open      bool // false before the handlers are set and from Close on
 	members   map[peer.ID]struct{}
 	asked     map[peer.ID]int
+	owed      map[peer.ID]int // questions that an asked device may still ask back
 	strangers map[peer.ID]*stranger
 	rates     map[netip.Prefix]bucket
 }
@@ -67,6 +68,7 @@ func newGate() *gate {
 	return &gate{
 		members:   make(map[peer.ID]struct{}),
 		asked:     make(map[peer.ID]int),
+		owed:      make(map[peer.ID]int),
 		strangers: make(map[peer.ID]*stranger),
 		rates:     make(map[netip.Prefix]bucket),
 	}
@@ -100,29 +102,35 @@ func (g *gate) ask(id peer.ID) (done func() (idle bool)) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	g.asked[id]++
+	g.owed[id] = strangerAsks
 	return func() bool {
 		g.mu.Lock()
 		defer g.mu.Unlock()
 		if g.asked[id]--; g.asked[id] <= 0 {
 			delete(g.asked, id)
+			delete(g.owed, id)
 		}
 		_, member := g.members[id]
 		return !member && g.asked[id] == 0
 	}
 }
 
-// mayAsk counts a stranger's questions in one stay.
+// mayAsk counts a stranger's questions in one stay. One that this node has just asked has no stay, and
+// may ask as often over that connection: two devices can visit each other.
 func (g *gate) mayAsk(id peer.ID) bool {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	if _, ok := g.members[id]; ok {
 		return true
 	}
-	s := g.strangers[id]
-	if s == nil || s.asks >= strangerAsks {
+	if s := g.strangers[id]; s != nil && s.asks < strangerAsks {
+		s.asks++
+		return true
+	}
+	if g.owed[id] == 0 {
 		return false
 	}
-	s.asks++
+	g.owed[id]--
 	return true
 }
 

@@ -34,6 +34,9 @@ const (
 	Deaf                 // C4: the note of a removal is ignored
 	Belated              // C5: the timer that an author saw counts for nothing
 	Idle                 // C5: a device that is out of a chat deletes nothing any more
+	Trusting             // C4: an admission counts although it has missed a removal
+	Locked               // L8: nobody restarts keys that everybody has lost
+	Homebound            // L8: a device never enters again
 
 	Count // how many there are
 )

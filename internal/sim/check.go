@@ -69,6 +69,7 @@ func (c *checker) settled(n *Node, b *journal.Batch) {
 	for _, e := range b.Events {
 		c.holds(n, e.ID, false)
 	}
+	c.rewrites(n, b)
 	c.signs(n, b.Events)
 	for _, s := range b.Settled {
 		at := [2]uint64{s.Line, s.Index}
@@ -272,12 +273,13 @@ func (c *checker) unread(n *Node) string {
 	return ""
 }
 
-// readable reports whether a member can still supply what an event says. If its author has
-// gone before anybody could read it, nobody can.
+// readable reports whether a member can still supply what an event says: it has the text in its log.
+// If the author has gone before anybody could read it, nobody can.
 func (c *checker) readable(id demes.EventID) bool {
-	members := c.world.members()
-	return slices.Contains(members, c.world.node(id.Device)) ||
-		slices.ContainsFunc(members, func(n *Node) bool { return n.disk.Has(id) && n.shows(id).Text != "" })
+	return slices.ContainsFunc(c.world.members(), func(n *Node) bool {
+		entry, _, _ := n.disk.Event(n.chat.ChatID, id)
+		return entry.Index != 0 && n.shows(id).Text != ""
+	})
 }
 
 // shows is an event as the node shows it to its user.
@@ -372,6 +374,9 @@ func (w *World) Settled() bool {
 // has ever settled all have, and what any has ever held somebody has (S2).
 func (w *World) Final() error {
 	members := w.members()
+	if len(members) == 0 {
+		return w.check.err
+	}
 	for _, n := range members {
 		w.check.auditAll(n)
 	}
@@ -386,8 +391,8 @@ func (w *World) Final() error {
 		if !held || w.removed[id.Device] || members[0].left(author) {
 			continue // what was not settled of who is removed is forgotten
 		}
-		if before := (demes.EventID{Device: id.Device, Seq: id.Seq - 1}); before.Seq > 0 && !slices.ContainsFunc(members, func(n *Node) bool { return n.disk.Has(before) }) {
-			continue // its author was lost together with what it wrote before
+		if buildsOnTheLost(members, id, map[demes.EventID]bool{}) {
+			continue
 		}
 		lacks := func(n *Node) bool { return !n.disk.Has(id) }
 		whole := func(n *Node) bool {
@@ -402,6 +407,25 @@ func (w *World) Final() error {
 		}
 	}
 	return w.check.err
+}
+
+// buildsOnTheLost reports whether an event can never settle: it needs one that was lost with its author.
+func buildsOnTheLost(members []*Node, id demes.EventID, seen map[demes.EventID]bool) bool {
+	needs := []demes.EventID{{Device: id.Device, Seq: id.Seq - 1}}
+	for _, n := range members {
+		if entry, has, _ := n.disk.Event(n.disk.Chat, id); has {
+			for _, m := range entry.Event.After {
+				needs = append(needs, demes.EventID{Device: m.Device, Seq: m.Seq})
+			}
+		}
+	}
+	return slices.ContainsFunc(needs, func(need demes.EventID) bool {
+		if author := members[0].chat.State.Members[need.Device]; author == nil || need.Seq <= author.LastSeq || seen[need] {
+			return false
+		}
+		seen[need] = true
+		return !slices.ContainsFunc(members, func(n *Node) bool { return n.disk.Has(need) }) || buildsOnTheLost(members, need, seen)
+	})
 }
 
 // Describe says where everybody stands, for a failure message.
@@ -420,6 +444,9 @@ func (w *World) Describe() (out string) {
 		out += fmt.Sprintf("%s %s %s head %s host %s term %d, %d unsettled, %d of its own not seen settled, keys %s of epoch %d in %d, unread %q, problem %v\n",
 			n.Name, v.Phase, v.Mode, n.chat.State.Head, host, v.Term, len(n.chat.Contents.Unsettled()), len(w.check.own[n]),
 			v.Keys.State, epoch, v.Epoch, w.check.unread(n), v.Problem)
+		if v.Apart != nil || len(v.CanContinue) > 0 {
+			out += fmt.Sprintf("    its page: %+v, continue without %v\n", v.Apart, v.CanContinue)
+		}
 		if v.Host == nil {
 			out += w.describePeers(n)
 		}

@@ -36,20 +36,13 @@ func (w *World) skip(ms int64) {
 
 // keyFault lets one of the keys' faults happen.
 func (r *rare) keyFault(w *World, what string, n *Node) error {
-	w.keysFail = true
 	switch what {
 	case "lose keys": // as a store says it that cannot open what it keeps
-		if !w.keysWithout(n) {
-			return nil
-		}
 		n.Crash()
 		delete(n.disk.Secrets, "now")
 		n.insert(n.disk)
 		return n.Start()
 	case "damage": // of any space, more than one at times
-		if !w.keysWithout(n) {
-			return nil
-		}
 		n.Crash()
 		for _, space := range slices.Sorted(maps.Keys(n.disk.Secrets)) {
 			if w.Rand.IntN(3) == 0 {
@@ -63,13 +56,9 @@ func (r *rare) keyFault(w *World, what string, n *Node) error {
 			r.keyed.blind = n
 		}
 		n = r.keyed.blind
-		if !w.keysWithout(n) {
-			return nil
-		}
 		n.Crash()
 		blind(n.disk)
 		n.insert(n.disk)
-		w.blind = n
 		return n.Start()
 	case "return": // whoever is out
 		for _, n := range w.Nodes[1:] {
@@ -88,22 +77,9 @@ func (r *rare) keyFault(w *World, what string, n *Node) error {
 	return nil
 }
 
-// keysWithout reports whether the keys of a node's line outlive the node's: when
-// nobody has them any more, nobody ever will, and the chat is founded anew.
-func (w *World) keysWithout(n *Node) bool {
-	var line, epoch uint64
-	if n.chat != nil {
-		line, epoch = n.chat.State.Head.Line, n.chat.State.Epoch
-	} else if far := w.furthest(); far != nil {
-		line, epoch = far.chat.State.Head.Line, far.chat.State.Epoch
-	}
-	for _, m := range w.members() {
-		f := m.chat.State
-		if m != n && m != w.blind && !m.isOut() && m.chat.View().Keys.State == demes.KeysGood && f.Head.Line == line && f.Epoch >= epoch {
-			return true
-		}
-	}
-	return false
+// othersStay reports whether the chat has a running member beside a node.
+func (w *World) othersStay(n *Node) bool {
+	return slices.ContainsFunc(w.members(), func(m *Node) bool { return m != n })
 }
 
 // isOut reports whether the node knows that it is no member any more.

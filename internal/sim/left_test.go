@@ -33,7 +33,7 @@ func TestWhoReturnsFindsTheOnlyOneLeft(t *testing.T) {
 }
 
 // TestAVoterFindsTheOnlyOneLeft has a voter come back after the other two that it knows have left.
-// One of them is still connected. The only member had no vote then, and hosts now.
+// One of them is still connected. The only member had no vote then, and hosts now: the user has to trust it.
 func TestAVoterFindsTheOnlyOneLeft(t *testing.T) {
 	w := live(t, 3, 4, lan)
 	w.Run(15_000)
@@ -60,13 +60,13 @@ func TestAVoterFindsTheOnlyOneLeft(t *testing.T) {
 		}
 	}
 	voters[1].Crash()
+	w.lost[voters[1]] = true
 	_ = last.Say("alone")
 	w.Run(1_000)
 	if err := back.Start(); err != nil {
 		t.Fatal(err)
 	}
-	settle(t, w, 30_000)
-	if len(back.chat.State.Members) != 2 {
+	if together(t, w); back.chat.State.Head.Line != 0 || len(back.chat.State.Members) != 2 {
 		t.Fatalf("%s has not caught up:\n%s", back.Name, w.Describe())
 	}
 }

@@ -45,8 +45,10 @@ type Node struct {
 	rules   uint32 // the newest rules of the log that its program knows; 0: those of this one
 	Sent    []demes.EventID
 
-	entered demes.Head // where it was let in
-	stayed  bool       // it asks to be let in again, and has never left
+	entered   demes.Head // where it was let in
+	next      *chat.Chat // with which it enters again, once its chat has stored everything; nil: none
+	agreed    bool       // its user has agreed to that once, by a button or a link
+	reentries int        // how often it has
 
 	spent    time.Duration           // real time in the chat, for benchmarks; nothing depends on it
 	surveys  uint64                  // that its chat had asked for
@@ -62,7 +64,9 @@ type link struct {
 	delay     int64
 	cut       bool // mute in both directions
 	connected bool
-	epoch     int // counts connections: a frame of an earlier one is lost
+	dialAt    int64 // when one of the two dials again, if the other refuses
+	formerAt  int64 // when it was last connected for a former member; 0: never
+	epoch     int   // counts connections: a frame of an earlier one is lost
 }
 
 // beat is what a node told another one in its last beat.
@@ -164,6 +168,7 @@ func (n *Node) turn() {
 	if !more {
 		n.arm()
 		n.world.check.look(n)
+		n.visit()
 		return
 	}
 	out.Frames = slices.DeleteFunc(out.Frames, func(f session.Outgoing) bool {
@@ -385,7 +390,7 @@ func (n *Node) Crash() {
 	}
 	n.up, n.writing, n.paused, n.inbox, n.timer = false, nil, false, nil, 0
 	n.life++
-	n.chat = nil
+	n.chat, n.next = nil, nil
 	for _, other := range n.world.Nodes {
 		if other != n {
 			n.world.At(5+n.world.Rand.Int64N(200), func() { n.world.sever(n, other) })

@@ -50,6 +50,9 @@ var plantedBugs = []struct {
 	{"the timer of the moment in which it settles", with(planted.Belated), C5, inExpiry, false},
 	{"timers that end with membership", with(planted.Idle), C5, inExpiry, false},
 	{"timers that end with membership in a random world", with(planted.Idle), C5, inTimedChaos, true},
+	{"an admission that has missed a removal", with(planted.Trusting), C4, byAdmission, false},
+	{"keys that nobody restarts", with(planted.Locked), L8, withoutKeys, false},
+	{"a device that never enters again", with(planted.Homebound), L8, inAbandonedLine, true},
 }
 
 // TestPlantedBugsAreCaught proves that the checks can fail. A world that fails for another
@@ -136,4 +139,20 @@ func inUpdate(t *testing.T, seed uint64, bug Net) error {
 	net := lan
 	net.Planted = bug.Planted
 	return updateOneByOne(t, live(t, seed, 3, net))
+}
+
+func byAdmission(t *testing.T, seed uint64, bug Net) error {
+	return pleadAfterRemoval(t, seed, bug.Planted)
+}
+
+func withoutKeys(t *testing.T, seed uint64, bug Net) error {
+	w := atRest(t, seed, 2, bug.Planted)
+	allLoseKeys(t, w)
+	return w.comeTogether(func(string) {})
+}
+
+func inAbandonedLine(t *testing.T, seed uint64, bug Net) error {
+	w, _ := admittedApart(t, seed, bug.Planted)
+	w.Partition()
+	return w.comeTogether(func(string) {})
 }

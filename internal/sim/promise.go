@@ -25,6 +25,7 @@ const (
 	B5  Promise = "B5"
 	C2  Promise = "C2"
 	L7  Promise = "L7"
+	L8  Promise = "L8"
 	U1  Promise = "U1"
 	C4  Promise = "C4"
 	C5  Promise = "C5"

@@ -12,6 +12,7 @@ import (
 
 // The waits of promise L7, in ms.
 const (
+	noticeAfter   = 5_000 // nobody reports a change sooner, so a succession from then is of the old delays
 	moveWithin    = 20_000
 	orderWithin   = 10_000 // after the move
 	correctWithin = 120_000
@@ -52,7 +53,11 @@ func (w *World) judgePlan(plan []ledger.Rank, share float64) error {
 func (w *World) followChange() (movedAfter int64, err error) {
 	best := slices.MinFunc(w.Nodes, func(a, b *Node) int { return cmp.Compare(w.trueScore(a), w.trueScore(b)) })
 	hosts, oldPlan := []*Node{w.Host()}, best.chat.State.Plan
+	begin := w.Now()
 	watch := func() bool {
+		if w.Now()-begin < noticeAfter {
+			oldPlan = best.chat.State.Plan
+		}
 		if host := w.Host(); host != nil && host != hosts[len(hosts)-1] {
 			hosts = append(hosts, host)
 		}
@@ -63,7 +68,6 @@ func (w *World) followChange() (movedAfter int64, err error) {
 		}
 		return false
 	}
-	begin := w.Now()
 	if w.Until(moveWithin, func() bool { return watch() || len(hosts) > 1 }) {
 		movedAfter = w.Now() - begin
 	}

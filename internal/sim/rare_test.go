@@ -12,14 +12,11 @@ import (
 	"github.com/demes-chat/demes/internal/wire"
 )
 
-// rarely are states that a hundred worlds may miss. They are only counted.
-var rarely = []string{"a pause across lines"}
-
 // sometimes are states that the worlds of TestSeeds together must reach: what is
 // never reached is never tested.
 var sometimes = []string{
 	"the chat continued", "a line left for another", "back in the first line", "another council", "entries unsettled",
-	"a majority lost for good", "the lost came back", "let in only where nobody stayed",
+	"a majority lost for good", "the lost came back", "entered again",
 	"a crash after a vote", "a crash of who speaks of lines", "a crash in a hand-over", "a crash at the begin of a line",
 	"a member removed", "a member removed during a split", "a member left", "a commit void", "a member renamed", "a late member",
 	"a clock that jumped", "provisional", "everybody restarted",
@@ -171,7 +168,7 @@ func (r *rare) happen(w *World, step int) error {
 // remove has the founder remove a node, if enough are left.
 func (r *rare) remove(w *World, n *Node, what string) {
 	founder := w.Nodes[0]
-	if n == founder || !founder.up || founder.chat == nil || w.leavers >= len(w.Nodes)/3 || !w.keysWithout(n) {
+	if n == founder || !founder.up || founder.chat == nil || w.leavers >= len(w.Nodes)/3 || !w.othersStay(n) {
 		return
 	}
 	founder.input(func() {

@@ -28,9 +28,8 @@ func loseTheRemover(t *testing.T, seed uint64, away bool, bugs planted.Bugs) err
 	if away {
 		x.Crash()
 	}
-	w.enterAgain(carol, b.index, oldLink)
 	w.Partition()
-	if !w.Until(30_000, func() bool { return carol.chat != nil && carol.chat.State.Head == b.chat.State.Head }) {
+	if !w.usersUntil(60_000, func() bool { return carol.chat != nil && carol.chat.State.Head == b.chat.State.Head }) {
 		return errors.Join(w.Err(), fmt.Errorf("she is not in again\n%s", w.Describe()))
 	}
 	w.Run(500) // she connects
@@ -96,5 +95,32 @@ func TestANoteNeedsTheRightToRemove(t *testing.T) {
 	}
 	if b.chat.Membership.HearRemovals(many[1:]); !b.chat.IsOut(x.ID) {
 		t.Error("the founder's note does not count")
+	}
+}
+
+// TestWhoJoinedAfterARemovalCarriesIt: the remover is lost with its line. The only one left of it came after the
+// removal, and has written there.
+func TestWhoJoinedAfterARemovalCarriesIt(t *testing.T) {
+	w := linked(t, 2, 3, lan.Planted)
+	a, b, x, dan := w.Nodes[0], w.Nodes[1], w.Nodes[2], w.addLate(1)[0]
+	goesOnAlone(t, w, dan.index)
+	removes(t, a, x)
+	w.Run(5_000)
+	secret := []byte("a link for later")
+	if err := w.Invite(a.index, secret); err != nil {
+		t.Fatal(err)
+	}
+	w.oneDoor = true
+	w.JoinBy(dan.index, a.index, secret)
+	if !w.Until(20_000, func() bool { return dan.chat != nil }) {
+		t.Fatalf("he is not let in\n%s", w.Describe())
+	}
+	_ = dan.Say("he is out")
+	w.Run(3_000)
+	a.Crash()
+	w.lost[a] = true
+	w.Partition()
+	if together(t, w); b.chat.State.IsMember(x.ID) || x.disk.Has(dan.Sent[0]) && x.shows(dan.Sent[0]).Text != "" {
+		t.Errorf("who was removed is a member, or reads what was said afterwards\n%s", w.Describe())
 	}
 }

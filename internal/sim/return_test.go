@@ -97,9 +97,9 @@ func TestTheLastWordsOfWhoLeftAreNotLost(t *testing.T) {
 	}
 }
 
-// TestNewcomersOfALineThatWasLeftAreTold has two people join while one person is alone. When the
-// others are back, she goes to them, and the newcomers could go on by themselves unnoticed.
-func TestNewcomersOfALineThatWasLeftAreTold(t *testing.T) {
+// TestNewcomersCanOutnumberThoseWhoWereAway has two people join while one person is alone. The two
+// who come back know only her, so they are asked.
+func TestNewcomersCanOutnumberThoseWhoWereAway(t *testing.T) {
 	w, a, b, c := continuedAlone(t)
 	b.Crash()
 	c.Crash()
@@ -123,15 +123,15 @@ func TestNewcomersOfALineThatWasLeftAreTold(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	told := func() bool { return late[0].chat.Recovery.LeftBehind() && late[1].chat.Recovery.LeftBehind() }
-	if w.Run(30_000); !told() {
-		t.Fatalf("they are not told that the others are elsewhere\n%s", w.Describe())
+	if w.Run(30_000); b.step() != demes.ApartConfirm || c.step() != demes.ApartConfirm || a.step() != "" {
+		t.Fatalf("they are not asked, or the larger side is\n%s", w.Describe())
 	}
+	together(t, w)
 }
 
-// TestWhoKnowsOnlyPeopleWhoLeftIsTold has one of two people return after the other one has
+// TestWhoKnowsOnlyPeopleWhoLeftIsInvited has one of two people return after the other one has
 // continued the chat, let somebody in, and left.
-func TestWhoKnowsOnlyPeopleWhoLeftIsTold(t *testing.T) {
+func TestWhoKnowsOnlyPeopleWhoLeftIsInvited(t *testing.T) {
 	w := live(t, 57, 2, lan)
 	w.Run(10_000)
 	settleQuiet(t, w)
@@ -145,9 +145,10 @@ func TestWhoKnowsOnlyPeopleWhoLeftIsTold(t *testing.T) {
 	if err := a.Start(); err != nil {
 		t.Fatal(err)
 	}
-	if !w.Until(30_000, a.chat.Recovery.LeftBehind) {
-		t.Fatalf("she is not told that the chat goes on elsewhere\n%s", w.Describe())
+	if !w.Until(30_000, func() bool { return w.Host().step() == demes.ApartInvite }) {
+		t.Fatalf("the newcomer is not told to invite her\n%s", w.Describe())
 	}
+	together(t, w)
 }
 
 // TestWhoCameBackIsRemembered has somebody leave, and come in again while another one is away.

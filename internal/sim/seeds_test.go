@@ -1,8 +1,9 @@
 package sim
 
 import (
-	"errors"
+	"cmp"
 	"fmt"
+	"maps"
 	"os"
 	"slices"
 	"strconv"
@@ -11,8 +12,6 @@ import (
 	"testing/cryptotest"
 
 	"github.com/demes-chat/demes"
-	"github.com/demes-chat/demes/internal/chat/keys"
-	"github.com/demes-chat/demes/internal/chat/session"
 	"github.com/demes-chat/demes/internal/ledger"
 	"github.com/demes-chat/demes/mls"
 )
@@ -46,64 +45,47 @@ func TestSeeds(t *testing.T) {
 		cryptotest.SetGlobalRandom(t, seed)
 		err = chaos(seed, Net{}, trace, nil)
 		t.Log("\n" + trace.String())
-		judge(t, err)
+		if err != nil {
+			t.Fatal(err)
+		}
 		return
 	}
-	n := 0
-	if long {
-		n = seeds
+	run, all := fewSeeds[:quickSeeds], cmp.Or(os.Getenv("DEMES_SEEDS"), map[bool]string{true: fmt.Sprint(seeds)}[long])
+	if all != "" {
+		run = seedsIn(t, all)
 	}
-	if more := os.Getenv("DEMES_SEEDS"); more != "" {
-		n, _ = strconv.Atoi(more)
-	}
-	run := fewSeeds[:quickSeeds]
-	if n > 0 {
-		run = slices.Clone(fewSeeds)
-		for seed := range uint64(n) {
-			run = append(run, seed)
-		}
-		slices.Sort(run)
-		run = slices.Compact(run)
-	}
-	seen, ended := map[string]int{}, 0
+	seen := map[string]int{}
 	for _, seed := range run {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			cryptotest.SetGlobalRandom(t, seed)
-			err := chaos(seed, Net{}, nil, seen)
-			if errors.Is(err, errKeysGone) {
-				ended++
+			if err := chaos(seed, Net{}, nil, seen); err != nil {
+				t.Fatal(err)
 			}
-			judge(t, err)
 		})
 	}
-	t.Logf("%6d  of %d worlds ended early: %v", ended, len(run), errKeysGone)
-	if most := 1 + len(run)/worldsPerLostKeys; ended > most {
-		t.Errorf("all members lost their keys in %d of %d worlds, want at most %d", ended, len(run), most)
-	}
-	for _, what := range rarely {
+	for _, what := range slices.Sorted(maps.Keys(seen)) {
 		t.Logf("%6d  %s", seen[what], what)
 	}
 	for _, what := range sometimes {
-		t.Logf("%6d  %s", seen[what], what)
-		if seen[what] == 0 && n >= seeds {
+		if seen[what] == 0 && len(run) >= seeds {
 			t.Errorf("never reached: %s", what)
 		}
 	}
 }
 
-// worldsPerLostKeys bounds how many worlds may end with errKeysGone. The faults spare the keys of
-// one member, so it takes a coincidence. More of them mean that the chat itself loses keys.
-const worldsPerLostKeys = 50
-
-// judge ends the test of a world. One in which all lost their keys has not been through the last checks.
-func judge(t *testing.T, err error) {
-	t.Helper()
-	if errors.Is(err, errKeysGone) {
-		t.Skipf("the world ended before its last checks: %v", err)
+// seedsIn reads "FROM-TO", or a number of seeds from 0 on. With the latter come fewSeeds.
+func seedsIn(t *testing.T, text string) (run []uint64) {
+	var from, to uint64
+	if _, err := fmt.Sscanf(text, "%d-%d", &from, &to); err != nil {
+		if from, to, run = 0, from-1, slices.Clone(fewSeeds); to+1 == 0 {
+			t.Fatalf("DEMES_SEEDS=%s is neither a number of seeds nor FROM-TO", text)
+		}
 	}
-	if err != nil {
-		t.Fatal(err)
+	for seed := from; seed <= to; seed++ {
+		run = append(run, seed)
 	}
+	slices.Sort(run)
+	return slices.Compact(run)
 }
 
 func TestOneSeedReproducesEverything(t *testing.T) {
@@ -121,12 +103,8 @@ func TestOneSeedReproducesEverything(t *testing.T) {
 	}
 }
 
-// errKeysGone ends a world whose faults have hit the keys of every member. Such a chat is over
-// (docs/security.md).
-var errKeysGone = errors.New("no member has the keys any more")
-
 // chaos lets a group chat under faults drawn from the seed, then stops the
-// faults and asks for everything to be settled everywhere within 30 s (L2). In a
+// faults and has the judge watch it come together (L8). In a
 // part of the seeds some devices are lost on the way, and do not come back or come
 // late. What it reaches is counted in seen.
 func chaos(seed uint64, bugs Net, trace *strings.Builder, seen map[string]int) error {
@@ -146,6 +124,9 @@ func chaos(seed uint64, bugs Net, trace *strings.Builder, seen map[string]int) e
 	secret := []byte("sixteen bytes !!")
 	if err := w.Invite(0, secret); err != nil {
 		return err
+	}
+	if w.realBeats = true; seed/10%2 == 1 {
+		w.keepStrangersApart()
 	}
 	w.Run(1_000 + r.Int64N(10_000))
 	late := w.addLate(r.IntN(3))
@@ -204,11 +185,11 @@ func chaos(seed uint64, bugs Net, trace *strings.Builder, seen map[string]int) e
 		late = late[1:]
 	}
 	w.watch, w.kept, w.tamper = nil, nil, nil // no more crashes and lies
-	if err := w.recover(); err != nil {
+	if err := w.recover(rare.mark); err != nil {
 		return err
 	}
 	if len(w.lost) > 0 {
-		if err := w.letIn(); err != nil {
+		if err := w.letIn(rare.mark); err != nil {
 			return err
 		}
 		if err := w.returnLate(r.IntN(3), rare); err != nil {
@@ -218,39 +199,14 @@ func chaos(seed uint64, bugs Net, trace *strings.Builder, seen map[string]int) e
 	return w.fallSilent()
 }
 
-// fallSilent demands that a chat comes to rest, whatever has happened to it: within ten minutes, there are
-// two in which nobody sends a frame. That does not hold while a device is left behind in another line.
-func (w *World) fallSilent() error {
-	line := w.furthest().chat.State.Head.Line
-	apart := func(n *Node) bool { return n.up && n.chat != nil && !n.chat.Gone() && n.chat.State.Head.Line != line }
-	if slices.ContainsFunc(w.Nodes, apart) {
-		return nil
-	}
-	const rest, most = 2 * 60_000, 10 * 60_000
-	lastAt, end, sent := w.now, w.now+most, map[string]int{}
-	w.watch = func(n *Node, f session.Outgoing) {
-		if lastAt = w.now; w.now > end-rest {
-			_, kind, _ := strings.Cut(fmt.Sprintf("%T", f.Frame.GetKind()), "_")
-			sent[n.Name+"→"+w.node(f.To).Name+" "+kind]++
-		}
-	}
-	for ; w.now < lastAt+rest; w.Run(10_000) {
-		if w.now > end {
-			return fmt.Errorf("seed %d: the chat never rests: %v\n%s", w.Seed, sent, w.Describe())
-		}
-		keepKeys(w)
-	}
-	return w.Err()
-}
-
-// lose takes so many devices away for good, but never the last that has the keys.
+// lose takes so many devices away for good, but never the last member.
 func (w *World) lose(n int, r *rare) {
 	var council []demes.DeviceID
 	if far := w.furthest(); far != nil {
 		council = far.chat.State.Council
 	}
 	for _, i := range w.Rand.Perm(len(w.Nodes))[:n] {
-		if node := w.Nodes[i]; w.keysWithout(node) {
+		if node := w.Nodes[i]; w.othersStay(node) {
 			w.trace(node, "is lost", "")
 			node.Crash()
 			w.lost[node] = true
@@ -267,40 +223,6 @@ func (w *World) lose(n int, r *rare) {
 	}
 }
 
-// letIn demands that whoever is left can write, settle and let somebody in within a
-// minute.
-func (w *World) letIn() error {
-	members := w.members()
-	by, secret := members[w.Rand.IntN(len(members))], fmt.Append(nil, "sixteen bytes ", len(w.Nodes))
-	_ = by.Say("I go on")
-	if err := w.Invite(by.index, secret); err != nil {
-		return err
-	}
-	late := w.addLate(1)[0]
-	w.JoinBy(late.index, by.index, secret)
-	if !w.Until(60_000, func() bool { w.giveUpLost(); return late.chat != nil && w.Settled() }) {
-		return fmt.Errorf("seed %d: nobody can come in, or what was said is not settled, a minute after others were lost: %w\n%s", w.Seed, w.Err(), w.Describe())
-	}
-	return w.Final()
-}
-
-// giveUpLost acts for users whose page offers to continue without devices that are all lost. A council can lose
-// its majority after they first said so: when a voter is removed whom nobody can replace.
-func (w *World) giveUpLost() {
-	for _, n := range w.members() {
-		if _, hosted := n.chat.CurrentHost(); hosted || n.writing != nil || n.chat.Recovery.Requested {
-			continue
-		}
-		offered := n.chat.View().CanContinue
-		if len(offered) > 0 && !slices.ContainsFunc(offered, func(p demes.Peer) bool {
-			d, _ := demes.ParseDeviceID(p.Device)
-			return !w.lost[w.node(d)]
-		}) {
-			n.goOn()
-		}
-	}
-}
-
 // returnLate brings the lost ones back: none, one by one, or all together.
 func (w *World) returnLate(how int, r *rare) error {
 	for _, node := range w.Nodes {
@@ -312,13 +234,8 @@ func (w *World) returnLate(how int, r *rare) error {
 			continue // Start of all below
 		}
 		r.mark("the lost came back")
-		if err := w.recover(); err != nil {
+		if err := w.recover(r.mark); err != nil {
 			return fmt.Errorf("after the lost came back: %w", err)
-		}
-	}
-	for _, node := range w.Up() {
-		if w.furthest().left(node) {
-			r.mark("let in only where nobody stayed")
 		}
 	}
 	return nil
@@ -327,99 +244,6 @@ func (w *World) returnLate(how int, r *rare) error {
 // keyless reports whether a member has not the keys of its log.
 func (w *World) keyless() bool {
 	return slices.ContainsFunc(w.members(), func(n *Node) bool { return n.chat.View().Keys.State != demes.KeysGood })
-}
-
-// recover ends all faults and waits for the group to be whole again.
-func (w *World) recover() error {
-	w.Net.Loss, w.Net.Duplicate, w.Net.Reorder = 0, 0, 0
-	w.Partition()
-	for _, node := range w.Nodes {
-		node.Resume()
-		if err := node.Start(); err != nil {
-			return err
-		}
-	}
-	if w.Run(5_000); len(w.lost) > 0 {
-		for _, n := range w.Up() {
-			n.goOn() // who has a host does not
-		}
-	}
-	keylessAt := int64(0)
-	whole := func() bool {
-		if w.keyless() {
-			keylessAt = w.now
-		}
-		w.acceptOffers()
-		w.readmit()
-		return w.Settled() && w.entered()
-	}
-	most := int64(30_000)
-	if len(w.lost) > 0 {
-		most = 60_000 // somebody has to continue without them first (L5)
-	}
-	if !w.Until(most, whole) && w.Err() == nil && w.now-keylessAt < 5_000 { // new keys may have come just now
-		// Who lost its keys twice waits before it comes back again, by a log time that
-		// may be of a clock that ran ahead.
-		for _, node := range w.Nodes {
-			node.skew = 0
-		}
-		w.skip(max(w.members()[0].chat.State.LogMs-w.now-epoch, 0))
-		w.Until(ledger.RejoinGap+2*keys.RejoinMost, whole)
-	}
-	if !whole() {
-		if w.Err() != nil {
-			return w.Err()
-		}
-		if w.keysFail && !slices.ContainsFunc(w.members(), func(n *Node) bool { return n.chat.Keys.Current() }) {
-			return errKeysGone
-		}
-		return fmt.Errorf("seed %d, %d nodes: not settled %d s after the last fault\n%s", w.Seed, len(w.Nodes), most/1000, w.Describe())
-	}
-	for _, n := range w.members() {
-		w.check.spent(n)
-	}
-	return w.Final()
-}
-
-// acceptOffers acts for users whose devices have heard from no member since they started. They continue
-// without all others as soon as the page offers it.
-func (w *World) acceptOffers() {
-	for _, n := range w.members() {
-		if len(w.lost) == 0 || n.chat.Checked || n.writing != nil {
-			continue
-		}
-		without := slices.DeleteFunc(demes.SortedDevices(n.chat.State.Members), func(d demes.DeviceID) bool { return d == n.ID })
-		if len(n.chat.View().CanContinue) == len(without) {
-			w.trace(n, "goes on", "as offered")
-			n.input(func() { _ = n.chat.Recovery.Continue(n.clock(), without) })
-		}
-	}
-}
-
-// readmit lets members in again who were added in a part of the log that the others lack. They use
-// a new invite, because the problem in their view says so, or because the host does not know them.
-func (w *World) readmit() {
-	for _, n := range w.members() {
-		host := slices.IndexFunc(w.members(), func(m *Node) bool { return m.chat.Raft.IsHost() && m.chat.State.Members[n.ID] == nil })
-		if n.writing != nil || !n.chat.Recovery.LeftBehind() && (host < 0 || !n.chat.Recovery.IsAlone()) {
-			continue
-		}
-		door := 0
-		if host >= 0 {
-			door = w.members()[host].index
-		}
-		w.enterAgain(n, door, []byte("sixteen bytes !!"))
-	}
-}
-
-// enterAgain has a member that has never left ask to be let in by a link.
-func (w *World) enterAgain(n *Node, door int, secret []byte) {
-	w.trace(n, "asks again", "to be let in")
-	n.before, n.chat, n.timer, n.stayed = nil, nil, 0, true
-	n.life++
-	delete(w.check.heads, n) // it may come in again below what it had settled
-	delete(w.check.named, n)
-	w.JoinBy(n.index, door, secret)
 }
 
 // misfortune is one fault, or its end.
@@ -460,7 +284,7 @@ func (w *World) misfortune(what, who int) error {
 	case 19:
 		n.goOn()
 	case 18:
-		if n.up && n.chat != nil && who != 0 && w.leavers < len(w.Nodes)/3 && w.keysWithout(n) {
+		if n.up && n.chat != nil && who != 0 && w.leavers < len(w.Nodes)/3 && w.othersStay(n) {
 			w.leavers++
 			n.input(func() { _ = n.chat.Leave(n.clock()) })
 		}

@@ -12,6 +12,7 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat/session"
+	"github.com/demes-chat/demes/internal/journal"
 	"github.com/demes-chat/demes/internal/journal/journaltest"
 	"github.com/demes-chat/demes/internal/wire"
 	"github.com/demes-chat/demes/mls"
@@ -21,7 +22,7 @@ import (
 // one number, and no message key seals two of them, whatever copy of its disk the
 // device runs on.
 //
-// There is one exception. A copy cannot know that it is old as long as it meets
+// There are two exceptions. For one, see rewrites. And a copy cannot know that it is old as long as it meets
 // nobody who knows. So it may repeat a number once some member has compared memories
 // with it, and nobody has shown it that number or a later one since it started.
 type signatures struct {
@@ -91,6 +92,17 @@ func (s *signatures) forget(id demes.EventID) {
 		s.former[hash] = true
 	}
 	delete(s.events, id)
+}
+
+// rewrites lets a node use the numbers of its own events again that it drops, if its user has agreed to
+// enter again.
+func (c *checker) rewrites(n *Node, b *journal.Batch) {
+	for _, id := range b.Drop {
+		if id.Device == n.ID && n.agreed {
+			n.world.trace(n, "drops", fmt.Sprint("its event ", id.Seq))
+			c.signed.forget(id)
+		}
+	}
 }
 
 // excused reports whether a node could not know that it had written an event.

@@ -50,13 +50,15 @@ type World struct {
 	// welcoming alters the base that a joiner is given; nil: nobody does.
 	welcoming func(b *wire.Base)
 	meters    meters                  // measure the links as real nodes do; nil: delays are known at once
-	blind     *Node                   // whose private keys were made wrong; nil: nobody's
 	removed   map[demes.DeviceID]bool // nodes that the founder removes
 	links     map[string]*Node        // who has made the links that were handed out, by public key
 	relinks   bool                    // a joiner gets a new link if a removal has cancelled its own
 	oneDoor   bool                    // a joiner asks nobody but the member that it was sent to
 	lost      map[*Node]bool          // nodes that do not come back
-	keysFail  bool                    // some lose their keys: it may hit all who have them
+	realBeats bool                    // beats name the host only to members and former ones
+	strangers bool                    // the devices share no other chat: see keepStrangersApart
+	slow      error                   // why it came together slowly; nil: it did not
+	visited   func(from, to *Node)    // sees every visit that arrives; nil: nobody
 
 	welcome  int           // bytes of the last answer that let somebody in, and
 	entering time.Duration // the real time that it took to check it and go in: for benchmarks
@@ -284,6 +286,7 @@ func (w *World) ask(n *Node, door int, request *wire.JoinAsk) {
 	if n.up && d.up && d.chat != nil && d.remembers(n) && !n.links[d.ID].cut {
 		d.chat.Membership.OpenLobby(d.clock(), true)
 		answer := d.chat.Ask(d.clock(), n.ID, "127.0.0.1:1", request)
+		d.chat.Membership.OpenLobby(d.clock(), false)
 		d.turn()
 		if answer.GetState() == wire.JoinAnswer_REFUSED && w.relinks {
 			request = w.relink(n, d, request)
@@ -309,9 +312,9 @@ func (w *World) ask(n *Node, door int, request *wire.JoinAsk) {
 				return
 			}
 			if !n.disk.Chat.IsZero() { // it was a member before
-				c.Inherit(n.disk.Load(), n.stayed)
+				c.Inherit(n.disk.Load(), false)
 			}
-			n.entered, n.stayed = c.State.Head, false
+			n.entered = c.State.Head
 			w.welcome, w.entering = len(raw), time.Since(begun)
 			n.begin(c)
 			w.askUnlessStored(n, door, request)
@@ -401,7 +404,7 @@ func (w *World) cut(a, b *Node, cut bool) {
 // sever ends a connection that is cut, or whose other end is gone.
 func (w *World) sever(a, b *Node) {
 	l := a.links[b.ID]
-	if !l.connected || !l.cut && a.up && b.up {
+	if !l.connected || !l.cut && a.up && b.up && w.mayConnect(a, b) {
 		return
 	}
 	l.connected = false
@@ -422,7 +425,7 @@ func (w *World) sever(a, b *Node) {
 func (w *World) connect(a, b *Node) {
 	l := a.links[b.ID]
 	w.At(2*l.delay+1, func() {
-		if l.cut || l.connected || !a.up || !b.up {
+		if l.cut || l.connected || !a.up || !b.up || !w.mayConnect(a, b) {
 			return
 		}
 		l.connected = true
@@ -452,7 +455,7 @@ func (w *World) beat(from, to *Node, during int) {
 	}
 	next := beat{at: w.now, interval: max(w.Net.Beat, min(from.pace(to), to.pace(from)))}
 	var hosting *wire.Hosting
-	if from.chat != nil {
+	if from.chat != nil && (!w.realBeats || from.knows(to) || from.knew(to)) {
 		hosting = from.chat.Beat()
 		next.line, next.term, next.host = hosting.GetLine(), hosting.GetTerm(), wire.Device(hosting.GetHost())
 	}

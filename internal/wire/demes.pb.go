@@ -77,7 +77,7 @@ func (x JoinAnswer_State) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use JoinAnswer_State.Descriptor instead.
 func (JoinAnswer_State) EnumDescriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{103, 0}
+	return file_demes_proto_rawDescGZIP(), []int{106, 0}
 }
 
 type Event struct {
@@ -4628,6 +4628,8 @@ type Base struct {
 	Welcome       []byte                 `protobuf:"bytes,5,opt,name=welcome,proto3" json:"welcome,omitempty"` // MLS Welcome into the epoch of state; empty: the joiner needs an external commit
 	Title         *Retitled              `protobuf:"bytes,6,opt,name=title,proto3" json:"title,omitempty"`     // absent: the title is that of the found event
 	Read          uint64                 `protobuf:"varint,7,opt,name=read,proto3" json:"read,omitempty"`      // position up to which the joiner's person has read on other devices
+	Admission     *Admission             `protobuf:"bytes,8,opt,name=admission,proto3" json:"admission,omitempty"`
+	Removals      []*Removal             `protobuf:"bytes,9,rep,name=removals,proto3" json:"removals,omitempty"` // the newest that have a note
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -4709,6 +4711,20 @@ func (x *Base) GetRead() uint64 {
 		return x.Read
 	}
 	return 0
+}
+
+func (x *Base) GetAdmission() *Admission {
+	if x != nil {
+		return x.Admission
+	}
+	return nil
+}
+
+func (x *Base) GetRemovals() []*Removal {
+	if x != nil {
+		return x.Removals
+	}
+	return nil
 }
 
 // Retitled is the last change of a chat's title, with its plaintext, because a
@@ -7612,6 +7628,7 @@ type JoinAsk struct {
 	Own           *AddedChat             `protobuf:"bytes,6,opt,name=own,proto3" json:"own,omitempty"`          // instead of a request: a chat of another device of the receiver's account
 	Place         *AddedChat             `protobuf:"bytes,7,opt,name=place,proto3" json:"place,omitempty"`      // instead of a request: a chat of a revoked device of the receiver's account
 	Consent       []byte                 `protobuf:"bytes,8,opt,name=consent,proto3" json:"consent,omitempty"`  // instead of a request: blocks and requests of the receiver's account (docs/protocol.md#consent)
+	Card          *Card                  `protobuf:"bytes,9,opt,name=card,proto3" json:"card,omitempty"`        // alone, or with the request of a device that enters again
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -7702,6 +7719,308 @@ func (x *JoinAsk) GetConsent() []byte {
 	return nil
 }
 
+func (x *JoinAsk) GetCard() *Card {
+	if x != nil {
+		return x.Card
+	}
+	return nil
+}
+
+// Card is what a device says of its side of a chat, to a member who may be on another (docs/protocol.md#cards).
+type Card struct {
+	state     protoimpl.MessageState `protogen:"open.v1"`
+	Chat      []byte                 `protobuf:"bytes,1,opt,name=chat,proto3" json:"chat,omitempty"`
+	Proof     []byte                 `protobuf:"bytes,2,opt,name=proof,proto3" json:"proof,omitempty"`          // that the sender is or was a member
+	Head      *Head                  `protobuf:"bytes,3,opt,name=head,proto3" json:"head,omitempty"`            // only its line, unless the sender heeds the receiver
+	Followers uint32                 `protobuf:"varint,4,opt,name=followers,proto3" json:"followers,omitempty"` // people who follow a working host there: 0, 1, or 2 for more
+	People    uint32                 `protobuf:"varint,5,opt,name=people,proto3" json:"people,omitempty"`       // who stand in that line
+	Knows     bool                   `protobuf:"varint,6,opt,name=knows,proto3" json:"knows,omitempty"`         // the receiver is a member in the sender's state
+	Out       bool                   `protobuf:"varint,7,opt,name=out,proto3" json:"out,omitempty"`             // it was one
+	Heeds     bool                   `protobuf:"varint,8,opt,name=heeds,proto3" json:"heeds,omitempty"`         // the receiver's card counts for the sender
+	// Only for a receiver that the sender heeds:
+	Host          []byte         `protobuf:"bytes,9,opt,name=host,proto3" json:"host,omitempty"`
+	Term          uint64         `protobuf:"varint,10,opt,name=term,proto3" json:"term,omitempty"`
+	Admission     *Admission     `protobuf:"bytes,11,opt,name=admission,proto3" json:"admission,omitempty"` // of the sender
+	Name          string         `protobuf:"bytes,12,opt,name=name,proto3" json:"name,omitempty"`
+	Addresses     []string       `protobuf:"bytes,13,rep,name=addresses,proto3" json:"addresses,omitempty"`
+	Removals      []*RemovalNote `protobuf:"bytes,14,rep,name=removals,proto3" json:"removals,omitempty"` // for others, only the receiver's own
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Card) Reset() {
+	*x = Card{}
+	mi := &file_demes_proto_msgTypes[102]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Card) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Card) ProtoMessage() {}
+
+func (x *Card) ProtoReflect() protoreflect.Message {
+	mi := &file_demes_proto_msgTypes[102]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Card.ProtoReflect.Descriptor instead.
+func (*Card) Descriptor() ([]byte, []int) {
+	return file_demes_proto_rawDescGZIP(), []int{102}
+}
+
+func (x *Card) GetChat() []byte {
+	if x != nil {
+		return x.Chat
+	}
+	return nil
+}
+
+func (x *Card) GetProof() []byte {
+	if x != nil {
+		return x.Proof
+	}
+	return nil
+}
+
+func (x *Card) GetHead() *Head {
+	if x != nil {
+		return x.Head
+	}
+	return nil
+}
+
+func (x *Card) GetFollowers() uint32 {
+	if x != nil {
+		return x.Followers
+	}
+	return 0
+}
+
+func (x *Card) GetPeople() uint32 {
+	if x != nil {
+		return x.People
+	}
+	return 0
+}
+
+func (x *Card) GetKnows() bool {
+	if x != nil {
+		return x.Knows
+	}
+	return false
+}
+
+func (x *Card) GetOut() bool {
+	if x != nil {
+		return x.Out
+	}
+	return false
+}
+
+func (x *Card) GetHeeds() bool {
+	if x != nil {
+		return x.Heeds
+	}
+	return false
+}
+
+func (x *Card) GetHost() []byte {
+	if x != nil {
+		return x.Host
+	}
+	return nil
+}
+
+func (x *Card) GetTerm() uint64 {
+	if x != nil {
+		return x.Term
+	}
+	return 0
+}
+
+func (x *Card) GetAdmission() *Admission {
+	if x != nil {
+		return x.Admission
+	}
+	return nil
+}
+
+func (x *Card) GetName() string {
+	if x != nil {
+		return x.Name
+	}
+	return ""
+}
+
+func (x *Card) GetAddresses() []string {
+	if x != nil {
+		return x.Addresses
+	}
+	return nil
+}
+
+func (x *Card) GetRemovals() []*RemovalNote {
+	if x != nil {
+		return x.Removals
+	}
+	return nil
+}
+
+// Admission is a member's word that a device was let in (docs/protocol.md#admissions).
+type Admission struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Body          []byte                 `protobuf:"bytes,1,opt,name=body,proto3" json:"body,omitempty"`     // AdmissionBody
+	Device        []byte                 `protobuf:"bytes,2,opt,name=device,proto3" json:"device,omitempty"` // of the member
+	Signature     []byte                 `protobuf:"bytes,3,opt,name=signature,proto3" json:"signature,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Admission) Reset() {
+	*x = Admission{}
+	mi := &file_demes_proto_msgTypes[103]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Admission) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Admission) ProtoMessage() {}
+
+func (x *Admission) ProtoReflect() protoreflect.Message {
+	mi := &file_demes_proto_msgTypes[103]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Admission.ProtoReflect.Descriptor instead.
+func (*Admission) Descriptor() ([]byte, []int) {
+	return file_demes_proto_rawDescGZIP(), []int{103}
+}
+
+func (x *Admission) GetBody() []byte {
+	if x != nil {
+		return x.Body
+	}
+	return nil
+}
+
+func (x *Admission) GetDevice() []byte {
+	if x != nil {
+		return x.Device
+	}
+	return nil
+}
+
+func (x *Admission) GetSignature() []byte {
+	if x != nil {
+		return x.Signature
+	}
+	return nil
+}
+
+type AdmissionBody struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Chat          []byte                 `protobuf:"bytes,1,opt,name=chat,proto3" json:"chat,omitempty"`
+	Device        []byte                 `protobuf:"bytes,2,opt,name=device,proto3" json:"device,omitempty"`
+	Line          uint64                 `protobuf:"varint,3,opt,name=line,proto3" json:"line,omitempty"`
+	SinceIndex    uint64                 `protobuf:"varint,4,opt,name=since_index,json=sinceIndex,proto3" json:"since_index,omitempty"` // where the membership began
+	Continuations [][]byte               `protobuf:"bytes,5,rep,name=continuations,proto3" json:"continuations,omitempty"`              // the newest that lead to the line
+	Out           [][]byte               `protobuf:"bytes,6,rep,name=out,proto3" json:"out,omitempty"`                                  // the newest devices that are out of the chat there
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *AdmissionBody) Reset() {
+	*x = AdmissionBody{}
+	mi := &file_demes_proto_msgTypes[104]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *AdmissionBody) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*AdmissionBody) ProtoMessage() {}
+
+func (x *AdmissionBody) ProtoReflect() protoreflect.Message {
+	mi := &file_demes_proto_msgTypes[104]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use AdmissionBody.ProtoReflect.Descriptor instead.
+func (*AdmissionBody) Descriptor() ([]byte, []int) {
+	return file_demes_proto_rawDescGZIP(), []int{104}
+}
+
+func (x *AdmissionBody) GetChat() []byte {
+	if x != nil {
+		return x.Chat
+	}
+	return nil
+}
+
+func (x *AdmissionBody) GetDevice() []byte {
+	if x != nil {
+		return x.Device
+	}
+	return nil
+}
+
+func (x *AdmissionBody) GetLine() uint64 {
+	if x != nil {
+		return x.Line
+	}
+	return 0
+}
+
+func (x *AdmissionBody) GetSinceIndex() uint64 {
+	if x != nil {
+		return x.SinceIndex
+	}
+	return 0
+}
+
+func (x *AdmissionBody) GetContinuations() [][]byte {
+	if x != nil {
+		return x.Continuations
+	}
+	return nil
+}
+
+func (x *AdmissionBody) GetOut() [][]byte {
+	if x != nil {
+		return x.Out
+	}
+	return nil
+}
+
 // DeviceAsk asks the device that made a device link to certify the sender for its
 // account.
 type DeviceAsk struct {
@@ -7714,7 +8033,7 @@ type DeviceAsk struct {
 
 func (x *DeviceAsk) Reset() {
 	*x = DeviceAsk{}
-	mi := &file_demes_proto_msgTypes[102]
+	mi := &file_demes_proto_msgTypes[105]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7726,7 +8045,7 @@ func (x *DeviceAsk) String() string {
 func (*DeviceAsk) ProtoMessage() {}
 
 func (x *DeviceAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[102]
+	mi := &file_demes_proto_msgTypes[105]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7739,7 +8058,7 @@ func (x *DeviceAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeviceAsk.ProtoReflect.Descriptor instead.
 func (*DeviceAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{102}
+	return file_demes_proto_rawDescGZIP(), []int{105}
 }
 
 func (x *DeviceAsk) GetProof() []byte {
@@ -7769,13 +8088,14 @@ type JoinAnswer struct {
 	Device        []byte       `protobuf:"bytes,8,opt,name=device,proto3" json:"device,omitempty"`
 	Suite         uint32       `protobuf:"varint,9,opt,name=suite,proto3" json:"suite,omitempty"`
 	Added         *DeviceAdded `protobuf:"bytes,10,opt,name=added,proto3" json:"added,omitempty"` // WELCOME to a DeviceAsk
+	Card          *Card        `protobuf:"bytes,11,opt,name=card,proto3" json:"card,omitempty"`   // the answer to a card
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *JoinAnswer) Reset() {
 	*x = JoinAnswer{}
-	mi := &file_demes_proto_msgTypes[103]
+	mi := &file_demes_proto_msgTypes[106]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7787,7 +8107,7 @@ func (x *JoinAnswer) String() string {
 func (*JoinAnswer) ProtoMessage() {}
 
 func (x *JoinAnswer) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[103]
+	mi := &file_demes_proto_msgTypes[106]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7800,7 +8120,7 @@ func (x *JoinAnswer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JoinAnswer.ProtoReflect.Descriptor instead.
 func (*JoinAnswer) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{103}
+	return file_demes_proto_rawDescGZIP(), []int{106}
 }
 
 func (x *JoinAnswer) GetState() JoinAnswer_State {
@@ -7873,6 +8193,13 @@ func (x *JoinAnswer) GetAdded() *DeviceAdded {
 	return nil
 }
 
+func (x *JoinAnswer) GetCard() *Card {
+	if x != nil {
+		return x.Card
+	}
+	return nil
+}
+
 // DeviceAdded makes the receiver a device of the sender's account.
 type DeviceAdded struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -7887,7 +8214,7 @@ type DeviceAdded struct {
 
 func (x *DeviceAdded) Reset() {
 	*x = DeviceAdded{}
-	mi := &file_demes_proto_msgTypes[104]
+	mi := &file_demes_proto_msgTypes[107]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7899,7 +8226,7 @@ func (x *DeviceAdded) String() string {
 func (*DeviceAdded) ProtoMessage() {}
 
 func (x *DeviceAdded) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[104]
+	mi := &file_demes_proto_msgTypes[107]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7912,7 +8239,7 @@ func (x *DeviceAdded) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeviceAdded.ProtoReflect.Descriptor instead.
 func (*DeviceAdded) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{104}
+	return file_demes_proto_rawDescGZIP(), []int{107}
 }
 
 func (x *DeviceAdded) GetCert() *DeviceCert {
@@ -7963,7 +8290,7 @@ type AddedChat struct {
 
 func (x *AddedChat) Reset() {
 	*x = AddedChat{}
-	mi := &file_demes_proto_msgTypes[105]
+	mi := &file_demes_proto_msgTypes[108]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7975,7 +8302,7 @@ func (x *AddedChat) String() string {
 func (*AddedChat) ProtoMessage() {}
 
 func (x *AddedChat) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[105]
+	mi := &file_demes_proto_msgTypes[108]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7988,7 +8315,7 @@ func (x *AddedChat) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AddedChat.ProtoReflect.Descriptor instead.
 func (*AddedChat) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{105}
+	return file_demes_proto_rawDescGZIP(), []int{108}
 }
 
 func (x *AddedChat) GetChat() []byte {
@@ -8038,7 +8365,7 @@ type Contact struct {
 
 func (x *Contact) Reset() {
 	*x = Contact{}
-	mi := &file_demes_proto_msgTypes[106]
+	mi := &file_demes_proto_msgTypes[109]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8050,7 +8377,7 @@ func (x *Contact) String() string {
 func (*Contact) ProtoMessage() {}
 
 func (x *Contact) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[106]
+	mi := &file_demes_proto_msgTypes[109]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8063,7 +8390,7 @@ func (x *Contact) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Contact.ProtoReflect.Descriptor instead.
 func (*Contact) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{106}
+	return file_demes_proto_rawDescGZIP(), []int{109}
 }
 
 func (x *Contact) GetDevice() []byte {
@@ -8108,7 +8435,7 @@ type Ways struct {
 
 func (x *Ways) Reset() {
 	*x = Ways{}
-	mi := &file_demes_proto_msgTypes[107]
+	mi := &file_demes_proto_msgTypes[110]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8120,7 +8447,7 @@ func (x *Ways) String() string {
 func (*Ways) ProtoMessage() {}
 
 func (x *Ways) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[107]
+	mi := &file_demes_proto_msgTypes[110]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8133,7 +8460,7 @@ func (x *Ways) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Ways.ProtoReflect.Descriptor instead.
 func (*Ways) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{107}
+	return file_demes_proto_rawDescGZIP(), []int{110}
 }
 
 func (x *Ways) GetAddresses() []string {
@@ -8178,7 +8505,7 @@ type FileAsk struct {
 
 func (x *FileAsk) Reset() {
 	*x = FileAsk{}
-	mi := &file_demes_proto_msgTypes[108]
+	mi := &file_demes_proto_msgTypes[111]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8190,7 +8517,7 @@ func (x *FileAsk) String() string {
 func (*FileAsk) ProtoMessage() {}
 
 func (x *FileAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[108]
+	mi := &file_demes_proto_msgTypes[111]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8203,7 +8530,7 @@ func (x *FileAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FileAsk.ProtoReflect.Descriptor instead.
 func (*FileAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{108}
+	return file_demes_proto_rawDescGZIP(), []int{111}
 }
 
 func (x *FileAsk) GetChat() []byte {
@@ -8253,7 +8580,7 @@ type FileAnswer struct {
 
 func (x *FileAnswer) Reset() {
 	*x = FileAnswer{}
-	mi := &file_demes_proto_msgTypes[109]
+	mi := &file_demes_proto_msgTypes[112]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8265,7 +8592,7 @@ func (x *FileAnswer) String() string {
 func (*FileAnswer) ProtoMessage() {}
 
 func (x *FileAnswer) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[109]
+	mi := &file_demes_proto_msgTypes[112]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8278,7 +8605,7 @@ func (x *FileAnswer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FileAnswer.ProtoReflect.Descriptor instead.
 func (*FileAnswer) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{109}
+	return file_demes_proto_rawDescGZIP(), []int{112}
 }
 
 func (x *FileAnswer) GetList() []byte {
@@ -8313,7 +8640,7 @@ type FilesHeld struct {
 
 func (x *FilesHeld) Reset() {
 	*x = FilesHeld{}
-	mi := &file_demes_proto_msgTypes[110]
+	mi := &file_demes_proto_msgTypes[113]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8325,7 +8652,7 @@ func (x *FilesHeld) String() string {
 func (*FilesHeld) ProtoMessage() {}
 
 func (x *FilesHeld) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[110]
+	mi := &file_demes_proto_msgTypes[113]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8338,7 +8665,7 @@ func (x *FilesHeld) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FilesHeld.ProtoReflect.Descriptor instead.
 func (*FilesHeld) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{110}
+	return file_demes_proto_rawDescGZIP(), []int{113}
 }
 
 func (x *FilesHeld) GetFiles() [][]byte {
@@ -8367,7 +8694,7 @@ type ConfirmAsk struct {
 
 func (x *ConfirmAsk) Reset() {
 	*x = ConfirmAsk{}
-	mi := &file_demes_proto_msgTypes[111]
+	mi := &file_demes_proto_msgTypes[114]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8379,7 +8706,7 @@ func (x *ConfirmAsk) String() string {
 func (*ConfirmAsk) ProtoMessage() {}
 
 func (x *ConfirmAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[111]
+	mi := &file_demes_proto_msgTypes[114]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8392,7 +8719,7 @@ func (x *ConfirmAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConfirmAsk.ProtoReflect.Descriptor instead.
 func (*ConfirmAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{111}
+	return file_demes_proto_rawDescGZIP(), []int{114}
 }
 
 func (x *ConfirmAsk) GetAfter() *Head {
@@ -8428,7 +8755,7 @@ type Confirmation struct {
 
 func (x *Confirmation) Reset() {
 	*x = Confirmation{}
-	mi := &file_demes_proto_msgTypes[112]
+	mi := &file_demes_proto_msgTypes[115]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8440,7 +8767,7 @@ func (x *Confirmation) String() string {
 func (*Confirmation) ProtoMessage() {}
 
 func (x *Confirmation) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[112]
+	mi := &file_demes_proto_msgTypes[115]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8453,7 +8780,7 @@ func (x *Confirmation) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Confirmation.ProtoReflect.Descriptor instead.
 func (*Confirmation) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{112}
+	return file_demes_proto_rawDescGZIP(), []int{115}
 }
 
 func (x *Confirmation) GetBody() []byte {
@@ -8492,7 +8819,7 @@ type ConfirmationBody struct {
 
 func (x *ConfirmationBody) Reset() {
 	*x = ConfirmationBody{}
-	mi := &file_demes_proto_msgTypes[113]
+	mi := &file_demes_proto_msgTypes[116]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8504,7 +8831,7 @@ func (x *ConfirmationBody) String() string {
 func (*ConfirmationBody) ProtoMessage() {}
 
 func (x *ConfirmationBody) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[113]
+	mi := &file_demes_proto_msgTypes[116]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8517,7 +8844,7 @@ func (x *ConfirmationBody) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConfirmationBody.ProtoReflect.Descriptor instead.
 func (*ConfirmationBody) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{113}
+	return file_demes_proto_rawDescGZIP(), []int{116}
 }
 
 func (x *ConfirmationBody) GetChat() []byte {
@@ -8580,7 +8907,7 @@ type FilesWanted struct {
 
 func (x *FilesWanted) Reset() {
 	*x = FilesWanted{}
-	mi := &file_demes_proto_msgTypes[114]
+	mi := &file_demes_proto_msgTypes[117]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8592,7 +8919,7 @@ func (x *FilesWanted) String() string {
 func (*FilesWanted) ProtoMessage() {}
 
 func (x *FilesWanted) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[114]
+	mi := &file_demes_proto_msgTypes[117]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8605,7 +8932,7 @@ func (x *FilesWanted) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FilesWanted.ProtoReflect.Descriptor instead.
 func (*FilesWanted) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{114}
+	return file_demes_proto_rawDescGZIP(), []int{117}
 }
 
 func (x *FilesWanted) GetFiles() []*FileWanted {
@@ -8625,7 +8952,7 @@ type FileWanted struct {
 
 func (x *FileWanted) Reset() {
 	*x = FileWanted{}
-	mi := &file_demes_proto_msgTypes[115]
+	mi := &file_demes_proto_msgTypes[118]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8637,7 +8964,7 @@ func (x *FileWanted) String() string {
 func (*FileWanted) ProtoMessage() {}
 
 func (x *FileWanted) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[115]
+	mi := &file_demes_proto_msgTypes[118]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8650,7 +8977,7 @@ func (x *FileWanted) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FileWanted.ProtoReflect.Descriptor instead.
 func (*FileWanted) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{115}
+	return file_demes_proto_rawDescGZIP(), []int{118}
 }
 
 func (x *FileWanted) GetId() []byte {
@@ -8678,7 +9005,7 @@ type FilesKnown struct {
 
 func (x *FilesKnown) Reset() {
 	*x = FilesKnown{}
-	mi := &file_demes_proto_msgTypes[116]
+	mi := &file_demes_proto_msgTypes[119]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8690,7 +9017,7 @@ func (x *FilesKnown) String() string {
 func (*FilesKnown) ProtoMessage() {}
 
 func (x *FilesKnown) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[116]
+	mi := &file_demes_proto_msgTypes[119]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8703,7 +9030,7 @@ func (x *FilesKnown) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FilesKnown.ProtoReflect.Descriptor instead.
 func (*FilesKnown) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{116}
+	return file_demes_proto_rawDescGZIP(), []int{119}
 }
 
 func (x *FilesKnown) GetDevices() [][]byte {
@@ -8733,7 +9060,7 @@ type FileKnown struct {
 
 func (x *FileKnown) Reset() {
 	*x = FileKnown{}
-	mi := &file_demes_proto_msgTypes[117]
+	mi := &file_demes_proto_msgTypes[120]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8745,7 +9072,7 @@ func (x *FileKnown) String() string {
 func (*FileKnown) ProtoMessage() {}
 
 func (x *FileKnown) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[117]
+	mi := &file_demes_proto_msgTypes[120]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8758,7 +9085,7 @@ func (x *FileKnown) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FileKnown.ProtoReflect.Descriptor instead.
 func (*FileKnown) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{117}
+	return file_demes_proto_rawDescGZIP(), []int{120}
 }
 
 func (x *FileKnown) GetId() []byte {
@@ -8811,7 +9138,7 @@ type Link struct {
 
 func (x *Link) Reset() {
 	*x = Link{}
-	mi := &file_demes_proto_msgTypes[118]
+	mi := &file_demes_proto_msgTypes[121]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8823,7 +9150,7 @@ func (x *Link) String() string {
 func (*Link) ProtoMessage() {}
 
 func (x *Link) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[118]
+	mi := &file_demes_proto_msgTypes[121]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8836,7 +9163,7 @@ func (x *Link) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Link.ProtoReflect.Descriptor instead.
 func (*Link) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{118}
+	return file_demes_proto_rawDescGZIP(), []int{121}
 }
 
 func (x *Link) GetChat() []byte {
@@ -8894,7 +9221,7 @@ type DeviceLink struct {
 
 func (x *DeviceLink) Reset() {
 	*x = DeviceLink{}
-	mi := &file_demes_proto_msgTypes[119]
+	mi := &file_demes_proto_msgTypes[122]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8906,7 +9233,7 @@ func (x *DeviceLink) String() string {
 func (*DeviceLink) ProtoMessage() {}
 
 func (x *DeviceLink) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[119]
+	mi := &file_demes_proto_msgTypes[122]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8919,7 +9246,7 @@ func (x *DeviceLink) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeviceLink.ProtoReflect.Descriptor instead.
 func (*DeviceLink) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{119}
+	return file_demes_proto_rawDescGZIP(), []int{122}
 }
 
 func (x *DeviceLink) GetAccount() []byte {
@@ -9313,7 +9640,7 @@ const file_demes_proto_rawDesc = "" +
 	"HistoryEnd\x12\"\n" +
 	"\x04head\x18\x01 \x01(\v2\x0e.demes.v1.HeadR\x04head\x12\x1d\n" +
 	"\n" +
-	"state_hash\x18\x02 \x01(\fR\tstateHash\"\xe7\x01\n" +
+	"state_hash\x18\x02 \x01(\fR\tstateHash\"\xc9\x02\n" +
 	"\x04Base\x12%\n" +
 	"\x05state\x18\x01 \x01(\v2\x0f.demes.v1.StateR\x05state\x12%\n" +
 	"\x05lines\x18\x02 \x01(\v2\x0f.demes.v1.LinesR\x05lines\x12%\n" +
@@ -9321,7 +9648,9 @@ const file_demes_proto_rawDesc = "" +
 	"\x04tree\x18\x04 \x01(\fR\x04tree\x12\x18\n" +
 	"\awelcome\x18\x05 \x01(\fR\awelcome\x12(\n" +
 	"\x05title\x18\x06 \x01(\v2\x12.demes.v1.RetitledR\x05title\x12\x12\n" +
-	"\x04read\x18\a \x01(\x04R\x04read\"]\n" +
+	"\x04read\x18\a \x01(\x04R\x04read\x121\n" +
+	"\tadmission\x18\b \x01(\v2\x13.demes.v1.AdmissionR\tadmission\x12-\n" +
+	"\bremovals\x18\t \x03(\v2\x11.demes.v1.RemovalR\bremovals\"]\n" +
 	"\bRetitled\x12%\n" +
 	"\x05event\x18\x01 \x01(\v2\x0f.demes.v1.EventR\x05event\x12\x14\n" +
 	"\x05plain\x18\x02 \x01(\fR\x05plain\x12\x14\n" +
@@ -9517,7 +9846,7 @@ const file_demes_proto_rawDesc = "" +
 	"\x04line\x18\x02 \x01(\x04R\x04line\x12\x12\n" +
 	"\x04term\x18\x03 \x01(\x04R\x04term\x12\x12\n" +
 	"\x04host\x18\x04 \x01(\fR\x04host\x12\"\n" +
-	"\x04head\x18\x05 \x01(\v2\x0e.demes.v1.HeadR\x04head\"\xb4\x02\n" +
+	"\x04head\x18\x05 \x01(\v2\x0e.demes.v1.HeadR\x04head\"\xd8\x02\n" +
 	"\aJoinAsk\x12/\n" +
 	"\arequest\x18\x01 \x01(\v2\x15.demes.v1.JoinRequestR\arequest\x12\x1f\n" +
 	"\vkey_package\x18\x02 \x01(\fR\n" +
@@ -9527,10 +9856,39 @@ const file_demes_proto_rawDesc = "" +
 	"\x05offer\x18\x05 \x01(\v2\x0e.demes.v1.LinkR\x05offer\x12%\n" +
 	"\x03own\x18\x06 \x01(\v2\x13.demes.v1.AddedChatR\x03own\x12)\n" +
 	"\x05place\x18\a \x01(\v2\x13.demes.v1.AddedChatR\x05place\x12\x18\n" +
-	"\aconsent\x18\b \x01(\fR\aconsent\"7\n" +
+	"\aconsent\x18\b \x01(\fR\aconsent\x12\"\n" +
+	"\x04card\x18\t \x01(\v2\x0e.demes.v1.CardR\x04card\"\x88\x03\n" +
+	"\x04Card\x12\x12\n" +
+	"\x04chat\x18\x01 \x01(\fR\x04chat\x12\x14\n" +
+	"\x05proof\x18\x02 \x01(\fR\x05proof\x12\"\n" +
+	"\x04head\x18\x03 \x01(\v2\x0e.demes.v1.HeadR\x04head\x12\x1c\n" +
+	"\tfollowers\x18\x04 \x01(\rR\tfollowers\x12\x16\n" +
+	"\x06people\x18\x05 \x01(\rR\x06people\x12\x14\n" +
+	"\x05knows\x18\x06 \x01(\bR\x05knows\x12\x10\n" +
+	"\x03out\x18\a \x01(\bR\x03out\x12\x14\n" +
+	"\x05heeds\x18\b \x01(\bR\x05heeds\x12\x12\n" +
+	"\x04host\x18\t \x01(\fR\x04host\x12\x12\n" +
+	"\x04term\x18\n" +
+	" \x01(\x04R\x04term\x121\n" +
+	"\tadmission\x18\v \x01(\v2\x13.demes.v1.AdmissionR\tadmission\x12\x12\n" +
+	"\x04name\x18\f \x01(\tR\x04name\x12\x1c\n" +
+	"\taddresses\x18\r \x03(\tR\taddresses\x121\n" +
+	"\bremovals\x18\x0e \x03(\v2\x15.demes.v1.RemovalNoteR\bremovals\"U\n" +
+	"\tAdmission\x12\x12\n" +
+	"\x04body\x18\x01 \x01(\fR\x04body\x12\x16\n" +
+	"\x06device\x18\x02 \x01(\fR\x06device\x12\x1c\n" +
+	"\tsignature\x18\x03 \x01(\fR\tsignature\"\xa8\x01\n" +
+	"\rAdmissionBody\x12\x12\n" +
+	"\x04chat\x18\x01 \x01(\fR\x04chat\x12\x16\n" +
+	"\x06device\x18\x02 \x01(\fR\x06device\x12\x12\n" +
+	"\x04line\x18\x03 \x01(\x04R\x04line\x12\x1f\n" +
+	"\vsince_index\x18\x04 \x01(\x04R\n" +
+	"sinceIndex\x12$\n" +
+	"\rcontinuations\x18\x05 \x03(\fR\rcontinuations\x12\x10\n" +
+	"\x03out\x18\x06 \x03(\fR\x03out\"7\n" +
 	"\tDeviceAsk\x12\x14\n" +
 	"\x05proof\x18\x01 \x01(\fR\x05proof\x12\x14\n" +
-	"\x05label\x18\x02 \x01(\tR\x05label\"\x91\x03\n" +
+	"\x05label\x18\x02 \x01(\tR\x05label\"\xb5\x03\n" +
 	"\n" +
 	"JoinAnswer\x120\n" +
 	"\x05state\x18\x01 \x01(\x0e2\x1a.demes.v1.JoinAnswer.StateR\x05state\x12\x12\n" +
@@ -9543,7 +9901,8 @@ const file_demes_proto_rawDesc = "" +
 	"\x06device\x18\b \x01(\fR\x06device\x12\x14\n" +
 	"\x05suite\x18\t \x01(\rR\x05suite\x12+\n" +
 	"\x05added\x18\n" +
-	" \x01(\v2\x15.demes.v1.DeviceAddedR\x05added\"M\n" +
+	" \x01(\v2\x15.demes.v1.DeviceAddedR\x05added\x12\"\n" +
+	"\x04card\x18\v \x01(\v2\x0e.demes.v1.CardR\x04card\"M\n" +
 	"\x05State\x12\x0f\n" +
 	"\vUNSPECIFIED\x10\x00\x12\f\n" +
 	"\bKNOCKING\x10\x01\x12\v\n" +
@@ -9649,7 +10008,7 @@ func file_demes_proto_rawDescGZIP() []byte {
 }
 
 var file_demes_proto_enumTypes = make([]protoimpl.EnumInfo, 1)
-var file_demes_proto_msgTypes = make([]protoimpl.MessageInfo, 120)
+var file_demes_proto_msgTypes = make([]protoimpl.MessageInfo, 123)
 var file_demes_proto_goTypes = []any{
 	(JoinAnswer_State)(0),    // 0: demes.v1.JoinAnswer.State
 	(*Event)(nil),            // 1: demes.v1.Event
@@ -9754,24 +10113,27 @@ var file_demes_proto_goTypes = []any{
 	(*Beat)(nil),             // 100: demes.v1.Beat
 	(*Hosting)(nil),          // 101: demes.v1.Hosting
 	(*JoinAsk)(nil),          // 102: demes.v1.JoinAsk
-	(*DeviceAsk)(nil),        // 103: demes.v1.DeviceAsk
-	(*JoinAnswer)(nil),       // 104: demes.v1.JoinAnswer
-	(*DeviceAdded)(nil),      // 105: demes.v1.DeviceAdded
-	(*AddedChat)(nil),        // 106: demes.v1.AddedChat
-	(*Contact)(nil),          // 107: demes.v1.Contact
-	(*Ways)(nil),             // 108: demes.v1.Ways
-	(*FileAsk)(nil),          // 109: demes.v1.FileAsk
-	(*FileAnswer)(nil),       // 110: demes.v1.FileAnswer
-	(*FilesHeld)(nil),        // 111: demes.v1.FilesHeld
-	(*ConfirmAsk)(nil),       // 112: demes.v1.ConfirmAsk
-	(*Confirmation)(nil),     // 113: demes.v1.Confirmation
-	(*ConfirmationBody)(nil), // 114: demes.v1.ConfirmationBody
-	(*FilesWanted)(nil),      // 115: demes.v1.FilesWanted
-	(*FileWanted)(nil),       // 116: demes.v1.FileWanted
-	(*FilesKnown)(nil),       // 117: demes.v1.FilesKnown
-	(*FileKnown)(nil),        // 118: demes.v1.FileKnown
-	(*Link)(nil),             // 119: demes.v1.Link
-	(*DeviceLink)(nil),       // 120: demes.v1.DeviceLink
+	(*Card)(nil),             // 103: demes.v1.Card
+	(*Admission)(nil),        // 104: demes.v1.Admission
+	(*AdmissionBody)(nil),    // 105: demes.v1.AdmissionBody
+	(*DeviceAsk)(nil),        // 106: demes.v1.DeviceAsk
+	(*JoinAnswer)(nil),       // 107: demes.v1.JoinAnswer
+	(*DeviceAdded)(nil),      // 108: demes.v1.DeviceAdded
+	(*AddedChat)(nil),        // 109: demes.v1.AddedChat
+	(*Contact)(nil),          // 110: demes.v1.Contact
+	(*Ways)(nil),             // 111: demes.v1.Ways
+	(*FileAsk)(nil),          // 112: demes.v1.FileAsk
+	(*FileAnswer)(nil),       // 113: demes.v1.FileAnswer
+	(*FilesHeld)(nil),        // 114: demes.v1.FilesHeld
+	(*ConfirmAsk)(nil),       // 115: demes.v1.ConfirmAsk
+	(*Confirmation)(nil),     // 116: demes.v1.Confirmation
+	(*ConfirmationBody)(nil), // 117: demes.v1.ConfirmationBody
+	(*FilesWanted)(nil),      // 118: demes.v1.FilesWanted
+	(*FileWanted)(nil),       // 119: demes.v1.FileWanted
+	(*FilesKnown)(nil),       // 120: demes.v1.FilesKnown
+	(*FileKnown)(nil),        // 121: demes.v1.FileKnown
+	(*Link)(nil),             // 122: demes.v1.Link
+	(*DeviceLink)(nil),       // 123: demes.v1.DeviceLink
 }
 var file_demes_proto_depIdxs = []int32{
 	3,   // 0: demes.v1.EventBody.after:type_name -> demes.v1.Mark
@@ -9830,93 +10192,100 @@ var file_demes_proto_depIdxs = []int32{
 	52,  // 53: demes.v1.Base.lines:type_name -> demes.v1.Lines
 	1,   // 54: demes.v1.Base.found:type_name -> demes.v1.Event
 	62,  // 55: demes.v1.Base.title:type_name -> demes.v1.Retitled
-	1,   // 56: demes.v1.Retitled.event:type_name -> demes.v1.Event
-	78,  // 57: demes.v1.Frame.raft:type_name -> demes.v1.Raft
-	79,  // 58: demes.v1.Frame.events:type_name -> demes.v1.Events
-	81,  // 59: demes.v1.Frame.settled:type_name -> demes.v1.Settled
-	83,  // 60: demes.v1.Frame.have:type_name -> demes.v1.Have
-	87,  // 61: demes.v1.Frame.fetch:type_name -> demes.v1.Fetch
-	88,  // 62: demes.v1.Frame.suspicion:type_name -> demes.v1.Suspicion
-	52,  // 63: demes.v1.Frame.lines:type_name -> demes.v1.Lines
-	70,  // 64: demes.v1.Frame.continue_ask:type_name -> demes.v1.ContinueAsk
-	89,  // 65: demes.v1.Frame.latency:type_name -> demes.v1.Latency
-	91,  // 66: demes.v1.Frame.status:type_name -> demes.v1.Status
-	95,  // 67: demes.v1.Frame.goodbye:type_name -> demes.v1.Goodbye
-	96,  // 68: demes.v1.Frame.handover:type_name -> demes.v1.Handover
-	99,  // 69: demes.v1.Frame.handover_ask:type_name -> demes.v1.HandoverAsk
-	98,  // 70: demes.v1.Frame.typing:type_name -> demes.v1.Typing
-	94,  // 71: demes.v1.Frame.marks:type_name -> demes.v1.Marks
-	80,  // 72: demes.v1.Frame.appended:type_name -> demes.v1.Appended
-	71,  // 73: demes.v1.Frame.keys_ask:type_name -> demes.v1.KeysAsk
-	72,  // 74: demes.v1.Frame.keys_info:type_name -> demes.v1.KeysInfo
-	73,  // 75: demes.v1.Frame.rejoin:type_name -> demes.v1.Rejoin
-	74,  // 76: demes.v1.Frame.judge:type_name -> demes.v1.Judge
-	75,  // 77: demes.v1.Frame.reveal_ask:type_name -> demes.v1.RevealAsk
-	76,  // 78: demes.v1.Frame.revealed:type_name -> demes.v1.Revealed
-	68,  // 79: demes.v1.Frame.head:type_name -> demes.v1.SignedHead
-	67,  // 80: demes.v1.Frame.knock:type_name -> demes.v1.Knock
-	64,  // 81: demes.v1.Frame.deletions_ask:type_name -> demes.v1.DeletionsAsk
-	65,  // 82: demes.v1.Frame.deletions:type_name -> demes.v1.Deletions
-	7,   // 83: demes.v1.Frame.news:type_name -> demes.v1.AccountNews
-	4,   // 84: demes.v1.DeletionsAsk.held:type_name -> demes.v1.Head
-	66,  // 85: demes.v1.Deletions.deletions:type_name -> demes.v1.Deletion
-	1,   // 86: demes.v1.Deletion.event:type_name -> demes.v1.Event
-	102, // 87: demes.v1.Knock.ask:type_name -> demes.v1.JoinAsk
-	4,   // 88: demes.v1.HeadBody.head:type_name -> demes.v1.Head
-	77,  // 89: demes.v1.Revealed.contents:type_name -> demes.v1.Content
-	26,  // 90: demes.v1.Revealed.removals:type_name -> demes.v1.RemovalNote
-	96,  // 91: demes.v1.Raft.note:type_name -> demes.v1.Handover
-	1,   // 92: demes.v1.Events.events:type_name -> demes.v1.Event
-	3,   // 93: demes.v1.Appended.marks:type_name -> demes.v1.Mark
-	82,  // 94: demes.v1.Settled.entries:type_name -> demes.v1.SettledEntry
-	4,   // 95: demes.v1.Settled.head:type_name -> demes.v1.Head
-	68,  // 96: demes.v1.Settled.signed:type_name -> demes.v1.SignedHead
-	1,   // 97: demes.v1.SettledEntry.event:type_name -> demes.v1.Event
-	9,   // 98: demes.v1.SettledEntry.record:type_name -> demes.v1.Record
-	3,   // 99: demes.v1.SettledEntry.held:type_name -> demes.v1.Mark
-	4,   // 100: demes.v1.Have.head:type_name -> demes.v1.Head
-	3,   // 101: demes.v1.Have.marks:type_name -> demes.v1.Mark
-	4,   // 102: demes.v1.Have.remembered_head:type_name -> demes.v1.Head
-	84,  // 103: demes.v1.Have.version:type_name -> demes.v1.Version
-	26,  // 104: demes.v1.Have.removals:type_name -> demes.v1.RemovalNote
-	86,  // 105: demes.v1.Versions.devices:type_name -> demes.v1.VersionKnown
-	84,  // 106: demes.v1.VersionKnown.version:type_name -> demes.v1.Version
-	90,  // 107: demes.v1.Latency.reports:type_name -> demes.v1.Report
-	92,  // 108: demes.v1.Status.held:type_name -> demes.v1.Held
-	90,  // 109: demes.v1.Status.reports:type_name -> demes.v1.Report
-	68,  // 110: demes.v1.Status.head:type_name -> demes.v1.SignedHead
-	92,  // 111: demes.v1.KnownMarks.devices:type_name -> demes.v1.Held
-	4,   // 112: demes.v1.Marks.head:type_name -> demes.v1.Head
-	101, // 113: demes.v1.Beat.hosting:type_name -> demes.v1.Hosting
-	4,   // 114: demes.v1.Hosting.head:type_name -> demes.v1.Head
-	34,  // 115: demes.v1.JoinAsk.request:type_name -> demes.v1.JoinRequest
-	103, // 116: demes.v1.JoinAsk.device:type_name -> demes.v1.DeviceAsk
-	119, // 117: demes.v1.JoinAsk.offer:type_name -> demes.v1.Link
-	106, // 118: demes.v1.JoinAsk.own:type_name -> demes.v1.AddedChat
-	106, // 119: demes.v1.JoinAsk.place:type_name -> demes.v1.AddedChat
-	0,   // 120: demes.v1.JoinAnswer.state:type_name -> demes.v1.JoinAnswer.State
-	61,  // 121: demes.v1.JoinAnswer.base:type_name -> demes.v1.Base
-	107, // 122: demes.v1.JoinAnswer.contacts:type_name -> demes.v1.Contact
-	105, // 123: demes.v1.JoinAnswer.added:type_name -> demes.v1.DeviceAdded
-	5,   // 124: demes.v1.DeviceAdded.cert:type_name -> demes.v1.DeviceCert
-	106, // 125: demes.v1.DeviceAdded.chats:type_name -> demes.v1.AddedChat
-	107, // 126: demes.v1.AddedChat.contacts:type_name -> demes.v1.Contact
-	111, // 127: demes.v1.FileAsk.held:type_name -> demes.v1.FilesHeld
-	115, // 128: demes.v1.FileAsk.wanted:type_name -> demes.v1.FilesWanted
-	112, // 129: demes.v1.FileAsk.confirm:type_name -> demes.v1.ConfirmAsk
-	4,   // 130: demes.v1.ConfirmAsk.after:type_name -> demes.v1.Head
-	4,   // 131: demes.v1.ConfirmAsk.last:type_name -> demes.v1.Head
-	4,   // 132: demes.v1.ConfirmationBody.after:type_name -> demes.v1.Head
-	4,   // 133: demes.v1.ConfirmationBody.last:type_name -> demes.v1.Head
-	116, // 134: demes.v1.FilesWanted.files:type_name -> demes.v1.FileWanted
-	118, // 135: demes.v1.FilesKnown.files:type_name -> demes.v1.FileKnown
-	107, // 136: demes.v1.Link.contacts:type_name -> demes.v1.Contact
-	107, // 137: demes.v1.DeviceLink.contacts:type_name -> demes.v1.Contact
-	138, // [138:138] is the sub-list for method output_type
-	138, // [138:138] is the sub-list for method input_type
-	138, // [138:138] is the sub-list for extension type_name
-	138, // [138:138] is the sub-list for extension extendee
-	0,   // [0:138] is the sub-list for field type_name
+	104, // 56: demes.v1.Base.admission:type_name -> demes.v1.Admission
+	25,  // 57: demes.v1.Base.removals:type_name -> demes.v1.Removal
+	1,   // 58: demes.v1.Retitled.event:type_name -> demes.v1.Event
+	78,  // 59: demes.v1.Frame.raft:type_name -> demes.v1.Raft
+	79,  // 60: demes.v1.Frame.events:type_name -> demes.v1.Events
+	81,  // 61: demes.v1.Frame.settled:type_name -> demes.v1.Settled
+	83,  // 62: demes.v1.Frame.have:type_name -> demes.v1.Have
+	87,  // 63: demes.v1.Frame.fetch:type_name -> demes.v1.Fetch
+	88,  // 64: demes.v1.Frame.suspicion:type_name -> demes.v1.Suspicion
+	52,  // 65: demes.v1.Frame.lines:type_name -> demes.v1.Lines
+	70,  // 66: demes.v1.Frame.continue_ask:type_name -> demes.v1.ContinueAsk
+	89,  // 67: demes.v1.Frame.latency:type_name -> demes.v1.Latency
+	91,  // 68: demes.v1.Frame.status:type_name -> demes.v1.Status
+	95,  // 69: demes.v1.Frame.goodbye:type_name -> demes.v1.Goodbye
+	96,  // 70: demes.v1.Frame.handover:type_name -> demes.v1.Handover
+	99,  // 71: demes.v1.Frame.handover_ask:type_name -> demes.v1.HandoverAsk
+	98,  // 72: demes.v1.Frame.typing:type_name -> demes.v1.Typing
+	94,  // 73: demes.v1.Frame.marks:type_name -> demes.v1.Marks
+	80,  // 74: demes.v1.Frame.appended:type_name -> demes.v1.Appended
+	71,  // 75: demes.v1.Frame.keys_ask:type_name -> demes.v1.KeysAsk
+	72,  // 76: demes.v1.Frame.keys_info:type_name -> demes.v1.KeysInfo
+	73,  // 77: demes.v1.Frame.rejoin:type_name -> demes.v1.Rejoin
+	74,  // 78: demes.v1.Frame.judge:type_name -> demes.v1.Judge
+	75,  // 79: demes.v1.Frame.reveal_ask:type_name -> demes.v1.RevealAsk
+	76,  // 80: demes.v1.Frame.revealed:type_name -> demes.v1.Revealed
+	68,  // 81: demes.v1.Frame.head:type_name -> demes.v1.SignedHead
+	67,  // 82: demes.v1.Frame.knock:type_name -> demes.v1.Knock
+	64,  // 83: demes.v1.Frame.deletions_ask:type_name -> demes.v1.DeletionsAsk
+	65,  // 84: demes.v1.Frame.deletions:type_name -> demes.v1.Deletions
+	7,   // 85: demes.v1.Frame.news:type_name -> demes.v1.AccountNews
+	4,   // 86: demes.v1.DeletionsAsk.held:type_name -> demes.v1.Head
+	66,  // 87: demes.v1.Deletions.deletions:type_name -> demes.v1.Deletion
+	1,   // 88: demes.v1.Deletion.event:type_name -> demes.v1.Event
+	102, // 89: demes.v1.Knock.ask:type_name -> demes.v1.JoinAsk
+	4,   // 90: demes.v1.HeadBody.head:type_name -> demes.v1.Head
+	77,  // 91: demes.v1.Revealed.contents:type_name -> demes.v1.Content
+	26,  // 92: demes.v1.Revealed.removals:type_name -> demes.v1.RemovalNote
+	96,  // 93: demes.v1.Raft.note:type_name -> demes.v1.Handover
+	1,   // 94: demes.v1.Events.events:type_name -> demes.v1.Event
+	3,   // 95: demes.v1.Appended.marks:type_name -> demes.v1.Mark
+	82,  // 96: demes.v1.Settled.entries:type_name -> demes.v1.SettledEntry
+	4,   // 97: demes.v1.Settled.head:type_name -> demes.v1.Head
+	68,  // 98: demes.v1.Settled.signed:type_name -> demes.v1.SignedHead
+	1,   // 99: demes.v1.SettledEntry.event:type_name -> demes.v1.Event
+	9,   // 100: demes.v1.SettledEntry.record:type_name -> demes.v1.Record
+	3,   // 101: demes.v1.SettledEntry.held:type_name -> demes.v1.Mark
+	4,   // 102: demes.v1.Have.head:type_name -> demes.v1.Head
+	3,   // 103: demes.v1.Have.marks:type_name -> demes.v1.Mark
+	4,   // 104: demes.v1.Have.remembered_head:type_name -> demes.v1.Head
+	84,  // 105: demes.v1.Have.version:type_name -> demes.v1.Version
+	26,  // 106: demes.v1.Have.removals:type_name -> demes.v1.RemovalNote
+	86,  // 107: demes.v1.Versions.devices:type_name -> demes.v1.VersionKnown
+	84,  // 108: demes.v1.VersionKnown.version:type_name -> demes.v1.Version
+	90,  // 109: demes.v1.Latency.reports:type_name -> demes.v1.Report
+	92,  // 110: demes.v1.Status.held:type_name -> demes.v1.Held
+	90,  // 111: demes.v1.Status.reports:type_name -> demes.v1.Report
+	68,  // 112: demes.v1.Status.head:type_name -> demes.v1.SignedHead
+	92,  // 113: demes.v1.KnownMarks.devices:type_name -> demes.v1.Held
+	4,   // 114: demes.v1.Marks.head:type_name -> demes.v1.Head
+	101, // 115: demes.v1.Beat.hosting:type_name -> demes.v1.Hosting
+	4,   // 116: demes.v1.Hosting.head:type_name -> demes.v1.Head
+	34,  // 117: demes.v1.JoinAsk.request:type_name -> demes.v1.JoinRequest
+	106, // 118: demes.v1.JoinAsk.device:type_name -> demes.v1.DeviceAsk
+	122, // 119: demes.v1.JoinAsk.offer:type_name -> demes.v1.Link
+	109, // 120: demes.v1.JoinAsk.own:type_name -> demes.v1.AddedChat
+	109, // 121: demes.v1.JoinAsk.place:type_name -> demes.v1.AddedChat
+	103, // 122: demes.v1.JoinAsk.card:type_name -> demes.v1.Card
+	4,   // 123: demes.v1.Card.head:type_name -> demes.v1.Head
+	104, // 124: demes.v1.Card.admission:type_name -> demes.v1.Admission
+	26,  // 125: demes.v1.Card.removals:type_name -> demes.v1.RemovalNote
+	0,   // 126: demes.v1.JoinAnswer.state:type_name -> demes.v1.JoinAnswer.State
+	61,  // 127: demes.v1.JoinAnswer.base:type_name -> demes.v1.Base
+	110, // 128: demes.v1.JoinAnswer.contacts:type_name -> demes.v1.Contact
+	108, // 129: demes.v1.JoinAnswer.added:type_name -> demes.v1.DeviceAdded
+	103, // 130: demes.v1.JoinAnswer.card:type_name -> demes.v1.Card
+	5,   // 131: demes.v1.DeviceAdded.cert:type_name -> demes.v1.DeviceCert
+	109, // 132: demes.v1.DeviceAdded.chats:type_name -> demes.v1.AddedChat
+	110, // 133: demes.v1.AddedChat.contacts:type_name -> demes.v1.Contact
+	114, // 134: demes.v1.FileAsk.held:type_name -> demes.v1.FilesHeld
+	118, // 135: demes.v1.FileAsk.wanted:type_name -> demes.v1.FilesWanted
+	115, // 136: demes.v1.FileAsk.confirm:type_name -> demes.v1.ConfirmAsk
+	4,   // 137: demes.v1.ConfirmAsk.after:type_name -> demes.v1.Head
+	4,   // 138: demes.v1.ConfirmAsk.last:type_name -> demes.v1.Head
+	4,   // 139: demes.v1.ConfirmationBody.after:type_name -> demes.v1.Head
+	4,   // 140: demes.v1.ConfirmationBody.last:type_name -> demes.v1.Head
+	119, // 141: demes.v1.FilesWanted.files:type_name -> demes.v1.FileWanted
+	121, // 142: demes.v1.FilesKnown.files:type_name -> demes.v1.FileKnown
+	110, // 143: demes.v1.Link.contacts:type_name -> demes.v1.Contact
+	110, // 144: demes.v1.DeviceLink.contacts:type_name -> demes.v1.Contact
+	145, // [145:145] is the sub-list for method output_type
+	145, // [145:145] is the sub-list for method input_type
+	145, // [145:145] is the sub-list for extension type_name
+	145, // [145:145] is the sub-list for extension extendee
+	0,   // [0:145] is the sub-list for field type_name
 }
 
 func init() { file_demes_proto_init() }
@@ -9998,7 +10367,7 @@ func file_demes_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_demes_proto_rawDesc), len(file_demes_proto_rawDesc)),
 			NumEnums:      1,
-			NumMessages:   120,
+			NumMessages:   123,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

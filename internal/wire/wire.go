@@ -35,6 +35,7 @@ const (
 	LabelHandover   Label = "DeMes 1 handover\x00"
 	LabelStand      Label = "DeMes 1 stand\x00"
 	LabelRemoval    Label = "DeMes 1 removal\x00"
+	LabelAdmission  Label = "DeMes 1 admission\x00"
 	LabelHead       Label = "DeMes 1 head\x00"
 	LabelConfirm    Label = "DeMes 1 confirm\x00"
 	LabelLeaf       Label = "DeMes 1 leaf\x00"

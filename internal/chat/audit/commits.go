@@ -37,7 +37,7 @@ func (a *Audit) AcceptsEntry(index uint64, data []byte) bool {
 // (docs/protocol.md#judging).
 func (a *Audit) Accepts(e *demes.Event, next bool) bool {
 	commit := &wire.Commit{}
-	if e.Kind != demes.KindCommit || e.ID.Device == a.Self || !a.State.Votes(a.Self) || !a.keys.Current() ||
+	if e.Kind != demes.KindCommit || e.ID.Device == a.Self || !a.State.Votes(a.Self) || !a.keys.CanHelp() ||
 		wire.Unmarshal(e.Payload, commit) != nil || commit.GetEpoch() < a.State.Epoch || a.complainedInVain() {
 		return true
 	}

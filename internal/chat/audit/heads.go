@@ -2,12 +2,9 @@ package audit
 
 import (
 	"fmt"
-	"maps"
-	"slices"
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat/session"
-	"github.com/demes-chat/demes/internal/journal"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
@@ -179,11 +176,7 @@ func (a *Audit) recordLie(liar demes.DeviceID, head *wire.SignedHead) {
 		a.Misinformed = true
 		return
 	}
-	if a.Lies == nil {
-		a.Lies = map[uint64]session.Lie{}
-	}
-	a.Lies[a.State.Head.Line] = session.Lie{Host: liar, Term: a.State.Term}
-	a.saveLies()
+	a.SetLie(session.Lie{Host: liar, Term: a.State.Term})
 	if head != nil {
 		a.Put("lie:"+liar.String(), wire.Marshal(head)) // the proof
 	}
@@ -203,18 +196,8 @@ func (a *Audit) recordLie(liar demes.DeviceID, head *wire.SignedHead) {
 func (a *Audit) Forgive() {
 	if a.IsSplit() {
 		a.UnconfirmedFrom = 1
-		delete(a.Lies, a.State.Head.Line)
-		a.saveLies()
+		a.SetLie(session.Lie{})
 	}
-}
-
-func (a *Audit) saveLies() {
-	var lies []byte
-	for _, line := range slices.Sorted(maps.Keys(a.Lies)) {
-		one := a.Lies[line]
-		lies = slices.Concat(lies, journal.Number(line), journal.Number(one.Term), one.Host[:])
-	}
-	a.Put("lies", lies)
 }
 
 // CompareHost compares the head that the host names with the log here. If they differ

@@ -112,6 +112,9 @@ func (c *Changes) Inherit(values map[string][]byte, upTo uint64) {
 	c.records, _ = c.read(values)
 	c.Unsettle(upTo)
 	for _, r := range fresh {
+		if at := c.find(r.index); at < len(c.records) && c.records[at].index == r.index {
+			r = c.records[at] // its log has told more than a base does
+		}
 		c.set(r)
 	}
 	c.notifyAll()

@@ -426,6 +426,17 @@ func (c *Contents) Restore(values map[string][]byte) error {
 	return err
 }
 
+// AskOn goes on asking for the contents that an earlier membership lacked, as far as its log stays.
+func (c *Contents) AskOn(values map[string][]byte, upTo uint64) {
+	from := journal.ReadNumber(values["unread"])
+	if lacks := values["lacks"]; len(lacks) == 16 && (from == 0 || journal.ReadNumber(lacks) < from) {
+		from = journal.ReadNumber(lacks)
+	}
+	if from != 0 && from <= upTo {
+		c.NoKeysFrom(from, upTo)
+	}
+}
+
 // restoreStored looks up whether stored contents amend others, how far they are cleared, and when
 // the next one expires.
 func (c *Contents) restoreStored(values map[string][]byte) (err error) {

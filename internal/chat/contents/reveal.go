@@ -153,6 +153,13 @@ func (c *Contents) StepRevealAsk(from demes.DeviceID, m *wire.RevealAsk) error {
 	return nil
 }
 
+// Withhold takes back this turn's contents for devices of whose removal a later input of the turn has told.
+func (c *Contents) Withhold() {
+	if !c.Config.Planted.Has(planted.Lenient) {
+		c.Out.Frames = slices.DeleteFunc(c.Out.Frames, func(f session.Outgoing) bool { return len(f.Frame.GetRevealed().GetContents()) > 0 && c.IsOut(f.To) })
+	}
+}
+
 // StepRevealed takes the contents that a member was asked for.
 func (c *Contents) StepRevealed(from demes.DeviceID, m *wire.Revealed) error {
 	if c.Asked != from || c.NoKeys.Empty() || m.GetFrom() > c.NoKeys.From || m.GetTo() < c.NoKeys.From || c.Log.Durable < m.GetTo() {

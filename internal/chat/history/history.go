@@ -27,10 +27,10 @@ import (
 
 // Limits of fetching; waits are in ms.
 const (
-	HistoryPace  = 50     // between two parts, so that new messages get through
-	HistoryWait  = 5_000  // for an answer, before another member is asked
-	HistoryAgain = 60_000 // at most, before a member is asked again that had nothing or did not answer
-	AdoptBatch   = 2_000  // entries that join the settled log in one turn
+	HistoryPace  = 50        // between two parts, so that new messages get through
+	HistoryWait  = 5_000     // for an answer, before another member is asked
+	HistoryAgain = 3_600_000 // at most, before a member is asked again that had nothing or did not answer
+	AdoptBatch   = 2_000     // entries that join the settled log in one turn
 )
 
 // History is the state of fetching. It goes through three steps: nothing to fetch
@@ -75,16 +75,21 @@ func (h *History) mayReadEarlier(d demes.DeviceID) bool {
 // Begin starts to fetch the earlier log, if this device may see any of it. Call it when
 // the device has just joined.
 func (h *History) Begin() {
-	for _, name := range []string{"history", "history.proven", "history.fold", "history.tree", valueLineup} {
-		h.Put(name, nil) // left by an earlier membership of this device
-	}
-	if !h.mayReadEarlier(h.Self) {
+	if h.Cancel(); !h.mayReadEarlier(h.Self) {
 		return
 	}
 	state := h.State.Hash()
 	h.target = &wire.HistoryEnd{Head: wire.PutHead(h.State.Head), StateHash: state[:]}
 	h.Put("history", wire.Marshal(h.target))
 	h.Batch().DropPast = true // the same
+}
+
+// Cancel forgets what this device, or an earlier membership of it, was to fetch.
+func (h *History) Cancel() {
+	h.target = nil
+	for _, name := range []string{"history", "history.proven", "history.fold", "history.tree", valueLineup} {
+		h.Put(name, nil)
+	}
 }
 
 // Restore continues where the last run ended.

@@ -64,7 +64,8 @@ type Hosting struct {
 	apartAt int64                              // Mono ms when to tell the host of connections that have ended; 0: none has
 	planAt  int64                              // Mono ms when it was last computed
 
-	rulesAt int64 // Mono ms when this host last proposed newer rules
+	paddedAt int64 // Mono ms when this host last filled the log to end a wait
+	rulesAt  int64 // Mono ms when this host last proposed newer rules
 
 	// Moving the host.
 	Starting    start

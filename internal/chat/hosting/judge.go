@@ -23,6 +23,7 @@ type verdict struct {
 	epoch   uint64                  // the chat's epoch when the commit came; in the next one the voters are asked again
 	said    map[demes.DeviceID]bool // by voter: could it process the commit?
 	untilMs int64                   // Mono ms until which the host waits for them; 0: it has not asked yet, and a voter spoke first
+	refused bool                    // most of them could not process it
 }
 
 // Only somebody with the keys can tell whether a commit's secrets are right, and each
@@ -57,6 +58,9 @@ func (h *Hosting) mayPropose(e *demes.Event) bool {
 	switch {
 	case good > len(voters)/2, h.Now.Mono >= v.untilMs && bad <= len(voters)/2:
 		return h.canSpare(e, voters, v)
+	case bad > len(voters)/2 && !v.refused:
+		v.refused = true
+		h.WakeHost(DutyPace)
 	}
 	return false
 }

@@ -10,15 +10,16 @@ import (
 
 // A removed device has the keys until its removal takes effect, and again when lines merge. Contents
 // cannot wait for that, because the commit may have to follow them in this device's log. So they are
-// encrypted for nobody, and the members ask for them (docs/protocol.md#removals).
+// encrypted for nobody, and the members ask for them (docs/protocol.md#removals). So are those
+// that wait before the commit that restarts the keys.
 
 // sealingGroup returns the group to encrypt a content for.
 func (k *Keys) sealingGroup() (*mls.Group, error) {
-	if !k.sharedWithRemoved() && len(k.RevokedMembers()) == 0 {
+	if k.Group != nil && !k.sharedWithRemoved() && len(k.RevokedMembers()) == 0 {
 		return k.Group, nil
 	}
 	if k.Aside == nil {
-		aside, err := k.newGroup(k.State.Suite, k.Group.ID())
+		aside, err := k.newGroup(k.State.Suite, k.State.Group.ID())
 		if err != nil {
 			return nil, fmt.Errorf("make keys for nobody: %w", err)
 		}

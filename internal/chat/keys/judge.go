@@ -13,7 +13,7 @@ import (
 // is false if it cannot tell.
 func (k *Keys) CheckCommit(e *demes.Event) (good, can bool) {
 	commit := &wire.Commit{}
-	if wire.Unmarshal(e.Payload, commit) != nil || !k.Current() || commit.GetEpoch() != k.State.Epoch {
+	if wire.Unmarshal(e.Payload, commit) != nil || !k.CanHelp() || commit.GetEpoch() != k.State.Epoch {
 		return false, false
 	}
 	public, err := k.State.Group.Commit(commit.GetMls(), time.UnixMilli(k.State.LogMs))

@@ -61,6 +61,7 @@ type Keys struct {
 
 	RejoinAt     int64          // Mono ms when this device asks for help again
 	rejoinWait   int64          // ms between two questions; doubles
+	restartAt    int64          // Mono ms when this host stops asking, and restarts the keys; 0: it is no host, or has keys
 	helperTurn   int            // who is asked first
 	DoubtHelpers bool           // an external commit did not settle: its GroupInfo may have been a lie
 	Helper       demes.DeviceID // who was asked last, or gave the GroupInfo that was used
@@ -93,6 +94,9 @@ type ExternalCommit struct {
 	Mls   []byte     // the commit as it is sent
 	Group *mls.Group // as it is after the commit
 	Epoch uint64     // before the commit
+	// restart says that it was made without a GroupInfo, and unwritten that it has yet to go into
+	// this device's log.
+	restart, unwritten bool
 }
 
 // NewProfile makes a new leaf key, certified by this device. scope is the chat's id, or the
@@ -171,6 +175,7 @@ func (k *Keys) CommitSettled(e *demes.Event) {
 		return
 	}
 	if k.Group == nil {
+		k.RejoinAt, k.rejoinWait = 0, 0 // somebody has the keys of this epoch
 		k.resume()
 		return
 	}
@@ -319,6 +324,10 @@ func (k *Keys) Current() bool {
 	return k.Group != nil && k.State.Group.Matches(k.Group)
 }
 
+// CanHelp reports whether others can count on this device's keys. One that has left writes no commit for
+// them, so its keys must not keep them from a restart.
+func (k *Keys) CanHelp() bool { return k.Current() && k.Phase != demes.PhaseLeft }
+
 // OpenContent decrypts a message of an epoch. known is false if this device has no keys of
 // it.
 func (k *Keys) OpenContent(message []byte, epoch uint64) (r *mls.Received, known bool, err error) {
@@ -377,7 +386,7 @@ func (k *Keys) MayCome(epoch uint64) bool {
 
 // SealContent encrypts a content for the event with this context.
 func (k *Keys) SealContent(plain []byte, context demes.Hash) ([]byte, error) {
-	if k.Group == nil {
+	if k.Group == nil && !k.Restarts() {
 		return nil, errors.New("no keys")
 	}
 	group, err := k.sealingGroup()

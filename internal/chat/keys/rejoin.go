@@ -14,30 +14,41 @@ import (
 
 // Waits of a device that rejoins, in ms.
 const (
-	RejoinFirst   = 500    // before it asks again; doubles
-	RejoinMost    = 30_000 // the longest such wait
-	RejoinHelpers = 4      // members that it asks for a GroupInfo at once
+	RejoinFirst   = 500   // before it asks again; doubles
+	RejoinMost    = 8_000 // the longest such wait
+	RejoinHelpers = 4     // members that it asks for a GroupInfo at once
 	// RejoinGiveUp is the wait at which an external commit that does not settle is given
 	// up. It was sent for 8 s by then.
 	RejoinGiveUp = 4_000
 )
 
+// Lacks reports whether this device needs keys, and may get them.
+func (k *Keys) Lacks() bool {
+	me := k.State.Members[k.Self]
+	return k.Group == nil && me != nil && !me.Leaving && !k.Gone() && k.Trouble == nil
+}
+
 // RequestRejoin does the next step of a device that lost its keys: it asks members for a
 // GroupInfo, or asks one to put the external commit into the log
 // (docs/protocol.md#rejoining).
 func (k *Keys) RequestRejoin() {
-	if k.Group != nil || k.Gone() || k.IsKeeper() || k.Trouble != nil || len(k.State.Members) < 2 || k.RejoinAt > k.Now.Mono {
+	if k.planRestart(); !k.Lacks() || k.RejoinAt > k.Now.Mono {
 		return
 	}
-	if k.Rejoin != nil && k.Rejoin.Epoch != k.State.Epoch {
-		k.dropRejoin() // another commit has ended its epoch
+	if k.Rejoin != nil && (k.Rejoin.Epoch != k.State.Epoch || k.Rejoin.restart) {
+		k.dropRejoin() // another commit has ended its epoch, or the restart has not settled in time
+	}
+	if k.restart() {
+		return
 	}
 	if k.Rejoin != nil && k.rejoinWait >= RejoinGiveUp {
 		k.dropRejoin() // nobody can process it: the GroupInfo may have been a lie
 		k.DoubtHelpers, k.rejoinWait = true, 0
 	}
 	k.rejoinWait = min(max(2*k.rejoinWait, RejoinFirst), RejoinMost)
-	k.RejoinAt = k.Now.Mono + k.rejoinWait
+	if k.RejoinAt = k.Now.Mono + k.rejoinWait; k.restartAt > k.Now.Mono {
+		k.RejoinAt = min(k.RejoinAt, k.restartAt)
+	}
 	helpers := k.helpers()
 	if k.Rejoin != nil {
 		if k.Rejoin.Epoch == k.State.Epoch && len(helpers) > 0 { // one is enough to put it into the log
@@ -49,7 +60,11 @@ func (k *Keys) RequestRejoin() {
 	if k.DoubtHelpers {
 		most = 1 // one at a time, and only its answer counts
 	}
-	for _, d := range helpers[:min(most, len(helpers))] {
+	asked := helpers[:min(most, len(helpers))]
+	if host, known := k.CurrentHost(); known && host != k.Self && !slices.Contains(asked, host) {
+		asked = append([]demes.DeviceID{host}, asked...) // only it can end the wait between two rejoins
+	}
+	for _, d := range asked {
 		k.Helper = d
 		k.Send(d, &wire.Frame{Kind: &wire.Frame_KeysAsk{KeysAsk: &wire.KeysAsk{Epoch: k.State.Epoch}}})
 	}
@@ -90,7 +105,7 @@ func (k *Keys) helpers() []demes.DeviceID {
 
 // StepKeysAsk sends a member the GroupInfo that it needs for an external commit.
 func (k *Keys) StepKeysAsk(from demes.DeviceID, m *wire.KeysAsk) error {
-	if !k.Current() || m.GetEpoch() != k.State.Epoch {
+	if !k.CanHelp() || m.GetEpoch() != k.State.Epoch {
 		return nil
 	}
 	if k.info == nil {
@@ -113,9 +128,26 @@ func (k *Keys) StepKeysInfo(from demes.DeviceID, m *wire.KeysInfo) error {
 	if !k.State.Group.MatchesInfo(m.GetGroupInfo()) {
 		return fmt.Errorf("group info from %s does not match the settled log: %w", from.Short(), wire.ErrInvalid)
 	}
-	profile, err := NewProfile(&k.Config, k.State.Suite, k.ChatID[:])
+	join, err := k.externalJoin()
 	if err != nil {
 		return err
+	}
+	group, commit, err := mls.JoinExternal(m.GetGroupInfo(), k.State.Group.Tree(), join, k.Policy())
+	if err != nil {
+		return fmt.Errorf("rejoin with the group info from %s: %w", from.Short(), err)
+	}
+	k.Helper = from
+	k.saveRejoin(&ExternalCommit{Mls: commit, Group: group, Epoch: k.State.Epoch})
+	k.RejoinAt, k.rejoinWait = k.Now.Mono, 0
+	k.RequestRejoin()
+	return nil
+}
+
+// externalJoin returns a new leaf that takes the place of this device's own.
+func (k *Keys) externalJoin() (mls.ExternalJoin, error) {
+	profile, err := NewProfile(&k.Config, k.State.Suite, k.ChatID[:])
+	if err != nil {
+		return mls.ExternalJoin{}, err
 	}
 	join := mls.ExternalJoin{
 		Profile: profile, AuthenticatedData: wire.SealVoucher(k.Config.Key, k.ChatID, k.State.Epoch, profile.Key.Public()),
@@ -126,17 +158,14 @@ func (k *Keys) StepKeysInfo(from demes.DeviceID, m *wire.KeysInfo) error {
 		}
 		return join.Replace == nil
 	})
-	group, commit, err := mls.JoinExternal(m.GetGroupInfo(), k.State.Group.Tree(), join, k.Policy())
-	if err != nil {
-		return fmt.Errorf("rejoin with the group info from %s: %w", from.Short(), err)
-	}
-	k.Helper = from
-	k.Rejoin = &ExternalCommit{Mls: commit, Group: group, Epoch: k.State.Epoch}
-	records := append(recordsOf(group.Records()), journal.Value{Name: "commit", Data: commit}, journal.Value{Name: "ends", Data: journal.Number(k.State.Epoch)})
+	return join, nil
+}
+
+// saveRejoin stores this device's external commit with this turn.
+func (k *Keys) saveRejoin(back *ExternalCommit) {
+	k.Rejoin = back
+	records := append(recordsOf(back.Group.Records()), journal.Value{Name: "commit", Data: back.Mls}, journal.Value{Name: "ends", Data: journal.Number(back.Epoch)})
 	k.changes = append(k.changes, journal.SecretChange{Space: SpaceBack, Reset: true, Put: records})
-	k.RejoinAt, k.rejoinWait = k.Now.Mono, 0
-	k.RequestRejoin()
-	return nil
 }
 
 // finishRejoin takes over the group of this device's external commit, which has settled.

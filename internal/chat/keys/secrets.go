@@ -26,6 +26,14 @@ func (k *Keys) Load(saved *journal.Saved) {
 			k.suspended = group
 		}
 	}
+	k.LoadPast(saved)
+	k.loadOwn(saved.Secrets[SpaceOwn])
+	k.loadRejoin(saved.Secrets[SpaceBack])
+}
+
+// LoadPast reads the keys of earlier epochs. A device that enters again needs them too: it has to delete
+// them in time, and those of the messages that it reads.
+func (k *Keys) LoadPast(saved *journal.Saved) {
 	for _, space := range slices.Sorted(maps.Keys(saved.Secrets)) {
 		name, is := strings.CutPrefix(space, SpacePast)
 		if !is {
@@ -41,8 +49,6 @@ func (k *Keys) Load(saved *journal.Saved) {
 		k.Past = append(k.Past, PastKeys{Epoch: epoch, Name: name, UntilMs: int64(journal.ReadNumber(saved.Values["past."+name])), Group: group})
 	}
 	slices.SortFunc(k.Past, func(a, b PastKeys) int { return int(int64(a.Epoch) - int64(b.Epoch)) })
-	k.loadOwn(saved.Secrets[SpaceOwn])
-	k.loadRejoin(saved.Secrets[SpaceBack])
 	k.SchedulePrune()
 }
 

@@ -1,9 +1,8 @@
-// Package lines records how a chat was continued after its council was lost, and
-// chooses the line in which everybody should be.
+// Package lines records how a chat was continued after its council was lost, and who stands in
+// which line.
 //
-// Its one idea: devices need no vote to meet again. They tell each other all
-// continuations and stands, so soon all of them know the same, and Choose depends on
-// nothing else but who is online. So all connected devices choose the same line.
+// Its one idea: devices tell each other all continuations and stands, so soon all of them know the
+// same, and each can find the way from its own line to any other.
 //
 // The caller compares Digest with that of other devices, sends them Wire if it differs,
 // and takes theirs by Merge.

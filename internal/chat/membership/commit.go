@@ -1,6 +1,7 @@
 package membership
 
 import (
+	"slices"
 	"time"
 
 	"github.com/demes-chat/demes"
@@ -16,7 +17,7 @@ func (m *Membership) WantsCommit() bool {
 	if me := m.State.Members[m.Self]; m.Outbox.Commit != 0 || m.Gone() || me == nil || me.Leaving || m.Outbox.Left || m.Phase == demes.PhaseLeft {
 		return false
 	}
-	return len(m.Admitted) > 0 && m.AddAt() == 0 || len(m.removals) > 0 || len(m.rejoins) > 0 || m.RefreshWanted
+	return len(m.Admitted) > 0 && m.AddAt() == 0 || len(m.removals) > 0 || len(m.rejoins) > 0 || m.RefreshWanted || m.keys.Restarts()
 }
 
 // NextCommit makes one commit of all changes that are wanted, and returns its event, or
@@ -25,11 +26,12 @@ func (m *Membership) WantsCommit() bool {
 // once, only one is under way at a time, and one that lost its epoch to another commit
 // is made again (docs/protocol.md#membership).
 func (m *Membership) NextCommit() *demes.Event {
-	if !m.WantsCommit() || !m.Checked || m.Trouble != nil || !m.Outbox.HasAudience() || len(m.Outbox.Unsigned) > 0 || !m.keys.Current() {
+	if !m.WantsCommit() || !m.Checked || m.Trouble != nil || !m.Outbox.HasAudience() || len(m.Outbox.Unsigned) > 0 || !m.keys.Current() && !m.keys.Restarts() {
 		return nil
 	}
 	item := journal.OutboxItem{Seq: max(m.Outbox.LastSeq, m.Outbox.LastOwn()) + 1, Kind: demes.KindCommit, SentAt: m.Now.Wall}
 	draft := m.Outbox.Draft(item)
+	draft.After = m.afterLeavers(draft.After)
 	if !m.Pending.HasRoom(m.State, m.Self, draft.Lamport, demes.MaxCommitPayload) {
 		return nil
 	}
@@ -62,10 +64,26 @@ func (m *Membership) NextCommit() *demes.Event {
 	return e
 }
 
-// makeCommit makes the most urgent commit: first a member's rejoin, then changes of
-// members, then new keys for this device. It returns nil if there is nothing to commit
-// after all.
+// afterLeavers adds to the dependencies of a commit the last events of those who have left. In another line,
+// it would otherwise take them out before these have settled.
+func (m *Membership) afterLeavers(after []demes.Mark) []demes.Mark {
+	for d := range m.removals {
+		named := slices.ContainsFunc(after, func(mark demes.Mark) bool { return mark.Device == d })
+		if left := m.State.Members[d]; left != nil && left.Leaving && left.LastSeq > 0 && m.RemovalOf(left) == nil && !named && len(after) < wire.MaxAfter {
+			after = append(after, demes.Mark{Device: d, Seq: left.LastSeq, Hash: left.LastHash})
+		}
+	}
+	slices.SortFunc(after, func(a, b demes.Mark) int { return a.Device.Compare(b.Device) })
+	return after
+}
+
+// makeCommit makes the most urgent commit: first a restart of the keys or a member's rejoin,
+// then changes of members, then new keys for this device. It returns nil if there is nothing to
+// commit after all.
 func (m *Membership) makeCommit(context demes.Hash) (*wire.Commit, *mls.Staged, error) {
+	if m.keys.Restarts() {
+		return m.keys.TakeRestart(), nil, nil
+	}
 	if commit := m.rejoinCommit(); commit != nil {
 		return commit, nil, nil
 	}

@@ -9,12 +9,14 @@ import (
 // followInviteFor is how long the invite for a device that follows its person lasts, in ms.
 const followInviteFor = 600_000
 
-// follows reports whether a request is that of a device which follows its person back into the chat.
-// The log lets a former device in only by an invite, so it has signed with a key of its own, and
+// follows reports whether a request is that of a device which follows its person back into the chat,
+// or was let in again in another line. The log lets a former device in only by an invite, so it has signed with a key of its own, and
 // asks for that to become one (docs/protocol.md#leaving).
 func (m *Membership) follows(device demes.DeviceID, body *wire.JoinBody, ask *wire.JoinAsk) bool {
 	_, hasKey := wire.Bytes32(body.GetInviteKey())
-	return hasKey && ask.GetReturns() && m.MayFollow(device) && m.PersonOf(device) == accountOf(body) && m.State.MayInvite(m.Self)
+	withPerson := m.MayFollow(device) && m.PersonOf(device) == accountOf(body)
+	elsewhere := m.Vouches(device, ask.GetCard().GetAdmission()) && !m.WasRemoved(accountOf(body))
+	return hasKey && ask.GetReturns() && (withPerson || elsewhere) && m.State.MayInvite(m.Self)
 }
 
 // inviteFollower makes the key of such a request an invite for one device, unless that is under way.

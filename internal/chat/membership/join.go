@@ -52,6 +52,8 @@ func (m *Membership) AnswerJoin(now demes.Now, from demes.DeviceID, address stri
 		return refuse(demes.CodeRefused)
 	case reason == ledger.VoidFull:
 		return refuse(demes.CodeChatFull)
+	case reason == "" && m.Vouches(device, ask.GetCard().GetAdmission()):
+		return m.sayWhoIsMissing(m.admit(device, who))
 	case reason == "" && isKnock(m.State, body) && ask.GetReturns():
 		return refuse(demes.CodeRefused)
 	case reason == "" && isKnock(m.State, body):
@@ -167,12 +169,13 @@ func (m *Membership) welcome(device demes.DeviceID) *wire.Base {
 	if at == nil {
 		at = &joinBase{m.State.Encode(), m.State.Group, m.State.Head.Index}
 	}
-	base := &wire.Base{State: &wire.State{}, Lines: m.Lines.Wire(), Found: m.Found, Tree: at.group.Tree()}
+	base := &wire.Base{State: &wire.State{}, Lines: m.Lines.Wire(), Found: m.Found, Tree: at.group.Tree(), Admission: m.admissionOf(member)}
+	base.Removals = m.newestNoted()
 	if wire.Unmarshal(at.state, base.State) != nil {
 		return nil
 	}
 	if member.SinceEpoch == at.group.Epoch() {
-		base.Welcome = m.welcomeMessage(member.SinceIndex)
+		base.Welcome = m.WelcomeAt(member.SinceIndex)
 	}
 	return base
 }
@@ -191,8 +194,8 @@ func (m *Membership) commitAt(index uint64) *wire.Commit {
 	return commit
 }
 
-// welcomeMessage returns the MLS Welcome of the commit at an index.
-func (m *Membership) welcomeMessage(index uint64) []byte { return m.commitAt(index).GetWelcome() }
+// WelcomeAt returns the MLS Welcome of the commit at an index.
+func (m *Membership) WelcomeAt(index uint64) []byte { return m.commitAt(index).GetWelcome() }
 
 // SaveBase keeps the state right after a commit for the devices that it added, and
 // drops the states of devices that have arrived. Call it when a commit has just been

@@ -70,7 +70,10 @@ func (m *Membership) noteKnock(device demes.DeviceID, address string, who *appli
 		m.Notify(session.Notice{Kind: session.NoticeKnock, Peer: device})
 		m.Notify(session.Notice{Kind: session.NoticeMembers})
 	}
-	k.heardAt = m.Now.Mono
+	if k.heardAt = m.Now.Mono; via == m.Self && k.via != via { // it knocks here too, and may show this device's code
+		k.via = via
+		m.Notify(session.Notice{Kind: session.NoticeMembers})
+	}
 	return k
 }
 

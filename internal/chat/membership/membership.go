@@ -51,6 +51,7 @@ type Membership struct {
 	keepers       map[demes.DeviceID]uint64     // keepers that this device lets in: the sequence number of the event
 	places        map[demes.DeviceID]*place     // where keepers say that they are
 	bases         map[demes.DeviceID]*joinBase  // the states with which newly added devices begin, until these have arrived
+	Admission     *wire.Admission               // of this device; nil: it founded the chat, or an older release let it in
 	RefreshWanted bool                          // this device wants new keys: a commit without other changes will do
 	enforced      bool                          // nothing has changed since Enforce last did its work
 	addedAt       int64                         // Mono ms when this device last made a commit that adds members; 0: never

@@ -38,6 +38,25 @@ func (m *Membership) attachNotes(removals []*wire.Removal, notes []*wire.Removal
 	}
 }
 
+// outrun returns the removals of people who are back before the commit that removes them has settled, by a
+// link that its notes cancel.
+func (m *Membership) outrun(e *demes.Event, commit *wire.Commit) (out []*wire.Removal) {
+	for _, note := range commit.GetNotes() {
+		body, err := wire.ReadRemoval(note, m.ChatID)
+		by, back := m.State.Members[e.ID.Device], m.State.Members[wire.Device(body.GetDevice())]
+		if err != nil || by == nil || back == nil || back.SinceIndex == body.GetSinceIndex() || !outranks(by, back) {
+			continue
+		}
+		for _, change := range m.commitAt(back.SinceIndex).GetChanges() {
+			join, d, err := wire.OpenJoin(change.GetAdd())
+			if err == nil && d == back.Device && slices.ContainsFunc(body.GetInvites(), func(key []byte) bool { return slices.Equal(key, join.GetInviteKey()) }) {
+				out = append(out, m.Removals(back, true, by.Device)...)
+			}
+		}
+	}
+	return out
+}
+
 // names reports whether a note is about the membership of a removal.
 func names(body *wire.RemovalBody, r *wire.Removal) bool {
 	return slices.Equal(body.GetDevice(), r.GetDevice()) && body.GetSinceIndex() == r.GetSinceIndex()
@@ -93,6 +112,23 @@ func (m *Membership) forgetHeardOf(removed *wire.Removal) {
 	m.Excluded.Removals = slices.DeleteFunc(m.Excluded.Removals, func(r *wire.Removal) bool {
 		return removed.GetPerson() && r.GetHeard() && slices.Equal(r.GetBy(), removed.GetDevice())
 	})
+}
+
+// newestNoted returns the removals that a joiner is told of. It may be the only one who survives their line.
+func (m *Membership) newestNoted() []*wire.Removal {
+	noted := slices.DeleteFunc(slices.Clone(m.Excluded.GetRemovals()), func(r *wire.Removal) bool { return r.GetNote() == nil })
+	return noted[max(0, len(noted)-wire.MaxNotes):]
+}
+
+// TakeRemovals remembers the removals that came with this device's base, if their people are out there.
+func (m *Membership) TakeRemovals(removals []*wire.Removal) {
+	for _, r := range removals[:min(len(removals), wire.MaxNotes)] {
+		_, was := m.State.Gone[wire.Device(r.GetDevice())]
+		body, err := wire.ReadRemoval(r.GetNote(), m.ChatID)
+		if was && err == nil && names(body, r) && m.State.DevicesOf(demes.AccountID(wire.HashOf(r.GetAccount()))) == 0 && !m.IsKeeper() {
+			m.remember([]*wire.Removal{r})
+		}
+	}
 }
 
 // Lingers reports whether a removed person's device is a member in a log that has a host, and no

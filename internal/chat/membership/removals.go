@@ -1,6 +1,7 @@
 package membership
 
 import (
+	"errors"
 	"slices"
 
 	"github.com/demes-chat/demes"
@@ -17,8 +18,12 @@ import (
 // valueExcluded is the name under which the exclusions are stored.
 const valueExcluded = "excluded"
 
-// Restore reads the exclusions after a restart.
+// Restore reads the admission and the exclusions after a restart.
 func (m *Membership) Restore(values map[string][]byte) error {
+	return errors.Join(m.restoreAdmission(values[valueAdmission]), m.restoreExcluded(values))
+}
+
+func (m *Membership) restoreExcluded(values map[string][]byte) error {
 	if m.Config.Planted.Has(planted.Fickle) {
 		return nil
 	}
@@ -26,17 +31,23 @@ func (m *Membership) Restore(values map[string][]byte) error {
 }
 
 // Inherit takes over the exclusions of an earlier membership. A device that has been out of the
-// chat has missed who returned, and begins without any.
+// chat has missed who returned, and begins with those of its base.
 func (m *Membership) Inherit(values map[string][]byte, stayed bool) {
-	if !stayed || m.Restore(values) != nil {
+	told := m.Excluded.GetRemovals()
+	if !stayed || m.restoreExcluded(values) != nil {
 		m.Excluded.Reset()
 	}
+	m.remember(told)
 	m.reviewReturns(nil)
 	m.save()
 }
 
-// Unsettle notes that the log was taken back: who was removed may be a member again.
-func (m *Membership) Unsettle() { m.enforced = false }
+// Unsettle notes that the log was taken back: who was removed may be a member again, and who had left may
+// have last words to settle. Enforce and the host name again whom to take out.
+func (m *Membership) Unsettle() {
+	m.enforced = false
+	clear(m.removals)
+}
 
 func (m *Membership) save() {
 	m.enforced = false
@@ -70,8 +81,9 @@ func (m *Membership) commitSettled(e *demes.Event, void string, removals []*wire
 		return
 	}
 	if void == "" {
-		m.reviewReturns(commit)
+		m.reviewReturns(e)
 	}
+	removals = append(removals, m.outrun(e, commit)...)
 	for _, r := range removals {
 		r.Line, r.Index = m.State.Head.Line, m.State.Head.Index
 	}
@@ -103,7 +115,7 @@ func (m *Membership) remember(removals []*wire.Removal) {
 // reviewReturns looks at the members who are new devices or memberships of removed people. Such a person
 // is back if a new invite let them in after the removal took effect. Otherwise the removal covers
 // the newcomer too. commit has just taken effect; nil: it is not known how they came.
-func (m *Membership) reviewReturns(commit *wire.Commit) {
+func (m *Membership) reviewReturns(commit *demes.Event) {
 	if len(m.Excluded.GetRemovals()) == 0 {
 		return
 	}
@@ -112,7 +124,7 @@ func (m *Membership) reviewReturns(commit *wire.Commit) {
 		if !m.WasRemoved(member.Account) || m.RemovalOf(member) != nil {
 			continue
 		}
-		if m.isStillIn(member.Account) || m.cameUninvited(d, commit) {
+		if m.isStillIn(member.Account) || commit != nil && m.cameUninvited(d, commit) {
 			m.remember([]*wire.Removal{{Device: d[:], Account: member.Account[:], SinceIndex: member.SinceIndex, Person: true}})
 			continue
 		}
@@ -123,16 +135,31 @@ func (m *Membership) reviewReturns(commit *wire.Commit) {
 
 // cameUninvited reports whether a commit adds a device without an invite, or by one that was
 // cancelled before.
-func (m *Membership) cameUninvited(device demes.DeviceID, commit *wire.Commit) bool {
+func (m *Membership) cameUninvited(device demes.DeviceID, e *demes.Event) bool {
+	commit := &wire.Commit{}
+	_ = wire.Unmarshal(e.Payload, commit) // it has taken effect
 	for _, change := range commit.GetChanges() {
 		if body, d, err := wire.OpenJoin(change.GetAdd()); err == nil && d == device {
 			key, invited := wire.Bytes32(body.GetInviteKey())
 			gone := m.Cancelled(key)
 			later := gone.GetLine() == m.State.Head.Line && gone.GetIndex() >= m.State.Head.Index // the log is applied again
-			return !invited || gone != nil && !later
+			return !invited || gone != nil && !later && !m.knewRemoval(e, accountOf(body))
 		}
 	}
 	return false
+}
+
+// knewRemoval reports whether the author of an event had settled the removal of a person, and so refused
+// the links from before. A link that it took may have been cancelled since, in another line.
+func (m *Membership) knewRemoval(e *demes.Event, account demes.AccountID) bool {
+	author := m.State.Members[e.ID.Device]
+	version, _ := m.VersionOf(e.ID.Device)
+	missed := func(r *wire.Removal) bool {
+		here := r.GetIndex() != 0 && r.GetIndex() <= m.Lines.SharedUpTo(r.GetLine(), m.State.Head.Line)
+		return session.IsOfPerson(r, account) && (!here || author.SinceIndex >= r.GetIndex() || m.SeenBy(e) < r.GetIndex())
+	}
+	cancels := e.ID.Device == m.Self || version.Release > wire.ReleaseOf(nil) // 2b75ff3 cancels no links
+	return author != nil && cancels && !slices.ContainsFunc(m.Excluded.GetRemovals(), missed)
 }
 
 // isStillIn reports whether a removed person has a membership left that the removal has to end.

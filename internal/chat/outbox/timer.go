@@ -78,7 +78,7 @@ func (o *Outbox) IsUnsigned(seq uint64) bool { return o.find(seq) >= 0 }
 // or an old copy.
 func (o *Outbox) IsClosed() bool {
 	me := o.State.Members[o.Self]
-	return me == nil || me.Leaving || o.Trouble != nil && o.Trouble.Code == demes.CodeStaleCopy
+	return me == nil || me.Leaving || o.Dismissed || o.Trouble != nil && o.Trouble.Code == demes.CodeStaleCopy
 }
 
 // Replace overwrites what an item of Unsigned says, also on the disk.

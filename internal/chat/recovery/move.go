@@ -17,11 +17,38 @@ func (r *Recovery) GoTo(line uint64) {
 	r.Notify(session.Notice{Kind: session.NoticeMode})
 }
 
-// Reconsider ends a move for which nobody supplies the log, so that Review chooses again.
+// Reconsider ends a move for which nobody supplies the log, or whose goal has no host any more.
 func (r *Recovery) Reconsider() {
-	if r.Now.Mono-max(r.goingAt, r.Log.MovedAt) >= MoveInVain {
-		r.Moving = false
-		r.lookAgain(r.Now.Mono + 1)
+	if idle := r.Now.Mono - max(r.goingAt, r.Log.MovedAt); idle >= Patience {
+		r.GiveUp()
+	} else if idle >= GoAfter && !slices.ContainsFunc(r.words(), func(w word) bool { return w.line == r.Goal }) {
+		r.Moving, r.LookAt = false, r.Now.Mono+1
+	}
+}
+
+// GiveUp ends a move that the log here does not allow. This device can still enter that side again.
+func (r *Recovery) GiveUp() {
+	r.noLog = slices.Compact(slices.SortedFunc(slices.Values(slices.Concat(r.noLog, r.way.doors)), demes.DeviceID.Compare))
+	r.Moving, r.Begins, r.LookAt = false, nil, r.Now.Mono+1
+}
+
+// Arrive ends a move, and tells everybody in which line this device is now.
+func (r *Recovery) Arrive() {
+	r.Moving, r.Begins, r.way, r.wish, r.service, r.LookAt = false, nil, way{}, wish{}, service{}, r.Now.Mono+1
+	if r.Lines.Known[r.Goal] == nil || r.Lines.Known[r.Goal].First != r.Self {
+		r.noLog = nil
+	}
+	r.show(nil, nil)
+	r.TakeStand()
+	r.TellLines()
+}
+
+// Inherit adds the lines that this device knew before it entered again. Its new stand has to outdo its
+// earlier ones.
+func (r *Recovery) Inherit(known *wire.Lines) {
+	if _, _ = r.Lines.Merge(r.ChatID, known, lines.Anyone); len(r.Lines.Known) > 0 { // they were checked when they came
+		r.TakeStand()
+		r.TellLines()
 	}
 }
 
@@ -55,50 +82,6 @@ func (r *Recovery) Limit() uint64 {
 	return ^uint64(0)
 }
 
-// GiveUp ends a move to a line that this device cannot enter, because its log is
-// another one.
-func (r *Recovery) GiveUp(line uint64) {
-	if r.excluded == nil {
-		r.excluded = map[uint64]bool{}
-	}
-	r.excluded[line], r.Moving, r.Begins = true, false, nil
-}
-
-// LeftBehind reports whether the others continue where this device cannot follow. It needs a new
-// invite.
-func (r *Recovery) LeftBehind() bool {
-	return r.Trouble == nil && (r.excluded[r.chosen] || r.DeadEnd == r.State.Head && r.DeadEnd.Index != 0)
-}
-
-// IsAlone reports whether nobody else is with this device in its line of the chat, or the others
-// continue where it cannot follow. elsewhere are devices that are in another line, whatever else is
-// known of them.
-func (r *Recovery) IsAlone(elsewhere ...demes.DeviceID) bool {
-	host, known := r.CurrentHost()
-	return r.LeftBehind() || !known || host == r.Self && !slices.ContainsFunc(r.ConnectedMembers(), func(d demes.DeviceID) bool {
-		return r.SameLine(d) && !slices.Contains(elsewhere, d)
-	})
-}
-
-// IsSearching reports whether this device has been without a host for so short a time that it may
-// still find the others.
-func (r *Recovery) IsSearching(now demes.Now) bool {
-	return r.Raft.LostAt != 0 && now.Mono-r.Raft.LostAt < session.FollowAfter
-}
-
-// HeardStranger notes that somebody takes part in this chat who is no member here. If all others
-// that this device knows have left, nobody can show it the way to where the chat is now.
-func (r *Recovery) HeardStranger() {
-	for d := range r.State.Members {
-		if d != r.Self && !r.isGone(d) && !(r.IsConnected(d) && r.Peers[d].Goodbye) {
-			return
-		}
-	}
-	if len(r.State.Members) > 1 {
-		r.DeadEnd = r.State.Head
-	}
-}
-
 // TakeStand signs that this device's person is in its present line.
 func (r *Recovery) TakeStand() {
 	if r.IsKeeper() {
@@ -117,7 +100,6 @@ func (r *Recovery) TakeStand() {
 
 // TellLines saves all known lines and stands, and sends them to everybody.
 func (r *Recovery) TellLines() {
-	r.heardAt = r.Now.Mono
 	known := r.Lines.Wire()
 	r.Put("lines", wire.Marshal(known))
 	for _, d := range r.ConnectedPeers() {

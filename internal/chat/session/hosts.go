@@ -1,6 +1,7 @@
 package session
 
 import (
+	"maps"
 	"slices"
 
 	"github.com/demes-chat/demes"
@@ -21,9 +22,9 @@ type Raft struct {
 	SnapshotFrom demes.DeviceID // who sent Snapshot
 	Snapshot     *wire.Raft     // waits until the settled log is here up to it; nil: none
 	LostAt       int64          // Mono ms since when no host is known; 0: one is known
-	Offered      bool           // the user was asked whether to go on without the missing members
 	Host         demes.DeviceID // the host at the end of the last turn; zero: none was known
 	ByOthers     bool           // Host is what others say; Group does not know it
+	Believed     demes.DeviceID // a host that the user has chosen to join, until the log names it; zero: none
 	LastHost     demes.DeviceID // the last host that was known
 	Term         uint64         // in which this device became host; 0: another one did
 }
@@ -46,11 +47,6 @@ func (s *Session) HasVote() bool {
 	return s.Raft.Group != nil && s.Raft.Group.IsVoter() && s.State.Votes(s.Self)
 }
 
-// IsOnlyVoter reports whether the log names only this device as a voter, and it may vote.
-func (s *Session) IsOnlyVoter() bool {
-	return s.Checked && len(s.State.Council) == 1 && s.State.Council[0] == s.Self
-}
-
 // CurrentHost returns the host: the leader of this device's Raft group, or else the one
 // that the other members follow. A voter that has just lost its host does not ask the
 // others yet, because what they say may be old.
@@ -67,6 +63,16 @@ func (s *Session) CurrentHost() (demes.DeviceID, bool) {
 		}
 	}
 	return s.hostByOthers()
+}
+
+// CurrentTerm returns the term of CurrentHost, as far as this device knows it.
+func (s *Session) CurrentTerm() uint64 {
+	if g := s.Raft.Group; g != nil {
+		if _, term, known := g.Host(); known {
+			return term
+		}
+	}
+	return s.State.Term
 }
 
 // NoteHosting notes whom a device follows as host; nil: nobody.
@@ -98,26 +104,19 @@ func (s *Session) hostByOthers() (host demes.DeviceID, known bool) {
 	return host, known
 }
 
-// FollowAfter is how long no host is known before this device follows somebody who
-// continued the chat alone, in ms.
+// FollowAfter is how long no host is known before this device follows one on a single
+// person's word, in ms.
 const FollowAfter = 8_000
 
 // IsConfirmedHost reports whether the members here confirm that a device is host. A
-// majority of the council does. Two people do if this device was away while the council
-// changed, unless a majority of the old council is here and says otherwise. After FollowAfter
-// without a host, one voter is enough. If no voter is here and this device has no vote, the
-// host's own word is. All others may have left meanwhile. If one of them says so, or the user
-// says that they are lost, even a voter believes the host's word. So does the only voter: if it has not
-// elected itself by then, its vote was taken back (docs/protocol.md#beats).
+// majority of the council does. Unless such a majority says otherwise, two people do: the council may
+// have changed while this device was away. After FollowAfter without a host, one is enough if it is
+// a voter, or this device has no vote and knows no better, or the user has said so (docs/protocol.md#beats).
 func (s *Session) IsConfirmedHost(host demes.DeviceID) bool {
-	pro, against, left := 0, 0, 0
+	pro, against := 0, 0
 	for _, d := range s.State.Council {
 		switch {
-		case s.Without[d] && !s.SameLine(d):
-			left++
-		case d == s.Self || !s.SameLine(d):
-		case s.Peers[d].Goodbye:
-			left++
+		case d == s.Self || !s.Attends(d):
 		case s.follows(d, host):
 			pro++
 		default:
@@ -129,7 +128,7 @@ func (s *Session) IsConfirmedHost(host demes.DeviceID) bool {
 	}
 	enough := 2
 	waited := s.Raft.Host == host || s.Raft.LostAt != 0 && s.Now.Mono-s.Raft.LostAt >= FollowAfter
-	if waited && (pro > 0 || pro+against == 0 && (left > 0 || !s.HasVote() || s.IsOnlyVoter())) {
+	if waited && (pro > 0 || against == 0 && !s.HasVote() || s.Raft.Believed == host) {
 		enough = 1
 	}
 	return s.HasFollowers(host, enough) && against <= len(s.State.Council)/2
@@ -163,10 +162,27 @@ func (s *Session) HostTerm() uint64 {
 	return 0
 }
 
-// Lie is proof that a host told the members different orders in a term.
+// Lie names a host that this device gave up in a term: it told the members different orders, or the
+// user has continued without it.
 type Lie struct {
 	Host demes.DeviceID
 	Term uint64
+}
+
+// SetLie stores the lie of this device's line; the zero value forgets it.
+func (s *Session) SetLie(lie Lie) {
+	if s.Lies == nil {
+		s.Lies = map[uint64]Lie{}
+	}
+	if s.Lies[s.State.Head.Line] = lie; lie == (Lie{}) {
+		delete(s.Lies, s.State.Head.Line)
+	}
+	var raw []byte
+	for _, line := range slices.Sorted(maps.Keys(s.Lies)) {
+		one := s.Lies[line]
+		raw = slices.Concat(raw, journal.Number(line), journal.Number(one.Term), one.Host[:])
+	}
+	s.Put("lies", raw)
 }
 
 // ReadLies reads the saved lies, by line.

@@ -23,7 +23,6 @@ type Peer struct {
 	Compared    demes.Head                // the newest of its heads that agrees with the log here
 	Line        uint64                    // in which it is
 	LostVote    bool                      // it cannot vote in its line, whether it is on the council or not
-	Keyless     bool                      // it has no keys, so it cannot continue the chat
 	Clock       int64                     // its wall clock minus our Mono, which never jumps; 0: not known
 	Hosting     *wire.Hosting             // whom it follows as host; nil: not known. Set by NoteHosting
 	Holds       map[demes.DeviceID]uint64 // by author, the highest sequence number that it has
@@ -34,6 +33,7 @@ type Peer struct {
 	FetchAt     int64                     // when it was last asked for settled entries; 0: ask at once
 	FetchFrom   uint64                    // from which index on
 	BroughtAt   int64                     // when it was last sent settled entries without asking
+	RebuiltAt   int64                     // when it was last sent an earlier state
 	Distrusted  bool                      // it told an order that proved wrong: no order is taken from it again
 	CompareAt   int64                     // when to compare version vectors again; 0: no need
 	Ping        *wire.Report              // the round trip to it, as measured here

@@ -48,11 +48,12 @@ func (s *Session) Removals(target *ledger.Member, person bool, by demes.DeviceID
 	return out
 }
 
-// PendingRemovals returns the removals in commits that have not settled.
+// PendingRemovals returns the removals in commits that have not settled. Those of people also
+// concern a device that came in after their epoch: whoever let it in has missed them.
 func (s *Session) PendingRemovals() (out []*wire.Removal) {
 	for _, d := range demes.SortedDevices(s.Pending.Commits) {
 		for _, e := range s.Pending.Logs[d] {
-			out = append(out, s.RemovalsIn(e)...)
+			out = append(out, s.removalsIn(e, true)...)
 		}
 	}
 	return out
@@ -60,7 +61,9 @@ func (s *Session) PendingRemovals() (out []*wire.Removal) {
 
 // RemovalsIn returns whom an event that has not been applied removes by right, whatever becomes of
 // its MLS commit. Taking out a device that has left is no removal.
-func (s *Session) RemovalsIn(e *demes.Event) (out []*wire.Removal) {
+func (s *Session) RemovalsIn(e *demes.Event) []*wire.Removal { return s.removalsIn(e, false) }
+
+func (s *Session) removalsIn(e *demes.Event, alsoLater bool) (out []*wire.Removal) {
 	if e == nil || e.Kind != demes.KindCommit {
 		return nil
 	}
@@ -76,7 +79,7 @@ func (s *Session) RemovalsIn(e *demes.Event) (out []*wire.Removal) {
 	for _, d := range demes.SortedDevices(named) {
 		m := s.State.Members[d]
 		switch {
-		case m == nil || m.SinceEpoch > commit.GetEpoch() || s.hadLeft(m, e) || !ledger.MayRemove(author, m):
+		case m == nil || m.SinceEpoch > commit.GetEpoch() && (!alsoLater || len(commit.GetNotes()) == 0) || s.hadLeft(m, e) || !ledger.MayRemove(author, m):
 		case m.Account == author.Account && ledger.IsDeparture(e): // it leaves with its person
 		case m.Account == author.Account:
 			out = append(out, s.Removals(m, false, author.Device)...)

@@ -42,11 +42,12 @@ type Session struct {
 	Moving       bool                    // to another line: this log does not yet end where the two part
 	DutyAt       int64                   // Mono ms when the host checks its council again; 0: not planned
 
-	Phase   demes.Phase
-	Mode    demes.Mode
-	Trouble *demes.ProblemView // why the chat cannot go on here; nil: it can
-	Checked bool               // another member remembers no more of this device than it does itself: it may sign and vote
-	Out     Output             // of this turn, so far
+	Phase     demes.Phase
+	Mode      demes.Mode
+	Trouble   *demes.ProblemView // why the chat cannot go on here; nil: it can
+	Checked   bool               // another member remembers no more of this device than it does itself: it may sign and vote
+	Dismissed bool               // it is on its way out, and a member has said that it is out
+	Out       Output             // of this turn, so far
 
 	claimants []demes.DeviceID                     // the peers that say they are host, so that nobody has to ask all peers
 	roster    map[demes.DeviceID]*wire.KnownDevice // devices that are or were members
@@ -54,7 +55,6 @@ type Session struct {
 	reads     reads                                // how far the members are
 	versions  versions                             // what other devices understand
 	ahead     map[*wire.Event]Opened               // checked by OpenAhead, in this turn
-	Without   map[demes.DeviceID]bool              // devices that the user has called lost, until there is a host again
 	Verified  int                                  // signatures that were checked: of events, of what is encrypted in them, and of heads
 }
 
@@ -80,7 +80,7 @@ func (s *Session) IsKeeper() bool { return s.State.Keepers[s.Self] != nil }
 // takes part until the council has replaced it.
 func (s *Session) Gone() bool {
 	me := s.State.Members[s.Self]
-	return s.revoked.self || me == nil && !s.IsKeeper() || me != nil && me.Leaving && (s.Raft.Group == nil || !s.Raft.Group.IsVoter())
+	return s.Dismissed || s.revoked.self || me == nil && !s.IsKeeper() || me != nil && me.Leaving && (s.Raft.Group == nil || !s.Raft.Group.IsVoter())
 }
 
 // Batch returns the batch of this turn, to be added to.

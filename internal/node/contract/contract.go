@@ -201,6 +201,7 @@ func oneSided(t *testing.T, open OpenTransport) {
 	if a.Of(b.id).Connects > 0 || b.Of(a.id).Connects > 0 || a.Send(b.id, []byte("x")) {
 		t.Fatal("a device was let in that is no peer")
 	}
+	a.Await(t, b.id, "a knows that b is there", func(h Heard) bool { return h.Reached })
 	b.SetPeers(peersOf(a, c))
 	a.Await(t, b.id, "connected once both want it", isConnected)
 }

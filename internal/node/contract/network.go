@@ -141,6 +141,17 @@ func (n *Network) settle(e *Endpoint) {
 			link.mute = time.Time{}
 			n.release(link)
 		}
+		if !wanted && !cut && !e.closed && !other.closed {
+			e.reach(other)
+			other.reach(e)
+		}
+	}
+}
+
+// reach tells an endpoint that another one is there, if it dials it. It needs the network's mu.
+func (e *Endpoint) reach(other *Endpoint) {
+	if e.peers[other.id] {
+		e.inbox.put(time.Time{}, func() { e.handler.Reached(other.id) })
 	}
 }
 

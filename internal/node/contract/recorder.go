@@ -42,6 +42,7 @@ type Heard struct {
 	Hosting     []*wire.Hosting
 	Delays      []float64
 	Foreign     demes.Release
+	Reached     bool
 	Lost        int
 	Relayed     int
 }
@@ -112,6 +113,11 @@ func (r *Recorder) Beat(from demes.DeviceID, intervalMs uint32, hosting []*wire.
 		h.Beats++
 		h.IntervalMs, h.Hosting = intervalMs, hosting
 	})
+}
+
+// Reached implements node.Handler.
+func (r *Recorder) Reached(device demes.DeviceID) {
+	r.note(device, func(h *Heard) { h.Reached = true })
 }
 
 // Foreign implements node.Handler.

@@ -178,7 +178,7 @@ func (j *join) refusal(code demes.Code) error {
 			"It was valid until "+time.UnixMilli(j.link.GetNotAfterMs()).UTC().Format("2 January 2006 15:04 UTC")+". Ask for a new link.")
 	}
 	return demes.Problem(demes.CodeRefused, "This invite link no longer works",
-		"It was cancelled, it was used too often, it has expired, or the member who created it has left. Ask for a new link.")
+		"It was cancelled, it was used too often, it has expired, or the member who created it has left, or went offline before the others heard of it. Ask for a new link.")
 }
 
 // overdue tells the user that nobody has decided in the whole time that the join had.

@@ -10,7 +10,6 @@ package join
 
 import (
 	"context"
-	"crypto/ed25519"
 	"crypto/rand"
 	"errors"
 	"fmt"
@@ -42,9 +41,6 @@ const (
 	// leastPatience is how long a join waits at least for members that have answered.
 	// They decide when an invite ends, because this computer's clock may be wrong.
 	leastPatience = 24 * time.Hour
-	// noEnd, in Unix ms, is the end of requests that need no invite. Other rules decide
-	// who may join without one, and a date would shut out a device whose clock is slow.
-	noEnd = 253_402_300_799_000
 )
 
 // Network is what joining needs of the transport; see node.Transport.
@@ -54,8 +50,8 @@ type Network interface {
 	Addresses() []string
 }
 
-// ErrEarly means that this device has just started, and cannot tell yet where an invite leads.
-var ErrEarly = errors.New("the members have not been found yet")
+// ErrEarly means that a member has sent a state that this device cannot enter yet.
+var ErrEarly = errors.New("the member has not heard that this device left")
 
 // Chats are the chats that this device is in.
 type Chats interface {
@@ -63,13 +59,13 @@ type Chats interface {
 	Room() error
 	// IsMember reports whether this device is a member of a chat, as far as it knows.
 	IsMember(ctx context.Context, id demes.ChatID) bool
-	// IsStranded reports whether this device is a member, but has nobody else there, and does not
-	// know an invite or sees its maker elsewhere: the others may have gone on without it.
-	IsStranded(ctx context.Context, id demes.ChatID, invite ed25519.PublicKey) bool
+	// IsAlone reports whether this device is a member, but has nobody else there: the others may
+	// have gone on without it.
+	IsAlone(ctx context.Context, id demes.ChatID) bool
 	// Enter starts a chat from the state that a member sent, after checking it. The chat
 	// is stored when this returns. After ErrEarly, the member is asked again. inviter is the account that made the invite; nil: none.
 	// Without keys, this device is a keeper.
-	Enter(ctx context.Context, id demes.ChatID, base *wire.Base, inviter *demes.AccountID, keys *mls.KeyPackageSecrets) error
+	Enter(ctx context.Context, id demes.ChatID, from demes.DeviceID, base *wire.Base, inviter *demes.AccountID, keys *mls.KeyPackageSecrets) error
 }
 
 // Config is what joining needs of the node.
@@ -158,13 +154,13 @@ func (s *Joins) Join(ctx context.Context, link, address, name string) (string, e
 	if s.cfg.Keeper && link == "" {
 		return "", demes.Problem(demes.CodeBadInput, "A keeper joins only by an invite link", "Ask a member for one: demes invite --keeper")
 	}
-	j := &join{joins: s, id: rand.Text(), address: address, name: name, notAfter: noEnd, patience: leastPatience}
+	j := &join{joins: s, id: rand.Text(), address: address, name: name, notAfter: wire.NoEnd, patience: leastPatience}
 	j.view = demes.JoinView{Join: j.id, State: demes.JoinConnecting, Tried: []demes.Attempt{}}
 	if link != "" {
 		if err := j.readLink(link); err != nil {
 			return "", err
 		}
-		if s.cfg.Chats.IsMember(ctx, j.chat) && !s.cfg.Chats.IsStranded(ctx, j.chat, j.invite()) {
+		if s.cfg.Chats.IsMember(ctx, j.chat) && !s.cfg.Chats.IsAlone(ctx, j.chat) {
 			j.view.State, j.view.Chat = demes.JoinJoined, j.chat.String()
 			return j.id, s.keep(j)
 		}

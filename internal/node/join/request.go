@@ -37,15 +37,6 @@ func (j *join) readLink(text string) error {
 	return nil
 }
 
-// invite returns the public key of the link's invite; nil if there is none.
-func (j *join) invite() ed25519.PublicKey {
-	key, err := wire.InviteKey(j.chat, j.link.GetSecret())
-	if err != nil {
-		return nil // prepare says so
-	}
-	return key.Public().(ed25519.PublicKey)
-}
-
 // prepare finds out whom to ask, and signs the request.
 func (j *join) prepare(ctx context.Context) error {
 	if j.link == nil {

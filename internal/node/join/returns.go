@@ -81,7 +81,7 @@ func (s *Joins) newReturn(one profile.Return) (*join, error) {
 	if err := one.Check(); err != nil {
 		return nil, err
 	}
-	j := &join{joins: s, id: rand.Text(), name: s.cfg.Profile.Name(), suite: one.Suite, returns: true, offered: one.Offered, notAfter: noEnd}
+	j := &join{joins: s, id: rand.Text(), name: s.cfg.Profile.Name(), suite: one.Suite, returns: true, offered: one.Offered, notAfter: wire.NoEnd}
 	j.chat, _ = demes.ParseChatID(one.Chat) // both were checked
 	if one.Replaces != "" {
 		j.replaces, _ = demes.ParseDeviceID(one.Replaces)

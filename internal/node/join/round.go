@@ -89,7 +89,7 @@ func (j *join) round(ctx context.Context, all *answers) (best answer) {
 func (j *join) attempt(ctx context.Context, target wire.Target, entering *sync.Mutex) answer {
 	asking, cancel := context.WithTimeout(ctx, AttemptTime)
 	defer cancel()
-	raw, _, err := j.joins.cfg.Network.Join(asking, target, j.request)
+	raw, from, err := j.joins.cfg.Network.Join(asking, target, j.request)
 	if err != nil {
 		if ctx.Err() == nil {
 			j.tried(target, plainResult(err))
@@ -119,7 +119,7 @@ func (j *join) attempt(ctx context.Context, target wire.Target, entering *sync.M
 		return said
 	}
 	// Entering must end even when the other questions are cancelled.
-	if err := j.enter(context.WithoutCancel(ctx), a.GetBase()); errors.Is(err, ErrEarly) {
+	if err := j.enter(context.WithoutCancel(ctx), from, a.GetBase()); errors.Is(err, ErrEarly) {
 		return answer{verdict: admitted}
 	} else if errors.Is(err, wire.ErrFirstRelease) {
 		j.tried(target, "waits for the others to update DeMes")
@@ -140,7 +140,7 @@ func (j *join) attempt(ctx context.Context, target wire.Target, entering *sync.M
 }
 
 // enter starts the chat from the state that came with a welcome.
-func (j *join) enter(ctx context.Context, base *wire.Base) error {
+func (j *join) enter(ctx context.Context, from demes.DeviceID, base *wire.Base) error {
 	if j.offered && !j.hasOtherDevice(base) {
 		return demes.Problem(demes.CodeRefused, "You were not in this chat", "Ask a member for an invite link.")
 	}
@@ -149,7 +149,7 @@ func (j *join) enter(ctx context.Context, base *wire.Base) error {
 		account := demes.AccountID(wire.HashOf(j.link.GetAccount()))
 		inviter = &account
 	}
-	return j.joins.cfg.Chats.Enter(ctx, j.chat, base, inviter, j.keys)
+	return j.joins.cfg.Chats.Enter(ctx, j.chat, from, base, inviter, j.keys)
 }
 
 // tried notes the last result of an address for the user.

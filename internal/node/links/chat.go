@@ -51,6 +51,7 @@ type Change struct {
 	Device     demes.DeviceID
 	Lost       bool          // the connection that the chat knew has ended
 	Foreign    demes.Release // no connection can be set up: it speaks another protocol; empty: nothing new
+	Reached    bool          // it is there, but may refuse this device
 	Connected  bool          // there is a new one
 	Former     bool          // the device is no longer a member
 	IntervalMs uint32        // of its beats; 0: they say nothing new
@@ -62,8 +63,8 @@ type Change struct {
 // change marks what a chat has to be told about one device. The facts themselves
 // are read from the table when the chat asks.
 type change struct {
-	lost, connected, heard, measured, found bool
-	foreign                                 demes.Release // the table has no link for such a device
+	lost, reached, connected, heard, measured, found bool
+	foreign                                          demes.Release // the table has no link for such a device
 }
 
 func (c *change) connect() { c.connected = true }
@@ -73,7 +74,7 @@ func (c *change) find()    { c.found = true }
 
 // lose cancels a connection that the chat was not told of.
 func (c *change) lose() {
-	*c = change{lost: c.lost || !c.connected, foreign: c.foreign}
+	*c = change{lost: c.lost || !c.connected, reached: c.reached, foreign: c.foreign}
 }
 
 // Chat adds a chat to the table. wake is called when Changes has something to
@@ -275,7 +276,7 @@ func (c *Chat) Changes() (out []Change) {
 
 // read fills in a change from the table. It needs table.mu.
 func (c *Chat) read(d demes.DeviceID, marks *change) Change {
-	out := Change{Device: d, Lost: marks.lost, Foreign: marks.foreign, Connected: marks.connected, Former: c.contacts.Former[d]}
+	out := Change{Device: d, Lost: marks.lost, Foreign: marks.foreign, Reached: marks.reached, Connected: marks.connected, Former: c.contacts.Former[d]}
 	l := c.table.up[d]
 	if l == nil {
 		return out

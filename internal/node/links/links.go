@@ -166,6 +166,13 @@ func (t *Table) Disconnected(device demes.DeviceID) {
 	}
 }
 
+// Reached notes that a device was dialled and is there.
+func (t *Table) Reached(device demes.DeviceID) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	t.tell(device, func(c *change) { c.reached = true })
+}
+
 // Foreign notes that no link to a device can be set up, because its release speaks another protocol.
 func (t *Table) Foreign(device demes.DeviceID, release demes.Release) {
 	t.mu.Lock()

@@ -1,0 +1,175 @@
+package sim
+
+import (
+	"fmt"
+	"maps"
+
+	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/chat"
+	"github.com/demes-chat/demes/internal/wire"
+)
+
+// Times of real nodes, in ms.
+const (
+	dialFails   = 5_000   // until a question to a device that is away has failed
+	askAgain    = 2_000   // between two questions of a joiner
+	redialEvery = 500     // until a node notices that it wants other connections
+	dialMost    = 30_000  // between two dials of a device that refuses
+	formerFor   = 10_000  // that a former member stays connected
+	formerAgain = 600_000 // until it may connect again
+)
+
+// visit takes the questions of a node's chat to the other nodes, or enters again if that is due.
+func (n *Node) visit() {
+	if next := n.next; next != nil {
+		n.enterAgain(next)
+		return
+	}
+	for _, v := range n.chat.Recovery.Visits() {
+		if n.links[v.To] == nil {
+			continue
+		}
+		to := n.world.node(v.To)
+		n.question(to, v.Ask, func(answer *wire.JoinAnswer) {
+			if next := n.chat.Visited(n.clock(), to.ID, answer); next != nil {
+				n.next = next
+				n.chat.StoreNow()
+			}
+		})
+	}
+}
+
+// question asks another node by the join protocol. The asker's chat gets the answer, or nil.
+func (n *Node) question(to *Node, ask *wire.JoinAsk, answered func(*wire.JoinAnswer)) {
+	w, l, life, raw := n.world, n.links[to.ID], n.life, wire.Marshal(ask)
+	done := false
+	finish := func(answer *wire.JoinAnswer) {
+		if !done && n.life == life {
+			done = true
+			n.input(func() { answered(answer) })
+		}
+	}
+	w.At(dialFails, func() { finish(nil) })
+	w.At(3*l.delay, func() {
+		if l.cut || to.chat == nil {
+			return
+		}
+		to.input(func() {
+			ask, answer := &wire.JoinAsk{}, &wire.JoinAnswer{}
+			if w.visited != nil {
+				w.visited(n, to)
+			}
+			if wire.Unmarshal(raw, ask) != nil || wire.Unmarshal(wire.Marshal(to.chat.Ask(to.clock(), n.ID, "203.0.113.1", ask)), answer) != nil {
+				w.check.fail("a question of %s, or the answer of %s, does not decode", n.Name, to.Name)
+			}
+			if base := answer.GetBase(); base != nil && w.welcoming != nil {
+				w.welcoming(base)
+			}
+			w.At(l.delay+w.Net.Fsync, func() {
+				if !l.cut {
+					finish(answer)
+				}
+			})
+		})
+	})
+}
+
+// enterAgain ends the chat of a node that has never left it, and goes on with another.
+func (n *Node) enterAgain(next *chat.Chat) {
+	w := n.world
+	w.trace(n, "enters", fmt.Sprint("again at ", next.State.Head))
+	n.next, n.before, n.timer, n.entered = nil, nil, 0, next.State.Head
+	n.life++
+	n.reentries++
+	delete(w.check.heads, n) // it may come in again below what it had settled
+	delete(w.check.named, n)
+	maps.DeleteFunc(w.check.own[n], func(id demes.EventID, _ bool) bool { return id.Seq <= next.State.Members[n.ID].LastSeq }) // settled there
+	next.Inherit(n.disk.Load(), true)
+	n.begin(next)
+}
+
+// OpenLink has the user of a node that is in the chat open a link that another node has made.
+func (n *Node) OpenLink(door *Node, secret []byte) {
+	w, request := n.world, n.request(n.world.inviteKey(secret))
+	keys := n.keys
+	n.agreed = true
+	var ask func()
+	ask = func() {
+		n.question(door, request, func(answer *wire.JoinAnswer) {
+			if state := answer.GetState(); state == wire.JoinAnswer_REFUSED {
+				return
+			} else if state != wire.JoinAnswer_WELCOME {
+				w.At(askAgain, ask)
+				return
+			}
+			sent, err := chat.Enter(n.config(), n.clock(), answer.GetBase(), keys)
+			if err != nil {
+				w.check.fail("%s cannot enter: %v", n.Name, err)
+			} else if enters, _ := n.chat.Invited(n.clock(), door.ID, sent); enters {
+				n.next = sent
+				n.chat.StoreNow()
+			}
+		})
+	}
+	ask()
+}
+
+// keepStrangersApart connects two nodes only while each has the other as a member, as real nodes do that
+// share no other chat. A former member stays connected for a moment.
+func (w *World) keepStrangersApart() {
+	w.strangers = true
+	for _, a := range w.Nodes {
+		for _, b := range w.Nodes[:a.index] {
+			if l := a.links[b.ID]; l.connected && !l.cut && a.up && b.up {
+				w.sever(a, b)
+			} else if l.connected || l.cut || a.chat == nil || b.chat == nil {
+				l.dialAt = 0
+			} else if w.mayConnect(a, b) {
+				w.connect(a, b)
+			} else if w.now >= l.dialAt {
+				l.dialAt = w.now + dialMost
+				a.reaches(b)
+				b.reaches(a)
+			}
+		}
+	}
+	w.At(redialEvery, w.keepStrangersApart)
+}
+
+// reaches tells a node's chat that a member which it dials is there.
+func (n *Node) reaches(other *Node) {
+	if n.knows(other) {
+		n.input(func() { n.chat.Recovery.Reached(n.clock(), other.ID) })
+	}
+}
+
+// mayConnect reports whether two running nodes want a connection, or keep the one that they have.
+func (w *World) mayConnect(a, b *Node) bool {
+	if !w.strangers {
+		return true
+	}
+	if a.chat == nil || b.chat == nil {
+		return false
+	}
+	l := a.links[b.ID]
+	allows := func(n, other *Node) bool { return n.knows(other) || n.knew(other) || n.chat.Gone() && l.connected }
+	switch {
+	case a.knows(b) && b.knows(a):
+		l.formerAt = 0
+		return true
+	case !allows(a, b) || !allows(b, a):
+		return false
+	case l.formerAt == 0 || w.now >= l.formerAt+formerFor+formerAgain:
+		l.formerAt = w.now
+	}
+	return w.now < l.formerAt+formerFor
+}
+
+// knows reports whether a node is in the chat, and has another one as a member or keeper.
+func (n *Node) knows(other *Node) bool { return !n.chat.Gone() && n.chat.State.Includes(other.ID) }
+
+// knew reports whether it has the other one as a former member.
+func (n *Node) knew(other *Node) bool {
+	_, was := n.chat.State.Gone[other.ID]
+	return was && !n.chat.Gone()
+}
