@@ -81,8 +81,8 @@ func chatsCommand(p *program) *cobra.Command {
 // summary is a chat's problem or its state, for a table. demes status --verbose shows both,
 // and what to do about the problem.
 func summary(chat demes.ChatView) string {
-	if chat.Problem != nil {
-		return "! " + chat.Problem.Title
+	if problem := problemOf(chat); problem != nil {
+		return "! " + problem.Title
 	}
 	return stateOf(chat)
 }
@@ -90,12 +90,17 @@ func summary(chat demes.ChatView) string {
 // stateOf says in a few words how a chat is.
 func stateOf(chat demes.ChatView) string {
 	state := string(chat.Phase)
-	if chat.Phase == demes.PhaseLive && chat.Mode == demes.ModeProvisional {
+	switch {
+	case chat.Apart != nil:
+		state += ", " + apartAdvice(chat)
+	case isHostStalled(chat):
+		state += fmt.Sprintf(", nothing gets through at %s's device: see %s", chat.Host.Name, commandFor(chat, "continue"))
+	case chat.Phase == demes.PhaseLive && chat.Mode == demes.ModeProvisional:
 		state += ", waiting for " + cmp.Or(chat.WaitingText, "members")
 		if slices.ContainsFunc(chat.Members, func(m demes.MemberView) bool { return m.Incompatible }) {
 			state += " (an update is needed: see demes members)"
 		} else if len(chat.CanContinue) > 0 {
-			state += " (see demes continue)"
+			state += " (only if gone for good: demes continue)"
 		}
 	}
 	if chat.CatchingUp != nil {

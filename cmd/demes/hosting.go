@@ -44,15 +44,20 @@ func continueCommand(p *program) *cobra.Command {
 	command := &cobra.Command{
 		Use:   "continue [--without MEMBER...]",
 		Short: "Continue a chat without members who are gone for good",
-		Long: `Continue a chat without members who are gone for good. When too many members are
-away, a chat waits: everyone who is online still gets your messages, but the
-messages have no final order yet and nobody can join.
+		Long: `Continue a chat without devices that are gone for good: lost, broken, or with
+DeMes uninstalled.
 
-Without --without, the command shows who is missing, and asks. Members who come
-back rejoin automatically. Messages that only they have may then move down.
+If they are only offline, do nothing. Members who are online get your messages
+at once. The messages get their final order, and people can join, when the
+others are back.
 
-If somebody joined while you were away, they may be missing from your list of
-members. Send them a new invite (demes invite). They keep their messages.`,
+The command also helps when the host is online but nothing gets through there.
+demes chats says so after half a minute.
+
+Nobody is removed from the chat. If the devices do return, everybody comes
+together again. No message is lost, but the order of messages may change.
+
+Without --without, the command shows who is missing, and asks.`,
 		Example: "  demes continue --without Ben Carol",
 		Args: func(cmd *cobra.Command, args []string) error {
 			if len(args) > 0 && len(without) == 0 {
@@ -77,14 +82,37 @@ members. Send them a new invite (demes invite). They keep their messages.`,
 			return nil
 		}
 		if !yes {
-			names := sentence(gone)
-			question := "The chat is waiting for " + names + ". If they come back, they rejoin automatically.\nMessages that only they have may then move down.\nContinue without " + names + "?"
-			if sure, err := t.confirm(ctx, question); err != nil || !sure {
+			if sure, err := t.confirm(ctx, continueQuestion(t.chat, gone)); err != nil || !sure {
 				return err
 			}
 		}
 		return t.continueWithout(ctx, gone)
 	})
+}
+
+// continueQuestion says when to continue without devices, and what follows from it.
+func continueQuestion(chat demes.ChatView, gone []demes.Peer) string {
+	names := sentence(gone)
+	var lines []string
+	if chat.Apart != nil {
+		lines = append(lines, "You may not need this. In this chat, "+apartAdvice(chat)+".")
+	}
+	if isHostStalled(chat) {
+		lines = append(lines, "Nothing gets through at "+plain(chat.Host.Name)+"'s device. If you continue, another device takes over.")
+	} else {
+		lines = append(lines, "The chat is waiting for "+names+". If they are only offline, do nothing.",
+			"Continue only if their devices are gone for good: lost, broken or uninstalled.")
+	}
+	return strings.Join(append(lines, "Nobody is removed and no message is lost, but the order of messages may change.", "Continue without "+names+"?"), "\n")
+}
+
+// isHostStalled reports whether the chat has a host that has long done nothing for this device.
+func isHostStalled(chat demes.ChatView) bool {
+	return chat.Host != nil && canContinueWithout(chat, chat.Host.Device)
+}
+
+func canContinueWithout(chat demes.ChatView, device string) bool {
+	return slices.ContainsFunc(chat.CanContinue, func(p demes.Peer) bool { return p.Device == device })
 }
 
 func (t *task) continueWithout(ctx context.Context, gone []demes.Peer) error {
@@ -99,7 +127,7 @@ func (t *task) continueWithout(ctx context.Context, gone []demes.Peer) error {
 		return err
 	}
 	text := "The chat continues without %s.\n"
-	if t.chat.Host != nil {
+	if t.chat.Host != nil && len(t.chat.CanContinue) == 0 {
 		text = "Nothing changed: the chat was not waiting for %s.\n"
 	}
 	t.answer(done, text, sentence(gone))
@@ -121,33 +149,37 @@ func missingFrom(chat demes.ChatView) (missing []demes.Peer) {
 }
 
 // namedIn finds the devices that words name: each word is the id of one device, or the
-// name of a person and then means all devices of that person that are offline.
+// name of a person and then means all devices of that person that are offline, or
+// that the chat offers to continue without.
 func namedIn(chat demes.ChatView, words []string) (devices []demes.Peer, err error) {
 	for _, word := range words {
-		var offline []demes.Peer
+		var missing []demes.Peer
 		accounts := map[string]bool{}
 		for _, m := range chat.Members {
 			if isMeant(word, m.Device, m.Name) {
 				accounts[m.Account] = true
-				if !m.Online {
-					offline = append(offline, demes.Peer{Device: m.Device, Name: m.Name})
+				if !m.Online || canContinueWithout(chat, m.Device) {
+					missing = append(missing, demes.Peer{Device: m.Device, Name: m.Name})
 				}
 			}
 		}
-		if len(accounts) != 1 || len(offline) == 0 {
+		if len(accounts) != 1 || len(missing) == 0 {
 			one, err := choosePeer(devicesIn(chat), word, "member")
 			if err != nil {
 				return nil, err
 			}
-			offline = []demes.Peer{one}
+			missing = []demes.Peer{one}
 		}
-		devices = append(devices, offline...)
+		devices = append(devices, missing...)
 	}
 	return devices, nil
 }
 
 // sentence lists the names of peers, each once: "Ann, Bo and Cy".
-func sentence(peers []demes.Peer) string {
+func sentence(peers []demes.Peer) string { return nameList(peers, "and") }
+
+// nameList lists the names of peers, each once, with a conjunction before the last.
+func nameList(peers []demes.Peer, conjunction string) string {
 	var names []string
 	for _, peer := range peers {
 		if !slices.Contains(names, peer.Name) {
@@ -155,7 +187,7 @@ func sentence(peers []demes.Peer) string {
 		}
 	}
 	if last := len(names) - 1; last > 0 {
-		return plain(strings.Join(names[:last], ", ") + " and " + names[last])
+		return plain(strings.Join(names[:last], ", ") + " " + conjunction + " " + names[last])
 	}
 	return plain(strings.Join(names, ""))
 }

@@ -55,7 +55,7 @@ var groups = []struct {
 }{
 	{"Start here:", []func(*program) *cobra.Command{runCommand, openCommand, newCommand, inviteCommand, joinCommand}},
 	{"Messages:", []func(*program) *cobra.Command{sendCommand, tailCommand, searchCommand, reactCommand, editCommand, deleteCommand, clearCommand, filesCommand, getCommand, pollCommand, claimCommand, appCommand, exportCommand}},
-	{"Chats:", []func(*program) *cobra.Command{chatsCommand, acceptCommand, startCommand, settingsCommand, retitleCommand, notifyCommand, pinCommand, archiveCommand, handoverCommand, continueCommand, leaveCommand, deleteChatCommand}},
+	{"Chats:", []func(*program) *cobra.Command{chatsCommand, acceptCommand, startCommand, settingsCommand, retitleCommand, notifyCommand, pinCommand, archiveCommand, handoverCommand, continueCommand, joinThemCommand, leaveCommand, deleteChatCommand}},
 	{"Members:", []func(*program) *cobra.Command{membersCommand, changesCommand, addCommand, removeCommand, blockCommand, unblockCommand, invitesCommand, knocksCommand, roleCommand, pingCommand, safetyCommand, verifyCommand}},
 	{"Your account and devices:", []func(*program) *cobra.Command{accountCommand, renameCommand, wordsCommand, recoverCommand, importCommand, devicesCommand, deviceCommand, browsersCommand}},
 	{"This node:", []func(*program) *cobra.Command{statusCommand, storageCommand, networkCommand, doctorCommand, lockCommand, unlockCommand, passphraseCommand, stopCommand, versionCommand}},

@@ -166,6 +166,33 @@ func TestWhileOthersAreAway(t *testing.T) {
 	}
 }
 
+// TestWhileMembersAreApart plays conversations in chats whose titles say what is wrong with them.
+func TestWhileMembersAreApart(t *testing.T) {
+	const file = "away/apart.script"
+	raw, err := os.ReadFile(filepath.Join("testdata", file))
+	if err != nil {
+		t.Fatal(err)
+	}
+	node := apitest.NewNode()
+	node.Starts = func(v *demes.ChatView) {
+		if strings.HasPrefix(v.Title, "stalled") {
+			apitest.StallHost(v)
+			return
+		}
+		v.Mode, v.Host, v.CanContinue = demes.ModeProvisional, nil, []demes.Peer{{Device: demes.DeviceID{6}.String(), Name: "Di"}}
+		v.Apart = &demes.ApartView{Step: demes.ApartStep(v.Title), People: apitest.Gone}
+		switch v.Apart.Step {
+		case demes.ApartKnocking:
+			v.Apart.Code = "482913"
+		case demes.ApartAskInvite:
+			v.Problem = &demes.ProblemView{Code: demes.CodeWrongPhase, Title: "The others continue without this device", Detail: "Ask a member for a new invite."}
+		case demes.ApartInvite:
+			v.Apart.People = []demes.Peer{{Device: apitest.Other.String(), Name: "Bo\x1b[2J\nEve"}}
+		}
+	}
+	golden(t, file, play(t, node, string(raw)))
+}
+
 // TestChatsThatComeBack shows the chats of an imported account before it is in them.
 func TestChatsThatComeBack(t *testing.T) {
 	const file = "away/returning.script"

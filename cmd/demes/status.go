@@ -77,8 +77,8 @@ func (t *task) showDetails(node demes.NodeView, list chatList) {
 			{"  members", presentIn(chat)},
 			{"  messages", fmt.Sprint(chat.Position)},
 		})
-		if chat.Problem != nil {
-			t.printf("  ! %s\n    %s\n", plain(chat.Problem.Title), plain(chat.Problem.Detail))
+		if problem := problemOf(chat); problem != nil {
+			t.printf("  ! %s\n    %s\n", plain(problem.Title), plain(problem.Detail))
 		}
 	}
 	for _, join := range list.Returning {

@@ -34,6 +34,7 @@ func TestIDsThatNameNothing(t *testing.T) {
 			{method: "POST", path: "chats/" + id + "/typing"}, {method: "POST", path: "chats/" + id + "/invites"},
 			{method: "POST", path: "chats/" + id + "/read", body: `{"position":1}`},
 			{method: "POST", path: "chats/" + id + "/handover"}, {method: "POST", path: "chats/" + id + "/continue"},
+			{method: "POST", path: "chats/" + id + "/join-them"},
 			{method: "POST", path: "chats/" + id + "/messages", body: `{"text":"x"}`},
 			{method: "POST", path: "chats/" + id + "/knocks/" + apitest.Other.String(), body: `{"admit":true}`},
 			{method: "DELETE", path: "chats/" + id + "/members/" + apitest.Other.String()},

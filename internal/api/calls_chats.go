@@ -41,7 +41,9 @@ func (s *Server) registerChats() {
 	register(s, call("add-people", http.MethodPost, "/chats/{chat}/members", http.StatusAccepted, "Add people who share another chat with this user. They join by themselves when they are online"), s.addPeople)
 	register(s, call("decide-knock", http.MethodPost, "/chats/{chat}/knocks/{device}", http.StatusAccepted, "Admit or refuse a person who asks to join"), s.decideKnock)
 	register(s, call("hand-over", http.MethodPost, "/chats/{chat}/handover", http.StatusAccepted, "Let another member host the chat, or the next one in line"), s.handOver)
-	register(s, call("continue-chat", http.MethodPost, "/chats/{chat}/continue", http.StatusAccepted, "Continue a chat without members who are gone for good"), s.continueChat)
+	register(s, call("continue-chat", http.MethodPost, "/chats/{chat}/continue", http.StatusAccepted, "Continue a chat without members who are gone for good, or without a host at which nothing gets through. The chat's can_continue names them"), s.continueChat)
+	register(s, call("join-them", http.MethodPost, "/chats/{chat}/join-them", http.StatusAccepted, "Join the members who go on in another copy of a chat, when its apart.step is confirm. This device cannot check what they say about who is in the chat"),
+		s.onChat(func(ctx context.Context, id demes.ChatID) error { return s.node().JoinThem(ctx, id) }))
 	register(s, call("remove-member", http.MethodDelete, "/chats/{chat}/members/{device}", http.StatusAccepted, "Remove a member with all their devices. This cancels all open invite links of the chat"), s.removeMember)
 }
 
@@ -62,6 +64,11 @@ func whole(chat demes.ChatView) demes.ChatView {
 	chat.Succession = list(chat.Succession)
 	chat.Latency.Devices = list(chat.Latency.Devices)
 	chat.Latency.RTTms = list(chat.Latency.RTTms)
+	if chat.Apart != nil {
+		apart := *chat.Apart // the node shares its view with other callers
+		apart.People = list(apart.People)
+		chat.Apart = &apart
+	}
 	if chat.Desk.Notify == "" { // of a chat that could not be opened
 		chat.Desk.Notify = demes.NotifyAll
 	}

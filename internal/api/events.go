@@ -13,7 +13,7 @@ import (
 // The types of events that the live stream itself adds.
 const (
 	EventHello = "hello" // the first one: where the stream stands
-	EventReset = "reset" // instead of hello: something was missed, fetch anew
+	EventReset = "reset" // instead of hello, or later: something was missed, fetch anew
 )
 
 // The shapes of live events, for the description of the API: what is sent is
@@ -137,7 +137,7 @@ func describeLive(spec *huma.OpenAPI) {
 	refine(schemas.Map())
 	op := call("follow", http.MethodGet, "/live", http.StatusSwitchingProtocols, "Live events over a WebSocket")
 	op.Description = "Subprotocols: demes.v1, and from a browser token.<base64url of the token> beside it. Each text frame is one " +
-		"LiveEvent. The first one is hello, or reset if events were missed. Clients must not send anything."
+		"LiveEvent. The first one is hello, or reset if events were missed. A reset also comes when this device has entered a chat again. Clients must not send anything."
 	op.Parameters = []*huma.Param{
 		{Name: "since", In: "query", Description: "The last event that the client has seen. Without it, the stream starts now.", Schema: &huma.Schema{Type: huma.TypeInteger, Format: "int64"}},
 		{Name: "run", In: "query", Description: "The run that since belongs to.", Schema: &huma.Schema{Type: huma.TypeString}},
@@ -168,6 +168,7 @@ func refine(schemas map[string]*huma.Schema) {
 	}{
 		{"Chat", "phase", words(demes.PhaseLobby, demes.PhaseLive, demes.PhaseLeft, demes.PhaseRemoved)},
 		{"Chat", "mode", words(demes.ModeSettled, demes.ModeProvisional)},
+		{"Apart", "step", words(demes.ApartMoving, demes.ApartConfirm, demes.ApartKnocking, demes.ApartAskInvite, demes.ApartInvite)},
 		{"Change", "kind", words(demes.ChangeJoined, demes.ChangeLeft, demes.ChangeRemoved, demes.ChangeDeviceAdded, demes.ChangeDeviceRemoved, demes.ChangeRole,
 			demes.ChangeName, demes.ChangeTitle, demes.ChangeTimer, demes.ChangeKeeperAdded, demes.ChangeKeeperRemoved, demes.ChangeStarted)},
 		{"Change", "role", words(demes.RoleFounder, demes.RoleAdmin, demes.RoleMember)},

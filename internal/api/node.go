@@ -35,6 +35,8 @@ type Node interface {
 	Handover(ctx context.Context, id demes.ChatID, to *demes.DeviceID) error
 	// ContinueChat goes on without devices; without all that are missing when none is named.
 	ContinueChat(ctx context.Context, id demes.ChatID, without []demes.DeviceID) error
+	// JoinThem takes this device to the members who go on in another copy of the chat.
+	JoinThem(ctx context.Context, id demes.ChatID) error
 	RemoveMember(ctx context.Context, id demes.ChatID, device demes.DeviceID) error
 	LeaveChat(ctx context.Context, id demes.ChatID) error
 	// DeleteChat deletes a chat from this device, after leaving it if need be.

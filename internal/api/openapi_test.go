@@ -45,7 +45,7 @@ func TestEveryContractedCallIsDescribed(t *testing.T) {
 		"/chats/{chat}/messages": {"get", "post"}, "/chats/{chat}/handover": {"post"}, "/chats/{chat}/members/{device}": {"delete"},
 		"/chats/{chat}/continue": {"post"}, "/chats/{chat}/leave": {"post"}, "/live": {"get"}, "/shutdown": {"post"}, "/faults": {"get", "put"}, "/session": {"post"}, "/contact": {"get"},
 		"/chats/{chat}/files": {"get", "post"}, "/chats/{chat}/files/{file}": {"get"},
-		"/chats/{chat}/typing": {"post"}, "/chats/{chat}/read": {"post"},
+		"/chats/{chat}/join-them": {"post"}, "/chats/{chat}/typing": {"post"}, "/chats/{chat}/read": {"post"},
 		"/lock": {"get", "post", "put"}, "/unlock": {"post"}, "/account": {"get", "patch"}, "/account/words": {"post"}, "/account/export": {"post"},
 		"/chats/{chat}/safety/{account}":        {"get", "put"},
 		"/chats/{chat}/messages/{device}/{seq}": {"get", "patch", "delete"}, "/chats/{chat}/messages/{device}/{seq}/reactions/{emoji}": {"put", "delete"},

@@ -19,8 +19,30 @@ func (c *room) loseOthers() {
 	c.view.WaitingFor, c.view.WaitingText = []string{"Bo", "Cy"}, "1 of Bo, Cy"
 }
 
-// ContinueChat goes on without those who are away. Where nobody is missing there is
-// nothing to do.
+// StallHost gives a chat the host Bo, who is online and does nothing for this device. Bo has a
+// second device, which is offline.
+func StallHost(view *demes.ChatView) {
+	host := Gone[0]
+	view.Members = append(view.Members,
+		demes.MemberView{Device: host.Device, Account: host.Device, Name: host.Name, Role: demes.RoleMember, Council: true, Online: true},
+		demes.MemberView{Device: demes.DeviceID{7, 7, 7}.String(), Account: host.Device, Name: host.Name, Role: demes.RoleMember})
+	view.Host, view.CanContinue = &host, []demes.Peer{host}
+}
+
+// JoinThem begins to move, if the chat waits for the user's word.
+func (f *Node) JoinThem(_ context.Context, id demes.ChatID) error {
+	return f.onChat(id, func(c *room) error {
+		if c.view.Apart == nil || c.view.Apart.Step != demes.ApartConfirm {
+			return demes.Problem(demes.CodeWrongPhase, "There is nobody to join", "This device is with all members that it can reach.")
+		}
+		c.view.Apart = &demes.ApartView{Step: demes.ApartMoving, People: c.view.Apart.People}
+		f.publish(demes.LiveEvent{Type: "mode", Chat: c.view.ID, Detail: c.view})
+		return nil
+	})
+}
+
+// ContinueChat goes on without those who are away, or without a stalled host. Where nobody is
+// missing there is nothing to do.
 func (f *Node) ContinueChat(_ context.Context, id demes.ChatID, without []demes.DeviceID) error {
 	return f.onChat(id, func(c *room) error {
 		for _, device := range without {
@@ -28,7 +50,7 @@ func (f *Node) ContinueChat(_ context.Context, id demes.ChatID, without []demes.
 			if at < 0 {
 				return demes.Problem(demes.CodeUnknownMember, "There is no such member", "Look at the list.")
 			}
-			if m := c.view.Members[at]; m.Online {
+			if m := c.view.Members[at]; m.Online && !slices.Contains(c.view.CanContinue, demes.Peer{Device: m.Device, Name: m.Name}) {
 				return demes.Problem(demes.CodeBadInput, m.Name+" is online", "Name who is gone.")
 			}
 		}

@@ -29,13 +29,15 @@ type Node struct {
 	uploads   []file
 	blocked   []demes.BlockedView
 	limit     int64
-	Lobby     bool  // whether Contact answers
-	Arrives   bool  // whether joins are done when one asks for them
-	Away      bool  // whether two others are members of a chat that starts, and away
-	Fail      error // what every call answers when it is not nil
-	events    []demes.LiveEvent
-	watchers  map[chan demes.LiveEvent]bool
-	buffer    int
+	Lobby     bool // whether Contact answers
+	Arrives   bool // whether joins are done when one asks for them
+	Away      bool // whether two others are members of a chat that starts, and away
+	// Starts changes the view of each chat that starts, if it is not nil.
+	Starts   func(*demes.ChatView)
+	Fail     error // what every call answers when it is not nil
+	events   []demes.LiveEvent
+	watchers map[chan demes.LiveEvent]bool
+	buffer   int
 
 	wordsSaved, verified, noPortMapping bool
 
@@ -215,6 +217,9 @@ func (f *Node) StartChat(_ context.Context, id demes.ChatID) error {
 		c.view.Phase, c.view.Knocks = demes.PhaseLive, nil
 		if f.Away {
 			c.loseOthers()
+		}
+		if f.Starts != nil {
+			f.Starts(&c.view)
 		}
 		return nil
 	})
