@@ -22,6 +22,18 @@ async function openChat(page) {
   await page.getByRole('button', { name: /Saturday hike/ }).click()
 }
 
+/** A shot of the open chat after some commands to the simulated nodes. */
+const told = (commands, act) => ({
+  scene: 'chat', who: 'alice',
+  act: async (page, _size, nodes) => {
+    await openChat(page)
+    await page.getByRole('log').getByText('See you there').waitFor()
+    for (const command of commands) nodes.say(command)
+    await act(page)
+  },
+})
+const apart = (words) => told([`apart ${words}`], (page) => page.locator('.banner-apart').waitFor())
+
 /** Each shot: the scene, who looks, and what is done before the picture. */
 const SHOTS = {
   welcome: { scene: 'empty', who: 'alice', act: async () => {} },
@@ -91,10 +103,28 @@ const SHOTS = {
     scene: 'chat', who: 'alice',
     act: async (page, size, nodes) => {
       await SHOTS.provisional.act(page, size, nodes)
-      await page.getByRole('button', { name: 'Continue without them…' }).click()
-      await page.getByRole('button', { name: 'Keep waiting' }).waitFor()
+      await page.locator('.continue-link').click()
+      await page.getByRole('dialog').waitFor()
     },
   },
+  'go-on-alone': told(NAMES.slice(1).map((name) => `away ${name}`), async (page) => {
+    await page.locator('.composer-field').fill('Is anybody there?')
+    await page.keyboard.press('Enter')
+    await page.locator('.continue-link').waitFor()
+  }),
+  'go-on-details': told(['away bob', 'away carol', 'away dmitri', 'apart confirm Esra'], async (page) => {
+    await page.locator('.bar .icon-menu').click()
+    await page.locator('.menu .icon-settings').click()
+    await page.locator('.details .continue-link').focus()
+  }),
+  stalled: told(['stall'], (page) => page.locator('.continue-link').waitFor()),
+  'stalled-dialog': told(['stall'], (page) => page.locator('.continue-link').click()),
+  'apart-moving': apart('moving bob carol'),
+  'apart-confirm': apart('confirm bob Zoe'),
+  'apart-join': told(['apart confirm bob Zoe'], (page) => page.locator('.banner-apart button').click()),
+  'apart-knocking': apart('knocking bob carol'),
+  'apart-ask-invite': apart('ask_invite bob carol'),
+  'apart-invite': apart('invite Zoe'),
   lost: {
     scene: 'chat', who: 'alice',
     act: async (page, _size, nodes) => {

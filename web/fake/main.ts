@@ -1,11 +1,15 @@
 /**
  * Starts simulated nodes: `npm run fake -- [--scene empty|lobby|chat] [--nodes 3] [--port 4300]`. Each prints its
- * address as a real node does. Commands on standard input: `kill NAME`, `revive NAME`, `say NAME TEXT`.
+ * address as a real node does. Commands on standard input: `kill NAME`, `revive NAME`, `say NAME TEXT`,
+ * `apart STEP NAME...` (`apart none` ends it), `stall` (nothing gets through at the host).
  */
 import { createInterface } from 'node:readline'
 import { parseArgs } from 'node:util'
+import { part, stall } from './apart.ts'
 import { FakeNode } from './node.ts'
 import { scene } from './scenes.ts'
+
+const STEPS = ['moving', 'confirm', 'knocking', 'ask_invite', 'invite'] as const
 
 export async function main(): Promise<void> {
   const { values } = parseArgs({
@@ -35,5 +39,7 @@ export async function main(): Promise<void> {
     if (verb === 'revive') world.revive(world.by(name).device)
     const room = world.rooms.at(-1)
     if (verb === 'say' && room) world.send(room, world.by(name).device, words.join(' '))
+    if (verb === 'apart' && room) part(world, room, STEPS.find((step) => step === name) ?? null, words)
+    if (verb === 'stall' && room) stall(world, room)
   })
 }

@@ -4,6 +4,7 @@ import { createServer, type IncomingMessage, type Server, type ServerResponse } 
 import { extname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { type WebSocket, WebSocketServer } from 'ws'
+import { joinThem } from './apart.ts'
 import { type Body, type Handler, Refusal } from './call.ts'
 import { changes } from './changes.ts'
 import { networkOf } from './paths.ts'
@@ -232,6 +233,10 @@ export class FakeNode {
     ['POST', /^\/chats\/([^/]+)\/continue$/, ([id]) => {
       this.#world.goOn(this.#room(id))
       return [202, { chat: id }]
+    }],
+    ['POST', /^\/chats\/([^/]+)\/join-them$/, ([id]) => {
+      joinThem(this.#world, this.#room(id))
+      return [202, {}]
     }],
     ['POST', /^\/chats\/([^/]+)\/typing$/, ([id]) => {
       this.#world.typing(this.#room(id), this.#device)

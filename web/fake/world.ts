@@ -1,5 +1,6 @@
 /** A simulated group for developing and testing the interface, in the contract's shapes. It proves nothing about DeMes itself. */
 import type { Chat, Join, Knock, LiveEvent, Member, Message, Node } from '../src/api/types.ts'
+import { apartView } from './apart.ts'
 import { Desks } from './desks.ts'
 import { pathTo } from './paths.ts'
 
@@ -18,7 +19,7 @@ interface Sent {
 export interface Room {
   id: string; title: string; phase: 'lobby' | 'live'; founder: string; host: string | null; term: number
   generation: number; members: string[]; council: string[]; sent: Sent[]; knocks: Knock[]; position: number; left: Set<string>
-  admins: Set<string>; settings: Chat['settings']
+  admins: Set<string>; settings: Chat['settings']; apart?: Chat['apart']; stalled?: string
 }
 type WithoutPlace<E> = E extends LiveEvent ? Omit<E, 'seq' | 'run'> : never
 type News = WithoutPlace<LiveEvent>
@@ -91,7 +92,8 @@ export class World {
 
   /** Those who are here order the chat from now on. */
   goOn(room: Room): void {
-    room.council = room.members.filter((device) => this.by(device).online).slice(0, 1)
+    room.council = room.members.filter((device) => this.by(device).online && device !== room.stalled).slice(0, 1)
+    if (room.host === room.stalled) room.host = room.council[0] ?? null
     this.elect(room)
     this.tell(room, 'mode')
     this.relay(room)
@@ -113,7 +115,7 @@ export class World {
       succession: ranked,
       latency: { devices: room.members, rtt_ms: room.members.map((a) => room.members.map((b) => (a === b ? 0 : this.rtt(a, b)))) },
       epoch: room.members.length, suite: 'XWing', post_quantum: true, keys: { state: 'good' }, epoch_code: String(room.members.length).repeat(30),
-      desk: this.desks.of(room, me), settings: room.settings, me, founder: room.founder, knocks: room.founder === me ? room.knocks : [],
+      desk: this.desks.of(room, me), settings: room.settings, me, founder: room.founder, knocks: room.founder === me ? room.knocks : [], ...apartView(this, room, me),
       ...(provisional ? { waiting_for: missing, waiting_text: `${needed} of ${missing.join(', ')}`, can_continue: this.missing(room) } : {}),
     }
   }
@@ -158,7 +160,7 @@ export class World {
 
   /** Hands on and settles what it can; called whenever something changed. */
   relay(room: Room): void {
-    if (room.host === null || !this.by(room.host).online) return
+    if (room.host === null || !this.by(room.host).online || room.host === room.stalled) return
     for (const sent of room.sent.filter((each) => each.position === null && this.by(each.author).online && !each.problem)) {
       const before = sent.holders.size
       for (const device of room.members) if (this.by(device).online) sent.holders.add(device)

@@ -365,7 +365,7 @@ export interface paths {
         };
         get?: never;
         put?: never;
-        /** Continue a chat without members who are gone for good */
+        /** Continue a chat without members who are gone for good, or without a host at which nothing gets through. The chat's can_continue names them */
         post: operations["continue-chat"];
         delete?: never;
         options?: never;
@@ -506,6 +506,23 @@ export interface paths {
         post?: never;
         /** Cancel an invite link. The device that made it, the founder and admins can do that */
         delete: operations["cancel-invite"];
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/chats/{chat}/join-them": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** Join the members who go on in another copy of a chat, when its apart.step is confirm. This device cannot check what they say about who is in the chat */
+        post: operations["join-them"];
+        delete?: never;
         options?: never;
         head?: never;
         patch?: never;
@@ -849,7 +866,7 @@ export interface paths {
         };
         /**
          * Live events over a WebSocket
-         * @description Subprotocols: demes.v1, and from a browser token.<base64url of the token> beside it. Each text frame is one LiveEvent. The first one is hello, or reset if events were missed. Clients must not send anything.
+         * @description Subprotocols: demes.v1, and from a browser token.<base64url of the token> beside it. Each text frame is one LiveEvent. The first one is hello, or reset if events were missed. A reset also comes when this device has entered a chat again. Clients must not send anything.
          */
         get: operations["follow"];
         put?: never;
@@ -1078,6 +1095,12 @@ export interface components {
             /** @enum {string} */
             type: "account";
         };
+        Apart: {
+            code?: string;
+            people: components["schemas"]["Peer"][];
+            /** @enum {string} */
+            step: "moving" | "confirm" | "knocking" | "ask_invite" | "invite";
+        };
         App: {
             document?: string;
             full?: boolean;
@@ -1207,6 +1230,7 @@ export interface components {
             type: "changes";
         };
         Chat: {
+            apart?: components["schemas"]["Apart"];
             blocked?: boolean;
             can_continue?: components["schemas"]["Peer"][];
             catching_up?: components["schemas"]["Progress"];
@@ -3409,6 +3433,36 @@ export interface operations {
                 chat: string;
                 /** @description The invite's id. */
                 id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description Accepted */
+            202: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content?: never;
+            };
+            /** @description Error */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    "join-them": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The chat's id. */
+                chat: string;
             };
             cookie?: never;
         };

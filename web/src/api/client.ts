@@ -204,6 +204,9 @@ export class Api {
   continueWithout = (chat: string, without: string[]) =>
     this.#post<{ chat: string }>(`/chats/${part(chat)}/continue`, { without })
 
+  /** Takes this device to the members who go on in another copy of the chat. */
+  joinThem = (chat: string) => this.#post<void>(`/chats/${part(chat)}/join-them`)
+
   answerKnock = (chat: string, device: string, admit: boolean) =>
     this.#post<void>(`/chats/${part(chat)}/knocks/${part(device)}`, { admit })
 

@@ -27,6 +27,8 @@ export type Devices = Schemas['Devices']
 export type PendingDevice = Schemas['PendingDevice']
 export type Progress = Schemas['Progress']
 export type Chat = Schemas['Chat']
+/** Members go on in another copy of a chat, and what brings the two together. */
+export type Apart = Schemas['Apart']
 /** All chats, and those that this new device is still rejoining. */
 export type ChatList = Schemas['ChatsOutput']
 export type ChatChange = Schemas['ChangeInputBody']

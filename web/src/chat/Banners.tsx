@@ -1,5 +1,7 @@
 import { RevokedHere, RevokedMembers } from '../account/Revoked'
 import type { Chat, Progress } from '../api/types'
+import { ownProblem } from '../state/apart'
+import { isHostStalled } from '../state/waiting'
 import { Icon } from '../ui/Icon'
 import { t } from '../words/words'
 import { RequestBanner } from './RequestBanner'
@@ -32,25 +34,28 @@ function Recovery({ missing }: { missing: Progress | undefined }) {
 /** Problems and progress of a chat. */
 export function Banners({ chat }: { chat: Chat }) {
   const live = chat.phase === 'live'
+  const problem = ownProblem(chat)
+  // Otherwise another line says what the keys wait for.
+  const keysAreComing = chat.apart === undefined && !isHostStalled(chat)
   return (
     <div role="status" className="banners">
       {chat.request !== undefined && <RequestBanner chat={chat} by={chat.request} />}
-      {chat.problem !== undefined && (
+      {problem !== undefined && (
         <div className="banner banner-bad">
           <Icon name="failed" />
-          {chat.problem.code === 'stale-copy' ? (
-            <StaleCopy problem={chat.problem} />
-          ) : chat.problem.code === 'device-revoked' ? (
+          {problem.code === 'stale-copy' ? (
+            <StaleCopy problem={problem} />
+          ) : problem.code === 'device-revoked' ? (
             <RevokedHere />
-          ) : chat.problem.code === 'needs-update' ? (
+          ) : problem.code === 'needs-update' ? (
             <p><strong>{t('Update DeMes to go on in this chat.')}</strong> {t('The other members use a newer version. Your messages are kept, and you catch up after the update.')}</p>
           ) : (
-            <p><strong>{chat.problem.title}.</strong> {chat.problem.detail}</p>
+            <p><strong>{problem.title}.</strong> {problem.detail}</p>
           )}
         </div>
       )}
       {live && <RevokedMembers chat={chat} />}
-      {live && chat.keys.state === 'lost' && (
+      {live && chat.keys.state === 'lost' && keysAreComing && (
         <div className="banner banner-warn">
           <Icon name="lock" />
           <div className="banner-words">

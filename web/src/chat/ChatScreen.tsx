@@ -13,6 +13,7 @@ import { ownDevice, type Room } from '../state/state'
 import { Hues, huesOf } from '../ui/Avatar'
 import { Dialog } from '../ui/Dialog'
 import { t } from '../words/words'
+import { ApartLine } from './ApartLine'
 import { Banners } from './Banners'
 import { BlockedBar } from './BlockedBar'
 import { ChatBar } from './ChatBar'
@@ -102,6 +103,7 @@ export function ChatScreen({ room, onSearch }: { room: Room; onSearch: () => voi
         />
         <Banners chat={chat} />
         <Knocks chat={chat} />
+        <ApartLine chat={chat} onInvite={() => setInviting(true)} />
         <WaitingLine room={room} names={names} me={me} />
         <MessageList room={room} names={names} me={me} onReply={target.reply} onEdit={target.edit} choosingDate={choosingDate} onChooseDate={setChoosingDate} />
         <Typing typing={room.typing} names={names} />

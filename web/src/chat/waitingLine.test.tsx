@@ -13,7 +13,7 @@ function show(more: Parameters<typeof chat>[0]) {
   const drawn = draw(<></>)
   const api = { continueWithout: vi.fn(() => Promise.resolve({ chat: 'c1' })) }
   Object.defineProperty(drawn.session, 'api', { get: () => api })
-  const room = roomOf(after(chat({ mode: 'provisional', host: null, members, ...more }), loaded(message('alice', 1))))
+  const room = roomOf(after(chat({ mode: 'provisional', host: null, members, ...more }), loaded(message('alice', 1, { state: 'pending' }))))
   drawn.draw(<WaitingLine room={room} names={displayNames(members)} me="dev-alice" />)
   return { api }
 }
@@ -21,19 +21,33 @@ function show(more: Parameters<typeof chat>[0]) {
 it('goes on without who is offline, once the user has said so', async () => {
   const { api } = show({ can_continue: [who('bob')] })
   expect(screen.getByRole('status').textContent).toBe('bob is offline.')
-  fireEvent.click(screen.getByRole('button', { name: 'Continue without them…' }))
+  expect(screen.queryByText(/continue/i)).toBeNull()
+  fireEvent.click(screen.getByRole('button', { name: 'Is that device gone for good?' }))
   const dialog = await screen.findByRole('dialog', { name: 'Continue without bob?' })
-  expect(dialog.textContent).toContain('Members who come back later rejoin automatically.')
+  for (const words of ['gone for good: lost, broken', 'just offline, do nothing', 'comes together again', 'order of messages may change', 'Nobody is removed']) {
+    expect(dialog.textContent).toContain(words)
+  }
+  expect(dialog.querySelector('.button-primary')).toBeNull()
   await waitFor(() => expect(document.activeElement?.textContent).toBe('Keep waiting'))
   expect(api.continueWithout).not.toHaveBeenCalled()
-  fireEvent.click(screen.getByRole('button', { name: 'Continue' }))
+  fireEvent.click(screen.getByRole('button', { name: 'Continue without them' }))
   await waitFor(() => expect(api.continueWithout).toHaveBeenCalledWith('c1', ['dev-bob']))
   await waitFor(() => expect(screen.queryByRole('dialog')).toBeNull())
 })
 
+it('goes on without a host at which nothing gets through', async () => {
+  const { api } = show({ mode: 'settled', host: who('bob'), members: [member('alice'), member('bob')], can_continue: [who('bob')] })
+  expect(screen.getByRole('status').textContent).toBe('Nothing gets through at bob’s device.')
+  fireEvent.click(screen.getByRole('button', { name: 'Continue without it…' }))
+  const dialog = await screen.findByRole('dialog', { name: 'Continue without bob’s device?' })
+  expect(dialog.textContent).not.toMatch(/offline|gone for good/)
+  fireEvent.click(screen.getByRole('button', { name: 'Continue without it' }))
+  await waitFor(() => expect(api.continueWithout).toHaveBeenCalledWith('c1', ['dev-bob']))
+})
+
 it('offers nothing before the node does', () => {
   show({})
-  expect(screen.getByText('1 message will be delivered when they’re back.', { exact: false })).toBeTruthy()
+  expect(screen.getByText('1 message waits here and goes out when they’re back.', { exact: false })).toBeTruthy()
   expect(screen.queryByRole('button')).toBeNull()
 })
 

@@ -5,6 +5,7 @@ import { t } from '../words/words'
 import { ChatSettings } from './ChatSettings'
 import { Encryption } from './Encryption'
 import { MemberRoles } from './MemberRoles'
+import { MissingDevices } from './MissingDevices'
 import { OpenLinks } from './OpenLinks'
 import { TitleForm } from './TitleForm'
 
@@ -25,6 +26,7 @@ export function DetailsDialog({ open, onClose, ...props }: DetailsProps & { open
         <Encryption chat={chat} />
         <ChatSettings chat={chat} canEdit={canEdit} />
         <MemberRoles {...props} />
+        <MissingDevices {...props} />
         {(chat.phase === 'live' || chat.phase === 'lobby') && <OpenLinks chat={chat} names={props.names} />}
         {!canEdit && chat.phase === 'live' && <p className="hint">{t('Only the founder and admins can change the chat’s name and settings.')}</p>}
       </div>

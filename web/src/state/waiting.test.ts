@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import type { Chat } from '../api/types'
+import type { Apart, Chat } from '../api/types'
 import { after, chat, live, loaded, member, message, roomOf, settled, who } from '../testing/samples'
 import { displayNames } from '../text/harmless'
 import type { Action } from './state'
@@ -8,6 +8,8 @@ import { waitingIn } from './waiting'
 /** Alice is here, the others are not, and nobody orders the chat. */
 const alone = (more: Partial<Chat> = {}) =>
   chat({ mode: 'provisional', host: null, members: [member('alice'), member('bob', { online: false }), member('carol', { online: false })], ...more })
+
+const unsent = (seq: number) => message('alice', seq, { state: 'pending', held_by: 1 })
 
 function waiting(first: Chat, ...actions: Action[]) {
   const room = roomOf(after(first, ...actions))
@@ -26,19 +28,47 @@ describe('what a chat waits for', () => {
   })
 
   it('is nothing while somebody orders the chat', () => {
-    expect(words(chat({ members: alone().members }), loaded(message('alice', 1)))).toBeNull()
+    expect(words(chat({ members: alone().members }), loaded(unsent(1)))).toBeNull()
   })
 
   it('counts messages that have no place yet', () => {
-    expect(words(alone(), loaded(settled('bob', 1, 1), message('alice', 1)))).toBe('bob+carol: 1 message will be delivered when one of them is back.')
+    expect(words(alone(), loaded(settled('bob', 1, 1), unsent(1)))).toBe('bob+carol: 1 message waits here and goes out when one of them is back.')
     const queued = { key: 'k', text: 'x', at: '', sending: false }
-    expect(words(alone(), loaded(message('alice', 1)), { type: 'queued', chat: 'c1', item: queued })).toBe('bob+carol: 2 messages will be delivered when one of them is back.')
+    expect(words(alone(), loaded(unsent(1)), { type: 'queued', chat: 'c1', item: queued })).toBe('bob+carol: 2 messages wait here and go out when one of them is back.')
     expect(words(alone(), loaded(message('alice', 1, { state: 'failed' })))).toBeNull()
   })
 
   it('says “they” where all are needed', () => {
     const two = [member('alice', { council: false }), member('bob', { online: false })]
-    expect(words(alone({ members: two }), loaded(message('alice', 1), message('alice', 2)))).toBe('bob: 2 messages will be delivered when they’re back.')
+    expect(words(alone({ members: two }), loaded(unsent(1), unsent(2)))).toBe('bob: 2 messages wait here and go out when they’re back.')
+  })
+
+  it('says that only the order waits, if others get the messages', () => {
+    const members = [...alone().members, member('dora', { council: false })]
+    const atOnce = 'bob+carol: Everyone who is online gets messages at once. The order becomes final when one of them is back.'
+    expect(words(alone({ members }), loaded(message('alice', 1)))).toBe(atOnce)
+    expect(words(alone({ members }), loaded(unsent(1)))).toBe(atOnce)
+    expect(words(alone(), loaded(message('bob', 1)))).toBe('bob+carol: The order of the latest messages becomes final when one of them is back.')
+  })
+
+  it('promises nothing at once without keys, or with only a keeper online', () => {
+    const here = 'bob+carol: 1 message waits here and goes out when one of them is back.'
+    const withDora = (keeper: boolean) => [...alone().members, member('dora', { council: false, keeper })]
+    expect(words(alone({ members: withDora(false), keys: { state: 'lost' } }), loaded(unsent(1)))).toBe(here)
+    expect(words(alone({ members: withDora(true) }), loaded(unsent(1)))).toBe(here)
+  })
+
+  it('is the keys, once the chat could continue', () => {
+    expect(waiting(alone({ can_continue: [who('bob')] }))).toBeNull()
+    expect(waiting(alone({ can_continue: [who('bob')], keys: { state: 'lost' } }))?.without).toEqual([who('bob')])
+  })
+
+  it('gives way to the instruction for members who are apart, until an invite waits', () => {
+    const parted = (step: Apart['step']) => alone({ can_continue: [who('bob')], apart: { step, people: [who('zoe')] } })
+    const invited: Action = { type: 'invited', chat: 'c1' }
+    for (const step of ['moving', 'confirm', 'knocking', 'ask_invite'] as const) expect(words(parted(step), invited, loaded(unsent(1)))).toBeNull()
+    expect(words(parted('invite'), loaded(unsent(1)))).toBeNull()
+    expect(words(parted('invite'), invited)).toBe('bob: Your invite link will work when they’re back.')
   })
 
   it('counts people at the door', () => {
@@ -49,7 +79,7 @@ describe('what a chat waits for', () => {
   it('knows an invite that was made meanwhile, until somebody is back', () => {
     const invited: Action = { type: 'invited', chat: 'c1' }
     expect(words(alone(), invited)).toBe('bob+carol: Your invite link will work when one of them is back.')
-    expect(words(alone(), invited, loaded(message('alice', 1)))).toBe('bob+carol: 1 message will be delivered when one of them is back. Your invite link will work when one of them is back.')
+    expect(words(alone(), invited, loaded(unsent(1)))).toBe('bob+carol: 1 message waits here and goes out when one of them is back. Your invite link will work when one of them is back.')
     const back = live({ type: 'mode', detail: chat() })
     expect(roomOf(after(alone(), invited, back)).invited).toBe(false)
     expect(roomOf(after(chat(), invited)).invited).toBe(false)
@@ -61,17 +91,17 @@ describe('what a chat waits for', () => {
       member('bob', { online: false }), member('pad', { name: 'bob', account: 'acc-bob', online: false }),
       member('carol', { council: false }), member('phone', { name: 'carol', account: 'acc-carol', online: false }),
     ]
-    expect(waiting(alone({ members }), loaded(message('alice', 1)))?.away).toEqual(['your other device', 'bob', 'carol’s other device'])
+    expect(waiting(alone({ members }), loaded(unsent(1)))?.away).toEqual(['your other device', 'bob', 'carol’s other device'])
   })
 
   it('says “it” for a device', () => {
     const two = [member('alice', { council: false }), member('desk', { account: 'acc-alice', online: false })]
-    expect(words(alone({ members: two }), loaded(message('alice', 1)))).toBe('your other device: 1 message will be delivered when it’s back.')
+    expect(words(alone({ members: two }), loaded(unsent(1)))).toBe('your other device: 1 message waits here and goes out when it’s back.')
   })
 
   it('offers to go on without those whom the node names', () => {
-    expect(waiting(alone(), loaded(message('alice', 1)))?.without).toEqual([])
-    const told = waiting(alone({ can_continue: [who('bob')] }), loaded(message('alice', 1)))
+    expect(waiting(alone(), loaded(unsent(1)))?.without).toEqual([])
+    const told = waiting(alone({ can_continue: [who('bob')] }), loaded(unsent(1)))
     expect(told).toMatchObject({ away: ['bob'], without: [who('bob')] })
   })
 })

@@ -1,48 +1,45 @@
-/** What cannot go on in a chat while some of its members are offline, in words. */
-import type { Chat, Device, Member } from '../api/types'
+/** What cannot go on in a chat while some of its members are offline, or while nothing gets through at its host, in words. */
+import type { Chat, Device } from '../api/types'
+import { displayName } from '../text/harmless'
+import { formatList } from '../text/time'
 import { t } from '../words/words'
 import { awaitsPosition } from './messages'
+import { isSamePerson } from './people'
 import type { Room } from './state'
 
 /** A device is offline, or cannot connect because its version of DeMes is older or newer than this one. */
 export type Absence = 'offline' | 'older' | 'newer'
 
-export interface Waiting {
-  /** Who is offline: people by name, or the missing devices of people who are here. */
+export interface Missing {
+  /** Who is missing: people by name, or the devices of people who are here. */
   away: string[]
   /** Why each of them is missing, in the same order. */
   why: Absence[]
-  /** What waits for them: "3 messages will be delivered when they’re back." */
-  words: string
+  /** `away` is the host's device, which has long done nothing for this one. */
+  stalled: boolean
+  /** When the chat goes on by itself: "when they’re back". */
+  when: string
   /** The devices that the chat can continue without; empty until it is worth asking. */
   without: Device[]
 }
 
-/** The members without whom new messages cannot be put in order. */
-function missing(chat: Chat): Member[] {
-  const named = new Set(chat.can_continue?.map((device) => device.device))
-  return chat.members.filter((member) => (named.size > 0 ? named.has(member.device) : member.council && !member.online))
+export interface Waiting extends Missing {
+  /** What waits for them: "3 messages wait here and go out when they’re back." */
+  words: string
+}
+
+/** Whether the chat has a host that has long done nothing for this device. */
+export function isHostStalled(chat: Chat): boolean {
+  return chat.can_continue?.some((device) => device.device === chat.host?.device) === true
 }
 
 /** Names a missing device: by its owner, unless the owner is here with another one. */
-function nameOf(chat: Chat, names: ReadonlyMap<string, string>, me: string, member: Member): { name: string; isDevice: boolean } {
-  const others = chat.members.filter((other) => other.account === member.account && other.device !== member.device)
-  if (others.some((other) => other.device === me)) return { name: t('your other device'), isDevice: true }
-  const name = names.get(member.device) ?? ''
-  return others.some((other) => other.online) ? { name: t('{name}’s other device', { name }), isDevice: true } : { name, isDevice: false }
-}
-
-/** A sentence for each kind of thing that waits. */
-function sentences(room: Room, when: string): string[] {
-  const messages =
-    room.messages.filter((message) => awaitsPosition(message) && message.deleted !== true).length +
-    room.outbox.filter((item) => item.echo === undefined && item.problem === undefined).length
-  const knocks = room.chat.knocks?.length ?? 0
-  return [
-    ...(messages > 0 ? [t('{n} messages will be delivered {when}.', { n: messages, when })] : []),
-    ...(room.invited ? [t('Your invite link will work {when}.', { when })] : []),
-    ...(knocks > 0 ? [t('{n} people can join {when}.', { n: knocks, when })] : []),
-  ]
+function nameOf(chat: Chat, names: ReadonlyMap<string, string>, me: string, device: Device): { name: string; isDevice: boolean } {
+  if (isSamePerson(chat, me, device.device)) return { name: t('your other device'), isDevice: true }
+  const name = displayName(names, device)
+  if (device.device === chat.host?.device) return { name: t('{name}’s device', { name }), isDevice: true }
+  const isHere = chat.members.some((other) => other.online && other.device !== device.device && isSamePerson(chat, other.device, device.device))
+  return isHere ? { name: t('{name}’s other device', { name }), isDevice: true } : { name, isDevice: false }
 }
 
 /** How many of the missing devices have to come back: a majority of the council decides. */
@@ -51,20 +48,75 @@ function needed(chat: Chat, missingDevices: number): number {
   return Math.floor(council / 2) + 1 - (council - missingDevices)
 }
 
+/** The devices without which new messages cannot be put in order. */
+export function missingIn(chat: Chat, names: ReadonlyMap<string, string>, me: string): Missing {
+  const without = chat.can_continue ?? []
+  const stalled = isHostStalled(chat)
+  const offered = stalled ? without.filter((device) => device.device === chat.host?.device) : without
+  const devices = offered.length > 0 ? offered : chat.members.filter((member) => member.council && !member.online)
+  const named = devices.map((device) => ({ ...nameOf(chat, names, me, device), member: chat.members.find((member) => member.device === device.device) }))
+  const away = [...new Set(named.map(({ name }) => name))]
+  const why = away.map((name): Absence => {
+    const other = named.find((each) => each.name === name && each.member?.incompatible === true)?.member
+    return other === undefined ? 'offline' : other.release === 'newer' ? 'newer' : 'older'
+  })
+  const oneIsEnough = away.length > 1 && needed(chat, devices.length) === 1
+  const when = oneIsEnough ? t('when one of them is back') : away.length === 1 && named[0]?.isDevice === true ? t('when it’s back') : t('when they’re back')
+  return { away, why, stalled, when, without }
+}
+
+/** A sentence for each reason why members are missing. */
+export function absences(missing: Missing): string {
+  if (missing.stalled) return t('Nothing gets through at {who}.', { who: formatList(missing.away) })
+  const say = (why: Absence, sentence: (values: { n: number; who: string }) => string): string[] => {
+    const names = missing.away.filter((_, at) => missing.why[at] === why)
+    const who = formatList(names.map((each, at) => (at === 0 && each === t('your other device') ? t('Your other device') : each)))
+    return names.length === 0 ? [] : [sentence({ n: names.length, who })]
+  }
+  return [
+    ...say('older', (values) => t('{who} have to update DeMes.', values)),
+    ...say('newer', (values) => t('{who} use a newer DeMes: update yours.', values)),
+    ...say('offline', (values) => t('{who} are offline.', values)),
+  ].join(' ')
+}
+
+/** Says what happens to messages that have no position. They reach who is online at once; only their order has to wait. */
+function aboutMessages(room: Room, me: string, when: string): string[] {
+  const { chat } = room
+  const unordered = room.messages.filter((message) => awaitsPosition(message) && message.deleted !== true)
+  const queued = room.outbox.filter((item) => item.echo === undefined && item.problem === undefined).length
+  if (unordered.length + queued === 0) return []
+  const isHeard = chat.keys.state !== 'lost' && chat.members.some((member) => member.online && !member.keeper && !isSamePerson(chat, me, member.device))
+  if (isHeard) return [t('Everyone who is online gets messages at once. The order becomes final {when}.', { when })]
+  const unsent = unordered.filter((message) => message.state === 'pending').length + queued
+  if (unsent > 0) return [t('{n} messages wait here and go out {when}.', { n: unsent, when })]
+  return [t('The order of the latest messages becomes final {when}.', { when })]
+}
+
+/** A sentence for each kind of thing that waits. */
+function sentences(room: Room, me: string, when: string): string[] {
+  const knocks = room.chat.knocks?.length ?? 0
+  return [
+    ...aboutMessages(room, me, when),
+    ...(room.invited ? [t('Your invite link will work {when}.', { when })] : []),
+    ...(knocks > 0 ? [t('{n} people can join {when}.', { n: knocks, when })] : []),
+  ]
+}
+
+/** Whether the chat shows a better instruction than to wait. An invite that it asked for may have to wait, though. */
+function hasInstruction({ chat, invited }: Room): boolean {
+  if (chat.problem?.code === 'stale-copy' || chat.problem?.code === 'needs-update') return true
+  return chat.apart !== undefined && !(chat.apart.step === 'invite' && invited)
+}
+
 /** What waits in a room and for whom; null if nothing does. Friends who are offline are no news of their own. */
 export function waitingIn(room: Room, names: ReadonlyMap<string, string>, me: string): Waiting | null {
   const { chat } = room
-  if (chat.phase !== 'live' || chat.mode !== 'provisional' || chat.problem?.code === 'stale-copy' || chat.problem?.code === 'needs-update') return null
-  const devices = missing(chat)
-  const named = devices.map((member) => nameOf(chat, names, me, member))
-  const away = [...new Set(named.map(({ name }) => name))]
-  const oneIsEnough = away.length > 1 && needed(chat, devices.length) === 1
-  const when = oneIsEnough ? t('when one of them is back') : away.length === 1 && named[0]?.isDevice === true ? t('when it’s back') : t('when they’re back')
-  const words = sentences(room, when)
-  if (devices.length === 0 || words.length === 0) return null
-  const why = away.map((name): Absence => {
-    const apart = devices.find((member, at) => named[at]?.name === name && member.incompatible === true)
-    return apart === undefined ? 'offline' : apart.release === 'newer' ? 'newer' : 'older'
-  })
-  return { away, why, words: words.join(' '), without: chat.can_continue ?? [] }
+  if (chat.phase !== 'live' || hasInstruction(room)) return null
+  const missing = missingIn(chat, names, me)
+  if (missing.stalled) return { ...missing, words: t('What you write is kept.') }
+  if (chat.mode !== 'provisional' || missing.away.length === 0) return null
+  const words = sentences(room, me, missing.when)
+  const keysWait = chat.keys.state === 'lost' && missing.without.length > 0
+  return words.length > 0 || keysWait ? { ...missing, words: words.join(' ') } : null
 }

@@ -115,8 +115,8 @@ export const formatNumber = (value: number) => number(value)
 export const formatUnread = (value: number) => (value === 0 ? '' : value > 99 ? `${number(99)}+` : number(value))
 
 /** "Ann", "Ann and Bo", "Ann, Bo and Cy". */
-export function formatList(names: readonly string[]): string {
-  return new Intl.ListFormat(locale(), { type: 'conjunction' }).format(names)
+export function formatList(names: readonly string[], type: Intl.ListFormatType = 'conjunction'): string {
+  return new Intl.ListFormat(locale(), { type }).format(names)
 }
 
 /** Formats a past time for the chat list: "14:03" today, "Tue" within a week, else the date. */

@@ -11,7 +11,7 @@ interface ConfirmDialogProps {
   /** The label of the button that carries it out. */
   action: string
   icon?: IconName
-  look?: 'danger' | 'primary'
+  look?: 'danger' | 'primary' | 'plain'
   cancel?: string
   /** Returns whether it worked. The dialog then closes. */
   onConfirm: () => Promise<boolean>

@@ -1,0 +1,18 @@
+/** Members who can be reached, but go on in another copy of a chat. */
+import type { Apart, Chat } from '../api/types'
+import { displayName, displayNames } from '../text/harmless'
+import { t } from '../words/words'
+
+/** Names the people of the other copy, each once. A stranger who takes a member's name is told apart from that member. */
+export function namesApart(chat: Chat, apart: Apart): string[] {
+  const strangers = apart.people.filter((person) => !chat.members.some((member) => member.device === person.device))
+  // The account that a stranger claims proves nothing.
+  const names = displayNames([...chat.members, ...strangers.map(({ device, name }) => ({ device, name, account: device }))])
+  const all = [...new Set(apart.people.map((person) => displayName(names, person)))]
+  return all.length > 0 ? all : [t('other members')]
+}
+
+/** Returns a chat's problem, unless it only repeats `apart` for older programs. */
+export function ownProblem(chat: Chat): Chat['problem'] {
+  return chat.apart?.step === 'ask_invite' && chat.problem?.code === 'wrong-phase' ? undefined : chat.problem
+}
