@@ -12,7 +12,7 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/api/client"
-	"github.com/demes-chat/demes/internal/shelf"
+	"github.com/demes-chat/demes/internal/files/blob"
 	"github.com/demes-chat/demes/internal/store"
 )
 
@@ -178,7 +178,7 @@ func checkClock(v demes.NetworkView) check {
 }
 
 func checkDisk(dir string) check {
-	free, err := shelf.FreeSpace(dir)
+	free, err := blob.FreeSpace(dir)
 	switch {
 	case err != nil:
 		return check{Name: "disk", OK: true, Detail: "The free disk space is unknown: " + err.Error()}

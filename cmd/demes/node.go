@@ -12,9 +12,9 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/api"
+	"github.com/demes-chat/demes/internal/files/blob"
 	"github.com/demes-chat/demes/internal/node"
 	"github.com/demes-chat/demes/internal/p2p"
-	"github.com/demes-chat/demes/internal/shelf"
 	"github.com/demes-chat/demes/internal/store"
 )
 
@@ -80,7 +80,7 @@ func openNode(cfg nodeConfig) (*openedNode, error) {
 	if kept.Restored() {
 		cfg.log.Warn("this profile was restored from a backup, or copied; if another copy is running, stop it")
 	}
-	files, err := shelf.Open(filepath.Join(cfg.dir, "files"))
+	files, err := blob.Open(filepath.Join(cfg.dir, "files"))
 	if err != nil {
 		return nil, errors.Join(err, kept.Close())
 	}

@@ -15,7 +15,7 @@ import (
 	"github.com/danielgtaylor/huma/v2/adapters/humago"
 
 	"github.com/demes-chat/demes"
-	"github.com/demes-chat/demes/internal/chunks"
+	"github.com/demes-chat/demes/internal/files/chunks"
 	"github.com/demes-chat/demes/internal/wire"
 )
 

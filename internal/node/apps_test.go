@@ -16,18 +16,18 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat/contents"
+	"github.com/demes-chat/demes/internal/files/blob"
 	"github.com/demes-chat/demes/internal/journal"
 	"github.com/demes-chat/demes/internal/journal/journaltest"
 	"github.com/demes-chat/demes/internal/longtest"
 	"github.com/demes-chat/demes/internal/miniapp"
 	"github.com/demes-chat/demes/internal/node"
-	"github.com/demes-chat/demes/internal/shelf"
 )
 
 // withFiles lets a node have files.
 func withFiles(t *testing.T) func(*node.Config) {
 	return func(c *node.Config) {
-		files, err := shelf.Open(t.TempDir())
+		files, err := blob.Open(t.TempDir())
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -11,10 +11,10 @@ import (
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat"
 	"github.com/demes-chat/demes/internal/chat/contents"
-	"github.com/demes-chat/demes/internal/chunks"
+	"github.com/demes-chat/demes/internal/files/blob"
+	"github.com/demes-chat/demes/internal/files/chunks"
+	"github.com/demes-chat/demes/internal/files/replicate"
 	"github.com/demes-chat/demes/internal/miniapp"
-	"github.com/demes-chat/demes/internal/node/drive"
-	"github.com/demes-chat/demes/internal/shelf"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
@@ -24,7 +24,7 @@ var errNoFiles = demes.Problem(demes.CodeNotAllowed, "This node stores no files"
 // driveNetwork is what the drive sees of the chats and their connections.
 type driveNetwork struct{ *chats }
 
-// Chats implements drive.Network.
+// Chats implements replicate.Network.
 func (n driveNetwork) Chats() (out []demes.ChatID) {
 	for _, r := range n.runners() {
 		out = append(out, r.id)
@@ -32,32 +32,32 @@ func (n driveNetwork) Chats() (out []demes.ChatID) {
 	return out
 }
 
-// Chat implements drive.Network.
-func (n driveNetwork) Chat(id demes.ChatID) drive.Chat {
+// Chat implements replicate.Network.
+func (n driveNetwork) Chat(id demes.ChatID) replicate.Chat {
 	if r := n.runner(id); r != nil {
 		if in := r.inDrive.Load(); in != nil {
 			return *in
 		}
 	}
-	return drive.Chat{}
+	return replicate.Chat{}
 }
 
-// IsUp implements drive.Network.
+// IsUp implements replicate.Network.
 func (n driveNetwork) IsUp(device demes.DeviceID) bool { return n.links.IsUp(device) }
 
 // driveView returns what the drive must know of a chat.
-func driveView(c *chat.Chat, self demes.DeviceID) *drive.Chat {
-	out := &drive.Chat{Open: true, Peers: map[demes.DeviceID]drive.Peer{}, Copies: c.State.Settings.FileCopies()}
+func driveView(c *chat.Chat, self demes.DeviceID) *replicate.Chat {
+	out := &replicate.Chat{Open: true, Peers: map[demes.DeviceID]replicate.Peer{}, Copies: c.State.Settings.FileCopies()}
 	if c.Gone() {
 		return out
 	}
 	for d, m := range c.State.Members {
 		if !c.IsRevoked(d) {
-			out.Peers[d] = drive.Peer{Account: m.Account}
+			out.Peers[d] = replicate.Peer{Account: m.Account}
 		}
 	}
 	for d := range c.State.Keepers {
-		out.Peers[d] = drive.Peer{Keeper: true}
+		out.Peers[d] = replicate.Peer{Keeper: true}
 	}
 	out.Mine = out.Peers[self].Account
 	delete(out.Peers, self)
@@ -69,33 +69,33 @@ type driveMemory struct{ Store }
 
 func (m driveMemory) name(chat demes.ChatID) string { return "files of others:" + chat.String() }
 
-// Recall implements drive.Memory.
+// Recall implements replicate.Memory.
 func (m driveMemory) Recall(chat demes.ChatID) ([]byte, error) { return m.Value(m.name(chat)) }
 
-// Remember implements drive.Memory.
+// Remember implements replicate.Memory.
 func (m driveMemory) Remember(chat demes.ChatID, known []byte) error {
 	return m.SetValue(m.name(chat), known)
 }
 
-// Want implements drive.Network.
+// Want implements replicate.Network.
 func (n driveNetwork) Want(device demes.DeviceID) { n.links.Want(device) }
 
-// OpenFiles implements drive.Network.
+// OpenFiles implements replicate.Network.
 func (n driveNetwork) OpenFiles(ctx context.Context, to demes.DeviceID) (wire.Stream, error) {
 	return n.transport.OpenFiles(ctx, to)
 }
 
 // openDrive returns the drive of a node; nil if it has no folder for files. most bounds what
 // all files take; 0: the user does.
-func openDrive(cs *chats, files *shelf.Shelf, most int64) *drive.Drive {
+func openDrive(cs *chats, files *blob.Store, most int64) *replicate.Drive {
 	if files == nil {
 		return nil
 	}
-	limits := drive.DefaultLimits
+	limits := replicate.DefaultLimits
 	if most > 0 {
 		limits.Total, limits.Strict, limits.KeepOff = most, true, most/8
 	}
-	return drive.New(drive.Config{Shelf: files, Network: driveNetwork{cs}, Memory: driveMemory{cs.store}, Self: cs.me.Device, Log: cs.log, Limits: limits, Changed: cs.fileChanged, Confirm: cs.confirm})
+	return replicate.New(replicate.Config{Blobs: files, Network: driveNetwork{cs}, Memory: driveMemory{cs.store}, Self: cs.me.Device, Log: cs.log, Limits: limits, Changed: cs.fileChanged, Confirm: cs.confirm})
 }
 
 // fileChanged shows a message again whose file has other copies now.
@@ -185,10 +185,10 @@ func (cs calls) storeBytes(file demes.NewFile, size int64, body io.Reader) (out 
 	var key chunks.Key
 	_, _ = rand.Read(key[:]) // never fails
 	most := cs.drive.Most()
-	id, stored, err := cs.drive.Shelf.Add(body, key, most)
-	if errors.Is(err, shelf.ErrTooLarge) && most < chunks.MaxFile {
+	id, stored, err := cs.drive.Blobs.Add(body, key, most)
+	if errors.Is(err, blob.ErrTooLarge) && most < chunks.MaxFile {
 		return out, cs.drive.Room(most + 1)
-	} else if errors.Is(err, shelf.ErrTooLarge) {
+	} else if errors.Is(err, blob.ErrTooLarge) {
 		return out, errFileTooLarge
 	}
 	var known *demes.Error

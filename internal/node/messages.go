@@ -9,8 +9,8 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat"
+	"github.com/demes-chat/demes/internal/files/replicate"
 	"github.com/demes-chat/demes/internal/journal"
-	"github.com/demes-chat/demes/internal/node/drive"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
@@ -148,7 +148,7 @@ func (cs calls) changeMessage(ctx context.Context, id demes.ChatID, target demes
 // messages reads the stored messages of one chat. Only the chat's goroutine uses it.
 type messages struct {
 	store Store
-	drive *drive.Drive // nil: the node has no files
+	drive *replicate.Drive // nil: the node has no files
 	chat  demes.ChatID
 }
 

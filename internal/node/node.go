@@ -38,12 +38,12 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat/session"
-	"github.com/demes-chat/demes/internal/node/drive"
+	"github.com/demes-chat/demes/internal/files/blob"
+	"github.com/demes-chat/demes/internal/files/replicate"
 	"github.com/demes-chat/demes/internal/node/join"
 	"github.com/demes-chat/demes/internal/node/links"
 	"github.com/demes-chat/demes/internal/node/live"
 	"github.com/demes-chat/demes/internal/node/profile"
-	"github.com/demes-chat/demes/internal/shelf"
 )
 
 // clockOrigin is where Mono begins: to the pure packages, 0 means "never".
@@ -52,7 +52,7 @@ const clockOrigin = 1_000
 // Config says what a node works with.
 type Config struct {
 	Store Store
-	Files *shelf.Shelf // where the files of chats are; nil: they cannot be sent or read. The node closes it
+	Files *blob.Store // where the files of chats are; nil: they cannot be sent or read. The node closes it
 	// MaxFiles bounds what all files take, in bytes, also those that the user sends and opens. 0:
 	// the user bounds those of others.
 	MaxFiles int64
@@ -98,7 +98,7 @@ type services struct {
 	store       Store
 	writer      *writer
 	transport   Transport
-	drive       *drive.Drive // nil: there is no folder for files
+	drive       *replicate.Drive // nil: there is no folder for files
 	uploads     *uploads
 	me          *profile.Profile
 	returns     *profile.Returns     // chats that this device has still to join again

@@ -5,7 +5,7 @@ import (
 	"io"
 
 	"github.com/demes-chat/demes"
-	"github.com/demes-chat/demes/internal/chunks"
+	"github.com/demes-chat/demes/internal/files/chunks"
 	"github.com/demes-chat/demes/internal/place"
 	"github.com/demes-chat/demes/internal/wire"
 )
@@ -26,7 +26,7 @@ func (cs calls) withoutPlace(original storedFile, file demes.NewFile) (out store
 			cs.drive.Tidy(id)
 		}
 	}()
-	disk, err := cs.drive.Shelf.Open(id)
+	disk, err := cs.drive.Blobs.Open(id)
 	if err != nil {
 		return out, err
 	}

@@ -14,8 +14,8 @@ import (
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat"
 	"github.com/demes-chat/demes/internal/chat/session"
+	"github.com/demes-chat/demes/internal/files/replicate"
 	"github.com/demes-chat/demes/internal/journal"
-	"github.com/demes-chat/demes/internal/node/drive"
 	"github.com/demes-chat/demes/internal/node/links"
 	"github.com/demes-chat/demes/internal/pace"
 	"github.com/demes-chat/demes/internal/wire"
@@ -49,12 +49,12 @@ type runner struct {
 	changed chan struct{} // closed and replaced when the members or their admissions change
 	crowd   chan struct{} // closed when the group has caught up with what is written here; nil: it has
 
-	knocks  atomic.Int32               // whether the chat takes knocks: knocksNone, knocksLive or knocksLobby
-	open    atomic.Bool                // opened to everybody with --open-lobby
-	stopped atomic.Bool                // see broken
-	partsAt atomic.Int64               // Unix ms until which a deleted chat runs; 0: it is not deleted
-	inDrive atomic.Pointer[drive.Chat] // who is in the chat; nil: it is not open yet
-	members atomic.Pointer[memberList] // whose devices they are; nil: it is not open yet
+	knocks  atomic.Int32                   // whether the chat takes knocks: knocksNone, knocksLive or knocksLobby
+	open    atomic.Bool                    // opened to everybody with --open-lobby
+	stopped atomic.Bool                    // see broken
+	partsAt atomic.Int64                   // Unix ms until which a deleted chat runs; 0: it is not deleted
+	inDrive atomic.Pointer[replicate.Chat] // who is in the chat; nil: it is not open yet
+	members atomic.Pointer[memberList]     // whose devices they are; nil: it is not open yet
 
 	replaced atomic.Pointer[chan struct{}] // closed when another runner has taken its place; nil: none is to
 

@@ -7,8 +7,8 @@ import (
 	"strings"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/files/replicate"
 	"github.com/demes-chat/demes/internal/journal"
-	"github.com/demes-chat/demes/internal/node/drive"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
@@ -52,7 +52,7 @@ func (s *sentFiles) restore(saved *journal.Saved) {
 			}
 			f := sentFile{demes.Hash(one[:32]), int64(binary.BigEndian.Uint64(one[32:]))}
 			s.known[event] = append(s.known[event], f)
-			s.drive.Add(drive.Message{Chat: s.chat, Event: event}, f.id, f.size)
+			s.drive.Add(replicate.Message{Chat: s.chat, Event: event}, f.id, f.size)
 		}
 	}
 }
@@ -107,7 +107,7 @@ func (s *sentFiles) set(b *journal.Batch, event demes.EventID, files []sentFile)
 // stored tells the drive what has changed, once it is stored.
 func (s *sentFiles) stored() {
 	for event, before := range s.changed {
-		m, now := drive.Message{Chat: s.chat, Event: event}, s.known[event]
+		m, now := replicate.Message{Chat: s.chat, Event: event}, s.known[event]
 		for _, f := range now {
 			s.drive.Add(m, f.id, f.size)
 		}

@@ -13,11 +13,11 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat/session"
+	"github.com/demes-chat/demes/internal/files/blob"
 	"github.com/demes-chat/demes/internal/journal/journaltest"
 	"github.com/demes-chat/demes/internal/node"
 	"github.com/demes-chat/demes/internal/node/contract"
 	"github.com/demes-chat/demes/internal/node/live"
-	"github.com/demes-chat/demes/internal/shelf"
 )
 
 // patience is how long a test waits for what mostly takes well under a second. On a busy machine,
@@ -99,7 +99,7 @@ func (p *party) open() {
 	p.w.t.Helper()
 	p.store.Reopen()
 	if p.folder != "" {
-		files, err := shelf.Open(p.folder)
+		files, err := blob.Open(p.folder)
 		if err != nil {
 			p.w.t.Fatal(err)
 		}

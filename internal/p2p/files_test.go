@@ -8,11 +8,11 @@ import (
 	"testing"
 
 	"github.com/demes-chat/demes"
-	"github.com/demes-chat/demes/internal/chunks"
+	"github.com/demes-chat/demes/internal/files/blob"
+	"github.com/demes-chat/demes/internal/files/chunks"
+	"github.com/demes-chat/demes/internal/files/replicate"
 	"github.com/demes-chat/demes/internal/node"
 	"github.com/demes-chat/demes/internal/node/contract"
-	"github.com/demes-chat/demes/internal/node/drive"
-	"github.com/demes-chat/demes/internal/shelf"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
@@ -79,31 +79,31 @@ func (m members) Chats() []demes.ChatID    { return []demes.ChatID{{}} }
 func (m members) IsUp(demes.DeviceID) bool { return true }
 func (m members) Want(demes.DeviceID)      {}
 
-func (m members) Chat(demes.ChatID) drive.Chat {
-	return drive.Chat{Open: true, Peers: map[demes.DeviceID]drive.Peer{m.other: {}}}
+func (m members) Chat(demes.ChatID) replicate.Chat {
+	return replicate.Chat{Open: true, Peers: map[demes.DeviceID]replicate.Peer{m.other: {}}}
 }
 
 // BenchmarkFile fetches a file from one member, checks it and stores it.
 func BenchmarkFile(b *testing.B) {
-	var serving *drive.Drive
+	var serving *replicate.Drive
 	from, to, ids := sendingPair(b, func(d demes.DeviceID, s wire.Stream) { serving.Serve(d, s) })
-	open := func(self, other int, network node.Transport) *drive.Drive {
-		files, err := shelf.Open(b.TempDir())
+	open := func(self, other int, network node.Transport) *replicate.Drive {
+		files, err := blob.Open(b.TempDir())
 		if err != nil {
 			b.Fatal(err)
 		}
-		d := drive.New(drive.Config{Shelf: files, Network: members{network, ids[other]}, Self: ids[self],
+		d := replicate.New(replicate.Config{Blobs: files, Network: members{network, ids[other]}, Self: ids[self],
 			Log: slog.New(slog.DiscardHandler), Changed: func(demes.ChatID, demes.EventID) {}})
 		b.Cleanup(func() { _ = d.Close() })
 		return d
 	}
 	serving = open(1, 0, to)
 	reading := open(0, 1, from)
-	id, size, err := serving.Shelf.Add(io.LimitReader(rand.Reader, benchFile), chunks.Key{}, chunks.MaxFile)
+	id, size, err := serving.Blobs.Add(io.LimitReader(rand.Reader, benchFile), chunks.Key{}, chunks.MaxFile)
 	if err != nil {
 		b.Fatal(err)
 	}
-	m := drive.Message{Event: demes.EventID{Device: ids[1], Seq: 1}}
+	m := replicate.Message{Event: demes.EventID{Device: ids[1], Seq: 1}}
 	serving.Add(m, id, size)
 	b.SetBytes(benchFile)
 	for b.Loop() {

@@ -9,7 +9,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/demes-chat/demes"
-	"github.com/demes-chat/demes/internal/chunks"
+	"github.com/demes-chat/demes/internal/files/chunks"
 )
 
 // mediaType is the form of a media type without parameters.

@@ -12,11 +12,11 @@ import (
 	"time"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/files/blob"
 	"github.com/demes-chat/demes/internal/node"
 	"github.com/demes-chat/demes/internal/node/contract"
 	"github.com/demes-chat/demes/internal/release"
 	"github.com/demes-chat/demes/internal/release/sample"
-	"github.com/demes-chat/demes/internal/shelf"
 	"github.com/demes-chat/demes/internal/store"
 	"github.com/demes-chat/demes/internal/wire"
 )
@@ -116,7 +116,7 @@ func (p *person) start(name string) *person {
 		t.Errorf("%s's profile counts as restored from a backup", p.name)
 	}
 	p.Node = must(node.New(node.Config{
-		Store: kept, Files: must(shelf.Open(filepath.Join(p.dir, "files")))(t), Name: name,
+		Store: kept, Files: must(blob.Open(filepath.Join(p.dir, "files")))(t), Name: name,
 		OpenTransport: func(key ed25519.PrivateKey, handler node.Handler) (node.Transport, error) {
 			return byDevice{p.w.net.Open(key, handler)}, nil
 		},

@@ -1,4 +1,4 @@
-package drive
+package replicate
 
 import (
 	"bytes"
@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/demes-chat/demes"
-	"github.com/demes-chat/demes/internal/chunks"
+	"github.com/demes-chat/demes/internal/files/chunks"
 )
 
 // Limits say what a device fetches without being asked, and how much space files may take.
@@ -88,7 +88,7 @@ func (d *Drive) job(f *file) {
 
 // due returns the files that this device should fetch now, the smallest first.
 func (d *Drive) due(now time.Time) (out []*file) {
-	free, err := d.Shelf.Free()
+	free, err := d.Blobs.Free()
 	if err != nil {
 		return nil
 	}
@@ -97,14 +97,14 @@ func (d *Drive) due(now time.Time) (out []*file) {
 	defer d.mu.Unlock()
 	var wanted []*file
 	for id, f := range d.files {
-		if f.round == nil && f.retryAt <= now.UnixMilli() && !d.Shelf.Has(id) && d.wants(f, chats, now) {
+		if f.round == nil && f.retryAt <= now.UnixMilli() && !d.Blobs.Has(id) && d.wants(f, chats, now) {
 			wanted = append(wanted, f)
 		}
 	}
 	slices.SortFunc(wanted, func(a, b *file) int { return cmp.Compare(a.size, b.size) })
 	used := d.used()
 	for _, f := range wanted {
-		begun := d.Shelf.HasPart(f.id) // its space is counted already
+		begun := d.Blobs.HasPart(f.id) // its space is counted already
 		f.noRoom = !begun && !d.allow(f, used, free)
 		if f.noRoom {
 			continue
@@ -180,7 +180,7 @@ type usage struct {
 func (d *Drive) used() usage {
 	u := usage{chat: map[demes.ChatID]int64{}, author: map[Message]int64{}}
 	for id, f := range d.files {
-		if d.Shelf.HasPart(id) {
+		if d.Blobs.HasPart(id) {
 			u.add(f)
 		}
 	}
@@ -231,7 +231,7 @@ type Space struct {
 
 // Space returns how much of the disk files take.
 func (d *Drive) Space() (Space, error) {
-	free, err := d.Shelf.Free()
+	free, err := d.Blobs.Free()
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	return Space{Limit: d.Limits.Total, Used: d.used().total, Free: free}, err
@@ -250,7 +250,7 @@ func (d *Drive) room(f *file) error {
 	d.mu.Lock()
 	size := f.size
 	d.mu.Unlock()
-	if d.Shelf.HasPart(f.id) {
+	if d.Blobs.HasPart(f.id) {
 		return nil
 	}
 	return d.Room(size)
@@ -272,7 +272,7 @@ func (d *Drive) Room(size int64) error {
 		return demes.Problem(demes.CodeStorageFull, "There is not enough space for this file",
 			fmt.Sprintf("All files together can take %d MB here. Delete messages with files, and try again.", d.Limits.Total>>20))
 	}
-	free, err := d.Shelf.Free()
+	free, err := d.Blobs.Free()
 	if err != nil || free-size >= d.Limits.KeepOff {
 		return nil // if the size of the disk is unknown, writing tells
 	}

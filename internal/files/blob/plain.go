@@ -1,9 +1,9 @@
-package shelf
+package blob
 
 import (
 	"io"
 
-	"github.com/demes-chat/demes/internal/chunks"
+	"github.com/demes-chat/demes/internal/files/chunks"
 )
 
 // Plain returns the decrypted content of a complete file. It is for one goroutine.

@@ -1,4 +1,4 @@
-package shelf
+package blob
 
 import (
 	"bytes"
@@ -12,10 +12,10 @@ import (
 	"testing/iotest"
 
 	"github.com/demes-chat/demes"
-	"github.com/demes-chat/demes/internal/chunks"
+	"github.com/demes-chat/demes/internal/files/chunks"
 )
 
-func openShelf(t *testing.T, dir string) *Shelf {
+func openStore(t *testing.T, dir string) *Store {
 	t.Helper()
 	s, err := Open(dir)
 	if err != nil {
@@ -26,7 +26,7 @@ func openShelf(t *testing.T, dir string) *Shelf {
 }
 
 // add stores a file of random bytes.
-func add(t *testing.T, s *Shelf, size int) (id demes.Hash, key chunks.Key, plain []byte) {
+func add(t *testing.T, s *Store, size int) (id demes.Hash, key chunks.Key, plain []byte) {
 	t.Helper()
 	plain = make([]byte, size)
 	_, _ = rand.Read(plain)
@@ -39,7 +39,7 @@ func add(t *testing.T, s *Shelf, size int) (id demes.Hash, key chunks.Key, plain
 }
 
 // read decrypts a whole file.
-func read(t *testing.T, s *Shelf, id demes.Hash, key chunks.Key) (plain []byte) {
+func read(t *testing.T, s *Store, id demes.Hash, key chunks.Key) (plain []byte) {
 	t.Helper()
 	f, err := s.Open(id)
 	if err != nil {
@@ -61,9 +61,9 @@ func read(t *testing.T, s *Shelf, id demes.Hash, key chunks.Key) (plain []byte) 
 func TestWhatIsAddedIsReadAfterARestart(t *testing.T) {
 	dir := t.TempDir()
 	for _, size := range []int{0, 1, chunks.Size - 1, chunks.Size, chunks.Size + 1, 3*chunks.Size + 5} {
-		s := openShelf(t, dir)
+		s := openStore(t, dir)
 		id, key, plain := add(t, s, size)
-		if got := read(t, openShelf(t, dir), id, key); !bytes.Equal(got, plain) {
+		if got := read(t, openStore(t, dir), id, key); !bytes.Equal(got, plain) {
 			t.Errorf("a file of %d bytes has %d after a restart, or others", size, len(got))
 		}
 	}
@@ -72,7 +72,7 @@ func TestWhatIsAddedIsReadAfterARestart(t *testing.T) {
 // TestAPartGoesOnAfterACrash copies a file in three runs, with a crash in between: no chunk is
 // written twice.
 func TestAPartGoesOnAfterACrash(t *testing.T) {
-	from := openShelf(t, t.TempDir())
+	from := openStore(t, t.TempDir())
 	id, key, plain := add(t, from, 9*chunks.Size+7)
 	source, err := from.Open(id)
 	if err != nil {
@@ -81,7 +81,7 @@ func TestAPartGoesOnAfterACrash(t *testing.T) {
 	defer source.Close()
 	dir, written := t.TempDir(), 0
 	for _, until := range []int{4, 7, 10} {
-		s := openShelf(t, dir) // nobody closes its files: that is a crash
+		s := openStore(t, dir) // nobody closes its files: that is a crash
 		f, err := s.Begin(id, source.List, source.Size)
 		if err != nil {
 			t.Fatal(err)
@@ -103,14 +103,14 @@ func TestAPartGoesOnAfterACrash(t *testing.T) {
 	if written != 10 {
 		t.Errorf("%d chunks were written, want each of 10 once", written)
 	}
-	if got := read(t, openShelf(t, dir), id, key); !bytes.Equal(got, plain) {
+	if got := read(t, openStore(t, dir), id, key); !bytes.Equal(got, plain) {
 		t.Error("the copy differs")
 	}
 }
 
 func TestAlteredChunksAreRefusedAndFoundOnDisk(t *testing.T) {
 	dir := t.TempDir()
-	s := openShelf(t, dir)
+	s := openStore(t, dir)
 	id, _, _ := add(t, s, 2*chunks.Size)
 	f, err := s.Open(id)
 	if err != nil {
@@ -129,7 +129,7 @@ func TestAlteredChunksAreRefusedAndFoundOnDisk(t *testing.T) {
 	if _, err := f.Read(0, make([]byte, chunks.SealedSize)); !errors.Is(err, chunks.ErrAltered) {
 		t.Errorf("a chunk that the disk altered was read: %v", err)
 	}
-	if s.Has(id) || f.Missing() != 1 || openShelf(t, dir).Has(id) {
+	if s.Has(id) || f.Missing() != 1 || openStore(t, dir).Has(id) {
 		t.Error("a damaged file counts as complete")
 	}
 	sealed[100] ^= 1
@@ -155,7 +155,7 @@ func TestACutOffUploadLeavesNothing(t *testing.T) {
 	} {
 		dir := t.TempDir()
 		body := io.MultiReader(bytes.NewReader(make([]byte, c.size)), iotest.ErrReader(c.end))
-		if _, _, err := openShelf(t, dir).Add(body, chunks.Key{}, limit); !errors.Is(err, c.want) {
+		if _, _, err := openStore(t, dir).Add(body, chunks.Key{}, limit); !errors.Is(err, c.want) {
 			t.Errorf("%s: %v, want %v", c.name, err, c.want)
 		}
 		if left, _ := os.ReadDir(dir); c.want != nil && len(left) != 0 {
@@ -168,7 +168,7 @@ func TestACutOffUploadLeavesNothing(t *testing.T) {
 // chunk is large.
 func TestAListThatLiesAboutChunksFillsNoDisk(t *testing.T) {
 	dir := t.TempDir()
-	s := openShelf(t, dir)
+	s := openStore(t, dir)
 	large, list := make([]byte, chunks.SealedSize), chunks.List{}
 	list.Add(large)
 	f, err := s.Begin(list.ID(1), list, 1)
@@ -186,7 +186,7 @@ func TestAListThatLiesAboutChunksFillsNoDisk(t *testing.T) {
 
 func TestRemovedFilesAreGone(t *testing.T) {
 	dir := t.TempDir()
-	s := openShelf(t, dir)
+	s := openStore(t, dir)
 	id, _, _ := add(t, s, 10)
 	f, err := s.Open(id) // somebody reads it just now
 	if err != nil {

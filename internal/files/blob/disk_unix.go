@@ -1,6 +1,6 @@
 //go:build !windows
 
-package shelf
+package blob
 
 import (
 	"errors"

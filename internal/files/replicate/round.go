@@ -1,4 +1,4 @@
-package drive
+package replicate
 
 import (
 	"context"
@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"github.com/demes-chat/demes"
-	"github.com/demes-chat/demes/internal/chunks"
-	"github.com/demes-chat/demes/internal/shelf"
+	"github.com/demes-chat/demes/internal/files/blob"
+	"github.com/demes-chat/demes/internal/files/chunks"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
@@ -54,7 +54,7 @@ type round struct {
 	err    error
 
 	mu      sync.Mutex
-	disk    *shelf.File // nil until a member has sent the list of chunks
+	disk    *blob.File // nil until a member has sent the list of chunks
 	claimed map[int]bool
 	reading int // the chunk that the user read when one was claimed last
 	after   int // where to look for the next one to claim
@@ -224,7 +224,7 @@ func (r *round) fetchFrom(ctx context.Context, from source) error {
 }
 
 // begin opens the file on disk. The first member's list of chunks is kept.
-func (r *round) begin(list chunks.List, size int64) (*shelf.File, error) {
+func (r *round) begin(list chunks.List, size int64) (*blob.File, error) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if err := list.Check(r.file.id, size); err != nil || r.disk != nil {
@@ -234,7 +234,7 @@ func (r *round) begin(list chunks.List, size int64) (*shelf.File, error) {
 		r.failed = fmt.Errorf("the file is larger than its message says: %w", errNobody)
 		return nil, r.failed
 	}
-	disk, err := r.drive.Shelf.Begin(r.file.id, list, size)
+	disk, err := r.drive.Blobs.Begin(r.file.id, list, size)
 	if err != nil {
 		return nil, err
 	}
@@ -255,7 +255,7 @@ func (d *Drive) proveSize(f *file, size int64) (larger bool) {
 }
 
 // fetchChunks asks for chunks and stores them, until this member has no more that are missing.
-func (r *round) fetchChunks(s *stream, disk *shelf.File, lacks bits) error {
+func (r *round) fetchChunks(s *stream, disk *blob.File, lacks bits) error {
 	buffer := make([]byte, chunks.SealedSize)
 	var asked []int
 	doubted := map[int]bool{} // they came altered
@@ -301,7 +301,7 @@ func (r *round) fetchChunks(s *stream, disk *shelf.File, lacks bits) error {
 }
 
 // claim returns a missing chunk that nobody is asked for yet, beginning where the user reads.
-func (r *round) claim(disk *shelf.File, lacks bits) (index int, any bool) {
+func (r *round) claim(disk *blob.File, lacks bits) (index int, any bool) {
 	r.drive.mu.Lock()
 	reading := r.file.reading
 	r.drive.mu.Unlock()

@@ -1,4 +1,4 @@
-package drive
+package replicate
 
 import (
 	"bytes"
@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/demes-chat/demes"
-	"github.com/demes-chat/demes/internal/chunks"
+	"github.com/demes-chat/demes/internal/files/chunks"
 	"github.com/demes-chat/demes/internal/longtest"
 	"github.com/demes-chat/demes/internal/wire"
 )
@@ -14,7 +14,7 @@ import (
 // copiesOf counts the members that have a file.
 func copiesOf(id demes.Hash, all []*member) (n int) {
 	for _, m := range all {
-		if !m.isDown() && m.Shelf.Has(id) {
+		if !m.isDown() && m.Blobs.Has(id) {
 			n++
 		}
 	}
@@ -88,7 +88,7 @@ func TestACopyIsWithSomebodyElse(t *testing.T) {
 	bo.open()
 	bo.Add(message(all[0], id), id, int64(len(plain)))
 	bo.Start(true)
-	g.until("Bo has it too", func() bool { return bo.Shelf.Has(id) })
+	g.until("Bo has it too", func() bool { return bo.Blobs.Has(id) })
 }
 
 func TestNoMemberFillsAnothersDisk(t *testing.T) {
@@ -171,7 +171,7 @@ func TestAKeeperHasFilesForMembersWhoNeverMeet(t *testing.T) {
 	g.until("the keeper has the file, and Ann knows it", func() bool { return ann.Copies(inChat, id) == Copies{Here: true, Members: 1, Keepers: 1} })
 	ann.close()
 	restart(keeper)
-	if !keeper.Shelf.Has(id) {
+	if !keeper.Blobs.Has(id) {
 		t.Fatal("the keeper has forgotten the file after a restart")
 	}
 	bo.open()
@@ -186,7 +186,7 @@ func TestAKeeperHasFilesForMembersWhoNeverMeet(t *testing.T) {
 		return len(keeper.files[id].sent) == 2
 	})
 	bo.Drop(message(ann, id), id)
-	g.until("the keeper has deleted the file", func() bool { return !keeper.Shelf.HasPart(id) })
+	g.until("the keeper has deleted the file", func() bool { return !keeper.Blobs.HasPart(id) })
 }
 
 func TestOneLiarAloneDeletesNothingFromAKeeper(t *testing.T) {

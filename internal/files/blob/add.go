@@ -1,4 +1,4 @@
-package shelf
+package blob
 
 import (
 	"bufio"
@@ -9,14 +9,14 @@ import (
 	"os"
 
 	"github.com/demes-chat/demes"
-	"github.com/demes-chat/demes/internal/chunks"
+	"github.com/demes-chat/demes/internal/files/chunks"
 )
 
 // ErrTooLarge says that a file has more bytes than allowed.
 var ErrTooLarge = errors.New("the file is too large")
 
 // Add encrypts a file of at most limit bytes, and stores it. It needs the memory of two chunks.
-func (s *Shelf) Add(plain io.Reader, key chunks.Key, limit int64) (id demes.Hash, size int64, err error) {
+func (s *Store) Add(plain io.Reader, key chunks.Key, limit int64) (id demes.Hash, size int64, err error) {
 	name := rand.Text() + newSuffix
 	disk, err := s.root.OpenFile(name, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600)
 	if err != nil {

@@ -1,4 +1,4 @@
-package drive
+package replicate
 
 import (
 	"cmp"
@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"github.com/demes-chat/demes"
-	"github.com/demes-chat/demes/internal/chunks"
-	"github.com/demes-chat/demes/internal/shelf"
+	"github.com/demes-chat/demes/internal/files/blob"
+	"github.com/demes-chat/demes/internal/files/chunks"
 )
 
 // patience is how long a reader waits until some member has the file. Those that restart are back
@@ -24,7 +24,7 @@ type Reader struct {
 	ctx    context.Context
 	cancel context.CancelCauseFunc
 	file   *file
-	disk   *shelf.File
+	disk   *blob.File
 	box    chunks.Box
 
 	offset int64
@@ -45,7 +45,7 @@ func (d *Drive) Open(ctx context.Context, id demes.Hash, key chunks.Key) (*Reade
 	}
 	r := &Reader{drive: d, file: f, box: chunks.NewBox(key), sealed: make([]byte, chunks.SealedSize)}
 	r.ctx, r.cancel = context.WithCancelCause(ctx)
-	if !d.Shelf.Has(id) && d.begin() {
+	if !d.Blobs.Has(id) && d.begin() {
 		go r.fetch()
 	}
 	if err := r.open(); err != nil {
@@ -84,7 +84,7 @@ func (r *Reader) open() (err error) {
 	defer late.Stop()
 	for {
 		news := r.drive.watch()
-		if r.disk, err = r.drive.Shelf.Open(r.file.id); !errors.Is(err, fs.ErrNotExist) {
+		if r.disk, err = r.drive.Blobs.Open(r.file.id); !errors.Is(err, fs.ErrNotExist) {
 			return err
 		}
 		if err := r.wait(news, late); err != nil {

@@ -1,4 +1,4 @@
-package drive
+package replicate
 
 import (
 	"bytes"
@@ -15,9 +15,9 @@ import (
 	"time"
 
 	"github.com/demes-chat/demes"
-	"github.com/demes-chat/demes/internal/chunks"
+	"github.com/demes-chat/demes/internal/files/blob"
+	"github.com/demes-chat/demes/internal/files/chunks"
 	"github.com/demes-chat/demes/internal/longtest"
-	"github.com/demes-chat/demes/internal/shelf"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
@@ -66,11 +66,11 @@ func newGroup(t *testing.T, names ...byte) (*group, []*member) {
 }
 
 func (m *member) open() {
-	s, err := shelf.Open(m.dir)
+	s, err := blob.Open(m.dir)
 	if err != nil {
 		m.g.t.Fatal(err)
 	}
-	m.Drive = New(Config{Shelf: s, Network: m, Memory: m, Self: m.self, Keeper: m.keeper, Limits: m.limits, Log: slog.New(slog.DiscardHandler),
+	m.Drive = New(Config{Blobs: s, Network: m, Memory: m, Self: m.self, Keeper: m.keeper, Limits: m.limits, Log: slog.New(slog.DiscardHandler),
 		Changed: func(demes.ChatID, demes.EventID) {
 			select {
 			case m.g.news <- struct{}{}:
@@ -218,7 +218,7 @@ func (g *group) send(from *member, size int) (id demes.Hash, key chunks.Key, pla
 	plain = make([]byte, size)
 	_, _ = rand.Read(plain)
 	_, _ = rand.Read(key[:])
-	id, _, err := from.Shelf.Add(bytes.NewReader(plain), key, chunks.MaxFile)
+	id, _, err := from.Blobs.Add(bytes.NewReader(plain), key, chunks.MaxFile)
 	if err != nil {
 		g.t.Fatal(err)
 	}
@@ -380,7 +380,7 @@ func TestADiskThatAltersAFileMakesNoLiar(t *testing.T) {
 		}
 		done <- err
 	}()
-	g.until("the sender knows that its disk has altered the file", func() bool { return !all[0].Shelf.Has(id) })
+	g.until("the sender knows that its disk has altered the file", func() bool { return !all[0].Blobs.Has(id) })
 	all[2].setDown(false)
 	if err := <-done; err != nil {
 		t.Error(err)
@@ -442,7 +442,7 @@ func TestAFileThatClaimsToBeSmallGetsNoSpace(t *testing.T) {
 	if err := bo.fetch(t.Context(), bo.find(id)); !errors.Is(err, errNobody) {
 		t.Errorf("it was fetched: %v", err)
 	}
-	if due := bo.due(time.Now()); len(due) != 0 || bo.Shelf.HasPart(id) {
+	if due := bo.due(time.Now()); len(due) != 0 || bo.Blobs.HasPart(id) {
 		t.Error("it is to be fetched again, although it is too large")
 	}
 }

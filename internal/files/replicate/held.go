@@ -1,4 +1,4 @@
-package drive
+package replicate
 
 import (
 	"context"
@@ -77,7 +77,7 @@ func (d *Drive) Copies(chat demes.ChatID, id demes.Hash) Copies {
 
 // count counts who has all of a file. It needs d.mu.
 func (d *Drive) count(in Chat, chat demes.ChatID, id demes.Hash) (c Copies) {
-	if c.Here = d.Shelf.Has(id); c.Here {
+	if c.Here = d.Blobs.Has(id); c.Here {
 		c.Members++
 	}
 	for device, peer := range in.Peers {
@@ -229,7 +229,7 @@ func (d *Drive) list(chat demes.ChatID) (*wire.FilesHeld, *wire.FilesWanted) {
 	for _, f := range in[:min(len(in), maxListed)] {
 		wanted.Files = append(wanted.Files, &wire.FileWanted{Id: f.id[:], Size: uint64(f.size)})
 		switch {
-		case d.Shelf.Has(f.id):
+		case d.Blobs.Has(f.id):
 			held.Files = append(held.Files, f.id[:])
 		case f.noRoom:
 			held.NoRoom = append(held.NoRoom, f.id[:])

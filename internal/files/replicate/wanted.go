@@ -1,10 +1,10 @@
-package drive
+package replicate
 
 import (
 	"maps"
 
 	"github.com/demes-chat/demes"
-	"github.com/demes-chat/demes/internal/chunks"
+	"github.com/demes-chat/demes/internal/files/chunks"
 	"github.com/demes-chat/demes/internal/wire"
 )
 

@@ -1,4 +1,4 @@
-// Package shelf stores the files of chats on the disk: encrypted, as members send them to
+// Package blob stores the files of chats on the disk: encrypted, as members send them to
 // each other, and without the keys. The keys are in the messages, in the encrypted database.
 // Deleting a message deletes its key, and with it the file.
 //
@@ -6,7 +6,7 @@
 // is its id. While chunks are missing, the name ends in ".part". Nothing else is stored about
 // it: which chunks of a part are here is found by checking them, so neither a crash nor a bad
 // disk can lead to a wrong file.
-package shelf
+package blob
 
 import (
 	"encoding/hex"
@@ -18,7 +18,7 @@ import (
 	"sync"
 
 	"github.com/demes-chat/demes"
-	"github.com/demes-chat/demes/internal/chunks"
+	"github.com/demes-chat/demes/internal/files/chunks"
 )
 
 const (
@@ -26,8 +26,8 @@ const (
 	newSuffix  = ".new"  // a file that its sender adds just now
 )
 
-// Shelf is the folder of a profile's files. Any goroutine may call its methods.
-type Shelf struct {
+// Store is the folder of a profile's files. Any goroutine may call its methods.
+type Store struct {
 	dir  string
 	root *os.Root // unlike package os, it can rename and delete open files on Windows too
 
@@ -37,7 +37,7 @@ type Shelf struct {
 }
 
 // Open opens the folder, and creates it if there is none.
-func Open(dir string) (*Shelf, error) {
+func Open(dir string) (*Store, error) {
 	if err := os.MkdirAll(dir, 0o700); err != nil {
 		return nil, problem("create the folder of files", err)
 	}
@@ -45,7 +45,7 @@ func Open(dir string) (*Shelf, error) {
 	if err != nil {
 		return nil, problem("open the folder of files", err)
 	}
-	s := &Shelf{dir: dir, root: root, all: map[demes.Hash]bool{}, open: map[demes.Hash]*File{}}
+	s := &Store{dir: dir, root: root, all: map[demes.Hash]bool{}, open: map[demes.Hash]*File{}}
 	if err := s.list(); err != nil {
 		return nil, errors.Join(problem("list files", err), root.Close())
 	}
@@ -53,7 +53,7 @@ func Open(dir string) (*Shelf, error) {
 }
 
 // list finds out which files are here.
-func (s *Shelf) list() error {
+func (s *Store) list() error {
 	entries, err := os.ReadDir(s.dir)
 	for _, entry := range entries {
 		name, part := strings.CutSuffix(entry.Name(), partSuffix)
@@ -67,7 +67,7 @@ func (s *Shelf) list() error {
 }
 
 // Close lets go of the folder. Open files can still be used.
-func (s *Shelf) Close() error { return s.root.Close() }
+func (s *Store) Close() error { return s.root.Close() }
 
 // nameOf returns the name of a file on disk.
 func nameOf(id demes.Hash, complete bool) string {
@@ -78,14 +78,14 @@ func nameOf(id demes.Hash, complete bool) string {
 }
 
 // Has reports whether all of a file is here.
-func (s *Shelf) Has(id demes.Hash) bool {
+func (s *Store) Has(id demes.Hash) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return s.all[id]
 }
 
 // HasPart reports whether some chunks of a file are here, or all.
-func (s *Shelf) HasPart(id demes.Hash) bool {
+func (s *Store) HasPart(id demes.Hash) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	_, here := s.all[id]
@@ -93,7 +93,7 @@ func (s *Shelf) HasPart(id demes.Hash) bool {
 }
 
 // All returns the ids of all files, complete or not.
-func (s *Shelf) All() []demes.Hash {
+func (s *Store) All() []demes.Hash {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	out := make([]demes.Hash, 0, len(s.all))
@@ -104,10 +104,10 @@ func (s *Shelf) All() []demes.Hash {
 }
 
 // Free returns how many bytes are free on the disk.
-func (s *Shelf) Free() (int64, error) { return FreeSpace(s.dir) }
+func (s *Store) Free() (int64, error) { return FreeSpace(s.dir) }
 
 // Remove deletes a file. It is no error if there is none.
-func (s *Shelf) Remove(id demes.Hash) error {
+func (s *Store) Remove(id demes.Hash) error {
 	s.mu.Lock()
 	complete, here := s.all[id]
 	delete(s.all, id)
@@ -124,7 +124,7 @@ func (s *Shelf) Remove(id demes.Hash) error {
 
 // Open opens a file. The error is fs.ErrNotExist if nothing of it is here. The caller closes
 // it. Checking the chunks of a large part takes a second.
-func (s *Shelf) Open(id demes.Hash) (*File, error) {
+func (s *Store) Open(id demes.Hash) (*File, error) {
 	s.mu.Lock()
 	f, complete := s.open[id], s.all[id]
 	if _, here := s.all[id]; !here {
@@ -132,7 +132,7 @@ func (s *Shelf) Open(id demes.Hash) (*File, error) {
 		return nil, fmt.Errorf("file %s: %w", id, fs.ErrNotExist)
 	}
 	if f == nil {
-		f = &File{ID: id, shelf: s}
+		f = &File{ID: id, store: s}
 		s.open[id] = f
 	}
 	f.users++
@@ -145,7 +145,7 @@ func (s *Shelf) Open(id demes.Hash) (*File, error) {
 }
 
 // Begin opens a file of which nothing may be here yet. The list must have been checked.
-func (s *Shelf) Begin(id demes.Hash, list chunks.List, size int64) (*File, error) {
+func (s *Store) Begin(id demes.Hash, list chunks.List, size int64) (*File, error) {
 	if f, err := s.Open(id); err == nil || !errors.Is(err, fs.ErrNotExist) {
 		return f, err
 	}
@@ -156,7 +156,7 @@ func (s *Shelf) Begin(id demes.Hash, list chunks.List, size int64) (*File, error
 }
 
 // create writes a file without any chunks.
-func (s *Shelf) create(id demes.Hash, list chunks.List, size int64) error {
+func (s *Store) create(id demes.Hash, list chunks.List, size int64) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	name := nameOf(id, false)
@@ -170,13 +170,13 @@ func (s *Shelf) create(id demes.Hash, list chunks.List, size int64) error {
 	}
 	s.all[id] = false
 	if s.open[id] == nil {
-		s.open[id] = &File{ID: id, shelf: s, fresh: true}
+		s.open[id] = &File{ID: id, store: s, fresh: true}
 	}
 	return nil
 }
 
 // setComplete notes whether all chunks of a file are here, and renames it. It needs s.mu.
-func (s *Shelf) setComplete(id demes.Hash, complete bool) error {
+func (s *Store) setComplete(id demes.Hash, complete bool) error {
 	was, here := s.all[id]
 	if !here || was == complete {
 		return nil // it was deleted, or somebody else was faster

@@ -1,4 +1,4 @@
-package drive
+package replicate
 
 import (
 	"bufio"
@@ -7,7 +7,7 @@ import (
 	"io"
 	"time"
 
-	"github.com/demes-chat/demes/internal/chunks"
+	"github.com/demes-chat/demes/internal/files/chunks"
 	"github.com/demes-chat/demes/internal/wire"
 )
 

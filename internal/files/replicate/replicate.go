@@ -1,12 +1,12 @@
-// Package drive is the group's own drive: it fetches the files of chats from members, serves
+// Package replicate is the group's own drive: it fetches the files of chats from members, serves
 // them to members, and keeps copies, so that a file stays available when its sender is gone.
 //
 // A chat says which files its messages have (Add), and which messages are deleted (Drop). A
 // file belongs to the messages that have it: when the last one is deleted, so is the file.
-// Package shelf has the encrypted chunks. The keys are in the messages, and come here only to
+// Package blob has the encrypted chunks. The keys are in the messages, and come here only to
 // read a file (Open).
 //
-//	drive.go     which files there are, and whom they belong to
+//	replicate.go which files there are, and whom they belong to
 //	keep.go      what this device fetches by itself, and how much space it gives
 //	round.go     one attempt to fetch a file, from several members at once
 //	serve.go     what members are answered
@@ -14,7 +14,7 @@
 //	wanted.go    how a keeper knows which files to keep
 //	remember.go  what is known about the others after a restart
 //	reader.go    a file as its user reads it, while it still comes
-package drive
+package replicate
 
 import (
 	"context"
@@ -26,7 +26,7 @@ import (
 	"time"
 
 	"github.com/demes-chat/demes"
-	"github.com/demes-chat/demes/internal/shelf"
+	"github.com/demes-chat/demes/internal/files/blob"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
@@ -63,7 +63,7 @@ type Peer struct {
 
 // Config says what a drive works with.
 type Config struct {
-	Shelf   *shelf.Shelf
+	Blobs   *blob.Store
 	Network Network
 	Memory  Memory
 	Self    demes.DeviceID
@@ -139,7 +139,7 @@ func New(cfg Config) *Drive {
 // complete is false: then a chat could not be read, and files without a message are kept.
 func (d *Drive) Start(complete bool) {
 	complete = d.recall() && complete
-	for _, id := range d.Shelf.All() {
+	for _, id := range d.Blobs.All() {
 		if complete {
 			d.Tidy(id) // its message was deleted just before the end
 		}
@@ -156,7 +156,7 @@ func (d *Drive) Close() error {
 	d.cancel()
 	d.work.Wait()
 	d.remember()
-	return d.Shelf.Close()
+	return d.Blobs.Close()
 }
 
 // Add notes that a message has a file.
@@ -244,7 +244,7 @@ func (d *Drive) Tidy(id demes.Hash) {
 
 // remove deletes a file from the disk. Nobody has its key any more.
 func (d *Drive) remove(id demes.Hash) {
-	if err := d.Shelf.Remove(id); err != nil {
+	if err := d.Blobs.Remove(id); err != nil {
 		d.Log.Warn("a deleted file is still on the disk; it cannot be read without its key", "err", err)
 	}
 }

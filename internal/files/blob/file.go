@@ -1,4 +1,4 @@
-package shelf
+package blob
 
 import (
 	"errors"
@@ -8,7 +8,7 @@ import (
 	"sync"
 
 	"github.com/demes-chat/demes"
-	"github.com/demes-chat/demes/internal/chunks"
+	"github.com/demes-chat/demes/internal/files/chunks"
 )
 
 // File is an open file of which some or all chunks are here. Any goroutine may call its
@@ -18,8 +18,8 @@ type File struct {
 	List chunks.List
 	Size int64 // of the file before encryption
 
-	shelf *Shelf
-	users int  // guarded by shelf.mu
+	store *Store
+	users int  // guarded by store.mu
 	fresh bool // it was created just now: there are no chunks to look for
 	once  sync.Once
 	err   error // of load
@@ -42,11 +42,11 @@ const perChunk = chunks.SealedSize + int64(len(demes.Hash{}))
 // load opens the file, and finds out which chunks are here. A file without a good list is
 // deleted: it can be fetched again.
 func (f *File) load(complete bool) (err error) {
-	if f.disk, err = f.shelf.root.OpenFile(nameOf(f.ID, complete), os.O_RDWR, 0); err != nil {
+	if f.disk, err = f.store.root.OpenFile(nameOf(f.ID, complete), os.O_RDWR, 0); err != nil {
 		return problem("open a file", err)
 	}
 	if err := f.readList(); err != nil {
-		return errors.Join(err, f.shelf.Remove(f.ID), fs.ErrNotExist)
+		return errors.Join(err, f.store.Remove(f.ID), fs.ErrNotExist)
 	}
 	f.here, f.news = make([]bool, f.List.Len()), make(chan struct{})
 	buffer := make([]byte, chunks.SealedSize)
@@ -128,14 +128,14 @@ func (f *File) Read(index int, buffer []byte) ([]byte, error) {
 
 // lose notes that a chunk is not here any more.
 func (f *File) lose(index int) {
-	f.shelf.mu.Lock()
-	defer f.shelf.mu.Unlock()
+	f.store.mu.Lock()
+	defer f.store.mu.Unlock()
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	if f.here[index] {
 		f.here[index] = false
 		f.missing++
-		_ = f.shelf.setComplete(f.ID, false) // if this fails, the chunk is found missing again
+		_ = f.store.setComplete(f.ID, false) // if this fails, the chunk is found missing again
 	}
 }
 
@@ -156,9 +156,9 @@ func (f *File) Write(index int, sealed []byte) error {
 	}
 	err := f.disk.Sync()
 	if err == nil {
-		f.shelf.mu.Lock()
-		defer f.shelf.mu.Unlock()
-		err = f.shelf.setComplete(f.ID, true)
+		f.store.mu.Lock()
+		defer f.store.mu.Unlock()
+		err = f.store.setComplete(f.ID, true)
 	}
 	if err != nil {
 		return problem("store a file", err)
@@ -182,13 +182,13 @@ func (f *File) add(index int) (last bool) {
 
 // Close ends one use of the file.
 func (f *File) Close() error {
-	f.shelf.mu.Lock()
-	defer f.shelf.mu.Unlock()
+	f.store.mu.Lock()
+	defer f.store.mu.Unlock()
 	if f.users--; f.users > 0 {
 		return nil
 	}
-	if f.shelf.open[f.ID] == f {
-		delete(f.shelf.open, f.ID)
+	if f.store.open[f.ID] == f {
+		delete(f.store.open, f.ID)
 	}
 	if f.disk == nil {
 		return nil

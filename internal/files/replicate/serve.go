@@ -1,4 +1,4 @@
-package drive
+package replicate
 
 import (
 	"context"
@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"github.com/demes-chat/demes"
-	"github.com/demes-chat/demes/internal/chunks"
-	"github.com/demes-chat/demes/internal/shelf"
+	"github.com/demes-chat/demes/internal/files/blob"
+	"github.com/demes-chat/demes/internal/files/chunks"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
@@ -98,7 +98,7 @@ func (d *Drive) serveFile(chat demes.ChatID, id demes.Hash, s *stream) error {
 	if !sent {
 		return s.send(nil) // it may have been deleted here already
 	}
-	disk, err := d.Shelf.Open(id)
+	disk, err := d.Blobs.Open(id)
 	if err != nil {
 		return errors.Join(err, s.send(nil))
 	}
@@ -111,7 +111,7 @@ func (d *Drive) serveFile(chat demes.ChatID, id demes.Hash, s *stream) error {
 }
 
 // sendChunks sends what the other side asks for, until it closes the stream.
-func (s *stream) sendChunks(disk *shelf.File) error {
+func (s *stream) sendChunks(disk *blob.File) error {
 	buffer := make([]byte, 4+chunks.SealedSize)
 	sent := make(bits, (disk.List.Len()+7)/8)
 	for {
