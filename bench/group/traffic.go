@@ -12,10 +12,9 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/tyler-smith/go-bip39/wordlists"
-
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/api/client"
+	"github.com/demes-chat/demes/internal/identity/bip39"
 )
 
 // Traffic is members who go on sending, whatever happens to their nodes. A call
@@ -151,7 +150,7 @@ func Text(label string) string {
 	text := []byte(label + ":")
 	words := rand.New(rand.NewPCG(uint64(crc32.ChecksumIEEE(text)), 0))
 	for len(text) < TextBytes {
-		text = append(append(text, ' '), wordlists.English[words.IntN(len(wordlists.English))]...)
+		text = append(append(text, ' '), bip39.English[words.IntN(len(bip39.English))]...)
 	}
 	return string(text[:TextBytes-1]) + "."
 }

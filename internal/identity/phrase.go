@@ -1,20 +1,19 @@
 package identity
 
 import (
-	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"unicode"
 
-	"github.com/tyler-smith/go-bip39"
-
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/identity/bip39"
 )
 
 const (
 	// PhraseWords is how many words an account is written down as (BIP-39, English,
 	// 256 bits and a checksum of eight).
-	PhraseWords = 24
+	PhraseWords = bip39.MnemonicWords
 	// maxPhrase bounds what is read as a phrase: 24 words with numbers and lines.
 	maxPhrase = 4096
 	// enough letters of a word tell it from every other one of the list.
@@ -26,11 +25,7 @@ func Phrase(seed []byte) ([]string, error) {
 	if len(seed) != SeedSize {
 		return nil, fmt.Errorf("write a seed of %d bytes as words: it has to have %d", len(seed), SeedSize)
 	}
-	text, err := bip39.NewMnemonic(seed)
-	if err != nil {
-		return nil, fmt.Errorf("write a seed as words: %w", err)
-	}
-	return strings.Fields(text), nil
+	return bip39.Encode([SeedSize]byte(seed)), nil
 }
 
 // ReadPhrase reads words back. Case, line ends, numbers and punctuation between
@@ -52,14 +47,11 @@ func ReadPhrase(text string) (seed []byte, err error) {
 	if len(words) != PhraseWords {
 		return nil, badPhrase(fmt.Sprintf("These are %d words instead of %d", len(words), PhraseWords), "Check whether one is missing or appears twice.")
 	}
-	seed, err = bip39.EntropyFromMnemonic(strings.Join(words, " "))
-	switch {
-	case errors.Is(err, bip39.ErrChecksumIncorrect):
+	entropy, ok := bip39.Decode(words)
+	if !ok {
 		return nil, badPhrase("These 24 words do not belong to an account", "One of them is wrong, or their order is. Compare them with your notes, one by one.")
-	case err != nil:
-		return nil, fmt.Errorf("read words: %w", err)
 	}
-	return seed, nil
+	return entropy[:], nil
 }
 
 func badPhrase(title, detail string) error { return demes.Problem(demes.CodeBadInput, title, detail) }
@@ -81,13 +73,13 @@ func splitPhrase(text string) []string {
 
 // findWord finds a word of the list by itself or by its first four letters.
 func findWord(typed string) (word string, ok bool) {
-	if _, ok := bip39.GetWordIndex(typed); ok {
+	if slices.Contains(bip39.English, typed) {
 		return typed, true
 	}
 	if len(typed) != enough {
 		return "", false
 	}
-	for _, candidate := range bip39.GetWordList() {
+	for _, candidate := range bip39.English {
 		if strings.HasPrefix(candidate, typed) {
 			return candidate, true
 		}
