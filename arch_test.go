@@ -191,6 +191,14 @@ func TestGlobalRandomnessIsNoticed(t *testing.T) {
 // sources parses every file of the module that is not a test.
 func sources(t *testing.T) map[string]*ast.File {
 	t.Helper()
+	return parseFiles(t, func(path string) bool {
+		return !strings.HasSuffix(path, "_test.go") && !strings.HasSuffix(path, ".pb.go")
+	})
+}
+
+// parseFiles parses those Go files of the module that are wanted, by path.
+func parseFiles(t *testing.T, wanted func(path string) bool) map[string]*ast.File {
+	t.Helper()
 	out := map[string]*ast.File{}
 	err := filepath.WalkDir(".", func(path string, entry os.DirEntry, err error) error {
 		switch {
@@ -198,7 +206,7 @@ func sources(t *testing.T) map[string]*ast.File {
 			return err
 		case entry.IsDir() && (entry.Name() == "node_modules" || entry.Name() == "testdata" || strings.HasPrefix(entry.Name(), ".") && path != "."):
 			return filepath.SkipDir
-		case !strings.HasSuffix(path, ".go") || strings.HasSuffix(path, "_test.go") || strings.HasSuffix(path, ".pb.go"):
+		case !strings.HasSuffix(path, ".go") || !wanted(path):
 			return nil
 		}
 		file, err := parser.ParseFile(token.NewFileSet(), path, nil, parser.SkipObjectResolution)

@@ -11,6 +11,8 @@ const (
 	// claimsHeading begins the last section of testsPage, which lists what users are promised.
 	claimsHeading = "\n## Claims\n"
 	securityPage  = "docs/security.md"
+	// untested stands in place of a claim's tests, before the reason.
+	untested = "no test; "
 )
 
 var (
@@ -28,7 +30,7 @@ func TestEveryClaimNamesItsTests(t *testing.T) {
 	}
 	before, claims, _ := strings.Cut(string(text), claimsHeading)
 	number := strings.Count(before+claimsHeading, "\n")
-	packages, covered, heading := testPackages{}, map[string]bool{}, ""
+	index, covered, heading := readTests(t), map[string]bool{}, ""
 	cover := func(line string) {
 		for _, m := range securityAnchor.FindAllStringSubmatch(line, -1) {
 			covered[m[1]] = true
@@ -41,10 +43,10 @@ func TestEveryClaimNamesItsTests(t *testing.T) {
 			heading = line
 		case strings.HasPrefix(line, "No claim of their own"):
 			cover(line)
-		case strings.HasPrefix(line, "| ") && !strings.HasPrefix(line, "| claim |"):
+		case strings.HasPrefix(line, "- "):
 			cover(heading)
-			_, tests, _ := strings.Cut(strings.Trim(line, "| \n"), " | ")
-			checkClaim(t, packages, number, tests)
+			_, tests := splitRow(line)
+			checkClaim(t, index, number, tests)
 		}
 	}
 	for _, section := range anchors(t, securityPage)[1:] { // the first is the title
@@ -54,20 +56,20 @@ func TestEveryClaimNamesItsTests(t *testing.T) {
 	}
 }
 
-func checkClaim(t *testing.T, packages testPackages, line int, cell string) {
+func checkClaim(t *testing.T, index testIndex, line int, tests string) {
 	t.Helper()
-	if strings.HasPrefix(cell, "no test: ") {
+	if strings.HasPrefix(tests, untested) {
 		return
 	}
-	onPage := pageTest.FindAllStringSubmatch(cell, -1)
+	onPage := pageTest.FindAllStringSubmatch(tests, -1)
 	for _, m := range onPage {
 		if source, err := os.ReadFile(m[1]); err != nil || !strings.Contains(string(source), m[2]) {
 			t.Errorf("%s:%d: there is no %q in %s", testsPage, line, m[2], m[1])
 		}
 	}
-	if rest := pageTest.ReplaceAllString(cell, ""); len(onPage) == 0 || strings.Contains(rest, "`") {
+	if rest := pageTest.ReplaceAllString(tests, ""); len(onPage) == 0 || strings.Contains(rest, "`") {
 		for _, named := range readNamedTests(t, line, rest) {
-			packages.find(t, line, named)
+			index.find(t, line, named)
 		}
 	}
 }

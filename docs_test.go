@@ -2,7 +2,6 @@ package demes_test
 
 import (
 	"go/ast"
-	"go/parser"
 	"go/token"
 	"maps"
 	"os"
@@ -27,20 +26,35 @@ var limited = []string{
 	"internal/chat/recovery", "internal/chat/session", "internal/chat/voting",
 }
 
-// classes is one row of a table of testsPage.
-type classes struct {
+// row is one item of a list on testsPage: a rule or claim, and its tests.
+type row struct {
 	line     int
 	sections []string // anchors of specification that the heading above names
 	limits   []string // constants that the row names
 	tests    []namedTest
 }
 
-// namedTest is one test that a row names, as `package TestName/case`. Behind the first
-// of a row the package may be left out.
+// namedTest is one test that a row names, as `TestName/case`. Where two packages have that
+// name, the end of a package's path stands before it.
 type namedTest struct{ dir, function, part string }
 
-// readTestsPage reads the tables, and the sections that are said to have no input.
-func readTestsPage(t *testing.T) (rows []classes, without []string) {
+var (
+	goTest = regexp.MustCompile("`(?:([a-z0-9/]+) )?((?:Test|Fuzz)[A-Za-z0-9]+)(?:/([^`]+))?`")
+	// testsBegin is the colon that ends the text of a row.
+	testsBegin = regexp.MustCompile(": (?:" + goTest.String() + "|`web/|" + untested + ")")
+)
+
+// splitRow returns the text of a row, and what follows its colon.
+func splitRow(line string) (text, tests string) {
+	at := testsBegin.FindStringIndex(line)
+	if at == nil {
+		return line, ""
+	}
+	return line[:at[0]], line[at[0]+len(": "):]
+}
+
+// readTestsPage reads the rows of the rules, and the sections that are said to have no input.
+func readTestsPage(t *testing.T) (rows []row, without []string) {
 	t.Helper()
 	text, err := os.ReadFile(testsPage)
 	if err != nil {
@@ -49,8 +63,8 @@ func readTestsPage(t *testing.T) (rows []classes, without []string) {
 	anchor := regexp.MustCompile(`\(protocol\.md#([a-z0-9-]+)\)`)
 	limit := regexp.MustCompile("`(Max[A-Z][A-Za-z]*)`")
 	var sections []string
-	inputs, _, _ := strings.Cut(string(text), claimsHeading)
-	for i, line := range strings.Split(inputs, "\n") {
+	rules, _, _ := strings.Cut(string(text), claimsHeading)
+	for i, line := range strings.Split(rules, "\n") {
 		var links []string
 		for _, m := range anchor.FindAllStringSubmatch(line, -1) {
 			links = append(links, m[1])
@@ -60,34 +74,25 @@ func readTestsPage(t *testing.T) (rows []classes, without []string) {
 			sections = links
 		case strings.HasPrefix(line, "No input of their own"):
 			without = links
-		case strings.HasPrefix(line, "| ") && !strings.HasPrefix(line, "| input |"):
-			cells := strings.Split(strings.Trim(line, "| "), " | ")
-			if len(cells) != 4 {
-				t.Errorf("%s:%d has %d cells, want input, valid, invalid and tests", testsPage, i+1, len(cells))
-				continue
+		case strings.HasPrefix(line, "- "):
+			rule, tests := splitRow(line)
+			r := row{line: i + 1, sections: sections, tests: readNamedTests(t, i+1, tests)}
+			for _, m := range limit.FindAllStringSubmatch(rule, -1) {
+				r.limits = append(r.limits, m[1])
 			}
-			row := classes{line: i + 1, sections: sections, tests: readNamedTests(t, i+1, cells[3])}
-			for _, m := range limit.FindAllStringSubmatch(strings.Join(cells[:3], " "), -1) {
-				row.limits = append(row.limits, m[1])
-			}
-			rows = append(rows, row)
+			rows = append(rows, r)
 		}
 	}
 	return rows, without
 }
 
-func readNamedTests(t *testing.T, line int, cell string) (out []namedTest) {
+func readNamedTests(t *testing.T, line int, list string) (out []namedTest) {
 	t.Helper()
-	name := regexp.MustCompile("`(?:([a-z0-9./]+) )?((?:Test|Fuzz)[A-Za-z0-9]+)(?:/([^`]+))?`")
-	dir := ""
-	for _, m := range name.FindAllStringSubmatch(cell, -1) {
-		if m[1] != "" {
-			dir = m[1]
-		}
-		out = append(out, namedTest{dir, m[2], m[3]})
+	for _, m := range goTest.FindAllStringSubmatch(list, -1) {
+		out = append(out, namedTest{m[1], m[2], m[3]})
 	}
-	if len(out) == 0 || dir == "" || strings.Count(cell, "`") != 2*len(out) {
-		t.Errorf("%s:%d: %q does not name tests, as in `internal/chat TestName/case`", testsPage, line, cell)
+	if len(out) == 0 || strings.Count(list, "`") != 2*len(out) {
+		t.Errorf("%s:%d does not end in a colon and tests, as in \": `TestName/case`\"", testsPage, line)
 	}
 	return out
 }
@@ -96,25 +101,36 @@ func readNamedTests(t *testing.T, line int, cell string) (out []namedTest) {
 // string literals of its file, where the names of its cases stand.
 type testFunction struct{ words, literals map[string]bool }
 
-// testsOf parses the tests of a package folder.
-func testsOf(t *testing.T, dir string) map[string]testFunction {
+// testIndex has the functions of all test files, by name and then by folder.
+type testIndex map[string]map[string]testFunction
+
+// parsedTests keeps the result of readTests, which parses half of the repository.
+var parsedTests testIndex
+
+func readTests(t *testing.T) testIndex {
 	t.Helper()
-	paths, _ := filepath.Glob(filepath.Join(dir, "*_test.go"))
-	out := map[string]testFunction{}
-	for _, path := range paths {
-		file, err := parser.ParseFile(token.NewFileSet(), path, nil, parser.SkipObjectResolution)
-		if err != nil {
-			t.Fatal(err)
-		}
+	if parsedTests != nil {
+		return parsedTests
+	}
+	index := testIndex{}
+	files := parseFiles(t, func(path string) bool { return strings.HasSuffix(path, "_test.go") })
+	for _, path := range slices.Sorted(maps.Keys(files)) { // with build tags, a folder can have a name twice
+		file := files[path]
 		_, literals := wordsOf(file)
 		for _, d := range file.Decls {
-			if f, is := d.(*ast.FuncDecl); is && f.Recv == nil {
-				words, _ := wordsOf(f)
-				out[f.Name.Name] = testFunction{words, literals}
+			f, is := d.(*ast.FuncDecl)
+			if !is || f.Recv != nil {
+				continue
 			}
+			if index[f.Name.Name] == nil {
+				index[f.Name.Name] = map[string]testFunction{}
+			}
+			words, _ := wordsOf(f)
+			index[f.Name.Name][filepath.ToSlash(filepath.Dir(path))] = testFunction{words, literals}
 		}
 	}
-	return out
+	parsedTests = index
+	return index
 }
 
 func wordsOf(node ast.Node) (words, literals map[string]bool) {
@@ -133,21 +149,25 @@ func wordsOf(node ast.Node) (words, literals map[string]bool) {
 	return words, literals
 }
 
-// testPackages are the tests of the folders that were parsed so far.
-type testPackages map[string]map[string]testFunction
-
-// find returns a test that a line of testsPage names, and fails if it is not there.
-func (packages testPackages) find(t *testing.T, line int, named namedTest) testFunction {
+// find returns the test that a line of testsPage names, and fails unless exactly one fits.
+func (index testIndex) find(t *testing.T, line int, named namedTest) testFunction {
 	t.Helper()
-	if packages[named.dir] == nil {
-		packages[named.dir] = testsOf(t, named.dir)
+	var dirs []string
+	for _, dir := range slices.Sorted(maps.Keys(index[named.function])) {
+		if named.dir == "" || strings.HasSuffix("/"+dir, "/"+named.dir) {
+			dirs = append(dirs, dir)
+		}
 	}
-	test, exists := packages[named.dir][named.function]
-	switch {
-	case !exists:
-		t.Errorf("%s:%d: there is no %s in %s", testsPage, line, named.function, named.dir)
-	case named.part != "" && !test.literals[named.part]:
-		t.Errorf("%s:%d: %s in %s has no case %q", testsPage, line, named.function, named.dir, named.part)
+	if len(dirs) == 0 {
+		t.Errorf("%s:%d: there is no %s", testsPage, line, strings.TrimSpace(named.dir+" "+named.function))
+		return testFunction{}
+	}
+	if len(dirs) > 1 {
+		t.Errorf("%s:%d: %s is in each of %v; write its package before it", testsPage, line, named.function, dirs)
+	}
+	test := index[named.function][dirs[0]]
+	if named.part != "" && !test.literals[named.part] {
+		t.Errorf("%s:%d: %s in %s has no case %q", testsPage, line, named.function, dirs[0], named.part)
 	}
 	return test
 }
@@ -155,12 +175,12 @@ func (packages testPackages) find(t *testing.T, line int, named namedTest) testF
 // TestNamedTestsExist keeps testsPage true: what it names is there, and a limit stands
 // beside a test that uses it.
 func TestNamedTestsExist(t *testing.T) {
-	packages := testPackages{}
+	index := readTests(t)
 	covered := map[string]bool{}
 	rows, _ := readTestsPage(t)
 	for _, row := range rows {
 		for _, named := range row.tests {
-			test := packages.find(t, row.line, named)
+			test := index.find(t, row.line, named)
 			for _, limit := range row.limits {
 				covered[limit] = covered[limit] || test.words[limit]
 			}
@@ -206,23 +226,23 @@ func exportedLimits(t *testing.T) []string {
 	return slices.Sorted(maps.Keys(out))
 }
 
-// TestEverySectionHasItsTable holds testsPage against the headings of the
-// specification: each has a table, or is said to have no input.
-func TestEverySectionHasItsTable(t *testing.T) {
+// TestEverySectionHasItsTests holds testsPage against the headings of the
+// specification: each has rows, or is said to have no input.
+func TestEverySectionHasItsTests(t *testing.T) {
 	rows, without := readTestsPage(t)
-	tables := map[string]bool{}
+	listed := map[string]bool{}
 	for _, row := range rows {
 		for _, section := range row.sections {
-			tables[section] = true
+			listed[section] = true
 		}
 	}
 	headings := anchors(t, specification)[1:] // the first is the title
 	for _, section := range headings {
-		if tables[section] == slices.Contains(without, section) {
-			t.Errorf("%s needs either a table for %s#%s or to say that it has no input", testsPage, specification, section)
+		if listed[section] == slices.Contains(without, section) {
+			t.Errorf("%s needs either rows for %s#%s or to say that it has no input", testsPage, specification, section)
 		}
 	}
-	for _, section := range slices.Concat(slices.Sorted(maps.Keys(tables)), without) {
+	for _, section := range slices.Concat(slices.Sorted(maps.Keys(listed)), without) {
 		if !slices.Contains(headings, section) {
 			t.Errorf("%s names %s#%s, which is no heading there", testsPage, specification, section)
 		}
