@@ -16,8 +16,8 @@ import (
 	"github.com/demes-chat/demes/internal/files/blob"
 	"github.com/demes-chat/demes/internal/journal/journaltest"
 	"github.com/demes-chat/demes/internal/node"
-	"github.com/demes-chat/demes/internal/node/contract"
 	"github.com/demes-chat/demes/internal/node/live"
+	"github.com/demes-chat/demes/internal/node/transporttest"
 )
 
 // patience is how long a test waits for what mostly takes well under a second. On a busy machine,
@@ -27,7 +27,7 @@ const patience = time.Minute
 // world is some nodes on one simulated network.
 type world struct {
 	t     testing.TB
-	net   *contract.Network
+	net   *transporttest.Network
 	nodes []*party
 	news  chan struct{} // holds a token when some node told of something
 	files bool          // the nodes have folders for files
@@ -39,7 +39,7 @@ type party struct {
 	w        *world
 	name     string
 	store    *journaltest.MemoryStore
-	endpoint *contract.Endpoint
+	endpoint *transporttest.Endpoint
 	handler  node.Handler // what the transport calls
 	config   node.Config
 	folder   string // of files
@@ -51,7 +51,7 @@ type party struct {
 }
 
 func newWorld(t testing.TB) *world {
-	w := &world{t: t, net: contract.NewNetwork(), news: make(chan struct{}, 1)}
+	w := &world{t: t, net: transporttest.NewNetwork(), news: make(chan struct{}, 1)}
 	t.Cleanup(func() {
 		for _, p := range w.nodes {
 			p.close()

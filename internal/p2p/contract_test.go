@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"github.com/demes-chat/demes/internal/node"
-	"github.com/demes-chat/demes/internal/node/contract"
+	"github.com/demes-chat/demes/internal/node/transporttest"
 	"github.com/demes-chat/demes/internal/p2p"
 )
 
@@ -31,5 +31,5 @@ func openLoopback(t testing.TB, key ed25519.PrivateKey, handler node.Handler) no
 }
 
 func TestLibp2pKeepsTheContract(t *testing.T) {
-	contract.TestTransport(t, false, openLoopback)
+	transporttest.TestTransport(t, false, openLoopback)
 }

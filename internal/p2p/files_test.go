@@ -12,7 +12,7 @@ import (
 	"github.com/demes-chat/demes/internal/files/chunks"
 	"github.com/demes-chat/demes/internal/files/replicate"
 	"github.com/demes-chat/demes/internal/node"
-	"github.com/demes-chat/demes/internal/node/contract"
+	"github.com/demes-chat/demes/internal/node/transporttest"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
@@ -21,7 +21,7 @@ const benchFile = 256 << 20
 
 // sender is a device that serves streams of the file protocol.
 type sender struct {
-	*contract.Recorder
+	*transporttest.Recorder
 	serve func(from demes.DeviceID, s wire.Stream)
 }
 
@@ -30,9 +30,9 @@ func (s sender) Files(from demes.DeviceID, stream wire.Stream) { s.serve(from, s
 // sendingPair connects two devices. The second one serves.
 func sendingPair(b *testing.B, serve func(demes.DeviceID, wire.Stream)) (from, to node.Transport, ids [2]demes.DeviceID) {
 	b.Helper()
-	heard := contract.NewRecorder()
+	heard := transporttest.NewRecorder()
 	var all [2]node.Transport
-	for i, handler := range []node.Handler{heard, sender{contract.NewRecorder(), serve}} {
+	for i, handler := range []node.Handler{heard, sender{transporttest.NewRecorder(), serve}} {
 		public, key, _ := ed25519.GenerateKey(rand.Reader)
 		ids[i] = demes.DeviceID(public)
 		all[i] = openLoopback(b, key, handler)
@@ -41,7 +41,7 @@ func sendingPair(b *testing.B, serve func(demes.DeviceID, wire.Stream)) (from, t
 	for i, t := range all {
 		t.SetPeers(map[demes.DeviceID][]string{ids[1-i]: all[1-i].Addresses()})
 	}
-	heard.Await(b, ids[1], "connected", func(h contract.Heard) bool { return h.Connected })
+	heard.Await(b, ids[1], "connected", func(h transporttest.Heard) bool { return h.Connected })
 	return all[0], all[1], ids
 }
 

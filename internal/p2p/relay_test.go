@@ -8,14 +8,14 @@ import (
 	"time"
 
 	"github.com/demes-chat/demes"
-	"github.com/demes-chat/demes/internal/node/contract"
+	"github.com/demes-chat/demes/internal/node/transporttest"
 	"github.com/demes-chat/demes/internal/p2p"
 )
 
 // device is one transport of a test with what it heard.
 type device struct {
 	*p2p.Transport
-	*contract.Recorder
+	*transporttest.Recorder
 	id demes.DeviceID
 }
 
@@ -25,7 +25,7 @@ func newDevice(t testing.TB, reachable bool) *device {
 	if err != nil {
 		t.Fatal(err)
 	}
-	d := &device{Recorder: contract.NewRecorder(), id: demes.DeviceID(key.Public().(ed25519.PublicKey))}
+	d := &device{Recorder: transporttest.NewRecorder(), id: demes.DeviceID(key.Public().(ed25519.PublicKey))}
 	d.Transport, err = p2p.Open(p2p.Config{
 		Key: key, Handler: d.Recorder, Log: testLog(), Loopback: true, Reachable: reachable,
 	})
@@ -43,7 +43,7 @@ func newDevice(t testing.TB, reachable bool) *device {
 	return d
 }
 
-func connected(h contract.Heard) bool { return h.Connected }
+func connected(h transporttest.Heard) bool { return h.Connected }
 
 func connect(t testing.TB, a, b *device) {
 	t.Helper()
@@ -101,11 +101,11 @@ func TestMembersRelayAndThenGoDirect(t *testing.T) {
 			t.Fatalf("frame %d was not taken", n)
 		}
 		if n%10 == 0 {
-			a.Await(t, b.id, "the frame", func(h contract.Heard) bool { return len(h.Frames) == int(n)+1 })
+			a.Await(t, b.id, "the frame", func(h transporttest.Heard) bool { return len(h.Frames) == int(n)+1 })
 		}
 	}
 	for _, pair := range [][2]*device{{a, b}, {b, a}} {
-		heard := pair[0].Await(t, pair[1].id, "all frames", func(h contract.Heard) bool { return len(h.Frames) == frames })
+		heard := pair[0].Await(t, pair[1].id, "all frames", func(h transporttest.Heard) bool { return len(h.Frames) == frames })
 		for i, frame := range heard.Frames {
 			if got := binary.BigEndian.Uint32(frame); got != uint32(i) {
 				t.Fatalf("frame %d arrived at place %d", got, i)
@@ -116,7 +116,7 @@ func TestMembersRelayAndThenGoDirect(t *testing.T) {
 		}
 	}
 	had := len(a.Of(b.id).Delays)
-	a.Await(t, b.id, "direct measurements", func(h contract.Heard) bool {
+	a.Await(t, b.id, "direct measurements", func(h transporttest.Heard) bool {
 		return len(h.Delays) > h.Relayed && len(h.Delays) > had
 	})
 }

@@ -13,7 +13,7 @@ import (
 	"github.com/libp2p/go-libp2p/p2p/security/noise"
 	"github.com/quic-go/quic-go"
 
-	"github.com/demes-chat/demes/internal/node/contract"
+	"github.com/demes-chat/demes/internal/node/transporttest"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
@@ -21,7 +21,7 @@ import (
 func openEchoing(t *testing.T) *Transport {
 	t.Helper()
 	_, key := newKey(t)
-	transport, err := Open(Config{Key: key, Handler: contract.NewRecorder(), Log: slog.New(slog.DiscardHandler), Loopback: true})
+	transport, err := Open(Config{Key: key, Handler: transporttest.NewRecorder(), Log: slog.New(slog.DiscardHandler), Loopback: true})
 	if err != nil {
 		t.Fatal(err)
 	}

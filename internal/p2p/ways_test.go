@@ -12,7 +12,7 @@ import (
 	"github.com/multiformats/go-multistream"
 
 	"github.com/demes-chat/demes"
-	"github.com/demes-chat/demes/internal/node/contract"
+	"github.com/demes-chat/demes/internal/node/transporttest"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
@@ -30,7 +30,7 @@ func TestMembersMeetThroughAThirdAndThenGoDirect(t *testing.T) {
 		_, back := b.Path(a.id)
 		return !there && !back
 	})
-	heard := a.Await(t, b.id, "b's addresses", func(h contract.Heard) bool { return len(h.Addresses) > 0 })
+	heard := a.Await(t, b.id, "b's addresses", func(h transporttest.Heard) bool { return len(h.Addresses) > 0 })
 	if slices.ContainsFunc(heard.Addresses, func(text string) bool { return strings.Contains(text, "p2p-circuit") }) {
 		t.Errorf("the next start would go through the third: %v", heard.Addresses)
 	}

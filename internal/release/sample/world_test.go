@@ -14,7 +14,7 @@ import (
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/files/blob"
 	"github.com/demes-chat/demes/internal/node"
-	"github.com/demes-chat/demes/internal/node/contract"
+	"github.com/demes-chat/demes/internal/node/transporttest"
 	"github.com/demes-chat/demes/internal/release"
 	"github.com/demes-chat/demes/internal/release/sample"
 	"github.com/demes-chat/demes/internal/store"
@@ -48,7 +48,7 @@ type world struct {
 	*sample.Sample
 	t       *testing.T
 	release release.Release
-	net     *contract.Network
+	net     *transporttest.Network
 	people  []*person
 }
 
@@ -64,7 +64,7 @@ func in(t *testing.T, r release.Release, scene string, test func(*world)) {
 	s := read(t, r, scene)
 	synctest.Test(t, func(t *testing.T) {
 		time.Sleep(time.Until(s.Time))
-		w := &world{Sample: s, t: t, release: r, net: contract.NewNetwork()}
+		w := &world{Sample: s, t: t, release: r, net: transporttest.NewNetwork()}
 		defer func() {
 			for _, p := range w.people {
 				p.stop()
@@ -101,7 +101,7 @@ func (w *world) blank(name string) *person {
 }
 
 // byDevice finds a device by its id, since the addresses in a sample are real ones.
-type byDevice struct{ *contract.Endpoint }
+type byDevice struct{ *transporttest.Endpoint }
 
 func (e byDevice) Join(ctx context.Context, to wire.Target, ask []byte) ([]byte, demes.DeviceID, error) {
 	return e.Endpoint.Join(ctx, wire.Target{Device: to.Device}, ask)

@@ -1,7 +1,7 @@
-// Package contract has the suite that every node.Transport must pass, and a
+// Package transporttest has the suite that every node.Transport must pass, and a
 // simulated network that passes it. What is found with the quick one holds for the
-// real one. Only tests import this package.
-package contract
+// real one. The product does not import this package.
+package transporttest
 
 import (
 	"bytes"
