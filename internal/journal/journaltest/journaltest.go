@@ -1,7 +1,7 @@
 // Package journaltest has a store that keeps everything in memory, and the suite
 // that every journal.Store must pass. Disk is the part of the store that applies a
 // chat's batches: the simulator and the chat's own tests run on it, so that what
-// they find holds for the real store. Only tests import this package.
+// they find holds for the real store. The product does not import this package.
 package journaltest
 
 import (

@@ -1,0 +1,110 @@
+// Package nodetest runs real nodes in one process, on the store in memory and the simulated
+// network. It serves the tests of what is built on a node, and the page's development server.
+//
+//	w := nodetest.ForTest(t)
+//	ada, bo := w.Add("Ada"), w.Add("Bo")
+//	chat := w.Group("Ducks", ada, bo)
+//	w.Settle(chat, ada.Say(chat, "Hello"), ada, bo)
+//
+// A world opens no socket, and runs on the real clock or in a bubble of testing/synctest.
+// A person's account and device ids follow from their name. The ids of chats, invites and
+// files are random, and a message's id is its author's device and a number.
+//
+// Add, Close and the methods that start and stop a node are for one goroutine at a time.
+package nodetest
+
+import (
+	"context"
+	"fmt"
+	"log/slog"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/demes-chat/demes/internal/node/transporttest"
+)
+
+const (
+	// patience is how long Until waits for what mostly takes well under a second. On a busy
+	// machine, members may wait 20 s for an election before they look for another host.
+	patience = time.Minute
+	// pause is the time between two looks of Until.
+	pause = 5 * time.Millisecond
+)
+
+// Config says what a world works with.
+type Config struct {
+	// Fatal is told why a step cannot be done, and must not return: t.Fatal, log.Fatal, log.Panic.
+	Fatal func(args ...any)
+	Dir   string       // where the nodes keep files; empty: they cannot send or read any
+	Log   *slog.Logger // nil: none
+}
+
+// World is some people's nodes on one simulated network.
+type World struct {
+	cfg     Config
+	network *transporttest.Network
+	people  []*Person
+}
+
+// New makes a world without people. Close ends it.
+func New(cfg Config) *World {
+	if cfg.Log == nil {
+		cfg.Log = slog.New(slog.DiscardHandler)
+	}
+	return &World{cfg: cfg, network: transporttest.NewNetwork()}
+}
+
+// Close ends all nodes at once, without handing anything over.
+func (w *World) Close() {
+	for _, p := range w.people {
+		p.Kill()
+	}
+}
+
+// People returns everybody, in the order in which they were added.
+func (w *World) People() []*Person { return slices.Clone(w.people) }
+
+// Person finds somebody by the name that they were added with; nil if there is nobody.
+func (w *World) Person(name string) *Person {
+	for _, p := range w.people {
+		if p.Name == name {
+			return p
+		}
+	}
+	return nil
+}
+
+// Until waits until a condition holds, and gives up after a minute.
+func (w *World) Until(what string, holds func() bool) {
+	for end := time.Now().Add(patience); !holds(); time.Sleep(pause) {
+		if time.Now().After(end) {
+			w.fatalf("gave up waiting: %s\n%s", what, w)
+		}
+	}
+}
+
+// String says what every node shows of its chats, for failures.
+func (w *World) String() string {
+	var text strings.Builder
+	for _, p := range w.people {
+		chats, err := p.Chats(context.Background())
+		if err != nil {
+			fmt.Fprintf(&text, "%s: %v\n", p.Name, err)
+		}
+		for _, v := range chats {
+			host := "nobody"
+			if v.Host != nil {
+				host = v.Host.Name
+			}
+			fmt.Fprintf(&text, "%s in %q: %s %s, host %s, term %d, position %d, problem %v, waiting %q\n",
+				p.Name, v.Title, v.Phase, v.Mode, host, v.Term, v.Position, v.Problem, v.WaitingText)
+			for _, m := range v.Members {
+				fmt.Fprintf(&text, "    %s: online %v, council %v\n", m.Name, m.Online, m.Council)
+			}
+		}
+	}
+	return text.String()
+}
+
+func (w *World) fatalf(format string, args ...any) { w.cfg.Fatal(fmt.Sprintf(format, args...)) }
