@@ -1,4 +1,4 @@
-// Package mls is Messaging Layer Security (RFC 9420) on the standard library:
+// Package mls is Messaging Layer Security (RFC 9420):
 // end-to-end encryption for groups whose members come, go and heal.
 //
 // A group chat in ten lines (errors left out, see the example of the package):
@@ -50,5 +50,5 @@
 //
 // It has no goroutine, lock, clock, socket or file, and its only source of
 // randomness is crypto/rand. It does not judge certificates or deliver messages.
-// README.md lists the sections of the RFC.
+// README.md says which parts of the RFC it covers.
 package mls
