@@ -92,7 +92,7 @@ func (k *SigningKey) sign(content []byte) ([]byte, error) {
 
 // verify checks one signature. Every signature in this package goes through here or
 // through verifyAll, which give the same answers: members must agree on whether a commit
-// is valid (docs/decisions/valid-signatures.md).
+// is valid (docs/design.md#valid-signatures).
 func (s *suite) verify(m signature.Signed) bool {
 	if s.scheme == ed25519Scheme {
 		return m.Valid()

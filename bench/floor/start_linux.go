@@ -9,7 +9,7 @@ import (
 )
 
 // Start starts the process of a node with the settings of a DeMes that is not busy: one core, and timers
-// that may be a millisecond late (docs/decisions/few-wake-ups.md).
+// that may be a millisecond late (docs/design.md#few-wake-ups).
 func Start(command *exec.Cmd) error {
 	runtime.LockOSThread() // the process inherits the slack of this thread
 	defer runtime.UnlockOSThread()

@@ -26,7 +26,7 @@ type Reporter interface {
 }
 
 // Patience bounds every wait that has no limit of its own. After faults stop,
-// members are equal within 30 s (promise L2); a machine that builds beside the
+// members should be equal within 30 s; a machine that builds beside the
 // run gets as much again.
 const Patience = 60 * time.Second
 

@@ -12,7 +12,7 @@ import (
 
 // A message passes through half a dozen goroutines, one after the other. With a free core, Go wakes
 // another thread for each of them, which takes longer than most of their work. So a node uses one
-// core until it is busy (docs/decisions/few-wake-ups.md).
+// core until it is busy (docs/design.md#few-wake-ups).
 const (
 	coresEvery = time.Second // between two looks at the load
 	idleLoad   = 0.01        // share of a core below which it looks half as often, together with the heartbeats

@@ -13,7 +13,7 @@ import (
 
 // Mini apps run in a frame of the page. Each start of an app has an address that nobody can
 // guess. Its files are served there with a policy that gives them an origin of their own and
-// closes the network (docs/decisions/mini-apps.md).
+// closes the network (docs/design.md#mini-apps).
 
 const (
 	// runPath is where the files of running apps begin: /run/SECRET/index.html.

@@ -133,7 +133,7 @@ func (s *State) Encode() []byte { return wire.Marshal(s.Wire()) }
 func (s *State) GroupState() []byte { return s.Group.State() }
 
 // Hash returns the hash of the canonical bytes without the slot, which a lying host can tell
-// each member as it likes (docs/decisions/slots.md).
+// each member as it likes (docs/design.md#slots).
 func (s *State) Hash() demes.Hash {
 	state := s.Wire()
 	state.Slot = 0

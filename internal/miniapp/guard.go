@@ -13,7 +13,7 @@ import (
 // Browsers have a policy for everything by which a page can reach other computers, except for
 // WebRTC. So each script of an app begins with the guard, which takes WebRTC away, and the
 // policy lets no other script run: also not in a frame that the app adds to its page, where
-// WebRTC would be back (docs/decisions/mini-apps.md).
+// WebRTC would be back (docs/design.md#mini-apps).
 
 // guard names nothing that the app could have replaced: it gets to the window by a function of
 // its own.

@@ -3,7 +3,7 @@
 // All members must agree on which signatures are valid, also on those that somebody has
 // crafted to divide them. So the rules are those of ZIP 215: they say exactly which bytes are
 // a signature, and many signatures that are checked together get the same answers as each
-// alone (docs/decisions/valid-signatures.md).
+// alone (docs/design.md#valid-signatures).
 package signature
 
 import (

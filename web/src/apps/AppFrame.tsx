@@ -35,7 +35,7 @@ function useDraft(chat: string) {
 
 /**
  * A running mini app. The frame has no origin, so it reaches nothing of this page; the policy with which the node serves it closes
- * the network (docs/decisions/mini-apps.md).
+ * the network (docs/design.md#mini-apps).
  */
 export function AppFrame({ message, path, place, stored, onClose }: AppFrameProps) {
   const session = useSession()
