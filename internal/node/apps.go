@@ -42,7 +42,7 @@ func (cs calls) OpenApp(ctx context.Context, id demes.ChatID, target demes.Event
 	if err != nil {
 		return nil, err
 	}
-	v, err := ask(ctx, r, nil, func(c *chat.Chat) (demes.MessageView, error) { return r.feed.messages.show(c, target) })
+	v, err := ask(ctx, r, nil, func(c *chat.Chat) (demes.MessageView, error) { return r.messages.Get(c, target) })
 	switch {
 	case err != nil:
 		return nil, err
@@ -163,7 +163,7 @@ func (cs calls) StoreForApp(ctx context.Context, id demes.ChatID, target demes.E
 		return demes.Problem(demes.CodeTooMany, "This app stores too much", fmt.Sprintf("It can store %d KB on each device. What it stored before is still there.", maxAppStorage>>10))
 	}
 	_, err = ask(ctx, r, nil, func(c *chat.Chat) (struct{}, error) {
-		v, err := r.feed.messages.show(c, target)
+		v, err := r.messages.Get(c, target)
 		switch {
 		case err != nil || v.Deleted: // the app was still running
 		case v.App == nil:
@@ -196,7 +196,7 @@ func (cs calls) Apps(ctx context.Context, id demes.ChatID) ([]demes.MessageView,
 	return ask(ctx, r, nil, func(c *chat.Chat) ([]demes.MessageView, error) {
 		out := []demes.MessageView{}
 		for _, event := range r.files.messages() {
-			v, known, err := r.feed.messages.find(c, event)
+			v, known, err := r.messages.Find(c, event)
 			if err != nil {
 				return nil, err
 			}

@@ -182,8 +182,17 @@ func (cs calls) MarkRead(ctx context.Context, id demes.ChatID, position uint64) 
 	_, err = ask(ctx, r, func(c *chat.Chat, now demes.Now) error {
 		c.Outbox.MarkRead(now, position)
 		return nil
-	}, func(c *chat.Chat) (demes.ChatView, error) { return r.feed.view(c), nil }) // building the view tells the other pages
+	}, func(c *chat.Chat) (demes.ChatView, error) { return r.feed.Build(c), nil }) // building the view tells the other pages
 	return err
+}
+
+// SetDesk changes the desk of a chat.
+func (cs calls) SetDesk(ctx context.Context, id demes.ChatID, change demes.DeskChange) (demes.DeskView, error) {
+	r, err := cs.find(id)
+	if err != nil {
+		return demes.DeskView{}, err
+	}
+	return ask(ctx, r, nil, func(c *chat.Chat) (demes.DeskView, error) { return r.feed.ChangeDesk(c, change) })
 }
 
 // Typing tells the connected members that the user is typing. It is not stored, and may be

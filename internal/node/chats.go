@@ -55,7 +55,9 @@ func (cs *chats) openChats() error {
 			cs.log.Error("a chat cannot be opened", "chat", id.Short(), "err", err)
 			r = brokenRunner(cs.services, id, saved, err)
 		}
-		r.feed.hidden.Store(chat.IsDeleted(saved))
+		if chat.IsDeleted(saved) {
+			r.feed.Hide()
+		}
 		cs.add(r)
 	}
 	return nil
@@ -103,7 +105,7 @@ func (cs *chats) find(id demes.ChatID) (*runner, error) {
 	if cs.closing {
 		return nil, demes.ShuttingDown()
 	}
-	if r := cs.all[id]; r != nil && !r.feed.hidden.Load() {
+	if r := cs.all[id]; r != nil && !r.feed.Hidden() {
 		return r, nil
 	}
 	if cs.returns.Has(id) {
@@ -114,7 +116,7 @@ func (cs *chats) find(id demes.ChatID) (*runner, error) {
 
 // runners returns the runners of the user's chats, oldest first.
 func (cs *chats) runners() []*runner {
-	return slices.DeleteFunc(cs.running(), func(r *runner) bool { return r.feed.hidden.Load() })
+	return slices.DeleteFunc(cs.running(), func(r *runner) bool { return r.feed.Hidden() })
 }
 
 // running is runners with the deleted chats that other members still need.
@@ -180,10 +182,18 @@ func (r *runner) halt() {
 
 // current returns the chat's view. If the chat has stopped, that is the last one.
 func (r *runner) current(ctx context.Context) (demes.ChatView, error) {
-	v, err := ask(ctx, r, nil, func(c *chat.Chat) (demes.ChatView, error) { return r.feed.view(c), nil })
+	v, err := ask(ctx, r, nil, func(c *chat.Chat) (demes.ChatView, error) { return r.feed.Build(c), nil })
 	var coded *demes.Error
-	if last := r.feed.lastView(); errors.As(err, &coded) && (coded.Code != demes.CodeShuttingDown || r.replaced.Load() != nil) && last.ID != "" {
+	if last := r.feed.Last(); errors.As(err, &coded) && (coded.Code != demes.CodeShuttingDown || r.replaced.Load() != nil) && last.ID != "" {
 		return last, nil
 	}
 	return v, err
+}
+
+// showMembers tells pages of changes that this node made outside the chat.
+func (r *runner) showMembers(ctx context.Context) {
+	_, _ = ask(ctx, r, nil, func(c *chat.Chat) (bool, error) { // fails only if the chat has ended
+		r.feed.ShowMembers(c)
+		return true, nil
+	})
 }

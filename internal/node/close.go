@@ -38,7 +38,7 @@ func (n *Node) Close(ctx context.Context) error {
 	for _, r := range n.running() {
 		<-r.done
 	}
-	n.lastSeen.close(n.now())
+	n.feeds.Close()
 	n.publisher.close()
 	n.dialer.Close()
 	var err error

@@ -7,8 +7,6 @@ import (
 	"slices"
 
 	"github.com/demes-chat/demes"
-	"github.com/demes-chat/demes/internal/chat"
-	"github.com/demes-chat/demes/internal/chat/session"
 	"github.com/demes-chat/demes/internal/journal"
 	"github.com/demes-chat/demes/internal/wire"
 )
@@ -32,7 +30,7 @@ func (cs calls) SetBlocked(ctx context.Context, account demes.AccountID, blocked
 func (cs *chats) lastNameOf(account string) string {
 	name := cs.nameOf(account)
 	for _, r := range cs.runners() {
-		members := r.feed.lastView().Members
+		members := r.feed.Last().Members
 		if at := slices.IndexFunc(members, func(m demes.MemberView) bool { return m.Account == account }); at >= 0 && name == "" {
 			name = members[at].Name
 		}
@@ -87,27 +85,13 @@ func (r *runner) acceptByWriting() {
 	if err := r.consent.Accept(r.id); err != nil {
 		r.log.Warn("a chat stays a request", "chat", r.id.Short(), "err", err)
 	}
-	r.feed.showChat(r.chat, session.NoticeMembers, "")
+	r.feed.ShowMembers(r.chat)
 }
 
 // showConsent tells pages of a change, and lets each chat tell the read mark that it has held back.
 func (cs *chats) showConsent(ctx context.Context) {
 	for _, r := range cs.runners() {
 		r.showMembers(ctx)
-	}
-}
-
-// showConsent adds to a view who is blocked, and whether the chat is a request.
-func (f *feed) showConsent(c *chat.Chat, v *demes.ChatView) {
-	for i := range v.Members {
-		account, _ := demes.ParseAccountID(v.Members[i].Account) // the chat wrote it
-		v.Members[i].Blocked = f.consent.IsBlocked(account)
-	}
-	if v.Phase != demes.PhaseLive && v.Phase != demes.PhaseLobby {
-		return
-	}
-	if v.Blocked = c.IsBlocked(); !v.Blocked {
-		v.Request = f.consent.RequestedBy(f.id)
 	}
 }
 

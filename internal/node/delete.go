@@ -59,8 +59,8 @@ func (cs *chats) delete(ctx context.Context, r *runner) error {
 
 // emptied carries out the deletion of a chat outside the store, once its contents are deleted there.
 func (r *runner) emptied() {
-	r.feed.desk.kept = kept{}
-	if !r.feed.hidden.Swap(true) {
+	r.feed.ForgetDesk()
+	if r.feed.Hide() {
 		r.forget(r.id)
 	}
 }
@@ -104,7 +104,7 @@ func (r *runner) isOver() bool {
 // purgeParted removes the deleted chats that are over.
 func (cs *chats) purgeParted() {
 	for _, r := range cs.running() {
-		if !r.feed.hidden.Load() || !r.isOver() {
+		if !r.feed.Hidden() || !r.isOver() {
 			continue
 		}
 		cs.entering.Lock()
@@ -123,7 +123,9 @@ func (cs *chats) purge(r *runner) error {
 	r.halt()
 	if err := cs.storeRemnant(r.id); err != nil {
 		stopped := brokenRunner(cs.services, r.id, nil, err)
-		stopped.feed.hidden.Store(r.feed.hidden.Load())
+		if r.feed.Hidden() {
+			stopped.feed.Hide()
+		}
 		cs.add(stopped)
 		stopped.start()
 		return err
@@ -145,7 +147,7 @@ func (cs *chats) storeRemnant(id demes.ChatID) error {
 		return storageError(err)
 	}
 	cs.setRemnant(id)
-	if r := cs.runner(id); r == nil || !r.feed.hidden.Swap(true) {
+	if r := cs.runner(id); r == nil || r.feed.Hide() {
 		cs.forget(id)
 	}
 	return nil
@@ -156,7 +158,7 @@ func (cs *chats) isDeleted(id demes.ChatID) bool {
 	cs.mu.RLock()
 	defer cs.mu.RUnlock()
 	if r := cs.all[id]; r != nil {
-		return r.feed.hidden.Load()
+		return r.feed.Hidden()
 	}
 	return cs.remnants[id]
 }

@@ -25,7 +25,7 @@ func (n *Node) Devices(ctx context.Context) (demes.DevicesView, error) {
 	for d, one := range known {
 		view := demes.DeviceView{
 			Device: d.String(), Name: n.deviceNames.Of(d), This: d == n.me.Device, Online: one.online, AddedAt: certTime(one.cert),
-			LastSeen: n.lastSeen.of(d), Chats: one.chats, Revoked: n.revocations.Has(n.me.Account, d),
+			LastSeen: n.feeds.LastSeen(d), Chats: one.chats, Revoked: n.revocations.Has(n.me.Account, d),
 		}
 		if view.This || view.Chats > 0 || !view.Revoked {
 			v.Devices = append(v.Devices, view)
@@ -192,7 +192,7 @@ func (r *runner) forOwnDevice(ctx context.Context, most int) (*wire.AddedChat, e
 				one.Name = c.State.Members[d].Name
 			}
 		}
-		return &wire.AddedChat{Chat: r.id[:], Suite: uint32(c.State.Suite), Title: r.feed.view(c).Title, Contacts: contacts}, nil
+		return &wire.AddedChat{Chat: r.id[:], Suite: uint32(c.State.Suite), Title: r.feed.Build(c).Title, Contacts: contacts}, nil
 	})
 }
 
@@ -206,7 +206,7 @@ func (r *runner) storedForOwnDevice() (*wire.AddedChat, error) {
 	if err := wire.Unmarshal(saved.Values["fold"], state); err != nil {
 		return nil, err
 	}
-	one := &wire.AddedChat{Chat: r.id[:], Suite: state.GetSuite(), Title: r.feed.lastView().Title}
+	one := &wire.AddedChat{Chat: r.id[:], Suite: state.GetSuite(), Title: r.feed.Last().Title}
 	for _, m := range state.GetMembers()[:min(len(state.GetMembers()), profile.MaxReturnContacts)] {
 		contact := &wire.Contact{Device: m.GetDevice(), Addresses: fewAddresses(m.GetAddresses())}
 		if demes.AccountID(wire.HashOf(m.GetCert().GetAccount())) != r.me.Account {

@@ -42,7 +42,7 @@ func (r *runner) tellRevoked(now demes.Now) {
 	}
 	r.revoked, r.contacts.stale = len(all), true
 	if r.chat.Revoked(now, all) {
-		r.feed.view(r.chat) // offers go by the last view
+		r.feed.Build(r.chat) // offers go by the last view
 	}
 }
 

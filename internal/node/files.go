@@ -105,11 +105,8 @@ func (cs *chats) fileChanged(id demes.ChatID, message demes.EventID) {
 		return
 	}
 	r.inbox.putCall(&call{done: make(chan struct{}), answer: func(c *chat.Chat) error {
-		view, known, err := r.feed.messages.find(c, message)
-		if known && err == nil {
-			r.feed.send(demes.LiveEvent{Type: "message", Message: &view})
-		}
-		return err
+		r.feed.ShowFiles(c, message)
+		return nil
 	}})
 }
 
@@ -214,7 +211,7 @@ func (cs calls) Files(ctx context.Context, id demes.ChatID) ([]demes.SentFile, e
 	return ask(ctx, r, nil, func(c *chat.Chat) ([]demes.SentFile, error) {
 		out := []demes.SentFile{}
 		for _, event := range r.files.messages() {
-			v, _, err := r.feed.messages.find(c, event)
+			v, _, err := r.messages.Find(c, event)
 			if err != nil {
 				return nil, err
 			}

@@ -38,10 +38,20 @@ func followersOf(c *chat.Chat) (out []follower) {
 	return out
 }
 
+// noteFollowers stores them for callFollowers. The feed calls it after each view.
+func (r *runner) noteFollowers(c *chat.Chat) {
+	followers := followersOf(c)
+	r.followers.Store(&followers)
+}
+
 // callFollowers tells them of the chat. They may share no other one with this device, and then
 // there is no connection.
 func (o *offers) callFollowers(ctx context.Context, r *runner) {
-	for _, f := range r.feed.lastFollowers() {
+	followers := r.followers.Load()
+	if followers == nil {
+		return
+	}
+	for _, f := range *followers {
 		name := "follow " + r.id.String() + " " + f.device.String()
 		if at, sent := o.sent[name]; sent && o.chats.now().Mono-at < callAgain.Milliseconds() {
 			continue

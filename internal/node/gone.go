@@ -71,8 +71,3 @@ func (r *runner) forgetStopped() {
 		r.forgetAt = 0
 	}
 }
-
-// isCleared reports whether a message is in the part of the history that the user has cleared. It is not listed.
-func isCleared(c *chat.Chat, v demes.MessageView) bool {
-	return v.Position != nil && *v.Position <= c.Contents.ClearedPosition()
-}

@@ -110,7 +110,7 @@ func (cs *chats) nameLobby(ctx context.Context, address string) []byte {
 	}
 	title := ""
 	if r.knocks.Load() == knocksLobby {
-		title = r.feed.lastView().Title
+		title = r.feed.Last().Title
 	}
 	suite, err := ask(ctx, r, nil, func(c *chat.Chat) (uint32, error) { return uint32(c.State.Suite), nil })
 	if err != nil {

@@ -32,7 +32,7 @@ func (e *entrance) IsAlone(ctx context.Context, id demes.ChatID) bool {
 // holds reports whether this device is in a chat of which something is true.
 func (e *entrance) holds(ctx context.Context, id demes.ChatID, what func(*chat.Chat) bool) bool {
 	r := e.runner(id)
-	if r == nil || r.feed.hidden.Load() {
+	if r == nil || r.feed.Hidden() {
 		return false
 	}
 	yes, err := ask(ctx, r, nil, func(c *chat.Chat) (bool, error) {

@@ -2,23 +2,14 @@ package node
 
 import (
 	"context"
-	"errors"
-	"slices"
-	"sort"
+	"math"
 	"time"
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat"
-	"github.com/demes-chat/demes/internal/files/replicate"
-	"github.com/demes-chat/demes/internal/journal"
+	"github.com/demes-chat/demes/internal/node/view"
 	"github.com/demes-chat/demes/internal/wire"
 )
-
-// page is one page of a chat's messages.
-type page struct {
-	messages []demes.MessageView
-	head     demes.PageHead
-}
 
 // Messages returns at most limit settled messages, in position order: those right after a
 // position, or those right before one. 0 is no bound; without both it returns the newest. If
@@ -29,8 +20,8 @@ func (cs calls) Messages(ctx context.Context, id demes.ChatID, after, before uin
 	if err != nil {
 		return nil, demes.PageHead{}, err
 	}
-	p, err := ask(ctx, r, nil, func(c *chat.Chat) (page, error) { return r.feed.messages.page(c, after, before, limit) })
-	return p.messages, p.head, err
+	p, err := ask(ctx, r, nil, func(c *chat.Chat) (view.Page, error) { return r.messages.Page(c, after, before, limit) })
+	return p.Messages, p.Head, err
 }
 
 // FindMessage returns one message.
@@ -39,7 +30,7 @@ func (cs calls) FindMessage(ctx context.Context, id demes.ChatID, message demes.
 	if err != nil {
 		return demes.MessageView{}, err
 	}
-	return ask(ctx, r, nil, func(c *chat.Chat) (demes.MessageView, error) { return r.feed.messages.known(c, message) })
+	return ask(ctx, r, nil, func(c *chat.Chat) (demes.MessageView, error) { return r.messages.Named(c, message) })
 }
 
 // PositionBefore returns the position of the last message that settled before a time; 0
@@ -49,7 +40,7 @@ func (cs calls) PositionBefore(ctx context.Context, id demes.ChatID, at time.Tim
 	if err != nil {
 		return 0, err
 	}
-	return ask(ctx, r, nil, func(*chat.Chat) (uint64, error) { return r.feed.messages.before(at.UnixMilli()) })
+	return ask(ctx, r, nil, func(*chat.Chat) (uint64, error) { return r.messages.PositionBefore(at.UnixMilli()) })
 }
 
 // SendMessage stores a message on this device and sends it. A repeated call with the same key
@@ -99,7 +90,7 @@ func (cs calls) send(ctx context.Context, id demes.ChatID, key string, write fun
 			r.keys.add(key, sent.Seq)
 		}
 		return nil
-	}, func(c *chat.Chat) (demes.MessageView, error) { return r.feed.messages.show(c, sent) })
+	}, func(c *chat.Chat) (demes.MessageView, error) { return r.messages.Get(c, sent) })
 }
 
 // EditMessage changes the text of one of this account's messages.
@@ -132,7 +123,7 @@ func (cs calls) changeMessage(ctx context.Context, id demes.ChatID, target demes
 		return err
 	}
 	return cs.actIn(ctx, id, func(c *chat.Chat, now demes.Now) error {
-		v, err := r.feed.messages.known(c, target)
+		v, err := r.messages.Named(c, target)
 		switch {
 		case err != nil:
 			return err
@@ -145,145 +136,17 @@ func (cs calls) changeMessage(ctx context.Context, id demes.ChatID, target demes
 	})
 }
 
-// messages reads the stored messages of one chat. Only the chat's goroutine uses it.
-type messages struct {
-	store Store
-	drive *replicate.Drive // nil: the node has no files
-	chat  demes.ChatID
-}
-
-// view returns a stored message as the page shows it.
-func (m messages) view(c *chat.Chat, entry journal.Entry) demes.MessageView {
-	return m.withFiles(c.Contents.Message(entry))
-}
-
-// withFiles adds to a message who has its files.
-func (m messages) withFiles(v demes.MessageView) demes.MessageView {
-	for i := range v.Files {
-		f := &v.Files[i]
-		if id, err := demes.ParseHash(f.ID); err == nil && m.drive != nil {
-			kept := m.drive.Copies(m.chat, id)
-			f.Here, f.Copies, f.Keepers = kept.Here, kept.Members, kept.Keepers
-		}
-	}
-	return v
-}
-
-// page returns one page of messages: see chats.Messages.
-func (m messages) page(c *chat.Chat, after, before uint64, limit int) (page, error) {
-	cleared := c.Contents.ClearedPosition()
-	if after != 0 {
-		after = max(after, cleared)
-	}
-	entries, err := m.store.Messages(m.chat, after, before, limit)
+// Changes returns the lines between the messages of a chat, oldest first, without those of a cleared history.
+func (cs calls) Changes(ctx context.Context, id demes.ChatID) ([]demes.ChangeView, error) {
+	r, err := cs.find(id)
 	if err != nil {
-		return page{}, err
+		return nil, err
 	}
-	entries = slices.DeleteFunc(entries, func(e journal.Entry) bool { return e.Position <= cleared })
-	head, err := m.head()
-	if err != nil {
-		return page{}, err
-	}
-	p := page{messages: make([]demes.MessageView, 0, len(entries)), head: head}
-	for _, entry := range entries {
-		p.messages = append(p.messages, m.view(c, entry))
-	}
-	reachesEnd := before == 0 && (len(entries) == 0 || entries[len(entries)-1].Position == head.Position)
-	// What was set aside stands before the first message that settled after it, or last if there is none.
-	for _, aside := range slices.Backward(c.Contents.AsidePositions()) {
-		at := slices.IndexFunc(entries, func(e journal.Entry) bool { return e.Position == aside+1 })
-		if reachesEnd && head.Position <= aside {
-			at = len(entries)
+	return ask(ctx, r, nil, func(c *chat.Chat) ([]demes.ChangeView, error) {
+		var out []demes.ChangeView
+		for _, changes := range c.Changes.Between(c.Contents.ClearedIndex(), math.MaxUint64) {
+			out = append(out, changes...)
 		}
-		if at < 0 {
-			continue
-		}
-		views, err := c.Contents.AsideAfter(aside)
-		if err != nil {
-			return page{}, err
-		}
-		views = slices.DeleteFunc(views, func(v demes.MessageView) bool { return v.DeletedHere })
-		for i := range views {
-			views[i] = m.withFiles(views[i])
-		}
-		p.messages = slices.Insert(p.messages, at, views...)
-	}
-	if reachesEnd {
-		for _, v := range c.Contents.Unsettled() {
-			p.messages = append(p.messages, m.withFiles(v))
-		}
-	}
-	return p, nil
-}
-
-// head returns the last settled position, and the running hash after it.
-func (m messages) head() (demes.PageHead, error) {
-	newest, err := m.store.Messages(m.chat, 0, 0, 1)
-	if err != nil || len(newest) == 0 {
-		return demes.PageHead{Hash: demes.Hash{}.String()}, err
-	}
-	last := newest[0]
-	return demes.PageHead{Generation: last.Line, Position: last.Position, Hash: last.Hash.String()}, nil
-}
-
-// before returns the position of the last message that settled before a time in Unix ms.
-func (m messages) before(ms int64) (uint64, error) {
-	newest, err := m.store.Messages(m.chat, 0, 0, 1)
-	if err != nil || len(newest) == 0 {
-		return 0, err
-	}
-	// settled says when the message at a position settled; 0 if this device does not hold it.
-	settled := func(position uint64) (ms int64, err error) {
-		found, err := m.store.Messages(m.chat, 0, position+1, 1)
-		if len(found) > 0 {
-			ms = found[0].LogMs
-		}
-		return ms, err
-	}
-	var failed error
-	position := sort.Search(int(newest[0].Position), func(i int) bool {
-		at, err := settled(uint64(i) + 1)
-		failed = errors.Join(failed, err)
-		return at >= ms
+		return out, nil
 	})
-	return uint64(position), failed
-}
-
-// find returns a message that is settled, held or still to be sent. known is false if
-// there is none with that id.
-func (m messages) find(c *chat.Chat, id demes.EventID) (v demes.MessageView, known bool, err error) {
-	if v, known = m.pending(c, id); known {
-		return v, true, nil
-	}
-	entry, known, err := m.store.Event(m.chat, id)
-	if err != nil || !known || entry.Event.Kind != demes.KindMessage {
-		return demes.MessageView{}, false, err
-	}
-	return m.view(c, entry), true, nil
-}
-
-// pending returns a message that is not settled; known is false if there is none with this id.
-func (m messages) pending(c *chat.Chat, id demes.EventID) (v demes.MessageView, known bool) {
-	if v, known = c.Contents.Find(id); known {
-		v = m.withFiles(v)
-	}
-	return v, known
-}
-
-// known is find for a message that the user named.
-func (m messages) known(c *chat.Chat, id demes.EventID) (demes.MessageView, error) {
-	v, known, err := m.find(c, id)
-	if err == nil && !known {
-		err = demes.Problem(demes.CodeUnknownMessage, "There is no such message", "Open the chat again.")
-	}
-	return v, err
-}
-
-// show is find for a message that must be there.
-func (m messages) show(c *chat.Chat, id demes.EventID) (demes.MessageView, error) {
-	v, known, err := m.find(c, id)
-	if err == nil && !known {
-		err = demes.Problem(demes.CodeInternal, "The message is not here any more", "Open the chat again.")
-	}
-	return v, err
 }

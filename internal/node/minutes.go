@@ -25,7 +25,7 @@ func (cs calls) Minutes(ctx context.Context, id demes.ChatID, part minutes.Part)
 	var base demes.Head
 	header, err := ask(ctx, r, nil, func(c *chat.Chat) (minutes.Header, error) {
 		first, base = max(c.Log.First, 1), c.Log.Base
-		return minutes.Header{Format: minutes.Format, Chat: id.String(), Title: r.feed.view(c).Title, People: peopleIn(c)}, nil
+		return minutes.Header{Format: minutes.Format, Chat: id.String(), Title: r.feed.Build(c).Title, People: peopleIn(c)}, nil
 	})
 	if err != nil {
 		return nil, err

@@ -52,6 +52,11 @@ func (s *services) addresses() []string {
 	return all[:min(len(all), wire.MaxAddresses)]
 }
 
+// path returns the device that relays the connection to another one, if it is relayed.
+func (s *services) path(to demes.DeviceID) (relay demes.DeviceID, relayed bool) {
+	return s.transport.Path(to)
+}
+
 // Contact returns where others can knock at this node. ok is false if no chat takes knocks.
 func (n *Node) Contact(context.Context) (contact demes.Contact, ok bool) {
 	if n.lobby() == nil {
@@ -106,25 +111,4 @@ func (n *Node) NetworkSettings(context.Context) demes.NetworkSettings { return n
 // ChangeNetworkSettings turns them on or off, also for later starts.
 func (n *Node) ChangeNetworkSettings(_ context.Context, change demes.NetworkChange) error {
 	return n.transport.ChangeSettings(change)
-}
-
-// showPaths adds to a view how each member is connected with this device.
-func (s *services) showPaths(v *demes.ChatView) {
-	names := make(map[string]string, len(v.Members))
-	for _, m := range v.Members {
-		names[m.Device] = m.Name
-	}
-	for i := range v.Members {
-		m := &v.Members[i]
-		d, err := demes.ParseDeviceID(m.Device)
-		if err != nil || d == s.me.Device || !s.links.IsUp(d) {
-			continue
-		}
-		path := demes.PathDirect
-		if relay, relayed := s.transport.Path(d); relayed {
-			path = demes.PathRelayed
-			m.Through = names[relay.String()]
-		}
-		m.Path = &path
-	}
 }

@@ -13,8 +13,8 @@
 // Where to look:
 //
 //	one chat's goroutine     runner.go, inbox.go, writer.go
-//	calls of the user        chats.go, calls.go, messages.go, desk.go, invite.go
-//	what the user sees       feed.go, desk.go
+//	calls of the user        chats.go, calls.go, messages.go, invite.go
+//	what the user sees       package view
 //	who is connected         package links, contacts.go, former.go
 //	joining a chat           package join; join_answer.go for the members' side
 //	members who are apart    visits.go, replace.go
@@ -44,6 +44,7 @@ import (
 	"github.com/demes-chat/demes/internal/node/links"
 	"github.com/demes-chat/demes/internal/node/live"
 	"github.com/demes-chat/demes/internal/node/profile"
+	"github.com/demes-chat/demes/internal/node/view"
 )
 
 // clockOrigin is where Mono begins: to the pure packages, 0 means "never".
@@ -107,7 +108,7 @@ type services struct {
 	revocations *profile.Revocations // devices that accounts have given up
 	deviceNames *profile.DeviceNames // what the user calls their own
 	news        *news                // tells other devices of both
-	lastSeen    *lastSeen
+	feeds       *view.Feeds
 	keeper      bool    // this device is a keeper in all its chats
 	offers      *offers // people who are invited by name
 	links       *links.Table
@@ -146,12 +147,15 @@ func New(cfg Config) (*Node, error) {
 		return nil, fmt.Errorf("open blocked accounts: %w", err)
 	}
 	n.returns = profile.OpenReturns(cfg.Store)
-	n.lastSeen = openLastSeen(cfg.Store, cfg.Log, cfg.Now())
 	n.links = links.NewTable(n.me.Device, n.now)
 	if n.offers, err = openOffers(all); err != nil {
 		return nil, fmt.Errorf("open offers: %w", err)
 	}
 	n.drive = openDrive(n.chats, cfg.Files, cfg.MaxFiles)
+	n.feeds = view.Open(view.Config{
+		Store: n.store, Me: n.me, Verified: n.verified, Consent: n.consent, Drive: n.drive, Hub: n.hub,
+		Invited: n.offers.of, IsUp: n.links.IsUp, Path: n.path, Now: n.now, Log: n.log,
+	})
 	if err := n.openChats(); err != nil {
 		return nil, fmt.Errorf("open chats: %w", err)
 	}

@@ -142,7 +142,7 @@ func (o *offers) look(ctx context.Context) {
 	for _, one := range o.all() {
 		id, _ := demes.ParseChatID(one.Chat) // a wrong one has no runner
 		r := o.chats.runner(id)
-		if r != nil && !one.isOver(r.feed.lastView(), o.chats.now()) && o.pursue(ctx, r, one) {
+		if r != nil && !one.isOver(r.feed.Last(), o.chats.now()) && o.pursue(ctx, r, one) {
 			continue
 		}
 		err := o.update(func(all []offer) []offer {
@@ -261,7 +261,7 @@ func (o *offers) take(ctx context.Context, from demes.DeviceID, link *wire.Link)
 	r := o.chats.runner(id)
 	by := demes.AccountID(wire.HashOf(link.GetAccount()))
 	if shared == 0 || shared >= MaxBrought || account != by.String() || o.chats.consent.IsBlocked(by) ||
-		r != nil && r.feed.lastView().Phase != demes.PhaseLive || o.chats.isDeleted(id) {
+		r != nil && r.feed.Last().Phase != demes.PhaseLive || o.chats.isDeleted(id) {
 		return refused(demes.CodeRefused)
 	}
 	joins := o.ready()

@@ -13,7 +13,7 @@ import (
 // ownOnline returns this user's other devices that are connected. It reads the members of all chats only
 // if one of them has changed.
 func (o *offers) ownOnline() []demes.DeviceID {
-	if views := o.chats.stats.views.Load(); views != o.views {
+	if views := o.chats.feeds.Views(); views != o.views {
 		o.views, o.own = views, o.chats.devicesOf(o.chats.me.Account.String())
 	}
 	return slices.DeleteFunc(slices.Clone(o.own), func(d demes.DeviceID) bool { return !o.chats.links.IsUp(d) })
@@ -22,7 +22,7 @@ func (o *offers) ownOnline() []demes.DeviceID {
 // share tells this user's other devices that are online of a chat that they are not in. They need no invite. For a
 // device that was in the chat before, see callFollowers.
 func (o *offers) share(ctx context.Context, r *runner, own []demes.DeviceID) {
-	v := r.feed.lastView()
+	v := r.feed.Last()
 	if v.Phase != demes.PhaseLive {
 		return
 	}

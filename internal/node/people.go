@@ -10,7 +10,7 @@ import (
 // with calls a function for each member whom this device shares a chat with.
 func (cs *chats) with(do func(m demes.MemberView)) {
 	for _, r := range cs.runners() {
-		v := r.feed.lastView()
+		v := r.feed.Last()
 		if v.Phase != demes.PhaseLobby && v.Phase != demes.PhaseLive {
 			continue
 		}
@@ -81,7 +81,7 @@ func (cs calls) Message(ctx context.Context, title string, people []demes.Accoun
 // between returns the untitled chat of this user and exactly these people; nil: there is none.
 func (cs *chats) between(people []demes.AccountID) *runner {
 	for _, r := range cs.runners() {
-		v := r.feed.lastView()
+		v := r.feed.Last()
 		if !v.Untitled || v.Phase != demes.PhaseLive {
 			continue
 		}
@@ -118,7 +118,7 @@ func (cs calls) AddPeople(ctx context.Context, id demes.ChatID, people []demes.A
 		if err := cs.checkKnown(account); err != nil {
 			return err
 		}
-		if slices.ContainsFunc(r.feed.lastView().Members, func(m demes.MemberView) bool { return m.Account == account.String() }) {
+		if slices.ContainsFunc(r.feed.Last().Members, func(m demes.MemberView) bool { return m.Account == account.String() }) {
 			continue
 		}
 		link, _, err := cs.Invite(ctx, id, 1, offerFor, history)

@@ -17,6 +17,7 @@ import (
 	"github.com/demes-chat/demes/internal/files/replicate"
 	"github.com/demes-chat/demes/internal/journal"
 	"github.com/demes-chat/demes/internal/node/links"
+	"github.com/demes-chat/demes/internal/node/view"
 	"github.com/demes-chat/demes/internal/pace"
 	"github.com/demes-chat/demes/internal/wire"
 )
@@ -56,6 +57,8 @@ type runner struct {
 	inDrive atomic.Pointer[replicate.Chat] // who is in the chat; nil: it is not open yet
 	members atomic.Pointer[memberList]     // whose devices they are; nil: it is not open yet
 
+	followers atomic.Pointer[[]follower] // as of the last view; nil: none was built
+
 	replaced atomic.Pointer[chan struct{}] // closed when another runner has taken its place; nil: none is to
 
 	// Only the chat's goroutine uses these.
@@ -70,7 +73,8 @@ type runner struct {
 	keys     *idempotency
 	files    *sentFiles
 	contacts contacts
-	feed     *feed
+	feed     *view.Feed
+	messages view.Messages
 	revoked  int   // how many revoked devices the chat was told of
 	typedAt  int64 // Mono ms when the members were told last that the user is typing; 0: never
 }
@@ -86,8 +90,10 @@ type unstored struct {
 func newRunner(n *services, id demes.ChatID, c *chat.Chat) *runner {
 	r := &runner{
 		services: n, id: id, inbox: newInbox(), quit: make(chan struct{}), done: make(chan struct{}), changed: make(chan struct{}),
-		chat: c, keys: newIdempotency(), files: newSentFiles(n, id), feed: newFeed(n, id),
+		chat: c, keys: newIdempotency(), files: newSentFiles(n, id),
 	}
+	r.feed = n.feeds.New(id, r.noteFollowers)
+	r.messages = r.feed.Messages()
 	r.contacts = contacts{links: n.links.Chat(id, r.inbox.wake), stale: true}
 	return r
 }
@@ -119,7 +125,7 @@ func brokenRunner(n *services, id demes.ChatID, saved *journal.Saved, why error)
 		r.files.restore(saved)                          // its files stay
 		_ = wire.Unmarshal(saved.Values["fold"], state) // only for the title
 	}
-	r.feed.keep(demes.ChatView{
+	r.feed.SetLast(demes.ChatView{
 		ID: id.String(), Title: cmp.Or(state.GetTitle(), "Chat "+id.Short()), Phase: demes.PhaseLive, Mode: demes.ModeProvisional,
 		Me: n.me.Device.String(), Head: demes.HeadView{Hash: demes.Hash{}.String()}, Problem: brokenError(why).View(),
 	})
@@ -189,7 +195,7 @@ func (r *runner) breakDown(why error) {
 	r.refuse(r.calls, brokenError(why))
 	r.calls = nil
 	r.contacts.links.Close()
-	r.feed.stop(brokenError(why).View())
+	r.feed.Stop(brokenError(why).View())
 }
 
 // turn hands the chat everything that waits, and carries out what it wants until it wants
@@ -230,7 +236,7 @@ func (r *runner) turn() (did bool) {
 		did = did || any || calls
 		if !any {
 			r.visits.start(r, r.chat.Recovery.Visits())
-			r.feed.update(r.chat)
+			r.feed.Update(r.chat)
 			return did
 		}
 	}
@@ -306,7 +312,7 @@ func (r *runner) carryOut(out *session.Output) bool {
 	if len(out.Frames) > 0 {
 		runtime.Gosched() // let the transport write them first
 	}
-	r.feed.publish(r.chat, out)
+	r.feed.Publish(r.chat, out)
 	return true
 }
 
@@ -322,7 +328,7 @@ func (r *runner) goAhead(out *session.Output) {
 		return early
 	})
 	if out.Batch.Relaxed {
-		r.feed.showNew(r.chat, out)
+		r.feed.ShowNew(r.chat, out)
 	}
 	if len(out.Frames)+len(out.Notices) < before {
 		runtime.Gosched() // or those who write to the sockets would wait behind the store
@@ -381,11 +387,11 @@ func (r *runner) note(out *session.Output) {
 func (r *runner) storageFailed(out *session.Output, err error) {
 	now := r.now()
 	first := r.unstored.output == nil
-	r.feed.problem = storageError(err).View()
+	r.feed.SetProblem(storageError(err).View())
 	r.unstored = unstored{output: out, why: storageError(err), retryAt: now.Mono + retryStorage}
 	if first {
 		r.log.Error("a chat cannot be stored, and waits", "chat", r.id.Short(), "err", err)
-		r.feed.showChat(r.chat, session.NoticeMembers, "")
+		r.feed.ShowMembers(r.chat)
 	}
 }
 
@@ -394,9 +400,10 @@ func (r *runner) retry() bool {
 	if r.now().Mono < r.unstored.retryAt || !r.complete(r.unstored.output) {
 		return false
 	}
-	r.unstored, r.feed.problem = unstored{}, nil
+	r.unstored = unstored{}
+	r.feed.SetProblem(nil)
 	r.log.Info("a chat can be stored again", "chat", r.id.Short())
-	r.feed.showChat(r.chat, session.NoticeMembers, "")
+	r.feed.ShowMembers(r.chat)
 	return true
 }
 
@@ -409,7 +416,7 @@ func (r *runner) stall(why *demes.Error) {
 		}
 	}
 	r.finish()
-	r.feed.update(r.chat)
+	r.feed.Update(r.chat)
 }
 
 // finish answers the callers of this turn: their changes are stored now.
@@ -443,7 +450,7 @@ func (r *runner) sleep() (wait time.Duration, wanted bool) {
 		next, exact = r.deadline()
 		next = session.Earlier(next, r.contacts.former.next)
 	}
-	if next = session.Earlier(next, r.feed.waiting.due); next == 0 {
+	if next = session.Earlier(next, r.feed.Due()); next == 0 {
 		return 0, false
 	}
 	now := r.now()

@@ -7,7 +7,6 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat"
-	"github.com/demes-chat/demes/internal/chat/session"
 	"github.com/demes-chat/demes/internal/identity"
 )
 
@@ -74,7 +73,7 @@ func (n *Node) showAgain(ctx context.Context, chats []string) error {
 			continue
 		}
 		_, err := ask(ctx, r, nil, func(c *chat.Chat) (bool, error) {
-			r.feed.showChat(c, session.NoticeMembers, "")
+			r.feed.ShowMembers(c)
 			return true, nil
 		})
 		if ctx.Err() != nil {

@@ -1,8 +1,6 @@
 package node
 
-import (
-	"sync/atomic"
-)
+import "sync/atomic"
 
 // Stats are numbers for operators. Totals count from the start of the program.
 type Stats struct {
@@ -18,10 +16,8 @@ type Stats struct {
 
 // counters are the totals that the chats' goroutines count.
 type counters struct {
-	messages  atomic.Uint64
 	elections atomic.Uint64
 	wakeUps   atomic.Uint64
-	views     atomic.Uint64 // of chats, built
 }
 
 // Stats returns the current numbers.
@@ -30,7 +26,7 @@ func (n *Node) Stats() Stats {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	return Stats{
-		Chats: len(n.runners()), Connections: n.links.Count(), Messages: n.stats.messages.Load(),
+		Chats: len(n.runners()), Connections: n.links.Count(), Messages: n.feeds.Settled(),
 		Elections: n.stats.elections.Load(), WakeUps: n.stats.wakeUps.Load(),
 		Commits: w.commits, CommitSeconds: w.seconds, CommitSecondsMost: w.secondsMost,
 	}

@@ -133,7 +133,7 @@ func (v *visits) bringBack(r *runner, from demes.DeviceID, answer *wire.JoinAnsw
 	if err != nil || next == nil {
 		return err
 	}
-	if v.chats.runner(r.id) != r || r.feed.hidden.Load() {
+	if v.chats.runner(r.id) != r || r.feed.Hidden() {
 		return errors.New("the chat was deleted or entered meanwhile")
 	}
 	return v.chats.replace(context.WithoutCancel(v.ctx), r, next, true)

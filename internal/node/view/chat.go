@@ -1,0 +1,114 @@
+package view
+
+import (
+	"bytes"
+	"cmp"
+
+	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/chat"
+	"github.com/demes-chat/demes/internal/chat/session"
+	"github.com/demes-chat/demes/internal/identity"
+)
+
+// Build builds what the user sees of the chat: its own view, and what this node knows
+// besides. The desk is published if it has changed.
+func (f *Feed) Build(c *chat.Chat) demes.ChatView {
+	v := c.View()
+	if f.problem != nil {
+		v.Problem = f.problem
+	}
+	v.EpochCode = f.code.of(c)
+	v.Invited = f.cfg.Invited(f.id)
+	if v.Title == "" { // nobody else is here yet
+		v.Title = cmp.Or(demes.NamesTitle(v.Invited), f.cfg.Me.Name())
+	}
+	f.cfg.Verified.Show(&v)
+	f.showConsent(c, &v)
+	f.all.lastSeen.look(f.cfg.Now(), &v)
+	f.showPaths(&v)
+	if f.desk.show(c, &v) {
+		f.send(demes.LiveEvent{Type: eventDesk, Detail: v.Desk})
+	}
+	f.SetLast(v)
+	f.built(c)
+	return v
+}
+
+// SetLast stores a view for Last. A chat that cannot be opened has no other.
+func (f *Feed) SetLast(v demes.ChatView) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	f.last = v
+	f.all.views.Add(1)
+}
+
+// Last returns the view that was built last. Any goroutine may call it.
+func (f *Feed) Last() demes.ChatView {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	return f.last
+}
+
+// SetProblem has views say why nothing can be stored; nil: everything can.
+func (f *Feed) SetProblem(why *demes.ProblemView) { f.problem = why }
+
+// Stop publishes that the chat has stopped, and why.
+func (f *Feed) Stop(why *demes.ProblemView) {
+	v := f.Last()
+	v.Problem = why
+	f.SetLast(v)
+	f.send(demes.LiveEvent{Type: string(session.NoticeMembers), Detail: v})
+}
+
+// showConsent adds to a view who is blocked, and whether the chat is a request.
+func (f *Feed) showConsent(c *chat.Chat, v *demes.ChatView) {
+	for i := range v.Members {
+		account, _ := demes.ParseAccountID(v.Members[i].Account) // the chat wrote it
+		v.Members[i].Blocked = f.cfg.Consent.IsBlocked(account)
+	}
+	if v.Phase != demes.PhaseLive && v.Phase != demes.PhaseLobby {
+		return
+	}
+	if v.Blocked = c.IsBlocked(); !v.Blocked {
+		v.Request = f.cfg.Consent.RequestedBy(f.id)
+	}
+}
+
+// showPaths adds to a view how each member is connected with this device.
+func (f *Feed) showPaths(v *demes.ChatView) {
+	names := make(map[string]string, len(v.Members))
+	for _, m := range v.Members {
+		names[m.Device] = m.Name
+	}
+	for i := range v.Members {
+		m := &v.Members[i]
+		d, err := demes.ParseDeviceID(m.Device)
+		if err != nil || d == f.cfg.Me.Device || !f.cfg.IsUp(d) {
+			continue
+		}
+		path := demes.PathDirect
+		if relay, relayed := f.cfg.Path(d); relayed {
+			path = demes.PathRelayed
+			m.Through = names[relay.String()]
+		}
+		m.Path = &path
+	}
+}
+
+// epochCode is the code by which members compare the chat's keys. Computing it takes
+// some milliseconds, so it is computed once for an epoch.
+type epochCode struct {
+	secret []byte
+	digits string
+}
+
+func (e *epochCode) of(c *chat.Chat) string {
+	_, secret := c.Keys.Authenticator()
+	if len(secret) == 0 {
+		return ""
+	}
+	if !bytes.Equal(secret, e.secret) {
+		*e = epochCode{secret: secret, digits: identity.Code(secret)}
+	}
+	return e.digits
+}

@@ -1,0 +1,166 @@
+package view
+
+import (
+	"errors"
+	"slices"
+	"sort"
+
+	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/chat"
+	"github.com/demes-chat/demes/internal/files/replicate"
+	"github.com/demes-chat/demes/internal/journal"
+)
+
+// Page is one page of a chat's messages.
+type Page struct {
+	Messages []demes.MessageView
+	Head     demes.PageHead
+}
+
+// Messages reads the messages of one chat. Only the chat's goroutine uses it.
+type Messages struct {
+	store Store
+	drive *replicate.Drive // nil: the node has no files
+	chat  demes.ChatID
+}
+
+// view returns a stored message as the page shows it.
+func (m Messages) view(c *chat.Chat, entry journal.Entry) demes.MessageView {
+	return m.withFiles(c.Contents.Message(entry))
+}
+
+// withFiles adds to a message who has its files.
+func (m Messages) withFiles(v demes.MessageView) demes.MessageView {
+	for i := range v.Files {
+		f := &v.Files[i]
+		if id, err := demes.ParseHash(f.ID); err == nil && m.drive != nil {
+			kept := m.drive.Copies(m.chat, id)
+			f.Here, f.Copies, f.Keepers = kept.Here, kept.Members, kept.Keepers
+		}
+	}
+	return v
+}
+
+// Page returns one page of messages: see node.Node.Messages.
+func (m Messages) Page(c *chat.Chat, after, before uint64, limit int) (Page, error) {
+	cleared := c.Contents.ClearedPosition()
+	if after != 0 {
+		after = max(after, cleared)
+	}
+	entries, err := m.store.Messages(m.chat, after, before, limit)
+	if err != nil {
+		return Page{}, err
+	}
+	entries = slices.DeleteFunc(entries, func(e journal.Entry) bool { return e.Position <= cleared })
+	head, err := m.head()
+	if err != nil {
+		return Page{}, err
+	}
+	p := Page{Messages: make([]demes.MessageView, 0, len(entries)), Head: head}
+	for _, entry := range entries {
+		p.Messages = append(p.Messages, m.view(c, entry))
+	}
+	reachesEnd := before == 0 && (len(entries) == 0 || entries[len(entries)-1].Position == head.Position)
+	// What was set aside stands before the first message that settled after it, or last if there is none.
+	for _, aside := range slices.Backward(c.Contents.AsidePositions()) {
+		at := slices.IndexFunc(entries, func(e journal.Entry) bool { return e.Position == aside+1 })
+		if reachesEnd && head.Position <= aside {
+			at = len(entries)
+		}
+		if at < 0 {
+			continue
+		}
+		views, err := c.Contents.AsideAfter(aside)
+		if err != nil {
+			return Page{}, err
+		}
+		views = slices.DeleteFunc(views, func(v demes.MessageView) bool { return v.DeletedHere })
+		for i := range views {
+			views[i] = m.withFiles(views[i])
+		}
+		p.Messages = slices.Insert(p.Messages, at, views...)
+	}
+	if reachesEnd {
+		for _, v := range c.Contents.Unsettled() {
+			p.Messages = append(p.Messages, m.withFiles(v))
+		}
+	}
+	return p, nil
+}
+
+// head returns the last settled position, and the running hash after it.
+func (m Messages) head() (demes.PageHead, error) {
+	newest, err := m.store.Messages(m.chat, 0, 0, 1)
+	if err != nil || len(newest) == 0 {
+		return demes.PageHead{Hash: demes.Hash{}.String()}, err
+	}
+	last := newest[0]
+	return demes.PageHead{Generation: last.Line, Position: last.Position, Hash: last.Hash.String()}, nil
+}
+
+// PositionBefore returns the position of the last message that settled before a time in Unix ms.
+func (m Messages) PositionBefore(ms int64) (uint64, error) {
+	newest, err := m.store.Messages(m.chat, 0, 0, 1)
+	if err != nil || len(newest) == 0 {
+		return 0, err
+	}
+	// settled says when the message at a position settled; 0 if this device does not hold it.
+	settled := func(position uint64) (ms int64, err error) {
+		found, err := m.store.Messages(m.chat, 0, position+1, 1)
+		if len(found) > 0 {
+			ms = found[0].LogMs
+		}
+		return ms, err
+	}
+	var failed error
+	position := sort.Search(int(newest[0].Position), func(i int) bool {
+		at, err := settled(uint64(i) + 1)
+		failed = errors.Join(failed, err)
+		return at >= ms
+	})
+	return uint64(position), failed
+}
+
+// Find returns a message that is settled, held or still to be sent. known is false if
+// there is none with that id.
+func (m Messages) Find(c *chat.Chat, id demes.EventID) (v demes.MessageView, known bool, err error) {
+	if v, known = m.pending(c, id); known {
+		return v, true, nil
+	}
+	entry, known, err := m.store.Event(m.chat, id)
+	if err != nil || !known || entry.Event.Kind != demes.KindMessage {
+		return demes.MessageView{}, false, err
+	}
+	return m.view(c, entry), true, nil
+}
+
+// pending returns a message that is not settled; known is false if there is none with this id.
+func (m Messages) pending(c *chat.Chat, id demes.EventID) (v demes.MessageView, known bool) {
+	if v, known = c.Contents.Find(id); known {
+		v = m.withFiles(v)
+	}
+	return v, known
+}
+
+// Named is Find for a message that the user named.
+func (m Messages) Named(c *chat.Chat, id demes.EventID) (demes.MessageView, error) {
+	v, known, err := m.Find(c, id)
+	if err == nil && !known {
+		err = demes.Problem(demes.CodeUnknownMessage, "There is no such message", "Open the chat again.")
+	}
+	return v, err
+}
+
+// Get is Find for a message that must be there.
+func (m Messages) Get(c *chat.Chat, id demes.EventID) (demes.MessageView, error) {
+	v, known, err := m.Find(c, id)
+	if err == nil && !known {
+		err = demes.Problem(demes.CodeInternal, "The message is not here any more", "Open the chat again.")
+	}
+	return v, err
+}
+
+// isCleared reports whether a message is in the part of the history that the user has cleared. It is not listed.
+func isCleared(c *chat.Chat, v demes.MessageView) bool {
+	return v.Position != nil && *v.Position <= c.Contents.ClearedPosition()
+}

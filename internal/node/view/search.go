@@ -1,0 +1,84 @@
+package view
+
+import (
+	"strings"
+
+	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/chat"
+	"github.com/demes-chat/demes/internal/journal"
+	"github.com/demes-chat/demes/internal/richtext"
+	"github.com/demes-chat/demes/internal/terms"
+)
+
+// Search finds messages by their words, as the user sees them now. words are the query's text.
+func (m Messages) Search(c *chat.Chat, q demes.SearchQuery, words terms.Query) (out []demes.HitView, err error) {
+	ask := journal.Query{Terms: words.Terms(), Chat: m.chat, Authors: authors(c, q.From), Files: q.Files, Limit: q.Limit}
+	if q.From != "" && len(ask.Authors) == 0 {
+		return nil, nil
+	}
+	if !q.Since.IsZero() {
+		ask.FromMs = q.Since.UnixMilli()
+	}
+	if !q.Before.IsZero() {
+		ask.ToMs = q.Before.UnixMilli()
+	}
+	found, err := m.store.Search(ask)
+	if err != nil {
+		return nil, err
+	}
+	seen := map[demes.EventID]bool{}
+	for _, hit := range found {
+		id := hit.Event
+		if hit.Target != nil {
+			id = *hit.Target
+		}
+		v, known, err := m.Find(c, id)
+		if err != nil {
+			return nil, err
+		}
+		text := searched(v, v.Text)
+		if known && !seen[id] && text != "" && (words.Empty() || len(words.Find(text)) > 0) {
+			seen[id] = true
+			out = append(out, hitView(v, words))
+		}
+	}
+	return out, nil
+}
+
+// searched returns what words are looked for in: a message's text and the names of its files.
+func searched(v demes.MessageView, text string) string {
+	lines := []string{text}
+	for _, f := range v.Files {
+		lines = append(lines, f.Name)
+	}
+	return strings.TrimSpace(strings.Join(lines, "\n"))
+}
+
+// authors returns the devices of the people whom a word names: by the beginning of a name, by an
+// account or by a device. Former members are among them.
+func authors(c *chat.Chat, word string) (out []demes.DeviceID) {
+	if word == "" {
+		return nil
+	}
+	name := terms.Parse(word)
+	for _, d := range c.Devices() {
+		account := c.CertOf(d) != nil && c.PersonOf(d).String() == word
+		if account || d.String() == word || len(name.Find(c.PersonName(d))) > 0 {
+			out = append(out, d)
+		}
+	}
+	return out
+}
+
+// hitView shows what was found, without the marks of the text.
+func hitView(v demes.MessageView, words terms.Query) demes.HitView {
+	found := searched(v, richtext.Plain(v.Text))
+	out := demes.HitView{Chat: v.Chat, Message: v.ID, Position: v.Position, Author: v.Author, SentAt: v.SentAt}
+	var text strings.Builder
+	for _, part := range terms.Snippet(found, words.Find(found)) {
+		text.WriteString(part.Text)
+		out.Parts = append(out.Parts, demes.SnippetPart{Text: part.Text, Found: part.Found})
+	}
+	out.Snippet = text.String()
+	return out
+}
