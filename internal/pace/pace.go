@@ -3,6 +3,7 @@
 package pace
 
 import (
+	"context"
 	"math/bits"
 	"time"
 )
@@ -40,4 +41,16 @@ func Stretch(now, wait int64) int64 {
 	}
 	step := int64(leastMs/share) << (bits.Len64(uint64(wait/leastMs)) - 1) // the same for waits of about the same length
 	return (now+wait+step-1)/step*step - now
+}
+
+// Sleep waits for exactly this time. It returns false when the context ended first.
+func Sleep(ctx context.Context, d time.Duration) bool {
+	timer := time.NewTimer(d)
+	defer timer.Stop()
+	select {
+	case <-timer.C:
+		return true
+	case <-ctx.Done():
+		return false
+	}
 }

@@ -10,10 +10,11 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/demes-chat/demes/internal/longtest"
 	"github.com/demes-chat/demes/internal/release"
 )
 
-// The commands are compared in cmd/demes, which no other package can import.
+// The commands are compared in internal/cli, which does not export them.
 
 const root = "../../.."
 
@@ -84,5 +85,12 @@ func TestDescriptionsAreThoseOfTheReleases(t *testing.T) {
 				t.Errorf("%s is not what the release says", file)
 			}
 		}
+	}
+}
+
+func TestCommandsOfTheNextReleaseCanBeDescribed(t *testing.T) {
+	longtest.Only(t)
+	if facts := must(commandsOf(root))(t); facts["demes run"] != "command" {
+		t.Errorf("demes run is not among the %d facts of today's commands", len(facts))
 	}
 }

@@ -104,7 +104,7 @@ func (f Facts) Breaks(later Facts) (breaks []string) {
 var commandsSource string
 
 // printCommands makes a release's command print its commands and end before main runs.
-const printCommands = `package main
+const printCommands = `package surface
 
 import (
 	"encoding/json"
@@ -127,13 +127,12 @@ func commandsOf(source string) (facts Facts, err error) {
 		return nil, err
 	}
 	defer os.RemoveAll(work)
-	files := map[string]string{
-		"zz_commands.go": strings.Replace(commandsSource, "package surface", "package main", 1),
-		"zz_print.go":    printCommands,
-	}
+	dir, clause := commandsPackage(source)
+	files := map[string]string{"zz_commands.go": commandsSource, "zz_print.go": printCommands}
 	replace := map[string]string{}
-	for name := range files {
-		replace[filepath.Join("cmd", "demes", name)] = filepath.Join(work, name)
+	for name, text := range files {
+		files[name] = strings.Replace(text, "package surface", clause, 1)
+		replace[filepath.Join(dir, name)] = filepath.Join(work, name)
 	}
 	overlay, _ := json.Marshal(map[string]any{"Replace": replace}) // only strings
 	files["overlay.json"] = string(overlay)
@@ -147,6 +146,15 @@ func commandsOf(source string) (facts Facts, err error) {
 		err = json.Unmarshal(out, &facts)
 	}
 	return facts, err
+}
+
+// commandsPackage finds the package that has a release's commands. Early releases have them in main.
+func commandsPackage(source string) (dir, clause string) {
+	dir = filepath.Join("internal", "cli")
+	if _, err := os.Stat(filepath.Join(source, dir)); err != nil {
+		return filepath.Join("cmd", "demes"), "package main"
+	}
+	return dir, "package cli"
 }
 
 // goTool runs the go command in a module and returns its output.

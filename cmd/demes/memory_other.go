@@ -1,5 +1,0 @@
-//go:build !linux
-
-package main
-
-func (p *profile) memoryFolder() (string, error) { return "", errNoMemory }

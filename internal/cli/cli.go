@@ -1,0 +1,40 @@
+// Package cli is the command line of DeMes.
+//
+// "demes run" turns its flags into a daemon.Config (run.go). Nearly all other commands are
+// clients of the local API (task.go): what the page can do, a command can do too. Nothing
+// here decides anything about chats.
+package cli
+
+import (
+	"cmp"
+	"context"
+	"os"
+	"os/signal"
+	"syscall"
+
+	"github.com/demes-chat/demes/internal/daemon"
+	"github.com/demes-chat/demes/internal/desktop"
+	"github.com/demes-chat/demes/internal/store"
+)
+
+// Main runs the command line of this process and returns its exit code. Release is the
+// version of the program, or empty if it is no release.
+func Main(release string) int {
+	// The first signal stops the node cleanly. The second one is no longer caught and ends
+	// the process. Closing the terminal window counts as a signal, unless nohup is used.
+	leave := []os.Signal{os.Interrupt, syscall.SIGTERM}
+	if !signal.Ignored(syscall.SIGHUP) {
+		leave = append(leave, syscall.SIGHUP)
+	}
+	ctx, stop := signal.NotifyContext(context.Background(), leave...)
+	context.AfterFunc(ctx, stop)
+	if os.Getenv("GOMAXPROCS") == "" {
+		go daemon.AdjustCores(ctx)
+	}
+	p := &program{
+		console: console{stdin: os.Stdin, stdout: os.Stdout, stderr: os.Stderr}, profile: profile{env: os.Getenv},
+		version: cmp.Or(release, builtVersion()), keyring: store.SystemRing(),
+		runDaemon: daemon.Run, browse: desktop.OpenBrowser, notify: showNotification,
+	}
+	return p.execute(ctx, os.Args[1:])
+}

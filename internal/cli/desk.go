@@ -1,0 +1,97 @@
+package cli
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/demes-chat/demes"
+)
+
+// changeDesk changes what only this user sees of a chat.
+func (t *task) changeDesk(ctx context.Context, change demes.DeskChange) error {
+	return t.node.Call(ctx, "PATCH", t.inChat("desk"), change, nil)
+}
+
+func pinCommand(p *program) *cobra.Command {
+	var off bool
+	command := &cobra.Command{
+		Use:   "pin",
+		Short: "Pin a chat to the top of your list",
+		Long:  "Pin a chat to the top of your list, or unpin it with --off. Only you see this.",
+	}
+	command.Flags().BoolVar(&off, "off", false, "unpin the chat")
+	return p.chatCommand(command, func(ctx context.Context, t *task) error {
+		pinned := !off
+		return t.changeDesk(ctx, demes.DeskChange{Pinned: &pinned})
+	})
+}
+
+func archiveCommand(p *program) *cobra.Command {
+	var off bool
+	command := &cobra.Command{
+		Use:   "archive",
+		Short: "Move a chat to your archive",
+		Long: `Move a chat to your archive, or back to your list with --off. You stay a member.
+
+The next notification moves the chat back to your list. To keep it in the
+archive, turn its notifications off: demes notify none.`,
+	}
+	command.Flags().BoolVar(&off, "off", false, "move the chat back to your list")
+	return p.chatCommand(command, func(ctx context.Context, t *task) error {
+		archived := !off
+		return t.changeDesk(ctx, demes.DeskChange{Archived: &archived})
+	})
+}
+
+func notifyCommand(p *program) *cobra.Command {
+	levels := []string{string(demes.NotifyAll), string(demes.NotifyMentions), string(demes.NotifyNone)}
+	var mute time.Duration
+	command := &cobra.Command{
+		Use:   "notify [all|mentions|none]",
+		Short: "Choose the notifications of a chat, or mute it",
+		Long: `Choose the notifications of a chat: for all messages, only for messages that
+mention you (@name), or none. With --mute, there are none for some time.`,
+		Args: func(cmd *cobra.Command, args []string) error {
+			muted := cmd.Flags().Changed("mute")
+			switch {
+			case muted && mute <= 0:
+				return usageError{errors.New("--mute takes a time such as 8h; to unmute the chat: demes notify all")}
+			case len(args) == 0 && muted, len(args) == 1 && slices.Contains(levels, args[0]):
+				return nil
+			}
+			return usageError{fmt.Errorf("%q needs all, mentions, none or --mute TIME; see: %s --help", cmd.CommandPath(), cmd.CommandPath())}
+		},
+	}
+	command.Flags().DurationVar(&mute, "mute", 0, "no notifications for this `TIME`, such as 8h")
+	return p.chatCommand(command, func(ctx context.Context, t *task) error {
+		var until time.Time // a time in the past: choosing a level ends --mute
+		if mute > 0 {
+			until = time.Now().Add(mute).UTC()
+		}
+		change := demes.DeskChange{MutedUntil: &until}
+		if len(t.args) > 0 {
+			level := demes.NotifyLevel(t.args[0])
+			change.Notify = &level
+		}
+		return t.changeDesk(ctx, change)
+	})
+}
+
+// deskState continues a chat's state with what only this user sees.
+func deskState(desk demes.DeskView) (words string) {
+	if desk.Pinned {
+		words += ", pinned"
+	}
+	if desk.Archived {
+		words += ", archived"
+	}
+	if desk.Notify == demes.NotifyNone || desk.MutedUntil != nil {
+		words += ", muted"
+	}
+	return words
+}

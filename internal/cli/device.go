@@ -1,0 +1,216 @@
+package cli
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/api/client"
+	"github.com/demes-chat/demes/internal/daemon"
+)
+
+const devicesPath = "/account/devices"
+
+func devicesCommand(p *program) *cobra.Command {
+	return p.nodeCommand(&cobra.Command{Use: "devices", Short: "List your devices"}, func(ctx context.Context, t *task) error {
+		return t.showDevices(client.Get[demes.DevicesView](ctx, t.node, devicesPath))
+	})
+}
+
+// showDevices prints what a call about devices returned.
+func (t *task) showDevices(view demes.DevicesView, err error) error {
+	if err != nil {
+		return err
+	}
+	rows := [][]string{{"DEVICE", "NAME", "ADDED", "CHATS", "STATE"}}
+	for _, d := range view.Devices {
+		state := "offline"
+		switch {
+		case d.This && d.Revoked:
+			state = "this device; it was removed from your account"
+		case d.Revoked:
+			state = "revoked; it is being taken out of the chats"
+		case d.This:
+			state = "this device"
+		case d.Online:
+			state = "online"
+		case d.LastSeen != nil:
+			state = "offline since " + d.LastSeen.Local().Format("2 January 15:04")
+		}
+		rows = append(rows, []string{d.Device, d.Name, d.AddedAt.Local().Format("2 January 2006"), fmt.Sprint(d.Chats), state})
+	}
+	t.answerTable(view, rows)
+	if pending := view.Pending; pending != nil && !t.json {
+		t.printf("\nA new device asks to be added: %s at %s, with the code %s.\nIf the new device shows the same code, add it with demes device confirm.\n",
+			plain(pending.Label), plain(pending.Address), plain(pending.Code))
+	}
+	return nil
+}
+
+func deviceCommand(p *program) *cobra.Command {
+	command := &cobra.Command{
+		Use:   "device",
+		Short: "Add, rename or remove a device",
+		Long: `Use your account on several devices. All of them are in all your chats, and each
+has its own keys. Only the first device has the 24 words of your account.
+
+To add a device:
+
+  1. Here:             demes device add
+  2. On the new one:   demes run --link LINK
+  3. Compare the codes that both show, then here:   demes device confirm`,
+		Args: noCommand,
+		RunE: func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
+	}
+	p.addJSONFlag(command)
+	command.AddCommand(addDeviceCommand(p), confirmDeviceCommand(p), renameDeviceCommand(p), revokeDeviceCommand(p), renewDeviceCommand(p))
+	return command
+}
+
+func addDeviceCommand(p *program) *cobra.Command {
+	var qr bool
+	command := &cobra.Command{
+		Use:   "add",
+		Short: "Create a link for a new device",
+		Long: `Create a link for a new device, and use it there: demes run --link LINK. The
+link works for one device and for 10 minutes. The device is added once you have
+confirmed it.`,
+	}
+	addQRFlag(command, &qr)
+	return p.nodeCommand(command, func(ctx context.Context, t *task) error {
+		made, err := client.Post[demes.InviteView](ctx, t.node, devicesPath, nil)
+		if err != nil {
+			return err
+		}
+		return t.showLink(made, qr)
+	})
+}
+
+func confirmDeviceCommand(p *program) *cobra.Command {
+	var code string
+	command := &cobra.Command{
+		Use:   "confirm",
+		Short: "Add the new device if both show the same code",
+	}
+	command.Flags().StringVar(&code, "code", "", "only add a device that shows this `CODE`")
+	return p.nodeCommand(command, func(ctx context.Context, t *task) error {
+		devices, err := client.Get[demes.DevicesView](ctx, t.node, devicesPath)
+		if err != nil {
+			return err
+		}
+		if pending := devices.Pending; code != "" && (pending == nil || pending.Code != code) {
+			return demes.Problem(demes.CodeRefused, "No new device shows this code", "Do not confirm another one. Create a new link with demes device add.")
+		}
+		return t.showDevices(client.Post[demes.DevicesView](ctx, t.node, devicesPath+"/confirm", nil))
+	})
+}
+
+func renameDeviceCommand(p *program) *cobra.Command {
+	return p.nodeCommand(&cobra.Command{
+		Use:   "rename DEVICE NAME",
+		Short: "Change the name of a device",
+		Long: `Change the name of one of your devices. Only your own devices see it. DEVICE is
+its name, its id or the start of it, from demes devices.`,
+		Args: needs("a device", "a name"),
+	}, func(ctx context.Context, t *task) error {
+		return t.changeDevice(ctx, "PATCH", map[string]string{"name": t.args[1]})
+	})
+}
+
+func revokeDeviceCommand(p *program) *cobra.Command {
+	return p.nodeCommand(&cobra.Command{
+		Use:   "revoke DEVICE",
+		Short: "Remove a lost device from your account",
+		Long: `Remove a lost device from your account, for good. DEVICE is its name, its id or
+the start of it, from demes devices.
+
+Everybody who hears of it stops sending to that device, in all chats, and tells
+the other members. Tell people who share no chat with them or with this device
+yourself. The device keeps the messages it has. If it has your 24 words, whoever
+can unlock it can still act as you: then you need a new account.`,
+		Args: needs("a device"),
+	}, func(ctx context.Context, t *task) error {
+		err := t.changeDevice(ctx, "DELETE", nil)
+		if err == nil && !t.json {
+			t.printf("\nThe device is revoked. Keep DeMes running until your contacts have been online:\neach stops sending to it when they hear of it.\n")
+		}
+		return err
+	})
+}
+
+// changeDevice makes a call about the device that the first argument names, and shows all devices.
+func (t *task) changeDevice(ctx context.Context, method string, body any) error {
+	before, err := client.Get[demes.DevicesView](ctx, t.node, devicesPath)
+	if err != nil {
+		return err
+	}
+	device, err := findDevice(before.Devices, t.args[0])
+	if err != nil {
+		return err
+	}
+	var after demes.DevicesView
+	err = t.node.Call(ctx, method, devicesPath+client.Path(device), body, &after)
+	return t.showDevices(after, err)
+}
+
+// findDevice returns the id of the one device that has a name, or whose id begins so. If there is none, the
+// node is left to say that.
+func findDevice(all []demes.DeviceView, text string) (string, error) {
+	var found []string
+	for _, d := range all {
+		if d.Device == text { // no name can hide an id
+			return text, nil
+		}
+		if text != "" && (d.Name == text || strings.HasPrefix(d.Device, text)) {
+			found = append(found, d.Device)
+		}
+	}
+	switch {
+	case text == "":
+		return "", usageError{errors.New("the device is empty")}
+	case len(found) > 1:
+		return "", demes.Problem(demes.CodeBadInput, "This fits several of your devices", "Nothing was changed. Use the id from demes devices.")
+	case len(found) == 1:
+		return found[0], nil
+	}
+	return text, nil
+}
+
+func renewDeviceCommand(p *program) *cobra.Command {
+	return p.nodeCommand(&cobra.Command{
+		Use:   "renew",
+		Short: "Repair a profile that was restored from an old backup",
+		Long: `Repair a profile that was restored from an old backup, or copied while another
+copy is still in use. It becomes a new device of yours, which replaces the old
+one in all your chats. Your messages stay.`,
+	}, func(ctx context.Context, t *task) error {
+		lock, err := client.Post[demes.LockView](ctx, t.node, devicesPath+"/renew", nil)
+		if err != nil {
+			return err
+		}
+		text := "This profile is now a new device. It rejoins your chats automatically.\n"
+		if lock.Locked {
+			text = "This profile is now a new device. It rejoins your chats when you unlock it: demes unlock\n"
+		}
+		t.answer(lock, "%s", text)
+		return nil
+	})
+}
+
+// enrolment is what --link asks for; nil without a link.
+func (p *program) enrolment(link string) (*daemon.Enrolment, error) {
+	if link == "" {
+		return nil, nil
+	}
+	link, err := p.readLink(link)
+	if err != nil {
+		return nil, err
+	}
+	return &daemon.Enrolment{Link: link, Show: func(code string) {
+		_, _ = fmt.Fprintf(p.stderr, "demes: the code is %s. If your other device shows the same code, confirm it there (demes device confirm).\n", code)
+	}}, nil
+}

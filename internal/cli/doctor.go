@@ -1,0 +1,206 @@
+package cli
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/api/client"
+	"github.com/demes-chat/demes/internal/files/blob"
+	"github.com/demes-chat/demes/internal/store"
+)
+
+const (
+	// leastFree is how much free space a disk should have: a busy chat writes some
+	// megabytes a day.
+	leastFree = 200 << 20
+	// mostOff is how wrong the clock may be.
+	mostOff = 2 * time.Minute
+	// networkTries is how often the node is asked while its search has no result: half a minute.
+	networkTries = 10
+)
+
+// check is one result of demes doctor.
+type check struct {
+	Name   string `json:"name"`
+	OK     bool   `json:"ok"`
+	Detail string `json:"detail"`
+	Advice string `json:"advice"` // empty when there is nothing to improve
+}
+
+func doctorCommand(p *program) *cobra.Command {
+	command := &cobra.Command{
+		Use:   "doctor",
+		Short: "Check your network, clock, disk and keys",
+		Long: `Check your network, clock, disk and keys, and get advice. The exit code is 1
+when something needs your attention.`,
+		Args: needs(),
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			dir, err := p.folder()
+			if err != nil {
+				return err
+			}
+			checks := p.checkNode(cmd.Context())
+			if _, err := os.Stat(dir); err == nil {
+				checks = append(checks, checkDisk(dir), checkKey(dir))
+			}
+			return p.report(checks)
+		},
+	}
+	p.addJSONFlag(command)
+	return command
+}
+
+func (p *program) report(checks []check) error {
+	well := true
+	for _, c := range checks {
+		well = well && c.OK
+		if p.json {
+			continue
+		}
+		mark := "ok"
+		if !c.OK {
+			mark = "bad"
+		}
+		p.printf("%-4s  %-8s %s\n", mark, c.Name, plain(c.Detail))
+		if c.Advice != "" {
+			p.printf("               %s\n", plain(c.Advice))
+		}
+	}
+	if p.json {
+		p.printJSON(map[string][]check{"checks": checks})
+	}
+	if !well {
+		return fmt.Errorf("something needs your attention: see above")
+	}
+	return nil
+}
+
+// checkNode checks what only a running node knows.
+func (p *program) checkNode(ctx context.Context) []check {
+	node, err := p.node()
+	if err == nil {
+		var network demes.NetworkView
+		if network, err = settledNetwork(ctx, node); err == nil {
+			return []check{checkReach(network), checkRouter(network), checkSearch(network), checkClock(network)}
+		}
+	}
+	c := check{Name: "node", Detail: err.Error()}
+	if problem := (*demes.Error)(nil); errors.As(err, &problem) {
+		c.Detail, c.Advice = problem.Title+", so the network and the clock are not checked", problem.Detail
+	}
+	return []check{c}
+}
+
+// settledNetwork gives a search that has just begun some time. Each call waits for it a little.
+func settledNetwork(ctx context.Context, node *client.Client) (v demes.NetworkView, err error) {
+	for range networkTries {
+		if v, err = client.Get[demes.NetworkView](ctx, node, "/network"); err != nil || v.Search != demes.SearchStarting {
+			break
+		}
+	}
+	return v, err
+}
+
+// checkReach says who can connect to the node.
+func checkReach(v demes.NetworkView) check {
+	advice := fmt.Sprintf("Turn on UPnP in your router, or forward port %d (UDP and TCP) to this computer. A member on a server helps everyone in the chat: see docs/server.md.", v.Port)
+	switch {
+	case v.Reach == demes.ReachAll && len(v.Open) > 0:
+		return check{Name: "reach", OK: true, Detail: "Anyone can connect to this node, at " + strings.Join(v.Open, " and ")}
+	case v.Reach == demes.ReachAll:
+		return check{Name: "reach", OK: true, Detail: fmt.Sprintf("Anyone can connect to this node, through %d other members", v.Relays)}
+	case v.Reach == demes.ReachNone:
+		return check{Name: "reach", Detail: "This computer has no network", Advice: "Connect it by Wi-Fi or cable. What you write is sent then."}
+	case v.Reach == demes.ReachSought:
+		return check{Name: "reach", OK: true, Detail: "People in other networks can connect to this node, but it may take a minute and fails with some routers", Advice: advice}
+	case v.Search == demes.SearchIdle || v.Search == demes.SearchOff && v.Router == demes.RouterIdle:
+		return check{Name: "reach", OK: true, Detail: "People in your local network can connect to this node. Other networks are not checked",
+			Advice: "To check them, create an invite (demes invite) and run demes doctor again."}
+	}
+	return check{Name: "reach", Detail: "Only people in your local network can connect to this node", Advice: advice}
+}
+
+// checkRouter is never bad by itself: checkReach says what follows from it.
+func checkRouter(v demes.NetworkView) check {
+	c := check{Name: "router", OK: true, Detail: "Your router does not open a port for this node (UPnP or NAT-PMP)"}
+	switch {
+	case v.Mapped:
+		c.Detail = "Your router opens a port for this node"
+	case v.Router == demes.RouterOff:
+		c.Detail = "Asking your router for a port is turned off (see demes network)"
+	case v.Router == demes.RouterIdle:
+		c.Detail = "Not checked: your router is asked for a port once you invite somebody"
+	}
+	return c
+}
+
+// checkSearch says whether members who have a new address can be found.
+func checkSearch(v demes.NetworkView) check {
+	const search = "The search for members in the BitTorrent network "
+	switch v.Search {
+	case demes.SearchOff:
+		return check{Name: "search", OK: true, Detail: search + "is turned off (see demes network)"}
+	case demes.SearchIdle:
+		return check{Name: "search", OK: true, Detail: "Not checked: there is nobody to look for in the BitTorrent network"}
+	case demes.SearchWorks:
+		return check{Name: "search", OK: true, Detail: search + "works"}
+	case demes.SearchStarting:
+		return check{Name: "search", Detail: search + "has no result yet", Advice: "Run demes doctor again in a minute."}
+	}
+	return check{Name: "search", Detail: search + "does not work",
+		Advice: "Your network may block it, or UDP. A member on a server makes it unnecessary: see docs/server.md."}
+}
+
+func checkClock(v demes.NetworkView) check {
+	off, way := time.Duration(v.ClockOff)*time.Millisecond, "ahead of"
+	if off < 0 {
+		way = "behind"
+	}
+	switch {
+	case v.Connected == 0:
+		return check{Name: "clock", OK: true, Detail: "No member is online to compare your clock with"}
+	case off.Abs() > mostOff:
+		advice := "Let your system set the time automatically. Messages show the wrong time, and invites may expire too early or too late."
+		if v.Connected == 1 {
+			advice = "One of the two is wrong. " + advice
+		}
+		by := strings.TrimSuffix(off.Abs().Round(time.Minute).String(), "0s")
+		return check{Name: "clock", Detail: fmt.Sprintf("Your clock is %s %s the other members'", by, way), Advice: advice}
+	}
+	return check{Name: "clock", OK: true, Detail: "Your clock is right"}
+}
+
+func checkDisk(dir string) check {
+	free, err := blob.FreeSpace(dir)
+	switch {
+	case err != nil:
+		return check{Name: "disk", OK: true, Detail: "The free disk space is unknown: " + err.Error()}
+	case free < leastFree:
+		return check{Name: "disk", Detail: fmt.Sprintf("Only %d MB are free", free>>20), Advice: "Free some space. On a full disk DeMes cannot save messages."}
+	case free < 10<<30:
+		return check{Name: "disk", OK: true, Detail: fmt.Sprintf("%d MB are free", free>>20)}
+	}
+	return check{Name: "disk", OK: true, Detail: fmt.Sprintf("%d GB are free", free>>30)}
+}
+
+// checkKey says what protects the chats on this disk.
+func checkKey(dir string) check {
+	place, err := store.PlaceOfKey(dir)
+	switch {
+	case err != nil:
+		return check{Name: "key", Detail: "The key of your chats cannot be read: " + err.Error(), Advice: "Check that the data folder belongs to you."}
+	case place == store.KeyPassphrase:
+		return check{Name: "key", OK: true, Detail: "Your chats are protected by a passphrase"}
+	case place == store.KeyKeychain:
+		return check{Name: "key", OK: true, Detail: "Your chats are protected by the system's keychain"}
+	}
+	return check{Name: "key", OK: true, Detail: "The key of your chats is stored next to them: anyone who can read the data folder can read your chats",
+		Advice: "Set a passphrase: demes passphrase set"}
+}

@@ -1,0 +1,189 @@
+package cli
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io/fs"
+	"net/url"
+	"os"
+	"path/filepath"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/atomicfile"
+	"github.com/demes-chat/demes/internal/minutes"
+	"github.com/demes-chat/demes/internal/wire"
+)
+
+// part says what demes export puts into a file.
+type part struct {
+	chat     string
+	from, to uint64
+	hide     []uint
+	signed   bool
+}
+
+func exportCommand(p *program) *cobra.Command {
+	var account string
+	var part part
+	command := &cobra.Command{
+		Use:   "export FILE | export --account FILE [-]",
+		Short: "Save a chat to a file that proves itself, or your account",
+		Long: `Save a chat, or a part of it, to a file. FILE.html is a page that everybody can
+read, FILE.jsonl is for programs. Anybody can check with demes verify that no
+message in it was changed or left out, and needs no account for that. With
+--signed, the devices of all members who are online sign that, too.
+
+With --account, save your account to an encrypted file instead, which demes
+import restores on another device. It contains who you are, whom you verified and
+the list of your chats, but no messages. You choose a passphrase for the file. If
+your profile has a passphrase, you are asked for that one first. "-" reads both
+from standard input, one line each.`,
+		Example: `  demes export minutes.html --from 41 --to 57 --hide 44,45 --signed
+  demes verify minutes.html`,
+		Args: func(cmd *cobra.Command, args []string) error {
+			if account == "" {
+				return needs("a file, or --account FILE")(cmd, args)
+			}
+			return optionalDash(cmd, args)
+		},
+	}
+	flags := command.Flags()
+	flags.StringVar(&account, "account", "", "the `FILE` to create for your account")
+	flags.StringVarP(&part.chat, "chat", "c", "", "the `CHAT`: its title, or the start of its id; not needed if you have only one")
+	flags.Uint64Var(&part.from, "from", 0, "begin with the message that has this `NUMBER`")
+	flags.Uint64Var(&part.to, "to", 0, "end with the message that has this `NUMBER`")
+	flags.UintSliceVar(&part.hide, "hide", nil, "black out the messages with these `NUMBERS`")
+	flags.BoolVar(&part.signed, "signed", false, "have it signed by the members who are online")
+	return p.nodeCommand(command, func(ctx context.Context, t *task) error {
+		if account != "" {
+			return t.exportAccount(ctx, account)
+		}
+		return t.exportChat(ctx, t.args[0], part)
+	})
+}
+
+// requireFree returns an error if there is a file with this name.
+func requireFree(file string) error {
+	if _, err := os.Lstat(file); !errors.Is(err, fs.ErrNotExist) {
+		return demes.Problem(demes.CodeBadInput, "The file "+file+" already exists", "Choose another name.")
+	}
+	return nil
+}
+
+// exportChat saves a part of a chat.
+func (t *task) exportChat(ctx context.Context, file string, part part) error {
+	kind := strings.TrimPrefix(filepath.Ext(file), ".")
+	if kind != "html" && kind != "jsonl" {
+		return demes.Problem(demes.CodeBadInput, "What kind of file do you want?", "Choose a name that ends with .html or .jsonl.")
+	}
+	if err := requireFree(file); err != nil {
+		return err
+	}
+	list, err := t.chats(ctx)
+	if err != nil {
+		return err
+	}
+	if part.chat == "" && len(list.Chats) == 1 { // also one that the user has left
+		part.chat = list.Chats[0].ID
+	}
+	if t.chat, err = chooseChat(list.Chats, part.chat); err != nil {
+		return err
+	}
+	query := url.Values{"format": {kind}, "from": {fmt.Sprint(part.from)}, "to": {fmt.Sprint(part.to)}}
+	if len(part.hide) > 0 {
+		query.Set("hide", strings.ReplaceAll(strings.Trim(fmt.Sprint(part.hide), "[]"), " ", ","))
+	}
+	if part.signed {
+		query.Set("signed", "true")
+	}
+	made, err := t.node.Read(ctx, t.inChat("export")+"?"+query.Encode())
+	if err != nil {
+		return err
+	}
+	if err := atomicfile.Write(file, made); err != nil {
+		return demes.Problem(demes.CodeStorage, "The file cannot be written: "+reason(err), "Choose another name or folder.")
+	}
+	t.answer(struct{}{}, "%s\n", plain(file))
+	if part.from == 0 && part.to == 0 {
+		t.warnOfEarlier(ctx, made)
+	}
+	return nil
+}
+
+// warnOfEarlier says so if this device has messages from before the export of a whole chat.
+func (t *task) warnOfEarlier(ctx context.Context, file []byte) {
+	m, err := minutes.Check(file)
+	if err != nil || m.Position == 0 {
+		return
+	}
+	page, _ := t.node.Messages(ctx, t.chat.ID, fmt.Sprintf("before=%d&limit=1", m.Position+1)) // the file is saved in any case
+	for _, earlier := range page.Messages {
+		if at := earlier.Position; at != nil {
+			_, _ = fmt.Fprintf(t.stderr, "Messages up to %d are from before you came back, and are not in this file. Export them with --to %[1]d.\n", *at)
+		}
+	}
+}
+
+// isMinutes reports whether a word names a file of a chat.
+func isMinutes(word string) bool {
+	kind := filepath.Ext(word)
+	return kind == ".html" || kind == ".jsonl"
+}
+
+// checkMinutes verifies a file that demes export has written, and says who vouches for it.
+func (c *console) checkMinutes(name string) error {
+	file, err := os.ReadFile(name)
+	if err != nil {
+		return demes.Problem(demes.CodeBadInput, name+" cannot be read: "+reason(err), "Choose a file that demes export has saved.")
+	}
+	m, err := minutes.Check(file)
+	if errors.Is(err, wire.ErrNewer) {
+		return demes.Problem(demes.CodeNeedsUpdate, "This file needs a newer version of DeMes",
+			"It was not checked: it may be genuine or not. Update DeMes, and run this command again.")
+	}
+	if err != nil {
+		return demes.Problem(demes.CodeBadInput, "This file is not as it was: "+err.Error(), "Ask for the original, or for a new export.")
+	}
+	first, last, hidden := uint64(0), uint64(0), 0
+	for _, message := range m.Messages {
+		if first == 0 {
+			first = message.Position
+		}
+		last = max(last, message.Position)
+		if message.Hidden {
+			hidden++
+		}
+	}
+	c.printf("%s: messages %d to %d, complete and in their order. Blacked out or deleted: %d.\n", plain(m.Title), first, last, hidden)
+	for _, signer := range m.Signers {
+		c.printf("  %s signed all of it on %s. Account %s\n", plain(signer.Name), signer.At.Format("2006-01-02 15:04 UTC"), signer.Account)
+	}
+	if n := m.Unproven(); n > 0 {
+		c.printf("That %d entries had no effect is only what the file says: nobody has signed it.\n", n)
+	}
+	c.printf("%s", vouchedChanges(m))
+	for _, witness := range m.Witnesses() {
+		c.printf("  %s signed the order up to message %d. Account %s\n", plain(witness.Name), witness.Position, witness.Account)
+	}
+	c.printf("Only the accounts prove who somebody is: names can be chosen freely.\n")
+	return nil
+}
+
+// vouchedChanges says how far the lines about members and settings in a file are proven.
+func vouchedChanges(m *minutes.Minutes) string {
+	var names []string
+	for _, signer := range m.Signers {
+		if signer.Changes {
+			names = append(names, plain(signer.Name))
+		}
+	}
+	count := fmt.Sprintf("Lines about members and settings: %d. ", len(m.Changes))
+	if len(names) > 0 {
+		return count + "Signed as true and complete by " + strings.Join(names, ", ") + ".\n"
+	}
+	return count + "Who came and went, and that no such line is missing, is only what the file says: nobody has signed it.\n"
+}

@@ -1,0 +1,79 @@
+package cli
+
+import (
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/demes-chat/demes/internal/api/apitest"
+)
+
+func TestAChatIsSavedAndChecked(t *testing.T) {
+	node := apitest.NewNode()
+	if _, err := node.FoundLive(t.Context(), "Ducks"); err != nil {
+		t.Fatal(err)
+	}
+	dir, _ := serve(t, node)
+	for _, kind := range []string{"html", "jsonl"} {
+		file := filepath.Join(t.TempDir(), "minutes."+kind)
+		if text := command1(t, dir, []string{"export", file, "--from", "1", "--hide", "2,3"}, ""); !strings.Contains(text, file) {
+			t.Fatalf("export says %q", text)
+		}
+		if text := command1(t, dir, []string{"export", file}, ""); !strings.Contains(text, "already exists") {
+			t.Errorf("a second export says %q", text)
+		}
+		if text := command1(t, t.TempDir(), []string{"verify", file}, ""); !strings.Contains(text, "Ducks: ") {
+			t.Errorf("verify says %q", text)
+		}
+		raw, err := os.ReadFile(file)
+		if err == nil {
+			err = os.WriteFile(file, append(raw, "more"...), 0o600)
+		}
+		if err != nil {
+			t.Fatal(err)
+		}
+		if text := command1(t, t.TempDir(), []string{"verify", file}, ""); !strings.Contains(text, "not as it was") {
+			t.Errorf("verify of a changed file says %q", text)
+		}
+	}
+	if text := command1(t, dir, []string{"export", "minutes.pdf"}, ""); !strings.Contains(text, ".html or .jsonl") {
+		t.Errorf("export of another kind says %q", text)
+	}
+	if text := command1(t, dir, []string{"verify", "none.html"}, ""); !strings.Contains(text, "cannot be read") {
+		t.Errorf("verify of no file says %q", text)
+	}
+}
+
+// TestMembersSignAnExport on real nodes. Whoever checks it has no account.
+func TestMembersSignAnExport(t *testing.T) {
+	h := newHome(t)
+	_, people := h.group("ann", "bo")
+	ann := people[0]
+	for _, text := range []string{"we meet at eight", "gossip", "agreed"} {
+		h.must(append(ann, "send", text)...)
+	}
+	for _, person := range people {
+		h.eventually("all messages have their number", func(out string) bool { return strings.Contains(out, "  3  ") }, append(person, "tail", "--once")...)
+	}
+	file := filepath.Join(h.dir, "minutes.html")
+	h.must(append(ann, "export", file, "--hide", "2", "--signed")...)
+	stranger := newHome(t)
+	said := stranger.must("verify", file)
+	for _, want := range []string{"messages 1 to 3, complete", "Blacked out or deleted: 1", "ann signed all of it", "bo signed all of it"} {
+		if !strings.Contains(said, want) {
+			t.Errorf("verify does not say %q:\n%s", want, said)
+		}
+	}
+	page, err := os.ReadFile(file)
+	if err != nil || strings.Contains(string(page), "gossip") {
+		t.Errorf("the file has a message that is blacked out: %v", err)
+	}
+	bo, kept := people[1], filepath.Join(h.dir, "kept.html")
+	h.must(append(bo, "leave", "--yes")...)
+	h.eventually("bo has left", func(out string) bool { return strings.Contains(out, "left") }, append(bo, "chats")...)
+	h.must(append(bo, "export", kept)...)
+	if said := stranger.must("verify", kept); !strings.Contains(said, "messages 1 to 3, complete") {
+		t.Errorf("of the chat that bo has left, verify says:\n%s", said)
+	}
+}

@@ -1,0 +1,264 @@
+package cli
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"mime"
+	"os"
+	"path/filepath"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/api/client"
+)
+
+// sendFiles sends a message with files, and the arguments as their caption.
+func (t *task) sendFiles(ctx context.Context, paths []string, original bool) error {
+	if len(paths) > demes.MaxFiles {
+		return demes.Problem(demes.CodeBadInput, fmt.Sprintf("A message can have up to %d files", demes.MaxFiles), "Send the others in a further message.")
+	}
+	caption := ""
+	if len(t.args) > 0 {
+		var err error
+		if caption, err = t.readMessage(t.args); err != nil {
+			return err
+		}
+	}
+	var ids []string
+	for _, path := range paths {
+		stored, err := t.upload(ctx, path, original)
+		if err != nil {
+			return err
+		}
+		if !original {
+			t.warnOfPlace(path, stored.Place)
+		}
+		ids = append(ids, stored.ID)
+	}
+	return t.sendUploads(ctx, caption, ids...)
+}
+
+// warnOfPlace warns if a file may still tell where it was taken.
+func (t *task) warnOfPlace(path string, place demes.Place) {
+	switch place {
+	case demes.PlaceUnsure:
+		t.warn(path+" is sent as it is, and may tell where it was taken",
+			"It is damaged, or DeMes does not know its format. To take it back, delete the message.")
+	case "":
+		t.warn(path+" is sent as it is: the running DeMes is too old to remove the place from photos and videos",
+			"Restart DeMes to use this version.")
+	}
+}
+
+// sendUploads sends a message with files that the node has.
+func (t *task) sendUploads(ctx context.Context, caption string, ids ...string) error {
+	sent, err := client.Post[demes.MessageView](ctx, t.node, t.inChat("messages"), map[string]any{"text": caption, "files": ids})
+	if err != nil {
+		return err
+	}
+	t.answer(sent, "")
+	return nil
+}
+
+// upload hands a file to the node. Unless the original is wanted, the node removes its place.
+func (t *task) upload(ctx context.Context, path string, original bool) (demes.FileView, error) {
+	file, err := os.Open(path)
+	if err != nil {
+		return demes.FileView{}, demes.Problem(demes.CodeBadInput, "The file cannot be read: "+err.Error(), "Check its name.")
+	}
+	defer func() { _ = file.Close() }()
+	info, err := file.Stat()
+	if err != nil || !info.Mode().IsRegular() {
+		return demes.FileView{}, demes.Problem(demes.CodeBadInput, path+" is not a file", "To send a folder, pack it first.")
+	}
+	described := demes.NewFile{Name: filepath.Base(path), Type: mime.TypeByExtension(filepath.Ext(path)), RemovePlace: !original}
+	return t.node.Upload(ctx, described, info.Size(), t.progress(file, 0, info.Size()))
+}
+
+func filesCommand(p *program) *cobra.Command {
+	return p.chatCommand(&cobra.Command{
+		Use:   "files",
+		Short: "List the files of a chat",
+		Long:  "List the files of a chat, the newest first, with how many members' devices keep them.",
+	}, func(ctx context.Context, t *task) error {
+		list, err := t.files(ctx)
+		if err != nil {
+			return err
+		}
+		rows := [][]string{{"ID", "NAME", "SIZE", "KEPT BY", "FROM", "SENT"}}
+		for _, f := range list.Files {
+			rows = append(rows, []string{short(f.ID), f.Name, sizeOf(f.Size), keptBy(f, list.Members), f.Author.Name, f.SentAt.Local().Format(minuteFormat)})
+		}
+		t.answerTable(list, rows)
+		return nil
+	})
+}
+
+// keptBy says who has all of a file.
+func keptBy(f demes.SentFile, members int) string {
+	text := fmt.Sprintf("%d of %d", f.Copies, members)
+	switch f.Keepers {
+	case 0:
+		return text
+	case 1:
+		return text + " + 1 keeper"
+	}
+	return text + fmt.Sprintf(" + %d keepers", f.Keepers)
+}
+
+// fileList is what the node answers about the files of a chat.
+type fileList struct {
+	Files   []demes.SentFile `json:"files"`
+	Members int              `json:"members"`
+}
+
+func (t *task) files(ctx context.Context) (fileList, error) {
+	return client.Get[fileList](ctx, t.node, t.inChat("files"))
+}
+
+func getCommand(p *program) *cobra.Command {
+	var target string
+	command := &cobra.Command{
+		Use:   "get FILE",
+		Short: "Save a file of a chat",
+		Long: `Save a file of a chat in this folder, or where -o says. If it is interrupted,
+the same command goes on where it stopped. With -o -, the file is printed.
+
+FILE is a name, or the start of an id, from demes files.`,
+		Args: needs("a file"),
+	}
+	command.Flags().StringVarP(&target, "output", "o", "", "save it as `PATH`, or in that folder")
+	return p.chatCommand(command, func(ctx context.Context, t *task) error {
+		list, err := t.files(ctx)
+		if err != nil {
+			return err
+		}
+		file, err := chooseFile(list.Files, t.args[0])
+		if err != nil {
+			return err
+		}
+		if target == "-" {
+			return t.fetch(ctx, file, 0, t.stdout)
+		}
+		if info, err := os.Stat(target); target == "" || err == nil && info.IsDir() {
+			target = filepath.Join(target, safeName(file))
+		}
+		if err := t.save(ctx, file, target); err != nil {
+			return err
+		}
+		t.answer(file, "%s\n", plain(target))
+		return nil
+	})
+}
+
+// chooseFile finds the file that the user means: the newest one of that name.
+func chooseFile(files []demes.SentFile, wanted string) (demes.SentFile, error) {
+	for _, f := range files {
+		if isMeant(wanted, f.ID, f.Name) {
+			return f, nil
+		}
+	}
+	return demes.SentFile{}, demes.Problem(demes.CodeUnknownFile, fmt.Sprintf("There is no file %q in this chat", wanted), "See the files with demes files.")
+}
+
+// safeName returns the name under which a file is saved. Its sender chose the name, so it must
+// not be hidden, or mean a device.
+func safeName(f demes.SentFile) string {
+	name := strings.TrimLeft(f.Name, ".")
+	if !filepath.IsLocal(name) || strings.ContainsAny(name, `:/\`) {
+		return "file-" + short(f.ID)
+	}
+	return name
+}
+
+// save writes a file. What has come is in a file that ends in ".part" until all is there.
+func (t *task) save(ctx context.Context, f demes.SentFile, target string) error {
+	if _, err := os.Stat(target); !errors.Is(err, fs.ErrNotExist) {
+		return demes.Problem(demes.CodeBadInput, target+" exists already", "Choose another name with -o.")
+	}
+	part := target + "." + short(f.ID) + ".part"
+	out, err := os.OpenFile(part, os.O_WRONLY|os.O_CREATE|os.O_APPEND, 0o600)
+	if err != nil {
+		return fmt.Errorf("save the file: %w", err)
+	}
+	info, err := out.Stat()
+	if err == nil {
+		err = t.fetch(ctx, f, info.Size(), out)
+	}
+	if err = errors.Join(err, out.Close()); err != nil {
+		return err
+	}
+	return os.Rename(part, target)
+}
+
+// fetch writes a file, except for what is there already.
+func (t *task) fetch(ctx context.Context, f demes.SentFile, there int64, out io.Writer) error {
+	if there == f.Size {
+		return nil
+	}
+	content, err := t.node.ReadFile(ctx, t.chat.ID, f.ID, there)
+	if err != nil {
+		return err
+	}
+	defer func() { _ = content.Close() }()
+	_, err = io.Copy(out, t.progress(content, there, f.Size))
+	if err != nil {
+		return &demes.Error{Code: demes.CodeUnreachable, Title: "The file did not arrive completely", Detail: "Run the same command again: it goes on from there.", Cause: err}
+	}
+	return nil
+}
+
+const (
+	// progressAfter is how long a transfer takes before its progress is shown.
+	progressAfter = time.Second
+	progressEvery = 200 * time.Millisecond
+)
+
+// progress shows on the terminal how much of a file was read.
+type progress struct {
+	io.Reader
+	console     *console
+	done, total int64
+	next        time.Time
+	shown       bool
+}
+
+func (c *console) progress(from io.Reader, done, total int64) io.Reader {
+	if !isTerminal(c.stderr) {
+		return from
+	}
+	return &progress{Reader: from, console: c, done: done, total: total, next: time.Now().Add(progressAfter)}
+}
+
+func (p *progress) Read(b []byte) (int, error) {
+	n, err := p.Reader.Read(b)
+	p.done += int64(n)
+	if now := time.Now(); now.After(p.next) {
+		p.next, p.shown = now.Add(progressEvery), true
+		_, _ = fmt.Fprintf(p.console.stderr, "\r%s of %s ", sizeOf(p.done), sizeOf(p.total))
+	}
+	if err != nil && p.shown {
+		p.shown = false
+		_, _ = fmt.Fprintln(p.console.stderr)
+	}
+	return n, err
+}
+
+// sizeOf shows a number of bytes.
+func sizeOf(n int64) string {
+	switch {
+	case n >= 1e9:
+		return fmt.Sprintf("%.1f GB", float64(n)/1e9)
+	case n >= 1e6:
+		return fmt.Sprintf("%.1f MB", float64(n)/1e6)
+	case n >= 1e3:
+		return fmt.Sprintf("%d KB", n/1000)
+	}
+	return fmt.Sprintf("%d bytes", n)
+}

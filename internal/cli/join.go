@@ -1,0 +1,233 @@
+package cli
+
+import (
+	"context"
+	"fmt"
+	"net"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/api"
+	"github.com/demes-chat/demes/internal/api/client"
+	"github.com/demes-chat/demes/internal/pace"
+)
+
+// The API's limits for an invite.
+const (
+	mostUses      = 10_000
+	longestInvite = 365 * 24 * time.Hour
+)
+
+func inviteCommand(p *program) *cobra.Command {
+	var uses int
+	var expires time.Duration
+	var history, keeper, qr bool
+	command := &cobra.Command{
+		Use:   "invite",
+		Short: "Create an invite link",
+		Long: `Create an invite link for a chat. Anyone who has the link can join, even while
+you are offline, so send it only to people you trust. By default it works for 10
+people and for 7 days.
+
+New members see messages from the moment they join. With --history they also see
+the earlier ones.
+
+With --keeper, the link is for one device that runs "demes run --keeper". Nobody
+can use it to read the chat.`,
+		Args: func(cmd *cobra.Command, args []string) error {
+			switch flags := cmd.Flags(); {
+			case flags.Changed("uses") && (uses < 1 || uses > mostUses):
+				return usageError{fmt.Errorf("--uses takes a number from 1 to %d", mostUses)}
+			case flags.Changed("expires") && (expires < time.Second || expires > longestInvite):
+				return usageError{fmt.Errorf("--expires takes a time from 1s to %.0fh, such as 24h", longestInvite.Hours())}
+			}
+			return needs()(cmd, args)
+		},
+	}
+	command.Flags().IntVar(&uses, "uses", 0, "let this `NUMBER` of people join")
+	command.Flags().DurationVar(&expires, "expires", 0, "stop working after this `TIME`, such as 24h")
+	command.Flags().BoolVar(&history, "history", false, "share earlier messages too")
+	command.Flags().BoolVar(&keeper, "keeper", false, "let one keeper join, which cannot read messages")
+	command.MarkFlagsMutuallyExclusive("keeper", "uses")
+	command.MarkFlagsMutuallyExclusive("keeper", "expires")
+	command.MarkFlagsMutuallyExclusive("keeper", "history")
+	addQRFlag(command, &qr)
+	return p.chatCommand(command, func(ctx context.Context, t *task) error {
+		body := map[string]any{}
+		if keeper {
+			body["keeper"] = true
+		}
+		if uses != 0 {
+			body["uses"] = uses
+		}
+		if expires != 0 {
+			body["expires_in_s"] = int(expires.Seconds())
+		}
+		if history {
+			body["history"] = true
+		}
+		invite, err := client.Post[demes.InviteView](ctx, t.node, t.inChat("invites"), body)
+		if err != nil {
+			return err
+		}
+		t.tellWhoIsAsked(ctx)
+		if err := t.showLink(invite, qr); err != nil || t.json {
+			return err
+		}
+		t.warnAboutReach(ctx)
+		return nil
+	})
+}
+
+func addQRFlag(command *cobra.Command, qr *bool) {
+	command.Flags().BoolVar(qr, "qr", false, "also draw a QR code, for terminals with a dark background")
+}
+
+// showLink prints a link that was just made.
+func (t *task) showLink(made demes.InviteView, qr bool) error {
+	t.answer(made, "%s\n", plain(made.Link))
+	if !qr {
+		return nil
+	}
+	return t.drawQR(made.Link)
+}
+
+// drawQR draws a QR code, but not into JSON.
+func (t *task) drawQR(text string) error {
+	if t.json {
+		return nil
+	}
+	drawn, err := api.QRText(text)
+	if err == nil {
+		t.printf("%s", drawn)
+	}
+	return err
+}
+
+// warnAboutReach says when people elsewhere cannot use an invite link yet.
+func (t *task) warnAboutReach(ctx context.Context) {
+	network, err := client.Get[demes.NetworkView](ctx, t.node, "/network")
+	if err != nil {
+		return // the link is good all the same
+	}
+	if network.Reach == demes.ReachNear && (network.Search == demes.SearchIdle || network.Search == demes.SearchStarting) {
+		t.warn("It is not known yet whether people elsewhere can use this link", "Stay online until they have joined. demes doctor checks it.")
+		return
+	}
+	switch network.Reach {
+	case demes.ReachNone:
+		t.warn("Nobody can use this link yet: this computer has no network", "Connect it, and stay online until they have joined.")
+	case demes.ReachNear:
+		t.warn("This link works only in your local network for now", "Run demes doctor to see how people elsewhere can connect.")
+	case demes.ReachSought:
+		t.warn("People elsewhere may need a minute to join with this link", "Stay online until they have joined.")
+	}
+}
+
+func joinCommand(p *program) *cobra.Command {
+	return p.nodeCommand(&cobra.Command{
+		Use:   "join LINK|HOST:PORT|-",
+		Short: "Join a chat with an invite link or an address",
+		Long: `Join a chat with an invite link. "-" reads the link from standard input, which
+keeps it out of the list of processes.
+
+Without a link, you can ask to join at the address of a member's node:
+
+  localhost:3000        a node on this machine, by the port of its page
+  192.168.1.20:4001     a node in your local network, by its p2p port
+
+The command ends when you have joined, or when that failed.`,
+		Args: needs("a link or an address"),
+	}, func(ctx context.Context, t *task) error {
+		target, err := t.readLink(t.args[0])
+		if err != nil {
+			return err
+		}
+		link, address := splitTarget(target)
+		join, err := client.Post[demes.JoinView](ctx, t.node, "/joins", map[string]string{"link": link, "address": address})
+		if err != nil {
+			return err
+		}
+		return t.awaitJoin(ctx, join.Join)
+	})
+}
+
+// awaitJoin prints the progress of a join until it ends.
+func (t *task) awaitJoin(ctx context.Context, id string) error {
+	for said := ""; ; {
+		join, err := client.Get[demes.JoinView](ctx, t.node, client.Path("joins", id))
+		if err != nil {
+			return err
+		}
+		if line := joinProgress(join); line != "" && line != said && !t.json {
+			said = line
+			t.printf("%s\n", line)
+		}
+		if hasEnded(join.State) {
+			return t.endJoin(join)
+		}
+		if !pace.Sleep(ctx, lookEvery) {
+			return ctx.Err()
+		}
+	}
+}
+
+func hasEnded(state demes.JoinState) bool {
+	return state == demes.JoinJoined || state == demes.JoinRefused || state == demes.JoinFailed
+}
+
+// joinProgress says in one line how far a join is. It is empty when the join failed.
+func joinProgress(join demes.JoinView) string {
+	line := map[demes.JoinState]string{
+		demes.JoinConnecting: "connecting",
+		demes.JoinKnocking:   "waiting for a member to let you in",
+		demes.JoinWaiting:    "accepted; waiting for members to come online",
+		demes.JoinJoined:     "joined",
+	}[join.State]
+	switch {
+	case line == "":
+		return ""
+	case join.Problem != nil:
+		line = join.Problem.Title + ": " + join.Problem.Detail
+	case join.State == demes.JoinWaiting && join.Waits != "":
+		line = "accepted; waiting for " + join.Waits
+	}
+	if join.Code != "" {
+		line += "; both of you must see the code " + join.Code
+	}
+	return plain(line)
+}
+
+// endJoin prints how a join ended.
+func (t *task) endJoin(join demes.JoinView) error {
+	t.answer(join, "")
+	if join.State == demes.JoinJoined {
+		return nil
+	}
+	for _, attempt := range join.Tried {
+		if !t.json && attempt.Result != "" {
+			_, _ = fmt.Fprintf(t.stderr, "  %s: %s\n", plain(attempt.Address), plain(attempt.Result))
+		}
+	}
+	if problem := join.Problem; problem != nil {
+		return demes.Problem(problem.Code, problem.Title, problem.Detail)
+	}
+	return demes.Problem(demes.CodeRefused, "The members did not let you in", "Ask one of them for an invite link.")
+}
+
+// splitTarget tells links from addresses. One of the two is empty.
+func splitTarget(target string) (link, address string) {
+	if strings.HasPrefix(target, "/ip") || strings.HasPrefix(target, "/dns") {
+		return "", target
+	}
+	if _, port, err := net.SplitHostPort(target); err == nil && !strings.Contains(target, "/") {
+		if _, err := strconv.ParseUint(port, 10, 16); err == nil {
+			return "", target
+		}
+	}
+	return target, ""
+}

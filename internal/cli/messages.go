@@ -1,0 +1,181 @@
+package cli
+
+import (
+	"context"
+	"crypto/rand"
+	"fmt"
+	"strconv"
+
+	"github.com/spf13/cobra"
+
+	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/api/client"
+)
+
+func sendCommand(p *program) *cobra.Command {
+	var files []string
+	var original bool
+	command := &cobra.Command{
+		Use:   "send TEXT...",
+		Short: "Send a message or files",
+		Long: `Send a message. If nobody is online, it is sent as soon as a member is. "-"
+reads the message from standard input.
+
+With --file it sends a file of up to 2 GB, and the text is its caption. Repeat
+--file to send up to 10 files in one message.
+
+Photos and videos lose the place where they were taken, with their other
+metadata. One that is damaged or of an unknown format is sent as it is, with a
+warning.`,
+		Example: `  demes send we meet at eight
+  demes send --file lake.jpg --file duck.jpg our trip`,
+		Args: func(cmd *cobra.Command, args []string) error {
+			if len(args) == 0 && len(files) == 0 {
+				return needs("a message")(cmd, args)
+			}
+			return nil
+		},
+	}
+	command.Flags().StringArrayVar(&files, "file", nil, "send the file at `PATH`")
+	command.Flags().BoolVar(&original, "original", false, "send photos and videos as they are, with the place where they were taken")
+	return p.chatCommand(command, func(ctx context.Context, t *task) error {
+		if len(files) > 0 {
+			return t.sendFiles(ctx, files, original)
+		}
+		text, err := t.readMessage(t.args)
+		if err != nil {
+			return err
+		}
+		sent, err := t.node.Send(ctx, t.chat.ID, text, rand.Text())
+		if err != nil {
+			return err
+		}
+		t.answer(sent, "")
+		return nil
+	})
+}
+
+const aboutMessage = `
+
+MESSAGE is the number that demes tail shows before the message, or its id from
+demes tail --json.`
+
+func editCommand(p *program) *cobra.Command {
+	return p.chatCommand(&cobra.Command{
+		Use:   "edit MESSAGE TEXT...",
+		Short: "Edit a message you sent",
+		Long:  `Edit a message you sent. "-" reads the new text from standard input.` + aboutMessage,
+		Args: func(cmd *cobra.Command, args []string) error {
+			if len(args) < 2 {
+				return needs("a message", "its new text")(cmd, nil)
+			}
+			return nil
+		},
+	}, func(ctx context.Context, t *task) error {
+		message, err := t.message(ctx, t.args[0])
+		if err != nil {
+			return err
+		}
+		text, err := t.readMessage(t.args[1:])
+		if err != nil {
+			return err
+		}
+		return t.node.Call(ctx, "PATCH", message, map[string]string{"text": text}, nil)
+	})
+}
+
+func deleteCommand(p *program) *cobra.Command {
+	var here bool
+	command := &cobra.Command{
+		Use:   "delete MESSAGE",
+		Short: "Delete a message for everyone, or for you",
+		Long: `Delete a message you sent from the devices of all members. The founder and
+admins can delete any message. People who have read it may have copied it.
+
+With --for-me, delete any message from this device, with its files. The other
+members and your other devices keep it. This cannot be undone.` + aboutMessage,
+		Args: needs("a message"),
+	}
+	command.Flags().BoolVar(&here, "for-me", false, "delete it only from this device")
+	return p.chatCommand(command, func(ctx context.Context, t *task) error {
+		message, err := t.message(ctx, t.args[0])
+		if err != nil {
+			return err
+		}
+		if here {
+			message += client.Path("here")
+		}
+		return t.node.Call(ctx, "DELETE", message, nil, nil)
+	})
+}
+
+func clearCommand(p *program) *cobra.Command {
+	var yes bool
+	command := &cobra.Command{
+		Use:   "clear",
+		Short: "Delete a chat's history from this device",
+		Long: `Delete all messages of a chat so far from this device, with their files. You
+stay in the chat. The other members and your other devices keep them, and
+messages of yours that are not sent yet are still sent. This cannot be undone.`,
+	}
+	command.Flags().BoolVarP(&yes, "yes", "y", false, "do not ask for confirmation")
+	return p.chatCommand(command, func(ctx context.Context, t *task) error {
+		if !yes {
+			sure, err := t.confirm(ctx, fmt.Sprintf("Delete the history of %q from this device? This cannot be undone.", plain(t.chat.Title)))
+			if err != nil || !sure {
+				return err
+			}
+		}
+		return t.node.Call(ctx, "DELETE", t.inChat("history"), nil, nil)
+	})
+}
+
+func reactCommand(p *program) *cobra.Command {
+	var off bool
+	command := &cobra.Command{
+		Use:   "react MESSAGE EMOJI",
+		Short: "React to a message with an emoji",
+		Long:  "React to a message with an emoji, or take your reaction back with --off." + aboutMessage,
+		Args:  needs("a message", "an emoji"),
+	}
+	command.Flags().BoolVar(&off, "off", false, "take your reaction back")
+	return p.chatCommand(command, func(ctx context.Context, t *task) error {
+		message, err := t.message(ctx, t.args[0])
+		if err != nil {
+			return err
+		}
+		method := "PUT"
+		if off {
+			method = "DELETE"
+		}
+		return t.node.Call(ctx, method, message+client.Path("reactions", t.args[1]), nil, nil)
+	})
+}
+
+// message finds the message that a word names, by position or id, and returns its path in
+// the API.
+func (t *task) message(ctx context.Context, word string) (path string, err error) {
+	unknown := demes.Problem(demes.CodeUnknownMessage, fmt.Sprintf("There is no message %q", word), "Use the number that demes tail shows before the message.")
+	id := word
+	if position, err := strconv.ParseUint(word, 10, 63); err == nil {
+		if id, err = t.messageAt(ctx, position); err != nil {
+			return "", err
+		}
+	}
+	event, err := demes.ParseEventID(id)
+	if err != nil {
+		return "", unknown
+	}
+	return t.inChat("messages", event.Device.String(), strconv.FormatUint(event.Seq, 10)), nil
+}
+
+// messageAt returns the id of the message at a position, or nothing.
+func (t *task) messageAt(ctx context.Context, position uint64) (id string, err error) {
+	page, err := t.node.Messages(ctx, t.chat.ID, fmt.Sprintf("after=%d&before=%d&limit=1", max(position, 1)-1, position+1))
+	for _, m := range page.Messages {
+		if m.Position != nil && *m.Position == position {
+			return m.ID, err
+		}
+	}
+	return "", err
+}

@@ -1,0 +1,129 @@
+package cli
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"net/url"
+	"reflect"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/demes-chat/demes/internal/api"
+	"github.com/demes-chat/demes/internal/api/client"
+	"github.com/demes-chat/demes/internal/desktop"
+)
+
+func openCommand(p *program) *cobra.Command {
+	var show bool
+	command := &cobra.Command{
+		Use:   "open [LINK]",
+		Short: "Open your node in the browser",
+		Long: `Open your node in the browser, and start it first if it is not running. With an
+invite link, the page asks whether you want to join. "-" reads the link from
+standard input.
+
+If DeMes cannot open your browser, use --print. It prints an address that signs
+one browser in within 60 seconds. With demes run --ui-origin, it is the address
+behind your proxy.`,
+		Args: takesOne("link"),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			link, err := p.readLink(strings.Join(args, ""))
+			if err != nil {
+				return err
+			}
+			switch node := p.runningNode(cmd.Context()); {
+			case node != nil:
+				return p.openPage(cmd.Context(), node, link, show)
+			case show:
+				return p.notRunning()
+			}
+			return p.run(cmd.Context(), runFlags{port: api.AnyPort, invite: link})
+		},
+	}
+	command.Flags().BoolVar(&show, "print", false, "print the address instead of opening it")
+	return command
+}
+
+// openPage opens the page of a running node. Where it cannot, or with show, it prints the
+// address.
+func (p *program) openPage(ctx context.Context, node *client.Client, link string, show bool) error {
+	made, err := client.Post[struct{ Code, Origin string }](ctx, node, "/session/codes", nil)
+	if err != nil {
+		return err
+	}
+	address := pageAddress(localPage(node.Port), made.Code, link)
+	if ok, _ := desktop.CanBrowse(p.env); show || !ok {
+		p.printf("%s\n", pageAddress(cmp.Or(made.Origin, localPage(node.Port)), made.Code, link))
+		return nil
+	}
+	dir, err := p.folder()
+	if err == nil {
+		err = p.browseTo(dir, address)
+	}
+	if err != nil {
+		return fmt.Errorf("open the browser: %w; open the address yourself: demes open --print", err)
+	}
+	p.printf("demes: http://127.0.0.1:%d/\n", node.Port)
+	return nil
+}
+
+// pageAddress is the address of the page, with a code that signs the browser in and an
+// invite link to ask about.
+func pageAddress(origin, code, link string) string {
+	fragment := "code=" + url.QueryEscape(code)
+	if link != "" {
+		fragment += "&join=" + url.QueryEscape(link)
+	}
+	return origin + "/#" + fragment
+}
+
+// localPage is the origin of the page on this machine.
+func localPage(port int) string { return fmt.Sprintf("http://localhost:%d", port) }
+
+// browseTo opens an address that contains a secret.
+func (p *program) browseTo(dir, address string) error {
+	file, err := desktop.WriteRedirect(dir, address, p.env)
+	if err != nil {
+		return err
+	}
+	return p.browse(file)
+}
+
+// isPlain reports whether no flag is set. Then a node that is already running will do.
+func (f runFlags) isPlain() bool {
+	var untouched runFlags
+	addRunFlags(&cobra.Command{}, &untouched)
+	return reflect.DeepEqual(f, untouched)
+}
+
+func browsersCommand(p *program) *cobra.Command {
+	command := p.nodeCommand(&cobra.Command{
+		Use:   "browsers",
+		Short: "List the browsers that stay signed in",
+		Args:  noCommand,
+	}, func(ctx context.Context, t *task) error {
+		var answer struct {
+			Browsers []api.Browser `json:"browsers"`
+		}
+		if err := t.node.Call(ctx, "GET", "/browsers", nil, &answer); err != nil {
+			return err
+		}
+		rows := [][]string{{"ID", "BROWSER", "PAGE", "SINCE", "LAST USED"}}
+		for _, b := range answer.Browsers {
+			rows = append(rows, []string{b.ID, b.Name, fmt.Sprintf("localhost:%d", b.Port), b.MadeAt.Local().Format(time.DateOnly), b.UsedAt.Local().Format(minuteFormat)})
+		}
+		t.answerTable(answer, rows)
+		return nil
+	})
+	command.AddCommand(p.nodeCommand(&cobra.Command{
+		Use:   "forget ID",
+		Short: "Sign a browser out",
+		Args:  needs("the id of a browser"),
+	}, func(ctx context.Context, t *task) error {
+		return t.node.Call(ctx, "DELETE", client.Path("browsers", t.args[0]), nil, nil)
+	}))
+	return command
+}

@@ -1,0 +1,39 @@
+package cli
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/api/apitest"
+)
+
+func TestAPollFromTheTerminal(t *testing.T) {
+	node := apitest.NewNode()
+	if _, err := node.FoundLive(t.Context(), "Ducks"); err != nil {
+		t.Fatal(err)
+	}
+	dir, _ := serve(t, node)
+	command1(t, dir, []string{"poll", "Three tickets", "opera", "cinema", "--places", "3"}, "")
+	command1(t, dir, []string{"claim", "1", "2"}, "")
+	if text := command1(t, dir, []string{"tail", "--once"}, ""); !strings.Contains(text, "1 opera (0 of 3)") || !strings.Contains(text, "2 cinema (1 of 3): ") {
+		t.Errorf("tail shows\n%s", text)
+	}
+	command1(t, dir, []string{"claim", "1", "cinema", "--back"}, "")
+	if text := command1(t, dir, []string{"tail", "--once"}, ""); !strings.Contains(text, "2 cinema (0 of 3)") {
+		t.Errorf("tail shows\n%s", text)
+	}
+	if text := command1(t, dir, []string{"search", "tick"}, ""); !strings.Contains(text, "Three tickets") {
+		t.Errorf("search shows\n%s", text)
+	}
+}
+
+func TestPollLinesSayWhoIsNext(t *testing.T) {
+	got := pollLines(&demes.PollView{
+		Limit: 1, People: []demes.PersonView{{Account: "a", Name: "Ann"}, {Account: "b", Name: "Bo"}, {Account: "c", Name: "Cem"}},
+		Options: []demes.PollOptionView{{Text: "salad", By: []string{"a"}, Late: []string{"b"}, Pending: []string{"c"}}},
+	})
+	if want := "\n  1 salad (1 of 1): Ann; next in line: Bo [Cem …]"; got != want {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}

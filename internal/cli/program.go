@@ -1,0 +1,186 @@
+package cli
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"regexp"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/daemon"
+	"github.com/demes-chat/demes/internal/store"
+)
+
+// The exit codes. Leaving because of a signal is a success.
+const (
+	exitOK    = 0
+	exitError = 1
+	exitUsage = 2
+)
+
+// program is one run of demes, with everything that it sees of the machine.
+type program struct {
+	console
+	profile
+	version string
+	keyring store.Ring // the system's keychain; nil: none
+
+	runDaemon func(context.Context, daemon.Config) error
+	browse    func(file string) error
+	notify    func(demes.NotifyView) error // shows a system notification; nil: none
+}
+
+// usageError is a mistake in the command line.
+type usageError struct{ error }
+
+const about = `DeMes is a private group chat that its own members host. There is no server, and
+nothing to sign up for.
+
+"demes" starts your node and opens its page in the browser. The other commands
+talk to the running node, for example: demes send hello
+
+To try it on one machine, use three terminals:
+
+  demes run --profile alice --port 3000 --open-lobby
+  demes run --profile bob   --port 3001 --join localhost:3000
+  demes run --profile carol --port 3002 --join localhost:3000
+
+Then press "Start chat" at http://localhost:3000. To chat with people elsewhere,
+send them an invite link: demes invite`
+
+// groups are all commands, as the help lists them.
+var groups = []struct {
+	title    string
+	commands []func(*program) *cobra.Command
+}{
+	{"Start here:", []func(*program) *cobra.Command{runCommand, openCommand, newCommand, inviteCommand, joinCommand}},
+	{"Messages:", []func(*program) *cobra.Command{sendCommand, tailCommand, searchCommand, reactCommand, editCommand, deleteCommand, clearCommand, filesCommand, getCommand, pollCommand, claimCommand, appCommand, exportCommand}},
+	{"Chats:", []func(*program) *cobra.Command{chatsCommand, acceptCommand, startCommand, settingsCommand, retitleCommand, notifyCommand, pinCommand, archiveCommand, handoverCommand, continueCommand, joinThemCommand, leaveCommand, deleteChatCommand}},
+	{"Members:", []func(*program) *cobra.Command{membersCommand, changesCommand, addCommand, removeCommand, blockCommand, unblockCommand, invitesCommand, knocksCommand, roleCommand, pingCommand, safetyCommand, verifyCommand}},
+	{"Your account and devices:", []func(*program) *cobra.Command{accountCommand, renameCommand, wordsCommand, recoverCommand, importCommand, devicesCommand, deviceCommand, browsersCommand}},
+	{"This node:", []func(*program) *cobra.Command{statusCommand, storageCommand, networkCommand, doctorCommand, lockCommand, unlockCommand, passphraseCommand, stopCommand, versionCommand}},
+}
+
+func init() { cobra.EnableCommandSorting = false } // the help keeps the order of groups
+
+// execute runs one command line and returns the exit code.
+func (p *program) execute(ctx context.Context, args []string) int {
+	root := p.command()
+	root.SetArgs(args)
+	root.SetIn(p.stdin)
+	root.SetOut(p.stdout)
+	root.SetErr(p.stderr)
+	if err := root.ExecuteContext(ctx); err != nil {
+		return p.explain(err)
+	}
+	return exitOK
+}
+
+// What Go says of a flag that is not a number or a duration.
+var (
+	badNumber   = regexp.MustCompile(`: strconv\.\w+: parsing .*`)
+	badDuration = regexp.MustCompile(`: time: (invalid|missing|unknown) .*`)
+)
+
+// command makes the root command with all others below it.
+func (p *program) command() *cobra.Command {
+	var flags runFlags
+	root := &cobra.Command{
+		Use:   "demes",
+		Short: "Private group chat that its own members host",
+		Long:  about,
+		Args:  noCommand,
+		RunE:  func(cmd *cobra.Command, _ []string) error { return p.run(cmd.Context(), flags) },
+
+		SilenceErrors: true,
+		SilenceUsage:  true,
+	}
+	root.PersistentFlags().StringVar(&p.name, "profile", defaultProfile, "use the profile `NAME`; each one has its own account and chats")
+	root.PersistentFlags().StringVar(&p.data, "data", "", "keep the node's data in `FOLDER`, not in the profile's folder")
+	root.PersistentFlags().BoolVar(&p.verbose, "verbose", false, "print more details")
+	root.SetFlagErrorFunc(func(cmd *cobra.Command, err error) error {
+		text := badNumber.ReplaceAllString(err.Error(), ": use a number")
+		text = badDuration.ReplaceAllString(text, ": use a time such as 90m or 24h")
+		return usageError{fmt.Errorf("%s; see: %s --help", text, cmd.CommandPath())}
+	})
+	root.CompletionOptions.HiddenDefaultCmd = true
+	addRunFlags(root, &flags)
+	for _, group := range groups {
+		root.AddGroup(&cobra.Group{ID: group.title, Title: group.title})
+		for _, make := range group.commands {
+			command := make(p)
+			command.GroupID = group.title
+			root.AddCommand(command)
+		}
+		root.SetHelpCommandGroupID(group.title) // in the end: the last one
+	}
+	return root
+}
+
+// noCommand is the check of commands whose arguments can only be other commands.
+func noCommand(cmd *cobra.Command, args []string) error {
+	if len(args) == 0 {
+		return nil
+	}
+	hint := "see"
+	cmd.SuggestionsMinimumDistance = 2
+	if like := cmd.SuggestionsFor(args[0]); len(like) > 0 {
+		hint = "did you mean " + strings.Join(like, " or ") + "? See"
+	}
+	return usageError{fmt.Errorf("there is no command %q; %s: %s --help", plain(args[0]), hint, cmd.CommandPath())}
+}
+
+// needs makes the check of a command with exactly these arguments, named for the error.
+func needs(names ...string) cobra.PositionalArgs {
+	return func(cmd *cobra.Command, args []string) error {
+		switch {
+		case len(args) == len(names):
+			return nil
+		case len(names) == 0:
+			return usageError{fmt.Errorf("%q takes no arguments; see: %s --help", cmd.CommandPath(), cmd.CommandPath())}
+		}
+		return usageError{fmt.Errorf("%q needs %s; see: %s --help", cmd.CommandPath(), strings.Join(names, " and "), cmd.CommandPath())}
+	}
+}
+
+// needsAtLeast is the same for a command that takes more arguments after these.
+func needsAtLeast(names ...string) cobra.PositionalArgs {
+	return func(cmd *cobra.Command, args []string) error {
+		return needs(names...)(cmd, args[:min(len(args), len(names))])
+	}
+}
+
+// takesOne is the check of commands with one argument that can be left out.
+func takesOne(name string) cobra.PositionalArgs {
+	return func(cmd *cobra.Command, args []string) error {
+		if len(args) > 1 {
+			return usageError{fmt.Errorf("%q takes only one %s; see: %s --help", cmd.CommandPath(), name, cmd.CommandPath())}
+		}
+		return nil
+	}
+}
+
+// explain prints an error in one or two lines and returns the exit code.
+func (p *program) explain(err error) int {
+	var usage usageError
+	var coded *demes.Error
+	switch {
+	case errors.As(err, &usage):
+		p.warn(err.Error(), "")
+		return exitUsage
+	case errors.As(err, &coded):
+		title := coded.Title
+		if coded.Cause != nil && p.verbose {
+			title += fmt.Sprintf(" (%v)", coded.Cause)
+		}
+		p.warn(title, coded.Detail)
+	case errors.Is(err, context.Canceled):
+		p.warn("interrupted", "")
+	default:
+		p.warn(err.Error(), "")
+	}
+	return exitError
+}

@@ -1,0 +1,41 @@
+package cli
+
+import (
+	"context"
+	"fmt"
+
+	"github.com/spf13/cobra"
+)
+
+func removeCommand(p *program) *cobra.Command {
+	var yes bool
+	command := &cobra.Command{
+		Use:   "remove NAME",
+		Short: "Remove a member from a chat, and cancel its invite links",
+		Long: `Remove a member with all their devices. They keep the messages they have. All
+open invite links of the chat are cancelled, because they may know them. People
+who were added by name still arrive.
+
+The founder can remove everybody, and admins can remove members. On a terminal
+you are asked first.`,
+		Args: needs("a name"),
+	}
+	command.Flags().BoolVarP(&yes, "yes", "y", false, "do not ask for confirmation")
+	return p.chatCommand(command, func(ctx context.Context, t *task) error {
+		who, err := choosePerson(t.chat, t.args[0])
+		if err != nil {
+			return err
+		}
+		if !yes {
+			sure, err := t.confirmUnlessScript(ctx, fmt.Sprintf("Remove %s, and cancel all open invite links?", plain(who.Name)))
+			if err != nil || !sure {
+				return err
+			}
+		}
+		if err := t.node.Call(ctx, "DELETE", t.inChat("members", who.Device), nil, nil); err != nil {
+			return err
+		}
+		t.answer(who, "%s is being removed. All open invite links are cancelled. For a new one, use demes invite.\n", plain(who.Name))
+		return nil
+	})
+}

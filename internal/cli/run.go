@@ -1,0 +1,273 @@
+package cli
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+	"net/url"
+	"strings"
+	"time"
+	"unicode/utf8"
+
+	"github.com/spf13/cobra"
+
+	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/api"
+	"github.com/demes-chat/demes/internal/daemon"
+	"github.com/demes-chat/demes/internal/desktop"
+	"github.com/demes-chat/demes/internal/store"
+)
+
+// runFlags are the flags of demes run.
+type runFlags struct {
+	port      int
+	p2pPort   int
+	name      string
+	join      string
+	link      string
+	openLobby bool
+	keeper    bool
+	origin    string // where a proxy shows the page
+	noBrowser bool
+	faults    bool
+	net       netFlags
+
+	inMemory   bool
+	passphrase string
+	invite     string // an invite link that the page asks about; set by demes open
+}
+
+func runCommand(p *program) *cobra.Command {
+	var flags runFlags
+	command := &cobra.Command{
+		Use:   "run",
+		Short: "Start your node and open it in the browser",
+		Long: `Start your node and open it in the browser. If it is already running, only the
+browser opens. Press Ctrl-C to stop the node: it hands over the chats that it
+hosts and leaves. A second Ctrl-C ends it at once.
+
+When the node is ready, the first line on standard output is the address of the
+page. Logs go to standard error.
+
+--join accepts:
+
+  an invite link        to join from anywhere
+  localhost:3000        to ask a node on this machine, by the port of its page
+  192.168.1.20:4001     to ask a node in your local network, by its p2p port
+  -                     to read one of these from standard input, which keeps it
+                        out of the list of processes
+
+With --keeper, this node stores and relays the messages of its chats, so that
+they reach people who are never online at the same time. It has no keys and
+cannot read them. Use a profile of its own: it stays a keeper.
+
+If you have set a passphrase (demes passphrase set), the node starts locked.
+Unlock it in the page or with demes unlock. "--passphrase -" reads the
+passphrase from the first line of standard input instead. A new profile gets
+this passphrase.
+
+Without a passphrase, the key of your chats is in the system's keychain. If
+there is no keychain, or with DEMES_KEYCHAIN=off, it is in a file that only you
+can read. Anyone who copies the whole data folder can then read your chats.`,
+		Args: needs(),
+		RunE: func(cmd *cobra.Command, _ []string) error { return p.run(cmd.Context(), flags) },
+	}
+	addRunFlags(command, &flags)
+	return command
+}
+
+func addRunFlags(command *cobra.Command, flags *runFlags) {
+	f := command.Flags()
+	f.SortFlags = false
+	f.StringVar(&flags.name, "name", "", "your `NAME`, as others see it (default: your name on this system)")
+	f.StringVar(&flags.join, "join", "", "join a chat: an invite `LINK`, HOST:PORT, or - to read it from standard input")
+	f.StringVar(&flags.link, "link", "", "become another device of your account, with the `LINK` of demes device add")
+	f.BoolVar(&flags.openLobby, "open-lobby", false, "create a lobby if there is none, and let in everyone in your local network")
+	f.BoolVar(&flags.keeper, "keeper", false, "store and relay the messages of your chats without being able to read them")
+	f.BoolVar(&flags.noBrowser, "no-browser", false, "do not open the browser")
+	f.IntVar(&flags.port, "port", api.AnyPort, "the `PORT` of the page, on this machine only (default: 3000, or the next free one)")
+	f.StringVar(&flags.origin, "ui-origin", "", "also show the page at this `URL`, behind a proxy with TLS or an SSH tunnel")
+	f.IntVar(&flags.p2pPort, "p2p-port", 0, "the `PORT` that other members connect to (default: a free one, the same at each start)")
+	flags.net.add(f)
+	f.StringVar(&flags.passphrase, "passphrase", "", "`-` reads the passphrase from the first line of standard input")
+	f.BoolVar(&flags.inMemory, "in-memory", false, "save nothing on the disk: your chats are gone from here when the node stops")
+	f.BoolVar(&flags.faults, "faults", false, "let tests delay, drop and cut connections")
+	f.Lookup("port").DefValue = "0" // the help says it in words
+}
+
+// check finds mistakes before anything is opened.
+func (f *runFlags) check() error {
+	switch {
+	case f.keeper && f.openLobby:
+		return usageError{errors.New("a keeper has no lobby: use either --keeper or --open-lobby")}
+	case f.port != api.AnyPort && (f.port < 0 || f.port > 65535):
+		return usageError{fmt.Errorf("--port takes a number from 1 to 65535, not %d", f.port)}
+	case f.p2pPort < 0 || f.p2pPort > 65535:
+		return usageError{fmt.Errorf("--p2p-port takes a number from 1 to 65535, not %d", f.p2pPort)}
+	case f.passphrase != "" && f.passphrase != fromInput:
+		return usageError{errors.New("--passphrase takes only -, because other users of this machine can see command lines")}
+	case f.name != "" && (strings.TrimSpace(f.name) == "" || plain(f.name) != f.name || utf8.RuneCountInString(f.name) > demes.MaxName):
+		return usageError{fmt.Errorf("--name takes up to %d characters on one line", demes.MaxName)}
+	}
+	if f.origin != "" && !isPageOrigin(f.origin) {
+		return usageError{fmt.Errorf("--ui-origin takes an address such as https://chat.example.org or http://localhost:8080, not %q", plain(f.origin))}
+	}
+	return f.net.check()
+}
+
+// isPageOrigin reports whether the page may be shown at an address: with TLS, or on the
+// user's own machine. It has no path.
+func isPageOrigin(text string) bool {
+	u, err := url.Parse(text)
+	return err == nil && u.Host != "" && text == u.Scheme+"://"+u.Host && u.Host == strings.ToLower(u.Host) &&
+		(u.Scheme == "https" || u.Scheme == "http" && u.Hostname() == "localhost")
+}
+
+// run starts a node and serves its page until the node is asked to leave.
+func (p *program) run(ctx context.Context, flags runFlags) error {
+	if err := flags.check(); err != nil {
+		return err
+	}
+	if flags.isPlain() {
+		if node := p.runningNode(ctx); node != nil {
+			return p.openPage(ctx, node, "", false)
+		}
+	}
+	cfg, err := p.configure(flags)
+	if err != nil {
+		return err
+	}
+	cfg.Ready = func(page daemon.Page) {
+		p.printPage(page)
+		if !flags.noBrowser {
+			p.openFirst(cfg, page, flags.invite)
+		}
+	}
+	return p.explainInUse(ctx, p.runDaemon(ctx, cfg))
+}
+
+// configure completes what the flags say about a node. It reads standard input in this order:
+// the passphrase, the link to join, the link of the device.
+func (p *program) configure(flags runFlags) (cfg daemon.Config, err error) {
+	flags.net.loopback = flags.net.loopback || p.env("DEMES_LOOPBACK") == "1"
+	cfg = daemon.Config{
+		InMemory: flags.inMemory, Keychain: p.keychain(),
+		Name: flags.name, OpenLobby: flags.openLobby, Keeper: flags.keeper, Version: p.version,
+		Port: flags.port, Origin: flags.origin,
+		P2PPort: flags.p2pPort, Public: flags.net.public, DHT: flags.net.dht(), Loopback: flags.net.loopback, NoPortMapping: flags.net.noMapping,
+		Faults: flags.faults, Notify: p.notify, Log: p.logger(),
+	}
+	if cfg.Passphrase, err = p.startPassphrase(flags.passphrase); err != nil {
+		return cfg, err
+	}
+	folder := p.folder
+	if flags.inMemory {
+		folder = p.newMemoryFolder
+	}
+	if cfg.Dir, err = folder(); err != nil {
+		return cfg, err
+	}
+	if namedProfile := p.data == "" && p.name != defaultProfile; cfg.Name == "" && namedProfile && isNew(cfg.Dir) {
+		cfg.Name = p.name
+	}
+	if cfg.ClockSkew, err = p.clockSkew(flags.faults); err != nil {
+		return cfg, err
+	}
+	target, err := p.readLink(flags.join)
+	if err != nil {
+		return cfg, err
+	}
+	cfg.Join.Link, cfg.Join.Address = splitTarget(target)
+	cfg.Enrol, err = p.enrolment(flags.link)
+	return cfg, err
+}
+
+// keychain is the system's keychain, unless the user has turned it off.
+func (p *program) keychain() store.Ring {
+	if p.env("DEMES_KEYCHAIN") == "off" {
+		return nil
+	}
+	return p.keyring
+}
+
+// clockSkew is how wrong the node's clock is to be. Tests set DEMES_CLOCK_SKEW, such as
+// -9h; it has no effect without --faults.
+func (p *program) clockSkew(faults bool) (time.Duration, error) {
+	text := p.env("DEMES_CLOCK_SKEW")
+	if !faults || text == "" {
+		return 0, nil
+	}
+	skew, err := time.ParseDuration(text)
+	if err != nil {
+		return 0, usageError{fmt.Errorf("DEMES_CLOCK_SKEW is a time such as -9h, not %q", text)}
+	}
+	return skew, nil
+}
+
+// startPassphrase reads the passphrase of --passphrase.
+func (p *program) startPassphrase(flag string) (string, error) {
+	if flag == "" {
+		return "", nil
+	}
+	passphrase, err := p.readLine("passphrase")
+	if err == nil && passphrase == "" {
+		err = usageError{errors.New("the passphrase on standard input is empty")}
+	}
+	return passphrase, err
+}
+
+// printPage prints the first line of a node that is ready.
+func (p *program) printPage(page daemon.Page) {
+	if isTerminal(p.stdout) || p.env("DEMES_PRINT_TOKEN") == "1" { // docs/compatibility.md
+		p.printf("demes: %s#token=%s\n", page.URL(), page.Token)
+	} else { // others may read it in a log
+		p.printf("demes: %s\n", page.URL())
+	}
+}
+
+// openFirst opens the page of a node that has just started, or logs why it cannot.
+func (p *program) openFirst(cfg daemon.Config, page daemon.Page, invite string) {
+	if ok, why := desktop.CanBrowse(p.env); !ok {
+		cfg.Log.Info("the browser was not opened: "+why, "page", page.URL(), "from your own computer", fmt.Sprintf("ssh -L %d:127.0.0.1:%d THIS-MACHINE", page.Port, page.Port))
+		return
+	}
+	if err := p.browseTo(cfg.Dir, pageAddress(localPage(page.Port), page.NewCode(), invite)); err != nil {
+		cfg.Log.Info("the browser could not be opened; get an address for it with: demes open --print", "error", err)
+		return
+	}
+	if mainProfile := p.data == "" && p.name == defaultProfile; mainProfile && !cfg.InMemory {
+		p.claimLinks(cfg.Log)
+	}
+}
+
+// claimLinks has the system open invite links with this program.
+func (p *program) claimLinks(log *slog.Logger) {
+	switch where, err := desktop.ClaimLinks(p.env); {
+	case err != nil:
+		log.Debug("invite links do not open DeMes when they are clicked", "error", err)
+	case where != "":
+		log.Info("invite links now open DeMes", "registered in", where)
+	}
+}
+
+// explainInUse improves the error when a port or a profile is taken because a node of this
+// profile is already running.
+func (p *program) explainInUse(ctx context.Context, err error) error {
+	var coded *demes.Error
+	if !errors.As(err, &coded) || coded.Code != demes.CodePortTaken && coded.Code != demes.CodeProfileInUse {
+		return err
+	}
+	where := ""
+	if node := p.runningNode(ctx); node != nil {
+		where = fmt.Sprintf(" at http://localhost:%d", node.Port)
+	} else if coded.Code == demes.CodePortTaken {
+		return coded
+	}
+	title := "A node of the profile " + p.profile.name + " is already running" + where
+	if p.data != "" {
+		title = "A node is already running in this data folder" + where
+	}
+	return &demes.Error{Code: demes.CodeProfileInUse, Title: title, Cause: err,
+		Detail: "Use it, or start a second node with another profile: demes run --profile NAME"}
+}

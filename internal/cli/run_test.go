@@ -1,0 +1,382 @@
+package cli
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"html"
+	"net"
+	"net/http"
+	"net/url"
+	"os"
+	"path/filepath"
+	"regexp"
+	"runtime"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/api/apitest"
+	"github.com/demes-chat/demes/internal/api/client"
+	"github.com/demes-chat/demes/internal/daemon"
+	"github.com/demes-chat/demes/internal/store"
+)
+
+func TestFirstLineIsThePageWithoutItsToken(t *testing.T) {
+	dir := t.TempDir()
+	first, _ := runNode(t, "--data", dir, "--no-browser")
+	match := regexp.MustCompile(`^demes: http://127\.0\.0\.1:(\d+)/\n$`).FindStringSubmatch(first)
+	if match == nil {
+		t.Fatalf("first line %q", first)
+	}
+	node, err := client.Find(dir)
+	if err != nil || len(node.Token) != 43 || fmt.Sprint(node.Port) != match[1] {
+		t.Errorf("the files say %+v, %v; the line says %s", node, err, match[1])
+	}
+	if runtime.GOOS != "windows" {
+		for _, name := range []string{client.TokenFile, client.PortFile} {
+			info, err := os.Stat(filepath.Join(dir, name))
+			if err != nil || info.Mode().Perm() != 0o600 {
+				t.Errorf("%s: %v, mode %v; want 0600", name, err, info.Mode())
+			}
+		}
+	}
+	res, err := http.Get("http://127.0.0.1:" + match[1] + "/")
+	if err != nil || res.StatusCode != 200 {
+		t.Fatalf("the page: %v, %v", res, err)
+	}
+	_ = res.Body.Close()
+}
+
+func TestStoppedNodeLeavesNoFiles(t *testing.T) {
+	dir := t.TempDir()
+	t.Run("run", func(t *testing.T) { runNode(t, "--data", dir, "--no-browser") })
+	if _, err := client.Find(dir); err == nil {
+		t.Error("the files of a node that left are still there")
+	}
+}
+
+func TestStopCommandEndsTheNode(t *testing.T) {
+	dir := t.TempDir()
+	term := newTerminal()
+	ended := make(chan int)
+	ready := make(chan bool)
+	term.stdout = writerFunc(func(raw []byte) { close(ready) })
+	go func() {
+		ended <- term.execute(t.Context(), []string{"run", "--data", dir, "--port", "0", "--no-browser"})
+	}()
+	<-ready
+	if said := command1(t, dir, []string{"stop"}, ""); said != "" {
+		t.Errorf("stop says %q", said)
+	}
+	if hold, err := store.HoldProfile(dir); err != nil || hold.Release() != nil {
+		t.Errorf("the profile is still open after demes stop: %v", err)
+	}
+	if code := <-ended; code != exitOK {
+		t.Errorf("the node left with exit code %d", code)
+	}
+}
+
+type writerFunc func([]byte)
+
+func (f writerFunc) Write(raw []byte) (int, error) { f(raw); return len(raw), nil }
+
+func TestBrowserGetsACodeThatWorksOnce(t *testing.T) {
+	dir := t.TempDir()
+	term := newTerminal()
+	term.variables["DISPLAY"] = ":0"
+	shown := make(chan string, 1)
+	term.browse = func(file string) error { shown <- addressIn(t, file); return errors.New("no browser") }
+	ctx, stop := context.WithCancel(t.Context())
+	ended := make(chan int)
+	go func() { ended <- term.execute(ctx, []string{"--data", dir, "--port", "0"}) }()
+	page, code, ok := strings.Cut(<-shown, "#code=")
+	if !ok {
+		t.Fatal("the browser gets no code")
+	}
+	for _, status := range []int{200, 401} {
+		res, err := http.Post(page+"api/v1/session", "application/json", strings.NewReader(`{"code":"`+code+`"}`))
+		if err != nil || res.StatusCode != status {
+			t.Errorf("session: %v, %v; want %d", res, err, status)
+		}
+		_ = res.Body.Close()
+	}
+	stop()
+	if code := <-ended; code != exitOK {
+		t.Errorf("exit code %d", code)
+	}
+}
+
+// addressIn is where a page that is a file leads to.
+func addressIn(t *testing.T, file string) string {
+	info, err := os.Stat(file)
+	if err != nil || runtime.GOOS != "windows" && info.Mode().Perm() != 0o600 {
+		t.Errorf("what the browser opens, and everybody can see: %q is no file of its user alone: %v", file, err)
+		return file
+	}
+	page, err := os.ReadFile(file)
+	match := regexp.MustCompile(`content="0;url=([^"]+)"`).FindSubmatch(page)
+	if err != nil || match == nil {
+		t.Errorf("the page leads nowhere: %s, %v", page, err)
+		return ""
+	}
+	return html.UnescapeString(string(match[1]))
+}
+
+// TestDemesOpensThePageOfTheNodeThatRuns is for everybody who closed the tab.
+func TestDemesOpensThePageOfTheNodeThatRuns(t *testing.T) {
+	dir := t.TempDir()
+	first, _ := runNode(t, "--data", dir, "--no-browser")
+	port := regexp.MustCompile(`:(\d+)/`).FindStringSubmatch(first)[1]
+	const link = "demes://join#a&b=c"
+	for _, c := range []struct {
+		args []string
+		join string
+	}{{nil, ""}, {[]string{"run"}, ""}, {[]string{"open"}, ""}, {[]string{"open", link}, link}, {[]string{"open", "--print"}, ""}} {
+		term := newTerminal()
+		term.runDaemon = func(context.Context, daemon.Config) error {
+			t.Error("a second node was opened")
+			return errors.New("opened")
+		}
+		term.variables["DISPLAY"] = ":0"
+		address := ""
+		term.browse = func(file string) error { address = addressIn(t, file); return nil }
+		code := term.execute(t.Context(), append(c.args, "--data", dir))
+		if code != exitOK {
+			t.Errorf("%v: exit code %d, %s", c.args, code, term.err.String())
+		}
+		if address == "" {
+			address = strings.TrimSpace(term.out.String()) // --print
+		}
+		page, fragment, _ := strings.Cut(address, "#")
+		given, err := url.ParseQuery(fragment)
+		if page != "http://localhost:"+port+"/" || err != nil || given.Get("join") != c.join {
+			t.Errorf("%v opens %q", c.args, address)
+		}
+		res, err := http.Post(page+"api/v1/session", "application/json", strings.NewReader(`{"code":"`+given.Get("code")+`"}`))
+		if err != nil || res.StatusCode != http.StatusOK {
+			t.Fatalf("%v: session: %v, %v", c.args, res, err)
+		}
+		_ = res.Body.Close()
+	}
+}
+
+func TestClockIsWrongOnlyWithFaults(t *testing.T) {
+	for _, test := range []struct {
+		text   string
+		faults bool
+		want   time.Duration
+		fails  bool
+	}{
+		{text: "-9h", faults: true, want: -9 * time.Hour},
+		{text: "-9h"},
+		{text: "", faults: true},
+		{text: "late", faults: true, fails: true},
+		{text: "late"},
+	} {
+		p := program{profile: profile{env: func(name string) string { return map[string]string{"DEMES_CLOCK_SKEW": test.text}[name] }}}
+		if got, err := p.clockSkew(test.faults); got != test.want || (err != nil) != test.fails {
+			t.Errorf("DEMES_CLOCK_SKEW=%q with faults %v: wrong by %s, %v; want %s", test.text, test.faults, got, err, test.want)
+		}
+	}
+}
+
+func TestTakenPortSaysWhatToDo(t *testing.T) {
+	taken, err := net.Listen("tcp4", "127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer func() { _ = taken.Close() }()
+	port := fmt.Sprint(taken.Addr().(*net.TCPAddr).Port)
+	term := newTerminal()
+	dir := t.TempDir()
+	code := term.execute(t.Context(), []string{"run", "--data", dir, "--port", port})
+	if !isNew(dir) {
+		t.Error("the node was opened")
+	}
+	want := "demes: Port " + port + " is taken\n  Choose another one with --port, or leave --port out to use the next free one.\n"
+	if code != exitError || term.err.String() != want || term.out.String() != "" {
+		t.Errorf("exit code %d, %q; want 1 and %q", code, term.err.String(), want)
+	}
+}
+
+func TestProfileInUseNamesTheNodeThatRuns(t *testing.T) {
+	dir := t.TempDir()
+	first, _ := runNode(t, "--data", dir, "--no-browser")
+	port := regexp.MustCompile(`:(\d+)/`).FindStringSubmatch(first)[1]
+	for _, flag := range []string{port, "0"} { // its own port again, or any
+		term := newTerminal()
+		code := term.execute(t.Context(), []string{"run", "--data", dir, "--port", flag})
+		want := "demes: A node is already running in this data folder at http://localhost:" + port + "\n"
+		if code != exitError || !strings.HasPrefix(term.err.String(), want) || !strings.Contains(term.err.String(), "--profile NAME") {
+			t.Errorf("--port %s: exit code %d, %q; want 1 and %q", flag, code, term.err.String(), want)
+		}
+	}
+}
+
+func TestStartErrorsAreTwoPlainLines(t *testing.T) {
+	for _, err := range []error{
+		demes.Problem(demes.CodeProfileDamaged, "The profile is damaged", "Do this."),
+		&demes.Error{Code: demes.CodeStorage, Title: "The profile is damaged", Detail: "Do this.", Cause: errors.New("sql: stack\n\x1b[31m")},
+	} {
+		term := newTerminal()
+		term.runDaemon = func(context.Context, daemon.Config) error { return fmt.Errorf("open node: %w", err) }
+		code := term.execute(t.Context(), []string{"run", "--data", t.TempDir(), "--port", "0"})
+		if want := "demes: The profile is damaged\n  Do this.\n"; code != exitError || term.err.String() != want {
+			t.Errorf("exit code %d, %q; want 1 and %q", code, term.err.String(), want)
+		}
+	}
+}
+
+func TestTextThatIsNoUTF8OrTooLongIsNotSent(t *testing.T) {
+	dir := t.TempDir()
+	runNode(t, "--data", dir, "--no-browser")
+	command1(t, dir, []string{"new", "Ducks"}, "")
+	for _, c := range []struct{ word, input, want string }{
+		{"a\xff", "", "! demes: The message is not UTF-8 text\n"},
+		{"-", "a\xffb", "! demes: The message is not UTF-8 text\n"},
+		{"-", strings.Repeat("x", 1<<20), "! demes: The message is too long\n"},
+	} {
+		if said := command1(t, dir, []string{"send", c.word}, c.input); !strings.HasPrefix(said, c.want) || !strings.HasSuffix(said, "exit 1\n") {
+			t.Errorf("%.9q: %q", c.word+c.input, said)
+		}
+	}
+}
+
+func TestClientCommandsWithoutANode(t *testing.T) {
+	home := t.TempDir()
+	for _, c := range []struct {
+		args []string
+		want string
+	}{
+		{[]string{"status"}, "demes: No node is running\n  Start it: demes run\n"},
+		{[]string{"send", "x", "--profile", "nobody"}, "demes: No node of the profile nobody is running\n  Start it: demes run --profile nobody\n"},
+		{[]string{"chats", "--data", home}, "demes: No node is running in " + home + "\n  Start it: demes run --data " + home + "\n"},
+	} {
+		term := newTerminal()
+		term.variables["HOME"], term.variables["LOCALAPPDATA"] = home, home
+		if code := term.execute(t.Context(), c.args); code != exitError || term.err.String() != c.want {
+			t.Errorf("%v: exit code %d, %q; want 1 and %q", c.args, code, term.err.String(), c.want)
+		}
+	}
+	// Files of a node that was killed, and of another that took its port.
+	other, err := net.Listen("tcp4", "127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	go func() { _ = http.Serve(other, http.NotFoundHandler()) }() // ends with its listener
+	for _, listening := range []bool{true, false} {
+		announce(t, home, "old-token", other.Addr().(*net.TCPAddr).Port)
+		if !listening {
+			_ = other.Close()
+		}
+		if said := command1(t, home, []string{"status"}, ""); !strings.Contains(said, "No node is running in ") {
+			t.Errorf("listening %v: %q", listening, said)
+		}
+	}
+}
+
+func TestProfilesThatAreNoName(t *testing.T) {
+	for _, profile := range []string{"", "..", "../x", "a/b", `a\b`, ".hidden", "a b", "é", strings.Repeat("x", 65), "-x", "a\x00"} {
+		term := newTerminal()
+		if code := term.execute(t.Context(), []string{"status", "--profile=" + profile}); code != exitUsage {
+			t.Errorf("%q: exit code %d, want %d", profile, code, exitUsage)
+		}
+	}
+}
+
+func TestFolderOfAProfile(t *testing.T) {
+	p := profile{name: "ann", env: func(name string) string {
+		return map[string]string{"HOME": "/home/u", "XDG_DATA_HOME": "/data"}[name]
+	}}
+	if runtime.GOOS == "linux" {
+		if dir, err := p.folder(); err != nil || dir != "/data/demes/ann" {
+			t.Errorf("folder %s, %v; want /data/demes/ann", dir, err)
+		}
+	}
+	p.env = func(string) string { return "" }
+	if _, err := p.folder(); err == nil {
+		t.Error("without a home there is a folder")
+	}
+}
+
+// TestJoinFromTheStart knocks at another node of this machine that founds its
+// lobby late.
+func TestJoinFromTheStart(t *testing.T) {
+	ann, bo := t.TempDir(), t.TempDir()
+	first, _ := runNode(t, "--data", ann, "--no-browser", "--name", "Ann")
+	address := "localhost:" + regexp.MustCompile(`:(\d+)/`).FindStringSubmatch(first)[1]
+	_, term := runNode(t, "--data", bo, "--no-browser", "--name", "Bo", "--join", address)
+	waitFor(t, term, "waiting for the other node")
+	command1(t, ann, []string{"new", "Ducks", "--lobby"}, "")
+	waitFor(t, term, "state=knocking")
+	if said := command1(t, ann, []string{"knocks", "admit", "Bo"}, ""); strings.Contains(said, "exit") {
+		t.Fatal(said)
+	}
+	waitFor(t, term, "state=joined")
+}
+
+// waitFor waits until the terminal's standard error holds a text.
+func waitFor(t *testing.T, term *terminal, text string) {
+	t.Helper()
+	for end := time.Now().Add(time.Minute); !strings.Contains(term.err.String(), text); time.Sleep(5 * time.Millisecond) {
+		if time.Now().After(end) {
+			t.Fatalf("the node does not say %q:\n%s", text, term.err.String())
+		}
+	}
+}
+
+func TestTargets(t *testing.T) {
+	for target, address := range map[string]bool{
+		"localhost:3000": true, "10.0.0.1:4000": true, "[::1]:3000": true, "host.local:1": true, "/ip4/1.2.3.4/tcp/1": true, "/dns4/x/tcp/1": true,
+		"demes:abc": false, "https://demes.example/#x": false, "https://h:80": false, "abc": false, "localhost": false, "host:port": false, "h:99999": false,
+	} {
+		link, got := splitTarget(target)
+		if (got == target) != address || (link == target) == address {
+			t.Errorf("%s: link %q, address %q", target, link, got)
+		}
+	}
+}
+
+func TestTailFollows(t *testing.T) {
+	node := apitest.NewNode()
+	dir, _ := serve(t, node)
+	command1(t, dir, []string{"new", "Ducks"}, "")
+	command1(t, dir, []string{"send", "before"}, "")
+	follower := newTerminal()
+	ctx, stop := context.WithCancel(t.Context())
+	ended := make(chan int)
+	go func() { ended <- follower.execute(ctx, []string{"tail", "--data", dir}) }()
+	for node.Readers() == 0 {
+		runtime.Gosched()
+	}
+	for _, text := range []string{"one", "two\x1b[31m\nlines"} {
+		command1(t, dir, []string{"send", text}, "")
+	}
+	for !strings.Contains(follower.out.String(), "lines") {
+		runtime.Gosched()
+	}
+	node.DropReaders() // it takes the stream up again
+	command1(t, dir, []string{"send", "three"}, "")
+	for !strings.Contains(follower.out.String(), "three") {
+		runtime.Gosched()
+	}
+	stop()
+	if code := <-ended; code != exitOK {
+		t.Errorf("exit code %d, %s", code, follower.err.String())
+	}
+	want := "     1  1970-01-01 00:00  Ann: before\n     2  1970-01-01 00:00  Ann: one\n     3  1970-01-01 00:00  Ann: two\ufffd[31m\n                          Ann: lines\n     4  1970-01-01 00:00  Ann: three\n"
+	if got := follower.out.String(); got != want {
+		t.Errorf("got\n%s\nwant\n%s", got, want)
+	}
+}
+
+func TestKeychainCanBeSwitchedOff(t *testing.T) {
+	for value, want := range map[string]bool{"": true, "on": true, "off": false} {
+		p := program{keyring: struct{ store.Ring }{}, profile: profile{env: func(name string) string { return map[string]string{"DEMES_KEYCHAIN": value}[name] }}}
+		if got := p.keychain() != nil; got != want {
+			t.Errorf("DEMES_KEYCHAIN=%s: a keychain %v, want %v", value, got, want)
+		}
+	}
+}

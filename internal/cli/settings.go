@@ -1,0 +1,90 @@
+package cli
+
+import (
+	"context"
+	"fmt"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/identity"
+)
+
+func retitleCommand(p *program) *cobra.Command {
+	return p.chatCommand(&cobra.Command{
+		Use:   "retitle TITLE",
+		Short: "Change the title of a chat",
+		Long:  "Change the title of a chat. Only the founder and admins can do that.",
+		Args:  needs("a title"),
+	}, func(ctx context.Context, t *task) error {
+		return t.node.Call(ctx, "PATCH", t.inChat(), map[string]string{"title": t.args[0]}, nil)
+	})
+}
+
+// longestTimer is the API's limit for the time after which messages disappear.
+const longestTimer = 365 * 24 * time.Hour
+
+func settingsCommand(p *program) *cobra.Command {
+	var adminsInvite bool
+	var disappear time.Duration
+	var copies int
+	command := &cobra.Command{
+		Use:   "settings",
+		Short: "Show or change the settings of a chat",
+		Long: `Show the settings of a chat and its encryption. With a flag, change a setting.
+Only the founder and admins can do that.
+
+The encryption code is the same on every member's device. To be sure that nobody
+intercepts the chat, compare it with the others when you meet or talk on the
+phone.`,
+		Args: func(cmd *cobra.Command, args []string) error {
+			if cmd.Flags().Changed("disappear") && (disappear != 0 && disappear < time.Second || disappear > longestTimer) {
+				return usageError{fmt.Errorf("--disappear takes a time from 1s to %.0fh, or 0 to keep messages", longestTimer.Hours())}
+			}
+			return needs()(cmd, args)
+		},
+	}
+	command.Flags().BoolVar(&adminsInvite, "admins-invite", false, "let only the founder and admins invite people; --admins-invite=false lets everyone")
+	command.Flags().DurationVar(&disappear, "disappear", 0, "delete new messages from all devices after this `TIME`, such as 24h; 0 keeps them")
+	command.Flags().IntVar(&copies, "copies", 0, "keep files of more than 5 MB on this `NUMBER` of members' devices; smaller ones are on all")
+	return p.chatCommand(command, func(ctx context.Context, t *task) error {
+		change := demes.SettingsChange{}
+		if command.Flags().Changed("copies") {
+			change.Copies = &copies
+		}
+		seconds := int64(disappear / time.Second)
+		if command.Flags().Changed("admins-invite") {
+			change.AdminsInvite = &adminsInvite
+		}
+		if command.Flags().Changed("disappear") {
+			change.DisappearAfterS = &seconds
+		}
+		if change == (demes.SettingsChange{}) {
+			t.showSettings()
+			return nil
+		}
+		return t.node.Call(ctx, "PATCH", t.inChat(), map[string]demes.SettingsChange{"settings": change}, nil)
+	})
+}
+
+func (t *task) showSettings() {
+	invites, messages, encryption, keys := "by everyone", "kept", "end-to-end, "+t.chat.Suite, "ok"
+	if t.chat.Settings.AdminsInvite {
+		invites = "by the founder and admins"
+	}
+	if s := t.chat.Settings.DisappearAfterS; s > 0 {
+		messages = "disappear after " + (time.Duration(s) * time.Second).String()
+	}
+	if t.chat.PostQuantum {
+		encryption += " (post-quantum hybrid)"
+	}
+	if t.chat.Keys.State == demes.KeysLost {
+		keys = "lost; this device gets new ones when a member is online"
+	}
+	rows := [][]string{{"title", t.chat.Title}, {"invites", invites}, {"messages", messages}, {"copies", fmt.Sprintf("large files on %d devices", t.chat.Settings.Copies)}, {"encryption", encryption}, {"keys", keys}, {"epoch", fmt.Sprint(t.chat.Epoch)}}
+	if t.chat.EpochCode != "" {
+		rows = append(rows, []string{"code", identity.Group(t.chat.EpochCode)})
+	}
+	t.answerTable(t.chat, rows)
+}

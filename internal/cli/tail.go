@@ -1,0 +1,219 @@
+package cli
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/api/client"
+)
+
+const (
+	tailLines = 10   // messages that tail begins with
+	pageLimit = 1000 // messages that the API returns at once
+	// minuteFormat is how commands show a time, and read it.
+	minuteFormat = "2006-01-02 15:04"
+)
+
+func tailCommand(p *program) *cobra.Command {
+	var lines int
+	var once bool
+	var since time.Time
+	command := &cobra.Command{
+		Use:   "tail",
+		Short: "Show the latest messages and follow new ones",
+		Long: `Show the latest messages of a chat, then new ones as they arrive, until you
+press Ctrl-C.
+
+Before each message are its number and its time. A dot instead of the number
+means that the message does not have its final place yet, or is from before
+this device entered the chat again. A star marks who joined, left or was
+removed, and other changes of the chat.
+
+With --json, the first line has the latest messages. With --since, there is one
+such line for every 1000 messages. Each further line is a live event of any of
+your chats, as in the local API.`,
+	}
+	command.Flags().IntVarP(&lines, "lines", "n", tailLines, "start with this `NUMBER` of messages")
+	command.Flags().BoolVar(&once, "once", false, "do not follow new messages")
+	command.Flags().Func("since", "start with the messages since this `TIME`, such as 2h, 2026-12-24 or \"2026-12-24 18:00\"", func(text string) (err error) {
+		since, err = parseSince(text, time.Now())
+		return err
+	})
+	return p.chatCommand(command, func(ctx context.Context, t *task) error {
+		tail := tail{task: t, lines: lines, since: since, shown: map[string]string{}}
+		if once {
+			return tail.begin(ctx)
+		}
+		return tail.follow(ctx)
+	})
+}
+
+// parseSince reads a local date, with or without a time, or how long ago something was.
+func parseSince(text string, now time.Time) (time.Time, error) {
+	if ago, err := time.ParseDuration(text); err == nil && ago > 0 {
+		return now.Add(-ago), nil
+	}
+	for _, format := range []string{time.DateOnly, minuteFormat} {
+		if at, err := time.ParseInLocation(format, text, time.Local); err == nil {
+			return at, nil
+		}
+	}
+	return time.Time{}, errors.New(`use a time such as 2h, 2026-12-24 or "2026-12-24 18:00"`)
+}
+
+// tail prints the messages of a chat. It prints a message again when its text changes.
+type tail struct {
+	*task
+	lines int
+	since time.Time         // start here; zero: with the last lines
+	shown map[string]string // the text that was printed of each message, by its id
+	begun bool
+
+	between tailChanges
+}
+
+// begin prints the latest messages, or all since a time.
+func (t *tail) begin(ctx context.Context) error {
+	again := t.begun
+	t.begun = true
+	var query string
+	switch {
+	case !t.since.IsZero():
+		query = fmt.Sprintf("limit=%d&since=%s", pageLimit, t.since.UTC().Format(time.RFC3339))
+	case t.lines > 0:
+		query = fmt.Sprintf("limit=%d", t.lines)
+	}
+	if err := t.loadChanges(ctx); err != nil {
+		return err
+	}
+	if query == "" && !again {
+		t.skipChanges()
+	}
+	for first := !again; query != ""; first = false {
+		page, err := t.node.Messages(ctx, t.chat.ID, query)
+		if err != nil {
+			return err
+		}
+		if first {
+			t.beginChanges(page)
+		}
+		if t.json && !again {
+			t.printJSON(page)
+		}
+		t.print(page.Messages...)
+		query = t.nextPage(page)
+	}
+	t.printChanges(nil)
+	return nil
+}
+
+// nextPage is the query for the messages after a full page, or nothing.
+func (t *tail) nextPage(page demes.PageView) string {
+	if t.since.IsZero() || len(page.Messages) < pageLimit {
+		return ""
+	}
+	for _, m := range slices.Backward(page.Messages) {
+		if m.Position != nil {
+			return fmt.Sprintf("limit=%d&after=%d", pageLimit, *m.Position)
+		}
+	}
+	return ""
+}
+
+func (t *tail) print(messages ...demes.MessageView) {
+	for _, m := range messages {
+		if m.Position != nil || m.State != demes.StateSettled { // what was set aside stands among the settled
+			t.printChanges(m.Position)
+		}
+		text := textOf(m)
+		if before, known := t.shown[m.ID]; t.json || m.Discarded || known && before == text {
+			continue
+		}
+		t.shown[m.ID] = text
+		place := "·"
+		if m.Position != nil {
+			place = fmt.Sprint(*m.Position)
+		}
+		at := m.SentAt.Local().Format(minuteFormat)
+		for _, line := range strings.Split(text, "\n") {
+			t.printf("%6s  %*s  %s: %s\n", place, len(minuteFormat), at, plain(m.Author.Name), plain(line))
+			place, at = "", ""
+		}
+	}
+}
+
+// textOf is what tail shows of a message.
+func textOf(m demes.MessageView) string {
+	switch {
+	case m.Problem != nil && m.Problem.Code == demes.CodeNeedsUpdate:
+		return "(needs a newer version of DeMes)"
+	case m.Newer:
+		m.Newer = false
+		return textOf(m) + " (a part needs a newer version of DeMes)"
+	case m.DeletedHere:
+		return "(deleted from this device)"
+	case m.Deleted && m.ExpiresAt != nil && !m.ExpiresAt.After(time.Now()):
+		return "(disappeared)"
+	case m.Deleted:
+		return "(deleted)"
+	case m.Problem != nil && m.Problem.Code == demes.CodeNoKeys:
+		return "(cannot be decrypted yet)"
+	case m.App != nil:
+		return strings.Join(strings.Fields(fmt.Sprintf("[%s %s] %s", m.App.Name, m.App.Summary, m.Text)), " ")
+	case len(m.Files) > 0:
+		text := ""
+		for _, f := range m.Files {
+			text += fmt.Sprintf("[%s, %s] ", f.Name, sizeOf(f.Size))
+		}
+		return strings.TrimSpace(text + m.Text)
+	case m.EditedAt != nil:
+		return m.Text + " (edited)"
+	}
+	return m.Text + pollLines(m.Poll)
+}
+
+// follow prints messages until the user stops it or the node is gone. The latest messages
+// are read after the stream has begun, so that none is missed in between.
+func (t *tail) follow(ctx context.Context) error {
+	for event, err := range t.node.Live(ctx) {
+		if err != nil {
+			return err
+		}
+		if !t.begun || event.Type == "reset" {
+			if err := t.begin(ctx); err != nil {
+				return err
+			}
+		}
+		if err := t.show(ctx, event); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (t *tail) show(ctx context.Context, event client.Event) error {
+	switch {
+	case t.json:
+		t.printJSON(event)
+		return nil
+	case event.Chat != t.chat.ID:
+		return nil
+	case event.Type == "changes":
+		return t.followChanges(ctx, event)
+	}
+	if event.Message != nil {
+		t.print(*event.Message)
+	}
+	t.print(event.Messages...)
+	if event.Text != "" {
+		t.printf("%6s  %s\n", "*", plain(event.Text))
+	}
+	return nil
+}

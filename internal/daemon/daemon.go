@@ -1,0 +1,165 @@
+// Package daemon runs the node of one profile. It puts store, network and node together
+// (node.go), serves the local API, locks and unlocks the profile (locker.go), and tunes Go's
+// runtime for a program that runs all day.
+//
+// It reads no flags and prints nothing. On Linux, a program that imports it allows its timers
+// to be a millisecond late (slack_linux.go).
+package daemon
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+	"net"
+	"os"
+	"path/filepath"
+	"runtime/debug"
+	"time"
+
+	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/api"
+	"github.com/demes-chat/demes/internal/store"
+	"github.com/demes-chat/demes/web"
+)
+
+const (
+	// leaveWithin is how long a node may take to hand over its chats and say goodbye.
+	leaveWithin = 10 * time.Second
+	// callsWithin is how long calls to the API may take to finish when the node stops.
+	callsWithin = 2 * time.Second
+	// StopWithin is how long Run may take to return once it is asked to.
+	StopWithin = leaveWithin + callsWithin
+)
+
+// Config says which node to run, and how.
+type Config struct {
+	Dir        string     // the data folder
+	InMemory   bool       // Dir is a MemoryFolder: its size is limited, and Run removes it
+	Passphrase string     // empty: a profile that has one starts locked
+	Keychain   store.Ring // nil: none
+
+	Name      string // the user's; empty: it stays
+	OpenLobby bool
+	Keeper    bool
+	Join      Target     // zero: nothing to join
+	Enrol     *Enrolment // nil: a new profile gets an account of its own
+	Version   string
+
+	Port   int    // of the page, or api.AnyPort
+	Origin string // where a proxy shows the page; empty: nowhere
+
+	P2PPort       int      // 0: a free one, the same at each start
+	Public        string   // HOST[:PORT] where anyone can reach the node; empty: unknown
+	DHT           []string // nodes through which to enter the DHT; none: it is not used
+	Loopback      bool     // keep to this machine
+	NoPortMapping bool
+
+	Faults    bool          // tests may delay, drop and cut connections
+	ClockSkew time.Duration // how wrong the node's clock is, for tests
+
+	Ready  func(Page)                   // called once, when the page is served
+	Notify func(demes.NotifyView) error // shows a notification while no page is open; nil: none
+	Log    *slog.Logger
+}
+
+// Page is where a running node serves its page and its API.
+type Page struct {
+	Port    int
+	Token   string
+	NewCode func() string // makes a code that signs one browser in
+}
+
+// URL is the address of the page on this machine.
+func (p Page) URL() string { return fmt.Sprintf("http://127.0.0.1:%d/", p.Port) }
+
+// Run starts a node and serves its page until ctx ends or a call stops the node.
+func Run(ctx context.Context, cfg Config) error {
+	if os.Getenv("GOGC") == "" {
+		debug.SetGCPercent(garbage)
+	}
+	return run(ctx, cfg, func(cfg Config, key store.KeySource) (*openedNode, error) { return openNode(ctx, cfg, key) })
+}
+
+func run(ctx context.Context, cfg Config, open opener) error {
+	if cfg.InMemory {
+		cfg.Keychain = nil // it would keep a trace
+		defer func() { _ = os.RemoveAll(cfg.Dir) }()
+	}
+	passphrase := cfg.Passphrase
+	cfg.Passphrase = "" // the locker keeps the configuration
+	listeners, port, err := api.Listen(cfg.Port)
+	if err != nil {
+		return err
+	}
+	s := service{cfg: cfg, port: port, listeners: listeners, token: api.NewToken(), locker: newLocker(cfg, open)}
+	if err := s.locker.begin(passphrase); err != nil {
+		s.closeListeners()
+		return withoutNode(err)
+	}
+	withdraw, err := announce(cfg.Dir, s.token, port)
+	defer withdraw() // last: demes stop waits for it
+	if err == nil {
+		err = s.serve(ctx)
+	} else {
+		s.closeListeners()
+	}
+	return errors.Join(err, withoutNode(s.locker.end()))
+}
+
+// service is a node with its page.
+type service struct {
+	cfg       Config
+	locker    *locker
+	port      int
+	listeners []net.Listener
+	token     string
+}
+
+func (s service) closeListeners() {
+	for _, listener := range s.listeners {
+		_ = listener.Close()
+	}
+}
+
+// serve answers the local API until ctx ends or a call stops the node.
+func (s service) serve(ctx context.Context) error {
+	ctx, leave := context.WithCancel(ctx)
+	defer leave()
+	go returnMemory(ctx)
+	log := s.cfg.Log
+	server := api.New(api.Config{
+		Lock: s.locker, UI: web.Dist(), Port: s.port, Token: s.token, Faults: s.cfg.Faults, Origin: s.cfg.Origin, Shutdown: leave, Log: log,
+		Browsers: keptFile(filepath.Join(s.cfg.Dir, browsersFile)),
+	})
+	join := s.cfg.Join
+	s.locker.onClose = server.Shut
+	s.locker.onOpen = func(running *openedNode) {
+		server.Open(running.node, running.stats)
+		if s.cfg.Notify != nil {
+			go notifyFrom(ctx, running.node, server.Pages, s.cfg.Notify, log) // ends with the node
+		}
+		if join != (Target{}) {
+			go joinFromStart(ctx, running.node, join, log) // ends with the context
+			join = Target{}                                // not again after each unlocking
+		}
+	}
+	if running := s.locker.current(); running != nil {
+		s.locker.onOpen(running)
+	}
+	ended := make(chan error, 1)
+	go func() { ended <- server.Serve(ctx, s.listeners, callsWithin) }()
+	s.cfg.Ready(Page{Port: s.port, Token: s.token, NewCode: server.NewCode})
+	return <-ended
+}
+
+// withoutNode corrects what a full disk promises while a node is running: one that has
+// stopped does not continue by itself.
+func withoutNode(err error) error {
+	var coded *demes.Error
+	if !errors.As(err, &coded) || coded.Code != demes.CodeStorageFull {
+		return err
+	}
+	return &demes.Error{Code: coded.Code, Title: coded.Title, Cause: err,
+		Detail: "Your saved messages are safe. Free some space, then start DeMes again."}
+}

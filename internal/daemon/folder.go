@@ -1,0 +1,52 @@
+package daemon
+
+import (
+	"errors"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"strconv"
+	"syscall"
+
+	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/api/client"
+	"github.com/demes-chat/demes/internal/atomicfile"
+)
+
+// browsersFile holds the public keys of the browsers that stay signed in. It can be
+// read while the profile is locked.
+const browsersFile = "browsers.json"
+
+// keptFile is an api.Kept in a file.
+type keptFile string
+
+func (f keptFile) Read() ([]byte, error) {
+	raw, err := os.ReadFile(string(f))
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil, nil
+	}
+	return raw, err
+}
+
+func (f keptFile) Write(data []byte) error { return atomicfile.Write(string(f), data) }
+
+// announce writes the files by which client.Find finds the node. Withdraw removes them.
+func announce(dir, token string, port int) (withdraw func(), err error) {
+	withdraw = func() {
+		_ = os.Remove(filepath.Join(dir, client.TokenFile))
+		_ = os.Remove(filepath.Join(dir, client.PortFile))
+	}
+	err = atomicfile.Write(filepath.Join(dir, client.TokenFile), []byte(token+"\n"))
+	if err == nil {
+		err = atomicfile.Write(filepath.Join(dir, client.PortFile), []byte(strconv.Itoa(port)+"\n"))
+	}
+	if err != nil {
+		reason := err
+		if system, is := errors.AsType[syscall.Errno](err); is {
+			reason = system // without the names of files
+		}
+		err = &demes.Error{Code: demes.CodeStorage, Title: "DeMes cannot write to the data folder " + dir + ": " + reason.Error(), Cause: err,
+			Detail: "Check that the folder belongs to you and that the disk is not full, or choose another folder with --data FOLDER."}
+	}
+	return withdraw, err
+}

@@ -1,0 +1,105 @@
+package daemon
+
+import (
+	"context"
+	"errors"
+	"log/slog"
+	"time"
+
+	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/api"
+	"github.com/demes-chat/demes/internal/pace"
+)
+
+const (
+	// joinFor is how long a join waits for the other node, because people start their nodes in
+	// any order.
+	joinFor   = 2 * time.Minute
+	joinEvery = 500 * time.Millisecond
+	// lookEvery is how often the progress of a join is checked.
+	lookEvery = 50 * time.Millisecond
+)
+
+// Target is a chat to join: by an invite link, or by asking the node at an address.
+type Target struct{ Link, Address string }
+
+// joinFromStart joins a chat, and logs its progress. It tries again while the
+// other node is not there.
+func joinFromStart(ctx context.Context, node api.Node, target Target, log *slog.Logger) {
+	for end := time.Now().Add(joinFor); ; {
+		join, err := untilThere(ctx, log, func() (string, error) { return api.Join(ctx, node, target.Link, target.Address, "") })
+		if err != nil {
+			if ctx.Err() == nil {
+				log.Warn("could not join", "problem", err)
+			}
+			return
+		}
+		last := logJoin(ctx, node, join, log)
+		unreachable := last.State == demes.JoinFailed && last.Problem != nil && last.Problem.Code == demes.CodeUnreachable
+		if !unreachable || time.Now().After(end) || !pace.Sleep(ctx, joinEvery) {
+			return
+		}
+	}
+}
+
+// untilThere repeats a join while the other node has not started, or has no chat to join.
+func untilThere(ctx context.Context, log *slog.Logger, join func() (string, error)) (id string, err error) {
+	end := time.Now().Add(joinFor)
+	for first := true; ; first = false {
+		id, err = join()
+		var problem *api.Problem
+		early := errors.Is(err, &demes.Error{Code: demes.CodeUnreachable}) || errors.As(err, &problem) && problem.Code == api.CodeNoLobby
+		if !early || time.Now().After(end) {
+			return id, err
+		}
+		if first {
+			log.Info("waiting for the other node", "problem", err)
+		}
+		if !pace.Sleep(ctx, joinEvery) {
+			return "", ctx.Err()
+		}
+	}
+}
+
+// logJoin logs the progress of a join until it ends, and returns how it ended.
+func logJoin(ctx context.Context, node api.Node, join string, log *slog.Logger) (last demes.JoinView) {
+	for pace.Sleep(ctx, lookEvery) {
+		view, err := node.JoinStatus(ctx, join)
+		if err != nil {
+			log.Warn("could not join", "problem", err)
+			return last
+		}
+		if progressOf(view) != progressOf(last) {
+			attributes := []any{"state", view.State}
+			if view.Code != "" {
+				attributes = append(attributes, "code", view.Code)
+			}
+			if view.Chat != "" {
+				attributes = append(attributes, "chat", view.Chat)
+			}
+			if view.Problem != nil {
+				attributes = append(attributes, "problem", view.Problem.Title, "help", view.Problem.Detail)
+			}
+			log.Info("joining", attributes...)
+		}
+		switch last = view; view.State {
+		case demes.JoinJoined, demes.JoinRefused, demes.JoinFailed:
+			return last
+		}
+	}
+	return last
+}
+
+// progress is how far a join is. Each change of it is logged.
+type progress struct {
+	state                demes.JoinState
+	code, waits, problem string
+}
+
+func progressOf(join demes.JoinView) progress {
+	p := progress{state: join.State, code: join.Code, waits: join.Waits}
+	if join.Problem != nil {
+		p.problem = join.Problem.Title + ": " + join.Problem.Detail
+	}
+	return p
+}

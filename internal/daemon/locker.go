@@ -1,0 +1,300 @@
+package daemon
+
+import (
+	"context"
+	"errors"
+	"log/slog"
+	"sync"
+	"time"
+
+	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/api"
+	"github.com/demes-chat/demes/internal/pace"
+	"github.com/demes-chat/demes/internal/store"
+)
+
+const (
+	// After a wrong passphrase the next attempt waits for firstDelay. The delay doubles with
+	// each further one, up to longestDelay. It slows down attempts over the API; somebody who
+	// has the files is slowed down by argon2id alone.
+	firstDelay   = 200 * time.Millisecond
+	longestDelay = 10 * time.Second
+)
+
+// profileKeys changes how the key of an open profile is protected: a *store.Store, or a
+// fake in tests.
+type profileKeys interface {
+	KeyPlace() (store.KeyPlace, error)
+	CheckPassphrase(text string) error
+	SetPassphrase(text string, ring store.Ring) error
+	RemovePassphrase(ring store.Ring, fallback func(error)) error
+}
+
+// locker opens, locks and unlocks the profile of a node. It implements api.Lock.
+type locker struct {
+	cfg      Config // guarded by turn
+	open     opener
+	keychain store.Ring // nil: none
+	log      *slog.Logger
+	pause    func(context.Context, time.Duration) bool
+
+	// Called after a node was opened, and before it is closed. Set before anything is served.
+	onOpen  func(*openedNode)
+	onClose func()
+
+	turn  chan struct{} // holds a token while somebody opens, locks or tries a passphrase
+	fails int           // wrong passphrases in a row; guarded by turn
+
+	mu   sync.Mutex  // guards what follows; changing it also needs the turn
+	node *openedNode // nil while locked
+	hold *store.Hold // keeps other processes out of a locked profile
+}
+
+func newLocker(cfg Config, open opener) *locker {
+	return &locker{
+		cfg: cfg, open: open, keychain: cfg.Keychain, log: cfg.Log, pause: pace.Sleep, turn: make(chan struct{}, 1),
+		onOpen: func(*openedNode) {}, onClose: func() {},
+	}
+}
+
+// begin opens the profile. A profile that has a passphrase stays locked unless the
+// passphrase is given.
+func (l *locker) begin(passphrase string) error {
+	place, err := store.PlaceOfKey(l.cfg.Dir)
+	switch {
+	case err != nil:
+		return err
+	case passphrase != "":
+		return l.start(store.Passphrase{Text: passphrase, Ring: l.keychain})
+	case place == store.KeyPassphrase:
+		hold, err := store.HoldProfile(l.cfg.Dir)
+		l.set(nil, hold)
+		return err
+	}
+	return l.start(l.remembered())
+}
+
+// remembered is the key of a profile without a passphrase.
+func (l *locker) remembered() store.KeySource {
+	return store.Remembered{Ring: l.keychain, Fallback: l.fellBack}
+}
+
+func (l *locker) fellBack(reason error) {
+	l.log.Info("no keychain available: the key of your chats is in the file key; anyone who copies the whole data folder can read your chats", "reason", reason)
+}
+
+// start opens the node with its key.
+func (l *locker) start(key store.KeySource) error {
+	node, err := l.open(l.cfg, key)
+	if err != nil {
+		return err
+	}
+	l.cfg.Name, l.cfg.OpenLobby, l.cfg.Enrol = "", false, nil // they are for the first start, not for each unlocking
+	l.set(node, nil)
+	return nil
+}
+
+func (l *locker) set(node *openedNode, hold *store.Hold) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.node, l.hold = node, hold
+}
+
+// current is the running node; nil while the profile is locked.
+func (l *locker) current() *openedNode {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return l.node
+}
+
+// take waits for the turn. Its caller gives it back.
+func (l *locker) take(ctx context.Context) error {
+	select {
+	case l.turn <- struct{}{}:
+		return nil
+	case <-ctx.Done():
+		return ctx.Err()
+	}
+}
+
+func (l *locker) give() { <-l.turn }
+
+// end closes the node, or releases the locked profile.
+func (l *locker) end() error {
+	l.turn <- struct{}{}
+	defer l.give()
+	node, hold := l.current(), l.hold
+	l.set(nil, nil)
+	switch {
+	case node != nil:
+		return node.leave()
+	case hold != nil:
+		return hold.Release()
+	}
+	return nil
+}
+
+// State implements api.Lock.
+func (l *locker) State() (demes.LockView, error) {
+	node := l.current()
+	if node == nil {
+		return demes.LockView{Locked: true, HasPassphrase: true, Key: string(store.KeyPassphrase)}, nil
+	}
+	place, err := node.keyPlace()
+	return demes.LockView{HasPassphrase: place == store.KeyPassphrase, Key: string(place)}, err
+}
+
+// attempt tries a passphrase, after a delay if the last ones were wrong. The caller has the
+// turn, so that simultaneous attempts wait for each other.
+func (l *locker) attempt(ctx context.Context, try func() error) error {
+	if l.fails > 0 {
+		if !l.pause(ctx, min(firstDelay<<min(l.fails-1, 16), longestDelay)) {
+			return ctx.Err()
+		}
+	}
+	err := try()
+	switch {
+	case err == nil:
+		l.fails = 0
+	case errors.Is(err, &demes.Error{Code: demes.CodeWrongPassphrase}):
+		l.fails++
+	}
+	return err
+}
+
+// Unlock implements api.Lock.
+func (l *locker) Unlock(ctx context.Context, passphrase string) error {
+	if err := l.take(ctx); err != nil {
+		return err
+	}
+	defer l.give()
+	if l.current() != nil {
+		return nil
+	}
+	err := l.attempt(ctx, func() error { return l.unlock(passphrase) })
+	if err == nil {
+		l.onOpen(l.current())
+	}
+	return err
+}
+
+// unlock releases the profile, so that the store can open it.
+func (l *locker) unlock(passphrase string) error {
+	if l.hold != nil {
+		if err := l.hold.Release(); err != nil {
+			l.log.Warn("the locked profile could not be released", "error", err)
+		}
+		l.set(nil, nil)
+	}
+	if err := l.start(store.Passphrase{Text: passphrase, Ring: l.keychain}); err != nil {
+		l.holdProfile()
+		return withoutNode(err)
+	}
+	return nil
+}
+
+// holdProfile keeps other processes out of the locked profile.
+func (l *locker) holdProfile() {
+	hold, err := store.HoldProfile(l.cfg.Dir)
+	if err != nil {
+		l.log.Warn("the locked profile is not protected from a second node: do not start one", "error", err)
+	}
+	l.set(nil, hold)
+}
+
+// Lock implements api.Lock.
+func (l *locker) Lock(ctx context.Context) error {
+	return l.whileOpen(ctx, func(node *openedNode, place store.KeyPlace) error {
+		if place != store.KeyPassphrase {
+			return demes.Problem(demes.CodeNoPassphrase, "DeMes can only be locked with a passphrase", "Set one: demes passphrase set")
+		}
+		l.closeNode(node)
+		l.holdProfile()
+		return nil
+	})
+}
+
+// Reopen implements api.Lock. The passphrase is not kept in memory, so a profile that has
+// one is locked afterwards.
+func (l *locker) Reopen(ctx context.Context) error {
+	return l.whileOpen(ctx, func(node *openedNode, place store.KeyPlace) error {
+		l.closeNode(node)
+		if place == store.KeyPassphrase {
+			l.holdProfile()
+			return nil
+		}
+		if err := l.start(l.remembered()); err != nil {
+			return withoutNode(err)
+		}
+		l.onOpen(l.current())
+		return nil
+	})
+}
+
+// whileOpen calls act with the running node and the place of its key, unless the profile is
+// locked. Nobody else opens or locks the profile meanwhile.
+func (l *locker) whileOpen(ctx context.Context, act func(*openedNode, store.KeyPlace) error) error {
+	if err := l.take(ctx); err != nil {
+		return err
+	}
+	defer l.give()
+	node := l.current()
+	if node == nil {
+		return nil
+	}
+	place, err := node.keyPlace()
+	if err != nil {
+		return err
+	}
+	return act(node, place)
+}
+
+func (l *locker) closeNode(node *openedNode) {
+	l.onClose()
+	l.set(nil, nil)
+	if err := node.leave(); err != nil {
+		l.log.Error("the node did not leave cleanly", "error", err)
+	}
+}
+
+// Check implements api.Lock.
+func (l *locker) Check(ctx context.Context, passphrase string) error {
+	if err := l.take(ctx); err != nil {
+		return err
+	}
+	defer l.give()
+	_, err := l.check(ctx, passphrase)
+	return err
+}
+
+// check checks the passphrase if there is one, and returns the keys of the profile.
+func (l *locker) check(ctx context.Context, passphrase string) (profileKeys, error) {
+	node := l.current()
+	if node == nil {
+		return nil, demes.Problem(demes.CodeLocked, "DeMes is locked", "Unlock it first: demes unlock")
+	}
+	if place, err := node.keyPlace(); err != nil || place != store.KeyPassphrase {
+		return node.keys, err
+	}
+	return node.keys, l.attempt(ctx, func() error { return node.keys.CheckPassphrase(passphrase) })
+}
+
+// SetPassphrase implements api.Lock.
+func (l *locker) SetPassphrase(ctx context.Context, old, new string) error {
+	if err := l.take(ctx); err != nil {
+		return err
+	}
+	defer l.give()
+	keys, err := l.check(ctx, old)
+	switch {
+	case err != nil:
+		return err
+	case keys == nil:
+		return demes.Problem(demes.CodeNotAllowed, "This profile cannot have a passphrase", "Start DeMes with demes run.")
+	case new == "":
+		return keys.RemovePassphrase(l.keychain, l.fellBack)
+	}
+	return keys.SetPassphrase(new, l.keychain)
+}
+
+var _ api.Lock = (*locker)(nil)

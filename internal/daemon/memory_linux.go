@@ -1,0 +1,39 @@
+package daemon
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"syscall"
+)
+
+// MemoryFolder is a profile's folder for Config.InMemory. It belongs to this user and is
+// never on a disk, unless the system swaps.
+func MemoryFolder(profile string, env func(string) string) (string, error) {
+	name := "demes-" + profile
+	if own := env("XDG_RUNTIME_DIR"); isInMemory(own) {
+		return filepath.Join(own, name), nil
+	}
+	const shared = "/dev/shm"
+	if !isInMemory(shared) {
+		return "", errNoMemory
+	}
+	dir := filepath.Join(shared, fmt.Sprintf("demes-%d", os.Getuid()))
+	if err := os.Mkdir(dir, 0o700); err != nil && !os.IsExist(err) {
+		return "", fmt.Errorf("make a folder in memory: %w", err)
+	}
+	info, err := os.Lstat(dir) // another user may have made it
+	if err != nil {
+		return "", err
+	}
+	if owner, is := info.Sys().(*syscall.Stat_t); !is || !info.IsDir() || info.Mode().Perm() != 0o700 || int(owner.Uid) != os.Getuid() {
+		return "", fmt.Errorf("%s belongs to another user; delete it, or run DeMes without --in-memory", dir)
+	}
+	return filepath.Join(dir, name), nil
+}
+
+func isInMemory(dir string) bool {
+	const tmpfs = 0x01021994
+	var system syscall.Statfs_t
+	return dir != "" && syscall.Statfs(dir, &system) == nil && int64(system.Type) == tmpfs
+}

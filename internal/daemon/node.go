@@ -1,0 +1,166 @@
+package daemon
+
+import (
+	"context"
+	"crypto/ed25519"
+	"errors"
+	"fmt"
+	"log/slog"
+	"os"
+	"path/filepath"
+	"strconv"
+
+	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/api"
+	"github.com/demes-chat/demes/internal/files/blob"
+	"github.com/demes-chat/demes/internal/node"
+	"github.com/demes-chat/demes/internal/p2p"
+	"github.com/demes-chat/demes/internal/store"
+)
+
+// valuePort is where the profile keeps its p2p port, because other members know it.
+const valuePort = "p2p-port"
+
+var _ api.Node = (*node.Node)(nil)
+
+// opener opens the node of a data folder: openNode, or a fake in tests.
+type opener func(Config, store.KeySource) (*openedNode, error)
+
+// openedNode is a running node.
+type openedNode struct {
+	node  api.Node
+	stats func() api.Stats // nil: none
+	keys  profileKeys      // nil: its profile cannot have a passphrase
+	close func(context.Context) error
+}
+
+// leave closes the node in bounded time.
+func (o *openedNode) leave() error {
+	ctx, cancel := context.WithTimeout(context.Background(), leaveWithin)
+	defer cancel()
+	if err := o.close(ctx); err != nil {
+		return fmt.Errorf("leave: %w", err)
+	}
+	return nil
+}
+
+// keyPlace is where the key of the profile is.
+func (o *openedNode) keyPlace() (store.KeyPlace, error) {
+	if o.keys == nil {
+		return store.KeyInFile, nil
+	}
+	return o.keys.KeyPlace()
+}
+
+// openNode puts the layers together: store, network, node.
+func openNode(ctx context.Context, cfg Config, key store.KeySource) (*openedNode, error) {
+	options, maxFiles := []store.Option{store.WithKey(key)}, int64(0)
+	if cfg.InMemory {
+		options, maxFiles = append(options, store.WithLimit(memoryForMessages)), memoryForFiles
+	}
+	kept, err := store.Open(cfg.Dir, options...)
+	if err != nil {
+		return nil, err
+	}
+	if cfg.Enrol != nil {
+		if err := enrol(ctx, kept, cfg); err != nil {
+			return nil, errors.Join(err, kept.Close())
+		}
+	}
+	if kept.Restored() {
+		cfg.Log.Warn("this profile was restored from a backup, or copied; if another copy is running, stop it")
+	}
+	files, err := blob.Open(filepath.Join(cfg.Dir, "files"))
+	if err != nil {
+		return nil, errors.Join(err, kept.Close())
+	}
+	first := keptPort(kept) == 0
+	n, err := node.New(node.Config{
+		Store: kept, Files: files, MaxFiles: maxFiles,
+		OpenTransport: func(key ed25519.PrivateKey, handler node.Handler) (node.Transport, error) {
+			return openTransport(kept, p2p.Config{
+				Key: key, Port: cfg.P2PPort, Handler: handler, Log: cfg.Log, Values: kept,
+				Loopback: cfg.Loopback, Public: cfg.Public, DHT: cfg.DHT, NoPortMapping: cfg.NoPortMapping,
+			})
+		},
+		Name: cfg.Name, DeviceName: computerName(), Version: cfg.Version, DataDir: cfg.Dir, OpenLobby: cfg.OpenLobby, Keeper: cfg.Keeper, Faults: cfg.Faults, Log: cfg.Log,
+		Restored: kept.Restored(), Now: node.Clock(cfg.ClockSkew),
+	})
+	if err != nil {
+		return nil, errors.Join(err, files.Close(), kept.Close())
+	}
+	if first {
+		// The new device's keys must not be in the write-ahead log alone: people who clean up
+		// after a crash may delete that file.
+		if err := kept.Checkpoint(); err != nil {
+			cfg.Log.Warn("the keys of this device are only in the write-ahead log so far", "error", err)
+		}
+	}
+	return &openedNode{
+		node:  n,
+		keys:  kept,
+		stats: func() api.Stats { return api.Stats(n.Stats()) },
+		close: func(ctx context.Context) error {
+			if kept.Restored() {
+				_ = kept.SetValue("restored", nil) // the user was told; if this fails, once more
+			}
+			return n.Close(ctx)
+		},
+	}, nil
+}
+
+// openTransport listens on the port that the user chose, or on the last one. If another
+// program has taken the last one, any port will do: members tell each other where a device
+// is.
+func openTransport(kept *store.Store, cfg p2p.Config) (*p2p.Transport, error) {
+	if cfg.Port != 0 {
+		transport, err := p2p.Open(cfg)
+		return transport, explainPort(err, cfg.Port)
+	}
+	before := keptPort(kept)
+	cfg.Port = before
+	transport, err := p2p.Open(cfg)
+	if before != 0 && errors.Is(err, &demes.Error{Code: demes.CodePortTaken}) {
+		cfg.Log.Warn("the usual p2p port is taken; using another one", slog.Int("port", before))
+		cfg.Port = 0
+		transport, err = p2p.Open(cfg)
+	}
+	if err != nil {
+		return nil, err
+	}
+	if port := transport.Port(); port != before {
+		if err := kept.SetValue(valuePort, []byte(strconv.Itoa(port))); err != nil {
+			return nil, errors.Join(err, transport.Close())
+		}
+	}
+	return transport, nil
+}
+
+// explainPort says which of the node's two ports is taken.
+func explainPort(err error, port int) error {
+	if !errors.Is(err, &demes.Error{Code: demes.CodePortTaken}) {
+		return err
+	}
+	return &demes.Error{Code: demes.CodePortTaken, Cause: err,
+		Title:  fmt.Sprintf("The p2p port %d is taken", port),
+		Detail: "Choose another one with --p2p-port, or leave --p2p-port out to use any free port."}
+}
+
+// keptPort is the p2p port of the last start, or 0.
+func keptPort(kept *store.Store) int {
+	raw, err := kept.Value(valuePort)
+	if err != nil {
+		return 0 // if the store is broken, its next write says so
+	}
+	port, err := strconv.Atoi(string(raw))
+	if err != nil || port < 1 || port > 65535 {
+		return 0
+	}
+	return port
+}
+
+// computerName is what a device is called until its user renames it; empty: the system does not say.
+func computerName() string {
+	name, _ := os.Hostname()
+	return name
+}

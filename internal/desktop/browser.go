@@ -1,0 +1,85 @@
+package desktop
+
+import (
+	"bytes"
+	"fmt"
+	"html/template"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"runtime"
+	"strings"
+
+	"github.com/demes-chat/demes/internal/atomicfile"
+)
+
+// CanBrowse reports whether the user would see a browser that opens on this machine, and
+// if not, why.
+func CanBrowse(env func(string) string) (ok bool, why string) {
+	switch {
+	case env("SSH_CONNECTION") != "" || env("SSH_TTY") != "":
+		return false, "you are connected over SSH"
+	case runtime.GOOS == "linux" && env("DISPLAY") == "" && env("WAYLAND_DISPLAY") == "" && env("WSL_DISTRO_NAME") == "":
+		return false, "there is no display"
+	}
+	return true, ""
+}
+
+// OpenBrowser opens a file in the browser. It does not wait for the browser to end.
+func OpenBrowser(file string) error {
+	command := []string{"xdg-open", file}
+	switch {
+	case runtime.GOOS == "darwin":
+		command = []string{"open", file}
+	case runtime.GOOS == "windows":
+		command = []string{"rundll32", "url.dll,FileProtocolHandler", file}
+	default:
+		if _, err := exec.LookPath("rundll32.exe"); err == nil { // WSL
+			outside, err := exec.Command("wslpath", "-w", file).Output() // #nosec G204 -- the file is our own
+			if err != nil {
+				return fmt.Errorf("find the page from Windows: %w", err)
+			}
+			command = []string{"rundll32.exe", "url.dll,FileProtocolHandler", strings.TrimSpace(string(outside))}
+		}
+	}
+	started := exec.Command(command[0], command[1:]...) // #nosec G204 -- the file is our own
+	if err := start(started); err != nil {
+		return err
+	}
+	go func() { _ = started.Wait() }() // ends with the program it started
+	return nil
+}
+
+// redirectFile is the page that sends the browser to the node.
+const redirectFile = "open.html"
+
+// redirect is what the browser opens first.
+var redirect = template.Must(template.New("open").Parse(`<!doctype html>
+<meta charset="utf-8">
+<meta http-equiv="refresh" content="0;url={{.}}">
+<title>DeMes</title>
+<a href="{{.}}">Open DeMes</a>
+`))
+
+// WriteRedirect writes a page for OpenBrowser that leads to an address, and that only this
+// user can read. The address may contain a secret, and other users of the machine can see
+// command lines. Dir is the data folder.
+func WriteRedirect(dir, address string, env func(string) string) (file string, err error) {
+	var page bytes.Buffer
+	if err := redirect.Execute(&page, template.URL(address)); err != nil { // #nosec G203 -- the address is our own
+		return "", err
+	}
+	file = redirectPath(dir, env("HOME"))
+	return file, atomicfile.Write(file, page.Bytes())
+}
+
+// redirectPath is where the browser finds the page: in the data folder, or in the home folder
+// because browsers installed as snaps cannot read hidden folders.
+func redirectPath(dir, home string) string {
+	_, err := os.Stat("/snap/bin")
+	hasSnaps, isHidden := runtime.GOOS == "linux" && err == nil, strings.Contains(dir, "/.")
+	if hasSnaps && isHidden && home != "" {
+		return filepath.Join(home, "demes-"+redirectFile)
+	}
+	return filepath.Join(dir, redirectFile)
+}
