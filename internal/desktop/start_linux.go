@@ -8,7 +8,7 @@ import (
 )
 
 // usualSlack is how late Linux may end a sleep by default. A node allows more
-// (docs/decisions/few-wake-ups.md).
+// (docs/design.md#few-wake-ups).
 const usualSlack = 50 * time.Microsecond
 
 // start starts another program, such as the browser, which must not inherit this thread's timer slack.
