@@ -13,8 +13,8 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/bench/group"
+	"github.com/demes-chat/demes/internal/keystore"
 	"github.com/demes-chat/demes/internal/release"
-	"github.com/demes-chat/demes/internal/store"
 )
 
 // cut cuts a node off from some others, and from nobody else.
@@ -154,7 +154,7 @@ func TestTheLastReleaseGetsKeysThatWereRestarted(t *testing.T) {
 // would convert the profile of an older release.
 func loseKeys(t *testing.T, n *group.Node) {
 	t.Helper()
-	key, err := store.Remembered{}.Key(n.Dir, false)
+	key, err := keystore.Remembered{}.Key(n.Dir, false)
 	if err != nil {
 		t.Fatal(err)
 	}

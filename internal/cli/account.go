@@ -15,6 +15,7 @@ import (
 	"github.com/demes-chat/demes/internal/api/client"
 	"github.com/demes-chat/demes/internal/atomicfile"
 	"github.com/demes-chat/demes/internal/identity"
+	"github.com/demes-chat/demes/internal/keystore"
 	nodeprofile "github.com/demes-chat/demes/internal/node/profile"
 	"github.com/demes-chat/demes/internal/store"
 )
@@ -53,9 +54,9 @@ func accountCommand(p *program) *cobra.Command {
 
 // protections say what protects the key of the chats.
 var protections = map[string]string{
-	string(store.KeyKeychain):   "the system's keychain",
-	string(store.KeyPassphrase): "a passphrase",
-	string(store.KeyInFile):     "a key file; anyone who can read the data folder can read your chats (set a passphrase: demes passphrase set)",
+	string(keystore.KeyKeychain):   "the system's keychain",
+	string(keystore.KeyPassphrase): "a passphrase",
+	string(keystore.KeyInFile):     "a key file; anyone who can read the data folder can read your chats (set a passphrase: demes passphrase set)",
 }
 
 func renameCommand(p *program) *cobra.Command {
@@ -265,7 +266,7 @@ func (p *program) createProfile(fill func(*store.Store) error) error {
 		return err
 	}
 	log := p.logger()
-	key := store.Remembered{Ring: p.keychain(), Fallback: func(reason error) { log.Debug("no keychain available", "reason", reason) }}
+	key := keystore.Remembered{Ring: p.keychain(), Fallback: func(reason error) { log.Debug("no keychain available", "reason", reason) }}
 	kept, err := store.Open(dir, store.WithKey(key))
 	if errors.Is(err, &demes.Error{Code: demes.CodeLocked}) || errors.Is(err, &demes.Error{Code: demes.CodeProfileInUse}) {
 		return demes.Problem(demes.CodeProfileExists, "This profile already has an account", "Choose a new profile with --profile NAME.")

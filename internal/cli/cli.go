@@ -14,7 +14,7 @@ import (
 
 	"github.com/demes-chat/demes/internal/daemon"
 	"github.com/demes-chat/demes/internal/desktop"
-	"github.com/demes-chat/demes/internal/store"
+	"github.com/demes-chat/demes/internal/keystore"
 )
 
 // Main runs the command line of this process and returns its exit code. Release is the
@@ -33,7 +33,7 @@ func Main(release string) int {
 	}
 	p := &program{
 		console: console{stdin: os.Stdin, stdout: os.Stdout, stderr: os.Stderr}, profile: profile{env: os.Getenv},
-		version: cmp.Or(release, builtVersion()), keyring: store.SystemRing(),
+		version: cmp.Or(release, builtVersion()), keyring: keystore.SystemRing(),
 		runDaemon: daemon.Run, browse: desktop.OpenBrowser, notify: showNotification,
 	}
 	return p.execute(ctx, os.Args[1:])

@@ -13,7 +13,7 @@ import (
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/api/client"
 	"github.com/demes-chat/demes/internal/files/blob"
-	"github.com/demes-chat/demes/internal/store"
+	"github.com/demes-chat/demes/internal/keystore"
 )
 
 const (
@@ -192,13 +192,13 @@ func checkDisk(dir string) check {
 
 // checkKey says what protects the chats on this disk.
 func checkKey(dir string) check {
-	place, err := store.PlaceOfKey(dir)
+	place, err := keystore.PlaceOfKey(dir)
 	switch {
 	case err != nil:
 		return check{Name: "key", Detail: "The key of your chats cannot be read: " + err.Error(), Advice: "Check that the data folder belongs to you."}
-	case place == store.KeyPassphrase:
+	case place == keystore.KeyPassphrase:
 		return check{Name: "key", OK: true, Detail: "Your chats are protected by a passphrase"}
-	case place == store.KeyKeychain:
+	case place == keystore.KeyKeychain:
 		return check{Name: "key", OK: true, Detail: "Your chats are protected by the system's keychain"}
 	}
 	return check{Name: "key", OK: true, Detail: "The key of your chats is stored next to them: anyone who can read the data folder can read your chats",

@@ -11,7 +11,7 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/daemon"
-	"github.com/demes-chat/demes/internal/store"
+	"github.com/demes-chat/demes/internal/keystore"
 )
 
 // The exit codes. Leaving because of a signal is a success.
@@ -26,7 +26,7 @@ type program struct {
 	console
 	profile
 	version string
-	keyring store.Ring // the system's keychain; nil: none
+	keyring keystore.Ring // the system's keychain; nil: none
 
 	runDaemon func(context.Context, daemon.Config) error
 	browse    func(file string) error

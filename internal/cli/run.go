@@ -16,7 +16,7 @@ import (
 	"github.com/demes-chat/demes/internal/api"
 	"github.com/demes-chat/demes/internal/daemon"
 	"github.com/demes-chat/demes/internal/desktop"
-	"github.com/demes-chat/demes/internal/store"
+	"github.com/demes-chat/demes/internal/keystore"
 )
 
 // runFlags are the flags of demes run.
@@ -184,7 +184,7 @@ func (p *program) configure(flags runFlags) (cfg daemon.Config, err error) {
 }
 
 // keychain is the system's keychain, unless the user has turned it off.
-func (p *program) keychain() store.Ring {
+func (p *program) keychain() keystore.Ring {
 	if p.env("DEMES_KEYCHAIN") == "off" {
 		return nil
 	}

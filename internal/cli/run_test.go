@@ -20,6 +20,7 @@ import (
 	"github.com/demes-chat/demes/internal/api/apitest"
 	"github.com/demes-chat/demes/internal/api/client"
 	"github.com/demes-chat/demes/internal/daemon"
+	"github.com/demes-chat/demes/internal/keystore"
 	"github.com/demes-chat/demes/internal/store"
 )
 
@@ -374,7 +375,7 @@ func TestTailFollows(t *testing.T) {
 
 func TestKeychainCanBeSwitchedOff(t *testing.T) {
 	for value, want := range map[string]bool{"": true, "on": true, "off": false} {
-		p := program{keyring: struct{ store.Ring }{}, profile: profile{env: func(name string) string { return map[string]string{"DEMES_KEYCHAIN": value}[name] }}}
+		p := program{keyring: struct{ keystore.Ring }{}, profile: profile{env: func(name string) string { return map[string]string{"DEMES_KEYCHAIN": value}[name] }}}
 		if got := p.keychain() != nil; got != want {
 			t.Errorf("DEMES_KEYCHAIN=%s: a keychain %v, want %v", value, got, want)
 		}

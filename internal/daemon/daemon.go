@@ -19,7 +19,7 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/api"
-	"github.com/demes-chat/demes/internal/store"
+	"github.com/demes-chat/demes/internal/keystore"
 	"github.com/demes-chat/demes/web"
 )
 
@@ -34,10 +34,10 @@ const (
 
 // Config says which node to run, and how.
 type Config struct {
-	Dir        string     // the data folder
-	InMemory   bool       // Dir is a MemoryFolder: its size is limited, and Run removes it
-	Passphrase string     // empty: a profile that has one starts locked
-	Keychain   store.Ring // nil: none
+	Dir        string        // the data folder
+	InMemory   bool          // Dir is a MemoryFolder: its size is limited, and Run removes it
+	Passphrase string        // empty: a profile that has one starts locked
+	Keychain   keystore.Ring // nil: none
 
 	Name      string // the user's; empty: it stays
 	OpenLobby bool
@@ -78,7 +78,7 @@ func Run(ctx context.Context, cfg Config) error {
 	if os.Getenv("GOGC") == "" {
 		debug.SetGCPercent(garbage)
 	}
-	return run(ctx, cfg, func(cfg Config, key store.KeySource) (*openedNode, error) { return openNode(ctx, cfg, key) })
+	return run(ctx, cfg, func(cfg Config, key keystore.KeySource) (*openedNode, error) { return openNode(ctx, cfg, key) })
 }
 
 func run(ctx context.Context, cfg Config, open opener) error {

@@ -8,7 +8,7 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/identity"
-	"github.com/demes-chat/demes/internal/store"
+	"github.com/demes-chat/demes/internal/keystore"
 )
 
 func TestMain(m *testing.M) {
@@ -17,7 +17,7 @@ func TestMain(m *testing.M) {
 }
 
 func TestAFullDiskAtTheStartDoesNotPromiseToGoOn(t *testing.T) {
-	err := run(t.Context(), Config{Dir: t.TempDir()}, func(Config, store.KeySource) (*openedNode, error) {
+	err := run(t.Context(), Config{Dir: t.TempDir()}, func(Config, keystore.KeySource) (*openedNode, error) {
 		return nil, demes.Problem(demes.CodeStorageFull, "The disk is full", "DeMes goes on by itself.")
 	})
 	var problem *demes.Error

@@ -4,7 +4,7 @@ import (
 	"path/filepath"
 	"testing"
 
-	"github.com/demes-chat/demes/internal/store"
+	"github.com/demes-chat/demes/internal/keystore"
 )
 
 // memoryRing is a keychain in memory.
@@ -16,12 +16,12 @@ func (r memoryRing) Get(_, name string) (string, error) {
 	if secret, ok := r[name]; ok {
 		return secret, nil
 	}
-	return "", store.ErrNotInKeychain
+	return "", keystore.ErrNotInKeychain
 }
 
 func (r memoryRing) Delete(_, name string) error {
 	if _, ok := r[name]; !ok {
-		return store.ErrNotInKeychain
+		return keystore.ErrNotInKeychain
 	}
 	delete(r, name)
 	return nil
@@ -34,16 +34,16 @@ func TestNewProfileUsesTheKeychain(t *testing.T) {
 	if err := p.begin(""); err != nil {
 		t.Fatal(err)
 	}
-	p.want(false, false, store.KeyKeychain)
+	p.want(false, false, keystore.KeyKeychain)
 	if err := p.SetPassphrase(ctx, "", right); err != nil {
 		t.Fatal(err)
 	}
-	p.want(false, true, store.KeyPassphrase)
+	p.want(false, true, keystore.KeyPassphrase)
 	if len(ring) != 0 {
 		t.Error("the keychain still holds the key of a profile with a passphrase")
 	}
 	if err := p.SetPassphrase(ctx, right, ""); err != nil {
 		t.Fatal(err)
 	}
-	p.want(false, false, store.KeyKeychain)
+	p.want(false, false, keystore.KeyKeychain)
 }

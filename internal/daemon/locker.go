@@ -9,6 +9,7 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/api"
+	"github.com/demes-chat/demes/internal/keystore"
 	"github.com/demes-chat/demes/internal/pace"
 	"github.com/demes-chat/demes/internal/store"
 )
@@ -21,20 +22,20 @@ const (
 	longestDelay = 10 * time.Second
 )
 
-// profileKeys changes how the key of an open profile is protected: a *store.Store, or a
+// profileKeys changes how the key of an open profile is protected: a *keystore.Key, or a
 // fake in tests.
 type profileKeys interface {
-	KeyPlace() (store.KeyPlace, error)
+	KeyPlace() (keystore.KeyPlace, error)
 	CheckPassphrase(text string) error
-	SetPassphrase(text string, ring store.Ring) error
-	RemovePassphrase(ring store.Ring, fallback func(error)) error
+	SetPassphrase(text string, ring keystore.Ring) error
+	RemovePassphrase(ring keystore.Ring, fallback func(error)) error
 }
 
 // locker opens, locks and unlocks the profile of a node. It implements api.Lock.
 type locker struct {
 	cfg      Config // guarded by turn
 	open     opener
-	keychain store.Ring // nil: none
+	keychain keystore.Ring // nil: none
 	log      *slog.Logger
 	pause    func(context.Context, time.Duration) bool
 
@@ -60,13 +61,13 @@ func newLocker(cfg Config, open opener) *locker {
 // begin opens the profile. A profile that has a passphrase stays locked unless the
 // passphrase is given.
 func (l *locker) begin(passphrase string) error {
-	place, err := store.PlaceOfKey(l.cfg.Dir)
+	place, err := keystore.PlaceOfKey(l.cfg.Dir)
 	switch {
 	case err != nil:
 		return err
 	case passphrase != "":
-		return l.start(store.Passphrase{Text: passphrase, Ring: l.keychain})
-	case place == store.KeyPassphrase:
+		return l.start(keystore.Passphrase{Text: passphrase, Ring: l.keychain})
+	case place == keystore.KeyPassphrase:
 		hold, err := store.HoldProfile(l.cfg.Dir)
 		l.set(nil, hold)
 		return err
@@ -75,8 +76,8 @@ func (l *locker) begin(passphrase string) error {
 }
 
 // remembered is the key of a profile without a passphrase.
-func (l *locker) remembered() store.KeySource {
-	return store.Remembered{Ring: l.keychain, Fallback: l.fellBack}
+func (l *locker) remembered() keystore.KeySource {
+	return keystore.Remembered{Ring: l.keychain, Fallback: l.fellBack}
 }
 
 func (l *locker) fellBack(reason error) {
@@ -84,7 +85,7 @@ func (l *locker) fellBack(reason error) {
 }
 
 // start opens the node with its key.
-func (l *locker) start(key store.KeySource) error {
+func (l *locker) start(key keystore.KeySource) error {
 	node, err := l.open(l.cfg, key)
 	if err != nil {
 		return err
@@ -138,10 +139,10 @@ func (l *locker) end() error {
 func (l *locker) State() (demes.LockView, error) {
 	node := l.current()
 	if node == nil {
-		return demes.LockView{Locked: true, HasPassphrase: true, Key: string(store.KeyPassphrase)}, nil
+		return demes.LockView{Locked: true, HasPassphrase: true, Key: string(keystore.KeyPassphrase)}, nil
 	}
 	place, err := node.keyPlace()
-	return demes.LockView{HasPassphrase: place == store.KeyPassphrase, Key: string(place)}, err
+	return demes.LockView{HasPassphrase: place == keystore.KeyPassphrase, Key: string(place)}, err
 }
 
 // attempt tries a passphrase, after a delay if the last ones were wrong. The caller has the
@@ -186,7 +187,7 @@ func (l *locker) unlock(passphrase string) error {
 		}
 		l.set(nil, nil)
 	}
-	if err := l.start(store.Passphrase{Text: passphrase, Ring: l.keychain}); err != nil {
+	if err := l.start(keystore.Passphrase{Text: passphrase, Ring: l.keychain}); err != nil {
 		l.holdProfile()
 		return withoutNode(err)
 	}
@@ -204,8 +205,8 @@ func (l *locker) holdProfile() {
 
 // Lock implements api.Lock.
 func (l *locker) Lock(ctx context.Context) error {
-	return l.whileOpen(ctx, func(node *openedNode, place store.KeyPlace) error {
-		if place != store.KeyPassphrase {
+	return l.whileOpen(ctx, func(node *openedNode, place keystore.KeyPlace) error {
+		if place != keystore.KeyPassphrase {
 			return demes.Problem(demes.CodeNoPassphrase, "DeMes can only be locked with a passphrase", "Set one: demes passphrase set")
 		}
 		l.closeNode(node)
@@ -217,9 +218,9 @@ func (l *locker) Lock(ctx context.Context) error {
 // Reopen implements api.Lock. The passphrase is not kept in memory, so a profile that has
 // one is locked afterwards.
 func (l *locker) Reopen(ctx context.Context) error {
-	return l.whileOpen(ctx, func(node *openedNode, place store.KeyPlace) error {
+	return l.whileOpen(ctx, func(node *openedNode, place keystore.KeyPlace) error {
 		l.closeNode(node)
-		if place == store.KeyPassphrase {
+		if place == keystore.KeyPassphrase {
 			l.holdProfile()
 			return nil
 		}
@@ -233,7 +234,7 @@ func (l *locker) Reopen(ctx context.Context) error {
 
 // whileOpen calls act with the running node and the place of its key, unless the profile is
 // locked. Nobody else opens or locks the profile meanwhile.
-func (l *locker) whileOpen(ctx context.Context, act func(*openedNode, store.KeyPlace) error) error {
+func (l *locker) whileOpen(ctx context.Context, act func(*openedNode, keystore.KeyPlace) error) error {
 	if err := l.take(ctx); err != nil {
 		return err
 	}
@@ -273,7 +274,7 @@ func (l *locker) check(ctx context.Context, passphrase string) (profileKeys, err
 	if node == nil {
 		return nil, demes.Problem(demes.CodeLocked, "DeMes is locked", "Unlock it first: demes unlock")
 	}
-	if place, err := node.keyPlace(); err != nil || place != store.KeyPassphrase {
+	if place, err := node.keyPlace(); err != nil || place != keystore.KeyPassphrase {
 		return node.keys, err
 	}
 	return node.keys, l.attempt(ctx, func() error { return node.keys.CheckPassphrase(passphrase) })

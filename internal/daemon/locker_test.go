@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/keystore"
 	"github.com/demes-chat/demes/internal/store"
 )
 
@@ -29,7 +30,7 @@ type keptProfile struct {
 
 func newKept(t *testing.T, dir string) *keptProfile {
 	p := &keptProfile{t: t, dir: dir}
-	open := func(cfg Config, key store.KeySource) (*openedNode, error) {
+	open := func(cfg Config, key keystore.KeySource) (*openedNode, error) {
 		p.lobbies = append(p.lobbies, cfg.OpenLobby)
 		if p.failing != nil {
 			return nil, p.failing
@@ -38,7 +39,7 @@ func newKept(t *testing.T, dir string) *keptProfile {
 		if err != nil {
 			return nil, err
 		}
-		return &openedNode{keys: s, close: func(context.Context) error { return s.Close() }}, nil
+		return &openedNode{keys: s.Key(), close: func(context.Context) error { return s.Close() }}, nil
 	}
 	p.locker = newLocker(Config{Dir: dir, Log: slog.New(slog.DiscardHandler)}, open)
 	p.pause = func(_ context.Context, d time.Duration) bool { p.waits = append(p.waits, d); return true }
@@ -56,7 +57,7 @@ func newKept(t *testing.T, dir string) *keptProfile {
 func lockedProfile(t *testing.T) *keptProfile {
 	t.Helper()
 	dir := filepath.Join(t.TempDir(), "profile")
-	s, err := store.Open(dir, store.WithKey(store.Passphrase{Text: right}))
+	s, err := store.Open(dir, store.WithKey(keystore.Passphrase{Text: right}))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -70,7 +71,7 @@ func lockedProfile(t *testing.T) *keptProfile {
 	return p
 }
 
-func (p *keptProfile) want(locked, has bool, key store.KeyPlace) {
+func (p *keptProfile) want(locked, has bool, key keystore.KeyPlace) {
 	p.t.Helper()
 	if v, err := p.State(); err != nil || v != (demes.LockView{Locked: locked, HasPassphrase: has, Key: string(key)}) {
 		p.t.Errorf("lock %+v, %v; want locked %v, passphrase %v, %s", v, err, locked, has, key)
@@ -86,25 +87,25 @@ func wantCode(t *testing.T, err error, code demes.Code) {
 
 func TestLockedProfileOpensByItsPassphrase(t *testing.T) {
 	p, ctx := lockedProfile(t), t.Context()
-	p.want(true, true, store.KeyPassphrase)
+	p.want(true, true, keystore.KeyPassphrase)
 	if _, err := store.HoldProfile(p.dir); !errors.Is(err, &demes.Error{Code: demes.CodeProfileInUse}) {
 		t.Errorf("another process could take the locked profile: %v", err)
 	}
 	wantCode(t, p.Check(ctx, right), demes.CodeLocked)
 	wantCode(t, p.SetPassphrase(ctx, right, "another horse"), demes.CodeLocked)
 	wantCode(t, p.Unlock(ctx, "wrong"), demes.CodeWrongPassphrase)
-	p.want(true, true, store.KeyPassphrase)
+	p.want(true, true, keystore.KeyPassphrase)
 	if err := p.Unlock(ctx, right); err != nil {
 		t.Fatal(err)
 	}
-	p.want(false, true, store.KeyPassphrase)
+	p.want(false, true, keystore.KeyPassphrase)
 	if err := p.Unlock(ctx, "whatever, it is open"); err != nil {
 		t.Error(err)
 	}
 	if err := p.Lock(ctx); err != nil {
 		t.Fatal(err)
 	}
-	p.want(true, true, store.KeyPassphrase)
+	p.want(true, true, keystore.KeyPassphrase)
 	if err := p.Lock(ctx); err != nil {
 		t.Errorf("locked twice: %v", err)
 	}
@@ -174,7 +175,7 @@ func TestAttemptsAtOnceWaitForEachOther(t *testing.T) {
 	if len(p.waits) != 5 {
 		t.Errorf("%d of 6 attempts waited, want 5", len(p.waits))
 	}
-	p.want(true, true, store.KeyPassphrase)
+	p.want(true, true, keystore.KeyPassphrase)
 }
 
 func TestPassphraseOfARunningProfile(t *testing.T) {
@@ -182,7 +183,7 @@ func TestPassphraseOfARunningProfile(t *testing.T) {
 	if err := p.begin(""); err != nil {
 		t.Fatal(err)
 	}
-	p.want(false, false, store.KeyInFile)
+	p.want(false, false, keystore.KeyInFile)
 	if err := p.Check(ctx, "anything"); err != nil {
 		t.Error(err)
 	}
@@ -192,7 +193,7 @@ func TestPassphraseOfARunningProfile(t *testing.T) {
 	if err := p.SetPassphrase(ctx, "", right); err != nil {
 		t.Fatal(err)
 	}
-	p.want(false, true, store.KeyPassphrase)
+	p.want(false, true, keystore.KeyPassphrase)
 	wantCode(t, p.SetPassphrase(ctx, "", "another horse"), demes.CodeWrongPassphrase)
 	if err := p.SetPassphrase(ctx, right, "another horse"); err != nil {
 		t.Fatal(err)
@@ -206,14 +207,14 @@ func TestPassphraseOfARunningProfile(t *testing.T) {
 	if err := p.SetPassphrase(ctx, "another horse", ""); err != nil {
 		t.Fatal(err)
 	}
-	p.want(false, false, store.KeyInFile)
+	p.want(false, false, keystore.KeyInFile)
 }
 
 func TestNodeThatCannotStartStaysLocked(t *testing.T) {
 	p, ctx := lockedProfile(t), t.Context()
 	p.failing = demes.Problem(demes.CodePortTaken, "The port is taken", "Name another one.")
 	wantCode(t, p.Unlock(ctx, right), demes.CodePortTaken)
-	p.want(true, true, store.KeyPassphrase)
+	p.want(true, true, keystore.KeyPassphrase)
 	p.failing = nil
 	if err := p.Unlock(ctx, right); err != nil {
 		t.Fatal(err)
@@ -227,7 +228,7 @@ func TestPassphraseFromTheStart(t *testing.T) {
 		if err := p.begin(right); err != nil {
 			t.Fatal(err)
 		}
-		p.want(false, true, store.KeyPassphrase)
+		p.want(false, true, keystore.KeyPassphrase)
 	})
 	t.Run("again", func(t *testing.T) {
 		p := newKept(t, dir)

@@ -13,6 +13,7 @@ import (
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/api"
 	"github.com/demes-chat/demes/internal/files/blob"
+	"github.com/demes-chat/demes/internal/keystore"
 	"github.com/demes-chat/demes/internal/node"
 	"github.com/demes-chat/demes/internal/p2p"
 	"github.com/demes-chat/demes/internal/store"
@@ -24,7 +25,7 @@ const valuePort = "p2p-port"
 var _ api.Node = (*node.Node)(nil)
 
 // opener opens the node of a data folder: openNode, or a fake in tests.
-type opener func(Config, store.KeySource) (*openedNode, error)
+type opener func(Config, keystore.KeySource) (*openedNode, error)
 
 // openedNode is a running node.
 type openedNode struct {
@@ -45,15 +46,15 @@ func (o *openedNode) leave() error {
 }
 
 // keyPlace is where the key of the profile is.
-func (o *openedNode) keyPlace() (store.KeyPlace, error) {
+func (o *openedNode) keyPlace() (keystore.KeyPlace, error) {
 	if o.keys == nil {
-		return store.KeyInFile, nil
+		return keystore.KeyInFile, nil
 	}
 	return o.keys.KeyPlace()
 }
 
 // openNode puts the layers together: store, network, node.
-func openNode(ctx context.Context, cfg Config, key store.KeySource) (*openedNode, error) {
+func openNode(ctx context.Context, cfg Config, key keystore.KeySource) (*openedNode, error) {
 	options, maxFiles := []store.Option{store.WithKey(key)}, int64(0)
 	if cfg.InMemory {
 		options, maxFiles = append(options, store.WithLimit(memoryForMessages)), memoryForFiles
@@ -98,7 +99,7 @@ func openNode(ctx context.Context, cfg Config, key store.KeySource) (*openedNode
 	}
 	return &openedNode{
 		node:  n,
-		keys:  kept,
+		keys:  kept.Key(),
 		stats: func() api.Stats { return api.Stats(n.Stats()) },
 		close: func(ctx context.Context) error {
 			if kept.Restored() {

@@ -5,6 +5,8 @@ import (
 	"github.com/ncruces/go-sqlite3/util/vfsutil"
 	"github.com/ncruces/go-sqlite3/vfs"
 	"github.com/ncruces/go-sqlite3/vfs/adiantum"
+
+	"github.com/demes-chat/demes/internal/datadir"
 )
 
 // encryptedVFS is how SQLite reaches the file: its own operating system layer,
@@ -66,7 +68,7 @@ func (f diskFile) Size() (int64, error) {
 }
 
 func nameFull(err error) error {
-	if err != nil && isDiskFull(err) {
+	if err != nil && datadir.IsFull(err) {
 		return sqlite3.FULL
 	}
 	return err

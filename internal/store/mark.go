@@ -9,6 +9,8 @@ import (
 	"fmt"
 	"io/fs"
 	"os"
+
+	"github.com/demes-chat/demes/internal/datadir"
 )
 
 // A mark is a random word that is renewed at every start. It stands in a file
@@ -58,7 +60,7 @@ func (p *profile) renewMark(c *conn) (restored bool, err error) {
 }
 
 func (p *profile) writeMark(mark []byte) error {
-	return wrap("write mark", writeDurably(p.dir, markFile, mark))
+	return wrap("write mark", datadir.WriteFile(p.dir, markFile, mark))
 }
 
 // knows reports whether the hash of the mark is one of the known ones. A missing

@@ -9,13 +9,14 @@ import (
 	"path/filepath"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/datadir"
+	"github.com/demes-chat/demes/internal/keystore"
 	"github.com/demes-chat/demes/internal/store/redo"
 )
 
 // The files of a profile.
 const (
 	databaseFile = "demes.db"
-	keyFile      = "key"
 	lockFile     = "lock"
 	markFile     = "mark"
 	noticeFile   = "profile.txt"
@@ -92,7 +93,7 @@ func (p *profile) look() error {
 	p.had = err == nil && info.Size() > 0
 	_, err = os.Stat(p.file(noticeFile))
 	if p.made = err == nil; p.made && !p.had {
-		return damaged("the database "+p.database()+" is missing or empty", nil)
+		return datadir.Damaged("the database "+p.database()+" is missing or empty", nil)
 	}
 	return p.lookForLog()
 }
@@ -125,7 +126,7 @@ func (p *profile) removeEmptyLog() {
 
 // withoutLatest is the error of a log that is lost: the database without it is sound.
 func withoutLatest(what, how string, cause error) error {
-	problem := damaged(what, cause)
+	problem := datadir.Damaged(what, cause)
 	problem.Detail = "Restore that file. Or " + how + ", to start without the latest messages: " +
 		"other members send you what you missed."
 	return problem
@@ -141,7 +142,7 @@ func (p *profile) openRedoLog(c *conn, open func(path string) (redo.File, error)
 				return nil, cmp.Or(err, missingLog(path))
 			}
 		}
-		if err := writeDurably(p.dir, redoFile, make([]byte, redo.Size)); err != nil {
+		if err := datadir.WriteFile(p.dir, redoFile, make([]byte, redo.Size)); err != nil {
 			return nil, fmt.Errorf("make redo log: %w", err)
 		}
 	}
@@ -156,16 +157,16 @@ func (p *profile) file(name string) string { return filepath.Join(p.dir, name) }
 func (p *profile) database() string        { return p.file(databaseFile) }
 
 // key asks the source for the profile's key.
-func (p *profile) key(source KeySource) ([]byte, error) {
+func (p *profile) key(source keystore.KeySource) ([]byte, error) {
 	key, err := source.Key(p.dir, !p.had)
-	if errors.Is(err, ErrNoKey) {
-		return nil, damaged("the key of "+p.database()+" is missing", err)
+	if errors.Is(err, keystore.ErrNoKey) {
+		return nil, datadir.Damaged("the key of "+p.database()+" is missing", err)
 	}
 	if err != nil {
 		return nil, fmt.Errorf("get profile key: %w", err)
 	}
-	if len(key) != KeySize {
-		return nil, damaged(fmt.Sprintf("the key of %s has %d bytes, not %d", p.database(), len(key), KeySize), nil)
+	if len(key) != keystore.KeySize {
+		return nil, datadir.Damaged(fmt.Sprintf("the key of %s has %d bytes, not %d", p.database(), len(key), keystore.KeySize), nil)
 	}
 	return key, nil
 }
@@ -192,7 +193,7 @@ func (p *profile) markMade() error {
 	if text, _ := os.ReadFile(p.file(noticeFile)); string(text) == notice {
 		return nil
 	}
-	return wrap("write profile notice", writeDurably(p.dir, noticeFile, []byte(notice)))
+	return wrap("write profile notice", datadir.WriteFile(p.dir, noticeFile, []byte(notice)))
 }
 
 // restrict takes a file's rights away from everybody but its owner.
@@ -202,25 +203,4 @@ func restrict(file *os.File) error {
 		return err
 	}
 	return file.Chmod(0o600)
-}
-
-// writeDurably writes a new file so that after a crash it is there whole or not
-// at all. A leftover of an earlier try is overwritten.
-func writeDurably(dir, name string, data []byte) error {
-	final := filepath.Join(dir, name)
-	file, err := os.OpenFile(final+".new", os.O_WRONLY|os.O_CREATE|os.O_TRUNC, 0o600)
-	if err != nil {
-		return err
-	}
-	_, err = file.Write(data)
-	if err == nil {
-		err = file.Sync()
-	}
-	if err = errors.Join(err, file.Close()); err != nil {
-		return err
-	}
-	if err := os.Rename(final+".new", final); err != nil {
-		return err
-	}
-	return syncFolder(dir)
 }

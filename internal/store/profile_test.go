@@ -15,6 +15,7 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/journal"
+	"github.com/demes-chat/demes/internal/keystore"
 	"github.com/demes-chat/demes/internal/store"
 )
 
@@ -249,7 +250,7 @@ func TestKeyAndDatabaseBelongTogether(t *testing.T) {
 
 func TestFirstStartCutShortIsGoneOnWith(t *testing.T) {
 	dir := t.TempDir()
-	if _, err := (store.KeyFile{}).Key(dir, true); err != nil { // the key was made, and no more
+	if _, err := (keystore.KeyFile{}).Key(dir, true); err != nil { // the key was made, and no more
 		t.Fatal(err)
 	}
 	for _, name := range []string{"demes.db", "demes.db-wal", "profile.txt.new", "key.new"} {
@@ -267,7 +268,7 @@ func (p passphrase) Key(string, bool) ([]byte, error) { return p, nil }
 
 func TestKeyFromElsewhere(t *testing.T) {
 	dir := t.TempDir()
-	key := store.WithKey(passphrase(bytes.Repeat([]byte{7}, store.KeySize)))
+	key := store.WithKey(passphrase(bytes.Repeat([]byte{7}, keystore.KeySize)))
 	openStore(t, dir, key).Close()
 	if _, err := os.Stat(filepath.Join(dir, "key")); !errors.Is(err, os.ErrNotExist) {
 		t.Errorf("there is a key file beside a key from elsewhere: %v", err)

@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"log/slog"
 	"strconv"
+
+	"github.com/demes-chat/demes/internal/datadir"
 )
 
 // schemaFiles are the steps of the schema: schema/n.sql leads from format n-1
@@ -42,7 +44,7 @@ func (c *conn) checkFormat(known int) (format int, err error) {
 	}
 	id, err := c.pragma("application_id")
 	if err == nil && format > 0 && id != applicationID {
-		err = damaged("its database is not one of DeMes", nil)
+		err = datadir.Damaged("its database is not one of DeMes", nil)
 	}
 	return format, err
 }

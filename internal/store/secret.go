@@ -11,6 +11,7 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/journal"
+	"github.com/demes-chat/demes/internal/keystore"
 )
 
 // Records that hold keys are sealed with AES-256-GCM inside the encryption of the
@@ -23,7 +24,7 @@ import (
 const secretInfo = "DeMes 1 secrets"
 
 func newSecretBox(key []byte) (cipher.AEAD, error) {
-	derived, err := hkdf.Key(sha256.New, key, nil, secretInfo, KeySize)
+	derived, err := hkdf.Key(sha256.New, key, nil, secretInfo, keystore.KeySize)
 	if err != nil {
 		return nil, fmt.Errorf("derive key of secrets: %w", err)
 	}

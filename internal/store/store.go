@@ -12,9 +12,9 @@
 //
 // A profile is a folder, made with mode 0700 (one that was there keeps its own),
 // with files of mode 0600: demes.db and its -wal and -shm (both gone after
-// Close), demes.redo, key, lock, mark; and profile.txt, which says to people what
-// they look at. The lock lives in the kernel and so ends with the process, however that
-// ends.
+// Close), demes.redo, the key (package keystore), lock, mark; and profile.txt, which
+// says to people what they look at. The lock lives in the kernel and so ends with the
+// process, however that ends.
 //
 // Encryption (the adiantum VFS, 4 KiB blocks) hides contents from who has the
 // files and not the key. It proves nothing: therefore each row carries a
@@ -46,12 +46,15 @@ import (
 	"fmt"
 	"log/slog"
 	"os"
+	"path/filepath"
 	"runtime/debug"
 	"slices"
 	"sync"
 	"time"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/datadir"
+	"github.com/demes-chat/demes/internal/keystore"
 	"github.com/demes-chat/demes/internal/store/redo"
 )
 
@@ -79,7 +82,7 @@ type Store struct {
 type Option func(*options)
 
 type options struct {
-	key   KeySource
+	key   keystore.KeySource
 	vfs   string
 	log   *slog.Logger
 	redo  func(path string) (redo.File, error)
@@ -88,7 +91,7 @@ type options struct {
 }
 
 // WithKey makes the profile's key come from a source other than the key file.
-func WithKey(source KeySource) Option { return func(o *options) { o.key = source } }
+func WithKey(source keystore.KeySource) Option { return func(o *options) { o.key = source } }
 
 // WithLog makes the store report to a log other than slog.Default what it could
 // go on without.
@@ -98,13 +101,13 @@ func WithLog(log *slog.Logger) Option { return func(o *options) { o.log = log } 
 // can act on are *demes.Error: the profile is in use, newer than this program,
 // damaged, or its disk is full or cannot be written.
 func Open(dir string, opts ...Option) (*Store, error) {
-	o := options{key: KeyFile{}, vfs: encryptedVFS, log: slog.Default(), redo: redo.OpenFile, wait: maxWait}
+	o := options{key: keystore.KeyFile{}, vfs: encryptedVFS, log: slog.Default(), redo: redo.OpenFile, wait: maxWait}
 	for _, opt := range opts {
 		opt(&o)
 	}
 	s, err := open(dir, o)
 	if err != nil {
-		return nil, unusable(dir, problem("open store", err))
+		return nil, datadir.Unusable(dir, problem("open store", err))
 	}
 	return s, nil
 }
@@ -161,6 +164,11 @@ func open(dir string, o options) (_ *Store, err error) {
 // in it may have been used since. It stays so, also over restarts, until
 // SetValue("restored", nil); for the run that clears it, it stays true.
 func (s *Store) Restored() bool { return s.restored }
+
+// Key returns the profile's key, for changing where it is kept.
+func (s *Store) Key() *keystore.Key {
+	return keystore.NewKey(filepath.Dir(s.readers.source.path), s.readers.source.key)
+}
 
 // Close waits for what is under way, moves the write-ahead log into the
 // database and lets go of the profile. Closing twice is no error.

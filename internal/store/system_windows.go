@@ -22,13 +22,3 @@ func lockExclusive(file *os.File) error {
 	}
 	return err
 }
-
-// syncFolder does nothing: NTFS journals its names, and a folder cannot be
-// synced.
-func syncFolder(string) error { return nil }
-
-// isDiskFull reports whether the system refused for want of space.
-func isDiskFull(err error) bool {
-	return errors.Is(err, windows.ERROR_DISK_FULL) || errors.Is(err, windows.ERROR_HANDLE_DISK_FULL) ||
-		errors.Is(err, windows.ERROR_DISK_QUOTA_EXCEEDED)
-}

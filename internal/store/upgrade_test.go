@@ -18,6 +18,7 @@ import (
 	"github.com/demes-chat/demes/internal/chat"
 	"github.com/demes-chat/demes/internal/chat/session"
 	"github.com/demes-chat/demes/internal/journal"
+	"github.com/demes-chat/demes/internal/keystore"
 	"github.com/demes-chat/demes/internal/node/profile"
 	"github.com/demes-chat/demes/internal/release"
 	"github.com/demes-chat/demes/internal/release/sample"
@@ -194,7 +195,7 @@ func TestMissingRedoLogIsNoticed(t *testing.T) {
 }
 
 func TestNewerKeyFileAsksForAnUpdate(t *testing.T) {
-	dir, key := t.TempDir(), store.WithKey(store.Passphrase{Text: sample.Passphrase})
+	dir, key := t.TempDir(), store.WithKey(keystore.Passphrase{Text: sample.Passphrase})
 	openStore(t, dir, key).Close()
 	path := filepath.Join(dir, "key.locked")
 	sealed, err := os.ReadFile(path)

@@ -13,6 +13,7 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/files/blob"
+	"github.com/demes-chat/demes/internal/keystore"
 	"github.com/demes-chat/demes/internal/node"
 	"github.com/demes-chat/demes/internal/node/transporttest"
 	"github.com/demes-chat/demes/internal/release"
@@ -79,7 +80,7 @@ type person struct {
 	*node.Node // nil: it is stopped
 	w          *world
 	name, dir  string
-	key        store.KeySource
+	key        keystore.KeySource
 }
 
 // open starts today's program on a profile of the sample.
@@ -88,14 +89,14 @@ func (w *world) open(name string) *person {
 	p, old := w.blank(name), w.Profile(name)
 	must(0, old.Unpack(p.dir))(w.t)
 	if old.HasPassphrase {
-		p.key = store.Passphrase{Text: sample.Passphrase}
+		p.key = keystore.Passphrase{Text: sample.Passphrase}
 	}
 	return p.start("")
 }
 
 // blank returns a person with an empty folder.
 func (w *world) blank(name string) *person {
-	p := &person{w: w, name: name, dir: w.t.TempDir(), key: store.KeyFile{}}
+	p := &person{w: w, name: name, dir: w.t.TempDir(), key: keystore.KeyFile{}}
 	w.people = append(w.people, p)
 	return p
 }

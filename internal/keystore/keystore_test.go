@@ -1,4 +1,4 @@
-package store_test
+package keystore_test
 
 import (
 	"errors"
@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/keystore"
 	"github.com/demes-chat/demes/internal/store"
 )
 
@@ -35,7 +36,7 @@ func (r *ring) Get(service, name string) (string, error) {
 	case r.fail != nil:
 		return "", r.fail
 	case !ok:
-		return "", store.ErrNotInKeychain
+		return "", keystore.ErrNotInKeychain
 	case r.broken:
 		return strings.Repeat("0", len(secret)), nil
 	}
@@ -47,7 +48,7 @@ func (r *ring) Delete(service, name string) error {
 		return r.fail
 	}
 	if _, ok := r.held[service+"/"+name]; !ok {
-		return store.ErrNotInKeychain
+		return keystore.ErrNotInKeychain
 	}
 	delete(r.held, service+"/"+name)
 	return nil
@@ -59,7 +60,7 @@ const words = "correct horse battery"
 
 // keyed is a profile whose database holds a mark, so that one that opens is
 // known to be the same.
-func keyed(t *testing.T, source store.KeySource) (dir string, s *store.Store) {
+func keyed(t *testing.T, source keystore.KeySource) (dir string, s *store.Store) {
 	t.Helper()
 	dir = filepath.Join(t.TempDir(), "profile")
 	s, err := store.Open(dir, store.WithKey(source))
@@ -74,7 +75,7 @@ func keyed(t *testing.T, source store.KeySource) (dir string, s *store.Store) {
 }
 
 // wantOpens fails the test unless the source opens the profile, with its contents.
-func wantOpens(t *testing.T, dir string, source store.KeySource) *store.Store {
+func wantOpens(t *testing.T, dir string, source keystore.KeySource) *store.Store {
 	t.Helper()
 	s, err := store.Open(dir, store.WithKey(source))
 	if err != nil {
@@ -87,7 +88,7 @@ func wantOpens(t *testing.T, dir string, source store.KeySource) *store.Store {
 	return s
 }
 
-func wantKeyFiles(t *testing.T, dir string, place store.KeyPlace, want ...string) {
+func wantKeyFiles(t *testing.T, dir string, place keystore.KeyPlace, want ...string) {
 	t.Helper()
 	var got []string
 	entries, err := os.ReadDir(dir)
@@ -106,9 +107,33 @@ func wantKeyFiles(t *testing.T, dir string, place store.KeyPlace, want ...string
 	if slices.Sort(want); !slices.Equal(got, want) {
 		t.Errorf("the profile has %q, want %q", got, want)
 	}
-	if is, err := store.PlaceOfKey(dir); is != place || err != nil {
+	if is, err := keystore.PlaceOfKey(dir); is != place || err != nil {
 		t.Errorf("the key is in %q, %v; want %q", is, err, place)
 	}
+}
+
+// wantProblem fails the test unless err is the problem, with words on what to
+// do next.
+func wantProblem(t *testing.T, err error, code demes.Code, say string) {
+	t.Helper()
+	var problem *demes.Error
+	if !errors.As(err, &problem) || problem.Code != code {
+		t.Fatalf("got error %v, want the code %s", err, code)
+	}
+	if !strings.Contains(problem.Title+problem.Detail, say) {
+		t.Errorf("problem says %q, %q: want it to say %q", problem.Title, problem.Detail, say)
+	}
+}
+
+// failToOpen opens a store that is expected to fail.
+func failToOpen(t *testing.T, dir string, opts ...store.Option) error {
+	t.Helper()
+	s, err := store.Open(dir, opts...)
+	if err == nil {
+		s.Close()
+		t.Fatal("open: got a store, want an error")
+	}
+	return err
 }
 
 func closeStore(t *testing.T, s *store.Store) {
@@ -120,36 +145,36 @@ func closeStore(t *testing.T, s *store.Store) {
 
 func TestNewKeyGoesToTheKeychainWhereOneWorks(t *testing.T) {
 	r := newRing()
-	dir, s := keyed(t, store.Remembered{Ring: r, Fallback: func(err error) { t.Errorf("fell back: %v", err) }})
-	wantKeyFiles(t, dir, store.KeyKeychain, "key.keychain")
+	dir, s := keyed(t, keystore.Remembered{Ring: r, Fallback: func(err error) { t.Errorf("fell back: %v", err) }})
+	wantKeyFiles(t, dir, keystore.KeyKeychain, "key.keychain")
 	closeStore(t, s)
-	closeStore(t, wantOpens(t, dir, store.Remembered{Ring: r}))
+	closeStore(t, wantOpens(t, dir, keystore.Remembered{Ring: r}))
 
 	for name, c := range map[string]struct {
-		ring store.Ring
+		ring keystore.Ring
 		code demes.Code
 	}{"locked": {&ring{fail: errNoRing}, demes.CodeNoKeychain}, "another machine": {newRing(), demes.CodeNoKeychain}, "off": {nil, demes.CodeNoKeychain}} {
 		t.Run(name, func(t *testing.T) {
-			wantProblem(t, failToOpen(t, dir, store.WithKey(store.Remembered{Ring: c.ring})), c.code, "")
+			wantProblem(t, failToOpen(t, dir, store.WithKey(keystore.Remembered{Ring: c.ring})), c.code, "")
 		})
 	}
 	if err := os.WriteFile(filepath.Join(dir, "key.keychain"), []byte("../../x\n"), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	wantProblem(t, failToOpen(t, dir, store.WithKey(store.Remembered{Ring: r})), demes.CodeProfileDamaged, "does not name a key")
+	wantProblem(t, failToOpen(t, dir, store.WithKey(keystore.Remembered{Ring: r})), demes.CodeProfileDamaged, "does not name a key")
 }
 
 func TestNewKeyGoesToAFileWhereNoKeychainWorks(t *testing.T) {
-	for name, r := range map[string]store.Ring{"off": nil, "fails": &ring{fail: errNoRing}, "forgets": &ring{held: map[string]string{}, broken: true}} {
+	for name, r := range map[string]keystore.Ring{"off": nil, "fails": &ring{fail: errNoRing}, "forgets": &ring{held: map[string]string{}, broken: true}} {
 		t.Run(name, func(t *testing.T) {
 			var why error
-			dir, s := keyed(t, store.Remembered{Ring: r, Fallback: func(err error) { why = err }})
-			wantKeyFiles(t, dir, store.KeyInFile, "key")
+			dir, s := keyed(t, keystore.Remembered{Ring: r, Fallback: func(err error) { why = err }})
+			wantKeyFiles(t, dir, keystore.KeyInFile, "key")
 			if (why != nil) != (r != nil) {
 				t.Errorf("the reason told is %v", why)
 			}
 			closeStore(t, s)
-			wantOpens(t, dir, store.Remembered{Ring: r})
+			wantOpens(t, dir, keystore.Remembered{Ring: r})
 		})
 	}
 }
@@ -158,12 +183,12 @@ func TestPassphraseComesAndGoes(t *testing.T) {
 	t.Parallel() // it waits for the disk
 	for name, r := range map[string]*ring{"from the keychain": newRing(), "from a file": {fail: errNoRing}} {
 		t.Run(name, func(t *testing.T) {
-			dir, s := keyed(t, store.Remembered{Ring: r})
-			before, _ := s.KeyPlace()
-			if err := s.SetPassphrase(words, r); err != nil {
+			dir, s := keyed(t, keystore.Remembered{Ring: r})
+			before, _ := s.Key().KeyPlace()
+			if err := s.Key().SetPassphrase(words, r); err != nil {
 				t.Fatal(err)
 			}
-			wantKeyFiles(t, dir, store.KeyPassphrase, "key.locked")
+			wantKeyFiles(t, dir, keystore.KeyPassphrase, "key.locked")
 			if len(r.held) != 0 {
 				t.Error("the keychain still holds the key")
 			}
@@ -171,72 +196,72 @@ func TestPassphraseComesAndGoes(t *testing.T) {
 				t.Errorf("the store does not go on: %v", err)
 			}
 			closeStore(t, s)
-			wantProblem(t, failToOpen(t, dir, store.WithKey(store.Remembered{Ring: r})), demes.CodeLocked, "locked")
-			wantProblem(t, failToOpen(t, dir, store.WithKey(store.Passphrase{Text: "another one"})), demes.CodeWrongPassphrase, "wrong")
+			wantProblem(t, failToOpen(t, dir, store.WithKey(keystore.Remembered{Ring: r})), demes.CodeLocked, "locked")
+			wantProblem(t, failToOpen(t, dir, store.WithKey(keystore.Passphrase{Text: "another one"})), demes.CodeWrongPassphrase, "wrong")
 
-			s = wantOpens(t, dir, store.Passphrase{Text: words, Ring: r})
-			if err := s.SetPassphrase("a newer passphrase", r); err != nil {
+			s = wantOpens(t, dir, keystore.Passphrase{Text: words, Ring: r})
+			if err := s.Key().SetPassphrase("a newer passphrase", r); err != nil {
 				t.Fatal(err)
 			}
-			wantProblem(t, s.CheckPassphrase(words), demes.CodeWrongPassphrase, "wrong")
-			if err := s.CheckPassphrase("a newer passphrase"); err != nil {
+			wantProblem(t, s.Key().CheckPassphrase(words), demes.CodeWrongPassphrase, "wrong")
+			if err := s.Key().CheckPassphrase("a newer passphrase"); err != nil {
 				t.Error(err)
 			}
 			closeStore(t, s)
-			wantProblem(t, failToOpen(t, dir, store.WithKey(store.Passphrase{Text: words})), demes.CodeWrongPassphrase, "wrong")
+			wantProblem(t, failToOpen(t, dir, store.WithKey(keystore.Passphrase{Text: words})), demes.CodeWrongPassphrase, "wrong")
 
-			s = wantOpens(t, dir, store.Passphrase{Text: "a newer passphrase", Ring: r})
-			if err := s.RemovePassphrase(r, nil); err != nil {
+			s = wantOpens(t, dir, keystore.Passphrase{Text: "a newer passphrase", Ring: r})
+			if err := s.Key().RemovePassphrase(r, nil); err != nil {
 				t.Fatal(err)
 			}
-			if after, _ := s.KeyPlace(); after != before {
+			if after, _ := s.Key().KeyPlace(); after != before {
 				t.Errorf("the key is in %s, it was in %s", after, before)
 			}
-			wantProblem(t, s.CheckPassphrase(words), demes.CodeNoPassphrase, "no passphrase")
-			wantProblem(t, s.RemovePassphrase(r, nil), demes.CodeNoPassphrase, "no passphrase")
+			wantProblem(t, s.Key().CheckPassphrase(words), demes.CodeNoPassphrase, "no passphrase")
+			wantProblem(t, s.Key().RemovePassphrase(r, nil), demes.CodeNoPassphrase, "no passphrase")
 			closeStore(t, s)
-			wantOpens(t, dir, store.Remembered{Ring: r})
+			wantOpens(t, dir, keystore.Remembered{Ring: r})
 		})
 	}
 }
 
 func TestBadPassphrasesAreRefused(t *testing.T) {
-	dir, s := keyed(t, store.KeyFile{})
+	dir, s := keyed(t, keystore.KeyFile{})
 	for _, bad := range []string{"", "short", strings.Repeat("x", 2000), "not \xff text"} {
-		wantProblem(t, s.SetPassphrase(bad, nil), demes.CodeBadInput, "passphrase")
+		wantProblem(t, s.Key().SetPassphrase(bad, nil), demes.CodeBadInput, "passphrase")
 	}
-	wantKeyFiles(t, dir, store.KeyInFile, "key")
+	wantKeyFiles(t, dir, keystore.KeyInFile, "key")
 	closeStore(t, s)
-	wantProblem(t, failToOpen(t, dir, store.WithKey(store.Passphrase{Text: words})), demes.CodeNoPassphrase, "")
+	wantProblem(t, failToOpen(t, dir, store.WithKey(keystore.Passphrase{Text: words})), demes.CodeNoPassphrase, "")
 	fresh := filepath.Join(t.TempDir(), "fresh")
-	wantProblem(t, failToOpen(t, fresh, store.WithKey(store.Passphrase{Text: "short"})), demes.CodeBadInput, "too short")
+	wantProblem(t, failToOpen(t, fresh, store.WithKey(keystore.Passphrase{Text: "short"})), demes.CodeBadInput, "too short")
 }
 
 func TestProfileCanBeginWithAPassphrase(t *testing.T) {
-	dir, s := keyed(t, store.Passphrase{Text: words})
-	wantKeyFiles(t, dir, store.KeyPassphrase, "key.locked")
+	dir, s := keyed(t, keystore.Passphrase{Text: words})
+	wantKeyFiles(t, dir, keystore.KeyPassphrase, "key.locked")
 	closeStore(t, s)
-	wantOpens(t, dir, store.Passphrase{Text: words})
+	wantOpens(t, dir, keystore.Passphrase{Text: words})
 }
 
 func TestKeyMovesFromTheFileToTheKeychain(t *testing.T) {
 	r := newRing()
-	dir, s := keyed(t, store.KeyFile{})
-	wantProblem(t, s.MoveToKeychain(&ring{fail: errNoRing}), demes.CodeNoKeychain, "No keychain")
-	wantProblem(t, s.MoveToKeychain(nil), demes.CodeNoKeychain, "No keychain")
-	wantKeyFiles(t, dir, store.KeyInFile, "key")
+	dir, s := keyed(t, keystore.KeyFile{})
+	wantProblem(t, s.Key().MoveToKeychain(&ring{fail: errNoRing}), demes.CodeNoKeychain, "No keychain")
+	wantProblem(t, s.Key().MoveToKeychain(nil), demes.CodeNoKeychain, "No keychain")
+	wantKeyFiles(t, dir, keystore.KeyInFile, "key")
 	for range 2 { // again is no error
-		if err := s.MoveToKeychain(r); err != nil {
+		if err := s.Key().MoveToKeychain(r); err != nil {
 			t.Fatal(err)
 		}
-		wantKeyFiles(t, dir, store.KeyKeychain, "key.keychain")
+		wantKeyFiles(t, dir, keystore.KeyKeychain, "key.keychain")
 	}
-	if err := s.SetPassphrase(words, r); err != nil {
+	if err := s.Key().SetPassphrase(words, r); err != nil {
 		t.Fatal(err)
 	}
-	wantProblem(t, s.MoveToKeychain(r), demes.CodeNotAllowed, "remove the passphrase")
+	wantProblem(t, s.Key().MoveToKeychain(r), demes.CodeNotAllowed, "remove the passphrase")
 	closeStore(t, s)
-	wantOpens(t, dir, store.Passphrase{Text: words, Ring: r})
+	wantOpens(t, dir, keystore.Passphrase{Text: words, Ring: r})
 }
 
 // TestMovesThatWereCutShortLeaveAProfileThatOpens puts back what a move removes
@@ -255,93 +280,93 @@ func TestMovesThatWereCutShortLeaveAProfileThatOpens(t *testing.T) {
 		}
 	}
 	t.Run("file to passphrase", func(t *testing.T) {
-		dir, s := keyed(t, store.KeyFile{})
+		dir, s := keyed(t, keystore.KeyFile{})
 		putBack := copyOf(t, dir, "key")
-		if err := s.SetPassphrase(words, nil); err != nil {
+		if err := s.Key().SetPassphrase(words, nil); err != nil {
 			t.Fatal(err)
 		}
 		closeStore(t, s)
 		putBack()
-		wantProblem(t, failToOpen(t, dir, store.WithKey(store.Remembered{})), demes.CodeLocked, "")
-		closeStore(t, wantOpens(t, dir, store.Passphrase{Text: words}))
-		wantKeyFiles(t, dir, store.KeyPassphrase, "key.locked")
+		wantProblem(t, failToOpen(t, dir, store.WithKey(keystore.Remembered{})), demes.CodeLocked, "")
+		closeStore(t, wantOpens(t, dir, keystore.Passphrase{Text: words}))
+		wantKeyFiles(t, dir, keystore.KeyPassphrase, "key.locked")
 	})
 	t.Run("keychain to passphrase", func(t *testing.T) {
 		r := newRing()
-		dir, s := keyed(t, store.Remembered{Ring: r})
+		dir, s := keyed(t, keystore.Remembered{Ring: r})
 		putBack := copyOf(t, dir, "key.keychain")
 		held := map[string]string{}
 		for name, secret := range r.held {
 			held[name] = secret
 		}
-		if err := s.SetPassphrase(words, r); err != nil {
+		if err := s.Key().SetPassphrase(words, r); err != nil {
 			t.Fatal(err)
 		}
 		closeStore(t, s)
 		putBack() // the entry is gone, its name is not
-		closeStore(t, wantOpens(t, dir, store.Passphrase{Text: words, Ring: r}))
-		wantKeyFiles(t, dir, store.KeyPassphrase, "key.locked")
+		closeStore(t, wantOpens(t, dir, keystore.Passphrase{Text: words, Ring: r}))
+		wantKeyFiles(t, dir, keystore.KeyPassphrase, "key.locked")
 		putBack() // neither is gone
 		r.held = held
 		r.fail = errNoRing // and the keychain is closed
-		closeStore(t, wantOpens(t, dir, store.Passphrase{Text: words, Ring: r}))
-		wantKeyFiles(t, dir, store.KeyPassphrase, "key.keychain", "key.locked")
+		closeStore(t, wantOpens(t, dir, keystore.Passphrase{Text: words, Ring: r}))
+		wantKeyFiles(t, dir, keystore.KeyPassphrase, "key.keychain", "key.locked")
 		r.fail = nil
-		closeStore(t, wantOpens(t, dir, store.Passphrase{Text: words, Ring: r}))
-		wantKeyFiles(t, dir, store.KeyPassphrase, "key.locked")
+		closeStore(t, wantOpens(t, dir, keystore.Passphrase{Text: words, Ring: r}))
+		wantKeyFiles(t, dir, keystore.KeyPassphrase, "key.locked")
 		if len(r.held) != 0 {
 			t.Error("the keychain still holds the key")
 		}
 	})
 	t.Run("file to keychain", func(t *testing.T) {
 		r := newRing()
-		dir, s := keyed(t, store.KeyFile{})
+		dir, s := keyed(t, keystore.KeyFile{})
 		putBack := copyOf(t, dir, "key")
-		if err := s.MoveToKeychain(r); err != nil {
+		if err := s.Key().MoveToKeychain(r); err != nil {
 			t.Fatal(err)
 		}
 		closeStore(t, s)
 		putBack()
-		closeStore(t, wantOpens(t, dir, store.Remembered{Ring: &ring{fail: errNoRing}}))
-		wantKeyFiles(t, dir, store.KeyKeychain, "key", "key.keychain")
-		closeStore(t, wantOpens(t, dir, store.Remembered{Ring: r}))
-		wantKeyFiles(t, dir, store.KeyKeychain, "key.keychain")
+		closeStore(t, wantOpens(t, dir, keystore.Remembered{Ring: &ring{fail: errNoRing}}))
+		wantKeyFiles(t, dir, keystore.KeyKeychain, "key", "key.keychain")
+		closeStore(t, wantOpens(t, dir, keystore.Remembered{Ring: r}))
+		wantKeyFiles(t, dir, keystore.KeyKeychain, "key.keychain")
 	})
 	t.Run("passphrase to file", func(t *testing.T) {
-		dir, s := keyed(t, store.Passphrase{Text: words})
+		dir, s := keyed(t, keystore.Passphrase{Text: words})
 		putBack := copyOf(t, dir, "key.locked")
-		if err := s.RemovePassphrase(nil, nil); err != nil {
+		if err := s.Key().RemovePassphrase(nil, nil); err != nil {
 			t.Fatal(err)
 		}
 		closeStore(t, s)
 		putBack()
-		closeStore(t, wantOpens(t, dir, store.Passphrase{Text: words}))
-		wantKeyFiles(t, dir, store.KeyPassphrase, "key.locked")
+		closeStore(t, wantOpens(t, dir, keystore.Passphrase{Text: words}))
+		wantKeyFiles(t, dir, keystore.KeyPassphrase, "key.locked")
 	})
 	t.Run("another key's file", func(t *testing.T) {
-		dir, s := keyed(t, store.Passphrase{Text: words})
+		dir, s := keyed(t, keystore.Passphrase{Text: words})
 		closeStore(t, s)
 		if err := os.WriteFile(filepath.Join(dir, "key"), []byte(strings.Repeat("ab", 32)+"\n"), 0o600); err != nil {
 			t.Fatal(err)
 		}
-		closeStore(t, wantOpens(t, dir, store.Passphrase{Text: words}))
-		wantKeyFiles(t, dir, store.KeyPassphrase, "key", "key.locked")
+		closeStore(t, wantOpens(t, dir, keystore.Passphrase{Text: words}))
+		wantKeyFiles(t, dir, keystore.KeyPassphrase, "key", "key.locked")
 	})
 }
 
 func TestPassphraseIsSetThoughTheKeychainCannotForget(t *testing.T) {
 	r := newRing()
-	dir, s := keyed(t, store.Remembered{Ring: r})
+	dir, s := keyed(t, keystore.Remembered{Ring: r})
 	r.fail = errNoRing
-	wantProblem(t, s.SetPassphrase(words, r), demes.CodeNoKeychain, "The passphrase is set")
+	wantProblem(t, s.Key().SetPassphrase(words, r), demes.CodeNoKeychain, "The passphrase is set")
 	closeStore(t, s)
 	r.fail = nil
-	wantOpens(t, dir, store.Passphrase{Text: words, Ring: r})
-	wantKeyFiles(t, dir, store.KeyPassphrase, "key.locked")
+	wantOpens(t, dir, keystore.Passphrase{Text: words, Ring: r})
+	wantKeyFiles(t, dir, keystore.KeyPassphrase, "key.locked")
 }
 
 func TestDamagedSealedKeyIsNoWrongPassphrase(t *testing.T) {
-	dir, s := keyed(t, store.Passphrase{Text: words})
+	dir, s := keyed(t, keystore.Passphrase{Text: words})
 	closeStore(t, s)
 	path := filepath.Join(dir, "key.locked")
 	raw, err := os.ReadFile(path)
@@ -352,35 +377,18 @@ func TestDamagedSealedKeyIsNoWrongPassphrase(t *testing.T) {
 		if err := os.WriteFile(path, damage, 0o600); err != nil {
 			t.Fatal(err)
 		}
-		wantProblem(t, failToOpen(t, dir, store.WithKey(store.Passphrase{Text: words})), demes.CodeProfileDamaged, "key.locked")
+		wantProblem(t, failToOpen(t, dir, store.WithKey(keystore.Passphrase{Text: words})), demes.CodeProfileDamaged, "key.locked")
 	}
-}
-
-func TestHeldProfileIsInUse(t *testing.T) {
-	dir, s := keyed(t, store.Passphrase{Text: words})
-	closeStore(t, s)
-	hold, err := store.HoldProfile(dir)
-	if err != nil {
-		t.Fatal(err)
-	}
-	wantProblem(t, failToOpen(t, dir, store.WithKey(store.Passphrase{Text: words})), demes.CodeProfileInUse, "already running")
-	if _, err := store.HoldProfile(dir); !errors.Is(err, &demes.Error{Code: demes.CodeProfileInUse}) {
-		t.Errorf("held twice: %v", err)
-	}
-	if err := hold.Release(); err != nil {
-		t.Fatal(err)
-	}
-	wantOpens(t, dir, store.Passphrase{Text: words})
 }
 
 // TestKeyStandsInNoFile looks for the key of a profile with a passphrase.
 func TestKeyStandsInNoFile(t *testing.T) {
-	dir, s := keyed(t, store.KeyFile{})
+	dir, s := keyed(t, keystore.KeyFile{})
 	key, err := os.ReadFile(filepath.Join(dir, "key"))
 	if err != nil {
 		t.Fatal(err)
 	}
-	if err := s.SetPassphrase(words, nil); err != nil {
+	if err := s.Key().SetPassphrase(words, nil); err != nil {
 		t.Fatal(err)
 	}
 	closeStore(t, s)

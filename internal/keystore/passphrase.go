@@ -1,4 +1,4 @@
-package store
+package keystore
 
 import (
 	"bytes"
@@ -10,6 +10,7 @@ import (
 	"path/filepath"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/datadir"
 	"github.com/demes-chat/demes/internal/identity"
 )
 
@@ -28,7 +29,7 @@ func (p Passphrase) Key(dir string, create bool) ([]byte, error) {
 		if !create {
 			return nil, noPassphrase()
 		}
-		key := newKey()
+		key := randomKey()
 		return key, p.keep(dir, key)
 	}
 	if err != nil {
@@ -60,10 +61,10 @@ func readPassphraseFile(dir string) ([]byte, error) {
 func openKeyFile(dir, passphrase string, sealed []byte) ([]byte, error) {
 	key, err := identity.Open(identity.PurposeLock, passphrase, sealed)
 	if errors.Is(err, identity.ErrNewer) {
-		return nil, demes.Problem(demes.CodeProfileNewer, "The key of this profile was saved by a newer version of DeMes", updateAdvice)
+		return nil, demes.Problem(demes.CodeProfileNewer, "The key of this profile was saved by a newer version of DeMes", datadir.UpdateAdvice)
 	}
 	if errors.Is(err, &demes.Error{Code: demes.CodeBadInput}) && len(passphrase) <= identity.MaxPassphrase || err == nil && len(key) != KeySize {
-		return nil, damaged("the file "+filepath.Join(dir, passphraseFile)+" does not hold a sealed key", err)
+		return nil, datadir.Damaged("the file "+filepath.Join(dir, passphraseFile)+" does not hold a sealed key", err)
 	}
 	return key, err
 }
@@ -77,7 +78,7 @@ func (p Passphrase) keep(dir string, key []byte) error {
 	if err != nil {
 		return err
 	}
-	return wrap("keep the sealed key", writeDurably(dir, passphraseFile, sealed))
+	return wrap("keep the sealed key", datadir.WriteFile(dir, passphraseFile, sealed))
 }
 
 // tidy removes the other places where the same key is.

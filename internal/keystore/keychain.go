@@ -1,4 +1,4 @@
-package store
+package keystore
 
 import (
 	"bytes"
@@ -17,6 +17,7 @@ import (
 	"github.com/zalando/go-keyring"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/datadir"
 )
 
 const (
@@ -49,7 +50,7 @@ func (k Keychain) Key(dir string, create bool) ([]byte, error) {
 		if !create {
 			return nil, fmt.Errorf("%s: %w", keychainFile, ErrNoKey)
 		}
-		key := newKey()
+		key := randomKey()
 		return key, k.keep(dir, key)
 	}
 	if err != nil {
@@ -64,7 +65,7 @@ func (k Keychain) Key(dir string, create bool) ([]byte, error) {
 	}
 	key, err := hex.DecodeString(text)
 	if err != nil || len(key) != KeySize {
-		return nil, damaged("the entry "+name+" of "+keychainService+" in the system's keychain does not hold a key", nil)
+		return nil, datadir.Damaged("the entry "+name+" of "+keychainService+" in the system's keychain does not hold a key", nil)
 	}
 	return key, nil
 }
@@ -99,7 +100,7 @@ func (k Keychain) keep(dir string, key []byte) error {
 	if held, err := hex.DecodeString(text); err != nil || !bytes.Equal(held, key) {
 		return errors.New("the keychain gives back something else than it was given")
 	}
-	if err := writeDurably(dir, keychainFile, []byte(name+"\n")); err != nil {
+	if err := datadir.WriteFile(dir, keychainFile, []byte(name+"\n")); err != nil {
 		return fmt.Errorf("remember the keychain: %w", errors.Join(err, k.Ring.Delete(keychainService, name)))
 	}
 	return nil
@@ -121,7 +122,7 @@ func (k Keychain) forget(dir string) error {
 	if err := k.Ring.Delete(keychainService, name); err != nil && !errors.Is(err, ErrNotInKeychain) {
 		return fmt.Errorf("take the key out of the keychain: %w", err)
 	}
-	return wrap("forget the keychain", erase(dir, keychainFile))
+	return wrap("forget the keychain", datadir.Erase(dir, keychainFile))
 }
 
 var keychainNames = regexp.MustCompile(`^[0-9a-f]{32}$`)
@@ -135,7 +136,7 @@ func keychainName(dir string) (string, error) {
 	}
 	name := strings.TrimSpace(string(text))
 	if !keychainNames.MatchString(name) {
-		return "", damaged("the file "+path+" does not name a key", nil)
+		return "", datadir.Damaged("the file "+path+" does not name a key", nil)
 	}
 	return name, nil
 }

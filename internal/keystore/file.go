@@ -1,6 +1,7 @@
-package store
+package keystore
 
 import (
+	"bytes"
 	"encoding/hex"
 	"errors"
 	"fmt"
@@ -8,23 +9,9 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
+
+	"github.com/demes-chat/demes/internal/datadir"
 )
-
-// KeySize is the size of a profile's key in bytes.
-const KeySize = 32
-
-// ErrNoKey says that a key source holds no key for a profile that has one.
-var ErrNoKey = errors.New("no key for this profile")
-
-// KeySource hands out the key of a profile: a key file, the system's keychain, a
-// passphrase.
-type KeySource interface {
-	// Key returns the KeySize bytes of the profile in dir. With create the
-	// profile has no database yet: a source that holds no key makes one and
-	// returns it only once it is kept durably. Without create a missing key is
-	// ErrNoKey.
-	Key(dir string, create bool) ([]byte, error)
-}
 
 // KeyFile keeps the key in the profile's folder, in the file "key" of mode 0600,
 // as hexadecimal digits. It protects copies of the database that were made
@@ -50,16 +37,26 @@ func (KeyFile) Key(dir string, create bool) ([]byte, error) {
 	}
 	key, err := hex.DecodeString(strings.TrimSpace(string(text)))
 	if err != nil || len(key) != KeySize {
-		return nil, damaged("the key file "+path+" does not hold a key", nil)
+		return nil, datadir.Damaged("the key file "+path+" does not hold a key", nil)
 	}
 	return key, nil
 }
 
 func makeKeyFile(dir string) ([]byte, error) {
-	key := newKey()
+	key := randomKey()
 	return key, writeKeyFile(dir, key)
 }
 
 func writeKeyFile(dir string, key []byte) error {
-	return wrap("make key file", writeDurably(dir, keyFile, []byte(hex.EncodeToString(key)+"\n")))
+	return wrap("make key file", datadir.WriteFile(dir, keyFile, []byte(hex.EncodeToString(key)+"\n")))
+}
+
+// removeKeyFile removes the key file if it holds this key. One that holds another
+// is not touched: nobody knows what it opens.
+func removeKeyFile(dir string, key []byte) error {
+	held, err := KeyFile{}.Key(dir, false)
+	if err != nil || !bytes.Equal(held, key) {
+		return nil
+	}
+	return wrap("remove the key file", datadir.Erase(dir, keyFile))
 }

@@ -1,8 +1,6 @@
-package store
+package keystore
 
 import (
-	"bytes"
-	"crypto/rand"
 	"errors"
 	"io/fs"
 	"os"
@@ -10,6 +8,7 @@ import (
 	"syscall"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/datadir"
 )
 
 // A profile remembers where its key is by the files that are there:
@@ -24,6 +23,7 @@ import (
 const (
 	passphraseFile = "key.locked"
 	keychainFile   = "key.keychain"
+	keyFile        = "key"
 )
 
 // KeyPlace says where the key of a profile is.
@@ -48,8 +48,8 @@ func PlaceOfKey(dir string) (KeyPlace, error) {
 		if err == nil {
 			return place.is, nil
 		}
-		if !errors.Is(err, fs.ErrNotExist) && !errors.Is(err, syscall.ENOTDIR) { // Open says what is wrong with a folder that is a file
-			return NoKey, unusable(dir, problem("look for the profile's key", err))
+		if !errors.Is(err, fs.ErrNotExist) && !errors.Is(err, syscall.ENOTDIR) { // whoever opens the profile says what is wrong with a folder that is a file
+			return NoKey, datadir.Unusable(dir, datadir.Problem("look for the profile's key", err))
 		}
 	}
 	return NoKey, nil
@@ -104,45 +104,4 @@ func (r Remembered) fromKeychain(dir string) ([]byte, error) {
 		return old, nil
 	}
 	return nil, err
-}
-
-// newKey makes a key.
-func newKey() []byte {
-	key := make([]byte, KeySize)
-	_, _ = rand.Read(key) // never fails: it ends the program instead
-	return key
-}
-
-// removeKeyFile removes the key file if it holds this key. One that holds another
-// is not touched: nobody knows what it opens.
-func removeKeyFile(dir string, key []byte) error {
-	held, err := KeyFile{}.Key(dir, false)
-	if err != nil || !bytes.Equal(held, key) {
-		return nil
-	}
-	return wrap("remove the key file", erase(dir, keyFile))
-}
-
-// erase overwrites a small file and removes it. A disk may keep the old sectors
-// all the same; that is why a key that once lay open is no secret from who has
-// had the disk before.
-func erase(dir, name string) error {
-	path := filepath.Join(dir, name)
-	info, err := os.Stat(path)
-	if errors.Is(err, fs.ErrNotExist) {
-		return nil
-	}
-	if err != nil {
-		return err
-	}
-	if file, err := os.OpenFile(path, os.O_WRONLY, 0); err == nil {
-		_, err = file.Write(make([]byte, min(info.Size(), 4096)))
-		if err = errors.Join(err, file.Sync(), file.Close()); err != nil {
-			return err
-		}
-	}
-	if err := os.Remove(path); err != nil {
-		return err
-	}
-	return syncFolder(dir)
 }

@@ -1,0 +1,56 @@
+// Package datadir is what the database and the key storage share about a profile's data
+// folder: how a small file is written and erased there, and what a user is told when the
+// folder is full, damaged or unusable.
+package datadir
+
+import (
+	"errors"
+	"io/fs"
+	"os"
+	"path/filepath"
+)
+
+// WriteFile writes a new file so that after a crash it is there whole or not
+// at all. A leftover of an earlier try is overwritten.
+func WriteFile(dir, name string, data []byte) error {
+	final := filepath.Join(dir, name)
+	file, err := os.OpenFile(final+".new", os.O_WRONLY|os.O_CREATE|os.O_TRUNC, 0o600)
+	if err != nil {
+		return err
+	}
+	_, err = file.Write(data)
+	if err == nil {
+		err = file.Sync()
+	}
+	if err = errors.Join(err, file.Close()); err != nil {
+		return err
+	}
+	if err := os.Rename(final+".new", final); err != nil {
+		return err
+	}
+	return syncFolder(dir)
+}
+
+// Erase overwrites a small file and removes it. A disk may keep the old sectors
+// all the same; that is why a key that once lay open is no secret from who has
+// had the disk before.
+func Erase(dir, name string) error {
+	path := filepath.Join(dir, name)
+	info, err := os.Stat(path)
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil
+	}
+	if err != nil {
+		return err
+	}
+	if file, err := os.OpenFile(path, os.O_WRONLY, 0); err == nil {
+		_, err = file.Write(make([]byte, min(info.Size(), 4096)))
+		if err = errors.Join(err, file.Sync(), file.Close()); err != nil {
+			return err
+		}
+	}
+	if err := os.Remove(path); err != nil {
+		return err
+	}
+	return syncFolder(dir)
+}
