@@ -9,6 +9,7 @@ import (
 	manet "github.com/multiformats/go-multiaddr/net"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/p2p/address"
 )
 
 // answerWithin is how long the DHT may take to show a sign of life.
@@ -16,11 +17,11 @@ const answerWithin = 3 * time.Second
 
 // Network shows how this node is connected. It asks nobody.
 func (t *Transport) Network(ctx context.Context) demes.NetworkView {
-	r, search := t.reach, t.search(ctx)
-	v := demes.NetworkView{Reach: demes.ReachNear, Port: t.port, Open: []string{}, Mapped: len(r.mapped()) > 0, Relays: len(r.relays()), Search: search}
+	search := t.search(ctx)
+	status := t.reach.Status()
+	v := demes.NetworkView{Reach: demes.ReachNear, Port: t.port, Open: []string{}, Mapped: status.Mapped, Relays: status.Relays, Search: search}
 	v.Router = t.router()
-	confirmed, _ := r.seen()
-	for _, addr := range ma.Unique(slices.Concat(r.public, confirmed, r.likely())) {
+	for _, addr := range status.Open {
 		v.Open = append(v.Open, addr.String())
 	}
 	var offs []int64
@@ -51,17 +52,8 @@ func (t *Transport) Network(ctx context.Context) demes.NetworkView {
 func alone() bool {
 	addrs, err := manet.InterfaceMultiaddrs()
 	return err == nil && !slices.ContainsFunc(addrs, func(addr ma.Multiaddr) bool {
-		rank := rankOf(addr)
-		return rank == rankPublic || rank == rankLAN
-	})
-}
-
-// likely lists addresses that are open as far as anybody can tell before a member has
-// tried: the machine's own public IPv4 address, and what the router maps.
-func (r *reach) likely() []ma.Multiaddr {
-	return ma.FilterAddrs(slices.Concat(r.mapped(), r.here()), func(addr ma.Multiaddr) bool {
-		_, err := addr.ValueForProtocol(ma.P_IP4)
-		return err == nil && rankOf(addr) == rankPublic
+		rank := address.RankOf(addr)
+		return rank == address.RankPublic || rank == address.RankLAN
 	})
 }
 
@@ -73,7 +65,7 @@ func (t *Transport) search(ctx context.Context) demes.Search {
 	ctx, cancel := context.WithTimeout(ctx, answerWithin)
 	defer cancel()
 	for {
-		state := t.meeting.state()
+		state := t.dht.State()
 		if state == demes.SearchIdle && t.reasons.awaitsGuests() {
 			state = demes.SearchStarting
 		}
@@ -93,10 +85,19 @@ func (t *Transport) router() demes.Router {
 	switch {
 	case !t.settings.get().PortMapping:
 		return demes.RouterOff
-	case len(t.reach.mapped()) > 0:
+	case t.reach.Status().Mapped:
 		return demes.RouterOpen
-	case isClosed(t.reach.mapper.settled()):
+	case isClosed(t.reach.RouterAsked()):
 		return demes.RouterClosed
 	}
 	return demes.RouterIdle
+}
+
+func isClosed(c <-chan struct{}) bool {
+	select {
+	case <-c:
+		return true
+	default:
+		return false
+	}
 }

@@ -13,6 +13,7 @@ import (
 	"github.com/libp2p/go-libp2p/p2p/net/swarm"
 	ma "github.com/multiformats/go-multiaddr"
 
+	"github.com/demes-chat/demes/internal/p2p/address"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
@@ -219,7 +220,7 @@ func (d *dialer) know(texts []string) bool {
 	if slices.Equal(texts, d.texts) {
 		return false
 	}
-	addrs := parseAddresses(texts, d.pair.id)
+	addrs := address.ParseAll(texts, d.pair.id)
 	fresh := slices.ContainsFunc(addrs, func(addr ma.Multiaddr) bool { return !ma.Contains(d.known, addr) })
 	d.texts, d.known = slices.Clone(texts), addrs
 	return fresh

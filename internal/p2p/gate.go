@@ -10,6 +10,8 @@ import (
 	"github.com/libp2p/go-libp2p/core/peer"
 	ma "github.com/multiformats/go-multiaddr"
 	manet "github.com/multiformats/go-multiaddr/net"
+
+	"github.com/demes-chat/demes/internal/p2p/address"
 )
 
 const (
@@ -252,7 +254,7 @@ func (g *gate) dropFullest(now time.Time) {
 // addressKey is whom an address belongs to: one IPv4 address, or the /56 that a
 // home gets of IPv6. Relayed strangers share one key.
 func addressKey(addr ma.Multiaddr) netip.Prefix {
-	if relayed(addr) {
+	if address.Relayed(addr) {
 		return netip.Prefix{}
 	}
 	ip, err := manet.ToIP(addr)

@@ -12,6 +12,8 @@ import (
 	ma "github.com/multiformats/go-multiaddr"
 	"github.com/multiformats/go-multistream"
 	"github.com/quic-go/quic-go"
+
+	"github.com/demes-chat/demes/internal/p2p/address"
 )
 
 // learn finds out which device listens at an address, since libp2p dials only
@@ -28,7 +30,7 @@ func (t *Transport) learn(ctx context.Context, addrs []ma.Multiaddr) (peer.ID, e
 	tries := 0
 	for _, addr := range addrs {
 		hello := helloOf(addr)
-		hostPort, ok := hostPortOf(addr)
+		hostPort, ok := address.HostPort(addr)
 		if hello == nil || !ok {
 			continue
 		}
@@ -56,7 +58,7 @@ func (t *Transport) learn(ctx context.Context, addrs []ma.Multiaddr) (peer.ID, e
 type helloFunc func(ctx context.Context, t *Transport, hostPort string) (peer.ID, error)
 
 func helloOf(addr ma.Multiaddr) helloFunc {
-	if relayed(addr) {
+	if address.Relayed(addr) {
 		return nil
 	}
 	if _, err := addr.ValueForProtocol(ma.P_QUIC_V1); err == nil {
@@ -66,20 +68,6 @@ func helloOf(addr ma.Multiaddr) helloFunc {
 		return tcpHello
 	}
 	return nil
-}
-
-func hostPortOf(addr ma.Multiaddr) (string, bool) {
-	var host, port string
-	ma.ForEach(addr, func(c ma.Component) bool {
-		switch c.Protocol().Code {
-		case ma.P_IP4, ma.P_IP6, ma.P_DNS, ma.P_DNS4, ma.P_DNS6:
-			host = c.Value()
-		case ma.P_TCP, ma.P_UDP:
-			port = c.Value()
-		}
-		return true
-	})
-	return net.JoinHostPort(host, port), host != "" && port != ""
 }
 
 func tcpHello(ctx context.Context, t *Transport, hostPort string) (peer.ID, error) {

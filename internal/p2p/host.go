@@ -25,6 +25,7 @@ import (
 	ma "github.com/multiformats/go-multiaddr"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/p2p/address"
 )
 
 const (
@@ -41,7 +42,7 @@ const (
 
 // newHost starts libp2p with the parts that a private group needs and nothing
 // else: no DHT, no browser transports, no AutoNAT (its dial-back comes from a
-// throw-away id, which the gate refuses), no AutoRelay (reach does that), no hole
+// throw-away id, which the gate refuses), no AutoRelay (package nat does that), no hole
 // punching (it looks only at relayed connections that begin long after the start) and
 // no port mapping (it opens another port at each start).
 func newHost(key crypto.PrivKey, port int, loopback bool, gate *gate, sockets *sockets, rank network.DialRanker) (host.Host, error) {
@@ -90,7 +91,7 @@ func newHost(key crypto.PrivKey, port int, loopback bool, gate *gate, sockets *s
 
 // publishable is what identify tells members: nothing that no one can dial.
 func publishable(addrs []ma.Multiaddr) []ma.Multiaddr {
-	return ma.FilterAddrs(addrs, func(addr ma.Multiaddr) bool { return rankOf(addr) != rankUseless })
+	return ma.FilterAddrs(addrs, func(addr ma.Multiaddr) bool { return address.RankOf(addr) != address.RankUseless })
 }
 
 func listenAddresses(port int, loopback bool) []string {

@@ -14,6 +14,7 @@ import (
 	"github.com/multiformats/go-multistream"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/p2p/address"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
@@ -213,7 +214,7 @@ func (t *Transport) target(ctx context.Context, contact wire.Target) (peer.ID, [
 	if contact.Address == "" && expected != "" {
 		return expected, nil, nil
 	}
-	addrs, named, err := parseAddress(contact.Address)
+	addrs, named, err := address.Parse(contact.Address)
 	if err != nil {
 		return "", nil, unreachable(detailAddress, err)
 	}

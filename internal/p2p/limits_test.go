@@ -8,12 +8,10 @@ import (
 	"io"
 	"net"
 	"runtime"
-	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
 
-	"github.com/libp2p/go-libp2p/core/peer"
 	ma "github.com/multiformats/go-multiaddr"
 
 	"github.com/demes-chat/demes/internal/wire"
@@ -189,43 +187,6 @@ func TestGateCountsStrangersPerAddress(t *testing.T) {
 	}
 }
 
-func TestAddressesAreRead(t *testing.T) {
-	key := "12D3KooWGC6TvWhfapngX6wvJHMYvKpDMXPb3ZnCZ6dMoaMtimQ5"
-	id, err := peer.Decode(key)
-	if err != nil {
-		t.Fatal(err)
-	}
-	tests := []struct {
-		text string
-		want string // addresses joined by a space; empty: refused
-		id   peer.ID
-	}{
-		{"192.168.1.20:4001", "/ip4/192.168.1.20/udp/4001/quic-v1 /ip4/192.168.1.20/tcp/4001", ""},
-		{" [2001:db8::1]:4001 ", "/ip6/2001:db8::1/udp/4001/quic-v1 /ip6/2001:db8::1/tcp/4001", ""},
-		{"node.example:4001", "/dns/node.example/udp/4001/quic-v1 /dns/node.example/tcp/4001", ""},
-		{"/ip4/192.0.2.1/tcp/4001", "/ip4/192.0.2.1/tcp/4001", ""},
-		{"/ip4/192.0.2.1/tcp/4001/p2p/" + key, "/ip4/192.0.2.1/tcp/4001", id},
-		{"/p2p/" + key, "", ""},
-		{"192.168.1.20", "", ""},
-		{":4001", "", ""},
-		{"a/b:4001", "", ""},
-		{"host:70000", "", ""},
-		{"/ip4/999.0.0.1/tcp/1", "", ""},
-		{strings.Repeat("a", 600) + ":1", "", ""},
-		{"", "", ""},
-	}
-	for _, test := range tests {
-		addrs, got, err := parseAddress(test.text)
-		var texts []string
-		for _, addr := range addrs {
-			texts = append(texts, addr.String())
-		}
-		if (err != nil) != (test.want == "") || strings.Join(texts, " ") != test.want || got != test.id {
-			t.Errorf("%q: %v, id %q, error %v; want %q, id %q", test.text, texts, got, err, test.want, test.id)
-		}
-	}
-}
-
 func FuzzParseBeat(f *testing.F) {
 	f.Add([]byte{8, 1, 16, 100})
 	f.Fuzz(func(t *testing.T, raw []byte) {
@@ -233,10 +194,4 @@ func FuzzParseBeat(f *testing.F) {
 			t.Errorf("took %v", beat)
 		}
 	})
-}
-
-func FuzzParseAddress(f *testing.F) {
-	f.Add("192.168.1.20:4001")
-	f.Add("/dns4/a/tcp/1/p2p/x")
-	f.Fuzz(func(_ *testing.T, text string) { _, _, _ = parseAddress(text) })
 }

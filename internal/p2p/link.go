@@ -13,6 +13,7 @@ import (
 	"github.com/libp2p/go-libp2p/core/protocol"
 	"github.com/multiformats/go-multistream"
 
+	"github.com/demes-chat/demes/internal/p2p/address"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
@@ -78,7 +79,7 @@ func newLink(p *pair, conn network.Conn) *link {
 	l := &link{
 		pair: p, conn: conn,
 		dialled: conn.Stat().Direction == network.DirOutbound,
-		relayed: relayed(conn.RemoteMultiaddr()),
+		relayed: address.Relayed(conn.RemoteMultiaddr()),
 		born:    time.Now(),
 		serial:  p.t.serial.Add(1),
 		queue:   newQueue(),
@@ -151,7 +152,7 @@ func (l *link) run() {
 	p.mu.Unlock()
 	p.choose()
 	close(l.up)
-	p.t.reach.nudge()
+	p.t.reach.Nudge()
 	if l.relayed {
 		p.dialer.hurry() // perhaps it goes without
 	} else if l.dialled {

@@ -4,8 +4,8 @@
 // Its one idea: a pair of devices has at most one link that counts. Each link
 // has an ordered stream of frames in each direction and one stream of beats on
 // which nothing else waits; the beats say who lives, who hosts, and how long a
-// round trip takes. The package finds the way by itself: it dials, listens on
-// the LAN, maps ports, punches holes and goes through other members.
+// round trip takes. The package finds the way by itself: package discovery tells
+// it where members are, and package nat gets it through routers (reach.go).
 //
 // Everything a peer sends is bounded before it is kept, and whoever is not
 // among the peers reaches the join protocol only. The package does not know
@@ -33,9 +33,10 @@ import (
 	"github.com/libp2p/go-libp2p/core/network"
 	"github.com/libp2p/go-libp2p/core/peer"
 	"github.com/libp2p/go-libp2p/p2p/net/swarm"
-	ma "github.com/multiformats/go-multiaddr"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/p2p/discovery"
+	"github.com/demes-chat/demes/internal/p2p/nat"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
@@ -114,12 +115,12 @@ type Transport struct {
 	paces      sync.Map     // by device: uint32, ms between own beats
 	dialling   atomic.Int64 // dials under way
 	crowd      atomic.Int64 // devices that this node wants to be connected to
-	reach      *reach
+	reach      *nat.Reach
 	sockets    *sockets
-	meeting    *meeting // nil: there is no DHT to use
+	dht        *discovery.DHT // nil: there is no DHT to use
 	reasons    *reasons
 	settings   *settings
-	lan        *lan
+	lan        *discovery.MDNS
 	joins      *joins
 	complaints complaints
 
@@ -172,8 +173,8 @@ func Open(cfg Config) (*Transport, error) {
 	t.gate.cut = t.isCut
 	t.gate.expel = t.expel
 	t.sockets = &sockets{take: func(packet []byte, from netip.AddrPort) {
-		if t.meeting != nil {
-			t.meeting.client.Receive(packet, from)
+		if t.dht != nil {
+			t.dht.Receive(packet, from)
 		}
 	}}
 	if cfg.Values == nil {
@@ -181,7 +182,7 @@ func Open(cfg Config) (*Transport, error) {
 	}
 	t.settings, t.reasons = openSettings(cfg), newReasons(t, cfg.Values)
 	if len(cfg.DHT) > 0 {
-		t.meeting = t.openMeeting(cfg)
+		t.dht = t.newDHT(cfg)
 	}
 	if t.host, err = newHost(key, port, cfg.Loopback, t.gate, t.sockets, t.rank); err != nil {
 		t.cancel()
@@ -201,8 +202,8 @@ func (t *Transport) start(cfg Config) error {
 		return errors.New("open transport: libp2p's network is not a swarm")
 	}
 	t.joins = newJoins(t)
-	t.lan = newLAN(t, cfg.Loopback)
-	t.reach = newReach(t, cfg)
+	t.lan = discovery.NewMDNS(discovery.MDNSConfig{Host: t.host, Off: cfg.Loopback, Log: t.log, Spawn: t.spawn, Found: t.met})
+	t.reach = t.newReach(cfg)
 	t.host.SetStreamHandler(framesProtocol, func(s network.Stream) {
 		if l := t.linkOf(s.Conn()); l != nil {
 			l.read(s)
@@ -234,15 +235,15 @@ func (t *Transport) start(cfg Config) error {
 		ConnectedF:    func(_ network.Network, conn network.Conn) { t.linkOf(conn) },
 		DisconnectedF: func(_ network.Network, conn network.Conn) { t.forget(conn) },
 	})
-	if err := t.reach.watch(); err != nil {
+	if err := t.reach.Start(); err != nil {
 		return err
 	}
 	if err := t.watchProtocols(); err != nil {
 		return err
 	}
 	t.gate.setOpen(true)
-	if t.meeting != nil {
-		t.spawn(func() { t.meeting.run(t.ctx) })
+	if t.dht != nil {
+		t.spawn(func() { t.dht.Run(t.ctx) })
 	}
 	return nil
 }
@@ -412,8 +413,8 @@ func (t *Transport) paceOf(device demes.DeviceID) uint32 {
 
 // SetRendezvous names the places on the local network where this node waits for
 // others: one name per chat (letters and digits, at most 15), which only its
-// members can derive. At most maxRendezvous are used, the first ones.
-func (t *Transport) SetRendezvous(names []string) { t.lan.set(names) }
+// members can derive. Only the first few are used.
+func (t *Transport) SetRendezvous(names []string) { t.lan.SetNames(names) }
 
 // SetFaults replaces all faults. It is the only way to have any.
 func (t *Transport) SetFaults(list []wire.Fault) {
@@ -440,7 +441,7 @@ func (t *Transport) Close() error {
 	t.closed = true
 	t.mu.Unlock()
 	t.gate.setOpen(false)
-	t.lan.close()
+	t.lan.Close()
 	pairs := t.allPairs()
 	for _, p := range pairs {
 		p.leave()
@@ -450,7 +451,7 @@ func (t *Transport) Close() error {
 		p.awaitEmpty(ctx)
 	}
 	cancel()
-	t.reach.close()
+	t.reach.Close()
 	t.cancel()
 	for _, p := range pairs {
 		p.remove("this node is closing")
@@ -491,26 +492,4 @@ func (t *Transport) begin() bool {
 	}
 	t.work.Add(1)
 	return true
-}
-
-// addressesChanged makes every pair try again: this node is somewhere else.
-func (t *Transport) addressesChanged() {
-	for _, p := range t.allPairs() {
-		p.dialer.hurry()
-	}
-	t.lan.restart()
-	if t.meeting != nil {
-		t.meeting.moved()
-	}
-}
-
-// met hears that a peer is on the local network. The smaller id dials at once.
-func (t *Transport) met(id peer.ID, addrs []ma.Multiaddr) {
-	device, err := deviceOf(id)
-	if err != nil {
-		return
-	}
-	if p := t.pairOf(device); p != nil {
-		p.dialer.meet(addrs)
-	}
 }

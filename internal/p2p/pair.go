@@ -46,7 +46,7 @@ type pair struct {
 	active    *link     // Invariant: nil, or in links and not dead
 	relays    bool      // it passes connections on for members
 	clockOff  int64     // ms that this clock is ahead of the device's
-	awaySince time.Time // since when there is no link, as meeting looks
+	awaySince time.Time // since when there is no link, as absent looks
 	probed    time.Time // when it had its addresses tried last
 	interval  uint32    // of own beats, milliseconds
 }

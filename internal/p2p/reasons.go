@@ -14,6 +14,8 @@ import (
 	manet "github.com/multiformats/go-multiaddr/net"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/p2p/address"
+	"github.com/demes-chat/demes/internal/p2p/discovery"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
@@ -85,31 +87,31 @@ func (r *reasons) forRouter() bool {
 	if guests {
 		return true
 	}
-	here := r.t.reach.here()
+	here := r.t.reach.Local()
 	return slices.ContainsFunc(r.t.allPairs(), func(p *pair) bool { return knownOutside(p.dialer.addresses(), here) })
 }
 
 // forDHT lists whom to look for in the DHT, the most urgent first.
-func (r *reasons) forDHT() (out []sought) {
+func (r *reasons) forDHT() (out []discovery.Target) {
 	t := r.t
 	if !t.settings.get().DHT {
 		return nil
 	}
 	out = r.stuckJoins()
-	if !t.settings.get().PortMapping || isClosed(t.reach.mapper.settled()) { // the router comes first
+	if !t.settings.get().PortMapping || isClosed(t.reach.RouterAsked()) { // the router comes first
 		for _, key := range r.lockedOut() {
-			out = append(out, sought{own: t.self[:], other: key, most: awaitMost, found: t.letIn})
+			out = append(out, discovery.Target{Own: t.self[:], Other: key, MaxPause: awaitMost, Found: t.letIn})
 		}
 	}
 	for _, p := range t.absent(time.Now()) {
 		device := p.device
-		out = append(out, sought{own: t.self[:], other: device[:], most: seekMost, found: func(ways []ma.Multiaddr) { t.foundAt(device, ways) }})
+		out = append(out, discovery.Target{Own: t.self[:], Other: device[:], MaxPause: seekMost, Found: func(ways []ma.Multiaddr) { t.foundAt(device, ways) }})
 	}
 	return out
 }
 
 // stuckJoins lists the devices that a join has not reached at once.
-func (r *reasons) stuckJoins() (out []sought) {
+func (r *reasons) stuckJoins() (out []discovery.Target) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	for _, j := range r.joins {
@@ -117,7 +119,7 @@ func (r *reasons) stuckJoins() (out []sought) {
 		if err != nil || time.Since(j.since) < joinAfter {
 			continue
 		}
-		out = append(out, sought{secret: j.Secret, own: j.As, other: j.Device[:], most: j.Pause, found: func(ways []ma.Multiaddr) {
+		out = append(out, discovery.Target{Secret: j.Secret, Own: j.As, Other: j.Device[:], MaxPause: j.Pause, Found: func(ways []ma.Multiaddr) {
 			r.t.host.Peerstore().AddAddrs(id, ways, peerstore.TempAddrTTL)
 		}})
 	}
@@ -126,10 +128,10 @@ func (r *reasons) stuckJoins() (out []sought) {
 
 // lockedOut lists the open invites whose links name no address at which others come in.
 func (r *reasons) lockedOut() []ed25519.PublicKey {
-	if r.t.reach.always {
+	if r.t.reach.Always() {
 		return nil
 	}
-	doors := r.t.reach.doors()
+	doors := r.t.reach.Doors()
 	isDoor := func(text string) bool {
 		return slices.ContainsFunc(doors, func(door ma.Multiaddr) bool { return door.String() == text })
 	}
@@ -162,7 +164,7 @@ func (t *Transport) absent(now time.Time) (out []*pair) {
 		}
 		away := !p.awaySince.IsZero() && now.Sub(p.awaySince) >= seekAfter
 		p.mu.Unlock()
-		if away && knownOutside(p.dialer.addresses(), t.reach.here()) {
+		if away && knownOutside(p.dialer.addresses(), t.reach.Local()) {
 			out = append(out, p)
 		}
 	}
@@ -175,7 +177,7 @@ func knownOutside(addrs, here []ma.Multiaddr) bool {
 	return slices.ContainsFunc(addrs, func(addr ma.Multiaddr) bool {
 		lan := lanOf(addr)
 		beside := lan.IsValid() && slices.ContainsFunc(here, func(own ma.Multiaddr) bool { return lanOf(own) == lan })
-		return !relayed(addr) && manet.IsPublicAddr(addr) && !beside
+		return !address.Relayed(addr) && manet.IsPublicAddr(addr) && !beside
 	})
 }
 
@@ -202,9 +204,9 @@ func (t *Transport) Expect(ctx context.Context, invite ed25519.PublicKey) {
 	r.expected = time.Now()
 	r.mu.Unlock()
 	if t.settings.get().PortMapping {
-		t.reach.mapper.nudge()
+		t.reach.CheckPort()
 		select {
-		case <-t.reach.mapper.settled():
+		case <-t.reach.RouterAsked():
 		case <-time.After(routerWithin):
 		case <-ctx.Done():
 		}

@@ -2,6 +2,7 @@ package p2p
 
 import (
 	"bytes"
+	"crypto/ed25519"
 	"crypto/tls"
 	"fmt"
 	"io"
@@ -85,4 +86,13 @@ func TestTheWireShowsNeitherContentsNorDevices(t *testing.T) {
 			t.Errorf("the wire shows %s", what)
 		}
 	}
+}
+
+func newKey(t *testing.T) (ed25519.PublicKey, ed25519.PrivateKey) {
+	t.Helper()
+	public, key, err := ed25519.GenerateKey(nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return public, key
 }

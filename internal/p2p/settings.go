@@ -93,8 +93,6 @@ func (t *Transport) ChangeSettings(c demes.NetworkChange) error {
 	if err := t.settings.change(c); err != nil {
 		return err
 	}
-	if t.reach.mapper != nil {
-		t.reach.mapper.nudge()
-	}
+	t.reach.CheckPort()
 	return nil
 }

@@ -14,6 +14,8 @@ import (
 	manet "github.com/multiformats/go-multiaddr/net"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/p2p/address"
+	"github.com/demes-chat/demes/internal/p2p/nat"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
@@ -40,7 +42,7 @@ const (
 // them: a hole in a router has the address of the connection that made it.
 func (t *Transport) ways() []string {
 	var out []string
-	for _, addr := range t.reach.outside() {
+	for _, addr := range t.reach.Observed() {
 		out = append(out, addr.String())
 	}
 	for _, addr := range t.Addresses() {
@@ -53,8 +55,8 @@ func (t *Transport) ways() []string {
 
 // waysFor is what this node tells at the end of a connection.
 func (t *Transport) waysFor(conn network.Conn) []byte {
-	w := &wire.Ways{Addresses: t.ways(), Relays: t.reach.offers(), ClockMs: time.Now().UnixMilli()}
-	if !relayed(conn.RemoteMultiaddr()) {
+	w := &wire.Ways{Addresses: t.ways(), Relays: t.reach.Relays(), ClockMs: time.Now().UnixMilli()}
+	if !address.Relayed(conn.RemoteMultiaddr()) {
 		w.Seen = conn.RemoteMultiaddr().String()
 	}
 	return wire.Marshal(w)
@@ -108,7 +110,7 @@ func readWays(stream network.Stream) (*wire.Ways, error) {
 
 // learn takes note of what a member told over a connection.
 func (p *pair) learn(conn network.Conn, w *wire.Ways) {
-	ways := slices.DeleteFunc(parseAddresses(w.GetAddresses(), p.id), relayed)
+	ways := slices.DeleteFunc(address.ParseAll(w.GetAddresses(), p.id), address.Relayed)
 	p.dialer.hear(ways)
 	p.mu.Lock()
 	p.relays = w.GetRelays()
@@ -117,9 +119,9 @@ func (p *pair) learn(conn network.Conn, w *wire.Ways) {
 	}
 	p.mu.Unlock()
 	p.tell(func(h Handler) { h.Found(p.device, p.reached(conn, ways)) })
-	p.t.reach.nudge()
-	if seen, err := ma.NewMultiaddr(w.GetSeen()); err == nil && !relayed(conn.RemoteMultiaddr()) {
-		p.t.reach.see(conn, seen)
+	p.t.reach.Nudge()
+	if seen, err := ma.NewMultiaddr(w.GetSeen()); err == nil && !address.Relayed(conn.RemoteMultiaddr()) {
+		p.t.reach.See(conn, seen)
 	}
 }
 
@@ -127,7 +129,7 @@ func (p *pair) learn(conn network.Conn, w *wire.Ways) {
 // then what it says.
 func (p *pair) reached(conn network.Conn, ways []ma.Multiaddr) []string {
 	var out []string
-	if at := conn.RemoteMultiaddr(); conn.Stat().Direction == network.DirOutbound && !relayed(at) {
+	if at := conn.RemoteMultiaddr(); conn.Stat().Direction == network.DirOutbound && !address.Relayed(at) {
 		out = append(out, at.String())
 	}
 	for _, addr := range ways {
@@ -166,7 +168,7 @@ func (t *Transport) hearWays(stream network.Stream) {
 		_ = stream.Close()
 	}
 	p.learn(conn, w)
-	if relayed(conn.RemoteMultiaddr()) {
+	if address.Relayed(conn.RemoteMultiaddr()) {
 		t.spawn(func() { p.leaveRelay(t.ctx) })
 	}
 }
@@ -264,13 +266,8 @@ func relayOf(addr ma.Multiaddr) (device demes.DeviceID, err error) {
 // nothing else tells an open door from a hole that this node made itself.
 const probeProtocol protocol.ID = "/demes/probe/1"
 
-const (
-	// probeEvery is how often one member asks another at most.
-	probeEvery = 10 * time.Second
-	probeTime  = 4 * time.Second
-	// maxProbed bounds the addresses that are tried for one question.
-	maxProbed = 4
-)
+// probeEvery is how often one member asks another at most.
+const probeEvery = 10 * time.Second
 
 var errOften = errors.New("asked too often")
 
@@ -284,7 +281,7 @@ func (t *Transport) askProbe(ctx context.Context, conn network.Conn, addrs []ma.
 	defer func() { _ = stream.Reset() }()
 	defer context.AfterFunc(ctx, func() { _ = stream.Reset() })()
 	question := &wire.Ways{}
-	for _, addr := range addrs[:min(len(addrs), maxProbed)] {
+	for _, addr := range addrs[:min(len(addrs), nat.MaxProbed)] {
 		question.Addresses = append(question.Addresses, addr.String())
 	}
 	if err := writeMessage(stream, wire.Marshal(question)); err != nil {
@@ -294,7 +291,7 @@ func (t *Transport) askProbe(ctx context.Context, conn network.Conn, addrs []ma.
 	if err != nil {
 		return nil, err
 	}
-	found := parseAddresses(answer.GetAddresses(), t.host.ID())
+	found := address.ParseAll(answer.GetAddresses(), t.host.ID())
 	return slices.DeleteFunc(found, func(a ma.Multiaddr) bool { return !ma.Contains(addrs, a) }), nil
 }
 
@@ -323,14 +320,14 @@ func (t *Transport) answerProbe(stream network.Stream) error {
 	if err != nil {
 		return err
 	}
-	asked := parseAddresses(question.GetAddresses(), p.id)
-	ctx, cancel := context.WithTimeout(t.ctx, probeTime)
+	asked := address.ParseAll(question.GetAddresses(), p.id)
+	ctx, cancel := context.WithTimeout(t.ctx, nat.ProbeTime)
 	defer cancel()
-	found := make(chan string, maxProbed)
+	found := make(chan string, nat.MaxProbed)
 	tries := 0
-	for _, addr := range asked[:min(len(asked), maxProbed)] {
+	for _, addr := range asked[:min(len(asked), nat.MaxProbed)] {
 		hello := helloOf(addr)
-		hostPort, ok := hostPortOf(addr)
+		hostPort, ok := address.HostPort(addr)
 		if hello == nil || !ok || !sameIP(addr, from.RemoteMultiaddr()) {
 			continue
 		}

@@ -1,4 +1,4 @@
-package p2p
+package address
 
 import (
 	"context"
@@ -8,23 +8,23 @@ import (
 )
 
 const (
-	// placeEvery is how often this node looks whether its machine has moved.
-	placeEvery = 2 * time.Second
+	// WatchEvery is how often this node looks whether its machine has moved.
+	WatchEvery = 2 * time.Second
 	// sleptAfter is how long a gap between two looks must be to count as a sleep. Routers
 	// forget a UDP connection after half a minute.
 	sleptAfter = 30 * time.Second
 )
 
-// watchPlace calls moved when the machine's addresses change, and when it has slept: leases and
+// Watch calls moved when the machine's addresses change, and when it has slept: leases and
 // records expire meanwhile, but timers may stand still. It ends with the context.
-func watchPlace(ctx context.Context, now func() time.Time, place func() string, moved func()) {
+func Watch(ctx context.Context, now func() time.Time, place func() string, moved func()) {
 	wall := func() time.Time { return now().Round(0) } // without the monotonic clock
 	lastPlace, lastLook := place(), wall()
 	for {
 		select {
 		case <-ctx.Done():
 			return
-		case <-time.After(pace.Until(placeEvery)):
+		case <-time.After(pace.Until(WatchEvery)):
 		}
 		if here := place(); here != lastPlace || wall().Sub(lastLook) > sleptAfter {
 			lastPlace = here

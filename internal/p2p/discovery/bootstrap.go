@@ -1,4 +1,4 @@
-package p2p
+package discovery
 
 import (
 	"bytes"
@@ -26,28 +26,11 @@ const (
 	resolveTime = 5 * time.Second
 )
 
-// openMeeting connects a meeting with this transport, and with the nodes that it knew last time.
-func (t *Transport) openMeeting(cfg Config) *meeting {
-	send := func(packet []byte, to netip.AddrPort) error {
-		if !t.settings.get().DHT { // a round may be under way when the user turns it off
-			return net.ErrClosed
-		}
-		return t.sockets.send(packet, to)
-	}
-	client := dht.New(send, func(ctx context.Context) []netip.AddrPort { return resolve(ctx, cfg.DHT) })
-	saved := loadNodes(client, cfg.Values, cfg.DHT)
-	return &meeting{
-		key: t.key, client: client, log: t.log, now: time.Now, wanted: t.reasons.forDHT,
-		ways: func(seen netip.AddrPort) []string {
-			t.reach.seenAt(seen)
-			return t.ways()
-		},
-		worked: func() {
-			if err := saved.save(); err != nil {
-				t.log.Debug("the known nodes of the DHT were not saved", "err", err)
-			}
-		},
-	}
+// Values keeps small values from one start to the next.
+type Values interface {
+	// Value returns nil for a name that has none.
+	Value(name string) ([]byte, error)
+	SetValue(name string, data []byte) error
 }
 
 // resolve looks up entry nodes, HOST:PORT, all at once: a name that hangs holds up no other.

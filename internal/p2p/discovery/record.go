@@ -1,4 +1,4 @@
-package p2p
+package discovery
 
 import (
 	"crypto/aes"
@@ -12,6 +12,8 @@ import (
 
 	ma "github.com/multiformats/go-multiaddr"
 
+	"github.com/demes-chat/demes/internal/p2p/address"
+	"github.com/demes-chat/demes/internal/p2p/dht"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
@@ -66,5 +68,22 @@ func (p place) open(raw []byte) (ways []ma.Multiaddr, good bool) {
 	if wire.Unmarshal(plain, w) != nil {
 		return nil, false
 	}
-	return parseAddresses(w.GetAddresses(), ""), true
+	return address.ParseAll(w.GetAddresses(), ""), true
+}
+
+// recordOf says where this node can be dialled, as much as the DHT keeps.
+func recordOf(ways []string) []byte {
+	w := &wire.Ways{}
+	size := 0
+	for _, text := range ways {
+		addr, err := ma.NewMultiaddr(text)
+		if err != nil || address.RankOf(addr) == address.RankLoopback {
+			continue
+		}
+		if size += len(text) + 3; size > dht.MaxValue-sealBytes {
+			break
+		}
+		w.Addresses = append(w.Addresses, text)
+	}
+	return wire.Marshal(w)
 }

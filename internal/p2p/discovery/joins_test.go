@@ -1,4 +1,4 @@
-package p2p
+package discovery
 
 import (
 	"context"
@@ -17,6 +17,7 @@ import (
 
 	ma "github.com/multiformats/go-multiaddr"
 
+	"github.com/demes-chat/demes/internal/p2p/address"
 	"github.com/demes-chat/demes/internal/p2p/dht"
 	"github.com/demes-chat/demes/internal/p2p/dht/dhttest"
 	"github.com/demes-chat/demes/internal/pace"
@@ -27,6 +28,12 @@ import (
 const (
 	joinWaits = 90 * time.Second
 	joinPause = 4 * time.Second
+)
+
+// When a join begins to search, and the longest pause of an inviter, as in internal/p2p.
+const (
+	joinAfter = 2 * time.Second
+	awaitMost = 30 * time.Second
 )
 
 // trial is one join through a simulated DHT.
@@ -102,7 +109,7 @@ func TestJoinsThroughALargeDHT(t *testing.T) {
 // play returns how long it takes until each side has the other's address, and how many questions
 // both have asked since the invite was made.
 func (tr trial) play(t *testing.T) (took time.Duration, questions int) {
-	time.Sleep(pace.Next(placeEvery)) // where the periods begin differs from process to process
+	time.Sleep(pace.Next(address.WatchEvery)) // where the periods begin differs from process to process
 	seeded := rand.NewChaCha8([32]byte{byte(tr.Seed), byte(tr.Seed >> 8)})
 	network := dhttest.New(tr.Config)
 	before := time.Minute + time.Duration(seeded.Uint64()%uint64(awaitMost))
@@ -149,9 +156,9 @@ func (tr trial) play(t *testing.T) (took time.Duration, questions int) {
 	return time.Since(begin), network.Questions()
 }
 
-// home is a node's meeting and client, without the rest of the transport.
+// home is a node's DHT, without the rest of the transport.
 type home struct {
-	*meeting
+	*DHT
 	at    netip.AddrPort
 	clock atomic.Int64 // how far its wall clock is ahead of its timers
 }
@@ -161,11 +168,11 @@ func newHome(network *dhttest.Network, at string, seeded *rand.ChaCha8, clock ti
 	h.clock.Store(int64(clock))
 	seed := make([]byte, ed25519.SeedSize)
 	_, _ = seeded.Read(seed)
-	h.meeting = &meeting{
+	h.DHT = &DHT{
 		key: ed25519.NewKeyFromSeed(seed), log: slog.New(slog.DiscardHandler), worked: func() {},
 		now:  func() time.Time { return time.Now().Add(time.Duration(h.clock.Load())) },
 		ways: func(seen netip.AddrPort) []string { return []string{quicAt(seen)} },
-		client: dht.New(network.Sender(h.at, func(p []byte, from netip.AddrPort) { h.client.Receive(p, from) }),
+		client: dht.New(network.Sender(h.at, func(p []byte, from netip.AddrPort) { h.Receive(p, from) }),
 			func(context.Context) []netip.AddrPort { return []netip.AddrPort{dhttest.Entry} }),
 	}
 	return h
@@ -181,14 +188,14 @@ func quicAt(at netip.AddrPort) string {
 func (h *home) look(ctx context.Context, running *sync.WaitGroup, other *home, secret []byte, most time.Duration) <-chan struct{} {
 	found := make(chan struct{})
 	once := sync.OnceFunc(func() { close(found) })
-	h.wanted = func() []sought {
-		return []sought{{secret: secret, own: h.public(), other: other.public(), most: most, found: func(ways []ma.Multiaddr) {
+	h.wanted = func() []Target {
+		return []Target{{Secret: secret, Own: h.public(), Other: other.public(), MaxPause: most, Found: func(ways []ma.Multiaddr) {
 			if len(ways) == 1 && ways[0].String() == quicAt(other.at) {
 				once()
 			}
 		}}}
 	}
-	running.Go(func() { h.run(ctx) })
-	running.Go(func() { watchPlace(ctx, h.now, func() string { return "home" }, h.moved) })
+	running.Go(func() { h.Run(ctx) })
+	running.Go(func() { address.Watch(ctx, h.now, func() string { return "home" }, h.Moved) })
 	return found
 }

@@ -1,4 +1,4 @@
-package p2p
+package nat
 
 import (
 	"context"
@@ -9,6 +9,8 @@ import (
 	"testing"
 	"testing/synctest"
 	"time"
+
+	"github.com/demes-chat/demes/internal/p2p/address"
 )
 
 // homeRouter opens ports as UPnP routers do: each once.
@@ -70,11 +72,11 @@ func TestThePortIsOpenOnlyWhileItIsWanted(t *testing.T) {
 		running.Go(func() { m.run(t.Context()) })
 		running.Go(func() {
 			now := func() time.Time { return time.Now().Add(time.Duration(slept.Load())) }
-			watchPlace(t.Context(), now, func() string { return "home" }, m.look)
+			address.Watch(t.Context(), now, func() string { return "home" }, m.look)
 		})
 		soon := func(when string, wantPorts, wantSearches int) {
 			t.Helper()
-			time.Sleep(2 * placeEvery)
+			time.Sleep(2 * address.WatchEvery)
 			synctest.Wait()
 			if len(router.taken) != wantPorts || len(m.addresses()) != wantPorts || searches != wantSearches {
 				t.Errorf("%s: %d ports are open after %d searches, want %d after %d", when, len(router.taken), searches, wantPorts, wantSearches)

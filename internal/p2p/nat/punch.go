@@ -1,12 +1,15 @@
-package p2p
+package nat
 
 import (
+	"context"
 	"crypto/rand"
 	"net/netip"
 	"time"
 
 	ma "github.com/multiformats/go-multiaddr"
 	manet "github.com/multiformats/go-multiaddr/net"
+
+	"github.com/demes-chat/demes/internal/p2p/address"
 )
 
 const (
@@ -19,28 +22,27 @@ const (
 	maxKnocked = 4
 )
 
-// letIn opens the router for somebody who comes by an invite.
-func (t *Transport) letIn(from []ma.Multiaddr) {
+// Punch opens a hole in the router for somebody who will come from these addresses. send
+// uses the socket where that person is awaited. It returns after openFor, or with the context.
+func Punch(ctx context.Context, send func(packet []byte, to netip.AddrPort) error, from []ma.Multiaddr) {
 	var there []netip.AddrPort
 	for _, addr := range from {
 		if at, ok := udpOf(addr); ok && len(there) < maxKnocked {
 			there = append(there, at)
 		}
 	}
-	t.spawn(func() {
-		ticker := time.NewTicker(openEvery)
-		defer ticker.Stop()
-		for end := time.Now().Add(openFor); time.Now().Before(end); {
-			for _, at := range there {
-				_ = t.sockets.send(knock(), at)
-			}
-			select {
-			case <-ticker.C:
-			case <-t.ctx.Done():
-				return
-			}
+	ticker := time.NewTicker(openEvery)
+	defer ticker.Stop()
+	for end := time.Now().Add(openFor); time.Now().Before(end); {
+		for _, at := range there {
+			_ = send(knock(), at)
 		}
-	})
+		select {
+		case <-ticker.C:
+		case <-ctx.Done():
+			return
+		}
+	}
 }
 
 // knock is a packet that means nothing to anybody: the router shall see it.
@@ -53,10 +55,10 @@ func knock() []byte {
 
 // udpOf is the address of a QUIC multiaddress with a public IPv4 address.
 func udpOf(addr ma.Multiaddr) (at netip.AddrPort, ok bool) {
-	if _, err := addr.ValueForProtocol(ma.P_QUIC_V1); err != nil || relayed(addr) || !manet.IsPublicAddr(addr) {
+	if _, err := addr.ValueForProtocol(ma.P_QUIC_V1); err != nil || address.Relayed(addr) || !manet.IsPublicAddr(addr) {
 		return at, false
 	}
-	hostPort, ok := hostPortOf(addr)
+	hostPort, ok := address.HostPort(addr)
 	if !ok {
 		return at, false
 	}

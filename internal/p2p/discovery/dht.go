@@ -1,4 +1,4 @@
-package p2p
+package discovery
 
 import (
 	"context"
@@ -33,16 +33,16 @@ const (
 	lookEvery = time.Second
 )
 
-// meeting finds members that are elsewhere than they were, by sealed records in the
+// DHT finds members that are elsewhere than they were, by sealed records in the
 // BitTorrent DHT (docs/protocol.md#finding-each-other). Two devices share a secret
 // because each knows the other's key; nobody else finds or reads their records.
 // Who holds an invite is found in the same way, by the invite's key.
-type meeting struct {
+type DHT struct {
 	key    ed25519.PrivateKey // of this device
 	client *dht.Client
 	log    *slog.Logger
 	now    func() time.Time                   // says which week it is
-	wanted func() []sought                    // the most urgent first
+	wanted func() []Target                    // the most urgent first
 	ways   func(seen netip.AddrPort) []string // to this node, which the DHT sees there
 	worked func()                             // called after each round that did
 
@@ -50,13 +50,13 @@ type meeting struct {
 	searches map[searchID]*search
 }
 
-// sought is another side to meet.
-type sought struct {
-	secret []byte // shared with it; nil: that of the two keys
-	own    ed25519.PublicKey
-	other  ed25519.PublicKey
-	most   time.Duration // the longest pause between two rounds
-	found  func([]ma.Multiaddr)
+// Target is another side to look for.
+type Target struct {
+	Secret   []byte // shared with it; nil: that of the two keys
+	Own      ed25519.PublicKey
+	Other    ed25519.PublicKey
+	MaxPause time.Duration // the longest pause between two rounds
+	Found    func([]ma.Multiaddr)
 }
 
 type searchID struct {
@@ -66,10 +66,10 @@ type searchID struct {
 
 // search is for one other side, at the places of one week.
 type search struct {
-	sought
+	Target
 	week int64
 
-	// These need meeting.mu.
+	// These need DHT.mu.
 	stop  context.CancelFunc // ends the round under way; nil: there is none
 	due   time.Time
 	pause time.Duration
@@ -80,8 +80,39 @@ type search struct {
 	toldAt time.Time
 }
 
-// run works until the context ends.
-func (m *meeting) run(ctx context.Context) {
+// DHTConfig is what a DHT needs.
+type DHTConfig struct {
+	Key     ed25519.PrivateKey // of this device
+	Entries []string           // nodes of the DHT to begin with, HOST:PORT
+	Values  Values             // keeps the known nodes from one start to the next
+	Log     *slog.Logger
+	// Send sends a packet from the socket where members are awaited. Answers go to Receive.
+	Send func(packet []byte, to netip.AddrPort) error
+	// Wanted lists whom to look for, the most urgent first. While it is empty, nobody is asked.
+	Wanted func() []Target
+	// Addresses lists where this node may be dialled, given where the DHT sees it.
+	Addresses func(seen netip.AddrPort) []string
+}
+
+// NewDHT returns a DHT with the nodes that it knew last time. It asks nobody before Run.
+func NewDHT(cfg DHTConfig) *DHT {
+	client := dht.New(cfg.Send, func(ctx context.Context) []netip.AddrPort { return resolve(ctx, cfg.Entries) })
+	saved := loadNodes(client, cfg.Values, cfg.Entries)
+	return &DHT{
+		key: cfg.Key, client: client, log: cfg.Log, now: time.Now, wanted: cfg.Wanted, ways: cfg.Addresses,
+		worked: func() {
+			if err := saved.save(); err != nil {
+				cfg.Log.Debug("the known nodes of the DHT were not saved", "err", err)
+			}
+		},
+	}
+}
+
+// Receive takes a packet of the DHT that has arrived at the socket.
+func (d *DHT) Receive(packet []byte, from netip.AddrPort) { d.client.Receive(packet, from) }
+
+// Run works until the context ends.
+func (d *DHT) Run(ctx context.Context) {
 	var rounds sync.WaitGroup
 	defer rounds.Wait()
 	for {
@@ -90,41 +121,41 @@ func (m *meeting) run(ctx context.Context) {
 			return
 		case <-time.After(pace.Until(lookEvery)):
 		}
-		wanted := m.wanted()
-		m.mu.Lock()
-		for _, s := range due(m.update(wanted)) {
+		wanted := d.wanted()
+		d.mu.Lock()
+		for _, s := range due(d.update(wanted)) {
 			round, stop := context.WithTimeout(ctx, seekTime)
 			s.stop = stop
-			rounds.Go(func() { m.end(s, m.round(round, s)) })
+			rounds.Go(func() { d.end(s, d.round(round, s)) })
 		}
-		m.mu.Unlock()
+		d.mu.Unlock()
 	}
 }
 
-// moved begins all searches anew: this node is somewhere else, or has slept.
-func (m *meeting) moved() {
-	m.client.Moved()
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	m.update(nil)
+// Moved begins all searches anew: this node is somewhere else, or has slept.
+func (d *DHT) Moved() {
+	d.client.Moved()
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	d.update(nil)
 }
 
-// update keeps or begins the searches that are wanted, and ends the others. It needs m.mu.
-func (m *meeting) update(wanted []sought) (list []*search) {
-	before := m.searches
-	m.searches = map[searchID]*search{}
+// update keeps or begins the searches that are wanted, and ends the others. It needs d.mu.
+func (d *DHT) update(wanted []Target) (list []*search) {
+	before := d.searches
+	d.searches = map[searchID]*search{}
 	for _, other := range wanted[:min(len(wanted), maxSought)] {
-		for _, week := range weeksAt(m.now()) {
-			id := searchID{string(other.own), string(other.other), week}
-			if m.searches[id] != nil {
+		for _, week := range weeksAt(d.now()) {
+			id := searchID{string(other.Own), string(other.Other), week}
+			if d.searches[id] != nil {
 				continue
 			}
 			s := before[id]
 			if s == nil {
-				s = &search{sought: other, week: week, state: demes.SearchStarting}
+				s = &search{Target: other, week: week, state: demes.SearchStarting}
 			}
 			delete(before, id)
-			m.searches[id], list = s, append(list, s)
+			d.searches[id], list = s, append(list, s)
 		}
 	}
 	for _, s := range before {
@@ -145,41 +176,41 @@ func due(all []*search) []*search {
 }
 
 // end notes how a round went, and plans the next.
-func (m *meeting) end(s *search, err error) {
+func (d *DHT) end(s *search, err error) {
 	state := demes.SearchWorks
 	if err != nil {
 		state = demes.SearchSilent
-		m.log.Debug("nobody met in the DHT", "err", err)
+		d.log.Debug("nobody met in the DHT", "err", err)
 	} else {
-		m.worked()
+		d.worked()
 	}
-	m.mu.Lock()
-	defer m.mu.Unlock()
+	d.mu.Lock()
+	defer d.mu.Unlock()
 	s.stop()
 	s.stop, s.state = nil, state
-	s.pause = min(max(2*s.pause, seekFirst), s.most)
+	s.pause = min(max(2*s.pause, seekFirst), s.MaxPause)
 	s.due = time.Now().Add(s.pause)
 }
 
 // round reads the other side's record, and writes the own one if that is needed.
-func (m *meeting) round(ctx context.Context, s *search) error {
-	theirs, own, err := m.places(s)
+func (d *DHT) round(ctx context.Context, s *search) error {
+	theirs, own, err := d.places(s)
 	if err != nil {
 		return err
 	}
-	raw, err := m.client.Get(ctx, theirs.key.Public().(ed25519.PublicKey))
+	raw, err := d.client.Get(ctx, theirs.key.Public().(ed25519.PublicKey))
 	if err != nil && !errors.Is(err, dht.ErrNotFound) {
 		return fmt.Errorf("look for addresses: %w", err)
 	}
 	if ways, good := theirs.open(raw); good {
-		s.found(ways)
+		s.Found(ways)
 	}
-	record := recordOf(m.ways(m.client.Outside()))
+	record := recordOf(d.ways(d.client.Outside()))
 	if string(record) == s.told && time.Since(s.toldAt) < keptFor {
 		return nil
 	}
 	s.toldAt = time.Time{}
-	if err := m.client.Put(ctx, own.key, own.seal.Seal(nil, nil, record, nil)); err != nil {
+	if err := d.client.Put(ctx, own.key, own.seal.Seal(nil, nil, record, nil)); err != nil {
 		return fmt.Errorf("tell own addresses: %w", err)
 	}
 	s.told, s.toldAt = string(record), time.Now()
@@ -187,42 +218,25 @@ func (m *meeting) round(ctx context.Context, s *search) error {
 }
 
 // places derives where the two records of a search are.
-func (m *meeting) places(s *search) (theirs, own place, err error) {
-	secret := s.secret
+func (d *DHT) places(s *search) (theirs, own place, err error) {
+	secret := s.Secret
 	if secret == nil {
-		if secret, err = wire.SharedSecret(m.key, s.other); err != nil {
+		if secret, err = wire.SharedSecret(d.key, s.Other); err != nil {
 			return theirs, own, err
 		}
 	}
-	if theirs, err = placeOf(secret, s.other, s.week); err == nil {
-		own, err = placeOf(secret, s.own, s.week)
+	if theirs, err = placeOf(secret, s.Other, s.week); err == nil {
+		own, err = placeOf(secret, s.Own, s.week)
 	}
 	return theirs, own, err
 }
 
-// recordOf says where this node can be dialled, as much as the DHT keeps.
-func recordOf(ways []string) []byte {
-	w := &wire.Ways{}
-	size := 0
-	for _, text := range ways {
-		addr, err := ma.NewMultiaddr(text)
-		if err != nil || rankOf(addr) == rankLoopback {
-			continue
-		}
-		if size += len(text) + 3; size > dht.MaxValue-sealBytes {
-			break
-		}
-		w.Addresses = append(w.Addresses, text)
-	}
-	return wire.Marshal(w)
-}
-
-// state says how the searches go. It goes by the round that has ended last.
-func (m *meeting) state() demes.Search {
-	m.mu.Lock()
-	defer m.mu.Unlock()
+// State says how the searches go. It goes by the round that has ended last.
+func (d *DHT) State() demes.Search {
+	d.mu.Lock()
+	defer d.mu.Unlock()
 	state, last := demes.SearchIdle, time.Time{}
-	for _, s := range m.searches {
+	for _, s := range d.searches {
 		if ended := s.due.Add(-s.pause); !ended.Before(last) {
 			state, last = s.state, ended
 		}

@@ -1,14 +1,11 @@
-package p2p
+package discovery
 
 import (
 	"bytes"
 	"crypto/ed25519"
 	"encoding/hex"
-	"errors"
 	"fmt"
-	"log/slog"
 	"math/rand/v2"
-	"net"
 	"net/netip"
 	"sync"
 	"testing"
@@ -68,21 +65,6 @@ func TestTwoDevicesMeetWhereNobodyElseLooks(t *testing.T) {
 	}
 }
 
-// TestNobodyIsAskedAboutALocalChat looks at where members were known.
-func TestNobodyIsAskedAboutALocalChat(t *testing.T) {
-	here := parseAddresses([]string{"192.168.1.12:4001", "[2a05:d0:7::12]:4001"}, "")
-	for text, want := range map[string]bool{
-		"[2a05:d0:7::11]:4001": false,
-		"192.168.1.11:4001":    false, "10.0.0.1:4001": false, "127.0.0.1:4001": false, "[fe80::1]:4001": false, "[fd00::1]:4001": false,
-		"/ip4/5.0.1.2/udp/4001/quic-v1/p2p/12D3KooWA946Mp6LeZzzNtH9zUTUd9dHeCVS4iWDuKM69mDtMfBX/p2p-circuit": false,
-		"5.0.1.2:4001": true, "[2a05:d0:1::2]:4001": true,
-	} {
-		if addrs, _, err := parseAddress(text); err != nil || knownOutside(addrs, here) != want {
-			t.Errorf("%s: %v (%v), want %v", text, !want, err, want)
-		}
-	}
-}
-
 // TestRecordsAreWhereReleasesLookForThem has values that the release 2b75ff3 computed.
 func TestRecordsAreWhereReleasesLookForThem(t *testing.T) {
 	p, err := placeOf([]byte("secret"), make(ed25519.PublicKey, 32), weekOf(time.Unix(1_800_000_000, 0)))
@@ -139,28 +121,6 @@ func TestKnownNodesAreSavedInTheProfile(t *testing.T) {
 	}
 }
 
-func TestSettingsAreKept(t *testing.T) {
-	cfg := Config{DHT: []string{"dht.example.org:6881"}, Values: &values{}}
-	want := func(when string, cfg Config, want demes.NetworkSettings) {
-		t.Helper()
-		if got := openSettings(cfg).get(); got != want {
-			t.Errorf("%s: %+v, want %+v", when, got, want)
-		}
-	}
-	want("at first", cfg, demes.NetworkSettings{DHT: true, PortMapping: true})
-	flags := Config{NoPortMapping: true, Values: cfg.Values}
-	want("with flags", flags, demes.NetworkSettings{DHTFixed: true, PortMappingFixed: true})
-	if err := openSettings(flags).change(demes.NetworkChange{PortMapping: new(true)}); !errors.Is(err, &demes.Error{Code: demes.CodeNotAllowed}) {
-		t.Errorf("turning on against a flag: %v", err)
-	}
-	if err := openSettings(flags).change(demes.NetworkChange{DHT: new(false)}); err != nil {
-		t.Fatal(err)
-	}
-	want("the DHT was turned off", cfg, demes.NetworkSettings{PortMapping: true})
-	_ = cfg.Values.SetValue(valueSettings, []byte(`{"dht":fa`))
-	want("damaged", cfg, demes.NetworkSettings{})
-}
-
 // TestTheSearchWorksOnlyIfItsRecordIsFound is what demes doctor goes by.
 func TestTheSearchWorksOnlyIfItsRecordIsFound(t *testing.T) {
 	for cfg, want := range map[dhttest.Config]demes.Search{
@@ -171,40 +131,14 @@ func TestTheSearchWorksOnlyIfItsRecordIsFound(t *testing.T) {
 			t.Cleanup(running.Wait)
 			network, seeded := dhttest.New(cfg), rand.NewChaCha8([32]byte{})
 			h := newHome(network, "5.0.1.2:4001", seeded, 0)
-			if got := h.state(); got != demes.SearchIdle {
+			if got := h.State(); got != demes.SearchIdle {
 				t.Errorf("before any search: %s", got)
 			}
 			h.look(t.Context(), &running, newHome(network, "5.0.2.2:4001", seeded, 0), nil, awaitMost)
 			time.Sleep(2 * seekTime)
-			if got := h.state(); got != want {
+			if got := h.State(); got != want {
 				t.Errorf("%+v: %s, want %s", cfg, got, want)
 			}
 		})
-	}
-}
-
-// TestTheDHTSeesTheSocketOfTheMembers has a node with an invite ask the DHT: the question comes
-// from the port where members are awaited.
-func TestTheDHTSeesTheSocketOfTheMembers(t *testing.T) {
-	conn, err := net.ListenUDP("udp4", &net.UDPAddr{IP: net.IPv4(127, 0, 0, 1)})
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer func() { _ = conn.Close() }()
-	invite, key := newKey(t)
-	node, err := Open(Config{Key: key, Handler: struct{ Handler }{}, Log: slog.New(slog.DiscardHandler), Loopback: true, DHT: []string{conn.LocalAddr().String()}})
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer func() { _ = node.Close() }()
-	if v := node.Network(t.Context()); v.Search != demes.SearchIdle {
-		t.Errorf("without an invite, the search is %s", v.Search)
-	}
-	node.SetInvites([]ed25519.PublicKey{invite})
-	packet := make([]byte, 1500)
-	_ = conn.SetReadDeadline(time.Now().Add(time.Minute))
-	n, from, err := conn.ReadFromUDPAddrPort(packet)
-	if m, _ := krpc.Decode(packet[:n]); err != nil || int(from.Port()) != node.Port() || m["q"] != "find_node" || m["ro"] != int64(1) {
-		t.Errorf("got %q from %s (%v), want a read-only find_node from port %d", packet[:n], from, err, node.Port())
 	}
 }

@@ -1,0 +1,127 @@
+// Package address reads the addresses at which devices are dialled, ranks them by how
+// far they reach, and notices when this machine's own change.
+package address
+
+import (
+	"errors"
+	"fmt"
+	"net"
+	"net/netip"
+	"strings"
+
+	"github.com/libp2p/go-libp2p/core/peer"
+	ma "github.com/multiformats/go-multiaddr"
+	manet "github.com/multiformats/go-multiaddr/net"
+
+	"github.com/demes-chat/demes/internal/wire"
+)
+
+// maxAddressBytes bounds the text of one address: a DNS name has up to 253.
+const maxAddressBytes = 512
+
+var errAddress = errors.New("neither host:port nor a multiaddress")
+
+// Relayed reports whether an address leads through another member.
+func Relayed(addr ma.Multiaddr) bool {
+	if addr == nil {
+		return false
+	}
+	_, err := addr.ValueForProtocol(ma.P_CIRCUIT)
+	return err == nil
+}
+
+// Parse reads an address as people and members write it: host:port
+// (tried over QUIC and TCP) or a multiaddress, with or without its /p2p part.
+// The peer id is empty where none is given.
+func Parse(text string) (addrs []ma.Multiaddr, id peer.ID, err error) {
+	text = strings.TrimSpace(text)
+	if len(text) > maxAddressBytes {
+		return nil, "", errAddress
+	}
+	if strings.HasPrefix(text, "/") {
+		addr, err := ma.NewMultiaddr(text)
+		if err != nil {
+			return nil, "", errAddress
+		}
+		rest, id := peer.SplitAddr(addr)
+		if rest == nil {
+			return nil, "", errAddress
+		}
+		return []ma.Multiaddr{rest}, id, nil
+	}
+	host, port, err := net.SplitHostPort(text)
+	if err != nil || host == "" || port == "" {
+		return nil, "", errAddress
+	}
+	prefix := "/dns/" + host
+	if ip, err := netip.ParseAddr(host); err == nil && ip.Zone() == "" {
+		if ip = ip.Unmap(); ip.Is4() {
+			prefix = "/ip4/" + ip.String()
+		} else {
+			prefix = "/ip6/" + ip.String()
+		}
+	}
+	for _, form := range []string{"%s/udp/%s/quic-v1", "%s/tcp/%s"} {
+		addr, err := ma.NewMultiaddr(fmt.Sprintf(form, prefix, port))
+		if err != nil {
+			return nil, "", errAddress
+		}
+		addrs = append(addrs, addr)
+	}
+	return addrs, "", nil
+}
+
+// ParseAll reads the addresses of one device, at most wire.MaxAddresses
+// of them, and leaves out what it does not understand or what names another.
+func ParseAll(texts []string, device peer.ID) []ma.Multiaddr {
+	var out []ma.Multiaddr
+	for _, text := range texts[:min(len(texts), wire.MaxAddresses)] {
+		addrs, id, err := Parse(text)
+		if err != nil || (id != "" && id != device) {
+			continue
+		}
+		out = append(out, addrs...)
+	}
+	return ma.Unique(out)
+}
+
+// The ranks of addresses: what works from everywhere comes first.
+const (
+	RankNamed = iota // by the user
+	RankPublic
+	RankRelay
+	RankLAN
+	RankGuess
+	RankLoopback
+	RankUseless
+)
+
+// RankOf returns the rank that an address has by its form alone.
+func RankOf(addr ma.Multiaddr) int {
+	switch {
+	case Relayed(addr):
+		return RankRelay
+	case manet.IsIPLoopback(addr):
+		return RankLoopback
+	case manet.IsIP6LinkLocal(addr), manet.IsIPUnspecified(addr):
+		return RankUseless
+	case manet.IsPublicAddr(addr):
+		return RankPublic
+	}
+	return RankLAN
+}
+
+// HostPort returns the HOST:PORT of an address, if it has both.
+func HostPort(addr ma.Multiaddr) (string, bool) {
+	var host, port string
+	ma.ForEach(addr, func(c ma.Component) bool {
+		switch c.Protocol().Code {
+		case ma.P_IP4, ma.P_IP6, ma.P_DNS, ma.P_DNS4, ma.P_DNS6:
+			host = c.Value()
+		case ma.P_TCP, ma.P_UDP:
+			port = c.Value()
+		}
+		return true
+	})
+	return net.JoinHostPort(host, port), host != "" && port != ""
+}

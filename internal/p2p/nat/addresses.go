@@ -1,0 +1,152 @@
+package nat
+
+import (
+	"net"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/libp2p/go-libp2p/core/peer"
+	ma "github.com/multiformats/go-multiaddr"
+	manet "github.com/multiformats/go-multiaddr/net"
+
+	"github.com/demes-chat/demes/internal/p2p/address"
+	"github.com/demes-chat/demes/internal/wire"
+)
+
+// Addresses lists what others can dial, best first: addresses that somebody
+// Observed reached or that are public, ways through other members, the LAN,
+// guesses (public as seen by others, never tried), and last this machine
+// itself. At most wire.MaxAddresses.
+func (r *Reach) Addresses() []string {
+	type ranked struct {
+		addr ma.Multiaddr
+		rank int
+	}
+	var list []ranked
+	seen := make(map[string]bool)
+	add := func(addr ma.Multiaddr, rank int) {
+		addr, _ = peer.SplitAddr(addr)
+		if addr == nil || rank == address.RankUseless || seen[string(addr.Bytes())] {
+			return
+		}
+		seen[string(addr.Bytes())] = true
+		list = append(list, ranked{addr, rank})
+	}
+	for _, addr := range r.public {
+		add(addr, address.RankNamed)
+	}
+	confirmed, guesses := r.seen()
+	for _, addr := range confirmed {
+		add(addr, address.RankPublic)
+	}
+	for _, addr := range r.mapped() {
+		add(addr, address.RankOf(addr)) // not public behind a second router
+	}
+	for _, addr := range r.throughRelays() {
+		add(addr, address.RankRelay)
+	}
+	for _, addr := range r.Local() {
+		add(addr, address.RankOf(addr))
+	}
+	for _, addr := range guesses {
+		add(addr, address.RankGuess)
+	}
+	slices.SortStableFunc(list, func(a, b ranked) int {
+		if a.rank != b.rank {
+			return a.rank - b.rank
+		}
+		return transportRank(a.addr) - transportRank(b.addr)
+	})
+	// Loopback stays in: several nodes on one machine must find each other.
+	const loopbacks = 2
+	var out, local []string
+	for _, r := range list {
+		if r.rank == address.RankLoopback {
+			local = append(local, r.addr.String())
+		} else if len(out) < wire.MaxAddresses-loopbacks {
+			out = append(out, r.addr.String())
+		}
+	}
+	return append(out, local[:min(len(local), wire.MaxAddresses-len(out))]...)
+}
+
+// transportRank puts IPv4 before IPv6 and QUIC before TCP.
+func transportRank(addr ma.Multiaddr) int {
+	rank := 0
+	if _, err := addr.ValueForProtocol(ma.P_IP6); err == nil {
+		rank += 2
+	}
+	if _, err := addr.ValueForProtocol(ma.P_TCP); err == nil {
+		rank++
+	}
+	return rank
+}
+
+// Doors lists the public addresses where others come in: a member has, or the router says so.
+func (r *Reach) Doors() []ma.Multiaddr {
+	confirmed, _ := r.seen()
+	return ma.FilterAddrs(slices.Concat(confirmed, r.mapped()), manet.IsPublicAddr)
+}
+
+// likely lists addresses that are open as far as anybody can tell before a member has
+// tried: the machine's own public IPv4 address, and what the router maps.
+func (r *Reach) likely() []ma.Multiaddr {
+	return ma.FilterAddrs(slices.Concat(r.mapped(), r.Local()), func(addr ma.Multiaddr) bool {
+		_, err := addr.ValueForProtocol(ma.P_IP4)
+		return err == nil && address.RankOf(addr) == address.RankPublic
+	})
+}
+
+// Local lists the addresses of this machine's interfaces. libp2p's own lists can be a minute
+// old, and these a second.
+func (r *Reach) Local() []ma.Multiaddr {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if time.Since(r.localAt) < address.WatchEvery/2 {
+		return slices.Clone(r.local)
+	}
+	addrs, err := manet.ResolveUnspecifiedAddresses(r.host.Network().ListenAddresses(), nil)
+	if err != nil || len(addrs) == 0 {
+		return nil
+	}
+	r.local, r.localAt = slices.DeleteFunc(addrs, address.Relayed), time.Now()
+	return slices.Clone(r.local)
+}
+
+// place is where this machine is in the network.
+func (r *Reach) place() string {
+	var texts []string
+	for _, addr := range r.Local() {
+		texts = append(texts, addr.String())
+	}
+	slices.Sort(texts)
+	return strings.Join(texts, " ")
+}
+
+// publicAddresses reads what the user says: a host, and perhaps another port than the
+// node's own.
+func publicAddresses(text string, port int) []ma.Multiaddr {
+	if text == "" {
+		return nil
+	}
+	if _, _, err := net.SplitHostPort(text); err != nil {
+		text = net.JoinHostPort(strings.Trim(text, "[]"), strconv.Itoa(port))
+	}
+	addrs, _, _ := address.Parse(text)
+	return addrs
+}
+
+// Status is what a user is shown of how this node is reached.
+type Status struct {
+	Open   []ma.Multiaddr // where others come in, as far as anybody can tell
+	Mapped bool           // the router has opened a port
+	Relays int            // through how many members this node is reached
+}
+
+// Status asks nobody.
+func (r *Reach) Status() Status {
+	confirmed, _ := r.seen()
+	return Status{Open: ma.Unique(slices.Concat(r.public, confirmed, r.likely())), Mapped: len(r.mapped()) > 0, Relays: len(r.throughRelays())}
+}

@@ -1,0 +1,226 @@
+package nat
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/libp2p/go-libp2p/core/network"
+	"github.com/libp2p/go-libp2p/core/peer"
+	"github.com/libp2p/go-libp2p/p2p/protocol/circuitv2/pb"
+	circuit "github.com/libp2p/go-libp2p/p2p/protocol/circuitv2/proto"
+	"github.com/libp2p/go-libp2p/p2p/protocol/circuitv2/relay"
+	"github.com/libp2p/go-libp2p/p2p/protocol/circuitv2/util"
+	ma "github.com/multiformats/go-multiaddr"
+)
+
+const (
+	// wantedRelays is through how many members a node can be reached that cannot
+	// be dialled itself.
+	wantedRelays = 2
+	// relayEvery is how often that is looked after.
+	relayEvery  = 30 * time.Second
+	reserveTime = 10 * time.Second
+	// reserveAgain is the pause after a relay that gave no place.
+	reserveAgain = 3 * time.Second
+	// placeTime is how long a relay keeps a place that is not renewed.
+	placeTime = time.Hour
+	// maxPlaceAnswer bounds what a relay answers, in bytes, as libp2p does.
+	maxPlaceAnswer = 4096
+)
+
+type reservation struct {
+	addr  ma.Multiaddr // of this node, through the relay
+	renew time.Time
+}
+
+// throughRelays lists the addresses of this node that lead through members.
+func (r *Reach) throughRelays() []ma.Multiaddr {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	var out []ma.Multiaddr
+	for _, reservation := range r.reserved {
+		out = append(out, reservation.addr)
+	}
+	return out
+}
+
+// Relays reports whether this node passes connections on for members.
+func (r *Reach) Relays() bool {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return r.service != nil
+}
+
+// offer passes connections on for members from now on, and tells them.
+func (r *Reach) offer() {
+	if r.serve() {
+		r.members.Announce()
+	}
+}
+
+// serve starts the relay, and reports whether it did.
+func (r *Reach) serve() bool {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if r.service != nil {
+		return false
+	}
+	resources := relay.DefaultResources()
+	// Members relay for members, for as long and as much as it takes.
+	resources.Limit = nil
+	resources.ReservationTTL = placeTime
+	resources.MaxReservations = r.maxConns / 4
+	resources.MaxReservationsPerIP = r.maxAddressConns
+	resources.MaxReservationsPerASN = r.maxConns / 4
+	resources.MaxCircuits = 64
+	service, err := relay.New(r.host, relay.WithResources(resources), relay.WithACL(membersOnly{r.members}),
+		relay.WithReservationAddressFilter(func(ma.Multiaddr) bool { return true }))
+	if err != nil {
+		r.log.Warn("relaying for members did not start", "err", err)
+		return false
+	}
+	r.service = service
+	return true
+}
+
+// membersOnly is the relay's relay.ACLFilter.
+type membersOnly struct{ members Members }
+
+func (m membersOnly) AllowReserve(id peer.ID, _ ma.Multiaddr) bool { return m.members.IsMember(id) }
+
+func (m membersOnly) AllowConnect(from peer.ID, _ ma.Multiaddr, to peer.ID) bool {
+	return m.members.IsMember(from) && m.members.IsMember(to)
+}
+
+// maintain keeps reservations with members that relay.
+func (r *Reach) maintain() {
+	ticker := time.NewTicker(relayEvery)
+	defer ticker.Stop()
+	for {
+		select {
+		case <-r.ctx.Done():
+			return
+		case <-ticker.C:
+			r.checkAgain()
+		case <-r.look:
+		}
+		if r.always {
+			continue
+		}
+		if confirmed, _ := r.seen(); len(confirmed) == 0 {
+			r.reserve()
+		}
+	}
+}
+
+// Nudge looks for relays now.
+func (r *Reach) Nudge() {
+	select {
+	case r.look <- struct{}{}:
+	default:
+	}
+}
+
+// reserve drops what is lost, renews what is old and asks for what lacks.
+func (r *Reach) reserve() {
+	var fresh, candidates []peer.ID
+	r.mu.Lock()
+	for id, reservation := range r.reserved {
+		switch {
+		case r.host.Network().Connectedness(id) != network.Connected:
+			delete(r.reserved, id)
+		case time.Now().After(reservation.renew):
+			candidates = append(candidates, id)
+		default:
+			fresh = append(fresh, id)
+		}
+	}
+	r.mu.Unlock()
+	for _, l := range r.members.Links() {
+		if id := l.Conn.RemotePeer(); l.Relays && !r.holds(id) {
+			candidates = append(candidates, id)
+		}
+	}
+	lacking := max(0, wantedRelays-len(fresh))
+	for _, id := range candidates[:min(len(candidates), lacking)] {
+		r.reserveAt(id)
+	}
+}
+
+func (r *Reach) holds(id peer.ID) bool {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	_, ok := r.reserved[id]
+	return ok
+}
+
+func (r *Reach) reserveAt(id peer.ID) {
+	links := r.members.Links()
+	i := slices.IndexFunc(links, func(l Link) bool { return l.Conn.RemotePeer() == id })
+	if i < 0 {
+		return
+	}
+	conn := links[i].Conn
+	ctx, cancel := context.WithTimeout(r.ctx, reserveTime)
+	defer cancel()
+	addrs, err := r.askForPlace(ctx, conn)
+	inbound := conn.Stat().Direction == network.DirInbound
+	if err == nil && inbound && len(addrs) == 0 {
+		err = errors.New("it does not say where it is")
+	}
+	if err != nil {
+		r.log.Debug("no place at a relay", "err", err)
+		time.AfterFunc(reserveAgain, r.Nudge)
+		return
+	}
+	// Where this node reached the relay, others may; else what the relay says.
+	addr := conn.RemoteMultiaddr()
+	if inbound {
+		addr, _ = peer.SplitAddr(addrs[0])
+	}
+	through, err := ma.NewMultiaddr(fmt.Sprintf("%s/p2p/%s/p2p-circuit", addr, id))
+	if err != nil {
+		return
+	}
+	r.mu.Lock()
+	_, before := r.reserved[id]
+	r.reserved[id] = reservation{through, time.Now().Add(placeTime / 2)}
+	r.mu.Unlock()
+	if !before {
+		r.members.RelayFound()
+	}
+}
+
+// askForPlace reserves a place at a relay and returns the relay's addresses. libp2p's
+// own client refuses a place whose end is past by this computer's clock; here the
+// relay's clock does not matter, because all relays keep a place for placeTime.
+func (r *Reach) askForPlace(ctx context.Context, conn network.Conn) ([]ma.Multiaddr, error) {
+	stream, err := r.members.OpenStream(ctx, conn, circuit.ProtoIDv2Hop)
+	if err != nil {
+		return nil, err
+	}
+	defer func() { _ = stream.Reset() }()
+	defer context.AfterFunc(ctx, func() { _ = stream.Reset() })()
+	if err := util.NewDelimitedWriter(stream).WriteMsg(&pb.HopMessage{Type: pb.HopMessage_RESERVE.Enum()}); err != nil {
+		return nil, err
+	}
+	reader := util.NewDelimitedReader(stream, maxPlaceAnswer)
+	defer reader.Close()
+	answer := &pb.HopMessage{}
+	if err := reader.ReadMsg(answer); err != nil {
+		return nil, err
+	}
+	if answer.GetType() != pb.HopMessage_STATUS || answer.GetStatus() != pb.Status_OK {
+		return nil, fmt.Errorf("relay answers %s %s", answer.GetType(), answer.GetStatus())
+	}
+	var addrs []ma.Multiaddr
+	for _, raw := range answer.GetReservation().GetAddrs() {
+		if addr, err := ma.NewMultiaddrBytes(raw); err == nil {
+			addrs = append(addrs, addr)
+		}
+	}
+	return addrs, nil
+}
