@@ -6,7 +6,13 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat"
+	"github.com/demes-chat/demes/internal/node/devices"
 )
+
+// account returns what the profile stores of the account.
+func (s *services) account() devices.Account {
+	return devices.Account{Me: s.me, Names: s.deviceNames, Revocations: s.revocations, Verified: s.verified, Consent: s.consent}
+}
 
 // Account shows the account of this device.
 func (n *Node) Account(context.Context) (demes.AccountView, error) {
@@ -38,6 +44,16 @@ func (n *Node) ExportAccount(ctx context.Context, passphrase string) ([]byte, er
 		chats[i].Replaces = "" // that is for this device alone
 	}
 	return n.me.Export(passphrase, chats)
+}
+
+// Restore lets the user of a new profile go on with an account that they have already. It takes
+// effect at the next start. With a device link it has to be called again until the user has
+// compared the code and confirmed it on the other device.
+func (n *Node) Restore(ctx context.Context, from demes.RestoreFrom) (demes.RestoreView, error) {
+	if len(n.running()) > 0 || len(n.Returns(ctx)) > 0 {
+		return demes.RestoreView{}, demes.Problem(demes.CodeProfileExists, "This profile has chats already", "Use a new one: demes run --profile NAME")
+	}
+	return devices.Restore(ctx, n.store, n.account(), n.transport, from)
 }
 
 // Rename changes the name that others see, in every chat.

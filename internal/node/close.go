@@ -27,7 +27,7 @@ func (n *Node) Close(ctx context.Context) error {
 		return nil // somebody else closes it
 	}
 	n.offers.close()
-	n.news.close()
+	n.news.Close()
 	n.joins.Close()
 	n.visits.close()
 	n.awaitLeaves(ctx)

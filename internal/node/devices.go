@@ -14,6 +14,14 @@ import (
 	"github.com/demes-chat/demes/internal/wire"
 )
 
+// AddDevice makes a link with which one new device can join this account.
+func (n *Node) AddDevice(ctx context.Context) (link string, expires time.Time, err error) {
+	return n.linker.NewLink(ctx)
+}
+
+// ConfirmDevice adds the waiting device to the account: the user has seen the same code on both.
+func (n *Node) ConfirmDevice(context.Context) error { return n.linker.Confirm() }
+
 // Devices lists this device, the account's other devices that are known to be in any chat, and the
 // device that waits to be confirmed.
 func (n *Node) Devices(ctx context.Context) (demes.DevicesView, error) {
@@ -21,7 +29,7 @@ func (n *Node) Devices(ctx context.Context) (demes.DevicesView, error) {
 	if err != nil {
 		return demes.DevicesView{}, err
 	}
-	v := demes.DevicesView{CanAdd: n.me.HasWords() && !n.isRevoked(), Devices: []demes.DeviceView{}, Pending: n.deviceLinks.pending()}
+	v := demes.DevicesView{CanAdd: n.me.HasWords() && !n.isRevoked(), Devices: []demes.DeviceView{}, Pending: n.linker.Pending()}
 	for d, one := range known {
 		view := demes.DeviceView{
 			Device: d.String(), Name: n.deviceNames.Of(d), This: d == n.me.Device, Online: one.online, AddedAt: certTime(one.cert),
@@ -59,7 +67,7 @@ func (cs *chats) ownDevices(ctx context.Context) (map[demes.DeviceID]*ownDevice,
 			return nil, cmp.Or(err, ctx.Err())
 		}
 	}
-	for _, cert := range cs.news.elsewhere() {
+	for _, cert := range cs.news.Elsewhere() {
 		if d := wire.Device(cert.GetDevice()); known[d] == nil {
 			known[d] = &ownDevice{cert: cert}
 		}
@@ -109,10 +117,9 @@ func (n *Node) RenameDevice(ctx context.Context, device demes.DeviceID, name str
 	if err != nil {
 		return err
 	}
-	if err := n.deviceNames.Set(cert, name, n.now()); err != nil {
+	if err := n.news.Rename(cert, name, n.now()); err != nil {
 		return storageError(err)
 	}
-	n.news.ownChanged()
 	return nil
 }
 
@@ -126,9 +133,7 @@ func (n *Node) RevokeDevice(ctx context.Context, device demes.DeviceID) error {
 	if err != nil {
 		return err
 	}
-	err = n.revocations.Revoke(n.me, cert)
-	n.news.revoked()
-	if err != nil {
+	if err := n.news.Revoke(cert); err != nil {
 		return storageError(err)
 	}
 	return nil
@@ -177,6 +182,22 @@ func (cs *chats) addReturns(ctx context.Context, all []profile.Return, replaces 
 		}
 	}
 	return all, nil
+}
+
+// linkAddresses returns this device's addresses for a device link. It may take some seconds.
+func (s *services) linkAddresses(ctx context.Context) []string {
+	s.transport.Expect(ctx, nil)
+	return fewAddresses(s.addresses())
+}
+
+// forAddedDevice returns what a device that was just added to the account needs to join its chats.
+func (cs *chats) forAddedDevice(ctx context.Context) (all []*wire.AddedChat) {
+	for _, r := range cs.runners() {
+		if one, err := r.forOwnDevice(ctx, maxLinkContacts); err == nil && one != nil {
+			all = append(all, one)
+		}
+	}
+	return all
 }
 
 // forOwnDevice returns what another device of this account needs to join the chat, with at

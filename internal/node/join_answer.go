@@ -8,6 +8,7 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat"
+	"github.com/demes-chat/demes/internal/node/devices"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
@@ -31,8 +32,8 @@ const (
 // door answers join requests of devices that are not members yet. The side that asks is
 // package join.
 type door struct {
-	chats       *chats
-	deviceLinks *deviceLinks
+	chats  *chats
+	linker *devices.Linker
 
 	mu     sync.Mutex
 	askers int // requests that are being answered
@@ -64,7 +65,7 @@ func (d *door) Joining(ctx context.Context, from demes.DeviceID, address string,
 		return refused(demes.CodeRefused)
 	}
 	if question.GetDevice() != nil {
-		return d.deviceLinks.answer(ctx, hold, from, address, question.GetDevice())
+		return wire.Marshal(d.linker.Answer(ctx, hold, from, address, question.GetDevice()))
 	}
 	if link := question.GetOffer(); link != nil {
 		return d.chats.offers.take(ctx, from, link)
@@ -93,7 +94,7 @@ func (d *door) Joining(ctx context.Context, from demes.DeviceID, address string,
 	if r == nil {
 		return refused(demes.CodeRefused)
 	}
-	if !hold || question.GetCard() != nil { // a card that waits is out of date
+	if hold == 0 || question.GetCard() != nil { // a card that waits is out of date
 		answer, _ := r.answerJoin(ctx, from, address, question)
 		return answer
 	}
@@ -162,17 +163,20 @@ func (r *runner) answerJoin(ctx context.Context, from demes.DeviceID, address st
 	return answer, state != wire.JoinAnswer_WAITING && state != wire.JoinAnswer_KNOCKING
 }
 
-// enter counts a request in, if the limits allow it. hold says that there is room for its
-// answer to wait.
-func (d *door) enter(address string) (hold, ok bool) {
+// enter counts a request in, if the limits allow it. hold is how long its answer may
+// wait; 0: there is no room for that.
+func (d *door) enter(address string) (hold time.Duration, ok bool) {
 	now := d.chats.now().Mono
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	if d.askers >= maxAskers || !d.spend(address, now) {
-		return false, false
+		return 0, false
 	}
 	d.askers++
-	return d.askers <= crowded, true
+	if d.askers > crowded {
+		return 0, true
+	}
+	return holdFor, true
 }
 
 func (d *door) leave() {

@@ -5,6 +5,7 @@ import (
 	"sync"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/node/devices"
 	"github.com/demes-chat/demes/internal/node/links"
 	"github.com/demes-chat/demes/internal/wire"
 )
@@ -16,14 +17,14 @@ type handler struct {
 	*door
 }
 
-func newHandler(cs *chats, l *deviceLinks) handler {
-	return handler{cs.links, &door{chats: cs, deviceLinks: l, rates: map[string]rate{}}}
+func newHandler(cs *chats, linker *devices.Linker) handler {
+	return handler{cs.links, &door{chats: cs, linker: linker, rates: map[string]rate{}}}
 }
 
 // Connected implements Handler: it notes the connection, over which files can be fetched now.
 func (h handler) Connected(device demes.DeviceID, addresses []string) {
 	h.Table.Connected(device, addresses)
-	h.chats.news.connected(device)
+	h.chats.news.Connected(device)
 	if h.chats.drive != nil {
 		h.chats.drive.Wake()
 	}
@@ -37,7 +38,7 @@ func (h handler) Frame(from demes.DeviceID, raw []byte) {
 		return
 	}
 	if news := f.GetNews(); news != nil {
-		h.chats.news.hear(from, news)
+		h.chats.news.Hear(from, news)
 		return
 	}
 	id := demes.ChatID(wire.HashOf(f.GetChat()))
@@ -50,6 +51,11 @@ func (h handler) Frame(from demes.DeviceID, raw []byte) {
 func (s *services) addresses() []string {
 	all := s.transport.Addresses()
 	return all[:min(len(all), wire.MaxAddresses)]
+}
+
+// sendFrame queues a frame for a connected device: see Transport.Send.
+func (s *services) sendFrame(to demes.DeviceID, frame []byte) bool {
+	return s.transport.Send(to, frame)
 }
 
 // path returns the device that relays the connection to another one, if it is relayed.

@@ -21,8 +21,8 @@
 //	adding people by name    people.go, offers.go
 //	blocks and requests      consent.go
 //	deleting a chat          delete.go, join_deleted.go
-//	the user's devices       devices.go, device_link.go, device_link_client.go
-//	revoked devices          news.go, directory.go, vacancies.go
+//	the user's devices       package devices, devices.go, enrol.go
+//	revoked devices          package devices, members.go, vacancies.go
 //	account, name, verified  package profile, account.go, safety.go
 package node
 
@@ -40,6 +40,7 @@ import (
 	"github.com/demes-chat/demes/internal/chat/session"
 	"github.com/demes-chat/demes/internal/files/blob"
 	"github.com/demes-chat/demes/internal/files/replicate"
+	"github.com/demes-chat/demes/internal/node/devices"
 	"github.com/demes-chat/demes/internal/node/join"
 	"github.com/demes-chat/demes/internal/node/links"
 	"github.com/demes-chat/demes/internal/node/live"
@@ -76,15 +77,14 @@ type Config struct {
 }
 
 // Node is a running node. Many of its methods are those of its parts: the user's calls into
-// chats, those to join one, and those to add a device. Together they implement what
-// internal/api serves.
+// chats, and those to join one. Together they implement what internal/api serves.
 type Node struct {
 	*services
 	*chats
 	calls
 	*joins
-	*deviceLinks
 	cfg       Config
+	linker    *devices.Linker
 	dialer    *links.Dialer
 	publisher *publisher
 	faults    faults
@@ -107,7 +107,7 @@ type services struct {
 	consent     *profile.Consent     // who is blocked, and which chats are requests
 	revocations *profile.Revocations // devices that accounts have given up
 	deviceNames *profile.DeviceNames // what the user calls their own
-	news        *news                // tells other devices of both
+	news        *devices.News        // tells other devices of both
 	feeds       *view.Feeds
 	keeper      bool    // this device is a keeper in all its chats
 	offers      *offers // people who are invited by name
@@ -128,26 +128,18 @@ func New(cfg Config) (*Node, error) {
 	}
 	s := &services{log: cfg.Log, now: cfg.Now, timing: cfg.Timing, store: cfg.Store, hub: live.NewHub(), uploads: &uploads{}}
 	all := &chats{services: s, all: map[demes.ChatID]*runner{}, remnants: map[demes.ChatID]bool{}}
-	n := &Node{cfg: cfg, services: s, chats: all, calls: calls{all}, deviceLinks: &deviceLinks{chats: all}}
-	var err error
-	if n.me, err = profile.Open(cfg.Store, cfg.Name, cfg.Now()); err != nil {
-		return nil, fmt.Errorf("open profile: %w", err)
+	n := &Node{cfg: cfg, services: s, chats: all, calls: calls{all}}
+	err := n.openProfile()
+	if err != nil {
+		return nil, err
 	}
-	if n.verified, err = profile.OpenVerified(cfg.Store); err != nil {
-		return nil, fmt.Errorf("open verified accounts: %w", err)
-	}
-	if n.revocations, err = profile.OpenRevocations(cfg.Store); err != nil {
-		return nil, fmt.Errorf("open revoked devices: %w", err)
-	}
-	if n.deviceNames, err = profile.OpenDeviceNames(n.me, cfg.DeviceName); err != nil {
-		return nil, fmt.Errorf("open names of devices: %w", err)
-	}
-	n.news = newNews(all)
-	if n.consent, err = profile.OpenConsent(cfg.Store, n.me.Account, listed{all}); err != nil {
-		return nil, fmt.Errorf("open blocked accounts: %w", err)
-	}
-	n.returns = profile.OpenReturns(cfg.Store)
 	n.links = links.NewTable(n.me.Device, n.now)
+	n.news = devices.NewNews(devices.NewsConfig{
+		Account: n.account(), Chats: n.memberLists, Revoked: n.wakeAll, IsUp: n.links.IsUp, Send: n.sendFrame, Publish: n.hub.Publish, Log: n.log,
+	})
+	n.linker = devices.NewLinker(devices.LinkerConfig{
+		Account: n.account(), Addresses: n.linkAddresses, Chats: n.forAddedDevice, Publish: n.hub.Publish, Now: n.now, Log: n.log,
+	})
 	if n.offers, err = openOffers(all); err != nil {
 		return nil, fmt.Errorf("open offers: %w", err)
 	}
@@ -165,7 +157,7 @@ func New(cfg Config) (*Node, error) {
 	if err := n.openFileLimit(); err != nil {
 		return nil, fmt.Errorf("read how much space files may take: %w", err)
 	}
-	if n.transport, err = cfg.OpenTransport(n.me.Key, newHandler(n.chats, n.deviceLinks)); err != nil {
+	if n.transport, err = cfg.OpenTransport(n.me.Key, newHandler(n.chats, n.linker)); err != nil {
 		return nil, fmt.Errorf("open transport: %w", err)
 	}
 	n.writer = newWriter(cfg.Store)
@@ -184,13 +176,34 @@ func New(cfg Config) (*Node, error) {
 		Publish: n.hub.Publish, Now: n.now, Log: n.log, Keeper: n.keeper,
 	})
 	n.offers.start(n.joins)
-	go n.news.run()
+	n.news.Start()
 	if cfg.OpenLobby {
 		if err := n.openLobby(); err != nil {
 			return nil, errors.Join(err, n.Close(context.Background()))
 		}
 	}
 	return n, nil
+}
+
+// openProfile loads what the profile stores of its user.
+func (n *Node) openProfile() (err error) {
+	if n.me, err = profile.Open(n.store, n.cfg.Name, n.now()); err != nil {
+		return fmt.Errorf("open profile: %w", err)
+	}
+	if n.verified, err = profile.OpenVerified(n.store); err != nil {
+		return fmt.Errorf("open verified accounts: %w", err)
+	}
+	if n.revocations, err = profile.OpenRevocations(n.store); err != nil {
+		return fmt.Errorf("open revoked devices: %w", err)
+	}
+	if n.deviceNames, err = profile.OpenDeviceNames(n.me, n.cfg.DeviceName); err != nil {
+		return fmt.Errorf("open names of devices: %w", err)
+	}
+	if n.consent, err = profile.OpenConsent(n.store, n.me.Account, listed{n.chats}); err != nil {
+		return fmt.Errorf("open blocked accounts: %w", err)
+	}
+	n.returns = profile.OpenReturns(n.store)
+	return nil
 }
 
 // Clock returns the real clock. Its Wall is wrong by skew, and its Mono starts now.

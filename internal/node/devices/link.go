@@ -1,8 +1,9 @@
-package node
+package devices
 
 import (
 	"context"
 	"crypto/rand"
+	"log/slog"
 	"sync"
 	"time"
 
@@ -19,10 +20,22 @@ const (
 	maxSentMarks = 1 << 20
 )
 
-// deviceLinks adds devices to this account (docs/protocol.md#devices). This is the side of
-// the device that makes the link; the new device's is Enrol.
-type deviceLinks struct {
-	*chats
+// LinkerConfig is what a Linker needs of the node.
+type LinkerConfig struct {
+	Account
+	// Addresses returns where a new device can dial this one. It may take some seconds.
+	Addresses func(context.Context) []string
+	// Chats returns what a new device needs to join the user's chats.
+	Chats   func(context.Context) []*wire.AddedChat
+	Publish func(demes.LiveEvent)
+	Now     func() demes.Now
+	Log     *slog.Logger
+}
+
+// Linker adds devices to this account (docs/protocol.md#devices). This is the side of
+// the device that makes the link; the new device's is Request.
+type Linker struct {
+	cfg LinkerConfig
 
 	mu      sync.Mutex
 	current *deviceLink // the last one that was made; nil: none
@@ -37,22 +50,25 @@ type deviceLink struct {
 	confirmed chan struct{} // closed when the user confirms the asker
 }
 
-// AddDevice makes a link with which one new device can join this account.
-func (l *deviceLinks) AddDevice(ctx context.Context) (link string, expires time.Time, err error) {
-	if l.isRevoked() {
+// NewLinker returns one that has made no link yet.
+func NewLinker(cfg LinkerConfig) *Linker { return &Linker{cfg: cfg} }
+
+// NewLink makes a link with which one new device can join this account.
+func (l *Linker) NewLink(ctx context.Context) (link string, expires time.Time, err error) {
+	if l.cfg.isRevoked(l.cfg.Me.Device) {
 		return "", time.Time{}, session.RevokedProblem()
 	}
-	if !l.me.HasWords() {
+	if !l.cfg.Me.HasWords() {
 		return "", time.Time{}, demes.Problem(demes.CodeNoWords, "This device cannot add another",
 			"Another device added it to the account. Use the one that has the account's words.")
 	}
-	l.transport.Expect(ctx, nil)
+	addresses := l.cfg.Addresses(ctx)
 	secret := make([]byte, 16)
 	_, _ = rand.Read(secret) // never fails
-	expires = time.UnixMilli(l.now().Wall).Add(deviceLinkFor)
+	expires = time.UnixMilli(l.cfg.Now().Wall).Add(deviceLinkFor)
 	made := &wire.DeviceLink{
-		Account: l.me.Account[:], Secret: secret, NotAfterMs: expires.UnixMilli(),
-		Contacts: []*wire.Contact{{Device: l.me.Device[:], Addresses: fewAddresses(l.addresses())}},
+		Account: l.cfg.Me.Account[:], Secret: secret, NotAfterMs: expires.UnixMilli(),
+		Contacts: []*wire.Contact{{Device: l.cfg.Me.Device[:], Addresses: addresses}},
 	}
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -61,15 +77,15 @@ func (l *deviceLinks) AddDevice(ctx context.Context) (link string, expires time.
 }
 
 // valid returns the link that works now; nil if there is none. l.mu is held.
-func (l *deviceLinks) valid() *deviceLink {
-	if l.current != nil && (l.now().Wall > l.current.link.GetNotAfterMs() || l.isRevoked()) {
+func (l *Linker) valid() *deviceLink {
+	if l.current != nil && (l.cfg.Now().Wall > l.current.link.GetNotAfterMs() || l.cfg.isRevoked(l.cfg.Me.Device)) {
 		l.current = nil
 	}
 	return l.current
 }
 
-// pending returns the device that waits for the user; nil if there is none.
-func (l *deviceLinks) pending() *demes.PendingDevice {
+// Pending returns the device that waits for the user; nil if there is none.
+func (l *Linker) Pending() *demes.PendingDevice {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if d := l.valid(); d != nil && !d.asker.IsZero() && !d.isConfirmed() {
@@ -91,9 +107,9 @@ func (d *deviceLink) view() *demes.PendingDevice {
 	return &demes.PendingDevice{Device: d.asker.String(), Label: d.label, Address: d.address, Code: wire.DeviceCode(d.link, d.asker)}
 }
 
-// ConfirmDevice adds the waiting device to the account: the user has seen the same code on
+// Confirm adds the waiting device to the account: the user has seen the same code on
 // both.
-func (l *deviceLinks) ConfirmDevice(context.Context) error {
+func (l *Linker) Confirm() error {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	d := l.valid()
@@ -106,15 +122,15 @@ func (l *deviceLinks) ConfirmDevice(context.Context) error {
 	return nil
 }
 
-// answer answers a device that wants to join the account. A device that does not prove to
-// have the link, or comes second, learns nothing. hold says that there is room to wait for
+// Answer answers a device that wants to join the account. A device that does not prove to
+// have the link, or comes second, learns nothing. hold is how long the answer may wait for
 // the user.
-func (l *deviceLinks) answer(ctx context.Context, hold bool, from demes.DeviceID, address string, question *wire.DeviceAsk) []byte {
+func (l *Linker) Answer(ctx context.Context, hold time.Duration, from demes.DeviceID, address string, question *wire.DeviceAsk) *wire.JoinAnswer {
 	l.mu.Lock()
 	d := l.valid()
 	if d == nil || !d.asker.IsZero() && d.asker != from || !wire.IsProof(d.link, from, question.GetProof()) {
 		l.mu.Unlock()
-		return refused(demes.CodeRefused)
+		return &wire.JoinAnswer{State: wire.JoinAnswer_REFUSED, Code: string(demes.CodeRefused)}
 	}
 	first := d.asker.IsZero()
 	if first {
@@ -126,10 +142,10 @@ func (l *deviceLinks) answer(ctx context.Context, hold bool, from demes.DeviceID
 	view := d.view()
 	l.mu.Unlock()
 	if first {
-		l.hub.Publish(demes.LiveEvent{Type: "device", Detail: view})
+		l.cfg.Publish(demes.LiveEvent{Type: "device", Detail: view})
 	}
-	if hold && !first { // the first answer is immediate: then the asker shows the code
-		patience := time.NewTimer(holdFor)
+	if hold > 0 && !first { // the first answer is immediate: then the asker shows the code
+		patience := time.NewTimer(hold)
 		defer patience.Stop()
 		select {
 		case <-d.confirmed:
@@ -140,21 +156,20 @@ func (l *deviceLinks) answer(ctx context.Context, hold bool, from demes.DeviceID
 	if d.isConfirmed() {
 		return l.welcome(ctx, from, question.GetLabel())
 	}
-	return wire.Marshal(&wire.JoinAnswer{State: wire.JoinAnswer_WAITING})
+	return &wire.JoinAnswer{State: wire.JoinAnswer_WAITING}
 }
 
 // welcome certifies a device, keeps its name, and tells it the account's chats.
-func (l *deviceLinks) welcome(ctx context.Context, device demes.DeviceID, label string) []byte {
-	added := &wire.DeviceAdded{Cert: l.me.Certify(device, l.now()), Name: l.me.Name(), Verified: l.verified.Encode(maxSentMarks), Consent: l.consent.Encode()}
+func (l *Linker) welcome(ctx context.Context, device demes.DeviceID, label string) *wire.JoinAnswer {
+	added := &wire.DeviceAdded{
+		Cert: l.cfg.Me.Certify(device, l.cfg.Now()), Name: l.cfg.Me.Name(),
+		Verified: l.cfg.Verified.Encode(maxSentMarks), Consent: l.cfg.Consent.Encode(),
+	}
 	if wire.ValidName(label) {
-		if err := l.deviceNames.Set(added.GetCert(), label, l.now()); err != nil {
-			l.log.Warn("a new device has no name", "err", err)
+		if err := l.cfg.Names.Set(added.GetCert(), label, l.cfg.Now()); err != nil {
+			l.cfg.Log.Warn("a new device has no name", "err", err)
 		}
 	}
-	for _, r := range l.runners() {
-		if one, err := r.forOwnDevice(ctx, maxLinkContacts); err == nil && one != nil {
-			added.Chats = append(added.Chats, one)
-		}
-	}
-	return wire.Marshal(&wire.JoinAnswer{State: wire.JoinAnswer_WELCOME, Added: added})
+	added.Chats = l.cfg.Chats(ctx)
+	return &wire.JoinAnswer{State: wire.JoinAnswer_WELCOME, Added: added}
 }

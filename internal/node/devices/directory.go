@@ -1,0 +1,64 @@
+package devices
+
+import (
+	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/wire"
+)
+
+// Members are the devices of one chat with their certificates. A keeper's is nil.
+type Members map[demes.DeviceID]*wire.DeviceCert
+
+// directory is the member lists of all chats, by device and by account.
+type directory struct {
+	chatsOf  map[demes.DeviceID]map[int]bool                         // by their places in the list
+	accounts map[demes.DeviceID]demes.AccountID                      // of members
+	people   map[demes.AccountID]map[demes.DeviceID]*wire.DeviceCert // their devices
+}
+
+func newDirectory(chats []Members) directory {
+	all := directory{
+		chatsOf: map[demes.DeviceID]map[int]bool{}, accounts: map[demes.DeviceID]demes.AccountID{},
+		people: map[demes.AccountID]map[demes.DeviceID]*wire.DeviceCert{},
+	}
+	for chat, members := range chats {
+		all.add(chat, members)
+	}
+	return all
+}
+
+func (all directory) add(chat int, members Members) {
+	for d, cert := range members {
+		if all.chatsOf[d] == nil {
+			all.chatsOf[d] = map[int]bool{}
+		}
+		all.chatsOf[d][chat] = true
+		if cert == nil {
+			continue
+		}
+		account := wire.Certified(cert).Account
+		if all.people[account] == nil {
+			all.people[account] = map[demes.DeviceID]*wire.DeviceCert{}
+		}
+		all.accounts[d], all.people[account][d] = account, cert
+	}
+}
+
+// meet reports whether two devices are in one chat.
+func (all directory) meet(a, b demes.DeviceID) bool {
+	for chat := range all.chatsOf[a] {
+		if all.chatsOf[b][chat] {
+			return true
+		}
+	}
+	return false
+}
+
+// knows reports whether a device is in a chat with an account.
+func (all directory) knows(device demes.DeviceID, account demes.AccountID) bool {
+	for other := range all.people[account] {
+		if all.meet(device, other) {
+			return true
+		}
+	}
+	return false
+}

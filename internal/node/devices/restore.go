@@ -1,0 +1,57 @@
+package devices
+
+import (
+	"cmp"
+	"context"
+
+	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/identity"
+	"github.com/demes-chat/demes/internal/node/profile"
+)
+
+// Restore puts an account in the place of a profile's own, from the next start on: by a device link,
+// an exported file or its words. The caller checks that the profile has no chats. With a link, the
+// result is the code to compare until the user has confirmed it on the other device.
+func Restore(ctx context.Context, values profile.Values, own Account, network Network, from demes.RestoreFrom) (demes.RestoreView, error) {
+	draft := profile.Draft{}
+	var err error
+	switch {
+	case from.Link != "":
+		var code string
+		if code, err = enrol(ctx, draft, own, network, from.Link); code != "" {
+			return demes.RestoreView{Code: code}, nil
+		}
+	case len(from.File) > 0:
+		var export *profile.Exported
+		if export, err = profile.OpenExport(from.File, from.Passphrase); err == nil {
+			err = export.Import(draft)
+		}
+	default:
+		var seed []byte
+		if seed, err = identity.ReadPhrase(from.Words); err == nil {
+			err = profile.Recover(draft, seed, cmp.Or(from.Name, own.Me.Name()))
+		}
+	}
+	if err == nil {
+		err = profile.Replace(values, draft)
+	}
+	return demes.RestoreView{Done: err == nil}, err
+}
+
+// enrol asks the device that made a link once, and fills the draft with what it answers. While
+// its user has not confirmed, it returns the code to compare. The device's key stays: no chat
+// has seen it yet.
+func enrol(ctx context.Context, draft profile.Draft, own Account, network Network, link string) (code string, err error) {
+	request, err := NewRequest(link, own.Me.Key, own.Names.Of(own.Me.Device))
+	if err != nil {
+		return "", err
+	}
+	added, err := readAdded(request.ask(ctx, network))
+	if err != nil {
+		return "", err
+	}
+	if added == nil {
+		return request.code, nil
+	}
+	return "", request.Enrol(draft, added)
+}
