@@ -26,7 +26,7 @@ func (n *Node) Close(ctx context.Context) error {
 	if !n.chats.close() {
 		return nil // somebody else closes it
 	}
-	n.offers.close()
+	n.announcer.close()
 	n.news.Close()
 	n.joins.Close()
 	n.visits.close()

@@ -97,8 +97,8 @@ func (cs *chats) showConsent(ctx context.Context) {
 
 // noteRequest notes that a chat which this device is about to join by an offer is a request. One that
 // the user has joined already, or is joining, is none.
-func (o *offers) noteRequest(id demes.ChatID, by demes.AccountID, joins *joins) error {
-	cs := o.chats
+func (a *announcer) noteRequest(id demes.ChatID, by demes.AccountID, joins *joins) error {
+	cs := a.chats
 	if by == cs.me.Account || cs.runner(id) != nil || joins.IsJoining(id) {
 		return nil
 	}
@@ -118,20 +118,20 @@ func (s *services) forgetRequest(id demes.ChatID) {
 
 // tellConsent tells the user's other devices the blocks and requests, if they have changed. It
 // returns the devices that know them. Only those may hear of new chats, which could be requests.
-func (o *offers) tellConsent(ctx context.Context, own []demes.DeviceID) (informed []demes.DeviceID) {
-	version := o.chats.consent.Version()
+func (a *announcer) tellConsent(ctx context.Context, own []demes.DeviceID) (informed []demes.DeviceID) {
+	version := a.chats.consent.Version()
 	for _, device := range own {
-		if o.told[device] == version || o.sendConsent(ctx, device) {
-			o.told[device], informed = version, append(informed, device)
+		if a.told[device] == version || a.sendConsent(ctx, device) {
+			a.told[device], informed = version, append(informed, device)
 		}
 	}
 	return informed
 }
 
 // sendConsent reports whether a device has taken all parts, or is of a release that knows none.
-func (o *offers) sendConsent(ctx context.Context, device demes.DeviceID) bool {
-	for _, part := range o.chats.consent.Parts() {
-		raw, _, err := o.chats.transport.Join(ctx, wire.Target{Device: device[:]}, wire.Marshal(&wire.JoinAsk{Consent: part}))
+func (a *announcer) sendConsent(ctx context.Context, device demes.DeviceID) bool {
+	for _, part := range a.chats.consent.Parts() {
+		raw, _, err := a.chats.transport.Join(ctx, wire.Target{Device: device[:]}, wire.Marshal(&wire.JoinAsk{Consent: part}))
 		answer := &wire.JoinAnswer{}
 		if err != nil || wire.Unmarshal(raw, answer) != nil || answer.GetCode() == string(demes.CodeTooMany) {
 			return false

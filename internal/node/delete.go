@@ -3,7 +3,6 @@ package node
 import (
 	"context"
 	"errors"
-	"slices"
 	"time"
 
 	"github.com/demes-chat/demes"
@@ -38,9 +37,7 @@ func (n *Node) DeleteChat(ctx context.Context, id demes.ChatID) error {
 		return err
 	}
 	n.joins.Forget(id)
-	err = n.offers.update(func(all []offer) []offer {
-		return slices.DeleteFunc(all, func(one offer) bool { return one.Chat == id.String() })
-	})
+	err = n.offers.Forget(id)
 	n.writer.eraseNow()
 	return err
 }

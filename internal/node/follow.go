@@ -46,34 +46,34 @@ func (r *runner) noteFollowers(c *chat.Chat) {
 
 // callFollowers tells them of the chat. They may share no other one with this device, and then
 // there is no connection.
-func (o *offers) callFollowers(ctx context.Context, r *runner) {
+func (a *announcer) callFollowers(ctx context.Context, r *runner) {
 	followers := r.followers.Load()
 	if followers == nil {
 		return
 	}
 	for _, f := range *followers {
 		name := "follow " + r.id.String() + " " + f.device.String()
-		if at, sent := o.sent[name]; sent && o.chats.now().Mono-at < callAgain.Milliseconds() {
+		if at, sent := a.sent[name]; sent && a.chats.now().Mono-at < callAgain.Milliseconds() {
 			continue
 		}
 		r.showMembers(ctx) // their time may be over
 		if one, _ := r.forOwnDevice(ctx, maxLinkContacts); one != nil {
 			one.Again = true
-			o.call(ctx, f, wire.Marshal(&wire.JoinAsk{Own: one}))
+			a.call(ctx, f, wire.Marshal(&wire.JoinAsk{Own: one}))
 		}
-		o.sent[name] = o.chats.now().Mono
+		a.sent[name] = a.chats.now().Mono
 	}
 }
 
 // call sends a question to a device, at the first address that answers.
-func (o *offers) call(ctx context.Context, f follower, question []byte) {
+func (a *announcer) call(ctx context.Context, f follower, question []byte) {
 	addresses := f.addresses
-	if o.chats.links.IsUp(f.device) || len(addresses) == 0 {
+	if a.chats.links.IsUp(f.device) || len(addresses) == 0 {
 		addresses = []string{""}
 	}
 	for _, address := range addresses {
 		ctx, cancel := context.WithTimeout(ctx, callWithin)
-		_, _, err := o.chats.transport.Join(ctx, wire.Target{Device: f.device[:], Address: address}, question)
+		_, _, err := a.chats.transport.Join(ctx, wire.Target{Device: f.device[:], Address: address}, question)
 		if cancel(); err == nil {
 			return
 		}

@@ -79,19 +79,6 @@ func (cs calls) makeLink(ctx context.Context, id demes.ChatID, invite func(*chat
 	return wire.PutLink(made), time.UnixMilli(made.GetNotAfterMs()).UTC(), nil
 }
 
-// inviteKey returns the public key of the invite that a link leads to.
-func inviteKey(text string) ([32]byte, error) {
-	link, err := wire.GetLink(text)
-	if err != nil {
-		return [32]byte{}, err
-	}
-	key, err := wire.InviteKey(demes.ChatID(wire.HashOf(link.GetChat())), link.GetSecret())
-	if err != nil {
-		return [32]byte{}, err
-	}
-	return [32]byte(key.Public().(ed25519.PublicKey)), nil
-}
-
 // linkContacts returns the members that a newcomer can ask, at most so many: this device, the
 // host, those who are online in order of the succession, then the others.
 func (s *services) linkContacts(c *chat.Chat, most int) []*wire.Contact {

@@ -32,8 +32,9 @@ const (
 // door answers join requests of devices that are not members yet. The side that asks is
 // package join.
 type door struct {
-	chats  *chats
-	linker *devices.Linker
+	chats     *chats
+	announcer *announcer
+	linker    *devices.Linker
 
 	mu     sync.Mutex
 	askers int // requests that are being answered
@@ -68,13 +69,13 @@ func (d *door) Joining(ctx context.Context, from demes.DeviceID, address string,
 		return wire.Marshal(d.linker.Answer(ctx, hold, from, address, question.GetDevice()))
 	}
 	if link := question.GetOffer(); link != nil {
-		return d.chats.offers.take(ctx, from, link)
+		return d.announcer.takeOffer(ctx, from, link)
 	}
 	if own := question.GetOwn(); own != nil {
-		return d.chats.offers.takeOwn(ctx, from, own)
+		return d.announcer.takeOwn(ctx, from, own)
 	}
 	if place := question.GetPlace(); place != nil {
-		return d.chats.offers.takePlace(from, place)
+		return d.announcer.takePlace(from, place)
 	}
 	if part := question.GetConsent(); len(part) > 0 {
 		return d.chats.takeConsent(ctx, from, part)

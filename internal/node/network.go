@@ -17,8 +17,8 @@ type handler struct {
 	*door
 }
 
-func newHandler(cs *chats, linker *devices.Linker) handler {
-	return handler{cs.links, &door{chats: cs, linker: linker, rates: map[string]rate{}}}
+func newHandler(cs *chats, a *announcer, linker *devices.Linker) handler {
+	return handler{cs.links, &door{chats: cs, announcer: a, linker: linker, rates: map[string]rate{}}}
 }
 
 // Connected implements Handler: it notes the connection, over which files can be fetched now.

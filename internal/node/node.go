@@ -18,7 +18,7 @@
 //	who is connected         package links, contacts.go, former.go
 //	joining a chat           package join; join_answer.go for the members' side
 //	members who are apart    visits.go, replace.go
-//	adding people by name    people.go, offers.go
+//	adding people by name    package invites, people.go, offers.go, announcer.go
 //	blocks and requests      consent.go
 //	deleting a chat          delete.go, join_deleted.go
 //	the user's devices       package devices, devices.go, enrol.go
@@ -41,6 +41,7 @@ import (
 	"github.com/demes-chat/demes/internal/files/blob"
 	"github.com/demes-chat/demes/internal/files/replicate"
 	"github.com/demes-chat/demes/internal/node/devices"
+	"github.com/demes-chat/demes/internal/node/invites"
 	"github.com/demes-chat/demes/internal/node/join"
 	"github.com/demes-chat/demes/internal/node/links"
 	"github.com/demes-chat/demes/internal/node/live"
@@ -84,6 +85,7 @@ type Node struct {
 	calls
 	*joins
 	cfg       Config
+	announcer *announcer
 	linker    *devices.Linker
 	dialer    *links.Dialer
 	publisher *publisher
@@ -109,8 +111,8 @@ type services struct {
 	deviceNames *profile.DeviceNames // what the user calls their own
 	news        *devices.News        // tells other devices of both
 	feeds       *view.Feeds
-	keeper      bool    // this device is a keeper in all its chats
-	offers      *offers // people who are invited by name
+	keeper      bool            // this device is a keeper in all its chats
+	offers      *invites.Offers // people who are invited by name
 	links       *links.Table
 	hub         *live.Hub
 	visits      visits
@@ -128,7 +130,7 @@ func New(cfg Config) (*Node, error) {
 	}
 	s := &services{log: cfg.Log, now: cfg.Now, timing: cfg.Timing, store: cfg.Store, hub: live.NewHub(), uploads: &uploads{}}
 	all := &chats{services: s, all: map[demes.ChatID]*runner{}, remnants: map[demes.ChatID]bool{}}
-	n := &Node{cfg: cfg, services: s, chats: all, calls: calls{all}}
+	n := &Node{cfg: cfg, services: s, chats: all, calls: calls{all}, announcer: newAnnouncer(all)}
 	err := n.openProfile()
 	if err != nil {
 		return nil, err
@@ -140,13 +142,14 @@ func New(cfg Config) (*Node, error) {
 	n.linker = devices.NewLinker(devices.LinkerConfig{
 		Account: n.account(), Addresses: n.linkAddresses, Chats: n.forAddedDevice, Publish: n.hub.Publish, Now: n.now, Log: n.log,
 	})
-	if n.offers, err = openOffers(all); err != nil {
+	n.offers, err = invites.OpenOffers(invites.Config{Values: n.store, Chats: offerer{n.calls}, IsBlocked: n.consent.IsBlocked, Now: n.now, Log: n.log})
+	if err != nil {
 		return nil, fmt.Errorf("open offers: %w", err)
 	}
 	n.drive = openDrive(n.chats, cfg.Files, cfg.MaxFiles)
 	n.feeds = view.Open(view.Config{
 		Store: n.store, Me: n.me, Verified: n.verified, Consent: n.consent, Drive: n.drive, Hub: n.hub,
-		Invited: n.offers.of, IsUp: n.links.IsUp, Path: n.path, Now: n.now, Log: n.log,
+		Invited: n.offers.Of, IsUp: n.links.IsUp, Path: n.path, Now: n.now, Log: n.log,
 	})
 	if err := n.openChats(); err != nil {
 		return nil, fmt.Errorf("open chats: %w", err)
@@ -157,7 +160,7 @@ func New(cfg Config) (*Node, error) {
 	if err := n.openFileLimit(); err != nil {
 		return nil, fmt.Errorf("read how much space files may take: %w", err)
 	}
-	if n.transport, err = cfg.OpenTransport(n.me.Key, newHandler(n.chats, n.linker)); err != nil {
+	if n.transport, err = cfg.OpenTransport(n.me.Key, newHandler(n.chats, n.announcer, n.linker)); err != nil {
 		return nil, fmt.Errorf("open transport: %w", err)
 	}
 	n.writer = newWriter(cfg.Store)
@@ -175,7 +178,7 @@ func New(cfg Config) (*Node, error) {
 		Profile: n.me, Returns: n.returns, Chats: &entrance{chats: n.chats}, ChatConfig: n.chatConfig(), Network: n.transport,
 		Publish: n.hub.Publish, Now: n.now, Log: n.log, Keeper: n.keeper,
 	})
-	n.offers.start(n.joins)
+	n.announcer.start(n.joins)
 	n.news.Start()
 	if cfg.OpenLobby {
 		if err := n.openLobby(); err != nil {

@@ -8,18 +8,16 @@ import (
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat"
 	"github.com/demes-chat/demes/internal/chat/membership"
+	"github.com/demes-chat/demes/internal/node/invites"
 )
-
-// inviteID names an invite by its public key, which lets nobody in.
-func inviteID(key [32]byte) string { return demes.Hash(key).String() }
 
 // InviteID returns the id of the invite that a link leads to; empty if it is no invite link.
 func (cs calls) InviteID(link string) string {
-	key, err := inviteKey(link)
+	key, err := invites.Key(link)
 	if err != nil {
 		return ""
 	}
-	return inviteID(key)
+	return invites.ID(key)
 }
 
 // Invites lists the open invites of a chat. Those that expire first come first.
@@ -28,10 +26,7 @@ func (cs calls) Invites(ctx context.Context, id demes.ChatID) ([]demes.OpenInvit
 	if err != nil {
 		return nil, err
 	}
-	named := map[string]string{}
-	for _, one := range cs.offers.all() {
-		named[cs.InviteID(one.Link)] = one.Name
-	}
+	named := cs.offers.Names()
 	return ask(ctx, r, func(c *chat.Chat, now demes.Now) error {
 		c.Now = now // a quiet chat has not looked at the clock for long
 		return nil
@@ -41,9 +36,9 @@ func (cs calls) Invites(ctx context.Context, id demes.ChatID) ([]demes.OpenInvit
 		}
 		for _, i := range c.Membership.Invites() {
 			out = append(out, demes.OpenInviteView{
-				ID: inviteID(i.Key), By: demes.Peer{Device: i.Author.String(), Name: c.Name(i.Author)}, UsesLeft: int(i.UsesLeft),
+				ID: invites.ID(i.Key), By: demes.Peer{Device: i.Author.String(), Name: c.Name(i.Author)}, UsesLeft: int(i.UsesLeft),
 				ExpiresAt: time.UnixMilli(i.NotAfter).UTC(), History: i.History, Keeper: i.Keeper,
-				For: named[inviteID(i.Key)], CanCancel: c.Membership.MayRevoke(c.Self, i.Author),
+				For: named[i.Key], CanCancel: c.Membership.MayRevoke(c.Self, i.Author),
 			})
 		}
 		return out, nil
@@ -55,7 +50,7 @@ func (cs calls) Invites(ctx context.Context, id demes.ChatID) ([]demes.OpenInvit
 func (cs calls) CancelInvite(ctx context.Context, id demes.ChatID, invite string) error {
 	return cs.actIn(ctx, id, func(c *chat.Chat, now demes.Now) error {
 		open := c.Membership.Invites()
-		at := slices.IndexFunc(open, func(i membership.Invite) bool { return inviteID(i.Key) == invite })
+		at := slices.IndexFunc(open, func(i membership.Invite) bool { return invites.ID(i.Key) == invite })
 		if at < 0 {
 			return demes.Problem(demes.CodeUnknownInvite, "There is no such open link",
 				"It may be used up, expired or cancelled already. See the open links with: demes invites.")

@@ -121,15 +121,8 @@ func (cs calls) AddPeople(ctx context.Context, id demes.ChatID, people []demes.A
 		if slices.ContainsFunc(r.feed.Last().Members, func(m demes.MemberView) bool { return m.Account == account.String() }) {
 			continue
 		}
-		link, _, err := cs.Invite(ctx, id, 1, offerFor, history)
-		if err != nil {
-			return err
-		}
-		one := offer{Chat: id.String(), Account: account.String(), Name: cs.nameOf(account.String()), Link: link, History: history}
-		err = cs.offers.update(func(all []offer) []offer {
-			return append(slices.DeleteFunc(all, func(o offer) bool { return o.Chat == one.Chat && o.Account == one.Account }), one)
-		})
-		if err != nil {
+		person := demes.PersonView{Account: account.String(), Name: cs.nameOf(account.String())}
+		if err := cs.offers.Add(ctx, id, person, history); err != nil {
 			return err
 		}
 	}

@@ -14,35 +14,35 @@ import (
 // such a chat offer the revoked device's place to the person's other devices (docs/protocol.md#revocations).
 
 // offerPlaces offers the places of revoked devices to the other devices of their people that are online.
-func (o *offers) offerPlaces(ctx context.Context) {
-	if len(o.chats.revocations.Devices()) == 0 {
+func (a *announcer) offerPlaces(ctx context.Context) {
+	if len(a.chats.revocations.Devices()) == 0 {
 		return
 	}
-	for _, r := range o.chats.runners() {
+	for _, r := range a.chats.runners() {
 		in := r.members.Load()
 		if in == nil {
 			continue
 		}
 		for _, account := range in.vacant {
-			for _, device := range o.chats.online(account.String()) {
-				if _, there := in.devices[device]; !there && account != o.chats.me.Account {
-					o.offerPlace(ctx, r, wire.AccountDevice{Account: account, Device: device})
+			for _, device := range a.chats.online(account.String()) {
+				if _, there := in.devices[device]; !there && account != a.chats.me.Account {
+					a.offerPlace(ctx, r, wire.AccountDevice{Account: account, Device: device})
 				}
 			}
 		}
 	}
 }
 
-func (o *offers) offerPlace(ctx context.Context, r *runner, to wire.AccountDevice) {
+func (a *announcer) offerPlace(ctx context.Context, r *runner, to wire.AccountDevice) {
 	name := r.id.String() + " " + to.Device.String()
-	if at, sent := o.sent[name]; sent && o.chats.now().Mono-at < offerAgain.Milliseconds() {
+	if at, sent := a.sent[name]; sent && a.chats.now().Mono-at < announceAgain.Milliseconds() {
 		return
 	}
-	o.sent[name] = o.chats.now().Mono
+	a.sent[name] = a.chats.now().Mono
 	place, err := ask(ctx, r, nil, func(c *chat.Chat) (*wire.AddedChat, error) { return r.placeFor(c, to), nil })
 	if err == nil && place != nil {
 		// Without an answer, it hears of the chat again.
-		_, _, _ = o.chats.transport.Join(ctx, wire.Target{Device: to.Device[:]}, wire.Marshal(&wire.JoinAsk{Place: place}))
+		_, _, _ = a.chats.transport.Join(ctx, wire.Target{Device: to.Device[:]}, wire.Marshal(&wire.JoinAsk{Place: place}))
 	}
 }
 
@@ -72,22 +72,22 @@ func (r *runner) placeFor(c *chat.Chat, to wire.AccountDevice) *wire.AddedChat {
 
 // takePlace joins a chat in which, as a member of another chat says, this account has or had a revoked device. The
 // welcome has to prove that: an offer is no way to bring somebody into a new chat.
-func (o *offers) takePlace(from demes.DeviceID, place *wire.AddedChat) []byte {
-	joins, known := o.ready(), false
-	o.chats.with(func(m demes.MemberView) { known = known || m.Device == from.String() })
+func (a *announcer) takePlace(from demes.DeviceID, place *wire.AddedChat) []byte {
+	joins, known := a.joins.Load(), false
+	a.chats.with(func(m demes.MemberView) { known = known || m.Device == from.String() })
 	id := demes.ChatID(wire.HashOf(place.GetChat()))
-	if !known || joins == nil || !o.chats.hasRevokedOwn() || o.chats.runner(id) != nil || o.chats.isDeleted(id) {
+	if !known || joins == nil || !a.chats.hasRevokedOwn() || a.chats.runner(id) != nil || a.chats.isDeleted(id) {
 		return refused(demes.CodeRefused)
 	}
-	waiting, err := o.chats.returns.All()
+	waiting, err := a.chats.returns.All()
 	waiting = slices.DeleteFunc(waiting, func(r profile.Return) bool { return !r.Offered })
-	if err != nil || len(waiting) >= MaxBrought || o.chats.room() != nil {
+	if err != nil || len(waiting) >= MaxBrought || a.chats.room() != nil {
 		return refused(demes.CodeTooMany)
 	}
 	one := profile.NewReturn(place)
 	one.Offered = true
 	if err := joins.Return(one); err != nil {
-		o.chats.log.Warn("a chat of a revoked device cannot be joined", "err", err)
+		a.chats.log.Warn("a chat of a revoked device cannot be joined", "err", err)
 		return refused(demes.CodeTooMany)
 	}
 	return wire.Marshal(&wire.JoinAnswer{State: wire.JoinAnswer_WAITING})

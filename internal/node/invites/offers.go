@@ -1,0 +1,242 @@
+package invites
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"log/slog"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/node/profile"
+	"github.com/demes-chat/demes/internal/wire"
+)
+
+const (
+	// valueOffers is the profile's value with the offers that are still open.
+	valueOffers = "offers"
+	// maxOffers bounds these: a chat cannot have more open invites either.
+	maxOffers = 256
+	// offerFor is how long an offer waits for a person who is offline.
+	offerFor = 90 * 24 * time.Hour
+	// offerAgain is when a device that took an offer, but is not in the chat yet, gets it
+	// again.
+	offerAgain = time.Minute
+)
+
+// Status says what has become of an invite.
+type Status int
+
+// The states of an invite.
+const (
+	Valid     Status = iota
+	Cancelled        // for good
+	Renewable        // cancelled by the removal of somebody else, and this device may still invite
+)
+
+// Chats are the chats that this device is in.
+type Chats interface {
+	// View returns the last view of a chat. runs is false if this device has no such chat.
+	View(id demes.ChatID) (v demes.ChatView, runs bool)
+	// Invite makes an invite link: see node.Node.Invite.
+	Invite(ctx context.Context, id demes.ChatID, uses int, validFor time.Duration, history bool) (link string, expires time.Time, err error)
+	// Status says what has become of the invite with a key, which was made for a person.
+	Status(ctx context.Context, id demes.ChatID, key [32]byte, invited demes.AccountID) (Status, error)
+	// Offer sends a question of the join protocol to a person who shares a chat with this device.
+	// It returns nil if none of their devices is online and has time for it.
+	Offer(ctx context.Context, to demes.AccountID, question []byte) *wire.JoinAnswer
+	// Show tells pages that an offer of a chat is closed.
+	Show(ctx context.Context, id demes.ChatID)
+}
+
+// Config is what offers need of the node.
+type Config struct {
+	Values    profile.Values
+	Chats     Chats
+	IsBlocked func(demes.AccountID) bool
+	Now       func() demes.Now
+	Log       *slog.Logger
+}
+
+// offer is an invite for somebody whom this device knows from another chat.
+type offer struct {
+	Chat    string `json:"chat"`
+	Account string `json:"account"`
+	Name    string `json:"name"`
+	Link    string `json:"link"`
+	History bool   `json:"history,omitempty"` // the link shares the history
+}
+
+// Offers are the invites that wait until one of their person's devices is online.
+type Offers struct {
+	cfg  Config
+	sent map[string]int64 // Mono ms when an offer was taken, by link. Only Send uses it
+
+	mu   sync.Mutex
+	open []offer
+}
+
+// OpenOffers loads the offers of a profile.
+func OpenOffers(cfg Config) (*Offers, error) {
+	o := &Offers{cfg: cfg, sent: map[string]int64{}}
+	raw, err := cfg.Values.Value(valueOffers)
+	if err == nil && len(raw) > 0 {
+		err = json.Unmarshal(raw, &o.open)
+	}
+	return o, err
+}
+
+// Add invites a person to a chat, in place of an earlier offer. With history, they can read older messages.
+func (o *Offers) Add(ctx context.Context, id demes.ChatID, to demes.PersonView, history bool) error {
+	link, _, err := o.cfg.Chats.Invite(ctx, id, 1, offerFor, history)
+	if err != nil {
+		return err
+	}
+	one := offer{Chat: id.String(), Account: to.Account, Name: to.Name, Link: link, History: history}
+	return o.update(func(all []offer) []offer {
+		return append(slices.DeleteFunc(all, func(old offer) bool { return old.Chat == one.Chat && old.Account == one.Account }), one)
+	})
+}
+
+// Forget closes the offers of a chat that is deleted.
+func (o *Offers) Forget(id demes.ChatID) error {
+	return o.drop(func(one offer) bool { return one.Chat == id.String() })
+}
+
+// Names returns for whom the open offers are, by the keys of their invites.
+func (o *Offers) Names() map[[32]byte]string {
+	names := map[[32]byte]string{}
+	for _, one := range o.all() {
+		if key, err := Key(one.Link); err == nil {
+			names[key] = one.Name
+		}
+	}
+	return names
+}
+
+// all returns the open offers.
+func (o *Offers) all() []offer {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	return slices.Clone(o.open)
+}
+
+// Of returns the people who have an offer for a chat.
+func (o *Offers) Of(chat demes.ChatID) (out []demes.PersonView) {
+	for _, one := range o.all() {
+		if one.Chat == chat.String() {
+			out = append(out, demes.PersonView{Account: one.Account, Name: one.Name})
+		}
+	}
+	return out
+}
+
+// drop closes some offers.
+func (o *Offers) drop(which func(offer) bool) error {
+	return o.update(func(all []offer) []offer { return slices.DeleteFunc(all, which) })
+}
+
+// update stores what change makes of the open offers.
+func (o *Offers) update(change func([]offer) []offer) error {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	next := change(slices.Clone(o.open))
+	if len(next) > maxOffers {
+		return demes.Problem(demes.CodeTooMany, "Too many people have not answered yet", "Wait until some of them have come online.")
+	}
+	raw, err := json.Marshal(next)
+	if err == nil {
+		err = o.cfg.Values.SetValue(valueOffers, raw)
+	}
+	if err != nil {
+		return fmt.Errorf("store offers: %w", err)
+	}
+	o.open = next
+	return nil
+}
+
+// Send sends the offers whose people are online, and closes those that are over. One goroutine
+// calls it, again and again.
+func (o *Offers) Send(ctx context.Context) error {
+	for _, one := range o.all() {
+		id, _ := demes.ParseChatID(one.Chat) // a wrong one does not run
+		if v, runs := o.cfg.Chats.View(id); runs && !one.isOver(v, o.cfg.Now()) && o.pursue(ctx, id, one) {
+			continue
+		}
+		if err := o.drop(func(other offer) bool { return other == one }); err != nil {
+			return err
+		}
+		delete(o.sent, one.Link)
+		o.cfg.Chats.Show(ctx, id)
+	}
+	return nil
+}
+
+// isOver reports whether the person is in the chat, or cannot come in with this offer.
+func (one offer) isOver(v demes.ChatView, now demes.Now) bool {
+	link, err := wire.GetLink(one.Link)
+	expired := err != nil || now.Wall > link.GetNotAfterMs()
+	inviterIsOut := v.Phase == demes.PhaseLeft || v.Phase == demes.PhaseRemoved
+	joined := slices.ContainsFunc(v.Members, func(m demes.MemberView) bool { return m.Account == one.Account })
+	return expired || inviterIsOut || joined
+}
+
+// pursue sends an offer, or gives it a new link if a removal has cancelled its own. It reports
+// whether the offer stays open.
+func (o *Offers) pursue(ctx context.Context, id demes.ChatID, one offer) bool {
+	key, _ := Key(one.Link)                         // isOver has read it
+	account, _ := demes.ParseAccountID(one.Account) // this device wrote it
+	if o.cfg.IsBlocked(account) {
+		return false
+	}
+	status, err := o.cfg.Chats.Status(ctx, id, key, account)
+	switch {
+	case err != nil:
+		return true
+	case status == Valid:
+		return !o.isRefused(ctx, account, one)
+	case status == Renewable:
+		if err := o.renew(ctx, id, one); err != nil {
+			o.cfg.Log.Warn("an offer has no new link yet", "err", err)
+		}
+		return true
+	}
+	return false
+}
+
+// renew replaces the link of an offer by one that ends at the same time.
+func (o *Offers) renew(ctx context.Context, id demes.ChatID, one offer) error {
+	old, _ := wire.GetLink(one.Link) // isOver has read it
+	left := time.Duration(old.GetNotAfterMs()-o.cfg.Now().Wall) * time.Millisecond
+	link, _, err := o.cfg.Chats.Invite(ctx, id, 1, min(left, offerFor), one.History)
+	if err != nil {
+		return err
+	}
+	delete(o.sent, one.Link)
+	return o.update(func(all []offer) []offer {
+		if at := slices.Index(all, one); at >= 0 {
+			all[at].Link = link
+		}
+		return all
+	})
+}
+
+// isRefused sends an offer to a device of the person that is online, and reports whether it
+// turns the offer down.
+func (o *Offers) isRefused(ctx context.Context, to demes.AccountID, one offer) bool {
+	if at, sent := o.sent[one.Link]; sent && o.cfg.Now().Mono-at < offerAgain.Milliseconds() {
+		return false
+	}
+	link, _ := wire.GetLink(one.Link) // isOver has read it
+	answer := o.cfg.Chats.Offer(ctx, to, wire.Marshal(&wire.JoinAsk{Offer: link}))
+	if answer == nil { // the next Send asks again
+		return false
+	}
+	if answer.GetState() == wire.JoinAnswer_REFUSED {
+		return true
+	}
+	o.sent[one.Link] = o.cfg.Now().Mono
+	return false
+}

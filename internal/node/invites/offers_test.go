@@ -1,0 +1,157 @@
+package invites_test
+
+import (
+	"context"
+	"errors"
+	"log/slog"
+	"testing"
+	"time"
+
+	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/journal/journaltest"
+	"github.com/demes-chat/demes/internal/node/invites"
+	"github.com/demes-chat/demes/internal/wire"
+)
+
+var (
+	ducks = demes.ChatID{1}
+	bo    = demes.PersonView{Account: demes.AccountID{2}.String(), Name: "Bo"}
+)
+
+// inviter has one chat, and has invited Bo to it. It implements invites.Chats.
+type inviter struct {
+	t      *testing.T
+	offers *invites.Offers
+	store  *journaltest.MemoryStore
+	now    demes.Now
+
+	view    demes.ChatView
+	deleted bool
+	links   byte                        // made so far
+	status  map[[32]byte]invites.Status // of those that are not valid
+
+	blocked bool             // Bo
+	answer  *wire.JoinAnswer // of Bo; nil: offline
+	got     []*wire.Link     // by Bo
+}
+
+func newInviter(t *testing.T) *inviter {
+	i := &inviter{t: t, store: journaltest.NewMemoryStore(), view: demes.ChatView{Phase: demes.PhaseLive}, status: map[[32]byte]invites.Status{}}
+	i.restart()
+	if err := i.offers.Add(t.Context(), ducks, bo, false); err != nil {
+		t.Fatal(err)
+	}
+	return i
+}
+
+func (i *inviter) restart() {
+	var err error
+	i.offers, err = invites.OpenOffers(invites.Config{
+		Values: i.store, Chats: i, IsBlocked: func(demes.AccountID) bool { return i.blocked },
+		Now: func() demes.Now { return i.now }, Log: slog.New(slog.DiscardHandler),
+	})
+	if err != nil {
+		i.t.Fatal(err)
+	}
+}
+
+// after lets time pass, and sends the offers.
+func (i *inviter) after(d time.Duration) {
+	i.now.Mono, i.now.Wall = i.now.Mono+d.Milliseconds(), i.now.Wall+d.Milliseconds()
+	if err := i.offers.Send(i.t.Context()); err != nil {
+		i.t.Fatal(err)
+	}
+}
+
+// cancel cancels the links of all open offers.
+func (i *inviter) cancel(how invites.Status) {
+	for key := range i.offers.Names() {
+		i.status[key] = how
+	}
+}
+
+func (i *inviter) View(demes.ChatID) (demes.ChatView, bool) { return i.view, !i.deleted }
+func (i *inviter) Show(context.Context, demes.ChatID)       {}
+
+func (i *inviter) Invite(_ context.Context, id demes.ChatID, _ int, validFor time.Duration, _ bool) (string, time.Time, error) {
+	i.links++
+	link := &wire.Link{
+		Chat: id[:], Account: make([]byte, 32), Secret: append(make([]byte, 15), i.links),
+		NotAfterMs: i.now.Wall + validFor.Milliseconds(), Contacts: []*wire.Contact{{Device: make([]byte, 32)}},
+	}
+	return wire.PutLink(link), time.UnixMilli(link.NotAfterMs), nil
+}
+
+func (i *inviter) Status(_ context.Context, _ demes.ChatID, key [32]byte, _ demes.AccountID) (invites.Status, error) {
+	return i.status[key], nil
+}
+
+func (i *inviter) Offer(_ context.Context, _ demes.AccountID, question []byte) *wire.JoinAnswer {
+	if ask := (&wire.JoinAsk{}); i.answer != nil && wire.Unmarshal(question, ask) == nil {
+		i.got = append(i.got, ask.GetOffer())
+	}
+	return i.answer
+}
+
+func TestAnOfferWaitsForItsPersonAndIsRepeatedSeldom(t *testing.T) {
+	i := newInviter(t)
+	i.after(time.Hour)
+	i.restart()
+	i.answer = &wire.JoinAnswer{State: wire.JoinAnswer_WAITING}
+	for n, step := range []struct {
+		wait time.Duration
+		want int
+	}{{time.Second, 1}, {59 * time.Second, 1}, {time.Second, 2}} {
+		if i.after(step.wait); len(i.got) != step.want {
+			t.Errorf("at look %d Bo has got %d offers, want %d", n+1, len(i.got), step.want)
+		}
+	}
+	if got := i.offers.Of(ducks); len(got) != 1 || got[0] != bo {
+		t.Errorf("invited are %v, want Bo", got)
+	}
+}
+
+func TestAnOfferIsClosed(t *testing.T) {
+	for name, event := range map[string]func(*inviter){
+		"its person is in":      func(i *inviter) { i.view.Members = []demes.MemberView{{Account: bo.Account}} },
+		"its person refuses":    func(i *inviter) { i.answer = &wire.JoinAnswer{State: wire.JoinAnswer_REFUSED} },
+		"its person is blocked": func(i *inviter) { i.blocked = true },
+		"its link is cancelled": func(i *inviter) { i.cancel(invites.Cancelled) },
+		"its link has expired":  func(i *inviter) { i.now.Wall += (91 * 24 * time.Hour).Milliseconds() },
+		"the inviter has left":  func(i *inviter) { i.view.Phase = demes.PhaseLeft },
+		"the chat is deleted":   func(i *inviter) { i.deleted = true },
+	} {
+		t.Run(name, func(t *testing.T) {
+			i := newInviter(t)
+			event(i)
+			i.after(time.Second)
+			if i.restart(); len(i.offers.Of(ducks)) > 0 {
+				t.Error("Bo is still invited")
+			}
+		})
+	}
+}
+
+func TestARenewedOfferEndsWhenTheFirstWould(t *testing.T) {
+	i := newInviter(t)
+	i.answer = &wire.JoinAnswer{State: wire.JoinAnswer_WAITING}
+	i.after(time.Second)
+	i.cancel(invites.Renewable)
+	i.after(time.Hour)
+	i.after(time.Second)
+	if len(i.got) != 2 || string(i.got[0].GetSecret()) == string(i.got[1].GetSecret()) || i.got[0].GetNotAfterMs() != i.got[1].GetNotAfterMs() {
+		t.Errorf("Bo has got %v, want two links with the same end", i.got)
+	}
+}
+
+func TestAnOfferChangesOnlyOnceThatIsStored(t *testing.T) {
+	i, full := newInviter(t), errors.New("the disk is full")
+	i.store.Fail(full)
+	if err := i.offers.Forget(ducks); !errors.Is(err, full) || len(i.offers.Of(ducks)) != 1 {
+		t.Errorf("forgetting on a full disk: %v, and %v are invited; want the error, and Bo", err, i.offers.Of(ducks))
+	}
+	i.store.Fail(nil)
+	if err := i.offers.Add(t.Context(), ducks, bo, true); err != nil || len(i.offers.Of(ducks)) != 1 {
+		t.Errorf("inviting Bo again: %v, and %v are invited; want Bo once", err, i.offers.Of(ducks))
+	}
+}
