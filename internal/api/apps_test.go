@@ -1,11 +1,13 @@
 package api
 
 import (
+	"fmt"
 	"net/http"
 	"net/http/httptest"
 	"net/url"
 	"strings"
 	"testing"
+	"testing/synctest"
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/miniapp"
@@ -21,64 +23,70 @@ func browse(s *Server, path string) *httptest.ResponseRecorder {
 }
 
 func TestAnAppIsSentStartedAndUpdated(t *testing.T) {
-	s, _ := newTestServer(t)
-	chat := started(t, s)
-	own := httptest.NewRecorder()
-	s.ServeHTTP(own, httptest.NewRequest(http.MethodGet, "http://localhost:3000/apps/checklist.xdc", nil))
-	if own.Code != http.StatusOK || own.Header().Get("Content-Type") != miniapp.Type {
-		t.Fatalf("an app that comes with DeMes: %d %s", own.Code, own.Header())
-	}
-	sendTo(t, s, chat, "name="+url.QueryEscape("Our list.xdc"), own.Body.String())
-	sent := only(t, s, chat)
-	if sent.App == nil || sent.App.Name != "Our list" {
-		t.Fatalf("sent %+v", sent)
-	}
-	at := "chats/" + chat + "/apps"
-	var list appsOutput
-	if want(t, s, 200, ask{path: at}, &list); len(list.Apps) != 1 {
-		t.Errorf("the chat has the apps %+v", list)
-	}
-	at += "/" + sent.ID
-	want(t, s, 202, ask{method: "POST", path: at + "/updates", body: `{"payload":{"add":"Milk"},"summary":"0/1"}`}, nil)
-	want(t, s, 202, ask{method: "POST", path: at + "/updates", body: `{"payload":null}`}, nil)
-	var updates demes.AppUpdatesView
-	if want(t, s, 200, ask{path: at + "/updates?after=1"}, &updates); len(updates.Updates) != 1 || string(updates.Updates[0].Payload) != "null" || updates.Earlier != 1 {
-		t.Errorf("after the first update: %+v", updates)
-	}
-	refused(t, s, 400, demes.CodeBadInput, ask{method: "POST", path: at + "/updates", body: `{"summary":"no data"}`})
+	synctest.Test(t, func(t *testing.T) {
+		s, _ := newTestServer(t)
+		chat := started(t, s)
+		own := httptest.NewRecorder()
+		s.ServeHTTP(own, httptest.NewRequest(http.MethodGet, "http://localhost:3000/apps/checklist.xdc", nil))
+		if own.Code != http.StatusOK || own.Header().Get("Content-Type") != miniapp.Type {
+			t.Fatalf("an app that comes with DeMes: %d %s", own.Code, own.Header())
+		}
+		sendTo(t, s, chat, "name="+url.QueryEscape("Our list.xdc"), own.Body.String())
+		rest()
+		sent := only(t, s, chat)
+		if sent.App == nil || sent.App.Name != "Our list" {
+			t.Fatalf("sent %+v", sent)
+		}
+		at := "chats/" + chat + "/apps"
+		var list appsOutput
+		if want(t, s, 200, ask{path: at}, &list); len(list.Apps) != 1 {
+			t.Errorf("the chat has the apps %+v", list)
+		}
+		at += "/" + sent.ID
+		carriedOut(t, s, ask{method: "POST", path: at + "/updates", body: `{"payload":{"add":"Milk"},"summary":"0/1"}`}, nil)
+		carriedOut(t, s, ask{method: "POST", path: at + "/updates", body: `{"payload":null}`}, nil)
+		var updates demes.AppUpdatesView
+		if want(t, s, 200, ask{path: at + "/updates"}, &updates); len(updates.Updates) != 2 {
+			t.Fatalf("the app has the updates %+v", updates)
+		}
+		if want(t, s, 200, ask{path: fmt.Sprint(at, "/updates?after=", updates.Updates[0].Serial)}, &updates); len(updates.Updates) != 1 || string(updates.Updates[0].Payload) != "null" || updates.Earlier != 1 {
+			t.Errorf("after the first update: %+v", updates)
+		}
+		refused(t, s, 400, demes.CodeBadInput, ask{method: "POST", path: at + "/updates", body: `{"summary":"no data"}`})
 
-	want(t, s, 204, ask{method: "PUT", path: at + "/storage", body: `{"items":{"level":"7"}}`}, nil)
-	var run runOutput
-	if want(t, s, 201, ask{method: "POST", path: at + "/runs"}, &run); run.Stored["level"] != "7" {
-		t.Errorf("the app has stored %v", run.Stored)
-	}
-	for path, about := range map[string]struct{ media, has string }{
-		"":             {"text/html", `<!doctype html><script src="` + run.Path + `webxdc.js"></script>`},
-		"index.html":   {"text/html", "<main>"},
-		"checklist.js": {"text/javascript", "delete this.RTCPeerConnection"},
-		"webxdc.js":    {"text/javascript", "delete this.RTCPeerConnection"},
-	} {
-		w := browse(s, run.Path+path)
-		policy := w.Header().Get("Content-Security-Policy")
-		if w.Code != 200 || !strings.HasPrefix(w.Header().Get("Content-Type"), about.media) || !strings.Contains(w.Body.String(), about.has) {
-			t.Errorf("%q: %d %s", path, w.Code, w.Body)
+		want(t, s, 204, ask{method: "PUT", path: at + "/storage", body: `{"items":{"level":"7"}}`}, nil)
+		var run runOutput
+		if want(t, s, 201, ask{method: "POST", path: at + "/runs"}, &run); run.Stored["level"] != "7" {
+			t.Errorf("the app has stored %v", run.Stored)
 		}
-		if only := w.Header().Get("Connection-Allowlist"); only != "(response-origin)" {
-			t.Errorf("%q lets the app connect to %q", path, only)
+		for path, about := range map[string]struct{ media, has string }{
+			"":             {"text/html", `<!doctype html><script src="` + run.Path + `webxdc.js"></script>`},
+			"index.html":   {"text/html", "<main>"},
+			"checklist.js": {"text/javascript", "delete this.RTCPeerConnection"},
+			"webxdc.js":    {"text/javascript", "delete this.RTCPeerConnection"},
+		} {
+			w := browse(s, run.Path+path)
+			policy := w.Header().Get("Content-Security-Policy")
+			if w.Code != 200 || !strings.HasPrefix(w.Header().Get("Content-Type"), about.media) || !strings.Contains(w.Body.String(), about.has) {
+				t.Errorf("%q: %d %s", path, w.Code, w.Body)
+			}
+			if only := w.Header().Get("Connection-Allowlist"); only != "(response-origin)" {
+				t.Errorf("%q lets the app connect to %q", path, only)
+			}
+			if !strings.HasPrefix(policy, "sandbox allow-scripts allow-forms; default-src http://localhost:3000"+run.Path+" ") || strings.Contains(policy, "script-src 'unsafe-inline'") {
+				t.Errorf("%q has the policy %s", path, policy)
+			}
 		}
-		if !strings.HasPrefix(policy, "sandbox allow-scripts allow-forms; default-src http://localhost:3000"+run.Path+" ") || strings.Contains(policy, "script-src 'unsafe-inline'") {
-			t.Errorf("%q has the policy %s", path, policy)
+		for _, path := range []string{run.Path + "secret.txt", runPath, runPath + "guessed/index.html"} {
+			if w := browse(s, path); w.Code != http.StatusNotFound {
+				t.Errorf("%s: %d", path, w.Code)
+			}
 		}
-	}
-	for _, path := range []string{run.Path + "secret.txt", runPath, runPath + "guessed/index.html"} {
-		if w := browse(s, path); w.Code != http.StatusNotFound {
-			t.Errorf("%s: %d", path, w.Code)
+		for range maxRuns {
+			want(t, s, 201, ask{method: "POST", path: at + "/runs"}, nil)
 		}
-	}
-	for range maxRuns {
-		want(t, s, 201, ask{method: "POST", path: at + "/runs"}, nil)
-	}
-	if w := browse(s, run.Path); w.Code != http.StatusNotFound {
-		t.Errorf("the first of %d running apps is still served", maxRuns+1)
-	}
+		if w := browse(s, run.Path); w.Code != http.StatusNotFound {
+			t.Errorf("the first of %d running apps is still served", maxRuns+1)
+		}
+	})
 }

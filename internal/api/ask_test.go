@@ -8,13 +8,16 @@ import (
 	"io"
 	"net/http"
 	"net/http/httptest"
+	"reflect"
 	"slices"
 	"strings"
 	"testing"
 	"testing/fstest"
+	"testing/synctest"
+	"time"
 
 	"github.com/demes-chat/demes"
-	"github.com/demes-chat/demes/internal/api/apitest"
+	"github.com/demes-chat/demes/internal/node/nodetest"
 )
 
 // The tests' server: what a page of it would be allowed to do.
@@ -31,14 +34,23 @@ var testPage = fstest.MapFS{
 	"SOURCE_HASH":     {Data: []byte("0123")},
 }
 
-func newTestServer(t testing.TB) (*Server, *apitest.Node) {
+// newTestServer serves the node of Ann, who is alone in her world.
+func newTestServer(t testing.TB) (*Server, *nodetest.Person) {
 	t.Helper()
-	node := apitest.NewNode()
-	s := New(Config{Node: node, UI: testPage, Port: testPort, Token: testToken, Faults: true,
-		Stats: func() Stats { return Stats{Chats: 3} }})
-	t.Cleanup(s.Close)
-	return s, node
+	ann := nodetest.ForTest(t).Add("Ann")
+	return serverOf(t, ann), ann
 }
+
+// serverOf serves a person's node until the test ends.
+func serverOf(t testing.TB, p *nodetest.Person) *Server {
+	s := New(Config{Node: p.Node, UI: testPage, Port: testPort, Token: testToken, Faults: true,
+		Stats: func() Stats { return Stats(p.Stats()) }})
+	t.Cleanup(s.Close)
+	return s
+}
+
+// stranger is a well-formed id of a device or an account that no node knows.
+var stranger = demes.DeviceID{9, 9, 9}.String()
 
 // ask is one request; the zero value of a field means what is usual.
 type ask struct {
@@ -94,20 +106,42 @@ func (a ask) to(s *Server) *httptest.ResponseRecorder {
 	return w
 }
 
-// want answers the request, fails unless it has this status, and reads what
-// came back into out when that is not nil.
+// want answers the request, fails unless it has this status and is what openapi.json describes,
+// and reads what came back into out when that is not nil.
 func want(t testing.TB, s *Server, status int, a ask, out any) {
 	t.Helper()
 	w := a.to(s)
 	if w.Code != status {
 		t.Fatalf("%s\n got %d %s\nwant %d", a, w.Code, w.Body, status)
 	}
+	checkAnswer(t, s, a, w)
 	if out == nil {
 		return
 	}
+	reflect.ValueOf(out).Elem().SetZero() // nothing of an earlier answer stays
 	if err := json.Unmarshal(w.Body.Bytes(), out); err != nil {
 		t.Fatalf("%s\nanswer %q: %v", a, w.Body, err)
 	}
+}
+
+// carriedOut wants a request accepted, and lets the nodes act on it. It needs a bubble.
+func carriedOut(t testing.TB, s *Server, a ask, out any) {
+	t.Helper()
+	want(t, s, http.StatusAccepted, a, out)
+	rest()
+}
+
+// rest lets a second of a bubble's time pass, and the nodes finish what is due.
+func rest() {
+	time.Sleep(time.Second)
+	synctest.Wait()
+}
+
+// viewOf fetches a chat.
+func viewOf(t testing.TB, s *Server, chat string) (view demes.ChatView) {
+	t.Helper()
+	want(t, s, 200, ask{path: "chats/" + chat}, &view)
+	return view
 }
 
 // refused checks that an answer is a well-formed problem of this status and code.
@@ -146,11 +180,10 @@ func readProblem(res *http.Response) (p Problem, err error) {
 	return p, nil
 }
 
-// started founds and starts a chat and returns its id.
+// started founds a chat without a lobby and returns its id.
 func started(t testing.TB, s *Server) string {
 	t.Helper()
 	var chat demes.ChatView
-	want(t, s, 201, ask{method: "POST", path: "chats", body: `{"title":"Ducks","lobby":true}`}, &chat)
-	want(t, s, 202, ask{method: "POST", path: "chats/" + chat.ID + "/start"}, nil)
+	want(t, s, 201, ask{method: "POST", path: "chats", body: `{"title":"Ducks"}`}, &chat)
 	return chat.ID
 }

@@ -7,7 +7,6 @@ import (
 	"testing"
 
 	"github.com/demes-chat/demes"
-	"github.com/demes-chat/demes/internal/api/apitest"
 )
 
 var badIDs = []string{
@@ -17,9 +16,8 @@ var badIDs = []string{
 }
 
 func TestIDsThatNameNothing(t *testing.T) {
-	s, _ := newTestServer(t)
-	chat := started(t, s)
-	stranger := demes.ChatID{77}.String()
+	s, ann := newTestServer(t)
+	chat, own := started(t, s), ann.DeviceID.String()
 	for _, raw := range append([]string{stranger}, badIDs...) {
 		id, err := url.PathUnescape(raw)
 		if err != nil {
@@ -36,14 +34,14 @@ func TestIDsThatNameNothing(t *testing.T) {
 			{method: "POST", path: "chats/" + id + "/handover"}, {method: "POST", path: "chats/" + id + "/continue"},
 			{method: "POST", path: "chats/" + id + "/join-them"},
 			{method: "POST", path: "chats/" + id + "/messages", body: `{"text":"x"}`},
-			{method: "POST", path: "chats/" + id + "/knocks/" + apitest.Other.String(), body: `{"admit":true}`},
-			{method: "DELETE", path: "chats/" + id + "/members/" + apitest.Other.String()},
+			{method: "POST", path: "chats/" + id + "/knocks/" + stranger, body: `{"admit":true}`},
+			{method: "DELETE", path: "chats/" + id + "/members/" + stranger},
 			{method: "PATCH", path: "chats/" + id, body: `{"title":"x"}`}, {method: "PATCH", path: "chats/" + id, body: `{"settings":{}}`},
-			{method: "PUT", path: "chats/" + id + "/members/" + apitest.Other.String() + "/role", body: `{"role":"admin"}`},
-			{method: "PATCH", path: "chats/" + id + "/messages/" + apitest.Device.String() + "/1", body: `{"text":"x"}`},
-			{method: "DELETE", path: "chats/" + id + "/messages/" + apitest.Device.String() + "/1"},
-			{method: "PUT", path: "chats/" + id + "/messages/" + apitest.Device.String() + "/1/reactions/👍"},
-			{method: "DELETE", path: "chats/" + id + "/messages/" + apitest.Device.String() + "/1/reactions/👍"},
+			{method: "PUT", path: "chats/" + id + "/members/" + stranger + "/role", body: `{"role":"admin"}`},
+			{method: "PATCH", path: "chats/" + id + "/messages/" + own + "/1", body: `{"text":"x"}`},
+			{method: "DELETE", path: "chats/" + id + "/messages/" + own + "/1"},
+			{method: "PUT", path: "chats/" + id + "/messages/" + own + "/1/reactions/👍"},
+			{method: "DELETE", path: "chats/" + id + "/messages/" + own + "/1/reactions/👍"},
 		} {
 			refused(t, s, 404, demes.CodeUnknownChat, a)
 		}
@@ -51,8 +49,8 @@ func TestIDsThatNameNothing(t *testing.T) {
 		refused(t, s, 404, demes.CodeUnknownMember, ask{method: "POST", path: "chats/" + chat + "/knocks/" + id, body: `{"admit":true}`})
 		refused(t, s, 404, demes.CodeUnknownJoin, ask{path: "joins/" + id})
 		refused(t, s, 404, demes.CodeUnknownMember, ask{method: "PUT", path: "chats/" + chat + "/members/" + id + "/role", body: `{"role":"admin"}`})
-		for _, message := range []string{id + "/1", apitest.Device.String() + "/" + id, apitest.Device.String() + "/99"} {
-			if id == "1" || len(message) > 32+53 && strings.HasPrefix(message, apitest.Device.String()) {
+		for _, message := range []string{id + "/1", own + "/" + id, own + "/99"} {
+			if id == "1" || len(message) > 32+53 && strings.HasPrefix(message, own) {
 				continue // a seq is short
 			}
 			at := "chats/" + chat + "/messages/" + message
@@ -90,9 +88,9 @@ func withBodies(chat string) []ask {
 		{method: "PATCH", path: "node"}, {method: "POST", path: "session"}, {method: "POST", path: "chats"}, {method: "POST", path: "joins"},
 		{method: "PUT", path: "faults"}, {method: "POST", path: "chats/" + chat + "/messages"}, {method: "POST", path: "chats/" + chat + "/read"},
 		{method: "POST", path: "chats/" + chat + "/invites"}, {method: "POST", path: "chats/" + chat + "/handover"},
-		{method: "POST", path: "chats/" + chat + "/continue"}, {method: "POST", path: "chats/" + chat + "/knocks/" + apitest.Other.String()},
-		{method: "PATCH", path: "chats/" + chat}, {method: "PATCH", path: "chats/" + chat + "/messages/" + apitest.Device.String() + "/1"},
-		{method: "PUT", path: "chats/" + chat + "/members/" + apitest.Other.String() + "/role"},
+		{method: "POST", path: "chats/" + chat + "/continue"}, {method: "POST", path: "chats/" + chat + "/knocks/" + stranger},
+		{method: "PATCH", path: "chats/" + chat}, {method: "PATCH", path: "chats/" + chat + "/messages/" + stranger + "/1"},
+		{method: "PUT", path: "chats/" + chat + "/members/" + stranger + "/role"},
 	}
 }
 
@@ -101,18 +99,18 @@ func TestFieldsOfTheWrongType(t *testing.T) {
 	chat := started(t, s)
 	in := "chats/" + chat
 	for path, fields := range map[string][]string{
-		"PATCH node":               {"name:string"},
-		"POST session":             {"code:string"},
-		"POST chats":               {"title:string"},
-		"POST joins":               {"link:string?", "address:string?", "name:string?"},
-		"POST " + in + "/messages": {"text:string", "reply_to:string?", "files:array?"},
-		"POST " + in + "/read":     {"position:integer"},
-		"POST " + in + "/invites":  {"uses:integer?", "expires_in_s:integer?"},
-		"POST " + in + "/handover": {"device:string?"},
-		"POST " + in + "/knocks/" + apitest.Other.String(): {"admit:boolean"},
-		"PATCH " + in: {"title:string?", "settings:object?"},
-		"PATCH " + in + "/messages/" + apitest.Device.String() + "/1": {"text:string"},
-		"PUT " + in + "/members/" + apitest.Other.String() + "/role":  {"role:string"},
+		"PATCH node":                         {"name:string"},
+		"POST session":                       {"code:string"},
+		"POST chats":                         {"title:string"},
+		"POST joins":                         {"link:string?", "address:string?", "name:string?"},
+		"POST " + in + "/messages":           {"text:string", "reply_to:string?", "files:array?"},
+		"POST " + in + "/read":               {"position:integer"},
+		"POST " + in + "/invites":            {"uses:integer?", "expires_in_s:integer?"},
+		"POST " + in + "/handover":           {"device:string?"},
+		"POST " + in + "/knocks/" + stranger: {"admit:boolean"},
+		"PATCH " + in:                        {"title:string?", "settings:object?"},
+		"PATCH " + in + "/messages/" + stranger + "/1": {"text:string"},
+		"PUT " + in + "/members/" + stranger + "/role": {"role:string"},
 		"PUT faults": {"links:array"},
 	} {
 		method, path, _ := strings.Cut(path, " ")
@@ -145,9 +143,10 @@ func TestValuesOutOfRange(t *testing.T) {
 	chat := started(t, s)
 	in := "chats/" + chat
 	key := func(k string) map[string]string { return map[string]string{"Idempotency-Key": k} }
-	device := apitest.Other.String()
-	want(t, s, 202, ask{method: "POST", path: in + "/messages", body: `{"text":"x"}`}, nil)
-	reactions := in + "/messages/" + apitest.Device.String() + "/1/reactions/"
+	device := stranger
+	var sent demes.MessageView
+	want(t, s, 202, ask{method: "POST", path: in + "/messages", body: `{"text":"x"}`}, &sent)
+	reactions := in + "/messages/" + sent.ID + "/reactions/"
 	for _, a := range []ask{
 		{method: "PATCH", path: "node", body: `{"name":""}`}, {method: "PATCH", path: "node", body: `{"name":" \t "}`},
 		{method: "PATCH", path: "node", body: `{"name":"a\nb"}`}, {method: "PATCH", path: "node", body: `{"name":"a\u0000b"}`},
@@ -199,8 +198,9 @@ func TestValuesOutOfRange(t *testing.T) {
 
 func TestTextsThatAreEmptyOrTooLong(t *testing.T) {
 	s, _ := newTestServer(t)
+	chat := started(t, s)
 	send := func(text string) ask {
-		return ask{method: "POST", path: "chats/" + s.mustChat(t) + "/messages", body: `{"text":"` + text + `"}`}
+		return ask{method: "POST", path: "chats/" + chat + "/messages", body: `{"text":"` + text + `"}`}
 	}
 	for _, text := range []string{"", " ", `\n\n`, `\t`, `\u00a0`, `\u2003`, `\u200b`, `\u202e \u2066`, `\u0000`, `\ufeff\u00ad`} {
 		refused(t, s, 400, demes.CodeTextEmpty, send(text))
@@ -210,16 +210,6 @@ func TestTextsThatAreEmptyOrTooLong(t *testing.T) {
 	refused(t, s, 400, demes.CodeTextTooLong, send(strings.Repeat("x", demes.MaxText+1)))
 	refused(t, s, 400, demes.CodeTextTooLong, send(strings.Repeat(`\u00e9`, demes.MaxText/2+1)))
 	refused(t, s, 400, demes.CodeTextTooLong, send(strings.Repeat("x", 1_000_000)))
-}
-
-// mustChat is the one chat of the server's node, started.
-func (s *Server) mustChat(t *testing.T) string {
-	var chats chatsOutput
-	want(t, s, 200, ask{path: "chats"}, &chats)
-	if len(chats.Chats) == 0 {
-		return started(t, s)
-	}
-	return chats.Chats[0].ID
 }
 
 func TestBodiesThatAreTooLarge(t *testing.T) {
@@ -248,7 +238,7 @@ func TestMethodsThatACallDoesNotTake(t *testing.T) {
 		"node": "GET HEAD PATCH", "chats": "GET HEAD POST", "chats/" + chat: "DELETE GET HEAD PATCH", "chats/" + chat + "/start": "POST",
 		"chats/" + chat + "/leave": "POST", "chats/" + chat + "/typing": "POST", "chats/" + chat + "/read": "POST",
 		"chats/" + chat + "/invites": "GET HEAD POST", "chats/" + chat + "/messages": "GET HEAD POST", "chats/" + chat + "/handover": "POST", "chats/" + chat + "/continue": "POST",
-		"chats/" + chat + "/knocks/" + apitest.Other.String(): "POST", "chats/" + chat + "/members/" + apitest.Other.String(): "DELETE",
+		"chats/" + chat + "/knocks/" + stranger: "POST", "chats/" + chat + "/members/" + stranger: "DELETE",
 		"chats/" + chat + "/messages/x/1": "DELETE GET HEAD PATCH", "chats/" + chat + "/messages/x/1/reactions/x": "DELETE PUT", "chats/" + chat + "/members/x/role": "PUT",
 		"joins": "POST", "joins/x": "GET HEAD", "faults": "GET HEAD PUT", "shutdown": "POST", "session": "POST", "contact": "GET HEAD",
 		"live": "GET HEAD", "openapi.json": "GET HEAD", "/healthz": "GET HEAD", "/metrics": "GET HEAD", "/debug/pprof/": "GET HEAD",

@@ -14,7 +14,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/demes-chat/demes/internal/api/apitest"
+	"github.com/demes-chat/demes/internal/node/nodetest"
 )
 
 // drawer is a Kept in memory.
@@ -95,19 +95,19 @@ func (p *page) answer(s *Server, port int, question string) (int, string) {
 	return status, token
 }
 
-func start(kept Kept, port int) *Server {
-	return New(Config{Node: apitest.NewNode(), Port: port, Token: NewToken(), Browsers: kept})
+func start(t *testing.T, kept Kept, port int) *Server {
+	return New(Config{Node: nodetest.ForTest(t).Add("Ann").Node, Port: port, Token: NewToken(), Browsers: kept})
 }
 
 func TestBrowserStaysSignedInAfterARestart(t *testing.T) {
 	kept := &drawer{}
-	first := start(kept, 3000)
+	first := start(t, kept, 3000)
 	p := newPage(t)
 	before := p.stay(first, 3000, first.cfg.Token)
 	if status, _ := request(t, first, 3000, "GET", "/node", before, ""); status != http.StatusOK {
 		t.Fatalf("the browser's token: %d, want 200", status)
 	}
-	second := start(kept, 3000)
+	second := start(t, kept, 3000)
 	if status, _ := request(t, second, 3000, "GET", "/node", before, ""); status != http.StatusUnauthorized {
 		t.Errorf("the token of the last start: %d, want 401", status)
 	}
@@ -125,7 +125,7 @@ func TestBrowserStaysSignedInAfterARestart(t *testing.T) {
 
 func TestSignedOutBrowserIsOutAtOnce(t *testing.T) {
 	kept := &drawer{}
-	s := start(kept, 3000)
+	s := start(t, kept, 3000)
 	p := newPage(t)
 	token := p.stay(s, 3000, s.cfg.Token)
 	gone := s.browsers.gone(token)
@@ -144,7 +144,7 @@ func TestSignedOutBrowserIsOutAtOnce(t *testing.T) {
 	if status, _ := request(t, s, 3000, "GET", "/node", token, ""); status != http.StatusUnauthorized {
 		t.Errorf("its token still works: %d", status)
 	}
-	for _, s := range []*Server{s, start(kept, 3000)} {
+	for _, s := range []*Server{s, start(t, kept, 3000)} {
 		if status, _ := p.answer(s, 3000, p.question(s, 3000)); status != http.StatusUnauthorized {
 			t.Errorf("it signs in again: %d", status)
 		}
@@ -154,14 +154,14 @@ func TestSignedOutBrowserIsOutAtOnce(t *testing.T) {
 // TestQuestionIsOfThisStartAndPort is about whoever takes the port of a node that is off.
 func TestQuestionIsOfThisStartAndPort(t *testing.T) {
 	kept := &drawer{}
-	first := start(kept, 3000)
+	first := start(t, kept, 3000)
 	p := newPage(t)
 	p.stay(first, 3000, first.cfg.Token)
 	old := p.question(first, 3000)
-	if status, _ := p.answer(start(kept, 3000), 3000, old); status != http.StatusUnauthorized {
+	if status, _ := p.answer(start(t, kept, 3000), 3000, old); status != http.StatusUnauthorized {
 		t.Errorf("a question of an earlier start: %d, want 401", status)
 	}
-	elsewhere := start(kept, 3001) // where the node is while somebody else has its port
+	elsewhere := start(t, kept, 3001) // where the node is while somebody else has its port
 	if status, _ := p.answer(elsewhere, 3001, p.question(elsewhere, 3001)); status != http.StatusUnauthorized {
 		t.Errorf("a question passed on from another port: %d, want 401", status)
 	}
@@ -173,7 +173,7 @@ func TestQuestionIsOfThisStartAndPort(t *testing.T) {
 }
 
 func TestPageHasOneName(t *testing.T) {
-	s := New(Config{Node: apitest.NewNode(), Port: 3000, Token: NewToken()})
+	s := New(Config{Node: nodetest.ForTest(t).Add("Ann").Node, Port: 3000, Token: NewToken()})
 	for host, want := range map[string]string{"127.0.0.1:3000": "http://localhost:3000/", "[::1]:3000": "http://localhost:3000/", "localhost:3000": ""} {
 		r := httptest.NewRequest("GET", "/", nil)
 		r.Host = host
@@ -189,7 +189,7 @@ func TestPageHasOneName(t *testing.T) {
 
 func TestQuestionsAndBrowsersExpire(t *testing.T) {
 	now := time.Unix(1_800_000_000, 0)
-	s := New(Config{Node: apitest.NewNode(), Port: 3000, Token: NewToken(), Now: func() time.Time { return now }})
+	s := New(Config{Node: nodetest.ForTest(t).Add("Ann").Node, Port: 3000, Token: NewToken(), Now: func() time.Time { return now }})
 	defer s.Close()
 	p := newPage(t)
 	p.stay(s, 3000, s.cfg.Token)

@@ -1,7 +1,6 @@
 package api
 
 import (
-	"context"
 	"encoding/json"
 	"net/http"
 	"net/url"
@@ -13,24 +12,15 @@ import (
 // sendTo sends a file through the API and returns its id.
 func sendTo(t *testing.T, s *Server, chat, query, content string) string {
 	t.Helper()
-	w := ask{method: http.MethodPost, path: "chats/" + chat + "/files?" + query, body: content}.to(s)
-	if w.Code != http.StatusAccepted {
-		t.Fatalf("%s: %d %s", query, w.Code, w.Body)
-	}
-	return demes.Sum([]byte(content)).String()
+	var sent demes.MessageView
+	want(t, s, 202, ask{method: http.MethodPost, path: "chats/" + chat + "/files?" + query, body: content}, &sent)
+	return sent.Files[0].ID
 }
 
 // TestAHostileFileRunsNothing asks for files as a page would: only harmless types are shown.
 func TestAHostileFileRunsNothing(t *testing.T) {
-	s, node := newTestServer(t)
-	view, err := node.FoundChat(context.Background(), "Ducks")
-	if err != nil {
-		t.Fatal(err)
-	}
-	id, _ := demes.ParseChatID(view.ID)
-	if err := node.StartChat(context.Background(), id); err != nil {
-		t.Fatal(err)
-	}
+	s, _ := newTestServer(t)
+	chat := started(t, s)
 	for _, c := range []struct{ query, content, media, how string }{
 		{"name=duck.png&type=image/png", "png", "image/png", `inline; filename=duck.png`},
 		{"name=duck.svg&type=image/svg%2Bxml", "<svg onload=alert(1)>", anyType, `attachment; filename=duck.svg`},
@@ -39,8 +29,8 @@ func TestAHostileFileRunsNothing(t *testing.T) {
 		{"name=..%2F..%2F.bashrc&type=", "path", anyType, `attachment; filename=.bashrc`},
 		{"name=a%0D%0ASet-Cookie:x&type=text/html%0D%0Ax", "break", anyType, `attachment; filename="a__Set-Cookie:x"`},
 	} {
-		file := sendTo(t, s, view.ID, c.query, c.content)
-		got := ask{path: "chats/" + view.ID + "/files/" + file}.to(s)
+		file := sendTo(t, s, chat, c.query, c.content)
+		got := ask{path: "chats/" + chat + "/files/" + file}.to(s)
 		h := got.Header()
 		if got.Code != http.StatusOK || got.Body.String() != c.content {
 			t.Errorf("%s: %d %q", c.query, got.Code, got.Body)
@@ -53,15 +43,11 @@ func TestAHostileFileRunsNothing(t *testing.T) {
 }
 
 func TestAFileCanBeAReply(t *testing.T) {
-	s, node := newTestServer(t)
-	view, _ := node.FoundChat(context.Background(), "Ducks")
-	id, _ := demes.ParseChatID(view.ID)
-	_ = node.StartChat(context.Background(), id)
-	asked, err := node.SendMessage(context.Background(), id, "where is the map?", nil, "")
-	if err != nil {
-		t.Fatal(err)
-	}
-	path := "chats/" + view.ID + "/files?name=map.png&reply_to="
+	s, _ := newTestServer(t)
+	chat := started(t, s)
+	var asked demes.MessageView
+	want(t, s, 202, ask{method: http.MethodPost, path: "chats/" + chat + "/messages", body: `{"text":"where is the map?"}`}, &asked)
+	path := "chats/" + chat + "/files?name=map.png&reply_to="
 	w := ask{method: http.MethodPost, path: path + url.QueryEscape(asked.ID), body: "png"}.to(s)
 	var sent demes.MessageView
 	if err := json.Unmarshal(w.Body.Bytes(), &sent); err != nil || sent.ReplyTo != asked.ID {
@@ -90,6 +76,10 @@ func TestSeveralFilesAreOneMessage(t *testing.T) {
 	if len(sent.Files) != 2 || sent.Files[1].Name != "duck.png" {
 		t.Errorf("the message has the files %+v", sent.Files)
 	}
+	var listed filesOutput
+	if want(t, s, 200, ask{path: "chats/" + chat + "/files"}, &listed); len(listed.Files) != 2 || listed.Files[0].Message != sent.ID || listed.Members != 1 {
+		t.Errorf("the chat has the files %+v", listed)
+	}
 	refused(t, s, 404, demes.CodeUnknownFile, send("", demes.Hash{9}.String()))
 	refused(t, s, 400, demes.CodeBadInput, send("", "../duck.png"))
 	refused(t, s, 400, demes.CodeBadInput, send("", make([]string, demes.MaxFiles+1)...))
@@ -97,13 +87,23 @@ func TestSeveralFilesAreOneMessage(t *testing.T) {
 }
 
 func TestAPartOfAFileIsRead(t *testing.T) {
-	s, node := newTestServer(t)
-	view, _ := node.FoundChat(context.Background(), "Ducks")
-	id, _ := demes.ParseChatID(view.ID)
-	_ = node.StartChat(context.Background(), id)
-	file := sendTo(t, s, view.ID, "name=a", "0123456789")
-	w := ask{path: "chats/" + view.ID + "/files/" + file, header: map[string]string{"Range": "bytes=7-"}}.to(s)
+	s, _ := newTestServer(t)
+	chat := started(t, s)
+	file := sendTo(t, s, chat, "name=a", "0123456789")
+	w := ask{path: "chats/" + chat + "/files/" + file, header: map[string]string{"Range": "bytes=7-"}}.to(s)
 	if w.Code != http.StatusPartialContent || w.Body.String() != "789" {
 		t.Errorf("%d %q", w.Code, w.Body)
+	}
+}
+
+func TestTheSpaceForFilesIsShownAndLimited(t *testing.T) {
+	s, _ := newTestServer(t)
+	sendTo(t, s, started(t, s), "name=a", "0123456789")
+	var storage demes.StorageView
+	if want(t, s, 200, ask{path: "storage"}, &storage); storage.Used < 10 {
+		t.Errorf("with a file of 10 bytes: %+v", storage)
+	}
+	if want(t, s, 200, ask{method: "PATCH", path: "storage", body: `{"limit":5000000}`}, &storage); storage.Limit != 5_000_000 {
+		t.Errorf("with a limit: %+v", storage)
 	}
 }

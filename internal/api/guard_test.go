@@ -2,12 +2,13 @@ package api
 
 import (
 	"encoding/base64"
+	"slices"
 	"strings"
 	"testing"
 	"time"
 
 	"github.com/demes-chat/demes"
-	"github.com/demes-chat/demes/internal/api/apitest"
+	"github.com/demes-chat/demes/internal/node/nodetest"
 )
 
 func TestHostsThatAreNotThisNode(t *testing.T) {
@@ -56,9 +57,9 @@ func TestOriginsOfOtherPages(t *testing.T) {
 // TestAPageBehindAProxy has the same page at one more origin, and at no other. Programs from
 // anywhere get through a proxy, so it does not tell them what is for this machine only.
 func TestAPageBehindAProxy(t *testing.T) {
-	node := apitest.NewNode()
-	node.Lobby = true
-	s := New(Config{Node: node, UI: testPage, Port: testPort, Token: testToken, Origin: "https://chat.example.org"})
+	ann := nodetest.ForTest(t).Add("Ann")
+	ann.Lobby("Ducks")
+	s := New(Config{Node: ann.Node, UI: testPage, Port: testPort, Token: testToken, Origin: "https://chat.example.org"})
 	defer s.Close()
 	for _, c := range []struct {
 		host, origin string
@@ -133,7 +134,7 @@ func TestTokensThatAreWrong(t *testing.T) {
 
 func TestCodesWorkOnceAndFor60Seconds(t *testing.T) {
 	now := time.Unix(1000, 0)
-	s := New(Config{Node: apitest.NewNode(), Port: testPort, Token: testToken, Now: func() time.Time { return now }})
+	s := New(Config{Node: nodetest.ForTest(t).Add("Ann").Node, Port: testPort, Token: testToken, Now: func() time.Time { return now }})
 	defer s.Close()
 	enter := func(code string) ask {
 		return ask{method: "POST", path: "session", token: "-", body: `{"code":"` + code + `"}`,
@@ -162,22 +163,23 @@ func TestCodesWorkOnceAndFor60Seconds(t *testing.T) {
 }
 
 func TestContactIsForProgramsOfThisMachine(t *testing.T) {
-	s, node := newTestServer(t)
-	refused(t, s, 404, CodeNoLobby, ask{path: "contact", token: "-"})
-	node.Lobby = true
-	var contact Contact
-	want(t, s, 200, ask{path: "contact", token: "-"}, &contact)
-	if contact.PeerID != "12D3KooWfake" || len(contact.Addresses) != 2 {
-		t.Errorf("contact says %+v", contact)
-	}
-	for name, value := range map[string]string{
-		"Origin": "http://127.0.0.1:3000", "Sec-Fetch-Site": "same-origin", "Sec-Fetch-Mode": "navigate", "Sec-Fetch-Dest": "document", "Sec-Fetch-User": "?1",
-	} {
-		for _, lobby := range []bool{true, false} {
-			node.Lobby = lobby
+	s, ann := newTestServer(t)
+	pagesAreRefused := func() {
+		for name, value := range map[string]string{
+			"Origin": "http://127.0.0.1:3000", "Sec-Fetch-Site": "same-origin", "Sec-Fetch-Mode": "navigate", "Sec-Fetch-Dest": "document", "Sec-Fetch-User": "?1",
+		} {
 			refused(t, s, 403, codeOrigin, ask{path: "contact", header: map[string]string{name: value}})
 		}
 	}
+	refused(t, s, 404, CodeNoLobby, ask{path: "contact", token: "-"})
+	pagesAreRefused()
+	ann.Lobby("Ducks")
+	var contact demes.Contact
+	want(t, s, 200, ask{path: "contact", token: "-"}, &contact)
+	if me := ann.Describe(); contact.PeerID != me.PeerID || contact.Device != me.Device || !slices.Equal(contact.Addresses, me.Addresses) {
+		t.Errorf("contact says %+v of the node %+v", contact, me)
+	}
+	pagesAreRefused()
 }
 
 func TestTokensAreFresh(t *testing.T) {

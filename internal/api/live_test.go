@@ -12,24 +12,31 @@ import (
 	"strconv"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/coder/websocket"
-	"github.com/danielgtaylor/huma/v2"
 
 	"github.com/demes-chat/demes"
-	"github.com/demes-chat/demes/internal/api/apitest"
+	"github.com/demes-chat/demes/internal/node/nodetest"
 )
 
-// liveServer serves on a free port of both loopbacks until the test ends.
-func liveServer(t *testing.T) (*Server, *apitest.Node, string) {
+// liveServer is newTestServer on a port.
+func liveServer(t *testing.T) (*Server, *nodetest.Person, string) {
+	t.Helper()
+	ann := nodetest.ForTest(t).Add("Ann")
+	s, address := listening(t, ann)
+	return s, ann, address
+}
+
+// listening serves a person's node on a free port of both loopbacks until the test ends.
+func listening(t *testing.T, p *nodetest.Person) (*Server, string) {
 	t.Helper()
 	listeners, port, err := Listen(0)
 	if err != nil {
 		t.Fatal(err)
 	}
-	node := apitest.NewNode()
-	s := New(Config{Node: node, UI: testPage, Port: port, Token: testToken, Faults: true})
+	s := New(Config{Node: p.Node, UI: testPage, Port: port, Token: testToken, Faults: true})
 	ctx, stop := context.WithCancel(context.Background())
 	ended := make(chan error)
 	go func() { ended <- s.Serve(ctx, listeners, 5*time.Second) }()
@@ -39,7 +46,7 @@ func liveServer(t *testing.T) (*Server, *apitest.Node, string) {
 			t.Errorf("serving ended with %v", err)
 		}
 	})
-	return s, node, net.JoinHostPort("127.0.0.1", strconv.Itoa(port))
+	return s, net.JoinHostPort("127.0.0.1", strconv.Itoa(port))
 }
 
 func tokenProtocol() string {
@@ -71,6 +78,12 @@ func follow(t *testing.T, address, query string) *websocket.Conn {
 
 func next(t *testing.T, conn *websocket.Conn) demes.LiveEvent {
 	t.Helper()
+	event, _ := nextFrame(t, conn)
+	return event
+}
+
+func nextFrame(t *testing.T, conn *websocket.Conn) (demes.LiveEvent, []byte) {
+	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), 10*time.Second)
 	defer cancel()
 	_, frame, err := conn.Read(ctx)
@@ -81,33 +94,52 @@ func next(t *testing.T, conn *websocket.Conn) demes.LiveEvent {
 	if err := json.Unmarshal(frame, &event); err != nil {
 		t.Fatalf("live event %q: %v", frame, err)
 	}
-	return event
+	return event, frame
 }
 
 func expect(t *testing.T, conn *websocket.Conn, words ...string) {
 	t.Helper()
 	for _, word := range words {
 		event := next(t, conn)
-		if got := event.Type + "@" + strconv.FormatUint(event.Seq, 10); got != word || event.Run != "run-1" {
-			t.Fatalf("got %s of %s, want %s of run-1", got, event.Run, word)
+		if got := event.Type + "@" + strconv.FormatUint(event.Seq, 10); got != word || event.Run == "" {
+			t.Fatalf("got %s of the run %q, want %s", got, event.Run, word)
 		}
 	}
 }
 
+// draft makes a node publish one event, of the type "desk".
+func draft(t *testing.T, p *nodetest.Person, chat demes.ChatID, text string) {
+	t.Helper()
+	if _, err := p.SetDesk(t.Context(), chat, demes.DeskChange{Draft: &text}); err != nil {
+		t.Fatal(err)
+	}
+}
+
 func TestLiveEventsResume(t *testing.T) {
-	_, node, address := liveServer(t)
-	node.Publish(demes.LiveEvent{Type: "message"})
-	first := follow(t, address, "")
-	expect(t, first, "hello@1")
-	node.Publish(demes.LiveEvent{Type: "settled"})
-	expect(t, first, "settled@2")
-	expect(t, follow(t, address, "?since=0&run=run-1"), "hello@2", "message@1", "settled@2")
-	expect(t, follow(t, address, "?since=1&run=run-1"), "hello@2", "settled@2")
-	expect(t, follow(t, address, "?since=1"), "hello@2", "settled@2")
-	late := follow(t, address, "?since=1&run=another")
-	expect(t, late, "reset@2")
-	node.Publish(demes.LiveEvent{Type: "host"})
-	expect(t, late, "host@3")
+	synctest.Test(t, func(t *testing.T) {
+		s, ann := newTestServer(t)
+		chat := ann.Found("Ducks")
+		rest()
+		hello := followPipe(t, s, "").next()
+		seq := func(later uint64) string { return strconv.FormatUint(hello.Seq+later, 10) }
+		resume := func(since uint64, run string) *websocket.Conn { return followPipe(t, s, "?since="+seq(since)+run).conn }
+
+		draft(t, ann, chat, "one")
+		first := followPipe(t, s, "").conn
+		expect(t, first, "hello@"+seq(1))
+		draft(t, ann, chat, "two")
+		expect(t, first, "desk@"+seq(2))
+		expect(t, resume(0, "&run="+hello.Run), "hello@"+seq(0), "desk@"+seq(1), "desk@"+seq(2))
+		expect(t, resume(1, "&run="+hello.Run), "hello@"+seq(1), "desk@"+seq(2))
+		expect(t, resume(1, ""), "hello@"+seq(1), "desk@"+seq(2))
+		expect(t, resume(99, "&run="+hello.Run), "reset@"+seq(2))
+		late := resume(1, "&run=another")
+		expect(t, late, "reset@"+seq(2))
+		draft(t, ann, chat, "three")
+		if event := next(t, late); event.Seq != hello.Seq+3 || event.Run != hello.Run {
+			t.Errorf("after the reset comes %+v, want event %s of the run %s", event, seq(3), hello.Run)
+		}
+	})
 }
 
 func TestLiveSocketNamesItsProtocolOnly(t *testing.T) {
@@ -184,13 +216,18 @@ func closedWith(t *testing.T, conn *websocket.Conn) websocket.StatusCode {
 }
 
 func TestSlowReadersAreDropped(t *testing.T) {
-	_, node, address := liveServer(t)
-	conn := follow(t, address, "")
-	expect(t, conn, "hello@0")
-	node.DropReaders()
-	if code := closedWith(t, conn); code != websocket.StatusTryAgainLater {
-		t.Errorf("closed with %v, want try again later", code)
-	}
+	synctest.Test(t, func(t *testing.T) {
+		s, ann := newTestServer(t)
+		chat := ann.Found("Ducks")
+		slow := followPipe(t, s, "")
+		slow.next()
+		for i := range 1500 { // more than the node and the cork hold for a listener
+			draft(t, ann, chat, strconv.Itoa(i))
+		}
+		if code := closedWith(t, slow.conn); code != websocket.StatusTryAgainLater {
+			t.Errorf("closed with %v, want try again later", code)
+		}
+	})
 }
 
 func TestWhoTalksOnTheLiveSocketIsCutOff(t *testing.T) {
@@ -208,7 +245,7 @@ func TestWhoTalksOnTheLiveSocketIsCutOff(t *testing.T) {
 }
 
 func TestTooManyLiveSockets(t *testing.T) {
-	_, node, address := liveServer(t)
+	_, ann, address := liveServer(t)
 	var open []*websocket.Conn
 	for range maxLive {
 		open = append(open, follow(t, address, ""))
@@ -216,9 +253,11 @@ func TestTooManyLiveSockets(t *testing.T) {
 	if _, res, err := dial(t, address, "", nil); err == nil || res.StatusCode != http.StatusTooManyRequests {
 		t.Fatalf("socket %d: %v, want status 429", maxLive+1, err)
 	}
-	expect(t, open[maxLive-1], "hello@0") // else it may begin after the message
-	node.Publish(demes.LiveEvent{Type: "message"})
-	expect(t, open[maxLive-1], "message@1")
+	expect(t, open[maxLive-1], "hello@0") // else it may begin after the event
+	chat := ann.Found("Ducks")
+	if event := next(t, open[maxLive-1]); event.Seq != 1 || event.Chat != chat.String() {
+		t.Errorf("the last socket got %+v, want the first event of the new chat", event)
+	}
 }
 
 func TestClosingEndsLiveSockets(t *testing.T) {
@@ -232,9 +271,9 @@ func TestClosingEndsLiveSockets(t *testing.T) {
 }
 
 func TestManySocketsAndCallsLeaveNoGoroutine(t *testing.T) {
-	_, node, address := liveServer(t)
+	_, _, address := liveServer(t)
 	expect(t, follow(t, address, ""), "hello@0")
-	before := runtime.NumGoroutine()
+	before, heapBefore := runtime.NumGoroutine(), heapInUse()
 	for range 200 {
 		conn := follow(t, address, "")
 		expect(t, conn, "hello@0")
@@ -256,15 +295,20 @@ func TestManySocketsAndCallsLeaveNoGoroutine(t *testing.T) {
 		}
 		runtime.Gosched()
 	}
-	if node.Readers() > 1 {
-		t.Errorf("%d listeners are left at the node, want 1", node.Readers())
+	if grown := heapInUse() - heapBefore; grown > 10<<20 { // the node has a queue of over 100 KiB for each listener
+		t.Errorf("the heap has grown by %d KiB: listeners are left at the node", grown>>10)
 	}
+}
+
+func heapInUse() int64 {
+	runtime.GC()
+	var stats runtime.MemStats
+	runtime.ReadMemStats(&stats)
+	return int64(stats.HeapAlloc)
 }
 
 func TestEventsAreWhatTheirDescriptionSays(t *testing.T) {
 	s, _ := newTestServer(t)
-	schemas := s.api.OpenAPI().Components.Schemas
-	union := schemas.Map()["LiveEvent"]
 	position, rtt := uint64(3), 1.5
 	message := demes.MessageView{ID: "d/1", Position: &position, State: demes.StateSettled}
 	good := demes.KeysView{State: demes.KeysGood}
@@ -282,15 +326,7 @@ func TestEventsAreWhatTheirDescriptionSays(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		var parsed any
-		if err := json.Unmarshal(raw, &parsed); err != nil {
-			t.Fatal(err)
-		}
-		var result huma.ValidateResult
-		huma.Validate(schemas, union, huma.NewPathBuffer(nil, 0), huma.ModeReadFromServer, parsed, &result)
-		if len(result.Errors) > 0 {
-			t.Errorf("%s: %v\n%s", event.Type, result.Errors, raw)
-		}
+		checkEvent(t, s, raw)
 		if strings.Contains(string(raw), `"members":null`) || strings.Contains(string(raw), `"tried":null`) {
 			t.Errorf("%s has null for a list: %s", event.Type, raw)
 		}

@@ -1,29 +1,85 @@
 package api
 
 import (
-	"encoding/base64"
+	"context"
 	"encoding/json"
 	"strings"
 	"testing"
+	"testing/synctest"
 
 	"github.com/demes-chat/demes"
-	"github.com/demes-chat/demes/internal/api/apitest"
+	"github.com/demes-chat/demes/internal/node/nodetest"
 )
 
-// newLockedServer is a server whose profile is locked.
-func newLockedServer(t *testing.T) (*Server, *apitest.Lock) {
+// testLock opens by one passphrase, and stops and starts a person's node as the daemon's lock does.
+type testLock struct {
+	server     *Server
+	person     *nodetest.Person
+	passphrase string
+}
+
+// withLock serves a person's node behind a lock, which is locked if there is a passphrase.
+func withLock(t *testing.T, p *nodetest.Person, passphrase string) (*Server, *testLock) {
 	t.Helper()
-	node, lock := apitest.NewNode(), &apitest.Lock{Passphrase: "correct horse", Locked: true}
-	s := New(Config{Lock: lock, UI: testPage, Port: testPort, Token: testToken, Faults: true, Shutdown: func() {}})
-	t.Cleanup(s.Close)
-	lock.Changed = func(locked bool) {
-		if locked {
-			s.Shut()
-		} else {
-			s.Open(node, nil)
-		}
+	lock := &testLock{person: p, passphrase: passphrase}
+	lock.server = New(Config{Lock: lock, UI: testPage, Port: testPort, Token: testToken, Faults: true, Shutdown: func() {}})
+	t.Cleanup(lock.server.Close)
+	if err := lock.Reopen(t.Context()); err != nil {
+		t.Fatal(err)
 	}
-	return s, lock
+	return lock.server, lock
+}
+
+// newLockedServer is a server whose profile is locked.
+func newLockedServer(t *testing.T) (*Server, *testLock) {
+	return withLock(t, nodetest.ForTest(t).Add("Ann"), "correct horse")
+}
+
+func (l *testLock) State() (demes.LockView, error) {
+	if l.passphrase == "" {
+		return demes.LockView{Key: "key-file"}, nil
+	}
+	return demes.LockView{Locked: !l.person.Running(), HasPassphrase: true, Key: "passphrase"}, nil
+}
+
+func (l *testLock) Check(_ context.Context, passphrase string) error {
+	if l.passphrase != "" && passphrase != l.passphrase {
+		return demes.Problem(demes.CodeWrongPassphrase, "The passphrase is wrong", "Try again.")
+	}
+	return nil
+}
+
+func (l *testLock) Unlock(ctx context.Context, passphrase string) error {
+	if err := l.Check(ctx, passphrase); err != nil {
+		return err
+	}
+	l.person.Start()
+	l.server.Open(l.person.Node, nil)
+	return nil
+}
+
+func (l *testLock) Lock(ctx context.Context) error {
+	if l.passphrase == "" {
+		return demes.Problem(demes.CodeNoPassphrase, "There is no passphrase", "Set one.")
+	}
+	return l.Reopen(ctx)
+}
+
+func (l *testLock) Reopen(ctx context.Context) error {
+	l.server.Shut()
+	l.person.Stop()
+	if l.passphrase != "" {
+		return nil
+	}
+	return l.Unlock(ctx, "")
+}
+
+func (l *testLock) SetPassphrase(ctx context.Context, old, new string) error {
+	if err := l.Check(ctx, old); err != nil {
+		return err
+	}
+	l.passphrase = new
+	return nil
 }
 
 func TestLockedNodeAnswersNothingElse(t *testing.T) {
@@ -85,8 +141,8 @@ func TestPassphraseIsSetChangedAndRemoved(t *testing.T) {
 	want(t, s, 200, ask{method: "POST", path: "unlock", body: `{"passphrase":"correct horse"}`}, nil)
 	refused(t, s, 403, demes.CodeWrongPassphrase, ask{method: "PUT", path: "lock", body: `{"new":"another horse"}`})
 	want(t, s, 200, ask{method: "PUT", path: "lock", body: `{"old":"correct horse","new":"another horse"}`}, nil)
-	if lock.Passphrase != "another horse" {
-		t.Errorf("passphrase %q", lock.Passphrase)
+	if lock.passphrase != "another horse" {
+		t.Errorf("passphrase %q", lock.passphrase)
 	}
 	var v demes.LockView
 	want(t, s, 200, ask{method: "PUT", path: "lock", body: `{"old":"another horse"}`}, &v)
@@ -112,7 +168,7 @@ func TestAccount(t *testing.T) {
 	want(t, s, 200, ask{method: "POST", path: "unlock", body: `{"passphrase":"correct horse"}`}, nil)
 	var account demes.AccountView
 	want(t, s, 200, ask{path: "account"}, &account)
-	if account.WordsSaved || !account.HasWords || account.DeviceNumber != 1_700_000_000 {
+	if account.WordsSaved || !account.HasWords || account.DeviceNumber == 0 || account.Account != lock.person.AccountID.String() {
 		t.Errorf("account %+v", account)
 	}
 	want(t, s, 200, ask{method: "PATCH", path: "account", body: `{"words_saved":true}`}, &account)
@@ -130,32 +186,46 @@ func TestAccount(t *testing.T) {
 	refused(t, s, 400, demes.CodeBadInput, ask{method: "POST", path: "account/export", body: `{"passphrase":"short","current":"correct horse"}`})
 	var export map[string]string
 	want(t, s, 200, ask{method: "POST", path: "account/export", body: `{"passphrase":"of the file","current":"correct horse"}`}, &export)
-	if raw, err := base64.StdEncoding.DecodeString(export["file"]); err != nil || string(raw) != "sealed under of the file" || export["name"] != ExportName {
+	if export["name"] != ExportName {
 		t.Errorf("export %+v", export)
 	}
-	lock.Passphrase = ""
+	for how, body := range map[string]string{
+		"words": `{"words":"` + strings.Join(words.Words, " ") + `"}`,
+		"file":  `{"file":"` + export["file"] + `","passphrase":"of the file"}`,
+	} {
+		fresh, _ := withLock(t, nodetest.ForTest(t).Add("Somebody"), "")
+		want(t, fresh, 200, ask{method: "POST", path: "account/restore", body: body}, nil)
+		if want(t, fresh, 200, ask{path: "account"}, &account); account.Account != lock.person.AccountID.String() {
+			t.Errorf("the %s restored %+v, want Ann's account", how, account)
+		}
+	}
+	lock.passphrase = ""
 	want(t, s, 200, ask{method: "POST", path: "account/words", body: `{}`}, nil)
 }
 
 func TestSafety(t *testing.T) {
-	s, _ := newTestServer(t)
-	path := "chats/" + started(t, s) + "/safety/"
-	var v demes.SafetyView
-	want(t, s, 200, ask{path: path + apitest.Other.String()}, &v)
-	if len(strings.Fields(v.Digits)) != 12 || !strings.HasPrefix(v.QRSVG, "<svg") || v.Verified {
-		t.Errorf("safety %+v", v)
-	}
-	want(t, s, 200, ask{method: "PUT", path: path + apitest.Other.String(), body: `{"verified":true}`}, &v)
-	if !v.Verified || v.QRSVG == "" {
-		t.Errorf("verified %+v", v)
-	}
-	want(t, s, 200, ask{method: "PUT", path: path + apitest.Other.String(), body: `{"verified":false}`}, &v)
-	if v.Verified {
-		t.Errorf("withdrawn %+v", v)
-	}
-	refused(t, s, 404, demes.CodeUnknownMember, ask{path: path + "nobody"})
-	refused(t, s, 404, demes.CodeUnknownMember, ask{path: path + demes.DeviceID{7}.String()})
-	refused(t, s, 404, demes.CodeUnknownMember, ask{method: "PUT", path: path + demes.DeviceID{7}.String(), body: `{"verified":true}`})
-	refused(t, s, 404, demes.CodeUnknownChat, ask{path: "chats/x/safety/" + apitest.Other.String()})
-	refused(t, s, 400, demes.CodeBadInput, ask{method: "PUT", path: path + apitest.Other.String(), body: `{}`})
+	synctest.Test(t, func(t *testing.T) {
+		w := nodetest.ForTest(t)
+		ann, bo := w.Add("Ann"), w.Add("Bo")
+		s, other := serverOf(t, ann), bo.AccountID.String()
+		path := "chats/" + w.Group("Ducks", ann, bo).String() + "/safety/"
+		var v demes.SafetyView
+		want(t, s, 200, ask{path: path + other}, &v)
+		if len(strings.Fields(v.Digits)) != 12 || !strings.HasPrefix(v.QRSVG, "<svg") || v.Verified {
+			t.Errorf("safety %+v", v)
+		}
+		want(t, s, 200, ask{method: "PUT", path: path + other, body: `{"verified":true}`}, &v)
+		if !v.Verified || v.QRSVG == "" {
+			t.Errorf("verified %+v", v)
+		}
+		want(t, s, 200, ask{method: "PUT", path: path + other, body: `{"verified":false}`}, &v)
+		if v.Verified {
+			t.Errorf("withdrawn %+v", v)
+		}
+		refused(t, s, 404, demes.CodeUnknownMember, ask{path: path + "nobody"})
+		refused(t, s, 404, demes.CodeUnknownMember, ask{path: path + stranger})
+		refused(t, s, 404, demes.CodeUnknownMember, ask{method: "PUT", path: path + stranger, body: `{"verified":true}`})
+		refused(t, s, 404, demes.CodeUnknownChat, ask{path: "chats/x/safety/" + other})
+		refused(t, s, 400, demes.CodeBadInput, ask{method: "PUT", path: path + other, body: `{}`})
+	})
 }

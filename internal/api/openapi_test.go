@@ -4,8 +4,13 @@ import (
 	"bytes"
 	"encoding/json"
 	"flag"
+	"net/http/httptest"
 	"os"
+	"strconv"
+	"strings"
 	"testing"
+
+	"github.com/danielgtaylor/huma/v2"
 )
 
 //go:generate go test . -run TestOpenAPIIsCommitted -update
@@ -69,5 +74,43 @@ func TestEveryContractedCallIsDescribed(t *testing.T) {
 	}
 	if spec.OpenAPI != "3.1.0" || bytes.Contains(s.spec, []byte("$schema")) {
 		t.Errorf("OpenAPI %s, want 3.1.0 and no $schema", spec.OpenAPI)
+	}
+}
+
+// checkAnswer compares an answer with the description of its call, if it is a described one.
+func checkAnswer(t testing.TB, s *Server, a ask, w *httptest.ResponseRecorder) {
+	t.Helper()
+	_, pattern := s.calls.Handler(a.request())
+	method, path, _ := strings.Cut(pattern, " "+BasePath)
+	item := s.api.OpenAPI().Paths[path]
+	if item == nil || w.Code >= 300 {
+		return
+	}
+	op := map[string]*huma.Operation{"GET": item.Get, "POST": item.Post, "PUT": item.Put, "PATCH": item.Patch, "DELETE": item.Delete}[method]
+	described := op.Responses[strconv.Itoa(w.Code)]
+	if described == nil {
+		t.Fatalf("%s: status %d is not described", a, w.Code)
+	}
+	if w.Header().Get("Content-Type") == "application/json" {
+		checkJSON(t, s, op.OperationID, described.Content["application/json"].Schema, w.Body.Bytes())
+	}
+}
+
+// checkEvent compares a live event with its description.
+func checkEvent(t testing.TB, s *Server, frame []byte) {
+	t.Helper()
+	checkJSON(t, s, "a live event", s.api.OpenAPI().Components.Schemas.Map()["LiveEvent"], frame)
+}
+
+func checkJSON(t testing.TB, s *Server, what string, schema *huma.Schema, raw []byte) {
+	t.Helper()
+	var parsed any
+	if err := json.Unmarshal(raw, &parsed); err != nil {
+		t.Fatalf("%s: %v", what, err)
+	}
+	var result huma.ValidateResult
+	huma.Validate(s.api.OpenAPI().Components.Schemas, schema, huma.NewPathBuffer(nil, 0), huma.ModeReadFromServer, parsed, &result)
+	if len(result.Errors) > 0 {
+		t.Errorf("%s is not what openapi.json says: %v\n%s", what, result.Errors, raw)
 	}
 }

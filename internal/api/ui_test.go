@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/demes-chat/demes/internal/api/apitest"
+	"github.com/demes-chat/demes/internal/node/nodetest"
 )
 
 func TestPageAndItsHeaders(t *testing.T) {
@@ -52,7 +52,7 @@ func TestCallsAreNeverCachedOrFramed(t *testing.T) {
 }
 
 func TestServerWithoutAPage(t *testing.T) {
-	s := New(Config{Node: apitest.NewNode(), Port: testPort, Token: testToken})
+	s := New(Config{Node: nodetest.ForTest(t).Add("Ann").Node, Port: testPort, Token: testToken})
 	defer s.Close()
 	p := refused(t, s, 404, codeNotFound, ask{path: "/"})
 	if !strings.Contains(p.Title, "has no page") {

@@ -2,38 +2,40 @@ package client_test
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
 	"net"
 	"net/http"
 	"os"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"testing"
 	"time"
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/api"
-	"github.com/demes-chat/demes/internal/api/apitest"
 	"github.com/demes-chat/demes/internal/api/client"
+	"github.com/demes-chat/demes/internal/node/nodetest"
 )
 
 const token = "a-token-for-tests"
 
 // serve runs an API server on a free port until stop is called, or the test ends.
-func serve(t *testing.T) (node *apitest.Node, c *client.Client, stop func()) {
+func serve(t *testing.T) (ann *nodetest.Person, c *client.Client, stop func()) {
 	t.Helper()
 	listeners, port, err := api.Listen(0)
 	if err != nil {
 		t.Fatal(err)
 	}
-	node = apitest.NewNode()
-	server := api.New(api.Config{Node: node, Port: port, Token: token})
+	ann = nodetest.ForTest(t).Add("Ann")
+	server := api.New(api.Config{Node: ann.Node, Port: port, Token: token})
 	ctx, cancel := context.WithCancel(context.Background())
 	ended := make(chan error, 1)
 	go func() { ended <- server.Serve(ctx, listeners, time.Second) }()
 	stop = func() { cancel(); <-ended; ended <- nil }
 	t.Cleanup(stop)
-	return node, &client.Client{Port: port, Token: token}, stop
+	return ann, &client.Client{Port: port, Token: token}, stop
 }
 
 // refused checks the code and the HTTP status of an error; status 0: the node did not answer.
@@ -102,30 +104,57 @@ func TestTheContextEndsACall(t *testing.T) {
 }
 
 func TestLiveEventsResumeUntilTheNodeLeaves(t *testing.T) {
-	node, c, stop := serve(t)
+	ann, c, stop := serve(t)
+	chat := ann.Found("Ducks")
+	conns := make(chan net.Conn, 10)
+	c.HTTP = &http.Client{Transport: &http.Transport{DialContext: func(ctx context.Context, network, address string) (net.Conn, error) {
+		conn, err := new(net.Dialer).DialContext(ctx, network, address)
+		conns <- conn
+		return conn, err
+	}}}
 	var seen []string
 	var last error
 	for event, err := range c.Live(t.Context()) {
-		if err != nil {
+		switch {
+		case err != nil:
 			last = err
 			continue
+		case event.Type == "hello":
+			seen = append(seen, "hello")
+		case event.Type == "desk":
+			var desk demes.DeskView
+			if err := json.Unmarshal(event.Detail, &desk); err != nil {
+				t.Fatal(err)
+			}
+			if desk.Draft == "" {
+				continue
+			}
+			seen = append(seen, desk.Draft)
+		default:
+			continue
 		}
-		seen = append(seen, event.Type+" "+event.Text)
 		switch len(seen) {
 		case 1:
-			node.Publish(demes.LiveEvent{Type: "message", Text: "one"})
+			draft(t, ann, chat, "one")
 		case 2:
-			node.DropReaders()
-			node.Publish(demes.LiveEvent{Type: "message", Text: "two"}) // nobody listens
+			_ = (<-conns).Close()
+			draft(t, ann, chat, "two") // nobody listens
 		case 4:
 			go stop()
 		}
 	}
-	want := []string{"hello ", "message one", "hello ", "message two"}
-	if len(seen) != 4 || seen[0] != want[0] || seen[1] != want[1] || seen[2] != want[2] || seen[3] != want[3] {
+	if want := []string{"hello", "one", "hello", "two"}; !slices.Equal(seen, want) {
 		t.Errorf("saw %q, want %q", seen, want)
 	}
 	refused(t, last, demes.CodeUnreachable, 0)
+}
+
+// draft makes a node publish one event, of the type "desk".
+func draft(t *testing.T, p *nodetest.Person, chat demes.ChatID, text string) {
+	t.Helper()
+	if _, err := p.SetDesk(t.Context(), chat, demes.DeskChange{Draft: &text}); err != nil {
+		t.Fatal(err)
+	}
 }
 
 func TestLiveEndsWithItsReader(t *testing.T) {
