@@ -281,6 +281,6 @@ func (p *program) createProfile(fill func(*store.Store) error) error {
 	if err = errors.Join(err, kept.Close()); err != nil {
 		return err
 	}
-	p.printf("Your account is restored. Start it: %s\n", p.startCommand())
+	p.printf("Your account is restored. Start it: %s\n", p.place().StartCommand())
 	return nil
 }

@@ -7,11 +7,11 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/demes-chat/demes/internal/daemon"
+	"github.com/demes-chat/demes/internal/api/client"
 )
 
 func TestInMemoryLeavesNoTrace(t *testing.T) {
-	if _, err := daemon.MemoryFolder("test", os.Getenv); err != nil {
+	if _, err := (client.Profile{Name: "test", Env: os.Getenv}).MemoryFolder(); err != nil {
 		t.Skip("there are no folders in memory here:", err)
 	}
 	h := newHome(t)
@@ -32,7 +32,7 @@ func TestInMemoryLeavesNoTrace(t *testing.T) {
 		}
 		return nil
 	})
-	if dir, err := daemon.MemoryFolder(name, os.Getenv); err != nil || !strings.Contains(dir, name) {
+	if dir, err := (client.Profile{Name: name, Env: os.Getenv}).MemoryFolder(); err != nil || !strings.Contains(dir, name) {
 		t.Errorf("folder %q, %v", dir, err)
 	} else if _, err := os.Stat(dir); !os.IsNotExist(err) {
 		t.Errorf("%s is still in memory: %v", dir, err)

@@ -38,7 +38,7 @@ behind your proxy.`,
 			case node != nil:
 				return p.openPage(cmd.Context(), node, link, show)
 			case show:
-				return p.notRunning()
+				return p.place().NotRunning()
 			}
 			return p.run(cmd.Context(), runFlags{port: api.AnyPort, invite: link})
 		},

@@ -35,7 +35,7 @@ const (
 // Config says which node to run, and how.
 type Config struct {
 	Dir        string        // the data folder
-	InMemory   bool          // Dir is a MemoryFolder: its size is limited, and Run removes it
+	InMemory   bool          // Dir is a folder in memory: its size is limited, and Run removes it
 	Passphrase string        // empty: a profile that has one starts locked
 	Keychain   keystore.Ring // nil: none
 

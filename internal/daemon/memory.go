@@ -5,7 +5,6 @@ import (
 	"io/fs"
 	"os"
 
-	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/store"
 )
 
@@ -16,9 +15,7 @@ const (
 	memoryForFiles    = 512 << 20
 )
 
-var errNoMemory = demes.Problem(demes.CodeBadInput, "--in-memory works only on Linux", "Use a passphrase instead, and delete the profile's folder afterwards.")
-
-// ClearMemoryFolder removes what a node that was killed has left in its MemoryFolder. It fails
+// ClearMemoryFolder removes what a node that was killed has left in its folder in memory. It fails
 // when a node is running there.
 func ClearMemoryFolder(dir string) error {
 	if _, err := os.Stat(dir); errors.Is(err, fs.ErrNotExist) {

@@ -1,5 +1,5 @@
 // Package client talks to a node that runs on this machine, over its local HTTP API.
-// The command line, the benchmarks and the tests with real processes all use it.
+// The command line, the public client, the benchmarks and the tests with real processes all use it.
 //
 // A call names a method and a path of openapi.json. What it sends and reads are the
 // views of package demes:
@@ -112,9 +112,17 @@ func (c *Client) Chats(ctx context.Context) ([]demes.ChatView, error) {
 
 // Send sends a message to a chat. A call that failed can be repeated with the same key,
 // of at least 16 characters: the message is stored once.
-func (c *Client) Send(ctx context.Context, chat, text, key string) (sent demes.MessageView, err error) {
-	header := http.Header{"Idempotency-Key": {key}}
-	err = c.call(ctx, http.MethodPost, Path("chats", chat, "messages"), header, map[string]string{"text": text}, &sent)
+func (c *Client) Send(ctx context.Context, chat, text, key string) (demes.MessageView, error) {
+	return c.Reply(ctx, chat, "", text, key)
+}
+
+// Reply is Send for a message that replies to the one with an id, unless that is empty.
+func (c *Client) Reply(ctx context.Context, chat, to, text, key string) (sent demes.MessageView, err error) {
+	header, body := http.Header{"Idempotency-Key": {key}}, map[string]string{"text": text}
+	if to != "" {
+		body["reply_to"] = to
+	}
+	err = c.call(ctx, http.MethodPost, Path("chats", chat, "messages"), header, body, &sent)
 	return sent, err
 }
 

@@ -1,4 +1,4 @@
-package daemon
+package client
 
 import (
 	"fmt"
@@ -7,11 +7,11 @@ import (
 	"syscall"
 )
 
-// MemoryFolder is a profile's folder for Config.InMemory. It belongs to this user and is
+// MemoryFolder is the profile's folder for --in-memory. It belongs to this user and is
 // never on a disk, unless the system swaps.
-func MemoryFolder(profile string, env func(string) string) (string, error) {
-	name := "demes-" + profile
-	if own := env("XDG_RUNTIME_DIR"); isInMemory(own) {
+func (p Profile) MemoryFolder() (string, error) {
+	name := "demes-" + p.Name
+	if own := p.Env("XDG_RUNTIME_DIR"); isInMemory(own) {
 		return filepath.Join(own, name), nil
 	}
 	const shared = "/dev/shm"
