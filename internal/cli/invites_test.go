@@ -5,24 +5,21 @@ import (
 	"testing"
 
 	"github.com/demes-chat/demes"
-	"github.com/demes-chat/demes/internal/api/apitest"
 )
 
 func TestLinksAreListedAndCancelledFromTheTerminal(t *testing.T) {
-	node := apitest.NewNode()
-	if _, err := node.FoundLive(t.Context(), "Ducks"); err != nil {
-		t.Fatal(err)
-	}
-	dir, _ := serve(t, node)
-	command1(t, dir, []string{"invite", "--uses", "3", "--history"}, "")
-	lines := strings.Split(strings.TrimSpace(command1(t, dir, []string{"invites"}, "")), "\n")
-	if len(lines) != 2 || !strings.Contains(lines[1], "Ann") || !strings.Contains(lines[1], "3 people") || !strings.HasSuffix(lines[1], "  shared") {
-		t.Fatalf("the list is %q", lines)
-	}
-	command1(t, dir, []string{"invites", "cancel", strings.Fields(lines[1])[0]}, "")
-	if text := command1(t, dir, []string{"invites"}, ""); strings.Contains(text, "Ann") {
-		t.Errorf("after cancelling, the list is\n%s", text)
-	}
+	inScene(t, func(t *testing.T, s *scene) {
+		s.ann.Found("Ducks")
+		s.run("invite", "--uses", "3", "--history")
+		lines := strings.Split(strings.TrimSpace(s.run("invites")), "\n")
+		if len(lines) != 2 || !strings.Contains(lines[1], "Ann") || !strings.Contains(lines[1], "3 people") || !strings.HasSuffix(lines[1], "  shared") {
+			t.Fatalf("the list is %q", lines)
+		}
+		s.run("invites", "cancel", strings.Fields(lines[1])[0])
+		if text := s.run("invites"); strings.Contains(text, "Ann") {
+			t.Errorf("after cancelling, the list is\n%s", text)
+		}
+	})
 }
 
 func TestALinkIsChosenOnlyByAClearID(t *testing.T) {

@@ -5,27 +5,24 @@ import (
 	"testing"
 
 	"github.com/demes-chat/demes"
-	"github.com/demes-chat/demes/internal/api/apitest"
 )
 
 func TestAPollFromTheTerminal(t *testing.T) {
-	node := apitest.NewNode()
-	if _, err := node.FoundLive(t.Context(), "Ducks"); err != nil {
-		t.Fatal(err)
-	}
-	dir, _ := serve(t, node)
-	command1(t, dir, []string{"poll", "Three tickets", "opera", "cinema", "--places", "3"}, "")
-	command1(t, dir, []string{"claim", "1", "2"}, "")
-	if text := command1(t, dir, []string{"tail", "--once"}, ""); !strings.Contains(text, "1 opera (0 of 3)") || !strings.Contains(text, "2 cinema (1 of 3): ") {
-		t.Errorf("tail shows\n%s", text)
-	}
-	command1(t, dir, []string{"claim", "1", "cinema", "--back"}, "")
-	if text := command1(t, dir, []string{"tail", "--once"}, ""); !strings.Contains(text, "2 cinema (0 of 3)") {
-		t.Errorf("tail shows\n%s", text)
-	}
-	if text := command1(t, dir, []string{"search", "tick"}, ""); !strings.Contains(text, "Three tickets") {
-		t.Errorf("search shows\n%s", text)
-	}
+	inScene(t, func(t *testing.T, s *scene) {
+		s.ann.Found("Ducks")
+		s.run("poll", "Three tickets", "opera", "cinema", "--places", "3")
+		s.run("claim", "1", "2")
+		if text := s.run("tail", "--once"); !strings.Contains(text, "1 opera (0 of 3)") || !strings.Contains(text, "2 cinema (1 of 3): ") {
+			t.Errorf("tail shows\n%s", text)
+		}
+		s.run("claim", "1", "cinema", "--back")
+		if text := s.run("tail", "--once"); !strings.Contains(text, "2 cinema (0 of 3)") {
+			t.Errorf("tail shows\n%s", text)
+		}
+		if text := s.run("search", "tick"); !strings.Contains(text, "Three tickets") {
+			t.Errorf("search shows\n%s", text)
+		}
+	})
 }
 
 func TestPollLinesSayWhoIsNext(t *testing.T) {

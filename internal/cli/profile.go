@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"net/http"
 	"os"
 	"syscall"
 	"time"
@@ -25,6 +26,7 @@ type profile struct {
 	name string // --profile
 	data string // --data: replaces the profile's folder
 	env  func(string) string
+	http *http.Client // calls the node; nil: a direct connection
 }
 
 // place says where the profile's node is.
@@ -58,7 +60,12 @@ func (p *profile) node() (*client.Client, error) {
 	if _, err := p.folder(); err != nil {
 		return nil, err
 	}
-	return p.place().Find()
+	node, err := p.place().Find()
+	if err != nil {
+		return nil, err
+	}
+	node.HTTP = p.http
+	return node, nil
 }
 
 // runningNode is the node of the profile if it answers, and nil otherwise.

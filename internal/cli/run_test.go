@@ -17,7 +17,6 @@ import (
 	"time"
 
 	"github.com/demes-chat/demes"
-	"github.com/demes-chat/demes/internal/api/apitest"
 	"github.com/demes-chat/demes/internal/api/client"
 	"github.com/demes-chat/demes/internal/daemon"
 	"github.com/demes-chat/demes/internal/keystore"
@@ -337,39 +336,6 @@ func TestTargets(t *testing.T) {
 		if (got == target) != address || (link == target) == address {
 			t.Errorf("%s: link %q, address %q", target, link, got)
 		}
-	}
-}
-
-func TestTailFollows(t *testing.T) {
-	node := apitest.NewNode()
-	dir, _ := serve(t, node)
-	command1(t, dir, []string{"new", "Ducks"}, "")
-	command1(t, dir, []string{"send", "before"}, "")
-	follower := newTerminal()
-	ctx, stop := context.WithCancel(t.Context())
-	ended := make(chan int)
-	go func() { ended <- follower.execute(ctx, []string{"tail", "--data", dir}) }()
-	for node.Readers() == 0 {
-		runtime.Gosched()
-	}
-	for _, text := range []string{"one", "two\x1b[31m\nlines"} {
-		command1(t, dir, []string{"send", text}, "")
-	}
-	for !strings.Contains(follower.out.String(), "lines") {
-		runtime.Gosched()
-	}
-	node.DropReaders() // it takes the stream up again
-	command1(t, dir, []string{"send", "three"}, "")
-	for !strings.Contains(follower.out.String(), "three") {
-		runtime.Gosched()
-	}
-	stop()
-	if code := <-ended; code != exitOK {
-		t.Errorf("exit code %d, %s", code, follower.err.String())
-	}
-	want := "     1  1970-01-01 00:00  Ann: before\n     2  1970-01-01 00:00  Ann: one\n     3  1970-01-01 00:00  Ann: two\ufffd[31m\n                          Ann: lines\n     4  1970-01-01 00:00  Ann: three\n"
-	if got := follower.out.String(); got != want {
-		t.Errorf("got\n%s\nwant\n%s", got, want)
 	}
 }
 
