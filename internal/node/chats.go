@@ -108,7 +108,9 @@ func (cs *chats) find(id demes.ChatID) (*runner, error) {
 	if r := cs.all[id]; r != nil && !r.feed.Hidden() {
 		return r, nil
 	}
-	if cs.returns.Has(id) {
+	if returning, err := cs.returns.Has(id); err != nil {
+		return nil, err
+	} else if returning {
 		return nil, demes.Problem(demes.CodeUnknownChat, "This chat is still coming back", "See whom it waits for with: demes chats.")
 	}
 	return nil, demes.Problem(demes.CodeUnknownChat, "There is no such chat", "See the chats of this profile with: demes chats.")

@@ -135,7 +135,7 @@ func (cs *chats) purge(r *runner) error {
 func (cs *chats) storeRemnant(id demes.ChatID) error {
 	saved, err := cs.store.Load(id)
 	if err != nil {
-		if !errors.Is(err, &demes.Error{Code: demes.CodeUnknownChat}) && !errors.Is(err, &demes.Error{Code: demes.CodeProfileDamaged}) {
+		if !errors.Is(err, &demes.Error{Code: demes.CodeUnknownChat}) && !isDamage(err) {
 			return err
 		}
 		saved = &journal.Saved{Chat: id}

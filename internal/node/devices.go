@@ -171,6 +171,8 @@ func (cs *chats) addReturns(ctx context.Context, all []profile.Return, replaces 
 		switch {
 		case ctx.Err() != nil:
 			return nil, ctx.Err()
+		case isStorage(err): // the chat may be intact, and must not be left out unnoticed
+			return nil, err
 		case err != nil: // the other chats are still added
 			cs.log.Warn("another device cannot return to a chat", "chat", r.id.Short(), "err", err)
 		case one != nil:

@@ -131,26 +131,23 @@ func New(cfg Config) (*Node, error) {
 	s := &services{log: cfg.Log, now: cfg.Now, timing: cfg.Timing, store: cfg.Store, hub: live.NewHub(), uploads: &uploads{}}
 	all := &chats{services: s, all: map[demes.ChatID]*runner{}, remnants: map[demes.ChatID]bool{}}
 	n := &Node{cfg: cfg, services: s, chats: all, calls: calls{all}, announcer: newAnnouncer(all)}
-	err := n.openProfile()
-	if err != nil {
+	if err := n.openProfile(); err != nil {
 		return nil, err
 	}
 	n.links = links.NewTable(n.me.Device, n.now)
-	n.news = devices.NewNews(devices.NewsConfig{
-		Account: n.account(), Chats: n.memberLists, Revoked: n.wakeAll, IsUp: n.links.IsUp, Send: n.sendFrame, Publish: n.hub.Publish, Log: n.log,
-	})
-	n.linker = devices.NewLinker(devices.LinkerConfig{
-		Account: n.account(), Addresses: n.linkAddresses, Chats: n.forAddedDevice, Publish: n.hub.Publish, Now: n.now, Log: n.log,
-	})
-	n.offers, err = invites.OpenOffers(invites.Config{Values: n.store, Chats: offerer{n.calls}, IsBlocked: n.consent.IsBlocked, Now: n.now, Log: n.log})
-	if err != nil {
-		return nil, fmt.Errorf("open offers: %w", err)
+	if err := n.openParts(); err != nil {
+		return nil, err
 	}
-	n.drive = openDrive(n.chats, cfg.Files, cfg.MaxFiles)
-	n.feeds = view.Open(view.Config{
-		Store: n.store, Me: n.me, Verified: n.verified, Consent: n.consent, Drive: n.drive, Hub: n.hub,
-		Invited: n.offers.Of, IsUp: n.links.IsUp, Path: n.path, Now: n.now, Log: n.log,
-	})
+	reached, err := links.ReadAddresses(n.store, n.log)
+	if err != nil {
+		return nil, fmt.Errorf("read the addresses of devices: %w", err)
+	}
+	returning, err := n.returns.All()
+	if isDamage(err) {
+		n.log.Error("the chats to return to cannot be read", "err", err)
+	} else if err != nil {
+		return nil, fmt.Errorf("read the chats to return to: %w", err)
+	}
 	if err := n.openChats(); err != nil {
 		return nil, fmt.Errorf("open chats: %w", err)
 	}
@@ -164,7 +161,7 @@ func New(cfg Config) (*Node, error) {
 		return nil, fmt.Errorf("open transport: %w", err)
 	}
 	n.writer = newWriter(cfg.Store)
-	n.dialer = links.NewDialer(n.links, n.transport, n.store, n.log)
+	n.dialer = links.NewDialer(n.links, n.transport, reached)
 	n.publisher = newPublisher(n.chats)
 	n.visits.open(n.chats)
 	for _, r := range n.running() {
@@ -177,7 +174,7 @@ func New(cfg Config) (*Node, error) {
 	n.joins = join.New(join.Config{
 		Profile: n.me, Returns: n.returns, Chats: &entrance{chats: n.chats}, ChatConfig: n.chatConfig(), Network: n.transport,
 		Publish: n.hub.Publish, Now: n.now, Log: n.log, Keeper: n.keeper,
-	})
+	}, returning)
 	n.announcer.start(n.joins)
 	n.news.Start()
 	if cfg.OpenLobby {
@@ -207,6 +204,26 @@ func (n *Node) openProfile() (err error) {
 	}
 	n.returns = profile.OpenReturns(n.store)
 	return nil
+}
+
+// openParts makes the parts that the chats use. None of them runs yet.
+func (n *Node) openParts() (err error) {
+	n.news = devices.NewNews(devices.NewsConfig{
+		Account: n.account(), Chats: n.memberLists, Revoked: n.wakeAll, IsUp: n.links.IsUp, Send: n.sendFrame, Publish: n.hub.Publish, Log: n.log,
+	})
+	n.linker = devices.NewLinker(devices.LinkerConfig{
+		Account: n.account(), Addresses: n.linkAddresses, Chats: n.forAddedDevice, Publish: n.hub.Publish, Now: n.now, Log: n.log,
+	})
+	n.offers, err = invites.OpenOffers(invites.Config{Values: n.store, Chats: offerer{n.calls}, IsBlocked: n.consent.IsBlocked, Now: n.now, Log: n.log})
+	if err != nil {
+		return fmt.Errorf("open offers: %w", err)
+	}
+	n.drive = openDrive(n.chats, n.cfg.Files, n.cfg.MaxFiles)
+	n.feeds, err = view.Open(view.Config{
+		Store: n.store, Me: n.me, Verified: n.verified, Consent: n.consent, Drive: n.drive, Hub: n.hub,
+		Invited: n.offers.Of, IsUp: n.links.IsUp, Path: n.path, Now: n.now, Log: n.log,
+	})
+	return err
 }
 
 // Clock returns the real clock. Its Wall is wrong by skew, and its Mono starts now.

@@ -19,6 +19,9 @@ func storageError(err error) *demes.Error {
 	}
 }
 
+// isDamage reports whether an error says that something stored can never be read again.
+func isDamage(err error) bool { return errors.Is(err, &demes.Error{Code: demes.CodeProfileDamaged}) }
+
 // pending is the error for callers whose change waits to be stored: it was not refused.
 func pending(why *demes.Error) *demes.Error {
 	return &demes.Error{

@@ -2,6 +2,7 @@ package node
 
 import (
 	"context"
+	"errors"
 	"slices"
 
 	"github.com/demes-chat/demes"
@@ -27,8 +28,9 @@ func (cs calls) Search(ctx context.Context, q demes.SearchQuery) ([]demes.HitVie
 	for _, r := range chats {
 		// Each chat has members of its own, so each is asked for its own.
 		found, err := ask(ctx, r, nil, func(c *chat.Chat) ([]demes.HitView, error) { return r.messages.Search(c, q, words) })
-		if err != nil && q.Chat != (demes.ChatID{}) {
-			return nil, err // a chat that cannot be opened does not hide the others
+		ended := r.stopped.Load() || errors.Is(err, &demes.Error{Code: demes.CodeShuttingDown})
+		if err != nil && (q.Chat != (demes.ChatID{}) || !ended) {
+			return nil, err // a chat that has ended does not hide the others
 		}
 		hits = append(hits, found...)
 	}

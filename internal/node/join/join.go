@@ -121,12 +121,12 @@ type join struct {
 	targets  []wire.Target // whom to ask
 }
 
-// New starts to return to the chats of the profile's list, and is ready for joins by the
-// user. Close ends all of them.
-func New(c Config) *Joins {
+// New starts to return to the chats that the caller has read from the profile's list, and is ready
+// for joins by the user. Close ends all of them.
+func New(c Config, returning []profile.Return) *Joins {
 	s := &Joins{cfg: c, all: map[string]*join{}, places: make(chan struct{}, maxReturns)}
 	s.ctx, s.cancel = context.WithCancel(context.Background())
-	s.resume()
+	s.resume(returning)
 	return s
 }
 

@@ -27,11 +27,7 @@ const (
 )
 
 // resume starts to return to the chats of the profile's list.
-func (s *Joins) resume() {
-	all, err := s.cfg.Returns.All()
-	if err != nil {
-		s.cfg.Log.Error("the chats to return to cannot be read", "err", err)
-	}
+func (s *Joins) resume(all []profile.Return) {
 	for _, one := range all {
 		if err := s.startReturn(one); err != nil {
 			s.cfg.Log.Error("this device cannot return to a chat", "chat", one.Title, "err", err)

@@ -2,6 +2,7 @@ package links
 
 import (
 	"encoding/json"
+	"errors"
 	"log/slog"
 	"slices"
 
@@ -26,9 +27,9 @@ type Values interface {
 	SetValue(name string, data []byte) error
 }
 
-// addresses remembers where devices were reached, also from one start of the program to
+// Addresses remembers where devices were reached, also from one start of the program to
 // the next: a member that has moved may not have been able to tell its new address.
-type addresses struct {
+type Addresses struct {
 	values Values
 	log    *slog.Logger
 	all    map[demes.DeviceID][]string
@@ -37,21 +38,25 @@ type addresses struct {
 	savedAt int64 // Mono ms
 }
 
-func readAddresses(values Values, log *slog.Logger) addresses {
-	a := addresses{values: values, log: log, all: map[demes.DeviceID][]string{}}
+// ReadAddresses loads the addresses of a profile, for one Dialer. Damaged ones are dropped.
+func ReadAddresses(values Values, log *slog.Logger) (*Addresses, error) {
+	a := &Addresses{values: values, log: log, all: map[demes.DeviceID][]string{}}
 	raw, err := values.Value(valueAddresses)
+	if err != nil && !errors.Is(err, &demes.Error{Code: demes.CodeProfileDamaged}) {
+		return nil, err
+	}
 	if err == nil && len(raw) > 0 {
 		err = json.Unmarshal(raw, &a.all)
 	}
 	if err != nil {
-		log.Warn("the addresses of devices cannot be read; members tell them again", "err", err)
+		log.Warn("the addresses of devices are damaged; members tell them again", "err", err)
 	}
-	return a
+	return a, nil
 }
 
 // of returns where to dial a device: where it was reached last, then the addresses that
 // its chats know.
-func (a *addresses) of(d demes.DeviceID, known []string) []string {
+func (a *Addresses) of(d demes.DeviceID, known []string) []string {
 	all := append(slices.Clone(a.all[d]), known...)
 	seen := map[string]bool{}
 	all = slices.DeleteFunc(all, func(address string) bool { was := seen[address]; seen[address] = true; return was })
@@ -59,7 +64,7 @@ func (a *addresses) of(d demes.DeviceID, known []string) []string {
 }
 
 // remember keeps where devices were reached, and drops those that are no peers any more.
-func (a *addresses) remember(reached, peers map[demes.DeviceID][]string) {
+func (a *Addresses) remember(reached, peers map[demes.DeviceID][]string) {
 	for d, addresses := range reached {
 		if !slices.Equal(a.all[d], addresses) {
 			a.all[d], a.unsaved = addresses, true
@@ -77,7 +82,7 @@ func (a *addresses) remember(reached, peers map[demes.DeviceID][]string) {
 
 // save stores what is new, and returns in how many milliseconds to call it again; 0: there is
 // no need.
-func (a *addresses) save(now int64) (left int64) {
+func (a *Addresses) save(now int64) (left int64) {
 	if !a.unsaved {
 		return 0
 	}

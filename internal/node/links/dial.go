@@ -5,7 +5,6 @@ import (
 	"cmp"
 	"crypto/ed25519"
 	"encoding/base32"
-	"log/slog"
 	"maps"
 	"math"
 	"slices"
@@ -30,7 +29,6 @@ type Network interface {
 type Dialer struct {
 	table   *Table
 	network Network
-	log     *slog.Logger
 	quit    chan struct{}
 	done    chan struct{}
 
@@ -41,14 +39,14 @@ type Dialer struct {
 	places  []string
 	invites []Invite
 
-	addresses addresses
+	addresses *Addresses
 }
 
 // NewDialer starts to dial the contacts of the table's chats. Close ends it.
-func NewDialer(table *Table, network Network, values Values, log *slog.Logger) *Dialer {
+func NewDialer(table *Table, network Network, addresses *Addresses) *Dialer {
 	d := &Dialer{
-		table: table, network: network, log: log, quit: make(chan struct{}), done: make(chan struct{}),
-		pace: map[demes.DeviceID]uint32{}, addresses: readAddresses(values, log),
+		table: table, network: network, quit: make(chan struct{}), done: make(chan struct{}),
+		pace: map[demes.DeviceID]uint32{}, addresses: addresses,
 	}
 	go d.run()
 	return d

@@ -117,9 +117,9 @@ func (r *Returns) All() (all []Return, err error) {
 }
 
 // Has reports whether a chat is on the list.
-func (r *Returns) Has(id demes.ChatID) bool {
+func (r *Returns) Has(id demes.ChatID) (bool, error) {
 	all, err := r.All()
-	return err == nil && slices.ContainsFunc(all, func(one Return) bool { return one.Chat == id.String() })
+	return slices.ContainsFunc(all, func(one Return) bool { return one.Chat == id.String() }), err
 }
 
 // Update replaces the list by what change makes of it.
@@ -160,7 +160,8 @@ func getReturns(values Values) (all []Return, err error) {
 		return nil, err
 	}
 	if err := json.Unmarshal(raw, &all); err != nil {
-		return nil, fmt.Errorf("read the chats to return to: %w", err)
+		return nil, &demes.Error{Code: demes.CodeProfileDamaged, Title: "The list of chats to return to is damaged", Cause: err,
+			Detail: "Ask their members for invite links."}
 	}
 	return all, nil
 }

@@ -53,11 +53,13 @@ func OpenVerified(values Values) (*Verified, error) {
 	return s, nil
 }
 
-// Encode returns all marks for another device of this account; nil if they take more than so
-// many bytes.
+// Encode returns all marks for another device of this account; nil if there are none, or if
+// they take more than so many bytes.
 func (s *Verified) Encode(most int) []byte {
-	raw, err := s.values.Value(valueVerified)
-	if err != nil || len(raw) > most {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	raw, err := json.Marshal(s.marks)
+	if err != nil || len(s.marks) == 0 || len(raw) > most {
 		return nil
 	}
 	return raw

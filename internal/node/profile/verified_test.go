@@ -1,6 +1,7 @@
 package profile
 
 import (
+	"errors"
 	"testing"
 	"time"
 
@@ -41,5 +42,28 @@ func TestWhoComesBackByItselfIsNotVerified(t *testing.T) {
 	}
 	if verified, changed := s.State("bo"); verified || !changed {
 		t.Errorf("verified %v, changed %v; want a change to be told", verified, changed)
+	}
+}
+
+// unreadable holds values that can be written, but not read.
+type unreadable struct{ memory }
+
+func (unreadable) Value(string) ([]byte, error) { return nil, errors.New("the disk fails") }
+
+func TestANewDeviceGetsTheMarksWhileTheStoreCannotBeRead(t *testing.T) {
+	values := memory{}
+	s, err := OpenVerified(values)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if got := s.Encode(1000); got != nil {
+		t.Errorf("without marks it gets %s, want nothing", got)
+	}
+	s.values = unreadable{values}
+	if err := s.Mark("bo", nil, time.UnixMilli(1_600_000_000_000)); err != nil {
+		t.Fatal(err)
+	}
+	if got, want := string(s.Encode(1000)), string(values[valueVerified]); got != want {
+		t.Errorf("it gets %q, want %q", got, want)
 	}
 }

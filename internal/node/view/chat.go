@@ -26,7 +26,9 @@ func (f *Feed) Build(c *chat.Chat) demes.ChatView {
 	f.showConsent(c, &v)
 	f.all.lastSeen.look(f.cfg.Now(), &v)
 	f.showPaths(&v)
-	if f.desk.show(c, &v) {
+	if changed, err := f.desk.show(c, &v); err != nil {
+		f.showUnreadable(&v, err)
+	} else if changed {
 		f.send(demes.LiveEvent{Type: eventDesk, Detail: v.Desk})
 	}
 	f.SetLast(v)

@@ -2,6 +2,7 @@ package view
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"time"
@@ -35,6 +36,7 @@ type desk struct {
 	cfg       *Config
 	id        demes.ChatID
 	kept      kept
+	loaded    bool // kept was read from the store
 	unread    unread
 	notified  notified
 	published []byte // the desk as pages saw it last, as JSON; nil: never
@@ -42,17 +44,21 @@ type desk struct {
 
 func deskName(id demes.ChatID) string { return "desk " + id.String() }
 
-// openDesk loads the desk of a chat. One that cannot be read is empty.
+// openDesk loads the desk of a chat. If that fails, each view tries it again and shows the error.
 func openDesk(cfg *Config, id demes.ChatID) desk {
 	d := desk{cfg: cfg, id: id}
-	raw, err := cfg.Store.Value(deskName(id))
-	if err == nil && len(raw) > 0 {
-		err = json.Unmarshal(raw, &d.kept)
-	}
-	if err != nil {
-		cfg.Log.Warn("the draft of a chat cannot be read", "chat", id.Short(), "err", err)
-	}
+	_ = d.load()
 	return d
+}
+
+// load reads what the user keeps, unless that is done.
+func (d *desk) load() error {
+	if d.loaded {
+		return nil
+	}
+	err := readValue(d.cfg.Store, d.cfg.Log, deskName(d.id), &d.kept)
+	d.loaded = err == nil
+	return err
 }
 
 // set stores what the user keeps, before it takes effect.
@@ -119,8 +125,9 @@ func (d *desk) settled(c *chat.Chat, entry journal.Entry) {
 	}
 }
 
-// countUnread returns how many messages are unread. It reads only new ones from the store.
-func (d *desk) countUnread(c *chat.Chat, v *demes.ChatView) int {
+// countUnread returns how many messages are unread. It reads only new ones from the store. After
+// an error, there are at least that many.
+func (d *desk) countUnread(c *chat.Chat, v *demes.ChatView) (int, error) {
 	u, read, filling := &d.unread, max(c.Outbox.Read, v.Cleared), v.History != nil
 	if u.read != read || u.line != v.Generation || u.filling != filling || u.phase != v.Phase {
 		*u = unread{read: read, at: read, line: v.Generation, filling: filling, phase: v.Phase}
@@ -132,7 +139,7 @@ func (d *desk) countUnread(c *chat.Chat, v *demes.ChatView) int {
 		}
 		entries, err := d.cfg.Store.Messages(d.id, after, before, maxUnread)
 		if err != nil {
-			return len(u.ids) // a failing disk is reported by the chat's problem
+			return len(u.ids), err
 		}
 		u.at = v.Position
 		for _, e := range entries {
@@ -144,13 +151,15 @@ func (d *desk) countUnread(c *chat.Chat, v *demes.ChatView) int {
 			u.at = entries[n-1].Position
 		}
 	}
-	return min(len(u.ids), maxUnread)
+	return min(len(u.ids), maxUnread), nil
 }
 
 // show adds the desk to a view, and reports whether it has changed since pages saw it.
-func (d *desk) show(c *chat.Chat, v *demes.ChatView) (changed bool) {
+func (d *desk) show(c *chat.Chat, v *demes.ChatView) (changed bool, err error) {
+	loadErr := d.load()
+	unread, countErr := d.countUnread(c, v)
 	v.Desk = demes.DeskView{
-		Unread: d.countUnread(c, v), Read: c.Outbox.Read, Draft: d.kept.Draft, Notify: d.kept.Notify,
+		Unread: unread, Read: c.Outbox.Read, Draft: d.kept.Draft, Notify: d.kept.Notify,
 		Pinned: d.kept.Pinned, Archived: d.kept.Archived,
 	}
 	if v.Desk.Notify == "" {
@@ -159,13 +168,17 @@ func (d *desk) show(c *chat.Chat, v *demes.ChatView) (changed bool) {
 	if until := d.kept.MutedUntil; d.muted() {
 		v.Desk.MutedUntil = &until
 	}
+	if err := cmp.Or(loadErr, countErr); err != nil {
+		d.published = []byte{} // whatever is read next is news
+		return false, err
+	}
 	now, err := json.Marshal(v.Desk)
 	if err != nil || bytes.Equal(now, d.published) {
-		return false
+		return false, err
 	}
 	first := d.published == nil
 	d.published = now
-	return !first
+	return !first, nil
 }
 
 func (d *desk) muted() bool {
@@ -174,6 +187,9 @@ func (d *desk) muted() bool {
 
 // ChangeDesk stores a change of the chat's desk, and returns the desk.
 func (f *Feed) ChangeDesk(c *chat.Chat, change demes.DeskChange) (demes.DeskView, error) {
+	if err := f.desk.load(); err != nil {
+		return demes.DeskView{}, err
+	}
 	if err := f.desk.set(f.desk.kept.with(change)); err != nil {
 		return demes.DeskView{}, err
 	}

@@ -45,6 +45,7 @@ type Feed struct {
 type waiting struct {
 	members bool
 	latency bool
+	reset   bool  // a live event was lost
 	due     int64 // Mono ms when they are told; 0: nothing waits
 	next    int64 // Mono ms before which nothing more is told
 }
@@ -129,7 +130,7 @@ func (f *Feed) ShowMembers(c *chat.Chat) { f.showChat(c, session.NoticeMembers, 
 
 // ShowFiles publishes a message again whose files have other copies.
 func (f *Feed) ShowFiles(c *chat.Chat, id demes.EventID) {
-	if view, known, err := f.messages.Find(c, id); known && err == nil {
+	if view, known := f.find(c, id); known {
 		f.send(demes.LiveEvent{Type: string(session.NoticeMessage), Message: &view})
 	}
 }
@@ -162,11 +163,9 @@ func (f *Feed) showMessage(c *chat.Chat, id demes.EventID, settled map[demes.Eve
 	if entry := settled[id]; entry != nil && entry.Position != 0 {
 		return
 	}
-	view, known, err := f.messages.Find(c, id)
-	if err != nil || !known || isCleared(c, view) { // a failing disk is reported by the chat's problem
-		return
+	if view, known := f.find(c, id); known && !isCleared(c, view) {
+		f.showViews(c, view)
 	}
-	f.showViews(c, view)
 }
 
 func (f *Feed) showViews(c *chat.Chat, views ...demes.MessageView) {
@@ -187,7 +186,7 @@ func (f *Feed) showSettled(c *chat.Chat, ids []demes.EventID, settled map[demes.
 				f.all.settled.Add(1)
 				f.desk.settled(c, *entry)
 				views = append(views, f.messages.view(c, *entry))
-			} else if view, known, err := f.messages.Find(c, id); known && err == nil && !isCleared(c, view) {
+			} else if view, known := f.find(c, id); known && !isCleared(c, view) {
 				views = append(views, view)
 			}
 		}
@@ -261,6 +260,9 @@ func (f *Feed) Update(c *chat.Chat) {
 		f.waiting.next = now + c.Calm(gatherFor)
 	}
 	view := f.Build(c)
+	if before.reset && !f.Hidden() {
+		f.cfg.Hub.Publish(demes.LiveEvent{Type: eventReset})
+	}
 	if before.members {
 		f.send(demes.LiveEvent{Type: string(session.NoticeMembers), Detail: view})
 	}

@@ -31,17 +31,10 @@ type lastSeen struct {
 	savedAt int64            // Mono ms
 }
 
-// openLastSeen loads the record. One that cannot be read is empty.
-func openLastSeen(store Store, log *slog.Logger, now demes.Now) *lastSeen {
+// openLastSeen loads the record.
+func openLastSeen(store Store, log *slog.Logger, now demes.Now) (*lastSeen, error) {
 	s := &lastSeen{store: store, log: log, at: map[string]int64{}, online: map[string]bool{}, savedAt: now.Mono}
-	raw, err := store.Value(valueSeen)
-	if err == nil && len(raw) > 0 {
-		err = json.Unmarshal(raw, &s.at)
-	}
-	if err != nil {
-		log.Warn("when others were online cannot be read", "err", err)
-	}
-	return s
+	return s, readValue(store, log, valueSeen, &s.at)
 }
 
 // look notes which members of a chat are online, and adds to the view when the others were.

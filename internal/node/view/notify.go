@@ -45,7 +45,7 @@ func (f *Feed) notifyOfApps(c *chat.Chat, settled []journal.Entry) {
 		if err != nil {
 			continue
 		}
-		if v, known, err := f.messages.Find(c, target); known && err == nil && v.App != nil && v.App.Serial >= entry.Index {
+		if v, known := f.find(c, target); known && v.App != nil && v.App.Serial >= entry.Index {
 			note.Count += last.Count
 			note.Disappears = v.ExpiresAt != nil
 			last = note

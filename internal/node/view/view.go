@@ -9,6 +9,7 @@
 package view
 
 import (
+	"fmt"
 	"log/slog"
 	"sync/atomic"
 	"time"
@@ -55,8 +56,12 @@ type Feeds struct {
 }
 
 // Open loads when other devices were last online. Close stores it.
-func Open(cfg Config) *Feeds {
-	return &Feeds{cfg: cfg, lastSeen: openLastSeen(cfg.Store, cfg.Log, cfg.Now())}
+func Open(cfg Config) (*Feeds, error) {
+	seen, err := openLastSeen(cfg.Store, cfg.Log, cfg.Now())
+	if err != nil {
+		return nil, fmt.Errorf("read when others were online: %w", err)
+	}
+	return &Feeds{cfg: cfg, lastSeen: seen}, nil
 }
 
 // Close stores that whoever is online was so until now.

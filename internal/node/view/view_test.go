@@ -60,7 +60,7 @@ func must[T any](value T, err error) T {
 
 // restart makes a new feed on the same store.
 func (r *reader) restart() {
-	r.feed = view.Open(r.cfg).New(r.id, func(*chat.Chat) {})
+	r.feed = must(view.Open(r.cfg)).New(r.id, func(*chat.Chat) {})
 	r.feed.Build(r.chat)
 	r.heard()
 }
@@ -202,5 +202,18 @@ func TestMessagesAreReadByPageTimeAndWord(t *testing.T) {
 	}
 	if _, err := messages.Named(r.chat, demes.EventID{Seq: 9}); !errors.Is(err, &demes.Error{Code: demes.CodeUnknownMessage}) {
 		t.Errorf("an unknown message: %v", err)
+	}
+}
+
+func TestListenersLoadAnewIfAChangedMessageCannotBeRead(t *testing.T) {
+	r := newReader(t, "Ducks")
+	changed := session.Notice{Kind: session.NoticeMessage, Event: r.settle("hello").Notices[0].Ids[0]}
+	if err := r.store.Close(); err != nil { // every read fails
+		t.Fatal(err)
+	}
+	r.feed.Publish(r.chat, &session.Output{Notices: []session.Notice{changed}})
+	r.feed.Update(r.chat)
+	if got := r.heard(); len(got) != 1 || got[0].Type != "reset" {
+		t.Errorf("published %+v, want one reset", got)
 	}
 }
