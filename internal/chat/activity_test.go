@@ -16,14 +16,14 @@ import (
 func TestClaimsThatAreReadLateCount(t *testing.T) {
 	r := newRoomIn(t, mls.X25519, 4)
 	g := r.others(r.host())[0]
-	list, err := r.host().chat.Outbox.SendPoll(r.clock(), "Two tickets", &wire.Poll{Options: []string{"opera"}, Several: true, Places: 2}, "")
+	list, err := r.host().chat.At(r.clock()).outbox.SendPoll("Two tickets", &wire.Poll{Options: []string{"opera"}, Several: true, Places: 2}, "")
 	if err != nil {
 		t.Fatal(err)
 	}
 	r.run(1_000)
 	claim := func(by *guest) {
 		t.Helper()
-		if err := by.chat.Outbox.Choose(r.clock(), list, 0, false); err != nil {
+		if err := by.chat.At(r.clock()).outbox.Choose(list, 0, false); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -44,9 +44,9 @@ func TestClaimsThatAreReadLateCount(t *testing.T) {
 	}
 	others := []demes.AccountID{}
 	for _, by := range r.others(g) {
-		others = append(others, r.host().chat.State.AccountOf(by.ID))
+		others = append(others, r.host().chat.State().AccountOf(by.ID))
 	}
-	want := fmt.Sprintf("%v %v [] false", others[:2], append(others[2:], g.chat.State.AccountOf(g.ID)))
+	want := fmt.Sprintf("%v %v [] false", others[:2], append(others[2:], g.chat.State().AccountOf(g.ID)))
 	if !r.until(20_000, func() bool { return result(g) == want }) {
 		t.Fatalf("it sees %s, want %s", result(g), want)
 	}
@@ -55,8 +55,8 @@ func TestClaimsThatAreReadLateCount(t *testing.T) {
 			t.Errorf("%s sees %s, want %s", other.Name, got, want)
 		}
 	}
-	last := g.chat.State.Head.Index
-	if g.chat.Contents.NoKeys = (contents.Span{From: last, To: last}); !g.shows(list).Poll.Incomplete {
+	last := g.chat.State().Head.Index
+	if g.chat.contents.NoKeys = (contents.Span{From: last, To: last}); !g.shows(list).Poll.Incomplete {
 		t.Error("it lacks something that settled, and does not say that the result may change")
 	}
 }
@@ -65,17 +65,17 @@ func TestClaimsThatAreReadLateCount(t *testing.T) {
 func TestAnActionIsOfWhoseCertificateItHas(t *testing.T) {
 	r := newRoomIn(t, mls.X25519, 3)
 	liar, victim := r.guests[1], r.guests[2]
-	list, err := liar.chat.Outbox.SendPoll(r.clock(), "Lunch?", &wire.Poll{Options: []string{"noon"}}, "")
+	list, err := liar.chat.At(r.clock()).outbox.SendPoll("Lunch?", &wire.Poll{Options: []string{"noon"}}, "")
 	if err != nil {
 		t.Fatal(err)
 	}
-	honest := liar.chat.Outbox.Config.Cert
-	for _, cert := range []*wire.DeviceCert{victim.chat.Outbox.Config.Cert, {Version: 1, Device: liar.ID[:], Account: victim.chat.Outbox.Config.Cert.GetAccount(), Signature: make([]byte, 64)}} {
-		liar.chat.Outbox.Config.Cert = cert
-		if err := liar.chat.Outbox.Choose(r.clock(), list, 0, false); err != nil {
+	honest := liar.chat.outbox.Config().Cert
+	for _, cert := range []*wire.DeviceCert{victim.chat.outbox.Config().Cert, {Version: 1, Device: liar.ID[:], Account: victim.chat.outbox.Config().Cert.GetAccount(), Signature: make([]byte, 64)}} {
+		liar.chat.outbox.Config().Cert = cert
+		if err := liar.chat.At(r.clock()).outbox.Choose(list, 0, false); err != nil {
 			t.Fatal(err)
 		}
-		liar.chat.Outbox.Config.Cert = honest
+		liar.chat.outbox.Config().Cert = honest
 		r.run(1_000)
 		for _, g := range r.guests {
 			if option := g.shows(list).Poll.Options[0]; len(option.By)+len(option.Pending) != 0 {
@@ -88,7 +88,7 @@ func TestAnActionIsOfWhoseCertificateItHas(t *testing.T) {
 // TestAnAppCannotFloodTheChat has a bad app send as much as it can in its user's name.
 func TestAnAppCannotFloodTheChat(t *testing.T) {
 	r := newRoomIn(t, mls.X25519, 2)
-	own := r.host().chat.Outbox
+	own := r.host().chat.outbox
 	message, err := own.SendText(r.clock(), "an app", nil, "")
 	if err != nil {
 		t.Fatal(err)

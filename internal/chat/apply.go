@@ -15,21 +15,21 @@ import (
 // apply applies one entry of the order to the state, and adds what follows from it to
 // this turn's output. Nothing else changes the state.
 func (c *Chat) apply(s ledger.Entry) ledger.Outcome {
-	if wire.RulesIn(s.Record) > c.Config.Rules {
+	if wire.RulesIn(s.Record) > c.Config().Rules {
 		panic("chat: an entry with unknown rules was accepted") // neither a voter nor catchUp does
 	}
-	council := c.State.Council
+	council := c.State().Council
 	removals := c.RemovalsIn(s.Event) // by the members before it
-	c.NoteBefore(s.Event, c.State)
-	before := c.Changes.Before(s.Event)
-	out, void := c.State.Apply(s)
-	if c.Config.Planted.Has(planted.Diverge) && c.Self[0]%2 == 0 {
-		c.State.Lamport++
+	c.NoteBefore(s.Event, c.State())
+	before := c.changes.Before(s.Event)
+	out, void := c.State().Apply(s)
+	if c.Config().Planted.Has(planted.Diverge) && c.Self()[0]%2 == 0 {
+		c.State().Lamport++
 	}
 	switch out {
 	case ledger.Consumed:
-		c.NoteAfter(s.Event, void, c.State)
-		c.Membership.Settled(s.Event, void, removals)
+		c.NoteAfter(s.Event, void, c.State())
+		c.membership.Settled(s.Event, void, removals)
 		c.recordSettled(s, void, before)
 		if s.Record != nil {
 			c.voting.CouncilNamed(council, s.Term, s.Slot)
@@ -42,45 +42,43 @@ func (c *Chat) apply(s ledger.Entry) ledger.Outcome {
 
 // recordSettled writes an entry to the log and updates the parts that care about it.
 func (c *Chat) recordSettled(s ledger.Entry, void string, before *lineup.Lineup) {
-	entry := session.EntryOf(c.State, s, void)
-	c.Changes.Settled(before, &entry)
+	entry := session.EntryOf(c.State(), s, void)
+	c.changes.Settled(before, &entry)
 	b := c.Batch()
 	b.Settled = append(b.Settled, entry)
 	c.shelf.add(sizeOf(entry))
-	c.serving.fresh = append(c.serving.fresh, entry)
-	c.snapshots.unkept++
-	c.Hosting.Settled()
-	c.Log.MovedAt = c.Now.Mono
-	c.Log.Remember(c.State.Head)
+	c.replication.Settled(entry)
+	c.snapshots.settled()
+	c.hosting.Settled()
+	c.owner.NoteSettled()
 	if s.Event != nil {
 		if s.Event.Kind.HasContent() {
-			c.haste.saidAt = c.Now.Mono
+			c.haste.said()
 		}
-		c.Contents.OpenSettled(&entry)
-		branch := c.Pending.Logs[s.Event.ID.Device]
-		dropped := c.Pending.Settle(s.Event)
+		c.contents.OpenSettled(&entry)
+		branch := c.Pending().Logs[s.Event.ID.Device]
+		dropped := c.Pending().Settle(s.Event)
 		c.dropEvents(branch[:len(dropped)], s.Event)
-		if len(dropped) > 1 && s.Event.ID.Device != c.Self {
+		if len(dropped) > 1 && s.Event.ID.Device != c.Self() {
 			c.reportFork(branch[1:])
 		}
 		if void == ledger.VoidFork {
 			c.saveForkProof(s.Event)
 		}
-		if s.Event.ID.Device == c.Self && (len(dropped) > 0 || void == ledger.VoidFork) {
+		if s.Event.ID.Device == c.Self() && (len(dropped) > 0 || void == ledger.VoidFork) {
 			c.StopAsOldCopy(demes.DeviceID{}, s.Event) // a copy of this device wrote it
 		}
-		if s.Event.ID == (demes.EventID{Device: c.Self, Seq: c.Outbox.Commit}) {
-			c.Outbox.Commit = 0 // judged; what it did not bring about is staged again
+		if c.outbox.CommitSettled(s.Event.ID) { // judged; what it did not bring about is staged again
 			if void != "" {
-				c.Keys.ForgetOwn()
+				c.keys.ForgetOwn()
 			}
 			if commit := (&wire.Commit{}); void != "" && void != ledger.VoidEpoch && wire.Unmarshal(s.Event.Payload, commit) == nil {
-				c.Membership.DropChanges(commit)
+				c.membership.DropChanges(commit)
 			}
 		}
 		if s.Event.Kind == demes.KindCommit && void == "" {
-			c.Contents.NewKeys = true
-			c.Keys.CommitSettled(s.Event)
+			c.contents.KeysChanged()
+			c.keys.CommitSettled(s.Event)
 		}
 		c.announce(entry)
 	}
@@ -93,13 +91,13 @@ func (c *Chat) dropEvents(log []*demes.Event, settled *demes.Event) {
 	var ids []demes.EventID
 	var shown []*demes.Event
 	for _, e := range log {
-		if c.Contents.HadSettled(e) && (settled == nil || e.ID != settled.ID) {
+		if c.contents.HadSettled(e) && (settled == nil || e.ID != settled.ID) {
 			shown = append(shown, e)
 		} else {
 			ids = append(ids, e.ID)
 		}
 	}
-	c.Contents.SetAside(shown)
+	c.contents.SetAside(shown)
 	if len(ids) == 0 {
 		return
 	}
@@ -121,13 +119,7 @@ func (c *Chat) announce(entry journal.Entry) {
 	e := entry.Event
 	switch {
 	case entry.Position != 0:
-		for i := range c.Out.Notices {
-			if n := &c.Out.Notices[i]; n.Kind == session.NoticeSettled {
-				n.Ids = append(n.Ids, e.ID)
-				return
-			}
-		}
-		c.Notify(session.Notice{Kind: session.NoticeSettled, Ids: []demes.EventID{e.ID}})
+		c.NotifySettled(e.ID)
 	case e.Kind == demes.KindMessage:
 		c.Notify(session.Notice{Kind: session.NoticeMessage, Event: e.ID})
 	default:
@@ -144,21 +136,17 @@ func (c *Chat) afterApply(s ledger.Entry, void string) {
 		return
 	}
 	if void == ledger.VoidFork || s.Event.Kind.Decides() {
-		c.snapshots.unkept = SaveEvery // membership is worth a write
-		clear(c.Hosting.BeingRemoved)
-		c.Membership.SaveBase()
+		c.snapshots.saveSoon() // membership is worth a write
+		c.membership.SaveBase()
 		c.dropSilenced()
-		c.forgetGone()
+		c.owner.ForgetGone()
 		c.setPhase()
-		c.Hosting.Dirty = true
-		c.WakeHost(c.Calm(50))
-		c.Membership.MembersChanged()
+		c.hosting.MembersChanged()
+		c.membership.MembersChanged()
 		c.stage()
 	}
 	if s.Event.Kind == demes.KindStart && void == "" {
-		c.Hosting.Starting.At = c.Now.Mono
-		c.Hosting.Urgent = true
-		c.WakeHost(0) // a founder alone has nobody whose word would
+		c.hosting.Started()
 		c.Notify(session.Notice{Kind: session.NoticeMode})
 	}
 }
@@ -167,26 +155,11 @@ func (c *Chat) afterApply(s ledger.Entry, void string) {
 // will not be settled. It keeps those of this device. If it comes in again, others may have them,
 // and it must not sign their numbers twice.
 func (c *Chat) dropSilenced() {
-	for _, d := range demes.SortedDevices(c.Pending.Logs) {
-		if m := c.State.Members[d]; d != c.Self && (m == nil || m.Leaving) {
-			c.dropEvents(c.Pending.Logs[d], nil)
-			c.Pending.Drop(d)
+	for _, d := range demes.SortedDevices(c.Pending().Logs) {
+		if m := c.State().Members[d]; d != c.Self() && (m == nil || m.Leaving) {
+			c.dropEvents(c.Pending().Logs[d], nil)
+			c.Pending().Drop(d)
 			c.Notify(session.Notice{Kind: session.NoticeMode}) // messages are gone: look again
-		}
-	}
-}
-
-// forgetGone forgets peers that are neither members nor connected, and what was measured
-// to them.
-func (c *Chat) forgetGone() {
-	for d, p := range c.Peers {
-		if !c.State.Includes(d) && !p.Connected {
-			delete(c.Peers, d)
-		}
-	}
-	for pair := range c.Hosting.Reports {
-		if c.State.Members[pair[0]] == nil || c.State.Members[pair[1]] == nil {
-			delete(c.Hosting.Reports, pair)
 		}
 	}
 }
@@ -194,13 +167,13 @@ func (c *Chat) forgetGone() {
 // requeueEarly keeps an event that was ordered before its dependencies. The host proposes
 // it again.
 func (c *Chat) requeueEarly(e *demes.Event) {
-	switch c.Pending.Accept(c.State, e) {
+	switch c.Pending().Accept(c.State(), e) {
 	case ledger.Accepted:
 		c.accepted(e, demes.DeviceID{})
 	case ledger.Missing:
-		c.Pending.Buffer(e)
+		c.Pending().Buffer(e)
 	}
-	c.Hosting.Requeue = true
+	c.hosting.ProposeAgain()
 }
 
 // reportFork sends the host, or who stands in for it, the rest of a branch after another one has settled.
@@ -227,7 +200,7 @@ func (c *Chat) rollBack(to uint64) error {
 	}
 	var loose []*demes.Event
 	for from := to + 1; ; {
-		entries, err := c.Config.Log.Settled(c.ChatID, from, wire.MaxBatch)
+		entries, err := c.Store().Settled(c.ChatID(), from, wire.MaxBatch)
 		if err != nil {
 			return err
 		}
@@ -242,25 +215,27 @@ func (c *Chat) rollBack(to uint64) error {
 		}
 		from = entries[len(entries)-1].Index + 1
 	}
-	tail := append(loose, c.Pending.InOrder()...)
-	back.Planted = c.Config.Planted
-	c.NoteMembers(c.State.WireMembers())
-	c.State, c.Pending = back, ledger.NewPending()
-	c.Pending.Restore(c.State, tail)
+	tail := append(loose, c.Pending().InOrder()...)
+	back.Planted = c.Config().Planted
+	c.NoteMembers(c.State().WireMembers())
+	c.owner.SetState(back, ledger.NewPending())
+	c.Pending().Restore(c.State(), tail)
 	b := c.Batch()
 	b.Unsettle, b.Settled = &to, nil
-	c.Keys.Unsettle()
-	c.Contents.Unsettle(to)
-	c.Contents.NoteSettled(loose)
+	c.keys.Unsettle()
+	c.contents.Unsettle(to)
+	c.contents.NoteSettled(loose)
 	c.setAsideRefused(tail, func(e *demes.Event) bool { return e.Plain != nil })
-	c.Changes.Unsettle(to)
-	c.Outbox.Restore()
-	c.Membership.Unsettle()
-	c.Contents.LowerTitle(to)
+	c.changes.Unsettle(to)
+	c.outbox.Restore()
+	c.membership.Unsettle()
+	c.contents.LowerTitle(to)
 	c.LowerMarks()
 	c.UnsettleDepartures()
 	b.Events = append(b.Events, loose...)
-	c.Log.Durable, c.Log.Synced, c.serving.fresh = to, back.Head, nil
+	c.owner.NoteLoaded()
+	c.owner.NoteSynced(back.Head)
+	c.replication.Unsettle()
 	c.snapshots.saveState(true)
 	return nil
 }
@@ -268,5 +243,5 @@ func (c *Chat) rollBack(to uint64) error {
 // setAsideRefused sets aside events that were shown and could not become pending again, usually
 // because their authors are not members here.
 func (c *Chat) setAsideRefused(events []*demes.Event, shown func(*demes.Event) bool) {
-	c.Contents.SetAside(slices.DeleteFunc(slices.Clone(events), func(e *demes.Event) bool { return c.Pending.Get(e.ID) != nil || !shown(e) }))
+	c.contents.SetAside(slices.DeleteFunc(slices.Clone(events), func(e *demes.Event) bool { return c.Pending().Get(e.ID) != nil || !shown(e) }))
 }

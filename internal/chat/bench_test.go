@@ -14,14 +14,14 @@ import (
 // signed are n messages of one author, ready to be sent.
 func signed(r *room, by *guest, n int) (out []*wire.Event) {
 	c := by.chat
-	m := c.State.Members[by.ID]
+	m := c.State().Members[by.ID]
 	seq, prev := m.LastSeq, m.LastHash
 	plain, commit := wire.PutContent([16]byte{1}, &wire.MessageContent{Text: "a message of some forty characters, or so"})
 	for i := range n {
 		e, err := wire.SealWith(by.Key, wire.Draft{
-			Chat: c.ChatID, ID: demes.EventID{Device: by.ID, Seq: seq + 1}, Kind: demes.KindMessage, Prev: prev, Seen: c.State.Head,
-			Lamport: c.State.Lamport + uint64(i) + 1, SentAt: r.clock().Wall, Content: commit,
-		}, func(context demes.Hash) ([]byte, error) { return c.Keys.SealContent(plain, context) })
+			Chat: c.ChatID(), ID: demes.EventID{Device: by.ID, Seq: seq + 1}, Kind: demes.KindMessage, Prev: prev, Seen: c.State().Head,
+			Lamport: c.State().Lamport + uint64(i) + 1, SentAt: r.clock().Wall, Content: commit,
+		}, func(context demes.Hash) ([]byte, error) { return c.keys.SealContent(plain, context) })
 		if err != nil {
 			r.t.Fatal(err)
 		}
@@ -82,16 +82,16 @@ func BenchmarkThousandMessages(b *testing.B) {
 	b.ReportAllocs()
 	b.ResetTimer()
 	for range b.N {
-		want := by.chat.State.Position + 1_000
+		want := by.chat.State().Position + 1_000
 		for i := range 1_000 {
-			if _, err := by.chat.Outbox.SendText(r.clock(), fmt.Sprint("message ", i), nil, ""); err != nil {
+			if _, err := by.chat.At(r.clock()).outbox.SendText(fmt.Sprint("message ", i), nil, ""); err != nil {
 				b.Fatal(err)
 			}
 		}
 		r.pump()
 		settled := func() bool {
 			for _, g := range r.guests {
-				if g.chat.State.Position < want {
+				if g.chat.State().Position < want {
 					return false
 				}
 			}
@@ -110,13 +110,13 @@ func BenchmarkOpen(b *testing.B) {
 	by := r.backup()
 	for range 10 {
 		for range 1_000 {
-			_, _ = by.chat.Outbox.SendText(r.clock(), "one of ten thousand", nil, "")
+			_, _ = by.chat.At(r.clock()).outbox.SendText("one of ten thousand", nil, "")
 		}
 		r.pump()
 		r.run(1_000)
 	}
-	if by.chat.State.Position != 10_000 {
-		b.Fatalf("position %d, want 10000", by.chat.State.Position)
+	if by.chat.State().Position != 10_000 {
+		b.Fatalf("position %d, want 10000", by.chat.State().Position)
 	}
 	b.ReportAllocs()
 	b.ResetTimer()
@@ -133,12 +133,12 @@ func BenchmarkView(b *testing.B) {
 	c := r.host().chat
 	for i := range uint64(47) {
 		a := ledgertest.NewAuthor(100 + i)
-		c.State.Members[a.ID] = &ledger.Member{Device: a.ID, Name: a.Name}
+		c.State().Members[a.ID] = &ledger.Member{Device: a.ID, Name: a.Name}
 		c.Connected(r.clock(), a.ID)
 	}
-	for from := range c.State.Members {
-		for to := range c.State.Members {
-			c.Hosting.Reports[[2]demes.DeviceID{from, to}] = &wire.Report{From: from[:], To: to[:], P50Us: 1_000}
+	for from := range c.State().Members {
+		for to := range c.State().Members {
+			c.hosting.Reports[[2]demes.DeviceID{from, to}] = &wire.Report{From: from[:], To: to[:], P50Us: 1_000}
 		}
 	}
 	b.ReportAllocs()

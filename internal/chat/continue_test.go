@@ -40,11 +40,11 @@ func (r *room) continues(by *guest, without ...*guest) {
 	for _, g := range without {
 		gone = append(gone, g.ID)
 	}
-	if err := by.chat.Recovery.Continue(r.clock(), gone); err != nil {
+	if err := by.chat.At(r.clock()).recovery.Continue(gone); err != nil {
 		r.t.Fatal(err)
 	}
 	if !r.until(30_000, func() bool {
-		return r.host() != nil && !slices.ContainsFunc(r.guests, func(g *guest) bool { return g.chat.State.Head.Line != r.host().chat.State.Head.Line })
+		return r.host() != nil && !slices.ContainsFunc(r.guests, func(g *guest) bool { return g.chat.State().Head.Line != r.host().chat.State().Head.Line })
 	}) {
 		r.t.Fatalf("the chat is not continued\n%s", r)
 	}
@@ -58,7 +58,7 @@ func (r *room) meets(lost ...*guest) {
 		r.finds(g)
 	}
 	if !r.until(120_000, func() bool {
-		return r.host() != nil && !slices.ContainsFunc(r.guests, func(g *guest) bool { return g.chat.State.Head != r.host().chat.State.Head })
+		return r.host() != nil && !slices.ContainsFunc(r.guests, func(g *guest) bool { return g.chat.State().Head != r.host().chat.State().Head })
 	}) {
 		r.t.Fatalf("they do not find together\n%s", r)
 	}
@@ -70,13 +70,13 @@ func (r *room) meets(lost ...*guest) {
 func TestAChatIsContinuedWithoutItsCouncil(t *testing.T) {
 	for _, people := range []int{2, 3, 4, 5} {
 		r, lost := parted(t, people)
-		before := r.guests[0].chat.State.Position
-		alone, err := lost[0].chat.Outbox.SendText(r.clock(), "written alone", nil, "")
+		before := r.guests[0].chat.State().Position
+		alone, err := lost[0].chat.At(r.clock()).outbox.SendText("written alone", nil, "")
 		if err != nil {
 			t.Fatal(err)
 		}
 		by := r.guests[0]
-		waiting, err := by.chat.Outbox.SendText(r.clock(), "written without a host", nil, "")
+		waiting, err := by.chat.At(r.clock()).outbox.SendText("written without a host", nil, "")
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -86,12 +86,12 @@ func TestAChatIsContinuedWithoutItsCouncil(t *testing.T) {
 		r.meets(lost...)
 		r.settles(alone)
 		for _, g := range r.guests {
-			if want := before + 2 + uint64(people-len(lost)+people); g.chat.State.Position != want {
-				t.Errorf("of %d people, %s has %d messages, want %d", people, g.Name, g.chat.State.Position, want)
+			if want := before + 2 + uint64(people-len(lost)+people); g.chat.State().Position != want {
+				t.Errorf("of %d people, %s has %d messages, want %d", people, g.Name, g.chat.State().Position, want)
 			}
 			for id, text := range map[demes.EventID]string{alone: "written alone", waiting: "written without a host"} {
 				if v := g.shows(id); v.Text != text {
-					r.until(60_000, func() bool { return g.chat.Contents.NoKeys.Empty() && g.chat.Contents.WaitingFrom == 0 })
+					r.until(60_000, func() bool { return g.chat.contents.NoKeys().Empty() && g.chat.contents.WaitingFrom == 0 })
 					if v = g.shows(id); v.Text != text {
 						t.Errorf("of %d people, %s reads %q, want %q; %v", people, g.Name, v.Text, text, v.Problem)
 					}
@@ -111,7 +111,7 @@ func TestAMuteVoterDoesNotHideTheWayOut(t *testing.T) {
 	r.guests = r.others(lost)
 	mute := r.others(by)[0]
 	mute.busy = true
-	if r.run(recovery.Patience - 1_000); by.chat.State.Head.Line != 0 {
+	if r.run(recovery.Patience - 1_000); by.chat.State().Head.Line != 0 {
 		t.Fatalf("the council was given no time to elect a host\n%s", r)
 	}
 	if r.run(2_000); !by.chat.IsHost() {
@@ -137,7 +137,7 @@ func TestWhatIsOfferedIsAccepted(t *testing.T) {
 	if offered := by.chat.View().CanContinue; len(offered) != 2 {
 		t.Fatalf("the chat can be continued without %v, want both others", offered)
 	}
-	if err := by.chat.Recovery.Continue(r.clock(), []demes.DeviceID{lost.ID, left.ID}); err != nil {
+	if err := by.chat.At(r.clock()).recovery.Continue([]demes.DeviceID{lost.ID, left.ID}); err != nil {
 		t.Error(err)
 	}
 }
@@ -146,21 +146,21 @@ func TestWhoCanBeLeftBehind(t *testing.T) {
 	r, lost := parted(t, 4)
 	by, other := r.guests[0], r.guests[1]
 	for name, d := range map[string]demes.DeviceID{"a stranger": ledgertest.NewAuthor(99).ID, "this device": by.ID, "who is online": other.ID} {
-		if err := by.chat.Recovery.Continue(r.clock(), []demes.DeviceID{d}); err == nil {
+		if err := by.chat.At(r.clock()).recovery.Continue([]demes.DeviceID{d}); err == nil {
 			t.Errorf("the chat is continued without %s", name)
 		}
 	}
 	r.run(30_000)
-	if line := by.chat.State.Head.Line; line != 0 {
+	if line := by.chat.State().Head.Line; line != 0 {
 		t.Errorf("after words that were refused the chat is in line %d", line)
 	}
 	r.meets(lost...)
-	if err := r.backup().chat.Recovery.Continue(r.clock(), nil); err != nil {
+	if err := r.backup().chat.At(r.clock()).recovery.Continue(nil); err != nil {
 		t.Errorf("where there is a host: %v", err)
 	}
 	r.run(30_000)
 	r.goesOn()
-	if line := by.chat.State.Head.Line; line != 0 {
+	if line := by.chat.State().Head.Line; line != 0 {
 		t.Errorf("a chat with a host was continued in line %d", line)
 	}
 }
@@ -172,7 +172,7 @@ func (r *room) leaves(g *guest) {
 		r.t.Fatal(err)
 	}
 	by := r.others(g)[0]
-	if !r.until(60_000, func() bool { return by.chat.State.Members[g.ID] == nil && r.host() != nil && r.host() != g }) {
+	if !r.until(60_000, func() bool { return by.chat.State().Members[g.ID] == nil && r.host() != nil && r.host() != g }) {
 		r.t.Fatalf("%s cannot leave\n%s", g.Name, r)
 	}
 	r.loses(g)
@@ -193,10 +193,10 @@ func TestWhoWentOnAloneLeaves(t *testing.T) {
 func TestANewcomerKnowsHowTheChatWentOn(t *testing.T) {
 	r, lost := parted(t, 6)
 	r.continues(r.guests[0], lost...)
-	line := r.guests[0].chat.State.Head.Line
-	r.leaves(r.guest(r.guests[0].chat.Lines.Known[line].First))
+	line := r.guests[0].chat.State().Head.Line
+	r.leaves(r.guest(r.guests[0].chat.Lines().Known[line].First))
 	by, key := r.guests[0], ledgertest.KeyOf(7_000)
-	if _, err := by.chat.Outbox.Invite(r.clock(), key.Public().(ed25519.PublicKey), 1, hour, false); err != nil {
+	if _, err := by.chat.At(r.clock()).outbox.Invite(key.Public().(ed25519.PublicKey), 1, hour, false); err != nil {
 		t.Fatal(err)
 	}
 	g := &guest{Author: ledgertest.NewAuthor(30), room: r, disk: journaltest.NewDisk()}
@@ -204,7 +204,7 @@ func TestANewcomerKnowsHowTheChatWentOn(t *testing.T) {
 	r.guests = append(r.guests, g)
 	r.comesIn(g, by, "10.0.0.9:1", ask, secrets)
 	r.run(2_000)
-	if _, ok := g.chat.Lines.Path(line); !ok || !bytes.Equal(g.chat.Lines.Digest(), by.chat.Lines.Digest()) {
+	if _, ok := g.chat.Lines().Path(line); !ok || !bytes.Equal(g.chat.Lines().Digest(), by.chat.Lines().Digest()) {
 		t.Errorf("the newcomer does not know the line in which it is: %v", ok)
 	}
 	r.goesOn()
@@ -239,7 +239,7 @@ func TestWhoLetSomebodyInFindsBack(t *testing.T) {
 	}
 	r.guests = append(apart, stay...) // the newcomers were let in where the chat is not, and ask again
 	if !r.until(120_000, func() bool {
-		return !slices.ContainsFunc(r.guests, func(g *guest) bool { return g.chat.State.Head != r.guests[0].chat.State.Head })
+		return !slices.ContainsFunc(r.guests, func(g *guest) bool { return g.chat.State().Head != r.guests[0].chat.State().Head })
 	}) {
 		t.Fatalf("they do not find together\n%s", r)
 	}
@@ -251,17 +251,17 @@ func TestALineThatNobodyCanEnter(t *testing.T) {
 	r, lost := parted(t, 4)
 	by := r.guests[0]
 	r.continues(by, lost...)
-	line, liar := by.chat.State.Head.Line, r.guests[1]
+	line, liar := by.chat.State().Head.Line, r.guests[1]
 	entry := by.disk.Entries[1]
 	base := demes.Head{Line: line, Index: entry.Index, Hash: entry.Hash}
-	raw := wire.Marshal(&wire.Continuation{Chat: by.chat.ChatID[:], Parent: line, Base: wire.PutHead(base), First: liar.ID[:]})
+	raw := wire.Marshal(&wire.Continuation{Chat: by.chat.RawChatID(), Parent: line, Base: wire.PutHead(base), First: liar.ID[:]})
 	if err := liar.tells(by, &wire.Frame{Kind: &wire.Frame_Lines{Lines: &wire.Lines{Continuations: [][]byte{raw}}}}); err != nil {
 		t.Fatal(err)
 	}
-	by.chat.Recovery.GoTo(lines.LineNumber(raw))
+	by.chat.recovery.GoTo(lines.LineNumber(raw))
 	r.run(1_000)
-	if by.chat.Trouble != nil || by.chat.State.Head.Line != line {
-		t.Errorf("it is in line %d, want %d; trouble: %v", by.chat.State.Head.Line, line, by.chat.Trouble)
+	if by.chat.Trouble() != nil || by.chat.State().Head.Line != line {
+		t.Errorf("it is in line %d, want %d; trouble: %v", by.chat.State().Head.Line, line, by.chat.Trouble())
 	}
 	r.goesOn()
 }
@@ -270,16 +270,16 @@ func TestALineThatNobodyCanEnter(t *testing.T) {
 func TestAMoveInVainEnds(t *testing.T) {
 	r, _ := parted(t, 4)
 	by := r.guests[0]
-	base := demes.Head{Index: by.chat.State.Head.Index + 9, Hash: demes.Hash{1}}
-	raw := wire.Marshal(&wire.Continuation{Chat: by.chat.ChatID[:], Base: wire.PutHead(base), First: r.guests[1].ID[:]})
+	base := demes.Head{Index: by.chat.State().Head.Index + 9, Hash: demes.Hash{1}}
+	raw := wire.Marshal(&wire.Continuation{Chat: by.chat.RawChatID(), Base: wire.PutHead(base), First: r.guests[1].ID[:]})
 	if err := r.guests[1].tells(by, &wire.Frame{Kind: &wire.Frame_Lines{Lines: &wire.Lines{Continuations: [][]byte{raw}}}}); err != nil {
 		t.Fatal(err)
 	}
-	by.chat.Recovery.GoTo(lines.LineNumber(raw))
-	if r.run(1_000); !by.chat.Moving {
+	by.chat.recovery.GoTo(lines.LineNumber(raw))
+	if r.run(1_000); !by.chat.Moving() {
 		t.Fatal("it does not wait for the log")
 	}
-	if !r.until(recovery.Patience, func() bool { return !by.chat.Moving }) {
+	if !r.until(recovery.Patience, func() bool { return !by.chat.Moving() }) {
 		t.Error("it waits for ever")
 	}
 }
@@ -301,7 +301,7 @@ func TestAVoteComesBackByANewerRecordOnly(t *testing.T) {
 		t.Errorf("after a restart it remembers %+v, want %+v", kept, was)
 	}
 	named := func(slot uint64) bool {
-		c.Raft.Group = nil
+		c.Raft().Group = nil
 		c.voting.CouncilNamed(nil, was.Term+1, slot)
 		return !c.LostVote()
 	}
@@ -324,12 +324,12 @@ func TestWhoHasLeftIsNobodyToWaitFor(t *testing.T) {
 	g := r.guests[1]
 	gone := r.others(g)
 	r.loses(gone[0])
-	g.chat.State.Council = []demes.DeviceID{g.ID, gone[1].ID}
+	g.chat.State().Council = []demes.DeviceID{g.ID, gone[1].ID}
 	for _, left := range []bool{false, true} {
 		p := g.chat.Peer(gone[1].ID)
 		p.Connected, p.Goodbye, g.chat.Checked = true, left, false
-		g.chat.Raft.LostAt = g.chat.Now.Mono - recovery.Patience
-		if offered := g.chat.Recovery.CouldContinue(); (len(offered) == len(gone)) != left {
+		g.chat.Raft().LostAt = g.chat.Now().Mono - recovery.Patience
+		if offered := g.chat.recovery.CouldContinue(); (len(offered) == len(gone)) != left {
 			t.Errorf("left %v: offered to continue without %v", left, offered)
 		}
 	}
@@ -354,7 +354,7 @@ func TestAConvictedHostCannotForgiveItself(t *testing.T) {
 		if says(liar, c.liar); c.other != 0 {
 			says(other, c.other)
 		}
-		if (judge.chat.Recovery.RankOf(line).Followers > 0) != c.follows {
+		if (judge.chat.recovery.RankOf(line).Followers > 0) != c.follows {
 			t.Errorf("%+v: it follows the liar, or does not", c)
 		}
 	}

@@ -153,7 +153,7 @@ func (c *conversation) act(name, verb, rest string) error {
 		return nil
 	}
 	g := c.guest(name)
-	own, now := g.chat.Outbox, r.clock()
+	own, now := g.chat.outbox, r.clock()
 	switch verb {
 	case "says":
 		_, err := own.SendText(now, rest, nil, "")
@@ -209,11 +209,11 @@ func (c *conversation) act(name, verb, rest string) error {
 	case "goes":
 		var missing []demes.DeviceID
 		for _, other := range c.all {
-			if c.away[other] || other != g && !g.chat.IsConnected(other.ID) && g.chat.State.IsMember(other.ID) {
+			if c.away[other] || other != g && !g.chat.IsConnected(other.ID) && g.chat.State().IsMember(other.ID) {
 				missing = append(missing, other.ID)
 			}
 		}
-		return g.chat.Recovery.Continue(now, missing)
+		return g.chat.At(now).recovery.Continue(missing)
 	}
 	return fmt.Errorf("nobody can do that")
 }
@@ -274,15 +274,15 @@ func (c *conversation) option(g *guest, title, text string) int {
 
 func (c *conversation) messages(g *guest) (out []demes.MessageView) {
 	var entries []journal.Entry
-	for from := max(g.chat.Log.First, 1); len(entries) == 0 && from <= g.chat.State.Head.Index; from++ {
-		entries, _ = g.disk.Settled(g.chat.ChatID, from, 1<<30)
+	for from := max(g.chat.Log().First(), 1); len(entries) == 0 && from <= g.chat.State().Head.Index; from++ {
+		entries, _ = g.disk.Settled(g.chat.ChatID(), from, 1<<30)
 	}
 	for _, entry := range entries {
 		if entry.Position != 0 {
-			out = append(out, g.chat.Contents.Message(entry))
+			out = append(out, g.chat.contents.Message(entry))
 		}
 	}
-	return append(out, g.chat.Contents.Unsettled()...)
+	return append(out, g.chat.contents.Unsettled()...)
 }
 
 // sights says what everybody sees. Those who see the same share a line.

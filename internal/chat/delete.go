@@ -23,27 +23,27 @@ const (
 // Delete leaves the chat, and deletes all contents with this turn. None is stored from now on,
 // and what the user wrote and nobody has got is not sent.
 func (c *Chat) Delete(now demes.Now) error {
-	c.Now = now
-	if c.DeletedAt != 0 {
+	c.At(now)
+	if c.deletedAt != 0 {
 		return nil
 	}
 	if c.IsKeeper() {
 		return c.Leave(now) // it says why that is not possible
 	}
-	c.DeletedAt = max(now.Wall, 1)
-	c.Put(valueDeleted, journal.Number(uint64(c.DeletedAt)))
-	c.Batch().DeleteContents, c.Out.Strict = true, true
-	c.Outbox.Read = 0 // it may have been held back
-	c.Put("read", nil)
-	c.Outbox.DropContents()
+	c.deletedAt = max(now.Wall, 1)
+	c.Put(valueDeleted, journal.Number(uint64(c.deletedAt)))
+	c.Batch().DeleteContents = true
+	c.MakeStrict()
+	c.outbox.ForgetRead() // it may have been held back
+	c.outbox.DropContents()
 	_ = c.Leave(now) // a device that cannot write is not needed
 	return nil
 }
 
 // resumeDelete goes on after a restart, which may have come before the host had handed over.
 func (c *Chat) resumeDelete(values map[string][]byte) {
-	if c.DeletedAt = int64(journal.ReadNumber(values[valueDeleted])); c.DeletedAt != 0 {
-		_ = c.Leave(c.Now)
+	if c.deletedAt = int64(journal.ReadNumber(values[valueDeleted])); c.deletedAt != 0 {
+		_ = c.Leave(c.Now())
 	}
 }
 
@@ -52,12 +52,16 @@ func IsDeleted(saved *journal.Saved) bool { return len(saved.Values[valueDeleted
 
 // IsNeeded reports whether other members have yet to learn that this device has left, or to
 // replace its vote.
-func (c *Chat) IsNeeded() bool { return !c.Gone() && !c.isAlone() && c.Trouble == nil }
+func (c *Chat) IsNeeded() bool { return !c.Gone() && !c.isAlone() && c.Trouble() == nil }
 
 // Remnant returns the batch that deletes a stored chat. It keeps what Inherit needs so that this
 // device never signs a sequence number twice, and never votes twice: its encrypted events that
 // have not settled, and some numbers.
-func Remnant(saved *journal.Saved, log journal.Log, self demes.DeviceID) *journal.Batch {
+func Remnant(saved *journal.Saved, log journal.Log, self demes.DeviceID) (*journal.Batch, error) {
+	last, err := lastSettled(saved, log, self)
+	if err != nil {
+		return nil, err
+	}
 	votes := voting.ReadRecords(saved.Values["left"])
 	if line := journal.ReadNumber(saved.Values["raft.line"]); len(saved.Values["raft.hard"]) > 0 {
 		term, last := council.Sworn(voting.ReadRaft(saved, line))
@@ -66,20 +70,20 @@ func Remnant(saved *journal.Saved, log journal.Log, self demes.DeviceID) *journa
 	return &journal.Batch{
 		Chat: saved.Chat, DeleteAll: true,
 		Put: []journal.Value{
-			{Name: valueRemnant, Data: slices.Concat(self[:], journal.Number(lastSettled(saved, log, self)))},
+			{Name: valueRemnant, Data: slices.Concat(self[:], journal.Number(last))},
 			{Name: "left", Data: voting.WriteRecords(votes)},
 		},
 		Events: slices.DeleteFunc(slices.Clone(saved.Tail), func(e *demes.Event) bool { return e.ID.Device != self }),
-	}
+	}, nil
 }
 
 // IsRemnant reports whether a stored chat is what Remnant has left of one.
 func IsRemnant(saved *journal.Saved) bool { return len(saved.Values[valueRemnant]) > 0 }
 
 // lastSettled returns the sequence number of a device's last settled event in a stored chat.
-func lastSettled(saved *journal.Saved, log journal.Log, d demes.DeviceID) (seq uint64) {
+func lastSettled(saved *journal.Saved, log journal.Log, d demes.DeviceID) (seq uint64, _ error) {
 	if number, is := bytes.CutPrefix(saved.Values[valueRemnant], d[:]); is {
-		return journal.ReadNumber(number)
+		return journal.ReadNumber(number), nil
 	}
 	state := &wire.State{}
 	_ = wire.Unmarshal(saved.Values["fold"], state) // a damaged one names nobody
@@ -95,7 +99,7 @@ func lastSettled(saved *journal.Saved, log journal.Log, d demes.DeviceID) (seq u
 	}
 	for ; ; seq++ { // the log goes on after the saved state
 		if entry, known, err := log.Event(saved.Chat, demes.EventID{Device: d, Seq: seq + 1}); err != nil || !known || entry.Index == 0 {
-			return seq
+			return seq, err
 		}
 	}
 }
@@ -103,7 +107,11 @@ func lastSettled(saved *journal.Saved, log journal.Log, d demes.DeviceID) (seq u
 // CheckRemnant returns an error for the user if a chat that was just joined lacks events that
 // this device had settled before it deleted the chat. It would sign their numbers again.
 func (c *Chat) CheckRemnant(saved *journal.Saved) error {
-	if seq, _ := c.Pending.End(c.State, c.Self); seq < lastSettled(saved, c.Config.Log, c.Self) {
+	last, err := lastSettled(saved, c.Store(), c.Self())
+	if err != nil {
+		return err
+	}
+	if seq, _ := c.Pending().End(c.State(), c.Self()); seq < last {
 		return demes.Problem(demes.CodeWrongPhase, "These members lack things that you wrote before you deleted the chat",
 			"Use the link again when they have been online together with the others. If those are gone for good, first run: demes device renew")
 	}

@@ -25,11 +25,11 @@ func (r *room) wish(of *ledgertest.Author, key ed25519.PrivateKey, notAfter int6
 func (r *room) wishWith(of *ledgertest.Author, key ed25519.PrivateKey, change func(b *wire.JoinBody)) (*wire.JoinAsk, *mls.KeyPackageSecrets) {
 	r.t.Helper()
 	c := r.guests[0].chat
-	secrets := ledgertest.KeyPackage(r.t, of.Profile(r.t, c.State.Suite, c.ChatID[:]))
+	secrets := ledgertest.KeyPackage(r.t, of.Profile(r.t, c.State().Suite, c.RawChatID()))
 	keys := secrets.KeyPackage.Bytes()
 	sum := demes.Sum(keys)
 	body := &wire.JoinBody{
-		Chat: c.ChatID[:], Cert: of.Cert(), Name: of.Name, Nonce: []byte{1}, NotAfterMs: ledgertest.Start + 600_000, KeyPackageHash: sum[:],
+		Chat: c.RawChatID(), Cert: of.Cert(), Name: of.Name, Nonce: []byte{1}, NotAfterMs: ledgertest.Start + 600_000, KeyPackageHash: sum[:],
 	}
 	change(body)
 	return &wire.JoinAsk{Request: wire.SealJoin(of.Key, key, body), KeyPackage: keys}, secrets
@@ -39,7 +39,7 @@ func (r *room) wishWith(of *ledgertest.Author, key ed25519.PrivateKey, change fu
 func (r *room) invited(by *guest, uses uint32) ed25519.PrivateKey {
 	r.t.Helper()
 	key := ledgertest.KeyOf(7_000)
-	if _, err := by.chat.Outbox.Invite(r.clock(), key.Public().(ed25519.PublicKey), uses, 3_600_000, false); err != nil {
+	if _, err := by.chat.At(r.clock()).outbox.Invite(key.Public().(ed25519.PublicKey), uses, 3_600_000, false); err != nil {
 		r.t.Fatal(err)
 	}
 	r.run(500)
@@ -56,11 +56,11 @@ func TestTwoCommitsOfOneEpochBothTakeEffectInTheEnd(t *testing.T) {
 	r := newRoom(t, 3)
 	key := r.invited(r.guests[0], 5)
 	one, two := ledgertest.NewAuthor(50), ledgertest.NewAuthor(51)
-	epoch := r.guests[0].chat.State.Epoch
+	epoch := r.guests[0].chat.State().Epoch
 	r.ask(r.guests[1], one, r.wish(one, key, ledgertest.Start+3_600_000))
 	r.ask(r.guests[2], two, r.wish(two, key, ledgertest.Start+3_600_000))
 	r.run(2_000)
-	f := r.guests[0].chat.State
+	f := r.guests[0].chat.State()
 	if f.Members[one.ID] == nil || f.Members[two.ID] == nil || f.Epoch != epoch+2 {
 		t.Fatalf("members %v and %v, epoch %d; want both, %d", f.Members[one.ID], f.Members[two.ID], f.Epoch, epoch+2)
 	}
@@ -80,7 +80,7 @@ func TestACrowdComesInByFewCommits(t *testing.T) {
 	const crowd = 30
 	r := newRoom(t, 3)
 	key, door := r.invited(r.guests[0], crowd), r.guests[1]
-	epoch, members := door.chat.State.Epoch, len(door.chat.State.Members)
+	epoch, members := door.chat.State().Epoch, len(door.chat.State().Members)
 	for i := range uint64(crowd) {
 		of := ledgertest.NewAuthor(50 + i)
 		r.ask(door, of, r.wish(of, key, ledgertest.Start+3_600_000))
@@ -89,7 +89,7 @@ func TestACrowdComesInByFewCommits(t *testing.T) {
 		}
 	}
 	r.run(1_000)
-	f := r.guests[0].chat.State
+	f := r.guests[0].chat.State()
 	if len(f.Members) != members+crowd || f.Epoch > epoch+3 {
 		t.Errorf("%d members came in by %d commits, want %d by at most 3", len(f.Members)-members, f.Epoch-epoch, crowd)
 	}
@@ -104,7 +104,7 @@ func TestTheLastUseOfAnInviteIsTakenOnce(t *testing.T) {
 	r.ask(r.guests[1], one, first)
 	r.ask(r.guests[2], two, second)
 	r.run(2_000)
-	f := r.guests[0].chat.State
+	f := r.guests[0].chat.State()
 	if (f.Members[one.ID] != nil) == (f.Members[two.ID] != nil) {
 		t.Fatalf("in are %v and %v, want one of them", f.Members[one.ID] != nil, f.Members[two.ID] != nil)
 	}
@@ -155,7 +155,7 @@ func TestAnInviteIsRefusedOnlyWhenItIsNotGood(t *testing.T) {
 	by := r.backup()
 	invite := func(n uint64, uses uint32) ed25519.PrivateKey {
 		key := ledgertest.KeyOf(7_000 + n)
-		if _, err := by.chat.Outbox.Invite(r.clock(), key.Public().(ed25519.PublicKey), uses, hour, false); err != nil {
+		if _, err := by.chat.At(r.clock()).outbox.Invite(key.Public().(ed25519.PublicKey), uses, hour, false); err != nil {
 			t.Fatal(err)
 		}
 		by.turn() // held, and not settled
@@ -218,7 +218,7 @@ func TestKnocksAreBoundedAndWaitForTheFounder(t *testing.T) {
 		t.Fatal(err)
 	}
 	r.run(200)
-	if c.State.Members[first.ID] == nil {
+	if c.State().Members[first.ID] == nil {
 		t.Error("whom the founder let in is no member")
 	}
 	second := ledgertest.NewAuthor(101)
@@ -252,13 +252,13 @@ func everythingWantedFits(t *testing.T, r *room) {
 			t.Fatalf("request %d: %v", i, err)
 		}
 		if i == 0 {
-			c.Outbox.Commit = 1 << 40 // one is under way: all others wait for the next
+			c.outbox.Commit = 1 << 40 // one is under way: all others wait for the next
 		}
 		r.ask(g, a, request)
 	}
-	c.Outbox.Commit = 0
+	c.outbox.Commit = 0
 	r.run(3_000)
-	if got := len(r.guests[0].chat.State.Members); got != membership.MaxWanted+2 {
+	if got := len(r.guests[0].chat.State().Members); got != membership.MaxWanted+2 {
 		t.Fatalf("%d members, want %d", got, membership.MaxWanted+2)
 	}
 	largest := 0
@@ -283,19 +283,19 @@ func TestMoreWishesThanTheyCanBeGranted(t *testing.T) {
 	g := r.guests[1]
 	key := r.invited(r.guests[0], 2)
 	busy := func(asks func()) {
-		g.chat.Outbox.Commit = 1 << 40 // one is under way: all others wait for the next
+		g.chat.outbox.Commit = 1 << 40 // one is under way: all others wait for the next
 		asks()
-		g.chat.Outbox.Commit = 0
+		g.chat.outbox.Commit = 0
 		r.run(3_000)
 	}
-	members := len(g.chat.State.Members)
+	members := len(g.chat.State().Members)
 	busy(func() {
 		for i := range uint64(4) {
 			a := ledgertest.NewAuthor(50 + i)
 			r.ask(g, a, r.wish(a, key, ledgertest.Start+3_600_000))
 		}
 	})
-	if got := len(r.guests[0].chat.State.Members); got != members+2 {
+	if got := len(r.guests[0].chat.State().Members); got != members+2 {
 		t.Errorf("%d members, want %d: an invite for two let four ask", got, members+2)
 	}
 	busy(func() {
@@ -304,10 +304,10 @@ func TestMoreWishesThanTheyCanBeGranted(t *testing.T) {
 			r.ask(g, a, r.wish(a, nil, ledgertest.Start+3_600_000))
 		}
 	})
-	if got := r.guests[0].chat.State.DevicesOf(r.guests[0].chat.State.Members[g.ID].Account); got != ledger.MaxDevices {
+	if got := r.guests[0].chat.State().DevicesOf(r.guests[0].chat.State().Members[g.ID].Account); got != ledger.MaxDevices {
 		t.Errorf("%d devices of one person, want %d", got, ledger.MaxDevices)
 	}
-	if n := len(g.chat.Membership.Admitted); n != 0 {
+	if n := len(g.chat.membership.Admitted); n != 0 {
 		t.Errorf("%d wishes that cannot be granted are kept", n)
 	}
 	void := 0
@@ -347,18 +347,18 @@ func TestRequestsWithoutTheirKeyPackage(t *testing.T) {
 			replace(ask, r.naming(joiner, key, append(append([]byte(nil), ask.KeyPackage...), 0)))
 		}},
 		{"of another device", func(ask *wire.JoinAsk) {
-			replace(ask, r.naming(joiner, key, ledgertest.KeyPackage(t, ledgertest.NewAuthor(51).Profile(t, r.suite, r.guests[0].chat.ChatID[:])).KeyPackage.Bytes()))
+			replace(ask, r.naming(joiner, key, ledgertest.KeyPackage(t, ledgertest.NewAuthor(51).Profile(t, r.suite, r.guests[0].chat.RawChatID())).KeyPackage.Bytes()))
 		}},
 		{"of another chat", func(ask *wire.JoinAsk) {
 			replace(ask, r.naming(joiner, key, ledgertest.KeyPackage(t, joiner.Profile(t, r.suite, make([]byte, 32))).KeyPackage.Bytes()))
 		}},
 		{"of another suite", func(ask *wire.JoinAsk) {
-			replace(ask, r.naming(joiner, key, ledgertest.KeyPackage(t, joiner.Profile(t, mls.XWing, r.guests[0].chat.ChatID[:])).KeyPackage.Bytes()))
+			replace(ask, r.naming(joiner, key, ledgertest.KeyPackage(t, joiner.Profile(t, mls.XWing, r.guests[0].chat.RawChatID())).KeyPackage.Bytes()))
 		}},
 		{"of another account", func(ask *wire.JoinAsk) {
 			two := ledgertest.NewAuthor(50)
 			two.Account = ledgertest.KeyOf(888)
-			replace(ask, r.naming(joiner, key, ledgertest.KeyPackage(t, two.Profile(t, r.suite, r.guests[0].chat.ChatID[:])).KeyPackage.Bytes()))
+			replace(ask, r.naming(joiner, key, ledgertest.KeyPackage(t, two.Profile(t, r.suite, r.guests[0].chat.RawChatID())).KeyPackage.Bytes()))
 		}},
 	} {
 		ask := r.wish(joiner, key, ledgertest.Start+3_600_000)
@@ -368,7 +368,7 @@ func TestRequestsWithoutTheirKeyPackage(t *testing.T) {
 		}
 	}
 	r.run(1_000)
-	if r.guests[0].chat.State.Members[joiner.ID] != nil {
+	if r.guests[0].chat.State().Members[joiner.ID] != nil {
 		t.Error("one of them let it in")
 	}
 	r.goesOn()
@@ -392,7 +392,7 @@ func TestAnAdminCannotRemoveAnAdmin(t *testing.T) {
 	r := newRoom(t, 4)
 	founder, one, other, member := r.guests[0], r.guests[1], r.guests[2], r.guests[3]
 	for _, g := range []*guest{one, other} {
-		r.done(founder, founder.chat.Outbox.SetRole(r.clock(), account(g), demes.RoleAdmin))
+		r.done(founder, founder.chat.At(r.clock()).outbox.SetRole(account(g), demes.RoleAdmin))
 	}
 	for _, c := range []struct {
 		by, of *guest
@@ -414,7 +414,7 @@ func TestWhoIsBehindWelcomesNobody(t *testing.T) {
 	if !r.until(20_000, func() bool { return r.ask(door, of, ask) == wire.JoinAnswer_WELCOME }) {
 		t.Fatalf("not welcomed\n%s", r)
 	}
-	door.chat.Peer(host.ID).Head.Index += 10_000
+	door.chat.Peer(host.ID).Head().Index += 10_000
 	if got := r.ask(door, of, ask); got != wire.JoinAnswer_WAITING {
 		t.Errorf("who is behind answers %s", got)
 	}

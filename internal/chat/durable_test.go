@@ -19,11 +19,11 @@ import (
 func TestNothingLeavesBeforeItIsDurable(t *testing.T) {
 	r := newRoom(t, 3)
 	g := r.backup()
-	if _, err := g.chat.Outbox.SendText(r.clock(), "acknowledged", nil, ""); err != nil {
+	if _, err := g.chat.At(r.clock()).outbox.SendText("acknowledged", nil, ""); err != nil {
 		t.Fatal(err)
 	}
 	r.pump()
-	if _, err := g.chat.Outbox.SendText(r.clock(), "never durable", nil, ""); err != nil {
+	if _, err := g.chat.At(r.clock()).outbox.SendText("never durable", nil, ""); err != nil {
 		t.Fatal(err)
 	}
 	out, more := g.chat.Output()
@@ -62,10 +62,10 @@ func TestNothingLeavesBeforeItIsDurable(t *testing.T) {
 func TestARemovedVoterComesToRest(t *testing.T) {
 	r := newRoom(t, 3)
 	g := r.backup()
-	if _, err := g.chat.Outbox.SendText(r.clock(), "too late", nil, ""); err != nil {
+	if _, err := g.chat.At(r.clock()).outbox.SendText("too late", nil, ""); err != nil {
 		t.Fatal(err)
 	}
-	g.chat.State.Members[g.ID].Leaving = true // as a removal does that came too late for its epoch
+	g.chat.State().Members[g.ID].Leaving = true // as a removal does that came too late for its epoch
 	for turns := 0; g.turn(); turns++ {
 		if turns == 100 {
 			t.Fatal("the chat does not come to rest")
@@ -78,10 +78,10 @@ func TestARemovedVoterComesToRest(t *testing.T) {
 func TestAChatThatIsNotAdvancedVouchesForNothing(t *testing.T) {
 	r := newRoom(t, 3)
 	g, host := r.backup(), r.host()
-	if _, err := host.chat.Outbox.SendText(r.clock(), "to be settled", nil, ""); err != nil {
+	if _, err := host.chat.At(r.clock()).outbox.SendText("to be settled", nil, ""); err != nil {
 		t.Fatal(err)
 	}
-	durable := g.chat.Log.Durable
+	durable := g.chat.Log().Durable()
 	first := true
 	for range 40 { // the others go on; this one's disk hangs in its first output
 		for _, other := range r.guests {
@@ -99,8 +99,8 @@ func TestAChatThatIsNotAdvancedVouchesForNothing(t *testing.T) {
 	if first {
 		t.Fatal("the chat asked for no batch")
 	}
-	if g.chat.Log.Durable != durable {
-		t.Errorf("the log is durable up to %d, want %d", g.chat.Log.Durable, durable)
+	if g.chat.Log().Durable() != durable {
+		t.Errorf("the log is durable up to %d, want %d", g.chat.Log().Durable(), durable)
 	}
 	if err := host.tells(g, &wire.Frame{Kind: &wire.Frame_Fetch{Fetch: &wire.Fetch{From: durable}}}); err != nil {
 		t.Fatal(err)
@@ -127,8 +127,8 @@ func TestARestartReplaysWhatTheStateLacks(t *testing.T) {
 	}
 	again := r.reopened(t)
 	for _, g := range again.guests {
-		if g.chat.State.Position != r.host().chat.State.Position {
-			t.Errorf("%s is at position %d after a restart, was %d", g.Name, g.chat.State.Position, r.host().chat.State.Position)
+		if g.chat.State().Position != r.host().chat.State().Position {
+			t.Errorf("%s is at position %d after a restart, was %d", g.Name, g.chat.State().Position, r.host().chat.State().Position)
 		}
 	}
 	again.goesOn()
@@ -169,12 +169,12 @@ func TestADamagedLogIsNotFolded(t *testing.T) {
 func TestALongWayIsProvenBeforeItIsTaken(t *testing.T) {
 	from, to, entries, end := longLog(t, MaxChainBytes/demes.MaxText+200)
 	c := to
-	begun, err := lines.ReadContinuation(wire.Marshal(&wire.Continuation{Chat: c.ChatID[:], Base: wire.PutHead(end), First: from[:]}), c.ChatID)
+	begun, err := lines.ReadContinuation(wire.Marshal(&wire.Continuation{Chat: c.RawChatID(), Base: wire.PutHead(end), First: from[:]}), c.ChatID())
 	if err != nil {
 		t.Fatal(err)
 	}
-	c.Lines.Add(begun) // this device goes to a line that begins at the end
-	c.Recovery.GoTo(begun.Line)
+	c.Lines().Add(begun) // this device goes to a line that begins at the end
+	c.recovery.GoTo(begun.Line)
 	c.Peer(from).Connected = true
 	serve := func(lie bool) (taken int, most int) {
 		for range 2_000 {
@@ -191,7 +191,7 @@ func TestALongWayIsProvenBeforeItIsTaken(t *testing.T) {
 				}
 				m.Entries = append(m.Entries, entry)
 			}
-			before := c.State.Head.Index
+			before := c.State().Head.Index
 			err := c.catchUp.step(from, m)
 			if lie && err != nil {
 				return taken, most
@@ -199,24 +199,24 @@ func TestALongWayIsProvenBeforeItIsTaken(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			taken += int(c.State.Head.Index - before)
+			taken += int(c.State().Head.Index - before)
 			if w := c.catchUp.chain; w != nil && !w.tooLong {
 				most = max(most, w.size)
 			}
 			c.Output()
-			c.Log.Durable = c.State.Head.Index
+			c.Log().Durable = c.State().Head.Index
 		}
 		t.Fatal("never arrives")
 		return
 	}
-	start := c.State.Head
-	if taken, _ := serve(true); taken != 0 || c.State.Head != start || !c.Peer(from).Distrusted {
+	start := c.State().Head
+	if taken, _ := serve(true); taken != 0 || c.State().Head != start || !c.Peer(from).Distrusted {
 		t.Fatalf("%d entries of a lie were taken; the liar is known: %v", taken, c.Peer(from).Distrusted)
 	}
 	c.Peer(from).Distrusted = false
 	taken, most := serve(false)
-	if c.State.Head.Index != end.Index || c.State.Head.Hash != end.Hash {
-		t.Fatalf("the way ends at %s after %d entries, want %s", c.State.Head, taken, end)
+	if c.State().Head.Index != end.Index || c.State().Head.Hash != end.Hash {
+		t.Fatalf("the way ends at %s after %d entries, want %s", c.State().Head, taken, end)
 	}
 	if most > MaxChainBytes {
 		t.Errorf("%d bytes were kept unproven, want at most %d", most, MaxChainBytes)
@@ -228,12 +228,12 @@ func TestALongWayIsProvenBeforeItIsTaken(t *testing.T) {
 // send each other the same for ever.
 func TestWhoWentAnotherWayIsNotAskedAllTheTime(t *testing.T) {
 	from, c, entries, end := longLog(t, 20)
-	begun, err := lines.ReadContinuation(wire.Marshal(&wire.Continuation{Chat: c.ChatID[:], Base: wire.PutHead(end), First: from[:]}), c.ChatID)
+	begun, err := lines.ReadContinuation(wire.Marshal(&wire.Continuation{Chat: c.RawChatID(), Base: wire.PutHead(end), First: from[:]}), c.ChatID())
 	if err != nil {
 		t.Fatal(err)
 	}
-	c.Lines.Add(begun)
-	c.Recovery.GoTo(begun.Line)
+	c.Lines().Add(begun)
+	c.recovery.GoTo(begun.Line)
 	c.Peer(from).Connected = true
 	const elsewhere = 77
 	asked := 0
@@ -293,7 +293,7 @@ func longLog(t *testing.T, n int) (from demes.DeviceID, c *Chat, entries []journ
 		t.Fatal(err)
 	}
 	c = newChat(session.Config{Key: s.A[1].Key, Cert: s.A[1].Cert(), Log: disk, Rand: func() uint64 { return 1 }}, demes.Now{Mono: 1, Wall: ledgertest.Start}, fold)
-	c.Log.First, c.Log.Durable, c.Checked = 1, first, true
+	c.Log().First, c.Log().Durable, c.Checked = 1, first, true
 	c.Phase = demes.PhaseLive
 	return s.A[0].ID, c, entries, s.State.Head
 }

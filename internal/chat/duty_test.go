@@ -28,7 +28,7 @@ func (r *room) voters() []*guest {
 	}
 	out := []*guest{host}
 	for _, g := range r.others(host) {
-		if slices.Contains(host.chat.State.Council, g.ID) {
+		if slices.Contains(host.chat.State().Council, g.ID) {
 			out = append(out, g)
 		}
 	}
@@ -42,7 +42,7 @@ func TestWhoShouldVote(t *testing.T) {
 		for _, g := range who {
 			host.Disconnected(r.clock(), g.ID)
 		}
-		r.now += host.Config.Timing.Replace + 1
+		r.now += host.Config().Timing.Replace + 1
 	}
 	outside := func(r *room) []*guest { return r.others(r.voters()...) }
 	for _, c := range []struct {
@@ -70,7 +70,7 @@ func TestWhoShouldVote(t *testing.T) {
 		{"of seven people the other voters leave, and the rest have just come back", 7, func(r *room) {
 			host, back := r.host().chat, outside(r)
 			for _, g := range r.voters()[1:] {
-				host.State.Members[g.ID].Leaving = true
+				host.State().Members[g.ID].Leaving = true
 			}
 			for _, g := range back {
 				host.Disconnected(r.clock(), g.ID)
@@ -91,21 +91,21 @@ func TestWhoShouldVote(t *testing.T) {
 			r := newRoom(t, c.people)
 			host := r.host().chat
 			c.do(r)
-			host.Now = r.clock()
-			want := host.Hosting.WantedVoters()
+			host.At(r.clock())
+			want := host.hosting.WantedVoters()
 			if want == nil {
-				want = host.State.Council // nothing better than what is there
+				want = host.State().Council // nothing better than what is there
 			}
 			stay, people := 0, map[demes.AccountID]bool{}
 			for _, d := range want {
-				people[host.State.AccountOf(d)] = true
-				if slices.Contains(host.State.Council, d) {
+				people[host.State().AccountOf(d)] = true
+				if slices.Contains(host.State().Council, d) {
 					stay++
 				}
 			}
-			if len(want) != c.want || stay != c.stay || len(people) != len(want) || !slices.Contains(want, host.Self) {
+			if len(want) != c.want || stay != c.stay || len(people) != len(want) || !slices.Contains(want, host.Self()) {
 				t.Errorf("%d voters, %d of them voted before, of %d people, the host among them: %v; want %d and %d",
-					len(want), stay, len(people), slices.Contains(want, host.Self), c.want, c.stay)
+					len(want), stay, len(people), slices.Contains(want, host.Self()), c.want, c.stay)
 			}
 		})
 	}
@@ -124,7 +124,7 @@ func TestAPersonHasOneVote(t *testing.T) {
 		r.run(10_000)
 		people := map[demes.AccountID]bool{}
 		for _, g := range r.voters() {
-			people[g.chat.State.AccountOf(g.ID)] = true
+			people[g.chat.State().AccountOf(g.ID)] = true
 		}
 		if len(people) != 3 || len(r.voters()) != 3 {
 			t.Fatalf("%s: %d voters of %d people, want 3 of 3\n%s", when, len(r.voters()), len(people), r)
@@ -134,7 +134,7 @@ func TestAPersonHasOneVote(t *testing.T) {
 	sleeper := r.voters()[1]
 	r.loses(sleeper)
 	r.guests = r.others(sleeper)
-	r.run(sleeper.chat.Config.Timing.Replace)
+	r.run(sleeper.chat.Config().Timing.Replace)
 	oneEach("when one voter sleeps")
 	if slices.Contains(r.voters(), sleeper) {
 		t.Error("who sleeps votes, and another device of its person is there")
@@ -151,7 +151,7 @@ func TestTheCouncilReplacesWhoSleeps(t *testing.T) {
 		sleeper := r.voters()[1]
 		r.loses(sleeper)
 		r.guests = r.others(sleeper)
-		r.run(sleeper.chat.Config.Timing.Replace + 10_000)
+		r.run(sleeper.chat.Config().Timing.Replace + 10_000)
 		for _, g := range r.voters() {
 			if g == sleeper {
 				t.Fatalf("%s sleeps and votes\n%s", g.Name, r)
@@ -180,9 +180,9 @@ func TestACouncilIsNotMadeOfThoseWhoAreOffline(t *testing.T) {
 			host.chat.Disconnected(r.clock(), g.ID)
 		}
 	}
-	host.chat.State.Members[voters[0].ID].Leaving = true
+	host.chat.State().Members[voters[0].ID].Leaving = true
 	offline := 0
-	for _, d := range host.chat.Hosting.WantedVoters() {
+	for _, d := range host.chat.hosting.WantedVoters() {
 		if d != host.ID && !host.chat.IsConnected(d) {
 			offline++
 		}
@@ -197,8 +197,8 @@ func TestACouncilIsNotMadeOfThoseWhoAreOffline(t *testing.T) {
 func TestNobodyHandsOverToWhoLeaves(t *testing.T) {
 	r := newRoom(t, 3)
 	host, other := r.host(), r.backup()
-	host.chat.State.Members[other.ID].Leaving = true
-	if err := host.chat.Hosting.Handover(r.clock(), &other.ID); err == nil {
+	host.chat.State().Members[other.ID].Leaving = true
+	if err := host.chat.At(r.clock()).hosting.Handover(&other.ID); err == nil {
 		t.Error("somebody may become host who has left")
 	}
 }

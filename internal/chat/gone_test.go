@@ -28,13 +28,13 @@ func (g *guest) keeps(text string) bool {
 func (r *room) setsTimer(seconds int64) {
 	r.t.Helper()
 	founder := r.guests[0]
-	r.done(founder, founder.chat.Outbox.SetSettings(r.clock(), demes.SettingsView{DisappearAfterS: seconds}))
+	r.done(founder, founder.chat.At(r.clock()).outbox.SetSettings(demes.SettingsView{DisappearAfterS: seconds}))
 }
 
 // writes has a guest write a message, and does not wait for it.
 func (r *room) writes(by *guest, text string) demes.EventID {
 	r.t.Helper()
-	id, err := by.chat.Outbox.SendText(r.clock(), text, nil, "")
+	id, err := by.chat.At(r.clock()).outbox.SendText(text, nil, "")
 	if err != nil {
 		r.t.Fatal(err)
 	}
@@ -51,7 +51,7 @@ func TestATimerRunsOnAfterLeaving(t *testing.T) {
 	if err := leaver.chat.Leave(r.clock()); err != nil {
 		t.Fatal(err)
 	}
-	if !r.until(15_000, leaver.chat.Gone) || !leaver.keeps("a secret") || len(leaver.chat.Keys.Past) == 0 {
+	if !r.until(15_000, leaver.chat.Gone) || !leaver.keeps("a secret") || len(leaver.chat.keys.Past) == 0 {
 		t.Fatalf("want it gone, with the text and old keys\n%s", r)
 	}
 	r.run(20_000)
@@ -60,7 +60,7 @@ func TestATimerRunsOnAfterLeaving(t *testing.T) {
 	}
 	r.ahead = keys.PastKeysFor
 	leaver.chat.Tick(r.clock())
-	if len(leaver.chat.Keys.Past) != 0 {
+	if len(leaver.chat.keys.Past) != 0 {
 		t.Error("who has left keeps old keys")
 	}
 	if leaver.chat.Deadline() != 0 {
@@ -84,7 +84,7 @@ func TestATimerHoldsAsItsAuthorSawIt(t *testing.T) {
 			r.setsTimer(c.saw)
 			r.loses(author)
 			id := r.writes(author, "a secret")
-			if err := founder.chat.Outbox.SetSettings(r.clock(), demes.SettingsView{DisappearAfterS: c.then}); err != nil {
+			if err := founder.chat.At(r.clock()).outbox.SetSettings(demes.SettingsView{DisappearAfterS: c.then}); err != nil {
 				t.Fatal(err)
 			}
 			r.run(5_000)
@@ -104,7 +104,7 @@ func TestWhoChangesTheTimerWritesUnderTheNewOne(t *testing.T) {
 	r := newRoom(t, 3)
 	founder := r.guests[0]
 	r.setsTimer(20)
-	if err := founder.chat.Outbox.SetSettings(r.clock(), demes.SettingsView{}); err != nil {
+	if err := founder.chat.At(r.clock()).outbox.SetSettings(demes.SettingsView{}); err != nil {
 		t.Fatal(err)
 	}
 	id := r.says(founder, "for good")
@@ -124,16 +124,16 @@ func TestAMessageThatNeverSettlesDisappears(t *testing.T) {
 	}
 	id := r.writes(author, "a secret")
 	r.run(10_000)
-	if err := author.chat.Outbox.Edit(r.clock(), id, "another secret"); err != nil {
+	if err := author.chat.At(r.clock()).outbox.Edit(id, "another secret"); err != nil {
 		t.Fatal(err)
 	}
 	r.run(5_000)
-	if v, pending := reader.chat.Contents.Find(id); !pending || v.Text != "another secret" || v.ExpiresAt == nil {
+	if v, pending := reader.chat.contents.Find(id); !pending || v.Text != "another secret" || v.ExpiresAt == nil {
 		t.Fatalf("want it pending with a timer, got %+v\n%s", v, r)
 	}
 	r.run(9_000)
 	for _, g := range []*guest{author, reader} {
-		if v, _ := g.chat.Contents.Find(id); !v.Deleted || g.keeps("secret") {
+		if v, _ := g.chat.contents.Find(id); !v.Deleted || g.keeps("secret") {
 			t.Errorf("%s shows %q, and keeps it: %t", g.Name, v.Text, g.keeps("secret"))
 		}
 	}
@@ -159,7 +159,7 @@ func TestAnUnsentEditGoesWithItsMessage(t *testing.T) {
 	r.setsTimer(20)
 	id := r.says(author, "a text")
 	r.loses(author)
-	if err := author.chat.Outbox.Edit(r.clock(), id, "a secret"); err != nil {
+	if err := author.chat.At(r.clock()).outbox.Edit(id, "a secret"); err != nil {
 		t.Fatal(err)
 	}
 	r.run(1_000)
@@ -180,13 +180,13 @@ func TestATimerOfTheLastReleaseHoldsToo(t *testing.T) {
 	founder, author := r.host(), r.backup()
 	r.setsTimer(20)
 	plain, _ := wire.PutContent([16]byte{1}, &wire.MessageContent{Text: "a secret"})
-	id, err := author.chat.Outbox.Submit(demes.KindMessage, plain, "")
+	id, err := author.chat.outbox.Submit(demes.KindMessage, plain, "")
 	if err != nil {
 		t.Fatal(err)
 	}
-	r.done(founder, founder.chat.Outbox.SetSettings(r.clock(), demes.SettingsView{}))
+	r.done(founder, founder.chat.At(r.clock()).outbox.SetSettings(demes.SettingsView{}))
 	r.settles(id)
-	if entry := founder.entry(id); entry.Index != founder.chat.State.Head.Index {
+	if entry := founder.entry(id); entry.Index != founder.chat.State().Head.Index {
 		t.Fatal("want it settled after the timer was turned off")
 	}
 	for _, g := range r.guests {

@@ -22,7 +22,7 @@ const (
 // haste knows how soon a host that is gone has to be noticed: at once while this device
 // waits for it, and later the longer the chat is quiet.
 type haste struct {
-	*session.Session
+	s         *session.Session
 	saidAt    int64 // Mono ms when somebody's message or change of one settled last
 	pendingAt int64 // Mono ms when there was something pending again; 0: nothing waits
 	alarmedAt int64 // Mono ms when another device suspected the host; 0: none did
@@ -34,33 +34,36 @@ type haste struct {
 // pending notes that an event waits for its place in the order.
 func (h *haste) pending() {
 	if h.pendingAt == 0 {
-		h.pendingAt = h.Now.Mono
+		h.pendingAt = h.s.Now().Mono
 	}
 }
+
+// said notes that somebody's message or change of one has settled.
+func (h *haste) said() { h.saidAt = h.s.Now().Mono }
 
 // alarm notes that another device suspects the host.
 func (h *haste) alarm() {
 	if h.alarmedAt == 0 {
-		h.alarmedAt = h.Now.Mono
+		h.alarmedAt = h.s.Now().Mono
 	}
 }
 
 // patience returns how long an event may wait before this device wants quick heartbeats. In a large
 // chat, those who elect nobody wait longer: their heartbeats would make a slow host slower.
 func (h *haste) patience() int64 {
-	if h.State.Votes(h.Self) {
+	if h.s.State().Votes(h.s.Self()) {
 		return hasteAfter
 	}
-	return h.Calm(hasteAfter)
+	return h.s.Calm(hasteAfter)
 }
 
 // update ends waits that are over, and tells the Raft group since when there is one.
 func (h *haste) update() {
-	now := h.Now.Mono
-	if h.Pending.Len() == 0 || h.Raft.IsHost() || now >= h.pendingAt+hasteMost {
+	now := h.s.Now().Mono
+	if h.s.Pending().Len() == 0 || h.s.Raft().IsHost() || now >= h.pendingAt+hasteMost {
 		h.pendingAt = 0
 	}
-	if h.Raft.IsHost() || now >= h.alarmedAt+alarmFor {
+	if h.s.Raft().IsHost() || now >= h.alarmedAt+alarmFor {
 		h.alarmedAt = 0
 	}
 	h.every, h.calmAt = wire.IdleBeat, h.saidAt+calmAfter
@@ -68,8 +71,8 @@ func (h *haste) update() {
 		h.every, h.calmAt = wire.CalmBeat, 0
 	}
 	h.quick = h.alarmedAt != 0 || h.pendingAt != 0 && now >= h.pendingAt+h.patience()
-	if g := h.Raft.Group; g != nil {
-		g.Await(h.Now, session.Earlier(h.pendingAt, h.alarmedAt))
+	if g := h.s.Raft().Group(); g != nil {
+		g.Await(h.s.Now(), session.Earlier(h.pendingAt, h.alarmedAt))
 	}
 }
 
@@ -98,9 +101,9 @@ func (c *Chat) Pace() (every int64, with []demes.DeviceID) {
 	}
 	host, known := c.CurrentHost()
 	switch {
-	case !known || peers == nil || !c.State.Votes(c.Self) && len(c.State.Members) > SmallChat:
+	case !known || peers == nil || !c.State().Votes(c.Self()) && len(c.State().Members) > SmallChat:
 		return wire.SlowBeat, nil
-	case host != c.Self:
+	case host != c.Self():
 		peers = []demes.DeviceID{host}
 	}
 	return c.haste.every, peers

@@ -15,7 +15,7 @@ import (
 
 // tells steps a frame of one guest at another.
 func (g *guest) tells(to *guest, f *wire.Frame) error {
-	f.Chat, f.Line = g.chat.ChatID[:], g.chat.State.Head.Line
+	f.Chat, f.Line = g.chat.RawChatID(), g.chat.State().Head.Line
 	return to.chat.Step(g.room.clock(), g.ID, f)
 }
 
@@ -45,8 +45,8 @@ func TestAClockOutOfTimeStopsNoClock(t *testing.T) {
 		}
 		r.now += 5_000
 		c := r.host().chat
-		c.Now = r.clock()
-		if got, want := c.Hosting.Stamp(), r.clock().Wall; got != want {
+		c.At(r.clock())
+		if got, want := c.hosting.Stamp(), r.clock().Wall; got != want {
 			t.Errorf("with a clock at %d: log time %d, want %d", wall, got, want)
 		}
 	}
@@ -76,9 +76,9 @@ func TestAPlanNamesEverybodyOnce(t *testing.T) {
 	r := newRoom(t, 3)
 	c := r.guests[0].chat
 	for range 100 {
-		c.State.Plan = append(c.State.Plan, ledger.Rank{Device: r.guests[1].ID}, ledger.Rank{Device: demes.DeviceID{1}})
+		c.State().Plan = append(c.State().Plan, ledger.Rank{Device: r.guests[1].ID}, ledger.Rank{Device: demes.DeviceID{1}})
 	}
-	if got := c.State.Succession(); len(got) != 3 {
+	if got := c.State().Succession(); len(got) != 3 {
 		t.Errorf("the succession has %d places, want 3", len(got))
 	}
 }
@@ -87,18 +87,18 @@ func TestReportsAreBoundedAndGoWithTheirMembers(t *testing.T) {
 	r := newRoom(t, 3)
 	c, g := r.guests[0].chat, r.guests[1]
 	for i := range hosting.MaxReports {
-		c.Hosting.Reports[[2]demes.DeviceID{{1}, {byte(i), byte(i >> 8), 1}}] = &wire.Report{}
+		c.hosting.Reports[[2]demes.DeviceID{{1}, {byte(i), byte(i >> 8), 1}}] = &wire.Report{}
 	}
-	before := len(c.Hosting.Reports)
+	before := len(c.hosting.Reports)
 	report := &wire.Latency{Reports: []*wire.Report{{From: g.ID[:], To: r.guests[0].ID[:], P50Us: 77}}}
-	c.Hosting.StepLatency(g.ID, report)
-	if got := c.Hosting.Reports[[2]demes.DeviceID{g.ID, r.guests[0].ID}].GetP50Us(); got != 77 || len(c.Hosting.Reports) != before {
-		t.Errorf("a pair that is known was not measured anew in a full matrix: %d, %d pairs, were %d", got, len(c.Hosting.Reports), before)
+	c.hosting.StepLatency(g.ID, report)
+	if got := c.hosting.Reports[[2]demes.DeviceID{g.ID, r.guests[0].ID}].GetP50Us(); got != 77 || len(c.hosting.Reports) != before {
+		t.Errorf("a pair that is known was not measured anew in a full matrix: %d, %d pairs, were %d", got, len(c.hosting.Reports), before)
 	}
 	c.Peer(demes.DeviceID{9})
 	c.forgetGone()
-	if len(c.Hosting.Reports) != 6 || c.Peers[demes.DeviceID{9}] != nil {
-		t.Errorf("%d pairs are kept of 3 members, want 6; a stranger is kept: %v", len(c.Hosting.Reports), c.Peers[demes.DeviceID{9}] != nil)
+	if len(c.hosting.Reports) != 6 || c.Peers()[demes.DeviceID{9}] != nil {
+		t.Errorf("%d pairs are kept of 3 members, want 6; a stranger is kept: %v", len(c.hosting.Reports), c.Peers()[demes.DeviceID{9}] != nil)
 	}
 }
 
@@ -109,11 +109,11 @@ func TestOnlyTheHostHasLinksMeasuredAnew(t *testing.T) {
 		t.Fatal("nobody hosts")
 	}
 	for _, g := range r.guests {
-		before := r.guests[1].chat.Hosting.Surveys()
+		before := r.guests[1].chat.hosting.Surveys()
 		if g.ID != r.guests[1].ID {
-			r.guests[1].chat.Hosting.StepLatency(g.ID, &wire.Latency{})
+			r.guests[1].chat.hosting.StepLatency(g.ID, &wire.Latency{})
 		}
-		if asked := r.guests[1].chat.Hosting.Surveys() != before; asked != (g.ID == host && host != r.guests[1].ID) {
+		if asked := r.guests[1].chat.hosting.Surveys() != before; asked != (g.ID == host && host != r.guests[1].ID) {
 			t.Errorf("asked by %s: %v; the host is %s", g.ID.Short(), asked, host.Short())
 		}
 	}
@@ -124,31 +124,31 @@ func TestOnlyTheHostHasLinksMeasuredAnew(t *testing.T) {
 func TestAnEvilMembersMemoryIsBounded(t *testing.T) {
 	r := newRoom(t, 3)
 	evil, to := r.backup(), r.host()
-	me := to.chat.State.Members[evil.ID]
+	me := to.chat.State().Members[evil.ID]
 	for i := range 600 {
 		payload := make([]byte, 200_000)
 		d := wire.Draft{
-			Chat: to.chat.ChatID, ID: demes.EventID{Device: evil.ID, Seq: me.LastSeq + 2 + uint64(i)}, Kind: demes.KindCommit,
+			Chat: to.chat.ChatID(), ID: demes.EventID{Device: evil.ID, Seq: me.LastSeq + 2 + uint64(i)}, Kind: demes.KindCommit,
 			Prev: demes.Hash{byte(i)}, Lamport: 1, Payload: payload,
 		}
 		raw := wire.PutEvent(wire.Seal(evil.Key, d))
 		_ = evil.tells(to, &wire.Frame{Kind: &wire.Frame_Events{Events: &wire.Events{Events: []*wire.Event{raw}}}})
 		base := wire.PutHead(demes.Head{Index: 1, Hash: demes.Hash{byte(i), byte(i >> 8)}})
 		_ = evil.tells(to, &wire.Frame{Kind: &wire.Frame_Lines{Lines: &wire.Lines{
-			Continuations: [][]byte{wire.Marshal(&wire.Continuation{Chat: to.chat.ChatID[:], Base: base, First: evil.ID[:]})},
-			Stands:        []*wire.Stand{wire.SealStand(evil.Key, to.chat.ChatID, uint64(i), uint64(i))},
+			Continuations: [][]byte{wire.Marshal(&wire.Continuation{Chat: to.chat.RawChatID(), Base: base, First: evil.ID[:]})},
+			Stands:        []*wire.Stand{wire.SealStand(evil.Key, to.chat.ChatID(), uint64(i), uint64(i))},
 		}}})
 		stranger := demes.Sum([]byte(fmt.Sprint(i)))
 		_ = evil.tells(to, &wire.Frame{Kind: &wire.Frame_Appended{Appended: &wire.Appended{Marks: []*wire.Mark{{Device: stranger[:], Seq: 1}}}}})
 	}
 	c := to.chat
-	if got := c.Pending.Waiting; got > ledger.MaxBufferedBytes {
+	if got := c.Pending().Waiting; got > ledger.MaxBufferedBytes {
 		t.Errorf("%d bytes are parked, want at most %d", got, ledger.MaxBufferedBytes)
 	}
-	if got := len(c.Lines.Known); got > lines.MaxLinesBy || len(c.Lines.Stands) > 1 {
-		t.Errorf("%d continuations and %d stands of one are kept, want at most %d and 1", got, len(c.Lines.Stands), lines.MaxLinesBy)
+	if got := len(c.Lines().Known); got > lines.MaxLinesBy || len(c.Lines().Stands) > 1 {
+		t.Errorf("%d continuations and %d stands of one are kept, want at most %d and 1", got, len(c.Lines().Stands), lines.MaxLinesBy)
 	}
-	if got := len(c.Peers[evil.ID].Holds); got > session.MaxMarks {
+	if got := len(c.Peers()[evil.ID].Holds()); got > session.MaxMarks {
 		t.Errorf("%d marks of one are kept, want at most %d", got, session.MaxMarks)
 	}
 	r.goesOn()

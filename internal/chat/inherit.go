@@ -8,7 +8,7 @@ import (
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat/contents"
 	"github.com/demes-chat/demes/internal/chat/keys"
-	"github.com/demes-chat/demes/internal/chat/recovery"
+	"github.com/demes-chat/demes/internal/chat/session"
 	"github.com/demes-chat/demes/internal/chat/voting"
 	"github.com/demes-chat/demes/internal/council"
 	"github.com/demes-chat/demes/internal/journal"
@@ -19,8 +19,9 @@ import (
 // Inherit lets a chat that was just joined continue with what an earlier membership left
 // in the store: this device was removed and came back, or it takes the place of a device
 // whose backup was restored. What was settled can still be read. stayed says that it never
-// left: the others went on without it. Then it also sends what was not sent yet.
-func (c *Chat) Inherit(saved *journal.Saved, stayed bool) {
+// left: the others went on without it. Then it also sends what was not sent yet. After an error, this
+// chat cannot be used.
+func (c *Chat) Inherit(saved *journal.Saved, stayed bool) error {
 	b := c.Batch()
 	if IsRemnant(saved) {
 		c.Put(valueRemnant, nil)
@@ -30,43 +31,43 @@ func (c *Chat) Inherit(saved *journal.Saved, stayed bool) {
 	}
 	for name := range saved.Values {
 		earlierStart := strings.HasPrefix(name, "start/") || strings.HasPrefix(name, "start.tree/") // the log has a gap after it
-		if (earlierStart || slices.Contains([]string{"stale", "lies", recovery.ValueDismissed, "versions", "unread", "lacks", "ahead", "reads", "raft.hard", "raft.config", "raft.compacted", "raft.applied", "raft.from"}, name)) && !c.puts(name) {
+		if (earlierStart || slices.Contains([]string{session.ValueStale, "lies", session.ValueDismissed, "versions", "unread", "lacks", "ahead", "reads", "raft.hard", "raft.config", "raft.compacted", "raft.applied", "raft.from"}, name)) && !c.puts(name) {
 			c.Put(name, nil)
 		}
 	}
 	if b.Raft == nil {
-		b.Raft = &journal.RaftChange{Line: c.State.Head.Line, Reset: true}
+		b.Raft = &journal.RaftChange{Line: c.State().Head.Line, Reset: true}
 	}
 	spaces := []string{keys.SpaceOwn, keys.SpaceBack}
-	if c.Keys.Group == nil {
+	if c.keys.Group() == nil {
 		spaces = append(spaces, keys.SpaceNow) // of the earlier life's leaf
 	}
 	for _, space := range spaces {
 		b.Secrets = append([]journal.SecretChange{{Space: space, Reset: true}}, b.Secrets...)
 	}
-	c.Keys.LoadPast(saved)
+	c.keys.LoadPast(saved)
 	before, first := &wire.State{}, &wire.Head{}
 	_ = wire.Unmarshal(saved.Values["fold"], before) // a malformed one is of the first line
 	_ = wire.Unmarshal(saved.Values["first"], first)
 	_ = c.RestoreRoster(saved.Values) // what is malformed is learned again
 	c.NoteMembers(before)
-	c.NoteMembers(c.State.WireMembers())
-	c.Outbox.MarkRead(c.Now, journal.ReadNumber(saved.Values["read"]))
+	c.NoteMembers(c.State().WireMembers())
+	c.outbox.MarkRead(journal.ReadNumber(saved.Values["read"]))
 	if len(saved.Values["raft.hard"]) > 0 {
 		term, last := council.Sworn(voting.ReadRaft(saved, journal.ReadNumber(saved.Values["raft.line"])))
 		c.voting.Remember(journal.ReadNumber(saved.Values["raft.line"]), voting.Record{Term: term, Last: last})
 	}
 	if known := (&wire.Lines{}); stayed && wire.Unmarshal(saved.Values["lines"], known) == nil {
-		c.Recovery.Inherit(known)
+		c.recovery.Inherit(known)
 	}
-	keep := min(c.Lines.SharedUpTo(before.GetLine(), c.State.Head.Line), c.State.Head.Index)
+	keep := min(c.Lines().SharedUpTo(before.GetLine(), c.State().Head.Line), c.State().Head.Index)
 	b.Unsettle = &keep
-	c.Changes.Inherit(saved.Values, keep)
-	if c.endOfLog(keep, keep).Hash == c.State.Head.Hash && first.GetIndex() < keep && len(saved.Values["history"]) == 0 { // there is no gap
+	c.changes.Inherit(saved.Values, keep)
+	if c.endOfLog(keep, keep).Hash == c.State().Head.Hash && first.GetIndex() < keep && len(saved.Values["history"]) == 0 { // there is no gap
 		c.history.Cancel()
-		c.Log.Base, c.Log.First = wire.GetHead(first), first.GetIndex()+1
+		c.owner.BeginAfter(wire.GetHead(first))
 		c.Put("first", saved.Values["first"])
-		c.Contents.AskOn(saved.Values, keep)
+		c.contents.AskOn(saved.Values, keep)
 	}
 	settled, end := c.settledAbove(keep)
 	if end < first.GetIndex() { // the log has a gap where that membership began
@@ -74,10 +75,11 @@ func (c *Chat) Inherit(saved *journal.Saved, stayed bool) {
 		settled = append(settled, more...)
 	}
 	c.writeAgain(c.inheritEvents(saved, before, settled))
-	c.Contents.AskForMissed(c.endOfLog(min(before.GetIndex(), keep), keep))
+	c.contents.AskForMissed(c.endOfLog(min(before.GetIndex(), keep), keep))
 	c.inheritOutbox(saved, stayed)
-	c.Outbox.Restore()
-	c.Membership.Inherit(saved.Values, stayed)
+	c.outbox.Restore()
+	c.membership.Inherit(saved.Values, stayed)
+	return c.Err()
 }
 
 // inheritEvents takes over the events that are not in the settled log any more, or not yet. What
@@ -104,10 +106,10 @@ func (c *Chat) inheritEvents(saved *journal.Saved, before *wire.State, settled [
 	var refused []journal.Entry
 	var aside, wereSettled []*demes.Event
 	for _, entry := range entries {
-		pending := c.Pending.Accept(c.State, entry.Event) == ledger.Accepted
-		if !pending && entry.Event.ID.Device == c.Self { // what it builds on may still come: see unblock
-			c.Pending.Restore(c.State, []*demes.Event{entry.Event})
-			pending = c.Pending.Get(entry.Event.ID) == entry.Event
+		pending := c.Pending().Accept(c.State(), entry.Event) == ledger.Accepted
+		if !pending && entry.Event.ID.Device == c.Self() { // what it builds on may still come: see unblock
+			c.Pending().Restore(c.State(), []*demes.Event{entry.Event})
+			pending = c.Pending().Get(entry.Event.ID) == entry.Event
 		}
 		if !pending {
 			refused = append(refused, entry)
@@ -116,19 +118,19 @@ func (c *Chat) inheritEvents(saved *journal.Saved, before *wire.State, settled [
 			wereSettled = append(wereSettled, entry.Event)
 		}
 	}
-	last, _ := c.Pending.End(c.State, c.Self)
+	last, _ := c.Pending().End(c.State(), c.Self())
 	for _, entry := range refused {
 		e := entry.Event
-		if e.ID.Device == c.Self && e.ID.Seq > last {
+		if e.ID.Device == c.Self() && e.ID.Seq > last {
 			reused = append(reused, entry)
-		} else if e.Plain != nil && entry.Void == "" || e.ID.Device == c.Self && !e.Kind.HasContent() { // another line may lack its own
+		} else if e.Plain != nil && entry.Void == "" || e.ID.Device == c.Self() && !e.Kind.HasContent() { // another line may lack its own
 			aside = append(aside, e)
 			continue
 		}
 		c.Batch().Drop, c.Batch().Forget = append(c.Batch().Drop, e.ID), append(c.Batch().Forget, e.ID)
 	}
-	c.Contents.Inherit(saved.Values, before, aside, unsettled)
-	c.Contents.NoteSettled(wereSettled)
+	c.contents.Inherit(saved.Values, before, aside, unsettled)
+	c.contents.NoteSettled(wereSettled)
 	return reused
 }
 
@@ -140,8 +142,8 @@ func (c *Chat) inheritOutbox(saved *journal.Saved, stayed bool) {
 	if len(unsent) == 0 {
 		return
 	}
-	if stayed && len(saved.Values["stale"]) == 0 && unsent[0].Seq == c.Outbox.LastOwn()+1 {
-		c.Outbox.Unsigned, c.Outbox.Kept = append(c.Outbox.Unsigned, unsent...), unsent[len(unsent)-1].Seq
+	if stayed && len(saved.Values[session.ValueStale]) == 0 && unsent[0].Seq == c.outbox.LastOwn()+1 {
+		c.outbox.Load(unsent)
 		return
 	}
 	for _, item := range unsent {
@@ -153,9 +155,9 @@ func (c *Chat) inheritOutbox(saved *journal.Saved, stayed bool) {
 // it does not return to. Nobody else may have them. end is where the log ends or has a gap.
 func (c *Chat) settledAbove(index uint64) (events []journal.Entry, end uint64) {
 	for {
-		entries, err := c.Config.Log.Settled(c.ChatID, index+1, wire.MaxBatch)
+		entries, err := c.Store().Settled(c.ChatID(), index+1, wire.MaxBatch)
 		if err != nil || len(entries) == 0 {
-			return events, index // an error shows at the next commit
+			return events, index
 		}
 		for _, entry := range entries {
 			if index = entry.Index; entry.Event != nil {
@@ -168,7 +170,7 @@ func (c *Chat) settledAbove(index uint64) (events []journal.Entry, end uint64) {
 // endOfLog returns the last entry of the stored log, looking from one index up to another.
 func (c *Chat) endOfLog(from, to uint64) (end demes.Head) {
 	for {
-		entries, _ := c.Config.Log.Settled(c.ChatID, from, wire.MaxBatch) // an error shows at the next commit
+		entries, _ := c.Store().Settled(c.ChatID(), from, wire.MaxBatch)
 		for _, entry := range entries {
 			if from = entry.Index + 1; entry.Index <= to {
 				end = demes.Head{Line: entry.Line, Index: entry.Index, Hash: entry.Hash}

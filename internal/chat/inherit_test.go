@@ -18,7 +18,7 @@ func TestWhoNeverLeftSendsWhatItWrote(t *testing.T) {
 		g, base := r.guests[2], r.base(r.guests[0])
 		r.loses(g)
 		for _, text := range []string{"is anybody there?", "hello?"} {
-			if _, err := g.chat.Outbox.SendText(r.clock(), text, nil, ""); err != nil {
+			if _, err := g.chat.At(r.clock()).outbox.SendText(text, nil, ""); err != nil {
 				t.Fatal(err)
 			}
 		}
@@ -35,7 +35,7 @@ func TestWhoNeverLeftSendsWhatItWrote(t *testing.T) {
 			t.Fatal(err)
 		}
 		again.Inherit(saved, c.stayed)
-		if got := len(again.Outbox.Unsigned); got != c.want {
+		if got := len(again.outbox.Unsigned()); got != c.want {
 			t.Errorf("%s: it sends %d of 2 texts, want %d", c.name, got, c.want)
 		}
 		if done := len(again.Batch().OutboxDone); done != 2-c.want {

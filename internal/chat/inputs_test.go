@@ -40,12 +40,12 @@ func TestRunningHash(t *testing.T) {
 func TestFramesThatAreRefused(t *testing.T) {
 	r := newRoom(t, 3)
 	to, from := r.host(), r.backup()
-	head, other := to.chat.State.Head, demes.ChatID{1}
+	head, other := to.chat.State().Head, demes.ChatID{1}
 	reveal := func(from, to uint64) *wire.Frame {
 		return &wire.Frame{Kind: &wire.Frame_RevealAsk{RevealAsk: &wire.RevealAsk{From: from, To: to}}}
 	}
 	signed := func(h *wire.SignedHead) *wire.Frame { return &wire.Frame{Kind: &wire.Frame_Head{Head: h}} }
-	unsigned := wire.SealHead(from.Key, to.chat.ChatID, head)
+	unsigned := wire.SealHead(from.Key, to.chat.ChatID(), head)
 	unsigned.Signature = nil
 	for _, c := range []struct {
 		name string
@@ -57,7 +57,7 @@ func TestFramesThatAreRefused(t *testing.T) {
 		{"contents from 2 to 1", reveal(2, 1), wire.ErrInvalid},
 		{"contents from 1 to 1", reveal(1, 1), nil},
 		{"contents to the end of numbers", reveal(1, 1<<64-1), nil},
-		{"a signed head", signed(wire.SealHead(from.Key, to.chat.ChatID, head)), nil},
+		{"a signed head", signed(wire.SealHead(from.Key, to.chat.ChatID(), head)), nil},
 		{"a signed head of another chat", signed(wire.SealHead(from.Key, other, head)), wire.ErrSignature},
 		{"an unsigned head", signed(unsigned), wire.ErrSignature},
 		{"an empty head", signed(&wire.SignedHead{}), wire.ErrSignature},
@@ -77,7 +77,7 @@ func TestFramesThatAreRefused(t *testing.T) {
 func TestRangesOfTheLog(t *testing.T) {
 	r := newRoom(t, 3)
 	to, from := r.host(), r.backup()
-	since, end := to.chat.State.Members[from.ID].SinceIndex, to.chat.State.Head.Index
+	since, end := to.chat.State().Members[from.ID].SinceIndex, to.chat.State().Head.Index
 	for _, c := range []struct {
 		from    uint64
 		entries int // -1: no answer
@@ -107,7 +107,7 @@ func TestRangesOfTheLog(t *testing.T) {
 func TestTheNextRangeIsOnItsWay(t *testing.T) {
 	r := newRoom(t, 3)
 	to, from := r.host(), r.backup()
-	first := to.chat.State.Head.Index + 1
+	first := to.chat.State().Head.Index + 1
 	for range 5 * wire.MaxBatch / demes.MaxText {
 		r.says(to, strings.Repeat("x", demes.MaxText))
 	}
@@ -146,18 +146,18 @@ func TestContentsWaitForARemovalThatIsOnItsWay(t *testing.T) {
 	r := newRoom(t, 3)
 	c, by, gone := r.guests[1].chat, r.guests[0], r.guests[2]
 	removal := r.forges(by, demes.KindCommit, demes.Hash{}, func(demes.Hash) []byte {
-		return wire.Marshal(&wire.Commit{Epoch: c.State.Epoch, Changes: []*wire.Change{ledgertest.Remove(gone.Author)}})
+		return wire.Marshal(&wire.Commit{Epoch: c.State().Epoch, Changes: []*wire.Change{ledgertest.Remove(gone.Author)}})
 	})
-	c.Now = r.clock()
-	if c.Outbox.WaitsForRemoval() {
+	c.At(r.clock())
+	if c.outbox.WaitsForRemoval() {
 		t.Error("contents wait for nothing")
 	}
-	if got := c.Pending.Accept(c.State, removal); got != ledger.Accepted {
+	if got := c.Pending().Accept(c.State(), removal); got != ledger.Accepted {
 		t.Fatalf("the removal is not held: %d", got)
 	}
 	for waited, want := range map[int64]bool{0: true, outbox.RemovalWait - 1: true, outbox.RemovalWait: false} {
-		c.Outbox.RemovalAt, c.Now.Mono = r.now, r.now+waited
-		if got := c.Outbox.WaitsForRemoval(); got != want {
+		c.outbox.RemovalAt, c.Now().Mono = r.now, r.now+waited
+		if got := c.outbox.WaitsForRemoval(); got != want {
 			t.Errorf("after %d ms contents wait: %v, want %v", waited, got, want)
 		}
 	}

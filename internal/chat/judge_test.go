@@ -21,12 +21,12 @@ func (r *room) commits(by *guest, make func(context demes.Hash) *wire.Commit) *d
 func (by *guest) refresh(context demes.Hash) *wire.Commit {
 	by.room.t.Helper()
 	c := by.chat
-	staged, err := c.Keys.Group.Commit(mls.Commit{Envelope: mls.Envelope{AuthenticatedData: context[:]}}, time.UnixMilli(c.State.LogMs))
+	staged, err := c.keys.Group().Commit(mls.Commit{Envelope: mls.Envelope{AuthenticatedData: context[:]}}, time.UnixMilli(c.State().LogMs))
 	if err != nil {
 		by.room.t.Fatal(err)
 	}
 	defer staged.Discard()
-	return &wire.Commit{Epoch: c.State.Epoch, Mls: staged.Message}
+	return &wire.Commit{Epoch: c.State().Epoch, Mls: staged.Message}
 }
 
 // TestACommitThatNobodyCanFollowStopsNobody has a member write commits that look
@@ -58,36 +58,36 @@ func TestACommitThatNobodyCanFollowStopsNobody(t *testing.T) {
 			return commit
 		}},
 		{"of garbage", func(evil *guest, _ demes.Hash) *wire.Commit {
-			return &wire.Commit{Epoch: evil.chat.State.Epoch, Mls: []byte("garbage")}
+			return &wire.Commit{Epoch: evil.chat.State().Epoch, Mls: []byte("garbage")}
 		}},
 	} {
 		for _, n := range []int{2, 3, 4} {
 			t.Run(fmt.Sprintf("%s, of %d", c.name, n), func(t *testing.T) {
 				r := newRoom(t, n)
 				evil := r.backup()
-				epoch := evil.chat.State.Epoch
+				epoch := evil.chat.State().Epoch
 				e := r.commits(evil, func(context demes.Hash) *wire.Commit { return c.make(evil, context) })
 				evil.gives(e, r.others(evil)...)
 				r.run(3_000)
-				want := r.host().chat.State.Position
+				want := r.host().chat.State().Position
 				for _, g := range r.others(evil) {
-					if _, err := g.chat.Outbox.SendText(r.clock(), "on we go", nil, ""); err != nil {
+					if _, err := g.chat.At(r.clock()).outbox.SendText("on we go", nil, ""); err != nil {
 						t.Fatal(err)
 					}
 					want++
 				}
 				r.pump()
-				r.until(10_000, func() bool { return r.others(evil)[0].chat.State.Position >= want })
+				r.until(10_000, func() bool { return r.others(evil)[0].chat.State().Position >= want })
 				for _, g := range r.others(evil) {
-					if g.chat.State.Position < want || !g.chat.Keys.Current() || g.chat.State.Epoch != epoch {
-						t.Fatalf("%s is at position %d, want %d; its keys are good: %v; epoch %d, was %d\n%s", g.Name, g.chat.State.Position, want,
-							g.chat.Keys.Current(), g.chat.State.Epoch, epoch, r)
+					if g.chat.State().Position < want || !g.chat.keys.Current() || g.chat.State().Epoch != epoch {
+						t.Fatalf("%s is at position %d, want %d; its keys are good: %v; epoch %d, was %d\n%s", g.Name, g.chat.State().Position, want,
+							g.chat.keys.Current(), g.chat.State().Epoch, epoch, r)
 					}
 				}
 				by := r.others(evil)[0]
-				by.chat.Membership.RefreshWanted = true
+				by.chat.membership.WantRefresh()
 				r.pump()
-				if !r.until(10_000, func() bool { return by.chat.State.Epoch == epoch+1 && by.chat.Keys.Current() }) {
+				if !r.until(10_000, func() bool { return by.chat.State().Epoch == epoch+1 && by.chat.keys.Current() }) {
 					t.Fatalf("the others cannot change their keys any more\n%s", r)
 				}
 			})
@@ -100,8 +100,8 @@ func TestACommitThatNobodyCanFollowStopsNobody(t *testing.T) {
 func TestACommitThatTimeMakesGoodIsJudgedBad(t *testing.T) {
 	r := newRoom(t, 3)
 	by, other := r.guests[1], r.guests[2]
-	later := time.UnixMilli(by.chat.State.LogMs).Add(time.Hour)
-	profile, err := keys.NewProfile(&by.chat.Config, by.chat.State.Suite, by.chat.ChatID[:])
+	later := time.UnixMilli(by.chat.State().LogMs).Add(time.Hour)
+	profile, err := keys.NewProfile(&by.chat.Config(), by.chat.State().Suite, by.chat.RawChatID())
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -110,14 +110,14 @@ func TestACommitThatTimeMakesGoodIsJudgedBad(t *testing.T) {
 		t.Fatal(err)
 	}
 	e := r.commits(by, func(context demes.Hash) *wire.Commit {
-		staged, err := by.chat.Keys.Group.Commit(mls.Commit{Add: []*mls.KeyPackage{fresh.KeyPackage}, Envelope: mls.Envelope{AuthenticatedData: context[:]}}, later.Add(time.Minute))
+		staged, err := by.chat.keys.Group().Commit(mls.Commit{Add: []*mls.KeyPackage{fresh.KeyPackage}, Envelope: mls.Envelope{AuthenticatedData: context[:]}}, later.Add(time.Minute))
 		if err != nil {
 			t.Fatal(err)
 		}
 		defer staged.Discard()
-		return &wire.Commit{Epoch: by.chat.State.Epoch, Mls: staged.Message}
+		return &wire.Commit{Epoch: by.chat.State().Epoch, Mls: staged.Message}
 	})
-	if good, can := other.chat.Keys.CheckCommit(e); good || !can {
+	if good, can := other.chat.keys.CheckCommit(e); good || !can {
 		t.Errorf("judged good: %v, %v", good, can)
 	}
 }

@@ -35,7 +35,7 @@ func (r *room) keeps(g, by *guest, invite ed25519.PrivateKey) {
 		}
 		base := &wire.Base{}
 		_ = wire.Unmarshal(wire.Marshal(answer.GetBase()), base)
-		if err := CheckKeeperBase(base, by.chat.ChatID, g.ID, nil); err != nil {
+		if err := CheckKeeperBase(base, by.chat.ChatID(), g.ID, nil); err != nil {
 			r.t.Fatalf("%s refuses its base: %v", g.Name, err)
 		}
 		c, err := Enter(g.config(), r.clock(), base, nil)
@@ -74,12 +74,12 @@ func TestWhatAKeeperMaySend(t *testing.T) {
 		{"a knock", &wire.Frame{Kind: &wire.Frame_Knock{Knock: &wire.Knock{}}}, false},
 		{"that it is typing", &wire.Frame{Kind: &wire.Frame_Typing{Typing: &wire.Typing{}}}, false},
 	} {
-		c.frame.Chat = keeper.chat.ChatID[:]
+		c.frame.Chat = keeper.chat.RawChatID()
 		if err := member.chat.Step(r.clock(), keeper.ID, c.frame); errors.Is(err, ErrStranger) == c.may {
 			t.Errorf("a keeper sends %s: %v; it may: %v", c.name, err, c.may)
 		}
 	}
-	if _, err := keeper.chat.Outbox.SendText(r.clock(), "let me in", nil, ""); err == nil {
+	if _, err := keeper.chat.At(r.clock()).outbox.SendText("let me in", nil, ""); err == nil {
 		t.Error("a keeper can write")
 	}
 	r.tap = func(raw []byte) {
@@ -88,7 +88,7 @@ func TestWhatAKeeperMaySend(t *testing.T) {
 		}
 	}
 	r.run(1_000) // it learns who is host
-	keeper.chat.Hosting.Latency(r.clock(), member.ID, 1000, 2000, 0, false)
+	keeper.chat.At(r.clock()).hosting.Latency(member.ID, 1000, 2000, 0, false)
 	r.run(1_000)
 }
 
@@ -112,9 +112,9 @@ func TestAKeeperCannotMakeUpAnOrder(t *testing.T) {
 			r.loses(victim)
 			r.run(3_000) // it may take a host a little over two seconds to see that it is alone
 			victim.chat.Connected(r.clock(), keeper.ID)
-			before := victim.chat.State.Head
-			_ = victim.chat.Step(r.clock(), keeper.ID, madeUp(victim.chat.State, signer))
-			if took := victim.chat.State.Head != before; took != c.takes {
+			before := victim.chat.State().Head
+			_ = victim.chat.Step(r.clock(), keeper.ID, madeUp(victim.chat.State(), signer))
+			if took := victim.chat.State().Head != before; took != c.takes {
 				t.Errorf("an order signed by %s is taken: %v", c.name, took)
 			}
 		})
@@ -124,7 +124,7 @@ func TestAKeeperCannotMakeUpAnOrder(t *testing.T) {
 // voter returns a guest that has a vote, or the one that has none, and is not the first.
 func (r *room) voter(votes bool) *guest {
 	for _, g := range r.guests[1:] {
-		if f := r.guests[0].chat.State; f.IsMember(g.ID) && f.Votes(g.ID) == votes {
+		if f := r.guests[0].chat.State(); f.IsMember(g.ID) && f.Votes(g.ID) == votes {
 			return g
 		}
 	}
@@ -152,7 +152,7 @@ func TestAKeeperDeletesWhatEverybodyHas(t *testing.T) {
 	r := newRoom(t, 2)
 	ann, bo, keeper := r.guests[0], r.guests[1], r.keeper()
 	says := func(text string) {
-		if _, err := ann.chat.Outbox.SendText(r.clock(), text, nil, ""); err != nil {
+		if _, err := ann.chat.At(r.clock()).outbox.SendText(text, nil, ""); err != nil {
 			t.Fatal(err)
 		}
 		r.run(1_000)
@@ -202,7 +202,7 @@ func TestAKeeperDeletesWhatEverybodyHas(t *testing.T) {
 	r.guests = append(r.guests, bo)
 	r.connect(bo)
 	r.run(5_000)
-	if bo.chat.State.Head != ann.chat.State.Head {
+	if bo.chat.State().Head != ann.chat.State().Head {
 		t.Errorf("who was away for too long does not get the rest from the member\n%s", r)
 	}
 }
@@ -216,11 +216,11 @@ func TestMembersLearnWhereAKeeperIs(t *testing.T) {
 	moves := func(address string) {
 		for _, g := range r.guests {
 			if g != keeper { // each is connected with it, and only one writes
-				g.chat.Membership.KeeperAt(r.clock(), keeper.ID, []string{address, "/ip4/192.168.1.2/tcp/4001"})
+				g.chat.At(r.clock()).membership.KeeperAt(keeper.ID, []string{address, "/ip4/192.168.1.2/tcp/4001"})
 			}
 		}
 	}
-	known := func() string { return member.chat.State.Keepers[keeper.ID].Addresses[0] }
+	known := func() string { return member.chat.State().Keepers[keeper.ID].Addresses[0] }
 	told := func() (times int) {
 		for _, e := range member.disk.Entries {
 			if e.Event != nil && e.Event.Kind == demes.KindKeeper {

@@ -27,28 +27,28 @@ func (r *room) agree(when string) {
 	first := r.guests[0].chat
 	for _, g := range r.guests {
 		c := g.chat
-		if !c.Keys.Current() || !bytes.Equal(authenticator(c), authenticator(first)) || !c.State.LeavesAreMembers(c.State.Group) {
-			r.t.Fatalf("%s: the keys of %s are not everybody's: epoch %d of %d, current %v", when, g.Name, c.Keys.Group.Epoch(), c.State.Epoch, c.Keys.Current())
+		if !c.keys.Current() || !bytes.Equal(authenticator(c), authenticator(first)) || !c.State().LeavesAreMembers(c.State().Group) {
+			r.t.Fatalf("%s: the keys of %s are not everybody's: epoch %d of %d, current %v", when, g.Name, c.keys.Group().Epoch(), c.State().Epoch, c.keys.Current())
 		}
 	}
 }
 
 func authenticator(c *Chat) []byte {
-	_, secret := c.Keys.Authenticator()
+	_, secret := c.keys.Authenticator()
 	return secret
 }
 
 // refreshes has a guest renew its keys, and waits until everybody has taken that.
 func (r *room) refreshes(by *guest) {
 	r.t.Helper()
-	epoch := by.chat.State.Epoch
+	epoch := by.chat.State().Epoch
 	for _, g := range r.guests {
-		g.chat.State.Refreshed = ledger.Instant{} // the rule would have them wait
+		g.chat.State().Refreshed = ledger.Instant{} // the rule would have them wait
 	}
-	by.chat.Membership.RefreshWanted = true
+	by.chat.membership.WantRefresh()
 	r.pump()
 	if !r.until(5_000, func() bool {
-		return !slices.ContainsFunc(r.guests, func(g *guest) bool { return g.chat.State.Epoch == epoch || !g.chat.Keys.Current() })
+		return !slices.ContainsFunc(r.guests, func(g *guest) bool { return g.chat.State().Epoch == epoch || !g.chat.keys.Current() })
 	}) {
 		r.t.Fatalf("the keys of %s are not renewed\n%s", by.Name, r)
 	}
@@ -156,8 +156,8 @@ func (g *guest) opens(message []byte) string {
 func (r *room) knowsLines() {
 	r.t.Helper()
 	for _, g := range r.guests {
-		m := &wire.Lines{Continuations: [][]byte{begun(g.chat.ChatID, r.guests[0].Author, 0, 5)}}
-		if _, err := g.chat.Lines.Merge(g.chat.ChatID, m, lines.Anyone); err != nil {
+		m := &wire.Lines{Continuations: [][]byte{begun(g.chat.ChatID(), r.guests[0].Author, 0, 5)}}
+		if _, err := g.chat.Lines().Merge(g.chat.ChatID(), m, lines.Anyone); err != nil {
 			r.t.Fatal(err)
 		}
 	}
@@ -167,16 +167,16 @@ func (r *room) knowsLines() {
 // Both events are given to nobody yet, as if the two had been in another line of the chat.
 func (r *room) sealsAhead(by, committer *guest, text string) (commit, said *demes.Event, plain []byte) {
 	r.t.Helper()
-	at := time.UnixMilli(by.chat.State.LogMs)
+	at := time.UnixMilli(by.chat.State().LogMs)
 	var staged *mls.Staged
 	commit = r.commits(committer, func(context demes.Hash) *wire.Commit {
 		var err error
-		if staged, err = committer.chat.Keys.Group.Commit(mls.Commit{Envelope: mls.Envelope{AuthenticatedData: context[:]}}, at); err != nil {
+		if staged, err = committer.chat.keys.Group().Commit(mls.Commit{Envelope: mls.Envelope{AuthenticatedData: context[:]}}, at); err != nil {
 			r.t.Fatal(err)
 		}
-		return &wire.Commit{Epoch: committer.chat.State.Epoch, Mls: staged.Message}
+		return &wire.Commit{Epoch: committer.chat.State().Epoch, Mls: staged.Message}
 	})
-	committer.chat.Keys.SaveOwn(commit.Hash, staged)
+	committer.chat.keys.SaveOwn(commit.Hash, staged)
 	next := by.group()
 	if received, err := next.Receive(staged.Message, at); err != nil || next.Merge(received.Commit) != nil {
 		r.t.Fatalf("%s cannot follow the commit: %v", by.Name, err)
@@ -218,11 +218,11 @@ func TestMessagesWhoseKeysComeLate(t *testing.T) {
 				r = r.reopened(t)
 				author, committer, reader = r.guest(author.ID), r.guest(committer.ID), r.guest(reader.ID)
 			}
-			epoch := reader.chat.State.Epoch
+			epoch := reader.chat.State().Epoch
 			committer.gives(commit, author, reader)
 			r.settles(commit.ID)
 			r.run(1_000)
-			if now := reader.chat.State.Epoch; now == epoch || !reader.chat.Keys.Current() {
+			if now := reader.chat.State().Epoch; now == epoch || !reader.chat.keys.Current() {
 				t.Fatalf("the reader did not get the keys: epoch %d after %d", now, epoch)
 			}
 			if v := reader.shows(early.ID); v.Text != "from another line" {
@@ -245,7 +245,7 @@ func TestAMessageThatWasShownInAnotherLine(t *testing.T) {
 	commit, early, plain := r.sealsAhead(author, committer, "from another line")
 	r.loses(reader)
 	author.gives(early, reader)
-	reader.chat.Pending.Get(early.ID).Plain = plain // as it is when the log is taken back
+	reader.chat.Pending().Get(early.ID).Plain = plain // as it is when the log is taken back
 	committer.gives(commit, author, host)
 	all := r.guests
 	r.guests = r.others(reader)
@@ -270,7 +270,7 @@ func TestWhoWasRemovedOpensNothingLater(t *testing.T) {
 	}
 	r.pump()
 	if !r.until(10_000, func() bool {
-		return founder.chat.State.Members[out.ID] == nil && founder.chat.Keys.Current()
+		return founder.chat.State().Members[out.ID] == nil && founder.chat.keys.Current()
 	}) {
 		t.Fatalf("not removed\n%s", r)
 	}
@@ -348,16 +348,16 @@ func TestAWelcomeIsForOneDevice(t *testing.T) {
 		}
 		return c
 	}
-	if c := enter(secrets); c.Keys.Group == nil || !c.Keys.Current() {
+	if c := enter(secrets); c.keys.Group() == nil || !c.keys.Current() {
 		t.Error("the joiner has no keys")
 	}
-	if c := enter(others); c.Keys.Group != nil {
+	if c := enter(others); c.keys.Group() != nil {
 		t.Error("another key package opens the welcome")
 	}
-	if c := enter(nil); c.Keys.Group != nil {
+	if c := enter(nil); c.keys.Group() != nil {
 		t.Error("nobody's key package opens the welcome")
 	}
-	if err := CheckBase(base, r.guests[0].chat.ChatID, thief.ID, nil); err == nil {
+	if err := CheckBase(base, r.guests[0].chat.ChatID(), thief.ID, nil); err == nil {
 		t.Error("the base is good for who is no member")
 	}
 }
@@ -373,7 +373,7 @@ func TestADeviceThatLostItsKeysComesBack(t *testing.T) {
 			r.loses(g)
 			var missed []demes.EventID
 			for i, by := range r.others(g) {
-				id, err := by.chat.Outbox.SendText(r.clock(), fmt.Sprint("missed ", i), nil, "")
+				id, err := by.chat.At(r.clock()).outbox.SendText(fmt.Sprint("missed ", i), nil, "")
 				if err != nil {
 					t.Fatal(err)
 				}
@@ -386,18 +386,18 @@ func TestADeviceThatLostItsKeysComesBack(t *testing.T) {
 				t.Fatal(err)
 			}
 			g.chat = c
-			if c.Keys.Group != nil || authenticator(c) != nil {
+			if c.keys.Group() != nil || authenticator(c) != nil {
 				t.Fatal("the keys are not lost")
 			}
-			pending, err := c.Outbox.SendText(r.clock(), "written without keys", nil, "")
+			pending, err := c.At(r.clock()).outbox.SendText("written without keys", nil, "")
 			if err != nil {
 				t.Fatal(err)
 			}
 			r.finds(g)
 			if !r.until(20_000, func() bool {
-				return g.chat.Keys.Group != nil && g.chat.Keys.Current() && g.chat.Contents.NoKeys.Empty()
+				return g.chat.keys.Group() != nil && g.chat.keys.Current() && g.chat.contents.NoKeys().Empty()
 			}) {
-				t.Fatalf("it does not come back; lacks %v\n%s", g.chat.Contents.NoKeys, r)
+				t.Fatalf("it does not come back; lacks %v\n%s", g.chat.contents.NoKeys(), r)
 			}
 			r.settles(pending)
 			r.agree("once it is back")
@@ -410,12 +410,12 @@ func TestADeviceThatLostItsKeysComesBack(t *testing.T) {
 				if v := other.shows(pending); v.Text != "written without keys" {
 					t.Errorf("%s shows %q, problem %v", other.Name, v.Text, v.Problem)
 				}
-				if other.chat.State.Members[g.ID].Rejoined.Index == 0 {
+				if other.chat.State().Members[g.ID].Rejoined.Index == 0 {
 					t.Errorf("%s does not know that it came back", other.Name)
 				}
 			}
 			r.goesOn()
-			if got := g.chat.State.Members[g.ID].SinceIndex; got == 0 || len(g.disk.Secrets[keys.SpaceBack]) != 0 {
+			if got := g.chat.State().Members[g.ID].SinceIndex; got == 0 || len(g.disk.Secrets[keys.SpaceBack]) != 0 {
 				t.Errorf("it is a member since %d, and keeps %d records of its way back", got, len(g.disk.Secrets[keys.SpaceBack]))
 			}
 		})
@@ -434,7 +434,7 @@ func TestWhatIsShownIsWhatWasSaid(t *testing.T) {
 	forged, _ := wire.PutContent([16]byte{1}, &wire.MessageContent{Text: "a lie"})
 	other, _ := wire.PutContent([16]byte{2}, &wire.MessageContent{Text: "the truth"})
 	answer := func(from *guest, plain []byte) error {
-		g.chat.Contents.NoKeys, g.chat.Contents.Asked = contents.Span{From: index, To: index}, from.ID
+		g.chat.contents.NoKeys, g.chat.contents.Asked = contents.Span{From: index, To: index}, from.ID
 		m := &wire.Revealed{From: index, To: index}
 		if plain != nil {
 			m.Contents = []*wire.Content{{Device: id.Device[:], Seq: id.Seq, Plain: plain}}
@@ -449,29 +449,29 @@ func TestWhatIsShownIsWhatWasSaid(t *testing.T) {
 		if err := answer(liar, plain); err == nil && len(plain) > 1 {
 			t.Errorf("%s is taken without a word", name)
 		}
-		if v := g.shows(id); v.Text != "" || g.chat.Contents.NoKeys.Empty() {
+		if v := g.shows(id); v.Text != "" || g.chat.contents.NoKeys().Empty() {
 			t.Errorf("%s is shown: %+v", name, v)
 		}
 	}
-	if err := answer(liar, nil); err != nil || g.chat.Contents.NoKeys.Empty() {
+	if err := answer(liar, nil); err != nil || g.chat.contents.NoKeys().Empty() {
 		t.Errorf("who has nothing to show: %v", err)
 	}
-	member := g.chat.State.Members[liar.ID]
-	delete(g.chat.State.Members, liar.ID)
-	g.chat.Contents.AskedAt = 0
-	if g.chat.Contents.RequestContents(); g.chat.Contents.NoKeys.Empty() {
+	member := g.chat.State().Members[liar.ID]
+	delete(g.chat.State().Members, liar.ID)
+	g.chat.contents.AskedAt = 0
+	if g.chat.contents.RequestContents(); g.chat.contents.NoKeys().Empty() {
 		t.Error("the word of a former member counts for the author, who was never asked")
 	}
-	g.chat.State.Members[liar.ID] = member
+	g.chat.State().Members[liar.ID] = member
 	if err := answer(author, author.disk.Contents[id].Plain); err != nil {
 		t.Fatal(err)
 	}
-	if v := g.shows(id); v.Text != "the truth" || !g.chat.Contents.NoKeys.Empty() {
+	if v := g.shows(id); v.Text != "the truth" || !g.chat.contents.NoKeys().Empty() {
 		t.Errorf("it shows %+v in the end", v)
 	}
 	before := len(g.disk.Contents)
-	g.chat.Contents.NoKeys, g.chat.Contents.Asked = contents.Span{From: index, To: index}, author.ID
-	if _ = liar.tells(g, &wire.Frame{Kind: &wire.Frame_Revealed{Revealed: &wire.Revealed{From: index, To: index}}}); len(g.disk.Contents) != before || g.chat.Contents.NoKeys.Empty() {
+	g.chat.contents.NoKeys, g.chat.contents.Asked = contents.Span{From: index, To: index}, author.ID
+	if _ = liar.tells(g, &wire.Frame{Kind: &wire.Frame_Revealed{Revealed: &wire.Revealed{From: index, To: index}}}); len(g.disk.Contents) != before || g.chat.contents.NoKeys().Empty() {
 		t.Error("an answer of who was not asked counts")
 	}
 }
@@ -485,31 +485,31 @@ func TestOneLostContentHidesNoOther(t *testing.T) {
 	delete(g.disk.Contents, lost)
 	delete(g.disk.Contents, kept)
 	span := contents.Span{From: g.entry(lost).Index, To: g.entry(kept).Index}
-	g.chat.Contents.NoKeys, g.chat.Contents.Asked = span, author.ID
+	g.chat.contents.NoKeys, g.chat.contents.Asked = span, author.ID
 	if err := author.tells(g, &wire.Frame{Kind: &wire.Frame_Revealed{Revealed: &wire.Revealed{From: span.From, To: span.To}}}); err != nil {
 		t.Fatal(err)
 	}
 	p := g.chat.Peer(elsewhere.ID)
 	p.Line, p.Head = 9, demes.Head{Line: 9, Index: 1}
-	g.chat.Contents.AskedAt = 0
-	if g.chat.Contents.RequestContents(); g.chat.Contents.NoKeys.From != span.To {
-		t.Errorf("it lacks %v, and waits for the first of them; want to go on at %d", g.chat.Contents.NoKeys, span.To)
+	g.chat.contents.AskedAt = 0
+	if g.chat.contents.RequestContents(); g.chat.contents.NoKeys().From != span.To {
+		t.Errorf("it lacks %v, and waits for the first of them; want to go on at %d", g.chat.contents.NoKeys(), span.To)
 	}
 	// The author may have got it since from somebody else.
 	for wait := int64(5_000); wait < 100_000; wait *= 2 {
-		at := g.chat.Contents.LaterAt
-		if at != g.chat.Now.Mono+wait {
-			t.Fatalf("it asks again in %d ms, want %d", at-g.chat.Now.Mono, wait)
+		at := g.chat.contents.LaterAt
+		if at != g.chat.Now().Mono+wait {
+			t.Fatalf("it asks again in %d ms, want %d", at-g.chat.Now().Mono, wait)
 		}
-		g.chat.Now.Mono = at
-		if g.chat.Contents.RequestContents(); g.chat.Contents.NoKeys.From != span.From {
-			t.Fatalf("after %d ms it asks for %v", wait, g.chat.Contents.NoKeys)
+		g.chat.Now().Mono = at
+		if g.chat.contents.RequestContents(); g.chat.contents.NoKeys().From != span.From {
+			t.Fatalf("after %d ms it asks for %v", wait, g.chat.contents.NoKeys())
 		}
-		g.chat.Contents.Asked = author.ID
+		g.chat.contents.Asked = author.ID
 		if err := author.tells(g, &wire.Frame{Kind: &wire.Frame_Revealed{Revealed: &wire.Revealed{From: span.From, To: span.To}}}); err != nil {
 			t.Fatal(err)
 		}
-		g.chat.Contents.RequestContents()
+		g.chat.contents.RequestContents()
 	}
 }
 
@@ -525,7 +525,7 @@ func TestWhoComesBackTakesNoTextAway(t *testing.T) {
 	}
 	b := g.chat.Batch()
 	b.Forget = append(b.Forget, id) // as when the author leaves
-	if g.chat.Contents.OpenSettled(&read); slices.Contains(b.Forget, id) {
+	if g.chat.contents.OpenSettled(&read); slices.Contains(b.Forget, id) {
 		t.Error("the text is deleted")
 	}
 }
@@ -537,7 +537,7 @@ func TestWhoIsBehindDoesNotDenyContents(t *testing.T) {
 	for _, c := range []struct {
 		from    uint64
 		answers int
-	}{{g.chat.State.Head.Index, 1}, {g.chat.State.Head.Index + 1, 0}} {
+	}{{g.chat.State().Head.Index, 1}, {g.chat.State().Head.Index + 1, 0}} {
 		if err := asker.tells(g, &wire.Frame{Kind: &wire.Frame_RevealAsk{RevealAsk: &wire.RevealAsk{From: c.from, To: c.from}}}); err != nil {
 			t.Fatal(err)
 		}
@@ -549,7 +549,7 @@ func TestWhoIsBehindDoesNotDenyContents(t *testing.T) {
 			}
 		}
 		if answers != c.answers {
-			t.Errorf("asked for %d of %d, it answers %d times, want %d", c.from, g.chat.State.Head.Index, answers, c.answers)
+			t.Errorf("asked for %d of %d, it answers %d times, want %d", c.from, g.chat.State().Head.Index, answers, c.answers)
 		}
 		g.commit(out.Batch)
 		g.chat.Advance()
@@ -565,19 +565,19 @@ func TestPastKeysAreBounded(t *testing.T) {
 		author = r.guests[2]
 	}
 	r.loses(author)
-	if _, err := author.chat.Outbox.SendText(r.clock(), "sealed before, come after", nil, ""); err != nil {
+	if _, err := author.chat.At(r.clock()).outbox.SendText("sealed before, come after", nil, ""); err != nil {
 		t.Fatal(err)
 	}
-	author.chat.Checked = true
+	author.chat.MarkChecked()
 	late := r.forges(author, demes.KindMessage, commitOf("late"), func(context demes.Hash) []byte {
 		plain, _ := wire.PutContent([16]byte{1}, &wire.MessageContent{Text: "late"})
 		return author.seal(plain, context[:])
 	})
-	author.chat.Outbox.Unsigned = nil // the forged one stands in its place
+	author.chat.outbox.Unsigned = nil // the forged one stands in its place
 	all := r.guests
 	r.guests = r.others(author)
 	r.refreshes(r.guests[0])
-	epoch := g.chat.Keys.Group.Epoch()
+	epoch := g.chat.keys.Group().Epoch()
 	past := func() (n int) {
 		for space := range g.disk.Secrets {
 			if strings.HasPrefix(space, keys.SpacePast) {
@@ -586,31 +586,31 @@ func TestPastKeysAreBounded(t *testing.T) {
 		}
 		return n
 	}
-	if len(g.chat.Keys.Past) == 0 || past() != len(g.chat.Keys.Past) {
-		t.Fatalf("%d past epochs are kept, %d on the disk", len(g.chat.Keys.Past), past())
+	if len(g.chat.keys.Past) == 0 || past() != len(g.chat.keys.Past) {
+		t.Fatalf("%d past epochs are kept, %d on the disk", len(g.chat.keys.Past), past())
 	}
-	if r2, known, err := g.chat.Keys.OpenContent(late.Payload, epoch-1); !known || err != nil || ledger.LeafDevice(r2.Leaf) != author.ID {
+	if r2, known, err := g.chat.keys.OpenContent(late.Payload, epoch-1); !known || err != nil || ledger.LeafDevice(r2.Leaf) != author.ID {
 		t.Errorf("what comes late does not open: known %v, %v", known, err)
 	}
 	for i := range keys.MaxPastEpochs + 5 {
 		c := g.chat
-		c.Keys.Past = append(c.Keys.Past[:len(c.Keys.Past):len(c.Keys.Past)], keys.PastKeys{Epoch: uint64(1000 + i), Name: fmt.Sprint(1000 + i), UntilMs: r.clock().Wall + keys.PastKeysFor, Group: c.Keys.Group.Freeze(), Changed: true})
-		for len(c.Keys.Past) > keys.MaxPastEpochs {
-			c.Keys.ForgetPast()
+		c.keys.Past = append(c.keys.Past[:len(c.keys.Past):len(c.keys.Past)], keys.PastKeys{Epoch: uint64(1000 + i), Name: fmt.Sprint(1000 + i), UntilMs: r.clock().Wall + keys.PastKeysFor, Group: c.keys.Group().Freeze(), Changed: true})
+		for len(c.keys.Past) > keys.MaxPastEpochs {
+			c.keys.ForgetPast()
 		}
 	}
 	r.pump()
 	if got := past(); got != keys.MaxPastEpochs {
 		t.Errorf("%d past epochs are on the disk, want %d", got, keys.MaxPastEpochs)
 	}
-	g.chat.Keys.SchedulePrune()
+	g.chat.keys.SchedulePrune()
 	if d := g.chat.Deadline(); d == 0 {
 		t.Error("nothing is due when keys are to go")
 	}
 	r.now += keys.PastKeysFor
 	g.chat.Tick(r.clock())
 	g.turn()
-	if got := past(); got != 0 || len(g.chat.Keys.Past) != 0 {
+	if got := past(); got != 0 || len(g.chat.keys.Past) != 0 {
 		t.Errorf("%d past epochs are kept when their time is over", got)
 	}
 	r.guests = all
@@ -638,7 +638,7 @@ func TestKeysChangeWithTheirCommit(t *testing.T) {
 			if at := g.chat.Deadline(); at != 0 && at <= r.now {
 				g.chat.Tick(r.clock())
 			}
-			if changed[g] = g.chat.State.Members[out.ID] == nil; changed[g] && g != out && !g.chat.Keys.Current() {
+			if changed[g] = g.chat.State().Members[out.ID] == nil; changed[g] && g != out && !g.chat.keys.Current() {
 				t.Fatalf("%s has settled the removal, and seals under the keys of before", g.Name)
 			}
 		}
@@ -661,7 +661,7 @@ func TestACommitSurvivesItsAuthorsRestart(t *testing.T) {
 	key := r.invited(r.guests[0], 1)
 	r.ask(by, joiner, r.wish(joiner, key, ledgertest.Start+3_600_000))
 	by.turn() // durable and sent; nothing else has happened
-	if by.chat.Outbox.Commit == 0 || by.chat.Keys.Own == nil {
+	if by.chat.outbox.Commit() == 0 || by.chat.keys.Own == nil {
 		t.Fatal("no commit is under way")
 	}
 	r.loses(by)
@@ -671,11 +671,11 @@ func TestACommitSurvivesItsAuthorsRestart(t *testing.T) {
 	}
 	by.chat = c
 	r.finds(by)
-	if !r.until(10_000, func() bool { return by.chat.State.Members[joiner.ID] != nil && by.chat.Keys.Current() }) {
-		t.Fatalf("the commit did not settle, or its author lost its keys: %v\n%s", by.chat.Keys.Group == nil, r)
+	if !r.until(10_000, func() bool { return by.chat.State().Members[joiner.ID] != nil && by.chat.keys.Current() }) {
+		t.Fatalf("the commit did not settle, or its author lost its keys: %v\n%s", by.chat.keys.Group() == nil, r)
 	}
 	r.agree("after the restart")
-	if by.chat.State.Members[by.ID].Rejoined.Index != 0 {
+	if by.chat.State().Members[by.ID].Rejoined.Index != 0 {
 		t.Error("the author of the commit had to come back by an external one")
 	}
 	r.goesOn()
@@ -688,26 +688,26 @@ func TestAWayBackThatLeadsNowhereIsGivenUp(t *testing.T) {
 	r := newRoom(t, 4)
 	g := r.others(r.host())[0]
 	c := g.chat
-	c.Keys.Lose()
-	c.Keys.Rejoin = &keys.ExternalCommit{Mls: []byte("nobody can follow this"), Group: r.host().group(), Epoch: c.State.Epoch}
-	if !r.until(60_000, func() bool { return c.Keys.Group != nil && c.Keys.Current() }) {
+	c.keys.Lose()
+	c.keys.Rejoin = &keys.ExternalCommit{Mls: []byte("nobody can follow this"), Group: r.host().group(), Epoch: c.State().Epoch}
+	if !r.until(60_000, func() bool { return c.keys.Group() != nil && c.keys.Current() }) {
 		t.Fatalf("it waits for ever for what never settles\n%s", r)
 	}
 	r.agree("once it is back")
-	c.Keys.Lose()
+	c.keys.Lose()
 	liar := r.others(g, r.host())[0]
-	c.Keys.DoubtHelpers, c.Keys.Helper = true, r.host().ID
-	info, err := liar.chat.Keys.Group.GroupInfo(false)
+	c.keys.DoubtHelpers, c.keys.Helper = true, r.host().ID
+	info, err := liar.chat.keys.Group().GroupInfo(false)
 	if err != nil {
 		t.Fatal(err)
 	}
-	if _ = liar.tells(g, &wire.Frame{Kind: &wire.Frame_KeysInfo{KeysInfo: &wire.KeysInfo{Epoch: c.State.Epoch, GroupInfo: info}}}); c.Keys.Rejoin != nil {
+	if _ = liar.tells(g, &wire.Frame{Kind: &wire.Frame_KeysInfo{KeysInfo: &wire.KeysInfo{Epoch: c.State().Epoch, GroupInfo: info}}}); c.keys.Rejoin != nil {
 		t.Error("after a lie, one is believed who was not asked")
 	}
-	if !r.until(ledger.RejoinGap+60_000, func() bool { return c.Keys.Group != nil && c.Keys.Current() }) {
+	if !r.until(ledger.RejoinGap+60_000, func() bool { return c.keys.Group() != nil && c.keys.Current() }) {
 		t.Fatalf("it does not come back a second time\n%s", r)
 	}
-	if c.Keys.DoubtHelpers {
+	if c.keys.DoubtHelpers {
 		t.Error("it doubts for ever")
 	}
 }

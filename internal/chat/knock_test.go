@@ -54,16 +54,16 @@ func TestKnockIsForgottenWhenItIsNotHeardAgain(t *testing.T) {
 // TestOnlyWhoMayInviteAdmits has the chat's admins alone let people in.
 func TestOnlyWhoMayInviteAdmits(t *testing.T) {
 	r := newRoom(t, 3)
-	if err := r.guests[0].chat.Outbox.SetSettings(r.clock(), demes.SettingsView{AdminsInvite: true}); err != nil {
+	if err := r.guests[0].chat.At(r.clock()).outbox.SetSettings(demes.SettingsView{AdminsInvite: true}); err != nil {
 		t.Fatal(err)
 	}
 	r.run(500)
 	joiner := ledgertest.NewAuthor(50)
 	request := r.wish(joiner, nil, ledgertest.Start+hour)
-	if got := r.ask(r.guests[1], joiner, request); got != wire.JoinAnswer_REFUSED || r.guests[1].chat.Membership.TakesKnocks() {
+	if got := r.ask(r.guests[1], joiner, request); got != wire.JoinAnswer_REFUSED || r.guests[1].chat.membership.TakesKnocks() {
 		t.Errorf("a member that may not invite answers a knock with %v", got)
 	}
-	r.guests[0].chat.Membership.OpenLobby(r.clock(), false)
+	r.guests[0].chat.At(r.clock()).membership.OpenLobby(false)
 	if got := r.ask(r.guests[0], joiner, request); got != wire.JoinAnswer_KNOCKING {
 		t.Errorf("the founder answers a knock with %v", got)
 	}

@@ -3,7 +3,6 @@ package chat
 import (
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat/session"
-	"github.com/demes-chat/demes/internal/journal"
 	"github.com/demes-chat/demes/internal/ledger"
 	"github.com/demes-chat/demes/internal/wire"
 )
@@ -12,17 +11,17 @@ import (
 // from then on, and the next commit removes them. A host hands over first
 // (docs/protocol.md#leaving).
 func (c *Chat) Leave(now demes.Now) error {
-	c.Now = now
+	c.At(now)
 	if c.IsKeeper() {
 		return demes.Problem(demes.CodeNotAllowed, "A keeper cannot leave by itself", "Ask the person who added it, the founder or an admin to remove it: in the page, under Members.")
 	}
-	if c.Gone() || c.Phase == demes.PhaseLeft || c.Outbox.Left {
+	if c.Gone() || c.Phase() == demes.PhaseLeft || c.outbox.Left() {
 		return nil
 	}
 	if c.isOutdated() {
 		return session.UpdateProblem()
 	}
-	c.Outbox.Leaving = true
+	c.outbox.BeginLeave()
 	c.tryLeave()
 	return nil
 }
@@ -30,23 +29,21 @@ func (c *Chat) Leave(now demes.Now) error {
 // tryLeave writes the leave event once this device is not the host, or nobody could take
 // over.
 func (c *Chat) tryLeave() {
-	if !c.Outbox.Leaving {
+	if !c.outbox.Leaving() {
 		return
 	}
-	if c.Raft.IsHost() && c.Hosting.Depart(c.Now) {
+	if c.Raft().IsHost() && c.hosting.Depart() {
 		return
 	}
-	_, err := c.Outbox.Submit(demes.KindLeave, wire.Marshal(&wire.Leave{Person: true}), "")
-	if c.Outbox.Leaving = false; err == nil {
-		c.Outbox.Left = true
+	if c.outbox.SubmitLeave() {
 		c.setPhase()
 	}
 }
 
 // followDeparture lets this device leave if its person has left on one that did not know it.
 func (c *Chat) followDeparture() {
-	if me := c.State.Members[c.Self]; me != nil && !me.Leaving && !c.Outbox.Left && !c.Outbox.Leaving && c.Departed(c.Self) {
-		c.Outbox.Leaving = true
+	if me := c.State().Members[c.Self()]; me != nil && !me.Leaving && !c.outbox.Left() && !c.outbox.Leaving() && c.Departed(c.Self()) {
+		c.outbox.BeginLeave()
 		c.tryLeave()
 	}
 }
@@ -57,14 +54,12 @@ func (c *Chat) prepareLeave() bool {
 	if !c.isUpToDate() {
 		return false
 	}
-	leave, own, said := c.Outbox.Unsigned[0], c.Pending.Logs[c.Self], &wire.Leave{}
-	payload := c.State.Departure(c.Self)
+	leave, own, said := c.outbox.Unsigned()[0], c.Pending().Logs[c.Self()], &wire.Leave{}
+	payload := c.State().Departure(c.Self())
 	if wire.Unmarshal(leave.Payload, said) != nil || !said.GetPerson() || payload == nil || len(own) > 0 && ledger.IsDeparture(own[len(own)-1]) {
 		return true
 	}
-	commit := journal.OutboxItem{Seq: leave.Seq, Kind: demes.KindCommit, Payload: payload, SentAt: leave.SentAt}
-	leave.Seq++
-	c.Outbox.Unsigned, c.Outbox.LastSeq = []journal.OutboxItem{commit, leave}, leave.Seq
+	c.outbox.PrependCommit(payload)
 	return true
 }
 
@@ -72,19 +67,17 @@ func (c *Chat) prepareLeave() bool {
 // not, it asks them. After a time offline, it may not know all devices of its person, or that it is out
 // already. Then a signed leave event would stay pending, and settle when the person has come back.
 func (c *Chat) isUpToDate() bool {
-	if c.Raft.IsHost() || len(c.State.Members) == 1 {
+	if c.Raft().IsHost() || len(c.State().Members) == 1 {
 		return true
 	}
 	peers := c.ConnectedPeers()
 	for _, d := range peers {
-		if c.Peers[d].Answered && c.SettledBy(d) <= c.State.Head.Index {
+		if c.Peers()[d].Answered() && c.SettledBy(d) <= c.State().Head.Index {
 			return true
 		}
 	}
 	for _, d := range peers {
-		if p := c.Peers[d]; p.CompareAt == 0 {
-			p.CompareAt = c.Now.Mono + c.Config.Timing.Resend
-		}
+		c.replication.CompareWithin(d, c.Config().Timing.Resend)
 	}
 	return false
 }
@@ -92,7 +85,7 @@ func (c *Chat) isUpToDate() bool {
 // LeavingNow reports whether this device is leaving, and a connected member has yet to carry
 // that out. If the program ends before, the others wait for this device.
 func (c *Chat) LeavingNow() bool {
-	me := c.State.Members[c.Self]
-	leaves := c.Outbox.Leaving || c.Outbox.Left || me != nil && me.Leaving
+	me := c.State().Members[c.Self()]
+	leaves := c.outbox.Leaving() || c.outbox.Left() || me != nil && me.Leaving
 	return leaves && !c.Gone() && len(c.ConnectedMembers()) > 0
 }

@@ -26,11 +26,11 @@ func TestWhatAUserEntersAtItsLimits(t *testing.T) {
 	r := newRoom(t, 2)
 	c := r.guests[0].chat
 	invite := func(uses uint32, ms int64) error {
-		_, err := c.Outbox.Invite(r.clock(), ledgertest.KeyOf(7_000).Public().(ed25519.PublicKey), uses, ms, false)
+		_, err := c.At(r.clock()).outbox.Invite(ledgertest.KeyOf(7_000).Public().(ed25519.PublicKey), uses, ms, false)
 		return err
 	}
 	asks := func(question string, options ...string) error {
-		_, err := c.Outbox.SendPoll(r.clock(), question, &wire.Poll{Options: options}, "")
+		_, err := c.At(r.clock()).outbox.SendPoll(question, &wire.Poll{Options: options}, "")
 		return err
 	}
 	letters := func(n int64) string { return strings.Repeat("é", int(n)) }
@@ -40,7 +40,7 @@ func TestWhatAUserEntersAtItsLimits(t *testing.T) {
 		enter func(n int64) error
 	}{
 		{"bytes of text", demes.MaxText, func(n int64) error {
-			_, err := c.Outbox.SendText(r.clock(), strings.Repeat("a", int(n)), nil, "")
+			_, err := c.At(r.clock()).outbox.SendText(strings.Repeat("a", int(n)), nil, "")
 			return err
 		}},
 		{"characters of a question", wire.MaxQuestion, func(n int64) error { return asks(letters(n), "yes") }},
@@ -52,15 +52,15 @@ func TestWhatAUserEntersAtItsLimits(t *testing.T) {
 			}
 			return asks("?", options...)
 		}},
-		{"characters of a title", demes.MaxTitle, func(n int64) error { return c.Outbox.Retitle(r.clock(), letters(n)) }},
-		{"characters of a name", demes.MaxName, func(n int64) error { return c.Outbox.Rename(r.clock(), letters(n), nil) }},
+		{"characters of a title", demes.MaxTitle, func(n int64) error { return c.At(r.clock()).outbox.Retitle(letters(n)) }},
+		{"characters of a name", demes.MaxName, func(n int64) error { return c.At(r.clock()).outbox.Rename(letters(n), nil) }},
 		{"uses of an invite", ledger.MaxInviteUses, func(n int64) error { return invite(uint32(n), 1_000) }},
 		{"time that an invite is good", outbox.InviteMax, func(n int64) error { return invite(1, n) }},
 		{"seconds until messages disappear", ledger.MaxDisappear / 1_000, func(n int64) error {
-			return c.Outbox.SetSettings(r.clock(), demes.SettingsView{DisappearAfterS: n})
+			return c.At(r.clock()).outbox.SetSettings(demes.SettingsView{DisappearAfterS: n})
 		}},
 		{"copies of a large file", ledger.MaxMembers, func(n int64) error {
-			return c.Outbox.SetSettings(r.clock(), demes.SettingsView{Copies: int(n)})
+			return c.At(r.clock()).outbox.SetSettings(demes.SettingsView{Copies: int(n)})
 		}},
 	} {
 		if err := c.enter(c.most); err != nil {
@@ -76,12 +76,12 @@ func TestWhatAUserEntersAtItsLimits(t *testing.T) {
 func TestAFullOutboxTakesNothingMore(t *testing.T) {
 	r := newRoom(t, 2)
 	c := r.guests[0].chat
-	c.Outbox.Unsigned = make([]journal.OutboxItem, outbox.MaxOutbox-1)
-	if _, err := c.Outbox.SendText(r.clock(), "the last that fits", nil, ""); err != nil {
+	c.outbox.Unsigned = make([]journal.OutboxItem, outbox.MaxOutbox-1)
+	if _, err := c.At(r.clock()).outbox.SendText("the last that fits", nil, ""); err != nil {
 		t.Errorf("message %d that waits: %v", outbox.MaxOutbox, err)
 	}
 	problem := &demes.Error{}
-	if _, err := c.Outbox.SendText(r.clock(), "one too many", nil, ""); !errors.As(err, &problem) || problem.Code != demes.CodeTooMany {
+	if _, err := c.At(r.clock()).outbox.SendText("one too many", nil, ""); !errors.As(err, &problem) || problem.Code != demes.CodeTooMany {
 		t.Errorf("message %d that waits: %v, want %s", outbox.MaxOutbox+1, err, demes.CodeTooMany)
 	}
 }
@@ -96,21 +96,21 @@ func TestNobodyWritesFasterThanTheGroupFollows(t *testing.T) {
 	for _, g := range r.guests {
 		c := g.chat
 		for i := range 3 * outbox.Window {
-			if _, err := c.Outbox.SendText(r.clock(), fmt.Sprint(i), nil, ""); err != nil {
+			if _, err := c.At(r.clock()).outbox.SendText(fmt.Sprint(i), nil, ""); err != nil {
 				t.Fatal(err)
 			}
 		}
 		c.seal()
-		if held := len(c.Pending.Logs[c.Self]); held != outbox.Window || !c.Outbox.IsCrowded() {
+		if held := len(c.Pending().Logs[c.Self()]); held != outbox.Window || !c.outbox.IsCrowded() {
 			t.Errorf("%s has signed %d events at a time, and %d may be", g.Name, held, outbox.Window)
 		}
 	}
 	r.run(5_000)
-	if n := host.chat.State.Position; n != uint64(3*len(r.guests)*outbox.Window) {
+	if n := host.chat.State().Position; n != uint64(3*len(r.guests)*outbox.Window) {
 		t.Errorf("only %d messages have settled", n)
 	}
 	for _, g := range r.guests {
-		if g.chat.Outbox.IsCrowded() {
+		if g.chat.outbox.IsCrowded() {
 			t.Errorf("%s still waits", g.Name)
 		}
 	}
@@ -121,17 +121,17 @@ func TestNobodyWritesFasterThanTheGroupFollows(t *testing.T) {
 func TestWhoWritesWithoutEndCanRemoveSomebody(t *testing.T) {
 	r := newRoom(t, 4)
 	c := r.guests[0].chat
-	gone := r.guests[slices.IndexFunc(r.guests, func(g *guest) bool { return !c.State.Votes(g.ID) })]
+	gone := r.guests[slices.IndexFunc(r.guests, func(g *guest) bool { return !c.State().Votes(g.ID) })]
 	for range 3 * outbox.Window {
-		if _, err := c.Outbox.SendText(r.clock(), "and another thing", nil, ""); err != nil {
+		if _, err := c.At(r.clock()).outbox.SendText("and another thing", nil, ""); err != nil {
 			t.Fatal(err)
 		}
 	}
 	if err := c.Remove(r.clock(), gone.ID); err != nil {
 		t.Fatal(err)
 	}
-	if _, more := c.Output(); !more || c.Outbox.Commit == 0 {
-		t.Errorf("%s is not removed while %d messages wait", gone.Name, len(c.Outbox.Unsigned))
+	if _, more := c.Output(); !more || c.outbox.Commit() == 0 {
+		t.Errorf("%s is not removed while %d messages wait", gone.Name, len(c.outbox.Unsigned()))
 	}
 }
 
@@ -144,17 +144,17 @@ func TestWhoComesInAgainRemembersWhatItWrote(t *testing.T) {
 		g.chat.Disconnected(r.clock(), other.ID)
 		other.chat.Disconnected(r.clock(), g.ID)
 	}
-	if _, err := g.chat.Outbox.SendText(r.clock(), "does anybody hear me?", nil, ""); err != nil {
+	if _, err := g.chat.At(r.clock()).outbox.SendText("does anybody hear me?", nil, ""); err != nil {
 		t.Fatal(err)
 	}
 	g.chat.Connected(r.clock(), founder.ID) // somebody to send it to, who does not get it
 	r.run(200)
 	g.chat.Disconnected(r.clock(), founder.ID)
-	wrote, _ := g.chat.Pending.End(g.chat.State, g.ID)
+	wrote, _ := g.chat.Pending().End(g.chat.State(), g.ID)
 	if err := founder.chat.Remove(r.clock(), g.ID); err != nil {
 		t.Fatal(err)
 	}
-	if !r.until(60_000, func() bool { return founder.chat.State.Members[g.ID] == nil }) {
+	if !r.until(60_000, func() bool { return founder.chat.State().Members[g.ID] == nil }) {
 		t.Fatalf("nobody is removed\n%s", r)
 	}
 	r.connect(g)
@@ -164,7 +164,7 @@ func TestWhoComesInAgainRemembersWhatItWrote(t *testing.T) {
 	g.chat = nil
 	ask, secrets := r.wishWith(g.Author, r.invited(founder, 1), func(b *wire.JoinBody) { b.NotAfterMs = r.clock().Wall + hour })
 	r.comesIn(g, founder, "10.0.0.9:1", ask, secrets)
-	if has, _ := g.chat.Pending.End(g.chat.State, g.ID); wrote == 0 || has < wrote {
+	if has, _ := g.chat.Pending().End(g.chat.State(), g.ID); wrote == 0 || has < wrote {
 		t.Errorf("%s wrote event %d, and is at %d now", g.Name, wrote, has)
 	}
 	r.goesOn()
@@ -186,12 +186,12 @@ func TestWithoutAHostNothingIsHeldBack(t *testing.T) {
 	}
 	c.Connected(r.clock(), other.ID)
 	for i := range 2 * outbox.Window {
-		if _, err := c.Outbox.SendText(r.clock(), fmt.Sprint(i), nil, ""); err != nil {
+		if _, err := c.At(r.clock()).outbox.SendText(fmt.Sprint(i), nil, ""); err != nil {
 			t.Fatal(err)
 		}
 	}
 	c.seal()
-	if held := len(c.Pending.Logs[c.Self]); held != 2*outbox.Window {
+	if held := len(c.Pending().Logs[c.Self()]); held != 2*outbox.Window {
 		t.Errorf("%d of %d messages are signed", held, 2*outbox.Window)
 	}
 }
@@ -213,12 +213,12 @@ func TestLogTimeKeepsToTheMembersClocks(t *testing.T) {
 	c := r.host().chat
 	real := r.clock().Wall
 	for _, d := range c.ConnectedMembers() {
-		c.Peers[d].Clock = real - r.now
+		c.Peers()[d].Clock = real - r.now
 	}
 	for _, off := range []int64{0, hosting.MaxAheadMs - 1, hosting.MaxAheadMs, hosting.MaxAheadMs + 1, 1 << 40} {
 		for _, sign := range []int64{1, -1} {
-			c.State.LogMs, c.Now.Mono, c.Now.Wall = 0, r.now, real+sign*off
-			if got, want := c.Hosting.Stamp()-real, sign*min(off, hosting.MaxAheadMs); got != want {
+			c.State().LogMs, c.Now().Mono, c.Now().Wall = 0, r.now, real+sign*off
+			if got, want := c.hosting.Stamp()-real, sign*min(off, hosting.MaxAheadMs); got != want {
 				t.Errorf("a clock that is %d ms off stamps with %d ms, want %d", sign*off, got, want)
 			}
 		}
@@ -232,7 +232,7 @@ func TestAMembersClockAtTheEdgeOfTime(t *testing.T) {
 		if err := from.tells(to, &wire.Frame{Kind: &wire.Frame_Marks{Marks: &wire.Marks{WallMs: wall}}}); err != nil {
 			t.Fatal(err)
 		}
-		if got := to.chat.Peers[from.ID].Clock + r.now; got != want {
+		if got := to.chat.Peers()[from.ID].Clock + r.now; got != want {
 			t.Errorf("a clock at %d counts as %d, want %d", wall, got, want)
 		}
 	}
@@ -250,7 +250,7 @@ func TestVersionVectorsAtTheEdgeOfTheirLimit(t *testing.T) {
 	r := newRoom(t, 2)
 	from, to := r.guests[0], r.guests[1]
 	have := func(n int) error {
-		return from.tells(to, &wire.Frame{Kind: &wire.Frame_Have{Have: &wire.Have{Head: wire.PutHead(from.chat.State.Head), Marks: marksOf(n)}}})
+		return from.tells(to, &wire.Frame{Kind: &wire.Frame_Have{Have: &wire.Have{Head: wire.PutHead(from.chat.State().Head), Marks: marksOf(n)}}})
 	}
 	if err := have(session.MaxMarks); err != nil {
 		t.Errorf("a version vector of %d marks: %v", session.MaxMarks, err)
@@ -263,7 +263,7 @@ func TestVersionVectorsAtTheEdgeOfTheirLimit(t *testing.T) {
 		if err := from.tells(to, &wire.Frame{Kind: &wire.Frame_Appended{Appended: &wire.Appended{Marks: marksOf(n)}}}); err != nil {
 			t.Fatal(err)
 		}
-		if got := len(to.chat.Peer(from.ID).Holds); got != want {
+		if got := len(to.chat.Peer(from.ID).Holds()); got != want {
 			t.Errorf("of %d marks that are acknowledged %d count, want %d", n, got, want)
 		}
 	}
@@ -290,13 +290,13 @@ func TestAStatusAtTheEdgeOfItsLimit(t *testing.T) {
 func TestJudgementsAreBounded(t *testing.T) {
 	r := newRoom(t, 3)
 	host, from := r.host(), r.backup()
-	clear(host.chat.Hosting.Verdicts)
+	clear(host.chat.hosting.Verdicts)
 	for i := range uint64(hosting.MaxVerdicts + 1) {
 		event := demes.Sum(journal.Number(i))
 		if err := from.tells(host, &wire.Frame{Kind: &wire.Frame_Judge{Judge: &wire.Judge{Event: event[:], Good: true}}}); err != nil {
 			t.Fatal(err)
 		}
-		if got, want := len(host.chat.Hosting.Verdicts), min(int(i)+1, hosting.MaxVerdicts); got != want {
+		if got, want := len(host.chat.hosting.Verdicts), min(int(i)+1, hosting.MaxVerdicts); got != want {
 			t.Fatalf("after %d judgements %d are kept, want %d", i+1, got, want)
 		}
 	}
@@ -365,7 +365,7 @@ func TestMembersAtTheEdgeOfTheirLimits(t *testing.T) {
 func TestAsManyWaitToBeAdmittedAsMay(t *testing.T) {
 	r := newRoom(t, 2)
 	key, g := r.invited(r.guests[0], membership.MaxWanted+1), r.guests[1]
-	g.chat.Outbox.Commit = 1 << 40 // one is under way: all others wait for the next
+	g.chat.outbox.Commit = 1 << 40 // one is under way: all others wait for the next
 	for i := range uint64(membership.MaxWanted + 1) {
 		a, want := ledgertest.NewAuthor(100+i), wire.JoinAnswer_WAITING
 		if i == membership.MaxWanted {
@@ -375,7 +375,7 @@ func TestAsManyWaitToBeAdmittedAsMay(t *testing.T) {
 			t.Fatalf("request %d: %s, want %s", i+1, got, want)
 		}
 	}
-	g.chat.Outbox.Commit = 0
+	g.chat.outbox.Commit = 0
 	r.run(3_000)
 	var adds []int
 	for _, entry := range r.guests[0].disk.Entries {
@@ -394,7 +394,7 @@ func TestAsManyWaitToBeAdmittedAsMay(t *testing.T) {
 func TestAWayHasAsManyPartsAsMayBe(t *testing.T) {
 	r := newRoom(t, 3)
 	c, from := r.guests[0].chat, r.guests[1].ID
-	c.catchUp.proven = []demes.Head{{Line: c.State.Head.Line, Index: 1 << 40}}
+	c.catchUp.proven = []demes.Head{{Line: c.State().Head.Line, Index: 1 << 40}}
 	c.catchUp.chainFrom(from).parts = make([]demes.Head, MaxChainParts-1)
 	for _, kept := range []bool{true, false} {
 		part := &wire.Settled{From: c.catchUp.next(from), Entries: []*wire.SettledEntry{{}}}
@@ -414,7 +414,7 @@ func TestHowFarADeviceCanGoBack(t *testing.T) {
 	for line := range uint64(MaxStarts + 5) {
 		c.snapshots.start = lineStart{state: journal.Number(line + 1)}
 		c.snapshots.keepStart(line)
-		c.Lines.Add(&lines.Continuation{Line: line + 1, Parent: line})
+		c.Lines().Add(&lines.Continuation{Line: line + 1, Parent: line})
 		if got, want := len(c.snapshots.earlier), min(int(line)+1, MaxStarts+1); got != want {
 			t.Fatalf("from line %d it can go back to %d lines, want %d", line+1, got, want)
 		}

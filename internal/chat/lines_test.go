@@ -238,7 +238,7 @@ func TestWhoStandsWhere(t *testing.T) {
 	r.run(1_000)
 	c := r.guests[0].chat
 	for i, s := range []struct{ line, n uint64 }{{7, 3}, {7, 1}, {8, 1}, {8, 1}, {8, 1}, {9, 2}} { // the phone's word is newer than its laptop's
-		c.Lines.Stand(r.guests[i].ID, lines.Stand{Line: s.line, N: s.n, Raw: &wire.Stand{}})
+		c.Lines().Stand(r.guests[i].ID, lines.Stand{Line: s.line, N: s.n, Raw: &wire.Stand{}})
 	}
 	follow := func(line uint64, host demes.DeviceID, by ...int) {
 		for _, i := range by {
@@ -248,12 +248,12 @@ func TestWhoStandsWhere(t *testing.T) {
 	check := func(when string, want ...recovery.Rank) {
 		t.Helper()
 		for _, rank := range want {
-			if got := c.Recovery.RankOf(rank.Line); got != rank {
+			if got := c.recovery.RankOf(rank.Line); got != rank {
 				t.Errorf("%s: %+v, want %+v", when, got, rank)
 			}
 		}
 	}
-	for d := range c.Peers {
+	for d := range c.Peers() {
 		c.NoteHosting(d, nil)
 	}
 	rank := func(line uint64, followers, people int) recovery.Rank {
@@ -270,6 +270,6 @@ func TestWhoStandsWhere(t *testing.T) {
 	check("when somebody has moved, and its stand has not come yet", rank(8, 2, 2), rank(9, 2, 2))
 	follow(8, ledgertest.NewAuthor(99).ID, 2, 3)
 	check("with a host that came while this device was away", rank(8, 2, 2))
-	c.State.Members[r.guests[3].ID].Leaving = true
+	c.State().Members[r.guests[3].ID].Leaving = true
 	check("when one has left", rank(8, 1, 1))
 }

@@ -16,18 +16,18 @@ func TestWhoLostFramesCatchesUp(t *testing.T) {
 				r := newRoom(t, n)
 				busy := r.guests[i]
 				busy.busy = true
-				want := r.guests[0].chat.State.Position
+				want := r.guests[0].chat.State().Position
 				for _, g := range r.guests {
 					if g != busy {
 						want++
-						_, _ = g.chat.Outbox.SendText(r.clock(), "did you hear that?", nil, "")
+						_, _ = g.chat.At(r.clock()).outbox.SendText("did you hear that?", nil, "")
 						r.run(200)
 					}
 				}
 				busy.busy = false
 				if !r.until(30_000, func() bool {
 					for _, g := range r.guests {
-						if g.chat.State.Position != want {
+						if g.chat.State().Position != want {
 							return false
 						}
 					}
@@ -64,12 +64,12 @@ func TestAHostThatCameLaterIsNotAskedForEver(t *testing.T) {
 	host, away := r.host(), r.guests[7]
 	away.busy = true
 	for range 3 {
-		_, _ = r.backup().chat.Outbox.SendText(r.clock(), "did you hear that?", nil, "")
+		_, _ = r.backup().chat.At(r.clock()).outbox.SendText("did you hear that?", nil, "")
 		r.run(200)
 	}
 	away.busy = false
-	host.chat.Log.First = host.chat.State.Head.Index
-	if !r.until(20_000, func() bool { return away.chat.State.Head == host.chat.State.Head }) {
+	host.chat.Log().First = host.chat.State().Head.Index
+	if !r.until(20_000, func() bool { return away.chat.State().Head == host.chat.State().Head }) {
 		t.Errorf("%s lacks messages\n%s", away.Name, r)
 	}
 }

@@ -2,6 +2,7 @@ package chat
 
 import (
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/chat/replication"
 	"github.com/demes-chat/demes/internal/chat/session"
 	"github.com/demes-chat/demes/internal/wire"
 )
@@ -9,20 +10,20 @@ import (
 // Ask answers a join request, a card, or both. The joiner repeats the identical request until it is
 // refused or welcomed (docs/protocol.md#joining).
 func (c *Chat) Ask(now demes.Now, from demes.DeviceID, address string, ask *wire.JoinAsk) *wire.JoinAnswer {
-	c.Now = now
+	c.At(now)
 	answer := &wire.JoinAnswer{State: wire.JoinAnswer_REFUSED, Code: string(demes.CodeRefused)}
-	card := c.Recovery.AnswerCard(from, ask.GetCard())
+	card := c.recovery.AnswerCard(from, ask.GetCard())
 	if ask.GetRequest() != nil {
-		answer = c.Membership.AnswerJoin(now, from, address, ask)
+		answer = c.membership.AnswerJoin(from, address, ask)
 	}
 	answer.Card = card
-	if base := answer.GetBase(); base != nil && c.State.IsMember(from) {
+	if base := answer.GetBase(); base != nil && c.State().IsMember(from) {
 		if card != nil && !c.closeGap(base, from, wire.GetHead(ask.GetCard().GetHead())) {
 			return &wire.JoinAnswer{State: wire.JoinAnswer_WAITING, Card: card}
 		}
-		base.Title, base.Read = c.Contents.Title.Wire(), c.ReadBy(from)
+		base.Title, base.Read = c.contents.Title().Wire(), c.ReadBy(from)
 		if c.IsMine(from) {
-			base.Read = c.Outbox.Read
+			base.Read = c.outbox.Read()
 		}
 	}
 	c.stage()
@@ -32,7 +33,7 @@ func (c *Chat) Ask(now demes.Now, from demes.DeviceID, address string, ask *wire
 // Decide admits somebody who knocks, or refuses them. In the lobby the founder decides,
 // later anybody who may invite.
 func (c *Chat) Decide(now demes.Now, device demes.DeviceID, in bool) error {
-	err := c.Membership.Decide(now, device, in)
+	err := c.At(now).membership.Decide(device, in)
 	c.stage()
 	return err
 }
@@ -43,12 +44,12 @@ func (c *Chat) Remove(now demes.Now, device demes.DeviceID) error {
 	if c.isOutdated() {
 		return session.UpdateProblem()
 	}
-	err := c.Membership.Remove(now, device)
+	err := c.At(now).membership.Remove(device)
 	c.seal() // the commit comes after the revokes, and before what the user writes next
 	c.stage()
 	if err == nil {
 		for _, d := range c.ConnectedMembers() { // tell them now, so that their next messages are protected
-			c.serving.push(d, c.Peers[d].Holds)
+			c.replication.Push(d)
 		}
 	}
 	return err
@@ -56,8 +57,8 @@ func (c *Chat) Remove(now demes.Now, device demes.DeviceID) error {
 
 // SayGoodbye tells everybody that this device disconnects now.
 func (c *Chat) SayGoodbye(now demes.Now) {
-	c.Now = now
-	c.Hosting.SignLast()
+	c.At(now)
+	c.hosting.SignLast()
 	c.SaveMarks()
 	for _, d := range c.ConnectedPeers() {
 		c.Send(d, &wire.Frame{Kind: &wire.Frame_Goodbye{Goodbye: &wire.Goodbye{}}})
@@ -68,13 +69,13 @@ func (c *Chat) SayGoodbye(now demes.Now) {
 // may not know it yet, and would wait for this device's vote. It also gets the last events of
 // this device that it lacks, because those who have them may be lost.
 func (c *Chat) declineHave(from demes.DeviceID, f *wire.Frame) {
-	if f.GetHave() == nil || c.State.Members[from] == nil {
+	if f.GetHave() == nil || c.State().Members[from] == nil {
 		return
 	}
 	c.Send(from, &wire.Frame{Kind: &wire.Frame_Goodbye{Goodbye: &wire.Goodbye{}}})
 	var last []*demes.Event
-	for seq := f.GetHave().GetRemembered() + 1; len(last) < BringMost; seq++ {
-		entry, known, err := c.Config.Log.Event(c.ChatID, demes.EventID{Device: c.Self, Seq: seq})
+	for seq := f.GetHave().GetRemembered() + 1; len(last) < replication.BringMost; seq++ {
+		entry, known, err := c.Store().Event(c.ChatID(), demes.EventID{Device: c.Self(), Seq: seq})
 		if err != nil || !known {
 			break
 		}
@@ -85,9 +86,9 @@ func (c *Chat) declineHave(from demes.DeviceID, f *wire.Frame) {
 
 // stepGoodbye takes a member's word that it disconnects, or has left the chat.
 func (c *Chat) stepGoodbye(from demes.DeviceID) {
-	c.Peer(from).Goodbye = true
-	if c.Raft.Group != nil {
-		c.Raft.Group.Goodbye(c.Now, from)
+	c.Peer(from).NoteGoodbye()
+	if c.Raft().Group() != nil {
+		c.Raft().Group().Goodbye(c.Now(), from)
 	}
 	c.WakeHost(0)
 }

@@ -18,17 +18,17 @@ func (c *Chat) NearPeers() []demes.DeviceID {
 	if !c.keepsFew() {
 		return nil
 	}
-	near := slices.Concat(c.State.Council, demes.SortedDevices(c.State.Keepers))
+	near := slices.Concat(c.State().Council, demes.SortedDevices(c.State().Keepers))
 	if c.reach.more == 0 {
 		return near
 	}
-	others := slices.DeleteFunc(c.State.Succession(), func(d demes.DeviceID) bool { return d == c.Self || c.State.Votes(d) })
+	others := slices.DeleteFunc(c.State().Succession(), func(d demes.DeviceID) bool { return d == c.Self() || c.State().Votes(d) })
 	return append(near, others[:min(len(others), c.reach.more)]...)
 }
 
 // keepsFew reports whether this device first connects to some members only.
 func (c *Chat) keepsFew() bool {
-	return !c.Gone() && c.Hosting.IsLarge() && !c.State.Votes(c.Self) && !c.IsKeeper()
+	return !c.Gone() && c.hosting.IsLarge() && !c.State().Votes(c.Self()) && !c.IsKeeper()
 }
 
 // reach is whom this device seeks while there is no host.
@@ -39,12 +39,12 @@ type reach struct {
 
 // reachAt returns when to seek more members.
 func reachAt(c *Chat) int64 {
-	if c.Raft.LostAt == 0 || c.reach.more >= len(c.State.Members) || !c.keepsFew() {
+	if c.Raft().LostAt() == 0 || c.reach.more >= len(c.State().Members) || !c.keepsFew() {
 		return 0
 	}
-	return max(c.reach.at, c.Raft.LostAt+ReachOut)
+	return max(c.reach.at, c.Raft().LostAt()+ReachOut)
 }
 
 func (c *Chat) reachOut() {
-	c.reach = reach{more: max(1, 2*c.reach.more), at: c.Now.Mono + ReachOut}
+	c.reach = reach{more: max(1, 2*c.reach.more), at: c.Now().Mono + ReachOut}
 }

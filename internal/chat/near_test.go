@@ -14,8 +14,8 @@ func TestAMemberOfALargeChatReachesOut(t *testing.T) {
 	if voter := r.host().chat; voter.NearPeers() != nil {
 		t.Errorf("a voter has to reach only %d members", len(voter.NearPeers()))
 	}
-	c := r.guests[slices.IndexFunc(r.guests, func(g *guest) bool { return !g.chat.State.Votes(g.ID) })].chat
-	if near := c.NearPeers(); !slices.Equal(near, c.State.Council) {
+	c := r.guests[slices.IndexFunc(r.guests, func(g *guest) bool { return !g.chat.State().Votes(g.ID) })].chat
+	if near := c.NearPeers(); !slices.Equal(near, c.State().Council) {
 		t.Errorf("a member without a vote has to reach %d others, want the council", len(near))
 	}
 	for _, g := range r.guests {
@@ -28,10 +28,10 @@ func TestAMemberOfALargeChatReachesOut(t *testing.T) {
 	}{{ReachOut - 100, 0}, {ReachOut + 100, 1}, {3*ReachOut + 300, 4}, {10 * ReachOut, 20 - 5 - 1}} {
 		r.run(lost + want.after - r.now)
 		near := c.NearPeers()
-		if got := len(near) - len(c.State.Council); got != want.others {
+		if got := len(near) - len(c.State().Council); got != want.others {
 			t.Errorf("after %d ms without a host it has to reach %d members beside the council, want %d", want.after, got, want.others)
 		}
-		if twice := slices.Compact(slices.SortedFunc(slices.Values(near), demes.DeviceID.Compare)); len(twice) != len(near) || slices.Contains(near, c.Self) {
+		if twice := slices.Compact(slices.SortedFunc(slices.Values(near), demes.DeviceID.Compare)); len(twice) != len(near) || slices.Contains(near, c.Self()) {
 			t.Errorf("it counts a device twice, or itself: %v", near)
 		}
 	}

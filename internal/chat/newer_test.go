@@ -22,7 +22,7 @@ func withNewer[M proto.Message](m M) M {
 func (r *room) submits(by *guest, kind demes.Kind, content *wire.MessageContent) (demes.EventID, []byte) {
 	r.t.Helper()
 	plain, _ := wire.PutContent([16]byte{7}, content)
-	id, err := by.chat.Outbox.Submit(kind, plain, "")
+	id, err := by.chat.outbox.Submit(kind, plain, "")
 	r.done(by, err)
 	return id, plain
 }
@@ -74,7 +74,7 @@ func TestAnAmendOfANewerKindIsKeptAndGoesWithItsMessage(t *testing.T) {
 	if v := reader.shows(message); !bytes.Equal(reader.entry(before).Event.Plain, plain) || !v.Newer || v.Text != "as it was" {
 		t.Errorf("the disk has %x, and the reader is shown %+v", reader.entry(before).Event.Plain, v)
 	}
-	r.done(author, author.chat.Outbox.Delete(r.clock(), message))
+	r.done(author, author.chat.At(r.clock()).outbox.Delete(message))
 	after, _ := r.submits(r.guests[2], demes.KindAmend, amend)
 	for _, id := range []demes.EventID{before, after} {
 		if plain := reader.entry(id).Event.Plain; !contents.IsGone(plain) {

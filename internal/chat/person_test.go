@@ -28,9 +28,9 @@ func (r *room) furtherDevice(of *guest) *guest {
 // areOut waits until the founder has taken the guests out, and checks that they may come back.
 func (r *room) areOut(all ...*guest) {
 	r.t.Helper()
-	state := func(g *guest) bool { return !r.guests[0].chat.State.IsMember(g.ID) }
+	state := func(g *guest) bool { return !r.guests[0].chat.State().IsMember(g.ID) }
 	for _, g := range all {
-		if !r.until(20_000, func() bool { return state(g) }) || r.guests[0].chat.State.Gone[g.ID].Revoked {
+		if !r.until(20_000, func() bool { return state(g) }) || r.guests[0].chat.State().Gone[g.ID].Revoked {
 			r.t.Fatalf("%s is still a member, or can never return\n%s", g.Name, r)
 		}
 	}
@@ -51,7 +51,7 @@ func TestADeviceWithoutKeysLeavesWithTheOthers(t *testing.T) {
 	r.loses(bo)
 	bo.disk.Secrets = map[string]map[string][]byte{}
 	var err error
-	if bo.chat, err = Open(bo.config(), r.clock(), bo.disk.Load()); err != nil || bo.chat.Keys.Group != nil {
+	if bo.chat, err = Open(bo.config(), r.clock(), bo.disk.Load()); err != nil || bo.chat.keys.Group() != nil {
 		t.Fatalf("the device has keys, or %v", err)
 	}
 	if err := bo.chat.Leave(r.clock()); err != nil {
@@ -59,8 +59,8 @@ func TestADeviceWithoutKeysLeavesWithTheOthers(t *testing.T) {
 	}
 	r.finds(bo)
 	r.areOut(bo, laptop)
-	if laptop.chat.Phase != demes.PhaseLeft {
-		t.Errorf("the other device shows %s", laptop.chat.Phase)
+	if laptop.chat.Phase() != demes.PhaseLeft {
+		t.Errorf("the other device shows %s", laptop.chat.Phase())
 	}
 }
 
@@ -117,12 +117,12 @@ func TestMissedDeletionsTellNothingElse(t *testing.T) {
 	r := newRoom(t, 2)
 	ann, bo := r.guests[0], r.guests[1]
 	old, kept := r.says(ann, "old"), r.says(ann, "kept")
-	held := wire.PutHead(bo.chat.State.Head)
+	held := wire.PutHead(bo.chat.State().Head)
 	if err := bo.chat.Leave(r.clock()); err != nil {
 		t.Fatal(err)
 	}
 	r.areOut(bo)
-	own := ann.chat.Outbox
+	own := ann.chat.outbox
 	between, _ := own.SendText(r.clock(), "in between", nil, "")
 	for _, err := range []error{own.Delete(r.clock(), old), own.Edit(r.clock(), kept, "changed"), own.Delete(r.clock(), between)} {
 		if err != nil {
@@ -157,7 +157,7 @@ func TestAReportAheadOfTheLogIsNotKept(t *testing.T) {
 	bo.chat.NoteMarks(bo.ID, 0, 1_000)
 	r.run(2_000)
 	r.says(ann, "two")
-	if r.run(1_000); bo.chat.Outbox.Read != 1 {
-		t.Errorf("after one false report, Bo has read %d messages, want only the one that was there", bo.chat.Outbox.Read)
+	if r.run(1_000); bo.chat.outbox.Read() != 1 {
+		t.Errorf("after one false report, Bo has read %d messages, want only the one that was there", bo.chat.outbox.Read())
 	}
 }

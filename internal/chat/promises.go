@@ -15,7 +15,8 @@ const promiseWait = 100
 // make it untrue. Everything else leaves before the disk is synced
 // (docs/protocol.md#output).
 type promises struct {
-	*session.Session
+	s        *session.Session
+	synced   func(demes.Head)   // is told the head that a sync makes safe
 	waiting  []session.Outgoing // frames that leave after the next sync
 	syncBy   int64              // Mono ms when they have waited long enough; 0: none waits
 	taken    bool               // the last output is not stored yet: nothing that waits may leave
@@ -33,7 +34,7 @@ func (p *promises) split(out session.Output) session.Output {
 		return out
 	}
 	p.taken = true
-	sync := urgent || p.Raft.MustSync || p.due()
+	sync := urgent || p.s.Raft().MustSync() || p.due()
 	if out.Strict || sync && len(early)+len(out.Notices) == 0 {
 		return p.sync(out)
 	}
@@ -44,8 +45,20 @@ func (p *promises) split(out session.Output) session.Output {
 	return out
 }
 
+// syncsNow reports whether the next output is a sync, and nothing else.
+func (p *promises) syncsNow() bool { return p.syncNext && !p.taken }
+
+// noteHead notes that the next output stores the log up to its present head.
+func (p *promises) noteHead() { p.stored = p.s.State().Head }
+
+// advance notes that the last output is stored, and returns its head.
+func (p *promises) advance() demes.Head {
+	p.taken = false
+	return p.stored
+}
+
 // due reports whether frames have waited long enough.
-func (p *promises) due() bool { return p.syncBy != 0 && p.syncBy <= p.Now.Mono }
+func (p *promises) due() bool { return p.syncBy != 0 && p.syncBy <= p.s.Now().Mono }
 
 // sort returns the frames that need not wait, and adds the others to those that do. urgent
 // reports whether somebody waits for one of them.
@@ -58,7 +71,7 @@ func (p *promises) sort(frames []session.Outgoing) (early []session.Outgoing, ur
 		p.waiting = append(p.waiting, f)
 		urgent = urgent || f.When == session.AfterSync
 		if p.syncBy == 0 {
-			p.syncBy = p.Now.Mono + promiseWait
+			p.syncBy = p.s.Now().Mono + promiseWait
 		}
 	}
 	return early, urgent
@@ -68,13 +81,13 @@ func (p *promises) sort(frames []session.Outgoing) (early []session.Outgoing, ur
 // all that waits.
 func (p *promises) sync(out session.Output) session.Output {
 	if out.Batch == nil && p.unsynced {
-		out.Batch = &journal.Batch{Chat: p.ChatID}
+		out.Batch = &journal.Batch{Chat: p.s.ChatID()}
 	}
 	if out.Batch != nil {
-		out.Batch.Relaxed = p.Config.Planted.Has(planted.Rash)
+		out.Batch.Relaxed = p.s.Config().Planted.Has(planted.Rash)
 	}
 	out.Frames = append(p.waiting, out.Frames...)
 	p.waiting, p.syncBy, p.syncNext, p.unsynced = nil, 0, false, false
-	p.Log.Synced = p.stored
+	p.synced(p.stored)
 	return out
 }

@@ -10,18 +10,18 @@ import (
 func (c *Chat) syncReads() {
 	c.ReviewMarks()
 	c.SaveMarksAlong()
-	if read := c.ReadBy(c.Self); read > c.Outbox.Read {
-		c.Outbox.MarkRead(c.Now, read)
+	if read := c.ReadBy(c.Self()); read > c.outbox.Read() {
+		c.outbox.MarkRead(read)
 		c.Notify(session.Notice{Kind: session.NoticeMembers})
 	}
-	if c.Outbox.Read == c.sharedRead {
+	if c.outbox.Read() == c.sharedRead {
 		return
 	}
-	c.sharedRead = c.Outbox.Read
+	c.sharedRead = c.outbox.Read()
 	host, _ := c.CurrentHost() // it is told anyway
 	for _, d := range c.ConnectedMembers() {
 		if c.IsMine(d) && c.SameLine(d) && d != host {
-			c.Send(d, &wire.Frame{Kind: &wire.Frame_Marks{Marks: c.Hosting.OwnMarks()}})
+			c.Send(d, &wire.Frame{Kind: &wire.Frame_Marks{Marks: c.hosting.OwnMarks()}})
 		}
 	}
 }

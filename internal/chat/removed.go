@@ -24,8 +24,8 @@ type lingering struct {
 
 // lingerers returns the devices of removed people that nobody takes out.
 func (c *Chat) lingerers() (out []demes.DeviceID) {
-	for _, r := range c.Excluded.GetRemovals() {
-		if d := wire.Device(r.GetDevice()); c.Membership.Lingers(d) {
+	for _, r := range c.Excluded().GetRemovals() {
+		if d := wire.Device(r.GetDevice()); c.membership.Lingers(d) {
 			out = append(out, d)
 		}
 	}
@@ -39,15 +39,15 @@ func (c *Chat) watchRemovals() {
 	case len(devices) == 0:
 		c.lingering = lingering{}
 	case was.since == 0:
-		c.lingering.since = c.Now.Mono
-	case !was.overdue && c.Now.Mono >= was.since+lingerFor:
+		c.lingering.since = c.Now().Mono
+	case !was.overdue && c.Now().Mono >= was.since+lingerFor:
 		c.lingering.overdue = true
 	}
 	if c.lingering.overdue != was.overdue {
 		c.Notify(session.Notice{Kind: session.NoticeMode})
 	}
-	if c.lingering.overdue && slices.Contains(devices, c.Self) && !c.Behind() && !c.Outbox.Leaving {
-		_ = c.Leave(c.Now) // a device that has to be updated first tries again then
+	if c.lingering.overdue && slices.Contains(devices, c.Self()) && !c.Behind() && !c.outbox.Leaving() {
+		_ = c.Leave(c.Now()) // a device that has to be updated first tries again then
 	}
 }
 
@@ -63,7 +63,7 @@ func lingerAt(c *Chat) int64 {
 func (c *Chat) lingerProblem() *demes.ProblemView {
 	var names []string
 	for _, d := range c.lingerers() {
-		if name := c.Name(d); c.lingering.overdue && d != c.Self && !slices.Contains(names, name) {
+		if name := c.Name(d); c.lingering.overdue && d != c.Self() && !slices.Contains(names, name) {
 			names = append(names, name)
 		}
 	}

@@ -39,8 +39,8 @@ func TestAPollIsNotPutOffByInputs(t *testing.T) {
 		what string
 		for_ func(c *Chat, other demes.DeviceID)
 	}{
-		{"leaving", func(c *Chat, _ demes.DeviceID) { c.Outbox.Leaving = true }},
-		{"being behind", func(c *Chat, other demes.DeviceID) { c.Peer(other).Head.Index = c.State.Head.Index + 10_000 }},
+		{"leaving", func(c *Chat, _ demes.DeviceID) { c.outbox.Leaving = true }},
+		{"being behind", func(c *Chat, other demes.DeviceID) { c.Peer(other).Head().Index = c.State().Head.Index + 10_000 }},
 	} {
 		r := newRoom(t, 3)
 		host, to := r.host(), r.backup()
@@ -74,19 +74,19 @@ func TestAnOrderThatWasToldBeforeItWasProvenIsTaken(t *testing.T) {
 		g.chat.Disconnected(r.clock(), behind.ID)
 		behind.chat.Disconnected(r.clock(), g.ID)
 	}
-	from := behind.chat.State.Head.Index + 1
+	from := behind.chat.State().Head.Index + 1
 	for range 4 {
-		if _, err := host.chat.Outbox.SendText(r.clock(), "while one is away", nil, ""); err != nil {
+		if _, err := host.chat.At(r.clock()).outbox.SendText("while one is away", nil, ""); err != nil {
 			t.Fatal(err)
 		}
 	}
 	r.pump()
 	r.run(1_000)
-	entries, err := third.disk.Settled(host.chat.ChatID, from, wire.MaxBatch)
+	entries, err := third.disk.Settled(host.chat.ChatID(), from, wire.MaxBatch)
 	if err != nil || len(entries) < 4 {
 		t.Fatalf("%d entries, %v", len(entries), err)
 	}
-	told := &wire.Settled{From: from, Head: wire.PutHead(third.chat.State.Head), Answer: true, Last: true}
+	told := &wire.Settled{From: from, Head: wire.PutHead(third.chat.State().Head), Answer: true, Last: true}
 	for _, e := range entries {
 		told.Entries = append(told.Entries, session.PutEntry(e, false))
 	}
@@ -98,7 +98,7 @@ func TestAnOrderThatWasToldBeforeItWasProvenIsTaken(t *testing.T) {
 	if err := third.tells(behind, &wire.Frame{Kind: &wire.Frame_Settled{Settled: told}}); err != nil {
 		t.Fatal(err)
 	}
-	if got := behind.chat.State.Head.Index; got != from+1 {
+	if got := behind.chat.State().Head.Index; got != from+1 {
 		t.Fatalf("at %d after it was told more than is proven, want %d", got, from+1)
 	}
 	known(len(entries) - 1)
@@ -106,7 +106,7 @@ func TestAnOrderThatWasToldBeforeItWasProvenIsTaken(t *testing.T) {
 	if err := third.tells(behind, &wire.Frame{Kind: &wire.Frame_Settled{Settled: told}}); err != nil {
 		t.Fatal(err)
 	}
-	if got, want := behind.chat.State.Head.Index, from+uint64(len(entries))-1; got != want {
+	if got, want := behind.chat.State().Head.Index, from+uint64(len(entries))-1; got != want {
 		t.Errorf("at %d once all is proven, want %d", got, want)
 	}
 }

@@ -9,11 +9,11 @@ import (
 // Revoked tells the chat all devices that their accounts have revoked. The chat does not store them: call
 // it before any other input, and again when there are more. It reports whether the chat has one of them.
 func (c *Chat) Revoked(now demes.Now, all map[wire.AccountDevice]bool) (concerned bool) {
-	c.Now = now
+	c.At(now)
 	c.SetRevoked(all)
 	c.setPhase()
 	c.shutOutRevoked()
-	if concerned = c.IsRevoked(c.Self) || len(c.RevokedMembers()) > 0; concerned {
+	if concerned = c.IsRevoked(c.Self()) || len(c.RevokedMembers()) > 0; concerned {
 		c.Notify(session.Notice{Kind: session.NoticeMembers})
 	}
 	return concerned
@@ -27,11 +27,11 @@ func (c *Chat) shutOutRevoked() {
 		return
 	}
 	for _, d := range revoked {
-		c.Disconnected(c.Now, d)
-		c.Membership.RemoveRevoked(d)
+		c.Disconnected(c.Now(), d)
+		c.membership.RemoveRevoked(d)
 	}
-	if !c.Checked && c.Trouble == nil && c.isAlone() {
-		c.Checked = true // nobody is left who could remember more of this device
+	if !c.Checked() && c.Trouble() == nil && c.isAlone() {
+		c.MarkChecked() // nobody is left who could remember more of this device
 		c.voting.Activate()
 	}
 }

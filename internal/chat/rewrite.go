@@ -13,29 +13,28 @@ import (
 
 // unblock writes this device's pending events again if the first has long waited for one that nobody has.
 func (c *Chat) unblock() {
-	own := c.Pending.Logs[c.Self]
-	if !c.Recovery.WaitsLong() || len(own) == 0 || c.Moving || c.Pending.DependenciesHeld(c.State, own[0].After) {
+	own := c.Pending().Logs[c.Self()]
+	if !c.recovery.WaitsLong() || len(own) == 0 || c.Moving() || c.Pending().DependenciesHeld(c.State(), own[0].After) {
 		return
 	}
 	var entries []journal.Entry
 	for _, e := range own {
 		entries = append(entries, journal.Entry{Event: e})
 	}
-	b, later := c.Batch(), c.Outbox.Unsigned
-	ids := c.Pending.Drop(c.Self)
-	b.Events = slices.DeleteFunc(b.Events, func(e *demes.Event) bool { return e.ID.Device == c.Self })
+	b, later := c.Batch(), c.outbox.TakeAll()
+	ids := c.Pending().Drop(c.Self())
+	b.Events = slices.DeleteFunc(b.Events, func(e *demes.Event) bool { return e.ID.Device == c.Self() })
 	b.Drop, b.Forget = append(b.Drop, ids...), append(b.Forget, ids...)
-	c.Outbox.Unsigned, c.Outbox.Kept = nil, 0
 	c.writeAgain(entries)
-	c.Outbox.Unsigned = append(c.Outbox.Unsigned, later...)
-	c.Outbox.Restore()
-	c.Keys.ForgetOwn()
+	c.outbox.Requeue(later...)
+	c.outbox.Restore()
+	c.keys.ForgetOwn()
 }
 
 // writeAgain queues events of this device that it has dropped. Each keeps its number, so that edits and
 // replies still name it. Commits, and what is gone or was void, become profile events that change nothing.
 func (c *Chat) writeAgain(entries []journal.Entry) {
-	me := c.State.Members[c.Self]
+	me := c.State().Members[c.Self()]
 	if len(entries) == 0 || me == nil {
 		return
 	}
@@ -51,12 +50,12 @@ func (c *Chat) writeAgain(entries []journal.Entry) {
 		}
 	}
 	same := wire.Marshal(&wire.Profile{Name: me.Name, Addresses: me.Addresses})
-	for seq := c.Outbox.LastOwn() + 1; seq <= last; seq++ {
+	for seq := c.outbox.LastOwn() + 1; seq <= last; seq++ {
 		item, again := said[seq]
 		if !again {
-			item = journal.OutboxItem{Seq: seq, Kind: demes.KindProfile, Payload: same, SentAt: c.Now.Wall}
+			item = journal.OutboxItem{Seq: seq, Kind: demes.KindProfile, Payload: same, SentAt: c.Now().Wall}
 		}
-		c.Outbox.Unsigned = append(c.Outbox.Unsigned, item)
+		c.outbox.Requeue(item)
 	}
-	c.Outbox.Save()
+	c.outbox.Save()
 }

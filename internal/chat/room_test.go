@@ -78,16 +78,16 @@ func newRoomOf(t testing.TB, suite mls.Suite, people ...*ledgertest.Author) *roo
 		t.Fatal(err)
 	}
 	founder.chat = c
-	c.Membership.OpenLobby(r.clock(), true)
+	c.At(r.clock()).membership.OpenLobby(true)
 	for _, g := range r.guests[1:] {
 		r.enter(g)
 	}
 	r.measure()
-	if err := c.Hosting.Start(r.clock()); err != nil {
+	if err := c.At(r.clock()).hosting.Start(); err != nil {
 		t.Fatal(err)
 	}
 	r.run(8_000)
-	if host := r.host(); host == nil || !host.chat.State.Live || len(host.chat.State.Council) != votersOf(n) {
+	if host := r.host(); host == nil || !host.chat.State().Live || len(host.chat.State().Council) != votersOf(n) {
 		t.Fatalf("the chat is not live, or its council is not of %d\n%s", votersOf(n), r)
 	}
 	return r
@@ -122,7 +122,7 @@ func (r *room) comesIn(g, by *guest, address string, ask *wire.JoinAsk, secrets 
 		}
 		base := &wire.Base{}
 		_ = wire.Unmarshal(wire.Marshal(answer.GetBase()), base)
-		if err := CheckBase(base, by.chat.ChatID, g.ID, nil); err != nil {
+		if err := CheckBase(base, by.chat.ChatID(), g.ID, nil); err != nil {
 			r.t.Fatalf("%s refuses its base: %v", g.Name, err)
 		}
 		c, err := Enter(g.config(), r.clock(), base, secrets)
@@ -142,7 +142,7 @@ func (r *room) comesIn(g, by *guest, address string, ask *wire.JoinAsk, secrets 
 // base is what a guest would give a joiner now, apart from a welcome.
 func (r *room) base(of *guest) *wire.Base {
 	c := of.chat
-	return proto.CloneOf(&wire.Base{State: c.State.Wire(), Lines: c.Lines.Wire(), Found: c.Found, Tree: c.State.Group.Tree()})
+	return proto.CloneOf(&wire.Base{State: c.State().Wire(), Lines: c.Lines().Wire(), Found: c.Found(), Tree: c.State().Group.Tree()})
 }
 
 // connect joins a guest to all others that are there.
@@ -160,7 +160,7 @@ func (r *room) measure() {
 	for _, a := range r.guests {
 		for _, b := range r.guests {
 			if a != b {
-				a.chat.Hosting.Latency(r.clock(), b.ID, 1_000, 1_100, 0, false)
+				a.chat.At(r.clock()).hosting.Latency(b.ID, 1_000, 1_100, 0, false)
 			}
 		}
 	}
@@ -338,17 +338,17 @@ func (r *room) goesOn() {
 	r.t.Helper()
 	want := uint64(0)
 	for _, g := range r.guests {
-		want = max(want, g.chat.State.Position)
+		want = max(want, g.chat.State().Position)
 	}
 	for _, g := range r.guests {
-		if _, err := g.chat.Outbox.SendText(r.clock(), "and on we go", nil, ""); err != nil {
+		if _, err := g.chat.At(r.clock()).outbox.SendText("and on we go", nil, ""); err != nil {
 			r.t.Fatalf("%s cannot write: %v", g.Name, err)
 		}
 		want++
 	}
 	settled := func() bool {
 		for _, g := range r.guests {
-			if g.chat.State.Position < want || g.chat.State.Head != r.guests[0].chat.State.Head {
+			if g.chat.State().Position < want || g.chat.State().Head != r.guests[0].chat.State().Head {
 				return false
 			}
 		}
@@ -367,8 +367,8 @@ func (r *room) String() (out string) {
 			continue
 		}
 		host, known := g.chat.CurrentHost()
-		out += fmt.Sprintf("%s: %s %s, head %s, position %d, host %s (%v), council of %d, %d in the tail, trouble %v\n", g.Name, g.chat.Phase, g.chat.Mode,
-			g.chat.State.Head, g.chat.State.Position, g.chat.Name(host), known, len(g.chat.State.Council), g.chat.Pending.Len(), g.chat.Trouble)
+		out += fmt.Sprintf("%s: %s %s, head %s, position %d, host %s (%v), council of %d, %d in the tail, trouble %v\n", g.Name, g.chat.Phase(), g.chat.Mode(),
+			g.chat.State().Head, g.chat.State().Position, g.chat.Name(host), known, len(g.chat.State().Council), g.chat.Pending().Len(), g.chat.Trouble())
 	}
 	return out
 }

@@ -17,7 +17,7 @@ func (c *Chat) restoreRoster(values map[string][]byte) error {
 	if err := c.RestoreRoster(values); err != nil {
 		return err
 	}
-	unknown := func(d demes.DeviceID) bool { return c.CertOf(d) == nil && !c.State.Gone[d].Keeper }
+	unknown := func(d demes.DeviceID) bool { return c.CertOf(d) == nil && !c.State().Gone[d].Keeper }
 	if len(values[rosterFilled]) > 0 || c.IsKeeper() || !slices.ContainsFunc(c.Devices(), unknown) {
 		return nil
 	}
@@ -38,11 +38,11 @@ func (c *Chat) fillRoster(values map[string][]byte) {
 			c.NoteMembers(state)
 		}
 	}
-	if found := (&wire.Found{}); wire.Unmarshal(c.Found.GetPayload(), found) == nil {
+	if found := (&wire.Found{}); wire.Unmarshal(c.Found().GetPayload(), found) == nil {
 		c.noteAdded(found.GetCert(), found.GetName(), found.GetAddresses())
 	}
-	if end := c.noteAddedFrom(1); end < c.Log.First { // an earlier membership may have left a part before a gap
-		c.noteAddedFrom(c.Log.First)
+	if end := c.noteAddedFrom(1); end < c.Log().First() { // an earlier membership may have left a part before a gap
+		c.noteAddedFrom(c.Log().First())
 	}
 }
 
@@ -50,9 +50,9 @@ func (c *Chat) fillRoster(values map[string][]byte) {
 // at which the log ends or has a gap.
 func (c *Chat) noteAddedFrom(index uint64) uint64 {
 	for {
-		entries, err := c.Config.Log.Settled(c.ChatID, index, wire.MaxBatch)
+		entries, err := c.Store().Settled(c.ChatID(), index, wire.MaxBatch)
 		if err != nil || len(entries) == 0 {
-			return index // the user hears of a disk error elsewhere
+			return index
 		}
 		for _, entry := range entries {
 			index = entry.Index + 1

@@ -19,7 +19,7 @@ import (
 // says has a guest say something and waits until everybody has settled it.
 func (r *room) says(by *guest, text string) demes.EventID {
 	r.t.Helper()
-	id, err := by.chat.Outbox.SendText(r.clock(), text, nil, "")
+	id, err := by.chat.At(r.clock()).outbox.SendText(text, nil, "")
 	if err != nil {
 		r.t.Fatal(err)
 	}
@@ -33,7 +33,7 @@ func (r *room) settles(id demes.EventID) {
 	r.pump()
 	if !r.until(10_000, func() bool {
 		for _, g := range r.guests {
-			if m := g.chat.State.Members[id.Device]; m == nil || m.LastSeq < id.Seq || g.chat.State.Head != r.guests[0].chat.State.Head {
+			if m := g.chat.State().Members[id.Device]; m == nil || m.LastSeq < id.Seq || g.chat.State().Head != r.guests[0].chat.State().Head {
 				return false
 			}
 		}
@@ -49,12 +49,12 @@ func (r *room) done(by *guest, err error) {
 	if err != nil {
 		r.t.Fatal(err)
 	}
-	r.settles(demes.EventID{Device: by.ID, Seq: by.chat.Outbox.LastOwn()})
+	r.settles(demes.EventID{Device: by.ID, Seq: by.chat.outbox.LastOwn()})
 }
 
 // entry is an event as a guest's disk has it settled.
 func (g *guest) entry(id demes.EventID) journal.Entry {
-	entry, ok, _ := g.disk.Event(g.chat.ChatID, id)
+	entry, ok, _ := g.disk.Event(g.chat.ChatID(), id)
 	if !ok || entry.Index == 0 {
 		g.room.t.Fatalf("%s has not settled %s", g.Name, id)
 	}
@@ -63,7 +63,7 @@ func (g *guest) entry(id demes.EventID) journal.Entry {
 
 // shows is what a guest is shown of a message.
 func (g *guest) shows(id demes.EventID) demes.MessageView {
-	return g.chat.Contents.Message(g.entry(id))
+	return g.chat.contents.Message(g.entry(id))
 }
 
 // others are all guests but some.
@@ -80,10 +80,10 @@ func (r *room) others(but ...*guest) (out []*guest) {
 func (r *room) forges(by *guest, kind demes.Kind, content demes.Hash, payload func(context demes.Hash) []byte) *demes.Event {
 	r.t.Helper()
 	c := by.chat
-	seq, prev := c.Pending.End(c.State, by.ID)
+	seq, prev := c.Pending().End(c.State(), by.ID)
 	e, err := wire.SealWith(by.Key, wire.Draft{
-		Chat: c.ChatID, ID: demes.EventID{Device: by.ID, Seq: seq + 1}, Kind: kind, Prev: prev, Seen: c.State.Head,
-		Lamport: c.State.Lamport + 1, SentAt: r.clock().Wall, Content: content,
+		Chat: c.ChatID(), ID: demes.EventID{Device: by.ID, Seq: seq + 1}, Kind: kind, Prev: prev, Seen: c.State().Head,
+		Lamport: c.State().Lamport + 1, SentAt: r.clock().Wall, Content: content,
 	}, func(context demes.Hash) ([]byte, error) { return payload(context), nil })
 	if err != nil {
 		r.t.Fatal(err)
@@ -105,8 +105,8 @@ func (by *guest) gives(e *demes.Event, to ...*guest) {
 // seal encrypts as a guest's program does.
 func (by *guest) seal(plain, data []byte) []byte {
 	by.room.t.Helper()
-	by.chat.Keys.Changed = true
-	committed, err := by.chat.Keys.Group.Send(plain, mls.Envelope{AuthenticatedData: data, PadTo: keys.PadTo})
+	by.chat.keys.Changed = true
+	committed, err := by.chat.keys.Group().Send(plain, mls.Envelope{AuthenticatedData: data, PadTo: keys.PadTo})
 	if err != nil {
 		by.room.t.Fatal(err)
 	}
@@ -150,7 +150,7 @@ func TestTheAuthorIsWhoSealedIt(t *testing.T) {
 			return committed[:len(committed)-1]
 		}},
 		{"an MLS commit", commit, func(r *room, evil *guest, context demes.Hash) []byte {
-			staged, err := evil.chat.Keys.Group.Commit(mls.Commit{Envelope: mls.Envelope{AuthenticatedData: context[:]}}, time.UnixMilli(r.clock().Wall))
+			staged, err := evil.chat.keys.Group().Commit(mls.Commit{Envelope: mls.Envelope{AuthenticatedData: context[:]}}, time.UnixMilli(r.clock().Wall))
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -158,7 +158,7 @@ func TestTheAuthorIsWhoSealedIt(t *testing.T) {
 			return staged.Message
 		}},
 		{"an encrypted MLS commit", commit, func(r *room, evil *guest, context demes.Hash) []byte {
-			staged, err := evil.chat.Keys.Group.Commit(mls.Commit{Envelope: mls.Envelope{AuthenticatedData: context[:], Private: true}}, time.UnixMilli(r.clock().Wall))
+			staged, err := evil.chat.keys.Group().Commit(mls.Commit{Envelope: mls.Envelope{AuthenticatedData: context[:], Private: true}}, time.UnixMilli(r.clock().Wall))
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -166,7 +166,7 @@ func TestTheAuthorIsWhoSealedIt(t *testing.T) {
 			return staged.Message
 		}},
 		{"an MLS proposal", commit, func(_ *room, evil *guest, context demes.Hash) []byte {
-			message, err := evil.chat.Keys.Group.ProposeUpdate(mls.Envelope{AuthenticatedData: context[:], Private: true})
+			message, err := evil.chat.keys.Group().ProposeUpdate(mls.Envelope{AuthenticatedData: context[:], Private: true})
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -176,26 +176,26 @@ func TestTheAuthorIsWhoSealedIt(t *testing.T) {
 			return withEpoch(evil, evil.seal(plain, context[:]), 1<<60)
 		}},
 		{"under keys of the next epoch", commit, func(_ *room, evil *guest, context demes.Hash) []byte {
-			return withEpoch(evil, evil.seal(plain, context[:]), evil.chat.State.Epoch+1)
+			return withEpoch(evil, evil.seal(plain, context[:]), evil.chat.State().Epoch+1)
 		}},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			r := newRoom(t, 3)
 			evil := r.backup()
-			before := evil.chat.State.Position
+			before := evil.chat.State().Position
 			e := r.forges(evil, demes.KindMessage, c.content, func(context demes.Hash) []byte { return c.payload(r, evil, context) })
 			evil.gives(e, r.others(evil)...)
 			r.settles(e.ID)
 			for _, g := range r.others(evil) {
 				entry, v := g.entry(e.ID), g.shows(e.ID)
-				if entry.Void != "" || entry.Position != before+1 || g.chat.State.Position != before+1 {
+				if entry.Void != "" || entry.Position != before+1 || g.chat.State().Position != before+1 {
 					t.Errorf("%s does not count it: void %q, position %d", g.Name, entry.Void, entry.Position)
 				}
 				if !bytes.Equal(entry.Event.Plain, contents.Unreadable) || v.Text != "" || v.Problem == nil || v.Problem.Code != demes.CodeBadInput {
 					t.Errorf("%s reads %x, shown as %q with problem %v", g.Name, entry.Event.Plain, v.Text, v.Problem)
 				}
-				if g.chat.Contents.WaitingFrom != 0 || !g.chat.Contents.NoKeys.Empty() {
-					t.Errorf("%s waits for keys or contents: from %d, lacks %v", g.Name, g.chat.Contents.WaitingFrom, g.chat.Contents.NoKeys)
+				if g.chat.contents.WaitingFrom != 0 || !g.chat.contents.NoKeys().Empty() {
+					t.Errorf("%s waits for keys or contents: from %d, lacks %v", g.Name, g.chat.contents.WaitingFrom, g.chat.contents.NoKeys())
 				}
 			}
 			for _, g := range r.others(evil) {
@@ -213,7 +213,7 @@ func TestTheAuthorIsWhoSealedIt(t *testing.T) {
 // withEpoch writes another epoch into the header of a sealed message, which stands
 // behind version, format and the group's id.
 func withEpoch(of *guest, committed []byte, epoch uint64) []byte {
-	at := 2 + 2 + 1 + len(of.chat.Keys.Group.ID())
+	at := 2 + 2 + 1 + len(of.chat.keys.Group().ID())
 	binary.BigEndian.PutUint64(committed[at:], epoch)
 	return committed
 }
@@ -227,14 +227,14 @@ func TestWhoCopiesAPayloadFirstTakesNothingAway(t *testing.T) {
 	reader := r.others(evil, author)[0]
 	author.chat.Disconnected(r.clock(), reader.ID) // the reader hears of it later
 	reader.chat.Disconnected(r.clock(), author.ID)
-	id, err := author.chat.Outbox.SendText(r.clock(), "the original", nil, "")
+	id, err := author.chat.At(r.clock()).outbox.SendText("the original", nil, "")
 	if err != nil {
 		t.Fatal(err)
 	}
 	out, _ := author.chat.Output()
 	author.commit(out.Batch)
 	author.chat.Advance()
-	original := author.chat.Pending.Get(id)
+	original := author.chat.Pending().Get(id)
 	if original == nil {
 		t.Fatal("the message is not sealed")
 	}
@@ -268,14 +268,14 @@ func TestAMessageUnderKeysThatNeverComeKeepsNothingBack(t *testing.T) {
 	evil.gives(e, r.others(evil, behind)...)
 	r.run(500)
 	by := r.others(evil, behind)[0]
-	by.chat.Membership.RefreshWanted = true
+	by.chat.membership.WantRefresh()
 	r.run(2_000)
-	id, err := by.chat.Outbox.SendText(r.clock(), "with new keys", nil, "")
+	id, err := by.chat.At(r.clock()).outbox.SendText("with new keys", nil, "")
 	if err != nil {
 		t.Fatal(err)
 	}
 	r.run(1_000)
-	if by.chat.Keys.Group.Epoch() == behind.chat.Keys.Group.Epoch() {
+	if by.chat.keys.Group().Epoch() == behind.chat.keys.Group().Epoch() {
 		t.Fatal("the keys did not change")
 	}
 	r.finds(behind)
@@ -303,7 +303,7 @@ func (r *room) finds(g *guest) { r.connect(g) }
 func TestWhoMayAmendWhat(t *testing.T) {
 	r := newRoom(t, 4)
 	founder, admin, author := r.guests[0], r.guests[1], r.guests[2] // and one more member
-	r.done(founder, founder.chat.Outbox.SetRole(r.clock(), account(admin), demes.RoleAdmin))
+	r.done(founder, founder.chat.At(r.clock()).outbox.SetRole(account(admin), demes.RoleAdmin))
 	edit := func(id demes.EventID) *wire.Amend {
 		return &wire.Amend{Target: wire.PutRef(id), Kind: &wire.Amend_Edit{Edit: "edited"}}
 	}
@@ -316,7 +316,7 @@ func TestWhoMayAmendWhat(t *testing.T) {
 	title := func(demes.EventID) *wire.Amend { return &wire.Amend{Kind: &wire.Amend_Title{Title: "another title"}} }
 	changed := func(g *guest, id demes.EventID) bool {
 		v := g.shows(id)
-		return v.Text != "as it was" || v.Deleted || v.EditedAt != nil || len(v.Reactions) > 0 || g.chat.Contents.Title.Text == "another title"
+		return v.Text != "as it was" || v.Deleted || v.EditedAt != nil || len(v.Reactions) > 0 || g.chat.contents.Title().Text == "another title"
 	}
 	for _, c := range []struct {
 		name  string
@@ -324,10 +324,10 @@ func TestWhoMayAmendWhat(t *testing.T) {
 		do    func(g *guest, id demes.EventID) error
 		may   []*guest
 	}{
-		{"edit", edit, func(g *guest, id demes.EventID) error { return g.chat.Outbox.Edit(r.clock(), id, "edited") }, []*guest{author}},
-		{"delete", del, func(g *guest, id demes.EventID) error { return g.chat.Outbox.Delete(r.clock(), id) }, []*guest{author, admin, founder}},
-		{"react to", react, func(g *guest, id demes.EventID) error { return g.chat.Outbox.React(r.clock(), id, "👍", true) }, r.guests},
-		{"retitle beside", title, func(g *guest, _ demes.EventID) error { return g.chat.Outbox.Retitle(r.clock(), "another title") }, []*guest{founder, admin}},
+		{"edit", edit, func(g *guest, id demes.EventID) error { return g.chat.At(r.clock()).outbox.Edit(id, "edited") }, []*guest{author}},
+		{"delete", del, func(g *guest, id demes.EventID) error { return g.chat.At(r.clock()).outbox.Delete(id) }, []*guest{author, admin, founder}},
+		{"react to", react, func(g *guest, id demes.EventID) error { return g.chat.At(r.clock()).outbox.React(id, "👍", true) }, r.guests},
+		{"retitle beside", title, func(g *guest, _ demes.EventID) error { return g.chat.At(r.clock()).outbox.Retitle("another title") }, []*guest{founder, admin}},
 	} {
 		for _, by := range r.guests {
 			may := slices.Contains(c.may, by)
@@ -335,10 +335,10 @@ func TestWhoMayAmendWhat(t *testing.T) {
 				id := r.says(author, "as it was")
 				if forged {
 					plain, _ := wire.PutContent([16]byte{3}, &wire.MessageContent{Amend: c.amend(id)})
-					if _, err := by.chat.Outbox.Submit(demes.KindAmend, plain, ""); err != nil {
+					if _, err := by.chat.outbox.Submit(demes.KindAmend, plain, ""); err != nil {
 						t.Fatal(err)
 					}
-					r.settles(demes.EventID{Device: by.ID, Seq: by.chat.Outbox.LastOwn()})
+					r.settles(demes.EventID{Device: by.ID, Seq: by.chat.outbox.LastOwn()})
 				} else if err := c.do(by, id); (err == nil) != may {
 					t.Errorf("%s may %s what %s said: %v, want %v", by.Name, c.name, author.Name, err, may)
 				} else if err == nil {
@@ -350,7 +350,7 @@ func TestWhoMayAmendWhat(t *testing.T) {
 					}
 				}
 				if c.name == "retitle beside" && may {
-					r.done(founder, founder.chat.Outbox.Retitle(r.clock(), "a chat"))
+					r.done(founder, founder.chat.At(r.clock()).outbox.Retitle("a chat"))
 				}
 			}
 		}
@@ -358,7 +358,7 @@ func TestWhoMayAmendWhat(t *testing.T) {
 }
 
 func account(of *guest) demes.AccountID {
-	return of.chat.State.Members[of.ID].Account
+	return of.chat.State().Members[of.ID].Account
 }
 
 // TestTheLastEditIsFound has a message edited again while the first edit settles. Everybody's search
@@ -369,7 +369,7 @@ func TestTheLastEditIsFound(t *testing.T) {
 		author := r.guests[1]
 		id := r.says(author, "dinner at seven")
 		for _, text := range []string{"dinner at eight", "dinner at nine"} {
-			if err := author.chat.Outbox.Edit(r.clock(), id, text); err != nil {
+			if err := author.chat.At(r.clock()).outbox.Edit(id, text); err != nil {
 				t.Fatal(err)
 			}
 			for range between {
@@ -393,13 +393,13 @@ func TestEditsAndReactionsAreShown(t *testing.T) {
 	r := newRoom(t, 3)
 	a, b, c := r.guests[0], r.guests[1], r.guests[2]
 	id := r.says(a, "frist")
-	r.done(a, a.chat.Outbox.Edit(r.clock(), id, "first"))
-	r.done(a, a.chat.Outbox.Edit(r.clock(), id, "First"))
+	r.done(a, a.chat.At(r.clock()).outbox.Edit(id, "first"))
+	r.done(a, a.chat.At(r.clock()).outbox.Edit(id, "First"))
 	for _, g := range []*guest{a, b, b, c} { // one of them twice
-		r.done(g, g.chat.Outbox.React(r.clock(), id, "👍", true))
+		r.done(g, g.chat.At(r.clock()).outbox.React(id, "👍", true))
 	}
-	r.done(c, c.chat.Outbox.React(r.clock(), id, "🎉", true))
-	r.done(a, a.chat.Outbox.React(r.clock(), id, "👍", false))
+	r.done(c, c.chat.At(r.clock()).outbox.React(id, "🎉", true))
+	r.done(a, a.chat.At(r.clock()).outbox.React(id, "👍", false))
 	check := func(when string) {
 		t.Helper()
 		for _, g := range r.guests {
@@ -419,17 +419,17 @@ func TestEditsAndReactionsAreShown(t *testing.T) {
 	r.guests = again.guests
 	check("after a restart")
 	for i := range contents.MaxReactions + 5 {
-		r.done(r.guests[1], r.guests[1].chat.Outbox.React(r.clock(), id, string(rune('😀'+i)), true))
+		r.done(r.guests[1], r.guests[1].chat.At(r.clock()).outbox.React(id, string(rune('😀'+i)), true))
 	}
 	if got := len(r.guests[0].shows(id).Reactions); got != contents.MaxReactions {
 		t.Errorf("%d emoji are shown, want %d", got, contents.MaxReactions)
 	}
 	for _, emoji := range []string{"", "lol", "1", "a👍", strings.Repeat("👍", 40)} {
-		if err := r.guests[1].chat.Outbox.React(r.clock(), id, emoji, true); err == nil {
+		if err := r.guests[1].chat.At(r.clock()).outbox.React(id, emoji, true); err == nil {
 			t.Errorf("%q can be reacted with", emoji)
 		}
 	}
-	if err := r.guests[0].chat.Outbox.Edit(r.clock(), id, ""); err == nil {
+	if err := r.guests[0].chat.At(r.clock()).outbox.Edit(id, ""); err == nil {
 		t.Error("a message can be edited to nothing")
 	}
 }
@@ -441,10 +441,10 @@ func TestWhatIsDeletedIsGoneFromTheDisk(t *testing.T) {
 	a, b := r.guests[1], r.guests[2]
 	id := r.says(a, "a secret word")
 	keeps := r.says(a, "that stays")
-	r.done(a, a.chat.Outbox.Edit(r.clock(), id, "another secret word"))
-	r.done(b, b.chat.Outbox.React(r.clock(), id, "🤫", true))
-	r.done(r.guests[0], r.guests[0].chat.Outbox.Delete(r.clock(), id))
-	r.done(a, a.chat.Outbox.Edit(r.clock(), id, "a late secret word")) // its author has not heard of it
+	r.done(a, a.chat.At(r.clock()).outbox.Edit(id, "another secret word"))
+	r.done(b, b.chat.At(r.clock()).outbox.React(id, "🤫", true))
+	r.done(r.guests[0], r.guests[0].chat.At(r.clock()).outbox.Delete(id))
+	r.done(a, a.chat.At(r.clock()).outbox.Edit(id, "a late secret word")) // its author has not heard of it
 	for _, g := range r.guests {
 		if v := g.shows(id); !v.Deleted || v.Text != "" || v.EditedAt != nil || len(v.Reactions) != 0 {
 			t.Errorf("%s shows %+v", g.Name, v)
@@ -472,7 +472,7 @@ func TestMessagesDisappearWhenTheirTimeIsOver(t *testing.T) {
 	r := newRoom(t, 3)
 	founder, away := r.guests[0], r.guests[2]
 	stays := r.says(founder, "from before")
-	r.done(founder, founder.chat.Outbox.SetSettings(r.clock(), demes.SettingsView{DisappearAfterS: 60}))
+	r.done(founder, founder.chat.At(r.clock()).outbox.SetSettings(demes.SettingsView{DisappearAfterS: 60}))
 	id := r.says(founder, "for a minute")
 	for _, g := range r.guests {
 		entry := g.entry(id)
@@ -487,7 +487,7 @@ func TestMessagesDisappearWhenTheirTimeIsOver(t *testing.T) {
 		}
 	}
 	r.loses(away)
-	missed, err := founder.chat.Outbox.SendText(r.clock(), "missed for ever", nil, "")
+	missed, err := founder.chat.At(r.clock()).outbox.SendText("missed for ever", nil, "")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -532,14 +532,14 @@ func TestAnEditLastsAsLongAsItsMessage(t *testing.T) {
 	r := newRoom(t, 4)
 	founder, author, away := r.guests[0], r.guests[1], r.guests[3]
 	stays := r.says(author, "from before")
-	r.done(founder, founder.chat.Outbox.SetSettings(r.clock(), demes.SettingsView{DisappearAfterS: 60}))
+	r.done(founder, founder.chat.At(r.clock()).outbox.SetSettings(demes.SettingsView{DisappearAfterS: 60}))
 	goes := r.says(away, "for a minute")
 	r.run(40_000)
-	r.done(author, author.chat.Outbox.Edit(r.clock(), stays, "edited"))
-	r.done(founder, founder.chat.Outbox.React(r.clock(), stays, "👍", true))
-	r.done(away, away.chat.Outbox.Edit(r.clock(), goes, "an early secret"))
+	r.done(author, author.chat.At(r.clock()).outbox.Edit(stays, "edited"))
+	r.done(founder, founder.chat.At(r.clock()).outbox.React(stays, "👍", true))
+	r.done(away, away.chat.At(r.clock()).outbox.Edit(goes, "an early secret"))
 	r.loses(away)
-	if err := away.chat.Outbox.Edit(r.clock(), goes, "a late secret"); err != nil {
+	if err := away.chat.At(r.clock()).outbox.Edit(goes, "a late secret"); err != nil {
 		t.Fatal(err)
 	}
 	r.run(30_000)
@@ -553,7 +553,7 @@ func TestAnEditLastsAsLongAsItsMessage(t *testing.T) {
 			t.Errorf("%s still shows %q", g.Name, v.Text)
 		}
 		for _, e := range g.disk.Events() {
-			if entry, _, _ := g.disk.Event(g.chat.ChatID, e.ID); bytes.Contains(entry.Event.Plain, []byte("secret")) {
+			if entry, _, _ := g.disk.Event(g.chat.ChatID(), e.ID); bytes.Contains(entry.Event.Plain, []byte("secret")) {
 				t.Errorf("%s still has on its disk what was said in %s: %q", g.Name, e.ID, entry.Event.Plain)
 			}
 		}

@@ -25,7 +25,7 @@ func (g *guest) brings(to *guest, events ...*wire.Event) error {
 // writes has a guest send a message, and finish its turn.
 func (g *guest) writes() demes.EventID {
 	g.room.t.Helper()
-	id, err := g.chat.Outbox.SendText(g.room.clock(), "hello", nil, "")
+	id, err := g.chat.At(g.room.clock()).outbox.SendText("hello", nil, "")
 	if err != nil {
 		g.room.t.Fatal(err)
 	}
@@ -67,12 +67,12 @@ func TestAPostponedMessageIsStoredInTime(t *testing.T) {
 			id := from.writes()
 			for to.turn() {
 			}
-			if v, _ := to.chat.Contents.Find(id); v.Text != "hello" || len(to.disk.Load().Tail) != 0 {
+			if v, _ := to.chat.contents.Find(id); v.Text != "hello" || len(to.disk.Load().Tail) != 0 {
 				t.Fatalf("a new message shows %q, and %d events are stored; want its text, and none", v.Text, len(to.disk.Load().Tail))
 			}
 			then(from, to)
 			to.turn()
-			if entry, stored, _ := to.disk.Event(to.chat.ChatID, id); !stored || wire.TextIn(entry.Event.Plain) != "hello" {
+			if entry, stored, _ := to.disk.Event(to.chat.ChatID(), id); !stored || wire.TextIn(entry.Event.Plain) != "hello" {
 				t.Error("the next output does not store the message with its text")
 			}
 		})
@@ -86,7 +86,7 @@ func TestAPostponedMessageCanBeReadAfterACrash(t *testing.T) {
 	r = r.reopened(t)
 	r.goesOn()
 	for _, g := range r.guests {
-		if entry, _, _ := g.disk.Event(g.chat.ChatID, id); entry.Position == 0 || wire.TextIn(entry.Event.Plain) != "hello" {
+		if entry, _, _ := g.disk.Event(g.chat.ChatID(), id); entry.Position == 0 || wire.TextIn(entry.Event.Plain) != "hello" {
 			t.Errorf("%s has not settled the message with its text", g.Name)
 		}
 	}
@@ -97,8 +97,8 @@ func TestAPostponedMessageThatIsDroppedIsNotStored(t *testing.T) {
 	from, to := r.followers()[0], r.followers()[1]
 	from.writes()
 	to.turn()
-	to.chat.dropEvents(to.chat.Pending.Logs[from.ID], nil)
-	to.chat.Pending.Drop(from.ID)
+	to.chat.dropEvents(to.chat.Pending().Logs[from.ID], nil)
+	to.chat.Pending().Drop(from.ID)
 	to.turn()
 	if n := len(to.disk.Load().Tail); n != 0 {
 		t.Errorf("%d dropped events are on the disk", n)
@@ -112,7 +112,7 @@ func TestABurstNamesEachDependencyOnce(t *testing.T) {
 	order := []demes.EventID{ann.writes(), bo.writes(), bo.writes(), ann.writes(), bo.writes()}
 	events := make([]*wire.Event, len(order))
 	for i, want := range []int{0, 1, 0, 1, 1} {
-		e := bo.chat.Pending.Get(order[i])
+		e := bo.chat.Pending().Get(order[i])
 		if events[i] = wire.PutEvent(e); len(e.After) != want {
 			t.Errorf("message %d has %d dependencies, want %d", i+1, len(e.After), want)
 		}
@@ -123,7 +123,7 @@ func TestABurstNamesEachDependencyOnce(t *testing.T) {
 	}
 	r.pump()
 	for i, id := range order {
-		if entry, _, _ := host.disk.Event(host.chat.ChatID, id); entry.Position != uint64(i+1) {
+		if entry, _, _ := host.disk.Event(host.chat.ChatID(), id); entry.Position != uint64(i+1) {
 			t.Errorf("message %d has settled at position %d", i+1, entry.Position)
 		}
 	}
@@ -132,7 +132,7 @@ func TestABurstNamesEachDependencyOnce(t *testing.T) {
 func TestAChangedCopyOfAPendingEventIsRefused(t *testing.T) {
 	r := newRoom(t, 3)
 	from, to := r.followers()[0], r.followers()[1]
-	good := wire.PutEvent(from.chat.Pending.Get(from.writes()))
+	good := wire.PutEvent(from.chat.Pending().Get(from.writes()))
 	if to.chat.Known(good) == nil {
 		t.Fatal("a pending event is not recognized")
 	}
@@ -153,7 +153,7 @@ func TestALargeChatShowsWhatDoesNotSettle(t *testing.T) {
 	host, reader := r.host(), r.followers()[0]
 	r.run(10_000)       // no other timer is due soon
 	id := host.writes() // no voter gets a turn to answer
-	if reader.chat.Pending.Get(id) != nil {
+	if reader.chat.Pending().Get(id) != nil {
 		t.Fatal("the host did not wait for the message to settle")
 	}
 	if r.now += withholdFor; host.chat.Deadline() > r.now {
@@ -161,7 +161,7 @@ func TestALargeChatShowsWhatDoesNotSettle(t *testing.T) {
 	}
 	host.chat.Tick(r.clock())
 	host.turn()
-	if reader.chat.Pending.Get(id) == nil {
+	if reader.chat.Pending().Get(id) == nil {
 		t.Error("a member without a vote does not get the message")
 	}
 }
@@ -179,9 +179,9 @@ func TestReadingIsReportedNowAndThen(t *testing.T) {
 				reports++
 			}
 		}
-		last := reader.chat.State.Position
+		last := reader.chat.State().Position
 		for position := range last {
-			reader.chat.Outbox.MarkRead(r.clock(), position+1)
+			reader.chat.At(r.clock()).outbox.MarkRead(position + 1)
 			r.pump()
 		}
 		r.run(2_000)
@@ -216,7 +216,7 @@ func TestAHostCanHandOverRightAfterAFlood(t *testing.T) {
 		host.writes()
 		r.pump()
 	}
-	if err := host.chat.Hosting.Handover(r.clock(), nil); err != nil {
+	if err := host.chat.At(r.clock()).hosting.Handover(nil); err != nil {
 		t.Errorf("everybody has all messages, but the host says: %v", err)
 	}
 }

@@ -13,7 +13,7 @@ import (
 func TestAKeeperIsSentNothingReadable(t *testing.T) {
 	r := newRoom(t, 2)
 	ann, bo := r.guests[0], r.guests[1]
-	r.done(ann, ann.chat.Outbox.Retitle(r.clock(), "canary club"))
+	r.done(ann, ann.chat.At(r.clock()).outbox.Retitle("canary club"))
 	looks := func(raw []byte) {
 		if bytes.Contains(raw, []byte("canary")) || bytes.Contains(raw, []byte("🐤")) {
 			t.Errorf("this is sent in the clear: %q", raw)
@@ -31,21 +31,21 @@ func TestAKeeperIsSentNothingReadable(t *testing.T) {
 		t.Fatalf("the keeper is answered %v", welcome.GetState())
 	}
 
-	first, err := ann.chat.Outbox.SendText(r.clock(), "the canary sings", nil, "")
+	first, err := ann.chat.At(r.clock()).outbox.SendText("the canary sings", nil, "")
 	r.run(500)
-	_, replied := bo.chat.Outbox.SendText(r.clock(), "a canary answers", &first, "")
-	for _, err := range []error{err, replied, ann.chat.Outbox.Edit(r.clock(), first, "the canary sang"), bo.chat.Outbox.React(r.clock(), first, "🐤", true)} {
+	_, replied := bo.chat.At(r.clock()).outbox.SendText("a canary answers", &first, "")
+	for _, err := range []error{err, replied, ann.chat.At(r.clock()).outbox.Edit(first, "the canary sang"), bo.chat.At(r.clock()).outbox.React(first, "🐤", true)} {
 		if err != nil {
 			t.Fatal(err)
 		}
 	}
 	r.run(1_000)
-	if keeper.chat.State.Head != ann.chat.State.Head || keeper.chat.State.Position != 2 || len(keeper.disk.Secrets) != 0 {
-		t.Errorf("the keeper has %d messages, and keys of %d kinds\n%s", keeper.chat.State.Position, len(keeper.disk.Secrets), r)
+	if keeper.chat.State().Head != ann.chat.State().Head || keeper.chat.State().Position != 2 || len(keeper.disk.Secrets) != 0 {
+		t.Errorf("the keeper has %d messages, and keys of %d kinds\n%s", keeper.chat.State().Position, len(keeper.disk.Secrets), r)
 	}
 
 	r.done(ann, ann.chat.Remove(r.clock(), keeper.ID))
-	last, err := bo.chat.Outbox.SendText(r.clock(), "among ourselves", nil, "")
+	last, err := bo.chat.At(r.clock()).outbox.SendText("among ourselves", nil, "")
 	if r.run(2_000); err != nil || ann.shows(last).Position == nil || keeper.disk.Has(last) {
 		t.Errorf("a keeper that was taken out gets a message, or a member does not: %v\n%s", err, r)
 	}

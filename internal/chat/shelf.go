@@ -17,7 +17,7 @@ const (
 // shelf is the settled log of a keeper. It deletes the entries that every member has, and
 // those that are too old or too many.
 type shelf struct {
-	*session.Session
+	s         *session.Session
 	snapshots *snapshots
 	size      int   // bytes of the entries
 	lookAt    int64 // Mono ms when to look for entries to delete
@@ -25,21 +25,24 @@ type shelf struct {
 
 // due returns when to look for entries to delete, in Mono ms; 0: never.
 func (h *shelf) due() int64 {
-	if !h.IsKeeper() {
+	if !h.s.IsKeeper() {
 		return 0
 	}
 	return h.lookAt
 }
 
+// restore reads the size after a restart.
+func (h *shelf) restore(values map[string][]byte) { h.size = int(journal.ReadNumber(values["shelf"])) }
+
 // add counts an entry that has just settled; size is negative if it was taken back.
 func (h *shelf) add(size int) {
-	if !h.IsKeeper() {
+	if !h.s.IsKeeper() {
 		return
 	}
 	h.size += size
-	h.Put("shelf", journal.Number(uint64(max(h.size, 0))))
+	h.s.Put("shelf", journal.Number(uint64(max(h.size, 0))))
 	if h.size > MaxShelf {
-		h.lookAt = min(h.lookAt, h.Now.Mono+shelfAgain)
+		h.lookAt = min(h.lookAt, h.s.Now().Mono+shelfAgain)
 	}
 }
 
@@ -53,32 +56,31 @@ func sizeOf(entry journal.Entry) int {
 
 // clear deletes what it can, and asks the members what they have by now.
 func (h *shelf) clear() {
-	h.lookAt = h.Now.Mono + ShelfPace
-	if h.Moving || h.Log.Durable != h.State.Head.Index {
-		h.lookAt = h.Now.Mono + shelfAgain
+	h.lookAt = h.s.Now().Mono + ShelfPace
+	if h.s.Moving() || !h.s.IsDurable() {
+		h.lookAt = h.s.Now().Mono + shelfAgain
 		return
 	}
-	for _, d := range h.ConnectedMembers() {
-		h.SendHave(d, false)
+	for _, d := range h.s.ConnectedMembers() {
+		h.s.SendHave(d, false)
 	}
 	upTo, size := h.cut()
-	if upTo < h.Log.First || h.snapshots.forget(upTo) != nil {
+	if upTo < h.s.Log().First() || h.snapshots.forget(upTo) != nil {
 		return // there is nothing to delete, or the disk fails: then it is tried again
 	}
-	h.Log.First = upTo + 1
-	h.Batch().DropSettled = upTo
-	h.Put("first", wire.Marshal(&wire.Head{Index: upTo}))
+	h.s.SetFirst(upTo + 1)
+	h.s.Batch().DropSettled = upTo
 	h.add(-size)
 }
 
 // cut returns the last entry that can go with all before it, and how many bytes that are.
 func (h *shelf) cut() (upTo uint64, size int) {
-	everybody, old, most := h.heldByAll(), h.Now.Wall-ShelfFor, MaxShelf
+	everybody, old, most := h.heldByAll(), h.s.Now().Wall-ShelfFor, MaxShelf
 	if h.size > most {
 		most = MaxShelf / 4 * 3 // so that the next look is not due at once
 	}
-	for upTo = h.Log.First - 1; ; {
-		entries, err := h.Config.Log.Settled(h.ChatID, upTo+1, wire.MaxBatch)
+	for upTo = h.s.Log().First() - 1; ; {
+		entries, err := h.s.Store().Settled(h.s.ChatID(), upTo+1, wire.MaxBatch)
 		if err != nil || len(entries) == 0 {
 			return upTo, size
 		}
@@ -93,10 +95,10 @@ func (h *shelf) cut() (upTo uint64, size int) {
 
 // heldByAll returns up to which index every member is known to have the log.
 func (h *shelf) heldByAll() uint64 {
-	index := h.State.Head.Index
-	for d, m := range h.State.Members {
+	index := h.s.State().Head.Index
+	for d, m := range h.s.State().Members {
 		if !m.Leaving {
-			index = min(index, h.SettledBy(d))
+			index = min(index, h.s.SettledBy(d))
 		}
 	}
 	return index

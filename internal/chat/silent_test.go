@@ -46,7 +46,7 @@ func TestAHostThatDiesInAQuietChatIsShownOffline(t *testing.T) {
 	}
 	writer := r.backup()
 	old.chat = nil
-	if _, err := writer.chat.Outbox.SendText(r.clock(), "is anybody there?", nil, ""); err != nil {
+	if _, err := writer.chat.At(r.clock()).outbox.SendText("is anybody there?", nil, ""); err != nil {
 		t.Fatal(err)
 	}
 	if !r.until(1_000, func() bool { return r.host() != nil }) {
@@ -65,7 +65,7 @@ func TestAHostThatHandsOverStaysOnline(t *testing.T) {
 	r := newRoom(t, 4)
 	r.run(2_000)
 	old, next := r.host(), r.backup()
-	if err := old.chat.Hosting.Handover(r.clock(), &next.ID); err != nil {
+	if err := old.chat.At(r.clock()).hosting.Handover(&next.ID); err != nil {
 		t.Fatal(err)
 	}
 	if !r.until(5_000, func() bool {

@@ -13,7 +13,6 @@ import (
 	"github.com/demes-chat/demes/internal/chat/session"
 	"github.com/demes-chat/demes/internal/journal"
 	"github.com/demes-chat/demes/internal/ledger"
-	"github.com/demes-chat/demes/internal/planted"
 	"github.com/demes-chat/demes/internal/wire"
 	"github.com/demes-chat/demes/mls"
 )
@@ -25,7 +24,7 @@ const SaveEvery = 256
 // snapshots are written now and then, so that the state can be rebuilt from the log after
 // them.
 type snapshots struct {
-	*session.Session
+	s      *session.Session
 	unkept int       // entries consumed since the state was written
 	start  lineStart // where this line, or this device's part in it, began
 	// earlier are the starts of the lines that this one continues, by line: this
@@ -40,33 +39,43 @@ func (n *snapshots) saveState(force bool) {
 		return
 	}
 	n.unkept = 0
-	encoded := n.State.Encode()
-	n.Put("fold", encoded)
-	if n.tree != n.State.Group {
-		n.tree = n.State.Group
-		n.Put("tree", n.State.Group.Tree())
+	encoded := n.s.State().Encode()
+	n.s.Put("fold", encoded)
+	if n.tree != n.s.State().Group {
+		n.tree = n.s.State().Group
+		n.s.Put("tree", n.s.State().Group.Tree())
 	}
 	if n.start.state == nil {
-		n.start = lineStart{encoded, n.State.Group.Tree()}
+		n.start = lineStart{encoded, n.s.State().Group.Tree()}
 		n.putStart()
 	}
 }
 
+// settled counts an entry that has just been applied.
+func (n *snapshots) settled() { n.unkept++ }
+
+// saveSoon has the state written at the next opportunity.
+func (n *snapshots) saveSoon() { n.unkept = SaveEvery }
+
+// treeIsSaved notes that the tree of the state is the one on the disk.
+func (n *snapshots) treeIsSaved() { n.tree = n.s.State().Group }
+
+// startAt lets this line be rebuilt from another state.
+func (n *snapshots) startAt(state *ledger.State) {
+	n.start = lineStart{state.Encode(), state.Group.Tree()}
+}
+
 // replay brings a state that was read from disk up to the end of the settled log.
 func (n *snapshots) replay() error {
-	if n.Config.Planted.Has(planted.Rewind) {
-		return nil
-	}
 	for {
-		entries, err := n.Config.Log.Settled(n.ChatID, n.State.Head.Index+1, wire.MaxBatch)
+		entries, err := n.s.Store().Settled(n.s.ChatID(), n.s.State().Head.Index+1, wire.MaxBatch)
 		if err != nil {
 			return err
 		}
 		if len(entries) == 0 {
-			n.Log.Durable = n.State.Head.Index
 			return nil
 		}
-		if err := replayInto(n.State, entries); err != nil {
+		if err := replayInto(n.s.State(), entries); err != nil {
 			return err
 		}
 	}
@@ -110,7 +119,7 @@ func (n *snapshots) stateAt(index uint64) (*ledger.State, error) { return n.stat
 // cannot go back so far, it returns the earliest one.
 func (n *snapshots) stateNear(index uint64) (*ledger.State, error) {
 	start := n.start
-	for at := n.Lines.Known[n.State.Head.Line]; index < start.index() && n.hasStart(at); at = n.Lines.Known[at.Parent] {
+	for at := n.s.Lines().Known[n.s.State().Head.Line]; index < start.index() && n.hasStart(at); at = n.s.Lines().Known[at.Parent] {
 		start = n.earlier[at.Parent]
 	}
 	return n.stateFrom(start, max(index, start.index()))
@@ -130,7 +139,7 @@ func (n *snapshots) stateFrom(start lineStart, index uint64) (*ledger.State, err
 		return nil, fmt.Errorf("fold again: %d is before the start %d of this line here", index, f.Head.Index)
 	}
 	for f.Head.Index < index {
-		entries, err := n.Config.Log.Settled(n.ChatID, f.Head.Index+1, wire.MaxBatch)
+		entries, err := n.s.Store().Settled(n.s.ChatID(), f.Head.Index+1, wire.MaxBatch)
 		if err != nil {
 			return nil, fmt.Errorf("fold again: %w", err)
 		}
@@ -147,7 +156,7 @@ func (n *snapshots) stateFrom(start lineStart, index uint64) (*ledger.State, err
 
 // earliest returns the earliest state from which this device can rebuild a line.
 func (n *snapshots) earliest() (*ledger.State, error) {
-	first := n.State
+	first := n.s.State()
 	starts := []lineStart{n.start}
 	for _, line := range slices.Sorted(maps.Keys(n.earlier)) {
 		starts = append(starts, n.earlier[line])
@@ -155,7 +164,7 @@ func (n *snapshots) earliest() (*ledger.State, error) {
 	for _, start := range starts {
 		state := &wire.State{}
 		err := wire.Unmarshal(start.state, state)
-		if err == nil && state.GetIndex()+1 >= max(n.Log.First, 2) && state.GetIndex() < first.Head.Index {
+		if err == nil && state.GetIndex()+1 >= max(n.s.Log().First(), 2) && state.GetIndex() < first.Head.Index {
 			first, err = ledger.Decode(state, start.tree, true)
 		}
 		if err != nil {
@@ -179,7 +188,7 @@ func (n *snapshots) forget(upTo uint64) error {
 	if err != nil {
 		return err
 	}
-	n.start = lineStart{state.Encode(), state.Group.Tree()}
+	n.startAt(state)
 	n.putStart()
 	n.saveState(true)
 	return nil
@@ -194,8 +203,8 @@ const MaxStarts = 8
 
 // putStart writes where the present line began.
 func (l *snapshots) putStart() {
-	l.Put("start", l.start.state)
-	l.Put("start.tree", l.start.tree)
+	l.s.Put("start", l.start.state)
+	l.s.Put("start.tree", l.start.tree)
 }
 
 // readStarts loads where the lines began.
@@ -215,7 +224,7 @@ func (l *snapshots) keepStart(line uint64) {
 	if l.earlier == nil {
 		l.earlier = map[uint64]lineStart{}
 	}
-	path, _ := l.Lines.Path(line)
+	path, _ := l.s.Lines().Path(line)
 	for _, old := range path[:max(0, len(path)-MaxStarts)] {
 		l.setEarlier(old.Parent, lineStart{})
 	}
@@ -230,18 +239,18 @@ func (l *snapshots) hasStart(from *lines.Continuation) bool {
 
 // reaches reports whether this device can take its log back to where another line parts from it.
 func (l *snapshots) reaches(goal uint64) bool {
-	if _, known := l.Lines.Path(goal); !known {
+	if _, known := l.s.Lines().Path(goal); !known {
 		return false
 	}
-	at, start := l.State.Head.Line, l.start
-	for !l.Lines.Continues(goal, at) {
-		if !l.hasStart(l.Lines.Known[at]) {
+	at, start := l.s.State().Head.Line, l.start
+	for !l.s.Lines().Continues(goal, at) {
+		if !l.hasStart(l.s.Lines().Known[at]) {
 			return false
 		}
-		at = l.Lines.Known[at].Parent
+		at = l.s.Lines().Known[at].Parent
 		start = l.earlier[at]
 	}
-	return start.index() <= l.Lines.SharedUpTo(goal, l.State.Head.Line)
+	return start.index() <= l.s.Lines().SharedUpTo(goal, l.s.State().Head.Line)
 }
 
 // index returns the index of the state; 0 if it is malformed, which shows when it is used.
@@ -265,8 +274,8 @@ func (l *snapshots) takeStart(line uint64) error {
 
 func (l *snapshots) setEarlier(line uint64, to lineStart) {
 	name := strconv.FormatUint(line, 10)
-	l.Put("start/"+name, to.state)
-	l.Put("start.tree/"+name, to.tree)
+	l.s.Put("start/"+name, to.state)
+	l.s.Put("start.tree/"+name, to.tree)
 	if delete(l.earlier, line); to.state != nil {
 		l.earlier[line] = to
 	}
@@ -275,21 +284,21 @@ func (l *snapshots) setEarlier(line uint64, to lineStart) {
 // beforeLie returns the last index of this line that all members were told alike: before
 // the term of the host that lied. Without a lie that is everything.
 func (n *snapshots) beforeLie() uint64 {
-	if !n.IsSplit() {
-		return n.State.Head.Index
+	if !n.s.IsSplit() {
+		return n.s.State().Head.Index
 	}
-	return n.before(n.Lies[n.State.Head.Line].Term)
+	return n.before(n.s.Lies()[n.s.State().Head.Line].Term)
 }
 
 // before returns the last index of this line before a term, or where this device joined.
 func (n *snapshots) before(term uint64) uint64 {
 	start := &wire.State{}
 	if wire.Unmarshal(n.start.state, start) != nil {
-		return n.State.Head.Index
+		return n.s.State().Head.Index
 	}
 	first := start.GetIndex() + 1
-	older := sort.Search(int(n.Log.Durable+1-first), func(i int) bool {
-		entries, err := n.Config.Log.Settled(n.ChatID, first+uint64(i), 1)
+	older := sort.Search(int(n.s.Log().Durable()+1-first), func(i int) bool {
+		entries, err := n.s.Store().Settled(n.s.ChatID(), first+uint64(i), 1)
 		return err != nil || len(entries) == 0 || entries[0].Term >= term
 	})
 	return first + uint64(older) - 1

@@ -10,7 +10,7 @@ import (
 func TestAMessageAfterAPauseHasItsWholeTime(t *testing.T) {
 	const hour = 3_600_000
 	writes := func(r *room, g *guest) demes.EventID {
-		id, err := g.chat.Outbox.SendText(r.clock(), "for a minute", nil, "")
+		id, err := g.chat.At(r.clock()).outbox.SendText("for a minute", nil, "")
 		if err != nil {
 			r.t.Fatal(err)
 		}
@@ -36,7 +36,7 @@ func TestAMessageAfterAPauseHasItsWholeTime(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			r := newRoom(t, 2)
-			r.done(r.guests[0], r.guests[0].chat.Outbox.SetSettings(r.clock(), demes.SettingsView{DisappearAfterS: 60}))
+			r.done(r.guests[0], r.guests[0].chat.At(r.clock()).outbox.SetSettings(demes.SettingsView{DisappearAfterS: 60}))
 			r.run(2_000)
 			r, id := pause(r)
 			r.run(10_000)

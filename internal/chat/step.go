@@ -1,7 +1,6 @@
 package chat
 
 import (
-	"bytes"
 	"errors"
 	"fmt"
 	"iter"
@@ -22,7 +21,7 @@ var (
 func (c *Chat) Expect(frames iter.Seq2[demes.DeviceID, *wire.Frame]) {
 	var raws []*wire.Event
 	for from, f := range frames {
-		if c.State.Members[from] == nil {
+		if c.State().Members[from] == nil {
 			continue
 		}
 		raws = append(raws, f.GetEvents().GetEvents()...)
@@ -32,12 +31,12 @@ func (c *Chat) Expect(frames iter.Seq2[demes.DeviceID, *wire.Frame]) {
 			}
 		}
 	}
-	c.Keys.OpenAhead(c.OpenAhead(raws))
+	c.keys.OpenAhead(c.OpenAhead(raws))
 }
 
 // Step takes a frame from a connected device. Errors are for the log: the chat goes on.
 func (c *Chat) Step(now demes.Now, from demes.DeviceID, f *wire.Frame) error {
-	c.Now = now
+	c.At(now)
 	if c.Gone() {
 		c.declineHave(from, f)
 		return nil
@@ -45,64 +44,63 @@ func (c *Chat) Step(now demes.Now, from demes.DeviceID, f *wire.Frame) error {
 	if c.IsRevoked(from) || !c.hearVersion(from, f) {
 		return nil
 	}
-	if _, was := c.State.Gone[from]; was && (f.GetHave() != nil || f.GetFetch() != nil) {
-		return c.serving.tellGone(from, f)
+	if _, was := c.State().Gone[from]; was && (f.GetHave() != nil || f.GetFetch() != nil) {
+		return c.replication.TellGone(from, f)
 	}
-	if c.State.Members[from] == nil && !mayKnowMore(f) && (c.State.Keepers[from] == nil || !keeperSends(f)) {
+	if c.State().Members[from] == nil && !mayKnowMore(f) && (c.State().Keepers[from] == nil || !keeperSends(f)) {
 		return fmt.Errorf("frame from %s: %w", from.Short(), ErrStranger)
 	}
-	p := c.Peer(from)
-	if p.Line != f.GetLine() {
-		p.Line, p.Live = f.GetLine(), false
-		c.Contents.AskAgain()
+	if c.Peer(from).NoteLine(f.GetLine()) {
+		c.replication.Unsubscribe(from)
+		c.contents.AskAgain()
 	}
 	switch kind := f.GetKind().(type) {
 	case *wire.Frame_Events:
 		return c.stepEvents(from, kind.Events)
 	case *wire.Frame_Appended:
-		c.stepAppended(from, kind.Appended)
+		c.replication.StepAppended(from, kind.Appended)
 		return nil
 	case *wire.Frame_Have:
 		return c.stepHave(from, kind.Have)
 	case *wire.Frame_Lines:
-		return c.Recovery.StepLines(from, kind.Lines)
+		return c.recovery.StepLines(from, kind.Lines)
 	case *wire.Frame_Fetch:
 		if kind.Fetch.GetHistory() {
 			return c.history.Serve(from, kind.Fetch)
 		}
-		return c.serving.answerFetch(from, kind.Fetch)
+		return c.replication.AnswerFetch(from, kind.Fetch)
 	case *wire.Frame_Settled:
-		err := c.catchUp.step(from, kind.Settled)
-		c.afterSettled()
+		err := c.replication.StepSettled(from, kind.Settled)
+		c.Raft().ReleaseSnapshot(c.Now(), c.State().Head.Index)
 		return err
 	case *wire.Frame_Typing:
 		c.Notify(session.Notice{Kind: session.NoticeTyping, Peer: from})
 		return nil
 	case *wire.Frame_Knock:
-		return c.Membership.StepKnock(from, kind.Knock)
+		return c.membership.StepKnock(from, kind.Knock)
 	case *wire.Frame_Goodbye:
 		c.stepGoodbye(from)
 		return nil
 	case *wire.Frame_KeysAsk:
-		c.Hosting.AllowRejoin(from)
-		return c.Keys.StepKeysAsk(from, kind.KeysAsk)
+		c.hosting.AllowRejoin(from)
+		return c.keys.StepKeysAsk(from, kind.KeysAsk)
 	case *wire.Frame_KeysInfo:
-		return c.Keys.StepKeysInfo(from, kind.KeysInfo)
+		return c.keys.StepKeysInfo(from, kind.KeysInfo)
 	case *wire.Frame_Rejoin:
-		c.Membership.StepRejoin(from, kind.Rejoin)
+		c.membership.StepRejoin(from, kind.Rejoin)
 		c.stage()
 		return nil
 	case *wire.Frame_RevealAsk:
-		return c.Contents.StepRevealAsk(from, kind.RevealAsk)
+		return c.contents.StepRevealAsk(from, kind.RevealAsk)
 	case *wire.Frame_DeletionsAsk:
-		return c.Contents.StepDeletionsAsk(from, kind.DeletionsAsk)
+		return c.contents.StepDeletionsAsk(from, kind.DeletionsAsk)
 	case *wire.Frame_Deletions:
-		return c.Contents.StepDeletions(from, kind.Deletions)
+		return c.contents.StepDeletions(from, kind.Deletions)
 	case *wire.Frame_Revealed:
-		c.Membership.HearRemovals(kind.Revealed.GetRemovals())
-		return c.Contents.StepRevealed(from, kind.Revealed)
+		c.membership.HearRemovals(kind.Revealed.GetRemovals())
+		return c.contents.StepRevealed(from, kind.Revealed)
 	}
-	if f.GetLine() != c.State.Head.Line {
+	if f.GetLine() != c.State().Head.Line {
 		c.SendHave(from, false) // whoever knows more of the lines tells the other
 		return nil
 	}
@@ -136,30 +134,30 @@ func (c *Chat) stepLine(from demes.DeviceID, f *wire.Frame) error {
 	case *wire.Frame_Raft:
 		return c.stepRaft(from, kind.Raft)
 	case *wire.Frame_Suspicion:
-		if c.Raft.Group != nil {
+		if c.Raft().Group() != nil {
 			c.haste.alarm()
-			c.Raft.Group.Suspicion(c.Now, from, kind.Suspicion)
+			c.Raft().Group().Suspicion(c.Now(), from, kind.Suspicion)
 		}
 	case *wire.Frame_Handover:
-		if c.Raft.Group != nil {
-			return c.Raft.Group.HandoverNote(c.Now, from, kind.Handover)
+		if c.Raft().Group() != nil {
+			return c.Raft().Group().HandoverNote(c.Now(), from, kind.Handover)
 		}
 	case *wire.Frame_ContinueAsk:
-		c.Recovery.StepContinueAsk()
+		c.recovery.StepContinueAsk()
 	case *wire.Frame_Latency:
-		c.Hosting.StepLatency(from, kind.Latency)
+		c.hosting.StepLatency(from, kind.Latency)
 	case *wire.Frame_Status:
-		if c.Hosting.StepStatus(from, kind.Status) && kind.Status.GetHead() != nil {
+		if c.hosting.StepStatus(from, kind.Status) && kind.Status.GetHead() != nil {
 			return c.audit.StepHead(from, kind.Status.GetHead())
 		}
 	case *wire.Frame_Head:
 		return c.audit.StepHead(from, kind.Head)
 	case *wire.Frame_HandoverAsk:
-		return c.Hosting.StepHandoverAsk(from, kind.HandoverAsk)
+		return c.hosting.StepHandoverAsk(from, kind.HandoverAsk)
 	case *wire.Frame_Marks:
-		c.Hosting.StepMarks(from, kind.Marks)
+		c.hosting.StepMarks(from, kind.Marks)
 	case *wire.Frame_Judge:
-		return c.Hosting.StepJudge(from, kind.Judge)
+		return c.hosting.StepJudge(from, kind.Judge)
 	default:
 		return fmt.Errorf("frame of an unknown kind from %s: %w", from.Short(), wire.ErrInvalid)
 	}
@@ -178,24 +176,24 @@ func (c *Chat) stepEvents(from demes.DeviceID, m *wire.Events) error {
 			c.StopAsOldCopy(from, e)
 			continue
 		}
-		c.receipts.owe(from, e.ID.Device)
+		c.replication.OweReceipt(from, e.ID.Device)
 		c.Peer(from).NoteHeld(e.ID)
-		switch c.Pending.Accept(c.State, e) {
+		switch c.Pending().Accept(c.State(), e) {
 		case ledger.Accepted:
 			c.accepted(e, from)
 		case ledger.Missing:
-			c.Pending.Buffer(e)
-			c.early.came(from)
+			c.Pending().Buffer(e)
+			c.replication.NoteGap(from)
 		case ledger.Forked:
 			c.saveForkProof(e)
-			c.Hosting.ProposeFork(e, from)
-			if e.ID.Device == c.Self {
+			c.hosting.ProposeFork(e, from)
+			if e.ID.Device == c.Self() {
 				c.StopAsOldCopy(from, e) // a copy of this device wrote it
 			}
 			problem = fmt.Errorf("event %s is one of two: %w", e.ID, wire.ErrInvalid)
 		}
 	}
-	for _, e := range c.Pending.AcceptBuffered(c.State) {
+	for _, e := range c.Pending().AcceptBuffered(c.State()) {
 		c.accepted(e, from)
 	}
 	return problem
@@ -204,10 +202,12 @@ func (c *Chat) stepEvents(from demes.DeviceID, m *wire.Events) error {
 // accepted does what is due when an event is pending for the first time.
 func (c *Chat) accepted(e *demes.Event, from demes.DeviceID) {
 	c.Batch().Events = append(c.Batch().Events, e)
-	c.Out.Strict = c.Out.Strict || e.ID.Device == c.Self
-	c.Contents.Open(e)
-	c.Keys.ReportCommit(e)
-	c.Hosting.Queue = append(c.Hosting.Queue, e)
+	if e.ID.Device == c.Self() {
+		c.MakeStrict()
+	}
+	c.contents.Open(e)
+	c.keys.ReportCommit(e)
+	c.hosting.Enqueue(e)
 	c.haste.pending()
 	if e.Kind == demes.KindLeave {
 		c.setPhase() // it may be by another device of the user
@@ -215,25 +215,7 @@ func (c *Chat) accepted(e *demes.Event, from demes.DeviceID) {
 	if e.Kind == demes.KindMessage {
 		c.Notify(session.Notice{Kind: session.NoticeMessage, Event: e.ID})
 	}
-	if c.Outbox.RetryAt == 0 {
-		c.Outbox.Wait = c.Config.Timing.Resend
-		c.Outbox.RetryAt = c.Now.Mono + c.Outbox.Wait
-	}
-	c.serving.spread = append(c.serving.spread, spread{event: e, from: from, at: c.Now.Mono})
-}
-
-func (c *Chat) stepAppended(from demes.DeviceID, m *wire.Appended) {
-	if len(m.GetMarks()) > session.MaxMarks {
-		return
-	}
-	p := c.Peer(from)
-	for _, raw := range m.GetMarks() {
-		mark := wire.GetMark(raw)
-		p.NoteHeld(demes.EventID{Device: mark.Device, Seq: mark.Seq})
-		if id := (demes.EventID{Device: c.Self, Seq: mark.Seq}); mark.Device == c.Self && c.Pending.Get(id) != nil {
-			c.Notify(session.Notice{Kind: session.NoticeMessage, Event: id})
-		}
-	}
+	c.replication.Accepted(e, from)
 }
 
 // stepHave compares what another device has with what this one has, and sends what it
@@ -244,39 +226,14 @@ func (c *Chat) stepHave(from demes.DeviceID, m *wire.Have) error {
 	}
 	p := c.Peer(from)
 	c.compareMemory(from, m)
-	c.Membership.HearRemovals(m.GetRemovals())
+	c.membership.HearRemovals(m.GetRemovals())
 	p.NoteHead(wire.GetHead(m.GetHead()))
-	p.LostVote = m.GetSeatless()
-	c.Contents.RequestMissed(from)
+	p.NoteLostVote(m.GetSeatless())
+	c.contents.RequestMissed(from)
 	if c.IsMine(from) {
 		c.sharedRead = 0 // it may have been away
 	}
-	behind := false
-	theirs := map[demes.DeviceID]uint64{}
-	for _, raw := range m.GetMarks() {
-		mark := wire.GetMark(raw)
-		theirs[mark.Device] = mark.Seq
-		p.NoteHeld(demes.EventID{Device: mark.Device, Seq: mark.Seq})
-		if seq, _ := c.Pending.End(c.State, mark.Device); seq < mark.Seq && c.State.Members[mark.Device] != nil {
-			behind = true
-		}
-	}
-	c.serving.push(from, theirs)
-	if !bytes.Equal(m.GetLines(), c.Lines.Digest()) && len(c.Lines.Known) > 0 {
-		c.Send(from, &wire.Frame{Kind: &wire.Frame_Lines{Lines: c.Lines.Wire()}})
-	}
-	same := min(c.State.Head.Index, c.Lines.SharedUpTo(p.Head.Line, c.State.Head.Line)) // what both can have
-	if !m.GetAnswer() || c.SettledBy(from)+c.Lag(from) < same {
-		c.SendHave(from, true)
-	} else if behind {
-		c.SendHave(from, false)
-	}
-	if p.Head == c.State.Head && c.Log.Durable == c.State.Head.Index {
-		p.Live, p.Cursor = true, p.Head.Index
-	}
-	if c.SettledBy(from) > c.State.Head.Index+c.Lag(c.Self) {
-		c.catchUp.request(from)
-	}
+	c.replication.StepHave(from, m)
 	return nil
 }
 
@@ -285,17 +242,17 @@ func (c *Chat) stepHave(from demes.DeviceID, m *wire.Have) error {
 // what the member has will arrive, signed by this device, and prove that this is an old
 // copy (docs/protocol.md#old-copies).
 func (c *Chat) compareMemory(from demes.DeviceID, m *wire.Have) {
-	c.Peer(from).Answered = true
-	seq, _ := c.Pending.End(c.State, c.Self)
-	if !c.Checked && c.voting.ForgotVote(wire.GetHead(m.GetRememberedHead())) {
+	c.Peer(from).NoteAnswer()
+	seq, _ := c.Pending().End(c.State(), c.Self())
+	if !c.Checked() && c.voting.ForgotVote(wire.GetHead(m.GetRememberedHead())) {
 		c.voting.GiveUpVote() // what it voted for is lost, perhaps also what it wrote
 	}
 	switch {
-	case c.Checked:
+	case c.Checked():
 	case m.GetRemembered() <= seq:
-		c.Checked = true
+		c.MarkChecked()
 		c.voting.Activate()
-	case wire.GetHead(m.GetHead()).Index > c.State.Head.Index:
-		c.catchUp.request(from) // what it remembers may be settled: then no tail brings it
+	case wire.GetHead(m.GetHead()).Index > c.State().Head.Index:
+		c.replication.Request(from) // what it remembers may be settled: then no tail brings it
 	}
 }

@@ -4,9 +4,6 @@ import (
 	"slices"
 
 	"github.com/demes-chat/demes"
-	"github.com/demes-chat/demes/internal/chat/audit"
-	"github.com/demes-chat/demes/internal/chat/contents"
-	"github.com/demes-chat/demes/internal/chat/hosting"
 	"github.com/demes-chat/demes/internal/chat/session"
 	"github.com/demes-chat/demes/internal/planted"
 	"github.com/demes-chat/demes/internal/wire"
@@ -30,48 +27,48 @@ type timer struct {
 
 // timers lists all of them, in the order in which they run. Tick and Deadline read
 // nothing else, so nothing can be due without being done.
-var timers = append([]timer{{raftAt, func(c *Chat) { c.Raft.Group.Tick(c.Now) }}}, otherTimers...)
+var timers = append([]timer{{raftAt, func(c *Chat) { c.Raft().Group().Tick(c.Now()) }}}, otherTimers...)
 
 // otherTimers are all but Raft's.
 var otherTimers = slices.Concat(memberTimers, lastingTimers)
 
 // lastingTimers delete things. They also run when this device is out of the chat.
 var lastingTimers = []timer{
-	{func(c *Chat) int64 { return byWallClock(c, c.Keys.PruneAt) }, func(c *Chat) { c.Keys.Prune() }},
-	{expiryAt, func(c *Chat) { c.Contents.ForgetExpired() }},
-	{func(c *Chat) int64 { return c.Contents.ClearAt() }, func(c *Chat) { c.Contents.ClearMore() }},
+	{func(c *Chat) int64 { return byWallClock(c, c.keys.PruneAt()) }, func(c *Chat) { c.keys.Prune() }},
+	{expiryAt, func(c *Chat) { c.contents.ForgetExpired() }},
+	{func(c *Chat) int64 { return c.contents.ClearAt() }, func(c *Chat) { c.contents.ClearMore() }},
 }
 
 // memberTimers end when this device is out of the chat.
 var memberTimers = []timer{
-	{func(c *Chat) int64 { return c.Outbox.RetryAt }, (*Chat).retry},
+	{func(c *Chat) int64 { return c.replication.RetryAt() }, func(c *Chat) { c.replication.Retry() }},
 	{dutiesAt, (*Chat).duties},
-	{compareAt, (*Chat).compare},
-	{func(c *Chat) int64 { return c.early.due() }, func(c *Chat) { c.early.ask() }},
-	{func(c *Chat) int64 { return c.Hosting.ApartAt() }, func(c *Chat) { c.Hosting.TellApart() }},
+	{func(c *Chat) int64 { return c.replication.CompareAt() }, func(c *Chat) { c.replication.Compare() }},
+	{func(c *Chat) int64 { return c.replication.GapsAt() }, func(c *Chat) { c.replication.RepairGaps() }},
+	{func(c *Chat) int64 { return c.hosting.ApartAt() }, func(c *Chat) { c.hosting.TellApart() }},
 	{reachAt, (*Chat).reachOut},
-	{fetchAt, func(c *Chat) { c.catchUp.requestMore() }},
+	{func(c *Chat) int64 { return c.replication.RequestAt() }, func(c *Chat) { c.replication.RequestMore() }},
 	{func(c *Chat) int64 { return c.SaveMarksAt() }, func(c *Chat) { c.SaveMarks() }},
 	{leaveAt, (*Chat).tryLeave},
 	{func(c *Chat) int64 { return c.shelf.due() }, func(c *Chat) { c.shelf.clear() }},
-	{func(c *Chat) int64 { return c.Keys.RefreshAt }, func(c *Chat) { c.Membership.RefreshKeys() }},
+	{func(c *Chat) int64 { return c.keys.RefreshAt() }, func(c *Chat) { c.membership.RefreshKeys() }},
 
 	{at: func(c *Chat) int64 { return c.promises.syncBy }},
-	{at: func(c *Chat) int64 { return c.receipts.due }},
+	{at: func(c *Chat) int64 { return c.replication.ReceiptsAt() }},
 	{at: func(c *Chat) int64 { return c.haste.due() }},
-	{at: func(c *Chat) int64 { return c.serving.withheldUntil() }},
+	{at: func(c *Chat) int64 { return c.replication.RelayAt() }},
 	{at: moveAt},
 	{at: noHostAt},
-	{at: func(c *Chat) int64 { return c.Membership.AddAt() }},
-	{at: func(c *Chat) int64 { return c.Hosting.StatusAt() }},
-	{at: marksAt},
-	{at: rejoinAt},
-	{at: contentsAt},
-	{at: doubtAt},
+	{at: func(c *Chat) int64 { return c.membership.AddAt() }},
+	{at: func(c *Chat) int64 { return c.hosting.StatusAt() }},
+	{at: func(c *Chat) int64 { return c.hosting.MarksAt() }},
+	{at: func(c *Chat) int64 { return c.keys.RejoinDue() }},
+	{at: func(c *Chat) int64 { return c.contents.RequestAt() }},
+	{at: func(c *Chat) int64 { return c.audit.DoubtEnds() }},
 	{at: lingerAt},
 	{at: func(c *Chat) int64 { return c.audit.HeadAt() }},
-	{at: func(c *Chat) int64 { return c.Recovery.LookAt }},
-	{at: func(c *Chat) int64 { return c.audit.LookAt }},
+	{at: func(c *Chat) int64 { return c.recovery.LookAt() }},
+	{at: func(c *Chat) int64 { return c.audit.LookAt() }},
 	{at: func(c *Chat) int64 { return c.history.Deadline() }},
 }
 
@@ -82,7 +79,7 @@ func (c *Chat) Deadline() int64 { return c.earliest(timers) }
 // RestsUntil returns the deadline of a quiet chat for as long as the heartbeats of its council come on
 // time. ok is false if the chat is not quiet, or has more to do in the council than to listen.
 func (c *Chat) RestsUntil() (next int64, ok bool) {
-	if c.haste.every != wire.CalmBeat || raftAt(c) == 0 || !c.Raft.Group.OnlyListens() {
+	if c.haste.every != wire.CalmBeat || raftAt(c) == 0 || !c.Raft().Group().OnlyListens() {
 		return 0, false
 	}
 	return c.earliest(otherTimers), true
@@ -101,7 +98,7 @@ func (c *Chat) running(of []timer) []timer {
 	switch {
 	case !c.Gone():
 		return of
-	case c.Config.Planted.Has(planted.Idle):
+	case c.Config().Planted.Has(planted.Idle):
 		return nil
 	}
 	return lastingTimers
@@ -109,7 +106,7 @@ func (c *Chat) running(of []timer) []timer {
 
 // Tick does everything that is due.
 func (c *Chat) Tick(now demes.Now) {
-	c.Now = now
+	c.At(now)
 	for _, t := range c.running(timers) {
 		if t.do == nil {
 			continue
@@ -126,50 +123,28 @@ func (c *Chat) Tick(now demes.Now) {
 // raftAt returns when the Raft group wants a tick. A device that lost its vote has
 // nothing to wait for.
 func raftAt(c *Chat) int64 {
-	if g := c.Raft.Group; g != nil && (c.State.Votes(c.Self) || g.IsHost()) {
+	if g := c.Raft().Group(); g != nil && (c.State().Votes(c.Self()) || g.IsHost()) {
 		return g.Deadline()
 	}
 	return 0
 }
 
 func dutiesAt(c *Chat) int64 {
-	if c.Raft.IsHost() {
-		return c.DutyAt
-	}
-	return 0
-}
-
-// compareAt returns when to compare notes with some member again.
-func compareAt(c *Chat) (next int64) {
-	for d, p := range c.Peers {
-		if p.CompareAt != 0 && p.Connected && c.State.Includes(d) && (next == 0 || p.CompareAt < next) {
-			next = p.CompareAt
-		}
-	}
-	return next
-}
-
-// fetchAt returns when to ask for entries that others have settled and this device has
-// not.
-func fetchAt(c *Chat) int64 {
-	switch {
-	case c.Behind():
-		return max(c.catchUp.askAt, 1)
-	case c.Lag(c.Self) > 0 && c.FurtherThan(c.State.Head.Index): // Raft should bring it
-		return c.Log.MovedAt + session.StuckAfter
+	if c.Raft().IsHost() {
+		return c.DutyAt()
 	}
 	return 0
 }
 
 func leaveAt(c *Chat) int64 {
-	if c.Outbox.Leaving {
+	if c.outbox.Leaving() {
 		return max(c.pollAt, 1)
 	}
 	return 0
 }
 
 func moveAt(c *Chat) int64 {
-	if c.Moving {
+	if c.Moving() {
 		return max(c.pollAt, 1)
 	}
 	return 0
@@ -177,47 +152,19 @@ func moveAt(c *Chat) int64 {
 
 // noHostAt returns when to tell the user that there is no host.
 func noHostAt(c *Chat) int64 {
-	if c.Raft.LostAt != 0 && c.Mode == demes.ModeSettled {
-		return c.Raft.LostAt + c.provisionalAfter()
+	if c.Raft().LostAt() != 0 && c.Mode() == demes.ModeSettled {
+		return c.Raft().LostAt() + c.provisionalAfter()
 	}
 	return 0
 }
 
 // provisionalAfter is how long there may be no host before the user is told.
-func (c *Chat) provisionalAfter() int64 { return c.Config.Timing.Silence + 3*c.Config.Timing.Slot }
-
-func marksAt(c *Chat) int64 {
-	if host, known := c.CurrentHost(); known && host != c.Self && !c.IsKeeper() && c.Outbox.HasNewMarks() {
-		return c.Outbox.MarksAt + c.Calm(hosting.MarksPace)
-	}
-	return 0
-}
-
-func rejoinAt(c *Chat) int64 {
-	if c.Keys.Lacks() && (c.Raft.IsHost() || len(c.ConnectedMembers()) > 0) {
-		return max(c.Keys.RejoinAt, 1)
-	}
-	return 0
-}
-
-func contentsAt(c *Chat) int64 {
-	if !c.Contents.NoKeys.Empty() && len(c.Contents.Sources()) > 0 {
-		return max(c.Contents.AskedAt+contents.RevealAgain, 1)
-	}
-	return c.Contents.LaterAt
-}
-
-func doubtAt(c *Chat) int64 {
-	if c.audit.Doubt != 0 {
-		return c.audit.DoubtAt + audit.SignWithin
-	}
-	return 0
-}
+func (c *Chat) provisionalAfter() int64 { return c.Config().Timing.Silence + 3*c.Config().Timing.Slot }
 
 // expiryAt returns when to delete contents, or to look at the clock again.
 func expiryAt(c *Chat) int64 {
-	if at := byWallClock(c, c.Contents.ExpiresAt()); at != 0 {
-		return min(at, c.Now.Mono+wallPace)
+	if at := byWallClock(c, c.contents.ExpiresAt()); at != 0 {
+		return min(at, c.Now().Mono+wallPace)
 	}
 	return 0
 }
@@ -227,42 +174,5 @@ func byWallClock(c *Chat, ms int64) int64 {
 	if ms == 0 {
 		return 0
 	}
-	return max(c.Now.Mono+ms-c.Now.Wall, 1)
-}
-
-// compare sends what this device has to the members with whom it is time to compare
-// notes.
-func (c *Chat) compare() {
-	for _, d := range c.ConnectedPeers() {
-		if p := c.Peers[d]; p.CompareAt != 0 && p.CompareAt <= c.Now.Mono {
-			p.CompareAt, p.HaveAt = 0, 0
-			c.SendHave(d, false)
-		}
-	}
-}
-
-// retry sends the host, or whoever stands in for it, what it is not known to have.
-func (c *Chat) retry() {
-	c.Outbox.RetryAt = 0
-	if c.Pending.Len() == 0 || c.Raft.IsHost() || len(c.ConnectedPeers()) == 0 {
-		return // a new event, host or connection starts it again
-	}
-	waited, most := c.Outbox.Wait, c.Config.Timing.ResendMost
-	c.Outbox.Wait = min(max(2*waited, c.Config.Timing.Resend), most)
-	c.Outbox.RetryAt = c.Now.Mono + c.Outbox.Wait
-	if c.Now.Mono-c.Log.MovedAt < waited && waited < most {
-		return // the host is there, and busy: more to read would not help it
-	}
-	var to []demes.DeviceID
-	if host, known := c.CurrentHost(); known {
-		to = append(to, host)
-	} else {
-		best, _ := c.BestReachable()
-		to = append(c.ConnectedKeepers(), best)
-	}
-	for _, d := range to {
-		if d != c.Self && c.IsConnected(d) {
-			c.serving.push(d, c.Peers[d].Holds)
-		}
-	}
+	return max(c.Now().Mono+ms-c.Now().Wall, 1)
 }

@@ -32,21 +32,21 @@ func TestANewcomerHandsTheTitleOn(t *testing.T) {
 			}
 		}
 	}
-	r.done(founder, founder.chat.Outbox.Retitle(r.clock(), "geese"))
+	r.done(founder, founder.chat.At(r.clock()).outbox.Retitle("geese"))
 	first := r.joins(r.guests[1], 30)
 	r.joins(first, 31)
 	titled("geese")
 	r = r.reopened(t)
 	titled("geese")
 	founder = r.guests[0]
-	r.done(founder, founder.chat.Outbox.Retitle(r.clock(), "swans"))
+	r.done(founder, founder.chat.At(r.clock()).outbox.Retitle("swans"))
 	titled("swans")
 }
 
 func TestAJoinerChecksTheTitle(t *testing.T) {
 	r := newRoom(t, 3)
 	founder, joiner := r.guests[0], r.guests[1]
-	id := founder.chat.ChatID
+	id := founder.chat.ChatID()
 	said := func(kind demes.Kind, content *wire.MessageContent) *wire.Retitled {
 		plain, commit := wire.PutContent([16]byte{3}, content)
 		e := r.forges(founder, kind, commit, func(demes.Hash) []byte { return []byte("sealed") })
@@ -58,8 +58,8 @@ func TestAJoinerChecksTheTitle(t *testing.T) {
 	forged.Event.Signature[0] ^= 1
 	replaced.Plain = title("swans").GetPlain()
 	other := newRoom(t, 1)
-	other.done(other.guests[0], other.guests[0].chat.Outbox.Retitle(other.clock(), "geese"))
-	elsewhere := other.guests[0].chat.Contents.Title.Wire()
+	other.done(other.guests[0], other.guests[0].chat.At(other.clock()).outbox.Retitle("geese"))
+	elsewhere := other.guests[0].chat.contents.Title().Wire()
 	for _, c := range []struct {
 		name  string
 		title *wire.Retitled
@@ -87,8 +87,8 @@ func TestAJoinerChecksTheTitle(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if c.View().Title != "geese" || c.Contents.Title.Index > c.State.Head.Index {
-		t.Errorf("the title is %q from index %d, and the log ends at %d: no later title could win", c.View().Title, c.Contents.Title.Index, c.State.Head.Index)
+	if c.View().Title != "geese" || c.contents.Title().Index > c.State().Head.Index {
+		t.Errorf("the title is %q from index %d, and the log ends at %d: no later title could win", c.View().Title, c.contents.Title().Index, c.State().Head.Index)
 	}
 }
 
@@ -98,9 +98,9 @@ func TestATitleDoesNotDisappear(t *testing.T) {
 	r := newRoom(t, 4)
 	founder, away := r.guests[0], r.guests[3]
 	id := r.says(founder, "from before the rule")
-	r.done(founder, founder.chat.Outbox.SetSettings(r.clock(), demes.SettingsView{DisappearAfterS: 60}))
+	r.done(founder, founder.chat.At(r.clock()).outbox.SetSettings(demes.SettingsView{DisappearAfterS: 60}))
 	r.loses(away)
-	for _, err := range []error{founder.chat.Outbox.Retitle(r.clock(), "geese"), founder.chat.Outbox.Delete(r.clock(), id)} {
+	for _, err := range []error{founder.chat.At(r.clock()).outbox.Retitle("geese"), founder.chat.At(r.clock()).outbox.Delete(id)} {
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -106,7 +106,7 @@ func (c *Chat) upgrade(saved *journal.Saved) error {
 	c.snapshots.putStart()
 	c.snapshots.saveState(true)
 	c.voting.EnterLine(nil, false)
-	c.Out.Strict = true
+	c.MakeStrict()
 	return nil
 }
 
@@ -121,26 +121,28 @@ func (n *snapshots) startState() (*ledger.State, error) {
 
 // upgradeKeys loads the keys, and takes the commits that were settled and not final: the first
 // release waited with these. All members may be in that state, so nobody could help with a rejoin.
-func (c *Chat) upgradeKeys(saved *journal.Saved) (err error) {
-	end := c.State
-	defer func() { c.State = end }()
+func (c *Chat) upgradeKeys(saved *journal.Saved) error {
+	end := c.State()
+	defer c.owner.SetState(end, c.Pending())
 	if from := journal.ReadNumber(saved.Values["rekey"]); from != 0 {
-		if c.State, err = c.snapshots.stateAt(from - 1); err != nil {
+		before, err := c.snapshots.stateAt(from - 1)
+		if err != nil {
 			return err
 		}
+		c.owner.SetState(before, c.Pending())
 	}
-	c.Keys.Load(saved)
-	for c.State.Head.Index < end.Head.Index {
-		entries, err := c.Config.Log.Settled(c.ChatID, c.State.Head.Index+1, wire.MaxBatch)
+	c.keys.Load(saved)
+	for c.State().Head.Index < end.Head.Index {
+		entries, err := c.Store().Settled(c.ChatID(), c.State().Head.Index+1, wire.MaxBatch)
 		if err != nil || len(entries) == 0 {
 			return err
 		}
 		for i, entry := range entries {
-			if err := replayInto(c.State, entries[i:i+1]); err != nil {
+			if err := replayInto(c.State(), entries[i:i+1]); err != nil {
 				return err
 			}
 			if e := entry.Event; e != nil && e.Kind == demes.KindCommit && entry.Void == "" {
-				c.Keys.CommitSettled(e)
+				c.keys.CommitSettled(e)
 			}
 		}
 	}
@@ -152,11 +154,11 @@ func (c *Chat) upgradeTitle(text string) error {
 	if text == "" {
 		return nil
 	}
-	changes, err := c.Config.Log.Amends(c.ChatID, nil)
+	changes, err := c.Store().Amends(c.ChatID(), nil)
 	for _, entry := range changes {
-		title, bad := contents.OpenTitle(c.ChatID, &wire.Retitled{Event: wire.PutEvent(entry.Event), Plain: entry.Event.Plain, Index: entry.Index})
+		title, bad := contents.OpenTitle(c.ChatID(), &wire.Retitled{Event: wire.PutEvent(entry.Event), Plain: entry.Event.Plain, Index: entry.Index})
 		if bad == nil && entry.Index != 0 && title.Text == text {
-			c.Contents.SetTitle(title)
+			c.contents.SetTitle(title)
 		}
 	}
 	return err
@@ -182,18 +184,18 @@ func (c *Chat) upgradeHistory(values map[string][]byte, start *ledger.State) {
 // startAtFound lets a device that has the whole log go back to any entry. The first release could
 // go back only within a generation, but members who updated earlier may continue from before it.
 func (c *Chat) startAtFound() error {
-	if c.Log.First > 1 {
+	if c.Log().First() > 1 {
 		return nil
 	}
-	entries, err := c.Config.Log.Settled(c.ChatID, 1, 1)
+	entries, err := c.Store().Settled(c.ChatID(), 1, 1)
 	if err != nil || len(entries) == 0 {
 		return err
 	}
-	found := ledger.New(c.ChatID)
+	found := ledger.New(c.ChatID())
 	if err := replayInto(found, entries[:1]); err != nil {
 		return err
 	}
-	c.snapshots.start = lineStart{found.Encode(), found.Group.Tree()}
+	c.snapshots.startAt(found)
 	return nil
 }
 
@@ -209,7 +211,7 @@ func (c *Chat) finalIndices(values map[string][]byte, start uint64) []uint64 {
 			indices = append(indices, value.GetBase().GetIndex())
 		}
 	}
-	if me := c.State.Members[c.Self]; me != nil && c.Log.First <= 1 {
+	if me := c.State().Members[c.Self()]; me != nil && c.Log().First() <= 1 {
 		oldest = me.SinceIndex
 	}
 	slices.Sort(indices)
@@ -240,33 +242,31 @@ func readFinal(value []byte) (indices []uint64) {
 // on with it after some had updated. If so, this device goes back to what was final before, and the
 // events after that become pending again.
 func (c *Chat) leaveFirstRelease() {
-	if !c.Moving || !c.State.FirstRelease() || c.Log.Durable != c.State.Head.Index {
+	if !c.Moving() || !c.State().FirstRelease() || !c.IsDurable() {
 		return
 	}
-	next, _ := c.Recovery.NextLine(c.State.Head.Line)
+	next, _ := c.recovery.NextLine(c.State().Head.Line)
 	if next == nil {
 		return
 	}
 	start := &wire.State{}
 	if wire.Unmarshal(c.snapshots.start.state, start) != nil || next.Base.Index < start.GetIndex() {
-		c.Recovery.GiveUp() // it cannot go back so far
+		c.recovery.GiveUp() // it cannot go back so far
 		return
 	}
-	back := slices.IndexFunc(c.final, func(index uint64) bool { return index < min(next.Base.Index, c.State.Head.Index) })
+	back := slices.IndexFunc(c.final, func(index uint64) bool { return index < min(next.Base.Index, c.State().Head.Index) })
 	if back < 0 || !c.differsFrom(next.Base) {
 		return
 	}
-	electors := c.State.Council
+	electors := c.State().Council
 	if err := c.rollBack(c.final[back]); err != nil {
 		c.Halt(err)
 		return
 	}
-	c.State.Council = electors // the log does not name them
+	c.State().Council = electors // the log does not name them
 	c.snapshots.saveState(true)
 	c.setFinal(c.final[back+1:]...)
-	for _, p := range c.Peers {
-		p.Distrusted = false // it was this device's log that did not fit
-	}
+	c.replication.TrustAgain()
 }
 
 // differsFrom reports whether the log here does not lead to a head. For a head that is further on,
@@ -275,5 +275,5 @@ func (c *Chat) differsFrom(head demes.Head) bool {
 	if hash, here := c.HashAt(head.Index); here {
 		return hash != head.Hash
 	}
-	return slices.ContainsFunc(c.ConnectedPeers(), func(d demes.DeviceID) bool { return c.Peers[d].Distrusted })
+	return slices.ContainsFunc(c.ConnectedPeers(), c.replication.IsDistrusted)
 }

@@ -20,7 +20,7 @@ func (c *Chat) hearVersion(from demes.DeviceID, f *wire.Frame) (fits bool) {
 		c.reviewPeer(from)
 		c.reviewOwnVersion()
 		c.Notify(session.Notice{Kind: session.NoticeMembers})
-		if c.State.Rules() < c.Config.Rules {
+		if c.State().Rules() < c.Config().Rules {
 			c.WakeHost(c.Calm(50))
 		}
 	}
@@ -36,11 +36,11 @@ func (c *Chat) hearVersion(from demes.DeviceID, f *wire.Frame) (fits bool) {
 // reviewPeer bars a device that does not fit any more, or lets one in that fits again.
 func (c *Chat) reviewPeer(d demes.DeviceID) {
 	switch p := c.Peer(d); {
-	case p.Connected && c.Misfits(d):
-		c.Disconnected(c.Now, d)
-		p.Barred = true
-	case p.Barred && !c.Misfits(d):
-		c.Connected(c.Now, d)
+	case p.Connected() && c.Misfits(d):
+		c.Disconnected(c.Now(), d)
+		p.SetBarred(true)
+	case p.Barred() && !c.Misfits(d):
+		c.Connected(c.Now(), d)
 	}
 }
 
@@ -49,13 +49,13 @@ type rulesSeen struct{ needed, settled uint32 }
 
 // noticeRules reviews all devices when the rules of the log have changed, and tells those that are barred.
 func (c *Chat) noticeRules() {
-	now := rulesSeen{c.Needs(), c.State.Rules()}
+	now := rulesSeen{c.Needs(), c.State().Rules()}
 	if now == c.rules {
 		return
 	}
 	c.rules = now
-	for _, d := range demes.SortedDevices(c.Peers) {
-		if c.reviewPeer(d); c.Peers[d].Barred {
+	for _, d := range demes.SortedDevices(c.Peers()) {
+		if c.reviewPeer(d); c.Peers()[d].Barred() {
 			c.SendHave(d, true)
 		}
 	}
@@ -66,17 +66,19 @@ func (c *Chat) noticeRules() {
 // removed since.
 func (c *Chat) reviewOwnVersion() {
 	ahead := c.PeopleAhead()
-	outdated := ahead >= 2 || ahead == 1 && len(c.State.People()) <= 2
+	outdated := ahead >= 2 || ahead == 1 && len(c.State().People()) <= 2
 	switch {
-	case outdated && c.Trouble == nil:
-		c.Trouble = session.UpdateProblem().View()
+	case outdated && c.Trouble() == nil:
+		c.owner.SetTrouble(session.UpdateProblem().View())
 	case !outdated && c.isOutdated():
-		c.Trouble = nil
+		c.owner.SetTrouble(nil)
 		c.voting.Activate()
 	}
 }
 
-func (c *Chat) isOutdated() bool { return c.Trouble != nil && c.Trouble.Code == demes.CodeNeedsUpdate }
+func (c *Chat) isOutdated() bool {
+	return c.Trouble() != nil && c.Trouble().Code == demes.CodeNeedsUpdate
+}
 
 // checkRules returns an error for the user if a state is of a kind that this device does not know.
 func checkRules(state *wire.State, cfg session.Config) error {
@@ -90,9 +92,9 @@ func checkRules(state *wire.State, cfg session.Config) error {
 
 // Foreign notes that no link to a device can be set up, because its release speaks another protocol.
 func (c *Chat) Foreign(now demes.Now, d demes.DeviceID, release demes.Release) {
-	c.Now = now
-	if p := c.Peer(d); p.Foreign != release {
-		p.Foreign = release
+	c.At(now)
+	if p := c.Peer(d); p.Foreign() != release {
+		p.SetForeign(release)
 		c.Notify(session.Notice{Kind: session.NoticeMembers})
 	}
 }
@@ -100,13 +102,13 @@ func (c *Chat) Foreign(now demes.Now, d demes.DeviceID, release demes.Release) {
 // showVersion adds to the view of a device how its release compares with this one.
 func (c *Chat) showVersion(view *demes.MemberView, d demes.DeviceID) {
 	v, known := c.VersionOf(d)
-	switch foreign := c.Peer(d).Foreign; {
+	switch foreign := c.Peer(d).Foreign(); {
 	case foreign != "":
 		view.Release, view.Incompatible = foreign, true
 	case !known:
-	case v.Release > wire.Release || max(v.Rules, v.Needs) > c.Config.Rules:
+	case v.Release > wire.Release || max(v.Rules, v.Needs) > c.Config().Rules:
 		view.Release, view.Incompatible = demes.ReleaseNewer, c.Misfits(d)
-	case v.Release < wire.Release || v.Rules < c.Config.Rules:
+	case v.Release < wire.Release || v.Rules < c.Config().Rules:
 		view.Release, view.Incompatible = demes.ReleaseOlder, c.Misfits(d)
 	}
 	view.Online = view.Online && !view.Incompatible

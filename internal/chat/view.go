@@ -13,34 +13,34 @@ import (
 
 // View returns the chat as the user is shown it.
 func (c *Chat) View() demes.ChatView {
-	f := c.State
+	f := c.State()
 	v := demes.ChatView{
-		ID: c.ChatID.String(), Title: cmp.Or(c.Contents.Title.Text, f.Title), Phase: c.Phase, Mode: c.Mode, Term: f.Term, Generation: f.Head.Line,
-		Position: f.Position, Epoch: f.Epoch, Me: c.Self.String(), Founder: f.Founder.String(),
+		ID: c.ChatID().String(), Title: cmp.Or(c.contents.Title().Text, f.Title), Phase: c.Phase(), Mode: c.Mode(), Term: f.Term, Generation: f.Head.Line,
+		Position: f.Position, Epoch: f.Epoch, Me: c.Self().String(), Founder: f.Founder.String(),
 		Head:    demes.HeadView{Generation: f.Head.Line, Index: f.Head.Index, Hash: f.Head.Hash.String()},
-		Problem: c.Trouble, Members: memberViews(c), Latency: c.Hosting.LatencyView(), Succession: []demes.RankView{},
+		Problem: c.Trouble(), Members: memberViews(c), Latency: c.hosting.LatencyView(), Succession: []demes.RankView{},
 		Suite: f.Suite.String(), PostQuantum: f.Suite == mls.XWing, Keys: keysView(c),
 		Settings: demes.SettingsView{AdminsInvite: f.Settings.AdminsInvite, DisappearAfterS: f.Settings.DisappearAfter / 1000, Copies: f.Settings.FileCopies()},
 	}
 	if v.Untitled = v.Title == ""; v.Untitled {
 		v.Title = others(c)
 	}
-	if v.Phase == demes.PhaseLeft && c.WasRemoved(c.PersonOf(c.Self)) {
+	if v.Phase == demes.PhaseLeft && c.WasRemoved(c.PersonOf(c.Self())) {
 		v.Phase = demes.PhaseRemoved // a void commit has silenced it, or it has left by itself: see watchRemovals
 	}
-	if c.IsRevoked(c.Self) {
+	if c.IsRevoked(c.Self()) {
 		v.Problem = session.RevokedProblem().View()
 	}
 	if !c.Gone() && !c.isOutdated() {
-		v.Apart, v.CanContinue = c.Recovery.Apart(), c.Recovery.CouldContinue()
+		v.Apart, v.CanContinue = c.recovery.Apart(), c.recovery.CouldContinue()
 	}
-	if v.Problem == nil && v.Apart != nil && c.Recovery.LeftBehind() {
+	if v.Problem == nil && v.Apart != nil && c.recovery.LeftBehind() {
 		v.Problem = &demes.ProblemView{
 			Code: demes.CodeWrongPhase, Title: "The others continue without this device",
 			Detail: "It is not a member in their copy of the chat. Ask a member for a new invite. What you wrote stays here.",
 		}
 	}
-	v.History, v.Cleared = c.history.Progress(), c.Contents.ClearedPosition()
+	v.History, v.Cleared = c.history.Progress(), c.contents.ClearedPosition()
 	host, known := c.CurrentHost()
 	if v.Problem == nil {
 		v.Problem = c.lingerProblem()
@@ -60,10 +60,10 @@ func (c *Chat) View() demes.ChatView {
 		v.Succession = append(v.Succession, rank)
 	}
 	v.Next = nextHost(c, host, known)
-	if c.Mode == demes.ModeProvisional && !c.isOutdated() && !c.Gone() {
+	if c.Mode() == demes.ModeProvisional && !c.isOutdated() && !c.Gone() {
 		v.WaitingFor, v.WaitingText = waiting(c)
 	}
-	v.Knocks = c.Membership.Knocks()
+	v.Knocks = c.membership.Knocks()
 	if ahead := furthest(c); ahead > f.Head.Index+session.CheckpointEvery {
 		v.CatchingUp = &demes.Progress{Done: f.Head.Index, Total: ahead}
 	}
@@ -74,12 +74,12 @@ func (c *Chat) View() demes.ChatView {
 // does not learn titles, and gets a part of the chat's id.
 func others(c *Chat) string {
 	if c.IsKeeper() {
-		return "Chat " + c.ChatID.Short()
+		return "Chat " + c.ChatID().Short()
 	}
 	var people []demes.PersonView
-	me := c.State.Members[c.Self]
-	for _, d := range demes.SortedDevices(c.State.Members) {
-		m := c.State.Members[d]
+	me := c.State().Members[c.Self()]
+	for _, d := range demes.SortedDevices(c.State().Members) {
+		m := c.State().Members[d]
 		p := demes.PersonView{Account: m.Account.String(), Name: m.Name}
 		if me != nil && m.Account == me.Account || slices.ContainsFunc(people, func(o demes.PersonView) bool { return o.Account == p.Account }) {
 			continue
@@ -94,24 +94,21 @@ func keysView(c *Chat) demes.KeysView {
 	v := demes.KeysView{State: demes.KeysGood}
 	switch {
 	case c.Gone() || c.IsKeeper():
-	case c.Keys.Group == nil:
+	case c.keys.Group() == nil:
 		v.State = demes.KeysLost
 	}
-	if lacks := c.Contents.NoKeys; !lacks.Empty() {
-		left := lacks.To - lacks.From + 1
-		v.Missing = &demes.Progress{Done: c.Contents.NoKeysTotal - left, Total: c.Contents.NoKeysTotal}
-	}
+	v.Missing = c.contents.Progress()
 	return v
 }
 
 // ranks returns the succession, with members at its end that it does not name yet.
 func ranks(c *Chat) []ledger.Rank {
 	scores := map[demes.DeviceID]int64{}
-	for _, r := range c.State.Plan {
+	for _, r := range c.State().Plan {
 		scores[r.Device] = r.ScoreUs
 	}
 	var out []ledger.Rank
-	for _, d := range c.State.Succession() {
+	for _, d := range c.State().Succession() {
 		score, planned := scores[d]
 		if !planned {
 			score = -1
@@ -124,15 +121,15 @@ func ranks(c *Chat) []ledger.Rank {
 // nextHost returns who takes over if the host disappears now: the first voter in line who is
 // online, else the first member who is.
 func nextHost(c *Chat, host demes.DeviceID, known bool) *demes.Peer {
-	if !c.State.Live {
+	if !c.State().Live {
 		return nil
 	}
 	var spare *demes.Peer
-	for _, d := range c.State.Succession() {
+	for _, d := range c.State().Succession() {
 		if known && d == host || !c.Online(d) {
 			continue
 		}
-		if c.State.Votes(d) {
+		if c.State().Votes(d) {
 			return c.PeerView(d)
 		}
 		if spare == nil {
@@ -144,11 +141,11 @@ func nextHost(c *Chat, host demes.DeviceID, known bool) *demes.Peer {
 
 func memberViews(c *Chat) []demes.MemberView {
 	out := []demes.MemberView{}
-	for _, d := range demes.SortedDevices(c.State.Members) {
-		m, p := c.State.Members[d], c.Peer(d)
+	for _, d := range demes.SortedDevices(c.State().Members) {
+		m := c.State().Members[d]
 		view := demes.MemberView{
 			Device: d.String(), Account: m.Account.String(), Name: m.Name, Online: c.Online(d), Role: m.Role,
-			Council: c.State.Votes(d), Held: c.HeldBy(d), Read: c.ReadBy(d), Leaving: m.Leaving,
+			Council: c.State().Votes(d), Held: c.HeldBy(d), Read: c.ReadBy(d), Leaving: m.Leaving,
 			History: m.History, Revoked: c.IsRevoked(d),
 		}
 		if m.Rejoined.Index != 0 {
@@ -156,19 +153,19 @@ func memberViews(c *Chat) []demes.MemberView {
 			view.RejoinedAt = &at
 		}
 		if c.IsMine(d) {
-			view.Read = c.Outbox.Read
+			view.Read = c.outbox.Read()
 		}
-		if d == c.Self {
+		if d == c.Self() {
 			view.Online = !c.Gone()
-		} else if p.Ping != nil {
-			rtt := float64(p.Ping.GetP50Us()) / 1000
+		} else if ping := c.hosting.Ping(d); ping != nil {
+			rtt := float64(ping.GetP50Us()) / 1000
 			view.RTTms = &rtt
 		}
 		c.showVersion(&view, d)
 		out = append(out, view)
 	}
-	for _, d := range demes.SortedDevices(c.State.Keepers) {
-		k := c.State.Keepers[d]
+	for _, d := range demes.SortedDevices(c.State().Keepers) {
+		k := c.State().Keepers[d]
 		_, account, _ := wire.OpenCert(k.Cert) // checked when it came in
 		out = append(out, demes.MemberView{
 			Device: d.String(), Account: account.String(), Name: k.Name, Online: c.Online(d), Role: demes.RoleMember, Keeper: true,
@@ -189,9 +186,9 @@ func waiting(c *Chat) (names []string, text string) {
 
 // furthest returns the highest index that a connected device has settled.
 func furthest(c *Chat) (index uint64) {
-	for _, p := range c.Peers {
-		if p.Connected {
-			index = max(index, p.Head.Index)
+	for _, p := range c.Peers() {
+		if p.Connected() {
+			index = max(index, p.Head().Index)
 		}
 	}
 	return index
@@ -200,8 +197,8 @@ func furthest(c *Chat) (index uint64) {
 // Seen reports whether a device is online. If not, lostAt is when its connection ended in
 // this run, in Mono ms; 0: never.
 func (c *Chat) Seen(d demes.DeviceID) (online bool, lostAt int64) {
-	if p := c.Peers[d]; p != nil && !p.Connected {
-		lostAt = p.LostAt
+	if p := c.Peers()[d]; p != nil && !p.Connected() {
+		lostAt = p.LostAt()
 	}
 	return c.Online(d), lostAt
 }
@@ -209,31 +206,31 @@ func (c *Chat) Seen(d demes.DeviceID) (online bool, lostAt int64) {
 // Beat returns which host this device follows, for its heartbeats; nil if it knows none that works.
 func (c *Chat) Beat() *wire.Hosting {
 	host, known := c.CurrentHost()
-	if !known || c.Gone() || c.Trouble != nil || c.Recovery.HostFails() {
+	if !known || c.Gone() || c.Trouble() != nil || c.recovery.HostFails() {
 		return nil
 	}
-	return &wire.Hosting{Chat: c.ChatID[:], Line: c.State.Head.Line, Term: c.CurrentTerm(), Host: host[:], Head: c.audit.HeadForBeat()}
+	return &wire.Hosting{Chat: c.RawChatID(), Line: c.State().Head.Line, Term: c.CurrentTerm(), Host: host[:], Head: c.audit.HeadForBeat()}
 }
 
 // IsHost reports whether this device hosts the chat.
-func (c *Chat) IsHost() bool { return c.Raft.IsHost() && !c.Gone() && c.Trouble == nil }
+func (c *Chat) IsHost() bool { return c.Raft().IsHost() && !c.Gone() && c.Trouble() == nil }
 
 // Contacts returns the members and keepers to connect to, with their addresses. A revoked device keeps
 // them: some may hear of the revocation from nobody else.
 func (c *Chat) Contacts() map[demes.DeviceID][]string {
 	out := map[demes.DeviceID][]string{}
-	if c.Gone() && !(c.IsRevoked(c.Self) && c.State.IsMember(c.Self)) {
+	if c.Gone() && !(c.IsRevoked(c.Self()) && c.State().IsMember(c.Self())) {
 		return out
 	}
-	for d, m := range c.State.Members {
+	for d, m := range c.State().Members {
 		if !c.IsRevoked(d) {
 			out[d] = m.Addresses
 		}
 	}
-	for d, k := range c.State.Keepers {
+	for d, k := range c.State().Keepers {
 		out[d] = k.Addresses
 	}
-	delete(out, c.Self)
+	delete(out, c.Self())
 	return out
 }
 
@@ -247,14 +244,14 @@ func (c *Chat) CouncilPeers() []demes.DeviceID {
 	if c.Gone() || c.IsKeeper() {
 		return nil
 	}
-	if len(c.State.Members) <= SmallChat { // the one that hosts a chat of two has no council to notice its end
-		return demes.SortedDevices(c.State.Members)
+	if len(c.State().Members) <= SmallChat { // the one that hosts a chat of two has no council to notice its end
+		return demes.SortedDevices(c.State().Members)
 	}
-	if c.State.Votes(c.Self) {
-		return c.State.Council
+	if c.State().Votes(c.Self()) {
+		return c.State().Council
 	}
 	if host, known := c.CurrentHost(); known {
 		return []demes.DeviceID{host}
 	}
-	return c.State.Council
+	return c.State().Council
 }

@@ -65,10 +65,10 @@ func (n *Node) Rename(ctx context.Context, name string) error {
 	var problems []error
 	for _, r := range n.runners() {
 		problems = append(problems, r.act(ctx, func(c *chat.Chat, now demes.Now) error {
-			if c.Phase == demes.PhaseLeft || c.Phase == demes.PhaseRemoved {
+			if c.Phase() == demes.PhaseLeft || c.Phase() == demes.PhaseRemoved {
 				return nil
 			}
-			return c.Outbox.Rename(now, name, addresses)
+			return c.At(now).Outbox().Rename(name, addresses)
 		}))
 	}
 	return errors.Join(problems...)

@@ -76,11 +76,11 @@ func (cs calls) AppUpdates(ctx context.Context, id demes.ChatID, target demes.Ev
 		if err != nil {
 			return demes.AppUpdatesView{}, err
 		}
-		if v, unsettled := c.Contents.Find(target); !known && unsettled && v.App != nil { // nobody has said anything yet
-			return demes.AppUpdatesView{Updates: []demes.AppUpdateView{}, Generation: c.State.Head.Line}, nil
+		if v, unsettled := c.Contents().Find(target); !known && unsettled && v.App != nil { // nobody has said anything yet
+			return demes.AppUpdatesView{Updates: []demes.AppUpdateView{}, Generation: c.State().Head.Line}, nil
 		}
 		if known {
-			if updates, ok := c.Contents.AppUpdates(entry, after); ok {
+			if updates, ok := c.Contents().AppUpdates(entry, after); ok {
 				return updates, nil
 			}
 		}
@@ -105,7 +105,7 @@ func (cs calls) UpdateApp(ctx context.Context, id demes.ChatID, target demes.Eve
 		if v.App.Full {
 			return demes.Problem(demes.CodeTooMany, "This app is full", "Send it again to go on: the new one begins empty.")
 		}
-		return c.Outbox.UpdateApp(now, target, said)
+		return c.At(now).Outbox().UpdateApp(target, said)
 	})
 }
 

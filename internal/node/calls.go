@@ -28,7 +28,7 @@ func (cs calls) act(ctx context.Context, id demes.ChatID, do func(*chat.Chat, de
 // actIn is act for changes that only a member can make.
 func (cs calls) actIn(ctx context.Context, id demes.ChatID, do func(*chat.Chat, demes.Now) error) error {
 	return cs.act(ctx, id, func(c *chat.Chat, now demes.Now) error {
-		if c.Phase == demes.PhaseLeft || c.Phase == demes.PhaseRemoved {
+		if c.Phase() == demes.PhaseLeft || c.Phase() == demes.PhaseRemoved {
 			return demes.Problem(demes.CodeWrongPhase, "You are not in this chat any more", "Ask a member for a new invite.")
 		}
 		return do(c, now)
@@ -108,7 +108,7 @@ func (cs calls) FoundLive(ctx context.Context, title string) (demes.ChatView, er
 
 // StartChat ends the lobby: from then on members can write.
 func (cs calls) StartChat(ctx context.Context, id demes.ChatID) error {
-	return cs.actIn(ctx, id, func(c *chat.Chat, now demes.Now) error { return c.Hosting.Start(now) })
+	return cs.actIn(ctx, id, func(c *chat.Chat, now demes.Now) error { return c.At(now).Hosting().Start() })
 }
 
 // DecideKnock lets somebody in who knocks, or turns them away.
@@ -118,7 +118,7 @@ func (cs calls) DecideKnock(ctx context.Context, id demes.ChatID, device demes.D
 
 // Handover makes a member the host; without one, the next in the succession.
 func (cs calls) Handover(ctx context.Context, id demes.ChatID, to *demes.DeviceID) error {
-	return cs.actIn(ctx, id, func(c *chat.Chat, now demes.Now) error { return c.Hosting.Handover(now, to) })
+	return cs.actIn(ctx, id, func(c *chat.Chat, now demes.Now) error { return c.At(now).Hosting().Handover(to) })
 }
 
 // ContinueChat lets the chat go on without devices that are lost for good. Without a list,
@@ -129,13 +129,13 @@ func (cs calls) ContinueChat(ctx context.Context, id demes.ChatID, without []dem
 			return demes.Problem(demes.CodeBadInput, "The chat waits for "+name+" too",
 				"Name everybody who is missing, or nobody: then the chat goes on without all of them.")
 		}
-		return c.Recovery.Continue(now, without)
+		return c.At(now).Recovery().Continue(without)
 	})
 }
 
 // JoinThem takes this device to the members who go on in another copy of a chat. Its user trusts them.
 func (cs calls) JoinThem(ctx context.Context, id demes.ChatID) error {
-	return cs.actIn(ctx, id, func(c *chat.Chat, now demes.Now) error { return c.Recovery.JoinThem(now) })
+	return cs.actIn(ctx, id, func(c *chat.Chat, now demes.Now) error { return c.At(now).Recovery().JoinThem() })
 }
 
 // missedBy names a member for whom the chat would still wait if it went on without the listed
@@ -180,7 +180,7 @@ func (cs calls) MarkRead(ctx context.Context, id demes.ChatID, position uint64) 
 		return err
 	}
 	_, err = ask(ctx, r, func(c *chat.Chat, now demes.Now) error {
-		c.Outbox.MarkRead(now, position)
+		c.At(now).Outbox().MarkRead(position)
 		return nil
 	}, func(c *chat.Chat) (demes.ChatView, error) { return r.feed.Build(c), nil }) // building the view tells the other pages
 	return err
@@ -204,15 +204,15 @@ func (cs calls) Typing(ctx context.Context, id demes.ChatID) error {
 	}
 	return r.enqueue(ctx, &call{answer: func(c *chat.Chat) error {
 		now := cs.now()
-		if c.Phase != demes.PhaseLive || c.IsSilent() || now.Mono < r.typedAt+typingEvery.Milliseconds() && r.typedAt != 0 {
+		if c.Phase() != demes.PhaseLive || c.IsSilent() || now.Mono < r.typedAt+typingEvery.Milliseconds() && r.typedAt != 0 {
 			return nil
 		}
 		r.typedAt = now.Mono
 		frame := wire.Marshal(&wire.Frame{
-			Chat: r.id[:], Line: c.State.Head.Line, Kind: &wire.Frame_Typing{Typing: &wire.Typing{}},
+			Chat: r.id[:], Line: c.State().Head.Line, Kind: &wire.Frame_Typing{Typing: &wire.Typing{}},
 		})
 		for d := range r.contacts.links.Connected() {
-			if c.State.Members[d] != nil {
+			if c.State().Members[d] != nil {
 				cs.transport.Send(d, frame)
 			}
 		}
@@ -222,7 +222,7 @@ func (cs calls) Typing(ctx context.Context, id demes.ChatID) error {
 
 // Retitle changes a chat's title.
 func (cs calls) Retitle(ctx context.Context, id demes.ChatID, title string) error {
-	return cs.actIn(ctx, id, func(c *chat.Chat, now demes.Now) error { return c.Outbox.Retitle(now, title) })
+	return cs.actIn(ctx, id, func(c *chat.Chat, now demes.Now) error { return c.At(now).Outbox().Retitle(title) })
 }
 
 // SetSettings changes those settings of a chat that change names.
@@ -238,11 +238,11 @@ func (cs calls) SetSettings(ctx context.Context, id demes.ChatID, change demes.S
 		if change.Copies != nil {
 			settings.Copies = *change.Copies
 		}
-		return c.Outbox.SetSettings(now, settings)
+		return c.At(now).Outbox().SetSettings(settings)
 	})
 }
 
 // SetRole changes what the devices of an account may do in a chat.
 func (cs calls) SetRole(ctx context.Context, id demes.ChatID, account demes.AccountID, role demes.Role) error {
-	return cs.actIn(ctx, id, func(c *chat.Chat, now demes.Now) error { return c.Outbox.SetRole(now, account, role) })
+	return cs.actIn(ctx, id, func(c *chat.Chat, now demes.Now) error { return c.At(now).Outbox().SetRole(account, role) })
 }

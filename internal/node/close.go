@@ -74,7 +74,7 @@ func (cs *chats) handOver(ctx context.Context) {
 		for _, r := range all {
 			var busy bool // only the chat's goroutine uses it
 			still, err := ask(ctx, r, func(c *chat.Chat, now demes.Now) error {
-				busy = c.Hosting.Depart(now)
+				busy = c.At(now).Hosting().Depart()
 				return nil
 			}, func(*chat.Chat) (bool, error) { return busy, nil })
 			again = again || err == nil && still

@@ -136,7 +136,7 @@ func (cs *chats) hasChanges(id demes.ChatID, part *wire.ConfirmAsk) bool {
 	ctx, cancel := context.WithTimeout(context.Background(), confirmWithin)
 	defer cancel()
 	own, err := ask(ctx, r, nil, func(c *chat.Chat) (all []demes.ChangeView, _ error) {
-		for _, changes := range c.Changes.Between(part.GetAfter().GetIndex(), part.GetLast().GetIndex()) {
+		for _, changes := range c.Changes().Between(part.GetAfter().GetIndex(), part.GetLast().GetIndex()) {
 			all = append(all, changes...)
 		}
 		return all, nil

@@ -79,7 +79,7 @@ func (n *Node) Join(ctx context.Context, link, address, name string) (string, er
 // acceptByWriting accepts a request in which the user has just written something.
 func (r *runner) acceptByWriting() {
 	isContent := func(item journal.OutboxItem) bool { return item.Kind.HasContent() }
-	if !r.consent.IsRequest(r.id) || !slices.ContainsFunc(r.chat.Outbox.Unsigned, isContent) {
+	if !r.consent.IsRequest(r.id) || !slices.ContainsFunc(r.chat.Outbox().Unsigned(), isContent) {
 		return
 	}
 	if err := r.consent.Accept(r.id); err != nil {

@@ -40,7 +40,7 @@ func (t *contacts) tellChanges(c *chat.Chat, now demes.Now) bool {
 			c.Foreign(now, l.Device, l.Foreign)
 		}
 		if l.Reached {
-			c.Recovery.Reached(now, l.Device)
+			c.At(now).Recovery().Reached(l.Device)
 		}
 		if l.Connected {
 			c.Connected(now, l.Device)
@@ -50,10 +50,10 @@ func (t *contacts) tellChanges(c *chat.Chat, now demes.Now) bool {
 			c.Heard(now, l.Device, l.IntervalMs, l.Hosting)
 		}
 		if s := l.Latency; s != nil {
-			c.Hosting.Latency(now, l.Device, micro(s.P50), micro(s.P95), uint32(s.Loss*1e6), s.Relayed)
+			c.At(now).Hosting().Latency(l.Device, micro(s.P50), micro(s.P95), uint32(s.Loss*1e6), s.Relayed)
 		}
 		if l.Places != nil {
-			c.Membership.KeeperAt(now, l.Device, l.Places)
+			c.At(now).Membership().KeeperAt(l.Device, l.Places)
 		}
 	}
 	return len(changes) > 0
@@ -64,13 +64,13 @@ func micro(ms float64) int64 { return int64(math.Round(ms * 1000)) }
 // update tells the links what the chat wants of them now. It reports whether the members may be
 // others than before.
 func (t *contacts) update(c *chat.Chat, self demes.DeviceID, now demes.Now) (changed bool) {
-	if line := c.State.Head.Line; line != t.line {
+	if line := c.State().Head.Line; line != t.line {
 		t.line, t.stale = line, true
 	}
 	if next := t.former.next; next != 0 && next <= now.Mono {
 		t.stale = true
 	}
-	if n := c.Hosting.Surveys(); n != t.surveys {
+	if n := c.Hosting().Surveys(); n != t.surveys {
 		t.surveys = n
 		t.links.Survey()
 	}
@@ -78,7 +78,7 @@ func (t *contacts) update(c *chat.Chat, self demes.DeviceID, now demes.Now) (cha
 		t.stale = false
 		wanted := links.Contacts{Addresses: c.Contacts(), Invites: openInvites(c, self, now), Line: t.line}
 		wanted.Keepers = map[demes.DeviceID]bool{}
-		for d := range c.State.Keepers {
+		for d := range c.State().Keepers {
 			wanted.Keepers[d] = true
 		}
 		up := t.links.Connected()
@@ -95,7 +95,7 @@ func (t *contacts) update(c *chat.Chat, self demes.DeviceID, now demes.Now) (cha
 
 // openInvites returns the invites of this device that can still be used.
 func openInvites(c *chat.Chat, self demes.DeviceID, now demes.Now) (out []links.Invite) {
-	for key, i := range c.State.Invites {
+	for key, i := range c.State().Invites {
 		if i.Author == self && i.UsesLeft > 0 && i.NotAfter > now.Wall {
 			out = append(out, links.Invite{Key: key, NotAfter: i.NotAfter})
 		}

@@ -75,13 +75,13 @@ func (s *services) forget(id demes.ChatID) {
 // noteParting notes until when a deleted chat has to run. After the last member has learned that
 // this device is out, it stays for those who are connected and may still ask.
 func (r *runner) noteParting() {
-	if r.chat.DeletedAt == 0 {
+	if r.chat.DeletedAt() == 0 {
 		return
 	}
 	until := r.partsAt.Load()
 	switch now := r.now().Wall; {
 	case r.chat.IsNeeded():
-		until = r.chat.DeletedAt + partingMost.Milliseconds()
+		until = r.chat.DeletedAt() + partingMost.Milliseconds()
 	case until != 0:
 		until = min(until, now+formerFor)
 	case len(r.chat.ConnectedPeers()) > 0 && !r.chat.Gone():
@@ -140,7 +140,11 @@ func (cs *chats) storeRemnant(id demes.ChatID) error {
 		}
 		saved = &journal.Saved{Chat: id}
 	}
-	if err := cs.writer.commit(chat.Remnant(saved, cs.store, cs.me.Device)); err != nil {
+	remnant, err := chat.Remnant(saved, cs.store, cs.me.Device)
+	if err == nil {
+		err = cs.writer.commit(remnant)
+	}
+	if err != nil {
 		return storageError(err)
 	}
 	cs.setRemnant(id)

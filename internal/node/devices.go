@@ -77,7 +77,7 @@ func (cs *chats) ownDevices(ctx context.Context) (map[demes.DeviceID]*ownDevice,
 
 // countDevices adds what one chat knows about this account's devices.
 func (cs *chats) countDevices(c *chat.Chat, known map[demes.DeviceID]*ownDevice) {
-	for d, m := range c.State.Members {
+	for d, m := range c.State().Members {
 		if m.Account != cs.me.Account || m.Leaving {
 			continue
 		}
@@ -206,16 +206,16 @@ func (cs *chats) forAddedDevice(ctx context.Context) (all []*wire.AddedChat) {
 // most so many members; nil if this device is not a member.
 func (r *runner) forOwnDevice(ctx context.Context, most int) (*wire.AddedChat, error) {
 	return ask(ctx, r, nil, func(c *chat.Chat) (*wire.AddedChat, error) {
-		if c.State.Members[r.me.Device] == nil || c.Phase == demes.PhaseLeft {
+		if c.State().Members[r.me.Device] == nil || c.Phase() == demes.PhaseLeft {
 			return nil, nil
 		}
 		contacts := r.linkContacts(c, most)
 		for _, one := range contacts {
 			if d := wire.Device(one.GetDevice()); !c.IsMine(d) {
-				one.Name = c.State.Members[d].Name
+				one.Name = c.State().Members[d].Name
 			}
 		}
-		return &wire.AddedChat{Chat: r.id[:], Suite: uint32(c.State.Suite), Title: r.feed.Build(c).Title, Contacts: contacts}, nil
+		return &wire.AddedChat{Chat: r.id[:], Suite: uint32(c.State().Suite), Title: r.feed.Build(c).Title, Contacts: contacts}, nil
 	})
 }
 

@@ -47,16 +47,16 @@ func (n driveNetwork) IsUp(device demes.DeviceID) bool { return n.links.IsUp(dev
 
 // driveView returns what the drive must know of a chat.
 func driveView(c *chat.Chat, self demes.DeviceID) *replicate.Chat {
-	out := &replicate.Chat{Open: true, Peers: map[demes.DeviceID]replicate.Peer{}, Copies: c.State.Settings.FileCopies()}
+	out := &replicate.Chat{Open: true, Peers: map[demes.DeviceID]replicate.Peer{}, Copies: c.State().Settings.FileCopies()}
 	if c.Gone() {
 		return out
 	}
-	for d, m := range c.State.Members {
+	for d, m := range c.State().Members {
 		if !c.IsRevoked(d) {
 			out.Peers[d] = replicate.Peer{Account: m.Account}
 		}
 	}
-	for d := range c.State.Keepers {
+	for d := range c.State().Keepers {
 		out.Peers[d] = replicate.Peer{Keeper: true}
 	}
 	out.Mine = out.Peers[self].Account
@@ -273,7 +273,7 @@ func (r *runner) plainOf(event demes.EventID) ([]byte, error) {
 	if known {
 		return entry.Event.Plain, nil
 	}
-	for _, item := range r.chat.Outbox.Unsigned {
+	for _, item := range r.chat.Outbox().Unsigned() {
 		if event == (demes.EventID{Device: r.me.Device, Seq: item.Seq}) {
 			return item.Payload, nil
 		}

@@ -14,7 +14,7 @@ const stoppedPace = 60_000
 
 // DeleteHere deletes a message from this device. The other members and devices keep it.
 func (cs calls) DeleteHere(ctx context.Context, id demes.ChatID, target demes.EventID) error {
-	return cs.act(ctx, id, func(c *chat.Chat, now demes.Now) error { return c.Contents.DeleteHere(now, target) })
+	return cs.act(ctx, id, func(c *chat.Chat, now demes.Now) error { return c.At(now).Contents().DeleteHere(target) })
 }
 
 // ClearHistory deletes all messages so far from this device, and returns when they are erased. That
@@ -24,13 +24,13 @@ func (cs calls) ClearHistory(ctx context.Context, id demes.ChatID) error {
 	if err != nil {
 		return err
 	}
-	step := func(c *chat.Chat, now demes.Now) error { return c.Contents.Clear(now) }
+	step := func(c *chat.Chat, now demes.Now) error { return c.At(now).Contents().Clear() }
 	for {
-		done, err := ask(ctx, r, step, func(c *chat.Chat) (bool, error) { return c.Contents.ClearAt() == 0, nil })
+		done, err := ask(ctx, r, step, func(c *chat.Chat) (bool, error) { return c.Contents().ClearAt() == 0, nil })
 		if done || err != nil {
 			return err
 		}
-		step = func(c *chat.Chat, _ demes.Now) error { c.Contents.ClearMore(); return nil }
+		step = func(c *chat.Chat, _ demes.Now) error { c.Contents().ClearMore(); return nil }
 	}
 }
 
@@ -38,11 +38,11 @@ func (cs calls) ClearHistory(ctx context.Context, id demes.ChatID) error {
 // gets what has run out while this device was off or asleep.
 func (r *runner) forgetExpired() (did bool) {
 	for r.broken == nil && r.unstored.output == nil {
-		r.chat.Now = r.now()
-		if at := r.chat.Contents.ExpiresAt(); at == 0 || at > r.chat.Now.Wall {
+		r.chat.At(r.now())
+		if at := r.chat.Contents().ExpiresAt(); at == 0 || at > r.chat.Now().Wall {
 			break
 		}
-		r.chat.Contents.ForgetExpired()
+		r.chat.Contents().ForgetExpired()
 		did = true
 		if out, any := r.chat.Output(); any {
 			r.complete(&out) // if it cannot be stored, the turn stalls

@@ -37,14 +37,14 @@ func (cs calls) Invite(ctx context.Context, id demes.ChatID, uses int, validFor 
 		uses = ledger.MaxInviteUses + 1 // the chat refuses that, and says why
 	}
 	return cs.makeLink(ctx, id, func(c *chat.Chat, now demes.Now, key ed25519.PublicKey) (int64, error) {
-		return c.Outbox.Invite(now, key, uint32(uses), validFor.Milliseconds(), history)
+		return c.At(now).Outbox().Invite(key, uint32(uses), validFor.Milliseconds(), history)
 	})
 }
 
 // InviteKeeper creates an invite link for one keeper. Nobody becomes a member by it.
 func (cs calls) InviteKeeper(ctx context.Context, id demes.ChatID) (link string, expires time.Time, err error) {
 	return cs.makeLink(ctx, id, func(c *chat.Chat, now demes.Now, key ed25519.PublicKey) (int64, error) {
-		return c.Outbox.InviteKeeper(now, key)
+		return c.At(now).Outbox().InviteKeeper(key)
 	})
 }
 
@@ -70,7 +70,7 @@ func (cs calls) makeLink(ctx context.Context, id demes.ChatID, invite func(*chat
 	}, func(c *chat.Chat) (*wire.Link, error) {
 		return &wire.Link{
 			Chat: id[:], Account: cs.me.Account[:], Secret: secret, NotAfterMs: notAfter, Contacts: cs.linkContacts(c, maxLinkContacts),
-			Suite: uint32(c.State.Suite),
+			Suite: uint32(c.State().Suite),
 		}, nil
 	})
 	if err != nil {
@@ -101,7 +101,7 @@ func (s *services) linkContacts(c *chat.Chat, most int) []*wire.Contact {
 	contacts := []*wire.Contact{{Device: s.me.Device[:], Addresses: fewAddresses(s.addresses())}}
 	for _, text := range order {
 		d, err := demes.ParseDeviceID(text)
-		m := c.State.Members[d]
+		m := c.State().Members[d]
 		if err != nil || m == nil || m.Leaving || c.IsRevoked(d) || d == s.me.Device || len(contacts) >= most {
 			continue
 		}

@@ -114,7 +114,7 @@ func (cs *chats) nameLobby(ctx context.Context, address string) []byte {
 	if r.knocks.Load() == knocksLobby {
 		title = r.feed.Last().Title
 	}
-	suite, err := ask(ctx, r, nil, func(c *chat.Chat) (uint32, error) { return uint32(c.State.Suite), nil })
+	suite, err := ask(ctx, r, nil, func(c *chat.Chat) (uint32, error) { return uint32(c.State().Suite), nil })
 	if err != nil {
 		return refused(demes.CodeRefused)
 	}
@@ -143,7 +143,7 @@ func (r *runner) holdJoin(ctx context.Context, from demes.DeviceID, address stri
 				return answer
 			}
 			moved = r.watch()
-			waits, _ = ask(ctx, r, nil, func(c *chat.Chat) (bool, error) { return c.Membership.StillAdmits(from), nil })
+			waits, _ = ask(ctx, r, nil, func(c *chat.Chat) (bool, error) { return c.Membership().StillAdmits(from), nil })
 		}
 	}
 }

@@ -13,7 +13,7 @@ import (
 func (e *entrance) enterDeleted(ctx context.Context, id demes.ChatID, sent *chat.Chat) error {
 	if old := e.runner(id); old != nil {
 		leaving, _ := ask(ctx, old, nil, func(c *chat.Chat) (bool, error) { // a chat that has stopped does not leave
-			here, there := c.State.Members[c.Self], sent.State.Members[c.Self]
+			here, there := c.State().Members[c.Self()], sent.State().Members[c.Self()]
 			return c.IsNeeded() && here != nil && there != nil && here.SinceIndex == there.SinceIndex, nil
 		})
 		if leaving { // the member who answered has not heard of it yet
@@ -30,7 +30,9 @@ func (e *entrance) enterDeleted(ctx context.Context, id demes.ChatID, sent *chat
 	if err := sent.CheckRemnant(saved); err != nil {
 		return err
 	}
-	sent.Inherit(saved, false)
+	if err := sent.Inherit(saved, false); err != nil {
+		return err
+	}
 	_, err = e.begin(ctx, sent)
 	return err
 }

@@ -15,11 +15,11 @@ type memberList struct {
 func (r *runner) noteMembers() {
 	c := r.chat
 	next := &memberList{devices: devices.Members{}}
-	if !c.Gone() || c.IsRevoked(c.Self) && c.State.IsMember(c.Self) { // a revoked device tells the members so
-		for d, m := range c.State.Members {
+	if !c.Gone() || c.IsRevoked(c.Self()) && c.State().IsMember(c.Self()) { // a revoked device tells the members so
+		for d, m := range c.State().Members {
 			next.devices[d] = m.Cert
 		}
-		for d := range c.State.Keepers {
+		for d := range c.State().Keepers {
 			next.devices[d] = nil
 		}
 	}

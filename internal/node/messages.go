@@ -47,7 +47,7 @@ func (cs calls) PositionBefore(ctx context.Context, id demes.ChatID, at time.Tim
 // returns the message that the first one stored.
 func (cs calls) SendMessage(ctx context.Context, id demes.ChatID, text string, replyTo *demes.EventID, key string) (demes.MessageView, error) {
 	return cs.send(ctx, id, key, func(c *chat.Chat, now demes.Now) (demes.EventID, error) {
-		return c.Outbox.SendText(now, text, replyTo, key)
+		return c.At(now).Outbox().SendText(text, replyTo, key)
 	})
 }
 
@@ -55,7 +55,7 @@ func (cs calls) SendMessage(ctx context.Context, id demes.ChatID, text string, r
 func (cs calls) SendPoll(ctx context.Context, id demes.ChatID, poll demes.NewPoll, key string) (demes.MessageView, error) {
 	begin := &wire.Poll{Options: poll.Options, Several: poll.Several, Places: uint32(poll.Limit)}
 	return cs.send(ctx, id, key, func(c *chat.Chat, now demes.Now) (demes.EventID, error) {
-		return c.Outbox.SendPoll(now, poll.Question, begin, key)
+		return c.At(now).Outbox().SendPoll(poll.Question, begin, key)
 	})
 }
 
@@ -66,7 +66,7 @@ func (cs calls) Choose(ctx context.Context, id demes.ChatID, target demes.EventI
 		if !known {
 			return demes.Problem(demes.CodeBadInput, "The message has no such option", "Choose one of the options of a poll, by its text or its number.")
 		}
-		return c.Outbox.Choose(now, target, option, choice.Back)
+		return c.At(now).Outbox().Choose(target, option, choice.Back)
 	})
 }
 
@@ -99,19 +99,19 @@ func (cs calls) EditMessage(ctx context.Context, id demes.ChatID, target demes.E
 		if v.Poll != nil {
 			return demes.Problem(demes.CodeNotAllowed, "A poll cannot be edited", "People have answered it as it is. Delete it and send a new one.")
 		}
-		return c.Outbox.Edit(now, target, text)
+		return c.At(now).Outbox().Edit(target, text)
 	})
 }
 
 // DeleteMessage deletes a message on all devices.
 func (cs calls) DeleteMessage(ctx context.Context, id demes.ChatID, target demes.EventID) error {
-	return cs.changeMessage(ctx, id, target, func(c *chat.Chat, now demes.Now, _ demes.MessageView) error { return c.Outbox.Delete(now, target) })
+	return cs.changeMessage(ctx, id, target, func(c *chat.Chat, now demes.Now, _ demes.MessageView) error { return c.At(now).Outbox().Delete(target) })
 }
 
 // React adds an emoji to a message, or removes it.
 func (cs calls) React(ctx context.Context, id demes.ChatID, target demes.EventID, emoji string, on bool) error {
 	return cs.changeMessage(ctx, id, target, func(c *chat.Chat, now demes.Now, _ demes.MessageView) error {
-		return c.Outbox.React(now, target, emoji, on)
+		return c.At(now).Outbox().React(target, emoji, on)
 	})
 }
 
@@ -144,7 +144,7 @@ func (cs calls) Changes(ctx context.Context, id demes.ChatID) ([]demes.ChangeVie
 	}
 	return ask(ctx, r, nil, func(c *chat.Chat) ([]demes.ChangeView, error) {
 		var out []demes.ChangeView
-		for _, changes := range c.Changes.Between(c.Contents.ClearedIndex(), math.MaxUint64) {
+		for _, changes := range c.Changes().Between(c.Contents().ClearedIndex(), math.MaxUint64) {
 			out = append(out, changes...)
 		}
 		return out, nil

@@ -24,7 +24,7 @@ func (cs calls) Minutes(ctx context.Context, id demes.ChatID, part minutes.Part)
 	var first uint64
 	var base demes.Head
 	header, err := ask(ctx, r, nil, func(c *chat.Chat) (minutes.Header, error) {
-		first, base = max(c.Log.First, 1), c.Log.Base
+		first, base = max(c.Log().First(), 1), c.Log().Base()
 		return minutes.Header{Format: minutes.Format, Chat: id.String(), Title: r.feed.Build(c).Title, People: peopleIn(c)}, nil
 	})
 	if err != nil {
@@ -51,7 +51,7 @@ func (cs calls) Minutes(ctx context.Context, id demes.ChatID, part minutes.Part)
 		}
 	}
 	changes, err := ask(ctx, r, nil, func(c *chat.Chat) (map[uint64][]demes.ChangeView, error) {
-		return maps.Collect(c.Changes.Between(header.After.Index, header.After.Index+uint64(len(entries)))), nil
+		return maps.Collect(c.Changes().Between(header.After.Index, header.After.Index+uint64(len(entries)))), nil
 	})
 	if err != nil {
 		return nil, err

@@ -27,10 +27,10 @@ func (o offerer) Status(ctx context.Context, id demes.ChatID, key [32]byte, invi
 		return invites.Cancelled, nil
 	}
 	return ask(ctx, r, nil, func(c *chat.Chat) (invites.Status, error) {
-		switch why := c.Membership.Cancelled(key); {
+		switch why := c.Membership().Cancelled(key); {
 		case why == nil:
 			return invites.Valid, nil
-		case why.GetRemoval() && !c.WasRemoved(invited) && c.State.MayInvite(c.Self):
+		case why.GetRemoval() && !c.WasRemoved(invited) && c.State().MayInvite(c.Self()):
 			return invites.Renewable, nil
 		}
 		return invites.Cancelled, nil

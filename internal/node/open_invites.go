@@ -28,17 +28,17 @@ func (cs calls) Invites(ctx context.Context, id demes.ChatID) ([]demes.OpenInvit
 	}
 	named := cs.offers.Names()
 	return ask(ctx, r, func(c *chat.Chat, now demes.Now) error {
-		c.Now = now // a quiet chat has not looked at the clock for long
+		c.At(now) // a quiet chat has not looked at the clock for long
 		return nil
 	}, func(c *chat.Chat) (out []demes.OpenInviteView, _ error) {
 		if c.Gone() {
 			return nil, nil // it does not hear what becomes of them
 		}
-		for _, i := range c.Membership.Invites() {
+		for _, i := range c.Membership().Invites() {
 			out = append(out, demes.OpenInviteView{
 				ID: invites.ID(i.Key), By: demes.Peer{Device: i.Author.String(), Name: c.Name(i.Author)}, UsesLeft: int(i.UsesLeft),
 				ExpiresAt: time.UnixMilli(i.NotAfter).UTC(), History: i.History, Keeper: i.Keeper,
-				For: named[i.Key], CanCancel: c.Membership.MayRevoke(c.Self, i.Author),
+				For: named[i.Key], CanCancel: c.Membership().MayRevoke(c.Self(), i.Author),
 			})
 		}
 		return out, nil
@@ -49,12 +49,12 @@ func (cs calls) Invites(ctx context.Context, id demes.ChatID) ([]demes.OpenInvit
 // it hears of it.
 func (cs calls) CancelInvite(ctx context.Context, id demes.ChatID, invite string) error {
 	return cs.actIn(ctx, id, func(c *chat.Chat, now demes.Now) error {
-		open := c.Membership.Invites()
+		open := c.Membership().Invites()
 		at := slices.IndexFunc(open, func(i membership.Invite) bool { return invites.ID(i.Key) == invite })
 		if at < 0 {
 			return demes.Problem(demes.CodeUnknownInvite, "There is no such open link",
 				"It may be used up, expired or cancelled already. See the open links with: demes invites.")
 		}
-		return c.Membership.CancelInvite(now, open[at])
+		return c.At(now).Membership().CancelInvite(open[at])
 	})
 }

@@ -118,11 +118,11 @@ func (p *publisher) look() {
 	}
 	for _, r := range p.runners() {
 		r.inbox.putCall(&call{done: make(chan struct{}), do: func(c *chat.Chat, now demes.Now) error {
-			me := c.State.Members[p.me.Device]
+			me := c.State().Members[p.me.Device]
 			if me == nil || !lacks(me.Addresses, addresses) && (what == newPlaces || !lacks(addresses, me.Addresses)) {
 				return nil
 			}
-			return c.Outbox.Rename(now, me.Name, addresses)
+			return c.At(now).Outbox().Rename(me.Name, addresses)
 		}})
 	}
 }

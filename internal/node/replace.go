@@ -21,8 +21,10 @@ func (cs *chats) replace(ctx context.Context, old *runner, c *chat.Chat, stayed 
 	old.halt()
 	saved, err := cs.store.Load(old.id)
 	if err == nil {
-		c.Inherit(saved, stayed)
-		r := newRunner(cs.services, c.ChatID, c)
+		err = c.Inherit(saved, stayed)
+	}
+	if err == nil {
+		r := newRunner(cs.services, c.ChatID(), c)
 		r.files.restore(saved) // the files of an earlier membership go with their messages
 		if stayed {
 			r.keys.restore(saved)

@@ -222,7 +222,9 @@ func (r *runner) turn() (did bool) {
 		calls := slices.ContainsFunc(r.calls, func(c *call) bool { return !c.quiet })
 		out, any := r.chat.Output()
 		if any && !r.complete(&out) {
-			r.stall(pending(r.unstored.why))
+			if r.broken == nil {
+				r.stall(pending(r.unstored.why))
+			}
 			return true
 		}
 		r.noteKnocks(r.chat) // before the callers are answered: somebody may knock right then
@@ -235,7 +237,7 @@ func (r *runner) turn() (did bool) {
 		r.noteKnocks(r.chat)
 		did = did || any || calls
 		if !any {
-			r.visits.start(r, r.chat.Recovery.Visits())
+			r.visits.start(r, r.chat.Recovery().Visits())
 			r.feed.Update(r.chat)
 			return did
 		}
@@ -289,6 +291,10 @@ func (r *runner) complete(out *session.Output) bool {
 // false if the output could not be stored: then the same output is tried first from now on, and
 // nothing was acknowledged (promise D1).
 func (r *runner) carryOut(out *session.Output) bool {
+	if out.Err != nil {
+		r.breakDown(out.Err)
+		return false
+	}
 	if out.Batch != nil {
 		if slices.ContainsFunc(r.calls, func(c *call) bool { return c.do != nil }) {
 			out.Batch.Relaxed = false // the callers are told that it is stored
@@ -489,7 +495,7 @@ func (r *runner) moved() {
 
 // noteCrowd notes whether the user writes faster than the group can follow.
 func (r *runner) noteCrowd() {
-	crowded := r.chat.Outbox.IsCrowded()
+	crowded := r.chat.Outbox().IsCrowded()
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	switch {

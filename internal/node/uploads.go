@@ -99,5 +99,5 @@ func sendStored(c *chat.Chat, now demes.Now, files []storedFile, text string, re
 	for _, f := range files {
 		list = append(list, f.File)
 	}
-	return c.Outbox.SendFiles(now, list, app, text, replyTo, key)
+	return c.At(now).Outbox().SendFiles(list, app, text, replyTo, key)
 }

@@ -13,13 +13,13 @@ func goOn(t *testing.T, w *World, by *Node) {
 	t.Helper()
 	var without []demes.DeviceID
 	for _, n := range w.Nodes {
-		if !n.up && by.chat.State.Members[n.ID] != nil {
+		if !n.up && by.chat.State().Members[n.ID] != nil {
 			without = append(without, n.ID)
 		}
 	}
 	w.Run(5_000)
 	by.input(func() {
-		if err := by.chat.Recovery.Continue(by.clock(), without); err != nil {
+		if err := by.chat.At(by.clock()).Recovery().Continue(without); err != nil {
 			t.Error(err)
 		}
 	})
@@ -92,7 +92,7 @@ func TestTwoWhoGoOnAloneMeet(t *testing.T) {
 			w.Partition(a.index)
 			w.Run(5_000)
 			for _, n := range []*Node{a, b} {
-				n.input(func() { _ = n.chat.Recovery.Continue(n.clock(), nil) })
+				n.input(func() { _ = n.chat.At(n.clock()).Recovery().Continue(nil) })
 				_ = n.Say("alone with " + n.Name)
 			}
 			w.Run(20_000)

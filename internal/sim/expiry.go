@@ -43,8 +43,8 @@ type watched struct {
 // SetTimer has this node's user set the time after which messages disappear.
 func (n *Node) SetTimer(seconds int64) {
 	n.input(func() {
-		if n.chat != nil && n.chat.Outbox.SetSettings(n.clock(), demes.SettingsView{DisappearAfterS: seconds}) == nil {
-			n.world.check.expiry.used, n.setTimer = true, n.chat.Outbox.LastOwn()
+		if n.chat != nil && n.chat.At(n.clock()).Outbox().SetSettings(demes.SettingsView{DisappearAfterS: seconds}) == nil {
+			n.world.check.expiry.used, n.setTimer = true, n.chat.Outbox().LastOwn()
 			n.world.trace(n, "sets timer", "")
 		}
 	})
@@ -53,20 +53,20 @@ func (n *Node) SetTimer(seconds int64) {
 // Edit has this node's user edit a message of theirs.
 func (n *Node) Edit(id demes.EventID, text string) {
 	n.input(func() {
-		if n.chat == nil || n.isGone(id) || n.chat.Outbox.Edit(n.clock(), id, text) != nil {
+		if n.chat == nil || n.isGone(id) || n.chat.At(n.clock()).Outbox().Edit(id, text) != nil {
 			return
 		}
 		c := &n.world.check
 		c.texts[id] = append(c.texts[id], text)
 		if at := slices.IndexFunc(c.expiry.texts, func(t timed) bool { return t.id == id }); at >= 0 {
-			c.watch(timed{demes.EventID{Device: n.ID, Seq: n.chat.Outbox.LastOwn()}, c.expiry.texts[at].after, id})
+			c.watch(timed{demes.EventID{Device: n.ID, Seq: n.chat.Outbox().LastOwn()}, c.expiry.texts[at].after, id})
 		}
 	})
 }
 
 // isGone reports whether a node shows a message as deleted. A real one refuses to change it then.
 func (n *Node) isGone(id demes.EventID) bool {
-	if view, unsettled := n.chat.Contents.Find(id); unsettled {
+	if view, unsettled := n.chat.Contents().Find(id); unsettled {
 		return view.Deleted
 	}
 	return !n.disk.Has(id) || n.shows(id).Deleted
@@ -76,7 +76,7 @@ func (n *Node) isGone(id demes.EventID) bool {
 // that is while a change of their own is under way.
 func (c *checker) saidUnder(n *Node, id demes.EventID) {
 	c.expiry.texts = slices.DeleteFunc(c.expiry.texts, func(t timed) bool { return t.id == id || t.of == id }) // a crash took it
-	if after := n.chat.State.Settings.DisappearAfter; after > 0 && n.chat.State.Members[n.ID].LastSeq >= n.setTimer {
+	if after := n.chat.State().Settings.DisappearAfter; after > 0 && n.chat.State().Members[n.ID].LastSeq >= n.setTimer {
 		c.watch(timed{id: id, after: after})
 	}
 }

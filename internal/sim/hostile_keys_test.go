@@ -40,7 +40,7 @@ func keyBesieged(t *testing.T, seed uint64, planted planted.Bugs) (*World, *keyV
 	settleQuiet(t, w)
 	for w.Nodes[3] == w.Host() {
 		host := w.Host()
-		host.input(func() { _ = host.chat.Hosting.Handover(host.clock(), &w.Nodes[0].ID) })
+		host.input(func() { _ = host.chat.At(host.clock()).Hosting().Handover(&w.Nodes[0].ID) })
 		w.Run(2_000)
 	}
 	settleQuiet(t, w)
@@ -231,7 +231,7 @@ func (v *keyVillain) plays(a keyAttack) (problem string) {
 	first := v.fold.Head.Index
 	a.do(v)
 	w.Run(3_000)
-	if now := w.Up()[0].chat.State; len(now.Members) != members || now.Epoch != epoch {
+	if now := w.Up()[0].chat.State(); len(now.Members) != members || now.Epoch != epoch {
 		return fmt.Sprintf("seed %d: %d members in epoch %d, want %d in %d", w.Seed, len(now.Members), now.Epoch, members, epoch)
 	}
 	w.Nodes[4].loseKeys(t) // and an honest commit still wins its epoch
@@ -438,7 +438,7 @@ func commitAttacks() []keyAttack {
 		}, nil), void: ledger.VoidKeys},
 		{name: "adds who has no invite, where admins invite", do: func(v *keyVillain) {
 			founder := v.world.Nodes[0]
-			if err := founder.chat.Outbox.SetSettings(founder.clock(), demes.SettingsView{AdminsInvite: true}); err != nil {
+			if err := founder.chat.At(founder.clock()).Outbox().SetSettings(demes.SettingsView{AdminsInvite: true}); err != nil {
 				v.t.Fatal(err)
 			}
 			founder.turn()

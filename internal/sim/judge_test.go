@@ -97,7 +97,7 @@ func (w *World) outside(views map[*Node]*demes.ChatView) (out []*Node) {
 	members := w.members()
 	for _, n := range w.Up() {
 		v := views[n]
-		with := v != nil && slices.Contains(members, n) && v.Generation == members[0].chat.State.Head.Line && v.Host != nil && v.Keys.State == demes.KeysGood
+		with := v != nil && slices.Contains(members, n) && v.Generation == members[0].chat.State().Head.Line && v.Host != nil && v.Keys.State == demes.KeysGood
 		if (!with || v.Apart != nil || v.Problem != nil || len(v.CanContinue) > 0) && !w.isToldOut(n) {
 			out = append(out, n)
 		}
@@ -107,7 +107,7 @@ func (w *World) outside(views map[*Node]*demes.ChatView) (out []*Node) {
 
 // isToldOut reports whether a node was removed, and its page says that it needs a new invite.
 func (w *World) isToldOut(n *Node) bool {
-	return n.chat != nil && n.chat.Recovery.LeftBehind() && w.isShutOut(n)
+	return n.chat != nil && n.chat.Recovery().LeftBehind() && w.isShutOut(n)
 }
 
 // partFromStrangers stops the devices that cannot reach the others, even through third ones: nobody
@@ -119,7 +119,7 @@ func (w *World) partFromStrangers(waited int64, mark func(string)) {
 	near := []*Node{w.furthest()}
 	for i := 0; i < len(near); i++ {
 		for _, n := range w.Up() {
-			if !slices.Contains(near, n) && (n.chat.State.Includes(near[i].ID) || near[i].chat.State.Includes(n.ID)) {
+			if !slices.Contains(near, n) && (n.chat.State().Includes(near[i].ID) || near[i].chat.State().Includes(n.ID)) {
 				near = append(near, n)
 			}
 		}

@@ -63,7 +63,7 @@ func (r *rare) keyFault(w *World, what string, n *Node) error {
 	case "return": // whoever is out
 		for _, n := range w.Nodes[1:] {
 			if n.chat != nil && n.up && n.writing == nil && n.isOut() && w.Nodes[0].chat != nil && w.Nodes[0].isOutOf(n) {
-				n.wrote = w.Nodes[0].chat.State.Gone[n.ID].LastSeq
+				n.wrote = w.Nodes[0].chat.State().Gone[n.ID].LastSeq
 				n.forget()
 				w.leavers--
 				r.mark("a member returned")
@@ -84,13 +84,13 @@ func (w *World) othersStay(n *Node) bool {
 
 // isOut reports whether the node knows that it is no member any more.
 func (n *Node) isOut() bool {
-	phase := n.chat.Phase
+	phase := n.chat.Phase()
 	return phase == demes.PhaseLeft || phase == demes.PhaseRemoved
 }
 
 // isOutOf reports whether another node is no member by this one's log.
 func (n *Node) isOutOf(other *Node) bool {
-	f := n.chat.State
+	f := n.chat.State()
 	_, was := f.Gone[other.ID]
 	return was && f.Members[other.ID] == nil
 }

@@ -58,7 +58,7 @@ func (w *World) probe(m *meter, a, b *Node) {
 			sample, _ := m.Report()
 			micro := func(ms float64) int64 { return int64(math.Round(ms * 1000)) }
 			a.input(func() {
-				a.chat.Hosting.Latency(a.clock(), b.ID, micro(sample.P50), micro(sample.P95), uint32(sample.Loss*1e6), false)
+				a.chat.At(a.clock()).Hosting().Latency(b.ID, micro(sample.P50), micro(sample.P95), uint32(sample.Loss*1e6), false)
 			})
 		}
 	}

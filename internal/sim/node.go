@@ -161,7 +161,11 @@ func (n *Node) turn() {
 	begun := time.Now()
 	out, more := n.chat.Output()
 	n.spent += time.Since(begun)
-	if asked := n.chat.Hosting.Surveys(); asked != n.surveys {
+	if out.Err != nil { // simulated disks can always be read
+		n.world.check.fail("%s: %v", n.Name, out.Err)
+		return
+	}
+	if asked := n.chat.Hosting().Surveys(); asked != n.surveys {
 		n.surveys = asked
 		n.survey()
 	}
@@ -321,7 +325,7 @@ func (n *Node) measure(other *Node) {
 		return
 	}
 	us := 2 * l.delay * 1000
-	n.input(func() { n.chat.Hosting.Latency(n.clock(), other.ID, us, us+us/10, 0, false) })
+	n.input(func() { n.chat.At(n.clock()).Hosting().Latency(other.ID, us, us+us/10, 0, false) })
 }
 
 // goOn has the node's user go on without those that are gone for good, if the chat
@@ -330,14 +334,14 @@ func (n *Node) goOn() {
 	n.input(func() {
 		var without []demes.DeviceID
 		for _, other := range n.world.Nodes {
-			if n.chat == nil || n.chat.State.Members[other.ID] == nil {
+			if n.chat == nil || n.chat.State().Members[other.ID] == nil {
 				continue
 			}
-			if left := n.chat.Peer(other.ID).Goodbye; left || n.world.lost[other] {
+			if left := n.chat.Peer(other.ID).Goodbye(); left || n.world.lost[other] {
 				without = append(without, other.ID)
 			}
 		}
-		if n.chat != nil && n.chat.Recovery.Continue(n.clock(), without) == nil {
+		if n.chat != nil && n.chat.At(n.clock()).Recovery().Continue(without) == nil {
 			n.world.trace(n, "goes on", fmt.Sprintf("without %d", len(without)))
 		}
 	})
@@ -363,7 +367,7 @@ func (n *Node) Say(text string) error {
 			return
 		}
 		var id demes.EventID
-		id, err = n.chat.Outbox.SendText(n.clock(), text, nil, "")
+		id, err = n.chat.At(n.clock()).Outbox().SendText(text, nil, "")
 		if err == nil {
 			n.Sent = append(n.Sent, id)
 			n.world.check.said(n, id, text)

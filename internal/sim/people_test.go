@@ -32,7 +32,7 @@ func (w *World) comesIn(late, old *Node, door int) {
 	w.ask(late, door, ask)
 }
 
-func in(n *Node) bool { return n.chat != nil && n.chat.Phase == demes.PhaseLive }
+func in(n *Node) bool { return n.chat != nil && n.chat.Phase() == demes.PhaseLive }
 
 // TestOneOfTwoGetsANewLaptop: the other one need not do anything: the new device says
 // that the old one is gone.
@@ -50,7 +50,7 @@ func TestOneOfTwoGetsANewLaptop(t *testing.T) {
 			if !w.Until(60_000, func() bool { return in(late) && w.Settled() }) {
 				t.Fatalf("not back in after a minute\n%s%v", w.Describe(), w.Err())
 			}
-			if stays.chat.State.Members[old.ID] != nil {
+			if stays.chat.State().Members[old.ID] != nil {
 				t.Error("the old device is a member still")
 			}
 			able(t, w, stays)
@@ -72,7 +72,7 @@ func TestAStolenDeviceIsRevoked(t *testing.T) {
 			stolen := w.Nodes[1]
 			if votes {
 				host := w.Host()
-				host.input(func() { _ = host.chat.Hosting.Handover(host.clock(), &stolen.ID) })
+				host.input(func() { _ = host.chat.At(host.clock()).Hosting().Handover(&stolen.ID) })
 				if !w.Until(20_000, func() bool { return w.Host() == stolen }) {
 					t.Fatal("the device to be stolen does not host", w.Describe())
 				}
@@ -82,7 +82,7 @@ func TestAStolenDeviceIsRevoked(t *testing.T) {
 			w.Run(30_000)
 			var err error
 			second.input(func() { err = second.chat.Remove(second.clock(), stolen.ID) })
-			if !w.Until(60_000, func() bool { return w.Settled() && w.Nodes[0].chat.State.Members[stolen.ID] == nil }) || err != nil {
+			if !w.Until(60_000, func() bool { return w.Settled() && w.Nodes[0].chat.State().Members[stolen.ID] == nil }) || err != nil {
 				t.Fatalf("not revoked after a minute: %v\n%s", err, w.Describe())
 			}
 			able(t, w, second)
@@ -137,15 +137,15 @@ func TestTheFounderLeaves(t *testing.T) {
 	w.Run(10_000)
 	founder := w.Nodes[0]
 	founder.input(func() {
-		_ = founder.chat.Outbox.SetSettings(founder.clock(), demes.SettingsView{AdminsInvite: true})
+		_ = founder.chat.At(founder.clock()).Outbox().SetSettings(demes.SettingsView{AdminsInvite: true})
 	})
 	w.Run(2_000)
 	founder.input(func() { _ = founder.chat.Leave(founder.clock()) })
-	if !w.Until(60_000, func() bool { h := w.Host(); return h != nil && h.chat.State.Members[founder.ID] == nil }) {
+	if !w.Until(60_000, func() bool { h := w.Host(); return h != nil && h.chat.State().Members[founder.ID] == nil }) {
 		t.Fatal("the founder is not taken out", w.Describe())
 	}
 	w.Run(5_000)
-	f := w.Host().chat.State
+	f := w.Host().chat.State()
 	if f.Members[f.Founder] == nil || f.Members[f.Founder].Role != demes.RoleFounder {
 		t.Fatal("nobody has the founder's role")
 	}
@@ -157,7 +157,7 @@ func TestTheFounderLeaves(t *testing.T) {
 	}
 	w.removed[troll.ID] = true
 	heir.turn()
-	if !w.Until(20_000, func() bool { return heir.chat.State.Members[troll.ID] == nil }) {
+	if !w.Until(20_000, func() bool { return heir.chat.State().Members[troll.ID] == nil }) {
 		t.Fatal("the troll is a member still", w.Describe())
 	}
 }
@@ -175,13 +175,13 @@ func TestAClockThatWasWrongOnce(t *testing.T) {
 	w.Join(2)
 	w.Until(20_000, func() bool { return len(w.Up()) == 3 })
 	w.Run(1_000)
-	w.Nodes[0].input(func() { _ = w.Nodes[0].chat.Hosting.Start(w.Nodes[0].clock()) })
+	w.Nodes[0].input(func() { _ = w.Nodes[0].chat.At(w.Nodes[0].clock()).Hosting().Start() })
 	if !w.Until(20_000, func() bool { return w.Live(0) && w.Live(1) && w.Live(2) && w.Host() != nil }) {
 		t.Fatal("not started", w.Describe())
 	}
 	_ = w.Nodes[1].Say("what time is it?")
 	settle(t, w, 10_000)
-	if ahead := w.Nodes[0].chat.State.LogMs - w.now - epoch; ahead > day {
+	if ahead := w.Nodes[0].chat.State().LogMs - w.now - epoch; ahead > day {
 		t.Errorf("log time is %d days ahead", ahead/day)
 	}
 }

@@ -56,7 +56,7 @@ func TestHandoverToAMemberThatAnotherNames(t *testing.T) {
 		rest := others(w, w.Host())
 		to := rest[0]
 		rest[1].input(func() {
-			if err := rest[1].chat.Hosting.Handover(rest[1].clock(), &to.ID); err != nil {
+			if err := rest[1].chat.At(rest[1].clock()).Hosting().Handover(&to.ID); err != nil {
 				t.Error(err)
 			}
 		})
@@ -74,7 +74,7 @@ func TestHostThatLeavesHandsOverFirst(t *testing.T) {
 			w := live(t, seed, n, lan)
 			settleQuiet(t, w)
 			host := w.Host()
-			host.input(func() { host.chat.Hosting.Depart(host.clock()) })
+			host.input(func() { host.chat.At(host.clock()).Hosting().Depart() })
 			moved := func() bool { return w.Host() != nil && w.Host() != host }
 			if !w.Until(3_000, moved) {
 				t.Fatalf("seed %d: of %d, nobody took over from the host that goes\n%s", seed, n, w.Describe())
@@ -95,13 +95,13 @@ func TestMemberWhoLeavesIsRemovedAndTheRestGoOn(t *testing.T) {
 	gone.input(func() { _ = gone.chat.Leave(gone.clock()) })
 	removed := func() bool {
 		host := w.Host()
-		return host != nil && host.chat.State.Members[gone.ID] == nil && len(host.chat.State.Council) == 3
+		return host != nil && host.chat.State().Members[gone.ID] == nil && len(host.chat.State().Council) == 3
 	}
 	if !w.Until(60_000, removed) {
 		t.Fatalf("the leaver is still a member\n%s", w.Describe())
 	}
-	if gone.chat.Phase != demes.PhaseLeft && gone.chat.Phase != demes.PhaseRemoved {
-		t.Errorf("the leaver's phase is %s", gone.chat.Phase)
+	if gone.chat.Phase() != demes.PhaseLeft && gone.chat.Phase() != demes.PhaseRemoved {
+		t.Errorf("the leaver's phase is %s", gone.chat.Phase())
 	}
 	if err := gone.Say("one more thing"); err == nil {
 		t.Error("the leaver could write")
@@ -118,7 +118,7 @@ func TestTheCouncilStaysAtThree(t *testing.T) {
 		t.Helper()
 		voters := func() int {
 			if host := w.Host(); host != nil {
-				return len(host.chat.State.Council)
+				return len(host.chat.State().Council)
 			}
 			return 0
 		}
@@ -155,7 +155,7 @@ func TestMinorityGoesOnProvisionallyAndMerges(t *testing.T) {
 			w.Run(200)
 		}
 		small := w.Nodes[0].chat
-		if small.Mode != demes.ModeProvisional || len(small.Contents.Unsettled()) == 0 {
+		if small.Mode() != demes.ModeProvisional || len(small.Contents().Unsettled()) == 0 {
 			t.Fatalf("seed %d: the minority is not provisional\n%s", seed, w.Describe())
 		}
 		if text := small.View().WaitingText; text == "" {
@@ -163,7 +163,7 @@ func TestMinorityGoesOnProvisionallyAndMerges(t *testing.T) {
 		}
 		w.Partition()
 		settle(t, w, 15_000)
-		if got := w.Nodes[4].chat.State.Position; got != 10 {
+		if got := w.Nodes[4].chat.State().Position; got != 10 {
 			t.Fatalf("seed %d: position %d, want 10", seed, got)
 		}
 	}

@@ -131,10 +131,10 @@ func (r *rare) kept(w *World, n *Node, b *journal.Batch) {
 // look notes what the world has come to.
 func (r *rare) look(w *World, before map[*Node]*ledger.State) {
 	for _, n := range w.Up() {
-		if n.chat.Mode == demes.ModeProvisional {
+		if n.chat.Mode() == demes.ModeProvisional {
 			r.mark("provisional")
 		}
-		f, old := n.chat.State, before[n]
+		f, old := n.chat.State(), before[n]
 		switch {
 		case old == nil:
 		case f.Head.Line == old.Head.Line:
@@ -172,7 +172,7 @@ func (r *rare) remove(w *World, n *Node, what string) {
 		return
 	}
 	founder.input(func() {
-		if founder.chat.State.Members[n.ID] != nil && founder.Remove(n) == nil {
+		if founder.chat.State().Members[n.ID] != nil && founder.Remove(n) == nil {
 			w.leavers++
 			r.mark(what)
 		}
@@ -186,7 +186,7 @@ func (r *rare) one(w *World, what string, step int) error {
 		r.remove(w, n, "a member removed")
 	case "rename":
 		if n.up && n.chat != nil {
-			n.input(func() { _ = n.chat.Outbox.Rename(n.clock(), fmt.Sprint(n.Name, " ", step), nil) })
+			n.input(func() { _ = n.chat.At(n.clock()).Outbox().Rename(fmt.Sprint(n.Name, " ", step), nil) })
 		}
 	case "invites":
 		if n.up && n.chat != nil {
@@ -194,17 +194,17 @@ func (r *rare) one(w *World, what string, step int) error {
 				for range 1 + w.Rand.IntN(8) {
 					r.keys++
 					public := key(w.Seed, 5000+r.keys).Public().(ed25519.PublicKey)
-					_, _ = n.chat.Outbox.Invite(n.clock(), public, 1+uint32(w.Rand.IntN(3)), 1+w.Rand.Int64N(100_000), w.Rand.IntN(2) == 0)
+					_, _ = n.chat.At(n.clock()).Outbox().Invite(public, 1+uint32(w.Rand.IntN(3)), 1+w.Rand.Int64N(100_000), w.Rand.IntN(2) == 0)
 				}
 			})
 		}
 	case "pause":
 		if n.up && n.chat != nil {
-			line := n.chat.State.Head.Line
+			line := n.chat.State().Head.Line
 			n.Pause()
 			w.Run(15_000 + w.Rand.Int64N(40_000))
 			for _, other := range w.Up() {
-				if other.chat.State.Head.Line != line && n.chat != nil && n.chat.State.Head.Line == line {
+				if other.chat.State().Head.Line != line && n.chat != nil && n.chat.State().Head.Line == line {
 					r.mark("a pause across lines")
 					break
 				}

@@ -27,7 +27,7 @@ type removal struct {
 
 // Remove has a node's user remove another node. It must be called in an input of that node.
 func (n *Node) Remove(other *Node) error {
-	w, after := n.world, n.chat.Outbox.LastOwn()
+	w, after := n.world, n.chat.Outbox().LastOwn()
 	if err := n.chat.Remove(n.clock(), other.ID); err != nil {
 		return err
 	}
@@ -107,7 +107,7 @@ func (c *checker) carriedOut(members []*Node) {
 func (w *World) relink(n, door *Node, ask *wire.JoinAsk) *wire.JoinAsk {
 	body, _, err := wire.OpenJoin(ask.GetRequest())
 	key, invited := wire.Bytes32(body.GetInviteKey())
-	knows := func(m *Node) bool { return m.chat != nil && m.chat.Membership.Cancelled(key).GetRemoval() }
+	knows := func(m *Node) bool { return m.chat != nil && m.chat.Membership().Cancelled(key).GetRemoval() }
 	made := func(r *removal) bool { return r.of == w.links[string(key[:])] }
 	if err != nil || !invited || !slices.ContainsFunc(w.Nodes, knows) && !slices.ContainsFunc(w.check.removals, made) {
 		return ask
@@ -146,8 +146,8 @@ func (w *World) pester(secret []byte) {
 			if d == x || d.chat == nil || x.links[d.ID].cut {
 				continue
 			}
-			reveal := &wire.RevealAsk{From: max(d.chat.State.Head.Index, 32) - 31, To: 1 << 20}
-			x.send(session.Outgoing{To: d.ID, Frame: &wire.Frame{Chat: w.Chat[:], Line: x.chat.State.Head.Line, Kind: &wire.Frame_RevealAsk{RevealAsk: reveal}}})
+			reveal := &wire.RevealAsk{From: max(d.chat.State().Head.Index, 32) - 31, To: 1 << 20}
+			x.send(session.Outgoing{To: d.ID, Frame: &wire.Frame{Chat: w.Chat[:], Line: x.chat.State().Head.Line, Kind: &wire.Frame_RevealAsk{RevealAsk: reveal}}})
 			d.input(func() {
 				for _, ask := range asks {
 					if d.chat != nil {

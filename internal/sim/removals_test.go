@@ -38,9 +38,9 @@ func removes(t *testing.T, by, x *Node) {
 }
 
 func renews(w *World, n *Node) {
-	epoch := n.chat.State.Epoch
-	n.input(func() { n.chat.Membership.RefreshWanted = true })
-	w.Until(10_000, func() bool { return n.chat.State.Epoch > epoch })
+	epoch := n.chat.State().Epoch
+	n.input(func() { n.chat.Membership().WantRefresh() })
+	w.Until(10_000, func() bool { return n.chat.State().Epoch > epoch })
 	w.Run(1_000)
 }
 
@@ -57,12 +57,12 @@ func removeApart(t *testing.T, seed uint64, s split, bugs planted.Bugs) error {
 	w.Run(30_000)
 	x, without := far[len(far)-1], []demes.DeviceID{}
 	for _, n := range far {
-		if without = append(without, n.ID); !n.chat.State.Votes(n.ID) {
+		if without = append(without, n.ID); !n.chat.State().Votes(n.ID) {
 			x = n // somebody without a vote, if there is one
 		}
 	}
-	a.input(func() { _ = a.chat.Recovery.Continue(a.clock(), without) })
-	if !w.Until(30_000, func() bool { return a.chat.State.Head.Line != 0 }) {
+	a.input(func() { _ = a.chat.At(a.clock()).Recovery().Continue(without) })
+	if !w.Until(30_000, func() bool { return a.chat.State().Head.Line != 0 }) {
 		t.Fatalf("she did not continue\n%s", w.Describe())
 	}
 	w.Run(15_000)
@@ -127,7 +127,7 @@ func TestWhatFollowsARemovalIsNotForTheRemoved(t *testing.T) {
 	startAll(t, []*Node{a, x})
 	w.Run(20_000)
 	startAll(t, []*Node{b})
-	if !w.Until(60_000, func() bool { return w.Settled() && !b.chat.State.IsMember(x.ID) }) {
+	if !w.Until(60_000, func() bool { return w.Settled() && !b.chat.State().IsMember(x.ID) }) {
 		t.Fatalf("%v\n%s", w.Err(), w.Describe())
 	}
 	said := a.Sent[len(a.Sent)-1]
@@ -142,11 +142,11 @@ func removeAsEarlier(t *testing.T, by, x *Node) {
 	t.Helper()
 	by.input(func() {
 		c := by.chat
-		if err := c.Membership.Remove(by.clock(), x.ID); err != nil {
+		if err := c.At(by.clock()).Membership().Remove(x.ID); err != nil {
 			t.Error(err)
 		}
-		c.Outbox.Unsigned, c.Outbox.LastSeq = nil, 0
-		c.Excluded.Reset()
+		c.Outbox().TakeAll()
+		c.Excluded().Reset()
 		c.Put("excluded", nil)
 	})
 	by.world.removed[x.ID] = true
@@ -184,7 +184,7 @@ func TestNobodyAdmitsWhomAnEarlierProgramHasRemoved(t *testing.T) {
 	w.Partition(0)
 	removeAsEarlier(t, a, x)
 	w.Run(100)
-	pending := a.chat.Pending.Logs[a.ID]
+	pending := a.chat.Pending().Logs[a.ID]
 	if len(pending) != 1 || !ledger.Removes(pending[0], x.ID) {
 		t.Fatalf("she has written %d events, want the commit alone", len(pending))
 	}
@@ -198,7 +198,7 @@ func TestNobodyAdmitsWhomAnEarlierProgramHasRemoved(t *testing.T) {
 	}
 	tries("while it is pending", door)
 	door.turn()
-	if !w.Until(30_000, func() bool { return x.chat.Phase == demes.PhaseRemoved }) {
+	if !w.Until(30_000, func() bool { return x.chat.Phase() == demes.PhaseRemoved }) {
 		t.Fatal(w.Describe())
 	}
 	w.Run(2_000)
@@ -208,7 +208,7 @@ func TestNobodyAdmitsWhomAnEarlierProgramHasRemoved(t *testing.T) {
 	}
 	startAll(t, rest)
 	tries("after a restart", rest...)
-	if _, open := door.chat.State.Invites[[32]byte(w.inviteKey(oldLink)[32:])]; open {
+	if _, open := door.chat.State().Invites[[32]byte(w.inviteKey(oldLink)[32:])]; open {
 		t.Error("the member has not revoked its own link")
 	}
 }

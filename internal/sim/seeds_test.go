@@ -203,7 +203,7 @@ func chaos(seed uint64, bugs Net, trace *strings.Builder, seen map[string]int) e
 func (w *World) lose(n int, r *rare) {
 	var council []demes.DeviceID
 	if far := w.furthest(); far != nil {
-		council = far.chat.State.Council
+		council = far.chat.State().Council
 	}
 	for _, i := range w.Rand.Perm(len(w.Nodes))[:n] {
 		if node := w.Nodes[i]; w.othersStay(node) {
@@ -279,7 +279,7 @@ func (w *World) misfortune(what, who int) error {
 		}
 	case 16, 17:
 		if host := w.Host(); host != nil && n.up {
-			host.input(func() { _ = host.chat.Hosting.Handover(host.clock(), &n.ID) })
+			host.input(func() { _ = host.chat.At(host.clock()).Hosting().Handover(&n.ID) })
 		}
 	case 19:
 		n.goOn()

@@ -55,15 +55,15 @@ func (c *checker) stillShown(n *Node) {
 		return
 	}
 	n.shown.shaken = false
-	aside, _ := n.chat.Contents.Aside()
+	aside, _ := n.chat.Contents().Aside()
 	listed := map[string]demes.MessageView{}
-	for _, v := range slices.Concat(aside, n.chat.Contents.Unsettled()) {
+	for _, v := range slices.Concat(aside, n.chat.Contents().Unsettled()) {
 		listed[v.ID] = v
 	}
 	for _, id := range slices.SortedFunc(maps.Keys(n.shown.texts), demes.EventID.Compare) {
 		view := listed[id.String()]
 		if entry, _, _ := n.disk.Event(n.disk.Chat, id); entry.Position != 0 {
-			view = n.chat.Contents.Message(entry)
+			view = n.chat.Contents().Message(entry)
 		}
 		if want := n.shown.texts[id]; view.Text != want && !view.Deleted && view.EditedAt == nil {
 			c.broke(S12, "%s has shown %s/%d as settled, and now shows %q for %q", n.Name, c.world.node(id.Device).Name, id.Seq, view.Text, want)

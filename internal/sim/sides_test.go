@@ -32,7 +32,7 @@ func cardOf(n *Node, found *wire.Event, line uint64) *wire.Card {
 // lose their links to it, so that their visits to it do not fail.
 func boast(n *Node, to ...*Node) *boaster {
 	w := n.world
-	b := &boaster{found: n.chat.Found, villain: &villain{Node: n, fold: n.chat.State}}
+	b := &boaster{found: n.chat.Found(), villain: &villain{Node: n, fold: n.chat.State()}}
 	n.Crash()
 	w.Run(1_000)
 	b.branch(b.fold.Head)
@@ -92,7 +92,7 @@ func TestNewStandsDoNotHoldUpContinuing(t *testing.T) {
 		v.say(victim, &wire.Frame{Kind: &wire.Frame_Lines{Lines: &wire.Lines{Continuations: [][]byte{raw}, Stands: []*wire.Stand{stand}}}})
 	})
 	goesOnWhenOffered(t, w, victim, lost)
-	if got := victim.chat.Lines.Stands[v.ID].N; got < 20 {
+	if got := victim.chat.Lines().Stands[v.ID].N; got < 20 {
 		t.Errorf("only %d stands have arrived", got)
 	}
 }
@@ -117,7 +117,7 @@ func TestASideWithoutALogDoesNotHoldUpContinuing(t *testing.T) {
 					victim.chat.Heard(victim.clock(), v.ID, wire.FastBeat, &wire.Hosting{Chat: w.Chat[:], Line: line, Term: 1, Host: host(v, lost)})
 				})
 			})
-			awaits(t, w, recovery.Patience, "the victim sets out", func() bool { return victim.chat.Moving })
+			awaits(t, w, recovery.Patience, "the victim sets out", func() bool { return victim.chat.Moving() })
 			goesOnWhenOffered(t, w, victim, lost)
 		})
 	}
@@ -155,7 +155,7 @@ func lateDoor(t *testing.T, settings demes.SettingsView) (*World, *boaster) {
 	w := atRest(t, 9, 4, lan.Planted)
 	founder, door := w.Nodes[0], w.addLate(1)[0]
 	w.comesInAt(door, founder)
-	founder.input(func() { _ = founder.chat.Outbox.SetSettings(founder.clock(), settings) })
+	founder.input(func() { _ = founder.chat.At(founder.clock()).Outbox().SetSettings(settings) })
 	chatter(t, w, "with the door", 1)
 	return w, boast(door, w.Nodes[1])
 }
@@ -172,9 +172,9 @@ func TestAStateThatCouldDoHarmNeedsConsent(t *testing.T) {
 	w, b := lateDoor(t, demes.SettingsView{})
 	founder, victim, x, door := w.Nodes[0], w.Nodes[1], w.Nodes[3], b.Node
 	removes(t, founder, x)
-	awaits(t, w, 60_000, "the removal", func() bool { return !victim.chat.State.IsMember(x.ID) && w.Settled() })
+	awaits(t, w, 60_000, "the removal", func() bool { return !victim.chat.State().IsMember(x.ID) && w.Settled() })
 	if w.leaveAlone(victim); !b.welcomes(victim, falseState{}) {
-		t.Fatalf("the true state is not entered: %+v\n%s", victim.chat.Recovery.Apart(), w.Describe())
+		t.Fatalf("the true state is not entered: %+v\n%s", victim.chat.Recovery().Apart(), w.Describe())
 	}
 	b.needConsent(t, victim, []falseState{
 		{name: "makes the door founder", alter: func(s *wire.State, of memberIn) {
@@ -221,13 +221,13 @@ func (b *boaster) isRefusedUntilAgreed(t *testing.T, n *Node, lie falseState) {
 	step := func(want demes.ApartStep) {
 		t.Helper()
 		b.world.Run(2_000)
-		awaits(t, b.world, recovery.Patience, "the step "+string(want), func() bool { return n.chat.Recovery.Apart() != nil && n.chat.Recovery.Apart().Step == want })
+		awaits(t, b.world, recovery.Patience, "the step "+string(want), func() bool { return n.chat.Recovery().Apart() != nil && n.chat.Recovery().Apart().Step == want })
 	}
 	if step(demes.ApartMoving); b.welcomes(n, lie) {
 		t.Fatal("it is entered unasked")
 	}
 	step(demes.ApartConfirm)
-	if err := n.chat.Recovery.JoinThem(n.clock()); err != nil {
+	if err := n.chat.At(n.clock()).Recovery().JoinThem(); err != nil {
 		t.Fatal(err)
 	}
 	if step(demes.ApartMoving); !b.welcomes(n, lie) {
@@ -252,19 +252,19 @@ func TestCardsOfOutsidersCountForNothing(t *testing.T) {
 	w := atRest(t, 10, 4, lan.Planted)
 	founder, n, member, x, outsider := w.Nodes[0], w.Nodes[1], w.Nodes[2], w.Nodes[3], newNode(w, 700)
 	removes(t, founder, x)
-	awaits(t, w, 20_000, "the removal", func() bool { return !n.chat.State.IsMember(x.ID) && w.Settled() })
+	awaits(t, w, 20_000, "the removal", func() bool { return !n.chat.State().IsMember(x.ID) && w.Settled() })
 	w.Run(15_000)
 	for _, other := range []*Node{founder, member, x} {
 		other.Crash()
 	}
-	found := n.chat.Found
+	found := n.chat.Found()
 	shows := func(from *Node, proof []byte) (answer *wire.Card, counts bool) {
 		card := cardOf(from, found, 5)
 		card.Proof, card.Followers, card.People = proof, 2, 9
 		for range 2 * session.FollowAfter / 500 {
 			n.input(func() { answer = n.chat.Ask(n.clock(), from.ID, "203.0.113.1", &wire.JoinAsk{Card: card}).GetCard() })
 			w.Run(500)
-			counts = counts || n.chat.Recovery.Apart() != nil || n.chat.Moving
+			counts = counts || n.chat.Recovery().Apart() != nil || n.chat.Moving()
 		}
 		return answer, counts
 	}
@@ -287,7 +287,7 @@ func TestCardsOfOutsidersCountForNothing(t *testing.T) {
 			t.Errorf("the card of %s counts: %v, and gets %v, want only the rank", from.Name, counts, answer)
 		}
 	}
-	if answer, counts := shows(member, wire.CardProof(found, member.ID)); !counts || answer.GetName() != n.Name || wire.GetHead(answer.GetHead()) != n.chat.State.Head {
+	if answer, counts := shows(member, wire.CardProof(found, member.ID)); !counts || answer.GetName() != n.Name || wire.GetHead(answer.GetHead()) != n.chat.State().Head {
 		t.Errorf("a member's card counts: %v, and gets %v", counts, answer)
 	}
 }

@@ -157,8 +157,8 @@ func (s *signatures) keyOf(n *Node, message []byte) (messageKey, error) {
 		}
 	}
 	readers := groupsOf(n.disk, header.Epoch)
-	if n.chat != nil && n.chat.Keys.Aside != nil {
-		readers = append(readers, n.chat.Keys.Aside)
+	if n.chat != nil && n.chat.Keys().Aside() != nil {
+		readers = append(readers, n.chat.Keys().Aside())
 	}
 	for _, reader := range readers {
 		sender, generation, err := reader.SealedWith(message)

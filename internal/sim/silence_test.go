@@ -69,7 +69,7 @@ func TestSilenceCostsNothingWhoeverIsOffline(t *testing.T) {
 func keepKeys(w *World) {
 	for _, n := range w.Up() {
 		if n.chat != nil {
-			n.chat.Keys.RefreshAt = 0
+			n.chat.Keys().SetRefreshAt(0)
 		}
 	}
 }
@@ -116,14 +116,14 @@ func TestMeasuringCostsASilentChatLittle(t *testing.T) {
 				}
 			}
 			w.Run((2*minutes + 1) * 60_000) // a first report is rough, and the second one corrects it
-			sent, head := 0, w.Host().chat.State.Head
+			sent, head := 0, w.Host().chat.State().Head
 			w.watch = func(n *Node, f session.Outgoing) {
 				if n.chat.IsHost() {
 					sent += len(wire.Marshal(f.Frame))
 				}
 			}
 			w.Run(minutes * 60_000)
-			if grown := w.Host().chat.State.Head.Index - head.Index; grown > 0 {
+			if grown := w.Host().chat.State().Head.Index - head.Index; grown > 0 {
 				t.Errorf("the log has grown by %d entries", grown)
 			}
 			if got := sent / (minutes * 60); got > c.bytesPerSecond {

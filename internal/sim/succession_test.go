@@ -70,7 +70,7 @@ func TestMessageToTheHostThatHasJustDiedIsSettledOnce(t *testing.T) {
 			}
 		}
 		settle(t, w, 8_000)
-		if got := rest[0].chat.State.Position; got != 5 {
+		if got := rest[0].chat.State().Position; got != 5 {
 			t.Fatalf("seed %d: position %d, want 5", seed, got)
 		}
 	}
@@ -92,7 +92,7 @@ func TestHostThatReturnsCatchesUp(t *testing.T) {
 			t.Fatal(err)
 		}
 		settle(t, w, 8_000)
-		if got := host.chat.State.Position; got != 20 {
+		if got := host.chat.State().Position; got != 20 {
 			t.Fatalf("seed %d: the returned host is at position %d, want 20", seed, got)
 		}
 	}
@@ -147,7 +147,7 @@ func TestAnybodyCanBeMadeHost(t *testing.T) {
 				continue
 			}
 			host.input(func() {
-				if err := host.chat.Hosting.Handover(host.clock(), &next.ID); err != nil {
+				if err := host.chat.At(host.clock()).Hosting().Handover(&next.ID); err != nil {
 					t.Errorf("seed %d: %v", seed, err)
 				}
 			})
@@ -187,7 +187,7 @@ func TestFallbackWhenNoMajorityExists(t *testing.T) {
 		second := w.Host()
 		second.Crash()
 		third := w.Up()[0]
-		if !w.Until(5_000, func() bool { return third.chat.Mode == demes.ModeProvisional }) {
+		if !w.Until(5_000, func() bool { return third.chat.Mode() == demes.ModeProvisional }) {
 			t.Fatalf("seed %d: the third does not say that it is provisional\n%s", seed, w.Describe())
 		}
 		for i := range 10 {
@@ -196,7 +196,7 @@ func TestFallbackWhenNoMajorityExists(t *testing.T) {
 			}
 			w.Run(50)
 		}
-		if got := len(third.chat.Contents.Unsettled()); got != 10 {
+		if got := len(third.chat.Contents().Unsettled()); got != 10 {
 			t.Fatalf("seed %d: %d provisional messages, want 10", seed, got)
 		}
 		for _, n := range []*Node{first, second} {
@@ -205,7 +205,7 @@ func TestFallbackWhenNoMajorityExists(t *testing.T) {
 			}
 		}
 		settle(t, w, 10_000)
-		if third.chat.Mode != demes.ModeSettled || third.chat.State.Position != 10 {
+		if third.chat.Mode() != demes.ModeSettled || third.chat.State().Position != 10 {
 			t.Fatalf("seed %d: not settled later\n%s", seed, w.Describe())
 		}
 	}
@@ -242,9 +242,9 @@ func TestJoinALiveChatWhileTheInviterIsAway(t *testing.T) {
 		w.Join(2)
 		w.Until(10_000, func() bool { return len(w.Up()) == 3 })
 		w.Run(1_000)
-		_ = w.Nodes[0].chat.Hosting.Start(w.Nodes[0].clock())
+		_ = w.Nodes[0].chat.At(w.Nodes[0].clock()).Hosting().Start()
 		w.Nodes[0].turn()
-		if !w.Until(10_000, func() bool { return w.Host() != nil && w.Host().chat.Phase == demes.PhaseLive }) {
+		if !w.Until(10_000, func() bool { return w.Host() != nil && w.Host().chat.Phase() == demes.PhaseLive }) {
 			t.Fatal(w.Describe())
 		}
 		secret := []byte("sixteen bytes !!")
@@ -266,7 +266,7 @@ func TestJoinALiveChatWhileTheInviterIsAway(t *testing.T) {
 		settle(t, w, 10_000)
 		w.Run(5_000)
 		newcomer, host := w.Nodes[3], w.Host()
-		host.input(func() { _ = host.chat.Hosting.Handover(host.clock(), &newcomer.ID) })
+		host.input(func() { _ = host.chat.At(host.clock()).Hosting().Handover(&newcomer.ID) })
 		if !w.Until(10_000, func() bool { return w.Host() == newcomer }) {
 			t.Fatalf("seed %d: the newcomer cannot become host\n%s", seed, w.Describe())
 		}
@@ -303,7 +303,7 @@ func TestAwayForLongerThanTheCouncilKeepsItsLog(t *testing.T) {
 		t.Fatal(err)
 	}
 	settle(t, w, 30_000)
-	if got := away.chat.State.Position; got != 6_000 {
+	if got := away.chat.State().Position; got != 6_000 {
 		t.Fatalf("position %d, want 6000", got)
 	}
 	_ = away.Say("I am back")
@@ -321,7 +321,7 @@ func TestDelayedDroppedDoubledAndReorderedMessages(t *testing.T) {
 		}
 		w.Net.Loss, w.Net.Duplicate, w.Net.Reorder, w.Net.Jitter = 0, 0, 0, 2
 		settle(t, w, 15_000)
-		if got := w.Nodes[0].chat.State.Position; got != 60 {
+		if got := w.Nodes[0].chat.State().Position; got != 60 {
 			t.Fatalf("seed %d: position %d, want 60", seed, got)
 		}
 	}
@@ -335,7 +335,7 @@ func TestTheNextInLineGetsAVote(t *testing.T) {
 		w.Run(30_000) // the council is complete
 		keepKeys(w)
 		host := w.Host()
-		next := w.Nodes[slices.IndexFunc(w.Nodes, func(n *Node) bool { return !host.chat.State.Votes(n.ID) })]
+		next := w.Nodes[slices.IndexFunc(w.Nodes, func(n *Node) bool { return !host.chat.State().Votes(n.ID) })]
 		costs := map[demes.DeviceID]int64{}
 		for _, n := range w.Nodes {
 			costs[n.ID] = 20

@@ -15,14 +15,14 @@ func TestTwoPassTheHostOn(t *testing.T) {
 			if host == nil {
 				t.Fatalf("seed %d: nobody hosts at move %d\n%s", seed, i, w.Describe())
 			}
-			host.input(func() { _ = host.chat.Hosting.Handover(host.clock(), nil) })
+			host.input(func() { _ = host.chat.At(host.clock()).Hosting().Handover(nil) })
 			_ = w.Nodes[i%2].Say(fmt.Sprint("move ", i))
 			if !w.Until(10_000, func() bool { next := w.Host(); return next != nil && next != host }) {
 				t.Fatalf("seed %d: the host did not move at move %d\n%s", seed, i, w.Describe())
 			}
 		}
 		settle(t, w, 10_000)
-		if len(w.Host().chat.Lines.Known) > 0 {
+		if len(w.Host().chat.Lines().Known) > 0 {
 			t.Fatalf("seed %d: somebody continued the chat without need\n%s", seed, w.Describe())
 		}
 	}
@@ -36,11 +36,11 @@ func TestAHandOverBetweenTwoIsInterrupted(t *testing.T) {
 		w.Run(30_000)
 		to = w.Host()
 		from = others(w, to)[0]
-		to.input(func() { _ = to.chat.Hosting.Handover(to.clock(), nil) })
+		to.input(func() { _ = to.chat.At(to.clock()).Hosting().Handover(nil) })
 		if w.Run(10_000); w.Host() != from {
 			t.Fatalf("the first hand-over failed\n%s", w.Describe())
 		}
-		from.input(func() { _ = from.chat.Hosting.Handover(from.clock(), nil) })
+		from.input(func() { _ = from.chat.At(from.clock()).Hosting().Handover(nil) })
 		w.Run(after)
 		return w, from, to
 	}
@@ -52,7 +52,7 @@ func TestAHandOverBetweenTwoIsInterrupted(t *testing.T) {
 			_ = to.Say("are you there?")
 			w.Partition()
 			settle(t, w, 30_000)
-			if len(to.chat.Lines.Known) > 0 {
+			if len(to.chat.Lines().Known) > 0 {
 				t.Fatalf("the chat was continued without need\n%s", w.Describe())
 			}
 		})

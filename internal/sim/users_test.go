@@ -68,7 +68,7 @@ func (u *users) did(n *Node, what string) {
 func (u *users) offered(n *Node, v *demes.ChatView) (what string, do func()) {
 	w := u.world
 	for _, k := range v.Knocks {
-		if who := w.named(k.Device); who.chat != nil && who.chat.Recovery.Apart() != nil && who.chat.Recovery.Apart().Code == k.Code {
+		if who := w.named(k.Device); who.chat != nil && who.chat.Recovery().Apart() != nil && who.chat.Recovery().Apart().Code == k.Code {
 			return "decides on " + who.Name, func() { _ = n.chat.Decide(n.clock(), who.ID, !w.isShutOut(who)) }
 		}
 	}
@@ -80,12 +80,12 @@ func (u *users) offered(n *Node, v *demes.ChatView) (what string, do func()) {
 		for _, p := range v.CanContinue {
 			without = append(without, w.named(p.Device).ID)
 		}
-		return "continues", func() { _ = n.chat.Recovery.Continue(n.clock(), without) }
+		return "continues", func() { _ = n.chat.At(n.clock()).Recovery().Continue(without) }
 	}
 	other := w.named(v.Apart.People[0].Device)
 	switch v.Apart.Step {
 	case demes.ApartConfirm:
-		return "joins them", func() { n.agreed = n.chat.Recovery.JoinThem(n.clock()) == nil || n.agreed }
+		return "joins them", func() { n.agreed = n.chat.At(n.clock()).Recovery().JoinThem() == nil || n.agreed }
 	case demes.ApartKnocking:
 		return "knocks", nil
 	case demes.ApartInvite:

@@ -25,7 +25,7 @@ func (n *Node) visit() {
 		n.enterAgain(next)
 		return
 	}
-	for _, v := range n.chat.Recovery.Visits() {
+	for _, v := range n.chat.Recovery().Visits() {
 		if n.links[v.To] == nil {
 			continue
 		}
@@ -77,14 +77,16 @@ func (n *Node) question(to *Node, ask *wire.JoinAsk, answered func(*wire.JoinAns
 // enterAgain ends the chat of a node that has never left it, and goes on with another.
 func (n *Node) enterAgain(next *chat.Chat) {
 	w := n.world
-	w.trace(n, "enters", fmt.Sprint("again at ", next.State.Head))
-	n.next, n.before, n.timer, n.entered = nil, nil, 0, next.State.Head
+	w.trace(n, "enters", fmt.Sprint("again at ", next.State().Head))
+	n.next, n.before, n.timer, n.entered = nil, nil, 0, next.State().Head
 	n.life++
 	n.reentries++
 	delete(w.check.heads, n) // it may come in again below what it had settled
 	delete(w.check.named, n)
-	maps.DeleteFunc(w.check.own[n], func(id demes.EventID, _ bool) bool { return id.Seq <= next.State.Members[n.ID].LastSeq }) // settled there
-	next.Inherit(n.disk.Load(), true)
+	maps.DeleteFunc(w.check.own[n], func(id demes.EventID, _ bool) bool { return id.Seq <= next.State().Members[n.ID].LastSeq }) // settled there
+	if err := next.Inherit(n.disk.Load(), true); err != nil {
+		w.check.fail("%s cannot enter again: %v", n.Name, err)
+	}
 	n.begin(next)
 }
 
@@ -139,7 +141,7 @@ func (w *World) keepStrangersApart() {
 // reaches tells a node's chat that a member which it dials is there.
 func (n *Node) reaches(other *Node) {
 	if n.knows(other) {
-		n.input(func() { n.chat.Recovery.Reached(n.clock(), other.ID) })
+		n.input(func() { n.chat.At(n.clock()).Recovery().Reached(other.ID) })
 	}
 }
 
@@ -166,10 +168,10 @@ func (w *World) mayConnect(a, b *Node) bool {
 }
 
 // knows reports whether a node is in the chat, and has another one as a member or keeper.
-func (n *Node) knows(other *Node) bool { return !n.chat.Gone() && n.chat.State.Includes(other.ID) }
+func (n *Node) knows(other *Node) bool { return !n.chat.Gone() && n.chat.State().Includes(other.ID) }
 
 // knew reports whether it has the other one as a former member.
 func (n *Node) knew(other *Node) bool {
-	_, was := n.chat.State.Gone[other.ID]
+	_, was := n.chat.State().Gone[other.ID]
 	return was && !n.chat.Gone()
 }

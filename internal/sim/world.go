@@ -191,7 +191,7 @@ func (w *World) Found() error {
 	if err != nil {
 		return err
 	}
-	w.Chat = c.ChatID
+	w.Chat = c.ChatID()
 	n.begin(c)
 	return nil
 }
@@ -211,7 +211,7 @@ func (w *World) GoLive() error {
 	w.Run(1_000)
 	founder := w.Nodes[0]
 	var err error
-	founder.input(func() { err = founder.chat.Hosting.Start(founder.clock()) })
+	founder.input(func() { err = founder.chat.At(founder.clock()).Hosting().Start() })
 	started := func() bool {
 		for i := range w.Nodes {
 			if !w.Live(i) {
@@ -270,7 +270,7 @@ func (w *World) invite(i int, secret []byte, history bool) error {
 	}
 	n := w.Nodes[i]
 	w.links[string(key.Public().(ed25519.PublicKey))] = n
-	_, err = n.chat.Outbox.Invite(n.clock(), key.Public().(ed25519.PublicKey), 1000, 365*day, history) // longer than any clock here is wrong
+	_, err = n.chat.At(n.clock()).Outbox().Invite(key.Public().(ed25519.PublicKey), 1000, 365*day, history) // longer than any clock here is wrong
 	n.turn()
 	return err
 }
@@ -284,9 +284,9 @@ func (w *World) ask(n *Node, door int, request *wire.JoinAsk) {
 		d = up[w.Rand.IntN(len(up))]
 	}
 	if n.up && d.up && d.chat != nil && d.remembers(n) && !n.links[d.ID].cut {
-		d.chat.Membership.OpenLobby(d.clock(), true)
+		d.chat.At(d.clock()).Membership().OpenLobby(true)
 		answer := d.chat.Ask(d.clock(), n.ID, "127.0.0.1:1", request)
-		d.chat.Membership.OpenLobby(d.clock(), false)
+		d.chat.At(d.clock()).Membership().OpenLobby(false)
 		d.turn()
 		if answer.GetState() == wire.JoinAnswer_REFUSED && w.relinks {
 			request = w.relink(n, d, request)
@@ -312,9 +312,11 @@ func (w *World) ask(n *Node, door int, request *wire.JoinAsk) {
 				return
 			}
 			if !n.disk.Chat.IsZero() { // it was a member before
-				c.Inherit(n.disk.Load(), false)
+				if err := c.Inherit(n.disk.Load(), false); err != nil {
+					w.check.fail("joiner %s cannot enter: %v", n.Name, err)
+				}
 			}
-			n.entered = c.State.Head
+			n.entered = c.State().Head
 			w.welcome, w.entering = len(raw), time.Since(begun)
 			n.begin(c)
 			w.askUnlessStored(n, door, request)
@@ -338,7 +340,7 @@ func (w *World) askUnlessStored(n *Node, door int, request *wire.JoinAsk) {
 // remembers reports whether a node has all that another one settled before it left and forgot
 // everything. Otherwise it would let that one in as the member that it was, which is an old copy.
 func (n *Node) remembers(other *Node) bool {
-	m := n.chat.State.Members[other.ID]
+	m := n.chat.State().Members[other.ID]
 	return m == nil || m.LastSeq >= other.wrote
 }
 
@@ -351,13 +353,13 @@ const (
 // Live reports whether node i has the chat and it is live there.
 func (w *World) Live(i int) bool {
 	n := w.Nodes[i]
-	return n.up && n.chat != nil && n.chat.Phase == demes.PhaseLive
+	return n.up && n.chat != nil && n.chat.Phase() == demes.PhaseLive
 }
 
 // Up lists the nodes that run and are in the chat.
 func (w *World) Up() (out []*Node) {
 	for _, n := range w.Nodes {
-		if n.up && n.chat != nil && (n.chat.Phase == demes.PhaseLobby || n.chat.Phase == demes.PhaseLive) {
+		if n.up && n.chat != nil && (n.chat.Phase() == demes.PhaseLobby || n.chat.Phase() == demes.PhaseLive) {
 			out = append(out, n)
 		}
 	}

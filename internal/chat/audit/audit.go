@@ -8,7 +8,7 @@
 //
 // The caller runs WatchHost in each turn, asks Accepts before it takes an entry from
 // the host, and passes on the heads that others name (Compare, StepHead, CompareHost).
-// What follows from a lie is done elsewhere: see Misinformed, and session.Session.Lies.
+// What follows from a lie is done elsewhere: see Misinformed and TakeBack, and session.Session.Lies.
 package audit
 
 import (
@@ -41,13 +41,15 @@ const (
 // Audit is what this device knows about the honesty of its host. It is valid for one
 // line.
 type Audit struct {
-	*session.Session
+	s      *session.Session
 	keys   *keys.Keys
 	voting *voting.Voting
 
+	compared session.PerPeer[demes.Head] // the newest head of each voter that agrees with the log here
+
 	// Pending events that WatchHost keeps an eye on: the oldest one of each author.
 	oldest           map[demes.DeviceID]pendingEvent
-	LookAt           int64            // Mono ms of the next check; 0: nothing is pending
+	lookAt           int64            // Mono ms of the next check; 0: nothing is pending
 	complainingSince int64            // Mono ms of the first complaint since an entry settled
 	beatHead         demes.Head       // the head in this voter's beats
 	beatHeadAt       int64            // Mono ms when it last changed
@@ -56,31 +58,39 @@ type Audit struct {
 	saved            *wire.SignedHead // signed as a keeper stored it last
 	// Doubt is an index at which another voter has another hash, and which the host has
 	// not signed yet; 0: none.
-	Doubt   uint64
-	DoubtAt int64 // Mono ms since when there is a doubt
+	doubt   uint64
+	doubtAt int64 // Mono ms since when there is a doubt
 	// UnconfirmedFrom is the first index that was settled here on the word of one
 	// person only; 0: none.
-	UnconfirmedFrom uint64
+	unconfirmedFrom uint64
 	// Misinformed says that the log here differs from the host's, and has to be taken
 	// back. BackTo is the index to which that was done last; 0: the logs agree.
-	Misinformed bool
-	BackTo      uint64
+	misinformed bool
+	backTo      uint64
 }
 
 // New returns the audit of the current line's hosts.
 func New(s *session.Session, keys *keys.Keys, voting *voting.Voting) *Audit {
-	return &Audit{Session: s, keys: keys, voting: voting}
+	return &Audit{s: s, keys: keys, voting: voting, compared: session.NewPerPeer[demes.Head](s)}
 }
 
 // Reset forgets everything about the hosts. Call it when the device enters another
 // line.
-func (a *Audit) Reset() { *a = Audit{Session: a.Session, keys: a.keys, voting: a.voting} }
+func (a *Audit) Reset() {
+	*a = Audit{s: a.s, keys: a.keys, voting: a.voting, compared: a.compared}
+}
 
 // Believes reports whether to believe a device that says it is host: this device's own
 // group follows it, or enough others do.
 func (a *Audit) Believes(host demes.DeviceID) bool {
-	if now, _, known := a.Raft.Group.Host(); known && now == host {
+	if now, _, known := a.s.Raft().Group().Host(); known && now == host {
 		return true
 	}
-	return a.IsConfirmedHost(host)
+	return a.s.IsConfirmedHost(host)
 }
+
+// LookAt returns when WatchHost has something to check, in Mono ms; 0: nothing is pending.
+func (a *Audit) LookAt() int64 { return a.lookAt }
+
+// Misinformed reports whether the log here differs from the host's: see TakeBack.
+func (a *Audit) Misinformed() bool { return a.misinformed }

@@ -17,23 +17,23 @@ func (a *Audit) HeadForBeat() *wire.Head {
 	return wire.PutHead(a.beatHead)
 }
 
-func (a *Audit) namesHead() bool { return a.Raft.Group != nil && a.State.Votes(a.Self) }
+func (a *Audit) namesHead() bool { return a.s.Raft().Group() != nil && a.s.State().Votes(a.s.Self()) }
 
 // NameHead lets the beats name the newest settled head, but not more often than HeadPace
 // allows.
 func (a *Audit) NameHead() {
-	if at := a.HeadAt(); at != 0 && at <= a.Now.Mono {
-		a.beatHead, a.beatHeadAt = a.Log.Safe, a.Now.Mono
+	if at := a.HeadAt(); at != 0 && at <= a.s.Now().Mono {
+		a.beatHead, a.beatHeadAt = a.s.Log().Safe(), a.s.Now().Mono
 	}
 }
 
 // HeadAt returns when NameHead has something to do, in Mono ms; 0: the beats name the newest
 // head. By that, members notice that they lack something.
 func (a *Audit) HeadAt() int64 {
-	if !a.namesHead() || a.beatHead == a.Log.Safe {
+	if !a.namesHead() || a.beatHead == a.s.Log().Safe() {
 		return 0
 	}
-	return max(a.beatHeadAt+a.Calm(HeadPace), 1)
+	return max(a.beatHeadAt+a.s.Calm(HeadPace), 1)
 }
 
 // Compare checks the head that another voter names in its beats against the log here.
@@ -41,26 +41,26 @@ func (a *Audit) HeadAt() int64 {
 // shown what the host signed for this device, and there is a doubt until the host has
 // signed that index.
 func (a *Audit) Compare(from demes.DeviceID, head demes.Head) {
-	p := a.Peer(from)
-	if head.Line != a.State.Head.Line || head.Index == 0 || head == p.Compared || a.IsSplit() {
+	compared := a.compared.Of(from)
+	if head.Line != a.s.State().Head.Line || head.Index == 0 || head == *compared || a.s.IsSplit() {
 		return
 	}
-	mine, here := a.HashAt(head.Index)
+	mine, here := a.s.HashAt(head.Index)
 	if here && mine == head.Hash {
-		p.Compared = head
+		*compared = head
 	}
-	if here && mine == head.Hash && head.Index >= a.UnconfirmedFrom && from != a.State.Host {
-		a.UnconfirmedFrom = 0 // another voter has the same log
+	if here && mine == head.Hash && head.Index >= a.unconfirmedFrom && from != a.s.State().Host {
+		a.unconfirmedFrom = 0 // another voter has the same log
 	}
 	if !here || mine == head.Hash {
 		return
 	}
 	a.checkSigned()
 	if a.signed.raw != nil {
-		a.Send(from, &wire.Frame{Kind: &wire.Frame_Head{Head: a.signed.raw}})
+		a.s.Send(from, &wire.Frame{Kind: &wire.Frame_Head{Head: a.signed.raw}})
 	}
-	if a.Doubt == 0 && a.signed.head.Index < head.Index {
-		a.Doubt, a.DoubtAt = head.Index, a.Now.Mono
+	if a.doubt == 0 && a.signed.head.Index < head.Index {
+		a.doubt, a.doubtAt = head.Index, a.s.Now().Mono
 	}
 }
 
@@ -73,10 +73,10 @@ func (a *Audit) StepHead(from demes.DeviceID, m *wire.SignedHead) error {
 		return fmt.Errorf("from %s: %w", from.Short(), err)
 	}
 	head, signer := signed.head, signed.signer
-	if head.Line != a.State.Head.Line || signer != a.State.Host || signer == a.Self || a.IsSplit() {
+	if head.Line != a.s.State().Head.Line || signer != a.s.State().Host || signer == a.s.Self() || a.s.IsSplit() {
 		return nil
 	}
-	if mine, here := a.HashAt(head.Index); here && mine != head.Hash {
+	if mine, here := a.s.HashAt(head.Index); here && mine != head.Hash {
 		a.recordLie(signer, m)
 		return nil
 	}
@@ -96,8 +96,8 @@ type signedHead struct {
 
 // open checks the signature of a head.
 func (a *Audit) open(m *wire.SignedHead) (signedHead, error) {
-	a.Verified++
-	head, signer, err := wire.OpenHead(m, a.ChatID)
+	a.s.CountVerified()
+	head, signer, err := wire.OpenHead(m, a.s.ChatID())
 	return signedHead{m, head, signer}, err
 }
 
@@ -108,16 +108,16 @@ func (a *Audit) checkSigned() {
 		return
 	}
 	head, signer := a.newSigned.head, a.newSigned.signer
-	mine, here := a.HashAt(head.Index)
+	mine, here := a.s.HashAt(head.Index)
 	switch {
-	case head.Line != a.State.Head.Line || signer != a.State.Host:
+	case head.Line != a.s.State().Head.Line || signer != a.s.State().Host:
 		a.newSigned = signedHead{}
 	case here && mine != head.Hash:
 		a.recordLie(signer, a.newSigned.raw)
 	case here:
 		a.signed, a.newSigned = a.newSigned, signedHead{}
-		if head.Index >= a.Doubt {
-			a.Doubt, a.DoubtAt = 0, 0
+		if head.Index >= a.doubt {
+			a.doubt, a.doubtAt = 0, 0
 		}
 	}
 }
@@ -128,12 +128,12 @@ func (a *Audit) Signed() *wire.SignedHead { return a.signed.raw }
 
 // SaveSigned stores it on a keeper, which proves the order with it after a restart, too.
 func (a *Audit) SaveSigned() {
-	if !a.IsKeeper() {
+	if !a.s.IsKeeper() {
 		return
 	}
 	if a.checkSigned(); a.signed.raw != a.saved {
 		a.saved = a.signed.raw
-		a.Put("signed", wire.Marshal(a.saved))
+		a.s.Put("signed", wire.Marshal(a.saved))
 	}
 }
 
@@ -153,15 +153,23 @@ func (a *Audit) Restore(raw []byte) error {
 // checkDoubt holds the host for a liar if it has not signed its head within SignWithin
 // of a voter's doubt: an honest host can always sign.
 func (a *Audit) checkDoubt() {
-	if a.Doubt == 0 || a.IsSplit() {
+	if a.doubt == 0 || a.s.IsSplit() {
 		return
 	}
-	if a.checkSigned(); a.Doubt != 0 && a.Now.Mono-a.DoubtAt >= SignWithin {
-		if host, known := a.CurrentHost(); known && host == a.State.Host && host != a.Self {
+	if a.checkSigned(); a.doubt != 0 && a.s.Now().Mono-a.doubtAt >= SignWithin {
+		if host, known := a.s.CurrentHost(); known && host == a.s.State().Host && host != a.s.Self() {
 			a.recordLie(host, nil)
 		}
-		a.Doubt, a.DoubtAt = 0, 0
+		a.doubt, a.doubtAt = 0, 0
 	}
+}
+
+// DoubtEnds returns when WatchHost ends a doubt, in Mono ms; 0: there is none.
+func (a *Audit) DoubtEnds() int64 {
+	if a.doubt == 0 {
+		return 0
+	}
+	return a.doubtAt + SignWithin
 }
 
 // recordLie records that a host has told two orders, and ends this device's part in
@@ -172,31 +180,31 @@ func (a *Audit) checkDoubt() {
 // If this device took a part of its log on the word of one person, that person may be
 // the liar. Then it only marks itself as misinformed.
 func (a *Audit) recordLie(liar demes.DeviceID, head *wire.SignedHead) {
-	if a.UnconfirmedFrom != 0 {
-		a.Misinformed = true
+	if a.unconfirmedFrom != 0 {
+		a.misinformed = true
 		return
 	}
-	a.SetLie(session.Lie{Host: liar, Term: a.State.Term})
+	a.s.SetLie(session.Lie{Host: liar, Term: a.s.State().Term})
 	if head != nil {
-		a.Put("lie:"+liar.String(), wire.Marshal(head)) // the proof
+		a.s.Put("lie:"+liar.String(), wire.Marshal(head)) // the proof
 	}
-	for _, d := range a.ConnectedPeers() {
+	for _, d := range a.s.ConnectedPeers() {
 		for _, one := range []*wire.SignedHead{head, a.signed.raw, a.newSigned.raw} {
 			if one != nil {
-				a.Send(d, &wire.Frame{Kind: &wire.Frame_Head{Head: one}})
+				a.s.Send(d, &wire.Frame{Kind: &wire.Frame_Head{Head: one}})
 			}
 		}
 	}
 	a.voting.GiveUpVote()
-	a.Notify(session.Notice{Kind: session.NoticeHost, Peer: liar, Text: a.Name(liar) + " sent the members different versions of this chat. The chat continues without it"})
+	a.s.Notify(session.Notice{Kind: session.NoticeHost, Peer: liar, Text: a.s.Name(liar) + " sent the members different versions of this chat. The chat continues without it"})
 }
 
 // Forgive forgets the lie of this line: this device has come back to stay, and takes the log that
 // the others have. Its own log may come from the liar, so it counts as unconfirmed.
 func (a *Audit) Forgive() {
-	if a.IsSplit() {
-		a.UnconfirmedFrom = 1
-		a.SetLie(session.Lie{})
+	if a.s.IsSplit() {
+		a.unconfirmedFrom = 1
+		a.s.SetLie(session.Lie{})
 	}
 }
 
@@ -204,15 +212,15 @@ func (a *Audit) Forgive() {
 // and others follow this host, too, then it was this device that was misinformed: by
 // somebody with whom it was alone.
 func (a *Audit) CompareHost(host demes.DeviceID, head demes.Head) {
-	now, known := a.CurrentHost()
-	if !known || now != host || head.Line != a.State.Head.Line || a.IsSplit() {
+	now, known := a.s.CurrentHost()
+	if !known || now != host || head.Line != a.s.State().Head.Line || a.s.IsSplit() {
 		return
 	}
-	switch mine, here := a.HashAt(head.Index); {
+	switch mine, here := a.s.HashAt(head.Index); {
 	case here && mine == head.Hash:
-		a.BackTo = 0
-	case here && a.HasFollowers(host, 2):
-		a.Misinformed = true
+		a.backTo = 0
+	case here && a.s.HasFollowers(host, 2):
+		a.misinformed = true
 	}
 }
 
@@ -220,8 +228,8 @@ func (a *Audit) CompareHost(host demes.DeviceID, head demes.Head) {
 // entry of a later term at the place of its last one, that person has lied. Otherwise this device
 // could be elected, sign that log, and count as the liar.
 func (a *Audit) CompareRaft() {
-	if a.UnconfirmedFrom != 0 && !a.IsSplit() && a.Raft.Group.CommittedTerm(a.State.Slot) > a.State.Term {
-		a.Misinformed = true
+	if a.unconfirmedFrom != 0 && !a.s.IsSplit() && a.s.Raft().Group().CommittedTerm(a.s.State().Slot) > a.s.State().Term {
+		a.misinformed = true
 	}
 }
 
@@ -229,9 +237,31 @@ func (a *Audit) CompareRaft() {
 // host whom others follow, and this device is stuck, their logs differ. CompareHost cannot see it,
 // because the host's head is out of reach.
 func (a *Audit) Misfit(from demes.DeviceID, line uint64) {
-	host, known := a.CurrentHost()
-	stuck := a.Now.Mono-a.Log.MovedAt >= session.StuckAfter
-	if known && host == from && line == a.State.Head.Line && stuck && !a.IsSplit() && a.HasFollowers(host, 2) {
-		a.Misinformed = true
+	host, known := a.s.CurrentHost()
+	stuck := a.s.Now().Mono-a.s.Log().MovedAt() >= session.StuckAfter
+	if known && host == from && line == a.s.State().Head.Line && stuck && !a.s.IsSplit() && a.s.HasFollowers(host, 2) {
+		a.misinformed = true
 	}
+}
+
+// TakenOnOneWord notes that the next entries settle here on the word of one person only.
+func (a *Audit) TakenOnOneWord() {
+	if a.unconfirmedFrom == 0 {
+		a.unconfirmedFrom = a.s.State().Head.Index + 1
+	}
+}
+
+// TakeBack returns the index to which a Misinformed device takes its log back: by one term, and by
+// another one if that was not enough. If it took the end of the term on one person's word, it tries
+// without that end first: at the beginning of the term, it may know nobody but the liar. before
+// returns the last index before a term.
+func (a *Audit) TakeBack(before func(term uint64) uint64) uint64 {
+	back := before(a.s.State().Term)
+	if entries, _ := a.s.Store().Settled(a.s.ChatID(), a.backTo, 1); a.backTo != 0 && len(entries) > 0 {
+		back = before(entries[0].Term)
+	} else if from := a.unconfirmedFrom; from != 0 && from <= a.s.State().Head.Index {
+		back = max(back, from-1)
+	}
+	a.misinformed, a.unconfirmedFrom, a.backTo = false, 0, back
+	return back
 }

@@ -32,7 +32,7 @@ const (
 
 // Changes are the changes of one chat, as far as this device may see them.
 type Changes struct {
-	*session.Session
+	s       *session.Session
 	records []record // by index
 }
 
@@ -60,7 +60,7 @@ func (c *Changes) withTitle(r record) record {
 		return r
 	}
 	readable := false
-	if entries, _ := c.Config.Log.Settled(c.ChatID, r.index, 1); len(entries) > 0 { // the user hears of a disk error elsewhere
+	if entries, _ := c.s.Store().Settled(c.s.ChatID(), r.index, 1); len(entries) > 0 {
 		r.Changes[0].Title, readable = lineup.TitleIn(&entries[0])
 	}
 	if !readable {
@@ -70,17 +70,17 @@ func (c *Changes) withTitle(r record) record {
 }
 
 // New returns the changes of a chat that has none yet.
-func New(s *session.Session) *Changes { return &Changes{Session: s} }
+func New(s *session.Session) *Changes { return &Changes{s: s} }
 
 // Begin notes that this device has just founded or joined the chat.
 func (c *Changes) Begin() {
-	c.Put(valueKept, []byte{1})
-	c.arrive(c.State)
+	c.s.Put(valueKept, []byte{1})
+	c.arrive(c.s.State())
 }
 
 // arrive tells of this device's own arrival. state is the one with which it began.
 func (c *Changes) arrive(state *ledger.State) {
-	if me := state.Members[c.Self]; me != nil && me.SinceIndex > 1 {
+	if me := state.Members[c.s.Self()]; me != nil && me.SinceIndex > 1 {
 		c.set(record{index: me.SinceIndex, Changes: lineup.Arrivals(state, me)})
 	}
 }
@@ -134,14 +134,14 @@ func (c *Changes) Between(after, last uint64) iter.Seq2[uint64, []demes.ChangeVi
 // Before returns what Settled needs of the state before an event is applied; nil if the event
 // cannot change it. Only a message that is not its author's next one can silence that author.
 func (c *Changes) Before(e *demes.Event) *lineup.Lineup {
-	if e == nil || c.IsKeeper() {
+	if e == nil || c.s.IsKeeper() {
 		return nil
 	}
-	if author := c.State.Members[e.ID.Device]; !e.Kind.Decides() && (author == nil || author.LastHash == e.Prev) {
+	if author := c.s.State().Members[e.ID.Device]; !e.Kind.Decides() && (author == nil || author.LastHash == e.Prev) {
 		return nil
 	}
-	before := lineup.Of(c.State)
-	if author := c.State.Members[e.ID.Device]; e.Kind == demes.KindLeave && author != nil && c.hasLeft(author) {
+	before := lineup.Of(c.s.State())
+	if author := c.s.State().Members[e.ID.Device]; e.Kind == demes.KindLeave && author != nil && c.hasLeft(author) {
 		before.NoteFarewell(author.Device)
 	}
 	return before
@@ -149,7 +149,7 @@ func (c *Changes) Before(e *demes.Event) *lineup.Lineup {
 
 // hasLeft reports whether a change says that a member has left.
 func (c *Changes) hasLeft(m *ledger.Member) bool {
-	for _, changes := range c.Between(m.SinceIndex, c.State.Head.Index) {
+	for _, changes := range c.Between(m.SinceIndex, c.s.State().Head.Index) {
 		if len(changes) > 0 && changes[0].Kind == demes.ChangeLeft && changes[0].Member.Device == m.Device.String() {
 			return true
 		}
@@ -160,14 +160,14 @@ func (c *Changes) hasLeft(m *ledger.Member) bool {
 // Settled takes an entry that has just been applied, with what Before said.
 func (c *Changes) Settled(before *lineup.Lineup, entry *journal.Entry) {
 	if before != nil && lineup.Concerns(entry) {
-		c.tell(before, entry, c.State.Position)
+		c.tell(before, entry, c.s.State().Position)
 	}
 }
 
 // Opened takes a settled entry whose content can be read now. If that is a title, it counts by the
 // role that its author had then.
 func (c *Changes) Opened(entry *journal.Entry) {
-	if _, is := lineup.TitleIn(entry); is && entry.Index >= c.Log.First {
+	if _, is := lineup.TitleIn(entry); is && entry.Index >= c.s.Log().First() {
 		c.tell(c.lineupAt(entry.Index), entry, c.positionAt(entry.Index))
 	}
 }
@@ -177,16 +177,16 @@ func (c *Changes) tell(before *lineup.Lineup, entry *journal.Entry, position uin
 	changes, undo := before.Apply(entry, position)
 	c.set(record{entry.Index, changes, undo})
 	if len(changes) > 0 {
-		c.Notify(session.Notice{Kind: session.NoticeChanges, Changes: changes})
+		c.s.Notify(session.Notice{Kind: session.NoticeChanges, Changes: changes})
 	}
 }
 
 // notifyAll tells the user that any of the changes may be different now.
-func (c *Changes) notifyAll() { c.Notify(session.Notice{Kind: session.NoticeChanges}) }
+func (c *Changes) notifyAll() { c.s.Notify(session.Notice{Kind: session.NoticeChanges}) }
 
 // lineupAt returns the lineup after an index of the settled log, from Log.First-1 on.
 func (c *Changes) lineupAt(index uint64) *lineup.Lineup {
-	r := lineup.Of(c.State)
+	r := lineup.Of(c.s.State())
 	for _, later := range slices.Backward(c.records[c.find(index+1):]) {
 		if later.Undo != nil {
 			r.Undo(later.Undo)
@@ -198,27 +198,27 @@ func (c *Changes) lineupAt(index uint64) *lineup.Lineup {
 // positionAt returns the position of the last message up to an index: one less than that of the next.
 func (c *Changes) positionAt(index uint64) uint64 {
 	next := func(e journal.Entry) bool { return e.Index > index && e.Position != 0 }
-	for from := index + 1; from <= c.Log.Durable; {
-		entries, err := c.Config.Log.Settled(c.ChatID, from, wire.MaxBatch)
+	for from := index + 1; from <= c.s.Log().Durable(); {
+		entries, err := c.s.Store().Settled(c.s.ChatID(), from, wire.MaxBatch)
 		if err != nil || len(entries) == 0 {
-			break // the user hears of a disk error elsewhere
+			break
 		}
 		if at := slices.IndexFunc(entries, next); at >= 0 {
 			return entries[at].Position - 1
 		}
 		from = entries[len(entries)-1].Index + 1
 	}
-	if at := slices.IndexFunc(c.Batch().Settled, next); at >= 0 {
-		return c.Batch().Settled[at].Position - 1
+	if at := slices.IndexFunc(c.s.Batch().Settled, next); at >= 0 {
+		return c.s.Batch().Settled[at].Position - 1
 	}
-	return c.State.Position
+	return c.s.State().Position
 }
 
 // Unsettle forgets the changes above an index.
 func (c *Changes) Unsettle(to uint64) {
 	at := c.find(to + 1)
 	for _, r := range c.records[at:] {
-		if c.Put(nameOf(r.index), nil); len(r.Changes) > 0 {
+		if c.s.Put(nameOf(r.index), nil); len(r.Changes) > 0 {
 			c.notifyAll()
 		}
 	}
@@ -230,12 +230,12 @@ func (c *Changes) set(r record) {
 	at := c.find(r.index)
 	if at < len(c.records) && c.records[at].index == r.index {
 		c.records = slices.Delete(c.records, at, at+1)
-		c.Put(nameOf(r.index), nil)
+		c.s.Put(nameOf(r.index), nil)
 	}
 	if len(r.Changes) > 0 || r.Undo != nil {
 		c.records = slices.Insert(c.records, at, r)
 		data, _ := json.Marshal(r.withoutTitle()) // see demes.ChangeTime: nothing else could fail
-		c.Put(nameOf(r.index), data)
+		c.s.Put(nameOf(r.index), data)
 	}
 }
 

@@ -84,7 +84,7 @@ func (c *Contents) peopleOf(actions []action) []demes.PersonView {
 	out := []demes.PersonView{}
 	for _, a := range actions {
 		if !slices.ContainsFunc(out, func(p demes.PersonView) bool { return p.Account == a.by.String() }) {
-			out = append(out, demes.PersonView{Account: a.by.String(), Name: c.PersonName(a.Event.ID.Device)})
+			out = append(out, demes.PersonView{Account: a.by.String(), Name: c.s.PersonName(a.Event.ID.Device)})
 		}
 	}
 	return out

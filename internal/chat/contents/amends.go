@@ -25,16 +25,16 @@ func (c *Contents) applyAmend(e *demes.Event, index uint64) {
 	a := said.GetAmend()
 	target := wire.GetRef(a.GetTarget())
 	c.settledInApp(target, amend{journal.Entry{Index: index, Event: e}, a})
-	if !c.MayAmend(e.ID.Device, target.Device, a, index) {
+	if !c.s.MayAmend(e.ID.Device, target.Device, a, index) {
 		return
 	}
 	switch kind := a.GetKind().(type) {
 	case *wire.Amend_Title:
-		if index < c.Title.Index {
+		if index < c.title.Index {
 			return
 		}
 		c.SetTitle(Title{kind.Title, index, wire.PutEvent(e), e.Plain})
-		c.Notify(session.Notice{Kind: session.NoticeMembers})
+		c.s.Notify(session.Notice{Kind: session.NoticeMembers})
 		return
 	case *wire.Amend_Delete:
 		c.eraseBut(target, Gone, e.ID)
@@ -43,7 +43,7 @@ func (c *Contents) applyAmend(e *demes.Event, index uint64) {
 			c.outdate(target, e, index)
 		}
 	}
-	c.Notify(session.Notice{Kind: session.NoticeMessage, Event: target})
+	c.s.Notify(session.Notice{Kind: session.NoticeMessage, Event: target})
 }
 
 // isDeleted reports whether an amend deletes a message whose content is not here.
@@ -62,16 +62,16 @@ func (c *Contents) amendsOf(target demes.EventID) []journal.Entry {
 	if !c.amended {
 		return nil
 	}
-	entries, err := c.Config.Log.Amends(c.ChatID, []demes.EventID{target})
+	entries, err := c.s.Store().Amends(c.s.ChatID(), []demes.EventID{target})
 	if err != nil {
-		return nil // the user hears of a disk error elsewhere
+		return nil
 	}
 	return c.placeAside(entries)
 }
 
 // pendingAmends returns the amends of an event that were sent and have not settled.
 func (c *Contents) pendingAmends(target demes.EventID) (out []journal.Entry) {
-	for _, e := range c.Pending.InOrder() {
+	for _, e := range c.s.Pending().InOrder() {
 		if e.Kind != demes.KindAmend {
 			continue
 		}
@@ -90,7 +90,7 @@ type amend struct {
 
 // counts reports whether the author of an amend had the right to make it.
 func (c *Contents) counts(about amend, target demes.EventID) bool {
-	return c.MayAmend(about.Event.ID.Device, target.Device, about.says, about.Index)
+	return c.s.MayAmend(about.Event.ID.Device, target.Device, about.says, about.Index)
 }
 
 // readable opens amends, and leaves out those that it cannot read.
@@ -105,12 +105,12 @@ func readable(entries []journal.Entry) (out []amend) {
 
 // unsentAmends returns the user's own amends of an event that have not been sent yet.
 func (c *Contents) unsentAmends(target demes.EventID) (out []journal.Entry) {
-	for _, item := range c.outbox.Unsigned {
+	for _, item := range c.outbox.Unsigned() {
 		if item.Kind != demes.KindAmend {
 			continue
 		}
 		e := &demes.Event{
-			ID: demes.EventID{Device: c.Self, Seq: item.Seq}, Kind: item.Kind, Plain: item.Payload, Content: outbox.Commitment(item), SentAt: item.SentAt,
+			ID: demes.EventID{Device: c.s.Self(), Seq: item.Seq}, Kind: item.Kind, Plain: item.Payload, Content: outbox.Commitment(item), SentAt: item.SentAt,
 		}
 		if said, err := wire.OpenContent(e, e.Plain); err == nil && wire.GetRef(said.GetAmend().GetTarget()) == target {
 			out = append(out, journal.Entry{Event: e})
@@ -125,7 +125,7 @@ func (c *Contents) showAmends(v *demes.MessageView, id demes.EventID, amends []a
 	var order []string
 	for _, about := range amends {
 		by := about.Event.ID.Device
-		samePerson := func(d demes.DeviceID) bool { return c.SamePerson(d, by) }
+		samePerson := func(d demes.DeviceID) bool { return c.s.SamePerson(d, by) }
 		v.Newer = v.Newer || wire.HasNewer(&wire.MessageContent{Amend: about.says})
 		if !c.counts(about, id) {
 			continue
@@ -157,7 +157,7 @@ func (c *Contents) showAmends(v *demes.MessageView, id demes.EventID, amends []a
 	}
 	for _, emoji := range order {
 		if by := reactions[emoji]; len(by) > 0 && len(v.Reactions) < MaxReactions {
-			shown := demes.ReactionView{Emoji: emoji, Mine: slices.ContainsFunc(by, c.IsMine)}
+			shown := demes.ReactionView{Emoji: emoji, Mine: slices.ContainsFunc(by, c.s.IsMine)}
 			for _, d := range by {
 				shown.By = append(shown.By, c.author(d))
 			}

@@ -62,7 +62,7 @@ func (c *Contents) appIn(id demes.EventID, begin *activity.App) *keptApp {
 			c.addToApp(kept, about)
 		}
 	}
-	if len(kept.others) > maxKeptAmends || c.Log.Durable != c.State.Head.Index {
+	if len(kept.others) > maxKeptAmends || !c.s.IsDurable() {
 		return kept
 	}
 	if c.apps == nil || len(c.apps) >= maxKeptApps {
@@ -151,14 +151,14 @@ func (c *Contents) AppUpdates(entry journal.Entry, after uint64) (out demes.AppU
 	if err != nil || begin == nil {
 		return out, false
 	}
-	out.Updates, out.Generation = []demes.AppUpdateView{}, c.State.Head.Line
+	out.Updates, out.Generation = []demes.AppUpdateView{}, c.s.State().Head.Line
 	for _, at := range c.appIn(entry.Event.ID, begin).updates {
 		if at.index <= after {
 			out.Last = at.index
 			out.Earlier++
 			continue
 		}
-		said, known, err := c.Config.Log.Event(c.ChatID, at.event)
+		said, known, err := c.s.Store().Event(c.s.ChatID(), at.event)
 		if err != nil || !known || said.Index == 0 {
 			break // it is on its way to the disk
 		}
@@ -169,7 +169,7 @@ func (c *Contents) AppUpdates(entry journal.Entry, after uint64) (out demes.AppU
 		update := content.GetAmend().GetAction().GetAppUpdate()
 		out.Last = at.index
 		out.Updates = append(out.Updates, demes.AppUpdateView{
-			AppUpdate: updateView(update), Serial: at.index, By: demes.PersonView{Account: at.by.String(), Name: c.PersonName(at.event.Device)}, SentAt: session.TimeOf(said.Event.SentAt),
+			AppUpdate: updateView(update), Serial: at.index, By: demes.PersonView{Account: at.by.String(), Name: c.s.PersonName(at.event.Device)}, SentAt: session.TimeOf(said.Event.SentAt),
 		})
 	}
 	return out, true

@@ -38,7 +38,7 @@ type aside struct {
 // anchor is where the log ended when an event was set aside: it is shown there.
 type anchor struct{ index, position uint64 }
 
-func (c *Contents) here() anchor { return anchor{c.State.Head.Index, c.State.Position} }
+func (c *Contents) here() anchor { return anchor{c.s.State().Head.Index, c.s.State().Position} }
 
 func (a *aside) has(id demes.EventID) bool {
 	_, is := a.at[id]
@@ -50,7 +50,7 @@ func (a *aside) has(id demes.EventID) bool {
 // Of these, the ones in unsettled had not settled.
 func (c *Contents) Inherit(values map[string][]byte, before *wire.State, events []*demes.Event, unsettled map[demes.EventID]bool) {
 	if c.restoreStored(values) != nil {
-		c.expireMs = c.Now.Wall // ForgetExpired tries again
+		c.expireMs = c.s.Now().Wall // ForgetExpired tries again
 	}
 	names := map[demes.DeviceID]string{}
 	for _, m := range before.GetMembers() {
@@ -64,11 +64,11 @@ func (c *Contents) Inherit(values map[string][]byte, before *wire.State, events 
 		c.aside.add(e.ID, c.here(), values)
 		if d := e.ID.Device; names[d] != "" && c.aside.names[d] != names[d] {
 			c.aside.names[d] = names[d]
-			c.Put(asideName+d.String(), []byte(names[d]))
+			c.s.Put(asideName+d.String(), []byte(names[d]))
 		}
 	}
 	c.saveAside()
-	after := c.State.Settings.DisappearAfter
+	after := c.s.State().Settings.DisappearAfter
 	if was := before.GetSettings().GetDisappearAfterMs(); was > 0 {
 		after = was
 	}
@@ -82,7 +82,7 @@ func (c *Contents) Inherit(values map[string][]byte, before *wire.State, events 
 // settleAside deletes what would have been deleted if an event had settled. after is the timer in ms.
 func (c *Contents) settleAside(e *demes.Event, after int64) {
 	if after > 0 && e.Kind == demes.KindMessage && len(e.Plain) > 1 && e.ExpiresMs == 0 {
-		c.expire(e, c.Now.Wall+after)
+		c.expire(e, c.s.Now().Wall+after)
 	}
 	c.expire(e, c.endUnsettled(e))
 	for _, about := range readable([]journal.Entry{{Event: e}}) {
@@ -108,7 +108,7 @@ func (c *Contents) SetAside(events []*demes.Event) {
 // lowerAside moves what was set aside above the end of the log to that end.
 func (c *Contents) lowerAside() {
 	for id, at := range c.aside.at {
-		if at.index > c.State.Head.Index {
+		if at.index > c.s.State().Head.Index {
 			c.aside.at[id], c.aside.changed = c.here(), true
 		}
 	}
@@ -119,7 +119,7 @@ func (c *Contents) lowerAside() {
 func (c *Contents) NoteSettled(events []*demes.Event) {
 	last := map[demes.DeviceID]uint64{}
 	for d, seq := range c.aside.settled {
-		if m := c.State.Members[d]; m == nil || m.LastSeq < seq {
+		if m := c.s.State().Members[d]; m == nil || m.LastSeq < seq {
 			last[d] = seq
 		}
 	}
@@ -131,12 +131,12 @@ func (c *Contents) NoteSettled(events []*demes.Event) {
 		value = appendID(value, demes.EventID{Device: d, Seq: last[d]})
 	}
 	c.aside.settled = last
-	c.Put(settledValue, value)
+	c.s.Put(settledValue, value)
 }
 
 // HadSettled reports whether a pending event has a content that was shown as settled before.
 func (c *Contents) HadSettled(e *demes.Event) bool {
-	return e.Plain != nil && e.ID.Seq <= c.aside.settled[e.ID.Device] && !c.Config.Planted.Has(planted.Careless)
+	return e.Plain != nil && e.ID.Seq <= c.aside.settled[e.ID.Device] && !c.s.Config().Planted.Has(planted.Careless)
 }
 
 func readSettled(values map[string][]byte) map[demes.DeviceID]uint64 {
@@ -213,8 +213,8 @@ func (c *Contents) saveAside() {
 	for _, id := range a.order {
 		value, anchors = appendID(value, id), appendAnchor(anchors, a.at[id])
 	}
-	c.Put(asideValue, value)
-	c.Put(asideAnchors, anchors)
+	c.s.Put(asideValue, value)
+	c.s.Put(asideAnchors, anchors)
 	a.changed = false
 }
 
@@ -234,15 +234,15 @@ func (c *Contents) takeBack(e *demes.Event) {
 	}
 	delete(c.aside.at, e.ID)
 	c.aside.changed = true
-	switch entry, known, err := c.Config.Log.Event(c.ChatID, e.ID); {
-	case err != nil || !known: // the user hears of a disk error elsewhere
+	switch entry, known, err := c.s.Store().Event(c.s.ChatID(), e.ID); {
+	case err != nil || !known:
 	case entry.Event.Hash == e.Hash:
 		e.Plain, e.ExpiresMs = entry.Event.Plain, entry.Event.ExpiresMs
 	case e.Plain == nil:
-		c.Batch().Forget = append(c.Batch().Forget, e.ID)
+		c.s.Batch().Forget = append(c.s.Batch().Forget, e.ID)
 		fallthrough
 	default:
-		c.Batch().Drop = append(c.Batch().Drop, e.ID)
+		c.s.Batch().Drop = append(c.s.Batch().Drop, e.ID)
 	}
 }
 
@@ -270,7 +270,7 @@ func (c *Contents) asideWhere(wanted func(anchor) bool) (out []demes.MessageView
 		if at, is := c.aside.at[id]; !is || !wanted(at) {
 			continue
 		}
-		entry, known, err := c.Config.Log.Event(c.ChatID, id)
+		entry, known, err := c.s.Store().Event(c.s.ChatID(), id)
 		if err != nil {
 			return nil, err
 		}
@@ -287,8 +287,8 @@ func (c *Contents) isAside(entry journal.Entry) bool {
 
 // author names who wrote an event, also if only an earlier membership knew them.
 func (c *Contents) author(d demes.DeviceID) demes.Peer {
-	peer := demes.Peer{Device: d.String(), Name: c.PersonName(d)}
-	if account := c.PersonOf(d); account != (demes.AccountID{}) {
+	peer := demes.Peer{Device: d.String(), Name: c.s.PersonName(d)}
+	if account := c.s.PersonOf(d); account != (demes.AccountID{}) {
 		peer.Account = account.String()
 	}
 	if name := c.aside.names[d]; name != "" && peer.Name == d.Short() {

@@ -29,19 +29,19 @@ import (
 // (WaitingFrom), or their keys will never come and other members are asked for them
 // (NoKeys).
 type Contents struct {
-	*session.Session
+	s       *session.Session
 	outbox  *outbox.Outbox
 	keys    *keys.Keys
 	changes *changes.Changes
 
-	Title Title // of the chat, if it was changed
+	title Title // of the chat, if it was changed
 
-	WaitingFrom uint64 // index of the first settled event that waits for keys; 0: none
-	NewKeys     bool   // keys have come since events were last opened
-	NoKeys      Span   // settled events whose keys never come
+	waitingFrom uint64 // index of the first settled event that waits for keys; 0: none
+	newKeys     bool   // keys have come since events were last opened
+	noKeys      Span   // settled events whose keys never come
 
 	later       Span                    // the same, but nobody who is connected can supply them
-	LaterAt     int64                   // Mono ms when to ask for these again; 0: there are none
+	laterAt     int64                   // Mono ms when to ask for these again; 0: there are none
 	laterWait   int64                   // the last wait for that, in ms
 	ahead       ahead                   // settled events whose keys may still come
 	unavailable map[demes.DeviceID]bool // members that cannot supply the first event of NoKeys
@@ -49,9 +49,9 @@ type Contents struct {
 	claim       []byte                  // the marker that one of them has instead; nil: none has
 	turn        int                     // whose turn it is to be asked
 	source      demes.DeviceID          // the member that supplied contents last; zero: ask the next
-	Asked       demes.DeviceID          // the member whose answer is awaited; zero: none
-	AskedAt     int64                   // Mono ms; 0: ask at once
-	NoKeysTotal uint64                  // length of NoKeys when it began, to show the progress
+	asked       demes.DeviceID          // the member whose answer is awaited; zero: none
+	askedAt     int64                   // Mono ms; 0: ask at once
+	noKeysTotal uint64                  // length of NoKeys when it began, to show the progress
 
 	aside   aside                      // what an earlier membership has shown, and has no place in the log here
 	missed  missed                     // deletions from between two memberships
@@ -67,7 +67,7 @@ type Contents struct {
 
 // New returns the contents of a chat of which nothing was opened yet.
 func New(s *session.Session, own *outbox.Outbox, keys *keys.Keys, changes *changes.Changes) *Contents {
-	c := &Contents{Session: s, outbox: own, keys: keys, changes: changes}
+	c := &Contents{s: s, outbox: own, keys: keys, changes: changes}
 	c.restoreSchedule(nil)
 	return c
 }
@@ -107,18 +107,18 @@ func (s Span) with(other Span) Span {
 func (c *Contents) Unsettle(to uint64) {
 	c.apps = nil
 	c.lowerAside()
-	if c.WaitingFrom > to {
-		c.WaitingFrom = 0
-		c.Put("unread", nil)
+	if c.waitingFrom > to {
+		c.waitingFrom = 0
+		c.s.Put("unread", nil)
 	}
-	c.NoKeys.cut(to)
+	c.noKeys.cut(to)
 	c.later.cut(to)
 	c.ahead.cut(to)
 	c.saveAhead()
 	c.timedOwn = 0
 	c.cutSchedule(to)
 	c.lowerCleared(to)
-	c.unavailable, c.claim, c.Asked, c.AskedAt = nil, nil, demes.DeviceID{}, 0 // others may be able to supply it in the other line
+	c.unavailable, c.claim, c.asked, c.askedAt = nil, nil, demes.DeviceID{}, 0 // others may be able to supply it in the other line
 	c.saveNoKeys()
 }
 
@@ -127,19 +127,19 @@ func (c *Contents) Unsettle(to uint64) {
 // noKeys that they never will.
 func (c *Contents) Open(e *demes.Event) (waits, noKeys bool) {
 	c.takeBack(e)
-	if !e.Kind.HasContent() || c.IsKeeper() {
+	if !e.Kind.HasContent() || c.s.IsKeeper() {
 		return false, false
 	}
-	if mine := c.Pending.Get(e.ID); mine != nil && mine.Hash == e.Hash && mine.Plain != nil {
+	if mine := c.s.Pending().Get(e.ID); mine != nil && mine.Hash == e.Hash && mine.Plain != nil {
 		e.Plain, e.ExpiresMs = mine.Plain, mine.ExpiresMs // it came before, and its key was used then
 	}
 	if e.Plain != nil {
 		return false, false
 	}
-	if e.ID.Device == c.Self {
+	if e.ID.Device == c.s.Self() {
 		return false, true // MLS does not let a sender open its own messages
 	}
-	if c.LeftBefore(e) {
+	if c.s.LeftBefore(e) {
 		return true, false // this device has keys until the commit that removes it, and does not use them
 	}
 	header, err := mls.Inspect(e.Payload)
@@ -158,7 +158,7 @@ func (c *Contents) Open(e *demes.Event) (waits, noKeys bool) {
 	switch {
 	case err != nil && c.keys.MayCome(header.Epoch):
 		return true, false
-	case err != nil && (e.Seen.Line != c.State.Head.Line || header.Epoch != c.State.Epoch || !c.keys.Current()):
+	case err != nil && (e.Seen.Line != c.s.State().Head.Line || header.Epoch != c.s.State().Epoch || !c.keys.Current()):
 		return false, true // other members can supply it
 	}
 	if err != nil || !c.isOf(e, opened) {
@@ -174,7 +174,7 @@ func (c *Contents) Open(e *demes.Event) (waits, noKeys bool) {
 func (c *Contents) isOf(e *demes.Event, opened *mls.Received) bool {
 	context, err := wire.Context(e)
 	if err != nil || opened.Kind != mls.ContentApplication || string(opened.AuthenticatedData) != string(context[:]) ||
-		ledger.LeafDevice(opened.Leaf) != e.ID.Device && !c.Config.Planted.Has(planted.Credulous) {
+		ledger.LeafDevice(opened.Leaf) != e.ID.Device && !c.s.Config().Planted.Has(planted.Credulous) {
 		return false
 	}
 	_, err = wire.OpenContent(e, opened.Data)
@@ -184,7 +184,7 @@ func (c *Contents) isOf(e *demes.Event, opened *mls.Received) bool {
 // Save stores the content of an event with this turn. If it has a timer, its time begins. What is
 // said about a message that is gone is gone at once.
 func (c *Contents) Save(e *demes.Event, plain []byte) {
-	if e.Plain, e.ExpiresMs = plain, 0; e.ID.Device != c.Self {
+	if e.Plain, e.ExpiresMs = plain, 0; e.ID.Device != c.s.Self() {
 		e.ExpiresMs = c.endUnsettled(e) // for this device's own, see TimeOwn
 	}
 	target := targetOf(e)
@@ -212,9 +212,9 @@ func (c *Contents) put(e *demes.Event) {
 	}
 	if content.Amends && !c.amended {
 		c.amended = true
-		c.Put("amended", []byte{1})
+		c.s.Put("amended", []byte{1})
 	}
-	b := c.Batch()
+	b := c.s.Batch()
 	if n := len(b.Contents); n > 0 && b.Contents[n-1].Event == e.ID {
 		b.Contents = b.Contents[:n-1]
 	}
@@ -225,7 +225,7 @@ func (c *Contents) put(e *demes.Event) {
 // keep stops this turn from deleting a content: the author may have left and joined again in the
 // same turn.
 func (c *Contents) keep(id demes.EventID) {
-	b := c.Batch()
+	b := c.s.Batch()
 	b.Forget = slices.DeleteFunc(b.Forget, func(other demes.EventID) bool { return other == id })
 }
 
@@ -234,25 +234,25 @@ func (c *Contents) OpenSettled(entry *journal.Entry) {
 	e := entry.Event
 	c.takeBack(e)
 	if e.Kind == demes.KindSettings {
-		c.NoteTimer(entry.Index, c.State.Settings.DisappearAfter)
+		c.NoteTimer(entry.Index, c.s.State().Settings.DisappearAfter)
 	}
-	if held := c.Pending.Get(e.ID); entry.Void != "" && held != nil && held.Hash == e.Hash {
+	if held := c.s.Pending().Get(e.ID); entry.Void != "" && held != nil && held.Hash == e.Hash {
 		c.expire(held, c.endUnsettled(held))
 	}
-	if !e.Kind.HasContent() || entry.Void != "" || c.IsKeeper() {
+	if !e.Kind.HasContent() || entry.Void != "" || c.s.IsKeeper() {
 		return
 	}
 	c.noteAhead(entry)
 	if waits, noKeys := c.Open(e); waits {
 		c.waitFor(entry.Index)
-		c.NewKeys = c.NewKeys || c.isAhead(entry)
+		c.newKeys = c.newKeys || c.isAhead(entry)
 		return
 	} else if noKeys {
 		c.addNoKeys(entry.Index)
 		return
 	}
 	c.keep(e.ID)
-	if len(c.Lines.Known) > 0 {
+	if len(c.s.Lines().Known) > 0 {
 		c.keys.UseUp(e.Payload) // another member may have shown it in a line that did not have its key yet
 	}
 	c.settleContent(entry)
@@ -263,7 +263,7 @@ func (c *Contents) OpenSettled(entry *journal.Entry) {
 // never end.
 func (c *Contents) isAhead(entry *journal.Entry) bool {
 	header, err := mls.Inspect(entry.Event.Payload)
-	return err != nil || header.Epoch > c.State.Epoch
+	return err != nil || header.Epoch > c.s.State().Epoch
 }
 
 // settleContent does what a settled content says. If it has a timer, that counts from here.
@@ -286,35 +286,35 @@ func (c *Contents) settleContent(entry *journal.Entry) {
 func (c *Contents) settleLate(entry *journal.Entry) {
 	c.settleContent(entry)
 	if id := entry.Event.ID; entry.Event.Kind == demes.KindMessage && len(c.settledEdits(id)) > 0 {
-		c.Batch().Outdated = append(c.Batch().Outdated, id)
+		c.s.Batch().Outdated = append(c.s.Batch().Outdated, id)
 	}
 }
 
 // waitFor notes that a settled event waits for keys.
 func (c *Contents) waitFor(index uint64) {
-	if c.WaitingFrom == 0 {
-		c.WaitingFrom = index
-		c.Put("unread", journal.Number(index))
+	if c.waitingFrom == 0 {
+		c.waitingFrom = index
+		c.s.Put("unread", journal.Number(index))
 	}
 }
 
 // addNoKeys notes that the keys of a settled event never come.
 func (c *Contents) addNoKeys(index uint64) {
-	c.NoKeys.add(index)
-	c.NoKeysTotal = max(c.NoKeysTotal, c.NoKeys.To-c.NoKeys.From+1)
+	c.noKeys.add(index)
+	c.noKeysTotal = max(c.noKeysTotal, c.noKeys.To-c.noKeys.From+1)
 	c.saveNoKeys()
 }
 
 // missing returns a range with all settled events whose contents are missing.
-func (c *Contents) missing() Span { return c.NoKeys.with(c.later) }
+func (c *Contents) missing() Span { return c.noKeys.with(c.later) }
 
 // NoKeysFrom notes that the keys of a range of entries never come: this device was not a
 // member then, and these entries have only now joined the log.
 func (c *Contents) NoKeysFrom(first, to uint64) {
-	c.NoKeys.add(first)
-	c.NoKeys.add(to)
-	c.NoKeysTotal = c.NoKeys.To - c.NoKeys.From + 1
-	c.unavailable, c.claim, c.Asked, c.AskedAt = nil, nil, demes.DeviceID{}, 0
+	c.noKeys.add(first)
+	c.noKeys.add(to)
+	c.noKeysTotal = c.noKeys.To - c.noKeys.From + 1
+	c.unavailable, c.claim, c.asked, c.askedAt = nil, nil, demes.DeviceID{}, 0
 	c.saveNoKeys()
 }
 
@@ -324,37 +324,37 @@ func (c *Contents) saveNoKeys() {
 	if missing := c.missing(); !missing.Empty() {
 		value = append(journal.Number(missing.From), journal.Number(missing.To)...)
 	}
-	c.Put("lacks", value)
+	c.s.Put("lacks", value)
 }
 
 // OpenWaiting opens what has waited for keys that are here now: first pending events, then
 // settled ones, a part of the log in each turn.
 func (c *Contents) OpenWaiting() {
-	if !c.NewKeys {
+	if !c.newKeys {
 		return
 	}
-	if c.Log.Durable != c.State.Head.Index || c.Raft.Ready {
+	if !c.s.IsDurable() || c.s.Raft().Ready() {
 		return // the settled log is read from disk: wait until it is complete there
 	}
-	c.NewKeys = false
+	c.newKeys = false
 	c.reviewAhead()
-	for _, e := range c.Pending.InOrder() {
+	for _, e := range c.s.Pending().InOrder() {
 		if e.Kind.HasContent() && e.Plain == nil {
 			if c.Open(e); e.Plain != nil {
-				c.Notify(session.Notice{Kind: session.NoticeMessage, Event: e.ID})
+				c.s.Notify(session.Notice{Kind: session.NoticeMessage, Event: e.ID})
 			}
 		}
 	}
-	for c.WaitingFrom != 0 && c.openPart() {
+	for c.waitingFrom != 0 && c.openPart() {
 	}
 }
 
 // openPart opens the next part of the settled events that wait. It reports whether the one
 // after it can follow in the same turn.
 func (c *Contents) openPart() (more bool) {
-	entries, err := c.Config.Log.Settled(c.ChatID, c.WaitingFrom, wire.MaxBatch)
+	entries, err := c.s.Store().Settled(c.s.ChatID(), c.waitingFrom, wire.MaxBatch)
 	if err != nil {
-		return false // the user hears of a disk error elsewhere
+		return false
 	}
 	var ids []demes.EventID
 	next := uint64(0)
@@ -379,14 +379,14 @@ func (c *Contents) openPart() (more bool) {
 		ids = append(ids, entry.Event.ID)
 	}
 	if len(ids) > 0 {
-		c.Notify(session.Notice{Kind: session.NoticeSettled, Ids: ids})
+		c.s.Notify(session.Notice{Kind: session.NoticeSettled, Ids: ids})
 	}
-	if next == 0 && len(entries) > 0 && entries[len(entries)-1].Index < c.State.Head.Index {
+	if next == 0 && len(entries) > 0 && entries[len(entries)-1].Index < c.s.State().Head.Index {
 		next, more = entries[len(entries)-1].Index+1, len(ids) == 0
-		c.NewKeys = true
+		c.newKeys = true
 	}
-	c.WaitingFrom = next
-	c.Put("unread", numberOrNone(next))
+	c.waitingFrom = next
+	c.s.Put("unread", numberOrNone(next))
 	return more
 }
 
@@ -397,7 +397,7 @@ func (c *Contents) openLate(entry *journal.Entry) (waits, noKeys bool) {
 	if !waits || !c.isAhead(entry) {
 		return waits, noKeys
 	}
-	if len(c.Lines.Known) > 0 || entry.Event.Seen.Line != c.State.Head.Line {
+	if len(c.s.Lines().Known) > 0 || entry.Event.Seen.Line != c.s.State().Head.Line {
 		return false, true // it came from another line, whose members may supply it
 	}
 	c.Save(entry.Event, Unreadable)
@@ -414,10 +414,10 @@ func numberOrNone(n uint64) []byte {
 
 // Restore reads the saved values after a restart.
 func (c *Contents) Restore(values map[string][]byte) error {
-	c.WaitingFrom, c.NewKeys = journal.ReadNumber(values["unread"]), true
+	c.waitingFrom, c.newKeys = journal.ReadNumber(values["unread"]), true
 	if lacks := values["lacks"]; len(lacks) == 16 {
-		c.NoKeys = Span{journal.ReadNumber(lacks), journal.ReadNumber(lacks[8:])}
-		c.NoKeysTotal = c.NoKeys.To - c.NoKeys.From + 1
+		c.noKeys = Span{journal.ReadNumber(lacks), journal.ReadNumber(lacks[8:])}
+		c.noKeysTotal = c.noKeys.To - c.noKeys.From + 1
 	}
 	c.restoreAhead(values["ahead"])
 	c.restoreSchedule(values[scheduleValue])
@@ -443,9 +443,18 @@ func (c *Contents) restoreStored(values map[string][]byte) (err error) {
 	c.amended = len(values["amended"]) > 0
 	c.restoreMissed(values)
 	c.restoreCleared(values[clearedValue])
-	if b := c.Out.Batch; b != nil && b.Unsettle != nil { // this device enters again
+	if b := c.s.BatchSoFar(); b != nil && b.Unsettle != nil { // this device enters again
 		c.lowerCleared(*b.Unsettle)
 	}
-	_, c.expireMs, err = c.Config.Log.Expiring(c.ChatID, 0, 0)
+	_, c.expireMs, err = c.s.Store().Expiring(c.s.ChatID(), 0, 0)
 	return err
 }
+
+// KeysChanged has what waits for keys tried again.
+func (c *Contents) KeysChanged() { c.newKeys = true }
+
+// Title returns the title of the chat, if it was changed.
+func (c *Contents) Title() Title { return c.title }
+
+// NoKeys returns the settled events whose keys never come, and that members are asked for.
+func (c *Contents) NoKeys() Span { return c.noKeys }

@@ -17,7 +17,7 @@ func IsDiscarded(plain []byte) bool { return bytes.Equal(plain, discarded) }
 // unlessBlocked returns what to store of a content that has just come. A blocked person can still
 // take back what they wrote before.
 func (c *Contents) unlessBlocked(e *demes.Event, plain []byte) []byte {
-	if !c.Discards(e.ID.Device) {
+	if !c.s.Discards(e.ID.Device) {
 		return plain
 	}
 	said, _ := wire.OpenContent(e, plain) // the caller has checked it
@@ -30,8 +30,8 @@ func (c *Contents) unlessBlocked(e *demes.Event, plain []byte) []byte {
 // IsWithheld reports whether this device lacks the content of an event, and is not meant to get it: it is
 // out of the chat, or was at that index.
 func (c *Contents) IsWithheld(e *demes.Event, index uint64) bool {
-	if e.Plain != nil || c.IsKeeper() {
+	if e.Plain != nil || c.s.IsKeeper() {
 		return false
 	}
-	return !c.State.IsMember(c.Self) || c.Departed(c.Self) || index != 0 && index < c.State.MayReadFrom(c.Self)
+	return !c.s.State().IsMember(c.s.Self()) || c.s.Departed(c.s.Self()) || index != 0 && index < c.s.State().MayReadFrom(c.s.Self())
 }

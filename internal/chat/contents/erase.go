@@ -59,17 +59,17 @@ func (c *Contents) eraseBut(id demes.EventID, mark []byte, but demes.EventID) {
 
 // eraseUnsent deletes an item of the outbox that will never be sent.
 func (c *Contents) eraseUnsent(seq uint64, mark []byte) {
-	id := demes.EventID{Device: c.Self, Seq: seq}
+	id := demes.EventID{Device: c.s.Self(), Seq: seq}
 	c.outbox.Replace(seq, mark)
 	c.outbox.Withdraw(id)
-	c.Notify(session.Notice{Kind: session.NoticeMessage, Event: id})
+	c.s.Notify(session.Notice{Kind: session.NoticeMessage, Event: id})
 }
 
 // mark stores a marker. If the content came in this turn, it never gets to the disk.
 func (c *Contents) mark(marker journal.Content) {
-	b := c.Batch()
+	b := c.s.Batch()
 	b.Contents = append(slices.DeleteFunc(b.Contents, func(was journal.Content) bool { return was.Event == marker.Event }), marker)
-	if held := c.Pending.Get(marker.Event); held != nil {
+	if held := c.s.Pending().Get(marker.Event); held != nil {
 		held.Plain, held.ExpiresMs = marker.Plain, 0
 	}
 }
@@ -79,7 +79,7 @@ func (c *Contents) storedAmends(target demes.EventID) (out []journal.Content) {
 	for _, about := range c.amendsOf(target) {
 		out = append(out, journal.Content{Event: about.Event.ID, Plain: about.Event.Plain})
 	}
-	for _, content := range c.Batch().Contents {
+	for _, content := range c.s.Batch().Contents {
 		if content.Target != nil && *content.Target == target {
 			out = append(out, content)
 		}
@@ -89,12 +89,12 @@ func (c *Contents) storedAmends(target demes.EventID) (out []journal.Content) {
 
 // markOf returns the marker of a message that is gone, in this turn or before; nil: it is not.
 func (c *Contents) markOf(target demes.EventID) []byte {
-	for _, content := range slices.Backward(c.Batch().Contents) {
+	for _, content := range slices.Backward(c.s.Batch().Contents) {
 		if content.Event == target && IsGone(content.Plain) {
 			return content.Plain
 		}
 	}
-	entry, known, err := c.Config.Log.Event(c.ChatID, target)
+	entry, known, err := c.s.Store().Event(c.s.ChatID(), target)
 	switch {
 	case err != nil || !known:
 	case IsGone(entry.Event.Plain):
@@ -116,7 +116,7 @@ func (c *Contents) dueMark(entry *journal.Entry) []byte {
 	if c.IsCleared(entry.Index) && isCleanable(e) {
 		return dropped
 	}
-	if at := c.endOf(entry); at != 0 && at <= c.Now.Wall {
+	if at := c.endOf(entry); at != 0 && at <= c.s.Now().Wall {
 		return expired
 	}
 	return nil

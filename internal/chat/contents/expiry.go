@@ -25,14 +25,14 @@ func (c *Contents) timerSeen(e *demes.Event) int64 {
 	if len(e.Plain) <= 1 || e.Kind == demes.KindAmend && wire.Lasts(wire.AmendIn(e.Plain)) {
 		return 0
 	}
-	if c.Config.Planted.Has(planted.Belated) {
+	if c.s.Config().Planted.Has(planted.Belated) {
 		return 0
 	}
 	if after, named := wire.TimerIn(e.Plain); named || e.Kind != demes.KindMessage {
 		return after
 	}
-	head := c.State.Head
-	if after, known := c.schedule.at(e.Seen.Index); known && e.Seen.Index <= min(head.Index, c.Lines.SharedUpTo(e.Seen.Line, head.Line)) {
+	head := c.s.State().Head
+	if after, known := c.schedule.at(e.Seen.Index); known && e.Seen.Index <= min(head.Index, c.s.Lines().SharedUpTo(e.Seen.Line, head.Line)) {
 		return after
 	}
 	return 0
@@ -55,7 +55,7 @@ func (c *Contents) endOf(entry *journal.Entry) int64 {
 // endUnsettled returns when a content that is here from now on expires at the latest; 0: never.
 func (c *Contents) endUnsettled(e *demes.Event) int64 {
 	if after := c.timerSeen(e); after > 0 {
-		return c.Now.Wall + after + SettleWithin
+		return c.s.Now().Wall + after + SettleWithin
 	}
 	return 0
 }
@@ -65,7 +65,7 @@ func (c *Contents) endUnsettled(e *demes.Event) int64 {
 func (c *Contents) expire(e *demes.Event, atMs int64) {
 	switch atMs = session.Earlier(atMs, e.ExpiresMs); {
 	case atMs == 0:
-	case atMs <= c.Now.Wall:
+	case atMs <= c.s.Now().Wall:
 		c.eraseEvent(e, expired)
 	case atMs != e.ExpiresMs:
 		e.ExpiresMs = atMs
@@ -76,7 +76,7 @@ func (c *Contents) expire(e *demes.Event, atMs int64) {
 // left returns what is left of a stored content. If its time is over, that is a marker, even if the
 // disk has not let it be deleted.
 func (c *Contents) left(e *demes.Event) []byte {
-	if e.ExpiresMs != 0 && e.ExpiresMs <= c.Now.Wall {
+	if e.ExpiresMs != 0 && e.ExpiresMs <= c.s.Now().Wall {
 		return expired
 	}
 	return e.Plain
@@ -84,8 +84,8 @@ func (c *Contents) left(e *demes.Event) []byte {
 
 // timePending gives the pending contents their end that an older release has stored without one.
 func (c *Contents) timePending() {
-	for _, e := range c.Pending.InOrder() {
-		if e.ExpiresMs == 0 && e.ID.Device != c.Self {
+	for _, e := range c.s.Pending().InOrder() {
+		if e.ExpiresMs == 0 && e.ID.Device != c.s.Self() {
 			c.expire(e, c.endUnsettled(e))
 		}
 	}
@@ -94,15 +94,15 @@ func (c *Contents) timePending() {
 // TimeOwn begins the time of this device's pending contents as soon as another device has them, or
 // none can get them any more. Until then they are not sent, and wait. Call it in each turn.
 func (c *Contents) TimeOwn(leftBehind bool) {
-	own := c.Pending.Logs[c.Self]
+	own := c.s.Pending().Logs[c.s.Self()]
 	if len(own) == 0 || own[len(own)-1].ID.Seq <= c.timedOwn {
 		return
 	}
 	upTo := own[len(own)-1].ID.Seq
-	if !c.outbox.IsClosed() && c.Trouble == nil && !leftBehind {
+	if !c.outbox.IsClosed() && c.s.Trouble() == nil && !leftBehind {
 		upTo = 0
-		for _, p := range c.Peers {
-			upTo = max(upTo, p.Holds[c.Self])
+		for _, p := range c.s.Peers() {
+			upTo = max(upTo, p.Holds()[c.s.Self()])
 		}
 	}
 	for _, e := range own {
@@ -119,8 +119,8 @@ func (c *Contents) TimeOwn(leftBehind bool) {
 // ExpiresAt returns when ForgetExpired has something to do, in Unix ms; 0: never.
 func (c *Contents) ExpiresAt() int64 {
 	next := c.expireMs
-	if len(c.outbox.Unsigned) > 0 && c.outbox.IsClosed() {
-		for _, item := range c.outbox.Unsigned {
+	if len(c.outbox.Unsigned()) > 0 && c.outbox.IsClosed() {
+		for _, item := range c.outbox.Unsigned() {
 			next = session.Earlier(next, c.endUnsent(item))
 		}
 	}
@@ -134,7 +134,7 @@ func (c *Contents) endUnsent(item journal.OutboxItem) int64 {
 	}
 	after, named := wire.TimerIn(item.Payload)
 	if !named && item.Kind == demes.KindMessage {
-		after = c.State.Settings.DisappearAfter
+		after = c.s.State().Settings.DisappearAfter
 	}
 	if after == 0 {
 		return 0
@@ -145,16 +145,16 @@ func (c *Contents) endUnsent(item journal.OutboxItem) int64 {
 // ForgetExpired deletes contents whose time is over. If they are many, the rest is due at once.
 func (c *Contents) ForgetExpired() {
 	c.forgetUnsent()
-	ids, next, err := c.Config.Log.Expiring(c.ChatID, c.Now.Wall, ExpireBatch)
+	ids, next, err := c.s.Store().Expiring(c.s.ChatID(), c.s.Now().Wall, ExpireBatch)
 	if err != nil {
-		c.expireMs = c.Now.Wall + 1_000 // the user hears of a disk error elsewhere
+		c.expireMs = c.s.Now().Wall + 1_000
 		return
 	}
 	for _, id := range ids {
 		c.erase(id, expired)
-		c.Notify(session.Notice{Kind: session.NoticeMessage, Event: id})
+		c.s.Notify(session.Notice{Kind: session.NoticeMessage, Event: id})
 	}
-	if b := c.Out.Batch; b != nil {
+	if b := c.s.BatchSoFar(); b != nil {
 		for _, content := range b.Contents { // the disk does not have these yet
 			next = session.Earlier(next, content.ExpiresMs)
 		}
@@ -167,8 +167,8 @@ func (c *Contents) forgetUnsent() {
 	if !c.outbox.IsClosed() {
 		return
 	}
-	for _, item := range c.outbox.Unsigned {
-		if at := c.endUnsent(item); at != 0 && at <= c.Now.Wall {
+	for _, item := range c.outbox.Unsigned() {
+		if at := c.endUnsent(item); at != 0 && at <= c.s.Now().Wall {
 			c.eraseUnsent(item.Seq, expired)
 		}
 	}

@@ -30,9 +30,9 @@ type missed struct {
 func (c *Contents) AskForMissed(end demes.Head) {
 	switch from := cmp.Or(c.missed.ask.GetFrom(), end.Index+1); {
 	case end.Index == 0 && c.missed.ask == nil: // it has kept nothing
-	case from >= c.State.MayReadFrom(c.Self): // the history has them
+	case from >= c.s.State().MayReadFrom(c.s.Self()): // the history has them
 		c.missed = missed{}
-		c.Put(missedValue, nil)
+		c.s.Put(missedValue, nil)
 	case c.missed.ask == nil: // else an earlier question is still open
 		c.setMissed(&wire.DeletionsAsk{Held: wire.PutHead(end), From: from})
 	}
@@ -40,7 +40,7 @@ func (c *Contents) AskForMissed(end demes.Head) {
 
 func (c *Contents) setMissed(ask *wire.DeletionsAsk) {
 	c.missed = missed{ask, map[demes.DeviceID]int64{}}
-	c.Put(missedValue, wire.Marshal(ask))
+	c.s.Put(missedValue, wire.Marshal(ask))
 }
 
 // restoreMissed reads the open question after a restart.
@@ -54,20 +54,20 @@ func (c *Contents) restoreMissed(values map[string][]byte) {
 // cannot answer.
 func (c *Contents) RequestMissed(d demes.DeviceID) {
 	at, asked := c.missed.askedAt[d]
-	if c.missed.ask == nil || !c.State.IsMember(d) || asked && (at < 0 || c.Now.Mono-at < RevealAgain) {
+	if c.missed.ask == nil || !c.s.State().IsMember(d) || asked && (at < 0 || c.s.Now().Mono-at < RevealAgain) {
 		return
 	}
-	c.missed.askedAt[d] = c.Now.Mono
-	c.Send(d, &wire.Frame{Kind: &wire.Frame_DeletionsAsk{DeletionsAsk: c.missed.ask}})
+	c.missed.askedAt[d] = c.s.Now().Mono
+	c.s.Send(d, &wire.Frame{Kind: &wire.Frame_DeletionsAsk{DeletionsAsk: c.missed.ask}})
 }
 
 // StepDeletionsAsk answers with the deletions of messages that the asker shows to have, from the part
 // of the log that it may not read.
 func (c *Contents) StepDeletionsAsk(from demes.DeviceID, m *wire.DeletionsAsk) error {
-	held, end := wire.GetHead(m.GetHeld()), c.State.MayReadFrom(from)
+	held, end := wire.GetHead(m.GetHeld()), c.s.State().MayReadFrom(from)
 	answer := &wire.Deletions{From: m.GetFrom()}
-	if hash, here := c.HashAt(held.Index); here && hash == held.Hash && m.GetFrom() > held.Index && !c.IsOut(from) {
-		entries, err := c.Config.Log.Settled(c.ChatID, m.GetFrom(), wire.MaxBatch)
+	if hash, here := c.s.HashAt(held.Index); here && hash == held.Hash && m.GetFrom() > held.Index && !c.s.IsOut(from) {
+		entries, err := c.s.Store().Settled(c.s.ChatID(), m.GetFrom(), wire.MaxBatch)
 		if err != nil {
 			return fmt.Errorf("read missed deletions: %w", err)
 		}
@@ -81,14 +81,14 @@ func (c *Contents) StepDeletionsAsk(from demes.DeviceID, m *wire.DeletionsAsk) e
 			}
 		}
 	}
-	c.Send(from, &wire.Frame{Kind: &wire.Frame_Deletions{Deletions: answer}})
+	c.s.Send(from, &wire.Frame{Kind: &wire.Frame_Deletions{Deletions: answer}})
 	return nil
 }
 
 // deletedBy returns the message that an event deletes, if that is stored here and did not settle
 // after an index.
 func (c *Contents) deletedBy(e *demes.Event, upTo uint64) (target journal.Entry, ok bool) {
-	if e == nil || e.Kind != demes.KindAmend || e.Chat != c.ChatID {
+	if e == nil || e.Kind != demes.KindAmend || e.Chat != c.s.ChatID() {
 		return target, false
 	}
 	said, err := wire.OpenContent(e, e.Plain)
@@ -96,9 +96,9 @@ func (c *Contents) deletedBy(e *demes.Event, upTo uint64) (target journal.Entry,
 		return target, false
 	}
 	id := wire.GetRef(said.GetAmend().GetTarget())
-	target, known, err := c.Config.Log.Event(c.ChatID, id)
+	target, known, err := c.s.Store().Event(c.s.ChatID(), id)
 	return target, err == nil && known && target.Event.Kind == demes.KindMessage && target.Index <= upTo &&
-		c.MayAmend(e.ID.Device, id.Device, said.GetAmend(), target.Index)
+		c.s.MayAmend(e.ID.Device, id.Device, said.GetAmend(), target.Index)
 }
 
 // StepDeletions checks and carries out the deletions in an answer, and asks for the next part.
@@ -115,16 +115,16 @@ func (c *Contents) StepDeletions(from demes.DeviceID, m *wire.Deletions) error {
 		e.Plain = one.GetPlain()
 		if target, ok := c.deletedBy(e, ask.GetHeld().GetIndex()); ok {
 			c.erase(target.Event.ID, Gone)
-			c.Notify(session.Notice{Kind: session.NoticeMessage, Event: target.Event.ID})
+			c.s.Notify(session.Notice{Kind: session.NoticeMessage, Event: target.Event.ID})
 		}
 	}
 	switch {
 	case m.GetFrom() != ask.GetFrom(): // another member was faster
 	case m.GetTo() < m.GetFrom():
 		c.missed.askedAt[from] = -1
-	case m.GetTo() >= c.State.MayReadFrom(c.Self)-1:
+	case m.GetTo() >= c.s.State().MayReadFrom(c.s.Self())-1:
 		c.missed = missed{}
-		c.Put(missedValue, nil)
+		c.s.Put(missedValue, nil)
 	default:
 		c.setMissed(&wire.DeletionsAsk{Held: ask.GetHeld(), From: m.GetTo() + 1})
 		c.RequestMissed(from)

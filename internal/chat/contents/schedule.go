@@ -61,7 +61,7 @@ func (c *Contents) ForgetTimersBefore(index uint64) {
 // cutSchedule follows a log that was taken back to an index.
 func (c *Contents) cutSchedule(to uint64) {
 	c.schedule = slices.DeleteFunc(c.schedule, func(p period) bool { return p.from > to })
-	c.NoteTimer(to, c.State.Settings.DisappearAfter)
+	c.NoteTimer(to, c.s.State().Settings.DisappearAfter)
 	c.saveSchedule()
 }
 
@@ -70,7 +70,7 @@ func (c *Contents) saveSchedule() {
 	for _, p := range c.schedule {
 		value = slices.Concat(value, journal.Number(p.from), journal.Number(uint64(p.after)))
 	}
-	c.Put(scheduleValue, value)
+	c.s.Put(scheduleValue, value)
 }
 
 // restoreSchedule reads the stored schedule. Without one, only today's timer is known.
@@ -80,6 +80,6 @@ func (c *Contents) restoreSchedule(value []byte) {
 		c.schedule = append(c.schedule, period{journal.ReadNumber(value), int64(journal.ReadNumber(value[8:]))})
 	}
 	if len(c.schedule) == 0 {
-		c.schedule = schedule{{c.State.Head.Index, c.State.Settings.DisappearAfter}}
+		c.schedule = schedule{{c.s.State().Head.Index, c.s.State().Settings.DisappearAfter}}
 	}
 }

@@ -13,9 +13,9 @@ import (
 // may have replaced it already.
 func (c *Contents) outdate(target demes.EventID, edit *demes.Event, index uint64) {
 	outdated := []demes.EventID{target}
-	for _, content := range c.Batch().Contents { // edits that were opened and settled before this one in the same turn
+	for _, content := range c.s.Batch().Contents { // edits that were opened and settled before this one in the same turn
 		edits := content.Target != nil && *content.Target == target && wire.TextIn(content.Plain) != ""
-		if edits && content.Event != edit.ID && c.Pending.Get(content.Event) == nil {
+		if edits && content.Event != edit.ID && c.s.Pending().Get(content.Event) == nil {
 			outdated = append(outdated, content.Event)
 		}
 	}
@@ -28,14 +28,14 @@ func (c *Contents) outdate(target demes.EventID, edit *demes.Event, index uint64
 			outdated = append(outdated, about.Event.ID)
 		}
 	}
-	c.Batch().Outdated = append(c.Batch().Outdated, outdated...)
+	c.s.Batch().Outdated = append(c.s.Batch().Outdated, outdated...)
 }
 
 // settledEdits returns the edits of a message that count, without those that are pending.
 func (c *Contents) settledEdits(target demes.EventID) (out []journal.Entry) {
 	for _, about := range readable(c.amendsOf(target)) {
 		_, edits := about.says.GetKind().(*wire.Amend_Edit)
-		pending := about.Index == 0 && c.Pending.Get(about.Event.ID) != nil
+		pending := about.Index == 0 && c.s.Pending().Get(about.Event.ID) != nil
 		if edits && !pending && c.counts(about, target) {
 			out = append(out, about.Entry)
 		}

@@ -63,20 +63,26 @@ func ReadTitle(id demes.ChatID, value []byte) (Title, error) {
 
 // SetTitle changes what the chat is called here, and keeps it.
 func (c *Contents) SetTitle(t Title) {
-	c.Title = t
+	c.title = t
 	var value []byte
 	if t.event != nil {
 		value = wire.Marshal(t.Wire())
 	}
-	c.Put("retitled", value)
+	c.s.Put("retitled", value)
 }
 
 // LowerTitle moves the change down to an index of the settled log, so that any
 // change above it wins.
 func (c *Contents) LowerTitle(to uint64) {
-	if c.Title.Index > to {
-		t := c.Title
+	if c.title.Index > to {
+		t := c.title
 		t.Index = to
 		c.SetTitle(t)
 	}
+}
+
+// RestoreTitle reads the title after a restart.
+func (c *Contents) RestoreTitle(values map[string][]byte) (err error) {
+	c.title, err = ReadTitle(c.s.ChatID(), values["retitled"])
+	return err
 }

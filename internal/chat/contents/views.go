@@ -16,8 +16,8 @@ import (
 func (c *Contents) Message(entry journal.Entry) demes.MessageView {
 	e := entry.Event
 	v := demes.MessageView{
-		ID: e.ID.String(), Chat: c.ChatID.String(), Author: c.author(e.ID.Device), SentAt: session.TimeOf(e.SentAt),
-		State: demes.StateSettled, Members: len(c.State.Members), Mine: c.IsMine(e.ID.Device),
+		ID: e.ID.String(), Chat: c.s.ChatID().String(), Author: c.author(e.ID.Device), SentAt: session.TimeOf(e.SentAt),
+		State: demes.StateSettled, Members: len(c.s.State().Members), Mine: c.s.IsMine(e.ID.Device),
 	}
 	c.show(&v, e, entry.Index)
 	if e.ExpiresMs != 0 {
@@ -36,7 +36,7 @@ func (c *Contents) Message(entry journal.Entry) demes.MessageView {
 	default:
 		v.HeldBy = c.heldUnsettled(e.ID)
 		v.State = demes.StateSent
-		if e.ID.Device == c.Self && v.HeldBy < 2 && len(c.State.Members) > 1 {
+		if e.ID.Device == c.s.Self() && v.HeldBy < 2 && len(c.s.State().Members) > 1 {
 			v.State = demes.StatePending
 		}
 	}
@@ -52,7 +52,7 @@ func (c *Contents) show(v *demes.MessageView, e *demes.Event, index uint64) {
 	content, err := wire.OpenContent(e, plain)
 	app, amends := c.saidAbout(e.ID, content)
 	switch {
-	case c.IsKeeper():
+	case c.s.IsKeeper():
 		v.Problem = &demes.ProblemView{Code: demes.CodeNoKeys, Title: "Only members can read this message", Detail: "This device is a keeper: it has no keys."}
 	case IsDiscarded(e.Plain) || c.IsWithheld(e, index):
 		v.Deleted, v.Discarded = true, true
@@ -91,7 +91,7 @@ func (c *Contents) show(v *demes.MessageView, e *demes.Event, index uint64) {
 // lacksAfter reports whether this device cannot read something that settled after an index: its keys
 // or its content have not come, or it is from between two memberships.
 func (c *Contents) lacksAfter(index uint64) bool {
-	return c.WaitingFrom != 0 || c.missing().To > index || index != 0 && index+1 < c.Log.First
+	return c.waitingFrom != 0 || c.missing().To > index || index != 0 && index+1 < c.s.Log().First()
 }
 
 // FileView returns a file as the page shows it: without its key.
@@ -104,8 +104,8 @@ func FileView(f *wire.File) demes.FileView {
 
 // heldBy counts the members that have the settled messages up to a position.
 func (c *Contents) heldBy(position uint64) (n int) {
-	for d := range c.State.Members {
-		if c.HeldBy(d) >= position {
+	for d := range c.s.State().Members {
+		if c.s.HeldBy(d) >= position {
 			n++
 		}
 	}
@@ -115,8 +115,8 @@ func (c *Contents) heldBy(position uint64) (n int) {
 // heldUnsettled counts the members that are known to have an unsettled event.
 func (c *Contents) heldUnsettled(id demes.EventID) int {
 	n := 1
-	for d, p := range c.Peers {
-		if (p.Holds[id.Device] >= id.Seq || d == id.Device) && d != c.Self && c.State.IsMember(d) {
+	for d, p := range c.s.Peers() {
+		if (p.Holds()[id.Device] >= id.Seq || d == id.Device) && d != c.s.Self() && c.s.State().IsMember(d) {
 			n++
 		}
 	}
@@ -127,12 +127,12 @@ func (c *Contents) heldUnsettled(id demes.EventID) int {
 // order, then those that were not sent yet.
 func (c *Contents) Unsettled() []demes.MessageView {
 	out := []demes.MessageView{}
-	for _, e := range c.Pending.InOrder() {
+	for _, e := range c.s.Pending().InOrder() {
 		if e.Kind == demes.KindMessage {
 			out = append(out, c.Message(journal.Entry{Event: e}))
 		}
 	}
-	for _, item := range c.outbox.Unsigned {
+	for _, item := range c.outbox.Unsigned() {
 		if item.Kind == demes.KindMessage {
 			out = append(out, c.pendingMessage(item))
 		}
@@ -142,11 +142,11 @@ func (c *Contents) Unsettled() []demes.MessageView {
 
 // pendingMessage returns a message that was not sent yet as the page shows it.
 func (c *Contents) pendingMessage(item journal.OutboxItem) demes.MessageView {
-	id := demes.EventID{Device: c.Self, Seq: item.Seq}
+	id := demes.EventID{Device: c.s.Self(), Seq: item.Seq}
 	e := &demes.Event{ID: id, Kind: item.Kind, Plain: item.Payload, Content: outbox.Commitment(item), SentAt: item.SentAt}
 	v := demes.MessageView{
-		ID: id.String(), Chat: c.ChatID.String(), Author: c.author(c.Self), SentAt: session.TimeOf(item.SentAt), State: demes.StatePending,
-		HeldBy: 1, Members: len(c.State.Members), Mine: true,
+		ID: id.String(), Chat: c.s.ChatID().String(), Author: c.author(c.s.Self()), SentAt: session.TimeOf(item.SentAt), State: demes.StatePending,
+		HeldBy: 1, Members: len(c.s.State().Members), Mine: true,
 	}
 	c.show(&v, e, 0)
 	return v
@@ -154,11 +154,11 @@ func (c *Contents) pendingMessage(item journal.OutboxItem) demes.MessageView {
 
 // Find returns a message that is not settled; ok is false if there is none with this id.
 func (c *Contents) Find(id demes.EventID) (demes.MessageView, bool) {
-	if e := c.Pending.Get(id); e != nil && e.Kind == demes.KindMessage {
+	if e := c.s.Pending().Get(id); e != nil && e.Kind == demes.KindMessage {
 		return c.Message(journal.Entry{Event: e}), true
 	}
-	for _, item := range c.outbox.Unsigned {
-		if id.Device == c.Self && item.Seq == id.Seq && item.Kind == demes.KindMessage {
+	for _, item := range c.outbox.Unsigned() {
+		if id.Device == c.s.Self() && item.Seq == id.Seq && item.Kind == demes.KindMessage {
 			return c.pendingMessage(item), true
 		}
 	}

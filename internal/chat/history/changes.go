@@ -30,7 +30,7 @@ func (v *visible) restore(values map[string][]byte) {
 func (h *History) keepLineup(replayed *ledger.State) {
 	h.visible.before = lineup.Of(replayed)
 	data, _ := json.Marshal(h.visible.before) // these types give no error
-	h.Put(valueLineup, data)
+	h.s.Put(valueLineup, data)
 }
 
 // readChanges reads the next part of the adopted history for its changes, and reports whether it is done.
@@ -41,10 +41,10 @@ func (h *History) readChanges(from uint64) (done bool) {
 		case from == 1:
 			v.before = &lineup.Lineup{}
 		case v.before == nil:
-			v.before = changes.Guess(h.State, from)
+			v.before = changes.Guess(h.s.State(), from)
 		}
 		v.reading = h.changes.Read(v.before, from, h.target.GetHead().GetIndex())
 	}
 	done, err := h.changes.Fill(v.reading, readBatch)
-	return done && err == nil // the user hears of a disk error elsewhere
+	return done && err == nil
 }

@@ -37,7 +37,7 @@ const (
 // (target is nil); fetching and replaying; proven, when it is moved into the settled
 // log part by part.
 type History struct {
-	*session.Session
+	s        *session.Session
 	contents *contents.Contents
 	changes  *changes.Changes
 	visible  visible
@@ -55,40 +55,40 @@ type History struct {
 	// comes from one of them.
 	senders    map[demes.DeviceID]bool
 	oneSource  bool
-	Skipped    map[demes.DeviceID]int64 // devices that are not asked until then, in Mono ms
+	skipped    map[demes.DeviceID]int64 // devices that are not asked until then, in Mono ms
 	waits      map[demes.DeviceID]int64 // ms for which each was skipped last
 	distrusted map[demes.DeviceID]bool  // devices that have sent a false history
 }
 
 // New returns the history part of a chat.
 func New(s *session.Session, reading *contents.Contents, changes *changes.Changes) *History {
-	return &History{Session: s, contents: reading, changes: changes}
+	return &History{s: s, contents: reading, changes: changes}
 }
 
 // mayReadEarlier reports whether a member may see anything from before it joined: its
 // person was there, or its invite shared the history.
 func (h *History) mayReadEarlier(d demes.DeviceID) bool {
-	m := h.State.Members[d]
-	return m != nil && h.State.MayReadFrom(d) < m.SinceIndex
+	m := h.s.State().Members[d]
+	return m != nil && h.s.State().MayReadFrom(d) < m.SinceIndex
 }
 
 // Begin starts to fetch the earlier log, if this device may see any of it. Call it when
 // the device has just joined.
 func (h *History) Begin() {
-	if h.Cancel(); !h.mayReadEarlier(h.Self) {
+	if h.Cancel(); !h.mayReadEarlier(h.s.Self()) {
 		return
 	}
-	state := h.State.Hash()
-	h.target = &wire.HistoryEnd{Head: wire.PutHead(h.State.Head), StateHash: state[:]}
-	h.Put("history", wire.Marshal(h.target))
-	h.Batch().DropPast = true // the same
+	state := h.s.State().Hash()
+	h.target = &wire.HistoryEnd{Head: wire.PutHead(h.s.State().Head), StateHash: state[:]}
+	h.s.Put("history", wire.Marshal(h.target))
+	h.s.Batch().DropPast = true // the same
 }
 
 // Cancel forgets what this device, or an earlier membership of it, was to fetch.
 func (h *History) Cancel() {
 	h.target = nil
 	for _, name := range []string{"history", "history.proven", "history.fold", "history.tree", valueLineup} {
-		h.Put(name, nil)
+		h.s.Put(name, nil)
 	}
 }
 
@@ -128,7 +128,7 @@ func (h *History) next() uint64 {
 // Continue does the next step: it asks for entries, or moves a part of the proven
 // history into the settled log.
 func (h *History) Continue() {
-	if h.target == nil || h.Trouble != nil || h.Now.Mono < h.nextAt {
+	if h.target == nil || h.s.Trouble() != nil || h.s.Now().Mono < h.nextAt {
 		return
 	}
 	if h.proven {
@@ -136,7 +136,7 @@ func (h *History) Continue() {
 		return
 	}
 	if !h.asked.IsZero() {
-		if h.IsConnected(h.asked) && h.Now.Mono-h.askedAt < HistoryWait {
+		if h.s.IsConnected(h.asked) && h.s.Now().Mono-h.askedAt < HistoryWait {
 			return
 		}
 		h.pause(h.asked)
@@ -148,8 +148,8 @@ func (h *History) Continue() {
 		if h.oneSource && len(h.senders) > 0 && !h.senders[d] {
 			continue
 		}
-		h.asked, h.askedAt = d, h.Now.Mono
-		h.Send(d, &wire.Frame{Kind: &wire.Frame_Fetch{Fetch: &wire.Fetch{From: h.next(), History: true}}})
+		h.asked, h.askedAt = d, h.s.Now().Mono
+		h.s.Send(d, &wire.Frame{Kind: &wire.Frame_Fetch{Fetch: &wire.Fetch{From: h.next(), History: true}}})
 		return
 	}
 }
@@ -157,21 +157,24 @@ func (h *History) Continue() {
 // pause stops asking a device for a while, twice as long each time. It may only just be
 // fetching the history itself, or not know yet that this device was added.
 func (h *History) pause(d demes.DeviceID) {
-	if h.Skipped == nil {
-		h.Skipped, h.waits = map[demes.DeviceID]int64{}, map[demes.DeviceID]int64{}
+	if h.skipped == nil {
+		h.skipped, h.waits = map[demes.DeviceID]int64{}, map[demes.DeviceID]int64{}
 	}
 	h.waits[d] = min(max(2*h.waits[d], HistoryWait), HistoryAgain)
-	h.Skipped[d] = h.Now.Mono + h.waits[d]
+	h.skipped[d] = h.s.Now().Mono + h.waits[d]
 	h.asked = demes.DeviceID{}
 }
+
+// Connected lets a device be asked again at once.
+func (h *History) Connected(d demes.DeviceID) { delete(h.skipped, d) }
 
 // sources returns the connected members to ask, best first: this person's own devices,
 // then those that joined earliest and so have the most.
 func (h *History) sources() []demes.DeviceID {
-	me := h.State.Members[h.Self]
-	out := slices.DeleteFunc(h.ConnectedMembers(), func(d demes.DeviceID) bool { return h.distrusted[d] || h.Skipped[d] > h.Now.Mono })
+	me := h.s.State().Members[h.s.Self()]
+	out := slices.DeleteFunc(h.s.ConnectedMembers(), func(d demes.DeviceID) bool { return h.distrusted[d] || h.skipped[d] > h.s.Now().Mono })
 	slices.SortStableFunc(out, func(a, b demes.DeviceID) int {
-		x, y := h.State.Members[a], h.State.Members[b]
+		x, y := h.s.State().Members[a], h.s.State().Members[b]
 		if own := x.Account == me.Account; own != (y.Account == me.Account) {
 			if own {
 				return -1
@@ -191,19 +194,19 @@ func (h *History) Serve(from demes.DeviceID, m *wire.Fetch) error {
 	if !h.mayReadEarlier(from) || m.GetFrom() == 0 {
 		return fmt.Errorf("history for %s from %d: %w", from.Short(), m.GetFrom(), wire.ErrInvalid)
 	}
-	answer := &wire.Settled{From: m.GetFrom(), Head: wire.PutHead(h.State.Head), Answer: true, History: true}
-	if m.GetFrom() >= h.Log.First {
-		entries, err := h.Config.Log.Settled(h.ChatID, m.GetFrom(), wire.MaxBatch)
+	answer := &wire.Settled{From: m.GetFrom(), Head: wire.PutHead(h.s.State().Head), Answer: true, History: true}
+	if m.GetFrom() >= h.s.Log().First() {
+		entries, err := h.s.Store().Settled(h.s.ChatID(), m.GetFrom(), wire.MaxBatch)
 		if err != nil {
 			return fmt.Errorf("answer fetch of history: %w", err)
 		}
 		for _, entry := range entries {
-			if entry.Index <= h.Log.Durable {
+			if entry.Index <= h.s.Log().Durable() {
 				answer.Entries = append(answer.Entries, session.PutEntry(entry, false))
 			}
 		}
 	}
-	h.Send(from, &wire.Frame{Kind: &wire.Frame_Settled{Settled: answer}})
+	h.s.Send(from, &wire.Frame{Kind: &wire.Frame_Settled{Settled: answer}})
 	return nil
 }
 
@@ -216,21 +219,21 @@ func (h *History) Step(from demes.DeviceID, m *wire.Settled) error {
 		h.pause(from)
 		return nil
 	}
-	h.asked, h.nextAt = demes.DeviceID{}, h.Now.Mono+HistoryPace
+	h.asked, h.nextAt = demes.DeviceID{}, h.s.Now().Mono+HistoryPace
 	if h.replayed == nil {
-		h.replayed = ledger.New(h.ChatID)
+		h.replayed = ledger.New(h.s.ChatID())
 	}
 	if h.senders == nil {
 		h.senders = map[demes.DeviceID]bool{}
 	}
 	h.senders[from] = true
-	for i, event := range h.OpenEntries(m.GetEntries()) {
+	for i, event := range h.s.OpenEntries(m.GetEntries()) {
 		entry, err := h.replay(m.GetEntries()[i], event)
 		if err != nil {
 			h.discard(from)
 			return fmt.Errorf("history of %s at %d: %w", from.Short(), m.GetFrom()+uint64(i), err)
 		}
-		h.Batch().Past = append(h.Batch().Past, entry)
+		h.s.Batch().Past = append(h.s.Batch().Past, entry)
 		if entry.Index == h.target.GetHead().GetIndex() {
 			break
 		}
@@ -238,12 +241,12 @@ func (h *History) Step(from demes.DeviceID, m *wire.Settled) error {
 	if h.replayed.Head.Index == h.target.GetHead().GetIndex() {
 		return h.prove(from)
 	}
-	h.Put("history.fold", h.replayed.Encode())
+	h.s.Put("history.fold", h.replayed.Encode())
 	if h.tree != h.replayed.Group {
 		h.tree = h.replayed.Group
-		h.Put("history.tree", h.replayed.Group.Tree())
+		h.s.Put("history.tree", h.replayed.Group.Tree())
 	}
-	h.Notify(session.Notice{Kind: session.NoticeMembers})
+	h.s.Notify(session.Notice{Kind: session.NoticeMembers})
 	return nil
 }
 
@@ -258,20 +261,20 @@ func (h *History) replay(raw *wire.SettledEntry, event session.Opened) (journal.
 		}
 		s.Event = event.Event
 	}
-	h.NoteBefore(s.Event, f)
-	if f.Head.Index > 0 && f.Head.Index+1 == h.State.MayReadFrom(h.Self) {
+	h.s.NoteBefore(s.Event, f)
+	if f.Head.Index > 0 && f.Head.Index+1 == h.s.State().MayReadFrom(h.s.Self()) {
 		h.keepLineup(f)
 	}
 	out, void := f.Apply(s)
 	if out != ledger.Consumed {
 		return journal.Entry{}, fmt.Errorf("it is not the next: %w", wire.ErrInvalid)
 	}
-	h.NoteAfter(s.Event, void, f)
+	h.s.NoteAfter(s.Event, void, f)
 	entry := session.EntryOf(f, s, void)
 	if entry.Index < h.target.GetHead().GetIndex() {
 		h.contents.NoteTimer(entry.Index, f.Settings.DisappearAfter)
 	}
-	path, _ := h.Lines.Path(h.target.GetHead().GetLine())
+	path, _ := h.s.Lines().Path(h.target.GetHead().GetLine())
 	for _, next := range path {
 		if next.Parent != f.Head.Line || next.Base.Index != f.Head.Index {
 			continue
@@ -292,10 +295,10 @@ func (h *History) prove(from demes.DeviceID) error {
 		h.discard(from)
 		return fmt.Errorf("the history that %s told does not lead to where this device began: %w", from.Short(), wire.ErrInvalid)
 	}
-	h.replayed, h.tree, h.proven, h.senders, h.Skipped = nil, nil, true, nil, nil
-	h.Put("history.proven", []byte{1})
-	h.Put("history.fold", nil)
-	h.Put("history.tree", nil)
+	h.replayed, h.tree, h.proven, h.senders, h.skipped = nil, nil, true, nil, nil
+	h.s.Put("history.proven", []byte{1})
+	h.s.Put("history.fold", nil)
+	h.s.Put("history.tree", nil)
 	return nil
 }
 
@@ -315,48 +318,47 @@ func (h *History) discard(from demes.DeviceID) {
 // reset drops everything that was fetched.
 func (h *History) reset() {
 	h.replayed, h.tree, h.senders, h.asked = nil, nil, nil, demes.DeviceID{}
-	b := h.Batch()
+	b := h.s.Batch()
 	b.Past, b.DropPast = nil, true
 	h.contents.ForgetTimersBefore(h.target.GetHead().GetIndex())
-	h.Put("history.fold", nil)
-	h.Put("history.tree", nil)
+	h.s.Put("history.fold", nil)
+	h.s.Put("history.tree", nil)
 }
 
 // adopt moves a part of the proven history into the settled log, newest entries first,
 // as far back as this device may see. Then it has its changes read, and its contents asked for.
 func (h *History) adopt() {
-	from := h.State.MayReadFrom(h.Self)
-	h.nextAt = h.Now.Mono + HistoryPace
-	if h.Log.First > from {
-		h.Log.First = max(from, h.Log.First-min(AdoptBatch, h.Log.First))
-		h.Batch().Adopt = h.Log.First
-		h.Put("first", wire.Marshal(wire.PutHead(demes.Head{Index: h.Log.First - 1})))
-		h.Notify(session.Notice{Kind: session.NoticeMode}) // the user sees more messages now
+	from := h.s.State().MayReadFrom(h.s.Self())
+	h.nextAt = h.s.Now().Mono + HistoryPace
+	if h.s.Log().First() > from {
+		h.s.SetFirst(max(from, h.s.Log().First()-min(AdoptBatch, h.s.Log().First())))
+		h.s.Batch().Adopt = h.s.Log().First()
+		h.s.Notify(session.Notice{Kind: session.NoticeMode}) // the user sees more messages now
 		return
 	}
 	if !h.readChanges(from) {
 		return
 	}
 	h.contents.NoKeysFrom(from, h.target.GetHead().GetIndex())
-	h.Batch().DropPast = true // this device may not see the rest
-	h.Put("history", nil)
-	h.Put("history.proven", nil)
-	h.Put(valueLineup, nil)
-	*h = *New(h.Session, h.contents, h.changes)
-	h.Notify(session.Notice{Kind: session.NoticeMembers})
+	h.s.Batch().DropPast = true // this device may not see the rest
+	h.s.Put("history", nil)
+	h.s.Put("history.proven", nil)
+	h.s.Put(valueLineup, nil)
+	*h = *New(h.s, h.contents, h.changes)
+	h.s.Notify(session.Notice{Kind: session.NoticeMembers})
 }
 
 // Deadline returns when Continue has something to do, in Mono ms; 0: never.
 func (h *History) Deadline() (next int64) {
 	switch {
-	case h.target == nil || h.Trouble != nil:
+	case h.target == nil || h.s.Trouble() != nil:
 	case !h.proven && !h.asked.IsZero():
 		return h.askedAt + HistoryWait
 	case h.proven || len(h.sources()) > 0:
 		return max(h.nextAt, 1)
 	default:
-		for d, until := range h.Skipped {
-			if h.IsConnected(d) && h.State.Members[d] != nil && (next == 0 || until < next) {
+		for d, until := range h.skipped {
+			if h.s.IsConnected(d) && h.s.State().Members[d] != nil && (next == 0 || until < next) {
 				next = until
 			}
 		}

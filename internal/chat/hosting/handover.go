@@ -9,19 +9,18 @@ import (
 
 // Depart hands over to the next member that can host, because this device leaves. It
 // reports whether a hand-over is under way. Call it again until it is not.
-func (h *Hosting) Depart(now demes.Now) (busy bool) {
-	h.Now = now
-	if !h.Raft.IsHost() || h.Moving {
+func (h *Hosting) Depart() (busy bool) {
+	if !h.s.Raft().IsHost() || h.s.Moving() {
 		return false
 	}
 	if h.continueHandover() {
 		return true
 	}
-	if _, moving := h.Raft.Group.HandingOver(); moving {
+	if _, moving := h.s.Raft().Group().HandingOver(); moving {
 		return true
 	}
-	for _, d := range h.State.Succession() {
-		if d != h.Self && h.mayVote(d, true) {
+	for _, d := range h.s.State().Succession() {
+		if d != h.s.Self() && h.mayVote(d, true) {
 			h.startHandover(d)
 			return true
 		}
@@ -31,24 +30,23 @@ func (h *Hosting) Depart(now demes.Now) (busy bool) {
 
 // Handover moves the host to the given member, or to the next in the succession if that
 // is nil. A device that is not host asks the host to do it.
-func (h *Hosting) Handover(now demes.Now, to *demes.DeviceID) error {
-	h.Now = now
-	host, known := h.CurrentHost()
+func (h *Hosting) Handover(to *demes.DeviceID) error {
+	host, known := h.s.CurrentHost()
 	switch {
-	case !known || !h.State.Live:
+	case !known || !h.s.State().Live:
 		return demes.Problem(demes.CodeNotHost, "This chat has no host right now", "Try again when it has one. If it has not started yet, the founder has to start it.")
-	case to != nil && h.State.Members[*to] == nil:
+	case to != nil && h.s.State().Members[*to] == nil:
 		return demes.Problem(demes.CodeUnknownMember, "There is no such member", "See who is a member with: demes members.")
 	case to != nil && *to == host:
 		return nil
-	case to != nil && !h.Online(*to):
-		return demes.Problem(demes.CodeUnreachable, h.Name(*to)+" is offline", "A host has to be online. Choose somebody else, or try again later.")
-	case host != h.Self:
+	case to != nil && !h.s.Online(*to):
+		return demes.Problem(demes.CodeUnreachable, h.s.Name(*to)+" is offline", "A host has to be online. Choose somebody else, or try again later.")
+	case host != h.s.Self():
 		ask := &wire.HandoverAsk{}
 		if to != nil {
 			ask.To = to[:]
 		}
-		h.Send(host, &wire.Frame{Kind: &wire.Frame_HandoverAsk{HandoverAsk: ask}})
+		h.s.Send(host, &wire.Frame{Kind: &wire.Frame_HandoverAsk{HandoverAsk: ask}})
 		return nil
 	}
 	return h.handoverAsHost(to)
@@ -57,41 +55,41 @@ func (h *Hosting) Handover(now demes.Now, to *demes.DeviceID) error {
 // handoverAsHost is Handover on the host.
 func (h *Hosting) handoverAsHost(to *demes.DeviceID) error {
 	if to == nil {
-		if h.Depart(h.Now) {
+		if h.Depart() {
 			return nil
 		}
 		return demes.Problem(demes.CodeUnreachable, "Nobody can take over now", "Try again when another member is online.")
 	}
 	if !h.mayVote(*to, true) {
-		return demes.Problem(demes.CodeUnreachable, h.Name(*to)+" cannot be host now", "This device has just connected, or is still catching up. Try again in a moment.")
+		return demes.Problem(demes.CodeUnreachable, h.s.Name(*to)+" cannot be host now", "This device has just connected, or is still catching up. Try again in a moment.")
 	}
 	h.startHandover(*to)
-	h.steering.Moved(h.Now.Mono)
+	h.steering.Moved(h.s.Now().Mono)
 	return nil
 }
 
 // StepHandoverAsk moves the host because a member asks for it, at most once in MoveGap
 // (promise L4). The new host has to be connected and able to host.
 func (h *Hosting) StepHandoverAsk(from demes.DeviceID, m *wire.HandoverAsk) error {
-	if !h.Raft.IsHost() || !h.State.Live || h.movedAt != 0 && h.Now.Mono-h.movedAt < MoveGap {
+	if !h.s.Raft().IsHost() || !h.s.State().Live || h.movedAt != 0 && h.s.Now().Mono-h.movedAt < MoveGap {
 		return nil
 	}
 	var to *demes.DeviceID
 	if d := wire.Device(m.GetTo()); !d.IsZero() {
-		if d == h.Self || h.State.Members[d] == nil || !h.IsConnected(d) {
+		if d == h.s.Self() || h.s.State().Members[d] == nil || !h.s.IsConnected(d) {
 			return nil
 		}
 		to = &d
 	}
-	h.movedAt = h.Now.Mono
+	h.movedAt = h.s.Now().Mono
 	return h.handoverAsHost(to)
 }
 
 // startHandover begins a hand-over to a device.
 func (h *Hosting) startHandover(to demes.DeviceID) {
-	h.successor, h.successorAt = to, h.Now.Mono
+	h.successor, h.successorAt = to, h.s.Now().Mono
 	h.continueHandover()
-	h.WakeHost(0)
+	h.s.WakeHost(0)
 }
 
 // SuccessorWait is how long a host tries to hand over to one device, in ms.
@@ -100,28 +98,28 @@ const SuccessorWait = 5_000
 // continueHandover takes the next step of a hand-over, and reports whether one is under
 // way. The new host gets a vote first. A host that votes alone gives its own vote away.
 func (h *Hosting) continueHandover() bool {
-	g := h.Raft.Group
+	g := h.s.Raft().Group()
 	if h.successor.IsZero() {
 		return false
 	}
-	if h.Now.Mono-h.successorAt > SuccessorWait || !h.SameLine(h.successor) || h.isGoing(h.successor) {
+	if h.s.Now().Mono-h.successorAt > SuccessorWait || !h.s.SameLine(h.successor) || h.isGoing(h.successor) {
 		h.successor = demes.DeviceID{}
 		return false
 	}
-	h.WakeHost(HandPace)
+	h.s.WakeHost(HandPace)
 	if _, moving := g.HandingOver(); moving || g.Changing() {
 		return true
 	}
 	voters := g.Voters()
 	switch {
 	case slices.Contains(voters, h.successor):
-		_ = g.Handover(h.Now, h.successor) // if it still lags, the next look tries again
+		_ = g.Handover(h.s.Now(), h.successor) // if it still lags, the next look tries again
 		return true
 	case len(voters) > 1:
 		return false // adjustCouncil gives it a vote
-	case !slices.Equal(h.State.Council, []demes.DeviceID{h.successor}):
+	case !slices.Equal(h.s.State().Council, []demes.DeviceID{h.successor}):
 		return h.announceCouncil([]demes.DeviceID{h.successor})
 	}
-	_ = g.Handover(h.Now, h.successor)
+	_ = g.Handover(h.s.Now(), h.successor)
 	return true
 }

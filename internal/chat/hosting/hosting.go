@@ -40,27 +40,30 @@ const (
 // Hosting is this device's work as host, and its reports to the host while another
 // device is it.
 type Hosting struct {
-	*session.Session
+	s      *session.Session
 	outbox *outbox.Outbox
 	keys   *keys.Keys
 
+	links session.PerPeer[link]
+	marks toldMarks
+
 	// The term as host, and the order of events.
-	Term       uint64                    // in which this device has proposed its host record; 0: it is not host
-	Queue      []*demes.Event            // pending events that are not proposed yet, in the order in which they came
-	Requeue    bool                      // the queue has to be rebuilt from the pending events
+	term       uint64                    // in which this device has proposed its host record; 0: it is not host
+	queue      []*demes.Event            // pending events that are not proposed yet, in the order in which they came
+	requeue    bool                      // the queue has to be rebuilt from the pending events
 	proposed   map[demes.DeviceID]uint64 // per author, the last sequence number that was proposed
 	allowances map[demes.DeviceID]allowance
-	Verdicts   map[demes.Hash]*verdict // what the voters say about pending commits, by event
+	verdicts   map[demes.Hash]*verdict // what the voters say about pending commits, by event
 
 	// The council.
 	announced    []demes.DeviceID        // the voters in this host's last record
 	announcedAt  int64                   // Mono ms when that was proposed
 	swapAt       int64                   // Mono ms when a device last got a vote for its place in the succession
-	BeingRemoved map[demes.DeviceID]bool // voters that the council has to replace before a commit removes them
+	beingRemoved map[demes.DeviceID]bool // voters that the council has to replace before a commit removes them
 
 	// The succession.
-	Reports map[[2]demes.DeviceID]*wire.Report // round trips by (from, to), as the members reported them
-	Dirty   bool                               // the succession may have changed
+	reports map[[2]demes.DeviceID]*wire.Report // round trips by (from, to), as the members reported them
+	dirty   bool                               // the succession may have changed
 	apartAt int64                              // Mono ms when to tell the host of connections that have ended; 0: none has
 	planAt  int64                              // Mono ms when it was last computed
 
@@ -68,18 +71,18 @@ type Hosting struct {
 	rulesAt  int64 // Mono ms when this host last proposed newer rules
 
 	// Moving the host.
-	Starting    start
+	starting    start
 	hostSince   int64          // Mono ms when this device became host
 	lastHost    demes.DeviceID // the host before this one
 	steering    centrality.Steering
 	survey      survey
-	Urgent      bool           // something important changed (a start, a join, a return, a delay): steering need not wait
+	urgent      bool           // something important changed (a start, a join, a return, a delay): steering need not wait
 	successor   demes.DeviceID // the device that a hand-over is under way to; zero: none
 	successorAt int64          // Mono ms when that began
 	movedAt     int64          // Mono ms when the host last moved because a member asked for it
 
 	// The host's status for all members.
-	StatusSent bool  // nothing has changed since the last one, except for the matrix
+	statusSent bool  // nothing has changed since the last one, except for the matrix
 	statusAt   int64 // Mono ms before which no further one is sent
 	matrixSent bool  // the matrix has not changed since it was last part of one
 	matrixAt   int64 // Mono ms before which it is not sent again
@@ -87,44 +90,55 @@ type Hosting struct {
 
 // New returns the hosting part of a chat.
 func New(s *session.Session, own *outbox.Outbox, keys *keys.Keys) *Hosting {
-	h := &Hosting{Session: s, outbox: own, keys: keys}
-	h.proposed, h.Reports = map[demes.DeviceID]uint64{}, map[[2]demes.DeviceID]*wire.Report{}
-	h.Verdicts, h.BeingRemoved, h.allowances = map[demes.Hash]*verdict{}, map[demes.DeviceID]bool{}, map[demes.DeviceID]allowance{}
+	h := &Hosting{s: s, outbox: own, keys: keys, links: session.NewPerPeer[link](s)}
+	h.proposed, h.reports = map[demes.DeviceID]uint64{}, map[[2]demes.DeviceID]*wire.Report{}
+	h.verdicts, h.beingRemoved, h.allowances = map[demes.Hash]*verdict{}, map[demes.DeviceID]bool{}, map[demes.DeviceID]allowance{}
 	return h
 }
 
 // ProposePending proposes the pending events to the council if this device is host.
 // Otherwise it forgets its term as host.
 func (h *Hosting) ProposePending() {
-	if !h.Raft.IsHost() || h.Moving || h.Trouble != nil {
-		h.Term, h.Queue = 0, nil
+	if !h.s.Raft().IsHost() || h.s.Moving() || h.s.Trouble() != nil {
+		h.EndTerm()
 		return
 	}
-	if h.Term != h.Raft.Group.Term() && !h.openTerm() {
+	if h.term != h.s.Raft().Group().Term() && !h.openTerm() {
 		return
 	}
-	if h.Requeue {
+	if h.requeue {
 		h.fillQueue()
 	}
-	for len(h.Queue) > 0 && h.propose() {
+	for len(h.queue) > 0 && h.propose() {
 	}
 }
 
+// EndTerm forgets this device's term as host.
+func (h *Hosting) EndTerm() { h.term, h.queue = 0, nil }
+
+// Enqueue takes an event that is pending for the first time.
+func (h *Hosting) Enqueue(e *demes.Event) { h.queue = append(h.queue, e) }
+
+// ProposeAgain has all pending events looked at again: one was ordered before its dependencies.
+func (h *Hosting) ProposeAgain() { h.requeue = true }
+
 // openTerm begins this device's term as host with its host record.
 func (h *Hosting) openTerm() bool {
-	term := h.Raft.Group.Term()
-	h.hostSince = h.Now.Mono
-	if !h.proposeCouncil(h.Raft.Group.Voters()) {
+	term := h.s.Raft().Group().Term()
+	h.hostSince = h.s.Now().Mono
+	if !h.proposeCouncil(h.s.Raft().Group().Voters()) {
 		return false
 	}
-	h.successor, h.lastHost = demes.DeviceID{}, h.State.Host
-	h.Term, h.Dirty, h.StatusSent, h.Urgent = term, true, false, !h.Raft.Group.HandedOver()
-	h.DutyAt, h.survey = h.Now.Mono, survey{asked: h.survey.asked}
-	if h.Raft.Group.HandedOver() {
-		h.planAt = h.Now.Mono // the succession is good, and the members' reports are still on their way
+	h.successor, h.lastHost = demes.DeviceID{}, h.s.State().Host
+	h.term, h.dirty, h.statusSent, h.urgent = term, true, false, !h.s.Raft().Group().HandedOver()
+	h.survey = survey{asked: h.survey.asked}
+	h.s.DutyDone()
+	h.s.WakeHost(0)
+	if h.s.Raft().Group().HandedOver() {
+		h.planAt = h.s.Now().Mono // the succession is good, and the members' reports are still on their way
 	}
-	if last := h.State.Host; last != h.Self && !last.IsZero() {
-		h.steering.Moved(h.Now.Mono) // do not move on at once (promise L4)
+	if last := h.s.State().Host; last != h.s.Self() && !last.IsZero() {
+		h.steering.Moved(h.s.Now().Mono) // do not move on at once (promise L4)
 	}
 	h.fillQueue()
 	return true
@@ -142,46 +156,46 @@ func (h *Hosting) proposeCouncil(voters []demes.DeviceID) bool {
 	if !h.proposeRecord(&wire.RecordBody{Kind: &wire.RecordBody_Host{Host: record}}) {
 		return false
 	}
-	h.announced, h.announcedAt = voters, h.Now.Mono
+	h.announced, h.announcedAt = voters, h.s.Now().Mono
 	return true
 }
 
 // proposeRecord signs a record for the current term and proposes it. It reports false
 // if the council is busy.
 func (h *Hosting) proposeRecord(body *wire.RecordBody) bool {
-	body.Chat, body.Line, body.Term = h.ChatID[:], h.State.Head.Line, h.Raft.Group.Term()
-	record := wire.SealRecord(h.Config.Key, body)
+	body.Chat, body.Line, body.Term = h.s.RawChatID(), h.s.State().Head.Line, h.s.Raft().Group().Term()
+	record := wire.SealRecord(h.s.Config().Key, body)
 	data := wire.Marshal(&wire.Entry{
 		Line: body.Line, Term: body.Term, LogMs: h.Stamp(), What: &wire.Entry_Record{Record: record},
 	})
-	return h.Raft.Group.Propose(data) == nil
+	return h.s.Raft().Group().Propose(data) == nil
 }
 
 // fillQueue rebuilds the queue: all pending events in provisional order. propose skips
 // those that the Raft log has already.
 func (h *Hosting) fillQueue() {
-	h.Requeue = false
+	h.requeue = false
 	h.proposed = map[demes.DeviceID]uint64{}
-	for _, in := range h.Raft.Logged {
-		if in.Event != nil && !h.Config.Planted.Has(planted.Twice) {
+	for _, in := range h.s.Raft().Logged() {
+		if in.Event != nil && !h.s.Config().Planted.Has(planted.Twice) {
 			h.proposed[in.Event.ID.Device] = max(h.proposed[in.Event.ID.Device], in.Event.ID.Seq)
 		}
 	}
-	h.Queue = h.Pending.InOrder()
+	h.queue = h.s.Pending().InOrder()
 }
 
 // propose puts the next batch of the queue into the Raft log. It reports whether more
 // may follow at once.
 func (h *Hosting) propose() bool {
 	events, data, rest := h.nextBatch()
-	if len(events) > 0 && h.Raft.Group.Propose(data...) != nil {
+	if len(events) > 0 && h.s.Raft().Group().Propose(data...) != nil {
 		for _, e := range slices.Backward(events) {
 			h.proposed[e.ID.Device] = e.ID.Seq - 1
 		}
-		h.Queue = append(events, rest...)
+		h.queue = append(events, rest...)
 		return false
 	}
-	h.Queue = rest
+	h.queue = rest
 	return len(events) > 0 && len(rest) > 0
 }
 
@@ -189,8 +203,8 @@ func (h *Hosting) propose() bool {
 // entries. rest is what stays in the queue.
 func (h *Hosting) nextBatch() (events []*demes.Event, entries [][]byte, rest []*demes.Event) {
 	size, stamp := 0, h.Stamp()
-	untimed := h.State.Settings.DisappearAfter > 0 && h.clocksDue() > 0 // a message would lose its time
-	for i, e := range h.Queue {
+	untimed := h.s.State().Settings.DisappearAfter > 0 && h.clocksDue() > 0 // a message would lose its time
+	for i, e := range h.queue {
 		if e.ID.Seq <= h.proposedUpTo(e.ID.Device) {
 			continue
 		}
@@ -200,19 +214,19 @@ func (h *Hosting) nextBatch() (events []*demes.Event, entries [][]byte, rest []*
 		}
 		if untimed && e.Kind == demes.KindMessage {
 			rest = append(rest, e)
-			h.WakeHost(h.clocksDue())
+			h.s.WakeHost(h.clocksDue())
 			continue
 		}
 		if len(events) == ProposeBatch || size > ProposeBytes {
-			return events, entries, append(rest, h.Queue[i:]...)
+			return events, entries, append(rest, h.queue[i:]...)
 		}
-		if !h.WithinAllowance(e, h.Now.Mono) {
+		if !h.WithinAllowance(e, h.s.Now().Mono) {
 			rest = append(rest, e)
-			h.WakeHost(DutyPace)
+			h.s.WakeHost(DutyPace)
 			continue
 		}
 		entry := wire.Marshal(&wire.Entry{
-			Line: h.State.Head.Line, Term: h.Term, LogMs: stamp, What: &wire.Entry_Event{Event: wire.PutEvent(e)},
+			Line: h.s.State().Head.Line, Term: h.term, LogMs: stamp, What: &wire.Entry_Event{Event: wire.PutEvent(e)},
 		})
 		events, entries, size = append(events, e), append(entries, entry), size+len(entry)
 		h.proposed[e.ID.Device] = e.ID.Seq
@@ -224,7 +238,7 @@ func (h *Hosting) nextBatch() (events []*demes.Event, entries [][]byte, rest []*
 // Raft log.
 func (h *Hosting) proposedUpTo(d demes.DeviceID) uint64 {
 	end := h.proposed[d]
-	if m := h.State.Members[d]; m != nil {
+	if m := h.s.State().Members[d]; m != nil {
 		end = max(end, m.LastSeq)
 	}
 	return end
@@ -237,10 +251,10 @@ func (h *Hosting) isNext(e *demes.Event) bool {
 		return false
 	}
 	for _, m := range e.After {
-		if h.Config.Planted.Has(planted.Unshown) {
+		if h.s.Config().Planted.Has(planted.Unshown) {
 			break
 		}
-		if member := h.State.Members[m.Device]; member != nil && !member.Leaving && h.proposedUpTo(m.Device) < m.Seq {
+		if member := h.s.State().Members[m.Device]; member != nil && !member.Leaving && h.proposedUpTo(m.Device) < m.Seq {
 			return false
 		}
 	}
@@ -252,20 +266,20 @@ func (h *Hosting) isNext(e *demes.Event) bool {
 // Otherwise the events that depend on the dropped log would wait forever. A device
 // that is not the host sends the event there, unless it came from there.
 func (h *Hosting) ProposeFork(e *demes.Event, from demes.DeviceID) {
-	m := h.State.Members[e.ID.Device]
-	if m == nil || m.Leaving || e.ID.Seq != m.LastSeq+1 || e.Prev == m.LastHash || h.Moving || h.Trouble != nil {
+	m := h.s.State().Members[e.ID.Device]
+	if m == nil || m.Leaving || e.ID.Seq != m.LastSeq+1 || e.Prev == m.LastHash || h.s.Moving() || h.s.Trouble() != nil {
 		return
 	}
-	if host, known := h.CurrentHost(); known && host != h.Self && host != from {
-		h.SendEvents(host, []*demes.Event{e})
+	if host, known := h.s.CurrentHost(); known && host != h.s.Self() && host != from {
+		h.s.SendEvents(host, []*demes.Event{e})
 	}
-	if !h.Raft.IsHost() || h.Term != h.Raft.Group.Term() || h.proposedUpTo(e.ID.Device) != m.LastSeq {
+	if !h.s.Raft().IsHost() || h.term != h.s.Raft().Group().Term() || h.proposedUpTo(e.ID.Device) != m.LastSeq {
 		return
 	}
 	entry := wire.Marshal(&wire.Entry{
-		Line: h.State.Head.Line, Term: h.Term, LogMs: h.Stamp(), What: &wire.Entry_Event{Event: wire.PutEvent(e)},
+		Line: h.s.State().Head.Line, Term: h.term, LogMs: h.Stamp(), What: &wire.Entry_Event{Event: wire.PutEvent(e)},
 	})
-	if h.Raft.Group.Propose(entry) == nil {
+	if h.s.Raft().Group().Propose(entry) == nil {
 		h.proposed[e.ID.Device] = e.ID.Seq
 	}
 }

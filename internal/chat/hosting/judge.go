@@ -37,17 +37,17 @@ func (h *Hosting) mayPropose(e *demes.Event) bool {
 		return true
 	}
 	commit := &wire.Commit{}
-	if wire.Unmarshal(e.Payload, commit) != nil || commit.GetEpoch() < h.State.Epoch || ledger.IsDeparture(e) {
+	if wire.Unmarshal(e.Payload, commit) != nil || commit.GetEpoch() < h.s.State().Epoch || ledger.IsDeparture(e) {
 		return true // it will settle without effect
 	}
-	v := h.Verdicts[e.Hash]
-	if v == nil || v.epoch != h.State.Epoch || v.untilMs == 0 {
+	v := h.verdicts[e.Hash]
+	if v == nil || v.epoch != h.s.State().Epoch || v.untilMs == 0 {
 		v = h.askVoters(e)
 	}
-	if commit.GetEpoch() > h.State.Epoch {
-		return h.Now.Mono >= v.untilMs // the commit before it has not settled yet; if it never does, this one is void
+	if commit.GetEpoch() > h.s.State().Epoch {
+		return h.s.Now().Mono >= v.untilMs // the commit before it has not settled yet; if it never does, this one is void
 	}
-	good, bad, voters := 0, 0, h.Raft.Group.Voters()
+	good, bad, voters := 0, 0, h.s.Raft().Group().Voters()
 	for _, d := range voters {
 		if word, said := v.said[d]; said && word {
 			good++
@@ -56,11 +56,11 @@ func (h *Hosting) mayPropose(e *demes.Event) bool {
 		}
 	}
 	switch {
-	case good > len(voters)/2, h.Now.Mono >= v.untilMs && bad <= len(voters)/2:
+	case good > len(voters)/2, h.s.Now().Mono >= v.untilMs && bad <= len(voters)/2:
 		return h.canSpare(e, voters, v)
 	case bad > len(voters)/2 && !v.refused:
 		v.refused = true
-		h.WakeHost(DutyPace)
+		h.s.WakeHost(DutyPace)
 	}
 	return false
 }
@@ -72,49 +72,49 @@ func (h *Hosting) canSpare(e *demes.Event, voters []demes.DeviceID, v *verdict) 
 	waits := false
 	for _, d := range voters {
 		if ledger.Removes(e, d) {
-			waits, h.BeingRemoved[d] = true, true
+			waits, h.beingRemoved[d] = true, true
 		}
 	}
 	// When one of three people is removed, nobody can take that vote, so waiting would not help.
-	irreplaceable := len(voters) == 3 && len(h.State.People()) == 3 && slices.ContainsFunc(h.RemovalsIn(e), (*wire.Removal).GetPerson)
-	if !waits || irreplaceable || len(h.State.Members) == 1 || h.Now.Mono >= v.untilMs+ReplaceWait {
+	irreplaceable := len(voters) == 3 && len(h.s.State().People()) == 3 && slices.ContainsFunc(h.s.RemovalsIn(e), (*wire.Removal).GetPerson)
+	if !waits || irreplaceable || len(h.s.State().Members) == 1 || h.s.Now().Mono >= v.untilMs+ReplaceWait {
 		return true
 	}
-	h.WakeHost(HandPace)
+	h.s.WakeHost(HandPace)
 	return false
 }
 
 // askVoters sends a commit to the voters that may not hold it. Each one that can judge
 // it answers with a Judge frame.
 func (h *Hosting) askVoters(e *demes.Event) *verdict {
-	for hash, old := range h.Verdicts {
-		if old.epoch != h.State.Epoch {
-			delete(h.Verdicts, hash)
+	for hash, old := range h.verdicts {
+		if old.epoch != h.s.State().Epoch {
+			delete(h.verdicts, hash)
 		}
 	}
-	v := h.Verdicts[e.Hash]
+	v := h.verdicts[e.Hash]
 	if v == nil {
 		v = h.newVerdict(e.Hash)
 	}
-	v.untilMs = h.Now.Mono + JudgeWait
+	v.untilMs = h.s.Now().Mono + JudgeWait
 	if good, can := h.keys.CheckCommit(e); can {
-		v.said[h.Self] = good
+		v.said[h.s.Self()] = good
 	}
-	for _, d := range h.Raft.Group.Voters() {
-		if d != h.Self && h.IsConnected(d) && h.Peers[d].Holds[e.ID.Device] < e.ID.Seq {
-			h.SendEvents(d, []*demes.Event{e})
+	for _, d := range h.s.Raft().Group().Voters() {
+		if d != h.s.Self() && h.s.IsConnected(d) && h.s.Peers()[d].Holds()[e.ID.Device] < e.ID.Seq {
+			h.s.SendEvents(d, []*demes.Event{e})
 		}
 	}
-	h.WakeHost(JudgeWait)
+	h.s.WakeHost(JudgeWait)
 	return v
 }
 
 // StepJudge takes a voter's answer: whether it could process a commit.
 func (h *Hosting) StepJudge(from demes.DeviceID, m *wire.Judge) error {
 	event := wire.HashOf(m.GetEvent())
-	v := h.Verdicts[event]
+	v := h.verdicts[event]
 	if v == nil {
-		if !h.Raft.IsHost() || len(h.Verdicts) >= MaxVerdicts {
+		if !h.s.Raft().IsHost() || len(h.verdicts) >= MaxVerdicts {
 			return nil
 		}
 		v = h.newVerdict(event)
@@ -124,7 +124,7 @@ func (h *Hosting) StepJudge(from demes.DeviceID, m *wire.Judge) error {
 }
 
 func (h *Hosting) newVerdict(event demes.Hash) *verdict {
-	v := &verdict{epoch: h.State.Epoch, said: map[demes.DeviceID]bool{}}
-	h.Verdicts[event] = v
+	v := &verdict{epoch: h.s.State().Epoch, said: map[demes.DeviceID]bool{}}
+	h.verdicts[event] = v
 	return v
 }

@@ -14,8 +14,8 @@ import (
 // that are offline count as unreachable.
 func (h *Hosting) matrix() *centrality.Matrix {
 	var members []centrality.Member
-	for _, d := range demes.SortedDevices(h.State.Members) {
-		if m := h.State.Members[d]; !m.Leaving {
+	for _, d := range demes.SortedDevices(h.s.State().Members) {
+		if m := h.s.State().Members[d]; !m.Leaving {
 			members = append(members, centrality.Member{ID: d, Since: int64(m.SinceIndex)})
 		}
 	}
@@ -23,8 +23,8 @@ func (h *Hosting) matrix() *centrality.Matrix {
 	if err != nil {
 		return nil
 	}
-	for pair, r := range h.Reports {
-		matrix.Report(pair[0], pair[1], sample(r, h.Present(pair[0]) && h.Present(pair[1])))
+	for pair, r := range h.reports {
+		matrix.Report(pair[0], pair[1], sample(r, h.s.Present(pair[0]) && h.s.Present(pair[1])))
 	}
 	return matrix
 }
@@ -44,34 +44,33 @@ func sample(r *wire.Report, present bool) centrality.Sample {
 
 // Latency takes this device's own measurement of its connection to another, and reports
 // it to the host.
-func (h *Hosting) Latency(now demes.Now, to demes.DeviceID, p50Us, p95Us int64, lossPpm uint32, relayed bool) {
-	h.Now = now
-	if h.State.Members[to] == nil || h.Gone() {
+func (h *Hosting) Latency(to demes.DeviceID, p50Us, p95Us int64, lossPpm uint32, relayed bool) {
+	if h.s.State().Members[to] == nil || h.s.Gone() {
 		return
 	}
-	r := &wire.Report{From: h.Self[:], To: to[:], P50Us: p50Us, P95Us: p95Us, LossPpm: lossPpm, Relayed: relayed}
-	h.Peer(to).Ping = r
+	r := &wire.Report{From: h.s.RawSelf(), To: to[:], P50Us: p50Us, P95Us: p95Us, LossPpm: lossPpm, Relayed: relayed}
+	h.links.Of(to).ping = r
 	h.TellLatency([]*wire.Report{r})
-	h.Notify(session.Notice{Kind: session.NoticeLatency})
+	h.s.Notify(session.Notice{Kind: session.NoticeLatency})
 }
 
 // TellLatency sends this device's measurements to the host. Those of a keeper do not count.
 func (h *Hosting) TellLatency(reports []*wire.Report) {
-	host, known := h.CurrentHost()
-	if !known || len(reports) == 0 || h.IsKeeper() {
+	host, known := h.s.CurrentHost()
+	if !known || len(reports) == 0 || h.s.IsKeeper() {
 		return
 	}
-	if host == h.Self {
-		h.StepLatency(h.Self, &wire.Latency{Reports: reports})
+	if host == h.s.Self() {
+		h.StepLatency(h.s.Self(), &wire.Latency{Reports: reports})
 		return
 	}
-	h.Send(host, &wire.Frame{Kind: &wire.Frame_Latency{Latency: &wire.Latency{Reports: reports}}})
+	h.s.Send(host, &wire.Frame{Kind: &wire.Frame_Latency{Latency: &wire.Latency{Reports: reports}}})
 }
 
 // OwnReports returns this device's newest measurement of each connection.
 func (h *Hosting) OwnReports() (out []*wire.Report) {
-	for _, d := range h.ConnectedMembers() {
-		if r := h.Peers[d].Ping; r != nil {
+	for _, d := range h.s.ConnectedMembers() {
+		if r := h.Ping(d); r != nil {
 			out = append(out, r)
 		}
 	}
@@ -82,21 +81,18 @@ func (h *Hosting) OwnReports() (out []*wire.Report) {
 // sooner, or end because a member went offline, which the host sees by itself.
 const apartAfter = 5_000
 
-// LostPath notes that this device's connection to a member has ended.
-func (h *Hosting) LostPath() { h.apartAt = h.Now.Mono + apartAfter }
-
 // ApartAt returns when TellApart is due, in Mono ms; 0: it is not.
 func (h *Hosting) ApartAt() int64 { return h.apartAt }
 
 // TellApart tells the host which members are online, but no longer connected to this device.
 func (h *Hosting) TellApart() {
 	var reports []*wire.Report
-	for _, d := range demes.SortedDevices(h.State.Members) {
-		if p := h.Peers[d]; p != nil && !p.Connected && p.LostAt != 0 && h.Now.Mono >= p.LostAt+apartAfter && h.Online(d) {
-			reports = append(reports, &wire.Report{From: h.Self[:], To: d[:], Unreachable: true})
+	for _, d := range demes.SortedDevices(h.s.State().Members) {
+		if p := h.s.Peers()[d]; p != nil && !p.Connected() && p.LostAt() != 0 && h.s.Now().Mono >= p.LostAt()+apartAfter && h.s.Online(d) {
+			reports = append(reports, &wire.Report{From: h.s.RawSelf(), To: d[:], Unreachable: true})
 		}
 	}
-	if h.TellLatency(reports); h.Now.Mono >= h.apartAt {
+	if h.TellLatency(reports); h.s.Now().Mono >= h.apartAt {
 		h.apartAt = 0
 	}
 }
@@ -111,25 +107,25 @@ func (h *Hosting) StepLatency(from demes.DeviceID, m *wire.Latency) {
 	news := false
 	for _, r := range m.GetReports() {
 		to := wire.Device(r.GetTo())
-		if wire.Device(r.GetFrom()) != from || h.State.Members[to] == nil || to == from {
+		if wire.Device(r.GetFrom()) != from || h.s.State().Members[to] == nil || to == from {
 			continue
 		}
 		pair := [2]demes.DeviceID{from, to}
-		old := h.Reports[pair]
-		if old == nil && len(h.Reports) >= MaxReports || !h.isNews(pair, r) {
+		old := h.reports[pair]
+		if old == nil && len(h.reports) >= MaxReports || !h.isNews(pair, r) {
 			continue
 		}
 		if h.near(pair) { // other pairs connect one by one, for many minutes
 			h.noteChange(old, r)
 		}
-		h.Reports[pair] = r
+		h.reports[pair] = r
 		h.noteSurveyed(pair)
 		h.matrixSent = h.matrixSent && !h.isShown(from, to)
-		h.Dirty, news = true, true
+		h.dirty, news = true, true
 	}
 	if news {
-		h.WakeHost(h.Calm(50))
-		h.Notify(session.Notice{Kind: session.NoticeLatency})
+		h.s.WakeHost(h.s.Calm(50))
+		h.s.Notify(session.Notice{Kind: session.NoticeLatency})
 	}
 }
 
@@ -137,11 +133,11 @@ func (h *Hosting) StepLatency(from demes.DeviceID, m *wire.Latency) {
 func (h *Hosting) noteChange(old, r *wire.Report) {
 	switch {
 	case old == nil || old.GetUnreachable() != r.GetUnreachable():
-		h.Urgent = true
-	case h.State.Live && h.HasOpened() && sample(r, true).IsMarked(sample(old, true)):
+		h.urgent = true
+	case h.s.State().Live && h.HasOpened() && sample(r, true).IsMarked(sample(old, true)):
 		h.survey.marked = true
-		if h.Config.Planted.Has(planted.Mixed) {
-			h.survey.marked, h.Urgent = false, true
+		if h.s.Config().Planted.Has(planted.Mixed) {
+			h.survey.marked, h.urgent = false, true
 		}
 	}
 }
@@ -154,9 +150,9 @@ const newFor = 30_000
 // If the host took those, members with about equal delays would change places in the succession all day,
 // and each time that is an entry of the log.
 func (h *Hosting) isNews(pair [2]demes.DeviceID, r *wire.Report) bool {
-	old, since := h.Reports[pair], h.hostSince
-	if p := h.Peers[pair[0]]; p != nil {
-		since = max(since, p.Since)
+	old, since := h.reports[pair], h.hostSince
+	if p := h.s.Peers()[pair[0]]; p != nil {
+		since = max(since, p.Since())
 	}
-	return old == nil || h.isAsked(pair) || !h.State.Live || h.Now.Mono < since+newFor || sample(r, true).Differs(sample(old, true))
+	return old == nil || h.isAsked(pair) || !h.s.State().Live || h.s.Now().Mono < since+newFor || sample(r, true).Differs(sample(old, true))
 }

@@ -23,24 +23,24 @@ const (
 )
 
 // HasOpened reports whether this device hosts and has proposed its host record.
-func (h *Hosting) HasOpened() bool { return h.Raft.IsHost() && !h.Moving && h.Term != 0 }
+func (h *Hosting) HasOpened() bool { return h.s.Raft().IsHost() && !h.s.Moving() && h.term != 0 }
 
 // SteerCouncil does what is due for a host: it starts the chat, replaces voters, and
 // moves the host to a better place. DutyAt says when to call it again.
 func (h *Hosting) SteerCouncil() {
-	if !h.State.Live {
+	if !h.s.State().Live {
 		h.startWhenMeasured()
 	}
-	me := h.State.Members[h.Self]
-	if h.outbox.Left || me != nil && me.Leaving || h.BeingRemoved[h.Self] {
-		h.Depart(h.Now)
+	me := h.s.State().Members[h.s.Self()]
+	if h.outbox.Left() || me != nil && me.Leaving || h.beingRemoved[h.s.Self()] {
+		h.Depart()
 	}
-	switch founder := h.State.Founder; {
+	switch founder := h.s.State().Founder; {
 	case h.continueHandover() || h.adjustCouncil():
-	case h.State.Live:
+	case h.s.State().Live:
 		h.switchRules()
 		h.steerHost()
-	case founder != h.Self && h.SameLine(founder) && !h.isGoing(founder):
+	case founder != h.s.Self() && h.s.SameLine(founder) && !h.isGoing(founder):
 		_ = h.handoverAsHost(&founder) // it starts the chat only as host; if this fails, the next duty tries again
 	}
 }
@@ -48,21 +48,21 @@ func (h *Hosting) SteerCouncil() {
 // Plan ranks the members, and proposes the new succession if it differs from the
 // settled one (docs/protocol.md#election).
 func (h *Hosting) Plan() {
-	if h.measure(); !h.Dirty || h.survey.isMixed() {
+	if h.measure(); !h.dirty || h.survey.isMixed() {
 		return
 	}
-	if left := h.planAt + h.Calm(PlanPace) - h.Now.Mono; left > 0 && h.planAt != 0 {
-		h.WakeHost(left)
+	if left := h.planAt + h.s.Calm(PlanPace) - h.s.Now().Mono; left > 0 && h.planAt != 0 {
+		h.s.WakeHost(left)
 		return
 	}
-	h.Dirty, h.planAt = false, h.Now.Mono
+	h.dirty, h.planAt = false, h.s.Now().Mono
 	ranks := h.rank()
-	if !planChanged(h.State.Plan, ranks) {
+	if !planChanged(h.s.State().Plan, ranks) {
 		return
 	}
 	if !h.proposeRecord(&wire.RecordBody{Kind: &wire.RecordBody_Plan{Plan: &wire.PlanRecord{Ranks: ledger.PutRanks(ranks)}}}) {
-		h.Dirty = true
-		h.WakeHost(PlanPace)
+		h.dirty = true
+		h.s.WakeHost(PlanPace)
 	}
 }
 
@@ -74,7 +74,7 @@ func (h *Hosting) rank() []ledger.Rank {
 		return nil
 	}
 	measured := map[demes.DeviceID]bool{}
-	for pair, r := range h.Reports {
+	for pair, r := range h.reports {
 		if !r.GetUnreachable() {
 			measured[pair[0]], measured[pair[1]] = true, true
 		}
@@ -82,7 +82,7 @@ func (h *Hosting) rank() []ledger.Rank {
 	var out []ledger.Rank
 	for _, r := range matrix.Routes().Succession() {
 		d, score := demes.DeviceID(r.ID), int64(-1)
-		if measured[d] || len(h.State.Members) == 1 {
+		if measured[d] || len(h.s.State().Members) == 1 {
 			score = int64(math.Round(r.ScoreMs * 1000))
 		}
 		out = append(out, ledger.Rank{Device: d, ScoreUs: score})
@@ -111,8 +111,8 @@ func planChanged(old, ranks []ledger.Rank) bool {
 // that it is worth it.
 func (h *Hosting) steerHost() {
 	var ranks []centrality.Rank
-	if h.Urgent {
-		h.Urgent = false
+	if h.urgent {
+		h.urgent = false
 		h.steering.Changed()
 	}
 	if h.survey.isMixed() {
@@ -124,20 +124,20 @@ func (h *Hosting) steerHost() {
 	}
 	for _, r := range matrix.Routes().Succession() {
 		d := demes.DeviceID(r.ID)
-		if d == h.Self || h.mayVote(d, false) {
+		if d == h.s.Self() || h.mayVote(d, false) {
 			ranks = append(ranks, r)
 		}
 	}
 	if len(ranks) < 2 {
 		return
 	}
-	switch to, advice := h.steering.Advise(h.Now.Mono, h.Self, ranks); advice {
+	switch to, advice := h.steering.Advise(h.s.Now().Mono, h.s.Self(), ranks); advice {
 	case centrality.Survey:
 		h.startSurvey()
 	case centrality.Move:
 		h.startHandover(to)
 	}
 	if h.steering.HasRivals() {
-		h.WakeHost(h.steering.NextLook(h.Now.Mono))
+		h.s.WakeHost(h.steering.NextLook(h.s.Now().Mono))
 	}
 }

@@ -19,22 +19,22 @@ const (
 // switchRules proposes the newest rules that all devices know, except for those that have been away for
 // HoldBack (docs/protocol.md#rules).
 func (h *Hosting) switchRules() {
-	rules := h.Config.Rules
-	if rules <= h.Needs() || !h.State.IsMember(h.Self) {
+	rules := h.s.Config().Rules
+	if rules <= h.s.Needs() || !h.s.State().IsMember(h.s.Self()) {
 		return
 	}
-	for _, d := range slices.Concat(h.State.Succession(), demes.SortedDevices(h.State.Keepers)) {
-		v, _ := h.VersionOf(d)
-		if known := wire.RulesOr(v.Rules); d != h.Self && known < rules && !h.isLongAway(d) && !h.Config.Planted.Has(planted.Impatient) {
+	for _, d := range slices.Concat(h.s.State().Succession(), demes.SortedDevices(h.s.State().Keepers)) {
+		v, _ := h.s.VersionOf(d)
+		if known := wire.RulesOr(v.Rules); d != h.s.Self() && known < rules && !h.isLongAway(d) && !h.s.Config().Planted.Has(planted.Impatient) {
 			rules = known
 		}
 	}
-	if rules <= h.Needs() {
+	if rules <= h.s.Needs() {
 		return
 	}
-	h.WakeHost(DutyPace)
-	if h.rulesAt == 0 || h.Now.Mono-h.rulesAt >= DutyPace {
-		h.rulesAt = h.Now.Mono
+	h.s.WakeHost(DutyPace)
+	if h.rulesAt == 0 || h.s.Now().Mono-h.rulesAt >= DutyPace {
+		h.rulesAt = h.s.Now().Mono
 		h.proposeRecord(&wire.RecordBody{Kind: &wire.RecordBody_Rules{Rules: &wire.RulesRecord{Rules: rules}}})
 	}
 }
@@ -42,12 +42,12 @@ func (h *Hosting) switchRules() {
 // isLongAway reports whether there has been no sign of a device for HoldBack. A member that is in use
 // renews its keys every week, so the log shows it even if this device has never been online with it.
 func (h *Hosting) isLongAway(d demes.DeviceID) bool {
-	p := h.Peer(d)
-	if p.Connected || p.LostAt != 0 && h.Now.Mono-p.LostAt < HoldBack || h.State.LogMs-h.lastSign(d) < HoldBack {
+	p := h.s.Peer(d)
+	if p.Connected() || p.LostAt() != 0 && h.s.Now().Mono-p.LostAt() < HoldBack || h.s.State().LogMs-h.lastSign(d) < HoldBack {
 		return false
 	}
-	if left := h.hostSince + arriveWithin - h.Now.Mono; left > 0 {
-		h.WakeHost(left)
+	if left := h.hostSince + arriveWithin - h.s.Now().Mono; left > 0 {
+		h.s.WakeHost(left)
 		return false
 	}
 	return true
@@ -55,15 +55,15 @@ func (h *Hosting) isLongAway(d demes.DeviceID) bool {
 
 // lastSign returns the log time at which a device was last known to be in use.
 func (h *Hosting) lastSign(d demes.DeviceID) int64 {
-	v, _ := h.VersionOf(d)
-	at := max(v.SeenMs, h.State.Members[h.Self].SinceMs) // of the time before, this device knows nothing
-	m := h.State.Members[d]
+	v, _ := h.s.VersionOf(d)
+	at := max(v.SeenMs, h.s.State().Members[h.s.Self()].SinceMs) // of the time before, this device knows nothing
+	m := h.s.State().Members[d]
 	if m == nil {
 		return at
 	}
-	entry, _, err := h.Config.Log.Event(h.ChatID, demes.EventID{Device: d, Seq: m.LastSeq})
+	entry, _, err := h.s.Store().Event(h.s.ChatID(), demes.EventID{Device: d, Seq: m.LastSeq})
 	if err != nil {
-		return h.State.LogMs // in doubt, it is in use
+		return h.s.State().LogMs // in doubt, it is in use
 	}
 	return max(at, m.SinceMs, entry.LogMs)
 }

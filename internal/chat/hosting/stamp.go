@@ -16,31 +16,31 @@ const clocksWait = 2_000
 // measures (docs/protocol.md#log-time). Log time stands still while those clocks are due.
 func (h *Hosting) Stamp() int64 {
 	if h.clocksDue() > 0 {
-		return h.State.LogMs
+		return h.s.State().LogMs
 	}
-	clocks := []int64{h.Now.Wall}
-	for _, d := range h.ConnectedMembers() {
-		if at := h.Peers[d].Clock; at != 0 {
-			clocks = append(clocks, h.Now.Mono+at)
+	clocks := []int64{h.s.Now().Wall}
+	for _, d := range h.s.ConnectedMembers() {
+		if at := h.links.Get(d).clock; at != 0 {
+			clocks = append(clocks, h.s.Now().Mono+at)
 		}
 	}
 	slices.Sort(clocks)
 	median := clocks[(len(clocks)-1)/2]
-	stamp := min(max(h.Now.Wall, median-MaxAheadMs), median+MaxAheadMs)
-	return ledger.NextLogMs(h.State.LogMs, stamp)
+	stamp := min(max(h.s.Now().Wall, median-MaxAheadMs), median+MaxAheadMs)
+	return ledger.NextLogMs(h.s.State().LogMs, stamp)
 }
 
 // clocksDue returns for how many more ms this host waits for the first clock of a connected member;
 // 0: it knows one, is alone, or has waited long enough.
 func (h *Hosting) clocksDue() (left int64) {
-	for d, p := range h.Peers {
-		if !p.Connected || !h.State.IsMember(d) {
+	for d, p := range h.s.Peers() {
+		if !p.Connected() || !h.s.State().IsMember(d) {
 			continue
 		}
-		if p.Clock != 0 {
+		if h.links.Get(d).clock != 0 {
 			return 0
 		}
-		left = max(left, max(p.Since, h.hostSince)+clocksWait-h.Now.Mono)
+		left = max(left, max(p.Since(), h.hostSince)+clocksWait-h.s.Now().Mono)
 	}
 	return left
 }

@@ -10,35 +10,34 @@ const StartWait = 2_000
 
 // start is when the founder asked for the start, and when it settled, in Mono ms; 0:
 // not yet.
-type start struct{ wanted, At int64 }
+type start struct{ wanted, at int64 }
 
 // Start ends the lobby: the chat starts once the connections between its members have
 // been measured. Only the founder can start it.
-func (h *Hosting) Start(now demes.Now) error {
-	h.Now = now
-	if h.Phase != demes.PhaseLobby || h.State.Live {
+func (h *Hosting) Start() error {
+	if h.s.Phase() != demes.PhaseLobby || h.s.State().Live {
 		return demes.Problem(demes.CodeWrongPhase, "The chat has already started", "You can write messages now.")
 	}
-	if h.Self != h.State.Founder {
+	if h.s.Self() != h.s.State().Founder {
 		return demes.Problem(demes.CodeNotAllowed, "Only the founder can start the chat",
-			"Ask "+h.Name(h.State.Founder)+" to press Start chat.")
+			"Ask "+h.s.Name(h.s.State().Founder)+" to press Start chat.")
 	}
-	if h.Starting.wanted == 0 {
-		h.Starting.wanted = now.Mono
+	if h.starting.wanted == 0 {
+		h.starting.wanted = h.s.Now().Mono
 	}
-	h.Dirty, h.planAt = true, 0 // the succession comes first, and does not wait for its pace
-	h.WakeHost(0)
+	h.dirty, h.planAt = true, 0 // the succession comes first, and does not wait for its pace
+	h.s.WakeHost(0)
 	return nil
 }
 
 // startWhenMeasured writes the start event once every pair of members is measured, or
 // StartWait has passed.
 func (h *Hosting) startWhenMeasured() {
-	if h.Starting.wanted == 0 || h.Starting.At != 0 || h.outbox.LastSeq > h.State.Members[h.Self].LastSeq {
+	if h.starting.wanted == 0 || h.starting.at != 0 || h.outbox.LastSeq() > h.s.State().Members[h.s.Self()].LastSeq {
 		return
 	}
-	if !h.measured() && h.Now.Mono-h.Starting.wanted < StartWait || h.Dirty {
-		h.WakeHost(50)
+	if !h.measured() && h.s.Now().Mono-h.starting.wanted < StartWait || h.dirty {
+		h.s.WakeHost(50)
 		return
 	}
 	_, _ = h.outbox.Submit(demes.KindStart, wire.Marshal(&wire.Start{}), "")
@@ -47,12 +46,12 @@ func (h *Hosting) startWhenMeasured() {
 // measured reports whether there is a report from each present member about each other
 // one that is near.
 func (h *Hosting) measured() bool {
-	return h.eachPair(func(pair [2]demes.DeviceID) bool { return h.Reports[pair] != nil || !h.near(pair) })
+	return h.eachPair(func(pair [2]demes.DeviceID) bool { return h.reports[pair] != nil || !h.near(pair) })
 }
 
 // eachPair reports whether something holds for every ordered pair of present members.
 func (h *Hosting) eachPair(holds func(pair [2]demes.DeviceID) bool) bool {
-	there := append(h.ConnectedMembers(), h.Self)
+	there := append(h.s.ConnectedMembers(), h.s.Self())
 	for _, from := range there {
 		for _, to := range there {
 			if from != to && !holds([2]demes.DeviceID{from, to}) {
@@ -61,4 +60,10 @@ func (h *Hosting) eachPair(holds func(pair [2]demes.DeviceID) bool) bool {
 		}
 	}
 	return true
+}
+
+// Started notes that the start has settled.
+func (h *Hosting) Started() {
+	h.starting.at, h.urgent = h.s.Now().Mono, true
+	h.s.WakeHost(0) // a founder alone has nobody whose word would
 }

@@ -40,17 +40,17 @@ func (h *Hosting) startSurvey() {
 	if h.survey.marked {
 		h.survey.round++
 	}
-	h.survey.at, h.survey.fresh, h.survey.marked = h.Now.Mono, map[[2]demes.DeviceID]bool{}, false
+	h.survey.at, h.survey.fresh, h.survey.marked = h.s.Now().Mono, map[[2]demes.DeviceID]bool{}, false
 	h.survey.asked++
-	for _, d := range h.ConnectedMembers() {
-		h.Send(d, &wire.Frame{Kind: &wire.Frame_Latency{Latency: &wire.Latency{}}})
+	for _, d := range h.s.ConnectedMembers() {
+		h.s.Send(d, &wire.Frame{Kind: &wire.Frame_Latency{Latency: &wire.Latency{}}})
 	}
-	h.WakeHost(connectWait)
+	h.s.WakeHost(connectWait)
 }
 
 // stepSurvey takes the host's wish for a survey.
 func (h *Hosting) stepSurvey(from demes.DeviceID) {
-	if host, known := h.CurrentHost(); known && host == from {
+	if host, known := h.s.CurrentHost(); known && host == from {
 		h.survey.asked++
 		h.TellApart()
 	}
@@ -68,20 +68,20 @@ func (h *Hosting) isAsked(pair [2]demes.DeviceID) bool {
 
 // noteSurveyed notes that a pair was reported, if a survey is under way.
 func (h *Hosting) noteSurveyed(pair [2]demes.DeviceID) {
-	if h.isAsked(pair) && h.Now.Mono-h.survey.at >= answerLeast {
+	if h.isAsked(pair) && h.s.Now().Mono-h.survey.at >= answerLeast {
 		h.survey.fresh[pair] = true
 	}
 }
 
 // near reports whether a pair has to be measured: in a large chat only those with a voter.
 func (h *Hosting) near(pair [2]demes.DeviceID) bool {
-	return !h.IsLarge() || h.State.Votes(pair[0]) || h.State.Votes(pair[1])
+	return !h.IsLarge() || h.s.State().Votes(pair[0]) || h.s.State().Votes(pair[1])
 }
 
 // measure begins and ends surveys.
 func (h *Hosting) measure() {
 	s := &h.survey
-	age, gap := h.Now.Mono-s.at, h.Calm(surveyGap)
+	age, gap := h.s.Now().Mono-s.at, h.s.Calm(surveyGap)
 	underWay := s.fresh != nil
 	switch complete := underWay && h.eachPair(h.hasAnswered); {
 	case complete && s.marked && s.round < maxRounds:
@@ -92,11 +92,11 @@ func (h *Hosting) measure() {
 	case underWay && age >= centrality.SurveyMs:
 		h.endSurvey()
 	case underWay && age < connectWait:
-		h.WakeHost(connectWait - age)
+		h.s.WakeHost(connectWait - age)
 	case underWay:
-		h.WakeHost(centrality.SurveyMs - age)
+		h.s.WakeHost(centrality.SurveyMs - age)
 	case s.marked && s.at != 0 && age < gap:
-		h.WakeHost(gap - age)
+		h.s.WakeHost(gap - age)
 	case s.marked:
 		h.startSurvey()
 	}
@@ -104,8 +104,8 @@ func (h *Hosting) measure() {
 
 // hasAnswered reports whether the survey need not wait for a pair any longer.
 func (h *Hosting) hasAnswered(pair [2]demes.DeviceID) bool {
-	r := h.Reports[pair]
-	isApart := (r == nil || r.GetUnreachable()) && h.Now.Mono-h.survey.at >= connectWait
+	r := h.reports[pair]
+	isApart := (r == nil || r.GetUnreachable()) && h.s.Now().Mono-h.survey.at >= connectWait
 	return h.survey.fresh[pair] || isApart || !h.near(pair)
 }
 

@@ -20,7 +20,7 @@ const (
 
 // AllowRejoin lets a member without keys make an external commit soon, if this device is host.
 func (h *Hosting) AllowRejoin(d demes.DeviceID) {
-	if m := h.State.Members[d]; m != nil && !m.Leaving {
+	if m := h.s.State().Members[d]; m != nil && !m.Leaving {
 		h.endWait(m.Rejoined, ledger.RejoinGap)
 	}
 }
@@ -28,11 +28,11 @@ func (h *Hosting) AllowRejoin(d demes.DeviceID) {
 // MustOutdate reports whether this host has to make a commit, so that one which the voters refuse
 // becomes void and can settle.
 func (h *Hosting) MustOutdate() bool {
-	for _, d := range demes.SortedDevices(h.Pending.Commits) {
-		commit := h.Pending.Get(demes.EventID{Device: d, Seq: h.Pending.Commits[d]})
-		if v := h.Verdicts[commit.Hash]; v != nil && v.refused && v.epoch == h.State.Epoch {
-			if h.WakeHost(DutyPace); h.Now.Mono >= v.untilMs+OutdateAfter {
-				h.endWait(h.State.Refreshed, ledger.RefreshGap)
+	for _, d := range demes.SortedDevices(h.s.Pending().Commits) {
+		commit := h.s.Pending().Get(demes.EventID{Device: d, Seq: h.s.Pending().Commits[d]})
+		if v := h.verdicts[commit.Hash]; v != nil && v.refused && v.epoch == h.s.State().Epoch {
+			if h.s.WakeHost(DutyPace); h.s.Now().Mono >= v.untilMs+OutdateAfter {
+				h.endWait(h.s.State().Refreshed, ledger.RefreshGap)
 				return true
 			}
 		}
@@ -42,17 +42,17 @@ func (h *Hosting) MustOutdate() bool {
 
 // endWait repeats the succession until what happened last may happen again.
 func (h *Hosting) endWait(last ledger.Instant, gapMs int64) {
-	if !h.HasOpened() || h.paddedAt != 0 && h.Now.Mono-h.paddedAt < PadGap {
+	if !h.HasOpened() || h.paddedAt != 0 && h.s.Now().Mono-h.paddedAt < PadGap {
 		return
 	}
-	next := *h.State
+	next := *h.s.State()
 	tooSoon := func(stamp int64) bool { next.LogMs = stamp; return next.TooSoon(last, gapMs) }
-	if !tooSoon(h.Stamp()) && !tooSoon(ledger.NextLogMs(h.State.LogMs, h.Now.Wall)) { // a commit is made by the latter
+	if !tooSoon(h.Stamp()) && !tooSoon(ledger.NextLogMs(h.s.State().LogMs, h.s.Now().Wall)) { // a commit is made by the latter
 		return
 	}
-	h.paddedAt, h.Dirty = h.Now.Mono, true // a newer succession may be on its way, and is proposed again
+	h.paddedAt, h.dirty = h.s.Now().Mono, true // a newer succession may be on its way, and is proposed again
 	for range last.Index + ledger.GapEntries - next.Head.Index {
 		h.proposeRecord(&wire.RecordBody{Kind: &wire.RecordBody_Plan{Plan: &wire.PlanRecord{Ranks: ledger.PutRanks(next.Plan)}}})
 	}
-	h.WakeHost(DutyPace)
+	h.s.WakeHost(DutyPace)
 }

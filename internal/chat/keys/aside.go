@@ -15,23 +15,23 @@ import (
 
 // sealingGroup returns the group to encrypt a content for.
 func (k *Keys) sealingGroup() (*mls.Group, error) {
-	if k.Group != nil && !k.sharedWithRemoved() && len(k.RevokedMembers()) == 0 {
-		return k.Group, nil
+	if k.group != nil && !k.sharedWithRemoved() && len(k.s.RevokedMembers()) == 0 {
+		return k.group, nil
 	}
-	if k.Aside == nil {
-		aside, err := k.newGroup(k.State.Suite, k.State.Group.ID())
+	if k.aside == nil {
+		aside, err := k.newGroup(k.s.State().Suite, k.s.State().Group.ID())
 		if err != nil {
 			return nil, fmt.Errorf("make keys for nobody: %w", err)
 		}
-		k.Aside = aside
+		k.aside = aside
 	}
-	return k.Aside, nil
+	return k.aside, nil
 }
 
 // sharedWithRemoved reports whether a device has the keys that was removed, or is being removed.
 func (k *Keys) sharedWithRemoved() bool {
-	return slices.ContainsFunc(slices.Concat(k.Excluded.GetRemovals(), k.PendingRemovals()), func(r *wire.Removal) bool {
-		m := k.State.Members[wire.Device(r.GetDevice())]
-		return m != nil && m.Device != k.Self && m.SinceIndex == r.GetSinceIndex()
+	return slices.ContainsFunc(slices.Concat(k.s.Excluded().GetRemovals(), k.s.PendingRemovals()), func(r *wire.Removal) bool {
+		m := k.s.State().Members[wire.Device(r.GetDevice())]
+		return m != nil && m.Device != k.s.Self() && m.SinceIndex == r.GetSinceIndex()
 	})
 }

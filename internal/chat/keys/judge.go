@@ -13,20 +13,20 @@ import (
 // is false if it cannot tell.
 func (k *Keys) CheckCommit(e *demes.Event) (good, can bool) {
 	commit := &wire.Commit{}
-	if wire.Unmarshal(e.Payload, commit) != nil || !k.CanHelp() || commit.GetEpoch() != k.State.Epoch {
+	if wire.Unmarshal(e.Payload, commit) != nil || !k.CanHelp() || commit.GetEpoch() != k.s.State().Epoch {
 		return false, false
 	}
-	public, err := k.State.Group.Commit(commit.GetMls(), time.UnixMilli(k.State.LogMs))
+	public, err := k.s.State().Group.Commit(commit.GetMls(), time.UnixMilli(k.s.State().LogMs))
 	if err != nil {
 		return !errors.Is(err, mls.ErrLifetime), true // every member finds it void, which does no harm, unless it becomes valid with time
 	}
-	if k.Own != nil && k.Own.event == e.Hash {
+	if k.own != nil && k.own.event == e.Hash {
 		return true, true
 	}
 	if k.staged != nil && k.stagedOf == e.Hash {
 		return true, true
 	}
-	staged, err := k.Receive(commit.GetMls(), k.State.LogMs)
+	staged, err := k.Receive(commit.GetMls(), k.s.State().LogMs)
 	if err != nil || !staged.Expelled && !public.Next.MatchesStaged(staged) {
 		return false, true
 	}
@@ -38,19 +38,19 @@ func (k *Keys) CheckCommit(e *demes.Event) (good, can bool) {
 // ReportCommit tells the host whether this voter could process a pending commit
 // (docs/protocol.md#judging).
 func (k *Keys) ReportCommit(e *demes.Event) {
-	host, known := k.CurrentHost()
-	if e.Kind != demes.KindCommit || !known || host == k.Self || k.Raft.Group == nil || !k.Raft.Group.IsVoter() {
+	host, known := k.s.CurrentHost()
+	if e.Kind != demes.KindCommit || !known || host == k.s.Self() || k.s.Raft().Group() == nil || !k.s.Raft().Group().IsVoter() {
 		return
 	}
 	if good, can := k.CheckCommit(e); can {
-		k.Send(host, &wire.Frame{Kind: &wire.Frame_Judge{Judge: &wire.Judge{Event: e.Hash[:], Good: good}}})
+		k.s.Send(host, &wire.Frame{Kind: &wire.Frame_Judge{Judge: &wire.Judge{Event: e.Hash[:], Good: good}}})
 	}
 }
 
 // ReportCommits reports on all pending commits again, in a new epoch or to a new host.
 func (k *Keys) ReportCommits() {
-	for _, d := range demes.SortedDevices(k.Pending.Logs) {
-		for _, e := range k.Pending.Logs[d] {
+	for _, d := range demes.SortedDevices(k.s.Pending().Logs) {
+		for _, e := range k.s.Pending().Logs[d] {
 			k.ReportCommit(e)
 		}
 	}

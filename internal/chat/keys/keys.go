@@ -45,42 +45,42 @@ const (
 
 // Keys are this device's secrets of the chat's MLS group.
 type Keys struct {
-	*session.Session
-	Group     *mls.Group      // in its newest epoch; nil: lost, and this device rejoins
+	s         *session.Session
+	group     *mls.Group      // in its newest epoch; nil: lost, and this device rejoins
 	suspended *mls.Group      // put aside when the log was taken back; used again if the same commits settle
-	Aside     *mls.Group      // of this device alone and never stored, for what a removed device must not decrypt; nil: not needed yet
-	Past      []PastKeys      // of earlier epochs, oldest first
-	Own       *ownCommit      // this device's commit that is not settled; nil: none
-	Rejoin    *ExternalCommit // this device's external commit that is not settled; nil: none
+	aside     *mls.Group      // of this device alone and never stored, for what a removed device must not decrypt; nil: not needed yet
+	past      []PastKeys      // of earlier epochs, oldest first
+	own       *ownCommit      // this device's commit that is not settled; nil: none
+	rejoin    *ExternalCommit // this device's external commit that is not settled; nil: none
 
 	staged   *mls.Staged // another member's commit, processed for the epoch of Group; nil: none
 	stagedOf demes.Hash  // hash of the event that it is in
 
-	Changed bool                   // Group has changes that are not saved
+	changed bool                   // Group has changes that are not saved
 	changes []journal.SecretChange // other changes that are not saved
 
-	RejoinAt     int64          // Mono ms when this device asks for help again
+	rejoinAt     int64          // Mono ms when this device asks for help again
 	rejoinWait   int64          // ms between two questions; doubles
 	restartAt    int64          // Mono ms when this host stops asking, and restarts the keys; 0: it is no host, or has keys
 	helperTurn   int            // who is asked first
-	DoubtHelpers bool           // an external commit did not settle: its GroupInfo may have been a lie
-	Helper       demes.DeviceID // who was asked last, or gave the GroupInfo that was used
+	doubtHelpers bool           // an external commit did not settle: its GroupInfo may have been a lie
+	helper       demes.DeviceID // who was asked last, or gave the GroupInfo that was used
 	info         []byte         // the GroupInfo of this epoch, once somebody has asked for it
-	PruneAt      int64          // wall-clock ms when the oldest past keys are deleted; 0: there are none
+	pruneAt      int64          // wall-clock ms when the oldest past keys are deleted; 0: there are none
 	// RefreshAt is the Mono time in ms when this device renews its keys; 0: never.
-	RefreshAt int64
+	refreshAt int64
 }
 
 // New returns the keys of a device that has none yet.
-func New(s *session.Session) *Keys { return &Keys{Session: s} }
+func New(s *session.Session) *Keys { return &Keys{s: s} }
 
 // PastKeys are the keys of an earlier epoch, for messages that arrive late.
 type PastKeys struct {
-	Epoch   uint64
-	Name    string // unique: epochs of different lines may have the same number
-	UntilMs int64  // wall clock
-	Group   *mls.Group
-	Changed bool // Group has changes that are not saved
+	epoch   uint64
+	name    string // unique: epochs of different lines may have the same number
+	untilMs int64  // wall clock
+	group   *mls.Group
+	changed bool // Group has changes that are not saved
 }
 
 // ownCommit is a commit that this device made.
@@ -91,9 +91,9 @@ type ownCommit struct {
 
 // ExternalCommit is an external commit that this device made.
 type ExternalCommit struct {
-	Mls   []byte     // the commit as it is sent
-	Group *mls.Group // as it is after the commit
-	Epoch uint64     // before the commit
+	mls   []byte     // the commit as it is sent
+	group *mls.Group // as it is after the commit
+	epoch uint64     // before the commit
 	// restart says that it was made without a GroupInfo, and unwritten that it has yet to go into
 	// this device's log.
 	restart, unwritten bool
@@ -127,16 +127,16 @@ func NewKeyPackage(cfg session.Config, chat demes.ChatID, suite uint32) (*mls.Ke
 
 // FoundGroup creates the group of a new chat. It returns the GroupInfo for the found event.
 func (k *Keys) FoundGroup(suite mls.Suite, id []byte) (info []byte, err error) {
-	if k.Group, err = k.newGroup(suite, id); err != nil {
+	if k.group, err = k.newGroup(suite, id); err != nil {
 		return nil, err
 	}
-	k.Changed = true
-	return k.Group.GroupInfo(true)
+	k.changed = true
+	return k.group.GroupInfo(true)
 }
 
 // newGroup creates a group of this device alone, in epoch 0.
 func (k *Keys) newGroup(suite mls.Suite, id []byte) (*mls.Group, error) {
-	profile, err := NewProfile(&k.Config, suite, id)
+	profile, err := NewProfile(k.s.Config(), suite, id)
 	if err != nil {
 		return nil, err
 	}
@@ -144,7 +144,7 @@ func (k *Keys) newGroup(suite mls.Suite, id []byte) (*mls.Group, error) {
 	if err != nil {
 		return nil, err
 	}
-	return mls.Create(id, first, k.Policy())
+	return mls.Create(id, first, k.s.Policy())
 }
 
 // EnterGroup joins the group by the welcome of a base. If that does not fit, this device
@@ -153,11 +153,11 @@ func (k *Keys) EnterGroup(base *wire.Base, secrets *mls.KeyPackageSecrets) {
 	if len(base.GetWelcome()) == 0 || secrets == nil {
 		return
 	}
-	group, err := mls.Join(base.GetWelcome(), base.GetTree(), secrets, k.Policy())
-	if err != nil || !k.State.Group.Matches(group) {
+	group, err := mls.Join(base.GetWelcome(), base.GetTree(), secrets, k.s.Policy())
+	if err != nil || !k.s.State().Group.Matches(group) {
 		return
 	}
-	k.Group, k.Changed = group, true
+	k.group, k.changed = group, true
 }
 
 // CommitSettled moves the keys to the next epoch when a commit has taken effect in the log.
@@ -170,12 +170,12 @@ func (k *Keys) CommitSettled(e *demes.Event) {
 		return
 	}
 	k.info = nil
-	if k.Rejoin != nil && bytes.Equal(k.Rejoin.Mls, commit.GetMls()) {
+	if k.rejoin != nil && bytes.Equal(k.rejoin.mls, commit.GetMls()) {
 		k.finishRejoin()
 		return
 	}
-	if k.Group == nil {
-		k.RejoinAt, k.rejoinWait = 0, 0 // somebody has the keys of this epoch
+	if k.group == nil {
+		k.rejoinAt, k.rejoinWait = 0, 0 // somebody has the keys of this epoch
 		k.resume()
 		return
 	}
@@ -184,16 +184,16 @@ func (k *Keys) CommitSettled(e *demes.Event) {
 		k.Lose()
 		return
 	}
-	k.keepPast(k.Group)
-	if err := k.Group.Merge(staged); err != nil {
+	k.keepPast(k.group)
+	if err := k.group.Merge(staged); err != nil {
 		k.Lose()
 		return
 	}
-	k.staged, k.stagedOf, k.Changed = nil, demes.Hash{}, true
+	k.staged, k.stagedOf, k.changed = nil, demes.Hash{}, true
 	k.ForgetOwn()
 	k.PlanRefresh()
-	if k.Group.Expelled() {
-		k.Group = nil
+	if k.group.Expelled() {
+		k.group = nil
 		k.changes = append(k.changes, journal.SecretChange{Space: SpaceNow, Reset: true})
 	}
 }
@@ -202,14 +202,14 @@ func (k *Keys) CommitSettled(e *demes.Event) {
 // the commit, or now. It returns nil if the commit cannot be processed.
 func (k *Keys) stagedFor(event demes.Hash, message []byte) *mls.Staged {
 	switch {
-	case k.Own != nil && k.Own.event == event:
-		return k.Own.staged
+	case k.own != nil && k.own.event == event:
+		return k.own.staged
 	case k.staged != nil && k.stagedOf == event:
 		return k.staged
 	}
 	k.Drop()
-	staged, err := k.Receive(message, k.State.LogMs)
-	if err != nil || !staged.Expelled && !k.State.Group.MatchesStaged(staged) {
+	staged, err := k.Receive(message, k.s.State().LogMs)
+	if err != nil || !staged.Expelled && !k.s.State().Group.MatchesStaged(staged) {
 		return nil
 	}
 	return staged
@@ -217,7 +217,7 @@ func (k *Keys) stagedFor(event demes.Hash, message []byte) *mls.Staged {
 
 // Receive processes another member's commit, without applying it.
 func (k *Keys) Receive(commit []byte, atMs int64) (*mls.Staged, error) {
-	r, err := k.Group.Receive(commit, time.UnixMilli(atMs))
+	r, err := k.group.Receive(commit, time.UnixMilli(atMs))
 	if err != nil {
 		return nil, err
 	}
@@ -237,35 +237,35 @@ func (k *Keys) Drop() {
 
 // Lose gives up this device's keys. They still open messages of the epochs before.
 func (k *Keys) Lose() {
-	if k.Group == nil {
+	if k.group == nil {
 		return
 	}
-	k.keepPast(k.Group)
+	k.keepPast(k.group)
 	k.Drop()
-	k.Group, k.Own = nil, nil
+	k.group, k.own = nil, nil
 	k.changes = append(k.changes, journal.SecretChange{Space: SpaceNow, Reset: true}, journal.SecretChange{Space: SpaceOwn, Reset: true})
-	k.Notify(session.Notice{Kind: session.NoticeMembers})
+	k.s.Notify(session.Notice{Kind: session.NoticeMembers})
 }
 
 // ForgetOwn drops this device's commit: it has settled, or another one has.
 func (k *Keys) ForgetOwn() {
-	if k.Own == nil {
+	if k.own == nil {
 		return
 	}
-	k.Own.staged.Discard()
-	k.Own = nil
+	k.own.staged.Discard()
+	k.own = nil
 	k.changes = append(k.changes, journal.SecretChange{Space: SpaceOwn, Reset: true})
 }
 
 // keepPast keeps the keys of an epoch that ends, for late messages.
 func (k *Keys) keepPast(group *mls.Group) {
-	until, epoch, name := k.Now.Wall+PastKeysFor, group.Epoch(), ""
-	for n := 0; name == "" || slices.ContainsFunc(k.Past, func(p PastKeys) bool { return p.Name == name }); n++ {
+	until, epoch, name := k.s.Now().Wall+PastKeysFor, group.Epoch(), ""
+	for n := 0; name == "" || slices.ContainsFunc(k.past, func(p PastKeys) bool { return p.name == name }); n++ {
 		name = fmt.Sprintf("%d-%d", epoch, n)
 	}
-	k.Past = append(k.Past, PastKeys{Epoch: epoch, Name: name, UntilMs: until, Group: group.Freeze(), Changed: true})
-	k.Put("past."+name, journal.Number(uint64(until)))
-	for len(k.Past) > MaxPastEpochs {
+	k.past = append(k.past, PastKeys{epoch: epoch, name: name, untilMs: until, group: group.Freeze(), changed: true})
+	k.s.Put("past."+name, journal.Number(uint64(until)))
+	for len(k.past) > MaxPastEpochs {
 		k.ForgetPast()
 	}
 	k.SchedulePrune()
@@ -273,15 +273,15 @@ func (k *Keys) keepPast(group *mls.Group) {
 
 // ForgetPast deletes the oldest past keys.
 func (k *Keys) ForgetPast() {
-	name := k.Past[0].Name
-	k.Past = k.Past[1:]
+	name := k.past[0].name
+	k.past = k.past[1:]
 	k.changes = append(k.changes, journal.SecretChange{Space: SpacePast + name, Reset: true})
-	k.Put("past."+name, nil)
+	k.s.Put("past."+name, nil)
 }
 
 // Prune deletes past keys that are too old.
 func (k *Keys) Prune() {
-	for len(k.Past) > 0 && k.Past[0].UntilMs <= k.Now.Wall {
+	for len(k.past) > 0 && k.past[0].untilMs <= k.s.Now().Wall {
 		k.ForgetPast()
 	}
 	k.SchedulePrune()
@@ -289,9 +289,9 @@ func (k *Keys) Prune() {
 
 // SchedulePrune sets when Prune is due.
 func (k *Keys) SchedulePrune() {
-	k.PruneAt = 0
-	if len(k.Past) > 0 {
-		k.PruneAt = k.Past[0].UntilMs
+	k.pruneAt = 0
+	if len(k.past) > 0 {
+		k.pruneAt = k.past[0].untilMs
 	}
 }
 
@@ -301,32 +301,32 @@ func (k *Keys) SchedulePrune() {
 // external commit.
 func (k *Keys) Unsettle() {
 	k.Drop()
-	if k.Rejoin != nil {
+	if k.rejoin != nil {
 		k.dropRejoin() // it was made for the line that was left
 	}
-	if k.Group != nil && !k.State.Group.Matches(k.Group) {
-		k.suspended, k.Group = k.Group, nil
-		k.Notify(session.Notice{Kind: session.NoticeMembers})
+	if k.group != nil && !k.s.State().Group.Matches(k.group) {
+		k.suspended, k.group = k.group, nil
+		k.s.Notify(session.Notice{Kind: session.NoticeMembers})
 	}
 	k.resume()
 }
 
 // resume uses the keys again that were put aside, once the log has reached their epoch.
 func (k *Keys) resume() {
-	if k.Group == nil && k.suspended != nil && k.State.Group.Matches(k.suspended) {
-		k.Group, k.suspended = k.suspended, nil
-		k.Notify(session.Notice{Kind: session.NoticeMembers})
+	if k.group == nil && k.suspended != nil && k.s.State().Group.Matches(k.suspended) {
+		k.group, k.suspended = k.suspended, nil
+		k.s.Notify(session.Notice{Kind: session.NoticeMembers})
 	}
 }
 
 // Current reports whether this device has the keys of the log's epoch.
 func (k *Keys) Current() bool {
-	return k.Group != nil && k.State.Group.Matches(k.Group)
+	return k.group != nil && k.s.State().Group.Matches(k.group)
 }
 
 // CanHelp reports whether others can count on this device's keys. One that has left writes no commit for
 // them, so its keys must not keep them from a restart.
-func (k *Keys) CanHelp() bool { return k.Current() && k.Phase != demes.PhaseLeft }
+func (k *Keys) CanHelp() bool { return k.Current() && k.s.Phase() != demes.PhaseLeft }
 
 // OpenContent decrypts a message of an epoch. known is false if this device has no keys of
 // it.
@@ -335,16 +335,16 @@ func (k *Keys) OpenContent(message []byte, epoch uint64) (r *mls.Received, known
 		if group == nil || group.Epoch() != epoch {
 			return false
 		}
-		*changed, known = *changed || !k.Config.Planted.Has(planted.Keep), true
-		k.Verified++
+		*changed, known = *changed || !k.s.Config().Planted.Has(planted.Keep), true
+		k.s.CountVerified()
 		r, err = group.Receive(message, time.Time{})
 		return err == nil
 	}
-	if try(k.Group, &k.Changed) || try(k.suspended, &k.Changed) {
+	if try(k.group, &k.changed) || try(k.suspended, &k.changed) {
 		return r, true, nil
 	}
-	for i := range k.Past {
-		if try(k.Past[i].Group, &k.Past[i].Changed) {
+	for i := range k.past {
+		if try(k.past[i].group, &k.past[i].changed) {
 			return r, true, nil
 		}
 	}
@@ -354,17 +354,17 @@ func (k *Keys) OpenContent(message []byte, epoch uint64) (r *mls.Received, known
 // OpenAhead prepares OpenContent for the messages in many events, at a fraction of the cost for
 // each: their signatures are checked together.
 func (k *Keys) OpenAhead(events []*demes.Event) {
-	if k.Group == nil {
+	if k.group == nil {
 		return
 	}
 	var messages [][]byte
 	for _, e := range events {
-		if e.Kind.HasContent() && e.Plain == nil && e.ID.Device != k.Self {
+		if e.Kind.HasContent() && e.Plain == nil && e.ID.Device != k.s.Self() {
 			messages = append(messages, e.Payload)
 		}
 	}
 	if len(messages) > 0 { // else those of an earlier call stay prepared
-		k.Group.OpenAhead(messages)
+		k.group.OpenAhead(messages)
 	}
 }
 
@@ -378,22 +378,22 @@ func (k *Keys) UseUp(message []byte) {
 
 // MayCome reports whether this device may still get the keys of an epoch.
 func (k *Keys) MayCome(epoch uint64) bool {
-	if k.Group == nil {
-		return k.Rejoin != nil && epoch > k.Rejoin.Epoch || epoch > k.State.Epoch || epoch == k.State.Epoch && k.Rejoin == nil
+	if k.group == nil {
+		return k.rejoin != nil && epoch > k.rejoin.epoch || epoch > k.s.State().Epoch || epoch == k.s.State().Epoch && k.rejoin == nil
 	}
-	return epoch > k.Group.Epoch()
+	return epoch > k.group.Epoch()
 }
 
 // SealContent encrypts a content for the event with this context.
 func (k *Keys) SealContent(plain []byte, context demes.Hash) ([]byte, error) {
-	if k.Group == nil && !k.Restarts() {
+	if k.group == nil && !k.Restarts() {
 		return nil, errors.New("no keys")
 	}
 	group, err := k.sealingGroup()
 	if err != nil {
 		return nil, err
 	}
-	k.Changed = k.Changed || !k.Config.Planted.Has(planted.Reuse)
+	k.changed = k.changed || !k.s.Config().Planted.Has(planted.Reuse)
 	return group.Send(plain, mls.Envelope{AuthenticatedData: context[:], PadTo: PadTo})
 }
 
@@ -401,8 +401,20 @@ func (k *Keys) SealContent(plain []byte, context demes.Hash) ([]byte, error) {
 // (RFC 9420 §8.7). That is equal on members in the same epoch of the same group, and nil
 // without keys.
 func (k *Keys) Authenticator() (epoch uint64, secret []byte) {
-	if k.Group == nil {
+	if k.group == nil {
 		return 0, nil
 	}
-	return k.Group.Epoch(), k.Group.Authenticator()
+	return k.group.Epoch(), k.group.Authenticator()
 }
+
+// Group returns the group in its newest epoch; nil: the keys are lost.
+func (k *Keys) Group() *mls.Group { return k.group }
+
+// Aside returns the group for what a removed device must not decrypt; nil: none was needed.
+func (k *Keys) Aside() *mls.Group { return k.aside }
+
+// PruneAt returns when Prune is due, in wall-clock ms; 0: never.
+func (k *Keys) PruneAt() int64 { return k.pruneAt }
+
+// RefreshAt returns when TakeRefresh is due, in Mono ms; 0: never.
+func (k *Keys) RefreshAt() int64 { return k.refreshAt }

@@ -3,12 +3,13 @@ package keys
 import (
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/journal"
+	"github.com/demes-chat/demes/internal/ledger"
 	"github.com/demes-chat/demes/mls"
 )
 
 // SaveOwn keeps a commit of this device until it settles, or another one does.
 func (k *Keys) SaveOwn(event demes.Hash, staged *mls.Staged) {
-	k.Own = &ownCommit{event: event, staged: staged}
+	k.own = &ownCommit{event: event, staged: staged}
 	if stored, err := staged.MarshalBinary(); err == nil {
 		k.changes = append(k.changes, journal.SecretChange{Space: SpaceOwn, Reset: true, Put: []journal.Value{
 			{Name: "event", Data: event[:]}, {Name: "staged", Data: stored},
@@ -28,12 +29,27 @@ const (
 
 // PlanRefresh sets when this device renews its keys.
 func (k *Keys) PlanRefresh() {
-	if k.Group == nil {
+	if k.group == nil {
 		return
 	}
 	wait := int64(RefreshEvery)
-	if k.Group.Leaf(k.Group.Self()).Source != mls.SourceCommit && len(k.State.Members) > 1 {
+	if k.group.Leaf(k.group.Self()).Source != mls.SourceCommit && len(k.s.State().Members) > 1 {
 		wait = RefreshFirst
 	}
-	k.RefreshAt = k.Now.Mono + wait + int64(k.Config.Rand()%RefreshSpan)
+	k.refreshAfter(wait)
+}
+
+func (k *Keys) refreshAfter(wait int64) {
+	k.SetRefreshAt(k.s.Now().Mono + wait + int64(k.s.Config().Rand()%RefreshSpan))
+}
+
+// SetRefreshAt sets when this device renews its keys, in Mono ms; 0: not before its next commit.
+func (k *Keys) SetRefreshAt(at int64) { k.refreshAt = at }
+
+// TakeRefresh reports whether it is time to renew the keys, and then plans the next attempt.
+func (k *Keys) TakeRefresh() (due bool) {
+	if due = k.refreshAt != 0 && k.refreshAt <= k.s.Now().Mono; due {
+		k.refreshAfter(ledger.RefreshGap)
+	}
+	return due
 }

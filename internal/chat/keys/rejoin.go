@@ -24,55 +24,55 @@ const (
 
 // Lacks reports whether this device needs keys, and may get them.
 func (k *Keys) Lacks() bool {
-	me := k.State.Members[k.Self]
-	return k.Group == nil && me != nil && !me.Leaving && !k.Gone() && k.Trouble == nil
+	me := k.s.State().Members[k.s.Self()]
+	return k.group == nil && me != nil && !me.Leaving && !k.s.Gone() && k.s.Trouble() == nil
 }
 
 // RequestRejoin does the next step of a device that lost its keys: it asks members for a
 // GroupInfo, or asks one to put the external commit into the log
 // (docs/protocol.md#rejoining).
 func (k *Keys) RequestRejoin() {
-	if k.planRestart(); !k.Lacks() || k.RejoinAt > k.Now.Mono {
+	if k.planRestart(); !k.Lacks() || k.rejoinAt > k.s.Now().Mono {
 		return
 	}
-	if k.Rejoin != nil && (k.Rejoin.Epoch != k.State.Epoch || k.Rejoin.restart) {
+	if k.rejoin != nil && (k.rejoin.epoch != k.s.State().Epoch || k.rejoin.restart) {
 		k.dropRejoin() // another commit has ended its epoch, or the restart has not settled in time
 	}
 	if k.restart() {
 		return
 	}
-	if k.Rejoin != nil && k.rejoinWait >= RejoinGiveUp {
+	if k.rejoin != nil && k.rejoinWait >= RejoinGiveUp {
 		k.dropRejoin() // nobody can process it: the GroupInfo may have been a lie
-		k.DoubtHelpers, k.rejoinWait = true, 0
+		k.doubtHelpers, k.rejoinWait = true, 0
 	}
 	k.rejoinWait = min(max(2*k.rejoinWait, RejoinFirst), RejoinMost)
-	if k.RejoinAt = k.Now.Mono + k.rejoinWait; k.restartAt > k.Now.Mono {
-		k.RejoinAt = min(k.RejoinAt, k.restartAt)
+	if k.rejoinAt = k.s.Now().Mono + k.rejoinWait; k.restartAt > k.s.Now().Mono {
+		k.rejoinAt = min(k.rejoinAt, k.restartAt)
 	}
 	helpers := k.helpers()
-	if k.Rejoin != nil {
-		if k.Rejoin.Epoch == k.State.Epoch && len(helpers) > 0 { // one is enough to put it into the log
-			k.Send(helpers[0], &wire.Frame{Kind: &wire.Frame_Rejoin{Rejoin: &wire.Rejoin{Epoch: k.Rejoin.Epoch, Mls: k.Rejoin.Mls}}})
+	if k.rejoin != nil {
+		if k.rejoin.epoch == k.s.State().Epoch && len(helpers) > 0 { // one is enough to put it into the log
+			k.s.Send(helpers[0], &wire.Frame{Kind: &wire.Frame_Rejoin{Rejoin: &wire.Rejoin{Epoch: k.rejoin.epoch, Mls: k.rejoin.mls}}})
 		}
 		return
 	}
 	most := RejoinHelpers
-	if k.DoubtHelpers {
+	if k.doubtHelpers {
 		most = 1 // one at a time, and only its answer counts
 	}
 	asked := helpers[:min(most, len(helpers))]
-	if host, known := k.CurrentHost(); known && host != k.Self && !slices.Contains(asked, host) {
+	if host, known := k.s.CurrentHost(); known && host != k.s.Self() && !slices.Contains(asked, host) {
 		asked = append([]demes.DeviceID{host}, asked...) // only it can end the wait between two rejoins
 	}
 	for _, d := range asked {
-		k.Helper = d
-		k.Send(d, &wire.Frame{Kind: &wire.Frame_KeysAsk{KeysAsk: &wire.KeysAsk{Epoch: k.State.Epoch}}})
+		k.helper = d
+		k.s.Send(d, &wire.Frame{Kind: &wire.Frame_KeysAsk{KeysAsk: &wire.KeysAsk{Epoch: k.s.State().Epoch}}})
 	}
 }
 
 // dropRejoin gives up this device's external commit.
 func (k *Keys) dropRejoin() {
-	k.Rejoin = nil
+	k.rejoin = nil
 	k.changes = append(k.changes, journal.SecretChange{Space: SpaceBack, Reset: true})
 }
 
@@ -81,7 +81,7 @@ func (k *Keys) dropRejoin() {
 // turns, because whoever was asked may have lost its keys as well. In doubt the host takes
 // turns, too.
 func (k *Keys) helpers() []demes.DeviceID {
-	out := k.ConnectedMembers()
+	out := k.s.ConnectedMembers()
 	if len(out) == 0 {
 		return nil
 	}
@@ -94,66 +94,66 @@ func (k *Keys) helpers() []demes.DeviceID {
 			out[0] = d
 		}
 	}
-	if host, known := k.CurrentHost(); known && !k.DoubtHelpers {
+	if host, known := k.s.CurrentHost(); known && !k.doubtHelpers {
 		first(host)
 	}
-	if k.Rejoin != nil {
-		first(k.Helper)
+	if k.rejoin != nil {
+		first(k.helper)
 	}
 	return out
 }
 
 // StepKeysAsk sends a member the GroupInfo that it needs for an external commit.
 func (k *Keys) StepKeysAsk(from demes.DeviceID, m *wire.KeysAsk) error {
-	if !k.CanHelp() || m.GetEpoch() != k.State.Epoch {
+	if !k.CanHelp() || m.GetEpoch() != k.s.State().Epoch {
 		return nil
 	}
 	if k.info == nil {
-		info, err := k.Group.GroupInfo(false)
+		info, err := k.group.GroupInfo(false)
 		if err != nil {
 			return fmt.Errorf("group info for %s: %w", from.Short(), err)
 		}
 		k.info = info
 	}
-	k.Send(from, &wire.Frame{Kind: &wire.Frame_KeysInfo{KeysInfo: &wire.KeysInfo{Epoch: k.State.Epoch, GroupInfo: k.info}}})
+	k.s.Send(from, &wire.Frame{Kind: &wire.Frame_KeysInfo{KeysInfo: &wire.KeysInfo{Epoch: k.s.State().Epoch, GroupInfo: k.info}}})
 	return nil
 }
 
 // StepKeysInfo makes the external commit. The GroupInfo must match the settled log, so that
 // nobody can lead this device back to before a removal.
 func (k *Keys) StepKeysInfo(from demes.DeviceID, m *wire.KeysInfo) error {
-	if k.Group != nil || k.Rejoin != nil || m.GetEpoch() != k.State.Epoch || k.State.Members[k.Self] == nil || k.DoubtHelpers && from != k.Helper {
+	if k.group != nil || k.rejoin != nil || m.GetEpoch() != k.s.State().Epoch || k.s.State().Members[k.s.Self()] == nil || k.doubtHelpers && from != k.helper {
 		return nil
 	}
-	if !k.State.Group.MatchesInfo(m.GetGroupInfo()) {
+	if !k.s.State().Group.MatchesInfo(m.GetGroupInfo()) {
 		return fmt.Errorf("group info from %s does not match the settled log: %w", from.Short(), wire.ErrInvalid)
 	}
 	join, err := k.externalJoin()
 	if err != nil {
 		return err
 	}
-	group, commit, err := mls.JoinExternal(m.GetGroupInfo(), k.State.Group.Tree(), join, k.Policy())
+	group, commit, err := mls.JoinExternal(m.GetGroupInfo(), k.s.State().Group.Tree(), join, k.s.Policy())
 	if err != nil {
 		return fmt.Errorf("rejoin with the group info from %s: %w", from.Short(), err)
 	}
-	k.Helper = from
-	k.saveRejoin(&ExternalCommit{Mls: commit, Group: group, Epoch: k.State.Epoch})
-	k.RejoinAt, k.rejoinWait = k.Now.Mono, 0
+	k.helper = from
+	k.saveRejoin(&ExternalCommit{mls: commit, group: group, epoch: k.s.State().Epoch})
+	k.rejoinAt, k.rejoinWait = k.s.Now().Mono, 0
 	k.RequestRejoin()
 	return nil
 }
 
 // externalJoin returns a new leaf that takes the place of this device's own.
 func (k *Keys) externalJoin() (mls.ExternalJoin, error) {
-	profile, err := NewProfile(&k.Config, k.State.Suite, k.ChatID[:])
+	profile, err := NewProfile(k.s.Config(), k.s.State().Suite, k.s.RawChatID())
 	if err != nil {
 		return mls.ExternalJoin{}, err
 	}
 	join := mls.ExternalJoin{
-		Profile: profile, AuthenticatedData: wire.SealVoucher(k.Config.Key, k.ChatID, k.State.Epoch, profile.Key.Public()),
+		Profile: profile, AuthenticatedData: wire.SealVoucher(k.s.Config().Key, k.s.ChatID(), k.s.State().Epoch, profile.Key.Public()),
 	}
-	k.State.Group.Members(func(i mls.LeafIndex, leaf *mls.LeafNode) bool {
-		if ledger.LeafDevice(leaf) == k.Self {
+	k.s.State().Group.Members(func(i mls.LeafIndex, leaf *mls.LeafNode) bool {
+		if ledger.LeafDevice(leaf) == k.s.Self() {
 			join.Replace = &i
 		}
 		return join.Replace == nil
@@ -163,23 +163,31 @@ func (k *Keys) externalJoin() (mls.ExternalJoin, error) {
 
 // saveRejoin stores this device's external commit with this turn.
 func (k *Keys) saveRejoin(back *ExternalCommit) {
-	k.Rejoin = back
-	records := append(recordsOf(back.Group.Records()), journal.Value{Name: "commit", Data: back.Mls}, journal.Value{Name: "ends", Data: journal.Number(back.Epoch)})
+	k.rejoin = back
+	records := append(recordsOf(back.group.Records()), journal.Value{Name: "commit", Data: back.mls}, journal.Value{Name: "ends", Data: journal.Number(back.epoch)})
 	k.changes = append(k.changes, journal.SecretChange{Space: SpaceBack, Reset: true, Put: records})
 }
 
 // finishRejoin takes over the group of this device's external commit, which has settled.
 func (k *Keys) finishRejoin() {
-	for _, old := range []*mls.Group{k.Group, k.suspended} {
+	for _, old := range []*mls.Group{k.group, k.suspended} {
 		if old != nil {
 			k.keepPast(old)
 		}
 	}
-	k.Group, k.suspended, k.Changed = k.Rejoin.Group, nil, false
-	k.Group.Saved()
-	k.changes = append(k.changes, journal.SecretChange{Space: SpaceNow, Reset: true, Put: recordsOf(k.Group.Records())},
+	k.group, k.suspended, k.changed = k.rejoin.group, nil, false
+	k.group.Saved()
+	k.changes = append(k.changes, journal.SecretChange{Space: SpaceNow, Reset: true, Put: recordsOf(k.group.Records())},
 		journal.SecretChange{Space: SpaceBack, Reset: true})
-	k.Rejoin, k.info, k.RejoinAt, k.rejoinWait, k.helperTurn, k.DoubtHelpers = nil, nil, 0, 0, 0, false
+	k.rejoin, k.info, k.rejoinAt, k.rejoinWait, k.helperTurn, k.doubtHelpers = nil, nil, 0, 0, 0, false
 	k.PlanRefresh()
-	k.Notify(session.Notice{Kind: session.NoticeMembers})
+	k.s.Notify(session.Notice{Kind: session.NoticeMembers})
+}
+
+// RejoinDue returns when RequestRejoin has something to do, in Mono ms; 0: never.
+func (k *Keys) RejoinDue() int64 {
+	if k.Lacks() && (k.s.Raft().IsHost() || len(k.s.ConnectedMembers()) > 0) {
+		return max(k.rejoinAt, 1)
+	}
+	return 0
 }

@@ -16,12 +16,12 @@ import (
 // rejoins with new keys.
 func (k *Keys) Load(saved *journal.Saved) {
 	if records := saved.Secrets[SpaceNow]; len(records) > 0 {
-		group, err := mls.Load(MlsRecords(records), k.Policy())
+		group, err := mls.Load(MlsRecords(records), k.s.Policy())
 		switch {
 		case err != nil:
 			k.changes = append(k.changes, journal.SecretChange{Space: SpaceNow, Reset: true}) // other members can show what it would open
-		case k.State.Group.Matches(group):
-			k.Group = group
+		case k.s.State().Group.Matches(group):
+			k.group = group
 		default:
 			k.suspended = group
 		}
@@ -41,14 +41,14 @@ func (k *Keys) LoadPast(saved *journal.Saved) {
 		}
 		number, _, _ := strings.Cut(name, "-")
 		epoch, err1 := strconv.ParseUint(number, 10, 64)
-		group, err2 := mls.Load(MlsRecords(saved.Secrets[space]), k.Policy())
+		group, err2 := mls.Load(MlsRecords(saved.Secrets[space]), k.s.Policy())
 		if err1 != nil || err2 != nil {
 			k.changes = append(k.changes, journal.SecretChange{Space: space, Reset: true})
 			continue
 		}
-		k.Past = append(k.Past, PastKeys{Epoch: epoch, Name: name, UntilMs: int64(journal.ReadNumber(saved.Values["past."+name])), Group: group})
+		k.past = append(k.past, PastKeys{epoch: epoch, name: name, untilMs: int64(journal.ReadNumber(saved.Values["past."+name])), group: group})
 	}
-	slices.SortFunc(k.Past, func(a, b PastKeys) int { return int(int64(a.Epoch) - int64(b.Epoch)) })
+	slices.SortFunc(k.past, func(a, b PastKeys) int { return int(int64(a.epoch) - int64(b.epoch)) })
 	k.SchedulePrune()
 }
 
@@ -78,13 +78,13 @@ func (k *Keys) loadOwn(records []journal.Value) {
 		case "event":
 			own.event = wire.HashOf(r.Data)
 		case "staged":
-			if k.Group != nil {
-				own.staged, _ = k.Group.ParseStaged(r.Data) // an error means that its epoch is over: another commit won
+			if k.group != nil {
+				own.staged, _ = k.group.ParseStaged(r.Data) // an error means that its epoch is over: another commit won
 			}
 		}
 	}
 	if own.staged != nil {
-		k.Own = own
+		k.own = own
 	}
 }
 
@@ -94,16 +94,16 @@ func (k *Keys) loadRejoin(records []journal.Value) {
 	for _, r := range records {
 		switch r.Name {
 		case "commit":
-			back.Mls = r.Data
+			back.mls = r.Data
 		case "ends":
-			back.Epoch = journal.ReadNumber(r.Data)
+			back.epoch = journal.ReadNumber(r.Data)
 		default:
 			rest = append(rest, r)
 		}
 	}
-	if group, err := mls.Load(MlsRecords(rest), k.Policy()); err == nil && len(back.Mls) > 0 {
-		back.Group = group
-		k.Rejoin = back
+	if group, err := mls.Load(MlsRecords(rest), k.s.Policy()); err == nil && len(back.mls) > 0 {
+		back.group = group
+		k.rejoin = back
 	}
 }
 
@@ -112,18 +112,18 @@ func (k *Keys) loadRejoin(records []journal.Value) {
 func (k *Keys) Save() {
 	changes := k.changes
 	k.changes = nil
-	if group := cmp.Or(k.Group, k.suspended); k.Changed && group != nil {
+	if group := cmp.Or(k.group, k.suspended); k.changed && group != nil {
 		changes = appendChanges(changes, SpaceNow, group)
 	}
-	k.Changed = false
-	for i := range k.Past {
-		if p := &k.Past[i]; p.Changed {
-			p.Changed = false
-			changes = appendChanges(changes, SpacePast+p.Name, p.Group)
+	k.changed = false
+	for i := range k.past {
+		if p := &k.past[i]; p.changed {
+			p.changed = false
+			changes = appendChanges(changes, SpacePast+p.name, p.group)
 		}
 	}
 	if len(changes) > 0 {
-		k.Batch().Secrets = append(k.Batch().Secrets, changes...)
+		k.s.Batch().Secrets = append(k.s.Batch().Secrets, changes...)
 	}
 }
 

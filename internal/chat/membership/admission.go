@@ -23,33 +23,35 @@ const admissionMost = 32
 
 // admissionOf signs that a device is a member.
 func (m *Membership) admissionOf(member *ledger.Member) *wire.Admission {
-	body := &wire.AdmissionBody{Chat: m.ChatID[:], Device: member.Device[:], Line: m.State.Head.Line, SinceIndex: member.SinceIndex}
-	path, _ := m.Lines.Path(body.Line)
+	body := &wire.AdmissionBody{Chat: m.s.RawChatID(), Device: member.Device[:], Line: m.s.State().Head.Line, SinceIndex: member.SinceIndex}
+	path, _ := m.s.Lines().Path(body.Line)
 	for _, one := range path[max(0, len(path)-admissionMost):] {
 		body.Continuations = append(body.Continuations, one.Raw)
 	}
-	gone := demes.SortedDevices(m.State.Gone)
-	slices.SortStableFunc(gone, func(a, b demes.DeviceID) int { return cmp.Compare(m.State.Gone[b].Index, m.State.Gone[a].Index) })
+	gone := demes.SortedDevices(m.s.State().Gone)
+	slices.SortStableFunc(gone, func(a, b demes.DeviceID) int {
+		return cmp.Compare(m.s.State().Gone[b].Index, m.s.State().Gone[a].Index)
+	})
 	for _, d := range gone[:min(len(gone), admissionMost)] {
 		body.Out = append(body.Out, d[:])
 	}
-	return wire.SealAdmission(m.Config.Key, body)
+	return wire.SealAdmission(m.s.Config().Key, body)
 }
 
 // KeepAdmission stores the admission with which this device was welcomed, if it is one.
 func (m *Membership) KeepAdmission(admission *wire.Admission) {
-	if _, err := wire.OpenAdmission(admission, m.ChatID, m.Self); err == nil {
-		m.Admission = admission
+	if _, err := wire.OpenAdmission(admission, m.s.ChatID(), m.s.Self()); err == nil {
+		m.admission = admission
 	}
-	m.Put(valueAdmission, wire.Marshal(m.Admission))
+	m.s.Put(valueAdmission, wire.Marshal(m.admission))
 }
 
 func (m *Membership) restoreAdmission(raw []byte) error {
 	if len(raw) == 0 {
 		return nil
 	}
-	m.Admission = &wire.Admission{}
-	return wire.Unmarshal(raw, m.Admission)
+	m.admission = &wire.Admission{}
+	return wire.Unmarshal(raw, m.admission)
 }
 
 // Vouches reports whether an admission is as good as an invite here. Its signer may invite, or has left
@@ -57,18 +59,18 @@ func (m *Membership) restoreAdmission(raw []byte) error {
 // whose removal it could have missed: that person may have had the link.
 func (m *Membership) Vouches(device demes.DeviceID, admission *wire.Admission) bool {
 	by := wire.Device(admission.GetDevice())
-	mayInvite := !m.IsOut(by) && m.State.MayInvite(by)
-	sawItIn := m.CertOf(device) != nil && (m.Departed(by) || m.IsDeparting(m.PersonOf(by))) && !m.WasRemoved(m.PersonOf(by))
+	mayInvite := !m.s.IsOut(by) && m.s.State().MayInvite(by)
+	sawItIn := m.s.CertOf(device) != nil && (m.s.Departed(by) || m.s.IsDeparting(m.s.PersonOf(by))) && !m.s.WasRemoved(m.s.PersonOf(by))
 	if !mayInvite && !sawItIn {
 		return false
 	}
-	body, err := wire.OpenAdmission(admission, m.ChatID, device)
+	body, err := wire.OpenAdmission(admission, m.s.ChatID(), device)
 	if err != nil {
 		return false
 	}
-	known := &lines.Lines{Known: maps.Clone(m.Lines.Known)}
+	known := &lines.Lines{Known: maps.Clone(m.s.Lines().Known)}
 	for _, raw := range body.GetContinuations() {
-		if one, err := lines.ReadContinuation(raw, m.ChatID); err == nil && known.Known[one.Line] == nil {
+		if one, err := lines.ReadContinuation(raw, m.s.ChatID()); err == nil && known.Known[one.Line] == nil {
 			known.Add(one)
 		}
 	}
@@ -76,20 +78,23 @@ func (m *Membership) Vouches(device demes.DeviceID, admission *wire.Admission) b
 		return index != 0 && index < body.GetSinceIndex() && index <= known.SharedUpTo(body.GetLine(), line) ||
 			slices.ContainsFunc(body.GetOut(), func(out []byte) bool { return wire.Device(out) == d })
 	}
-	head := m.State.Head
+	head := m.s.State().Head
 	if body.GetSinceIndex() <= min(head.Index, known.SharedUpTo(body.GetLine(), head.Line)) {
 		return false // this log has that membership, and its end
 	}
-	if m.Config.Planted.Has(planted.Trusting) {
+	if m.s.Config().Planted.Has(planted.Trusting) {
 		return true
 	}
-	for d, gone := range m.State.Gone {
-		if mayBeRemoved := d == device || !m.Departed(d) && !gone.Keeper; mayBeRemoved && !saw(d, head.Line, gone.Index) {
+	for d, gone := range m.s.State().Gone {
+		if mayBeRemoved := d == device || !m.s.Departed(d) && !gone.Keeper; mayBeRemoved && !saw(d, head.Line, gone.Index) {
 			return false
 		}
 	}
 	missed := func(r *wire.Removal) bool {
 		return r.GetPerson() && !saw(wire.Device(r.GetDevice()), r.GetLine(), r.GetIndex())
 	}
-	return !slices.ContainsFunc(slices.Concat(m.Excluded.GetRemovals(), m.PendingRemovals()), missed)
+	return !slices.ContainsFunc(slices.Concat(m.s.Excluded().GetRemovals(), m.s.PendingRemovals()), missed)
 }
+
+// Admission returns this device's admission; nil: it has none.
+func (m *Membership) Admission() *wire.Admission { return m.admission }

@@ -14,10 +14,12 @@ import (
 
 // WantsCommit reports whether this device has something to commit, and no commit under way.
 func (m *Membership) WantsCommit() bool {
-	if me := m.State.Members[m.Self]; m.Outbox.Commit != 0 || m.Gone() || me == nil || me.Leaving || m.Outbox.Left || m.Phase == demes.PhaseLeft {
+	me := m.s.State().Members[m.s.Self()]
+	underWay, isOut := m.outbox.Commit() != 0, m.s.Gone() || me == nil || me.Leaving
+	if hasLeft := m.outbox.Left() || m.s.Phase() == demes.PhaseLeft; underWay || isOut || hasLeft {
 		return false
 	}
-	return len(m.Admitted) > 0 && m.AddAt() == 0 || len(m.removals) > 0 || len(m.rejoins) > 0 || m.RefreshWanted || m.keys.Restarts()
+	return len(m.admitted) > 0 && m.AddAt() == 0 || len(m.removals) > 0 || len(m.rejoins) > 0 || m.refreshWanted || m.keys.Restarts()
 }
 
 // NextCommit makes one commit of all changes that are wanted, and returns its event, or
@@ -26,18 +28,22 @@ func (m *Membership) WantsCommit() bool {
 // once, only one is under way at a time, and one that lost its epoch to another commit
 // is made again (docs/protocol.md#membership).
 func (m *Membership) NextCommit() *demes.Event {
-	if !m.WantsCommit() || !m.Checked || m.Trouble != nil || !m.Outbox.HasAudience() || len(m.Outbox.Unsigned) > 0 || !m.keys.Current() && !m.keys.Restarts() {
+	if !m.WantsCommit() {
 		return nil
 	}
-	item := journal.OutboxItem{Seq: max(m.Outbox.LastSeq, m.Outbox.LastOwn()) + 1, Kind: demes.KindCommit, SentAt: m.Now.Wall}
-	draft := m.Outbox.Draft(item)
+	maySign, leavesAtOnce := m.s.Checked() && m.s.Trouble() == nil, m.outbox.HasAudience() && len(m.outbox.Unsigned()) == 0
+	if hasKeys := m.keys.Current() || m.keys.Restarts(); !maySign || !leavesAtOnce || !hasKeys {
+		return nil
+	}
+	item := journal.OutboxItem{Seq: m.outbox.NextSeq(), Kind: demes.KindCommit, SentAt: m.s.Now().Wall}
+	draft := m.outbox.Draft(item)
 	draft.After = m.afterLeavers(draft.After)
-	if !m.Pending.HasRoom(m.State, m.Self, draft.Lamport, demes.MaxCommitPayload) {
+	if !m.s.Pending().HasRoom(m.s.State(), m.s.Self(), draft.Lamport, demes.MaxCommitPayload) {
 		return nil
 	}
 	var staged *mls.Staged
 	nothing := false
-	e, err := wire.SealWith(m.Config.Key, draft, func(context demes.Hash) ([]byte, error) {
+	e, err := wire.SealWith(m.s.Config().Key, draft, func(context demes.Hash) ([]byte, error) {
 		commit, next, err := m.makeCommit(context)
 		if staged = next; commit == nil {
 			nothing = true
@@ -46,17 +52,17 @@ func (m *Membership) NextCommit() *demes.Event {
 		return wire.Marshal(commit), err
 	})
 	if nothing {
-		m.RefreshWanted = false // too soon: RefreshKeys plans it again
+		m.refreshWanted = false // too soon: RefreshKeys plans it again
 	}
-	if nothing || err != nil || len(e.Payload) > demes.MaxCommitPayload || m.Pending.Accept(m.State, e) != ledger.Accepted {
+	if nothing || err != nil || len(e.Payload) > demes.MaxCommitPayload || m.s.Pending().Accept(m.s.State(), e) != ledger.Accepted {
 		if staged != nil {
 			staged.Discard()
 		}
 		return nil
 	}
-	m.Outbox.LastSeq, m.Outbox.Commit = item.Seq, item.Seq
-	if len(m.Admitted) > 0 {
-		m.addedAt = m.Now.Mono
+	m.outbox.CommitMade(item.Seq)
+	if len(m.admitted) > 0 {
+		m.addedAt = m.s.Now().Mono
 	}
 	if staged != nil {
 		m.keys.SaveOwn(e.Hash, staged)
@@ -69,7 +75,7 @@ func (m *Membership) NextCommit() *demes.Event {
 func (m *Membership) afterLeavers(after []demes.Mark) []demes.Mark {
 	for d := range m.removals {
 		named := slices.ContainsFunc(after, func(mark demes.Mark) bool { return mark.Device == d })
-		if left := m.State.Members[d]; left != nil && left.Leaving && left.LastSeq > 0 && m.RemovalOf(left) == nil && !named && len(after) < wire.MaxAfter {
+		if left := m.s.State().Members[d]; left != nil && left.Leaving && left.LastSeq > 0 && m.s.RemovalOf(left) == nil && !named && len(after) < wire.MaxAfter {
 			after = append(after, demes.Mark{Device: d, Seq: left.LastSeq, Hash: left.LastHash})
 		}
 	}
@@ -87,7 +93,7 @@ func (m *Membership) makeCommit(context demes.Hash) (*wire.Commit, *mls.Staged, 
 	if commit := m.rejoinCommit(); commit != nil {
 		return commit, nil, nil
 	}
-	commit := &wire.Commit{Epoch: m.State.Epoch}
+	commit := &wire.Commit{Epoch: m.s.State().Epoch}
 	order := mls.Commit{OmitTree: true, Envelope: mls.Envelope{AuthenticatedData: context[:]}}
 	leaves, trial := m.leaves(), m.corrected().Trial()
 	m.addAdmitted(commit, &order, leaves, trial)
@@ -95,13 +101,13 @@ func (m *Membership) makeCommit(context demes.Hash) (*wire.Commit, *mls.Staged, 
 	if len(commit.Changes) == 0 && !m.refreshDue() {
 		return nil, nil, nil
 	}
-	m.RefreshWanted = false
-	profile, err := keys.NewProfile(&m.Config, m.State.Suite, m.ChatID[:])
+	m.refreshWanted = false
+	profile, err := keys.NewProfile(m.s.Config(), m.s.State().Suite, m.s.RawChatID())
 	if err != nil {
 		return nil, nil, err
 	}
 	order.Profile = &profile
-	staged, err := m.keys.Group.Commit(order, time.UnixMilli(m.State.LogMs))
+	staged, err := m.keys.Group().Commit(order, time.UnixMilli(m.s.State().LogMs))
 	if err != nil {
 		m.DropChanges(commit)
 		return nil, nil, err
@@ -114,8 +120,8 @@ func (m *Membership) makeCommit(context demes.Hash) (*wire.Commit, *mls.Staged, 
 // day ahead of this device's clock. A host with a wrong clock stamped it, and the next
 // entry will correct it. Requests are judged by the time of the entry that adds them.
 func (m *Membership) corrected() *ledger.State {
-	f := *m.State
-	f.LogMs = min(f.LogMs, ledger.NextLogMs(f.LogMs, m.Now.Wall))
+	f := *m.s.State()
+	f.LogMs = min(f.LogMs, ledger.NextLogMs(f.LogMs, m.s.Now().Wall))
 	return &f
 }
 
@@ -131,7 +137,7 @@ func (m *Membership) DropChanges(commit *wire.Commit) {
 		}
 		adds = true
 		if _, device, err := wire.OpenJoin(change.GetAdd()); err == nil {
-			delete(m.Admitted, device)
+			delete(m.admitted, device)
 		}
 	}
 	for _, change := range commit.GetChanges() {
@@ -143,8 +149,8 @@ func (m *Membership) DropChanges(commit *wire.Commit) {
 
 // leaves returns the place of each device in the MLS tree.
 func (m *Membership) leaves() map[demes.DeviceID]mls.LeafIndex {
-	out := make(map[demes.DeviceID]mls.LeafIndex, len(m.State.Members))
-	m.State.Group.Members(func(i mls.LeafIndex, leaf *mls.LeafNode) bool {
+	out := make(map[demes.DeviceID]mls.LeafIndex, len(m.s.State().Members))
+	m.s.State().Group.Members(func(i mls.LeafIndex, leaf *mls.LeafNode) bool {
 		out[ledger.LeafDevice(leaf)] = i
 		return true
 	})
@@ -155,12 +161,12 @@ func (m *Membership) leaves() map[demes.DeviceID]mls.LeafIndex {
 // changes so far: it tells whether the next one still fits, because two devices may
 // want the last use of the same invite.
 func (m *Membership) addAdmitted(commit *wire.Commit, order *mls.Commit, leaves map[demes.DeviceID]mls.LeafIndex, trial *ledger.State) {
-	for _, d := range demes.SortedDevices(m.Admitted) {
-		who := m.Admitted[d]
+	for _, d := range demes.SortedDevices(m.admitted) {
+		who := m.admitted[d]
 		body, device, err := wire.OpenJoin(who.request)
-		if err != nil || m.corrected().CheckJoin(m.Self, body, device) != "" || m.shutsOut(body) || m.isOfRevoked(body) ||
-			m.isBeingRemoved(accountOf(body)) || m.IsDeparting(accountOf(body)) {
-			delete(m.Admitted, d)
+		if err != nil || m.corrected().CheckJoin(m.s.Self(), body, device) != "" || m.shutsOut(body) || m.isOfRevoked(body) ||
+			m.isBeingRemoved(accountOf(body)) || m.s.IsDeparting(accountOf(body)) {
+			delete(m.admitted, d)
 			continue
 		}
 		if len(order.Add) == ledger.MaxCommitAdds {
@@ -168,10 +174,10 @@ func (m *Membership) addAdmitted(commit *wire.Commit, order *mls.Commit, leaves 
 		}
 		old := wire.Device(body.GetReplaces())
 		at, is := leaves[old]
-		if !old.IsZero() && (!is || old == m.Self || m.removals[old]) {
+		if !old.IsZero() && (!is || old == m.s.Self() || m.removals[old]) {
 			continue // not in this commit: the old device is this one, or it is being removed already
 		}
-		if trial.TryAdd(m.Self, who.request, who.keys, old) != "" {
+		if trial.TryAdd(m.s.Self(), who.request, who.keys, old) != "" {
 			continue // it does not fit into this commit: it is tried again in the next
 		}
 		if is {
@@ -188,15 +194,15 @@ func (m *Membership) addAdmitted(commit *wire.Commit, order *mls.Commit, leaves 
 func (m *Membership) addRemovals(commit *wire.Commit, order *mls.Commit, leaves map[demes.DeviceID]mls.LeafIndex, trial *ledger.State) {
 	for _, d := range demes.SortedDevices(m.removals) {
 		at, is := leaves[d]
-		if m.State.Members[d] != nil && !is {
+		if m.s.State().Members[d] != nil && !is {
 			continue // this commit has replaced it already
 		}
-		if trial.RemoveMember(trial.Members[m.Self], d) != "" {
+		if trial.RemoveMember(trial.Members[m.s.Self()], d) != "" {
 			delete(m.removals, d)
 			continue
 		}
 		order.Remove = append(order.Remove, at)
-		removal := m.RemovalOf(m.State.Members[d])
+		removal := m.s.RemovalOf(m.s.State().Members[d])
 		commit.RevokedOwn = commit.RevokedOwn || removal.GetPerson()
 		if note := removal.GetNote(); note != nil {
 			commit.Notes = append(commit.Notes, note)
@@ -209,11 +215,11 @@ func (m *Membership) addRemovals(commit *wire.Commit, order *mls.Commit, leaves 
 // for the log; nil if there is none.
 func (m *Membership) rejoinCommit() *wire.Commit {
 	for _, d := range demes.SortedDevices(m.rejoins) {
-		commit := &wire.Commit{Epoch: m.State.Epoch, Mls: m.rejoins[d]}
+		commit := &wire.Commit{Epoch: m.s.State().Epoch, Mls: m.rejoins[d]}
 		delete(m.rejoins, d)
-		seen, err := m.State.Group.Commit(commit.GetMls(), time.UnixMilli(m.State.LogMs))
-		trial := m.State.Trial()
-		trial.LogMs = ledger.NextLogMs(trial.LogMs, m.Now.Wall) // in a quiet chat the log time is old: estimate the host's next stamp
+		seen, err := m.s.State().Group.Commit(commit.GetMls(), time.UnixMilli(m.s.State().LogMs))
+		trial := m.s.State().Trial()
+		trial.LogMs = ledger.NextLogMs(trial.LogMs, m.s.Now().Wall) // in a quiet chat the log time is old: estimate the host's next stamp
 		if err != nil || !seen.External || trial.Rejoin(commit, seen) != "" {
 			continue
 		}
@@ -221,7 +227,7 @@ func (m *Membership) rejoinCommit() *wire.Commit {
 		// commit that cannot be processed is never put into the log: the host would not
 		// propose it, and it would block all later events of this device.
 		m.keys.Drop()
-		staged, err := m.keys.Receive(commit.GetMls(), m.State.LogMs)
+		staged, err := m.keys.Receive(commit.GetMls(), m.s.State().LogMs)
 		if err == nil && seen.Next.MatchesStaged(staged) {
 			staged.Discard()
 			return commit
@@ -233,17 +239,17 @@ func (m *Membership) rejoinCommit() *wire.Commit {
 // refreshDue reports whether the rules allow this device a commit that only renews its
 // keys, with the local clock as an estimate of the host's next stamp.
 func (m *Membership) refreshDue() bool {
-	trial := *m.State
-	trial.LogMs = ledger.NextLogMs(m.State.LogMs, m.Now.Wall)
-	return m.RefreshWanted && !trial.TooSoon(m.State.Refreshed, ledger.RefreshGap)
+	trial := *m.s.State()
+	trial.LogMs = ledger.NextLogMs(m.s.State().LogMs, m.s.Now().Wall)
+	return m.refreshWanted && !trial.TooSoon(m.s.State().Refreshed, ledger.RefreshGap)
 }
 
 // RefreshKeys asks for new keys when they are due, and plans the next time.
 func (m *Membership) RefreshKeys() {
-	k := m.keys
-	if k.RefreshAt == 0 || k.RefreshAt > m.Now.Mono {
-		return
+	if m.keys.TakeRefresh() {
+		m.refreshWanted = m.s.State().Live && len(m.s.State().Members) > 1
 	}
-	k.RefreshAt = m.Now.Mono + ledger.RefreshGap + int64(m.Config.Rand()%keys.RefreshSpan)
-	m.RefreshWanted = m.State.Live && len(m.State.Members) > 1
 }
+
+// WantRefresh asks for new keys now.
+func (m *Membership) WantRefresh() { m.refreshWanted = true }

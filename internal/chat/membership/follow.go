@@ -14,16 +14,16 @@ const followInviteFor = 600_000
 // asks for that to become one (docs/protocol.md#leaving).
 func (m *Membership) follows(device demes.DeviceID, body *wire.JoinBody, ask *wire.JoinAsk) bool {
 	_, hasKey := wire.Bytes32(body.GetInviteKey())
-	withPerson := m.MayFollow(device) && m.PersonOf(device) == accountOf(body)
-	elsewhere := m.Vouches(device, ask.GetCard().GetAdmission()) && !m.WasRemoved(accountOf(body))
-	return hasKey && ask.GetReturns() && (withPerson || elsewhere) && m.State.MayInvite(m.Self)
+	withPerson := m.s.MayFollow(device) && m.s.PersonOf(device) == accountOf(body)
+	elsewhere := m.Vouches(device, ask.GetCard().GetAdmission()) && !m.s.WasRemoved(accountOf(body))
+	return hasKey && ask.GetReturns() && (withPerson || elsewhere) && m.s.State().MayInvite(m.s.Self())
 }
 
 // inviteFollower makes the key of such a request an invite for one device, unless that is under way.
 func (m *Membership) inviteFollower(body *wire.JoinBody) *wire.JoinAnswer {
-	if !m.mayBecomeValid(body) && len(m.Outbox.Unsigned) == 0 && len(m.State.Invites) < ledger.MaxInvites/2 {
-		invite := &wire.Invite{InviteKey: body.GetInviteKey(), Uses: 1, NotAfterMs: max(m.Now.Wall, m.State.LogMs) + followInviteFor}
-		if _, err := m.Outbox.Submit(demes.KindInvite, wire.Marshal(invite), ""); err != nil {
+	if !m.mayBecomeValid(body) && len(m.outbox.Unsigned()) == 0 && len(m.s.State().Invites) < ledger.MaxInvites/2 {
+		invite := &wire.Invite{InviteKey: body.GetInviteKey(), Uses: 1, NotAfterMs: max(m.s.Now().Wall, m.s.State().LogMs) + followInviteFor}
+		if _, err := m.outbox.Submit(demes.KindInvite, wire.Marshal(invite), ""); err != nil {
 			return refuse(demes.CodeRefused)
 		}
 	}

@@ -14,28 +14,27 @@ import (
 
 // AnswerJoin answers a device that wants to join. The joiner repeats the identical
 // request until it is refused or welcomed (docs/protocol.md#joining).
-func (m *Membership) AnswerJoin(now demes.Now, from demes.DeviceID, address string, ask *wire.JoinAsk) *wire.JoinAnswer {
-	m.Now = now
+func (m *Membership) AnswerJoin(from demes.DeviceID, address string, ask *wire.JoinAsk) *wire.JoinAnswer {
 	body, device, err := wire.OpenJoin(ask.GetRequest())
-	if err != nil || device != from || demes.ChatID(wire.HashOf(body.GetChat())) != m.ChatID || m.Gone() || m.IsKeeper() {
+	if err != nil || device != from || demes.ChatID(wire.HashOf(body.GetChat())) != m.s.ChatID() || m.s.Gone() || m.s.IsKeeper() {
 		return refuse(demes.CodeRefused)
 	}
 	if m.isOfRevoked(body) {
 		return refuse(demes.CodeRefused)
 	}
-	if wire.RulesOr(body.GetRules()) < m.Needs() {
+	if wire.RulesOr(body.GetRules()) < m.s.Needs() {
 		return refuse(demes.CodeNeedsUpdate)
 	}
 	if body.GetKeeper() {
 		return m.answerKeeper(device, body, ask.GetRequest())
 	}
-	if m.isBeingRemoved(accountOf(body)) || m.RemovalOf(m.State.Members[device]) != nil || !m.State.IsMember(device) && m.IsDeparting(accountOf(body)) {
+	if m.isBeingRemoved(accountOf(body)) || m.s.RemovalOf(m.s.State().Members[device]) != nil || !m.s.State().IsMember(device) && m.s.IsDeparting(accountOf(body)) {
 		return m.answerRemoved(body)
 	}
-	if m.State.Members[device] != nil {
-		delete(m.Admitted, device)
+	if m.s.State().Members[device] != nil {
+		delete(m.admitted, device)
 		delete(m.knocks, device)
-		if m.Behind() { // from an old state, a device that returns would not know what it has written itself
+		if m.s.Behind() { // from an old state, a device that returns would not know what it has written itself
 			return &wire.JoinAnswer{State: wire.JoinAnswer_WAITING}
 		}
 		if base := m.welcome(device); base != nil {
@@ -47,16 +46,16 @@ func (m *Membership) AnswerJoin(now demes.Now, from demes.DeviceID, address stri
 	if err != nil {
 		return refuse(demes.CodeRefused)
 	}
-	switch reason := m.corrected().CheckJoin(m.Self, body, device); {
+	switch reason := m.corrected().CheckJoin(m.s.Self(), body, device); {
 	case m.shutsOut(body):
 		return refuse(demes.CodeRefused)
 	case reason == ledger.VoidFull:
 		return refuse(demes.CodeChatFull)
 	case reason == "" && m.Vouches(device, ask.GetCard().GetAdmission()):
 		return m.sayWhoIsMissing(m.admit(device, who))
-	case reason == "" && isKnock(m.State, body) && ask.GetReturns():
+	case reason == "" && isKnock(m.s.State(), body) && ask.GetReturns():
 		return refuse(demes.CodeRefused)
-	case reason == "" && isKnock(m.State, body):
+	case reason == "" && isKnock(m.s.State(), body):
 		return m.answerKnock(device, address, who, ask)
 	case reason == "":
 		return m.sayWhoIsMissing(m.admit(device, who))
@@ -79,14 +78,14 @@ func (m *Membership) answerRemoved(body *wire.JoinBody) *wire.JoinAnswer {
 
 // waitForInvite answers a device whose invite has not settled yet.
 func (m *Membership) waitForInvite() *wire.JoinAnswer {
-	_, waits := m.Missing(m.State.Council)
+	_, waits := m.s.Missing(m.s.State().Council)
 	return &wire.JoinAnswer{State: wire.JoinAnswer_WAITING, Detail: cmp.Or(waits, wire.NotReady)}
 }
 
 // sayWhoIsMissing adds to an answer who has to come online before the joiner is let in.
 func (m *Membership) sayWhoIsMissing(answer *wire.JoinAnswer) *wire.JoinAnswer {
-	if _, known := m.CurrentHost(); !known && answer.GetState() == wire.JoinAnswer_WAITING {
-		_, answer.Detail = m.WaitsFor()
+	if _, known := m.s.CurrentHost(); !known && answer.GetState() == wire.JoinAnswer_WAITING {
+		_, answer.Detail = m.s.WaitsFor()
 	}
 	return answer
 }
@@ -103,14 +102,14 @@ func (m *Membership) readApplicant(body *wire.JoinBody, ask *wire.JoinAsk) (*app
 		return nil, err
 	}
 	account, device := wire.CredentialBearer(keys.Leaf.Credential.Identity)
-	if keys.Suite != m.State.Suite || device != wire.Device(body.GetCert().GetDevice()) || account != accountOf(body) ||
+	if keys.Suite != m.s.State().Suite || device != wire.Device(body.GetCert().GetDevice()) || account != accountOf(body) ||
 		!bytes.Equal(keys.Bytes(), ask.GetKeyPackage()) {
 		return nil, fmt.Errorf("key package of another suite, device or account: %w", wire.ErrInvalid)
 	}
-	if err := keys.Check(m.Policy(), time.UnixMilli(m.State.LogMs)); err != nil {
+	if err := keys.Check(m.s.Policy(), time.UnixMilli(m.s.State().LogMs)); err != nil {
 		return nil, err
 	}
-	return &applicant{request: ask.GetRequest(), keys: keys, Replaces: wire.Device(body.GetReplaces())}, nil
+	return &applicant{request: ask.GetRequest(), keys: keys, replaces: wire.Device(body.GetReplaces())}, nil
 }
 
 // accountOf returns the account that a request names.
@@ -121,10 +120,10 @@ func accountOf(body *wire.JoinBody) demes.AccountID {
 // mayBecomeValid reports whether an invite that is not valid here may become so: its
 // event is pending, this device is behind, or there is no host to settle it.
 func (m *Membership) mayBecomeValid(body *wire.JoinBody) bool {
-	if _, known := m.CurrentHost(); !known || m.Behind() {
+	if _, known := m.s.CurrentHost(); !known || m.s.Behind() {
 		return true
 	}
-	for _, log := range m.Pending.Logs {
+	for _, log := range m.s.Pending().Logs {
 		for _, e := range log {
 			invite := &wire.Invite{}
 			if e.Kind == demes.KindInvite && wire.Unmarshal(e.Payload, invite) == nil && bytes.Equal(invite.GetInviteKey(), body.GetInviteKey()) {
@@ -137,10 +136,10 @@ func (m *Membership) mayBecomeValid(body *wire.JoinBody) bool {
 
 // admit accepts a valid request. NextCommit adds the device.
 func (m *Membership) admit(device demes.DeviceID, who *applicant) *wire.JoinAnswer {
-	if len(m.Admitted) >= MaxWanted {
+	if len(m.admitted) >= MaxWanted {
 		return refuse(demes.CodeTooMany)
 	}
-	m.Admitted[device] = who
+	m.admitted[device] = who
 	return &wire.JoinAnswer{State: wire.JoinAnswer_WAITING}
 }
 
@@ -162,14 +161,14 @@ type joinBase struct {
 // newest one, and the device comes in by an external commit
 // (docs/protocol.md#rejoining). It returns nil while the settled log is not durable.
 func (m *Membership) welcome(device demes.DeviceID) *wire.Base {
-	if m.Log.Durable != m.State.Head.Index {
+	if !m.s.IsDurable() {
 		return nil
 	}
-	at, member := m.bases[device], m.State.Members[device]
+	at, member := m.bases[device], m.s.State().Members[device]
 	if at == nil {
-		at = &joinBase{m.State.Encode(), m.State.Group, m.State.Head.Index}
+		at = &joinBase{m.s.State().Encode(), m.s.State().Group, m.s.State().Head.Index}
 	}
-	base := &wire.Base{State: &wire.State{}, Lines: m.Lines.Wire(), Found: m.Found, Tree: at.group.Tree(), Admission: m.admissionOf(member)}
+	base := &wire.Base{State: &wire.State{}, Lines: m.s.Lines().Wire(), Found: m.s.Found(), Tree: at.group.Tree(), Admission: m.admissionOf(member)}
 	base.Removals = m.newestNoted()
 	if wire.Unmarshal(at.state, base.State) != nil {
 		return nil
@@ -183,7 +182,7 @@ func (m *Membership) welcome(device demes.DeviceID) *wire.Base {
 // commitAt reads the commit at an index of the settled log. It returns nil if there is
 // none, or this device does not have that part of the log.
 func (m *Membership) commitAt(index uint64) *wire.Commit {
-	entries, err := m.Config.Log.Settled(m.ChatID, index, 1)
+	entries, err := m.s.Store().Settled(m.s.ChatID(), index, 1)
 	if err != nil || len(entries) == 0 || entries[0].Event == nil || entries[0].Event.Kind != demes.KindCommit {
 		return nil
 	}
@@ -202,17 +201,17 @@ func (m *Membership) WelcomeAt(index uint64) []byte { return m.commitAt(index).G
 // applied.
 func (m *Membership) SaveBase() {
 	for device, at := range m.bases {
-		if member := m.State.Members[device]; member == nil || member.LastSeq > 0 || m.IsConnected(device) || at.index > m.State.Head.Index {
+		if member := m.s.State().Members[device]; member == nil || member.LastSeq > 0 || m.s.IsConnected(device) || at.index > m.s.State().Head.Index {
 			delete(m.bases, device)
 		}
 	}
 	var state []byte
-	for _, device := range demes.SortedDevices(m.State.Members) {
-		if member := m.State.Members[device]; member.SinceIndex == m.State.Head.Index && device != m.Self && len(m.bases) < MaxWanted {
+	for _, device := range demes.SortedDevices(m.s.State().Members) {
+		if member := m.s.State().Members[device]; member.SinceIndex == m.s.State().Head.Index && device != m.s.Self() && len(m.bases) < MaxWanted {
 			if state == nil {
-				state = m.State.Encode()
+				state = m.s.State().Encode()
 			}
-			m.bases[device] = &joinBase{state, m.State.Group, m.State.Head.Index}
+			m.bases[device] = &joinBase{state, m.s.State().Group, m.s.State().Head.Index}
 		}
 	}
 }

@@ -14,7 +14,7 @@ import (
 
 // answerKeeper answers a device that wants to be a keeper.
 func (m *Membership) answerKeeper(device demes.DeviceID, body *wire.JoinBody, request *wire.JoinRequest) *wire.JoinAnswer {
-	if m.State.Keepers[device] != nil {
+	if m.s.State().Keepers[device] != nil {
 		return m.welcomeKeeper()
 	}
 	switch reason := m.corrected().CheckKeeper(body, device); {
@@ -32,7 +32,7 @@ func (m *Membership) answerKeeper(device demes.DeviceID, body *wire.JoinBody, re
 
 // admitKeeper writes the event that lets a keeper in, unless one is under way.
 func (m *Membership) admitKeeper(device demes.DeviceID, request *wire.JoinRequest) *wire.JoinAnswer {
-	settled := m.State.Members[m.Self].LastSeq
+	settled := m.s.State().Members[m.s.Self()].LastSeq
 	for d, seq := range m.keepers {
 		if seq <= settled {
 			delete(m.keepers, d)
@@ -52,17 +52,17 @@ func (m *Membership) admitKeeper(device demes.DeviceID, request *wire.JoinReques
 }
 
 func (m *Membership) submitKeeper(change *wire.KeeperChange) (demes.EventID, error) {
-	return m.Outbox.Submit(demes.KindKeeper, wire.Marshal(change), "")
+	return m.outbox.Submit(demes.KindKeeper, wire.Marshal(change), "")
 }
 
 // welcomeKeeper returns what a keeper needs to begin: the public state, without the title.
 func (m *Membership) welcomeKeeper() *wire.JoinAnswer {
-	if m.Log.Durable != m.State.Head.Index {
+	if !m.s.IsDurable() {
 		return &wire.JoinAnswer{State: wire.JoinAnswer_WAITING}
 	}
-	state := m.State.Wire()
+	state := m.s.State().Wire()
 	state.Title = ""
-	return &wire.JoinAnswer{State: wire.JoinAnswer_WELCOME, Base: &wire.Base{State: state, Lines: m.Lines.Wire(), Tree: m.State.Group.Tree()}}
+	return &wire.JoinAnswer{State: wire.JoinAnswer_WELCOME, Base: &wire.Base{State: state, Lines: m.s.Lines().Wire(), Tree: m.s.State().Group.Tree()}}
 }
 
 // When the host writes into the log where a keeper is now, in ms. Each time costs an event.
@@ -79,9 +79,8 @@ type place struct {
 }
 
 // KeeperAt notes where a keeper says that it can be dialled.
-func (m *Membership) KeeperAt(now demes.Now, keeper demes.DeviceID, addresses []string) {
-	m.Now = now
-	if m.State.Keepers[keeper] == nil || len(addresses) == 0 || !wire.ValidAddresses(addresses) {
+func (m *Membership) KeeperAt(keeper demes.DeviceID, addresses []string) {
+	if m.s.State().Keepers[keeper] == nil || len(addresses) == 0 || !wire.ValidAddresses(addresses) {
 		return
 	}
 	p := m.places[keeper]
@@ -90,37 +89,37 @@ func (m *Membership) KeeperAt(now demes.Now, keeper demes.DeviceID, addresses []
 		m.places[keeper] = p
 	}
 	if !slices.Equal(p.addresses, addresses) {
-		p.addresses, p.since = addresses, now.Mono
-		m.WakeHost(PlaceSteady)
+		p.addresses, p.since = addresses, m.s.Now().Mono
+		m.s.WakeHost(PlaceSteady)
 	}
 }
 
 // TellPlaces is the host's work: it tells the members where the keepers are that have moved.
 // They cannot do so themselves.
 func (m *Membership) TellPlaces() {
-	maps.DeleteFunc(m.places, func(device demes.DeviceID, _ *place) bool { return m.State.Keepers[device] == nil })
+	maps.DeleteFunc(m.places, func(device demes.DeviceID, _ *place) bool { return m.s.State().Keepers[device] == nil })
 	for _, device := range demes.SortedDevices(m.places) {
 		p := m.places[device]
-		if slices.Contains(m.State.Keepers[device].Addresses, p.addresses[0]) {
+		if slices.Contains(m.s.State().Keepers[device].Addresses, p.addresses[0]) {
 			continue
 		}
 		at := p.since + PlaceSteady
 		if p.toldAt != 0 {
 			at = max(at, p.toldAt+PlaceAgain)
 		}
-		if at > m.Now.Mono {
-			m.WakeHost(at - m.Now.Mono)
+		if at > m.s.Now().Mono {
+			m.s.WakeHost(at - m.s.Now().Mono)
 			continue
 		}
 		if _, err := m.submitKeeper(&wire.KeeperChange{Kind: &wire.KeeperChange_Moved{Moved: &wire.KeeperPlace{Device: device[:], Addresses: p.addresses}}}); err == nil {
-			p.toldAt = m.Now.Mono
+			p.toldAt = m.s.Now().Mono
 		}
 	}
 }
 
 // removeKeeper takes a keeper out of the chat.
 func (m *Membership) removeKeeper(keeper *ledger.Keeper) error {
-	if me := m.State.Members[m.Self]; me != nil && !ledger.MayRemoveKeeper(me, keeper) {
+	if me := m.s.State().Members[m.s.Self()]; me != nil && !ledger.MayRemoveKeeper(me, keeper) {
 		return demes.Problem(demes.CodeNotAllowed, "You may not remove this keeper", "Ask the person who added it, the founder or an admin.")
 	}
 	_, err := m.submitKeeper(&wire.KeeperChange{Kind: &wire.KeeperChange_Remove{Remove: keeper.Device[:]}})

@@ -37,20 +37,20 @@ func isKnock(f *ledger.State, body *wire.JoinBody) bool {
 // answerKnock answers a knock at this device. It admits the device if that has been
 // decided; else the knock waits, and the other members are told of it.
 func (m *Membership) answerKnock(device demes.DeviceID, address string, who *applicant, ask *wire.JoinAsk) *wire.JoinAnswer {
-	k := m.noteKnock(device, address, who, m.Self)
+	k := m.noteKnock(device, address, who, m.s.Self())
 	switch {
 	case k == nil:
 		return refuse(demes.CodeTooMany)
 	case k.refused:
 		return refuse(demes.CodeRefused)
-	case m.open && wire.IsLocal(address), m.Admitted[device] != nil:
+	case m.open && wire.IsLocal(address), m.admitted[device] != nil:
 		return m.admit(device, k.request)
 	}
-	others := m.ConnectedMembers()
-	if m.State.Live && len(others) > 0 && (k.toldAt == 0 || m.Now.Mono-k.toldAt >= KnockPace) {
-		k.toldAt = m.Now.Mono
+	others := m.s.ConnectedMembers()
+	if m.s.State().Live && len(others) > 0 && (k.toldAt == 0 || m.s.Now().Mono-k.toldAt >= KnockPace) {
+		k.toldAt = m.s.Now().Mono
 		for _, d := range others {
-			m.Send(d, &wire.Frame{Kind: &wire.Frame_Knock{Knock: &wire.Knock{Ask: ask, Address: address}}})
+			m.s.Send(d, &wire.Frame{Kind: &wire.Frame_Knock{Knock: &wire.Knock{Ask: ask, Address: address}}})
 		}
 	}
 	return &wire.JoinAnswer{State: wire.JoinAnswer_KNOCKING}
@@ -61,18 +61,18 @@ func (m *Membership) answerKnock(device demes.DeviceID, address string, who *app
 func (m *Membership) noteKnock(device demes.DeviceID, address string, who *applicant, via demes.DeviceID) *knock {
 	k := m.knocks[device]
 	if k == nil {
-		if len(m.knocks) >= MaxKnocks && !m.forgetKnock(m.Now.Mono) {
+		if len(m.knocks) >= MaxKnocks && !m.forgetKnock(m.s.Now().Mono) {
 			return nil
 		}
 		body, _, _ := wire.OpenJoin(who.request) // the caller has opened it before, so it is valid
 		k = &knock{request: who, name: body.GetName(), address: address, via: via}
 		m.knocks[device] = k
-		m.Notify(session.Notice{Kind: session.NoticeKnock, Peer: device})
-		m.Notify(session.Notice{Kind: session.NoticeMembers})
+		m.s.Notify(session.Notice{Kind: session.NoticeKnock, Peer: device})
+		m.s.Notify(session.Notice{Kind: session.NoticeMembers})
 	}
-	if k.heardAt = m.Now.Mono; via == m.Self && k.via != via { // it knocks here too, and may show this device's code
+	if k.heardAt = m.s.Now().Mono; via == m.s.Self() && k.via != via { // it knocks here too, and may show this device's code
 		k.via = via
-		m.Notify(session.Notice{Kind: session.NoticeMembers})
+		m.s.Notify(session.Notice{Kind: session.NoticeMembers})
 	}
 	return k
 }
@@ -81,14 +81,14 @@ func (m *Membership) noteKnock(device demes.DeviceID, address string, who *appli
 // request is checked as if it had been made here.
 func (m *Membership) StepKnock(from demes.DeviceID, msg *wire.Knock) error {
 	body, device, err := wire.OpenJoin(msg.GetAsk().GetRequest())
-	if err != nil || demes.ChatID(wire.HashOf(body.GetChat())) != m.ChatID || !isKnock(m.State, body) || len(msg.GetAddress()) > maxKnockAddress {
+	if err != nil || demes.ChatID(wire.HashOf(body.GetChat())) != m.s.ChatID() || !isKnock(m.s.State(), body) || len(msg.GetAddress()) > maxKnockAddress {
 		return fmt.Errorf("knock told by %s: %w", from.Short(), wire.ErrInvalid)
 	}
 	who, err := m.readApplicant(body, msg.GetAsk())
 	if err != nil {
 		return err
 	}
-	if m.State.Live && m.corrected().CheckJoin(m.Self, body, device) == "" && !m.shutsOut(body) {
+	if m.s.State().Live && m.corrected().CheckJoin(m.s.Self(), body, device) == "" && !m.shutsOut(body) {
 		m.noteKnock(device, msg.GetAddress(), who, from)
 	}
 	return nil
@@ -113,7 +113,7 @@ func (m *Membership) forgetKnock(now int64) bool {
 // Knocks lists the knocks that wait for a decision.
 func (m *Membership) Knocks() (out []demes.KnockView) {
 	for _, d := range demes.SortedDevices(m.knocks) {
-		if k := m.knocks[d]; !k.refused && m.Admitted[d] == nil && m.Now.Mono-k.heardAt <= KnockFor {
+		if k := m.knocks[d]; !k.refused && m.admitted[d] == nil && m.s.Now().Mono-k.heardAt <= KnockFor {
 			out = append(out, demes.KnockView{Device: d.String(), Name: k.name, Code: KnockCode(k.via, d), Address: k.address})
 		}
 	}
@@ -122,15 +122,14 @@ func (m *Membership) Knocks() (out []demes.KnockView) {
 
 // Decide admits or refuses the device that knocks. In the lobby the founder decides,
 // later any member who may invite: see TakesKnocks.
-func (m *Membership) Decide(now demes.Now, device demes.DeviceID, in bool) error {
-	m.Now = now
+func (m *Membership) Decide(device demes.DeviceID, in bool) error {
 	k := m.knocks[device]
 	if k == nil {
 		return demes.Problem(demes.CodeUnknownMember, "This request to join is no longer there", "The device may have given up, or it is a member already. See who is a member with: demes members.")
 	}
 	if !in {
 		k.refused = true
-		m.Notify(session.Notice{Kind: session.NoticeMembers})
+		m.s.Notify(session.Notice{Kind: session.NoticeMembers})
 		return nil
 	}
 	m.admit(device, k.request)
@@ -139,13 +138,13 @@ func (m *Membership) Decide(now demes.Now, device demes.DeviceID, in bool) error
 
 // OpenLobby sets whether knocks from this machine and private networks are admitted
 // without asking.
-func (m *Membership) OpenLobby(now demes.Now, open bool) {
-	m.Now, m.open = now, open
+func (m *Membership) OpenLobby(open bool) {
+	m.open = open
 }
 
 // TakesKnocks reports whether this device's user may decide about knocks now.
 func (m *Membership) TakesKnocks() bool {
-	return m.Phase == demes.PhaseLobby && m.Self == m.State.Founder || m.Phase == demes.PhaseLive && m.State.MayInvite(m.Self)
+	return m.s.Phase() == demes.PhaseLobby && m.s.Self() == m.s.State().Founder || m.s.Phase() == demes.PhaseLive && m.s.State().MayInvite(m.s.Self())
 }
 
 // KnockCode returns six digits that the joiner and the member both see. They differ if

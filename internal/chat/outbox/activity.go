@@ -11,8 +11,7 @@ import (
 )
 
 // SendPoll queues a message with a poll, or with a list of things to claim.
-func (o *Outbox) SendPoll(now demes.Now, question string, poll *wire.Poll, key string) (demes.EventID, error) {
-	o.Now = now
+func (o *Outbox) SendPoll(question string, poll *wire.Poll, key string) (demes.EventID, error) {
 	if err := checkPoll(question, poll.GetOptions()); err != nil {
 		return demes.EventID{}, err
 	}
@@ -43,8 +42,7 @@ func checkPoll(question string, options []string) error {
 }
 
 // Choose chooses an option of the poll in a message, or gives it back.
-func (o *Outbox) Choose(now demes.Now, target demes.EventID, option int, back bool) error {
-	o.Now = now
+func (o *Outbox) Choose(target demes.EventID, option int, back bool) error {
 	return o.act(target, &wire.Action{Kind: &wire.Action_Choice{Choice: &wire.Choice{Option: uint32(option), Back: back}}})
 }
 
@@ -57,8 +55,8 @@ const (
 
 // takeAppUpdate reports whether mini apps may send one more update now.
 func (o *Outbox) takeAppUpdate() bool {
-	o.appSent = max(0, o.appSent-float64(o.Now.Mono-o.appSentAt)/1000*AppRate)
-	o.appSentAt = o.Now.Mono
+	o.appSent = max(0, o.appSent-float64(o.s.Now().Mono-o.appSentAt)/1000*AppRate)
+	o.appSentAt = o.s.Now().Mono
 	if o.appSent+1 > AppBurst {
 		return false
 	}
@@ -67,8 +65,7 @@ func (o *Outbox) takeAppUpdate() bool {
 }
 
 // UpdateApp queues what the mini app in a message tells all its copies.
-func (o *Outbox) UpdateApp(now demes.Now, target demes.EventID, update *wire.AppUpdate) error {
-	o.Now = now
+func (o *Outbox) UpdateApp(target demes.EventID, update *wire.AppUpdate) error {
 	if err := wire.CheckAppUpdate(update); err != nil {
 		return &demes.Error{Code: demes.CodeBadInput, Title: "The app's update cannot be sent", Cause: err,
 			Detail: fmt.Sprintf("Its payload must be JSON of at most %d bytes.", demes.MaxText)}
@@ -81,6 +78,6 @@ func (o *Outbox) UpdateApp(now demes.Now, target demes.EventID, update *wire.App
 
 // act queues an action of this device's user on the activity in a message.
 func (o *Outbox) act(target demes.EventID, action *wire.Action) error {
-	action.Cert = o.Config.Cert
+	action.Cert = o.s.Config().Cert
 	return o.submitAmend(target, &wire.Amend{Target: wire.PutRef(target), Kind: &wire.Amend_Action{Action: action}})
 }

@@ -16,8 +16,7 @@ import (
 // same log (docs/protocol.md#amends).
 
 // Edit changes the text of a message that the user wrote.
-func (o *Outbox) Edit(now demes.Now, target demes.EventID, text string) error {
-	o.Now = now
+func (o *Outbox) Edit(target demes.EventID, text string) error {
 	if err := checkText(text); err != nil {
 		return err
 	}
@@ -26,14 +25,12 @@ func (o *Outbox) Edit(now demes.Now, target demes.EventID, text string) error {
 
 // Delete deletes a message for everybody. Users can delete their own, the founder and
 // admins any.
-func (o *Outbox) Delete(now demes.Now, target demes.EventID) error {
-	o.Now = now
+func (o *Outbox) Delete(target demes.EventID) error {
 	return o.submitAmend(target, &wire.Amend{Target: wire.PutRef(target), Kind: &wire.Amend_Delete{Delete: true}})
 }
 
 // React adds an emoji to a message, or takes the user's back if on is false.
-func (o *Outbox) React(now demes.Now, target demes.EventID, emoji string, on bool) error {
-	o.Now = now
+func (o *Outbox) React(target demes.EventID, emoji string, on bool) error {
 	if !wire.ValidEmoji(emoji) {
 		return demes.Problem(demes.CodeBadInput, "This is no emoji to react with", "Use one emoji.")
 	}
@@ -46,9 +43,8 @@ func (o *Outbox) React(now demes.Now, target demes.EventID, emoji string, on boo
 
 // Retitle changes the title of the chat. Only the founder and admins can do this. The new
 // title is encrypted, so that only members learn it.
-func (o *Outbox) Retitle(now demes.Now, title string) error {
-	o.Now = now
-	me := o.State.Members[o.Self]
+func (o *Outbox) Retitle(title string) error {
+	me := o.s.State().Members[o.s.Self()]
 	switch {
 	case !wire.ValidTitle(title):
 		return demes.Problem(demes.CodeBadInput, "The title cannot be used", fmt.Sprintf("A title has 1 to %d characters on one line.", demes.MaxTitle))
@@ -66,29 +62,28 @@ func notAllowed() error {
 
 // submitAmend queues an amend, if this device's user may make it.
 func (o *Outbox) submitAmend(target demes.EventID, a *wire.Amend) error {
-	if !o.MayAmend(o.Self, target.Device, a, 0) {
+	if !o.s.MayAmend(o.s.Self(), target.Device, a, 0) {
 		return demes.Problem(demes.CodeNotAllowed, "This message is not yours",
 			"Only its author can change it. The founder and admins can delete it.")
 	}
 	if _, err := o.submitContent(demes.KindAmend, &wire.MessageContent{Amend: a}, ""); err != nil {
 		return err
 	}
-	o.Notify(session.Notice{Kind: session.NoticeMessage, Event: target})
+	o.s.Notify(session.Notice{Kind: session.NoticeMessage, Event: target})
 	return nil
 }
 
 // SetRole gives all devices of an account a role. Only the founder can do this.
-func (o *Outbox) SetRole(now demes.Now, account demes.AccountID, role demes.Role) error {
-	o.Now = now
-	me := o.State.Members[o.Self]
+func (o *Outbox) SetRole(account demes.AccountID, role demes.Role) error {
+	me := o.s.State().Members[o.s.Self()]
 	switch {
 	case role != demes.RoleAdmin && role != demes.RoleMember:
 		return demes.Problem(demes.CodeBadInput, "There is no such role", `Choose "admin" or "member".`)
 	case me == nil || me.Role != demes.RoleFounder:
-		return demes.Problem(demes.CodeNotAllowed, "Only the founder can change roles", "Ask "+o.Name(o.State.Founder)+".")
+		return demes.Problem(demes.CodeNotAllowed, "Only the founder can change roles", "Ask "+o.s.Name(o.s.State().Founder)+".")
 	case account == me.Account:
 		return demes.Problem(demes.CodeBadInput, "The founder's own role cannot change", "Choose another member.")
-	case o.State.DevicesOf(account) == 0:
+	case o.s.State().DevicesOf(account) == 0:
 		return demes.Problem(demes.CodeUnknownMember, "There is no such member", "See who is a member with: demes members.")
 	}
 	_, err := o.Submit(demes.KindRole, wire.Marshal(&wire.Role{Account: account[:], Role: ledger.RoleNumber(role)}), "")
@@ -96,9 +91,8 @@ func (o *Outbox) SetRole(now demes.Now, account demes.AccountID, role demes.Role
 }
 
 // SetSettings changes the chat's rules. Only the founder and admins can do this.
-func (o *Outbox) SetSettings(now demes.Now, v demes.SettingsView) error {
-	o.Now = now
-	me := o.State.Members[o.Self]
+func (o *Outbox) SetSettings(v demes.SettingsView) error {
+	me := o.s.State().Members[o.s.Self()]
 	switch {
 	case me == nil || me.Role == demes.RoleMember:
 		return notAllowed()
@@ -123,34 +117,32 @@ const (
 // Invite queues an invite with this public key. The caller keeps the private key. history
 // lets those who join by it see earlier messages. notAfter is the log time at which it
 // expires.
-func (o *Outbox) Invite(now demes.Now, key ed25519.PublicKey, uses uint32, validForMs int64, history bool) (notAfter int64, err error) {
-	return o.invite(now, &wire.Invite{InviteKey: key, Uses: uses, History: history}, validForMs)
+func (o *Outbox) Invite(key ed25519.PublicKey, uses uint32, validForMs int64, history bool) (notAfter int64, err error) {
+	return o.invite(&wire.Invite{InviteKey: key, Uses: uses, History: history}, validForMs)
 }
 
 // InviteKeeper adds an invite for one keeper. Nobody becomes a member by it, also not the
 // owner of the keeper's machine.
-func (o *Outbox) InviteKeeper(now demes.Now, key ed25519.PublicKey) (notAfter int64, err error) {
-	return o.invite(now, &wire.Invite{InviteKey: key, Uses: 1, Keeper: true}, InviteFor)
+func (o *Outbox) InviteKeeper(key ed25519.PublicKey) (notAfter int64, err error) {
+	return o.invite(&wire.Invite{InviteKey: key, Uses: 1, Keeper: true}, InviteFor)
 }
 
-func (o *Outbox) invite(now demes.Now, invite *wire.Invite, validForMs int64) (notAfter int64, err error) {
-	o.Now = now
+func (o *Outbox) invite(invite *wire.Invite, validForMs int64) (notAfter int64, err error) {
 	if uses := invite.GetUses(); uses == 0 || uses > ledger.MaxInviteUses || validForMs <= 0 || validForMs > InviteMax {
 		return 0, demes.Problem(demes.CodeBadInput, "The invite's limits are out of range",
 			fmt.Sprintf("Choose 1 to %d uses and at most one year.", ledger.MaxInviteUses))
 	}
-	if o.State.Members[o.Self] != nil && !o.State.MayInvite(o.Self) {
+	if o.s.State().Members[o.s.Self()] != nil && !o.s.State().MayInvite(o.s.Self()) {
 		return 0, notAllowed()
 	}
-	invite.NotAfterMs = max(now.Wall, o.State.LogMs) + validForMs
+	invite.NotAfterMs = max(o.s.Now().Wall, o.s.State().LogMs) + validForMs
 	_, err = o.Submit(demes.KindInvite, wire.Marshal(invite), "")
 	return invite.GetNotAfterMs(), err
 }
 
 // Rename changes the user's name in this chat, and the addresses of this device.
-func (o *Outbox) Rename(now demes.Now, name string, addresses []string) error {
-	o.Now = now
-	if me := o.State.Members[o.Self]; me == nil || me.Name == name && slices.Equal(me.Addresses, addresses) {
+func (o *Outbox) Rename(name string, addresses []string) error {
+	if me := o.s.State().Members[o.s.Self()]; me == nil || me.Name == name && slices.Equal(me.Addresses, addresses) {
 		return nil
 	}
 	if !wire.ValidName(name) {

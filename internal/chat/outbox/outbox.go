@@ -33,42 +33,37 @@ const (
 
 // Outbox holds what this device's user did until it is settled.
 type Outbox struct {
-	*session.Session
-	Unsigned  []journal.OutboxItem // numbered, and not signed yet
-	Kept      uint64               // Unsigned is on disk up to this sequence number
-	LastSeq   uint64               // the last sequence number that was given out
-	Commit    uint64               // sequence number of this device's commit that is not settled; 0: none
-	RetryAt   int64                // Mono ms when what the host lacks is sent again; 0: nothing to send
-	Wait      int64                // how long this device has waited then, in ms
-	Leaving   bool                 // the user wants to leave, and this device has to hand over as host first
-	RemovalAt int64                // Mono ms since when contents wait for a removal; 0: they do not
-	Left      bool                 // the leave event is written, and nothing may follow it
-	Read      uint64               // position up to which the user has read the chat
-	MarksAt   int64                // Mono ms when Read and Marks were last sent; 0: send them now
-	Marks     demes.Head           // the head that was sent with Read
-	toldRead  uint64               // Read, as it was sent
+	s         *session.Session
+	unsigned  []journal.OutboxItem // numbered, and not signed yet
+	kept      uint64               // Unsigned is on disk up to this sequence number
+	lastSeq   uint64               // the last sequence number that was given out
+	commit    uint64               // sequence number of this device's commit that is not settled; 0: none
+	leaving   bool                 // the user wants to leave, and this device has to hand over as host first
+	removalAt int64                // Mono ms since when contents wait for a removal; 0: they do not
+	left      bool                 // the leave event is written, and nothing may follow it
+	read      uint64               // position up to which the user has read the chat
 	appSent   float64              // updates of mini apps that count against AppBurst
 	appSentAt int64                // Mono ms of the last one
 }
 
 // New returns an empty outbox.
-func New(s *session.Session) *Outbox { return &Outbox{Session: s} }
+func New(s *session.Session) *Outbox { return &Outbox{s: s} }
 
 // CheckWritable returns why the user cannot write in this chat, or nil.
 func (o *Outbox) CheckWritable() error {
-	if o.IsRevoked(o.Self) {
+	if o.s.IsRevoked(o.s.Self()) {
 		return session.RevokedProblem()
 	}
-	if o.IsKeeper() {
+	if o.s.IsKeeper() {
 		return demes.Problem(demes.CodeNotAllowed, "This device is a keeper of the chat, not a member", "It only stores and relays messages. Write from a member's device.")
 	}
-	if me := o.State.Members[o.Self]; o.Gone() || me == nil || me.Leaving || o.Left || o.Phase == demes.PhaseLeft && !o.Leaving {
+	if me := o.s.State().Members[o.s.Self()]; o.s.Gone() || me == nil || me.Leaving || o.left || o.s.Phase() == demes.PhaseLeft && !o.leaving {
 		return demes.Problem(demes.CodeWrongPhase, "You are not in this chat any more", "Ask a member for a new invite.")
 	}
-	if o.Trouble != nil && (o.Trouble.Code == demes.CodeStaleCopy || o.Trouble.Code == demes.CodeNeedsUpdate) {
-		return demes.Problem(o.Trouble.Code, o.Trouble.Title, o.Trouble.Detail)
+	if o.s.Trouble() != nil && (o.s.Trouble().Code == demes.CodeStaleCopy || o.s.Trouble().Code == demes.CodeNeedsUpdate) {
+		return demes.Problem(o.s.Trouble().Code, o.s.Trouble().Title, o.s.Trouble().Detail)
 	}
-	if len(o.Unsigned) >= MaxOutbox {
+	if len(o.unsigned) >= MaxOutbox {
 		return demes.Problem(demes.CodeTooMany, "Too many messages are waiting to be sent",
 			"No other member could be reached for a long time. Try again when one is online.")
 	}
@@ -81,20 +76,20 @@ func (o *Outbox) Submit(kind demes.Kind, payload []byte, key string) (demes.Even
 	if err := o.CheckWritable(); err != nil {
 		return demes.EventID{}, err
 	}
-	o.LastSeq = max(o.LastSeq, o.LastOwn()) + 1
-	o.Unsigned = append(o.Unsigned, journal.OutboxItem{Seq: o.LastSeq, Kind: kind, Payload: payload, SentAt: o.Now.Wall, Key: key})
-	id := demes.EventID{Device: o.Self, Seq: o.LastSeq}
+	o.lastSeq = o.NextSeq()
+	o.unsigned = append(o.unsigned, journal.OutboxItem{Seq: o.lastSeq, Kind: kind, Payload: payload, SentAt: o.s.Now().Wall, Key: key})
+	id := demes.EventID{Device: o.s.Self(), Seq: o.lastSeq}
 	if kind == demes.KindMessage {
-		o.Notify(session.Notice{Kind: session.NoticeMessage, Event: id})
+		o.s.Notify(session.Notice{Kind: session.NoticeMessage, Event: id})
 	}
 	return id, nil
 }
 
 // LastOwn returns the highest sequence number in this device's log, signed or not.
 func (o *Outbox) LastOwn() uint64 {
-	seq, _ := o.Pending.End(o.State, o.Self)
-	if n := len(o.Unsigned); n > 0 {
-		seq = max(seq, o.Unsigned[n-1].Seq)
+	seq, _ := o.s.Pending().End(o.s.State(), o.s.Self())
+	if n := len(o.unsigned); n > 0 {
+		seq = max(seq, o.unsigned[n-1].Seq)
 	}
 	return seq
 }
@@ -106,16 +101,16 @@ const RemovalWait = 3_000
 // WaitsForRemoval reports whether contents must wait, because a removal is pending and
 // there is a host to settle it.
 func (o *Outbox) WaitsForRemoval() bool {
-	_, known := o.CurrentHost()
-	for d, seq := range o.Pending.Commits {
-		if e := o.Pending.Get(demes.EventID{Device: d, Seq: seq}); known && e != nil && removesSomebody(e) {
-			if o.RemovalAt == 0 {
-				o.RemovalAt = o.Now.Mono
+	_, known := o.s.CurrentHost()
+	for d, seq := range o.s.Pending().Commits {
+		if e := o.s.Pending().Get(demes.EventID{Device: d, Seq: seq}); known && e != nil && removesSomebody(e) {
+			if o.removalAt == 0 {
+				o.removalAt = o.s.Now().Mono
 			}
-			return o.Now.Mono-o.RemovalAt < RemovalWait
+			return o.s.Now().Mono-o.removalAt < RemovalWait
 		}
 	}
-	o.RemovalAt = 0
+	o.removalAt = 0
 	return false
 }
 
@@ -128,34 +123,34 @@ func removesSomebody(e *demes.Event) bool {
 
 // Draft returns the event of an item as it would be signed now.
 func (o *Outbox) Draft(item journal.OutboxItem) wire.Draft {
-	_, prev := o.Pending.End(o.State, o.Self)
+	_, prev := o.s.Pending().End(o.s.State(), o.s.Self())
 	return wire.Draft{
-		Chat: o.ChatID, ID: demes.EventID{Device: o.Self, Seq: item.Seq}, Kind: item.Kind, Prev: prev, After: o.dependencies(),
-		Seen: o.State.Head, Lamport: max(o.State.Lamport, o.Pending.Lamport) + 1, SentAt: item.SentAt, Content: Commitment(item),
+		Chat: o.s.ChatID(), ID: demes.EventID{Device: o.s.Self(), Seq: item.Seq}, Kind: item.Kind, Prev: prev, After: o.dependencies(),
+		Seen: o.s.State().Head, Lamport: max(o.s.State().Lamport, o.s.Pending().Lamport) + 1, SentAt: item.SentAt, Content: Commitment(item),
 	}
 }
 
 // HasAudience reports whether there is somebody to send an event to. The host and a sole
 // member need nobody else.
 func (o *Outbox) HasAudience() bool {
-	return len(o.State.Members) == 1 || o.Raft.IsHost() || len(o.ConnectedPeers()) > 0
+	return len(o.s.State().Members) == 1 || o.s.Raft().IsHost() || len(o.s.ConnectedPeers()) > 0
 }
 
 // WindowFull reports whether the host has to settle something before more is signed.
 func (o *Outbox) WindowFull() bool {
-	_, known := o.CurrentHost()
-	return known && len(o.Pending.Logs[o.Self]) >= Window
+	_, known := o.s.CurrentHost()
+	return known && len(o.s.Pending().Logs[o.s.Self()]) >= Window
 }
 
 // IsCrowded reports whether the user writes faster than the group can follow.
-func (o *Outbox) IsCrowded() bool { return len(o.Unsigned) > 0 && o.WindowFull() }
+func (o *Outbox) IsCrowded() bool { return len(o.unsigned) > 0 && o.WindowFull() }
 
 // dependencies returns the After of an event that is signed now. It leaves out what this device's
 // latest pending events name, because they settle first. So in a burst, only the first event grows
 // with the number of people who write.
 func (o *Outbox) dependencies() []demes.Mark {
-	out := slices.DeleteFunc(o.Pending.Dependencies(), func(m demes.Mark) bool { return m.Device == o.Self })
-	own := o.Pending.Logs[o.Self]
+	out := slices.DeleteFunc(o.s.Pending().Dependencies(), func(m demes.Mark) bool { return m.Device == o.s.Self() })
+	own := o.s.Pending().Logs[o.s.Self()]
 	for _, e := range own[max(0, len(own)-Window):] {
 		out = slices.DeleteFunc(out, func(m demes.Mark) bool { return slices.Contains(e.After, m) })
 	}
@@ -173,61 +168,34 @@ func Commitment(item journal.OutboxItem) demes.Hash {
 
 // Save stores the items that are still unsigned with this turn.
 func (o *Outbox) Save() {
-	for _, item := range o.Unsigned {
-		if item.Seq > o.Kept {
-			o.Batch().Outbox = append(o.Batch().Outbox, item)
-			o.Batch().OutboxDone = slices.DeleteFunc(o.Batch().OutboxDone, func(seq uint64) bool { return seq == item.Seq }) // see DropContents
-			o.Out.Strict = true
-			o.Kept = item.Seq
+	for _, item := range o.unsigned {
+		if item.Seq > o.kept {
+			o.s.Batch().Outbox = append(o.s.Batch().Outbox, item)
+			o.s.Batch().OutboxDone = slices.DeleteFunc(o.s.Batch().OutboxDone, func(seq uint64) bool { return seq == item.Seq }) // see DropContents
+			o.s.MakeStrict()
+			o.kept = item.Seq
 		}
-	}
-}
-
-// RetryNow has what the host lacks sent again at once.
-func (o *Outbox) RetryNow() { o.RetryAt, o.Wait = o.Now.Mono, 0 }
-
-// Receipt returns the read mark that others are told.
-func (o *Outbox) Receipt() uint64 {
-	if o.Read == 0 || o.IsSilent() {
-		return 0
-	}
-	return o.Read
-}
-
-// HasNewMarks reports whether this device has settled or read more than it has told the host.
-func (o *Outbox) HasNewMarks() bool { return o.Marks != o.State.Head || o.toldRead != o.Receipt() }
-
-// MarksTold notes that the host is told now.
-func (o *Outbox) MarksTold() { o.Marks, o.toldRead, o.MarksAt = o.State.Head, o.Receipt(), o.Now.Mono }
-
-// MarkRead notes that the user has read the chat up to a position.
-func (o *Outbox) MarkRead(now demes.Now, position uint64) {
-	o.Now = now
-	if position = min(position, o.State.Position); position > o.Read {
-		o.Read = position
-		o.Put("read", journal.Number(position))
 	}
 }
 
 // Restore finds this device's commit and leave event again, after a restart or a move to
 // another line.
 func (o *Outbox) Restore() {
-	o.Commit = 0
-	for _, item := range o.Unsigned {
-		o.Left = o.Left || item.Kind == demes.KindLeave
+	o.commit = 0
+	for _, item := range o.unsigned {
+		o.left = o.left || item.Kind == demes.KindLeave
 	}
-	for _, e := range o.Pending.Logs[o.Self] {
-		o.Left = o.Left || e.Kind == demes.KindLeave
+	for _, e := range o.s.Pending().Logs[o.s.Self()] {
+		o.left = o.left || e.Kind == demes.KindLeave
 		if e.Kind == demes.KindCommit {
-			o.Commit = e.ID.Seq
+			o.commit = e.ID.Seq
 		}
 	}
 }
 
 // SendText queues a message and returns its id, which never changes. The message is on disk
 // when this turn is durable.
-func (o *Outbox) SendText(now demes.Now, text string, replyTo *demes.EventID, key string) (demes.EventID, error) {
-	o.Now = now
+func (o *Outbox) SendText(text string, replyTo *demes.EventID, key string) (demes.EventID, error) {
 	if err := checkText(text); err != nil {
 		return demes.EventID{}, err
 	}
@@ -235,7 +203,7 @@ func (o *Outbox) SendText(now demes.Now, text string, replyTo *demes.EventID, ke
 }
 
 func (o *Outbox) submitMessage(content *wire.MessageContent, replyTo *demes.EventID, key string) (demes.EventID, error) {
-	if o.IsBlocked() {
+	if o.s.IsBlocked() {
 		return demes.EventID{}, demes.Problem(demes.CodeNotAllowed, "You have blocked this person", "To write here, unblock them: in the chat, or with demes unblock.")
 	}
 	if replyTo != nil {
@@ -246,8 +214,7 @@ func (o *Outbox) submitMessage(content *wire.MessageContent, replyTo *demes.Even
 
 // SendFiles queues a message with files, whose chunks are stored already. The text is their
 // caption, and may be empty. app is the name of the mini app that a single file is; else it is empty.
-func (o *Outbox) SendFiles(now demes.Now, files []*wire.File, app, text string, replyTo *demes.EventID, key string) (demes.EventID, error) {
-	o.Now = now
+func (o *Outbox) SendFiles(files []*wire.File, app, text string, replyTo *demes.EventID, key string) (demes.EventID, error) {
 	content := &wire.MessageContent{Text: text, File: files[0], MoreFiles: files[1:]}
 	if err := wire.CheckFiles(content); err != nil {
 		return demes.EventID{}, &demes.Error{Code: demes.CodeBadInput, Title: "These files cannot be sent like this", Cause: err,
@@ -279,11 +246,11 @@ func (o *Outbox) submitContent(kind demes.Kind, content *wire.MessageContent, ke
 	if err := o.CheckWritable(); err != nil {
 		return demes.EventID{}, err
 	}
-	if !o.State.Live {
+	if !o.s.State().Live {
 		return demes.EventID{}, demes.Problem(demes.CodeWrongPhase, "The chat has not started",
 			"Wait until the founder starts it.")
 	}
 	content.DisappearAfterMs = o.timerFor(content)
-	plain, _ := wire.PutContent(o.Config.Salt(), content)
+	plain, _ := wire.PutContent(o.s.Config().Salt(), content)
 	return o.Submit(kind, plain, key)
 }

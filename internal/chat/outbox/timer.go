@@ -19,7 +19,7 @@ func (o *Outbox) timerFor(content *wire.MessageContent) *int64 {
 		}
 		return nil
 	}
-	if after := o.timerSeen(); after > 0 || o.State.Settings.DisappearAfter > 0 {
+	if after := o.timerSeen(); after > 0 || o.s.State().Settings.DisappearAfter > 0 {
 		return &after
 	}
 	return nil
@@ -27,7 +27,7 @@ func (o *Outbox) timerFor(content *wire.MessageContent) *int64 {
 
 // timerSeen returns the chat's timer as the user knows it: a change of their own counts at once.
 func (o *Outbox) timerSeen() int64 {
-	after := o.State.Settings.DisappearAfter
+	after := o.s.State().Settings.DisappearAfter
 	read := func(kind demes.Kind, payload []byte) {
 		if kind != demes.KindSettings {
 			return
@@ -36,10 +36,10 @@ func (o *Outbox) timerSeen() int64 {
 			after = settings.GetDisappearAfterMs()
 		}
 	}
-	for _, e := range o.Pending.Logs[o.Self] {
+	for _, e := range o.s.Pending().Logs[o.s.Self()] {
 		read(e.Kind, e.Payload)
 	}
-	for _, item := range o.Unsigned {
+	for _, item := range o.unsigned {
 		read(item.Kind, item.Payload)
 	}
 	return after
@@ -48,13 +48,13 @@ func (o *Outbox) timerSeen() int64 {
 // timerOf returns a timer with which an amend lasts at least as long as its message; 0: that
 // has none. So the amend also disappears from devices that never get the message.
 func (o *Outbox) timerOf(message demes.EventID) int64 {
-	if at := o.find(message.Seq); at >= 0 && message.Device == o.Self {
-		after, _ := wire.TimerIn(o.Unsigned[at].Payload)
+	if at := o.find(message.Seq); at >= 0 && message.Device == o.s.Self() {
+		after, _ := wire.TimerIn(o.unsigned[at].Payload)
 		return after
 	}
-	e := o.Pending.Get(message)
+	e := o.s.Pending().Get(message)
 	if e == nil {
-		entry, _, _ := o.Config.Log.Event(o.ChatID, message) // the user hears of a disk error elsewhere
+		entry, _, _ := o.s.Store().Event(o.s.ChatID(), message)
 		e = entry.Event
 	}
 	if e == nil {
@@ -63,12 +63,12 @@ func (o *Outbox) timerOf(message demes.EventID) int64 {
 	if after, _ := wire.TimerIn(e.Plain); after > 0 || e.ExpiresMs == 0 {
 		return after
 	}
-	return max(e.ExpiresMs-o.Now.Wall, 1)
+	return max(e.ExpiresMs-o.s.Now().Wall, 1)
 }
 
 // find returns where in Unsigned a sequence number is; -1: nowhere.
 func (o *Outbox) find(seq uint64) int {
-	return slices.IndexFunc(o.Unsigned, func(item journal.OutboxItem) bool { return item.Seq == seq })
+	return slices.IndexFunc(o.unsigned, func(item journal.OutboxItem) bool { return item.Seq == seq })
 }
 
 // IsUnsigned reports whether an event of this device waits to be signed.
@@ -77,8 +77,8 @@ func (o *Outbox) IsUnsigned(seq uint64) bool { return o.find(seq) >= 0 }
 // IsClosed reports whether nothing in Unsigned will ever be sent: this device is out of the chat,
 // or an old copy.
 func (o *Outbox) IsClosed() bool {
-	me := o.State.Members[o.Self]
-	return me == nil || me.Leaving || o.Dismissed || o.Trouble != nil && o.Trouble.Code == demes.CodeStaleCopy
+	me := o.s.State().Members[o.s.Self()]
+	return me == nil || me.Leaving || o.s.Dismissed() || o.s.Trouble() != nil && o.s.Trouble().Code == demes.CodeStaleCopy
 }
 
 // Replace overwrites what an item of Unsigned says, also on the disk.
@@ -87,9 +87,9 @@ func (o *Outbox) Replace(seq uint64, payload []byte) {
 	if at < 0 {
 		return
 	}
-	o.Unsigned[at].Payload = payload
-	if seq <= o.Kept {
-		o.Batch().Outbox = append(o.Batch().Outbox, o.Unsigned[at])
+	o.unsigned[at].Payload = payload
+	if seq <= o.kept {
+		o.s.Batch().Outbox = append(o.s.Batch().Outbox, o.unsigned[at])
 	}
 }
 
@@ -99,13 +99,13 @@ const nothing = "⌛"
 // Withdraw takes back the user's edits of a message, and all else about it that was not sent yet. Each
 // has a sequence number that must be used, so it becomes an amend that says nothing.
 func (o *Outbox) Withdraw(message demes.EventID) {
-	for _, item := range o.Unsigned {
+	for _, item := range o.unsigned {
 		if item.Kind != demes.KindAmend {
 			continue
 		}
 		if a := wire.AmendIn(item.Payload); wire.GetRef(a.GetTarget()) == message && !wire.Lasts(a) {
 			a.Kind = &wire.Amend_Unreact{Unreact: nothing}
-			plain, _ := wire.PutContent(o.Config.Salt(), &wire.MessageContent{Amend: a})
+			plain, _ := wire.PutContent(o.s.Config().Salt(), &wire.MessageContent{Amend: a})
 			o.Replace(item.Seq, plain)
 		}
 	}

@@ -60,50 +60,50 @@ func (c *card) rank() Rank {
 
 // cardFor returns this device's card. One that it does not heed is told only the rank.
 func (r *Recovery) cardFor(to demes.DeviceID, heeds bool) *wire.Card {
-	own, me := r.ownRank(), r.State.Members[r.Self]
-	_, was := r.State.Gone[to]
+	own, me := r.ownRank(), r.s.State().Members[r.s.Self()]
+	_, was := r.s.State().Gone[to]
 	out := &wire.Card{
-		Chat: r.ChatID[:], Proof: wire.CardProof(r.Found, r.Self), Head: &wire.Head{Line: own.Line}, Followers: uint32(own.Followers), People: uint32(own.People),
-		Knows: r.State.IsMember(to), Out: was, Heeds: heeds,
+		Chat: r.s.RawChatID(), Proof: wire.CardProof(r.s.Found(), r.s.Self()), Head: &wire.Head{Line: own.Line}, Followers: uint32(own.Followers), People: uint32(own.People),
+		Knows: r.s.State().IsMember(to), Out: was, Heeds: heeds,
 	}
 	room := notesBytes
-	for _, removal := range slices.Backward(r.Excluded.GetRemovals()) {
+	for _, removal := range slices.Backward(r.s.Excluded().GetRemovals()) {
 		size := len(removal.GetNote().GetBody())
 		if size > 0 && size <= room && len(out.Removals) < wire.MaxNotes && (heeds || wire.Device(removal.GetDevice()) == to) {
 			out.Removals, room = append(out.Removals, removal.GetNote()), room-size
 		}
 	}
-	if host, _ := r.CurrentHost(); heeds {
-		out.Head, out.Host, out.Term = wire.PutHead(r.State.Head), host[:], r.CurrentTerm()
-		out.Admission, out.Name, out.Addresses = r.membership.Admission, me.Name, me.Addresses
+	if host, _ := r.s.CurrentHost(); heeds {
+		out.Head, out.Host, out.Term = wire.PutHead(r.s.State().Head), host[:], r.s.CurrentTerm()
+		out.Admission, out.Name, out.Addresses = r.membership.Admission(), me.Name, me.Addresses
 	}
 	return out
 }
 
 // hasCards reports whether this device gives and takes cards.
 func (r *Recovery) hasCards() bool {
-	return r.State.IsMember(r.Self) && !r.Gone() && r.Trouble == nil && !r.Moving
+	return r.s.State().IsMember(r.s.Self()) && !r.s.Gone() && r.s.Trouble() == nil && !r.s.Moving()
 }
 
 // hear takes the card of a device, and reports whether it is one of a member of this chat, in whatever line.
 func (r *Recovery) hear(from demes.DeviceID, m *wire.Card) bool {
-	if !r.hasCards() || from == r.Self || r.IsRevoked(from) || !bytes.Equal(m.GetProof(), wire.CardProof(r.Found, from)) {
+	if !r.hasCards() || from == r.s.Self() || r.s.IsRevoked(from) || !bytes.Equal(m.GetProof(), wire.CardProof(r.s.Found(), from)) {
 		return false
 	}
 	r.membership.HearRemovals(m.GetRemovals())
 	_, introduced := r.cards.introduced[from]
-	now := &card{Card: m, since: r.Now.Mono, at: r.Now.Mono}
-	counts := !r.IsOut(from) || !r.State.IsMember(from) && (introduced || r.isForgotten(from) || r.membership.Vouches(from, m.GetAdmission()))
+	now := &card{Card: m, since: r.s.Now().Mono, at: r.s.Now().Mono}
+	counts := !r.s.IsOut(from) || !r.s.State().IsMember(from) && (introduced || r.isForgotten(from) || r.membership.Vouches(from, m.GetAdmission()))
 	old := r.cards.heard[from]
 	if old != nil {
 		now.since = old.since
 	}
-	if !counts || old == nil && !r.State.IsMember(from) && r.strangers() >= maxStrangers {
+	if !counts || old == nil && !r.s.State().IsMember(from) && r.strangers() >= maxStrangers {
 		delete(r.cards.heard, from)
 		return true
 	}
-	if m.GetKnows() && r.State.IsMember(from) && r.IsConnected(from) && !r.Peers[from].Answered {
-		r.SendHave(from, false) // the connection is older than a membership
+	if m.GetKnows() && r.s.State().IsMember(from) && r.s.IsConnected(from) && !r.s.Peers()[from].Answered() {
+		r.s.SendHave(from, false) // the connection is older than a membership
 	}
 	if r.cards.heard[from] = now; old == nil || old.rank() != now.rank() {
 		r.cards.since = 0
@@ -113,7 +113,7 @@ func (r *Recovery) hear(from demes.DeviceID, m *wire.Card) bool {
 
 func (r *Recovery) strangers() (n int) {
 	for d := range r.cards.heard {
-		if !r.State.IsMember(d) {
+		if !r.s.State().IsMember(d) {
 			n++
 		}
 	}
@@ -129,20 +129,18 @@ func (r *Recovery) AnswerCard(from demes.DeviceID, m *wire.Card) *wire.Card {
 }
 
 // Visited takes the answer to a visit; nil: there was none.
-func (r *Recovery) Visited(now demes.Now, from demes.DeviceID, answer *wire.JoinAnswer) *Welcome {
-	r.Now = now
+func (r *Recovery) Visited(from demes.DeviceID, answer *wire.JoinAnswer) *Welcome {
 	if answer != nil {
 		r.cards.declined[from] = answer.GetCard() == nil
 	}
 	if answer.GetCode() != string(demes.CodeTooMany) && !r.hear(from, answer.GetCard()) {
 		if r.cards.heard[from] != nil {
-			r.Reached(now, from) // it may be busy with a move
+			r.Reached(from) // it may be busy with a move
 		}
 		delete(r.cards.heard, from)
 	}
 	if heard := r.cards.heard[from]; heard != nil && heard.GetOut() && heard.GetFollowers() > 0 && r.isGoing() && r.ownRank().Followers < 2 {
-		r.Dismissed = true // nobody there waits for what its log still says
-		r.Put(ValueDismissed, []byte{1})
+		r.s.Dismiss() // nobody there waits for what its log still says
 	}
 	if r.reviewedAt = 0; !r.hasCards() {
 		return nil
@@ -151,10 +149,7 @@ func (r *Recovery) Visited(now demes.Now, from demes.DeviceID, answer *wire.Join
 	return r.welcomed(from, answer)
 }
 
-// ValueDismissed is the name under which Session.Dismissed is stored.
-const ValueDismissed = "dismissed"
-
 // isGoing reports whether this device has left, or has proof of its removal.
 func (r *Recovery) isGoing() bool {
-	return r.Phase == demes.PhaseLeft || r.RemovalOf(r.State.Members[r.Self]) != nil
+	return r.s.Phase() == demes.PhaseLeft || r.s.RemovalOf(r.s.State().Members[r.s.Self()]) != nil
 }

@@ -20,37 +20,36 @@ type wish struct {
 
 // Continue continues the chat without devices that are gone for good, or without a host that fails. If
 // there is one that works, it does nothing: the host replaces missing voters by itself.
-func (r *Recovery) Continue(now demes.Now, without []demes.DeviceID) error {
-	r.Now = now
-	if err := r.membership.Outbox.CheckWritable(); err != nil {
+func (r *Recovery) Continue(without []demes.DeviceID) error {
+	if err := r.outbox.CheckWritable(); err != nil {
 		return err
 	}
-	host, known := r.CurrentHost()
+	host, known := r.s.CurrentHost()
 	missing := map[demes.DeviceID]bool{}
 	for _, d := range without {
 		switch {
-		case r.State.Members[d] == nil:
+		case r.s.State().Members[d] == nil:
 			return demes.Problem(demes.CodeUnknownMember, "There is no such member", "See who is a member with: demes members.")
-		case d == r.Self:
+		case d == r.s.Self():
 			return demes.Problem(demes.CodeBadInput, "This is your own device", "Name only the devices that are gone for good.")
-		case r.canVote(d) && !r.IsSplit() && !(r.HostFails() && d == host):
-			return demes.Problem(demes.CodeBadInput, r.Name(d)+" is online", "A chat can be continued only without devices that are gone for good. If it has just stopped, try again in ten seconds. To take a member out, remove it.")
+		case r.canVote(d) && !r.s.IsSplit() && !(r.HostFails() && d == host):
+			return demes.Problem(demes.CodeBadInput, r.s.Name(d)+" is online", "A chat can be continued only without devices that are gone for good. If it has just stopped, try again in ten seconds. To take a member out, remove it.")
 		}
 		missing[d] = true
 	}
-	if r.Moving || known && !r.HostFails() {
+	if r.s.Moving() || known && !r.HostFails() {
 		return nil
 	}
-	if len(missing) == len(r.State.Members)-1 && !r.Checked {
-		r.Checked = true // nobody is left who could remember more of this device
+	if len(missing) == len(r.s.State().Members)-1 && !r.s.Checked() {
+		r.s.MarkChecked() // nobody is left who could remember more of this device
 		r.voting.Activate()
 	}
-	if known && r.Checked {
-		r.SetLie(session.Lie{Host: host, Term: r.CurrentTerm()})
+	if known && r.s.Checked() {
+		r.s.SetLie(session.Lie{Host: host, Term: r.s.CurrentTerm()})
 		r.begin()
 		return nil
 	}
-	r.wish, r.reviewedAt = wish{since: cmp.Or(r.wish.since, now.Mono), without: missing}, 0
+	r.wish, r.reviewedAt = wish{since: cmp.Or(r.wish.since, r.s.Now().Mono), without: missing}, 0
 	r.Review()
 	return nil
 }
@@ -58,24 +57,24 @@ func (r *Recovery) Continue(now demes.Now, without []demes.DeviceID) error {
 // CouldContinue returns the devices that the user could continue without: the host if it fails, else the
 // missing voters. There are none while an election or a way to a higher side may still succeed.
 func (r *Recovery) CouldContinue() (out []demes.Peer) {
-	host, known := r.CurrentHost()
+	host, known := r.s.CurrentHost()
 	switch {
-	case r.Moving || r.IsKeeper() || r.Phase == demes.PhaseLeft || r.mayArrive():
+	case r.s.Moving() || r.s.IsKeeper() || r.s.Phase() == demes.PhaseLeft || r.mayArrive():
 		return nil
 	case r.HostFails() && known:
-		return []demes.Peer{*r.PeerView(host)}
+		return []demes.Peer{*r.s.PeerView(host)}
 	case known || !r.lasted(r.lostAt(), Patience):
 		return nil
 	}
 	// It may write only after it has met another member, unless all others are gone.
-	stays := func(d demes.DeviceID) bool { return !r.Peers[d].Goodbye && r.Peers[d].Answered }
-	missing := r.State.Council
-	if !r.Checked && !slices.ContainsFunc(r.ConnectedMembers(), stays) {
-		missing = demes.SortedDevices(r.State.Members)
+	stays := func(d demes.DeviceID) bool { return !r.s.Peers()[d].Goodbye() && r.s.Peers()[d].Answered() }
+	missing := r.s.State().Council
+	if !r.s.Checked() && !slices.ContainsFunc(r.s.ConnectedMembers(), stays) {
+		missing = demes.SortedDevices(r.s.State().Members)
 	}
 	for _, d := range missing {
-		if d != r.Self && !r.canVote(d) {
-			out = append(out, *r.PeerView(d))
+		if d != r.s.Self() && !r.canVote(d) {
+			out = append(out, *r.s.PeerView(d))
 		}
 	}
 	return out
@@ -83,21 +82,21 @@ func (r *Recovery) CouldContinue() (out []demes.Peer) {
 
 // canVote reports whether a device is here, in this line, and has not lost its vote.
 func (r *Recovery) canVote(d demes.DeviceID) bool {
-	if d == r.Self {
-		return r.Raft.Group != nil
+	if d == r.s.Self() {
+		return r.s.Raft().Group() != nil
 	}
-	return r.isWith(d) && !r.Peers[d].Goodbye && !r.Peers[d].LostVote && !r.wish.without[d]
+	return r.isWith(d) && !r.s.Peers()[d].Goodbye() && !r.s.Peers()[d].LostVote() && !r.wish.without[d]
 }
 
 // votes counts the voters who can vote now, and those who are away and may do so again. Each of the
 // others is gone, or is here and has forgotten how it voted.
 func (r *Recovery) votes() (here, away int) {
-	for _, d := range r.State.Council {
+	for _, d := range r.s.State().Council {
 		switch {
-		case r.IsSplit():
+		case r.s.IsSplit():
 		case r.canVote(d) && !r.isGone(d):
 			here++
-		case d != r.Self && !r.isGone(d) && (!r.talksTo(d) || r.Peers[d].Goodbye):
+		case d != r.s.Self() && !r.isGone(d) && (!r.talksTo(d) || r.s.Peers()[d].Goodbye()):
 			away++
 		}
 	}
@@ -107,22 +106,20 @@ func (r *Recovery) votes() (here, away int) {
 // isGone reports whether a device has left, or its own person has revoked, removed or replaced
 // it. That need not be settled: the person's signature is enough.
 func (r *Recovery) isGone(d demes.DeviceID) bool {
-	m := r.State.Members[d]
-	if m == nil || m.Leaving || r.IsRevoked(d) {
+	m := r.s.State().Members[d]
+	if m == nil || m.Leaving || r.s.IsRevoked(d) {
 		return true
 	}
-	for _, e := range r.Pending.Logs[d] {
+	for _, e := range r.s.Pending().Logs[d] {
 		if e.Kind == demes.KindLeave {
 			return true
 		}
 	}
-	for _, who := range r.membership.Admitted {
-		if who.Replaces == d {
-			return true
-		}
+	if r.membership.IsReplacing(d) {
+		return true
 	}
-	for other, log := range r.Pending.Logs {
-		if of := r.State.Members[other]; other == d || of == nil || of.Account != m.Account {
+	for other, log := range r.s.Pending().Logs {
+		if of := r.s.State().Members[other]; other == d || of == nil || of.Account != m.Account {
 			continue
 		}
 		for _, e := range log {
@@ -137,15 +134,15 @@ func (r *Recovery) isGone(d demes.DeviceID) bool {
 // considerContinuing begins a new line if there is no host and a reason: somebody wants it, or waiting
 // for absent voters cannot help. If another device is better suited, it asks that one first.
 func (r *Recovery) considerContinuing() {
-	if _, known := r.CurrentHost(); known || r.IsKeeper() {
+	if _, known := r.s.CurrentHost(); known || r.s.IsKeeper() {
 		r.wish = wish{}
 		return
 	}
 	here, away := r.votes()
-	half, better := len(r.State.Council)/2, r.betterDevices()
+	half, better := len(r.s.State().Council)/2, r.betterDevices()
 	wanted := r.wish.since != 0
 	switch {
-	case r.Moving || !r.lasted(r.lostAt(), GoAfter):
+	case r.s.Moving() || !r.lasted(r.lostAt(), GoAfter):
 		return
 	case r.mayArrive() || r.way.since != 0 && !r.way.asked && !wanted:
 		return // nobody continues unasked beside a higher side that it trusts
@@ -154,8 +151,8 @@ func (r *Recovery) considerContinuing() {
 	case !wanted && here+away > half && (here <= half || len(better) > 0):
 		return // absent voters may return. So they may if a device that knows a newer council says so
 	}
-	r.wish.since = cmp.Or(r.wish.since, r.Now.Mono)
-	if !r.Checked || len(better) > 0 && !r.lasted(r.wish.since, Patience) {
+	r.wish.since = cmp.Or(r.wish.since, r.s.Now().Mono)
+	if !r.s.Checked() || len(better) > 0 && !r.lasted(r.wish.since, Patience) {
 		r.askOthers(better)
 		return
 	}
@@ -164,8 +161,8 @@ func (r *Recovery) considerContinuing() {
 
 // begin continues the chat in a new line.
 func (r *Recovery) begin() {
-	if one := r.newLine(); one != nil && r.Lines.HasRoom(r.Self, r.State.IsMember) {
-		r.Begins = one
+	if one := r.newLine(); one != nil && r.s.Lines().HasRoom(r.s.Self(), r.s.State().IsMember) {
+		r.begins = one
 		r.GoTo(one.Line)
 	}
 }
@@ -175,24 +172,24 @@ func (r *Recovery) askOthers(others []demes.DeviceID) {
 	if r.wish.askedAt != 0 && !r.lasted(r.wish.askedAt, session.AskAgain) || len(others) == 0 {
 		return
 	}
-	r.wish.askedAt = r.Now.Mono
-	r.lasted(r.Now.Mono, session.AskAgain)
+	r.wish.askedAt = r.s.Now().Mono
+	r.lasted(r.s.Now().Mono, session.AskAgain)
 	for _, d := range others {
-		r.Send(d, &wire.Frame{Kind: &wire.Frame_ContinueAsk{ContinueAsk: &wire.ContinueAsk{}}})
+		r.s.Send(d, &wire.Frame{Kind: &wire.Frame_ContinueAsk{ContinueAsk: &wire.ContinueAsk{}}})
 	}
 }
 
 // betterDevices returns the connected device that has settled the most, if that is more than this one
 // has. If this device may not sign yet, it returns all that might.
 func (r *Recovery) betterDevices() (out []demes.DeviceID) {
-	most := r.State.Head.Index
-	for _, d := range r.ConnectedMembers() {
-		switch p := r.Peers[d]; {
-		case !r.Attends(d) || r.wish.without[d] || r.HasLied(d):
-		case !r.Checked:
+	most := r.s.State().Head.Index
+	for _, d := range r.s.ConnectedMembers() {
+		switch p := r.s.Peers()[d]; {
+		case !r.s.Attends(d) || r.wish.without[d] || r.s.HasLied(d):
+		case !r.s.Checked():
 			out = append(out, d)
-		case p.Head.Index > most:
-			out, most = []demes.DeviceID{d}, p.Head.Index
+		case p.Head().Index > most:
+			out, most = []demes.DeviceID{d}, p.Head().Index
 		}
 	}
 	return out
@@ -201,13 +198,13 @@ func (r *Recovery) betterDevices() (out []demes.DeviceID) {
 // newLine returns a continuation from here that never existed. This device may have
 // begun one at the same place before, left it, and forgotten how it voted there.
 func (r *Recovery) newLine() *lines.Continuation {
-	m := &wire.Continuation{Chat: r.ChatID[:], Parent: r.State.Head.Line, Base: wire.PutHead(r.State.Head), First: r.Self[:]}
+	m := &wire.Continuation{Chat: r.s.RawChatID(), Parent: r.s.State().Head.Line, Base: wire.PutHead(r.s.State().Head), First: r.s.RawSelf()}
 	for {
-		one, err := lines.ReadContinuation(wire.Marshal(m), r.ChatID)
+		one, err := lines.ReadContinuation(wire.Marshal(m), r.s.ChatID())
 		if err != nil {
 			return nil
 		}
-		if r.Lines.Known[one.Line] == nil {
+		if r.s.Lines().Known[one.Line] == nil {
 			return one
 		}
 		m.Again++
@@ -218,7 +215,7 @@ func (r *Recovery) newLine() *lines.Continuation {
 // most. This device checks for itself that the council is missing, or cannot elect a host.
 func (r *Recovery) StepContinueAsk() {
 	here, _ := r.votes()
-	if _, known := r.CurrentHost(); !known && (here <= len(r.State.Council)/2 || r.Now.Mono-r.lostAt() >= Patience) {
-		r.wish.since = cmp.Or(r.wish.since, r.Now.Mono)
+	if _, known := r.s.CurrentHost(); !known && (here <= len(r.s.State().Council)/2 || r.s.Now().Mono-r.lostAt() >= Patience) {
+		r.wish.since = cmp.Or(r.wish.since, r.s.Now().Mono)
 	}
 }

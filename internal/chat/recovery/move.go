@@ -13,29 +13,50 @@ import (
 // GoTo begins to move this device to another line. The caller does the moving
 // (docs/protocol.md#moving).
 func (r *Recovery) GoTo(line uint64) {
-	r.Goal, r.Moving, r.goingAt = line, true, r.Now.Mono
-	r.Notify(session.Notice{Kind: session.NoticeMode})
+	r.goal, r.goingAt = line, r.s.Now().Mono
+	r.s.SetMoving(true)
+	r.s.Notify(session.Notice{Kind: session.NoticeMode})
 }
 
 // Reconsider ends a move for which nobody supplies the log, or whose goal has no host any more.
 func (r *Recovery) Reconsider() {
-	if idle := r.Now.Mono - max(r.goingAt, r.Log.MovedAt); idle >= Patience {
+	if idle := r.s.Now().Mono - max(r.goingAt, r.s.Log().MovedAt()); idle >= Patience {
 		r.GiveUp()
-	} else if idle >= GoAfter && !slices.ContainsFunc(r.words(), func(w word) bool { return w.line == r.Goal }) {
-		r.Moving, r.LookAt = false, r.Now.Mono+1
+	} else if idle >= GoAfter && !slices.ContainsFunc(r.words(), func(w word) bool { return w.line == r.goal }) {
+		r.endMove()
 	}
 }
 
 // GiveUp ends a move that the log here does not allow. This device can still enter that side again.
 func (r *Recovery) GiveUp() {
 	r.noLog = slices.Compact(slices.SortedFunc(slices.Values(slices.Concat(r.noLog, r.way.doors)), demes.DeviceID.Compare))
-	r.Moving, r.Begins, r.LookAt = false, nil, r.Now.Mono+1
+	r.begins = nil
+	r.endMove()
+}
+
+// endMove ends a move, and asks for a Review at once.
+func (r *Recovery) endMove() {
+	r.s.SetMoving(false)
+	r.lookAt = r.s.Now().Mono + 1
+}
+
+// Interrupt ends a move whose reason has gone: the line here has a host after all.
+func (r *Recovery) Interrupt() { r.s.SetMoving(false) }
+
+// Enter notes that this device enters a continuation, and reports whether it begins it.
+func (r *Recovery) Enter(next *lines.Continuation) (begins bool) {
+	if begins = r.begins == next; begins {
+		r.begins = nil
+		r.s.Lines().Add(next)
+	}
+	return begins
 }
 
 // Arrive ends a move, and tells everybody in which line this device is now.
 func (r *Recovery) Arrive() {
-	r.Moving, r.Begins, r.way, r.wish, r.service, r.LookAt = false, nil, way{}, wish{}, service{}, r.Now.Mono+1
-	if r.Lines.Known[r.Goal] == nil || r.Lines.Known[r.Goal].First != r.Self {
+	r.begins, r.way, r.wish, r.service = nil, way{}, wish{}, service{}
+	r.endMove()
+	if r.s.Lines().Known[r.goal] == nil || r.s.Lines().Known[r.goal].First != r.s.Self() {
 		r.noLog = nil
 	}
 	r.show(nil, nil)
@@ -46,7 +67,7 @@ func (r *Recovery) Arrive() {
 // Inherit adds the lines that this device knew before it entered again. Its new stand has to outdo its
 // earlier ones.
 func (r *Recovery) Inherit(known *wire.Lines) {
-	if _, _ = r.Lines.Merge(r.ChatID, known, lines.Anyone); len(r.Lines.Known) > 0 { // they were checked when they came
+	if _, _ = r.s.Lines().Merge(r.s.ChatID(), known, lines.Anyone); len(r.s.Lines().Known) > 0 { // they were checked when they came
 		r.TakeStand()
 		r.TellLines()
 	}
@@ -56,10 +77,10 @@ func (r *Recovery) Inherit(known *wire.Lines) {
 // nil to go back to the line that this one continues. ok is false if the way is not
 // known.
 func (r *Recovery) NextLine(at uint64) (next *lines.Continuation, ok bool) {
-	if r.Begins != nil && r.Begins.Line == r.Goal && r.Begins.Parent == at {
-		return r.Begins, true
+	if r.begins != nil && r.begins.Line == r.goal && r.begins.Parent == at {
+		return r.begins, true
 	}
-	path, known := r.Lines.Path(r.Goal)
+	path, known := r.s.Lines().Path(r.goal)
 	if !known {
 		return nil, false
 	}
@@ -74,8 +95,8 @@ func (r *Recovery) NextLine(at uint64) (next *lines.Continuation, ok bool) {
 // Limit returns the index up to which this device may settle the log of its line. While
 // it is about to enter a continuation, that is where the continuation begins.
 func (r *Recovery) Limit() uint64 {
-	if r.Moving {
-		if next, ok := r.NextLine(r.State.Head.Line); ok && next != nil {
+	if r.s.Moving() {
+		if next, ok := r.NextLine(r.s.State().Head.Line); ok && next != nil {
 			return next.Base.Index
 		}
 	}
@@ -84,33 +105,33 @@ func (r *Recovery) Limit() uint64 {
 
 // TakeStand signs that this device's person is in its present line.
 func (r *Recovery) TakeStand() {
-	if r.IsKeeper() {
+	if r.s.IsKeeper() {
 		return // it follows the members, and is nobody's device
 	}
-	account := r.State.AccountOf(r.Self)
+	account := r.s.State().AccountOf(r.s.Self())
 	n := uint64(0)
-	for d, s := range r.Lines.Stands {
-		if r.State.AccountOf(d) == account {
+	for d, s := range r.s.Lines().Stands {
+		if r.s.State().AccountOf(d) == account {
 			n = max(n, s.N)
 		}
 	}
-	said := wire.SealStand(r.Config.Key, r.ChatID, r.State.Head.Line, n+1)
-	r.Lines.Stand(r.Self, lines.Stand{Line: r.State.Head.Line, N: n + 1, Raw: said})
+	said := wire.SealStand(r.s.Config().Key, r.s.ChatID(), r.s.State().Head.Line, n+1)
+	r.s.Lines().Stand(r.s.Self(), lines.Stand{Line: r.s.State().Head.Line, N: n + 1, Raw: said})
 }
 
 // TellLines saves all known lines and stands, and sends them to everybody.
 func (r *Recovery) TellLines() {
-	known := r.Lines.Wire()
-	r.Put("lines", wire.Marshal(known))
-	for _, d := range r.ConnectedPeers() {
-		r.Send(d, &wire.Frame{Kind: &wire.Frame_Lines{Lines: known}})
+	known := r.s.Lines().Wire()
+	r.s.Put("lines", wire.Marshal(known))
+	for _, d := range r.s.ConnectedPeers() {
+		r.s.Send(d, &wire.Frame{Kind: &wire.Frame_Lines{Lines: known}})
 	}
-	r.Notify(session.Notice{Kind: session.NoticeMode})
+	r.s.Notify(session.Notice{Kind: session.NoticeMode})
 }
 
 // StepLines takes the lines and stands that another member knows.
 func (r *Recovery) StepLines(from demes.DeviceID, m *wire.Lines) error {
-	news, err := r.Lines.Merge(r.ChatID, m, r.State.IsMember)
+	news, err := r.s.Lines().Merge(r.s.ChatID(), m, r.s.State().IsMember)
 	if news {
 		r.TellLines()
 	}

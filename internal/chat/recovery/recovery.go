@@ -18,6 +18,7 @@ import (
 	"github.com/demes-chat/demes/internal/chat/keys"
 	"github.com/demes-chat/demes/internal/chat/lines"
 	"github.com/demes-chat/demes/internal/chat/membership"
+	"github.com/demes-chat/demes/internal/chat/outbox"
 	"github.com/demes-chat/demes/internal/chat/session"
 	"github.com/demes-chat/demes/internal/chat/voting"
 )
@@ -41,15 +42,16 @@ const (
 // Recovery decides whether this device stays on its side of the chat, goes to another, or begins a
 // new one.
 type Recovery struct {
-	*session.Session
+	s          *session.Session
 	membership *membership.Membership
+	outbox     *outbox.Outbox
 	keys       *keys.Keys
 	voting     *voting.Voting
 	reaches    func(line uint64) bool // whether the log here can be taken to a line
 
-	Goal    uint64              // the line to go to; valid while Moving
+	goal    uint64              // the line to go to; valid while Moving
 	goingAt int64               // Mono ms when it was chosen
-	Begins  *lines.Continuation // the line that this device is about to begin, unknown to others yet; nil: none
+	begins  *lines.Continuation // the line that this device is about to begin, unknown to others yet; nil: none
 	noLog   []demes.DeviceID    // those on whose word a move has failed since this device last came to others
 
 	way     way
@@ -60,28 +62,28 @@ type Recovery struct {
 
 	apart      *demes.ApartView // what the user was told last
 	offer      []demes.Peer     // the same: without whom the chat could go on
-	LookAt     int64            // Mono ms of the next Review; 0: no need
+	lookAt     int64            // Mono ms of the next Review; 0: no need
 	reviewedAt int64            // Mono ms of the last one
 }
 
 // New returns the recovery part of a chat.
-func New(s *session.Session, door *membership.Membership, keys *keys.Keys, voting *voting.Voting, reaches func(line uint64) bool) *Recovery {
-	return &Recovery{Session: s, membership: door, keys: keys, voting: voting, reaches: reaches, cards: newCards()}
+func New(s *session.Session, door *membership.Membership, own *outbox.Outbox, keys *keys.Keys, voting *voting.Voting, reaches func(line uint64) bool) *Recovery {
+	return &Recovery{s: s, membership: door, outbox: own, keys: keys, voting: voting, reaches: reaches, cards: newCards()}
 }
 
 // Review is the watchdog. It also sets LookAt.
 func (r *Recovery) Review() {
-	r.LookAt = 0
-	if r.Moving {
+	r.lookAt = 0
+	if r.s.Moving() {
 		return
 	}
 	r.watchHost()
-	atEase := r.Trouble != nil || r.hasSide() && r.cards.isEmpty()
-	if !atEase || len(r.Lines.Known) > 0 && r.Trouble == nil { // in most turns there is nothing to review
+	atEase := r.s.Trouble() != nil || r.hasSide() && r.cards.isEmpty()
+	if !atEase || len(r.s.Lines().Known) > 0 && r.s.Trouble() == nil { // in most turns there is nothing to review
 		if r.reviewedAt != 0 && !r.lasted(r.reviewedAt, LookPace) {
 			return
 		}
-		r.reviewedAt, atEase = r.Now.Mono, atEase && r.allAreHere()
+		r.reviewedAt, atEase = r.s.Now().Mono, atEase && r.allAreHere()
 	}
 	if atEase {
 		r.way, r.wish = way{}, wish{}
@@ -102,9 +104,9 @@ func (r *Recovery) Review() {
 // allAreHere reports whether no device is, or may be, in another line.
 func (r *Recovery) allAreHere() bool {
 	elsewhere := func(d demes.DeviceID) bool {
-		return r.IsConnected(d) && r.State.IsMember(d) && !r.SameLine(d) || r.isForgotten(d)
+		return r.s.IsConnected(d) && r.s.State().IsMember(d) && !r.s.SameLine(d) || r.isForgotten(d)
 	}
-	return !slices.ContainsFunc(r.Devices(), elsewhere)
+	return !slices.ContainsFunc(r.s.Devices(), elsewhere)
 }
 
 // Apart returns what brings this device together with members on another side; nil: none is in sight.
@@ -117,18 +119,24 @@ func (r *Recovery) LeftBehind() bool { return r.apart != nil && r.apart.Step == 
 func (r *Recovery) show(apart *demes.ApartView, offer []demes.Peer) {
 	if (apart != nil || r.apart != nil || offer != nil || r.offer != nil) && !(reflect.DeepEqual(apart, r.apart) && reflect.DeepEqual(offer, r.offer)) {
 		r.apart, r.offer = apart, offer
-		r.Notify(session.Notice{Kind: session.NoticeMode})
+		r.s.Notify(session.Notice{Kind: session.NoticeMode})
 	}
 }
 
 // lasted reports whether a wait that began at a time is over. If not, it asks for a Review then.
 func (r *Recovery) lasted(since, wait int64) bool {
-	if r.Now.Mono < since+wait {
-		r.LookAt = session.Earlier(r.LookAt, since+wait)
+	if r.s.Now().Mono < since+wait {
+		r.lookAt = session.Earlier(r.lookAt, since+wait)
 		return false
 	}
 	return true
 }
 
 // lostAt returns when the host was lost. Raft.LostAt is set only at the end of that turn.
-func (r *Recovery) lostAt() int64 { return cmp.Or(r.Raft.LostAt, r.Now.Mono) }
+func (r *Recovery) lostAt() int64 { return cmp.Or(r.s.Raft().LostAt(), r.s.Now().Mono) }
+
+// Goal returns the line to go to; it is valid during a move.
+func (r *Recovery) Goal() uint64 { return r.goal }
+
+// LookAt returns when the next Review is due, in Mono ms; 0: no need.
+func (r *Recovery) LookAt() int64 { return r.lookAt }

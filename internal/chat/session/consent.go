@@ -12,12 +12,12 @@ type Consent interface {
 
 // Blocks reports whether the user has blocked the person of a device.
 func (s *Session) Blocks(d demes.DeviceID) bool {
-	return s.Config.Consent != nil && s.Config.Consent.IsBlocked(s.PersonOf(d))
+	return s.config.Consent != nil && s.config.Consent.IsBlocked(s.PersonOf(d))
 }
 
 // others reports whether there are other people in the chat, and whether one of them is not blocked.
 func (s *Session) others() (some, welcome bool) {
-	for d := range s.State.Members {
+	for d := range s.state.Members {
 		if s.IsMine(d) {
 			continue
 		}
@@ -47,5 +47,5 @@ func (s *Session) Discards(d demes.DeviceID) bool {
 // IsSilent reports whether the chat must not notify its user, nor tell the others that the user
 // reads or types.
 func (s *Session) IsSilent() bool {
-	return s.Config.Consent != nil && (s.Config.Consent.IsRequest(s.ChatID) || s.IsBlocked())
+	return s.config.Consent != nil && (s.config.Consent.IsRequest(s.chatID) || s.IsBlocked())
 }

@@ -29,32 +29,38 @@ const calmMembers = 10
 // is online or how far a member has read: ms in a small chat, and longer the more members
 // there are. So what a device sends and reads for them does not grow with the chat.
 func (s *Session) Calm(ms int64) int64 {
-	return ms * max(1, int64(len(s.State.Members))/calmMembers)
+	return ms * max(1, int64(len(s.state.Members))/calmMembers)
 }
 
 // SendHave tells a device what this one holds. The other answers with what it holds, unless
 // this is an answer itself.
 func (s *Session) SendHave(to demes.DeviceID, answer bool) {
 	p := s.Peer(to)
-	if !answer && p.HaveAt != 0 && s.Now.Mono-p.HaveAt < s.Config.Timing.Resend {
+	if !answer && p.haveAt != 0 && s.now.Mono-p.haveAt < s.config.Timing.Resend {
 		return
 	}
 	if !answer {
-		p.HaveAt = s.Now.Mono
+		p.haveAt = s.now.Mono
 	}
-	seq, hash := s.Pending.End(s.State, to)
+	seq, hash := s.pending.End(s.state, to)
 	s.Send(to, &wire.Frame{Kind: &wire.Frame_Have{Have: &wire.Have{
-		Head: wire.PutHead(s.State.Head), Marks: wire.PutMarks(s.Pending.Marks()), Answer: answer, Remembered: seq,
-		RememberedHash: hash[:], RememberedHead: wire.PutHead(s.Peer(to).newest), Lines: s.Lines.Digest(),
+		Head: wire.PutHead(s.state.Head), Marks: wire.PutMarks(s.pending.Marks()), Answer: answer, Remembered: seq,
+		RememberedHash: hash[:], RememberedHead: wire.PutHead(s.Peer(to).newest), Lines: s.lines.Digest(),
 		Seatless: s.Seatless(), Version: s.OwnVersion(), Removals: s.NotesFor(p),
 	}}})
+}
+
+// SendHaveNow asks a device what it holds, even if it was asked a moment ago.
+func (s *Session) SendHaveNow(to demes.DeviceID) {
+	s.Peer(to).haveAt = 0
+	s.SendHave(to, false)
 }
 
 // SettledBy returns up to which index a device is known to have this line's settled log. If
 // it is in another line, only the part that both lines share counts.
 func (s *Session) SettledBy(d demes.DeviceID) uint64 {
-	head := s.Peer(d).Head
-	return min(head.Index, s.Lines.SharedUpTo(head.Line, s.State.Head.Line))
+	head := s.Peer(d).head
+	return min(head.Index, s.lines.SharedUpTo(head.Line, s.state.Head.Line))
 }
 
 // SendEvents sends events in frames of at most wire.MaxBatch bytes. A larger event has a
@@ -74,12 +80,12 @@ func (s *Session) SendEvents(to demes.DeviceID, events []*demes.Event) {
 // Forgot reports whether an event is this device's own and newer than all that it
 // remembers.
 func (s *Session) Forgot(e *demes.Event) bool {
-	return e.ID.Device == s.Self && e.ID.Seq > s.lastOwnSigned()
+	return e.ID.Device == s.self && e.ID.Seq > s.lastOwnSigned()
 }
 
 // lastOwnSigned returns the sequence number of the last event that this device has signed.
 func (s *Session) lastOwnSigned() uint64 {
-	seq, _ := s.Pending.End(s.State, s.Self)
+	seq, _ := s.pending.End(s.state, s.self)
 	return seq
 }
 
@@ -123,7 +129,7 @@ func (s *Session) OpenEvents(raws []*wire.Event) []Opened { return s.openAll(raw
 
 // isOld reports whether an event has settled.
 func (s *Session) isOld(e *demes.Event) bool {
-	m := s.State.Members[e.ID.Device]
+	m := s.state.Members[e.ID.Device]
 	return m != nil && (e.ID.Seq < m.LastSeq || e.ID.Seq == m.LastSeq && e.Hash == m.LastHash)
 }
 
@@ -135,8 +141,8 @@ const manyEvents = 64
 func (s *Session) openAll(raws []*wire.Event, skipOld bool) []Opened {
 	out := make([]Opened, len(raws))
 	read := func(i int) { out[i] = s.read(raws[i], skipOld) }
-	if s.Config.Parallel != nil && len(raws) >= manyEvents {
-		s.Config.Parallel(len(raws), read)
+	if s.config.Parallel != nil && len(raws) >= manyEvents {
+		s.config.Parallel(len(raws), read)
 	} else {
 		for i := range raws {
 			read(i)
@@ -148,8 +154,8 @@ func (s *Session) openAll(raws []*wire.Event, skipOld bool) []Opened {
 			fresh = append(fresh, o.Event)
 		}
 	}
-	errs, checked := wire.CheckSignatures(fresh, s.Config.Parallel)
-	s.Verified += checked
+	errs, checked := wire.CheckSignatures(fresh, s.config.Parallel)
+	s.verified += checked
 	for i := range out {
 		if !out[i].fresh {
 			continue
@@ -178,7 +184,7 @@ func (s *Session) OpenLogged(raws []*wire.Event) []Opened { return s.openAll(raw
 // Known returns the pending or buffered event with exactly these bytes, or nil. Voters get most
 // events twice: from the author, and in the council's log.
 func (s *Session) Known(raw *wire.Event) *demes.Event {
-	e := s.Pending.Find(wire.GuessID(raw.GetBody()))
+	e := s.pending.Find(wire.GuessID(raw.GetBody()))
 	if e == nil || !bytes.Equal(e.Body, raw.GetBody()) || !bytes.Equal(e.Signature, raw.GetSignature()) || !bytes.Equal(e.Payload, raw.GetPayload()) {
 		return nil
 	}
@@ -210,16 +216,16 @@ func (s *Session) read(raw *wire.Event, skipOld bool) Opened {
 
 // Behind reports whether a connected device is known to have settled more than this one.
 func (s *Session) Behind() bool {
-	if s.Moving || s.Raft.Snapshot != nil {
+	if s.moving || s.raft.snapshot != nil {
 		return true
 	}
-	return s.FurtherThan(s.State.Head.Index + s.Lag(s.Self))
+	return s.FurtherThan(s.state.Head.Index + s.Lag(s.self))
 }
 
 // FurtherThan reports whether a connected device is known to have settled more than index.
 func (s *Session) FurtherThan(index uint64) bool {
-	for d, p := range s.Peers {
-		if p.Connected && p.Head.Index > index && s.SettledBy(d) > index {
+	for d, p := range s.peers {
+		if p.connected && p.head.Index > index && s.SettledBy(d) > index {
 			return true
 		}
 	}
@@ -231,10 +237,10 @@ func (s *Session) FurtherThan(index uint64) bool {
 // brought nothing for StuckAfter: the host may think that the missing entries are here
 // (docs/protocol.md#old-copies).
 func (s *Session) Lag(d demes.DeviceID) uint64 {
-	if s.Moving || !slices.Contains(s.State.Council, d) {
+	if s.moving || !slices.Contains(s.state.Council, d) {
 		return 0
 	}
-	if d == s.Self && s.Now.Mono-s.Log.MovedAt >= StuckAfter {
+	if d == s.self && s.now.Mono-s.log.movedAt >= StuckAfter {
 		return 0
 	}
 	return 2 * CheckpointEvery

@@ -5,60 +5,37 @@ import (
 	"slices"
 
 	"github.com/demes-chat/demes"
-	"github.com/demes-chat/demes/internal/council"
 	"github.com/demes-chat/demes/internal/journal"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
-// Raft is this device's part in the Raft group of the council.
-type Raft struct {
-	Group        *council.Group // nil: this device never had a vote in this line, or forgot how it voted
-	GaveUp       bool           // this device never votes in this line again
-	Ready        bool           // a Ready was taken from Group and is not stored yet
-	MustSync     bool           // that Ready has to be synced
-	Logged       []InLog        // entries that are appended and not committed, by index
-	Applied      uint64         // index up to which committed entries were applied, as it was stored last
-	CheckedAt    uint64         // index of the last checkpoint
-	SnapshotFrom demes.DeviceID // who sent Snapshot
-	Snapshot     *wire.Raft     // waits until the settled log is here up to it; nil: none
-	LostAt       int64          // Mono ms since when no host is known; 0: one is known
-	Host         demes.DeviceID // the host at the end of the last turn; zero: none was known
-	ByOthers     bool           // Host is what others say; Group does not know it
-	Believed     demes.DeviceID // a host that the user has chosen to join, until the log names it; zero: none
-	LastHost     demes.DeviceID // the last host that was known
-	Term         uint64         // in which this device became host; 0: another one did
-}
-
-// IsHost reports whether this device is the host.
-func (r *Raft) IsHost() bool { return r.Group != nil && r.Group.IsHost() }
-
 // LostVote reports whether the log names this device as a voter, but it does not remember
 // how it voted.
 func (s *Session) LostVote() bool {
-	return s.Raft.Group == nil && slices.Contains(s.State.Council, s.Self)
+	return s.raft.group == nil && slices.Contains(s.state.Council, s.self)
 }
 
 // Seatless reports whether this device tells the others that it does not vote: it has forgotten
 // how it voted, or has given up its vote for good.
-func (s *Session) Seatless() bool { return s.LostVote() || s.Raft.GaveUp }
+func (s *Session) Seatless() bool { return s.LostVote() || s.raft.gaveUp }
 
 // HasVote reports whether this device votes, by the log and by its Raft group.
 func (s *Session) HasVote() bool {
-	return s.Raft.Group != nil && s.Raft.Group.IsVoter() && s.State.Votes(s.Self)
+	return s.raft.group != nil && s.raft.group.IsVoter() && s.state.Votes(s.self)
 }
 
 // CurrentHost returns the host: the leader of this device's Raft group, or else the one
 // that the other members follow. A voter that has just lost its host does not ask the
 // others yet, because what they say may be old.
 func (s *Session) CurrentHost() (demes.DeviceID, bool) {
-	if g := s.Raft.Group; g != nil {
-		if s.Trouble != nil {
+	if g := s.raft.group; g != nil {
+		if s.trouble != nil {
 			return demes.DeviceID{}, false
 		}
 		if host, _, known := g.Host(); known {
 			return host, true
 		}
-		if s.HasVote() && !s.Raft.ByOthers && (s.Raft.LostAt == 0 || s.Now.Mono-s.Raft.LostAt < StuckAfter) {
+		if s.HasVote() && !s.raft.byOthers && (s.raft.lostAt == 0 || s.now.Mono-s.raft.lostAt < StuckAfter) {
 			return demes.DeviceID{}, false
 		}
 	}
@@ -67,17 +44,17 @@ func (s *Session) CurrentHost() (demes.DeviceID, bool) {
 
 // CurrentTerm returns the term of CurrentHost, as far as this device knows it.
 func (s *Session) CurrentTerm() uint64 {
-	if g := s.Raft.Group; g != nil {
+	if g := s.raft.group; g != nil {
 		if _, term, known := g.Host(); known {
 			return term
 		}
 	}
-	return s.State.Term
+	return s.state.Term
 }
 
 // NoteHosting notes whom a device follows as host; nil: nobody.
 func (s *Session) NoteHosting(d demes.DeviceID, h *wire.Hosting) {
-	s.Peer(d).Hosting = h
+	s.Peer(d).hosting = h
 	s.claimants = slices.DeleteFunc(s.claimants, func(other demes.DeviceID) bool { return other == d })
 	if wire.Device(h.GetHost()) == d {
 		s.claimants = append(s.claimants, d)
@@ -92,11 +69,11 @@ func (s *Session) hostByOthers() (host demes.DeviceID, known bool) {
 		if !s.IsConnected(d) {
 			continue
 		}
-		h := s.Peers[d].Hosting
-		if h.GetLine() != s.State.Head.Line || d == s.lyingHost() || s.State.Members[d] == nil {
+		h := s.peers[d].hosting
+		if h.GetLine() != s.state.Head.Line || d == s.lyingHost() || s.state.Members[d] == nil {
 			continue
 		}
-		if h.GetTerm() < max(term, s.State.Term) || h.GetTerm() == term && host.Compare(d) < 0 || !s.IsConfirmedHost(d) {
+		if h.GetTerm() < max(term, s.state.Term) || h.GetTerm() == term && host.Compare(d) < 0 || !s.IsConfirmedHost(d) {
 			continue
 		}
 		host, term, known = d, h.GetTerm(), true
@@ -114,33 +91,34 @@ const FollowAfter = 8_000
 // a voter, or this device has no vote and knows no better, or the user has said so (docs/protocol.md#beats).
 func (s *Session) IsConfirmedHost(host demes.DeviceID) bool {
 	pro, against := 0, 0
-	for _, d := range s.State.Council {
+	for _, d := range s.state.Council {
 		switch {
-		case d == s.Self || !s.Attends(d):
+		case d == s.self || !s.Attends(d):
 		case s.follows(d, host):
 			pro++
 		default:
 			against++
 		}
 	}
-	if pro > len(s.State.Council)/2 {
+	if pro > len(s.state.Council)/2 {
 		return true
 	}
 	enough := 2
-	waited := s.Raft.Host == host || s.Raft.LostAt != 0 && s.Now.Mono-s.Raft.LostAt >= FollowAfter
-	if waited && (pro > 0 || against == 0 && !s.HasVote() || s.Raft.Believed == host) {
+	waited := s.raft.host == host || s.raft.lostAt != 0 && s.now.Mono-s.raft.lostAt >= FollowAfter
+	byVoter, knowsNoBetter, byUser := pro > 0, against == 0 && !s.HasVote(), s.raft.believed == host
+	if waited && (byVoter || knowsNoBetter || byUser) {
 		enough = 1
 	}
-	return s.HasFollowers(host, enough) && against <= len(s.State.Council)/2
+	return s.HasFollowers(host, enough) && against <= len(s.state.Council)/2
 }
 
 // HasFollowers reports whether at least n people in this line say that a device is host. The
 // host's own person is one of them.
 func (s *Session) HasFollowers(host demes.DeviceID, n int) bool {
 	people := map[demes.AccountID]bool{}
-	for d, p := range s.Peers {
-		if p.Hosting != nil && s.SameLine(d) && s.State.Members[d] != nil && s.follows(d, host) {
-			if people[s.State.AccountOf(d)] = true; len(people) >= n {
+	for d, p := range s.peers {
+		if p.hosting != nil && s.SameLine(d) && s.state.Members[d] != nil && s.follows(d, host) {
+			if people[s.state.AccountOf(d)] = true; len(people) >= n {
 				return true
 			}
 		}
@@ -150,14 +128,14 @@ func (s *Session) HasFollowers(host demes.DeviceID, n int) bool {
 
 // follows reports whether a connected device says that host is its host.
 func (s *Session) follows(d, host demes.DeviceID) bool {
-	h := s.Peers[d].Hosting
-	return h != nil && wire.Device(h.GetHost()) == host && h.GetLine() == s.State.Head.Line
+	h := s.peers[d].hosting
+	return h != nil && wire.Device(h.GetHost()) == host && h.GetLine() == s.state.Head.Line
 }
 
 // HostTerm returns the term in which this device is host; 0 if it is not.
 func (s *Session) HostTerm() uint64 {
-	if s.Raft.IsHost() {
-		return s.Raft.Group.Term()
+	if s.raft.IsHost() {
+		return s.raft.group.Term()
 	}
 	return 0
 }
@@ -171,22 +149,22 @@ type Lie struct {
 
 // SetLie stores the lie of this device's line; the zero value forgets it.
 func (s *Session) SetLie(lie Lie) {
-	if s.Lies == nil {
-		s.Lies = map[uint64]Lie{}
+	if s.lies == nil {
+		s.lies = map[uint64]Lie{}
 	}
-	if s.Lies[s.State.Head.Line] = lie; lie == (Lie{}) {
-		delete(s.Lies, s.State.Head.Line)
+	if s.lies[s.state.Head.Line] = lie; lie == (Lie{}) {
+		delete(s.lies, s.state.Head.Line)
 	}
 	var raw []byte
-	for _, line := range slices.Sorted(maps.Keys(s.Lies)) {
-		one := s.Lies[line]
+	for _, line := range slices.Sorted(maps.Keys(s.lies)) {
+		one := s.lies[line]
 		raw = slices.Concat(raw, journal.Number(line), journal.Number(one.Term), one.Host[:])
 	}
 	s.Put("lies", raw)
 }
 
-// ReadLies reads the saved lies, by line.
-func ReadLies(raw []byte) map[uint64]Lie {
+// readLies reads the saved lies, by line.
+func readLies(raw []byte) map[uint64]Lie {
 	out := map[uint64]Lie{}
 	for ; len(raw) >= 48; raw = raw[48:] {
 		out[journal.ReadNumber(raw[:8])] = Lie{wire.Device(raw[16:48]), journal.ReadNumber(raw[8:16])}
@@ -198,12 +176,12 @@ func ReadLies(raw []byte) map[uint64]Lie {
 func (s *Session) IsSplit() bool { return !s.lyingHost().IsZero() }
 
 // lyingHost returns the host that did so; zero if none did.
-func (s *Session) lyingHost() demes.DeviceID { return s.Lies[s.State.Head.Line].Host }
+func (s *Session) lyingHost() demes.DeviceID { return s.lies[s.state.Head.Line].Host }
 
 // HasLied reports whether a device ever told different orders. This device never votes for
 // it.
 func (s *Session) HasLied(d demes.DeviceID) bool {
-	for _, one := range s.Lies {
+	for _, one := range s.lies {
 		if one.Host == d {
 			return true
 		}

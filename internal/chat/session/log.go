@@ -49,14 +49,14 @@ type InLog struct {
 	Event *demes.Event // nil for a record
 }
 
-// settledLog says which part of the settled log this device has.
-type settledLog struct {
-	First   uint64     // index of the first entry here; a device that joined later has no earlier ones
-	Base    demes.Head // with which this device joined, if the log here begins after it
-	MovedAt int64      // Mono ms when the last entry settled
-	Durable uint64     // entries up to this index are stored: Config.Log has them
-	Safe    demes.Head // the head at Durable
-	Synced  demes.Head // a head that no power cut takes back; zero: not known yet
+// Log says which part of the settled log this device has.
+type Log struct {
+	first   uint64     // index of the first entry here; a device that joined later has no earlier ones
+	base    demes.Head // with which this device joined, if the log here begins after it
+	movedAt int64      // Mono ms when the last entry settled
+	durable uint64     // entries up to this index are stored: the store has them
+	safe    demes.Head // the head at Durable
+	synced  demes.Head // a head that no power cut takes back; zero: not known yet
 
 	recent [recentHeads]demes.Head // each at its index modulo recentHeads
 }
@@ -65,23 +65,50 @@ type settledLog struct {
 // entry that it sends, and voters name one that is a second old.
 const recentHeads = 64
 
-// Remember notes the head after an entry that has just settled.
-func (l *settledLog) Remember(head demes.Head) { l.recent[head.Index%recentHeads] = head }
+// remember notes the head after an entry that has just settled.
+func (l *Log) remember(head demes.Head) { l.recent[head.Index%recentHeads] = head }
 
 // HashAt returns the running hash at an index, if the log has it here.
 func (s *Session) HashAt(index uint64) (demes.Hash, bool) {
-	if index == s.State.Head.Index {
-		return s.State.Head.Hash, true
+	if index == s.state.Head.Index {
+		return s.state.Head.Hash, true
 	}
-	if index > s.Log.Durable || index < s.Log.First {
+	if index > s.log.durable || index < s.log.first {
 		return demes.Hash{}, false
 	}
-	if head := s.Log.recent[index%recentHeads]; head.Index == index && index != 0 {
+	if head := s.log.recent[index%recentHeads]; head.Index == index && index != 0 {
 		return head.Hash, true
 	}
-	entries, err := s.Config.Log.Settled(s.ChatID, index, 1)
+	entries, err := s.Store().Settled(s.chatID, index, 1)
 	if err != nil || len(entries) == 0 {
 		return demes.Hash{}, false
 	}
 	return entries[0].Hash, true
 }
+
+// SetFirst notes and stores that the log here begins at another index.
+func (s *Session) SetFirst(index uint64) {
+	s.log.first = index
+	s.Put("first", wire.Marshal(wire.PutHead(demes.Head{Index: index - 1})))
+}
+
+// IsDurable reports whether the whole settled log is stored.
+func (s *Session) IsDurable() bool { return s.log.durable == s.state.Head.Index }
+
+// First returns the index of the first entry here.
+func (l *Log) First() uint64 { return l.first }
+
+// Base returns the head with which this device joined, if the log here begins after it.
+func (l *Log) Base() demes.Head { return l.base }
+
+// MovedAt returns when the last entry settled, in Mono ms.
+func (l *Log) MovedAt() int64 { return l.movedAt }
+
+// Durable returns the index up to which the entries are stored.
+func (l *Log) Durable() uint64 { return l.durable }
+
+// Safe returns the head at Durable.
+func (l *Log) Safe() demes.Head { return l.safe }
+
+// Synced returns a head that no power cut takes back; zero: not known yet.
+func (l *Log) Synced() demes.Head { return l.synced }

@@ -1,6 +1,8 @@
 package session
 
 import (
+	"slices"
+
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/journal"
 	"github.com/demes-chat/demes/internal/wire"
@@ -22,6 +24,9 @@ type Output struct {
 	// Strict says that only this device can supply what it did in this turn: nothing of it
 	// may leave before a power cut cannot take it back.
 	Strict bool
+	// Err says that the store could not be read. Then the output has nothing else, and the chat
+	// has ended: its memory may be ahead of the store. The caller opens it again.
+	Err error
 }
 
 // Outgoing is a frame for a connected member. It may be dropped if it cannot be sent: every
@@ -90,3 +95,70 @@ const (
 	NoticeRemoved  NoticeKind = "removed" // this device is no longer a member
 	NoticeCleared  NoticeKind = "cleared" // the user has cleared the history
 )
+
+// Batch returns the batch of this turn, to be added to.
+func (s *Session) Batch() *journal.Batch {
+	if s.out.Batch == nil {
+		s.out.Batch = &journal.Batch{Chat: s.chatID}
+	}
+	return s.out.Batch
+}
+
+// Put stores a named value with this turn. An empty value deletes the name.
+func (s *Session) Put(name string, data []byte) {
+	b := s.Batch()
+	for i := range b.Put {
+		if b.Put[i].Name == name {
+			b.Put[i].Data = data
+			return
+		}
+	}
+	b.Put = append(b.Put, journal.Value{Name: name, Data: data})
+}
+
+// Notify adds a notice to this turn. One that says nothing new is left out.
+func (s *Session) Notify(n Notice) {
+	if n.Kind != NoticeMessage && n.Kind != NoticeSettled && n.Text == "" && n.Changes == nil {
+		for _, have := range s.out.Notices {
+			if have.Kind == n.Kind && have.Peer == n.Peer && have.Text == "" && have.Changes == nil {
+				return
+			}
+		}
+	}
+	s.out.Notices = append(s.out.Notices, n)
+}
+
+// Send queues a frame to a device. If it promises something, it leaves when that is safe on
+// the disk.
+func (s *Session) Send(to demes.DeviceID, f *wire.Frame) { s.SendWhen(whenOf(f), to, f) }
+
+// SendWhen queues a frame that waits for something else than others of its kind.
+func (s *Session) SendWhen(when When, to demes.DeviceID, f *wire.Frame) {
+	if s.IsRevoked(to) || f.GetHave() == nil && !s.mayTell(to) {
+		return
+	}
+	f.Chat, f.Line = s.chatID[:], s.state.Head.Line
+	s.out.Frames = append(s.out.Frames, Outgoing{To: to, Frame: f, When: when})
+}
+
+// BatchSoFar returns the batch of this turn; nil: there is nothing to store yet.
+func (s *Session) BatchSoFar() *journal.Batch { return s.out.Batch }
+
+// MakeStrict makes the output of this turn Strict.
+func (s *Session) MakeStrict() { s.out.Strict = true }
+
+// NotifySettled adds a message to this turn's NoticeSettled.
+func (s *Session) NotifySettled(id demes.EventID) {
+	for i := range s.out.Notices {
+		if n := &s.out.Notices[i]; n.Kind == NoticeSettled {
+			n.Ids = append(n.Ids, id)
+			return
+		}
+	}
+	s.Notify(Notice{Kind: NoticeSettled, Ids: []demes.EventID{id}})
+}
+
+// Unsend takes frames of this turn back.
+func (s *Session) Unsend(which func(Outgoing) bool) {
+	s.out.Frames = slices.DeleteFunc(s.out.Frames, which)
+}

@@ -47,8 +47,8 @@ func newReads() reads {
 
 // HeldBy returns up to which position a device is known to have the messages.
 func (s *Session) HeldBy(d demes.DeviceID) uint64 {
-	if d == s.Self {
-		return s.State.Position
+	if d == s.self {
+		return s.state.Position
 	}
 	return s.reads.held[d]
 }
@@ -58,20 +58,20 @@ func (s *Session) ReadBy(d demes.DeviceID) uint64 { return s.reads.read[s.Person
 
 // NoteMarks takes a report on how far a member holds and has read the chat.
 func (s *Session) NoteMarks(d demes.DeviceID, held, read uint64) {
-	r, m, end := &s.reads, s.State.Members[d], s.State.Position
+	r, m, end := &s.reads, s.state.Members[d], s.state.Position
 	if delete(r.ahead, d); m == nil {
 		return
 	}
 	if max(held, read) > end {
 		r.ahead[d] = report{held, read}
 	}
-	if held = min(held, end); held > r.held[d] && d != s.Self {
+	if held = min(held, end); held > r.held[d] && d != s.self {
 		r.held[d] = held
-		r.change(s.Now)
+		r.change(s.now)
 	}
 	if read = min(read, end); read > r.read[m.Account] {
 		r.read[m.Account] = read
-		r.change(s.Now)
+		r.change(s.now)
 	}
 }
 
@@ -86,10 +86,10 @@ func (s *Session) ReviewMarks() {
 func (s *Session) LowerMarks() {
 	r := &s.reads
 	for d := range r.held {
-		r.held[d] = min(r.held[d], s.State.Position)
+		r.held[d] = min(r.held[d], s.state.Position)
 	}
 	for account := range r.read {
-		r.read[account] = min(r.read[account], s.State.Position)
+		r.read[account] = min(r.read[account], s.state.Position)
 	}
 	clear(r.ahead)
 	r.changed = true
@@ -106,7 +106,7 @@ func (s *Session) SaveMarksAt() int64 {
 
 // SaveMarksAlong calls SaveMarks if this turn stores settled entries anyway.
 func (s *Session) SaveMarksAlong() {
-	if b := s.Out.Batch; b != nil && len(b.Settled) > 0 && s.Now.Mono >= s.reads.changedAt+s.Calm(readsPace) {
+	if b := s.out.Batch; b != nil && len(b.Settled) > 0 && s.now.Mono >= s.reads.changedAt+s.Calm(readsPace) {
 		s.SaveMarks()
 	}
 }
@@ -117,8 +117,8 @@ func (s *Session) SaveMarks() {
 		return
 	}
 	r, all := &s.reads, &wire.KnownMarks{}
-	maps.DeleteFunc(r.held, func(d demes.DeviceID, _ uint64) bool { return !s.State.IsMember(d) })
-	for _, d := range slices.Concat(demes.SortedDevices(s.State.Members), demes.SortedDevices(s.State.Gone)) {
+	maps.DeleteFunc(r.held, func(d demes.DeviceID, _ uint64) bool { return !s.state.IsMember(d) })
+	for _, d := range slices.Concat(demes.SortedDevices(s.state.Members), demes.SortedDevices(s.state.Gone)) {
 		if held, read := r.held[d], s.ReadBy(d); held != 0 || read != 0 {
 			all.Devices = append(all.Devices, &wire.Held{Device: d[:], Held: held, Read: read})
 		}

@@ -13,14 +13,14 @@ import (
 
 // IsOut reports whether a device is no member, has left, or is being removed. It gets no contents.
 func (s *Session) IsOut(d demes.DeviceID) bool {
-	m := s.State.Members[d]
+	m := s.state.Members[d]
 	return m == nil || m.Leaving || s.RemovalOf(m) != nil || s.IsRevoked(d) || s.IsDeparting(m.Account) ||
 		slices.ContainsFunc(s.PendingRemovals(), func(r *wire.Removal) bool { return wire.Device(r.GetDevice()) == d })
 }
 
 // RemovalOf returns the remembered removal of a membership; nil: there is none.
 func (s *Session) RemovalOf(m *ledger.Member) *wire.Removal {
-	for _, r := range s.Excluded.GetRemovals() {
+	for _, r := range s.excluded.GetRemovals() {
 		if m != nil && r.GetSinceIndex() == m.SinceIndex && wire.Device(r.GetDevice()) == m.Device {
 			return r
 		}
@@ -30,7 +30,7 @@ func (s *Session) RemovalOf(m *ledger.Member) *wire.Removal {
 
 // WasRemoved reports whether a person was removed, and has not been invited again.
 func (s *Session) WasRemoved(account demes.AccountID) bool {
-	return slices.ContainsFunc(s.Excluded.GetRemovals(), func(r *wire.Removal) bool { return IsOfPerson(r, account) })
+	return slices.ContainsFunc(s.excluded.GetRemovals(), func(r *wire.Removal) bool { return IsOfPerson(r, account) })
 }
 
 // IsOfPerson reports whether a removal is that of a whole account.
@@ -40,8 +40,8 @@ func IsOfPerson(r *wire.Removal, account demes.AccountID) bool {
 
 // Removals returns the removal of a member; with person, those of all devices of its account.
 func (s *Session) Removals(target *ledger.Member, person bool, by demes.DeviceID) (out []*wire.Removal) {
-	for _, d := range demes.SortedDevices(s.State.Members) {
-		if m := s.State.Members[d]; m == target || person && m.Account == target.Account {
+	for _, d := range demes.SortedDevices(s.state.Members) {
+		if m := s.state.Members[d]; m == target || person && m.Account == target.Account {
 			out = append(out, &wire.Removal{Device: d[:], Account: m.Account[:], SinceIndex: m.SinceIndex, Person: person, By: by[:]})
 		}
 	}
@@ -51,8 +51,8 @@ func (s *Session) Removals(target *ledger.Member, person bool, by demes.DeviceID
 // PendingRemovals returns the removals in commits that have not settled. Those of people also
 // concern a device that came in after their epoch: whoever let it in has missed them.
 func (s *Session) PendingRemovals() (out []*wire.Removal) {
-	for _, d := range demes.SortedDevices(s.Pending.Commits) {
-		for _, e := range s.Pending.Logs[d] {
+	for _, d := range demes.SortedDevices(s.pending.Commits) {
+		for _, e := range s.pending.Logs[d] {
 			out = append(out, s.removalsIn(e, true)...)
 		}
 	}
@@ -67,7 +67,7 @@ func (s *Session) removalsIn(e *demes.Event, alsoLater bool) (out []*wire.Remova
 	if e == nil || e.Kind != demes.KindCommit {
 		return nil
 	}
-	author, commit := s.State.Members[e.ID.Device], &wire.Commit{}
+	author, commit := s.state.Members[e.ID.Device], &wire.Commit{}
 	if author == nil || wire.Unmarshal(e.Payload, commit) != nil {
 		return nil
 	}
@@ -77,7 +77,7 @@ func (s *Session) removalsIn(e *demes.Event, alsoLater bool) (out []*wire.Remova
 	}
 	people := map[demes.AccountID]bool{}
 	for _, d := range demes.SortedDevices(named) {
-		m := s.State.Members[d]
+		m := s.state.Members[d]
 		switch {
 		case m == nil || m.SinceEpoch > commit.GetEpoch() && (!alsoLater || len(commit.GetNotes()) == 0) || s.hadLeft(m, e) || !ledger.MayRemove(author, m):
 		case m.Account == author.Account && ledger.IsDeparture(e): // it leaves with its person
@@ -93,13 +93,13 @@ func (s *Session) removalsIn(e *demes.Event, alsoLater bool) (out []*wire.Remova
 
 // hadLeft reports whether a member may have left in the log that the author of an event had.
 func (s *Session) hadLeft(m *ledger.Member, e *demes.Event) bool {
-	sawMore := e.Seen.Line != s.State.Head.Line || e.Seen.Index > s.State.Head.Index
-	return m.Leaving || sawMore && slices.ContainsFunc(s.Pending.Logs[m.Device], func(e *demes.Event) bool { return e.Kind == demes.KindLeave })
+	sawMore := e.Seen.Line != s.state.Head.Line || e.Seen.Index > s.state.Head.Index
+	return m.Leaving || sawMore && slices.ContainsFunc(s.pending.Logs[m.Device], func(e *demes.Event) bool { return e.Kind == demes.KindLeave })
 }
 
 // namesAll reports whether named has all devices of an account that the author of an event knew.
 func (s *Session) namesAll(account demes.AccountID, named map[demes.DeviceID]bool, e *demes.Event) bool {
-	for d, m := range s.State.Members {
+	for d, m := range s.state.Members {
 		if m.Account == account && !named[d] && !m.Leaving && m.SinceIndex <= s.SeenBy(e) {
 			return false
 		}
@@ -109,18 +109,24 @@ func (s *Session) namesAll(account demes.AccountID, named map[demes.DeviceID]boo
 
 // SeenBy returns the index up to which the author of an event had this device's log.
 func (s *Session) SeenBy(e *demes.Event) uint64 {
-	return min(e.Seen.Index, s.Lines.SharedUpTo(e.Seen.Line, s.State.Head.Line))
+	return min(e.Seen.Index, s.lines.SharedUpTo(e.Seen.Line, s.state.Head.Line))
 }
 
 // NotesFor returns the newest notes of removals that the log of a peer may lack: this device's own
 // log lacks them, or the peer is in another line.
 func (s *Session) NotesFor(p *Peer) (out []*wire.RemovalNote) {
-	for _, r := range slices.Backward(s.Excluded.GetRemovals()) {
-		m := s.State.Members[wire.Device(r.GetDevice())]
+	for _, r := range slices.Backward(s.excluded.GetRemovals()) {
+		m := s.state.Members[wire.Device(r.GetDevice())]
 		undone := m != nil && !m.Leaving && m.SinceIndex == r.GetSinceIndex()
-		if r.GetNote() != nil && len(out) < wire.MaxNotes && (undone || p.Line != s.State.Head.Line) {
+		if r.GetNote() != nil && len(out) < wire.MaxNotes && (undone || p.line != s.state.Head.Line) {
 			out = append(out, r.GetNote())
 		}
 	}
 	return out
 }
+
+// SetRemovals replaces the remembered removals.
+func (s *Session) SetRemovals(all []*wire.Removal) { s.excluded.Removals = all }
+
+// SetCancelled replaces the remembered invites.
+func (s *Session) SetCancelled(all []*wire.CancelledInvite) { s.excluded.Invites = all }

@@ -19,7 +19,7 @@ type revoked struct {
 // SetRevoked says which devices are revoked, in whatever chats they are. The set only grows, and
 // nobody changes the map afterwards.
 func (s *Session) SetRevoked(all map[wire.AccountDevice]bool) {
-	s.revoked = revoked{all: all, self: all[wire.Certified(s.Config.Cert)]}
+	s.revoked = revoked{all: all, self: all[wire.Certified(s.config.Cert)]}
 }
 
 // HasRevoked reports whether an account has revoked a device.
@@ -27,17 +27,17 @@ func (s *Session) HasRevoked(who wire.AccountDevice) bool { return s.revoked.all
 
 // IsRevoked reports whether a member, or this device, is revoked.
 func (s *Session) IsRevoked(d demes.DeviceID) bool {
-	if d == s.Self || len(s.revoked.all) == 0 {
+	if d == s.self || len(s.revoked.all) == 0 {
 		return s.revoked.self
 	}
-	m := s.State.Members[d]
+	m := s.state.Members[d]
 	return m != nil && s.revoked.all[wire.AccountDevice{Account: m.Account, Device: d}]
 }
 
 // RevokedMembers returns the other members that are revoked, sorted. They still have the keys.
 func (s *Session) RevokedMembers() (out []demes.DeviceID) {
 	for who := range s.revoked.all {
-		if m := s.State.Members[who.Device]; m != nil && m.Account == who.Account && who.Device != s.Self {
+		if m := s.state.Members[who.Device]; m != nil && m.Account == who.Account && who.Device != s.self {
 			out = append(out, who.Device)
 		}
 	}
@@ -52,8 +52,8 @@ func (s *Session) PeopleWhoRevoked() (out []demes.AccountID) {
 	for who := range s.revoked.all {
 		people[who.Account] = people[who.Account] || s.Knows(who.Device)
 	}
-	for _, d := range demes.SortedDevices(s.State.Members) {
-		if m := s.State.Members[d]; people[m.Account] && !m.Leaving && s.RemovalOf(m) == nil {
+	for _, d := range demes.SortedDevices(s.state.Members) {
+		if m := s.state.Members[d]; people[m.Account] && !m.Leaving && s.RemovalOf(m) == nil {
 			out, people[m.Account] = append(out, m.Account), false
 		}
 	}

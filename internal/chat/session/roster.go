@@ -76,10 +76,10 @@ func (s *Session) Devices() []demes.DeviceID {
 	for d := range s.roster {
 		all[d] = true
 	}
-	for d := range s.State.Members {
+	for d := range s.state.Members {
 		all[d] = true
 	}
-	for d := range s.State.Gone {
+	for d := range s.state.Gone {
 		all[d] = true
 	}
 	return demes.SortedDevices(all)
@@ -87,11 +87,11 @@ func (s *Session) Devices() []demes.DeviceID {
 
 // CertOf returns the certificate of a device that is or was a member; nil: it is not known.
 func (s *Session) CertOf(d demes.DeviceID) *wire.DeviceCert {
-	if m := s.State.Members[d]; m != nil {
+	if m := s.state.Members[d]; m != nil {
 		return m.Cert
 	}
-	if d == s.Self {
-		return s.Config.Cert
+	if d == s.self {
+		return s.config.Cert
 	}
 	return s.roster[d].GetCert()
 }
@@ -111,25 +111,25 @@ func (s *Session) SamePerson(a, b demes.DeviceID) bool {
 }
 
 // IsMine reports whether a device is or was one of this device's user.
-func (s *Session) IsMine(d demes.DeviceID) bool { return s.SamePerson(s.Self, d) }
+func (s *Session) IsMine(d demes.DeviceID) bool { return s.SamePerson(s.self, d) }
 
 // PersonName returns what the person of a device is called. For a former device, that is the name
 // with which the person goes on.
 func (s *Session) PersonName(d demes.DeviceID) string {
-	if s.State.Includes(d) {
+	if s.state.Includes(d) {
 		return s.Name(d)
 	}
-	if m := s.State.FirstDeviceOf(s.PersonOf(d)); m != nil {
+	if m := s.state.FirstDeviceOf(s.PersonOf(d)); m != nil {
 		return m.Name
 	}
-	return cmp.Or(s.State.Gone[d].Name, s.roster[d].GetName(), d.Short())
+	return cmp.Or(s.state.Gone[d].Name, s.roster[d].GetName(), d.Short())
 }
 
 // MayAmend reports whether by may make an amend to what of wrote. The author's account may edit
 // and delete, the founder and admins may delete and change the title, and everybody may react.
 // index is where the amend settled; 0: it has not. It stays valid when by loses its role.
 func (s *Session) MayAmend(by, of demes.DeviceID, a *wire.Amend, index uint64) bool {
-	m := s.State.Members[by]
+	m := s.state.Members[by]
 	leads := m != nil && m.Role != demes.RoleMember || index != 0 && index <= s.roster[by].GetLedUntil()
 	switch a.GetKind().(type) {
 	case *wire.Amend_Edit:

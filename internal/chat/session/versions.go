@@ -26,7 +26,7 @@ const dayMs = 24 * 3_600_000
 
 // OwnVersion returns what this device tells others that it understands.
 func (s *Session) OwnVersion() *wire.Version {
-	return &wire.Version{Release: wire.Release, Rules: s.Config.Rules, Needs: s.State.Rules()}
+	return &wire.Version{Release: wire.Release, Rules: s.config.Rules, Needs: s.state.Rules()}
 }
 
 // VersionOf returns what a device understands, if it has ever said so.
@@ -37,7 +37,7 @@ func (s *Session) VersionOf(d demes.DeviceID) (v Version, known bool) {
 
 // NoteVersion takes a device's word on what it understands, and reports whether that is news.
 func (s *Session) NoteVersion(d demes.DeviceID, m *wire.Version) (changed bool) {
-	v := readVersion(m, s.State.LogMs-s.State.LogMs%dayMs)
+	v := readVersion(m, s.state.LogMs-s.state.LogMs%dayMs)
 	if old, known := s.versions.of[d]; known && old == v {
 		return false
 	}
@@ -56,20 +56,20 @@ func readVersion(m *wire.Version, seenMs int64) Version {
 // Needs returns the rules that a device has to know to take part: those that are on, or that the
 // council is about to switch on.
 func (s *Session) Needs() uint32 {
-	rules := s.State.Rules()
-	if rules == s.Config.Rules {
+	rules := s.state.Rules()
+	if rules == s.config.Rules {
 		return rules
 	}
-	for _, in := range s.Raft.Logged {
+	for _, in := range s.raft.logged {
 		rules = max(rules, wire.RulesIn(in.Entry.GetRecord()))
 	}
-	return min(rules, s.Config.Rules)
+	return min(rules, s.config.Rules)
 }
 
 // Misfits reports whether another device is known to lack rules that this one needs, or the other way round.
 func (s *Session) Misfits(d demes.DeviceID) bool {
 	v, known := s.versions.of[d]
-	return known && (v.Rules < s.Needs() || v.Needs > s.Config.Rules)
+	return known && (v.Rules < s.Needs() || v.Needs > s.config.Rules)
 }
 
 // mayTell reports whether a device may be sent more than a Have. Release 2 would ignore a rules record,
@@ -87,15 +87,15 @@ func (s *Session) mayTell(d demes.DeviceID) bool {
 
 // Knows reports whether a device is in the chat, or was.
 func (s *Session) Knows(d demes.DeviceID) bool {
-	_, was := s.State.Gone[d]
-	return was || s.State.Includes(d)
+	_, was := s.state.Gone[d]
+	return was || s.state.Includes(d)
 }
 
 // PeopleAhead counts the people who say that the chat needs rules that this device does not know.
 func (s *Session) PeopleAhead() int {
 	people := map[demes.AccountID]bool{}
 	for d, v := range s.versions.of {
-		if m := s.State.Members[d]; m != nil && v.Needs > s.Config.Rules {
+		if m := s.state.Members[d]; m != nil && v.Needs > s.config.Rules {
 			people[m.Account] = true
 		}
 	}
@@ -109,7 +109,7 @@ func (s *Session) saveVersions() {
 	all := &wire.Versions{}
 	for _, d := range demes.SortedDevices(s.versions.of) {
 		v := s.versions.of[d]
-		if v.Release == wire.Release && v.Rules == s.Config.Rules && v.Needs == s.Config.Rules {
+		if v.Release == wire.Release && v.Rules == s.config.Rules && v.Needs == s.config.Rules {
 			continue
 		}
 		all.Devices = append(all.Devices, &wire.VersionKnown{

@@ -20,21 +20,21 @@ var forGood = Record{math.MaxUint64, math.MaxUint64}
 // ForgotVote reports whether a member remembers that this device had settled more of its
 // line. Then it may also have voted for what it has lost.
 func (v *Voting) ForgotVote(remembered demes.Head) bool {
-	return v.Raft.Group != nil && remembered.Line == v.State.Head.Line && remembered.Index > v.State.Head.Index
+	return v.s.Raft().Group() != nil && remembered.Line == v.s.State().Head.Line && remembered.Index > v.s.State().Head.Index
 }
 
 // GiveUpVote ends this device's part in the council of its line for good: it may have
 // forgotten how it voted.
 func (v *Voting) GiveUpVote() {
-	v.Remember(v.State.Head.Line, forGood)
+	v.Remember(v.s.State().Head.Line, forGood)
 	v.EnterLine(nil, false)
 }
 
 // LeaveLine notes how far this device may have voted in a line, in case it gets a vote
 // there again (docs/protocol.md#votes).
 func (v *Voting) LeaveLine(line uint64) {
-	was := v.Left[line]
-	if g := v.Raft.Group; g != nil {
+	was := v.left[line]
+	if g := v.s.Raft().Group(); g != nil {
 		was = Record{max(was.Term, g.Term()), max(was.Last, g.LastIndex())}
 	}
 	v.Remember(line, was)
@@ -42,13 +42,16 @@ func (v *Voting) LeaveLine(line uint64) {
 
 // Remember stores the record of a line.
 func (v *Voting) Remember(line uint64, was Record) {
-	if v.Left == nil {
-		v.Left = map[uint64]Record{}
+	if v.left == nil {
+		v.left = map[uint64]Record{}
 	}
-	v.Left[line] = was
-	v.Raft.GaveUp = v.Left[v.State.Head.Line] == forGood
-	v.Put("left", WriteRecords(v.Left))
+	v.left[line] = was
+	v.s.Raft().SetGaveUp(v.left[v.s.State().Head.Line] == forGood)
+	v.s.Put("left", WriteRecords(v.left))
 }
+
+// Restore reads the records after a restart.
+func (v *Voting) Restore(values map[string][]byte) { v.left = ReadRecords(values["left"]) }
 
 // WriteRecords returns records as they are saved.
 func WriteRecords(all map[uint64]Record) (left []byte) {

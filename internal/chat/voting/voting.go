@@ -22,17 +22,20 @@ import (
 
 // Voting is this device's part in the council of its line.
 type Voting struct {
-	*session.Session
+	s       *session.Session
 	named   place                                // the entry that gave it a vote; zero: the line began with it
-	Left    map[uint64]Record                    // lines that it left
+	left    map[uint64]Record                    // lines that it left
 	accepts func(index uint64, data []byte) bool // whether it accepts an entry that the host proposes
 	refused int64                                // Mono ms since when it holds up the chat by refusing a council; 0: it does not
+
+	applied   uint64 // index up to which committed entries were applied, as it was stored last
+	checkedAt uint64 // index of the last checkpoint
 }
 
 // New returns the voting of a device that has no vote yet. accepts reports whether it
 // accepts an entry that the host proposes.
 func New(s *session.Session, accepts func(index uint64, data []byte) bool) *Voting {
-	return &Voting{Session: s, accepts: accepts}
+	return &Voting{s: s, accepts: accepts}
 }
 
 // place is an entry in the council's log.
@@ -42,19 +45,20 @@ type place struct{ index, term uint64 }
 // a restart, when saved is not nil. first says that the line begins with this device as its
 // only voter.
 func (v *Voting) EnterLine(saved *journal.Saved, first bool) {
-	v.Raft, v.named = session.Raft{LostAt: v.Now.Mono, GaveUp: v.Left[v.State.Head.Line] == forGood}, place{}
+	v.s.Raft().Reset(v.s.Now().Mono, v.left[v.s.State().Head.Line] == forGood)
+	v.named, v.applied, v.checkedAt = place{}, 0, 0
 	if saved == nil {
-		v.Batch().Raft = &journal.RaftChange{Line: v.State.Head.Line, Reset: true}
+		v.s.Batch().Raft = &journal.RaftChange{Line: v.s.State().Head.Line, Reset: true}
 		for _, name := range []string{"raft.hard", "raft.config", "raft.compacted", "raft.applied", "raft.from"} {
-			v.Put(name, nil)
+			v.s.Put(name, nil)
 		}
-		v.Put("raft.line", journal.Number(v.State.Head.Line))
+		v.s.Put("raft.line", journal.Number(v.s.State().Head.Line))
 	}
 	if saved != nil && len(saved.Values["raft.from"]) == 16 {
 		from := saved.Values["raft.from"]
 		v.named = place{journal.ReadNumber(from[:8]), journal.ReadNumber(from[8:])}
 	}
-	if was := ReadRaft(saved, v.State.Head.Line); was != nil || first {
+	if was := ReadRaft(saved, v.s.State().Head.Line); was != nil || first {
 		v.joinCouncil(was)
 	}
 }
@@ -63,27 +67,27 @@ func (v *Voting) EnterLine(saved *journal.Saved, first bool) {
 // never did.
 func (v *Voting) joinCouncil(saved *council.Saved) {
 	cfg := council.Config{
-		Chat: v.ChatID, Line: v.State.Head.Line, Self: v.Self, First: v.firstVoter(),
-		Sign: func(body []byte) []byte { return wire.Sign(v.Config.Key, wire.LabelHandover, body) },
+		Chat: v.s.ChatID(), Line: v.s.State().Head.Line, Self: v.s.Self(), First: v.firstVoter(),
+		Sign: func(body []byte) []byte { return wire.Sign(v.s.Config().Key, wire.LabelHandover, body) },
 		Verify: func(d demes.DeviceID, body, signature []byte) bool {
 			return wire.Verify(d[:], wire.LabelHandover, body, signature)
 		},
-		From: v.named.index, FromTerm: v.named.term, Sworn: v.Left[v.State.Head.Line].Term,
-		Takes: v.acceptsChange, TakesEntry: v.accepts, Rand: v.Config.Rand,
+		From: v.named.index, FromTerm: v.named.term, Sworn: v.left[v.s.State().Head.Line].Term,
+		Takes: v.acceptsChange, TakesEntry: v.accepts, Rand: v.s.Config().Rand,
 	}
 	group, err := council.New(cfg, saved)
 	if err != nil {
-		v.Halt(fmt.Errorf("take part in the council: %w", err))
+		v.s.Halt(fmt.Errorf("take part in the council: %w", err))
 		return
 	}
-	v.Raft.Group = group
+	v.s.Raft().Join(group)
 	if saved != nil {
 		v.NoteEntries(slices.DeleteFunc(slices.Clone(saved.Entries), func(e council.Entry) bool { return e.Index <= saved.Applied }))
-		v.Raft.CheckedAt = saved.Applied
-		group.SetCheckpoint(saved.Applied, wire.Marshal(wire.PutHead(v.State.Head)))
+		v.checkedAt = saved.Applied
+		group.SetCheckpoint(saved.Applied, wire.Marshal(wire.PutHead(v.s.State().Head)))
 	}
-	for _, d := range v.ConnectedMembers() {
-		group.Connected(v.Now, d)
+	for _, d := range v.s.ConnectedMembers() {
+		group.Connected(v.s.Now(), d)
 	}
 	v.updateSuccession()
 	v.Activate()
@@ -92,10 +96,10 @@ func (v *Voting) joinCouncil(saved *council.Saved) {
 // firstVoter returns the only voter at the beginning of this line: who continued the chat,
 // or its founder.
 func (v *Voting) firstVoter() demes.DeviceID {
-	if begun := v.Lines.Known[v.State.Head.Line]; begun != nil {
+	if begun := v.s.Lines().Known[v.s.State().Head.Line]; begun != nil {
 		return begun.First
 	}
-	found, err := wire.ReadEvent(v.Found)
+	found, err := wire.ReadEvent(v.s.Found())
 	if err != nil {
 		return demes.DeviceID{}
 	}
@@ -107,37 +111,37 @@ func (v *Voting) firstVoter() demes.DeviceID {
 // line before, the record must be newer than anything that it may have acknowledged
 // (docs/protocol.md#votes).
 func (v *Voting) CouncilNamed(before []demes.DeviceID, term, slot uint64) {
-	newly := slices.Contains(v.State.Council, v.Self) && !slices.Contains(before, v.Self)
-	if was := v.Left[v.State.Head.Line]; v.Raft.Group == nil && newly && slot > was.Last {
+	newly := slices.Contains(v.s.State().Council, v.s.Self()) && !slices.Contains(before, v.s.Self())
+	if was := v.left[v.s.State().Head.Line]; v.s.Raft().Group() == nil && newly && slot > was.Last {
 		v.named = place{index: slot, term: term}
-		v.Put("raft.from", append(journal.Number(slot), journal.Number(term)...))
+		v.s.Put("raft.from", append(journal.Number(slot), journal.Number(term)...))
 		v.joinCouncil(nil)
 	}
 	v.updateSuccession()
-	v.WakeHost(0)
+	v.s.WakeHost(0)
 }
 
 // acceptsChange reports whether this voter accepts a change of the council. A lying host
 // must not fill the council with devices that are its own or asleep
 // (docs/protocol.md#council).
 func (v *Voting) acceptsChange(index uint64, voters, added []demes.DeviceID) bool {
-	if index <= v.State.Slot {
+	if index <= v.s.State().Slot {
 		return true // it is settled, and its voters may have left since
 	}
 	people := map[demes.AccountID]bool{}
 	for _, d := range voters {
-		m := v.State.Members[d]
+		m := v.s.State().Members[d]
 		if m == nil || people[m.Account] {
 			return false
 		}
 		people[m.Account] = true
 	}
-	if len(voters) == 1 && len(v.State.People()) > 2 && voters[0] != v.Self {
+	if len(voters) == 1 && len(v.s.State().People()) > 2 && voters[0] != v.s.Self() {
 		return false // one person alone must not decide for three
 	}
 	here := 0
 	for _, d := range added {
-		if v.Present(d) {
+		if v.s.Present(d) {
 			here++
 		}
 	}
@@ -156,33 +160,33 @@ const giveInAfter = 20_000
 // givesIn reports whether this voter has refused a council for long enough.
 func (v *Voting) givesIn() bool {
 	switch {
-	case v.Pending.Len() == 0:
+	case v.s.Pending().Len() == 0:
 		v.refused = 0
-	case v.refused <= v.Log.MovedAt:
-		v.refused = v.Now.Mono
+	case v.refused <= v.s.Log().MovedAt():
+		v.refused = v.s.Now().Mono
 	}
-	return v.refused != 0 && v.Now.Mono-v.refused >= giveInAfter
+	return v.refused != 0 && v.s.Now().Mono-v.refused >= giveInAfter
 }
 
 // updateSuccession tells the group the voters and the succession that the log names.
 func (v *Voting) updateSuccession() {
-	if v.Raft.Group != nil {
-		v.Raft.Group.SetCouncil(v.State.Council)
-		v.Raft.Group.SetSuccession(v.State.Succession())
+	if v.s.Raft().Group() != nil {
+		v.s.Raft().Group().SetCouncil(v.s.State().Council)
+		v.s.Raft().Group().SetSuccession(v.s.State().Succession())
 	}
-	v.Notify(session.Notice{Kind: session.NoticeHost})
+	v.s.Notify(session.Notice{Kind: session.NoticeHost})
 }
 
 // Activate lets this device vote, if another member has confirmed its memory. The first
 // voter of a line then makes itself host.
 func (v *Voting) Activate() {
-	g := v.Raft.Group
-	if g == nil || !v.Checked || v.Trouble != nil {
+	g := v.s.Raft().Group()
+	if g == nil || !v.s.Checked() || v.s.Trouble() != nil {
 		return
 	}
-	g.Activate(v.Now)
-	if v.firstVoter() == v.Self && v.State.Term == 0 && g.Term() <= 1 {
-		g.Campaign(v.Now)
+	g.Activate(v.s.Now())
+	if v.firstVoter() == v.s.Self() && v.s.State().Term == 0 && g.Term() <= 1 {
+		g.Campaign(v.s.Now())
 	}
 }
 
@@ -206,29 +210,44 @@ func ReadRaft(saved *journal.Saved, line uint64) *council.Saved {
 // SaveReady stores the state of the Raft group with this turn.
 func (v *Voting) SaveReady(r council.Ready) {
 	if r.Hard != nil {
-		v.Put("raft.hard", r.Hard)
+		v.s.Put("raft.hard", r.Hard)
 	}
 	if r.Config != nil {
-		v.Put("raft.config", r.Config)
+		v.s.Put("raft.config", r.Config)
 	}
 	if len(r.Entries) == 0 && r.CompactTo == 0 && r.Snapshot == nil {
 		return
 	}
-	b := v.Batch()
+	b := v.s.Batch()
 	if b.Raft == nil {
-		b.Raft = &journal.RaftChange{Line: v.State.Head.Line}
+		b.Raft = &journal.RaftChange{Line: v.s.State().Head.Line}
 	}
 	if r.Snapshot != nil {
 		b.Raft.Reset = true
-		v.Put("raft.compacted", compactedValue(r.Snapshot.Index, r.Snapshot.Term))
-		v.Put("raft.applied", journal.Number(r.Snapshot.Index))
+		v.s.Put("raft.compacted", compactedValue(r.Snapshot.Index, r.Snapshot.Term))
+		v.s.Put("raft.applied", journal.Number(r.Snapshot.Index))
 	}
 	for _, e := range r.Entries {
 		b.Raft.Entries = append(b.Raft.Entries, journal.RaftEntry(e))
 	}
 	if r.CompactTo != 0 {
 		b.Raft.CompactedTo = r.CompactTo
-		v.Put("raft.compacted", compactedValue(r.CompactTo, r.CompactTerm))
+		v.s.Put("raft.compacted", compactedValue(r.CompactTo, r.CompactTerm))
+	}
+}
+
+// SaveApplied stores how far the committed entries of a Ready have been applied.
+func (v *Voting) SaveApplied(r council.Ready) {
+	if r.Applied == 0 {
+		return
+	}
+	if r.Applied != v.applied || r.Snapshot != nil {
+		v.applied = r.Applied
+		v.s.Put("raft.applied", journal.Number(r.Applied))
+	}
+	if r.Applied >= v.checkedAt+session.CheckpointEvery || r.Config != nil { // who just got a vote is caught up from here
+		v.checkedAt = r.Applied
+		v.s.Raft().Group().SetCheckpoint(r.Applied, wire.Marshal(wire.PutHead(v.s.State().Head)))
 	}
 }
 
@@ -243,9 +262,7 @@ func (v *Voting) NoteEntries(appended []council.Entry) []*demes.Event {
 	if len(appended) == 0 {
 		return nil
 	}
-	for n := len(v.Raft.Logged); n > 0 && v.Raft.Logged[n-1].Index >= appended[0].Index; n-- {
-		v.Raft.Logged = v.Raft.Logged[:n-1]
-	}
+	v.s.Raft().Truncate(appended[0].Index)
 	var entries []session.InLog
 	var events []*wire.Event // nil for records
 	for _, e := range appended {
@@ -255,10 +272,10 @@ func (v *Voting) NoteEntries(appended []council.Entry) []*demes.Event {
 		}
 		entries, events = append(entries, session.InLog{Index: e.Index, Entry: entry}), append(events, entry.GetEvent())
 	}
-	opened := v.OpenLogged(events)
+	opened := v.s.OpenLogged(events)
 	for i, in := range entries {
-		if in.Event = opened[i].Event; in.Event != nil || events[i] == nil {
-			v.Raft.Logged = append(v.Raft.Logged, in)
+		if event := opened[i].Event; event != nil || events[i] == nil {
+			v.s.Raft().Append(session.InLog{Index: in.Index, Entry: in.Entry, Event: event})
 		}
 	}
 	return session.Fresh(opened)

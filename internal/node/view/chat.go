@@ -105,7 +105,7 @@ type epochCode struct {
 }
 
 func (e *epochCode) of(c *chat.Chat) string {
-	_, secret := c.Keys.Authenticator()
+	_, secret := c.Keys().Authenticator()
 	if len(secret) == 0 {
 		return ""
 	}

@@ -103,7 +103,7 @@ func (u *unread) add(c *chat.Chat, entry journal.Entry) {
 	if u.ids == nil {
 		u.ids = map[demes.EventID]bool{}
 	}
-	if !contents.IsGone(e.Plain) && !contents.IsDiscarded(e.Plain) && !c.Contents.IsWithheld(e, entry.Index) {
+	if !contents.IsGone(e.Plain) && !contents.IsDiscarded(e.Plain) && !c.Contents().IsWithheld(e, entry.Index) {
 		u.ids[e.ID] = true
 	}
 }
@@ -128,7 +128,7 @@ func (d *desk) settled(c *chat.Chat, entry journal.Entry) {
 // countUnread returns how many messages are unread. It reads only new ones from the store. After
 // an error, there are at least that many.
 func (d *desk) countUnread(c *chat.Chat, v *demes.ChatView) (int, error) {
-	u, read, filling := &d.unread, max(c.Outbox.Read, v.Cleared), v.History != nil
+	u, read, filling := &d.unread, max(c.Outbox().Read(), v.Cleared), v.History != nil
 	if u.read != read || u.line != v.Generation || u.filling != filling || u.phase != v.Phase {
 		*u = unread{read: read, at: read, line: v.Generation, filling: filling, phase: v.Phase}
 	}
@@ -159,7 +159,7 @@ func (d *desk) show(c *chat.Chat, v *demes.ChatView) (changed bool, err error) {
 	loadErr := d.load()
 	unread, countErr := d.countUnread(c, v)
 	v.Desk = demes.DeskView{
-		Unread: unread, Read: c.Outbox.Read, Draft: d.kept.Draft, Notify: d.kept.Notify,
+		Unread: unread, Read: c.Outbox().Read(), Draft: d.kept.Draft, Notify: d.kept.Notify,
 		Pinned: d.kept.Pinned, Archived: d.kept.Archived,
 	}
 	if v.Desk.Notify == "" {

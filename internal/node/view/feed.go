@@ -232,7 +232,7 @@ func (f *Feed) showKnock(c *chat.Chat, device demes.DeviceID) {
 
 func peerOf(c *chat.Chat, d demes.DeviceID) demes.Peer {
 	p := demes.Peer{Device: d.String(), Name: d.Short()}
-	if m := c.State.Members[d]; m != nil {
+	if m := c.State().Members[d]; m != nil {
 		p.Name = m.Name
 	}
 	return p

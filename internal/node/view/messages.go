@@ -26,7 +26,7 @@ type Messages struct {
 
 // view returns a stored message as the page shows it.
 func (m Messages) view(c *chat.Chat, entry journal.Entry) demes.MessageView {
-	return m.withFiles(c.Contents.Message(entry))
+	return m.withFiles(c.Contents().Message(entry))
 }
 
 // withFiles adds to a message who has its files.
@@ -43,7 +43,7 @@ func (m Messages) withFiles(v demes.MessageView) demes.MessageView {
 
 // Page returns one page of messages: see node.Node.Messages.
 func (m Messages) Page(c *chat.Chat, after, before uint64, limit int) (Page, error) {
-	cleared := c.Contents.ClearedPosition()
+	cleared := c.Contents().ClearedPosition()
 	if after != 0 {
 		after = max(after, cleared)
 	}
@@ -62,7 +62,7 @@ func (m Messages) Page(c *chat.Chat, after, before uint64, limit int) (Page, err
 	}
 	reachesEnd := before == 0 && (len(entries) == 0 || entries[len(entries)-1].Position == head.Position)
 	// What was set aside stands before the first message that settled after it, or last if there is none.
-	for _, aside := range slices.Backward(c.Contents.AsidePositions()) {
+	for _, aside := range slices.Backward(c.Contents().AsidePositions()) {
 		at := slices.IndexFunc(entries, func(e journal.Entry) bool { return e.Position == aside+1 })
 		if reachesEnd && head.Position <= aside {
 			at = len(entries)
@@ -70,7 +70,7 @@ func (m Messages) Page(c *chat.Chat, after, before uint64, limit int) (Page, err
 		if at < 0 {
 			continue
 		}
-		views, err := c.Contents.AsideAfter(aside)
+		views, err := c.Contents().AsideAfter(aside)
 		if err != nil {
 			return Page{}, err
 		}
@@ -81,7 +81,7 @@ func (m Messages) Page(c *chat.Chat, after, before uint64, limit int) (Page, err
 		p.Messages = slices.Insert(p.Messages, at, views...)
 	}
 	if reachesEnd {
-		for _, v := range c.Contents.Unsettled() {
+		for _, v := range c.Contents().Unsettled() {
 			p.Messages = append(p.Messages, m.withFiles(v))
 		}
 	}
@@ -136,7 +136,7 @@ func (m Messages) Find(c *chat.Chat, id demes.EventID) (v demes.MessageView, kno
 
 // pending returns a message that is not settled; known is false if there is none with this id.
 func (m Messages) pending(c *chat.Chat, id demes.EventID) (v demes.MessageView, known bool) {
-	if v, known = c.Contents.Find(id); known {
+	if v, known = c.Contents().Find(id); known {
 		v = m.withFiles(v)
 	}
 	return v, known
@@ -162,5 +162,5 @@ func (m Messages) Get(c *chat.Chat, id demes.EventID) (demes.MessageView, error)
 
 // isCleared reports whether a message is in the part of the history that the user has cleared. It is not listed.
 func isCleared(c *chat.Chat, v demes.MessageView) bool {
-	return v.Position != nil && *v.Position <= c.Contents.ClearedPosition()
+	return v.Position != nil && *v.Position <= c.Contents().ClearedPosition()
 }

@@ -62,7 +62,7 @@ func (f *Feed) sendNote(c *chat.Chat, note demes.NotifyView) {
 		return
 	}
 	if note.Title = f.Last().Title; note.Title == "" {
-		note.Title = c.State.Title
+		note.Title = c.State().Title
 	}
 	f.send(demes.LiveEvent{Type: eventNotify, Detail: note})
 	if f.desk.unarchive() {
@@ -141,7 +141,7 @@ func (d *desk) appNotice(c *chat.Chat, e *demes.Event) (note demes.NotifyView, w
 // arrivals returns a notification for each person who has joined, if the user wants them. A lobby
 // shows who waits in it, and needs none.
 func (d *desk) arrivals(c *chat.Chat, changes []demes.ChangeView) (notes []demes.NotifyView) {
-	if c.Phase != demes.PhaseLive || d.muted() || d.kept.Notify == demes.NotifyNone || d.kept.Notify == demes.NotifyMentions {
+	if c.Phase() != demes.PhaseLive || d.muted() || d.kept.Notify == demes.NotifyNone || d.kept.Notify == demes.NotifyMentions {
 		return nil
 	}
 	for _, change := range changes {

@@ -1,4 +1,4 @@
-package chat
+package replication
 
 import (
 	"fmt"
@@ -16,7 +16,8 @@ import (
 
 // catchUp fetches what others have settled and this device has not.
 type catchUp struct {
-	*session.Session
+	s        *session.Session
+	peers    session.PerPeer[progress]
 	history  *history.History
 	audit    *audit.Audit
 	keys     *keys.Keys
@@ -36,63 +37,63 @@ type catchUp struct {
 // requestHost asks the host for the settled log. It reports whether the host has not answered for a
 // while: perhaps it joined later, and does not have what this device lacks.
 func (u *catchUp) requestHost(host demes.DeviceID) (silent bool) {
-	if u.silent != host || u.Now.Mono > u.silentTo {
-		u.silent, u.silentAt = host, u.Now.Mono
+	if u.silent != host || u.s.Now().Mono > u.silentTo {
+		u.silent, u.silentAt = host, u.s.Now().Mono
 	}
-	u.silentTo = u.Now.Mono + session.StuckAfter
-	u.request(host)
+	u.silentTo = u.s.Now().Mono + session.StuckAfter
+	u.Request(host)
 	return u.isSilent(host)
 }
 
 func (u *catchUp) isSilent(host demes.DeviceID) bool {
-	return u.silent == host && u.Now.Mono-u.silentAt >= session.StuckAfter && u.Now.Mono <= u.silentTo
+	return u.silent == host && u.s.Now().Mono-u.silentAt >= session.StuckAfter && u.s.Now().Mono <= u.silentTo
 }
 
-// request asks a device for the settled log from the end of this device's on.
-func (u *catchUp) request(from demes.DeviceID) {
-	p := u.Peer(from)
-	if p.FetchAt != 0 && u.Now.Mono-p.FetchAt < session.AskAgain {
+// Request asks a device for the settled log from the end of this device's on.
+func (u *catchUp) Request(from demes.DeviceID) {
+	p := u.peers.Of(from)
+	if p.fetchAt != 0 && u.s.Now().Mono-p.fetchAt < session.AskAgain {
 		return
 	}
-	p.FetchAt, p.FetchFrom = u.Now.Mono, u.next(from)
-	u.Send(from, &wire.Frame{Kind: &wire.Frame_Fetch{Fetch: &wire.Fetch{From: p.FetchFrom}}})
+	p.fetchAt, p.fetchFrom = u.s.Now().Mono, u.next(from)
+	u.s.Send(from, &wire.Frame{Kind: &wire.Frame_Fetch{Fetch: &wire.Fetch{From: p.fetchFrom}}})
 }
 
 // next returns the index of the first entry to ask a device for.
 func (u *catchUp) next(from demes.DeviceID) uint64 {
-	if w := u.chain; w != nil && w.from == from && w.base == u.State.Head {
+	if w := u.chain; w != nil && w.from == from && w.base == u.s.State().Head {
 		return w.head.Index + 1
 	}
-	return u.State.Head.Index + 1
+	return u.s.State().Head.Index + 1
 }
 
-// step takes a part of the settled log that another device sent.
-func (u *catchUp) step(from demes.DeviceID, m *wire.Settled) error {
-	p := u.Peer(from)
-	p.NoteHead(wire.GetHead(m.GetHead()))
+// StepSettled takes a part of the settled log that another device sent.
+func (u *catchUp) StepSettled(from demes.DeviceID, m *wire.Settled) error {
+	p := u.peers.Of(from)
+	u.s.Peer(from).NoteHead(wire.GetHead(m.GetHead()))
 	if m.GetHistory() {
 		return u.history.Step(from, m)
 	}
-	if host, known := u.CurrentHost(); known && host == from {
+	if host, known := u.s.CurrentHost(); known && host == from {
 		u.chain = nil // its word needs no proof
 		if m.GetFrom() <= u.next(from) {
 			u.silent = demes.DeviceID{}
 		}
 	}
 	if m.GetFrom() == 0 || m.GetFrom() > u.next(from) {
-		u.request(from)
+		u.Request(from)
 		return nil
 	}
 	err := u.applyFrom(from, m)
-	if m.GetAnswer() && u.next(from) != p.FetchFrom {
-		p.FetchAt = 0 // the next question is another one, and need not wait
+	if m.GetAnswer() && u.next(from) != p.fetchFrom {
+		p.fetchAt = 0 // the next question is another one, and need not wait
 	}
 	if err != nil {
 		return err
 	}
 	u.audit.CompareHost(from, wire.GetHead(m.GetHead()))
-	if m.GetAnswer() && !m.GetLast() && p.Head.Index >= u.next(from) {
-		u.request(from)
+	if m.GetAnswer() && !m.GetLast() && u.s.Peer(from).Head().Index >= u.next(from) {
+		u.Request(from)
 	}
 	return nil
 }
@@ -102,21 +103,22 @@ func (u *catchUp) step(from demes.DeviceID, m *wire.Settled) error {
 // else have to lead to a trusted head first (chain.go). Without a host, a head that a keeper
 // has from the last one is such a head (signed.go).
 func (u *catchUp) applyFrom(from demes.DeviceID, m *wire.Settled) error {
-	host, known := u.CurrentHost()
-	if (!known || host != from) && (known && !u.isSilent(host) || !u.knowsOrder(from)) {
-		if u.signed = (signedHead{}); !known && u.State.Keepers[from] != nil {
+	host, known := u.s.CurrentHost()
+	isHost, hostAnswers := known && host == from, known && !u.isSilent(host)
+	if !isHost && (hostAnswers || !u.knowsOrder(from)) {
+		if u.signed = (signedHead{}); !known && u.s.State().Keepers[from] != nil {
 			u.signed = u.readSigned(m.GetSigned())
 		}
 		return u.follow(from, m)
 	}
 	// The host's own followers settle by Raft; for them this is a range that
 	// Raft has compacted away.
-	skip := u.State.Head.Index + 1 - m.GetFrom()
+	skip := u.s.State().Head.Index + 1 - m.GetFrom()
 	if skip >= uint64(len(m.GetEntries())) {
 		return nil
 	}
-	if u.audit.UnconfirmedFrom == 0 && known && (host != from || !u.HasFollowers(host, 2)) {
-		u.audit.UnconfirmedFrom = u.State.Head.Index + 1
+	if known && (host != from || !u.s.HasFollowers(host, 2)) {
+		u.audit.TakenOnOneWord()
 	}
 	return u.applyAll(from, m.GetEntries()[skip:], false)
 }
@@ -125,36 +127,36 @@ func (u *catchUp) applyFrom(from demes.DeviceID, m *wire.Settled) error {
 // it follows a host, as others do, or was the only voter. The latter may just have handed
 // its vote to this very device; otherwise both would wait for each other.
 func (u *catchUp) knowsOrder(d demes.DeviceID) bool {
-	if u.Moving || !u.SameLine(d) || !u.State.IsMember(d) {
+	if u.s.Moving() || !u.s.SameLine(d) || !u.s.State().IsMember(d) {
 		return false
 	}
-	h := u.Peers[d].Hosting
-	return h != nil && u.IsConfirmedHost(wire.Device(h.GetHost())) || slices.Equal(u.State.Council, []demes.DeviceID{d})
+	h := u.s.Peers()[d].Hosting()
+	return h != nil && u.s.IsConfirmedHost(wire.Device(h.GetHost())) || slices.Equal(u.s.State().Council, []demes.DeviceID{d})
 }
 
 // applyAll applies entries that follow the settled head. verified says that they lead to
 // a trusted head.
 func (u *catchUp) applyAll(from demes.DeviceID, entries []*wire.SettledEntry, proven bool) error {
-	opened := u.OpenEntries(entries)
+	opened := u.s.OpenEntries(entries)
 	u.keys.OpenAhead(session.Fresh(opened))
 	for i, entry := range entries {
-		if u.State.Head.Index >= u.recovery.Limit() {
+		if u.s.State().Head.Index >= u.recovery.Limit() {
 			return nil
 		}
 		s, err := u.open(entry, opened[i])
 		if err != nil {
-			u.request(from) // it named an event that is not held here
-			return fmt.Errorf("entry %d from %s: %w", u.State.Head.Index+1, from.Short(), err)
+			u.Request(from) // it named an event that is not held here
+			return fmt.Errorf("entry %d from %s: %w", u.s.State().Head.Index+1, from.Short(), err)
 		}
-		if wire.RulesIn(s.Record) > u.Config.Rules {
-			return fmt.Errorf("entry %d from %s: %w", u.State.Head.Index+1, from.Short(), wire.ErrNewer)
+		if wire.RulesIn(s.Record) > u.s.Config().Rules {
+			return fmt.Errorf("entry %d from %s: %w", u.s.State().Head.Index+1, from.Short(), wire.ErrNewer)
 		}
 		if !proven && s.Event != nil && !u.audit.Accepts(s.Event, true) {
-			return fmt.Errorf("entry %d from %s is a commit that cannot be processed: %w", u.State.Head.Index+1, from.Short(), wire.ErrInvalid)
+			return fmt.Errorf("entry %d from %s is a commit that cannot be processed: %w", u.s.State().Head.Index+1, from.Short(), wire.ErrInvalid)
 		}
 		if out := u.apply(s); out != ledger.Consumed {
 			u.audit.Misfit(from, s.Line)
-			return fmt.Errorf("entry %d from %s is not the next: %w", u.State.Head.Index+1, from.Short(), wire.ErrInvalid)
+			return fmt.Errorf("entry %d from %s is not the next: %w", u.s.State().Head.Index+1, from.Short(), wire.ErrInvalid)
 		}
 	}
 	return nil
@@ -171,13 +173,13 @@ func (u *catchUp) open(entry *wire.SettledEntry, o session.Opened) (ledger.Entry
 		if o.Err != nil {
 			return s, o.Err
 		}
-		if u.Forgot(o.Event) {
-			u.StopAsOldCopy(demes.DeviceID{}, o.Event)
+		if u.s.Forgot(o.Event) {
+			u.s.StopAsOldCopy(demes.DeviceID{}, o.Event)
 		}
 		s.Event = o.Event
 	case *wire.SettledEntry_Held:
 		mark := wire.GetMark(what.Held)
-		e := u.Pending.Get(demes.EventID{Device: mark.Device, Seq: mark.Seq})
+		e := u.s.Pending().Get(demes.EventID{Device: mark.Device, Seq: mark.Seq})
 		if e == nil || e.Hash != mark.Hash {
 			return s, fmt.Errorf("event %s/%d is not held: %w", mark.Device.Short(), mark.Seq, wire.ErrInvalid)
 		}
@@ -188,19 +190,30 @@ func (u *catchUp) open(entry *wire.SettledEntry, o session.Opened) (ledger.Entry
 	return s, nil
 }
 
-// requestMore asks the host for the log; without one, everybody who has settled more.
-func (u *catchUp) requestMore() {
-	if u.askAt <= u.Now.Mono {
-		u.askAt = u.Now.Mono + session.AskAgain
+// RequestMore asks the host for the log; without one, everybody who has settled more.
+func (u *catchUp) RequestMore() {
+	if u.askAt <= u.s.Now().Mono {
+		u.askAt = u.s.Now().Mono + session.AskAgain
 	}
-	if host, known := u.CurrentHost(); known && host != u.Self && !u.Moving {
+	if host, known := u.s.CurrentHost(); known && host != u.s.Self() && !u.s.Moving() {
 		if !u.requestHost(host) {
 			return
 		}
 	}
-	for _, d := range u.ConnectedPeers() {
-		if u.SettledBy(d) > u.State.Head.Index {
-			u.request(d)
+	for _, d := range u.s.ConnectedPeers() {
+		if u.s.SettledBy(d) > u.s.State().Head.Index {
+			u.Request(d)
 		}
 	}
+}
+
+// RequestAt returns when RequestMore is due, in Mono ms; 0: nobody has settled more than this device.
+func (u *catchUp) RequestAt() int64 {
+	switch {
+	case u.s.Behind():
+		return max(u.askAt, 1)
+	case u.s.Lag(u.s.Self()) > 0 && u.s.FurtherThan(u.s.State().Head.Index): // Raft should bring it
+		return u.s.Log().MovedAt() + session.StuckAfter
+	}
+	return 0
 }

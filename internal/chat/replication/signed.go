@@ -1,4 +1,4 @@
-package chat
+package replication
 
 import (
 	"slices"
@@ -21,7 +21,7 @@ func (u *catchUp) readSigned(m *wire.SignedHead) signedHead {
 	if m == nil {
 		return signedHead{}
 	}
-	head, host, err := wire.OpenHead(m, u.ChatID)
+	head, host, err := wire.OpenHead(m, u.s.ChatID())
 	if err != nil {
 		return signedHead{}
 	}

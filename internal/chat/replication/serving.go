@@ -1,4 +1,4 @@
-package chat
+package replication
 
 import (
 	"fmt"
@@ -11,12 +11,12 @@ import (
 	"github.com/demes-chat/demes/internal/wire"
 )
 
-// tellGone answers a device that was removed while it was away. It also says what this device
+// TellGone answers a device that was removed while it was away. It also says what this device
 // remembers of it: if somebody has let it in again since, it may have nobody else to ask.
-func (v *serving) tellGone(from demes.DeviceID, f *wire.Frame) error {
+func (v *serving) TellGone(from demes.DeviceID, f *wire.Frame) error {
 	err := v.tellRemoval(from, f)
 	if m := f.GetHave(); m != nil && !m.GetAnswer() {
-		v.Send(from, &wire.Frame{Kind: &wire.Frame_Have{Have: &wire.Have{Answer: true, Remembered: v.State.Gone[from].LastSeq, Version: v.OwnVersion()}}})
+		v.s.Send(from, &wire.Frame{Kind: &wire.Frame_Have{Have: &wire.Have{Answer: true, Remembered: v.s.State().Gone[from].LastSeq, Version: v.s.OwnVersion()}}})
 	}
 	return err
 }
@@ -25,33 +25,33 @@ func (v *serving) tellGone(from demes.DeviceID, f *wire.Frame) error {
 // ever.
 func (v *serving) tellRemoval(from demes.DeviceID, f *wire.Frame) error {
 	if m := f.GetHave(); m != nil {
-		v.Peer(from).Head = wire.GetHead(m.GetHead())
+		v.s.Peer(from).NoteLastHead(wire.GetHead(m.GetHead()))
 	}
-	next, last := max(v.SettledBy(from)+1, f.GetFetch().GetFrom()), v.State.Gone[from].Index
-	if next > last || next < v.Log.First {
+	next, last := max(v.s.SettledBy(from)+1, f.GetFetch().GetFrom()), v.s.State().Gone[from].Index
+	if next > last || next < v.s.Log().First() {
 		return nil
 	}
-	entries, err := v.Config.Log.Settled(v.ChatID, next, wire.MaxBatch)
+	entries, err := v.s.Store().Settled(v.s.ChatID(), next, wire.MaxBatch)
 	if err != nil {
 		return fmt.Errorf("tell %s that it is removed: %w", from.Short(), err)
 	}
-	if v.Departed(from) && f.GetLine() != v.State.Head.Line { // it takes no entries of this line, but it takes events
+	if v.s.Departed(from) && f.GetLine() != v.s.State().Head.Line { // it takes no entries of this line, but it takes events
 		var events []*demes.Event
 		for _, entry := range entries {
-			if entry.Event != nil && entry.Index <= min(v.LeftAt(from), v.Log.Durable) {
+			if entry.Event != nil && entry.Index <= min(v.s.LeftAt(from), v.s.Log().Durable()) {
 				events = append(events, entry.Event)
 			}
 		}
-		v.SendEvents(from, events)
+		v.s.SendEvents(from, events)
 	}
-	answer := &wire.Settled{From: next, Head: wire.PutHead(demes.Head{Line: v.State.Head.Line, Index: last}), Answer: true}
+	answer := &wire.Settled{From: next, Head: wire.PutHead(demes.Head{Line: v.s.State().Head.Line, Index: last}), Answer: true}
 	for _, entry := range entries {
-		if entry.Index <= min(last, v.Log.Durable) {
+		if entry.Index <= min(last, v.s.Log().Durable()) {
 			answer.Entries = append(answer.Entries, session.PutEntry(entry, false))
 			answer.Last = entry.Index == last
 		}
 	}
-	v.Send(from, &wire.Frame{Kind: &wire.Frame_Settled{Settled: answer}})
+	v.s.Send(from, &wire.Frame{Kind: &wire.Frame_Settled{Settled: answer}})
 	return nil
 }
 
@@ -67,36 +67,36 @@ func (v *serving) push(to demes.DeviceID, theirs map[demes.DeviceID]uint64) {
 		}
 		return size <= PushBytes
 	}
-	if _, known := v.CurrentHost(); !known {
+	if _, known := v.s.CurrentHost(); !known {
 		for _, e := range v.settledAfter(to) {
 			if !add(e) {
 				break
 			}
 		}
 	}
-	if size <= PushBytes && v.Pending.Len() > 0 {
-		for _, e := range v.Pending.InOrder() {
+	if size <= PushBytes && v.s.Pending().Len() > 0 {
+		for _, e := range v.s.Pending().InOrder() {
 			if !add(e) {
 				break
 			}
 		}
 	}
-	v.SendEvents(to, lacking)
+	v.s.SendEvents(to, lacking)
 }
 
 // settledAfter lists events that this device has settled and another one has not, about
 // wire.MaxBatch bytes of them.
 func (v *serving) settledAfter(to demes.DeviceID) (out []*demes.Event) {
-	from := v.SettledBy(to) + 1
-	if came, ok := v.State.CameAt(to); ok {
+	from := v.s.SettledBy(to) + 1
+	if came, ok := v.s.State().CameAt(to); ok {
 		from = max(from, came)
 	}
-	if from > v.Log.Durable || from < v.Log.First {
+	if from > v.s.Log().Durable() || from < v.s.Log().First() {
 		return nil
 	}
-	entries, err := v.Config.Log.Settled(v.ChatID, from, wire.MaxBatch)
+	entries, err := v.s.Store().Settled(v.s.ChatID(), from, wire.MaxBatch)
 	if err != nil {
-		return nil // the disk says so to its user elsewhere; the other asks again
+		return nil
 	}
 	for _, entry := range entries {
 		if entry.Event != nil {
@@ -110,67 +110,67 @@ func (v *serving) settledAfter(to demes.DeviceID) (out []*demes.Event) {
 // while it stores one, it can check the next.
 const rangesAhead = 2
 
-// answerFetch sends ranges of the settled log. It keeps rangesAhead of them on their way: a device
+// AnswerFetch sends ranges of the settled log. It keeps rangesAhead of them on their way: a device
 // that has the first of them asks for the next, and is sent one more. Whoever has reached the end of
 // the log is sent new entries from then on.
-func (v *serving) answerFetch(from demes.DeviceID, m *wire.Fetch) error {
-	came, ok := v.State.CameAt(from)
+func (v *serving) AnswerFetch(from demes.DeviceID, m *wire.Fetch) error {
+	came, ok := v.s.State().CameAt(from)
 	if !ok || m.GetFrom() == 0 {
 		return fmt.Errorf("fetch of %s from %d: %w", from.Short(), m.GetFrom(), wire.ErrInvalid)
 	}
 	if m.GetFrom() < came { // it left and came back, and has forgotten that
-		v.Send(from, &wire.Frame{Kind: &wire.Frame_Settled{Settled: &wire.Settled{From: came, Head: wire.PutHead(v.State.Head), Answer: true}}})
+		v.s.Send(from, &wire.Frame{Kind: &wire.Frame_Settled{Settled: &wire.Settled{From: came, Head: wire.PutHead(v.s.State().Head), Answer: true}}})
 		return nil
 	}
-	if m.GetFrom() < v.Log.First || m.GetFrom() > v.State.Head.Index+1 {
+	if m.GetFrom() < v.s.Log().First() || m.GetFrom() > v.s.State().Head.Index+1 {
 		return nil // this device joined later, or is behind: somebody else has it
 	}
-	p := v.Peer(from)
+	p := v.peers.Of(from)
 	next := m.GetFrom()
-	if len(p.Ranges) > 1 && next == p.Ranges[0]+1 { // it has the first of them
-		p.Ranges = p.Ranges[1:]
-		next = p.Ranges[len(p.Ranges)-1] + 1
+	if len(p.ranges) > 1 && next == p.ranges[0]+1 { // it has the first of them
+		p.ranges = p.ranges[1:]
+		next = p.ranges[len(p.ranges)-1] + 1
 	} else {
-		p.Ranges = nil
+		p.ranges = nil
 	}
-	for len(p.Ranges) < rangesAhead {
-		if len(p.Ranges) > 0 && next > v.Log.Durable {
+	for len(p.ranges) < rangesAhead {
+		if len(p.ranges) > 0 && next > v.s.Log().Durable() {
 			break // it has been sent everything
 		}
 		end, err := v.sendRange(from, next)
 		if err != nil {
 			return fmt.Errorf("answer fetch: %w", err)
 		}
-		p.Ranges, next = append(p.Ranges, end), end+1
+		p.ranges, next = append(p.ranges, end), end+1
 	}
 	return nil
 }
 
 // sendRange sends a device entries of the settled log, and returns the index of the last one.
 func (v *serving) sendRange(to demes.DeviceID, first uint64) (end uint64, err error) {
-	entries, err := v.Config.Log.Settled(v.ChatID, first, wire.MaxBatch)
+	entries, err := v.s.Store().Settled(v.s.ChatID(), first, wire.MaxBatch)
 	if err != nil {
 		return 0, err
 	}
-	answer := &wire.Settled{From: first, Head: wire.PutHead(v.State.Head), Answer: true}
-	answer.Term = v.HostTerm()
-	if v.IsKeeper() {
+	answer := &wire.Settled{From: first, Head: wire.PutHead(v.s.State().Head), Answer: true}
+	answer.Term = v.s.HostTerm()
+	if v.s.IsKeeper() {
 		answer.Signed = v.audit.Signed()
 	}
 	end = first - 1
 	for _, entry := range entries {
-		if entry.Index > v.Log.Durable {
+		if entry.Index > v.s.Log().Durable() {
 			break
 		}
 		answer.Entries = append(answer.Entries, session.PutEntry(entry, false))
 		end = entry.Index
 	}
-	answer.Last = end >= v.Log.Durable
+	answer.Last = end >= v.s.Log().Durable()
 	if answer.Last {
-		p := v.Peer(to)
-		p.Live, p.Cursor = true, end
+		p := v.peers.Of(to)
+		p.live, p.cursor = true, end
 	}
-	v.Send(to, &wire.Frame{Kind: &wire.Frame_Settled{Settled: answer}})
+	v.s.Send(to, &wire.Frame{Kind: &wire.Frame_Settled{Settled: answer}})
 	return end, nil
 }
 
@@ -182,7 +182,8 @@ const (
 
 // serving sends events and settled entries to the members that lack them.
 type serving struct {
-	*session.Session
+	s        *session.Session
+	peers    session.PerPeer[progress]
 	audit    *audit.Audit
 	fresh    []journal.Entry // consumed this turn
 	spread   []spread        // held for the first time this turn
@@ -201,8 +202,8 @@ type spread struct {
 // of two.
 const withholdFor = 25
 
-// withheldUntil returns when withheld events have to be sent, in Mono ms; 0: there are none.
-func (v *serving) withheldUntil() int64 {
+// RelayAt returns when Relay has to send withheld events, in Mono ms; 0: there are none.
+func (v *serving) RelayAt() int64 {
 	if len(v.withheld) == 0 {
 		return 0
 	}
@@ -212,13 +213,13 @@ func (v *serving) withheldUntil() int64 {
 // takeNews returns the events to send on now. If they may wait, that is none until the oldest one
 // has waited long enough, or they fill a frame.
 func (v *serving) takeNews(mayWait bool) []spread {
-	v.withheld = slices.DeleteFunc(v.withheld, func(n spread) bool { return v.Pending.Get(n.event.ID) == nil })
+	v.withheld = slices.DeleteFunc(v.withheld, func(n spread) bool { return v.s.Pending().Get(n.event.ID) == nil })
 	v.withheld = append(v.withheld, v.spread...)
 	size := 0
 	for _, n := range v.withheld {
 		size += n.event.Size()
 	}
-	if mayWait && size < wire.MaxBatch && v.Now.Mono < v.withheldUntil() {
+	if mayWait && size < wire.MaxBatch && v.s.Now().Mono < v.RelayAt() {
 		return nil
 	}
 	news := v.withheld
@@ -226,24 +227,24 @@ func (v *serving) takeNews(mayWait bool) []spread {
 	return news
 }
 
-// relay sends on what was accepted and settled in this turn. large says whether the chat is large.
-func (v *serving) relay(large bool) {
-	fresh, news := v.fresh, v.takeNews(large && v.Raft.IsHost())
+// Relay sends on what was accepted and settled in this turn. large says whether the chat is large.
+func (v *serving) Relay(large bool) {
+	fresh, news := v.fresh, v.takeNews(large && v.s.Raft().IsHost())
 	v.fresh, v.spread = nil, nil
 	if len(fresh) == 0 && len(news) == 0 {
 		return
 	}
 	v.sendOwn(news)
-	if v.Raft.IsHost() {
-		for _, d := range v.ConnectedPeers() {
-			if !v.Raft.Group.Serves(d) || v.Peers[d].LostVote {
+	if v.s.Raft().IsHost() {
+		for _, d := range v.s.ConnectedPeers() {
+			if !v.s.Raft().Group().Serves(d) || v.s.Peers()[d].LostVote() {
 				v.serve(d, fresh, news)
 			}
 		}
 		v.dismiss(fresh)
 		return
 	}
-	if v.Mode == demes.ModeProvisional {
+	if v.s.Mode() == demes.ModeProvisional {
 		v.passOn(news)
 	}
 }
@@ -251,15 +252,15 @@ func (v *serving) relay(large bool) {
 // dismiss sends devices that were just removed the entry that says so. Nobody listens to
 // them any more, and they would wait for ever.
 func (v *serving) dismiss(fresh []journal.Entry) {
-	for _, d := range demes.SortedDevices(v.Peers) {
-		p := v.Peers[d]
-		if v.State.Includes(d) {
-			p.ToldRemoved = false // it may have been connected before it joined
-		} else if len(fresh) > 0 && p.Connected && !p.ToldRemoved {
-			p.ToldRemoved = true
-			p.Live, p.Cursor = true, fresh[0].Index-1 // a council's member has the rest by Raft
+	for _, d := range demes.SortedDevices(v.s.Peers()) {
+		p := v.peers.Of(d)
+		if v.s.State().Includes(d) {
+			p.toldRemoved = false // it may have been connected before it joined
+		} else if len(fresh) > 0 && v.s.IsConnected(d) && !p.toldRemoved {
+			p.toldRemoved = true
+			p.live, p.cursor = true, fresh[0].Index-1 // a council's member has the rest by Raft
 			v.serve(d, fresh, nil)
-			p.Live = false
+			p.live = false
 		}
 	}
 }
@@ -267,46 +268,51 @@ func (v *serving) dismiss(fresh []journal.Entry) {
 // serve streams to one subscriber: events as soon as they are accepted, then their place
 // in the order (docs/protocol.md#subscribe).
 func (v *serving) serve(to demes.DeviceID, fresh []journal.Entry, news []spread) {
-	p := v.Peers[to]
+	peer, p := v.s.Peers()[to], v.peers.Of(to)
 	var events []*demes.Event
 	for _, n := range news {
-		if n.from != to && n.event.ID.Device != to && p.Holds[n.event.ID.Device] < n.event.ID.Seq {
+		if v.lacks(to, n) {
 			events = append(events, n.event)
-			p.NoteHeld(n.event.ID)
+			peer.NoteHeld(n.event.ID)
 		}
 	}
-	v.SendEvents(to, events)
+	v.s.SendEvents(to, events)
 	if len(fresh) == 0 {
 		return
 	}
-	if !p.Live || p.Cursor+1 != fresh[0].Index {
+	if !p.live || p.cursor+1 != fresh[0].Index {
 		v.bringUp(to)
 	}
-	if !p.Live || p.Cursor+1 != fresh[0].Index {
-		p.Live = false // it asks for the rest when it hears of it
-		if p.CompareAt == 0 {
-			p.CompareAt = v.Now.Mono + v.Config.Timing.Resend
-		}
+	if !p.live || p.cursor+1 != fresh[0].Index {
+		p.live = false // it asks for the rest when it hears of it
+		p.compareBy(v.s.Now().Mono + v.s.Config().Timing.Resend)
 		return
 	}
-	frame := &wire.Settled{Term: v.HostTerm(), From: fresh[0].Index, Head: wire.PutHead(v.Log.Synced), Last: true}
+	frame := &wire.Settled{Term: v.s.HostTerm(), From: fresh[0].Index, Head: wire.PutHead(v.s.Log().Synced()), Last: true}
 	for _, entry := range fresh {
-		bare := entry.Event != nil && p.Holds[entry.Event.ID.Device] >= entry.Event.ID.Seq
+		bare := entry.Event != nil && peer.Holds()[entry.Event.ID.Device] >= entry.Event.ID.Seq
 		frame.Entries = append(frame.Entries, session.PutEntry(entry, bare))
-		p.Cursor = entry.Index
+		p.cursor = entry.Index
 	}
-	v.SendWhen(session.AtOnce, to, &wire.Frame{Kind: &wire.Frame_Settled{Settled: frame}})
+	v.s.SendWhen(session.AtOnce, to, &wire.Frame{Kind: &wire.Frame_Settled{Settled: frame}})
+}
+
+// lacks reports whether a device may lack an event that is new here.
+func (v *serving) lacks(d demes.DeviceID, n spread) bool {
+	id := n.event.ID
+	return n.from != d && id.Device != d && v.s.Peers()[d].Holds()[id.Device] < id.Seq
 }
 
 // bringUp sends a device that has just lost its vote, or has just joined, the entries
 // that it lacks, without being asked. Until now Raft brought them.
 func (v *serving) bringUp(to demes.DeviceID) {
-	p, next := v.Peers[to], v.SettledBy(to)+1
-	if !v.SameLine(to) || p.Head.Index == 0 || next+BringMost < v.State.Head.Index || v.Now.Mono-p.BroughtAt < v.Config.Timing.Resend {
+	p, next := v.peers.Of(to), v.s.SettledBy(to)+1
+	knowsWhere, isNear := v.s.SameLine(to) && v.s.Peers()[to].Head().Index != 0, next+BringMost >= v.s.State().Head.Index
+	if justSent := v.s.Now().Mono-p.broughtAt < v.s.Config().Timing.Resend; !knowsWhere || !isNear || justSent {
 		return
 	}
-	p.BroughtAt = v.Now.Mono
-	_ = v.answerFetch(to, &wire.Fetch{From: next}) // if it cannot be read, the device asks
+	p.broughtAt = v.s.Now().Mono
+	_ = v.AnswerFetch(to, &wire.Fetch{From: next}) // if it cannot be read, the device asks
 }
 
 // sendOwn sends this device's new events to the host and to the next two in line, who keep
@@ -314,15 +320,15 @@ func (v *serving) bringUp(to demes.DeviceID) {
 func (v *serving) sendOwn(news []spread) {
 	var own []*demes.Event
 	for _, n := range news {
-		if n.from == v.Self {
+		if n.from == v.s.Self() {
 			own = append(own, n.event)
 		}
 	}
 	if len(own) == 0 {
 		return
 	}
-	for _, d := range v.Targets() {
-		v.SendEvents(d, own)
+	for _, d := range v.s.Targets() {
+		v.s.SendEvents(d, own)
 	}
 }
 
@@ -330,22 +336,21 @@ func (v *serving) sendOwn(news []spread) {
 // sends to everybody, and so does a keeper. The others send to whoever they consider it, and
 // to the keepers (docs/protocol.md#provisional).
 func (v *serving) passOn(news []spread) {
-	best, _ := v.BestReachable()
-	to := append(v.ConnectedKeepers(), best)
-	if best == v.Self || v.IsKeeper() {
-		to = v.ConnectedPeers()
+	best, _ := v.s.BestReachable()
+	to := append(v.s.ConnectedKeepers(), best)
+	if best == v.s.Self() || v.s.IsKeeper() {
+		to = v.s.ConnectedPeers()
 	}
 	for _, d := range to {
-		if d == v.Self || !v.IsConnected(d) {
+		if d == v.s.Self() || !v.s.IsConnected(d) {
 			continue
 		}
-		p := v.Peers[d]
 		var events []*demes.Event
 		for _, n := range news {
-			if n.from != d && n.event.ID.Device != d && p.Holds[n.event.ID.Device] < n.event.ID.Seq {
+			if v.lacks(d, n) {
 				events = append(events, n.event)
 			}
 		}
-		v.SendEvents(d, events)
+		v.s.SendEvents(d, events)
 	}
 }

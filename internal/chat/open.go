@@ -1,0 +1,209 @@
+package chat
+
+import (
+	"crypto/ed25519"
+	"errors"
+	"fmt"
+
+	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/chat/contents"
+	"github.com/demes-chat/demes/internal/chat/lines"
+	"github.com/demes-chat/demes/internal/chat/session"
+	"github.com/demes-chat/demes/internal/journal"
+	"github.com/demes-chat/demes/internal/ledger"
+	"github.com/demes-chat/demes/internal/planted"
+	"github.com/demes-chat/demes/internal/wire"
+	"github.com/demes-chat/demes/mls"
+)
+
+// Create makes a new chat in its lobby; this device is its founder and host.
+func Create(cfg session.Config, now demes.Now, title, name string, nonce [16]byte, addresses []string) (*Chat, error) {
+	if title != "" && !wire.ValidTitle(title) || !wire.ValidName(name) {
+		return nil, demes.Problem(demes.CodeBadInput, "The title or the name cannot be used",
+			fmt.Sprintf("A title has at most %d characters and a name 1 to %d, on one line.", demes.MaxTitle, demes.MaxName))
+	}
+	self := demes.DeviceID(cfg.Key.Public().(ed25519.PublicKey))
+	if cfg.Suite == 0 {
+		cfg.Suite = mls.XWing
+	}
+	c := newChat(cfg, now, ledger.New(demes.ChatID{}))
+	info, err := c.keys.FoundGroup(cfg.Suite, nonce[:])
+	if err != nil {
+		return nil, fmt.Errorf("found chat: %w", err)
+	}
+	payload := wire.Marshal(&wire.Found{
+		Format: ledger.Format, Title: title, Suite: uint32(cfg.Suite), Cert: cfg.Cert, Name: name, Nonce: nonce[:], Mls: info, Addresses: addresses,
+	})
+	e := wire.Seal(cfg.Key, wire.Draft{
+		ID: demes.EventID{Device: self, Seq: 1}, Kind: demes.KindFound, Lamport: 1, SentAt: now.Wall, Payload: payload,
+	})
+	c.owner.SetID(e.Chat)
+	c.MarkChecked()
+	c.State().Council = []demes.DeviceID{self}
+	c.Batch().Events = append(c.Batch().Events, e)
+	if out := c.apply(ledger.Entry{LogMs: now.Wall, Event: e}); out != ledger.Consumed {
+		return nil, demes.Problem(demes.CodeInternal, "The chat could not be founded", "Try another title.")
+	}
+	c.owner.SetFound(wire.PutEvent(e))
+	c.changes.Begin()
+	c.snapshots.saveState(true)
+	c.voting.EnterLine(nil, true)
+	c.MakeStrict()
+	return c, nil
+}
+
+// Enter starts a chat that this device has just joined, from a base that CheckBase
+// accepted. secrets belong to the key package in its join request.
+func Enter(cfg session.Config, now demes.Now, base *wire.Base, secrets *mls.KeyPackageSecrets) (*Chat, error) {
+	if err := checkRules(base.GetState(), cfg); err != nil {
+		return nil, err
+	}
+	fold, err := ledger.Decode(base.GetState(), base.GetTree(), true)
+	if err != nil {
+		return nil, fmt.Errorf("enter chat: %w", err)
+	}
+	if fold.FirstRelease() { // nobody hosts such a line, and a liar must not switch on its rules
+		return nil, wire.ErrFirstRelease
+	}
+	c := newChat(cfg, now, fold)
+	if m := fold.Members[c.Self()]; m == nil || m.LastSeq == 0 {
+		c.MarkChecked() // it has written nothing that anyone could remember
+	}
+	c.owner.SetFound(base.GetFound())
+	if _, err := c.Lines().Merge(c.ChatID(), base.GetLines(), lines.Anyone); err != nil {
+		return nil, fmt.Errorf("enter chat: %w", err)
+	}
+	title, err := contents.OpenTitle(c.ChatID(), base.GetTitle())
+	if err != nil {
+		return nil, fmt.Errorf("enter chat: %w", err)
+	}
+	c.contents.SetTitle(title)
+	c.contents.LowerTitle(fold.Head.Index) // it may have changed after the state of the base
+	c.keys.EnterGroup(base, secrets)
+	c.outbox.MarkRead(base.GetRead())
+	c.membership.KeepAdmission(base.GetAdmission())
+	c.membership.TakeRemovals(base.GetRemovals())
+	c.owner.BeginAfter(fold.Head)
+	c.owner.NoteLoaded()
+	if len(c.Lines().Known) > 0 {
+		c.recovery.TakeStand()
+	}
+	c.Put("lines", wire.Marshal(c.Lines().Wire()))
+	c.Put("left", nil)
+	c.keys.PlanRefresh()
+	c.Put("first", wire.Marshal(wire.PutHead(fold.Head)))
+	c.changes.Begin()
+	c.contents.BeginSchedule()
+	c.history.Begin()
+	c.snapshots.saveState(true)
+	c.setPhase()
+	c.voting.EnterLine(nil, false)
+	c.MakeStrict()
+	return c.ifReadable()
+}
+
+// Open loads a chat after a restart.
+func Open(cfg session.Config, now demes.Now, saved *journal.Saved) (*Chat, error) {
+	old := isFirstRelease(saved)
+	if old {
+		if err := upgradeValues(saved.Values); err != nil {
+			return nil, fmt.Errorf("open chat of the first release: %w", err)
+		}
+	}
+	state := &wire.State{}
+	if err := wire.Unmarshal(saved.Values["fold"], state); err != nil {
+		return nil, fmt.Errorf("open chat: %w", err)
+	}
+	if err := checkRules(state, cfg); err != nil {
+		return nil, err
+	}
+	fold, err := ledger.Decode(state, saved.Values["tree"], true)
+	if err != nil {
+		return nil, fmt.Errorf("open chat: %w", err)
+	}
+	c := newChat(cfg, now, fold)
+	c.snapshots.treeIsSaved()
+	if err := c.readValues(saved.Values); err != nil {
+		return nil, fmt.Errorf("open chat: %w", err)
+	}
+	if !cfg.Planted.Has(planted.Rewind) {
+		if err := c.snapshots.replay(); err != nil {
+			return nil, fmt.Errorf("open chat: %w", err)
+		}
+		c.owner.NoteLoaded()
+	}
+	if err := c.restoreRoster(saved.Values); err != nil {
+		return nil, fmt.Errorf("open chat: %w", err)
+	}
+	if err := c.RestoreMarks(saved.Values); err != nil {
+		return nil, fmt.Errorf("open chat: %w", err)
+	}
+	if c.Config().Planted.Has(planted.Forget) {
+		saved.Tail, saved.Outbox = nil, nil
+	}
+	held := c.contents.RestoreAside(saved.Values, saved.Tail)
+	c.Pending().Restore(c.State(), held)
+	c.setAsideRefused(held, c.contents.HadSettled) // a device that is out cannot restore its own events
+	c.outbox.Load(saved.Outbox)
+	c.outbox.Restore()
+	if !old {
+		c.keys.Load(saved)
+	} else if err := c.upgrade(saved); err != nil {
+		return nil, fmt.Errorf("open chat of the first release: %w", err)
+	}
+	c.keys.PlanRefresh()
+	if err := c.contents.Restore(saved.Values); err != nil {
+		return nil, fmt.Errorf("open chat: %w", err)
+	}
+	if err := c.history.Restore(saved.Values); err != nil {
+		return nil, fmt.Errorf("open chat: %w", err)
+	}
+	if err := c.restoreChanges(saved.Values); err != nil {
+		return nil, fmt.Errorf("open chat: %w", err)
+	}
+	if err := c.RestoreVersions(saved.Values); err != nil {
+		return nil, fmt.Errorf("open chat: %w", err)
+	}
+	c.reviewOwnVersion()
+	if c.isAlone() || c.IsKeeper() {
+		c.MarkChecked()
+	}
+	if err := c.audit.Restore(saved.Values["signed"]); err != nil {
+		return nil, fmt.Errorf("open chat: %w", err)
+	}
+	c.setPhase()
+	if c.State().IsMember(c.Self()) && !old { // who left votes on until it is replaced
+		c.voting.EnterLine(saved, false)
+	}
+	c.resumeDelete(saved.Values)
+	return c.ifReadable()
+}
+
+// ifReadable returns the chat, unless the store could not be read while it was set up.
+func (c *Chat) ifReadable() (*Chat, error) {
+	if err := c.Err(); err != nil {
+		return nil, err
+	}
+	return c, nil
+}
+
+// restoreChanges loads the changes. Those of a chat that an older release has stored are read from its log, once.
+func (c *Chat) restoreChanges(values map[string][]byte) error {
+	if c.changes.Restore(values) {
+		return nil
+	}
+	start, err := c.snapshots.earliest()
+	if err != nil {
+		return err
+	}
+	return c.changes.Rebuild(start)
+}
+
+func (c *Chat) readValues(values map[string][]byte) error {
+	c.voting.Restore(values)
+	c.snapshots.readStarts(values)
+	c.shelf.restore(values)
+	c.outbox.RestoreRead(values)
+	c.final = readFinal(values["final.indices"])
+	return errors.Join(c.owner.Restore(values), c.contents.RestoreTitle(values), c.membership.Restore(values))
+}

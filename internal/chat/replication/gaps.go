@@ -1,0 +1,50 @@
+package replication
+
+import (
+	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/chat/session"
+)
+
+// gaps asks for what events need that came before it. Usually that is on its way already, over
+// another connection, so this device waits a moment.
+type gaps struct {
+	s     *session.Session
+	from  map[demes.DeviceID]bool // who sent such events
+	wait  int64                   // ms until they are asked again
+	askAt int64                   // Mono ms
+}
+
+// NoteGap notes that a device has sent an event without something that it needs.
+func (g *gaps) NoteGap(from demes.DeviceID) {
+	if len(g.from) == 0 {
+		g.wait = g.s.Config().Timing.Resend
+		g.askAt = g.s.Now().Mono + g.wait
+	}
+	g.from[from] = true
+}
+
+// ReviewGaps notes when nothing is missing any more.
+func (g *gaps) ReviewGaps() {
+	if len(g.s.Pending().Buffered) == 0 {
+		clear(g.from)
+	}
+}
+
+// GapsAt returns when to ask, in Mono ms; 0: nothing is missing.
+func (g *gaps) GapsAt() int64 {
+	if len(g.from) == 0 {
+		return 0
+	}
+	return g.askAt
+}
+
+// RepairGaps tells those who sent the events what is here, and so what is not.
+func (g *gaps) RepairGaps() {
+	for _, d := range demes.SortedDevices(g.from) {
+		if g.s.IsConnected(d) {
+			g.s.SendHave(d, false)
+		}
+	}
+	g.wait = min(2*g.wait, g.s.Config().Timing.ResendMost)
+	g.askAt = g.s.Now().Mono + g.wait
+}

@@ -1,0 +1,114 @@
+// Package replication brings events and the settled log to the members that lack them, and fetches what
+// this device lacks.
+//
+// Its one idea: any frame may be lost, so devices compare version vectors and send the difference
+// (docs/protocol.md#subscribe). Each file has one exchange:
+//
+//	serving.go   sending on what is new, and answering fetches
+//	catchup.go   fetching the settled log; chain.go and signed.go prove it if it is not the host's word
+//	compare.go   comparing version vectors
+//	receipts.go  acknowledging events
+//	retry.go     sending again what the host has not acknowledged
+//	gaps.go      asking for what an event needs that came before it
+//
+// The caller reports what is Accepted and Settled, and calls Relay and SendReceipts in each turn.
+package replication
+
+import (
+	"cmp"
+
+	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/chat/audit"
+	"github.com/demes-chat/demes/internal/chat/history"
+	"github.com/demes-chat/demes/internal/chat/keys"
+	"github.com/demes-chat/demes/internal/chat/recovery"
+	"github.com/demes-chat/demes/internal/chat/session"
+	"github.com/demes-chat/demes/internal/journal"
+	"github.com/demes-chat/demes/internal/ledger"
+)
+
+// Replication is this device's exchange of events and entries with the others.
+type Replication struct {
+	s *session.Session
+	*catchUp
+	*serving
+	*receipts
+	*gaps
+	peers session.PerPeer[progress]
+	retry retry
+}
+
+// progress is how far the exchange with one device has come. Times are Mono ms; 0 means never.
+type progress struct {
+	cursor      uint64   // settled entries up to this index were sent to it, in order
+	live        bool     // it gets entries as they settle
+	ranges      []uint64 // of the settled log that are on their way to it: the last index of each
+	broughtAt   int64    // when it was last sent settled entries without asking
+	toldRemoved bool     // it was sent the entry that removes it
+	fetchAt     int64    // when it was last asked for settled entries; 0: ask at once
+	fetchFrom   uint64   // from which index on
+	distrusted  bool     // it told an order that proved wrong: no order is taken from it again
+	compareAt   int64    // when to compare version vectors again; 0: no need
+}
+
+// compareBy plans a comparison, unless one is planned.
+func (p *progress) compareBy(at int64) { p.compareAt = cmp.Or(p.compareAt, at) }
+
+// New returns the replication part of a chat. apply applies the next entry of the order.
+func New(s *session.Session, past *history.History, a *audit.Audit, k *keys.Keys, r *recovery.Recovery, apply func(ledger.Entry) ledger.Outcome) *Replication {
+	peers := session.NewPerPeer[progress](s)
+	return &Replication{
+		s: s, peers: peers,
+		catchUp:  &catchUp{s: s, peers: peers, history: past, audit: a, keys: k, recovery: r, apply: apply},
+		serving:  &serving{s: s, peers: peers, audit: a},
+		receipts: &receipts{s: s, owed: map[demes.DeviceID]map[demes.DeviceID]bool{}},
+		gaps:     &gaps{s: s, from: map[demes.DeviceID]bool{}},
+	}
+}
+
+// Accepted takes an event that is pending for the first time, and who sent it.
+func (r *Replication) Accepted(e *demes.Event, from demes.DeviceID) {
+	if wait := r.s.Config().Timing.Resend; r.retry.at == 0 {
+		r.retry = retry{at: r.s.Now().Mono + wait, wait: wait}
+	}
+	r.spread = append(r.spread, spread{event: e, from: from, at: r.s.Now().Mono})
+}
+
+// Settled takes an entry that has just been applied.
+func (r *Replication) Settled(entry journal.Entry) { r.fresh = append(r.fresh, entry) }
+
+// Unsettle forgets the entries of this turn: the log was taken back.
+func (r *Replication) Unsettle() { r.fresh = nil }
+
+// Push sends a device the pending events that it is not known to have.
+func (r *Replication) Push(to demes.DeviceID) { r.push(to, r.s.Peer(to).Holds()) }
+
+// Connected begins the exchange with a device anew.
+func (r *Replication) Connected(d demes.DeviceID) {
+	p := r.peers.Of(d)
+	p.toldRemoved, p.live, p.cursor, p.fetchAt, p.ranges = false, false, 0, 0, nil
+}
+
+// Unsubscribe stops sending a device entries as they settle: it is gone, or in another line.
+func (r *Replication) Unsubscribe(d demes.DeviceID) { r.peers.Of(d).live = false }
+
+// Dropped notes that a frame to a device was not sent. Comparing shows what it lacks.
+func (r *Replication) Dropped(d demes.DeviceID) {
+	p := r.peers.Of(d)
+	p.live, p.compareAt = false, r.s.Now().Mono+r.s.Config().Timing.Resend
+}
+
+// GreetHost asks a new host what it has. It may have answered before its word on the order counted.
+func (r *Replication) GreetHost(host demes.DeviceID) {
+	r.peers.Of(host).fetchAt = 0
+	r.s.SendHaveNow(host)
+	r.RetryNow()
+}
+
+// EnterLine forgets what was being fetched and sent in the line that this device has left.
+func (r *Replication) EnterLine() {
+	r.chain, r.proven = nil, nil
+	for _, p := range r.peers.All() {
+		p.live = false
+	}
+}

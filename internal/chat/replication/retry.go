@@ -1,0 +1,41 @@
+package replication
+
+import "github.com/demes-chat/demes"
+
+// retry is when pending events are sent again.
+type retry struct {
+	at   int64 // Mono ms; 0: nothing to send
+	wait int64 // how long this device has waited then, in ms
+}
+
+// RetryAt returns when Retry is due, in Mono ms; 0: never.
+func (r *Replication) RetryAt() int64 { return r.retry.at }
+
+// RetryNow has what the host lacks sent again at once.
+func (r *Replication) RetryNow() { r.retry = retry{at: r.s.Now().Mono} }
+
+// Retry sends the host, or whoever stands in for it, what it is not known to have.
+func (r *Replication) Retry() {
+	r.retry.at = 0
+	if r.s.Pending().Len() == 0 || r.s.Raft().IsHost() || len(r.s.ConnectedPeers()) == 0 {
+		return // a new event, host or connection starts it again
+	}
+	waited, most := r.retry.wait, r.s.Config().Timing.ResendMost
+	r.retry.wait = min(max(2*waited, r.s.Config().Timing.Resend), most)
+	r.retry.at = r.s.Now().Mono + r.retry.wait
+	if r.s.Now().Mono-r.s.Log().MovedAt() < waited && waited < most {
+		return // the host is there, and busy: more to read would not help it
+	}
+	var to []demes.DeviceID
+	if host, known := r.s.CurrentHost(); known {
+		to = append(to, host)
+	} else {
+		best, _ := r.s.BestReachable()
+		to = append(r.s.ConnectedKeepers(), best)
+	}
+	for _, d := range to {
+		if d != r.s.Self() && r.s.IsConnected(d) {
+			r.Push(d)
+		}
+	}
+}

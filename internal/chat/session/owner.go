@@ -1,0 +1,139 @@
+package session
+
+import (
+	"errors"
+
+	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/chat/lines"
+	"github.com/demes-chat/demes/internal/journal"
+	"github.com/demes-chat/demes/internal/ledger"
+	"github.com/demes-chat/demes/internal/wire"
+)
+
+// Owner makes the changes of a Session that no part may make.
+type Owner struct{ s *Session }
+
+// SetNow sets the time of the turn.
+func (o Owner) SetNow(now demes.Now) { o.s.now = now }
+
+// SetID names a chat that is being founded.
+func (o Owner) SetID(id demes.ChatID) { o.s.chatID, o.s.state.Chat = id, id }
+
+// SetFound notes and stores the first event of the chat.
+func (o Owner) SetFound(e *wire.Event) {
+	o.s.found = e
+	o.s.Put("found", wire.Marshal(e))
+}
+
+// SetState replaces the settled state and what is pending.
+func (o Owner) SetState(state *ledger.State, pending *ledger.Pending) {
+	o.s.state, o.s.pending = state, pending
+}
+
+// SetPhase sets the phase of the chat.
+func (o Owner) SetPhase(phase demes.Phase) { o.s.phase = phase }
+
+// SetMode sets the mode of the chat.
+func (o Owner) SetMode(mode demes.Mode) { o.s.mode = mode }
+
+// SetTrouble says why the chat cannot go on here; nil: it can again.
+func (o Owner) SetTrouble(why *demes.ProblemView) { o.s.trouble = why }
+
+// Restore reads after a restart what the session needs before the log is replayed.
+func (o Owner) Restore(values map[string][]byte) error {
+	s, known, first := o.s, &wire.Lines{}, &wire.Head{}
+	s.found = &wire.Event{}
+	if err := errors.Join(wire.Unmarshal(values["found"], s.found), wire.Unmarshal(values["lines"], known), wire.Unmarshal(values["first"], first)); err != nil {
+		return err
+	}
+	s.dismissed, s.lies = len(values[ValueDismissed]) > 0, readLies(values["lies"])
+	o.BeginAfter(wire.GetHead(first))
+	if detail := values[ValueStale]; len(detail) > 0 {
+		s.trouble = OldCopyProblem(string(detail))
+	}
+	_, err := s.lines.Merge(s.chatID, known, lines.Anyone)
+	return err
+}
+
+// TakeOutput returns the output of this turn, and begins the next.
+func (o Owner) TakeOutput() (out Output) {
+	out, o.s.out = o.s.out, Output{}
+	return out
+}
+
+// Postpone makes the batch of the output that was just taken part of the next.
+func (o Owner) Postpone(b *journal.Batch) { o.s.out.Batch = b }
+
+// BeginAfter notes that the log here begins after a head.
+func (o Owner) BeginAfter(base demes.Head) { o.s.log.base, o.s.log.first = base, base.Index+1 }
+
+// NoteSettled notes that the state has just consumed an entry.
+func (o Owner) NoteSettled() {
+	o.s.log.movedAt = o.s.now.Mono
+	o.s.log.remember(o.s.state.Head)
+}
+
+// NoteLoaded notes that the store has the log up to the state, which was just read or received.
+func (o Owner) NoteLoaded() { o.s.log.durable = o.s.state.Head.Index }
+
+// NoteStored notes that the log is stored up to a head.
+func (o Owner) NoteStored(head demes.Head) { o.s.log.durable, o.s.log.safe = head.Index, head }
+
+// NoteSynced notes a head that no power cut takes back.
+func (o Owner) NoteSynced(head demes.Head) { o.s.log.synced = head }
+
+// Connect notes a new connection to a device.
+func (o Owner) Connect(d demes.DeviceID) {
+	p, now := o.s.Peer(d), o.s.now.Mono
+	p.connected, p.since, p.haveAt, p.holds = true, now, now, map[demes.DeviceID]uint64{}
+	p.goodbye, p.silent, p.answered = false, false, false
+}
+
+// Disconnect notes that the connection to a device is lost.
+func (o Owner) Disconnect(d demes.DeviceID) {
+	p := o.s.Peer(d)
+	p.connected, p.silent, p.lostAt = false, false, o.s.now.Mono
+	o.s.NoteHosting(d, nil)
+}
+
+// ForgetGone forgets the peers that are neither in the chat nor connected.
+func (o Owner) ForgetGone() {
+	for d, p := range o.s.peers {
+		if o.s.state.Includes(d) || p.connected {
+			continue
+		}
+		delete(o.s.peers, d)
+		for _, forget := range o.s.forgetters {
+			forget(d)
+		}
+	}
+}
+
+// HostChange says who hosts at the end of a turn.
+type HostChange struct {
+	Host, Last demes.DeviceID // Last is the one that was known before
+	Known      bool
+	New        bool // it is another host, or this device hosts in another term
+}
+
+// TrackHost notes who hosts at the end of a turn, or since when nobody does.
+func (o Owner) TrackHost() HostChange {
+	s, r := o.s, &o.s.raft
+	now := HostChange{Last: r.lastHost}
+	now.Host, now.Known = s.CurrentHost()
+	if s.state.Votes(r.believed) {
+		r.believed = demes.DeviceID{}
+	}
+	r.byOthers = now.Known && !r.knowsHost()
+	switch term := s.HostTerm(); {
+	case now.Known:
+		r.lostAt = 0
+		if now.New = now.Host != r.host || now.Host == s.self && term != r.term; now.New {
+			r.term, r.host, r.lastHost = term, now.Host, now.Host
+		}
+	case r.lostAt == 0:
+		r.lostAt, r.host = s.now.Mono, demes.DeviceID{}
+		s.Notify(Notice{Kind: NoticeElection})
+	}
+	return now
+}
