@@ -16,7 +16,7 @@ import (
 )
 
 // Addresses lists what others can dial, best first: addresses that somebody
-// Observed reached or that are public, ways through other members, the LAN,
+// outside reached or that are public, ways through other members, the LAN,
 // guesses (public as seen by others, never tried), and last this machine
 // itself. At most wire.MaxAddresses.
 func (r *Reach) Addresses() []string {
