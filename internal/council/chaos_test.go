@@ -49,9 +49,9 @@ func (w *world) misfortune(i int) {
 		w.cut[key] = true
 		w.at(2000, func() { delete(w.cut, key) })
 	case r < 86:
-		if host := w.host(); host != nil && host.group.votesAlone() {
+		if host := w.host(); host != nil && host.group.replica.votesAlone() {
 			w.want = func(host *node) []int {
-				if host.group.votesAlone() {
+				if host.group.replica.votesAlone() {
 					return []int{x.n}
 				}
 				return nil
@@ -88,8 +88,8 @@ func (w *world) misfortune(i int) {
 func (x *node) facts() string {
 	g := x.group
 	return fmt.Sprintf("%d up %v: voters %v, outgoing %d, named %v, term %d, last %d, commit %d, applied %d, from %d, suspects %v, campaigns in %d ms, rank %d, %v",
-		x.n, x.up, numbers(g.Voters()), len(g.log.conf.VotersOutgoing), g.council, g.Term(), g.LastIndex(), g.Commit(), g.Applied(), x.disk.from.Index,
-		g.Suspected(), g.election.campaignAt-x.w.now, g.rank(), g.view.state)
+		x.n, x.up, numbers(g.Voters()), len(g.replica.log.conf.VotersOutgoing), g.replica.council, g.Term(), g.LastIndex(), g.Commit(), g.Applied(), x.disk.from.Index,
+		g.Suspected(), g.election.campaignAt-x.w.now, g.election.rank(), g.replica.view.state)
 }
 
 func (w *world) running() (n int) {

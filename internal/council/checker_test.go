@@ -48,7 +48,7 @@ func (c *checker) leads(x *node) {
 	c.leaders[term] = x.n
 	if key := [2]uint64{uint64(x.n), term}; !c.led[key] {
 		c.led[key] = true
-		if x.group.LastIndex() < c.last && x.group.log.before.Index < c.last {
+		if x.group.LastIndex() < c.last && x.group.replica.log.before.Index < c.last {
 			x.w.broke(leaderHasAll, "%d leads term %d with a log up to %d, committed is %d", x.n, term, x.group.LastIndex(), c.last)
 		}
 	}

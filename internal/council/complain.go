@@ -1,7 +1,5 @@
 package council
 
-import "github.com/demes-chat/demes"
-
 // Waits after a complaint, in ms.
 const (
 	// complaintLife is how long a complaint counts. A voter repeats it while it has a
@@ -15,36 +13,36 @@ const (
 	forgiveAfter = 10_000
 )
 
-// Complain says that the host does not do its work although it is connected: it leaves
-// out what somebody wrote. It stays host until a majority of the voters complains or
-// suspects it.
-func (g *Group) Complain(now demes.Now, host demes.DeviceID) {
-	g.clock(now)
-	if lead := g.view.lead; !g.alive() || lead == 0 || lead == g.self || g.device(lead) != host {
-		return
+// complain begins or renews this device's complaint about the host.
+func (e *election) complain() {
+	if e.clock.now >= e.complainsUntil-complaintLife/2 {
+		e.complainsUntil = e.clock.now + complaintLife
+		e.tellVoters(false)
 	}
-	if g.now >= g.election.complainsUntil-complaintLife/2 {
-		g.election.complainsUntil = g.now + complaintLife
-		g.tellVoters(false)
-	}
-	g.watch()
+	e.watch()
 }
+
+// complaining reports whether this device wants another host.
+func (e *election) complaining() bool { return e.clock.now < e.complainsUntil }
+
+// banned reports whether a device may not host, because a majority has complained about it.
+func (e *election) banned(id uint64) bool { return e.clock.now < e.bannedUntil[id] }
 
 // deposed reports whether a majority of the voters wants another host, this device
 // among them, and bans the present one.
-func (g *Group) deposed() bool {
-	lead := g.view.lead
-	if g.now >= g.election.complainsUntil || lead == 0 || !g.majority(g.suspects) {
+func (e *election) deposed() bool {
+	lead := e.replica.view.lead
+	if !e.complaining() || lead == 0 || !e.replica.majority(e.suspects) {
 		return false
 	}
-	g.peer(lead).bannedUntil = g.now + banTime
+	e.bannedUntil[lead] = e.clock.now + banTime
 	return true
 }
 
 // forgive ends the ban of the last host if nobody else was elected in time. It may be
 // the only one with all acknowledged entries.
-func (g *Group) forgive() {
-	if e := &g.election; g.now >= e.suspectedAt+forgiveAfter {
-		g.peer(e.lastLead).bannedUntil = 0
+func (e *election) forgive() {
+	if e.clock.now >= e.suspectedAt+forgiveAfter {
+		delete(e.bannedUntil, e.lastLead)
 	}
 }

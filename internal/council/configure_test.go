@@ -219,7 +219,7 @@ func TestAHostThatGivesItsVoteAwayAppendsNothingMore(t *testing.T) {
 	w := settled(t, 1, 3, 1)
 	w.wants(3)
 	host := w.node(1)
-	joint := func() bool { return len(host.group.log.conf.GetVotersOutgoing()) > 0 }
+	joint := func() bool { return len(host.group.replica.log.conf.GetVotersOutgoing()) > 0 }
 	if !w.runUntil(2000, joint) {
 		t.Fatal("no joint change")
 	}

@@ -23,6 +23,22 @@
 // To change the council, the host first names the new one in the settled log. Each
 // member passes that to SetCouncil. Then the host calls Reconfigure.
 //
+// Group passes each input to its parts. A part changes only its own fields, and knows only
+// parts above it in this list:
+//
+//	clock     the time, and whether this device was stopped
+//	peers     the members, and when they were heard
+//	replica   Raft's node and log: who leads, who votes
+//	outbox    what waits to be sent
+//	detector  who is silent
+//	election  who is suspected, and when this device campaigns
+//	hosting   a leader's clock, proposals and snapshots
+//	handover  a planned change of host
+//	guard     which messages Raft gets to see
+//
+// One call goes the other way: the replica reports each change of Raft's state to
+// Group.observe, which tells the parts.
+//
 // The package does not know chats, events or accounts: entries are bytes to it.
 package council
 
@@ -31,7 +47,6 @@ import (
 	"fmt"
 
 	"go.etcd.io/raft/v3"
-	pb "go.etcd.io/raft/v3/raftpb"
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/wire"
@@ -106,33 +121,17 @@ type Config struct {
 
 // Group is this device's part in the council of one line.
 type Group struct {
-	cfg   Config
-	self  uint64 // Raft id
-	node  *raft.RawNode
-	log   *storage
-	view  view
-	peers map[uint64]*peer // by Raft id, this device included
-	// council is whom the settled log names as voters, as Raft ids. It can be newer
-	// than the configuration in this device's Raft log.
-	council []uint64
-	now     int64 // Mono ms of the newest input
-	due     int64 // what Deadline returned last
+	clock    *clock
+	peers    *peers
+	replica  *replica
+	out      *outbox
+	detector *detector
+	election *election
+	hosting  *hosting
+	handover *handover
+	guard    *guard
 
-	guard    guard
-	election election
-	hosting  hosting
-	handover handover
-	out      outbox
-
-	active bool // Activate was called
-	// Invariant: a frozen group does not vote, acknowledge, propose or send.
-	frozen bool
-}
-
-// view is the state of RawNode after the last call.
-type view struct {
-	term, lead, commit, transferee uint64
-	state                          raft.StateType
+	pending *raft.Ready // returned by Ready, and Advance was not called yet
 }
 
 // New returns a group that continues from saved, or a fresh one if that is nil. A fresh
@@ -149,155 +148,144 @@ func New(cfg Config, saved *Saved) (*Group, error) {
 	if cfg.From > 0 && cfg.FromTerm == 0 {
 		return nil, errors.New("new group: FromTerm must be the term of the entry at From")
 	}
-	g := &Group{cfg: cfg, self: raftID(cfg.Self), peers: map[uint64]*peer{}}
-	if reserved(g.self) {
+	self := raftID(cfg.Self)
+	if reserved(self) {
 		return nil, fmt.Errorf("new group: device %s cannot take part: its id is reserved", cfg.Self.Short())
 	}
-	g.peers[g.self] = &peer{id: g.self, device: cfg.Self, heard: never}
-	first, err := g.checkVoters([]demes.DeviceID{cfg.First})
+	g := &Group{clock: &clock{beat: cfg.Beat}, peers: newPeers(cfg.Self), out: &outbox{}}
+	first, err := g.peers.checkVoters([]demes.DeviceID{cfg.First})
 	if err != nil {
 		return nil, fmt.Errorf("new group: %w", err)
 	}
-	if g.log, err = newStorage(saved, first); err != nil {
+	if g.replica, err = newReplica(&cfg, saved, first, g.observe); err != nil {
 		return nil, fmt.Errorf("new group: %w", err)
 	}
-	g.out.hard, g.out.config = saved == nil, saved == nil
-	g.skipForgottenTerms()
-	g.election = election{hostHeard: never, suspectedAt: never, campaignedAt: never, grantedAt: never, askedAt: never, delta: DefaultDelta}
-	if g.node, err = raft.NewRawNode(g.raftConfig()); err != nil {
-		return nil, fmt.Errorf("new group: %w", err)
-	}
-	g.guard.safeLast = g.log.last()
-	g.observe()
+	g.detector = &detector{clock: g.clock, peers: g.peers, delta: DefaultDelta}
+	g.election = newElection(g.clock, g.peers, g.replica, g.detector, g.out, cfg.Rand)
+	g.hosting = &hosting{self: self, clock: g.clock, peers: g.peers, replica: g.replica, detector: g.detector, snapshotAt: map[uint64]int64{}}
+	g.handover = &handover{cfg: &cfg, clock: g.clock, peers: g.peers, replica: g.replica, hosting: g.hosting, out: g.out}
+	g.guard = &guard{self: self, cfg: &cfg, peers: g.peers, replica: g.replica, election: g.election, disputed: g.hosting.answerNow}
+	g.guard.logStored()
 	return g, nil
 }
 
-// skipForgottenTerms raises this device's term past everything that it may have
-// promised and forgotten: its votes, and to follow no host of an earlier term.
-func (g *Group) skipForgottenTerms() {
-	term, vote := max(g.cfg.FromTerm, g.cfg.Sworn), uint64(0)
-	if term <= g.log.hard.GetTerm() {
-		return
+// observe tells the parts of a change of the host, after each call to RawNode.
+func (g *Group) observe(before view) {
+	view := g.replica.view
+	switch leads, led := g.IsHost(), before.state == raft.StateLeader; {
+	case leads && (!led || before.term != view.term):
+		g.guard.noteLeader(view.term, g.replica.self)
+		g.hosting.begin()
+		g.handover.clear()
+		g.election.end(g.clock.now)
+	case led && !leads:
+		g.hosting.end()
+		g.election.stoppedHosting(before)
+	case view.lead != 0 && view.lead != before.lead:
+		g.election.hostChanged(view.lead)
 	}
-	if term == g.cfg.Sworn {
-		vote = g.self // for nobody else
-	}
-	g.log.hard = &pb.HardState{Term: &term, Vote: &vote, Commit: g.log.hard.Commit}
-	g.out.hard = true
-}
-
-func (g *Group) raftConfig() *raft.Config {
-	return &raft.Config{
-		ID: g.self, ElectionTick: electionTicks, HeartbeatTick: 1,
-		Storage: g.log, Applied: g.log.applied,
-		MaxSizePerMsg: maxAppend, MaxCommittedSizePerReady: maxApply,
-		MaxUncommittedEntriesSize: MaxUncommitted,
-		MaxInflightMsgs:           maxInflight, MaxInflightBytes: maxInflightBytes,
-		CheckQuorum: true, PreVote: true, StepDownOnRemoval: true,
-		DisableProposalForwarding: true, ReadOnlyOption: raft.ReadOnlySafe,
-		Logger: noLog{},
+	if view.lead != 0 {
+		g.election.noteHost(view.lead, view.term)
 	}
 }
 
 // Activate lets the group vote, campaign and acknowledge. Do not call it before this
 // device knows that it is not an old copy of itself.
 func (g *Group) Activate(now demes.Now) {
-	g.clock(now)
-	g.active = true
-	g.watch()
+	g.clock.set(now)
+	g.replica.activate()
+	g.election.watch()
 }
 
 // Active reports whether Activate was called.
-func (g *Group) Active() bool { return g.active }
+func (g *Group) Active() bool { return g.replica.active }
 
 // Freeze ends this device's part in this line for good. It is for an old copy of a
 // device, whose votes could contradict earlier ones.
-func (g *Group) Freeze() { g.frozen = true }
+func (g *Group) Freeze() { g.replica.freeze() }
 
 // Frozen reports whether Freeze was called, or an input has broken the group.
-func (g *Group) Frozen() bool { return g.frozen }
+func (g *Group) Frozen() bool { return g.replica.frozen }
 
-// clock sets the group's time, which never goes back. If the time comes much later than
-// Deadline asked for, this device was stopped for a while. Then the silence of others
-// may be its own fault, and it doubts itself.
-func (g *Group) clock(now demes.Now) {
-	if g.due > 0 && now.Mono > g.due+g.cfg.Beat {
-		g.election.doubtsUntil = now.Mono + stallDoubt
-		g.due = 0
-	}
-	g.now = max(g.now, now.Mono)
+// SetSuccession sets the order in which the voters take over, best first. Voters that
+// it leaves out come last.
+func (g *Group) SetSuccession(devices []demes.DeviceID) {
+	g.election.setSuccession(g.peers.ids(devices))
 }
 
-// alive reports whether the group takes part.
-func (g *Group) alive() bool { return g.active && !g.frozen }
+// SetDelta sets δ in ms. It should be at least two round trips and two writes to disk.
+func (g *Group) SetDelta(ms int64) { g.detector.setDelta(ms) }
 
-// do makes one call to RawNode and observes what it changed. The guard should let
-// nothing through that makes the library panic. If it does panic, only this group stops
-// (promise B4).
-func (g *Group) do(call func() error) (err error) {
-	defer func() {
-		if fault := recover(); fault != nil {
-			g.frozen = true
-			err = fmt.Errorf("%w: the group stopped: %v", ErrFrozen, fault)
-		}
-	}()
-	err = call()
-	g.observe()
-	return err
+// SetCheckpoint says that a device needs no entry up to the Raft index applied if it
+// has fetched the settled log up to the head in data. The log in memory is only dropped
+// up to there, and a new voter gets no snapshot before. The data goes out with
+// snapshots, and the receiver reads it with SnapshotData.
+//
+// Call it once after New, after each Ready with Config set, and now and then as the log
+// settles.
+func (g *Group) SetCheckpoint(applied uint64, data []byte) {
+	g.replica.log.setCheckpoint(applied, data)
 }
 
-// observe reads RawNode's state and reacts to a change of the host.
-func (g *Group) observe() {
-	status := g.node.BasicStatus()
-	before := g.view
-	g.view = view{
-		term: status.GetTerm(), lead: status.Lead, commit: status.GetCommit(),
-		transferee: status.LeadTransferee, state: status.RaftState,
-	}
-	switch leads, led := g.IsHost(), before.state == raft.StateLeader; {
-	case leads && (!led || before.term != g.view.term):
-		g.guard.leaderTerm, g.guard.leader = g.view.term, g.self
-		g.hosting = hosting{since: g.now, nextTick: g.now + g.cfg.Beat, owes: true}
-		g.handover.clear()
-		g.election.end(g.now)
-	case led && !leads:
-		g.stoppedHosting(before)
-	case g.view.lead != 0 && g.view.lead != before.lead:
-		g.peer(g.view.lead).suspects = 0 // its suspicion was about the host before it
-		g.election.end(g.now)
-	}
-	if g.view.lead != 0 {
-		g.election.lastLead, g.election.lastTerm = g.view.lead, g.view.term
+// Campaign starts an election at once. It is for the first voter of a new line.
+func (g *Group) Campaign(now demes.Now) {
+	g.clock.set(now)
+	if g.replica.alive() && g.replica.mayLead() && g.replica.isFollower() {
+		g.election.startElection()
 	}
 }
 
 // Propose appends entries to the order. Only the host can do that. ErrBusy means that
 // nothing was appended and the caller can try again: a hand-over is under way, or
 // MaxUncommitted is reached.
-func (g *Group) Propose(data ...[]byte) error {
+func (g *Group) Propose(data ...[]byte) error { return g.hosting.propose(data) }
+
+// Await says since when this device has waited for the host to put something into the
+// order; 0: it does not wait. While it waits, all send each other quick beats, so the
+// silence of a device shows as soon as in a chat that always has them.
+func (g *Group) Await(now demes.Now, since int64) {
+	if g.detector.awaits != since {
+		g.clock.set(now)
+		g.detector.await(since)
+		g.election.watch()
+	}
+}
+
+// Complain says that the host does not do its work although it is connected: it leaves
+// out what somebody wrote. It stays host until a majority of the voters complains or
+// suspects it.
+func (g *Group) Complain(now demes.Now, host demes.DeviceID) {
+	g.clock.set(now)
+	lead := g.replica.view.lead
+	followsIt := lead != 0 && lead != g.replica.self && g.peers.device(lead) == host
+	if g.replica.alive() && followsIt {
+		g.election.complain()
+	}
+}
+
+// Handover gives the lead to another device. nil means that it has begun: see
+// HandingOver and IsHost.
+//
+// A voter that is caught up gets the lead at once. A host that votes alone gives its
+// vote to any member, and tells it to campaign until it leads; the caller makes sure
+// that it has the settled log. In larger councils, a device needs a vote first, by
+// Reconfigure.
+func (g *Group) Handover(now demes.Now, to demes.DeviceID) error {
+	g.clock.set(now)
+	p := g.peers.member(to)
 	switch {
-	case g.frozen:
+	case g.replica.frozen:
 		return ErrFrozen
 	case !g.IsHost():
 		return ErrNotHost
-	case g.givesVoteAway():
-		return ErrBusy
-	case len(data) == 0:
-		return nil
-	}
-	entries := make([]*pb.Entry, len(data))
-	for i, d := range data {
-		if len(d) == 0 || len(d) > MaxEntry {
-			return fmt.Errorf("propose: an entry of %d bytes, at most %d", len(d), MaxEntry)
-		}
-		entries[i] = &pb.Entry{Type: pb.EntryNormal.Enum(), Data: d}
-	}
-	g.startClock()
-	err := g.do(func() error {
-		return g.node.Step(&pb.Message{Type: pb.MsgProp.Enum(), From: &g.self, Entries: entries})
-	})
-	if errors.Is(err, raft.ErrProposalDropped) {
+	case p == nil:
+		return fmt.Errorf("hand over: %s is no other member", to.Short())
+	case !g.hosting.steady(g.handover.underWay()):
 		return ErrBusy
 	}
-	return err
+	lacksLog := !g.replica.votesAlone() && !g.replica.caughtUp(p.id)
+	if g.detector.silent(p) || lacksLog {
+		return fmt.Errorf("hand over: %w: %s is not caught up", ErrBusy, to.Short())
+	}
+	return g.handover.begin(p.id)
 }

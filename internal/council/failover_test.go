@@ -275,17 +275,17 @@ func TestFailoverOnLossyLinks(t *testing.T) {
 func TestGroupStatus(t *testing.T) {
 	w := settled(t, 1, 5, 3)
 	host, follower := w.node(1).group, w.node(2).group
-	if !host.Active() || host.LastHeard() != host.now || follower.LastHeard() < w.now-200 {
+	if !host.Active() || host.LastHeard() != host.clock.now || follower.LastHeard() < w.now-200 {
 		t.Errorf("heard %d and %d, now %d", host.LastHeard(), follower.LastHeard(), w.now)
 	}
 	if host.Match(testDevice(2)) != host.LastIndex() || follower.Match(testDevice(1)) != 0 || host.CaughtUp(testDevice(4)) || !host.CaughtUp(testDevice(3)) || host.Serves(testDevice(4)) || !host.Serves(testDevice(3)) {
 		t.Errorf("match %d of %d", host.Match(testDevice(2)), host.LastIndex())
 	}
 	host.SetDelta(10)
-	if host.election.delta != DefaultDelta {
+	if host.detector.delta != DefaultDelta {
 		t.Error("δ below its bound")
 	}
-	if host.SetDelta(60_000); host.election.delta != maxDelta {
+	if host.SetDelta(60_000); host.detector.delta != maxDelta {
 		t.Error("δ above its bound")
 	}
 	if err := host.Handover(w.clock(), testDevice(3)); err != nil {

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"slices"
 
-	"go.etcd.io/raft/v3"
 	pb "go.etcd.io/raft/v3/raftpb"
 	"google.golang.org/protobuf/proto"
 
@@ -33,6 +32,14 @@ var campaignTransfer = []byte("CampaignTransfer")
 
 // guard checks what the library does not: it trusts its caller completely.
 type guard struct {
+	self     uint64
+	cfg      *Config
+	peers    *peers
+	replica  *replica
+	election *election
+	// disputed is called when a device claims a later term while the host lives.
+	disputed func()
+
 	// Invariant: only leader may append, beat or send snapshots in leaderTerm. It is
 	// the first device that did so.
 	leaderTerm, leader uint64
@@ -46,36 +53,29 @@ func refuse(format string, args ...any) error {
 	return fmt.Errorf("%w: "+format, append([]any{ErrRefused}, args...)...)
 }
 
-// Step takes a Raft message from an authenticated device. An error says why the message
-// was dropped (docs/protocol.md#guard).
-func (g *Group) Step(now demes.Now, from demes.DeviceID, m *wire.Raft) error {
-	g.clock(now)
-	if g.frozen {
-		return ErrFrozen
+// noteLeader notes who leads a term.
+func (g *guard) noteLeader(term, id uint64) { g.leaderTerm, g.leader = term, id }
+
+// hasOtherLeader reports whether another device than this one is known to lead a term.
+func (g *guard) hasOtherLeader(term, id uint64) bool { return term == g.leaderTerm && id != g.leader }
+
+// logStored notes that the log in memory has all that RawNode has.
+func (g *guard) logStored() { g.safeLast = g.replica.log.last() }
+
+// stepped notes that RawNode has taken a message, which may have cut its log short.
+func (g *guard) stepped(m *pb.Message) {
+	switch {
+	case m.GetType() == pb.MsgApp && len(m.GetEntries()) > 0:
+		g.safeLast = min(g.safeLast, max(m.GetIndex(), g.replica.view.commit))
+	case m.GetType() == pb.MsgSnap:
+		g.safeLast = min(g.safeLast, m.GetSnapshot().GetMetadata().GetIndex())
 	}
-	if !g.active {
-		return ErrInactive
-	}
-	message, err := g.admit(from, m)
-	if err != nil {
-		return err
-	}
-	g.hear(g.member(from))
-	if message.GetType() == pb.MsgTimeoutNow {
-		g.grant(m.GetNote())
-	}
-	commit := g.view.commit
-	err = g.do(func() error { return g.node.Step(message) })
-	g.out.committed = g.view.commit > commit && message.GetType() == pb.MsgApp && len(message.GetEntries()) == 0
-	g.afterStep(message)
-	g.watch()
-	return err
 }
 
 // admit decodes a message, and refuses it if no correct voter could have sent it.
-func (g *Group) admit(from demes.DeviceID, m *wire.Raft) (*pb.Message, error) {
+func (g *guard) admit(from demes.DeviceID, m *wire.Raft) (*pb.Message, error) {
 	id := raftID(from)
-	if id == g.self || g.peer(id).device != from {
+	if id == g.self || g.peers.get(id).device != from {
 		return nil, refuse("%s is no other member", from.Short())
 	}
 	if len(m.GetMessage()) > wire.MaxFrame {
@@ -89,13 +89,15 @@ func (g *Group) admit(from demes.DeviceID, m *wire.Raft) (*pb.Message, error) {
 		return nil, refuse("message from %d to %d, sent by %d to %d", message.GetFrom(), message.GetTo(), id, g.self)
 	}
 	term := message.GetTerm()
-	if term >= g.view.term && !g.mayVote(id) && !g.admitStranger(message) {
+	if term >= g.replica.view.term && !g.replica.mayVote(id) && !g.admitStranger(message) {
 		return nil, refuse("%s has no vote", from.Short())
 	}
-	if term == 0 || term >= maxTerm || term > g.view.term+maxTermJump {
-		return nil, refuse("term %d, here it is %d", term, g.view.term)
+	if term == 0 || term >= maxTerm || term > g.replica.view.term+maxTermJump {
+		return nil, refuse("term %d, here it is %d", term, g.replica.view.term)
 	}
-	if message.GetIndex() >= maxIndex || message.GetCommit() >= maxIndex || message.GetRejectHint() >= maxIndex || message.GetLogTerm() > term {
+	indexTooLarge := max(message.GetIndex(), message.GetCommit(), message.GetRejectHint()) >= maxIndex
+	logAheadOfTerm := message.GetLogTerm() > term
+	if indexTooLarge || logAheadOfTerm {
 		return nil, refuse("index %d, commit %d, hint %d, log term %d", message.GetIndex(), message.GetCommit(), message.GetRejectHint(), message.GetLogTerm())
 	}
 	if len(message.GetResponses()) > 0 || message.Vote != nil {
@@ -112,10 +114,10 @@ func (g *Group) admit(from demes.DeviceID, m *wire.Raft) (*pb.Message, error) {
 // council. It may then vote for the stranger, because the vote counts only if the
 // stranger's council includes this device. And it takes the log from the stranger that
 // the chat has confirmed as host.
-func (g *Group) admitStranger(m *pb.Message) bool {
+func (g *guard) admitStranger(m *pb.Message) bool {
 	switch m.GetType() {
 	case pb.MsgVote, pb.MsgPreVote:
-		return !g.knowsCouncil()
+		return !g.election.knowsCouncil()
 	case pb.MsgApp, pb.MsgHeartbeat, pb.MsgSnap:
 		return m.GetFrom() == g.election.lastLead && m.GetTerm() == g.election.lastTerm
 	}
@@ -124,7 +126,7 @@ func (g *Group) admitStranger(m *pb.Message) bool {
 
 // admitKind checks what each type of message may contain. Types that are not named here
 // are local to the library, or not used.
-func (g *Group) admitKind(m *pb.Message, note *wire.Handover) error {
+func (g *guard) admitKind(m *pb.Message, note *wire.Handover) error {
 	kind := m.GetType()
 	if kind != pb.MsgApp && len(m.GetEntries()) > 0 {
 		return refuse("%v with entries", kind)
@@ -142,7 +144,7 @@ func (g *Group) admitKind(m *pb.Message, note *wire.Handover) error {
 	case pb.MsgHeartbeat:
 		// The library stops at a commit index beyond the log. So cut it to what this
 		// device has for certain; the next beat brings the rest.
-		m.Commit = new(min(m.GetCommit(), g.guard.safeLast))
+		m.Commit = new(min(m.GetCommit(), g.safeLast))
 		return g.admitLeader(m, note)
 	case pb.MsgSnap:
 		return g.admitSnapshot(m, note)
@@ -154,16 +156,16 @@ func (g *Group) admitKind(m *pb.Message, note *wire.Handover) error {
 		}
 		return g.admitCandidate(m)
 	case pb.MsgTimeoutNow:
-		if m.GetTerm() != g.view.term || m.GetFrom() != g.guard.leader {
+		if m.GetTerm() != g.replica.view.term || m.GetFrom() != g.leader {
 			return refuse("asked to campaign by %d, who does not lead term %d", m.GetFrom(), m.GetTerm())
 		}
-		if !g.mayLead() {
+		if !g.replica.mayLead() {
 			return refuse("asked to campaign, but this device may not lead")
 		}
 		return g.checkNote(note, m.GetTerm(), g.self)
 	case pb.MsgAppResp:
-		if !m.GetReject() && m.GetIndex() > g.log.last() && m.GetTerm() == g.view.term {
-			return refuse("acknowledged index %d, the log ends at %d", m.GetIndex(), g.log.last())
+		if !m.GetReject() && m.GetIndex() > g.replica.log.last() && m.GetTerm() == g.replica.view.term {
+			return refuse("acknowledged index %d, the log ends at %d", m.GetIndex(), g.replica.log.last())
 		}
 		if m.GetRejectHint() > m.GetIndex() {
 			return refuse("hint %d for index %d", m.GetRejectHint(), m.GetIndex())
@@ -178,12 +180,12 @@ func (g *Group) admitKind(m *pb.Message, note *wire.Handover) error {
 // admitCandidate refuses a request for votes if the candidate's log is impossible or it
 // is banned. It also refuses a log without the entry at Config.From: this device may
 // have acknowledged entries that are missing in it.
-func (g *Group) admitCandidate(m *pb.Message) error {
+func (g *guard) admitCandidate(m *pb.Message) error {
 	index, term := m.GetIndex(), m.GetLogTerm()
 	if index == 0 || term == 0 || term >= m.GetTerm() {
 		return refuse("vote for a log that ends at %d in term %d", index, term)
 	}
-	if g.now < g.peer(m.GetFrom()).bannedUntil {
+	if g.election.banned(m.GetFrom()) {
 		return refuse("vote for %d, who left things out as host", m.GetFrom())
 	}
 	if term < g.cfg.FromTerm || term == g.cfg.FromTerm && index < g.cfg.From {
@@ -195,36 +197,41 @@ func (g *Group) admitCandidate(m *pb.Message) error {
 // admitLeader accepts one leader for each term. It accepts the leader of a later term
 // only if the present host is silent here or has named its successor, because a claim
 // to lead does not prove an election.
-func (g *Group) admitLeader(m *pb.Message, note *wire.Handover) error {
+func (g *guard) admitLeader(m *pb.Message, note *wire.Handover) error {
 	from, term := m.GetFrom(), m.GetTerm()
 	switch {
-	case g.peer(from).gone:
+	case g.peers.get(from).gone:
 		return refuse("%d is not connected", from)
-	case g.now < g.peer(from).bannedUntil:
+	case g.election.banned(from):
 		return refuse("%d left things out as host", from)
-	case term < g.view.term:
+	case term < g.replica.view.term:
 		return nil // the library answers with the newer term
-	case term == g.guard.leaderTerm && from != g.guard.leader:
-		return refuse("%d claims to lead term %d, which %d leads", from, term, g.guard.leader)
-	case term == g.view.term && g.view.lead == g.self:
+	case g.hasOtherLeader(term, from):
+		return refuse("%d claims to lead term %d, which %d leads", from, term, g.leader)
+	case term == g.replica.view.term && g.replica.view.lead == g.self:
 		return refuse("%d claims to lead this host's term %d", from, term)
-	case g.hostLives(from) && g.checkNote(note, g.view.term, from) != nil:
-		g.answerNow() // if there is a later term, a majority answers with it
-		return refuse("%d claims to lead term %d, while the host of term %d lives", from, term, g.view.term)
+	case g.hostLives(from) && g.checkNote(note, g.replica.view.term, from) != nil:
+		g.disputed() // if there is a later term, a majority answers with it
+		return refuse("%d claims to lead term %d, while the host of term %d lives", from, term, g.replica.view.term)
 	}
-	g.guard.leaderTerm, g.guard.leader = term, from
+	g.noteLeader(term, from)
 	return nil
 }
 
 // hostLives reports whether this device is host, or hears a host other than from that
 // it does not complain about.
-func (g *Group) hostLives(from uint64) bool {
-	return g.IsHost() || g.view.lead != 0 && g.view.lead != from && g.healthy() && g.now >= g.election.complainsUntil
+func (g *guard) hostLives(from uint64) bool {
+	if g.replica.isHost() {
+		return true
+	}
+	lead := g.replica.view.lead
+	followsAnother := lead != 0 && lead != from
+	return followsAnother && g.election.healthy() && !g.election.complaining()
 }
 
 // admitAppend checks the entries of an append, and asks the chat whether it accepts
 // them. The append is cut before the first entry that is not accepted.
-func (g *Group) admitAppend(m *pb.Message, note *wire.Handover) error {
+func (g *guard) admitAppend(m *pb.Message, note *wire.Handover) error {
 	if m.GetIndex() == 0 || m.GetLogTerm() == 0 || len(m.GetEntries()) > maxEntries {
 		return refuse("append of %d entries behind index %d of term %d", len(m.GetEntries()), m.GetIndex(), m.GetLogTerm())
 	}
@@ -240,7 +247,7 @@ func (g *Group) admitAppend(m *pb.Message, note *wire.Handover) error {
 		}
 		switch e.GetType() {
 		case pb.EntryNormal:
-			if g.cfg.TakesEntry != nil && !g.holds(e) && !g.cfg.TakesEntry(index, e.GetData()) {
+			if g.cfg.TakesEntry != nil && !g.replica.holds(e) && !g.cfg.TakesEntry(index, e.GetData()) {
 				return g.cut(m, i, note)
 			}
 		case pb.EntryConfChangeV2:
@@ -248,7 +255,7 @@ func (g *Group) admitAppend(m *pb.Message, note *wire.Handover) error {
 			if err != nil {
 				return err
 			}
-			if !g.holds(e) && !g.takes(index, voters) {
+			if !g.replica.holds(e) && !g.takes(index, voters) {
 				return g.cut(m, i, note)
 			}
 		default:
@@ -258,15 +265,24 @@ func (g *Group) admitAppend(m *pb.Message, note *wire.Handover) error {
 	return g.admitLeader(m, note)
 }
 
-// holds reports whether the log has the entry already.
-func (g *Group) holds(e *pb.Entry) bool {
-	term, err := g.log.Term(e.GetIndex())
-	return err == nil && term == e.GetTerm() || e.GetIndex() <= g.view.commit
+// takes asks the chat whether this device accepts a change to these voters.
+func (g *guard) takes(index uint64, ids []uint64) bool {
+	if g.cfg.Takes == nil || len(ids) == 0 {
+		return true
+	}
+	var voters, added []demes.DeviceID
+	for _, id := range ids {
+		voters = append(voters, g.peers.device(id))
+		if !g.replica.hasVote(id) {
+			added = append(added, g.peers.device(id))
+		}
+	}
+	return g.cfg.Takes(index, voters, added)
 }
 
 // cut keeps only the first n entries of an append. The leader sends the others again
 // after its next beat.
-func (g *Group) cut(m *pb.Message, n int, note *wire.Handover) error {
+func (g *guard) cut(m *pb.Message, n int, note *wire.Handover) error {
 	if n == 0 {
 		return refuse("an entry that is not accepted yet")
 	}
@@ -276,10 +292,12 @@ func (g *Group) cut(m *pb.Message, n int, note *wire.Handover) error {
 
 // admitSnapshot checks that a snapshot is possible, and that its council includes this
 // device.
-func (g *Group) admitSnapshot(m *pb.Message, note *wire.Handover) error {
+func (g *guard) admitSnapshot(m *pb.Message, note *wire.Handover) error {
 	snap := m.GetSnapshot()
 	meta := snap.GetMetadata()
-	if meta.GetIndex() == 0 || meta.GetIndex() >= maxIndex || meta.GetTerm() == 0 || meta.GetTerm() > m.GetTerm() {
+	possibleIndex := meta.GetIndex() > 0 && meta.GetIndex() < maxIndex
+	possibleTerm := meta.GetTerm() > 0 && meta.GetTerm() <= m.GetTerm()
+	if !possibleIndex || !possibleTerm {
 		return refuse("snapshot at index %d, term %d", meta.GetIndex(), meta.GetTerm())
 	}
 	if len(snap.GetData()) > MaxCheckpoint {
@@ -291,32 +309,38 @@ func (g *Group) admitSnapshot(m *pb.Message, note *wire.Handover) error {
 	return g.admitLeader(m, note)
 }
 
-// afterStep updates the guard and the failure detector after RawNode has taken a
-// message.
-func (g *Group) afterStep(m *pb.Message) {
-	leads := m.GetTerm() == g.view.term && m.GetFrom() == g.view.lead
-	switch m.GetType() {
-	case pb.MsgApp:
-		if len(m.GetEntries()) > 0 {
-			g.guard.safeLast = min(g.guard.safeLast, max(m.GetIndex(), g.view.commit))
-		}
-	case pb.MsgSnap:
-		g.guard.safeLast = min(g.guard.safeLast, m.GetSnapshot().GetMetadata().GetIndex())
-	case pb.MsgHeartbeat:
-	case pb.MsgAppResp:
-		g.snapshotAnswered(m.GetFrom())
-		return
-	case pb.MsgVote:
-		if m.GetTerm() == g.view.term && g.view.state == raft.StateCandidate {
-			g.collided(m.GetFrom())
-		}
-		return
-	default:
-		return
+// admitNote accepts a hand-over note that comes alone: the host has given its only vote to
+// this device.
+func (g *guard) admitNote(from demes.DeviceID, note *wire.Handover) error {
+	fromHost := g.peers.member(from) != nil && raftID(from) == g.leader
+	mayCampaign := g.replica.isFollower() && g.replica.mayLead()
+	if !fromHost || !mayCampaign {
+		return refuse("hand-over note from %s, who is not the host here", from.Short())
 	}
-	if leads {
-		g.election.hostHeard, g.election.appendedAt = g.now, g.now
+	return g.checkNote(note, g.replica.view.term, g.self)
+}
+
+// checkNote verifies that the leader of a term has permitted the candidate to campaign.
+func (g *guard) checkNote(note *wire.Handover, term, candidate uint64) error {
+	if note == nil || len(note.GetBody()) > maxNote {
+		return refuse("no hand-over note for a vote that the host asked for")
 	}
+	body := &wire.HandoverBody{}
+	if err := proto.Unmarshal(note.GetBody(), body); err != nil {
+		return refuse("malformed hand-over note: %v", err)
+	}
+	leader, to := g.peers.device(g.leader), g.peers.device(candidate)
+	switch {
+	case g.leaderTerm != term || body.GetTerm() != term || g.leader == 0:
+		return refuse("hand-over note of term %d, leader known of term %d, wanted %d", body.GetTerm(), g.leaderTerm, term)
+	case string(body.GetChat()) != string(g.cfg.Chat[:]) || body.GetLine() != g.cfg.Line:
+		return refuse("hand-over note of another order")
+	case string(note.GetDevice()) != string(leader[:]) || string(body.GetTo()) != string(to[:]):
+		return refuse("hand-over note of another host or for another device")
+	case !g.cfg.Verify(leader, note.GetBody(), note.GetSignature()):
+		return refuse("hand-over note with a bad signature")
+	}
+	return nil
 }
 
 // snapshotField is the number of the snapshot in a message of the library.

@@ -198,11 +198,11 @@ func TestGuardRefuses(t *testing.T) {
 	for _, c := range slices.Concat(hostileSenders(), hostileVotes(), hostileAppends(), hostileOthers()) {
 		t.Run(c.name, func(t *testing.T) {
 			x := victim(t)
-			hard, last := string(encode(x.group.log.hard)), x.group.LastIndex()
+			hard, last := string(encode(x.group.replica.log.hard)), x.group.LastIndex()
 			if err := x.attack(c.from, c.m(last), c.note); !errors.Is(err, ErrRefused) {
 				t.Fatalf("got %v, want a refusal", err)
 			}
-			if _, _, known := x.group.Host(); !known || x.group.LastIndex() != last || string(encode(x.group.log.hard)) != hard {
+			if _, _, known := x.group.Host(); !known || x.group.LastIndex() != last || string(encode(x.group.replica.log.hard)) != hard {
 				t.Error("the group changed all the same")
 			}
 		})
@@ -494,7 +494,7 @@ func TestForgetfulVoterKeepsOldPromises(t *testing.T) {
 	if !granted(vote(7, 5, 20)) {
 		t.Error("it does not vote for who has the entry that names it")
 	}
-	if x := begin(1); x.group.IsHost() || x.group.view.state != 0 {
+	if x := begin(1); x.group.IsHost() || x.group.replica.view.state != 0 {
 		t.Error("the first voter begins the order a second time")
 	}
 }
@@ -525,7 +525,7 @@ func TestRefusedChangeIsNotAppended(t *testing.T) {
 	x := victim(t)
 	var asked [][]demes.DeviceID
 	takes := false
-	x.group.cfg.Takes = func(_ uint64, voters, added []demes.DeviceID) bool {
+	x.group.guard.cfg.Takes = func(_ uint64, voters, added []demes.DeviceID) bool {
 		asked = [][]demes.DeviceID{voters, added}
 		return takes
 	}
@@ -564,7 +564,7 @@ func TestRefusedChangeIsNotAppended(t *testing.T) {
 func TestRefusedEntryIsNotAppended(t *testing.T) {
 	x := victim(t)
 	takes := false
-	x.group.cfg.TakesEntry = func(_ uint64, data []byte) bool { return takes || string(data) != "bad" }
+	x.group.guard.cfg.TakesEntry = func(_ uint64, data []byte) bool { return takes || string(data) != "bad" }
 	last := x.group.LastIndex()
 	send := func(from uint64) error {
 		m := message(pb.MsgApp, 1, 2, 2)
@@ -594,7 +594,7 @@ func TestRefusedChangeWaitsForAMajority(t *testing.T) {
 	w := settled(t, 1, 4, 3)
 	takes := false
 	for _, n := range []int{2, 3} {
-		w.node(n).group.cfg.Takes = func(_ uint64, _, _ []demes.DeviceID) bool { return takes }
+		w.node(n).group.guard.cfg.Takes = func(_ uint64, _, _ []demes.DeviceID) bool { return takes }
 	}
 	w.wants(1, 2, 4)
 	sent := w.raftSent

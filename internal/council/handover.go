@@ -1,13 +1,11 @@
 package council
 
 import (
-	"fmt"
+	"bytes"
 
-	"go.etcd.io/raft/v3"
 	pb "go.etcd.io/raft/v3/raftpb"
 	"google.golang.org/protobuf/proto"
 
-	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
@@ -17,17 +15,29 @@ const (
 	passingTime = 30_000
 )
 
-// handover is the state of a planned change of host (docs/protocol.md#handover).
+// handover is a planned change of host (docs/protocol.md#handover), on both sides.
 type handover struct {
+	cfg     *Config
+	clock   *clock
+	peers   *peers
+	replica *replica
+	hosting *hosting
+	out     *outbox
+
+	plan
+	// granted is the note that this device got from the leader of grantedTerm.
+	granted     *wire.Handover
+	grantedTerm uint64
+}
+
+// plan is the side of the host that hands over; zero while none is under way.
+type plan struct {
 	stage handoverStage
-	to    uint64 // the next host, as Raft id; 0: no hand-over is under way
+	to    uint64 // the next host, as Raft id
 	since int64  // when it began
 	// note is this host's signed permission for the next one to campaign at once.
 	note   *wire.Handover
 	nextAt int64 // passing: when to send the note again
-	// granted is the note that this device got from the leader of grantedTerm.
-	granted     *wire.Handover
-	grantedTerm uint64
 }
 
 // handoverStage is how far a hand-over is.
@@ -40,7 +50,9 @@ const (
 )
 
 // clear ends the hand-over. The note that this device got stays valid.
-func (h *handover) clear() { *h = handover{granted: h.granted, grantedTerm: h.grantedTerm} }
+func (h *handover) clear() { h.plan = plan{} }
+
+func (h *handover) underWay() bool { return h.to != 0 }
 
 // deadline returns when the note is sent again; 0: never.
 func (h *handover) deadline() int64 {
@@ -50,151 +62,99 @@ func (h *handover) deadline() int64 {
 	return 0
 }
 
-// Handover gives the lead to another device. nil means that it has begun: see
-// HandingOver and IsHost.
-//
-// A voter that is caught up gets the lead at once. A host that votes alone gives its
-// vote to any member, and tells it to campaign until it leads; the caller makes sure
-// that it has the settled log. In larger councils, a device needs a vote first, by
-// Reconfigure.
-func (g *Group) Handover(now demes.Now, to demes.DeviceID) error {
-	g.clock(now)
-	p := g.member(to)
-	switch {
-	case g.frozen:
-		return ErrFrozen
-	case !g.IsHost():
-		return ErrNotHost
-	case p == nil:
-		return fmt.Errorf("hand over: %s is no other member", to.Short())
-	case g.handover.to != 0 || g.Changing():
-		return ErrBusy
-	case g.silent(p) || !g.votesAlone() && !g.CaughtUp(to):
-		return fmt.Errorf("hand over: %w: %s is not caught up", ErrBusy, to.Short())
+// begin hands over to a member. A host that votes alone passes its vote on.
+func (h *handover) begin(to uint64) error {
+	next := plan{stage: transferring, to: to, since: h.clock.now, note: h.signNote(to)}
+	if h.replica.votesAlone() {
+		if err := h.hosting.change([]uint64{to}); err != nil {
+			return err
+		}
+		next.stage = passing
 	}
-	next := handover{to: p.id, since: g.now, note: g.signNote(p.id)}
-	if !g.votesAlone() {
-		g.handover = next
-		g.transfer()
-		return nil
+	h.plan, h.granted, h.grantedTerm = next, nil, 0
+	if h.stage == transferring {
+		h.hosting.transferTo(to)
 	}
-	if err := g.change([]uint64{p.id}); err != nil {
-		return err
-	}
-	next.stage = passing
-	g.handover = next
 	return nil
 }
 
-// transfer has RawNode transfer the lead to a voter.
-func (g *Group) transfer() {
-	g.handover.stage = transferring
-	g.wake()
-	g.hosting.ticks = 0 // RawNode restarts its check for a majority, too
-	_ = g.do(func() error { g.node.TransferLeader(g.handover.to); return nil })
-}
-
-// continueHandover takes the next step of a hand-over, after each Ready and at each
-// Tick.
-func (g *Group) continueHandover() {
-	h := &g.handover
+// step takes the next step of a hand-over, after each Ready and at each Tick. lastHost
+// is the last host that this device knows.
+func (h *handover) step(lastHost uint64) {
 	switch h.stage {
 	case transferring:
 		// RawNode gives up after electionTicks. Then this device stays host.
-		if g.view.transferee == 0 {
+		if h.replica.view.transferee == 0 {
 			h.clear()
 		}
 	case passing:
-		g.passVote()
+		h.passVote(lastHost)
 	}
 }
 
 // passVote tells the new only voter to campaign, until somebody leads. That one may not
 // know yet that it has the vote.
-func (g *Group) passVote() {
-	h := &g.handover
+func (h *handover) passVote(lastHost uint64) {
 	switch {
-	case g.election.lastLead != g.self || g.now > h.since+passingTime:
+	case lastHost != h.replica.self || h.clock.now > h.since+passingTime:
 		h.clear()
-	case !g.IsHost() && g.now >= h.nextAt:
-		h.nextAt = g.now + g.cfg.Beat
-		g.out.messages = append(g.out.messages, Message{To: g.device(h.to), Handover: h.note})
+	case !h.replica.isHost() && h.clock.now >= h.nextAt:
+		h.nextAt = h.clock.now + h.clock.beat
+		h.out.send(Message{To: h.peers.device(h.to), Handover: h.note})
 	}
 }
 
 // signNote signs this leader's permission for a device to campaign at once.
-func (g *Group) signNote(to uint64) *wire.Handover {
-	device := g.device(to)
+func (h *handover) signNote(to uint64) *wire.Handover {
+	device := h.peers.device(to)
 	body, err := proto.MarshalOptions{Deterministic: true}.Marshal(&wire.HandoverBody{
-		Chat: g.cfg.Chat[:], Line: g.cfg.Line, Term: g.view.term, To: device[:],
+		Chat: h.cfg.Chat[:], Line: h.cfg.Line, Term: h.replica.view.term, To: device[:],
 	})
 	if err != nil {
 		panic("council: a hand-over note cannot be encoded: " + err.Error())
 	}
-	return &wire.Handover{Body: body, Device: g.cfg.Self[:], Signature: g.cfg.Sign(body)}
+	return &wire.Handover{Body: body, Device: h.cfg.Self[:], Signature: h.cfg.Sign(body)}
 }
 
-// checkNote verifies that the leader of a term has permitted the candidate to campaign.
-func (g *Group) checkNote(note *wire.Handover, term, candidate uint64) error {
-	if note == nil || len(note.GetBody()) > maxNote {
-		return refuse("no hand-over note for a vote that the host asked for")
-	}
-	body := &wire.HandoverBody{}
-	if err := proto.Unmarshal(note.GetBody(), body); err != nil {
-		return refuse("malformed hand-over note: %v", err)
-	}
-	leader, to := g.device(g.guard.leader), g.device(candidate)
-	switch {
-	case g.guard.leaderTerm != term || body.GetTerm() != term || g.guard.leader == 0:
-		return refuse("hand-over note of term %d, leader known of term %d, wanted %d", body.GetTerm(), g.guard.leaderTerm, term)
-	case string(body.GetChat()) != string(g.cfg.Chat[:]) || body.GetLine() != g.cfg.Line:
-		return refuse("hand-over note of another order")
-	case string(note.GetDevice()) != string(leader[:]) || string(body.GetTo()) != string(to[:]):
-		return refuse("hand-over note of another host or for another device")
-	case !g.cfg.Verify(leader, note.GetBody(), note.GetSignature()):
-		return refuse("hand-over note with a bad signature")
+// grant keeps the note that lets this device campaign.
+func (h *handover) grant(note *wire.Handover) {
+	h.granted, h.grantedTerm = note, h.replica.view.term
+}
+
+// campaign takes the host's note that its only vote has moved to this device, and
+// campaigns at once.
+func (h *handover) campaign(host uint64, note *wire.Handover) error {
+	h.grant(note)
+	r := h.replica
+	return r.step(&pb.Message{Type: pb.MsgTimeoutNow.Enum(), From: &host, To: &r.self, Term: new(r.view.term)})
+}
+
+// namedByLastHost reports whether the leader of the term before this one gave this device a note.
+func (h *handover) namedByLastHost() bool {
+	return h.granted != nil && h.grantedTerm+1 == h.replica.view.term
+}
+
+// noteFor returns the note that a Raft message of this device needs; nil: none.
+func (h *handover) noteFor(m *pb.Message) *wire.Handover {
+	switch m.GetType() {
+	case pb.MsgTimeoutNow:
+		return h.note
+	case pb.MsgVote:
+		if bytes.Equal(m.GetContext(), campaignTransfer) {
+			return h.granted
+		}
+	case pb.MsgSnap, pb.MsgApp, pb.MsgHeartbeat:
+		return h.proof()
 	}
 	return nil
 }
 
-// grant keeps the note that lets this device campaign.
-func (g *Group) grant(note *wire.Handover) {
-	g.handover.granted, g.handover.grantedTerm = note, g.view.term
-}
-
-// handoverProof returns the note that a new leader shows with its messages, if the last
+// proof returns the note that a new leader shows with its messages, if the last
 // leader has named it. Voters that still hear the last one follow only with it. After
 // maxSilence nobody hears that one any more.
-func (g *Group) handoverProof() *wire.Handover {
-	if g.handover.grantedTerm+1 != g.view.term || g.now > g.hosting.since+maxSilence {
+func (h *handover) proof() *wire.Handover {
+	if !h.namedByLastHost() || h.clock.now > h.hosting.since+maxSilence {
 		return nil
 	}
-	return g.handover.granted
-}
-
-// HandedOver reports whether the last host has named this one. Otherwise this one was
-// elected because the last one was silent.
-func (g *Group) HandedOver() bool {
-	return g.IsHost() && g.handover.granted != nil && g.handover.grantedTerm+1 == g.view.term
-}
-
-// HandoverNote takes the host's note that its only vote has moved to this device, and
-// campaigns.
-func (g *Group) HandoverNote(now demes.Now, from demes.DeviceID, note *wire.Handover) error {
-	g.clock(now)
-	if !g.alive() {
-		return ErrInactive
-	}
-	id := raftID(from)
-	if g.member(from) == nil || id != g.guard.leader || g.view.state != raft.StateFollower || !g.mayLead() {
-		return refuse("hand-over note from %s, who is not the host here", from.Short())
-	}
-	if err := g.checkNote(note, g.view.term, g.self); err != nil {
-		return err
-	}
-	g.hear(g.member(from))
-	g.grant(note)
-	return g.do(func() error {
-		return g.node.Step(&pb.Message{Type: pb.MsgTimeoutNow.Enum(), From: &id, To: &g.self, Term: new(g.view.term)})
-	})
+	return h.granted
 }

@@ -1,20 +1,33 @@
 package council
 
 import (
+	"errors"
+	"fmt"
 	"slices"
 
 	"go.etcd.io/raft/v3"
+	pb "go.etcd.io/raft/v3/raftpb"
 	"go.etcd.io/raft/v3/tracker"
-
-	"github.com/demes-chat/demes"
 )
 
 // snapshotRetry is how long a host waits for the answer to a snapshot before it sends
 // another, in ms. Meanwhile the receiver fetches the settled log.
 const snapshotRetry = 5000
 
-// hosting is the state of Raft's clock, which only a leader runs.
+// hosting is what only a leader does: it runs Raft's clock, proposes, and sends snapshots.
 type hosting struct {
+	self     uint64
+	clock    *clock
+	peers    *peers
+	replica  *replica
+	detector *detector
+
+	snapshotAt map[uint64]int64 // by follower: when it was sent a snapshot that it has not answered
+	tenure
+}
+
+// tenure is what lasts as long as this device is host; zero while it is not.
+type tenure struct {
 	since    int64 // when this device became host
 	nextTick int64
 	last     uint64 // the end of the log when the clock was looked at last
@@ -31,179 +44,213 @@ type hosting struct {
 	proposedConf bool
 }
 
-// Tick does what is due. Call it when Deadline has come; other calls do no harm.
-func (g *Group) Tick(now demes.Now) {
-	g.clock(now)
-	if !g.alive() {
-		return
-	}
-	if g.IsHost() {
-		g.tickHost()
-	}
-	g.continueHandover()
-	g.watch()
+func (h *hosting) begin() {
+	h.tenure = tenure{since: h.clock.now, nextTick: h.clock.now + h.clock.beat, owes: true}
 }
 
-// Deadline returns when to call Tick next, in Mono ms; 0: not before the next input.
-func (g *Group) Deadline() int64 {
-	g.due = g.nextDeadline()
-	return g.due
+func (h *hosting) end() { h.tenure = tenure{} }
+
+// propose appends entries to the log.
+func (h *hosting) propose(data [][]byte) error {
+	switch {
+	case h.replica.frozen:
+		return ErrFrozen
+	case !h.replica.isHost():
+		return ErrNotHost
+	case h.replica.givesVoteAway():
+		return ErrBusy
+	case len(data) == 0:
+		return nil
+	}
+	entries := make([]*pb.Entry, len(data))
+	for i, d := range data {
+		if len(d) == 0 || len(d) > MaxEntry {
+			return fmt.Errorf("propose: an entry of %d bytes, at most %d", len(d), MaxEntry)
+		}
+		entries[i] = &pb.Entry{Type: pb.EntryNormal.Enum(), Data: d}
+	}
+	h.startClock()
+	err := h.replica.step(&pb.Message{Type: pb.MsgProp.Enum(), From: &h.self, Entries: entries})
+	if errors.Is(err, raft.ErrProposalDropped) {
+		return ErrBusy
+	}
+	return err
 }
 
-// OnlyListens reports whether Deadline is only the time when another device would count as silent.
-func (g *Group) OnlyListens() bool {
-	if g.election.awaits != 0 || g.handover.deadline() != 0 {
-		return false
+// change proposes one joint change. The library silently drops a change that comes too
+// early, so this reports ErrBusy before it could do that.
+func (h *hosting) change(voters []uint64) error {
+	switch {
+	case h.replica.frozen:
+		return ErrFrozen
+	case !h.replica.isHost():
+		return ErrNotHost
+	case h.changing():
+		return ErrChanging
+	case h.replica.log.appliedTerm != h.replica.view.term || h.replica.view.transferee != 0:
+		return ErrBusy // a new leader's first entry has to be applied before
 	}
-	if g.IsHost() {
-		return g.hosting.quiet
+	h.wake()
+	if err := h.replica.do(func() error { return h.replica.node.ProposeConfChange(changeTo(voters, nil)) }); err != nil {
+		return ErrBusy
 	}
-	return !g.election.suspecting
+	h.proposedConf = true
+	return nil
 }
 
-func (g *Group) nextDeadline() int64 {
-	if !g.alive() {
-		return 0
-	}
-	at := int64(0)
-	if g.IsHost() {
-		at = g.hostDeadline()
-	} else {
-		at = g.watchDeadline()
-	}
-	if next := g.handover.deadline(); next != 0 && (at == 0 || next < at) {
-		at = next
-	}
-	return at
+// changing reports whether a change of the council is under way.
+func (h *hosting) changing() bool {
+	log := h.replica.log
+	joint, unapplied := len(log.conf.VotersOutgoing) > 0, log.confIndex > log.applied
+	return joint || unapplied || h.proposedConf
 }
 
-// hostDeadline returns when a host needs to tick. If it is quiet, that is when a voter
+// appended notes that the log has all that was proposed.
+func (h *hosting) appended() { h.proposedConf = false }
+
+// transferTo has RawNode transfer the lead to a voter.
+func (h *hosting) transferTo(id uint64) {
+	h.wake()
+	h.ticks = 0 // RawNode restarts its check for a majority, too
+	_ = h.replica.do(func() error { h.replica.node.TransferLeader(id); return nil })
+}
+
+// deadline returns when a host needs to tick. If it is quiet, that is when a voter
 // would count as silent.
-func (g *Group) hostDeadline() int64 {
-	if !g.hosting.quiet {
-		return g.hosting.nextTick
+func (h *hosting) deadline() int64 {
+	if !h.quiet {
+		return h.nextTick
 	}
 	at := int64(0)
-	for _, id := range g.voterIDs() {
-		p := g.peer(id)
-		if id == g.self || !g.present(id) {
+	for _, id := range h.replica.voterIDs() {
+		p := h.peers.get(id)
+		if id == h.self || !h.peers.present(id) {
 			continue
 		}
-		if due := p.heard + p.timeout(g.cfg.Beat) + 1; at == 0 || due < at {
+		if due := p.heard + p.timeout(h.clock.beat) + 1; at == 0 || due < at {
 			at = due
 		}
 	}
 	return at
 }
 
-// tickHost runs Raft's clock, and stops it when nothing is under way.
-func (g *Group) tickHost() {
-	h := &g.hosting
+// tick runs Raft's clock, and stops it when nothing is under way.
+func (h *hosting) tick(handingOver bool) {
 	if h.quiet {
-		if g.voterSilent() {
-			g.wake()
+		if h.voterSilent() {
+			h.wake()
 		}
 		return
 	}
-	if g.now < h.nextTick {
+	if h.clock.now < h.nextTick {
 		return
 	}
-	if h.quiet = h.ticks == 0 && !h.owes && g.nothingUnderWay(); h.quiet {
+	if h.quiet = h.ticks == 0 && !h.owes && h.nothingUnderWay(handingOver); h.quiet {
 		return // appends and their answers were enough
 	}
-	h.nextTick = max(h.nextTick+g.cfg.Beat, g.now+1)
-	if h.nextTick < g.now+g.cfg.Beat/2 {
-		h.nextTick = g.now + g.cfg.Beat
+	h.nextTick = max(h.nextTick+h.clock.beat, h.clock.now+1)
+	if h.nextTick < h.clock.now+h.clock.beat/2 {
+		h.nextTick = h.clock.now + h.clock.beat
 	}
 	before := h.last
-	if h.last = g.log.last(); h.last > before && before > 0 && !g.Changing() && g.handover.to == 0 && g.everywhere(before) {
+	h.last = h.replica.log.last()
+	logGrew := h.last > before && before > 0
+	if logGrew && h.steady(handingOver) && h.everywhere(before) {
 		return // the log flows: appends and their answers do the work of heartbeats
 	}
 	h.ticks, h.owes = h.ticks+1, false
-	_ = g.do(func() error { g.node.Tick(); return nil })
-	if !g.IsHost() {
+	_ = h.replica.do(func() error { h.replica.node.Tick(); return nil })
+	if !h.replica.isHost() {
 		return
 	}
-	g.retrySnapshots()
+	h.retrySnapshots()
 	if h.ticks >= electionTicks {
 		h.ticks = 0
-		h.quiet = g.nothingUnderWay()
+		h.quiet = h.nothingUnderWay(handingOver)
 	}
 }
 
 // wake makes the host send heartbeats.
-func (g *Group) wake() {
-	g.startClock()
-	g.hosting.owes = true
+func (h *hosting) wake() {
+	h.startClock()
+	h.owes = true
 }
 
 // startClock makes a quiet host look again after a beat.
-func (g *Group) startClock() {
-	if g.hosting.quiet {
-		g.hosting.quiet, g.hosting.nextTick = false, g.now+g.cfg.Beat
+func (h *hosting) startClock() {
+	if h.quiet {
+		h.quiet, h.nextTick = false, h.clock.now+h.clock.beat
 	}
 }
 
 // answerNow makes the host send a Raft heartbeat soon, but not before a quarter of a
 // beat has passed, so that nobody can keep it busy.
-func (g *Group) answerNow() {
-	if g.IsHost() {
-		g.wake()
-		g.hosting.nextTick = min(g.hosting.nextTick, g.now+g.cfg.Beat/4)
+func (h *hosting) answerNow() {
+	if h.replica.isHost() {
+		h.wake()
+		h.nextTick = min(h.nextTick, h.clock.now+h.clock.beat/4)
 	}
 }
 
 // voterSilent reports whether another voter is connected, but silent.
-func (g *Group) voterSilent() bool {
-	return slices.ContainsFunc(g.voterIDs(), func(id uint64) bool { return id != g.self && g.present(id) && g.silent(g.peer(id)) })
+func (h *hosting) voterSilent() bool {
+	return slices.ContainsFunc(h.replica.voterIDs(), func(id uint64) bool {
+		return id != h.self && h.peers.present(id) && h.detector.silent(h.peers.get(id))
+	})
 }
+
+// steady reports whether neither the council nor the host is about to change.
+func (h *hosting) steady(handingOver bool) bool { return !h.changing() && !handingOver }
 
 // nothingUnderWay reports whether a host may stop ticking: the connected voters have the whole log, and
 // all of it is applied. A voter that connects again wakes the host.
-func (g *Group) nothingUnderWay() bool {
-	last := g.log.last()
-	return g.log.applied == last && !g.Changing() && g.handover.to == 0 && !g.voterSilent() && g.everywhere(last)
+func (h *hosting) nothingUnderWay(handingOver bool) bool {
+	last := h.replica.log.last()
+	allApplied := h.replica.log.applied == last
+	return allApplied && h.steady(handingOver) && !h.voterSilent() && h.everywhere(last)
 }
 
 // everywhere reports whether the log is committed up to an index, all connected voters have that much,
 // and they are a majority.
-func (g *Group) everywhere(index uint64) bool {
-	behind := g.view.commit < index
-	g.node.WithProgress(func(id uint64, _ raft.ProgressType, p tracker.Progress) {
-		behind = behind || p.Match < index && g.present(id)
+func (h *hosting) everywhere(index uint64) bool {
+	behind := h.replica.view.commit < index
+	h.replica.node.WithProgress(func(id uint64, _ raft.ProgressType, p tracker.Progress) {
+		behind = behind || p.Match < index && h.peers.present(id)
 	})
-	return !behind && g.majority(g.present)
+	return !behind && h.replica.majority(h.peers.present)
 }
 
 // unreachable tells RawNode that messages on their way to a device are lost.
-func (g *Group) unreachable(id uint64) {
-	if !g.IsHost() {
+func (h *hosting) unreachable(id uint64) {
+	if !h.replica.isHost() {
 		return
 	}
-	_ = g.do(func() error { g.node.ReportUnreachable(id); return nil })
-	g.snapshotDone(id, raft.SnapshotFailure)
+	_ = h.replica.do(func() error { h.replica.node.ReportUnreachable(id); return nil })
+	h.snapshotDone(id, raft.SnapshotFailure)
 }
+
+// snapshotSent notes that a snapshot leaves for a follower.
+func (h *hosting) snapshotSent(id uint64) { h.snapshotAt[id] = h.clock.now }
 
 // snapshotAnswered notes that a follower has acknowledged something since it was sent a
 // snapshot. RawNode goes on from there.
-func (g *Group) snapshotAnswered(id uint64) { g.snapshotDone(id, raft.SnapshotFinish) }
+func (h *hosting) snapshotAnswered(id uint64) { h.snapshotDone(id, raft.SnapshotFinish) }
 
 // snapshotDone tells RawNode what became of a snapshot.
-func (g *Group) snapshotDone(id uint64, status raft.SnapshotStatus) {
-	p := g.peer(id)
-	if p.snapshotAt == 0 || !g.IsHost() {
+func (h *hosting) snapshotDone(id uint64, status raft.SnapshotStatus) {
+	if h.snapshotAt[id] == 0 || !h.replica.isHost() {
 		return
 	}
-	p.snapshotAt = 0
-	_ = g.do(func() error { g.node.ReportSnapshot(id, status); return nil })
+	delete(h.snapshotAt, id)
+	_ = h.replica.do(func() error { h.replica.node.ReportSnapshot(id, status); return nil })
 }
 
 // retrySnapshots gives up snapshots that were not answered in time. RawNode sends new
 // ones.
-func (g *Group) retrySnapshots() {
-	for _, id := range g.voterIDs() {
-		if p := g.peer(id); p.snapshotAt != 0 && g.now >= p.snapshotAt+snapshotRetry {
-			g.snapshotDone(id, raft.SnapshotFailure)
+func (h *hosting) retrySnapshots() {
+	for _, id := range h.replica.voterIDs() {
+		if at := h.snapshotAt[id]; at != 0 && h.clock.now >= at+snapshotRetry {
+			h.snapshotDone(id, raft.SnapshotFailure)
 		}
 	}
 }

@@ -33,9 +33,9 @@ func TestCheckpointsAtTheEdgeOfTheirLimit(t *testing.T) {
 	for _, over := range []int{0, 1} {
 		data := make([]byte, MaxCheckpoint+over)
 		x := victim(t)
-		x.group.log.checkpoint.data = nil
+		x.group.replica.log.checkpoint.data = nil
 		x.group.SetCheckpoint(x.group.Applied(), data)
-		if taken := len(x.group.log.checkpoint.data) == len(data); taken != (over == 0) {
+		if taken := len(x.group.replica.log.checkpoint.data) == len(data); taken != (over == 0) {
 			t.Errorf("its own of %d bytes is taken: %v", len(data), taken)
 		}
 		m := with(pb.MsgSnap, 1, 2, func(m *pb.Message, last uint64) {

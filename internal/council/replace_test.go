@@ -37,14 +37,14 @@ func (w *world) newest() (best *node) {
 func (w *world) canLead() bool {
 	newest := w.newest().group
 	awake := func(id uint64) bool {
-		x := w.node(number(newest.device(id)))
+		x := w.node(number(newest.peers.device(id)))
 		return x.up && x.dieAt == 0
 	}
 	knows := func(id uint64) bool {
-		x := w.node(number(newest.device(id)))
-		return awake(id) && !x.group.Changing() && x.group.Applied() >= newest.log.confIndex && slices.Equal(x.group.voterIDs(), newest.voterIDs())
+		x := w.node(number(newest.peers.device(id)))
+		return awake(id) && !x.group.Changing() && x.group.Applied() >= newest.replica.log.confIndex && slices.Equal(x.group.replica.voterIDs(), newest.replica.voterIDs())
 	}
-	return !newest.Changing() && newest.majority(awake) && slices.ContainsFunc(newest.voterIDs(), knows)
+	return !newest.Changing() && newest.replica.majority(awake) && slices.ContainsFunc(newest.replica.voterIDs(), knows)
 }
 
 // TestReplacedVotersSleepAndWake lets laptops sleep and wake at any moment, also during
@@ -127,7 +127,7 @@ func moments(t *testing.T, test func(t *testing.T, ago int64)) {
 func TestWhileAVoterIsReplaced(t *testing.T) {
 	goesOn := func(t *testing.T, w *world, ago, within int64, council ...int) {
 		t.Helper()
-		if !w.runUntil(within, func() bool { return w.host() != nil && w.host().group.log.appliedTerm == w.host().group.Term() }) {
+		if !w.runUntil(within, func() bool { return w.host() != nil && w.host().group.replica.log.appliedTerm == w.host().group.Term() }) {
 			w.report(t)
 			t.Fatalf("%d ms after the change began: nobody leads after %d ms", ago, within)
 		}
@@ -162,7 +162,7 @@ func TestWhileAVoterIsReplaced(t *testing.T) {
 			w := swapping(t, ago, false)
 			w.node(4).crash(false)
 			w.want = func(*node) []int {
-				if w.node(1).group.hasVote(id(4)) || w.node(1).group.hasVote(id(5)) {
+				if w.node(1).group.replica.hasVote(id(4)) || w.node(1).group.replica.hasVote(id(5)) {
 					return []int{1, 2, 5}
 				}
 				return []int{1, 2, 4}
@@ -233,8 +233,8 @@ func TestWhileAVoterIsReplaced(t *testing.T) {
 func (w *world) mayForget(x *node) bool {
 	newest := w.newest().group
 	return !newest.Changing() && !slices.ContainsFunc(w.nodes, func(other *node) bool {
-		behind := other.group.Applied() < newest.log.confIndex || !other.group.mayLead()
-		return other.disk.lostAt != 0 || other != x && behind && newest.hasVote(id(other.n))
+		behind := other.group.Applied() < newest.replica.log.confIndex || !other.group.replica.mayLead()
+		return other.disk.lostAt != 0 || other != x && behind && newest.replica.hasVote(id(other.n))
 	})
 }
 

@@ -267,16 +267,11 @@ func (s *storage) Snapshot() (*pb.Snapshot, error) {
 	}}, nil
 }
 
-// SetCheckpoint says that a device needs no entry up to the Raft index applied if it
-// has fetched the settled log up to the head in data. The log in memory is only dropped
-// up to there, and a new voter gets no snapshot before. The data goes out with
-// snapshots, and the receiver reads it with SnapshotData.
-//
-// Call it once after New, after each Ready with Config set, and now and then as the log
-// settles.
-func (g *Group) SetCheckpoint(applied uint64, data []byte) {
-	s := g.log
-	if applied > s.applied || applied <= s.checkpoint.index && s.checkpoint.data != nil || applied < s.before.Index || len(data) > MaxCheckpoint {
+// setCheckpoint makes the snapshot for followers that lag: see Group.SetCheckpoint.
+func (s *storage) setCheckpoint(applied uint64, data []byte) {
+	inLog := applied >= s.before.Index && applied <= s.applied
+	outdated := applied <= s.checkpoint.index && s.checkpoint.data != nil
+	if !inLog || outdated || len(data) > MaxCheckpoint {
 		return
 	}
 	// The configuration is as of s.applied. It has to be the same as of applied.

@@ -27,7 +27,7 @@ func TestSlowAndNewVotersContinueFromASnapshot(t *testing.T) {
 		w.run(300)
 	}
 	host := w.host()
-	if kept := len(host.group.log.entries); kept > KeepEntries+compactStep*2 {
+	if kept := len(host.group.replica.log.entries); kept > KeepEntries+compactStep*2 {
 		t.Errorf("%d entries are kept in memory, at most %d", kept, KeepEntries)
 	}
 	if on := len(host.disk.saved.Entries); on < keepOnDisk || on >= 2*keepOnDisk {
@@ -61,16 +61,16 @@ func TestSlowAndNewVotersContinueFromASnapshot(t *testing.T) {
 func TestNoSnapshotOfTheCouncilBefore(t *testing.T) {
 	w := settled(t, 1, 4, 3)
 	host := w.host()
-	if _, err := host.group.log.Snapshot(); err != nil {
+	if _, err := host.group.replica.log.Snapshot(); err != nil {
 		t.Fatalf("no snapshot in a settled council: %v", err)
 	}
 	host.lazy = true // its chat gives no checkpoints
 	w.reconfigure(t, 1, 2, 4)
-	if snap, err := host.group.log.Snapshot(); err == nil {
+	if snap, err := host.group.replica.log.Snapshot(); err == nil {
 		t.Errorf("a snapshot for %v", snap.GetMetadata().GetConfState())
 	}
 	host.group.SetCheckpoint(host.group.Applied(), []byte("head"))
-	snap, err := host.group.log.Snapshot()
+	snap, err := host.group.replica.log.Snapshot()
 	if err != nil || !slices.Contains(snap.GetMetadata().GetConfState().GetVoters(), id(4)) {
 		t.Errorf("after a checkpoint: %v, %v", snap, err)
 	}
@@ -183,7 +183,7 @@ func TestAQuietHostWakesForAVoterThatReturns(t *testing.T) {
 	}
 
 	w, host = withoutOne(t)
-	delete(host.group.peers, id(3)) // as after a restart
+	delete(host.group.peers.byID, id(3)) // as after a restart
 	host.group.Heard(w.clock(), testDevice(3), 100)
 	if host.group.Quiet() {
 		t.Error("not when it is heard for the first time")

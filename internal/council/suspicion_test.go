@@ -76,12 +76,12 @@ func TestHostTakesItsOwnSuspicionBack(t *testing.T) {
 	if !g.Suspected() {
 		t.Fatal("a host that is silent for S is not suspected")
 	}
-	if g.view.state != raft.StateFollower {
-		t.Errorf("one suspicion of three made it %v", g.view.state)
+	if g.replica.view.state != raft.StateFollower {
+		t.Errorf("one suspicion of three made it %v", g.replica.view.state)
 	}
 	g.Suspicion(at(now+360), testDevice(3), &wire.Suspicion{Term: g.Term()})
-	if g.view.state != raft.StatePreCandidate {
-		t.Errorf("with the other's suspicion, the next in the succession is %v", g.view.state)
+	if g.replica.view.state != raft.StatePreCandidate {
+		t.Errorf("with the other's suspicion, the next in the succession is %v", g.replica.view.state)
 	}
 }
 

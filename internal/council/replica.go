@@ -1,0 +1,315 @@
+package council
+
+import (
+	"fmt"
+	"slices"
+
+	"go.etcd.io/raft/v3"
+	pb "go.etcd.io/raft/v3/raftpb"
+	"go.etcd.io/raft/v3/tracker"
+)
+
+// replica is this device's Raft node with its log. It says who leads and who votes.
+type replica struct {
+	self uint64 // Raft id
+	from uint64 // Config.From
+	node *raft.RawNode
+	log  *storage
+	view view
+	// council is whom the settled log names as voters, as Raft ids. It can be newer
+	// than the configuration in this device's Raft log.
+	council []uint64
+	// changed is called after each call to RawNode, with the view before it.
+	changed func(before view)
+
+	unsavedHard, unsavedConfig bool // for the next Ready, though RawNode counts them as saved
+
+	active bool // Activate was called
+	// Invariant: a frozen replica does not vote, acknowledge, propose or send.
+	frozen bool
+}
+
+// view is the state of RawNode after the last call.
+type view struct {
+	term, lead, commit, transferee uint64
+	state                          raft.StateType
+}
+
+// newReplica continues from saved, or begins with these voters if that is nil.
+func newReplica(cfg *Config, saved *Saved, first []uint64, changed func(before view)) (*replica, error) {
+	log, err := newStorage(saved, first)
+	if err != nil {
+		return nil, err
+	}
+	r := &replica{self: raftID(cfg.Self), from: cfg.From, log: log, changed: changed, unsavedHard: saved == nil, unsavedConfig: saved == nil}
+	r.skipForgottenTerms(cfg)
+	if r.node, err = raft.NewRawNode(r.raftConfig()); err != nil {
+		return nil, err
+	}
+	r.look()
+	return r, nil
+}
+
+// skipForgottenTerms raises this device's term past everything that it may have
+// promised and forgotten: its votes, and to follow no host of an earlier term.
+func (r *replica) skipForgottenTerms(cfg *Config) {
+	term, vote := max(cfg.FromTerm, cfg.Sworn), uint64(0)
+	if term <= r.log.hard.GetTerm() {
+		return
+	}
+	if term == cfg.Sworn {
+		vote = r.self // for nobody else
+	}
+	r.log.hard = &pb.HardState{Term: &term, Vote: &vote, Commit: r.log.hard.Commit}
+	r.unsavedHard = true
+}
+
+func (r *replica) raftConfig() *raft.Config {
+	return &raft.Config{
+		ID: r.self, ElectionTick: electionTicks, HeartbeatTick: 1,
+		Storage: r.log, Applied: r.log.applied,
+		MaxSizePerMsg: maxAppend, MaxCommittedSizePerReady: maxApply,
+		MaxUncommittedEntriesSize: MaxUncommitted,
+		MaxInflightMsgs:           maxInflight, MaxInflightBytes: maxInflightBytes,
+		CheckQuorum: true, PreVote: true, StepDownOnRemoval: true,
+		DisableProposalForwarding: true, ReadOnlyOption: raft.ReadOnlySafe,
+		Logger: noLog{},
+	}
+}
+
+func (r *replica) activate()               { r.active = true }
+func (r *replica) freeze()                 { r.frozen = true }
+func (r *replica) setCouncil(ids []uint64) { r.council = ids }
+
+// alive reports whether the group takes part.
+func (r *replica) alive() bool { return r.active && !r.frozen }
+
+// do makes one call to RawNode and observes what it changed. The guard should let
+// nothing through that makes the library panic. If it does panic, only this group stops
+// (promise B4).
+func (r *replica) do(call func() error) (err error) {
+	defer func() {
+		if fault := recover(); fault != nil {
+			r.frozen = true
+			err = fmt.Errorf("%w: the group stopped: %v", ErrFrozen, fault)
+		}
+	}()
+	err = call()
+	before := r.view
+	r.look()
+	r.changed(before)
+	return err
+}
+
+// look reads RawNode's state.
+func (r *replica) look() {
+	status := r.node.BasicStatus()
+	r.view = view{
+		term: status.GetTerm(), lead: status.Lead, commit: status.GetCommit(),
+		transferee: status.LeadTransferee, state: status.RaftState,
+	}
+}
+
+// step gives RawNode a message.
+func (r *replica) step(m *pb.Message) error { return r.do(func() error { return r.node.Step(m) }) }
+
+// forgetLeader lets RawNode vote for another host.
+func (r *replica) forgetLeader() { _ = r.do(func() error { return r.node.ForgetLeader() }) }
+
+func (r *replica) isHost() bool     { return !r.frozen && r.view.state == raft.StateLeader }
+func (r *replica) isFollower() bool { return r.view.state == raft.StateFollower }
+
+// voterIDs returns the Raft ids of the voters, of both councils during a change, in
+// order.
+func (r *replica) voterIDs() []uint64 {
+	ids := slices.Concat(r.log.conf.Voters, r.log.conf.VotersOutgoing)
+	slices.Sort(ids)
+	return slices.Compact(ids)
+}
+
+func (r *replica) hasVote(id uint64) bool {
+	return slices.Contains(r.log.conf.Voters, id) || slices.Contains(r.log.conf.VotersOutgoing, id)
+}
+
+// mayVote reports whether a device may be a voter, by this device's Raft log or the
+// settled log.
+func (r *replica) mayVote(id uint64) bool { return r.hasVote(id) || slices.Contains(r.council, id) }
+
+// mayLead reports whether this device may campaign: it has a vote, and its log contains
+// the entry at Config.From, behind all that it may have forgotten.
+func (r *replica) mayLead() bool { return r.hasVote(r.self) && r.log.applied >= r.from }
+
+// votesAlone reports whether this device is the only voter, and may lead.
+func (r *replica) votesAlone() bool {
+	return len(r.voterIDs()) == 1 && r.mayLead()
+}
+
+// majority reports whether yes holds for a majority of the voters; during a change, for
+// one of each council.
+func (r *replica) majority(yes func(id uint64) bool) bool {
+	for _, side := range [][]uint64{r.log.conf.Voters, r.log.conf.VotersOutgoing} {
+		n := 0
+		for _, id := range side {
+			if yes(id) {
+				n++
+			}
+		}
+		if len(side) > 0 && n <= len(side)/2 {
+			return false
+		}
+	}
+	return true
+}
+
+// expectsLog reports whether the host should send the log to this device by Raft.
+func (r *replica) expectsLog() bool {
+	if len(r.council) == 0 {
+		return r.hasVote(r.self)
+	}
+	return slices.Contains(r.council, r.self)
+}
+
+// councilsAgree reports whether the Raft log and the settled log name the same voters.
+func (r *replica) councilsAgree() bool {
+	voters := r.voterIDs()
+	return len(voters) == len(r.council) && !slices.ContainsFunc(voters, func(id uint64) bool { return !slices.Contains(r.council, id) })
+}
+
+// givesVoteAway reports whether this host loses its vote by the change that is under
+// way. Then it appends nothing more. It steps down when the end of the change is
+// committed. If its log were longer than its successor's by then, it would have to deny
+// the successor the vote that it may still need.
+func (r *replica) givesVoteAway() bool {
+	return len(r.log.conf.VotersOutgoing) > 0 && !slices.Contains(r.log.conf.Voters, r.self)
+}
+
+// holds reports whether the log has the entry already.
+func (r *replica) holds(e *pb.Entry) bool {
+	term, err := r.log.Term(e.GetIndex())
+	return err == nil && term == e.GetTerm() || e.GetIndex() <= r.view.commit
+}
+
+// progress returns what RawNode knows of a voter; the zero value for others, and if
+// this device is not host.
+func (r *replica) progress(id uint64) (found tracker.Progress) {
+	if !r.isHost() {
+		return tracker.Progress{}
+	}
+	r.node.WithProgress(func(at uint64, _ raft.ProgressType, p tracker.Progress) {
+		if at == id {
+			found = p
+		}
+	})
+	return found
+}
+
+// caughtUp reports, on the host, whether a voter is at most one append behind.
+func (r *replica) caughtUp(id uint64) bool {
+	match := r.progress(id).Match // 0 until the device has answered this host
+	return match > 0 && match+caughtUpLag >= r.view.commit
+}
+
+// hasReady reports whether something is to be stored, sent or compacted.
+func (r *replica) hasReady() bool { return r.node.HasReady() || r.unsavedHard || r.log.overfull() }
+
+// store takes the snapshot, entries and hard state of RawNode's Ready into the log in
+// memory, and into out for the disk.
+func (r *replica) store(out *Ready, rd raft.Ready) {
+	out.MustSync = rd.MustSync || !raft.IsEmptySnap(rd.Snapshot)
+	if !raft.IsEmptySnap(rd.Snapshot) {
+		r.log.restore(rd.Snapshot)
+		meta := rd.Snapshot.GetMetadata()
+		out.Snapshot = &Snapshot{Index: meta.GetIndex(), Term: meta.GetTerm(), Data: rd.Snapshot.GetData()}
+		r.unsavedConfig = true
+	}
+	r.log.append(rd.Entries)
+	for _, e := range rd.Entries {
+		out.Entries = append(out.Entries, fromRaft(e))
+	}
+	if !raft.IsEmptyHardState(rd.HardState) {
+		r.log.hard, r.unsavedHard = rd.HardState, true
+	}
+	if r.unsavedHard {
+		out.Hard, r.unsavedHard = encode(r.log.hard), false
+	}
+}
+
+// apply applies committed entries: changes of the council here, the others into out.
+func (r *replica) apply(out *Ready, committed []*pb.Entry) {
+	for _, e := range committed {
+		r.log.applied, r.log.appliedTerm = e.GetIndex(), e.GetTerm()
+		switch {
+		case e.GetType() != pb.EntryNormal:
+			if r.applyChange(e.GetData()) {
+				r.unsavedConfig = true
+			}
+		case len(e.GetData()) > 0:
+			out.Committed = append(out.Committed, fromRaft(e))
+		}
+	}
+	out.Applied = r.log.applied
+	if r.unsavedConfig {
+		out.Config, r.unsavedConfig = encode(r.log.conf), false
+	}
+}
+
+// applyChange applies a committed change, and reports whether it had an effect. A
+// change that does not fit the configuration has none, on every voter alike.
+func (r *replica) applyChange(data []byte) bool {
+	voters, err := decodeChange(data)
+	joint := len(r.log.conf.GetVotersOutgoing()) > 0
+	if err != nil || len(voters) == 0 != joint {
+		return false
+	}
+	cc := &pb.ConfChangeV2{}
+	if !joint {
+		gone := slices.DeleteFunc(slices.Clone(r.log.conf.GetVoters()), func(id uint64) bool { return slices.Contains(voters, id) })
+		cc = changeTo(voters, gone)
+	}
+	r.log.checkpoint.conf = nil // a new voter would ignore a snapshot that does not name it
+	return r.do(func() error {
+		r.log.conf = r.node.ApplyConfChange(cc)
+		return nil
+	}) == nil
+}
+
+// compact tells the driver to drop old entries from the disk, and drops still older ones from memory.
+// A host keeps more for followers that are not silent.
+func (r *replica) compact(out *Ready, silent func(id uint64) bool) {
+	if r.log.applied >= r.log.dropped+2*keepOnDisk {
+		r.log.dropped = r.log.applied - keepOnDisk
+		out.CompactTo = r.log.dropped
+		out.CompactTerm, _ = r.log.Term(out.CompactTo) // memory has all that the disk has
+	}
+	if !r.log.overfull() {
+		return
+	}
+	needed := r.log.applied
+	if r.isHost() {
+		r.node.WithProgress(func(id uint64, _ raft.ProgressType, p tracker.Progress) {
+			if id != r.self && !silent(id) {
+				needed = min(needed, p.Match)
+			}
+		})
+	}
+	if to := r.log.surplus(needed); to != 0 {
+		r.log.compactTo(to)
+	}
+}
+
+// noLog drops the library's log lines. What matters in them is returned or observed.
+type noLog struct{}
+
+func (noLog) Debug(...any)            {}
+func (noLog) Debugf(string, ...any)   {}
+func (noLog) Error(...any)            {}
+func (noLog) Errorf(string, ...any)   {}
+func (noLog) Info(...any)             {}
+func (noLog) Infof(string, ...any)    {}
+func (noLog) Warning(...any)          {}
+func (noLog) Warningf(string, ...any) {}
+func (noLog) Fatal(...any)            { panic("council: raft stopped") }
+func (noLog) Panic(...any)            { panic("council: raft stopped") }
+
+func (noLog) Fatalf(format string, args ...any) { panic("council: " + format) }
+func (noLog) Panicf(format string, args ...any) { panic("council: " + format) }
