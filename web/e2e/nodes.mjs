@@ -1,4 +1,4 @@
-// Starts nodes for the tests: the real program, or the simulated one. Both give the same three terminals.
+// Starts nodes for the tests: processes of the program, or the nodes of the development mode.
 import { spawn } from 'node:child_process'
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { createServer } from 'node:net'
@@ -38,8 +38,8 @@ async function freePort() {
   return free ? port : freePort()
 }
 
-/** Real processes, as in the manual: alice opens a lobby, the others knock at it. */
-export async function realNodes(binary, guests = ['bob', 'carol']) {
+/** Real processes, as in the manual: alice opens a lobby, the others knock at it. Without `lobby`, nobody has a chat. */
+export async function realNodes(binary, { guests = ['bob', 'carol'], lobby = true } = {}) {
   const folder = mkdtempSync(join(tmpdir(), 'demes-e2e-'))
   const children = new Map()
   const urls = {}
@@ -54,13 +54,12 @@ export async function realNodes(binary, guests = ['bob', 'carol']) {
     const [url] = await addresses(child, 1, name)
     urls[name] = `${url.replace('127.0.0.1', 'localhost')}#token=${readFileSync(join(folder, name, 'api-token'), 'utf8').trim()}`
   }
-  await start('alice', alicePort, '--open-lobby')
+  await start('alice', alicePort, ...(lobby ? ['--open-lobby'] : []))
   // One after another: each is there before the next one knocks.
   // oxlint-disable-next-line no-await-in-loop
-  for (const name of guests) await start(name, await freePort(), '--join', `localhost:${alicePort}`)
+  for (const name of guests) await start(name, await freePort(), ...(lobby ? ['--join', `localhost:${alicePort}`] : []))
   return {
     urls,
-    needsAdmission: false,
     kill: (name) => new Promise((ended) => {
       if (!children.get(name).once('exit', ended).kill('SIGKILL')) ended()
     }),
@@ -74,19 +73,19 @@ export async function realNodes(binary, guests = ['bob', 'carol']) {
   }
 }
 
-/** Simulated nodes in one process. */
-export async function fakeNodes(scene, names, port = 4310) {
-  const run = fileURLToPath(new URL('../fake/run.mjs', import.meta.url))
-  const args = [run, '--scene', scene, '--nodes', String(names.length), '--port', String(port)]
-  const child = spawn(process.execPath, args, { stdio: ['pipe', 'pipe', 'inherit'] })
-  const found = await addresses(child, names.length, 'the simulated group')
-  const urls = Object.fromEntries(names.map((name, at) => [name, found[at]]))
-  const say = (line) => child.stdin.write(line + '\n')
+/** The five people of `web/dev`, in one process. `say` gives it a command. */
+export async function devNodes(scene) {
+  const names = ['alice', 'bob', 'carol', 'dmitri', 'Esra']
+  const child = spawn('go', ['run', '.', '--scene', scene], { cwd: fileURLToPath(new URL('../dev', import.meta.url)) })
+  const close = () => child.stdin.end()
+  const found = await addresses(child, names.length, 'web/dev').catch((error) => {
+    close()
+    throw error
+  })
+  child.stderr.pipe(process.stderr)
   return {
-    urls,
-    say,
-    needsAdmission: true,
-    kill: (name) => say(`kill ${name}`),
-    close: () => child.kill('SIGKILL'),
+    urls: Object.fromEntries(names.map((name, at) => [name, found[at]])),
+    say: (line) => child.stdin.write(line + '\n'),
+    close,
   }
 }

@@ -75,7 +75,7 @@ async function gallery(browser, url, problems) {
 }
 
 const problems = []
-const nodes = await realNodes(process.env.DEMES_BIN, ['Ben', 'Cleo'])
+const nodes = await realNodes(process.env.DEMES_BIN, { guests: ['Ben', 'Cleo'] })
 const browser = await launch()
 try {
   await talk(nodes.urls)

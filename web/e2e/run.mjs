@@ -1,6 +1,6 @@
-// `DEMES_BIN=./demes npm run e2e` drives three real nodes; `npm run e2e -- --fake` drives simulated ones, which only tests
-// the page. Then real nodes have their messages and chats changed, one of two goes on alone, and a hostile member and hostile pages try them.
-// Without a program or a browser it says so and ends well. `npm run e2e -- --only hostile` (or workflow, staysOpen, everyday, together, amends, apps, pictures, goOn, lostLaptop, consent) runs
+// `DEMES_BIN=./demes npm run e2e` drives three real nodes.
+// Then real nodes have their messages and chats changed, one of two goes on alone, and a hostile member and hostile pages try them.
+// Without a program or a browser it says so and ends well. `npm run e2e -- --only hostile` (or workflow, invitation, staysOpen, everyday, together, amends, apps, pictures, goOn, lostLaptop, consent) runs
 // one of them.
 import { amends } from './amends.mjs'
 import { apps } from './apps.mjs'
@@ -10,20 +10,19 @@ import { everyday } from './everyday.mjs'
 import { goOn } from './goOn.mjs'
 import { lostLaptop } from './lostLaptop.mjs'
 import { hostile } from './hostile.mjs'
-import { fakeNodes, realNodes } from './nodes.mjs'
+import { realNodes } from './nodes.mjs'
 import { pictures } from './pictures.mjs'
 import { staysOpen } from './staysOpen.mjs'
 import { together } from './together.mjs'
-import { workflow } from './workflow.mjs'
+import { invitation, workflow } from './workflow.mjs'
 
 /** The longest ones first. */
-const TESTS = [everyday, hostile, apps, goOn, amends, together, workflow, pictures, staysOpen, consent, lostLaptop]
+const TESTS = [everyday, hostile, apps, goOn, amends, together, workflow, invitation, pictures, staysOpen, consent, lostLaptop]
 /** So many run side by side. They mostly wait for each other's nodes, so two processors are enough. */
 const LANES = 3
 /** Ends a test that waits for something that has no limit of its own, such as a pressed key. */
 const LONGEST_MS = 300_000
 
-const fake = process.argv.includes('--fake')
 const only = process.argv.includes('--only') ? process.argv.at(-1) : undefined
 const binary = process.env.DEMES_BIN
 
@@ -33,7 +32,7 @@ const step = (words) => console.log(`${String(Date.now() - begin).padStart(6)} m
 /** Runs one test on nodes and a browser of its own; true if it passed. */
 async function passes(test) {
   const problems = []
-  const nodes = fake ? await fakeNodes('empty', ['alice', 'bob', 'carol']) : await realNodes(binary, test.guests)
+  const nodes = await realNodes(binary, test)
   const browser = await launch()
   let limit
   try {
@@ -59,10 +58,10 @@ async function passes(test) {
 
 if (browserIsMissing()) {
   console.log('e2e: skipped, there is no Chromium (set CHROMIUM)')
-} else if (!fake && !binary) {
-  console.log('e2e: skipped, DEMES_BIN does not name the program (or use --fake)')
+} else if (!binary) {
+  console.log('e2e: skipped, DEMES_BIN does not name the program')
 } else {
-  const tests = (fake ? [workflow] : TESTS).filter((test) => only === undefined || test.name === only)
+  const tests = TESTS.filter((test) => only === undefined || test.name === only)
   const begun = tests.values() // each lane takes the next one
   await Promise.all(Array.from({ length: LANES }, async () => {
     for (const test of begun) {

@@ -1,9 +1,11 @@
-// Takes pictures of every screen from simulated nodes, in three widths, light and dark, and runs axe on each:
+// Takes pictures of every screen from the nodes of the development mode, in three widths, light and dark, and runs axe on each:
 // `npm run shots -- /tmp/shots [only [language]]`.
 import { mkdirSync } from 'node:fs'
 import { axe } from './axe.mjs'
 import { launch, watch } from './browser.mjs'
-import { fakeNodes } from './nodes.mjs'
+import { member, until } from './member.mjs'
+import { devNodes } from './nodes.mjs'
+import { overlay } from './overlay.mjs'
 
 const folder = process.argv[2] ?? '/tmp/shots'
 const only = process.argv[3] ?? ''
@@ -11,8 +13,8 @@ const locale = process.argv[4] ?? 'en-GB'
 mkdirSync(folder, { recursive: true })
 
 const SIZES = { wide: { width: 1440, height: 900 }, medium: { width: 1100, height: 760 }, narrow: { width: 390, height: 780 } }
-const NAMES = ['alice', 'bob', 'carol', 'dmitri', 'Esra']
-const SOON_MS = 15_000
+/** A node offers to continue a chat after 20 seconds without a majority. */
+const SOON_MS = 60_000
 /** So many pictures are taken side by side. */
 const LANES = 4
 const pause = (ms) => new Promise((resolve) => setTimeout(resolve, ms))
@@ -22,7 +24,7 @@ async function openChat(page) {
   await page.getByRole('button', { name: /Saturday hike/ }).click()
 }
 
-/** A shot of the open chat after some commands to the simulated nodes. */
+/** A shot of the open chat after some commands to the nodes. */
 const told = (commands, act) => ({
   scene: 'chat', who: 'alice',
   act: async (page, _size, nodes) => {
@@ -32,15 +34,29 @@ const told = (commands, act) => ({
     await act(page)
   },
 })
-const apart = (words) => told([`apart ${words}`], (page) => page.locator('.banner-apart').waitFor())
 
-/** Each shot: the scene, who looks, and what is done before the picture. */
+// Nodes are apart only for moments, or after a long story, and no honest host stalls. So these are laid over a real chat.
+const person = (chat, name) => ({ name, device: chat.members.find((member) => member.name === name)?.device ?? `stranger-${name}` })
+const isApart = (step, ...names) => (chat) => ({
+  apart: { step, people: names.map((name) => person(chat, name)), code: step === 'knocking' ? '482913' : undefined },
+  ...(step === 'ask_invite' && { problem: { code: 'wrong-phase', title: 'The others continue without this device', detail: 'Ask a member for a new invite.' } }),
+})
+const isStalled = (chat) => ({ host: person(chat, 'bob'), can_continue: [person(chat, 'bob')] })
+const shown = (fields, act) => ({ ...told([], act), fields })
+const apart = (...how) => shown(isApart(...how), (page) => page.locator('.banner-apart').waitFor())
+
+/** Each shot: the scene, who looks, the fields that are laid over the chat, and what is done before the picture. */
 const SHOTS = {
   welcome: { scene: 'empty', who: 'alice', act: async () => {} },
   joining: {
-    scene: 'lobby-empty', who: 'bob',
-    act: async (page) => {
-      await page.getByLabel('Invite link', { exact: true }).fill('localhost:4999')
+    scene: 'empty', who: 'bob',
+    act: async (page, _size, nodes) => {
+      const alice = member(nodes.urls.alice)
+      const chat = await alice.call('POST', '/chats', { title: 'Saturday hike' })
+      const { link } = await alice.call('POST', `/chats/${chat.id}/invites`, {})
+      nodes.say('kill alice')
+      await until('alice is gone', () => alice.call('GET', '/node').then(() => false, () => true))
+      await page.getByLabel('Invite link', { exact: true }).fill(link)
       await page.getByRole('button', { name: 'Join', exact: true }).click()
       await page.getByText('Addresses tried').waitFor()
     },
@@ -77,7 +93,7 @@ const SHOTS = {
     act: async (page, _size, nodes) => {
       await openChat(page)
       await page.getByRole('log').getByText('See you there').waitFor()
-      nodes.say('away dmitri'); nodes.say('away bob')
+      nodes.say('kill dmitri bob')
       await page.locator('.bar-sub', { hasText: '3 of 5 online' }).waitFor()
       await page.getByLabel('Message', { exact: true }).fill('Did somebody just leave? I noticed nothing')
       await page.keyboard.press('Enter')
@@ -90,7 +106,7 @@ const SHOTS = {
     act: async (page, _size, nodes) => {
       await openChat(page)
       await page.getByRole('log').getByText('See you there').waitFor()
-      for (const name of ['bob', 'carol', 'dmitri']) nodes.say(`away ${name}`)
+      nodes.say('kill bob carol dmitri')
       await pause(900)
       nodes.say('say Esra The train is late, 20 minutes')
       await page.getByLabel('Message', { exact: true }).fill('No hurry. I hold a seat for everybody.')
@@ -107,30 +123,33 @@ const SHOTS = {
       await page.getByRole('dialog').waitFor()
     },
   },
-  'go-on-alone': told(NAMES.slice(1).map((name) => `away ${name}`), async (page) => {
+  'go-on-alone': told(['kill bob carol dmitri Esra'], async (page) => {
     await page.locator('.composer-field').fill('Is anybody there?')
     await page.keyboard.press('Enter')
     await page.locator('.continue-link').waitFor()
   }),
-  'go-on-details': told(['away bob', 'away carol', 'away dmitri', 'apart confirm Esra'], async (page) => {
-    await page.locator('.bar .icon-menu').click()
-    await page.locator('.menu .icon-settings').click()
-    await page.locator('.details .continue-link').focus()
-  }),
-  stalled: told(['stall'], (page) => page.locator('.continue-link').waitFor()),
-  'stalled-dialog': told(['stall'], (page) => page.locator('.continue-link').click()),
-  'apart-moving': apart('moving bob carol'),
-  'apart-confirm': apart('confirm bob Zoe'),
-  'apart-join': told(['apart confirm bob Zoe'], (page) => page.locator('.banner-apart button').click()),
-  'apart-knocking': apart('knocking bob carol'),
-  'apart-ask-invite': apart('ask_invite bob carol'),
-  'apart-invite': apart('invite Zoe'),
+  'go-on-details': {
+    ...told(['kill bob carol dmitri'], async (page) => {
+      await page.locator('.bar .icon-menu').click()
+      await page.locator('.menu .icon-settings').click()
+      await page.locator('.details .continue-link').focus()
+    }),
+    fields: isApart('confirm', 'Esra'),
+  },
+  stalled: shown(isStalled, (page) => page.locator('.continue-link').waitFor()),
+  'stalled-dialog': shown(isStalled, (page) => page.locator('.continue-link').click()),
+  'apart-moving': apart('moving', 'bob', 'carol'),
+  'apart-confirm': apart('confirm', 'bob', 'Zoe'),
+  'apart-join': shown(isApart('confirm', 'bob', 'Zoe'), (page) => page.locator('.banner-apart button').click()),
+  'apart-knocking': apart('knocking', 'bob', 'carol'),
+  'apart-ask-invite': apart('ask_invite', 'bob', 'carol'),
+  'apart-invite': apart('invite', 'Zoe'),
   lost: {
     scene: 'chat', who: 'alice',
     act: async (page, _size, nodes) => {
       await openChat(page)
       await page.getByRole('log').getByText('See you there').waitFor()
-      nodes.kill('alice')
+      nodes.say('kill alice')
       await page.getByText('isn’t responding').waitFor()
       await page.getByLabel('Message', { exact: true }).fill('Typed while my node was gone')
       await page.keyboard.press('Enter')
@@ -141,16 +160,16 @@ const SHOTS = {
 
 const browser = await launch()
 const problems = []
-let port = 7000 // browsers refuse some ports, such as 5060, and none of the next thousands
 
 async function take(name, size, colorScheme) {
   const shot = SHOTS[name]
-  const nodes = await fakeNodes(shot.scene.replace('lobby-empty', 'empty'), NAMES, (port += 10))
+  const nodes = await devNodes(shot.scene)
   const context = await browser.newContext({ locale, viewport: SIZES[size], colorScheme, deviceScaleFactor: size === 'narrow' ? 2 : 1, hasTouch: size === 'narrow' })
   const page = await context.newPage()
   const title = `${name}-${size}-${colorScheme}`
   watch(page, title, problems)
   try {
+    if (shot.fields) await overlay(page, 'Saturday hike', shot.fields)
     await page.goto(nodes.urls[shot.who])
     await page.locator('h1:visible, nav:visible').first().waitFor({ timeout: SOON_MS })
     page.setDefaultTimeout(SOON_MS)

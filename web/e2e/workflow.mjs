@@ -1,4 +1,4 @@
-// The classic workflow in three browsers: lobby, start, talk, the host is killed, the talk goes on.
+// The classic workflow in three browsers: a lobby or an invitation, talk, the host is killed, the talk goes on.
 import assert from 'node:assert/strict'
 import { isDeepStrictEqual } from 'node:util'
 import { axe } from './axe.mjs'
@@ -69,7 +69,12 @@ async function fromLobby(pages) {
   await pages.alice.getByRole('button', { name: 'Start chat' }).click()
 }
 
-export async function workflow({ browser, nodes, watch, step }) {
+export const workflow = (test) => run(test, fromLobby)
+
+export const invitation = (test) => run(test, invited)
+invitation.lobby = false
+
+async function run({ browser, nodes, watch, step }, comeTogether) {
   const pages = await openAll(browser, nodes, watch)
   const all = Object.values(pages)
 
@@ -77,7 +82,7 @@ export async function workflow({ browser, nodes, watch, step }) {
   for (const page of all) await page.waitForFunction(() => location.hash === '')
 
   step('three come together, and the chat starts')
-  await (nodes.needsAdmission ? invited(pages) : fromLobby(pages))
+  await comeTogether(pages)
   for (const page of all) await composer(page).waitFor()
 
   step('everybody talks, everybody sees it')
@@ -140,7 +145,6 @@ export async function workflow({ browser, nodes, watch, step }) {
   step('everybody holds what was said')
   assert.deepEqual(await held, [])
 
-  if (nodes.restart === undefined) return
   step(`${host}'s node is started again; its tab goes on by itself`)
   await nodes.restart(host)
   await allSee(all, 'typed while my node was gone')
