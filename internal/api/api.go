@@ -7,8 +7,8 @@
 // same, so that neither another site nor a rebound name reaches a handler.
 // Every answer that is not a success is an RFC 9457 problem with a stable code.
 //
-// The package knows the node only as the interface Node, opens no store and no
-// connection to other members, and decides nothing about chats.
+// The package calls the node's methods. It opens no store and no connection to
+// other members, and decides nothing about chats.
 // openapi.json in this folder is generated from the code here.
 package api
 
@@ -24,6 +24,8 @@ import (
 	"time"
 
 	"github.com/danielgtaylor/huma/v2"
+
+	"github.com/demes-chat/demes/internal/node"
 )
 
 const (
@@ -41,16 +43,15 @@ const (
 
 // Config is what a Server needs to know.
 type Config struct {
-	Node     Node   // nil: none until Open, because the profile is locked
-	Lock     Lock   // nil: the profile cannot be locked
-	UI       fs.FS  // the built user interface; nil: none
-	Port     int    // the port that Host headers must name
-	Origin   string // where a proxy shows the page too, such as https://chat.example.org; empty: nowhere
+	Node     *node.Node // nil: none until Open, because the profile is locked
+	Lock     Lock       // nil: the profile cannot be locked
+	UI       fs.FS      // the built user interface; nil: none
+	Port     int        // the port that Host headers must name
+	Origin   string     // where a proxy shows the page too, such as https://chat.example.org; empty: nowhere
 	Token    string
-	Browsers Kept         // where browsers stay signed in; nil: until the end
-	Faults   bool         // serve the fault API
-	Stats    func() Stats // numbers for /metrics; nil: none
-	Shutdown func()       // asked to leave; must return at once
+	Browsers Kept   // where browsers stay signed in; nil: until the end
+	Faults   bool   // serve the fault API
+	Shutdown func() // asked to leave; must return at once
 	Now      func() time.Time
 	Log      *slog.Logger
 }
@@ -66,14 +67,14 @@ type Server struct {
 	calls *http.ServeMux // everything but the user interface
 	ui    *ui
 	api   huma.API
-	spec  []byte // openapi.json
+	spec  func() []byte // openapi.json
 
-	running atomic.Pointer[running] // nil while the profile is locked
+	node atomic.Pointer[node.Node] // nil while the profile is locked
 
 	started sync.Map // the ids of this user's own chats for which start was called
 
-	live live
-	runs runs
+	sockets sockets
+	runs    runs
 }
 
 // New makes a server. Close ends its live sockets.
@@ -95,13 +96,11 @@ func New(cfg Config) *Server {
 	}
 	s.codes.now = cfg.Now
 	s.guard.browsers = s.browsers
-	if cfg.Node != nil {
-		s.Open(cfg.Node, cfg.Stats)
-	}
+	s.Open(cfg.Node)
 	if cfg.Lock == nil {
 		s.cfg.Lock = open{}
 	}
-	s.live.end, s.live.stop = context.WithCancel(context.Background())
+	s.sockets.end, s.sockets.stop = context.WithCancel(context.Background())
 	s.api = newOperations(s.calls)
 	s.registerNode()
 	s.registerChats()
@@ -131,19 +130,19 @@ func New(cfg Config) *Server {
 func (s *Server) NewCode() string { return s.codes.add() }
 
 // Pages is how many pages are open in browsers now.
-func (s *Server) Pages() int { return int(s.live.pages.Load()) }
+func (s *Server) Pages() int { return int(s.sockets.pages.Load()) }
 
 // Close ends the live sockets and waits until their goroutines are gone.
 func (s *Server) Close() {
-	s.live.stop()
-	s.live.open.Wait()
+	s.sockets.stop()
+	s.sockets.open.Wait()
 }
 
 // handlePlain registers what is no JSON call and so not in huma's hands.
 func (s *Server) handlePlain() {
 	s.calls.HandleFunc("GET "+BasePath+"/openapi.json", func(w http.ResponseWriter, _ *http.Request) {
 		w.Header().Set("Content-Type", "application/openapi+json")
-		_, _ = w.Write(s.spec)
+		_, _ = w.Write(s.spec())
 	})
 	s.calls.HandleFunc("GET "+BasePath+"/contact", s.contact)
 	s.calls.HandleFunc("GET "+BasePath+"/live", s.serveLive)
@@ -246,16 +245,12 @@ func (s *Server) recover(w http.ResponseWriter, r *http.Request) {
 	if cause == http.ErrAbortHandler {
 		panic(cause)
 	}
-	if problem, is := cause.(*Problem); is {
-		writeProblem(w, problem)
-		return
-	}
 	s.cfg.Log.Error("a call panicked", "method", r.Method, "path", r.URL.Path, "cause", cause, "stack", string(debug.Stack()))
 	writeProblem(w, internalProblem())
 }
 
-// live is the set of open live sockets.
-type live struct {
+// sockets is the set of open live sockets.
+type sockets struct {
 	end  context.Context
 	stop context.CancelFunc
 	open sync.WaitGroup
@@ -267,7 +262,7 @@ type live struct {
 }
 
 // enter counts a socket in; false when there are too many or the end has come.
-func (l *live) enter() bool {
+func (l *sockets) enter() bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if l.end.Err() != nil || l.count >= maxLive {
@@ -278,7 +273,7 @@ func (l *live) enter() bool {
 	return true
 }
 
-func (l *live) leave() {
+func (l *sockets) leave() {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.count--

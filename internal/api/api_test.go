@@ -225,7 +225,7 @@ func TestFaultsOnlyWhenTurnedOn(t *testing.T) {
 func TestErrorsOfTheNodeBecomeProblems(t *testing.T) {
 	s, _ := newTestServer(t)
 	var failure error
-	register(s, call("fail", http.MethodGet, "/fail", http.StatusOK, "Fail"), func(context.Context, *empty) (*empty, error) { return nil, failure })
+	registerWithoutNode(s, call("fail", http.MethodGet, "/fail", http.StatusOK, "Fail"), func(context.Context, *empty) (*empty, error) { return nil, failure })
 	for code, status := range statuses {
 		failure = fmt.Errorf("send: %w", &demes.Error{Code: code, Title: "T", Detail: "D", Cause: fmt.Errorf("secret cause")})
 		p := refused(t, s, status, code, ask{path: "fail"})
@@ -253,7 +253,7 @@ func TestANodeThatCannotStoreOrHasStoppedSaysSo(t *testing.T) {
 
 func TestABrokenCallLeavesTheServerRunning(t *testing.T) {
 	s, _ := newTestServer(t)
-	s.Open(&node.Node{}, nil) // it has none of its parts
+	s.Open(&node.Node{}) // it has none of its parts
 	refused(t, s, 500, demes.CodeInternal, ask{path: "chats"})
 	want(t, s, 200, ask{path: "/healthz"}, nil)
 }

@@ -43,8 +43,7 @@ func newTestServer(t testing.TB) (*Server, *nodetest.Person) {
 
 // serverOf serves a person's node until the test ends.
 func serverOf(t testing.TB, p *nodetest.Person) *Server {
-	s := New(Config{Node: p.Node, UI: testPage, Port: testPort, Token: testToken, Faults: true,
-		Stats: func() Stats { return Stats(p.Stats()) }})
+	s := New(Config{Node: p.Node, UI: testPage, Port: testPort, Token: testToken, Faults: true})
 	t.Cleanup(s.Close)
 	return s
 }

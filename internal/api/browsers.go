@@ -240,13 +240,13 @@ func (b *browsers) drop(id string) bool {
 func randomID() string { return fmt.Sprintf("%x", sha256.Sum256([]byte(randomText(16))))[:12] }
 
 func (s *Server) registerBrowsers() {
-	register(s, call("list-browsers", http.MethodGet, "/browsers", http.StatusOK, "The browsers that stay signed in"),
+	registerWithoutNode(s, call("list-browsers", http.MethodGet, "/browsers", http.StatusOK, "The browsers that stay signed in"),
 		func(context.Context, *empty) (*answer[browsersOutput], error) {
 			return answered(browsersOutput{s.browsers.list()}, nil)
 		})
-	register(s, call("remember-browser", http.MethodPost, "/browsers", http.StatusCreated, "Keep the calling browser signed in after a restart"), s.rememberBrowser)
-	register(s, call("forget-browser", http.MethodDelete, "/browsers/{id}", http.StatusAccepted, "Sign a browser out"), s.forgetBrowser)
-	register(s, call("make-code", http.MethodPost, "/session/codes", http.StatusCreated, "A code that signs one browser in within 60 seconds"),
+	registerWithoutNode(s, call("remember-browser", http.MethodPost, "/browsers", http.StatusCreated, "Keep the calling browser signed in after a restart"), s.rememberBrowser)
+	registerWithoutNode(s, call("forget-browser", http.MethodDelete, "/browsers/{id}", http.StatusAccepted, "Sign a browser out"), s.forgetBrowser)
+	registerWithoutNode(s, call("make-code", http.MethodPost, "/session/codes", http.StatusCreated, "A code that signs one browser in within 60 seconds"),
 		func(context.Context, *empty) (*answer[codeOutput], error) {
 			return answered(codeOutput{s.NewCode(), s.cfg.Origin}, nil)
 		})

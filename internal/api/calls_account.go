@@ -6,19 +6,20 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/identity"
+	"github.com/demes-chat/demes/internal/node"
 )
 
 func (s *Server) registerAccount() {
 	register(s, call("get-account", http.MethodGet, "/account", http.StatusOK, "The account of this device"),
-		func(ctx context.Context, _ *empty) (*answer[demes.AccountView], error) {
-			return answered(s.node().Account(ctx))
+		func(ctx context.Context, n *node.Node, _ *empty) (*answer[demes.AccountView], error) {
+			return answered(n.Account(ctx))
 		})
-	register(s, call("note-words", http.MethodPatch, "/account", http.StatusOK, "Remember that the user has written down the 24 words"), s.noteWords)
+	register(s, call("note-words", http.MethodPatch, "/account", http.StatusOK, "Remember that the user has written down the 24 words"), noteWords)
 	register(s, call("show-words", http.MethodPost, "/account/words", http.StatusOK, "The 24 words of the account. If there is a passphrase, it is needed again"), s.showWords)
 	register(s, call("export-account", http.MethodPost, "/account/export", http.StatusOK, "Export the account to an encrypted file"), s.exportAccount)
 	register(s, call("restore-account", http.MethodPost, "/account/restore", http.StatusOK, "Use an account that the user has already, in a profile without chats"), s.restoreAccount)
-	register(s, call("get-safety", http.MethodGet, "/chats/{chat}/safety/{account}", http.StatusOK, "The safety number that this user shares with a member"), s.getSafety)
-	register(s, call("set-verified", http.MethodPut, "/chats/{chat}/safety/{account}", http.StatusOK, "Mark a member as verified or not"), s.setVerified)
+	register(s, call("get-safety", http.MethodGet, "/chats/{chat}/safety/{account}", http.StatusOK, "The safety number that this user shares with a member"), getSafety)
+	register(s, call("set-verified", http.MethodPut, "/chats/{chat}/safety/{account}", http.StatusOK, "Mark a member as verified or not"), setVerified)
 }
 
 type noteWordsInput struct {
@@ -27,11 +28,11 @@ type noteWordsInput struct {
 	}
 }
 
-func (s *Server) noteWords(ctx context.Context, in *noteWordsInput) (*answer[demes.AccountView], error) {
-	if err := s.node().SetWordsSaved(ctx, in.Body.WordsSaved); err != nil {
+func noteWords(ctx context.Context, n *node.Node, in *noteWordsInput) (*answer[demes.AccountView], error) {
+	if err := n.SetWordsSaved(ctx, in.Body.WordsSaved); err != nil {
 		return nil, err
 	}
-	return answered(s.node().Account(ctx))
+	return answered(n.Account(ctx))
 }
 
 type wordsInput struct {
@@ -44,11 +45,11 @@ type wordsOutput struct {
 	Words []string `json:"words"`
 }
 
-func (s *Server) showWords(ctx context.Context, in *wordsInput) (*answer[wordsOutput], error) {
+func (s *Server) showWords(ctx context.Context, n *node.Node, in *wordsInput) (*answer[wordsOutput], error) {
 	if err := s.cfg.Lock.Check(ctx, in.Body.Passphrase); err != nil {
 		return nil, err
 	}
-	words, err := s.node().Words(ctx)
+	words, err := n.Words(ctx)
 	return answered(wordsOutput{list(words)}, err)
 }
 
@@ -70,8 +71,8 @@ type restoreInput struct {
 }
 
 // restoreAccount starts the node again when its account is another one.
-func (s *Server) restoreAccount(ctx context.Context, in *restoreInput) (*answer[demes.RestoreView], error) {
-	state, err := s.node().Restore(ctx, demes.RestoreFrom(in.Body))
+func (s *Server) restoreAccount(ctx context.Context, n *node.Node, in *restoreInput) (*answer[demes.RestoreView], error) {
+	state, err := n.Restore(ctx, demes.RestoreFrom(in.Body))
 	if err == nil && state.Done {
 		err = s.cfg.Lock.Reopen(ctx)
 	}
@@ -83,14 +84,14 @@ type exportOutput struct {
 	File []byte `json:"file" doc:"The content of the file, as base64."`
 }
 
-func (s *Server) exportAccount(ctx context.Context, in *exportInput) (*answer[exportOutput], error) {
+func (s *Server) exportAccount(ctx context.Context, n *node.Node, in *exportInput) (*answer[exportOutput], error) {
 	if err := identity.CheckPassphrase(in.Body.Passphrase); err != nil {
 		return nil, err
 	}
 	if err := s.cfg.Lock.Check(ctx, in.Body.Current); err != nil {
 		return nil, err
 	}
-	file, err := s.node().ExportAccount(ctx, in.Body.Passphrase)
+	file, err := n.ExportAccount(ctx, in.Body.Passphrase)
 	return answered(exportOutput{ExportName, file}, err)
 }
 
@@ -114,16 +115,16 @@ func (in SafetyPath) read() (chat demes.ChatID, account demes.AccountID, err err
 	return chat, demes.AccountID(raw), nil
 }
 
-func (s *Server) getSafety(ctx context.Context, in *SafetyPath) (*answer[demes.SafetyView], error) {
+func getSafety(ctx context.Context, n *node.Node, in *SafetyPath) (*answer[demes.SafetyView], error) {
 	chat, account, err := in.read()
 	if err != nil {
 		return nil, err
 	}
-	return answered(s.safety(ctx, chat, account))
+	return answered(safety(ctx, n, chat, account))
 }
 
-func (s *Server) safety(ctx context.Context, chat demes.ChatID, account demes.AccountID) (demes.SafetyView, error) {
-	view, err := s.node().Safety(ctx, chat, account)
+func safety(ctx context.Context, n *node.Node, chat demes.ChatID, account demes.AccountID) (demes.SafetyView, error) {
+	view, err := n.Safety(ctx, chat, account)
 	if err != nil {
 		return view, err
 	}
@@ -142,16 +143,16 @@ type verifiedInput struct {
 	}
 }
 
-func (s *Server) setVerified(ctx context.Context, in *verifiedInput) (*answer[demes.SafetyView], error) {
+func setVerified(ctx context.Context, n *node.Node, in *verifiedInput) (*answer[demes.SafetyView], error) {
 	chat, account, err := in.read()
 	if err != nil {
 		return nil, err
 	}
-	if _, err := s.node().Safety(ctx, chat, account); err != nil { // the account is a member there
+	if _, err := n.Safety(ctx, chat, account); err != nil { // the account is a member there
 		return nil, err
 	}
-	if err := s.node().SetVerified(ctx, account, in.Body.Verified); err != nil {
+	if err := n.SetVerified(ctx, account, in.Body.Verified); err != nil {
 		return nil, err
 	}
-	return answered(s.safety(ctx, chat, account))
+	return answered(safety(ctx, n, chat, account))
 }

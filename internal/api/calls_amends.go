@@ -5,6 +5,7 @@ import (
 	"net/http"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/node"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
@@ -23,13 +24,13 @@ type ReactionPath struct {
 
 func (s *Server) registerAmends() {
 	const message = "/chats/{chat}/messages/{device}/{seq}"
-	register(s, call("message", http.MethodGet, message, http.StatusOK, "Return one message"), s.message)
-	register(s, call("edit-message", http.MethodPatch, message, http.StatusAccepted, "Edit a message of this user"), s.editMessage)
-	register(s, call("delete-message", http.MethodDelete, message, http.StatusAccepted, "Delete a message for everyone. Only its author, the founder and admins can do that"), s.deleteMessage)
-	register(s, call("delete-message-here", http.MethodDelete, message+"/here", http.StatusNoContent, "Delete a message from this device. Other members and devices keep it"), s.deleteHere)
-	register(s, call("clear-history", http.MethodDelete, "/chats/{chat}/history", http.StatusNoContent, "Delete all messages so far from this device, except its own unsent ones. Other members and devices keep them"), s.clearHistory)
-	register(s, call("react", http.MethodPut, message+"/reactions/{emoji}", http.StatusAccepted, "React to a message with an emoji"), s.react(true))
-	register(s, call("unreact", http.MethodDelete, message+"/reactions/{emoji}", http.StatusAccepted, "Remove a reaction"), s.react(false))
+	register(s, call("message", http.MethodGet, message, http.StatusOK, "Return one message"), getMessage)
+	register(s, call("edit-message", http.MethodPatch, message, http.StatusAccepted, "Edit a message of this user"), editMessage)
+	register(s, call("delete-message", http.MethodDelete, message, http.StatusAccepted, "Delete a message for everyone. Only its author, the founder and admins can do that"), deleteMessage)
+	register(s, call("delete-message-here", http.MethodDelete, message+"/here", http.StatusNoContent, "Delete a message from this device. Other members and devices keep it"), deleteHere)
+	register(s, call("clear-history", http.MethodDelete, "/chats/{chat}/history", http.StatusNoContent, "Delete all messages so far from this device, except its own unsent ones. Other members and devices keep them"), clearHistory)
+	register(s, call("react", http.MethodPut, message+"/reactions/{emoji}", http.StatusAccepted, "React to a message with an emoji"), react(true))
+	register(s, call("unreact", http.MethodDelete, message+"/reactions/{emoji}", http.StatusAccepted, "Remove a reaction"), react(false))
 }
 
 // messageOf reads the chat and the message of a path.
@@ -44,12 +45,12 @@ func messageOf(in MessagePath) (chat demes.ChatID, message demes.EventID, err er
 	return chat, message, nil
 }
 
-func (s *Server) message(ctx context.Context, in *MessagePath) (*answer[demes.MessageView], error) {
+func getMessage(ctx context.Context, n *node.Node, in *MessagePath) (*answer[demes.MessageView], error) {
 	chat, id, err := messageOf(*in)
 	if err != nil {
 		return nil, err
 	}
-	message, err := s.node().FindMessage(ctx, chat, id)
+	message, err := n.FindMessage(ctx, chat, id)
 	return answered(read(message), err)
 }
 
@@ -60,7 +61,7 @@ type editInput struct {
 	}
 }
 
-func (s *Server) editMessage(ctx context.Context, in *editInput) (*empty, error) {
+func editMessage(ctx context.Context, n *node.Node, in *editInput) (*empty, error) {
 	chat, message, err := messageOf(in.MessagePath)
 	if err != nil {
 		return nil, err
@@ -68,35 +69,35 @@ func (s *Server) editMessage(ctx context.Context, in *editInput) (*empty, error)
 	if err := messageText(in.Body.Text); err != nil {
 		return nil, err
 	}
-	return done(s.node().EditMessage(ctx, chat, message, in.Body.Text))
+	return done(n.EditMessage(ctx, chat, message, in.Body.Text))
 }
 
-func (s *Server) deleteMessage(ctx context.Context, in *MessagePath) (*empty, error) {
+func deleteMessage(ctx context.Context, n *node.Node, in *MessagePath) (*empty, error) {
 	chat, message, err := messageOf(*in)
 	if err != nil {
 		return nil, err
 	}
-	return done(s.node().DeleteMessage(ctx, chat, message))
+	return done(n.DeleteMessage(ctx, chat, message))
 }
 
-func (s *Server) deleteHere(ctx context.Context, in *MessagePath) (*empty, error) {
+func deleteHere(ctx context.Context, n *node.Node, in *MessagePath) (*empty, error) {
 	chat, message, err := messageOf(*in)
 	if err != nil {
 		return nil, err
 	}
-	return done(s.node().DeleteHere(ctx, chat, message))
+	return done(n.DeleteHere(ctx, chat, message))
 }
 
-func (s *Server) clearHistory(ctx context.Context, in *ChatPath) (*empty, error) {
+func clearHistory(ctx context.Context, n *node.Node, in *ChatPath) (*empty, error) {
 	chat, err := chatID(in.Chat)
 	if err != nil {
 		return nil, err
 	}
-	return done(s.node().ClearHistory(ctx, chat))
+	return done(n.ClearHistory(ctx, chat))
 }
 
-func (s *Server) react(on bool) func(context.Context, *ReactionPath) (*empty, error) {
-	return func(ctx context.Context, in *ReactionPath) (*empty, error) {
+func react(on bool) func(context.Context, *node.Node, *ReactionPath) (*empty, error) {
+	return func(ctx context.Context, n *node.Node, in *ReactionPath) (*empty, error) {
 		chat, message, err := messageOf(in.MessagePath)
 		if err != nil {
 			return nil, err
@@ -106,6 +107,6 @@ func (s *Server) react(on bool) func(context.Context, *ReactionPath) (*empty, er
 			p.Errors = []FieldError{{"path.emoji", "is not a single emoji"}}
 			return nil, p
 		}
-		return done(s.node().React(ctx, chat, message, in.Emoji, on))
+		return done(n.React(ctx, chat, message, in.Emoji, on))
 	}
 }

@@ -6,27 +6,28 @@ import (
 	"net/http"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/node"
 )
 
 func (s *Server) registerApps() {
 	const app = "/chats/{chat}/apps/{device}/{seq}"
-	register(s, call("list-apps", http.MethodGet, "/chats/{chat}/apps", http.StatusOK, "The messages of a chat that have a mini app, the newest first"), s.listApps)
+	register(s, call("list-apps", http.MethodGet, "/chats/{chat}/apps", http.StatusOK, "The messages of a chat that have a mini app, the newest first"), listApps)
 	register(s, call("start-app", http.MethodPost, app+"/runs", http.StatusCreated, "Start a mini app: its files are served until others are started"), s.startApp)
-	register(s, call("list-app-updates", http.MethodGet, app+"/updates", http.StatusOK, "What the copies of a mini app have told each other, in the order of the chat"), s.listUpdates)
-	register(s, call("update-app", http.MethodPost, app+"/updates", http.StatusAccepted, "Tell all copies of a mini app something"), s.updateApp)
-	register(s, call("store-for-app", http.MethodPut, app+"/storage", http.StatusNoContent, "Replace what a mini app has stored on this device"), s.storeForApp)
+	register(s, call("list-app-updates", http.MethodGet, app+"/updates", http.StatusOK, "What the copies of a mini app have told each other, in the order of the chat"), listUpdates)
+	register(s, call("update-app", http.MethodPost, app+"/updates", http.StatusAccepted, "Tell all copies of a mini app something"), updateApp)
+	register(s, call("store-for-app", http.MethodPut, app+"/storage", http.StatusNoContent, "Replace what a mini app has stored on this device"), storeForApp)
 }
 
 type appsOutput struct {
 	Apps []demes.MessageView `json:"apps"`
 }
 
-func (s *Server) listApps(ctx context.Context, in *ChatPath) (*answer[appsOutput], error) {
+func listApps(ctx context.Context, n *node.Node, in *ChatPath) (*answer[appsOutput], error) {
 	id, err := chatID(in.Chat)
 	if err != nil {
 		return nil, err
 	}
-	apps, err := s.node().Apps(ctx, id)
+	apps, err := n.Apps(ctx, id)
 	return answered(appsOutput{list(apps)}, err)
 }
 
@@ -37,16 +38,16 @@ type runOutput struct {
 	Stored map[string]string `json:"stored,omitempty" doc:"What the app has stored on this device."`
 }
 
-func (s *Server) startApp(ctx context.Context, in *MessagePath) (*answer[runOutput], error) {
+func (s *Server) startApp(ctx context.Context, n *node.Node, in *MessagePath) (*answer[runOutput], error) {
 	chat, message, err := messageOf(*in)
 	if err != nil {
 		return nil, err
 	}
-	app, err := s.node().OpenApp(ctx, chat, message)
+	app, err := n.OpenApp(ctx, chat, message)
 	if err != nil {
 		return nil, err
 	}
-	stored, err := s.node().AppStorage(ctx, chat, message)
+	stored, err := n.AppStorage(ctx, chat, message)
 	if err != nil {
 		return nil, err
 	}
@@ -60,12 +61,12 @@ type appStorageInput struct {
 	}
 }
 
-func (s *Server) storeForApp(ctx context.Context, in *appStorageInput) (*empty, error) {
+func storeForApp(ctx context.Context, n *node.Node, in *appStorageInput) (*empty, error) {
 	chat, message, err := messageOf(in.MessagePath)
 	if err != nil {
 		return nil, err
 	}
-	return done(s.node().StoreForApp(ctx, chat, message, in.Body.Items))
+	return done(n.StoreForApp(ctx, chat, message, in.Body.Items))
 }
 
 type updatesInput struct {
@@ -73,12 +74,12 @@ type updatesInput struct {
 	After uint64 `query:"after" doc:"Only updates with a higher serial."`
 }
 
-func (s *Server) listUpdates(ctx context.Context, in *updatesInput) (*answer[demes.AppUpdatesView], error) {
+func listUpdates(ctx context.Context, n *node.Node, in *updatesInput) (*answer[demes.AppUpdatesView], error) {
 	chat, message, err := messageOf(in.MessagePath)
 	if err != nil {
 		return nil, err
 	}
-	return answered(s.node().AppUpdates(ctx, chat, message, in.After))
+	return answered(n.AppUpdates(ctx, chat, message, in.After))
 }
 
 type updateInput struct {
@@ -94,10 +95,10 @@ type updateInput struct {
 	}
 }
 
-func (s *Server) updateApp(ctx context.Context, in *updateInput) (*empty, error) {
+func updateApp(ctx context.Context, n *node.Node, in *updateInput) (*empty, error) {
 	chat, message, err := messageOf(in.MessagePath)
 	if err != nil {
 		return nil, err
 	}
-	return done(s.node().UpdateApp(ctx, chat, message, demes.AppUpdate(in.Body)))
+	return done(n.UpdateApp(ctx, chat, message, demes.AppUpdate(in.Body)))
 }

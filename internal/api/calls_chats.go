@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/node"
 )
 
 // ChatPath names a chat in a path. Embedded types are exported for huma, which
@@ -22,39 +23,38 @@ type MemberPath struct {
 }
 
 func (s *Server) registerChats() {
-	register(s, call("list-chats", http.MethodGet, "/chats", http.StatusOK, "All chats of this node"), s.listChats)
-	register(s, call("found-chat", http.MethodPost, "/chats", http.StatusCreated, "Create a chat. This user is its founder and first host"), s.foundChat)
-	register(s, call("get-chat", http.MethodGet, "/chats/{chat}", http.StatusOK, "One chat"), s.getChat)
-	register(s, call("start-chat", http.MethodPost, "/chats/{chat}/start", http.StatusAccepted, "Start a chat that is in its lobby. Only the founder can do that. The founder's first call also succeeds in a chat that needs no start"),
-		s.onChat(s.startChat))
+	register(s, call("list-chats", http.MethodGet, "/chats", http.StatusOK, "All chats of this node"), listChats)
+	register(s, call("found-chat", http.MethodPost, "/chats", http.StatusCreated, "Create a chat. This user is its founder and first host"), foundChat)
+	register(s, call("get-chat", http.MethodGet, "/chats/{chat}", http.StatusOK, "One chat"), getChat)
+	register(s, call("start-chat", http.MethodPost, "/chats/{chat}/start", http.StatusAccepted, "Start a chat that is in its lobby. Only the founder can do that. The founder's first call also succeeds in a chat that needs no start"), s.startChat)
 	register(s, call("leave-chat", http.MethodPost, "/chats/{chat}/leave", http.StatusAccepted, "Leave a chat"),
-		s.onChat(func(ctx context.Context, id demes.ChatID) error { return s.node().LeaveChat(ctx, id) }))
+		onChat((*node.Node).LeaveChat))
 	registerLong(s, call("delete-chat", http.MethodDelete, "/chats/{chat}", http.StatusAccepted, "Delete a chat from this device, after leaving it if need be. Its messages and files are gone when the call returns. The other members keep theirs"),
-		s.onChat(func(ctx context.Context, id demes.ChatID) error { return s.node().DeleteChat(ctx, id) }))
+		onChat((*node.Node).DeleteChat))
 	register(s, call("say-typing", http.MethodPost, "/chats/{chat}/typing", http.StatusAccepted, "Tell the other members that the user is typing"),
-		s.onChat(func(ctx context.Context, id demes.ChatID) error { return s.node().Typing(ctx, id) }))
-	register(s, call("mark-read", http.MethodPost, "/chats/{chat}/read", http.StatusAccepted, "Tell the other members up to which message the user has read"), s.markRead)
-	register(s, call("set-desk", http.MethodPatch, "/chats/{chat}/desk", http.StatusOK, "Save a draft, choose the notifications of a chat, pin it or archive it"), s.setDesk)
-	register(s, call("make-invite", http.MethodPost, "/chats/{chat}/invites", http.StatusCreated, "Create an invite link"), s.makeInvite)
+		onChat((*node.Node).Typing))
+	register(s, call("mark-read", http.MethodPost, "/chats/{chat}/read", http.StatusAccepted, "Tell the other members up to which message the user has read"), markRead)
+	register(s, call("set-desk", http.MethodPatch, "/chats/{chat}/desk", http.StatusOK, "Save a draft, choose the notifications of a chat, pin it or archive it"), setDesk)
+	register(s, call("make-invite", http.MethodPost, "/chats/{chat}/invites", http.StatusCreated, "Create an invite link"), makeInvite)
 	s.registerInvites()
 	s.registerChanges()
-	register(s, call("add-people", http.MethodPost, "/chats/{chat}/members", http.StatusAccepted, "Add people who share another chat with this user. They join by themselves when they are online"), s.addPeople)
-	register(s, call("decide-knock", http.MethodPost, "/chats/{chat}/knocks/{device}", http.StatusAccepted, "Admit or refuse a person who asks to join"), s.decideKnock)
-	register(s, call("hand-over", http.MethodPost, "/chats/{chat}/handover", http.StatusAccepted, "Let another member host the chat, or the next one in line"), s.handOver)
-	register(s, call("continue-chat", http.MethodPost, "/chats/{chat}/continue", http.StatusAccepted, "Continue a chat without members who are gone for good, or without a host at which nothing gets through. The chat's can_continue names them"), s.continueChat)
+	register(s, call("add-people", http.MethodPost, "/chats/{chat}/members", http.StatusAccepted, "Add people who share another chat with this user. They join by themselves when they are online"), addPeople)
+	register(s, call("decide-knock", http.MethodPost, "/chats/{chat}/knocks/{device}", http.StatusAccepted, "Admit or refuse a person who asks to join"), decideKnock)
+	register(s, call("hand-over", http.MethodPost, "/chats/{chat}/handover", http.StatusAccepted, "Let another member host the chat, or the next one in line"), handOver)
+	register(s, call("continue-chat", http.MethodPost, "/chats/{chat}/continue", http.StatusAccepted, "Continue a chat without members who are gone for good, or without a host at which nothing gets through. The chat's can_continue names them"), continueChat)
 	register(s, call("join-them", http.MethodPost, "/chats/{chat}/join-them", http.StatusAccepted, "Join the members who go on in another copy of a chat, when its apart.step is confirm. This device cannot check what they say about who is in the chat"),
-		s.onChat(func(ctx context.Context, id demes.ChatID) error { return s.node().JoinThem(ctx, id) }))
-	register(s, call("remove-member", http.MethodDelete, "/chats/{chat}/members/{device}", http.StatusAccepted, "Remove a member with all their devices. This cancels all open invite links of the chat"), s.removeMember)
+		onChat((*node.Node).JoinThem))
+	register(s, call("remove-member", http.MethodDelete, "/chats/{chat}/members/{device}", http.StatusAccepted, "Remove a member with all their devices. This cancels all open invite links of the chat"), removeMember)
 }
 
-// onChat makes a handler of what is done to a chat and needs no other input.
-func (s *Server) onChat(act func(context.Context, demes.ChatID) error) func(context.Context, *ChatPath) (*empty, error) {
-	return func(ctx context.Context, in *ChatPath) (*empty, error) {
+// onChat makes a handler of a method of the node that needs only a chat.
+func onChat(act func(*node.Node, context.Context, demes.ChatID) error) func(context.Context, *node.Node, *ChatPath) (*empty, error) {
+	return func(ctx context.Context, n *node.Node, in *ChatPath) (*empty, error) {
 		id, err := chatID(in.Chat)
 		if err != nil {
 			return nil, err
 		}
-		return done(act(ctx, id))
+		return done(act(n, ctx, id))
 	}
 }
 
@@ -80,9 +80,9 @@ type chatsOutput struct {
 	Returning []demes.JoinView `json:"returning" doc:"The chats that this new device is still rejoining."`
 }
 
-func (s *Server) listChats(ctx context.Context, _ *empty) (*answer[chatsOutput], error) {
-	chats, err := s.node().Chats(ctx)
-	out := chatsOutput{Chats: make([]demes.ChatView, 0, len(chats)), Returning: list(s.node().Returns(ctx))}
+func listChats(ctx context.Context, n *node.Node, _ *empty) (*answer[chatsOutput], error) {
+	chats, err := n.Chats(ctx)
+	out := chatsOutput{Chats: make([]demes.ChatView, 0, len(chats)), Returning: list(n.Returns(ctx))}
 	for _, chat := range chats {
 		out.Chats = append(out.Chats, whole(chat))
 	}
@@ -97,7 +97,7 @@ type foundInput struct {
 	}
 }
 
-func (s *Server) foundChat(ctx context.Context, in *foundInput) (*answer[demes.ChatView], error) {
+func foundChat(ctx context.Context, n *node.Node, in *foundInput) (*answer[demes.ChatView], error) {
 	people, err := accountIDs(in.Body.With)
 	if err != nil {
 		return nil, err
@@ -109,43 +109,47 @@ func (s *Server) foundChat(ctx context.Context, in *foundInput) (*answer[demes.C
 		}
 	}
 	if len(people) > 0 {
-		chat, err := s.node().Message(ctx, title, people)
+		chat, err := n.Message(ctx, title, people)
 		return answered(whole(chat), err)
 	}
-	found := s.node().FoundLive
+	found := n.FoundLive
 	if in.Body.Lobby {
-		found = s.node().FoundChat
+		found = n.FoundChat
 	}
 	chat, err := found(ctx, title)
 	return answered(whole(chat), err)
 }
 
-func (s *Server) getChat(ctx context.Context, in *ChatPath) (*answer[demes.ChatView], error) {
+func getChat(ctx context.Context, n *node.Node, in *ChatPath) (*answer[demes.ChatView], error) {
 	id, err := chatID(in.Chat)
 	if err != nil {
 		return nil, err
 	}
-	chat, err := s.node().Chat(ctx, id)
+	chat, err := n.Chat(ctx, id)
 	return answered(whole(chat), err)
 }
 
 // startChat starts a lobby. A program may also start the chat that it has created without one,
 // so only the founder's second call is told that the chat has started.
-func (s *Server) startChat(ctx context.Context, id demes.ChatID) error {
-	err := s.node().StartChat(ctx, id)
+func (s *Server) startChat(ctx context.Context, n *node.Node, in *ChatPath) (*empty, error) {
+	id, err := chatID(in.Chat)
+	if err != nil {
+		return nil, err
+	}
+	err = n.StartChat(ctx, id)
 	if err == nil {
 		s.started.Store(id, true)
 	}
 	if !errors.Is(err, &demes.Error{Code: demes.CodeWrongPhase}) {
-		return err
+		return done(err)
 	}
-	if chat, unknown := s.node().Chat(ctx, id); unknown != nil || chat.Phase != demes.PhaseLive || chat.Me != chat.Founder {
-		return err
+	if chat, unknown := n.Chat(ctx, id); unknown != nil || chat.Phase != demes.PhaseLive || chat.Me != chat.Founder {
+		return nil, err
 	}
 	if _, again := s.started.LoadOrStore(id, true); again {
-		return err
+		return nil, err
 	}
-	return nil
+	return done(nil)
 }
 
 type readInput struct {
@@ -155,12 +159,12 @@ type readInput struct {
 	}
 }
 
-func (s *Server) markRead(ctx context.Context, in *readInput) (*empty, error) {
+func markRead(ctx context.Context, n *node.Node, in *readInput) (*empty, error) {
 	id, err := chatID(in.Chat)
 	if err != nil {
 		return nil, err
 	}
-	return done(s.node().MarkRead(ctx, id, in.Body.Position))
+	return done(n.MarkRead(ctx, id, in.Body.Position))
 }
 
 type deskInput struct {
@@ -174,7 +178,7 @@ type deskInput struct {
 	}
 }
 
-func (s *Server) setDesk(ctx context.Context, in *deskInput) (*answer[demes.DeskView], error) {
+func setDesk(ctx context.Context, n *node.Node, in *deskInput) (*answer[demes.DeskView], error) {
 	id, err := chatID(in.Chat)
 	if err != nil {
 		return nil, err
@@ -182,7 +186,7 @@ func (s *Server) setDesk(ctx context.Context, in *deskInput) (*answer[demes.Desk
 	if draft := in.Body.Draft; draft != nil && len(*draft) > 2*demes.MaxText {
 		return nil, badField("body.draft", "is longer than two messages")
 	}
-	return answered(s.node().SetDesk(ctx, id, demes.DeskChange(in.Body)))
+	return answered(n.SetDesk(ctx, id, demes.DeskChange(in.Body)))
 }
 
 type inviteInput struct {
@@ -195,22 +199,22 @@ type inviteInput struct {
 	}
 }
 
-func (s *Server) makeInvite(ctx context.Context, in *inviteInput) (*answer[demes.InviteView], error) {
+func makeInvite(ctx context.Context, n *node.Node, in *inviteInput) (*answer[demes.InviteView], error) {
 	id, err := chatID(in.Chat)
 	if err != nil {
 		return nil, err
 	}
 	if in.Body != nil && in.Body.Keeper {
-		link, expires, err := s.node().InviteKeeper(ctx, id)
-		return answered(s.chatInviteView(link, expires), err)
+		link, expires, err := n.InviteKeeper(ctx, id)
+		return answered(chatInviteView(n, link, expires), err)
 	}
 	var uses, seconds int
 	history := false
 	if in.Body != nil {
 		uses, seconds, history = in.Body.Uses, in.Body.ExpiresIn, in.Body.History
 	}
-	link, expires, err := s.node().Invite(ctx, id, uses, time.Duration(seconds)*time.Second, history)
-	return answered(s.chatInviteView(link, expires), err)
+	link, expires, err := n.Invite(ctx, id, uses, time.Duration(seconds)*time.Second, history)
+	return answered(chatInviteView(n, link, expires), err)
 }
 
 // inviteView shows a link with its QR code. A link that no QR code can hold is still good.
@@ -227,7 +231,7 @@ type peopleInput struct {
 	}
 }
 
-func (s *Server) addPeople(ctx context.Context, in *peopleInput) (*empty, error) {
+func addPeople(ctx context.Context, n *node.Node, in *peopleInput) (*empty, error) {
 	id, err := chatID(in.Chat)
 	if err != nil {
 		return nil, err
@@ -236,7 +240,7 @@ func (s *Server) addPeople(ctx context.Context, in *peopleInput) (*empty, error)
 	if err != nil {
 		return nil, err
 	}
-	return done(s.node().AddPeople(ctx, id, people, in.Body.History))
+	return done(n.AddPeople(ctx, id, people, in.Body.History))
 }
 
 func accountIDs(texts []string) (out []demes.AccountID, err error) {
@@ -257,12 +261,12 @@ type knockInput struct {
 	}
 }
 
-func (s *Server) decideKnock(ctx context.Context, in *knockInput) (*empty, error) {
+func decideKnock(ctx context.Context, n *node.Node, in *knockInput) (*empty, error) {
 	chat, device, err := memberOf(in.MemberPath)
 	if err != nil {
 		return nil, err
 	}
-	return done(s.node().DecideKnock(ctx, chat, device, in.Body.Admit))
+	return done(n.DecideKnock(ctx, chat, device, in.Body.Admit))
 }
 
 type handoverInput struct {
@@ -272,19 +276,19 @@ type handoverInput struct {
 	}
 }
 
-func (s *Server) handOver(ctx context.Context, in *handoverInput) (*empty, error) {
+func handOver(ctx context.Context, n *node.Node, in *handoverInput) (*empty, error) {
 	id, err := chatID(in.Chat)
 	if err != nil {
 		return nil, err
 	}
 	if in.Body == nil || in.Body.Device == "" {
-		return done(s.node().Handover(ctx, id, nil))
+		return done(n.Handover(ctx, id, nil))
 	}
 	device, err := deviceID(in.Body.Device)
 	if err != nil {
 		return nil, err
 	}
-	return done(s.node().Handover(ctx, id, &device))
+	return done(n.Handover(ctx, id, &device))
 }
 
 type continueInput struct {
@@ -298,7 +302,7 @@ type continueOutput struct {
 	Chat string `json:"chat" doc:"The id of the chat that continues."`
 }
 
-func (s *Server) continueChat(ctx context.Context, in *continueInput) (*answer[continueOutput], error) {
+func continueChat(ctx context.Context, n *node.Node, in *continueInput) (*answer[continueOutput], error) {
 	id, err := chatID(in.Chat)
 	if err != nil {
 		return nil, err
@@ -313,13 +317,13 @@ func (s *Server) continueChat(ctx context.Context, in *continueInput) (*answer[c
 			without = append(without, device)
 		}
 	}
-	return answered(continueOutput{Chat: id.String()}, s.node().ContinueChat(ctx, id, without))
+	return answered(continueOutput{Chat: id.String()}, n.ContinueChat(ctx, id, without))
 }
 
-func (s *Server) removeMember(ctx context.Context, in *MemberPath) (*empty, error) {
+func removeMember(ctx context.Context, n *node.Node, in *MemberPath) (*empty, error) {
 	chat, device, err := memberOf(*in)
 	if err != nil {
 		return nil, err
 	}
-	return done(s.node().RemoveMember(ctx, chat, device))
+	return done(n.RemoveMember(ctx, chat, device))
 }

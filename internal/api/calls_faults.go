@@ -7,6 +7,7 @@ import (
 	"net/http"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/node"
 )
 
 const (
@@ -16,7 +17,9 @@ const (
 
 func (s *Server) registerFaults() {
 	register(s, call("get-faults", http.MethodGet, "/faults", http.StatusOK, "The faults of this node's links (only with --faults)"),
-		func(ctx context.Context, _ *empty) (*answer[faultsBody], error) { return s.faults(ctx) })
+		func(ctx context.Context, n *node.Node, _ *empty) (*answer[faultsBody], error) {
+			return s.faults(ctx, n)
+		})
 	register(s, call("put-faults", http.MethodPut, "/faults", http.StatusOK, "Replace all faults until the node stops (only with --faults)"), s.putFaults)
 }
 
@@ -45,14 +48,14 @@ func (s *Server) faultsOff() error {
 	return newProblem(http.StatusNotFound, codeFaultsOff, "Faults are turned off", "Start the node with --faults to test with bad connections.")
 }
 
-func (s *Server) faults(ctx context.Context) (*answer[faultsBody], error) {
+func (s *Server) faults(ctx context.Context, n *node.Node) (*answer[faultsBody], error) {
 	if err := s.faultsOff(); err != nil {
 		return nil, err
 	}
-	return answered(faultsBody{list(s.node().Faults(ctx))}, nil)
+	return answered(faultsBody{list(n.Faults(ctx))}, nil)
 }
 
-func (s *Server) putFaults(ctx context.Context, in *faultsInput) (*answer[faultsBody], error) {
+func (s *Server) putFaults(ctx context.Context, n *node.Node, in *faultsInput) (*answer[faultsBody], error) {
 	if err := s.faultsOff(); err != nil {
 		return nil, err
 	}
@@ -64,10 +67,10 @@ func (s *Server) putFaults(ctx context.Context, in *faultsInput) (*answer[faults
 		}
 		faults = append(faults, demes.LinkFault(fault))
 	}
-	if err := s.node().SetFaults(ctx, faults); err != nil {
+	if err := n.SetFaults(ctx, faults); err != nil {
 		return nil, err
 	}
-	return s.faults(ctx)
+	return s.faults(ctx, n)
 }
 
 func checkFault(location string, fault faultInput, seen map[string]bool) error {

@@ -16,6 +16,7 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/files/chunks"
+	"github.com/demes-chat/demes/internal/node"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
@@ -27,13 +28,13 @@ func (s *Server) registerFiles() {
 		operation.RequestBody = &huma.RequestBody{Required: true, Description: "The bytes of the file.", Content: map[string]*huma.MediaType{"application/octet-stream": rawBytes()}}
 		operation.BodyReadTimeout = -1 // a large file takes minutes
 	}
-	registerLong(s, send, s.sendFile)
-	registerLong(s, upload, s.uploadFile)
-	register(s, call("list-files", http.MethodGet, "/chats/{chat}/files", http.StatusOK, "The files of a chat, the newest first"), s.listFiles)
+	registerLong(s, send, sendFile)
+	registerLong(s, upload, uploadFile)
+	register(s, call("list-files", http.MethodGet, "/chats/{chat}/files", http.StatusOK, "The files of a chat, the newest first"), listFiles)
 	read := call("read-file", http.MethodGet, "/chats/{chat}/files/{file}", http.StatusOK,
 		"The bytes of a file. They are fetched from members while you read, if they are not on this device yet. Range is supported")
 	read.Responses = map[string]*huma.Response{"200": {Description: "The bytes of the file.", Content: map[string]*huma.MediaType{"application/octet-stream": rawBytes()}}}
-	registerLong(s, read, s.readFile)
+	registerLong(s, read, readFile)
 }
 
 func rawBytes() *huma.MediaType {
@@ -72,12 +73,12 @@ func (in *UploadInput) file() (demes.NewFile, error) {
 	return demes.NewFile{Name: fileName(in.Name), Type: fileType(in.Type), Preview: preview, Width: in.Width, Height: in.Height, RemovePlace: in.RemovePlace}, nil
 }
 
-func (s *Server) uploadFile(ctx context.Context, in *UploadInput) (*answer[demes.FileView], error) {
+func uploadFile(ctx context.Context, n *node.Node, in *UploadInput) (*answer[demes.FileView], error) {
 	file, err := in.file()
 	if err != nil {
 		return nil, err
 	}
-	stored, err := s.node().Upload(ctx, file, in.size, in.body)
+	stored, err := n.Upload(ctx, file, in.size, in.body)
 	return answered(stored, err)
 }
 
@@ -89,7 +90,7 @@ type sendFileInput struct {
 	Key     string `header:"Idempotency-Key" minLength:"16" maxLength:"128" pattern:"^[!-~]+$" doc:"Calls with the same key send only one message, and all return it."`
 }
 
-func (s *Server) sendFile(ctx context.Context, in *sendFileInput) (*answer[demes.MessageView], error) {
+func sendFile(ctx context.Context, n *node.Node, in *sendFileInput) (*answer[demes.MessageView], error) {
 	id, err := chatID(in.Chat)
 	if err != nil {
 		return nil, err
@@ -102,7 +103,7 @@ func (s *Server) sendFile(ctx context.Context, in *sendFileInput) (*answer[demes
 	if file.ReplyTo, err = repliedTo("query.reply_to", in.ReplyTo); err != nil {
 		return nil, err
 	}
-	message, err := s.node().SendFile(ctx, id, file, in.size, in.body, in.Key)
+	message, err := n.SendFile(ctx, id, file, in.size, in.body, in.Key)
 	return answered(read(message), err)
 }
 
@@ -140,16 +141,16 @@ type filesOutput struct {
 	Members int              `json:"members" doc:"The number of members' devices: a file can have so many copies."`
 }
 
-func (s *Server) listFiles(ctx context.Context, in *ChatPath) (*answer[filesOutput], error) {
+func listFiles(ctx context.Context, n *node.Node, in *ChatPath) (*answer[filesOutput], error) {
 	id, err := chatID(in.Chat)
 	if err != nil {
 		return nil, err
 	}
-	chat, err := s.node().Chat(ctx, id)
+	chat, err := n.Chat(ctx, id)
 	if err != nil {
 		return nil, err
 	}
-	files, err := s.node().Files(ctx, id)
+	files, err := n.Files(ctx, id)
 	members := 0
 	for _, m := range chat.Members {
 		if !m.Keeper {
@@ -164,7 +165,7 @@ type readFileInput struct {
 	File string `path:"file" doc:"The id of the file."`
 }
 
-func (s *Server) readFile(ctx context.Context, in *readFileInput) (*huma.StreamResponse, error) {
+func readFile(ctx context.Context, n *node.Node, in *readFileInput) (*huma.StreamResponse, error) {
 	id, err := chatID(in.Chat)
 	if err != nil {
 		return nil, err
@@ -173,7 +174,7 @@ func (s *Server) readFile(ctx context.Context, in *readFileInput) (*huma.StreamR
 	if err != nil {
 		return nil, demes.Problem(demes.CodeUnknownFile, "There is no such file in this chat", "List the files with GET "+BasePath+"/chats/{chat}/files.")
 	}
-	view, content, err := s.node().OpenFile(ctx, id, file)
+	view, content, err := n.OpenFile(ctx, id, file)
 	if err != nil {
 		return nil, err
 	}

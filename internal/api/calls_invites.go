@@ -6,23 +6,24 @@ import (
 	"time"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/node"
 )
 
 func (s *Server) registerInvites() {
-	register(s, call("list-invites", http.MethodGet, "/chats/{chat}/invites", http.StatusOK, "The invite links that still let somebody in"), s.listInvites)
-	register(s, call("cancel-invite", http.MethodDelete, "/chats/{chat}/invites/{id}", http.StatusAccepted, "Cancel an invite link. The device that made it, the founder and admins can do that"), s.cancelInvite)
+	register(s, call("list-invites", http.MethodGet, "/chats/{chat}/invites", http.StatusOK, "The invite links that still let somebody in"), listInvites)
+	register(s, call("cancel-invite", http.MethodDelete, "/chats/{chat}/invites/{id}", http.StatusAccepted, "Cancel an invite link. The device that made it, the founder and admins can do that"), cancelInvite)
 }
 
 type invitesOutput struct {
 	Invites []demes.OpenInviteView `json:"invites" doc:"Those that expire first come first."`
 }
 
-func (s *Server) listInvites(ctx context.Context, in *ChatPath) (*answer[invitesOutput], error) {
+func listInvites(ctx context.Context, n *node.Node, in *ChatPath) (*answer[invitesOutput], error) {
 	id, err := chatID(in.Chat)
 	if err != nil {
 		return nil, err
 	}
-	invites, err := s.node().Invites(ctx, id)
+	invites, err := n.Invites(ctx, id)
 	return answered(invitesOutput{Invites: list(invites)}, err)
 }
 
@@ -31,17 +32,17 @@ type cancelInviteInput struct {
 	ID string `path:"id" maxLength:"256" doc:"The invite's id."`
 }
 
-func (s *Server) cancelInvite(ctx context.Context, in *cancelInviteInput) (*empty, error) {
+func cancelInvite(ctx context.Context, n *node.Node, in *cancelInviteInput) (*empty, error) {
 	id, err := chatID(in.Chat)
 	if err != nil {
 		return nil, err
 	}
-	return done(s.node().CancelInvite(ctx, id, in.ID))
+	return done(n.CancelInvite(ctx, id, in.ID))
 }
 
 // chatInviteView shows a new link of a chat, with the id by which it can be cancelled.
-func (s *Server) chatInviteView(link string, expires time.Time) demes.InviteView {
+func chatInviteView(n *node.Node, link string, expires time.Time) demes.InviteView {
 	view := inviteView(link, expires)
-	view.ID = s.node().InviteID(link)
+	view.ID = n.InviteID(link)
 	return view
 }

@@ -10,12 +10,13 @@ import (
 	"github.com/danielgtaylor/huma/v2"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/node"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
 func (s *Server) registerJoins() {
-	register(s, call("join", http.MethodPost, "/joins", http.StatusAccepted, "Join a chat with an invite link, or ask to join at an address"), s.join)
-	register(s, call("get-join", http.MethodGet, "/joins/{join}", http.StatusOK, "The progress of a join"), s.joinStatus)
+	register(s, call("join", http.MethodPost, "/joins", http.StatusAccepted, "Join a chat with an invite link, or ask to join at an address"), beginJoin)
+	register(s, call("get-join", http.MethodGet, "/joins/{join}", http.StatusOK, "The progress of a join"), joinStatus)
 }
 
 type joinInput struct {
@@ -30,7 +31,7 @@ type joinOutput struct {
 	Join string `json:"join"`
 }
 
-func (s *Server) join(ctx context.Context, in *joinInput) (*answer[joinOutput], error) {
+func beginJoin(ctx context.Context, n *node.Node, in *joinInput) (*answer[joinOutput], error) {
 	body := in.Body
 	if (body.Link == "") == (body.Address == "") {
 		return nil, badField("body", "must have a link or an address, but not both")
@@ -42,24 +43,24 @@ func (s *Server) join(ctx context.Context, in *joinInput) (*answer[joinOutput], 
 		}
 		body.Name = name
 	}
-	join, err := Join(ctx, s.node(), body.Link, body.Address, body.Name)
+	join, err := Join(ctx, n, body.Link, body.Address, body.Name)
 	return answered(joinOutput{join}, err)
 }
 
 // Join begins a join at a node. It differs from Node.Join in one thing: the
 // local HTTP port of another node on this machine is an address too.
-func Join(ctx context.Context, node Node, link, address, name string) (string, error) {
+func Join(ctx context.Context, n *node.Node, link, address, name string) (string, error) {
 	if len(address) > maxAddress {
 		return "", badField("body.address", "must be HOST:PORT")
 	}
 	if address != "" {
-		found, err := lookUp(ctx, node.Describe().Device, address)
+		found, err := lookUp(ctx, n.Describe().Device, address)
 		if err != nil {
 			return "", err
 		}
 		address = found
 	}
-	join, err := node.Join(ctx, link, address, name)
+	join, err := n.Join(ctx, link, address, name)
 	if errors.Is(err, &demes.Error{Code: demes.CodeLinkMalformed}) && !looksLikeLink(link) {
 		err = demes.Problem(demes.CodeLinkMalformed, "This is neither an invite link nor an address",
 			"Copy the whole link; it starts with "+wire.LinkPrefix+". An address looks like localhost:3000 or 192.168.1.20:4001.")
@@ -79,8 +80,8 @@ type joinPath struct {
 	Join string `path:"join" maxLength:"256"`
 }
 
-func (s *Server) joinStatus(ctx context.Context, in *joinPath) (*answer[demes.JoinView], error) {
-	join, err := s.node().JoinStatus(ctx, in.Join)
+func joinStatus(ctx context.Context, n *node.Node, in *joinPath) (*answer[demes.JoinView], error) {
+	join, err := n.JoinStatus(ctx, in.Join)
 	join.Tried = list(join.Tried)
 	return answered(join, err)
 }
@@ -92,10 +93,10 @@ func (s *Server) contact(w http.ResponseWriter, r *http.Request) {
 		writeProblem(w, foreign())
 		return
 	}
-	var contact Contact
+	var contact demes.Contact
 	ok := false
-	if node := s.running.Load(); node != nil { // while it is locked it takes no knocks either
-		contact, ok = node.node.Contact(r.Context())
+	if n := s.node.Load(); n != nil { // while it is locked it takes no knocks either
+		contact, ok = n.Contact(r.Context())
 	}
 	if !ok {
 		writeProblem(w, newProblem(http.StatusNotFound, CodeNoLobby, "There is no chat to join here",
@@ -110,7 +111,7 @@ func describeContact(spec *huma.OpenAPI) {
 	op := call("get-contact", http.MethodGet, "/contact", http.StatusOK, "How to ask to join a chat of this node; for programs on this machine, not for web pages")
 	op.Security = []map[string][]string{}
 	op.Responses = map[string]*huma.Response{
-		"200":     jsonResponse(spec, "People can ask to join a chat of this node", reflect.TypeFor[Contact]()),
+		"200":     jsonResponse(spec, "People can ask to join a chat of this node", reflect.TypeFor[demes.Contact]()),
 		"default": problemResponse(spec),
 	}
 	spec.AddOperation(&op)

@@ -9,6 +9,7 @@ import (
 	"github.com/danielgtaylor/huma/v2"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/node"
 	"github.com/demes-chat/demes/internal/richtext"
 )
 
@@ -19,9 +20,9 @@ const (
 )
 
 func (s *Server) registerMessages() {
-	register(s, call("send-message", http.MethodPost, "/chats/{chat}/messages", http.StatusAccepted, "Send a message. When the call returns, it is stored on this device"), s.sendMessage)
+	register(s, call("send-message", http.MethodPost, "/chats/{chat}/messages", http.StatusAccepted, "Send a message. When the call returns, it is stored on this device"), sendMessage)
 	register(s, call("list-messages", http.MethodGet, "/chats/{chat}/messages", http.StatusOK,
-		"Settled messages by position, then unsettled ones in their provisional order"), s.listMessages)
+		"Settled messages by position, then unsettled ones in their provisional order"), listMessages)
 }
 
 type sendInput struct {
@@ -34,7 +35,7 @@ type sendInput struct {
 	}
 }
 
-func (s *Server) sendMessage(ctx context.Context, in *sendInput) (*answer[demes.MessageView], error) {
+func sendMessage(ctx context.Context, n *node.Node, in *sendInput) (*answer[demes.MessageView], error) {
 	id, err := chatID(in.Chat)
 	if err != nil {
 		return nil, err
@@ -48,13 +49,13 @@ func (s *Server) sendMessage(ctx context.Context, in *sendInput) (*answer[demes.
 		return nil, err
 	}
 	if len(files) > 0 {
-		message, err := s.node().SendFiles(ctx, id, files, in.Body.Text, replyTo, in.Key)
+		message, err := n.SendFiles(ctx, id, files, in.Body.Text, replyTo, in.Key)
 		return answered(read(message), err)
 	}
 	if err := messageText(in.Body.Text); err != nil {
 		return nil, err
 	}
-	message, err := s.node().SendMessage(ctx, id, in.Body.Text, replyTo, in.Key)
+	message, err := n.SendMessage(ctx, id, in.Body.Text, replyTo, in.Key)
 	return answered(read(message), err)
 }
 
@@ -105,7 +106,7 @@ type pageInput struct {
 	Limit  int              `query:"limit" minimum:"1" default:"100" doc:"The number of messages, up to 1000."`
 }
 
-func (s *Server) listMessages(ctx context.Context, in *pageInput) (*answer[demes.PageView], error) {
+func listMessages(ctx context.Context, n *node.Node, in *pageInput) (*answer[demes.PageView], error) {
 	id, err := chatID(in.Chat)
 	if err != nil {
 		return nil, err
@@ -115,23 +116,23 @@ func (s *Server) listMessages(ctx context.Context, in *pageInput) (*answer[demes
 		limit = pageDefault
 	}
 	if !in.Since.IsZero() {
-		before, err := s.node().PositionBefore(ctx, id, in.Since)
+		before, err := n.PositionBefore(ctx, id, in.Since)
 		if err != nil {
 			return nil, err
 		}
 		in.After = optional[uint64]{Value: before, Given: true}
 	}
 	if in.After.Given && in.After.Value == 0 && !in.Before.Given {
-		return answered(s.firstPage(ctx, id, limit))
+		return answered(firstPage(ctx, n, id, limit))
 	}
-	messages, head, err := s.node().Messages(ctx, id, in.After.Value, in.Before.Value, limit)
+	messages, head, err := n.Messages(ctx, id, in.After.Value, in.Before.Value, limit)
 	return answered(demes.PageView{Messages: list(readAll(messages)), Head: head}, err)
 }
 
 // firstPage begins with the first message that this device holds. To the node
 // "after 0" means no bound, so the first position is asked for by itself.
-func (s *Server) firstPage(ctx context.Context, id demes.ChatID, limit int) (demes.PageView, error) {
-	first, head, err := s.node().Messages(ctx, id, 0, 2, 1)
+func firstPage(ctx context.Context, n *node.Node, id demes.ChatID, limit int) (demes.PageView, error) {
+	first, head, err := n.Messages(ctx, id, 0, 2, 1)
 	if err != nil {
 		return demes.PageView{}, err
 	}
@@ -140,7 +141,7 @@ func (s *Server) firstPage(ctx context.Context, id demes.ChatID, limit int) (dem
 	}
 	if len(first) < limit {
 		var more []demes.MessageView
-		more, head, err = s.node().Messages(ctx, id, 1, 0, limit-len(first))
+		more, head, err = n.Messages(ctx, id, 1, 0, limit-len(first))
 		first = append(first, more...)
 	}
 	return demes.PageView{Messages: list(readAll(first)), Head: head}, err

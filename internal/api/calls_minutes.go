@@ -5,11 +5,12 @@ import (
 	"net/http"
 
 	"github.com/demes-chat/demes/internal/minutes"
+	"github.com/demes-chat/demes/internal/node"
 )
 
 func (s *Server) registerMinutes() {
 	register(s, call("export-chat", http.MethodGet, "/chats/{chat}/export", http.StatusOK,
-		"A chat, or a part of it, as one file that proves itself. Check it with demes verify"), s.exportChat)
+		"A chat, or a part of it, as one file that proves itself. Check it with demes verify"), exportChat)
 }
 
 type minutesInput struct {
@@ -28,12 +29,12 @@ type file struct {
 	Body        []byte
 }
 
-func (s *Server) exportChat(ctx context.Context, in *minutesInput) (*file, error) {
+func exportChat(ctx context.Context, n *node.Node, in *minutesInput) (*file, error) {
 	id, err := chatID(in.Chat)
 	if err != nil {
 		return nil, err
 	}
-	m, err := s.node().Minutes(ctx, id, minutes.Part{From: in.From, To: in.To, Hide: in.Hide, Signed: in.Signed})
+	m, err := n.Minutes(ctx, id, minutes.Part{From: in.From, To: in.To, Hide: in.Hide, Signed: in.Signed})
 	if err != nil {
 		return nil, err
 	}

@@ -5,22 +5,25 @@ import (
 	"net/http"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/node"
 )
 
 func (s *Server) registerNode() {
 	register(s, call("describe-node", http.MethodGet, "/node", http.StatusOK, "This node"),
-		func(context.Context, *empty) (*answer[demes.NodeView], error) { return answered(s.describeNode(), nil) })
-	register(s, call("rename-node", http.MethodPatch, "/node", http.StatusOK, "Change the user's name"), s.renameNode)
+		func(_ context.Context, n *node.Node, _ *empty) (*answer[demes.NodeView], error) {
+			return answered(describeNode(n), nil)
+		})
+	register(s, call("rename-node", http.MethodPatch, "/node", http.StatusOK, "Change the user's name"), renameNode)
 	register(s, call("show-network", http.MethodGet, "/network", http.StatusOK, "How this node is connected, and who can connect to it"),
-		func(ctx context.Context, _ *empty) (*answer[demes.NetworkView], error) {
-			return answered(s.node().Network(ctx), nil)
+		func(ctx context.Context, n *node.Node, _ *empty) (*answer[demes.NetworkView], error) {
+			return answered(n.Network(ctx), nil)
 		})
 	register(s, call("get-network-settings", http.MethodGet, "/network/settings", http.StatusOK, "Whether this node may ask the BitTorrent DHT and the router"),
-		func(ctx context.Context, _ *empty) (*answer[demes.NetworkSettings], error) {
-			return answered(s.node().NetworkSettings(ctx), nil)
+		func(ctx context.Context, n *node.Node, _ *empty) (*answer[demes.NetworkSettings], error) {
+			return answered(n.NetworkSettings(ctx), nil)
 		})
-	register(s, call("change-network-settings", http.MethodPatch, "/network/settings", http.StatusOK, "Turn either on or off, at once and for later starts"), s.changeNetwork)
-	register(s, call("shut-down", http.MethodPost, "/shutdown", http.StatusAccepted, "Stop the node. It first hands over the chats that it hosts"),
+	register(s, call("change-network-settings", http.MethodPatch, "/network/settings", http.StatusOK, "Turn either on or off, at once and for later starts"), changeNetwork)
+	registerWithoutNode(s, call("shut-down", http.MethodPost, "/shutdown", http.StatusAccepted, "Stop the node. It first hands over the chats that it hosts"),
 		func(context.Context, *empty) (*empty, error) {
 			if s.cfg.Shutdown != nil {
 				s.cfg.Shutdown()
@@ -29,13 +32,13 @@ func (s *Server) registerNode() {
 		})
 	open := call("open-session", http.MethodPost, "/session", http.StatusOK, "Sign in with a single-use code, or as a browser that stays signed in")
 	open.Security = []map[string][]string{}
-	register(s, open, s.openSession)
+	registerWithoutNode(s, open, s.openSession)
 }
 
-func (s *Server) describeNode() demes.NodeView {
-	node := s.node().Describe()
-	node.Addresses = list(node.Addresses)
-	return node
+func describeNode(n *node.Node) demes.NodeView {
+	view := n.Describe()
+	view.Addresses = list(view.Addresses)
+	return view
 }
 
 type renameInput struct {
@@ -44,15 +47,15 @@ type renameInput struct {
 	}
 }
 
-func (s *Server) renameNode(ctx context.Context, in *renameInput) (*answer[demes.NodeView], error) {
+func renameNode(ctx context.Context, n *node.Node, in *renameInput) (*answer[demes.NodeView], error) {
 	name, err := line("name", in.Body.Name, demes.MaxName)
 	if err != nil {
 		return nil, err
 	}
-	if err := s.node().Rename(ctx, name); err != nil {
+	if err := n.Rename(ctx, name); err != nil {
 		return nil, err
 	}
-	return answered(s.describeNode(), nil)
+	return answered(describeNode(n), nil)
 }
 
 type networkInput struct {
@@ -62,12 +65,12 @@ type networkInput struct {
 	}
 }
 
-func (s *Server) changeNetwork(ctx context.Context, in *networkInput) (*answer[demes.NetworkSettings], error) {
+func changeNetwork(ctx context.Context, n *node.Node, in *networkInput) (*answer[demes.NetworkSettings], error) {
 	if in.Body.DHT == nil && in.Body.PortMapping == nil {
 		return nil, badField("body", "must have dht or port_mapping")
 	}
-	err := s.node().ChangeNetworkSettings(ctx, demes.NetworkChange(in.Body))
-	return answered(s.node().NetworkSettings(ctx), err)
+	err := n.ChangeNetworkSettings(ctx, demes.NetworkChange(in.Body))
+	return answered(n.NetworkSettings(ctx), err)
 }
 
 type sessionInput struct {

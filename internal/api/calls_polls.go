@@ -8,13 +8,14 @@ import (
 	"github.com/danielgtaylor/huma/v2"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/node"
 )
 
 func (s *Server) registerPolls() {
 	register(s, call("send-poll", http.MethodPost, "/chats/{chat}/polls", http.StatusAccepted,
-		"Ask a question with options, or send a list from which people claim something"), s.sendPoll)
+		"Ask a question with options, or send a list from which people claim something"), sendPoll)
 	register(s, call("choose", http.MethodPost, "/chats/{chat}/polls/{device}/{seq}/choices", http.StatusAccepted,
-		"Choose an option of a poll, or give it back. The order of the chat decides who was first"), s.choose)
+		"Choose an option of a poll, or give it back. The order of the chat decides who was first"), choose)
 }
 
 type pollInput struct {
@@ -29,7 +30,7 @@ type pollInput struct {
 	}
 }
 
-func (s *Server) sendPoll(ctx context.Context, in *pollInput) (*answer[demes.MessageView], error) {
+func sendPoll(ctx context.Context, n *node.Node, in *pollInput) (*answer[demes.MessageView], error) {
 	id, err := chatID(in.Chat)
 	if err != nil {
 		return nil, err
@@ -41,7 +42,7 @@ func (s *Server) sendPoll(ctx context.Context, in *pollInput) (*answer[demes.Mes
 	case in.Body.Limit != 0:
 		return nil, badField("body.limit", `is only for polls of the kind "claim"`)
 	}
-	message, err := s.node().SendPoll(ctx, id, poll, in.Key)
+	message, err := n.SendPoll(ctx, id, poll, in.Key)
 	return answered(read(message), err)
 }
 
@@ -53,12 +54,12 @@ type choiceInput struct {
 	}
 }
 
-func (s *Server) choose(ctx context.Context, in *choiceInput) (*empty, error) {
+func choose(ctx context.Context, n *node.Node, in *choiceInput) (*empty, error) {
 	chat, message, err := messageOf(in.MessagePath)
 	if err != nil {
 		return nil, err
 	}
-	return done(s.node().Choose(ctx, chat, message, demes.Choice{Text: in.Body.Option.text, Number: in.Body.Option.number, Back: in.Body.Back}))
+	return done(n.Choose(ctx, chat, message, demes.Choice{Text: in.Body.Option.text, Number: in.Body.Option.number, Back: in.Body.Back}))
 }
 
 // option names an option of a poll by its text or its number.

@@ -6,10 +6,11 @@ import (
 	"time"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/node"
 )
 
 func (s *Server) registerSearch() {
-	register(s, call("search", http.MethodGet, "/search", http.StatusOK, "Find messages by their words, newest first"), s.search)
+	register(s, call("search", http.MethodGet, "/search", http.StatusOK, "Find messages by their words, newest first"), search)
 }
 
 type searchInput struct {
@@ -27,7 +28,7 @@ type hitList struct {
 	Hits []demes.HitView `json:"hits"`
 }
 
-func (s *Server) search(ctx context.Context, in *searchInput) (*answer[hitList], error) {
+func search(ctx context.Context, n *node.Node, in *searchInput) (*answer[hitList], error) {
 	q := demes.SearchQuery{Text: in.Text, From: in.From, Since: in.Since, Before: in.Before, Files: in.Files, Limit: in.Limit}
 	if in.Chat != "" {
 		var err error
@@ -35,6 +36,6 @@ func (s *Server) search(ctx context.Context, in *searchInput) (*answer[hitList],
 			return nil, err
 		}
 	}
-	hits, err := s.node().Search(ctx, q)
+	hits, err := n.Search(ctx, q)
 	return answered(hitList{list(hits)}, err)
 }

@@ -5,11 +5,12 @@ import (
 	"net/http"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/node"
 )
 
 func (s *Server) registerSettings() {
-	register(s, call("change-chat", http.MethodPatch, "/chats/{chat}", http.StatusAccepted, "Change the title and the settings of a chat. Only the founder and admins can do that"), s.changeChat)
-	register(s, call("set-role", http.MethodPut, "/chats/{chat}/members/{account}/role", http.StatusAccepted, "Change the role of a member. Only the founder can do that"), s.setRole)
+	register(s, call("change-chat", http.MethodPatch, "/chats/{chat}", http.StatusAccepted, "Change the title and the settings of a chat. Only the founder and admins can do that"), changeChat)
+	register(s, call("set-role", http.MethodPut, "/chats/{chat}/members/{account}/role", http.StatusAccepted, "Change the role of a member. Only the founder can do that"), setRole)
 }
 
 type changeInput struct {
@@ -27,7 +28,7 @@ type RulesInput struct {
 	Copies          *int   `json:"copies,omitempty" minimum:"2" maximum:"256" doc:"So many members' devices keep a file of more than 5 MB, and at least two people. Smaller ones are on all."`
 }
 
-func (s *Server) changeChat(ctx context.Context, in *changeInput) (*empty, error) {
+func changeChat(ctx context.Context, n *node.Node, in *changeInput) (*empty, error) {
 	id, err := chatID(in.Chat)
 	if err != nil {
 		return nil, err
@@ -40,14 +41,14 @@ func (s *Server) changeChat(ctx context.Context, in *changeInput) (*empty, error
 		if err != nil {
 			return nil, err
 		}
-		if err := s.node().Retitle(ctx, id, title); err != nil {
+		if err := n.Retitle(ctx, id, title); err != nil {
 			return nil, err
 		}
 	}
 	if in.Body.Settings == nil {
 		return done(nil)
 	}
-	return done(s.node().SetSettings(ctx, id, demes.SettingsChange(*in.Body.Settings)))
+	return done(n.SetSettings(ctx, id, demes.SettingsChange(*in.Body.Settings)))
 }
 
 type roleInput struct {
@@ -57,10 +58,10 @@ type roleInput struct {
 	}
 }
 
-func (s *Server) setRole(ctx context.Context, in *roleInput) (*empty, error) {
+func setRole(ctx context.Context, n *node.Node, in *roleInput) (*empty, error) {
 	id, account, err := in.read()
 	if err != nil {
 		return nil, err
 	}
-	return done(s.node().SetRole(ctx, id, account, demes.Role(in.Body.Role)))
+	return done(n.SetRole(ctx, id, account, demes.Role(in.Body.Role)))
 }

@@ -5,15 +5,16 @@ import (
 	"net/http"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/node"
 )
 
 func (s *Server) registerStorage() {
-	register(s, call("get-storage", http.MethodGet, "/storage", http.StatusOK, "How much of this device's disk the files of all chats take"), s.getStorage)
-	register(s, call("change-storage", http.MethodPatch, "/storage", http.StatusOK, "Change how much they may take. Files that are here stay"), s.changeStorage)
+	register(s, call("get-storage", http.MethodGet, "/storage", http.StatusOK, "How much of this device's disk the files of all chats take"), getStorage)
+	register(s, call("change-storage", http.MethodPatch, "/storage", http.StatusOK, "Change how much they may take. Files that are here stay"), changeStorage)
 }
 
-func (s *Server) getStorage(ctx context.Context, _ *struct{}) (*answer[demes.StorageView], error) {
-	view, err := s.node().Storage(ctx)
+func getStorage(ctx context.Context, n *node.Node, _ *struct{}) (*answer[demes.StorageView], error) {
+	view, err := n.Storage(ctx)
 	return answered(view, err)
 }
 
@@ -23,9 +24,9 @@ type storageInput struct {
 	}
 }
 
-func (s *Server) changeStorage(ctx context.Context, in *storageInput) (*answer[demes.StorageView], error) {
-	if err := s.node().SetStorage(ctx, in.Body.Limit); err != nil {
+func changeStorage(ctx context.Context, n *node.Node, in *storageInput) (*answer[demes.StorageView], error) {
+	if err := n.SetStorage(ctx, in.Body.Limit); err != nil {
 		return nil, err
 	}
-	return s.getStorage(ctx, nil)
+	return getStorage(ctx, n, nil)
 }

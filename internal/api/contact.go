@@ -50,7 +50,7 @@ func isLoopback(host string) bool {
 
 // nearest is where the node is reached best from this machine: over the loopback,
 // where it listens there.
-func nearest(c Contact) string {
+func nearest(c demes.Contact) string {
 	best := ""
 	for _, address := range c.Addresses {
 		if best == "" || strings.Contains(address, "127.0.0.1") && !strings.Contains(best, "127.0.0.1") {
@@ -63,7 +63,7 @@ func nearest(c Contact) string {
 	return best + "/p2p/" + c.PeerID
 }
 
-func askContact(ctx context.Context, address string) (contact Contact, err error) {
+func askContact(ctx context.Context, address string) (contact demes.Contact, err error) {
 	ctx, cancel := context.WithTimeout(ctx, contactTimeout)
 	defer cancel()
 	req, err := http.NewRequestWithContext(ctx, http.MethodGet, "http://"+address+BasePath+"/contact", nil)

@@ -110,7 +110,7 @@ func (s *Server) Serve(ctx context.Context, listeners []net.Listener, grace time
 	case err = <-failed:
 		running--
 	}
-	s.live.stop()
+	s.sockets.stop()
 	last, cancel := context.WithTimeout(context.WithoutCancel(ctx), grace)
 	defer cancel()
 	if server.Shutdown(last) != nil {

@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"context"
 	"encoding/json"
-	"math"
 	"net/http"
 	"slices"
 	"strconv"
@@ -14,6 +13,8 @@ import (
 	"github.com/coder/websocket"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/node"
+	"github.com/demes-chat/demes/internal/node/live"
 )
 
 const (
@@ -24,9 +25,6 @@ const (
 	writeWithin  = 10 * time.Second
 	closeWithin  = time.Second
 	maxLiveInput = 4 << 10 // clients say nothing on this socket
-
-	// FromNow as the since of Node.Live asks for what happens from now on.
-	FromNow = uint64(math.MaxUint64)
 )
 
 // serveLive sends live events over a WebSocket until the client goes, reads too
@@ -41,11 +39,16 @@ func (s *Server) serveLive(w http.ResponseWriter, r *http.Request) {
 		writeProblem(w, problem)
 		return
 	}
-	if !s.live.enter() {
+	n := s.node.Load()
+	if n == nil {
+		writeProblem(w, lockedProblem())
+		return
+	}
+	if !s.sockets.enter() {
 		writeProblem(w, newProblem(http.StatusTooManyRequests, demes.CodeTooMany, "Too many pages or tools follow this node", "Close some of them."))
 		return
 	}
-	defer s.live.leave()
+	defer s.sockets.leave()
 	cork := &cork{}
 	conn, err := websocket.Accept(corked{w, cork}, r, &websocket.AcceptOptions{Subprotocols: []string{liveProtocol}})
 	if err != nil {
@@ -53,8 +56,8 @@ func (s *Server) serveLive(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	if fromBrowser(r) {
-		s.live.pages.Add(1)
-		defer s.live.pages.Add(-1)
+		s.sockets.pages.Add(1)
+		defer s.sockets.pages.Add(-1)
 	}
 	// The request's context means nothing once the connection is taken over.
 	gone, leave := context.WithCancel(context.Background())
@@ -64,7 +67,7 @@ func (s *Server) serveLive(w http.ResponseWriter, r *http.Request) {
 		defer leave()
 		hear(conn)
 	}()
-	s.feed(gone, conn, cork, s.browsers.gone(s.guard.inSubprotocol(r)), r.URL.Query().Get("run"), since)
+	s.feed(gone, n, conn, cork, s.browsers.gone(s.guard.inSubprotocol(r)), r.URL.Query().Get("run"), since)
 	_ = conn.CloseNow()
 	<-heard
 }
@@ -83,7 +86,7 @@ func hear(conn *websocket.Conn) {
 // anything is upgraded.
 func liveRequest(r *http.Request) (since uint64, problem *Problem) {
 	query := r.URL.Query()
-	since = FromNow
+	since = live.FromNow
 	if text := query.Get("since"); text != "" {
 		n, err := strconv.ParseUint(text, 10, 64)
 		if err != nil {
@@ -105,10 +108,10 @@ func liveRequest(r *http.Request) (since uint64, problem *Problem) {
 
 // feed writes events until there are no more, or the browser is signed out. Pings
 // find a client that is gone.
-func (s *Server) feed(gone context.Context, conn *websocket.Conn, cork *cork, signedOut <-chan struct{}, run string, since uint64) {
+func (s *Server) feed(gone context.Context, n *node.Node, conn *websocket.Conn, cork *cork, signedOut <-chan struct{}, run string, since uint64) {
 	ctx, cancel := context.WithCancel(gone)
 	defer cancel()
-	events, missed := s.node().Live(ctx, run, since)
+	events, missed := n.Live(ctx, run, since)
 	ping := time.NewTicker(pingEvery)
 	defer ping.Stop()
 	for {
@@ -139,7 +142,7 @@ func (s *Server) feed(gone context.Context, conn *websocket.Conn, cork *cork, si
 		case <-signedOut:
 			farewell(conn, websocket.StatusPolicyViolation, "signed out")
 			return
-		case <-s.live.end.Done():
+		case <-s.sockets.end.Done():
 			farewell(conn, websocket.StatusGoingAway, "the node is stopping")
 			return
 		}

@@ -5,6 +5,7 @@ import (
 	"net/http"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/node"
 )
 
 // Lock guards the profile of the node. Its methods may take a moment on purpose:
@@ -26,36 +27,13 @@ type Lock interface {
 	Check(ctx context.Context, passphrase string) error
 }
 
-// running is a node that is served.
-type running struct {
-	node  Node
-	stats func() Stats // nil: none
-}
-
 // Open serves a node from now on.
-func (s *Server) Open(node Node, stats func() Stats) { s.running.Store(&running{node, stats}) }
+func (s *Server) Open(n *node.Node) { s.node.Store(n) }
 
 // Shut serves no node until Open: calls that need one answer "locked".
 func (s *Server) Shut() {
-	s.running.Store(nil)
+	s.node.Store(nil)
 	s.runs.stop()
-}
-
-// node is the node that is served. Of a call that was let in just before Shut the
-// panic makes an answer, in recover.
-func (s *Server) node() Node {
-	if r := s.running.Load(); r != nil {
-		return r.node
-	}
-	panic(lockedProblem())
-}
-
-// stats are the numbers of the node; zeros while there is none.
-func (s *Server) stats() Stats {
-	if r := s.running.Load(); r != nil && r.stats != nil {
-		return r.stats()
-	}
-	return Stats{}
 }
 
 func lockedProblem() *Problem {
@@ -78,17 +56,17 @@ var worksLocked = map[string]bool{
 
 // unserved refuses a call that needs a node while there is none.
 func (s *Server) unserved(path string) *Problem {
-	if worksLocked[path] || s.running.Load() != nil {
+	if worksLocked[path] || s.node.Load() != nil {
 		return nil
 	}
 	return lockedProblem()
 }
 
 func (s *Server) registerLock() {
-	register(s, call("get-lock", http.MethodGet, "/lock", http.StatusOK, "How the profile is protected. Works while it is locked"),
+	registerWithoutNode(s, call("get-lock", http.MethodGet, "/lock", http.StatusOK, "How the profile is protected. Works while it is locked"),
 		func(context.Context, *empty) (*answer[demes.LockView], error) { return answered(s.cfg.Lock.State()) })
-	register(s, call("unlock", http.MethodPost, "/unlock", http.StatusOK, "Open a locked profile and start its node"), s.unlock)
-	register(s, call("lock", http.MethodPost, "/lock", http.StatusOK, "Stop the node and lock its profile. The profile must have a passphrase"), s.lock)
+	registerWithoutNode(s, call("unlock", http.MethodPost, "/unlock", http.StatusOK, "Open a locked profile and start its node"), s.unlock)
+	registerWithoutNode(s, call("lock", http.MethodPost, "/lock", http.StatusOK, "Stop the node and lock its profile. The profile must have a passphrase"), s.lock)
 	register(s, call("set-passphrase", http.MethodPut, "/lock", http.StatusOK, "Set, change or remove the passphrase"), s.setPassphrase)
 }
 
@@ -119,8 +97,8 @@ type passphraseInput struct {
 	}
 }
 
-func (s *Server) setPassphrase(ctx context.Context, in *passphraseInput) (*answer[demes.LockView], error) {
-	s.node() // a locked profile is unlocked first
+// setPassphrase takes the node so that a locked profile has to be unlocked first.
+func (s *Server) setPassphrase(ctx context.Context, _ *node.Node, in *passphraseInput) (*answer[demes.LockView], error) {
 	if err := s.cfg.Lock.SetPassphrase(ctx, in.Body.Old, in.Body.New); err != nil {
 		return nil, err
 	}

@@ -54,7 +54,7 @@ func (l *testLock) Unlock(ctx context.Context, passphrase string) error {
 		return err
 	}
 	l.person.Start()
-	l.server.Open(l.person.Node, nil)
+	l.server.Open(l.person.Node)
 	return nil
 }
 
@@ -85,7 +85,7 @@ func (l *testLock) SetPassphrase(ctx context.Context, old, new string) error {
 func TestLockedNodeAnswersNothingElse(t *testing.T) {
 	s, _ := newLockedServer(t)
 	var spec struct{ Paths map[string]map[string]any }
-	if err := json.Unmarshal(s.spec, &spec); err != nil {
+	if err := json.Unmarshal(s.spec(), &spec); err != nil {
 		t.Fatal(err)
 	}
 	open := map[string]bool{"/session": true, "/session/codes": true, "/browsers": true, "/openapi.json": true, "/contact": true, "/lock": true, "/unlock": true, "/shutdown": true}
@@ -131,9 +131,12 @@ func TestNodeIsUnlockedAndLocked(t *testing.T) {
 
 func TestCallThatMeetsTheLockAnswersLocked(t *testing.T) {
 	s, _ := newLockedServer(t)
-	worksLocked[BasePath+"/chats"] = true // it was let in just before
-	defer delete(worksLocked, BasePath+"/chats")
-	refused(t, s, 423, demes.CodeLocked, ask{path: "chats"})
+	upgrade := map[string]string{"Upgrade": "websocket", "Connection": "Upgrade", "Sec-WebSocket-Key": "eHh4eHh4eHh4eHh4eHh4eA==", "Sec-WebSocket-Version": "13"}
+	for _, a := range []ask{{path: "chats"}, {path: "live", header: upgrade}} {
+		worksLocked[BasePath+"/"+a.path] = true // it was let in just before
+		refused(t, s, 423, demes.CodeLocked, a)
+		delete(worksLocked, BasePath+"/"+a.path)
+	}
 }
 
 func TestPassphraseIsSetChangedAndRemoved(t *testing.T) {

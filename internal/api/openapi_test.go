@@ -41,7 +41,7 @@ func TestEveryContractedCallIsDescribed(t *testing.T) {
 			Schemas map[string]any `json:"schemas"`
 		} `json:"components"`
 	}
-	if err := json.Unmarshal(s.spec, &spec); err != nil {
+	if err := json.Unmarshal(s.spec(), &spec); err != nil {
 		t.Fatal(err)
 	}
 	for path, calls := range map[string][]string{
@@ -72,7 +72,7 @@ func TestEveryContractedCallIsDescribed(t *testing.T) {
 			t.Errorf("there is no schema %s", name)
 		}
 	}
-	if spec.OpenAPI != "3.1.0" || bytes.Contains(s.spec, []byte("$schema")) {
+	if spec.OpenAPI != "3.1.0" || bytes.Contains(s.spec(), []byte("$schema")) {
 		t.Errorf("OpenAPI %s, want 3.1.0 and no $schema", spec.OpenAPI)
 	}
 }

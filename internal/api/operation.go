@@ -7,10 +7,13 @@ import (
 	"net/http"
 	"reflect"
 	"strings"
+	"sync"
 	"unicode/utf8"
 
 	"github.com/danielgtaylor/huma/v2"
 	"github.com/danielgtaylor/huma/v2/adapters/humago"
+
+	"github.com/demes-chat/demes/internal/node"
 )
 
 // Version is that of the API's contract. It grows when something is added.
@@ -89,18 +92,44 @@ func answered[T any](body T, err error) (*answer[T], error) {
 	return &answer[T]{Body: body}, nil
 }
 
-// register adds an operation whose errors become problems and which ends in
-// bounded time.
-func register[I, O any](s *Server, op huma.Operation, handle func(context.Context, *I) (*O, error)) {
-	registerLong(s, op, func(ctx context.Context, in *I) (*O, error) {
+// register adds an operation on the node, which ends in bounded time.
+func register[I, O any](s *Server, op huma.Operation, handle func(context.Context, *node.Node, *I) (*O, error)) {
+	addOperation(s, op, bounded(withNode(s, handle)))
+}
+
+// registerLong adds an operation on the node that takes as long as its caller lets it.
+func registerLong[I, O any](s *Server, op huma.Operation, handle func(context.Context, *node.Node, *I) (*O, error)) {
+	addOperation(s, op, withNode(s, handle))
+}
+
+// registerWithoutNode adds an operation that needs no node, and ends in bounded time.
+func registerWithoutNode[I, O any](s *Server, op huma.Operation, handle func(context.Context, *I) (*O, error)) {
+	addOperation(s, op, bounded(handle))
+}
+
+// withNode gives a handler the node that is served once the request has arrived. The profile
+// may have been locked since the request was let in.
+func withNode[I, O any](s *Server, handle func(context.Context, *node.Node, *I) (*O, error)) func(context.Context, *I) (*O, error) {
+	return func(ctx context.Context, in *I) (*O, error) {
+		n := s.node.Load()
+		if n == nil {
+			return nil, lockedProblem()
+		}
+		return handle(ctx, n, in)
+	}
+}
+
+// bounded ends a handler's context after callTimeout.
+func bounded[I, O any](handle func(context.Context, *I) (*O, error)) func(context.Context, *I) (*O, error) {
+	return func(ctx context.Context, in *I) (*O, error) {
 		ctx, cancel := context.WithTimeout(ctx, callTimeout)
 		defer cancel()
 		return handle(ctx, in)
-	})
+	}
 }
 
-// registerLong adds an operation that takes as long as its caller lets it.
-func registerLong[I, O any](s *Server, op huma.Operation, handle func(context.Context, *I) (*O, error)) {
+// addOperation adds an operation whose errors become problems.
+func addOperation[I, O any](s *Server, op huma.Operation, handle func(context.Context, *I) (*O, error)) {
 	huma.Register(s.api, op, func(ctx context.Context, in *I) (*O, error) {
 		out, err := handle(ctx, in)
 		if err != nil {
@@ -118,14 +147,17 @@ func done(err error) (*empty, error) {
 	return &empty{}, nil
 }
 
-// describe adds what huma cannot see and renders the document.
-func describe(api huma.API) []byte {
+// describe adds what huma cannot see. It returns what renders the document, once and only if
+// somebody asks for it: that takes longer than all the rest of New.
+func describe(api huma.API) (render func() []byte) {
 	spec := api.OpenAPI()
 	describeLive(spec)
 	describeContact(spec)
-	raw, err := json.MarshalIndent(spec, "", "  ")
-	if err != nil {
-		panic("api: the description of the calls is no JSON: " + err.Error())
-	}
-	return append(raw, '\n')
+	return sync.OnceValue(func() []byte {
+		raw, err := json.MarshalIndent(spec, "", "  ")
+		if err != nil {
+			panic("api: the description of the calls is no JSON: " + err.Error())
+		}
+		return append(raw, '\n')
+	})
 }

@@ -199,7 +199,7 @@ func (s *script) happen(line string) {
 		p.Stop()
 	case "starts":
 		p.Start()
-		s.server.Open(s.ann.Node, nil)
+		s.server.Open(s.ann.Node)
 	case "knocks":
 		s.knock(p)
 	case "asks to be added":
@@ -254,7 +254,7 @@ func (s *script) moveAnn() {
 	s.must(err)
 	s.ann.Stop()
 	s.ann.Start()
-	s.server.Open(s.ann.Node, nil)
+	s.server.Open(s.ann.Node)
 }
 
 // words splits a line as a shell does, with double quotes.

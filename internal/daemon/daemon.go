@@ -135,7 +135,7 @@ func (s service) serve(ctx context.Context) error {
 	join := s.cfg.Join
 	s.locker.onClose = server.Shut
 	s.locker.onOpen = func(running *openedNode) {
-		server.Open(running.node, running.stats)
+		server.Open(running.node)
 		if s.cfg.Notify != nil {
 			go notifyFrom(ctx, running.node, server.Pages, s.cfg.Notify, log) // ends with the node
 		}

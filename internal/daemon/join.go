@@ -8,6 +8,7 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/api"
+	"github.com/demes-chat/demes/internal/node"
 	"github.com/demes-chat/demes/internal/pace"
 )
 
@@ -25,16 +26,16 @@ type Target struct{ Link, Address string }
 
 // joinFromStart joins a chat, and logs its progress. It tries again while the
 // other node is not there.
-func joinFromStart(ctx context.Context, node api.Node, target Target, log *slog.Logger) {
+func joinFromStart(ctx context.Context, n *node.Node, target Target, log *slog.Logger) {
 	for end := time.Now().Add(joinFor); ; {
-		join, err := untilThere(ctx, log, func() (string, error) { return api.Join(ctx, node, target.Link, target.Address, "") })
+		join, err := untilThere(ctx, log, func() (string, error) { return api.Join(ctx, n, target.Link, target.Address, "") })
 		if err != nil {
 			if ctx.Err() == nil {
 				log.Warn("could not join", "problem", err)
 			}
 			return
 		}
-		last := logJoin(ctx, node, join, log)
+		last := logJoin(ctx, n, join, log)
 		unreachable := last.State == demes.JoinFailed && last.Problem != nil && last.Problem.Code == demes.CodeUnreachable
 		if !unreachable || time.Now().After(end) || !pace.Sleep(ctx, joinEvery) {
 			return
@@ -62,9 +63,9 @@ func untilThere(ctx context.Context, log *slog.Logger, join func() (string, erro
 }
 
 // logJoin logs the progress of a join until it ends, and returns how it ended.
-func logJoin(ctx context.Context, node api.Node, join string, log *slog.Logger) (last demes.JoinView) {
+func logJoin(ctx context.Context, n *node.Node, join string, log *slog.Logger) (last demes.JoinView) {
 	for pace.Sleep(ctx, lookEvery) {
-		view, err := node.JoinStatus(ctx, join)
+		view, err := n.JoinStatus(ctx, join)
 		if err != nil {
 			log.Warn("could not join", "problem", err)
 			return last

@@ -11,7 +11,6 @@ import (
 	"strconv"
 
 	"github.com/demes-chat/demes"
-	"github.com/demes-chat/demes/internal/api"
 	"github.com/demes-chat/demes/internal/files/blob"
 	"github.com/demes-chat/demes/internal/keystore"
 	"github.com/demes-chat/demes/internal/node"
@@ -22,16 +21,13 @@ import (
 // valuePort is where the profile keeps its p2p port, because other members know it.
 const valuePort = "p2p-port"
 
-var _ api.Node = (*node.Node)(nil)
-
 // opener opens the node of a data folder: openNode, or a fake in tests.
 type opener func(Config, keystore.KeySource) (*openedNode, error)
 
 // openedNode is a running node.
 type openedNode struct {
-	node  api.Node
-	stats func() api.Stats // nil: none
-	keys  profileKeys      // nil: its profile cannot have a passphrase
+	node  *node.Node
+	keys  profileKeys // nil: its profile cannot have a passphrase
 	close func(context.Context) error
 }
 
@@ -98,9 +94,8 @@ func openNode(ctx context.Context, cfg Config, key keystore.KeySource) (*openedN
 		}
 	}
 	return &openedNode{
-		node:  n,
-		keys:  kept.Key(),
-		stats: func() api.Stats { return api.Stats(n.Stats()) },
+		node: n,
+		keys: kept.Key(),
 		close: func(ctx context.Context) error {
 			if kept.Restored() {
 				_ = kept.SetValue("restored", nil) // the user was told; if this fails, once more

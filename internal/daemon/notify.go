@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/demes-chat/demes"
-	"github.com/demes-chat/demes/internal/api"
+	"github.com/demes-chat/demes/internal/node/live"
 )
 
 // notifyAgain is how long no notification is tried after one could not be shown: many computers
@@ -22,7 +22,7 @@ type eventSource interface {
 // returns when the node closes.
 func notifyFrom(ctx context.Context, node eventSource, pages func() int, show func(demes.NotifyView) error, log *slog.Logger) {
 	var failed time.Time // when one could not be shown
-	for since, run := api.FromNow, ""; ; {
+	for since, run := live.FromNow, ""; ; {
 		events, _ := node.Live(ctx, run, since)
 		at := since
 		for event := range events {
