@@ -19,12 +19,8 @@ const (
 	specification = "docs/protocol.md"
 )
 
-// limited are the packages whose limits have to be on testsPage.
-var limited = []string{
-	".", "internal/activity", "internal/miniapp", "internal/wire", "internal/council", "internal/ledger", "internal/chat", "internal/chat/audit", "internal/chat/contents",
-	"internal/chat/history", "internal/chat/hosting", "internal/chat/keys", "internal/chat/lines", "internal/chat/membership", "internal/chat/outbox",
-	"internal/chat/recovery", "internal/chat/session", "internal/chat/voting",
-}
+// limited matches the packages whose limits have to be on testsPage: the root, and those of the protocol.
+var limited = regexp.MustCompile(`^(\.|internal/(activity|miniapp|wire|council|ledger|chat)(/.+)?)$`)
 
 // row is one item of a list on testsPage: a rule or claim, and its tests.
 type row struct {
@@ -206,7 +202,7 @@ func exportedLimits(t *testing.T) []string {
 	t.Helper()
 	out := map[string]bool{}
 	for path, file := range sources(t) {
-		if !slices.Contains(limited, filepath.Dir(path)) {
+		if !limited.MatchString(filepath.ToSlash(filepath.Dir(path))) {
 			continue
 		}
 		for _, d := range file.Decls {
