@@ -15,13 +15,15 @@
 //	one chat's goroutine     runner.go, inbox.go, writer.go
 //	calls of the user        chats.go, calls.go, messages.go, invite.go
 //	what the user sees       package view
-//	who is connected         package links, contacts.go, former.go
+//	who is connected         package links, contacts.go, former.go, publish_addresses.go
 //	joining a chat           package join; join_answer.go for the members' side
 //	members who are apart    visits.go, replace.go
 //	adding people by name    package invites, people.go, offers.go, announcer.go
+//	files                    files.go, uploads.go, place.go, sent_files.go, storage.go
+//	exporting a chat         minutes.go, confirm.go
 //	blocks and requests      consent.go
 //	deleting a chat          delete.go, join_deleted.go
-//	the user's devices       package devices, devices.go, enrol.go
+//	the user's devices       package devices, devices.go, enrol.go, own_devices.go, follow.go
 //	revoked devices          package devices, members.go, vacancies.go
 //	account, name, verified  package profile, account.go, safety.go
 package node
