@@ -414,8 +414,8 @@ func (n *Node) Start() error {
 	}
 	n.up = true
 	n.world.check.signed.started(n)
-	for d, l := range n.links {
-		if l.connected {
+	for _, d := range demes.SortedDevices(n.links) {
+		if l := n.links[d]; l.connected {
 			n.world.sever(n, n.world.node(d))
 			l.connected = false
 			l.epoch++
@@ -429,6 +429,9 @@ func (n *Node) Start() error {
 		return fmt.Errorf("%s does not open again: %w", n.Name, err)
 	}
 	n.world.check.reopened(n, c)
+	if at := c.Contents().ExpiresAt(); at != 0 && at <= n.clock().Wall { // as a real node does before any input
+		c.Contents().ForgetExpired()
+	}
 	n.begin(c)
 	return nil
 }

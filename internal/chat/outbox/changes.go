@@ -20,6 +20,9 @@ func (o *Outbox) Edit(target demes.EventID, text string) error {
 	if err := checkText(text); err != nil {
 		return err
 	}
+	if e := o.signed(target); e != nil && e.Plain == nil && o.s.IsMine(target.Device) { // its timer is not known, and the edit could outlast it
+		return demes.Problem(demes.CodeWrongPhase, "This message cannot be read on this device yet", "Edit it when another member has supplied it.")
+	}
 	return o.submitAmend(target, &wire.Amend{Target: wire.PutRef(target), Kind: &wire.Amend_Edit{Edit: text}})
 }
 

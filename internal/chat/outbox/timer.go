@@ -52,11 +52,7 @@ func (o *Outbox) timerOf(message demes.EventID) int64 {
 		after, _ := wire.TimerIn(o.unsigned[at].Payload)
 		return after
 	}
-	e := o.s.Pending().Get(message)
-	if e == nil {
-		entry, _, _ := o.s.Store().Event(o.s.ChatID(), message)
-		e = entry.Event
-	}
+	e := o.signed(message)
 	if e == nil {
 		return 0
 	}
@@ -64,6 +60,15 @@ func (o *Outbox) timerOf(message demes.EventID) int64 {
 		return after
 	}
 	return max(e.ExpiresMs-o.s.Now().Wall, 1)
+}
+
+// signed returns a pending or settled event; nil: it is not here.
+func (o *Outbox) signed(id demes.EventID) *demes.Event {
+	if e := o.s.Pending().Get(id); e != nil {
+		return e
+	}
+	entry, _, _ := o.s.Store().Event(o.s.ChatID(), id)
+	return entry.Event
 }
 
 // find returns where in Unsigned a sequence number is; -1: nowhere.

@@ -59,7 +59,7 @@ func (r *Recovery) Continue(without []demes.DeviceID) error {
 func (r *Recovery) CouldContinue() (out []demes.Peer) {
 	host, known := r.s.CurrentHost()
 	switch {
-	case r.s.Moving() || r.s.IsKeeper() || r.s.Phase() == demes.PhaseLeft || r.mayArrive():
+	case r.outbox.CheckWritable() != nil || r.s.Moving() || r.mayArrive():
 		return nil
 	case r.HostFails() && known:
 		return []demes.Peer{*r.s.PeerView(host)}
@@ -73,7 +73,7 @@ func (r *Recovery) CouldContinue() (out []demes.Peer) {
 		missing = demes.SortedDevices(r.s.State().Members)
 	}
 	for _, d := range missing {
-		if d != r.s.Self() && !r.canVote(d) {
+		if d != r.s.Self() && r.s.State().IsMember(d) && !r.canVote(d) { // a voter that is out counts as gone anyway
 			out = append(out, *r.s.PeerView(d))
 		}
 	}
