@@ -168,7 +168,7 @@ func (p *program) configure(flags runFlags) (cfg daemon.Config, err error) {
 	if cfg.Dir, err = folder(); err != nil {
 		return cfg, err
 	}
-	if namedProfile := p.data == "" && p.name != defaultProfile; cfg.Name == "" && namedProfile && isNew(cfg.Dir) {
+	if namedProfile := p.data == "" && p.name != defaultProfile; cfg.Name == "" && namedProfile && isNew(cfg.Dir) && flags.link == "" { // a linked device has its account's name
 		cfg.Name = p.name
 	}
 	if cfg.ClockSkew, err = p.clockSkew(flags.faults); err != nil {

@@ -301,6 +301,18 @@ func TestFolderOfAProfile(t *testing.T) {
 	}
 }
 
+func TestALinkedDeviceIsNotNamedAfterItsProfile(t *testing.T) {
+	home := t.TempDir()
+	p := &program{profile: profile{name: "two", env: func(name string) string {
+		return map[string]string{"HOME": home, "XDG_DATA_HOME": home, "AppData": home, "LocalAppData": home}[name]
+	}}}
+	for link, want := range map[string]string{"": "two", "demes:device/x": ""} {
+		if cfg, err := p.configure(runFlags{link: link}); err != nil || cfg.Name != want {
+			t.Errorf("with the link %q the name is %q, %v; want %q", link, cfg.Name, err, want)
+		}
+	}
+}
+
 // TestJoinFromTheStart knocks at another node of this machine that founds its
 // lobby late.
 func TestJoinFromTheStart(t *testing.T) {
