@@ -30,6 +30,7 @@ func (n *Node) Close(ctx context.Context) error {
 	n.news.Close()
 	n.joins.Close()
 	n.visits.close()
+	n.reopener.close()
 	n.awaitLeaves(ctx)
 	n.handOver(ctx)
 	for _, r := range n.running() {

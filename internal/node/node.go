@@ -118,6 +118,7 @@ type services struct {
 	links       *links.Table
 	hub         *live.Hub
 	visits      visits
+	reopener    reopener
 	stats       counters
 }
 
@@ -166,6 +167,7 @@ func New(cfg Config) (*Node, error) {
 	n.dialer = links.NewDialer(n.links, n.transport, reached)
 	n.publisher = newPublisher(n.chats)
 	n.visits.open(n.chats)
+	n.reopener.open(n.chats)
 	for _, r := range n.running() {
 		r.start()
 	}

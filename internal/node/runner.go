@@ -292,7 +292,9 @@ func (r *runner) complete(out *session.Output) bool {
 // nothing was acknowledged (promise D1).
 func (r *runner) carryOut(out *session.Output) bool {
 	if out.Err != nil {
-		r.breakDown(out.Err)
+		r.log.Error("a chat cannot be read, and is opened again", "chat", r.id.Short(), "err", out.Err)
+		r.breakDown(unreadable(out.Err))
+		r.reopener.plan(r)
 		return false
 	}
 	if out.Batch != nil {

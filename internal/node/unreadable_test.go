@@ -2,10 +2,13 @@ package node_test
 
 import (
 	"context"
+	"errors"
+	"slices"
 	"strings"
 	"sync/atomic"
 	"testing"
 	"testing/synctest"
+	"time"
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/journal"
@@ -168,4 +171,38 @@ func TestCallsReportWhatCannotBeRead(t *testing.T) {
 			})
 		})
 	}
+}
+
+func (f *flaky) Event(id demes.ChatID, event demes.EventID) (journal.Entry, bool, error) {
+	if err := f.check("Event"); err != nil {
+		return journal.Entry{}, false, err
+	}
+	return f.Store.Event(id, event)
+}
+
+func TestAChatThatCannotBeReadDoesNothingAndGoesOnAfterwards(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		ann, id := diary(t)
+		event := ann.writes(id, "kept")
+		store := ann.restartFailing("nothing", demes.CodeStorage)
+		time.Sleep(5 * time.Second)
+
+		store.fail("Event", demes.CodeStorage)
+		if err := ann.DeleteHere(t.Context(), id, event); !errors.Is(err, &demes.Error{Code: demes.CodeStorage}) {
+			t.Fatalf("deleting while the store cannot be read: %v, want the store's error", err)
+		}
+		store.fail("Load", demes.CodeStorage)
+		time.Sleep(10 * time.Second)
+		if v, _ := ann.Chat(t.Context(), id); v.Problem == nil || v.Problem.Code != demes.CodeStorage {
+			t.Fatalf("the chat shows the problem %v, want that of the store", v.Problem)
+		}
+
+		store.heal()
+		time.Sleep(time.Minute)
+		ann.writes(id, "later")
+		time.Sleep(time.Second)
+		if got := ann.texts(id); !slices.Equal(got, []string{"kept", "later"}) {
+			t.Errorf("the chat has %q, want both messages", got)
+		}
+	})
 }
