@@ -13,6 +13,7 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/ledger"
+	"github.com/demes-chat/demes/internal/longtest"
 	"github.com/demes-chat/demes/mls"
 )
 
@@ -33,6 +34,36 @@ var fewSeeds = []uint64{
 	1528, 1698, // only one member convicts a host
 	1659, // the only voter cannot elect itself
 	3759, // the device that is asked to continue believes that its council is there
+
+	100174, 101061, 102482, // a voter is out, and another one is lost
+	102261, // somebody edits a message that their device cannot read
+	102789, // a device starts long after a message has expired
+}
+
+// openSeeds are worlds that do not come together as they should, with how they fail. Each is a known limit.
+var openSeeds = map[string][]uint64{
+	// A removed device went on by itself, and is invited again into a line that lacks its last events. It is sent one
+	// of them, and stops as an old copy. Its page says to renew it, which simulated users do not do.
+	"is apart or without keys": {100171, 101321, 101511, 101982},
+	// Two devices keep comparing what they have. In 101306, one is such an old copy.
+	"the chat never rests": {101306, 101752},
+	// A user has to act twice.
+	"together, but slowly": {100230, 101054, 101897},
+}
+
+// TestOpenSeedsAreSafe lets these worlds fail in no other way than the known one.
+func TestOpenSeedsAreSafe(t *testing.T) {
+	longtest.Only(t)
+	for known, worlds := range openSeeds {
+		for _, seed := range worlds {
+			t.Run(fmt.Sprint(seed), func(t *testing.T) {
+				cryptotest.SetGlobalRandom(t, seed)
+				if err := chaos(seed, Net{}, nil, nil); err != nil && !strings.Contains(err.Error(), known) {
+					t.Fatal(err)
+				}
+			})
+		}
+	}
 }
 
 func TestSeeds(t *testing.T) {
