@@ -18,6 +18,7 @@
 //	who is connected         package links, contacts.go, former.go, publish_addresses.go
 //	joining a chat           package join; join_answer.go for the members' side
 //	members who are apart    visits.go, replace.go
+//	a store that fails       reopen.go
 //	adding people by name    package invites, people.go, offers.go, announcer.go
 //	files                    files.go, uploads.go, place.go, sent_files.go, storage.go
 //	exporting a chat         minutes.go, confirm.go

@@ -131,7 +131,7 @@ func TestWhatWasReadInAnotherLineHidesNoNews(t *testing.T) {
 	})
 }
 
-// TestAChatRestsAfterAParting: a device that may be on another side is visited twice a minute, and the chat
+// TestAChatRestsAfterAParting: a device that may be on another side is visited rarely, and the chat
 // sleeps in between.
 func TestAChatRestsAfterAParting(t *testing.T) {
 	longtest.Only(t)

@@ -11,7 +11,7 @@ import (
 	"github.com/demes-chat/demes/internal/chat/session"
 )
 
-// The judge of L8. It looks at every running device, and acts only through users (docs/simulator.md#the-judge).
+// The judge of L8. It looks at every running device, and acts only through users (docs/testing.md#the-judge).
 
 // What it allows, in ms.
 const (

@@ -63,7 +63,7 @@ func (l *liar) tamper(from *Node, f session.Outgoing) bool {
 		l.misdirect(f)
 	default:
 		if f.Frame.GetRaft() != nil {
-			return false // a host that puts other entries into the council's log splits it: known, and not promised yet
+			return false // a host that puts other entries into the council's log splits it: scripts try that
 		}
 		l.alter(f.Frame.ProtoReflect())
 	}
