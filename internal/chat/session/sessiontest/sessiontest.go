@@ -1,0 +1,247 @@
+// Package sessiontest lets a test use one part of a chat without package chat.
+//
+// A ledgertest.Script is the log as the other members have it. A Device is one member's session. It
+// does for its part what package chat would do: it sets the clock, connects peers, applies the log
+// and stores the output of a turn.
+package sessiontest
+
+import (
+	"errors"
+	"testing"
+
+	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/chat/keys"
+	"github.com/demes-chat/demes/internal/chat/session"
+	"github.com/demes-chat/demes/internal/chat/voting"
+	"github.com/demes-chat/demes/internal/journal"
+	"github.com/demes-chat/demes/internal/journal/journaltest"
+	"github.com/demes-chat/demes/internal/ledger"
+	"github.com/demes-chat/demes/internal/ledger/ledgertest"
+	"github.com/demes-chat/demes/internal/wire"
+)
+
+// uptime is the Mono time at which a device begins, in ms. It is longer than every wait.
+const uptime = 1 << 32
+
+// Chat returns the log of a started chat with n members. A[0] is its founder, host and only voter.
+// A[n] is not a member.
+func Chat(t testing.TB, n int) *ledgertest.Script {
+	t.Helper()
+	s := ledgertest.NewScript(t, uint64(n))
+	s.Record(s.A[0], 1, ledgertest.HostRecord(s.A[0]), ledger.Consumed)
+	s.Joins(s.A[1:n]...)
+	s.Starts()
+	return s
+}
+
+// Device is the session of one member. It may sign and vote, and is connected to nobody at first.
+type Device struct {
+	*session.Session
+	Owner session.Owner
+	Disk  *journaltest.MemoryStore
+	// Settled, if set, is called with each entry that Apply has consumed.
+	Settled func(entry *journal.Entry)
+
+	script *ledgertest.Script
+}
+
+// As returns the device of a member that has stored the whole log so far.
+func As(s *ledgertest.Script, member *ledgertest.Author) *Device {
+	s.T.Helper()
+	d := newDevice(s, member, ledger.New(s.Chat))
+	d.CatchUp()
+	return d
+}
+
+// Newcomer returns the device of a member that has the present state, and none of the log before it.
+func Newcomer(s *ledgertest.Script, member *ledgertest.Author) *Device {
+	s.T.Helper()
+	state, err := ledger.Decode(s.State.Wire(), s.State.Group.Tree(), true)
+	if err != nil {
+		s.T.Fatal(err)
+	}
+	d := newDevice(s, member, state)
+	d.Owner.BeginAfter(state.Head)
+	d.Turn()
+	return d
+}
+
+func newDevice(s *ledgertest.Script, member *ledgertest.Author, state *ledger.State) *Device {
+	d := &Device{Disk: journaltest.NewMemoryStore(), script: s}
+	d.Session, d.Owner = session.New(session.Config{
+		Key: member.Key, Cert: member.Cert(), Log: d.Disk, Suite: s.Suite,
+		Rand: func() uint64 { return 0 }, Salt: func() [16]byte { return [16]byte{1} },
+	}, demes.Now{Mono: uptime, Wall: s.Now}, state)
+	d.Owner.SetFound(wire.PutEvent(s.Log[0].Event))
+	if s.State.Live {
+		d.Owner.SetPhase(demes.PhaseLive)
+	}
+	d.MarkChecked()
+	return d
+}
+
+// Keys returns the part that has this member's secrets, in the newest epoch of the script.
+func (d *Device) Keys() *keys.Keys {
+	var records []journal.Value
+	for _, r := range d.script.Groups[d.Self()].Records() {
+		records = append(records, journal.Value{Name: r.Name, Data: r.Value})
+	}
+	d.Batch().Secrets = append(d.Batch().Secrets, journal.SecretChange{Space: keys.SpaceNow, Reset: true, Put: records})
+	k := keys.New(d.Session)
+	k.Load(d.Saved())
+	return k
+}
+
+// Wait advances both clocks.
+func (d *Device) Wait(ms int64) {
+	d.Owner.SetNow(demes.Now{Mono: d.Now().Mono + ms, Wall: d.Now().Wall + ms})
+}
+
+// Connect connects peers. Each has the same release, and says that it has settled the whole script.
+func (d *Device) Connect(peers ...*ledgertest.Author) {
+	for _, a := range peers {
+		d.Owner.Connect(a.ID)
+		d.NoteVersion(a.ID, d.OwnVersion())
+		d.Peer(a.ID).NoteHead(d.script.State.Head)
+		d.Peer(a.ID).NoteAnswer()
+	}
+}
+
+// Follow connects a host and its followers, who all say that it hosts.
+func (d *Device) Follow(host *ledgertest.Author, followers ...*ledgertest.Author) {
+	for _, a := range append([]*ledgertest.Author{host}, followers...) {
+		d.Connect(a)
+		d.NoteHosting(a.ID, &wire.Hosting{Host: host.ID[:], Term: d.State().Term, Line: d.State().Head.Line})
+	}
+	d.Owner.TrackHost()
+}
+
+// Host makes the founder's device the host of a council of one.
+func (d *Device) Host() {
+	d.script.T.Helper()
+	voting.New(d.Session, nil).EnterLine(nil, true)
+	d.Raft().Group().Campaign(d.Now())
+	if d.Proposed(); !d.Raft().IsHost() {
+		d.script.T.Fatalf("%s has not become host: only the founder can", d.Name(d.Self()))
+	}
+	d.Owner.TrackHost()
+}
+
+// Proposed returns the events that this host has put into the council's log so far. They do not settle.
+func (d *Device) Proposed() (ids []demes.EventID) {
+	for r, ok := d.Raft().TakeReady(); ok; r, ok = d.Raft().TakeReady() {
+		voting.New(d.Session, nil).NoteEntries(r.Entries)
+		d.Raft().Advance()
+	}
+	for _, in := range d.Raft().Logged() {
+		if in.Event != nil {
+			ids = append(ids, in.Event.ID)
+		}
+	}
+	return ids
+}
+
+// Hold makes a copy of an event pending, and returns it.
+func (d *Device) Hold(e *demes.Event) *demes.Event {
+	d.script.T.Helper()
+	e = new(*e)
+	if got := d.Pending().Accept(d.State(), e); got != ledger.Accepted {
+		d.script.T.Fatalf("event %s cannot become pending: %v", e.ID, got)
+	}
+	d.Batch().Events = append(d.Batch().Events, e)
+	return e
+}
+
+// Lacking returns the entries of the script that this device has not applied.
+func (d *Device) Lacking() []ledger.Entry { return d.script.Log[d.State().Head.Index:] }
+
+// CatchUp applies those entries and ends the turn.
+func (d *Device) CatchUp() session.Output {
+	d.script.T.Helper()
+	for _, entry := range d.Lacking() {
+		if got := d.Apply(entry); got != ledger.Consumed {
+			d.script.T.Fatalf("entry %d of the script: got %s, want it consumed", d.State().Head.Index+1, got)
+		}
+	}
+	return d.Turn()
+}
+
+// Apply applies the next entry of the order, and stores it with this turn.
+func (d *Device) Apply(entry ledger.Entry) ledger.Outcome {
+	if entry.Event != nil {
+		entry.Event = new(*entry.Event) // devices must not share what they decrypt
+	}
+	d.NoteBefore(entry.Event, d.State())
+	outcome, void := d.State().Apply(entry)
+	if outcome != ledger.Consumed {
+		return outcome
+	}
+	d.NoteAfter(entry.Event, void, d.State())
+	stored := session.EntryOf(d.State(), entry, void)
+	d.Batch().Settled = append(d.Batch().Settled, stored)
+	d.Owner.NoteSettled()
+	if d.Settled != nil {
+		d.Settled(&stored)
+	}
+	if entry.Event != nil {
+		d.Pending().Settle(entry.Event)
+	}
+	return outcome
+}
+
+// Turn ends a turn: it stores the batch, and returns the output.
+func (d *Device) Turn() session.Output {
+	d.script.T.Helper()
+	out := d.Owner.TakeOutput()
+	if err := errors.Join(d.Err(), d.Disk.Commit([]*journal.Batch{out.Batch})); err != nil {
+		d.script.T.Fatal(err)
+	}
+	d.Owner.NoteStored(d.State().Head)
+	d.Owner.NoteSynced(d.State().Head)
+	return out
+}
+
+// SentTo ends a turn, and returns its frames for one peer.
+func (d *Device) SentTo(peer *ledgertest.Author) []*wire.Frame {
+	d.script.T.Helper()
+	return FramesFor(d.Turn(), peer)
+}
+
+// OneSentTo does the same, and fails the test unless there is exactly one.
+func (d *Device) OneSentTo(peer *ledgertest.Author) *wire.Frame {
+	d.script.T.Helper()
+	frames := d.SentTo(peer)
+	if len(frames) != 1 {
+		d.script.T.Fatalf("%s sent %s %d frames, want one: %v", d.Name(d.Self()), peer.Name, len(frames), frames)
+	}
+	return frames[0]
+}
+
+// FramesFor returns the frames of an output for one peer.
+func FramesFor(out session.Output, peer *ledgertest.Author) (frames []*wire.Frame) {
+	for _, f := range out.Frames {
+		if f.To == peer.ID {
+			frames = append(frames, f.Frame)
+		}
+	}
+	return frames
+}
+
+// Saved ends a turn, and returns what a restart would read.
+func (d *Device) Saved() *journal.Saved {
+	d.script.T.Helper()
+	d.Turn()
+	saved, err := d.Disk.Load(d.ChatID())
+	if err != nil {
+		d.script.T.Fatal(err)
+	}
+	return saved
+}
+
+// Refused fails the test unless what was tried ended in a problem with this code.
+func Refused(t testing.TB, tried string, err error, code demes.Code) {
+	t.Helper()
+	if !errors.Is(err, &demes.Error{Code: code}) {
+		t.Errorf("%s: got %v, want the problem %s", tried, err, code)
+	}
+}
