@@ -1,0 +1,94 @@
+package voting_test
+
+import (
+	"testing"
+
+	"github.com/demes-chat/demes/internal/chat/session/sessiontest"
+	"github.com/demes-chat/demes/internal/chat/voting"
+	"github.com/demes-chat/demes/internal/ledger"
+	"github.com/demes-chat/demes/internal/ledger/ledgertest"
+)
+
+// name settles a host record with these voters, and reports it.
+func name(s *ledgertest.Script, d *sessiontest.Device, v *voting.Voting, voters ...*ledgertest.Author) {
+	s.T.Helper()
+	before := d.State().Council
+	s.Record(s.A[0], s.State.Term, ledgertest.HostRecord(voters...), ledger.Consumed)
+	d.CatchUp()
+	v.CouncilNamed(before, s.State.Term, s.Slot)
+}
+
+// found returns the founder of a new chat, and its vote, which nobody has activated.
+func found(t *testing.T) (*sessiontest.Device, *voting.Voting) {
+	s := ledgertest.NewScript(t, 0)
+	d := sessiontest.As(s, s.A[0])
+	return d, voting.New(d.Session, nil)
+}
+
+// saveReady stores what the Raft group has made ready.
+func saveReady(d *sessiontest.Device, v *voting.Voting) {
+	for r, ok := d.Raft().TakeReady(); ok; r, ok = d.Raft().TakeReady() {
+		v.SaveReady(r)
+		v.SaveApplied(r)
+		d.Turn()
+		d.Raft().Advance()
+	}
+}
+
+func TestFirstVoterHostsAndRemembersItsTerm(t *testing.T) {
+	d, v := found(t)
+	v.EnterLine(nil, true)
+	if saveReady(d, v); !d.Raft().IsHost() {
+		t.Fatal("the first voter of a line has not made itself host")
+	}
+	term := d.Raft().Group().Term()
+
+	voting.New(d.Session, nil).EnterLine(d.Saved(), false)
+	if g := d.Raft().Group(); g == nil || g.Term() < term {
+		t.Errorf("after a restart, the device does not remember that it voted in term %d", term)
+	}
+}
+
+func TestVoterWithoutItsStoredVoteStaysOutOfTheCouncil(t *testing.T) {
+	d, v := found(t)
+	v.EnterLine(nil, true)
+	saveReady(d, v)
+	saved := d.Saved()
+	delete(saved.Values, "raft.hard")
+
+	voting.New(d.Session, nil).EnterLine(saved, false)
+	if !d.LostVote() {
+		t.Error("a device that does not know how it voted takes part in the council")
+	}
+}
+
+func TestVoteComesOnlyByARecordNewerThanWhatWasForgotten(t *testing.T) {
+	s := sessiontest.Chat(t, 3)
+	d := sessiontest.As(s, s.A[1])
+	v := voting.New(d.Session, nil)
+	v.Remember(0, voting.Record{Term: 1, Last: s.Slot + 1})
+
+	if name(s, d, v, s.A[:3]...); d.Raft().Group() != nil {
+		t.Fatal("the device votes by a record that it may have acknowledged and forgotten")
+	}
+	name(s, d, v, s.A[0])
+	if name(s, d, v, s.A[:3]...); d.Raft().Group() == nil {
+		t.Error("a newer record has not given the device a vote")
+	}
+}
+
+func TestGivenUpVoteStaysGoneAfterARestart(t *testing.T) {
+	s := sessiontest.Chat(t, 3)
+	before := sessiontest.As(s, s.A[1])
+	voting.New(before.Session, nil).GiveUpVote()
+
+	d, saved := sessiontest.As(s, s.A[1]), before.Saved()
+	v := voting.New(d.Session, nil)
+	v.Restore(saved.Values)
+	if v.EnterLine(saved, false); !d.Seatless() {
+		t.Error("the device does not tell the others that it has no vote")
+	}
+	if name(s, d, v, s.A[:3]...); d.Raft().Group() != nil {
+		t.Error("a host record has given the vote back")
+	}
+}
