@@ -106,6 +106,6 @@ func (o *reopener) reopen(old *runner) error {
 func unreadable(why error) *demes.Error {
 	return &demes.Error{
 		Code: demes.CodeStorage, Title: "The chat cannot be read from the disk",
-		Detail: "Check that the disk works. DeMes keeps trying. What you did just now was not done.", Cause: why,
+		Detail: "Check that the disk works. DeMes keeps trying. What you did just now may not have been done.", Cause: why,
 	}
 }
