@@ -320,21 +320,21 @@ func TestJoinFromTheStart(t *testing.T) {
 	first, _ := runNode(t, "--data", ann, "--no-browser", "--name", "Ann")
 	address := "localhost:" + regexp.MustCompile(`:(\d+)/`).FindStringSubmatch(first)[1]
 	_, term := runNode(t, "--data", bo, "--no-browser", "--name", "Bo", "--join", address)
-	waitFor(t, term, "waiting for the other node")
+	waitFor(t, "Bo waits", "waiting for the other node", term.err.String)
 	command1(t, ann, []string{"new", "Ducks", "--lobby"}, "")
-	waitFor(t, term, "state=knocking")
+	waitFor(t, "Ann sees the knock", "Bo", func() string { return command1(t, ann, []string{"knocks"}, "") })
 	if said := command1(t, ann, []string{"knocks", "admit", "Bo"}, ""); strings.Contains(said, "exit") {
 		t.Fatal(said)
 	}
-	waitFor(t, term, "state=joined")
+	waitFor(t, "Bo joins", "state=joined", term.err.String)
 }
 
-// waitFor waits until the terminal's standard error holds a text.
-func waitFor(t *testing.T, term *terminal, text string) {
+// waitFor waits until what look returns holds a text.
+func waitFor(t *testing.T, what, text string, look func() string) {
 	t.Helper()
-	for end := time.Now().Add(time.Minute); !strings.Contains(term.err.String(), text); time.Sleep(5 * time.Millisecond) {
+	for end := time.Now().Add(time.Minute); !strings.Contains(look(), text); time.Sleep(5 * time.Millisecond) {
 		if time.Now().After(end) {
-			t.Fatalf("the node does not say %q:\n%s", text, term.err.String())
+			t.Fatalf("gave up waiting: %s; no %q in:\n%s", what, text, look())
 		}
 	}
 }
