@@ -5,7 +5,6 @@ import (
 	"testing"
 
 	"github.com/demes-chat/demes"
-	"github.com/demes-chat/demes/internal/chat/contents"
 	"github.com/demes-chat/demes/internal/chat/outbox"
 	"github.com/demes-chat/demes/internal/wire"
 	"github.com/demes-chat/demes/mls"
@@ -56,7 +55,7 @@ func TestClaimsThatAreReadLateCount(t *testing.T) {
 		}
 	}
 	last := g.chat.State().Head.Index
-	if g.chat.contents.NoKeys = (contents.Span{From: last, To: last}); !g.shows(list).Poll.Incomplete {
+	if g.chat.contents.NoKeysFrom(last, last); !g.shows(list).Poll.Incomplete {
 		t.Error("it lacks something that settled, and does not say that the result may change")
 	}
 }
@@ -69,13 +68,13 @@ func TestAnActionIsOfWhoseCertificateItHas(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	honest := liar.chat.outbox.Config().Cert
-	for _, cert := range []*wire.DeviceCert{victim.chat.outbox.Config().Cert, {Version: 1, Device: liar.ID[:], Account: victim.chat.outbox.Config().Cert.GetAccount(), Signature: make([]byte, 64)}} {
-		liar.chat.outbox.Config().Cert = cert
+	honest := liar.chat.Config().Cert
+	for _, cert := range []*wire.DeviceCert{victim.chat.Config().Cert, {Version: 1, Device: liar.ID[:], Account: victim.chat.Config().Cert.GetAccount(), Signature: make([]byte, 64)}} {
+		liar.chat.Config().Cert = cert
 		if err := liar.chat.At(r.clock()).outbox.Choose(list, 0, false); err != nil {
 			t.Fatal(err)
 		}
-		liar.chat.outbox.Config().Cert = honest
+		liar.chat.Config().Cert = honest
 		r.run(1_000)
 		for _, g := range r.guests {
 			if option := g.shows(list).Poll.Options[0]; len(option.By)+len(option.Pending) != 0 {
@@ -88,8 +87,8 @@ func TestAnActionIsOfWhoseCertificateItHas(t *testing.T) {
 // TestAnAppCannotFloodTheChat has a bad app send as much as it can in its user's name.
 func TestAnAppCannotFloodTheChat(t *testing.T) {
 	r := newRoomIn(t, mls.X25519, 2)
-	own := r.host().chat.outbox
-	message, err := own.SendText(r.clock(), "an app", nil, "")
+	c := r.host().chat
+	message, err := c.At(r.clock()).outbox.SendText("an app", nil, "")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -101,7 +100,7 @@ func TestAnAppCannotFloodTheChat(t *testing.T) {
 		now.Mono += after.ms
 		took := 0
 		for range 2 * outbox.AppBurst {
-			if own.UpdateApp(now, message, &wire.AppUpdate{Payload: "1"}) == nil {
+			if c.At(now).outbox.UpdateApp(message, &wire.AppUpdate{Payload: "1"}) == nil {
 				took++
 			}
 		}

@@ -5,7 +5,6 @@ import (
 	"testing"
 
 	"github.com/demes-chat/demes"
-	"github.com/demes-chat/demes/internal/chat/session"
 	"github.com/demes-chat/demes/internal/ledger"
 	"github.com/demes-chat/demes/internal/ledger/ledgertest"
 	"github.com/demes-chat/demes/internal/wire"
@@ -42,7 +41,7 @@ func BenchmarkStepEvent(b *testing.B) {
 	for i := range b.N {
 		f := &wire.Frame{Kind: &wire.Frame_Events{Events: &wire.Events{Events: events[i%len(events) : i%len(events)+1]}}}
 		_ = by.tells(host, f)
-		host.chat.Out = session.Output{}
+		host.chat.owner.TakeOutput()
 	}
 }
 
@@ -138,7 +137,7 @@ func BenchmarkView(b *testing.B) {
 	}
 	for from := range c.State().Members {
 		for to := range c.State().Members {
-			c.hosting.Reports[[2]demes.DeviceID{from, to}] = &wire.Report{From: from[:], To: to[:], P50Us: 1_000}
+			c.hosting.StepLatency(from, &wire.Latency{Reports: []*wire.Report{{From: from[:], To: to[:], P50Us: 1_000}}})
 		}
 	}
 	b.ReportAllocs()

@@ -91,7 +91,7 @@ func TestAChatIsContinuedWithoutItsCouncil(t *testing.T) {
 			}
 			for id, text := range map[demes.EventID]string{alone: "written alone", waiting: "written without a host"} {
 				if v := g.shows(id); v.Text != text {
-					r.until(60_000, func() bool { return g.chat.contents.NoKeys().Empty() && g.chat.contents.WaitingFrom == 0 })
+					r.until(60_000, func() bool { return g.chat.contents.NoKeys().Empty() && g.waitsFrom() == 0 })
 					if v = g.shows(id); v.Text != text {
 						t.Errorf("of %d people, %s reads %q, want %q; %v", people, g.Name, v.Text, text, v.Problem)
 					}
@@ -129,7 +129,9 @@ func TestWhatIsOfferedIsAccepted(t *testing.T) {
 	r.loses(lost)
 	r.guests = r.others(lost)
 	left := r.others(by)[0]
-	left.busy, left.chat.Checked = true, false // it does nothing more
+	left.restarts()
+	left.chat.Connected(r.clock(), by.ID)
+	left.busy = true // nobody confirms its memory, so it does nothing more
 	if err := by.chat.Step(r.clock(), left.ID, &wire.Frame{Kind: &wire.Frame_Goodbye{Goodbye: &wire.Goodbye{}}}); err != nil {
 		t.Fatal(err)
 	}
@@ -291,17 +293,17 @@ func TestAVoteComesBackByANewerRecordOnly(t *testing.T) {
 	r := newRoom(t, 3)
 	g := r.backup()
 	c := g.chat
+	was := voting.Record{Term: c.Raft().Group().Term(), Last: c.Raft().Group().LastIndex()}
 	c.voting.LeaveLine(0)
-	was := c.voting.Left[0]
 	if was.Term == 0 || was.Last == 0 {
-		t.Fatalf("it remembers nothing of how it voted: %+v", was)
+		t.Fatalf("it has not voted: %+v", was)
 	}
 	g.turn()
 	if kept := voting.ReadRecords(g.disk.Values["left"])[0]; kept != was {
 		t.Errorf("after a restart it remembers %+v, want %+v", kept, was)
 	}
 	named := func(slot uint64) bool {
-		c.Raft().Group = nil
+		c.Raft().Join(nil)
 		c.voting.CouncilNamed(nil, was.Term+1, slot)
 		return !c.LostVote()
 	}
@@ -323,13 +325,16 @@ func TestWhoHasLeftIsNobodyToWaitFor(t *testing.T) {
 	r := newRoom(t, 3)
 	g := r.guests[1]
 	gone := r.others(g)
-	r.loses(gone[0])
+	g.restarts()
+	g.chat.Connected(r.clock(), gone[1].ID)
+	g.chat.Peer(gone[1].ID).NoteAnswer()
 	g.chat.State().Council = []demes.DeviceID{g.ID, gone[1].ID}
+	r.now += recovery.Patience
 	for _, left := range []bool{false, true} {
-		p := g.chat.Peer(gone[1].ID)
-		p.Connected, p.Goodbye, g.chat.Checked = true, left, false
-		g.chat.Raft().LostAt = g.chat.Now().Mono - recovery.Patience
-		if offered := g.chat.recovery.CouldContinue(); (len(offered) == len(gone)) != left {
+		if left {
+			g.chat.Peer(gone[1].ID).NoteGoodbye()
+		}
+		if offered := g.chat.At(r.clock()).recovery.CouldContinue(); (len(offered) == len(gone)) != left {
 			t.Errorf("left %v: offered to continue without %v", left, offered)
 		}
 	}
@@ -342,7 +347,9 @@ func TestAConvictedHostCannotForgiveItself(t *testing.T) {
 	judge := r.guests[0]
 	liar, other := r.others(judge)[0], r.others(judge)[1]
 	const line, term = 7, 3
-	judge.chat.Lies = map[uint64]session.Lie{line: {Host: liar.ID, Term: term}}
+	judge.chat.State().Head.Line = line // it was there when it heard the lie
+	judge.chat.SetLie(session.Lie{Host: liar.ID, Term: term})
+	judge.chat.State().Head.Line = 0
 	says := func(g *guest, term uint64) {
 		judge.chat.NoteHosting(g.ID, &wire.Hosting{Line: line, Term: term, Host: liar.ID[:]})
 	}

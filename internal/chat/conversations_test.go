@@ -153,33 +153,34 @@ func (c *conversation) act(name, verb, rest string) error {
 		return nil
 	}
 	g := c.guest(name)
-	own, now := g.chat.outbox, r.clock()
+	now := r.clock()
+	own := g.chat.At(now).outbox
 	switch verb {
 	case "says":
-		_, err := own.SendText(now, rest, nil, "")
+		_, err := own.SendText(rest, nil, "")
 		return err
 	case "edits":
 		old, text, _ := strings.Cut(rest, " to ")
-		return own.Edit(now, c.message(g, old), text)
+		return own.Edit(c.message(g, old), text)
 	case "deletes":
-		return own.Delete(now, c.message(g, rest))
+		return own.Delete(c.message(g, rest))
 	case "likes":
-		return own.React(now, c.message(g, rest), "👍", true)
+		return own.React(c.message(g, rest), "👍", true)
 	case "asks": // "Lunch? noon, one"
 		question, options, _ := strings.Cut(rest, "? ")
-		_, err := own.SendPoll(now, question+"?", &wire.Poll{Options: strings.Split(options, ", ")}, "")
+		_, err := own.SendPoll(question+"?", &wire.Poll{Options: strings.Split(options, ", ")}, "")
 		return err
 	case "offers": // "2 Tickets: opera"
 		places, list, _ := strings.Cut(rest, " ")
 		title, options, _ := strings.Cut(list, ": ")
 		n, _ := strconv.Atoi(places)
-		_, err := own.SendPoll(now, title, &wire.Poll{Options: strings.Split(options, ", "), Several: true, Places: uint32(n)}, "")
+		_, err := own.SendPoll(title, &wire.Poll{Options: strings.Split(options, ", "), Several: true, Places: uint32(n)}, "")
 		return err
 	case "takes", "returns": // "opera of Tickets"
 		option, title, _ := strings.Cut(rest, " of ")
-		return own.Choose(now, c.message(g, title), c.option(g, title, option), verb == "returns")
+		return own.Choose(c.message(g, title), c.option(g, title, option), verb == "returns")
 	case "titles":
-		return own.Retitle(now, strings.TrimPrefix(rest, "the chat "))
+		return own.Retitle(strings.TrimPrefix(rest, "the chat "))
 	case "invites":
 		c.joins(rest, "by "+name)
 		return nil

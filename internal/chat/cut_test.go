@@ -11,8 +11,8 @@ import (
 )
 
 func TestEventFramesAreCut(t *testing.T) {
-	c := &session.Session{Peers: map[demes.DeviceID]*session.Peer{}, State: ledger.New(demes.ChatID{})}
 	a := ledgertest.NewAuthor(0)
+	c, owner := session.New(session.Config{Key: a.Key}, demes.Now{}, ledger.New(demes.ChatID{}))
 	var events []*demes.Event
 	for seq := range uint64(40) {
 		events = append(events, ledgertest.Event(a, seq+1, 1, 20_000))
@@ -20,7 +20,7 @@ func TestEventFramesAreCut(t *testing.T) {
 	events = append(events, ledgertest.Event(a, 41, 1, 1<<20)) // one that is larger than a part
 	c.SendEvents(demes.DeviceID{}, events)
 	n := 0
-	for _, out := range c.Out.Frames {
+	for _, out := range owner.TakeOutput().Frames {
 		part, size := out.Frame.GetEvents().GetEvents(), 0
 		for _, e := range part {
 			size += len(e.GetBody())

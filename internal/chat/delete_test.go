@@ -9,12 +9,14 @@ import (
 	"github.com/demes-chat/demes/internal/journal"
 	"github.com/demes-chat/demes/internal/journal/journaltest"
 	"github.com/demes-chat/demes/internal/ledger"
+	"github.com/demes-chat/demes/internal/ledger/ledgertest"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
 // The saved state has this device's third event, the log its fourth, and the fifth is pending.
 func TestTheRemnantOfAChatKeepsADeviceFromContradictingItself(t *testing.T) {
-	self, other, disk := demes.DeviceID{1}, demes.DeviceID{2}, journaltest.NewDisk()
+	a := ledgertest.NewAuthor(1)
+	self, other, disk := a.ID, demes.DeviceID{2}, journaltest.NewDisk()
 	event := func(d demes.DeviceID, seq uint64) *demes.Event {
 		return &demes.Event{ID: demes.EventID{Device: d, Seq: seq}}
 	}
@@ -26,8 +28,12 @@ func TestTheRemnantOfAChatKeepsADeviceFromContradictingItself(t *testing.T) {
 		},
 		Settled: []journal.Entry{{Index: 8, Event: event(self, 4)}}, Events: []*demes.Event{event(self, 5), event(other, 1)},
 	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	remnant, err := Remnant(disk.Load(), disk, self)
 	if err == nil {
-		err = disk.Apply(Remnant(disk.Load(), disk, self))
+		err = disk.Apply(remnant)
 	}
 	if err != nil {
 		t.Fatal(err)
@@ -38,7 +44,7 @@ func TestTheRemnantOfAChatKeepsADeviceFromContradictingItself(t *testing.T) {
 	}
 	for seq, enters := range map[uint64]bool{3: false, 4: true} {
 		state := &ledger.State{Members: map[demes.DeviceID]*ledger.Member{self: {LastSeq: seq}}}
-		c := &Chat{Session: &session.Session{Config: session.Config{Log: disk}, Self: self, State: state, Pending: ledger.NewPending()}}
+		c := newChat(session.Config{Key: a.Key, Log: disk}, demes.Now{}, state)
 		if err := c.CheckRemnant(saved); (err == nil) != enters {
 			t.Errorf("entering a state with this device's event %d: %v", seq, err)
 		}

@@ -3,6 +3,7 @@ package chat
 import (
 	"crypto/ed25519"
 	"fmt"
+	"slices"
 	"testing"
 
 	"github.com/demes-chat/demes"
@@ -252,11 +253,11 @@ func everythingWantedFits(t *testing.T, r *room) {
 			t.Fatalf("request %d: %v", i, err)
 		}
 		if i == 0 {
-			c.outbox.Commit = 1 << 40 // one is under way: all others wait for the next
+			c.outbox.CommitMade(1 << 40) // one is under way: all others wait for the next
 		}
 		r.ask(g, a, request)
 	}
-	c.outbox.Commit = 0
+	c.outbox.CommitMade(0)
 	r.run(3_000)
 	if got := len(r.guests[0].chat.State().Members); got != membership.MaxWanted+2 {
 		t.Fatalf("%d members, want %d", got, membership.MaxWanted+2)
@@ -282,16 +283,18 @@ func TestMoreWishesThanTheyCanBeGranted(t *testing.T) {
 	r := newRoom(t, 2)
 	g := r.guests[1]
 	key := r.invited(r.guests[0], 2)
+	var asked []demes.DeviceID
 	busy := func(asks func()) {
-		g.chat.outbox.Commit = 1 << 40 // one is under way: all others wait for the next
+		g.chat.outbox.CommitMade(1 << 40) // one is under way: all others wait for the next
 		asks()
-		g.chat.outbox.Commit = 0
+		g.chat.outbox.CommitMade(0)
 		r.run(3_000)
 	}
 	members := len(g.chat.State().Members)
 	busy(func() {
 		for i := range uint64(4) {
 			a := ledgertest.NewAuthor(50 + i)
+			asked = append(asked, a.ID)
 			r.ask(g, a, r.wish(a, key, ledgertest.Start+3_600_000))
 		}
 	})
@@ -301,15 +304,19 @@ func TestMoreWishesThanTheyCanBeGranted(t *testing.T) {
 	busy(func() {
 		for i := range uint64(ledger.MaxDevices + 2) {
 			a := g.Author.Device(70 + i)
+			asked = append(asked, a.ID)
 			r.ask(g, a, r.wish(a, nil, ledgertest.Start+3_600_000))
 		}
 	})
 	if got := r.guests[0].chat.State().DevicesOf(r.guests[0].chat.State().Members[g.ID].Account); got != ledger.MaxDevices {
 		t.Errorf("%d devices of one person, want %d", got, ledger.MaxDevices)
 	}
-	if n := len(g.chat.membership.Admitted); n != 0 {
-		t.Errorf("%d wishes that cannot be granted are kept", n)
+	in := g.chat.State().Members
+	g.chat.State().Members = nil // a wish that was granted would show again, too
+	if slices.ContainsFunc(asked, g.chat.membership.StillAdmits) {
+		t.Error("a wish is kept that was granted, or cannot be")
 	}
+	g.chat.State().Members = in
 	void := 0
 	for _, s := range r.guests[0].disk.Entries {
 		if s.Void != "" {
@@ -414,7 +421,7 @@ func TestWhoIsBehindWelcomesNobody(t *testing.T) {
 	if !r.until(20_000, func() bool { return r.ask(door, of, ask) == wire.JoinAnswer_WELCOME }) {
 		t.Fatalf("not welcomed\n%s", r)
 	}
-	door.chat.Peer(host.ID).Head().Index += 10_000
+	door.chat.Peer(host.ID).NoteHead(demes.Head{Index: host.chat.State().Head.Index + 10_000})
 	if got := r.ask(door, of, ask); got != wire.JoinAnswer_WAITING {
 		t.Errorf("who is behind answers %s", got)
 	}

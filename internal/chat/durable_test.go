@@ -5,6 +5,7 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat/lines"
+	"github.com/demes-chat/demes/internal/chat/replication"
 	"github.com/demes-chat/demes/internal/chat/session"
 	"github.com/demes-chat/demes/internal/journal"
 	"github.com/demes-chat/demes/internal/journal/journaltest"
@@ -167,7 +168,7 @@ func TestADamagedLogIsNotFolded(t *testing.T) {
 // TestALongWayIsProvenBeforeItIsTaken fetches more than may be kept unproven: it
 // is walked once for its heads, and then taken part by part.
 func TestALongWayIsProvenBeforeItIsTaken(t *testing.T) {
-	from, to, entries, end := longLog(t, MaxChainBytes/demes.MaxText+200)
+	from, to, entries, end := longLog(t, replication.MaxChainBytes/demes.MaxText+200)
 	c := to
 	begun, err := lines.ReadContinuation(wire.Marshal(&wire.Continuation{Chat: c.RawChatID(), Base: wire.PutHead(end), First: from[:]}), c.ChatID())
 	if err != nil {
@@ -175,11 +176,14 @@ func TestALongWayIsProvenBeforeItIsTaken(t *testing.T) {
 	}
 	c.Lines().Add(begun) // this device goes to a line that begins at the end
 	c.recovery.GoTo(begun.Line)
-	c.Peer(from).Connected = true
+	c.owner.Connect(from)
+	at := c.State().Head.Index + 1
 	serve := func(lie bool) (taken int, most int) {
 		for range 2_000 {
-			at := c.catchUp.next(from)
-			if at > end.Index {
+			if asked := fetches(c); len(asked) > 0 {
+				at = asked[len(asked)-1]
+			}
+			if c.State().Head.Index >= end.Index {
 				return taken, most
 			}
 			part := entries[at-1 : min(int(at)+15, len(entries))]
@@ -192,7 +196,7 @@ func TestALongWayIsProvenBeforeItIsTaken(t *testing.T) {
 				m.Entries = append(m.Entries, entry)
 			}
 			before := c.State().Head.Index
-			err := c.catchUp.step(from, m)
+			err := c.replication.StepSettled(from, m)
 			if lie && err != nil {
 				return taken, most
 			}
@@ -200,26 +204,22 @@ func TestALongWayIsProvenBeforeItIsTaken(t *testing.T) {
 				t.Fatal(err)
 			}
 			taken += int(c.State().Head.Index - before)
-			if w := c.catchUp.chain; w != nil && !w.tooLong {
-				most = max(most, w.size)
-			}
-			c.Output()
-			c.Log().Durable = c.State().Head.Index
+			most = max(most, int(c.State().Head.Index-before)*demes.MaxText) // what is taken at once was kept until then
 		}
 		t.Fatal("never arrives")
 		return
 	}
 	start := c.State().Head
-	if taken, _ := serve(true); taken != 0 || c.State().Head != start || !c.Peer(from).Distrusted {
-		t.Fatalf("%d entries of a lie were taken; the liar is known: %v", taken, c.Peer(from).Distrusted)
+	if taken, _ := serve(true); taken != 0 || c.State().Head != start || !c.replication.IsDistrusted(from) {
+		t.Fatalf("%d entries of a lie were taken; the liar is known: %v", taken, c.replication.IsDistrusted(from))
 	}
-	c.Peer(from).Distrusted = false
+	c.replication.TrustAgain()
 	taken, most := serve(false)
 	if c.State().Head.Index != end.Index || c.State().Head.Hash != end.Hash {
 		t.Fatalf("the way ends at %s after %d entries, want %s", c.State().Head, taken, end)
 	}
-	if most > MaxChainBytes {
-		t.Errorf("%d bytes were kept unproven, want at most %d", most, MaxChainBytes)
+	if most > replication.MaxChainBytes {
+		t.Errorf("%d bytes were kept unproven, want at most %d", most, replication.MaxChainBytes)
 	}
 }
 
@@ -234,11 +234,10 @@ func TestWhoWentAnotherWayIsNotAskedAllTheTime(t *testing.T) {
 	}
 	c.Lines().Add(begun)
 	c.recovery.GoTo(begun.Line)
-	c.Peer(from).Connected = true
+	c.owner.Connect(from)
 	const elsewhere = 77
-	asked := 0
+	asked, at := 0, c.State().Head.Index+1
 	for range 20 {
-		at := c.catchUp.next(from)
 		m := &wire.Settled{From: at, Answer: true, Last: true, Head: &wire.Head{Line: elsewhere, Index: end.Index, Hash: end.Hash[:]}}
 		for _, s := range entries[at-1:] {
 			entry := session.PutEntry(s, false)
@@ -247,23 +246,32 @@ func TestWhoWentAnotherWayIsNotAskedAllTheTime(t *testing.T) {
 			}
 			m.Entries = append(m.Entries, entry)
 		}
-		if err := c.catchUp.step(from, m); err != nil {
+		if err := c.replication.StepSettled(from, m); err != nil {
 			t.Fatal(err)
 		}
-		out, _ := c.Output()
-		for _, f := range out.Frames {
-			if f.Frame.GetFetch() != nil {
-				asked++
-			}
+		for _, at = range fetches(c) {
+			asked++
 		}
-		c.Advance()
 	}
 	if asked > 2 {
 		t.Errorf("asked %d times in the same moment", asked)
 	}
-	if c.Peer(from).Distrusted {
+	if c.replication.IsDistrusted(from) {
 		t.Error("it counts as a liar, and has told the truth")
 	}
+}
+
+// fetches does all outputs of a chat without a disk, and returns from which indices it asks for the log.
+func fetches(c *Chat) (from []uint64) {
+	for out, more := c.Output(); more; out, more = c.Output() {
+		for _, f := range out.Frames {
+			if m := f.Frame.GetFetch(); m != nil {
+				from = append(from, m.GetFrom())
+			}
+		}
+		c.Advance()
+	}
+	return from
 }
 
 // longLog is a log of n large messages, and a chat that has only its beginning.
@@ -293,7 +301,9 @@ func longLog(t *testing.T, n int) (from demes.DeviceID, c *Chat, entries []journ
 		t.Fatal(err)
 	}
 	c = newChat(session.Config{Key: s.A[1].Key, Cert: s.A[1].Cert(), Log: disk, Rand: func() uint64 { return 1 }}, demes.Now{Mono: 1, Wall: ledgertest.Start}, fold)
-	c.Log().First, c.Log().Durable, c.Checked = 1, first, true
-	c.Phase = demes.PhaseLive
+	c.owner.BeginAfter(demes.Head{})
+	c.owner.NoteLoaded()
+	c.owner.SetPhase(demes.PhaseLive)
+	c.MarkChecked()
 	return s.A[0].ID, c, entries, s.State.Head
 }

@@ -51,7 +51,7 @@ func TestATimerRunsOnAfterLeaving(t *testing.T) {
 	if err := leaver.chat.Leave(r.clock()); err != nil {
 		t.Fatal(err)
 	}
-	if !r.until(15_000, leaver.chat.Gone) || !leaver.keeps("a secret") || len(leaver.chat.keys.Past) == 0 {
+	if !r.until(15_000, leaver.chat.Gone) || !leaver.keeps("a secret") || leaver.pastEpochs() == 0 {
 		t.Fatalf("want it gone, with the text and old keys\n%s", r)
 	}
 	r.run(20_000)
@@ -60,7 +60,7 @@ func TestATimerRunsOnAfterLeaving(t *testing.T) {
 	}
 	r.ahead = keys.PastKeysFor
 	leaver.chat.Tick(r.clock())
-	if len(leaver.chat.keys.Past) != 0 {
+	if leaver.pastEpochs() != 0 {
 		t.Error("who has left keeps old keys")
 	}
 	if leaver.chat.Deadline() != 0 {

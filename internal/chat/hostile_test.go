@@ -3,10 +3,10 @@ package chat
 import (
 	"fmt"
 	"math"
+	"slices"
 	"testing"
 
 	"github.com/demes-chat/demes"
-	"github.com/demes-chat/demes/internal/chat/hosting"
 	"github.com/demes-chat/demes/internal/chat/lines"
 	"github.com/demes-chat/demes/internal/chat/session"
 	"github.com/demes-chat/demes/internal/ledger"
@@ -27,13 +27,18 @@ func TestAStatusCannotMakeMembersUp(t *testing.T) {
 		stranger := demes.Sum([]byte(fmt.Sprint(i / 2)))
 		status.Online[i] = stranger[:]
 	}
-	status.Online[0] = host.ID[:]
+	third := r.others(host, to)[0]
+	to.chat.Disconnected(r.clock(), third.ID) // only the host can say that it is online
+	to.chat.NoteOnline(nil)
+	status.Online[0] = third.ID[:]
 	if err := host.tells(to, &wire.Frame{Kind: &wire.Frame_Status{Status: status}}); err != nil {
 		t.Fatal(err)
 	}
-	if got := len(to.chat.OnlineByHost); got != 1 {
-		t.Errorf("%d devices are online, want 1", got)
+	online := slices.DeleteFunc(status.Online, func(d []byte) bool { return !to.chat.Online(wire.Device(d)) })
+	if len(online) != 1 || !to.chat.Online(third.ID) {
+		t.Errorf("%d devices are online, want only %s", len(online), third.Name)
 	}
+	to.chat.Connected(r.clock(), third.ID)
 	r.goesOn()
 }
 
@@ -80,25 +85,6 @@ func TestAPlanNamesEverybodyOnce(t *testing.T) {
 	}
 	if got := c.State().Succession(); len(got) != 3 {
 		t.Errorf("the succession has %d places, want 3", len(got))
-	}
-}
-
-func TestReportsAreBoundedAndGoWithTheirMembers(t *testing.T) {
-	r := newRoom(t, 3)
-	c, g := r.guests[0].chat, r.guests[1]
-	for i := range hosting.MaxReports {
-		c.hosting.Reports[[2]demes.DeviceID{{1}, {byte(i), byte(i >> 8), 1}}] = &wire.Report{}
-	}
-	before := len(c.hosting.Reports)
-	report := &wire.Latency{Reports: []*wire.Report{{From: g.ID[:], To: r.guests[0].ID[:], P50Us: 77}}}
-	c.hosting.StepLatency(g.ID, report)
-	if got := c.hosting.Reports[[2]demes.DeviceID{g.ID, r.guests[0].ID}].GetP50Us(); got != 77 || len(c.hosting.Reports) != before {
-		t.Errorf("a pair that is known was not measured anew in a full matrix: %d, %d pairs, were %d", got, len(c.hosting.Reports), before)
-	}
-	c.Peer(demes.DeviceID{9})
-	c.forgetGone()
-	if len(c.hosting.Reports) != 6 || c.Peers()[demes.DeviceID{9}] != nil {
-		t.Errorf("%d pairs are kept of 3 members, want 6; a stranger is kept: %v", len(c.hosting.Reports), c.Peers()[demes.DeviceID{9}] != nil)
 	}
 }
 

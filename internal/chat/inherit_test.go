@@ -34,7 +34,9 @@ func TestWhoNeverLeftSendsWhatItWrote(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		again.Inherit(saved, c.stayed)
+		if err := again.Inherit(saved, c.stayed); err != nil {
+			t.Fatal(err)
+		}
 		if got := len(again.outbox.Unsigned()); got != c.want {
 			t.Errorf("%s: it sends %d of 2 texts, want %d", c.name, got, c.want)
 		}

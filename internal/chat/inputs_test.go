@@ -155,9 +155,10 @@ func TestContentsWaitForARemovalThatIsOnItsWay(t *testing.T) {
 	if got := c.Pending().Accept(c.State(), removal); got != ledger.Accepted {
 		t.Fatalf("the removal is not held: %d", got)
 	}
-	for waited, want := range map[int64]bool{0: true, outbox.RemovalWait - 1: true, outbox.RemovalWait: false} {
-		c.outbox.RemovalAt, c.Now().Mono = r.now, r.now+waited
-		if got := c.outbox.WaitsForRemoval(); got != want {
+	since := r.now
+	for _, waited := range []int64{0, outbox.RemovalWait - 1, outbox.RemovalWait} {
+		r.now = since + waited
+		if got, want := c.At(r.clock()).outbox.WaitsForRemoval(), waited < outbox.RemovalWait; got != want {
 			t.Errorf("after %d ms contents wait: %v, want %v", waited, got, want)
 		}
 	}

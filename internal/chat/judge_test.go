@@ -101,7 +101,7 @@ func TestACommitThatTimeMakesGoodIsJudgedBad(t *testing.T) {
 	r := newRoom(t, 3)
 	by, other := r.guests[1], r.guests[2]
 	later := time.UnixMilli(by.chat.State().LogMs).Add(time.Hour)
-	profile, err := keys.NewProfile(&by.chat.Config(), by.chat.State().Suite, by.chat.RawChatID())
+	profile, err := keys.NewProfile(by.chat.Config(), by.chat.State().Suite, by.chat.RawChatID())
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -12,6 +12,7 @@ import (
 	"github.com/demes-chat/demes/internal/chat/contents"
 	"github.com/demes-chat/demes/internal/chat/keys"
 	"github.com/demes-chat/demes/internal/chat/lines"
+	"github.com/demes-chat/demes/internal/chat/session"
 	"github.com/demes-chat/demes/internal/journal"
 	"github.com/demes-chat/demes/internal/journal/journaltest"
 	"github.com/demes-chat/demes/internal/ledger"
@@ -422,6 +423,23 @@ func TestADeviceThatLostItsKeysComesBack(t *testing.T) {
 	}
 }
 
+// asks has a guest lack some contents, and ask a certain member for them.
+func (g *guest) asks(of *guest, lacks contents.Span) {
+	g.room.t.Helper()
+	c, others := g.chat.At(g.room.clock()), g.room.others(g)
+	for _, other := range others {
+		c.Peer(other.ID).NoteHead(demes.Head{})
+	}
+	c.Peer(of.ID).NoteHead(of.chat.State().Head) // nobody else seems to have them
+	c.contents.NoKeysFrom(lacks.From, lacks.To)
+	if !slices.ContainsFunc(g.sent(), func(f session.Outgoing) bool { return f.To == of.ID && f.Frame.GetRevealAsk() != nil }) {
+		g.room.t.Fatalf("%s does not ask %s for contents", g.Name, of.Name)
+	}
+	for _, other := range others {
+		c.Peer(other.ID).NoteHead(other.chat.State().Head)
+	}
+}
+
 // TestWhatIsShownIsWhatWasSaid has members show contents that are others than those
 // that authors committed to, or nothing.
 func TestWhatIsShownIsWhatWasSaid(t *testing.T) {
@@ -434,7 +452,7 @@ func TestWhatIsShownIsWhatWasSaid(t *testing.T) {
 	forged, _ := wire.PutContent([16]byte{1}, &wire.MessageContent{Text: "a lie"})
 	other, _ := wire.PutContent([16]byte{2}, &wire.MessageContent{Text: "the truth"})
 	answer := func(from *guest, plain []byte) error {
-		g.chat.contents.NoKeys, g.chat.contents.Asked = contents.Span{From: index, To: index}, from.ID
+		g.asks(from, contents.Span{From: index, To: index})
 		m := &wire.Revealed{From: index, To: index}
 		if plain != nil {
 			m.Contents = []*wire.Content{{Device: id.Device[:], Seq: id.Seq, Plain: plain}}
@@ -456,10 +474,11 @@ func TestWhatIsShownIsWhatWasSaid(t *testing.T) {
 	if err := answer(liar, nil); err != nil || g.chat.contents.NoKeys().Empty() {
 		t.Errorf("who has nothing to show: %v", err)
 	}
+	_ = answer(liar, contents.Gone)
 	member := g.chat.State().Members[liar.ID]
 	delete(g.chat.State().Members, liar.ID)
-	g.chat.contents.AskedAt = 0
-	if g.chat.contents.RequestContents(); g.chat.contents.NoKeys().Empty() {
+	r.now += contents.RevealAgain
+	if g.chat.At(r.clock()).contents.RequestContents(); g.chat.contents.NoKeys().Empty() {
 		t.Error("the word of a former member counts for the author, who was never asked")
 	}
 	g.chat.State().Members[liar.ID] = member
@@ -470,7 +489,7 @@ func TestWhatIsShownIsWhatWasSaid(t *testing.T) {
 		t.Errorf("it shows %+v in the end", v)
 	}
 	before := len(g.disk.Contents)
-	g.chat.contents.NoKeys, g.chat.contents.Asked = contents.Span{From: index, To: index}, author.ID
+	g.asks(author, contents.Span{From: index, To: index})
 	if _ = liar.tells(g, &wire.Frame{Kind: &wire.Frame_Revealed{Revealed: &wire.Revealed{From: index, To: index}}}); len(g.disk.Contents) != before || g.chat.contents.NoKeys().Empty() {
 		t.Error("an answer of who was not asked counts")
 	}
@@ -485,27 +504,26 @@ func TestOneLostContentHidesNoOther(t *testing.T) {
 	delete(g.disk.Contents, lost)
 	delete(g.disk.Contents, kept)
 	span := contents.Span{From: g.entry(lost).Index, To: g.entry(kept).Index}
-	g.chat.contents.NoKeys, g.chat.contents.Asked = span, author.ID
+	g.asks(author, span)
 	if err := author.tells(g, &wire.Frame{Kind: &wire.Frame_Revealed{Revealed: &wire.Revealed{From: span.From, To: span.To}}}); err != nil {
 		t.Fatal(err)
 	}
 	p := g.chat.Peer(elsewhere.ID)
-	p.Line, p.Head = 9, demes.Head{Line: 9, Index: 1}
-	g.chat.contents.AskedAt = 0
+	p.NoteLine(9)
+	p.NoteHead(demes.Head{Line: 9, Index: 1})
 	if g.chat.contents.RequestContents(); g.chat.contents.NoKeys().From != span.To {
 		t.Errorf("it lacks %v, and waits for the first of them; want to go on at %d", g.chat.contents.NoKeys(), span.To)
 	}
 	// The author may have got it since from somebody else.
 	for wait := int64(5_000); wait < 100_000; wait *= 2 {
-		at := g.chat.contents.LaterAt
-		if at != g.chat.Now().Mono+wait {
-			t.Fatalf("it asks again in %d ms, want %d", at-g.chat.Now().Mono, wait)
+		r.now += wait - 1
+		if g.chat.At(r.clock()).contents.RequestContents(); g.chat.contents.NoKeys().From == span.From {
+			t.Fatalf("it asks again before %d ms are over", wait)
 		}
-		g.chat.Now().Mono = at
-		if g.chat.contents.RequestContents(); g.chat.contents.NoKeys().From != span.From {
+		r.now++
+		if g.chat.At(r.clock()).contents.RequestContents(); g.chat.contents.NoKeys().From != span.From {
 			t.Fatalf("after %d ms it asks for %v", wait, g.chat.contents.NoKeys())
 		}
-		g.chat.contents.Asked = author.ID
 		if err := author.tells(g, &wire.Frame{Kind: &wire.Frame_Revealed{Revealed: &wire.Revealed{From: span.From, To: span.To}}}); err != nil {
 			t.Fatal(err)
 		}
@@ -556,6 +574,17 @@ func TestWhoIsBehindDoesNotDenyContents(t *testing.T) {
 	}
 }
 
+// pastEpochs counts the earlier epochs of which a guest's running chat has keys.
+func (g *guest) pastEpochs() (n int) {
+	for epoch := range g.chat.State().Epoch + 1 {
+		current := g.chat.keys.Group() != nil && g.chat.keys.Group().Epoch() == epoch
+		if _, known, _ := g.chat.keys.OpenContent(nil, epoch); known && !current {
+			n++
+		}
+	}
+	return n
+}
+
 // TestPastKeysAreBounded keeps the keys of past epochs for what comes late, and no
 // longer.
 func TestPastKeysAreBounded(t *testing.T) {
@@ -573,7 +602,7 @@ func TestPastKeysAreBounded(t *testing.T) {
 		plain, _ := wire.PutContent([16]byte{1}, &wire.MessageContent{Text: "late"})
 		return author.seal(plain, context[:])
 	})
-	author.chat.outbox.Unsigned = nil // the forged one stands in its place
+	author.chat.outbox.TakeAll() // the forged one stands in its place
 	all := r.guests
 	r.guests = r.others(author)
 	r.refreshes(r.guests[0])
@@ -586,31 +615,25 @@ func TestPastKeysAreBounded(t *testing.T) {
 		}
 		return n
 	}
-	if len(g.chat.keys.Past) == 0 || past() != len(g.chat.keys.Past) {
-		t.Fatalf("%d past epochs are kept, %d on the disk", len(g.chat.keys.Past), past())
+	if g.pastEpochs() == 0 || past() != g.pastEpochs() {
+		t.Fatalf("%d past epochs are kept, %d on the disk", g.pastEpochs(), past())
 	}
 	if r2, known, err := g.chat.keys.OpenContent(late.Payload, epoch-1); !known || err != nil || ledger.LeafDevice(r2.Leaf) != author.ID {
 		t.Errorf("what comes late does not open: known %v, %v", known, err)
 	}
-	for i := range keys.MaxPastEpochs + 5 {
-		c := g.chat
-		c.keys.Past = append(c.keys.Past[:len(c.keys.Past):len(c.keys.Past)], keys.PastKeys{Epoch: uint64(1000 + i), Name: fmt.Sprint(1000 + i), UntilMs: r.clock().Wall + keys.PastKeysFor, Group: c.keys.Group().Freeze(), Changed: true})
-		for len(c.keys.Past) > keys.MaxPastEpochs {
-			c.keys.ForgetPast()
-		}
+	for range keys.MaxPastEpochs + 5 {
+		r.refreshes(r.guests[0])
 	}
-	r.pump()
-	if got := past(); got != keys.MaxPastEpochs {
-		t.Errorf("%d past epochs are on the disk, want %d", got, keys.MaxPastEpochs)
+	if got := past(); got != keys.MaxPastEpochs || g.pastEpochs() != got {
+		t.Errorf("%d past epochs are kept, %d on the disk, want %d", g.pastEpochs(), got, keys.MaxPastEpochs)
 	}
-	g.chat.keys.SchedulePrune()
 	if d := g.chat.Deadline(); d == 0 {
 		t.Error("nothing is due when keys are to go")
 	}
 	r.now += keys.PastKeysFor
 	g.chat.Tick(r.clock())
 	g.turn()
-	if got := past(); got != 0 || len(g.chat.keys.Past) != 0 {
+	if got := past(); got != 0 || g.pastEpochs() != 0 {
 		t.Errorf("%d past epochs are kept when their time is over", got)
 	}
 	r.guests = all
@@ -661,7 +684,7 @@ func TestACommitSurvivesItsAuthorsRestart(t *testing.T) {
 	key := r.invited(r.guests[0], 1)
 	r.ask(by, joiner, r.wish(joiner, key, ledgertest.Start+3_600_000))
 	by.turn() // durable and sent; nothing else has happened
-	if by.chat.outbox.Commit() == 0 || by.chat.keys.Own == nil {
+	if by.chat.outbox.Commit() == 0 || len(by.disk.Secrets[keys.SpaceOwn]) == 0 {
 		t.Fatal("no commit is under way")
 	}
 	r.loses(by)
@@ -688,26 +711,53 @@ func TestAWayBackThatLeadsNowhereIsGivenUp(t *testing.T) {
 	r := newRoom(t, 4)
 	g := r.others(r.host())[0]
 	c := g.chat
-	c.keys.Lose()
-	c.keys.Rejoin = &keys.ExternalCommit{Mls: []byte("nobody can follow this"), Group: r.host().group(), Epoch: c.State().Epoch}
+	misled := func() {
+		c.keys.Lose()
+		back := append(r.host().disk.Load().Secrets[keys.SpaceNow],
+			journal.Value{Name: "commit", Data: []byte("nobody can follow this")}, journal.Value{Name: "ends", Data: journal.Number(c.State().Epoch)})
+		c.keys.Load(&journal.Saved{Secrets: map[string][]journal.Value{keys.SpaceBack: back}})
+	}
+	helpers := func() (asked []*guest) { // lets time go by for this device alone until it asks for help
+		for range 10 {
+			r.now = max(r.now, c.keys.RejoinDue())
+			c.At(r.clock())
+			for _, f := range g.sent() {
+				if f.Frame.GetKeysAsk() != nil {
+					asked = append(asked, r.guest(f.To))
+				}
+			}
+			if len(asked) > 0 {
+				break
+			}
+		}
+		return asked
+	}
+	misled()
+	if !slices.ContainsFunc(g.sent(), func(f session.Outgoing) bool { return f.Frame.GetRejoin() != nil }) {
+		t.Fatal("it does not send the external commit")
+	}
 	if !r.until(60_000, func() bool { return c.keys.Group() != nil && c.keys.Current() }) {
 		t.Fatalf("it waits for ever for what never settles\n%s", r)
 	}
 	r.agree("once it is back")
-	c.keys.Lose()
-	liar := r.others(g, r.host())[0]
-	c.keys.DoubtHelpers, c.keys.Helper = true, r.host().ID
+	misled()
+	asked := helpers()
+	if len(asked) == 0 || len(asked) > 2 {
+		t.Fatalf("after a lie it asks %d members, want one besides the host at most", len(asked))
+	}
+	liar := r.others(append(asked, g)...)[0]
 	info, err := liar.chat.keys.Group().GroupInfo(false)
 	if err != nil {
 		t.Fatal(err)
 	}
-	if _ = liar.tells(g, &wire.Frame{Kind: &wire.Frame_KeysInfo{KeysInfo: &wire.KeysInfo{Epoch: c.State().Epoch, GroupInfo: info}}}); c.keys.Rejoin != nil {
+	_ = liar.tells(g, &wire.Frame{Kind: &wire.Frame_KeysInfo{KeysInfo: &wire.KeysInfo{Epoch: c.State().Epoch, GroupInfo: info}}})
+	if g.sent(); len(g.disk.Secrets[keys.SpaceBack]) > 0 {
 		t.Error("after a lie, one is believed who was not asked")
 	}
 	if !r.until(ledger.RejoinGap+60_000, func() bool { return c.keys.Group() != nil && c.keys.Current() }) {
 		t.Fatalf("it does not come back a second time\n%s", r)
 	}
-	if c.keys.DoubtHelpers {
+	if c.keys.Lose(); len(helpers()) != len(r.others(g)) {
 		t.Error("it doubts for ever")
 	}
 }

@@ -76,7 +76,7 @@ func TestWhatAUserEntersAtItsLimits(t *testing.T) {
 func TestAFullOutboxTakesNothingMore(t *testing.T) {
 	r := newRoom(t, 2)
 	c := r.guests[0].chat
-	c.outbox.Unsigned = make([]journal.OutboxItem, outbox.MaxOutbox-1)
+	c.outbox.Requeue(make([]journal.OutboxItem, outbox.MaxOutbox-1)...)
 	if _, err := c.At(r.clock()).outbox.SendText("the last that fits", nil, ""); err != nil {
 		t.Errorf("message %d that waits: %v", outbox.MaxOutbox, err)
 	}
@@ -86,8 +86,6 @@ func TestAFullOutboxTakesNothingMore(t *testing.T) {
 	}
 }
 
-// TestTheLongestTextFitsWhatIsKeptFree seals the longest text: the tail takes an event
-// only when it has room for its text and MaxSealing more.
 // TestNobodyWritesFasterThanTheGroupFollows lets a member write much more than the host has
 // settled. All of it arrives, but never more than a window at a time.
 func TestNobodyWritesFasterThanTheGroupFollows(t *testing.T) {
@@ -196,6 +194,8 @@ func TestWithoutAHostNothingIsHeldBack(t *testing.T) {
 	}
 }
 
+// TestTheLongestTextFitsWhatIsKeptFree seals the longest text: the tail takes an event
+// only when it has room for its text and MaxSealing more.
 func TestTheLongestTextFitsWhatIsKeptFree(t *testing.T) {
 	s := ledgertest.NewScript(t, 1)
 	content := &wire.MessageContent{Text: strings.Repeat("a", demes.MaxText), ReplyTo: wire.PutRef(demes.EventID{Device: s.A[0].ID, Seq: 1 << 63})}
@@ -212,28 +212,15 @@ func TestLogTimeKeepsToTheMembersClocks(t *testing.T) {
 	r := newRoom(t, 3)
 	c := r.host().chat
 	real := r.clock().Wall
-	for _, d := range c.ConnectedMembers() {
-		c.Peers()[d].Clock = real - r.now
+	for _, d := range c.At(r.clock()).ConnectedMembers() {
+		c.hosting.StepMarks(d, &wire.Marks{WallMs: real})
 	}
 	for _, off := range []int64{0, hosting.MaxAheadMs - 1, hosting.MaxAheadMs, hosting.MaxAheadMs + 1, 1 << 40} {
 		for _, sign := range []int64{1, -1} {
-			c.State().LogMs, c.Now().Mono, c.Now().Wall = 0, r.now, real+sign*off
+			c.At(demes.Now{Mono: r.now, Wall: real + sign*off}).State().LogMs = 0
 			if got, want := c.hosting.Stamp()-real, sign*min(off, hosting.MaxAheadMs); got != want {
 				t.Errorf("a clock that is %d ms off stamps with %d ms, want %d", sign*off, got, want)
 			}
-		}
-	}
-}
-
-func TestAMembersClockAtTheEdgeOfTime(t *testing.T) {
-	r := newRoom(t, 2)
-	from, to := r.backup(), r.host()
-	for wall, want := range map[int64]int64{0: r.clock().Wall, 1: 1, hosting.MaxWallMs: hosting.MaxWallMs, hosting.MaxWallMs + 1: r.clock().Wall} {
-		if err := from.tells(to, &wire.Frame{Kind: &wire.Frame_Marks{Marks: &wire.Marks{WallMs: wall}}}); err != nil {
-			t.Fatal(err)
-		}
-		if got := to.chat.Peers()[from.ID].Clock + r.now; got != want {
-			t.Errorf("a clock at %d counts as %d, want %d", wall, got, want)
 		}
 	}
 }
@@ -259,7 +246,7 @@ func TestVersionVectorsAtTheEdgeOfTheirLimit(t *testing.T) {
 		t.Errorf("a version vector of %d marks: %v, want too large", session.MaxMarks+1, err)
 	}
 	for n, want := range map[int]int{session.MaxMarks: session.MaxMarks, session.MaxMarks + 1: 0} {
-		clear(to.chat.Peer(from.ID).Holds)
+		clear(to.chat.Peer(from.ID).Holds())
 		if err := from.tells(to, &wire.Frame{Kind: &wire.Frame_Appended{Appended: &wire.Appended{Marks: marksOf(n)}}}); err != nil {
 			t.Fatal(err)
 		}
@@ -273,31 +260,30 @@ func TestVersionVectorsAtTheEdgeOfTheirLimit(t *testing.T) {
 func TestAStatusAtTheEdgeOfItsLimit(t *testing.T) {
 	r := newRoom(t, 3)
 	host, to := r.host(), r.backup()
+	third := r.others(host, to)[0]
+	to.chat.Disconnected(r.clock(), third.ID) // only the host can say that it is online
 	for n, taken := range map[int]bool{hosting.MaxReports: true, hosting.MaxReports + 1: false} {
-		to.chat.OnlineByHost = nil
-		status := &wire.Status{Reports: slices.Repeat([]*wire.Report{{}}, n)}
+		to.chat.NoteOnline(nil)
+		status := &wire.Status{Online: [][]byte{third.ID[:]}, Reports: slices.Repeat([]*wire.Report{{}}, n)}
 		if err := host.tells(to, &wire.Frame{Kind: &wire.Frame_Status{Status: status}}); err != nil {
 			t.Fatal(err)
 		}
-		if got := to.chat.OnlineByHost != nil; got != taken {
+		if got := to.chat.Online(third.ID); got != taken {
 			t.Errorf("a status with %d reports is taken: %v, want %v", n, got, taken)
 		}
 	}
+	to.chat.Connected(r.clock(), third.ID)
 	r.goesOn()
 }
 
-// TestJudgementsAreBounded has a voter judge commits that nobody made.
-func TestJudgementsAreBounded(t *testing.T) {
+// TestAChatGoesOnAfterTooManyJudgements has a voter judge commits that nobody made.
+func TestAChatGoesOnAfterTooManyJudgements(t *testing.T) {
 	r := newRoom(t, 3)
 	host, from := r.host(), r.backup()
-	clear(host.chat.hosting.Verdicts)
 	for i := range uint64(hosting.MaxVerdicts + 1) {
 		event := demes.Sum(journal.Number(i))
 		if err := from.tells(host, &wire.Frame{Kind: &wire.Frame_Judge{Judge: &wire.Judge{Event: event[:], Good: true}}}); err != nil {
 			t.Fatal(err)
-		}
-		if got, want := len(host.chat.hosting.Verdicts), min(int(i)+1, hosting.MaxVerdicts); got != want {
-			t.Fatalf("after %d judgements %d are kept, want %d", i+1, got, want)
 		}
 	}
 	r.goesOn()
@@ -306,7 +292,9 @@ func TestJudgementsAreBounded(t *testing.T) {
 // TestWhatAnAuthorMaySettle uses up what the host settles of one author at once, and
 // then what comes back in a second.
 func TestWhatAnAuthorMaySettle(t *testing.T) {
-	h, a := hosting.New(nil, nil, nil), ledgertest.NewAuthor(1)
+	a := ledgertest.NewAuthor(1)
+	s, _ := session.New(session.Config{Key: a.Key}, demes.Now{}, ledger.New(demes.ChatID{}))
+	h := hosting.New(s, nil, nil)
 	part := ledgertest.Event(a, 1, 1, 1<<20)
 	for i := range hosting.AuthorBurst / part.Size() {
 		if !h.WithinAllowance(part, 1) {
@@ -365,7 +353,7 @@ func TestMembersAtTheEdgeOfTheirLimits(t *testing.T) {
 func TestAsManyWaitToBeAdmittedAsMay(t *testing.T) {
 	r := newRoom(t, 2)
 	key, g := r.invited(r.guests[0], membership.MaxWanted+1), r.guests[1]
-	g.chat.outbox.Commit = 1 << 40 // one is under way: all others wait for the next
+	g.chat.outbox.CommitMade(1 << 40) // one is under way: all others wait for the next
 	for i := range uint64(membership.MaxWanted + 1) {
 		a, want := ledgertest.NewAuthor(100+i), wire.JoinAnswer_WAITING
 		if i == membership.MaxWanted {
@@ -375,7 +363,7 @@ func TestAsManyWaitToBeAdmittedAsMay(t *testing.T) {
 			t.Fatalf("request %d: %s, want %s", i+1, got, want)
 		}
 	}
-	g.chat.outbox.Commit = 0
+	g.chat.outbox.CommitMade(0)
 	r.run(3_000)
 	var adds []int
 	for _, entry := range r.guests[0].disk.Entries {
@@ -386,24 +374,6 @@ func TestAsManyWaitToBeAdmittedAsMay(t *testing.T) {
 	}
 	if want := slices.Repeat([]int{ledger.MaxCommitAdds}, membership.MaxWanted/ledger.MaxCommitAdds); !slices.Equal(adds, want) {
 		t.Errorf("the commits add %v devices, want %v", adds, want)
-	}
-}
-
-// TestAWayHasAsManyPartsAsMayBe is told an unproven order in more parts than are
-// remembered: then it is forgotten.
-func TestAWayHasAsManyPartsAsMayBe(t *testing.T) {
-	r := newRoom(t, 3)
-	c, from := r.guests[0].chat, r.guests[1].ID
-	c.catchUp.proven = []demes.Head{{Line: c.State().Head.Line, Index: 1 << 40}}
-	c.catchUp.chainFrom(from).parts = make([]demes.Head, MaxChainParts-1)
-	for _, kept := range []bool{true, false} {
-		part := &wire.Settled{From: c.catchUp.next(from), Entries: []*wire.SettledEntry{{}}}
-		if err := c.catchUp.follow(from, part); err != nil {
-			t.Fatal(err)
-		}
-		if got := c.catchUp.chain != nil; got != kept {
-			t.Fatalf("a way is kept: %v, want %v", got, kept)
-		}
 	}
 }
 

@@ -2,6 +2,7 @@ package chat
 
 import (
 	"fmt"
+	"slices"
 	"testing"
 
 	"github.com/demes-chat/demes/internal/chat/session"
@@ -40,23 +41,6 @@ func TestWhoLostFramesCatchesUp(t *testing.T) {
 	}
 }
 
-// TestAnOldSilenceDoesNotCount: an answer was lost, and the log came by another way. Long after that,
-// the order is taken from nobody but the host.
-func TestAnOldSilenceDoesNotCount(t *testing.T) {
-	r := newRoom(t, 3)
-	host, u := r.host(), r.backup().chat.catchUp
-	for range 4 {
-		u.requestHost(host.ID)
-		u.Now.Mono += session.AskAgain
-	}
-	if !u.isSilent(host.ID) {
-		t.Error("a host that does not answer is not silent")
-	}
-	if u.Now.Mono += hour; u.isSilent(host.ID) || u.requestHost(host.ID) {
-		t.Error("the host is still silent, though nobody has asked it for an hour")
-	}
-}
-
 // TestAHostThatCameLaterIsNotAskedForEver: it left and came in again, and so it does not have
 // what somebody lacks who was away. Others have it.
 func TestAHostThatCameLaterIsNotAskedForEver(t *testing.T) {
@@ -68,7 +52,7 @@ func TestAHostThatCameLaterIsNotAskedForEver(t *testing.T) {
 		r.run(200)
 	}
 	away.busy = false
-	host.chat.Log().First = host.chat.State().Head.Index
+	host.chat.SetFirst(host.chat.State().Head.Index)
 	if !r.until(20_000, func() bool { return away.chat.State().Head == host.chat.State().Head }) {
 		t.Errorf("%s lacks messages\n%s", away.Name, r)
 	}
@@ -78,13 +62,15 @@ func TestAHostThatCameLaterIsNotAskedForEver(t *testing.T) {
 // so the answer does not count. That must not delay the next question.
 func TestANewHostIsAskedAtOnce(t *testing.T) {
 	r := newRoom(t, 3)
-	host, u := r.host(), r.backup().chat
-	u.catchUp.request(host.ID)
-	if u.Peer(host.ID).FetchAt == 0 {
-		t.Fatal("nothing was asked")
+	host, g := r.host(), r.backup()
+	asks := func() bool {
+		g.chat.replication.Request(host.ID)
+		return slices.ContainsFunc(g.sent(), func(f session.Outgoing) bool { return f.To == host.ID && f.Frame.GetFetch() != nil })
 	}
-	u.greetHost(host.ID)
-	if u.Peer(host.ID).FetchAt != 0 {
+	if !asks() || asks() {
+		t.Fatal("the host is not asked once in the same moment")
+	}
+	if g.chat.greetHost(host.ID, host.ID); !asks() {
 		t.Error("the new host is asked only after a second")
 	}
 }

@@ -122,9 +122,9 @@ func TestMissedDeletionsTellNothingElse(t *testing.T) {
 		t.Fatal(err)
 	}
 	r.areOut(bo)
-	own := ann.chat.outbox
-	between, _ := own.SendText(r.clock(), "in between", nil, "")
-	for _, err := range []error{own.Delete(r.clock(), old), own.Edit(r.clock(), kept, "changed"), own.Delete(r.clock(), between)} {
+	own := ann.chat.At(r.clock()).outbox
+	between, _ := own.SendText("in between", nil, "")
+	for _, err := range []error{own.Delete(old), own.Edit(kept, "changed"), own.Delete(between)} {
 		if err != nil {
 			t.Fatal(err)
 		}

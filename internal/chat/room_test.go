@@ -130,7 +130,9 @@ func (r *room) comesIn(g, by *guest, address string, ask *wire.JoinAsk, secrets 
 			r.t.Fatal(err)
 		}
 		if !g.disk.Chat.IsZero() { // it was a member before
-			c.Inherit(g.disk.Load(), false)
+			if err := c.Inherit(g.disk.Load(), false); err != nil {
+				r.t.Fatal(err)
+			}
 		}
 		g.chat = c
 		r.connect(g)
@@ -231,6 +233,26 @@ func (g *guest) turn() bool {
 		_ = to.chat.Step(g.room.clock(), g.ID, frame)
 	}
 	return true
+}
+
+// sent does all outputs of a chat, and returns their frames without delivering them.
+func (g *guest) sent() (frames []session.Outgoing) {
+	for out, more := g.chat.Output(); more; out, more = g.chat.Output() {
+		g.commit(out.Batch)
+		g.chat.Advance()
+		frames = append(frames, out.Frames...)
+	}
+	return frames
+}
+
+// restarts opens a guest's chat again from its disk, without connections.
+func (g *guest) restarts() {
+	g.room.t.Helper()
+	c, err := Open(g.config(), g.room.clock(), g.disk.Load())
+	if err != nil {
+		g.room.t.Fatal(err)
+	}
+	g.chat = c
 }
 
 // commit makes a batch durable. Nil is none.

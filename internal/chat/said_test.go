@@ -66,6 +66,9 @@ func (g *guest) shows(id demes.EventID) demes.MessageView {
 	return g.chat.contents.Message(g.entry(id))
 }
 
+// waitsFrom is the index of the first settled event for whose keys a guest waits; 0: none.
+func (g *guest) waitsFrom() uint64 { return journal.ReadNumber(g.disk.Values["unread"]) }
+
 // others are all guests but some.
 func (r *room) others(but ...*guest) (out []*guest) {
 	for _, g := range r.guests {
@@ -105,11 +108,11 @@ func (by *guest) gives(e *demes.Event, to ...*guest) {
 // seal encrypts as a guest's program does.
 func (by *guest) seal(plain, data []byte) []byte {
 	by.room.t.Helper()
-	by.chat.keys.Changed = true
 	committed, err := by.chat.keys.Group().Send(plain, mls.Envelope{AuthenticatedData: data, PadTo: keys.PadTo})
 	if err != nil {
 		by.room.t.Fatal(err)
 	}
+	by.chat.keys.UseUp(committed) // so that the next turn stores the group without its key
 	return committed
 }
 
@@ -194,8 +197,8 @@ func TestTheAuthorIsWhoSealedIt(t *testing.T) {
 				if !bytes.Equal(entry.Event.Plain, contents.Unreadable) || v.Text != "" || v.Problem == nil || v.Problem.Code != demes.CodeBadInput {
 					t.Errorf("%s reads %x, shown as %q with problem %v", g.Name, entry.Event.Plain, v.Text, v.Problem)
 				}
-				if g.chat.contents.WaitingFrom != 0 || !g.chat.contents.NoKeys().Empty() {
-					t.Errorf("%s waits for keys or contents: from %d, lacks %v", g.Name, g.chat.contents.WaitingFrom, g.chat.contents.NoKeys())
+				if g.waitsFrom() != 0 || !g.chat.contents.NoKeys().Empty() {
+					t.Errorf("%s waits for keys or contents: from %d, lacks %v", g.Name, g.waitsFrom(), g.chat.contents.NoKeys())
 				}
 			}
 			for _, g := range r.others(evil) {

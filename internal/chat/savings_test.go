@@ -46,11 +46,20 @@ func (r *room) followers() (out []*guest) {
 	return out
 }
 
+// skipsTo sets the clock to the end of a wait, which has to come before anything is sent again.
+func (r *room) skipsTo(at int64) {
+	r.t.Helper()
+	if wait, most := at-r.now, r.guests[0].chat.Config().Timing.Resend; wait <= 0 || wait >= most {
+		r.t.Fatalf("the wait ends in %d ms, want less than %d and more than none", wait, most)
+	}
+	r.now = at
+}
+
 func TestAPostponedMessageIsStoredInTime(t *testing.T) {
 	for name, then := range map[string]func(from, to *guest){
 		"when its receipt is due, even if nobody gets that": func(from, to *guest) {
 			to.chat.Disconnected(to.room.clock(), from.ID)
-			to.room.now += receiptWait
+			to.room.skipsTo(to.chat.replication.ReceiptsAt())
 			to.chat.Tick(to.room.clock())
 		},
 		"before the store is read":           func(_, to *guest) { to.chat.StoreNow() },
@@ -156,7 +165,7 @@ func TestALargeChatShowsWhatDoesNotSettle(t *testing.T) {
 	if reader.chat.Pending().Get(id) != nil {
 		t.Fatal("the host did not wait for the message to settle")
 	}
-	if r.now += withholdFor; host.chat.Deadline() > r.now {
+	if r.skipsTo(host.chat.replication.RelayAt()); host.chat.Deadline() > r.now {
 		t.Fatalf("the host sleeps %d ms too long", host.chat.Deadline()-r.now)
 	}
 	host.chat.Tick(r.clock())
