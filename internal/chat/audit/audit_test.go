@@ -1,0 +1,112 @@
+package audit_test
+
+import (
+	"testing"
+
+	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/chat/audit"
+	"github.com/demes-chat/demes/internal/chat/session/sessiontest"
+	"github.com/demes-chat/demes/internal/chat/voting"
+	"github.com/demes-chat/demes/internal/ledger"
+	"github.com/demes-chat/demes/internal/ledger/ledgertest"
+	"github.com/demes-chat/demes/internal/wire"
+)
+
+// watcher is a voter in a council of three, with the host and one other voter connected.
+type watcher struct {
+	*sessiontest.Device
+	audit       *audit.Audit
+	script      *ledgertest.Script
+	host, other *ledgertest.Author
+}
+
+func newWatcher(t *testing.T) watcher {
+	s := sessiontest.Chat(t, 3)
+	s.Record(s.A[0], s.State.Term, ledgertest.HostRecord(s.A[:3]...), ledger.Consumed)
+	d := sessiontest.As(s, s.A[1])
+	v := voting.New(d.Session, nil)
+	v.CouncilNamed(nil, s.State.Term, s.Slot)
+	d.Follow(s.A[0], s.A[2])
+	return watcher{d, audit.New(d.Session, d.Keys(), v), s, s.A[0], s.A[2]}
+}
+
+// otherOrder returns a head with the same index as the watcher's, and another hash.
+func (w watcher) otherOrder() demes.Head {
+	head := w.State().Head
+	head.Hash[0]++
+	return head
+}
+
+// signed passes on a head that a device has signed and sent.
+func (w watcher) signed(by *ledgertest.Author, head demes.Head) {
+	w.script.T.Helper()
+	if err := w.audit.StepHead(by.ID, wire.SealHead(by.Key, w.ChatID(), head)); err != nil {
+		w.script.T.Fatal(err)
+	}
+}
+
+func TestOnlyTheHostsSignatureProvesTwoOrders(t *testing.T) {
+	w := newWatcher(t)
+	if w.signed(w.other, w.otherOrder()); w.IsSplit() {
+		t.Fatal("another voter's signature has convicted somebody")
+	}
+	if w.signed(w.host, w.otherOrder()); !w.HasLied(w.host.ID) || !w.Seatless() {
+		t.Fatal("the host has signed another order, and this voter goes on with it")
+	}
+	if got := wire.Device(w.OneSentTo(w.other).GetHead().GetDevice()); got != w.host.ID {
+		t.Error("the other voter was not shown the proof")
+	}
+}
+
+func TestDoubtedHostHasToSignItsHeadInTime(t *testing.T) {
+	for _, signs := range []bool{true, false} {
+		w := newWatcher(t)
+		w.audit.Compare(w.other.ID, w.otherOrder())
+		w.Wait(audit.SignWithin - 1)
+		if w.audit.WatchHost(); signs {
+			w.signed(w.host, w.State().Head)
+		}
+		w.Wait(1)
+		if w.audit.WatchHost(); w.HasLied(w.host.ID) == signs {
+			t.Errorf("the host signs: %v; it counts as a liar: %v", signs, w.HasLied(w.host.ID))
+		}
+	}
+}
+
+func TestLogTakenOnOneWordConvictsNobody(t *testing.T) {
+	w := newWatcher(t)
+	confirmed := w.State().Head.Index
+	w.audit.TakenOnOneWord()
+	w.script.Says(w.other, "perhaps made up", "")
+	w.CatchUp()
+
+	if w.signed(w.host, w.otherOrder()); w.IsSplit() || !w.audit.Misinformed() {
+		t.Fatal("the device blames the host, and not its own log")
+	}
+	if got := w.audit.TakeBack(func(uint64) uint64 { return 1 }); got != confirmed {
+		t.Errorf("the log goes back to %d, want %d", got, confirmed)
+	}
+}
+
+func TestEventThatTheHostLeavesOutIsShownToTheCouncil(t *testing.T) {
+	w := newWatcher(t)
+	w.Hold(w.script.ContentEvent(w.host, demes.KindMessage, &wire.MessageContent{Text: "left out"}))
+	if w.audit.WatchHost(); len(w.SentTo(w.other)) != 0 {
+		t.Fatal("the host was given no time")
+	}
+	w.Wait(audit.IgnoredAfter / 2)
+	if w.audit.WatchHost(); len(w.OneSentTo(w.other).GetEvents().GetEvents()) != 1 {
+		t.Error("the other voter was not shown the event")
+	}
+}
+
+func TestVoterRefusesARecordWithRulesThatItDoesNotKnow(t *testing.T) {
+	w := newWatcher(t)
+	for rules, want := range map[uint32]bool{wire.Rules: true, wire.Rules + 1: false} {
+		record := wire.SealRecord(w.host.Key, &wire.RecordBody{Kind: &wire.RecordBody_Rules{Rules: &wire.RulesRecord{Rules: rules}}})
+		entry := wire.Marshal(&wire.Entry{What: &wire.Entry_Record{Record: record}})
+		if got := w.audit.AcceptsEntry(w.script.Slot+1, entry); got != want {
+			t.Errorf("rules %d are accepted: %v, want %v", rules, got, want)
+		}
+	}
+}

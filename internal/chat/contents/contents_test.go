@@ -1,0 +1,154 @@
+package contents_test
+
+import (
+	"testing"
+
+	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/chat/changes"
+	"github.com/demes-chat/demes/internal/chat/contents"
+	"github.com/demes-chat/demes/internal/chat/keys"
+	"github.com/demes-chat/demes/internal/chat/outbox"
+	"github.com/demes-chat/demes/internal/chat/session/sessiontest"
+	"github.com/demes-chat/demes/internal/ledger"
+	"github.com/demes-chat/demes/internal/ledger/ledgertest"
+	"github.com/demes-chat/demes/internal/wire"
+)
+
+// reader is a member's device with its contents.
+type reader struct {
+	*sessiontest.Device
+	contents *contents.Contents
+}
+
+// newReader returns a member that opens what settles from here on. Without keys it can open nothing.
+func newReader(s *ledgertest.Script, member *ledgertest.Author, hasKeys bool) reader {
+	d := sessiontest.As(s, member)
+	k := keys.New(d.Session)
+	if hasKeys {
+		k = d.Keys()
+	}
+	c := contents.New(d.Session, outbox.New(d.Session), k, changes.New(d.Session))
+	d.Settled = c.OpenSettled
+	return reader{d, c}
+}
+
+// shows returns a stored message as the page gets it.
+func (r reader) shows(t *testing.T, id demes.EventID) demes.MessageView {
+	t.Helper()
+	r.Turn()
+	entry, ok, err := r.Disk.Event(r.ChatID(), id)
+	if !ok {
+		t.Fatalf("message %s is not stored: %v", id, err)
+	}
+	return r.contents.Message(entry)
+}
+
+// say settles a message or an amend in the script.
+func say(s *ledgertest.Script, by *ledgertest.Author, content *wire.MessageContent) demes.EventID {
+	s.T.Helper()
+	kind := demes.KindMessage
+	if content.GetAmend() != nil {
+		kind = demes.KindAmend
+	}
+	e := s.ContentEvent(by, kind, content)
+	s.Apply(e, ledger.Consumed, "")
+	return e.ID
+}
+
+func TestMessageIsOpenedOnceAndShownBeforeItSettles(t *testing.T) {
+	s := sessiontest.Chat(t, 2)
+	r := newReader(s, s.A[1], true)
+	e := s.ContentEvent(s.A[0], demes.KindMessage, &wire.MessageContent{Text: "hello"})
+
+	r.contents.Open(r.Hold(e))
+	if v := r.shows(t, e.ID); v.Text != "hello" || v.State != demes.StateSent {
+		t.Errorf("while it is pending: got %q, %s", v.Text, v.State)
+	}
+	s.Apply(e, ledger.Consumed, "")
+	r.CatchUp()
+	if v := r.shows(t, e.ID); v.Text != "hello" || v.State != demes.StateSettled || !r.contents.NoKeys().Empty() {
+		t.Errorf("when it has settled: got %q, %s, and no keys for %v", v.Text, v.State, r.contents.NoKeys())
+	}
+}
+
+func TestOnlyItsAuthorsEditChangesAMessage(t *testing.T) {
+	s := sessiontest.Chat(t, 3)
+	r := newReader(s, s.A[2], true)
+	id := say(s, s.A[1], &wire.MessageContent{Text: "at six"})
+	edit := func(by *ledgertest.Author, text string) {
+		say(s, by, &wire.MessageContent{Amend: &wire.Amend{Target: wire.PutRef(id), Kind: &wire.Amend_Edit{Edit: text}}})
+	}
+	edit(s.A[1], "at seven")
+	edit(s.A[0], "never")
+	r.CatchUp()
+	if got := r.shows(t, id).Text; got != "at seven" {
+		t.Errorf("got %q, want the author's edit and not the founder's", got)
+	}
+}
+
+func TestContentLeavesTheDiskWhenItsTimeIsOver(t *testing.T) {
+	const timer = 60_000
+	s := sessiontest.Chat(t, 2)
+	r := newReader(s, s.A[1], true)
+	id := say(s, s.A[0], &wire.MessageContent{Text: "a secret", DisappearAfterMs: new(int64(timer))})
+	r.CatchUp()
+
+	r.Wait(timer - 1)
+	if r.contents.ForgetExpired(); r.shows(t, id).Text != "a secret" {
+		t.Error("the message has disappeared early")
+	}
+	r.Wait(1)
+	r.contents.ForgetExpired()
+	r.Turn()
+	if entry, _, _ := r.Disk.Event(r.ChatID(), id); !contents.IsGone(entry.Event.Plain) {
+		t.Errorf("the disk still has %q", entry.Event.Plain)
+	}
+}
+
+func TestSuppliedContentCountsOnlyIfItsAuthorSignedIt(t *testing.T) {
+	s := sessiontest.Chat(t, 3)
+	ann, bo, cy := s.A[0], s.A[1], s.A[2]
+	helper, lost := newReader(s, bo, true), newReader(s, cy, false)
+	id := say(s, ann, &wire.MessageContent{Text: "yes"})
+	s.Commits(ann, "") // the keys of the message's epoch cannot come any more
+	helper.CatchUp()
+	lost.CatchUp()
+	lost.contents.KeysChanged()
+	lost.contents.OpenWaiting()
+
+	lost.Connect(ann)
+	lost.contents.RequestContents()
+	ask := lost.OneSentTo(ann).GetRevealAsk()
+	forged, _ := wire.PutContent([16]byte{1}, &wire.MessageContent{Text: "no"})
+	lie := &wire.Revealed{From: ask.GetFrom(), To: ask.GetTo(), Contents: []*wire.Content{{Device: ann.ID[:], Seq: id.Seq, Plain: forged}}}
+	if err := lost.contents.StepRevealed(ann.ID, lie); err == nil {
+		t.Error("a changed content was accepted")
+	}
+
+	lost.Connect(bo)
+	lost.contents.RequestContents()
+	if err := helper.contents.StepRevealAsk(cy.ID, lost.OneSentTo(bo).GetRevealAsk()); err != nil {
+		t.Fatal(err)
+	}
+	if err := lost.contents.StepRevealed(bo.ID, helper.OneSentTo(cy).GetRevealed()); err != nil {
+		t.Fatal(err)
+	}
+	if got := lost.shows(t, id).Text; got != "yes" {
+		t.Errorf("after the next member was asked: got %q, want what the author wrote", got)
+	}
+}
+
+func TestNewcomerIsSuppliedNoContentFromBeforeItCame(t *testing.T) {
+	s := sessiontest.Chat(t, 2)
+	r, newcomer := newReader(s, s.A[1], true), s.A[2]
+	say(s, s.A[0], &wire.MessageContent{Text: "before"})
+	s.Joins(newcomer)
+	r.CatchUp()
+
+	if err := r.contents.StepRevealAsk(newcomer.ID, &wire.RevealAsk{From: 1, To: s.State.Head.Index}); err != nil {
+		t.Fatal(err)
+	}
+	if got := r.OneSentTo(newcomer).GetRevealed().GetContents(); len(got) != 0 {
+		t.Errorf("got %v, want no contents", got)
+	}
+}

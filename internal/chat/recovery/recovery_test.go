@@ -1,0 +1,107 @@
+package recovery_test
+
+import (
+	"testing"
+
+	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/chat/lines"
+	"github.com/demes-chat/demes/internal/chat/membership"
+	"github.com/demes-chat/demes/internal/chat/outbox"
+	"github.com/demes-chat/demes/internal/chat/recovery"
+	"github.com/demes-chat/demes/internal/chat/session/sessiontest"
+	"github.com/demes-chat/demes/internal/chat/voting"
+	"github.com/demes-chat/demes/internal/ledger/ledgertest"
+	"github.com/demes-chat/demes/internal/wire"
+)
+
+// member returns the device of a member, and its part.
+func member(s *ledgertest.Script, who *ledgertest.Author) (*sessiontest.Device, *recovery.Recovery) {
+	d := sessiontest.As(s, who)
+	own, k := outbox.New(d.Session), d.Keys()
+	anyLine := func(uint64) bool { return true }
+	return d, recovery.New(d.Session, membership.New(d.Session, own, k), own, k, voting.New(d.Session, nil), anyLine)
+}
+
+func TestSidesAreOrderedByFollowersPeopleAndLine(t *testing.T) {
+	ascending := []recovery.Rank{
+		{People: 9},
+		{Followers: 1, People: 9},
+		{Followers: 2, People: 2},
+		{Followers: 2, People: 3, Line: 8},
+		{Followers: 2, People: 3, Line: 7},
+	}
+	for i, higher := range ascending {
+		for _, lower := range ascending[:i] {
+			if higher.Compare(lower) <= 0 || lower.Compare(higher) >= 0 {
+				t.Errorf("%+v is not above %+v", higher, lower)
+			}
+		}
+	}
+}
+
+func TestAbsentCouncilIsLeftBehindOnlyOnTheUsersWord(t *testing.T) {
+	s := sessiontest.Chat(t, 2)
+	d, r := member(s, s.A[1])
+	if got := r.CouldContinue(); got != nil {
+		t.Errorf("the host is only just lost, and the user is offered to go on without %v", got)
+	}
+	d.Wait(recovery.Patience)
+	if r.Review(); d.Moving() || len(r.CouldContinue()) != 1 {
+		t.Fatalf("moving: %v, offered: %v; want the device to stay and offer to go on", d.Moving(), r.CouldContinue())
+	}
+
+	if err := r.Continue([]demes.DeviceID{s.A[0].ID}); err != nil {
+		t.Fatal(err)
+	}
+	if next, _ := r.NextLine(0); !d.Moving() || next == nil || next.Base != s.State.Head || next.First != d.Self() {
+		t.Errorf("got %+v, want a new line of this device from the settled head", next)
+	}
+}
+
+func TestOnlineVoterCannotBeCalledLost(t *testing.T) {
+	s := sessiontest.Chat(t, 2)
+	d, r := member(s, s.A[1])
+	d.Follow(s.A[0])
+	sessiontest.Refused(t, "continue without the host", r.Continue([]demes.DeviceID{s.A[0].ID}), demes.CodeBadInput)
+	sessiontest.Refused(t, "continue without a stranger", r.Continue([]demes.DeviceID{s.A[2].ID}), demes.CodeUnknownMember)
+}
+
+func TestWatchdogGivesUpAHostThatSettlesNothing(t *testing.T) {
+	s := sessiontest.Chat(t, 2)
+	d, r := member(s, s.A[1])
+	d.Follow(s.A[0])
+	d.Hold(s.ContentEvent(s.A[1], demes.KindMessage, &wire.MessageContent{Text: "anybody?"}))
+	r.Review()
+
+	d.Wait(recovery.FailAfter - 1)
+	if r.Review(); r.HostFails() {
+		t.Fatal("the host was given up early")
+	}
+	d.Wait(1)
+	r.Review()
+	if err := r.Continue([]demes.DeviceID{s.A[0].ID}); err != nil || !d.Moving() {
+		t.Errorf("the user cannot continue without the host: %v", err)
+	}
+}
+
+func TestDeviceWithoutAHostGoesToTheLineOfTheOthers(t *testing.T) {
+	s := sessiontest.Chat(t, 4)
+	d, r := member(s, s.A[1])
+	host := s.A[2]
+	raw := wire.Marshal(&wire.Continuation{Chat: s.Chat[:], Base: wire.PutHead(s.State.Head), First: host.ID[:]})
+	line := lines.LineNumber(raw)
+	if err := r.StepLines(host.ID, &wire.Lines{Continuations: [][]byte{raw}}); err != nil {
+		t.Fatal(err)
+	}
+	for _, a := range s.A[2:4] {
+		d.Connect(a)
+		d.Peer(a.ID).NoteLine(line)
+		d.NoteHosting(a.ID, &wire.Hosting{Host: host.ID[:], Term: 1, Line: line})
+	}
+
+	r.Review()
+	d.Wait(recovery.GoAfter)
+	if r.Review(); !d.Moving() || r.Goal() != line {
+		t.Errorf("moving: %v, to line %d; want a move to line %d", d.Moving(), r.Goal(), line)
+	}
+}

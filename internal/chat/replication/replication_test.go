@@ -1,0 +1,121 @@
+package replication_test
+
+import (
+	"bytes"
+	"errors"
+	"testing"
+
+	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/chat/audit"
+	"github.com/demes-chat/demes/internal/chat/changes"
+	"github.com/demes-chat/demes/internal/chat/contents"
+	"github.com/demes-chat/demes/internal/chat/history"
+	"github.com/demes-chat/demes/internal/chat/membership"
+	"github.com/demes-chat/demes/internal/chat/outbox"
+	"github.com/demes-chat/demes/internal/chat/recovery"
+	"github.com/demes-chat/demes/internal/chat/replication"
+	"github.com/demes-chat/demes/internal/chat/session/sessiontest"
+	"github.com/demes-chat/demes/internal/chat/voting"
+	"github.com/demes-chat/demes/internal/ledger/ledgertest"
+	"github.com/demes-chat/demes/internal/wire"
+)
+
+// device is a member's device with its replication.
+type device struct {
+	*sessiontest.Device
+	replication *replication.Replication
+}
+
+func newDevice(s *ledgertest.Script, member *ledgertest.Author) device {
+	d := sessiontest.As(s, member)
+	own, k, vote, lines := outbox.New(d.Session), d.Keys(), voting.New(d.Session, nil), changes.New(d.Session)
+	past := history.New(d.Session, contents.New(d.Session, own, k, lines), lines)
+	way := recovery.New(d.Session, membership.New(d.Session, own, k), own, k, vote, func(uint64) bool { return true })
+	return device{d, replication.New(d.Session, past, audit.New(d.Session, k, vote), k, way, d.Apply)}
+}
+
+func message(s *ledgertest.Script, by *ledgertest.Author) *demes.Event {
+	return s.ContentEvent(by, demes.KindMessage, &wire.MessageContent{Text: "hello"})
+}
+
+func TestVersionVectorIsAnsweredWithOnlyWhatItLacks(t *testing.T) {
+	s := sessiontest.Chat(t, 2)
+	ann, bo := newDevice(s, s.A[0]), newDevice(s, s.A[1])
+	ann.Connect(s.A[1])
+	first := message(s, s.A[0])
+	s.State.Lamport++
+	second := message(s, s.A[0])
+	ann.Hold(first)
+	ann.Hold(second)
+	bo.Hold(first)
+
+	bo.SendHave(ann.Self(), true)
+	ann.Peer(bo.Self()).NoteHead(ann.State().Head)
+	ann.replication.StepHave(bo.Self(), bo.OneSentTo(s.A[0]).GetHave())
+	if got := ann.OneSentTo(s.A[1]).GetEvents().GetEvents(); len(got) != 1 || !bytes.Equal(got[0].GetBody(), second.Body) {
+		t.Errorf("got %d events, want only the second", len(got))
+	}
+}
+
+func TestOrderIsTakenFromTheHostAndNotFromAnyMember(t *testing.T) {
+	s := sessiontest.Chat(t, 3)
+	behind := newDevice(s, s.A[1])
+	s.Says(s.A[2], "missed", "")
+	host := newDevice(s, s.A[0])
+	behind.Follow(s.A[0], s.A[2])
+
+	behind.replication.RequestMore()
+	if err := host.replication.AnswerFetch(behind.Self(), behind.OneSentTo(s.A[0]).GetFetch()); err != nil {
+		t.Fatal(err)
+	}
+	answer := host.OneSentTo(s.A[1]).GetSettled()
+	if err := behind.replication.StepSettled(s.A[2].ID, answer); err != nil || len(behind.Lacking()) != 1 {
+		t.Fatalf("from a member: %d entries are missing, error %v; want the entry ignored", len(behind.Lacking()), err)
+	}
+	if err := behind.replication.StepSettled(host.Self(), answer); err != nil || behind.State().Head != s.State.Head {
+		t.Errorf("from the host: %d entries are missing, error %v; want the entry applied", len(behind.Lacking()), err)
+	}
+}
+
+func TestEventIsSentAgainUntilTheHostAcknowledgesIt(t *testing.T) {
+	s := sessiontest.Chat(t, 2)
+	host, author := newDevice(s, s.A[0]), newDevice(s, s.A[1])
+	host.Connect(s.A[1])
+	author.Follow(s.A[0])
+	retry := func() []*wire.Frame {
+		author.Wait(author.replication.RetryAt() - author.Now().Mono)
+		author.replication.Retry()
+		return author.SentTo(s.A[0])
+	}
+	e := author.Hold(message(s, s.A[1]))
+	author.replication.Accepted(e, author.Self())
+	author.replication.Relay(false)
+	author.OneSentTo(s.A[0]) // it is lost
+	if len(retry()) != 1 {
+		t.Fatal("the event was not sent again")
+	}
+
+	host.Hold(e)
+	host.replication.OweReceipt(author.Self(), author.Self())
+	host.Wait(host.replication.ReceiptsAt() - host.Now().Mono)
+	host.replication.SendReceipts()
+	author.replication.StepAppended(host.Self(), host.OneSentTo(s.A[1]).GetAppended())
+	if got := retry(); len(got) != 0 {
+		t.Errorf("after the receipt: got %v, want nothing", got)
+	}
+}
+
+func TestFetchGetsNoEntryFromBeforeTheAskerCame(t *testing.T) {
+	s := sessiontest.Chat(t, 2)
+	d, member, stranger := newDevice(s, s.A[0]), s.A[1], s.A[2]
+
+	if err := d.replication.AnswerFetch(stranger.ID, &wire.Fetch{From: 1}); !errors.Is(err, wire.ErrInvalid) {
+		t.Errorf("a stranger fetches: got %v, want %v", err, wire.ErrInvalid)
+	}
+	if err := d.replication.AnswerFetch(member.ID, &wire.Fetch{From: 1}); err != nil {
+		t.Fatal(err)
+	}
+	if got := d.OneSentTo(member).GetSettled(); len(got.GetEntries()) != 0 || got.GetFrom() != s.State.Members[member.ID].SinceIndex {
+		t.Errorf("got %d entries from %d, want only to be told where the member came", len(got.GetEntries()), got.GetFrom())
+	}
+}
