@@ -33,6 +33,7 @@ type stage struct {
 	chat     demes.ChatID
 	home     map[string]string // the variables that lead to the profile
 	folder   string
+	server   *api.Server
 	hangUp   func() // stops the bot's API server, and leaves its files behind
 }
 
@@ -56,6 +57,7 @@ func (s *stage) serve() {
 	s.check(err)
 	token := api.NewToken()
 	server := api.New(api.Config{Node: s.bot.Node, Port: port, Token: token})
+	s.server = server
 	ctx, cancel := context.WithCancel(context.Background())
 	ended := make(chan struct{})
 	go func() {
@@ -226,6 +228,18 @@ func TestMessagesAndRepliesOutliveARestart(t *testing.T) {
 	s.Until("Ada has one reply", func() bool { return s.replies(asked, "heard") == 1 })
 	s.say("four")
 	expect("four")
+}
+
+func TestSendWaitsForALockedNode(t *testing.T) {
+	t.Parallel()
+	s := newStage(t)
+	s.server.Shut()
+	node := s.find()
+	_, err := node.Chats(s.ctx)
+	wantCode(t, "the chats of a locked node", err, demes.CodeLocked)
+	unlock := time.AfterFunc(100*time.Millisecond, func() { s.server.Open(s.bot.Node) })
+	defer unlock.Stop()
+	must(node.Send(s.ctx, s.chat.String(), "unlocked"))(t)
 }
 
 func TestAFurtherLoopGoesOnThroughManyPages(t *testing.T) {

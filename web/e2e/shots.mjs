@@ -85,7 +85,16 @@ const SHOTS = {
   search: { scene: 'chat', who: 'alice', act: async (page) => { await openChat(page); await page.keyboard.press('Control+f'); await page.getByRole('dialog').waitFor() } },
   date: { scene: 'chat', who: 'alice', act: async (page) => { await openChat(page); await page.locator('.day button').first().click(); await page.getByRole('dialog').waitFor() } },
   account: { scene: 'chat', who: 'alice', act: async (page) => { await page.locator('.me-button').click(); await page.locator('.menu .icon-people').click(); await page.locator('.account').waitFor() } },
-  'signed-out': { scene: 'chat', who: 'alice', act: async (page) => { const { origin } = new URL(page.url()); await page.evaluate(() => sessionStorage.clear()); await page.goto(`${origin}/?again`); await page.locator('.card').waitFor() } },
+  'signed-out': {
+    scene: 'chat', who: 'alice',
+    act: async (page) => {
+      const { origin } = new URL(page.url())
+      await page.goto(`${origin}/healthz`) // leaves the page, which holds the browser's key open
+      await page.evaluate(() => new Promise((deleted) => { sessionStorage.clear(); indexedDB.deleteDatabase('demes').addEventListener('success', deleted) }).then(() => null))
+      await page.goto(origin)
+      await page.locator('.card').waitFor()
+    },
+  },
   shortcuts: { scene: 'chat', who: 'alice', act: async (page) => { await openChat(page); await page.keyboard.press('Control+/') } },
   switcher: { scene: 'chat', who: 'alice', act: async (page) => { await openChat(page); await page.keyboard.press('Control+k') } },
   handover: {
