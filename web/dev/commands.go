@@ -2,7 +2,6 @@ package main
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"strings"
 
@@ -18,6 +17,8 @@ const help = `Commands, about the chat "` + mainChat + `". A NAME can also be "h
   say NAME TEXT   writes
   type NAME       is typing`
 
+var errUsage = fmt.Errorf("this is no command\n%s", help)
+
 // do carries out one command.
 func (s *stage) do(words []string) (err error) {
 	defer catch(&err)
@@ -28,7 +29,7 @@ func (s *stage) do(words []string) (err error) {
 	case verb == "cut":
 		s.split(s.find(args))
 	case len(args) == 0:
-		return errors.New(help)
+		return errUsage
 	case verb == "kill":
 		s.end(s.find(args), (*nodetest.Person).Kill)
 	case verb == "stop":
@@ -42,7 +43,7 @@ func (s *stage) do(words []string) (err error) {
 	case verb == "type":
 		return s.named(args[0]).Typing(context.Background(), s.chat)
 	default:
-		return errors.New(help)
+		return errUsage
 	}
 	return nil
 }
