@@ -17,7 +17,7 @@ import (
 )
 
 func main() {
-	scene := flag.String("scene", "chat", "begin with `NAME`: empty, lobby, chat, or long (20,000 messages)")
+	scene := flag.String("scene", "chat", "begin with `NAME`: empty, lobby, chat, or long (2,000 messages)")
 	port := flag.Int("port", 0, "serve the first person at `PORT`, and the others at the next ones; 0: at any")
 	origin := flag.String("origin", "", "a proxy shows the first person's page at `URL`")
 	flag.Parse()

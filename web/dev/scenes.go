@@ -14,8 +14,8 @@ const (
 	mainChat = "Saturday hike"
 	// pastBegins is how long ago the chats were founded, so that they have two days.
 	pastBegins = 26 * time.Hour
-	// longChat is how many earlier messages the scene "long" has.
-	longChat = 20_000
+	// longChat is how many earlier messages the scene "long" has: several times what the page draws at once.
+	longChat = 2_000
 	// burst is how many of them are written before the scene waits for everybody.
 	burst = 200
 )
