@@ -29,6 +29,9 @@ type room struct {
 	ahead  int64              // ms by which everybody's wall clock is wrong
 	tap    func(frame []byte) // sees what is sent
 	kept   func(*guest)       // sees each disk after it was written to
+
+	log   func(journal.Log) journal.Log // stands between each chat and its disk; nil: nothing does
+	asked func(*guest, session.Output)  // sees each output, also an empty one, and opens a chat again that has stopped
 }
 
 // guest is one device of a room.
@@ -45,8 +48,12 @@ func (r *room) clock() demes.Now {
 }
 
 func (g *guest) config() session.Config {
+	log := journal.Log(g.disk)
+	if g.room.log != nil {
+		log = g.room.log(log)
+	}
 	return session.Config{
-		Key: g.Key, Cert: g.Cert(), Log: g.disk, Suite: g.room.suite, Salt: func() [16]byte { return [16]byte{1} },
+		Key: g.Key, Cert: g.Cert(), Log: log, Suite: g.room.suite, Salt: func() [16]byte { return [16]byte{1} },
 		Rand: func() uint64 {
 			g.room.random = g.room.random*6364136223846793005 + 1442695040888963407
 			return g.room.random >> 11
@@ -172,7 +179,7 @@ func (r *room) measure() {
 // reopened is the same room after a restart of everybody, from copies of their
 // disks: a room can be made once and used often.
 func (r *room) reopened(t testing.TB) *room {
-	again := &room{t: t, now: r.now, random: r.random, suite: r.suite}
+	again := &room{t: t, now: r.now, random: r.random, suite: r.suite, log: r.log}
 	for _, g := range r.guests {
 		n := &guest{Author: g.Author, room: again, disk: g.disk.Clone()}
 		c, err := Open(n.config(), again.clock(), n.disk.Load())
@@ -213,6 +220,14 @@ func (r *room) pump() {
 // turn does one output of a chat as the shell would: durable, then sent.
 func (g *guest) turn() bool {
 	out, more := g.chat.Output()
+	if g.room.asked != nil {
+		g.room.asked(g, out)
+	} else if out.Err != nil {
+		g.room.t.Fatalf("%s has stopped: %v", g.Name, out.Err)
+	}
+	if out.Err != nil {
+		return true // its chat was opened again
+	}
 	if !more {
 		return false
 	}
@@ -238,6 +253,9 @@ func (g *guest) turn() bool {
 // sent does all outputs of a chat, and returns their frames without delivering them.
 func (g *guest) sent() (frames []session.Outgoing) {
 	for out, more := g.chat.Output(); more; out, more = g.chat.Output() {
+		if out.Err != nil {
+			g.room.t.Fatalf("%s has stopped: %v", g.Name, out.Err)
+		}
 		g.commit(out.Batch)
 		g.chat.Advance()
 		frames = append(frames, out.Frames...)
