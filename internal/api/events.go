@@ -137,7 +137,7 @@ func describeLive(spec *huma.OpenAPI) {
 	refine(schemas.Map())
 	op := call("follow", http.MethodGet, "/live", http.StatusSwitchingProtocols, "Live events over a WebSocket")
 	op.Description = "Subprotocols: demes.v1, and from a browser token.<base64url of the token> beside it. Each text frame is one " +
-		"LiveEvent. The first one is hello, or reset if events were missed. A reset also comes when this device has entered a chat again. Clients must not send anything."
+		"LiveEvent. The first one is hello, or reset if events were missed. A reset also comes when this device has entered or opened a chat again, or could not read a message. Clients must not send anything."
 	op.Parameters = []*huma.Param{
 		{Name: "since", In: "query", Description: "The last event that the client has seen. Without it, the stream starts now.", Schema: &huma.Schema{Type: huma.TypeInteger, Format: "int64"}},
 		{Name: "run", In: "query", Description: "The run that since belongs to.", Schema: &huma.Schema{Type: huma.TypeString}},

@@ -65,7 +65,7 @@ func (s *Server) serveLive(w http.ResponseWriter, r *http.Request) {
 	go func() {
 		defer close(heard)
 		defer leave()
-		hear(conn)
+		hear(conn, cork)
 	}()
 	s.feed(gone, n, conn, cork, s.browsers.gone(s.guard.inSubprotocol(r)), r.URL.Query().Get("run"), since)
 	_ = conn.CloseNow()
@@ -75,10 +75,10 @@ func (s *Server) serveLive(w http.ResponseWriter, r *http.Request) {
 // hear waits for the client to go, which also answers its pings. It has nothing
 // to say, so that whatever it says ends the socket. (Conn.CloseRead does the
 // same and then waits 15 seconds for itself.)
-func hear(conn *websocket.Conn) {
+func hear(conn *websocket.Conn, cork *cork) {
 	conn.SetReadLimit(maxLiveInput)
 	if _, _, err := conn.Reader(context.Background()); err == nil {
-		farewell(conn, websocket.StatusPolicyViolation, "clients must not send anything")
+		farewell(conn, cork, websocket.StatusPolicyViolation, "clients must not send anything")
 	}
 }
 
@@ -118,7 +118,7 @@ func (s *Server) feed(gone context.Context, n *node.Node, conn *websocket.Conn, 
 		select {
 		case event, open := <-events:
 			if !open {
-				farewell(conn, websocket.StatusTryAgainLater, "too slow; resume with since")
+				farewell(conn, cork, websocket.StatusTryAgainLater, "too slow; resume with since")
 				return
 			}
 			if missed {
@@ -140,18 +140,18 @@ func (s *Server) feed(gone context.Context, n *node.Node, conn *websocket.Conn, 
 		case <-gone.Done():
 			return
 		case <-signedOut:
-			farewell(conn, websocket.StatusPolicyViolation, "signed out")
+			farewell(conn, cork, websocket.StatusPolicyViolation, "signed out")
 			return
 		case <-s.sockets.end.Done():
-			farewell(conn, websocket.StatusGoingAway, "the node is stopping")
+			farewell(conn, cork, websocket.StatusGoingAway, "the node is stopping")
 			return
 		}
 	}
 }
 
 // farewell says why there is nothing more, and does not wait long for an answer.
-func farewell(conn *websocket.Conn, status websocket.StatusCode, reason string) {
-	limit := time.AfterFunc(closeWithin, func() { _ = conn.CloseNow() })
+func farewell(conn *websocket.Conn, cork *cork, status websocket.StatusCode, reason string) {
+	limit := time.AfterFunc(closeWithin, func() { _ = cork.conn.Close() }) // CloseNow would wait for Close
 	defer limit.Stop()
 	_ = conn.Close(status, reason)
 }

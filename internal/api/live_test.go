@@ -270,6 +270,20 @@ func TestClosingEndsLiveSockets(t *testing.T) {
 	}
 }
 
+// TestClosingDoesNotWaitForAClientThatIsBusy as long as the WebSocket library would: five seconds.
+func TestClosingDoesNotWaitForAClientThatIsBusy(t *testing.T) {
+	t.Parallel()
+	s, _, address := liveServer(t)
+	expect(t, follow(t, address, ""), "hello@0")
+	closed := make(chan struct{})
+	go func() { s.Close(); close(closed) }()
+	select {
+	case <-closed:
+	case <-time.After(4500 * time.Millisecond):
+		t.Fatal("the server waits for a client that reads nothing")
+	}
+}
+
 func TestManySocketsAndCallsLeaveNoGoroutine(t *testing.T) {
 	_, _, address := liveServer(t)
 	expect(t, follow(t, address, ""), "hello@0")

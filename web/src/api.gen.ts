@@ -866,7 +866,7 @@ export interface paths {
         };
         /**
          * Live events over a WebSocket
-         * @description Subprotocols: demes.v1, and from a browser token.<base64url of the token> beside it. Each text frame is one LiveEvent. The first one is hello, or reset if events were missed. A reset also comes when this device has entered a chat again. Clients must not send anything.
+         * @description Subprotocols: demes.v1, and from a browser token.<base64url of the token> beside it. Each text frame is one LiveEvent. The first one is hello, or reset if events were missed. A reset also comes when this device has entered or opened a chat again, or could not read a message. Clients must not send anything.
          */
         get: operations["follow"];
         put?: never;
