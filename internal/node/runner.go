@@ -238,8 +238,9 @@ func (r *runner) turn() (did bool) {
 		did = did || any || calls
 		if !any {
 			r.visits.start(r, r.chat.Recovery().Visits())
-			r.feed.Update(r.chat)
-			return did
+			if r.feed.Update(r.chat); r.chat.Err() == nil { // otherwise the next output says so
+				return did
+			}
 		}
 	}
 }
@@ -432,7 +433,9 @@ func (r *runner) finish() {
 	for len(r.calls) > 0 {
 		c := r.calls[0]
 		if c.err == nil && c.answer != nil {
-			c.err = c.answer(r.chat)
+			if c.err = c.answer(r.chat); r.chat.Err() != nil {
+				c.err = unreadable(r.chat.Err())
+			}
 		}
 		r.calls = r.calls[1:]
 		close(c.done)

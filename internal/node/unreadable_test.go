@@ -206,3 +206,30 @@ func TestAChatThatCannotBeReadDoesNothingAndGoesOnAfterwards(t *testing.T) {
 		}
 	})
 }
+
+func (f *flaky) Amends(id demes.ChatID, targets []demes.EventID) ([]journal.Entry, error) {
+	if err := f.check("Amends"); err != nil {
+		return nil, err
+	}
+	return f.Store.Amends(id, targets)
+}
+
+func TestAMessageWhoseEditsCannotBeReadIsNotShownWithoutThem(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		ann, id := diary(t)
+		event := ann.writes(id, "old text")
+		ann.ok(ann.EditMessage(t.Context(), id, event, "new text"))
+		store := ann.restartFailing("nothing", demes.CodeStorage)
+		time.Sleep(5 * time.Second)
+
+		store.fail("Amends", demes.CodeStorage)
+		if v, err := ann.FindMessage(t.Context(), id, event); !errors.Is(err, &demes.Error{Code: demes.CodeStorage}) {
+			t.Errorf("the message is %q, with the error %v; want the store's error", v.Text, err)
+		}
+		store.heal()
+		time.Sleep(5 * time.Second)
+		if v, err := ann.FindMessage(t.Context(), id, event); err != nil || v.Text != "new text" {
+			t.Errorf("after the store has healed, the message is %q, %v", v.Text, err)
+		}
+	})
+}

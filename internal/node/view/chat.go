@@ -29,7 +29,7 @@ func (f *Feed) Build(c *chat.Chat) demes.ChatView {
 	if changed, err := f.desk.show(c, &v); err != nil {
 		f.showUnreadable(&v, err)
 	} else if changed {
-		f.send(demes.LiveEvent{Type: eventDesk, Detail: v.Desk})
+		f.send(c, demes.LiveEvent{Type: eventDesk, Detail: v.Desk})
 	}
 	f.SetLast(v)
 	f.built(c)
@@ -59,7 +59,7 @@ func (f *Feed) Stop(why *demes.ProblemView) {
 	v := f.Last()
 	v.Problem = why
 	f.SetLast(v)
-	f.send(demes.LiveEvent{Type: string(session.NoticeMembers), Detail: v})
+	f.publish(demes.LiveEvent{Type: string(session.NoticeMembers), Detail: v})
 }
 
 // showConsent adds to a view who is blocked, and whether the chat is a request.

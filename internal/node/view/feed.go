@@ -104,7 +104,7 @@ func (f *Feed) Publish(c *chat.Chat, out *session.Output) {
 			f.showKnock(c, notice.Peer)
 		case session.NoticeTyping:
 			if !c.IsSilent() && !c.Blocks(notice.Peer) {
-				f.send(demes.LiveEvent{Type: string(notice.Kind), Detail: peerOf(c, notice.Peer)})
+				f.send(c, demes.LiveEvent{Type: string(notice.Kind), Detail: peerOf(c, notice.Peer)})
 			}
 		case session.NoticeRemoved:
 			f.showChat(c, session.NoticeMembers, notice.Text)
@@ -117,7 +117,14 @@ func (f *Feed) Publish(c *chat.Chat, out *session.Output) {
 	}
 }
 
-func (f *Feed) send(e demes.LiveEvent) {
+// send publishes what was read of a chat, unless a part of that could not be read.
+func (f *Feed) send(c *chat.Chat, e demes.LiveEvent) {
+	if c.Err() == nil {
+		f.publish(e)
+	}
+}
+
+func (f *Feed) publish(e demes.LiveEvent) {
 	if f.hidden.Load() {
 		return
 	}
@@ -131,13 +138,13 @@ func (f *Feed) ShowMembers(c *chat.Chat) { f.showChat(c, session.NoticeMembers, 
 // ShowFiles publishes a message again whose files have other copies.
 func (f *Feed) ShowFiles(c *chat.Chat, id demes.EventID) {
 	if view, known := f.find(c, id); known {
-		f.send(demes.LiveEvent{Type: string(session.NoticeMessage), Message: &view})
+		f.send(c, demes.LiveEvent{Type: string(session.NoticeMessage), Message: &view})
 	}
 }
 
 // showChat publishes the chat as it is now.
 func (f *Feed) showChat(c *chat.Chat, kind session.NoticeKind, text string) {
-	f.send(demes.LiveEvent{Type: string(kind), Detail: f.Build(c), Text: text})
+	f.send(c, demes.LiveEvent{Type: string(kind), Detail: f.Build(c), Text: text})
 }
 
 // ShowNew publishes the messages of other members that are not settled, with one notification for
@@ -170,7 +177,7 @@ func (f *Feed) showMessage(c *chat.Chat, id demes.EventID, settled map[demes.Eve
 
 func (f *Feed) showViews(c *chat.Chat, views ...demes.MessageView) {
 	for i := range views {
-		f.send(demes.LiveEvent{Type: string(session.NoticeMessage), Message: &views[i]})
+		f.send(c, demes.LiveEvent{Type: string(session.NoticeMessage), Message: &views[i]})
 	}
 	f.notify(c, views)
 }
@@ -191,7 +198,7 @@ func (f *Feed) showSettled(c *chat.Chat, ids []demes.EventID, settled map[demes.
 			}
 		}
 		if len(views) > 0 {
-			f.send(demes.LiveEvent{Type: string(session.NoticeSettled), Messages: views})
+			f.send(c, demes.LiveEvent{Type: string(session.NoticeSettled), Messages: views})
 			f.notify(c, views)
 			f.desk.published = []byte{} // pages count unread messages themselves until they get the desk
 			f.updateSoon()
@@ -212,9 +219,9 @@ func (f *Feed) showChanges(c *chat.Chat, notices []session.Notice) {
 	}
 	switch {
 	case all || len(fresh) > maxShown:
-		f.send(demes.LiveEvent{Type: string(session.NoticeChanges)})
+		f.send(c, demes.LiveEvent{Type: string(session.NoticeChanges)})
 	case len(fresh) > 0:
-		f.send(demes.LiveEvent{Type: string(session.NoticeChanges), Detail: demes.ChangesView{Changes: fresh}})
+		f.send(c, demes.LiveEvent{Type: string(session.NoticeChanges), Detail: demes.ChangesView{Changes: fresh}})
 	}
 	notes := f.desk.arrivals(c, fresh)
 	for _, note := range notes[max(0, len(notes)-maxArrivalNotes):] {
@@ -225,7 +232,7 @@ func (f *Feed) showChanges(c *chat.Chat, notices []session.Notice) {
 func (f *Feed) showKnock(c *chat.Chat, device demes.DeviceID) {
 	for _, k := range c.View().Knocks {
 		if k.Device == device.String() {
-			f.send(demes.LiveEvent{Type: string(session.NoticeKnock), Detail: k})
+			f.send(c, demes.LiveEvent{Type: string(session.NoticeKnock), Detail: k})
 		}
 	}
 }
@@ -264,9 +271,9 @@ func (f *Feed) Update(c *chat.Chat) {
 		f.cfg.Hub.Publish(demes.LiveEvent{Type: eventReset})
 	}
 	if before.members {
-		f.send(demes.LiveEvent{Type: string(session.NoticeMembers), Detail: view})
+		f.send(c, demes.LiveEvent{Type: string(session.NoticeMembers), Detail: view})
 	}
 	if before.latency {
-		f.send(demes.LiveEvent{Type: string(session.NoticeLatency), Detail: view})
+		f.send(c, demes.LiveEvent{Type: string(session.NoticeLatency), Detail: view})
 	}
 }

@@ -64,7 +64,7 @@ func (f *Feed) sendNote(c *chat.Chat, note demes.NotifyView) {
 	if note.Title = f.Last().Title; note.Title == "" {
 		note.Title = c.State().Title
 	}
-	f.send(demes.LiveEvent{Type: eventNotify, Detail: note})
+	f.send(c, demes.LiveEvent{Type: eventNotify, Detail: note})
 	if f.desk.unarchive() {
 		f.updateSoon()
 	}
