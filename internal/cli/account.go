@@ -154,7 +154,7 @@ contain your name or your chats. If you have a backup file, use demes import
 instead: it brings back both.
 
 The words stay hidden while you type. "-" reads them from standard input.
-Numbers and line breaks between the words do not matter.`,
+Give them in their order: numbers and line breaks between them are ignored.`,
 		Args: optionalDash,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			text, err := p.readWords(cmd.Context(), len(args) > 0)

@@ -62,7 +62,7 @@ To add a device:
 
   1. Here:             demes device add
   2. On the new one:   demes run --link LINK
-  3. Compare the codes that both show, then here:   demes device confirm`,
+  3. Here, with the code that the new device shows: demes device confirm --code CODE`,
 		Args: noCommand,
 		RunE: func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
 	}
@@ -95,6 +95,8 @@ func confirmDeviceCommand(p *program) *cobra.Command {
 	command := &cobra.Command{
 		Use:   "confirm",
 		Short: "Add the new device if both show the same code",
+		Long: `Add the new device that waits. Give --code with the code that it shows, or first
+compare that with the one in demes devices: somebody else may have got the link.`,
 	}
 	command.Flags().StringVar(&code, "code", "", "only add a device that shows this `CODE`")
 	return p.nodeCommand(command, func(ctx context.Context, t *task) error {
@@ -105,7 +107,11 @@ func confirmDeviceCommand(p *program) *cobra.Command {
 		if pending := devices.Pending; code != "" && (pending == nil || pending.Code != code) {
 			return demes.Problem(demes.CodeRefused, "No new device shows this code", "Do not confirm another one. Create a new link with demes device add.")
 		}
-		return t.showDevices(client.Post[demes.DevicesView](ctx, t.node, devicesPath+"/confirm", nil))
+		err = t.showDevices(client.Post[demes.DevicesView](ctx, t.node, devicesPath+"/confirm", nil))
+		if err == nil && devices.Pending != nil && !t.json {
+			t.printf("\nThe device with the code %s is added. It is listed once it has joined a chat.\n", devices.Pending.Code)
+		}
+		return err
 	})
 }
 
@@ -211,6 +217,6 @@ func (p *program) enrolment(link string) (*daemon.Enrolment, error) {
 		return nil, err
 	}
 	return &daemon.Enrolment{Link: link, Show: func(code string) {
-		_, _ = fmt.Fprintf(p.stderr, "demes: the code is %s. If your other device shows the same code, confirm it there (demes device confirm).\n", code)
+		_, _ = fmt.Fprintf(p.stderr, "demes: the code is %s. Confirm it on your other device: in the page, or with demes device confirm --code %s\n", code, code)
 	}}, nil
 }

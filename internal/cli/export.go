@@ -53,7 +53,7 @@ from standard input, one line each.`,
 	}
 	flags := command.Flags()
 	flags.StringVar(&account, "account", "", "the `FILE` to create for your account")
-	flags.StringVarP(&part.chat, "chat", "c", "", "the `CHAT`: its title, or the start of its id; not needed if you have only one")
+	flags.StringVarP(&part.chat, "chat", "c", "", "the `CHAT`: a part of its title, or the start of its id; not needed if you have only one")
 	flags.Uint64Var(&part.from, "from", 0, "begin with the message that has this `NUMBER`")
 	flags.Uint64Var(&part.to, "to", 0, "end with the message that has this `NUMBER`")
 	flags.UintSliceVar(&part.hide, "hide", nil, "black out the messages with these `NUMBERS`")

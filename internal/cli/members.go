@@ -48,7 +48,8 @@ func addCommand(p *program) *cobra.Command {
 		Use:   "add NAME...",
 		Short: "Add people you know to a chat",
 		Long: `Add people whom you share another chat with. They need no invite link, and join by
-themselves when they are online.`,
+themselves when they are online. The command does not wait for that: they read
+only what is written after they have joined, unless you add --history.`,
 		Args: func(cmd *cobra.Command, args []string) error {
 			if len(args) == 0 {
 				return needs("a name")(cmd, args)

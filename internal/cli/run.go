@@ -80,7 +80,7 @@ can read. Anyone who copies the whole data folder can then read your chats.`,
 func addRunFlags(command *cobra.Command, flags *runFlags) {
 	f := command.Flags()
 	f.SortFlags = false
-	f.StringVar(&flags.name, "name", "", "your `NAME`, as others see it (default: your name on this system)")
+	f.StringVar(&flags.name, "name", "", "your `NAME`, as others see it (default: that of --profile, or your name on this system)")
 	f.StringVar(&flags.join, "join", "", "join a chat: an invite `LINK`, HOST:PORT, or - to read it from standard input")
 	f.StringVar(&flags.link, "link", "", "become another device of your account, with the `LINK` of demes device add")
 	f.BoolVar(&flags.openLobby, "open-lobby", false, "create a lobby if there is none, and let in everyone in your local network")

@@ -35,7 +35,7 @@ Before each message are its chat, its number, its time and its author.`,
   demes search --has-file --before 2026-12-24`,
 		Args: cobra.ArbitraryArgs,
 	}
-	command.Flags().StringVarP(&wanted, "chat", "c", "", "search only this `CHAT`: its title, or the start of its id")
+	command.Flags().StringVarP(&wanted, "chat", "c", "", "search only this `CHAT`: a part of its title, or the start of its id")
 	command.Flags().StringVar(&from, "from", "", "only messages of the person with this `NAME`")
 	command.Flags().IntVarP(&most, "lines", "n", 50, "show at most this `NUMBER` of messages, up to 200")
 	command.Flags().BoolVar(&files, "has-file", false, "only messages with pictures or other files")

@@ -57,7 +57,7 @@ const rejoining demes.Phase = ""
 // listedChatCommand completes a command about any chat that demes chats lists.
 func (p *program) listedChatCommand(command *cobra.Command, run func(context.Context, *task) error) *cobra.Command {
 	var wanted string
-	command.Flags().StringVarP(&wanted, "chat", "c", "", "the `CHAT`: its title, or the start of its id; not needed if you have only one")
+	command.Flags().StringVarP(&wanted, "chat", "c", "", "the `CHAT`: a part of its title, or the start of its id; not needed if you have only one")
 	return p.nodeCommand(command, func(ctx context.Context, t *task) error {
 		list, err := t.chats(ctx)
 		if err != nil {
