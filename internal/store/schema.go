@@ -18,7 +18,7 @@ var schemaFiles embed.FS
 // formats is how many steps there are, and so the format this program writes. It is the
 // version of everything in a profile: the rows, the values of chats and of the profile, the
 // redo log and the files. Whoever changes one of them so that an older program would misread
-// it adds a step, if need be an empty one (docs/compatibility.md).
+// it adds a step, if need be an empty one (CONTRIBUTING.md).
 const formats = 2
 
 // rewrites are the parts of steps that SQL cannot do. Each runs after the step of its format.
