@@ -1,0 +1,109 @@
+// Package plaintext reads text as editors, shells and Windows save it, and returns clean
+// UTF-8: without a byte order mark, and with "\n" at the end of each line.
+//
+// It reads UTF-8, UTF-16 and UTF-32. The bytes of an older encoding do not say which one it
+// is, so these are refused with ErrEncoding. A caller that can tell a right reading from a
+// wrong one, as with a passphrase, may try those of Legacy.
+package plaintext
+
+import (
+	"bytes"
+	"errors"
+	"io"
+	"strings"
+	"unicode/utf8"
+
+	"golang.org/x/text/transform"
+)
+
+// ErrEncoding says that the bytes are not text in an encoding of Unicode.
+var ErrEncoding = errors.New("the text is not UTF-8 or UTF-16, but perhaps in an older encoding such as Windows-1252 (ANSI); save it as UTF-8")
+
+// ErrCutShort says that UTF-16 or UTF-32 text ends inside a character.
+var ErrCutShort = errors.New("the text is UTF-16 or UTF-32, but ends in the middle of a character; save it as UTF-8")
+
+const byteOrderMark = '\ufeff'
+
+// Decode returns the text in raw. It fails with ErrEncoding or ErrCutShort.
+func Decode(raw []byte) (string, error) {
+	var text strings.Builder
+	if _, err := io.Copy(&text, NewReader(bytes.NewReader(raw))); err != nil {
+		return "", err
+	}
+	return text.String(), nil
+}
+
+// NewReader returns a reader of the text in r. It never waits for more than the end of a
+// line, so r may be a terminal or a pipe that stays open. It returns the text before a
+// wrong byte, and then ErrEncoding or ErrCutShort.
+func NewReader(r io.Reader) io.Reader {
+	return &reader{raw: r}
+}
+
+type reader struct {
+	raw  io.Reader
+	text io.Reader // once the encoding is known
+}
+
+func (r *reader) Read(p []byte) (int, error) {
+	if r.text == nil {
+		head, err := readHead(r.raw)
+		rest := r.raw
+		if err != nil {
+			rest = ended{err}
+		}
+		r.text = transform.NewReader(detect(head).decode(io.MultiReader(bytes.NewReader(head), rest)), &cleaner{})
+	}
+	return r.text.Read(p)
+}
+
+// maxHead is how many bytes are looked at to tell the encoding.
+const maxHead = 4096
+
+// readHead reads until it has the end of a line.
+func readHead(r io.Reader) ([]byte, error) {
+	head := make([]byte, 0, maxHead)
+	for len(head) < maxHead {
+		n, err := r.Read(head[len(head):maxHead])
+		head = head[:len(head)+n]
+		if err != nil || bytes.ContainsAny(head[len(head)-n:], "\r\n") {
+			return head, err
+		}
+	}
+	return head, nil
+}
+
+// ended stands in for a reader that has ended: a terminal would wait for a second end.
+type ended struct{ err error }
+
+func (e ended) Read([]byte) (int, error) { return 0, e.err }
+
+// cleaner checks UTF-8, drops the byte order marks at its start and ends lines with "\n".
+type cleaner struct {
+	begun   bool
+	afterCR bool
+}
+
+func (c *cleaner) Reset() { *c = cleaner{} }
+
+func (c *cleaner) Transform(dst, src []byte, atEOF bool) (written, read int, err error) {
+	for read < len(src) {
+		r, size := utf8.DecodeRune(src[read:])
+		switch {
+		case !atEOF && !utf8.FullRune(src[read:]):
+			return written, read, transform.ErrShortSrc
+		case r == utf8.RuneError && size == 1:
+			return written, read, ErrEncoding
+		case written+size > len(dst):
+			return written, read, transform.ErrShortDst
+		case r == byteOrderMark && !c.begun, r == '\n' && c.afterCR:
+		case r == '\r':
+			written += copy(dst[written:], "\n")
+		default:
+			written += copy(dst[written:], src[read:read+size])
+		}
+		c.begun, c.afterCR = c.begun || r != byteOrderMark, r == '\r'
+		read += size
+	}
+	return written, read, nil
+}
