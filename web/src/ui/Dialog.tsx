@@ -3,6 +3,7 @@ import { Dialog as Base } from '@base-ui/react/dialog'
 import { type ReactNode, type RefObject, useRef } from 'react'
 import { t } from '../words/words'
 import { IconButton } from './Button'
+import { isFocusElsewhere } from './focus'
 
 interface DialogProps {
   open: boolean
@@ -16,12 +17,6 @@ interface DialogProps {
   /** The selector of what gets the focus when it closes. Otherwise it is what had it before. */
   last?: string
   children: ReactNode
-}
-
-/** Whether something else got the focus while the dialog was closing, such as the next dialog, or a message that the user jumped to. */
-function isFocusElsewhere(dialog: HTMLElement | null): boolean {
-  const now = document.activeElement
-  return now !== null && now !== document.body && dialog?.contains(now) !== true
 }
 
 export function Dialog({ open, onClose, title, description, shape = 'card', first, last, children }: DialogProps) {

@@ -1,5 +1,6 @@
 import { Menu as Base } from '@base-ui/react/menu'
-import { type ReactElement, type ReactNode, useState } from 'react'
+import { type ReactElement, type ReactNode, useRef, useState } from 'react'
+import { isFocusElsewhere } from './focus'
 import { Icon, type IconName } from './Icon'
 
 interface MenuProps {
@@ -90,12 +91,13 @@ interface BesideProps {
 
 /** A menu without a button of its own. It opens next to any element. */
 export function AnchoredMenu({ open, anchor, back, onClose, children }: BesideProps) {
+  const popup = useRef<HTMLDivElement>(null)
   return (
     <Base.Root open={open} onOpenChange={(next) => !next && onClose()}>
       <Base.Portal container={landmarkOf(back)}>
         <Base.Positioner anchor={anchor} side="bottom" align="start" sideOffset={4} collisionPadding={8} className="positioner">
-          <Base.Popup className="menu" finalFocus={() => {
-            back?.focus({ preventScroll: true })
+          <Base.Popup ref={popup} className="menu" finalFocus={() => {
+            if (!isFocusElsewhere(popup.current)) back?.focus({ preventScroll: true })
             return false
           }}>{children}</Base.Popup>
         </Base.Positioner>

@@ -1,5 +1,6 @@
 import { Popover as Base } from '@base-ui/react/popover'
-import { type ReactElement, type ReactNode, type RefObject, useState } from 'react'
+import { type ReactElement, type ReactNode, type RefObject, useRef, useState } from 'react'
+import { isFocusElsewhere } from './focus'
 import { landmarkOf } from './Menu'
 
 interface PopoverProps {
@@ -40,11 +41,13 @@ interface BesideProps {
 
 /** A card without a button of its own. It opens next to any element. */
 export function AnchoredPopover({ open, anchor, back, title, onClose, children }: BesideProps) {
+  const popup = useRef<HTMLDivElement>(null)
+  const focusAfter = () => !isFocusElsewhere(popup.current) && (back?.current ?? anchor ?? true)
   return (
     <Base.Root open={open} onOpenChange={(next) => !next && onClose()}>
       <Base.Portal container={landmarkOf(anchor)}>
         <Base.Positioner anchor={anchor} side="top" align="center" sideOffset={6} collisionPadding={12} className="positioner">
-          <Base.Popup className="popover" finalFocus={() => back?.current ?? anchor ?? true}>
+          <Base.Popup ref={popup} className="popover" finalFocus={focusAfter}>
             <Base.Title className="popover-title">{title}</Base.Title>
             {children}
           </Base.Popup>
