@@ -1,20 +1,98 @@
-// The browser that the tests and the pictures use: Debian's Chromium, with nothing going on in the background.
+// The browsers that the tests and the pictures use: Debian's Chromium and Firefox, with nothing going on in the background.
 import { existsSync } from 'node:fs'
-import { chromium } from 'playwright-core'
+import { chromium, firefox } from 'playwright-core'
 
-const executablePath = process.env.CHROMIUM ?? '/usr/bin/chromium'
+const CHROMIUM = process.env.CHROMIUM ?? '/usr/bin/chromium'
+const FIREFOX = process.env.FIREFOX ?? '/usr/bin/firefox-esr'
 
-export const browserIsMissing = () => !existsSync(executablePath)
-
+/** Starts Chromium, with more arguments. */
 export function launch(...more) {
   return chromium.launch({
-    executablePath,
+    executablePath: CHROMIUM,
     headless: true,
     args: [
       '--no-sandbox', '--disable-gpu', '--disable-quic', '--no-first-run', '--disable-background-networking',
-      '--disable-component-update', '--disable-sync', ...more,
+      '--disable-component-update', '--disable-sync', '--use-fake-device-for-media-stream', '--use-fake-ui-for-media-stream', ...more,
     ],
   })
+}
+
+/** Firefox asks no server of its own accord. Playwright turns off updates, telemetry and the lists of bad sites. */
+const QUIET = {
+  'app.normandy.enabled': false,
+  'browser.region.network.url': '',
+  'browser.region.update.enabled': false,
+  'browser.topsites.contile.enabled': false,
+  'dom.push.connection.enabled': false,
+  'extensions.blocklist.enabled': false,
+  'extensions.systemAddon.update.enabled': false,
+  'media.gmp-manager.url': 'data:,',
+  'messaging-system.rsexperimentloader.enabled': false,
+  'network.captive-portal-service.enabled': false,
+  'network.trr.mode': 5,
+  'services.settings.server': 'data:,#remote-settings-dummy/v1', // needs MOZ_REMOTE_SETTINGS_DEVTOOLS
+}
+
+/** Playwright changes these, and what a page may do depends on them. They get the values that people have. */
+const AS_INSTALLED = {
+  'remote.prefs.recommended': false,
+  'dom.disable_open_during_load': true,
+  'network.http.speculative-parallel-limit': 20,
+  'security.fileuri.strict_origin_policy': true,
+}
+
+const MICROPHONE = { 'media.navigator.streams.fake': true, 'media.navigator.permission.disabled': true }
+
+/**
+ * Playwright sets the colour scheme of every context with a command that Firefox 153 lacks, and has no option against that. So the
+ * command may fail, and pages in such a Firefox are light.
+ */
+function withoutColourScheme(browser) {
+  // oxlint-disable-next-line no-underscore-dangle
+  const session = browser._connection.toImpl(browser)._browserSession
+  const send = session.send.bind(session)
+  session.send = (command, about) => (command === 'emulation.setMediaFeaturesOverride' ? send(command, about).catch(() => ({})) : send(command, about))
+  return browser
+}
+
+/** Runs in every frame. Playwright fills a field by setting its value, which React takes for its own doing; this types the text. */
+function typeAsPeopleDo() {
+  const type = (text) => {
+    if (document.activeElement instanceof HTMLIFrameElement) return document.activeElement // Playwright goes on in there
+    document.execCommand('insertText', false, text)
+    return undefined
+  }
+  Object.defineProperty(window, '__pw_bidiInsertText', { get: () => type, set: () => undefined })
+}
+
+function withTyping(browser) {
+  const newContext = browser.newContext.bind(browser)
+  browser.newContext = async (options) => {
+    const context = await newContext(options)
+    await context.addInitScript(typeAsPeopleDo)
+    return context
+  }
+  return browser
+}
+
+/** Starts Firefox through WebDriver BiDi, with more preferences and variables of the environment. */
+export function launchFirefox(preferences = {}, env = {}) {
+  return firefox.launch({
+    channel: 'moz-firefox',
+    executablePath: FIREFOX,
+    headless: true,
+    env: { ...process.env, MOZ_REMOTE_SETTINGS_DEVTOOLS: '1', ...env },
+    firefoxUserPrefs: { ...QUIET, ...AS_INSTALLED, ...MICROPHONE, ...preferences },
+  }).then(withoutColourScheme).then(withTyping)
+}
+
+const missing = (path, name) => (existsSync(path) ? undefined : `there is no ${name} (set ${name.toUpperCase()})`)
+
+/** The browsers by name. `missing` says why one cannot be started. `resisting` is Firefox with its fingerprint protection. */
+export const BROWSERS = {
+  chromium: { start: () => launch(), missing: missing(CHROMIUM, 'Chromium') },
+  firefox: { start: () => launchFirefox(), missing: missing(FIREFOX, 'Firefox') },
+  resisting: { start: () => launchFirefox({ 'privacy.resistFingerprinting': true }), missing: missing(FIREFOX, 'Firefox') },
 }
 
 /** Collects what must never happen in a page: errors, and violations of its Content-Security-Policy. */
@@ -23,7 +101,7 @@ export function watch(page, name, problems) {
   page.on('console', (message) => {
     if (message.type() !== 'error') return
     // A request that found the node gone is told to the user by the page; the browser logs it as well.
-    if (/Failed to load resource|WebSocket connection|ERR_/.test(message.text())) return
+    if (/Failed to load resource|WebSocket connection|ERR_|can’t establish a connection|was interrupted while the page/.test(message.text())) return
     problems.push(`${name}: ${message.text()}`)
   })
 }

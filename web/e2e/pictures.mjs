@@ -25,7 +25,8 @@ function paste(page, photos) {
       if (!(await photo.text()).includes(place)) throw new Error('the photo has no place')
       clipboardData.items.add(photo)
     }
-    field.dispatchEvent(new ClipboardEvent('paste', { clipboardData, bubbles: true, cancelable: true }))
+    const pasted = new ClipboardEvent('paste', { bubbles: true, cancelable: true })
+    field.dispatchEvent(Object.defineProperty(pasted, 'clipboardData', { value: clipboardData })) // Firefox's constructor takes no files
   }, { photos, place: PLACE })
 }
 

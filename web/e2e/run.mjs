@@ -1,10 +1,10 @@
-// `DEMES_BIN=./demes npm run e2e` drives three real nodes.
-// Then real nodes have their messages and chats changed, one of two goes on alone, and a hostile member and hostile pages try them.
-// Without a program or a browser it says so and ends well. `npm run e2e -- --only hostile` (or workflow, invitation, staysOpen, everyday, together, amends, apps, pictures, goOn, lostLaptop, consent) runs
-// one of them.
+// `DEMES_BIN=./demes npm run e2e` drives real nodes through their pages, in Chromium and Firefox. A missing program or browser is
+// a skip that says so. `npm run e2e -- --only pictures` runs one test, and `--in firefox` one browser of browser.mjs. With both, any
+// test runs in any browser.
+import { parseArgs } from 'node:util'
 import { amends } from './amends.mjs'
 import { apps } from './apps.mjs'
-import { browserIsMissing, launch, watch } from './browser.mjs'
+import { BROWSERS, watch } from './browser.mjs'
 import { consent } from './consent.mjs'
 import { everyday } from './everyday.mjs'
 import { goOn } from './goOn.mjs'
@@ -18,35 +18,41 @@ import { invitation, workflow } from './workflow.mjs'
 
 /** The longest ones first. */
 const TESTS = [everyday, hostile, apps, goOn, amends, together, workflow, invitation, pictures, staysOpen, consent, lostLaptop]
+/** Which tests run in which browser. */
+const PLAN = {
+  chromium: TESTS,
+  firefox: [workflow],
+  resisting: [],
+}
 /** So many run side by side. They mostly wait for each other's nodes, so two processors are enough. */
 const LANES = 3
 /** Ends a test that waits for something that has no limit of its own, such as a pressed key. */
 const LONGEST_MS = 300_000
 
-const only = process.argv.includes('--only') ? process.argv.at(-1) : undefined
+const { values: asked } = parseArgs({ options: { only: { type: 'string' }, in: { type: 'string' } } })
 const binary = process.env.DEMES_BIN
 
 const begin = Date.now()
 const step = (words) => console.log(`${String(Date.now() - begin).padStart(6)} ms  ${words}`)
 
-/** Runs one test on nodes and a browser of its own; true if it passed. */
-async function passes(test) {
+/** Runs one test on nodes and a browser of its own; true if it passed. The test gets the browser's name as `kind`. */
+async function passes({ test, kind, name: run }) {
   const problems = []
   const nodes = await realNodes(binary, test)
-  const browser = await launch()
+  const browser = await BROWSERS[kind].start()
   let limit
   try {
     await Promise.race([
-      test({ browser, nodes, step, watch: (page, name, into = problems) => watch(page, name, into) }),
-      new Promise((_, fail) => { limit = setTimeout(() => fail(new Error(`${test.name} still runs after ${LONGEST_MS / 1000} seconds`)), LONGEST_MS) }),
+      test({ browser, kind, nodes, step, watch: (page, name, into = problems) => watch(page, name, into) }),
+      new Promise((_, fail) => { limit = setTimeout(() => fail(new Error(`${run} still runs after ${LONGEST_MS / 1000} seconds`)), LONGEST_MS) }),
     ])
     if (problems.length > 0) throw new Error(`the pages reported:\n${problems.join('\n')}`)
     return true
   } catch (error) {
-    console.error(error)
+    console.error(`${run} failed:`, error)
     const pages = browser.contexts().flatMap((context) => context.pages())
     const folder = process.env.SHOTS ?? '/tmp'
-    await Promise.allSettled(pages.map((page, at) => page.screenshot({ path: `${folder}/e2e-failed-${test.name}-${at}.png` })))
+    await Promise.allSettled(pages.map((page, at) => page.screenshot({ path: `${folder}/e2e-failed-${run}-${at}.png` })))
     console.error(`pictures of the pages: ${folder}/e2e-failed-*.png`)
     return false
   } finally {
@@ -56,17 +62,25 @@ async function passes(test) {
   }
 }
 
-if (browserIsMissing()) {
-  console.log('e2e: skipped, there is no Chromium (set CHROMIUM)')
-} else if (!binary) {
+/** The tests that were asked for, each with its browser and its name in the log. */
+function chosen() {
+  const kinds = Object.keys(PLAN).filter((kind) => (asked.in ?? kind) === kind)
+  return kinds.flatMap((kind) => (asked.only && asked.in ? TESTS : PLAN[kind])
+    .filter((test) => (asked.only ?? test.name) === test.name)
+    .map((test) => ({ test, kind, name: kind === 'chromium' ? test.name : `${test.name}_${kind}` })))
+}
+
+const runs = chosen()
+if (runs.length === 0) throw new Error(`there is no such test or browser: ${JSON.stringify(asked)}`)
+if (!binary) {
   console.log('e2e: skipped, DEMES_BIN does not name the program')
 } else {
-  const tests = TESTS.filter((test) => only === undefined || test.name === only)
-  const begun = tests.values() // each lane takes the next one
+  for (const why of new Set(runs.map(({ kind }) => BROWSERS[kind].missing))) if (why) console.log(`e2e: skipped, ${why}`)
+  const begun = runs.filter(({ kind }) => !BROWSERS[kind].missing).values() // each lane takes the next one
   await Promise.all(Array.from({ length: LANES }, async () => {
-    for (const test of begun) {
+    for (const run of begun) {
       // oxlint-disable-next-line no-await-in-loop
-      if (await passes(test)) step(`${test.name} passed`)
+      if (await passes(run)) step(`${run.name} passed`)
       else process.exitCode = 1
     }
   }))
