@@ -25,17 +25,24 @@ const (
 	headerWithin = 5 * time.Second
 	idleWithin   = 2 * time.Minute
 	maxHeader    = 32 << 10
+
+	// canShadow says that the system gives out a port of one address while another program
+	// listens on all, and then passes that program over. macOS, the BSDs and Windows do.
+	canShadow = runtime.GOOS != "linux"
+	// answerWithin is ample for a connection within this machine. Windows may take seconds to
+	// refuse one.
+	answerWithin = 250 * time.Millisecond
 )
 
 // AnyPort as a port means: the default one, or else the next that is free.
 const AnyPort = -1
 
 // Listen opens a port on both loopbacks. A machine without IPv6 is fine; a
-// port that someone else holds on either of them is taken, since "localhost"
-// may lead to both.
+// port that someone else holds on either of them, or on all addresses, is
+// taken, since "localhost" may lead to both.
 func Listen(port int) (listeners []net.Listener, bound int, err error) {
 	if port != AnyPort {
-		listeners, err = listenBoth(port)
+		listeners, err = listenAlone(port, canShadow)
 		switch {
 		case isTaken(err):
 			return nil, 0, portTaken(fmt.Sprintf("Port %d is taken", port), err)
@@ -48,7 +55,7 @@ func Listen(port int) (listeners []net.Listener, bound int, err error) {
 		return listeners, portOf(listeners), err
 	}
 	for port := DefaultPort; port < DefaultPort+portsTried; port++ {
-		listeners, err = listenBoth(port)
+		listeners, err = listenAlone(port, canShadow)
 		if err == nil {
 			return listeners, port, nil
 		}
@@ -73,6 +80,28 @@ func portOf(listeners []net.Listener) int {
 		return 0
 	}
 	return listeners[0].Addr().(*net.TCPAddr).Port
+}
+
+// HasIPv6 reports whether the listeners of Listen include ::1.
+func HasIPv6(listeners []net.Listener) bool { return len(listeners) > 1 }
+
+var errAnswers = fmt.Errorf("open the local port: another program answers there: %w", syscall.EADDRINUSE)
+
+// listenAlone opens a port. With ask, it first makes sure that nobody answers there.
+func listenAlone(port int, ask bool) ([]net.Listener, error) {
+	if ask && port != 0 && (answers("127.0.0.1", port) || answers("::1", port)) {
+		return nil, errAnswers
+	}
+	return listenBoth(port)
+}
+
+func answers(address string, port int) bool {
+	conn, err := net.DialTimeout("tcp", net.JoinHostPort(address, strconv.Itoa(port)), answerWithin)
+	if err != nil {
+		return false
+	}
+	_ = conn.Close()
+	return true
 }
 
 func listenBoth(port int) ([]net.Listener, error) {

@@ -98,3 +98,34 @@ func TestClientsLetGoOfIdleConnectionsFirst(t *testing.T) {
 		t.Errorf("a client keeps an idle connection for %s, and the node closes it after %s", client.IdleWithin, first)
 	}
 }
+
+// Linux refuses such a port by itself. Other systems give it out, so the node asks first.
+func TestPortOfAProgramOnAllAddressesIsTaken(t *testing.T) {
+	for _, c := range []struct{ network, address string }{{"tcp4", "0.0.0.0:0"}, {"tcp6", "[::]:0"}, {"tcp", ":0"}, {"tcp6", "[::1]:0"}} {
+		if probe, err := net.Listen("tcp6", "[::1]:0"); err == nil {
+			_ = probe.Close()
+		} else if c.network == "tcp6" {
+			t.Logf("no %s on this machine", c.network)
+			continue
+		}
+		other, err := net.Listen(c.network, c.address)
+		if err != nil {
+			t.Fatal(err)
+		}
+		port := portOf([]net.Listener{other})
+		if _, _, err := Listen(port); !isTaken(err) {
+			t.Errorf("beside a program at %s %s: got %v, want a port that is taken", c.network, c.address, err)
+		}
+		if _, err := listenAlone(port, true); !errors.Is(err, errAnswers) {
+			t.Errorf("a program at %s %s is not found by asking: %v", c.network, c.address, err)
+		}
+		_ = other.Close()
+		listeners, err := listenAlone(port, true)
+		if err != nil {
+			t.Errorf("the port is free again: got %v", err)
+		}
+		for _, listener := range listeners {
+			_ = listener.Close()
+		}
+	}
+}

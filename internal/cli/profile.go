@@ -76,7 +76,8 @@ func (p *profile) runningNode(ctx context.Context) *client.Client {
 	}
 	ctx, cancel := context.WithTimeout(ctx, upWithin)
 	defer cancel()
-	if node.Call(ctx, "GET", "/lock", nil, nil) != nil { // a locked node answers this too
+	// A locked node answers this too. After a crash, another program may have the port.
+	if lock, err := client.Get[struct{ Locked *bool }](ctx, node, "/lock"); err != nil || lock.Locked == nil {
 		return nil
 	}
 	return node
