@@ -63,6 +63,12 @@ export class Connection {
   async #lost(): Promise<void> {
     if (this.#ended) return
     this.#store.dispatch({ type: 'connection', to: 'lost', at: Date.now() })
+    await this.#ask(() => this.#later(() => this.#connect()))
+  }
+
+  /** Asks until the node answers. Sockets would not do: Firefox holds one back for up to a minute after others have failed. */
+  async #ask(answered: () => void): Promise<void> {
+    this.#retryTimer = undefined
     const problem = await this.#api.node().then(() => null, problemOf)
     if (this.#ended) return
     if (problem?.status === 423) this.#listener.passphrase()
@@ -70,7 +76,12 @@ export class Connection {
       this.close()
       return this.#listener.locked(problem)
     }
-    this.#retryTimer = setTimeout(() => this.#connect(), this.#retryMs)
+    if (problem === null) answered()
+    else this.#later(() => void this.#ask(() => this.#connect()))
+  }
+
+  #later(retry: () => void): void {
+    this.#retryTimer = setTimeout(retry, this.#retryMs)
     this.#retryMs = Math.min(this.#retryMs * 2, RETRY_LAST_MS)
   }
 }
