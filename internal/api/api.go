@@ -47,6 +47,7 @@ type Config struct {
 	Lock     Lock       // nil: the profile cannot be locked
 	UI       fs.FS      // the built user interface; nil: none
 	Port     int        // the port that Host headers must name
+	IPv6     bool       // the node listens on ::1 too
 	Origin   string     // where a proxy shows the page too, such as https://chat.example.org; empty: nowhere
 	Token    string
 	Browsers Kept   // where browsers stay signed in; nil: until the end
@@ -62,7 +63,8 @@ type Server struct {
 	guard guard
 	codes codes
 
-	browsers *browsers
+	browsers  *browsers
+	entrances *entrances
 
 	calls *http.ServeMux // everything but the user interface
 	ui    *ui
@@ -89,7 +91,8 @@ func New(cfg Config) *Server {
 		cfg:   cfg,
 		guard: newGuard(cfg.Port, cfg.Token, cfg.Origin),
 
-		browsers: newBrowsers(cfg),
+		browsers:  newBrowsers(cfg),
+		entrances: newEntrances(cfg),
 
 		calls: http.NewServeMux(),
 		ui:    newUI(cfg.UI),
@@ -157,6 +160,10 @@ func (s *Server) handlePlain() {
 func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	defer s.recover(w, r)
 	secure(w.Header())
+	if hostName(r) == s.entrances.unused {
+		s.entrances.serveUnused(w, r)
+		return
+	}
 	if strings.HasPrefix(r.URL.Path, runPath) && s.guard.isHere(r) {
 		s.serveApp(w, r)
 		return
@@ -165,11 +172,10 @@ func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		writeProblem(w, problem)
 		return
 	}
+	if s.entrances.serve(w, r) {
+		return
+	}
 	if !isCall(r.URL.Path) {
-		if address := s.guard.oneName(r); address != "" {
-			http.Redirect(w, r, address, http.StatusTemporaryRedirect) // the browser keeps the fragment
-			return
-		}
 		s.ui.ServeHTTP(w, r)
 		return
 	}

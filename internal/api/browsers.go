@@ -248,7 +248,7 @@ func (s *Server) registerBrowsers() {
 	registerWithoutNode(s, call("forget-browser", http.MethodDelete, "/browsers/{id}", http.StatusAccepted, "Sign a browser out"), s.forgetBrowser)
 	registerWithoutNode(s, call("make-code", http.MethodPost, "/session/codes", http.StatusCreated, "A code that signs one browser in within 60 seconds"),
 		func(context.Context, *empty) (*answer[codeOutput], error) {
-			return answered(codeOutput{s.NewCode(), s.cfg.Origin}, nil)
+			return answered(codeOutput(s.NewSignIn()), nil)
 		})
 }
 
@@ -256,10 +256,7 @@ type browsersOutput struct {
 	Browsers []Browser `json:"browsers"`
 }
 
-type codeOutput struct {
-	Code   string `json:"code" doc:"Use it in http://localhost:PORT/#code=CODE."`
-	Origin string `json:"origin,omitempty" doc:"Where a proxy shows the page too, such as https://chat.example.org."`
-}
+type codeOutput SignIn
 
 type rememberInput struct {
 	Agent string `header:"User-Agent"`

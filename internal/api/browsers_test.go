@@ -172,21 +172,6 @@ func TestQuestionIsOfThisStartAndPort(t *testing.T) {
 	}
 }
 
-func TestPageHasOneName(t *testing.T) {
-	s := New(Config{Node: nodetest.ForTest(t).Add("Ann").Node, Port: 3000, Token: NewToken()})
-	for host, want := range map[string]string{"127.0.0.1:3000": "http://localhost:3000/", "[::1]:3000": "http://localhost:3000/", "localhost:3000": ""} {
-		r := httptest.NewRequest("GET", "/", nil)
-		r.Host = host
-		r.Header.Set("Sec-Fetch-Mode", "navigate")
-		r.Header.Set("Sec-Fetch-Dest", "document")
-		w := httptest.NewRecorder()
-		s.ServeHTTP(w, r)
-		if got := w.Header().Get("Location"); got != want {
-			t.Errorf("%s leads to %q, want %q", host, got, want)
-		}
-	}
-}
-
 func TestQuestionsAndBrowsersExpire(t *testing.T) {
 	now := time.Unix(1_800_000_000, 0)
 	s := New(Config{Node: nodetest.ForTest(t).Add("Ann").Node, Port: 3000, Token: NewToken(), Now: func() time.Time { return now }})

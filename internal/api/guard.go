@@ -5,7 +5,6 @@ import (
 	"crypto/sha256"
 	"crypto/subtle"
 	"encoding/base64"
-	"net"
 	"net/http"
 	"strconv"
 	"strings"
@@ -79,17 +78,6 @@ func (g *guard) place(r *http.Request) *Problem {
 
 // isHere reports whether a request names this node as its host.
 func (g *guard) isHere(r *http.Request) bool { return g.pages[strings.ToLower(r.Host)] != "" }
-
-// oneName is where a browser that opens the page by an IP address is sent: it stays
-// signed in under one name only, and that is the one that people type. Empty: it may
-// stay.
-func (g *guard) oneName(r *http.Request) string {
-	host, port, err := net.SplitHostPort(r.Host)
-	if err != nil || g.isFront(r) || strings.EqualFold(host, "localhost") || r.Header.Get("Sec-Fetch-Mode") != "navigate" || r.Header.Get("Sec-Fetch-Dest") != "document" {
-		return ""
-	}
-	return "http://" + net.JoinHostPort("localhost", port) + "/"
-}
 
 // isFront reports whether a request came through the proxy, and so from anywhere.
 func (g *guard) isFront(r *http.Request) bool {

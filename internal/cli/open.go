@@ -50,18 +50,18 @@ behind your proxy.`,
 // openPage opens the page of a running node. Where it cannot, or with show, it prints the
 // address.
 func (p *program) openPage(ctx context.Context, node *client.Client, link string, show bool) error {
-	made, err := client.Post[struct{ Code, Origin string }](ctx, node, "/session/codes", nil)
+	made, err := client.Post[api.SignIn](ctx, node, "/session/codes", nil)
 	if err != nil {
 		return err
 	}
-	address := pageAddress(localPage(node.Port), made.Code, link)
+	made.Entrance = cmp.Or(made.Entrance, localPage(node.Port)) // the last release has none
 	if ok, _ := desktop.CanBrowse(p.env); show || !ok {
-		p.printf("%s\n", pageAddress(cmp.Or(made.Origin, localPage(node.Port)), made.Code, link))
+		p.printf("%s\n", pageAddress(cmp.Or(made.Origin, made.Entrance), made.Code, link))
 		return nil
 	}
 	dir, err := p.folder()
 	if err == nil {
-		err = p.browseTo(dir, address)
+		err = p.browseTo(dir, made, link)
 	}
 	if err != nil {
 		return fmt.Errorf("open the browser: %w; open the address yourself: demes open --print", err)
@@ -83,9 +83,12 @@ func pageAddress(origin, code, link string) string {
 // localPage is the origin of the page on this machine.
 func localPage(port int) string { return fmt.Sprintf("http://localhost:%d", port) }
 
-// browseTo opens an address that contains a secret.
-func (p *program) browseTo(dir, address string) error {
-	file, err := desktop.WriteRedirect(dir, address, p.env)
+// browseTo opens the page, and signs the browser in.
+func (p *program) browseTo(dir string, with api.SignIn, link string) error {
+	file, err := desktop.WriteRedirect(dir, desktop.Redirect{
+		Address: pageAddress(with.Entrance, with.Code, link),
+		Named:   pageAddress(cmp.Or(with.Unused, with.Entrance), with.Code, link),
+	}, p.env)
 	if err != nil {
 		return err
 	}

@@ -232,7 +232,7 @@ func (p *program) openFirst(cfg daemon.Config, page daemon.Page, invite string) 
 		cfg.Log.Info("the browser was not opened: "+why, "page", page.URL(), "from your own computer", fmt.Sprintf("ssh -L %d:127.0.0.1:%d THIS-MACHINE", page.Port, page.Port))
 		return
 	}
-	if err := p.browseTo(cfg.Dir, pageAddress(localPage(page.Port), page.NewCode(), invite)); err != nil {
+	if err := p.browseTo(cfg.Dir, page.NewSignIn(), invite); err != nil {
 		cfg.Log.Info("the browser could not be opened; get an address for it with: demes open --print", "error", err)
 		return
 	}

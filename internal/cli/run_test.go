@@ -151,7 +151,7 @@ func TestDemesOpensThePageOfTheNodeThatRuns(t *testing.T) {
 		}
 		page, fragment, _ := strings.Cut(address, "#")
 		given, err := url.ParseQuery(fragment)
-		if page != "http://localhost:"+port+"/" || err != nil || given.Get("join") != c.join {
+		if page != "http://[::1]:"+port+"/" && page != "http://127.0.0.1:"+port+"/" || err != nil || given.Get("join") != c.join {
 			t.Errorf("%v opens %q", c.args, address)
 		}
 		res, err := http.Post(page+"api/v1/session", "application/json", strings.NewReader(`{"code":"`+given.Get("code")+`"}`))

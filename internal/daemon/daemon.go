@@ -65,9 +65,9 @@ type Config struct {
 
 // Page is where a running node serves its page and its API.
 type Page struct {
-	Port    int
-	Token   string
-	NewCode func() string // makes a code that signs one browser in
+	Port      int
+	Token     string
+	NewSignIn func() api.SignIn // makes a code that signs one browser in
 }
 
 // URL is the address of the page on this machine.
@@ -130,7 +130,7 @@ func (s service) serve(ctx context.Context) error {
 	log := s.cfg.Log
 	server := api.New(api.Config{
 		Lock: s.locker, UI: web.Dist(), Port: s.port, Token: s.token, Faults: s.cfg.Faults, Origin: s.cfg.Origin, Shutdown: leave, Log: log,
-		Browsers: keptFile(filepath.Join(s.cfg.Dir, browsersFile)),
+		Browsers: keptFile(filepath.Join(s.cfg.Dir, browsersFile)), IPv6: api.HasIPv6(s.listeners),
 	})
 	join := s.cfg.Join
 	s.locker.onClose = server.Shut
@@ -149,7 +149,7 @@ func (s service) serve(ctx context.Context) error {
 	}
 	ended := make(chan error, 1)
 	go func() { ended <- server.Serve(ctx, s.listeners, callsWithin) }()
-	s.cfg.Ready(Page{Port: s.port, Token: s.token, NewCode: server.NewCode})
+	s.cfg.Ready(Page{Port: s.port, Token: s.token, NewSignIn: server.NewSignIn})
 	return <-ended
 }
 

@@ -53,20 +53,32 @@ func OpenBrowser(file string) error {
 // redirectFile is the page that sends the browser to the node.
 const redirectFile = "open.html"
 
+// Redirect says where a browser goes.
+type Redirect struct {
+	Address string
+	// Named is for the browsers that know every name below localhost as this machine. Safari
+	// would ask the network for it.
+	Named string
+}
+
 // redirect is what the browser opens first.
 var redirect = template.Must(template.New("open").Parse(`<!doctype html>
 <meta charset="utf-8">
-<meta http-equiv="refresh" content="0;url={{.}}">
 <title>DeMes</title>
-<a href="{{.}}">Open DeMes</a>
+<noscript><meta http-equiv="refresh" content="0;url={{.Address}}"></noscript>
+<a href="{{.Address}}" data-named="{{.Named}}">Open DeMes</a>
+<script>
+const [link] = document.links
+location.replace(/ (Firefox|\w*Chrome)\//.test(navigator.userAgent) ? link.dataset.named : link.href)
+</script>
 `))
 
 // WriteRedirect writes a page for OpenBrowser that leads to an address, and that only this
 // user can read. The address may contain a secret, and other users of the machine can see
 // command lines. Dir is the data folder.
-func WriteRedirect(dir, address string, env func(string) string) (file string, err error) {
+func WriteRedirect(dir string, to Redirect, env func(string) string) (file string, err error) {
 	var page bytes.Buffer
-	if err := redirect.Execute(&page, template.URL(address)); err != nil { // #nosec G203 -- the address is our own
+	if err := redirect.Execute(&page, to); err != nil {
 		return "", err
 	}
 	file = redirectPath(dir, env("HOME"))

@@ -1,5 +1,5 @@
 // Starts nodes for the tests: processes of the program, or the nodes of the development mode.
-import { spawn } from 'node:child_process'
+import { execFileSync, spawn } from 'node:child_process'
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { createServer } from 'node:net'
 import { tmpdir } from 'node:os'
@@ -65,6 +65,9 @@ export async function realNodes(binary, { guests = ['bob', 'carol'], lobby = tru
     }),
     restart: async (name, ...flags) => { await start(name, ports.get(name), ...flags); return urls[name] },
     add: async (name, ...flags) => { await start(name, await freePort(), ...flags); return urls[name] },
+    /** Runs a command for a node, and returns what it prints. */
+    command: (name, args, env) => execFileSync(binary, [...args, '--data', join(folder, name)], { env: { ...process.env, ...env }, encoding: 'utf8' }),
+    folder,
     address: (name) => `localhost:${ports.get(name)}`,
     close: () => {
       for (const child of children.values()) child.kill('SIGKILL')

@@ -1306,10 +1306,14 @@ export interface components {
             option: string | number;
         };
         CodeOutput: {
-            /** @description Use it in http://localhost:PORT/#code=CODE. */
+            /** @description Use it in ORIGIN/#code=CODE, with one of the origins here or with http://localhost:PORT. */
             code: string;
+            /** @description An origin such as http://[::1]:3000. It removes other programs' service workers from localhost, and then opens the page there. */
+            entrance?: string;
             /** @description Where a proxy shows the page too, such as https://chat.example.org. */
             origin?: string;
+            /** @description The same under a new name below localhost, which no program has used. Firefox and Chromium can open it. It serves no API. */
+            unused_entrance?: string;
         };
         Contact: {
             addresses: string[];

@@ -5,6 +5,7 @@ import { SessionContext } from './shell/context'
 import { applyTheme } from './shell/theme'
 import { storedLanguage, storedTheme } from './state/storage'
 import { Session } from './state/session'
+import { isUnderWorker, leaveWorker } from './state/signIn'
 import { Store } from './state/store'
 import { preferredLanguage, setLanguage } from './words/words'
 import './styles/index.css'
@@ -15,7 +16,7 @@ if (fragment !== '') history.replaceState(null, '', location.pathname)
 applyTheme(storedTheme.get())
 setLanguage(storedLanguage.get() ?? preferredLanguage(navigator.languages))
 const session = new Session(new Store())
-void session.open(fragment)
+void (isUnderWorker() ? leaveWorker(fragment) : session.open(fragment))
 
 // Pasting the node's new address into this tab only changes the fragment, so the page is not loaded again.
 addEventListener('hashchange', () => {

@@ -46,6 +46,17 @@ export async function signIn(): Promise<string | null> {
   }
 }
 
+/** Reports whether a service worker gets this page's requests. The page has none, so it is another program's. */
+export const isUnderWorker = () => 'serviceWorker' in navigator && navigator.serviceWorker.controller !== null
+
+/** Removes the service workers, and loads the page again with the fragment that it was opened with. */
+export async function leaveWorker(fragment: string): Promise<void> {
+  const workers = await navigator.serviceWorker.getRegistrations()
+  await Promise.all(workers.map((worker) => worker.unregister()))
+  history.replaceState(null, '', location.pathname + fragment)
+  location.reload()
+}
+
 /** Signs this browser in for good, with a token from elsewhere. Returns the browser's own token. */
 export async function staySignedIn(token: string): Promise<string> {
   const again = await signIn()
