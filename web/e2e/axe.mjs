@@ -12,8 +12,9 @@ export async function axe(page, name) {
     await Promise.allSettled(ending.map((each) => each.finished))
   })
   await page.evaluate(source)
-  const found = await page.evaluate(() => window.axe.run(document, { resultTypes: ['violations'] }))
-  return found.violations.flatMap((violation) =>
+  // As text: the whole result is too deep for Firefox to pass on.
+  const found = await page.evaluate(async () => JSON.stringify((await window.axe.run(document, { resultTypes: ['violations'] })).violations))
+  return JSON.parse(found).flatMap((violation) =>
     violation.nodes.map((node) => `${name}: ${violation.id}: ${node.target.join(' ')}: ${node.failureSummary.replaceAll('\n', ' ')}`),
   )
 }

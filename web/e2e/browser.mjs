@@ -57,12 +57,14 @@ function withoutColourScheme(browser) {
 
 /** Runs in every frame. Playwright fills a field by setting its value, which React takes for its own doing; this types the text. */
 function typeAsPeopleDo() {
-  const type = (text) => {
-    if (document.activeElement instanceof HTMLIFrameElement) return document.activeElement // Playwright goes on in there
-    document.execCommand('insertText', false, text)
-    return undefined
-  }
-  Object.defineProperty(window, '__pw_bidiInsertText', { get: () => type, set: () => undefined })
+  Object.defineProperty(window, '__pw_bidiInsertText', {
+    get: () => (text) => {
+      if (document.activeElement instanceof HTMLIFrameElement) return document.activeElement // Playwright goes on in there
+      document.execCommand('insertText', false, text)
+      return undefined
+    },
+    set() {},
+  })
 }
 
 function withTyping(browser) {
@@ -95,13 +97,15 @@ export const BROWSERS = {
   resisting: { start: () => launchFirefox({ 'privacy.resistFingerprinting': true }), missing: missing(FIREFOX, 'Firefox') },
 }
 
+/** A request that found the node gone is told to the user by the page; browsers log it as well. */
+const NODE_IS_GONE = /Failed to load resource|WebSocket connection|ERR_|establish a connection to the server at ws:|was interrupted while the page/
+
+/** The hash of the style that Playwright adds for a screenshot in Firefox. The page's policy refuses it. */
+const SCREENSHOT_STYLE = 'sha256-YjaKGiklmzC6wjXA513HAMmzus8VE61XCOT+SmwNZWA='
+
 /** Collects what must never happen in a page: errors, and violations of its Content-Security-Policy. */
 export function watch(page, name, problems) {
-  page.on('pageerror', (error) => problems.push(`${name}: ${error.message}`))
-  page.on('console', (message) => {
-    if (message.type() !== 'error') return
-    // A request that found the node gone is told to the user by the page; the browser logs it as well.
-    if (/Failed to load resource|WebSocket connection|ERR_|can’t establish a connection|was interrupted while the page/.test(message.text())) return
-    problems.push(`${name}: ${message.text()}`)
-  })
+  const note = (text) => NODE_IS_GONE.test(text) || text.includes(SCREENSHOT_STYLE) || problems.push(`${name}: ${text}`)
+  page.on('pageerror', (error) => note(error.message))
+  page.on('console', (message) => message.type() === 'error' && note(message.text()))
 }

@@ -8,8 +8,10 @@ import { BROWSERS, watch } from './browser.mjs'
 import { consent } from './consent.mjs'
 import { everyday } from './everyday.mjs'
 import { goOn } from './goOn.mjs'
+import { leftWorker } from './leftWorker.mjs'
 import { lostLaptop } from './lostLaptop.mjs'
 import { hostile } from './hostile.mjs'
+import { media } from './media.mjs'
 import { realNodes } from './nodes.mjs'
 import { pictures } from './pictures.mjs'
 import { staysOpen } from './staysOpen.mjs'
@@ -17,12 +19,12 @@ import { together } from './together.mjs'
 import { invitation, workflow } from './workflow.mjs'
 
 /** The longest ones first. */
-const TESTS = [everyday, hostile, apps, goOn, amends, together, workflow, invitation, pictures, staysOpen, consent, lostLaptop]
+const TESTS = [everyday, hostile, apps, goOn, amends, together, workflow, invitation, pictures, leftWorker, media, staysOpen, consent, lostLaptop]
 /** Which tests run in which browser. */
 const PLAN = {
   chromium: TESTS,
-  firefox: [workflow],
-  resisting: [],
+  firefox: [leftWorker, workflow, media, staysOpen],
+  resisting: [media],
 }
 /** So many run side by side. They mostly wait for each other's nodes, so two processors are enough. */
 const LANES = 3
@@ -70,13 +72,16 @@ function chosen() {
     .map((test) => ({ test, kind, name: kind === 'chromium' ? test.name : `${test.name}_${kind}` })))
 }
 
+/** Says which browser a test lacks: its own, or a second one. */
+const missing = ({ test, kind }) => BROWSERS[kind].missing ?? BROWSERS[test.also]?.missing
+
 const runs = chosen()
 if (runs.length === 0) throw new Error(`there is no such test or browser: ${JSON.stringify(asked)}`)
 if (!binary) {
   console.log('e2e: skipped, DEMES_BIN does not name the program')
 } else {
-  for (const why of new Set(runs.map(({ kind }) => BROWSERS[kind].missing))) if (why) console.log(`e2e: skipped, ${why}`)
-  const begun = runs.filter(({ kind }) => !BROWSERS[kind].missing).values() // each lane takes the next one
+  for (const why of new Set(runs.map(missing))) if (why) console.log(`e2e: skipped, ${why}`)
+  const begun = runs.filter((run) => !missing(run)).values() // each lane takes the next one
   await Promise.all(Array.from({ length: LANES }, async () => {
     for (const run of begun) {
       // oxlint-disable-next-line no-await-in-loop

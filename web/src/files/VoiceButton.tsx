@@ -7,6 +7,13 @@ import { attach } from './uploads'
 /** Whether the browser can record sound. */
 export const canRecord = () => typeof MediaRecorder !== 'undefined'
 
+/** Returns a recording as a file. The parts know its format: Firefox's recorder forgets it when it stops. */
+function voiceFile(parts: Blob[], recorderType: string): File {
+  const known = parts.find(({ type }) => type !== '')?.type ?? recorderType
+  const format = /^\w+\/(\w+)/u.exec(known)?.[1] ?? 'webm'
+  return new File(parts, `${t('Voice message')}.${format === 'mp4' ? 'm4a' : format}`, { type: `audio/${format}` })
+}
+
 /** Records a voice message, and attaches it: the user can still remove it. */
 export function VoiceButton({ chat, onAttached }: { chat: string; onAttached: () => void }) {
   const session = useSession()
@@ -25,8 +32,7 @@ export function VoiceButton({ chat, onAttached }: { chat: string; onAttached: ()
     next.addEventListener('dataavailable', ({ data }) => parts.push(data))
     next.addEventListener('stop', () => {
       for (const track of sound.getTracks()) track.stop()
-      const type = next.mimeType.split(';')[0] ?? ''
-      attach(chat, [new File(parts, `${t('Voice message')}.${type.split('/')[1] ?? 'webm'}`, { type })])
+      if (parts.some(({ size }) => size > 0)) attach(chat, [voiceFile(parts, next.mimeType)])
       recorder.current = null
       setRecording(false)
       onAttached()

@@ -118,23 +118,27 @@ it('says how large a file is', () => {
   expect([1, 1_499, 1_250_000, 2e9].map(sizeText)).toEqual(['1 KB', '1 KB', '1.3 MB', '2 GB'])
 })
 
-it('attaches what was recorded, and lets go of the microphone', async () => {
+it.each([
+  ['Chromium', 'audio/webm;codecs=opus', 'audio/webm;codecs=opus', 'Voice message.webm'],
+  ['Firefox', '', 'audio/ogg; codecs=opus', 'Voice message.ogg'],
+  ['Safari', 'audio/mp4', '', 'Voice message.m4a'],
+])('attaches what %s has recorded, and lets go of the microphone', async (browser, ofRecorder, ofPart, name) => {
   const release = vi.fn()
   class Recorder extends EventTarget {
-    mimeType = 'audio/webm;codecs=opus'
+    mimeType = ofRecorder
     start = () => undefined
     stop = () => {
-      this.dispatchEvent(Object.assign(new Event('dataavailable'), { data: new Blob(['sound']) }))
+      this.dispatchEvent(Object.assign(new Event('dataavailable'), { data: new Blob(['sound'], { type: ofPart }) }))
       this.dispatchEvent(new Event('stop'))
     }
   }
   vi.stubGlobal('MediaRecorder', Recorder)
   vi.stubGlobal('navigator', { mediaDevices: { getUserMedia: () => Promise.resolve({ getTracks: () => [{ stop: release }] }) } })
   const onAttached = vi.fn()
-  draw(<><VoiceButton chat="c3" onAttached={onAttached} /><Attachments chat="c3" /></>)
+  draw(<><VoiceButton chat={browser} onAttached={onAttached} /><Attachments chat={browser} /></>)
   fireEvent.click(screen.getByRole('button', { name: 'Record a voice message' }))
   fireEvent.click(await screen.findByRole('button', { name: 'Stop recording' }))
-  expect(screen.getByRole('listitem').textContent).toContain('Voice message.webm')
+  expect(screen.getByRole('listitem').textContent).toContain(name)
   expect(release).toHaveBeenCalledOnce()
   expect(onAttached).toHaveBeenCalledOnce()
   vi.unstubAllGlobals()

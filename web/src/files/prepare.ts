@@ -33,13 +33,24 @@ const CONVERTED = new Set(['image/bmp', 'image/heic'])
 /** Some browsers change a canvas's colours by so much, which nobody sees. */
 const UNSEEN_NOISE = 8
 
+/** Returns null if the browser cannot write the format. It would write PNG instead, as Safari does for WebP. */
+function encode(canvas: HTMLCanvasElement, type: string, quality?: number): Promise<Blob | null> {
+  return new Promise((done) => canvas.toBlob((blob) => done(blob?.type === type ? blob : null), type, quality))
+}
+
 function draw(picture: ImageBitmap, side: number, type: string, quality: number): Promise<Blob | null> {
   const scale = Math.min(1, side / Math.max(picture.width, picture.height))
   const canvas = document.createElement('canvas')
   canvas.width = Math.max(1, Math.round(picture.width * scale))
   canvas.height = Math.max(1, Math.round(picture.height * scale))
-  canvas.getContext('2d')?.drawImage(picture, 0, 0, canvas.width, canvas.height)
-  return new Promise((done) => canvas.toBlob(done, type, quality))
+  const pen = canvas.getContext('2d')
+  if (pen === null) return Promise.resolve(null)
+  if (type === 'image/jpeg') { // it would make black what is transparent
+    pen.fillStyle = 'white'
+    pen.fillRect(0, 0, canvas.width, canvas.height)
+  }
+  pen.drawImage(picture, 0, 0, canvas.width, canvas.height)
+  return encode(canvas, type, quality)
 }
 
 async function base64(blob: Blob): Promise<string> {
@@ -52,19 +63,27 @@ async function previewOf(picture: ImageBitmap, room: number): Promise<string | u
   for (const [side, quality] of [[PREVIEW_SIDE, 0.7], [PREVIEW_SIDE, 0.4], [PREVIEW_SIDE / 2, 0.4], [PREVIEW_SIDE / 4, 0.4]] as const) {
     // Smaller ones are needed only if this one does not fit.
     // oxlint-disable-next-line no-await-in-loop
-    const blob = await draw(picture, side, 'image/webp', quality)
+    const blob = (await draw(picture, side, 'image/webp', quality)) ?? (await draw(picture, side, 'image/jpeg', quality))
     if (blob !== null && blob.size <= room) return base64(blob)
   }
   return undefined
 }
 
-/** Reports whether a canvas gives back what was drawn. Browsers that resist fingerprinting give stripes or white instead. */
-function canvasIsTrue(): boolean {
+/**
+ * Reports whether a picture made of a canvas shows what was drawn. Browsers that resist fingerprinting give stripes or white
+ * instead, in files, in pixels or in both.
+ */
+async function canvasIsTrue(): Promise<boolean> {
   const side = 4
   const drawn = Uint8ClampedArray.from({ length: 4 * side * side }, (_, at) => (at % 4 === 3 ? 255 : (at * 37) % 256))
-  const pen = document.createElement('canvas').getContext('2d')
+  const canvas = Object.assign(document.createElement('canvas'), { width: side, height: side })
+  const pen = canvas.getContext('2d')
   if (pen === null) return false
   pen.putImageData(new ImageData(drawn, side), 0, 0)
+  const file = await encode(canvas, 'image/png')
+  if (file === null) return false
+  pen.clearRect(0, 0, side, side)
+  pen.drawImage(await createImageBitmap(file), 0, 0)
   return pen.getImageData(0, 0, side, side).data.every((value, at) => Math.abs(value - (drawn[at] ?? 0)) <= UNSEEN_NOISE)
 }
 
@@ -82,7 +101,7 @@ export async function prepare(file: File, original: boolean, room: number): Prom
     return plain // the browser cannot read it
   }
   const measured = { ...plain, width: picture.width, height: picture.height }
-  if (!canvasIsTrue()) return measured
+  if (!(await canvasIsTrue().catch(() => false))) return measured
   const previewed = { ...measured, preview: await previewOf(picture, room) }
   const content = original || !CONVERTED.has(file.type) ? null : await draw(picture, Infinity, 'image/jpeg', QUALITY)
   return content === null ? previewed : { ...previewed, name: file.name.replace(/\.\w+$/u, '') + '.jpg', type: 'image/jpeg', content }

@@ -43,8 +43,13 @@ export function useFile(chat: string, file: ChatFile): Loaded {
   return { ...state, load, stop: () => reading.current?.abort() }
 }
 
+const JPEG_IN_BASE64 = '/9j/'
+
 /** Returns the small picture in the message, which is there before the file is. */
-export const previewOf = (file: ChatFile) => (file.preview === undefined ? undefined : `data:image/webp;base64,${file.preview}`)
+export function previewOf({ preview }: ChatFile): string | undefined {
+  if (preview === undefined) return undefined
+  return `data:image/${preview.startsWith(JPEG_IN_BASE64) ? 'jpeg' : 'webp'};base64,${preview}`
+}
 
 /** Lets the browser save a file under its name. */
 export function save(url: string, name: string): void {
