@@ -376,7 +376,8 @@ type MessageView struct {
 type FileView struct {
 	ID      string `json:"id"`
 	Name    string `json:"name"`
-	Type    string `json:"type"` // media type, as the sender says
+	SaveAs  string `json:"save_as,omitempty"` // a near name that is legal on every system, if the name is not
+	Type    string `json:"type"`              // media type, as the sender says
 	Size    int64  `json:"size"`
 	Preview []byte `json:"preview,omitempty"` // a small picture, in base64
 	Width   uint32 `json:"width,omitempty"`   // of a picture or film, in pixels

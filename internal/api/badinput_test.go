@@ -172,7 +172,7 @@ func TestValuesOutOfRange(t *testing.T) {
 		{method: "POST", path: in + "/invites", body: `{"expires_in_s":0}`}, {method: "POST", path: in + "/invites", body: `{"expires_in_s":31536001}`},
 		{path: in + "/messages?limit=0"}, {path: in + "/messages?limit=-1"}, {path: in + "/messages?limit=x"}, {path: in + "/messages?limit=1.5"},
 		{path: in + "/messages?after=-1"}, {path: in + "/messages?after=x"}, {path: in + "/messages?before=0"}, {path: in + "/messages?before=1e3"},
-		{path: in + "/messages?after=18446744073709551616"}, {path: in + "/messages?limit=99999999999999999999"}, {path: in + "/messages?since=yesterday"},
+		{path: in + "/messages?after=18446744073709551616"}, {path: in + "/messages?limit=99999999999999999999"}, {path: in + "/messages?since=soon"},
 		{method: "PATCH", path: in, body: `{}`}, {method: "PATCH", path: in, body: `{"title":""}`}, {method: "PATCH", path: in, body: `{"title":"a\nb"}`},
 		{method: "PATCH", path: in, body: `{"title":"` + strings.Repeat("x", 101) + `"}`}, {method: "PATCH", path: in, body: `{"settings":{"disappear_after_s":-1}}`},
 		{method: "PATCH", path: in, body: `{"settings":{"disappear_after_s":31536001}}`}, {method: "PATCH", path: in, body: `{"settings":{"admins_invite":1}}`},

@@ -172,7 +172,7 @@ type deskInput struct {
 	Body struct {
 		Draft      *string            `json:"draft,omitempty" doc:"The text that is typed but not sent. Empty removes the draft."`
 		Notify     *demes.NotifyLevel `json:"notify,omitempty" enum:"all,mentions,none"`
-		MutedUntil *time.Time         `json:"muted_until,omitempty" doc:"No notifications until then. A time in the past turns them on again."`
+		MutedUntil *futureTime        `json:"muted_until,omitempty" doc:"No notifications until then. A time in the past turns them on again."`
 		Pinned     *bool              `json:"pinned,omitempty" doc:"Whether the chat is at the top of the list. Pinning a chat takes it out of the archive."`
 		Archived   *bool              `json:"archived,omitempty" doc:"Whether the chat is in the archive. Its next notification moves it back to the list."`
 	}
@@ -186,7 +186,8 @@ func setDesk(ctx context.Context, n *node.Node, in *deskInput) (*answer[demes.De
 	if draft := in.Body.Draft; draft != nil && len(*draft) > 2*demes.MaxText {
 		return nil, badField("body.draft", "is longer than two messages")
 	}
-	return answered(n.SetDesk(ctx, id, demes.DeskChange(in.Body)))
+	b := in.Body
+	return answered(n.SetDesk(ctx, id, demes.DeskChange{Draft: b.Draft, Notify: b.Notify, MutedUntil: b.MutedUntil.orNil(), Pinned: b.Pinned, Archived: b.Archived}))
 }
 
 type inviteInput struct {

@@ -4,17 +4,16 @@ import (
 	"context"
 	"encoding/base64"
 	"io"
-	"mime"
 	"net/http"
 	"strconv"
 	"strings"
 	"time"
-	"unicode/utf8"
 
 	"github.com/danielgtaylor/huma/v2"
 	"github.com/danielgtaylor/huma/v2/adapters/humago"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/filename"
 	"github.com/demes-chat/demes/internal/files/chunks"
 	"github.com/demes-chat/demes/internal/node"
 	"github.com/demes-chat/demes/internal/wire"
@@ -70,7 +69,7 @@ func (in *UploadInput) file() (demes.NewFile, error) {
 	if err != nil {
 		return demes.NewFile{}, badField("header.Demes-Preview", "must be base64")
 	}
-	return demes.NewFile{Name: fileName(in.Name), Type: fileType(in.Type), Preview: preview, Width: in.Width, Height: in.Height, RemovePlace: in.RemovePlace}, nil
+	return demes.NewFile{Name: filename.Line(in.Name, demes.MaxFileName), Type: fileType(in.Type), Preview: preview, Width: in.Width, Height: in.Height, RemovePlace: in.RemovePlace}, nil
 }
 
 func uploadFile(ctx context.Context, n *node.Node, in *UploadInput) (*answer[demes.FileView], error) {
@@ -99,30 +98,14 @@ func sendFile(ctx context.Context, n *node.Node, in *sendFileInput) (*answer[dem
 	if err != nil {
 		return nil, err
 	}
-	file.Caption = in.Text
+	if file.Caption = in.Text; len(in.Text) > demes.MaxText { // before the file is read
+		return nil, messageText(in.Text)
+	}
 	if file.ReplyTo, err = repliedTo("query.reply_to", in.ReplyTo); err != nil {
 		return nil, err
 	}
 	message, err := n.SendFile(ctx, id, file, in.size, in.body, in.Key)
 	return answered(read(message), err)
-}
-
-// fileName makes a name that every member accepts: without a path, and on one line.
-func fileName(name string) string {
-	name = name[strings.LastIndexAny(name, `/\`)+1:]
-	name = strings.Map(func(r rune) rune {
-		if unseen(r) || r == utf8.RuneError {
-			return '_'
-		}
-		return r
-	}, name)
-	if runes := []rune(name); len(runes) > demes.MaxFileName { // the end says what kind of file it is
-		name = string(runes[len(runes)-demes.MaxFileName:])
-	}
-	if !wire.ValidFileName(name) {
-		return "file"
-	}
-	return name
 }
 
 const anyType = "application/octet-stream"
@@ -209,7 +192,7 @@ func describeFile(h http.Header, file demes.FileView) {
 		media, how = file.Type, "inline"
 	}
 	h.Set("Content-Type", media)
-	h.Set("Content-Disposition", mime.FormatMediaType(how, map[string]string{"filename": file.Name}))
+	h.Set("Content-Disposition", disposition(how, file.Name, inASCII(file.Name)))
 	h.Set("Content-Security-Policy", "default-src 'none'; sandbox")
 	h.Set("ETag", `"`+file.ID+`"`) // a file never changes
 }

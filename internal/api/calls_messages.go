@@ -4,7 +4,6 @@ import (
 	"context"
 	"net/http"
 	"reflect"
-	"time"
 
 	"github.com/danielgtaylor/huma/v2"
 
@@ -102,7 +101,7 @@ type pageInput struct {
 	ChatPath
 	After  optional[uint64] `query:"after" doc:"Only messages after this position. 0 starts with the first message."`
 	Before optional[uint64] `query:"before" minimum:"1" doc:"Only messages before this position."`
-	Since  time.Time        `query:"since" doc:"Only messages from this time on. It replaces after."`
+	Since  pastTime         `query:"since" doc:"Only messages from this time on. It replaces after."`
 	Limit  int              `query:"limit" minimum:"1" default:"100" doc:"The number of messages, up to 1000."`
 }
 
@@ -115,8 +114,8 @@ func listMessages(ctx context.Context, n *node.Node, in *pageInput) (*answer[dem
 	if limit == 0 {
 		limit = pageDefault
 	}
-	if !in.Since.IsZero() {
-		before, err := n.PositionBefore(ctx, id, in.Since)
+	if !in.Since.at.IsZero() {
+		before, err := n.PositionBefore(ctx, id, in.Since.at)
 		if err != nil {
 			return nil, err
 		}

@@ -38,9 +38,9 @@ func exportChat(ctx context.Context, n *node.Node, in *minutesInput) (*file, err
 	if err != nil {
 		return nil, err
 	}
-	out := &file{Type: "application/jsonl", Disposition: `attachment; filename="chat.jsonl"`}
+	out := &file{Type: "application/jsonl", Disposition: disposition("attachment", m.Title+".jsonl", "chat.jsonl")}
 	if in.Format == "html" {
-		out.Type, out.Disposition = "text/html; charset=utf-8", `attachment; filename="chat.html"`
+		out.Type, out.Disposition = "text/html; charset=utf-8", disposition("attachment", m.Title+".html", "chat.html")
 		out.Body = m.HTML()
 		return out, nil
 	}

@@ -3,7 +3,6 @@ package api
 import (
 	"context"
 	"net/http"
-	"time"
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/node"
@@ -14,13 +13,13 @@ func (s *Server) registerSearch() {
 }
 
 type searchInput struct {
-	Text   string    `query:"q" maxLength:"1024" doc:"Words or their beginnings, in any script. A message is found if it has all of them. Accents do not matter."`
-	Chat   string    `query:"chat" maxLength:"256" doc:"Search only this chat."`
-	From   string    `query:"from" maxLength:"256" doc:"Only messages of this person: the beginning of a name, an account or a device."`
-	Since  time.Time `query:"since" doc:"Only messages from this time on."`
-	Before time.Time `query:"before" doc:"Only messages from before this time."`
-	Files  bool      `query:"files" doc:"Only messages with files. Their names are searched too."`
-	Limit  int       `query:"limit" minimum:"1" maximum:"200" default:"50" doc:"The number of results."`
+	Text   string   `query:"q" maxLength:"1024" doc:"Words or their beginnings, in any script. A message is found if it has all of them. Accents do not matter."`
+	Chat   string   `query:"chat" maxLength:"256" doc:"Search only this chat."`
+	From   string   `query:"from" maxLength:"256" doc:"Only messages of this person: the beginning of a name, an account or a device."`
+	Since  pastTime `query:"since" doc:"Only messages from this time on."`
+	Before pastTime `query:"before" doc:"Only messages from before this time."`
+	Files  bool     `query:"files" doc:"Only messages with files. Their names are searched too."`
+	Limit  int      `query:"limit" minimum:"1" maximum:"200" default:"50" doc:"The number of results."`
 }
 
 // hitList is the answer of a search.
@@ -29,7 +28,7 @@ type hitList struct {
 }
 
 func search(ctx context.Context, n *node.Node, in *searchInput) (*answer[hitList], error) {
-	q := demes.SearchQuery{Text: in.Text, From: in.From, Since: in.Since, Before: in.Before, Files: in.Files, Limit: in.Limit}
+	q := demes.SearchQuery{Text: in.Text, From: in.From, Since: in.Since.at, Before: in.Before.at, Files: in.Files, Limit: in.Limit}
 	if in.Chat != "" {
 		var err error
 		if q.Chat, err = chatID(in.Chat); err != nil {

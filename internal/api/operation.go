@@ -23,7 +23,9 @@ const about = `The local API of a DeMes node.
 
 All calls except /session, /contact and /openapi.json need the header "Authorization: Bearer TOKEN". The token is in the file api-token in the
 data folder, and changes each time the node starts. Times are RFC 3339 in UTC, latencies are in milliseconds, and ids are opaque strings. Errors
-are RFC 9457 problems: use their "code" in programs.`
+are RFC 9457 problems: use their "code" in programs.
+
+A time in a request may also be written as on the command line, such as 2026-12-24, yesterday or 7d. Without a zone it is in that of the node.`
 
 // huma takes its error type from package variables: there is no other place to
 // say what a problem looks like.

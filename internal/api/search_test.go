@@ -2,8 +2,10 @@ package api
 
 import (
 	"net/url"
+	"strings"
 	"testing"
 	"testing/synctest"
+	"time"
 
 	"github.com/demes-chat/demes"
 )
@@ -23,6 +25,29 @@ func TestMessagesAreFound(t *testing.T) {
 			t.Errorf("found %+v, want an empty list", found.Hits)
 		}
 		refused(t, s, 404, demes.CodeUnknownChat, ask{path: "search?q=a&chat=x"})
-		refused(t, s, 400, demes.CodeBadInput, ask{path: "search?q=a&since=yesterday"})
+	})
+}
+
+func TestTimesAreReadAsOnTheCommandLine(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		s, _ := newTestServer(t)
+		chat := "chats/" + started(t, s)
+		carriedOut(t, s, ask{method: "POST", path: chat + "/messages", body: `{"text":"dinner"}`}, nil)
+		for since, n := range map[string]int{"yesterday": 1, "7d": 1, "1999-12-24": 1, "1999-12-24T18:00:00+01:00": 1, "tomorrow": 0} {
+			var found hitList
+			var page demes.PageView
+			want(t, s, 200, ask{path: "search?q=dinner&since=" + since}, &found)
+			if want(t, s, 200, ask{path: chat + "/messages?since=" + since}, &page); len(found.Hits) != n || len(page.Messages) != n {
+				t.Errorf("since %s there are %d hits and %d messages, want %d", since, len(found.Hits), len(page.Messages), n)
+			}
+		}
+		if p := refused(t, s, 400, demes.CodeBadInput, ask{path: "search?q=a&before=01/02/2026"}); !strings.Contains(p.Detail, "1 February or 2 January") {
+			t.Errorf("an ambiguous date: %s", p.Detail)
+		}
+		var desk demes.DeskView
+		until := time.Now().Add(8 * time.Hour)
+		if want(t, s, 200, ask{method: "PATCH", path: chat + "/desk", body: `{"muted_until":"8h"}`}, &desk); desk.MutedUntil == nil || desk.MutedUntil.Sub(until).Abs() > time.Second {
+			t.Errorf("muted until %v, want %v", desk.MutedUntil, until)
+		}
 	})
 }

@@ -70,7 +70,7 @@ func (t *task) uploadApp(ctx context.Context, app string) (demes.FileView, error
 	if archive := miniapp.Own(app); archive != nil {
 		return t.node.Upload(ctx, demes.NewFile{Name: ownTitles[app] + miniapp.Extension}, int64(len(archive)), bytes.NewReader(archive))
 	}
-	if !miniapp.IsName(app) {
+	if app = localPath(app); !miniapp.IsName(app) {
 		return demes.FileView{}, demes.Problem(demes.CodeBadInput, fmt.Sprintf("There is no app %q", app), "Choose "+strings.Join(miniapp.OwnNames, " or ")+", or name a file that ends in .xdc.")
 	}
 	return t.upload(ctx, app, true)

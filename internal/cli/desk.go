@@ -10,6 +10,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/typed"
 )
 
 // changeDesk changes what only this user sees of a chat.
@@ -50,7 +51,7 @@ archive, turn its notifications off: demes notify none.`,
 
 func notifyCommand(p *program) *cobra.Command {
 	levels := []string{string(demes.NotifyAll), string(demes.NotifyMentions), string(demes.NotifyNone)}
-	var mute time.Duration
+	var mute typed.Span
 	command := &cobra.Command{
 		Use:   "notify [all|mentions|none]",
 		Short: "Choose the notifications of a chat, or mute it",
@@ -59,7 +60,7 @@ mention you (@name), or none. With --mute, there are none for some time.`,
 		Args: func(cmd *cobra.Command, args []string) error {
 			muted := cmd.Flags().Changed("mute")
 			switch {
-			case muted && mute <= 0:
+			case muted && mute.Length() == 0:
 				return usageError{errors.New("--mute takes a time such as 8h; to unmute the chat: demes notify all")}
 			case len(args) == 0 && muted, len(args) == 1 && slices.Contains(levels, args[0]):
 				return nil
@@ -67,11 +68,11 @@ mention you (@name), or none. With --mute, there are none for some time.`,
 			return usageError{fmt.Errorf("%q needs all, mentions, none or --mute TIME; see: %s --help", cmd.CommandPath(), cmd.CommandPath())}
 		},
 	}
-	command.Flags().DurationVar(&mute, "mute", 0, "no notifications for this `TIME`, such as 8h")
+	spanFlag(command, &mute, "mute", "no notifications for this `TIME`, such as 8h or 1w")
 	return p.chatCommand(command, func(ctx context.Context, t *task) error {
 		var until time.Time // a time in the past: choosing a level ends --mute
-		if mute > 0 {
-			until = time.Now().Add(mute).UTC()
+		if mute.Length() > 0 {
+			until = mute.After(time.Now()).UTC()
 		}
 		change := demes.DeskChange{MutedUntil: &until}
 		if len(t.args) > 0 {

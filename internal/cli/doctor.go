@@ -14,6 +14,7 @@ import (
 	"github.com/demes-chat/demes/internal/api/client"
 	"github.com/demes-chat/demes/internal/files/blob"
 	"github.com/demes-chat/demes/internal/keystore"
+	"github.com/demes-chat/demes/internal/typed"
 )
 
 const (
@@ -183,11 +184,9 @@ func checkDisk(dir string) check {
 	case err != nil:
 		return check{Name: "disk", OK: true, Detail: "The free disk space is unknown: " + err.Error()}
 	case free < leastFree:
-		return check{Name: "disk", Detail: fmt.Sprintf("Only %d MB are free", free>>20), Advice: "Free some space. On a full disk DeMes cannot save messages."}
-	case free < 10<<30:
-		return check{Name: "disk", OK: true, Detail: fmt.Sprintf("%d MB are free", free>>20)}
+		return check{Name: "disk", Detail: "Only " + typed.SizeText(free) + " are free", Advice: "Free some space. On a full disk DeMes cannot save messages."}
 	}
-	return check{Name: "disk", OK: true, Detail: fmt.Sprintf("%d GB are free", free>>30)}
+	return check{Name: "disk", OK: true, Detail: typed.SizeText(free) + " are free"}
 }
 
 // checkKey says what protects the chats on this disk.

@@ -5,17 +5,21 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"io/fs"
 	"mime"
 	"os"
 	"path/filepath"
-	"strings"
+	"runtime"
+	"slices"
+	"syscall"
 	"time"
 
 	"github.com/spf13/cobra"
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/api/client"
+	"github.com/demes-chat/demes/internal/filename"
+	"github.com/demes-chat/demes/internal/files/chunks"
+	"github.com/demes-chat/demes/internal/typed"
 )
 
 // sendFiles sends a message with files, and the arguments as their caption.
@@ -27,6 +31,11 @@ func (t *task) sendFiles(ctx context.Context, paths []string, original bool) err
 	if len(t.args) > 0 {
 		var err error
 		if caption, err = t.readMessage(t.args); err != nil {
+			return err
+		}
+	}
+	for _, path := range paths { // before the first one takes minutes
+		if _, err := sizeToSend(path); err != nil {
 			return err
 		}
 	}
@@ -68,17 +77,31 @@ func (t *task) sendUploads(ctx context.Context, caption string, ids ...string) e
 
 // upload hands a file to the node. Unless the original is wanted, the node removes its place.
 func (t *task) upload(ctx context.Context, path string, original bool) (demes.FileView, error) {
+	size, err := sizeToSend(path)
+	if err != nil {
+		return demes.FileView{}, err
+	}
 	file, err := os.Open(path)
 	if err != nil {
-		return demes.FileView{}, demes.Problem(demes.CodeBadInput, "The file cannot be read: "+err.Error(), "Check its name.")
+		return demes.FileView{}, unreadable(path, err, "Check its name.")
 	}
 	defer func() { _ = file.Close() }()
-	info, err := file.Stat()
-	if err != nil || !info.Mode().IsRegular() {
-		return demes.FileView{}, demes.Problem(demes.CodeBadInput, path+" is not a file", "To send a folder, pack it first.")
-	}
 	described := demes.NewFile{Name: filepath.Base(path), Type: mime.TypeByExtension(filepath.Ext(path)), RemovePlace: !original}
-	return t.node.Upload(ctx, described, info.Size(), t.progress(file, 0, info.Size()))
+	return t.node.Upload(ctx, described, size, t.progress(file, 0, size))
+}
+
+// sizeToSend returns the size of a file that can be sent. It does not open it: a named pipe would wait.
+func sizeToSend(path string) (int64, error) {
+	info, err := os.Stat(path)
+	switch {
+	case err != nil:
+		return 0, unreadable(path, err, "Check its name.")
+	case !info.Mode().IsRegular():
+		return 0, demes.Problem(demes.CodeBadInput, path+" is not a file", "To send a folder, pack it first.")
+	case info.Size() > chunks.MaxFile:
+		return 0, demes.Problem(demes.CodeFileTooLarge, path+" is too large: it has "+typed.SizeText(info.Size()), "A file can have up to 2 GB. Send it in parts.")
+	}
+	return info.Size(), nil
 }
 
 func filesCommand(p *program) *cobra.Command {
@@ -93,7 +116,7 @@ func filesCommand(p *program) *cobra.Command {
 		}
 		rows := [][]string{{"ID", "NAME", "SIZE", "KEPT BY", "FROM", "SENT"}}
 		for _, f := range list.Files {
-			rows = append(rows, []string{short(f.ID), f.Name, sizeOf(f.Size), keptBy(f, list.Members), f.Author.Name, f.SentAt.Local().Format(minuteFormat)})
+			rows = append(rows, []string{short(f.ID), f.Name, typed.SizeText(f.Size), keptBy(f, list.Members), f.Author.Name, f.SentAt.Local().Format(minuteFormat)})
 		}
 		t.answerTable(list, rows)
 		return nil
@@ -146,10 +169,12 @@ FILE is a name, or the start of an id, from demes files.`,
 		if target == "-" {
 			return t.fetch(ctx, file, 0, t.stdout)
 		}
-		if info, err := os.Stat(target); target == "" || err == nil && info.IsDir() {
-			target = filepath.Join(target, safeName(file))
+		if info, other := os.Stat(target); target == "" || other == nil && info.IsDir() {
+			target, err = t.saveIn(ctx, file, list.Files, target)
+		} else {
+			err = t.save(ctx, file, target)
 		}
-		if err := t.save(ctx, file, target); err != nil {
+		if err != nil {
 			return err
 		}
 		t.answer(file, "%s\n", plain(target))
@@ -159,33 +184,43 @@ FILE is a name, or the start of an id, from demes files.`,
 
 // chooseFile finds the file that the user means: the newest one of that name.
 func chooseFile(files []demes.SentFile, wanted string) (demes.SentFile, error) {
-	for _, f := range files {
-		if isMeant(wanted, f.ID, f.Name) {
-			return f, nil
+	for _, is := range []func(demes.SentFile) bool{
+		func(f demes.SentFile) bool { return f.Name == wanted },
+		func(f demes.SentFile) bool { return isMeant(wanted, f.ID, f.Name) },
+		func(f demes.SentFile) bool { return filename.Collide(unquoted(wanted), f.Name) },
+	} {
+		if at := slices.IndexFunc(files, is); at >= 0 {
+			return files[at], nil
 		}
 	}
 	return demes.SentFile{}, demes.Problem(demes.CodeUnknownFile, fmt.Sprintf("There is no file %q in this chat", wanted), "See the files with demes files.")
 }
 
-// safeName returns the name under which a file is saved. Its sender chose the name, so it must
-// not be hidden, or mean a device.
-func safeName(f demes.SentFile) string {
-	name := strings.TrimLeft(f.Name, ".")
-	if !filepath.IsLocal(name) || strings.ContainsAny(name, `:/\`) {
-		return "file-" + short(f.ID)
+// saveIn saves a file in a folder, under a name near the one that its sender chose. All are the
+// files of its chat.
+func (t *task) saveIn(ctx context.Context, f demes.SentFile, all []demes.SentFile, folder string) (path string, err error) {
+	hasTwin := slices.ContainsFunc(all, func(other demes.SentFile) bool { return other.Name != f.Name && filename.Collide(other.Name, f.Name) })
+	for _, name := range []string{filename.For(runtime.GOOS, f.Name), filename.Portable(f.Name)} {
+		if path = filepath.Join(folder, name); hasTwin && exists(path) {
+			path = filepath.Join(folder, filename.Tagged(name, " ("+short(f.ID)+")"))
+		}
+		if err = t.save(ctx, f, path); !errors.Is(err, syscall.EINVAL) { // a USB stick has the rules of Windows
+			break
+		}
 	}
-	return name
+	return path, err
 }
 
 // save writes a file. What has come is in a file that ends in ".part" until all is there.
 func (t *task) save(ctx context.Context, f demes.SentFile, target string) error {
-	if _, err := os.Stat(target); !errors.Is(err, fs.ErrNotExist) {
+	if exists(target) {
 		return demes.Problem(demes.CodeBadInput, target+" exists already", "Choose another name with -o.")
 	}
-	part := target + "." + short(f.ID) + ".part"
+	folder, name := filepath.Split(target)
+	part := folder + filename.Suffixed(name, "."+short(f.ID)+".part")
 	out, err := os.OpenFile(part, os.O_WRONLY|os.O_CREATE|os.O_APPEND, 0o600)
 	if err != nil {
-		return fmt.Errorf("save the file: %w", err)
+		return unwritable(target, err)
 	}
 	info, err := out.Stat()
 	if err == nil {
@@ -241,24 +276,11 @@ func (p *progress) Read(b []byte) (int, error) {
 	p.done += int64(n)
 	if now := time.Now(); now.After(p.next) {
 		p.next, p.shown = now.Add(progressEvery), true
-		_, _ = fmt.Fprintf(p.console.stderr, "\r%s of %s ", sizeOf(p.done), sizeOf(p.total))
+		_, _ = fmt.Fprintf(p.console.stderr, "\r%s of %s ", typed.SizeText(p.done), typed.SizeText(p.total))
 	}
 	if err != nil && p.shown {
 		p.shown = false
 		_, _ = fmt.Fprintln(p.console.stderr)
 	}
 	return n, err
-}
-
-// sizeOf shows a number of bytes.
-func sizeOf(n int64) string {
-	switch {
-	case n >= 1e9:
-		return fmt.Sprintf("%.1f GB", float64(n)/1e9)
-	case n >= 1e6:
-		return fmt.Sprintf("%.1f MB", float64(n)/1e6)
-	case n >= 1e3:
-		return fmt.Sprintf("%d KB", n/1000)
-	}
-	return fmt.Sprintf("%d bytes", n)
 }

@@ -10,7 +10,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/longtest"
 )
 
@@ -197,30 +196,6 @@ func TestAFileGoesFromOneNodeToTheOther(t *testing.T) {
 	for _, folder := range []string{"ann", "bo"} {
 		if left, _ := filepath.Glob(filepath.Join(h.dir, "data", "demes", folder, "files", "*")); len(left) > 0 {
 			t.Errorf("%s still has %s", folder, left[0])
-		}
-	}
-}
-
-func TestSavedFilesHaveHarmlessNames(t *testing.T) {
-	for name, want := range map[string]string{
-		"plan.pdf": "plan.pdf", ".bashrc": "bashrc", "a:b": "file-abcdefgh", "..": "file-abcdefgh",
-	} {
-		f := demes.SentFile{FileView: demes.FileView{ID: "abcdefgh1234", Name: name}}
-		if got := safeName(f); got != want {
-			t.Errorf("%q is saved as %q, want %q", name, got, want)
-		}
-	}
-}
-
-func TestSizesAreReadAsTheyAreWritten(t *testing.T) {
-	for text, want := range map[string]int64{"50GB": 5e10, "1.5 mb": 15e5, "7": 7, "2TB": 2e12, "0": 0} {
-		if got, err := parseSize(text); err != nil || got != want {
-			t.Errorf("%q is %d, %v, want %d", text, got, err, want)
-		}
-	}
-	for _, text := range []string{"", "GB", "-1GB", "nan", "inf", "1e30", "5 apples"} {
-		if got, err := parseSize(text); err == nil {
-			t.Errorf("%q was read as %d", text, got)
 		}
 	}
 }

@@ -14,6 +14,7 @@ import (
 	"github.com/demes-chat/demes/internal/api"
 	"github.com/demes-chat/demes/internal/api/client"
 	"github.com/demes-chat/demes/internal/pace"
+	"github.com/demes-chat/demes/internal/typed"
 )
 
 // The API's limits for an invite.
@@ -24,7 +25,7 @@ const (
 
 func inviteCommand(p *program) *cobra.Command {
 	var uses int
-	var expires time.Duration
+	var expires typed.Span
 	var history, keeper, qr bool
 	command := &cobra.Command{
 		Use:   "invite",
@@ -42,14 +43,14 @@ can use it to read the chat.`,
 			switch flags := cmd.Flags(); {
 			case flags.Changed("uses") && (uses < 1 || uses > mostUses):
 				return usageError{fmt.Errorf("--uses takes a number from 1 to %d", mostUses)}
-			case flags.Changed("expires") && (expires < time.Second || expires > longestInvite):
-				return usageError{fmt.Errorf("--expires takes a time from 1s to %.0fh, such as 24h", longestInvite.Hours())}
+			case flags.Changed("expires") && (expires.Length() < time.Second || expires.Length() > longestInvite):
+				return usageError{fmt.Errorf("--expires takes a time from 1s to %.0fd, such as 24h", longestInvite.Hours()/24)}
 			}
 			return needs()(cmd, args)
 		},
 	}
 	command.Flags().IntVar(&uses, "uses", 0, "let this `NUMBER` of people join")
-	command.Flags().DurationVar(&expires, "expires", 0, "stop working after this `TIME`, such as 24h")
+	spanFlag(command, &expires, "expires", "stop working after this `TIME`, such as 24h or 7d")
 	command.Flags().BoolVar(&history, "history", false, "share earlier messages too")
 	command.Flags().BoolVar(&keeper, "keeper", false, "let one keeper join, which cannot read messages")
 	command.MarkFlagsMutuallyExclusive("keeper", "uses")
@@ -64,8 +65,8 @@ can use it to read the chat.`,
 		if uses != 0 {
 			body["uses"] = uses
 		}
-		if expires != 0 {
-			body["expires_in_s"] = int(expires.Seconds())
+		if now := time.Now(); expires.Length() != 0 {
+			body["expires_in_s"] = int(min(expires.After(now).Sub(now), longestInvite).Seconds()) // a leap year is longer
 		}
 		if history {
 			body["history"] = true

@@ -5,11 +5,13 @@ import (
 	"crypto/rand"
 	"fmt"
 	"strconv"
+	"strings"
 
 	"github.com/spf13/cobra"
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/api/client"
+	"github.com/demes-chat/demes/internal/typed"
 )
 
 func sendCommand(p *program) *cobra.Command {
@@ -30,7 +32,9 @@ warning.`,
 		Example: `  demes send we meet at eight
   demes send --file lake.jpg --file duck.jpg our trip`,
 		Args: func(cmd *cobra.Command, args []string) error {
-			if len(args) == 0 && len(files) == 0 {
+			if len(args) == 0 && len(files) == 0 && cmd.Flags().Changed("chat") { // -cheers is the chat "heers"
+				return usageError{fmt.Errorf("%q needs a message; %s", cmd.CommandPath(), dashHint(cmd))}
+			} else if len(args) == 0 && len(files) == 0 {
 				return needs("a message")(cmd, args)
 			}
 			return nil
@@ -157,7 +161,7 @@ func reactCommand(p *program) *cobra.Command {
 func (t *task) message(ctx context.Context, word string) (path string, err error) {
 	unknown := demes.Problem(demes.CodeUnknownMessage, fmt.Sprintf("There is no message %q", word), "Use the number that demes tail shows before the message.")
 	id := word
-	if position, err := strconv.ParseUint(word, 10, 63); err == nil {
+	if position, err := strconv.ParseUint(strings.TrimPrefix(typed.Plain(word), "#"), 10, 63); err == nil {
 		if id, err = t.messageAt(ctx, position); err != nil {
 			return "", err
 		}

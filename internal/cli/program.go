@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"regexp"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -69,6 +68,10 @@ func init() { cobra.EnableCommandSorting = false } // the help keeps the order o
 // execute runs one command line and returns the exit code.
 func (p *program) execute(ctx context.Context, args []string) int {
 	root := p.command()
+	args, err := asMeant(root, args)
+	if err != nil {
+		return p.explain(err)
+	}
 	root.SetArgs(args)
 	root.SetIn(p.stdin)
 	root.SetOut(p.stdout)
@@ -78,12 +81,6 @@ func (p *program) execute(ctx context.Context, args []string) int {
 	}
 	return exitOK
 }
-
-// What Go says of a flag that is not a number or a duration.
-var (
-	badNumber   = regexp.MustCompile(`: strconv\.\w+: parsing .*`)
-	badDuration = regexp.MustCompile(`: time: (invalid|missing|unknown) .*`)
-)
 
 // command makes the root command with all others below it.
 func (p *program) command() *cobra.Command {
@@ -101,11 +98,7 @@ func (p *program) command() *cobra.Command {
 	root.PersistentFlags().StringVar(&p.name, "profile", defaultProfile, "use the profile `NAME`; each one has its own account and chats")
 	root.PersistentFlags().StringVar(&p.data, "data", "", "keep the node's data in `FOLDER`, not in the profile's folder")
 	root.PersistentFlags().BoolVar(&p.verbose, "verbose", false, "print more details")
-	root.SetFlagErrorFunc(func(cmd *cobra.Command, err error) error {
-		text := badNumber.ReplaceAllString(err.Error(), ": use a number")
-		text = badDuration.ReplaceAllString(text, ": use a time such as 90m or 24h")
-		return usageError{fmt.Errorf("%s; see: %s --help", text, cmd.CommandPath())}
-	})
+	root.SetFlagErrorFunc(flagError)
 	root.CompletionOptions.HiddenDefaultCmd = true
 	addRunFlags(root, &flags)
 	for _, group := range groups {
@@ -117,6 +110,8 @@ func (p *program) command() *cobra.Command {
 		}
 		root.SetHelpCommandGroupID(group.title) // in the end: the last one
 	}
+	cleanValues(root)
+	hideEmptyDefaults(root)
 	return root
 }
 

@@ -39,14 +39,8 @@ Before each message are its chat, its number, its time and its author.`,
 	command.Flags().StringVar(&from, "from", "", "only messages of the person with this `NAME`")
 	command.Flags().IntVarP(&most, "lines", "n", 50, "show at most this `NUMBER` of messages, up to 200")
 	command.Flags().BoolVar(&files, "has-file", false, "only messages with pictures or other files")
-	timeFlag := func(name, usage string, at *time.Time) {
-		command.Flags().Func(name, usage, func(text string) (err error) {
-			*at, err = parseSince(text, time.Now())
-			return err
-		})
-	}
-	timeFlag("since", "only messages since this `TIME`, such as 2h, 2026-12-24 or \"2026-12-24 18:00\"", &since)
-	timeFlag("before", "only messages from before this `TIME`", &before)
+	pastFlag(command, &since, "since", "only messages since this `TIME`, such as 2h, 7d, yesterday or \"2026-12-24 18:00\"")
+	pastFlag(command, &before, "before", "only messages from before this `TIME`")
 	return p.nodeCommand(command, func(ctx context.Context, t *task) error {
 		list, err := t.chats(ctx)
 		if err != nil {
@@ -64,10 +58,10 @@ Before each message are its chat, its number, its time and its author.`,
 			query.Set("from", from)
 		}
 		if !since.IsZero() {
-			query.Set("since", since.UTC().Format(time.RFC3339))
+			query.Set("since", since.UTC().Format(time.RFC3339Nano))
 		}
 		if !before.IsZero() {
-			query.Set("before", before.UTC().Format(time.RFC3339))
+			query.Set("before", before.UTC().Format(time.RFC3339Nano))
 		}
 		if files {
 			query.Set("files", "true")

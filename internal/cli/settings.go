@@ -2,6 +2,7 @@ package cli
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"time"
 
@@ -9,6 +10,7 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/identity"
+	"github.com/demes-chat/demes/internal/typed"
 )
 
 func retitleCommand(p *program) *cobra.Command {
@@ -27,7 +29,7 @@ const longestTimer = 365 * 24 * time.Hour
 
 func settingsCommand(p *program) *cobra.Command {
 	var adminsInvite bool
-	var disappear time.Duration
+	var disappear typed.Span
 	var copies int
 	command := &cobra.Command{
 		Use:   "settings",
@@ -39,21 +41,24 @@ The encryption code is the same on every member's device. To be sure that nobody
 intercepts the chat, compare it with the others when you meet or talk on the
 phone.`,
 		Args: func(cmd *cobra.Command, args []string) error {
-			if cmd.Flags().Changed("disappear") && (disappear != 0 && disappear < time.Second || disappear > longestTimer) {
-				return usageError{fmt.Errorf("--disappear takes a time from 1s to %.0fh, or 0 to keep messages", longestTimer.Hours())}
+			switch length := disappear.Length(); {
+			case disappear.Months != 0:
+				return usageError{errors.New("--disappear takes no months, which differ in length; use days, such as 30d")}
+			case length != 0 && length < time.Second || length > longestTimer:
+				return usageError{fmt.Errorf("--disappear takes a time from 1s to %.0fd, or 0 to keep messages", longestTimer.Hours()/24)}
 			}
 			return needs()(cmd, args)
 		},
 	}
 	command.Flags().BoolVar(&adminsInvite, "admins-invite", false, "let only the founder and admins invite people; --admins-invite=false lets everyone")
-	command.Flags().DurationVar(&disappear, "disappear", 0, "delete new messages from all devices after this `TIME`, such as 24h; 0 keeps them")
+	spanFlag(command, &disappear, "disappear", "delete new messages from all devices after this `TIME`, such as 24h or 7d; 0 keeps them")
 	command.Flags().IntVar(&copies, "copies", 0, "keep files of more than 5 MB on this `NUMBER` of members' devices; smaller ones are on all")
 	return p.chatCommand(command, func(ctx context.Context, t *task) error {
 		change := demes.SettingsChange{}
 		if command.Flags().Changed("copies") {
 			change.Copies = &copies
 		}
-		seconds := int64(disappear / time.Second)
+		seconds := int64(disappear.Length() / time.Second)
 		if command.Flags().Changed("admins-invite") {
 			change.AdminsInvite = &adminsInvite
 		}

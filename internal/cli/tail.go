@@ -2,7 +2,6 @@ package cli
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -12,12 +11,13 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/api/client"
+	"github.com/demes-chat/demes/internal/typed"
 )
 
 const (
 	tailLines = 10   // messages that tail begins with
 	pageLimit = 1000 // messages that the API returns at once
-	// minuteFormat is how commands show a time, and read it.
+	// minuteFormat is how commands show a time.
 	minuteFormat = "2006-01-02 15:04"
 )
 
@@ -42,10 +42,7 @@ your chats, as in the local API.`,
 	}
 	command.Flags().IntVarP(&lines, "lines", "n", tailLines, "start with this `NUMBER` of messages")
 	command.Flags().BoolVar(&once, "once", false, "do not follow new messages")
-	command.Flags().Func("since", "start with the messages since this `TIME`, such as 2h, 2026-12-24 or \"2026-12-24 18:00\"", func(text string) (err error) {
-		since, err = parseSince(text, time.Now())
-		return err
-	})
+	pastFlag(command, &since, "since", "start with the messages since this `TIME`, such as 2h, 7d, yesterday or \"2026-12-24 18:00\"")
 	return p.chatCommand(command, func(ctx context.Context, t *task) error {
 		tail := tail{task: t, lines: lines, since: since, shown: map[string]string{}}
 		if once {
@@ -53,19 +50,6 @@ your chats, as in the local API.`,
 		}
 		return tail.follow(ctx)
 	})
-}
-
-// parseSince reads a local date, with or without a time, or how long ago something was.
-func parseSince(text string, now time.Time) (time.Time, error) {
-	if ago, err := time.ParseDuration(text); err == nil && ago > 0 {
-		return now.Add(-ago), nil
-	}
-	for _, format := range []string{time.DateOnly, minuteFormat} {
-		if at, err := time.ParseInLocation(format, text, time.Local); err == nil {
-			return at, nil
-		}
-	}
-	return time.Time{}, errors.New(`use a time such as 2h, 2026-12-24 or "2026-12-24 18:00"`)
 }
 
 // tail prints the messages of a chat. It prints a message again when its text changes.
@@ -86,7 +70,7 @@ func (t *tail) begin(ctx context.Context) error {
 	var query string
 	switch {
 	case !t.since.IsZero():
-		query = fmt.Sprintf("limit=%d&since=%s", pageLimit, t.since.UTC().Format(time.RFC3339))
+		query = fmt.Sprintf("limit=%d&since=%s", pageLimit, t.since.UTC().Format(time.RFC3339Nano))
 	case t.lines > 0:
 		query = fmt.Sprintf("limit=%d", t.lines)
 	}
@@ -170,7 +154,7 @@ func textOf(m demes.MessageView) string {
 	case len(m.Files) > 0:
 		text := ""
 		for _, f := range m.Files {
-			text += fmt.Sprintf("[%s, %s] ", f.Name, sizeOf(f.Size))
+			text += fmt.Sprintf("[%s, %s] ", f.Name, typed.SizeText(f.Size))
 		}
 		return strings.TrimSpace(text + m.Text)
 	case m.EditedAt != nil:

@@ -1464,6 +1464,7 @@ export interface components {
             name: string;
             place?: string;
             preview?: string;
+            save_as?: string;
             /** Format: int64 */
             size: number;
             type: string;
@@ -2001,6 +2002,7 @@ export interface components {
             name: string;
             place?: string;
             preview?: string;
+            save_as?: string;
             /** Format: date-time */
             sent_at: string;
             /** Format: int64 */

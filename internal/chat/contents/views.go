@@ -7,6 +7,7 @@ import (
 	"github.com/demes-chat/demes/internal/activity"
 	"github.com/demes-chat/demes/internal/chat/outbox"
 	"github.com/demes-chat/demes/internal/chat/session"
+	"github.com/demes-chat/demes/internal/filename"
 	"github.com/demes-chat/demes/internal/journal"
 	"github.com/demes-chat/demes/internal/ledger"
 	"github.com/demes-chat/demes/internal/wire"
@@ -96,10 +97,14 @@ func (c *Contents) lacksAfter(index uint64) bool {
 
 // FileView returns a file as the page shows it: without its key.
 func FileView(f *wire.File) demes.FileView {
-	return demes.FileView{
+	view := demes.FileView{
 		ID: wire.HashOf(f.GetId()).String(), Name: f.GetName(), Type: f.GetType(), Size: int64(f.GetSize()),
 		Preview: f.GetPreview(), Width: f.GetWidth(), Height: f.GetHeight(),
 	}
+	if legal := filename.Portable(view.Name); legal != view.Name {
+		view.SaveAs = legal
+	}
+	return view
 }
 
 // heldBy counts the members that have the settled messages up to a position.

@@ -53,7 +53,7 @@ function Saving({ file, loaded }: { file: ChatFile; loaded: Loaded }) {
   const name = harmlessFileName(file.name)
   const start = async () => {
     const url = await loaded.load()
-    if (url !== null) save(url, file.name)
+    if (url !== null) save(url, file.save_as ?? file.name)
   }
   if (loaded.progress === null) return <IconButton label={t('Save {name}', { name })} icon="down" onClick={() => void start()} />
   return (

@@ -17,7 +17,7 @@ function Shown({ chat, file }: { chat: string; file: ChatFile }) {
       {source !== undefined && <img className="viewer-picture" src={source} width={file.width} height={file.height} alt={name} />}
       {progress !== null && <progress value={progress} aria-label={t('Loading {name}', { name })} />}
       {problem !== null && <p role="status" className="file-problem">{problem.title}. {problem.detail}</p>}
-      <Button icon="down" disabled={url === null} onClick={() => url !== null && save(url, file.name)}>{t('Save')} ({sizeText(file.size)})</Button>
+      <Button icon="down" disabled={url === null} onClick={() => url !== null && save(url, file.save_as ?? file.name)}>{t('Save')} ({sizeText(file.size)})</Button>
     </>
   )
 }

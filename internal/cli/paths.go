@@ -1,0 +1,96 @@
+package cli
+
+import (
+	"errors"
+	"io/fs"
+	"net/url"
+	"os"
+	"path/filepath"
+	"regexp"
+	"runtime"
+	"strings"
+	"unicode"
+
+	"golang.org/x/text/unicode/norm"
+
+	"github.com/demes-chat/demes"
+)
+
+// localPath returns the path that somebody means who has pasted it: in quotes, as a file: URL, or
+// with a ~ that no shell has expanded. A file that has exactly this name is always the one meant.
+func localPath(text string) string {
+	if exists(text) {
+		return text
+	}
+	home, _ := os.UserHomeDir() // without one, ~ stays
+	path := pastedPath(text, runtime.GOOS, home)
+	for _, near := range []string{path, norm.NFC.String(path), norm.NFD.String(path), strings.ReplaceAll(path, `\ `, " ")} {
+		if exists(near) {
+			return near
+		}
+	}
+	return path
+}
+
+var drive = regexp.MustCompile(`^/?[a-zA-Z]:[/\\]`)
+
+// pastedPath undoes what a system has done to a path that was copied.
+func pastedPath(text, system, home string) string {
+	path, separators := unquoted(text), "/"
+	if system == "windows" {
+		path, separators = strings.TrimSuffix(path, `"`), `/\` // cmd leaves it of "C:\folder\"
+	}
+	if address, err := url.Parse(path); err == nil && address.Scheme == "file" && address.Path != "" {
+		path = address.Path
+		if address.Host != "" && address.Host != "localhost" {
+			path = "//" + address.Host + path
+		} else if drive.MatchString(path) {
+			path = path[1:]
+		}
+	}
+	if rest, has := strings.CutPrefix(path, "~"); has && home != "" && (rest == "" || strings.ContainsAny(rest[:1], separators)) {
+		return home + rest
+	}
+	return path
+}
+
+// unquoted drops a pair of quotes around a name, and the invisible marks and line ends that are
+// copied with it.
+func unquoted(text string) string {
+	text = strings.TrimFunc(text, func(r rune) bool { return unicode.In(r, unicode.Cc, unicode.Bidi_Control) || r == '\ufeff' })
+	for _, pair := range [][2]string{{`"`, `"`}, {"'", "'"}, {"“", "”"}, {"„", "“"}, {"‘", "’"}, {"«", "»"}} {
+		rest, opens := strings.CutPrefix(strings.TrimSpace(text), pair[0])
+		if inside, closes := strings.CutSuffix(rest, pair[1]); opens && closes && inside != "" {
+			return inside
+		}
+	}
+	return text
+}
+
+func exists(path string) bool {
+	_, err := os.Lstat(path)
+	return err == nil
+}
+
+// unreadable explains why a file that the user has named cannot be read.
+func unreadable(path string, err error, advice string) error {
+	return demes.Problem(demes.CodeBadInput, path+" cannot be read: "+reason(err), pathAdvice(path, err, advice))
+}
+
+// unwritable explains why a file cannot be saved where the user wants it.
+func unwritable(path string, err error) error {
+	problem := demes.Problem(demes.CodeStorage, path+" cannot be written: "+reason(err), pathAdvice(path, err, "Choose another name or folder."))
+	problem.Cause = err
+	return problem
+}
+
+func pathAdvice(path string, err error, advice string) string {
+	switch {
+	case !errors.Is(err, fs.ErrNotExist):
+	case runtime.GOOS != "windows" && drive.MatchString(path):
+		return `This is a path of Windows. In WSL, C:\Users is /mnt/c/Users.`
+	case strings.HasPrefix(path, "~") && filepath.Base(path) != path:
+		return "Only ~/ stands for a home folder here. Write the whole path."
+	}
+	return advice
+}
