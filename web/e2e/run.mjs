@@ -8,6 +8,7 @@ import { BROWSERS, watch } from './browser.mjs'
 import { consent } from './consent.mjs'
 import { everyday } from './everyday.mjs'
 import { goOn } from './goOn.mjs'
+import { languages } from './languages.mjs'
 import { leftWorker } from './leftWorker.mjs'
 import { lostLaptop } from './lostLaptop.mjs'
 import { hostile } from './hostile.mjs'
@@ -19,7 +20,7 @@ import { together } from './together.mjs'
 import { invitation, workflow } from './workflow.mjs'
 
 /** The longest ones first. */
-const TESTS = [everyday, hostile, apps, goOn, amends, together, workflow, invitation, pictures, leftWorker, media, staysOpen, consent, lostLaptop]
+const TESTS = [everyday, hostile, apps, goOn, amends, together, workflow, invitation, pictures, languages, leftWorker, media, staysOpen, consent, lostLaptop]
 /** Which tests run in which browser. */
 const PLAN = {
   chromium: TESTS,

@@ -7,14 +7,15 @@ import { storedLanguage, storedTheme } from './state/storage'
 import { Session } from './state/session'
 import { isUnderWorker, leaveWorker } from './state/signIn'
 import { Store } from './state/store'
-import { preferredLanguage, setLanguage } from './words/words'
+import { switchLanguage } from './words/fromNode'
+import { preferredLanguage } from './words/words'
 import './styles/index.css'
 
 const fragment = location.hash
 if (fragment !== '') history.replaceState(null, '', location.pathname)
 
 applyTheme(storedTheme.get())
-setLanguage(storedLanguage.get() ?? preferredLanguage(navigator.languages))
+await switchLanguage(storedLanguage.get() ?? preferredLanguage(navigator.languages))
 const session = new Session(new Store())
 void (isUnderWorker() ? leaveWorker(fragment) : session.open(fragment))
 

@@ -1,7 +1,7 @@
 import { useEffect, useId, useState } from 'react'
 import type { Blocked } from '../api/types'
 import { useSession } from '../shell/context'
-import { harmlessName } from '../text/harmless'
+import { Namesakes } from '../text/namesakes'
 import { Button } from '../ui/Button'
 import { ProblemText } from '../ui/ProblemText'
 import { t } from '../words/words'
@@ -18,13 +18,14 @@ export function BlockedPart() {
   const id = useId()
   useEffect(() => void run(async () => setBlocked(await api.blocked())), [api, run])
   if (blocked === null) return null
+  const known = new Namesakes(blocked.map(({ account, name }) => [account, name]))
   return (
     <section className="account-part" aria-labelledby={id}>
       <h3 id={id}>{t('Blocked people')}</h3>
       {blocked.length === 0 && <p>{t('Nobody is blocked. You can block someone in a chat’s list of members.')}</p>}
       {blocked.map(({ account, name }) => (
         <Button key={account} icon="block" disabled={busy} onClick={() => void run(async () => setBlocked(await api.setBlocked(account, false)))}>
-          {t('Unblock {name}', { name: name === '' ? account.slice(0, SHORT_ID) : harmlessName(name) })}
+          {t('Unblock {name}', { name: name === '' ? account.slice(0, SHORT_ID) : known.label(account, name) })}
         </Button>
       ))}
       <ProblemText problem={problem} />

@@ -3,6 +3,7 @@ import type { Chat, Progress } from '../api/types'
 import { ownProblem } from '../state/apart'
 import { isHostStalled } from '../state/waiting'
 import { Icon } from '../ui/Icon'
+import { fromNode } from '../words/fromNode'
 import { t } from '../words/words'
 import { RequestBanner } from './RequestBanner'
 import { StaleCopy } from './StaleCopy'
@@ -50,7 +51,7 @@ export function Banners({ chat }: { chat: Chat }) {
           ) : problem.code === 'needs-update' ? (
             <p><strong>{t('Update DeMes to go on in this chat.')}</strong> {t('The other members use a newer version. Your messages are kept, and you catch up after the update.')}</p>
           ) : (
-            <p><strong>{problem.title}.</strong> {problem.detail}</p>
+            <p><strong>{fromNode(problem.title)}.</strong> {fromNode(problem.detail)}</p>
           )}
         </div>
       )}

@@ -1,7 +1,9 @@
 import { memo, type ReactNode } from 'react'
 import type { Change } from '../api/types'
-import { displayName, harmlessName } from '../text/harmless'
+import { harmlessName } from '../text/harmless'
+import { displayName } from '../text/namesakes'
 import { clockTime, formatDuration } from '../text/time'
+import { useToday } from '../text/today'
 import { Icon, type IconName } from '../ui/Icon'
 import { Name } from '../ui/Name'
 import { t, tRich } from '../words/words'
@@ -52,6 +54,7 @@ function words(change: Change, by: ReactNode, who: ReactNode): ReactNode {
 
 /** A line between messages: who came or went, or what was changed. */
 export const ChangeLine = memo(function ChangeLine({ change, names }: { change: Change; names: ReadonlyMap<string, string> }) {
+  useToday()
   return (
     <p className="notice change">
       <Icon name={ICONS[change.kind]} />

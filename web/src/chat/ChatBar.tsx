@@ -1,8 +1,8 @@
 import type { Chat } from '../api/types'
 import { whyApart } from '../members/versions'
-import { useSession } from '../shell/context'
+import { useSession, useChatTitle } from '../shell/context'
 import { people } from '../state/people'
-import { harmlessName } from '../text/harmless'
+import { displayName } from '../text/namesakes'
 import { formatDuration, formatList, lastSeen } from '../text/time'
 import { IconButton } from '../ui/Button'
 import { Icon } from '../ui/Icon'
@@ -30,7 +30,7 @@ function Presence({ chat, me, names }: Pick<ChatBarProps, 'chat' | 'me' | 'names
   const others = all.filter((person) => !person.you)
   const [other] = others
   if (other === undefined) {
-    const invited = (chat.invited ?? []).map((person) => harmlessName(person.name))
+    const invited = (chat.invited ?? []).map((person) => displayName(names, person))
     return <>{invited.length === 0 ? t('Just you so far') : t('{who} will join when they’re online', { who: formatList(invited) })}</>
   }
   if (others.length > 1) return <>{t('{here} of {n} online', { here: all.filter((person) => person.online).length, n: all.length })}</>
@@ -56,6 +56,7 @@ function Timer({ seconds }: { seconds: number }) {
 
 /** The bar above a chat, with its name and buttons. */
 export function ChatBar({ chat, me, names, panelOpen, onPanel, onInvite, onSearch, onDetails, onDate }: ChatBarProps) {
+  const title = useChatTitle(chat)
   const session = useSession()
   const live = chat.phase === 'live'
   return (
@@ -63,7 +64,7 @@ export function ChatBar({ chat, me, names, panelOpen, onPanel, onInvite, onSearc
       <IconButton label={t('All chats')} icon="back" className="only-narrow" onClick={() => session.select(null)} />
       <div className="bar-words">
         <div className="bar-head">
-          <h1 className="bar-title"><bdi>{harmlessName(chat.title)}</bdi></h1>
+          <h1 className="bar-title"><bdi>{title}</bdi></h1>
           <Timer seconds={chat.settings.disappear_after_s} />
         </div>
         <p className="bar-sub"><Presence chat={chat} me={me} names={names} /></p>

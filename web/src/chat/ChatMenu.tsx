@@ -2,7 +2,7 @@ import { useState } from 'react'
 import type { Chat, Desk, DeskChange } from '../api/types'
 import { BlockDialog } from '../members/BlockDialog'
 import { LeaveDialog } from '../members/LeaveDialog'
-import { useSession } from '../shell/context'
+import { useSession, usePersonName } from '../shell/context'
 import { accountOf, people } from '../state/people'
 import { harmlessName } from '../text/harmless'
 import { shortTime } from '../text/time'
@@ -46,6 +46,7 @@ interface ChatMenuProps {
 
 /** The menu of a chat. */
 export function ChatMenu({ chat, onDetails, onDate }: ChatMenuProps) {
+  const nameOf = usePersonName()
   const session = useSession()
   const [leaving, setLeaving] = useState(false)
   const [clearing, setClearing] = useState(false)
@@ -74,7 +75,7 @@ export function ChatMenu({ chat, onDetails, onDate }: ChatMenuProps) {
         <MenuLine />
         {chat.phase !== 'lobby' && <MenuItem icon="trash" danger onClick={() => setClearing(true)}>{t('Clear history')}</MenuItem>}
         {chat.phase !== 'left' && chat.phase !== 'removed' && <MenuItem icon="leave" danger onClick={() => setLeaving(true)}>{t('Leave chat')}</MenuItem>}
-        {other !== undefined && other.blocked !== true && <MenuItem icon="block" danger onClick={() => setBlocking(true)}>{t('Block {name}', { name: harmlessName(other.name) })}</MenuItem>}
+        {other !== undefined && other.blocked !== true && <MenuItem icon="block" danger onClick={() => setBlocking(true)}>{t('Block {name}', { name: nameOf(other) })}</MenuItem>}
         <MenuItem icon="trash" danger onClick={() => setDeleting(true)}>{t('Delete chat')}</MenuItem>
       </Menu>
       {other !== undefined && <BlockDialog person={other} open={blocking} onClose={() => setBlocking(false)} />}

@@ -6,11 +6,14 @@ import { attach, sendAttached, useUploads } from '../files/uploads'
 import { useSession } from '../shell/context'
 import { storedDraft } from '../state/storage'
 import { people } from '../state/people'
+import { directionOfField } from '../text/direction'
 import { IconButton } from '../ui/Button'
+import { isComposing } from '../ui/composing'
 import { t } from '../words/words'
 import { AddMenu } from './AddMenu'
 import { ComposerAbout } from './ComposerAbout'
 import { EmojiButton } from './EmojiButton'
+import { pastedFiles } from './pasted'
 import { type Suggestion, useCompletion, withEmoji } from './useCompletion'
 
 /** The node rejects longer messages: 16 KiB of UTF-8. */
@@ -74,7 +77,7 @@ function Suggestions({ id, suggestions, selected, onAccept }: { id: string; sugg
     <div className="suggestions" role="listbox" id={id} aria-label={t('Suggestions')} hidden={suggestions.length === 0}>
       {suggestions.map((suggestion, at) => (
         <div
-          key={suggestion.insert} role="option" id={`${id}-${at}`} aria-selected={at === selected} tabIndex={-1} className="suggestion"
+          key={suggestion.label} role="option" id={`${id}-${at}`} aria-selected={at === selected} tabIndex={-1} className="suggestion"
           onPointerDown={(event) => { event.preventDefault(); onAccept(suggestion) }}
         >
           <span className="suggestion-icon" aria-hidden="true">{suggestion.icon}</span><bdi>{suggestion.label}</bdi>
@@ -106,7 +109,7 @@ export function Composer(props: ComposerProps) {
     if (next !== '') session.typing(chat.id)
   }
   const id = useId()
-  const { suggestions, selected, accept, keyPressed, cursorMoved } = useCompletion({ chat, me: chat.me, field, text, onChange: changed })
+  const { suggestions, selected, accept, keyPressed, cursorMoved } = useCompletion({ chat, me: chat.me, names, field, text, onChange: changed })
   const save = async (message: Message, next: string) => {
     if (next === message.text || (await session.edit(message, next))) onEditEnd()
   }
@@ -127,8 +130,7 @@ export function Composer(props: ComposerProps) {
     field.current?.focus()
   }
   const pressed = (event: KeyboardEvent) => {
-    // In an input method, Enter accepts a word. Some browsers only report that with key code 229.
-    if (event.nativeEvent.isComposing || event.keyCode === 229) return
+    if (isComposing(event.nativeEvent)) return
     if (keyPressed(event)) return event.preventDefault()
     if (event.key === 'Enter' && !event.shiftKey) send()
     else if (event.key === 'Escape' && (replyTo !== null || editing !== null)) cancel()
@@ -147,7 +149,7 @@ export function Composer(props: ComposerProps) {
           ref={field}
           className="composer-field"
           rows={1}
-          dir={text === '' ? undefined : 'auto'}
+          dir={directionOfField(text)}
           aria-label={editing === null ? t('Message') : t('Edit message')}
           aria-autocomplete="list"
           aria-controls={id}
@@ -158,9 +160,10 @@ export function Composer(props: ComposerProps) {
           onKeyDown={pressed}
           onSelect={cursorMoved}
           onPaste={(event) => {
-            if (event.clipboardData.files.length === 0 || editing !== null) return
+            const files = pastedFiles(event.clipboardData)
+            if (files.length === 0 || editing !== null) return
             event.preventDefault()
-            attach(chat.id, event.clipboardData.files)
+            attach(chat.id, files)
           }}
           enterKeyHint={editing === null ? 'send' : 'done'}
         />

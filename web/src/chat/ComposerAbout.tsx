@@ -1,8 +1,9 @@
 import type { Message } from '../api/types'
-import { displayName } from '../text/harmless'
+import { displayName } from '../text/namesakes'
 import { plainText } from '../text/plain'
 import { IconButton } from '../ui/Button'
 import { Name } from '../ui/Name'
+import { OwnWords } from '../ui/OwnWords'
 import { tRich, t } from '../words/words'
 
 interface ComposerAboutProps {
@@ -19,8 +20,8 @@ export function ComposerAbout({ names, replyTo, editing, onCancel }: ComposerAbo
   return (
     <div className="composer-reply">
       <span className="composer-quote">
-        {editing !== null ? t('Edit message') : tRich('Reply to {name}', { name: <Name>{displayName(names, about.author)}</Name> })}
-        <bdi className="quote-text">{plainText(about)}</bdi>
+        <span>{editing !== null ? t('Edit message') : tRich('Reply to {name}', { name: <Name>{displayName(names, about.author)}</Name> })}</span>
+        <OwnWords className="quote-text">{plainText(about)}</OwnWords>
       </span>
       <IconButton label={editing !== null ? t('Cancel editing') : t('Cancel reply')} keys="Esc" icon="close" onClick={onCancel} />
     </div>

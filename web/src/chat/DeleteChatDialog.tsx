@@ -1,18 +1,18 @@
 import type { Chat } from '../api/types'
-import { useSession } from '../shell/context'
-import { harmlessName } from '../text/harmless'
+import { useSession, useChatTitle } from '../shell/context'
 import { ConfirmDialog } from '../ui/ConfirmDialog'
 import { t } from '../words/words'
 
 /** Asks before deleting a chat from this device. */
 export function DeleteChatDialog({ chat, open, onClose }: { chat: Chat; open: boolean; onClose: () => void }) {
+  const title = useChatTitle(chat)
   const session = useSession()
   const member = chat.phase === 'live' || chat.phase === 'lobby'
   const gone = t('Its messages and files are deleted from this device for good. The others keep theirs.')
   return (
     <ConfirmDialog
       open={open}
-      title={t('Delete {title}?', { title: harmlessName(chat.title) })}
+      title={t('Delete {title}?', { title })}
       description={member ? `${gone} ${t('You also leave the chat, on all your devices. To come back, you need a new invite link.')}` : gone}
       action={member ? t('Leave and delete') : t('Delete')}
       icon="trash"

@@ -2,7 +2,7 @@ import type { Message } from '../api/types'
 import { forwardFiles } from '../files/forward'
 import { useSession } from '../shell/context'
 import { ChatSearch } from '../shell/ChatSearch'
-import { harmlessName } from '../text/harmless'
+import { chatTitle } from '../state/directory'
 import { Dialog } from '../ui/Dialog'
 import { t } from '../words/words'
 
@@ -18,7 +18,7 @@ export function ForwardDialog({ messages, onClose }: { messages: readonly Messag
             if (message.files === undefined) session.send(room.chat.id, message.text)
             else void session.attempt(forwardFiles(session.api, message, message.files, room.chat.id))
           }
-          session.toast(t('Forwarded to {title}', { title: harmlessName(room.chat.title) }))
+          session.toast(t('Forwarded to {title}', { title: chatTitle(session.store.get().rooms, room.chat) }))
           onClose()
         }}
       />

@@ -4,6 +4,7 @@ import { useSession, useStore } from '../shell/context'
 import { people } from '../state/people'
 import { countDelivered, type Room, unreadOf } from '../state/state'
 import { timeline } from '../state/timeline'
+import { useToday } from '../text/today'
 import { Button } from '../ui/Button'
 import { t } from '../words/words'
 import { DateDialog } from './DateDialog'
@@ -46,9 +47,11 @@ export function MessageList({ room, names, me, onReply, onEdit, choosingDate, on
   const members = useMembers(room.chat, me)
   const { rights, isMine } = members
   const { hasOlder, hasNewer, loaded, changes, notices, outbox, newAfter } = room
+  const today = useToday()
   const rows = useMemo(
     () => timeline({ messages: room.messages, changes: loaded ? changes : [], notices, outbox, newAfter, hasOlder, hasNewer }, isMine),
-    [room.messages, loaded, changes, notices, outbox, newAfter, hasOlder, hasNewer, isMine],
+    // oxlint-disable-next-line exhaustive-deps, memo-dependencies -- where a day begins depends on the zone
+    [room.messages, loaded, changes, notices, outbox, newAfter, hasOlder, hasNewer, isMine, today],
   )
   const messages = useMemo(
     () => new Map([...Object.values(room.quoted).filter((message) => message !== null), ...room.messages].map((message) => [message.id, message])),

@@ -1,17 +1,20 @@
 import { memo, useState } from 'react'
 import type { Message } from '../api/types'
 import type { Rights } from '../state/rights'
-import { displayName } from '../text/harmless'
+import { displayName } from '../text/namesakes'
 import { plainText } from '../text/plain'
 import { clockTime, fullTime, timeLeft } from '../text/time'
+import { useToday } from '../text/today'
 import { Avatar } from '../ui/Avatar'
 import { IconButton } from '../ui/Button'
 import { Icon } from '../ui/Icon'
 import { Name } from '../ui/Name'
+import { OwnWords } from '../ui/OwnWords'
 import { t } from '../words/words'
 import { FailedHelp } from './FailedHelp'
 import { MessageBody, placeholderFor } from './MessageBody'
 import { MessageState, type Delivery } from './MessageState'
+import { lastDirection } from './MessageText'
 import { Poll } from './Poll'
 import { Reactions } from './Reactions'
 import { useQuoted } from './useQuoted'
@@ -52,7 +55,7 @@ function Quote({ message, quoted, names, onJump }: Pick<MessageRowProps, 'messag
     <button type="button" className="quote" onClick={jump}>
       <span className="visually-hidden">{t('In reply to')} </span>
       <Name>{displayName(names, quoted.author)}</Name>
-      <bdi className="quote-text">{placeholderFor(quoted)?.title ?? plainText(quoted)}</bdi>
+      <OwnWords className="quote-text">{placeholderFor(quoted)?.title ?? plainText(quoted)}</OwnWords>
     </button>
   )
 }
@@ -111,6 +114,7 @@ export const MessageRow = memo(function MessageRow(props: MessageRowProps) {
   const { message, quoted, delivered, others, read, account, names, me, mine, first, last, rights, selected, onAction, onJump } = props
   const delivery: Delivery = { delivered, others, read }
   const [hovered, setHovered] = useState(false)
+  useToday()
   const name = displayName(names, message.author)
   const textless = placeholderFor(message) !== null ? ' is-textless' : ''
   const shape = `${mine ? 'mine' : 'theirs'}${first ? ' first' : ''}${last ? ' last' : ''} is-${message.state}${textless}${selected === true ? ' is-selected' : ''}`
@@ -128,7 +132,7 @@ export const MessageRow = memo(function MessageRow(props: MessageRowProps) {
         <div className="bubble-line">
           <div className="bubble">
             <Quote message={message} quoted={quoted} names={names} onJump={onJump} />
-            <div className="said" dir="auto">
+            <div className="said" dir={message.text === '' || textless !== '' ? undefined : lastDirection(message)}>
               <MessageBody message={message} />
               <span className="meta">
                 <Times message={message} />

@@ -2,6 +2,7 @@ import type { Message } from '../api/types'
 import { Icon, type IconName } from '../ui/Icon'
 import { AnchoredPopover } from '../ui/Popover'
 import { useLastValue } from '../ui/useLastValue'
+import { fromNode } from '../words/fromNode'
 import { t } from '../words/words'
 import { Recipients } from './MessageInfo'
 
@@ -15,7 +16,7 @@ export interface Delivery {
 /** Returns the icon, name and explanation of a message's state. */
 function stateOf(message: Message, { delivered, others, read }: Delivery): { icon: IconName; title: string; detail: string } {
   const later = t('Members who are offline will get it later.')
-  if (message.state === 'failed') return { icon: 'failed', title: message.problem?.title ?? t('Not sent'), detail: message.problem?.detail ?? '' }
+  if (message.state === 'failed') return { icon: 'failed', title: fromNode(message.problem?.title ?? t('Not sent')), detail: fromNode(message.problem?.detail ?? '') }
   if (message.state === 'pending') return { icon: 'clock', title: t('Waiting to send'), detail: t('It will be sent as soon as someone is online.') }
   if (message.state === 'sent' || delivered === 0) return { icon: 'check', title: t('Sent'), detail: later }
   if (delivered < others) return { icon: 'checks', title: t('Delivered to {n} of {others}', { n: delivered, others }), detail: later }

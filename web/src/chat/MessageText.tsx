@@ -1,8 +1,10 @@
-import { createContext, memo, type ReactNode, useContext } from 'react'
+import { createContext, Fragment, memo, type ReactNode, useContext } from 'react'
 import type { TextNode } from '../api/types'
 import { addressOf } from '../text/address'
+import { type Direction, directionOf } from '../text/direction'
 import { isLarge } from '../text/emoji'
 import { harmlessText } from '../text/harmless'
+import { directionIn, runsOf } from '../text/lines'
 import { CopyIcon } from '../ui/Copy'
 import { t } from '../words/words'
 
@@ -11,12 +13,12 @@ export const Mentioned = createContext<(mention: string) => 'you' | 'member' | n
 
 function Mention({ text }: { text: string }) {
   const who = useContext(Mentioned)(text)
-  return who === null ? text : <span className={`mention mention-${who}`}>{text}</span>
+  return <bdi className={who === null ? undefined : `mention mention-${who}`}>{text}</bdi>
 }
 
 function Link({ text, href }: { text: string; href: string }) {
   const address = addressOf(text, href)
-  if (address === null) return text
+  if (address === null) return <bdi>{text}</bdi>
   return <a href={address.href} target="_blank" rel="noreferrer noopener">{address.text}</a>
 }
 
@@ -29,18 +31,37 @@ function Code({ text }: { text: string }) {
   )
 }
 
-function drawn(node: TextNode): ReactNode {
+// The parts of a text never change their order.
+// oxlint-disable-next-line no-array-index-key
+const parts = (nodes: readonly TextNode[], around: Direction) => nodes.map((node, at) => <Part key={at} node={node} around={around} />)
+
+/** A paragraph or an item. It has the direction of its last lines, and earlier lines that run the other way are blocks in it. */
+function Lines({ as: Block, nodes, around }: { as: 'p' | 'li'; nodes: readonly TextNode[]; around: Direction }) {
+  const runs = runsOf(nodes, around)
+  const own = Block === 'p' ? runs.at(-1) : runs[0]
+  return (
+    <Block dir={own?.direction}>
+      {runs.map((run, at) => (
+        // oxlint-disable-next-line no-array-index-key
+        run === own ? <Fragment key={at}>{parts(run.nodes, run.direction)}</Fragment> : <span key={at} className="lines" dir={run.direction}>{parts(run.nodes, run.direction)}</span>
+      ))}
+    </Block>
+  )
+}
+
+function Part({ node, around }: { node: TextNode; around: Direction }): ReactNode {
   const text = harmlessText(node.text ?? '')
-  const inner = node.children?.map((child, at) => <Part key={at} node={child} />) // oxlint-disable-line no-array-index-key
+  const { children = [] } = node
+  const direction = directionIn(children) ?? around
   switch (node.kind) {
-    case 'paragraph': return <p>{inner}</p>
+    case 'paragraph': return <Lines as="p" nodes={children} around={around} />
     case 'code-block': return <Code text={text} />
-    case 'quote': return <blockquote>{inner}</blockquote>
-    case 'list': return node.start === undefined ? <ul>{inner}</ul> : <ol start={node.start}>{inner}</ol>
-    case 'item': return <li>{inner}</li>
-    case 'bold': return <strong>{inner}</strong>
-    case 'italic': return <em>{inner}</em>
-    case 'struck': return <s>{inner}</s>
+    case 'quote': return <blockquote dir={direction}>{parts(children, direction)}</blockquote>
+    case 'list': return node.start === undefined ? <ul>{parts(children, direction)}</ul> : <ol start={node.start}>{parts(children, direction)}</ol>
+    case 'item': return <Lines as="li" nodes={children} around={around} />
+    case 'bold': return <strong>{parts(children, around)}</strong>
+    case 'italic': return <em>{parts(children, around)}</em>
+    case 'struck': return <s>{parts(children, around)}</s>
     case 'code': return <code>{text}</code>
     case 'link': return <Link text={text} href={node.href ?? ''} />
     case 'mention': return <Mention text={text} />
@@ -48,17 +69,21 @@ function drawn(node: TextNode): ReactNode {
   }
 }
 
-function Part({ node }: { node: TextNode }) {
-  return <>{drawn(node)}</>
+interface Said {
+  text: string
+  tree?: TextNode[]
+}
+
+const blocksOf = ({ text, tree }: Said): TextNode[] => tree ?? [{ kind: 'paragraph', children: [{ kind: 'text', text }] }]
+const firstDirection = (said: Said) => directionIn(blocksOf(said)) ?? directionOf(said.text)
+
+/** Returns the direction of a message's last line, which the time follows. The element around `MessageText` must have it. */
+export function lastDirection(said: Said): Direction {
+  const last = blocksOf(said).at(-1)
+  return (last?.kind === 'paragraph' ? runsOf(last.children ?? [], firstDirection(said)).at(-1)?.direction : undefined) ?? firstDirection(said)
 }
 
 /** Renders a message's text as React elements. Nothing in it is ever parsed as HTML. */
-export const MessageText = memo(function MessageText({ text, tree }: { text: string; tree?: TextNode[] }) {
-  return (
-    <div className={isLarge(text) ? 'text text-large' : 'text'}>
-      {/* The parts of a text never change their order. */}
-      {/* oxlint-disable-next-line no-array-index-key */}
-      {tree === undefined ? <p>{harmlessText(text)}</p> : tree.map((node, at) => <Part key={at} node={node} />)}
-    </div>
-  )
+export const MessageText = memo(function MessageText(said: Said) {
+  return <div className={isLarge(said.text) ? 'text text-large' : 'text'}>{parts(blocksOf(said), firstDirection(said))}</div>
 })

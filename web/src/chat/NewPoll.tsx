@@ -1,5 +1,6 @@
 import { type FormEvent, useId, useState } from 'react'
 import { useSession } from '../shell/context'
+import { directionOfField } from '../text/direction'
 import { Button } from '../ui/Button'
 import { Dialog } from '../ui/Dialog'
 import { Field } from '../ui/Field'
@@ -34,7 +35,7 @@ function PollForm({ chat, onDone }: { chat: string; onDone: () => void }) {
       <Field label={t('Question or title')} value={question} onChange={setQuestion} maxLength={QUESTION_CHARACTERS} required />
       <div className="field">
         <label htmlFor={id}>{t('Options, one on each line')}</label>
-        <textarea id={id} className="input" rows={4} dir="auto" value={lines} onChange={(event) => setLines(event.target.value)} required />
+        <textarea id={id} className="input" rows={4} dir={directionOfField(lines)} value={lines} onChange={(event) => setLines(event.target.value)} required />
       </div>
       <fieldset className="poll-kinds">
         <legend className="visually-hidden">{t('How people can choose')}</legend>

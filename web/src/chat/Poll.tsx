@@ -1,8 +1,9 @@
 import type { Message, Poll as PollType } from '../api/types'
-import { useSession, useStore } from '../shell/context'
-import { harmlessLine, harmlessName } from '../text/harmless'
+import { useSession, useStore, usePersonName } from '../shell/context'
+import { harmlessLine } from '../text/harmless'
 import { formatList, formatNumber } from '../text/time'
 import { Icon } from '../ui/Icon'
+import { OwnWords } from '../ui/OwnWords'
 import { t } from '../words/words'
 
 type Option = PollType['options'][number]
@@ -10,7 +11,8 @@ type Option = PollType['options'][number]
 /** What an option says to this user. Everybody sees the same people in the same order. */
 function usePeople({ people }: PollType) {
   const me = useStore((state) => state.node?.account ?? '')
-  const names = new Map(people.map((person) => [person.account, harmlessName(person.name)]))
+  const nameOf = usePersonName()
+  const names = new Map(people.map((person) => [person.account, nameOf(person)]))
   const list = (accounts: readonly string[]) => formatList(accounts.map((account) => (account === me ? t('you') : names.get(account) ?? '?')))
   return { me, list }
 }
@@ -29,7 +31,7 @@ function OptionRow({ poll, option, open, onChoose }: { poll: PollType; option: O
       <button type="button" className="poll-option" aria-pressed={mine} disabled={!open} onClick={() => onChoose(mine)}>
         <span className="poll-bar" style={{ inlineSize: `${(100 * by.length) / most}%` }} />
         <span className="poll-mark">{mine && <Icon name={pending.includes(me) ? 'clock' : placeInLine(option, me) > 0 ? 'hourglass' : 'check'} />}</span>
-        <bdi className="poll-text">{harmlessLine(text)}</bdi>
+        <OwnWords className="poll-text">{harmlessLine(text)}</OwnWords>
         <span className="poll-count">{count}</span>
         {by.length > 0 && <span className="poll-who">{list(by)}</span>}
         {late.length > 0 && <span className="poll-who">{t('Next in line: {who}', { who: list(late) })}</span>}

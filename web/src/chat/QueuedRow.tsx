@@ -4,7 +4,7 @@ import { clockTime } from '../text/time'
 import { Icon } from '../ui/Icon'
 import { t } from '../words/words'
 import { FailedHelp } from './FailedHelp'
-import { MessageText } from './MessageText'
+import { MessageText, lastDirection } from './MessageText'
 
 /** A message that the node has not stored yet. */
 export function QueuedRow({ chat, item }: { chat: string; item: Queued }) {
@@ -15,7 +15,7 @@ export function QueuedRow({ chat, item }: { chat: string; item: Queued }) {
     <article className={`message mine first last ${problem === undefined ? 'is-pending' : 'is-failed'}`} aria-label={`${t('You')}: ${item.text}`}>
       <div className="message-main">
         <div className="bubble">
-          <div className="said" dir="auto">
+          <div className="said" dir={lastDirection(item)}>
             <MessageText text={item.text} />
             <span className="meta">
               <time dateTime={item.at}>{clockTime(item.at)}</time>

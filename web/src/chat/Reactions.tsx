@@ -1,6 +1,7 @@
 import type { Message, Reaction } from '../api/types'
 import { useSession, useStore } from '../shell/context'
-import { harmlessEmoji, displayName } from '../text/harmless'
+import { harmlessEmoji } from '../text/harmless'
+import { displayName } from '../text/namesakes'
 import { formatNumber, formatList } from '../text/time'
 import { t } from '../words/words'
 

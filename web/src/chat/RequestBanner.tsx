@@ -1,8 +1,7 @@
 import { useState } from 'react'
 import type { Chat, Named } from '../api/types'
 import { BlockDialog } from '../members/BlockDialog'
-import { useSession } from '../shell/context'
-import { harmlessName } from '../text/harmless'
+import { useSession, usePersonName } from '../shell/context'
 import { Button } from '../ui/Button'
 import { Icon } from '../ui/Icon'
 import { t, tRich } from '../words/words'
@@ -10,6 +9,7 @@ import { DeleteChatDialog } from './DeleteChatDialog'
 
 /** Asks whether the user wants a chat into which somebody else has put them. */
 export function RequestBanner({ chat, by }: { chat: Chat; by: Named }) {
+  const nameOf = usePersonName()
   const session = useSession()
   const [asking, setAsking] = useState<'delete' | 'block' | null>(null)
   const close = () => setAsking(null)
@@ -18,7 +18,7 @@ export function RequestBanner({ chat, by }: { chat: Chat; by: Named }) {
       <Icon name="info" />
       <div className="banner-words">
         <p>
-          <strong>{tRich('{name} added you to this chat.', { name: <bdi>{harmlessName(by.name)}</bdi> })}</strong>{' '}
+          <strong>{tRich('{name} added you to this chat.', { name: <bdi>{nameOf(by)}</bdi> })}</strong>{' '}
           {t('Until you accept or write, it doesn’t notify you, and nobody sees whether you read or type.')}
         </p>
         <div className="banner-actions">

@@ -2,6 +2,7 @@ import { useEffect, useState } from 'react'
 import type { Problem } from '../api/types'
 import { useSession } from '../shell/context'
 import { Button } from '../ui/Button'
+import { fromNode } from '../words/fromNode'
 import { tRich, t } from '../words/words'
 
 /** Returns whether this device can be set up again; null while that is loading. */
@@ -32,7 +33,7 @@ export function StaleCopy({ problem }: { problem: Pick<Problem, 'title'> }) {
   return (
     <div className="banner-words">
       <p>
-        <strong>{problem.title}.</strong> {t('Other members have newer messages from this device than it has itself. It was restored from a backup, or a copy of it is running somewhere else. Nothing you write here is sent.')}
+        <strong>{fromNode(problem.title)}.</strong> {t('Other members have newer messages from this device than it has itself. It was restored from a backup, or a copy of it is running somewhere else. Nothing you write here is sent.')}
       </p>
       {can === true && (
         <>

@@ -1,5 +1,5 @@
 import type { Typist } from '../state/state'
-import { displayName } from '../text/harmless'
+import { displayName } from '../text/namesakes'
 import { formatList } from '../text/time'
 import { tRich } from '../words/words'
 
@@ -8,7 +8,7 @@ export function Typing({ typing, names }: { typing: readonly Typist[]; names: Ma
   const who = typing.map((typist) => displayName(names, typist))
   return (
     <p className="typing" aria-hidden={who.length === 0}>
-      {who.length > 0 && tRich('{who} are typing…', { n: who.length, who: <bdi>{formatList(who)}</bdi> })}
+      {who.length > 0 && tRich('{who} are typing…', { n: who.length, who: formatList(who) })}
     </p>
   )
 }

@@ -6,7 +6,7 @@ import { useStore } from '../shell/context'
 import { missingFrom } from '../state/room'
 import { draw } from '../testing/draw'
 import { chat, live, node, who } from '../testing/samples'
-import { displayNames } from '../text/harmless'
+import { displayNames } from '../text/namesakes'
 import { ApartLine } from './ApartLine'
 import { Banners } from './Banners'
 
@@ -64,7 +64,7 @@ it('opens the invite', () => {
 })
 
 it('keeps a stranger’s name text, and apart from a member’s', () => {
-  show(parted('confirm', [{ device: 'dev-1234', name: 'bob', account: 'acc-bob' }, { device: 'dev-x', name: '<b>{who}\u202E</b>' }]))
+  show(parted('confirm', [{ device: '1234-dev', name: 'bob', account: 'acc-bob' }, { device: 'dev-x', name: '<b>{who}\u202E</b>' }]))
   expect(line().querySelector('p')?.textContent).toBe('bob · 1234 and <b>{who}</b> go on in another copy of this chat.')
   expect(line().querySelector('b')).toBeNull()
 })

@@ -3,7 +3,7 @@ import { cleanup, render } from '@testing-library/react'
 import { afterEach, expect, it } from 'vitest'
 import type { Change } from '../api/types'
 import { change, member } from '../testing/samples'
-import { displayNames } from '../text/harmless'
+import { displayNames } from '../text/namesakes'
 import { ChangeLine } from './ChangeLine'
 
 afterEach(cleanup)

@@ -5,6 +5,7 @@ import { people } from '../state/people'
 import { findEmoji } from '../text/emoji'
 import { harmlessName } from '../text/harmless'
 import { mentionName } from '../text/mentions'
+import { displayName, displayNames } from '../text/namesakes'
 
 const SHOWN_LIMIT = 6
 
@@ -18,7 +19,7 @@ export interface Suggestion {
 /** Matches the unfinished word before the cursor: "@an", ":smi". */
 const UNFINISHED = /(?:^|[\s(])([@:])([\p{L}\p{M}\p{N}_+-]*)$/u
 
-export function suggestionsFor(chat: Chat, me: string, before: string): { typed: string; suggestions: Suggestion[] } {
+export function suggestionsFor(chat: Chat, me: string, before: string, names = displayNames(chat.members)): { typed: string; suggestions: Suggestion[] } {
   const [, kind, word = ''] = UNFINISHED.exec(before) ?? []
   if (kind === ':' && word.length >= 2) {
     return { typed: kind + word, suggestions: findEmoji(word, SHOWN_LIMIT).map(({ emoji, names }) => ({ insert: emoji, icon: emoji, label: `:${names[0]}:` })) }
@@ -29,25 +30,26 @@ export function suggestionsFor(chat: Chat, me: string, before: string): { typed:
   const matching = mentionable.filter(({ primary }) => harmlessName(primary.name).toLocaleLowerCase().split(' ').some((part) => part.startsWith(start)))
   return {
     typed: kind + word,
-    suggestions: matching.slice(0, SHOWN_LIMIT).map(({ primary }) => ({ insert: `@${mentionName(primary.name)}`, icon: '@', label: harmlessName(primary.name) })),
+    suggestions: matching.slice(0, SHOWN_LIMIT).map(({ primary }) => ({ insert: `@${mentionName(primary.name)}`, icon: '@', label: displayName(names, primary) })),
   }
 }
 
 interface CompletionOptions {
   chat: Chat
   me: string
+  names: Map<string, string>
   field: RefObject<HTMLTextAreaElement | null>
   text: string
   onChange: (text: string) => void
 }
 
-export function useCompletion({ chat, me, field, text, onChange }: CompletionOptions) {
+export function useCompletion({ chat, me, names, field, text, onChange }: CompletionOptions) {
   const [cursor, setCursor] = useState(0)
   const [at, setAt] = useState(0)
   /** The text before the cursor for which the user wants no suggestions. */
   const [dismissed, setDismissed] = useState<string | null>(null)
   const before = text.slice(0, cursor)
-  const { typed, suggestions } = before === dismissed ? { typed: '', suggestions: [] } : suggestionsFor(chat, me, before)
+  const { typed, suggestions } = before === dismissed ? { typed: '', suggestions: [] } : suggestionsFor(chat, me, before, names)
   const selected = Math.min(at, suggestions.length - 1)
 
   const cursorMoved = () => {

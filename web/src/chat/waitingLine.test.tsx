@@ -2,7 +2,7 @@ import { cleanup, fireEvent, screen, waitFor } from '@testing-library/react'
 import { afterEach, expect, it, vi } from 'vitest'
 import { draw } from '../testing/draw'
 import { after, chat, loaded, member, message, roomOf, who } from '../testing/samples'
-import { displayNames } from '../text/harmless'
+import { displayNames } from '../text/namesakes'
 import { WaitingLine } from './WaitingLine'
 
 afterEach(cleanup)

@@ -2,6 +2,7 @@ import { useCallback, useEffect, useState } from 'react'
 import { useRequest } from '../account/useRequest'
 import type { Chat, OpenInvite } from '../api/types'
 import { useSession } from '../shell/context'
+import { displayName } from '../text/namesakes'
 import { fullTime } from '../text/time'
 import { Button } from '../ui/Button'
 import { Name } from '../ui/Name'
@@ -32,7 +33,7 @@ export function OpenLinks({ chat, names }: { chat: Chat; names: Map<string, stri
         {links?.map((link) => (
           <li className="member" key={link.id}>
             <span className="member-words" id={`link-${link.id}`}>
-              <span>{tRich('Made by {name}', { name: <Name>{names.get(link.by.device) ?? link.by.name}</Name> })}</span>
+              <span>{tRich('Made by {name}', { name: <Name>{displayName(names, link.by)}</Name> })}</span>
               <span className="hint">{invitees(link)} · {t('until {date}', { date: fullTime(link.expires_at) })}</span>
               <span className="hint">{link.history ? t('Shares earlier messages') : t('Doesn’t share earlier messages')}</span>
             </span>

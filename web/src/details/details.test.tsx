@@ -4,7 +4,7 @@ import type { Api } from '../api/client'
 import type { Chat } from '../api/types'
 import { draw } from '../testing/draw'
 import { chat, member } from '../testing/samples'
-import { displayNames } from '../text/harmless'
+import { displayNames } from '../text/namesakes'
 import { DetailsDialog } from './DetailsDialog'
 
 afterEach(cleanup)

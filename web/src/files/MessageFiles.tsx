@@ -3,6 +3,7 @@ import type { ChatFile } from '../api/types'
 import { harmlessFileName } from '../text/harmless'
 import { IconButton } from '../ui/Button'
 import { Icon } from '../ui/Icon'
+import { fromNode } from '../words/fromNode'
 import { t } from '../words/words'
 import { SMALL, sizeText } from './size'
 import { type Loaded, previewOf, save, useFile } from './useFile'
@@ -81,7 +82,7 @@ function OtherFile({ chat, file }: { chat: string; file: ChatFile }) {
       {plays ? <Player file={file} loaded={loaded} /> : <Icon name="file" />}
       <span className="file-name"><bdi>{harmlessFileName(file.name)}</bdi><span className="file-size">{sizeText(file.size)}</span></span>
       <Saving file={file} loaded={loaded} />
-      {loaded.problem !== null && <p className="file-problem" role="status">{loaded.problem.title}. {loaded.problem.detail}</p>}
+      {loaded.problem !== null && <p className="file-problem" role="status">{fromNode(loaded.problem.title)}. {fromNode(loaded.problem.detail)}</p>}
     </div>
   )
 }

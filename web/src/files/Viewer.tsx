@@ -3,7 +3,8 @@ import type { ChatFile } from '../api/types'
 import { harmlessFileName } from '../text/harmless'
 import { Button, IconButton } from '../ui/Button'
 import { Dialog } from '../ui/Dialog'
-import { t } from '../words/words'
+import { fromNode } from '../words/fromNode'
+import { t, inSentence } from '../words/words'
 import { sizeText } from './size'
 import { previewOf, save, useFile } from './useFile'
 
@@ -16,7 +17,7 @@ function Shown({ chat, file }: { chat: string; file: ChatFile }) {
     <>
       {source !== undefined && <img className="viewer-picture" src={source} width={file.width} height={file.height} alt={name} />}
       {progress !== null && <progress value={progress} aria-label={t('Loading {name}', { name })} />}
-      {problem !== null && <p role="status" className="file-problem">{problem.title}. {problem.detail}</p>}
+      {problem !== null && <p role="status" className="file-problem">{fromNode(problem.title)}. {fromNode(problem.detail)}</p>}
       <Button icon="down" disabled={url === null} onClick={() => url !== null && save(url, file.save_as ?? file.name)}>{t('Save')} ({sizeText(file.size)})</Button>
     </>
   )
@@ -47,7 +48,7 @@ export function Viewer({ chat, files, shown, onShow }: ViewerProps) {
   })
   if (file === undefined) return null
   return (
-    <Dialog open={shown !== null} onClose={() => onShow(null)} title={harmlessFileName(file.name)} shape="picture">
+    <Dialog open={shown !== null} onClose={() => onShow(null)} title={inSentence(harmlessFileName(file.name))} shape="picture">
       <Shown key={file.id} chat={chat} file={file} />
       {files.length > 1 && (
         <div className="viewer-pages">

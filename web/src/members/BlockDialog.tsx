@@ -1,6 +1,5 @@
 import type { Named } from '../api/types'
-import { useSession } from '../shell/context'
-import { harmlessName } from '../text/harmless'
+import { useSession, usePersonName } from '../shell/context'
 import { ConfirmDialog } from '../ui/ConfirmDialog'
 import { t } from '../words/words'
 
@@ -14,6 +13,7 @@ interface BlockDialogProps {
 
 /** Says what blocking a person does, and asks. */
 export function BlockDialog({ person, request, open, onClose }: BlockDialogProps) {
+  const nameOf = usePersonName()
   const session = useSession()
   const block = async () => {
     await session.api.setBlocked(person.account, true)
@@ -22,7 +22,7 @@ export function BlockDialog({ person, request, open, onClose }: BlockDialogProps
   return (
     <ConfirmDialog
       open={open}
-      title={t('Block {name}?', { name: harmlessName(person.name) })}
+      title={t('Block {name}?', { name: nameOf(person) })}
       description={t('They can’t add you to chats. What they write in a chat of two is discarded, and they don’t see whether you read there. They aren’t told, but may guess it.')}
       action={request === undefined ? t('Block') : t('Block and delete')}
       icon="block"

@@ -1,5 +1,5 @@
 import type { Chat } from '../api/types'
-import { displayName } from '../text/harmless'
+import { displayName } from '../text/namesakes'
 import { formatDelay } from '../text/time'
 import { t } from '../words/words'
 import { type Place, radial, SIZE } from './radial'

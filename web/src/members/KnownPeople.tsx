@@ -1,8 +1,12 @@
 import { useState } from 'react'
-import type { Chat } from '../api/types'
+import type { Chat, Named } from '../api/types'
 import { useStore } from '../shell/context'
+import { everybody, sharedChats } from '../state/directory'
 import { knownPeople } from '../state/people'
-import { harmlessName, skeleton } from '../text/harmless'
+import { directionOfField } from '../text/direction'
+import { harmlessName } from '../text/harmless'
+import { skeleton } from '../text/namesakes'
+import { formatList } from '../text/time'
 import { Avatar } from '../ui/Avatar'
 import { t } from '../words/words'
 
@@ -18,6 +22,24 @@ interface KnownPeopleProps {
   onChoose: (account: string) => void
 }
 
+/** Who has a namesake is shown with the chats from which the user knows them. */
+function OnePerson({ person: { account, name }, label, onChoose }: Pick<KnownPeopleProps, 'label' | 'onChoose'> & { person: Named }) {
+  const rooms = useStore((state) => state.rooms)
+  const shown = everybody(rooms).label(account, name)
+  const from = shown === harmlessName(name) ? [] : sharedChats(rooms, account)
+  return (
+    <li>
+      <button type="button" className="known-person" onClick={() => onChoose(account)}>
+        <Avatar account={account} name={shown} size="small" />
+        <span className="known-words">
+          <span className="visually-hidden">{label(shown)}</span><bdi aria-hidden="true">{shown}</bdi>
+          {from.length > 0 && <span className="hint">{formatList(from)}</span>}
+        </span>
+      </button>
+    </li>
+  )
+}
+
 /** The people who share a chat with the user, as buttons. */
 export function KnownPeople({ title, outside, label, onChoose }: KnownPeopleProps) {
   const rooms = useStore((state) => state.rooms)
@@ -29,17 +51,10 @@ export function KnownPeople({ title, outside, label, onChoose }: KnownPeopleProp
     <section className="known" aria-label={title}>
       <h3 className="small-title">{title}</h3>
       {known.length > FIND_FROM && (
-        <input className="input" aria-label={t('Find a person')} placeholder={t('Find a person')} value={words} onChange={(event) => setWords(event.target.value)} />
+        <input className="input" aria-label={t('Find a person')} placeholder={t('Find a person')} value={words} dir={directionOfField(words)} onChange={(event) => setWords(event.target.value)} />
       )}
       <ul className="known-people">
-        {found.slice(0, FIND_FROM).map(({ account, name }) => (
-          <li key={account}>
-            <button type="button" className="known-person" onClick={() => onChoose(account)}>
-              <Avatar account={account} name={harmlessName(name)} size="small" />
-              <span className="visually-hidden">{label(harmlessName(name))}</span><bdi aria-hidden="true">{harmlessName(name)}</bdi>
-            </button>
-          </li>
-        ))}
+        {found.slice(0, FIND_FROM).map((person) => <OnePerson key={person.account} person={person} label={label} onChoose={onChoose} />)}
       </ul>
     </section>
   )

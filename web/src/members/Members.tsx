@@ -3,6 +3,7 @@ import type { Chat } from '../api/types'
 import { useSession } from '../shell/context'
 import { people, type Person } from '../state/people'
 import { harmlessName } from '../text/harmless'
+import { displayName } from '../text/namesakes'
 import { formatDate, fullTime, lastSeen } from '../text/time'
 import { Avatar } from '../ui/Avatar'
 import { IconButton } from '../ui/Button'
@@ -42,7 +43,7 @@ function BlockButton({ person, name }: { person: Person; name: string }) {
         {blocked ? t('unblock') : t('block')}
         <span className="visually-hidden">, {name}</span>
       </button>
-      <BlockDialog person={{ account: person.account, name }} open={asking} onClose={() => setAsking(false)} />
+      <BlockDialog person={person.primary} open={asking} onClose={() => setAsking(false)} />
     </>
   )
 }
@@ -115,7 +116,7 @@ export function Members({ chat, names, me }: MembersProps) {
         {chat.invited?.map(({ account, name }) => (
           <li key={account} className="member member-away">
             <Avatar account={account} name={harmlessName(name)} />
-            <span className="member-words"><span className="member-name"><Name>{harmlessName(name)}</Name></span><span className="hint">{t('invited')}</span></span>
+            <span className="member-words"><span className="member-name"><Name>{displayName(names, { account, name })}</Name></span><span className="hint">{t('invited')}</span></span>
           </li>
         ))}
       </ul>

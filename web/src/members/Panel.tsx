@@ -1,5 +1,5 @@
 import type { Chat } from '../api/types'
-import { displayName } from '../text/harmless'
+import { displayName } from '../text/namesakes'
 import { Icon } from '../ui/Icon'
 import { t } from '../words/words'
 import { Keepers } from './Keepers'

@@ -1,7 +1,7 @@
 import { useState } from 'react'
 import type { Chat } from '../api/types'
 import { useSession } from '../shell/context'
-import { displayName } from '../text/harmless'
+import { displayName } from '../text/namesakes'
 import { formatDelay } from '../text/time'
 import { Button } from '../ui/Button'
 import { Icon } from '../ui/Icon'

@@ -1,10 +1,12 @@
 import { createElement, type KeyboardEvent, useEffect, useId, useState } from 'react'
 import type { Hit, SearchQuery } from '../api/types'
-import { useSession, useStore } from '../shell/context'
+import { useSession, useStore, usePersonName } from '../shell/context'
+import { chatTitle } from '../state/directory'
 import { people } from '../state/people'
 import { ownDevice, selectedRoom } from '../state/state'
-import { harmlessName } from '../text/harmless'
+import { directionOf } from '../text/direction'
 import { dayKey, shortTime } from '../text/time'
+import { isComposing } from '../ui/composing'
 import { Dialog } from '../ui/Dialog'
 import { ProblemText } from '../ui/ProblemText'
 import { t } from '../words/words'
@@ -24,6 +26,7 @@ type FilterProps = { filters: Filters; onChange: (next: Filters) => void }
 function InChat({ filters, onChange }: FilterProps) {
   const room = useStore(selectedRoom)
   const node = useStore((state) => state.node)
+  const nameOf = usePersonName()
   if (room === null) return null
   return (
     <>
@@ -34,7 +37,7 @@ function InChat({ filters, onChange }: FilterProps) {
       <select className="input" aria-label={t('Written by')} value={filters.from} onChange={(event) => onChange({ ...filters, from: event.target.value })}>
         <option value="">{t('Everyone')}</option>
         {people(room.chat, ownDevice(room.chat, node)).map((person) => (
-          <option key={person.primary.account} value={person.primary.account}>{person.you ? t('You') : harmlessName(person.primary.name)}</option>
+          <option key={person.primary.account} value={person.primary.account}>{person.you ? t('You') : nameOf(person.primary)}</option>
         ))}
       </select>
     </>
@@ -78,15 +81,19 @@ function queryOf(words: string, chat: string | null, { everywhere, from, since, 
 }
 
 function Result({ hit, withChat }: { hit: Hit; withChat: boolean }) {
-  const title = useStore((state) => state.rooms[hit.chat]?.chat.title ?? '')
+  const title = useStore((state) => {
+    const room = state.rooms[hit.chat]
+    return room === undefined ? '' : chatTitle(state.rooms, room.chat)
+  })
+  const nameOf = usePersonName()
   return (
     <>
       <span className="search-about">
-        <bdi>{harmlessName(hit.author.name)}</bdi>
-        {withChat && <bdi>{harmlessName(title)}</bdi>}
+        <bdi>{nameOf(hit.author)}</bdi>
+        {withChat && <bdi>{title}</bdi>}
         <time dateTime={hit.sent_at}>{shortTime(hit.sent_at, Date.now())}</time>
       </span>
-      <span className="search-text" dir="auto">{hit.parts.map((part, at) => createElement(part.found === true ? 'mark' : 'span', { key: at }, part.text))}</span>
+      <span className="search-text" dir={directionOf(hit.parts.map((part) => part.text).join(''))}>{hit.parts.map((part, at) => createElement(part.found === true ? 'mark' : 'span', { key: at }, part.text))}</span>
     </>
   )
 }
@@ -110,7 +117,7 @@ function Search({ onClose }: { onClose: () => void }) {
     session.showMessage(hit.chat, hit.message, hit.position)
   }
   const pressed = (event: KeyboardEvent) => {
-    if (event.nativeEvent.isComposing) return
+    if (isComposing(event.nativeEvent)) return
     const by = event.key === 'ArrowDown' ? 1 : event.key === 'ArrowUp' ? -1 : 0
     if (by !== 0) setAt((at + by + hits.length) % Math.max(1, hits.length))
     else if (event.key === 'Enter') choose(hits[at])

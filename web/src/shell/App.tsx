@@ -1,6 +1,9 @@
 import { Fragment, type ReactNode, useEffect, useState, useSyncExternalStore } from 'react'
 import { AppWindow } from '../apps/AppWindow'
 import { ChatScreen } from '../chat/ChatScreen'
+import { chatTitle } from '../state/directory'
+import { isolate } from '../text/direction'
+import { useToday } from '../text/today'
 import { NewChatDialog } from '../welcome/NewChatDialog'
 import { useRefusals } from '../welcome/useRefusals'
 import { Welcome } from '../welcome/Welcome'
@@ -24,10 +27,13 @@ import { type DialogName, useShortcuts } from './useShortcuts'
 /** Shows the number of unread messages in the tab's title. */
 function useTitle(): void {
   const unread = useStore((state) => formatUnread(totalUnread(state)))
-  const title = useStore((state) => selectedRoom(state)?.chat.title)
+  const title = useStore((state) => {
+    const room = selectedRoom(state)
+    return room === null ? undefined : chatTitle(state.rooms, room.chat)
+  })
   useEffect(() => {
     const count = unread === '' ? '' : `(${unread}) `
-    document.title = `${count}${title === undefined ? '' : `${title} · `}DeMes`
+    document.title = `${count}${title === undefined ? '' : `${isolate(title, 'ltr')} · `}DeMes`
   }, [unread, title])
 }
 
@@ -92,6 +98,7 @@ function Opening() {
 export function App() {
   const gate = useStore((state) => state.gate)
   const language = useSyncExternalStore(onLanguageChange, currentLanguage)
+  useToday()
   useTitle()
   useNotifications()
   const screens: Record<typeof gate.kind, () => ReactNode> = {

@@ -5,13 +5,16 @@ import { placeholderFor } from '../chat/MessageBody'
 import { isOwn, people } from '../state/people'
 import { isMuted, ownDevice, type Room, unreadOf } from '../state/state'
 import { graphemes } from '../text/graphemes'
-import { harmlessName, harmlessText, displayName } from '../text/harmless'
+import { harmlessName, harmlessText } from '../text/harmless'
+import { displayName } from '../text/namesakes'
 import { plainText } from '../text/plain'
 import { formatUnread, listTime } from '../text/time'
+import { useToday } from '../text/today'
 import { useHue } from '../ui/Avatar'
 import { Icon } from '../ui/Icon'
+import { OwnWords } from '../ui/OwnWords'
 import { tRich, t } from '../words/words'
-import { useNames, useSession, useStore } from './context'
+import { useNames, useSession, useStore, useChatTitle } from './context'
 
 function presenceOf(chat: Chat, me: string): string {
   const all = people(chat, me)
@@ -26,10 +29,10 @@ function Preview({ room, names, me }: { room: Room; names: Map<string, string>; 
   const waiting = room.outbox.findLast((item) => item.echo === undefined)
   const [knock] = chat.knocks ?? []
   if (knock !== undefined) return <span>{tRich('{name} wants to join', { name: <bdi>{harmlessName(knock.name)}</bdi> })}</span>
-  if (waiting !== undefined) return <><span>{t('You')}:</span> <bdi>{harmlessText(waiting.text)}</bdi></>
+  if (waiting !== undefined) return <><span>{t('You')}:</span> <OwnWords>{harmlessText(waiting.text)}</OwnWords></>
   if (last === null || chat.phase !== 'live') return <span>{presenceOf(chat, me)}</span>
   const author = isOwn(chat, me, last) ? t('You') : displayName(names, last.author)
-  return <><span><bdi>{author}</bdi>:</span> <bdi>{placeholderFor(last)?.title ?? plainText(last)}</bdi></>
+  return <><span><bdi>{author}</bdi>:</span> <OwnWords>{placeholderFor(last)?.title ?? plainText(last)}</OwnWords></>
 }
 
 function UnreadBadge({ count, quiet }: { count: number; quiet: boolean }) {
@@ -63,7 +66,8 @@ export const ChatListItem = memo(function ChatListItem({ room, selected }: ChatL
   const hue = useHue(room.chat.id)
   const { chat } = room
   const over = chat.phase === 'left' || chat.phase === 'removed'
-  const title = harmlessName(chat.title)
+  const title = useChatTitle(chat)
+  useToday()
   const pinned = chat.desk.pinned === true
   const muted = isMuted(chat.desk)
   return (
@@ -74,7 +78,7 @@ export const ChatListItem = memo(function ChatListItem({ room, selected }: ChatL
         aria-current={selected ? 'page' : undefined}
         onClick={() => session.select(chat.id)}
       >
-        <span className={`tile hue-${hue}`} aria-hidden="true">{initials(title)}</span>
+        <span className={`tile hue-${hue}`} aria-hidden="true">{initials(harmlessName(chat.title))}</span>
         <span className="list-words">
           <span className="list-line">
             <span className="list-title"><bdi>{title}</bdi></span>

@@ -1,7 +1,10 @@
 import { type KeyboardEvent, useId, useMemo, useState } from 'react'
+import { chatTitle } from '../state/directory'
 import { sortedRooms, type Room, unreadOf } from '../state/state'
+import { directionOfField } from '../text/direction'
 import { harmlessName } from '../text/harmless'
 import { formatNumber } from '../text/time'
+import { isComposing } from '../ui/composing'
 import { t } from '../words/words'
 import { useStore } from './context'
 
@@ -34,7 +37,7 @@ export function ChatSearch({ onChoose, writable = false }: ChatSearchProps) {
 
   const choose = (room: Room | undefined) => room !== undefined && onChoose(room)
   const pressed = (event: KeyboardEvent) => {
-    if (event.nativeEvent.isComposing) return
+    if (isComposing(event.nativeEvent)) return
     const by = event.key === 'ArrowDown' ? 1 : event.key === 'ArrowUp' ? -1 : 0
     if (by !== 0) setAt((old) => (old + by + found.length) % Math.max(1, found.length))
     else if (event.key === 'Enter') choose(found[at])
@@ -52,6 +55,7 @@ export function ChatSearch({ onChoose, writable = false }: ChatSearchProps) {
         aria-activedescendant={found[at] === undefined ? undefined : `${id}-${at}`}
         placeholder={t('Name of a chat or member')}
         value={words}
+        dir={directionOfField(words)}
         onChange={(event) => {
           setWords(event.target.value)
           setAt(0)
@@ -71,7 +75,7 @@ export function ChatSearch({ onChoose, writable = false }: ChatSearchProps) {
             onClick={() => choose(room)}
             onKeyDown={pressed}
           >
-            <bdi className="switcher-title">{harmlessName(room.chat.title)}</bdi>
+            <bdi className="switcher-title">{chatTitle(rooms, room.chat)}</bdi>
             {unreadOf(room) > 0 && <span className="badge">{formatNumber(unreadOf(room))}<span className="visually-hidden"> {t('unread')}</span></span>}
           </div>
         ))}

@@ -1,6 +1,7 @@
 import type { Join } from '../api/types'
-import { harmlessName } from '../text/harmless'
+import { harmlessName, harmlessLine } from '../text/harmless'
 import { Button } from '../ui/Button'
+import { fromNode, namesFromNode } from '../words/fromNode'
 import { t } from '../words/words'
 import { useSession, useStore } from './context'
 
@@ -11,8 +12,8 @@ function ReturningChat({ join }: { join: Join }) {
     <li className="returning">
       <bdi className="list-title">{harmlessName(join.title ?? '')}</bdi>
       <span className="hint" role="status">
-        {problem !== undefined && `${problem.title}. ${problem.detail}`}
-        {problem === undefined && (names ? t('Waiting for {name} to come online.', { name: harmlessName(names) }) : t('Rejoining…'))}
+        {problem !== undefined && `${fromNode(problem.title)}. ${fromNode(problem.detail)}`}
+        {problem === undefined && (names ? t('Waiting for {name} to come online.', { name: namesFromNode(harmlessLine(names)) }) : t('Rejoining…'))}
       </span>
       {problem !== undefined && chat !== undefined && (
         <Button look="quiet" onClick={() => void session.forgetReturning(chat)}>{t('Remove from the list')}</Button>

@@ -13,7 +13,8 @@ import { Dialog } from '../ui/Dialog'
 import { Field } from '../ui/Field'
 import { Icon, type IconName } from '../ui/Icon'
 import { Menu, MenuChoice, MenuItem, MenuLine } from '../ui/Menu'
-import { type Language, LANGUAGES, setLanguage, currentLanguage, t } from '../words/words'
+import { switchLanguage } from '../words/fromNode'
+import { type Language, LANGUAGES, currentLanguage, t } from '../words/words'
 import { useSession, useStore } from './context'
 import { NotifyHint } from './NotifyHint'
 import { chooseTheme } from './theme'
@@ -31,7 +32,7 @@ const languages = (Object.keys(LANGUAGES) as Language[]).map((value) => ({ value
 
 function chooseLanguage(next: Language): void {
   storedLanguage.set(next)
-  setLanguage(next)
+  void switchLanguage(next)
 }
 
 function RenameForm({ name, onDone }: { name: string; onDone: () => void }) {

@@ -1,9 +1,10 @@
 /** Hooks that give components the state and the session. */
 import { createContext, useContext, useMemo, useSyncExternalStore } from 'react'
 import type { Chat, Member } from '../api/types'
+import { chatTitle, everybody } from '../state/directory'
 import type { Session } from '../state/session'
 import type { State } from '../state/state'
-import { displayNames } from '../text/harmless'
+import { displayNames, displayName } from '../text/namesakes'
 
 export const SessionContext = createContext<Session | null>(null)
 
@@ -25,5 +26,17 @@ export function useStore<T>(select: (state: State) => T): T {
  */
 export function useNames(chat: Chat): Map<string, string> {
   const people = JSON.stringify(chat.members.map(({ device, account, name }) => ({ device, account, name })))
-  return useMemo(() => displayNames(JSON.parse(people) as Pick<Member, 'device' | 'account' | 'name'>[]), [people])
+  const known = useStore((state) => everybody(state.rooms))
+  return useMemo(() => displayNames(JSON.parse(people) as Pick<Member, 'device' | 'account' | 'name'>[], known), [people, known])
+}
+
+/** Returns a function that gives the name to show for a person. */
+export function usePersonName(): (person: { account?: string; name: string }) => string {
+  const names = displayNames([], useStore((state) => everybody(state.rooms)))
+  return (person) => displayName(names, person)
+}
+
+/** Returns the title to show for a chat. */
+export function useChatTitle(chat: Chat): string {
+  return useStore((state) => chatTitle(state.rooms, chat))
 }

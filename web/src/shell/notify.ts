@@ -1,9 +1,11 @@
 /** Browser notifications. The node decides which messages are worth one. */
 import type { LiveEvent } from '../api/types'
+import { chatTitle, everybody } from '../state/directory'
 import type { State } from '../state/state'
 import { harmlessName, harmlessText } from '../text/harmless'
+import { displayName, displayNames } from '../text/namesakes'
 import { plainText } from '../text/plain'
-import { t } from '../words/words'
+import { t, currentDirection, currentLanguage, inSentence } from '../words/words'
 
 /** Systems cut longer texts anyway. */
 const TEXT_LIMIT = 200
@@ -18,11 +20,15 @@ export interface ChatNotification {
 export function notificationIn(state: State, event: LiveEvent): ChatNotification | null {
   if (event.type !== 'notify' || event.detail === undefined) return null
   const { title, from, text, message, change, disappears } = event.detail
-  if (change !== undefined) return { chat: event.chat, title: harmlessName(title), body: t('{who} joined', { who: harmlessName(from) }) }
-  const last = state.rooms[event.chat]?.last // usually the same message, with its formatting parsed
+  const room = state.rooms[event.chat]
+  const about = { chat: event.chat, title: inSentence(room === undefined ? harmlessName(title) : chatTitle(state.rooms, room.chat)) }
+  const names = displayNames([], everybody(state.rooms))
+  if (change !== undefined) return { ...about, body: t('{who} joined', { who: displayName(names, { account: change.member?.account, name: from }) }) }
+  const author = room?.chat.members.find(({ device }) => message.startsWith(device))
+  const last = room?.last // usually the same message, with its formatting parsed
   const words = last?.id === message && last.app === undefined ? plainText(last) : harmlessText(text) // an app has its own words
   const shown = disappears === true ? t('Disappearing message') : words.slice(0, TEXT_LIMIT) // the system keeps notifications
-  return { chat: event.chat, title: harmlessName(title), body: `${harmlessName(from)}: ${shown}` }
+  return { ...about, body: `${inSentence(displayName(names, { account: author?.account, name: from }))}: ${inSentence(shown)}` }
 }
 
 export const canNotify = () => 'Notification' in globalThis
@@ -31,7 +37,7 @@ export const canNotify = () => 'Notification' in globalThis
 export function show(news: ChatNotification, open: () => void): void {
   if (!canNotify() || Notification.permission !== 'granted') return
   try {
-    const notice = new Notification(news.title, { body: news.body, tag: news.chat, icon: '/icon.svg' })
+    const notice = new Notification(news.title, { body: news.body, dir: currentDirection(), lang: currentLanguage(), tag: news.chat, icon: '/icon.svg' })
     notice.addEventListener('click', () => {
       window.focus()
       open()

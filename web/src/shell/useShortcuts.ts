@@ -2,6 +2,7 @@
 import { useEffect } from 'react'
 import type { Session } from '../state/session'
 import { unarchivedRooms, unreadOf } from '../state/state'
+import { isComposing } from '../ui/composing'
 import { useSession } from './context'
 
 export type DialogName = 'shortcuts' | 'switcher' | 'new' | 'search'
@@ -48,7 +49,7 @@ export function useShortcuts(show: (dialog: DialogName) => void): void {
   const session = useSession()
   useEffect(() => {
     const pressed = (event: KeyboardEvent) => {
-      if (event.isComposing || event.defaultPrevented) return
+      if (isComposing(event) || event.defaultPrevented) return
       const act = meaning(event, session, show)
       if (act === null) return
       event.preventDefault()

@@ -1,6 +1,6 @@
 /** Members who can be reached, but go on in another copy of a chat. */
 import type { Apart, Chat } from '../api/types'
-import { displayName, displayNames } from '../text/harmless'
+import { displayName, displayNames } from '../text/namesakes'
 import { t } from '../words/words'
 
 /** Names the people of the other copy, each once. A stranger who takes a member's name is told apart from that member. */

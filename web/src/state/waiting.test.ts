@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import type { Apart, Chat } from '../api/types'
 import { after, chat, live, loaded, member, message, roomOf, settled, who } from '../testing/samples'
-import { displayNames } from '../text/harmless'
+import { displayNames } from '../text/namesakes'
 import type { Action } from './state'
 import { waitingIn } from './waiting'
 

@@ -1,6 +1,6 @@
 /** What cannot go on in a chat while some of its members are offline, or while nothing gets through at its host, in words. */
 import type { Chat, Device } from '../api/types'
-import { displayName } from '../text/harmless'
+import { displayName } from '../text/namesakes'
 import { formatList } from '../text/time'
 import { t } from '../words/words'
 import { awaitsPosition } from './messages'

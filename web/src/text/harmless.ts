@@ -2,7 +2,6 @@
  * Makes texts from other people safe to show. Removes what a name could use to look like something else: direction overrides,
  * invisible characters and stacked accents.
  */
-import type { Device, Member } from '../api/types'
 import { t } from '../words/words'
 import { graphemes } from './graphemes'
 
@@ -60,39 +59,4 @@ const EMOJI_LIMIT = 4
 export function harmlessEmoji(emoji: string): string {
   const plain = emoji.replace(DIRECTION, '').replace(/[\p{Cc}\u2028\u2029]/gu, '').replace(MARKS, '$1')
   return graphemes(plain).slice(0, EMOJI_LIMIT).join('')
-}
-
-// Cyrillic and Greek letters, and digits, that look like a Latin letter.
-const LOOKALIKES: Record<string, string> = {
-  а: 'a', в: 'b', с: 'c', ԁ: 'd', е: 'e', һ: 'h', і: 'i', ј: 'j', к: 'k', ӏ: 'l', м: 'm', н: 'h', о: 'o',
-  р: 'p', ԛ: 'q', ѕ: 's', т: 't', у: 'y', ѵ: 'v', ԝ: 'w', х: 'x', α: 'a', β: 'b', ε: 'e', ι: 'i', κ: 'k',
-  ν: 'v', ο: 'o', ρ: 'p', τ: 't', υ: 'u', χ: 'x', '0': 'o', '1': 'l', ı: 'i', '|': 'l',
-}
-
-/** Two names with the same skeleton look alike. */
-export function skeleton(name: string): string {
-  const plain = harmlessName(name).toLowerCase().normalize('NFD').replace(/\p{M}/gu, '')
-  return [...plain].map((letter) => LOOKALIKES[letter] ?? letter).join('').replaceAll(/i/g, 'l')
-}
-
-/**
- * Returns the name to show for each device. If the names of two people look alike, the end of the device id is added.
- */
-export function displayNames(members: readonly Pick<Member, 'device' | 'account' | 'name'>[]): Map<string, string> {
-  const owners = new Map<string, Set<string>>()
-  for (const member of members) {
-    const key = skeleton(member.name)
-    owners.set(key, (owners.get(key) ?? new Set()).add(member.account))
-  }
-  return new Map(
-    members.map((member) => {
-      const shared = (owners.get(skeleton(member.name))?.size ?? 0) > 1
-      const name = harmlessName(member.name)
-      return [member.device, shared ? `${name} · ${member.device.slice(-4)}` : name]
-    }),
-  )
-}
-
-export function displayName(names: ReadonlyMap<string, string>, device: Device): string {
-  return names.get(device.device) ?? harmlessName(device.name)
 }

@@ -4,7 +4,8 @@ import { addressOf } from './address'
 import { findEmoji, isLarge } from './emoji'
 import { invitation, linkIn } from './invitation'
 import { mentioned, mentionName } from './mentions'
-import { harmlessEmoji, harmlessFileName, harmlessName, harmlessText, displayNames, skeleton } from './harmless'
+import { harmlessEmoji, harmlessFileName, harmlessName, harmlessText } from './harmless'
+import { displayNames, skeleton } from './namesakes'
 import { formatDelay, formatDuration, formatList, timeLeft } from './time'
 
 describe('names', () => {
@@ -34,8 +35,8 @@ describe('names', () => {
   it('of two people that look alike are told apart', () => {
     expect(skeleton('аlice')).toBe(skeleton('Alice'))
     const names = displayNames([
-      { device: 'dev-1111', account: 'a', name: 'alice' },
-      { device: 'dev-2222', account: 'b', name: 'аlice' },
+      { device: 'dev-1111', account: '1111aa', name: 'alice' },
+      { device: 'dev-2222', account: '2222bb', name: 'аlice' },
       { device: 'dev-3333', account: 'c', name: 'bob' },
     ])
     expect([...names.values()]).toEqual(['alice · 1111', 'аlice · 2222', 'bob'])

@@ -1,14 +1,16 @@
 /** Formats times, numbers and lists in the language of the page. */
 
-import { locale, t } from '../words/words'
+import { inSentence, locale, t } from '../words/words'
+import { currentDay } from './today'
 
-/** Formatters are slow to create, so they are kept. */
+/** Formatters are slow to create, so they are kept. Each stays in the time zone in which it was created. */
 const made = new Map<Intl.DateTimeFormatOptions, [string, Intl.DateTimeFormat]>()
 function format(options: Intl.DateTimeFormatOptions): Intl.DateTimeFormat {
   const known = made.get(options)
-  if (known?.[0] === locale()) return known[1]
+  const where = locale() + currentDay()
+  if (known?.[0] === where) return known[1]
   const fresh = new Intl.DateTimeFormat(locale(), options)
-  made.set(options, [locale(), fresh])
+  made.set(options, [where, fresh])
   return fresh
 }
 
@@ -53,25 +55,28 @@ export function dayKey(time: string): string {
 /** Whether a time is on the day of another one. */
 const isDay = (time: string, other: number) => dayKey(time) === dayKey(new Date(other).toISOString())
 
+/** Returns a time of the day before. Not every day has 24 hours. */
+const dayBefore = (now: number) => new Date(now).setHours(-12)
+
 export function dayName(time: string, now: number): string {
   const date = valid(time)
   if (date === null) return ''
   if (isDay(time, now)) return t('Today')
-  if (isDay(time, now - DAY_MS)) return t('Yesterday')
+  if (isDay(time, dayBefore(now))) return t('Yesterday')
   return date.getFullYear() === new Date(now).getFullYear() ? format(DAY).format(date) : format(DAY_AND_YEAR).format(date)
 }
 
-/** Formats a time within the next days: "17:30", "Tue 08:00". */
+/** Formats a time that is a few days away: "17:30", "Tue 08:00". */
 export function shortTime(time: string, now: number): string {
   const date = valid(time)
   if (date === null || isDay(time, now)) return clockTime(time)
-  return date.getTime() - now < WEEK_MS - DAY_MS ? format(WEEKDAY_AND_TIME).format(date) : format(SHORT).format(date)
+  return Math.abs(date.getTime() - now) < WEEK_MS - DAY_MS ? format(WEEKDAY_AND_TIME).format(date) : format(SHORT).format(date)
 }
 
 /** Says when somebody was last online: "last seen today at 14:03". */
 export function lastSeen(time: string, now: number): string {
   if (isDay(time, now)) return t('last seen today at {time}', { time: clockTime(time) })
-  if (isDay(time, now - DAY_MS)) return t('last seen yesterday at {time}', { time: clockTime(time) })
+  if (isDay(time, dayBefore(now))) return t('last seen yesterday at {time}', { time: clockTime(time) })
   return t('last seen on {date}', { date: formatDate(time) })
 }
 
@@ -116,7 +121,7 @@ export const formatUnread = (value: number) => (value === 0 ? '' : value > 99 ? 
 
 /** "Ann", "Ann and Bo", "Ann, Bo and Cy". */
 export function formatList(names: readonly string[], type: Intl.ListFormatType = 'conjunction'): string {
-  return new Intl.ListFormat(locale(), { type }).format(names)
+  return new Intl.ListFormat(locale(), { type }).format(names.map(inSentence))
 }
 
 /** Formats a past time for the chat list: "14:03" today, "Tue" within a week, else the date. */

@@ -1,4 +1,5 @@
 import { type ComponentProps, useId } from 'react'
+import { directionOfField } from '../text/direction'
 
 type FieldProps = Omit<ComponentProps<'input'>, 'id' | 'onChange'> & {
   label: string
@@ -17,7 +18,7 @@ export function Field({ label, hint, value, onChange, ...rest }: FieldProps) {
         id={id}
         className="input"
         value={value}
-        dir={value === '' ? undefined : 'auto'}
+        dir={directionOfField(value)}
         aria-describedby={hint === undefined ? undefined : hintId}
         onChange={(event) => onChange(event.target.value)}
         {...rest}

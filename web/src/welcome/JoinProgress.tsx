@@ -1,8 +1,9 @@
 import type { Join, JoinState } from '../api/types'
-import { harmlessName } from '../text/harmless'
+import { harmlessLine } from '../text/harmless'
 import { useSession } from '../shell/context'
 import { Button } from '../ui/Button'
 import { Icon } from '../ui/Icon'
+import { fromNode, namesFromNode } from '../words/fromNode'
 import { t, type Text } from '../words/words'
 
 const STEPS = ['connecting', 'knocking', 'waiting', 'joined'] as const
@@ -35,7 +36,7 @@ function Addresses({ join }: { join: Join }) {
         {tried.map((attempt) => (
           <li key={attempt.address}>
             <code>{attempt.address}</code>
-            <span>{attempt.result === '' ? t('trying…') : attempt.result}</span>
+            <span>{attempt.result === '' ? t('trying…') : fromNode(attempt.result)}</span>
           </li>
         ))}
       </ul>
@@ -49,7 +50,7 @@ export function JoinProgress({ join }: { join: Join }) {
   const over = join.state === 'failed' || join.state === 'refused'
   const at = STEPS.findIndex((step) => step === join.state)
   const { title, detail } = STATES[join.state]
-  const waiting = join.state === 'waiting' && join.waits_for ? t('Waiting for {name} to come online.', { name: harmlessName(join.waits_for) }) : null
+  const waiting = join.state === 'waiting' && join.waits_for ? t('Waiting for {name} to come online.', { name: namesFromNode(harmlessLine(join.waits_for)) }) : null
   return (
     <div className="stack join">
       <div role="status" className="join-state">
@@ -57,8 +58,8 @@ export function JoinProgress({ join }: { join: Join }) {
           {over ? <Icon name="failed" /> : <span className="ripple" />}
         </span>
         <div>
-          <strong>{join.problem?.title ?? t(title)}</strong>
-          <p className="hint">{join.problem?.detail ?? waiting ?? (detail === null ? '' : t(detail))}</p>
+          <strong>{fromNode(join.problem?.title ?? t(title))}</strong>
+          <p className="hint">{(join.problem && fromNode(join.problem.detail)) ?? waiting ?? (detail === null ? '' : t(detail))}</p>
         </div>
       </div>
       {!over && (

@@ -1,7 +1,7 @@
 /**
  * Every text of the page: English as it stands in the components, then German and Persian, and English again where it has
  * forms for one and many. The compiler finds a text that is missing here. For another language, add a column to `Row` in
- * words.ts; the compiler then lists what to translate.
+ * words.ts; the compiler then lists what to translate. What the node says is in node.json.
  *
  * One word for one thing: a *chat* has *members*, who use *devices*. People *join* with an *invite link*, or ask to join and
  * are *let in* or *declined*. *DeMes* is the program on this device. The *host* and everything about it belongs to the

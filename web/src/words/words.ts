@@ -3,6 +3,7 @@
  * replaced by a value; `n` selects the plural form.
  */
 import { Fragment, type ReactNode, createElement } from 'react'
+import { type Direction, isolate } from '../text/direction'
 import { catalogue } from './catalogue'
 
 type AnyText = keyof typeof catalogue
@@ -48,11 +49,16 @@ export function setLanguage(next: Language): void {
   plurals = new Intl.PluralRules(next)
   numbers = new Intl.NumberFormat(region)
   document.documentElement.lang = next
-  document.documentElement.dir = RIGHT_TO_LEFT.has(next) ? 'rtl' : 'ltr'
+  document.documentElement.dir = currentDirection()
   for (const listener of listeners) listener()
 }
 
 export const currentLanguage = () => language
+
+export const currentDirection = (): Direction => (RIGHT_TO_LEFT.has(language) ? 'rtl' : 'ltr')
+
+/** Prepares a name or another value for a sentence of the page, whose words it must not reorder. */
+export const inSentence = (value: string) => isolate(value, currentDirection())
 
 /** The locale for `Intl`. */
 export const locale = () => region
@@ -62,15 +68,20 @@ export function onLanguageChange(listener: () => void): () => void {
   return () => listeners.delete(listener)
 }
 
-/** Returns a text in the current language, with the names of its values still in it. */
-function template(text: AnyText, n: unknown): string {
-  const row: Translations = catalogue[text]
-  const forms = row[COLUMN[language]] ?? text
-  if (typeof forms === 'string') return forms
+/** Returns a text in the current language, with the names of its values still in it; undefined if English needs no entry. */
+export function translated(row: Translations, n?: unknown): string | undefined {
+  const forms = row[COLUMN[language]]
+  if (typeof forms !== 'object') return forms
   return forms[plurals.select(typeof n === 'number' ? n : 0)] ?? forms.other
 }
 
-const format = <V>(value: V) => (typeof value === 'number' ? numbers.format(value) : value)
+const template = (text: AnyText, n: unknown) => translated(catalogue[text], n) ?? text
+
+function format<V>(value: V): V | string {
+  if (typeof value === 'number') return numbers.format(value)
+  // Other programs would take an invisible character for a part of the link.
+  return typeof value === 'string' && !/^https?:\/\/\S+$/u.test(value) ? inSentence(value) : value
+}
 
 /** Translates a text and fills in its values. */
 export function t<T extends AnyText>(text: T, ...[given]: Values<T, string | number>): string {

@@ -1,0 +1,42 @@
+import { expect, it } from 'vitest'
+import type { Chat } from '../api/types'
+import { after, chat, live, member, message, node } from '../testing/samples'
+import { displayName, displayNames, Namesakes } from '../text/namesakes'
+import { chatTitle, everybody } from './directory'
+import { reduce } from './reduce'
+
+const person = (id: string, name: string) => member(id, { account: id, name })
+const [me, first, second] = [member('alice'), person('1111aa', 'Anna'), person('2222bb', 'anna')]
+const roomsOf = (...chats: Chat[]) => after(chat(), { type: 'opened', node, chats, asOf: 0, at: 0 }).rooms
+
+it.each([
+  ['Anna', 'Anna'], ['Anna', 'ANNA'], ['José', 'Jose\u0301'], ['Anna', 'Аnnа'], ['Ali', 'AIi'], ['Weiß', 'WEISS'], ['Anna', 'Ａｎｎａ'], ['Ben Lee', 'Ben\u00A0 Lee'],
+  ['علی', 'علي'], ['کمال', 'كمال'], ['علی\u200Cرضا', 'علی رضا'], ['한솔', '한솔'.normalize('NFD')], ['O’Neil', "O'Neil"], ['Anna', 'Anna · 1111'],
+])('tells %s from %s', (one, other) => {
+  const all = new Namesakes([['1111aa', one], ['2222bb', other], ['3333cc', 'Zoe']])
+  expect([all.tag('1111aa', one), all.tag('2222bb', other), all.tag('3333cc', 'Zoe')]).toEqual([' · 1111', ' · 2222', ''])
+})
+
+it('shows as much of two ids as tells them apart', () => {
+  expect(new Namesakes([['1111aab', 'Anna'], ['1111abb', 'Anna']]).label('1111aab', 'Anna')).toBe('Anna · 1111aa')
+})
+
+it('tells somebody who has left from a member', () => {
+  expect(displayName(displayNames([first]), { device: 'gone', account: '9999zz', name: 'Anna' })).toBe('Anna · 9999')
+})
+
+it('gives a person the same label in every chat, and tells chats apart', () => {
+  const chats = [
+    chat({ id: 'aaaa1', untitled: true, title: 'Anna', members: [me, first] }),
+    chat({ id: 'bbbb1', untitled: true, title: 'anna', members: [me], invited: [second] }),
+    chat({ id: 'cccc1', title: 'Family' }), chat({ id: 'dddd1', title: 'FAMILY' }), chat({ id: 'eeee1', title: 'Hike' }),
+  ]
+  const rooms = roomsOf(...chats)
+  expect(chats.map((each) => chatTitle(rooms, each))).toEqual(['Anna · 1111', 'anna · 2222', 'Family · cccc', 'FAMILY · dddd', 'Hike'])
+  expect(displayName(displayNames([me, first], everybody(rooms)), first)).toBe('Anna · 1111')
+})
+
+it('does not compare names again for a message', () => {
+  const state = after(chat())
+  expect(everybody(reduce(state, live({ type: 'message', message: message('bob', 1) })).rooms)).toBe(everybody(state.rooms))
+})

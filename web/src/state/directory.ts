@@ -1,0 +1,64 @@
+/** What people and chats are called. Names are compared across all chats, so that somebody has the same label everywhere. */
+import type { Chat, Named } from '../api/types'
+import { harmlessName } from '../text/harmless'
+import { Namesakes } from '../text/namesakes'
+import { accountOf, people } from './people'
+import type { State } from './state'
+
+type Rooms = State['rooms']
+type Entry = readonly [id: string, name: string]
+
+/** Compares names again only when they have changed: the rooms change with every message. */
+function remembered(entries: (rooms: Rooms) => Entry[]): (rooms: Rooms) => Namesakes {
+  let last = { chats: [] as Chat[], rooms: {} as Rooms, key: '[]', namesakes: new Namesakes([]) }
+  return (rooms) => {
+    if (rooms === last.rooms) return last.namesakes
+    const chats = Object.values(rooms).map((room) => room.chat)
+    const same = chats.length === last.chats.length && chats.every((chat, at) => chat === last.chats[at])
+    const key = same ? last.key : JSON.stringify(entries(rooms))
+    last = { chats, rooms, key, namesakes: key === last.key ? last.namesakes : new Namesakes(JSON.parse(key) as Entry[]) }
+    return last.namesakes
+  }
+}
+
+/** Everybody who is in one of the user's chats, or invited to it. */
+export const everybody = remembered((rooms) => {
+  const all = Object.values(rooms).flatMap(({ chat }): Named[][] => [chat.members, chat.invited ?? []]).flat()
+  return [...new Map(all.map(({ account, name }) => [account + name, [account, name] as const])).values()]
+})
+
+/** The people after whom a chat without a title is called. */
+function namesOf(chat: Chat): Named[] {
+  const own = accountOf(chat, chat.me)
+  const others = people(chat, chat.me).filter(({ account }) => account !== own).map(({ primary }) => primary)
+  return others.length > 0 ? others : (chat.invited ?? [])
+}
+
+const ownTitles = new WeakMap<Chat, { known: Namesakes; title: string }>()
+
+function ownTitle(known: Namesakes, chat: Chat): string {
+  const kept = ownTitles.get(chat)
+  if (kept?.known === known) return kept.title
+  const named = chat.untitled === true ? namesOf(chat) : []
+  const tagged = named.some(({ account, name }) => known.tag(account, name) !== '')
+  const title = tagged ? named.map(({ account, name }) => known.label(account, name)).join(', ') : harmlessName(chat.title)
+  ownTitles.set(chat, { known, title })
+  return title
+}
+
+/** Without its dots, the tag of a person counts as a part of the title. */
+const comparable = (title: string) => title.replaceAll('·', ' ')
+
+const allTitles = remembered((rooms) => Object.values(rooms).map(({ chat }) => [chat.id, comparable(ownTitle(everybody(rooms), chat))]))
+
+/** Returns the title to show for a chat. */
+export function chatTitle(rooms: Rooms, chat: Chat): string {
+  const title = ownTitle(everybody(rooms), chat)
+  return title + allTitles(rooms).tag(chat.id, comparable(title))
+}
+
+/** Returns the titles of the chats that the user shares with a person. */
+export function sharedChats(rooms: Rooms, account: string): string[] {
+  const shared = Object.values(rooms).filter(({ chat }) => chat.untitled !== true && chat.members.some((member) => member.account === account))
+  return shared.map(({ chat }) => chatTitle(rooms, chat))
+}

@@ -1,0 +1,81 @@
+package web
+
+import (
+	"encoding/json"
+	"maps"
+	"os"
+	"slices"
+	"testing"
+)
+
+// nodeWords has the node's sentences in the page's other languages.
+const nodeWords = "src/words/node.json"
+
+// shownFields are the fields in which the node sends words that the page shows.
+var shownFields = []string{
+	".Error.Title", ".Error.Detail", ".ProblemView.Title", ".ProblemView.Detail",
+	"/internal/api.Problem.Title", "/internal/api.Problem.Detail",
+	".Attempt.Result", ".JoinView.Waits", "/internal/wire.JoinAnswer.Detail",
+}
+
+// dataParameters hold what came from outside, or the name of a field of the API.
+var dataParameters = []string{"shown.text", "badField.location"}
+
+// librarySentences are not in the source: what huma says about a field, if a user can cause it,
+// the states of a wire.JoinAnswer, and the usual errors of a disk.
+var librarySentences = []string{
+	"knocking", "waiting", "refused", "permission denied", "read-only file system", "no space left on device", "input/output error",
+	"{1} expected length <= {n2}", "{1} expected length >= {n2}", "{1} expected number <= {n2}", "{1} expected number >= {n2}",
+	"{1} expected array length <= {n2}", "{1} expected array length >= {n2}", "request body is too large limit={n1} bytes",
+}
+
+func TestEverySentenceOfTheNodeIsTranslated(t *testing.T) {
+	t.Parallel()
+	node, err := readProgram("github.com/demes-chat/demes", "..", "/internal/daemon", dataParameters)
+	if err != nil {
+		t.Fatal(err)
+	}
+	said, err := node.sentences(shownFields)
+	if err != nil {
+		t.Fatal(err)
+	}
+	said = append(said, librarySentences...)
+
+	file, err := os.ReadFile(nodeWords)
+	if err != nil {
+		t.Fatal(err)
+	}
+	var rows map[string]json.RawMessage
+	if err := json.Unmarshal(file, &rows); err != nil {
+		t.Fatalf("%s: %v", nodeWords, err)
+	}
+	for _, sentence := range said {
+		if rows[sentence] == nil {
+			t.Errorf("missing: %q", sentence)
+		}
+	}
+	for _, sentence := range slices.Sorted(maps.Keys(rows)) {
+		if !slices.Contains(said, sentence) {
+			t.Errorf("unused: %q", sentence)
+		}
+	}
+	if t.Failed() {
+		t.Logf(`In web/%s, give each missing sentence ["German", "Persian"], or null if the page cannot meet it, and remove the unused ones.`, nodeWords)
+	}
+}
+
+func TestSentencesAreFoundHoweverTheyAreBuilt(t *testing.T) {
+	t.Parallel()
+	sample, err := readProgram("sample", "testdata", "/sentences", []string{"cut.text"})
+	if err != nil {
+		t.Fatal(err)
+	}
+	got, err := sample.sentences([]string{"/sentences.Error.Words"})
+	want := []string{
+		"A constant", "A literal", "A second result", "A second sentence", "Added later", "From a closure", "From a map", "From a table",
+		"It has {n1} bytes, 5% more than {2}", "The name is empty", "The title is empty", "Waiting for {1}", "{1} is offline", "somebody",
+	}
+	if slices.Sort(want); err != nil || !slices.Equal(got, want) {
+		t.Errorf("got %q, %v\nwant %q", got, err, want)
+	}
+}
