@@ -2,8 +2,13 @@ package api
 
 import (
 	"context"
+	"io"
 	"net/http"
+	"time"
 
+	"github.com/danielgtaylor/huma/v2"
+
+	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/minutes"
 	"github.com/demes-chat/demes/internal/node"
 )
@@ -11,6 +16,11 @@ import (
 func (s *Server) registerMinutes() {
 	register(s, call("export-chat", http.MethodGet, "/chats/{chat}/export", http.StatusOK,
 		"A chat, or a part of it, as one file that proves itself. Check it with demes verify"), exportChat)
+	verify := call("verify-export", http.MethodPost, "/exports/verify", http.StatusOK,
+		"Check that no message in an export was changed or left out, as demes verify does. A file that does not verify is a problem that names the cause")
+	verify.RequestBody = &huma.RequestBody{Required: true, Description: "The file, in either format.", Content: map[string]*huma.MediaType{anyType: rawBytes()}}
+	verify.BodyReadTimeout = -1 // it is verified while it is read
+	addOperation(s, verify, verifyExport)
 }
 
 type minutesInput struct {
@@ -42,8 +52,60 @@ func exportChat(ctx context.Context, n *node.Node, in *minutesInput) (*file, err
 	if in.Format == "html" {
 		out.Type, out.Disposition = "text/html; charset=utf-8", disposition("attachment", m.Title+".html", "chat.html")
 		out.Body = m.HTML()
-		return out, nil
+	} else {
+		out.Body = m.JSON()
 	}
-	out.Body = m.JSON()
+	if len(out.Body) > minutes.MaxFile {
+		return nil, demes.Problem(demes.CodeTooMany, "These are too many messages for one file", "Choose a part of the chat with --from and --to.")
+	}
 	return out, nil
+}
+
+type verifyInput struct{ body io.Reader }
+
+// Resolve implements huma.Resolver: the body is not read into memory.
+func (in *verifyInput) Resolve(ctx huma.Context) []error {
+	in.body = ctx.BodyReader()
+	return nil
+}
+
+// verifiedExport is what an export proves.
+type verifiedExport struct {
+	Chat      string    `json:"chat"`
+	Title     string    `json:"title" doc:"It is not proven."`
+	From      uint64    `json:"from" doc:"The position of the first message."`
+	To        uint64    `json:"to" doc:"The position of the last message."`
+	Hidden    int       `json:"hidden" doc:"The number of messages that are blacked out or deleted."`
+	Unproven  int       `json:"unproven" doc:"The number of entries that had no effect only by what the file says."`
+	Signers   []signer  `json:"signers" doc:"The members who have signed all of it."`
+	Witnesses []witness `json:"witnesses" doc:"The authors who have signed the order up to a message, by writing after it."`
+}
+
+type signer struct {
+	Name    string    `json:"name" doc:"It is not proven."`
+	Account string    `json:"account" doc:"Empty if the file does not prove it."`
+	At      time.Time `json:"at"`
+	Changes bool      `json:"changes" doc:"Whether the lines about members and settings are signed too."`
+}
+
+type witness struct {
+	Name     string `json:"name" doc:"It is not proven."`
+	Account  string `json:"account" doc:"Empty if the file does not prove it."`
+	Position uint64 `json:"position"`
+}
+
+func verifyExport(_ context.Context, in *verifyInput) (*answer[verifiedExport], error) {
+	m, err := minutes.Verify(in.body)
+	if err != nil {
+		return nil, minutes.Problem(err)
+	}
+	out := verifiedExport{Chat: m.Chat, Title: m.Title, Unproven: m.Unproven(), Signers: []signer{}, Witnesses: []witness{}}
+	out.From, out.To, out.Hidden = m.Range()
+	for _, one := range m.Signers {
+		out.Signers = append(out.Signers, signer(one))
+	}
+	for _, one := range m.Witnesses() {
+		out.Witnesses = append(out.Witnesses, witness(one))
+	}
+	return answered(out, nil)
 }

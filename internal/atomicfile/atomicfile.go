@@ -1,17 +1,44 @@
-// Package atomicfile writes small private files so that nobody reads half of one.
+// Package atomicfile reads small private files, and writes them so that nobody reads half of one.
 package atomicfile
 
 import (
 	"errors"
 	"fmt"
+	"io"
+	"io/fs"
 	"os"
 	"path/filepath"
+	"strings"
+	"syscall"
 )
+
+const (
+	// maxSmall is far more than a key, a token or a list of browsers takes.
+	maxSmall = 1 << 20
+	// maxBase leaves room for the random part of a temporary name.
+	maxBase = 200
+)
+
+// Read reads a small file. It refuses one that a mistake has made large, without reading it all.
+func Read(name string) ([]byte, error) {
+	file, err := os.Open(name)
+	if err != nil {
+		return nil, err
+	}
+	defer func() { _ = file.Close() }()
+	content, err := io.ReadAll(io.LimitReader(file, maxSmall+1))
+	if len(content) > maxSmall {
+		return nil, &fs.PathError{Op: "read", Path: name, Err: syscall.EFBIG}
+	}
+	return content, err
+}
 
 // Write writes a file that only its user can read. It is replaced as a whole or not
 // at all.
 func Write(name string, content []byte) error {
-	temporary, err := os.CreateTemp(filepath.Dir(name), filepath.Base(name)+"-*") // 0600
+	base := filepath.Base(name)
+	base = strings.ToValidUTF8(base[:min(len(base), maxBase)], "")
+	temporary, err := os.CreateTemp(filepath.Dir(name), base+"-*") // 0600
 	if err != nil {
 		return fmt.Errorf("write %s: %w", filepath.Base(name), err)
 	}

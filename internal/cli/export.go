@@ -15,7 +15,6 @@ import (
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/atomicfile"
 	"github.com/demes-chat/demes/internal/minutes"
-	"github.com/demes-chat/demes/internal/wire"
 )
 
 // part says what demes export puts into a file.
@@ -62,7 +61,7 @@ from standard input, one line each.`,
 		if account != "" {
 			return t.exportAccount(ctx, account)
 		}
-		return t.exportChat(ctx, t.args[0], part)
+		return t.exportChat(ctx, localPath(t.args[0]), part)
 	})
 }
 
@@ -76,8 +75,8 @@ func requireFree(file string) error {
 
 // exportChat saves a part of a chat.
 func (t *task) exportChat(ctx context.Context, file string, part part) error {
-	kind := strings.TrimPrefix(filepath.Ext(file), ".")
-	if kind != "html" && kind != "jsonl" {
+	kind := kindOf(file)
+	if kind == "" {
 		return demes.Problem(demes.CodeBadInput, "What kind of file do you want?", "Choose a name that ends with .html or .jsonl.")
 	}
 	if err := requireFree(file); err != nil {
@@ -100,12 +99,12 @@ func (t *task) exportChat(ctx context.Context, file string, part part) error {
 	if part.signed {
 		query.Set("signed", "true")
 	}
-	made, err := t.node.Read(ctx, t.inChat("export")+"?"+query.Encode())
+	made, err := t.node.Export(ctx, t.chat.ID, query)
 	if err != nil {
 		return err
 	}
 	if err := atomicfile.Write(file, made); err != nil {
-		return demes.Problem(demes.CodeStorage, "The file cannot be written: "+reason(err), "Choose another name or folder.")
+		return unwritable(file, err)
 	}
 	t.answer(struct{}{}, "%s\n", plain(file))
 	if part.from == 0 && part.to == 0 {
@@ -128,36 +127,67 @@ func (t *task) warnOfEarlier(ctx context.Context, file []byte) {
 	}
 }
 
-// isMinutes reports whether a word names a file of a chat.
-func isMinutes(word string) bool {
-	kind := filepath.Ext(word)
-	return kind == ".html" || kind == ".jsonl"
+// kindOf returns the format of an export that has this name, or nothing.
+func kindOf(file string) string {
+	return map[string]string{".html": "html", ".htm": "html", ".jsonl": "jsonl", ".ndjson": "jsonl"}[strings.ToLower(filepath.Ext(file))]
+}
+
+// verifyMemberOrFile checks the file that a word names, unless it names a member whom mark marks.
+func (c *console) verifyMemberOrFile(word string, mark func() error) error {
+	path := localPath(word)
+	if path == fromInput || kindOf(path) != "" {
+		return c.checkMinutes(path)
+	}
+	noMember := mark()
+	if noMember == nil {
+		return nil
+	}
+	hasFolder, hasEnding := filepath.Base(path) != path, filepath.Ext(path) != ""
+	if err := c.checkMinutes(path); err == nil || hasFolder || hasEnding && exists(path) || isExport(err) {
+		return err
+	}
+	return noMember
+}
+
+// isExport reports whether a file that does not verify is an export at all.
+func isExport(err error) bool {
+	problem, is := errors.AsType[*demes.Error](err)
+	return is && problem.Cause != nil && !errors.Is(problem.Cause, minutes.ErrNoExport)
+}
+
+// readMinutes verifies a file, or standard input.
+func (c *console) readMinutes(name string) (*minutes.Minutes, error) {
+	const advice = "Choose a file that demes export has saved."
+	from := c.stdin
+	if name != fromInput {
+		file, err := os.Open(name)
+		if err != nil {
+			return nil, unreadable(name, err, advice)
+		}
+		defer func() { _ = file.Close() }()
+		if info, err := file.Stat(); err == nil && info.Size() > 2*minutes.MaxFile { // UTF-16 takes twice the bytes
+			return nil, minutes.Problem(minutes.ErrTooLarge)
+		}
+		from = file
+	}
+	m, err := minutes.Verify(from)
+	if errors.Is(err, minutes.ErrUnread) {
+		return nil, unreadable(name, err, advice)
+	} else if err != nil {
+		problem := minutes.Problem(err)
+		problem.Cause = err
+		return nil, problem
+	}
+	return m, nil
 }
 
 // checkMinutes verifies a file that demes export has written, and says who vouches for it.
 func (c *console) checkMinutes(name string) error {
-	file, err := os.ReadFile(name)
+	m, err := c.readMinutes(name)
 	if err != nil {
-		return demes.Problem(demes.CodeBadInput, name+" cannot be read: "+reason(err), "Choose a file that demes export has saved.")
+		return err
 	}
-	m, err := minutes.Check(file)
-	if errors.Is(err, wire.ErrNewer) {
-		return demes.Problem(demes.CodeNeedsUpdate, "This file needs a newer version of DeMes",
-			"It was not checked: it may be genuine or not. Update DeMes, and run this command again.")
-	}
-	if err != nil {
-		return demes.Problem(demes.CodeBadInput, "This file is not as it was: "+err.Error(), "Ask for the original, or for a new export.")
-	}
-	first, last, hidden := uint64(0), uint64(0), 0
-	for _, message := range m.Messages {
-		if first == 0 {
-			first = message.Position
-		}
-		last = max(last, message.Position)
-		if message.Hidden {
-			hidden++
-		}
-	}
+	first, last, hidden := m.Range()
 	c.printf("%s: messages %d to %d, complete and in their order. Blacked out or deleted: %d.\n", plain(m.Title), first, last, hidden)
 	for _, signer := range m.Signers {
 		c.printf("  %s signed all of it on %s. Account %s\n", plain(signer.Name), signer.At.Format("2006-01-02 15:04 UTC"), signer.Account)

@@ -44,6 +44,31 @@ func TestAChatIsSavedAndChecked(t *testing.T) {
 	})
 }
 
+func TestAnExportIsCheckedUnderAnyName(t *testing.T) {
+	inScene(t, func(t *testing.T, s *scene) {
+		chat, folder := s.ann.Found("Ducks"), t.TempDir()
+		s.Settle(chat, s.ann.Say(chat, "we meet at eight"), s.ann)
+		file := filepath.Join(folder, "M.HTML")
+		s.run("export", `"`+file+`"`)
+		page, err := os.ReadFile(file)
+		s.must(err)
+		for _, name := range []string{"m.htm", "m.html.txt", "minutes"} {
+			s.must(os.WriteFile(filepath.Join(folder, name), page, 0o600))
+			if text := s.run("verify", filepath.Join(folder, name)); !strings.Contains(text, "Ducks: messages 1 to 1") {
+				t.Errorf("verify of %s says %q", name, text)
+			}
+		}
+		for _, word := range []string{file, "'" + file + "'", "-"} {
+			if text := command1(t, t.TempDir(), []string{"verify", word}, string(page)); !strings.Contains(text, "Ducks: messages 1 to 1") {
+				t.Errorf("without a node, verify %s says %q", word, text)
+			}
+		}
+		if text := s.run("verify", "Bo"); !strings.Contains(text, "only member") {
+			t.Errorf("verify of a name says %q", text)
+		}
+	})
+}
+
 // TestMembersSignAnExport on real nodes. Whoever checks it has no account.
 func TestMembersSignAnExport(t *testing.T) {
 	h := newHome(t)

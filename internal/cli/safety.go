@@ -93,8 +93,9 @@ func verifyCommand(p *program) *cobra.Command {
 		Long: `Mark a member as verified. First compare the safety number that you share: see
 demes safety.
 
-With a file that demes export has saved (.html or .jsonl), check that no message
-in it was changed or left out. That needs no account and no running node.`,
+With a file that demes export has saved, check that no message in it was changed
+or left out. That needs no account and no running node. "-" reads the file from
+standard input.`,
 		Args: needs("a name or a file"),
 	}
 	command.Flags().BoolVar(&undo, "undo", false, "remove the mark")
@@ -112,10 +113,7 @@ in it was changed or left out. That needs no account and no running node.`,
 	})
 	member := command.RunE
 	command.RunE = func(cmd *cobra.Command, args []string) error {
-		if isMinutes(args[0]) {
-			return p.checkMinutes(args[0])
-		}
-		return member(cmd, args)
+		return p.verifyMemberOrFile(args[0], func() error { return member(cmd, args) })
 	}
 	return command
 }

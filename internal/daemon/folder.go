@@ -21,7 +21,7 @@ const browsersFile = "browsers.json"
 type keptFile string
 
 func (f keptFile) Read() ([]byte, error) {
-	raw, err := os.ReadFile(string(f))
+	raw, err := atomicfile.Read(string(f))
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil, nil
 	}

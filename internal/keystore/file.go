@@ -10,6 +10,7 @@ import (
 	"path/filepath"
 	"strings"
 
+	"github.com/demes-chat/demes/internal/atomicfile"
 	"github.com/demes-chat/demes/internal/datadir"
 )
 
@@ -22,7 +23,7 @@ type KeyFile struct{}
 // Key implements KeySource.
 func (KeyFile) Key(dir string, create bool) ([]byte, error) {
 	path := filepath.Join(dir, keyFile)
-	text, err := os.ReadFile(path)
+	text, err := atomicfile.Read(path)
 	if errors.Is(err, fs.ErrNotExist) {
 		if !create {
 			return nil, fmt.Errorf("%s: %w", path, ErrNoKey)

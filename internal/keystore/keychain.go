@@ -17,6 +17,7 @@ import (
 	"github.com/zalando/go-keyring"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/atomicfile"
 	"github.com/demes-chat/demes/internal/datadir"
 )
 
@@ -130,7 +131,7 @@ var keychainNames = regexp.MustCompile(`^[0-9a-f]{32}$`)
 // keychainName reads under which name the keychain holds the key.
 func keychainName(dir string) (string, error) {
 	path := filepath.Join(dir, keychainFile)
-	text, err := os.ReadFile(path)
+	text, err := atomicfile.Read(path)
 	if err != nil {
 		return "", err
 	}

@@ -10,6 +10,7 @@ import (
 	"path/filepath"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/atomicfile"
 	"github.com/demes-chat/demes/internal/datadir"
 	"github.com/demes-chat/demes/internal/identity"
 )
@@ -50,7 +51,7 @@ func noPassphrase() error {
 
 func readPassphraseFile(dir string) ([]byte, error) {
 	path := filepath.Join(dir, passphraseFile)
-	sealed, err := os.ReadFile(path)
+	sealed, err := atomicfile.Read(path)
 	if err != nil {
 		return nil, err
 	}

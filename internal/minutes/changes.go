@@ -5,6 +5,8 @@ import (
 	"errors"
 	"slices"
 
+	"golang.org/x/text/unicode/norm"
+
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/ledger"
 	"github.com/demes-chat/demes/internal/wire"
@@ -32,9 +34,21 @@ func ShowsPayload(kind demes.Kind) bool { return kind == demes.KindRole || kind 
 
 // HashChanges returns what members sign of the changes in a part of a chat.
 func HashChanges(changes []demes.ChangeView) []byte {
-	data, _ := json.Marshal(append([]demes.ChangeView{}, changes...)) // they were read from JSON, or are stored as that
-	sum := demes.Sum(data)
+	sum := demes.Sum(marshalChanges(changes))
 	return sum[:]
+}
+
+func marshalChanges(changes []demes.ChangeView) []byte {
+	data, _ := json.Marshal(append([]demes.ChangeView{}, changes...)) // they were read from JSON, or are stored as that
+	return data
+}
+
+// hasChanges reports whether a signed hash is that of the file's changes. An editor may have
+// composed or decomposed the letters of their names.
+func (m *Minutes) hasChanges(signed []byte) bool {
+	data := marshalChanges(m.Changes)
+	is := func(data []byte) bool { sum := demes.Sum(data); return slices.Equal(signed, sum[:]) }
+	return is(data) || is(norm.NFC.Bytes(data)) || is(norm.NFD.Bytes(data))
 }
 
 // takeChanges checks the changes that an event is said to have made.
@@ -92,7 +106,7 @@ func says(e *demes.Event, p *Proof, c demes.ChangeView) bool {
 	case c.Kind == demes.ChangeTitle:
 		said, err := wire.OpenContent(e, p.Plain)
 		title, is := said.GetAmend().GetKind().(*wire.Amend_Title)
-		return wire.IsKept(err) && is && title.Title == c.Title
+		return wire.IsKept(err) && is && norm.NFC.String(title.Title) == norm.NFC.String(c.Title)
 	case c.Kind == demes.ChangeTimer:
 		settings := &wire.Settings{}
 		_, err := wire.ReadEvent(&wire.Event{Body: p.Body, Signature: p.Signature, Payload: p.Payload}) // it may be empty

@@ -82,7 +82,7 @@ func (m *Minutes) readSignature(s Signature) error {
 		return fmt.Errorf("%s has signed something else", m.name(device))
 	}
 	changes := len(body.GetChanges()) > 0
-	if changes && !slices.Equal(body.GetChanges(), part.GetChanges()) {
+	if changes && !m.hasChanges(body.GetChanges()) {
 		return fmt.Errorf("%s has signed other changes", m.name(device))
 	}
 	signer := Signer{Name: m.name(device), At: time.UnixMilli(body.GetSignedAtMs()).UTC(), Changes: changes}

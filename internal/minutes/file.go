@@ -3,13 +3,10 @@ package minutes
 import (
 	"bytes"
 	"encoding/json"
-	"errors"
-	"fmt"
 	"html/template"
 	"strings"
 
 	"github.com/demes-chat/demes"
-	"github.com/demes-chat/demes/internal/wire"
 )
 
 // line is an entry as JSON Lines have it: what it says, and its proof.
@@ -34,21 +31,31 @@ type choice struct {
 }
 
 // JSON returns the minutes as JSON Lines: the header, and a line for each entry.
-func (m *Minutes) JSON() []byte {
-	var out bytes.Buffer
-	encoder := json.NewEncoder(&out) // it escapes <, > and &: the lines can stand in a page
-	_ = encoder.Encode(m.Header)     // a buffer and these types give no error
-	for i, proof := range m.Entries {
-		l := line{Changed: sentences(proof), Evidence: proof}
-		if v := m.at[m.After.Index+uint64(i)+1]; v != nil {
+func (m *Minutes) JSON() []byte { return m.appendLines(nil) }
+
+func (m *Minutes) appendLines(out []byte) []byte {
+	for i := range len(m.Entries) + 1 {
+		out = append(append(out, m.marshal(i)...), '\n')
+	}
+	return out
+}
+
+// marshal returns the header for 0, and otherwise the line of the nth entry. It escapes <, > and &:
+// the lines can stand in a page.
+func (m *Minutes) marshal(n int) []byte {
+	var value any = m.Header
+	if n > 0 {
+		l := line{Changed: sentences(m.Entries[n-1]), Evidence: m.Entries[n-1]}
+		if v := m.at[m.After.Index+uint64(n)]; v != nil {
 			l.Message, l.Author, l.Text, l.Edited, l.Hidden = v.Position, v.Author, v.Text, v.Edited, v.Hidden
 			l.Files = v.Files
 			l.SentAt = v.SentAt.Format("2006-01-02T15:04:05.000Z")
 			l.Choices = m.choices(v)
 		}
-		_ = encoder.Encode(l)
+		value = l
 	}
-	return out.Bytes()
+	out, _ := json.Marshal(value) // these types give no error
+	return out
 }
 
 // choices returns the result of the poll in a message.
@@ -70,7 +77,10 @@ const (
 )
 
 // HTML returns the minutes as one page, which loads and runs nothing.
-func (m *Minutes) HTML() []byte {
+func (m *Minutes) HTML() []byte { return append(m.appendLines(m.shown()), dataEnd...) }
+
+// shown returns the page up to its data.
+func (m *Minutes) shown() []byte {
 	var out bytes.Buffer
 	type shown struct {
 		*Message
@@ -89,43 +99,7 @@ func (m *Minutes) HTML() []byte {
 		panic("minutes: the page cannot be written: " + err.Error()) // the template fits its values
 	}
 	out.WriteString(dataBegin)
-	out.Write(m.JSON())
-	out.WriteString(dataEnd)
 	return out.Bytes()
-}
-
-// Check verifies a file of either kind. The error is wire.ErrNewer if only a newer release can judge it.
-func Check(file []byte) (*Minutes, error) {
-	data, isPage := file, false
-	if _, after, found := bytes.Cut(file, []byte(dataBegin)); found {
-		data, isPage = bytes.TrimSuffix(after, []byte(dataEnd)), true
-	}
-	decoder := json.NewDecoder(bytes.NewReader(data))
-	var header Header
-	if err := decoder.Decode(&header); header.Format > Format {
-		return nil, wire.ErrNewer
-	} else if err != nil || header.Format == 0 {
-		return nil, errors.New("this is no file that demes export has written")
-	}
-	var entries []Proof
-	for decoder.More() {
-		var l line
-		if err := decoder.Decode(&l); err != nil {
-			return nil, fmt.Errorf("line %d cannot be read", len(entries)+2)
-		}
-		entries = append(entries, l.Evidence)
-	}
-	m, err := Read(header, entries)
-	if err != nil {
-		return nil, err
-	}
-	if again := map[bool]func() []byte{true: m.HTML, false: m.JSON}[isPage](); !bytes.Equal(again, file) {
-		if m.hasNewer {
-			return nil, wire.ErrNewer
-		}
-		return nil, errors.New("the text that people see was changed: the proof says something else")
-	}
-	return m, nil
 }
 
 var page = template.Must(template.New("page").Funcs(template.FuncMap{"join": strings.Join}).Parse(`<!doctype html>

@@ -9,8 +9,9 @@
 //
 // Members who are online when the file is made can sign the whole part: see confirm.go.
 //
-// What people read in the file is computed from the proof. Check computes it again and compares
-// every byte, so the text cannot say one thing and the proof another.
+// What people read in the file is computed from the proof. Verify computes it again and compares
+// the two, so the text cannot say one thing and the proof another. It overlooks only what saving
+// does to a file and no reader sees: see lines.go and page.go.
 package minutes
 
 import (
@@ -112,8 +113,25 @@ type Minutes struct {
 
 // Read verifies a part of a chat.
 func Read(h Header, entries []Proof) (*Minutes, error) {
+	if len(entries) > MaxEntries {
+		return nil, errors.New("it has too many entries")
+	}
+	m, err := begin(h)
+	if err != nil {
+		return nil, err
+	}
+	for _, p := range entries {
+		if err := m.take(p); err != nil {
+			return nil, err
+		}
+	}
+	return m, m.readSignatures()
+}
+
+// begin verifies a header, and returns minutes without entries.
+func begin(h Header) (*Minutes, error) {
 	m := &Minutes{
-		Header: h, Entries: entries, Accounts: map[demes.DeviceID]demes.AccountID{}, Names: map[demes.DeviceID]string{},
+		Header: h, Accounts: map[demes.DeviceID]demes.AccountID{}, Names: map[demes.DeviceID]string{},
 		Vouched: map[demes.DeviceID]uint64{}, ids: map[demes.EventID]*Message{}, at: map[uint64]*Message{},
 		index: h.After.Index, line: h.After.Generation, position: h.Position, upTo: []uint64{h.Position},
 	}
@@ -122,21 +140,25 @@ func Read(h Header, entries []Proof) (*Minutes, error) {
 	if err != nil || bad != nil || len(start) != len(demes.Hash{}) || h.Format != Format {
 		return nil, errors.New("the beginning of the file is damaged")
 	}
-	if len(entries) > MaxEntries {
-		return nil, errors.New("it has too many entries")
-	}
 	m.chat, m.hashes = chat, []demes.Hash{demes.Hash(start)}
 	for _, person := range h.People {
 		if err := m.meet(person); err != nil {
 			return nil, err
 		}
 	}
-	for i := range entries {
-		if err := m.add(&entries[i]); err != nil {
-			return nil, fmt.Errorf("entry %d: %w", m.index, err)
-		}
+	return m, nil
+}
+
+// take verifies and keeps the next entry.
+func (m *Minutes) take(p Proof) error {
+	if len(m.Entries) == MaxEntries {
+		return ErrTooLarge
 	}
-	return m, m.readSignatures()
+	if err := m.add(&p); err != nil {
+		return fmt.Errorf("entry %d: %w", m.index, err)
+	}
+	m.Entries = append(m.Entries, p)
+	return nil
 }
 
 // meet notes who a person of the header is.
@@ -291,6 +313,17 @@ func (m *Minutes) people(accounts []demes.AccountID) (out []string) {
 		}
 	}
 	return out
+}
+
+// Range returns the numbers of the first and the last message, and how many are blacked out or deleted.
+func (m *Minutes) Range() (first, last uint64, hidden int) {
+	for _, message := range m.Messages {
+		first, last = cmp.Or(first, message.Position), max(last, message.Position)
+		if message.Hidden {
+			hidden++
+		}
+	}
+	return first, last, hidden
 }
 
 // Witness has signed what the log was up to a message, by writing after it.

@@ -8,8 +8,8 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
-	"os"
 
+	"github.com/demes-chat/demes/internal/atomicfile"
 	"github.com/demes-chat/demes/internal/datadir"
 )
 
@@ -29,7 +29,7 @@ const (
 // renewMark gives the profile its next mark and reports whether the database was
 // found restored, now or in an earlier run.
 func (p *profile) renewMark(c *conn) (restored bool, err error) {
-	there, err := os.ReadFile(p.file(markFile))
+	there, err := atomicfile.Read(p.file(markFile))
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return false, fmt.Errorf("read mark: %w", err)
 	}

@@ -9,6 +9,7 @@ import (
 	"path/filepath"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/atomicfile"
 	"github.com/demes-chat/demes/internal/datadir"
 	"github.com/demes-chat/demes/internal/keystore"
 	"github.com/demes-chat/demes/internal/store/redo"
@@ -190,7 +191,7 @@ func (p *profile) makeFiles() error {
 
 // markMade writes the notice once the database is there, or replaces that of another release.
 func (p *profile) markMade() error {
-	if text, _ := os.ReadFile(p.file(noticeFile)); string(text) == notice {
+	if text, _ := atomicfile.Read(p.file(noticeFile)); string(text) == notice {
 		return nil
 	}
 	return wrap("write profile notice", datadir.WriteFile(p.dir, noticeFile, []byte(notice)))

@@ -805,6 +805,23 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/exports/verify": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** Check that no message in an export was changed or left out, as demes verify does. A file that does not verify is a problem that names the cause */
+        post: operations["verify-export"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/faults": {
         parameters: {
             query?: never;
@@ -2033,6 +2050,16 @@ export interface components {
             /** Format: int64 */
             disappear_after_s: number;
         };
+        Signer: {
+            /** @description Empty if the file does not prove it. */
+            account: string;
+            /** Format: date-time */
+            at: string;
+            /** @description Whether the lines about members and settings are signed too. */
+            changes: boolean;
+            /** @description It is not proven. */
+            name: string;
+        };
         SnippetPart: {
             found?: boolean;
             text: string;
@@ -2104,9 +2131,46 @@ export interface components {
             /** @description How things stand now, in a few words. */
             summary?: string;
         };
+        VerifiedExport: {
+            chat: string;
+            /**
+             * Format: int64
+             * @description The position of the first message.
+             */
+            from: number;
+            /**
+             * Format: int64
+             * @description The number of messages that are blacked out or deleted.
+             */
+            hidden: number;
+            /** @description The members who have signed all of it. */
+            signers: components["schemas"]["Signer"][];
+            /** @description It is not proven. */
+            title: string;
+            /**
+             * Format: int64
+             * @description The position of the last message.
+             */
+            to: number;
+            /**
+             * Format: int64
+             * @description The number of entries that had no effect only by what the file says.
+             */
+            unproven: number;
+            /** @description The authors who have signed the order up to a message, by writing after it. */
+            witnesses: components["schemas"]["Witness"][];
+        };
         VerifiedInputBody: {
             /** @description The user has compared the digits, and both sides see the same. */
             verified: boolean;
+        };
+        Witness: {
+            /** @description Empty if the file does not prove it. */
+            account: string;
+            /** @description It is not proven. */
+            name: string;
+            /** Format: int64 */
+            position: number;
         };
         WordsInputBody: {
             /** @description The passphrase of the profile, if it has one. */
@@ -4213,6 +4277,40 @@ export interface operations {
                 };
                 content: {
                     "application/json": components["schemas"]["Contact"];
+                };
+            };
+            /** @description Error */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    "verify-export": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** @description The file, in either format. */
+        requestBody: {
+            content: {
+                "application/octet-stream": string;
+            };
+        };
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["VerifiedExport"];
                 };
             };
             /** @description Error */

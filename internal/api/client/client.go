@@ -21,13 +21,13 @@ import (
 	"io"
 	"net/http"
 	"net/url"
-	"os"
 	"path/filepath"
 	"strconv"
 	"strings"
 	"time"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/atomicfile"
 )
 
 const (
@@ -63,11 +63,11 @@ type Client struct {
 // Find reads how to reach the node of a data folder. The files of a node that was killed
 // stay behind, so a client may be found that nobody answers.
 func Find(folder string) (*Client, error) {
-	token, err := os.ReadFile(filepath.Join(folder, TokenFile))
+	token, err := atomicfile.Read(filepath.Join(folder, TokenFile))
 	if err != nil {
 		return nil, err
 	}
-	text, err := os.ReadFile(filepath.Join(folder, PortFile))
+	text, err := atomicfile.Read(filepath.Join(folder, PortFile))
 	if err != nil {
 		return nil, err
 	}
@@ -194,9 +194,12 @@ func (c *Client) do(ctx context.Context, method, path string, header http.Header
 		return nil, c.unanswered(err)
 	}
 	defer func() { _ = response.Body.Close() }()
-	raw, err := io.ReadAll(io.LimitReader(response.Body, maxAnswer))
+	raw, err := io.ReadAll(io.LimitReader(response.Body, maxAnswer+1))
 	if err != nil {
 		return nil, c.unanswered(err)
+	}
+	if len(raw) > maxAnswer {
+		return nil, demes.Problem(demes.CodeTooMany, "The node's answer is too large", "Ask for less at a time.")
 	}
 	if response.StatusCode >= http.StatusMultipleChoices {
 		return nil, c.refusal(response.StatusCode, raw)

@@ -41,6 +41,20 @@ func (c *Client) ReadFile(ctx context.Context, chat, file string, offset int64) 
 	return response.Body, nil
 }
 
+// Export returns a chat as a file, which can be larger than any other answer.
+func (c *Client) Export(ctx context.Context, chat string, query url.Values) ([]byte, error) {
+	response, err := c.stream(ctx, http.MethodGet, Path("chats", chat, "export")+"?"+query.Encode(), http.Header{}, nil, 0)
+	if err != nil {
+		return nil, err
+	}
+	defer func() { _ = response.Body.Close() }()
+	file, err := io.ReadAll(response.Body) // the node makes none that is too large to verify
+	if err != nil {
+		return nil, c.unanswered(err)
+	}
+	return file, nil
+}
+
 // stream makes a call that takes as long as its context lets it.
 func (c *Client) stream(ctx context.Context, method, path string, header http.Header, body io.Reader, size int64) (*http.Response, error) {
 	request, err := http.NewRequestWithContext(ctx, method, c.address(basePath+path), body)

@@ -56,8 +56,8 @@ interface Call {
   body?: unknown
   headers?: Record<string, string>
   timeoutMs?: number
-  /** Whether the answer is a text, not JSON. */
-  plain?: boolean
+  /** Whether the answer is a file to save, not JSON. */
+  file?: boolean
 }
 
 /** Exchanges the single-use code from the address for a token. */
@@ -103,8 +103,14 @@ async function send<T>(url: string, token: string | undefined, call: Call): Prom
     throw new ApiError(unreachable())
   }
   if (!response.ok) throw new ApiError(readProblem(response, text))
-  if (call.plain === true) return text as T
+  if (call.file === true) return new File([text], nameOf(response)) as T
   return (text === '' ? undefined : JSON.parse(text)) as T
+}
+
+/** Returns the name that the node has chosen for a file. */
+function nameOf(response: Response): string {
+  const name = /filename\*=utf-8''(.+)/.exec(response.headers.get('Content-Disposition') ?? '')?.[1]
+  return name === undefined ? 'chat.html' : decodeURIComponent(name)
 }
 
 function base64url(text: string): string {
@@ -281,7 +287,7 @@ export class Api {
   }
 
   /** Returns the whole chat as a page that proves itself. */
-  exportChat = (chat: string) => this.#call<string>(`/chats/${part(chat)}/export?signed=true`, { plain: true, timeoutMs: UNLOCK_TIMEOUT_MS })
+  exportChat = (chat: string) => this.#call<File>(`/chats/${part(chat)}/export?signed=true`, { file: true, timeoutMs: UNLOCK_TIMEOUT_MS })
 
   search = async (query: SearchQuery): Promise<Hit[]> => {
     const given = Object.entries(query).flatMap(([name, value]) => (value === undefined ? [] : [[name, String(value)]]))

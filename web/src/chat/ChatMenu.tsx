@@ -56,7 +56,7 @@ export function ChatMenu({ chat, onDetails, onDate }: ChatMenuProps) {
   const other = others.length === 1 ? others[0]?.primary : undefined
   const { desk } = chat
   const change = (next: DeskChange) => void session.attempt(session.api.setDesk(chat.id, next))
-  const save = () => void session.attempt(session.api.exportChat(chat.id).then((page) => download(`${harmlessName(chat.title)}.html`, page)))
+  const save = () => void session.attempt(session.api.exportChat(chat.id).then((page) => download(page.name, page)))
   return (
     <>
       <Menu trigger={<IconButton label={t('More')} icon="menu" />}>
