@@ -43,7 +43,7 @@ type Store interface {
 
 // Query says what to search for.
 type Query struct {
-	Terms   []string         // beginnings of terms, as package terms makes them: all must occur
+	Terms   []string         // as terms.Query makes them: all must occur
 	Chat    demes.ChatID     // zero: all chats
 	Authors []demes.DeviceID // none: everybody
 	Files   bool             // only messages with files

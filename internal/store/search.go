@@ -1,7 +1,6 @@
 package store
 
 import (
-	"bytes"
 	"errors"
 	"fmt"
 	"math"
@@ -31,7 +30,8 @@ import (
 // reads only as many rows as somebody sees. A letter begins too many, and has its own rows in the index.
 
 // searchVersion is of the index: when terms or what a row says change, it has to be built anew.
-const searchVersion = 4
+// Otherwise a row could not be deleted, which takes the terms that it was made with.
+const searchVersion = "5 " + terms.Tables
 
 const (
 	searchValue = "search" // profile value: the version, once the index is complete
@@ -60,17 +60,20 @@ func (c *conn) openSearch() (complete bool, err error) {
 	if err != nil && !errors.Is(err, errDamaged) {
 		return false, fmt.Errorf("read version of the search index: %w", err)
 	}
-	if bytes.Equal(version, []byte{searchVersion}) {
+	if string(version) == searchVersion {
 		return true, nil
 	}
 	err = c.transact("BEGIN IMMEDIATE", func() error {
 		err := c.db.Exec(sqlSearchTables)
 		complete = true
 		if err == nil {
+			err = c.setProfileValue(searchValue, nil) // no program takes a part of the index for its own
+		}
+		if err == nil {
 			err = c.each(sqlAnyContent, func(row) error { complete = false; return nil })
 		}
 		if err == nil && complete {
-			err = c.setProfileValue(searchValue, []byte{searchVersion})
+			err = c.setProfileValue(searchValue, []byte(searchVersion))
 		}
 		return wrap("make search index", err)
 	})
@@ -303,11 +306,11 @@ func (s *Store) Search(q journal.Query) (hits []journal.Hit, err error) {
 }
 
 // match writes a query in the language of FTS5. Every term is quoted, and none contains a
-// quote: a term has only letters, numbers and marks.
+// quote: a term has only letters, numbers, marks and emoji.
 func (c *conn) match(q journal.Query) (match string, known bool, err error) {
 	var all []string
 	for _, term := range q.Terms {
-		words, err := c.endings(term)
+		words, err := c.choices(term)
 		if err != nil {
 			return "", false, err
 		}
@@ -331,6 +334,20 @@ func (c *conn) match(q journal.Query) (match string, known bool, err error) {
 		all = append(all, "("+strings.Join(authors, " OR ")+")")
 	}
 	return strings.Join(all, " AND "), len(all) > 0, nil
+}
+
+// choices returns the part of a query for one of its terms.
+func (c *conn) choices(term string) (match string, err error) {
+	var choices []string
+	for _, beginnings := range terms.Choices(term) {
+		for i, beginning := range beginnings {
+			if beginnings[i], err = c.endings(beginning); err != nil {
+				return "", err
+			}
+		}
+		choices = append(choices, strings.Join(beginnings, " AND "))
+	}
+	return "(" + strings.Join(choices, " OR ") + ")", nil
 }
 
 // endings returns the part of a query for all terms that begin with this one.

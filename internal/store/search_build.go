@@ -66,7 +66,7 @@ func (c *conn) indexAfter(last contentRow) (_ contentRow, more bool, err error) 
 		return last, true, err
 	}
 	if len(found) == 0 {
-		return last, false, c.setProfileValue(searchValue, []byte{searchVersion})
+		return last, false, c.setProfileValue(searchValue, []byte(searchVersion))
 	}
 	for _, row := range found {
 		outdated, err := c.isOutdated(row)

@@ -2,6 +2,7 @@ package store_test
 
 import (
 	"bytes"
+	"errors"
 	"fmt"
 	"math/rand/v2"
 	"strings"
@@ -159,6 +160,49 @@ func TestIndexOfAnOlderProfileIsBuilt(t *testing.T) {
 	s.Close()
 	if s = openStore(t, dir); find(t, s, "tonight") != 500 {
 		t.Error("the index is not complete after a restart")
+	}
+}
+
+// TestIndexOfAReleaseIsBuiltAnew has the terms that the last release made of a text. They are not
+// those of this one, so they could be neither found nor deleted.
+func TestIndexOfAReleaseIsBuiltAnew(t *testing.T) {
+	dir := t.TempDir()
+	s := openStore(t, dir)
+	batch := &journal.Batch{Chat: chatID}
+	for n := range uint64(2) {
+		plain, _ := wire.PutContent([16]byte{1}, &wire.MessageContent{Text: "Łódź Straße" + needle(n)})
+		batch.Contents = append(batch.Contents, journal.Content{Event: canaryEvent(n), Plain: plain, SentMs: int64(n) * 1000})
+	}
+	commit(t, s, batch)
+	find(t, s, "lodz") // has them indexed
+	old := "INSERT INTO terms (terms) VALUES ('delete-all');"
+	for n := range uint64(2) {
+		old += fmt.Sprintf("INSERT INTO terms (rowid, text) SELECT number, 'łodz straße%s' FROM found ORDER BY number LIMIT 1 OFFSET %d;", strings.ToLower(needle(n)), n)
+	}
+	if err := errors.Join(s.ExecWriter(old), s.SetValue("search", []byte{4})); err != nil {
+		t.Fatal(err)
+	}
+	if got := find(t, s, "lodz"); got != 0 {
+		t.Fatalf("the release's index has %d texts for lodz: this test changes nothing", got)
+	}
+	s.Close()
+
+	s = openStore(t, dir)
+	s.AwaitIndex()
+	if got := find(t, s, "lodz STRASSE"); got != 2 {
+		t.Errorf("%d texts are found, want 2", got)
+	}
+	commit(t, s, &journal.Batch{Chat: chatID, Forget: []demes.EventID{canaryEvent(1)}})
+	if err := s.Erase(); err != nil {
+		t.Fatal(err)
+	}
+	settle(t, s)
+	database, log := deciphered(t, dir)
+	for n, want := range []bool{true, false} {
+		word := []byte(strings.ToLower(needle(uint64(n)))[4:])
+		if there := bytes.Contains(database, word) || bytes.Contains(log, word); there != want {
+			t.Errorf("the word of text %d is on the disk: %v, want %v", n, there, want)
+		}
 	}
 }
 

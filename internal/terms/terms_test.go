@@ -18,10 +18,10 @@ func TestTermsOfATextInAnyScript(t *testing.T) {
 		"go到東京 2026":            {"2026", "go", "到東", "東京", "京"},
 		"ＦＵＬＬ ｶﾅ":               {"full", "カナ", "ナ"},
 		"يَكْتُب":               {"يكتب"},
-		"plan-b.pdf":            {"b", "pdf", "plan"},
+		"plan-b.pdf":            {"b", "pdf", "planb"},
 		"":                      nil,
 		"... \x00 \"' \ue000c1": {"c1"},
-		"ﷺ":                     terms.Of("صلىاللهعليهوسلم"), // one character that stands for several words
+		"ﷺ":                     terms.Of("صلى الله عليه وسلم"), // one character that stands for several words
 	} {
 		slices.Sort(want)
 		if got := terms.Of(text); !slices.Equal(got, want) {
@@ -69,7 +69,7 @@ func TestSnippetShowsTheMatchOfALongText(t *testing.T) {
 // FuzzTerms checks what the index relies on: terms have no ASCII but letters and digits, and a
 // text is found by itself.
 func FuzzTerms(f *testing.F) {
-	for _, seed := range []string{"Café", "東京\"*", "ﷺ ½ ㎏ ①", "\xff\x00a", "é́", "👩‍👩‍👧"} {
+	for _, seed := range []string{"Café", "東京\"*", "ﷺ ½ ㎏ ①", "\xff\x00a", "é́", "👩‍👩‍👧", "Ü-ŉ l'é", "الكتاب\u200cها", "น้ำ-ｶﾞ", "🇩🇪🇫", "\u093c-\u093c"} {
 		f.Add(seed)
 	}
 	f.Fuzz(func(t *testing.T, text string) {
@@ -82,13 +82,24 @@ func FuzzTerms(f *testing.F) {
 			}
 		}
 		query := terms.Parse(text)
-		for _, beginning := range query.Terms() {
-			if !slices.ContainsFunc(has, func(term string) bool { return strings.HasPrefix(term, beginning) }) {
-				t.Fatalf("the index of %q has nothing that begins with %q: %q", text, beginning, has)
+		for _, term := range query.Terms() {
+			if !terms.Has(has, term) || slices.Contains(slices.Concat(terms.Choices(term)...), "") {
+				t.Fatalf("the index of %q has nothing that begins with %q: %q", text, term, has)
 			}
 		}
-		if found := query.Find(text); !query.Empty() && len(found) == 0 {
+		found := query.Find(text)
+		if !query.Empty() && len(found) == 0 {
 			t.Fatalf("%q is not found in itself: %s", text, fmt.Sprint(has))
+		}
+		end := 0
+		for _, m := range found {
+			if m.From < end || m.To <= m.From || m.To > len(text) || utf8.ValidString(text) && !utf8.ValidString(text[m.From:m.To]) {
+				t.Fatalf("%q is found in itself at %v", text, found)
+			}
+			end = m.To
+		}
+		if fit := terms.FitOf(text, text); fit != terms.Exact && strings.TrimSpace(text) != "" {
+			t.Fatalf("%q fits itself by %d", text, fit)
 		}
 	})
 }

@@ -3,7 +3,6 @@ package journaltest
 import (
 	"cmp"
 	"slices"
-	"strings"
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/journal"
@@ -40,8 +39,8 @@ func (d *Disk) matches(q journal.Query, c journal.Content) bool {
 		files = wire.NamesIn(d.Contents[*c.Target].Plain)
 	}
 	has := terms.Of(text + "\n" + files)
-	for _, beginning := range q.Terms {
-		if !slices.ContainsFunc(has, func(term string) bool { return strings.HasPrefix(term, beginning) }) {
+	for _, term := range q.Terms {
+		if !terms.Has(has, term) {
 			return false
 		}
 	}

@@ -65,6 +65,10 @@ func testSearch(s *storeTest) {
 			s.finds(words, journal.Query{}, want)
 		}
 		s.finds("京东", journal.Query{})
+		s.finds("zuerich", journal.Query{}, a[0])
+		s.finds("acht-café", journal.Query{}, a[0])
+		s.finds("every-where", journal.Query{}, b[0])
+		s.finds("acht-again", journal.Query{})
 		for _, hostile := range []string{`"`, `cafe" OR "x`, `cafe*`, `NEAR(`, `text:`, `-cafe`, "a\x00b", `\`, `'; DROP TABLE terms; --`, "\ue000c1", "\xff"} {
 			if _, err := s.Search(journal.Query{Terms: terms.Parse(hostile).Terms(), Limit: 1}); err != nil {
 				s.Errorf("search %q: %v", hostile, err)
