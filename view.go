@@ -446,6 +446,8 @@ type TextNode struct {
 	Href     string     `json:"href,omitempty"`  // of a link: http, https or mailto
 	Start    int        `json:"start,omitempty"` // of a numbered list: its first number
 	Children []TextNode `json:"children,omitempty"`
+	// Accounts are the members whom a mention means and notifies. Missing: nobody is called that.
+	Accounts []string `json:"accounts,omitempty"`
 }
 
 // PageHead is the chat's last settled position and the running hash right

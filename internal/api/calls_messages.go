@@ -82,9 +82,12 @@ func repliedTo(field, text string) (*demes.EventID, error) {
 	return &event, nil
 }
 
-// read adds the tree of a message's text, so that no client has to parse it.
+// read adds the tree of a message's text, so that no client has to parse it. The node has read
+// those that may mention somebody: it knows the members.
 func read(message demes.MessageView) demes.MessageView {
-	message.Tree = richtext.Parse(message.Text)
+	if message.Tree == nil {
+		message.Tree = richtext.Parse(message.Text)
+	}
 	return message
 }
 

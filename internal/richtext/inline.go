@@ -24,14 +24,15 @@ type opened struct {
 
 // writer collects the nodes of one line or paragraph.
 type writer struct {
+	people callings
 	nodes  []demes.TextNode
 	open   []opened
 	before rune // what stands in front of the rest
 }
 
 // inline reads the marks, links and mentions within a paragraph.
-func inline(text string) []demes.TextNode {
-	w := &writer{before: ' '}
+func inline(text string, people callings) []demes.TextNode {
+	w := &writer{people: people, before: ' '}
 	found := links(text)
 	unclosed := map[string]bool{} // runs of backticks without a partner: looked for once
 	for at := 0; at < len(text); {
@@ -42,20 +43,19 @@ func inline(text string) []demes.TextNode {
 		used := 0
 		switch {
 		case len(found) > 0 && found[0].from == at:
-			used = found[0].to - at
-			w.add(demes.TextNode{Kind: demes.TextLink, Text: rest[:used], Href: found[0].href})
+			used = w.link(text[at:found[0].to], found[0].scheme)
 		case rest[0] == '`':
 			used = w.code(rest, unclosed)
-		case rest[0] == '@':
+		case rest[0] == '@', strings.HasPrefix(rest, "＠"):
 			used = w.mention(rest)
 		case strings.IndexByte("*_~", rest[0]) >= 0:
 			used = w.mark(rest)
 		}
 		if used == 0 {
-			used = plain(rest)
 			if len(found) > 0 {
-				used = min(used, found[0].from-at)
+				rest = rest[:found[0].from-at]
 			}
+			used = plain(rest)
 			w.add(demes.TextNode{Kind: demes.TextPlain, Text: rest[:used]})
 		}
 		w.before, _ = utf8.DecodeLastRuneInString(rest[:used])
@@ -67,7 +67,7 @@ func inline(text string) []demes.TextNode {
 // plain returns how much of a text has no mark in it; at least one character.
 func plain(text string) int {
 	_, first := utf8.DecodeRuneInString(text)
-	if end := strings.IndexAny(text[first:], "`@*_~"); end >= 0 {
+	if end := strings.IndexAny(text[first:], "`*_~"+atSigns); end >= 0 {
 		return first + end
 	}
 	return len(text)
@@ -95,25 +95,16 @@ func (w *writer) code(text string, unclosed map[string]bool) int {
 	return end + 2*len(run)
 }
 
-// mention reads @ and a name. The words of a name are held together by no-break
-// spaces. Whether anybody is called that, the reader of the tree knows.
-func (w *writer) mention(text string) int {
-	if isWord(w.before) {
-		return 0
+// link reads an address. Marks at its end are not a part of it if they close open ones.
+func (w *writer) link(text, scheme string) int {
+	for _, each := range w.open {
+		if rest, closes := strings.CutSuffix(text, each.mark); closes {
+			text = strings.TrimRight(rest, ".,;:!?")
+		}
 	}
-	end := strings.IndexFunc(text[1:], func(r rune) bool { return !inName(r) })
-	if end < 0 {
-		end = len(text) - 1
-	}
-	name := strings.TrimRight(text[1:1+end], ".-'\u00a0")
-	if name == "" {
-		return 0
-	}
-	w.add(demes.TextNode{Kind: demes.TextMention, Text: "@" + name})
-	return 1 + len(name)
+	w.add(demes.TextNode{Kind: demes.TextLink, Text: text, Href: scheme + text})
+	return len(text)
 }
-
-func inName(r rune) bool { return isWord(r) || strings.ContainsRune("_.-'\u00a0", r) }
 
 func isWord(r rune) bool { return unicode.IsLetter(r) || unicode.IsDigit(r) || unicode.IsMark(r) }
 

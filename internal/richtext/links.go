@@ -1,89 +1,190 @@
 package richtext
 
 import (
-	"net/url"
-	"regexp"
+	"slices"
 	"strings"
+	"unicode"
 	"unicode/utf8"
+
+	"github.com/demes-chat/demes/internal/terms"
 )
 
 // link is an address in a text, from its first byte to behind its last.
 type link struct {
 	from, to int
-	href     string
+	scheme   string // what its text lacks to be complete
 }
-
-// Addresses with a scheme, then e-mail addresses and host names as people type
-// them. Names of files look the same, so that only endings count that no
-// common kind of file has.
-var candidate = regexp.MustCompile(`(?i)(?:https?://|mailto:|www\.)[^\s<>"'` + "`" + `\x{2018}-\x{201f}]+` +
-	`|(?:[a-z0-9][a-z0-9._%+-]*@)?(?:[a-z0-9-]+\.)+(?:` + endings + `)\b(?:[/?#:][^\s<>"'` + "`" + `\x{2018}-\x{201f}]*)?`)
-
-const endings = `com|org|net|edu|gov|int|info|biz|app|dev|io|chat|eu|ac|at|au|be|br|ca|ch|cn|cz|de|dk|es|fi|fr|gr|hu|ie|il|in|ir|is|it|jp|kr|lu|mx|nl|no|nz|pt|ro|ru|se|si|sk|tr|tv|ua|uk|us|za|test|example`
 
 // links finds the addresses in a text. Only http, https and mailto become
 // links; everything else stays text.
-func links(text string) []link {
-	var found []link
-	for _, place := range candidates(text) {
-		if before, _ := utf8.DecodeLastRuneInString(text[:place[0]]); place[0] > 0 && (isWord(before) || strings.ContainsRune("@/._-:#?=&%+", before)) {
+func links(text string) (found []link) {
+	if !strings.ContainsAny(text, ".:") {
+		return nil
+	}
+	for at := 0; at < len(text); {
+		if r, size := utf8.DecodeRuneInString(text[at:]); !terms.InWord(r) {
+			at += size
 			continue
 		}
-		address := withoutEnd(text[place[0]:place[1]])
-		if href, ok := href(address); ok {
-			found = append(found, link{place[0], place[0] + len(address), href})
+		length, scheme, is := address(text[:at], text[at:])
+		if is {
+			found = append(found, link{at, at + length, scheme})
 		}
+		at += length
 	}
 	return found
 }
 
-// candidates returns where candidate matches. That search is slow, so it gets only the words with a dot
-// or a colon before their end: every address has one, and none has a space.
-func candidates(text string) (places [][]int) {
-	for at := 0; at < len(text); at++ {
-		word := text[at:]
-		if end := strings.IndexAny(word, " \t\n\f\r"); end >= 0 {
-			word = word[:end]
-		}
-		if mark := strings.IndexAny(word, ".:"); mark >= 0 && mark < len(word)-1 {
-			for _, place := range candidate.FindAllStringIndex(word, -1) {
-				places = append(places, []int{at + place[0], at + place[1]})
+// address reads a text that begins with a word. If that is no address, the length is of what
+// cannot contain one.
+func address(before, text string) (length int, scheme string, is bool) {
+	if at := beginning(text, "https://", "http://"); at > 0 {
+		length, is = site(before, text, at)
+		return length, "", is
+	}
+	if at := beginning(text, "mailto:"); at > 0 {
+		length = at + tail(before, text[at:], true)
+		return length, "", strings.Contains(strings.Trim(text[at:length], "@"), "@")
+	}
+	name := span(text, func(r rune) bool { return terms.InWord(r) || strings.ContainsRune("._%+-'", r) })
+	switch rest := text[name:]; {
+	case strings.HasPrefix(rest, "://"):
+		for _, known := range []string{"https", "http"} {
+			if at := name - len(known); at > 0 && strings.EqualFold(text[at:name], known) && text[at-1] != '+' {
+				return at, "", false
 			}
 		}
-		at += len(word)
-	}
-	return places
-}
-
-// withoutEnd leaves out what ends the sentence, not the address: dots, commas,
-// marks, and brackets that were opened before it.
-func withoutEnd(address string) string {
-	const ends = ".,;:!?*_~…"
-	address = strings.TrimRight(address, ends)
-	for _, pair := range []string{"()", "[]", "{}"} {
-		extra := strings.Count(address, pair[1:]) - strings.Count(address, pair[:1])
-		for ; extra > 0 && strings.HasSuffix(address, pair[1:]); extra-- {
-			address = strings.TrimRight(address[:len(address)-1], ends)
+		return span(text, isPrinted), "", false
+	case continues(before):
+	case strings.HasPrefix(rest, "@"):
+		if host := hostIn(rest[1:], terms.InWord); isKnown(host) {
+			return name + 1 + len(host), "mailto:", true
+		}
+	case beginning(text, "www.") > 0:
+		length, is = site(before, text, len("www."))
+		return length, "https://", is
+	default:
+		if host := hostIn(text, terms.InWord); isKnown(host) {
+			more := afterHost(before, text[len(host):])
+			return len(host) + more, "https://", more > 0 || isBare(host)
 		}
 	}
-	return address
+	if dots := strings.Index(text[:name], ".."); dots > 0 {
+		return dots, "", false
+	}
+	return name, "", false
 }
 
-// href completes an address, and refuses one that hides where it leads.
-func href(address string) (string, bool) {
-	full := address
-	if lower := strings.ToLower(address); !strings.HasPrefix(lower, "http://") && !strings.HasPrefix(lower, "https://") && !strings.HasPrefix(lower, "mailto:") {
-		full = "https://" + address
-		if at := strings.IndexByte(address, '@'); at > 0 && !strings.ContainsAny(address[:at], "/?#") {
-			full = "mailto:" + address
+// continues reports whether a word is a part of the path, number or name that stands before it.
+func continues(before string) bool {
+	return before != "" && strings.IndexByte(`@/\#=&%`, before[len(before)-1]) >= 0
+}
+
+// site reads an address whose host begins at a place. It refuses one with a user's name, which
+// hides where it leads.
+func site(before, text string, at int) (length int, is bool) {
+	host := hostIn(text[at:], isWord)
+	if host == "" {
+		host = ipv6In(text[at:])
+	}
+	length = at + len(host)
+	if user := span(text[length:], inUser); host == "" || strings.HasPrefix(text[length+user:], "@") {
+		return span(text, isPrinted), false
+	}
+	return length + afterHost(before, text[length:]), true
+}
+
+func inUser(r rune) bool { return terms.InWord(r) || strings.ContainsRune("-._~%!$&*+=:", r) }
+
+// afterHost returns the length of the port, path, query and fragment with which a text begins.
+func afterHost(before, text string) int {
+	port := 0
+	if strings.HasPrefix(text, ":") {
+		if digits := span(text[1:], func(r rune) bool { return r >= '0' && r <= '9' }); digits > 0 && digits <= len("65535") {
+			port = 1 + digits
 		}
 	}
-	u, err := url.Parse(full)
-	if err != nil || u.User != nil {
-		return "", false
+	if beginning(text[port:], "/", "?", "#") == 0 {
+		return port
 	}
-	if u.Scheme == "mailto" {
-		return full, strings.Contains(u.Opaque, "@")
+	return port + tail(before, text[port:], false)
+}
+
+// opening and closing are the brackets and quotation marks that an address can have in pairs.
+var (
+	opening = []rune("([{（［｛「『【〈《〔«“‘„")
+	closing = []rune(")]}）］｝」』】〉》〕»”’“")
+)
+
+// tail returns how much of a text is the end of an address. As in Unicode's rules for link detection
+// (UTS #58), some characters end an address, some belong to it only if more follows, and a closing
+// bracket belongs to it if it was opened there.
+func tail(before, text string, query bool) (length int) {
+	var open []rune
+	quoted := strings.HasSuffix(before, "'") || strings.HasSuffix(before, "‘")
+	last := '/'
+	for at, r := range text {
+		_, size := utf8.DecodeRuneInString(text[at:])
+		rest := text[at+size:]
+		next, _ := utf8.DecodeRuneInString(rest)
+		query = query || r == '?' || r == '#'
+		switch pair := slices.Index(opening, r); {
+		case len(open) > 0 && r == open[len(open)-1]:
+			open, length = open[:len(open)-1], at+size
+		case pair >= 0 && (r < utf8.RuneSelf || last == '_' || last == '=' || terms.InRun(last)):
+			open = append(open, closing[pair])
+		case r == '\'' || r == '’':
+			if quoted && !terms.InWord(next) || terms.InRun(next) {
+				return length
+			}
+		case pair >= 0, slices.Contains(closing, r), endsAddress(last, r, next):
+			return length
+		case strings.ContainsRune(",.;!", r) && !query && (last < utf8.RuneSelf && terms.InRun(next) || beginning(rest, "https://", "http://") > 0):
+			return length // the sentence goes on without a space
+		case !isTrailing(r, query):
+			length = at + size
+		}
+		last = r
 	}
-	return full, u.Hostname() != ""
+	return length
+}
+
+// endsAddress reports whether a character ends an address, whatever comes later. Punctuation
+// before an underscore and emoji after a slash are in the title of a page.
+func endsAddress(last, r, next rune) bool {
+	switch {
+	case r < utf8.RuneSelf:
+		return !isPrinted(r) || strings.ContainsRune("<>\"`", r)
+	case r == '\u200c', r == '\u200d':
+		return false
+	case unicode.In(r, unicode.Terminal_Punctuation, unicode.Quotation_Mark), r == '…', r == '—':
+		return next != '_'
+	case r >= '←' && unicode.Is(unicode.So, r), r >= 0x1f000 && r <= 0x1faff:
+		return isWord(last) || strings.ContainsRune(".,;:!?)", last)
+	}
+	return !isPrinted(r)
+}
+
+// isTrailing reports whether a character at the end of an address is rather the sentence's.
+func isTrailing(r rune, query bool) bool {
+	return strings.ContainsRune(".,;:!?~～〜\u200c\u200d", r) || r == '*' && !query || r >= utf8.RuneSelf && unicode.IsPunct(r)
+}
+
+func isPrinted(r rune) bool {
+	return !unicode.IsSpace(r) && !unicode.In(r, unicode.Cc, unicode.Cf) && r != utf8.RuneError
+}
+
+// beginning returns the length of the one of some prefixes that a text has, in any case; 0 if none.
+func beginning(text string, prefixes ...string) int {
+	for _, prefix := range prefixes {
+		if len(text) >= len(prefix) && strings.EqualFold(text[:len(prefix)], prefix) {
+			return len(prefix)
+		}
+	}
+	return 0
+}
+
+// span returns the length of the beginning of a text whose characters all belong.
+func span(text string, belongs func(rune) bool) int {
+	return len(text) - len(strings.TrimLeftFunc(text, belongs))
 }

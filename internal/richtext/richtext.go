@@ -20,10 +20,10 @@ const maxQuotes = 4
 
 const fence = "```"
 
-// Parse reads a message. It returns nil for a text without any marks, links and
-// mentions: the text itself says everything then.
-func Parse(text string) []demes.TextNode {
-	tree := blocks(strings.Split(strings.ReplaceAll(text, "\r\n", "\n"), "\n"), 0)
+// Parse reads a message, in which people can be mentioned. It returns nil for a text
+// without any marks, links and mentions: the text itself says everything then.
+func Parse(text string, people ...Person) []demes.TextNode {
+	tree := blocks(strings.Split(strings.ReplaceAll(text, "\r\n", "\n"), "\n"), 0, callingsOf(people))
 	if len(tree) == 1 && tree[0].Kind == demes.TextParagraph && len(tree[0].Children) == 1 && tree[0].Children[0].Kind == demes.TextPlain {
 		return nil
 	}
@@ -55,12 +55,12 @@ func Plain(text string) string {
 }
 
 // blocks divides lines into code blocks, quotes, lists and paragraphs.
-func blocks(lines []string, depth int) []demes.TextNode {
+func blocks(lines []string, depth int, people callings) []demes.TextNode {
 	var tree []demes.TextNode
 	var paragraph []string
 	flush := func() {
 		if text := strings.Trim(strings.Join(paragraph, "\n"), "\n"); strings.TrimSpace(text) != "" {
-			tree = append(tree, demes.TextNode{Kind: demes.TextParagraph, Children: inline(text)})
+			tree = append(tree, demes.TextNode{Kind: demes.TextParagraph, Children: inline(text, people)})
 		}
 		paragraph = nil
 	}
@@ -81,9 +81,9 @@ func blocks(lines []string, depth int) []demes.TextNode {
 				fences--
 			}
 		case strings.HasPrefix(lines[0], ">") && depth < maxQuotes:
-			block, used = quote(lines, depth)
+			block, used = quote(lines, depth, people)
 		default:
-			block, used = list(lines)
+			block, used = list(lines, people)
 		}
 		if block.Kind == "" {
 			used = max(used, 1)
@@ -117,7 +117,7 @@ func codeBlock(lines []string, closed bool) (block demes.TextNode, used int) {
 	return block, 0
 }
 
-func quote(lines []string, depth int) (block demes.TextNode, used int) {
+func quote(lines []string, depth int, people callings) (block demes.TextNode, used int) {
 	var inner []string
 	for _, line := range lines {
 		rest, quoted := strings.CutPrefix(line, ">")
@@ -126,7 +126,7 @@ func quote(lines []string, depth int) (block demes.TextNode, used int) {
 		}
 		inner = append(inner, strings.TrimPrefix(rest, " "))
 	}
-	children := blocks(inner, depth+1)
+	children := blocks(inner, depth+1, people)
 	if len(children) == 0 { // only ">": a face, perhaps
 		return block, len(inner)
 	}
@@ -134,7 +134,7 @@ func quote(lines []string, depth int) (block demes.TextNode, used int) {
 }
 
 // list reads lines that all begin with a bullet, or all with a number.
-func list(lines []string) (block demes.TextNode, used int) {
+func list(lines []string, people callings) (block demes.TextNode, used int) {
 	number, _, ok := item(lines[0])
 	if !ok {
 		return block, 0
@@ -145,7 +145,7 @@ func list(lines []string) (block demes.TextNode, used int) {
 		if !ok || (n == 0) != (number == 0) || n != 0 && n != number+used {
 			break
 		}
-		block.Children = append(block.Children, demes.TextNode{Kind: demes.TextItem, Children: inline(text)})
+		block.Children = append(block.Children, demes.TextNode{Kind: demes.TextItem, Children: inline(text, people)})
 		used++
 	}
 	return block, used

@@ -2,7 +2,6 @@ package richtext
 
 import (
 	"fmt"
-	"reflect"
 	"strings"
 	"testing"
 	"unicode/utf8"
@@ -37,7 +36,7 @@ func TestMarksWithinAParagraph(t *testing.T) {
 		"``a`b``":                         "code(a`b)",
 		"*(aside)*, he said":              `italic("(aside)") ", he said"`,
 		"hi @Ann, and @Bo\u00a0Li.":       "\"hi \" mention(@Ann) \", and \" mention(@Bo\u00a0Li) \".\"",
-		"**see www.example.org/a_b_**":    `bold("see " link(www.example.org/a_b = https://www.example.org/a_b) "_")`,
+		"**see www.example.org/a_b_**":    `bold("see " link(www.example.org/a_b_ = https://www.example.org/a_b_))`,
 	} {
 		if got := show(Parse(text)); got != "paragraph("+want+")" {
 			t.Errorf("%q\n got %s\nwant paragraph(%s)", text, got, want)
@@ -105,8 +104,8 @@ func TestLinks(t *testing.T) {
 		"http://user:password@elsewhere.example/ a.b.com": "https://a.b.com",
 	} {
 		var hrefs []string
-		for _, link := range links(text) {
-			hrefs = append(hrefs, link.href)
+		for _, link := range linksIn(text) {
+			hrefs = append(hrefs, link.Href)
 		}
 		if got := strings.Join(hrefs, " "); got != want {
 			t.Errorf("%q: links %q, want %q", text, got, want)
@@ -147,18 +146,6 @@ func FuzzParse(f *testing.F) {
 	})
 }
 
-// Looking at single words is only faster: it finds what a search of the whole text finds.
-func FuzzCandidates(f *testing.F) {
-	for _, text := range []string{"", "a. b.de\nc:", "www. www.a\thttp://b  mailto:c.", "a.de\vb.de\u00a0c.de/ä x@y.org"} {
-		f.Add(text)
-	}
-	f.Fuzz(func(t *testing.T, text string) {
-		if got, want := candidates(text), candidate.FindAllStringIndex(text, -1); !reflect.DeepEqual(got, want) {
-			t.Errorf("%q: found %v, want %v", text, got, want)
-		}
-	})
-}
-
 func depth(nodes []demes.TextNode) int {
 	most := 0
 	for _, node := range nodes {
@@ -170,8 +157,8 @@ func depth(nodes []demes.TextNode) int {
 // The longest message that there can be is read in a moment, however unkind it
 // is. The benchmark shows the numbers; here it only has to come to an end.
 func TestUnkindTextsComeToAnEnd(t *testing.T) {
-	for _, part := range []string{"*a ", "**", "`a``", "```\n", "> ", "- ", "@a", "a.", "www.", "_*~~", "((((", "https://a)", "1. a\n", "~~a *b ", ">\n"} {
-		Parse(strings.Repeat(part, 16<<10/len(part)))
+	for _, part := range []string{"*a ", "**", "`a``", "```\n", "> ", "- ", "@a", "a.", "www.", "_*~~", "((((", "https://a)", "1. a\n", "~~a *b ", ">\n", "a/", "a?", "@-", "http://例."} {
+		Parse(strings.Repeat(part, 16<<10/len(part)), crowd...)
 	}
 }
 

@@ -9,6 +9,7 @@ import (
 	"github.com/demes-chat/demes/internal/chat"
 	"github.com/demes-chat/demes/internal/files/replicate"
 	"github.com/demes-chat/demes/internal/journal"
+	"github.com/demes-chat/demes/internal/richtext"
 )
 
 // Page is one page of a chat's messages.
@@ -26,11 +27,14 @@ type Messages struct {
 
 // view returns a stored message as the page shows it.
 func (m Messages) view(c *chat.Chat, entry journal.Entry) demes.MessageView {
-	return m.withFiles(c.Contents().Message(entry))
+	return m.complete(c, c.Contents().Message(entry))
 }
 
-// withFiles adds to a message who has its files.
-func (m Messages) withFiles(v demes.MessageView) demes.MessageView {
+// complete adds to a message whom it mentions, and who has its files.
+func (m Messages) complete(c *chat.Chat, v demes.MessageView) demes.MessageView {
+	if richtext.MayMention(v.Text) {
+		v.Tree = richtext.Parse(v.Text, mentionable(c)...)
+	}
 	for i := range v.Files {
 		f := &v.Files[i]
 		if id, err := demes.ParseHash(f.ID); err == nil && m.drive != nil {
@@ -39,6 +43,14 @@ func (m Messages) withFiles(v demes.MessageView) demes.MessageView {
 		}
 	}
 	return v
+}
+
+// mentionable returns the members of a chat.
+func mentionable(c *chat.Chat) (people []richtext.Person) {
+	for device, m := range c.State().Members {
+		people = append(people, richtext.Person{Account: c.PersonOf(device).String(), Device: device.String(), Name: m.Name})
+	}
+	return people
 }
 
 // Page returns one page of messages: see node.Node.Messages.
@@ -76,13 +88,13 @@ func (m Messages) Page(c *chat.Chat, after, before uint64, limit int) (Page, err
 		}
 		views = slices.DeleteFunc(views, func(v demes.MessageView) bool { return v.DeletedHere })
 		for i := range views {
-			views[i] = m.withFiles(views[i])
+			views[i] = m.complete(c, views[i])
 		}
 		p.Messages = slices.Insert(p.Messages, at, views...)
 	}
 	if reachesEnd {
 		for _, v := range c.Contents().Unsettled() {
-			p.Messages = append(p.Messages, m.withFiles(v))
+			p.Messages = append(p.Messages, m.complete(c, v))
 		}
 	}
 	return p, nil
@@ -137,7 +149,7 @@ func (m Messages) Find(c *chat.Chat, id demes.EventID) (v demes.MessageView, kno
 // pending returns a message that is not settled; known is false if there is none with this id.
 func (m Messages) pending(c *chat.Chat, id demes.EventID) (v demes.MessageView, known bool) {
 	if v, known = c.Contents().Find(id); known {
-		v = m.withFiles(v)
+		v = m.complete(c, v)
 	}
 	return v, known
 }

@@ -1,8 +1,8 @@
 package view
 
 import (
+	"fmt"
 	"strings"
-	"unicode"
 	"unicode/utf8"
 
 	"github.com/demes-chat/demes"
@@ -95,26 +95,27 @@ func (n *notified) first(id string) bool {
 // notification returns one notification for all new messages of which the user wants to
 // know, without the chat's title. wanted is false if there is none.
 func (d *desk) notification(c *chat.Chat, messages []demes.MessageView) (note demes.NotifyView, wanted bool) {
-	text := ""
+	var last demes.MessageView
 	for _, m := range messages {
 		device, err := demes.ParseDeviceID(m.Author.Device)
-		if err != nil || m.Deleted || m.Text == "" || c.IsMine(device) || c.Blocks(device) || !d.notified.first(m.ID) {
+		if err != nil || m.Deleted || m.Text == "" && len(m.Files) == 0 || c.IsMine(device) || c.Blocks(device) {
 			continue
 		}
-		if m.Position != nil && *m.Position <= d.unread.read {
+		mention := richtext.Mentions(m.Tree, d.cfg.Me.Account.String())
+		newMention := mention && d.notified.first("@"+m.ID) // an edit can add one
+		if fresh := d.notified.first(m.ID); !fresh && !newMention || m.Position != nil && *m.Position <= d.unread.read {
 			continue
 		}
-		mention := mentions(m.Text, d.cfg.Me.Name())
 		if d.kept.Notify == demes.NotifyNone || d.kept.Notify == demes.NotifyMentions && !mention {
 			continue
 		}
-		text = m.Text
+		last = m
 		note = demes.NotifyView{From: m.Author.Name, Message: m.ID, Mention: mention || note.Mention, Count: note.Count + 1, Disappears: m.ExpiresAt != nil}
 	}
 	if note.Count == 0 || d.muted() {
 		return note, false
 	}
-	note.Text = shorten(richtext.Plain(text), maxNotifyText)
+	note.Text = shorten(quoted(last), maxNotifyText)
 	return note, true
 }
 
@@ -152,19 +153,23 @@ func (d *desk) arrivals(c *chat.Chat, changes []demes.ChangeView) (notes []demes
 	return notes
 }
 
-// mentions reports whether a text says @name, as a whole word.
-func mentions(text, name string) bool {
-	text, name = strings.ToLower(text), "@"+strings.ToLower(name)
-	for {
-		at := strings.Index(text, name)
-		if at < 0 {
-			return false
-		}
-		text = text[at+len(name):]
-		if next, _ := utf8.DecodeRuneInString(text); text == "" || !unicode.IsLetter(next) && !unicode.IsDigit(next) {
-			return true
-		}
+// quoted returns what a notification says of a message: its text, or else what it brings.
+func quoted(m demes.MessageView) string {
+	switch {
+	case m.Text != "":
+		return richtext.Plain(m.Text)
+	case m.App != nil:
+		return m.App.Name
+	case len(m.Files) > 1:
+		return fmt.Sprintf("%d files", len(m.Files))
 	}
+	switch media, _, _ := strings.Cut(m.Files[0].Type, "/"); media {
+	case "image":
+		return "photo"
+	case "video":
+		return "video"
+	}
+	return m.Files[0].Name
 }
 
 // shorten cuts a text off after a number of characters.
