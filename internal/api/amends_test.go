@@ -37,7 +37,7 @@ func TestAMessageIsEditedReactedToAndDeleted(t *testing.T) {
 			}
 		}
 		refused(t, s, 400, demes.CodeTextEmpty, ask{method: "PATCH", path: at, body: `{"text":" "}`})
-		for _, emoji := range []string{"👍", "🏳️‍🌈", "❤️", "👩🏽‍🚀"} {
+		for _, emoji := range []string{"👍", "🏳️‍🌈", "❤️", "👩🏽‍🚀", scotland} {
 			carriedOut(t, s, ask{method: "PUT", path: at + "/reactions/" + emoji}, nil)
 			if r := only(t, s, chat).Reactions; len(r) != 1 || r[0].Emoji != emoji || !r[0].Mine || len(r[0].By) != 1 {
 				t.Errorf("reacted with %s: %+v", emoji, r)

@@ -102,11 +102,12 @@ func react(on bool) func(context.Context, *node.Node, *ReactionPath) (*empty, er
 		if err != nil {
 			return nil, err
 		}
-		if !wire.ValidEmoji(in.Emoji) {
+		emoji := wire.PutLine(in.Emoji)
+		if !wire.ValidEmoji(emoji) {
 			p := newProblem(http.StatusBadRequest, demes.CodeBadInput, "This is not an emoji", "React with a single emoji.")
 			p.Errors = []FieldError{{"path.emoji", "is not a single emoji"}}
 			return nil, p
 		}
-		return done(n.React(ctx, chat, message, in.Emoji, on))
+		return done(n.React(ctx, chat, message, emoji, on))
 	}
 }

@@ -13,7 +13,7 @@ func (s *Server) registerSearch() {
 }
 
 type searchInput struct {
-	Text   string   `query:"q" maxLength:"1024" doc:"Words or their beginnings, in any script. A message is found if it has all of them. Accents do not matter."`
+	Text   string   `query:"q" maxLength:"1024" doc:"Words or their beginnings, in any script. A message is found if it has all of them. Case, accents and the usual variants of letters do not matter."`
 	Chat   string   `query:"chat" maxLength:"256" doc:"Search only this chat."`
 	From   string   `query:"from" maxLength:"256" doc:"Only messages of this person: the beginning of a name, an account or a device."`
 	Since  pastTime `query:"since" doc:"Only messages from this time on."`

@@ -2,12 +2,13 @@ package api
 
 import (
 	"fmt"
+	"io"
 	"net/http"
 	"strings"
 	"unicode"
-	"unicode/utf8"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/wire"
 )
 
 // Ids in a path are opaque to callers: one that is malformed names nothing.
@@ -37,33 +38,28 @@ func memberOf(in MemberPath) (chat demes.ChatID, device demes.DeviceID, err erro
 	return chat, device, err
 }
 
-// line checks a name or a title, and what says which: one line of visible
-// text.
+// line cleans a name or a title, and what says which: one line of visible text.
 func line(what, text string, limit int) (string, error) {
-	text = strings.TrimSpace(text)
-	wrong := ""
-	switch {
-	case !utf8.ValidString(text):
-		wrong = "is not UTF-8 text"
-	case blank(text):
-		wrong = "is empty"
-	case utf8.RuneCountInString(text) > limit:
-		wrong = "is too long"
-	case strings.ContainsFunc(text, unseen):
-		wrong = "has a line break or an invisible character"
-	default:
+	text, wrong := wire.CleanLine(text, limit)
+	if wrong == nil {
 		return text, nil
 	}
-	p := newProblem(http.StatusBadRequest, demes.CodeBadInput, "The "+what+" "+wrong,
+	p := newProblem(http.StatusBadRequest, demes.CodeBadInput, "The "+what+" "+wrong.Error(),
 		fmt.Sprintf("Use 1 to %d characters on one line.", limit))
-	p.Errors = []FieldError{{"body." + what, wrong}}
+	p.Errors = []FieldError{{"body." + what, wrong.Error()}}
 	return "", p
 }
 
-// unseen are characters that make one text look like another, or like two.
-// Joiners are needed by emoji and by some scripts.
-func unseen(r rune) bool {
-	return unicode.IsControl(r) || r == '\u2028' || r == '\u2029' || unicode.Is(unicode.Cf, r) && r != '\u200c' && r != '\u200d'
+// spelled writes JSON in which names and titles have their own spelling again: see wire.PutLine.
+type spelled struct{ to io.Writer }
+
+// Write takes a whole value, as a json.Encoder writes it.
+func (s spelled) Write(value []byte) (int, error) {
+	if !wire.HasStandIn(value) {
+		return s.to.Write(value)
+	}
+	_, err := io.WriteString(s.to, wire.GetLine(string(value)))
+	return len(value), err
 }
 
 // blank reports that nothing of a text can be seen.

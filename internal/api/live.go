@@ -165,7 +165,7 @@ func asReset(event demes.LiveEvent) demes.LiveEvent {
 // writeEvent writes one event. The cork limits how long that takes.
 func writeEvent(conn *websocket.Conn, event demes.LiveEvent) error {
 	var frame bytes.Buffer
-	encoder := json.NewEncoder(&frame)
+	encoder := json.NewEncoder(spelled{&frame})
 	encoder.SetEscapeHTML(false)
 	if err := encoder.Encode(shownEvent(event)); err != nil {
 		return err

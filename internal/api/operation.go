@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
+	"io"
 	"net/http"
 	"reflect"
 	"strings"
@@ -53,7 +54,8 @@ func newOperations(mux *http.ServeMux) huma.API {
 // wellEncoded refuses bodies that are not UTF-8: read as JSON, they would become
 // another text in silence.
 func wellEncoded(format huma.Format) huma.Format {
-	read := format.Unmarshal
+	read, write := format.Unmarshal, format.Marshal
+	format.Marshal = func(w io.Writer, value any) error { return write(spelled{w}, value) }
 	format.Unmarshal = func(raw []byte, out any) error {
 		if !utf8.Valid(raw) {
 			return errors.New("is not UTF-8 text")

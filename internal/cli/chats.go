@@ -172,7 +172,7 @@ than y or yes. With --yes, the command does not read its input.`,
 	command.Flags().BoolVarP(&yes, "yes", "y", false, "do not ask for confirmation")
 	return p.listedChatCommand(command, func(ctx context.Context, t *task) error {
 		if !yes {
-			sure, err := t.confirmUnlessScript(ctx, fmt.Sprintf("Leave %q on all your devices? You will need a new invite to come back.", plain(t.chat.Title)))
+			sure, err := t.confirmUnlessScript(ctx, fmt.Sprintf("Leave %s on all your devices? You will need a new invite to come back.", inQuotes(t.chat.Title)))
 			if err != nil || !sure {
 				return err
 			}

@@ -14,6 +14,8 @@ import (
 
 	"github.com/spf13/cobra"
 	"golang.org/x/term"
+
+	"github.com/demes-chat/demes/internal/wire"
 )
 
 // console is where a command reads and prints. What comes from other people passes
@@ -111,5 +113,8 @@ func plain(text string) string {
 			return '\ufffd'
 		}
 		return r
-	}, text)
+	}, wire.GetLine(text))
 }
+
+// inQuotes is plain in quotation marks. Unlike %q, it keeps the joiners and spaces of other scripts.
+func inQuotes(text string) string { return `"` + plain(text) + `"` }

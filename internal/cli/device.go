@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -11,6 +12,7 @@ import (
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/api/client"
 	"github.com/demes-chat/demes/internal/daemon"
+	"github.com/demes-chat/demes/internal/terms"
 )
 
 const devicesPath = "/account/devices"
@@ -166,22 +168,24 @@ func (t *task) changeDevice(ctx context.Context, method string, body any) error 
 // findDevice returns the id of the one device that has a name, or whose id begins so. If there is none, the
 // node is left to say that.
 func findDevice(all []demes.DeviceView, text string) (string, error) {
-	var found []string
-	for _, d := range all {
-		if d.Device == text { // no name can hide an id
-			return text, nil
-		}
-		if text != "" && (d.Name == text || strings.HasPrefix(d.Device, text)) {
-			found = append(found, d.Device)
-		}
+	if slices.ContainsFunc(all, func(d demes.DeviceView) bool { return d.Device == text }) { // no name can hide an id
+		return text, nil
+	}
+	found := only(all, func(d demes.DeviceView) bool { return d.Name == text || strings.HasPrefix(d.Device, text) })
+	if len(found) == 0 {
+		found = terms.Best(all, text, terms.Folded, func(d demes.DeviceView) string { return d.Name })
+	}
+	var names []string
+	for _, d := range found {
+		names = append(names, nameOf(&demes.Peer{Device: d.Device, Name: d.Name}))
 	}
 	switch {
 	case text == "":
 		return "", usageError{errors.New("the device is empty")}
 	case len(found) > 1:
-		return "", demes.Problem(demes.CodeBadInput, "This fits several of your devices", "Nothing was changed. Use the id from demes devices.")
+		return "", demes.Problem(demes.CodeBadInput, "This fits several of your devices", "Nothing was changed. Use the start of the id instead: "+strings.Join(names, ", "))
 	case len(found) == 1:
-		return found[0], nil
+		return found[0].Device, nil
 	}
 	return text, nil
 }

@@ -184,14 +184,11 @@ FILE is a name, or the start of an id, from demes files.`,
 
 // chooseFile finds the file that the user means: the newest one of that name.
 func chooseFile(files []demes.SentFile, wanted string) (demes.SentFile, error) {
-	for _, is := range []func(demes.SentFile) bool{
-		func(f demes.SentFile) bool { return f.Name == wanted },
-		func(f demes.SentFile) bool { return isMeant(wanted, f.ID, f.Name) },
-		func(f demes.SentFile) bool { return filename.Collide(unquoted(wanted), f.Name) },
-	} {
-		if at := slices.IndexFunc(files, is); at >= 0 {
-			return files[at], nil
-		}
+	if found := meant(files, wanted, func(f demes.SentFile) string { return f.ID }, func(f demes.SentFile) string { return f.Name }); len(found) > 0 {
+		return found[0], nil
+	}
+	if at := slices.IndexFunc(files, func(f demes.SentFile) bool { return filename.Collide(unquoted(wanted), f.Name) }); at >= 0 {
+		return files[at], nil
 	}
 	return demes.SentFile{}, demes.Problem(demes.CodeUnknownFile, fmt.Sprintf("There is no file %q in this chat", wanted), "See the files with demes files.")
 }

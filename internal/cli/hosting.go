@@ -155,12 +155,10 @@ func namedIn(chat demes.ChatView, words []string) (devices []demes.Peer, err err
 	for _, word := range words {
 		var missing []demes.Peer
 		accounts := map[string]bool{}
-		for _, m := range chat.Members {
-			if isMeant(word, m.Device, m.Name) {
-				accounts[m.Account] = true
-				if !m.Online || canContinueWithout(chat, m.Device) {
-					missing = append(missing, demes.Peer{Device: m.Device, Name: m.Name})
-				}
+		for _, m := range meant(chat.Members, word, func(m demes.MemberView) string { return m.Device }, func(m demes.MemberView) string { return m.Name }) {
+			accounts[m.Account] = true
+			if !m.Online || canContinueWithout(chat, m.Device) {
+				missing = append(missing, demes.Peer{Device: m.Device, Name: m.Name})
 			}
 		}
 		if len(accounts) != 1 || len(missing) == 0 {

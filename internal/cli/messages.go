@@ -125,7 +125,7 @@ messages of yours that are not sent yet are still sent. This cannot be undone.`,
 	command.Flags().BoolVarP(&yes, "yes", "y", false, "do not ask for confirmation")
 	return p.chatCommand(command, func(ctx context.Context, t *task) error {
 		if !yes {
-			sure, err := t.confirm(ctx, fmt.Sprintf("Delete the history of %q from this device? This cannot be undone.", plain(t.chat.Title)))
+			sure, err := t.confirm(ctx, fmt.Sprintf("Delete the history of %s from this device? This cannot be undone.", inQuotes(t.chat.Title)))
 			if err != nil || !sure {
 				return err
 			}

@@ -8,7 +8,6 @@ import (
 	"net/url"
 	"strings"
 	"time"
-	"unicode/utf8"
 
 	"github.com/spf13/cobra"
 
@@ -17,6 +16,7 @@ import (
 	"github.com/demes-chat/demes/internal/daemon"
 	"github.com/demes-chat/demes/internal/desktop"
 	"github.com/demes-chat/demes/internal/keystore"
+	"github.com/demes-chat/demes/internal/wire"
 )
 
 // runFlags are the flags of demes run.
@@ -107,7 +107,8 @@ func (f *runFlags) check() error {
 		return usageError{fmt.Errorf("--p2p-port takes a number from 1 to 65535, not %d", f.p2pPort)}
 	case f.passphrase != "" && f.passphrase != fromInput:
 		return usageError{errors.New("--passphrase takes only -, because other users of this machine can see command lines")}
-	case f.name != "" && (strings.TrimSpace(f.name) == "" || plain(f.name) != f.name || utf8.RuneCountInString(f.name) > demes.MaxName):
+	}
+	if _, wrong := wire.CleanLine(f.name, demes.MaxName); f.name != "" && wrong != nil {
 		return usageError{fmt.Errorf("--name takes up to %d characters on one line", demes.MaxName)}
 	}
 	if f.origin != "" && !isPageOrigin(f.origin) {

@@ -3,6 +3,7 @@ package cli
 import (
 	"context"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -10,6 +11,7 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/api/client"
+	"github.com/demes-chat/demes/internal/terms"
 )
 
 // task is a command that talks to the running node.
@@ -44,7 +46,7 @@ func (p *program) nodeCommand(command *cobra.Command, run func(context.Context, 
 func (p *program) chatCommand(command *cobra.Command, run func(context.Context, *task) error) *cobra.Command {
 	return p.listedChatCommand(command, func(ctx context.Context, t *task) error {
 		if t.chat.Phase == rejoining {
-			return demes.Problem(demes.CodeUnknownChat, fmt.Sprintf("You are not back in %q yet", t.chat.Title), "See what it is waiting for with demes chats.")
+			return demes.Problem(demes.CodeUnknownChat, fmt.Sprintf("You are not back in %s yet", inQuotes(t.chat.Title)), "See what it is waiting for with demes chats.")
 		}
 		return run(ctx, t)
 	})
@@ -90,20 +92,7 @@ const (
 // chooseChat finds the chat that the user means. Without a word that is the only one that
 // the user has not left.
 func chooseChat(all []demes.ChatView, wanted string) (demes.ChatView, error) {
-	var found []demes.ChatView
-	for _, chat := range all {
-		present := chat.Phase == demes.PhaseLobby || chat.Phase == demes.PhaseLive || chat.Phase == rejoining
-		if wanted == "" && present || wanted != "" && isMeant(wanted, chat.ID, chat.Title) {
-			found = append(found, chat)
-		}
-	}
-	if len(found) == 0 && wanted != "" {
-		for _, chat := range all {
-			if strings.Contains(strings.ToLower(chat.Title), strings.ToLower(wanted)) {
-				found = append(found, chat)
-			}
-		}
-	}
+	found := chatsMeant(all, wanted)
 	switch {
 	case len(found) == 1:
 		return found[0], nil
@@ -114,31 +103,64 @@ func chooseChat(all []demes.ChatView, wanted string) (demes.ChatView, error) {
 	case wanted == "":
 		return demes.ChatView{}, demes.Problem(demes.CodeUnknownChat, "You are no longer in any of your chats", `Choose an earlier one with --chat, create one with demes new "TITLE", or join one with demes join LINK.`)
 	}
-	return demes.ChatView{}, demes.Problem(demes.CodeUnknownChat, fmt.Sprintf("You have no chat %q", wanted), "Choose one with --chat: "+titles(all))
+	return demes.ChatView{}, demes.Problem(demes.CodeUnknownChat, "You have no chat "+inQuotes(wanted), "Choose one with --chat: "+titles(all))
 }
 
-// isMeant reports whether a word names something: by its whole name or the start of its id.
-func isMeant(word, id, name string) bool {
-	return strings.EqualFold(word, name) || len(word) >= leastID && strings.HasPrefix(id, strings.ToLower(word))
+// chatsMeant returns the chats that a word fits best. A part of a title as it is written comes
+// before the titles that fit only when they are folded, so that a script keeps its chat.
+func chatsMeant(all []demes.ChatView, word string) []demes.ChatView {
+	if word == "" {
+		return only(all, func(c demes.ChatView) bool {
+			return c.Phase == demes.PhaseLobby || c.Phase == demes.PhaseLive || c.Phase == rejoining
+		})
+	}
+	id, title := func(c demes.ChatView) string { return c.ID }, func(c demes.ChatView) string { return c.Title }
+	if found := named(all, word, id, title); len(found) > 0 {
+		return found
+	}
+	if found := only(all, func(c demes.ChatView) bool { return strings.Contains(strings.ToLower(c.Title), strings.ToLower(word)) }); len(found) == 1 {
+		return found
+	}
+	if found := terms.Best(all, word, terms.Folded, title); len(found) > 0 {
+		return found
+	}
+	return only(all, func(c demes.ChatView) bool { return terms.FitOf(word, c.Title) > terms.Unfit })
+}
+
+// meant returns what a word names: by the start of its id, or by its whole name. A name as it is
+// written wins over one in another case, and that over one with other accents or letter forms.
+func meant[T any](all []T, word string, id, name func(T) string) []T {
+	if found := named(all, word, id, name); len(found) > 0 {
+		return found
+	}
+	return terms.Best(all, word, terms.Folded, name)
+}
+
+// named returns those whose id starts with a word, and those that have it as their name, in the same case if any do.
+func named[T any](all []T, word string, id, name func(T) string) []T {
+	best := terms.Best(all, word, terms.Caseless, name)
+	return only(all, func(one T) bool {
+		byID := len(word) >= leastID && strings.HasPrefix(id(one), strings.ToLower(word))
+		return byID || slices.ContainsFunc(best, func(other T) bool { return name(other) == name(one) })
+	})
+}
+
+func only[T any](all []T, keep func(T) bool) []T {
+	return slices.DeleteFunc(slices.Clone(all), func(one T) bool { return !keep(one) })
 }
 
 func titles(chats []demes.ChatView) string {
 	names := make([]string, len(chats))
 	for i, chat := range chats {
-		names[i] = fmt.Sprintf("%q (%s)", chat.Title, short(chat.ID))
+		names[i] = fmt.Sprintf("%s (%s)", inQuotes(chat.Title), short(chat.ID))
 	}
 	return strings.Join(names, ", ")
 }
 
 // choosePeer finds the peer that the user means. What says what the peers are.
 func choosePeer(peers []demes.Peer, wanted, what string) (demes.Peer, error) {
-	var found []demes.Peer
+	found := meant(peers, wanted, func(p demes.Peer) string { return p.Device }, func(p demes.Peer) string { return p.Name })
 	var names []string
-	for _, peer := range peers {
-		if isMeant(wanted, peer.Device, peer.Name) {
-			found = append(found, peer)
-		}
-	}
 	listed := peers
 	if len(found) > 1 {
 		listed = found
@@ -150,10 +172,10 @@ func choosePeer(peers []demes.Peer, wanted, what string) (demes.Peer, error) {
 	case len(found) == 1:
 		return found[0], nil
 	case len(found) > 1:
-		return demes.Peer{}, demes.Problem(demes.CodeUnknownMember, fmt.Sprintf("There is more than one %s %q", what, wanted),
+		return demes.Peer{}, demes.Problem(demes.CodeUnknownMember, fmt.Sprintf("There is more than one %s %s", what, inQuotes(wanted)),
 			"Use the start of the id instead: "+strings.Join(names, ", "))
 	}
-	return demes.Peer{}, demes.Problem(demes.CodeUnknownMember, fmt.Sprintf("There is no %s %q", what, wanted),
+	return demes.Peer{}, demes.Problem(demes.CodeUnknownMember, fmt.Sprintf("There is no %s %s", what, inQuotes(wanted)),
 		"Use a name or the start of an id: "+strings.Join(names, ", "))
 }
 

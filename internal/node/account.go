@@ -68,7 +68,7 @@ func (n *Node) Rename(ctx context.Context, name string) error {
 			if c.Phase() == demes.PhaseLeft || c.Phase() == demes.PhaseRemoved {
 				return nil
 			}
-			return c.At(now).Outbox().Rename(name, addresses)
+			return c.At(now).Outbox().Rename(n.me.Name(), addresses)
 		}))
 	}
 	return errors.Join(problems...)

@@ -3,6 +3,7 @@ package node_test
 import (
 	"context"
 	"errors"
+	"slices"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -116,6 +117,51 @@ func TestNotificationsAreAsTheUserWantsThem(t *testing.T) {
 	if got := told("bye"); got != "bye\n" {
 		t.Errorf("told of %q after the chat was renamed, want one notification", got)
 	}
+}
+
+func TestWhatIsMarkedNotifiesAndSoDoesAPhoto(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		w, ctx := newWorld(t), t.Context()
+		w.files = true
+		id, all := w.group("Ben Lee", "Ann")
+		ben, ann := all[0], all[1]
+		done := func(_ any, err error) {
+			t.Helper()
+			if err != nil {
+				t.Fatal(err)
+			}
+		}
+		told := func(want ...string) {
+			t.Helper()
+			time.Sleep(5 * time.Second)
+			ben.mu.Lock()
+			defer ben.mu.Unlock()
+			var got []string
+			for _, e := range ben.seen {
+				if n, is := e.Detail.(demes.NotifyView); is && n.Change == nil {
+					got = append(got, n.Text)
+				}
+			}
+			if ben.seen = nil; !slices.Equal(got, want) {
+				t.Errorf("told of %q, want %q", got, want)
+			}
+		}
+		done(ann.SendFile(ctx, id, demes.NewFile{Name: "a.png", Type: "image/png"}, -1, strings.NewReader("x"), ""))
+		told("photo")
+		done(ann.SendFile(ctx, id, demes.NewFile{Name: "plan.txt", Type: "text/plain"}, -1, strings.NewReader("y"), ""))
+		told("plan.txt")
+
+		done(ben.SetDesk(ctx, id, demes.DeskChange{Notify: new(demes.NotifyMentions)}))
+		ann.say(id, "@Ben\u00a0Lee")
+		told("@Ben\u00a0Lee")
+		if marked := ben.messages(id, 1)[0].Tree[0].Children[0]; !slices.Equal(marked.Accounts, []string{ben.Describe().Account}) {
+			t.Errorf("the mention is %+v, want Ben's account", marked)
+		}
+		message, err := demes.ParseEventID(ann.say(id, "info@ben.example").ID)
+		told()
+		done(nil, errors.Join(err, ann.EditMessage(ctx, id, message, "ask @ben")))
+		told("ask @ben")
+	})
 }
 
 // TestArchivedChatComesBackWithANotification has a muted chat stay in the archive.

@@ -110,7 +110,8 @@ func (s *services) isRevoked() bool { return s.revocations.Has(s.me.Account, s.m
 
 // RenameDevice changes what the user calls one of their devices, on all of them.
 func (n *Node) RenameDevice(ctx context.Context, device demes.DeviceID, name string) error {
-	if err := profile.CheckName(name); err != nil {
+	name, err := profile.CleanName(name)
+	if err != nil {
 		return err
 	}
 	cert, err := n.ownCert(ctx, device)

@@ -14,11 +14,11 @@ import (
 // atSigns begin a mention. Chinese and Japanese keyboards type the wide one.
 const atSigns = "@＠"
 
-// idLength is how much of the end of an id tells two people of one name apart: "@Ann · 7k2q".
+// idLength is how much of the beginning of an account tells two people of one name apart: "@Ann · 7k2q".
 const idLength = 4
 
-// Person is somebody who can be mentioned. One account can be listed with each of its devices.
-type Person struct{ Account, Device, Name string }
+// Person is somebody who can be mentioned. An account can be listed once for each of its devices.
+type Person struct{ Account, Name string }
 
 // MayMention reports whether the tree of a text depends on who is in the chat.
 func MayMention(text string) bool { return strings.ContainsAny(text, atSigns) }
@@ -34,22 +34,35 @@ func Mentions(tree []demes.TextNode, account string) bool {
 type calling struct {
 	Person
 	text, key string
-	first     bool // only the first word of the name
+	form      form
 }
+
+// form says how much of a name a calling has, from the least to the most.
+type form int
+
+const (
+	firstWord    form = iota
+	withoutSigns      // "Ann" for "Ann 🌸", "Jean Luc" for "Jean-Luc"
+	wholeName
+)
 
 // callings are in the order of their keys.
 type callings []calling
 
-// callingsOf lists each name as it is, without its signs ("Ann 🌸", "Ann (work)"), and by its first word.
 func callingsOf(people []Person) (all callings) {
 	for _, p := range people {
-		words := strings.Fields(strings.Map(onlyLetters, p.Name))
-		forms := []string{p.Name, strings.Join(words, " "), strings.ReplaceAll(p.Name, "-", " "), strings.ReplaceAll(p.Name, "\u200c", " ")}
-		for _, form := range slices.Compact(forms) {
-			all = append(all, calling{p, form, terms.Key(form), false})
+		whole := strings.Join(strings.Fields(p.Name), " ")
+		all = append(all, calling{p, whole, terms.Key(whole), wholeName})
+		add := func(text string, as form) {
+			if text != whole {
+				all = append(all, calling{p, text, terms.Key(text), as})
+			}
 		}
+		words := strings.Fields(strings.Map(onlyLetters, whole))
+		add(strings.Join(words, " "), withoutSigns)
+		add(strings.ReplaceAll(strings.ReplaceAll(whole, "-", " "), "\u200c", " "), withoutSigns)
 		if len(words) > 1 {
-			all = append(all, calling{p, words[0], terms.Key(words[0]), true})
+			add(words[0], firstWord)
 		}
 	}
 	slices.SortStableFunc(all, func(a, b calling) int { return cmp.Compare(a.key, b.key) })
@@ -74,7 +87,7 @@ func (all callings) longest(text string) (length int, meant []Person) {
 		for to < len(all) && all[to].key == key {
 			to++
 		}
-		if to == from || !endsName(text[:end], text[end:]) {
+		if to == from || end <= length || !endsName(text[:end], text[end:]) {
 			continue
 		}
 		if people, more := all[from:to].withID(text[end:]); len(people) > 0 {
@@ -86,14 +99,14 @@ func (all callings) longest(text string) (length int, meant []Person) {
 	return length, meant
 }
 
-// withID returns the people whose id ends with what follows their name, and the length of that.
+// withID returns the people whose account begins with what follows their name, and the length of that.
 func (all callings) withID(text string) (meant []Person, length int) {
 	space := func(r rune) bool { return r == ' ' || r == '\u00a0' }
 	rest, dotted := strings.CutPrefix(strings.TrimLeftFunc(text, space), "·")
 	rest = strings.TrimLeftFunc(rest, space)
 	id := rest[:span(rest, terms.InWord)]
 	for _, c := range all {
-		if dotted && len(id) >= idLength && (strings.HasSuffix(c.Account, id) || strings.HasSuffix(c.Device, id)) {
+		if dotted && len(id) >= idLength && strings.HasPrefix(c.Account, id) {
 			meant = append(meant, c.Person)
 		}
 	}
@@ -104,25 +117,25 @@ func (all callings) withID(text string) (meant []Person, length int) {
 // first name counts only if one person has it.
 func (all callings) best(typed string) (meant []Person) {
 	typed = strings.Join(strings.Fields(typed), " ")
-	whole := slices.DeleteFunc(slices.Clone(all), func(c calling) bool { return c.first })
-	text := func(c calling) string { return c.text }
-	found := terms.Best(whole, typed, terms.Caseless, text)
-	if len(found) == 0 {
-		found = terms.Best(all, typed, terms.Caseless, text)
-	}
-	if len(found) == 0 {
-		found = whole
-	}
-	if len(found) == 0 {
-		found = all
-	}
-	for _, c := range found {
-		if c.first && c.Account != found[0].Account {
-			return nil
+	var top []int
+	for _, c := range all {
+		switch rank := c.rank(typed); slices.Compare(rank, top) {
+		case 1:
+			top, meant = rank, []Person{c.Person}
+		case 0:
+			meant = append(meant, c.Person)
 		}
-		meant = append(meant, c.Person)
+	}
+	if form(top[1]) == firstWord && slices.ContainsFunc(meant, func(p Person) bool { return p.Account != meant[0].Account }) {
+		return nil
 	}
 	return meant
+}
+
+// rank orders the callings of one key: by their letters, then by their form, then by their case.
+func (c calling) rank(typed string) []int {
+	fit := max(terms.FitOf(typed, c.text), terms.Folded)
+	return []int{int(min(fit, terms.Caseless)), int(c.form), int(fit)}
 }
 
 // beginsName reports whether a mention can follow a character. Within a word, @ is a part of an

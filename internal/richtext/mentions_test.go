@@ -13,12 +13,12 @@ import (
 
 // crowd are the members of a chat, by their accounts.
 var crowd = []Person{
-	{"ann", "d1", "Ann"}, {"ann", "d2", "Ann"}, {"annlee", "d3", "Ann Lee"}, {"ben", "d4", "Ben Lee"}, {"cy1", "d5", "Cy Bo"}, {"cy2", "d6", "Cy Do"},
-	{"dee-7k2q", "d7", "Dee"}, {"dee-9x4m", "d8-ab3c", "Dee"}, {"jose", "d9", "José"}, {"rene", "d10", "Rene"}, {"rené", "d11", "René"},
-	{"obrien", "d12", "O’Brien"}, {"luc", "d13", "Jean-Luc"}, {"eve", "d14", "Eve 🌸"}, {"fox", "d15", "🦊"}, {"work", "d16", "Flo (work)"},
-	{"zhang", "d17", "张三"}, {"zhangf", "d18", "张三丰"}, {"li", "d19", "李四"}, {"yamada", "d20", "山田\u3000太郎"}, {"minsu", "d21", "민수"},
-	{"som", "d22", "สมชาย"}, {"ali", "d23", "علی"}, {"alireza", "d24", "علی\u200cرضا"}, {"dan", "d25", "דן"}, {"ram", "d26", "राम"},
-	{"isik", "d27", "Işık"}, {"strauss", "d28", "Strauß"}, {"nikos", "d29", "Νίκος"}, {"snake", "d30", "_a_b_"}, {"dr", "d31", "J. R. Roy"},
+	{"ann", "Ann"}, {"ann", "Ann"}, {"annlee", "Ann Lee"}, {"ben", "Ben Lee"}, {"cy1", "Cy Bo"}, {"cy2", "Cy Do"},
+	{"7k2q-dee", "Dee"}, {"9x4m-dee", "Dee"}, {"fake", "Dee · 7k2q"}, {"jose", "José"}, {"rene", "Rene"}, {"rené", "René"},
+	{"obrien", "O’Brien"}, {"luc", "Jean-Luc"}, {"eve", "Eve 🌸"}, {"ann2", "Ann 🌙"}, {"fox", "🦊"}, {"work", "Flo (work)"},
+	{"zhang", "张三"}, {"zhangf", "张三丰"}, {"li", "李四"}, {"yamada", "山田\u3000太郎"}, {"minsu", "민수"},
+	{"som", "สมชาย"}, {"ali", "علی"}, {"alireza", "علی\u200cرضا"}, {"dan", "דן"}, {"ram", "राम"},
+	{"isik", "Işık"}, {"strauss", "Strauß"}, {"nikos", "Νίκος"}, {"snake", "_a_b_"}, {"dr", "J. R. Roy"},
 }
 
 // marked writes the mentions of a message that mean somebody.
@@ -36,14 +36,14 @@ var mentionCases = map[string]string{
 	"hi @Ann!": "@Ann=ann", "@ANN": "@ANN=ann", "@Anna": "", "@Ann a cat": "@Ann=ann", "@ Ann": "", "＠Ann": "＠Ann=ann", "(@Ann)": "@Ann=ann",
 	"@Ann Lee, hi": "@Ann Lee=annlee", "@Ann\u00a0Lee": "@Ann\u00a0Lee=annlee", "@Ann Leeds": "@Ann=ann", "@Ann\nLee": "@Ann=ann",
 	"@Ben\u00a0Lee": "@Ben\u00a0Lee=ben", "@ben come": "@ben=ben", "@Lee": "", "@Cy": "", "@Cy Do": "@Cy Do=cy2", "@J. R. Roy.": "@J. R. Roy=dr",
-	"@Dee": "@Dee=dee-7k2q,dee-9x4m", "@Dee · 7k2q hi": "@Dee · 7k2q=dee-7k2q", "@Dee\u00a0·\u00a0ab3c": "@Dee\u00a0·\u00a0ab3c=dee-9x4m", "@Dee · come": "@Dee=dee-7k2q,dee-9x4m",
+	"@Dee": "@Dee=7k2q-dee,9x4m-dee", "@Dee · 7k2q hi": "@Dee · 7k2q=7k2q-dee", "@Dee\u00a0·\u00a09x4m": "@Dee\u00a0·\u00a09x4m=9x4m-dee", "@Dee · come": "@Dee=7k2q-dee,9x4m-dee",
 	"@Ann's": "@Ann=ann", "@Ann’s": "@Ann=ann", "@Ann: hi": "@Ann=ann", "@Ann.": "@Ann=ann", "@Ann-Marie": "", "@Ann_2": "", "@Ann2": "", "@Ann - hi": "@Ann=ann",
 	"@Ann/@Ben": "@Ann=ann @Ben=ben", "\u200f@\u2068Ann\u2069": "@\u2068Ann=ann",
 	"info@ann.example": "", "me@Ann": "", "@ann.example": "", "@ann@social.example": "", "https://social.example/@Ann": "", "social.example/@Ann": "",
 	"`@Ann`": "", "```\n@Ann\n```": "", "**@Ann**": "@Ann=ann", "_@Ann_": "@Ann=ann", "> @Ann": "@Ann=ann", "- @Ann": "@Ann=ann",
 	"@Jose\u0301": "@Jose\u0301=jose", "@jose": "@jose=jose", "@Rene": "@Rene=rene", "@Rene\u0301": "@Rene\u0301=rené",
 	"@O'Brien": "@O'Brien=obrien", "@OBrien": "@OBrien=obrien", "@Jean-Luc": "@Jean-Luc=luc", "@jean luc": "@jean luc=luc", "@_a_b_": "@_a_b_=snake",
-	"@Eve 🌸 hi": "@Eve 🌸=eve", "@Eve hi": "@Eve=eve", "@🦊hi": "@🦊=fox", "@Flo (work)": "@Flo (work)=work", "@Flo\u00a0work": "@Flo\u00a0work=work",
+	"@Eve 🌸 hi": "@Eve 🌸=eve", "@Ann 🌙": "@Ann 🌙=ann2", "@Eve hi": "@Eve=eve", "@🦊hi": "@🦊=fox", "@Flo (work)": "@Flo (work)=work", "@Flo\u00a0work": "@Flo\u00a0work=work",
 	"请@张三看一下": "@张三=zhang", "@张三丰你好": "@张三丰=zhangf", "@张三@李四": "@张三=zhang @李四=li", "@Annさん": "@Ann=ann", "@山田 太郎さん": "@山田 太郎=yamada",
 	"@山田さん": "@山田=yamada", "@민수님": "@민수=minsu", "@민숙": "", "ถาม@สมชายหน่อย": "@สมชาย=som",
 	"سلام @علي،": "@علي=ali", "و@علی": "@علی=ali", "@علی\u200cرضا": "@علی\u200cرضا=alireza", "@علیرضا": "@علیرضا=alireza", "@علی\u200cاکبر": "", "ל@דן": "@דן=dan",
@@ -61,7 +61,7 @@ func TestWhomAMentionMeans(t *testing.T) {
 func TestAPersonIsMentionedInAnyForm(t *testing.T) {
 	forms := []func(string) string{norm.NFC.String, norm.NFD.String, strings.ToUpper, strings.ToLower, strings.NewReplacer(" ", "\u00a0", "’", "'").Replace}
 	rapid.Check(t, func(t *rapid.T) {
-		who := rapid.SampledFrom(crowd).Draw(t, "who")
+		who := rapid.SampledFrom(crowd).Filter(func(p Person) bool { return p.Account != "fake" }).Draw(t, "who")
 		name := forms[rapid.IntRange(0, len(forms)-1).Draw(t, "form")](who.Name)
 		text := rapid.SampledFrom([]string{"", "hi ", "(", "你好", "> "}).Draw(t, "before") + "@" + name +
 			rapid.SampledFrom([]string{"", ", hi", "’s", "。", "؟", "\nhi"}).Draw(t, "after")
@@ -73,11 +73,11 @@ func TestAPersonIsMentionedInAnyForm(t *testing.T) {
 
 // Whatever members are called: a mention is a part of the text, and means only them.
 func FuzzMentions(f *testing.F) {
-	f.Add("@Ann Lee · 1234 `@Ann`", "Ann Lee")
+	f.Add("@Ann Lee · a1234 `@Ann`", "Ann Lee")
 	f.Add("＠-'@\u200c张", "-'")
 	f.Add("@\u0301a@", "\u0301")
 	f.Fuzz(func(t *testing.T, text, name string) {
-		for _, mention := range marked(Parse(text, Person{"a1234", "d", name})) {
+		for _, mention := range marked(Parse(text, Person{"a1234", name})) {
 			said, is := strings.CutSuffix(mention, "=a1234")
 			if !is || !strings.Contains(text, said) || slices.Contains([]string{"@", "＠"}, said) {
 				t.Fatalf("%q has the mention %q of %q", text, mention, name)

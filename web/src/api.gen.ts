@@ -2091,6 +2091,7 @@ export interface components {
             type: "hello" | "reset";
         };
         TextNode: {
+            accounts?: string[];
             children?: components["schemas"]["TextNode"][];
             href?: string;
             /** @enum {string} */
@@ -4731,7 +4732,7 @@ export interface operations {
     search: {
         parameters: {
             query?: {
-                /** @description Words or their beginnings, in any script. A message is found if it has all of them. Accents do not matter. */
+                /** @description Words or their beginnings, in any script. A message is found if it has all of them. Case, accents and the usual variants of letters do not matter. */
                 q?: string;
                 /** @description Search only this chat. */
                 chat?: string;

@@ -142,10 +142,10 @@ func (s *Joins) Close() {
 // Join starts to join a chat by an invite link, or to knock at an address. name is what
 // this device is called there; empty: the profile's name. It returns the join's id.
 func (s *Joins) Join(ctx context.Context, link, address, name string) (string, error) {
+	var err error
 	if name == "" {
 		name = s.cfg.Profile.Name()
-	}
-	if err := profile.CheckName(name); err != nil {
+	} else if name, err = profile.CleanName(name); err != nil {
 		return "", err
 	}
 	if err := s.cfg.Chats.Room(); err != nil {

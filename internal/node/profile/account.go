@@ -41,7 +41,8 @@ func CheckEmpty(values Values) error {
 // The device is a new one: its key and certificate are created at the first start.
 func Recover(values Values, seed []byte, name string) error {
 	if name != "" {
-		if err := CheckName(name); err != nil {
+		var err error
+		if name, err = CleanName(name); err != nil {
 			return err
 		}
 	}

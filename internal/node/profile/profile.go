@@ -221,13 +221,13 @@ func (p *Profile) openName(wanted string) error {
 	return p.SetName(wanted)
 }
 
-// CheckName returns an error for the user if a name cannot be used.
-func CheckName(name string) error {
-	if wire.ValidName(name) {
-		return nil
+// CleanName returns a name as it is stored and sent, or an error for the user if it cannot be used.
+func CleanName(name string) (string, error) {
+	name, wrong := wire.CleanLine(name, demes.MaxName)
+	if wrong != nil {
+		return "", demes.Problem(demes.CodeBadInput, "The name "+wrong.Error(), fmt.Sprintf("Use 1 to %d characters on one line.", demes.MaxName))
 	}
-	return demes.Problem(demes.CodeBadInput, "The name cannot be used",
-		fmt.Sprintf("A name has 1 to %d characters on one line.", demes.MaxName))
+	return name, nil
 }
 
 // SystemName returns what the operating system calls its user.
@@ -238,8 +238,8 @@ func SystemName() string {
 	}
 	for _, candidate := range []string{u.Name, u.Username} {
 		candidate, _, _ = strings.Cut(candidate, ",") // some systems add a telephone number
-		if candidate = strings.TrimSpace(candidate); wire.ValidName(candidate) {
-			return candidate
+		if name, err := CleanName(candidate); err == nil {
+			return name
 		}
 	}
 	return nameless
@@ -254,7 +254,8 @@ func (p *Profile) Name() string {
 
 // SetName stores a new name. The caller tells the chats.
 func (p *Profile) SetName(name string) error {
-	if err := CheckName(name); err != nil {
+	name, err := CleanName(name)
+	if err != nil {
 		return err
 	}
 	p.mu.Lock()

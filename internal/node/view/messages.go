@@ -10,6 +10,7 @@ import (
 	"github.com/demes-chat/demes/internal/files/replicate"
 	"github.com/demes-chat/demes/internal/journal"
 	"github.com/demes-chat/demes/internal/richtext"
+	"github.com/demes-chat/demes/internal/wire"
 )
 
 // Page is one page of a chat's messages.
@@ -48,7 +49,7 @@ func (m Messages) complete(c *chat.Chat, v demes.MessageView) demes.MessageView 
 // mentionable returns the members of a chat.
 func mentionable(c *chat.Chat) (people []richtext.Person) {
 	for device, m := range c.State().Members {
-		people = append(people, richtext.Person{Account: c.PersonOf(device).String(), Device: device.String(), Name: m.Name})
+		people = append(people, richtext.Person{Account: c.PersonOf(device).String(), Name: wire.GetLine(m.Name)})
 	}
 	return people
 }

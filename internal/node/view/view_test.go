@@ -116,6 +116,9 @@ func TestADeskSaysWhichMessagesNotify(t *testing.T) {
 		{"any message, without its marks", demes.DeskChange{}, "**hello**", []string{"hello"}},
 		{"a mention", demes.DeskChange{Notify: &mentions}, "hello @ann!", []string{"hello @ann!"}},
 		{"a longer name", demes.DeskChange{Notify: &mentions}, "hello @anna", nil},
+		{"an e-mail address", demes.DeskChange{Notify: &mentions}, "info@ann.example", nil},
+		{"code", demes.DeskChange{Notify: &mentions}, "`@Ann`", nil},
+		{"no spaces", demes.DeskChange{Notify: &mentions}, "请@Ann看", []string{"请@Ann看"}},
 		{"none wanted", demes.DeskChange{Notify: &none}, "@Ann", nil},
 		{"muted", demes.DeskChange{MutedUntil: &later}, "@Ann", nil},
 	} {

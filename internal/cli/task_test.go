@@ -1,0 +1,56 @@
+package cli
+
+import (
+	"errors"
+	"fmt"
+	"strings"
+	"testing"
+
+	"github.com/demes-chat/demes"
+)
+
+// outcome is the name that was chosen, or else what the user is told to choose from.
+func outcome(name string, err error) string {
+	if problem, is := errors.AsType[*demes.Error](err); is {
+		_, name, _ = strings.Cut(problem.Detail, ": ")
+	}
+	return name
+}
+
+func TestAChatIsChosenByItsTitleInAnyForm(t *testing.T) {
+	var all []demes.ChatView
+	for i, title := range []string{"Café", "Café Berlin", "Straße", "Łódź 2026", "Hike", "hike", "کتاب\u200cها", "کتابخانه", "ラーメン部", "Résumé", "Resumes"} {
+		all = append(all, demes.ChatView{ID: fmt.Sprint("id", i), Title: title})
+	}
+	for word, want := range map[string]string{
+		"Cafe\u0301": "Café", "cafe": "Café", "cafe b": "Café Berlin", "STRASSE": "Straße", "lodz": "Łódź 2026", "۲۰۲۶": "Łódź 2026", "hike": "hike", "Hike": "Hike",
+		"كتابها": "کتاب\u200cها", "らーめん": "ラーメン部", "RÉSUMÉ": "Résumé", "resume": "Resumes",
+		"HIKE": `"Hike" (id4), "hike" (id5)`, "caf": `"Café" (id0), "Café Berlin" (id1)`, "كتاب": "\"کتاب\u200cها\" (id6), \"کتابخانه\" (id7)",
+	} {
+		if chat, err := chooseChat(all, word); outcome(chat.Title, err) != want {
+			t.Errorf("%q: got %q, want %q", word, outcome(chat.Title, err), want)
+		}
+	}
+}
+
+func TestAPersonOrDeviceIsChosenByAWholeNameInAnyForm(t *testing.T) {
+	var peers []demes.Peer
+	var devices []demes.DeviceView
+	for i, name := range []string{"René", "Renè", "Işık", "علی\u200cرضا", "Ann’s phone"} {
+		peers = append(peers, demes.Peer{Device: fmt.Sprint("d", i), Name: name})
+		devices = append(devices, demes.DeviceView{Device: fmt.Sprint("d", i), Name: name})
+	}
+	for word, want := range map[string]string{
+		"Rene\u0301": "d0", "RENÈ": "d1", "isik": "d2", "علي رضا": "d3", "ann's phone": "d4", "rene": "René (d0), Renè (d1)",
+	} {
+		if peer, err := choosePeer(peers, word, "member"); outcome(peer.Device, err) != want {
+			t.Errorf("the member %q: got %q, want %q", word, outcome(peer.Device, err), want)
+		}
+		if got := outcome(findDevice(devices, word)); got != want {
+			t.Errorf("the device %q: got %q, want %q", word, got, want)
+		}
+	}
+	if peer, err := choosePeer(peers, "Ann", "member"); err == nil {
+		t.Errorf("a part of a name chose %v", peer)
+	}
+}
