@@ -96,7 +96,7 @@ export function MessageList({ room, names, me, onReply, onEdit, choosingDate, on
   const unread = unreadOf(room)
   const alone = room.chat.phase === 'live' && others.length === 0 && room.chat.invited === undefined
   return (
-    <Mentioned value={members.mention}>
+    <Mentioned value={members.own}>
       <div className="messages-place">
         <div
           ref={list}

@@ -8,11 +8,12 @@ import { directionIn, runsOf } from '../text/lines'
 import { CopyIcon } from '../ui/Copy'
 import { t } from '../words/words'
 
-/** Looks up whom a mention such as "@ann" means: the user, another member, or nobody. */
-export const Mentioned = createContext<(mention: string) => 'you' | 'member' | null>(() => null)
+/** The user's account, whose mentions stand out. */
+export const Mentioned = createContext('')
 
-function Mention({ text }: { text: string }) {
-  const who = useContext(Mentioned)(text)
+function Mention({ text, accounts = [] }: { text: string; accounts?: string[] }) {
+  const mine = useContext(Mentioned)
+  const who = accounts.length === 0 ? null : accounts.includes(mine) ? 'you' : 'member'
   return <bdi className={who === null ? undefined : `mention mention-${who}`}>{text}</bdi>
 }
 
@@ -64,7 +65,7 @@ function Part({ node, around }: { node: TextNode; around: Direction }): ReactNod
     case 'struck': return <s>{parts(children, around)}</s>
     case 'code': return <code>{text}</code>
     case 'link': return <Link text={text} href={node.href ?? ''} />
-    case 'mention': return <Mention text={text} />
+    case 'mention': return <Mention text={text} accounts={node.accounts} />
     case 'text': return text
   }
 }

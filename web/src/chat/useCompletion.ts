@@ -3,9 +3,9 @@ import { type KeyboardEvent, type RefObject, useState } from 'react'
 import type { Chat } from '../api/types'
 import { people } from '../state/people'
 import { findEmoji } from '../text/emoji'
-import { harmlessName } from '../text/harmless'
+import { fitting, IN_WORD } from '../text/fit'
 import { mentionName } from '../text/mentions'
-import { displayName, displayNames } from '../text/namesakes'
+import { displayName, displayNames, displayTag } from '../text/namesakes'
 
 const SHOWN_LIMIT = 6
 
@@ -16,21 +16,23 @@ export interface Suggestion {
   label: string
 }
 
-/** Matches the unfinished word before the cursor: "@an", ":smi". */
-const UNFINISHED = /(?:^|[\s(])([@:])([\p{L}\p{M}\p{N}_+-]*)$/u
+/** Match the unfinished word before the cursor: ":smi", "@an". Where words have no spaces between them, a mention needs none before it. */
+const UNFINISHED_EMOJI = /(?<=^|[\s(]):([\p{L}\p{M}\p{N}_+-]{2,})$/u
+const UNFINISHED_MENTION = new RegExp(`[@＠](?<!(?![\\p{sc=Arab}\\p{sc=Hebr}])${IN_WORD}.|[/\`].)((?:[\\p{L}\\p{M}\\p{N}\\p{So}_'’-]|\\u200C|\\u200D)*)$`, 'u')
 
 export function suggestionsFor(chat: Chat, me: string, before: string, names = displayNames(chat.members)): { typed: string; suggestions: Suggestion[] } {
-  const [, kind, word = ''] = UNFINISHED.exec(before) ?? []
-  if (kind === ':' && word.length >= 2) {
-    return { typed: kind + word, suggestions: findEmoji(word, SHOWN_LIMIT).map(({ emoji, names }) => ({ insert: emoji, icon: emoji, label: `:${names[0]}:` })) }
+  const emoji = UNFINISHED_EMOJI.exec(before)
+  if (emoji !== null) {
+    return { typed: emoji[0], suggestions: findEmoji(emoji[1] ?? '', SHOWN_LIMIT).map((found) => ({ insert: found.emoji, icon: found.emoji, label: `:${found.names[0]}:` })) }
   }
-  if (kind !== '@') return { typed: '', suggestions: [] }
-  const start = word.toLocaleLowerCase()
-  const mentionable = people(chat, me).filter((person) => !person.you && mentionName(person.primary.name) !== '')
-  const matching = mentionable.filter(({ primary }) => harmlessName(primary.name).toLocaleLowerCase().split(' ').some((part) => part.startsWith(start)))
+  const [typed, start = ''] = UNFINISHED_MENTION.exec(before) ?? []
+  if (typed === undefined) return { typed: '', suggestions: [] }
+  const mentionable = people(chat, me).filter((person) => !person.you && mentionName(person.primary.name) !== '').map(({ primary }) => primary)
   return {
-    typed: kind + word,
-    suggestions: matching.slice(0, SHOWN_LIMIT).map(({ primary }) => ({ insert: `@${mentionName(primary.name)}`, icon: '@', label: displayName(names, primary) })),
+    typed,
+    suggestions: fitting(mentionable, start, 'begins', ({ name }) => name).slice(0, SHOWN_LIMIT).map((member) => (
+      { insert: `@${mentionName(member.name, displayTag(names, member))}`, icon: '@', label: displayName(names, member) }
+    )),
   }
 }
 

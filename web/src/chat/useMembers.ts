@@ -2,7 +2,6 @@ import { useMemo, useState } from 'react'
 import type { Chat, Message } from '../api/types'
 import { accountOf, authorOf, isOwn } from '../state/people'
 import { type Rights, rightsFor } from '../state/rights'
-import { mentioned } from '../text/mentions'
 
 export type MembersView = ReturnType<typeof useMembers>
 
@@ -19,11 +18,6 @@ export function useMembers(now: Chat, me: string) {
       known.set(message, can)
       return can
     }
-    const mine = accountOf(chat, me)
-    const mention = (name: string) => {
-      const account = mentioned(chat, name, me)
-      return account === null ? null : account === mine ? 'you' : 'member'
-    }
-    return { rights, mention, account: (message: Message) => authorOf(chat, message), isMine: (message: Message) => isOwn(chat, me, message) }
+    return { rights, own: accountOf(chat, me), account: (message: Message) => authorOf(chat, message), isMine: (message: Message) => isOwn(chat, me, message) }
   }, [chat, me])
 }

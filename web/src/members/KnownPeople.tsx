@@ -4,8 +4,8 @@ import { useStore } from '../shell/context'
 import { everybody, sharedChats } from '../state/directory'
 import { knownPeople } from '../state/people'
 import { directionOfField } from '../text/direction'
+import { fitting } from '../text/fit'
 import { harmlessName } from '../text/harmless'
-import { skeleton } from '../text/namesakes'
 import { formatList } from '../text/time'
 import { Avatar } from '../ui/Avatar'
 import { t } from '../words/words'
@@ -46,7 +46,7 @@ export function KnownPeople({ title, outside, label, onChoose }: KnownPeopleProp
   const [words, setWords] = useState('')
   const known = knownPeople(rooms, outside)
   if (known.length === 0) return null
-  const found = known.filter(({ name }) => skeleton(name).includes(words.trim() === '' ? '' : skeleton(words)))
+  const found = fitting(known, words, 'inside', ({ name }) => name)
   return (
     <section className="known" aria-label={title}>
       <h3 className="small-title">{title}</h3>

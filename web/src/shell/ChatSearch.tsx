@@ -2,7 +2,7 @@ import { type KeyboardEvent, useId, useMemo, useState } from 'react'
 import { chatTitle } from '../state/directory'
 import { sortedRooms, type Room, unreadOf } from '../state/state'
 import { directionOfField } from '../text/direction'
-import { harmlessName } from '../text/harmless'
+import { fitting } from '../text/fit'
 import { formatNumber } from '../text/time'
 import { isComposing } from '../ui/composing'
 import { t } from '../words/words'
@@ -10,12 +10,12 @@ import { useStore } from './context'
 
 const SHOWN_LIMIT = 9
 
+/** Returns the chats whose title fits, the best first, and then those with a member whose name does. */
 function matching(rooms: readonly Room[], words: string): Room[] {
-  const wanted = words.trim().toLocaleLowerCase()
-  const fits = (room: Room) =>
-    room.chat.title.toLocaleLowerCase().includes(wanted) ||
-    room.chat.members.some((member) => harmlessName(member.name).toLocaleLowerCase().startsWith(wanted))
-  return rooms.filter(fits).slice(0, SHOWN_LIMIT)
+  const byTitle = fitting(rooms, words, 'inside', (room) => room.chat.title)
+  const names = [...new Set(rooms.flatMap((room) => room.chat.members.map(({ name }) => name)))]
+  const byMember = fitting(names, words, 'begins', (name) => name).flatMap((name) => rooms.filter((room) => room.chat.members.some((member) => member.name === name)))
+  return [...new Set([...byTitle, ...byMember])].slice(0, SHOWN_LIMIT)
 }
 
 interface ChatSearchProps {

@@ -27,3 +27,8 @@ it('keeps the text of a disappearing message from the system', () => {
   const detail = { title: 'Hike', from: 'bob', text: 'hello', message: told.id, mention: false, count: 1, disappears: true }
   expect(notificationIn(state, { type: 'notify', seq: 9, run: 'r1', chat: 'c1', detail })?.body).toBe('bob: Disappearing message')
 })
+
+it('says what a message without a caption brings', () => {
+  const photo = message('bob', 9, { text: '', files: [{ id: 'f', name: 'IMG_1.jpg', type: 'image/jpeg', size: 1, here: false, copies: 1 }] })
+  expect(notificationIn(after(chat(), live({ type: 'message', message: photo })), notify('photo', photo.id))?.body).toBe('bob: photo')
+})

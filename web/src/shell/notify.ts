@@ -1,5 +1,5 @@
 /** Browser notifications. The node decides which messages are worth one. */
-import type { LiveEvent } from '../api/types'
+import type { LiveEvent, Message } from '../api/types'
 import { chatTitle, everybody } from '../state/directory'
 import type { State } from '../state/state'
 import { harmlessName, harmlessText } from '../text/harmless'
@@ -16,6 +16,12 @@ export interface ChatNotification {
   body: string
 }
 
+/** Returns what a message says, or else what it brings. */
+function quoted(message: Message): string {
+  const media = message.text === '' && message.files?.length === 1 ? message.files[0]?.type.split('/')[0] : undefined
+  return media === 'image' ? t('photo') : media === 'video' ? t('video') : plainText(message)
+}
+
 /** Returns the notification that a live event contains, if any. */
 export function notificationIn(state: State, event: LiveEvent): ChatNotification | null {
   if (event.type !== 'notify' || event.detail === undefined) return null
@@ -26,7 +32,7 @@ export function notificationIn(state: State, event: LiveEvent): ChatNotification
   if (change !== undefined) return { ...about, body: t('{who} joined', { who: displayName(names, { account: change.member?.account, name: from }) }) }
   const author = room?.chat.members.find(({ device }) => message.startsWith(device))
   const last = room?.last // usually the same message, with its formatting parsed
-  const words = last?.id === message && last.app === undefined ? plainText(last) : harmlessText(text) // an app has its own words
+  const words = last?.id === message && last.app === undefined ? quoted(last) : harmlessText(text) // an app has its own words
   const shown = disappears === true ? t('Disappearing message') : words.slice(0, TEXT_LIMIT) // the system keeps notifications
   return { ...about, body: `${inSentence(displayName(names, { account: author?.account, name: from }))}: ${inSentence(shown)}` }
 }

@@ -1,21 +1,15 @@
-/** Mentions: "@" and a name, whose words are joined by no-break spaces. */
-import type { Chat } from '../api/types'
-import { people } from '../state/people'
-import { harmlessName } from './harmless'
+/** Writes mentions. Whom one means, the node says. */
+import { harmlessLine } from './harmless'
 
+/** Joins the words of a mention, so that it stays on one line. */
 const JOIN = '\u00A0'
 
-/** Returns the mention for a name, without the "@"; empty if the name has no letters. */
-export function mentionName(name: string): string {
-  const letters = harmlessName(name).replace(/\s+/gu, JOIN).replace(/[^\p{L}\p{M}\p{N}_.'\u00A0-]/gu, '')
-  return letters.replace(/^[.'\u00A0-]+|[.'\u00A0-]+$/gu, '')
-}
+/** What could make formatting or a link of a name, or imitate the tag of a namesake. */
+const MARKUP = /[!-&(-,/:-@[-^`{-~·]/u
 
-/** Returns the account that a mention means: by full name, or by a first name that only one person has. */
-export function mentioned(chat: Chat, mention: string, me: string): string | null {
-  const wanted = mention.replace(/^@/u, '').toLocaleLowerCase()
-  const all = people(chat, me).map(({ account, primary }) => ({ account, name: mentionName(primary.name).toLocaleLowerCase() }))
-  const whole = all.filter((person) => person.name === wanted)
-  const fitting = whole.length > 0 ? whole : all.filter((person) => person.name.split(JOIN)[0] === wanted)
-  return fitting.length === 1 ? (fitting[0]?.account ?? null) : null
+/** Returns the mention for a name and the tag that tells it from its namesakes, without the "@"; empty if nothing of the name can be used. */
+export function mentionName(name: string, tag = ''): string {
+  const line = harmlessLine(name)
+  const safe = MARKUP.test(line) ? line.replace(/[^\p{L}\p{M}\p{Nd}\s_.'-]|\p{VS}/gu, '').trim() : line
+  return /[\p{L}\p{N}\p{S}]/u.test(safe) ? (safe + tag).replace(/\s+/gu, JOIN) : ''
 }

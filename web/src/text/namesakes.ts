@@ -15,7 +15,7 @@ const LOOKALIKES: Record<string, string> = {
 
 /** Two names with the same skeleton look alike. */
 export function skeleton(name: string): string {
-  const plain = harmlessName(name).toLowerCase().toUpperCase().toLowerCase().normalize('NFKD').replace(/[\p{M}\p{Default_Ignorable_Code_Point}\s]/gu, '')
+  const plain = harmlessName(name).normalize('NFKD').toLowerCase().toUpperCase().toLowerCase().replace(/[\p{M}\p{Default_Ignorable_Code_Point}\s]/gu, '')
   return [...plain].map((letter) => LOOKALIKES[letter] ?? letter).join('')
 }
 
@@ -61,6 +61,11 @@ class DisplayNames extends Map<string, string> {
 /** Returns the name to show for each device, told apart from each other or from all the people given. */
 export function displayNames(members: readonly NamedDevice[], people = new Namesakes(members.map(({ account, name }) => [account, name]))): Map<string, string> {
   return new DisplayNames(members, people)
+}
+
+/** Returns what is added to a member's name to tell it from its namesakes; empty if it has none. */
+export function displayTag(names: ReadonlyMap<string, string>, member: NamedDevice): string {
+  return displayName(names, member).slice(harmlessName(member.name).length)
 }
 
 /** Returns the name to show for somebody who is or was in a chat. */

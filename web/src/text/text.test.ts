@@ -1,9 +1,8 @@
 import { describe, expect, it } from 'vitest'
-import { chat, member } from '../testing/samples'
 import { addressOf } from './address'
 import { findEmoji, isLarge } from './emoji'
 import { invitation, linkIn } from './invitation'
-import { mentioned, mentionName } from './mentions'
+import { mentionName } from './mentions'
 import { harmlessEmoji, harmlessFileName, harmlessName, harmlessText } from './harmless'
 import { displayNames, skeleton } from './namesakes'
 import { formatDelay, formatDuration, formatList, timeLeft } from './time'
@@ -15,11 +14,24 @@ describe('names', () => {
     ['a\u200Blice\u2066', 'alice'],
     ['\u3164\u200B', 'No name'],
     ['', 'No name'],
-    ['ａｌｉｃｅ', 'alice'],
+    ['\u200D\uFE0F\u2800', 'No name'],
+    ['a\u{E0068}\u{E0069}b', 'ab'],
+    ['Jose\u0301', 'José'],
+    ['ก' + '\u0E49'.repeat(30), 'ก\u0E49\u0E49'],
+    ['a \u200C \u200C \u200C b', 'a b'],
     ['  bob\n\nhosts now ', 'bob hosts now'],
     ['z' + '\u0300'.repeat(30), 'z\u0300\u0300'],
     ['👩‍👧', '👩‍👧'],
   ])('%j is shown as %j', (name, shown) => expect(harmlessName(name)).toBe(shown))
+
+  it.each([
+    'علی\u200Cرضا', 'ශ්\u200Dරී', 'ကျော်ဇော', 'လျှော့', 'བསྒྲུབས', 'שָּׁלוֹם', 'ᠨᠠᠷ\u180Eᠠ', 'ᠮᠣᠩᠭ\u180Bᠣᠯ\u202Fᠤᠨ', 'น้ำ', 'ㅋㅋ', 'Ａｎｎ²', '山田\u3000太郎', '葛\u{E0100}城', '\uFA19田',
+    '❤️ 1️⃣', 'Trip 🏴\u{E0067}\u{E0062}\u{E0073}\u{E0063}\u{E0074}\u{E007F}',
+  ])('%j keeps its spelling', (name) => expect(harmlessName(name)).toBe(name))
+
+  it('are cut between letters', () => expect(harmlessName('🇩🇪'.repeat(41))).toBe(`${'🇩🇪'.repeat(39)}…`))
+
+  it.each(['ａｌｉｃｅ', '𝐀lice', 'al\u200Cice\uFE0F'])('%j is told from alice', (name) => expect(skeleton(name)).toBe(skeleton('alice')))
 
   it('are cut when they would push everything else away', () => {
     expect([...harmlessName('x'.repeat(500))]).toHaveLength(40)
@@ -62,13 +74,17 @@ describe('a link', () => {
     ['x', 'https://bank.example@evil.example/', null],
     ['x', 'http://', null],
     ['https://аpple.example/x', 'https://аpple.example/x', 'https://xn--pple-43d.example/x'],
+    ['https://аре.example/', 'https://аре.example/', 'https://xn--80ak6a.example/'],
+    ['https://bank.exampleノa.example/', 'https://bank.exampleノa.example/', 'https://bank.xn--examplea-b44g.example/'],
+    ['München.example/ä', 'https://München.example/ä', 'München.example/ä'],
+    ['https://пример.рф/путь', 'https://пример.рф/путь', 'https://пример.рф/путь'],
+    ['https://例え.テスト/道', 'https://例え.テスト/道', 'https://例え.テスト/道'],
   ])('%j to %j is shown as %j', (text, href, shown) => expect(addressOf(text, href)?.text ?? null).toBe(shown))
 })
 
 describe('a mention', () => {
-  const here = chat({ members: [member('Ann Lee'), member('Ann Bo'), member('bob')] })
-  it.each([['@Ann\u00A0Lee', 'acc-Ann Lee'], ['@Bob', 'acc-bob'], ['@Ann', null], ['@nobody', null]])(
-    '%j means %j', (mention, account) => expect(mentioned(here, mention, 'dev-bob')).toBe(account),
+  it.each([['Ann Lee', '', 'Ann\u00A0Lee'], ['علی\u200Cرضا', '', 'علی\u200Cرضا'], ['🦊', '', '🦊'], ['Dee', ' · 7k2q', 'Dee\u00A0·\u00A07k2q'], [':-)', '', '']])(
+    'of %j%s is %j', (name, tag, written) => expect(mentionName(name, tag)).toBe(written),
   )
   it('has no room for what could be anything else', () => expect(mentionName('  <b>Eve</b> \u202e(x)')).toBe('bEveb\u00A0x'))
 })
