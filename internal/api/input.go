@@ -1,6 +1,7 @@
 package api
 
 import (
+	"errors"
 	"fmt"
 	"io"
 	"net/http"
@@ -40,13 +41,13 @@ func memberOf(in MemberPath) (chat demes.ChatID, device demes.DeviceID, err erro
 
 // line cleans a name or a title, and what says which: one line of visible text.
 func line(what, text string, limit int) (string, error) {
-	text, wrong := wire.CleanLine(text, limit)
-	if wrong == nil {
-		return text, nil
+	text, err := wire.CleanLine(what, text, limit)
+	wrong, is := errors.AsType[*demes.Error](err)
+	if !is {
+		return text, err
 	}
-	p := newProblem(http.StatusBadRequest, demes.CodeBadInput, "The "+what+" "+wrong.Error(),
-		fmt.Sprintf("Use 1 to %d characters on one line.", limit))
-	p.Errors = []FieldError{{"body." + what, wrong.Error()}}
+	p := newProblem(http.StatusBadRequest, wrong.Code, wrong.Title, wrong.Detail)
+	p.Errors = []FieldError{{"body." + what, strings.TrimPrefix(wrong.Title, "The "+what+" ")}}
 	return "", p
 }
 

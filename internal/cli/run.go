@@ -108,7 +108,7 @@ func (f *runFlags) check() error {
 	case f.passphrase != "" && f.passphrase != fromInput:
 		return usageError{errors.New("--passphrase takes only -, because other users of this machine can see command lines")}
 	}
-	if _, wrong := wire.CleanLine(f.name, demes.MaxName); f.name != "" && wrong != nil {
+	if _, wrong := wire.CleanLine("name", f.name, demes.MaxName); f.name != "" && wrong != nil {
 		return usageError{fmt.Errorf("--name takes up to %d characters on one line", demes.MaxName)}
 	}
 	if f.origin != "" && !isPageOrigin(f.origin) {

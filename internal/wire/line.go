@@ -2,12 +2,14 @@ package wire
 
 import (
 	"bytes"
-	"errors"
+	"fmt"
 	"strings"
 	"unicode"
 	"unicode/utf8"
 
 	"golang.org/x/text/unicode/norm"
+
+	"github.com/demes-chat/demes"
 )
 
 // standIns are pairs of a spelling that no line may have, and what is sent in its place. All
@@ -41,22 +43,24 @@ func replaceStandIns(text string, from, to int) string {
 }
 
 // CleanLine returns a name or a title that somebody typed or pasted as it is stored and sent: trimmed,
-// composed, and without the invisible signs that come with copied text. Its spelling stays. The
-// error completes a sentence such as "The name …".
-func CleanLine(text string, most int) (string, error) {
-	if !utf8.ValidString(text) {
-		return "", errors.New("is not UTF-8 text")
+// composed, and without the invisible signs that come with copied text. Its spelling stays. what
+// names it in the error, which is for the user.
+func CleanLine(what, text string, most int) (string, error) {
+	clean := strings.TrimFunc(withoutLayout(text), func(r rune) bool { return unicode.IsSpace(r) || r == zeroWidthSpace })
+	wrong := ""
+	switch clean = PutLine(composed(clean)); {
+	case !utf8.ValidString(text):
+		wrong = "is not UTF-8 text"
+	case !strings.ContainsFunc(clean, isVisible):
+		wrong = "is empty"
+	case utf8.RuneCountInString(clean) > most:
+		wrong = "is too long"
+	case strings.ContainsFunc(clean, Unseen):
+		wrong = "has a line break or an invisible character"
+	default:
+		return clean, nil
 	}
-	text = strings.TrimFunc(withoutLayout(text), func(r rune) bool { return unicode.IsSpace(r) || r == zeroWidthSpace })
-	switch text = PutLine(composed(text)); {
-	case !strings.ContainsFunc(text, isVisible):
-		return "", errors.New("is empty")
-	case utf8.RuneCountInString(text) > most:
-		return "", errors.New("is too long")
-	case strings.ContainsFunc(text, Unseen):
-		return "", errors.New("has a line break or an invisible character")
-	}
-	return text, nil
+	return "", demes.Problem(demes.CodeBadInput, "The "+what+" "+wrong, fmt.Sprintf("Use 1 to %d characters on one line.", most))
 }
 
 const zeroWidthSpace = '\u200b'

@@ -28,7 +28,7 @@ func TestANameKeepsItsSpellingInAnyPastedForm(t *testing.T) {
 				pasted = pair[0] + pasted + pair[1]
 			}
 			// ValidName is the rule of every release.
-			if sent, err := CleanLine(pasted, demes.MaxName); err != nil || !ValidName(sent) || GetLine(sent) != name || sent != name && !HasStandIn([]byte(sent)) {
+			if sent, err := CleanLine("name", pasted, demes.MaxName); err != nil || !ValidName(sent) || GetLine(sent) != name || sent != name && !HasStandIn([]byte(sent)) {
 				t.Fatalf("%+q is sent as %+q (%v), want %+q back", pasted, sent, err, name)
 			}
 		}
@@ -42,8 +42,8 @@ func TestWhatBecomesOfAName(t *testing.T) {
 		"\u3164": "is empty", "\u2800 \u2800": "is empty", "\u200d\ufe0f": "is empty", "\u0301": "is empty", "\u115f\u1160": "is empty", "\u180e": "is empty",
 		"a\u202eb": "has a line break", "a\nb": "has a line break", "a\x1b[2J": "has a line break", "a\u009bb": "has a line break", "a\U000e0068": "has a line break",
 	} {
-		got, err := CleanLine(text, demes.MaxName)
-		if err == nil && got != want || err != nil && !strings.HasPrefix(err.Error(), want) {
+		got, err := CleanLine("name", text, demes.MaxName)
+		if err == nil && got != want || err != nil && !strings.Contains(err.Error(), "The name "+want) {
 			t.Errorf("%+q: got %+q, %v, want %+q", text, got, err, want)
 		}
 	}
@@ -55,11 +55,11 @@ func FuzzCleanLine(f *testing.F) {
 		f.Add("\u200e " + name)
 	}
 	f.Fuzz(func(t *testing.T, text string) {
-		sent, err := CleanLine(text, demes.MaxName)
+		sent, err := CleanLine("name", text, demes.MaxName)
 		if err != nil {
 			return
 		}
-		if again, err := CleanLine(GetLine(sent), demes.MaxName); !ValidName(sent) || again != sent {
+		if again, err := CleanLine("name", GetLine(sent), demes.MaxName); !ValidName(sent) || again != sent {
 			t.Fatalf("%+q is sent as %+q, and then as %+q: %v", text, sent, again, err)
 		}
 	})

@@ -222,13 +222,7 @@ func (p *Profile) openName(wanted string) error {
 }
 
 // CleanName returns a name as it is stored and sent, or an error for the user if it cannot be used.
-func CleanName(name string) (string, error) {
-	name, wrong := wire.CleanLine(name, demes.MaxName)
-	if wrong != nil {
-		return "", demes.Problem(demes.CodeBadInput, "The name "+wrong.Error(), fmt.Sprintf("Use 1 to %d characters on one line.", demes.MaxName))
-	}
-	return name, nil
-}
+func CleanName(name string) (string, error) { return wire.CleanLine("name", name, demes.MaxName) }
 
 // SystemName returns what the operating system calls its user.
 func SystemName() string {
