@@ -37,7 +37,7 @@ type program struct {
 	literals     map[types.Object]*ast.FuncLit // functions that are held by a variable
 	syntax       []*ast.File
 
-	data   []string // parameters that hold values and no words, as "function.parameter"
+	data   []string // what holds values and no words: "function.parameter", or "function" for its result
 	values map[types.Object][]string
 	found  map[string]bool
 }
@@ -348,7 +348,7 @@ func (p *program) results(call *ast.CallExpr) []string {
 	case "cmp.Or", "string":
 		return p.texts(&ast.CompositeLit{Elts: call.Args})
 	}
-	if called := p.signature(call); called != nil && called.Results().Len() > 0 {
+	if called := p.signature(call); called != nil && called.Results().Len() > 0 && !slices.Contains(p.data, p.object(call.Fun).Name()) {
 		return p.valuesOf(called.Results().At(0))
 	}
 	return []string{anyText}

@@ -18,8 +18,8 @@ var shownFields = []string{
 	".Attempt.Result", ".JoinView.Waits", "/internal/wire.JoinAnswer.Detail",
 }
 
-// dataParameters hold what came from outside, or the name of a field of the API.
-var dataParameters = []string{"shown.text", "badField.location"}
+// values are no words to translate: what came from outside, the name of a field of the API, and a size.
+var values = []string{"shown.text", "badField.location", "SizeText"}
 
 // librarySentences are not in the source: what huma says about a field, if a user can cause it,
 // the states of a wire.JoinAnswer, and the usual errors of a disk.
@@ -31,7 +31,7 @@ var librarySentences = []string{
 
 func TestEverySentenceOfTheNodeIsTranslated(t *testing.T) {
 	t.Parallel()
-	node, err := readProgram("github.com/demes-chat/demes", "..", "/internal/daemon", dataParameters)
+	node, err := readProgram("github.com/demes-chat/demes", "..", "/internal/daemon", values)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -21,7 +21,7 @@ afterEach(() => {
 })
 
 it('keeps every value in every language, and leaves no sentence English', () => {
-  const places = (text: string) => [...text.matchAll(/\{(n?\d)(?::(?:time|names|list|words|plain))?\}/gu)].map(([, name]) => name).sort().join(' ')
+  const places = (text: string) => [...text.matchAll(/\{(n?\d)(?::(?:time|size|names|list|words|plain))?\}/gu)].map(([, name]) => name).sort().join(' ')
   const wrong = rows.filter(({ english, de, fa }) => places(de) !== places(english) || places(fa) !== places(english) || !/\p{Script=Arabic}/u.test(fa) || (de === english && de.length > 20))
   expect(wrong).toEqual([])
 })
@@ -32,6 +32,7 @@ it.each([
   ['Ask Dr. A. Roy to press Start chat.', 'Bitte Dr. A. Roy, auf „Chat starten“ zu drücken.'],
   ['Try again is offline', 'Try again ist offline'],
   ['$& {1} is offline', '$& {1} ist offline'],
+  ['All files together can take 1.5 GB here.', 'Alle Dateien zusammen dürfen hier 1,5 GB belegen.'],
   ['The p2p port 40001 is taken', 'Der P2P-Port 40001 ist belegt'],
   ['/home/a.b cannot be used: permission denied', '/home/a.b ist nicht verwendbar: keine Berechtigung'],
   ['Waiting for 2 of Ann, Bo, Cy.', 'Warten auf 2 von Ann, Bo und Cy.'],

@@ -1,8 +1,9 @@
 /**
  * Translates what the node says, which is always English. node.json has each of its sentences, with {1} or {n1} where a text
  * or a number stands; ../../words_test.go compares that file with the Go source. A translation may say what a value is:
- * {1:time}, {1:names}, {1:list}, {1:words} for words of the node, or {n1:plain} for a number that is typed or looked up.
+ * {1:time}, {1:size}, {1:names}, {1:list}, {1:words} for words of the node, or {n1:plain} for a number that is typed or looked up.
  */
+import { sizeText } from '../files/size'
 import { formatList, formatNumber, fullTime } from '../text/time'
 import address from './node.json?url'
 import { currentLanguage, inSentence, type Language, setLanguage, type Translations, translated } from './words'
@@ -52,8 +53,16 @@ export function namesFromNode(names: string): string {
   return /^\d+ of /u.test(names) ? fromNode(names) : formatList(names.split(' and '))
 }
 
+const UNITS = new Map([['KB', 1e3], ['MB', 1e6], ['GB', 1e9]])
+
+function sizeFromNode(size: string): string {
+  const [number, unit = ''] = size.split(' ')
+  return sizeText(Number(number) * (UNITS.get(unit) ?? 1))
+}
+
 function value(text: string, name: string, kind: string | undefined): string {
   if (kind === 'time') return fullTime(text)
+  if (kind === 'size') return sizeFromNode(text)
   if (kind === 'names') return namesFromNode(text)
   if (kind === 'list') return formatList(text.split(', '))
   if (kind === 'words') return fromNode(text)
