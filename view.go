@@ -283,6 +283,8 @@ type NotifyView struct {
 	Change *ChangeView `json:"change,omitempty"`
 	// Disappears: the message has a timer. Do not give its text to anything that would keep it.
 	Disappears bool `json:"disappears,omitempty"`
+	// Uncaptioned counts the files of a message without a text. Text describes them in English then.
+	Uncaptioned int `json:"-"`
 }
 
 // SettingsView are the rules of a chat.

@@ -2,24 +2,46 @@ package cli
 
 import (
 	"fmt"
+	"strings"
+
+	"golang.org/x/text/unicode/bidi"
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/desktop"
 )
 
-func showNotification(n demes.NotifyView) error { return desktop.Notify(notification(n)) }
+func showNotification(n demes.NotifyView) error {
+	return desktop.Notify(notification(n, desktop.UserLanguage()))
+}
 
 // notification is the title and the text of a system notification.
-func notification(n demes.NotifyView) (title, text string) {
-	if n.Disappears { // the system keeps notifications
-		n.Text = "a disappearing message"
+func notification(n demes.NotifyView, in desktop.Language) (title, text string) {
+	from, said := plain(n.From), plain(n.Text)
+	switch {
+	case n.Disappears: // the system keeps notifications
+		said = in.Say("a disappearing message")
+	case n.Uncaptioned > 1:
+		said = fmt.Sprintf(in.Say("%d files"), n.Uncaptioned)
+	case n.Uncaptioned == 1:
+		said = in.Say(said)
 	}
-	text = plain(n.From + ": " + n.Text)
+	if strings.ContainsFunc(from+said+in.Say("%s joined"), isRightToLeft) {
+		from, said = isolated(from), isolated(said)
+	}
+	text = from + ": " + said
 	if n.Change != nil {
-		text = plain(n.Change.Sentence())
+		text = fmt.Sprintf(in.Say("%s joined"), from)
 	}
 	if n.Count > 1 {
-		text = fmt.Sprintf("%d new messages, the last one from %s", n.Count, text)
+		text = fmt.Sprintf(in.Say("%d new messages, the last one from %s"), n.Count, text)
 	}
 	return plain(n.Title), text
 }
+
+func isRightToLeft(r rune) bool {
+	properties, _ := bidi.LookupRune(r)
+	return properties.Class() == bidi.R || properties.Class() == bidi.AL
+}
+
+// isolated gives a text its own direction, without effect on the words around it.
+func isolated(text string) string { return "\u2068" + text + "\u2069" }

@@ -8,5 +8,5 @@ import "github.com/gen2brain/beeep"
 // become the argument of another program, which other users of the machine can see.
 func Notify(string, string) error {
 	beeep.AppName = "DeMes"
-	return beeep.Notify("DeMes", "You have new messages.", "")
+	return beeep.Notify("DeMes", UserLanguage().Say("You have new messages."), "")
 }

@@ -30,7 +30,7 @@ const paste = (field, forms) => field.evaluate((element, given) => {
 export async function languages({ browser, nodes, watch, step }) {
   const [alice, ...annas] = ['alice', 'Anna', 'ANNA'].map((name) => member(nodes.urls[name]))
   const { id } = await alice.call('POST', '/chats', { title: 'Trip' })
-  const { link } = await alice.call('POST', `/chats/${id}/invites`, { max_uses: 2 })
+  const { link } = await alice.call('POST', `/chats/${id}/invites`, { uses: 2 })
   for (const anna of annas) await anna.call('POST', '/joins', { link })
   await until('both are in', async () => (await alice.call('GET', `/chats/${id}`)).members.length === 3)
   const tags = await Promise.all(annas.map(async (anna) => (await anna.call('GET', '/node')).account.slice(0, 4)))

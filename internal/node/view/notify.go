@@ -116,6 +116,9 @@ func (d *desk) notification(c *chat.Chat, messages []demes.MessageView) (note de
 		return note, false
 	}
 	note.Text = shorten(quoted(last), maxNotifyText)
+	if last.Text == "" && last.App == nil {
+		note.Uncaptioned = len(last.Files)
+	}
 	return note, true
 }
 
