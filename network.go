@@ -39,6 +39,18 @@ const (
 	RouterClosed Router = "closed" // it was asked in vain
 )
 
+// RouterProblem says why the home router opens no port to the internet.
+type RouterProblem string
+
+// The problems with a router.
+const (
+	RouterSilent  RouterProblem = "silent"  // none answers by PCP, NAT-PMP or UPnP
+	RouterRefuses RouterProblem = "refuses" // it does not allow it
+	RouterFull    RouterProblem = "full"    // it has no port to give
+	RouterOffline RouterProblem = "offline" // it names no outside address
+	RouterPrivate RouterProblem = "private" // it stands behind another router
+)
+
 // NetworkSettings says whom a node may ask for help when it has a reason to.
 type NetworkSettings struct {
 	DHT              bool `json:"dht"`                // the BitTorrent DHT, to find members
@@ -64,4 +76,7 @@ type NetworkView struct {
 	Search    Search   `json:"search"`       // for members that have moved
 	ClockOff  int64    `json:"clock_off_ms"` // how far this clock is ahead of the members'; 0 when nobody is there
 	Router    Router   `json:"router"`
+
+	RouterProblem RouterProblem `json:"router_problem,omitempty"`
+	Pinhole       bool          `json:"pinhole,omitempty"` // the router's firewall lets IPv6 in
 }

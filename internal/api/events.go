@@ -184,6 +184,7 @@ func refine(schemas map[string]*huma.Schema) {
 		{"Network", "reach", words(demes.ReachAll, demes.ReachSought, demes.ReachNear, demes.ReachNone)},
 		{"Network", "search", words(demes.SearchOff, demes.SearchIdle, demes.SearchStarting, demes.SearchWorks, demes.SearchSilent)},
 		{"Network", "router", words(demes.RouterOff, demes.RouterIdle, demes.RouterOpen, demes.RouterClosed)},
+		{"Network", "router_problem", words(demes.RouterSilent, demes.RouterRefuses, demes.RouterFull, demes.RouterOffline, demes.RouterPrivate)},
 	} {
 		schemas[field.schema].Properties[field.name].Enum = field.words
 	}

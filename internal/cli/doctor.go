@@ -128,16 +128,36 @@ func checkReach(v demes.NetworkView) check {
 	return check{Name: "reach", Detail: "Only people in your local network can connect to this node", Advice: advice}
 }
 
+// routerProblems says why a router opens no port, and what helps.
+var routerProblems = map[demes.RouterProblem]check{
+	demes.RouterSilent: {Detail: "No router answers the request for a port (PCP, NAT-PMP or UPnP)",
+		Advice: "Turn on UPnP in your router. A VPN or this computer's firewall may also be in the way."},
+	demes.RouterRefuses: {Detail: "Your router refuses to open a port for this node",
+		Advice: "In its settings, allow this computer to open ports."},
+	demes.RouterFull: {Detail: "Your router has no free port for this node",
+		Advice: "Remove port forwardings that you do not need, or choose another port with --p2p-port. Some routers also say this when they have no public address."},
+	demes.RouterOffline: {Detail: "Your router has no public address, so it opens no port",
+		Advice: "It is offline, or stands behind another router, which may be your provider's."},
+	demes.RouterPrivate: {Detail: "Your router stands behind another router, so its ports do not lead to the internet",
+		Advice: "If the other one is yours, forward the port there too. Otherwise ask your provider for a public IPv4 address."},
+}
+
 // checkRouter is never bad by itself: checkReach says what follows from it.
 func checkRouter(v demes.NetworkView) check {
-	c := check{Name: "router", OK: true, Detail: "Your router does not open a port for this node (UPnP or NAT-PMP)"}
+	c := check{Name: "router", OK: true, Detail: "Your router does not open a port for this node (PCP, NAT-PMP or UPnP)"}
+	problem, known := routerProblems[v.RouterProblem]
 	switch {
+	case known:
+		c.Detail, c.Advice = problem.Detail, problem.Advice
 	case v.Mapped:
 		c.Detail = "Your router opens a port for this node"
 	case v.Router == demes.RouterOff:
 		c.Detail = "Asking your router for a port is turned off (see demes network)"
 	case v.Router == demes.RouterIdle:
 		c.Detail = "Not checked: your router is asked for a port once you invite somebody"
+	}
+	if v.Pinhole {
+		c.Detail += ". For IPv6, its firewall lets others in"
 	}
 	return c
 }

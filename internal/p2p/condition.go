@@ -20,7 +20,7 @@ func (t *Transport) Network(ctx context.Context) demes.NetworkView {
 	search := t.search(ctx)
 	status := t.reach.Status()
 	v := demes.NetworkView{Reach: demes.ReachNear, Port: t.port, Open: []string{}, Mapped: status.Mapped, Relays: status.Relays, Search: search}
-	v.Router = t.router()
+	v.Router, v.RouterProblem, v.Pinhole = t.router(), status.Problem, status.Pinhole
 	for _, addr := range status.Open {
 		v.Open = append(v.Open, addr.String())
 	}

@@ -11,6 +11,7 @@ import (
 	ma "github.com/multiformats/go-multiaddr"
 	manet "github.com/multiformats/go-multiaddr/net"
 
+	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/p2p/address"
 	"github.com/demes-chat/demes/internal/wire"
 )
@@ -143,10 +144,17 @@ type Status struct {
 	Open   []ma.Multiaddr // where others come in, as far as anybody can tell
 	Mapped bool           // the router has opened a port
 	Relays int            // through how many members this node is reached
+
+	Pinhole bool                // the router's firewall lets IPv6 in
+	Problem demes.RouterProblem // why the router opens no port to the internet
 }
 
 // Status asks nobody.
 func (r *Reach) Status() Status {
 	confirmed, _ := r.seen()
-	return Status{Open: ma.Unique(slices.Concat(r.public, confirmed, r.likely())), Mapped: len(r.mapped()) > 0, Relays: len(r.throughRelays())}
+	status := Status{Open: ma.Unique(slices.Concat(r.public, confirmed, r.likely())), Mapped: len(r.mapped()) > 0, Relays: len(r.throughRelays())}
+	if r.router.nat != nil {
+		status.Pinhole, status.Problem = len(r.pinholes()) > 0, r.router.nat.Problem()
+	}
+	return status
 }

@@ -11,8 +11,7 @@
 //	addresses.go  where this node can be dialled, best first
 //	observed.go   where others see it, and whether they come in there
 //	relay.go      relaying for members, and through them
-//	mapper.go     the port at the router
-//	gateway.go    NAT-PMP and UPnP
+//	router.go     the port at the router, which package portmap opens
 //	punch.go      a hole for somebody who is expected
 package nat
 
@@ -91,7 +90,7 @@ type Reach struct {
 
 	always bool           // the user says that others reach this node
 	public []ma.Multiaddr // where, if the user says that, too
-	mapper *mapper        // nil: the router is never asked
+	router router
 	events event.Subscription
 	look   chan struct{} // a relay may be found or lost now
 
@@ -99,6 +98,7 @@ type Reach struct {
 	confirmed []ma.Multiaddr // newest first
 	guesses   []ma.Multiaddr // newest first: the outside IP address with the own port
 	observed  []ma.Multiaddr // newest first: where own connections seem to come from
+	opened    []ma.Multiaddr // where the router let others in last
 	asked     time.Time      // when a member looked last whether it finds this node
 	service   *relay.Relay
 	reserved  map[peer.ID]reservation
@@ -115,7 +115,7 @@ func New(ctx context.Context, cfg Config) *Reach {
 		look: make(chan struct{}, 1), reserved: make(map[peer.ID]reservation),
 	}
 	if cfg.WantsPort != nil {
-		r.mapper = newMapper(cfg.Port, cfg.WantsPort, r.remapped)
+		r.router = r.newRouter(cfg.WantsPort)
 	}
 	return r
 }
@@ -130,8 +130,8 @@ func (r *Reach) Start() (err error) {
 	if r.always {
 		r.offer()
 	}
-	if r.mapper != nil {
-		r.spawn(func() { r.mapper.run(r.ctx) })
+	for _, mapper := range r.router.mappers() {
+		r.spawn(func() { mapper.Run(r.ctx) })
 	}
 	r.spawn(r.listen)
 	r.spawn(func() { address.Watch(r.ctx, time.Now, r.place, r.moved) })
@@ -161,8 +161,8 @@ func (r *Reach) listen() {
 // moved drops what was true at another place, and tells the members.
 func (r *Reach) moved() {
 	r.forget()
-	if r.mapper != nil {
-		r.mapper.look()
+	for _, mapper := range r.router.mappers() {
+		mapper.Moved()
 	}
 	r.members.Moved()
 	r.members.Announce()
@@ -171,31 +171,3 @@ func (r *Reach) moved() {
 
 // Always reports whether the user says that others reach this node from everywhere.
 func (r *Reach) Always() bool { return r.always }
-
-// CheckPort looks now whether a port at the router is wanted.
-func (r *Reach) CheckPort() {
-	if r.mapper != nil {
-		r.mapper.nudge()
-	}
-}
-
-// RouterAsked is closed once the router has had its chance to open a port. It needs
-// Config.WantsPort.
-func (r *Reach) RouterAsked() <-chan struct{} { return r.mapper.settled() }
-
-// remapped has members try the ports that the router has just opened.
-func (r *Reach) remapped() {
-	r.mu.Lock()
-	r.asked = time.Time{}
-	r.mu.Unlock()
-	r.checkAgain()
-	r.members.Announce()
-}
-
-// mapped lists where the home router lets others in.
-func (r *Reach) mapped() []ma.Multiaddr {
-	if r.mapper == nil {
-		return nil
-	}
-	return r.mapper.addresses()
-}

@@ -82,7 +82,8 @@ func (r *Reach) check(conn network.Conn) {
 			candidates = append([]ma.Multiaddr{addr}, candidates...)
 		}
 	}
-	candidates = ma.Unique(candidates)
+	pinholes := r.pinholes()
+	candidates = slices.DeleteFunc(ma.Unique(candidates), func(a ma.Multiaddr) bool { return ma.Contains(pinholes, a) })
 	candidates = candidates[:min(len(candidates), MaxProbed)]
 	ctx, cancel := context.WithTimeout(r.ctx, 2*ProbeTime)
 	defer cancel()

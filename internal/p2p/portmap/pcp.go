@@ -1,0 +1,184 @@
+package portmap
+
+import (
+	"context"
+	"crypto/hmac"
+	"crypto/sha256"
+	"encoding/binary"
+	"net/netip"
+	"time"
+
+	"github.com/demes-chat/demes"
+)
+
+// The messages of PCP (RFC 6887, 7 and 11.1). NAT-PMP has the same port and answer bit.
+const (
+	pcpPort    = 5351
+	pcpVersion = 2
+	answerBit  = 0x80
+
+	pcpAnnounce = 0
+	pcpMap      = 1
+
+	pcpHeaderSize = 24
+	pcpMapSize    = pcpHeaderSize + 36
+
+	pcpOtherVersion = 1 // a result
+)
+
+// pcpProblems has the results that say more than "no" (7.4).
+var pcpProblems = map[byte]demes.RouterProblem{
+	7:  demes.RouterOffline, // NETWORK_FAILURE
+	8:  demes.RouterFull,    // NO_RESOURCES
+	10: demes.RouterFull,    // USER_EX_QUOTA
+	11: demes.RouterFull,    // CANNOT_PROVIDE_EXTERNAL
+	12: demes.RouterPrivate, // ADDRESS_MISMATCH: another router stands in between
+}
+
+// pcpGateway speaks PCP.
+type pcpGateway struct {
+	route
+	port  uint16
+	nonce [12]byte
+	epoch epoch
+
+	resets  int // of the epoch, for which the refusals hold
+	refused map[protocol]pcpRefusal
+}
+
+// pcpRefusal is an error that the router will repeat for some time.
+type pcpRefusal struct {
+	err   error
+	until time.Time
+}
+
+func newPCP(r route, secret []byte) *pcpGateway {
+	mac := hmac.New(sha256.New, secret)
+	mac.Write(r.router.AsSlice())
+	return &pcpGateway{route: r, port: pcpPort, nonce: [12]byte(mac.Sum(nil)), refused: map[protocol]pcpRefusal{}}
+}
+
+func (g *pcpGateway) String() string { return "PCP at " + g.router.String() }
+
+func (g *pcpGateway) search(ctx context.Context, found func(gateway)) {
+	if answer, err := g.ask(ctx, pcpAnnounce, 0, mapping{}); err == nil && answer.result != pcpOtherVersion {
+		found(g)
+	}
+}
+
+func (g *pcpGateway) open(ctx context.Context, want mapping) (mapping, error) {
+	if now := g.epoch.count(); now != g.resets {
+		g.resets = now
+		clear(g.refused)
+	}
+	if last := g.refused[want.protocol]; time.Now().Before(last.until) { // 8.3
+		return want, last.err
+	}
+	answer, err := g.ask(ctx, pcpMap, leaseSeconds, want)
+	if err != nil {
+		return want, err
+	}
+	if answer.result == 0 {
+		want.resets = g.epoch.count()
+		return want.granted(answer.outside.Addr(), answer.outside.Port(), answer.seconds)
+	}
+	problem, known := pcpProblems[answer.result]
+	if !known {
+		problem = demes.RouterRefuses
+	}
+	err = refuse(problem, "result %d", answer.result)
+	g.refused[want.protocol] = pcpRefusal{err, time.Now().Add(time.Duration(min(answer.seconds, leaseSeconds)) * time.Second)}
+	return want, err
+}
+
+func (g *pcpGateway) check(ctx context.Context, held mapping) error {
+	if _, err := g.ask(ctx, pcpAnnounce, 0, mapping{}); err != nil {
+		return err
+	}
+	if g.epoch.count() != held.resets {
+		return errChanged
+	}
+	// An announcement names no address, and some routers keep their epoch with a new one. Most
+	// tell it by NAT-PMP.
+	if g.local.Is4() {
+		if at, err := (&pmpGateway{route: g.route, port: g.port}).address(ctx); err == nil && at != held.outside.Addr() {
+			return errChanged
+		}
+	}
+	return nil
+}
+
+func (g *pcpGateway) shut(ctx context.Context, held mapping) { _, _ = g.ask(ctx, pcpMap, 0, held) }
+
+func (g *pcpGateway) listen(heard func()) func() { return g.epoch.listen(g.route, heard) }
+
+// ask sends one request, once: the next round repeats it after the pause that 8.1.1 asks for.
+func (g *pcpGateway) ask(ctx context.Context, opcode byte, seconds uint32, m mapping) (answer pcpAnswer, err error) {
+	err = g.exchange(ctx, g.port, g.request(opcode, seconds, m), answerTime, func(packet []byte) (ok bool) {
+		if answer, ok = readPCP(packet); !ok || answer.result == pcpOtherVersion {
+			return ok
+		}
+		isOurs := answer.nonce == g.nonce && answer.protocol == m.protocol && answer.inside == m.inside
+		return answer.opcode == opcode && (opcode != pcpMap || isOurs || answer.bare)
+	})
+	if err == nil && answer.result != pcpOtherVersion {
+		g.epoch.see(answer.epoch, time.Now())
+	}
+	return answer, err
+}
+
+func (g *pcpGateway) request(opcode byte, seconds uint32, m mapping) []byte {
+	local := g.local.As16()
+	packet := append(binary.BigEndian.AppendUint32([]byte{pcpVersion, opcode, 0, 0}, seconds), local[:]...)
+	if opcode != pcpMap {
+		return packet
+	}
+	// No address is suggested: some routers refuse one that they have lost. A deletion suggests
+	// no port either (15.1).
+	port, anyAddress := m.wish(), netip.IPv6Unspecified().As16()
+	if seconds == 0 {
+		port = 0
+	}
+	if g.local.Is4() {
+		anyAddress = netip.IPv4Unspecified().As16()
+	}
+	packet = append(append(packet, g.nonce[:]...), byte(m.protocol), 0, 0, 0)
+	packet = binary.BigEndian.AppendUint16(binary.BigEndian.AppendUint16(packet, m.inside), port)
+	return append(packet, anyAddress[:]...)
+}
+
+// pcpAnswer is a response, without its options.
+type pcpAnswer struct {
+	opcode, result byte
+	seconds, epoch uint32
+	bare           bool // an error that does not repeat the request
+
+	nonce    [12]byte
+	protocol protocol
+	inside   uint16
+	outside  netip.AddrPort
+}
+
+// readPCP reads a response. One of another version, such as NAT-PMP's, is pcpOtherVersion (9).
+func readPCP(packet []byte) (a pcpAnswer, ok bool) {
+	if len(packet) < 4 || packet[1]&answerBit == 0 {
+		return a, false
+	}
+	if packet[0] != pcpVersion {
+		return pcpAnswer{result: pcpOtherVersion}, true
+	}
+	if len(packet) < pcpHeaderSize || len(packet)%4 != 0 {
+		return a, false
+	}
+	a = pcpAnswer{opcode: packet[1] &^ answerBit, result: packet[3], seconds: binary.BigEndian.Uint32(packet[4:]), epoch: binary.BigEndian.Uint32(packet[8:])}
+	if a.opcode != pcpMap {
+		return a, true
+	}
+	if a.bare = len(packet) < pcpMapSize; a.bare {
+		return a, a.result != 0
+	}
+	body := packet[pcpHeaderSize:]
+	a.nonce, a.protocol, a.inside = [12]byte(body), protocol(body[12]), binary.BigEndian.Uint16(body[16:])
+	a.outside = netip.AddrPortFrom(netip.AddrFrom16([16]byte(body[20:])).Unmap(), binary.BigEndian.Uint16(body[18:]))
+	return a, true
+}

@@ -1,0 +1,49 @@
+package portmap
+
+import (
+	"context"
+
+	igd "github.com/huin/goupnp/dcps/internetgateway2"
+)
+
+// upnpNoSuchPinhole is an error of WANIPv6FirewallControl.
+const upnpNoSuchPinhole = 704
+
+// pinholeGateway is the IPv6 firewall of an Internet Gateway Device.
+type pinholeGateway struct {
+	route
+	firewall *igd.WANIPv6FirewallControl1
+}
+
+func (g *pinholeGateway) String() string {
+	return "UPnP WANIPv6FirewallControl:1 at " + g.router.String()
+}
+
+// open adds a pinhole. Adding it again has to extend its lease, but some routers want an update.
+func (g *pinholeGateway) open(ctx context.Context, want mapping) (mapping, error) {
+	id, err := g.firewall.AddPinholeCtx(ctx, "", 0, g.local.String(), want.inside, uint16(want.protocol), leaseSeconds)
+	if code, refused := faultOf(err); refused {
+		if want.outside.Addr() != g.local || g.firewall.UpdatePinholeCtx(ctx, want.pinhole, leaseSeconds) != nil {
+			return want, upnpRefusal(code)
+		}
+	} else if err != nil {
+		return want, err
+	} else {
+		want.pinhole = id
+	}
+	return want.granted(g.local, want.inside, leaseSeconds)
+}
+
+func (g *pinholeGateway) check(ctx context.Context, held mapping) error {
+	_, err := g.firewall.GetPinholePacketsCtx(ctx, held.pinhole)
+	if code, refused := faultOf(err); refused && code != upnpNoSuchPinhole {
+		return nil // it does not tell
+	}
+	return err
+}
+
+func (g *pinholeGateway) shut(ctx context.Context, held mapping) {
+	_ = g.firewall.DeletePinholeCtx(ctx, held.pinhole)
+}
+
+func (g *pinholeGateway) listen(heard func()) func() { return g.hearSSDP(heard) }

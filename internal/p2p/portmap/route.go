@@ -1,0 +1,195 @@
+package portmap
+
+import (
+	"context"
+	"errors"
+	"net"
+	"net/netip"
+	"strconv"
+	"time"
+
+	"github.com/libp2p/go-netroute"
+)
+
+// maxPacket is larger than every message of PCP (1,100 bytes) and SSDP.
+const maxPacket = 2048
+
+// route is the way from this computer to a router.
+type route struct {
+	link   int // the index of the interface
+	local  netip.Addr
+	router netip.Addr // not valid while it is unknown
+}
+
+// These stand for the internet when the system is asked for its route there: Linux names none
+// for 0.0.0.0. Nothing is sent to them.
+var (
+	anywhere4 = net.IPv4(192, 0, 2, 1)
+	anywhere6 = net.ParseIP("2001:db8::1")
+)
+
+var errNoRouter = errors.New("no router leads to the internet")
+
+// defaultRoute returns the way to the internet. For IPv6 it begins at a public address.
+func defaultRoute(ipv6 bool) (route, error) {
+	table, err := netroute.New()
+	if err != nil {
+		return route{}, err
+	}
+	to := anywhere4
+	if ipv6 {
+		to = anywhere6
+	}
+	link, router, _, err := table.Route(to)
+	if err != nil {
+		return route{}, err
+	}
+	// Only a socket knows on every system which of several addresses is used.
+	conn, err := net.DialUDP("udp", nil, &net.UDPAddr{IP: to, Port: pcpPort})
+	if err != nil {
+		return route{}, err
+	}
+	defer func() { _ = conn.Close() }()
+	r := route{link: link.Index, local: addrOf(conn.LocalAddr().(*net.UDPAddr).IP)}
+	r.router = r.onLink(addrOf(router))
+	if !r.router.IsValid() || r.router.IsUnspecified() || ipv6 && !isPublic(r.local) {
+		return route{}, errNoRouter
+	}
+	return r, nil
+}
+
+// localRoutes lists a route into each IPv4 network of this computer. Only the default route
+// has a router.
+func localRoutes(out route) (routes []route) {
+	if out.router.IsValid() {
+		routes = append(routes, out)
+	}
+	links, _ := net.Interfaces()
+	for _, link := range links {
+		if link.Flags&(net.FlagUp|net.FlagMulticast|net.FlagLoopback) != net.FlagUp|net.FlagMulticast {
+			continue
+		}
+		for _, network := range networksOf(&link) {
+			if local := addrOf(network.IP); local.Is4() && local != out.local {
+				routes = append(routes, route{link: link.Index, local: local})
+			}
+		}
+	}
+	return routes
+}
+
+func networksOf(link *net.Interface) (networks []*net.IPNet) {
+	addrs, _ := link.Addrs()
+	for _, addr := range addrs {
+		if network, is := addr.(*net.IPNet); is {
+			networks = append(networks, network)
+		}
+	}
+	return networks
+}
+
+func addrOf(ip net.IP) netip.Addr {
+	addr, _ := netip.AddrFromSlice(ip)
+	return addr.Unmap()
+}
+
+// onLink returns an address in the one form in which this route dials and compares it.
+func (r route) onLink(addr netip.Addr) netip.Addr {
+	if addr = addr.Unmap().WithZone(""); addr.IsLinkLocalUnicast() || addr.IsLinkLocalMulticast() {
+		return addr.WithZone(strconv.Itoa(r.link)) // IPv4 has no zones
+	}
+	return addr
+}
+
+// isNeighbour reports whether an address is in the network that the route leads into.
+func (r route) isNeighbour(addr netip.Addr) bool {
+	if addr == r.router || addr.Is6() && addr.IsLinkLocalUnicast() {
+		return true
+	}
+	if link, err := net.InterfaceByIndex(r.link); err == nil {
+		for _, network := range networksOf(link) {
+			if network.Contains(addr.AsSlice()) {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+func (r route) way() route { return r }
+
+// exchange sends a request to the router until a packet of it is accepted. It is repeated after
+// again, and then after twice as long each time.
+func (r route) exchange(ctx context.Context, port uint16, request []byte, again time.Duration, accept func([]byte) bool) error {
+	conn, err := net.DialUDP("udp", net.UDPAddrFromAddrPort(netip.AddrPortFrom(r.local, 0)), net.UDPAddrFromAddrPort(netip.AddrPortFrom(r.router, port)))
+	if err != nil {
+		return err
+	}
+	defer func() { _ = conn.Close() }()
+	defer context.AfterFunc(ctx, func() { _ = conn.Close() })()
+	packet := make([]byte, maxPacket)
+	for end := time.Now().Add(answerTime); ; again *= 2 {
+		if _, err := conn.Write(request); err != nil {
+			return err
+		}
+		_ = conn.SetReadDeadline(earlier(end, time.Now().Add(again)))
+		for err = nil; err == nil; {
+			var n int
+			if n, err = conn.Read(packet); err == nil && accept(packet[:n]) {
+				return nil
+			}
+		}
+		if failed, is := errors.AsType[net.Error](err); !is || !failed.Timeout() || !time.Now().Before(end) {
+			return err
+		}
+	}
+}
+
+// hear passes on what the router announces, until stop. An IPv6 router is heard by IPv4, too:
+// some announce only there, or from an address that is not known here.
+func (r route) hear(in groups, heard func([]byte)) (stop func()) {
+	own := r.join(in.of(r), heard)
+	if r.local.Is6() {
+		if four, err := defaultRoute(false); err == nil && four.link == r.link {
+			other := four.join(in.ipv4, heard)
+			return func() { own(); other() }
+		}
+	}
+	return own
+}
+
+// join passes on what the router sends to a multicast group. Where the system or another program
+// does not allow that, nothing is heard.
+func (r route) join(group netip.AddrPort, heard func([]byte)) (stop func()) {
+	link, err := net.InterfaceByIndex(r.link)
+	if err != nil {
+		return func() {}
+	}
+	conn, err := net.ListenMulticastUDP("udp", link, net.UDPAddrFromAddrPort(group))
+	if err != nil {
+		return func() {}
+	}
+	go func() { // ends with the socket
+		packet := make([]byte, maxPacket)
+		for {
+			n, from, err := conn.ReadFromUDPAddrPort(packet)
+			if err != nil {
+				return
+			}
+			if r.onLink(from.Addr()) == r.router {
+				heard(packet[:n])
+			}
+		}
+	}()
+	return func() { _ = conn.Close() }
+}
+
+// groups are the multicast groups of one protocol.
+type groups struct{ ipv4, ipv6 netip.AddrPort }
+
+func (g groups) of(r route) netip.AddrPort {
+	if r.local.Is4() {
+		return g.ipv4
+	}
+	return g.ipv6
+}

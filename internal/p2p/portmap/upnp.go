@@ -1,0 +1,194 @@
+package portmap
+
+import (
+	"cmp"
+	"context"
+	"hash/crc32"
+	"net/netip"
+	"slices"
+	"strings"
+
+	"github.com/demes-chat/demes"
+)
+
+// The errors of UPnP IGD that decide what is tried next.
+const (
+	upnpNotAuthorized = 606
+	upnpNoSuchEntry   = 714
+	upnpConflict      = 718
+	upnpNoPortsLeft   = 728
+	upnpOtherConflict = 729
+)
+
+const (
+	// nextPorts is how many outside ports are tried from the node's own upwards: other computers
+	// of the home may have the first ones. Then farPorts are tried, in case a range is barred.
+	nextPorts = 8
+	farPorts  = 4
+	// label names a mapping in the router's list.
+	label = "DeMes"
+)
+
+// upnpConnection is what the three kinds of UPnP connections have in common.
+type upnpConnection interface {
+	GetStatusInfoCtx(context.Context) (status, lastError string, uptime uint32, err error)
+	GetExternalIPAddressCtx(context.Context) (string, error)
+	GetSpecificPortMappingEntryCtx(ctx context.Context, remoteHost string, outside uint16, protocol string) (
+		inside uint16, client string, enabled bool, description string, lease uint32, err error)
+	AddPortMappingCtx(ctx context.Context, remoteHost string, outside uint16, protocol string, inside uint16,
+		client string, enabled bool, description string, lease uint32) error
+	DeletePortMappingCtx(ctx context.Context, remoteHost string, outside uint16, protocol string) error
+}
+
+// upnpGateway is one connection service of an Internet Gateway Device.
+type upnpGateway struct {
+	route
+	kind       string
+	connection upnpConnection
+}
+
+func (g *upnpGateway) String() string {
+	return "UPnP " + strings.TrimPrefix(g.kind, "urn:schemas-upnp-org:service:") + " at " + g.router.String()
+}
+
+func (g *upnpGateway) isConnected(ctx context.Context) bool {
+	status, _, _, err := g.connection.GetStatusInfoCtx(ctx)
+	return err == nil && slices.Contains([]string{"Connected", "Up"}, strings.TrimSpace(status))
+}
+
+func (g *upnpGateway) open(ctx context.Context, want mapping) (mapping, error) {
+	at, err := g.address(ctx)
+	if err != nil {
+		return want, err
+	}
+	var first error
+	for _, port := range g.ports(want) {
+		want.outside = netip.AddrPortFrom(at, port)
+		made, err := g.openAt(ctx, want)
+		code, refused := faultOf(err)
+		switch {
+		case err == nil:
+			return made, nil
+		case !refused: // a slow router may have used up the time with refusals
+			return want, cmp.Or(first, err)
+		}
+		first = cmp.Or(first, upnpRefusal(code))
+	}
+	return want, first
+}
+
+// ports lists the outside ports to try, the same at each start.
+func (g *upnpGateway) ports(want mapping) []uint16 {
+	ports := []uint16{want.wish()}
+	add := func(port uint32) {
+		if port < 1<<16 && !slices.Contains(ports, uint16(port)) {
+			ports = append(ports, uint16(port))
+		}
+	}
+	for i := range uint32(nextPorts) {
+		add(uint32(want.inside) + i)
+	}
+	const lowest, span = 1024, (1<<16 - 1024) / farPorts
+	for i := range uint32(farPorts) {
+		add(lowest + i*span + (crc32.ChecksumIEEE(g.local.AsSlice())+uint32(want.inside))%span)
+	}
+	return ports
+}
+
+// openAt asks for one outside port.
+func (g *upnpGateway) openAt(ctx context.Context, m mapping) (mapping, error) {
+	err := g.add(ctx, m)
+	if code, _ := faultOf(err); code == upnpConflict || code == upnpOtherConflict {
+		// Some routers see a conflict with this node's own mapping.
+		if e, failed := g.entry(ctx, m); failed == nil && e.isOurs && e.labelled {
+			g.shut(ctx, m)
+			err = g.add(ctx, m)
+		} else if failed == nil && e.isOurs {
+			m.foreign, err = true, nil
+		}
+	}
+	if err != nil {
+		return m, err
+	}
+	seconds := leaseSeconds
+	if e, err := g.entry(ctx, m); err == nil && e.seconds > 0 { // only the list tells of a shorter lease
+		seconds = e.seconds
+	}
+	return m.granted(m.outside.Addr(), m.outside.Port(), seconds)
+}
+
+// add asks for a lease, and then for a mapping without one. Routers that know no leases should
+// answer 725, but many name another error.
+func (g *upnpGateway) add(ctx context.Context, m mapping) (err error) {
+	for _, seconds := range []uint32{leaseSeconds, 0} {
+		err = g.connection.AddPortMappingCtx(ctx, "", m.outside.Port(), upnpName(m.protocol), m.inside, g.local.String(), true, label, seconds)
+		if code, refused := faultOf(err); !refused || code == upnpNotAuthorized || upnpIsFull(code) {
+			break
+		}
+	}
+	return err
+}
+
+func (g *upnpGateway) check(ctx context.Context, held mapping) error {
+	at, err := g.address(ctx)
+	if err != nil {
+		return err
+	}
+	e, err := g.entry(ctx, held)
+	if code, _ := faultOf(err); at != held.outside.Addr() || code == upnpNoSuchEntry || err == nil && !e.isOurs {
+		return errChanged
+	}
+	return nil // also if the router shows no entries
+}
+
+func (g *upnpGateway) shut(ctx context.Context, held mapping) {
+	if !held.foreign {
+		_ = g.connection.DeletePortMappingCtx(ctx, "", held.outside.Port(), upnpName(held.protocol))
+	}
+}
+
+func (g *upnpGateway) listen(heard func()) func() { return g.hearSSDP(heard) }
+
+// address returns the outside address. That of a disconnected service is empty.
+func (g *upnpGateway) address(ctx context.Context) (netip.Addr, error) {
+	text, err := g.connection.GetExternalIPAddressCtx(ctx)
+	code, refused := faultOf(err)
+	if err != nil && !refused {
+		return netip.Addr{}, err
+	}
+	if code == upnpNotAuthorized {
+		return netip.Addr{}, upnpRefusal(code)
+	}
+	at, _ := netip.ParseAddr(strings.TrimSpace(text))
+	return at, checkOutside(at)
+}
+
+// upnpEntry is what the router lists for an outside port.
+type upnpEntry struct {
+	isOurs   bool // it leads to this node
+	labelled bool
+	seconds  uint32 // 0: it has no lease
+}
+
+func (g *upnpGateway) entry(ctx context.Context, m mapping) (upnpEntry, error) {
+	inside, client, enabled, description, seconds, err := g.connection.GetSpecificPortMappingEntryCtx(ctx, "", m.outside.Port(), upnpName(m.protocol))
+	return upnpEntry{enabled && inside == m.inside && strings.TrimSpace(client) == g.local.String(), description == label, seconds}, err
+}
+
+func upnpIsFull(code int) bool {
+	return code == upnpConflict || code == upnpOtherConflict || code == upnpNoPortsLeft
+}
+
+func upnpRefusal(code int) error {
+	if upnpIsFull(code) {
+		return refuse(demes.RouterFull, "error %d", code)
+	}
+	return refuse(demes.RouterRefuses, "error %d", code)
+}
+
+func upnpName(p protocol) string {
+	if p == tcp {
+		return "TCP"
+	}
+	return "UDP"
+}
