@@ -9,6 +9,7 @@ import (
 	"path/filepath"
 	"runtime"
 	"strings"
+	"sync/atomic"
 	"syscall"
 	"time"
 
@@ -38,12 +39,14 @@ type lab struct {
 	spaces  []string
 	daemons []*exec.Cmd
 	sites   int
-	lines   int
 }
+
+// labs counts the labs of this process: several may run side by side.
+var labs atomic.Int32
 
 // newLab makes the middle of the internet.
 func newLab() (*lab, error) {
-	l := &lab{prefix: fmt.Sprintf("demes%d-", os.Getpid())}
+	l := &lab{prefix: fmt.Sprintf("demes%d-%d-", os.Getpid(), labs.Add(1))}
 	_, err := l.space("middle", true)
 	return l, err
 }
@@ -77,13 +80,8 @@ func (l *lab) space(name string, router bool) (string, error) {
 
 // wire joins two namespaces by a cable; the ends get these names.
 func (l *lab) wire(a, aName, b, bName string) error {
-	l.lines++
-	// The kernel wants names that are free here, too, for a moment.
-	x, y := fmt.Sprintf("dx%d-%d", os.Getpid()%100000, l.lines), fmt.Sprintf("dy%d-%d", os.Getpid()%100000, l.lines)
 	return errors.Join(
-		command("ip", "link", "add", x, "type", "veth", "peer", "name", y),
-		command("ip", "link", "set", x, "netns", a, "name", aName),
-		command("ip", "link", "set", y, "netns", b, "name", bName),
+		command("ip", "-n", a, "link", "add", aName, "type", "veth", "peer", "name", bName, "netns", b),
 		inside(a, "ip link set "+aName+" up"),
 		inside(b, "ip link set "+bName+" up"),
 	)
@@ -108,6 +106,7 @@ type router struct {
 	lab     *lab
 	name    string // of its namespace
 	address string // outside
+	site    int
 	ports   int
 	daemon  *exec.Cmd // opens ports for who asks
 }
@@ -132,7 +131,7 @@ func (l *lab) home(name, kind string) (*router, error) {
 	if err != nil {
 		return nil, err
 	}
-	r := &router{lab: l, name: space, address: address}
+	r := &router{lab: l, name: space, address: address, site: l.sites}
 	return r, errors.Join(
 		inside(space, "ip link add lan type bridge; ip addr add 192.168.1.1/24 dev lan; ip link set lan up"),
 		inside(space, fmt.Sprintf("for time in udp_timeout udp_timeout_stream; do echo %d >/proc/sys/net/netfilter/nf_conntrack_$time; done", remembers)),
@@ -145,38 +144,6 @@ func (l *lab) home(name, kind string) (*router, error) {
 	chain forward { type filter hook forward priority filter; policy accept; jump opened; iifname "wan" ct state new drop; }
 	chain input { type filter hook input priority filter; policy accept; iifname "wan" ct state new drop; }
 }`))
-}
-
-// mapPorts has the router open ports for who asks, by UPnP and NAT-PMP. Called again,
-// it forgets those that are open.
-func (r *router) mapPorts(dir string) error {
-	if r.daemon != nil {
-		_ = r.daemon.Process.Kill()
-		_ = r.daemon.Wait()
-		if err := inside(r.name, "for chain in opened to from; do nft flush chain inet home $chain; done"); err != nil {
-			return err
-		}
-	}
-	config := filepath.Join(dir, r.name+".conf")
-	text := `ext_ifname=wan
-listening_ip=lan
-enable_natpmp=yes
-enable_upnp=yes
-secure_mode=yes
-uuid=00000000-0000-0000-0000-00000000000` + fmt.Sprint(r.lab.sites%10) + `
-upnp_table_name=home
-upnp_nat_table_name=home
-upnp_forward_chain=opened
-upnp_nat_chain=to
-upnp_nat_postrouting_chain=from
-allow 1024-65535 0.0.0.0/0 1024-65535
-`
-	if err := errors.Join(os.MkdirAll(dir, 0o700), os.WriteFile(config, []byte(text), 0o600)); err != nil {
-		return err
-	}
-	var err error
-	r.daemon, err = r.lab.run(r.name, config+".log", "miniupnpd", "-d", "-f", config, "-P", config+".pid")
-	return err
 }
 
 // run starts a program in a namespace; it ends with the lab.

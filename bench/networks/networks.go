@@ -46,6 +46,15 @@ func Names(short bool) (names []string) {
 	return names
 }
 
+// Routers lists the scenes with a real router program. They mostly wait, so CI plays them side
+// by side.
+func Routers() (names []string) {
+	for _, s := range routerScenes {
+		names = append(names, s.name)
+	}
+	return names
+}
+
 // About says what a scene is.
 func About(name string) string {
 	if i := slices.IndexFunc(scenes, func(s scene) bool { return s.name == name }); i >= 0 {

@@ -11,7 +11,7 @@ import (
 )
 
 // scenes are all stories, the quick ones first.
-var scenes = []scene{
+var scenes = append([]scene{
 	{"lan", "three computers in one home", true, lan},
 	{"homes", "two homes, and one member with a public address, who goes away", true, homes},
 	{"meeting", "two homes, nobody else, and a simulated DHT of 4 million nodes", true, meeting},
@@ -29,7 +29,7 @@ var scenes = []scene{
 	{"lost", "a laptop is lost; its account is imported when everybody's addresses are others", false, lost},
 	{"gigabit", "a file of 1 GB over a cable of 1 Gbit/s, and plain copies beside it", false, gigabit},
 	{"fifty", "fifty members in seven homes and on a server: what they cost (needs a machine that does nothing else)", false, fifty},
-}
+}, routerScenes...)
 
 func lan(s *stage) {
 	r, pc := s.home("home", cone)
@@ -104,15 +104,14 @@ func moving(s *stage) {
 }
 
 func mapped(s *stage) {
-	if _, err := exec.LookPath("miniupnpd"); err != nil {
-		s.skip("needs the command miniupnpd")
+	if !s.hasMiniupnpd() {
 		return
 	}
 	r, bobs := s.home("bob", cone)
 	q, carols := s.home("carol", cone)
 	forget := func() {
 		for _, router := range []*router{r, q} {
-			s.must(router.mapPorts(s.dir))
+			s.must(router.mapPorts(s.dir, speaks{}))
 		}
 	}
 	forget()
