@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"math"
 	"net"
-	"net/netip"
 	"os"
 	"strconv"
 
@@ -14,30 +13,17 @@ import (
 	"github.com/libp2p/go-libp2p/core/crypto"
 	"github.com/libp2p/go-libp2p/core/host"
 	"github.com/libp2p/go-libp2p/core/network"
-	rcmgr "github.com/libp2p/go-libp2p/p2p/host/resource-manager"
 	"github.com/libp2p/go-libp2p/p2p/muxer/yamux"
 	"github.com/libp2p/go-libp2p/p2p/net/connmgr"
 	"github.com/libp2p/go-libp2p/p2p/net/swarm"
 	"github.com/libp2p/go-libp2p/p2p/security/noise"
 	libp2pquic "github.com/libp2p/go-libp2p/p2p/transport/quic"
 	"github.com/libp2p/go-libp2p/p2p/transport/tcp"
-	"github.com/libp2p/go-libp2p/x/rate"
 	ma "github.com/multiformats/go-multiaddr"
+	"github.com/pbnjay/memory"
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/p2p/address"
-)
-
-const (
-	// maxConns bounds all connections: four per member of a node's chats at 1,000
-	// members, plus strangers.
-	maxConns = 4096
-	// maxPeerStreams bounds the streams one peer can hold open: two frame
-	// streams, beats, joins and libp2p's own, on two connections.
-	maxPeerStreams = 48
-	// maxAddressConns bounds the connections from one IPv4 address: a whole
-	// office or a provider's NAT may sit behind it.
-	maxAddressConns = 512
 )
 
 // newHost starts libp2p with the parts that a private group needs and nothing
@@ -51,7 +37,7 @@ func newHost(key crypto.PrivKey, port int, loopback bool, gate *gate, sockets *s
 	if err := os.Setenv("QUIC_GO_DISABLE_RECEIVE_BUFFER_WARNING", "true"); err != nil {
 		return nil, err
 	}
-	limits, err := newLimits()
+	limits, err := newLimits(memory.TotalMemory())
 	if err != nil {
 		return nil, err
 	}
@@ -105,45 +91,6 @@ func listenAddresses(port int, loopback bool) []string {
 		fmt.Sprintf("/ip4/%s/tcp/%d", ip4, port),
 		fmt.Sprintf("/ip6/%s/tcp/%d", ip6, port),
 	}
-}
-
-// newLimits raises the limits that are too small for a group behind one address
-// or on a small machine, and lowers what one peer can hold.
-func newLimits() (network.ResourceManager, error) {
-	defaults := rcmgr.DefaultLimits
-	libp2p.SetDefaultServiceLimits(&defaults)
-	limits := rcmgr.PartialLimitConfig{
-		System: rcmgr.ResourceLimits{
-			Conns: maxConns, ConnsInbound: maxConns, ConnsOutbound: maxConns,
-			Streams: 4 * maxConns, StreamsInbound: 4 * maxConns, StreamsOutbound: 4 * maxConns,
-		},
-		Transient: rcmgr.ResourceLimits{
-			Conns: 256, ConnsInbound: 128, ConnsOutbound: 256,
-			Streams: 512, StreamsInbound: 256, StreamsOutbound: 512,
-		},
-		PeerDefault: rcmgr.ResourceLimits{
-			Conns: 16, ConnsInbound: 8, ConnsOutbound: 16,
-			Streams: 2 * maxPeerStreams, StreamsInbound: maxPeerStreams, StreamsOutbound: maxPeerStreams,
-		},
-	}.Build(defaults.AutoScale())
-	return rcmgr.NewResourceManager(rcmgr.NewFixedLimiter(limits),
-		rcmgr.WithMetricsDisabled(),
-		rcmgr.WithLimitPerSubnet(
-			[]rcmgr.ConnLimitPerSubnet{{PrefixLength: 32, ConnCount: maxAddressConns}},
-			[]rcmgr.ConnLimitPerSubnet{{PrefixLength: 56, ConnCount: maxAddressConns}}),
-		rcmgr.WithNetworkPrefixLimit(
-			[]rcmgr.NetworkPrefixLimit{{Network: netip.MustParsePrefix("127.0.0.0/8"), ConnCount: math.MaxInt}},
-			[]rcmgr.NetworkPrefixLimit{{Network: netip.MustParsePrefix("::1/128"), ConnCount: math.MaxInt}}),
-		rcmgr.WithConnRateLimiters(&rate.Limiter{
-			NetworkPrefixLimits: []rate.PrefixLimit{
-				{Prefix: netip.MustParsePrefix("127.0.0.0/8")},
-				{Prefix: netip.MustParsePrefix("::1/128")},
-			},
-			SubnetRateLimiter: rate.SubnetLimiter{
-				IPv4SubnetLimits: []rate.SubnetLimit{{PrefixLength: 32, Limit: rate.Limit{RPS: 5, Burst: maxAddressConns}}},
-				IPv6SubnetLimits: []rate.SubnetLimit{{PrefixLength: 56, Limit: rate.Limit{RPS: 5, Burst: maxAddressConns}}},
-			},
-		}))
 }
 
 // portTries bounds the search for a port that is free for TCP and UDP alike.

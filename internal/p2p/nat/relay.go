@@ -17,6 +17,9 @@ import (
 )
 
 const (
+	// MaxPeerCircuits bounds the connections that a relay passes on for one member: two to each
+	// device of the largest chat, because both sides may dial at once.
+	MaxPeerCircuits = 512
 	// wantedRelays is through how many members a node can be reached that cannot
 	// be dialled itself.
 	wantedRelays = 2
@@ -75,7 +78,7 @@ func (r *Reach) serve() bool {
 	resources.MaxReservations = r.maxConns / 4
 	resources.MaxReservationsPerIP = r.maxAddressConns
 	resources.MaxReservationsPerASN = r.maxConns / 4
-	resources.MaxCircuits = 64
+	resources.MaxCircuits = MaxPeerCircuits
 	service, err := relay.New(r.host, relay.WithResources(resources), relay.WithACL(membersOnly{r.members}),
 		relay.WithReservationAddressFilter(func(ma.Multiaddr) bool { return true }))
 	if err != nil {

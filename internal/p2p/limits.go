@@ -1,0 +1,150 @@
+package p2p
+
+import (
+	"math"
+	"net/netip"
+	"sync"
+
+	"github.com/libp2p/go-libp2p"
+	"github.com/libp2p/go-libp2p/core/network"
+	"github.com/libp2p/go-libp2p/core/peer"
+	"github.com/libp2p/go-libp2p/core/protocol"
+	rcmgr "github.com/libp2p/go-libp2p/p2p/host/resource-manager"
+	circuit "github.com/libp2p/go-libp2p/p2p/protocol/circuitv2/proto"
+	"github.com/libp2p/go-libp2p/p2p/protocol/circuitv2/relay"
+	"github.com/libp2p/go-libp2p/x/rate"
+
+	"github.com/demes-chat/demes/internal/p2p/nat"
+)
+
+const (
+	// maxConns bounds all connections: four per member of a node's chats at 1,000
+	// members, plus strangers.
+	maxConns = 4096
+	// maxPeerStreams bounds the streams one peer can hold open: two frame
+	// streams, beats, joins and libp2p's own, on two connections. Relayed connections come on top.
+	maxPeerStreams = 48
+	// maxAddressConns bounds the connections from one IPv4 address: a whole
+	// office or a provider's NAT may sit behind it.
+	maxAddressConns = 512
+)
+
+const (
+	// mostCircuits is one relayed connection for each pair of the largest chat.
+	mostCircuits = 256 * 255 / 2
+	// circuitMemory is what a relay needs for one: two streams, goroutines and buffers.
+	circuitMemory = 32 << 10
+	// leastMemory is the smallest machine that docs/server.md allows.
+	leastMemory = 256 << 20
+)
+
+// circuitsFor returns how many connections a machine relays: what fits into half of its memory.
+func circuitsFor(memory uint64) int {
+	return int(min(max(memory, leastMemory)/2/circuitMemory, mostCircuits))
+}
+
+// newLimits raises the limits that are too small for a group behind one address
+// or for a relay on a small machine, and lowers what one peer can hold. memory is the machine's.
+func newLimits(memory uint64) (network.ResourceManager, error) {
+	defaults := rcmgr.DefaultLimits
+	libp2p.SetDefaultServiceLimits(&defaults)
+	streams := func(n int) rcmgr.ResourceLimits { // in each direction
+		return rcmgr.ResourceLimits{Streams: rcmgr.LimitVal(2 * n), StreamsInbound: rcmgr.LimitVal(n), StreamsOutbound: rcmgr.LimitVal(n)}
+	}
+	// The system's limit on memory holds for relayed connections, too.
+	relayed, relayedOfPeer := streams(circuitsFor(memory)), streams(nat.MaxPeerCircuits)
+	relayed.Memory, relayedOfPeer.Memory = rcmgr.Unlimited64, rcmgr.Unlimited64
+	const ofPeer = maxPeerStreams + nat.MaxPeerCircuits
+	all := rcmgr.LimitVal(4*maxConns) + relayed.Streams
+	limits := rcmgr.PartialLimitConfig{
+		System: rcmgr.ResourceLimits{
+			Conns: maxConns, ConnsInbound: maxConns, ConnsOutbound: maxConns,
+			Streams: all, StreamsInbound: all, StreamsOutbound: all,
+		},
+		Transient: rcmgr.ResourceLimits{
+			Conns: 256, ConnsInbound: 128, ConnsOutbound: 256,
+			Streams: 512, StreamsInbound: 256, StreamsOutbound: 512,
+		},
+		PeerDefault: rcmgr.ResourceLimits{
+			Conns: 16, ConnsInbound: 8, ConnsOutbound: 16,
+			Streams: 2 * ofPeer, StreamsInbound: ofPeer, StreamsOutbound: ofPeer,
+		},
+		Service:      map[string]rcmgr.ResourceLimits{relay.ServiceName: relayed},
+		ServicePeer:  map[string]rcmgr.ResourceLimits{relay.ServiceName: relayedOfPeer},
+		Protocol:     map[protocol.ID]rcmgr.ResourceLimits{circuit.ProtoIDv2Hop: relayed, circuit.ProtoIDv2Stop: relayed},
+		ProtocolPeer: map[protocol.ID]rcmgr.ResourceLimits{circuit.ProtoIDv2Hop: relayedOfPeer, circuit.ProtoIDv2Stop: relayedOfPeer},
+	}.Build(defaults.AutoScale())
+	manager, err := rcmgr.NewResourceManager(rcmgr.NewFixedLimiter(limits),
+		rcmgr.WithMetricsDisabled(),
+		rcmgr.WithLimitPerSubnet(
+			[]rcmgr.ConnLimitPerSubnet{{PrefixLength: 32, ConnCount: maxAddressConns}},
+			[]rcmgr.ConnLimitPerSubnet{{PrefixLength: 56, ConnCount: maxAddressConns}}),
+		rcmgr.WithNetworkPrefixLimit(
+			[]rcmgr.NetworkPrefixLimit{{Network: netip.MustParsePrefix("127.0.0.0/8"), ConnCount: math.MaxInt}},
+			[]rcmgr.NetworkPrefixLimit{{Network: netip.MustParsePrefix("::1/128"), ConnCount: math.MaxInt}}),
+		rcmgr.WithConnRateLimiters(&rate.Limiter{
+			NetworkPrefixLimits: []rate.PrefixLimit{
+				{Prefix: netip.MustParsePrefix("127.0.0.0/8")},
+				{Prefix: netip.MustParsePrefix("::1/128")},
+			},
+			SubnetRateLimiter: rate.SubnetLimiter{
+				IPv4SubnetLimits: []rate.SubnetLimit{{PrefixLength: 32, Limit: rate.Limit{RPS: 5, Burst: maxAddressConns}}},
+				IPv6SubnetLimits: []rate.SubnetLimit{{PrefixLength: 56, Limit: rate.Limit{RPS: 5, Burst: maxAddressConns}}},
+			},
+		}))
+	return &peerStreams{ResourceManager: manager, open: map[streamsOf]int{}}, err
+}
+
+// peerStreams holds each peer to maxPeerStreams in each direction, not counting those that carry
+// a relayed connection. libp2p's limit for a peer counts them all.
+type peerStreams struct {
+	network.ResourceManager
+
+	mu   sync.Mutex
+	open map[streamsOf]int
+}
+
+type streamsOf struct {
+	peer      peer.ID
+	direction network.Direction
+}
+
+func (l *peerStreams) OpenStream(id peer.ID, direction network.Direction) (network.StreamManagementScope, error) {
+	of := streamsOf{id, direction}
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if l.open[of] >= maxPeerStreams {
+		return nil, network.ErrResourceLimitExceeded
+	}
+	scope, err := l.ResourceManager.OpenStream(id, direction)
+	if err != nil {
+		return nil, err
+	}
+	l.open[of]++
+	return countedStream{scope, sync.OnceFunc(func() {
+		l.mu.Lock()
+		defer l.mu.Unlock()
+		if l.open[of]--; l.open[of] == 0 {
+			delete(l.open, of)
+		}
+	})}, nil
+}
+
+// countedStream counts until it ends, or turns out to belong to a relay.
+type countedStream struct {
+	network.StreamManagementScope
+	release func()
+}
+
+func (s countedStream) SetProtocol(id protocol.ID) error {
+	err := s.StreamManagementScope.SetProtocol(id)
+	if err == nil && (id == circuit.ProtoIDv2Hop || id == circuit.ProtoIDv2Stop) {
+		s.release()
+	}
+	return err
+}
+
+func (s countedStream) Done() {
+	s.StreamManagementScope.Done()
+	s.release()
+}
