@@ -10,6 +10,15 @@ import (
 	"path/filepath"
 )
 
+// Make makes a data folder, unless it is there, so that only its user can read what is stored in it.
+// The path is absolute.
+func Make(dir string) error {
+	if err := os.MkdirAll(dir, 0o700); err != nil {
+		return err
+	}
+	return restrict(dir)
+}
+
 // WriteFile writes a new file so that after a crash it is there whole or not
 // at all. A leftover of an earlier try is overwritten.
 func WriteFile(dir, name string, data []byte) error {

@@ -8,6 +8,9 @@ import (
 	"syscall"
 )
 
+// restrict does nothing: each file has a mode of its own.
+func restrict(string) error { return nil }
+
 // syncFolder makes the names in a folder durable.
 func syncFolder(dir string) error {
 	folder, err := os.Open(dir)

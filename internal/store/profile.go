@@ -56,7 +56,7 @@ func prepareProfile(dir string) (*profile, error) {
 	if err != nil {
 		return nil, fmt.Errorf("find profile folder: %w", err)
 	}
-	if err := os.MkdirAll(dir, 0o700); err != nil {
+	if err := datadir.Make(dir); err != nil {
 		return nil, fmt.Errorf("make profile folder: %w", err)
 	}
 	lock, err := os.OpenFile(filepath.Join(dir, lockFile), os.O_RDWR|os.O_CREATE, 0o600)
