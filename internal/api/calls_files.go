@@ -46,7 +46,9 @@ type UploadInput struct {
 	Type    string `query:"type" doc:"Its media type."`
 	Width   uint32 `query:"width" doc:"Of a picture or film, in pixels."`
 	Height  uint32 `query:"height" doc:"Of a picture or film, in pixels."`
-	Preview string `header:"Demes-Preview" doc:"A small picture in base64. It is part of the message: all previews have up to 16 KiB with the caption."`
+	Preview string `header:"Demes-Preview" doc:"A small picture in base64. It is part of the message: all previews have up to 16 KiB with the caption. Proxies refuse long headers: use preview_size there."`
+
+	PreviewSize int64 `query:"preview_size" minimum:"0" maximum:"16384" doc:"The body begins with a preview of so many bytes, and the file follows it. Instead of Demes-Preview."`
 
 	RemovePlace bool `query:"remove_place" doc:"Remove from a photo or video all metadata that could tell where it was taken. The file in the answer then has a place: removed; none (unchanged: it has no such metadata, or is neither picture nor video); or unsure (unchanged: damaged, or of an unknown format). send-file refuses an unsure file. Without this, the exact bytes are stored."`
 
@@ -63,11 +65,33 @@ func (in *UploadInput) Resolve(ctx huma.Context) []error {
 	return nil
 }
 
-// file returns what the message will say about the file.
+// preview takes the preview from the header, or off the body.
+func (in *UploadInput) preview() ([]byte, error) {
+	if in.PreviewSize == 0 {
+		preview, err := base64.StdEncoding.DecodeString(in.Preview)
+		if err != nil {
+			return nil, badField("header.Demes-Preview", "must be base64")
+		}
+		return preview, nil
+	}
+	if in.Preview != "" {
+		return nil, badField("query.preview_size", "cannot be used together with the header Demes-Preview")
+	}
+	preview := make([]byte, in.PreviewSize)
+	if _, err := io.ReadFull(in.body, preview); err != nil {
+		return nil, badField("query.preview_size", "is larger than the body")
+	}
+	if in.size >= 0 {
+		in.size -= in.PreviewSize
+	}
+	return preview, nil
+}
+
+// file returns what the message will say about the file. After it, the body is the file alone.
 func (in *UploadInput) file() (demes.NewFile, error) {
-	preview, err := base64.StdEncoding.DecodeString(in.Preview)
+	preview, err := in.preview()
 	if err != nil {
-		return demes.NewFile{}, badField("header.Demes-Preview", "must be base64")
+		return demes.NewFile{}, err
 	}
 	return demes.NewFile{Name: filename.Line(in.Name, demes.MaxFileName), Type: fileType(in.Type), Preview: preview, Width: in.Width, Height: in.Height, RemovePlace: in.RemovePlace}, nil
 }

@@ -43,6 +43,24 @@ func TestAHostileFileRunsNothing(t *testing.T) {
 	}
 }
 
+func TestAPreviewComesInTheBodyOrInAHeader(t *testing.T) {
+	s, _ := newTestServer(t)
+	chat := started(t, s)
+	header := map[string]string{"Demes-Preview": "c21hbGw="}
+	for _, a := range []ask{{path: "&preview_size=5", body: "smallthe duck"}, {header: header, body: "the duck"}} {
+		var sent demes.MessageView
+		a.method, a.path = http.MethodPost, "chats/"+chat+"/files?name=duck.png"+a.path
+		want(t, s, 202, a, &sent)
+		if got := (ask{path: "chats/" + chat + "/files/" + sent.Files[0].ID}).to(s).Body.String(); got != "the duck" || string(sent.Files[0].Preview) != "small" {
+			t.Errorf("%s: the file is %q, its preview %q", a, got, sent.Files[0].Preview)
+		}
+	}
+	for _, a := range []ask{{path: "5", body: "tiny"}, {path: "5", header: header, body: "smallthe duck"}, {path: "-1", body: "duck"}, {path: "99999999999", body: "duck"}} {
+		a.method, a.path = http.MethodPost, "uploads?name=duck.png&preview_size="+a.path
+		want(t, s, 400, a, nil)
+	}
+}
+
 func TestAFileCanBeAReply(t *testing.T) {
 	s, _ := newTestServer(t)
 	chat := started(t, s)

@@ -18,12 +18,14 @@ export function upload(url: string, token: string, file: Prepared, onProgress: O
   if (file.original !== true) query.set('remove_place', 'true')
   if (file.width !== undefined) query.set('width', String(file.width))
   if (file.height !== undefined) query.set('height', String(file.height))
+  // The preview is in the body, because proxies refuse long headers.
+  const preview = Uint8Array.from(atob(file.preview ?? ''), (letter) => letter.charCodeAt(0))
+  if (preview.length > 0) query.set('preview_size', String(preview.length))
   return new Promise((done, failed) => {
     const request = new XMLHttpRequest()
     request.open('POST', `${url}?${query}`)
     request.setRequestHeader('Authorization', `Bearer ${token}`)
     request.setRequestHeader('Content-Type', 'application/octet-stream')
-    if (file.preview !== undefined) request.setRequestHeader('Demes-Preview', file.preview)
     request.upload.addEventListener('progress', (event) => onProgress(event.total === 0 ? 0 : event.loaded / event.total))
     request.addEventListener('error', () => failed(new ApiError(unreachable())))
     request.addEventListener('abort', () => failed(signal.reason as Error))
@@ -32,7 +34,7 @@ export function upload(url: string, token: string, file: Prepared, onProgress: O
       else failed(new ApiError(readProblem(request, request.responseText)))
     })
     signal.addEventListener('abort', () => request.abort())
-    request.send(file.content)
+    request.send(new Blob([preview, file.content]))
   })
 }
 
