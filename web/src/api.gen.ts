@@ -1735,6 +1735,7 @@ export interface components {
             connected: number;
             mapped: boolean;
             open: string[];
+            pinhole?: boolean;
             /** Format: int64 */
             port: number;
             /** @enum {string} */
@@ -1743,6 +1744,8 @@ export interface components {
             relays: number;
             /** @enum {string} */
             router: "off" | "idle" | "open" | "closed";
+            /** @enum {string} */
+            router_problem?: "silent" | "refuses" | "full" | "offline" | "private";
             /** @enum {string} */
             search: "off" | "idle" | "starting" | "works" | "silent";
         };
@@ -3283,6 +3286,8 @@ export interface operations {
                 width?: number;
                 /** @description Of a picture or film, in pixels. */
                 height?: number;
+                /** @description The body begins with a preview of so many bytes, and the file follows it. Instead of Demes-Preview. */
+                preview_size?: number;
                 /** @description Remove from a photo or video all metadata that could tell where it was taken. The file in the answer then has a place: removed; none (unchanged: it has no such metadata, or is neither picture nor video); or unsure (unchanged: damaged, or of an unknown format). send-file refuses an unsure file. Without this, the exact bytes are stored. */
                 remove_place?: boolean;
                 /** @description A caption. */
@@ -3291,7 +3296,7 @@ export interface operations {
                 reply_to?: string;
             };
             header?: {
-                /** @description A small picture in base64. It is part of the message: all previews have up to 16 KiB with the caption. */
+                /** @description A small picture in base64. It is part of the message: all previews have up to 16 KiB with the caption. Proxies refuse long headers: use preview_size there. */
                 "Demes-Preview"?: string;
                 /** @description Calls with the same key send only one message, and all return it. */
                 "Idempotency-Key"?: string;
@@ -4968,11 +4973,13 @@ export interface operations {
                 width?: number;
                 /** @description Of a picture or film, in pixels. */
                 height?: number;
+                /** @description The body begins with a preview of so many bytes, and the file follows it. Instead of Demes-Preview. */
+                preview_size?: number;
                 /** @description Remove from a photo or video all metadata that could tell where it was taken. The file in the answer then has a place: removed; none (unchanged: it has no such metadata, or is neither picture nor video); or unsure (unchanged: damaged, or of an unknown format). send-file refuses an unsure file. Without this, the exact bytes are stored. */
                 remove_place?: boolean;
             };
             header?: {
-                /** @description A small picture in base64. It is part of the message: all previews have up to 16 KiB with the caption. */
+                /** @description A small picture in base64. It is part of the message: all previews have up to 16 KiB with the caption. Proxies refuse long headers: use preview_size there. */
                 "Demes-Preview"?: string;
             };
             path?: never;
