@@ -90,6 +90,7 @@ func FuzzReadPhrase(f *testing.F) {
 		f.Add(v.words)
 	}
 	f.Add("1. abandon\n2. \xff")
+	f.Add("Words: " + table("%d) %s ", 2, true)(strings.Fields(phraseVectors[4].words)))
 	f.Fuzz(func(t *testing.T, text string) {
 		seed, err := ReadPhrase(text)
 		if err != nil {

@@ -1,13 +1,13 @@
 package identity
 
 import (
+	"bytes"
 	"crypto/aes"
 	"crypto/cipher"
 	"encoding/binary"
 	"errors"
 	"fmt"
 	"io"
-	"unicode/utf8"
 
 	"golang.org/x/crypto/argon2"
 	"golang.org/x/text/unicode/norm"
@@ -49,8 +49,6 @@ const (
 	// MaxSealed bounds a sealed file: an account with a thousand chats has less
 	// than a tenth of it.
 	MaxSealed = 16 << 20
-	// MaxPassphrase bounds a passphrase in bytes; nobody types more.
-	MaxPassphrase = 1024
 )
 
 // ErrNewer is the cause of the error when a sealed file has a version that this program does not know.
@@ -100,7 +98,7 @@ func seal(purpose Purpose, passphrase string, content []byte, random io.Reader, 
 		return nil, fmt.Errorf("seal: %w", err)
 	}
 	header = append(header, fresh...)
-	box, err := derive(passphrase, fresh[:saltSize], c)
+	box, err := derive(cleanPassphrase(passphrase), fresh[:saltSize], c)
 	if err != nil {
 		return nil, err
 	}
@@ -110,21 +108,34 @@ func seal(purpose Purpose, passphrase string, content []byte, random io.Reader, 
 // Open decrypts a sealed file. A wrong passphrase cannot be told from a changed
 // file: both are demes.CodeWrongPassphrase.
 func Open(purpose Purpose, passphrase string, sealed []byte) ([]byte, error) {
+	sealed, mended, err := mend(sealed)
+	if err != nil {
+		return nil, err
+	}
 	c, err := readHeader(purpose, sealed)
 	if err != nil {
 		return nil, err
 	}
 	header, body := sealed[:headerSize:headerSize], sealed[headerSize:]
 	fresh := header[headerSize-saltSize-nonceSize:]
-	box, err := derive(passphrase, fresh[:saltSize], c)
-	if err != nil {
-		return nil, err
+	for _, form := range passphraseForms(passphrase) {
+		box, err := derive(form, fresh[:saltSize], c)
+		if err != nil {
+			return nil, err
+		}
+		for _, added := range []string{"", "\n", "\r\n"} { // editors end the last line
+			if bare, has := bytes.CutSuffix(body, []byte(added)); has {
+				if content, err := box.Open(nil, fresh[saltSize:], bare, header); err == nil {
+					return content, nil
+				}
+			}
+		}
 	}
-	content, err := box.Open(nil, fresh[saltSize:], body, header)
-	if err != nil {
-		return nil, demes.Problem(demes.CodeWrongPassphrase, "The passphrase is wrong", "Try again. If you are sure that it is right, the file is damaged.")
+	if mended {
+		return nil, demes.Problem(demes.CodeWrongPassphrase, "The passphrase is wrong, or the file was damaged when it was saved as text",
+			"Try again. If you are sure that it is right, use the original file.")
 	}
-	return content, nil
+	return nil, demes.Problem(demes.CodeWrongPassphrase, "The passphrase is wrong", "Try again. If you are sure that it is right, the file is damaged.")
 }
 
 // readHeader checks everything about a file that can be checked without its key.
@@ -162,21 +173,4 @@ func derive(passphrase string, salt []byte, c cost) (cipher.AEAD, error) {
 		return nil, fmt.Errorf("derive key: %w", err)
 	}
 	return cipher.NewGCM(block)
-}
-
-// MinPassphrase is the least number of characters of a passphrase. It stops the
-// worst ones; argon2id makes the others expensive to guess.
-const MinPassphrase = 8
-
-// CheckPassphrase refuses a passphrase that nothing should be sealed under.
-func CheckPassphrase(text string) error {
-	switch {
-	case !utf8.ValidString(text):
-		return badSealed("The passphrase is not UTF-8 text", "Type it again.")
-	case len(text) > MaxPassphrase:
-		return badSealed("The passphrase is too long", fmt.Sprintf("Use up to %d bytes.", MaxPassphrase))
-	case utf8.RuneCountInString(text) < MinPassphrase:
-		return badSealed("The passphrase is too short", fmt.Sprintf("Use at least %d characters. Four or five random words are best.", MinPassphrase))
-	}
-	return nil
 }

@@ -44,6 +44,19 @@ func (p Passphrase) Key(dir string, create bool) ([]byte, error) {
 	return key, nil
 }
 
+// TryPassphrase returns what opening the profile in dir with a passphrase would, and changes
+// nothing.
+func TryPassphrase(dir, text string) error {
+	sealed, err := readPassphraseFile(dir)
+	if errors.Is(err, fs.ErrNotExist) {
+		return noPassphrase()
+	}
+	if err == nil {
+		_, err = openKeyFile(dir, text, sealed)
+	}
+	return err
+}
+
 // noPassphrase says that there is nothing to unlock.
 func noPassphrase() error {
 	return demes.Problem(demes.CodeNoPassphrase, "The profile has no passphrase", "Set one: demes passphrase set")
