@@ -118,7 +118,7 @@ func TestInvitesAndJoins(t *testing.T) {
 				t.Errorf("%q gave %+v, want a link for %s with a picture", body, invite, valid)
 			}
 		}
-		if status := joins(t, bo, `{"link":"`+invite.Link+`","name":" Bobby "}`); status.State != demes.JoinJoined || status.Chat != chat {
+		if status := joins(t, bo, `{"link":"> Come: <`+invite.Link[:60]+`\r\n> `+invite.Link[60:]+`>.","name":" Bobby "}`); status.State != demes.JoinJoined || status.Chat != chat {
 			t.Errorf("the join by a link says %+v", status)
 		}
 		if members := viewOf(t, ann, chat).Members; len(members) != 2 || !slices.ContainsFunc(members, func(m demes.MemberView) bool { return m.Name == "Bobby" }) {

@@ -2,26 +2,25 @@ package api
 
 import (
 	"context"
-	"errors"
 	"net/http"
 	"reflect"
-	"strings"
 
 	"github.com/danielgtaylor/huma/v2"
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/node"
-	"github.com/demes-chat/demes/internal/wire"
+	"github.com/demes-chat/demes/internal/pasted"
 )
 
 func (s *Server) registerJoins() {
 	register(s, call("join", http.MethodPost, "/joins", http.StatusAccepted, "Join a chat with an invite link, or ask to join at an address"), beginJoin)
 	register(s, call("get-join", http.MethodGet, "/joins/{join}", http.StatusOK, "The progress of a join"), joinStatus)
+	register(s, call("read-pasted", http.MethodPost, "/pasted", http.StatusOK, "What kind of link a pasted text holds. The link is not used"), readPasted)
 }
 
 type joinInput struct {
 	Body struct {
-		Link    string `json:"link,omitempty" doc:"An invite link."`
+		Link    string `json:"link,omitempty" doc:"An invite link, or any pasted text that holds one or an address."`
 		Address string `json:"address,omitempty" doc:"localhost:PORT with the port of the page of a node on this machine, or HOST:PORT with the p2p port of a node."`
 		Name    string `json:"name,omitempty" doc:"The name that the members see. Default: the name of this node."`
 	}
@@ -47,11 +46,17 @@ func beginJoin(ctx context.Context, n *node.Node, in *joinInput) (*answer[joinOu
 	return answered(joinOutput{join}, err)
 }
 
-// Join begins a join at a node. It differs from Node.Join in one thing: the
-// local HTTP port of another node on this machine is an address too.
+// Join begins a join at a node. It differs from Node.Join in two things: link and address
+// may be as they were pasted, and the local HTTP port of another node on this machine is an
+// address too.
 func Join(ctx context.Context, n *node.Node, link, address, name string) (string, error) {
 	if len(address) > maxAddress {
 		return "", badField("body.address", "must be HOST:PORT")
+	}
+	if foundLink, foundAddress, err := pasted.JoinTarget(link + address); err == nil {
+		link, address = foundLink, foundAddress
+	} else if link != "" { // of an address, the attempt to reach it says what is wrong
+		return "", err
 	}
 	if address != "" {
 		found, err := lookUp(ctx, n.Describe().Device, address)
@@ -60,20 +65,25 @@ func Join(ctx context.Context, n *node.Node, link, address, name string) (string
 		}
 		address = found
 	}
-	join, err := n.Join(ctx, link, address, name)
-	if errors.Is(err, &demes.Error{Code: demes.CodeLinkMalformed}) && !looksLikeLink(link) {
-		err = demes.Problem(demes.CodeLinkMalformed, "This is neither an invite link nor an address",
-			"Copy the whole link; it starts with "+wire.LinkPrefix+". An address looks like localhost:3000 or 192.168.1.20:4001.")
-	}
-	return join, err
+	return n.Join(ctx, link, address, name)
 }
 
 // maxAddress bounds an address: the longest name of a host, and its port.
 const maxAddress = 512
 
-func looksLikeLink(text string) bool {
-	scheme, _, _ := strings.Cut(wire.LinkPrefix, ":")
-	return strings.HasPrefix(strings.TrimSpace(text), scheme+":")
+type pastedInput struct {
+	Body struct {
+		Text string `json:"text" doc:"The text as it was pasted."`
+	}
+}
+
+type pastedOutput struct {
+	Kind string `json:"kind,omitempty" enum:"invite,device,address" doc:"Absent if the text holds none of these. A damaged link has its kind too: the call that uses it says what is wrong."`
+}
+
+func readPasted(_ context.Context, _ *node.Node, in *pastedInput) (*answer[pastedOutput], error) {
+	found, _ := pasted.Find(in.Body.Text)
+	return answered(pastedOutput{string(found.Kind)}, nil)
 }
 
 type joinPath struct {

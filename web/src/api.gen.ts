@@ -966,6 +966,23 @@ export interface paths {
         patch: operations["rename-node"];
         trace?: never;
     };
+    "/pasted": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** What kind of link a pasted text holds. The link is not used */
+        post: operations["read-pasted"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/search": {
         parameters: {
             query?: never;
@@ -1584,7 +1601,7 @@ export interface components {
         JoinInputBody: {
             /** @description localhost:PORT with the port of the page of a node on this machine, or HOST:PORT with the p2p port of a node. */
             address?: string;
-            /** @description An invite link. */
+            /** @description An invite link, or any pasted text that holds one or an address. */
             link?: string;
             /** @description The name that the members see. Default: the name of this node. */
             name?: string;
@@ -1834,6 +1851,17 @@ export interface components {
             new?: string;
             /** @description The current passphrase, if there is one. */
             old?: string;
+        };
+        PastedInputBody: {
+            /** @description The text as it was pasted. */
+            text: string;
+        };
+        PastedOutput: {
+            /**
+             * @description Absent if the text holds none of these. A damaged link has its kind too: the call that uses it says what is wrong.
+             * @enum {string}
+             */
+            kind?: "invite" | "device" | "address";
         };
         Peer: {
             account?: string;
@@ -4721,6 +4749,39 @@ export interface operations {
                 };
                 content: {
                     "application/json": components["schemas"]["Node"];
+                };
+            };
+            /** @description Error */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    "read-pasted": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["PastedInputBody"];
+            };
+        };
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["PastedOutput"];
                 };
             };
             /** @description Error */

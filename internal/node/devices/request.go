@@ -8,6 +8,7 @@ import (
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/node/join"
 	"github.com/demes-chat/demes/internal/node/profile"
+	"github.com/demes-chat/demes/internal/pasted"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
@@ -24,9 +25,13 @@ type Request struct {
 	question []byte
 }
 
-// NewRequest reads a device link. key is the new device's, and label what it is called until its
+// NewRequest reads a pasted device link. key is the new device's, and label what it is called until its
 // user renames it. Errors are for the user.
 func NewRequest(link string, key ed25519.PrivateKey, label string) (*Request, error) {
+	link, err := pasted.DeviceLink(link)
+	if err != nil {
+		return nil, err
+	}
 	read, err := wire.GetDeviceLink(link)
 	if err != nil {
 		return nil, err

@@ -201,6 +201,9 @@ export class Api {
   typing = (chat: string) => this.#post<void>(`/chats/${part(chat)}/typing`)
   read = (chat: string, position: number) => this.#post<void>(`/chats/${part(chat)}/read`, { position })
   setDesk = (chat: string, change: DeskChange) => this.#call<Desk>(`/chats/${part(chat)}/desk`, { method: 'PATCH', body: change })
+  /** What kind of link a pasted text holds, if any. */
+  pasted = async (text: string) => (await this.#post<{ kind?: 'invite' | 'device' | 'address' }>('/pasted', { text })).kind
+
   joinState = (join: string) => this.#call<Join>(`/joins/${part(join)}`)
 
   handover = (chat: string, device?: string) =>

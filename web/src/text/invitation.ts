@@ -14,17 +14,3 @@ export function invitation(name: string, title: string, link: string): string {
   ]
   return lines.join('\n')
 }
-
-/** Finds the invite link in what was pasted: the link alone, broken into lines, or inside a message. */
-export function linkIn(words: string): string {
-  const begin = words.search(/demes:\/\//iu)
-  if (begin < 0) return words
-  const [first = '', ...rest] = words.slice(begin).split(/\r?\n/u)
-  const lines = [first.trim().split(/\s/u, 1)[0] ?? '']
-  // Mail programs break long lines: a line without spaces continues the link.
-  for (const line of rest) {
-    if (!/^[\w\-.~%=&#/]{8,}$/u.test(line.trim())) break
-    lines.push(line.trim())
-  }
-  return lines.join('').replace(/[>)\]”"'.,]+$/u, '')
-}

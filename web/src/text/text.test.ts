@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest'
 import { addressOf } from './address'
 import { findEmoji, isLarge } from './emoji'
-import { invitation, linkIn } from './invitation'
 import { mentionName } from './mentions'
+import { invitation } from './invitation'
 import { harmlessEmoji, harmlessFileName, harmlessName, harmlessText } from './harmless'
 import { displayNames, skeleton } from './namesakes'
 import { formatDelay, formatDuration, formatList, timeLeft } from './time'
@@ -98,13 +98,7 @@ describe('emoji', () => {
 
 describe('an invitation', () => {
   const link = `demes://join#${'Ab-_9'.repeat(40)}`
-  it('can be pasted back as a whole', () => expect(linkIn(invitation('Ann', 'Hike', link))).toBe(link))
-  it.each([
-    ['broken over lines', `${link.slice(0, 76)}\r\n${link.slice(76, 152)}\n${link.slice(152)}`],
-    ['quoted in a sentence', `Hello! Use <${link}> please`],
-    ['with words below', `> x\n${link}\n\nSee you there`],
-  ])('is found %s', (_, words) => expect(linkIn(words)).toBe(link))
-  it('is left to the node where there is none', () => expect(linkIn('hello')).toBe('hello'))
+  it('ends with its link, on a line of its own', () => expect(invitation('Ann', 'Hike', link).split('\n').at(-1)).toBe(link))
 })
 
 describe('delays and lists', () => {

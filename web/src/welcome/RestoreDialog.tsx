@@ -1,8 +1,8 @@
 import { type FormEvent, useEffect, useId, useRef, useState } from 'react'
+import type { Api } from '../api/client'
 import type { RestoreFrom } from '../api/types'
 import { useRequest } from '../account/useRequest'
 import { useSession } from '../shell/context'
-import { linkIn } from '../text/invitation'
 import { Button } from '../ui/Button'
 import { Dialog } from '../ui/Dialog'
 import { Field } from '../ui/Field'
@@ -12,19 +12,38 @@ import { t } from '../words/words'
 /** The pause between two questions whether the user has confirmed on the other device. */
 const AGAIN_MS = 1_000
 
+/** Of a larger file, only enough is read for the node to refuse it. */
+const MAX_FILE = 16 << 20
+
 const pause = () => new Promise((resolve) => { setTimeout(resolve, AGAIN_MS) })
 
 async function base64(file: File): Promise<string> {
-  const bytes = new Uint8Array(await file.arrayBuffer())
+  const bytes = new Uint8Array(await file.slice(0, MAX_FILE + 1).arrayBuffer())
   return btoa(Array.from(bytes, (byte) => String.fromCodePoint(byte)).join(''))
 }
 
-const isLink = (text: string) => /demes:\/\//iu.test(text)
+async function holdsLink(api: Api, text: string): Promise<boolean> {
+  const kind = await api.pasted(text)
+  return kind === 'device' || kind === 'invite'
+}
 
 /** What the user entered: a file, a device link, or 24 words and a name. */
-async function fromInput(words: string, name: string, file: File | null, passphrase: string): Promise<RestoreFrom> {
+async function fromInput(api: Api, words: string, name: string, file: File | null, passphrase: string): Promise<RestoreFrom> {
   if (file !== null) return { file: await base64(file), passphrase }
-  return isLink(words) ? { link: linkIn(words) } : { words, name }
+  return (await holdsLink(api, words)) ? { link: words } : { words, name }
+}
+
+/** Whether something was entered in which the node finds no link. */
+function useLooksLikeWords(text: string): boolean {
+  const { api } = useSession()
+  const [words, setWords] = useState(false)
+  useEffect(() => {
+    let current = true
+    const asked = text.trim() === '' ? Promise.resolve(false) : holdsLink(api, text).then((link) => !link, () => true)
+    void asked.then((answer) => current && setWords(answer))
+    return () => { current = false }
+  }, [api, text])
+  return words
 }
 
 /** Asks until the account is here, and shows the code that the other device should show. */
@@ -53,16 +72,17 @@ function useRestore() {
 }
 
 function RestoreForm({ begin }: { begin: string }) {
+  const session = useSession()
   const [words, setWords] = useState(begin)
   const [name, setName] = useState('')
   const [file, setFile] = useState<File | null>(null)
   const [passphrase, setPassphrase] = useState('')
   const { problem, busy, code, restore } = useRestore()
   const [field, chooser] = [useId(), useId()]
-  const byWords = file === null && words.trim() !== '' && !isLink(words)
+  const byWords = useLooksLikeWords(words) && file === null
   const submit = (event: FormEvent) => {
     event.preventDefault()
-    void restore(fromInput(words.trim(), name.trim(), file, passphrase))
+    void restore(fromInput(session.api, words.trim(), name.trim(), file, passphrase))
   }
   if (code !== null) {
     return (

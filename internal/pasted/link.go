@@ -1,0 +1,152 @@
+package pasted
+
+import (
+	"encoding/base64"
+	"errors"
+	"io"
+	"regexp"
+	"strings"
+
+	"google.golang.org/protobuf/encoding/protowire"
+
+	"github.com/demes-chat/demes/internal/wire"
+)
+
+// linkStart matches what is left of a link's prefix. Windows adds a slash before the '#', some
+// link scanners write '*' for it, and a selection may miss the first letters.
+var linkStart = regexp.MustCompile(`(?i)demes(?::/+|//)(?:join|device)/?[#*]?|(?:join|device)/?#`)
+
+// fault is why a link cannot be read. A greater one says more.
+type fault int
+
+const (
+	whole fault = iota
+	damaged
+	cutShort
+	caseChanged
+)
+
+// link is one place in a text where a link begins.
+type link struct {
+	Found
+	secret string // tells links apart
+	fault  fault
+}
+
+// findLink returns the empty kind if no link begins in the text. Damaged links beside a whole
+// one do not count: programs show a shortened link beside its target.
+func findLink(text string) (Found, error) {
+	var good, bad link
+	for _, reading := range readings(text) {
+		for _, l := range linksIn(reading) {
+			switch {
+			case l.fault > bad.fault:
+				bad = l
+			case l.fault != whole:
+			case good.Kind == "":
+				good = l
+			case good.secret != l.secret:
+				return Found{Kind: good.Kind}, malformed("This text has several different links", "Paste only the one that you want to use.")
+			}
+		}
+	}
+	if good.Kind != "" {
+		return good.Found, nil
+	}
+	return bad.Found, bad.problem()
+}
+
+func linksIn(text string) (links []link) {
+	starts := linkStart.FindAllStringIndex(text, -1)
+	for i, at := range starts {
+		end := len(text)
+		if i+1 < len(starts) {
+			end = starts[i+1][0]
+		}
+		kind := Invite
+		if strings.Contains(strings.ToLower(text[at[0]:at[1]]), "device") {
+			kind = Device
+		}
+		links = append(links, readLink(kind, text[at[1]:end]))
+	}
+	return links
+}
+
+// readLink reads the link whose content is at the start of text. Characters that no link has
+// are skipped, and the content's own fields say where it ends: so it does not matter what
+// stands between its lines, or follows it.
+func readLink(kind Kind, text string) link {
+	letters := strings.Map(func(r rune) rune {
+		if r >= 'A' && r <= 'Z' || r >= 'a' && r <= 'z' || r >= '0' && r <= '9' || r == '-' || r == '_' {
+			return r
+		}
+		return -1
+	}, text)
+	usable := len(letters)
+	if usable%4 == 1 { // one letter is less than a byte
+		usable--
+	}
+	raw, _ := base64.RawURLEncoding.DecodeString(letters[:usable]) // it has only that alphabet
+	l := link{Found: Found{Kind: kind}}
+	if raw, l.fault = upToField(raw, lastField[kind]); l.fault == whole {
+		l = decode(kind, raw)
+	}
+	if l.fault != whole && hasOneCase(letters) {
+		l.fault = caseChanged
+	}
+	return l
+}
+
+// lastField is the number of the field with which a link ends. Fields that a later release
+// adds come after it, and this one would ignore them anyway.
+var lastField = map[Kind]protowire.Number{Invite: 6, Device: 4}
+
+// upToField returns the fields of raw up to the last one. They have to be in their order.
+func upToField(raw []byte, last protowire.Number) ([]byte, fault) {
+	for at, previous := 0, protowire.Number(0); ; {
+		number, _, size := protowire.ConsumeField(raw[at:])
+		switch {
+		case errors.Is(protowire.ParseError(size), io.ErrUnexpectedEOF):
+			return nil, cutShort
+		case size < 0 || number != previous && number != previous+1:
+			return nil, damaged
+		case number == last:
+			return raw[:at+size], whole
+		}
+		at, previous = at+size, number
+	}
+}
+
+func decode(kind Kind, raw []byte) link {
+	content := base64.RawURLEncoding.EncodeToString(raw)
+	if kind == Device {
+		if l, err := wire.GetDeviceLink(wire.DeviceLinkPrefix + content); err == nil && l.GetNotAfterMs() != 0 {
+			return link{Found: Found{kind, wire.DeviceLinkPrefix + content}, secret: string(l.GetSecret())}
+		}
+	} else if l, err := wire.GetLink(wire.LinkPrefix + content); err == nil && l.GetSuite() != 0 {
+		return link{Found: Found{kind, wire.LinkPrefix + content}, secret: string(l.GetSecret())}
+	}
+	return link{Found: Found{Kind: kind}, fault: damaged}
+}
+
+// hasOneCase reports whether a link's content is in capitals or in small letters. Every content
+// begins with "Ci".
+func hasOneCase(letters string) bool {
+	return strings.HasPrefix(letters, "ci") || strings.HasPrefix(letters, "CI")
+}
+
+func (l link) problem() error {
+	switch {
+	case l.fault == whole:
+		return nil
+	case l.fault == caseChanged:
+		return malformed("The capital and small letters of this link were changed", "A link works only as it was written. Copy it again from where it came.")
+	case l.fault == cutShort && l.Kind == Device:
+		return malformed("This device link is cut short", "Its end or another part is missing. Copy it again, whole.")
+	case l.fault == cutShort:
+		return malformed("This invite link is cut short", "Its end or another part is missing. Ask for the link again and paste it whole.")
+	case l.Kind == Device:
+		return malformed("This device link is damaged", "Part of it is missing. Copy it again, whole.")
+	}
+	return malformed("This invite link is damaged", "Part of it is missing. Ask for the link again and paste it whole.")
+}

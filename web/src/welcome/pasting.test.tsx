@@ -1,0 +1,43 @@
+import { cleanup, fireEvent, screen, waitFor } from '@testing-library/react'
+import { afterEach, describe, expect, it, vi } from 'vitest'
+import type { Api } from '../api/client'
+import { Session } from '../state/session'
+import { draw } from '../testing/draw'
+import { JoinForm } from './JoinForm'
+import { RestoreDialog } from './RestoreDialog'
+
+const wrapped = 'https://safelinks.example/?url=demes%3A%2F%2F…'
+
+function withNode(api: Partial<Api>) {
+  vi.spyOn(Session.prototype, 'api', 'get').mockReturnValue(api as Api)
+}
+
+afterEach(() => {
+  cleanup()
+  vi.restoreAllMocks()
+})
+
+describe('what is pasted', () => {
+  it.each([['invite', false], ['device', true]] as const)('goes on unchanged if the node calls it %s', async (kind, isDevice) => {
+    const onDeviceLink = vi.fn()
+    const { session } = draw(<JoinForm onDeviceLink={onDeviceLink} />)
+    const join = vi.spyOn(session, 'join').mockResolvedValue()
+    withNode({ pasted: () => Promise.resolve(kind) })
+    fireEvent.change(screen.getByLabelText('Invite link'), { target: { value: wrapped } })
+    fireEvent.click(screen.getByRole('button', { name: 'Join' }))
+    await waitFor(() => expect([onDeviceLink.mock.calls, join.mock.calls]).toEqual(isDevice ? [[[wrapped]], []] : [[], [[{ link: wrapped }]]]))
+  })
+
+  it('needs a name only if the node finds no link in it', async () => {
+    const restore = vi.fn(() => Promise.reject(new Error('stop')))
+    withNode({ restoreAccount: restore, pasted: (text) => Promise.resolve(text === wrapped ? 'device' : undefined) })
+    draw(<RestoreDialog begin="" onClose={() => undefined} />)
+    const field = screen.getByLabelText('Device link or 24 words')
+    fireEvent.change(field, { target: { value: 'hamster diagram' } })
+    await screen.findByLabelText('Your name')
+    fireEvent.change(field, { target: { value: wrapped } })
+    await waitFor(() => expect(screen.queryByLabelText('Your name')).toBeNull())
+    fireEvent.click(screen.getByRole('button', { name: 'Continue' }))
+    await waitFor(() => expect(restore).toHaveBeenCalledWith({ link: wrapped }))
+  })
+})
