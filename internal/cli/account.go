@@ -103,7 +103,7 @@ func (t *task) currentPassphrase(ctx context.Context, field string) (map[string]
 	if err != nil || !lock.HasPassphrase || lock.Locked { // a locked node refuses the next call
 		return body, err
 	}
-	body[field], err = t.secret(ctx, "passphrase", len(t.args) > 0)
+	body[field], err = t.profilePassphrase(ctx)
 	return body, err
 }
 
@@ -130,7 +130,7 @@ func (t *task) exportAccount(ctx context.Context, file string) error {
 	if err != nil {
 		return err
 	}
-	if body["passphrase"], err = t.newSecret(ctx, "passphrase for the file", slices.Contains(t.args, "-")); err != nil {
+	if body["passphrase"], err = t.newPassphrase(ctx, "passphrase for the file", slices.Contains(t.args, "-")); err != nil {
 		return err
 	}
 	var made struct{ File []byte }
@@ -154,7 +154,7 @@ contain your name or your chats. If you have a backup file, use demes import
 instead: it brings back both.
 
 The words stay hidden while you type. "-" reads them from standard input.
-Give them in their order: numbers and line breaks between them are ignored.`,
+Paste them as they are, also with numbers, in columns or on several lines.`,
 		Args: optionalDash,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			text, err := p.readWords(cmd.Context(), len(args) > 0)
@@ -198,20 +198,20 @@ The words do not contain your chats. To get them back:
 
 // askName asks on the terminal what others should see; empty: the user has given no name.
 func (c *console) askName(ctx context.Context) (string, error) {
-	_, _ = fmt.Fprintf(c.stderr, "Your name, as others see it [%s]: ", plain(nodeprofile.SystemName()))
-	name, err := untilDone(ctx, func() (string, error) { return c.readLine("name") })
-	return strings.TrimSpace(name), err
+	name, err := c.askLine(ctx, fmt.Sprintf("Your name, as others see it [%s]: ", plain(nodeprofile.SystemName())))
+	return strings.TrimSpace(name), inputError("name", err)
 }
 
 func (c *console) readWords(ctx context.Context, fromInput bool) (string, error) {
-	if !fromInput {
-		return c.secret(ctx, "24 words", false)
+	switch {
+	case isTerminal(c.stdin):
+		text, err := c.ask(ctx, prompt{text: "24 words: ", hidden: true, enough: identity.HasEnoughWords, more: "These are fewer than 24 words. Go on, or press Enter."})
+		return text, inputError("words", err)
+	case !fromInput:
+		return "", noTerminal("24 words")
 	}
-	text, err := io.ReadAll(io.LimitReader(c.stdin, maxSecret))
-	if err != nil {
-		return "", fmt.Errorf("read the words: %w", err)
-	}
-	return string(text), nil
+	text, err := io.ReadAll(io.LimitReader(c.input(), identity.MaxPhrase+1)) // with one byte more identity refuses it
+	return string(text), inputError("list of words", err)
 }
 
 func importCommand(p *program) *cobra.Command {
@@ -232,11 +232,11 @@ online: see demes chats. If your old device still works, you can use both.` + ab
 			if err != nil {
 				return err
 			}
-			passphrase, err := p.secret(cmd.Context(), "passphrase of the file", len(args) > 1)
-			if err != nil {
+			var export *nodeprofile.Exported
+			err = p.tryPassphrase(cmd.Context(), "passphrase of the file", len(args) > 1, func(passphrase string) (err error) {
+				export, err = nodeprofile.OpenExport(sealed, passphrase)
 				return err
-			}
-			export, err := nodeprofile.OpenExport(sealed, passphrase)
+			})
 			if err != nil {
 				return err
 			}

@@ -1,7 +1,6 @@
 package cli
 
 import (
-	"bufio"
 	"bytes"
 	"encoding/json"
 	"fmt"
@@ -26,7 +25,7 @@ type console struct {
 	json           bool // --json
 	verbose        bool // --verbose
 
-	lines *bufio.Reader // of stdin, once a line was read
+	in *input // of stdin, once it was read
 }
 
 func (c *console) printf(format string, args ...any) {

@@ -212,11 +212,11 @@ one in all your chats. Your messages stay.`,
 }
 
 // enrolment is what --link asks for; nil without a link.
-func (p *program) enrolment(link string) (*daemon.Enrolment, error) {
+func (p *program) enrolment(ctx context.Context, link string) (*daemon.Enrolment, error) {
 	if link == "" {
 		return nil, nil
 	}
-	link, err := p.readLink(link)
+	link, err := p.readLink(ctx, link)
 	if err != nil {
 		return nil, err
 	}

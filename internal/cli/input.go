@@ -2,125 +2,191 @@ package cli
 
 import (
 	"bufio"
+	"bytes"
 	"context"
 	"errors"
 	"fmt"
 	"io"
-	"os"
 	"strings"
 	"time"
 	"unicode/utf8"
 
-	"golang.org/x/term"
-
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/pasted"
+	"github.com/demes-chat/demes/internal/plaintext"
 )
 
 const (
 	// fromInput is the argument that makes a command read from standard input. Other
 	// users of the machine can see the arguments of a command, but not its input.
 	fromInput = "-"
-	// maxSecret bounds a line that holds a passphrase, and a text that holds 24 words.
+	// maxSecret bounds a line that holds a passphrase or an answer.
 	maxSecret = 16 << 10
 	// maxTyped bounds how much of a message is read: more than can be sent, so that a
 	// message that is too long is noticed.
 	maxTyped = 2 * demes.MaxText
 )
 
-// readLine reads the next line of standard input. What names the line in errors.
-func (c *console) readLine(what string) (string, error) {
-	if c.lines == nil {
-		c.lines = bufio.NewReader(c.stdin)
+// input is standard input as clean text. Only a terminal's prompts read past it (prompt.go).
+type input struct {
+	*bufio.Reader
+	raw   bytes.Buffer // what has been read, for a passphrase; every reader has a limit
+	ahead string       // what a prompt for one line has read beyond it
+}
+
+func newInput(from io.Reader) *input {
+	in := &input{}
+	in.Reader = bufio.NewReader(plaintext.NewReader(io.TeeReader(from, &in.raw)))
+	return in
+}
+
+func (c *console) input() *input {
+	if c.in == nil {
+		c.in = newInput(c.stdin)
 	}
+	return c.in
+}
+
+var errTooLong = errors.New("too long")
+
+// line reads a line of up to most bytes, with its end. At the end of the input it is io.EOF.
+func (in *input) line(most int) (string, error) {
 	var line []byte
-	for len(line) <= maxSecret {
-		b, err := c.lines.ReadByte()
+	for len(line) <= most {
+		b, err := in.ReadByte()
 		if errors.Is(err, io.EOF) && len(line) > 0 || err == nil && b == '\n' {
-			return strings.TrimSuffix(string(line), "\r"), nil
-		}
-		if errors.Is(err, io.EOF) {
-			return "", usageError{fmt.Errorf("standard input has no %s", what)}
+			return strings.TrimLeft(string(line), "\ufeff") + "\n", nil // files may have been joined
 		}
 		if err != nil {
-			return "", fmt.Errorf("read the %s: %w", what, err)
+			return "", err
 		}
 		line = append(line, b)
 	}
-	return "", usageError{fmt.Errorf("the %s on standard input is too long", what)}
+	return "", errTooLong
 }
 
-// readLink returns a link or an address, and for "-" reads it from standard input.
-func (c *console) readLink(link string) (string, error) {
-	if link != fromInput {
-		return strings.TrimSpace(link), nil
-	}
-	text, err := c.readLine("link")
-	if text = strings.TrimSpace(text); err == nil && text == "" {
-		err = usageError{errors.New("standard input has no link")}
-	}
-	return text, err
+func isNoText(err error) bool {
+	return errors.Is(err, plaintext.ErrEncoding) || errors.Is(err, plaintext.ErrCutShort)
 }
+
+// inputError explains why something could not be read from standard input. What names it.
+func inputError(what string, err error) error {
+	switch {
+	case err == nil:
+		return nil
+	case errors.Is(err, io.EOF):
+		return usageError{fmt.Errorf("standard input has no %s", what)}
+	case errors.Is(err, errTooLong):
+		return usageError{fmt.Errorf("the %s on standard input is too long", what)}
+	case errors.Is(err, plaintext.ErrEncoding):
+		return &demes.Error{Code: demes.CodeBadInput, Title: "The " + what + " is not UTF-8 text", Cause: err,
+			Detail: "It may be in an older encoding, such as Windows-1252 (ANSI). Save it as UTF-8 or UTF-16."}
+	case errors.Is(err, plaintext.ErrCutShort):
+		return &demes.Error{Code: demes.CodeBadInput, Title: "The " + what + " is UTF-16 or UTF-32 text that is cut short", Detail: "Save it again, as UTF-8.", Cause: err}
+	}
+	return fmt.Errorf("read the %s: %w", what, err)
+}
+
+// readLine reads the next line of standard input.
+func (c *console) readLine(what string) (string, error) {
+	line, err := c.input().line(maxSecret)
+	return strings.TrimSuffix(line, "\n"), inputError(what, err)
+}
+
+// readLink returns a link or an address as it was given, and for "-" reads it from standard
+// input, with whatever is around it.
+func (c *console) readLink(ctx context.Context, link string) (string, error) {
+	return c.readLinkAnd(ctx, link, pastePause)
+}
+
+// readLinkAnd is readLink that also takes the lines which follow the link within a pause.
+// With no pause they are left for the next reader.
+func (c *console) readLinkAnd(ctx context.Context, link string, pause time.Duration) (text string, err error) {
+	switch {
+	case link != fromInput:
+		text = link
+	case isTerminal(c.stdin):
+		text, err = c.ask(ctx, prompt{text: "Link: ", enough: holdsLink, more: "There is no whole link yet. Paste the rest, or press Enter."})
+	default:
+		text, err = c.input().linkLines(ctx, pause)
+	}
+	if text = strings.TrimSpace(text); link == fromInput && err == nil && text == "" {
+		err = io.EOF
+	}
+	return text, inputError("link", err)
+}
+
+func holdsLink(text string) bool {
+	_, err := pasted.Find(text)
+	return err == nil
+}
+
+// linkLines reads to the end of the input. A program may keep that open, so it also ends when
+// no further line comes.
+func (in *input) linkLines(ctx context.Context, pause time.Duration) (string, error) {
+	var text strings.Builder
+	line, err := untilDone(ctx, in.linkLine)
+	for whole := false; err == nil; {
+		if text.WriteString(line); text.Len() > pasted.MaxText {
+			return "", errTooLong
+		}
+		if text.Len() <= maxSecret && (pause == 0 || in.Buffered() == 0) { // looking costs as much as all that was read
+			whole = holdsLink(text.String())
+		}
+		within := scriptAnswersWithin
+		if whole {
+			within = pause
+		}
+		if within == 0 {
+			break
+		}
+		waiting, cancel := context.WithTimeout(ctx, within)
+		line, err = untilDone(waiting, in.linkLine)
+		cancel()
+	}
+	if errors.Is(err, io.EOF) || errors.Is(err, context.DeadlineExceeded) {
+		err = ctx.Err()
+	}
+	return text.String(), err
+}
+
+func (in *input) linkLine() (string, error) { return in.line(pasted.MaxText) }
 
 // readMessage joins the words of a message, and for "-" reads it from standard input.
 func (c *console) readMessage(words []string) (string, error) {
 	text := strings.Join(words, " ")
 	if text == fromInput {
-		raw, err := io.ReadAll(io.LimitReader(c.stdin, maxTyped))
+		raw, err := io.ReadAll(io.LimitReader(c.input(), maxTyped))
 		if err != nil {
-			return "", fmt.Errorf("read the message: %w", err)
+			return "", inputError("message", err)
 		}
-		text = strings.TrimRight(string(raw), "\r\n")
+		text = strings.TrimRight(string(raw), "\n")
 		if len(raw) == maxTyped {
 			return "", demes.Problem(demes.CodeTextTooLong, "The message is too long", fmt.Sprintf("A message can have up to %d bytes. Send it in parts.", demes.MaxText))
 		}
 	}
 	if !utf8.ValidString(text) { // JSON would change it silently
-		return "", demes.Problem(demes.CodeBadInput, "The message is not UTF-8 text", "DeMes can only send text.")
+		return "", inputError("message", plaintext.ErrEncoding)
 	}
 	return text, nil
 }
 
-// secret asks for a secret on the terminal without showing it, or reads it from a line
-// of standard input.
-func (c *console) secret(ctx context.Context, what string, fromInput bool) (string, error) {
-	if fromInput {
-		return c.readLine(what)
+// askLine asks for one line, which is no secret.
+func (c *console) askLine(ctx context.Context, question string) (string, error) {
+	if isTerminal(c.stdin) {
+		return c.ask(ctx, prompt{text: question})
 	}
-	if !isTerminal(c.stdin) {
-		return "", usageError{fmt.Errorf("there is no terminal to ask for the %s; add - to the command to read it from standard input", what)}
-	}
-	_, _ = fmt.Fprintf(c.stderr, "%s: ", strings.ToUpper(what[:1])+what[1:])
-	text, err := readHidden(ctx, int(c.stdin.(*os.File).Fd()))
-	_, _ = fmt.Fprintln(c.stderr)
-	if err != nil {
-		return "", fmt.Errorf("read the %s: %w", what, err)
-	}
-	return text, nil
-}
-
-// newSecret asks for a new passphrase, on the terminal twice.
-func (c *console) newSecret(ctx context.Context, what string, fromInput bool) (string, error) {
-	first, err := c.secret(ctx, what, fromInput)
-	if err != nil || fromInput {
-		return first, err
-	}
-	again, err := c.secret(ctx, what+" again", false)
-	if err == nil && again != first {
-		err = usageError{errors.New("the two passphrases differ; nothing was changed")}
-	}
-	return first, err
+	_, _ = fmt.Fprint(c.stderr, question)
+	defer func() { _, _ = fmt.Fprintln(c.stderr) }()
+	return untilDone(ctx, func() (string, error) { return c.readLine("answer") })
 }
 
 // confirm asks a yes-or-no question. Only a clear yes counts.
 func (c *console) confirm(ctx context.Context, question string) (bool, error) {
-	_, _ = fmt.Fprintf(c.stderr, "%s [y/N] ", question)
-	answer, err := untilDone(ctx, func() (string, error) { return c.readLine("answer") })
-	if !isTerminal(c.stdin) {
-		_, _ = fmt.Fprintln(c.stderr) // a terminal has shown the line break already
-	}
+	answer, err := c.askLine(ctx, question+" [y/N] ")
 	switch {
-	case ctx.Err() != nil:
-		return false, ctx.Err()
+	case ctx.Err() != nil || errors.Is(err, context.Canceled):
+		return false, err
 	case err != nil:
 		return false, usageError{errors.New("there was no answer; use --yes to skip the question")}
 	}
@@ -139,13 +205,13 @@ func (c *console) confirmUnlessScript(ctx context.Context, question string) (boo
 	_, _ = fmt.Fprintf(c.stderr, "%s [y/N] \n", question) // a program may wait for it, and then answer
 	waiting, cancel := context.WithTimeout(ctx, scriptAnswersWithin)
 	defer cancel()
-	answer, err := untilDone(waiting, func() (string, error) {
-		return bufio.NewReader(io.LimitReader(c.stdin, maxSecret)).ReadString('\n')
-	})
+	in := c.input()
+	answer, err := untilDone(waiting, func() (string, error) { return in.line(maxSecret) })
+	saidSomething := errors.Is(err, errTooLong) || isNoText(err)
 	switch {
 	case ctx.Err() != nil:
 		return false, ctx.Err()
-	case err != nil && answer == "" || isYes(answer):
+	case err != nil && !saidSomething || isYes(answer):
 		return true, nil
 	}
 	c.warn("nothing was done, because standard input does not say yes; use --yes to skip the question", "")
@@ -153,21 +219,8 @@ func (c *console) confirmUnlessScript(ctx context.Context, question string) (boo
 }
 
 func isYes(answer string) bool {
-	answer = strings.ToLower(strings.TrimSpace(strings.TrimPrefix(answer, "\ufeff")))
+	answer = strings.ToLower(strings.TrimSpace(answer))
 	return answer == "y" || answer == "yes"
-}
-
-// readHidden reads a line from a terminal without showing it.
-func readHidden(ctx context.Context, terminal int) (string, error) {
-	before, err := term.GetState(terminal)
-	if err != nil {
-		return "", err
-	}
-	text, err := untilDone(ctx, func() ([]byte, error) { return term.ReadPassword(terminal) })
-	if ctx.Err() != nil {
-		err = errors.Join(ctx.Err(), term.Restore(terminal, before)) // the reader still hides what is typed
-	}
-	return string(text), err
 }
 
 // untilDone returns what read returns, or early when ctx ends: a read from a terminal

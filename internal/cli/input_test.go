@@ -1,17 +1,29 @@
 package cli
 
 import (
+	"bytes"
 	"context"
 	"errors"
 	"io"
+	"slices"
 	"strings"
 	"testing"
 	"testing/synctest"
+
+	"github.com/spf13/cobra"
+	"golang.org/x/text/encoding"
+	"golang.org/x/text/encoding/charmap"
+	"golang.org/x/text/encoding/unicode"
+	"golang.org/x/text/encoding/unicode/utf32"
+
+	"github.com/demes-chat/demes/internal/keystore"
+	"github.com/demes-chat/demes/internal/pasted"
+	"github.com/demes-chat/demes/internal/wire"
 )
 
 func TestScriptAgreesUnlessItSaysSomethingElse(t *testing.T) {
 	for input, want := range map[string]bool{
-		"": true, "y\n": true, "\ufeff Yes \r\n": true,
+		"": true, "y\n": true, "\ufeff Yes \r\n": true, "\xff\xfey\x00\r\x00\n\x00": true, "n\xf6\n": false,
 		"n\n": false, "no": false, "\n": false, "Geese\n": false, strings.Repeat("n", maxSecret+2): false,
 	} {
 		c := console{stdin: strings.NewReader(input), stderr: io.Discard}
@@ -38,4 +50,126 @@ func TestScriptWithAnOpenInputDoesNotHang(t *testing.T) {
 			t.Errorf("interrupted: %v, %v; want no and the cause", sure, err)
 		}
 	})
+}
+
+// savedAs returns a text as editors and shells save it.
+func savedAs(text string) map[string]string {
+	all := map[string]string{}
+	for name, e := range map[string]encoding.Encoding{
+		"UTF-8": unicode.UTF8, "UTF-8 with BOM": unicode.UTF8BOM, "UTF-32": utf32.UTF32(utf32.LittleEndian, utf32.UseBOM),
+		"UTF-16LE": unicode.UTF16(unicode.LittleEndian, unicode.UseBOM), "UTF-16BE": unicode.UTF16(unicode.BigEndian, unicode.UseBOM),
+		"UTF-16LE without BOM": unicode.UTF16(unicode.LittleEndian, unicode.IgnoreBOM),
+	} {
+		for ends, end := range map[string]string{"LF": "\n", "CRLF": "\r\n", "CR": "\r"} {
+			all[name+", "+ends], _ = e.NewEncoder().String(strings.ReplaceAll(text, "\n", end))
+		}
+	}
+	return all
+}
+
+func reading(input string) *console {
+	return &console{stdin: strings.NewReader(input), stderr: io.Discard}
+}
+
+func TestAMessageIsSentAsCleanText(t *testing.T) {
+	for form, input := range savedAs("Grüße\n\nam See 🎉\n") {
+		if got, err := reading(input).readMessage([]string{fromInput}); got != "Grüße\n\nam See 🎉" || err != nil {
+			t.Errorf("%s: %q, %v", form, got, err)
+		}
+	}
+	if _, err := reading("Gr\xfc\xdfe").readMessage([]string{fromInput}); err == nil || !strings.Contains(err.Error(), "Windows-1252") {
+		t.Errorf("in an older encoding: %v", err)
+	}
+}
+
+func TestAPassphraseOpensHoweverItsFileWasSaved(t *testing.T) {
+	const typed = "Grüße am See"
+	files := savedAs(typed + "\n")
+	for form, input := range files {
+		if got, err := reading(input).newPassphrase(t.Context(), "passphrase", true); got != typed || err != nil {
+			t.Errorf("a new one in %s: %q, %v", form, got, err)
+		}
+	}
+	files["Windows-1252"], _ = charmap.Windows1252.NewEncoder().String(typed + "\r\n")
+	files["code page 850"], _ = charmap.CodePage850.NewEncoder().String(typed + "\r\n")
+	if _, err := reading(files["Windows-1252"]).newPassphrase(t.Context(), "passphrase", true); err == nil || !strings.Contains(err.Error(), "Windows-1252") {
+		t.Errorf("a new one in an older encoding: %v", err)
+	}
+	for form, input := range files {
+		line, _, _ := strings.Cut(input, "\n")
+		earlier := string([]rune(strings.TrimSuffix(line, "\r"))) // what the first two releases made of the file
+		for _, set := range []string{typed, earlier} {
+			dir := t.TempDir()
+			if _, err := (keystore.Passphrase{Text: set}).Key(dir, true); err != nil {
+				t.Fatal(err)
+			}
+			got, err := reading(input).passphraseFor(t.Context(), func() (string, error) { return dir, nil }, true)
+			if err = errors.Join(err, keystore.TryPassphrase(dir, got)); err != nil {
+				t.Errorf("set as %q, read from %s: %v", set, form, err)
+			}
+		}
+	}
+}
+
+func sampleLink(secret byte) string {
+	id := bytes.Repeat([]byte{0xfb, 0xef, 0xbe, 0xfb}, 8) // with many hyphens
+	return wire.PutLink(&wire.Link{
+		Chat: id, Account: id, Secret: bytes.Repeat([]byte{secret}, 16), Contacts: []*wire.Contact{{Device: id}}, NotAfterMs: 1 << 40, Suite: 1,
+	})
+}
+
+func TestALinkIsReadFromAllOfStandardInput(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		link := sampleLink(1)
+		for form, input := range savedAs("Ann invites you to “Hike”.\n\n" + link[:72] + "\n" + link[72:] + "\n\nSee you\n") {
+			text, err := reading(input).readLink(t.Context(), fromInput)
+			if got, _ := splitTarget(text); got != link {
+				t.Errorf("%s: %q, %v", form, text, err)
+			}
+		}
+		if text, _ := reading(link+"\n"+sampleLink(2)+"\n").readLink(t.Context(), fromInput); holdsLink(text) {
+			t.Error("the second of two links was not noticed")
+		}
+		if _, err := reading(strings.Repeat("more\n", pasted.MaxText)).readLink(t.Context(), fromInput); err == nil || !strings.Contains(err.Error(), "too long") {
+			t.Errorf("a book: %v", err)
+		}
+		for _, line := range []string{link, "nonsense"} {
+			open, other := io.Pipe()
+			go func() { _, _ = io.WriteString(other, line+"\n") }()
+			if text, err := (&console{stdin: open}).readLink(t.Context(), fromInput); text != line || err != nil {
+				t.Errorf("from an input that stays open: %q, %v", text, err)
+			}
+			_ = other.Close()
+		}
+	})
+}
+
+func TestRunReadsPassphraseAndLinksInTurn(t *testing.T) {
+	term := newTerminal()
+	term.data, term.stdin = t.TempDir(), strings.NewReader("\ufeffcorrect horse\r\nlocalhost:3000\r\ndemes://device#x\r\n")
+	cfg, err := term.configure(t.Context(), runFlags{passphrase: fromInput, join: fromInput, link: fromInput})
+	if err != nil || cfg.Passphrase != "correct horse" || cfg.Join.Address != "localhost:3000" || cfg.Enrol.Link != "demes://device#x" {
+		t.Errorf("%+v, %v", cfg, err)
+	}
+}
+
+func TestALinkThatTheShellHasSplitIsOneArgument(t *testing.T) {
+	link := sampleLink(1)
+	at := strings.Index(link[20:], "--") + 20
+	pieces := []string{link[:at], link[at : at+50], link[at+50:]}
+	for _, command := range [][]string{{"join"}, {"open"}, {"run", "--join"}, {"--join"}, {"--profile", "two", "join", "Come:"}} {
+		got := mendLink(newTerminal().command(), slices.Concat(command, pieces, []string{"--verbose"}))
+		if want := slices.Concat(command, []string{strings.Join(pieces, " "), "--verbose"}); !slices.Equal(got, want) {
+			t.Errorf("got %q, want %q", got, want)
+		}
+	}
+	if message := append([]string{"send"}, pieces...); !slices.Equal(mendLink(newTerminal().command(), message), message) {
+		t.Error("a message was changed")
+	}
+}
+
+func TestExplorerMayStartTheProgram(t *testing.T) {
+	if cobra.MousetrapHelpText != "" {
+		t.Errorf("on Windows, a double-click only shows %q", cobra.MousetrapHelpText)
+	}
 }

@@ -3,8 +3,7 @@ package cli
 import (
 	"context"
 	"fmt"
-	"net"
-	"strconv"
+	"slices"
 	"strings"
 	"time"
 
@@ -14,6 +13,7 @@ import (
 	"github.com/demes-chat/demes/internal/api"
 	"github.com/demes-chat/demes/internal/api/client"
 	"github.com/demes-chat/demes/internal/pace"
+	"github.com/demes-chat/demes/internal/pasted"
 	"github.com/demes-chat/demes/internal/typed"
 )
 
@@ -134,7 +134,7 @@ func joinCommand(p *program) *cobra.Command {
 		Use:   "join LINK|HOST:PORT|-",
 		Short: "Join a chat with an invite link or an address",
 		Long: `Join a chat with an invite link. "-" reads the link from standard input, which
-keeps it out of the list of processes.
+keeps it out of the list of processes. There you can paste the whole message.
 
 Without a link, you can ask to join at the address of a member's node:
 
@@ -142,9 +142,9 @@ Without a link, you can ask to join at the address of a member's node:
   192.168.1.20:4001     a node in your local network, by its p2p port
 
 The command ends when you have joined, or when that failed.`,
-		Args: needs("a link or an address"),
+		Args: orPasted(needs("a link or an address")),
 	}, func(ctx context.Context, t *task) error {
-		target, err := t.readLink(t.args[0])
+		target, err := t.readLink(ctx, strings.Join(t.args, " "))
 		if err != nil {
 			return err
 		}
@@ -220,15 +220,48 @@ func (t *task) endJoin(join demes.JoinView) error {
 	return demes.Problem(demes.CodeRefused, "The members did not let you in", "Ask one of them for an invite link.")
 }
 
-// splitTarget tells links from addresses. One of the two is empty.
-func splitTarget(target string) (link, address string) {
-	if strings.HasPrefix(target, "/ip") || strings.HasPrefix(target, "/dns") {
-		return "", target
+// splitTarget returns the link or the address in a text. If there is none, the text stands in
+// for the link, and the node says what is wrong with it.
+func splitTarget(text string) (link, address string) {
+	link, address, err := pasted.JoinTarget(text)
+	if err != nil {
+		return text, ""
 	}
-	if _, port, err := net.SplitHostPort(target); err == nil && !strings.Contains(target, "/") {
-		if _, err := strconv.ParseUint(port, 10, 16); err == nil {
-			return "", target
+	return link, address
+}
+
+// maxLinkPieces is into how many arguments a link may be split: a long one, in short lines.
+const maxLinkPieces = 64
+
+// mendLink joins the arguments into which the shell has split a link that was broken into
+// lines. This comes before flags are read, because a piece can begin with "-".
+func mendLink(root *cobra.Command, args []string) []string {
+	first := slices.IndexFunc(args, beginsLink)
+	if first < 0 {
+		return args
+	}
+	if command, _, err := root.Find(args[:first]); err != nil || command != root && !slices.Contains([]string{"join", "open", "run"}, command.Name()) {
+		return args
+	}
+	for end := first + 1; end <= min(len(args), first+maxLinkPieces); end++ {
+		if link := strings.Join(args[first:end], " "); holdsLink(link) {
+			return slices.Concat(args[:first], []string{link}, args[end:])
 		}
 	}
-	return target, ""
+	return args
+}
+
+func beginsLink(text string) bool {
+	found, _ := pasted.Find(text)
+	return found.Kind == pasted.Invite || found.Kind == pasted.Device
+}
+
+// orPasted lets a command take any number of arguments if together they hold a link or an address.
+func orPasted(check cobra.PositionalArgs) cobra.PositionalArgs {
+	return func(cmd *cobra.Command, args []string) error {
+		if found, _ := pasted.Find(strings.Join(args, " ")); found.Kind != "" {
+			return nil
+		}
+		return check(cmd, args)
+	}
 }

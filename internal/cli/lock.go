@@ -50,7 +50,7 @@ func unlockCommand(p *program) *cobra.Command {
 		if err != nil || !lock.Locked {
 			return err
 		}
-		passphrase, err := t.secret(ctx, "passphrase", len(t.args) > 0)
+		passphrase, err := t.profilePassphrase(ctx)
 		if err != nil {
 			return err
 		}
@@ -110,12 +110,12 @@ func (c passphraseChange) run(ctx context.Context, t *task) error {
 	}
 	body := map[string]string{}
 	if c.asksOld {
-		if body["old"], err = t.secret(ctx, "passphrase", len(t.args) > 0); err != nil {
+		if body["old"], err = t.profilePassphrase(ctx); err != nil {
 			return err
 		}
 	}
 	if c.asksNew {
-		if body["new"], err = t.newSecret(ctx, "new passphrase", len(t.args) > 0); err != nil {
+		if body["new"], err = t.newPassphrase(ctx, "new passphrase", len(t.args) > 0); err != nil {
 			return err
 		}
 		if body["new"] == "" { // the API would remove the passphrase

@@ -14,6 +14,7 @@ import (
 	"github.com/demes-chat/demes/internal/api"
 	"github.com/demes-chat/demes/internal/api/client"
 	"github.com/demes-chat/demes/internal/desktop"
+	"github.com/demes-chat/demes/internal/pasted"
 )
 
 func openCommand(p *program) *cobra.Command {
@@ -28,11 +29,14 @@ standard input.
 If DeMes cannot open your browser, use --print. It prints an address that signs
 one browser in within 60 seconds. With demes run --ui-origin, it is the address
 behind your proxy.`,
-		Args: takesOne("link"),
+		Args: orPasted(takesOne("link")),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			link, err := p.readLink(strings.Join(args, ""))
+			link, err := p.readLink(cmd.Context(), strings.Join(args, " "))
 			if err != nil {
 				return err
+			}
+			if found, err := pasted.Find(link); err == nil {
+				link = found.Text
 			}
 			switch node := p.runningNode(cmd.Context()); {
 			case node != nil:

@@ -63,12 +63,15 @@ var groups = []struct {
 	{"This node:", []func(*program) *cobra.Command{statusCommand, storageCommand, networkCommand, doctorCommand, lockCommand, unlockCommand, passphraseCommand, stopCommand, versionCommand}},
 }
 
-func init() { cobra.EnableCommandSorting = false } // the help keeps the order of groups
+func init() {
+	cobra.EnableCommandSorting = false // the help keeps the order of groups
+	cobra.MousetrapHelpText = ""       // on Windows, Explorer may start DeMes: by a double-click, or for a link
+}
 
 // execute runs one command line and returns the exit code.
 func (p *program) execute(ctx context.Context, args []string) int {
 	root := p.command()
-	args, err := asMeant(root, args)
+	args, err := asMeant(root, mendLink(root, args))
 	if err != nil {
 		return p.explain(err)
 	}

@@ -135,7 +135,7 @@ func (p *program) run(ctx context.Context, flags runFlags) error {
 			return p.openPage(ctx, node, "", false)
 		}
 	}
-	cfg, err := p.configure(flags)
+	cfg, err := p.configure(ctx, flags)
 	if err != nil {
 		return err
 	}
@@ -150,7 +150,7 @@ func (p *program) run(ctx context.Context, flags runFlags) error {
 
 // configure completes what the flags say about a node. It reads standard input in this order:
 // the passphrase, the link to join, the link of the device.
-func (p *program) configure(flags runFlags) (cfg daemon.Config, err error) {
+func (p *program) configure(ctx context.Context, flags runFlags) (cfg daemon.Config, err error) {
 	flags.net.loopback = flags.net.loopback || p.env("DEMES_LOOPBACK") == "1"
 	cfg = daemon.Config{
 		InMemory: flags.inMemory, Keychain: p.keychain(),
@@ -159,7 +159,7 @@ func (p *program) configure(flags runFlags) (cfg daemon.Config, err error) {
 		P2PPort: flags.p2pPort, Public: flags.net.public, DHT: flags.net.dht(), Loopback: flags.net.loopback, NoPortMapping: flags.net.noMapping,
 		Faults: flags.faults, Notify: p.notify, Log: p.logger(),
 	}
-	if cfg.Passphrase, err = p.startPassphrase(flags.passphrase); err != nil {
+	if cfg.Passphrase, err = p.startPassphrase(ctx, flags.passphrase); err != nil {
 		return cfg, err
 	}
 	folder := p.folder
@@ -175,12 +175,16 @@ func (p *program) configure(flags runFlags) (cfg daemon.Config, err error) {
 	if cfg.ClockSkew, err = p.clockSkew(flags.faults); err != nil {
 		return cfg, err
 	}
-	target, err := p.readLink(flags.join)
+	pause := pastePause
+	if flags.link == fromInput {
+		pause = 0
+	}
+	target, err := p.readLinkAnd(ctx, flags.join, pause)
 	if err != nil {
 		return cfg, err
 	}
 	cfg.Join.Link, cfg.Join.Address = splitTarget(target)
-	cfg.Enrol, err = p.enrolment(flags.link)
+	cfg.Enrol, err = p.enrolment(ctx, flags.link)
 	return cfg, err
 }
 
@@ -207,11 +211,11 @@ func (p *program) clockSkew(faults bool) (time.Duration, error) {
 }
 
 // startPassphrase reads the passphrase of --passphrase.
-func (p *program) startPassphrase(flag string) (string, error) {
+func (p *program) startPassphrase(ctx context.Context, flag string) (string, error) {
 	if flag == "" {
 		return "", nil
 	}
-	passphrase, err := p.readLine("passphrase")
+	passphrase, err := p.passphraseFor(ctx, p.folder, true)
 	if err == nil && passphrase == "" {
 		err = usageError{errors.New("the passphrase on standard input is empty")}
 	}

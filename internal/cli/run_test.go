@@ -307,7 +307,7 @@ func TestALinkedDeviceIsNotNamedAfterItsProfile(t *testing.T) {
 		return map[string]string{"HOME": home, "XDG_DATA_HOME": home, "AppData": home, "LocalAppData": home}[name]
 	}}}
 	for link, want := range map[string]string{"": "two", "demes:device/x": ""} {
-		if cfg, err := p.configure(runFlags{link: link}); err != nil || cfg.Name != want {
+		if cfg, err := p.configure(t.Context(), runFlags{link: link}); err != nil || cfg.Name != want {
 			t.Errorf("with the link %q the name is %q, %v; want %q", link, cfg.Name, err, want)
 		}
 	}

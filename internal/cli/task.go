@@ -22,6 +22,7 @@ type task struct {
 	args []string
 
 	version string // of this program; the node may have another
+	folder  func() (string, error)
 }
 
 // nodeCommand completes a command that talks to the running node. It takes no arguments
@@ -36,7 +37,7 @@ func (p *program) nodeCommand(command *cobra.Command, run func(context.Context, 
 		if err != nil {
 			return err
 		}
-		t := &task{console: &p.console, node: node, args: args, version: p.version}
+		t := &task{console: &p.console, node: node, args: args, version: p.version, folder: p.folder}
 		return t.explainVersion(cmd.Context(), run(cmd.Context(), t))
 	}
 	return command
