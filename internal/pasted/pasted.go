@@ -33,7 +33,7 @@ type Found struct {
 // they are about a damaged link or about several, Found still has their kind.
 func Find(text string) (Found, error) {
 	if len(text) > MaxText {
-		return Found{}, malformed("This text is too long to hold a link", "Copy only the link, or the message that has it.")
+		return Found{}, malformed("This text is too long to look for a link in it", "Copy only the link, or the message that has it.")
 	}
 	if found, err := findLink(text); found.Kind != "" {
 		return found, err
