@@ -1,10 +1,11 @@
 import type { Message, Poll as PollType } from '../api/types'
 import { useSession, useStore, usePersonName } from '../shell/context'
+import { type Direction, directionOf } from '../text/direction'
 import { harmlessLine } from '../text/harmless'
 import { formatList, formatNumber } from '../text/time'
 import { Icon } from '../ui/Icon'
 import { OwnWords } from '../ui/OwnWords'
-import { t } from '../words/words'
+import { currentDirection, t } from '../words/words'
 
 type Option = PollType['options'][number]
 
@@ -20,7 +21,16 @@ function usePeople({ people }: PollType) {
 /** Where the user is in line for something that others were faster to claim; 0 if nowhere. */
 const placeInLine = ({ late = [] }: Option, me: string) => late.indexOf(me) + 1
 
-function OptionRow({ poll, option, open, onChoose }: { poll: PollType; option: Option; open: boolean; onChoose: (back: boolean) => void }) {
+interface OptionRowProps {
+  poll: PollType
+  option: Option
+  open: boolean
+  /** That of the question, so that all rows have their marks and counts on the same sides. */
+  direction: Direction
+  onChoose: (back: boolean) => void
+}
+
+function OptionRow({ poll, option, open, direction, onChoose }: OptionRowProps) {
   const { me, list } = usePeople(poll)
   const { by, late = [], pending = [], text } = option
   const mine = [...by, ...late, ...pending].includes(me)
@@ -28,14 +38,14 @@ function OptionRow({ poll, option, open, onChoose }: { poll: PollType; option: O
   const count = poll.limit === undefined ? formatNumber(by.length) : t('{n} of {limit}', { n: by.length, limit: poll.limit })
   return (
     <li>
-      <button type="button" className="poll-option" aria-pressed={mine} disabled={!open} onClick={() => onChoose(mine)}>
+      <button type="button" className="poll-option" dir={direction} aria-pressed={mine} disabled={!open} onClick={() => onChoose(mine)}>
         <span className="poll-bar" style={{ inlineSize: `${(100 * by.length) / most}%` }} />
         <span className="poll-mark">{mine && <Icon name={pending.includes(me) ? 'clock' : placeInLine(option, me) > 0 ? 'hourglass' : 'check'} />}</span>
         <OwnWords className="poll-text">{harmlessLine(text)}</OwnWords>
-        <span className="poll-count">{count}</span>
-        {by.length > 0 && <span className="poll-who">{list(by)}</span>}
-        {late.length > 0 && <span className="poll-who">{t('Next in line: {who}', { who: list(late) })}</span>}
-        {pending.length > 0 && <span className="poll-who poll-pending">{t('Not decided yet: {who}', { who: list(pending) })}</span>}
+        <span className="poll-count" dir={currentDirection()}>{count}</span>
+        {by.length > 0 && <span className="poll-who" dir={currentDirection()}>{list(by)}</span>}
+        {late.length > 0 && <span className="poll-who" dir={currentDirection()}>{t('Next in line: {who}', { who: list(late) })}</span>}
+        {pending.length > 0 && <span className="poll-who poll-pending" dir={currentDirection()}>{t('Not decided yet: {who}', { who: list(pending) })}</span>}
       </button>
       {placeInLine(option, me) > 0 && <p role="status" className="poll-late">{t('Others were faster. You’re number {n} in line.', { n: placeInLine(option, me) })}</p>}
     </li>
@@ -51,7 +61,7 @@ export function Poll({ message, open }: { message: Message; open: boolean }) {
     <div className="poll">
       <ul aria-label={poll.limit === undefined ? t('Answers') : t('First come, first served')}>
         {poll.options.map((option, at) => (
-          <OptionRow key={option.text} poll={poll} option={option} open={open} onChoose={(back) => void session.attempt(session.api.choose(message.chat, message.id, at, back))} />
+          <OptionRow key={option.text} poll={poll} option={option} open={open} direction={directionOf(message.text)} onChoose={(back) => void session.attempt(session.api.choose(message.chat, message.id, at, back))} />
         ))}
       </ul>
       {poll.incomplete === true && <p className="poll-late">{t('Some messages are still missing. The result may change.')}</p>}

@@ -4,10 +4,9 @@ import { Banners } from '../chat/Banners'
 import { ChatMenu } from '../chat/ChatMenu'
 import { InviteCard } from '../members/InviteCard'
 import { whyApart } from '../members/versions'
-import { useNames, useSession, useStore } from '../shell/context'
+import { useChatTitle, useNames, useSession, useStore } from '../shell/context'
 import { people } from '../state/people'
 import { ownDevice, type Room } from '../state/state'
-import { harmlessName } from '../text/harmless'
 import { Avatar } from '../ui/Avatar'
 import { Button, IconButton } from '../ui/Button'
 import { Icon } from '../ui/Icon'
@@ -74,6 +73,7 @@ function StartPart({ chat, founder, here, gone, mine, alone }: StartPartProps) {
 
 /** A chat that has not started: who is there, who wants to join, and the button to start it. */
 export function LobbyScreen({ room }: { room: Room }) {
+  const title = useChatTitle(room.chat)
   const session = useSession()
   const node = useStore((state) => state.node)
   const { chat } = room
@@ -89,7 +89,7 @@ export function LobbyScreen({ room }: { room: Room }) {
       <header className="bar">
         <IconButton label={t('All chats')} icon="back" className="only-narrow" onClick={() => session.select(null)} />
         <div className="bar-words">
-          <h1 className="bar-title"><bdi>{harmlessName(chat.title)}</bdi></h1>
+          <h1 className="bar-title"><bdi>{title}</bdi></h1>
           <p className="bar-sub">{t('Not started yet')}</p>
         </div>
         <ChatMenu chat={chat} />
