@@ -11,7 +11,7 @@ type Language string
 
 // words are the texts of notifications in the other languages.
 var words = map[string]map[Language]string{
-	"You have new messages.":                {"de": "Du hast neue Nachrichten.", "fa": "پیام‌های تازه دارید."},
+	"You have new messages.":                {"de": "Du hast neue Nachrichten.", "fa": "پیام\u200cهای تازه دارید."},
 	"%d new messages, the last one from %s": {"de": "%d neue Nachrichten, die letzte von %s", "fa": "%d پیام تازه، آخری از %s"},
 	"%s joined":                             {"de": "%s ist beigetreten", "fa": "%s پیوست"},
 	"a disappearing message":                {"de": "eine verschwindende Nachricht", "fa": "یک پیام ناپدیدشونده"},
