@@ -7,6 +7,8 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"strings"
+	"time"
 
 	"golang.org/x/text/unicode/norm"
 
@@ -113,6 +115,9 @@ func (v *values) entry(m *Minutes) ([]byte, error) {
 	case err != nil || json.Unmarshal(raw, &l) != nil:
 		return nil, fmt.Errorf("entry %d cannot be read; a program may have broken its line", m.index+1)
 	}
+	for i, change := range l.Proof.Changes {
+		l.Proof.Changes[i].At = change.At.UTC() // as members sign it
+	}
 	return raw, m.take(l.Proof)
 }
 
@@ -133,7 +138,7 @@ func (v *values) next() ([]byte, error) {
 }
 
 // saysTheSame reports whether two JSON values differ only in their spaces, their escapes, the
-// order of their fields, and in how their letters are composed.
+// order of their fields, the zones of their times, and in how their letters are composed.
 func saysTheSame(found, want []byte) bool {
 	if bytes.Equal(found, want) {
 		return true
@@ -159,6 +164,9 @@ func matches(found *json.Decoder, want any) bool {
 	case string:
 		text, is := token.(string)
 		return is && norm.NFC.String(text) == norm.NFC.String(want)
+	case time.Time:
+		at, is := instant(token).(time.Time)
+		return is && at.Equal(want)
 	case []any:
 		for _, item := range want {
 			if token != json.Delim('[') || !matches(found, item) {
@@ -170,7 +178,11 @@ func matches(found *json.Decoder, want any) bool {
 		for token == json.Delim('{') && len(want) > 0 {
 			key, _ := found.Token()
 			name, _ := key.(string)
-			if field, has := want[name]; !has || !matches(found, field) {
+			field, has := want[name]
+			if name == "at" || name == "sent_at" {
+				field = instant(field)
+			}
+			if !has || !matches(found, field) {
 				return false
 			}
 			delete(want, name)
@@ -178,6 +190,15 @@ func matches(found *json.Decoder, want any) bool {
 		return token == json.Delim('{') && matches(found, json.Delim('}'))
 	}
 	return token == want
+}
+
+// instant returns the time in a value that is one of RFC 3339, and otherwise the value.
+func instant(value any) any {
+	text, _ := value.(string)
+	if at, err := time.Parse(time.RFC3339, strings.Replace(text, " ", "T", 1)); err == nil {
+		return at
+	}
+	return value
 }
 
 // rest returns what follows the values.

@@ -121,7 +121,9 @@ func (l *look) tag(tag string) {
 		return
 	}
 	if !l.hasMain && unicodeTag.MatchString(tag) {
-		tag = `<meta charset="utf-8">`
+		if tag = `<meta charset="utf-8">`; tag == l.last { // Firefox adds a second one
+			return
+		}
 	}
 	switch l.last = tag; {
 	case tag == "<main>" || tag == "</main>":

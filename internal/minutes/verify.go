@@ -6,7 +6,11 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"slices"
 	"strings"
+	"unicode/utf8"
+
+	"golang.org/x/text/encoding/charmap"
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/plaintext"
@@ -28,7 +32,7 @@ var (
 	ErrCutOff   = errors.New("its end is missing, as after an interrupted download")
 	ErrTooLarge = fmt.Errorf("it is larger than an export can be, which has up to %d entries and %s", MaxEntries, typed.SizeText(MaxFile))
 	ErrRestyled = errors.New("its proof is good, but a program has rewritten the layout of the page, which may now show something else")
-	ErrEncoding = errors.New("it was saved in an older encoding such as Windows-1252 (ANSI), or is damaged, so its letters are not shown as they were")
+	ErrEncoding = errors.New("a program has read or saved it in an older encoding such as Windows-1252 (ANSI), which garbles its letters")
 	ErrUnread   = errors.New("it cannot be read")
 )
 
@@ -55,6 +59,8 @@ func Verify(file io.Reader) (*Minutes, error) {
 		return nil, source.err
 	case (errors.Is(err, errShown) || errors.Is(err, ErrRestyled)) && m != nil && m.hasNewer:
 		return nil, wire.ErrNewer
+	case err != nil && isGarbled(source.letters) && !errors.Is(err, ErrNoExport) && !errors.Is(err, wire.ErrNewer):
+		return nil, ErrEncoding
 	case err != nil:
 		return nil, err
 	}
@@ -78,9 +84,10 @@ func Problem(err error) *demes.Error {
 
 // source ends a text at MaxFile, and remembers why it has ended early.
 type source struct {
-	from io.Reader
-	left int
-	err  error
+	from    io.Reader
+	left    int
+	err     error
+	letters string // a few, from the first one that is not ASCII
 }
 
 // Read fills p. After each short read, a JSON decoder would go through the same spaces again.
@@ -90,6 +97,11 @@ func (s *source) Read(p []byte) (n int, err error) {
 	}
 	for more := 0; n < len(p) && err == nil; n += more {
 		more, err = s.from.Read(p[n:])
+	}
+	if s.letters == "" {
+		if at := slices.IndexFunc(p[:n], func(b byte) bool { return b >= utf8.RuneSelf }); at >= 0 {
+			s.letters = string(p[at:min(n, at+utf8.UTFMax*utf8.UTFMax)])
+		}
 	}
 	switch s.left -= n; {
 	case s.left < 0:
@@ -104,6 +116,20 @@ func (s *source) Read(p []byte) (n int, err error) {
 		s.err = fmt.Errorf("%w: %w", ErrUnread, err)
 	}
 	return n, s.err
+}
+
+// isGarbled reports whether a text begins with the bytes of one letter of UTF-8, each taken for a
+// letter of an older encoding. Windows PowerShell does that to a file that passes through it.
+func isGarbled(text string) bool {
+	return slices.ContainsFunc([]*charmap.Charmap{charmap.Windows1252, charmap.Windows1251, charmap.CodePage437, charmap.CodePage850}, func(page *charmap.Charmap) bool {
+		var raw []byte
+		for _, r := range text {
+			b, _ := page.EncodeRune(r) // what it lacks becomes ASCII
+			raw = append(raw, b)
+		}
+		_, size := utf8.DecodeRune(raw)
+		return size > 1
+	})
 }
 
 // space is what JSON and HTML take for blank.

@@ -15,6 +15,7 @@ import (
 	"testing/iotest"
 
 	"golang.org/x/net/html"
+	"golang.org/x/text/encoding/charmap"
 	"golang.org/x/text/encoding/unicode"
 	"golang.org/x/text/unicode/norm"
 	"pgregory.net/rapid"
@@ -77,9 +78,13 @@ func byABrowser(file string) string {
 
 // Ways to save a file again. One of each list can follow one of the list before it.
 var (
-	pageWriters = map[string]func(string) string{"as it is": strings.Clone, "by a browser": byABrowser, "indented": replacing("\n<article>", "\n    <ARTICLE>", `"auto"`, "auto")}
+	pageWriters = map[string]func(string) string{
+		"as it is": strings.Clone, "by a browser": byABrowser,
+		"by Firefox": replacing("<meta charset", `<head>`+"\n"+`<meta http-equiv="content-type" content="text/html; charset=UTF-8"><meta charset`),
+		"indented":   replacing("\n<article>", "\n    <ARTICLE>", `"auto"`, "auto"),
+	}
 	lineWriters = map[string]func(string) string{
-		"as it is": strings.Clone, "by a program": byAProgram,
+		"as it is": strings.Clone, "by a program": byAProgram, "in another zone": replacing("1970-01-01T00:00:00.000Z", "1970-01-01 05:30:00+05:30"),
 		"as a list": func(file string) string { return "[" + strings.ReplaceAll(strings.TrimSpace(file), "\n", ",\n") + "]" },
 	}
 	editors = map[string]func(string) string{
@@ -130,6 +135,10 @@ func TestWhatDoesNotVerifyNamesItsCause(t *testing.T) {
 		}
 		return strings.Replace(file, old, with, 1)
 	}
+	garbled := func(file string, as *charmap.Charmap) string {
+		out, _ := as.NewDecoder().String(file)
+		return out
+	}
 	shown, data, _ := strings.Cut(page, "<script")
 	for cause, files := range map[string][]string{
 		"not as it was": {
@@ -140,6 +149,7 @@ func TestWhatDoesNotVerifyNamesItsCause(t *testing.T) {
 			changed(lines, `"text":`, `"Text":`),
 			changed(lines, `"text":`, `"note":"I agree","text":`),
 			changed(lines, `"message":1,`, ""),
+			changed(lines, "00.000Z", "00.000+01:00"),
 			changed(lines, "two  spaces", "two spaces"),
 			changed(lines, "I owe you", "I owe\nyou"),
 		},
@@ -150,7 +160,7 @@ func TestWhatDoesNotVerifyNamesItsCause(t *testing.T) {
 			changed(page, "</main>", "</main><img src=a>"), page + "<script src=a></script>", page + "<body hidden>",
 		},
 		"end is missing":    {page[:len(page)-20], page[:len(page)-len("</script>\n")], shown[:len(shown)-100], lines[:len(lines)-20], "[" + lines[:strings.Index(lines, "\n")]},
-		"older encoding":    {changed(page, "é", "\xe9"), changed(lines, "ë", "\xeb")},
+		"older encoding":    {changed(page, "é", "\xe9"), changed(lines, "ë", "\xeb"), garbled(page, charmap.Windows1252), garbled(lines, charmap.CodePage850)},
 		"without its proof": {"", "%PDF-1.7\n\xe2", "PK\x03\x04\xff", "\xff\xd8\xff", "I owe you 10 €", `{"a":1}`, `{\rtf1`, shown, "<p>Hello", "<script" + data},
 	} {
 		for i, file := range files {
