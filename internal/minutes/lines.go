@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"regexp"
 	"strings"
 	"time"
 
@@ -20,6 +21,9 @@ import (
 const maxObjects = 1 << 15
 
 var errTail = errors.New("something was added after its end")
+
+// spacedTime finds the space that RFC 3339 allows in a time, and Go does not.
+var spacedTime = regexp.MustCompile(`("at": ?"[\d-]{10}) `)
 
 // readLines verifies a file of JSON values. Programs may have indented them, or put them in a list.
 func readLines(text *bufio.Reader) (*Minutes, error) {
@@ -112,7 +116,7 @@ func (v *values) entry(m *Minutes) ([]byte, error) {
 	switch {
 	case errors.Is(err, ErrCutOff), errors.Is(err, ErrTooLarge):
 		return nil, err
-	case err != nil || json.Unmarshal(raw, &l) != nil:
+	case err != nil || json.Unmarshal(spacedTime.ReplaceAll(raw, []byte("${1}T")), &l) != nil:
 		return nil, fmt.Errorf("entry %d cannot be read; a program may have broken its line", m.index+1)
 	}
 	for i, change := range l.Proof.Changes {

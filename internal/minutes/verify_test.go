@@ -32,7 +32,7 @@ func export(t interface{ Fatal(...any) }, texts ...string) (page, lines string) 
 	for i, text := range texts {
 		plain, commit := wire.PutContent([16]byte{1}, &wire.MessageContent{Text: text})
 		e := wire.Seal(author, wire.Draft{
-			Chat: demes.ChatID{1}, ID: demes.EventID{Device: device, Seq: uint64(i + 1)}, Kind: demes.KindMessage, Content: commit, Seen: demes.Head{Index: 99},
+			Chat: demes.ChatID{1}, ID: demes.EventID{Device: device, Seq: uint64(i + 1)}, Kind: demes.KindMessage, Content: commit, Seen: demes.Head{Index: 1 << 20},
 		})
 		entries = append(entries, minutes.Proof{Body: e.Body, Signature: e.Signature, Plain: plain})
 	}
