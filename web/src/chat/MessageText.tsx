@@ -11,9 +11,9 @@ import { t } from '../words/words'
 /** The user's account, whose mentions stand out. */
 export const Mentioned = createContext('')
 
-function Mention({ text, accounts = [] }: { text: string; accounts?: string[] }) {
+function Mention({ text, accounts }: { text: string; accounts?: string[] }) {
   const mine = useContext(Mentioned)
-  const who = accounts.length === 0 ? null : accounts.includes(mine) ? 'you' : 'member'
+  const who = accounts === undefined || accounts.length === 0 ? null : accounts.includes(mine) ? 'you' : 'member'
   return <bdi className={who === null ? undefined : `mention mention-${who}`}>{text}</bdi>
 }
 
