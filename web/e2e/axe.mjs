@@ -11,10 +11,14 @@ export async function axe(page, name) {
     const ending = document.getAnimations().filter((each) => each.effect?.getComputedTiming().endTime !== Infinity)
     await Promise.allSettled(ending.map((each) => each.finished))
   })
+  // Firefox 153 crashes when axe reads properties such as ariaLabelledByElements. Without them, axe reads the attributes.
+  await page.evaluate(() => {
+    if (!navigator.userAgent.includes('Firefox/')) return
+    for (const property of Object.keys(Element.prototype)) if (/^aria\w+Elements$/.test(property)) delete Element.prototype[property]
+  })
   await page.evaluate(source)
-  // As text: the whole result is too deep for Firefox to pass on.
-  const found = await page.evaluate(async () => JSON.stringify((await window.axe.run(document, { resultTypes: ['violations'] })).violations))
-  return JSON.parse(found).flatMap((violation) =>
+  const found = await page.evaluate(async () => (await window.axe.run(document, { resultTypes: ['violations'] })).violations)
+  return found.flatMap((violation) =>
     violation.nodes.map((node) => `${name}: ${violation.id}: ${node.target.join(' ')}: ${node.failureSummary.replaceAll('\n', ' ')}`),
   )
 }

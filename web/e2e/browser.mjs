@@ -49,14 +49,19 @@ const MICROPHONE = { 'media.navigator.streams.fake': true, 'media.navigator.perm
  */
 function withoutColourScheme(browser) {
   // oxlint-disable-next-line no-underscore-dangle
-  const session = browser._connection.toImpl(browser)._browserSession
-  const send = session.send.bind(session)
-  session.send = (command, about) => (command === 'emulation.setMediaFeaturesOverride' ? send(command, about).catch(() => ({})) : send(command, about))
+  const sessions = Object.getPrototypeOf(browser._connection.toImpl(browser)._browserSession)
+  sessions.sendStrictly ??= sessions.send
+  sessions.send = function (command, about) {
+    const answer = this.sendStrictly(command, about)
+    return command === 'emulation.setMediaFeaturesOverride' ? answer.catch(() => ({})) : answer
+  }
   return browser
 }
 
-/** Runs in every frame. Playwright fills a field by setting its value, which React takes for its own doing; this types the text. */
-function typeAsPeopleDo() {
+/** Runs in every frame, and does what Playwright does by itself in Chromium. */
+function asInChromium() {
+  Document.prototype.hasFocus = () => true // each window stands for a person who looks at it
+  // Playwright would set a field's value, which React takes for its own doing. This types the text.
   Object.defineProperty(window, '__pw_bidiInsertText', {
     get: () => (text) => {
       if (document.activeElement instanceof HTMLIFrameElement) return document.activeElement // Playwright goes on in there
@@ -67,11 +72,11 @@ function typeAsPeopleDo() {
   })
 }
 
-function withTyping(browser) {
+function withFocusAndTyping(browser) {
   const newContext = browser.newContext.bind(browser)
   browser.newContext = async (options) => {
     const context = await newContext(options)
-    await context.addInitScript(typeAsPeopleDo)
+    await context.addInitScript(asInChromium)
     return context
   }
   return browser
@@ -85,7 +90,7 @@ export function launchFirefox(preferences = {}, env = {}) {
     headless: true,
     env: { ...process.env, MOZ_REMOTE_SETTINGS_DEVTOOLS: '1', ...env },
     firefoxUserPrefs: { ...QUIET, ...AS_INSTALLED, ...MICROPHONE, ...preferences },
-  }).then(withoutColourScheme).then(withTyping)
+  }).then(withoutColourScheme).then(withFocusAndTyping)
 }
 
 const missing = (path, name) => (existsSync(path) ? undefined : `there is no ${name} (set ${name.toUpperCase()})`)

@@ -15,6 +15,9 @@ const HABITS = {
   'the network first': `fetch(request).catch(() => caches.match(request))`,
 }
 
+/** Not a worker: the page may stay in the browser's cache for a year. */
+const KEPT = 'a page in the cache'
+
 /** A worker that notes every address and token that it sees, as names of caches. */
 const worker = (habit) => `
 addEventListener('install', (event) => event.waitUntil(caches.open('app').then((cache) => cache.add('/'))))
@@ -34,7 +37,8 @@ navigator.serviceWorker.register('/js/worker.js', { scope: '/' })
 /** Serves the old project until `visit` is done. */
 async function withOldProject(port, habit, visit) {
   const server = createServer((request, answer) => {
-    if (request.url === '/js/worker.js') answer.writeHead(200, { 'Content-Type': 'text/javascript', 'Service-Worker-Allowed': '/' }).end(worker(habit))
+    if (habit === KEPT) answer.writeHead(200, { 'Content-Type': 'text/html', 'Cache-Control': 'max-age=31536000' }).end(OLD_PAGE)
+    else if (request.url === '/js/worker.js') answer.writeHead(200, { 'Content-Type': 'text/javascript', 'Service-Worker-Allowed': '/' }).end(worker(habit))
     else answer.writeHead(200, { 'Content-Type': 'text/html' }).end(OLD_PAGE)
   })
   await new Promise((done) => { server.listen(port, '127.0.0.1', done) })
@@ -86,7 +90,8 @@ async function install({ page, habit, way }, port) {
   await withOldProject(port, habit, async () => {
     for (const name of WAYS[way].at) {
       await page.goto(`http://${name}:${port}/`)
-      await page.waitForFunction(() => navigator.serviceWorker.controller !== null)
+      await page.waitForFunction(async () => (await caches.keys()).length > 0)
+      if (habit !== KEPT) await page.waitForFunction(() => navigator.serviceWorker.controller !== null)
     }
     await page.goto('about:blank')
   })
@@ -96,6 +101,7 @@ const CASES = [
   ...Object.keys(WAYS).map((way) => ['one page for every address', way]),
   ['the cache first', 'demes open'],
   ['the network first', 'a bookmark'],
+  [KEPT, 'demes open'],
 ]
 
 export async function leftWorker({ browser, nodes, step }) {
@@ -107,7 +113,7 @@ export async function leftWorker({ browser, nodes, step }) {
   await nodes.restart('alice')
 
   for (const { page, habit, way } of cases) {
-    step(`leftWorker: ${way}, and a worker with ${habit}`)
+    step(`leftWorker: ${way}, after ${habit}`)
     const address = await WAYS[way].address(nodes)
     assert.ok(WAYS[way].signedIn || !WAYS[way].at.includes(new URL(address).hostname), `${address} takes the secret to a worker`)
     await arrive(page, address)

@@ -21,7 +21,8 @@ function paste(page, photos) {
       const plain = await new Promise((done) => canvas.toBlob(done, 'image/jpeg'))
       const about = new TextEncoder().encode(`Exif\0\0${place}`)
       const segment = new Uint8Array([0xff, 0xe1, 0, about.length + 2, ...about])
-      const photo = new File([plain.slice(0, 2), segment, plain.slice(2)], name, { type: 'image/jpeg' })
+      const bytes = await new Blob([plain.slice(0, 2), segment, plain.slice(2)]).arrayBuffer() // in one piece, as Firefox needs it
+      const photo = new File([bytes], name, { type: 'image/jpeg' })
       if (!(await photo.text()).includes(place)) throw new Error('the photo has no place')
       clipboardData.items.add(photo)
     }
@@ -131,6 +132,7 @@ export async function pictures({ browser, nodes, watch, step }) {
   assert.equal(await named('hike.avi'), undefined)
   assert.deepEqual(await axe(sender, 'question'), [])
   if (process.env.SHOTS) await sender.screenshot({ path: `${process.env.SHOTS}/pictures-question.png` })
+  await sender.bringToFront() // in Firefox, Enter presses a button only in the front window
   await sender.getByRole('button', { name: 'Send the original' }).press('Enter')
   await arrived('hike.avi')
 

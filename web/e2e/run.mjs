@@ -24,7 +24,7 @@ const TESTS = [everyday, hostile, apps, goOn, amends, together, workflow, invita
 /** Which tests run in which browser. */
 const PLAN = {
   chromium: TESTS,
-  firefox: [leftWorker, workflow, media, staysOpen],
+  firefox: [leftWorker, workflow, pictures, media, staysOpen],
   resisting: [media],
 }
 /** So many run side by side. They mostly wait for each other's nodes, so two processors are enough. */

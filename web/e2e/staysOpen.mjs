@@ -37,7 +37,7 @@ export async function staysOpen({ browser, nodes, watch, step }) {
   for (const address of [bookmark, bookmark.replace('localhost', '127.0.0.1')]) {
     const page = await context.newPage()
     page.setDefaultTimeout(SOON_MS)
-    await page.goto(address)
+    await page.goto(address, { waitUntil: 'commit' }) // an IP address leads on by itself
     await ready(page)
     await page.close()
   }
