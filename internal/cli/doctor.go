@@ -156,6 +156,9 @@ func checkRouter(v demes.NetworkView) check {
 	case v.Router == demes.RouterIdle:
 		c.Detail = "Not checked: your router is asked for a port once you invite somebody"
 	}
+	if len(v.Open) > 0 { // the port is open in another way
+		c.Advice = ""
+	}
 	if v.Pinhole {
 		c.Detail += ". For IPv6, its firewall lets others in"
 	}

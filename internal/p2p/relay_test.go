@@ -3,9 +3,18 @@ package p2p_test
 import (
 	"crypto/ed25519"
 	"encoding/binary"
+	"errors"
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/libp2p/go-libp2p"
+	"github.com/libp2p/go-libp2p/core/host"
+	"github.com/libp2p/go-libp2p/core/network"
+	"github.com/libp2p/go-libp2p/p2p/protocol/circuitv2/pb"
+	circuit "github.com/libp2p/go-libp2p/p2p/protocol/circuitv2/proto"
+	"github.com/libp2p/go-libp2p/p2p/protocol/circuitv2/util"
+	libp2pquic "github.com/libp2p/go-libp2p/p2p/transport/quic"
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/node/transporttest"
@@ -132,5 +141,58 @@ func TestStrangersGetNoRelay(t *testing.T) {
 	}
 	if stranger.Of(a.id).Connects > 0 || stranger.Of(relay.id).Connects > 0 {
 		t.Error("a stranger was let in")
+	}
+}
+
+// plainHost is a member with libp2p alone: over QUIC, and without limits of its own.
+type plainHost struct {
+	host.Host
+	id demes.DeviceID
+}
+
+func newPlainHost(t *testing.T) plainHost {
+	h, err := libp2p.New(libp2p.DisableRelay(), libp2p.DisableMetrics(), libp2p.ResourceManager(&network.NullResourceManager{}),
+		libp2p.Transport(libp2pquic.NewTransport), libp2p.ListenAddrStrings("/ip4/127.0.0.1/udp/0/quic-v1"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { _ = h.Close() })
+	key, _ := h.Peerstore().PubKey(h.ID()).Raw()
+	return plainHost{h, demes.DeviceID(key)}
+}
+
+// TestARelayPassesOnAConnectionForEachMember has one member stand for the others of a large chat.
+func TestARelayPassesOnAConnectionForEachMember(t *testing.T) {
+	relay := newDevice(t, true)
+	from, to := newPlainHost(t), newPlainHost(t)
+	relay.SetPeers(map[demes.DeviceID][]string{from.id: nil, to.id: nil})
+	info := infoOf(t, relay)
+	if err := errors.Join(from.Connect(short(t), info), to.Connect(short(t), info)); err != nil {
+		t.Fatal(err)
+	}
+	to.SetStreamHandler(circuit.ProtoIDv2Stop, func(s network.Stream) {
+		_ = util.NewDelimitedWriter(s).WriteMsg(&pb.StopMessage{Type: pb.StopMessage_STATUS.Enum(), Status: pb.Status_OK.Enum()})
+	})
+	ask := func(a plainHost, request *pb.HopMessage) error {
+		s, err := a.NewStream(short(t), info.ID, circuit.ProtoIDv2Hop)
+		if err != nil {
+			return err
+		}
+		var answer pb.HopMessage
+		if err := errors.Join(util.NewDelimitedWriter(s).WriteMsg(request), util.NewDelimitedReader(s, 4096).ReadMsg(&answer)); err != nil {
+			return err
+		}
+		if answer.GetStatus() != pb.Status_OK {
+			return errors.New(answer.GetStatus().String())
+		}
+		return nil
+	}
+	if err := ask(to, &pb.HopMessage{Type: pb.HopMessage_RESERVE.Enum()}); err != nil {
+		t.Fatal(err)
+	}
+	for n := range 250 {
+		if err := ask(from, &pb.HopMessage{Type: pb.HopMessage_CONNECT.Enum(), Peer: &pb.Peer{Id: []byte(to.ID())}}); err != nil {
+			t.Fatalf("connection %d: %v", n+1, err)
+		}
 	}
 }
