@@ -251,12 +251,24 @@ func (b *browser) live() (hears func(text string)) {
 		b.t.Fatal(err)
 	}
 	conn.SetReadLimit(1 << 20)
+	events := make(chan []byte, 1000)
+	go func() { // reads all the time, which answers the node's pings
+		defer close(events)
+		for {
+			_, event, err := conn.Read(ctx)
+			if err != nil {
+				return
+			}
+			events <- event
+		}
+	}()
 	hears = func(text string) {
-		for event := []byte(nil); !bytes.Contains(event, []byte(text)); {
-			if _, event, err = conn.Read(ctx); err != nil {
-				b.t.Fatalf("no live event with %q: %v", text, err)
+		for event := range events {
+			if bytes.Contains(event, []byte(text)) {
+				return
 			}
 		}
+		b.t.Fatalf("the live events ended without %q", text)
 	}
 	hears(`"type"`)
 	return hears
