@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"os/exec"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -113,6 +114,48 @@ func TestAChatIsUpdatedMemberByMember(t *testing.T) {
 	for _, n := range g.Others(first) {
 		shown(g, first, n, "", false)
 	}
+}
+
+// TestTheLastReleaseTakesEverySpelling has a title and a name with signs that no line may have, and
+// then searches what that release has indexed.
+func TestTheLastReleaseTakesEverySpelling(t *testing.T) {
+	const title, name = "Trip 🏴\U000e0067\U000e0062\U000e0073\U000e0063\U000e0074\U000e007f", "ᠨᠠᠷ\u180eᠠ"
+	g := lobbyWith(t, released(t, release.Last()), 2)
+	g.Start()
+	first, second := g.Nodes[0], g.Nodes[1]
+	shows := func(title, name string) {
+		t.Helper()
+		g.Until(group.Patience, second.Name+" to show the title and the name", func() error {
+			if v := second.View(); v.Title != title || !slices.ContainsFunc(v.Members, func(m demes.MemberView) bool { return m.Name == name }) {
+				return fmt.Errorf("%+q with %+v", v.Title, v.Members)
+			}
+			return nil
+		})
+	}
+	hits := func(words string) int {
+		var found struct{ Hits []demes.HitView }
+		second.Must("GET", "/search?q="+words, nil, &found)
+		return len(found.Hits)
+	}
+	update(first, binary)
+	first.Must("PATCH", "/node", map[string]string{"name": name}, nil)
+	first.Must("PATCH", "/chats/"+g.Chat, map[string]string{"title": title}, nil)
+	first.Send("Straße in Łódź")
+	g.UntilSettled(1)
+	g.UntilEqual()
+	shows(wire.PutLine(title), wire.PutLine(name))
+	if hits("in") != 1 || hits("lodz") != 0 {
+		t.Fatal("the last release has not indexed the text by its own rules")
+	}
+
+	update(second, binary)
+	shows(title, name)
+	g.Until(group.Patience, "the text to be found", func() error {
+		if n := hits("lodz+STRASSE"); n != 1 {
+			return fmt.Errorf("%d hits", n)
+		}
+		return nil
+	})
 }
 
 // TestAMemberWithTheFirstReleaseIsShownAsThat: that release speaks another protocol.

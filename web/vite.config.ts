@@ -7,7 +7,7 @@ import { defineConfig, type Plugin } from 'vite'
 const root = fileURLToPath(new URL('.', import.meta.url))
 
 /** The files that decide what dist contains. embed_test.go walks the same list. */
-const hashed = ['src', 'public', 'index.html', 'package-lock.json', 'vite.config.ts']
+const hashed = ['src', 'public', 'index.html', 'package-lock.json', 'vite.config.ts', '../internal/terms/letters.json']
 
 function filesUnder(path: string): string[] {
   if (!statSync(path).isDirectory()) return [path]

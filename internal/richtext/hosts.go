@@ -24,9 +24,9 @@ var endings = strings.Fields(`com org net edu gov int info biz app dev io chat e
 // hostIn returns the host with which a text begins, if its labels are made of some letters.
 func hostIn(text string, letter func(rune) bool) string {
 	text = text[:min(len(text), maxHost)]
-	host := text[:span(text, func(r rune) bool { return letter(r) || r == '.' || r == '-' || r == '_' })]
+	host := text[:span(text, func(r rune) bool { return letter(r) || r == '.' || r == '-' || r == '_' || r == '\u200c' })]
 	host, _, _ = strings.Cut(host, "..")
-	host = strings.TrimRight(host, ".-_")
+	host = strings.TrimRight(host, ".-_\u200c")
 	labels := strings.Split(host, ".")
 	for i, label := range labels {
 		if ending := endingIn(label, i == len(labels)-1); i > 0 && ending != label {

@@ -6,6 +6,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/terms"
 )
 
 // marks are what encloses words, the longer ones first.
@@ -106,7 +107,7 @@ func (w *writer) link(text, scheme string) int {
 	return len(text)
 }
 
-func isWord(r rune) bool { return unicode.IsLetter(r) || unicode.IsDigit(r) || unicode.IsMark(r) }
+func isWord(r rune) bool { return terms.InWord(r) || terms.InRun(r) }
 
 // mark opens or closes bold, italic and struck words. Within a word, and beside
 // a space, a mark is only a character: 2 * 3, snake_case.

@@ -46,7 +46,7 @@ func address(before, text string) (length int, scheme string, is bool) {
 		length = at + tail(before, text[at:], true)
 		return length, "", strings.Contains(strings.Trim(text[at:length], "@"), "@")
 	}
-	name := span(text, func(r rune) bool { return terms.InWord(r) || strings.ContainsRune("._%+-'", r) })
+	name := span(text[:min(len(text), maxHost)], func(r rune) bool { return terms.InWord(r) || strings.ContainsRune("._%+-'", r) })
 	switch rest := text[name:]; {
 	case strings.HasPrefix(rest, "://"):
 		for _, known := range []string{"https", "http"} {
@@ -65,14 +65,14 @@ func address(before, text string) (length int, scheme string, is bool) {
 		return length, "https://", is
 	default:
 		if host := hostIn(text, terms.InWord); isKnown(host) {
-			more := afterHost(before, text[len(host):])
-			return len(host) + more, "https://", more > 0 || isBare(host)
+			if rest = text[len(host):]; strings.HasPrefix(rest, "/") || isBare(host) {
+				return len(host) + afterHost(before, rest), "https://", true
+			}
 		}
 	}
-	if dots := strings.Index(text[:name], ".."); dots > 0 {
-		return dots, "", false
-	}
-	return name, "", false
+	word, _, _ := strings.Cut(text[:name], "..")
+	word, _, _ = strings.Cut(word, "'")
+	return len(word), "", false
 }
 
 // continues reports whether a word is a part of the path, number or name that stands before it.
@@ -88,7 +88,7 @@ func site(before, text string, at int) (length int, is bool) {
 		host = ipv6In(text[at:])
 	}
 	length = at + len(host)
-	if user := span(text[length:], inUser); host == "" || strings.HasPrefix(text[length+user:], "@") {
+	if user := span(text[length:min(len(text), length+maxHost)], inUser); host == "" || strings.HasPrefix(text[length+user:], "@") {
 		return span(text, isPrinted), false
 	}
 	return length + afterHost(before, text[length:]), true

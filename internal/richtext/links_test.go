@@ -50,7 +50,7 @@ func TestALinkIsTheAddressThatWasPasted(t *testing.T) {
 		"⟦https://w.example/a⟧…and", "⟦https://w.example/a⟧—and", "⟦https://w.example/Bose–Einstein⟧", "⟦https://w.example/ジョン・レノン⟧", "¿⟦https://w.example/a⟧?",
 		// no space beside the address
 		"请看⟦https://w.example/a⟧", "访问⟦example.com⟧了解", "⟦https://example.com⟧を見て", "⟦https://example.com⟧에서", "ดูที่⟦www.example.org⟧ครับ",
-		"⟦example.com⟧和⟦example.org⟧", "Link:⟦https://w.example/a⟧", "Link:⟦example.org⟧", "1.⟦https://w.example/a⟧", "see...⟦example.org⟧", "و⟦https://w.example/a⟧",
+		"⟦example.com⟧和⟦example.org⟧", "Link:⟦https://w.example/a⟧", "Link:⟦example.org⟧", "❤️⟦example.org⟧", "sur l'⟦example.org⟧", "⟦https://نامه\u200cای.example/a⟧", "1.⟦https://w.example/a⟧", "see...⟦example.org⟧", "و⟦https://w.example/a⟧",
 		"⟦https://w.example/a⟧😀", "👉⟦https://w.example/a⟧👈", "⟦https://a.example/x⟧,⟦https://b.example/y⟧", "写信给⟦ann@example.org⟧吧",
 		// spaces and invisible signs
 		"⟦https://w.example/a⟧\u00a0b", "⟦https://w.example/a⟧\u3000b", "⟦https://w.example/a⟧\u202f!", "\u200e⟦https://w.example/a⟧\u200f", "\u2066⟦example.org/a⟧\u2069",
@@ -67,7 +67,7 @@ func TestALinkIsTheAddressThatWasPasted(t *testing.T) {
 		"⟦https://w.example/100%⟧", "⟦https://w.example/a%20b?c=d&e=f#:~:text=g,h⟧", "⟦https://w.example/@ann/1⟧", "⟦https://w.example/@52.5,13.4,15z⟧", "⟦https://w.example/C++⟧",
 		"⟦https://w.example/web/2020/https://b.example/⟧", "⟦https://w.example?a=b⟧", "⟦https://w.example⟧?", "⟦https://w.example/a?名前=東京,大阪⟧",
 		// no links
-		"main.go, notes.md, run.sh", "it is done.It works", "icon@2x.png", "ftp://ann:secret@example.org/a", "https://bank.example:x@evil.example/", "https://bank.example%2f@evil.example/",
+		"main.go, notes.md, run.sh", "main.py:12 notes.md#top", "it is done.It works", "icon@2x.png", "ftp://ann:secret@example.org/a", "https://bank.example:x@evil.example/", "https://bank.example%2f@evil.example/",
 		"`https://w.example`", "src/example.org/a", "3.14 or 1.2.3", "www.", "https://.",
 	} {
 		var want, got []string

@@ -33,7 +33,7 @@ func marked(tree []demes.TextNode) (all []string) {
 }
 
 var mentionCases = map[string]string{
-	"hi @Ann!": "@Ann=ann", "@ANN": "@ANN=ann", "@Anna": "", "@Ann a cat": "@Ann=ann", "@ Ann": "", "＠Ann": "＠Ann=ann", "(@Ann)": "@Ann=ann",
+	"hi @Ann!": "@Ann=ann", "@ANN": "@ANN=ann", "@Anna": "", "@Ann a cat": "@Ann=ann", "@ Ann": "", "＠Ann": "＠Ann=ann", "(@Ann)": "@Ann=ann", "❤️@Ann❤️": "@Ann=ann",
 	"@Ann Lee, hi": "@Ann Lee=annlee", "@Ann\u00a0Lee": "@Ann\u00a0Lee=annlee", "@Ann Leeds": "@Ann=ann", "@Ann\nLee": "@Ann=ann",
 	"@Ben\u00a0Lee": "@Ben\u00a0Lee=ben", "@ben come": "@ben=ben", "@Lee": "", "@Cy": "", "@Cy Do": "@Cy Do=cy2", "@J. R. Roy.": "@J. R. Roy=dr",
 	"@Dee": "@Dee=7k2q-dee,9x4m-dee", "@Dee · 7k2q hi": "@Dee · 7k2q=7k2q-dee", "@Dee\u00a0·\u00a09x4m": "@Dee\u00a0·\u00a09x4m=9x4m-dee", "@Dee · come": "@Dee=7k2q-dee,9x4m-dee",

@@ -61,7 +61,8 @@ func kindOf(r rune) kind {
 }
 
 // InWord reports whether a character belongs to a word of a script that has spaces between words.
-func InWord(r rune) bool { return kindOf(r) == word }
+// The marks that end an emoji do not.
+func InWord(r rune) bool { return kindOf(r) == word && r != '\ufe0e' && r != '\ufe0f' && r != '\u20e3' }
 
 // InRun reports whether a character is of a script in which a word can end anywhere.
 func InRun(r rune) bool { return kindOf(r) == run }
@@ -175,7 +176,7 @@ const nukta = "\u093c"
 
 // respelled returns the other usual spelling of a part of a word, or the folded part if it has none.
 func (p piece) respelled(text string, i int, folded string) string {
-	if written := source(text, p.part(i)); p.kind == word && written != folded {
+	if written := source(text, p.part(i)); p.kind == word && !strings.EqualFold(written, folded) {
 		if out, changed := spelledOut(written); changed {
 			return wordsOf(out)
 		}

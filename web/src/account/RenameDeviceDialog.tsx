@@ -20,7 +20,7 @@ function NameForm({ device, onDone }: { device: OwnDevice; onDone: (devices: Dev
   }
   return (
     <form className="stack" onSubmit={save}>
-      <Field label={t('Name of the device')} value={name} onChange={setName} maxLength={64} autoComplete="off" />
+      <Field label={t('Name of the device')} value={name} onChange={setName} autoComplete="off" />
       <ProblemText problem={problem} />
       <Button look="primary" type="submit" disabled={busy || name.trim() === ''}>{t('Save')}</Button>
     </form>

@@ -13,7 +13,7 @@ const here = chat({
 })
 
 it.each([
-  ['@rene', ['@Rene', '@René\u00A0Roy']], ['hi @luk', ['@Łukasz']], ['请＠张', ['@张三']], ['「@三', ['@张三']], ['و@علي\u200Cر', ['@علی\u200Cرضا']], ["@o'b", ['@O’Brien']],
+  ['@rene', ['@Rene', '@René\u00A0Roy']], ['❤️@luk', ['@Łukasz']], ['请＠张', ['@张三']], ['「@三', ['@张三']], ['و@علي\u200Cر', ['@علی\u200Cرضا']], ["@o'b", ['@O’Brien']],
   ['@dee', ['@Dee\u00A0·\u00A07k2q', '@Dee\u00A0·\u00A09x4m']], ['info@rene', []], ['example.org/@rene', []], ['@ene', []],
 ])('%j is completed to %j', (before, inserts) => {
   expect(suggestionsFor(here, 'dev-me', before).suggestions.map(({ insert }) => insert)).toEqual(inserts)

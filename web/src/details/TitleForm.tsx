@@ -6,9 +6,6 @@ import { Button } from '../ui/Button'
 import { Field } from '../ui/Field'
 import { t } from '../words/words'
 
-/** The node rejects longer names. */
-const TITLE_LIMIT = 100
-
 function Editable({ chat }: { chat: Chat }) {
   const session = useSession()
   const [title, setTitle] = useState(chat.title)
@@ -22,7 +19,7 @@ function Editable({ chat }: { chat: Chat }) {
   const same = title.trim() === chat.title || title.trim() === ''
   return (
     <form className="details-title" onSubmit={(event) => void save(event)}>
-      <Field label={t('Chat name')} value={title} onChange={setTitle} maxLength={TITLE_LIMIT} autoComplete="off" />
+      <Field label={t('Chat name')} value={title} onChange={setTitle} autoComplete="off" />
       <Button type="submit" disabled={same || busy}>{t('Save')}</Button>
     </form>
   )

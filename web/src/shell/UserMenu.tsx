@@ -44,7 +44,7 @@ function RenameForm({ name, onDone }: { name: string; onDone: () => void }) {
   }
   return (
     <form onSubmit={(event) => void save(event)} className="stack">
-      <Field label={t('Your name')} value={next} onChange={setNext} maxLength={64} autoComplete="off" />
+      <Field label={t('Your name')} value={next} onChange={setNext} autoComplete="off" />
       <Button look="primary" type="submit" disabled={next.trim() === ''}>{t('Save')}</Button>
     </form>
   )

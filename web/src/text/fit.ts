@@ -19,7 +19,7 @@ const IGNORED = /(?![\u3099\u309A\u{E0020}-\u{E007F}])(?:(?=\p{M})[\p{sc=Zinh}\p
 const UNSPACED = ['Hani', 'Hira', 'Kana', 'Hang', 'Bopo', 'Yiii', 'Thai', 'Laoo', 'Khmr', 'Mymr', 'Lana', 'Tale', 'Talu', 'Tavt', 'Java', 'Bali']
 
 /** The pattern for a character of a word, in a script that has spaces between words. */
-export const IN_WORD = `(?![ー${UNSPACED.map((script) => `\\p{sc=${script}}`).join('')}])[\\p{L}\\p{M}\\p{N}]`
+export const IN_WORD = `(?!\\uFE0F|\\u20E3|[ー${UNSPACED.map((script) => `\\p{sc=${script}}`).join('')}])[\\p{L}\\p{M}\\p{N}]`
 const WITHIN_WORD = new RegExp(`(?<=${IN_WORD})${IN_WORD}`, 'uy')
 
 const caseless = (text: string) => text.toLowerCase().toUpperCase().toLowerCase()

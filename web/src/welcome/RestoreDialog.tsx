@@ -105,7 +105,7 @@ function RestoreForm({ begin }: { begin: string }) {
       {byWords && (
         <Field
           label={t('Your name')} hint={t('The 24 words don’t contain it. Other members see this name.')}
-          value={name} onChange={setName} maxLength={64} autoComplete="nickname" required
+          value={name} onChange={setName} autoComplete="nickname" required
         />
       )}
       <div className="field">

@@ -22,7 +22,6 @@ export function StartForm({ onDone }: { onDone?: () => void }) {
         placeholder={t('Saturday hike')}
         value={title}
         onChange={setTitle}
-        maxLength={80}
         autoComplete="off"
       />
       <Button look="primary" type="submit" disabled={busy || title.trim() === ''}>{t('Create chat')}</Button>

@@ -25,7 +25,6 @@ function NameStep({ name, onDone }: { name: string; onDone: () => void }) {
         label={t('What’s your name?')}
         value={next}
         onChange={setNext}
-        maxLength={64}
         autoComplete="nickname"
         autoFocus
       />
