@@ -90,7 +90,7 @@ var badNumber = regexp.MustCompile(`: strconv\.\w+: parsing .*`)
 // flagError explains a flag that is unknown or has a bad value.
 func flagError(cmd *cobra.Command, err error) error {
 	text := badNumber.ReplaceAllString(err.Error(), ": use a number")
-	if _, unknown := errors.AsType[*pflag.NotExistError](err); unknown && takesText(cmd) {
+	if _, unknown := errors.AsType[*pflag.NotExistError](err); unknown && cmd.Use != cmd.Name() { // it takes arguments
 		text += "; " + dashHint(cmd)
 	}
 	return usageError{fmt.Errorf("%s; see: %s --help", text, cmd.CommandPath())}

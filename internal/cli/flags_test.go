@@ -59,6 +59,7 @@ func TestUsualSpellingsWorkInEveryCommand(t *testing.T) {
 		for _, c := range [][2]string{
 			{"send|- milk", ""},
 			{"send|-milk", "put the flags and then --"},
+			{"retitle|-Ducks", "put the flags and then --"},
 			{"send|-cheers", "put the flags and then --"},
 			{"send|the|—original|plan", "for the flag, type --original"},
 			{"send|--data|" + s.dir + "|--|-milk", ""},
