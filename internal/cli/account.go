@@ -228,7 +228,7 @@ online: see demes chats. If your old device still works, you can use both.` + ab
 			return optionalDash(cmd, args[1:])
 		},
 		RunE: func(cmd *cobra.Command, args []string) error {
-			sealed, err := readSealed(args[0])
+			sealed, err := readSealed(localPath(args[0]))
 			if err != nil {
 				return err
 			}
