@@ -34,7 +34,8 @@ type AppUpdate struct {
 	Document string          `json:"document,omitempty"` // the new name of what people edit in it
 	Summary  string          `json:"summary,omitempty"`  // how things stand now
 	Href     string          `json:"href,omitempty"`     // the place in the app where info happened, such as index.html#day2
-	// Notify has a text for each account that should get a notification. "*" is everybody.
+	// Notify has a text for each person who should get a notification, by account or by address in the app.
+	// "*" is everybody.
 	Notify map[string]string `json:"notify,omitempty"`
 }
 
@@ -42,9 +43,10 @@ type AppUpdate struct {
 // every member. Later updates have higher serials.
 type AppUpdateView struct {
 	AppUpdate
-	Serial uint64     `json:"serial"`
-	By     PersonView `json:"by"`
-	SentAt time.Time  `json:"sent_at"`
+	Serial  uint64     `json:"serial"`
+	By      PersonView `json:"by"`
+	Address string     `json:"address"` // what that person is called in this app
+	SentAt  time.Time  `json:"sent_at"`
 }
 
 // AppUpdatesView are the updates after a serial.

@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto'
 import { readFileSync, readdirSync, statSync, writeFileSync } from 'node:fs'
 import { join, relative } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import { defineConfig, type Plugin } from 'vite'
+import { build, defineConfig, type Plugin } from 'vite'
 
 const root = fileURLToPath(new URL('.', import.meta.url))
 
@@ -37,11 +37,23 @@ const writeSourceHash: Plugin = {
   },
 }
 
+/** Browsers that know light-dark() in style sheets. */
+const target = ['chrome123', 'firefox120', 'safari17.5']
+
+/** IndexedDB for mini apps runs in their frames, so it is a script of its own. */
+const buildDatabases: Plugin = {
+  name: 'databases',
+  apply: 'build',
+  async writeBundle() {
+    const lib = { entry: 'src/apps/frame/databases.ts', name: 'databases', formats: ['iife' as const], fileName: () => 'assets/databases.js' }
+    await build({ root, configFile: false, publicDir: false, build: { target, lib, emptyOutDir: false } })
+  },
+}
+
 export default defineConfig({
-  plugins: [writeSourceHash],
+  plugins: [buildDatabases, writeSourceHash],
   build: {
-    // Browsers that know light-dark() in style sheets.
-    target: ['chrome123', 'firefox120', 'safari17.5'],
+    target,
     modulePreload: { polyfill: false },
     assetsInlineLimit: 0,
     cssCodeSplit: false,

@@ -1,6 +1,13 @@
 package activity
 
-import "github.com/demes-chat/demes/internal/wire"
+import (
+	"crypto/sha256"
+	"encoding/binary"
+	"slices"
+
+	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/wire"
+)
 
 // Limits of what the copies of a mini app can tell each other. To go on, somebody sends the app
 // again.
@@ -47,4 +54,50 @@ func (a *App) Apply(u *wire.AppUpdate) bool {
 		a.Summary = u.GetSummary()
 	}
 	return true
+}
+
+// Address returns what a person is called in one mini app. Members can compute it. The app cannot
+// tell from it who the person is elsewhere, because it never learns its chat's id.
+func Address(chat demes.ChatID, app demes.EventID, person demes.AccountID) demes.AccountID {
+	of := slices.Concat([]byte("demes app address"), chat[:], app.Device[:], person[:])
+	return sha256.Sum256(binary.BigEndian.AppendUint64(of, app.Seq))
+}
+
+// Parts puts large updates together. Each device sends one at a time, so it holds at most one
+// for each. The zero value is ready.
+type Parts struct {
+	begun map[demes.DeviceID]begun
+}
+
+type begun struct {
+	events  []demes.EventID
+	payload []byte
+}
+
+// Add takes the next action in the settled order. If that is or completes an update, it returns
+// the update and the events that carry it. Parts that are out of order count for nothing.
+func (p *Parts) Add(event demes.EventID, a *wire.Action) (*wire.AppUpdate, []demes.EventID) {
+	part, before := a.GetAppPart(), p.begun[event.Device]
+	if part == nil {
+		return a.GetAppUpdate(), []demes.EventID{event}
+	}
+	delete(p.begun, event.Device)
+	if part.GetIndex() == 0 {
+		before = begun{}
+	}
+	if int64(part.GetIndex()) != int64(len(before.events)) {
+		return nil, nil
+	}
+	now := begun{append(before.events, event), append(before.payload, part.GetPayload()...)}
+	if part.GetRest() == nil {
+		if p.begun == nil {
+			p.begun = map[demes.DeviceID]begun{}
+		}
+		p.begun[event.Device] = now
+		return nil, nil
+	}
+	if whole := wire.WithPayload(part.GetRest(), now.payload); wire.CheckAppUpdate(whole) == nil {
+		return whole, now.events
+	}
+	return nil, nil
 }

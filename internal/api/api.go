@@ -164,8 +164,8 @@ func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		s.entrances.serveUnused(w, r)
 		return
 	}
-	if strings.HasPrefix(r.URL.Path, runPath) && s.guard.isHere(r) {
-		s.serveApp(w, r)
+	if at, isApp := s.guard.appPlace(r); isApp {
+		s.serveApp(w, r, at)
 		return
 	}
 	if problem := s.guard.place(r); problem != nil {
@@ -176,6 +176,7 @@ func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	if !isCall(r.URL.Path) {
+		allowApps(w.Header(), s.guard.pages[strings.ToLower(r.Host)])
 		s.ui.ServeHTTP(w, r)
 		return
 	}

@@ -1,33 +1,41 @@
 package api
 
 import (
-	"fmt"
+	"bytes"
+	"crypto/rand"
+	"net"
 	"net/http"
+	"net/url"
 	"path"
 	"slices"
 	"strings"
 	"sync"
+	"time"
 
 	"github.com/demes-chat/demes/internal/miniapp"
 )
 
-// Mini apps run in a frame of the page. Each start of an app has an address that nobody can
-// guess. Its files are served there with a policy that gives them an origin of their own and
-// closes the network (docs/design.md#mini-apps).
+// Mini apps run in a frame of the page, at an address that nobody can guess: a name under
+// .localhost, or a folder where the page is behind a proxy. Their files are served with a policy
+// that gives them no origin and closes the network (docs/design.md#mini-apps).
 
 const (
-	// runPath is where the files of running apps begin: /run/SECRET/index.html.
+	// runPath is where the folders of running apps are: /run/SECRET/index.html.
 	runPath = "/run/"
+	// appDomain is where their names are. Browsers know without asking that all of them mean this machine.
+	appDomain = ".localhost"
+	// secretStart tells the names of apps from other names there.
+	secretStart = "app-"
+	// databasesScript is the file of the user interface that gives apps IndexedDB.
+	databasesScript = "/assets/databases.js"
 	// maxRuns are the apps that can run at a time, in all pages: each is in memory, with up to
 	// miniapp.MaxArchive. The one that was started first gives way.
 	maxRuns = 8
-	// appScript is the file that gives an app its chat. No archive can replace it.
-	appScript = "webxdc.js"
 )
 
 // run is an app that a page has started.
 type run struct {
-	secret string
+	secret string // its folder, and its name under .localhost
 	app    *miniapp.App
 }
 
@@ -37,15 +45,16 @@ type runs struct {
 	all []run
 }
 
-// start returns the path at which an app is served from now on.
+// start serves an app from now on, and returns its secret.
 func (r *runs) start(app *miniapp.App) string {
+	one := run{secretStart + strings.ToLower(rand.Text()), app}
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if len(r.all) >= maxRuns {
 		r.all = slices.Delete(r.all, 0, 1)
 	}
-	r.all = append(r.all, run{randomText(32), app})
-	return runPath + r.all[len(r.all)-1].secret + "/"
+	r.all = append(r.all, one)
+	return one.secret
 }
 
 // find returns the app of a secret; nil if there is none.
@@ -67,37 +76,80 @@ func (r *runs) stop() {
 	r.all = nil
 }
 
-// appPolicy lets an app use its own files, and nothing else. base is its address, and scripts
-// are the hashes of those that stand in the page.
-func appPolicy(origin, base string, scripts []string) string {
-	own := " " + origin + base
-	inline := ""
+// appPlace is where a browser finds an app.
+type appPlace struct {
+	secret string   // of its run
+	origin string   // of its addresses
+	root   string   // the path of its files
+	pages  []string // the origins that may show it
+}
+
+// appPlace finds out whether a request is for an app, and for which.
+func (g *guard) appPlace(r *http.Request) (at appPlace, is bool) {
+	host := strings.ToLower(r.Host)
+	if page := g.pages[host]; page != "" {
+		rest, is := strings.CutPrefix(r.URL.Path, runPath)
+		name, _, _ := strings.Cut(rest, "/")
+		return appPlace{name, page, runPath + name + "/", []string{page}}, is
+	}
+	name, _, _ := strings.Cut(host, ".")
+	if !strings.HasPrefix(name, secretStart) {
+		return at, false
+	}
+	for _, page := range g.pages {
+		if ending := appHosts(page); ending != "" && host == name+ending && !strings.Contains(page, "[") { // a policy cannot name an IPv6 address
+			at.pages = append(at.pages, page)
+		}
+	}
+	slices.Sort(at.pages)
+	return appPlace{name, "http://" + host, "/", at.pages}, len(at.pages) > 0
+}
+
+// appHosts returns how the hosts of a page's apps end, such as ".localhost:3000". It is empty if
+// the browser does not reach the page on its own machine: then such names do not lead to the node.
+func appHosts(page string) string {
+	u, err := url.Parse(page)
+	if err != nil || u.Scheme != "http" || u.Hostname() != "localhost" && !net.ParseIP(u.Hostname()).IsLoopback() {
+		return ""
+	}
+	if u.Port() == "" {
+		return appDomain
+	}
+	return appDomain + ":" + u.Port()
+}
+
+// allowApps lets a page show frames at the names of its apps.
+func allowApps(h http.Header, page string) {
+	if ending := appHosts(page); ending != "" {
+		h.Set("Content-Security-Policy", strings.Replace(h.Get("Content-Security-Policy"), "frame-src 'self'", "frame-src 'self' http://*"+ending, 1))
+	}
+}
+
+// policy lets an app use its own files, and nothing else. scripts are the hashes of those that
+// stand in the page.
+func (at appPlace) policy(scripts []string) string {
+	own, inline := " "+at.origin+at.root, ""
 	for _, hash := range scripts {
 		inline += " '" + hash + "'"
 	}
 	return "sandbox allow-scripts allow-forms; default-src" + own + " data: blob:; script-src" + own + " 'unsafe-eval'" + inline +
-		"; worker-src" + own + " data: blob:; style-src" + own + " 'unsafe-inline'; " +
-		"frame-src 'none'; object-src 'none'; base-uri 'none'; form-action 'none'; frame-ancestors " + origin
+		"; worker-src" + own + " data: blob:; style-src" + own + " data: blob: 'unsafe-inline'; " +
+		"frame-src 'none'; object-src 'none'; base-uri" + own + "; form-action 'none'; frame-ancestors " + strings.Join(at.pages, " ")
 }
 
-// serveApp serves a file of a running app.
-func (s *Server) serveApp(w http.ResponseWriter, r *http.Request) {
-	secret, name, _ := strings.Cut(strings.TrimPrefix(r.URL.Path, runPath), "/")
-	app := s.runs.find(secret)
-	if app == nil || r.Method != http.MethodGet && r.Method != http.MethodHead {
+// serveApp serves a file of a running app. It does not to a tab: only a frame keeps an app from going elsewhere.
+func (s *Server) serveApp(w http.ResponseWriter, r *http.Request, at appPlace) {
+	app := s.runs.find(at.secret)
+	if app == nil || r.Header.Get("Sec-Fetch-Dest") == "document" || r.Method != http.MethodGet && r.Method != http.MethodHead {
 		writeProblem(w, newProblem(http.StatusNotFound, codeNotFound, "This app is not running any more", "Close it and start it again."))
 		return
 	}
-	if name == "" || strings.HasSuffix(name, "/") {
-		name += "index.html"
+	file, known := app.File(strings.TrimPrefix(r.URL.Path, at.root), at.root)
+	if path.Base(r.URL.Path) == miniapp.ScriptName {
+		file, known = miniapp.Script(s.ui.files[databasesScript].content), true
 	}
-	file, known := app.File(name)
-	if path.Base(name) == appScript {
-		file, known = miniapp.File{Content: miniapp.Script, Media: "text/javascript; charset=utf-8"}, true
-	}
-	base := runPath + secret + "/"
 	h := w.Header()
-	h.Set("Content-Security-Policy", appPolicy(s.guard.pages[strings.ToLower(r.Host)], base, file.Scripts))
+	h.Set("Content-Security-Policy", at.policy(file.Scripts))
 	h.Set("Connection-Allowlist", "(response-origin)") // new in browsers: it also closes what no other policy does
 	h.Set("X-DNS-Prefetch-Control", "off")
 	h.Set("Cross-Origin-Resource-Policy", "cross-origin") // the app's origin is no other's, also not this one
@@ -108,8 +160,5 @@ func (s *Server) serveApp(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	h.Set("Content-Type", file.Media)
-	if strings.HasPrefix(file.Media, "text/html") { // it comes before everything of the app
-		_, _ = fmt.Fprintf(w, `<!doctype html><script src="%s%s"></script>`, base, appScript)
-	}
-	_, _ = w.Write(file.Content)
+	http.ServeContent(w, r, "", time.Time{}, bytes.NewReader(file.Content)) // players ask for ranges
 }

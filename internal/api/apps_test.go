@@ -1,6 +1,7 @@
 package api
 
 import (
+	"cmp"
 	"fmt"
 	"net/http"
 	"net/http/httptest"
@@ -14,8 +15,14 @@ import (
 )
 
 // browse asks for an address as a browser does, without a token.
-func browse(s *Server, path string) *httptest.ResponseRecorder {
-	r := httptest.NewRequest(http.MethodGet, "http://localhost:3000"+path, nil)
+func browse(s *Server, address string, headers ...string) *httptest.ResponseRecorder {
+	if strings.HasPrefix(address, "/") {
+		address = "http://localhost:3000" + address
+	}
+	r := httptest.NewRequest(http.MethodGet, address, nil)
+	for i := 0; i < len(headers); i += 2 {
+		r.Header.Set(headers[i], headers[i+1])
+	}
 	r.Header.Set("Origin", "null") // of a frame without an origin
 	w := httptest.NewRecorder()
 	s.ServeHTTP(w, r)
@@ -60,7 +67,7 @@ func TestAnAppIsSentStartedAndUpdated(t *testing.T) {
 			t.Errorf("the app has stored %v", run.Stored)
 		}
 		for path, about := range map[string]struct{ media, has string }{
-			"":             {"text/html", `<!doctype html><script src="` + run.Path + `webxdc.js"></script>`},
+			"":             {"text/html", `><script src="` + run.Path + `webxdc.js"></script>`},
 			"index.html":   {"text/html", "<main>"},
 			"checklist.js": {"text/javascript", "delete this.RTCPeerConnection"},
 			"webxdc.js":    {"text/javascript", "delete this.RTCPeerConnection"},
@@ -88,5 +95,72 @@ func TestAnAppIsSentStartedAndUpdated(t *testing.T) {
 		if w := browse(s, run.Path); w.Code != http.StatusNotFound {
 			t.Errorf("the first of %d running apps is still served", maxRuns+1)
 		}
+	})
+}
+
+// runApp sends an app and starts it. at is the app's path in the API.
+func runApp(t *testing.T, s *Server) (run runOutput, at string) {
+	chat := started(t, s)
+	sendTo(t, s, chat, "name=list.xdc", string(miniapp.Own("checklist")))
+	rest()
+	at = "chats/" + chat + "/apps/" + only(t, s, chat).ID
+	want(t, s, 201, ask{method: "POST", path: at + "/runs"}, &run)
+	return run, at
+}
+
+// TestAnAppHasARootOfItsOwn includes a tunnel to another port, and a proxy, behind which it has a folder.
+func TestAnAppHasARootOfItsOwn(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		s, _ := newTestServer(t)
+		run, _ := runApp(t, s)
+		for front, root := range map[string]string{
+			"": "http://" + run.Name + ".localhost:3000/", "http://localhost:3200": "http://" + run.Name + ".localhost:3200/", "https://chat.example.org": "https://chat.example.org" + run.Path,
+		} {
+			s.guard = newGuard(testPort, testToken, front)
+			w := browse(s, root+"checklist.js")
+			policy := w.Header().Get("Content-Security-Policy")
+			if w.Code != 200 || !strings.HasPrefix(policy, "sandbox allow-scripts allow-forms; default-src "+root+" ") || !strings.HasSuffix(policy, cmp.Or(front, "http://localhost:3000")) {
+				t.Errorf("%s: %d, with the policy %s", root, w.Code, policy)
+			}
+			if w := browse(s, root+"icon.png", "Range", "bytes=1-3"); w.Body.String() != "PNG" {
+				t.Errorf("%s: a part of a file is %q", root, w.Body)
+			}
+			if w := browse(s, root, "Sec-Fetch-Dest", "document"); w.Code != 404 {
+				t.Errorf("%s in a tab: %d", root, w.Code)
+			}
+		}
+		for _, path := range []string{"/api/v1/node", "/api/v1/openapi.json", "/healthz", "/apps/four.xdc", run.Path} {
+			if w := browse(s, "http://"+run.Name+".localhost:3000"+path, "Authorization", "Bearer "+testToken); w.Code != 404 {
+				t.Errorf("%s at an app's name: %d", path, w.Code)
+			}
+		}
+		for _, host := range []string{"app-guessed.localhost:3000", run.Name + ".localhost:3001", run.Name + ".evil.example:3000", run.Name + ".x.localhost:3000"} {
+			if w := browse(s, "http://"+host+"/"); w.Code < 400 {
+				t.Errorf("%s: %d", host, w.Code)
+			}
+		}
+	})
+}
+
+func TestAnAppKeepsDatabasesAndJoinsItsChannel(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		s, _ := newTestServer(t)
+		run, at := runApp(t, s)
+		if run.MaxUpdate != 128_000 || run.Address == "" {
+			t.Errorf("the app is told %+v", run)
+		}
+		snapshot := strings.Repeat("a", 2<<20) // more than other bodies
+		want(t, s, 204, ask{method: "PUT", path: at + "/databases", body: `{"snapshot":"` + snapshot + `"}`}, nil)
+		var kept databasesOutput
+		if want(t, s, 200, ask{path: at + "/databases"}, &kept); kept.Snapshot != snapshot {
+			t.Errorf("%d bytes were kept", len(kept.Snapshot))
+		}
+		var heard realtimeOutput
+		want(t, s, 200, ask{path: at + "/realtime"}, &heard)
+		want(t, s, 202, ask{method: "POST", path: at + "/realtime", body: `{"packets":["AQ=="]}`}, nil)
+		if want(t, s, 200, ask{path: fmt.Sprint(at, "/realtime?from=", heard.Next)}, &heard); len(heard.Packets) != 0 {
+			t.Errorf("an app hears itself: %v", heard)
+		}
+		refused(t, s, 400, demes.CodeBadInput, ask{method: "POST", path: at + "/realtime", body: `{"packets":["` + strings.Repeat("AAAA", 43_000) + `"]}`})
 	})
 }

@@ -15,7 +15,15 @@ func (s *Server) registerApps() {
 	register(s, call("start-app", http.MethodPost, app+"/runs", http.StatusCreated, "Start a mini app: its files are served until others are started"), s.startApp)
 	register(s, call("list-app-updates", http.MethodGet, app+"/updates", http.StatusOK, "What the copies of a mini app have told each other, in the order of the chat"), listUpdates)
 	register(s, call("update-app", http.MethodPost, app+"/updates", http.StatusAccepted, "Tell all copies of a mini app something"), updateApp)
-	register(s, call("store-for-app", http.MethodPut, app+"/storage", http.StatusNoContent, "Replace what a mini app has stored on this device"), storeForApp)
+	store := call("store-for-app", http.MethodPut, app+"/storage", http.StatusNoContent, "Replace what a mini app has stored on this device")
+	store.MaxBodyBytes = 6 * node.MaxAppStorage // JSON writes a control character in six bytes
+	register(s, store, storeForApp)
+	register(s, call("get-app-databases", http.MethodGet, app+"/databases", http.StatusOK, "What a mini app has in IndexedDB on this device"), appDatabases)
+	keep := call("keep-app-databases", http.MethodPut, app+"/databases", http.StatusNoContent, "Replace what a mini app has in IndexedDB on this device")
+	keep.MaxBodyBytes = 2*node.MaxAppDatabases + 1<<10 // JSON in a JSON string has at most twice its size
+	register(s, keep, keepAppDatabases)
+	register(s, call("send-realtime", http.MethodPost, app+"/realtime", http.StatusAccepted, "Tell the copies of a mini app that run now something that is not stored, and may be lost"), sendRealtime)
+	register(s, call("listen-realtime", http.MethodGet, app+"/realtime", http.StatusOK, "Wait up to 10 seconds for what running copies of a mini app say"), s.listenRealtime)
 }
 
 type appsOutput struct {
@@ -35,6 +43,10 @@ type runOutput struct {
 	Path string `json:"path" doc:"Where the app is served. Show it only in a sandboxed frame."`
 	Own  bool   `json:"own" doc:"It comes with DeMes."`
 
+	Name      string `json:"name" doc:"It is also served at the root of NAME.localhost, at the port of the page."`
+	Address   string `json:"address" doc:"What the user is called in this app."`
+	MaxUpdate int    `json:"max_update" doc:"The bytes that an update can have in this chat."`
+
 	Stored map[string]string `json:"stored,omitempty" doc:"What the app has stored on this device."`
 }
 
@@ -51,13 +63,18 @@ func (s *Server) startApp(ctx context.Context, n *node.Node, in *MessagePath) (*
 	if err != nil {
 		return nil, err
 	}
-	return answered(runOutput{s.runs.start(app), app.Own, stored}, nil)
+	start, err := n.StartOfApp(ctx, chat, message)
+	if err != nil {
+		return nil, err
+	}
+	secret := s.runs.start(app)
+	return answered(runOutput{runPath + secret + "/", app.Own, secret, start.Address, start.MaxUpdate, stored}, nil)
 }
 
 type appStorageInput struct {
 	MessagePath
 	Body struct {
-		Items map[string]string `json:"items" doc:"All that it has stored, by name. At most 256 KiB."`
+		Items map[string]string `json:"items" doc:"All that it has stored, by name. At most 5 MiB."`
 	}
 }
 
@@ -67,6 +84,34 @@ func storeForApp(ctx context.Context, n *node.Node, in *appStorageInput) (*empty
 		return nil, err
 	}
 	return done(n.StoreForApp(ctx, chat, message, in.Body.Items))
+}
+
+type databasesOutput struct {
+	Snapshot string `json:"snapshot" doc:"All of them, as the page writes them. At most 20 MiB. Empty: there are none."`
+}
+
+func appDatabases(ctx context.Context, n *node.Node, in *MessagePath) (*answer[databasesOutput], error) {
+	chat, message, err := messageOf(*in)
+	if err != nil {
+		return nil, err
+	}
+	snapshot, err := n.AppDatabases(ctx, chat, message)
+	return answered(databasesOutput{snapshot}, err)
+}
+
+type appDatabasesInput struct {
+	MessagePath
+	Body struct {
+		Snapshot string `json:"snapshot" doc:"All of them, as the page writes them. At most 20 MiB."`
+	}
+}
+
+func keepAppDatabases(ctx context.Context, n *node.Node, in *appDatabasesInput) (*empty, error) {
+	chat, message, err := messageOf(in.MessagePath)
+	if err != nil {
+		return nil, err
+	}
+	return done(n.KeepAppDatabases(ctx, chat, message, in.Body.Snapshot))
 }
 
 type updatesInput struct {
@@ -85,13 +130,13 @@ func listUpdates(ctx context.Context, n *node.Node, in *updatesInput) (*answer[d
 type updateInput struct {
 	MessagePath
 	Body struct {
-		Payload  json.RawMessage `json:"payload" doc:"Any JSON. At most 16 KiB."`
+		Payload  json.RawMessage `json:"payload" doc:"Any JSON. At most 128,000 bytes, or 16 KiB while a member has an older release."`
 		Info     string          `json:"info,omitempty" maxLength:"1000" doc:"What has happened, in a few words. The chat shows it."`
 		Document string          `json:"document,omitempty" maxLength:"1000" doc:"The new name of what people edit in the app."`
 		Summary  string          `json:"summary,omitempty" maxLength:"1000" doc:"How things stand now, in a few words."`
 		Href     string          `json:"href,omitempty" maxLength:"1000" doc:"The place in the app where it happened, such as index.html#day2. The app opens there from the chat."`
 
-		Notify map[string]string `json:"notify,omitempty" doc:"A text for each account that should get a notification. * is everybody."`
+		Notify map[string]string `json:"notify,omitempty" doc:"A text for each account, or address in the app, that should get a notification. * is everybody."`
 	}
 }
 
@@ -101,4 +146,41 @@ func updateApp(ctx context.Context, n *node.Node, in *updateInput) (*empty, erro
 		return nil, err
 	}
 	return done(n.UpdateApp(ctx, chat, message, demes.AppUpdate(in.Body)))
+}
+
+type realtimeInput struct {
+	MessagePath
+	Body struct {
+		Packets [][]byte `json:"packets" maxItems:"256" doc:"Each has at most 128,000 bytes."`
+	}
+}
+
+func sendRealtime(ctx context.Context, n *node.Node, in *realtimeInput) (*empty, error) {
+	chat, message, err := messageOf(in.MessagePath)
+	if err != nil {
+		return nil, err
+	}
+	return done(n.SendRealtime(ctx, chat, message, in.Body.Packets))
+}
+
+type listenInput struct {
+	MessagePath
+	From uint64 `query:"from" doc:"The next of the last answer. Without it, the call joins the channel and answers at once."`
+}
+
+type realtimeOutput struct {
+	Packets [][]byte `json:"packets"`
+	Next    uint64   `json:"next"`
+}
+
+func (s *Server) listenRealtime(ctx context.Context, n *node.Node, in *listenInput) (*answer[realtimeOutput], error) {
+	chat, message, err := messageOf(in.MessagePath)
+	if err != nil {
+		return nil, err
+	}
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	defer context.AfterFunc(s.sockets.end, cancel)() // a node that stops does not wait for it
+	packets, next, err := n.ListenRealtime(ctx, chat, message, in.From)
+	return answered(realtimeOutput{list(packets), next}, err)
 }

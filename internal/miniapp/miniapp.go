@@ -8,13 +8,11 @@ package miniapp
 import (
 	"archive/zip"
 	"bytes"
-	"errors"
-	"fmt"
-	"io"
-	"io/fs"
 	"path"
 	"strconv"
 	"strings"
+
+	"golang.org/x/text/unicode/norm"
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/wire"
@@ -50,70 +48,16 @@ func refuse(why string) error {
 
 // Open checks an archive. fileName names the app if the archive does not.
 func Open(archive []byte, fileName string) (*App, error) {
-	if len(archive) > MaxArchive {
-		return nil, refuse(fmt.Sprintf("it is larger than %d MB", MaxArchive>>20))
-	}
-	reader, err := zip.NewReader(bytes.NewReader(archive), int64(len(archive)))
+	files, err := filesIn(archive)
 	if err != nil {
-		return nil, refuse("it is not a ZIP archive")
-	}
-	a := &App{Own: isOwn(archive), files: map[string]*zip.File{}}
-	if err := a.index(reader.File); err != nil {
 		return nil, err
 	}
-	if a.files["index.html"] == nil {
-		return nil, refuse("it has no index.html")
+	a := &App{Own: isOwn(archive), files: files}
+	if IsName(fileName) {
+		fileName = fileName[:len(fileName)-len(Extension)]
 	}
-	a.Name = a.nameOr(strings.TrimSuffix(fileName, Extension))
+	a.Name = a.nameOr(fileName)
 	return a, nil
-}
-
-// index checks every file, and notes it under its path.
-func (a *App) index(files []*zip.File) error {
-	if len(files) > MaxFiles {
-		return refuse(fmt.Sprintf("it has more than %d files", MaxFiles))
-	}
-	left := int64(MaxUnpacked)
-	for _, f := range files {
-		name := strings.TrimSuffix(f.Name, "/")
-		switch {
-		case !fs.ValidPath(name) || name == "." || strings.ContainsAny(name, "\\:\x00"):
-			return refuse(fmt.Sprintf("the path %q leads out of it", f.Name))
-		case f.Mode().IsDir():
-			continue
-		case !f.Mode().IsRegular():
-			return refuse(fmt.Sprintf("%q is a link", f.Name))
-		case a.files[name] != nil:
-			return refuse(fmt.Sprintf("%q is in it twice", f.Name))
-		}
-		unpacked, err := unpack(f, left, io.Discard)
-		if errors.Is(err, errTooLarge) {
-			return refuse(fmt.Sprintf("it has more than %d MB when it is unpacked", MaxUnpacked>>20))
-		}
-		if err != nil {
-			return refuse(fmt.Sprintf("%q is damaged", f.Name))
-		}
-		left -= unpacked
-		a.files[name] = f
-	}
-	return nil
-}
-
-var errTooLarge = errors.New("the file is too large")
-
-// unpack writes a file of at most limit bytes. It does not believe what the archive says of
-// the file's size.
-func unpack(f *zip.File, limit int64, to io.Writer) (int64, error) {
-	from, err := f.Open()
-	if err != nil {
-		return 0, fmt.Errorf("unpack %s: %w", f.Name, err)
-	}
-	defer func() { _ = from.Close() }()
-	n, err := io.Copy(to, io.LimitReader(from, limit+1))
-	if n > limit {
-		return n, errTooLarge
-	}
-	return n, err
 }
 
 // File is a file of an app as a browser gets it.
@@ -123,9 +67,13 @@ type File struct {
 	Scripts []string // hashes of the scripts in a page: the policy of the page has to allow them
 }
 
-// File returns the file at a path; ok is false if there is none.
-func (a *App) File(name string) (file File, ok bool) {
-	content, ok := a.read(name)
+// File returns the file at a path; ok is false if there is none. root is the path at which the
+// browser finds the app: "/", or a folder where the app cannot have a host name of its own.
+func (a *App) File(name, root string) (file File, ok bool) {
+	if name == "" || strings.HasSuffix(name, "/") {
+		name += startPage
+	}
+	content, ok := a.read(norm.NFC.String(name))
 	if !ok {
 		return File{}, false
 	}
@@ -134,9 +82,9 @@ func (a *App) File(name string) (file File, ok bool) {
 	case "":
 		file.Media = "application/octet-stream"
 	case javaScript:
-		file.Content = append([]byte(guard), content...)
+		file.Content = guardScript(content)
 	case webPage:
-		file.Content, file.Scripts = guardPage(content)
+		file.Content, file.Scripts = guardPage(content, root)
 	}
 	return file, true
 }
@@ -147,7 +95,7 @@ func (a *App) read(name string) (content []byte, ok bool) {
 		return nil, false
 	}
 	out := bytes.Buffer{}
-	if _, err := unpack(f, MaxUnpacked, &out); err != nil {
+	if unpack(f, &out) != nil {
 		return nil, false
 	}
 	return out.Bytes(), true
@@ -161,23 +109,24 @@ const (
 // mediaTypes are all that a browser learns about the files. A script of another type would not
 // run, and needs no guard.
 var mediaTypes = map[string]string{
-	".html": webPage, ".htm": webPage, ".js": javaScript, ".mjs": javaScript,
+	".html": webPage, ".htm": webPage, ".js": javaScript, ".mjs": javaScript, ".cjs": javaScript,
 	".css": "text/css; charset=utf-8", ".json": "application/json", ".txt": "text/plain; charset=utf-8", ".svg": "image/svg+xml", ".wasm": "application/wasm",
 	".png": "image/png", ".jpg": "image/jpeg", ".jpeg": "image/jpeg", ".gif": "image/gif", ".webp": "image/webp", ".avif": "image/avif", ".ico": "image/x-icon",
 	".woff": "font/woff", ".woff2": "font/woff2", ".ttf": "font/ttf", ".otf": "font/otf",
 	".mp3": "audio/mpeg", ".ogg": "audio/ogg", ".wav": "audio/wav", ".mp4": "video/mp4", ".webm": "video/webm",
+	".m4a": "audio/mp4", ".aac": "audio/aac", ".opus": "audio/ogg", ".flac": "audio/flac", ".vtt": "text/vtt", ".bmp": "image/bmp",
 }
 
 // nameOr returns the name in the app's manifest, or else another one.
 func (a *App) nameOr(other string) string {
 	manifest, _ := a.read("manifest.toml")
-	for line := range strings.Lines(string(manifest)) {
+	for line := range strings.Lines(string(bytes.TrimPrefix(manifest, bom))) {
 		line = strings.TrimSpace(line)
 		if strings.HasPrefix(line, "[") {
 			break // the name is above all tables
 		}
 		key, value, _ := strings.Cut(line, "=")
-		if name := tomlText(strings.TrimSpace(value)); strings.TrimSpace(key) == "name" && name != "" {
+		if name := tomlText(strings.TrimSpace(value)); strings.Trim(key, " \t\"'") == "name" && name != "" {
 			return Line(name, wire.MaxAppName, "App")
 		}
 	}

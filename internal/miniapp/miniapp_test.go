@@ -67,7 +67,9 @@ func TestHostileArchivesAreRefused(t *testing.T) {
 	}{
 		{"nothing", "not a ZIP", nil},
 		{"no page", "no index.html", packed(t, "readme.txt", "x")},
-		{"a page in a folder only", "no index.html", packed(t, "app/index.html", "x")},
+		{"a page in one of two folders", "no index.html", packed(t, "app/index.html", "x", "other/index.html", "x")},
+		{"two spellings of one name", "twice", packed(t, append(page, "./index.html", "x")...)},
+		{"a path upwards from a folder", "leads out", packed(t, append(page, "a/../../x", "x")...)},
 		{"a path upwards", "leads out", packed(t, append(page, "../../.bashrc", "x")...)},
 		{"a path from the root", "leads out", packed(t, append(page, "/etc/passwd", "x")...)},
 		{"a path for Windows", "leads out", packed(t, append(page, `..\x`, "x")...)},
@@ -93,6 +95,8 @@ func TestAnAppHasANameAndAnIcon(t *testing.T) {
 	}
 	for _, c := range []struct{ manifest, file, want string }{
 		{"", "Chess.xdc", "Chess"},
+		{"", "Chess.XDC", "Chess"},
+		{"\ufeff\"name\" = 'Ducks' # of Notepad\r\n", "x.xdc", "Ducks"},
 		{`name = "Ducks \u00e9"`, "x.xdc", "Ducks é"},
 		{"# name = 'no'\nsource_code_url = \"x\"\nname='Ducks'", "x.xdc", "Ducks"},
 		{"[other]\nname = 'no'", "x.xdc", "x"},
@@ -129,7 +133,7 @@ func TestEveryScriptBeginsWithTheGuard(t *testing.T) {
 	}{
 		{`<p>hello &amp; <b>you</b></p><!-- x --><input>`, nil},
 		{`<script>a()</script><SCRIPT type=module>b()</SCRIPT>`, []string{"a()", "b()"}},
-		{`<script src=a.js>no</script><script type="application/json">{"a":1}</script><script type=text/template><b></script>`, nil},
+		{`<script src="a.js" crossorigin="">no</script><script type="application/json">{"a":1}</script><script type=text/template><b></script>`, nil},
 		{`<script>if (a < b && "</p>") {}</script>`, []string{`if (a < b && "</p>") {}`}},
 		{`<button title="&quot;" onclick="go(&quot;x&quot;)">x</button>`, nil}, // webxdc.js makes a function of it
 		{"<script>a\r\nb</script>", []string{"a\nb"}},
@@ -140,7 +144,7 @@ func TestEveryScriptBeginsWithTheGuard(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		file, _ := app.File("index.html")
+		file, _ := app.File("index.html", "/")
 		var want []string
 		for _, script := range c.scripts {
 			sum := sha256.Sum256([]byte(guard + script))
@@ -149,20 +153,20 @@ func TestEveryScriptBeginsWithTheGuard(t *testing.T) {
 		if !slices.Equal(file.Scripts, want) {
 			t.Errorf("%s\nhas the scripts %q\nin %s", c.page, file.Scripts, file.Content)
 		}
-		if plain := regexp.MustCompile(regexp.QuoteMeta(guard)).ReplaceAllString(string(file.Content), ""); len(c.scripts) == 0 && plain != c.page {
+		if plain := regexp.MustCompile(regexp.QuoteMeta(guard)).ReplaceAllString(string(file.Content), ""); len(c.scripts) == 0 && plain != `<script src="/webxdc.js"></script>`+c.page {
 			t.Errorf("%s was changed: %s", c.page, plain)
 		}
 	}
 	app, _ := miniapp.Open(packed(t, "index.html", strings.Repeat("<script>a()</script>", 10_000), "a.js", "a()", "b.MJS", "b()", "c.txt", "c()", "d.php", "<script>"), "x.xdc")
-	if page, _ := app.File("index.html"); len(page.Scripts) != 100 {
+	if page, _ := app.File("index.html", "/"); len(page.Scripts) != 100 {
 		t.Errorf("the policy has %d scripts, and may not fit into a header", len(page.Scripts))
 	}
 	for name, want := range map[string]string{"a.js": guard + "a()", "b.MJS": guard + "b()", "c.txt": "c()", "d.php": "<script>"} {
-		if file, ok := app.File(name); !ok || string(file.Content) != want || strings.Contains(file.Media, "script") != strings.Contains(want, guard) {
+		if file, ok := app.File(name, "/"); !ok || string(file.Content) != want || strings.Contains(file.Media, "script") != strings.Contains(want, guard) {
 			t.Errorf("%s: %s %q", name, file.Media, file.Content)
 		}
 	}
-	if _, ok := app.File("../a.js"); ok {
+	if _, ok := app.File("../a.js", "/"); ok {
 		t.Error("a path leads out of the archive")
 	}
 }

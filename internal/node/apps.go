@@ -4,11 +4,10 @@ import (
 	"bytes"
 	"cmp"
 	"context"
-	"encoding/json"
-	"fmt"
 	"io"
 	"maps"
 	"slices"
+	"strings"
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat"
@@ -65,6 +64,24 @@ func (cs calls) OpenApp(ctx context.Context, id demes.ChatID, target demes.Event
 	return miniapp.Open(archive, v.Files[0].Name)
 }
 
+// AppStart is what a mini app needs to know when it starts.
+type AppStart struct {
+	Address   string // what the user is called in it
+	MaxUpdate int    // in bytes
+}
+
+// StartOfApp returns what the mini app in a message needs to know when it starts.
+func (cs calls) StartOfApp(ctx context.Context, id demes.ChatID, target demes.EventID) (AppStart, error) {
+	r, err := cs.find(id)
+	if err != nil {
+		return AppStart{}, err
+	}
+	return ask(ctx, r, nil, func(c *chat.Chat) (AppStart, error) {
+		address, err := c.Contents().AppAddress(target, cs.me.Account)
+		return AppStart{address.String(), c.Outbox().MaxAppUpdate()}, err
+	})
+}
+
 // AppUpdates returns what the copies of a mini app have told each other after a serial.
 func (cs calls) AppUpdates(ctx context.Context, id demes.ChatID, target demes.EventID, after uint64) (demes.AppUpdatesView, error) {
 	r, err := cs.find(id)
@@ -93,10 +110,10 @@ func (cs calls) UpdateApp(ctx context.Context, id demes.ChatID, target demes.Eve
 	said := &wire.AppUpdate{
 		Payload: string(update.Payload), Info: miniapp.Line(update.Info, wire.MaxAppInfo, ""),
 		Document: miniapp.Line(update.Document, wire.MaxAppName, ""), Summary: miniapp.Line(update.Summary, wire.MaxAppName, ""),
-		Notices: appNotices(update.Notify),
+		Notices: appNotices(update.Notify), AppAddress: true,
 	}
-	if wire.ValidHref(update.Href) { // else the app opens at its start
-		said.Href = update.Href
+	if href := strings.TrimPrefix(update.Href, "/"); wire.ValidHref(href) { // else the app opens at its start
+		said.Href = href
 	}
 	return cs.changeMessage(ctx, id, target, func(c *chat.Chat, now demes.Now, v demes.MessageView) error {
 		if v.App == nil {
@@ -110,7 +127,7 @@ func (cs calls) UpdateApp(ctx context.Context, id demes.ChatID, target demes.Eve
 }
 
 // appNotices returns whom a mini app wants to be notified, and of what. It ignores people that it
-// does not name by their account, and those that are too many.
+// does not name by their account or address, and those that are too many.
 func appNotices(notify map[string]string) (out []*wire.AppNotice) {
 	for _, name := range slices.Sorted(maps.Keys(notify)) {
 		notice := &wire.AppNotice{Text: miniapp.Line(notify[name], wire.MaxAppInfo, "")}
@@ -124,67 +141,6 @@ func appNotices(notify map[string]string) (out []*wire.AppNotice) {
 		}
 	}
 	return out
-}
-
-// maxAppStorage limits what a mini app can store on a device, with the names. webxdc.js knows it, too.
-const maxAppStorage = 256 << 10
-
-// appStorage names the value in which a mini app's own storage is kept.
-func appStorage(chat demes.ChatID, message demes.EventID) string {
-	return "app " + chat.String() + " " + message.String()
-}
-
-// AppStorage returns what a mini app has stored on this device.
-func (cs calls) AppStorage(_ context.Context, id demes.ChatID, target demes.EventID) (items map[string]string, err error) {
-	raw, err := cs.store.Value(appStorage(id, target))
-	if err == nil && len(raw) > 0 {
-		err = json.Unmarshal(raw, &items)
-	}
-	return items, err
-}
-
-// StoreForApp replaces what a mini app has stored on this device. It is deleted with the message.
-func (cs calls) StoreForApp(ctx context.Context, id demes.ChatID, target demes.EventID, items map[string]string) error {
-	r, err := cs.find(id)
-	if err != nil {
-		return err
-	}
-	var raw []byte
-	size := 0
-	for name, text := range items {
-		size += len(name) + len(text)
-	}
-	if len(items) > 0 {
-		if raw, err = json.Marshal(items); err != nil {
-			return err
-		}
-	}
-	if size > maxAppStorage {
-		return demes.Problem(demes.CodeTooMany, "This app stores too much", fmt.Sprintf("It can store %d KB on each device. What it stored before is still there.", maxAppStorage>>10))
-	}
-	_, err = ask(ctx, r, nil, func(c *chat.Chat) (struct{}, error) {
-		v, err := r.messages.Get(c, target)
-		switch {
-		case err != nil || v.Deleted: // the app was still running
-		case v.App == nil:
-			err = errNoApp
-		default:
-			err = cs.store.SetValue(appStorage(id, target), raw)
-		}
-		return struct{}{}, err
-	})
-	return err
-}
-
-// forgetApp deletes what a mini app has stored: its message is being deleted.
-func (s *services) forgetApp(id demes.ChatID, message demes.EventID) {
-	name := appStorage(id, message)
-	if raw, err := s.store.Value(name); err == nil && len(raw) == 0 {
-		return
-	}
-	if err := s.store.SetValue(name, nil); err != nil {
-		s.log.Warn("what a deleted app has stored is still there", "chat", id.Short(), "err", err)
-	}
 }
 
 // Apps returns the messages of a chat that have a mini app, the newest first.

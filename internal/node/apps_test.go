@@ -195,7 +195,11 @@ func TestAnAppNotifiesWhomItNames(t *testing.T) {
 		t.Fatal(err)
 	}
 	move("two", map[string]string{demes.Everybody: "for all"})
-	move("three", map[string]string{account(bo): "again"})
+	his, err := bo.StartOfApp(ctx, id, eventID(t, sent.ID))
+	if err != nil {
+		t.Fatal(err)
+	}
+	move("three", map[string]string{his.Address: "again"})
 	w.until("Bo is told only what is meant for him", func() bool {
 		return slices.Equal(told(bo), []string{"Ann in Ducks: your turn, true", "Ann in Ducks: again, true"})
 	})
@@ -221,11 +225,20 @@ func TestWhatAnAppStoresStaysUntilItsMessageIsDeleted(t *testing.T) {
 		if items, err := ann.AppStorage(ctx, id, app); err != nil || items["level"] != want {
 			t.Errorf("%s the app has stored %v, %v; want level %q", when, items, err, want)
 		}
+		if snapshot, err := ann.AppDatabases(ctx, id, app); err != nil || snapshot != want {
+			t.Errorf("%s the app's databases are %q, %v; want %q", when, snapshot, err, want)
+		}
 	}
 	if err := ann.StoreForApp(ctx, id, app, map[string]string{"level": "7"}); err != nil {
 		t.Fatal(err)
 	}
-	if err := ann.StoreForApp(ctx, id, app, map[string]string{"level": strings.Repeat("9", 300_000)}); err == nil {
+	if err := ann.KeepAppDatabases(ctx, id, app, "7"); err != nil {
+		t.Fatal(err)
+	}
+	if err := ann.KeepAppDatabases(ctx, id, app, strings.Repeat("9", node.MaxAppDatabases+1)); err == nil {
+		t.Error("an app has larger databases than it may")
+	}
+	if err := ann.StoreForApp(ctx, id, app, map[string]string{"level": strings.Repeat("9", node.MaxAppStorage)}); err == nil {
 		t.Error("an app stored more than it may")
 	}
 	if err := ann.StoreForApp(ctx, id, eventID(t, ann.say(id, "no app").ID), map[string]string{"a": "b"}); err == nil {
@@ -254,7 +267,7 @@ func TestWhatAnAppCannotSay(t *testing.T) {
 		return ann.UpdateApp(ctx, id, eventID(t, message), demes.AppUpdate{Payload: json.RawMessage(payload)})
 	}
 	for name, payload := range map[string]string{
-		"nothing": "", "no JSON": "{", "two things": "1 2", "what is no text": "\"\xff\"", "too much": `"` + strings.Repeat("a", demes.MaxText) + `"`,
+		"nothing": "", "no JSON": "{", "two things": "1 2", "what is no text": "\"\xff\"", "too much": `"` + strings.Repeat("a", 127_999) + `"`,
 	} {
 		if err := says(sent.ID, payload); err == nil {
 			t.Errorf("an app said %s", name)
@@ -328,6 +341,45 @@ func TestTheHundredthUpdateCostsLikeTheTenth(t *testing.T) {
 		}
 		if cost[99] > cost[9] {
 			t.Errorf("the 10th update reads %d events, the 100th %d", cost[9], cost[99])
+		}
+	})
+}
+
+// TestRealtimeReachesWhoListensToTheSameApp also sees that nothing of it is kept.
+func TestRealtimeReachesWhoListensToTheSameApp(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		w := newWorld(t)
+		ann, bo := w.add("Ann", withFiles(t)), w.add("Bo", withFiles(t))
+		ctx := context.Background()
+		id, _ := ann.foundsWithApp()
+		bo.join(ann.invite(id), "")
+		w.until("Bo is in", func() bool { return len(ann.chat(id).Members) == 2 })
+		var apps [2]demes.EventID
+		for i := range apps {
+			sent, err := ann.sends(id, "Four.xdc", miniapp.Own("four"))
+			if err != nil {
+				t.Fatal(err)
+			}
+			w.until("Bo sees the app", func() bool { return bo.message(id, sent.ID).State == demes.StateSettled })
+			apps[i] = eventID(t, sent.ID)
+		}
+		says := func(app demes.EventID, text string) {
+			if err := ann.SendRealtime(ctx, id, app, [][]byte{[]byte(text)}); err != nil {
+				t.Fatal(err)
+			}
+			time.Sleep(time.Second)
+		}
+		time.Sleep(time.Minute) // the council takes Bo in
+		head := ann.chat(id).Head
+		says(apps[0], "before he listens")
+		_, next, _ := bo.ListenRealtime(ctx, id, apps[0], 0)
+		says(apps[1], "in another app")
+		says(apps[0], "now")
+		if heard, _, err := bo.ListenRealtime(ctx, id, apps[0], next); err != nil || fmt.Sprintf("%s", heard) != "[now]" {
+			t.Errorf("Bo hears %q, %v", heard, err)
+		}
+		if after := ann.chat(id).Head; after.Index != head.Index {
+			t.Errorf("the log has grown from %d to %d", head.Index, after.Index)
 		}
 	})
 }

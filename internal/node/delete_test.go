@@ -81,7 +81,7 @@ func TestAChatOfOneIsDeletedWithAllThatBelongsToIt(t *testing.T) {
 	ann.say(parse(other.ID), "quack too")
 	message, _ := demes.ParseEventID(app.ID)
 	_, err := ann.SetDesk(ctx, id, demes.DeskChange{Draft: new("unsaid")})
-	if err = errors.Join(err, ann.StoreForApp(ctx, id, message, map[string]string{"score": "7"})); err != nil {
+	if err = errors.Join(err, ann.StoreForApp(ctx, id, message, map[string]string{"score": "7"}), ann.KeepAppDatabases(ctx, id, message, "[]")); err != nil {
 		t.Fatal(err)
 	}
 	ann.deletes(id)
@@ -90,6 +90,9 @@ func TestAChatOfOneIsDeletedWithAllThatBelongsToIt(t *testing.T) {
 		files, _ := os.ReadDir(ann.folder)
 		space, _ := ann.Storage(ctx)
 		items, _ := ann.AppStorage(ctx, id, message)
+		if snapshot, _ := ann.AppDatabases(ctx, id, message); snapshot != "" {
+			t.Errorf("left over: the app's databases %s", snapshot)
+		}
 		draft, _ := ann.store.Value("desk " + id.String())
 		if len(files) > 0 || space.Used > 0 || len(items) > 0 || len(draft) > 0 || !ann.isPurged(id) {
 			t.Errorf("left over: files %v, %+v, app storage %v, draft %q; purged: %v", files, space, items, draft, ann.isPurged(id))

@@ -49,6 +49,7 @@ import (
 	"github.com/demes-chat/demes/internal/node/links"
 	"github.com/demes-chat/demes/internal/node/live"
 	"github.com/demes-chat/demes/internal/node/profile"
+	"github.com/demes-chat/demes/internal/node/realtime"
 	"github.com/demes-chat/demes/internal/node/view"
 )
 
@@ -118,6 +119,7 @@ type services struct {
 	offers      *invites.Offers // people who are invited by name
 	links       *links.Table
 	hub         *live.Hub
+	realtime    realtime.Channels
 	visits      visits
 	reopener    reopener
 	stats       counters

@@ -259,7 +259,9 @@ func (r *runner) apply(now demes.Now, beats []links.Beat) {
 		r.activeAt = now.Mono
 	}
 	for _, f := range frames {
-		if err := r.chat.Step(now, f.from, f.frame); err != nil {
+		if said := f.frame.GetRealtime(); said != nil {
+			r.hearRealtime(f.from, said)
+		} else if err := r.chat.Step(now, f.from, f.frame); err != nil {
 			r.log.Debug("a frame was refused", "chat", r.id.Short(), "from", f.from.Short(), "err", err)
 		}
 	}

@@ -77,7 +77,7 @@ func (x JoinAnswer_State) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use JoinAnswer_State.Descriptor instead.
 func (JoinAnswer_State) EnumDescriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{106, 0}
+	return file_demes_proto_rawDescGZIP(), []int{108, 0}
 }
 
 type Event struct {
@@ -2819,6 +2819,7 @@ type Action struct {
 	//
 	//	*Action_Choice
 	//	*Action_AppUpdate
+	//	*Action_AppPart
 	Kind          isAction_Kind `protobuf_oneof:"kind"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -2886,6 +2887,15 @@ func (x *Action) GetAppUpdate() *AppUpdate {
 	return nil
 }
 
+func (x *Action) GetAppPart() *AppPart {
+	if x != nil {
+		if x, ok := x.Kind.(*Action_AppPart); ok {
+			return x.AppPart
+		}
+	}
+	return nil
+}
+
 type isAction_Kind interface {
 	isAction_Kind()
 }
@@ -2898,9 +2908,15 @@ type Action_AppUpdate struct {
 	AppUpdate *AppUpdate `protobuf:"bytes,200,opt,name=app_update,json=appUpdate,proto3,oneof"`
 }
 
+type Action_AppPart struct {
+	AppPart *AppPart `protobuf:"bytes,201,opt,name=app_part,json=appPart,proto3,oneof"`
+}
+
 func (*Action_Choice) isAction_Kind() {}
 
 func (*Action_AppUpdate) isAction_Kind() {}
+
+func (*Action_AppPart) isAction_Kind() {}
 
 // AppUpdate is what a mini app tells all its copies.
 type AppUpdate struct {
@@ -2911,6 +2927,7 @@ type AppUpdate struct {
 	Summary       string                 `protobuf:"bytes,4,opt,name=summary,proto3" json:"summary,omitempty"`   // how things stand now
 	Href          string                 `protobuf:"bytes,5,opt,name=href,proto3" json:"href,omitempty"`         // the place in the app where info happened, such as index.html#day2
 	Notices       []*AppNotice           `protobuf:"bytes,6,rep,name=notices,proto3" json:"notices,omitempty"`
+	AppAddress    bool                   `protobuf:"varint,7,opt,name=app_address,json=appAddress,proto3" json:"app_address,omitempty"` // the app knows its author by an address of this app, not by the account
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2987,10 +3004,78 @@ func (x *AppUpdate) GetNotices() []*AppNotice {
 	return nil
 }
 
+func (x *AppUpdate) GetAppAddress() bool {
+	if x != nil {
+		return x.AppAddress
+	}
+	return false
+}
+
+// AppPart is a part of an update that is too large for one action.
+type AppPart struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Index         uint32                 `protobuf:"varint,1,opt,name=index,proto3" json:"index,omitempty"`    // counted from 0
+	Payload       []byte                 `protobuf:"bytes,2,opt,name=payload,proto3" json:"payload,omitempty"` // the next bytes of the payload; empty in the last part
+	Rest          *AppUpdate             `protobuf:"bytes,3,opt,name=rest,proto3" json:"rest,omitempty"`       // only in the last part: the update without its payload
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *AppPart) Reset() {
+	*x = AppPart{}
+	mi := &file_demes_proto_msgTypes[42]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *AppPart) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*AppPart) ProtoMessage() {}
+
+func (x *AppPart) ProtoReflect() protoreflect.Message {
+	mi := &file_demes_proto_msgTypes[42]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use AppPart.ProtoReflect.Descriptor instead.
+func (*AppPart) Descriptor() ([]byte, []int) {
+	return file_demes_proto_rawDescGZIP(), []int{42}
+}
+
+func (x *AppPart) GetIndex() uint32 {
+	if x != nil {
+		return x.Index
+	}
+	return 0
+}
+
+func (x *AppPart) GetPayload() []byte {
+	if x != nil {
+		return x.Payload
+	}
+	return nil
+}
+
+func (x *AppPart) GetRest() *AppUpdate {
+	if x != nil {
+		return x.Rest
+	}
+	return nil
+}
+
 // AppNotice is something that a mini app wants people to be notified of.
 type AppNotice struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
-	Account       []byte                 `protobuf:"bytes,1,opt,name=account,proto3" json:"account,omitempty"` // whom; empty: everybody
+	Account       []byte                 `protobuf:"bytes,1,opt,name=account,proto3" json:"account,omitempty"` // whom, by account or by address in the app; empty: everybody
 	Text          string                 `protobuf:"bytes,2,opt,name=text,proto3" json:"text,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -2998,7 +3083,7 @@ type AppNotice struct {
 
 func (x *AppNotice) Reset() {
 	*x = AppNotice{}
-	mi := &file_demes_proto_msgTypes[42]
+	mi := &file_demes_proto_msgTypes[43]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3010,7 +3095,7 @@ func (x *AppNotice) String() string {
 func (*AppNotice) ProtoMessage() {}
 
 func (x *AppNotice) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[42]
+	mi := &file_demes_proto_msgTypes[43]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3023,7 +3108,7 @@ func (x *AppNotice) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AppNotice.ProtoReflect.Descriptor instead.
 func (*AppNotice) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{42}
+	return file_demes_proto_rawDescGZIP(), []int{43}
 }
 
 func (x *AppNotice) GetAccount() []byte {
@@ -3051,7 +3136,7 @@ type Choice struct {
 
 func (x *Choice) Reset() {
 	*x = Choice{}
-	mi := &file_demes_proto_msgTypes[43]
+	mi := &file_demes_proto_msgTypes[44]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3063,7 +3148,7 @@ func (x *Choice) String() string {
 func (*Choice) ProtoMessage() {}
 
 func (x *Choice) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[43]
+	mi := &file_demes_proto_msgTypes[44]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3076,7 +3161,7 @@ func (x *Choice) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Choice.ProtoReflect.Descriptor instead.
 func (*Choice) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{43}
+	return file_demes_proto_rawDescGZIP(), []int{44}
 }
 
 func (x *Choice) GetOption() uint32 {
@@ -3111,7 +3196,7 @@ type File struct {
 
 func (x *File) Reset() {
 	*x = File{}
-	mi := &file_demes_proto_msgTypes[44]
+	mi := &file_demes_proto_msgTypes[45]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3123,7 +3208,7 @@ func (x *File) String() string {
 func (*File) ProtoMessage() {}
 
 func (x *File) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[44]
+	mi := &file_demes_proto_msgTypes[45]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3136,7 +3221,7 @@ func (x *File) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use File.ProtoReflect.Descriptor instead.
 func (*File) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{44}
+	return file_demes_proto_rawDescGZIP(), []int{45}
 }
 
 func (x *File) GetId() []byte {
@@ -3221,7 +3306,7 @@ type Amend struct {
 
 func (x *Amend) Reset() {
 	*x = Amend{}
-	mi := &file_demes_proto_msgTypes[45]
+	mi := &file_demes_proto_msgTypes[46]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3233,7 +3318,7 @@ func (x *Amend) String() string {
 func (*Amend) ProtoMessage() {}
 
 func (x *Amend) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[45]
+	mi := &file_demes_proto_msgTypes[46]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3246,7 +3331,7 @@ func (x *Amend) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Amend.ProtoReflect.Descriptor instead.
 func (*Amend) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{45}
+	return file_demes_proto_rawDescGZIP(), []int{46}
 }
 
 func (x *Amend) GetTarget() *EventRef {
@@ -3367,7 +3452,7 @@ type EventRef struct {
 
 func (x *EventRef) Reset() {
 	*x = EventRef{}
-	mi := &file_demes_proto_msgTypes[46]
+	mi := &file_demes_proto_msgTypes[47]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3379,7 +3464,7 @@ func (x *EventRef) String() string {
 func (*EventRef) ProtoMessage() {}
 
 func (x *EventRef) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[46]
+	mi := &file_demes_proto_msgTypes[47]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3392,7 +3477,7 @@ func (x *EventRef) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EventRef.ProtoReflect.Descriptor instead.
 func (*EventRef) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{46}
+	return file_demes_proto_rawDescGZIP(), []int{47}
 }
 
 func (x *EventRef) GetDevice() []byte {
@@ -3426,7 +3511,7 @@ type Entry struct {
 
 func (x *Entry) Reset() {
 	*x = Entry{}
-	mi := &file_demes_proto_msgTypes[47]
+	mi := &file_demes_proto_msgTypes[48]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3438,7 +3523,7 @@ func (x *Entry) String() string {
 func (*Entry) ProtoMessage() {}
 
 func (x *Entry) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[47]
+	mi := &file_demes_proto_msgTypes[48]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3451,7 +3536,7 @@ func (x *Entry) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Entry.ProtoReflect.Descriptor instead.
 func (*Entry) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{47}
+	return file_demes_proto_rawDescGZIP(), []int{48}
 }
 
 func (x *Entry) GetLine() uint64 {
@@ -3531,7 +3616,7 @@ type Continuation struct {
 
 func (x *Continuation) Reset() {
 	*x = Continuation{}
-	mi := &file_demes_proto_msgTypes[48]
+	mi := &file_demes_proto_msgTypes[49]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3543,7 +3628,7 @@ func (x *Continuation) String() string {
 func (*Continuation) ProtoMessage() {}
 
 func (x *Continuation) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[48]
+	mi := &file_demes_proto_msgTypes[49]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3556,7 +3641,7 @@ func (x *Continuation) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Continuation.ProtoReflect.Descriptor instead.
 func (*Continuation) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{48}
+	return file_demes_proto_rawDescGZIP(), []int{49}
 }
 
 func (x *Continuation) GetChat() []byte {
@@ -3606,7 +3691,7 @@ type Stand struct {
 
 func (x *Stand) Reset() {
 	*x = Stand{}
-	mi := &file_demes_proto_msgTypes[49]
+	mi := &file_demes_proto_msgTypes[50]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3618,7 +3703,7 @@ func (x *Stand) String() string {
 func (*Stand) ProtoMessage() {}
 
 func (x *Stand) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[49]
+	mi := &file_demes_proto_msgTypes[50]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3631,7 +3716,7 @@ func (x *Stand) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Stand.ProtoReflect.Descriptor instead.
 func (*Stand) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{49}
+	return file_demes_proto_rawDescGZIP(), []int{50}
 }
 
 func (x *Stand) GetBody() []byte {
@@ -3666,7 +3751,7 @@ type StandBody struct {
 
 func (x *StandBody) Reset() {
 	*x = StandBody{}
-	mi := &file_demes_proto_msgTypes[50]
+	mi := &file_demes_proto_msgTypes[51]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3678,7 +3763,7 @@ func (x *StandBody) String() string {
 func (*StandBody) ProtoMessage() {}
 
 func (x *StandBody) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[50]
+	mi := &file_demes_proto_msgTypes[51]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3691,7 +3776,7 @@ func (x *StandBody) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use StandBody.ProtoReflect.Descriptor instead.
 func (*StandBody) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{50}
+	return file_demes_proto_rawDescGZIP(), []int{51}
 }
 
 func (x *StandBody) GetChat() []byte {
@@ -3726,7 +3811,7 @@ type Lines struct {
 
 func (x *Lines) Reset() {
 	*x = Lines{}
-	mi := &file_demes_proto_msgTypes[51]
+	mi := &file_demes_proto_msgTypes[52]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3738,7 +3823,7 @@ func (x *Lines) String() string {
 func (*Lines) ProtoMessage() {}
 
 func (x *Lines) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[51]
+	mi := &file_demes_proto_msgTypes[52]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3751,7 +3836,7 @@ func (x *Lines) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Lines.ProtoReflect.Descriptor instead.
 func (*Lines) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{51}
+	return file_demes_proto_rawDescGZIP(), []int{52}
 }
 
 func (x *Lines) GetContinuations() [][]byte {
@@ -3805,7 +3890,7 @@ type State struct {
 
 func (x *State) Reset() {
 	*x = State{}
-	mi := &file_demes_proto_msgTypes[52]
+	mi := &file_demes_proto_msgTypes[53]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3817,7 +3902,7 @@ func (x *State) String() string {
 func (*State) ProtoMessage() {}
 
 func (x *State) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[52]
+	mi := &file_demes_proto_msgTypes[53]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3830,7 +3915,7 @@ func (x *State) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use State.ProtoReflect.Descriptor instead.
 func (*State) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{52}
+	return file_demes_proto_rawDescGZIP(), []int{53}
 }
 
 func (x *State) GetChat() []byte {
@@ -4026,7 +4111,7 @@ type Instant struct {
 
 func (x *Instant) Reset() {
 	*x = Instant{}
-	mi := &file_demes_proto_msgTypes[53]
+	mi := &file_demes_proto_msgTypes[54]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4038,7 +4123,7 @@ func (x *Instant) String() string {
 func (*Instant) ProtoMessage() {}
 
 func (x *Instant) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[53]
+	mi := &file_demes_proto_msgTypes[54]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4051,7 +4136,7 @@ func (x *Instant) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Instant.ProtoReflect.Descriptor instead.
 func (*Instant) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{53}
+	return file_demes_proto_rawDescGZIP(), []int{54}
 }
 
 func (x *Instant) GetMs() int64 {
@@ -4091,7 +4176,7 @@ type MemberState struct {
 
 func (x *MemberState) Reset() {
 	*x = MemberState{}
-	mi := &file_demes_proto_msgTypes[54]
+	mi := &file_demes_proto_msgTypes[55]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4103,7 +4188,7 @@ func (x *MemberState) String() string {
 func (*MemberState) ProtoMessage() {}
 
 func (x *MemberState) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[54]
+	mi := &file_demes_proto_msgTypes[55]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4116,7 +4201,7 @@ func (x *MemberState) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MemberState.ProtoReflect.Descriptor instead.
 func (*MemberState) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{54}
+	return file_demes_proto_rawDescGZIP(), []int{55}
 }
 
 func (x *MemberState) GetDevice() []byte {
@@ -4232,7 +4317,7 @@ type KeeperState struct {
 
 func (x *KeeperState) Reset() {
 	*x = KeeperState{}
-	mi := &file_demes_proto_msgTypes[55]
+	mi := &file_demes_proto_msgTypes[56]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4244,7 +4329,7 @@ func (x *KeeperState) String() string {
 func (*KeeperState) ProtoMessage() {}
 
 func (x *KeeperState) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[55]
+	mi := &file_demes_proto_msgTypes[56]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4257,7 +4342,7 @@ func (x *KeeperState) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use KeeperState.ProtoReflect.Descriptor instead.
 func (*KeeperState) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{55}
+	return file_demes_proto_rawDescGZIP(), []int{56}
 }
 
 func (x *KeeperState) GetDevice() []byte {
@@ -4318,7 +4403,7 @@ type GoneState struct {
 
 func (x *GoneState) Reset() {
 	*x = GoneState{}
-	mi := &file_demes_proto_msgTypes[56]
+	mi := &file_demes_proto_msgTypes[57]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4330,7 +4415,7 @@ func (x *GoneState) String() string {
 func (*GoneState) ProtoMessage() {}
 
 func (x *GoneState) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[56]
+	mi := &file_demes_proto_msgTypes[57]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4343,7 +4428,7 @@ func (x *GoneState) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GoneState.ProtoReflect.Descriptor instead.
 func (*GoneState) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{56}
+	return file_demes_proto_rawDescGZIP(), []int{57}
 }
 
 func (x *GoneState) GetDevice() []byte {
@@ -4409,7 +4494,7 @@ type InviteState struct {
 
 func (x *InviteState) Reset() {
 	*x = InviteState{}
-	mi := &file_demes_proto_msgTypes[57]
+	mi := &file_demes_proto_msgTypes[58]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4421,7 +4506,7 @@ func (x *InviteState) String() string {
 func (*InviteState) ProtoMessage() {}
 
 func (x *InviteState) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[57]
+	mi := &file_demes_proto_msgTypes[58]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4434,7 +4519,7 @@ func (x *InviteState) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use InviteState.ProtoReflect.Descriptor instead.
 func (*InviteState) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{57}
+	return file_demes_proto_rawDescGZIP(), []int{58}
 }
 
 func (x *InviteState) GetInviteKey() []byte {
@@ -4494,7 +4579,7 @@ type KnownDevice struct {
 
 func (x *KnownDevice) Reset() {
 	*x = KnownDevice{}
-	mi := &file_demes_proto_msgTypes[58]
+	mi := &file_demes_proto_msgTypes[59]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4506,7 +4591,7 @@ func (x *KnownDevice) String() string {
 func (*KnownDevice) ProtoMessage() {}
 
 func (x *KnownDevice) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[58]
+	mi := &file_demes_proto_msgTypes[59]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4519,7 +4604,7 @@ func (x *KnownDevice) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use KnownDevice.ProtoReflect.Descriptor instead.
 func (*KnownDevice) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{58}
+	return file_demes_proto_rawDescGZIP(), []int{59}
 }
 
 func (x *KnownDevice) GetCert() *DeviceCert {
@@ -4576,7 +4661,7 @@ type HistoryEnd struct {
 
 func (x *HistoryEnd) Reset() {
 	*x = HistoryEnd{}
-	mi := &file_demes_proto_msgTypes[59]
+	mi := &file_demes_proto_msgTypes[60]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4588,7 +4673,7 @@ func (x *HistoryEnd) String() string {
 func (*HistoryEnd) ProtoMessage() {}
 
 func (x *HistoryEnd) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[59]
+	mi := &file_demes_proto_msgTypes[60]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4601,7 +4686,7 @@ func (x *HistoryEnd) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HistoryEnd.ProtoReflect.Descriptor instead.
 func (*HistoryEnd) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{59}
+	return file_demes_proto_rawDescGZIP(), []int{60}
 }
 
 func (x *HistoryEnd) GetHead() *Head {
@@ -4636,7 +4721,7 @@ type Base struct {
 
 func (x *Base) Reset() {
 	*x = Base{}
-	mi := &file_demes_proto_msgTypes[60]
+	mi := &file_demes_proto_msgTypes[61]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4648,7 +4733,7 @@ func (x *Base) String() string {
 func (*Base) ProtoMessage() {}
 
 func (x *Base) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[60]
+	mi := &file_demes_proto_msgTypes[61]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4661,7 +4746,7 @@ func (x *Base) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Base.ProtoReflect.Descriptor instead.
 func (*Base) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{60}
+	return file_demes_proto_rawDescGZIP(), []int{61}
 }
 
 func (x *Base) GetState() *State {
@@ -4740,7 +4825,7 @@ type Retitled struct {
 
 func (x *Retitled) Reset() {
 	*x = Retitled{}
-	mi := &file_demes_proto_msgTypes[61]
+	mi := &file_demes_proto_msgTypes[62]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4752,7 +4837,7 @@ func (x *Retitled) String() string {
 func (*Retitled) ProtoMessage() {}
 
 func (x *Retitled) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[61]
+	mi := &file_demes_proto_msgTypes[62]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4765,7 +4850,7 @@ func (x *Retitled) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Retitled.ProtoReflect.Descriptor instead.
 func (*Retitled) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{61}
+	return file_demes_proto_rawDescGZIP(), []int{62}
 }
 
 func (x *Retitled) GetEvent() *Event {
@@ -4821,6 +4906,7 @@ type Frame struct {
 	//	*Frame_Knock
 	//	*Frame_DeletionsAsk
 	//	*Frame_Deletions
+	//	*Frame_Realtime
 	Kind          isFrame_Kind `protobuf_oneof:"kind"`
 	News          *AccountNews `protobuf:"bytes,27,opt,name=news,proto3" json:"news,omitempty"` // instead of a chat and a kind
 	unknownFields protoimpl.UnknownFields
@@ -4829,7 +4915,7 @@ type Frame struct {
 
 func (x *Frame) Reset() {
 	*x = Frame{}
-	mi := &file_demes_proto_msgTypes[62]
+	mi := &file_demes_proto_msgTypes[63]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4841,7 +4927,7 @@ func (x *Frame) String() string {
 func (*Frame) ProtoMessage() {}
 
 func (x *Frame) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[62]
+	mi := &file_demes_proto_msgTypes[63]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4854,7 +4940,7 @@ func (x *Frame) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Frame.ProtoReflect.Descriptor instead.
 func (*Frame) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{62}
+	return file_demes_proto_rawDescGZIP(), []int{63}
 }
 
 func (x *Frame) GetChat() []byte {
@@ -5112,6 +5198,15 @@ func (x *Frame) GetDeletions() *Deletions {
 	return nil
 }
 
+func (x *Frame) GetRealtime() *Realtime {
+	if x != nil {
+		if x, ok := x.Kind.(*Frame_Realtime); ok {
+			return x.Realtime
+		}
+	}
+	return nil
+}
+
 func (x *Frame) GetNews() *AccountNews {
 	if x != nil {
 		return x.News
@@ -5227,6 +5322,10 @@ type Frame_Deletions struct {
 	Deletions *Deletions `protobuf:"bytes,41,opt,name=deletions,proto3,oneof"`
 }
 
+type Frame_Realtime struct {
+	Realtime *Realtime `protobuf:"bytes,42,opt,name=realtime,proto3,oneof"`
+}
+
 func (*Frame_Raft) isFrame_Kind() {}
 
 func (*Frame_Events) isFrame_Kind() {}
@@ -5279,6 +5378,8 @@ func (*Frame_DeletionsAsk) isFrame_Kind() {}
 
 func (*Frame_Deletions) isFrame_Kind() {}
 
+func (*Frame_Realtime) isFrame_Kind() {}
+
 // DeletionsAsk asks which messages of the sender's earlier membership were deleted while it was out.
 type DeletionsAsk struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -5290,7 +5391,7 @@ type DeletionsAsk struct {
 
 func (x *DeletionsAsk) Reset() {
 	*x = DeletionsAsk{}
-	mi := &file_demes_proto_msgTypes[63]
+	mi := &file_demes_proto_msgTypes[64]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5302,7 +5403,7 @@ func (x *DeletionsAsk) String() string {
 func (*DeletionsAsk) ProtoMessage() {}
 
 func (x *DeletionsAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[63]
+	mi := &file_demes_proto_msgTypes[64]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5315,7 +5416,7 @@ func (x *DeletionsAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeletionsAsk.ProtoReflect.Descriptor instead.
 func (*DeletionsAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{63}
+	return file_demes_proto_rawDescGZIP(), []int{64}
 }
 
 func (x *DeletionsAsk) GetHeld() *Head {
@@ -5343,7 +5444,7 @@ type Deletions struct {
 
 func (x *Deletions) Reset() {
 	*x = Deletions{}
-	mi := &file_demes_proto_msgTypes[64]
+	mi := &file_demes_proto_msgTypes[65]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5355,7 +5456,7 @@ func (x *Deletions) String() string {
 func (*Deletions) ProtoMessage() {}
 
 func (x *Deletions) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[64]
+	mi := &file_demes_proto_msgTypes[65]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5368,7 +5469,7 @@ func (x *Deletions) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Deletions.ProtoReflect.Descriptor instead.
 func (*Deletions) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{64}
+	return file_demes_proto_rawDescGZIP(), []int{65}
 }
 
 func (x *Deletions) GetFrom() uint64 {
@@ -5403,7 +5504,7 @@ type Deletion struct {
 
 func (x *Deletion) Reset() {
 	*x = Deletion{}
-	mi := &file_demes_proto_msgTypes[65]
+	mi := &file_demes_proto_msgTypes[66]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5415,7 +5516,7 @@ func (x *Deletion) String() string {
 func (*Deletion) ProtoMessage() {}
 
 func (x *Deletion) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[65]
+	mi := &file_demes_proto_msgTypes[66]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5428,7 +5529,7 @@ func (x *Deletion) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Deletion.ProtoReflect.Descriptor instead.
 func (*Deletion) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{65}
+	return file_demes_proto_rawDescGZIP(), []int{66}
 }
 
 func (x *Deletion) GetEvent() *Event {
@@ -5456,7 +5557,7 @@ type Knock struct {
 
 func (x *Knock) Reset() {
 	*x = Knock{}
-	mi := &file_demes_proto_msgTypes[66]
+	mi := &file_demes_proto_msgTypes[67]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5468,7 +5569,7 @@ func (x *Knock) String() string {
 func (*Knock) ProtoMessage() {}
 
 func (x *Knock) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[66]
+	mi := &file_demes_proto_msgTypes[67]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5481,7 +5582,7 @@ func (x *Knock) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Knock.ProtoReflect.Descriptor instead.
 func (*Knock) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{66}
+	return file_demes_proto_rawDescGZIP(), []int{67}
 }
 
 func (x *Knock) GetAsk() *JoinAsk {
@@ -5511,7 +5612,7 @@ type SignedHead struct {
 
 func (x *SignedHead) Reset() {
 	*x = SignedHead{}
-	mi := &file_demes_proto_msgTypes[67]
+	mi := &file_demes_proto_msgTypes[68]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5523,7 +5624,7 @@ func (x *SignedHead) String() string {
 func (*SignedHead) ProtoMessage() {}
 
 func (x *SignedHead) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[67]
+	mi := &file_demes_proto_msgTypes[68]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5536,7 +5637,7 @@ func (x *SignedHead) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SignedHead.ProtoReflect.Descriptor instead.
 func (*SignedHead) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{67}
+	return file_demes_proto_rawDescGZIP(), []int{68}
 }
 
 func (x *SignedHead) GetBody() []byte {
@@ -5570,7 +5671,7 @@ type HeadBody struct {
 
 func (x *HeadBody) Reset() {
 	*x = HeadBody{}
-	mi := &file_demes_proto_msgTypes[68]
+	mi := &file_demes_proto_msgTypes[69]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5582,7 +5683,7 @@ func (x *HeadBody) String() string {
 func (*HeadBody) ProtoMessage() {}
 
 func (x *HeadBody) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[68]
+	mi := &file_demes_proto_msgTypes[69]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5595,7 +5696,7 @@ func (x *HeadBody) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HeadBody.ProtoReflect.Descriptor instead.
 func (*HeadBody) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{68}
+	return file_demes_proto_rawDescGZIP(), []int{69}
 }
 
 func (x *HeadBody) GetChat() []byte {
@@ -5622,7 +5723,7 @@ type ContinueAsk struct {
 
 func (x *ContinueAsk) Reset() {
 	*x = ContinueAsk{}
-	mi := &file_demes_proto_msgTypes[69]
+	mi := &file_demes_proto_msgTypes[70]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5634,7 +5735,7 @@ func (x *ContinueAsk) String() string {
 func (*ContinueAsk) ProtoMessage() {}
 
 func (x *ContinueAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[69]
+	mi := &file_demes_proto_msgTypes[70]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5647,7 +5748,7 @@ func (x *ContinueAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ContinueAsk.ProtoReflect.Descriptor instead.
 func (*ContinueAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{69}
+	return file_demes_proto_rawDescGZIP(), []int{70}
 }
 
 // KeysAsk asks for the GroupInfo that an external commit needs.
@@ -5660,7 +5761,7 @@ type KeysAsk struct {
 
 func (x *KeysAsk) Reset() {
 	*x = KeysAsk{}
-	mi := &file_demes_proto_msgTypes[70]
+	mi := &file_demes_proto_msgTypes[71]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5672,7 +5773,7 @@ func (x *KeysAsk) String() string {
 func (*KeysAsk) ProtoMessage() {}
 
 func (x *KeysAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[70]
+	mi := &file_demes_proto_msgTypes[71]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5685,7 +5786,7 @@ func (x *KeysAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use KeysAsk.ProtoReflect.Descriptor instead.
 func (*KeysAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{70}
+	return file_demes_proto_rawDescGZIP(), []int{71}
 }
 
 func (x *KeysAsk) GetEpoch() uint64 {
@@ -5705,7 +5806,7 @@ type KeysInfo struct {
 
 func (x *KeysInfo) Reset() {
 	*x = KeysInfo{}
-	mi := &file_demes_proto_msgTypes[71]
+	mi := &file_demes_proto_msgTypes[72]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5717,7 +5818,7 @@ func (x *KeysInfo) String() string {
 func (*KeysInfo) ProtoMessage() {}
 
 func (x *KeysInfo) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[71]
+	mi := &file_demes_proto_msgTypes[72]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5730,7 +5831,7 @@ func (x *KeysInfo) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use KeysInfo.ProtoReflect.Descriptor instead.
 func (*KeysInfo) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{71}
+	return file_demes_proto_rawDescGZIP(), []int{72}
 }
 
 func (x *KeysInfo) GetEpoch() uint64 {
@@ -5758,7 +5859,7 @@ type Rejoin struct {
 
 func (x *Rejoin) Reset() {
 	*x = Rejoin{}
-	mi := &file_demes_proto_msgTypes[72]
+	mi := &file_demes_proto_msgTypes[73]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5770,7 +5871,7 @@ func (x *Rejoin) String() string {
 func (*Rejoin) ProtoMessage() {}
 
 func (x *Rejoin) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[72]
+	mi := &file_demes_proto_msgTypes[73]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5783,7 +5884,7 @@ func (x *Rejoin) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Rejoin.ProtoReflect.Descriptor instead.
 func (*Rejoin) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{72}
+	return file_demes_proto_rawDescGZIP(), []int{73}
 }
 
 func (x *Rejoin) GetEpoch() uint64 {
@@ -5811,7 +5912,7 @@ type Judge struct {
 
 func (x *Judge) Reset() {
 	*x = Judge{}
-	mi := &file_demes_proto_msgTypes[73]
+	mi := &file_demes_proto_msgTypes[74]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5823,7 +5924,7 @@ func (x *Judge) String() string {
 func (*Judge) ProtoMessage() {}
 
 func (x *Judge) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[73]
+	mi := &file_demes_proto_msgTypes[74]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5836,7 +5937,7 @@ func (x *Judge) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Judge.ProtoReflect.Descriptor instead.
 func (*Judge) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{73}
+	return file_demes_proto_rawDescGZIP(), []int{74}
 }
 
 func (x *Judge) GetEvent() []byte {
@@ -5864,7 +5965,7 @@ type RevealAsk struct {
 
 func (x *RevealAsk) Reset() {
 	*x = RevealAsk{}
-	mi := &file_demes_proto_msgTypes[74]
+	mi := &file_demes_proto_msgTypes[75]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5876,7 +5977,7 @@ func (x *RevealAsk) String() string {
 func (*RevealAsk) ProtoMessage() {}
 
 func (x *RevealAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[74]
+	mi := &file_demes_proto_msgTypes[75]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5889,7 +5990,7 @@ func (x *RevealAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RevealAsk.ProtoReflect.Descriptor instead.
 func (*RevealAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{74}
+	return file_demes_proto_rawDescGZIP(), []int{75}
 }
 
 func (x *RevealAsk) GetFrom() uint64 {
@@ -5918,7 +6019,7 @@ type Revealed struct {
 
 func (x *Revealed) Reset() {
 	*x = Revealed{}
-	mi := &file_demes_proto_msgTypes[75]
+	mi := &file_demes_proto_msgTypes[76]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5930,7 +6031,7 @@ func (x *Revealed) String() string {
 func (*Revealed) ProtoMessage() {}
 
 func (x *Revealed) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[75]
+	mi := &file_demes_proto_msgTypes[76]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5943,7 +6044,7 @@ func (x *Revealed) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Revealed.ProtoReflect.Descriptor instead.
 func (*Revealed) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{75}
+	return file_demes_proto_rawDescGZIP(), []int{76}
 }
 
 func (x *Revealed) GetFrom() uint64 {
@@ -5986,7 +6087,7 @@ type Content struct {
 
 func (x *Content) Reset() {
 	*x = Content{}
-	mi := &file_demes_proto_msgTypes[76]
+	mi := &file_demes_proto_msgTypes[77]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5998,7 +6099,7 @@ func (x *Content) String() string {
 func (*Content) ProtoMessage() {}
 
 func (x *Content) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[76]
+	mi := &file_demes_proto_msgTypes[77]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6011,7 +6112,7 @@ func (x *Content) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Content.ProtoReflect.Descriptor instead.
 func (*Content) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{76}
+	return file_demes_proto_rawDescGZIP(), []int{77}
 }
 
 func (x *Content) GetDevice() []byte {
@@ -6047,7 +6148,7 @@ type Raft struct {
 
 func (x *Raft) Reset() {
 	*x = Raft{}
-	mi := &file_demes_proto_msgTypes[77]
+	mi := &file_demes_proto_msgTypes[78]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6059,7 +6160,7 @@ func (x *Raft) String() string {
 func (*Raft) ProtoMessage() {}
 
 func (x *Raft) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[77]
+	mi := &file_demes_proto_msgTypes[78]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6072,7 +6173,7 @@ func (x *Raft) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Raft.ProtoReflect.Descriptor instead.
 func (*Raft) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{77}
+	return file_demes_proto_rawDescGZIP(), []int{78}
 }
 
 func (x *Raft) GetMessage() []byte {
@@ -6098,7 +6199,7 @@ type Events struct {
 
 func (x *Events) Reset() {
 	*x = Events{}
-	mi := &file_demes_proto_msgTypes[78]
+	mi := &file_demes_proto_msgTypes[79]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6110,7 +6211,7 @@ func (x *Events) String() string {
 func (*Events) ProtoMessage() {}
 
 func (x *Events) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[78]
+	mi := &file_demes_proto_msgTypes[79]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6123,7 +6224,7 @@ func (x *Events) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Events.ProtoReflect.Descriptor instead.
 func (*Events) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{78}
+	return file_demes_proto_rawDescGZIP(), []int{79}
 }
 
 func (x *Events) GetEvents() []*Event {
@@ -6144,7 +6245,7 @@ type Appended struct {
 
 func (x *Appended) Reset() {
 	*x = Appended{}
-	mi := &file_demes_proto_msgTypes[79]
+	mi := &file_demes_proto_msgTypes[80]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6156,7 +6257,7 @@ func (x *Appended) String() string {
 func (*Appended) ProtoMessage() {}
 
 func (x *Appended) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[79]
+	mi := &file_demes_proto_msgTypes[80]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6169,7 +6270,7 @@ func (x *Appended) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Appended.ProtoReflect.Descriptor instead.
 func (*Appended) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{79}
+	return file_demes_proto_rawDescGZIP(), []int{80}
 }
 
 func (x *Appended) GetMarks() []*Mark {
@@ -6196,7 +6297,7 @@ type Settled struct {
 
 func (x *Settled) Reset() {
 	*x = Settled{}
-	mi := &file_demes_proto_msgTypes[80]
+	mi := &file_demes_proto_msgTypes[81]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6208,7 +6309,7 @@ func (x *Settled) String() string {
 func (*Settled) ProtoMessage() {}
 
 func (x *Settled) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[80]
+	mi := &file_demes_proto_msgTypes[81]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6221,7 +6322,7 @@ func (x *Settled) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Settled.ProtoReflect.Descriptor instead.
 func (*Settled) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{80}
+	return file_demes_proto_rawDescGZIP(), []int{81}
 }
 
 func (x *Settled) GetTerm() uint64 {
@@ -6299,7 +6400,7 @@ type SettledEntry struct {
 
 func (x *SettledEntry) Reset() {
 	*x = SettledEntry{}
-	mi := &file_demes_proto_msgTypes[81]
+	mi := &file_demes_proto_msgTypes[82]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6311,7 +6412,7 @@ func (x *SettledEntry) String() string {
 func (*SettledEntry) ProtoMessage() {}
 
 func (x *SettledEntry) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[81]
+	mi := &file_demes_proto_msgTypes[82]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6324,7 +6425,7 @@ func (x *SettledEntry) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SettledEntry.ProtoReflect.Descriptor instead.
 func (*SettledEntry) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{81}
+	return file_demes_proto_rawDescGZIP(), []int{82}
 }
 
 func (x *SettledEntry) GetTerm() uint64 {
@@ -6430,7 +6531,7 @@ type Have struct {
 
 func (x *Have) Reset() {
 	*x = Have{}
-	mi := &file_demes_proto_msgTypes[82]
+	mi := &file_demes_proto_msgTypes[83]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6442,7 +6543,7 @@ func (x *Have) String() string {
 func (*Have) ProtoMessage() {}
 
 func (x *Have) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[82]
+	mi := &file_demes_proto_msgTypes[83]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6455,7 +6556,7 @@ func (x *Have) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Have.ProtoReflect.Descriptor instead.
 func (*Have) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{82}
+	return file_demes_proto_rawDescGZIP(), []int{83}
 }
 
 func (x *Have) GetHead() *Head {
@@ -6540,7 +6641,7 @@ type Version struct {
 
 func (x *Version) Reset() {
 	*x = Version{}
-	mi := &file_demes_proto_msgTypes[83]
+	mi := &file_demes_proto_msgTypes[84]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6552,7 +6653,7 @@ func (x *Version) String() string {
 func (*Version) ProtoMessage() {}
 
 func (x *Version) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[83]
+	mi := &file_demes_proto_msgTypes[84]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6565,7 +6666,7 @@ func (x *Version) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Version.ProtoReflect.Descriptor instead.
 func (*Version) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{83}
+	return file_demes_proto_rawDescGZIP(), []int{84}
 }
 
 func (x *Version) GetRelease() uint32 {
@@ -6599,7 +6700,7 @@ type Versions struct {
 
 func (x *Versions) Reset() {
 	*x = Versions{}
-	mi := &file_demes_proto_msgTypes[84]
+	mi := &file_demes_proto_msgTypes[85]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6611,7 +6712,7 @@ func (x *Versions) String() string {
 func (*Versions) ProtoMessage() {}
 
 func (x *Versions) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[84]
+	mi := &file_demes_proto_msgTypes[85]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6624,7 +6725,7 @@ func (x *Versions) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Versions.ProtoReflect.Descriptor instead.
 func (*Versions) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{84}
+	return file_demes_proto_rawDescGZIP(), []int{85}
 }
 
 func (x *Versions) GetDevices() []*VersionKnown {
@@ -6645,7 +6746,7 @@ type VersionKnown struct {
 
 func (x *VersionKnown) Reset() {
 	*x = VersionKnown{}
-	mi := &file_demes_proto_msgTypes[85]
+	mi := &file_demes_proto_msgTypes[86]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6657,7 +6758,7 @@ func (x *VersionKnown) String() string {
 func (*VersionKnown) ProtoMessage() {}
 
 func (x *VersionKnown) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[85]
+	mi := &file_demes_proto_msgTypes[86]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6670,7 +6771,7 @@ func (x *VersionKnown) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use VersionKnown.ProtoReflect.Descriptor instead.
 func (*VersionKnown) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{85}
+	return file_demes_proto_rawDescGZIP(), []int{86}
 }
 
 func (x *VersionKnown) GetDevice() []byte {
@@ -6705,7 +6806,7 @@ type Fetch struct {
 
 func (x *Fetch) Reset() {
 	*x = Fetch{}
-	mi := &file_demes_proto_msgTypes[86]
+	mi := &file_demes_proto_msgTypes[87]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6717,7 +6818,7 @@ func (x *Fetch) String() string {
 func (*Fetch) ProtoMessage() {}
 
 func (x *Fetch) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[86]
+	mi := &file_demes_proto_msgTypes[87]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6730,7 +6831,7 @@ func (x *Fetch) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Fetch.ProtoReflect.Descriptor instead.
 func (*Fetch) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{86}
+	return file_demes_proto_rawDescGZIP(), []int{87}
 }
 
 func (x *Fetch) GetFrom() uint64 {
@@ -6759,7 +6860,7 @@ type Suspicion struct {
 
 func (x *Suspicion) Reset() {
 	*x = Suspicion{}
-	mi := &file_demes_proto_msgTypes[87]
+	mi := &file_demes_proto_msgTypes[88]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6771,7 +6872,7 @@ func (x *Suspicion) String() string {
 func (*Suspicion) ProtoMessage() {}
 
 func (x *Suspicion) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[87]
+	mi := &file_demes_proto_msgTypes[88]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6784,7 +6885,7 @@ func (x *Suspicion) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Suspicion.ProtoReflect.Descriptor instead.
 func (*Suspicion) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{87}
+	return file_demes_proto_rawDescGZIP(), []int{88}
 }
 
 func (x *Suspicion) GetTerm() uint64 {
@@ -6819,7 +6920,7 @@ type Latency struct {
 
 func (x *Latency) Reset() {
 	*x = Latency{}
-	mi := &file_demes_proto_msgTypes[88]
+	mi := &file_demes_proto_msgTypes[89]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6831,7 +6932,7 @@ func (x *Latency) String() string {
 func (*Latency) ProtoMessage() {}
 
 func (x *Latency) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[88]
+	mi := &file_demes_proto_msgTypes[89]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6844,7 +6945,7 @@ func (x *Latency) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Latency.ProtoReflect.Descriptor instead.
 func (*Latency) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{88}
+	return file_demes_proto_rawDescGZIP(), []int{89}
 }
 
 func (x *Latency) GetReports() []*Report {
@@ -6869,7 +6970,7 @@ type Report struct {
 
 func (x *Report) Reset() {
 	*x = Report{}
-	mi := &file_demes_proto_msgTypes[89]
+	mi := &file_demes_proto_msgTypes[90]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6881,7 +6982,7 @@ func (x *Report) String() string {
 func (*Report) ProtoMessage() {}
 
 func (x *Report) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[89]
+	mi := &file_demes_proto_msgTypes[90]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6894,7 +6995,7 @@ func (x *Report) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Report.ProtoReflect.Descriptor instead.
 func (*Report) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{89}
+	return file_demes_proto_rawDescGZIP(), []int{90}
 }
 
 func (x *Report) GetFrom() []byte {
@@ -6960,7 +7061,7 @@ type Status struct {
 
 func (x *Status) Reset() {
 	*x = Status{}
-	mi := &file_demes_proto_msgTypes[90]
+	mi := &file_demes_proto_msgTypes[91]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6972,7 +7073,7 @@ func (x *Status) String() string {
 func (*Status) ProtoMessage() {}
 
 func (x *Status) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[90]
+	mi := &file_demes_proto_msgTypes[91]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6985,7 +7086,7 @@ func (x *Status) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Status.ProtoReflect.Descriptor instead.
 func (*Status) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{90}
+	return file_demes_proto_rawDescGZIP(), []int{91}
 }
 
 func (x *Status) GetTerm() uint64 {
@@ -7035,7 +7136,7 @@ type Held struct {
 
 func (x *Held) Reset() {
 	*x = Held{}
-	mi := &file_demes_proto_msgTypes[91]
+	mi := &file_demes_proto_msgTypes[92]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7047,7 +7148,7 @@ func (x *Held) String() string {
 func (*Held) ProtoMessage() {}
 
 func (x *Held) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[91]
+	mi := &file_demes_proto_msgTypes[92]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7060,7 +7161,7 @@ func (x *Held) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Held.ProtoReflect.Descriptor instead.
 func (*Held) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{91}
+	return file_demes_proto_rawDescGZIP(), []int{92}
 }
 
 func (x *Held) GetDevice() []byte {
@@ -7094,7 +7195,7 @@ type KnownMarks struct {
 
 func (x *KnownMarks) Reset() {
 	*x = KnownMarks{}
-	mi := &file_demes_proto_msgTypes[92]
+	mi := &file_demes_proto_msgTypes[93]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7106,7 +7207,7 @@ func (x *KnownMarks) String() string {
 func (*KnownMarks) ProtoMessage() {}
 
 func (x *KnownMarks) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[92]
+	mi := &file_demes_proto_msgTypes[93]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7119,7 +7220,7 @@ func (x *KnownMarks) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use KnownMarks.ProtoReflect.Descriptor instead.
 func (*KnownMarks) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{92}
+	return file_demes_proto_rawDescGZIP(), []int{93}
 }
 
 func (x *KnownMarks) GetDevices() []*Held {
@@ -7144,7 +7245,7 @@ type Marks struct {
 
 func (x *Marks) Reset() {
 	*x = Marks{}
-	mi := &file_demes_proto_msgTypes[93]
+	mi := &file_demes_proto_msgTypes[94]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7156,7 +7257,7 @@ func (x *Marks) String() string {
 func (*Marks) ProtoMessage() {}
 
 func (x *Marks) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[93]
+	mi := &file_demes_proto_msgTypes[94]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7169,7 +7270,7 @@ func (x *Marks) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Marks.ProtoReflect.Descriptor instead.
 func (*Marks) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{93}
+	return file_demes_proto_rawDescGZIP(), []int{94}
 }
 
 func (x *Marks) GetHeld() uint64 {
@@ -7216,7 +7317,7 @@ type Goodbye struct {
 
 func (x *Goodbye) Reset() {
 	*x = Goodbye{}
-	mi := &file_demes_proto_msgTypes[94]
+	mi := &file_demes_proto_msgTypes[95]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7228,7 +7329,7 @@ func (x *Goodbye) String() string {
 func (*Goodbye) ProtoMessage() {}
 
 func (x *Goodbye) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[94]
+	mi := &file_demes_proto_msgTypes[95]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7241,7 +7342,7 @@ func (x *Goodbye) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Goodbye.ProtoReflect.Descriptor instead.
 func (*Goodbye) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{94}
+	return file_demes_proto_rawDescGZIP(), []int{95}
 }
 
 // Handover is a host's signed permission for a device to campaign at once.
@@ -7256,7 +7357,7 @@ type Handover struct {
 
 func (x *Handover) Reset() {
 	*x = Handover{}
-	mi := &file_demes_proto_msgTypes[95]
+	mi := &file_demes_proto_msgTypes[96]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7268,7 +7369,7 @@ func (x *Handover) String() string {
 func (*Handover) ProtoMessage() {}
 
 func (x *Handover) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[95]
+	mi := &file_demes_proto_msgTypes[96]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7281,7 +7382,7 @@ func (x *Handover) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Handover.ProtoReflect.Descriptor instead.
 func (*Handover) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{95}
+	return file_demes_proto_rawDescGZIP(), []int{96}
 }
 
 func (x *Handover) GetBody() []byte {
@@ -7317,7 +7418,7 @@ type HandoverBody struct {
 
 func (x *HandoverBody) Reset() {
 	*x = HandoverBody{}
-	mi := &file_demes_proto_msgTypes[96]
+	mi := &file_demes_proto_msgTypes[97]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7329,7 +7430,7 @@ func (x *HandoverBody) String() string {
 func (*HandoverBody) ProtoMessage() {}
 
 func (x *HandoverBody) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[96]
+	mi := &file_demes_proto_msgTypes[97]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7342,7 +7443,7 @@ func (x *HandoverBody) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HandoverBody.ProtoReflect.Descriptor instead.
 func (*HandoverBody) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{96}
+	return file_demes_proto_rawDescGZIP(), []int{97}
 }
 
 func (x *HandoverBody) GetChat() []byte {
@@ -7381,7 +7482,7 @@ type Typing struct {
 
 func (x *Typing) Reset() {
 	*x = Typing{}
-	mi := &file_demes_proto_msgTypes[97]
+	mi := &file_demes_proto_msgTypes[98]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7393,7 +7494,7 @@ func (x *Typing) String() string {
 func (*Typing) ProtoMessage() {}
 
 func (x *Typing) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[97]
+	mi := &file_demes_proto_msgTypes[98]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7406,7 +7507,60 @@ func (x *Typing) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Typing.ProtoReflect.Descriptor instead.
 func (*Typing) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{97}
+	return file_demes_proto_rawDescGZIP(), []int{98}
+}
+
+// Realtime is what a running mini app tells the copies that run at this moment. It is neither stored nor passed on.
+type Realtime struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	App           *EventRef              `protobuf:"bytes,1,opt,name=app,proto3" json:"app,omitempty"` // the message
+	Data          []byte                 `protobuf:"bytes,2,opt,name=data,proto3" json:"data,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Realtime) Reset() {
+	*x = Realtime{}
+	mi := &file_demes_proto_msgTypes[99]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Realtime) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Realtime) ProtoMessage() {}
+
+func (x *Realtime) ProtoReflect() protoreflect.Message {
+	mi := &file_demes_proto_msgTypes[99]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Realtime.ProtoReflect.Descriptor instead.
+func (*Realtime) Descriptor() ([]byte, []int) {
+	return file_demes_proto_rawDescGZIP(), []int{99}
+}
+
+func (x *Realtime) GetApp() *EventRef {
+	if x != nil {
+		return x.App
+	}
+	return nil
+}
+
+func (x *Realtime) GetData() []byte {
+	if x != nil {
+		return x.Data
+	}
+	return nil
 }
 
 // HandoverAsk asks the host to hand over.
@@ -7419,7 +7573,7 @@ type HandoverAsk struct {
 
 func (x *HandoverAsk) Reset() {
 	*x = HandoverAsk{}
-	mi := &file_demes_proto_msgTypes[98]
+	mi := &file_demes_proto_msgTypes[100]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7431,7 +7585,7 @@ func (x *HandoverAsk) String() string {
 func (*HandoverAsk) ProtoMessage() {}
 
 func (x *HandoverAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[98]
+	mi := &file_demes_proto_msgTypes[100]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7444,7 +7598,7 @@ func (x *HandoverAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HandoverAsk.ProtoReflect.Descriptor instead.
 func (*HandoverAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{98}
+	return file_demes_proto_rawDescGZIP(), []int{100}
 }
 
 func (x *HandoverAsk) GetTo() []byte {
@@ -7470,7 +7624,7 @@ type Beat struct {
 
 func (x *Beat) Reset() {
 	*x = Beat{}
-	mi := &file_demes_proto_msgTypes[99]
+	mi := &file_demes_proto_msgTypes[101]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7482,7 +7636,7 @@ func (x *Beat) String() string {
 func (*Beat) ProtoMessage() {}
 
 func (x *Beat) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[99]
+	mi := &file_demes_proto_msgTypes[101]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7495,7 +7649,7 @@ func (x *Beat) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Beat.ProtoReflect.Descriptor instead.
 func (*Beat) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{99}
+	return file_demes_proto_rawDescGZIP(), []int{101}
 }
 
 func (x *Beat) GetSeq() uint64 {
@@ -7553,7 +7707,7 @@ type Hosting struct {
 
 func (x *Hosting) Reset() {
 	*x = Hosting{}
-	mi := &file_demes_proto_msgTypes[100]
+	mi := &file_demes_proto_msgTypes[102]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7565,7 +7719,7 @@ func (x *Hosting) String() string {
 func (*Hosting) ProtoMessage() {}
 
 func (x *Hosting) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[100]
+	mi := &file_demes_proto_msgTypes[102]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7578,7 +7732,7 @@ func (x *Hosting) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Hosting.ProtoReflect.Descriptor instead.
 func (*Hosting) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{100}
+	return file_demes_proto_rawDescGZIP(), []int{102}
 }
 
 func (x *Hosting) GetChat() []byte {
@@ -7635,7 +7789,7 @@ type JoinAsk struct {
 
 func (x *JoinAsk) Reset() {
 	*x = JoinAsk{}
-	mi := &file_demes_proto_msgTypes[101]
+	mi := &file_demes_proto_msgTypes[103]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7647,7 +7801,7 @@ func (x *JoinAsk) String() string {
 func (*JoinAsk) ProtoMessage() {}
 
 func (x *JoinAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[101]
+	mi := &file_demes_proto_msgTypes[103]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7660,7 +7814,7 @@ func (x *JoinAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JoinAsk.ProtoReflect.Descriptor instead.
 func (*JoinAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{101}
+	return file_demes_proto_rawDescGZIP(), []int{103}
 }
 
 func (x *JoinAsk) GetRequest() *JoinRequest {
@@ -7750,7 +7904,7 @@ type Card struct {
 
 func (x *Card) Reset() {
 	*x = Card{}
-	mi := &file_demes_proto_msgTypes[102]
+	mi := &file_demes_proto_msgTypes[104]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7762,7 +7916,7 @@ func (x *Card) String() string {
 func (*Card) ProtoMessage() {}
 
 func (x *Card) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[102]
+	mi := &file_demes_proto_msgTypes[104]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7775,7 +7929,7 @@ func (x *Card) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Card.ProtoReflect.Descriptor instead.
 func (*Card) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{102}
+	return file_demes_proto_rawDescGZIP(), []int{104}
 }
 
 func (x *Card) GetChat() []byte {
@@ -7888,7 +8042,7 @@ type Admission struct {
 
 func (x *Admission) Reset() {
 	*x = Admission{}
-	mi := &file_demes_proto_msgTypes[103]
+	mi := &file_demes_proto_msgTypes[105]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7900,7 +8054,7 @@ func (x *Admission) String() string {
 func (*Admission) ProtoMessage() {}
 
 func (x *Admission) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[103]
+	mi := &file_demes_proto_msgTypes[105]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7913,7 +8067,7 @@ func (x *Admission) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Admission.ProtoReflect.Descriptor instead.
 func (*Admission) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{103}
+	return file_demes_proto_rawDescGZIP(), []int{105}
 }
 
 func (x *Admission) GetBody() []byte {
@@ -7951,7 +8105,7 @@ type AdmissionBody struct {
 
 func (x *AdmissionBody) Reset() {
 	*x = AdmissionBody{}
-	mi := &file_demes_proto_msgTypes[104]
+	mi := &file_demes_proto_msgTypes[106]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7963,7 +8117,7 @@ func (x *AdmissionBody) String() string {
 func (*AdmissionBody) ProtoMessage() {}
 
 func (x *AdmissionBody) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[104]
+	mi := &file_demes_proto_msgTypes[106]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7976,7 +8130,7 @@ func (x *AdmissionBody) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AdmissionBody.ProtoReflect.Descriptor instead.
 func (*AdmissionBody) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{104}
+	return file_demes_proto_rawDescGZIP(), []int{106}
 }
 
 func (x *AdmissionBody) GetChat() []byte {
@@ -8033,7 +8187,7 @@ type DeviceAsk struct {
 
 func (x *DeviceAsk) Reset() {
 	*x = DeviceAsk{}
-	mi := &file_demes_proto_msgTypes[105]
+	mi := &file_demes_proto_msgTypes[107]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8045,7 +8199,7 @@ func (x *DeviceAsk) String() string {
 func (*DeviceAsk) ProtoMessage() {}
 
 func (x *DeviceAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[105]
+	mi := &file_demes_proto_msgTypes[107]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8058,7 +8212,7 @@ func (x *DeviceAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeviceAsk.ProtoReflect.Descriptor instead.
 func (*DeviceAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{105}
+	return file_demes_proto_rawDescGZIP(), []int{107}
 }
 
 func (x *DeviceAsk) GetProof() []byte {
@@ -8095,7 +8249,7 @@ type JoinAnswer struct {
 
 func (x *JoinAnswer) Reset() {
 	*x = JoinAnswer{}
-	mi := &file_demes_proto_msgTypes[106]
+	mi := &file_demes_proto_msgTypes[108]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8107,7 +8261,7 @@ func (x *JoinAnswer) String() string {
 func (*JoinAnswer) ProtoMessage() {}
 
 func (x *JoinAnswer) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[106]
+	mi := &file_demes_proto_msgTypes[108]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8120,7 +8274,7 @@ func (x *JoinAnswer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JoinAnswer.ProtoReflect.Descriptor instead.
 func (*JoinAnswer) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{106}
+	return file_demes_proto_rawDescGZIP(), []int{108}
 }
 
 func (x *JoinAnswer) GetState() JoinAnswer_State {
@@ -8214,7 +8368,7 @@ type DeviceAdded struct {
 
 func (x *DeviceAdded) Reset() {
 	*x = DeviceAdded{}
-	mi := &file_demes_proto_msgTypes[107]
+	mi := &file_demes_proto_msgTypes[109]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8226,7 +8380,7 @@ func (x *DeviceAdded) String() string {
 func (*DeviceAdded) ProtoMessage() {}
 
 func (x *DeviceAdded) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[107]
+	mi := &file_demes_proto_msgTypes[109]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8239,7 +8393,7 @@ func (x *DeviceAdded) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeviceAdded.ProtoReflect.Descriptor instead.
 func (*DeviceAdded) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{107}
+	return file_demes_proto_rawDescGZIP(), []int{109}
 }
 
 func (x *DeviceAdded) GetCert() *DeviceCert {
@@ -8290,7 +8444,7 @@ type AddedChat struct {
 
 func (x *AddedChat) Reset() {
 	*x = AddedChat{}
-	mi := &file_demes_proto_msgTypes[108]
+	mi := &file_demes_proto_msgTypes[110]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8302,7 +8456,7 @@ func (x *AddedChat) String() string {
 func (*AddedChat) ProtoMessage() {}
 
 func (x *AddedChat) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[108]
+	mi := &file_demes_proto_msgTypes[110]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8315,7 +8469,7 @@ func (x *AddedChat) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AddedChat.ProtoReflect.Descriptor instead.
 func (*AddedChat) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{108}
+	return file_demes_proto_rawDescGZIP(), []int{110}
 }
 
 func (x *AddedChat) GetChat() []byte {
@@ -8365,7 +8519,7 @@ type Contact struct {
 
 func (x *Contact) Reset() {
 	*x = Contact{}
-	mi := &file_demes_proto_msgTypes[109]
+	mi := &file_demes_proto_msgTypes[111]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8377,7 +8531,7 @@ func (x *Contact) String() string {
 func (*Contact) ProtoMessage() {}
 
 func (x *Contact) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[109]
+	mi := &file_demes_proto_msgTypes[111]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8390,7 +8544,7 @@ func (x *Contact) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Contact.ProtoReflect.Descriptor instead.
 func (*Contact) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{109}
+	return file_demes_proto_rawDescGZIP(), []int{111}
 }
 
 func (x *Contact) GetDevice() []byte {
@@ -8435,7 +8589,7 @@ type Ways struct {
 
 func (x *Ways) Reset() {
 	*x = Ways{}
-	mi := &file_demes_proto_msgTypes[110]
+	mi := &file_demes_proto_msgTypes[112]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8447,7 +8601,7 @@ func (x *Ways) String() string {
 func (*Ways) ProtoMessage() {}
 
 func (x *Ways) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[110]
+	mi := &file_demes_proto_msgTypes[112]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8460,7 +8614,7 @@ func (x *Ways) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Ways.ProtoReflect.Descriptor instead.
 func (*Ways) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{110}
+	return file_demes_proto_rawDescGZIP(), []int{112}
 }
 
 func (x *Ways) GetAddresses() []string {
@@ -8505,7 +8659,7 @@ type FileAsk struct {
 
 func (x *FileAsk) Reset() {
 	*x = FileAsk{}
-	mi := &file_demes_proto_msgTypes[111]
+	mi := &file_demes_proto_msgTypes[113]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8517,7 +8671,7 @@ func (x *FileAsk) String() string {
 func (*FileAsk) ProtoMessage() {}
 
 func (x *FileAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[111]
+	mi := &file_demes_proto_msgTypes[113]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8530,7 +8684,7 @@ func (x *FileAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FileAsk.ProtoReflect.Descriptor instead.
 func (*FileAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{111}
+	return file_demes_proto_rawDescGZIP(), []int{113}
 }
 
 func (x *FileAsk) GetChat() []byte {
@@ -8580,7 +8734,7 @@ type FileAnswer struct {
 
 func (x *FileAnswer) Reset() {
 	*x = FileAnswer{}
-	mi := &file_demes_proto_msgTypes[112]
+	mi := &file_demes_proto_msgTypes[114]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8592,7 +8746,7 @@ func (x *FileAnswer) String() string {
 func (*FileAnswer) ProtoMessage() {}
 
 func (x *FileAnswer) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[112]
+	mi := &file_demes_proto_msgTypes[114]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8605,7 +8759,7 @@ func (x *FileAnswer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FileAnswer.ProtoReflect.Descriptor instead.
 func (*FileAnswer) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{112}
+	return file_demes_proto_rawDescGZIP(), []int{114}
 }
 
 func (x *FileAnswer) GetList() []byte {
@@ -8640,7 +8794,7 @@ type FilesHeld struct {
 
 func (x *FilesHeld) Reset() {
 	*x = FilesHeld{}
-	mi := &file_demes_proto_msgTypes[113]
+	mi := &file_demes_proto_msgTypes[115]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8652,7 +8806,7 @@ func (x *FilesHeld) String() string {
 func (*FilesHeld) ProtoMessage() {}
 
 func (x *FilesHeld) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[113]
+	mi := &file_demes_proto_msgTypes[115]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8665,7 +8819,7 @@ func (x *FilesHeld) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FilesHeld.ProtoReflect.Descriptor instead.
 func (*FilesHeld) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{113}
+	return file_demes_proto_rawDescGZIP(), []int{115}
 }
 
 func (x *FilesHeld) GetFiles() [][]byte {
@@ -8694,7 +8848,7 @@ type ConfirmAsk struct {
 
 func (x *ConfirmAsk) Reset() {
 	*x = ConfirmAsk{}
-	mi := &file_demes_proto_msgTypes[114]
+	mi := &file_demes_proto_msgTypes[116]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8706,7 +8860,7 @@ func (x *ConfirmAsk) String() string {
 func (*ConfirmAsk) ProtoMessage() {}
 
 func (x *ConfirmAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[114]
+	mi := &file_demes_proto_msgTypes[116]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8719,7 +8873,7 @@ func (x *ConfirmAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConfirmAsk.ProtoReflect.Descriptor instead.
 func (*ConfirmAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{114}
+	return file_demes_proto_rawDescGZIP(), []int{116}
 }
 
 func (x *ConfirmAsk) GetAfter() *Head {
@@ -8755,7 +8909,7 @@ type Confirmation struct {
 
 func (x *Confirmation) Reset() {
 	*x = Confirmation{}
-	mi := &file_demes_proto_msgTypes[115]
+	mi := &file_demes_proto_msgTypes[117]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8767,7 +8921,7 @@ func (x *Confirmation) String() string {
 func (*Confirmation) ProtoMessage() {}
 
 func (x *Confirmation) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[115]
+	mi := &file_demes_proto_msgTypes[117]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8780,7 +8934,7 @@ func (x *Confirmation) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Confirmation.ProtoReflect.Descriptor instead.
 func (*Confirmation) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{115}
+	return file_demes_proto_rawDescGZIP(), []int{117}
 }
 
 func (x *Confirmation) GetBody() []byte {
@@ -8819,7 +8973,7 @@ type ConfirmationBody struct {
 
 func (x *ConfirmationBody) Reset() {
 	*x = ConfirmationBody{}
-	mi := &file_demes_proto_msgTypes[116]
+	mi := &file_demes_proto_msgTypes[118]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8831,7 +8985,7 @@ func (x *ConfirmationBody) String() string {
 func (*ConfirmationBody) ProtoMessage() {}
 
 func (x *ConfirmationBody) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[116]
+	mi := &file_demes_proto_msgTypes[118]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8844,7 +8998,7 @@ func (x *ConfirmationBody) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConfirmationBody.ProtoReflect.Descriptor instead.
 func (*ConfirmationBody) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{116}
+	return file_demes_proto_rawDescGZIP(), []int{118}
 }
 
 func (x *ConfirmationBody) GetChat() []byte {
@@ -8907,7 +9061,7 @@ type FilesWanted struct {
 
 func (x *FilesWanted) Reset() {
 	*x = FilesWanted{}
-	mi := &file_demes_proto_msgTypes[117]
+	mi := &file_demes_proto_msgTypes[119]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8919,7 +9073,7 @@ func (x *FilesWanted) String() string {
 func (*FilesWanted) ProtoMessage() {}
 
 func (x *FilesWanted) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[117]
+	mi := &file_demes_proto_msgTypes[119]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8932,7 +9086,7 @@ func (x *FilesWanted) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FilesWanted.ProtoReflect.Descriptor instead.
 func (*FilesWanted) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{117}
+	return file_demes_proto_rawDescGZIP(), []int{119}
 }
 
 func (x *FilesWanted) GetFiles() []*FileWanted {
@@ -8952,7 +9106,7 @@ type FileWanted struct {
 
 func (x *FileWanted) Reset() {
 	*x = FileWanted{}
-	mi := &file_demes_proto_msgTypes[118]
+	mi := &file_demes_proto_msgTypes[120]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8964,7 +9118,7 @@ func (x *FileWanted) String() string {
 func (*FileWanted) ProtoMessage() {}
 
 func (x *FileWanted) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[118]
+	mi := &file_demes_proto_msgTypes[120]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8977,7 +9131,7 @@ func (x *FileWanted) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FileWanted.ProtoReflect.Descriptor instead.
 func (*FileWanted) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{118}
+	return file_demes_proto_rawDescGZIP(), []int{120}
 }
 
 func (x *FileWanted) GetId() []byte {
@@ -9005,7 +9159,7 @@ type FilesKnown struct {
 
 func (x *FilesKnown) Reset() {
 	*x = FilesKnown{}
-	mi := &file_demes_proto_msgTypes[119]
+	mi := &file_demes_proto_msgTypes[121]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9017,7 +9171,7 @@ func (x *FilesKnown) String() string {
 func (*FilesKnown) ProtoMessage() {}
 
 func (x *FilesKnown) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[119]
+	mi := &file_demes_proto_msgTypes[121]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9030,7 +9184,7 @@ func (x *FilesKnown) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FilesKnown.ProtoReflect.Descriptor instead.
 func (*FilesKnown) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{119}
+	return file_demes_proto_rawDescGZIP(), []int{121}
 }
 
 func (x *FilesKnown) GetDevices() [][]byte {
@@ -9060,7 +9214,7 @@ type FileKnown struct {
 
 func (x *FileKnown) Reset() {
 	*x = FileKnown{}
-	mi := &file_demes_proto_msgTypes[120]
+	mi := &file_demes_proto_msgTypes[122]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9072,7 +9226,7 @@ func (x *FileKnown) String() string {
 func (*FileKnown) ProtoMessage() {}
 
 func (x *FileKnown) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[120]
+	mi := &file_demes_proto_msgTypes[122]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9085,7 +9239,7 @@ func (x *FileKnown) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FileKnown.ProtoReflect.Descriptor instead.
 func (*FileKnown) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{120}
+	return file_demes_proto_rawDescGZIP(), []int{122}
 }
 
 func (x *FileKnown) GetId() []byte {
@@ -9138,7 +9292,7 @@ type Link struct {
 
 func (x *Link) Reset() {
 	*x = Link{}
-	mi := &file_demes_proto_msgTypes[121]
+	mi := &file_demes_proto_msgTypes[123]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9150,7 +9304,7 @@ func (x *Link) String() string {
 func (*Link) ProtoMessage() {}
 
 func (x *Link) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[121]
+	mi := &file_demes_proto_msgTypes[123]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9163,7 +9317,7 @@ func (x *Link) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Link.ProtoReflect.Descriptor instead.
 func (*Link) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{121}
+	return file_demes_proto_rawDescGZIP(), []int{123}
 }
 
 func (x *Link) GetChat() []byte {
@@ -9221,7 +9375,7 @@ type DeviceLink struct {
 
 func (x *DeviceLink) Reset() {
 	*x = DeviceLink{}
-	mi := &file_demes_proto_msgTypes[122]
+	mi := &file_demes_proto_msgTypes[124]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9233,7 +9387,7 @@ func (x *DeviceLink) String() string {
 func (*DeviceLink) ProtoMessage() {}
 
 func (x *DeviceLink) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[122]
+	mi := &file_demes_proto_msgTypes[124]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9246,7 +9400,7 @@ func (x *DeviceLink) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeviceLink.ProtoReflect.Descriptor instead.
 func (*DeviceLink) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{122}
+	return file_demes_proto_rawDescGZIP(), []int{124}
 }
 
 func (x *DeviceLink) GetAccount() []byte {
@@ -9487,20 +9641,27 @@ const file_demes_proto_rawDesc = "" +
 	"\x04Poll\x12\x18\n" +
 	"\aoptions\x18\x01 \x03(\tR\aoptions\x12\x18\n" +
 	"\aseveral\x18\x02 \x01(\bR\aseveral\x12\x16\n" +
-	"\x06places\x18\x03 \x01(\rR\x06places\"\x9d\x01\n" +
+	"\x06places\x18\x03 \x01(\rR\x06places\"\xce\x01\n" +
 	"\x06Action\x12(\n" +
 	"\x04cert\x18\x01 \x01(\v2\x14.demes.v1.DeviceCertR\x04cert\x12*\n" +
 	"\x06choice\x18\x02 \x01(\v2\x10.demes.v1.ChoiceH\x00R\x06choice\x125\n" +
 	"\n" +
-	"app_update\x18\xc8\x01 \x01(\v2\x13.demes.v1.AppUpdateH\x00R\tappUpdateB\x06\n" +
-	"\x04kind\"\xb2\x01\n" +
+	"app_update\x18\xc8\x01 \x01(\v2\x13.demes.v1.AppUpdateH\x00R\tappUpdate\x12/\n" +
+	"\bapp_part\x18\xc9\x01 \x01(\v2\x11.demes.v1.AppPartH\x00R\aappPartB\x06\n" +
+	"\x04kind\"\xd3\x01\n" +
 	"\tAppUpdate\x12\x18\n" +
 	"\apayload\x18\x01 \x01(\tR\apayload\x12\x12\n" +
 	"\x04info\x18\x02 \x01(\tR\x04info\x12\x1a\n" +
 	"\bdocument\x18\x03 \x01(\tR\bdocument\x12\x18\n" +
 	"\asummary\x18\x04 \x01(\tR\asummary\x12\x12\n" +
 	"\x04href\x18\x05 \x01(\tR\x04href\x12-\n" +
-	"\anotices\x18\x06 \x03(\v2\x13.demes.v1.AppNoticeR\anotices\"9\n" +
+	"\anotices\x18\x06 \x03(\v2\x13.demes.v1.AppNoticeR\anotices\x12\x1f\n" +
+	"\vapp_address\x18\a \x01(\bR\n" +
+	"appAddress\"b\n" +
+	"\aAppPart\x12\x14\n" +
+	"\x05index\x18\x01 \x01(\rR\x05index\x12\x18\n" +
+	"\apayload\x18\x02 \x01(\fR\apayload\x12'\n" +
+	"\x04rest\x18\x03 \x01(\v2\x13.demes.v1.AppUpdateR\x04rest\"9\n" +
 	"\tAppNotice\x12\x18\n" +
 	"\aaccount\x18\x01 \x01(\fR\aaccount\x12\x12\n" +
 	"\x04text\x18\x02 \x01(\tR\x04text\"4\n" +
@@ -9654,7 +9815,7 @@ const file_demes_proto_rawDesc = "" +
 	"\bRetitled\x12%\n" +
 	"\x05event\x18\x01 \x01(\v2\x0f.demes.v1.EventR\x05event\x12\x14\n" +
 	"\x05plain\x18\x02 \x01(\fR\x05plain\x12\x14\n" +
-	"\x05index\x18\x03 \x01(\x04R\x05index\"\xb4\n" +
+	"\x05index\x18\x03 \x01(\x04R\x05index\"\xe6\n" +
 	"\n" +
 	"\x05Frame\x12\x12\n" +
 	"\x04chat\x18\x01 \x01(\fR\x04chat\x12\x12\n" +
@@ -9686,7 +9847,8 @@ const file_demes_proto_rawDesc = "" +
 	"\x04head\x18\x19 \x01(\v2\x14.demes.v1.SignedHeadH\x00R\x04head\x12'\n" +
 	"\x05knock\x18\x1a \x01(\v2\x0f.demes.v1.KnockH\x00R\x05knock\x12=\n" +
 	"\rdeletions_ask\x18( \x01(\v2\x16.demes.v1.DeletionsAskH\x00R\fdeletionsAsk\x123\n" +
-	"\tdeletions\x18) \x01(\v2\x13.demes.v1.DeletionsH\x00R\tdeletions\x12)\n" +
+	"\tdeletions\x18) \x01(\v2\x13.demes.v1.DeletionsH\x00R\tdeletions\x120\n" +
+	"\brealtime\x18* \x01(\v2\x12.demes.v1.RealtimeH\x00R\brealtime\x12)\n" +
 	"\x04news\x18\x1b \x01(\v2\x15.demes.v1.AccountNewsR\x04newsB\x06\n" +
 	"\x04kind\"F\n" +
 	"\fDeletionsAsk\x12\"\n" +
@@ -9830,7 +9992,10 @@ const file_demes_proto_rawDesc = "" +
 	"\x04line\x18\x02 \x01(\x04R\x04line\x12\x12\n" +
 	"\x04term\x18\x03 \x01(\x04R\x04term\x12\x0e\n" +
 	"\x02to\x18\x04 \x01(\fR\x02to\"\b\n" +
-	"\x06Typing\"\x1d\n" +
+	"\x06Typing\"D\n" +
+	"\bRealtime\x12$\n" +
+	"\x03app\x18\x01 \x01(\v2\x12.demes.v1.EventRefR\x03app\x12\x12\n" +
+	"\x04data\x18\x02 \x01(\fR\x04data\"\x1d\n" +
 	"\vHandoverAsk\x12\x0e\n" +
 	"\x02to\x18\x01 \x01(\fR\x02to\"\xc7\x01\n" +
 	"\x04Beat\x12\x10\n" +
@@ -10008,7 +10173,7 @@ func file_demes_proto_rawDescGZIP() []byte {
 }
 
 var file_demes_proto_enumTypes = make([]protoimpl.EnumInfo, 1)
-var file_demes_proto_msgTypes = make([]protoimpl.MessageInfo, 123)
+var file_demes_proto_msgTypes = make([]protoimpl.MessageInfo, 125)
 var file_demes_proto_goTypes = []any{
 	(JoinAnswer_State)(0),    // 0: demes.v1.JoinAnswer.State
 	(*Event)(nil),            // 1: demes.v1.Event
@@ -10053,87 +10218,89 @@ var file_demes_proto_goTypes = []any{
 	(*Poll)(nil),             // 40: demes.v1.Poll
 	(*Action)(nil),           // 41: demes.v1.Action
 	(*AppUpdate)(nil),        // 42: demes.v1.AppUpdate
-	(*AppNotice)(nil),        // 43: demes.v1.AppNotice
-	(*Choice)(nil),           // 44: demes.v1.Choice
-	(*File)(nil),             // 45: demes.v1.File
-	(*Amend)(nil),            // 46: demes.v1.Amend
-	(*EventRef)(nil),         // 47: demes.v1.EventRef
-	(*Entry)(nil),            // 48: demes.v1.Entry
-	(*Continuation)(nil),     // 49: demes.v1.Continuation
-	(*Stand)(nil),            // 50: demes.v1.Stand
-	(*StandBody)(nil),        // 51: demes.v1.StandBody
-	(*Lines)(nil),            // 52: demes.v1.Lines
-	(*State)(nil),            // 53: demes.v1.State
-	(*Instant)(nil),          // 54: demes.v1.Instant
-	(*MemberState)(nil),      // 55: demes.v1.MemberState
-	(*KeeperState)(nil),      // 56: demes.v1.KeeperState
-	(*GoneState)(nil),        // 57: demes.v1.GoneState
-	(*InviteState)(nil),      // 58: demes.v1.InviteState
-	(*KnownDevice)(nil),      // 59: demes.v1.KnownDevice
-	(*HistoryEnd)(nil),       // 60: demes.v1.HistoryEnd
-	(*Base)(nil),             // 61: demes.v1.Base
-	(*Retitled)(nil),         // 62: demes.v1.Retitled
-	(*Frame)(nil),            // 63: demes.v1.Frame
-	(*DeletionsAsk)(nil),     // 64: demes.v1.DeletionsAsk
-	(*Deletions)(nil),        // 65: demes.v1.Deletions
-	(*Deletion)(nil),         // 66: demes.v1.Deletion
-	(*Knock)(nil),            // 67: demes.v1.Knock
-	(*SignedHead)(nil),       // 68: demes.v1.SignedHead
-	(*HeadBody)(nil),         // 69: demes.v1.HeadBody
-	(*ContinueAsk)(nil),      // 70: demes.v1.ContinueAsk
-	(*KeysAsk)(nil),          // 71: demes.v1.KeysAsk
-	(*KeysInfo)(nil),         // 72: demes.v1.KeysInfo
-	(*Rejoin)(nil),           // 73: demes.v1.Rejoin
-	(*Judge)(nil),            // 74: demes.v1.Judge
-	(*RevealAsk)(nil),        // 75: demes.v1.RevealAsk
-	(*Revealed)(nil),         // 76: demes.v1.Revealed
-	(*Content)(nil),          // 77: demes.v1.Content
-	(*Raft)(nil),             // 78: demes.v1.Raft
-	(*Events)(nil),           // 79: demes.v1.Events
-	(*Appended)(nil),         // 80: demes.v1.Appended
-	(*Settled)(nil),          // 81: demes.v1.Settled
-	(*SettledEntry)(nil),     // 82: demes.v1.SettledEntry
-	(*Have)(nil),             // 83: demes.v1.Have
-	(*Version)(nil),          // 84: demes.v1.Version
-	(*Versions)(nil),         // 85: demes.v1.Versions
-	(*VersionKnown)(nil),     // 86: demes.v1.VersionKnown
-	(*Fetch)(nil),            // 87: demes.v1.Fetch
-	(*Suspicion)(nil),        // 88: demes.v1.Suspicion
-	(*Latency)(nil),          // 89: demes.v1.Latency
-	(*Report)(nil),           // 90: demes.v1.Report
-	(*Status)(nil),           // 91: demes.v1.Status
-	(*Held)(nil),             // 92: demes.v1.Held
-	(*KnownMarks)(nil),       // 93: demes.v1.KnownMarks
-	(*Marks)(nil),            // 94: demes.v1.Marks
-	(*Goodbye)(nil),          // 95: demes.v1.Goodbye
-	(*Handover)(nil),         // 96: demes.v1.Handover
-	(*HandoverBody)(nil),     // 97: demes.v1.HandoverBody
-	(*Typing)(nil),           // 98: demes.v1.Typing
-	(*HandoverAsk)(nil),      // 99: demes.v1.HandoverAsk
-	(*Beat)(nil),             // 100: demes.v1.Beat
-	(*Hosting)(nil),          // 101: demes.v1.Hosting
-	(*JoinAsk)(nil),          // 102: demes.v1.JoinAsk
-	(*Card)(nil),             // 103: demes.v1.Card
-	(*Admission)(nil),        // 104: demes.v1.Admission
-	(*AdmissionBody)(nil),    // 105: demes.v1.AdmissionBody
-	(*DeviceAsk)(nil),        // 106: demes.v1.DeviceAsk
-	(*JoinAnswer)(nil),       // 107: demes.v1.JoinAnswer
-	(*DeviceAdded)(nil),      // 108: demes.v1.DeviceAdded
-	(*AddedChat)(nil),        // 109: demes.v1.AddedChat
-	(*Contact)(nil),          // 110: demes.v1.Contact
-	(*Ways)(nil),             // 111: demes.v1.Ways
-	(*FileAsk)(nil),          // 112: demes.v1.FileAsk
-	(*FileAnswer)(nil),       // 113: demes.v1.FileAnswer
-	(*FilesHeld)(nil),        // 114: demes.v1.FilesHeld
-	(*ConfirmAsk)(nil),       // 115: demes.v1.ConfirmAsk
-	(*Confirmation)(nil),     // 116: demes.v1.Confirmation
-	(*ConfirmationBody)(nil), // 117: demes.v1.ConfirmationBody
-	(*FilesWanted)(nil),      // 118: demes.v1.FilesWanted
-	(*FileWanted)(nil),       // 119: demes.v1.FileWanted
-	(*FilesKnown)(nil),       // 120: demes.v1.FilesKnown
-	(*FileKnown)(nil),        // 121: demes.v1.FileKnown
-	(*Link)(nil),             // 122: demes.v1.Link
-	(*DeviceLink)(nil),       // 123: demes.v1.DeviceLink
+	(*AppPart)(nil),          // 43: demes.v1.AppPart
+	(*AppNotice)(nil),        // 44: demes.v1.AppNotice
+	(*Choice)(nil),           // 45: demes.v1.Choice
+	(*File)(nil),             // 46: demes.v1.File
+	(*Amend)(nil),            // 47: demes.v1.Amend
+	(*EventRef)(nil),         // 48: demes.v1.EventRef
+	(*Entry)(nil),            // 49: demes.v1.Entry
+	(*Continuation)(nil),     // 50: demes.v1.Continuation
+	(*Stand)(nil),            // 51: demes.v1.Stand
+	(*StandBody)(nil),        // 52: demes.v1.StandBody
+	(*Lines)(nil),            // 53: demes.v1.Lines
+	(*State)(nil),            // 54: demes.v1.State
+	(*Instant)(nil),          // 55: demes.v1.Instant
+	(*MemberState)(nil),      // 56: demes.v1.MemberState
+	(*KeeperState)(nil),      // 57: demes.v1.KeeperState
+	(*GoneState)(nil),        // 58: demes.v1.GoneState
+	(*InviteState)(nil),      // 59: demes.v1.InviteState
+	(*KnownDevice)(nil),      // 60: demes.v1.KnownDevice
+	(*HistoryEnd)(nil),       // 61: demes.v1.HistoryEnd
+	(*Base)(nil),             // 62: demes.v1.Base
+	(*Retitled)(nil),         // 63: demes.v1.Retitled
+	(*Frame)(nil),            // 64: demes.v1.Frame
+	(*DeletionsAsk)(nil),     // 65: demes.v1.DeletionsAsk
+	(*Deletions)(nil),        // 66: demes.v1.Deletions
+	(*Deletion)(nil),         // 67: demes.v1.Deletion
+	(*Knock)(nil),            // 68: demes.v1.Knock
+	(*SignedHead)(nil),       // 69: demes.v1.SignedHead
+	(*HeadBody)(nil),         // 70: demes.v1.HeadBody
+	(*ContinueAsk)(nil),      // 71: demes.v1.ContinueAsk
+	(*KeysAsk)(nil),          // 72: demes.v1.KeysAsk
+	(*KeysInfo)(nil),         // 73: demes.v1.KeysInfo
+	(*Rejoin)(nil),           // 74: demes.v1.Rejoin
+	(*Judge)(nil),            // 75: demes.v1.Judge
+	(*RevealAsk)(nil),        // 76: demes.v1.RevealAsk
+	(*Revealed)(nil),         // 77: demes.v1.Revealed
+	(*Content)(nil),          // 78: demes.v1.Content
+	(*Raft)(nil),             // 79: demes.v1.Raft
+	(*Events)(nil),           // 80: demes.v1.Events
+	(*Appended)(nil),         // 81: demes.v1.Appended
+	(*Settled)(nil),          // 82: demes.v1.Settled
+	(*SettledEntry)(nil),     // 83: demes.v1.SettledEntry
+	(*Have)(nil),             // 84: demes.v1.Have
+	(*Version)(nil),          // 85: demes.v1.Version
+	(*Versions)(nil),         // 86: demes.v1.Versions
+	(*VersionKnown)(nil),     // 87: demes.v1.VersionKnown
+	(*Fetch)(nil),            // 88: demes.v1.Fetch
+	(*Suspicion)(nil),        // 89: demes.v1.Suspicion
+	(*Latency)(nil),          // 90: demes.v1.Latency
+	(*Report)(nil),           // 91: demes.v1.Report
+	(*Status)(nil),           // 92: demes.v1.Status
+	(*Held)(nil),             // 93: demes.v1.Held
+	(*KnownMarks)(nil),       // 94: demes.v1.KnownMarks
+	(*Marks)(nil),            // 95: demes.v1.Marks
+	(*Goodbye)(nil),          // 96: demes.v1.Goodbye
+	(*Handover)(nil),         // 97: demes.v1.Handover
+	(*HandoverBody)(nil),     // 98: demes.v1.HandoverBody
+	(*Typing)(nil),           // 99: demes.v1.Typing
+	(*Realtime)(nil),         // 100: demes.v1.Realtime
+	(*HandoverAsk)(nil),      // 101: demes.v1.HandoverAsk
+	(*Beat)(nil),             // 102: demes.v1.Beat
+	(*Hosting)(nil),          // 103: demes.v1.Hosting
+	(*JoinAsk)(nil),          // 104: demes.v1.JoinAsk
+	(*Card)(nil),             // 105: demes.v1.Card
+	(*Admission)(nil),        // 106: demes.v1.Admission
+	(*AdmissionBody)(nil),    // 107: demes.v1.AdmissionBody
+	(*DeviceAsk)(nil),        // 108: demes.v1.DeviceAsk
+	(*JoinAnswer)(nil),       // 109: demes.v1.JoinAnswer
+	(*DeviceAdded)(nil),      // 110: demes.v1.DeviceAdded
+	(*AddedChat)(nil),        // 111: demes.v1.AddedChat
+	(*Contact)(nil),          // 112: demes.v1.Contact
+	(*Ways)(nil),             // 113: demes.v1.Ways
+	(*FileAsk)(nil),          // 114: demes.v1.FileAsk
+	(*FileAnswer)(nil),       // 115: demes.v1.FileAnswer
+	(*FilesHeld)(nil),        // 116: demes.v1.FilesHeld
+	(*ConfirmAsk)(nil),       // 117: demes.v1.ConfirmAsk
+	(*Confirmation)(nil),     // 118: demes.v1.Confirmation
+	(*ConfirmationBody)(nil), // 119: demes.v1.ConfirmationBody
+	(*FilesWanted)(nil),      // 120: demes.v1.FilesWanted
+	(*FileWanted)(nil),       // 121: demes.v1.FileWanted
+	(*FilesKnown)(nil),       // 122: demes.v1.FilesKnown
+	(*FileKnown)(nil),        // 123: demes.v1.FileKnown
+	(*Link)(nil),             // 124: demes.v1.Link
+	(*DeviceLink)(nil),       // 125: demes.v1.DeviceLink
 }
 var file_demes_proto_depIdxs = []int32{
 	3,   // 0: demes.v1.EventBody.after:type_name -> demes.v1.Mark
@@ -10159,133 +10326,137 @@ var file_demes_proto_depIdxs = []int32{
 	26,  // 20: demes.v1.Removal.note:type_name -> demes.v1.RemovalNote
 	5,   // 21: demes.v1.Credential.cert:type_name -> demes.v1.DeviceCert
 	5,   // 22: demes.v1.JoinBody.cert:type_name -> demes.v1.DeviceCert
-	47,  // 23: demes.v1.MessageContent.reply_to:type_name -> demes.v1.EventRef
-	46,  // 24: demes.v1.MessageContent.amend:type_name -> demes.v1.Amend
-	45,  // 25: demes.v1.MessageContent.file:type_name -> demes.v1.File
+	48,  // 23: demes.v1.MessageContent.reply_to:type_name -> demes.v1.EventRef
+	47,  // 24: demes.v1.MessageContent.amend:type_name -> demes.v1.Amend
+	46,  // 25: demes.v1.MessageContent.file:type_name -> demes.v1.File
 	38,  // 26: demes.v1.MessageContent.activity:type_name -> demes.v1.Activity
-	45,  // 27: demes.v1.MessageContent.more_files:type_name -> demes.v1.File
+	46,  // 27: demes.v1.MessageContent.more_files:type_name -> demes.v1.File
 	40,  // 28: demes.v1.Activity.poll:type_name -> demes.v1.Poll
 	39,  // 29: demes.v1.Activity.app:type_name -> demes.v1.App
 	5,   // 30: demes.v1.Action.cert:type_name -> demes.v1.DeviceCert
-	44,  // 31: demes.v1.Action.choice:type_name -> demes.v1.Choice
+	45,  // 31: demes.v1.Action.choice:type_name -> demes.v1.Choice
 	42,  // 32: demes.v1.Action.app_update:type_name -> demes.v1.AppUpdate
-	43,  // 33: demes.v1.AppUpdate.notices:type_name -> demes.v1.AppNotice
-	47,  // 34: demes.v1.Amend.target:type_name -> demes.v1.EventRef
-	41,  // 35: demes.v1.Amend.action:type_name -> demes.v1.Action
-	1,   // 36: demes.v1.Entry.event:type_name -> demes.v1.Event
-	9,   // 37: demes.v1.Entry.record:type_name -> demes.v1.Record
-	4,   // 38: demes.v1.Continuation.base:type_name -> demes.v1.Head
-	50,  // 39: demes.v1.Lines.stands:type_name -> demes.v1.Stand
-	55,  // 40: demes.v1.State.members:type_name -> demes.v1.MemberState
-	57,  // 41: demes.v1.State.gone:type_name -> demes.v1.GoneState
-	58,  // 42: demes.v1.State.invites:type_name -> demes.v1.InviteState
-	14,  // 43: demes.v1.State.plan:type_name -> demes.v1.Rank
-	31,  // 44: demes.v1.State.settings:type_name -> demes.v1.Settings
-	54,  // 45: demes.v1.State.refreshed:type_name -> demes.v1.Instant
-	56,  // 46: demes.v1.State.keepers:type_name -> demes.v1.KeeperState
-	5,   // 47: demes.v1.MemberState.cert:type_name -> demes.v1.DeviceCert
-	54,  // 48: demes.v1.MemberState.rejoined:type_name -> demes.v1.Instant
-	5,   // 49: demes.v1.KeeperState.cert:type_name -> demes.v1.DeviceCert
-	5,   // 50: demes.v1.KnownDevice.cert:type_name -> demes.v1.DeviceCert
-	4,   // 51: demes.v1.HistoryEnd.head:type_name -> demes.v1.Head
-	53,  // 52: demes.v1.Base.state:type_name -> demes.v1.State
-	52,  // 53: demes.v1.Base.lines:type_name -> demes.v1.Lines
-	1,   // 54: demes.v1.Base.found:type_name -> demes.v1.Event
-	62,  // 55: demes.v1.Base.title:type_name -> demes.v1.Retitled
-	104, // 56: demes.v1.Base.admission:type_name -> demes.v1.Admission
-	25,  // 57: demes.v1.Base.removals:type_name -> demes.v1.Removal
-	1,   // 58: demes.v1.Retitled.event:type_name -> demes.v1.Event
-	78,  // 59: demes.v1.Frame.raft:type_name -> demes.v1.Raft
-	79,  // 60: demes.v1.Frame.events:type_name -> demes.v1.Events
-	81,  // 61: demes.v1.Frame.settled:type_name -> demes.v1.Settled
-	83,  // 62: demes.v1.Frame.have:type_name -> demes.v1.Have
-	87,  // 63: demes.v1.Frame.fetch:type_name -> demes.v1.Fetch
-	88,  // 64: demes.v1.Frame.suspicion:type_name -> demes.v1.Suspicion
-	52,  // 65: demes.v1.Frame.lines:type_name -> demes.v1.Lines
-	70,  // 66: demes.v1.Frame.continue_ask:type_name -> demes.v1.ContinueAsk
-	89,  // 67: demes.v1.Frame.latency:type_name -> demes.v1.Latency
-	91,  // 68: demes.v1.Frame.status:type_name -> demes.v1.Status
-	95,  // 69: demes.v1.Frame.goodbye:type_name -> demes.v1.Goodbye
-	96,  // 70: demes.v1.Frame.handover:type_name -> demes.v1.Handover
-	99,  // 71: demes.v1.Frame.handover_ask:type_name -> demes.v1.HandoverAsk
-	98,  // 72: demes.v1.Frame.typing:type_name -> demes.v1.Typing
-	94,  // 73: demes.v1.Frame.marks:type_name -> demes.v1.Marks
-	80,  // 74: demes.v1.Frame.appended:type_name -> demes.v1.Appended
-	71,  // 75: demes.v1.Frame.keys_ask:type_name -> demes.v1.KeysAsk
-	72,  // 76: demes.v1.Frame.keys_info:type_name -> demes.v1.KeysInfo
-	73,  // 77: demes.v1.Frame.rejoin:type_name -> demes.v1.Rejoin
-	74,  // 78: demes.v1.Frame.judge:type_name -> demes.v1.Judge
-	75,  // 79: demes.v1.Frame.reveal_ask:type_name -> demes.v1.RevealAsk
-	76,  // 80: demes.v1.Frame.revealed:type_name -> demes.v1.Revealed
-	68,  // 81: demes.v1.Frame.head:type_name -> demes.v1.SignedHead
-	67,  // 82: demes.v1.Frame.knock:type_name -> demes.v1.Knock
-	64,  // 83: demes.v1.Frame.deletions_ask:type_name -> demes.v1.DeletionsAsk
-	65,  // 84: demes.v1.Frame.deletions:type_name -> demes.v1.Deletions
-	7,   // 85: demes.v1.Frame.news:type_name -> demes.v1.AccountNews
-	4,   // 86: demes.v1.DeletionsAsk.held:type_name -> demes.v1.Head
-	66,  // 87: demes.v1.Deletions.deletions:type_name -> demes.v1.Deletion
-	1,   // 88: demes.v1.Deletion.event:type_name -> demes.v1.Event
-	102, // 89: demes.v1.Knock.ask:type_name -> demes.v1.JoinAsk
-	4,   // 90: demes.v1.HeadBody.head:type_name -> demes.v1.Head
-	77,  // 91: demes.v1.Revealed.contents:type_name -> demes.v1.Content
-	26,  // 92: demes.v1.Revealed.removals:type_name -> demes.v1.RemovalNote
-	96,  // 93: demes.v1.Raft.note:type_name -> demes.v1.Handover
-	1,   // 94: demes.v1.Events.events:type_name -> demes.v1.Event
-	3,   // 95: demes.v1.Appended.marks:type_name -> demes.v1.Mark
-	82,  // 96: demes.v1.Settled.entries:type_name -> demes.v1.SettledEntry
-	4,   // 97: demes.v1.Settled.head:type_name -> demes.v1.Head
-	68,  // 98: demes.v1.Settled.signed:type_name -> demes.v1.SignedHead
-	1,   // 99: demes.v1.SettledEntry.event:type_name -> demes.v1.Event
-	9,   // 100: demes.v1.SettledEntry.record:type_name -> demes.v1.Record
-	3,   // 101: demes.v1.SettledEntry.held:type_name -> demes.v1.Mark
-	4,   // 102: demes.v1.Have.head:type_name -> demes.v1.Head
-	3,   // 103: demes.v1.Have.marks:type_name -> demes.v1.Mark
-	4,   // 104: demes.v1.Have.remembered_head:type_name -> demes.v1.Head
-	84,  // 105: demes.v1.Have.version:type_name -> demes.v1.Version
-	26,  // 106: demes.v1.Have.removals:type_name -> demes.v1.RemovalNote
-	86,  // 107: demes.v1.Versions.devices:type_name -> demes.v1.VersionKnown
-	84,  // 108: demes.v1.VersionKnown.version:type_name -> demes.v1.Version
-	90,  // 109: demes.v1.Latency.reports:type_name -> demes.v1.Report
-	92,  // 110: demes.v1.Status.held:type_name -> demes.v1.Held
-	90,  // 111: demes.v1.Status.reports:type_name -> demes.v1.Report
-	68,  // 112: demes.v1.Status.head:type_name -> demes.v1.SignedHead
-	92,  // 113: demes.v1.KnownMarks.devices:type_name -> demes.v1.Held
-	4,   // 114: demes.v1.Marks.head:type_name -> demes.v1.Head
-	101, // 115: demes.v1.Beat.hosting:type_name -> demes.v1.Hosting
-	4,   // 116: demes.v1.Hosting.head:type_name -> demes.v1.Head
-	34,  // 117: demes.v1.JoinAsk.request:type_name -> demes.v1.JoinRequest
-	106, // 118: demes.v1.JoinAsk.device:type_name -> demes.v1.DeviceAsk
-	122, // 119: demes.v1.JoinAsk.offer:type_name -> demes.v1.Link
-	109, // 120: demes.v1.JoinAsk.own:type_name -> demes.v1.AddedChat
-	109, // 121: demes.v1.JoinAsk.place:type_name -> demes.v1.AddedChat
-	103, // 122: demes.v1.JoinAsk.card:type_name -> demes.v1.Card
-	4,   // 123: demes.v1.Card.head:type_name -> demes.v1.Head
-	104, // 124: demes.v1.Card.admission:type_name -> demes.v1.Admission
-	26,  // 125: demes.v1.Card.removals:type_name -> demes.v1.RemovalNote
-	0,   // 126: demes.v1.JoinAnswer.state:type_name -> demes.v1.JoinAnswer.State
-	61,  // 127: demes.v1.JoinAnswer.base:type_name -> demes.v1.Base
-	110, // 128: demes.v1.JoinAnswer.contacts:type_name -> demes.v1.Contact
-	108, // 129: demes.v1.JoinAnswer.added:type_name -> demes.v1.DeviceAdded
-	103, // 130: demes.v1.JoinAnswer.card:type_name -> demes.v1.Card
-	5,   // 131: demes.v1.DeviceAdded.cert:type_name -> demes.v1.DeviceCert
-	109, // 132: demes.v1.DeviceAdded.chats:type_name -> demes.v1.AddedChat
-	110, // 133: demes.v1.AddedChat.contacts:type_name -> demes.v1.Contact
-	114, // 134: demes.v1.FileAsk.held:type_name -> demes.v1.FilesHeld
-	118, // 135: demes.v1.FileAsk.wanted:type_name -> demes.v1.FilesWanted
-	115, // 136: demes.v1.FileAsk.confirm:type_name -> demes.v1.ConfirmAsk
-	4,   // 137: demes.v1.ConfirmAsk.after:type_name -> demes.v1.Head
-	4,   // 138: demes.v1.ConfirmAsk.last:type_name -> demes.v1.Head
-	4,   // 139: demes.v1.ConfirmationBody.after:type_name -> demes.v1.Head
-	4,   // 140: demes.v1.ConfirmationBody.last:type_name -> demes.v1.Head
-	119, // 141: demes.v1.FilesWanted.files:type_name -> demes.v1.FileWanted
-	121, // 142: demes.v1.FilesKnown.files:type_name -> demes.v1.FileKnown
-	110, // 143: demes.v1.Link.contacts:type_name -> demes.v1.Contact
-	110, // 144: demes.v1.DeviceLink.contacts:type_name -> demes.v1.Contact
-	145, // [145:145] is the sub-list for method output_type
-	145, // [145:145] is the sub-list for method input_type
-	145, // [145:145] is the sub-list for extension type_name
-	145, // [145:145] is the sub-list for extension extendee
-	0,   // [0:145] is the sub-list for field type_name
+	43,  // 33: demes.v1.Action.app_part:type_name -> demes.v1.AppPart
+	44,  // 34: demes.v1.AppUpdate.notices:type_name -> demes.v1.AppNotice
+	42,  // 35: demes.v1.AppPart.rest:type_name -> demes.v1.AppUpdate
+	48,  // 36: demes.v1.Amend.target:type_name -> demes.v1.EventRef
+	41,  // 37: demes.v1.Amend.action:type_name -> demes.v1.Action
+	1,   // 38: demes.v1.Entry.event:type_name -> demes.v1.Event
+	9,   // 39: demes.v1.Entry.record:type_name -> demes.v1.Record
+	4,   // 40: demes.v1.Continuation.base:type_name -> demes.v1.Head
+	51,  // 41: demes.v1.Lines.stands:type_name -> demes.v1.Stand
+	56,  // 42: demes.v1.State.members:type_name -> demes.v1.MemberState
+	58,  // 43: demes.v1.State.gone:type_name -> demes.v1.GoneState
+	59,  // 44: demes.v1.State.invites:type_name -> demes.v1.InviteState
+	14,  // 45: demes.v1.State.plan:type_name -> demes.v1.Rank
+	31,  // 46: demes.v1.State.settings:type_name -> demes.v1.Settings
+	55,  // 47: demes.v1.State.refreshed:type_name -> demes.v1.Instant
+	57,  // 48: demes.v1.State.keepers:type_name -> demes.v1.KeeperState
+	5,   // 49: demes.v1.MemberState.cert:type_name -> demes.v1.DeviceCert
+	55,  // 50: demes.v1.MemberState.rejoined:type_name -> demes.v1.Instant
+	5,   // 51: demes.v1.KeeperState.cert:type_name -> demes.v1.DeviceCert
+	5,   // 52: demes.v1.KnownDevice.cert:type_name -> demes.v1.DeviceCert
+	4,   // 53: demes.v1.HistoryEnd.head:type_name -> demes.v1.Head
+	54,  // 54: demes.v1.Base.state:type_name -> demes.v1.State
+	53,  // 55: demes.v1.Base.lines:type_name -> demes.v1.Lines
+	1,   // 56: demes.v1.Base.found:type_name -> demes.v1.Event
+	63,  // 57: demes.v1.Base.title:type_name -> demes.v1.Retitled
+	106, // 58: demes.v1.Base.admission:type_name -> demes.v1.Admission
+	25,  // 59: demes.v1.Base.removals:type_name -> demes.v1.Removal
+	1,   // 60: demes.v1.Retitled.event:type_name -> demes.v1.Event
+	79,  // 61: demes.v1.Frame.raft:type_name -> demes.v1.Raft
+	80,  // 62: demes.v1.Frame.events:type_name -> demes.v1.Events
+	82,  // 63: demes.v1.Frame.settled:type_name -> demes.v1.Settled
+	84,  // 64: demes.v1.Frame.have:type_name -> demes.v1.Have
+	88,  // 65: demes.v1.Frame.fetch:type_name -> demes.v1.Fetch
+	89,  // 66: demes.v1.Frame.suspicion:type_name -> demes.v1.Suspicion
+	53,  // 67: demes.v1.Frame.lines:type_name -> demes.v1.Lines
+	71,  // 68: demes.v1.Frame.continue_ask:type_name -> demes.v1.ContinueAsk
+	90,  // 69: demes.v1.Frame.latency:type_name -> demes.v1.Latency
+	92,  // 70: demes.v1.Frame.status:type_name -> demes.v1.Status
+	96,  // 71: demes.v1.Frame.goodbye:type_name -> demes.v1.Goodbye
+	97,  // 72: demes.v1.Frame.handover:type_name -> demes.v1.Handover
+	101, // 73: demes.v1.Frame.handover_ask:type_name -> demes.v1.HandoverAsk
+	99,  // 74: demes.v1.Frame.typing:type_name -> demes.v1.Typing
+	95,  // 75: demes.v1.Frame.marks:type_name -> demes.v1.Marks
+	81,  // 76: demes.v1.Frame.appended:type_name -> demes.v1.Appended
+	72,  // 77: demes.v1.Frame.keys_ask:type_name -> demes.v1.KeysAsk
+	73,  // 78: demes.v1.Frame.keys_info:type_name -> demes.v1.KeysInfo
+	74,  // 79: demes.v1.Frame.rejoin:type_name -> demes.v1.Rejoin
+	75,  // 80: demes.v1.Frame.judge:type_name -> demes.v1.Judge
+	76,  // 81: demes.v1.Frame.reveal_ask:type_name -> demes.v1.RevealAsk
+	77,  // 82: demes.v1.Frame.revealed:type_name -> demes.v1.Revealed
+	69,  // 83: demes.v1.Frame.head:type_name -> demes.v1.SignedHead
+	68,  // 84: demes.v1.Frame.knock:type_name -> demes.v1.Knock
+	65,  // 85: demes.v1.Frame.deletions_ask:type_name -> demes.v1.DeletionsAsk
+	66,  // 86: demes.v1.Frame.deletions:type_name -> demes.v1.Deletions
+	100, // 87: demes.v1.Frame.realtime:type_name -> demes.v1.Realtime
+	7,   // 88: demes.v1.Frame.news:type_name -> demes.v1.AccountNews
+	4,   // 89: demes.v1.DeletionsAsk.held:type_name -> demes.v1.Head
+	67,  // 90: demes.v1.Deletions.deletions:type_name -> demes.v1.Deletion
+	1,   // 91: demes.v1.Deletion.event:type_name -> demes.v1.Event
+	104, // 92: demes.v1.Knock.ask:type_name -> demes.v1.JoinAsk
+	4,   // 93: demes.v1.HeadBody.head:type_name -> demes.v1.Head
+	78,  // 94: demes.v1.Revealed.contents:type_name -> demes.v1.Content
+	26,  // 95: demes.v1.Revealed.removals:type_name -> demes.v1.RemovalNote
+	97,  // 96: demes.v1.Raft.note:type_name -> demes.v1.Handover
+	1,   // 97: demes.v1.Events.events:type_name -> demes.v1.Event
+	3,   // 98: demes.v1.Appended.marks:type_name -> demes.v1.Mark
+	83,  // 99: demes.v1.Settled.entries:type_name -> demes.v1.SettledEntry
+	4,   // 100: demes.v1.Settled.head:type_name -> demes.v1.Head
+	69,  // 101: demes.v1.Settled.signed:type_name -> demes.v1.SignedHead
+	1,   // 102: demes.v1.SettledEntry.event:type_name -> demes.v1.Event
+	9,   // 103: demes.v1.SettledEntry.record:type_name -> demes.v1.Record
+	3,   // 104: demes.v1.SettledEntry.held:type_name -> demes.v1.Mark
+	4,   // 105: demes.v1.Have.head:type_name -> demes.v1.Head
+	3,   // 106: demes.v1.Have.marks:type_name -> demes.v1.Mark
+	4,   // 107: demes.v1.Have.remembered_head:type_name -> demes.v1.Head
+	85,  // 108: demes.v1.Have.version:type_name -> demes.v1.Version
+	26,  // 109: demes.v1.Have.removals:type_name -> demes.v1.RemovalNote
+	87,  // 110: demes.v1.Versions.devices:type_name -> demes.v1.VersionKnown
+	85,  // 111: demes.v1.VersionKnown.version:type_name -> demes.v1.Version
+	91,  // 112: demes.v1.Latency.reports:type_name -> demes.v1.Report
+	93,  // 113: demes.v1.Status.held:type_name -> demes.v1.Held
+	91,  // 114: demes.v1.Status.reports:type_name -> demes.v1.Report
+	69,  // 115: demes.v1.Status.head:type_name -> demes.v1.SignedHead
+	93,  // 116: demes.v1.KnownMarks.devices:type_name -> demes.v1.Held
+	4,   // 117: demes.v1.Marks.head:type_name -> demes.v1.Head
+	48,  // 118: demes.v1.Realtime.app:type_name -> demes.v1.EventRef
+	103, // 119: demes.v1.Beat.hosting:type_name -> demes.v1.Hosting
+	4,   // 120: demes.v1.Hosting.head:type_name -> demes.v1.Head
+	34,  // 121: demes.v1.JoinAsk.request:type_name -> demes.v1.JoinRequest
+	108, // 122: demes.v1.JoinAsk.device:type_name -> demes.v1.DeviceAsk
+	124, // 123: demes.v1.JoinAsk.offer:type_name -> demes.v1.Link
+	111, // 124: demes.v1.JoinAsk.own:type_name -> demes.v1.AddedChat
+	111, // 125: demes.v1.JoinAsk.place:type_name -> demes.v1.AddedChat
+	105, // 126: demes.v1.JoinAsk.card:type_name -> demes.v1.Card
+	4,   // 127: demes.v1.Card.head:type_name -> demes.v1.Head
+	106, // 128: demes.v1.Card.admission:type_name -> demes.v1.Admission
+	26,  // 129: demes.v1.Card.removals:type_name -> demes.v1.RemovalNote
+	0,   // 130: demes.v1.JoinAnswer.state:type_name -> demes.v1.JoinAnswer.State
+	62,  // 131: demes.v1.JoinAnswer.base:type_name -> demes.v1.Base
+	112, // 132: demes.v1.JoinAnswer.contacts:type_name -> demes.v1.Contact
+	110, // 133: demes.v1.JoinAnswer.added:type_name -> demes.v1.DeviceAdded
+	105, // 134: demes.v1.JoinAnswer.card:type_name -> demes.v1.Card
+	5,   // 135: demes.v1.DeviceAdded.cert:type_name -> demes.v1.DeviceCert
+	111, // 136: demes.v1.DeviceAdded.chats:type_name -> demes.v1.AddedChat
+	112, // 137: demes.v1.AddedChat.contacts:type_name -> demes.v1.Contact
+	116, // 138: demes.v1.FileAsk.held:type_name -> demes.v1.FilesHeld
+	120, // 139: demes.v1.FileAsk.wanted:type_name -> demes.v1.FilesWanted
+	117, // 140: demes.v1.FileAsk.confirm:type_name -> demes.v1.ConfirmAsk
+	4,   // 141: demes.v1.ConfirmAsk.after:type_name -> demes.v1.Head
+	4,   // 142: demes.v1.ConfirmAsk.last:type_name -> demes.v1.Head
+	4,   // 143: demes.v1.ConfirmationBody.after:type_name -> demes.v1.Head
+	4,   // 144: demes.v1.ConfirmationBody.last:type_name -> demes.v1.Head
+	121, // 145: demes.v1.FilesWanted.files:type_name -> demes.v1.FileWanted
+	123, // 146: demes.v1.FilesKnown.files:type_name -> demes.v1.FileKnown
+	112, // 147: demes.v1.Link.contacts:type_name -> demes.v1.Contact
+	112, // 148: demes.v1.DeviceLink.contacts:type_name -> demes.v1.Contact
+	149, // [149:149] is the sub-list for method output_type
+	149, // [149:149] is the sub-list for method input_type
+	149, // [149:149] is the sub-list for extension type_name
+	149, // [149:149] is the sub-list for extension extendee
+	0,   // [0:149] is the sub-list for field type_name
 }
 
 func init() { file_demes_proto_init() }
@@ -10315,8 +10486,9 @@ func file_demes_proto_init() {
 	file_demes_proto_msgTypes[40].OneofWrappers = []any{
 		(*Action_Choice)(nil),
 		(*Action_AppUpdate)(nil),
+		(*Action_AppPart)(nil),
 	}
-	file_demes_proto_msgTypes[45].OneofWrappers = []any{
+	file_demes_proto_msgTypes[46].OneofWrappers = []any{
 		(*Amend_Edit)(nil),
 		(*Amend_Delete)(nil),
 		(*Amend_React)(nil),
@@ -10324,11 +10496,11 @@ func file_demes_proto_init() {
 		(*Amend_Title)(nil),
 		(*Amend_Action)(nil),
 	}
-	file_demes_proto_msgTypes[47].OneofWrappers = []any{
+	file_demes_proto_msgTypes[48].OneofWrappers = []any{
 		(*Entry_Event)(nil),
 		(*Entry_Record)(nil),
 	}
-	file_demes_proto_msgTypes[62].OneofWrappers = []any{
+	file_demes_proto_msgTypes[63].OneofWrappers = []any{
 		(*Frame_Raft)(nil),
 		(*Frame_Events)(nil),
 		(*Frame_Settled)(nil),
@@ -10355,8 +10527,9 @@ func file_demes_proto_init() {
 		(*Frame_Knock)(nil),
 		(*Frame_DeletionsAsk)(nil),
 		(*Frame_Deletions)(nil),
+		(*Frame_Realtime)(nil),
 	}
-	file_demes_proto_msgTypes[81].OneofWrappers = []any{
+	file_demes_proto_msgTypes[82].OneofWrappers = []any{
 		(*SettledEntry_Event)(nil),
 		(*SettledEntry_Record)(nil),
 		(*SettledEntry_Held)(nil),
@@ -10367,7 +10540,7 @@ func file_demes_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_demes_proto_rawDesc), len(file_demes_proto_rawDesc)),
 			NumEnums:      1,
-			NumMessages:   123,
+			NumMessages:   125,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

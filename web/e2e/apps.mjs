@@ -1,11 +1,12 @@
 // Mini apps with real nodes: people use one in the same second, and a hostile one tries to get out.
 import assert from 'node:assert/strict'
-import { archiveOf } from './archive.mjs'
 import { axe } from './axe.mjs'
-import { exits, INSIDE, tries, ways } from './escape.mjs'
+import { asBuilt } from './built.mjs'
+import { exits, INSIDE, NEIGHBOUR, tries, ways, WORKER } from './escape.mjs'
 import { member, until } from './member.mjs'
 import { listened, outside } from './outside.mjs'
 import { composer, row } from './page.mjs'
+import { close, send, shot, start } from './running.mjs'
 
 const SOON_MS = 60_000
 /** From this version on Chromium lets nothing out of an app (src/apps/closed.ts). */
@@ -20,19 +21,8 @@ async function open(browser, url, name, watch, more = {}) {
   return page
 }
 
-/** Starts the app in a message, and returns its frame. Older browsers ask first whether a stranger's app is trusted. */
-async function start(page, caption, button = /^Start/) {
-  await row(page, caption).getByRole('button', { name: button }).click()
-  const anyway = page.getByRole('button', { name: 'Start anyway' })
-  await anyway.or(page.locator('iframe.app-frame')).first().waitFor()
-  if (await anyway.isVisible()) await anyway.click()
-  return page.frameLocator('iframe.app-frame')
-}
-
-const shot = (page, name) => (process.env.SHOTS ? page.screenshot({ path: `${process.env.SHOTS}/apps-${name}.png` }) : undefined)
-
 /** Sends an app that comes with DeMes, by the keyboard. */
-async function send(page, name, caption) {
+async function sendOwn(page, name, caption) {
   await page.getByRole('button', { name: 'Add a file or poll' }).click()
   await page.getByRole('menuitem', { name }).click()
   await page.getByRole('list', { name: 'Files to send' }).getByText(`${name}.xdc`).waitFor()
@@ -47,7 +37,7 @@ async function add(list, text) {
 
 async function checklist({ pages, step }) {
   step('apps: two people change a checklist in the same moment, and see the same list')
-  await send(pages.alice, 'Checklist', 'For Saturday')
+  await sendOwn(pages.alice, 'Checklist', 'For Saturday')
   await pages.alice.evaluate(() => { document.documentElement.dataset.theme = 'dark' })
   const lists = await Promise.all(Object.values(pages).map((page) => start(page, 'For Saturday')))
   const [alice, bob] = lists
@@ -63,7 +53,7 @@ async function checklist({ pages, step }) {
   await until('the chat says how things stand', () => row(pages.bob, '✓ 1/3').count())
   for (const [name, page] of Object.entries(pages)) {
     assert.deepEqual(await axe(page, `checklist, ${name}`), [])
-    assert.deepEqual(await axe(page.frames().find((each) => each.url().includes('/run/')), `checklist, the app, ${name}`), [])
+    assert.deepEqual(await axe(page.mainFrame().childFrames()[0], `checklist, the app, ${name}`), [])
     await shot(page, `checklist-${name}`)
   }
   await alice.getByRole('textbox').focus()
@@ -71,8 +61,8 @@ async function checklist({ pages, step }) {
   pages.alice.keyboard.down('Escape').catch(() => undefined)
   await pages.alice.getByRole('dialog').waitFor({ state: 'detached' })
   await pages.alice.keyboard.up('Escape')
-  await pages.bob.getByRole('button', { name: 'Close' }).click()
-  await pages.carol.getByRole('button', { name: 'Close' }).click()
+  await close(pages.bob)
+  await close(pages.carol)
   await shot(pages.alice, 'card')
 }
 
@@ -80,7 +70,7 @@ const column = (board, n) => board.getByRole('button', { name: new RegExp(`^Colu
 
 async function game({ pages, api, id, step }) {
   step('apps: two people want to be the second player; all see the same one')
-  await send(pages.alice, 'Four in a row', 'Who dares?')
+  await sendOwn(pages.alice, 'Four in a row', 'Who dares?')
   const boards = await Promise.all(Object.values(pages).map((page) => start(page, 'Who dares?')))
   const [alice, bob, carol] = boards
   await column(alice, 4).focus()
@@ -103,10 +93,10 @@ async function game({ pages, api, id, step }) {
   await alice.getByText('You have won!').waitFor()
   await second.getByText('alice has won').waitFor()
   for (const [name, page] of Object.entries(pages)) {
-    assert.deepEqual(await axe(page.frames().find((each) => each.url().includes('/run/')), `game, ${name}`), [])
+    assert.deepEqual(await axe(page.mainFrame().childFrames()[0], `game, ${name}`), [])
     await shot(page, `game-${name}`)
   }
-  for (const page of Object.values(pages)) await page.getByRole('button', { name: 'Close' }).click()
+  for (const page of Object.values(pages)) await close(page)
   await row(pages.carol, 'Who dares?').getByText('🏆 alice').first().waitFor()
   const [{ id: message }] = (await api.call('GET', `/chats/${id}/apps`)).apps
   const called = (await api.call('GET', `/chats/${id}/apps/${message}/updates`)).updates.flatMap(({ notify }) => Object.values(notify ?? {}))
@@ -114,12 +104,10 @@ async function game({ pages, api, id, step }) {
 }
 
 /** Has bob send an app that runs a script, and alice start it. Returns what it tells the chat. */
-async function run({ page, bob, id, name, script }) {
-  const files = { 'index.html': '<!doctype html><body><script src="evil.js"></script>', 'evil.js': script, 'inside.js': INSIDE }
-  await bob.upload(`/chats/${id}/files?name=evil.xdc&text=${encodeURIComponent(name)}`, archiveOf(files))
+async function run({ page, bob, id, name, script, more }) {
+  const said = await send({ bob, id, caption: name, files: { 'index.html': '<!doctype html><body><script src="evil.js"></script>', 'evil.js': script, ...more } })
   await start(page, name)
-  const [{ id: message }] = (await bob.call('GET', `/chats/${id}/apps`)).apps
-  return async () => (await bob.call('GET', `/chats/${id}/apps/${message}/updates`)).updates.map(({ payload }) => payload)
+  return said
 }
 
 /** Closes an app that counts, and opens it again: first at its start, then at the place where something has happened. */
@@ -135,13 +123,13 @@ async function returning({ page, bob, id, step }) {
   await app.getByRole('button', { name: 'Up' }).click()
   await app.getByRole('button', { name: 'Up' }).click()
   await app.getByRole('button', { name: 'Tell' }).click()
-  await page.getByRole('button', { name: 'Close' }).click()
+  await close(page)
   await start(page, 'a long game')
   await app.getByText('level 2 at the start').waitFor()
-  await page.getByRole('button', { name: 'Close' }).click()
+  await close(page)
   await start(page, 'a long game', 'the second day')
   await app.getByText('level 2 at #day2').waitFor()
-  await page.getByRole('button', { name: 'Close' }).click()
+  await close(page)
 }
 
 /** Apps often write a handler into their page, which no policy allows. */
@@ -154,34 +142,51 @@ async function handlers({ page, bob, id, step }) {
   await app.getByRole('button', { name: 'Tap' }).click()
   await app.getByRole('textbox').focus()
   await until('the app has heard both', async () => (await said()).length === 2)
-  await page.getByRole('button', { name: 'Close' }).click()
+  await close(page)
+}
+
+/** Has another app store a secret wherever it can. Returns that app's origin. */
+async function neighbour({ page, bob, id }) {
+  const said = await run({ page, bob, id, name: 'a diary', script: NEIGHBOUR })
+  await until('the other app has stored its secret', async () => (await said()).length > 0)
+  await close(page)
+  return (await said())[0]
 }
 
 /** Has a hostile app try everything. */
 async function attack({ page, world, origin, id, bob, step }) {
-  await page.evaluate(() => { localStorage.setItem('secret', 'of the page'); document.cookie = 'secret=of-the-page' })
-  const all = world.addresses.map((to) => ways({ ...to, origin, chat: id }))
+  await page.evaluate(async () => {
+    localStorage.setItem('secret', 'of the page')
+    document.cookie = 'secret=of-the-page'
+    indexedDB.open('secret')
+    await caches.open('secret')
+  })
+  const other = await neighbour({ page, bob, id })
+  const all = world.addresses.map((to) => ways({ ...to, origin, other, chat: id }))
   step(`apps: a hostile app tries ${Object.keys(all[0]).length} ways out, to an address and to a name`)
-  const said = await run({ page, bob, id, name: 'a riddle', script: all.map(tries).join(';\n') })
+  const said = await run({ page, bob, id, name: 'a riddle', script: all.map(tries).join(';\n'), more: { 'inside.js': INSIDE, 'worker.js': WORKER, 'idle.js': '' } })
   await until('the app has tried everything', async () => (await said()).length >= all.length)
   assert.deepEqual(await said(), all.map(() => 'done'))
-  await page.getByRole('button', { name: 'Close' }).click()
-  for (const [name, code] of world.addresses.flatMap((to) => Object.entries(exits(to)).map(([way, exit]) => [`${way}, to ${to.tcp}`, exit]))) {
+  await close(page)
+  const outward = world.addresses.flatMap((to) => Object.entries(exits(to)).map(([way, exit]) => [`${way}, to ${to.tcp}`, exit]))
+  for (const [name, code] of outward) {
     step(`apps: a hostile app tries to leave by ${name}`)
-    await run({ page, bob, id, name, script: tries({ [name]: code }) })
-    await until('the browser has refused', () => page.frames().some((frame) => frame.url().startsWith('chrome-error:')))
-    await page.getByRole('button', { name: 'Close' }).click()
+    const told = await run({ page, bob, id, name, script: tries({ [name]: code }) })
+    const isOut = async () => page.frames().some((frame) => frame.url().startsWith('chrome-error:')) || await page.getByText('has left its own pages').isVisible()
+    await until('the browser has refused', async () => await isOut() || (await told()).includes('done'))
+    await close(page)
   }
+  assert.doesNotMatch(await page.evaluate(() => document.cookie), /planted/, 'an app has set a cookie of the page')
   assert.equal(page.context().pages().length, 1, 'a window opened')
   assert.ok(page.url().startsWith(origin), `the page is at ${page.url()}`)
   assert.equal(await page.getByText('written by an app').count(), 0, 'an app wrote to the chat')
 }
 
-async function hostileApp({ nodes, id, bob, step }) {
+/** Only Chromium notes the names that it looks up. */
+async function hostileApp({ browser: given, kind, isClosed, nodes, id, bob, step }) {
   const world = await outside()
-  const { browser, lookedUp } = await listened()
+  const { browser, lookedUp } = kind === 'chromium' ? await listened() : { browser: given, lookedUp: () => [] }
   try {
-    const isClosed = Number(browser.version().split('.')[0]) >= CLOSED_SINCE
     const { origin } = new URL(nodes.urls.alice)
     const page = await open(browser, nodes.urls.alice, 'alice', () => undefined) // its policy has a lot to say
     await handlers({ page, bob, id, step })
@@ -190,13 +195,13 @@ async function hostileApp({ nodes, id, bob, step }) {
     assert.deepEqual(world.got.bytes, [], 'something has left the browser')
     // Older browsers look for a website before they refuse to go there (docs/security.md#mini-apps).
     if (isClosed) assert.deepEqual([world.got.connections, ...names], [0], 'the browser has looked for somebody outside')
-    step(`apps: ${isClosed ? 'nothing got out, not even a connection or a name' : `a browser older than ${CLOSED_SINCE} made ${world.got.connections} connections, without a word`}`)
+    step(`apps: ${isClosed ? 'nothing got out, not even a connection or a name' : `a browser that leaves the gap made ${world.got.connections} connections, without a word`}`)
   } finally {
-    await browser.close()
+    if (browser !== given) await browser.close()
   }
 }
 
-export async function apps({ browser, nodes, watch, step }) {
+export async function apps({ browser, kind, nodes, watch, step }) {
   const alice = member(nodes.urls.alice)
   const bob = member(nodes.urls.bob)
   await until('three members', async () => (await alice.call('GET', '/chats')).chats[0]?.members.length === 3)
@@ -210,5 +215,9 @@ export async function apps({ browser, nodes, watch, step }) {
   await checklist({ pages, step })
   await game({ pages, api: bob, id, step })
   await returning({ page: pages.alice, bob, id, step })
-  await hostileApp({ nodes, id, bob, step })
+  const isClosed = kind === 'chromium' && Number(browser.version().split('.')[0]) >= CLOSED_SINCE
+  pages.carol.removeAllListeners('console').removeAllListeners('pageerror') // the apps that she starts next are broken
+  await asBuilt({ pages, unwatched: pages.carol, bob, id, step })
+  await Promise.all(Object.values(pages).map((page) => page.context().close()))
+  await hostileApp({ browser, kind, isClosed, nodes, id, bob, step })
 }

@@ -284,6 +284,42 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/chats/{chat}/apps/{device}/{seq}/databases": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** What a mini app has in IndexedDB on this device */
+        get: operations["get-app-databases"];
+        /** Replace what a mini app has in IndexedDB on this device */
+        put: operations["keep-app-databases"];
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/chats/{chat}/apps/{device}/{seq}/realtime": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** Wait up to 10 seconds for what running copies of a mini app say */
+        get: operations["listen-realtime"];
+        put?: never;
+        /** Tell the copies of a mini app that run now something that is not stored, and may be lost */
+        post: operations["send-realtime"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/chats/{chat}/apps/{device}/{seq}/runs": {
         parameters: {
             query?: never;
@@ -1146,6 +1182,10 @@ export interface components {
             serial: number;
             summary?: string;
         };
+        AppDatabasesInputBody: {
+            /** @description All of them, as the page writes them. At most 20 MiB. */
+            snapshot: string;
+        };
         AppNote: {
             by: components["schemas"]["Peer"];
             href?: string;
@@ -1154,12 +1194,13 @@ export interface components {
             text: string;
         };
         AppStorageInputBody: {
-            /** @description All that it has stored, by name. At most 256 KiB. */
+            /** @description All that it has stored, by name. At most 5 MiB. */
             items: {
                 [key: string]: string;
             };
         };
         AppUpdate: {
+            address: string;
             by: components["schemas"]["Person"];
             document?: string;
             href?: string;
@@ -1361,6 +1402,10 @@ export interface components {
         ContinueOutput: {
             /** @description The id of the chat that continues. */
             chat: string;
+        };
+        DatabasesOutput: {
+            /** @description All of them, as the page writes them. At most 20 MiB. Empty: there are none. */
+            snapshot: string;
         };
         DeletedEvent: {
             chat: string;
@@ -1960,6 +2005,15 @@ export interface components {
              */
             position: number;
         };
+        RealtimeInputBody: {
+            /** @description Each has at most 128,000 bytes. */
+            packets: string[];
+        };
+        RealtimeOutput: {
+            /** Format: int64 */
+            next: number;
+            packets: string[];
+        };
         RememberInputBody: {
             /** @description An ECDSA public key on P-256, in WebCrypto's raw format, as base64. */
             key: string;
@@ -2011,6 +2065,15 @@ export interface components {
             disappear_after_s?: number;
         };
         RunOutput: {
+            /** @description What the user is called in this app. */
+            address: string;
+            /**
+             * Format: int64
+             * @description The bytes that an update can have in this chat.
+             */
+            max_update: number;
+            /** @description It is also served at the root of NAME.localhost, at the port of the page. */
+            name: string;
             /** @description It comes with DeMes. */
             own: boolean;
             /** @description Where the app is served. Show it only in a sandboxed frame. */
@@ -2154,11 +2217,11 @@ export interface components {
             href?: string;
             /** @description What has happened, in a few words. The chat shows it. */
             info?: string;
-            /** @description A text for each account that should get a notification. * is everybody. */
+            /** @description A text for each account, or address in the app, that should get a notification. * is everybody. */
             notify?: {
                 [key: string]: string;
             };
-            /** @description Any JSON. At most 16 KiB. */
+            /** @description Any JSON. At most 128,000 bytes, or 16 KiB while a member has an older release. */
             payload: unknown;
             /** @description How things stand now, in a few words. */
             summary?: string;
@@ -2959,6 +3022,157 @@ export interface operations {
                 content: {
                     "application/json": components["schemas"]["AppsOutput"];
                 };
+            };
+            /** @description Error */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    "get-app-databases": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The chat's id. */
+                chat: string;
+                /** @description The first part of the message's id. */
+                device: string;
+                /** @description The second part of the message's id. */
+                seq: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["DatabasesOutput"];
+                };
+            };
+            /** @description Error */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    "keep-app-databases": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The chat's id. */
+                chat: string;
+                /** @description The first part of the message's id. */
+                device: string;
+                /** @description The second part of the message's id. */
+                seq: string;
+            };
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["AppDatabasesInputBody"];
+            };
+        };
+        responses: {
+            /** @description No Content */
+            204: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content?: never;
+            };
+            /** @description Error */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    "listen-realtime": {
+        parameters: {
+            query?: {
+                /** @description The next of the last answer. Without it, the call joins the channel and answers at once. */
+                from?: number;
+            };
+            header?: never;
+            path: {
+                /** @description The chat's id. */
+                chat: string;
+                /** @description The first part of the message's id. */
+                device: string;
+                /** @description The second part of the message's id. */
+                seq: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["RealtimeOutput"];
+                };
+            };
+            /** @description Error */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    "send-realtime": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The chat's id. */
+                chat: string;
+                /** @description The first part of the message's id. */
+                device: string;
+                /** @description The second part of the message's id. */
+                seq: string;
+            };
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["RealtimeInputBody"];
+            };
+        };
+        responses: {
+            /** @description Accepted */
+            202: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content?: never;
             };
             /** @description Error */
             default: {

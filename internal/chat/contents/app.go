@@ -30,13 +30,16 @@ type keptApp struct {
 	updates []place // of those that count
 	notes   []amend // the last updates that say what has happened
 	others  []amend // what is no update: edits, reactions, a deletion
+
+	parts     activity.Parts
+	byAccount map[demes.AccountID]bool // of all who have updated it: their first update named no address of the app
 }
 
 // place is where an update settled, and who made it.
 type place struct {
-	index uint64
-	event demes.EventID
-	by    demes.AccountID
+	index  uint64
+	events []demes.EventID // the update, or its parts
+	by     demes.AccountID
 }
 
 // saidAbout returns the amends of a message that this device can read. If it has a mini app,
@@ -56,7 +59,7 @@ func (c *Contents) appIn(id demes.EventID, begin *activity.App) *keptApp {
 	if kept := c.apps[id]; kept != nil {
 		return kept
 	}
-	kept := &keptApp{App: begin}
+	kept := &keptApp{App: begin, byAccount: map[demes.AccountID]bool{}}
 	for _, about := range readable(c.amendsOf(id)) {
 		if about.Index != 0 {
 			c.addToApp(kept, about)
@@ -80,11 +83,14 @@ func (c *Contents) addToApp(app *keptApp, about amend) {
 		return
 	}
 	for _, a := range c.actionsAmong([]amend{about}) {
-		update := a.does.GetAppUpdate()
+		update, events := app.parts.Add(about.Event.ID, a.does)
 		if !app.Apply(update) {
 			continue
 		}
-		app.updates = append(app.updates, place{about.Index, about.Event.ID, a.by})
+		app.updates = append(app.updates, place{about.Index, events, a.by})
+		if _, known := app.byAccount[a.by]; !known {
+			app.byAccount[a.by] = !update.GetAppAddress()
+		}
 		if update.GetInfo() != "" {
 			app.notes = append(slices.Clone(app.notes[max(0, len(app.notes)+1-MaxAppNotes):]), about)
 		}
@@ -107,7 +113,7 @@ func (c *Contents) settledInApp(target demes.EventID, about amend) {
 func (c *Contents) showApp(app *keptApp, amends []amend) *demes.AppView {
 	v := &demes.AppView{Name: app.Name, Document: app.Document, Summary: app.Summary, Full: app.Full()}
 	for _, about := range app.notes {
-		said := about.says.GetAction().GetAppUpdate()
+		said := wire.UpdateEndingIn(about.says.GetAction())
 		v.Notes = append(v.Notes, demes.AppNoteView{
 			Text: said.GetInfo(), Href: said.GetHref(), By: c.author(about.Event.ID.Device), SentAt: session.TimeOf(about.Event.SentAt),
 		})
@@ -116,7 +122,7 @@ func (c *Contents) showApp(app *keptApp, amends []amend) *demes.AppView {
 		v.Serial = app.updates[n-1].index
 	}
 	for _, a := range c.actionsAmong(amends) {
-		if a.does.GetAppUpdate() != nil {
+		if wire.UpdateEndingIn(a.does) != nil {
 			v.Pending++
 		}
 	}
@@ -152,25 +158,62 @@ func (c *Contents) AppUpdates(entry journal.Entry, after uint64) (out demes.AppU
 		return out, false
 	}
 	out.Updates, out.Generation = []demes.AppUpdateView{}, c.s.State().Head.Line
-	for _, at := range c.appIn(entry.Event.ID, begin).updates {
+	app := c.appIn(entry.Event.ID, begin)
+	for _, at := range app.updates {
 		if at.index <= after {
 			out.Last = at.index
 			out.Earlier++
 			continue
 		}
-		said, known, err := c.s.Store().Event(c.s.ChatID(), at.event)
-		if err != nil || !known || said.Index == 0 {
+		update, last := c.readUpdate(at)
+		if update == nil {
 			break // it is on its way to the disk
 		}
-		content, err := wire.OpenContent(said.Event, said.Event.Plain)
-		if err != nil {
-			break
-		}
-		update := content.GetAmend().GetAction().GetAppUpdate()
 		out.Last = at.index
 		out.Updates = append(out.Updates, demes.AppUpdateView{
-			AppUpdate: updateView(update), Serial: at.index, By: demes.PersonView{Account: at.by.String(), Name: c.s.PersonName(at.event.Device)}, SentAt: session.TimeOf(said.Event.SentAt),
+			AppUpdate: updateView(update), Serial: at.index, By: demes.PersonView{Account: at.by.String(), Name: c.s.PersonName(last.ID.Device)},
+			Address: c.addressIn(app, entry.Event.ID, at.by).String(), SentAt: session.TimeOf(last.SentAt),
 		})
 	}
 	return out, true
+}
+
+// readUpdate reads an update from the disk, with its last event; nil if it is not there.
+func (c *Contents) readUpdate(at place) (update *wire.AppUpdate, last *demes.Event) {
+	var parts activity.Parts
+	for _, id := range at.events {
+		said, known, err := c.s.Store().Event(c.s.ChatID(), id)
+		if err != nil || !known || said.Index == 0 {
+			return nil, nil
+		}
+		content, err := wire.OpenContent(said.Event, said.Event.Plain)
+		if err != nil {
+			return nil, nil
+		}
+		update, _ = parts.Add(id, content.GetAmend().GetAction())
+		last = said.Event
+	}
+	return update, last
+}
+
+// AppAddress returns what a person is called in the mini app in a message.
+func (c *Contents) AppAddress(id demes.EventID, person demes.AccountID) (demes.AccountID, error) {
+	app := &keptApp{} // until its message is stored, nothing has settled in it
+	entry, known, err := c.s.Store().Event(c.s.ChatID(), id)
+	if err == nil && known {
+		content, _ := wire.OpenContent(entry.Event, entry.Event.Plain)
+		if begin := activity.BeginApp(content.GetActivity()); begin != nil {
+			app = c.appIn(id, begin)
+		}
+	}
+	return c.addressIn(app, id, person), err
+}
+
+// addressIn lets people keep the address with which they came into an app: it may be part of the
+// app's state. Release 2 told apps the account.
+func (c *Contents) addressIn(app *keptApp, id demes.EventID, person demes.AccountID) demes.AccountID {
+	if app.byAccount[person] {
+		return person
+	}
+	return activity.Address(c.s.ChatID(), id, person)
 }

@@ -309,7 +309,7 @@ func (c *Contents) placeAside(amends []journal.Entry) []journal.Entry {
 		switch {
 		case c.isAside(entry):
 			after[id] = c.aside.at[id].index
-			if said, _ := wire.OpenContent(entry.Event, entry.Event.Plain); said.GetAmend().GetAction().GetAppUpdate() == nil {
+			if said, _ := wire.OpenContent(entry.Event, entry.Event.Plain); !wire.IsOfApp(said.GetAmend().GetAction()) {
 				amends[i].Index = after[id]
 			}
 		case entry.Index == 0:

@@ -53,27 +53,59 @@ const (
 	AppRate  = 10
 )
 
-// takeAppUpdate reports whether mini apps may send one more update now.
-func (o *Outbox) takeAppUpdate() bool {
+// takeAppActions reports whether mini apps may send so many actions now.
+func (o *Outbox) takeAppActions(n int) bool {
 	o.appSent = max(0, o.appSent-float64(o.s.Now().Mono-o.appSentAt)/1000*AppRate)
 	o.appSentAt = o.s.Now().Mono
-	if o.appSent+1 > AppBurst {
+	if o.appSent+float64(n) > AppBurst {
 		return false
 	}
-	o.appSent++
+	o.appSent += float64(n)
 	return true
 }
 
-// UpdateApp queues what the mini app in a message tells all its copies.
+// partsSince is the first release that puts an update together from its parts.
+const partsSince = 3
+
+// lacksParts returns a member whose copies of an app would miss a large update.
+func (o *Outbox) lacksParts() (_ demes.DeviceID, found bool) {
+	for _, d := range demes.SortedDevices(o.s.State().Members) {
+		if v, known := o.s.VersionOf(d); known && v.Release < partsSince {
+			return d, true
+		}
+	}
+	return demes.DeviceID{}, false
+}
+
+// MaxAppUpdate returns the bytes that an update can have, so that all members get it.
+func (o *Outbox) MaxAppUpdate() int {
+	if _, found := o.lacksParts(); found {
+		return demes.MaxText
+	}
+	return wire.MaxAppPayload
+}
+
+// UpdateApp queues what the mini app in a message tells all its copies. Each part of a large
+// update counts against AppBurst.
 func (o *Outbox) UpdateApp(target demes.EventID, update *wire.AppUpdate) error {
 	if err := wire.CheckAppUpdate(update); err != nil {
 		return &demes.Error{Code: demes.CodeBadInput, Title: "The app's update cannot be sent", Cause: err,
-			Detail: fmt.Sprintf("Its payload must be JSON of at most %d bytes.", demes.MaxText)}
+			Detail: fmt.Sprintf("Its payload must be JSON of at most %d bytes.", wire.MaxAppPayload)}
 	}
-	if !o.takeAppUpdate() {
+	actions := wire.AppActions(update)
+	if d, found := o.lacksParts(); found && len(actions) > 1 {
+		return demes.Problem(demes.CodeBadInput, "The app's update cannot be sent",
+			fmt.Sprintf("Updates of more than %d bytes need a newer DeMes than %s has. Ask them to update.", demes.MaxText, o.s.PersonName(d)))
+	}
+	if !o.takeAppActions(len(actions)) {
 		return demes.Problem(demes.CodeTooMany, "This app sends too much at once", "Wait a moment. Nothing of this update was sent.")
 	}
-	return o.act(target, &wire.Action{Kind: &wire.Action_AppUpdate{AppUpdate: update}})
+	for _, action := range actions {
+		if err := o.act(target, action); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // act queues an action of this device's user on the activity in a message.

@@ -2,10 +2,12 @@ package view
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"unicode/utf8"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/activity"
 	"github.com/demes-chat/demes/internal/chat"
 	"github.com/demes-chat/demes/internal/journal"
 	"github.com/demes-chat/demes/internal/richtext"
@@ -126,17 +128,19 @@ func (d *desk) notification(c *chat.Chat, messages []demes.MessageView) (note de
 // wants that. Who is named counts as mentioned.
 func (d *desk) appNotice(c *chat.Chat, e *demes.Event) (note demes.NotifyView, wanted bool) {
 	said, err := wire.OpenContent(e, e.Plain)
-	notices := said.GetAmend().GetAction().GetAppUpdate().GetNotices()
+	notices := wire.UpdateEndingIn(said.GetAmend().GetAction()).GetNotices()
 	if err != nil || len(notices) == 0 || c.IsMine(e.ID.Device) || c.Blocks(e.ID.Device) || d.muted() {
 		return note, false
 	}
+	app := wire.GetRef(said.GetAmend().GetTarget())
+	me := []demes.AccountID{d.cfg.Me.Account, activity.Address(c.ChatID(), app, d.cfg.Me.Account)}
 	for _, n := range notices {
 		toAll := len(n.GetAccount()) == 0
-		if mine := !toAll && demes.AccountID(n.GetAccount()) == d.cfg.Me.Account; !mine && (!toAll || note.Mention) {
+		if mine := !toAll && slices.Contains(me, demes.AccountID(n.GetAccount())); !mine && (!toAll || note.Mention) {
 			continue
 		}
 		note = demes.NotifyView{
-			From: c.PersonName(e.ID.Device), Text: n.GetText(), Message: wire.GetRef(said.GetAmend().GetTarget()).String(), Mention: !toAll, Count: 1,
+			From: c.PersonName(e.ID.Device), Text: n.GetText(), Message: app.String(), Mention: !toAll, Count: 1,
 		}
 	}
 	return note, note.Count > 0 && d.kept.Notify != demes.NotifyNone && (note.Mention || d.kept.Notify != demes.NotifyMentions)

@@ -58,6 +58,8 @@ interface Call {
   timeoutMs?: number
   /** Whether the answer is a file to save, not JSON. */
   file?: boolean
+  /** Ends the request, in place of a time limit. */
+  signal?: AbortSignal
 }
 
 /** Exchanges the single-use code from the address for a token. */
@@ -94,7 +96,7 @@ async function send<T>(url: string, token: string | undefined, call: Call): Prom
       headers,
       body,
       keepalive: body !== undefined && body.length < KEEPALIVE_CHARACTERS,
-      signal: AbortSignal.timeout(call.timeoutMs ?? REQUEST_TIMEOUT_MS),
+      signal: call.signal ?? AbortSignal.timeout(call.timeoutMs ?? REQUEST_TIMEOUT_MS),
       credentials: 'omit',
       cache: 'no-store',
     })
@@ -261,8 +263,13 @@ export class Api {
   choose = (chat: string, message: string, option: number, back: boolean) =>
     this.#post<void>(`${messagePath(chat, message, 'polls')}/choices`, { option, back })
 
-  /** Returns the path at which the node serves a mini app. The app may have to come from another member first. */
+  /** Returns where the node serves a mini app. The app may have to come from another member first. */
   startApp = (chat: string, message: string) => this.#slow<AppRun>('POST', `${messagePath(chat, message, 'apps')}/runs`)
+  appDatabases = async (chat: string, message: string) => (await this.#call<{ snapshot: string }>(`${messagePath(chat, message, 'apps')}/databases`)).snapshot
+  keepAppDatabases = (chat: string, message: string, snapshot: string) => this.#slow<void>('PUT', `${messagePath(chat, message, 'apps')}/databases`, { snapshot })
+  listenRealtime = (chat: string, message: string, from: number, signal: AbortSignal) =>
+    this.#call<{ packets: string[]; next: number }>(`${messagePath(chat, message, 'apps')}/realtime?from=${from}`, { signal })
+  sendRealtime = (chat: string, message: string, packets: string[]) => this.#post<void>(`${messagePath(chat, message, 'apps')}/realtime`, { packets })
   storeForApp = (chat: string, message: string, items: Record<string, string>) => this.#call<void>(`${messagePath(chat, message, 'apps')}/storage`, { method: 'PUT', body: { items } })
   appUpdates = (chat: string, message: string, after: number) => this.#call<AppUpdates>(`${messagePath(chat, message, 'apps')}/updates?after=${after}`)
   updateApp = (chat: string, message: string, update: NewUpdate) => this.#post<void>(`${messagePath(chat, message, 'apps')}/updates`, update)

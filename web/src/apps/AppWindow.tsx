@@ -1,10 +1,10 @@
-import { useState } from 'react'
+import { useRef, useState } from 'react'
 import { useSession, useStore } from '../shell/context'
 import { Button } from '../ui/Button'
 import { Dialog } from '../ui/Dialog'
 import { t } from '../words/words'
 import { titleOf } from './AppCard'
-import { AppFrame } from './AppFrame'
+import { AppFrame, type Closable } from './AppFrame'
 import { CLOSED_SINCE, closesNetwork } from './closed'
 
 /** Says what a hostile app could do in this browser, before one starts. */
@@ -27,11 +27,13 @@ export function AppWindow() {
   const running = useStore((state) => state.app)
   const [trusted, setTrusted] = useState<string>()
   const app = running?.message.app
-  const close = () => session.store.dispatch({ type: 'app', app: null })
+  const frame = useRef<Closable>(null)
+  const end = () => session.store.dispatch({ type: 'app', app: null })
+  const close = () => (frame.current === null ? end() : frame.current.close())
   return (
     <Dialog open={app !== undefined} onClose={close} title={app === undefined ? '' : titleOf(app)} shape="app" first="iframe, .dialog-actions button">
       {running !== null && (running.own || closesNetwork() || trusted === running.message.id
-        ? <AppFrame message={running.message} path={running.path} place={running.place} stored={running.stored} onClose={close} />
+        ? <AppFrame key={running.path} ref={frame} run={running} onClosed={end} />
         : <Warning onStart={() => setTrusted(running.message.id)} onClose={close} />)}
     </Dialog>
   )

@@ -10,14 +10,23 @@ import { sendAttached } from '../files/uploads'
 import { draw } from '../testing/draw'
 import { message } from '../testing/samples'
 import { AppWindow } from './AppWindow'
-import { AppFrame, placeIn } from './AppFrame'
+import { AppFrame } from './AppFrame'
 import { Bridge, type Chat } from './bridge'
 import { closesNetwork } from './closed'
+import { placeIn } from './places'
 
-afterEach(cleanup)
+const at = (address: string) => vi.stubGlobal('location', new URL(address))
+
+afterEach(() => {
+  cleanup()
+  vi.useRealTimers()
+  vi.unstubAllGlobals()
+})
+
+const RUN = { path: '/run/x/', name: 'x', own: true, address: 'me-in-here', max_update: 128_000 }
 
 const by = { account: 'acc-bob', name: 'bob' }
-const update = (serial: number) => ({ serial, payload: { n: serial }, by, sent_at: '2026-01-01T00:00:00Z' })
+const update = (serial: number) => ({ serial, payload: { n: serial }, by, address: 'bob-in-here', sent_at: '2026-01-01T00:00:00Z' })
 
 /** A chat whose updates the test writes, and the bridge to an app in it. */
 function connect(kept: { serials: number[]; generation: number }) {
@@ -30,8 +39,10 @@ function connect(kept: { serials: number[]; generation: number }) {
     }),
     send: async (each: NewUpdate) => sent.push(each),
     prepare: vi.fn<Chat['prepare']>(), keep: vi.fn<Chat['keep']>(), close: vi.fn<Chat['close']>(), failed: vi.fn<Chat['failed']>(), restart: vi.fn<Chat['restart']>(),
+    databases: vi.fn<Chat['databases']>(), keepDatabases: vi.fn<Chat['keepDatabases']>(), ready: vi.fn<Chat['ready']>(), show: vi.fn<Chat['show']>(),
+    realtime: { listen: vi.fn<Chat['realtime']['listen']>(() => new Promise(() => undefined)), send: vi.fn<Chat['realtime']['send']>() },
   }
-  const bridge = new Bridge(chat, ({ updates }) => told.push(updates.map((each) => `${each.serial}/${each.max_serial}`).join(' ')))
+  const bridge = new Bridge(chat, (news) => told.push('updates' in news ? news.updates.map((each) => `${each.serial}/${each.max_serial}`).join(' ') : Object.keys(news).join()))
   return { bridge, chat, told, sent }
 }
 
@@ -66,35 +77,89 @@ it('passes on what an app sends, and nothing else that a hostile frame says', as
   bridge.asked({ app: 'send', update: { payload: 1, info: { toString: 'x' }, summary: 'two', chat: 'another', notify: { '*': 'your turn', a: 7 } } })
   bridge.asked({ app: 'send', update: {} })
   await vi.waitFor(() => expect(sent).toEqual([{ payload: 1, summary: 'two', notify: { '*': 'your turn' } }, { payload: null }]))
-  bridge.asked({ app: 'chat', text: 'I won', file: { name: 'a.txt', base64: btoa('hello') } })
+  bridge.asked({ app: 'chat', text: 'I won', file: { name: 'a.PNG', blob: new Blob(['hello']) } })
+  bridge.asked({ app: 'chat', text: 'and again' })
   const [text, file] = chat.prepare.mock.calls[0] ?? []
-  expect([text, file?.name, await file?.text()]).toEqual(['I won', 'a.txt', 'hello'])
+  expect([text, file?.name, file?.type, await file?.text(), chat.prepare.mock.calls.length]).toEqual(['I won', 'a.PNG', 'image/png', 'hello', 1])
   expect(chat.close).not.toHaveBeenCalled()
-  for (let n = 0; n < 1_000; n++) bridge.asked({ app: 'send', update: { payload: n } })
-  await vi.waitFor(() => expect(sent).toHaveLength(202))
+  for (let n = 0; n < 5_000; n++) bridge.asked({ app: 'send', update: { payload: n } })
+  await vi.waitFor(() => expect(sent).toHaveLength(1_002))
 })
 
-it('keeps what an app stores, a moment later or when it ends', () => {
+it('keeps what an app stores, a moment later or when it ends', async () => {
   vi.useFakeTimers()
   const { bridge, chat } = connect({ serials: [], generation: 1 })
   for (let level = 1; level < 100; level++) bridge.asked({ app: 'keep', stored: { level: `${level}`, strange: 7 } })
   expect(chat.keep).not.toHaveBeenCalled()
-  vi.advanceTimersByTime(1_000)
+  await vi.advanceTimersByTimeAsync(1_000)
   bridge.asked({ app: 'keep', stored: 'nothing' })
-  bridge.keep()
-  bridge.keep()
-  vi.advanceTimersByTime(5_000)
+  await bridge.keep()
+  await bridge.keep()
+  await vi.advanceTimersByTimeAsync(5_000)
   expect(chat.keep.mock.calls).toEqual([[{ level: '99' }], [{}]])
-  vi.useRealTimers()
+})
+
+it.each([['answers', true], ['does not answer', false]])('closes after the last words of an app that %s', async (_, answers) => {
+  vi.useFakeTimers()
+  const { bridge, chat, told, sent } = connect({ serials: [], generation: 1 })
+  void bridge.close()
+  bridge.asked({ app: 'send', update: { payload: 'bye' } })
+  bridge.asked({ app: 'keep', stored: { level: '7' } })
+  await vi.advanceTimersByTimeAsync(10)
+  expect([told, chat.close.mock.calls]).toEqual([['closing'], []])
+  if (answers) bridge.asked({ app: 'closed' })
+  await vi.advanceTimersByTimeAsync(answers ? 0 : 3_000)
+  expect([sent, chat.keep.mock.calls, chat.close.mock.calls]).toEqual([[{ payload: 'bye' }], [[{ level: '7' }]], [[]]])
+})
+
+it('sends realtime data once the channel is joined, and holds only so much', async () => {
+  const { bridge, chat, told } = connect({ serials: [], generation: 1 })
+  chat.realtime.listen.mockResolvedValueOnce({ packets: [], next: 4 }).mockResolvedValueOnce({ packets: ['AQ=='], next: 5 })
+  bridge.asked({ app: 'realtime', data: new Uint8Array([9]) })
+  bridge.asked({ app: 'join' })
+  for (const data of ['text', new Uint8Array(128_001), ...Array.from({ length: 999 }, () => new Uint8Array([1]))]) bridge.asked({ app: 'realtime', data })
+  expect(chat.realtime.send).not.toHaveBeenCalled()
+  await vi.waitFor(() => expect([told, chat.realtime.send.mock.calls]).toEqual([['realtime'], [[Array.from({ length: 256 }, () => 'AQ==')]]]))
+  bridge.end()
+  expect(chat.realtime.listen.mock.calls.map(([from, signal]) => [from, signal.aborted])).toEqual([[0, true], [4, true], [5, true]])
+})
+
+it('asks only about links to websites and mail addresses', () => {
+  const { bridge, chat } = connect({ serials: [], generation: 1 })
+  const links = ['javascript:alert(1)', 'file:///etc/passwd', 'demes://join', 'https://bank.example@evil.example/', 7, 'https://bücher.example', 'mailto:a@b.example']
+  for (const href of links) bridge.asked({ app: 'link', href })
+  bridge.asked({ app: 'trouble', why: 'link', what: 'javascript:alert(1)' })
+  expect(chat.show.mock.calls.map(([{ what }]) => what)).toEqual(['https://xn--bcher-kva.example/', 'mailto:a@b.example'])
 })
 
 it.each([
-  [undefined, '/run/x/'], ['', '/run/x/'], ['#day2', 'http://localhost:3000/run/x/#day2'], ['a.html?b=1', 'http://localhost:3000/run/x/a.html?b=1'],
-  ['../y/', '/run/x/'], ['/api/v1/node', '/run/x/'], ['//example.com', '/run/x/'], ['javascript:alert(1)', '/run/x/'], ['http://[', '/run/x/'],
+  [undefined, 'index.html'], ['', 'index.html'], ['#day2', '#day2'], ['a.html?b=1', 'a.html?b=1'],
+  ['../y/', 'index.html'], ['/api/v1/node', 'index.html'], ['//example.com', 'index.html'], ['javascript:alert(1)', 'index.html'], ['http://[', 'index.html'],
 ])('opens an app at %s only if that is inside the app', (place, address) => {
-  vi.stubGlobal('location', { href: 'http://localhost:3000/' })
-  expect(placeIn('/run/x/', place)).toBe(address)
-  vi.unstubAllGlobals()
+  at('http://localhost:3000/')
+  expect(placeIn('/run/x/', place)).toBe(`http://localhost:3000/run/x/${address}`)
+})
+
+const chess = () => <AppFrame run={{ ...RUN, message: message('bob', 1, { app: { name: 'Chess', serial: 0 } }) }} onClosed={() => undefined} />
+const frameIs = () => ['src', 'sandbox'].map((name) => screen.getByTitle('Chess').getAttribute(name))
+
+it.each([
+  ['http://localhost:3000', 'http://x.localhost:3000/index.html'], ['http://127.0.0.1:3200', 'http://x.localhost:3200/index.html'],
+  ['https://chat.example.org', 'https://chat.example.org/run/x/index.html'],
+])('finds an app from the page at %s', (page, address) => {
+  at(page)
+  draw(chess())
+  expect(frameIs()).toEqual([address, 'allow-scripts allow-forms'])
+})
+
+it('tries an app’s folder if its name leads nowhere, and says so if that fails too', () => {
+  vi.useFakeTimers()
+  at('http://localhost:3000')
+  draw(chess())
+  act(() => void vi.advanceTimersByTime(20_000))
+  expect([...frameIs(), screen.queryByRole('alert')]).toEqual(['http://localhost:3000/run/x/index.html', 'allow-scripts allow-forms', null])
+  act(() => void vi.advanceTimersByTime(20_000))
+  expect(screen.getByRole('alert').textContent).toContain('does not answer')
 })
 
 it('shows an app with what has happened in it, and starts it in a frame without an origin', async () => {
@@ -102,12 +167,12 @@ it('shows an app with what has happened in it, and starts it in a frame without 
   const files = [{ id: 'f1', name: 'x.xdc', type: 'application/webxdc+zip', size: 10, here: true, copies: 1 }]
   const app = { name: 'Checklist', document: 'Saturday', summary: '✓ 2/3', notes, serial: 7, pending: 1 }
   const { session } = draw(<><MessageBody message={message('bob', 1, { app, files, text: '' })} /><AppWindow /></>)
-  Object.defineProperty(session, 'api', { value: { startApp: async () => ({ path: 'about:blank', own: true }), appUpdates: async () => ({ updates: [], last: 0, earlier: 0, generation: 1 }) } })
+  Object.defineProperty(session, 'api', { value: { startApp: async () => RUN, appUpdates: async () => ({ updates: [], last: 0, earlier: 0, generation: 1 }) } })
   for (const text of ['Saturday – Checklist', '✓ 2/3', 'all done', '1 change waits until someone is online']) screen.getByText(text)
   fireEvent.click(screen.getByRole('button', { name: 'Start Checklist' }))
   const frame = await screen.findByTitle('Checklist')
   screen.getByRole('dialog', { name: 'Saturday – Checklist' })
-  expect([frame.getAttribute('sandbox'), frame.getAttribute('src')]).toEqual(['allow-scripts allow-forms', 'about:blank'])
+  expect(frame.getAttribute('sandbox')).toBe('allow-scripts allow-forms')
   const gone = message('bob', 1, { deleted: true, text: '' })
   act(() => session.store.dispatch({ type: 'live', at: 0, event: { type: 'message', chat: 'c1', message: gone, run: 'r', seq: 9 } as LiveEvent }))
   await waitFor(() => expect(screen.queryByTitle('Checklist')).toBeNull()) // the app ends with its message
@@ -115,7 +180,7 @@ it('shows an app with what has happened in it, and starts it in a frame without 
 
 it('asks before it starts a stranger’s app in a browser that looks for the websites that it names', async () => {
   const { session } = draw(<AppWindow />)
-  const app = { message: message('bob', 1, { app: { name: 'Chess', serial: 0 }, text: '' }), path: 'about:blank', own: false }
+  const app = { ...RUN, message: message('bob', 1, { app: { name: 'Chess', serial: 0 }, text: '' }), own: false }
   act(() => session.store.dispatch({ type: 'app', app }))
   await screen.findByText('Do you trust who made this app?')
   expect(screen.queryByTitle('Chess')).toBeNull()
@@ -153,10 +218,10 @@ it('sends a photo from an app only when the user does, and has its place removed
     value: { sendFiles, upload: (file: Prepared, onProgress: () => void, signal: AbortSignal) => upload('/uploads', '', file, onProgress, signal) },
   })
   const app = message('bob', 1, { chat: 'c8', app: { name: 'Camera', serial: 0 } })
-  redraw(<><AppFrame message={app} path="about:blank" onClose={() => undefined} /><Attachments chat="c8" /></>)
-  const source = new MessageChannel().port1 // stands for the app's window
+  redraw(<><AppFrame run={{ ...RUN, message: app }} onClosed={() => undefined} /><Attachments chat="c8" /></>)
+  const source = Object.assign(new MessageChannel().port1, { postMessage: () => undefined }) // stands for the app's window
   Object.defineProperty(screen.getByTitle('Camera'), 'contentWindow', { value: source })
-  fireEvent(window, new MessageEvent('message', { source, data: { app: 'chat', file: { name: 'lake.jpg', base64: btoa('photo'), original: true } } }))
+  fireEvent(window, new MessageEvent('message', { source, data: { app: 'chat', file: { name: 'lake.jpg', blob: new Blob(['photo']), original: true } } }))
   await screen.findByRole('button', { name: 'Remove lake.jpg' })
   expect(asked).toEqual([])
   await act(() => sendAttached(session.api, 'c8', { caption: '' }))
@@ -166,7 +231,7 @@ it('sends a photo from an app only when the user does, and has its place removed
 })
 
 it('tells an app of its user, and of nothing else', () => {
-  draw(<AppFrame message={message('bob', 1, { app: { name: 'Chess', serial: 0 } })} path="about:blank" onClose={() => undefined} />)
+  draw(chess())
   const told: unknown = JSON.parse(screen.getByTitle('Chess').getAttribute('name') ?? '')
-  expect(told).toEqual({ address: '', name: '', language: 'en', stored: {} })
+  expect(told).toEqual({ address: 'me-in-here', name: '', maxUpdate: 128_000, language: 'en', stored: {} })
 })

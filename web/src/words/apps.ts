@@ -17,4 +17,24 @@ export const apps = {
   ],
   'Start anyway': ['Trotzdem starten', 'با این حال شروع کن'],
   'This app is full. Send it again to go on.': ['Diese App ist voll. Sende sie noch einmal, um weiterzumachen.', 'این برنامه پر شده است. برای ادامه آن را دوباره بفرستید.'],
+  'The app wants to start an email. It can put into it what you have written in the app.': [
+    'Die App möchte eine E-Mail beginnen. Sie kann hineinschreiben, was du in der App eingegeben hast.', 'برنامه می‌خواهد ایمیلی را آغاز کند. می‌تواند نوشته‌های شما در برنامه را در آن بگذارد.',
+  ],
+  'This link leads to an outside website. The website learns your internet address, and all that the app has put into the link.': [
+    'Dieser Link führt zu einer fremden Website. Sie erfährt deine Internetadresse und alles, was die App in den Link geschrieben hat.',
+    'این پیوند به وبگاهی بیرونی می‌رود. آن وبگاه نشانی اینترنتی شما و هر چه را برنامه در پیوند گذاشته است می‌بیند.',
+  ],
+  'Open the link': ['Link öffnen', 'باز کردن پیوند'],
+  'Hide this note': ['Hinweis ausblenden', 'پنهان کردن این یادداشت'],
+  'This app may not work: one of its scripts is missing or damaged.': [
+    'Diese App funktioniert vielleicht nicht: Eines ihrer Skripte fehlt oder ist beschädigt.', 'شاید این برنامه کار نکند: یکی از اسکریپت‌هایش نیست یا آسیب دیده است.',
+  ],
+  'This app may not work: it needs a script from outside, and mini apps cannot use the internet.': [
+    'Diese App funktioniert vielleicht nicht: Sie braucht ein Skript von außerhalb, und Mini-Apps haben kein Internet.',
+    'شاید این برنامه کار نکند: به اسکریپتی از بیرون نیاز دارد و برنامه‌های کوچک به اینترنت دسترسی ندارند.',
+  ],
+  'This app cannot start because of an error in it.': ['Diese App kann wegen eines Fehlers in ihr nicht starten.', 'این برنامه به دلیل خطایی در خودش شروع نمی‌شود.'],
+  'This app does not answer, or has left its own pages. Close it and start it again.': [
+    'Diese App antwortet nicht oder hat ihre eigenen Seiten verlassen. Schließe sie und starte sie neu.', 'این برنامه پاسخ نمی‌دهد یا از صفحه‌های خودش بیرون رفته است. آن را ببندید و دوباره شروع کنید.',
+  ],
 } satisfies Record<string, Translations>
