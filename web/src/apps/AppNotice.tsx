@@ -1,7 +1,11 @@
+import { useEffect, useState } from 'react'
 import { harmlessLine } from '../text/harmless'
 import { Button } from '../ui/Button'
 import { t } from '../words/words'
 import type { Notice } from './notice'
+
+/** An app could have the user click quickly where the button is about to appear. */
+const OPEN_AFTER_MS = 1_000
 
 function wordsOf({ why, what }: Notice): string {
   switch (why) {
@@ -17,6 +21,11 @@ function wordsOf({ why, what }: Notice): string {
 
 /** Says why an app does not work, or asks before a link is opened. There is no link element: a browser may connect to one that is only pointed at. */
 export function AppNotice({ notice, onDone }: { notice: Notice; onDone: () => void }) {
+  const [wasSeen, setWasSeen] = useState(false)
+  useEffect(() => {
+    const timer = setTimeout(() => setWasSeen(true), OPEN_AFTER_MS)
+    return () => clearTimeout(timer)
+  }, [])
   const open = () => {
     window.open(notice.what, '_blank', 'noopener,noreferrer')
     onDone()
@@ -27,7 +36,7 @@ export function AppNotice({ notice, onDone }: { notice: Notice; onDone: () => vo
       {notice.what !== '' && <code dir="ltr">{harmlessLine(notice.what)}</code>}
       <div className="dialog-actions">
         <Button autoFocus={notice.why === 'link'} onClick={onDone}>{notice.why === 'link' ? t('Cancel') : t('Hide this note')}</Button>
-        {notice.why === 'link' && <Button onClick={open}>{t('Open the link')}</Button>}
+        {notice.why === 'link' && <Button disabled={!wasSeen} onClick={open}>{t('Open the link')}</Button>}
       </div>
     </div>
   )
