@@ -22,8 +22,8 @@ func appCommand(p *program) *cobra.Command {
 		Long: `List the mini apps of a chat, the newest first. People start them in the page.
 What they do in an app has one order, so everybody sees the same.
 
-Two apps come with DeMes: checklist and four (four in a row). Any file in the
-format of webxdc.org works too. An app runs without access to your chats.`,
+Two apps come with DeMes: checklist and four (four in a row). Most files in the
+format of webxdc.org work too. An app runs without access to your chats.`,
 		Example: `  demes app send checklist "For Saturday"
   demes app send chess.xdc
   demes app updates 12`,

@@ -42,7 +42,7 @@ func filesIn(archive []byte) (map[string]*zip.File, error) {
 		return nil, err
 	}
 	if files = unwrapped(files); files[startPage] == nil {
-		return nil, refuse("it has no " + startPage)
+		return nil, refuse("it has no index.html")
 	}
 	for _, f := range files {
 		if unpack(f, io.Discard) != nil {

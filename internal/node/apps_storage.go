@@ -69,7 +69,7 @@ func (cs calls) KeepAppDatabases(ctx context.Context, id demes.ChatID, target de
 }
 
 func storesTooMuch(most int) error {
-	return demes.Problem(demes.CodeTooMany, "This app stores too much", fmt.Sprintf("It can store %d MB in this way on each device. What it stored before is still there.", most>>20))
+	return demes.Problem(demes.CodeTooMany, "This app stores too much", fmt.Sprintf("It can store %d MB on each device. What it stored before is still there.", most>>20))
 }
 
 // keepForApp sets a value in the chat's goroutine, so that it cannot outlast the message.
