@@ -70,6 +70,7 @@ func TestUsualSpellingsWorkInEveryCommand(t *testing.T) {
 			{"search|milk|--since|01/02/2026", "write 2026-02-01 or 2026-01-02"},
 			{"storage|--limit|1,5 GB", "1.5 GB"},
 			{"storage|--limit|50", "write 50MB or 50GB"},
+			{"storage", "50 bytes"}, // as in earlier releases
 			{"invite|--json|--expires|1 week", inAWeek},
 			{"invite|--expires|1y", "demes://join"},
 			{"notify|--mute|2 days", ""},

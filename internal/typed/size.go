@@ -12,8 +12,8 @@ import (
 const (
 	// maxSize leaves room to add two sizes.
 	maxSize = math.MaxInt64 / 2
-	// leastBare is the smallest number that means bytes without a unit. Who writes a smaller one
-	// probably thinks of MB or GB.
+	// leastBare is the smallest number that is plausible as bytes. Who writes a smaller one without
+	// a unit probably thinks of MB or GB.
 	leastBare = 100_000
 )
 
@@ -67,10 +67,14 @@ func Size(text string) (int64, error) {
 		return 0, errNegative
 	case !fits:
 		return 0, fmt.Errorf("it is too large; %w", errSize)
-	case unit == "" && size < leastBare:
-		return 0, fmt.Errorf("it has no unit; write %[1]sMB or %[1]sGB, or %[1]sB for bytes", digits+exponent)
 	}
 	return size, nil
+}
+
+// LacksUnit reports whether a size was written as a few bytes, but probably means more.
+func LacksUnit(text string) bool {
+	size, err := Size(text)
+	return err == nil && size > 0 && size < leastBare && bareNumber.MatchString(Plain(text))
 }
 
 // SizeText writes a number of bytes for people, rounded as in the page. Size reads it.

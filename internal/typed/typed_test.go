@@ -30,7 +30,7 @@ func saturday(t testing.TB) time.Time {
 
 var sizes = map[int64][]string{
 	0:       {"0", "0GB", "0 bytes", "-0"},
-	50:      {"50B", "50 bytes"},
+	50:      {"50", "50B", "50 bytes"},
 	5e10:    {"50GB", "50G", "50g", "50 Gb", "50\u00a0GB", "50\u202fGo", "５０ＧＢ", "۵۰ گیگابایت", `"50 GB"`, "“50GB”", "50 gigabytes", "50GB.", "+50GB", "5e10", "50000000000", "50,000,000,000", "50.000.000.000", "50 000MB", "50'000 MB", "0.05TB", "0,050 TB", "\u200e50GB\r\n"},
 	15e8:    {"1.5 GB", "1,5 GB", "1,50GB", "1.500GB", "۱٫۵ GB", "1,500.0 MB", "1.500,0 MB", "1,50,00,00,000"},
 	2 << 30: {"2GiB", "2 gib", "2Gi", "2048MiB", "2 gibibytes"},
@@ -39,7 +39,6 @@ var sizes = map[int64][]string{
 }
 
 var badSizes = map[string][]string{
-	"has no unit":           {"50", "1.5", "5000"},
 	"thousands or a":        {"1,500 MB", "12,000GB"},
 	"negative":              {"-1GB", "−5 MB"},
 	"too large":             {"1e30", "9999999999GB", "8192PiB"},
