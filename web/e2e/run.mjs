@@ -21,9 +21,9 @@ import { invitation, workflow } from './workflow.mjs'
 
 /** The longest ones first. */
 const TESTS = [everyday, hostile, apps, goOn, amends, together, workflow, invitation, pictures, languages, leftWorker, media, staysOpen, consent, lostLaptop]
-/** Which tests run in which browser. */
+/** Which tests run in which browser. Firefox has those that depend most on the browser; `media` has Chromium beside it. */
 const PLAN = {
-  chromium: TESTS,
+  chromium: TESTS.filter((test) => test !== media),
   firefox: [leftWorker, workflow, pictures, media, staysOpen],
   resisting: [media],
 }
