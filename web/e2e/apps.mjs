@@ -1,25 +1,14 @@
 // Mini apps with real nodes: people use one in the same second, and a hostile one tries to get out.
 import assert from 'node:assert/strict'
 import { axe } from './axe.mjs'
-import { asBuilt } from './built.mjs'
 import { exits, INSIDE, NEIGHBOUR, tries, ways, WORKER } from './escape.mjs'
-import { member, until } from './member.mjs'
+import { until } from './member.mjs'
 import { listened, outside } from './outside.mjs'
 import { composer, row } from './page.mjs'
-import { close, send, shot, start } from './running.mjs'
+import { close, open, run, shot, start, startChat } from './running.mjs'
 
-const SOON_MS = 60_000
 /** From this version on Chromium lets nothing out of an app (src/apps/closed.ts). */
 const CLOSED_SINCE = 156
-
-async function open(browser, url, name, watch, more = {}) {
-  const page = await (await browser.newContext({ viewport: { width: 1100, height: 800 }, locale: 'en-GB', ...more })).newPage()
-  page.setDefaultTimeout(SOON_MS)
-  watch(page, name)
-  await page.goto(url)
-  await composer(page).waitFor()
-  return page
-}
 
 /** Sends an app that comes with DeMes, by the keyboard. */
 async function sendOwn(page, name, caption) {
@@ -103,48 +92,6 @@ async function game({ pages, api, id, step }) {
   assert.deepEqual([...new Set(called)].sort(), ['🔴 Your turn', '🟡 Your turn'])
 }
 
-/** Has bob send an app that runs a script, and alice start it. Returns what it tells the chat. */
-async function run({ page, bob, id, name, script, more }) {
-  const said = await send({ bob, id, caption: name, files: { 'index.html': '<!doctype html><body><script src="evil.js"></script>', 'evil.js': script, ...more } })
-  await start(page, name)
-  return said
-}
-
-/** Closes an app that counts, and opens it again: first at its start, then at the place where something has happened. */
-async function returning({ page, bob, id, step }) {
-  step('apps: an app finds what it has stored, and opens where something has happened')
-  const script = `document.body.insertAdjacentHTML('beforeend', '<button id="up">Up</button><button id="tell">Tell</button><output></output>')
-    const show = () => { document.querySelector('output').textContent = 'level ' + (localStorage.level ?? 0) + ' at ' + (location.hash || 'the start') }
-    document.querySelector('#up').onclick = () => { localStorage.level = Number(localStorage.level ?? 0) + 1; show() }
-    document.querySelector('#tell').onclick = () => webxdc.sendUpdate({ payload: 1, info: 'the second day', href: 'index.html#day2', notify: { '*': 'Look!' } })
-    show()`
-  await run({ page, bob, id, name: 'a long game', script })
-  const app = page.frameLocator('iframe.app-frame')
-  await app.getByRole('button', { name: 'Up' }).click()
-  await app.getByRole('button', { name: 'Up' }).click()
-  await app.getByRole('button', { name: 'Tell' }).click()
-  await close(page)
-  await start(page, 'a long game')
-  await app.getByText('level 2 at the start').waitFor()
-  await close(page)
-  await start(page, 'a long game', 'the second day')
-  await app.getByText('level 2 at #day2').waitFor()
-  await close(page)
-}
-
-/** Apps often write a handler into their page, which no policy allows. */
-async function handlers({ page, bob, id, step }) {
-  step('apps: handlers in a page work, also those that an app writes while it runs')
-  const script = `const tap = (button, next) => { webxdc.sendUpdate({ payload: button.textContent }); document.body.insertAdjacentHTML('beforeend', next) }
-    document.body.insertAdjacentHTML('beforeend', '<button onclick="tap(this, &quot;<input onfocus=tap(document.body)>&quot;)">Tap</button>')`
-  const said = await run({ page, bob, id, name: 'by hand', script })
-  const app = page.frameLocator('iframe.app-frame')
-  await app.getByRole('button', { name: 'Tap' }).click()
-  await app.getByRole('textbox').focus()
-  await until('the app has heard both', async () => (await said()).length === 2)
-  await close(page)
-}
-
 /** Has another app store a secret wherever it can. Returns that app's origin. */
 async function neighbour({ page, bob, id }) {
   const said = await run({ page, bob, id, name: 'a diary', script: NEIGHBOUR })
@@ -183,13 +130,14 @@ async function attack({ page, world, origin, id, bob, step }) {
 }
 
 /** Only Chromium notes the names that it looks up. */
-async function hostileApp({ browser: given, kind, isClosed, nodes, id, bob, step }) {
+export async function hostileApp({ browser: given, kind, nodes, step }) {
+  const { bob, id } = await startChat(nodes)
+  const isClosed = kind === 'chromium' && Number(given.version().split('.')[0]) >= CLOSED_SINCE
   const world = await outside()
   const { browser, lookedUp } = kind === 'chromium' ? await listened() : { browser: given, lookedUp: () => [] }
   try {
     const { origin } = new URL(nodes.urls.alice)
     const page = await open(browser, nodes.urls.alice, 'alice', () => undefined) // its policy has a lot to say
-    await handlers({ page, bob, id, step })
     await attack({ page, world, origin, id, bob, step })
     const names = await lookedUp()
     assert.deepEqual(world.got.bytes, [], 'something has left the browser')
@@ -200,13 +148,10 @@ async function hostileApp({ browser: given, kind, isClosed, nodes, id, bob, step
     if (browser !== given) await browser.close()
   }
 }
+hostileApp.guests = ['bob']
 
-export async function apps({ browser, kind, nodes, watch, step }) {
-  const alice = member(nodes.urls.alice)
-  const bob = member(nodes.urls.bob)
-  await until('three members', async () => (await alice.call('GET', '/chats')).chats[0]?.members.length === 3)
-  const [{ id }] = (await alice.call('GET', '/chats')).chats
-  await alice.call('POST', `/chats/${id}/start`)
+export async function apps({ browser, nodes, watch, step }) {
+  const { bob, id } = await startChat(nodes)
   const pages = {
     alice: await open(browser, nodes.urls.alice, 'alice', watch),
     bob: await open(browser, nodes.urls.bob, 'bob', watch, { colorScheme: 'dark' }),
@@ -214,10 +159,4 @@ export async function apps({ browser, kind, nodes, watch, step }) {
   }
   await checklist({ pages, step })
   await game({ pages, api: bob, id, step })
-  await returning({ page: pages.alice, bob, id, step })
-  const isClosed = kind === 'chromium' && Number(browser.version().split('.')[0]) >= CLOSED_SINCE
-  pages.carol.removeAllListeners('console').removeAllListeners('pageerror') // the apps that she starts next are broken
-  await asBuilt({ pages, unwatched: pages.carol, bob, id, step })
-  await Promise.all(Object.values(pages).map((page) => page.context().close()))
-  await hostileApp({ browser, kind, isClosed, nodes, id, bob, step })
 }

@@ -98,8 +98,8 @@ const missing = (path, name) => (existsSync(path) ? undefined : `there is no ${n
 /** The browsers by name. `missing` says why one cannot be started. `resisting` is Firefox with its fingerprint protection. */
 export const BROWSERS = {
   chromium: { start: () => launch(), missing: missing(CHROMIUM, 'Chromium') },
-  firefox: { start: () => launchFirefox(), missing: missing(FIREFOX, 'Firefox') },
-  resisting: { start: () => launchFirefox({ 'privacy.resistFingerprinting': true }), missing: missing(FIREFOX, 'Firefox') },
+  firefox: { start: (preferences) => launchFirefox(preferences), missing: missing(FIREFOX, 'Firefox') },
+  resisting: { start: (preferences) => launchFirefox({ ...preferences, 'privacy.resistFingerprinting': true }), missing: missing(FIREFOX, 'Firefox') },
 }
 
 /** A request that found the node gone is told to the user by the page; browsers log it as well. */

@@ -1,6 +1,7 @@
 // Mini apps as their authors build them: paths from the root, workers, storage, large updates, the realtime channel, links and last words.
 import assert from 'node:assert/strict'
-import { close, send, shot, start } from './running.mjs'
+import { until } from './member.mjs'
+import { close, open, run, send, shot, start, startChat } from './running.mjs'
 
 const PAGE = `<!doctype html><script type="importmap">{"imports":{"show":"/assets/show.js"}}</script>
 <script type="module" crossorigin integrity="sha256-AAAA" src="/assets/main.js"></script><script src="strict.js"></script>
@@ -57,6 +58,12 @@ const shows = (app, ...texts) => Promise.all(texts.map((text) => app.getByText(t
 const press = (app, name) => app.getByRole('button', { name }).click()
 const addressIn = (app) => app.getByText(/^address /).innerText()
 
+async function imports(page, app) {
+  const [chooser] = await Promise.all([page.waitForEvent('filechooser'), press(app, 'Import')])
+  await chooser.setFiles(new URL('../../LICENSE', import.meta.url).pathname)
+  await app.getByText(/^imported .*License/s).waitFor()
+}
+
 async function links({ page, app, step }) {
   step('apps: a link that leads outside is shown whole, and opens only if the user wants that')
   await page.evaluate(() => { window.open = (address) => { document.body.dataset.opened = address } })
@@ -69,6 +76,42 @@ async function links({ page, app, step }) {
   await app.getByRole('link', { name: 'Mail' }).click()
   await page.getByRole('button', { name: 'Open the link' }).click()
   assert.equal(await opened(), 'mailto:ann@example.org?body=hi')
+}
+
+/** Closes an app that counts, and opens it again: first at its start, then at the place where something has happened. */
+async function returning({ page, bob, id, step }) {
+  step('apps: an app finds what it has stored, and opens where something has happened')
+  const script = `document.body.insertAdjacentHTML('beforeend', '<button id="up">Up</button><button id="tell">Tell</button><output></output>')
+    const show = () => { document.querySelector('output').textContent = 'level ' + (localStorage.level ?? 0) + ' at ' + (location.hash || 'the start') }
+    document.querySelector('#up').onclick = () => { localStorage.level = Number(localStorage.level ?? 0) + 1; show() }
+    document.querySelector('#tell').onclick = () => webxdc.sendUpdate({ payload: 1, info: 'the second day', href: 'index.html#day2', notify: { '*': 'Look!' } })
+    show()`
+  await run({ page, bob, id, name: 'a long game', script })
+  const app = page.frameLocator('iframe.app-frame')
+  await app.getByRole('button', { name: 'Up' }).click()
+  await app.getByRole('button', { name: 'Up' }).click()
+  await app.getByRole('button', { name: 'Tell' }).click()
+  await close(page)
+  await start(page, 'a long game')
+  await app.getByText('level 2 at the start').waitFor()
+  await close(page)
+  await start(page, 'a long game', 'the second day')
+  await app.getByText('level 2 at #day2').waitFor()
+  await close(page)
+}
+
+/** Apps often write a handler into their page, which no policy allows. */
+async function handlers({ page, bob, id, step }) {
+  step('apps: handlers in a page work, also those that an app writes while it runs')
+  const script = `const tap = (button, next) => { webxdc.sendUpdate({ payload: button.textContent }); document.body.insertAdjacentHTML('beforeend', next) }
+    document.body.insertAdjacentHTML('beforeend', '<button onclick="tap(this, &quot;<input onfocus=tap(document.body)>&quot;)">Tap</button>')`
+  await page.bringToFront() // in Firefox, a field hears of its focus only in the front window
+  const said = await run({ page, bob, id, name: 'by hand', script })
+  const app = page.frameLocator('iframe.app-frame')
+  await app.getByRole('button', { name: 'Tap' }).click()
+  await app.getByRole('textbox').focus()
+  await until('the app has heard both', async () => (await said()).length === 2)
+  await close(page)
 }
 
 async function troubles({ page, bob, id, step }) {
@@ -86,7 +129,7 @@ async function troubles({ page, bob, id, step }) {
   }
 }
 
-export async function asBuilt({ pages, unwatched, bob, id, step }) {
+async function bundled({ pages, kind, bob, id, step }) {
   step('apps: an app from a bundler finds its files, runs workers and stays strict')
   await send({ bob, id, caption: 'from a bundler', files: BUILT })
   const [one, other] = await Promise.all([pages.alice, pages.bob].map((page) => start(page, 'from a bundler')))
@@ -107,9 +150,8 @@ export async function asBuilt({ pages, unwatched, bob, id, step }) {
   await shows(other, 'update goodbye')
   await start(pages.alice, 'from a bundler')
   await shows(one, 'closed 1 times', address, 'row 3')
-  const [chooser] = await Promise.all([pages.alice.waitForEvent('filechooser'), press(one, 'Import')])
-  await chooser.setFiles(new URL('../../LICENSE', import.meta.url).pathname)
-  await one.getByText(/^imported .*License/s).waitFor()
+  if (kind === 'chromium') await imports(pages.alice, one)
+  else step('apps: importFiles is left out: Playwright cannot choose its file in Firefox')
   await press(one, 'Share')
   await pages.alice.getByRole('button', { name: 'Remove list.txt' }).click()
   await other.getByRole('link', { name: 'Second' }).click()
@@ -121,5 +163,18 @@ export async function asBuilt({ pages, unwatched, bob, id, step }) {
   await shows(one, 'closed 0 times', 'row 1')
   assert.notEqual(address, await addressIn(one))
   await close(pages.alice)
-  await troubles({ page: unwatched, bob, id, step })
 }
+
+export async function builtApps({ browser, kind, nodes, watch, step }) {
+  const { bob, id } = await startChat(nodes)
+  const pages = { alice: await open(browser, nodes.urls.alice, 'alice', watch), bob: await open(browser, nodes.urls.bob, 'bob', watch) }
+  await bundled({ pages, kind, bob, id, step })
+  const page = pages.alice
+  await returning({ page, bob, id, step })
+  page.removeAllListeners('console').removeAllListeners('pageerror') // the next apps break the policy, or are broken
+  await handlers({ page, bob, id, step })
+  await troubles({ page, bob, id, step })
+}
+builtApps.guests = ['bob']
+/** Playwright's clicks do not reach a frame that Firefox runs in a process of its own. */
+builtApps.preferences = { 'fission.webContentIsolationStrategy': 0 }

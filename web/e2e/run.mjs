@@ -3,8 +3,9 @@
 // test runs in any browser.
 import { parseArgs } from 'node:util'
 import { amends } from './amends.mjs'
-import { apps } from './apps.mjs'
+import { apps, hostileApp } from './apps.mjs'
 import { BROWSERS, watch } from './browser.mjs'
+import { builtApps } from './built.mjs'
 import { consent } from './consent.mjs'
 import { everyday } from './everyday.mjs'
 import { goOn } from './goOn.mjs'
@@ -20,11 +21,14 @@ import { together } from './together.mjs'
 import { invitation, workflow } from './workflow.mjs'
 
 /** The longest ones first. */
-const TESTS = [everyday, hostile, apps, goOn, amends, together, workflow, invitation, pictures, languages, leftWorker, media, staysOpen, consent, lostLaptop]
+const TESTS = [
+  everyday, hostile, goOn, amends, together, apps, hostileApp, builtApps, workflow, invitation, pictures, languages, leftWorker, media, staysOpen, consent,
+  lostLaptop,
+]
 /** Which tests run in which browser. Firefox has those that depend most on the browser; `media` has Chromium beside it. */
 const PLAN = {
   chromium: TESTS.filter((test) => test !== media),
-  firefox: [leftWorker, workflow, pictures, media, staysOpen],
+  firefox: [hostileApp, builtApps, leftWorker, workflow, pictures, media, staysOpen],
   resisting: [media],
 }
 /** So many run side by side. They mostly wait for each other's nodes, so two processors are enough. */
@@ -42,7 +46,7 @@ const step = (words) => console.log(`${String(Date.now() - begin).padStart(6)} m
 async function passes({ test, kind, name: run }) {
   const problems = []
   const nodes = await realNodes(binary, test)
-  const browser = await BROWSERS[kind].start()
+  const browser = await BROWSERS[kind].start(test.preferences)
   let limit
   try {
     await Promise.race([
