@@ -11,6 +11,7 @@ import (
 	"github.com/demes-chat/demes/internal/journal/journaltest"
 	"github.com/demes-chat/demes/internal/ledger"
 	"github.com/demes-chat/demes/internal/ledger/ledgertest"
+	"github.com/demes-chat/demes/internal/longtest"
 	"github.com/demes-chat/demes/internal/wire"
 	"github.com/demes-chat/demes/mls"
 )
@@ -237,6 +238,7 @@ func TestKnocksAreBoundedAndWaitForTheFounder(t *testing.T) {
 // TestACommitOfEverythingWantedFits admits as many as may wait, each with the
 // largest request there can be.
 func TestACommitOfEverythingWantedFits(t *testing.T) {
+	longtest.Only(t)
 	for _, suite := range []mls.Suite{mls.X25519, mls.XWing} {
 		t.Run(fmt.Sprintf("suite %04x", uint16(suite)), func(t *testing.T) { everythingWantedFits(t, newRoomIn(t, suite, 2)) })
 	}

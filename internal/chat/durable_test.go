@@ -11,6 +11,7 @@ import (
 	"github.com/demes-chat/demes/internal/journal/journaltest"
 	"github.com/demes-chat/demes/internal/ledger"
 	"github.com/demes-chat/demes/internal/ledger/ledgertest"
+	"github.com/demes-chat/demes/internal/longtest"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
@@ -168,6 +169,7 @@ func TestADamagedLogIsNotFolded(t *testing.T) {
 // TestALongWayIsProvenBeforeItIsTaken fetches more than may be kept unproven: it
 // is walked once for its heads, and then taken part by part.
 func TestALongWayIsProvenBeforeItIsTaken(t *testing.T) {
+	longtest.Only(t)
 	from, to, entries, end := longLog(t, replication.MaxChainBytes/demes.MaxText+200)
 	c := to
 	begun, err := lines.ReadContinuation(wire.Marshal(&wire.Continuation{Chat: c.RawChatID(), Base: wire.PutHead(end), First: from[:]}), c.ChatID())

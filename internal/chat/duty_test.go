@@ -6,6 +6,7 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/journal/journaltest"
+	"github.com/demes-chat/demes/internal/longtest"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
@@ -37,6 +38,7 @@ func (r *room) voters() []*guest {
 
 // TestWhoShouldVote asks the host for the council that it wants, while some are away.
 func TestWhoShouldVote(t *testing.T) {
+	longtest.Only(t)
 	sleeps := func(r *room, who ...*guest) {
 		host := r.host().chat
 		for _, g := range who {

@@ -10,6 +10,7 @@ import (
 	"github.com/demes-chat/demes/internal/chat/lines"
 	"github.com/demes-chat/demes/internal/chat/session"
 	"github.com/demes-chat/demes/internal/ledger"
+	"github.com/demes-chat/demes/internal/longtest"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
@@ -108,6 +109,7 @@ func TestOnlyTheHostHasLinksMeasuredAnew(t *testing.T) {
 // TestAnEvilMembersMemoryIsBounded throws at one chat what may be kept: nothing
 // grows above its limit.
 func TestAnEvilMembersMemoryIsBounded(t *testing.T) {
+	longtest.Only(t)
 	r := newRoom(t, 3)
 	evil, to := r.backup(), r.host()
 	me := to.chat.State().Members[evil.ID]

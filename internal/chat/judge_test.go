@@ -7,6 +7,7 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat/keys"
+	"github.com/demes-chat/demes/internal/longtest"
 	"github.com/demes-chat/demes/internal/wire"
 	"github.com/demes-chat/demes/mls"
 )
@@ -33,6 +34,7 @@ func (by *guest) refresh(context demes.Hash) *wire.Commit {
 // good from outside and that no member can process, or that cannot be judged: they
 // change no keys, and the others go on, with messages and with commits.
 func TestACommitThatNobodyCanFollowStopsNobody(t *testing.T) {
+	longtest.Only(t)
 	for _, c := range []struct {
 		name string
 		make func(evil *guest, context demes.Hash) *wire.Commit

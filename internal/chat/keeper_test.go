@@ -10,6 +10,7 @@ import (
 	"github.com/demes-chat/demes/internal/journal/journaltest"
 	"github.com/demes-chat/demes/internal/ledger"
 	"github.com/demes-chat/demes/internal/ledger/ledgertest"
+	"github.com/demes-chat/demes/internal/longtest"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
@@ -149,6 +150,7 @@ func madeUp(f *ledger.State, signer *guest) *wire.Frame {
 // TestAKeeperDeletesWhatEverybodyHas has a keeper hold what a member lacks, for as long as it
 // may, across a restart.
 func TestAKeeperDeletesWhatEverybodyHas(t *testing.T) {
+	longtest.Only(t)
 	r := newRoom(t, 2)
 	ann, bo, keeper := r.guests[0], r.guests[1], r.keeper()
 	says := func(text string) {
@@ -210,6 +212,7 @@ func TestAKeeperDeletesWhatEverybodyHas(t *testing.T) {
 // TestMembersLearnWhereAKeeperIs has a keeper move again and again. The host tells the members,
 // but not each time.
 func TestMembersLearnWhereAKeeperIs(t *testing.T) {
+	longtest.Only(t)
 	r := newRoom(t, 3)
 	keeper, member := r.keeper(), r.others(r.host())[0]
 	r.run(1_000)

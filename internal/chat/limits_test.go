@@ -17,6 +17,7 @@ import (
 	"github.com/demes-chat/demes/internal/journal"
 	"github.com/demes-chat/demes/internal/ledger"
 	"github.com/demes-chat/demes/internal/ledger/ledgertest"
+	"github.com/demes-chat/demes/internal/longtest"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
@@ -351,6 +352,7 @@ func TestMembersAtTheEdgeOfTheirLimits(t *testing.T) {
 // TestAsManyWaitToBeAdmittedAsMay has one more ask than may wait; the commits that
 // follow add no more than fit into one.
 func TestAsManyWaitToBeAdmittedAsMay(t *testing.T) {
+	longtest.Only(t)
 	r := newRoom(t, 2)
 	key, g := r.invited(r.guests[0], membership.MaxWanted+1), r.guests[1]
 	g.chat.outbox.CommitMade(1 << 40) // one is under way: all others wait for the next

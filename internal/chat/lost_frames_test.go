@@ -6,11 +6,13 @@ import (
 	"testing"
 
 	"github.com/demes-chat/demes/internal/chat/session"
+	"github.com/demes-chat/demes/internal/longtest"
 )
 
 // TestWhoLostFramesCatchesUp: a device that is too busy drops frames, and nobody is told. It
 // gets what it lacks, though nobody writes any more.
 func TestWhoLostFramesCatchesUp(t *testing.T) {
+	longtest.Only(t)
 	for _, n := range []int{2, 3, 8} {
 		for i := range n {
 			t.Run(fmt.Sprintf("%d people, number %d", n, i), func(t *testing.T) {

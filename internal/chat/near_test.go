@@ -5,11 +5,13 @@ import (
 	"testing"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/longtest"
 )
 
 // TestAMemberOfALargeChatReachesOut counts whom a member has to reach soon: few, so that a
 // chat does not drown in connections, and some more while there is no host.
 func TestAMemberOfALargeChatReachesOut(t *testing.T) {
+	longtest.Only(t)
 	r := newRoom(t, 20)
 	if voter := r.host().chat; voter.NearPeers() != nil {
 		t.Errorf("a voter has to reach only %d members", len(voter.NearPeers()))

@@ -12,6 +12,7 @@ import (
 	"github.com/demes-chat/demes/internal/chat/contents"
 	"github.com/demes-chat/demes/internal/chat/keys"
 	"github.com/demes-chat/demes/internal/journal"
+	"github.com/demes-chat/demes/internal/longtest"
 	"github.com/demes-chat/demes/internal/wire"
 	"github.com/demes-chat/demes/mls"
 )
@@ -119,6 +120,7 @@ func (by *guest) seal(plain, data []byte) []byte {
 // TestTheAuthorIsWhoSealedIt has a member put into its own event what it did not
 // seal for it. Everybody counts the message, nobody reads it (B2).
 func TestTheAuthorIsWhoSealedIt(t *testing.T) {
+	longtest.Only(t)
 	plain, commit := wire.PutContent([16]byte{9}, &wire.MessageContent{Text: "forged"})
 	other, _ := wire.PutContent([16]byte{9}, &wire.MessageContent{Text: "another"})
 	amend, amends := wire.PutContent([16]byte{9}, &wire.MessageContent{Amend: &wire.Amend{Kind: &wire.Amend_Title{Title: "x"}}})

@@ -9,6 +9,7 @@ import (
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat/hosting"
 	"github.com/demes-chat/demes/internal/chat/session"
+	"github.com/demes-chat/demes/internal/longtest"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
@@ -158,6 +159,7 @@ func TestAChangedCopyOfAPendingEventIsRefused(t *testing.T) {
 }
 
 func TestALargeChatShowsWhatDoesNotSettle(t *testing.T) {
+	longtest.Only(t)
 	r := newRoom(t, hosting.MatrixShown+1)
 	host, reader := r.host(), r.followers()[0]
 	r.run(10_000)       // no other timer is due soon

@@ -163,6 +163,7 @@ func TestDamagedIdentitiesDoNotOpen(t *testing.T) {
 const exportPassphrase = "correct horse"
 
 func TestExportedAccountCanBeImported(t *testing.T) {
+	longtest.Only(t)
 	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(t)
 		id, all := w.group("Ann", "Bo")

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/longtest"
 )
 
 // leftBehind is a chat that Alice has continued alone. Only that line knows Carol.
@@ -123,6 +124,7 @@ func (l leftBehind) found(text string) int {
 // TestEnteringAgainKeepsWhatTheOthersHaveSettled: the other line has settled Alice's messages before Carol
 // comes, so they cannot settle again for her. Edits and deletions still count, from before and after.
 func TestEnteringAgainKeepsWhatTheOthersHaveSettled(t *testing.T) {
+	longtest.Only(t)
 	synctest.Test(t, func(t *testing.T) {
 		l, ctx := newLeftBehind(t), context.Background()
 		ids := l.write("plain", "typo", "draft", "regret", "secret")
@@ -149,6 +151,7 @@ func TestEnteringAgainKeepsWhatTheOthersHaveSettled(t *testing.T) {
 
 // TestEnteringAgainWithTheHistoryShowsNothingTwice: what Carol has kept gets its place from the history.
 func TestEnteringAgainWithTheHistoryShowsNothingTwice(t *testing.T) {
+	longtest.Only(t)
 	synctest.Test(t, func(t *testing.T) {
 		l := newLeftBehind(t)
 		l.write("early")
@@ -163,6 +166,7 @@ func TestEnteringAgainWithTheHistoryShowsNothingTwice(t *testing.T) {
 
 // TestWhatIsKeptStillExpires: nobody restarts, and the other line has no timer.
 func TestWhatIsKeptStillExpires(t *testing.T) {
+	longtest.Only(t)
 	synctest.Test(t, func(t *testing.T) {
 		l := newLeftBehind(t)
 		l.must(l.alice.SetSettings(context.Background(), l.id, demes.SettingsChange{DisappearAfterS: new(int64(3600))}))

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/longtest"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
@@ -133,6 +134,7 @@ func change(l *wire.Link, do func(*wire.Link)) string {
 }
 
 func TestAnInviteIsUsedUp(t *testing.T) {
+	longtest.Only(t)
 	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(t)
 		alice := w.add("Alice")
@@ -151,6 +153,7 @@ func TestAnInviteIsUsedUp(t *testing.T) {
 }
 
 func TestAKnockWaitsForTheFounder(t *testing.T) {
+	longtest.Only(t)
 	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(t)
 		alice, bob := w.add("Alice"), w.add("Bob")

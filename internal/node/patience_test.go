@@ -92,6 +92,7 @@ func wantJoin(t *testing.T, when string, v demes.JoinView, state demes.JoinState
 }
 
 func TestAJoinThatWaitsOutlastsTheNight(t *testing.T) {
+	longtest.Only(t)
 	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(t)
 		alice, door := w.guarded("Alice")
@@ -111,6 +112,7 @@ func TestAJoinThatWaitsOutlastsTheNight(t *testing.T) {
 }
 
 func TestAnInviteThatIsNotReadyIsNotRefused(t *testing.T) {
+	longtest.Only(t)
 	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(t)
 		alice, door := w.guarded("Alice")
@@ -189,6 +191,7 @@ func TestOneRefusalIsNotTheLastWord(t *testing.T) {
 }
 
 func TestNobodyHasEverAnswered(t *testing.T) {
+	longtest.Only(t)
 	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(t)
 		link, alice, bob := w.pair()

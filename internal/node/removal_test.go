@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/longtest"
 )
 
 func (p *party) has(id demes.ChatID, name string) bool {
@@ -125,6 +126,7 @@ func TestALinkThatWaitedOfflineIsCancelledToo(t *testing.T) {
 
 // TestAnInvitationByNameOutlivesARemoval has the remover and another member each invite somebody who is offline.
 func TestAnInvitationByNameOutlivesARemoval(t *testing.T) {
+	longtest.Only(t)
 	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(t)
 		id, all := w.group("Alice", "Bob", "Xavier")
@@ -197,6 +199,7 @@ func TestLinksAreListedAndCancelled(t *testing.T) {
 
 // TestACancelledInvitationByNameIsNotMadeAgain has the founder cancel the invitation of another member.
 func TestACancelledInvitationByNameIsNotMadeAgain(t *testing.T) {
+	longtest.Only(t)
 	synctest.Test(t, func(t *testing.T) {
 		w, ctx := newWorld(t), context.Background()
 		id, all := w.group("Alice", "Bob")

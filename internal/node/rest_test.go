@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/longtest"
 	"github.com/demes-chat/demes/internal/node"
 	"github.com/demes-chat/demes/internal/wire"
 )
@@ -76,6 +77,7 @@ func TestAQuietChatRests(t *testing.T) {
 }
 
 func TestARestingChatReplacesItsHost(t *testing.T) {
+	longtest.Only(t)
 	for name, lost := range map[string]bool{"it falls silent": true, "its heartbeats go on, but it does not host": false} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {

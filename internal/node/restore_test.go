@@ -7,11 +7,13 @@ import (
 	"testing/synctest"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/longtest"
 )
 
 // TestANewProfileTakesAnAccountThatItsUserHas restores an account in a node that was started
 // before its user said that they have one.
 func TestANewProfileTakesAnAccountThatItsUserHas(t *testing.T) {
+	longtest.Only(t)
 	for _, by := range []string{"words", "file", "link"} {
 		t.Run(by, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {

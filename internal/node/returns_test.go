@@ -10,6 +10,7 @@ import (
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/journal"
 	"github.com/demes-chat/demes/internal/journal/journaltest"
+	"github.com/demes-chat/demes/internal/longtest"
 	"github.com/demes-chat/demes/internal/node"
 )
 
@@ -35,6 +36,7 @@ func (p *party) exports() []byte {
 }
 
 func TestAnImportedAccountReturnsToItsChats(t *testing.T) {
+	longtest.Only(t)
 	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(t)
 		id, all := w.group("Ann", "Bo", "Cy")
@@ -62,6 +64,7 @@ func (p *party) returns() demes.JoinView {
 
 // TestAReturnWaitsForAnyMember imports an account in the night, when nobody is there.
 func TestAReturnWaitsForAnyMember(t *testing.T) {
+	longtest.Only(t)
 	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(t)
 		id, all := w.group("Ann", "Bo", "Cy")
@@ -90,6 +93,7 @@ func TestAReturnWaitsForAnyMember(t *testing.T) {
 }
 
 func TestWhoIsNoMemberAnyMoreDoesNotReturn(t *testing.T) {
+	longtest.Only(t)
 	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(t)
 		id, all := w.group("Ann", "Bo", "Cy", "Di")
@@ -117,6 +121,7 @@ func TestWhoIsNoMemberAnyMoreDoesNotReturn(t *testing.T) {
 }
 
 func TestAChatOfOneReturnsOnlyFromTheOldDevice(t *testing.T) {
+	longtest.Only(t)
 	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(t)
 		ann := w.add("Ann")
@@ -138,6 +143,7 @@ func TestAChatOfOneReturnsOnlyFromTheOldDevice(t *testing.T) {
 }
 
 func TestAnImportBesideTheOldDeviceIsASecondOne(t *testing.T) {
+	longtest.Only(t)
 	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(t)
 		id, all := w.group("Ann", "Bo")
@@ -160,6 +166,7 @@ func TestAnImportBesideTheOldDeviceIsASecondOne(t *testing.T) {
 // two. Nothing settles there before the other one goes on without that device: it was
 // the host, or the host has restarted and may not write before it has met somebody.
 func TestTheOtherOfTwoLetsAReturnIn(t *testing.T) {
+	longtest.Only(t)
 	for _, lostHost := range []bool{true, false} {
 		synctest.Test(t, func(t *testing.T) {
 			w := newWorld(t)
@@ -204,6 +211,7 @@ func deviceIn(t *testing.T, peers []demes.Peer) demes.DeviceID {
 }
 
 func TestAChatThatBrokeReturnsOnAnotherDevice(t *testing.T) {
+	longtest.Only(t)
 	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(t)
 		id, all := w.group("Ann", "Bo", "Cy")

@@ -60,6 +60,7 @@ func (l leftBehind) almostBack() *welcomes {
 
 // TestWhoWasAdmittedInAnAbandonedLineComesBackByHerself: Carol does nothing, and loses nothing.
 func TestWhoWasAdmittedInAnAbandonedLineComesBackByHerself(t *testing.T) {
+	longtest.Only(t)
 	synctest.Test(t, func(t *testing.T) {
 		w, ctx := newWorld(t), t.Context()
 		w.files = true

@@ -7,6 +7,7 @@ import (
 
 	"github.com/demes-chat/demes/internal/chat/session"
 	"github.com/demes-chat/demes/internal/journal"
+	"github.com/demes-chat/demes/internal/longtest"
 	"github.com/demes-chat/demes/internal/wire"
 	"github.com/demes-chat/demes/mls"
 )
@@ -18,6 +19,7 @@ type expense struct{ syncs, commits, signatures, frames, bytes float64 }
 // Times depend on the machine, these numbers only on the program. Who lowers one, lowers its
 // budget here; who has to raise one, says why.
 func TestAMessageKeepsToItsBudget(t *testing.T) {
+	longtest.Only(t)
 	for _, c := range []struct {
 		members int
 		pace    int64 // ms between two messages

@@ -11,6 +11,7 @@ import (
 	"github.com/demes-chat/demes/internal/chat/keys"
 	"github.com/demes-chat/demes/internal/chat/session"
 	"github.com/demes-chat/demes/internal/ledger"
+	"github.com/demes-chat/demes/internal/longtest"
 	"github.com/demes-chat/demes/internal/planted"
 	"github.com/demes-chat/demes/internal/wire"
 	"github.com/demes-chat/demes/mls"
@@ -42,6 +43,7 @@ func (v *keyVillain) skipOne() (victim *Node) {
 // TestAPathThatOneMemberCannotOpen has a commit that is good for all but one: it
 // takes effect, and that one comes back by itself and reads everything.
 func TestAPathThatOneMemberCannotOpen(t *testing.T) {
+	longtest.Only(t)
 	w, v := keyBesieged(t, 0, planted.Bugs{})
 	victim := v.skipOne()
 	bad := map[string]bool{}
@@ -150,6 +152,7 @@ func TestALyingWayBack(t *testing.T) {
 // TestContentsThatAreShownWrongly has a member show a device that lost its keys
 // other contents than were said.
 func TestContentsThatAreShownWrongly(t *testing.T) {
+	longtest.Only(t)
 	asked, played := 0, 0
 	for seed := uint64(60); played < 3; seed++ {
 		first := func(i int) demes.DeviceID { return demes.DeviceID(key(900+seed, i).Public().(ed25519.PublicKey)) }

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/demes-chat/demes/internal/longtest"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
@@ -86,6 +87,7 @@ func TestAnOrderOfOneLiarIsNotTaken(t *testing.T) {
 // TestWhoHasNoVoteIsNotBelievedToHost has a member without a seat claim to be
 // host, to one who follows the host by its word alone.
 func TestWhoHasNoVoteIsNotBelievedToHost(t *testing.T) {
+	longtest.Only(t)
 	w := live(t, 60, 11, lan)
 	settleQuiet(t, w)
 	var outside []*Node

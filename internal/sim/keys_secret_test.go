@@ -15,6 +15,7 @@ import (
 	"github.com/demes-chat/demes/internal/journal"
 	"github.com/demes-chat/demes/internal/journal/journaltest"
 	"github.com/demes-chat/demes/internal/ledger"
+	"github.com/demes-chat/demes/internal/longtest"
 	"github.com/demes-chat/demes/internal/planted"
 	"github.com/demes-chat/demes/internal/wire"
 	"github.com/demes-chat/demes/mls"
@@ -265,6 +266,7 @@ func reopened(t *testing.T, seed uint64, planted planted.Bugs) error {
 }
 
 func TestAReadersDiskOpensNothingTwice(t *testing.T) {
+	longtest.Only(t)
 	for seed := range uint64(4) {
 		if err := reopened(t, seed, planted.Bugs{}); err != nil {
 			t.Error(err)

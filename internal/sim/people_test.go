@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/longtest"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
@@ -224,6 +225,7 @@ func TestADeadHostIsReplacedWhoeverWasAway(t *testing.T) {
 // TestTheStartIsNoTrap: everybody writes from the first moment, and the founder dies
 // at any time after the start.
 func TestTheStartIsNoTrap(t *testing.T) {
+	longtest.Only(t)
 	for _, after := range []int64{50, 300, 1_000, 3_000} {
 		t.Run(fmt.Sprint(after), func(t *testing.T) {
 			w := live(t, 39, 3, lan)

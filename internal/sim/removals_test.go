@@ -8,6 +8,7 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/ledger"
+	"github.com/demes-chat/demes/internal/longtest"
 	"github.com/demes-chat/demes/internal/planted"
 	"github.com/demes-chat/demes/internal/wire"
 )
@@ -155,6 +156,7 @@ func removeAsEarlier(t *testing.T, by, x *Node) {
 // TestNobodyAdmitsWhomAnEarlierProgramHasRemoved asks the other members while the removal is
 // pending, when it has settled, and after their restart. None of them may revoke the founder's link.
 func TestNobodyAdmitsWhomAnEarlierProgramHasRemoved(t *testing.T) {
+	longtest.Only(t)
 	w := linked(t, 3, 7, lan.Planted)
 	a, hers := w.Nodes[0], []byte("the founder's...")
 	if err := w.invite(0, hers, true); err != nil {

@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"os"
 	"testing"
+
+	"github.com/demes-chat/demes/internal/longtest"
 )
 
 // long is what DEMES_LONG=1 asks for: every world of every test. Without it a few of
@@ -39,6 +41,7 @@ func some[T any](all []T) (out []T) {
 
 // TestALargeGroup has subscribers beside the council, and joins in a row.
 func TestALargeGroup(t *testing.T) {
+	longtest.Only(t)
 	people := 15
 	if long {
 		people = 50

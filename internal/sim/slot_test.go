@@ -6,12 +6,14 @@ import (
 	"testing"
 
 	"github.com/demes-chat/demes/internal/chat/session"
+	"github.com/demes-chat/demes/internal/longtest"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
 // TestWrongSlotsHoldUpNobody has a host tell a member slots that are too high: first one that
 // gets all entries from the host, then one with a vote, which gets them from Raft, too.
 func TestWrongSlotsHoldUpNobody(t *testing.T) {
+	longtest.Only(t)
 	for _, votes := range []bool{false, true} {
 		t.Run(fmt.Sprint("votes ", votes), func(t *testing.T) {
 			w := live(t, 53, 7, lan)

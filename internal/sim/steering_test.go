@@ -5,12 +5,14 @@ import (
 	"testing"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/longtest"
 )
 
 // TestDelaysChangeAndTheBestMemberHostsAtOnce makes another member the best
 // placed. The host moves once, to that one, though the pairs notice the change
 // at different times.
 func TestDelaysChangeAndTheBestMemberHostsAtOnce(t *testing.T) {
+	longtest.Only(t)
 	for seed := range worlds(10) {
 		w := live(t, seed, 4, Net{DelayMin: 1, DelayMax: 2, Jitter: 2, Fsync: 2})
 		w.Measure()
@@ -39,6 +41,7 @@ func TestDelaysChangeAndTheBestMemberHostsAtOnce(t *testing.T) {
 // TestDelaysChangeAnyhowAndTheFirstMoveIsRight draws the delays anew. Whoever hosts
 // next is as good as the best, but for the margin that no move is worth.
 func TestDelaysChangeAnyhowAndTheFirstMoveIsRight(t *testing.T) {
+	longtest.Only(t)
 	moves := 0
 	for seed := range worlds(24) {
 		w := live(t, seed, 3+int(seed%4), Net{DelayMin: 5, DelayMax: 60, Jitter: 2, Fsync: 2})
@@ -76,6 +79,7 @@ func (w *World) distance(n *Node) (ms int64) {
 // TestFlappingDelaysMoveTheHostAtMostOnceInTenSeconds is promise L4, with delays
 // that change back and forth just slowly enough to be believed.
 func TestFlappingDelaysMoveTheHostAtMostOnceInTenSeconds(t *testing.T) {
+	longtest.Only(t)
 	for seed := range uint64(2) {
 		w := live(t, seed, 4, Net{DelayMin: 1, DelayMax: 2, Jitter: 2, Fsync: 2})
 		w.Measure()

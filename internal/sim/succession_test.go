@@ -7,6 +7,7 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat/hosting"
+	"github.com/demes-chat/demes/internal/longtest"
 )
 
 // others are the running nodes but one.
@@ -20,6 +21,7 @@ func others(w *World, but *Node) (out []*Node) {
 }
 
 func TestHostGoesDownAndTheBackupTakesOver(t *testing.T) {
+	longtest.Only(t)
 	for seed := range worlds(20) {
 		w := live(t, seed, 3, lan)
 		settleQuiet(t, w)
@@ -311,6 +313,7 @@ func TestAwayForLongerThanTheCouncilKeepsItsLog(t *testing.T) {
 }
 
 func TestDelayedDroppedDoubledAndReorderedMessages(t *testing.T) {
+	longtest.Only(t)
 	for seed := range worlds(6) {
 		w := live(t, seed, 4, lan)
 		settleQuiet(t, w)

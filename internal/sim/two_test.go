@@ -3,6 +3,8 @@ package sim
 import (
 	"fmt"
 	"testing"
+
+	"github.com/demes-chat/demes/internal/longtest"
 )
 
 // TestTwoPassTheHostOn moves the only vote of a chat of two back and forth.
@@ -31,6 +33,7 @@ func TestTwoPassTheHostOn(t *testing.T) {
 // TestAHandOverBetweenTwoIsInterrupted stops a hand-over in a chat of two at each moment. The one who
 // gets the vote has had it before, so its Raft log knows an old council.
 func TestAHandOverBetweenTwoIsInterrupted(t *testing.T) {
+	longtest.Only(t)
 	interrupted := func(t *testing.T, after int64) (w *World, from, to *Node) {
 		w = live(t, 1, 2, Net{DelayMin: 10, DelayMax: 10, Jitter: 1, Fsync: 2})
 		w.Run(30_000)

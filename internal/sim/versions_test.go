@@ -9,6 +9,7 @@ import (
 	"github.com/demes-chat/demes/internal/chat"
 	"github.com/demes-chat/demes/internal/chat/hosting"
 	"github.com/demes-chat/demes/internal/chat/session"
+	"github.com/demes-chat/demes/internal/longtest"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
@@ -109,6 +110,7 @@ func updateOneByOne(t *testing.T, w *World) error {
 }
 
 func TestMembersUpdateOneByOne(t *testing.T) {
+	longtest.Only(t)
 	for seed := range worlds(20) {
 		w := live(t, seed, 2+int(seed%4), lan)
 		if err := updateOneByOne(t, w); err != nil {
@@ -144,6 +146,7 @@ func TestAnOldDeviceThatIsInUseIsNeverLeftBehind(t *testing.T) {
 }
 
 func TestASleeperKeepsWhatItHasAndCatchesUpAfterTheUpdate(t *testing.T) {
+	longtest.Only(t)
 	for seed := range worlds(15) {
 		w, sleeper := leftBehind(t, seed, 2+int(seed+1)%4)
 		other := w.Host()
@@ -175,6 +178,7 @@ func TestASleeperKeepsWhatItHasAndCatchesUpAfterTheUpdate(t *testing.T) {
 }
 
 func TestADeviceThatWaitsForItsUpdateCostsNothing(t *testing.T) {
+	longtest.Only(t)
 	w, sleeper := leftBehind(t, 1, 4)
 	startAll(t, []*Node{sleeper})
 	keepKeys(w)
@@ -244,6 +248,7 @@ func TestADeviceThatNamesNoVersionIsSentNothingOfNewerRules(t *testing.T) {
 // TestOneLiarSwitchesOnNoRules has the host claim that all know the next rules. The voters refuse its record,
 // and go on without it.
 func TestOneLiarSwitchesOnNoRules(t *testing.T) {
+	longtest.Only(t)
 	for seed := range worlds(10) {
 		w := live(t, seed, 3+int(seed%3), lan)
 		w.Run(30_000)

@@ -18,6 +18,7 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/journal"
+	"github.com/demes-chat/demes/internal/longtest"
 	"github.com/demes-chat/demes/internal/store"
 )
 
@@ -219,6 +220,7 @@ func withSecrets(got, want *journal.Saved) *journal.Saved {
 // TestFlippedBitsAreReported flips bits of the file itself. What is then read is
 // right or reported; it is never something else.
 func TestFlippedBitsAreReported(t *testing.T) {
+	longtest.Only(t)
 	t.Parallel() // it waits for the disk
 	whole := richProfile(t)
 	s := openStore(t, whole)

@@ -196,6 +196,7 @@ func nothing(*store.Store) error { return nil }
 // TestErasedIsNowhere looks at every block with the key, as an attacker who has
 // all of the profile would.
 func TestErasedIsNowhere(t *testing.T) {
+	longtest.Only(t)
 	t.Parallel() // it waits for the disk
 	for seed := range uint64(trials(10)) {
 		if found := trace(t, seed, true, nothing); len(found) > 0 {

@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"github.com/demes-chat/demes/internal/journal"
+	"github.com/demes-chat/demes/internal/longtest"
 	"github.com/demes-chat/demes/internal/store"
 )
 
@@ -100,6 +101,7 @@ func TestStartCutShortIsNotRestoring(t *testing.T) {
 // TestStartThatFailsAnywhereIsNotRestoring lets each change to the database's
 // files fail, at the first start and at a later one.
 func TestStartThatFailsAnywhereIsNotRestoring(t *testing.T) {
+	longtest.Only(t)
 	disk := faulty()
 	whole := someProfile(t)
 	for _, first := range []bool{true, false} {

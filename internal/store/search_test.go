@@ -10,6 +10,7 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/journal"
+	"github.com/demes-chat/demes/internal/longtest"
 	"github.com/demes-chat/demes/internal/store"
 	"github.com/demes-chat/demes/internal/terms"
 	"github.com/demes-chat/demes/internal/wire"
@@ -43,6 +44,7 @@ func find(t *testing.T, s *store.Store, words string) int {
 // TestWordsLeaveTheIndexPhysically deletes, replaces and outdates texts in the ways in which a
 // chat does, and then looks at every page with the key.
 func TestWordsLeaveTheIndexPhysically(t *testing.T) {
+	longtest.Only(t)
 	t.Parallel() // it waits for the disk
 	for _, test := range []struct {
 		name  string

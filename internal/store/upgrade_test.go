@@ -19,6 +19,7 @@ import (
 	"github.com/demes-chat/demes/internal/chat/session"
 	"github.com/demes-chat/demes/internal/journal"
 	"github.com/demes-chat/demes/internal/keystore"
+	"github.com/demes-chat/demes/internal/longtest"
 	"github.com/demes-chat/demes/internal/node/profile"
 	"github.com/demes-chat/demes/internal/release"
 	"github.com/demes-chat/demes/internal/release/sample"
@@ -111,6 +112,7 @@ func wantUpdated(t *testing.T, when, dir string, now demes.Now, want string) {
 // TestInterruptedUpdateLosesNothing lets the disk fail for good at one write, truncation or sync after
 // the other. Then the process dies, or the power is cut.
 func TestInterruptedUpdateLosesNothing(t *testing.T) {
+	longtest.Only(t)
 	disk, stride := faulty(), 29
 	if long {
 		stride = 1
