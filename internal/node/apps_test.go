@@ -22,6 +22,7 @@ import (
 	"github.com/demes-chat/demes/internal/longtest"
 	"github.com/demes-chat/demes/internal/miniapp"
 	"github.com/demes-chat/demes/internal/node"
+	"github.com/demes-chat/demes/internal/wire"
 )
 
 // withFiles lets a node have files.
@@ -377,6 +378,14 @@ func TestRealtimeReachesWhoListensToTheSameApp(t *testing.T) {
 		says(apps[0], "now")
 		if heard, _, err := bo.ListenRealtime(ctx, id, apps[0], next); err != nil || fmt.Sprintf("%s", heard) != "[now]" {
 			t.Errorf("Bo hears %q, %v", heard, err)
+		}
+		_, next, _ = bo.ListenRealtime(ctx, id, apps[0], 0)
+		says(apps[0], strings.Repeat("x", wire.MaxRealtime))
+		if heard, _, err := bo.ListenRealtime(ctx, id, apps[0], next); err != nil || len(heard) != 1 || len(heard[0]) != wire.MaxRealtime {
+			t.Errorf("of the largest packet, Bo hears %d, %v", len(heard), err)
+		}
+		if ann.SendRealtime(ctx, id, apps[0], [][]byte{make([]byte, wire.MaxRealtime+1)}) == nil {
+			t.Error("a packet that is too large was taken")
 		}
 		if after := ann.chat(id).Head; after.Index != head.Index {
 			t.Errorf("the log has grown from %d to %d", head.Index, after.Index)
