@@ -43,6 +43,12 @@ function storage(field, changed = () => {}) {
 Object.defineProperty(window, 'localStorage', { value: storage('stored', (stored) => say('keep', { stored })) })
 Object.defineProperty(window, 'sessionStorage', { value: storage('session') })
 
+// These would throw as soon as they are read. An app that first asks whether they exist goes on without them.
+delete Navigator.prototype.serviceWorker
+delete Navigator.prototype.locks
+delete window.caches
+Object.defineProperty(navigator, 'storage', { value: { persist: async () => true, persisted: async () => true } })
+
 // Reading cookies would throw. There are none.
 Object.defineProperty(document, 'cookie', { get: () => '', set: () => {} })
 

@@ -4,8 +4,8 @@
 const START_MS = 1_500
 
 let firstError
-addEventListener('error', ({ target, message }) => {
-  if (!(target instanceof HTMLScriptElement)) firstError ??= message
+addEventListener('error', ({ target, error, message }) => {
+  if (!(target instanceof HTMLScriptElement)) firstError ??= error ? String(error) : message
   else if (target.src.startsWith(root)) say('trouble', { why: 'file', what: target.src.slice(root.length) })
   else if (/^https?:/.test(target.src)) say('trouble', { why: 'outside', what: target.src })
 }, true)
@@ -13,6 +13,7 @@ addEventListener('unhandledrejection', ({ reason }) => { firstError ??= String(r
 
 const showsNothing = () => !document.body?.innerText.trim() && !document.querySelector('body :is(canvas, img, svg, video, input, textarea, button)')
 
+// An app that listens to no updates by then has stopped before it got that far.
 addEventListener('load', () => setTimeout(() => {
-  if (firstError !== undefined && showsNothing()) say('trouble', { why: 'error', what: firstError })
+  if (firstError !== undefined && (showsNothing() || listener === null)) say('trouble', { why: 'error', what: firstError })
 }, START_MS))

@@ -63,3 +63,17 @@ it('keeps every kind of value as it is', async () => {
   const file = valueOf(JSON.parse(await textOf(new File(['x'.repeat(20_000)], 'a.txt', { lastModified: 9 })))) as File
   expect([file.name, file.lastModified, await file.text()]).toEqual(['a.txt', 9, 'x'.repeat(20_000)])
 })
+
+it('refuses a write for which the node has no room, and keeps the next', async () => {
+  const node = { has: '' }
+  const app = start(node)
+  const database = await app.open()
+  const put = (value: unknown, key: string) => asked(database.transaction('files', 'readwrite').objectStore('files').put(value, key))
+  const large = 'x'.repeat(12_000_000)
+  await put(large, 'first')
+  await put(large, 'first') // in place of the old one
+  await expect(put(new Blob([large]), 'second')).rejects.toMatchObject({ name: 'QuotaExceededError' })
+  await put('small', 'third')
+  await app.saved()
+  expect(await asked((await start(node).open()).transaction('files').objectStore('files').getAllKeys())).toEqual(['first', 'third'])
+}, 30_000)

@@ -3,7 +3,8 @@
  * and no longer than the app's message. It is built into a script of its own, which becomes a part of webxdc.js.
  */
 import * as library from 'fake-indexeddb'
-import { type Database, restore, snapshotOf } from './snapshot'
+import { Quota } from './quota'
+import { type Database, restore, snapshotOf, type Store } from './snapshot'
 
 export interface Keeper {
   load: () => Promise<string>
@@ -58,10 +59,20 @@ class Saver {
 /** Gives a window IndexedDB. What the node has is loaded when the app first asks. Returns `saved`. */
 export function install(window: object, keeper: Keeper): () => Promise<void> {
   const saver = new Saver(keeper)
+  const quota = new Quota(saver.databases)
   let loading: Promise<void> | undefined
   const loaded = () => (loading ??= keeper.load().then((snapshot) => restore(snapshot, saver.databases)))
   const watch = (transaction: IDBTransaction | null) => {
     if (transaction?.mode !== 'readonly') for (const end of ['complete', 'abort']) transaction?.addEventListener(end, saver.changed)
+    if (transaction === null) return
+    transaction.addEventListener('abort', quota.forget)
+    const objectStore = transaction.objectStore.bind(transaction)
+    transaction.objectStore = (name) => {
+      const store = objectStore(name)
+      const { _rawObjectStore: raw } = store as unknown as { _rawObjectStore: Store }
+      quota.guard(raw)
+      return store
+    }
   }
 
   /** The library lets each request to open or delete wait for the one before. The first waits for the node. */

@@ -3,9 +3,16 @@ import { IDBFactory as Factory } from 'fake-indexeddb'
 import { textOf, valueOf } from './values'
 
 // The parts of fake-indexeddb that are read here. It has no public way to list everything at one moment.
-interface Row { key: IDBValidKey; value: unknown }
+export interface Row { key: IDBValidKey; value: unknown }
 interface Index { name: string; keyPath: string | string[]; multiEntry: boolean; unique: boolean }
-interface Store { name: string; keyPath: string | string[] | null; keyGenerator: { num: number } | null; rawIndexes: Map<string, Index>; records: { values: () => Iterable<Row> } }
+export interface Store {
+  name: string
+  keyPath: string | string[] | null
+  keyGenerator: { num: number } | null
+  rawIndexes: Map<string, Index>
+  records: { values: () => Iterable<Row> }
+  storeRecord: (row: Row, isNew?: boolean, undo?: (() => void)[]) => IDBValidKey
+}
 export interface Database { name: string; version: number; rawObjectStores: Map<string, Store>; transactions: { mode: string; _started: boolean; _state: string }[] }
 
 /** The stored form. Rows are pairs of key and value, as values.ts writes them. */
@@ -43,7 +50,7 @@ function fill(database: IDBDatabase, { name, keyPath, lastKey, indexes, rows }: 
   const store = database.createObjectStore(name, { keyPath, autoIncrement: lastKey !== null })
   for (const index of indexes) store.createIndex(index.name, index.keyPath, index)
   // Not by requests: each would take a task of its own.
-  const { _rawObjectStore: raw } = store as unknown as { _rawObjectStore: Store & { storeRecord: (row: Row) => void } }
+  const { _rawObjectStore: raw } = store as unknown as { _rawObjectStore: Store }
   for (const packed of rows) {
     const [key, value] = valueOf(packed) as [IDBValidKey, unknown]
     raw.storeRecord({ key, value })

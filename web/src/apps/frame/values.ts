@@ -19,8 +19,8 @@ const bytesOf = (text: unknown) => Uint8Array.from(atob(String(text)), (letter) 
 class Packer {
   /** The objects so far, by their numbers: a value can hold one twice, or itself. */
   readonly #seen = new Map<object, number>()
-  /** Ends when the content of the blobs is filled in. */
-  readonly reading: Promise<unknown>[] = []
+  /** The blobs, each with the list in which its content is still missing. */
+  readonly blobs: [Blob, Packed[]][] = []
 
   pack = (value: unknown): Packed => {
     if (value === undefined) return ['undefined']
@@ -44,7 +44,7 @@ class Packer {
     if (ArrayBuffer.isView(value)) return ['view', base64Of(new Uint8Array(value.buffer, value.byteOffset, value.byteLength)), value.constructor.name]
     if (value instanceof Blob) {
       const packed: Packed[] = value instanceof File ? ['file', '', value.type, value.name, value.lastModified] : ['blob', '', value.type]
-      this.reading.push(value.arrayBuffer().then((content) => (packed[1] = base64Of(new Uint8Array(content)))))
+      this.blobs.push([value, packed])
       return packed
     }
     return ['object', ...Object.entries(value).map(([key, each]) => [key, this.pack(each)])]
@@ -55,8 +55,16 @@ class Packer {
 export async function textOf(value: unknown): Promise<string> {
   const packer = new Packer()
   const packed = packer.pack(value)
-  await Promise.allSettled(packer.reading) // a file of the user may be gone
+  // A file of the user may be gone.
+  await Promise.allSettled(packer.blobs.map(async ([blob, list]) => (list[1] = base64Of(new Uint8Array(await blob.arrayBuffer())))))
   return JSON.stringify(packed)
+}
+
+/** Returns the bytes of what `textOf` writes, without reading a blob. */
+export function sizeOf(value: unknown): number {
+  const packer = new Packer()
+  const { length } = new TextEncoder().encode(JSON.stringify(packer.pack(value)))
+  return packer.blobs.reduce((sum, [{ size }]) => sum + 4 * Math.ceil(size / 3), length)
 }
 
 function leafOf([kind, first, second, name, lastModified]: Packed[]): object {
