@@ -71,7 +71,7 @@ func TestBodiesThatAreNoJSON(t *testing.T) {
 	chat := started(t, s)
 	garbage := []string{
 		"{", "}", "[", "nul", "{\"", "{'text':'x'}", `{"text":}`, `{"text":"x"`, `{"text":"x"}}`, `{"text":"x"}{"text":"y"}`, `{"text":"x",}`,
-		"\x00", "\xff\xfe", "text=x", "<xml/>", "--boundary", `{"text":"\x"}`, `{"text":"\ud8"}`, `{"text":1e}`, "01", "+1", "NaN", "\ufeff{}",
+		"\x00", "\xff\xfe", "text=x", "<xml/>", "--boundary", `{"text":"\x"}`, `{"text":"\ud8"}`, `{"text":1e}`, "01", "+1", "NaN", "\ufeff",
 		`[]`, `"x"`, `1`, `true`, `1e999`, strings.Repeat("[", 20000), `{"a":` + strings.Repeat(`{"a":`, 12000),
 	}
 	for _, body := range garbage {
@@ -79,6 +79,13 @@ func TestBodiesThatAreNoJSON(t *testing.T) {
 			a.body = body
 			refused(t, s, 400, demes.CodeBadInput, a)
 		}
+	}
+}
+
+func TestABodyMayBeginWithAByteOrderMark(t *testing.T) {
+	s, _ := newTestServer(t)
+	if w := (ask{method: "POST", path: "chats", body: "\ufeff{\"title\":\"Hike\"}\r\n"}).to(s); w.Code != 201 || !strings.Contains(w.Body.String(), "Hike") {
+		t.Errorf("got %d %s", w.Code, w.Body)
 	}
 }
 

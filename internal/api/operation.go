@@ -1,6 +1,7 @@
 package api
 
 import (
+	"bytes"
 	"context"
 	"encoding/json"
 	"errors"
@@ -60,7 +61,7 @@ func wellEncoded(format huma.Format) huma.Format {
 		if !utf8.Valid(raw) {
 			return errors.New("is not UTF-8 text")
 		}
-		return read(raw, out)
+		return read(bytes.TrimPrefix(raw, []byte("\ufeff")), out) // Windows saves a file so
 	}
 	return format
 }

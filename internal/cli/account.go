@@ -210,7 +210,7 @@ func (c *console) readWords(ctx context.Context, fromInput bool) (string, error)
 	case !fromInput:
 		return "", noTerminal("24 words")
 	}
-	text, err := io.ReadAll(io.LimitReader(c.input(), identity.MaxPhrase+1)) // with one byte more identity refuses it
+	text, err := io.ReadAll(io.LimitReader(c.asciiInput(), identity.MaxPhrase+1)) // with one byte more identity refuses it
 	return string(text), inputError("list of words", err)
 }
 

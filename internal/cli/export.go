@@ -142,17 +142,12 @@ func (c *console) verifyMemberOrFile(word string, mark func() error) error {
 	if noMember == nil {
 		return nil
 	}
-	hasFolder, hasEnding := filepath.Base(path) != path, filepath.Ext(path) != ""
-	if err := c.checkMinutes(path); err == nil || hasFolder || hasEnding && exists(path) || isExport(err) {
+	info, missing := os.Stat(path)
+	hasFolder, isFile := filepath.Base(path) != path, missing == nil && !info.IsDir()
+	if err := c.checkMinutes(path); err == nil || hasFolder || isFile {
 		return err
 	}
 	return noMember
-}
-
-// isExport reports whether a file that does not verify is an export at all.
-func isExport(err error) bool {
-	problem, is := errors.AsType[*demes.Error](err)
-	return is && problem.Cause != nil && !errors.Is(problem.Cause, minutes.ErrNoExport)
 }
 
 // readMinutes verifies a file, or standard input.
@@ -174,9 +169,7 @@ func (c *console) readMinutes(name string) (*minutes.Minutes, error) {
 	if errors.Is(err, minutes.ErrUnread) {
 		return nil, unreadable(name, err, advice)
 	} else if err != nil {
-		problem := minutes.Problem(err)
-		problem.Cause = err
-		return nil, problem
+		return nil, minutes.Problem(err)
 	}
 	return m, nil
 }

@@ -17,18 +17,30 @@ import (
 
 // spanFlag adds a flag for a length of time.
 func spanFlag(command *cobra.Command, span *typed.Span, name, usage string) {
-	command.Flags().Var((*spanValue)(span), name, usage)
+	command.Flags().Var(&spanValue{span, command}, name, usage)
+}
+
+// sayDoubt tells the user how a value was read that they may have meant in another way.
+func sayDoubt(command *cobra.Command, doubt string) {
+	if doubt != "" {
+		command.PrintErrln("demes: " + plain(doubt))
+	}
 }
 
 // spanValue implements pflag.Value.
-type spanValue typed.Span
+type spanValue struct {
+	span    *typed.Span
+	command *cobra.Command
+}
 
 func (*spanValue) Type() string     { return "duration" }
-func (v *spanValue) String() string { return typed.Span(*v).Length().String() }
+func (v *spanValue) String() string { return v.span.Length().String() }
 
 func (v *spanValue) Set(text string) error {
 	span, err := typed.Duration(text)
-	*v = spanValue(span)
+	if *v.span = span; err == nil {
+		sayDoubt(v.command, typed.Doubt(text))
+	}
 	return err
 }
 

@@ -78,6 +78,13 @@ func TestUsualSpellingsWorkInEveryCommand(t *testing.T) {
 			{"settings|--disappear|1 month", "use days"},
 			{"settings|--disappear|P7D", ""},
 			{"settings", "168h"},
+			{"settings|--disappear|1.440m", "for thousands, write 1440"},
+			{"settings|--disappear|off", ""},
+			{"storage|--limit|2.000MB", "for thousands, write 2000"},
+			{"search|milk|--since|26.12.", "write the date like"},
+			{"rename|J\xfcrgen", "not UTF-8"},
+			{"retitle|K\xf6ln", "not UTF-8"},
+			{"send|\\ufffd is \ufffd", ""},
 		} {
 			if got := s.run(strings.Split(c[0], "|")...); !strings.Contains(got, c[1]) || c[1] == "" && got != "" {
 				t.Errorf("%s says %q, want %q", c[0], got, c[1])

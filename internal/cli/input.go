@@ -47,6 +47,14 @@ func (c *console) input() *input {
 	return c.in
 }
 
+// asciiInput is input for a link or for words, around which any encoding will do.
+func (c *console) asciiInput() *input {
+	if c.in == nil {
+		c.in = &input{Reader: bufio.NewReader(plaintext.NewLossyReader(c.stdin))}
+	}
+	return c.in
+}
+
 var errTooLong = errors.New("too long")
 
 // line reads a line of up to most bytes, with its end. At the end of the input it is io.EOF.
@@ -108,7 +116,7 @@ func (c *console) readLinkAnd(ctx context.Context, link string, pause time.Durat
 	case isTerminal(c.stdin):
 		text, err = c.ask(ctx, prompt{text: "Link: ", enough: holdsLink, more: "There is no whole link yet. Paste the rest, or press Enter."})
 	default:
-		text, err = c.input().linkLines(ctx, pause)
+		text, err = c.asciiInput().linkLines(ctx, pause)
 	}
 	if text = strings.TrimSpace(text); link == fromInput && err == nil && text == "" {
 		err = io.EOF

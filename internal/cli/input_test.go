@@ -127,6 +127,9 @@ func TestALinkIsReadFromAllOfStandardInput(t *testing.T) {
 				t.Errorf("%s: %q, %v", form, text, err)
 			}
 		}
+		if text, err := reading("Gr\xfc\xdfe \x84"+link+"\x93\r\n").readLink(t.Context(), fromInput); !holdsLink(text) {
+			t.Errorf("in Windows-1252: %q, %v", text, err)
+		}
 		if text, _ := reading(link+"\n"+sampleLink(2)+"\n").readLink(t.Context(), fromInput); holdsLink(text) {
 			t.Error("the second of two links was not noticed")
 		}

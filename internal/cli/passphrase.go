@@ -116,6 +116,9 @@ func (t *task) profilePassphrase(ctx context.Context) (string, error) {
 // newPassphrase asks for a new passphrase, on the terminal twice.
 func (c *console) newPassphrase(ctx context.Context, what string, fromInput bool) (string, error) {
 	first, err := c.readPassphrase(ctx, what, fromInput)
+	if first.text != strings.TrimSpace(first.text) { // "echo x | demes" in cmd adds one
+		c.warn("the "+what+" begins or ends with a space", "The space is part of it, so you will have to type it.")
+	}
 	if err = cmp.Or(err, first.unclear); err != nil || fromInput {
 		return first.text, err
 	}

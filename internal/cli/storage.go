@@ -34,9 +34,7 @@ only files that you open. Files that are here stay.`,
 			if err := t.node.Call(ctx, "PATCH", "/storage", map[string]int64{"limit": bytes}, nil); err != nil {
 				return err
 			}
-			if typed.LacksUnit(limit) {
-				t.warn("the limit has no unit, so it is now only "+typed.SizeText(bytes), fmt.Sprintf("For more, write %[1]sMB or %[1]sGB.", typed.Plain(limit)))
-			}
+			sayDoubt(command, typed.SizeDoubt(limit))
 		}
 		view, err := client.Get[demes.StorageView](ctx, t.node, "/storage")
 		if err != nil {

@@ -135,7 +135,7 @@ func Open(purpose Purpose, passphrase string, sealed []byte) ([]byte, error) {
 		return nil, demes.Problem(demes.CodeWrongPassphrase, "The passphrase is wrong, or the file was damaged when it was saved as text",
 			"Try again. If you are sure that it is right, use the original file.")
 	}
-	return nil, demes.Problem(demes.CodeWrongPassphrase, "The passphrase is wrong", "Try again. If you are sure that it is right, the file is damaged.")
+	return nil, demes.Problem(demes.CodeWrongPassphrase, "The passphrase is wrong", "Try again. Spaces and the kind of quotes count. If you are sure that it is right, the file is damaged.")
 }
 
 // readHeader checks everything about a file that can be checked without its key.

@@ -8,6 +8,7 @@ import (
 
 	"golang.org/x/text/unicode/norm"
 
+	"github.com/demes-chat/demes/internal/typed"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
@@ -23,6 +24,9 @@ func findAddress(text string) (Found, error) {
 	text = strings.TrimSpace(strings.Map(func(r rune) rune {
 		if unicode.Is(unicode.Cf, r) {
 			return -1
+		}
+		if unicode.IsDigit(r) {
+			return rune(typed.Plain(string(r))[0])
 		}
 		return r
 	}, norm.NFKC.String(text)))

@@ -253,7 +253,7 @@ func TestAnAddressIsFoundAmongWords(t *testing.T) {
 			}
 		}
 	}
-	for text, want := range map[string]string{"demes: http://127.0.0.1:3000/#token=abc": "127.0.0.1:3000", "laptop:4001": "laptop:4001", "büro.local:1": "büro.local:1"} {
+	for text, want := range map[string]string{"demes: http://127.0.0.1:3000/#token=abc": "127.0.0.1:3000", "laptop:4001": "laptop:4001", "localhost:۳۰۰۰": "localhost:3000", "büro.local:1": "büro.local:1"} {
 		if _, got, err := JoinTarget(text); got != want {
 			t.Errorf("%q: %q, %v; want %q", text, got, err, want)
 		}

@@ -40,9 +40,16 @@ func NewReader(r io.Reader) io.Reader {
 	return &reader{raw: r}
 }
 
+// NewLossyReader is NewReader for somebody who looks only for ASCII, such as a link: a byte of
+// an older encoding becomes a space.
+func NewLossyReader(r io.Reader) io.Reader {
+	return &reader{raw: r, lossy: true}
+}
+
 type reader struct {
-	raw  io.Reader
-	text io.Reader // once the encoding is known
+	raw   io.Reader
+	lossy bool
+	text  io.Reader // once the encoding is known
 }
 
 func (r *reader) Read(p []byte) (int, error) {
@@ -52,7 +59,7 @@ func (r *reader) Read(p []byte) (int, error) {
 		if err != nil {
 			rest = ended{err}
 		}
-		r.text = transform.NewReader(detect(head).decode(io.MultiReader(bytes.NewReader(head), rest)), &cleaner{})
+		r.text = transform.NewReader(detect(head).decode(io.MultiReader(bytes.NewReader(head), rest)), &cleaner{lossy: r.lossy})
 	}
 	return r.text.Read(p)
 }
@@ -80,23 +87,26 @@ func (e ended) Read([]byte) (int, error) { return 0, e.err }
 
 // cleaner checks UTF-8, drops the byte order marks at its start and ends lines with "\n".
 type cleaner struct {
+	lossy   bool
 	begun   bool
 	afterCR bool
 }
 
-func (c *cleaner) Reset() { *c = cleaner{} }
+func (c *cleaner) Reset() { *c = cleaner{lossy: c.lossy} }
 
 func (c *cleaner) Transform(dst, src []byte, atEOF bool) (written, read int, err error) {
 	for read < len(src) {
 		r, size := utf8.DecodeRune(src[read:])
-		switch {
+		switch isWrong := r == utf8.RuneError && size == 1; {
 		case !atEOF && !utf8.FullRune(src[read:]):
 			return written, read, transform.ErrShortSrc
-		case r == utf8.RuneError && size == 1:
+		case isWrong && !c.lossy:
 			return written, read, ErrEncoding
 		case written+size > len(dst):
 			return written, read, transform.ErrShortDst
 		case r == byteOrderMark && !c.begun, r == '\n' && c.afterCR:
+		case isWrong:
+			written += copy(dst[written:], " ")
 		case r == '\r':
 			written += copy(dst[written:], "\n")
 		default:

@@ -124,10 +124,14 @@ func (w *writer) mark(text string) int {
 		if len(text) == len(each.mark) {
 			after = ' '
 		}
-		if !unicode.IsSpace(w.before) && !isWord(after) && w.close(each.mark, each.kind) {
+		within := terms.InWord // in a script without spaces, a word can end anywhere
+		if each.mark == "_" {
+			within = isWord // but this also joins the words of a file's name
+		}
+		if !unicode.IsSpace(w.before) && !within(after) && w.close(each.mark, each.kind) {
 			return len(each.mark)
 		}
-		if !unicode.IsSpace(after) && !isWord(w.before) && w.opened(each.mark) < 0 {
+		if !unicode.IsSpace(after) && !within(w.before) && w.opened(each.mark) < 0 {
 			w.open = append(w.open, opened{each.mark, len(w.nodes)})
 		}
 		w.add(demes.TextNode{Kind: demes.TextPlain, Text: each.mark})

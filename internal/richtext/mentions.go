@@ -61,7 +61,9 @@ func callingsOf(people []Person) (all callings) {
 		words := strings.Fields(strings.Map(onlyLetters, whole))
 		add(strings.Join(words, " "), withoutSigns)
 		add(strings.ReplaceAll(strings.ReplaceAll(whole, "-", " "), "\u200c", " "), withoutSigns)
+		add(terms.Spelled(whole), withoutSigns)
 		if len(words) > 1 {
+			add(strings.Join(words, ""), withoutSigns) // as Japanese and Persian names are often typed
 			add(words[0], firstWord)
 		}
 	}

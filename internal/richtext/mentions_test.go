@@ -18,7 +18,7 @@ var crowd = []Person{
 	{"obrien", "O’Brien"}, {"luc", "Jean-Luc"}, {"eve", "Eve 🌸"}, {"ann2", "Ann 🌙"}, {"fox", "🦊"}, {"work", "Flo (work)"},
 	{"zhang", "张三"}, {"zhangf", "张三丰"}, {"li", "李四"}, {"yamada", "山田\u3000太郎"}, {"minsu", "민수"},
 	{"som", "สมชาย"}, {"ali", "علی"}, {"alireza", "علی\u200cرضا"}, {"dan", "דן"}, {"ram", "राम"},
-	{"isik", "Işık"}, {"strauss", "Strauß"}, {"nikos", "Νίκος"}, {"snake", "_a_b_"}, {"dr", "J. R. Roy"},
+	{"isik", "Işık"}, {"strauss", "Strauß"}, {"nikos", "Νίκος"}, {"snake", "_a_b_"}, {"dr", "J. R. Roy"}, {"mueller", "Cy Müller"},
 }
 
 // marked writes the mentions of a message that mean somebody.
@@ -45,6 +45,7 @@ var mentionCases = map[string]string{
 	"@O'Brien": "@O'Brien=obrien", "@OBrien": "@OBrien=obrien", "@Jean-Luc": "@Jean-Luc=luc", "@jean luc": "@jean luc=luc", "@_a_b_": "@_a_b_=snake",
 	"@Eve 🌸 hi": "@Eve 🌸=eve", "@Ann 🌙": "@Ann 🌙=ann2", "@Eve hi": "@Eve=eve", "@🦊hi": "@🦊=fox", "@Flo (work)": "@Flo (work)=work", "@Flo\u00a0work": "@Flo\u00a0work=work",
 	"请@张三看一下": "@张三=zhang", "@张三丰你好": "@张三丰=zhangf", "@张三@李四": "@张三=zhang @李四=li", "@Annさん": "@Ann=ann", "@山田 太郎さん": "@山田 太郎=yamada",
+	"@山田太郎さん": "@山田太郎=yamada", "@Cy Mueller": "@Cy Mueller=mueller",
 	"@山田さん": "@山田=yamada", "@민수님": "@민수=minsu", "@민숙": "", "ถาม@สมชายหน่อย": "@สมชาย=som",
 	"سلام @علي،": "@علي=ali", "و@علی": "@علی=ali", "@علی\u200cرضا": "@علی\u200cرضا=alireza", "@علیرضا": "@علیرضا=alireza", "@علی\u200cاکبر": "", "ל@דן": "@דן=dan",
 	"@राम।": "@राम=ram", "@रामू": "", "@IŞIK'a": "@IŞIK=isik", "@STRAUSS": "@STRAUSS=strauss", "@ΝΙΚΟΣ": "@ΝΙΚΟΣ=nikos",

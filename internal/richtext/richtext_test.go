@@ -31,6 +31,7 @@ func TestMarksWithinAParagraph(t *testing.T) {
 	for text, want := range map[string]string{
 		"**bold** and *italic* and _too_": `bold("bold") " and " italic("italic") " and " italic("too")`,
 		"~~gone~~ `a*b*`":                 `struck("gone") " " code(a*b*)`,
+		"这是**重点**内容_一_二":                  `"这是" bold("重点") "内容_一_二"`,
 		"***both***":                      `bold(italic("both"))`,
 		"**a *b* c**":                     `bold("a " italic("b") " c")`,
 		"``a`b``":                         "code(a`b)",

@@ -58,6 +58,12 @@ func Best[T any](all []T, typed string, least Fit, name func(T) string) (found [
 	return found
 }
 
+// Spelled returns a name with "ue" for "ü" and the like.
+func Spelled(name string) string {
+	out, _ := spelledOut(name)
+	return out
+}
+
 func spellings(text string) []string {
 	if out, changed := spelledOut(text); changed {
 		return []string{text, out}

@@ -104,7 +104,7 @@ func errMonthsOrMinutes(digits string) error {
 
 // spelledOut gives their units to the forms in which a number's place says what it counts.
 func spelledOut(text string) string {
-	if text == "0" {
+	if text == "0" || text == "off" || text == "never" {
 		return "0s"
 	}
 	parts := isoDuration.FindStringSubmatch(text)

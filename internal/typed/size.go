@@ -71,10 +71,12 @@ func Size(text string) (int64, error) {
 	return size, nil
 }
 
-// LacksUnit reports whether a size was written as a few bytes, but probably means more.
-func LacksUnit(text string) bool {
-	size, err := Size(text)
-	return err == nil && size > 0 && size < leastBare && bareNumber.MatchString(Plain(text))
+// SizeDoubt is Doubt for a size, which may also be a few bytes by mistake.
+func SizeDoubt(text string) string {
+	if size, err := Size(text); err == nil && size > 0 && size < leastBare && bareNumber.MatchString(Plain(text)) {
+		return fmt.Sprintf("%[1]s has no unit, so it is read as %[2]s; for more, write %[1]sMB or %[1]sGB", Plain(text), SizeText(size))
+	}
+	return Doubt(text)
 }
 
 // SizeText writes a number of bytes for people, rounded as in the page. Size reads it.

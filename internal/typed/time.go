@@ -26,7 +26,7 @@ var (
 	inForm   = regexp.MustCompile(`(?i)^in (.+)$`)
 	unixForm = regexp.MustCompile(`^(?:@(\d{1,10})|(\d{10})(\d{3})?)$`)
 	// dateLike are numbers that are no duration without its unit.
-	dateLike = regexp.MustCompile(`^(?:(?:19|20)\d\d|\d{8}|\d+:\d\d(?::\d\d)?|\d+\.\d+\.\d+|\d{4}-?[Ww]\d[\d-]+)$`)
+	dateLike = regexp.MustCompile(`^(?:(?:19|20)\d\d|\d{8}|\d+:\d\d(?::\d\d)?|\d+\.\d\d|\d+\.\d+\.\d+|\d{4}-?[Ww]\d[\d-]+)$`)
 )
 
 func readTime(text string, now time.Time, w way) (time.Time, error) {

@@ -76,6 +76,18 @@ var (
 	groupSigns = strings.NewReplacer(" ", "", "'", "", ",", "", ".", "")
 )
 
+var pointOrThousands = regexp.MustCompile(`(?:^|[^\d.,' ])([1-9]\d{0,2})\.(\d{3}) ?\pL`)
+
+// Doubt returns a hint for a value that is read as scripts have always meant it, although a person
+// may mean something else. It is empty if there is no doubt.
+func Doubt(text string) string {
+	parts := pointOrThousands.FindStringSubmatch(Plain(text))
+	if parts == nil {
+		return ""
+	}
+	return fmt.Sprintf("the point in %[1]s.%[2]s is read as the start of a fraction; for thousands, write %[1]s%[2]s", parts[1], parts[2])
+}
+
 // number reads a number exactly.
 func number(text string) (*big.Rat, error) {
 	if ambiguousComma.MatchString(text) {

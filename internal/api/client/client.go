@@ -22,6 +22,7 @@ import (
 	"net/http"
 	"net/url"
 	"path/filepath"
+	"regexp"
 	"strconv"
 	"strings"
 	"time"
@@ -162,11 +163,17 @@ func (c *Client) Call(ctx context.Context, method, path string, body, answer any
 	return c.call(ctx, method, path, http.Header{}, body, answer)
 }
 
+// replaced finds where encoding/json has silently replaced bytes that are not UTF-8. It writes a real U+FFFD as it is.
+var replaced = regexp.MustCompile(`[^\\](\\\\)*\\ufffd`)
+
 func (c *Client) call(ctx context.Context, method, path string, header http.Header, body, answer any) error {
 	var content bytes.Buffer
 	if body != nil {
 		if err := json.NewEncoder(&content).Encode(body); err != nil {
 			return fmt.Errorf("write a request: %w", err)
+		}
+		if replaced.Match(content.Bytes()) {
+			return demes.Problem(demes.CodeBadInput, "This is not UTF-8 text", "It may be in an older encoding, such as Windows-1252 (ANSI). Nothing was changed.")
 		}
 		header.Set("Content-Type", "application/json")
 	}
