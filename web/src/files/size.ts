@@ -11,5 +11,5 @@ export const SMALL = 5 * 1024 ** 2
 export function sizeText(bytes: number): string {
   if (bytes >= 1e9) return t('{n} GB', { n: Math.round(bytes / 1e8) / 10 })
   if (bytes >= 1e6) return t('{n} MB', { n: Math.round(bytes / 1e5) / 10 })
-  return t('{n} KB', { n: Math.max(1, Math.round(bytes / 1e3)) })
+  return t('{n} KB', { n: Math.max(Math.sign(bytes), Math.round(bytes / 1e3)) })
 }

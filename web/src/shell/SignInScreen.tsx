@@ -7,6 +7,12 @@ import { ProblemText } from '../ui/ProblemText'
 import { tRich, t } from '../words/words'
 import { useSession } from './context'
 
+/** Returns the fragment of a pasted sign-in address, or one for a token alone. */
+export function fragmentOf(pasted: string): string {
+  const [fragment = ''] = /[\w=&%~+-]+/u.exec(pasted.slice(pasted.indexOf('#') + 1).replace(/\s*[\r\n]\s*/gu, '')) ?? []
+  return /^(token|code)=/u.test(fragment) ? fragment : `token=${fragment}`
+}
+
 /** Shown when this browser is not signed in. */
 export function SignInScreen({ problem }: { problem: Problem | null }) {
   const session = useSession()
@@ -15,8 +21,7 @@ export function SignInScreen({ problem }: { problem: Problem | null }) {
   const open = (event: FormEvent) => {
     event.preventDefault()
     setBefore(problem)
-    const fragment = address.slice(address.indexOf('#') + 1).trim()
-    void session.open(/^(token|code)=/.test(fragment) ? fragment : `token=${fragment}`)
+    void session.open(fragmentOf(address))
   }
   // That this browser is not signed in is only news after an attempt.
   const refused = problem?.code === 'unauthorized'

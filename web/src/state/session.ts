@@ -279,14 +279,15 @@ export class Session {
   }
 
   /** Joins a chat. The state shows the progress. */
-  async join(target: JoinTarget): Promise<void> {
+  async join(target: JoinTarget): Promise<boolean> {
     this.invitedBy = null
     const chat = await followJoin(this.store, this.api, target)
-    if (chat === null) return
+    if (chat === null) return false
     await this.refetch()
     this.stopFollowingJoin()
     this.markRead(chat) // earlier messages are not new
     this.select(chat)
+    return true
   }
 
   /** Stops showing the progress. The node continues to join. */

@@ -6,7 +6,7 @@ import { t } from '../words/words'
 import { JoinProgress } from './JoinProgress'
 
 /** `onDeviceLink` takes what is no invite but a link to the user's own account. */
-export function JoinForm({ onDeviceLink }: { onDeviceLink?: (words: string) => void }) {
+export function JoinForm({ onDeviceLink, onDone }: { onDeviceLink?: (words: string) => void; onDone?: () => void }) {
   const session = useSession()
   const join = useStore((state) => state.join)
   const [words, setWords] = useState(session.invitedBy ?? '')
@@ -14,7 +14,7 @@ export function JoinForm({ onDeviceLink }: { onDeviceLink?: (words: string) => v
     event.preventDefault()
     // If the node cannot be asked, joining says why.
     if (onDeviceLink !== undefined && (await session.api.pasted(words).catch(() => undefined)) === 'device') return onDeviceLink(words)
-    await session.join({ link: words })
+    if (await session.join({ link: words })) onDone?.() // the chat may be the one that is open already
   }
   if (join !== null) return <JoinProgress join={join} />
   return (

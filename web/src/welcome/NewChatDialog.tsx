@@ -22,7 +22,7 @@ export function NewChatDialog({ open, onClose }: { open: boolean; onClose: () =>
         </section>
         <section className="choice">
           <h3>{t('Join a chat')}</h3>
-          <JoinForm />
+          <JoinForm onDone={onClose} />
         </section>
       </div>
     </Dialog>

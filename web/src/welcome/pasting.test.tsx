@@ -21,7 +21,7 @@ describe('what is pasted', () => {
   it.each([['invite', false], ['device', true]] as const)('goes on unchanged if the node calls it %s', async (kind, isDevice) => {
     const onDeviceLink = vi.fn()
     const { session } = draw(<JoinForm onDeviceLink={onDeviceLink} />)
-    const join = vi.spyOn(session, 'join').mockResolvedValue()
+    const join = vi.spyOn(session, 'join').mockResolvedValue(true)
     withNode({ pasted: () => Promise.resolve(kind) })
     fireEvent.change(screen.getByLabelText('Invite link'), { target: { value: wrapped } })
     fireEvent.click(screen.getByRole('button', { name: 'Join' }))
