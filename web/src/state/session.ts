@@ -255,12 +255,10 @@ export class Session {
 
   /** Creates a chat and opens it. People of other chats join by themselves. */
   async createChat(title: string, people?: string[]): Promise<boolean> {
-    return this.attempt(
-      this.api.createChat(title, people).then(async ({ id }) => {
-        await this.#loadChat(id)
-        this.select(id)
-      }),
-    )
+    return this.attempt(this.api.createChat(title, people).then(async ({ id }) => {
+      await this.#loadChat(id)
+      this.select(id)
+    }))
   }
 
   /** Returns an invite link. Each new one is an entry in the chat, so a valid one is used again. */
@@ -278,7 +276,7 @@ export class Session {
     return this.attempt(this.api.rename(name).then((node) => this.store.dispatch({ type: 'node', node })))
   }
 
-  /** Joins a chat. The state shows the progress. */
+  /** Joins a chat. The state shows the progress. Returns whether it worked. */
   async join(target: JoinTarget): Promise<boolean> {
     this.invitedBy = null
     const chat = await followJoin(this.store, this.api, target)
