@@ -5,6 +5,8 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"github.com/demes-chat/demes/internal/longtest"
 )
 
 func TestAChatIsSavedAndChecked(t *testing.T) {
@@ -71,6 +73,7 @@ func TestAnExportIsCheckedUnderAnyName(t *testing.T) {
 
 // TestMembersSignAnExport on real nodes. Whoever checks it has no account.
 func TestMembersSignAnExport(t *testing.T) {
+	longtest.Only(t)
 	h := newHome(t)
 	_, people := h.group("ann", "bo")
 	ann := people[0]

@@ -128,6 +128,7 @@ func TestAKeeperHasFilesForSomebodyWhoIsAway(t *testing.T) {
 // TestAFileGoesFromOneNodeToTheOther sends a file between real nodes, fetches it after an
 // interruption, and deletes it on both.
 func TestAFileGoesFromOneNodeToTheOther(t *testing.T) {
+	longtest.Only(t)
 	h := newHome(t)
 	_, people := h.group("ann", "bo")
 	ann, bo := people[0], people[1]

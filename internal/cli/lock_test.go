@@ -7,6 +7,8 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"github.com/demes-chat/demes/internal/longtest"
 )
 
 // tell runs demes to its end with something on standard input.
@@ -36,6 +38,7 @@ func (p *process) stop(h home, args ...string) {
 
 // TestLifeOfAPassphrase plays a day with the binary itself.
 func TestLifeOfAPassphrase(t *testing.T) {
+	longtest.Only(t)
 	h := newHome(t)
 	p := h.start("--port", "0")
 	before := h.wants(exitOK, "not written down yet", "", "account")
@@ -103,6 +106,7 @@ func TestLockedNodeLeavesWhenAsked(t *testing.T) {
 
 // TestAccountComesBack recovers an account from its words and from a file.
 func TestAccountComesBack(t *testing.T) {
+	longtest.Only(t)
 	h := newHome(t)
 	p := h.start("--port", "0", "--name", "Ann")
 	account := h.wants(exitOK, "", "", "account", "--json")

@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"slices"
 	"testing"
+
+	"github.com/demes-chat/demes/internal/longtest"
 )
 
 // settled returns a world in which the first devices are the council, the first one is
@@ -219,6 +221,7 @@ func TestAllSuspectAtOnceAndOneLeads(t *testing.T) {
 }
 
 func TestBadLinksMoveNoHost(t *testing.T) {
+	longtest.Only(t)
 	for seed := range uint64(10) {
 		w := settled(t, seed, 5, 5)
 		w.loss = 0.05
@@ -250,6 +253,7 @@ func TestAFlappingHostMovesTheHostOnce(t *testing.T) {
 }
 
 func TestFailoverOnLossyLinks(t *testing.T) {
+	longtest.Only(t)
 	var times []int64
 	expected := 0
 	for seed := range uint64(200) {

@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"slices"
 	"testing"
+
+	"github.com/demes-chat/demes/internal/longtest"
 )
 
 // awake returns the council of three that a chat wants: the host, then voters that are
@@ -52,6 +54,7 @@ func (w *world) canLead() bool {
 // those that sleep to others. There has to be a host whenever two of three voters are
 // awake.
 func TestReplacedVotersSleepAndWake(t *testing.T) {
+	longtest.Only(t)
 	seeds, changes, waits, slowest := seeds(200), 0, 0, int64(0)
 	for seed := range seeds {
 		w := settled(t, seed, 5, 3)

@@ -8,6 +8,7 @@ import (
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/ledger"
 	"github.com/demes-chat/demes/internal/ledger/ledgertest"
+	"github.com/demes-chat/demes/internal/longtest"
 	"github.com/demes-chat/demes/internal/wire"
 	"github.com/demes-chat/demes/mls"
 )
@@ -33,6 +34,7 @@ func inLiveScript(t *testing.T, suite mls.Suite, scenes []scene) {
 // their changes say, or belong to another author or event. Each is void and changes
 // nothing.
 func TestCommitsThatDoNotMatchTheirEventAreVoid(t *testing.T) {
+	longtest.Only(t)
 	scenes := []scene{
 		{"another author's MLS commit", func(s *ledgertest.Script) {
 			p := s.PlanCommit(s.A[1], ledgertest.Add(joiner(s, 3)))

@@ -6,12 +6,14 @@ import (
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/ledger"
 	"github.com/demes-chat/demes/internal/ledger/ledgertest"
+	"github.com/demes-chat/demes/internal/longtest"
 	"github.com/demes-chat/demes/internal/wire"
 	"github.com/demes-chat/demes/mls"
 )
 
 // TestExternalCommitsThatAreRefused has devices try to rejoin without the right to.
 func TestExternalCommitsThatAreRefused(t *testing.T) {
+	longtest.Only(t)
 	voucher := func(s *ledgertest.Script, w *ledgertest.ExternalCommit, by *ledgertest.Author, epoch uint64) []byte {
 		return wire.SealVoucher(by.Key, s.Chat, epoch, w.Join.Profile.Key.Public())
 	}

@@ -8,6 +8,7 @@ import (
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/ledger"
 	"github.com/demes-chat/demes/internal/ledger/ledgertest"
+	"github.com/demes-chat/demes/internal/longtest"
 	"github.com/demes-chat/demes/internal/wire"
 	"github.com/demes-chat/demes/mls"
 )
@@ -148,6 +149,7 @@ func TestSettingsAreKept(t *testing.T) {
 
 // TestDevicesOfOnePerson has people add, replace and remove their own devices.
 func TestDevicesOfOnePerson(t *testing.T) {
+	longtest.Only(t)
 	replaces := func(s *ledgertest.Script, d, old *ledgertest.Author, invite ed25519.PrivateKey) *wire.JoinRequest {
 		return s.RequestWith(d, invite, func(b *wire.JoinBody) { b.Replaces = old.ID[:] })
 	}

@@ -14,6 +14,7 @@ import (
 	"github.com/demes-chat/demes/internal/council"
 	"github.com/demes-chat/demes/internal/ledger"
 	"github.com/demes-chat/demes/internal/ledger/ledgertest"
+	"github.com/demes-chat/demes/internal/longtest"
 	"github.com/demes-chat/demes/internal/wire"
 	"github.com/demes-chat/demes/mls"
 )
@@ -102,6 +103,7 @@ func tries(s *ledgertest.Script, by *ledgertest.Author, changes ...*wire.Change)
 }
 
 func TestStateSurvivesItsEncoding(t *testing.T) {
+	longtest.Only(t)
 	rapid.Check(t, func(r *rapid.T) {
 		s := drawn(r, t)
 		raw := s.State.Encode()
@@ -129,6 +131,7 @@ func TestStateSurvivesItsEncoding(t *testing.T) {
 // TestALogCanGoOnFromASavedState applies a log from a state that was saved after any of its
 // entries (promise S9).
 func TestALogCanGoOnFromASavedState(t *testing.T) {
+	longtest.Only(t)
 	rapid.Check(t, func(r *rapid.T) {
 		s := drawn(r, t)
 		cut := rapid.IntRange(0, len(s.Log)).Draw(r, "cut")

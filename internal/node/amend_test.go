@@ -136,6 +136,7 @@ func TestOnlyWhoMayChangesAMessage(t *testing.T) {
 }
 
 func TestTitleRulesAndRolesReachEverybody(t *testing.T) {
+	longtest.Only(t)
 	w := newWorld(t)
 	id, all := w.group("Alice", "Bob", "Carol")
 	alice, bob, carol := all[0], all[1], all[2]

@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/longtest"
 	"github.com/demes-chat/demes/internal/minutes"
 	"github.com/demes-chat/demes/internal/wire"
 )
@@ -52,6 +53,7 @@ func minuted(t *testing.T) (w *world, id demes.ChatID, all []*party) {
 }
 
 func TestAnExportProvesItself(t *testing.T) {
+	longtest.Only(t)
 	_, id, all := minuted(t)
 	for _, part := range []minutes.Part{{}, {From: 2, To: 6}, {Hide: []uint64{2}}} {
 		m, err := all[2].Minutes(context.Background(), id, part)

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/longtest"
 )
 
 // slow makes every link of these nodes take some time, each way.
@@ -23,6 +24,7 @@ func slow(t *testing.T, delay time.Duration, all ...*party) {
 var delays = []time.Duration{0, 20 * time.Millisecond, 150 * time.Millisecond}
 
 func TestWhoIsRemovedIsTold(t *testing.T) {
+	longtest.Only(t)
 	for _, delay := range delays {
 		t.Run(delay.String(), func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {

@@ -312,6 +312,7 @@ func TestEraseWaitsForReadersALittleAndTriesAgain(t *testing.T) {
 // TestNoWordOfAnyoneOnDisk looks without the key, at every file of the profile
 // and for files elsewhere.
 func TestNoWordOfAnyoneOnDisk(t *testing.T) {
+	longtest.Only(t)
 	elsewhere := t.TempDir()
 	for _, name := range []string{"TMPDIR", "TMP", "TEMP", "SQLITE_TMPDIR"} {
 		t.Setenv(name, elsewhere)

@@ -17,6 +17,7 @@ import (
 
 	ma "github.com/multiformats/go-multiaddr"
 
+	"github.com/demes-chat/demes/internal/longtest"
 	"github.com/demes-chat/demes/internal/p2p/address"
 	"github.com/demes-chat/demes/internal/p2p/dht"
 	"github.com/demes-chat/demes/internal/p2p/dht/dhttest"
@@ -74,6 +75,7 @@ var trials = []trial{
 // TestJoinsThroughALargeDHT has two homes look for each other. With DEMES_LONG=1 and -v it prints
 // the table of docs/benchmarks.md.
 func TestJoinsThroughALargeDHT(t *testing.T) {
+	longtest.Only(t)
 	runs := 3
 	if os.Getenv("DEMES_LONG") != "" {
 		runs = 100

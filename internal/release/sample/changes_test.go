@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/longtest"
 )
 
 func (p *person) changes(id demes.ChatID) []demes.ChangeView {
@@ -22,6 +23,7 @@ func (w *world) sameChanges(id demes.ChatID, newcomer *person, people ...*person
 
 // TestStoredChatsShowTheirChanges opens each profile alone: no member can tell it anything.
 func TestStoredChatsShowTheirChanges(t *testing.T) {
+	longtest.Only(t)
 	inEachRelease(t, "friends", func(w *world) {
 		for _, name := range []string{"Ann", "Ann's tablet"} {
 			p := w.open(name)

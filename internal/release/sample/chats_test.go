@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/longtest"
 	"github.com/demes-chat/demes/internal/minutes"
 	"github.com/demes-chat/demes/internal/release"
 	"github.com/demes-chat/demes/internal/release/sample"
@@ -15,6 +16,7 @@ import (
 // TestFriendsGoOn needs no click of anybody. Cy, who had missed a join, a leave and a change of host,
 // updates a month after the others.
 func TestFriendsGoOn(t *testing.T) {
+	longtest.Only(t)
 	inEachRelease(t, "friends", func(w *world) {
 		t, ducks, trip := w.t, w.chat("Ducks"), w.chat("Next trip")
 		ann, tablet, bo := w.open("Ann"), w.open("Ann's tablet"), w.open("Bo")
@@ -47,6 +49,7 @@ func TestFriendsGoOn(t *testing.T) {
 }
 
 func TestWhoHadLeftComesBack(t *testing.T) {
+	longtest.Only(t)
 	inEachRelease(t, "friends", func(w *world) {
 		ducks, ann, bo, di := w.chat("Ducks"), w.open("Ann"), w.open("Bo"), w.open("Di")
 		w.talk(ducks, ann, w.open("Ann's tablet"), bo)
@@ -56,6 +59,7 @@ func TestWhoHadLeftComesBack(t *testing.T) {
 }
 
 func TestAccountsAreRestored(t *testing.T) {
+	longtest.Only(t)
 	inEachRelease(t, "friends", func(w *world) {
 		t, ducks := w.t, w.chat("Ducks")
 		want := decode[demes.AccountView](t, w.Profile("Ann").Account).Account
@@ -112,6 +116,7 @@ func crowd(t *testing.T, test func(w *world, choir demes.ChatID, open func(place
 var choirSaid = []string{"All seven have this", "Only three have this", "Four go on", "Without the three"}
 
 func TestChatWaitsForMostOfItsElectors(t *testing.T) {
+	longtest.Only(t)
 	crowd(t, func(w *world, choir demes.ChatID, open func(...int) []*person) {
 		all := open(3, 4, 5)
 		time.Sleep(30 * time.Second)
@@ -127,6 +132,7 @@ func TestChatWaitsForMostOfItsElectors(t *testing.T) {
 }
 
 func TestElectorsWithDifferentLogsUpdateAtOnce(t *testing.T) {
+	longtest.Only(t)
 	crowd(t, func(w *world, choir demes.ChatID, open func(...int) []*person) {
 		all := open(0, 1, 2, 3, 4, 5, 6)
 		w.haveRead(choir, all, choirSaid...)
@@ -137,6 +143,7 @@ func TestElectorsWithDifferentLogsUpdateAtOnce(t *testing.T) {
 // TestCommitThatWasNotFinalCounts: nobody has the keys of that commit yet, so nobody could help with
 // a rejoin. The others then follow into a line that begins before their last generation.
 func TestCommitThatWasNotFinalCounts(t *testing.T) {
+	longtest.Only(t)
 	crowd(t, func(w *world, choir demes.ChatID, open func(...int) []*person) {
 		all := open(0, 1, 2)
 		w.until("they can continue", func() bool { return len(all[0].view(choir).CanContinue) > 0 })
