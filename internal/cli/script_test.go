@@ -112,6 +112,8 @@ var (
 		regexp.MustCompile(`must see the code \d{6}`):           "must see the code " + codeStandIn,
 		regexp.MustCompile(`"(hash|epoch_code|join)":"[^"]+"`):  `"$1":"RANDOM"`,
 		regexp.MustCompile(`\d{5}( \d{5}){5}`):                  "12345 67890 12345 67890 12345 67890",
+		// The node answers before or after a revoked device has left the chats. If it is listed, it says so.
+		regexp.MustCompile(`^DEVICE .*\n.* this device\n(?:.* revoked; it is being taken out of the chats\n)?(\nThe device is revoked)`): "THE DEVICES\n$1",
 	}
 )
 
