@@ -76,7 +76,7 @@ export async function languages({ browser, nodes, watch, step }) {
   await row(page, 'Hello there').locator('time', { hasText: there }).waitFor()
 
   step('languages: the node’s errors are German and Persian')
-  for (const [locale, words] of [['de-DE', /Einladungslink ist beschädigt/], ['fa-IR', /لینک دعوت آسیب دیده/]]) {
+  for (const [locale, words] of [['de-DE', /Einladungslink ist abgeschnitten/], ['fa-IR', /لینک دعوت ناقص/]]) {
     const abroad = await (await browser.newContext({ locale })).newPage()
     abroad.setDefaultTimeout(SOON_MS)
     watch(abroad, locale)
