@@ -10,23 +10,22 @@ import (
 // TestNetworks plays the short scenes of "go run ./bench networks": real nodes behind
 // routers, in network namespaces of this machine.
 func TestNetworks(t *testing.T) {
-	long(t)
-	if err := networks.Ready(); err != nil {
-		t.Skip("networks: ", err)
-	}
-	for _, name := range networks.Names(true) {
-		t.Run(name, func(t *testing.T) { play(t, name) })
-	}
+	playAll(t, networks.Names(true))
 }
 
 // TestRouters has miniupnpd open ports, by each of its protocols.
 func TestRouters(t *testing.T) {
+	playAll(t, networks.Routers())
+}
+
+// playAll plays scenes side by side: they mostly wait.
+func playAll(t *testing.T, scenes []string) {
 	long(t)
 	if err := networks.Ready(); err != nil {
 		t.Skip("networks: ", err)
 	}
 	var all sync.WaitGroup // not t.Parallel, which runs only as many as there are processors
-	for _, name := range networks.Routers() {
+	for _, name := range scenes {
 		all.Go(func() { t.Run(name, func(t *testing.T) { play(t, name) }) })
 	}
 	all.Wait()
