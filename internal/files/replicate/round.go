@@ -160,6 +160,7 @@ func (r *round) run(ctx context.Context) {
 			r.err = nil
 		}
 		_ = r.disk.Close()
+		r.drive.Tidy(r.file.id) // its message may have been deleted just before the file was begun
 	}
 	if r.failed != nil {
 		r.err = r.failed
