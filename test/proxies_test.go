@@ -202,7 +202,7 @@ func (b *browser) try(method, path string, body []byte, answer io.Writer) error 
 		return fmt.Errorf("%s %s: %s: %s", method, path, response.Status, text)
 	}
 	if response.ContentLength > 1<<20 {
-		time.Sleep(time.Second / 2) // a line is slower than loopback
+		time.Sleep(time.Second / 2) // read late, as a client on a slow connection does
 	}
 	_, err = io.Copy(answer, response.Body)
 	return err

@@ -47,7 +47,7 @@ func (c *console) input() *input {
 	return c.in
 }
 
-// asciiInput is input for a link or for words, around which any encoding will do.
+// asciiInput is input for a link or the 24 words. They are ASCII, so the text around them may be in any encoding.
 func (c *console) asciiInput() *input {
 	if c.in == nil {
 		c.in = &input{Reader: bufio.NewReader(plaintext.NewLossyReader(c.stdin))}
