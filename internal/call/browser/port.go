@@ -41,24 +41,27 @@ func openPort(number int) (*port, error) {
 	_ = conn.SetReadBuffer(bufferBytes) // the system may give less
 	p := &port{UDPConn: conn, number: conn.LocalAddr().(*net.UDPAddr).Port, open: number != 0}
 	p.own.Store(new([]netip.Addr))
-	p.mux = ice.NewUDPMuxDefault(ice.UDPMuxParams{UDPConn: packetConn{p}, Logger: silent.NewLogger("ice")})
+	p.mux = ice.NewUDPMuxDefault(ice.UDPMuxParams{UDPConn: packetConn{conn, p}, Logger: silent.NewLogger("ice")})
 	return p, nil
 }
 
 // packetConn is the port as pion sees it: with one address, and without the packets of strangers.
-type packetConn struct{ *port }
+type packetConn struct {
+	net.PacketConn // and no other way to read
+	port           *port
+}
 
 func (c packetConn) LocalAddr() net.Addr {
-	return &net.UDPAddr{IP: net.IPv4(127, 0, 0, 1), Port: c.number}
+	return &net.UDPAddr{IP: net.IPv4(127, 0, 0, 1), Port: c.port.number}
 }
 
 func (c packetConn) ReadFrom(buffer []byte) (int, net.Addr, error) {
 	for {
-		n, from, err := c.ReadFromUDPAddrPort(buffer)
-		if err != nil {
+		n, from, err := c.port.ReadFromUDPAddrPort(buffer)
+		if err != nil && n == 0 { // Windows also calls a packet an error that is too large
 			return 0, nil, fmt.Errorf("read from the browser: %w", err)
 		}
-		if c.takes(from.Addr()) {
+		if err == nil && c.port.takes(from.Addr()) {
 			return n, net.UDPAddrFromAddrPort(from), nil
 		}
 	}
