@@ -272,8 +272,11 @@ func TestADeviceIsInOneCallAndKeepsNothingOfIt(t *testing.T) {
 	w := nodetest.ForTest(t)
 	ann := w.Add("Ann")
 	first, second := ann.Found("Ducks"), ann.Found("Geese")
+	speaks := func(v demes.CallView) bool { return v.People[0].Speaking } // sooner, the player would notice the end only by the silence
 	before := join(t, w, ann, first)
+	sees(w, ann, first, "herself speak", speaks)
 	after := join(t, w, ann, second)
+	sees(w, ann, second, "herself speak", speaks)
 	<-before.sender.Done()
 	if calls := ann.Calls(); len(calls) != 1 || calls[0].Session != after.joined.Session {
 		t.Errorf("the calls are %+v", calls)

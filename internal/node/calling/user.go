@@ -22,17 +22,13 @@ func errNotIn() error {
 
 // Connect answers the browser's offer to send. The caller passes the connection to Join, or closes it.
 func (cs *Calls) Connect(ctx context.Context, chat demes.ChatID, offer string) (*browser.Source, error) {
-	source, err := cs.gate.Source(ctx, offer, func(from *browser.Source, m call.Media) {
+	return cs.gate.Source(ctx, offer, func(from *browser.Source, m call.Media) {
 		cs.in(chat, func(r *room) {
 			if r.source == from {
 				r.carry(func(now int64) { r.call.Send(now, m) })
 			}
 		})
 	})
-	if err != nil {
-		return nil, err
-	}
-	return source, nil
 }
 
 // Joining is how the user comes into a call.
