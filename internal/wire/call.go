@@ -1,8 +1,8 @@
 package wire
 
-// CallContent returns the message that stands for a call. A release without calls shows its text.
+// CallContent returns the message that stands for a call. A release without calls shows its text, and so does an export.
 func CallContent() *MessageContent {
-	return &MessageContent{Text: "📞 I started a call. To take part in calls, update DeMes.", Activity: &Activity{Kind: &Activity_Call{Call: &Call{}}}}
+	return &MessageContent{Text: "📞 I started a call. If you cannot join it, update DeMes.", Activity: &Activity{Kind: &Activity_Call{Call: &Call{}}}}
 }
 
 // IsCall reports whether a content stands for a call.
