@@ -37,9 +37,7 @@ func (h frameLogger) Frame(from demes.DeviceID, raw []byte) {
 func (p *party) logFrames() *frameLog {
 	log := &frameLog{}
 	wrapped(func(h node.Handler) node.Handler { return frameLogger{h, log} })(&p.config)
-	p.close()
-	time.Sleep(time.Second) // the others hear the goodbye before the new connection
-	p.open()
+	p.restart()
 	return log
 }
 
@@ -240,11 +238,9 @@ func TestHiddenReadMarksReachOnlyOwnDevices(t *testing.T) {
 			to := map[string]*party{"Ann": ann, "Bo": bo}[host]
 			w.until(host+" hosts", func() bool {
 				now := ann.chat(id).Host
-				for _, p := range []*party{ann, bo, laptop} { // the host does it: soon after a move, it ignores who asks
-					if now != nil && now.Device == p.device().String() && p != to {
-						_ = p.Handover(ctx, id, new(to.device())) // it is tried again
-						time.Sleep(time.Second)
-					}
+				if now != nil && now.Device != to.device().String() {
+					_ = ann.Handover(ctx, id, new(to.device())) // it is tried again
+					time.Sleep(time.Second)
 				}
 				return now != nil && now.Device == to.device().String()
 			})

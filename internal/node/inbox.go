@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/node/links"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
@@ -35,10 +36,11 @@ type inbox struct {
 
 // peerFrame is a frame of a peer, with its size on the wire.
 type peerFrame struct {
-	from  demes.DeviceID
-	frame *wire.Frame
-	size  int
-	at    time.Time // when it arrived
+	from   demes.DeviceID
+	frame  *wire.Frame
+	size   int
+	at     time.Time    // when it arrived
+	moment links.Moment // the same among the links
 }
 
 // taken are frames for one turn.

@@ -43,7 +43,7 @@ func (h handler) Frame(from demes.DeviceID, raw []byte) {
 		return
 	}
 	id := demes.ChatID(wire.HashOf(f.GetChat()))
-	if r := h.chats.runner(id); r != nil && !r.inbox.putFrame(peerFrame{from: from, frame: f, size: len(raw), at: at}) {
+	if r := h.chats.runner(id); r != nil && !r.inbox.putFrame(peerFrame{from: from, frame: f, size: len(raw), at: at, moment: h.Moment()}) {
 		h.chats.stats.inboxDrops.Add(1)
 		h.chats.log.Debug("a frame was dropped: the chat is busy", "chat", id.Short(), "from", from.Short())
 	}

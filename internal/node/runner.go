@@ -276,6 +276,9 @@ func (r *runner) apply(now demes.Now, beats []links.Beat) {
 		r.activeAt = now.Mono
 	}
 	for _, f := range frames {
+		if r.links.IsNewSince(f.from, f.moment) {
+			continue // it is lost with its connection: the chat would take a goodbye, say, for one on the new connection
+		}
 		if said := f.frame.GetRealtime(); said != nil {
 			r.hearRealtime(f.from, said)
 		} else if said := f.frame.GetCall(); said != nil {

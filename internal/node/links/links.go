@@ -13,6 +13,7 @@ import (
 	"math"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/demes-chat/demes"
@@ -31,6 +32,8 @@ type Table struct {
 	now  func() demes.Now
 	wake chan struct{} // wakes the dialer; holds a token
 
+	begun atomic.Uint64 // how many links; it changes under mu
+
 	mu      sync.Mutex
 	up      map[demes.DeviceID]*link
 	chats   []*Chat                     // oldest first
@@ -42,6 +45,7 @@ type Table struct {
 
 // link is one connected device.
 type link struct {
+	number   uint64                         // Table.begun when it began
 	places   []string                       // where it says that it can be dialled, best first
 	interval uint32                         // between its beats, in ms; 0 until the first one arrives
 	list     []*wire.Hosting                // whom it follows as host, as its last beat said
@@ -105,6 +109,22 @@ func (t *Table) IsUp(d demes.DeviceID) bool {
 	return t.up[d] != nil
 }
 
+// A Moment is a point in the order in which links begin.
+type Moment uint64
+
+// Moment returns the present one.
+func (t *Table) Moment() Moment { return Moment(t.begun.Load()) }
+
+// IsNewSince reports whether the link to a device has begun after a moment.
+func (t *Table) IsNewSince(d demes.DeviceID, then Moment) bool {
+	if t.Moment() == then {
+		return false
+	}
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	return t.up[d] != nil && t.up[d].number > uint64(then)
+}
+
 // wantedFor is how long a device counts as needed after Want, in milliseconds.
 const wantedFor = 60_000
 
@@ -126,7 +146,7 @@ func (t *Table) Connected(device demes.DeviceID, addresses []string) {
 	if t.up[device] != nil {
 		t.tell(device, (*change).lose)
 	}
-	t.up[device] = &link{}
+	t.up[device] = &link{number: t.begun.Add(1)}
 	if len(addresses) > 0 {
 		t.remember(device, addresses)
 	}
