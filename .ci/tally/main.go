@@ -1,7 +1,8 @@
 // Tally adds up the test results of all steps of .ci/run.
 //
-//	go test -json ./... | tally progress             shows what has ended, and the output of failures
-//	tally verdict SKIPS CONDITION STEPS RESULTS...   counts, and fails on a failure or on a skip that SKIPS lacks
+//	go test -json ./... | tally progress              shows what has ended, and the output of failures
+//	tally verdict SKIPS CONDITIONS STEPS RESULTS...   counts, and fails on a failure or on a skip that SKIPS lacks
+//	tally steps STEPS RESULTS...                      the same for a part of the run, where a skip is only counted
 //
 // A file of results is the output of "go test -json" (*.go.json), the JSON report of Vitest
 // (*.vitest.json), or the output of web/e2e/run.mjs (*.e2e.log). Its name begins with that of its step.
@@ -37,22 +38,27 @@ func run(args []string, in io.Reader, out io.Writer) error {
 		if err != nil {
 			return err
 		}
-		steps, err := readSteps(args[3])
-		if err != nil {
-			return err
-		}
-		all := results{}
-		var explained []string
-		for _, path := range args[4:] {
-			if all.readFile(path) {
-				explained = append(explained, stepOf(path))
-			}
-		}
-		all.addSteps(steps, explained)
-		if len(all) == 0 { // no step has tests, so none can be skipped
-			allowed = nil
-		}
-		return verdict(out, all, allowed, steps)
+		return judge(out, args[3], args[4:], func(skips []skip) ([]string, []problem) { return judgeSkips(skips, allowed) })
+	case len(args) > 1 && args[0] == "steps":
+		// Another step may run what these have skipped, and only the whole run can tell.
+		return judge(out, args[1], args[2:], func([]skip) ([]string, []problem) { return nil, nil })
 	}
-	return errors.New("usage: tally progress | tally verdict SKIPS CONDITION STEPS RESULTS…")
+	return errors.New("usage: tally progress | tally verdict SKIPS CONDITIONS STEPS RESULTS… | tally steps STEPS RESULTS…")
+}
+
+// judge reads the steps and their results, and prints the verdict.
+func judge(out io.Writer, stepsFile string, resultFiles []string, rule skipRule) error {
+	steps, err := readSteps(stepsFile)
+	if err != nil {
+		return err
+	}
+	all := results{}
+	var explained []string
+	for _, path := range resultFiles {
+		if all.readFile(path) {
+			explained = append(explained, stepOf(path))
+		}
+	}
+	all.addSteps(steps, explained)
+	return verdict(out, all, rule, steps)
 }

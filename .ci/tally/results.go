@@ -31,14 +31,20 @@ func (t test) String() string { return strings.TrimSpace(t.pkg + " " + t.name) }
 
 type result struct {
 	outcome outcome
-	said    string // by a skipped or failed test, in its last such run
+	said    string // by a failed test in its last such run, or by a skipped one in all runs
 }
 
 type results map[test]result
 
 func (r results) add(t test, o outcome, said string) {
-	if o >= r[t].outcome {
-		r[t] = result{o, strings.TrimSpace(said)}
+	said = strings.TrimSpace(said)
+	switch before := r[t]; {
+	case o == skipped && before.outcome == skipped: // steps skip a test for different causes
+		if !strings.Contains(before.said, said) {
+			r[t] = result{o, before.said + "\n" + said}
+		}
+	case o >= before.outcome:
+		r[t] = result{o, said}
 	}
 }
 

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"os"
 	"regexp"
+	"slices"
 	"strings"
 )
 
@@ -19,8 +20,9 @@ func (a allowance) covers(t test, said string) bool {
 	return a.tests.MatchString(t.String()) && strings.Contains(said, a.says)
 }
 
-// readSkips returns the entries that hold always, and those under the heading [condition].
-func readSkips(path, condition string) (list []allowance, err error) {
+// readSkips returns the entries that hold always, and those under the heading of a condition.
+// Semicolons separate the conditions.
+func readSkips(path, conditions string) (list []allowance, err error) {
 	text, err := os.ReadFile(path)
 	if err != nil {
 		return nil, err
@@ -32,7 +34,7 @@ func readSkips(path, condition string) (list []allowance, err error) {
 			continue
 		}
 		if line[0] == '[' {
-			holds = line == "["+condition+"]"
+			holds = slices.Contains(strings.Split(conditions, ";"), strings.Trim(line, "[]"))
 			continue
 		}
 		entry, err := parseAllowance(line)

@@ -66,6 +66,8 @@ func TestVerdict(t *testing.T) {
 		{"skipped in one step and run in another", tool, "go.json", []string{short, long, short}, true, "Skipped 1: nobody has it\n", "3 passed, 0 failed, 1 skipped"},
 		{"skipped in all steps", tool, "go.json", []string{short}, false, "not on the list: sample TestLong: sample_test.go:6: takes a while", "2 passed, 0 failed, 2 skipped"},
 		{"skipped for another cause", "sample TestParent/tool | needs root | why", "go.json", []string{long}, false, "not on the list: sample TestParent/tool", "3 passed, 0 failed, 1 skipped"},
+		{"skipped for its cause in one step, and for another in the next", "sample TestParent/tool | needs a tool | why", "go.json",
+			[]string{long, strings.ReplaceAll(long, "needs a tool", "needs a release")}, true, "Skipped 1: why", "3 passed, 0 failed, 1 skipped"},
 		{"a stale entry", tool + "sample TestLong | a while | why", "go.json", []string{short, long}, false, "not skipped: sample TestLong", "3 passed, 0 failed, 1 skipped"},
 		{"entries under conditions", "[there]\nsample TestGone | x | why\n[here]\n" + tool, "go.json", []string{long}, true, "nobody has it", "3 passed, 0 failed, 1 skipped"},
 		{"failed once and passed later", tool, "go.json", []string{goTest(t, sample, "fail"), long}, false, "FAILED: sample TestFlaky/case\n    sample_test.go:11: got 1, want 2\n", "2 passed, 1 failed, 1 skipped"},
@@ -82,7 +84,7 @@ func TestVerdict(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			dir := t.TempDir()
-			args := []string{"verdict", write(t, dir, "skips", c.list), "here", write(t, dir, "steps", "")}
+			args := []string{"verdict", write(t, dir, "skips", c.list), "now;here", write(t, dir, "steps", "")}
 			for i, step := range c.steps {
 				args = append(args, write(t, dir, fmt.Sprint(i, ".", c.kind), step))
 			}
@@ -131,6 +133,24 @@ Steps: web 1:01, browser 10:00 FAILED, lint 0:05 FAILED
 	}
 	if said, green := ending(t, "lint 0 5\n", nil); !green {
 		t.Errorf("a step without tests has passed, and it says\n%s", said)
+	}
+}
+
+func TestAPartOfTheRunFailsOnlyByItsOwnFailures(t *testing.T) {
+	for _, c := range []struct {
+		mode, steps, count string
+		green              bool
+	}{
+		{"", "short 0 1\n", "2 passed, 0 failed, 2 skipped", true},
+		{"fail", "short 1 1\n", "1 passed, 1 failed, 2 skipped", false},
+		{"", "short 1 1\n", "2 passed, 1 failed, 2 skipped", false},
+	} {
+		dir := t.TempDir()
+		var out bytes.Buffer
+		err := run([]string{"steps", write(t, dir, "steps", c.steps), write(t, dir, "short.go.json", goTest(t, sample, c.mode))}, nil, &out)
+		if (err == nil) != c.green || !strings.HasSuffix(out.String(), c.count+"\n") {
+			t.Errorf("%+v: the error is %v, and it says\n%s", c, err, &out)
+		}
 	}
 }
 

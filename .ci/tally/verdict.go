@@ -22,32 +22,54 @@ type problem struct {
 	atEnd bool // whether the last lines of said explain it, rather than the first
 }
 
-// verdict prints the skips, the problems, the durations and the count. It returns errRed if there is a problem.
-func verdict(out io.Writer, all results, allowed []allowance, steps []step) error {
-	count, covered := map[outcome]int{}, make([]int, len(allowed))
-	var failures, skips []problem
-	for _, t := range all.counted() {
-		r := all[t]
-		count[r.outcome]++
-		switch r.outcome {
-		case failed:
-			failures = append(failures, problem{fmt.Sprintf("FAILED: %s", t), r.said, t.pkg == stepPackage})
-		case skipped:
-			if i := slices.IndexFunc(allowed, func(a allowance) bool { return a.covers(t, r.said) }); i >= 0 {
-				covered[i]++
-			} else {
-				skips = append(skips, problem{title: fmt.Sprintf("SKIPPED, and not on the list: %s: %s", t, r.said)})
-			}
+// skip is a test that no step has run.
+type skip struct {
+	test test
+	said string
+}
+
+// A skipRule returns lines about the skips that are right, and a problem for each that is not.
+type skipRule func([]skip) ([]string, []problem)
+
+// judgeSkips wants an entry of the list for each skip, and a skip for each entry.
+func judgeSkips(skips []skip, allowed []allowance) (lines []string, problems []problem) {
+	covered := make([]int, len(allowed))
+	for _, s := range skips {
+		if i := slices.IndexFunc(allowed, func(a allowance) bool { return a.covers(s.test, s.said) }); i >= 0 {
+			covered[i]++
+		} else {
+			problems = append(problems, problem{title: fmt.Sprintf("SKIPPED, and not on the list: %s: %s", s.test, s.said)})
 		}
 	}
-	var lines []string
 	for i, a := range allowed {
 		if covered[i] == 0 {
-			skips = append(skips, problem{title: "ON THE LIST, and not skipped: " + a.pattern})
+			problems = append(problems, problem{title: "ON THE LIST, and not skipped: " + a.pattern})
 		} else {
 			lines = append(lines, fmt.Sprintf("Skipped %d: %s", covered[i], a.reason))
 		}
 	}
+	return lines, problems
+}
+
+// verdict prints the skips, the problems, the durations and the count. It returns errRed if there is a problem.
+func verdict(out io.Writer, all results, rule skipRule, steps []step) error {
+	count := map[outcome]int{}
+	var failedSteps, failedTests []problem
+	var unrun []skip
+	for _, t := range all.counted() {
+		r := all[t]
+		count[r.outcome]++
+		switch {
+		case r.outcome == failed && t.pkg == stepPackage:
+			failedSteps = append(failedSteps, problem{fmt.Sprintf("FAILED: %s", t), r.said, true})
+		case r.outcome == failed:
+			failedTests = append(failedTests, problem{fmt.Sprintf("FAILED: %s", t), r.said, false})
+		case r.outcome == skipped:
+			unrun = append(unrun, skip{t, r.said})
+		}
+	}
+	failures := append(failedSteps, failedTests...) // what a linter or the compiler says often explains the rest
+	lines, skips := rule(unrun)
 	end := []string{durations(steps), fmt.Sprintf("%d passed, %d failed, %d skipped", count[passed], count[failed], count[skipped])}
 	room := max(mostLines-len(lines)-len(end), 2)
 	// A step that fails early leaves many tests unrun, so the failures get their room first.

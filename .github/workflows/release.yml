@@ -15,6 +15,19 @@ defaults:
     shell: bash
 
 jobs:
+  checks:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 180
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+          fetch-depth: 0 # the earlier releases are built from the history
+      - name: Run all checks on Debian # privileged, because the tests make namespaces
+        run: |
+          docker run --rm --init --privileged --volume "$PWD:/source:ro" golang:1.26-trixie bash -c \
+            'git config --global --add safe.directory "*" && git clone --quiet /source /demes && bash /demes/.ci/run all'
+
   build:
     runs-on: ubuntu-24.04
     steps:
@@ -77,7 +90,7 @@ jobs:
           arm64/DeMes.app/Contents/MacOS/demes version
 
   publish:
-    needs: [build, macos]
+    needs: [checks, build, macos]
     runs-on: ubuntu-24.04
     permissions:
       contents: write
