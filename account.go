@@ -14,6 +14,8 @@ type AccountView struct {
 	// HistorySaved: a backup with the messages was made on this device. BackupFailed: the last one of the schedule was not.
 	HistorySaved bool `json:"history_saved,omitempty"`
 	BackupFailed bool `json:"backup_failed,omitempty"`
+	// RestoreCutShort: DeMes stopped while a backup was being restored here. Nothing of it was kept, and it can be repeated.
+	RestoreCutShort bool `json:"restore_cut_short,omitempty"`
 	// Recovered: the account came here by its 24 words, which bring no chats.
 	Recovered bool `json:"recovered,omitempty"`
 	// Revoked: another device has removed this one from the account. It can only show what it has.
@@ -47,6 +49,8 @@ type DevicesView struct {
 	Devices []DeviceView   `json:"devices"`           // oldest first
 	Pending *PendingDevice `json:"pending,omitempty"` // waits for the user's word
 	CanAdd  bool           `json:"can_add"`           // this device can add and renew devices: it has the account's words
+	// Awaited: the user has confirmed a new device, which has not asked since. It is added when it does.
+	Awaited bool `json:"awaited,omitempty"`
 }
 
 // LockView says how a profile is protected.

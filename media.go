@@ -24,9 +24,12 @@ func (f NewFile) CheckSound() error {
 	return nil
 }
 
+// pictureTypes has some formats under two names: older releases send what their system calls a file.
+var pictureTypes = []string{"image/png", "image/apng", "image/vnd.mozilla.apng", "image/jpeg", "image/gif", "image/webp", "image/avif", "image/heic", "image/heif"}
+
 // IsPicture reports whether the page shows the file as a picture. None of these formats can run a script.
 func (f FileView) IsPicture() bool {
-	return slices.Contains([]string{"image/png", "image/jpeg", "image/gif", "image/webp", "image/avif"}, f.Type)
+	return slices.Contains(pictureTypes, f.Type)
 }
 
 // Label says in English what a file is: "Photo", "Voice message (0:12)", or else its name.

@@ -19,6 +19,7 @@ type NotifyView struct {
 	DurationMs uint32     `json:"duration_ms,omitempty" doc:"Of a voice message."`
 	Hidden     bool       `json:"hidden,omitempty" doc:"The user hides what messages say. If names are hidden too, title and from are empty."`
 	Silent     bool       `json:"silent,omitempty" doc:"The user wants no sound."`
+	Corrects   bool       `json:"corrects,omitempty" doc:"Nothing new has come: this takes the place of the chat's last notification, which is no longer true."`
 }
 
 // NotifyKind says what a message brings besides text.

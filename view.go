@@ -199,8 +199,11 @@ type ChatView struct {
 	Founder     string       `json:"founder"`
 	WaitingFor  []string     `json:"waiting_for,omitempty"`
 	WaitingText string       `json:"waiting_text,omitempty"` // "2 of Ann, Bo, Cy"
+	// MembersChanging: a removal or a change of role waits for the same people.
+	MembersChanging bool `json:"members_changing,omitempty" doc:"A removal or a change of role waits for those in waiting_for."`
 	// CanContinue names the devices without which the chat could go on: nobody can
 	// order it while they are away. It names the host too if that has long done nothing for this device.
+	// It is no advice: only the user knows whether they are gone for good.
 	CanContinue []Peer       `json:"can_continue,omitempty"`
 	Apart       *ApartView   `json:"apart,omitempty"`
 	Knocks      []KnockView  `json:"knocks,omitempty"`
@@ -281,6 +284,8 @@ type DeskView struct {
 	// MarkedUnread: the user wants to come back to the chat. Read stays where it is.
 	MarkedUnread bool `json:"marked_unread,omitempty"`
 	Stars        int  `json:"stars,omitempty"` // how many of its messages the user has starred
+	// UnreadUnsettled is how many of the unread messages have no position yet.
+	UnreadUnsettled int `json:"unread_unsettled,omitempty" doc:"How many of the unread messages have no position yet. Name one as message to mark them as read."`
 }
 
 // DeskChange changes what it names.
@@ -371,6 +376,8 @@ type MessageView struct {
 	Mine     bool         `json:"mine,omitempty"` // the user wrote it, on any device
 	// OnlyHere: it is settled, but not sent.
 	OnlyHere bool `json:"only_here,omitempty" doc:"The message is settled, because this device alone decides the order, but no other device is known to have it. Do not call it sent. That ends when another member's held reaches its position."`
+	// ReadAhead: the user has read it before it settled, and the read position does not cover it yet.
+	ReadAhead bool `json:"read_ahead,omitempty" doc:"The user has read the message before it settled, and the desk's read_position does not cover it yet."`
 	// Replies counts the replies in the thread that the message begins.
 	Replies int `json:"replies,omitempty" doc:"How many replies the thread has that this message begins, with the replies to those. A reply has no count."`
 
@@ -531,6 +538,10 @@ type JoinView struct {
 	Problem *ProblemView `json:"problem,omitempty"`   // why it failed, or why it does not go on yet
 	Waits   string       `json:"waits_for,omitempty"` // who has to be online before the members can admit: "1 of Ann, Bo"
 	Tried   []Attempt    `json:"tried"`
+
+	InvitedBy  string     `json:"invited_by,omitempty" doc:"The name that the link gives for its maker."`
+	ExpiresAt  *time.Time `json:"expires_at,omitempty" doc:"When the link expires. The join waits until then, also across restarts."`
+	Unanswered bool       `json:"unanswered,omitempty" doc:"No member has answered in the time that this usually takes. The join goes on."`
 }
 
 // InviteView is an invite that was just made. The link holds a secret.
@@ -539,6 +550,7 @@ type InviteView struct {
 	QRSVG     string    `json:"qr_svg"`
 	ExpiresAt time.Time `json:"expires_at"`
 	ID        string    `json:"id,omitempty" doc:"By which the link of a chat is listed and cancelled. A link for a new device has none."`
+	OnlyHere  bool      `json:"only_here,omitempty" doc:"The link names no other device, and the DHT is off. While this device is offline, guests find other members only in their own local network."`
 }
 
 // LinkFault is what the fault API does to the traffic with one peer ("*": all),

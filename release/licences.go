@@ -14,6 +14,10 @@ import (
 
 const licencesHead = `DeMes is under the Apache License 2.0. It contains work of others, under their own terms.
 Each text below follows the names of the parts that it applies to.
+
+The page reads HEIC with libheif and libde265 (copyright Dirk Farin and struktur AG), unchanged and
+under the GNU LGPL 3. Their source is at https://github.com/strukturag. To use another build,
+replace the package libheif-js in the folder web of DeMes's source, and build page and program.
 `
 
 var (

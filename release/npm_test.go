@@ -19,6 +19,9 @@ func TestPageLicencesAreCurrent(t *testing.T) {
 	}
 }
 
+// usedFolder names the folder of a package that the page uses, where that has a licence of its own.
+var usedFolder = map[string]string{"node_modules/libheif-js": "libheif-wasm"}
+
 func writePageLicences(t *testing.T, web string) {
 	packages, err := pagePackages(web)
 	if err != nil {
@@ -30,7 +33,7 @@ func writePageLicences(t *testing.T, web string) {
 		if manifest, _ := os.ReadFile(filepath.Join(dir, "package.json")); !strings.Contains(string(manifest), `"`+p.Version+`"`) {
 			t.Fatalf("%s is not installed in version %s: run npm install in web", p.dir, p.Version)
 		}
-		names, err := linked{p.dir, dir, []string{dir}}.licenceFiles()
+		names, err := linked{p.dir, dir, []string{filepath.Join(dir, usedFolder[p.dir])}}.licenceFiles()
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -14,7 +14,6 @@ import (
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/bench/group"
 	"github.com/demes-chat/demes/internal/keystore"
-	"github.com/demes-chat/demes/internal/release"
 )
 
 // cut cuts a node off from some others, and from nobody else.
@@ -93,7 +92,7 @@ func TestANewcomerOfAnAbandonedLineGetsThroughTheGate(t *testing.T) {
 
 // TestTwoReleasesThatBothContinueComeTogether: the third device is lost, and each of the others has gone on alone.
 func TestTwoReleasesThatBothContinueComeTogether(t *testing.T) {
-	old := released(t, release.Last())
+	old := released(t, secondRelease)
 	t.Parallel()
 	g := lobbyWith(t, old, 3)
 	g.Start()
@@ -122,9 +121,9 @@ func TestTwoReleasesThatBothContinueComeTogether(t *testing.T) {
 	}
 }
 
-// TestTheLastReleaseGetsKeysThatWereRestarted: both have lost the keys, and only the host can make new ones.
-func TestTheLastReleaseGetsKeysThatWereRestarted(t *testing.T) {
-	old := released(t, release.Last())
+// TestTheSecondReleaseGetsKeysThatWereRestarted: both have lost the keys, and only the host can make new ones.
+func TestTheSecondReleaseGetsKeysThatWereRestarted(t *testing.T) {
+	old := released(t, secondRelease)
 	t.Parallel()
 	g := lobbyWith(t, old, 2)
 	g.Start()

@@ -11,13 +11,12 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/bench/group"
-	"github.com/demes-chat/demes/internal/release"
 )
 
-// TestTheLastReleaseStaysInAChatWithABoard uses that release's own program: it shows a fallback, lets
+// TestTheSecondReleaseStaysInAChatWithABoard uses that release's own program: it shows a fallback, lets
 // somebody in who gets the board all the same, and has the board itself after its update.
-func TestTheLastReleaseStaysInAChatWithABoard(t *testing.T) {
-	g := lobbyWith(t, released(t, release.Last()), 2)
+func TestTheSecondReleaseStaysInAChatWithABoard(t *testing.T) {
+	g := lobbyWith(t, released(t, secondRelease), 2)
 	g.Start()
 	admin, old, chat := g.Nodes[0], g.Nodes[1], "/chats/"+g.Chat
 	update(admin, binary)

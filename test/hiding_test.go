@@ -6,11 +6,10 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/bench/group"
-	"github.com/demes-chat/demes/internal/release"
 )
 
-func TestAHostOfTheLastReleaseGetsNoHiddenReadMark(t *testing.T) {
-	program := released(t, release.Last())
+func TestAHostOfTheSecondReleaseGetsNoHiddenReadMark(t *testing.T) {
+	program := released(t, secondRelease)
 	t.Parallel()
 	g := lobbyWith(t, program, 1)
 	old := g.Nodes[0]
@@ -36,11 +35,11 @@ func TestAHostOfTheLastReleaseGetsNoHiddenReadMark(t *testing.T) {
 	old.Send("quack")
 	g.UntilEqual()
 	if read := readAsOldKnows(1); read != 0 {
-		t.Errorf("the last release knows of the hidden read mark %d", read)
+		t.Errorf("the second release knows of the hidden read mark %d", read)
 	}
 	shy.Must("PUT", "/privacy", demes.PrivacyChange{HideRead: new(false)}, nil)
 	if read := readAsOldKnows(2); read != 2 {
-		t.Errorf("the last release knows of the read mark %d, want 2", read)
+		t.Errorf("the second release knows of the read mark %d, want 2", read)
 	}
 	g.UntilWhole()
 }

@@ -10,7 +10,6 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/bench/group"
-	"github.com/demes-chat/demes/internal/release"
 )
 
 func traceOf(t *testing.T, asker *group.Node, message demes.MessageView) (trace demes.Trace) {
@@ -70,8 +69,8 @@ func TestAJourneyShowsTheDelaysOfItsHops(t *testing.T) {
 	}
 }
 
-func TestAJourneyNamesADeviceOfTheLastRelease(t *testing.T) {
-	program := released(t, release.Last())
+func TestAJourneyNamesADeviceOfTheSecondRelease(t *testing.T) {
+	program := released(t, secondRelease)
 	t.Parallel()
 	g := lobbyWith(t, program, 1)
 	old := g.Nodes[0]

@@ -7,14 +7,13 @@ import (
 	"time"
 
 	"github.com/demes-chat/demes/bench/group"
-	"github.com/demes-chat/demes/internal/release"
 )
 
-// TestTheLastReleaseIsToldOfACall goes on writing during the call, with either program as host.
+// TestTheSecondReleaseIsToldOfACall goes on writing during the call, with either program as host.
 // Once it is updated, the message is the call's line.
-func TestTheLastReleaseIsToldOfACall(t *testing.T) {
+func TestTheSecondReleaseIsToldOfACall(t *testing.T) {
 	needsFFmpeg(t)
-	g := lobbyWith(t, released(t, release.Last()), 3)
+	g := lobbyWith(t, released(t, secondRelease), 3)
 	g.Start()
 	ann, bo, old := g.Nodes[0], g.Nodes[1], g.Nodes[2]
 	update(ann, binary)
@@ -45,7 +44,7 @@ func TestTheLastReleaseIsToldOfACall(t *testing.T) {
 	g.UntilSettled(1 + traffic.Accepted())
 	settled, _, _, err := old.Log(g.Chat)
 	if err != nil || len(settled) != 1+traffic.Accepted() || settled[0].Problem != nil || len(settled[0].Reactions) > 0 {
-		t.Errorf("beside %d others, the last release shows %d messages, the first as %+v; %v", traffic.Accepted(), len(settled), settled[0], err)
+		t.Errorf("beside %d others, the second release shows %d messages, the first as %+v; %v", traffic.Accepted(), len(settled), settled[0], err)
 	}
 
 	update(old, binary)

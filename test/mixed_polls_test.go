@@ -7,12 +7,11 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/bench/group"
-	"github.com/demes-chat/demes/internal/release"
 )
 
-// TestTheLastReleaseShowsThatAPollIsClosed has that release vote too late, and get a keycap as a reaction.
-func TestTheLastReleaseShowsThatAPollIsClosed(t *testing.T) {
-	g := lobbyWith(t, released(t, release.Last()), 2)
+// TestTheSecondReleaseShowsThatAPollIsClosed has that release vote too late, and get a keycap as a reaction.
+func TestTheSecondReleaseShowsThatAPollIsClosed(t *testing.T) {
+	g := lobbyWith(t, released(t, secondRelease), 2)
 	g.Start()
 	current, old := g.Nodes[0], g.Nodes[1]
 	update(current, binary)

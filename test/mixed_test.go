@@ -15,6 +15,9 @@ import (
 	"github.com/demes-chat/demes/internal/wire"
 )
 
+// secondRelease is 2b75ff3, which lacks many features of the later ones.
+var secondRelease = release.All()[1]
+
 // released returns the program of a release.
 func released(t *testing.T, r release.Release) string {
 	t.Helper()
@@ -116,11 +119,11 @@ func TestAChatIsUpdatedMemberByMember(t *testing.T) {
 	}
 }
 
-// TestTheLastReleaseTakesEverySpelling has a title and a name with signs that no line may have, and
+// TestTheSecondReleaseTakesEverySpelling has a title and a name with signs that no line may have, and
 // then searches what that release has indexed.
-func TestTheLastReleaseTakesEverySpelling(t *testing.T) {
+func TestTheSecondReleaseTakesEverySpelling(t *testing.T) {
 	const title, name = "Trip 🏴\U000e0067\U000e0062\U000e0073\U000e0063\U000e0074\U000e007f", "ᠨᠠᠷ\u180eᠠ"
-	g := lobbyWith(t, released(t, release.Last()), 2)
+	g := lobbyWith(t, released(t, secondRelease), 2)
 	g.Start()
 	first, second := g.Nodes[0], g.Nodes[1]
 	shows := func(title, name string) {
@@ -145,7 +148,7 @@ func TestTheLastReleaseTakesEverySpelling(t *testing.T) {
 	g.UntilEqual()
 	shows(wire.PutLine(title), wire.PutLine(name))
 	if hits("in") != 1 || hits("lodz") != 0 {
-		t.Fatal("the last release has not indexed the text by its own rules")
+		t.Fatal("the second release has not indexed the text by its own rules")
 	}
 
 	update(second, binary)

@@ -8,13 +8,12 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/bench/group"
-	"github.com/demes-chat/demes/internal/release"
 )
 
-// TestASleeperAmongDevicesOfTheLastRelease puts the host to sleep while everybody writes. The others know
+// TestASleeperAmongDevicesOfTheSecondRelease puts the host to sleep while everybody writes. The others know
 // nothing of power, and still take its place and its vote.
-func TestASleeperAmongDevicesOfTheLastRelease(t *testing.T) {
-	old := released(t, release.Last())
+func TestASleeperAmongDevicesOfTheSecondRelease(t *testing.T) {
+	old := released(t, secondRelease)
 	t.Parallel()
 	g := lobbyWith(t, old, 4)
 	g.Start()

@@ -9,12 +9,11 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/bench/group"
-	"github.com/demes-chat/demes/internal/release"
 )
 
-// TestTheLastReleaseGetsAVoiceMessageAsASoundFile and, once it is updated, shows it as a voice message in its gallery.
-func TestTheLastReleaseGetsAVoiceMessageAsASoundFile(t *testing.T) {
-	g := lobbyWith(t, released(t, release.Last()), 2)
+// TestTheSecondReleaseGetsAVoiceMessageAsASoundFile and, once it is updated, shows it as a voice message in its gallery.
+func TestTheSecondReleaseGetsAVoiceMessageAsASoundFile(t *testing.T) {
+	g := lobbyWith(t, released(t, secondRelease), 2)
 	g.Start()
 	sender, old, ctx := g.Nodes[0], g.Nodes[1], context.Background()
 	update(sender, binary)
@@ -40,7 +39,7 @@ func TestTheLastReleaseGetsAVoiceMessageAsASoundFile(t *testing.T) {
 	}
 	sound, err := io.ReadAll(content)
 	if _ = content.Close(); err != nil || string(sound) != "sound" || got.Name != voice.Name || got.Type != voice.Type {
-		t.Fatalf("the last release has %+v with %q, %v", got, sound, err)
+		t.Fatalf("the second release has %+v with %q, %v", got, sound, err)
 	}
 
 	update(old, binary)

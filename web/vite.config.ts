@@ -46,7 +46,7 @@ const onePage = { target, modulePreload: { polyfill: false }, assetsInlineLimit:
 
 const isStyle = (asset: { names: string[] }) => asset.names.some((name) => name.endsWith('.css'))
 
-/** Builds a script that does not run in the page: IndexedDB for the frames of mini apps, and the service worker. */
+/** Builds a script that does not run in the page: IndexedDB for the frames of mini apps, and the workers. */
 const buildScript = (name: string, entry: string, file: string): Plugin => ({
   name,
   apply: 'build',
@@ -94,10 +94,25 @@ const writeEmoji: Plugin = {
   },
 }
 
+/** libheif stays a file of its own, as it was published. During development, it and its worker come from the last build. */
+const copyDecoder: Plugin = {
+  name: 'decoder',
+  generateBundle() {
+    this.emitFile({ type: 'asset', fileName: 'assets/libheif.wasm', source: readFileSync(join(root, 'node_modules/libheif-js/libheif-wasm/libheif.wasm')) })
+  },
+  configureServer(server) {
+    for (const [path, type] of [['/assets/heic.js', 'text/javascript'], ['/assets/libheif.wasm', 'application/wasm']] as const) {
+      server.middlewares.use(path, (_, answer) => answer.setHeader('Content-Type', type).end(readFileSync(join(root, 'dist', path))))
+    }
+  },
+}
+
 export default defineConfig({
   plugins: [
     buildScript('databases', 'src/apps/frame/databases.ts', 'assets/databases.js'),
     buildScript('worker', 'src/worker/worker.ts', 'demes-worker.js'),
+    buildScript('heic', 'src/heic/worker.ts', 'assets/heic.js'),
+    copyDecoder,
     buildLab,
     writeEmoji,
     writePairingManifest,

@@ -71,7 +71,7 @@ func (d Deployment) threeContainers(s *stage) {
 		return s.container(at, name, id, run(id, args...)...)
 	}
 	ann := site("Ann", 5, "serve", "--member", "--name", "Ann")
-	// Bo has the command of the last release's Dockerfile.
+	// Bo has the command of 2b75ff3's Dockerfile.
 	bo := site("Bo", 15, "run", "--no-browser", "--data", "/data", "--name", "Bo", "--port", "3100", "--p2p-port", "4001")
 	cy := site("Cy", 30, "serve", "--member", "--name", "Cy")
 	all := []*node{ann.node, bo.node, cy.node}

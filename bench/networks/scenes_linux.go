@@ -20,6 +20,8 @@ var scenes = slices.Concat([]scene{
 	{"cloud", "a machine whose public address is not its own, as at most providers", true, cloud},
 	{"page", "a browser in one of two homes, which are connected through a third member", true, page},
 	{"six", "IPv6 alone: a server, and two homes whose routers drop what comes unasked", false, six},
+	{"later", "a guest finds members in its home that its link does not name", false, laterNearby},
+	{"later-far", "the same in another home, through the simulated DHT", false, laterFar},
 	{"symmetric", "the same, where one router uses another port for each destination", false, symmetricHome},
 	{"mapped", "two homes whose routers open ports when asked, and nobody else", false, mapped},
 	{"far", "five sites, 40 to 140 ms apart; the host's computer dies", false, far},

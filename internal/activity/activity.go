@@ -30,15 +30,15 @@ func BeginPoll(a *wire.Activity) *Poll {
 }
 
 // Apply changes the state by what a person does. What makes no sense changes nothing.
-func (p *Poll) Apply(by demes.AccountID, a *wire.Action) {
+func (p *Poll) Apply(by demes.AccountID, a *wire.Action) (changed bool) {
 	choice := a.GetChoice()
 	if p.Closed || choice == nil || int64(choice.GetOption()) >= int64(len(p.Chosen)) {
-		return
+		return false
 	}
 	option := int(choice.GetOption())
 	had := slices.Contains(p.Chosen[option], by)
 	if had == !choice.GetBack() {
-		return // choosing twice keeps the place
+		return false // choosing twice keeps the place
 	}
 	for i := range p.Chosen {
 		if i == option || !p.Asked.GetSeveral() {
@@ -48,7 +48,17 @@ func (p *Poll) Apply(by demes.AccountID, a *wire.Action) {
 	if !choice.GetBack() {
 		p.Chosen[option] = append(p.Chosen[option], by)
 	}
+	return true
 }
+
+// Has reports whether a choice stands: the person has its option, or is in line for it.
+func (p *Poll) Has(by demes.AccountID, a *wire.Action) bool {
+	choice := a.GetChoice()
+	return choice != nil && !choice.GetBack() && int64(choice.GetOption()) < int64(len(p.Chosen)) && slices.Contains(p.Chosen[choice.GetOption()], by)
+}
+
+// IsList reports whether the options have limited places.
+func (p *Poll) IsList() bool { return p.Asked.GetPlaces() > 0 }
 
 // Places returns who has an option, and who came when nothing was left. If somebody gives it
 // back, the next in line has it.

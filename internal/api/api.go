@@ -62,6 +62,9 @@ type Config struct {
 	Now      func() time.Time
 	Log      *slog.Logger
 
+	// WithReserve runs a change that may use the space that is set aside for a full disk; nil: there is none.
+	WithReserve func(change func() error) error
+
 	SystemNotifies bool // the owner calls NotifyBySystem for every notify event
 }
 
@@ -157,7 +160,7 @@ func New(cfg Config) *Server {
 
 // NewCode makes a single-use code that a browser exchanges for the token
 // within 60 seconds.
-func (s *Server) NewCode() string { return s.codes.add() }
+func (s *Server) NewCode() string { return s.codes.add(s.guard.start) }
 
 // Close ends the live sockets and the pushes, and waits until their goroutines are gone.
 func (s *Server) Close() {
@@ -206,8 +209,9 @@ func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	w.Header().Set("Cache-Control", "no-store")
-	if problem := s.guard.caller(r); problem != nil {
-		writeProblem(w, problem)
+	granted := s.guard.caller(r)
+	if granted == nil && !tokenless[r.URL.Path] {
+		writeProblem(w, unauthorized())
 		return
 	}
 	if problem := unroutable(s.calls, w, r); problem != nil {
@@ -218,7 +222,11 @@ func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		writeProblem(w, problem)
 		return
 	}
-	s.calls.ServeHTTP(w, r)
+	if granted == nil {
+		s.calls.ServeHTTP(w, r)
+		return
+	}
+	granted.serve(s.calls, w, r)
 }
 
 // isCall tells calls from files of the user interface.

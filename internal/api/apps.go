@@ -37,6 +37,7 @@ const (
 type run struct {
 	secret string // its folder, and its name under .localhost
 	app    *miniapp.App
+	by     *grant
 }
 
 // runs are the running apps.
@@ -46,8 +47,8 @@ type runs struct {
 }
 
 // start serves an app from now on, and returns its secret.
-func (r *runs) start(app *miniapp.App) string {
-	one := run{secretStart + strings.ToLower(rand.Text()), app}
+func (r *runs) start(app *miniapp.App, by *grant) string {
+	one := run{secretStart + strings.ToLower(rand.Text()), app, by}
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if len(r.all) >= maxRuns {
@@ -62,7 +63,7 @@ func (r *runs) find(secret string) *miniapp.App {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	for _, one := range r.all {
-		if one.secret == secret {
+		if one.secret == secret && one.by.holds() {
 			return one.app
 		}
 	}

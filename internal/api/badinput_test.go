@@ -244,10 +244,10 @@ func TestMethodsThatACallDoesNotTake(t *testing.T) {
 	taken := map[string]string{
 		"node": "GET HEAD PATCH", "chats": "GET HEAD POST", "chats/" + chat: "DELETE GET HEAD PATCH", "chats/" + chat + "/start": "POST",
 		"chats/" + chat + "/leave": "POST", "chats/" + chat + "/typing": "POST", "chats/" + chat + "/read": "POST",
-		"chats/" + chat + "/invites": "GET HEAD POST", "chats/" + chat + "/messages": "GET HEAD POST", "chats/" + chat + "/handover": "POST", "chats/" + chat + "/continue": "POST",
+		"chats/" + chat + "/invites": "GET HEAD POST PUT", "chats/" + chat + "/messages": "GET HEAD POST", "chats/" + chat + "/handover": "POST", "chats/" + chat + "/continue": "POST",
 		"chats/" + chat + "/knocks/" + stranger: "POST", "chats/" + chat + "/members/" + stranger: "DELETE",
 		"chats/" + chat + "/messages/x/1": "DELETE GET HEAD PATCH", "chats/" + chat + "/messages/x/1/reactions/x": "DELETE PUT", "chats/" + chat + "/members/x/role": "PUT",
-		"joins": "POST", "joins/x": "GET HEAD", "faults": "GET HEAD PUT", "shutdown": "POST", "session": "POST", "contact": "GET HEAD",
+		"joins": "GET HEAD POST", "joins/x": "DELETE GET HEAD", "faults": "GET HEAD PUT", "shutdown": "POST", "session": "POST", "contact": "GET HEAD",
 		"live": "GET HEAD", "openapi.json": "GET HEAD", "/healthz": "GET HEAD", "/metrics": "GET HEAD", "/debug/pprof/": "GET HEAD",
 		"/": "GET HEAD", "/assets/app.js": "GET HEAD",
 	}

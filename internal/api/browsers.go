@@ -11,6 +11,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"log/slog"
+	"maps"
 	"math/big"
 	"net/http"
 	"slices"
@@ -70,16 +71,16 @@ type browsers struct {
 	log    *slog.Logger
 	secret [32]byte // of this start: makes the questions
 
-	mu      sync.Mutex
-	all     []remembered
-	tokens  map[[sha256.Size]byte]string // of this start, by hash: whose they are
-	revoked map[string]chan struct{}     // closed when a browser is signed out
+	mu     sync.Mutex
+	all    []remembered
+	tokens map[[sha256.Size]byte]*grant // of this start, by hash
+	grants map[string]*grant            // by browser; one that has ended stays until its sign-out is stored
 }
 
 func newBrowsers(cfg Config) *browsers {
 	b := &browsers{
 		now: cfg.Now, port: cfg.Port, kept: cfg.Browsers, log: cfg.Log, secret: sha256.Sum256([]byte(randomText(32))),
-		tokens: map[[sha256.Size]byte]string{}, revoked: map[string]chan struct{}{},
+		tokens: map[[sha256.Size]byte]*grant{}, grants: map[string]*grant{},
 	}
 	if b.kept == nil {
 		return b
@@ -97,16 +98,30 @@ func newBrowsers(cfg Config) *browsers {
 
 func (b *browsers) expired(r remembered) bool { return b.now().Sub(r.UsedAt) > browserLife }
 
-// keep writes the list. b.mu is held.
-func (b *browsers) keep() {
-	if b.kept == nil {
-		return
-	}
-	raw, err := json.Marshal(b.all)
-	if err == nil {
+// isOut reports whether a browser may not sign in any more. b.mu is held.
+func (b *browsers) isOut(r remembered) bool {
+	return b.expired(r) || !b.grant(r.ID).holds()
+}
+
+// store writes the list without those who are signed out, and only then forgets them. b.mu is held.
+func (b *browsers) store() error {
+	next := slices.DeleteFunc(slices.Clone(b.all), func(r remembered) bool { return !b.grant(r.ID).holds() })
+	raw, err := json.Marshal(next)
+	if err == nil && b.kept != nil {
 		err = b.kept.Write(raw)
 	}
 	if err != nil {
+		return err
+	}
+	b.all = next
+	maps.DeleteFunc(b.grants, func(_ string, g *grant) bool { return !g.holds() })
+	maps.DeleteFunc(b.tokens, func(_ [sha256.Size]byte, g *grant) bool { return !g.holds() })
+	return nil
+}
+
+// keep is store for a sign-in, which works without it until the next start. b.mu is held.
+func (b *browsers) keep() {
+	if err := b.store(); err != nil {
 		b.log.Warn("the signed-in browsers cannot be saved; after the next start, open the page with demes open", "error", err)
 	}
 }
@@ -125,25 +140,37 @@ func (b *browsers) add(key []byte, name, origin string) (id, token string, err e
 	}
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	if len(b.all) >= maxBrowsers {
-		longest := slices.MinFunc(b.all, func(a, b remembered) int { return a.UsedAt.Compare(b.UsedAt) })
-		b.drop(longest.ID)
+	if in := slices.DeleteFunc(slices.Clone(b.all), b.isOut); len(in) >= maxBrowsers {
+		longest := slices.MinFunc(in, func(a, b remembered) int { return a.UsedAt.Compare(b.UsedAt) })
+		b.grant(longest.ID).end()
 	}
 	now := b.now().UTC().Truncate(time.Second)
 	one := remembered{Browser{ID: strings.ToLower(randomID()), Name: name, Port: b.port, Origin: origin, MadeAt: now, UsedAt: now}, key}
 	b.all = append(b.all, one)
 	b.keep()
-	return one.ID, b.token(one.ID), nil
+	return one.ID, b.token(b.grant(one.ID)), nil
+}
+
+// grant returns that of a browser in the list. b.mu is held.
+func (b *browsers) grant(id string) *grant {
+	if b.grants[id] == nil {
+		b.grants[id] = newGrant(id)
+	}
+	return b.grants[id]
 }
 
 // token makes a token for a browser. b.mu is held.
-func (b *browsers) token(id string) string {
+func (b *browsers) token(g *grant) string {
 	token := NewToken()
-	b.tokens[sha256.Sum256([]byte(token))] = id
-	if b.revoked[id] == nil {
-		b.revoked[id] = make(chan struct{})
-	}
+	b.tokens[sha256.Sum256([]byte(token))] = g
 	return token
+}
+
+// share makes a further token that ends with a browser's.
+func (b *browsers) share(g *grant) string {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	return b.token(g)
 }
 
 // question is what a browser has to sign: the time, and a code that only this start
@@ -175,7 +202,7 @@ func (b *browsers) signIn(id, question string, signature []byte) (token string, 
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	at := slices.IndexFunc(b.all, func(r remembered) bool { return r.ID == id })
-	if at < 0 || b.all[at].Port != b.port || b.expired(b.all[at]) || !b.isOwn(id, question) || len(signature) != 64 {
+	if at < 0 || b.all[at].Port != b.port || b.isOut(b.all[at]) || !b.isOwn(id, question) || len(signature) != 64 {
 		return "", false
 	}
 	key, err := ecdsa.ParseUncompressedPublicKey(elliptic.P256(), b.all[at].Key)
@@ -187,34 +214,24 @@ func (b *browsers) signIn(id, question string, signature []byte) (token string, 
 		b.all[at].UsedAt = now
 		b.keep()
 	}
-	return b.token(id), true
+	return b.token(b.grant(id)), true
 }
 
-// owner is the browser that a token was given to; ok is false when it is nobody's.
-func (b *browsers) owner(token string) (id string, ok bool) {
+// granted returns the grant of a browser's token; nil if it has none that holds.
+func (b *browsers) granted(token string) *grant {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	id, ok = b.tokens[sha256.Sum256([]byte(token))]
-	return id, ok
-}
-
-// gone closes when the browser of a token is signed out; nil, and so never, for the
-// token of the start.
-func (b *browsers) gone(token string) <-chan struct{} {
-	id, ok := b.owner(token)
-	if !ok {
-		return nil
+	if g := b.tokens[sha256.Sum256([]byte(token))]; g != nil && g.holds() {
+		return g
 	}
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	return b.revoked[id]
+	return nil
 }
 
 // has reports whether a browser is signed in.
 func (b *browsers) has(id string) bool {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	return slices.ContainsFunc(b.all, func(r remembered) bool { return r.ID == id && !b.expired(r) })
+	return slices.ContainsFunc(b.all, func(r remembered) bool { return r.ID == id && !b.isOut(r) })
 }
 
 func (b *browsers) list() []Browser {
@@ -227,32 +244,19 @@ func (b *browsers) list() []Browser {
 	return out
 }
 
-// signOut forgets a browser, and its tokens with it.
-func (b *browsers) signOut(id string) bool {
+// signOut ends a browser's grant, and forgets the browser. If that cannot be stored, it is out only until
+// the next start, and stays in the list for another attempt.
+func (b *browsers) signOut(id string) error {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	if !b.drop(id) {
-		return false
+	if !slices.ContainsFunc(b.all, func(r remembered) bool { return r.ID == id }) {
+		return unknownBrowser()
 	}
-	b.keep()
-	return true
+	b.grant(id).end()
+	return b.store()
 }
 
-// drop is signOut before it is kept. b.mu is held.
-func (b *browsers) drop(id string) bool {
-	before := len(b.all)
-	b.all = slices.DeleteFunc(b.all, func(r remembered) bool { return r.ID == id })
-	for hash, whose := range b.tokens {
-		if whose == id {
-			delete(b.tokens, hash)
-		}
-	}
-	if ended := b.revoked[id]; ended != nil {
-		close(ended)
-		delete(b.revoked, id)
-	}
-	return len(b.all) < before
-}
+func isSignOut(path string) bool { return strings.HasPrefix(path, BasePath+"/browsers/") }
 
 func randomID() string { return fmt.Sprintf("%x", sha256.Sum256([]byte(randomText(16))))[:12] }
 
@@ -264,8 +268,8 @@ func (s *Server) registerBrowsers() {
 	registerWithoutNode(s, call("remember-browser", http.MethodPost, "/browsers", http.StatusCreated, "Keep the calling browser signed in after a restart"), s.rememberBrowser)
 	registerWithoutNode(s, call("forget-browser", http.MethodDelete, "/browsers/{id}", http.StatusAccepted, "Sign a browser out, which ends its push too"), s.forgetBrowser)
 	registerWithoutNode(s, call("make-code", http.MethodPost, "/session/codes", http.StatusCreated, "A code that signs one browser in within 60 seconds"),
-		func(context.Context, *empty) (*answer[codeOutput], error) {
-			return answered(codeOutput(s.NewSignIn()), nil)
+		func(ctx context.Context, _ *empty) (*answer[codeOutput], error) {
+			return answered(codeOutput(s.signInWith(s.codes.add(grantOf(ctx)))), nil)
 		})
 }
 
@@ -317,13 +321,11 @@ type browserPath struct {
 }
 
 func (s *Server) forgetBrowser(_ context.Context, in *browserPath) (*empty, error) {
-	if !s.browsers.signOut(in.ID) {
-		return nil, unknownBrowser()
-	}
+	err := s.browsers.signOut(in.ID)
 	if sender := s.pusher.Load(); sender != nil {
 		sender.DropSignedOut()
 	}
-	return &empty{}, nil
+	return done(err)
 }
 
 func unknownBrowser() *Problem {

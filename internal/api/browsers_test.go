@@ -128,7 +128,7 @@ func TestSignedOutBrowserIsOutAtOnce(t *testing.T) {
 	s := start(t, kept, 3000)
 	p := newPage(t)
 	token := p.stay(s, 3000, s.cfg.Token)
-	gone := s.browsers.gone(token)
+	gone := s.browsers.granted(token).life.Done()
 	_, out := request(t, s, 3000, "GET", "/browsers", s.cfg.Token, "")
 	if list := fmt.Sprint(out["browsers"]); !strings.Contains(list, p.id) || !strings.Contains(list, "Firefox on Linux") || strings.Contains(list, "key") {
 		t.Errorf("the list says %s", list)

@@ -57,7 +57,7 @@ func getMessage(ctx context.Context, n *node.Node, in *MessagePath) (*answer[dem
 type editInput struct {
 	MessagePath
 	Body struct {
-		Text string `json:"text" doc:"The new text. At most 16 KiB of UTF-8."`
+		Text string `json:"text" doc:"The new text. At most 16 KiB of UTF-8. An empty one removes the caption of files."`
 	}
 }
 
@@ -66,7 +66,7 @@ func editMessage(ctx context.Context, n *node.Node, in *editInput) (*empty, erro
 	if err != nil {
 		return nil, err
 	}
-	if err := messageText(in.Body.Text); err != nil {
+	if err := messageText(in.Body.Text); err != nil && in.Body.Text != "" { // the node knows whether it is a caption
 		return nil, err
 	}
 	return done(n.EditMessage(ctx, chat, message, in.Body.Text))

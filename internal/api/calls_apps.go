@@ -67,7 +67,7 @@ func (s *Server) startApp(ctx context.Context, n *node.Node, in *MessagePath) (*
 	if err != nil {
 		return nil, err
 	}
-	secret := s.runs.start(app)
+	secret := s.runs.start(app, grantOf(ctx))
 	return answered(runOutput{runPath + secret + "/", app.Own, secret, start.Address, start.MaxUpdate, stored}, nil)
 }
 

@@ -13,9 +13,9 @@ func (s *Server) registerCall() {
 	register(s, call("list-calls", http.MethodGet, "/calls", http.StatusOK, "The calls that are going on in the user's chats"), listCalls)
 	register(s, call("get-call", http.MethodGet, "/chats/{chat}/call", http.StatusOK, "Who is in the call of a chat"), getCall)
 	register(s, call("join-call", http.MethodPost, "/chats/{chat}/call", http.StatusOK,
-		"Join the call of a chat, or start one. This device is in it while the WebRTC connection lasts, and leaves any other call"), joinCall)
+		"Join the call of a chat, or start one. This device is in it while the WebRTC connection lasts, and leaves any other call"), s.joinCall)
 	register(s, call("feed-call", http.MethodPost, "/chats/{chat}/call/feeds", http.StatusOK,
-		"Get the sound and the picture of another device in the call, over a WebRTC connection of their own"), feedCall)
+		"Get the sound and the picture of another device in the call, over a WebRTC connection of their own"), s.feedCall)
 	register(s, call("change-call", http.MethodPatch, "/chats/{chat}/call", http.StatusOK, "Mute this device, or say what it shows"), changeCall)
 	register(s, call("leave-call", http.MethodDelete, "/chats/{chat}/call", http.StatusAccepted, "Leave the call. It goes on for the others"), leaveCall)
 	register(s, call("decline-call", http.MethodPost, "/chats/{chat}/call/decline", http.StatusAccepted, "Decline a call that rings"), declineCall)
@@ -42,12 +42,25 @@ type joinCallInput struct {
 	Body struct{ demes.CallOffer }
 }
 
-func joinCall(ctx context.Context, n *node.Node, in *joinCallInput) (*answer[demes.CallAnswer], error) {
+func (s *Server) joinCall(ctx context.Context, n *node.Node, in *joinCallInput) (*answer[demes.CallAnswer], error) {
 	id, err := chatID(in.Chat)
 	if err != nil {
 		return nil, err
 	}
-	return answered(n.JoinCall(ctx, id, in.Body.CallOffer))
+	joined, err := n.JoinCall(ctx, id, in.Body.CallOffer)
+	if err == nil {
+		s.tieCall(ctx, id, joined.Session)
+	}
+	return answered(joined, err)
+}
+
+// tieCall ends a joining of this device when the caller is signed out: its WebRTC connections need no token.
+func (s *Server) tieCall(ctx context.Context, id demes.ChatID, session string) {
+	grantOf(ctx).enterCall(func() {
+		if n := s.node.Load(); n != nil {
+			_ = n.LeaveCall(id, session) // it may be over
+		}
+	})
 }
 
 type feedInput struct {
@@ -58,12 +71,16 @@ type feedInput struct {
 	}
 }
 
-func feedCall(ctx context.Context, n *node.Node, in *feedInput) (*answer[demes.CallAnswer], error) {
+func (s *Server) feedCall(ctx context.Context, n *node.Node, in *feedInput) (*answer[demes.CallAnswer], error) {
 	id, err := chatID(in.Chat)
 	if err != nil {
 		return nil, err
 	}
-	return answered(n.FeedCall(ctx, id, in.Body.Session, in.Body.Offer))
+	fed, err := n.FeedCall(ctx, id, in.Body.Session, in.Body.Offer)
+	if view, _ := n.Call(id); err == nil && view.Session != "" {
+		s.tieCall(ctx, id, view.Session)
+	}
+	return answered(fed, err)
 }
 
 type changeCallInput struct {

@@ -163,7 +163,8 @@ func (s *Server) startChat(ctx context.Context, n *node.Node, in *ChatPath) (*em
 type readInput struct {
 	ChatPath
 	Body struct {
-		Position uint64 `json:"position" doc:"The last position that the user has seen."`
+		Position uint64 `json:"position" doc:"The last position that the user has seen; 0 if message says it."`
+		Message  string `json:"message,omitempty" doc:"The id of the last message that the user has seen. It need not have a position yet. All that are listed before it count as read too."`
 	}
 }
 
@@ -172,7 +173,14 @@ func markRead(ctx context.Context, n *node.Node, in *readInput) (*empty, error) 
 	if err != nil {
 		return nil, err
 	}
-	return done(n.MarkRead(ctx, id, in.Body.Position))
+	if in.Body.Message == "" {
+		return done(n.MarkRead(ctx, id, in.Body.Position))
+	}
+	message, err := demes.ParseEventID(in.Body.Message)
+	if err != nil {
+		return nil, demes.Problem(demes.CodeUnknownMessage, "There is no such message", "Open the chat again.")
+	}
+	return done(n.MarkReadThrough(ctx, id, in.Body.Position, &message))
 }
 
 type deskInput struct {

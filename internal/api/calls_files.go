@@ -44,7 +44,7 @@ func rawBytes() *huma.MediaType {
 // UploadInput is a file with what its sender says about it.
 type UploadInput struct {
 	Name    string `query:"name" required:"true" doc:"The name of the file, without a path."`
-	Type    string `query:"type" doc:"Its media type."`
+	Type    string `query:"type" doc:"Its media type. If the content shows another one, the file gets that."`
 	Width   uint32 `query:"width" doc:"Of a picture or film, in pixels."`
 	Height  uint32 `query:"height" doc:"Of a picture or film, in pixels."`
 	Preview string `header:"Demes-Preview" doc:"A small picture in base64. It is part of the message: all previews have up to 16 KiB with the caption. Proxies refuse long headers: use preview_size there."`
@@ -214,17 +214,17 @@ func (w chunkWriter) ReadFrom(from io.Reader) (int64, error) {
 	return io.CopyBuffer(struct{ io.Writer }{w.ResponseWriter}, from, make([]byte, chunks.SealedSize))
 }
 
-// shownTypes are the media types that a browser may show. None can run a script. All other
-// files can only be saved.
-var shownTypes = map[string]bool{
-	"image/png": true, "image/jpeg": true, "image/gif": true, "image/webp": true, "image/avif": true,
-	"video/mp4": true, "video/webm": true, "audio/mpeg": true, "audio/mp4": true, "audio/ogg": true, "audio/webm": true, "audio/wav": true,
+// playedTypes are the media types that a browser may play. None can run a script. All other
+// files but pictures can only be saved.
+var playedTypes = map[string]bool{
+	"video/mp4": true, "video/quicktime": true, "video/webm": true,
+	"audio/flac": true, "audio/mpeg": true, "audio/mp4": true, "audio/ogg": true, "audio/webm": true, "audio/wav": true,
 }
 
 // describeFile sets what a browser may do with a file. Its sender may be hostile.
 func describeFile(h http.Header, file demes.FileView) {
 	media, how := anyType, "attachment"
-	if shownTypes[file.Type] {
+	if file.IsPicture() || playedTypes[file.Type] {
 		media, how = file.Type, "inline"
 	}
 	h.Set("Content-Type", media)

@@ -71,12 +71,10 @@ func (s *Server) watchFrames(_ context.Context, n *node.Node, in *framesInput) (
 			defer watch.Stop()
 			writeFrames(w, watch)
 		}()
-		_, token, _ := strings.Cut(r.Header.Get("Authorization"), " ")
 		select {
 		case <-watch.Stopped():
 		case <-r.Context().Done():
 		case <-s.sockets.end.Done():
-		case <-s.browsers.gone(strings.TrimSpace(token)):
 		}
 		watch.Stop()
 		_ = http.NewResponseController(w).SetWriteDeadline(time.Now().Add(closeWithin)) // for a client that is not reading

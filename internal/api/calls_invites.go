@@ -7,10 +7,12 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/node"
+	"github.com/demes-chat/demes/internal/pasted"
 )
 
 func (s *Server) registerInvites() {
 	register(s, call("list-invites", http.MethodGet, "/chats/{chat}/invites", http.StatusOK, "The invite links that still let somebody in"), listInvites)
+	register(s, call("invite-again", http.MethodPut, "/chats/{chat}/invites", http.StatusOK, "An open link of this device again, naming today's members and keepers. The old one goes on working"), inviteAgain)
 	register(s, call("cancel-invite", http.MethodDelete, "/chats/{chat}/invites/{id}", http.StatusAccepted, "Cancel an invite link. The device that made it, the founder and admins can do that"), cancelInvite)
 }
 
@@ -40,9 +42,29 @@ func cancelInvite(ctx context.Context, n *node.Node, in *cancelInviteInput) (*em
 	return done(n.CancelInvite(ctx, id, in.ID))
 }
 
+type inviteAgainInput struct {
+	ChatPath
+	Body struct {
+		Link string `json:"link" doc:"The link as it was shown before, or any pasted text that holds it."`
+	}
+}
+
+func inviteAgain(ctx context.Context, n *node.Node, in *inviteAgainInput) (*answer[demes.InviteView], error) {
+	id, err := chatID(in.Chat)
+	if err != nil {
+		return nil, err
+	}
+	old, _, err := pasted.JoinTarget(in.Body.Link)
+	if err != nil {
+		return nil, err
+	}
+	link, expires, err := n.InviteAgain(ctx, id, old)
+	return answered(chatInviteView(n, link, expires), err)
+}
+
 // chatInviteView shows a new link of a chat, with the id by which it can be cancelled.
 func chatInviteView(n *node.Node, link string, expires time.Time) demes.InviteView {
 	view := inviteView(link, expires)
-	view.ID = n.InviteID(link)
+	view.ID, view.OnlyHere = n.InviteID(link), n.NeedsThisDevice(link)
 	return view
 }

@@ -14,6 +14,8 @@ import (
 
 func (s *Server) registerJoins() {
 	register(s, call("join", http.MethodPost, "/joins", http.StatusAccepted, "Join a chat with an invite link, or ask to join at an address"), beginJoin)
+	register(s, call("list-joins", http.MethodGet, "/joins", http.StatusOK, "The joins that have not ended. They go on after a restart, with the same ids"), listJoins)
+	register(s, call("cancel-join", http.MethodDelete, "/joins/{join}", http.StatusNoContent, "Cancel a join that has not ended"), cancelJoin)
 	register(s, call("get-join", http.MethodGet, "/joins/{join}", http.StatusOK, "The progress of a join"), joinStatus)
 	register(s, call("read-pasted", http.MethodPost, "/pasted", http.StatusOK, "What kind of link a pasted text holds. The link is not used"), readPasted)
 	register(s, call("draw-qr", http.MethodPost, "/qr", http.StatusOK, "A text as a QR code, such as an invitation"), drawQR)
@@ -95,6 +97,19 @@ func joinStatus(ctx context.Context, n *node.Node, in *joinPath) (*answer[demes.
 	join, err := n.JoinStatus(ctx, in.Join)
 	join.Tried = list(join.Tried)
 	return answered(join, err)
+}
+
+type joinsOutput struct {
+	Joins  []demes.JoinView `json:"joins" doc:"Oldest first. Chats that this device returns to are listed with the chats."`
+	Failed []demes.JoinView `json:"failed,omitempty" doc:"The joins that have failed or were refused since the node started."`
+}
+
+func listJoins(ctx context.Context, n *node.Node, _ *struct{}) (*answer[joinsOutput], error) {
+	return answered(joinsOutput{n.WaitingJoins(ctx), n.FailedJoins(ctx)}, nil)
+}
+
+func cancelJoin(ctx context.Context, n *node.Node, in *joinPath) (*empty, error) {
+	return done(n.CancelJoin(ctx, in.Join))
 }
 
 // contact tells another node on this machine how to knock. It works without a

@@ -77,6 +77,8 @@ type verifiedExport struct {
 	To        uint64    `json:"to" doc:"The position of the last message."`
 	Hidden    int       `json:"hidden" doc:"The number of messages that are blacked out or deleted."`
 	Unproven  int       `json:"unproven" doc:"The number of entries that had no effect only by what the file says."`
+	Unsettled int       `json:"unsettled,omitempty" doc:"The number of messages that the file says it leaves out, because they had no place in the order yet."`
+	Gaps      []string  `json:"gaps,omitempty" doc:"What the file says that it lacks, in English: messages, changes and signatures. It is not proven."`
 	Signers   []signer  `json:"signers" doc:"The members who have signed all of it."`
 	Witnesses []witness `json:"witnesses" doc:"The authors who have signed the order up to a message, by writing after it."`
 }
@@ -99,7 +101,7 @@ func verifyExport(_ context.Context, in *verifyInput) (*answer[verifiedExport], 
 	if err != nil {
 		return nil, minutes.Problem(err)
 	}
-	out := verifiedExport{Chat: m.Chat, Title: m.Title, Unproven: m.Unproven(), Signers: []signer{}, Witnesses: []witness{}}
+	out := verifiedExport{Chat: m.Chat, Title: m.Title, Unproven: m.Unproven(), Unsettled: m.Unsettled.Messages, Gaps: m.Gaps(), Signers: []signer{}, Witnesses: []witness{}}
 	out.From, out.To, out.Hidden = m.Range()
 	for _, one := range m.Signers {
 		out.Signers = append(out.Signers, signer(one))

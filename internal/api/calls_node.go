@@ -117,9 +117,13 @@ func (s *Server) openSession(_ context.Context, in *sessionInput) (*answer[sessi
 	if body.Code == "" {
 		return nil, badField("body.code", "is missing; sign in with a code or as a known browser")
 	}
-	if !s.codes.take(body.Code) {
+	maker := s.codes.take(body.Code)
+	if maker == nil {
 		return nil, newProblem(http.StatusUnauthorized, codeSession, "This address has expired or was already used",
 			"Open the page again with demes open.")
+	}
+	if maker.browser != "" { // the token of the start would outlast its sign-out
+		return answered(sessionOutput{Token: s.browsers.share(maker)}, nil)
 	}
 	return answered(sessionOutput{Token: s.cfg.Token}, nil)
 }

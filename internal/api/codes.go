@@ -25,29 +25,30 @@ type codes struct {
 type waitingCode struct {
 	hash  [sha256.Size]byte
 	until time.Time
+	maker *grant
 }
 
-func (c *codes) add() string {
+func (c *codes) add(maker *grant) string {
 	code := randomText(16)
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if len(c.waiting) >= maxCodes {
 		c.waiting = c.waiting[1:]
 	}
-	c.waiting = append(c.waiting, waitingCode{sha256.Sum256([]byte(code)), c.now().Add(codeLife)})
+	c.waiting = append(c.waiting, waitingCode{sha256.Sum256([]byte(code)), c.now().Add(codeLife), maker})
 	return code
 }
 
-// take uses a code up; false when it is unknown, used or too old.
-func (c *codes) take(code string) bool {
+// take uses a code up, and returns its maker; nil when it is unknown, used or too old, or its maker is signed out.
+func (c *codes) take(code string) *grant {
 	hash, now := sha256.Sum256([]byte(code)), c.now()
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	for i, known := range c.waiting {
-		if known.hash == hash { // of hashes: timing tells nothing of the code
+		if known.hash == hash && now.Before(known.until) && known.maker.holds() { // of hashes: timing tells nothing of the code
 			c.waiting = append(c.waiting[:i:i], c.waiting[i+1:]...)
-			return now.Before(known.until)
+			return known.maker
 		}
 	}
-	return false
+	return nil
 }

@@ -55,9 +55,11 @@ type SignIn struct {
 }
 
 // NewSignIn makes a code, and says where to use it.
-func (s *Server) NewSignIn() SignIn {
+func (s *Server) NewSignIn() SignIn { return s.signInWith(s.NewCode()) }
+
+func (s *Server) signInWith(code string) SignIn {
 	e := s.entrances
-	return SignIn{Code: s.NewCode(), Origin: s.cfg.Origin, Entrance: e.origin(e.address), Unused: e.origin(e.unused)}
+	return SignIn{Code: code, Origin: s.cfg.Origin, Entrance: e.origin(e.address), Unused: e.origin(e.unused)}
 }
 
 // entrances are the names of this machine that lead a browser to the page.

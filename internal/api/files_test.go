@@ -126,3 +126,38 @@ func TestTheSpaceForFilesIsShownAndLimited(t *testing.T) {
 		t.Errorf("with a limit: %+v", storage)
 	}
 }
+
+func TestAFileHasTheTypeOfItsContent(t *testing.T) {
+	s, _ := newTestServer(t)
+	const film = "\x1a\x45\xdf\xa3\x01\x42\x82\x84webm V_VP8 A_OPUS"
+	for _, c := range []struct {
+		query, content, media string
+		gallery               demes.GalleryKind
+	}{
+		{"name=IMG_1", "\x00\x00\x00\x0cftypheic", "image/heic", demes.GalleryMedia},
+		{"name=a.webm&type=audio/webm&remove_place=true", film, "video/webm", demes.GalleryMedia},
+		{"name=a.webm&type=audio/webm&voice=true", film, "audio/webm", demes.GalleryVoice},
+		{"name=a.ts&type=video/mp2t", "export {}\n", "text/plain", demes.GalleryFiles},
+	} {
+		var file demes.FileView
+		if want(t, s, 201, ask{method: http.MethodPost, path: "uploads?" + c.query, body: c.content}, &file); file.Type != c.media || file.Gallery() != c.gallery {
+			t.Errorf("%s: it is %s among the %s, want %s among the %s", c.query, file.Type, file.Gallery(), c.media, c.gallery)
+		}
+	}
+}
+
+func TestOnlyACaptionCanBeEditedToNothing(t *testing.T) {
+	s, _ := newTestServer(t)
+	chat := "chats/" + started(t, s)
+	var file, text demes.MessageView
+	want(t, s, 202, ask{method: http.MethodPost, path: chat + "/files?name=a&text=duck", body: "a"}, &file)
+	want(t, s, 202, ask{method: http.MethodPost, path: chat + "/messages", body: `{"text":"duck"}`}, &text)
+	empty := func(m demes.MessageView) ask {
+		return ask{method: http.MethodPatch, path: chat + "/messages/" + m.ID, body: `{"text":""}`}
+	}
+	refused(t, s, 400, demes.CodeTextEmpty, empty(text))
+	want(t, s, 202, empty(file), nil)
+	if want(t, s, 200, ask{path: empty(file).path}, &file); file.Text != "" {
+		t.Errorf("the caption is %q", file.Text)
+	}
+}

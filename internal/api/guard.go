@@ -13,7 +13,7 @@ import (
 // pagePolicy lets the page run what the node serves, talk to the node, and
 // nothing else. Its frames, which are mini apps, cannot go anywhere else either.
 // Message content is never markup: the one policy for trusted types gives the
-// address of the page's service worker.
+// addresses of the page's two workers.
 const pagePolicy = "default-src 'none'; script-src 'self'; style-src 'self'; connect-src 'self'; " +
 	"img-src 'self' blob: data:; media-src blob:; font-src 'self'; manifest-src 'self'; frame-src 'self'; frame-ancestors 'none'; base-uri 'none'; form-action 'none'; " +
 	"require-trusted-types-for 'script'; trusted-types demes-worker"
@@ -41,6 +41,7 @@ type guard struct {
 	pages map[string]string // by Host header: the origin of the page that is served there
 	front string            // the Host of a page behind a proxy; empty: there is none
 	token [sha256.Size]byte // only its hash is compared, in constant time
+	start *grant            // of that token
 	cross *http.CrossOriginProtection
 
 	browsers *browsers // have tokens of their own
@@ -49,7 +50,7 @@ type guard struct {
 // newGuard makes a guard for the page of this machine, and for one more origin if front is
 // not empty.
 func newGuard(port int, token, front string) guard {
-	g := guard{pages: map[string]string{}, token: sha256.Sum256([]byte(token)), cross: http.NewCrossOriginProtection()}
+	g := guard{pages: map[string]string{}, token: sha256.Sum256([]byte(token)), start: newGrant(""), cross: http.NewCrossOriginProtection()}
 	for _, host := range []string{"127.0.0.1", "[::1]", "localhost"} {
 		if port == 80 {
 			g.pages[host] = "http://" + host
@@ -116,23 +117,18 @@ var tokenless = map[string]bool{
 	BasePath + "/openapi.json": true,
 }
 
-// caller checks the token. A browser's WebSocket cannot set headers and passes
-// it as a subprotocol.
-func (g *guard) caller(r *http.Request) *Problem {
-	if tokenless[r.URL.Path] {
-		return nil
-	}
-	if header := r.Header["Authorization"]; len(header) > 0 {
-		scheme, token, _ := strings.Cut(header[0], " ")
-		if len(header) == 1 && strings.EqualFold(scheme, "Bearer") && g.matches(strings.TrimSpace(token)) {
-			return nil
+// caller returns the grant of a request's token; nil if it has none. A browser's WebSocket cannot
+// set headers and passes it as a subprotocol.
+func (g *guard) caller(r *http.Request) *grant {
+	switch header := r.Header["Authorization"]; {
+	case len(header) == 1:
+		if scheme, token, _ := strings.Cut(header[0], " "); strings.EqualFold(scheme, "Bearer") {
+			return g.granted(strings.TrimSpace(token))
 		}
-		return unauthorized()
+	case len(header) == 0 && r.URL.Path == BasePath+"/live":
+		return g.inSubprotocol(r)
 	}
-	if r.URL.Path == BasePath+"/live" && g.inSubprotocol(r) != "" {
-		return nil
-	}
-	return unauthorized()
+	return nil
 }
 
 func unauthorized() *Problem {
@@ -140,32 +136,31 @@ func unauthorized() *Problem {
 		"Read it from the file api-token in the data folder. It changes each time the node starts.")
 }
 
-func (g *guard) matches(token string) bool {
+func (g *guard) granted(token string) *grant {
 	sum := sha256.Sum256([]byte(token))
 	if subtle.ConstantTimeCompare(sum[:], g.token[:]) == 1 {
-		return true
+		return g.start
 	}
-	_, ok := g.browsers.owner(token)
-	return ok
+	return g.browsers.granted(token)
 }
 
 // inSubprotocol finds a good token in token.<base64url of the token>, and takes the
-// token itself in that place too: it is base64url already. Without one it is empty.
-func (g *guard) inSubprotocol(r *http.Request) string {
+// token itself in that place too: it is base64url already. Without one it is nil.
+func (g *guard) inSubprotocol(r *http.Request) *grant {
 	for _, protocol := range subprotocols(r) {
 		text, ok := strings.CutPrefix(protocol, "token.")
 		if !ok {
 			continue
 		}
-		if g.matches(text) {
-			return text
+		if found := g.granted(text); found != nil {
+			return found
 		}
 		raw, err := base64.RawURLEncoding.DecodeString(strings.TrimRight(text, "="))
-		if err == nil && g.matches(string(raw)) {
-			return string(raw)
+		if found := g.granted(string(raw)); err == nil && found != nil {
+			return found
 		}
 	}
-	return ""
+	return nil
 }
 
 func subprotocols(r *http.Request) (names []string) {

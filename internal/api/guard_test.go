@@ -124,7 +124,7 @@ func TestTokensThatAreWrong(t *testing.T) {
 	}
 	r := ask{path: "node"}.request()
 	r.Header.Add("Authorization", "Bearer "+testToken)
-	if g := s.guard.caller(r); g == nil {
+	if g := s.guard.caller(r); g != nil {
 		t.Error("two Authorization headers pass")
 	}
 	// The subprotocol is for the live socket alone.

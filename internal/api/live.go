@@ -55,7 +55,7 @@ func (s *Server) serveLive(w http.ResponseWriter, r *http.Request) {
 		s.cfg.Log.Debug("a live socket was not accepted", "error", err)
 		return
 	}
-	to := listener{conn: conn, cork: cork, signedOut: s.browsers.gone(s.guard.inSubprotocol(r))}
+	to := listener{conn: conn, cork: cork, grant: grantOf(r.Context())}
 	if fromBrowser(r) {
 		shows, leave := s.pages.enter()
 		defer leave()
@@ -110,10 +110,10 @@ func liveRequest(r *http.Request) (since uint64, problem *Problem) {
 
 // listener is the other end of a live socket.
 type listener struct {
-	conn      *websocket.Conn
-	cork      *cork
-	signedOut <-chan struct{}
-	shows     <-chan ShowEvent // nil: it is no page
+	conn  *websocket.Conn
+	cork  *cork
+	grant *grant
+	shows <-chan ShowEvent // nil: it is no page
 }
 
 // feed writes events until there are no more, or the browser is signed out. Pings
@@ -133,6 +133,9 @@ func (s *Server) feed(gone context.Context, n *node.Node, to listener, run strin
 			if !open {
 				farewell(conn, cork, websocket.StatusTryAgainLater, "too slow; resume with since")
 				return
+			}
+			if !to.grant.holds() {
+				continue // select takes any case that is ready
 			}
 			if missed {
 				event, missed = asReset(event), false
@@ -157,7 +160,7 @@ func (s *Server) feed(gone context.Context, n *node.Node, to listener, run strin
 			}
 		case <-gone.Done():
 			return
-		case <-to.signedOut:
+		case <-to.grant.life.Done():
 			farewell(conn, cork, websocket.StatusPolicyViolation, "signed out")
 			return
 		case <-s.sockets.end.Done():

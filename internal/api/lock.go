@@ -63,7 +63,7 @@ var worksLocked = map[string]bool{
 
 // unserved refuses a call that needs a node while there is none.
 func (s *Server) unserved(path string) *Problem {
-	if worksLocked[path] || s.node.Load() != nil {
+	if worksLocked[path] || isSignOut(path) || s.node.Load() != nil {
 		return nil
 	}
 	return lockedProblem()

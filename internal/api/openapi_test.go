@@ -46,7 +46,7 @@ func TestEveryContractedCallIsDescribed(t *testing.T) {
 	}
 	for path, calls := range map[string][]string{
 		"/node": {"get", "patch"}, "/chats": {"get", "post"}, "/chats/{chat}": {"get", "patch", "delete"}, "/chats/{chat}/start": {"post"},
-		"/chats/{chat}/invites": {"get", "post"}, "/chats/{chat}/invites/{id}": {"delete"}, "/pasted": {"post"}, "/joins": {"post"}, "/joins/{join}": {"get"}, "/chats/{chat}/knocks/{device}": {"post"},
+		"/chats/{chat}/invites": {"get", "post", "put"}, "/chats/{chat}/invites/{id}": {"delete"}, "/pasted": {"post"}, "/joins": {"get", "post"}, "/joins/{join}": {"get", "delete"}, "/chats/{chat}/knocks/{device}": {"post"},
 		"/chats/{chat}/messages": {"get", "post"}, "/chats/{chat}/handover": {"post"}, "/chats/{chat}/members/{device}": {"delete"},
 		"/chats/{chat}/continue": {"post"}, "/chats/{chat}/leave": {"post"}, "/live": {"get"}, "/shutdown": {"post"}, "/faults": {"get", "put"}, "/session": {"post"}, "/contact": {"get"},
 		"/chats/{chat}/files": {"get", "post"}, "/chats/{chat}/files/{file}": {"get"},

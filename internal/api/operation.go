@@ -8,6 +8,7 @@ import (
 	"io"
 	"net/http"
 	"reflect"
+	"slices"
 	"strings"
 	"sync"
 	"unicode/utf8"
@@ -19,7 +20,7 @@ import (
 )
 
 // Version is that of the API's contract. It grows when something is added.
-const Version = "1.7.0"
+const Version = "1.8.0"
 
 const about = `The local API of a DeMes node.
 
@@ -133,8 +134,28 @@ func bounded[I, O any](handle func(context.Context, *I) (*O, error)) func(contex
 	}
 }
 
+// worksWhenFull reports whether an operation has to work on a full disk: it deletes something, or protects the user.
+func worksWhenFull(op huma.Operation) bool {
+	return op.Method == http.MethodDelete ||
+		slices.Contains([]string{"block", "change-network-settings", "change-notifications", "change-storage", "leave-chat", "set-privacy"}, op.OperationID)
+}
+
+// within has a handler run by another function.
+func within[I, O any](run func(func() error) error, handle func(context.Context, *I) (*O, error)) func(context.Context, *I) (*O, error) {
+	return func(ctx context.Context, in *I) (out *O, err error) {
+		err = run(func() error {
+			out, err = handle(ctx, in)
+			return err
+		})
+		return out, err
+	}
+}
+
 // addOperation adds an operation whose errors become problems.
 func addOperation[I, O any](s *Server, op huma.Operation, handle func(context.Context, *I) (*O, error)) {
+	if s.cfg.WithReserve != nil && worksWhenFull(op) {
+		handle = within(s.cfg.WithReserve, handle)
+	}
 	huma.Register(s.api, op, func(ctx context.Context, in *I) (*O, error) {
 		out, err := handle(ctx, in)
 		if err != nil {

@@ -51,10 +51,14 @@ type pairing struct {
 	long, typed [sha256.Size]byte
 	until       time.Time // zero: none waits
 	triesLeft   int
+	maker       *grant
 }
 
+// waits reports whether the code can be used. p.mu is held.
+func (p *pairing) waits(now time.Time) bool { return now.Before(p.until) && p.maker.holds() }
+
 // begin replaces the code that waits.
-func (p *pairing) begin(until time.Time) (long, typed string) {
+func (p *pairing) begin(maker *grant, until time.Time) (long, typed string) {
 	letters := make([]byte, typedLength)
 	_, _ = rand.Read(letters) // crypto/rand.Read never fails
 	for i, random := range letters {
@@ -63,6 +67,7 @@ func (p *pairing) begin(until time.Time) (long, typed string) {
 	long = randomText(16)
 	p.mu.Lock()
 	defer p.mu.Unlock()
+	p.maker = maker
 	p.long, p.typed, p.until, p.triesLeft = sha256.Sum256([]byte(long)), sha256.Sum256(letters), until, maxTries
 	return long, string(letters[:typedLength/2]) + "-" + string(letters[typedLength/2:])
 }
@@ -71,7 +76,7 @@ func (p *pairing) begin(until time.Time) (long, typed string) {
 func (p *pairing) take(code string, now time.Time) bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if !now.Before(p.until) {
+	if !p.waits(now) {
 		return false
 	}
 	isRight := sha256.Sum256([]byte(code)) == p.long
@@ -88,7 +93,7 @@ func (p *pairing) take(code string, now time.Time) bool {
 func (p *pairing) view(now time.Time) PairingView {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if !now.Before(p.until) {
+	if !p.waits(now) {
 		return PairingView{}
 	}
 	return PairingView{Waiting: true, TriesLeft: p.triesLeft}
@@ -131,7 +136,7 @@ func (s *Server) registerPairing() {
 		"A code that signs one browser in at the node's https origin, within 10 minutes. It replaces the last one"), s.beginPairing)
 }
 
-func (s *Server) beginPairing(_ context.Context, n *node.Node, _ *empty) (*answer[PairingCode], error) {
+func (s *Server) beginPairing(ctx context.Context, n *node.Node, _ *empty) (*answer[PairingCode], error) {
 	made := PairingCode{Origin: s.phoneOrigin(), ExpiresAt: s.cfg.Now().Add(pairingLife).UTC().Truncate(time.Second)}
 	if n.Describe().Keeper {
 		return nil, keeperProblem()
@@ -140,7 +145,7 @@ func (s *Server) beginPairing(_ context.Context, n *node.Node, _ *empty) (*answe
 		return nil, demes.Problem(demes.CodeNotAllowed, "A phone needs an https address for this node",
 			"Put a proxy with a certificate in front of it, and start it with --ui-origin https://NAME.")
 	}
-	long, typed := s.pairing.begin(made.ExpiresAt)
+	long, typed := s.pairing.begin(grantOf(ctx), made.ExpiresAt)
 	made.URL, made.Code = made.Origin+"/#pair="+long, typed
 	var err error
 	made.QRSVG, err = QRSVG(made.URL)

@@ -10,6 +10,7 @@ import (
 	"github.com/danielgtaylor/huma/v2"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/datadir"
 )
 
 // The codes of problems that arise before a call reaches the node; those of the
@@ -140,7 +141,7 @@ func writeProblem(w http.ResponseWriter, p *Problem) {
 func (s *Server) problemOf(operation string, err error) *Problem {
 	var ready *Problem
 	var coded *demes.Error
-	switch {
+	switch err = datadir.NameFull(err); {
 	case errors.As(err, &ready):
 		return ready
 	case errors.As(err, &coded):

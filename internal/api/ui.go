@@ -21,10 +21,18 @@ var mediaTypes = map[string]string{
 	".svg": "image/svg+xml", ".png": "image/png", ".ico": "image/x-icon", ".woff2": "font/woff2", ".txt": "text/plain; charset=utf-8",
 }
 
+// The page decodes HEIC in a worker. Only that may run WebAssembly, and it can reach nobody.
+const (
+	decoderWorker = "/assets/heic.js"
+	decoderCode   = "/assets/libheif.wasm" // large and seldom needed, so it is not kept in memory
+	decoderPolicy = "default-src 'none'; script-src 'wasm-unsafe-eval'"
+)
+
 // ui serves the built user interface from memory. Only names that the build
 // holds exist: no path leads anywhere else.
 type ui struct {
 	files map[string]uiFile // by request path
+	dist  fs.FS
 }
 
 type uiFile struct {
@@ -34,7 +42,7 @@ type uiFile struct {
 }
 
 func newUI(dist fs.FS) *ui {
-	u := &ui{files: map[string]uiFile{}}
+	u := &ui{files: map[string]uiFile{}, dist: dist}
 	for _, name := range miniapp.OwnNames {
 		u.add("/apps/"+name+miniapp.Extension, miniapp.Own(name), miniapp.Type)
 	}
@@ -60,8 +68,22 @@ func newUI(dist fs.FS) *ui {
 }
 
 func (u *ui) add(path string, content []byte, media string) {
+	u.files[path] = newUIFile(content, media)
+}
+
+func newUIFile(content []byte, media string) uiFile {
 	sum := sha256.Sum256(content)
-	u.files[path] = uiFile{content, media, `"` + hex.EncodeToString(sum[:16]) + `"`}
+	return uiFile{content, media, `"` + hex.EncodeToString(sum[:16]) + `"`}
+}
+
+// find returns the file at a request path.
+func (u *ui) find(path string) (uiFile, bool) {
+	if path == decoderCode && u.dist != nil {
+		content, err := fs.ReadFile(u.dist, path[1:])
+		return newUIFile(content, "application/wasm"), err == nil
+	}
+	file, ok := u.files[path]
+	return file, ok
 }
 
 func (u *ui) ServeHTTP(w http.ResponseWriter, r *http.Request) {
@@ -70,10 +92,13 @@ func (u *ui) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		writeProblem(w, newProblem(http.StatusMethodNotAllowed, codeMethod, "This address does not support "+shown(r.Method, 16), "Use GET or HEAD."))
 		return
 	}
-	file, ok := u.files[r.URL.Path]
+	file, ok := u.find(r.URL.Path)
 	if !ok {
 		writeProblem(w, u.missing(r.URL.Path))
 		return
+	}
+	if r.URL.Path == decoderWorker {
+		w.Header().Set("Content-Security-Policy", decoderPolicy)
 	}
 	w.Header().Set("Content-Type", file.media)
 	w.Header().Set("Cache-Control", "no-cache")

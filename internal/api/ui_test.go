@@ -1,8 +1,10 @@
 package api
 
 import (
+	"net/http/httptest"
 	"strings"
 	"testing"
+	"testing/fstest"
 
 	"github.com/demes-chat/demes/internal/node/nodetest"
 )
@@ -64,5 +66,18 @@ func TestServerWithoutAPage(t *testing.T) {
 	p := refused(t, s, 404, codeNotFound, ask{path: "/"})
 	if !strings.Contains(p.Title, "has no page") {
 		t.Errorf("says %q", p.Title)
+	}
+}
+
+func TestTheDecoderReachesNobodyAndIsLoadedOnDemand(t *testing.T) {
+	u := newUI(fstest.MapFS{decoderWorker[1:]: {Data: []byte("code")}, decoderCode[1:]: {Data: []byte("code")}})
+	for path, policy := range map[string]string{decoderWorker: "default-src 'none'; script-src 'wasm-unsafe-eval'", decoderCode: ""} {
+		w := httptest.NewRecorder()
+		if u.ServeHTTP(w, httptest.NewRequest("GET", path, nil)); w.Body.String() != "code" || w.Header().Get("Content-Security-Policy") != policy {
+			t.Errorf("%s: got %q with %v", path, w.Body, w.Header())
+		}
+	}
+	if _, loaded := u.files[decoderCode]; loaded {
+		t.Error("a node keeps the decoder in memory")
 	}
 }

@@ -109,3 +109,21 @@ func TestAnAppCannotFloodTheChat(t *testing.T) {
 		}
 	}
 }
+
+func TestAClaimLapsesOnlyWhenAllMembersWouldSeeThat(t *testing.T) {
+	r := newRoom(t, 3)
+	ann, bo, cy := r.guests[0], r.guests[1], r.guests[2]
+	list, err := ann.chat.At(r.clock()).outbox.SendPoll("One ticket", &wire.Poll{Options: []string{"opera"}, Places: 1}, "")
+	r.done(ann, err)
+	r.done(cy, cy.chat.At(r.clock()).outbox.Choose(list, 0, false))
+	if err := cy.chat.Leave(r.clock()); err != nil {
+		t.Fatal(err)
+	}
+	r.run(5_000)
+	for release, holders := range map[uint32]int{3: 1, wire.Release: 0} {
+		ann.chat.NoteVersion(bo.ID, &wire.Version{Release: release})
+		if by := ann.shows(list).Poll.Options[0].By; len(by) != holders {
+			t.Errorf("with a member of release %d, the ticket is held by %v", release, by)
+		}
+	}
+}

@@ -21,6 +21,9 @@ func (c *Chat) apply(s ledger.Entry) ledger.Outcome {
 	council := c.State().Council
 	removals := c.RemovalsIn(s.Event) // by the members before it
 	c.NoteBefore(s.Event, c.State())
+	if s.Event != nil && s.Event.Kind == demes.KindCommit {
+		c.NoteBlocked()
+	}
 	before := c.changes.Before(s.Event)
 	out, void := c.State().Apply(s)
 	if c.Config().Planted.Has(planted.Diverge) && c.Self()[0]%2 == 0 {
@@ -80,6 +83,10 @@ func (c *Chat) recordSettled(s ledger.Entry, void string, before *lineup.Lineup)
 			c.contents.KeysChanged()
 			c.keys.CommitSettled(s.Event)
 		}
+		if s.Event.Kind == demes.KindProfile && void == "" {
+			c.NoteName(s.Event)
+		}
+		c.outbox.ReadOn(entry)
 		c.announce(entry)
 	}
 	c.afterApply(s, void)
@@ -98,6 +105,9 @@ func (c *Chat) dropEvents(log []*demes.Event, settled *demes.Event) {
 		}
 	}
 	c.contents.SetAside(shown)
+	if settled != nil && len(log) > 0 && c.contents.HadSettled(log[0]) {
+		c.contents.KeepSpare(log[0], settled)
+	}
 	if len(ids) == 0 {
 		return
 	}
@@ -199,6 +209,7 @@ func (c *Chat) rollBack(to uint64) error {
 		return err
 	}
 	var loose []*demes.Event
+	var lost []journal.Entry
 	for from := to + 1; ; {
 		entries, err := c.Store().Settled(c.ChatID(), from, wire.MaxBatch)
 		if err != nil {
@@ -210,7 +221,7 @@ func (c *Chat) rollBack(to uint64) error {
 		for _, entry := range entries {
 			c.shelf.add(-sizeOf(entry))
 			if entry.Event != nil {
-				loose = append(loose, entry.Event)
+				loose, lost = append(loose, entry.Event), append(lost, entry)
 			}
 		}
 		from = entries[len(entries)-1].Index + 1
@@ -231,6 +242,7 @@ func (c *Chat) rollBack(to uint64) error {
 	c.membership.Unsettle()
 	c.contents.LowerTitle(to)
 	c.LowerMarks()
+	c.outbox.UnsettleRead(lost)
 	c.UnsettleDepartures()
 	b.Events = append(b.Events, loose...)
 	c.owner.NoteLoaded()

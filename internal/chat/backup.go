@@ -14,7 +14,8 @@ import (
 )
 
 // A backup has a chat as an earlier membership leaves it: the log, the contents and what is shown of
-// them. It has no keys, no vote and nothing to send. A new device reads it, and Inherits it when a member
+// them. It has no keys, no vote and nothing to send: what was not signed yet is set aside.
+// A new device reads it, and Inherits it when a member
 // lets it in (docs/formats.md#backups).
 
 // backupPage is how many entries are read at a time.
@@ -26,7 +27,7 @@ var ErrMoved = errors.New("the log has changed while it was read")
 // ofDevice are the stored values, or the beginnings of their names, that mean something only to the
 // device that wrote them, or only together with its keys and the entries that it has not verified yet.
 var ofDevice = []string{
-	"raft.hard", "raft.config", "raft.compacted", "raft.applied", "raft.from", "left", "signed", "admission",
+	"raft.hard", "raft.config", "raft.compacted", "raft.applied", "raft.from", "left", "signed", "admission", "sent",
 	"leaf.", "past.", "history.", session.ValueStale, session.ValueRestored,
 }
 
@@ -58,13 +59,18 @@ func BeginBackup(cfg session.Config, now demes.Now, saved *journal.Saved, phase 
 	case phase == demes.PhaseLeft:
 		values[session.ValueDismissed] = []byte{1}
 	}
+	self := demes.DeviceID(cfg.Key.Public().(ed25519.PublicKey))
 	cfg.Key = ed25519.NewKeyFromSeed(make([]byte, ed25519.SeedSize)) // of no member
 	c, err := Open(cfg, now, &journal.Saved{Chat: saved.Chat, Values: maps.Clone(values), Tail: saved.Tail})
 	if err != nil {
 		return nil, err
 	}
+	unsent, err := c.contents.SetAsideUnsent(self, saved.Outbox, values)
+	if err != nil {
+		return nil, err
+	}
 	chosen, err := c.contents.Backup()
-	return &Backup{copy: c, values: values, held: saved.Tail, contents: chosen, next: 1}, err
+	return &Backup{copy: c, values: values, held: slices.Concat(saved.Tail, unsent), contents: chosen, next: 1}, err
 }
 
 // shownSelf returns the device that stands for the user in the chat's view. Until a restored device is let

@@ -58,7 +58,7 @@ type Chat struct {
 	pollAt     int64                  // Mono ms when what is waited for is looked at again
 	headsAt    int64                  // Mono ms when the heads in the last beats are compared again; 0: no need
 	toldHead   demes.Head             // the head when tellHostless last looked
-	sharedRead uint64                 // the read mark that the user's other devices were told
+	sharedRead readState              // what the user's other devices were told
 	storeNow   bool                   // the next output must not postpone its batch
 	final      []uint64               // in a line of the first release: see setFinal
 }
@@ -135,6 +135,7 @@ func (c *Chat) Output() (session.Output, bool) {
 	if !c.Gone() {
 		c.shutOutRevoked()
 		c.recovery.Review()
+		c.reviveAside()
 		c.unblock()
 		c.refetchTerm()
 		c.leaveFirstRelease()
@@ -161,6 +162,7 @@ func (c *Chat) Output() (session.Output, bool) {
 	c.contents.TimeOwn(c.recovery.LeftBehind())
 	c.contents.SaveAside()
 	c.outbox.Save()
+	c.outbox.SaveSent()
 	c.keys.Save()
 	out := c.owner.TakeOutput()
 	if err := c.Err(); err != nil {
@@ -175,6 +177,7 @@ func (c *Chat) Output() (session.Output, bool) {
 		out.Batch = nil
 	}
 	c.storeNow = false
+	c.contents.Follow(out.Batch)
 	if out.Batch == nil && len(out.Frames) == 0 && len(out.Notices) == 0 && !c.promises.due() {
 		if c.Raft().Ready() {
 			return session.Output{}, true
@@ -205,6 +208,7 @@ func (c *Chat) Syncing() bool { return c.promises.syncNext }
 
 // Advance tells the chat that the last output is stored and was sent.
 func (c *Chat) Advance() {
+	c.contents.Follow(nil)
 	c.owner.NoteStored(c.promises.advance())
 	if !c.Syncing() {
 		c.Raft().Advance()

@@ -1,6 +1,7 @@
 package chat
 
 import (
+	"errors"
 	"slices"
 	"testing"
 
@@ -202,5 +203,25 @@ func TestNobodyHandsOverToWhoLeaves(t *testing.T) {
 	host.chat.State().Members[other.ID].Leaving = true
 	if err := host.chat.At(r.clock()).hosting.Handover(&other.ID); err == nil {
 		t.Error("somebody may become host who has left")
+	}
+}
+
+// Each of the two would hand over to the other: one because it leaves, one because it is being removed.
+func TestWhoLeavesDoesNotHandOverToWhomItRemoves(t *testing.T) {
+	r := newRoom(t, 2)
+	ann, bo := r.guests[0], r.guests[1]
+	if err := ann.chat.At(r.clock()).hosting.Handover(&bo.ID); err != nil || !r.until(5_000, bo.chat.Raft().IsHost) {
+		t.Fatalf("Bo does not host: %v", err)
+	}
+	r.run(1_000)
+	before := ann.chat.State().Term
+	removed := ann.chat.Remove(r.clock(), bo.ID)
+	ann.turn()
+	if err := errors.Join(removed, ann.chat.Leave(r.clock())); err != nil {
+		t.Fatal(err)
+	}
+	r.run(10_000)
+	if terms := ann.chat.State().Term - before; terms > 3 || ann.chat.Phase() != demes.PhaseLeft || bo.chat.Phase() != demes.PhaseRemoved {
+		t.Errorf("after %d changes of host:\n%s", terms, r)
 	}
 }

@@ -54,6 +54,7 @@ func (c *Chat) Inherit(saved *journal.Saved, stayed bool) error {
 	c.NoteMembers(before)
 	c.NoteMembers(c.State().WireMembers())
 	c.outbox.RaiseRead(outbox.StoredRead(saved.Values))
+	c.outbox.RestoreReadAhead(saved.Values)
 	if len(saved.Values["raft.hard"]) > 0 {
 		term, last := council.Sworn(voting.ReadRaft(saved, journal.ReadNumber(saved.Values["raft.line"])))
 		c.voting.Remember(journal.ReadNumber(saved.Values["raft.line"]), voting.Record{Term: term, Last: last})
@@ -134,6 +135,17 @@ func (c *Chat) inheritEvents(saved *journal.Saved, before *wire.State, settled [
 	c.contents.Inherit(saved.Values, before, aside, unsettled)
 	c.contents.NoteSettled(wereSettled)
 	return reused
+}
+
+// reviveAside makes events pending again that were set aside only because this device lacked what they build on.
+func (c *Chat) reviveAside() {
+	for next := c.contents.NextAside(); len(next) > 0; next = c.contents.NextAside() {
+		for _, e := range next {
+			if c.Pending().Accept(c.State(), e) == ledger.Accepted {
+				c.accepted(e, demes.DeviceID{})
+			}
+		}
+	}
 }
 
 // inheritOutbox takes over what the user wrote and nobody has got. Whoever was removed or has left

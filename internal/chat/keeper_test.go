@@ -255,3 +255,63 @@ func TestMembersLearnWhereAKeeperIs(t *testing.T) {
 		t.Errorf("told %d times, members look for the keeper at %s", told(), known())
 	}
 }
+
+func TestAKeeperGetsNoReadMarks(t *testing.T) {
+	r := newRoom(t, 2)
+	keeper, host := r.keeper(), r.host()
+	_, err := host.chat.At(r.clock()).outbox.SendText("hello", nil, "")
+	r.done(host, err)
+	for _, g := range r.others(keeper) {
+		g.chat.At(r.clock()).outbox.MarkRead(1)
+	}
+	r.run(5_000)
+	host.chat.At(r.clock()).hosting.SignLast()
+	told := map[demes.DeviceID]uint64{}
+	for _, f := range host.sent() {
+		for _, one := range f.Frame.GetStatus().GetHeld() {
+			told[f.To] += one.GetRead()
+		}
+	}
+	for _, g := range r.others(host) {
+		if marks, got := told[g.ID]; !got || (marks == 0) != (g == keeper) {
+			t.Errorf("%s gets a status: %v, with %d read marks", g.Name, got, marks)
+		}
+	}
+}
+
+func TestAKeeperDeletesWhatNeverSettles(t *testing.T) {
+	r := newRoom(t, 2)
+	keeper, host := r.keeper(), r.host()
+	r.loses(host)
+	r.guests = r.others(host)
+	author := r.guests[0]
+	says := func() {
+		if _, err := author.chat.At(r.clock()).outbox.SendText("anybody?", nil, ""); err != nil {
+			t.Fatal(err)
+		}
+		r.run(5_000)
+	}
+	holdsAfter := func(ms int64, want int) {
+		t.Helper()
+		r.loses(keeper)
+		r.guests, r.ahead = []*guest{keeper}, r.ahead+ms
+		c, err := Open(keeper.config(), r.clock(), keeper.disk.Load())
+		if err != nil {
+			t.Fatal(err)
+		}
+		keeper.chat = c
+		c.shelf.clear()
+		if keeper.sent(); len(keeper.disk.Held) != want {
+			t.Fatalf("the keeper holds %d events, want %d", len(keeper.disk.Held), want)
+		}
+		r.guests = append(r.guests, author)
+		r.connect(keeper)
+	}
+	says()
+	holdsAfter(ShelfFor-hour, 1)
+	says()
+	holdsAfter(ShelfFor-hour, 2)
+	holdsAfter(2*hour, 0)
+	says()
+	holdsAfter(hour, 3) // the author has brought them again
+}

@@ -49,6 +49,8 @@ func (c *Chat) Remove(now demes.Now, device demes.DeviceID) error {
 	c.seal() // the commit comes after the revokes, and before what the user writes next
 	c.stage()
 	if err == nil {
+		c.Notify(session.Notice{Kind: session.NoticeMembers}) // it may have to wait
+
 		for _, d := range c.ConnectedMembers() { // tell them now, so that their next messages are protected
 			c.replication.Push(d)
 		}

@@ -65,7 +65,12 @@ func Enter(cfg session.Config, now demes.Now, base *wire.Base, secrets *mls.KeyP
 	if fold.FirstRelease() { // nobody hosts such a line, and a liar must not switch on its rules
 		return nil, wire.ErrFirstRelease
 	}
-	c := newChat(cfg, now, fold)
+	return newChat(cfg, now, fold).enterBase(base, secrets, false)
+}
+
+// enterBase sets up a new chat that has the state of a base. first says that this device begins that line.
+func (c *Chat) enterBase(base *wire.Base, secrets *mls.KeyPackageSecrets, first bool) (*Chat, error) {
+	fold := c.State()
 	if m := fold.Members[c.Self()]; m == nil || m.LastSeq == 0 {
 		c.MarkChecked() // it has written nothing that anyone could remember
 	}
@@ -98,7 +103,7 @@ func Enter(cfg session.Config, now demes.Now, base *wire.Base, secrets *mls.KeyP
 	c.history.Begin()
 	c.snapshots.saveState(true)
 	c.setPhase()
-	c.voting.EnterLine(nil, false)
+	c.voting.EnterLine(nil, first)
 	c.MakeStrict()
 	return c.ifReadable()
 }
@@ -176,6 +181,7 @@ func Open(cfg session.Config, now demes.Now, saved *journal.Saved) (*Chat, error
 	if c.State().IsMember(c.Self()) && !old { // who left votes on until it is replaced
 		c.voting.EnterLine(saved, false)
 	}
+	c.explainRestored(saved.Values[session.ValueRestored])
 	c.resumeDelete(saved.Values)
 	return c.ifReadable()
 }
@@ -206,6 +212,7 @@ func (c *Chat) readValues(values map[string][]byte) error {
 	c.snapshots.readWaypoints(values)
 	c.shelf.restore(values)
 	c.outbox.RestoreRead(values)
+	c.outbox.RestoreSent(values)
 	c.final = readFinal(values["final.indices"])
 	return errors.Join(c.owner.Restore(values), c.contents.RestoreTitle(values), c.contents.RestoreBoard(values), c.membership.Restore(values))
 }

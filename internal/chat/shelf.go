@@ -1,6 +1,7 @@
 package chat
 
 import (
+	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat/session"
 	"github.com/demes-chat/demes/internal/journal"
 	"github.com/demes-chat/demes/internal/wire"
@@ -20,6 +21,7 @@ type shelf struct {
 	s         *session.Session
 	snapshots *snapshots
 	size      int   // bytes of the entries
+	heardAt   int64 // Unix ms, roughly, when the last event became pending
 	lookAt    int64 // Mono ms when to look for entries to delete
 }
 
@@ -31,8 +33,32 @@ func (h *shelf) due() int64 {
 	return h.lookAt
 }
 
-// restore reads the size after a restart.
-func (h *shelf) restore(values map[string][]byte) { h.size = int(journal.ReadNumber(values["shelf"])) }
+// restore reads the stored values after a restart.
+func (h *shelf) restore(values map[string][]byte) {
+	h.size, h.heardAt = int(journal.ReadNumber(values["shelf"])), int64(journal.ReadNumber(values["shelf.heard"]))
+}
+
+// heard notes that an event has become pending.
+func (h *shelf) heard() {
+	if now := h.s.Now().Wall; h.s.IsKeeper() && (now >= h.heardAt+ShelfPace || now < h.heardAt) {
+		h.heardAt = now
+		h.s.Put("shelf.heard", journal.Number(uint64(now)))
+	}
+}
+
+// dropAbandoned deletes the pending events when none has come for ShelfFor. The old ones cannot go
+// sooner: nobody takes an event without those before it.
+func (h *shelf) dropAbandoned() {
+	if h.heardAt == 0 && h.s.Pending().Len() > 0 { // an earlier release has stored them
+		h.heard()
+	}
+	if h.s.Now().Wall < h.heardAt+ShelfFor {
+		return
+	}
+	for _, d := range demes.SortedDevices(h.s.Pending().Logs) {
+		h.s.Batch().Drop = append(h.s.Batch().Drop, h.s.Pending().Drop(d)...)
+	}
+}
 
 // add counts an entry that has just settled; size is negative if it was taken back.
 func (h *shelf) add(size int) {
@@ -62,6 +88,7 @@ func (h *shelf) clear() {
 		h.lookAt = h.s.Now().Mono + shelfAgain
 		return
 	}
+	h.dropAbandoned()
 	for _, d := range h.s.ConnectedMembers() {
 		if sleeps := h.s.IsAsleep(d) || h.s.IsAsleep(h.s.Self()); !sleeps || h.s.SettledBy(d) != h.s.State().Head.Index {
 			h.s.SendHave(d, false)

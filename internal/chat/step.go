@@ -163,6 +163,7 @@ func (c *Chat) stepLine(from demes.DeviceID, f *wire.Frame) error {
 		return c.hosting.StepHandoverAsk(from, kind.HandoverAsk)
 	case *wire.Frame_Marks:
 		c.hosting.StepMarks(from, kind.Marks)
+		c.hearReadAhead(from, kind.Marks)
 	case *wire.Frame_Judge:
 		return c.hosting.StepJudge(from, kind.Judge)
 	default:
@@ -200,7 +201,11 @@ func (c *Chat) stepEvents(from demes.DeviceID, m *wire.Events) error {
 			problem = fmt.Errorf("event %s is one of two: %w", e.ID, wire.ErrInvalid)
 		}
 	}
-	for _, e := range c.Pending().AcceptBuffered(c.State()) {
+	accept := c.Pending().AcceptBuffered
+	if c.Mode() == demes.ModeProvisional {
+		accept = c.Pending().AcceptDespiteRemovals
+	}
+	for _, e := range accept(c.State()) {
 		c.accepted(e, from)
 	}
 	return problem
@@ -208,12 +213,13 @@ func (c *Chat) stepEvents(from demes.DeviceID, m *wire.Events) error {
 
 // accepted does what is due when an event is pending for the first time.
 func (c *Chat) accepted(e *demes.Event, from demes.DeviceID) {
+	c.shelf.heard()
 	c.Batch().Events = append(c.Batch().Events, e)
 	if e.ID.Device == c.Self() {
 		c.MakeStrict()
 		c.alertCouncil(e)
 	}
-	c.contents.Open(e)
+	c.contents.OpenPending(e)
 	c.keys.ReportCommit(e)
 	c.hosting.Enqueue(e)
 	c.haste.pending()
@@ -242,7 +248,7 @@ func (c *Chat) stepHave(from demes.DeviceID, m *wire.Have) error {
 	c.contents.RequestMissed(from)
 	c.contents.RequestBoard()
 	if c.IsMine(from) {
-		c.sharedRead = 0 // it may have been away
+		c.sharedRead = readState{} // it may have been away
 	}
 	c.replication.StepHave(from, m)
 	return nil

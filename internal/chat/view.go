@@ -6,6 +6,7 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat/session"
+	"github.com/demes-chat/demes/internal/journal"
 	"github.com/demes-chat/demes/internal/ledger"
 	"github.com/demes-chat/demes/internal/wire"
 	"github.com/demes-chat/demes/mls"
@@ -13,9 +14,9 @@ import (
 
 // View returns the chat as the user is shown it.
 func (c *Chat) View() demes.ChatView {
-	f := c.State()
+	f, shown := c.State(), c.contents.Provisional()
 	v := demes.ChatView{
-		ID: c.ChatID().String(), Title: cmp.Or(c.contents.Title().Text, f.Title), Phase: c.Phase(), Mode: c.Mode(), Term: f.Term, Generation: f.Head.Line,
+		ID: c.ChatID().String(), Title: cmp.Or(shown.Title, foundingTitle(c)), Phase: c.Phase(), Mode: c.Mode(), Term: f.Term, Generation: f.Head.Line,
 		Position: f.Position, Epoch: f.Epoch, Me: c.shownSelf().String(), Founder: f.Founder.String(),
 		Head:    demes.HeadView{Generation: f.Head.Line, Index: f.Head.Index, Hash: f.Head.Hash.String()},
 		Problem: c.Trouble(), Members: memberViews(c), Latency: c.hosting.LatencyView(), Succession: []demes.RankView{},
@@ -40,7 +41,8 @@ func (c *Chat) View() demes.ChatView {
 			Detail: "It is not a member in their copy of the chat. Ask a member for a new invite. What you wrote stays here.",
 		}
 	}
-	c.contents.ShowBoard(&v)
+	shown.Show(&v)
+	c.contents.ShowRights(&v)
 	v.History, v.Cleared = c.history.Progress(), c.contents.ClearedPosition()
 	host, known := c.CurrentHost()
 	if v.Problem == nil {
@@ -63,6 +65,7 @@ func (c *Chat) View() demes.ChatView {
 	v.Next = nextHost(c, host, known)
 	if c.Mode() == demes.ModeProvisional && !c.isOutdated() && !c.Gone() {
 		v.WaitingFor, v.WaitingText = waiting(c)
+		v.MembersChanging = membersChanging(c)
 	}
 	v.Knocks = c.membership.Knocks()
 	if ahead := furthest(c); ahead > f.Head.Index+session.CheckpointEvery {
@@ -80,7 +83,7 @@ func others(c *Chat) string {
 	var people []demes.PersonView
 	for _, d := range demes.SortedDevices(c.State().Members) { // this device may be none of them
 		m := c.State().Members[d]
-		p := demes.PersonView{Account: m.Account.String(), Name: m.Name}
+		p := demes.PersonView{Account: m.Account.String(), Name: c.Name(d)}
 		if c.IsMine(d) || slices.ContainsFunc(people, func(o demes.PersonView) bool { return o.Account == p.Account }) {
 			continue
 		}
@@ -161,7 +164,7 @@ func memberViews(c *Chat) []demes.MemberView {
 	for _, d := range demes.SortedDevices(c.State().Members) {
 		m := c.State().Members[d]
 		view := demes.MemberView{
-			Device: d.String(), Account: m.Account.String(), Name: m.Name, Online: c.Online(d), Role: m.Role,
+			Device: d.String(), Account: m.Account.String(), Name: c.Name(d), Online: c.Online(d), Role: m.Role,
 			Council: c.State().Votes(d), Held: c.HeldBy(d), Read: c.ReadBy(d), Leaving: m.Leaving,
 			History: m.History, Revoked: c.IsRevoked(d), Asleep: c.IsAsleep(d),
 		}
@@ -200,6 +203,16 @@ func waiting(c *Chat) (names []string, text string) {
 		text = "the election of a host"
 	}
 	return names, text
+}
+
+// membersChanging reports whether this device knows of a removal or a change of role that has not settled.
+func membersChanging(c *Chat) bool {
+	for d, m := range c.State().Members {
+		if c.RemovalOf(m) != nil || slices.ContainsFunc(c.Pending().Logs[d], func(e *demes.Event) bool { return e.Kind == demes.KindRole }) {
+			return true
+		}
+	}
+	return slices.ContainsFunc(c.outbox.Unsigned(), func(item journal.OutboxItem) bool { return item.Kind == demes.KindRole })
 }
 
 // furthest returns the highest index that a connected device has settled.

@@ -69,6 +69,7 @@ func renameCommand(p *program) *cobra.Command {
 		err := t.node.Call(ctx, "PATCH", "/node", map[string]string{"name": t.args[0]}, &node)
 		if err == nil {
 			t.answer(node, "")
+			t.warnOfWaitingChats(ctx)
 		}
 		return err
 	})
@@ -171,7 +172,7 @@ Paste them as they are, also with numbers, in columns or on several lines.`,
 					return err
 				}
 			}
-			if err := p.createProfile(func(kept *store.Store) error { return nodeprofile.Recover(kept, seed, name) }); err != nil {
+			if err := p.createProfile(noSettings, func(kept *store.Store) error { return nodeprofile.Recover(kept, seed, name) }); err != nil {
 				return err
 			}
 			if name == "" {
@@ -246,7 +247,11 @@ online: see demes chats. If your old device still works, you can use both.` + ab
 			if err != nil {
 				return err
 			}
-			return p.createProfile(func(kept *store.Store) error { return export.Import(kept) })
+			lacks := neverRestored
+			if !export.HasSettings() {
+				lacks = noDeviceChoices
+			}
+			return p.createProfile(lacks, func(kept *store.Store) error { return export.Import(kept) })
 		},
 	}
 }
@@ -255,8 +260,24 @@ func unreadableExport(name string, err error) error {
 	return demes.Problem(demes.CodeBadInput, name+" cannot be read: "+reason(err), "Choose a file that demes backup or demes export has saved.")
 }
 
-// createProfile creates the profile, and fill puts an account into it.
-func (p *program) createProfile(fill func(*store.Store) error) error {
+// What a restore does not bring back.
+const (
+	neverRestored = `
+These did not come back. If you had them, set them up again:
+
+  the profile's passphrase   demes passphrase set
+  automatic backups          demes backup schedule daily FOLDER
+`
+	noNetworkChoices = neverRestored + `  network choices            start with --no-dht --no-port-mapping, and see demes network
+`
+	noDeviceChoices = noNetworkChoices + `  privacy settings           demes privacy, demes notifications
+`
+	noSettings = noDeviceChoices + `  blocked people             demes block
+`
+)
+
+// createProfile creates the profile, and fill puts an account into it. lacks says what it does not.
+func (p *program) createProfile(lacks string, fill func(*store.Store) error) error {
 	dir, err := p.folder()
 	if err != nil {
 		return err
@@ -277,6 +298,6 @@ func (p *program) createProfile(fill func(*store.Store) error) error {
 	if err = errors.Join(err, kept.Close()); err != nil {
 		return err
 	}
-	p.printf("Your account is restored. Start it: %s\n", p.place().StartCommand())
+	p.printf("Your account is restored. Start it: %s\n%s", p.place().StartCommand(), lacks)
 	return nil
 }

@@ -37,11 +37,7 @@ format of webxdc.org work too. An app runs without access to your chats.`,
 		}
 		rows := [][]string{{"MESSAGE", "APP", "STATE", "FROM", "SENT"}}
 		for _, m := range list.Apps {
-			place := m.ID
-			if m.Position != nil {
-				place = fmt.Sprint(*m.Position)
-			}
-			rows = append(rows, []string{place, m.App.Name, m.App.Summary, m.Author.Name, m.SentAt.Local().Format(minuteFormat)})
+			rows = append(rows, []string{messageName(m.ID, m.Position), m.App.Name, m.App.Summary, m.Author.Name, m.SentAt.Local().Format(minuteFormat)})
 		}
 		t.answerTable(list, rows)
 		return nil

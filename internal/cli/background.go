@@ -78,7 +78,7 @@ func (p *program) ensureNode(ctx context.Context, folder desktop.Folder) (node *
 // by hand has flags, an environment and an owner of its own, so the user is only told.
 func (p *program) replaces(ctx context.Context, node *client.Client) bool {
 	state, err := client.Get[api.DesktopView](ctx, node, "/desktop")
-	if err != nil { // the last release does not have this call
+	if err != nil { // 2b75ff3 does not have this call
 		about, _ := client.Get[demes.NodeView](ctx, node, "/node")
 		state.Version = about.Version
 	}

@@ -161,6 +161,23 @@ func problemOfBackup(f *demes.BackupFailure) error {
 	return demes.Problem(f.Problem.Code, f.Problem.Title, f.Problem.Detail)
 }
 
+// checkBackups returns what is wrong with the node's backups: nothing, if all is well or it does not say.
+func checkBackups(ctx context.Context, node *client.Client) (bad []check) {
+	account, _ := client.Get[demes.AccountView](ctx, node, "/account")
+	if account.RestoreCutShort {
+		bad = append(bad, check{Name: "restore", Detail: "Restoring your backup was cut short, so this is still a new account",
+			Advice: `Choose "I already use DeMes" in the page again: demes open`})
+	}
+	if !account.BackupFailed {
+		return bad
+	}
+	if state, _ := client.Get[demes.BackupView](ctx, node, "/backup"); state.Failure != nil {
+		why := state.Failure.Problem
+		bad = append(bad, check{Name: "backup", Detail: "Your last backup failed. " + why.Title, Advice: why.Detail})
+	}
+	return bad
+}
+
 // awaitBackup waits until no backup is being made, and shows on a terminal how far it is.
 func (t *task) awaitBackup(ctx context.Context) error {
 	shown := false
@@ -257,18 +274,21 @@ func (p *program) importBackup(ctx context.Context, file *os.File, fromInput boo
 	open := func(passphrase string) (*backup.Reader, error) {
 		return backup.Open(p.progress(io.NewSectionReader(file, 0, info.Size()), 0, info.Size()), passphrase)
 	}
-	var right string
+	right, lacks := "", neverRestored
 	err = p.tryPassphrase(ctx, "passphrase of the file", fromInput, func(passphrase string) error {
 		opened, err := open(passphrase)
 		if right = passphrase; err != nil {
 			return err
+		}
+		if !opened.HasSettings() {
+			lacks = noNetworkChoices
 		}
 		return opened.Verify(ctx)
 	})
 	if err != nil {
 		return err
 	}
-	return p.createProfile(func(kept *store.Store) error {
+	return p.createProfile(lacks, func(kept *store.Store) error {
 		if err := nodeprofile.CheckEmpty(kept); err != nil {
 			return err
 		}

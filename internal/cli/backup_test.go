@@ -3,6 +3,7 @@ package cli
 import (
 	"os"
 	"path/filepath"
+	"strings"
 	"testing"
 
 	"github.com/demes-chat/demes/internal/longtest"
@@ -44,6 +45,7 @@ func TestMessagesAndFilesComeBackFromABackup(t *testing.T) {
 	if _, err := os.Stat(filepath.Join(h.dir, "data", "demes", "new")); !os.IsNotExist(err) {
 		t.Errorf("a bad backup made a profile: %v", err)
 	}
+	h.wants(exitOK, "demes passphrase set", "of the file\n", "import", file, "--profile", "told", "-")
 	h.wants(exitOK, "demes run --profile new", "of the file\n", "import", file, "--profile", "new", "-")
 	h.wants(exitError, "--profile NAME", "of the file\n", "import", file, "--profile", "new", "-")
 	p = h.start("--port", "0", "--profile", "new")
@@ -51,4 +53,26 @@ func TestMessagesAndFilesComeBackFromABackup(t *testing.T) {
 	h.wants(exitOK, "mallard", "", "search", "mallard", "--profile", "new")
 	h.wants(exitOK, "recipe.txt", "", "files", "--profile", "new")
 	p.stop(h, "--profile", "new")
+}
+
+func TestStatusAndDoctorTellOfAFailedBackup(t *testing.T) {
+	inScene(t, func(t *testing.T, s *scene) {
+		folder := filepath.Join(t.TempDir(), "backups")
+		told := func(want bool) {
+			t.Helper()
+			for _, args := range [][]string{{"status"}, {"status", "--json"}, {"doctor"}} {
+				if got := s.run(args...); strings.Contains(got, "Your last backup failed") != want {
+					t.Errorf("failed: %v, but %v says:\n%s", want, args, got)
+				}
+			}
+		}
+		s.tell("of the file\n", "backup", "schedule", "daily", folder, "-")
+		told(false)
+		s.must(os.RemoveAll(folder))
+		s.run("backup", "now")
+		told(true)
+		s.must(os.Mkdir(folder, 0o700))
+		s.run("backup", "now")
+		told(false)
+	})
 }

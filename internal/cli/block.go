@@ -16,11 +16,12 @@ type blockedList struct {
 
 func acceptCommand(p *program) *cobra.Command {
 	return p.chatCommand(&cobra.Command{
-		Use:   "accept",
-		Short: "Accept a chat that somebody has added you to",
-		Long: `A chat that somebody has added you to is a request: it does not notify you, and
-the others do not see whether you read or type. Accept it to end that. Writing in
-it does the same.
+		Use:         "accept",
+		Annotations: map[string]string{requestRule: requestsFirst},
+		Short:       "Accept a chat that somebody has added you to",
+		Long: `A chat that somebody has added you to is a request: it notifies you once at most,
+and the others do not see whether you read or type. Accept it to end that. Writing
+in it does the same.
 
 If you do not want it, use demes delete-chat, and perhaps demes block.`,
 	}, func(ctx context.Context, t *task) error {

@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"os"
-	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -51,7 +50,8 @@ standard input. Only the founder and admins can do that.`,
 const aboutPhoto = `
 
 FILE is a JPEG, PNG, GIF, WebP or BMP of up to 32 MB. Its middle square is shrunk
-to 256 pixels. The place, the date and all other metadata are left out.`
+to 256 pixels. The place, the date and all other metadata are left out. Choose a
+HEIC or AVIF picture in the page, which converts it.`
 
 func pictureCommand(p *program) *cobra.Command {
 	command := &cobra.Command{
@@ -141,18 +141,11 @@ func savePictureCommand(p *program) *cobra.Command {
 func (t *task) pictureOf(member string) (string, error) {
 	id, whose := t.chat.Picture, inQuotes(t.chat.Title)
 	if member != "" {
-		var people []demes.Peer
-		for _, m := range t.chat.Members {
-			if !m.Keeper && !slices.ContainsFunc(people, func(p demes.Peer) bool { return p.Account == m.Account }) {
-				people = append(people, demes.Peer{Device: m.Device, Account: m.Account, Name: m.Name})
-			}
-		}
-		chosen, err := choosePeer(people, member, "member")
+		chosen, err := personAmong(only(t.chat.Members, func(m demes.MemberView) bool { return !m.Keeper }), member, "member")
 		if err != nil {
 			return "", err
 		}
-		at := slices.IndexFunc(t.chat.Members, func(m demes.MemberView) bool { return m.Device == chosen.Device })
-		id, whose = t.chat.Members[at].Picture, plain(chosen.Name)
+		id, whose = chosen.Picture, plain(chosen.Name)
 	}
 	if id == "" {
 		return "", demes.Problem(demes.CodeUnknownFile, whose+" has no picture", "Nothing was saved.")
@@ -196,11 +189,7 @@ func pinsCommand(p *program) *cobra.Command {
 		}
 		rows := [][]string{{"MESSAGE", "TIME", "FROM", "TEXT"}}
 		for _, m := range pins.Messages {
-			place := m.ID
-			if m.Position != nil {
-				place = fmt.Sprint(*m.Position)
-			}
-			rows = append(rows, []string{place, m.SentAt.Local().Format(minuteFormat), m.Author.Name, textOf(m)})
+			rows = append(rows, []string{messageName(m.ID, m.Position), m.SentAt.Local().Format(minuteFormat), m.Author.Name, textOf(m)})
 		}
 		t.answerTable(pins, rows)
 		return nil

@@ -108,8 +108,8 @@ func stateOf(chat demes.ChatView) string {
 		state += ", waiting for " + cmp.Or(chat.WaitingText, "members")
 		if slices.ContainsFunc(chat.Members, func(m demes.MemberView) bool { return m.Incompatible }) {
 			state += " (an update is needed: see demes members)"
-		} else if len(chat.CanContinue) > 0 {
-			state += " (only if gone for good: demes continue)"
+		} else if chat.MembersChanging {
+			state += " (to change members)"
 		}
 	}
 	if chat.CatchingUp != nil {
@@ -170,8 +170,9 @@ to join.`,
 func leaveCommand(p *program) *cobra.Command {
 	var yes bool
 	command := &cobra.Command{
-		Use:   "leave",
-		Short: "Leave a chat",
+		Use:         "leave",
+		Annotations: map[string]string{requestRule: requestsEqual},
+		Short:       "Leave a chat",
 		Long: `Leave a chat, on all your devices. On a terminal you are asked first.
 
 A script needs no answer: it leaves unless its standard input holds a line other

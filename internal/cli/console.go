@@ -29,7 +29,7 @@ type console struct {
 }
 
 func (c *console) printf(format string, args ...any) {
-	_, _ = fmt.Fprintf(c.stdout, format, args...) // nobody is left to tell
+	_, _ = fmt.Fprintf(c.stdout, format, args...) // executeChecked reports it
 }
 
 // addJSONFlag is for commands that print by answer or printJSON, or whose subcommands do.
@@ -97,6 +97,9 @@ func (c *console) logger() *slog.Logger {
 
 // isTerminal reports whether a person is at the other end of a stream.
 func isTerminal(stream any) bool {
+	if checked, is := stream.(output); is {
+		stream = checked.to
+	}
 	file, is := stream.(*os.File)
 	return is && term.IsTerminal(int(file.Fd()))
 }

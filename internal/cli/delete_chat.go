@@ -12,8 +12,9 @@ import (
 func deleteChatCommand(p *program) *cobra.Command {
 	var yes bool
 	command := &cobra.Command{
-		Use:   "delete-chat",
-		Short: "Delete a chat from this device",
+		Use:         "delete-chat",
+		Annotations: map[string]string{requestRule: requestsEqual},
+		Short:       "Delete a chat from this device",
 		Long: `Delete a chat from this device, with all its messages and files. If you are still
 a member, you leave it on all your devices. These and the other members keep
 their messages.

@@ -70,7 +70,8 @@ func notifyCommand(p *program) *cobra.Command {
 		Use:   "notify [all|mentions|none]",
 		Short: "Choose the notifications of a chat, or mute it",
 		Long: `Choose the notifications of a chat: for all messages, only for messages that
-mention you (@name), or none. With --mute, there are none for some time.`,
+mention you (@name) or reply to you, or none. With --mute, there are none for
+some time.`,
 		Args: func(cmd *cobra.Command, args []string) error {
 			muted := cmd.Flags().Changed("mute")
 			switch {

@@ -6,12 +6,14 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/spf13/cobra"
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/api/client"
 	"github.com/demes-chat/demes/internal/daemon"
+	"github.com/demes-chat/demes/internal/pace"
 	"github.com/demes-chat/demes/internal/terms"
 )
 
@@ -109,12 +111,29 @@ compare that with the one in demes devices: somebody else may have got the link.
 		if pending := devices.Pending; code != "" && (pending == nil || pending.Code != code) {
 			return demes.Problem(demes.CodeRefused, "No new device shows this code", "Do not confirm another one. Create a new link with demes device add.")
 		}
-		err = t.showDevices(client.Post[demes.DevicesView](ctx, t.node, devicesPath+"/confirm", nil))
+		err = t.showDevices(t.confirmDevice(ctx))
 		if err == nil && devices.Pending != nil && !t.json {
 			t.printf("\nThe device with the code %s is added. It is listed once it has joined a chat.\n", devices.Pending.Code)
 		}
 		return err
 	})
+}
+
+// newDeviceWithin is how soon a device that still waits asks again, also if its first address leads nowhere.
+const newDeviceWithin = 20 * time.Second
+
+// confirmDevice confirms the new device, and waits until it has heard that.
+func (t *task) confirmDevice(ctx context.Context) (demes.DevicesView, error) {
+	devices, err := client.Post[demes.DevicesView](ctx, t.node, devicesPath+"/confirm", nil)
+	for began := time.Now(); err == nil && devices.Awaited; {
+		if time.Since(began) > newDeviceWithin {
+			return devices, demes.Problem(demes.CodeUnreachable, "The new device no longer answers, so it is not added yet",
+				"If it was stopped, create a new link with demes device add.")
+		}
+		pace.Sleep(ctx, progressEvery)
+		devices, err = client.Get[demes.DevicesView](ctx, t.node, devicesPath)
+	}
+	return devices, err
 }
 
 func renameDeviceCommand(p *program) *cobra.Command {

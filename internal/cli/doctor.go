@@ -71,6 +71,9 @@ when something needs your attention.`,
 					checks = append(checks, checkKey(dir))
 				}
 			}
+			if node != nil {
+				checks = append(checks, checkBackups(cmd.Context(), node)...)
+			}
 			if node != nil && isKeeper(cmd.Context(), node) {
 				for i, c := range checks {
 					checks[i].Detail, checks[i].Advice = forKeeper.Replace(c.Detail), forKeeper.Replace(c.Advice)

@@ -9,6 +9,7 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
+	"time"
 
 	"github.com/spf13/cobra"
 
@@ -86,10 +87,10 @@ func (t *task) exportChat(ctx context.Context, file string, part part) error {
 	if err != nil {
 		return err
 	}
-	if part.chat == "" && len(list.Chats) == 1 { // also one that the user has left
-		part.chat = list.Chats[0].ID
+	if accepted := only(list.Chats, isAccepted); part.chat == "" && len(accepted) == 1 { // also one that the user has left
+		part.chat = accepted[0].ID
 	}
-	if t.chat, err = chooseChat(list.Chats, part.chat); err != nil {
+	if t.chat, err = t.findChat(ctx, list.Chats, part.chat); err != nil {
 		return err
 	}
 	query := url.Values{"format": {kind}, "from": {fmt.Sprint(part.from)}, "to": {fmt.Sprint(part.to)}}
@@ -107,18 +108,30 @@ func (t *task) exportChat(ctx context.Context, file string, part part) error {
 		return unwritable(file, err)
 	}
 	t.answer(struct{}{}, "%s\n", plain(file))
-	if part.from == 0 && part.to == 0 {
-		t.warnOfEarlier(ctx, made)
+	m, err := minutes.Check(made)
+	if err != nil {
+		return nil // the node's release is newer, and the file is saved in any case
+	}
+	for _, lacks := range m.Gaps() {
+		_, _ = fmt.Fprintln(t.stderr, plain(lacks))
+	}
+	if m.Unsettled != (minutes.Unsettled{}) && t.chat.WaitingText != "" {
+		_, _ = fmt.Fprintf(t.stderr, "Export again when that has settled. The chat waits for %s.\n", plain(t.chat.WaitingText))
+	}
+	first, last, _ := m.Range()
+	for _, n := range part.hide {
+		if uint64(n) < first || uint64(n) > last {
+			t.warn(fmt.Sprintf("The file has no message %d to black out", n), "Check the number before you pass the file on.")
+		}
+	}
+	if part.from == 0 && part.to == 0 && m.Position != 0 {
+		t.warnOfEarlier(ctx, m)
 	}
 	return nil
 }
 
 // warnOfEarlier says so if this device has messages from before the export of a whole chat.
-func (t *task) warnOfEarlier(ctx context.Context, file []byte) {
-	m, err := minutes.Check(file)
-	if err != nil || m.Position == 0 {
-		return
-	}
+func (t *task) warnOfEarlier(ctx context.Context, m *minutes.Minutes) {
 	page, _ := t.node.Messages(ctx, t.chat.ID, fmt.Sprintf("before=%d&limit=1", m.Position+1)) // the file is saved in any case
 	for _, earlier := range page.Messages {
 		if at := earlier.Position; at != nil {
@@ -139,8 +152,8 @@ func (c *console) verifyMemberOrFile(word string, mark func() error) error {
 		return c.checkMinutes(path)
 	}
 	noMember := mark()
-	if noMember == nil {
-		return nil
+	if noMember == nil || errors.As(noMember, new(usageError)) {
+		return noMember
 	}
 	info, missing := os.Stat(path)
 	hasFolder, isFile := filepath.Base(path) != path, missing == nil && !info.IsDir()
@@ -148,6 +161,20 @@ func (c *console) verifyMemberOrFile(word string, mark func() error) error {
 		return err
 	}
 	return noMember
+}
+
+// isExport reports whether there is an export at a path, genuine or not.
+func isExport(path string) bool {
+	if info, err := os.Stat(path); err != nil || !info.Mode().IsRegular() {
+		return false
+	}
+	file, err := os.Open(path)
+	if err != nil {
+		return false
+	}
+	defer func() { _ = file.Close() }()
+	_, err = minutes.Verify(file)
+	return !errors.Is(err, minutes.ErrNoExport)
 }
 
 // readMinutes verifies a file, or standard input.
@@ -180,8 +207,15 @@ func (c *console) checkMinutes(name string) error {
 	if err != nil {
 		return err
 	}
+	if c.json {
+		c.printJSON(verdictOn(m))
+		return nil
+	}
 	first, last, hidden := m.Range()
 	c.printf("%s: messages %d to %d, complete and in their order. Blacked out or deleted: %d.\n", plain(m.Title), first, last, hidden)
+	for _, lacks := range m.Gaps() {
+		c.printf("%s\n", plain(lacks))
+	}
 	for _, signer := range m.Signers {
 		c.printf("  %s signed all of it on %s. Account %s\n", plain(signer.Name), signer.At.Format("2006-01-02 15:04 UTC"), signer.Account)
 	}
@@ -193,7 +227,25 @@ func (c *console) checkMinutes(name string) error {
 		c.printf("  %s signed the order up to message %d. Account %s\n", plain(witness.Name), witness.Position, witness.Account)
 	}
 	c.printf("Only the accounts prove who somebody is: names can be chosen freely.\n")
+	c.printf("The title is not proven: anybody can change it in the file.\n")
+	c.printf("Signatures do not show whether an edit, a vote, a reaction or a note of what is missing was taken out.\n")
 	return nil
+}
+
+// verdictOn is what verify --json says of a genuine file.
+func verdictOn(m *minutes.Minutes) map[string]any {
+	signers, witnesses := []any{}, []any{}
+	for _, s := range m.Signers {
+		signers = append(signers, map[string]any{"name": s.Name, "account": s.Account, "at": s.At.Format(time.RFC3339), "changes": s.Changes})
+	}
+	for _, w := range m.Witnesses() {
+		witnesses = append(witnesses, map[string]any{"name": w.Name, "account": w.Account, "position": w.Position})
+	}
+	first, last, hidden := m.Range()
+	return map[string]any{
+		"chat": m.Chat, "title": m.Title, "from": first, "to": last, "hidden": hidden, "unproven": m.Unproven(),
+		"signers": signers, "witnesses": witnesses, "gaps": append([]string{}, m.Gaps()...),
+	}
 }
 
 // vouchedChanges says how far the lines about members and settings in a file are proven.

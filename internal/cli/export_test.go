@@ -23,7 +23,7 @@ func TestAChatIsSavedAndChecked(t *testing.T) {
 			if text := s.run("export", file); !strings.Contains(text, "already exists") {
 				t.Errorf("a second export says %q", text)
 			}
-			if text := command1(t, t.TempDir(), []string{"verify", file}, ""); !strings.Contains(text, "Ducks: ") {
+			if text := command1(t, t.TempDir(), []string{"verify", file}, ""); !strings.Contains(text, "Ducks: ") || !strings.Contains(text, "The title is not proven") {
 				t.Errorf("verify says %q", text)
 			}
 			raw, err := os.ReadFile(file)

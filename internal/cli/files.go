@@ -184,6 +184,10 @@ FILE is a name, or the start of an id, from demes files.`,
 // chooseFile finds the file that the user means: the newest one of that name.
 func chooseFile(files []demes.SentFile, wanted string) (demes.SentFile, error) {
 	if found := meant(files, wanted, func(f demes.SentFile) string { return f.ID }, func(f demes.SentFile) string { return f.Name }); len(found) > 0 {
+		byID := slices.ContainsFunc(found, func(f demes.SentFile) bool { return beginsID(wanted, f.ID) })
+		if byID && slices.ContainsFunc(found, func(f demes.SentFile) bool { return f.ID != found[0].ID }) {
+			return demes.SentFile{}, demes.Problem(demes.CodeBadInput, inQuotes(wanted)+" can mean several files", "Use a whole id from demes files --json.")
+		}
 		return found[0], nil
 	}
 	if at := slices.IndexFunc(files, func(f demes.SentFile) bool { return filename.Collide(unquoted(wanted), f.Name) }); at >= 0 {
@@ -274,7 +278,7 @@ func (p *progress) Read(b []byte) (int, error) {
 		p.next, p.shown = now.Add(progressEvery), true
 		_, _ = fmt.Fprintf(p.console.stderr, "\r%s of %s ", typed.SizeText(p.done), typed.SizeText(p.total))
 	}
-	if err != nil && p.shown {
+	if (err != nil || p.done >= p.total) && p.shown {
 		p.shown = false
 		_, _ = fmt.Fprintln(p.console.stderr)
 	}

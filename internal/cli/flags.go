@@ -20,6 +20,17 @@ func spanFlag(command *cobra.Command, span *typed.Span, name, usage string) {
 	command.Flags().Var(&spanValue{span, command}, name, usage)
 }
 
+// spanText writes a second or more as such a flag takes it: 7d, or 1h30m.
+func spanText(length time.Duration) (text string) {
+	for i, unit := range []time.Duration{24 * time.Hour, time.Hour, time.Minute, time.Second} {
+		if length >= unit {
+			text += fmt.Sprintf("%d%c", length/unit, "dhms"[i])
+		}
+		length %= unit
+	}
+	return text
+}
+
 // sayDoubt tells the user how a value was read that they may have meant in another way.
 func sayDoubt(command *cobra.Command, doubt string) {
 	if doubt != "" {

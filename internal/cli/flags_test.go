@@ -77,7 +77,7 @@ func TestUsualSpellingsWorkInEveryCommand(t *testing.T) {
 			{"chats", "muted"},
 			{"settings|--disappear|1 month", "use days"},
 			{"settings|--disappear|P7D", ""},
-			{"settings", "168h"},
+			{"settings", "disappear after 7d\n"},
 			{"settings|--disappear|1.440m", "for thousands, write 1440"},
 			{"settings|--disappear|off", ""},
 			{"storage|--limit|2.000MB", "for thousands, write 2000"},

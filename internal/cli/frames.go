@@ -105,7 +105,7 @@ func (f *frames) query(ctx context.Context) (url.Values, error) {
 	if err != nil {
 		return nil, err
 	}
-	chat, err := chooseChat(chats, f.wanted)
+	chat, err := f.findChat(ctx, chats, f.wanted)
 	query.Set("chat", chat.ID)
 	return query, err
 }

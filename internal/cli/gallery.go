@@ -57,10 +57,7 @@ func galleryRows(kind demes.GalleryKind, items []demes.GalleryItem) [][]string {
 		rows[0] = append(rows[0][:3], "LINK")
 	}
 	for _, item := range items {
-		row := []string{"·", item.SentAt.Local().Format(minuteFormat), item.Author.Name}
-		if item.Position != nil {
-			row[0] = fmt.Sprint(*item.Position)
-		}
+		row := []string{messageName(item.Message, item.Position), item.SentAt.Local().Format(minuteFormat), item.Author.Name}
 		if f := item.File; f != nil {
 			rows = append(rows, append(row, short(f.ID), typed.SizeText(f.Size), f.Label()))
 		} else {

@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"io"
 	"strings"
+	"sync"
 	"time"
 	"unicode/utf8"
 
@@ -205,20 +206,31 @@ func (c *console) confirm(ctx context.Context, question string) (bool, error) {
 // command which another program has started.
 const scriptAnswersWithin = 2 * time.Second
 
-// confirmUnlessScript asks a person. A script that gives no answer agrees.
+// emptyWithin is how soon an empty input has ended.
+const emptyWithin = 250 * time.Millisecond
+
+// confirmUnlessScript asks a person. A script that gives no answer agrees, and one without input is not asked.
 func (c *console) confirmUnlessScript(ctx context.Context, question string) (bool, error) {
 	if isTerminal(c.stdin) {
 		return c.confirm(ctx, question)
 	}
-	_, _ = fmt.Fprintf(c.stderr, "%s [y/N] \n", question) // a program may wait for it, and then answer
+	ask := sync.OnceFunc(func() { _, _ = fmt.Fprintf(c.stderr, "%s [y/N] \n", question) })
+	asking := time.AfterFunc(emptyWithin, ask) // a program may wait for the question, and then answer
 	waiting, cancel := context.WithTimeout(ctx, scriptAnswersWithin)
 	defer cancel()
 	in := c.input()
 	answer, err := untilDone(waiting, func() (string, error) { return in.line(maxSecret) })
 	saidSomething := errors.Is(err, errTooLong) || isNoText(err)
+	asked := !asking.Stop() || err == nil || saidSomething
+	if asked {
+		ask()
+	}
 	switch {
 	case ctx.Err() != nil:
 		return false, ctx.Err()
+	case err != nil && !saidSomething && asked:
+		c.warn("no answer came, which in a script means yes", "")
+		return true, nil
 	case err != nil && !saidSomething || isYes(answer):
 		return true, nil
 	}

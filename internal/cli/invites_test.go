@@ -30,3 +30,34 @@ func TestALinkIsChosenOnlyByAClearID(t *testing.T) {
 		}
 	}
 }
+
+func TestALinkThatNamesOnlyThisDeviceSaysSo(t *testing.T) {
+	inScene(t, func(t *testing.T, s *scene) {
+		const warning = "This link names only this device"
+		chat := s.Group("Ducks", s.ann)
+		first := s.run("invite")
+		link, _, _ := strings.Cut(first[strings.Index(first, "demes://"):], "\n")
+		if !strings.Contains(first, warning) {
+			t.Errorf("alone, invite says\n%s", first)
+		}
+		s.Add("Bo").Enter(link)
+		s.rest()
+		again := s.run("invite", "--again", link)
+		if open, _ := s.ann.Invites(t.Context(), chat); strings.Contains(again, warning) || !strings.Contains(again, "demes://") || len(open) != 1 {
+			t.Errorf("with Bo, there are %d links, and invite --again says\n%s", len(open), again)
+		}
+	})
+}
+
+func TestALinkShownAgainSaysWhoseMessagesItShares(t *testing.T) {
+	inScene(t, func(t *testing.T, s *scene) {
+		s.Group("Ducks", s.ann)
+		for flag, shares := range map[string]bool{"--history": true, "--uses=3": false} {
+			first := s.run("invite", flag)
+			link, _, _ := strings.Cut(first[strings.Index(first, "demes://"):], "\n")
+			if again := s.run("invite", "--again", link); strings.Contains(again, "everybody's earlier messages") != shares {
+				t.Errorf("after invite %s, invite --again says\n%s", flag, again)
+			}
+		}
+	})
+}

@@ -23,22 +23,30 @@ const (
 	longestInvite = 365 * 24 * time.Hour
 )
 
+// lookAtUnanswered is the pause between two looks at a join that may wait for days.
+const lookAtUnanswered = 2 * time.Second
+
 func inviteCommand(p *program) *cobra.Command {
 	var uses int
+	var again string
 	var expires typed.Span
 	var history, keeper, message, qr bool
 	command := &cobra.Command{
 		Use:   "invite",
 		Short: "Create an invite link",
-		Long: `Create an invite link for a chat. Anyone who has the link can join, even while
-you are offline, so send it only to people you trust. By default it works for 10
-people and for 7 days.
+		Long: `Create an invite link for a chat. Anyone who has the link can join, so send it
+only to people you trust. By default it works for 10 people and for 7 days.
+
+While you are offline, the other members let guests in. A link names up to four
+of them, and your keepers. Guests look for the rest in their local network and in
+the BitTorrent DHT. --again prints one of your links with today's members.
 
 On a terminal, the link comes in a message to send, which says where to get
 DeMes. A pipe or a file gets only the link, unless you add --message.
 
-New members see messages from the moment they join. With --history they also see
-the earlier ones.
+New members see messages from the moment they join. The first guest of a new chat
+also sees what you wrote alone. With --history, guests see what any member has
+written by the time they join.
 
 With --keeper, the link is for one device that runs "demes run --keeper". Nobody
 can use it to read the chat.`,
@@ -54,9 +62,13 @@ can use it to read the chat.`,
 	}
 	command.Flags().IntVar(&uses, "uses", 0, "let this `NUMBER` of people join")
 	spanFlag(command, &expires, "expires", "stop working after this `TIME`, such as 24h or 7d")
-	command.Flags().BoolVar(&history, "history", false, "share earlier messages too")
+	command.Flags().BoolVar(&history, "history", false, "share everybody's earlier messages too")
 	command.Flags().BoolVar(&keeper, "keeper", false, "let one keeper join, which cannot read messages")
 	command.Flags().BoolVar(&message, "message", false, "print the whole invitation, also into a pipe or a file")
+	command.Flags().StringVar(&again, "again", "", "print this open `LINK` again, with today's members; - reads it from standard input")
+	for _, other := range []string{"uses", "expires", "history", "keeper"} {
+		command.MarkFlagsMutuallyExclusive("again", other)
+	}
 	command.MarkFlagsMutuallyExclusive("keeper", "message")
 	command.MarkFlagsMutuallyExclusive("keeper", "uses")
 	command.MarkFlagsMutuallyExclusive("keeper", "expires")
@@ -76,7 +88,7 @@ can use it to read the chat.`,
 		if history {
 			body["history"] = true
 		}
-		invite, err := client.Post[demes.InviteView](ctx, t.node, t.inChat("invites"), body)
+		invite, err := t.invite(ctx, again, body)
 		if err != nil {
 			return err
 		}
@@ -93,8 +105,36 @@ can use it to read the chat.`,
 			return err
 		}
 		t.warnAboutReach(ctx)
+		if again != "" {
+			t.warnOfHistory(ctx, invite)
+		}
+		if invite.OnlyHere && !keeper {
+			t.warn("This link names only this device", "While it is offline, guests wait, unless they find another member in their local network. Once others have joined, demes invite --again LINK adds them.")
+		}
 		return nil
 	})
+}
+
+// warnOfHistory reminds of a choice that was made with a link, perhaps before anybody had written.
+func (t *task) warnOfHistory(ctx context.Context, link demes.InviteView) {
+	open, _ := client.Get[struct{ Invites []demes.OpenInviteView }](ctx, t.node, t.inChat("invites")) // the link is printed already
+	for _, one := range open.Invites {
+		if one.ID == link.ID && one.History {
+			t.warn("This link shares everybody's earlier messages", "For one that does not, run: demes invite")
+		}
+	}
+}
+
+// invite makes a new invite, unless again is the link of an open one.
+func (t *task) invite(ctx context.Context, again string, body map[string]any) (invite demes.InviteView, err error) {
+	if again == "" {
+		return client.Post[demes.InviteView](ctx, t.node, t.inChat("invites"), body)
+	}
+	link, err := t.readLink(ctx, again)
+	if err == nil {
+		err = t.node.Call(ctx, "PUT", t.inChat("invites"), map[string]string{"link": link}, &invite)
+	}
+	return invite, err
 }
 
 func addQRFlag(command *cobra.Command, qr *bool) {
@@ -128,13 +168,15 @@ func (t *task) warnAboutReach(ctx context.Context) {
 	if err != nil {
 		return // the link is good all the same
 	}
+	if network.Reach == demes.ReachNone || network.Reach == demes.ReachNear && t.onLoopback(ctx) {
+		t.warn("This link works only on this computer for now: DeMes has no network", "For people elsewhere, connect the computer, and run DeMes without --loopback.")
+		return
+	}
 	if network.Reach == demes.ReachNear && (network.Search == demes.SearchIdle || network.Search == demes.SearchStarting) {
 		t.warn("It is not known yet whether people elsewhere can use this link", "Stay online until they have joined. demes doctor checks it.")
 		return
 	}
 	switch network.Reach {
-	case demes.ReachNone:
-		t.warn("Nobody can use this link yet: this computer has no network", "Connect it, and stay online until they have joined.")
 	case demes.ReachNear:
 		t.warn("This link works only in your local network for now", "Run demes doctor to see how people elsewhere can connect.")
 	case demes.ReachSought:
@@ -142,8 +184,17 @@ func (t *task) warnAboutReach(ctx context.Context) {
 	}
 }
 
+// onLoopback reports whether all addresses of the node lead only to this computer.
+func (t *task) onLoopback(ctx context.Context) bool {
+	node, _ := client.Get[demes.NodeView](ctx, t.node, "/node") // it only words a warning
+	return len(node.Addresses) > 0 && !slices.ContainsFunc(node.Addresses, func(a string) bool {
+		return !strings.HasPrefix(a, "/ip4/127.") && !strings.HasPrefix(a, "/ip6/::1/")
+	})
+}
+
 func joinCommand(p *program) *cobra.Command {
-	return p.nodeCommand(&cobra.Command{
+	var wait bool
+	command := p.nodeCommand(&cobra.Command{
 		Use:   "join LINK|HOST:PORT|-",
 		Short: "Join a chat with an invite link or an address",
 		Long: `Join a chat with an invite link. "-" reads the link from standard input, which
@@ -154,19 +205,23 @@ Without a link, you can ask to join at the address of a member's node:
   localhost:3000        a node on this machine, by the port of its page
   192.168.1.20:4001     a node in your local network, by its p2p port
 
-The command ends when you have joined, or when that failed.`,
+The command ends when you have joined, or when that failed. If no member answers,
+it ends with an error, but the node goes on trying until the link expires, also
+after a restart: see demes joins.`,
 		Args: orPasted(needs("a link or an address")),
 	}, func(ctx context.Context, t *task) error {
 		target, err := t.readLink(ctx, strings.Join(t.args, " "))
 		if err != nil {
 			return err
 		}
-		return t.join(ctx, target)
+		return t.join(ctx, target, wait)
 	})
+	command.Flags().BoolVar(&wait, "wait", false, "also wait while no member answers")
+	return command
 }
 
-// join joins by a link or an address, and prints the progress.
-func (t *task) join(ctx context.Context, target string) error {
+// join joins by a link or an address, and prints the progress. Without wait, it returns an error when no member answers.
+func (t *task) join(ctx context.Context, target string, wait bool) error {
 	link, address := splitTarget(target)
 	if err := t.refuseKeepersLink(ctx, link); err != nil {
 		return err
@@ -175,7 +230,7 @@ func (t *task) join(ctx context.Context, target string) error {
 	if err != nil {
 		return err
 	}
-	if err := t.awaitJoin(ctx, join.Join); err != nil {
+	if err := t.awaitJoin(ctx, join.Join, wait); err != nil {
 		return t.explainRefusal(ctx, link, err)
 	}
 	t.warnOfMembersLink(ctx, link)
@@ -183,11 +238,14 @@ func (t *task) join(ctx context.Context, target string) error {
 }
 
 // awaitJoin prints the progress of a join until it ends.
-func (t *task) awaitJoin(ctx context.Context, id string) error {
+func (t *task) awaitJoin(ctx context.Context, id string, wait bool) error {
 	for said := ""; ; {
 		join, err := client.Get[demes.JoinView](ctx, t.node, client.Path("joins", id))
 		if err != nil {
 			return err
+		}
+		if join.Unanswered && !wait {
+			return withAdvice(t.endJoin(join), "This node goes on trying until the link expires. To stop that: demes joins cancel "+short(join.Join))
 		}
 		if line := joinProgress(join); line != "" && line != said && !t.json {
 			said = line
@@ -196,7 +254,11 @@ func (t *task) awaitJoin(ctx context.Context, id string) error {
 		if hasEnded(join.State) {
 			return t.endJoin(join)
 		}
-		if !pace.Sleep(ctx, lookEvery) {
+		pause := lookEvery
+		if join.Unanswered {
+			pause = lookAtUnanswered
+		}
+		if !pace.Sleep(ctx, pause) {
 			return ctx.Err()
 		}
 	}

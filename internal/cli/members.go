@@ -57,7 +57,7 @@ only what is written after they have joined, unless you add --history.`,
 			return nil
 		},
 	}
-	command.Flags().BoolVar(&history, "history", false, "let them read earlier messages")
+	command.Flags().BoolVar(&history, "history", false, "let them read everybody's earlier messages")
 	return p.chatCommand(command, func(ctx context.Context, t *task) error {
 		people, err := t.known(ctx, t.args)
 		if err != nil {
@@ -80,6 +80,9 @@ func (t *task) known(ctx context.Context, names []string) (accounts []string, er
 	for _, chat := range list.Chats {
 		all.Me = chat.Me
 		all.Members = append(all.Members, chat.Members...)
+	}
+	if len(otherPeople(all)) == 0 {
+		return nil, demes.Problem(demes.CodeUnknownMember, "You share no chat with anybody yet", "A name works for people who are in one of your chats.")
 	}
 	for _, name := range names {
 		who, err := choosePerson(all, name)
@@ -220,6 +223,6 @@ members.`,
 		if err != nil {
 			return err
 		}
-		return t.node.Call(ctx, "PUT", t.inChat("members", who.Account, "role"), map[string]string{"role": t.args[1]}, nil)
+		return t.callInOrder(ctx, "PUT", t.inChat("members", who.Account, "role"), map[string]string{"role": t.args[1]})
 	})
 }

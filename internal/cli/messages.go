@@ -5,14 +5,11 @@ import (
 	"crypto/rand"
 	"fmt"
 	"slices"
-	"strconv"
-	"strings"
 
 	"github.com/spf13/cobra"
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/api/client"
-	"github.com/demes-chat/demes/internal/typed"
 )
 
 func sendCommand(p *program) *cobra.Command {
@@ -81,14 +78,15 @@ func (t *task) answerSent(sent demes.MessageView) {
 
 const aboutMessage = `
 
-MESSAGE is the number that demes tail shows before the message, or its id from
-demes tail --json.`
+MESSAGE is the number or name that demes tail shows before the message, or its id
+from demes tail --json.`
 
 func editCommand(p *program) *cobra.Command {
 	return p.chatCommand(&cobra.Command{
 		Use:   "edit MESSAGE TEXT...",
 		Short: "Edit a message you sent",
-		Long:  `Edit a message you sent. "-" reads the new text from standard input.` + aboutMessage,
+		Long: `Edit a message you sent. "-" reads the new text from standard input.
+"" removes the caption of files.` + aboutMessage,
 		Args: func(cmd *cobra.Command, args []string) error {
 			if len(args) < 2 {
 				return needs("a message", "its new text")(cmd, nil)
@@ -174,32 +172,4 @@ func reactCommand(p *program) *cobra.Command {
 		}
 		return t.node.Call(ctx, method, message+client.Path("reactions", t.args[1]), nil, nil)
 	})
-}
-
-// message finds the message that a word names, by position or id, and returns its path in
-// the API.
-func (t *task) message(ctx context.Context, word string) (path string, err error) {
-	unknown := demes.Problem(demes.CodeUnknownMessage, fmt.Sprintf("There is no message %q", word), "Use the number that demes tail shows before the message.")
-	id := word
-	if position, err := strconv.ParseUint(strings.TrimPrefix(typed.Plain(word), "#"), 10, 63); err == nil {
-		if id, err = t.messageAt(ctx, position); err != nil {
-			return "", err
-		}
-	}
-	event, err := demes.ParseEventID(id)
-	if err != nil {
-		return "", unknown
-	}
-	return t.inChat("messages", event.Device.String(), strconv.FormatUint(event.Seq, 10)), nil
-}
-
-// messageAt returns the id of the message at a position, or nothing.
-func (t *task) messageAt(ctx context.Context, position uint64) (id string, err error) {
-	page, err := t.node.Messages(ctx, t.chat.ID, fmt.Sprintf("after=%d&before=%d&limit=1", max(position, 1)-1, position+1))
-	for _, m := range page.Messages {
-		if m.Position != nil && *m.Position == position {
-			return m.ID, err
-		}
-	}
-	return "", err
 }

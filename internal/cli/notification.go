@@ -8,6 +8,7 @@ import (
 	"golang.org/x/text/unicode/bidi"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/daemon"
 	"github.com/demes-chat/demes/internal/desktop"
 )
 
@@ -33,6 +34,9 @@ var kinds = map[demes.NotifyKind]struct{ sign, one, several string }{
 // notification is the title and the text of a system notification.
 func notification(n demes.NotifyView, in desktop.Language) (title, text string) {
 	title = cmp.Or(plain(n.Title), "DeMes")
+	if n.Kind == daemon.BackupFailed {
+		return title, in.Say("Your last backup failed. Open DeMes to see why.")
+	}
 	from, said := plain(n.From), whatIsSaid(n, in)
 	if n.Hidden && n.Count > 1 {
 		return title, fmt.Sprintf(in.Say("%d new messages"), n.Count)

@@ -63,7 +63,7 @@ func (p *program) openPage(ctx context.Context, node *client.Client, link string
 	if err != nil {
 		return err
 	}
-	made.Entrance = cmp.Or(made.Entrance, localPage(node.Port)) // the last release has none
+	made.Entrance = cmp.Or(made.Entrance, localPage(node.Port)) // 2b75ff3 has none
 	if ok, _ := desktop.CanBrowse(p.env); show || !ok {
 		p.printf("%s\n", pageAddress(cmp.Or(made.Origin, made.Entrance), made.Code, sight{Link: link}))
 		return nil

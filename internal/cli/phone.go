@@ -162,9 +162,9 @@ func (a *phoneApp) reply(ctx context.Context, node *client.Client, chat, text st
 }
 
 func (a *phoneApp) markRead(ctx context.Context, node *client.Client, chat string) {
-	view, err := client.Get[demes.ChatView](ctx, node, client.Path("chats", chat))
-	if err == nil {
-		err = node.Call(ctx, "POST", client.Path("chats", chat, "read"), map[string]uint64{"position": view.Position}, nil)
+	page, err := node.Messages(ctx, chat, "limit=1")
+	if n := len(page.Messages); err == nil && n > 0 {
+		err = node.Call(ctx, "POST", client.Path("chats", chat, "read"), map[string]any{"position": page.Head.Position, "message": page.Messages[n-1].ID}, nil)
 	}
 	if err != nil {
 		a.log.Warn("a chat could not be marked as read", "error", err)

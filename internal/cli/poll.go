@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"net/http"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -11,6 +12,8 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/api/client"
+	"github.com/demes-chat/demes/internal/terms"
+	"github.com/demes-chat/demes/internal/typed"
 )
 
 func pollCommand(p *program) *cobra.Command {
@@ -46,27 +49,70 @@ order of the chat decides, and everybody sees the same names.`,
 }
 
 func claimCommand(p *program) *cobra.Command {
-	var back bool
+	var back, byText, byNumber bool
 	command := &cobra.Command{
 		Use:   "claim MESSAGE OPTION",
 		Short: "Answer a poll, or claim something from a list",
 		Long: `Answer a poll, or claim something from a list. OPTION is its text or its number.
+If it is the text of one option and the number of another, the number counts and
+you get a warning. --text or --number says which you mean.
 With --back, you give it back, and the next in line has it.` + aboutMessage,
 		Args: needs("a message", "an option"),
 	}
 	command.Flags().BoolVar(&back, "back", false, "give the option back")
+	command.Flags().BoolVar(&byText, "text", false, "OPTION is the text of an option")
+	command.Flags().BoolVar(&byNumber, "number", false, "OPTION is the number of an option")
+	command.MarkFlagsMutuallyExclusive("text", "number")
 	return p.chatCommand(command, func(ctx context.Context, t *task) error {
 		message, err := t.message(ctx, t.args[0])
 		if err != nil {
 			return err
 		}
-		var option any = t.args[1]
-		if number, err := strconv.Atoi(t.args[1]); err == nil {
-			option = number - 1
+		m, err := client.Get[demes.MessageView](ctx, t.node, message)
+		if err != nil {
+			return err
 		}
-		poll := strings.Replace(message, "/messages/", "/polls/", 1)
-		return t.node.Call(ctx, http.MethodPost, poll+"/choices", map[string]any{"option": option, "back": back}, nil)
+		option, err := t.chooseOption(m.Poll, t.args[1], byText, byNumber)
+		if err != nil {
+			return err
+		}
+		choices, choice := strings.Replace(message, "/messages/", "/polls/", 1)+"/choices", map[string]any{"option": option, "back": back}
+		if m.Poll != nil && m.Poll.Limit > 0 { // first come, first served
+			return t.callInOrder(ctx, http.MethodPost, choices, choice)
+		}
+		return t.node.Call(ctx, http.MethodPost, choices, choice, nil)
 	})
+}
+
+// chooseOption returns the index of the option that a word means.
+func (t *task) chooseOption(poll *demes.PollView, word string, byText, byNumber bool) (int, error) {
+	if poll == nil {
+		return 0, demes.Problem(demes.CodeBadInput, "This message is not a poll", "See the messages with demes tail.")
+	}
+	var found []int
+	if !byNumber {
+		for i := range poll.Options {
+			found = append(found, i)
+		}
+		found = terms.Best(found, word, terms.Caseless, func(i int) string { return poll.Options[i].Text })
+	}
+	if n, err := strconv.Atoi(typed.Plain(word)); err == nil && !byText && n >= 1 && n <= len(poll.Options) {
+		if len(found) > 0 && !slices.Contains(found, n-1) { // scripts rely on the number
+			t.warn(fmt.Sprintf("This is option number %d, %s, and not the option %s", n, inQuotes(poll.Options[n-1].Text), inQuotes(word)), "For that one, add --text.")
+		}
+		return n - 1, nil
+	}
+	switch len(found) {
+	case 0:
+		return 0, demes.Problem(demes.CodeBadInput, "There is no such option", "Use a text or a number that demes tail shows.")
+	case 1:
+		return found[0], nil
+	}
+	var readings []string
+	for _, i := range found {
+		readings = append(readings, fmt.Sprintf("%s (number %d)", inQuotes(poll.Options[i].Text), i+1))
+	}
+	return 0, demes.Problem(demes.CodeBadInput, "Do you mean "+strings.Join(readings, " or ")+"?", "Nothing was changed. Give the exact text with --text, or the number with --number.")
 }
 
 func closePollCommand(p *program) *cobra.Command {
@@ -82,7 +128,7 @@ do not count. Its author, the founder and admins can do this.` + aboutMessage,
 		if err != nil {
 			return err
 		}
-		return t.node.Call(ctx, http.MethodPost, strings.Replace(message, "/messages/", "/polls/", 1)+"/close", nil, nil)
+		return t.callInOrder(ctx, http.MethodPost, strings.Replace(message, "/messages/", "/polls/", 1)+"/close", nil)
 	})
 }
 
@@ -106,11 +152,13 @@ func pollLines(poll *demes.PollView) (out string) {
 		return before + strings.Join(people, ", ") + after
 	}
 	for i, option := range poll.Options {
-		places := ""
+		places, have := "", option.By
 		if poll.Limit > 0 {
 			places = fmt.Sprintf(" (%d of %d)", len(option.By), poll.Limit)
+		} else { // taking a vote back needs no order
+			have = slices.DeleteFunc(slices.Clone(have), func(account string) bool { return slices.Contains(option.Withdrawn, account) })
 		}
-		out += fmt.Sprintf("\n  %d %s%s%s%s%s", i+1, option.Text, places, list(": ", option.By, ""),
+		out += fmt.Sprintf("\n  %d %s%s%s%s%s", i+1, option.Text, places, list(": ", have, ""),
 			list("; next in line: ", option.Late, ""), list(" [", option.Pending, " …]"))
 	}
 	if poll.ClosedBy != nil {

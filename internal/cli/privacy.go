@@ -18,7 +18,8 @@ others do not say when they sent it something.
 
 With --hide-read, other people get no read receipts. With --hide-last-seen, their
 DeMes is asked not to show when you were last online; an older or a changed one
-still can. These two hold for all your devices.
+still can. These two hold for all your devices. A trace still shows when you came
+back online, unless you also set --hide-times on each device.
 
 Members always see whether you are online now. To end a setting, add =false.`,
 		Example: "  demes privacy --hide-times\n  demes privacy --hide-read --hide-last-seen=false",

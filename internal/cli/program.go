@@ -61,7 +61,7 @@ var groups = []struct {
 	{"Messages:", []func(*program) *cobra.Command{sendCommand, tailCommand, threadCommand, searchCommand, starCommand, starsCommand, traceCommand, reactCommand, pinMessageCommand, pinsCommand, editCommand, deleteCommand, clearCommand, filesCommand, galleryCommand, getCommand, pollCommand, claimCommand, closePollCommand, appCommand, exportCommand}},
 	{"Calls:", []func(*program) *cobra.Command{callCommand, callsCommand}},
 	{"Chats:", []func(*program) *cobra.Command{chatsCommand, acceptCommand, startCommand, settingsCommand, retitleCommand, describeCommand, chatPictureCommand, savePictureCommand, notifyCommand, pinCommand, archiveCommand, unreadCommand, handoverCommand, continueCommand, joinThemCommand, leaveCommand, deleteChatCommand}},
-	{"Members:", []func(*program) *cobra.Command{membersCommand, changesCommand, addCommand, removeCommand, blockCommand, unblockCommand, invitesCommand, knocksCommand, roleCommand, pingCommand, safetyCommand, verifyCommand}},
+	{"Members:", []func(*program) *cobra.Command{membersCommand, changesCommand, addCommand, removeCommand, blockCommand, unblockCommand, invitesCommand, joinsCommand, knocksCommand, roleCommand, pingCommand, safetyCommand, verifyCommand}},
 	{"Your account and devices:", []func(*program) *cobra.Command{accountCommand, renameCommand, pictureCommand, wordsCommand, backupCommand, recoverCommand, importCommand, devicesCommand, deviceCommand, pairCommand, browsersCommand, pushCommand}},
 	{"This node:", []func(*program) *cobra.Command{serveCommand, phoneCommand, statusCommand, storageCommand, networkCommand, powerCommand, notificationsCommand, privacyCommand, doctorCommand, framesCommand, dissectorCommand, lockCommand, unlockCommand, passphraseCommand, autostartCommand, stopCommand, versionCommand}},
 }
@@ -80,9 +80,8 @@ func (p *program) execute(ctx context.Context, args []string) int {
 	}
 	root.SetArgs(args)
 	root.SetIn(p.stdin)
-	root.SetOut(p.stdout)
 	root.SetErr(p.stderr)
-	if err := root.ExecuteContext(ctx); err != nil {
+	if err := p.executeChecked(ctx, root, args); err != nil {
 		return p.explain(err)
 	}
 	return exitOK

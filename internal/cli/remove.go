@@ -36,6 +36,35 @@ you are asked first.`,
 			return err
 		}
 		t.answer(who, "%s is being removed. All open invite links are cancelled. For a new one, use demes invite.\n", plain(who.Name))
+		t.warnOfWaiting()
 		return nil
 	})
 }
+
+// callInOrder asks for a change that takes effect only when it has its place in the order.
+func (t *task) callInOrder(ctx context.Context, method, path string, body any) error {
+	err := t.node.Call(ctx, method, path, body, nil)
+	if err == nil {
+		t.warnOfWaiting()
+	}
+	return err
+}
+
+// warnOfWaiting says for whom such a change has to wait.
+func (t *task) warnOfWaiting() {
+	if !t.json && len(t.chat.WaitingFor) > 0 {
+		t.warn("This waits for "+plain(t.chat.WaitingText), finishesByItself)
+	}
+}
+
+// warnOfWaitingChats is warnOfWaiting for a change in all chats.
+func (t *task) warnOfWaitingChats(ctx context.Context) {
+	list, _ := t.chats(ctx) // the change is saved in any case
+	for _, chat := range list.Chats {
+		if !t.json && len(chat.WaitingFor) > 0 {
+			t.warn(fmt.Sprintf("In %s, this waits for %s", inQuotes(chat.Title), chat.WaitingText), finishesByItself)
+		}
+	}
+}
+
+const finishesByItself = "It is saved, and finishes by itself when they are online while DeMes runs here."

@@ -194,7 +194,7 @@ func (p *program) configure(ctx context.Context, flags runFlags) (cfg daemon.Con
 	if cfg.Dir, err = folder(); err != nil {
 		return cfg, err
 	}
-	if namedProfile := p.data == "" && p.name != defaultProfile; cfg.Name == "" && namedProfile && isNew(cfg.Dir) && flags.link == "" { // a linked device has its account's name
+	if namedProfile := p.name != defaultProfile && wire.ValidName(p.name); cfg.Name == "" && namedProfile && isNew(cfg.Dir) && flags.link == "" { // a linked device has its account's name
 		cfg.Name = p.name
 	}
 	if cfg.ClockSkew, err = p.clockSkew(flags.faults); err != nil {

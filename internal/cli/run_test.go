@@ -359,3 +359,11 @@ func TestKeychainCanBeSwitchedOff(t *testing.T) {
 		}
 	}
 }
+
+func TestAProfileGivesItsNameAlsoInAnotherFolder(t *testing.T) {
+	dir := t.TempDir()
+	runNode(t, "--data", dir, "--profile", "alice", "--no-browser", "--loopback")
+	if got := command1(t, dir, []string{"status"}, ""); !strings.Contains(got, "alice, at ") {
+		t.Errorf("status says %q", got)
+	}
+}

@@ -2,7 +2,7 @@ package cli
 
 import (
 	"context"
-	"slices"
+	"fmt"
 
 	"github.com/spf13/cobra"
 
@@ -104,6 +104,9 @@ standard input.`,
 		if err != nil {
 			return err
 		}
+		if isExport(localPath(t.args[0])) {
+			return usageError{fmt.Errorf("%s is both a member and an export; put ./ before the file, or use the member's id, %s", inQuotes(t.args[0]), short(who.Account))}
+		}
 		var safety demes.SafetyView
 		if err := t.node.Call(ctx, "PUT", t.inChat("safety", who.Account), map[string]bool{"verified": !undo}, &safety); err != nil {
 			return err
@@ -140,19 +143,12 @@ func ownAccount(chat demes.ChatView) string {
 	return ""
 }
 
-// choosePerson finds another person in a chat by name, or by the start of the account's id.
+// choosePerson finds another person in a chat by name, or by the start of an id.
 func choosePerson(chat demes.ChatView, wanted string) (demes.MemberView, error) {
-	people := otherPeople(chat)
+	me := ownAccount(chat)
+	people := only(chat.Members, func(m demes.MemberView) bool { return m.Account != me && !m.Keeper })
 	if len(people) == 0 {
 		return demes.MemberView{}, demes.Problem(demes.CodeUnknownMember, "You are the only member of this chat", "Invite others with demes invite.")
 	}
-	var peers []demes.Peer
-	for _, m := range people {
-		peers = append(peers, demes.Peer{Device: m.Account, Name: m.Name})
-	}
-	peer, err := choosePeer(peers, wanted, "other member")
-	if err != nil {
-		return demes.MemberView{}, err
-	}
-	return people[slices.IndexFunc(people, func(m demes.MemberView) bool { return m.Account == peer.Device })], nil
+	return personAmong(people, wanted, "other member")
 }

@@ -42,6 +42,8 @@ func TestWhileMembersAreApart(t *testing.T) {
 	play(t, "away/stalled.script")
 }
 
+func TestAChangeOfMembersSaysWhomItWaitsFor(t *testing.T) { play(t, "away/members.script") }
+
 // TestChatsThatComeBack shows the chats of an imported account before it is in them.
 func TestChatsThatComeBack(t *testing.T) { play(t, "away/returning.script") }
 
@@ -208,6 +210,9 @@ func (s *script) happen(line string) {
 		asked, err := p.Restore(s.t.Context(), demes.RestoreFrom{Link: s.link})
 		s.must(err)
 		s.code = asked.Code
+	case "asks again soon":
+		link := s.link
+		time.AfterFunc(10*time.Second, func() { _, _ = p.Restore(s.t.Context(), demes.RestoreFrom{Link: link}) })
 	case "is no longer heard":
 		s.muted.Store(true)
 	case "imports her account on a new device":

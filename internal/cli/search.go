@@ -48,7 +48,7 @@ Before each message are its chat, its number, its time and its author.`,
 		}
 		query := url.Values{"q": {strings.Join(t.args, " ")}, "limit": {fmt.Sprint(most)}}
 		if wanted != "" {
-			chat, err := chooseChat(list.Chats, wanted)
+			chat, err := t.findChat(ctx, list.Chats, wanted)
 			if err != nil {
 				return err
 			}
@@ -85,11 +85,7 @@ func hitRows(hits []demes.HitView, chats []demes.ChatView) (rows [][]string) {
 		titles[chat.ID] = chat.Title
 	}
 	for _, hit := range hits {
-		place := "·"
-		if hit.Position != nil {
-			place = fmt.Sprint(*hit.Position)
-		}
-		rows = append(rows, []string{titles[hit.Chat], place, hit.SentAt.Local().Format(minuteFormat), hit.Author.Name + ": " + hit.Snippet})
+		rows = append(rows, []string{titles[hit.Chat], messageName(hit.Message, hit.Position), hit.SentAt.Local().Format(minuteFormat), hit.Author.Name + ": " + hit.Snippet})
 	}
 	return rows
 }

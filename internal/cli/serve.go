@@ -138,7 +138,7 @@ func freeOrAny(port int) int {
 func (t *task) joinPatiently(ctx context.Context, target string) {
 	loud := t.console
 	for end := time.Now().Add(serveJoinFor); ; {
-		err := t.join(ctx, target)
+		err := t.join(ctx, target, true)
 		problem, _ := errors.AsType[*demes.Error](err)
 		early := problem != nil && (problem.Code == demes.CodeUnreachable || problem.Code == demes.CodeLocked)
 		switch {

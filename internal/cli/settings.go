@@ -73,7 +73,7 @@ phone.`,
 			t.showSettings()
 			return nil
 		}
-		return t.node.Call(ctx, "PATCH", t.inChat(), map[string]demes.SettingsChange{"settings": change}, nil)
+		return t.callInOrder(ctx, "PATCH", t.inChat(), map[string]demes.SettingsChange{"settings": change})
 	})
 }
 
@@ -83,7 +83,7 @@ func (t *task) showSettings() {
 		invites = "by the founder and admins"
 	}
 	if s := t.chat.Settings.DisappearAfterS; s > 0 {
-		messages = "disappear after " + (time.Duration(s) * time.Second).String()
+		messages = "disappear after " + spanText(time.Duration(s)*time.Second)
 	}
 	if t.chat.PostQuantum {
 		encryption += " (post-quantum hybrid)"

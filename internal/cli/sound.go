@@ -51,7 +51,7 @@ var soundTypes = map[string]string{
 	".wav": "audio/wav", ".weba": "audio/webm", ".webm": "audio/webm",
 }
 
-// typeOf returns the media type of a file, by its name.
+// typeOf guesses the media type of a file from its name. The node corrects that by the content.
 func typeOf(path string, about demes.NewFile) string {
 	if known, is := soundTypes[strings.ToLower(filepath.Ext(path))]; is && (about.Voice || len(about.Waveform) > 0) {
 		return known

@@ -46,7 +46,7 @@ its number, its time and its author.`,
 		}
 		path := "/stars"
 		if wanted != "" {
-			chat, err := chooseChat(list.Chats, wanted)
+			chat, err := t.findChat(ctx, list.Chats, wanted)
 			if err != nil {
 				return err
 			}

@@ -25,16 +25,32 @@ func statusCommand(p *program) *cobra.Command {
 		if err != nil {
 			return err
 		}
+		problems := checkBackups(ctx, t.node)
+		if dir, err := t.folder(); err == nil {
+			if disk := checkDisk(dir); !disk.OK {
+				problems = append(problems, disk)
+			}
+		}
+		waiting, _ := client.Get[joinList](ctx, t.node, "/joins") // a node of an earlier release has no such list
 		switch {
 		case t.json:
 			t.printJSON(struct {
 				Node demes.NodeView `json:"node"`
 				chatList
-			}{node, list})
+				Problems []check          `json:"problems,omitempty"`
+				Joins    []demes.JoinView `json:"joins,omitempty"`
+			}{node, list, problems, waiting.Joins})
+			return nil
 		case t.verbose:
 			t.showDetails(node, list)
 		default:
 			t.showStatus(node, list)
+		}
+		for _, join := range waiting.Joins {
+			t.printf("\nJoining a chat: %s (see demes joins)\n", plain(joinSummary(join)))
+		}
+		for _, c := range problems {
+			t.printf("\n! %s.\n  %s\n", plain(c.Detail), plain(c.Advice))
 		}
 		return nil
 	})

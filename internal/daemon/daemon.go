@@ -14,12 +14,12 @@ import (
 	"log/slog"
 	"net"
 	"os"
-	"path/filepath"
 	"runtime/debug"
 	"time"
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/api"
+	"github.com/demes-chat/demes/internal/datadir"
 	"github.com/demes-chat/demes/internal/keystore"
 	"github.com/demes-chat/demes/internal/node"
 	"github.com/demes-chat/demes/internal/otlp"
@@ -80,7 +80,8 @@ type Config struct {
 	Desktop api.Desktop  // nil: none
 	Log     *slog.Logger
 
-	export node.Exporter // set by Run; nil: nothing is exported
+	reserve *reserve      // set by Run; nil: there is none
+	export  node.Exporter // set by Run; nil: nothing is exported
 }
 
 // keyLog is KeyLog as the transport takes it.
@@ -121,6 +122,9 @@ func run(ctx context.Context, cfg Config, open opener) error {
 		cfg.Keychain = nil // it would keep a trace
 		defer func() { _ = os.RemoveAll(cfg.Dir) }()
 	}
+	if !cfg.InMemory && !cfg.Faults { // a lab has many nodes, and nothing to lose
+		cfg.reserve = newReserve(cfg.Dir)
+	}
 	cfg.tap = &traffic.Tap{}
 	passphrase := cfg.Passphrase
 	cfg.Passphrase = "" // the locker keeps the configuration
@@ -135,7 +139,11 @@ func run(ctx context.Context, cfg Config, open opener) error {
 		flush()
 		return withoutNode(err)
 	}
-	withdraw, err := announce(cfg.Dir, s.token, port)
+	var withdraw func()
+	err = cfg.reserve.spend(func() (err error) {
+		withdraw, err = announce(cfg.Dir, s.token, port)
+		return err
+	})
 	defer withdraw() // last: demes stop waits for it
 	defer flush()
 	if err == nil {
@@ -143,7 +151,7 @@ func run(ctx context.Context, cfg Config, open opener) error {
 	} else {
 		s.closeListeners()
 	}
-	return errors.Join(err, withoutNode(s.locker.end()))
+	return errors.Join(withoutNode(datadir.NameFull(err)), withoutNode(s.locker.end()))
 }
 
 // startExport starts the export to OpenTelemetry, if the environment asks for it. It lasts while the
@@ -191,7 +199,7 @@ func (s service) serve(ctx context.Context) error {
 	screen := newScreen(s.cfg)
 	server := api.New(api.Config{
 		Lock: s.locker, UI: web.Dist(), Port: s.port, Token: s.token, Faults: s.cfg.Faults, Origin: s.cfg.Origin, Shutdown: leave, Log: log,
-		Browsers: keptFile(filepath.Join(s.cfg.Dir, browsersFile)), IPv6: api.HasIPv6(s.listeners),
+		Browsers: keptFile{s.cfg.Dir, browsersFile, s.cfg.reserve}, WithReserve: s.cfg.reserve.lend, IPv6: api.HasIPv6(s.listeners),
 		Desktop: s.cfg.Desktop, SystemNotifies: s.cfg.Notify != nil, Push: s.cfg.Push, Tap: s.cfg.tap,
 	})
 	join := s.cfg.Join

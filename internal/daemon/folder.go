@@ -11,6 +11,7 @@ import (
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/api/client"
 	"github.com/demes-chat/demes/internal/atomicfile"
+	"github.com/demes-chat/demes/internal/datadir"
 )
 
 // browsersFile holds the public keys of the browsers that stay signed in. It can be
@@ -18,17 +19,22 @@ import (
 const browsersFile = "browsers.json"
 
 // keptFile is an api.Kept in a file.
-type keptFile string
+type keptFile struct {
+	dir, name string
+	reserve   *reserve
+}
 
 func (f keptFile) Read() ([]byte, error) {
-	raw, err := atomicfile.Read(string(f))
+	raw, err := atomicfile.Read(filepath.Join(f.dir, f.name))
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil, nil
 	}
 	return raw, err
 }
 
-func (f keptFile) Write(data []byte) error { return atomicfile.Write(string(f), data) }
+func (f keptFile) Write(data []byte) error {
+	return datadir.Problem("store browsers", f.reserve.spend(func() error { return datadir.WriteFile(f.dir, f.name, data) }))
+}
 
 // announce writes the files by which client.Find finds the node. Withdraw removes them.
 func announce(dir, token string, port int) (withdraw func(), err error) {

@@ -19,6 +19,8 @@ const (
 	joinEvery = 500 * time.Millisecond
 	// lookEvery is how often the progress of a join is checked.
 	lookEvery = 50 * time.Millisecond
+	// lookLater is the same while nobody answers, which can last for days.
+	lookLater = 2 * time.Second
 )
 
 // Target is a chat to join: by an invite link, or by asking the node at an address.
@@ -64,7 +66,7 @@ func untilThere(ctx context.Context, log *slog.Logger, join func() (string, erro
 
 // logJoin logs the progress of a join until it ends, and returns how it ended.
 func logJoin(ctx context.Context, n *node.Node, join string, log *slog.Logger) (last demes.JoinView) {
-	for pace.Sleep(ctx, lookEvery) {
+	for pause := lookEvery; pace.Sleep(ctx, pause); {
 		view, err := n.JoinStatus(ctx, join)
 		if err != nil {
 			log.Warn("could not join", "problem", err)
@@ -82,6 +84,9 @@ func logJoin(ctx context.Context, n *node.Node, join string, log *slog.Logger) (
 				attributes = append(attributes, "problem", view.Problem.Title, "help", view.Problem.Detail)
 			}
 			log.Info("joining", attributes...)
+		}
+		if view.Unanswered {
+			pause = lookLater
 		}
 		switch last = view; view.State {
 		case demes.JoinJoined, demes.JoinRefused, demes.JoinFailed:

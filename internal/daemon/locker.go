@@ -89,7 +89,11 @@ func (l *locker) fellBack(reason error) {
 
 // start opens the node with its key.
 func (l *locker) start(key keystore.KeySource) error {
-	node, err := l.open(l.cfg, key)
+	var node *openedNode
+	err := l.cfg.reserve.spend(func() (err error) {
+		node, err = l.open(l.cfg, key)
+		return err
+	})
 	if err != nil {
 		return err
 	}
@@ -298,7 +302,7 @@ func (l *locker) SetPassphrase(ctx context.Context, old, new string) error {
 	case new == "":
 		return keys.RemovePassphrase(l.keychain, l.fellBack)
 	}
-	return keys.SetPassphrase(new, l.keychain)
+	return l.cfg.reserve.spend(func() error { return keys.SetPassphrase(new, l.keychain) })
 }
 
 var _ api.Lock = (*locker)(nil)

@@ -75,12 +75,12 @@ func openNode(ctx context.Context, cfg Config, key keystore.KeySource) (*openedN
 	if err != nil {
 		return nil, errors.Join(err, kept.Close())
 	}
-	first := keptPort(kept) == 0
+	first, backed := keptPort(kept) == 0, backedStore{kept, cfg.reserve}
 	n, err := node.New(node.Config{
-		Store: kept, Files: files, MaxFiles: maxFiles,
+		Store: backed, Files: files, MaxFiles: maxFiles,
 		OpenTransport: func(key ed25519.PrivateKey, handler node.Handler) (node.Transport, error) {
 			return openAtUsual(kept, cfg.UsualP2PPort, p2p.Config{
-				Key: key, Port: cfg.P2PPort, Handler: handler, Log: cfg.Log, Values: kept,
+				Key: key, Port: cfg.P2PPort, Handler: handler, Log: cfg.Log, Values: backed,
 				Loopback: cfg.Loopback, Public: cfg.Public, DHT: cfg.DHT, NoPortMapping: cfg.NoPortMapping,
 				KeyLog: cfg.keyLog(), Tap: cfg.tap,
 			})
@@ -99,10 +99,12 @@ func openNode(ctx context.Context, cfg Config, key keystore.KeySource) (*openedN
 			cfg.Log.Warn("the keys of this device are only in the write-ahead log so far", "error", err)
 		}
 	}
+	cfg.reserve.serve(kept)
 	return &openedNode{
 		node: n,
 		keys: kept.Key(),
 		close: func(ctx context.Context) error {
+			cfg.reserve.serve(nil)
 			if kept.Restored() {
 				_ = kept.SetValue("restored", nil) // the user was told; if this fails, once more
 			}

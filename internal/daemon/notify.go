@@ -3,6 +3,7 @@ package daemon
 import (
 	"context"
 	"log/slog"
+	"runtime"
 	"time"
 
 	"github.com/demes-chat/demes"
@@ -17,6 +18,15 @@ const notifyAgain = time.Minute
 type Notifier interface {
 	Show(chat string, note demes.NotifyView) error
 	Withdraw(chat string)
+}
+
+// BackupFailed is the kind of the notification that a scheduled backup has failed. It is of no chat.
+const BackupFailed demes.NotifyKind = "backup failed"
+
+// noticeSource is what notices need of a node.
+type noticeSource interface {
+	eventSource
+	Account(context.Context) (demes.AccountView, error)
 }
 
 // eventSource is what follow needs of a node.
@@ -52,12 +62,14 @@ type notices struct {
 
 // showFrom shows the notifications that no page shows, and withdraws them when the node says so. When
 // the node closes, it withdraws them all: a locked profile shows nothing.
-func (n *notices) showFrom(ctx context.Context, node eventSource, choose chooser, isHidden func() bool) {
+func (n *notices) showFrom(ctx context.Context, node noticeSource, choose chooser, isHidden func() bool) {
 	follow(ctx, node, func(event demes.LiveEvent) {
 		if note, is := event.Detail.(demes.NotifyView); is {
 			choose(ctx, event, isHidden(), func() bool { return n.show(event.Chat, note) })
 		} else if event.Type == "withdraw" || event.Type == "deleted" {
 			n.withdraw(event.Chat)
+		} else if event.Type == "hello" || event.Type == "account" {
+			n.tellOfBackups(ctx, node)
 		}
 	})
 	for chat := range n.shown {
@@ -65,7 +77,21 @@ func (n *notices) showFrom(ctx context.Context, node eventSource, choose chooser
 	}
 }
 
+// tellOfBackups shows one notification for as long as backups fail, however often they are tried.
+func (n *notices) tellOfBackups(ctx context.Context, node noticeSource) {
+	switch account, err := node.Account(ctx); {
+	case err != nil:
+	case !account.BackupFailed:
+		n.withdraw("")
+	case !n.shown[""]:
+		n.show("", demes.NotifyView{Kind: BackupFailed, Silent: true})
+	}
+}
+
 func (n *notices) show(chat string, note demes.NotifyView) (shown bool) {
+	if note.Corrects && (!n.shown[chat] || runtime.GOOS == "darwin") { // there is nothing to replace, or no way to
+		return false
+	}
 	if time.Since(n.failed) < notifyAgain {
 		return false
 	}

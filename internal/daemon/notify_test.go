@@ -14,9 +14,12 @@ import (
 
 // teller is a node that tells what a test wants.
 type teller struct {
-	events chan demes.LiveEvent
-	chats  []demes.ChatView
+	events  chan demes.LiveEvent
+	chats   []demes.ChatView
+	account demes.AccountView
 }
+
+func (n *teller) Account(context.Context) (demes.AccountView, error) { return n.account, nil }
 
 func (n *teller) Live(ctx context.Context, _ string, _ uint64) (<-chan demes.LiveEvent, bool) {
 	out := make(chan demes.LiveEvent)
@@ -141,5 +144,24 @@ func TestUnreadIsCountedAsThePageDoes(t *testing.T) {
 		if s.lock(); !reflect.DeepEqual(<-reports, Unread{Locked: true}) {
 			t.Error("a locked profile says more than that")
 		}
+	})
+}
+
+func TestAFailedBackupNotifiesOnceUntilOneWorks(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		node, shown := &teller{events: make(chan demes.LiveEvent)}, wall{}
+		newScreen(Config{Notify: shown}).open(t.Context(), node, withPages(new(1)))
+		after := func(event string, failed bool, want int) {
+			t.Helper()
+			node.account.BackupFailed = failed
+			if node.tell(demes.LiveEvent{Type: event}); len(shown) != want {
+				t.Errorf("%d notifications are shown, want %d", len(shown), want)
+			}
+		}
+		after("hello", true, 1)
+		after("account", false, 0)
+		after("account", true, 1)
+		clear(shown) // the user closes it
+		after("account", true, 0)
 	})
 }

@@ -27,7 +27,7 @@ type UnreadChat struct {
 
 // chatSource is what countUnread needs of a node.
 type chatSource interface {
-	eventSource
+	noticeSource
 	Chats(ctx context.Context) ([]demes.ChatView, error)
 }
 

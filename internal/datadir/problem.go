@@ -39,6 +39,19 @@ func Full(cause error) error {
 	}
 }
 
+// MetFull reports whether a full disk is among the causes of an error.
+func MetFull(err error) bool {
+	return IsFull(err) || errors.Is(err, &demes.Error{Code: demes.CodeStorageFull})
+}
+
+// NameFull returns Full for an error that a full disk has caused and that does not say so. Others stay.
+func NameFull(err error) error {
+	if said, is := errors.AsType[*demes.Error](err); MetFull(err) && (!is || said.Code == demes.CodeStorage) {
+		return Full(err)
+	}
+	return err
+}
+
 // Unusable says which file of a folder cannot be used, and why, where the system
 // says so.
 func Unusable(dir string, err error) error {

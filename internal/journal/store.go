@@ -87,4 +87,5 @@ func (h Hit) Message() demes.EventID {
 type Reply struct {
 	Event    demes.EventID
 	Position uint64 // 0: it is not settled
+	Index    uint64 // in the log
 }

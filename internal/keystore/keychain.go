@@ -25,12 +25,15 @@ const (
 	// keychainService is what the system's keychain shows a key as.
 	keychainService = "DeMes"
 	// keychainWait bounds one call of the keychain: it may ask the user for the
-	// keychain's own password first, and it may hang.
-	keychainWait = 30 * time.Second
+	// keychain's own password first, and it may hang. It ends within the three minutes
+	// that the desktop gives a node to start, so that the user is shown the reason.
+	keychainWait = 170 * time.Second
 )
 
 // ErrNotInKeychain says that the keychain works and does not hold the key.
 var ErrNotInKeychain = errors.New("the keychain does not hold it")
+
+var errNoAnswer = errors.New("the keychain did not answer")
 
 // Ring is a keychain: it keeps secrets of programs for the user who is logged in.
 type Ring interface {
@@ -75,6 +78,10 @@ func noKeychainKey(err error) error {
 	problem := demes.Problem(demes.CodeNoKeychain, "The key of this profile cannot be read from the system's keychain",
 		"Log in to your desktop, which opens the keychain, and start DeMes there. If the key was deleted, this profile cannot be opened again: "+
 			"restore your account from its 24 words with demes recover.")
+	if errors.Is(err, errNoAnswer) {
+		problem = demes.Problem(demes.CodeNoKeychain, "The system's keychain did not answer in time",
+			"Start DeMes again, and enter the keychain's password if it asks for it.")
+	}
 	problem.Cause = err
 	return problem
 }
@@ -154,11 +161,26 @@ func (r systemRing) Set(service, name, secret string) error {
 }
 
 func (r systemRing) Get(service, name string) (string, error) {
-	return r.ask(func() (string, error) { return keyring.Get(service, name) })
+	return r.ask(func() (string, error) {
+		secret, err := keyring.Get(service, name)
+		if errors.Is(err, keyring.ErrNotFound) {
+			return getAnywhere(service, name)
+		}
+		return secret, err
+	})
 }
 
 func (r systemRing) Delete(service, name string) error {
-	_, err := r.ask(func() (string, error) { return "", keyring.Delete(service, name) })
+	_, err := r.ask(func() (string, error) {
+		err := keyring.Delete(service, name)
+		if err != nil && !errors.Is(err, keyring.ErrNotFound) {
+			return "", err
+		}
+		if others := deleteEverywhere(service, name); !errors.Is(others, ErrNotInKeychain) {
+			return "", others
+		}
+		return "", err
+	})
 	return err
 }
 
@@ -186,7 +208,7 @@ func (r systemRing) ask(call func() (string, error)) (string, error) {
 		}
 		return a.text, a.err
 	case <-limit.C:
-		return "", fmt.Errorf("the keychain did not answer within %v", r.wait)
+		return "", fmt.Errorf("%w within %v", errNoAnswer, r.wait)
 	}
 }
 

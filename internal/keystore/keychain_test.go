@@ -5,16 +5,19 @@ import (
 	"runtime"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/zalando/go-keyring"
+
+	"github.com/demes-chat/demes"
 )
 
 // TestSystemRing runs against the library's memory, never against a real
 // keychain.
 func TestSystemRing(t *testing.T) {
 	keyring.MockInit()
-	t.Setenv("DBUS_SESSION_BUS_ADDRESS", "unix:path=/nowhere")
+	startSession(t)
 	r := SystemRing()
 	if _, err := r.Get("s", "n"); !errors.Is(err, ErrNotInKeychain) {
 		t.Errorf("an entry that is not there: %v", err)
@@ -55,4 +58,22 @@ func TestNoSessionIsNoKeychain(t *testing.T) {
 			t.Error("there is a keychain")
 		}
 	}
+}
+
+func TestThereIsTimeToTypeTheKeychainsPassword(t *testing.T) {
+	t.Setenv("DBUS_SESSION_BUS_ADDRESS", "unix:path=/nowhere")
+	synctest.Test(t, func(t *testing.T) {
+		answerAfter := func(d time.Duration) error {
+			defer time.Sleep(d)
+			_, err := SystemRing().(systemRing).ask(func() (string, error) { time.Sleep(d); return "", nil })
+			return err
+		}
+		if err := answerAfter(2 * time.Minute); err != nil {
+			t.Errorf("after two minutes: %v", err)
+		}
+		var problem *demes.Error
+		if !errors.As(noKeychainKey(answerAfter(time.Hour)), &problem) || strings.Contains(problem.Detail, "recover") {
+			t.Errorf("a late answer looks like a lost key: %v", problem)
+		}
+	})
 }

@@ -152,3 +152,25 @@ func TestTheLabDoesNoWorkAtAnOrdinaryStart(t *testing.T) {
 		})
 	}
 }
+
+func TestNobodyIsFartherThanAMemberWhoIsCutOff(t *testing.T) {
+	l := unstarted(t, t.TempDir(), 3)
+	var view demes.ChatView
+	for i, score := range []float64{10, 120, 300} {
+		m := l.members[i]
+		m.device, m.status = m.name, Running
+		view.Succession = append(view.Succession, demes.RankView{Device: m.device, ScoreMs: &score})
+	}
+	l.faults.side[0] = true
+	if ranks := l.succession(view, l.members[1]); ranks[1].Why != "best" || ranks[2].BehindMs != 180 {
+		t.Errorf("got %+v, want the host as the best, and the last 180 ms behind it", ranks)
+	}
+}
+
+func TestSmallTalkPausesDuringAStory(t *testing.T) {
+	for story, want := range map[*Story]bool{nil: true, {State: "playing"}: false, {State: "passed"}: true} {
+		if got := wantsSmallTalk(State{Chatter: true, Members: []Member{{Status: Running}}, Story: story}); got != want {
+			t.Errorf("with the story %+v, small talk is %t", story, got)
+		}
+	}
+}

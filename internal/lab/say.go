@@ -50,10 +50,15 @@ var smallTalk = [...]string{
 	"Five more minutes.", "The cake is ready.", "Thanks!", "Same time tomorrow?",
 }
 
+// wantsSmallTalk reports whether somebody should write now. During a story, that would push its messages out of view.
+func wantsSmallTalk(s State) bool {
+	return s.Chatter && len(s.Running()) > 0 && (s.Story == nil || s.Story.State != "playing")
+}
+
 // keepChatting makes small talk until the lab ends.
 func (l *Lab) keepChatting() {
 	for said := 0; ; said++ {
-		state, err := l.Await(l.ctx, func(s State) bool { return s.Chatter && len(s.Running()) > 0 })
+		state, err := l.Await(l.ctx, wantsSmallTalk)
 		if err != nil {
 			return
 		}

@@ -26,7 +26,8 @@ func (l *Lab) snapshot() State {
 		s.Problem = "The counters have stopped: " + l.tally.err.Error()
 	}
 	var view demes.ChatView
-	if host := l.findHost(); host != nil {
+	host := l.findHost()
+	if host != nil {
 		view = host.view
 		s.Host, s.Next, s.Term, s.Generation = host.name, l.nameOf(view.Next), view.Term, view.Generation
 		s.Agreed = !slices.ContainsFunc(l.members, func(m *member) bool { return m.takesPart() && !m.follows(host) })
@@ -42,7 +43,7 @@ func (l *Lab) snapshot() State {
 			s.Split = append(s.Split, m.name)
 		}
 	}
-	s.Succession = l.succession(view)
+	s.Succession = l.succession(view, host)
 	s.Counters = l.tally.counters(func(device string) bool {
 		return !slices.ContainsFunc(l.members, func(m *member) bool { return m.device == device && m.status != Lost && !m.removed })
 	})
@@ -122,9 +123,11 @@ func (l *Lab) link(a, b *member) Link {
 	return link
 }
 
-// succession explains each place of a view's succession by comparing it with the first.
-func (l *Lab) succession(view demes.ChatView) []Rank {
+// succession explains each place of a view's succession by comparing it with the first that
+// could host. A view still ranks those who have just gone or been cut off from the host, which may be nil.
+func (l *Lab) succession(view demes.ChatView, host *member) []Rank {
 	ranks := []Rank{}
+	var first *Rank
 	for _, place := range view.Succession {
 		i := slices.IndexFunc(l.members, func(m *member) bool { return m.device == place.Device })
 		if i < 0 {
@@ -133,8 +136,10 @@ func (l *Lab) succession(view demes.ChatView) []Rank {
 		rank := Rank{Name: l.members[i].name, ScoreMs: place.ScoreMs, Reaches: reaches(view.Latency, place.Device), Why: "best"}
 		if rank.ScoreMs == nil || *rank.ScoreMs == 0 { // a sum of no delays
 			rank.ScoreMs, rank.Why = nil, "unmeasured"
-		} else if len(ranks) > 0 {
-			rank.Why, rank.BehindMs = compare(rank, ranks[0])
+		} else if first != nil {
+			rank.Why, rank.BehindMs = compare(rank, *first)
+		} else if l.members[i].takesPart() && (host == nil || l.faults.side[i] == l.faults.side[host.index]) {
+			first = &rank
 		}
 		ranks = append(ranks, rank)
 	}
@@ -143,9 +148,6 @@ func (l *Lab) succession(view demes.ChatView) []Rank {
 
 // compare says why a measured member is not the first. A tie is what would not move the host.
 func compare(rank, first Rank) (why string, behindMs float64) {
-	if first.ScoreMs == nil {
-		return "unmeasured", 0
-	}
 	best := centrality.Rank{ScoreMs: *first.ScoreMs, Reachable: first.Reaches}
 	switch behindMs = *rank.ScoreMs - best.ScoreMs; {
 	case rank.Reaches < first.Reaches:

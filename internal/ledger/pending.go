@@ -1,6 +1,7 @@
 package ledger
 
 import (
+	"maps"
 	"slices"
 
 	"github.com/demes-chat/demes"
@@ -173,12 +174,39 @@ func (p *Pending) unbuffer(id demes.EventID) {
 
 // AcceptBuffered accepts the buffered events that fit now, and returns them. It drops those
 // that will not be accepted for another reason than a missing event.
-func (p *Pending) AcceptBuffered(s *State) (out []*demes.Event) {
+func (p *Pending) AcceptBuffered(s *State) []*demes.Event {
+	return p.acceptBuffered(func(e *demes.Event) Acceptance { return p.Accept(s, e) })
+}
+
+// AcceptDespiteRemovals is AcceptBuffered for a device without a host. It does not wait for the events of a member
+// whom a commit here removes: where that has settled, they are dropped, and this device cannot learn it yet.
+func (p *Pending) AcceptDespiteRemovals(s *State) []*demes.Event {
+	if len(p.Buffered) == 0 {
+		return nil
+	}
+	commits := slices.DeleteFunc(slices.AppendSeq(p.InOrder(), maps.Values(p.Buffered)), func(e *demes.Event) bool { return e.Kind != demes.KindCommit })
+	removed := map[demes.DeviceID]bool{}
+	isAwaited := func(m demes.Mark) bool {
+		if p.DependenciesHeld(s, []demes.Mark{m}) {
+			return false
+		}
+		if _, known := removed[m.Device]; !known {
+			removed[m.Device] = slices.ContainsFunc(commits, func(e *demes.Event) bool {
+				author := s.Members[e.ID.Device]
+				return author != nil && MayRemove(author, s.Members[m.Device]) && Removes(e, m.Device)
+			})
+		}
+		return !removed[m.Device]
+	}
+	return p.acceptBuffered(func(e *demes.Event) Acceptance { return p.accept(s, e, !slices.ContainsFunc(e.After, isAwaited)) })
+}
+
+func (p *Pending) acceptBuffered(accept func(*demes.Event) Acceptance) (out []*demes.Event) {
 	for progress := true; progress && len(p.Buffered) > 0; {
 		progress = false
 		for _, id := range sortedEvents(p.Buffered) {
 			e := p.Buffered[id]
-			switch p.Accept(s, e) {
+			switch accept(e) {
 			case Accepted:
 				out, progress = append(out, e), true
 			case Missing:

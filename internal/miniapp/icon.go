@@ -4,8 +4,9 @@ import (
 	"bytes"
 	"image"
 	"image/color"
-	_ "image/jpeg" // icons can be one
 	"image/png"
+
+	"github.com/demes-chat/demes/internal/picture"
 )
 
 // Limits of icons. The small copy is a part of the message.
@@ -24,7 +25,7 @@ func (a *App) Icon() []byte {
 		if !found || err != nil || about.Width > maxIconSide || about.Height > maxIconSide || about.Width == 0 || about.Height == 0 {
 			continue
 		}
-		full, _, err := image.Decode(bytes.NewReader(raw))
+		full, err := picture.Decode(raw)
 		if err != nil {
 			continue
 		}

@@ -11,16 +11,19 @@ import (
 
 // line is an entry as JSON Lines have it: what it says, and its proof.
 type line struct {
-	Message  uint64   `json:"message,omitempty"` // its number in the chat
-	Author   string   `json:"author,omitempty"`
-	SentAt   string   `json:"sent_at,omitempty"`
-	Text     string   `json:"text,omitempty"`  // with all edits in the file
-	Files    []string `json:"files,omitempty"` // their names
-	Edited   bool     `json:"edited,omitempty"`
-	Hidden   bool     `json:"hidden,omitempty"`
-	Choices  []choice `json:"choices,omitempty"`
-	Changed  []string `json:"changed,omitempty"` // who came or went, and what else has changed, in words
-	Evidence Proof    `json:"proof"`
+	Message   uint64     `json:"message,omitempty"` // its number in the chat
+	Author    string     `json:"author,omitempty"`
+	SentAt    string     `json:"sent_at,omitempty"`
+	Text      string     `json:"text,omitempty"`  // with all edits in the file
+	Files     []string   `json:"files,omitempty"` // their names
+	Edited    bool       `json:"edited,omitempty"`
+	Hidden    bool       `json:"hidden,omitempty"`
+	Choices   []choice   `json:"choices,omitempty"`
+	ReplyTo   *uint64    `json:"reply_to,omitempty"` // the number of that message; 0: it is not in the file
+	Reactions []reaction `json:"reactions,omitempty"`
+	Unproven  bool       `json:"unproven,omitempty"` // files and reply_to
+	Changed   []string   `json:"changed,omitempty"`  // who came or went, and what else has changed, in words
+	Evidence  Proof      `json:"proof"`
 }
 
 // choice is an option of a poll with the people who have it.
@@ -50,7 +53,10 @@ func (m *Minutes) marshal(n int) []byte {
 			l.Message, l.Author, l.Text, l.Edited, l.Hidden = v.Position, v.Author, v.Text, v.Edited, v.Hidden
 			l.Files = v.Files
 			l.SentAt = v.SentAt.Format("2006-01-02T15:04:05.000Z")
-			l.Choices = m.choices(v)
+			l.Choices, l.Reactions, l.Unproven = m.choices(v), m.reactions(v), v.Unproven
+			if position, words := m.answered(v); words != "" {
+				l.ReplyTo = &position
+			}
 		}
 		value = l
 	}
@@ -84,18 +90,21 @@ func (m *Minutes) shown() []byte {
 	var out bytes.Buffer
 	type shown struct {
 		*Message
-		Choices []choice
-		Changes []demes.ChangeView
+		Choices   []choice
+		Reactions []reaction
+		Answered  string
+		Changes   []demes.ChangeView
 	}
 	var entries []shown
 	for i, proof := range m.Entries {
 		one := shown{Message: m.at[m.After.Index+uint64(i)+1], Changes: proof.Changes}
 		if one.Message != nil {
-			one.Choices = m.choices(one.Message)
+			one.Choices, one.Reactions = m.choices(one.Message), m.reactions(one.Message)
+			_, one.Answered = m.answered(one.Message)
 		}
 		entries = append(entries, one)
 	}
-	if err := page.Execute(&out, map[string]any{"Title": m.Title, "Entries": entries, "Signers": m.Signers}); err != nil {
+	if err := page.Execute(&out, map[string]any{"Title": m.Title, "Entries": entries, "Signers": m.Signers, "Gaps": m.Gaps()}); err != nil {
 		panic("minutes: the page cannot be written: " + err.Error()) // the template fits its values
 	}
 	out.WriteString(dataBegin)
@@ -119,12 +128,16 @@ footer { margin-top: 2rem; color: #55645c; }
 </style>
 <main>
 <h1 dir="auto">{{.Title}}</h1>
-{{range .Entries}}{{if .Message}}<article>
+{{range .Gaps}}<p><b>{{.}}</b></p>
+{{end}}{{range .Entries}}{{if .Message}}<article>
 <header>{{if .Position}}{{.Position}} · {{end}}<b><bdi>{{.Author}}</bdi></b> · {{.SentAt.Format "2006-01-02 15:04"}} UTC{{if .Edited}} · edited{{end}}{{if .Void}} · had no effect{{end}}</header>
-{{if .Hidden}}<p class="hidden">This message is not shown.</p>{{else if .Text}}<p dir="auto">{{.Text}}</p>{{end}}
+{{with .Answered}}<header>In reply to <bdi>{{.}}</bdi></header>
+{{end}}{{if .Hidden}}<p class="hidden">This message is not shown.</p>{{else if .Text}}<p dir="auto">{{.Text}}</p>{{end}}
 {{range .Files}}<p>File: <bdi>{{.}}</bdi></p>
 {{end}}{{range .Choices}}<p dir="auto">• {{.Option}}: {{join .By ", "}}{{if .Late}} (next in line: {{join .Late ", "}}){{end}}</p>
 {{end}}{{with .ClosedBy}}<p dir="auto">Closed by {{.}}</p>
+{{end}}{{range .Reactions}}<header><bdi>{{.Emoji}}</bdi> <bdi>{{join .By ", "}}</bdi></header>
+{{end}}{{if .Unproven}}<header>After the edit, only the text is proven: not its files, or what it replies to.</header>
 {{end}}</article>
 {{end}}{{range .Changes}}<article><header>{{.At.UTC.Format "2006-01-02 15:04"}} UTC · <bdi>{{.Sentence}}</bdi></header></article>
 {{end}}{{end}}<footer>

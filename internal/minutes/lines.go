@@ -66,7 +66,7 @@ func (v *values) read() (*Minutes, error) {
 		err = json.Unmarshal(raw, &header)
 	}
 	switch {
-	case header.Format > Format:
+	case header.Format > formatFull:
 		return nil, wire.ErrNewer
 	case errors.Is(err, ErrCutOff):
 		return nil, err

@@ -20,10 +20,8 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"time"
 
 	"github.com/demes-chat/demes"
-	"github.com/demes-chat/demes/internal/activity"
 	"github.com/demes-chat/demes/internal/ledger"
 	"github.com/demes-chat/demes/internal/wire"
 )
@@ -31,8 +29,12 @@ import (
 // MaxEntries limits the entries of one file: a browser opens no larger one.
 const MaxEntries = 50_000
 
-// Format is the version of the files.
-const Format = 1
+// Format is the version of the files that every release verifies. One that says more is of the next: earlier
+// releases then ask for an update, and do not call it changed.
+const (
+	Format     = 1
+	formatFull = 2
+)
 
 // Proof is an entry of the log, as it was signed.
 type Proof struct {
@@ -45,6 +47,8 @@ type Proof struct {
 	Plain     []byte `json:"plain,omitempty"` // what an encrypted event says, with its salt
 	// Payload is that of an event that is not encrypted, where ShowsPayload says so.
 	Payload []byte `json:"payload,omitempty"`
+	// Original stands in for the content of a message that was edited.
+	Original *Original `json:"original,omitempty"`
 	// Changes are the lines that the entry has in the chat: see changes.go.
 	Changes []demes.ChangeView `json:"changes,omitempty"`
 }
@@ -66,6 +70,17 @@ type Header struct {
 	Position uint64         `json:"position"` // of the last message before
 	People   []Person       `json:"people"`
 	Signed   []Signature    `json:"signed,omitempty"`
+
+	// Last is the position of the last message that is shown, if entries follow it that change the part. 0: all are shown.
+	Last      uint64    `json:"last,omitempty"`
+	Unsettled Unsettled `json:"unsettled,omitzero"`
+	Beyond    int       `json:"beyond,omitempty"` // changes of the part that are too far behind it for one file
+	Unsigned  []Absent  `json:"unsigned,omitempty"`
+}
+
+// fitsFormat reports whether a header has only what its version knows.
+func (h *Header) fitsFormat() bool {
+	return h.Format == formatFull || h.Format == Format && h.Last == 0 && len(h.Gaps()) == 0
 }
 
 // Part says which messages a file has, by their numbers. What is 0 is no bound.
@@ -73,21 +88,6 @@ type Part struct {
 	From, To uint64
 	Hide     []uint64 // messages to black out
 	Signed   bool     // by the members who are online
-}
-
-// Message is a message as the file shows it.
-type Message struct {
-	Position uint64
-	ID       demes.EventID
-	Author   string
-	SentAt   time.Time
-	Text     string
-	Files    []string // their names
-	Hidden   bool     // blacked out, or deleted before the file was made
-	Edited   bool
-	Void     string
-	Poll     *activity.Poll
-	ClosedBy string // who closed the poll. The file does not prove that they had the right to
 }
 
 // Minutes is the verified content of a file.
@@ -101,6 +101,7 @@ type Minutes struct {
 	Vouched  map[demes.DeviceID]uint64 // up to which message each author has signed the order
 	Signers  []Signer
 
+	showsMore       bool // than Format can
 	hasNewer        bool // some content is genuine, and a newer release may show more of it
 	chat            demes.ChatID
 	index, position uint64
@@ -110,6 +111,16 @@ type Minutes struct {
 	ids             map[demes.EventID]*Message
 	at              map[uint64]*Message // by index
 	upTo            []uint64            // the last message at each of the hashes
+}
+
+// Make verifies a part of a chat for a new file. That gets the oldest format that shows all of it.
+func Make(h Header, entries []Proof) (*Minutes, error) {
+	h.Format = formatFull
+	m, err := Read(h, entries)
+	if h.Format = Format; err == nil && h.fitsFormat() && !m.showsMore {
+		m.Format = Format
+	}
+	return m, err
 }
 
 // Read verifies a part of a chat.
@@ -138,7 +149,7 @@ func begin(h Header) (*Minutes, error) {
 	}
 	start, err := hex.DecodeString(h.After.Hash)
 	chat, bad := demes.ParseChatID(h.Chat)
-	if err != nil || bad != nil || len(start) != len(demes.Hash{}) || h.Format != Format {
+	if err != nil || bad != nil || len(start) != len(demes.Hash{}) || !h.fitsFormat() {
 		return nil, errors.New("the beginning of the file is damaged")
 	}
 	m.chat, m.hashes = chat, []demes.Hash{demes.Hash(start)}
@@ -197,7 +208,7 @@ func (m *Minutes) add(p *Proof) error {
 	m.index++
 	if len(p.Device) > 0 {
 		record, _, err := wire.OpenRecord(&wire.Record{Device: p.Device, Body: p.Body, Signature: p.Signature})
-		if err != nil || string(record.GetChat()) != string(m.chat[:]) || isEvent(p.Body) || len(p.Changes)+len(p.Payload) > 0 {
+		if err != nil || string(record.GetChat()) != string(m.chat[:]) || isEvent(p.Body) || len(p.Changes)+len(p.Payload) > 0 || p.Original != nil {
 			return errors.New("is not what its author signed")
 		}
 		if record.GetKind() == nil {
@@ -215,6 +226,9 @@ func (m *Minutes) add(p *Proof) error {
 	}
 	if err := m.vouch(e, p.Line); err != nil {
 		return err
+	}
+	if p.Original != nil && (m.Format == Format || e.Kind != demes.KindMessage || len(p.Plain) > 0) {
+		return errors.New("is not what its author signed")
 	}
 	if e.Kind == demes.KindMessage {
 		m.message(e, p)
@@ -261,44 +275,6 @@ func (m *Minutes) vouch(e *demes.Event, line uint64) error {
 	return nil
 }
 
-func (m *Minutes) message(e *demes.Event, p *Proof) {
-	said, err := wire.OpenContent(e, p.Plain)
-	v := &Message{ID: e.ID, Author: m.name(e.ID.Device), SentAt: time.UnixMilli(e.SentAt).UTC(), Void: p.Void, Hidden: err != nil}
-	if err == nil {
-		v.Text, v.Poll = said.GetText(), activity.BeginPoll(said.GetActivity())
-		for _, f := range wire.Files(said) {
-			v.Files = append(v.Files, f.GetName())
-		}
-	}
-	if p.Void == "" {
-		m.position++
-		v.Position = m.position
-	}
-	m.Messages, m.ids[e.ID] = append(m.Messages, v), v
-	m.at[m.index] = v
-}
-
-// amend applies an edit or a choice to a message that is in the file. Of a message that its own
-// device has edited, the file has only the last text.
-func (m *Minutes) amend(e *demes.Event, p *Proof) {
-	said, err := wire.OpenContent(e, p.Plain)
-	target := m.ids[wire.GetRef(said.GetAmend().GetTarget())]
-	if err != nil || target == nil || target.Hidden && (said.GetAmend().GetEdit() == "" || target.ID.Device != e.ID.Device) {
-		return
-	}
-	if action := said.GetAmend().GetAction(); action != nil && target.Poll != nil && m.certified(action.GetCert(), e.ID.Device) {
-		target.Poll.Apply(m.Accounts[e.ID.Device], action)
-	}
-	if wire.ClosesPoll(said.GetAmend()) && p.Void == "" && target.Poll != nil && !target.Poll.Closed {
-		target.Poll.Closed, target.ClosedBy = true, m.name(e.ID.Device)
-	}
-	account, known := m.Accounts[e.ID.Device]
-	own := target.ID.Device == e.ID.Device || known && account == m.Accounts[target.ID.Device]
-	if text := said.GetAmend().GetEdit(); text != "" && own && target.Poll == nil {
-		target.Text, target.Edited, target.Hidden = text, true, false
-	}
-}
-
 func (m *Minutes) name(d demes.DeviceID) string {
 	if name := m.Names[d]; name != "" {
 		return name
@@ -340,12 +316,17 @@ type Witness struct {
 // Witnesses returns the authors with what they have signed, the latest first.
 func (m *Minutes) Witnesses() (out []Witness) {
 	for _, d := range demes.SortedDevices(m.Vouched) {
-		w := Witness{Name: m.name(d), Position: m.Vouched[d]}
+		w := Witness{Name: m.name(d), Position: min(m.Vouched[d], cmp.Or(m.Last, m.position))}
 		if account, known := m.Accounts[d]; known {
 			w.Account = account.String()
 		}
 		out = append(out, w)
 	}
 	slices.SortStableFunc(out, func(a, b Witness) int { return cmp.Compare(b.Position, a.Position) })
-	return out
+	named := map[string]bool{} // a person's other devices add nothing
+	return slices.DeleteFunc(out, func(w Witness) bool {
+		again := named[w.Account]
+		named[w.Account] = w.Account != ""
+		return again
+	})
 }

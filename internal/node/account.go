@@ -3,10 +3,8 @@ package node
 import (
 	"bytes"
 	"context"
-	"errors"
 
 	"github.com/demes-chat/demes"
-	"github.com/demes-chat/demes/internal/chat"
 	"github.com/demes-chat/demes/internal/node/backup"
 	"github.com/demes-chat/demes/internal/node/devices"
 	"github.com/demes-chat/demes/internal/node/profile"
@@ -22,6 +20,7 @@ func (n *Node) Account(context.Context) (demes.AccountView, error) {
 	v, err := n.me.View()
 	backups := n.backups.View()
 	v.Revoked, v.HistorySaved, v.BackupFailed = n.isRevoked(), backups.Last != nil, backups.Failure != nil && backups.Schedule != nil
+	v.RestoreCutShort = v.RestoreCutShort && !n.restoring.Load() && len(n.running()) == 0 // with chats, the user has gone on without it
 	return v, err
 }
 
@@ -72,23 +71,4 @@ func (n *Node) Restore(ctx context.Context, from demes.RestoreFrom) (demes.Resto
 		return n.RestoreFile(ctx, bytes.NewReader(from.File), from.Passphrase)
 	}
 	return devices.Restore(ctx, n.store, n.account(), n.transport, from)
-}
-
-// Rename changes the name that others see, in every chat.
-func (n *Node) Rename(ctx context.Context, name string) error {
-	if err := n.me.SetName(name); err != nil {
-		return err
-	}
-	n.hub.Publish(demes.LiveEvent{Type: "account"})
-	addresses := n.addresses()
-	var problems []error
-	for _, r := range n.runners() {
-		problems = append(problems, r.act(ctx, func(c *chat.Chat, now demes.Now) error {
-			if c.Phase() == demes.PhaseLeft || c.Phase() == demes.PhaseRemoved {
-				return nil
-			}
-			return c.At(now).Outbox().Rename(n.me.Name(), addresses)
-		}))
-	}
-	return errors.Join(problems...)
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"slices"
+	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -292,6 +293,28 @@ func TestDeletedMessagesHideNothingFromWhoComesLater(t *testing.T) {
 			if m.Deleted != (m.Text == "") || m.Problem != nil {
 				t.Errorf("Dan is shown %q, deleted %v, %v", m.Text, m.Deleted, m.Problem)
 			}
+		}
+	})
+}
+
+func TestACaptionCanBeRemoved(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		w, ctx := newWorld(t), t.Context()
+		w.files = true
+		id, all := w.group("Ann", "Bo")
+		ann, bo := all[0], all[1]
+		sent, err := ann.SendFile(ctx, id, demes.NewFile{Name: "list.txt", Type: "text/plain", Caption: "Saturday"}, -1, strings.NewReader("milk"), "")
+		ann.ok(err)
+		ann.ok(ann.EditMessage(ctx, id, eventID(t, sent.ID), ""))
+		time.Sleep(5 * time.Second)
+		if m := bo.message(id, sent.ID); m.Text != "" || len(m.Files) != 1 || m.EditedAt == nil {
+			t.Errorf("Bo sees %+v", m)
+		}
+		if bo.finds(demes.SearchQuery{Text: "Saturday"}) != "[]" || bo.finds(demes.SearchQuery{Text: "list"}) == "[]" {
+			t.Error("the search finds the caption, or not the file")
+		}
+		if ann.EditMessage(ctx, id, ann.writes(id, "text"), "") == nil {
+			t.Error("a message without files can be emptied")
 		}
 	})
 }

@@ -71,6 +71,14 @@ func (a *announcer) run(ctx context.Context) {
 	}
 }
 
+// revoked tells the chats of a new revocation, and the members of those that this device returns to.
+func (a *announcer) revoked() {
+	a.chats.wakeAll()
+	if joins := a.joins.Load(); joins != nil {
+		joins.HurryReturns()
+	}
+}
+
 // isDue reports whether a device is told something now: for the first time, or again after a pause.
 func (a *announcer) isDue(name string, to demes.DeviceID, pause time.Duration) bool {
 	return a.sent.IsDue(name, a.chats.now().Mono, pause, a.chats.sleepsWith(to))

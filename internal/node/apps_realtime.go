@@ -6,6 +6,7 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat"
+	"github.com/demes-chat/demes/internal/chat/gate"
 	"github.com/demes-chat/demes/internal/node/realtime"
 	"github.com/demes-chat/demes/internal/wire"
 )
@@ -74,5 +75,5 @@ func (r *runner) hearRealtime(from demes.DeviceID, said *wire.Realtime) {
 
 // sharesRealtime reports whether apps here and on another device may hear each other. A keeper is no member.
 func sharesRealtime(c *chat.Chat, d demes.DeviceID) bool {
-	return c.Phase() == demes.PhaseLive && !c.IsSilent() && c.State().Members[d] != nil && !c.IsRevoked(d) && !c.Blocks(d)
+	return c.Phase() == demes.PhaseLive && c.Contents().Standing(d).Allows(gate.Exchange)
 }

@@ -32,7 +32,7 @@ func (cs calls) Picture(ctx context.Context, id string) ([]byte, error) {
 		if v.Picture != id && !slices.ContainsFunc(v.Members, func(m demes.MemberView) bool { return m.Picture == id }) {
 			continue
 		}
-		if found, _ := ask(ctx, r, nil, func(c *chat.Chat) ([]byte, error) { return c.Contents().Picture(id), nil }); len(found) > 0 {
+		if found, _ := ask(ctx, r, nil, func(c *chat.Chat) ([]byte, error) { return c.Contents().Provisional().Picture(id), nil }); len(found) > 0 {
 			return found, nil
 		}
 	}
@@ -46,7 +46,7 @@ func (cs calls) Picture(ctx context.Context, id string) ([]byte, error) {
 // that it also stays unpinned for whoever reads the history after others were deleted.
 func (cs calls) Pin(ctx context.Context, id demes.ChatID, message demes.EventID, on bool) error {
 	return cs.changeMessage(ctx, id, message, func(c *chat.Chat, now demes.Now, _ demes.MessageView) error {
-		if pins := c.Contents().Pins(); on && len(pins) == demes.MaxPins && !slices.Contains(pins, message) {
+		if pins := c.Contents().Provisional().Pins; on && len(pins) == demes.MaxPins && !slices.Contains(pins, message) {
 			if err := c.At(now).Outbox().Pin(pins[len(pins)-1], false); err != nil {
 				return err
 			}
@@ -62,7 +62,7 @@ func (cs calls) Pins(ctx context.Context, id demes.ChatID) ([]demes.MessageView,
 		return nil, err
 	}
 	return ask(ctx, r, nil, func(c *chat.Chat) (pinned []demes.MessageView, _ error) {
-		for _, message := range c.Contents().Pins() {
+		for _, message := range c.Contents().Provisional().Pins {
 			v, known, err := r.messages.Find(c, message)
 			if err != nil {
 				return nil, err

@@ -8,6 +8,7 @@ import (
 	conference "github.com/demes-chat/demes/internal/call"
 	"github.com/demes-chat/demes/internal/call/browser"
 	"github.com/demes-chat/demes/internal/chat"
+	"github.com/demes-chat/demes/internal/chat/gate"
 	"github.com/demes-chat/demes/internal/node/calling"
 	"github.com/demes-chat/demes/internal/wire"
 )
@@ -128,7 +129,7 @@ func (r *runner) callRoom() conference.Room {
 	if r.feed.Hidden() || c.Phase() != demes.PhaseLive || c.Gone() || c.IsBlocked() {
 		return conference.Room{}
 	}
-	room := conference.Room{Members: map[demes.DeviceID]conference.Member{}, Power: r.power.get(), Quiet: c.IsSilent()}
+	room := conference.Room{Members: map[demes.DeviceID]conference.Member{}, Power: r.power.get(), Quiet: true}
 	add := func(d demes.DeviceID, m conference.Member) {
 		if m.Name, m.Asleep, m.Connected = wire.GetLine(c.Name(d)), c.IsAsleep(d), c.IsConnected(d); m.Connected {
 			_, m.Relayed = r.path(d)
@@ -140,6 +141,7 @@ func (r *runner) callRoom() conference.Room {
 		if !c.IsOut(d) {
 			add(d, conference.Member{Account: m.Account})
 			people[m.Account] = true
+			room.Quiet = room.Quiet && (c.IsMine(d) || !c.Contents().Standing(d).Allows(gate.Alert))
 		}
 	}
 	for d := range c.State().Keepers {

@@ -182,6 +182,11 @@ func (cs calls) RemoveMember(ctx context.Context, id demes.ChatID, device demes.
 // LeaveChat takes the user out of a chat, with all devices. If this device is still
 // returning to the chat, it stops that.
 func (n *Node) LeaveChat(ctx context.Context, id demes.ChatID) error {
+	if returning, _ := n.returns.Has(id); returning { // if it stayed stored, the next start would go on with it
+		if err := n.returns.Remove(id.String()); err != nil {
+			return err
+		}
+	}
 	if n.joins.GiveUp(id) && n.runner(id) == nil {
 		return nil
 	}
@@ -190,15 +195,32 @@ func (n *Node) LeaveChat(ctx context.Context, id demes.ChatID) error {
 
 // MarkRead stores up to which position the user has read the chat.
 func (cs calls) MarkRead(ctx context.Context, id demes.ChatID, position uint64) error {
+	return cs.MarkReadThrough(ctx, id, position, nil)
+}
+
+// MarkReadThrough is MarkRead that also covers all messages up to one that need not have a position; nil: none.
+func (cs calls) MarkReadThrough(ctx context.Context, id demes.ChatID, position uint64, message *demes.EventID) error {
 	r, err := cs.find(id)
 	if err != nil {
 		return err
 	}
 	readOn := false
 	_, err = ask(ctx, r, func(c *chat.Chat, now demes.Now) error {
-		before := c.Outbox().Read()
-		c.At(now).Outbox().MarkRead(position)
-		readOn = c.Outbox().Read() > before
+		own := c.At(now).Outbox()
+		read, ahead := own.Read(), own.ReadAheadVersion()
+		if message != nil {
+			v, err := r.messages.Named(c, *message)
+			switch {
+			case err != nil:
+				return err
+			case v.Position != nil:
+				own.MarkRead(*v.Position)
+			case v.State == demes.StatePending || v.State == demes.StateSent:
+				own.MarkReadThrough(*message)
+			}
+		}
+		own.MarkRead(position)
+		readOn = own.Read() > read || own.ReadAheadVersion() > ahead
 		return nil
 	}, func(c *chat.Chat) (demes.DeskView, error) {
 		desk := r.feed.Build(c).Desk // building the view tells the other pages
@@ -236,7 +258,7 @@ func (cs calls) Typing(ctx context.Context, id demes.ChatID) error {
 			Chat: r.id[:], Line: c.State().Head.Line, Kind: &wire.Frame_Typing{Typing: &wire.Typing{}},
 		})
 		for d := range r.contacts.links.Connected() {
-			if c.State().Members[d] != nil {
+			if !c.IsOut(d) {
 				cs.transport.Send(d, frame)
 			}
 		}
@@ -258,7 +280,7 @@ func (cs calls) SetSettings(ctx context.Context, id demes.ChatID, change demes.S
 				return err
 			}
 		}
-		settings := c.View().Settings
+		settings := c.Outbox().NextSettings()
 		if change.AdminsInvite != nil {
 			settings.AdminsInvite = *change.AdminsInvite
 		}

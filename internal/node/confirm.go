@@ -1,9 +1,11 @@
 package node
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"sync"
 	"time"
@@ -26,7 +28,37 @@ const (
 )
 
 // sign adds the signatures of this device and of all members who are online to an export.
-func (cs calls) sign(ctx context.Context, id demes.ChatID, m *minutes.Minutes) error {
+// The export names the others.
+func (cs calls) sign(ctx context.Context, r *runner, m *minutes.Minutes) error {
+	if err := cs.collectSignatures(ctx, r.id, m); err != nil {
+		return err
+	}
+	absent, err := ask(ctx, r, nil, func(c *chat.Chat) ([]minutes.Absent, error) { return unsigned(c, m), nil })
+	for _, who := range absent {
+		m.NoteUnsigned(who.Name, who.Why)
+	}
+	return err
+}
+
+// unsigned returns the people in a chat of whom no device has signed an export.
+func unsigned(c *chat.Chat, m *minutes.Minutes) (out []minutes.Absent) {
+	people := map[demes.AccountID]minutes.Absent{}
+	for d, member := range c.State().Members {
+		why := cmp.Or(people[member.Account].Why, minutes.Offline)
+		switch {
+		case c.IsOut(d) || slices.ContainsFunc(m.Signers, func(s minutes.Signer) bool { return s.Account == member.Account.String() }):
+			continue
+		case c.State().MayReadFrom(d) > max(m.After.Index, 1):
+			why = minutes.CameLater
+		case c.Online(d):
+			why = minutes.NoAnswer
+		}
+		people[member.Account] = minutes.Absent{Name: c.Name(d), Why: why}
+	}
+	return slices.SortedFunc(maps.Values(people), func(a, b minutes.Absent) int { return cmp.Compare(a.Name, b.Name) })
+}
+
+func (cs calls) collectSignatures(ctx context.Context, id demes.ChatID, m *minutes.Minutes) error {
 	part := m.Part()
 	mine, err := cs.confirm(id, part)
 	if err == nil {

@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/chat"
 	"github.com/demes-chat/demes/internal/journal"
 	"github.com/demes-chat/demes/internal/wire"
 )
@@ -55,8 +56,20 @@ func (cs calls) AcceptChat(ctx context.Context, id demes.ChatID) error {
 	if err := cs.consent.Accept(id); err != nil {
 		return err
 	}
+	if err := r.act(ctx, func(c *chat.Chat, _ demes.Now) error { c.Accept(); return nil }); err != nil {
+		return err
+	}
 	r.showMembers(ctx)
 	return nil
+}
+
+// isKnown reports whether the user shares an accepted chat with a person.
+func (cs *chats) isKnown(account string) bool {
+	return slices.ContainsFunc(cs.runners(), func(r *runner) bool {
+		v := r.feed.Last()
+		return v.Phase == demes.PhaseLive && v.Request == nil && !cs.consent.IsRequest(r.id) &&
+			slices.ContainsFunc(v.Members, func(m demes.MemberView) bool { return m.Account == account && !m.Keeper })
+	})
 }
 
 // Join starts to join a chat by an invite link, or to knock at an address: see join.Joins.Join. A
@@ -79,9 +92,11 @@ func (n *Node) Join(ctx context.Context, link, address, name string) (string, er
 // acceptByWriting accepts a request in which the user has just written something.
 func (r *runner) acceptByWriting() {
 	isContent := func(item journal.OutboxItem) bool { return item.Kind.HasContent() }
-	if !r.consent.IsRequest(r.id) || !slices.ContainsFunc(r.chat.Outbox().Unsigned(), isContent) {
+	_, reopened := r.chat.ReopenedBy()
+	if !r.consent.IsRequest(r.id) && !reopened || !slices.ContainsFunc(r.chat.Outbox().Unsigned(), isContent) {
 		return
 	}
+	r.chat.Accept()
 	if err := r.consent.Accept(r.id); err != nil {
 		r.log.Warn("a chat stays a request", "chat", r.id.Short(), "err", err)
 	}

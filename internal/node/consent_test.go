@@ -1,7 +1,9 @@
 package node_test
 
 import (
+	"bytes"
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"slices"
@@ -86,12 +88,14 @@ func TestARequestIsSilentUntilItIsAccepted(t *testing.T) {
 					t.Fatalf("only Bo's new chat should be a request, from Ann: %+v", by)
 				}
 				ann.say(id, "hello @Bo")
-				w.settled(id, 1, all...)
+				bo.isNotified("a first message from somebody known", "1 hello @Bo")
+				ann.say(id, "hello again @Bo")
+				w.settled(id, 2, all...)
 				bo.looks(id)
 				if bo.heard(id, "notify") || ann.heard(id, "typing") || ann.receiptOf(id, bo) != 0 {
 					t.Errorf("notified: %v, typing seen: %v, receipt: %d", bo.heard(id, "notify"), ann.heard(id, "typing"), ann.receiptOf(id, bo))
 				}
-				if desk := bo.chat(id).Desk; desk.Read != 1 || desk.Unread != 0 {
+				if desk := bo.chat(id).Desk; desk.Read != 2 || desk.Unread != 0 {
 					t.Errorf("Bo's own read mark is lost: %+v", desk)
 				}
 				accept(ann, bo, id)
@@ -216,5 +220,43 @@ func TestBlocksAndRequestsReachAllDevicesOfAPerson(t *testing.T) {
 		if restored := w.imports(bo.exports(), "restored"); fmt.Sprint(blocked(restored)) != "[Cy]" {
 			t.Errorf("the account file has blocked %v; Cy must not block for Bo", blocked(restored))
 		}
+	})
+}
+
+func TestAStrangersRequestDoesNotNotify(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		w := newWorld(t)
+		_, all := w.group("Ann", "Bo")
+		ann, bo, cy := all[0], all[1], w.add("Cy")
+		party := ann.brings(bo, "Party")
+		w.letIn(party, ann, cy)
+		w.until("Bo and Cy meet in the request", func() bool { return bo.online(party) == 3 && cy.online(party) == 3 })
+		cy.say(cy.brings(bo, "Offer"), "buy now")
+		bo.isNotified("they share only a request", "")
+	})
+}
+
+func TestABlockedChatThatSomebodyJoinsIsARequest(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		w := newWorld(t)
+		id, all := w.group("Ben", "Ann")
+		ben, ann := all[0], all[1]
+		laptop := w.secondDevice(ann, id)
+		ann.blocks(ben, true)
+		w.until("the laptop knows", func() bool { return laptop.chat(id).Blocked })
+		ben.ok(ben.Rename(t.Context(), "An insult"))
+		w.letIn(id, ben, w.add("Cy"))
+		w.until("it is a request", func() bool { return ann.chat(id).Request != nil && laptop.chat(id).Request != nil })
+		ann.restart()
+		ben.say(id, "unwanted")
+		w.settled(id, 1, ann, laptop)
+		changes, err := ann.Changes(t.Context(), id)
+		if shown, _ := json.Marshal([]any{ann.chat(id), changes, ann.messages(id, 9)}); err != nil || bytes.Contains(shown, []byte("insult")) {
+			t.Errorf("Ann sees his new name, %v: %s", err, shown)
+		}
+		ann.say(id, "hello Cy")
+		w.until("writing accepts it on both devices", func() bool { return ann.chat(id).Request == nil && laptop.chat(id).Request == nil })
+		ben.say(id, "as in any group")
+		w.shows(ann, id, "", "hello Cy", "as in any group")
 	})
 }

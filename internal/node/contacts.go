@@ -2,10 +2,12 @@ package node
 
 import (
 	"math"
+	"slices"
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat"
 	"github.com/demes-chat/demes/internal/node/links"
+	"github.com/demes-chat/demes/internal/wire"
 )
 
 // contacts connects a chat with the links: it tells the chat what is new about the connections
@@ -97,11 +99,16 @@ func (t *contacts) update(c *chat.Chat, self demes.DeviceID, now demes.Now) (cha
 	return changed
 }
 
-// openInvites returns the invites of this device that can still be used.
-func openInvites(c *chat.Chat, self demes.DeviceID, now demes.Now) (out []links.Invite) {
-	for key, i := range c.State().Invites {
-		if i.Author == self && i.UsesLeft > 0 && i.NotAfter > now.Wall {
-			out = append(out, links.Invite{Key: key, NotAfter: i.NotAfter})
+// maxStandIns is up to how many members all of them wait for each other's guests. In a larger chat, the council and the keepers do.
+const maxStandIns = 16
+
+// openInvites returns the invites that can still be used, and for whose holders this device waits.
+func openInvites(c *chat.Chat, self demes.DeviceID, now demes.Now) (out []wire.OpenInvite) {
+	state := c.State()
+	standsIn := !c.Gone() && (len(state.Members) <= maxStandIns || c.IsKeeper() || slices.Contains(state.Council, self))
+	for key, i := range state.Invites {
+		if (i.Author == self || standsIn) && i.UsesLeft > 0 && i.NotAfter > now.Wall {
+			out = append(out, wire.OpenInvite{Key: key, Maker: i.Author, NotAfter: i.NotAfter})
 		}
 	}
 	return out

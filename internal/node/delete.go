@@ -16,13 +16,22 @@ const (
 	// partingMost is how long a deleted chat waits for a member who could learn that this device
 	// has left. Whoever comes later continues without it.
 	partingMost = 90 * 24 * time.Hour
+	// tightDisk is the free space below which a chat is cleared before it is deleted. Clearing goes in small
+	// steps and frees the files; deleting needs room for all of the chat's text at once.
+	tightDisk = 64 << 20
 )
 
 // DeleteChat deletes a chat from this device, and leaves it if this device is a member. Its
 // messages and files are gone when this returns. The rest goes as soon as the other members do
 // not need this device any more (docs/protocol.md#deleting-a-chat).
 func (n *Node) DeleteChat(ctx context.Context, id demes.ChatID) error {
+	if space, err := n.Storage(ctx); err == nil && space.Free < tightDisk {
+		_ = n.ClearHistory(ctx, id) // if this fails, so does what follows, or it was not needed
+	}
 	returning := n.joins.GiveUp(id)
+	if n.runner(id) != nil { // before the lock, for which a join may wait
+		n.joins.Forget(id)
+	}
 	n.entering.Lock()
 	defer n.entering.Unlock()
 	r, err := n.find(id)
@@ -36,7 +45,6 @@ func (n *Node) DeleteChat(ctx context.Context, id demes.ChatID) error {
 	if err != nil {
 		return err
 	}
-	n.joins.Forget(id)
 	err = n.offers.Forget(id)
 	n.writer.eraseNow()
 	return err

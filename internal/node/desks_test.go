@@ -297,3 +297,26 @@ func TestLastSeenCanBeHiddenFromOtherPeople(t *testing.T) {
 		w.until("Ann has last seen Bo again", func() bool { return seen(boID) })
 	})
 }
+
+func TestASentDraftGoesOnADeviceThatWasOff(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		w := newWorld(t)
+		id, all := w.group("Ann", "Bo")
+		ann := all[0]
+		laptop := w.secondDevice(ann, id)
+		for _, c := range []struct{ sent, left string }{{"something else", "see you"}, {"see you at six", ""}} {
+			ann.keeps(id, demes.DeskChange{Draft: new("see you")})
+			w.deskIs(id, "both have the draft", func(d demes.DeskView) bool { return d.Draft == "see you" }, ann, laptop)
+			laptop.close()
+			ann.say(id, c.sent)
+			w.until("Bo has it", func() bool { return all[1].reads(id, c.sent) })
+			ann.close()
+			laptop.open()
+			w.until("the laptop has it", func() bool { return laptop.reads(id, c.sent) })
+			if got := laptop.chat(id).Desk.Draft; got != c.left {
+				t.Errorf("after %q the draft is %q, want %q", c.sent, got, c.left)
+			}
+			ann.open()
+		}
+	})
+}

@@ -29,7 +29,7 @@ func (n *Node) Devices(ctx context.Context) (demes.DevicesView, error) {
 	if err != nil {
 		return demes.DevicesView{}, err
 	}
-	v := demes.DevicesView{CanAdd: n.me.HasWords() && !n.isRevoked(), Devices: []demes.DeviceView{}, Pending: n.linker.Pending()}
+	v := demes.DevicesView{CanAdd: n.me.HasWords() && !n.isRevoked(), Devices: []demes.DeviceView{}, Pending: n.linker.Pending(), Awaited: n.linker.Awaits()}
 	for d, one := range known {
 		view := demes.DeviceView{
 			Device: d.String(), Name: n.deviceNames.Of(d), This: d == n.me.Device, Online: one.online, AddedAt: certTime(one.cert),

@@ -34,7 +34,7 @@ func (e *envelopes) close(to demes.DeviceID, f *wire.Frame) (*wire.Frame, error)
 			return nil, err
 		}
 		f = out()
-		f.Kind = &wire.Frame_RevealAsk{RevealAsk: &wire.RevealAsk{From: ask.GetFrom(), To: ask.GetTo(), Key: key}}
+		f.Kind = &wire.Frame_RevealAsk{RevealAsk: &wire.RevealAsk{From: ask.GetFrom(), To: ask.GetTo(), Pending: ask.GetPending(), Key: key}}
 	} else if answer := f.GetRevealed(); answer != nil && len(e.peers[to]) > 0 {
 		sealed, err := sealFor(e.peers[to], envelopeInfo, wire.Marshal(&wire.Revealed{Contents: answer.GetContents()}))
 		if err != nil {

@@ -14,6 +14,7 @@ import (
 	"github.com/demes-chat/demes/internal/files/blob"
 	"github.com/demes-chat/demes/internal/files/chunks"
 	"github.com/demes-chat/demes/internal/files/replicate"
+	"github.com/demes-chat/demes/internal/filetype"
 	"github.com/demes-chat/demes/internal/miniapp"
 	"github.com/demes-chat/demes/internal/wire"
 )
@@ -168,13 +169,34 @@ func isStorage(err error) bool {
 
 var errFileTooLarge = demes.Problem(demes.CodeFileTooLarge, "This file is too large", "A file can have up to 2 GB. Send it in parts.")
 
-// storeFile stores a file of the user, without its place if that is asked for.
+// storeFile stores a file of the user with the type of its content, and without its place if that is asked for.
 func (cs calls) storeFile(file demes.NewFile, size int64, body io.Reader) (storedFile, error) {
 	stored, err := cs.storeBytes(file, size, body)
-	if err != nil || !file.RemovePlace {
+	if err == nil && file.RemovePlace {
+		stored, err = cs.withoutPlace(stored, file)
+	}
+	if err != nil || stored.app != "" {
 		return stored, err
 	}
-	return cs.withoutPlace(stored, file)
+	if stored.Type, err = cs.typeOf(stored, file); err != nil {
+		cs.drive.Tidy(wire.HashOf(stored.GetId()))
+	}
+	return stored, err
+}
+
+// typeOf returns the media type of a stored file. A video may tell that only at its end.
+func (cs calls) typeOf(stored storedFile, file demes.NewFile) (string, error) {
+	disk, err := cs.drive.Blobs.Open(wire.HashOf(stored.GetId()))
+	if err != nil {
+		return "", err
+	}
+	defer func() { _ = disk.Close() }()
+	found := file
+	found.Type = filetype.Of(disk.Plain(chunks.Key(stored.GetKey())), disk.Size, file.Type)
+	if found.CheckSound() != nil { // the sound of a video can be a voice message
+		return file.Type, nil
+	}
+	return found.Type, nil
 }
 
 // storeBytes encrypts and stores a file under a new key, and returns what the message says of it.

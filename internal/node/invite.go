@@ -11,6 +11,7 @@ import (
 	"github.com/demes-chat/demes/internal/chat"
 	"github.com/demes-chat/demes/internal/chat/outbox"
 	"github.com/demes-chat/demes/internal/ledger"
+	"github.com/demes-chat/demes/internal/node/invites"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
@@ -71,15 +72,48 @@ func (cs calls) makeLink(ctx context.Context, id demes.ChatID, invite func(*chat
 		notAfter, err = invite(c, now, key.Public().(ed25519.PublicKey))
 		return err
 	}, func(c *chat.Chat) (*wire.Link, error) {
-		return &wire.Link{
-			Chat: id[:], Account: cs.me.Account[:], Secret: secret, NotAfterMs: notAfter, Contacts: cs.linkContacts(c, maxLinkContacts),
-			Suite: uint32(c.State().Suite),
-		}, nil
+		return cs.linkTo(c, secret, notAfter), nil
 	})
 	if err != nil {
 		return "", time.Time{}, err
 	}
 	return wire.PutLink(made), time.UnixMilli(made.GetNotAfterMs()).UTC(), nil
+}
+
+// InviteAgain returns the link of an open invite that this device has made, with today's members and keepers.
+func (cs calls) InviteAgain(ctx context.Context, id demes.ChatID, old string) (link string, expires time.Time, err error) {
+	r, err := cs.find(id)
+	if err != nil {
+		return "", time.Time{}, err
+	}
+	key, err := invites.Key(old)
+	if err != nil {
+		return "", time.Time{}, err
+	}
+	open, err := cs.Invites(ctx, id)
+	if err != nil {
+		return "", time.Time{}, err
+	}
+	at := slices.IndexFunc(open, func(i demes.OpenInviteView) bool {
+		return i.ID == invites.ID(key) && i.By.Device == cs.me.Device.String()
+	})
+	if at < 0 {
+		return "", time.Time{}, demes.Problem(demes.CodeUnknownInvite, "This device has no such open link", "Create a new one.")
+	}
+	cs.transport.Expect(ctx, key[:])
+	was, _ := wire.GetLink(old) // it has a key
+	link, err = ask(ctx, r, nil, func(c *chat.Chat) (string, error) {
+		return wire.PutLink(cs.linkTo(c, was.GetSecret(), open[at].ExpiresAt.UnixMilli())), nil
+	})
+	return link, open[at].ExpiresAt, err
+}
+
+// linkTo returns the link of an invite as it is today.
+func (s *services) linkTo(c *chat.Chat, secret []byte, notAfter int64) *wire.Link {
+	return &wire.Link{
+		Chat: c.RawChatID(), Account: s.me.Account[:], Secret: secret, NotAfterMs: notAfter, Contacts: s.guides(c, maxLinkContacts),
+		Suite: uint32(c.State().Suite),
+	}
 }
 
 // linkContacts returns the members that a newcomer can ask, at most so many: this device, the
@@ -99,6 +133,11 @@ func (s *services) linkContacts(c *chat.Chat, most int) []*wire.Contact {
 			if online[rank.Device] == there && !slices.Contains(order, rank.Device) {
 				order = append(order, rank.Device)
 			}
+		}
+	}
+	for _, m := range view.Members { // who is not ranked yet
+		if !slices.Contains(order, m.Device) {
+			order = append(order, m.Device)
 		}
 	}
 	contacts := []*wire.Contact{{Device: s.me.Device[:], Addresses: fewAddresses(s.addresses())}}

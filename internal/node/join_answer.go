@@ -1,6 +1,7 @@
 package node
 
 import (
+	"cmp"
 	"context"
 	"strings"
 	"sync"
@@ -95,6 +96,7 @@ func (d *door) Joining(ctx context.Context, from demes.DeviceID, address string,
 	if r == nil {
 		return refused(demes.CodeRefused)
 	}
+	d.chats.news.HearAtDoor(from, question.GetRevocations())
 	if hold == 0 || question.GetCard() != nil { // a card that waits is out of date
 		answer, _ := r.answerJoin(ctx, from, address, question)
 		return answer
@@ -110,17 +112,17 @@ func (cs *chats) nameLobby(ctx context.Context, address string) []byte {
 	if r == nil || r.knocks.Load() == knocksLive && !wire.IsLocal(address) {
 		return refused(demes.CodeRefused)
 	}
-	title := ""
-	if r.knocks.Load() == knocksLobby {
-		title = r.feed.Last().Title
-	}
-	suite, err := ask(ctx, r, nil, func(c *chat.Chat) (uint32, error) { return uint32(c.State().Suite), nil })
+	answer, err := ask(ctx, r, nil, func(c *chat.Chat) (*wire.JoinAnswer, error) {
+		named := &wire.JoinAnswer{State: wire.JoinAnswer_KNOCKING, Chat: r.id[:], Device: cs.me.Device[:], Suite: uint32(c.State().Suite)}
+		if c.Phase() == demes.PhaseLobby { // not the title that is shown, which may name the members
+			named.Title = cmp.Or(c.Contents().Provisional().Title, c.State().Title)
+		}
+		return named, nil
+	})
 	if err != nil {
 		return refused(demes.CodeRefused)
 	}
-	return wire.Marshal(&wire.JoinAnswer{
-		State: wire.JoinAnswer_KNOCKING, Chat: r.id[:], Title: title, Device: cs.me.Device[:], Suite: suite,
-	})
+	return wire.Marshal(answer)
 }
 
 // holdJoin answers a join request with a final answer, if there is one within holdFor. It
@@ -155,6 +157,7 @@ func (r *runner) answerJoin(ctx context.Context, from demes.DeviceID, address st
 	var raw []byte
 	answer, err := ask(context.WithoutCancel(ctx), r, func(c *chat.Chat, now demes.Now) error {
 		reply := c.Ask(now, from, address, question)
+		r.refer(c, from, question, reply)
 		state, raw = reply.GetState(), wire.Marshal(reply) // the chat may change the reply's base later
 		return nil
 	}, func(*chat.Chat) ([]byte, error) { return raw, nil })

@@ -24,8 +24,8 @@ type Role struct {
 // takeRole gives a new profile its role, and returns its name. Any other profile stays what it
 // is. The mark is stored before the account, so that a crash between the two leaves no member.
 func (n *Node) takeRole(role Role) (name string, err error) {
-	if role == (Role{}) {
-		return "", nil
+	if err := profile.CheckRestore(n.store); err != nil || role == (Role{}) {
+		return "", err
 	}
 	switch err = profile.CheckEmpty(n.store); {
 	case errors.Is(err, &demes.Error{Code: demes.CodeProfileExists}):

@@ -19,7 +19,7 @@ func (cs calls) openLobby() error {
 		return err
 	}
 	if r == nil {
-		v, err := cs.FoundChat(ctx, "Chat with "+cs.me.Name())
+		v, err := cs.FoundChat(ctx, chat.UntitledGroup)
 		if err != nil {
 			return err
 		}

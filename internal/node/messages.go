@@ -96,7 +96,7 @@ func (cs calls) send(ctx context.Context, id demes.ChatID, key string, write fun
 	}, func(c *chat.Chat) (demes.MessageView, error) { return r.messages.Get(c, sent) })
 }
 
-// EditMessage changes the text of one of this account's messages.
+// EditMessage changes the text of one of this account's messages. An empty text removes the caption of files.
 func (cs calls) EditMessage(ctx context.Context, id demes.ChatID, target demes.EventID, text string) error {
 	return cs.changeMessage(ctx, id, target, func(c *chat.Chat, now demes.Now, v demes.MessageView) error {
 		if v.Poll != nil {
@@ -104,6 +104,9 @@ func (cs calls) EditMessage(ctx context.Context, id demes.ChatID, target demes.E
 		}
 		if v.Call != nil {
 			return demes.Problem(demes.CodeNotAllowed, "A call cannot be edited", "It can be deleted.")
+		}
+		if text == "" && len(v.Files) > 0 {
+			text = wire.NoCaption
 		}
 		return c.At(now).Outbox().Edit(target, text)
 	})
@@ -151,7 +154,7 @@ func (cs calls) Changes(ctx context.Context, id demes.ChatID) ([]demes.ChangeVie
 	return ask(ctx, r, nil, func(c *chat.Chat) ([]demes.ChangeView, error) {
 		var out []demes.ChangeView
 		for _, changes := range c.Changes().Between(c.Contents().ClearedIndex(), math.MaxUint64) {
-			out = append(out, changes...)
+			out = append(out, c.Screen(changes)...)
 		}
 		return out, nil
 	})

@@ -25,7 +25,7 @@ func (cs calls) Minutes(ctx context.Context, id demes.ChatID, part minutes.Part)
 	var base demes.Head
 	header, err := ask(ctx, r, nil, func(c *chat.Chat) (minutes.Header, error) {
 		first, base = max(c.Log().First(), 1), c.Log().Base()
-		return minutes.Header{Format: minutes.Format, Chat: id.String(), Title: r.feed.Build(c).Title, People: peopleIn(c)}, nil
+		return minutes.Header{Chat: id.String(), Title: r.feed.Build(c).Title, People: peopleIn(c)}, nil
 	})
 	if err != nil {
 		return nil, err
@@ -50,36 +50,48 @@ func (cs calls) Minutes(ctx context.Context, id demes.ChatID, part minutes.Part)
 			break
 		}
 	}
-	changes, err := ask(ctx, r, nil, func(c *chat.Chat) (map[uint64][]demes.ChangeView, error) {
-		hideVoidCloses(c, entries)
-		return maps.Collect(c.Changes().Between(header.After.Index, header.After.Index+uint64(len(entries)))), nil
+	var changes map[uint64][]demes.ChangeView
+	shown, err := ask(ctx, r, nil, func(c *chat.Chat) (_ exported, err error) {
+		changes = maps.Collect(c.Changes().Between(header.After.Index, header.After.Index+uint64(len(entries))))
+		header.Unsettled, err = leftOut(c, header.Position, part)
+		return chooseContents(c, entries, part.Hide), err
 	})
 	if err != nil {
 		return nil, err
 	}
-	m, err := minutes.Read(header, withChanges(proofs(entries, part.Hide), entries, changes))
+	header.Unsettled.Changes = max(header.Unsettled.Changes, shown.unsettled)
+	later, err := shown.readOn(cs.store, id, &header, entries)
+	if err != nil {
+		return nil, err
+	}
+	entries = append(entries, later...)
+	m, err := minutes.Make(header, withChanges(shown.proofs(entries), entries, changes))
 	if err != nil {
 		return nil, demes.Problem(demes.CodeInternal, "The messages do not prove themselves: "+err.Error(), "Choose messages from after the chat was continued.")
 	}
 	if part.Signed {
-		return m, cs.sign(ctx, id, m)
+		return m, cs.sign(ctx, r, m)
 	}
 	return m, nil
 }
 
-// hideVoidCloses takes the content from entries that close a poll without the right to. A file
-// does not say who was an admin, so its reader could not tell.
-func hideVoidCloses(c *chat.Chat, entries []journal.Entry) {
-	for i, entry := range entries {
-		if entry.Event == nil || entry.Event.Kind != demes.KindAmend {
-			continue
-		}
-		said, _ := wire.OpenContent(entry.Event, entry.Event.Plain)
-		if a := said.GetAmend(); wire.ClosesPoll(a) && !c.MayAmend(entry.Event.ID.Device, wire.GetRef(a.GetTarget()).Device, a, entry.Index) {
-			hidden := *entry.Event
-			hidden.Plain, entries[i].Event = nil, &hidden
+// leftOut counts what the user sees in a part that begins after a position, and what no log proves.
+func leftOut(c *chat.Chat, after uint64, part minutes.Part) (u minutes.Unsettled, _ error) {
+	var messages []demes.MessageView
+	for _, at := range c.Contents().AsidePositions() {
+		if at >= after && (part.To == 0 || at < part.To) {
+			aside, err := c.Contents().AsideAfter(at)
+			if messages = append(messages, aside...); err != nil {
+				return u, err
+			}
 		}
 	}
+	if part.To == 0 {
+		messages = append(messages, c.Contents().Unsettled()...)
+		u.Changes = c.Contents().Provisional().Changes
+	}
+	u.Messages = len(slices.DeleteFunc(messages, func(v demes.MessageView) bool { return v.Deleted }))
+	return u, nil
 }
 
 // peopleIn names all devices that are in the chat, or were.
@@ -167,38 +179,6 @@ func (cs calls) entriesOf(ctx context.Context, id demes.ChatID, first uint64, pa
 		}
 	}
 	return nil, ctx.Err()
-}
-
-// proofs returns what proves the entries. Hidden messages lose their text, and so does what was
-// said about them or about messages outside this part. Keys of files are for members only.
-func proofs(entries []journal.Entry, hide []uint64) (out []minutes.Proof) {
-	shown := map[demes.EventID]int{} // the messages that are not hidden, with where their text is
-	for i, entry := range entries {
-		p := minutes.Proof{Line: entry.Line, LogMs: entry.LogMs, Void: entry.Void}
-		if e := entry.Event; e != nil {
-			p.Body, p.Signature = e.Body, e.Signature
-			said, err := wire.OpenContent(e, e.Plain)
-			target := wire.GetRef(said.GetAmend().GetTarget())
-			at, about := shown[target]
-			switch {
-			case err != nil || slices.Contains(hide, entry.Position) && entry.Position != 0:
-			case e.Kind == demes.KindMessage:
-				shown[e.ID] = i
-				p.Plain = wire.WithoutKeys(e.Plain)
-			case about:
-				p.Plain = e.Plain
-				if said.GetAmend().GetEdit() != "" && target.Device == e.ID.Device && entry.Void == "" {
-					out[at].Plain, shown[target] = nil, i // nobody sees the old text any more
-				}
-			}
-		} else {
-			record := &wire.Record{}
-			_ = wire.Unmarshal(entry.Record, record) // it was checked when it settled
-			p.Device, p.Body, p.Signature = record.GetDevice(), record.GetBody(), record.GetSignature()
-		}
-		out = append(out, p)
-	}
-	return out
 }
 
 // withChanges adds to the proofs of entries what these have changed, and what proves that. changes are by index.

@@ -16,7 +16,7 @@
 //	calls of the user        chats.go, calls.go, messages.go, invite.go
 //	what the user sees       package view
 //	who is connected         package links, contacts.go, former.go, publish_addresses.go
-//	joining a chat           package join; join_answer.go for the members' side
+//	joining a chat           package join; join_answer.go and guides.go for the members' side
 //	members who are apart    visits.go, replace.go
 //	a store that fails       reopen.go
 //	adding people by name    package invites, people.go, offers.go, announcer.go
@@ -31,7 +31,7 @@
 //	deleting a chat          delete.go, join_deleted.go
 //	the user's devices       package devices, devices.go, enrol.go, own_devices.go, follow.go
 //	revoked devices          package devices, members.go, vacancies.go
-//	backups                  package backup, backups.go
+//	backups                  package backup, backups.go, join_restored.go
 //	account, name, verified  package profile, account.go, safety.go
 package node
 
@@ -121,38 +121,39 @@ type Node struct {
 // services are what all parts of a node use. They are complete before the first chat's
 // goroutine starts, and do not change afterwards.
 type services struct {
-	log         *slog.Logger
-	now         func() demes.Now
-	clock       *journey.Clock
-	export      Exporter // nil: none
-	timing      session.Timing
-	store       Store
-	writer      *writer
-	transport   Transport
-	drive       *replicate.Drive // nil: there is no folder for files
-	uploads     *uploads
-	me          *profile.Profile
-	returns     *profile.Returns     // chats that this device has still to join again
-	verified    *profile.Verified    // people whose safety number the user has compared
-	consent     *profile.Consent     // who is blocked, and which chats are requests
-	revocations *profile.Revocations // devices that accounts have given up
-	portraits   portraits            // the user's picture
-	deviceNames *profile.DeviceNames // what the user calls their own
-	news        *devices.News        // tells other devices of both
-	feeds       *view.Feeds
-	keeper      bool            // this device is a keeper in all its chats
-	offers      *invites.Offers // people who are invited by name
-	links       *links.Table
-	hub         *live.Hub
-	realtime    realtime.Channels
-	calling     *calling.Calls
-	hiding      *journey.Hiding    // whether this device keeps its times to itself
-	questions   *journey.Allowance // about journeys
-	visits      visits
-	reopener    reopener
-	restoring   atomic.Bool // a backup is being put into the profile, which must get no chats
-	stats       counters
-	power       power
+	log            *slog.Logger
+	now            func() demes.Now
+	clock          *journey.Clock
+	export         Exporter // nil: none
+	timing         session.Timing
+	store          Store
+	writer         *writer
+	transport      Transport
+	drive          *replicate.Drive // nil: there is no folder for files
+	uploads        *uploads
+	me             *profile.Profile
+	returns        *profile.Returns     // chats that this device has still to join again
+	profileChanged func()               // lets every chat compare the user's name and picture
+	verified       *profile.Verified    // people whose safety number the user has compared
+	consent        *profile.Consent     // who is blocked, and which chats are requests
+	revocations    *profile.Revocations // devices that accounts have given up
+	portraits      portraits            // the user's picture
+	deviceNames    *profile.DeviceNames // what the user calls their own
+	news           *devices.News        // tells other devices of both
+	feeds          *view.Feeds
+	keeper         bool            // this device is a keeper in all its chats
+	offers         *invites.Offers // people who are invited by name
+	links          *links.Table
+	hub            *live.Hub
+	realtime       realtime.Channels
+	calling        *calling.Calls
+	hiding         *journey.Hiding    // whether this device keeps its times to itself
+	questions      *journey.Allowance // about journeys
+	visits         visits
+	reopener       reopener
+	restoring      atomic.Bool // a backup is being put into the profile, which must get no chats
+	stats          counters
+	power          power
 }
 
 // New opens a profile and its chats, and goes online. Errors are for the user. Close closes
@@ -220,7 +221,8 @@ func New(cfg Config) (*Node, error) {
 		n.drive.Start(!n.unread)
 	}
 	n.joins = join.New(join.Config{
-		Profile: n.me, Returns: n.returns, Chats: &entrance{chats: n.chats}, ChatConfig: n.chatConfig(), Network: n.transport,
+		Profile: n.me, Returns: n.returns, Revoked: n.revocations, Store: n.store, Restored: cfg.Restored,
+		Chats: &entrance{chats: n.chats}, ChatConfig: n.chatConfig(), Network: n.transport,
 		Publish: n.hub.Publish, Now: n.now, Log: n.log, Keeper: n.keeper,
 	}, returning)
 	n.announcer.start(n.joins)
@@ -262,7 +264,7 @@ func (n *Node) openProfile() (err error) {
 	if n.portraits.Portrait, err = profile.OpenPortrait(n.store); err != nil {
 		return fmt.Errorf("open the user's picture: %w", err)
 	}
-	n.portraits.changed = n.wakeAll
+	n.profileChanged = n.wakeAll
 	n.returns = profile.OpenReturns(n.store)
 	return nil
 }
@@ -270,7 +272,7 @@ func (n *Node) openProfile() (err error) {
 // openParts makes the parts that the chats use. None of them runs yet.
 func (n *Node) openParts() (err error) {
 	n.news = devices.NewNews(devices.NewsConfig{
-		Account: n.account(), Chats: n.memberLists, Revoked: n.wakeAll, IsUp: n.links.IsUp, Send: n.sendFrame, Publish: n.hub.Publish, Log: n.log,
+		Account: n.account(), Chats: n.memberLists, Revoked: n.announcer.revoked, IsUp: n.links.IsUp, Send: n.sendFrame, Publish: n.hub.Publish, Log: n.log,
 	})
 	n.linker = devices.NewLinker(devices.LinkerConfig{
 		Account: n.account(), Addresses: n.linkAddresses, Chats: n.forAddedDevice, Publish: n.hub.Publish, Now: n.now, Log: n.log,
@@ -282,7 +284,7 @@ func (n *Node) openParts() (err error) {
 	n.drive = openDrive(n.chats, n.cfg.Files, n.cfg.MaxFiles)
 	n.feeds, err = view.Open(view.Config{
 		Store: n.store, Me: n.me, Verified: n.verified, Consent: n.consent, Drive: n.drive, Hub: n.hub,
-		Invited: n.offers.Of, IsUp: n.links.IsUp, Path: n.path, StayAwake: n.cfg.StayAwake, Now: n.now, Log: n.log,
+		Invited: n.offers.Of, IsKnown: n.isKnown, IsUp: n.links.IsUp, Path: n.path, StayAwake: n.cfg.StayAwake, Now: n.now, Log: n.log,
 	})
 	return err
 }

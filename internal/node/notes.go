@@ -16,6 +16,9 @@ func (n *Node) Notes(ctx context.Context) (demes.ChatView, error) {
 	if r := cs.notes(); r != nil {
 		return r.current(ctx)
 	}
+	if r := cs.restoredNotes(); r != nil { // they say how they go on
+		return r.current(ctx)
+	}
 	if slices.ContainsFunc(n.Returns(ctx), func(j demes.JoinView) bool { return j.Title == demes.NotesTitle && j.Problem == nil }) {
 		return demes.ChatView{}, demes.Problem(demes.CodeWrongPhase, "Your notes are not on this device yet", "They are coming from your other device. Try again in a moment.")
 	}
@@ -35,6 +38,16 @@ func (cs *chats) notes() (first *runner) {
 		}
 	}
 	return first
+}
+
+// restoredNotes returns notes that came with a backup, and that this device is not in yet; nil: there are none.
+func (cs *chats) restoredNotes() *runner {
+	for _, r := range cs.runners() {
+		if v := r.feed.Last(); v.Notes && v.Problem != nil && v.Problem.Code == demes.CodeRestored {
+			return r
+		}
+	}
+	return nil
 }
 
 // checkShared refuses to bring people into the user's notes.

@@ -1,6 +1,10 @@
 package node
 
-import "github.com/demes-chat/demes"
+import (
+	"context"
+
+	"github.com/demes-chat/demes"
+)
 
 // NotifySettings returns the settings of this device's notifications.
 func (n *Node) NotifySettings() demes.NotifySettings { return n.feeds.NotifySettings() }
@@ -11,5 +15,6 @@ func (n *Node) ChangeNotifySettings(change demes.NotifyChange) (demes.NotifySett
 	if err != nil {
 		return settings, storageError(err)
 	}
+	n.showConsent(context.Background()) // notifications that are on a screen may have to show less
 	return settings, nil
 }

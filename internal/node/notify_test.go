@@ -18,7 +18,9 @@ func (p *party) isNotified(when, want string) {
 	defer p.mu.Unlock()
 	var got []string
 	for _, e := range p.seen {
-		if n, is := e.Detail.(demes.NotifyView); is && n.Change == nil {
+		if n, is := e.Detail.(demes.NotifyView); is && n.Corrects && n.Silent {
+			got = append(got, fmt.Sprintf("now %d %s", n.Count, n.Text))
+		} else if is && n.Change == nil {
 			got = append(got, fmt.Sprintf("%d %s", n.Count, n.Text))
 		} else if e.Type == "withdraw" {
 			got = append(got, "withdrawn")
@@ -131,5 +133,56 @@ func TestANotificationSaysWhatAMessageBringsUnlessThatIsHidden(t *testing.T) {
 		ann.restart()
 		bo.say(id, "another")
 		told(demes.NotifyView{Hidden: true, Silent: true})
+	})
+}
+
+func TestANotificationFollowsWhatIsUnread(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		w, ctx := newWorld(t), t.Context()
+		id, all := w.group("Ann", "Bo", "Cy")
+		ann, bo, cy := all[0], all[1], all[2]
+		done := func(_ any, err error) { ann.ok(err) }
+		writes := func(p *party, text string) demes.EventID {
+			t.Helper()
+			sent := p.writes(id, text)
+			ann.isNotified("a new message", "1 "+text)
+			return sent
+		}
+		first, second := writes(bo, "at six"), writes(bo, "oops")
+		bo.ok(bo.DeleteMessage(ctx, id, second))
+		ann.isNotified("the last one is deleted", "now 1 at six")
+		bo.ok(bo.EditMessage(ctx, id, first, "at seven"))
+		ann.isNotified("edited", "now 1 at seven")
+		bo.ok(bo.React(ctx, id, first, "👍", true))
+		ann.isNotified("a reaction", "")
+		writes(cy, "rude")
+		ann.blocks(cy, true)
+		ann.isNotified("its author is blocked", "now 1 at seven")
+		ann.ok(ann.DeleteHere(ctx, id, writes(bo, "dull")))
+		ann.isNotified("deleted here", "now 1 at seven")
+		done(ann.ChangeNotifySettings(demes.NotifyChange{Show: new(demes.ShowName)}))
+		ann.isNotified("texts are hidden", "now 1 ")
+		ann.keeps(id, demes.DeskChange{Notify: new(demes.NotifyMentions)})
+		ann.isNotified("only mentions", "withdrawn")
+		done(ann.ChangeNotifySettings(demes.NotifyChange{Show: new(demes.ShowText)}))
+
+		bo.answers(id, first, "to himself")
+		ann.isNotified("a reply to somebody else", "")
+		status := bo.answers(id, ann.writes(id, "how far?"), "0")
+		ann.isNotified("a reply to her", "1 0")
+		for i := range 9 {
+			bo.ok(bo.EditMessage(ctx, id, status, fmt.Sprint(i+1)))
+			time.Sleep(time.Second)
+		}
+		ann.isNotified("edited again and again", "now 1 1, now 1 2, now 1 3, now 1 4, now 1 ")
+		ann.ok(ann.ClearHistory(ctx, id))
+		ann.isNotified("cleared", "withdrawn")
+
+		ann.keeps(id, demes.DeskChange{Notify: new(demes.NotifyAll)})
+		writes(bo, "stays")
+		ann.ok(ann.SetSettings(ctx, id, demes.SettingsChange{DisappearAfterS: new(int64(30))}))
+		time.Sleep(time.Second)
+		writes(bo, "fades")
+		ann.isNotified("expired", "now 1 stays")
 	})
 }

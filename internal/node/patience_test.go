@@ -199,7 +199,9 @@ func TestNobodyHasEverAnswered(t *testing.T) {
 		bob.say(silence)
 		join := w.add("Dan").following(link)
 		wantJoin(t, "at first", join(20*time.Second), demes.JoinConnecting, "Still trying")
-		wantJoin(t, "after a minute", join(time.Minute), demes.JoinFailed, "No member of this chat can be reached")
+		wantJoin(t, "after a minute", join(time.Minute), demes.JoinConnecting, "No member of this chat can be reached. Waiting for 1 of Alice, Bob.")
+		bob.say(nil)
+		wantJoin(t, "Bob is back", join(2*time.Minute), demes.JoinJoined, "")
 	})
 }
 

@@ -19,7 +19,6 @@ const portraitAhead = 24 * 3_600_000
 // portraits has the user's picture, and makes pictures.
 type portraits struct {
 	*profile.Portrait
-	changed   func()     // lets every chat compare
 	shrinking sync.Mutex // one photo at a time is in memory
 }
 
@@ -45,7 +44,7 @@ func (n *Node) SetPicture(photo []byte) error {
 	if err != nil {
 		return err
 	}
-	defer n.portraits.changed()
+	defer n.profileChanged()
 	return n.portraits.Choose(small, n.now().Wall)
 }
 
@@ -62,7 +61,7 @@ func (r *runner) comparePortraits(now demes.Now) {
 			r.log.Warn("the picture from another device is not stored", "err", err)
 		}
 		r.compared = times
-		r.portraits.changed()
+		r.profileChanged()
 	case ownMs == 0 || len(own) == 0 && there == nil:
 	case r.chat.Phase() == demes.PhaseLive && !r.chat.IsSilent() && r.chat.At(now).Outbox().SetPortrait(own, ownMs) == nil:
 		r.compared = times

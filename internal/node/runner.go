@@ -83,6 +83,7 @@ type runner struct {
 	notes     *journey.Notes
 	carried   []demes.EventID // room for the messages of one frame
 	revoked   int             // how many revoked devices the chat was told of
+	toldName  int64           // the time of the name that is on its way into the chat
 	compared  [2]int64        // the times of the two pictures that comparePortraits has acted on last
 	typedAt   int64           // Mono ms when the members were told last that the user is typing; 0: never
 }
@@ -295,6 +296,7 @@ func (r *runner) apply(now demes.Now, beats []links.Beat) {
 		}
 	}
 	r.comparePortraits(now)
+	r.compareNames(now)
 	if at := r.chat.Deadline(); at != 0 && at <= now.Mono {
 		r.chat.Tick(now)
 	}
@@ -427,9 +429,11 @@ func (r *runner) storageFailed(out *session.Output, err error) {
 	}
 }
 
-// retry tries to store the output that could not be stored.
+// retry tries to store the output that could not be stored. For a change by the user it does so at once:
+// there may be room just for that.
 func (r *runner) retry() bool {
-	if r.now().Mono < r.unstored.retryAt || !r.complete(r.unstored.output) {
+	isDue := r.now().Mono >= r.unstored.retryAt || slices.ContainsFunc(r.calls, func(c *call) bool { return c.do != nil })
+	if !isDue || !r.complete(r.unstored.output) {
 		return false
 	}
 	r.unstored = unstored{}

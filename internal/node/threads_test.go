@@ -2,6 +2,7 @@ package node_test
 
 import (
 	"errors"
+	"math/rand/v2"
 	"slices"
 	"testing"
 	"testing/synctest"
@@ -100,5 +101,28 @@ func TestAMessageIsNotSentUntilAnotherDeviceHasIt(t *testing.T) {
 		others[0].open()
 		w.until("the message is sent", func() bool { return isSent(host.messages(id, 1)[0]) })
 		w.settled(id, 1, all...)
+	})
+}
+
+func TestTheCountOfRepliesIsThatOfTheThread(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		w, ctx, random := newWorld(t), t.Context(), rand.New(rand.NewPCG(1, 0))
+		id, all := w.group("Ann", "Bo")
+		ann, bo := all[0], all[1]
+		there := []demes.EventID{ann.writes(id, "first"), ann.writes(id, "second")}
+		for n := range 40 {
+			if at := random.IntN(len(there)); n%4 == 3 {
+				ann.ok(ann.DeleteMessage(ctx, id, there[at]))
+				there = slices.Delete(there, at, at+1)
+			} else {
+				there = append(there, all[n%2].answers(id, there[at], "reply"))
+			}
+			time.Sleep(time.Second)
+			for _, m := range bo.messages(id, 100) {
+				if thread, err := bo.Thread(ctx, id, eventID(t, m.ID), 0, 100); err != nil || m.ReplyTo == "" && m.Replies != len(thread.Replies) {
+					t.Fatalf("after step %d, a message counts %d of %d replies, %v", n, m.Replies, len(thread.Replies), err)
+				}
+			}
+		}
 	})
 }

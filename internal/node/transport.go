@@ -89,9 +89,13 @@ type Transport interface {
 	// at most 15 letters and digits each.
 	SetRendezvous(names []string)
 
-	// SetInvites sets the public keys of open invites, the newest first: whoever has one can
-	// find this node even if nobody has a public address.
-	SetInvites(keys []ed25519.PublicKey)
+	// SetInvites sets the open invites of this node's chats, the newest first: whoever has one can
+	// find this node, even if nobody has a public address or the link does not name it.
+	SetInvites(open []wire.OpenInvite)
+
+	// FindMembers returns at once, and looks for devices that were told an invite by SetInvites,
+	// until the context ends. found may get one several times, and must not block.
+	FindMembers(ctx context.Context, invite ed25519.PublicKey, found func(*wire.Contact))
 
 	// Seek looks for devices that do not know this one, until the context ends, so that
 	// Join reaches them. It returns false if this transport cannot do that.

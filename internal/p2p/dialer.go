@@ -161,7 +161,9 @@ func (d *dialer) attempt(ctx context.Context) {
 	switch linked, relayedOnly := d.pair.linked(); {
 	case linked && len(c.via) > 0:
 		d.pauseLonger()
-		d.dialThrough(ctx, c.via)
+		if !d.pair.leadsThrough(c.via) { // the course may be older than the link
+			d.dialThrough(ctx, c.via)
+		}
 	case relayedOnly && !c.stay:
 		d.pair.detour(ctx, c.lead)
 	case !linked && !c.rest:
@@ -244,7 +246,7 @@ func (d *dialer) know(texts []string) bool {
 		return false
 	}
 	addrs := address.ParseAll(texts, d.pair.id)
-	fresh := slices.ContainsFunc(addrs, func(addr ma.Multiaddr) bool { return !ma.Contains(d.known, addr) })
+	fresh := hasNew(addrs, d.known)
 	d.texts, d.known = slices.Clone(texts), addrs
 	return fresh
 }
@@ -253,9 +255,13 @@ func (d *dialer) know(texts []string) bool {
 func (d *dialer) hear(addrs []ma.Multiaddr) bool {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	same := slices.EqualFunc(d.heard, addrs, ma.Multiaddr.Equal)
+	same := len(addrs) == len(d.heard) && !hasNew(addrs, d.heard)
 	d.heard = addrs
 	return !same
+}
+
+func hasNew(addrs, old []ma.Multiaddr) bool {
+	return slices.ContainsFunc(addrs, func(addr ma.Multiaddr) bool { return !ma.Contains(old, addr) })
 }
 
 // told lists the addresses that the device names.

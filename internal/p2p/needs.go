@@ -17,8 +17,9 @@ func (a *arrangement) isNeedless(seen sight) bool {
 }
 
 // endIfNeedless ends a link that neither side needs, if one of them says itself that it sleeps.
+// It waits for one that is being set up, which would take its place.
 func (a *arrangement) endIfNeedless(seen sight) {
-	if seen.link != nil && a.hushes(seen) && a.isNeedless(seen) && seen.heard.GetNeedless() {
+	if seen.link != nil && !seen.fluid && a.hushes(seen) && a.isNeedless(seen) && seen.heard.GetNeedless() {
 		seen.link.close("neither side needs it")
 	}
 }

@@ -13,6 +13,7 @@ import (
 	ma "github.com/multiformats/go-multiaddr"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/p2p/address"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
@@ -75,6 +76,15 @@ func (p *pair) linked() (linked, relayedOnly bool) {
 	return len(p.links) > 0, len(p.links) > 0 && !direct
 }
 
+// leadsThrough reports whether a link through one of these devices works or is being set up.
+func (p *pair) leadsThrough(relays []demes.DeviceID) bool {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return slices.ContainsFunc(p.links, func(l *link) bool {
+		return slices.Contains(relays, l.relay) && !l.retired && !l.ended && !l.dead()
+	})
+}
+
 // adopt makes a link of a connection. It needs t.mu.
 func (p *pair) adopt(conn network.Conn) *link {
 	p.mu.Lock()
@@ -99,6 +109,7 @@ func (p *pair) drop(l *link) {
 	}
 	close(l.dropped)
 	p.dialer.nudge()
+	p.t.reach.Nudge()
 }
 
 // choose settles which link frames are sent on and tells the Handler when the
@@ -377,7 +388,9 @@ func (p *pair) knownAddresses(l *link) []string {
 	if l.dialled {
 		addrs = append(addrs, l.conn.RemoteMultiaddr())
 	}
-	addrs = ma.Unique(slices.Concat(addrs, p.dialer.told(), p.t.host.Peerstore().Addrs(p.id)))
+	stored := p.t.host.Peerstore().Addrs(p.id)
+	slices.SortFunc(stored, ma.Multiaddr.Compare) // they come in a new order each time
+	addrs = address.Unique(slices.Concat(addrs, p.dialer.told(), stored))
 	out := make([]string, 0, wire.MaxAddresses)
 	for _, addr := range addrs[:min(len(addrs), wire.MaxAddresses)] {
 		out = append(out, addr.String())

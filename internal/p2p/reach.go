@@ -2,6 +2,7 @@ package p2p
 
 import (
 	"context"
+	"fmt"
 	"net"
 	"net/netip"
 	"slices"
@@ -58,7 +59,14 @@ func (members) OpenStream(ctx context.Context, conn network.Conn, id protocol.ID
 
 // letIn opens the router for somebody who comes by an invite.
 func (t *Transport) letIn(from []ma.Multiaddr) {
-	t.spawn(func() { nat.Punch(t.ctx, t.sockets.send, from) })
+	guest := fmt.Sprint(from)
+	if _, underWay := t.reasons.punching.LoadOrStore(guest, nil); underWay {
+		return
+	}
+	t.spawn(func() {
+		defer t.reasons.punching.Delete(guest)
+		nat.Punch(t.ctx, t.sockets.send, from)
+	})
 }
 
 // newDHT connects the search in the DHT with this transport.

@@ -29,8 +29,12 @@ const (
 	// napSeek is the same for a node that sleeps.
 	napSeek = 20 * time.Minute
 	// awaitMost is the longest pause between two looks whether somebody comes by an
-	// invite: that person sits there and waits.
+	// invite: that person sits there and waits. Most come right after a link was made or
+	// shown, so for expectFor it is awaitSoon.
 	awaitMost = 30 * time.Second
+	awaitSoon = 4 * time.Second
+	// waitingMost is the same for a join that has waited for expectFor, and may do so for days.
+	waitingMost = time.Minute
 	// maxInvites bounds the invites by which newcomers are awaited, the newest first.
 	maxInvites = 4
 	// expectFor is how long a new link keeps the router's port open by itself. A device link
@@ -51,11 +55,15 @@ type reasons struct {
 	values Values
 
 	mu       sync.Mutex
-	invites  []ed25519.PublicKey // that are open
+	invites  []ed25519.PublicKey // of this device, that are open
+	others   []wire.OpenInvite   // of other members
 	links    []madeLink          // the newest last
 	expected time.Time           // when the last link was made
 	waiting  bool                // nobody has joined since
 	joins    []joining
+	visits   []*visit
+
+	punching sync.Map // the addresses of guests for whom the router is being opened, as text
 }
 
 // madeLink is the best address that the link of an invite names.
@@ -116,21 +124,44 @@ func (r *reasons) forDHT() (out []discovery.Target) {
 	if !t.settings.get().DHT {
 		return nil
 	}
-	out = r.stuckJoins()
+	out = append(r.stuckJoins(), r.stuckVisits()...)
 	if !t.settings.get().PortMapping || isClosed(t.reach.RouterAsked()) { // the router comes first
 		for _, key := range r.lockedOut() {
-			out = append(out, discovery.Target{Own: t.self[:], Other: key, MaxPause: awaitMost, Found: t.letIn})
+			out = append(out, discovery.Target{Own: t.self[:], Other: key, MaxPause: r.awaitPause(), Found: t.letIn})
 		}
 	}
 	pause := seekMost
 	if t.sleep.IsAsleep() {
 		pause = napSeek
 	}
-	for _, p := range t.absent(time.Now()) {
+	absent := t.absent(time.Now())
+	out = append(out, r.standIns(absent)...)
+	for _, p := range absent {
 		device := p.device
 		out = append(out, discovery.Target{Own: t.self[:], Other: device[:], MaxPause: pause, Found: func(ways []ma.Multiaddr) { t.foundAt(device, ways) }})
 	}
 	return out
+}
+
+// awaitPause returns the longest pause between two looks for guests.
+func (r *reasons) awaitPause() time.Duration {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if elapsed(r.expected) < expectFor {
+		return awaitSoon
+	}
+	return awaitMost
+}
+
+// joinPause returns the longest pause between two looks of a join that wanted a shorter one at its start.
+func (r *reasons) joinPause(since time.Time, wanted time.Duration) time.Duration {
+	switch {
+	case time.Since(since) < expectFor:
+		return wanted
+	case r.t.sleep.IsAsleep():
+		return napSeek
+	}
+	return max(wanted, waitingMost)
 }
 
 // stuckJoins lists the devices that a join has not reached at once.
@@ -142,7 +173,7 @@ func (r *reasons) stuckJoins() (out []discovery.Target) {
 		if err != nil || time.Since(j.since) < joinAfter {
 			continue
 		}
-		out = append(out, discovery.Target{Secret: j.Secret, Own: j.As, Other: j.Device[:], MaxPause: j.Pause, Found: func(ways []ma.Multiaddr) {
+		out = append(out, discovery.Target{Secret: j.Secret, Own: j.As, Other: j.Device[:], MaxPause: r.joinPause(j.since, j.Pause), Found: func(ways []ma.Multiaddr) {
 			r.t.host.Peerstore().AddAddrs(id, ways, peerstore.TempAddrTTL)
 		}})
 	}
@@ -161,7 +192,8 @@ func (r *reasons) lockedOut() []ed25519.PublicKey {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	return slices.DeleteFunc(slices.Clone(r.invites), func(key ed25519.PublicKey) bool {
-		return slices.ContainsFunc(r.links, func(l madeLink) bool { return l.Key.Equal(key) && isDoor(l.Address) })
+		shown := slices.DeleteFunc(slices.Clone(r.links), func(l madeLink) bool { return !l.Key.Equal(key) }) // each time with the address of that day
+		return len(shown) > 0 && !slices.ContainsFunc(shown, func(l madeLink) bool { return !isDoor(l.Address) })
 	})
 }
 
@@ -244,19 +276,14 @@ func (t *Transport) Expect(ctx context.Context, invite ed25519.PublicKey) {
 func (r *reasons) note(link madeLink) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
+	if slices.ContainsFunc(r.links, func(l madeLink) bool { return l.Key.Equal(link.Key) && l.Address == link.Address }) {
+		return
+	}
 	r.links = append(r.links[max(0, len(r.links)+1-maxMade):], link)
 	raw, _ := json.Marshal(r.links) // never fails
 	if err := r.values.SetValue(valueLinks, raw); err != nil {
 		r.t.log.Debug("the address of a link was not saved", "err", err)
 	}
-}
-
-// SetInvites names the public keys of open invites: who holds one may look for this
-// node where nobody has a public address. The newest ones come first.
-func (t *Transport) SetInvites(keys []ed25519.PublicKey) {
-	t.reasons.mu.Lock()
-	defer t.reasons.mu.Unlock()
-	t.reasons.invites = keys[:min(len(keys), maxInvites)]
 }
 
 // Seek looks for devices that do not know this one until the context ends; Join then

@@ -16,16 +16,10 @@ const (
 
 // orientation returns that number of a JPEG; 0: it has none.
 func orientation(photo []byte) int {
-	rest, isJPEG := bytes.CutPrefix(photo, []byte{0xff, 0xd8})
-	for isJPEG && len(rest) >= 4 && rest[0] == 0xff && rest[1] != markerScan {
-		end := 2 + int(binary.BigEndian.Uint16(rest[2:]))
-		if end < 4 || end > len(rest) {
-			break
-		}
-		if tiff, is := bytes.CutPrefix(rest[4:end], []byte("Exif\x00\x00")); is && rest[1] == markerExif {
+	for marker, body := range segments(photo) {
+		if tiff, is := bytes.CutPrefix(body, []byte("Exif\x00\x00")); is && marker == markerExif {
 			return orientationIn(tiff)
 		}
-		rest = rest[end:]
 	}
 	return 0
 }

@@ -4,36 +4,20 @@ package picture
 
 import (
 	"bytes"
-	"fmt"
 	"image"
 	"image/color"
 	"image/draw"
-	_ "image/gif" // for image.Decode
 	"image/jpeg"
-	_ "image/png"
-
-	_ "golang.org/x/image/bmp"
-	_ "golang.org/x/image/webp"
 
 	"github.com/demes-chat/demes"
 )
 
-// MaxPixels limits a photo, which is decoded in memory. Those of phones have up to 50 million.
-const MaxPixels = 64_000_000
-
 // Make returns the middle square of a photo as a JPEG of at most demes.PictureSide pixels and
 // demes.MaxPicture bytes. Errors are for the user.
 func Make(photo []byte) ([]byte, error) {
-	size, _, err := image.DecodeConfig(bytes.NewReader(photo))
-	if err != nil || min(size.Width, size.Height) <= 0 {
-		return nil, unreadable(err)
-	}
-	if len(photo) > demes.MaxPhoto || int64(size.Width)*int64(size.Height) > MaxPixels {
-		return nil, TooLarge()
-	}
-	whole, _, err := image.Decode(bytes.NewReader(photo))
-	if err != nil || whole.Bounds().Empty() {
-		return nil, unreadable(err)
+	whole, err := Decode(photo)
+	if err != nil {
+		return nil, err
 	}
 	small := upright(shrink(whole, demes.PictureSide), orientation(photo))
 	for { // noise needs more than the lowest quality saves
@@ -45,16 +29,6 @@ func Make(photo []byte) ([]byte, error) {
 		}
 		small = shrink(small, small.Rect.Dx()*3/4)
 	}
-}
-
-// TooLarge returns the error for a photo above the limits.
-func TooLarge() error {
-	return demes.Problem(demes.CodeBadInput, "The picture is too large",
-		fmt.Sprintf("Choose one of at most %d MB and %d megapixels.", demes.MaxPhoto>>20, MaxPixels/1_000_000))
-}
-
-func unreadable(cause error) error {
-	return &demes.Error{Code: demes.CodeBadInput, Title: "This file cannot be used as a picture", Detail: "Choose a JPEG, PNG, GIF, WebP or BMP file that is not damaged.", Cause: cause}
 }
 
 // shrink returns the middle square of an image with at most so many pixels on a side. Each is the

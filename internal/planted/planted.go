@@ -14,32 +14,39 @@ type Bug uint
 
 // Each comment begins with the promise that the bug breaks.
 const (
-	Twice     Bug = iota // S3: an event that is settled already is proposed and applied again
-	Unshown              // S5: an event's dependencies are ignored
-	Forget               // S6: a restart loses the pending events and the outbox
-	Rewind               // S8: a restart continues from an old state
-	Diverge              // S9: the state depends on which device computes it
-	Swap                 // S1: some devices apply committed entries in another order
-	Keep                 // C2: a message key that was used to decrypt is not deleted from the disk
-	Credulous            // B2: the author of a message is not compared with who encrypted it
-	Unasked              // S11: a restarted device signs before a member has confirmed that it is no old copy
-	Reuse                // S11: a message key that was used to encrypt is not deleted from the disk
-	Rash                 // S2: a device promises what its disk has not synced
-	Mixed                // L7: the host decides while it has old and new measurements side by side
-	Impatient            // U1: the host switches on rules that a device in use does not know
-	Lenient              // C4: contents are revealed to a device that is being removed
-	Ajar                 // C4: a removal cancels no invite
-	Fickle               // C4: a removal is forgotten when its commit is void, or at a restart
-	Careless             // S12: a message that had settled goes with its author
-	Deaf                 // C4: the note of a removal is ignored
-	Belated              // C5: the timer that an author saw counts for nothing
-	Idle                 // C5: a device that is out of a chat deletes nothing any more
-	Trusting             // C4: an admission counts although it has missed a removal
-	Locked               // L8: nobody restarts keys that everybody has lost
-	Homebound            // L8: a device never enters again
-	Sleepless            // L9: a device that sleeps hosts and votes like any other
-	Usurped              // B6: any member changes the board
-	Outspoken            // B6: what a member posts is shown although only admins may
+	Twice       Bug = iota // S3: an event that is settled already is proposed and applied again
+	Unshown                // S5: an event's dependencies are ignored
+	Forget                 // S6: a restart loses the pending events and the outbox
+	Rewind                 // S8: a restart continues from an old state
+	Diverge                // S9: the state depends on which device computes it
+	Swap                   // S1: some devices apply committed entries in another order
+	Keep                   // C2: a message key that was used to decrypt is not deleted from the disk
+	Credulous              // B2: the author of a message is not compared with who encrypted it
+	Unasked                // S11: a restarted device signs before a member has confirmed that it is no old copy
+	Reuse                  // S11: a message key that was used to encrypt is not deleted from the disk
+	Rash                   // S2: a device promises what its disk has not synced
+	Mixed                  // L7: the host decides while it has old and new measurements side by side
+	Impatient              // U1: the host switches on rules that a device in use does not know
+	Lenient                // C4: contents are revealed to a device that is being removed
+	Ajar                   // C4: a removal cancels no invite
+	Fickle                 // C4: a removal is forgotten when its commit is void, or at a restart
+	Careless               // S12: a message that had settled goes with its author
+	Deaf                   // C4: the note of a removal is ignored
+	Belated                // C5: the timer that an author saw counts for nothing
+	Idle                   // C5: a device that is out of a chat deletes nothing any more
+	Trusting               // C4: an admission counts although it has missed a removal
+	Locked                 // L8: nobody restarts keys that everybody has lost
+	Homebound              // L8: a device never enters again
+	Sleepless              // L9: a device that sleeps hosts and votes like any other
+	Usurped                // B6: any member changes the board
+	Outspoken              // B6: what a member posts is shown although only admins may
+	Overwritten            // S12: a message goes when its author uses its number again
+	Unlisted               // P1: what others have written is not listed until it settles
+	Hopeful                // P2: a host takes what it has sent for received
+	Doubtful               // P2: a restart forgets which messages another device has
+	Stiff                  // P3: title, description and pins wait for the order
+	Blaming                // P4: the chat also waits for voters who are there
+	Hoarding               // P5: a keeper does not hand on what it holds
 
 	Count // how many there are
 )

@@ -54,6 +54,9 @@ func sumUp(ctx context.Context, node Node, chat string, notes []timedNote) (sum 
 		case !isNews(ctx, node, id, note, view.Desk.Read):
 		case sum.Count == 0:
 			sum = note
+		case note.Corrects:
+		case sum.Corrects: // what it corrects was never pushed
+			sum.Corrects, sum.Silent = false, note.Silent
 		case note.Change == nil && sum.Change == nil:
 			sum.Count += note.Count
 		case note.Change == nil: // a message says more than that somebody has joined

@@ -159,6 +159,8 @@ func TestOnlyWhatTheUserWantsIsPushed(t *testing.T) {
 		s.settled("stays")
 		s.must(s.bo.DeleteMessage(ctx, s.chat, s.settled("oops")))
 		s.gets(s.phone, "a message that was deleted at once", "1 Bo: stays")
+		s.must(s.bo.EditMessage(ctx, s.chat, s.settled("at six"), "at seven"))
+		s.gets(s.phone, "a message that was edited at once", "1 Bo: at seven")
 
 		s.must(s.ann.SetSettings(ctx, s.chat, demes.SettingsChange{DisappearAfterS: new(int64(3600))}))
 		s.gets(s.phone, "a change of the settings")
@@ -183,6 +185,8 @@ func TestRequestsAndBlockedPeopleAreNotPushed(t *testing.T) {
 			return err == nil && view.Request != nil
 		})
 		s.Settle(id, s.bo.Say(id, "come"), s.ann, s.bo)
+		s.gets(s.phone, "the first message of somebody known", "1 Bo: come")
+		s.Settle(id, s.bo.Say(id, "do come"), s.ann, s.bo)
 		s.gets(s.phone, "a request")
 		s.must(s.ann.SetBlocked(t.Context(), s.bo.AccountID, true))
 		s.bo.Say(s.chat, "hello?")

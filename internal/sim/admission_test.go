@@ -227,7 +227,7 @@ func pleadAfterRemoval(t *testing.T, seed uint64, bugs planted.Bugs) error {
 	second.Crash()
 	removes(t, founder, x)
 	awaits(t, w, 60_000, "the removal", func() bool { return !founder.chat.State().IsMember(x.ID) })
-	w.welcoming = func(base *wire.Base) { base.Removals = nil } // as the last release sends it
+	w.welcoming = func(base *wire.Base) { base.Removals = nil } // as 2b75ff3 sends it
 	w.comesInAt(door, founder)
 	if x.pleads(door, old) || second.pleads(door, admission) {
 		w.Run(1_000)

@@ -36,6 +36,7 @@ type checker struct {
 
 	removals []*removal // C4: that users have asked for
 	expiry   expiry     // C5
+	screens  signs      // P1 to P5
 }
 
 func (c *checker) init(w *World) {
@@ -94,6 +95,7 @@ func (c *checker) settled(n *Node, b *journal.Batch) {
 		n.world.trace(n, "unsettles", fmt.Sprint("back to ", *b.Unsettle))
 		c.checked[n] = 0
 	}
+	c.screens.screen(n).changed = true
 	c.keepsOwn(n)
 	c.keepsShown(n, b)
 	c.keepsOut(n, b)
@@ -233,6 +235,7 @@ func (c *checker) look(n *Node) {
 	c.heads[n] = f.Head
 	c.sameKeys(n)
 	c.stillShown(n)
+	c.lookAtSigns(n)
 }
 
 // sameKeys checks that keys change in one way: all who are in an epoch have the
@@ -265,7 +268,8 @@ func (c *checker) unread(n *Node) string {
 		if view.Text != "" {
 			c.broke(B2, "%s shows %s as %q, not one of %q", n.Name, name, view.Text, want)
 		}
-		if !c.readable(s.Event.ID) {
+		whileOut := n.isMember(n.chat) && s.Index < n.chat.State().MayReadFrom(n.ID) // it may have settled that as it left
+		if whileOut || !c.readable(s.Event.ID) {
 			continue
 		}
 		return name
@@ -309,6 +313,7 @@ func (c *checker) reopened(n *Node, opened *chat.Chat) {
 // crashed forgets what a node's user had said and was not told is stored.
 func (c *checker) crashed(n *Node) {
 	delete(c.stored, n)
+	c.screens.stopped(n, false)
 	c.removals = slices.DeleteFunc(c.removals, func(r *removal) bool { return r.by == n && !r.stored })
 	maps.DeleteFunc(c.own[n], func(id demes.EventID, _ bool) bool { return !n.stores(id) })
 }
@@ -343,11 +348,12 @@ func (w *World) members() (out []*Node) {
 
 // left reports whether a node was let in at a place of the log that this one has not:
 // in a line that this one has left, or was never in. That node has to be invited
-// again.
+// again. What lies before a gap does not count: it may be the order of a host that lied.
 func (n *Node) left(other *Node) bool {
 	at := other.entered
 	i, here := slices.BinarySearchFunc(n.disk.Entries, at.Index, func(s journal.Entry, index uint64) int { return cmp.Compare(s.Index, index) })
-	return here && n.disk.Entries[i].Hash != at.Hash
+	rest := n.disk.Entries[i:]
+	return here && rest[0].Hash != at.Hash && rest[len(rest)-1].Index == at.Index+uint64(len(rest)-1)
 }
 
 // Settled reports whether everything that anybody said is settled everywhere,

@@ -97,7 +97,8 @@ func (w *World) outside(views map[*Node]*demes.ChatView) (out []*Node) {
 	members := w.members()
 	for _, n := range w.Up() {
 		v := views[n]
-		with := v != nil && slices.Contains(members, n) && v.Generation == members[0].chat.State().Head.Line && v.Host != nil && v.Keys.State == demes.KeysGood
+		keeps := n.keeper && len(members) > 0 && members[0].knows(n) && n.chat.State().Head.Index >= members[0].chat.State().Head.Index
+		with := v != nil && (keeps || slices.Contains(members, n)) && v.Generation == members[0].chat.State().Head.Line && v.Host != nil && v.Keys.State == demes.KeysGood
 		if (!with || v.Apart != nil || v.Problem != nil || len(v.CanContinue) > 0) && !w.isToldOut(n) {
 			out = append(out, n)
 		}

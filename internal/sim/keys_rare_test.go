@@ -63,8 +63,12 @@ func (r *rare) keyFault(w *World, what string, n *Node) error {
 	case "return": // whoever is out
 		for _, n := range w.Nodes[1:] {
 			if n.chat != nil && n.up && n.writing == nil && n.isOut() && w.Nodes[0].chat != nil && w.Nodes[0].isOutOf(n) {
-				n.wrote = w.Nodes[0].chat.State().Gone[n.ID].LastSeq
-				n.forget()
+				if (w.Seed+uint64(n.life))%2 == 0 {
+					n.stepOut()
+				} else {
+					r.mark("a member returned to a deleted chat")
+					n.deleteChat()
+				}
 				w.leavers--
 				r.mark("a member returned")
 				w.JoinBy(n.index, 0, []byte("sixteen bytes !!"))
@@ -93,21 +97,6 @@ func (n *Node) isOutOf(other *Node) bool {
 	f := n.chat.State()
 	_, was := f.Gone[other.ID]
 	return was && f.Members[other.ID] == nil
-}
-
-// forget stops a node and empties its disk: its user goes away for good.
-func (n *Node) forget() {
-	n.Crash()
-	n.insert(journaltest.NewDisk())
-	for id, by := range n.world.check.held {
-		delete(by, n)
-		if id.Device == n.ID {
-			n.world.check.signed.forget(id)
-		}
-	}
-	delete(n.world.check.heads, n)
-	delete(n.world.check.own, n)
-	delete(n.world.check.checked, n)
 }
 
 // blind makes the private keys of the tree wrong that a disk holds.

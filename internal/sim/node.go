@@ -26,6 +26,7 @@ type Node struct {
 	index   int
 	world   *World
 	key     ed25519.PrivateKey
+	account ed25519.PrivateKey
 	cert    *wire.DeviceCert
 	chat    *chat.Chat
 	disk    *journaltest.Disk
@@ -42,6 +43,7 @@ type Node struct {
 	timer   int64 // the deadline that is scheduled; 0: none
 	lastAt  map[demes.DeviceID]int64
 	keeper  bool   // it joins as a keeper
+	guest   bool   // it comes into a sparse world later
 	rules   uint32 // the newest rules of the log that its program knows; 0: those of this one
 	power   demes.Power
 	Sent    []demes.EventID
@@ -50,6 +52,8 @@ type Node struct {
 	next      *chat.Chat // with which it enters again, once its chat has stored everything; nil: none
 	agreed    bool       // its user has agreed to that once, by a button or a link
 	reentries int        // how often it has
+	outside   bool       // its disk has only what an earlier membership has left
+	retired   bool       // a new device has taken its place
 
 	spent    time.Duration           // real time in the chat, for benchmarks; nothing depends on it
 	surveys  uint64                  // that its chat had asked for
@@ -57,7 +61,6 @@ type Node struct {
 	received int                     // bytes of frames
 	keys     *mls.KeyPackageSecrets  // of its newest join request
 	setTimer uint64                  // the event with which its user last set the timer
-	wrote    uint64                  // its last event in the log when it left and forgot everything; 0: it did not
 }
 
 // link is one pair of devices.
@@ -82,10 +85,10 @@ func newNode(w *World, i int) *Node {
 	k := key(w.Seed, i)
 	account := key(w.Seed, i+1000)
 	n := &Node{
-		Name: string(rune('A'+i%26)) + suffix(i), ID: demes.DeviceID(k.Public().(ed25519.PublicKey)), index: i, world: w, key: k,
+		Name: string(rune('A'+i%26)) + suffix(i), ID: demes.DeviceID(k.Public().(ed25519.PublicKey)), index: i, world: w, key: k, account: account,
 		disk: journaltest.NewDisk(), platter: platter{disk: journaltest.NewDisk()}, links: map[demes.DeviceID]*link{}, beats: map[demes.DeviceID]beat{}, up: true, lastAt: map[demes.DeviceID]int64{},
 	}
-	n.cert, n.shown.texts = wire.SealCert(account, n.ID, 1), map[demes.EventID]string{}
+	n.cert, n.shown.texts = wire.SealCert(account, n.ID, 1), map[demes.EventID]shownText{}
 	return n
 }
 
@@ -220,6 +223,7 @@ func (n *Node) commit(b *journal.Batch) {
 	if err := errors.Join(n.disk.Apply(b), n.platter.write(b)); err != nil {
 		n.world.check.fail("no store would take a batch of %s: %v", n.Name, err)
 	}
+	n.outside = false
 	n.world.check.settled(n, b)
 }
 
@@ -302,6 +306,7 @@ func (n *Node) receive(from *Node, raw []byte) {
 	}
 	n.received += len(raw)
 	n.world.check.signed.hears(n, f)
+	n.world.check.screens.hears(n, from, f)
 	begun := time.Now()
 	n.chat.Expect(maps.All(map[demes.DeviceID]*wire.Frame{from.ID: f}))
 	err := n.chat.Step(n.clock(), from.ID, f)
@@ -407,7 +412,7 @@ func (n *Node) Crash() {
 
 // Start brings a crashed node back from its disk; one that is lost stays away.
 func (n *Node) Start() error {
-	if n.up || n.world.lost[n] {
+	if n.up || n.world.lost[n] || n.retired {
 		return nil
 	}
 	n.world.trace(n, "start", "")
@@ -423,8 +428,8 @@ func (n *Node) Start() error {
 			l.epoch++
 		}
 	}
-	if n.disk.Chat.IsZero() {
-		return nil // it never was in the chat
+	if !n.hasChat() {
+		return nil
 	}
 	c, err := chat.Open(n.config(), n.clock(), n.disk.Load())
 	if err != nil {

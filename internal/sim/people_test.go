@@ -13,13 +13,6 @@ import (
 // What happens to people: a laptop is lost, somebody leaves at night, a clock is
 // wrong for a minute. None of it may end a chat for the others.
 
-// again is a fresh device of another node's person.
-func (w *World) again(old *Node) *Node {
-	late := w.addLate(1)[0]
-	late.cert = wire.SealCert(key(w.Seed, old.index+1000), late.ID, 2)
-	return late
-}
-
 // comesIn has a device ask by the rule of one account; old, if any, is the device
 // whose place it takes.
 func (w *World) comesIn(late, old *Node, door int) {

@@ -45,6 +45,7 @@ var plantedBugs = []struct {
 	{"a removal that is forgotten", with(planted.Fickle), C4, inSplit, false},
 	{"a removal that is lost with its remover", with(planted.Deaf), C4, withoutRemover, false},
 	{"a settled message that goes with its author", with(planted.Careless), S12, inReturn, false},
+	{"a settled message that goes with its number", with(planted.Overwritten), S12, bySigningTwice, false},
 	{"links that outlive a removal", with(planted.Ajar), C4, inRemoval, false},
 	{"links that outlive a removal in a random world", with(planted.Ajar), C4, inChaos, true},
 	{"the timer of the moment in which it settles", with(planted.Belated), C5, inExpiry, false},
@@ -56,6 +57,12 @@ var plantedBugs = []struct {
 	{"a host that sleeps on", with(planted.Sleepless), L9, inSleep, false},
 	{"a board that any member changes", with(planted.Usurped), B6, byMember, false},
 	{"a member's message where only admins post", with(planted.Outspoken), B6, byMember, false},
+	{"messages that are listed only when they settle", with(planted.Unlisted), P1, inSparse, false},
+	{"a message that is sent before it arrives", with(planted.Hopeful), P2, inSparse, false},
+	{"a message that waits again after a restart", with(planted.Doubtful), P2, inSparse, false},
+	{"a board that waits for the order", with(planted.Stiff), P3, inSparse, false},
+	{"waiting for somebody who is there", with(planted.Blaming), P4, inSparse, false},
+	{"a keeper that hands nothing on", with(planted.Hoarding), P5, inSparse, false},
 }
 
 // TestPlantedBugsAreCaught proves that the checks can fail. A world that fails for another
@@ -94,6 +101,8 @@ func with(bug planted.Bug) Net { return Net{Planted: planted.Only(bug)} }
 
 func inChaos(_ *testing.T, seed uint64, bug Net) error { return chaos(seed, bug, nil, nil) }
 
+func inSparse(_ *testing.T, seed uint64, bug Net) error { return sparseWorld(seed, bug, nil, nil) }
+
 func inCalm(t *testing.T, seed uint64, bug Net) error { return reopened(t, seed, bug.Planted) }
 
 func inConversation(t *testing.T, _ uint64, bug Net) error { return answerFirst(t, bug.Planted) }
@@ -108,6 +117,10 @@ func withoutRemover(t *testing.T, seed uint64, bug Net) error {
 
 func inReturn(t *testing.T, seed uint64, bug Net) error {
 	return returnWithoutTheAuthor(t, seed, false, bug.Planted)
+}
+
+func bySigningTwice(t *testing.T, seed uint64, bug Net) error {
+	return signTwice(t, seed, true, bug.Planted)
 }
 
 func inRemoval(t *testing.T, seed uint64, bug Net) error {

@@ -58,6 +58,7 @@ func (n *Node) losePower(kept int) {
 	n.insert(n.platter.disk)
 	n.world.check.heads[n] = n.world.check.named[n]
 	n.world.check.checked[n] = 0
+	n.world.check.screens.stopped(n, true)
 }
 
 // names notes the head that a frame says its sender has.

@@ -31,6 +31,11 @@ const (
 	U1  Promise = "U1"
 	C4  Promise = "C4"
 	C5  Promise = "C5"
+	P1  Promise = "P1"
+	P2  Promise = "P2"
+	P3  Promise = "P3"
+	P4  Promise = "P4"
+	P5  Promise = "P5"
 )
 
 func (p Promise) Error() string { return string(p) }

@@ -23,6 +23,8 @@ var sometimes = []string{
 	"a member returned", "come back by an external commit", "a race for an epoch lost", "a commit unsettled",
 	"contents revealed by a peer", "keys refreshed", "an old copy", "a frame of a liar",
 	"a timer on a device that is out", "expired before it settled", "a host fell asleep", "a sleeper hosts",
+	"sparse: written with a host", "sparse: written to members without a host", "sparse: written to a keeper", "sparse: written to nobody",
+	"sparse: a role changed", "sparse: a member removed", "sparse: a guest waits",
 }
 
 // rare is what a seed's world does beside the common faults, and how often.

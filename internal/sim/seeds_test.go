@@ -38,17 +38,35 @@ var fewSeeds = []uint64{
 	100174, 101061, 102482, // a voter is out, and another one is lost
 	102261, // somebody edits a message that their device cannot read
 	102789, // a device starts long after a message has expired
+	930116, // a device that was told a false order enters again behind a gap
+	99,     // a device enters again with events that build on one which it gets only later
+
+	83,      // sparse: a message that was encrypted for nobody has settled, and its author does not know that yet
+	143,     // sparse: members in different lines meet, and neither has a host
+	4600073, // sparse: a pinned message goes with its author
 }
 
 // openSeeds are worlds that do not come together as they should, with how they fail. Each is a known limit.
 var openSeeds = map[string][]uint64{
-	// A removed device went on by itself, and is invited again into a line that lacks its last events. It is sent one
-	// of them, and stops as an old copy. Its page says to renew it, which simulated users do not do.
-	"is apart or without keys": {100171, 101321, 101511, 101982},
-	// Two devices keep comparing what they have. In 101306, one is such an old copy.
-	"the chat never rests": {101306, 101752},
-	// A user has to act twice.
-	"together, but slowly": {100230, 101054, 101897},
+	// Two devices keep comparing what they have.
+	"the chat never rests": {101752},
+	// A user has to act twice. In 930084, two who do not know each other both continue, and then one invites the other.
+	"together, but slowly": {100230, 101054, 101897, 930084},
+	// A member has missed the change that gave another its vote, and refuses that one as host.
+	"whose author is there": {4800095, 4800227},
+	// A removed voter is still connected.
+	"names nobody whom it waits for": {4800035},
+}
+
+// denseSeeds were chosen before there were sparse worlds, and keep theirs.
+var denseSeeds = []uint64{38, 50, 80, 89, 1094, 101054, 101897, 102482, 930116}
+
+// worldOf returns the kind of world that a seed has. Every third one is sparse.
+func worldOf(seed uint64) func(seed uint64, bugs Net, trace *strings.Builder, seen map[string]int) error {
+	if seed%3 == 2 && !slices.Contains(denseSeeds, seed) {
+		return sparseWorld
+	}
+	return chaos
 }
 
 // TestOpenSeedsAreSafe lets these worlds fail in no other way than the known one.
@@ -58,7 +76,7 @@ func TestOpenSeedsAreSafe(t *testing.T) {
 		for _, seed := range worlds {
 			t.Run(fmt.Sprint(seed), func(t *testing.T) {
 				cryptotest.SetGlobalRandom(t, seed)
-				if err := chaos(seed, Net{}, nil, nil); err != nil && !strings.Contains(err.Error(), known) {
+				if err := worldOf(seed)(seed, Net{}, nil, nil); err != nil && !strings.Contains(err.Error(), known) {
 					t.Fatal(err)
 				}
 			})
@@ -74,7 +92,7 @@ func TestSeeds(t *testing.T) {
 		}
 		trace := &strings.Builder{}
 		cryptotest.SetGlobalRandom(t, seed)
-		err = chaos(seed, Net{}, trace, nil)
+		err = worldOf(seed)(seed, Net{}, trace, nil)
 		t.Log("\n" + trace.String())
 		if err != nil {
 			t.Fatal(err)
@@ -89,7 +107,7 @@ func TestSeeds(t *testing.T) {
 	for _, seed := range run {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			cryptotest.SetGlobalRandom(t, seed)
-			if err := chaos(seed, Net{}, nil, seen); err != nil {
+			if err := worldOf(seed)(seed, Net{}, nil, seen); err != nil {
 				t.Fatal(err)
 			}
 		})

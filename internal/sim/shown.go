@@ -12,8 +12,14 @@ import (
 
 // shown is what one node has shown as settled (S12).
 type shown struct {
-	texts  map[demes.EventID]string
+	texts  map[demes.EventID]shownText
 	shaken bool // something was taken back or dropped since the last look
+}
+
+// shownText is a message that was shown as settled.
+type shownText struct {
+	text  string
+	spare demes.EventID // where it is listed if another event takes its number; zero: it is gone, and need not be
 }
 
 // keepsShown notes the messages that a durable batch shows as settled.
@@ -22,10 +28,19 @@ func (c *checker) keepsShown(n *Node, b *journal.Batch) {
 		return
 	}
 	note := func(id demes.EventID) {
-		if entry, _, _ := n.disk.Event(n.disk.Chat, id); entry.Position != 0 {
-			if text := textOf(entry.Event); text != "" {
-				n.shown.texts[id] = text
+		entry, _, _ := n.disk.Event(n.disk.Chat, id)
+		was, text := n.shown.texts[id], textOf(entry.Event)
+		switch {
+		case was.text == "" || entry.Event == nil:
+		case contents.SpareID(entry.Event) == was.spare && contents.IsGone(entry.Event.Plain):
+			n.shown.texts[id] = shownText{text: was.text}
+		case contents.SpareID(entry.Event) != was.spare && text != was.text && text != "":
+			if delete(n.shown.texts, id); was.spare.Seq != 0 {
+				n.shown.texts[was.spare], n.shown.shaken = was, true
 			}
+		}
+		if entry.Position != 0 && text != "" {
+			n.shown.texts[id] = shownText{text, contents.SpareID(entry.Event)}
 		}
 	}
 	for _, s := range b.Settled {
@@ -42,9 +57,9 @@ func (c *checker) keepsShown(n *Node, b *journal.Batch) {
 // forgetShown follows a node that gets another disk: what that one never had, it has not lost.
 func (n *Node) forgetShown() {
 	aside := contents.AsideIn(n.disk.Values)
-	maps.DeleteFunc(n.shown.texts, func(id demes.EventID, text string) bool {
+	maps.DeleteFunc(n.shown.texts, func(id demes.EventID, was shownText) bool {
 		entry, _, _ := n.disk.Event(n.disk.Chat, id)
-		return entry.Position == 0 && !slices.Contains(aside, id) || textOf(entry.Event) != text
+		return entry.Position == 0 && !slices.Contains(aside, id) || textOf(entry.Event) != was.text
 	})
 }
 
@@ -65,10 +80,25 @@ func (c *checker) stillShown(n *Node) {
 		if entry, _, _ := n.disk.Event(n.disk.Chat, id); entry.Position != 0 {
 			view = n.chat.Contents().Message(entry)
 		}
-		if want := n.shown.texts[id]; view.Text != want && !view.Deleted && view.EditedAt == nil {
+		want := n.shown.texts[id].text
+		if moved, is := listed[n.shown.texts[id].spare.String()]; is {
+			view = moved
+		}
+		if view.Text != want && !view.Deleted && view.EditedAt == nil {
 			c.broke(S12, "%s has shown %s/%d as settled, and now shows %q for %q", n.Name, c.world.node(id.Device).Name, id.Seq, view.Text, want)
 		}
 	}
+}
+
+// listed returns all messages that a node's page lists: the settled ones, those set aside, and the rest.
+func (n *Node) listed() (out []demes.MessageView) {
+	for _, at := range n.disk.Entries {
+		if at.Position != 0 {
+			out = append(out, n.shows(at.Event.ID))
+		}
+	}
+	aside, _ := n.chat.Contents().Aside() // simulated disks can always be read
+	return slices.Concat(out, aside, n.chat.Contents().Unsettled())
 }
 
 // textOf returns the text of a stored message; empty if it has none.

@@ -47,7 +47,7 @@ func returnWithoutTheAuthor(t *testing.T, seed uint64, admitted bool, bugs plant
 	}
 	w.Run(15_000)
 	_ = author.Say("only here")
-	if w.Run(3_000); a.shown.texts[author.Sent[0]] == "" {
+	if w.Run(3_000); a.shown.texts[author.Sent[0]].text == "" {
 		t.Fatalf("she has not shown it\n%s", w.Describe())
 	}
 	author.Crash()
@@ -98,7 +98,7 @@ func TestEnteringAgainKeepsWhatBuildsOnTheLost(t *testing.T) {
 	_ = carol.Say("answer")
 	w.Run(3_000)
 	answer := carol.Sent[0]
-	if carol.shown.texts[answer] == "" {
+	if carol.shown.texts[answer].text == "" {
 		t.Fatalf("the answer has not settled\n%s", w.Describe())
 	}
 	signed, _, _ := carol.disk.Event(w.Chat, answer)

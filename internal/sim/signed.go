@@ -86,7 +86,7 @@ func (s *signatures) hears(n *Node, f *wire.Frame) {
 	s.told[n] = m
 }
 
-// forget lets a device count anew from an event on: its user went away for good, and returned.
+// forget lets a device use the number of an event again.
 func (s *signatures) forget(id demes.EventID) {
 	for _, hash := range s.events[id] {
 		s.former[hash] = true

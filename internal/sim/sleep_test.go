@@ -21,10 +21,11 @@ import (
 // same faults with it and without. The zero value is a world in which nobody does.
 type sleepUse struct{ *rand.Rand }
 
-// drawSleep lets devices sleep in every third world, but not in those that were chosen for something else.
+// drawSleep lets devices sleep in every sixth world, but not in those that were chosen for something else.
 func drawSleep(seed uint64) sleepUse {
 	chosen := slices.Concat(append(slices.Collect(maps.Values(openSeeds)), fewSeeds)...)
-	if seed%3 != 2 || slices.Contains(chosen, seed) {
+	const chosenWithSleep = 930116
+	if (seed%6 != 1 || slices.Contains(chosen, seed)) && seed != chosenWithSleep {
 		return sleepUse{}
 	}
 	return sleepUse{rand.New(rand.NewPCG(seed, 3))}

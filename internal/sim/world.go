@@ -136,7 +136,7 @@ func (w *World) addLate(n int) []*Node {
 // entered reports whether every node has the chat that is not lost.
 func (w *World) entered() bool {
 	for _, n := range w.Nodes {
-		if n.chat == nil && !w.lost[n] {
+		if n.chat == nil && !w.lost[n] && !n.retired {
 			return false
 		}
 	}
@@ -284,7 +284,7 @@ func (w *World) ask(n *Node, door int, request *wire.JoinAsk) {
 	if up := w.members(); len(up) > 0 && !slices.Contains(up, d) && !w.oneDoor {
 		d = up[w.Rand.IntN(len(up))]
 	}
-	if n.up && d.up && d.chat != nil && d.remembers(n) && !n.links[d.ID].cut {
+	if n.up && d.up && d.chat != nil && !n.links[d.ID].cut {
 		d.chat.At(d.clock()).Membership().OpenLobby(true)
 		answer := d.chat.Ask(d.clock(), n.ID, "127.0.0.1:1", request)
 		d.chat.At(d.clock()).Membership().OpenLobby(false)
@@ -312,10 +312,13 @@ func (w *World) ask(n *Node, door int, request *wire.JoinAsk) {
 				w.check.fail("joiner %s cannot enter: %v", n.Name, err)
 				return
 			}
-			if !n.disk.Chat.IsZero() { // it was a member before
-				if err := c.Inherit(n.disk.Load(), false); err != nil {
-					w.check.fail("joiner %s cannot enter: %v", n.Name, err)
-				}
+			if n.outside && c.Phase() != demes.PhaseLive { // the door has not taken it out yet
+				w.At(askAgain, func() { w.ask(n, door, request) })
+				return
+			}
+			if !n.disk.Chat.IsZero() && !n.inherit(c) {
+				n.renew(d)
+				return
 			}
 			n.entered = c.State().Head
 			w.welcome, w.entering = len(raw), time.Since(begun)
@@ -330,19 +333,12 @@ func (w *World) ask(n *Node, door int, request *wire.JoinAsk) {
 // askUnlessStored has a joiner ask again if it crashes before it has stored the chat.
 func (w *World) askUnlessStored(n *Node, door int, request *wire.JoinAsk) {
 	switch {
-	case !n.disk.Chat.IsZero():
+	case n.hasChat():
 	case n.chat == nil:
 		w.ask(n, door, request)
 	default:
 		w.At(200, func() { w.askUnlessStored(n, door, request) })
 	}
-}
-
-// remembers reports whether a node has all that another one settled before it left and forgot
-// everything. Otherwise it would let that one in as the member that it was, which is an old copy.
-func (n *Node) remembers(other *Node) bool {
-	m := n.chat.State().Members[other.ID]
-	return m == nil || m.LastSeq >= other.wrote
 }
 
 // epoch is the wall clock at virtual time zero; day is one in milliseconds.

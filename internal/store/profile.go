@@ -35,6 +35,7 @@ const notice = `This folder is a DeMes profile: the chats of one person on one d
   key.locked     the key, protected by your passphrase
   lock           prevents a second DeMes from using the folder
   mark           shows whether demes.db was restored from a backup
+  reserve        empty space, so that DeMes can start and delete on a full disk
 
 Do not use copies of this folder at the same time. Anyone who has both demes.db and
 the file key can read your chats. To prevent that: demes passphrase set

@@ -52,7 +52,7 @@ func (s *Store) Replies(chat demes.ChatID, root demes.EventID) (replies []journa
 	}
 	err = s.history("list replies", chat, func(c *conn, number int64) error {
 		return c.each(sqlReplies, func(r row) error {
-			replies = append(replies, journal.Reply{Event: r.eventID(0), Position: r.number(2)})
+			replies = append(replies, journal.Reply{Event: r.eventID(0), Position: r.number(2), Index: r.number(3)})
 			return nil
 		}, number, targetColumn(&root))
 	})
@@ -83,7 +83,7 @@ const (
 	sqlReplies = `WITH RECURSIVE down (id, device, seq) AS (
 			SELECT id, device, seq FROM reply INDEXED BY reply_target WHERE chat = ?1 AND target = ?2
 			UNION SELECT r.id, r.device, r.seq FROM down CROSS JOIN reply r INDEXED BY reply_target ON r.chat = ?1 AND r.target = down.id)
-		SELECT d.device, d.seq, coalesce(s.position, 0) FROM down d
+		SELECT d.device, d.seq, coalesce(s.position, 0), coalesce(s.idx, 0) FROM down d
 		LEFT JOIN settled s ON s.chat = ?1 AND s.device = d.device AND s.seq = d.seq
 		WHERE d.id <> ?2 AND (s.position IS NOT NULL OR EXISTS (SELECT 1 FROM held h WHERE h.chat = ?1 AND h.device = d.device AND h.seq = d.seq))
 		ORDER BY s.position NULLS LAST, d.id`

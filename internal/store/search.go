@@ -239,15 +239,18 @@ func (c change) index(id demes.EventID, row, files string, sentMs int64) error {
 
 // outdate removes contents from the index that a later edit replaced.
 func (c change) outdate() error {
+	seqs := map[demes.DeviceID][]string{}
 	for _, id := range c.batch.Outdated {
-		err := c.reindex(id, nil, 0)
-		if err == nil {
-			err = c.exec(sqlFreshDelete, c.chat, id.Device[:], bound(id.Seq))
+		if err := c.reindex(id, nil, 0); err != nil {
+			return err
 		}
-		if err == nil {
-			err = c.refile(id)
+		if err := c.refile(id); err != nil {
+			return err
 		}
-		if err != nil {
+		seqs[id.Device] = append(seqs[id.Device], fmt.Sprint(bound(id.Seq)))
+	}
+	for _, d := range demes.SortedDevices(seqs) { // together, because each call reads all texts that wait
+		if err := c.exec(sqlFreshDelete, c.chat, d[:], "["+strings.Join(seqs[d], ",")+"]"); err != nil {
 			return err
 		}
 	}
@@ -403,7 +406,7 @@ const (
 	sqlFresh = `SELECT c.chat, c.device, c.seq, c.data, c.expires, c.target, f.sent, f.number FROM fresh f CROSS JOIN content c
 		ON c.chat = f.chat AND c.device = f.device AND c.seq = f.seq ORDER BY f.number LIMIT ?`
 	sqlFreshInsert = `INSERT INTO fresh (chat, device, seq, sent) VALUES (?, ?, ?, ?)`
-	sqlFreshDelete = `DELETE FROM fresh WHERE chat = ? AND device = ? AND seq = ?`
+	sqlFreshDelete = `DELETE FROM fresh WHERE chat = ? AND device = ? AND seq IN (SELECT value FROM json_each(?))`
 	sqlFreshDone   = `DELETE FROM fresh WHERE number <= ?`
 
 	sqlFoundContent = `SELECT f.number, c.data, c.expires, c.target, f.files FROM found f JOIN content c

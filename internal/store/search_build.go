@@ -98,7 +98,8 @@ func (r row) contentRow() (out contentRow, err error) {
 	return out, err
 }
 
-// isOutdated reports whether the author's device has edited the text again later.
+// isOutdated reports whether the author's device has edited the text again later. The store does not know whose
+// a device is: a text that another device has replaced stays in the index, and the view leaves out its hits.
 func (c *conn) isOutdated(r contentRow) (outdated bool, err error) {
 	target := targetColumn(&r.id)
 	if r.plain.amends {

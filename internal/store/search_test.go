@@ -165,7 +165,7 @@ func TestIndexOfAnOlderProfileIsBuilt(t *testing.T) {
 	}
 }
 
-// TestIndexOfAReleaseIsBuiltAnew has the terms that the last release made of a text. They are not
+// TestIndexOfAReleaseIsBuiltAnew has the terms that 2b75ff3 made of a text. They are not
 // those of this one, so they could be neither found nor deleted.
 func TestIndexOfAReleaseIsBuiltAnew(t *testing.T) {
 	dir := t.TempDir()

@@ -292,7 +292,7 @@ func (s *Store) SetValue(name string, data []byte) error {
 
 func (c *conn) setProfileValue(name string, data []byte) error {
 	if len(data) == 0 {
-		return c.exec(sqlProfileDelete, name)
+		return c.remove(sqlProfileDelete, name)
 	}
 	return c.exec(sqlProfilePut, name, seal(rowKey{table: tableProfile, name: []byte(name)}, slices.Clip(data)))
 }

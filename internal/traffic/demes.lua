@@ -734,6 +734,7 @@ schema = {
     [2] = { name = "addresses", form = "text", encoding = 2, repeated = true },
     [3] = { name = "name", form = "size", encoding = 2 },
     [4] = { name = "places", form = "size", encoding = 2 },
+    [5] = { name = "keeper", form = "bool", encoding = 0 },
   },
   ["content"] = {
     [1] = { name = "device", form = "id", encoding = 2 },
@@ -746,6 +747,7 @@ schema = {
     [3] = { name = "base", form = "message", encoding = 2, inner = "head" },
     [4] = { name = "first", form = "id", encoding = 2 },
     [5] = { name = "again", form = "uint", encoding = 0 },
+    [6] = { name = "heir", form = "message", encoding = 2, inner = "found" },
   },
   ["continue_ask"] = {
   },
@@ -849,6 +851,16 @@ schema = {
   },
   ["files_wanted"] = {
     [1] = { name = "files", form = "message", encoding = 2, repeated = true, inner = "file_wanted" },
+  },
+  ["found"] = {
+    [1] = { name = "format", form = "uint", encoding = 0 },
+    [2] = { name = "title", form = "size", encoding = 2 },
+    [3] = { name = "suite", form = "uint", encoding = 0 },
+    [4] = { name = "cert", form = "message", encoding = 2, inner = "device_cert" },
+    [5] = { name = "name", form = "size", encoding = 2 },
+    [6] = { name = "nonce", form = "size", encoding = 2 },
+    [7] = { name = "mls", form = "size", encoding = 2 },
+    [8] = { name = "addresses", form = "text", encoding = 2, repeated = true },
   },
   ["frame"] = {
     [1] = { name = "chat", form = "id", encoding = 2 },
@@ -963,7 +975,7 @@ schema = {
     [20] = { name = "keeper", form = "bool", encoding = 0 },
   },
   ["join_answer"] = {
-    [1] = { name = "state", form = "enum", encoding = 0, names = { [0] = "UNSPECIFIED", [1] = "KNOCKING", [2] = "WAITING", [3] = "WELCOME", [4] = "REFUSED", } },
+    [1] = { name = "state", form = "enum", encoding = 0, names = { [0] = "UNSPECIFIED", [1] = "KNOCKING", [2] = "WAITING", [3] = "WELCOME", [4] = "REFUSED", [5] = "REFERRED", } },
     [2] = { name = "code", form = "text", encoding = 2 },
     [3] = { name = "detail", form = "size", encoding = 2 },
     [4] = { name = "base", form = "message", encoding = 2, inner = "base" },
@@ -974,6 +986,7 @@ schema = {
     [9] = { name = "suite", form = "uint", encoding = 0 },
     [10] = { name = "added", form = "message", encoding = 2, inner = "device_added" },
     [11] = { name = "card", form = "message", encoding = 2, inner = "card" },
+    [12] = { name = "out", form = "bool", encoding = 0 },
   },
   ["join_ask"] = {
     [1] = { name = "request", form = "message", encoding = 2, inner = "join_request" },
@@ -985,6 +998,7 @@ schema = {
     [7] = { name = "place", form = "message", encoding = 2, inner = "added_chat" },
     [8] = { name = "consent", form = "size", encoding = 2 },
     [9] = { name = "card", form = "message", encoding = 2, inner = "card" },
+    [10] = { name = "revocations", form = "message", encoding = 2, repeated = true, inner = "revocation" },
   },
   ["join_body"] = {
     [1] = { name = "chat", form = "id", encoding = 2 },
@@ -1075,6 +1089,7 @@ schema = {
     [5] = { name = "seatless", form = "bool", encoding = 0 },
     [60] = { name = "own_read", form = "uint", encoding = 0 },
     [61] = { name = "unseen", form = "uint", encoding = 0 },
+    [62] = { name = "read_ahead", form = "message", encoding = 2, repeated = true, inner = "mark" },
   },
   ["member_state"] = {
     [1] = { name = "device", form = "id", encoding = 2 },
@@ -1212,6 +1227,7 @@ schema = {
     [1] = { name = "from", form = "uint", encoding = 0 },
     [2] = { name = "to", form = "uint", encoding = 0 },
     [3] = { name = "key", form = "size", encoding = 2 },
+    [4] = { name = "pending", form = "message", encoding = 2, repeated = true, inner = "event_ref" },
   },
   ["revealed"] = {
     [1] = { name = "from", form = "uint", encoding = 0 },
@@ -1335,6 +1351,7 @@ schema = {
     [2] = { name = "seen", form = "text", encoding = 2 },
     [3] = { name = "relays", form = "bool", encoding = 0 },
     [4] = { name = "clock_ms", form = "int", encoding = 0 },
+    [5] = { name = "device", form = "id", encoding = 2 },
   },
 }
 

@@ -43,6 +43,9 @@ func IsPin(a *Amend) bool {
 	return is
 }
 
+// ChangesChat reports whether an amend can change the title, the board or the pins. It may be nil.
+func ChangesChat(a *Amend) bool { return a.GetBoard() != nil || Lasts(a) }
+
 // IsFallback reports whether a stored content only tells an older release of a change of the board.
 func IsFallback(plain []byte) bool { return readStored(plain).GetFallback() }
 

@@ -183,6 +183,7 @@ const (
 	JoinAnswer_WAITING     JoinAnswer_State = 2
 	JoinAnswer_WELCOME     JoinAnswer_State = 3
 	JoinAnswer_REFUSED     JoinAnswer_State = 4
+	JoinAnswer_REFERRED    JoinAnswer_State = 5 // a keeper cannot admit: ask its contacts
 )
 
 // Enum value maps for JoinAnswer_State.
@@ -193,6 +194,7 @@ var (
 		2: "WAITING",
 		3: "WELCOME",
 		4: "REFUSED",
+		5: "REFERRED",
 	}
 	JoinAnswer_State_value = map[string]int32{
 		"UNSPECIFIED": 0,
@@ -200,6 +202,7 @@ var (
 		"WAITING":     2,
 		"WELCOME":     3,
 		"REFUSED":     4,
+		"REFERRED":    5,
 	}
 )
 
@@ -2278,6 +2281,7 @@ type Profile struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Name          string                 `protobuf:"bytes,1,opt,name=name,proto3" json:"name,omitempty"`
 	Addresses     []string               `protobuf:"bytes,2,rep,name=addresses,proto3" json:"addresses,omitempty"`
+	ChosenMs      int64                  `protobuf:"varint,3,opt,name=chosen_ms,json=chosenMs,proto3" json:"chosen_ms,omitempty"` // when the person chose the name, for all their devices; 0: it is only this device's
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2324,6 +2328,13 @@ func (x *Profile) GetAddresses() []string {
 		return x.Addresses
 	}
 	return nil
+}
+
+func (x *Profile) GetChosenMs() int64 {
+	if x != nil {
+		return x.ChosenMs
+	}
+	return 0
 }
 
 // Role gives all devices of an account a role.
@@ -4228,6 +4239,7 @@ type Continuation struct {
 	Base          *Head                  `protobuf:"bytes,3,opt,name=base,proto3" json:"base,omitempty"`      // the last entry that both lines share
 	First         []byte                 `protobuf:"bytes,4,opt,name=first,proto3" json:"first,omitempty"`    // the device that begins the line, as its only voter
 	Again         uint64                 `protobuf:"varint,5,opt,name=again,proto3" json:"again,omitempty"`   // number of lines that the device began there before
+	Heir          *Found                 `protobuf:"bytes,6,opt,name=heir,proto3" json:"heir,omitempty"`      // first is no member, and adopts restored notes: its certificate, name, addresses and new group
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -4295,6 +4307,13 @@ func (x *Continuation) GetAgain() uint64 {
 		return x.Again
 	}
 	return 0
+}
+
+func (x *Continuation) GetHeir() *Found {
+	if x != nil {
+		return x.Heir
+	}
+	return nil
 }
 
 // Stand is a device's signed statement of which line its person is in.
@@ -7046,7 +7065,8 @@ type RevealAsk struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	From          uint64                 `protobuf:"varint,1,opt,name=from,proto3" json:"from,omitempty"` // index
 	To            uint64                 `protobuf:"varint,2,opt,name=to,proto3" json:"to,omitempty"`
-	Key           []byte                 `protobuf:"bytes,3,opt,name=key,proto3" json:"key,omitempty"` // X-Wing, to which the answer's contents are encrypted; empty: they are not
+	Key           []byte                 `protobuf:"bytes,3,opt,name=key,proto3" json:"key,omitempty"`         // X-Wing, to which the answer's contents are encrypted; empty: they are not
+	Pending       []*EventRef            `protobuf:"bytes,4,rep,name=pending,proto3" json:"pending,omitempty"` // with 2^64 - 2 as from and to: events that have not settled at the asker
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -7098,6 +7118,13 @@ func (x *RevealAsk) GetTo() uint64 {
 func (x *RevealAsk) GetKey() []byte {
 	if x != nil {
 		return x.Key
+	}
+	return nil
+}
+
+func (x *RevealAsk) GetPending() []*EventRef {
+	if x != nil {
+		return x.Pending
 	}
 	return nil
 }
@@ -8494,10 +8521,11 @@ type Marks struct {
 	Held          uint64                 `protobuf:"varint,1,opt,name=held,proto3" json:"held,omitempty"`
 	Read          uint64                 `protobuf:"varint,2,opt,name=read,proto3" json:"read,omitempty"`
 	Head          *Head                  `protobuf:"bytes,3,opt,name=head,proto3" json:"head,omitempty"`
-	WallMs        int64                  `protobuf:"varint,4,opt,name=wall_ms,json=wallMs,proto3" json:"wall_ms,omitempty"`     // the sender's clock
-	OwnRead       uint64                 `protobuf:"varint,60,opt,name=own_read,json=ownRead,proto3" json:"own_read,omitempty"` // the read mark that others are not told; only between the devices of one account
-	Unseen        uint64                 `protobuf:"varint,61,opt,name=unseen,proto3" json:"unseen,omitempty"`                  // odd: the person asks not to be shown as last seen; the highest counts
-	Seatless      bool                   `protobuf:"varint,5,opt,name=seatless,proto3" json:"seatless,omitempty"`               // the sender may have forgotten how it voted in this line, so it does not vote
+	WallMs        int64                  `protobuf:"varint,4,opt,name=wall_ms,json=wallMs,proto3" json:"wall_ms,omitempty"`          // the sender's clock
+	OwnRead       uint64                 `protobuf:"varint,60,opt,name=own_read,json=ownRead,proto3" json:"own_read,omitempty"`      // the read mark that others are not told; only between the devices of one account
+	ReadAhead     []*Mark                `protobuf:"bytes,62,rep,name=read_ahead,json=readAhead,proto3" json:"read_ahead,omitempty"` // by author, the last message that was read before it settled; without hash, and only between those too
+	Unseen        uint64                 `protobuf:"varint,61,opt,name=unseen,proto3" json:"unseen,omitempty"`                       // odd: the person asks not to be shown as last seen; the highest counts
+	Seatless      bool                   `protobuf:"varint,5,opt,name=seatless,proto3" json:"seatless,omitempty"`                    // the sender may have forgotten how it voted in this line, so it does not vote
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -8565,6 +8593,13 @@ func (x *Marks) GetOwnRead() uint64 {
 		return x.OwnRead
 	}
 	return 0
+}
+
+func (x *Marks) GetReadAhead() []*Mark {
+	if x != nil {
+		return x.ReadAhead
+	}
+	return nil
 }
 
 func (x *Marks) GetUnseen() uint64 {
@@ -9049,13 +9084,14 @@ type JoinAsk struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Request       *JoinRequest           `protobuf:"bytes,1,opt,name=request,proto3" json:"request,omitempty"`
 	KeyPackage    []byte                 `protobuf:"bytes,2,opt,name=key_package,json=keyPackage,proto3" json:"key_package,omitempty"`
-	Device        *DeviceAsk             `protobuf:"bytes,3,opt,name=device,proto3" json:"device,omitempty"`    // instead of a request
-	Returns       bool                   `protobuf:"varint,4,opt,name=returns,proto3" json:"returns,omitempty"` // the person was a member; if that is over, refuse this and do not treat it as a knock
-	Offer         *Link                  `protobuf:"bytes,5,opt,name=offer,proto3" json:"offer,omitempty"`      // instead of a request: an invite for the receiver (docs/protocol.md#offers)
-	Own           *AddedChat             `protobuf:"bytes,6,opt,name=own,proto3" json:"own,omitempty"`          // instead of a request: a chat of another device of the receiver's account
-	Place         *AddedChat             `protobuf:"bytes,7,opt,name=place,proto3" json:"place,omitempty"`      // instead of a request: a chat of a revoked device of the receiver's account
-	Consent       []byte                 `protobuf:"bytes,8,opt,name=consent,proto3" json:"consent,omitempty"`  // instead of a request: blocks and requests of the receiver's account (docs/protocol.md#consent)
-	Card          *Card                  `protobuf:"bytes,9,opt,name=card,proto3" json:"card,omitempty"`        // alone, or with the request of a device that enters again
+	Device        *DeviceAsk             `protobuf:"bytes,3,opt,name=device,proto3" json:"device,omitempty"`            // instead of a request
+	Returns       bool                   `protobuf:"varint,4,opt,name=returns,proto3" json:"returns,omitempty"`         // the person was a member; if that is over, refuse this and do not treat it as a knock
+	Offer         *Link                  `protobuf:"bytes,5,opt,name=offer,proto3" json:"offer,omitempty"`              // instead of a request: an invite for the receiver (docs/protocol.md#offers)
+	Own           *AddedChat             `protobuf:"bytes,6,opt,name=own,proto3" json:"own,omitempty"`                  // instead of a request: a chat of another device of the receiver's account
+	Place         *AddedChat             `protobuf:"bytes,7,opt,name=place,proto3" json:"place,omitempty"`              // instead of a request: a chat of a revoked device of the receiver's account
+	Consent       []byte                 `protobuf:"bytes,8,opt,name=consent,proto3" json:"consent,omitempty"`          // instead of a request: blocks and requests of the receiver's account (docs/protocol.md#consent)
+	Card          *Card                  `protobuf:"bytes,9,opt,name=card,proto3" json:"card,omitempty"`                // alone, or with the request of a device that enters again
+	Revocations   []*Revocation          `protobuf:"bytes,10,rep,name=revocations,proto3" json:"revocations,omitempty"` // with the request of a device that returns: those of its account
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -9149,6 +9185,13 @@ func (x *JoinAsk) GetConsent() []byte {
 func (x *JoinAsk) GetCard() *Card {
 	if x != nil {
 		return x.Card
+	}
+	return nil
+}
+
+func (x *JoinAsk) GetRevocations() []*Revocation {
+	if x != nil {
+		return x.Revocations
 	}
 	return nil
 }
@@ -9508,7 +9551,7 @@ type JoinAnswer struct {
 	Code     string                 `protobuf:"bytes,2,opt,name=code,proto3" json:"code,omitempty"`     // why refused
 	Detail   string                 `protobuf:"bytes,3,opt,name=detail,proto3" json:"detail,omitempty"` // WAITING: who or what is missing
 	Base     *Base                  `protobuf:"bytes,4,opt,name=base,proto3" json:"base,omitempty"`
-	Contacts []*Contact             `protobuf:"bytes,5,rep,name=contacts,proto3" json:"contacts,omitempty"`
+	Contacts []*Contact             `protobuf:"bytes,5,rep,name=contacts,proto3" json:"contacts,omitempty"` // whom else to ask; only for a device with a valid invite
 	// The answer to an empty JoinAsk: the chat that accepts knocks here.
 	Chat          []byte       `protobuf:"bytes,6,opt,name=chat,proto3" json:"chat,omitempty"`
 	Title         string       `protobuf:"bytes,7,opt,name=title,proto3" json:"title,omitempty"`
@@ -9516,6 +9559,7 @@ type JoinAnswer struct {
 	Suite         uint32       `protobuf:"varint,9,opt,name=suite,proto3" json:"suite,omitempty"`
 	Added         *DeviceAdded `protobuf:"bytes,10,opt,name=added,proto3" json:"added,omitempty"` // WELCOME to a DeviceAsk
 	Card          *Card        `protobuf:"bytes,11,opt,name=card,proto3" json:"card,omitempty"`   // the answer to a card
+	Out           bool         `protobuf:"varint,12,opt,name=out,proto3" json:"out,omitempty"`    // REFUSED to a device that returns: its person has left or was removed
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -9625,6 +9669,13 @@ func (x *JoinAnswer) GetCard() *Card {
 		return x.Card
 	}
 	return nil
+}
+
+func (x *JoinAnswer) GetOut() bool {
+	if x != nil {
+		return x.Out
+	}
+	return false
 }
 
 // DeviceAdded makes the receiver a device of the sender's account.
@@ -9784,8 +9835,9 @@ type Contact struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Device        []byte                 `protobuf:"bytes,1,opt,name=device,proto3" json:"device,omitempty"`
 	Addresses     []string               `protobuf:"bytes,2,rep,name=addresses,proto3" json:"addresses,omitempty"`
-	Name          string                 `protobuf:"bytes,3,opt,name=name,proto3" json:"name,omitempty"`     // only in AddedChat, of other people
+	Name          string                 `protobuf:"bytes,3,opt,name=name,proto3" json:"name,omitempty"`     // of its person; in AddedChat only of other people
 	Places        []byte                 `protobuf:"bytes,4,opt,name=places,proto3" json:"places,omitempty"` // only in links: the first addresses in a short form
+	Keeper        bool                   `protobuf:"varint,5,opt,name=keeper,proto3" json:"keeper,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -9848,6 +9900,13 @@ func (x *Contact) GetPlaces() []byte {
 	return nil
 }
 
+func (x *Contact) GetKeeper() bool {
+	if x != nil {
+		return x.Keeper
+	}
+	return false
+}
+
 // Ways helps two members to find a better connection, and to find each other again
 // (docs/protocol.md#finding-each-other).
 type Ways struct {
@@ -9856,6 +9915,7 @@ type Ways struct {
 	Seen          string                 `protobuf:"bytes,2,opt,name=seen,proto3" json:"seen,omitempty"`                       // where the sender sees the receiver; empty through a relay
 	Relays        bool                   `protobuf:"varint,3,opt,name=relays,proto3" json:"relays,omitempty"`                  // the sender relays connections for members
 	ClockMs       int64                  `protobuf:"varint,4,opt,name=clock_ms,json=clockMs,proto3" json:"clock_ms,omitempty"` // the sender's clock, Unix ms, to warn users of a wrong clock
+	Device        []byte                 `protobuf:"bytes,5,opt,name=device,proto3" json:"device,omitempty"`                   // only in a record for the holder of an invite: its author
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -9916,6 +9976,13 @@ func (x *Ways) GetClockMs() int64 {
 		return x.ClockMs
 	}
 	return 0
+}
+
+func (x *Ways) GetDevice() []byte {
+	if x != nil {
+		return x.Device
+	}
+	return nil
 }
 
 // Sleep is a note on a link of which one end sleeps or minds a sleeper (docs/protocol.md#sleep).
@@ -11247,10 +11314,11 @@ const file_demes_proto_rawDesc = "" +
 	"invite_key\x18\x01 \x01(\fR\tinviteKey\x12\x18\n" +
 	"\aremoval\x18\x02 \x01(\bR\aremoval\x12\x12\n" +
 	"\x04line\x18\x03 \x01(\x04R\x04line\x12\x14\n" +
-	"\x05index\x18\x04 \x01(\x04R\x05index\";\n" +
+	"\x05index\x18\x04 \x01(\x04R\x05index\"X\n" +
 	"\aProfile\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12\x1c\n" +
-	"\taddresses\x18\x02 \x03(\tR\taddresses\"4\n" +
+	"\taddresses\x18\x02 \x03(\tR\taddresses\x12\x1b\n" +
+	"\tchosen_ms\x18\x03 \x01(\x03R\bchosenMs\"4\n" +
 	"\x04Role\x12\x18\n" +
 	"\aaccount\x18\x01 \x01(\fR\aaccount\x12\x12\n" +
 	"\x04role\x18\x02 \x01(\rR\x04role\"v\n" +
@@ -11392,13 +11460,14 @@ const file_demes_proto_rawDesc = "" +
 	"\x06log_ms\x18\x03 \x01(\x03R\x05logMs\x12'\n" +
 	"\x05event\x18\x04 \x01(\v2\x0f.demes.v1.EventH\x00R\x05event\x12*\n" +
 	"\x06record\x18\x05 \x01(\v2\x10.demes.v1.RecordH\x00R\x06recordB\x06\n" +
-	"\x04what\"\x8a\x01\n" +
+	"\x04what\"\xaf\x01\n" +
 	"\fContinuation\x12\x12\n" +
 	"\x04chat\x18\x01 \x01(\fR\x04chat\x12\x16\n" +
 	"\x06parent\x18\x02 \x01(\x04R\x06parent\x12\"\n" +
 	"\x04base\x18\x03 \x01(\v2\x0e.demes.v1.HeadR\x04base\x12\x14\n" +
 	"\x05first\x18\x04 \x01(\fR\x05first\x12\x14\n" +
-	"\x05again\x18\x05 \x01(\x04R\x05again\"Q\n" +
+	"\x05again\x18\x05 \x01(\x04R\x05again\x12#\n" +
+	"\x04heir\x18\x06 \x01(\v2\x0f.demes.v1.FoundR\x04heir\"Q\n" +
 	"\x05Stand\x12\x12\n" +
 	"\x04body\x18\x01 \x01(\fR\x04body\x12\x16\n" +
 	"\x06device\x18\x02 \x01(\fR\x06device\x12\x1c\n" +
@@ -11633,11 +11702,12 @@ const file_demes_proto_rawDesc = "" +
 	"\x03mls\x18\x02 \x01(\fR\x03mls\"1\n" +
 	"\x05Judge\x12\x14\n" +
 	"\x05event\x18\x01 \x01(\fR\x05event\x12\x12\n" +
-	"\x04good\x18\x02 \x01(\bR\x04good\"A\n" +
+	"\x04good\x18\x02 \x01(\bR\x04good\"o\n" +
 	"\tRevealAsk\x12\x12\n" +
 	"\x04from\x18\x01 \x01(\x04R\x04from\x12\x0e\n" +
 	"\x02to\x18\x02 \x01(\x04R\x02to\x12\x10\n" +
-	"\x03key\x18\x03 \x01(\fR\x03key\"\xa8\x01\n" +
+	"\x03key\x18\x03 \x01(\fR\x03key\x12,\n" +
+	"\apending\x18\x04 \x03(\v2\x12.demes.v1.EventRefR\apending\"\xa8\x01\n" +
 	"\bRevealed\x12\x12\n" +
 	"\x04from\x18\x01 \x01(\x04R\x04from\x12\x0e\n" +
 	"\x02to\x18\x02 \x01(\x04R\x02to\x12-\n" +
@@ -11739,13 +11809,15 @@ const file_demes_proto_rawDesc = "" +
 	"\x06unseen\x18\x04 \x01(\x04R\x06unseen\"6\n" +
 	"\n" +
 	"KnownMarks\x12(\n" +
-	"\adevices\x18\x01 \x03(\v2\x0e.demes.v1.HeldR\adevices\"\xbb\x01\n" +
+	"\adevices\x18\x01 \x03(\v2\x0e.demes.v1.HeldR\adevices\"\xea\x01\n" +
 	"\x05Marks\x12\x12\n" +
 	"\x04held\x18\x01 \x01(\x04R\x04held\x12\x12\n" +
 	"\x04read\x18\x02 \x01(\x04R\x04read\x12\"\n" +
 	"\x04head\x18\x03 \x01(\v2\x0e.demes.v1.HeadR\x04head\x12\x17\n" +
 	"\awall_ms\x18\x04 \x01(\x03R\x06wallMs\x12\x19\n" +
-	"\bown_read\x18< \x01(\x04R\aownRead\x12\x16\n" +
+	"\bown_read\x18< \x01(\x04R\aownRead\x12-\n" +
+	"\n" +
+	"read_ahead\x18> \x03(\v2\x0e.demes.v1.MarkR\treadAhead\x12\x16\n" +
 	"\x06unseen\x18= \x01(\x04R\x06unseen\x12\x1a\n" +
 	"\bseatless\x18\x05 \x01(\bR\bseatless\"\t\n" +
 	"\aGoodbye\"T\n" +
@@ -11777,7 +11849,7 @@ const file_demes_proto_rawDesc = "" +
 	"\x04line\x18\x02 \x01(\x04R\x04line\x12\x12\n" +
 	"\x04term\x18\x03 \x01(\x04R\x04term\x12\x12\n" +
 	"\x04host\x18\x04 \x01(\fR\x04host\x12\"\n" +
-	"\x04head\x18\x05 \x01(\v2\x0e.demes.v1.HeadR\x04head\"\xd8\x02\n" +
+	"\x04head\x18\x05 \x01(\v2\x0e.demes.v1.HeadR\x04head\"\x90\x03\n" +
 	"\aJoinAsk\x12/\n" +
 	"\arequest\x18\x01 \x01(\v2\x15.demes.v1.JoinRequestR\arequest\x12\x1f\n" +
 	"\vkey_package\x18\x02 \x01(\fR\n" +
@@ -11788,7 +11860,9 @@ const file_demes_proto_rawDesc = "" +
 	"\x03own\x18\x06 \x01(\v2\x13.demes.v1.AddedChatR\x03own\x12)\n" +
 	"\x05place\x18\a \x01(\v2\x13.demes.v1.AddedChatR\x05place\x12\x18\n" +
 	"\aconsent\x18\b \x01(\fR\aconsent\x12\"\n" +
-	"\x04card\x18\t \x01(\v2\x0e.demes.v1.CardR\x04card\"\x88\x03\n" +
+	"\x04card\x18\t \x01(\v2\x0e.demes.v1.CardR\x04card\x126\n" +
+	"\vrevocations\x18\n" +
+	" \x03(\v2\x14.demes.v1.RevocationR\vrevocations\"\x88\x03\n" +
 	"\x04Card\x12\x12\n" +
 	"\x04chat\x18\x01 \x01(\fR\x04chat\x12\x14\n" +
 	"\x05proof\x18\x02 \x01(\fR\x05proof\x12\"\n" +
@@ -11819,7 +11893,7 @@ const file_demes_proto_rawDesc = "" +
 	"\x03out\x18\x06 \x03(\fR\x03out\"7\n" +
 	"\tDeviceAsk\x12\x14\n" +
 	"\x05proof\x18\x01 \x01(\fR\x05proof\x12\x14\n" +
-	"\x05label\x18\x02 \x01(\tR\x05label\"\xb5\x03\n" +
+	"\x05label\x18\x02 \x01(\tR\x05label\"\xd5\x03\n" +
 	"\n" +
 	"JoinAnswer\x120\n" +
 	"\x05state\x18\x01 \x01(\x0e2\x1a.demes.v1.JoinAnswer.StateR\x05state\x12\x12\n" +
@@ -11833,13 +11907,15 @@ const file_demes_proto_rawDesc = "" +
 	"\x05suite\x18\t \x01(\rR\x05suite\x12+\n" +
 	"\x05added\x18\n" +
 	" \x01(\v2\x15.demes.v1.DeviceAddedR\x05added\x12\"\n" +
-	"\x04card\x18\v \x01(\v2\x0e.demes.v1.CardR\x04card\"M\n" +
+	"\x04card\x18\v \x01(\v2\x0e.demes.v1.CardR\x04card\x12\x10\n" +
+	"\x03out\x18\f \x01(\bR\x03out\"[\n" +
 	"\x05State\x12\x0f\n" +
 	"\vUNSPECIFIED\x10\x00\x12\f\n" +
 	"\bKNOCKING\x10\x01\x12\v\n" +
 	"\aWAITING\x10\x02\x12\v\n" +
 	"\aWELCOME\x10\x03\x12\v\n" +
-	"\aREFUSED\x10\x04\"\xac\x01\n" +
+	"\aREFUSED\x10\x04\x12\f\n" +
+	"\bREFERRED\x10\x05\"\xac\x01\n" +
 	"\vDeviceAdded\x12(\n" +
 	"\x04cert\x18\x01 \x01(\v2\x14.demes.v1.DeviceCertR\x04cert\x12\x12\n" +
 	"\x04name\x18\x02 \x01(\tR\x04name\x12)\n" +
@@ -11851,17 +11927,19 @@ const file_demes_proto_rawDesc = "" +
 	"\x05suite\x18\x02 \x01(\rR\x05suite\x12\x14\n" +
 	"\x05title\x18\x03 \x01(\tR\x05title\x12-\n" +
 	"\bcontacts\x18\x04 \x03(\v2\x11.demes.v1.ContactR\bcontacts\x12\x14\n" +
-	"\x05again\x18\x05 \x01(\bR\x05again\"k\n" +
+	"\x05again\x18\x05 \x01(\bR\x05again\"\x83\x01\n" +
 	"\aContact\x12\x16\n" +
 	"\x06device\x18\x01 \x01(\fR\x06device\x12\x1c\n" +
 	"\taddresses\x18\x02 \x03(\tR\taddresses\x12\x12\n" +
 	"\x04name\x18\x03 \x01(\tR\x04name\x12\x16\n" +
-	"\x06places\x18\x04 \x01(\fR\x06places\"k\n" +
+	"\x06places\x18\x04 \x01(\fR\x06places\x12\x16\n" +
+	"\x06keeper\x18\x05 \x01(\bR\x06keeper\"\x83\x01\n" +
 	"\x04Ways\x12\x1c\n" +
 	"\taddresses\x18\x01 \x03(\tR\taddresses\x12\x12\n" +
 	"\x04seen\x18\x02 \x01(\tR\x04seen\x12\x16\n" +
 	"\x06relays\x18\x03 \x01(\bR\x06relays\x12\x19\n" +
-	"\bclock_ms\x18\x04 \x01(\x03R\aclockMs\"\xf4\x02\n" +
+	"\bclock_ms\x18\x04 \x01(\x03R\aclockMs\x12\x16\n" +
+	"\x06device\x18\x05 \x01(\fR\x06device\"\xf4\x02\n" +
 	"\x05Sleep\x12\x10\n" +
 	"\x03seq\x18\x01 \x01(\x04R\x03seq\x12\x10\n" +
 	"\x03ask\x18\x02 \x01(\bR\x03ask\x12\x16\n" +
@@ -12185,134 +12263,138 @@ var file_demes_proto_depIdxs = []int32{
 	6,   // 44: demes.v1.Entry.event:type_name -> demes.v1.Event
 	14,  // 45: demes.v1.Entry.record:type_name -> demes.v1.Record
 	9,   // 46: demes.v1.Continuation.base:type_name -> demes.v1.Head
-	60,  // 47: demes.v1.Lines.stands:type_name -> demes.v1.Stand
-	65,  // 48: demes.v1.State.members:type_name -> demes.v1.MemberState
-	67,  // 49: demes.v1.State.gone:type_name -> demes.v1.GoneState
-	68,  // 50: demes.v1.State.invites:type_name -> demes.v1.InviteState
-	19,  // 51: demes.v1.State.plan:type_name -> demes.v1.Rank
-	36,  // 52: demes.v1.State.settings:type_name -> demes.v1.Settings
-	64,  // 53: demes.v1.State.refreshed:type_name -> demes.v1.Instant
-	66,  // 54: demes.v1.State.keepers:type_name -> demes.v1.KeeperState
-	10,  // 55: demes.v1.MemberState.cert:type_name -> demes.v1.DeviceCert
-	64,  // 56: demes.v1.MemberState.rejoined:type_name -> demes.v1.Instant
-	10,  // 57: demes.v1.KeeperState.cert:type_name -> demes.v1.DeviceCert
-	10,  // 58: demes.v1.KnownDevice.cert:type_name -> demes.v1.DeviceCert
-	9,   // 59: demes.v1.HistoryEnd.head:type_name -> demes.v1.Head
-	63,  // 60: demes.v1.Base.state:type_name -> demes.v1.State
-	62,  // 61: demes.v1.Base.lines:type_name -> demes.v1.Lines
-	6,   // 62: demes.v1.Base.found:type_name -> demes.v1.Event
-	72,  // 63: demes.v1.Base.title:type_name -> demes.v1.Retitled
-	121, // 64: demes.v1.Base.admission:type_name -> demes.v1.Admission
-	30,  // 65: demes.v1.Base.removals:type_name -> demes.v1.Removal
-	72,  // 66: demes.v1.Base.board:type_name -> demes.v1.Retitled
-	6,   // 67: demes.v1.Retitled.event:type_name -> demes.v1.Event
-	92,  // 68: demes.v1.Frame.raft:type_name -> demes.v1.Raft
-	93,  // 69: demes.v1.Frame.events:type_name -> demes.v1.Events
-	95,  // 70: demes.v1.Frame.settled:type_name -> demes.v1.Settled
-	97,  // 71: demes.v1.Frame.have:type_name -> demes.v1.Have
-	103, // 72: demes.v1.Frame.fetch:type_name -> demes.v1.Fetch
-	104, // 73: demes.v1.Frame.suspicion:type_name -> demes.v1.Suspicion
-	62,  // 74: demes.v1.Frame.lines:type_name -> demes.v1.Lines
-	84,  // 75: demes.v1.Frame.continue_ask:type_name -> demes.v1.ContinueAsk
-	105, // 76: demes.v1.Frame.latency:type_name -> demes.v1.Latency
-	107, // 77: demes.v1.Frame.status:type_name -> demes.v1.Status
-	111, // 78: demes.v1.Frame.goodbye:type_name -> demes.v1.Goodbye
-	112, // 79: demes.v1.Frame.handover:type_name -> demes.v1.Handover
-	116, // 80: demes.v1.Frame.handover_ask:type_name -> demes.v1.HandoverAsk
-	114, // 81: demes.v1.Frame.typing:type_name -> demes.v1.Typing
-	110, // 82: demes.v1.Frame.marks:type_name -> demes.v1.Marks
-	94,  // 83: demes.v1.Frame.appended:type_name -> demes.v1.Appended
-	85,  // 84: demes.v1.Frame.keys_ask:type_name -> demes.v1.KeysAsk
-	86,  // 85: demes.v1.Frame.keys_info:type_name -> demes.v1.KeysInfo
-	87,  // 86: demes.v1.Frame.rejoin:type_name -> demes.v1.Rejoin
-	88,  // 87: demes.v1.Frame.judge:type_name -> demes.v1.Judge
-	89,  // 88: demes.v1.Frame.reveal_ask:type_name -> demes.v1.RevealAsk
-	90,  // 89: demes.v1.Frame.revealed:type_name -> demes.v1.Revealed
-	82,  // 90: demes.v1.Frame.head:type_name -> demes.v1.SignedHead
-	81,  // 91: demes.v1.Frame.knock:type_name -> demes.v1.Knock
-	78,  // 92: demes.v1.Frame.deletions_ask:type_name -> demes.v1.DeletionsAsk
-	79,  // 93: demes.v1.Frame.deletions:type_name -> demes.v1.Deletions
-	115, // 94: demes.v1.Frame.realtime:type_name -> demes.v1.Realtime
-	98,  // 95: demes.v1.Frame.power:type_name -> demes.v1.Power
-	99,  // 96: demes.v1.Frame.power_heard:type_name -> demes.v1.PowerHeard
-	77,  // 97: demes.v1.Frame.desk:type_name -> demes.v1.Desk
-	74,  // 98: demes.v1.Frame.call:type_name -> demes.v1.CallPresence
-	12,  // 99: demes.v1.Frame.news:type_name -> demes.v1.AccountNews
-	1,   // 100: demes.v1.CallPresence.role:type_name -> demes.v1.CallPresence.Role
-	57,  // 101: demes.v1.CallPresence.message:type_name -> demes.v1.EventRef
-	2,   // 102: demes.v1.CallPresence.picture:type_name -> demes.v1.CallPresence.Picture
-	9,   // 103: demes.v1.DeletionsAsk.held:type_name -> demes.v1.Head
-	80,  // 104: demes.v1.Deletions.deletions:type_name -> demes.v1.Deletion
-	6,   // 105: demes.v1.Deletion.event:type_name -> demes.v1.Event
-	119, // 106: demes.v1.Knock.ask:type_name -> demes.v1.JoinAsk
-	9,   // 107: demes.v1.HeadBody.head:type_name -> demes.v1.Head
-	91,  // 108: demes.v1.Revealed.contents:type_name -> demes.v1.Content
-	31,  // 109: demes.v1.Revealed.removals:type_name -> demes.v1.RemovalNote
-	112, // 110: demes.v1.Raft.note:type_name -> demes.v1.Handover
-	6,   // 111: demes.v1.Events.events:type_name -> demes.v1.Event
-	8,   // 112: demes.v1.Appended.marks:type_name -> demes.v1.Mark
-	96,  // 113: demes.v1.Settled.entries:type_name -> demes.v1.SettledEntry
-	9,   // 114: demes.v1.Settled.head:type_name -> demes.v1.Head
-	82,  // 115: demes.v1.Settled.signed:type_name -> demes.v1.SignedHead
-	6,   // 116: demes.v1.SettledEntry.event:type_name -> demes.v1.Event
-	14,  // 117: demes.v1.SettledEntry.record:type_name -> demes.v1.Record
-	8,   // 118: demes.v1.SettledEntry.held:type_name -> demes.v1.Mark
-	9,   // 119: demes.v1.Have.head:type_name -> demes.v1.Head
-	8,   // 120: demes.v1.Have.marks:type_name -> demes.v1.Mark
-	9,   // 121: demes.v1.Have.remembered_head:type_name -> demes.v1.Head
-	100, // 122: demes.v1.Have.version:type_name -> demes.v1.Version
-	31,  // 123: demes.v1.Have.removals:type_name -> demes.v1.RemovalNote
-	98,  // 124: demes.v1.Have.power:type_name -> demes.v1.Power
-	102, // 125: demes.v1.Versions.devices:type_name -> demes.v1.VersionKnown
-	100, // 126: demes.v1.VersionKnown.version:type_name -> demes.v1.Version
-	106, // 127: demes.v1.Latency.reports:type_name -> demes.v1.Report
-	108, // 128: demes.v1.Status.held:type_name -> demes.v1.Held
-	106, // 129: demes.v1.Status.reports:type_name -> demes.v1.Report
-	82,  // 130: demes.v1.Status.head:type_name -> demes.v1.SignedHead
-	108, // 131: demes.v1.KnownMarks.devices:type_name -> demes.v1.Held
-	9,   // 132: demes.v1.Marks.head:type_name -> demes.v1.Head
-	57,  // 133: demes.v1.Realtime.app:type_name -> demes.v1.EventRef
-	118, // 134: demes.v1.Beat.hosting:type_name -> demes.v1.Hosting
-	9,   // 135: demes.v1.Hosting.head:type_name -> demes.v1.Head
-	39,  // 136: demes.v1.JoinAsk.request:type_name -> demes.v1.JoinRequest
-	123, // 137: demes.v1.JoinAsk.device:type_name -> demes.v1.DeviceAsk
-	144, // 138: demes.v1.JoinAsk.offer:type_name -> demes.v1.Link
-	126, // 139: demes.v1.JoinAsk.own:type_name -> demes.v1.AddedChat
-	126, // 140: demes.v1.JoinAsk.place:type_name -> demes.v1.AddedChat
-	120, // 141: demes.v1.JoinAsk.card:type_name -> demes.v1.Card
-	9,   // 142: demes.v1.Card.head:type_name -> demes.v1.Head
-	121, // 143: demes.v1.Card.admission:type_name -> demes.v1.Admission
-	31,  // 144: demes.v1.Card.removals:type_name -> demes.v1.RemovalNote
-	3,   // 145: demes.v1.JoinAnswer.state:type_name -> demes.v1.JoinAnswer.State
-	71,  // 146: demes.v1.JoinAnswer.base:type_name -> demes.v1.Base
-	127, // 147: demes.v1.JoinAnswer.contacts:type_name -> demes.v1.Contact
-	125, // 148: demes.v1.JoinAnswer.added:type_name -> demes.v1.DeviceAdded
-	120, // 149: demes.v1.JoinAnswer.card:type_name -> demes.v1.Card
-	10,  // 150: demes.v1.DeviceAdded.cert:type_name -> demes.v1.DeviceCert
-	126, // 151: demes.v1.DeviceAdded.chats:type_name -> demes.v1.AddedChat
-	127, // 152: demes.v1.AddedChat.contacts:type_name -> demes.v1.Contact
-	4,   // 153: demes.v1.Sleep.minder:type_name -> demes.v1.Sleep.Minder
-	132, // 154: demes.v1.FileAsk.held:type_name -> demes.v1.FilesHeld
-	140, // 155: demes.v1.FileAsk.wanted:type_name -> demes.v1.FilesWanted
-	133, // 156: demes.v1.FileAsk.confirm:type_name -> demes.v1.ConfirmAsk
-	136, // 157: demes.v1.FileAsk.journey:type_name -> demes.v1.JourneyAsk
-	9,   // 158: demes.v1.ConfirmAsk.after:type_name -> demes.v1.Head
-	9,   // 159: demes.v1.ConfirmAsk.last:type_name -> demes.v1.Head
-	9,   // 160: demes.v1.ConfirmationBody.after:type_name -> demes.v1.Head
-	9,   // 161: demes.v1.ConfirmationBody.last:type_name -> demes.v1.Head
-	57,  // 162: demes.v1.JourneyAsk.message:type_name -> demes.v1.EventRef
-	139, // 163: demes.v1.JourneyAsk.permits:type_name -> demes.v1.JourneyPermit
-	5,   // 164: demes.v1.JourneyAnswer.lack:type_name -> demes.v1.JourneyAnswer.Lack
-	138, // 165: demes.v1.JourneyAnswer.notes:type_name -> demes.v1.JourneyNote
-	141, // 166: demes.v1.FilesWanted.files:type_name -> demes.v1.FileWanted
-	143, // 167: demes.v1.FilesKnown.files:type_name -> demes.v1.FileKnown
-	127, // 168: demes.v1.Link.contacts:type_name -> demes.v1.Contact
-	127, // 169: demes.v1.DeviceLink.contacts:type_name -> demes.v1.Contact
-	170, // [170:170] is the sub-list for method output_type
-	170, // [170:170] is the sub-list for method input_type
-	170, // [170:170] is the sub-list for extension type_name
-	170, // [170:170] is the sub-list for extension extendee
-	0,   // [0:170] is the sub-list for field type_name
+	20,  // 47: demes.v1.Continuation.heir:type_name -> demes.v1.Found
+	60,  // 48: demes.v1.Lines.stands:type_name -> demes.v1.Stand
+	65,  // 49: demes.v1.State.members:type_name -> demes.v1.MemberState
+	67,  // 50: demes.v1.State.gone:type_name -> demes.v1.GoneState
+	68,  // 51: demes.v1.State.invites:type_name -> demes.v1.InviteState
+	19,  // 52: demes.v1.State.plan:type_name -> demes.v1.Rank
+	36,  // 53: demes.v1.State.settings:type_name -> demes.v1.Settings
+	64,  // 54: demes.v1.State.refreshed:type_name -> demes.v1.Instant
+	66,  // 55: demes.v1.State.keepers:type_name -> demes.v1.KeeperState
+	10,  // 56: demes.v1.MemberState.cert:type_name -> demes.v1.DeviceCert
+	64,  // 57: demes.v1.MemberState.rejoined:type_name -> demes.v1.Instant
+	10,  // 58: demes.v1.KeeperState.cert:type_name -> demes.v1.DeviceCert
+	10,  // 59: demes.v1.KnownDevice.cert:type_name -> demes.v1.DeviceCert
+	9,   // 60: demes.v1.HistoryEnd.head:type_name -> demes.v1.Head
+	63,  // 61: demes.v1.Base.state:type_name -> demes.v1.State
+	62,  // 62: demes.v1.Base.lines:type_name -> demes.v1.Lines
+	6,   // 63: demes.v1.Base.found:type_name -> demes.v1.Event
+	72,  // 64: demes.v1.Base.title:type_name -> demes.v1.Retitled
+	121, // 65: demes.v1.Base.admission:type_name -> demes.v1.Admission
+	30,  // 66: demes.v1.Base.removals:type_name -> demes.v1.Removal
+	72,  // 67: demes.v1.Base.board:type_name -> demes.v1.Retitled
+	6,   // 68: demes.v1.Retitled.event:type_name -> demes.v1.Event
+	92,  // 69: demes.v1.Frame.raft:type_name -> demes.v1.Raft
+	93,  // 70: demes.v1.Frame.events:type_name -> demes.v1.Events
+	95,  // 71: demes.v1.Frame.settled:type_name -> demes.v1.Settled
+	97,  // 72: demes.v1.Frame.have:type_name -> demes.v1.Have
+	103, // 73: demes.v1.Frame.fetch:type_name -> demes.v1.Fetch
+	104, // 74: demes.v1.Frame.suspicion:type_name -> demes.v1.Suspicion
+	62,  // 75: demes.v1.Frame.lines:type_name -> demes.v1.Lines
+	84,  // 76: demes.v1.Frame.continue_ask:type_name -> demes.v1.ContinueAsk
+	105, // 77: demes.v1.Frame.latency:type_name -> demes.v1.Latency
+	107, // 78: demes.v1.Frame.status:type_name -> demes.v1.Status
+	111, // 79: demes.v1.Frame.goodbye:type_name -> demes.v1.Goodbye
+	112, // 80: demes.v1.Frame.handover:type_name -> demes.v1.Handover
+	116, // 81: demes.v1.Frame.handover_ask:type_name -> demes.v1.HandoverAsk
+	114, // 82: demes.v1.Frame.typing:type_name -> demes.v1.Typing
+	110, // 83: demes.v1.Frame.marks:type_name -> demes.v1.Marks
+	94,  // 84: demes.v1.Frame.appended:type_name -> demes.v1.Appended
+	85,  // 85: demes.v1.Frame.keys_ask:type_name -> demes.v1.KeysAsk
+	86,  // 86: demes.v1.Frame.keys_info:type_name -> demes.v1.KeysInfo
+	87,  // 87: demes.v1.Frame.rejoin:type_name -> demes.v1.Rejoin
+	88,  // 88: demes.v1.Frame.judge:type_name -> demes.v1.Judge
+	89,  // 89: demes.v1.Frame.reveal_ask:type_name -> demes.v1.RevealAsk
+	90,  // 90: demes.v1.Frame.revealed:type_name -> demes.v1.Revealed
+	82,  // 91: demes.v1.Frame.head:type_name -> demes.v1.SignedHead
+	81,  // 92: demes.v1.Frame.knock:type_name -> demes.v1.Knock
+	78,  // 93: demes.v1.Frame.deletions_ask:type_name -> demes.v1.DeletionsAsk
+	79,  // 94: demes.v1.Frame.deletions:type_name -> demes.v1.Deletions
+	115, // 95: demes.v1.Frame.realtime:type_name -> demes.v1.Realtime
+	98,  // 96: demes.v1.Frame.power:type_name -> demes.v1.Power
+	99,  // 97: demes.v1.Frame.power_heard:type_name -> demes.v1.PowerHeard
+	77,  // 98: demes.v1.Frame.desk:type_name -> demes.v1.Desk
+	74,  // 99: demes.v1.Frame.call:type_name -> demes.v1.CallPresence
+	12,  // 100: demes.v1.Frame.news:type_name -> demes.v1.AccountNews
+	1,   // 101: demes.v1.CallPresence.role:type_name -> demes.v1.CallPresence.Role
+	57,  // 102: demes.v1.CallPresence.message:type_name -> demes.v1.EventRef
+	2,   // 103: demes.v1.CallPresence.picture:type_name -> demes.v1.CallPresence.Picture
+	9,   // 104: demes.v1.DeletionsAsk.held:type_name -> demes.v1.Head
+	80,  // 105: demes.v1.Deletions.deletions:type_name -> demes.v1.Deletion
+	6,   // 106: demes.v1.Deletion.event:type_name -> demes.v1.Event
+	119, // 107: demes.v1.Knock.ask:type_name -> demes.v1.JoinAsk
+	9,   // 108: demes.v1.HeadBody.head:type_name -> demes.v1.Head
+	57,  // 109: demes.v1.RevealAsk.pending:type_name -> demes.v1.EventRef
+	91,  // 110: demes.v1.Revealed.contents:type_name -> demes.v1.Content
+	31,  // 111: demes.v1.Revealed.removals:type_name -> demes.v1.RemovalNote
+	112, // 112: demes.v1.Raft.note:type_name -> demes.v1.Handover
+	6,   // 113: demes.v1.Events.events:type_name -> demes.v1.Event
+	8,   // 114: demes.v1.Appended.marks:type_name -> demes.v1.Mark
+	96,  // 115: demes.v1.Settled.entries:type_name -> demes.v1.SettledEntry
+	9,   // 116: demes.v1.Settled.head:type_name -> demes.v1.Head
+	82,  // 117: demes.v1.Settled.signed:type_name -> demes.v1.SignedHead
+	6,   // 118: demes.v1.SettledEntry.event:type_name -> demes.v1.Event
+	14,  // 119: demes.v1.SettledEntry.record:type_name -> demes.v1.Record
+	8,   // 120: demes.v1.SettledEntry.held:type_name -> demes.v1.Mark
+	9,   // 121: demes.v1.Have.head:type_name -> demes.v1.Head
+	8,   // 122: demes.v1.Have.marks:type_name -> demes.v1.Mark
+	9,   // 123: demes.v1.Have.remembered_head:type_name -> demes.v1.Head
+	100, // 124: demes.v1.Have.version:type_name -> demes.v1.Version
+	31,  // 125: demes.v1.Have.removals:type_name -> demes.v1.RemovalNote
+	98,  // 126: demes.v1.Have.power:type_name -> demes.v1.Power
+	102, // 127: demes.v1.Versions.devices:type_name -> demes.v1.VersionKnown
+	100, // 128: demes.v1.VersionKnown.version:type_name -> demes.v1.Version
+	106, // 129: demes.v1.Latency.reports:type_name -> demes.v1.Report
+	108, // 130: demes.v1.Status.held:type_name -> demes.v1.Held
+	106, // 131: demes.v1.Status.reports:type_name -> demes.v1.Report
+	82,  // 132: demes.v1.Status.head:type_name -> demes.v1.SignedHead
+	108, // 133: demes.v1.KnownMarks.devices:type_name -> demes.v1.Held
+	9,   // 134: demes.v1.Marks.head:type_name -> demes.v1.Head
+	8,   // 135: demes.v1.Marks.read_ahead:type_name -> demes.v1.Mark
+	57,  // 136: demes.v1.Realtime.app:type_name -> demes.v1.EventRef
+	118, // 137: demes.v1.Beat.hosting:type_name -> demes.v1.Hosting
+	9,   // 138: demes.v1.Hosting.head:type_name -> demes.v1.Head
+	39,  // 139: demes.v1.JoinAsk.request:type_name -> demes.v1.JoinRequest
+	123, // 140: demes.v1.JoinAsk.device:type_name -> demes.v1.DeviceAsk
+	144, // 141: demes.v1.JoinAsk.offer:type_name -> demes.v1.Link
+	126, // 142: demes.v1.JoinAsk.own:type_name -> demes.v1.AddedChat
+	126, // 143: demes.v1.JoinAsk.place:type_name -> demes.v1.AddedChat
+	120, // 144: demes.v1.JoinAsk.card:type_name -> demes.v1.Card
+	11,  // 145: demes.v1.JoinAsk.revocations:type_name -> demes.v1.Revocation
+	9,   // 146: demes.v1.Card.head:type_name -> demes.v1.Head
+	121, // 147: demes.v1.Card.admission:type_name -> demes.v1.Admission
+	31,  // 148: demes.v1.Card.removals:type_name -> demes.v1.RemovalNote
+	3,   // 149: demes.v1.JoinAnswer.state:type_name -> demes.v1.JoinAnswer.State
+	71,  // 150: demes.v1.JoinAnswer.base:type_name -> demes.v1.Base
+	127, // 151: demes.v1.JoinAnswer.contacts:type_name -> demes.v1.Contact
+	125, // 152: demes.v1.JoinAnswer.added:type_name -> demes.v1.DeviceAdded
+	120, // 153: demes.v1.JoinAnswer.card:type_name -> demes.v1.Card
+	10,  // 154: demes.v1.DeviceAdded.cert:type_name -> demes.v1.DeviceCert
+	126, // 155: demes.v1.DeviceAdded.chats:type_name -> demes.v1.AddedChat
+	127, // 156: demes.v1.AddedChat.contacts:type_name -> demes.v1.Contact
+	4,   // 157: demes.v1.Sleep.minder:type_name -> demes.v1.Sleep.Minder
+	132, // 158: demes.v1.FileAsk.held:type_name -> demes.v1.FilesHeld
+	140, // 159: demes.v1.FileAsk.wanted:type_name -> demes.v1.FilesWanted
+	133, // 160: demes.v1.FileAsk.confirm:type_name -> demes.v1.ConfirmAsk
+	136, // 161: demes.v1.FileAsk.journey:type_name -> demes.v1.JourneyAsk
+	9,   // 162: demes.v1.ConfirmAsk.after:type_name -> demes.v1.Head
+	9,   // 163: demes.v1.ConfirmAsk.last:type_name -> demes.v1.Head
+	9,   // 164: demes.v1.ConfirmationBody.after:type_name -> demes.v1.Head
+	9,   // 165: demes.v1.ConfirmationBody.last:type_name -> demes.v1.Head
+	57,  // 166: demes.v1.JourneyAsk.message:type_name -> demes.v1.EventRef
+	139, // 167: demes.v1.JourneyAsk.permits:type_name -> demes.v1.JourneyPermit
+	5,   // 168: demes.v1.JourneyAnswer.lack:type_name -> demes.v1.JourneyAnswer.Lack
+	138, // 169: demes.v1.JourneyAnswer.notes:type_name -> demes.v1.JourneyNote
+	141, // 170: demes.v1.FilesWanted.files:type_name -> demes.v1.FileWanted
+	143, // 171: demes.v1.FilesKnown.files:type_name -> demes.v1.FileKnown
+	127, // 172: demes.v1.Link.contacts:type_name -> demes.v1.Contact
+	127, // 173: demes.v1.DeviceLink.contacts:type_name -> demes.v1.Contact
+	174, // [174:174] is the sub-list for method output_type
+	174, // [174:174] is the sub-list for method input_type
+	174, // [174:174] is the sub-list for extension type_name
+	174, // [174:174] is the sub-list for extension extendee
+	0,   // [0:174] is the sub-list for field type_name
 }
 
 func init() { file_demes_proto_init() }

@@ -20,6 +20,9 @@ func ClosesPoll(a *Amend) bool { return a.GetReact() == closing }
 // blank is a sign that shows nothing, and with which a reaction may begin in every release.
 const blank = "\u2800"
 
+// NoCaption is the edit that removes the caption of files. Earlier releases would refuse an empty one.
+const NoCaption = blank
+
 // likeText matches the emoji that begin as a text does: the keycaps and ℹ️.
 var likeText = regexp.MustCompile(`^([0-9#*]\x{fe0f}?\x{20e3}|\x{2139}\x{fe0f})$`)
 
@@ -30,6 +33,12 @@ func PutEmoji(emoji string) string {
 	}
 	return PutLine(emoji)
 }
+
+// presentations removes the selectors that ask for an emoji as text or as a picture. Keyboards differ in them.
+var presentations = strings.NewReplacer("\ufe0e", "", "\ufe0f", "")
+
+// EmojiKey returns what all spellings of a reaction have in common.
+func EmojiKey(reaction string) string { return presentations.Replace(reaction) }
 
 // GetEmoji takes away what PutEmoji has put in front. Stand-ins are left to GetLine.
 func GetEmoji(reaction string) string {

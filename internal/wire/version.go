@@ -10,7 +10,7 @@ import (
 // What this program understands (docs/protocol.md#versions).
 const (
 	// Release counts the releases of DeMes. Members tell it each other, to show who is ahead.
-	Release = 3
+	Release = 4
 	// Rules are the newest rules of the log that this program knows.
 	Rules = 2
 )

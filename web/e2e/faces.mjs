@@ -92,7 +92,7 @@ async function card({ alice, bob, step }) {
   await button(opened, 'Message bob').click()
   await alice.getByRole('heading', { level: 1, name: 'bob', exact: true }).waitFor()
   await say(alice, 'just us')
-  await chatIn(bob, /^alice/).click()
+  await chatIn(bob, /^alice(?!,)/).click()
   await row(bob, 'just us').waitFor()
   await say(bob, 'only us')
   await row(alice, 'only us').waitFor()

@@ -141,7 +141,7 @@ export async function installed({ browser, nodes, watch, step }) {
     await page.goto(url)
     return page
   }
-  const [alice, bob] = await Promise.all([open(nodes.urls.alice), nodes.add('bob', '--name', '').then(open)])
+  const [alice, bob] = await Promise.all([open(nodes.urls.alice), nodes.add('bob', '--name', '', '--profile', 'default').then(open)])
   for (const part of [invite, quit, keeper]) await part({ alice, bob, open, nodes, step })
 }
 installed.guests = []

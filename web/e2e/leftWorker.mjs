@@ -71,7 +71,7 @@ const WAYS = {
 /** Opens an address that leads on by itself, and waits for DeMes. */
 async function arrive(page, address) {
   await page.goto(address, { waitUntil: 'commit' }).catch(() => undefined) // the next address may interrupt it
-  await until('DeMes is shown', () => page.getByText('Chat with alice').first().isVisible().catch(() => false))
+  await until('DeMes is shown', () => page.locator('.list-item', { hasText: 'alice' }).first().isVisible().catch(() => false))
 }
 
 async function prepare({ browser, nodes }, habit, way) {
@@ -79,7 +79,7 @@ async function prepare({ browser, nodes }, habit, way) {
   page.setDefaultTimeout(SOON_MS)
   if (WAYS[way].signedIn) {
     await page.goto(nodes.urls.alice)
-    await page.getByText('Chat with alice').first().waitFor()
+    await page.locator('.list-item', { hasText: 'alice' }).first().waitFor()
     await page.evaluate(() => sessionStorage.clear()) // only its key is left
     await page.goto('about:blank')
   }

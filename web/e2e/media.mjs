@@ -1,6 +1,7 @@
 // What one browser records and draws, Chromium plays and shows, and the other way round: voice messages, photos and previews.
 import assert from 'node:assert/strict'
 import { BROWSERS } from './browser.mjs'
+import { formats } from './formats.mjs'
 import { member, until } from './member.mjs'
 import { composer, log, row } from './page.mjs'
 
@@ -146,9 +147,10 @@ export async function media({ browser, kind, nodes, watch, step }) {
   }
   const chromium = await BROWSERS.chromium.start()
   try {
-    const both = { sender: await open(browser, nodes.urls.alice, 'alice', watch), other: await open(chromium, nodes.urls.bob, 'bob', watch), stored, kind, step }
+    const both = { sender: await open(browser, nodes.urls.alice, 'alice', watch), other: await open(chromium, nodes.urls.bob, 'bob', watch), nodes, stored, kind, step }
     await voices(both)
     await photos(both)
+    await formats(both, { sendPicture, isTeal })
   } finally {
     await chromium.close()
   }

@@ -8,7 +8,7 @@ export const noticed = () => {
     constructor(title, options) {
       super()
       this.text = `${title} | ${options.body}`
-      window.notices.push(this.text)
+      if (options.renotify) window.notices.push(this.text) // a correction only changes the one that is shown
     }
     close() {
       window.closedNotices.push(this.text)

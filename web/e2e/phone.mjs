@@ -139,7 +139,7 @@ export async function phone(run) {
     step('phone: a push shows a notification, and a click opens its chat')
     await write('lunch?')
     const { key } = JSON.parse(nodes.command('bob', ['push', '--json']))
-    assert.deepEqual(await deliver(on, served), { path: '/first', signer: key, shown: ['Chat with alice | alice: lunch?'] })
+    assert.deepEqual(await deliver(on, served), { path: '/first', signer: key, shown: ['alice, bob | alice: lunch?'] })
     const [worker] = on.context.serviceWorkers()
     await worker.evaluate(async () => dispatchEvent(new NotificationEvent('notificationclick', { notification: (await self.registration.getNotifications())[0] })))
     await row(on.page, 'lunch?').waitFor()

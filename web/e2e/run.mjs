@@ -13,6 +13,7 @@ import { consent } from './consent.mjs'
 import { everyday } from './everyday.mjs'
 import { gallery } from './gallery.mjs'
 import { expression } from './expression.mjs'
+import { habits } from './habits.mjs'
 import { faces } from './faces.mjs'
 import { goOn } from './goOn.mjs'
 import { installed } from './installed.mjs'
@@ -27,17 +28,19 @@ import { realNodes } from './nodes.mjs'
 import { notify } from './notify.mjs'
 import { phone } from './phone.mjs'
 import { pictures } from './pictures.mjs'
+import { seldom } from './seldom.mjs'
 import { signs } from './signs.mjs'
 import { staysOpen } from './staysOpen.mjs'
 import { targets } from './targets.mjs'
 import { thumb } from './thumb.mjs'
 import { together } from './together.mjs'
+import { waiting } from './waiting.mjs'
 import { invitation, workflow } from './workflow.mjs'
 
 /** The longest ones first. */
 const TESTS = [
   everyday, hostile, calls, lab, installed, phone, goOn, amends, together, apps, hostileApp, builtApps, workflow, invitation, gallery, pictures, languages, leftWorker, media, staysOpen, consent,
-  lostLaptop, notify, signs, board, marks, faces, backup, expression, thumb, targets,
+  lostLaptop, seldom, waiting, notify, signs, board, marks, faces, backup, expression, habits, thumb, targets,
 ]
 /** Which tests run in which browser. Firefox has those that depend most on the browser; `media` has Chromium beside it. */
 const PLAN = {

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict'
 import { member } from './member.mjs'
 
 const SOON_MS = 60_000
-const ready = (page) => page.getByText('Chat with alice').first().waitFor()
+const ready = (page) => page.locator('.list-item', { hasText: 'alice' }).first().waitFor()
 
 export async function staysOpen({ browser, nodes, watch, step }) {
   const context = await browser.newContext()

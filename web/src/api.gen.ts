@@ -679,7 +679,8 @@ export interface paths {
         };
         /** The invite links that still let somebody in */
         get: operations["list-invites"];
-        put?: never;
+        /** An open link of this device again, naming today's members and keepers. The old one goes on working */
+        put: operations["invite-again"];
         /** Create an invite link */
         post: operations["make-invite"];
         delete?: never;
@@ -1232,7 +1233,8 @@ export interface paths {
             path?: never;
             cookie?: never;
         };
-        get?: never;
+        /** The joins that have not ended. They go on after a restart, with the same ids */
+        get: operations["list-joins"];
         put?: never;
         /** Join a chat with an invite link, or ask to join at an address */
         post: operations["join"];
@@ -1253,7 +1255,8 @@ export interface paths {
         get: operations["get-join"];
         put?: never;
         post?: never;
-        delete?: never;
+        /** Cancel a join that has not ended */
+        delete: operations["cancel-join"];
         options?: never;
         head?: never;
         patch?: never;
@@ -1695,6 +1698,7 @@ export interface components {
             has_words: boolean;
             history_saved?: boolean;
             recovered?: boolean;
+            restore_cut_short?: boolean;
             revoked?: boolean;
             words_saved: boolean;
         };
@@ -2011,6 +2015,8 @@ export interface components {
             may_pin?: boolean;
             me: string;
             members: components["schemas"]["Member"][];
+            /** @description A removal or a change of role waits for those in waiting_for. */
+            members_changing?: boolean;
             /** @enum {string} */
             mode: "settled" | "provisional";
             next: components["schemas"]["Peer"] | null;
@@ -2117,6 +2123,11 @@ export interface components {
             stars?: number;
             /** Format: int64 */
             unread: number;
+            /**
+             * Format: int64
+             * @description How many of the unread messages have no position yet. Name one as message to mark them as read.
+             */
+            unread_unsettled?: number;
         };
         DeskEvent: {
             chat: string;
@@ -2191,12 +2202,13 @@ export interface components {
             type: "device";
         };
         Devices: {
+            awaited?: boolean;
             can_add: boolean;
             devices: components["schemas"]["Device"][];
             pending?: components["schemas"]["PendingDevice"];
         };
         EditInputBody: {
-            /** @description The new text. At most 16 KiB of UTF-8. */
+            /** @description The new text. At most 16 KiB of UTF-8. An empty one removes the caption of files. */
             text: string;
         };
         ExportInputBody: {
@@ -2356,7 +2368,13 @@ export interface components {
             /** @description By which the link of a chat is listed and cancelled. A link for a new device has none. */
             id?: string;
             link: string;
+            /** @description The link names no other device, and the DHT is off. While this device is offline, guests find other members only in their own local network. */
+            only_here?: boolean;
             qr_svg: string;
+        };
+        InviteAgainInputBody: {
+            /** @description The link as it was shown before, or any pasted text that holds it. */
+            link: string;
         };
         InviteInputBody: {
             /**
@@ -2381,12 +2399,21 @@ export interface components {
         Join: {
             chat?: string;
             code?: string;
+            /**
+             * Format: date-time
+             * @description When the link expires. The join waits until then, also across restarts.
+             */
+            expires_at?: string;
+            /** @description The name that the link gives for its maker. */
+            invited_by?: string;
             join: string;
             problem?: components["schemas"]["ProblemNote"];
             /** @enum {string} */
             state: "connecting" | "knocking" | "waiting" | "joined" | "refused" | "failed";
             title?: string;
             tried: components["schemas"]["Attempt"][];
+            /** @description No member has answered in the time that this usually takes. The join goes on. */
+            unanswered?: boolean;
             waits_for?: string;
         };
         JoinCallInputBody: {
@@ -2425,6 +2452,12 @@ export interface components {
         };
         JoinOutput: {
             join: string;
+        };
+        JoinsOutput: {
+            /** @description The joins that have failed or were refused since the node started. */
+            failed?: components["schemas"]["Join"][];
+            /** @description Oldest first. Chats that this device returns to are listed with the chats. */
+            joins: components["schemas"]["Join"][];
         };
         Keys: {
             missing?: components["schemas"]["Progress"];
@@ -2545,6 +2578,8 @@ export interface components {
             position: number | null;
             problem?: components["schemas"]["ProblemNote"];
             reactions?: components["schemas"]["Reaction"][];
+            /** @description The user has read the message before it settled, and the desk's read_position does not cover it yet. */
+            read_ahead?: boolean;
             /**
              * Format: int64
              * @description How many replies the thread has that this message begins, with the replies to those. A reply has no count.
@@ -2630,6 +2665,8 @@ export interface components {
         };
         Notify: {
             change?: components["schemas"]["Change"];
+            /** @description Nothing new has come: this takes the place of the chat's last notification, which is no longer true. */
+            corrects?: boolean;
             /** Format: int64 */
             count: number;
             disappears?: boolean;
@@ -2954,9 +2991,11 @@ export interface components {
             mine: boolean;
         };
         ReadInputBody: {
+            /** @description The id of the last message that the user has seen. It need not have a position yet. All that are listed before it count as read too. */
+            message?: string;
             /**
              * Format: int64
-             * @description The last position that the user has seen.
+             * @description The last position that the user has seen; 0 if message says it.
              */
             position: number;
         };
@@ -3301,6 +3340,8 @@ export interface components {
              * @description The position of the first message.
              */
             from: number;
+            /** @description What the file says that it lacks, in English: messages, changes and signatures. It is not proven. */
+            gaps?: string[];
             /**
              * Format: int64
              * @description The number of messages that are blacked out or deleted.
@@ -3320,6 +3361,11 @@ export interface components {
              * @description The number of entries that had no effect only by what the file says.
              */
             unproven: number;
+            /**
+             * Format: int64
+             * @description The number of messages that the file says it leaves out, because they had no place in the order yet.
+             */
+            unsettled?: number;
             /** @description The authors who have signed the order up to a message, by writing after it. */
             witnesses: components["schemas"]["Witness"][];
         };
@@ -5024,7 +5070,7 @@ export interface operations {
             query: {
                 /** @description The name of the file, without a path. */
                 name: string;
-                /** @description Its media type. */
+                /** @description Its media type. If the content shows another one, the file gets that. */
                 type?: string;
                 /** @description Of a picture or film, in pixels. */
                 width?: number;
@@ -5240,6 +5286,42 @@ export interface operations {
                 };
                 content: {
                     "application/json": components["schemas"]["InvitesOutput"];
+                };
+            };
+            /** @description Error */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    "invite-again": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The chat's id. */
+                chat: string;
+            };
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["InviteAgainInputBody"];
+            };
+        };
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Invite"];
                 };
             };
             /** @description Error */
@@ -6039,7 +6121,7 @@ export interface operations {
             };
             cookie?: never;
         };
-        /** @description A JPEG, PNG, GIF, WebP or BMP file of at most 32 MB and 64 megapixels. Its middle square is shrunk to 256 pixels, without metadata. */
+        /** @description A JPEG, PNG, GIF, WebP or BMP file of at most 32 MB and 64 megapixels, and 128 MB when decoded. Its middle square is shrunk to 256 pixels, without metadata. */
         requestBody: {
             content: {
                 "application/octet-stream": string;
@@ -6690,6 +6772,35 @@ export interface operations {
             };
         };
     };
+    "list-joins": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["JoinsOutput"];
+                };
+            };
+            /** @description Error */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
     join: {
         parameters: {
             query?: never;
@@ -6742,6 +6853,35 @@ export interface operations {
                 content: {
                     "application/json": components["schemas"]["Join"];
                 };
+            };
+            /** @description Error */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    "cancel-join": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                join: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description No Content */
+            204: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content?: never;
             };
             /** @description Error */
             default: {
@@ -7225,7 +7365,7 @@ export interface operations {
             path?: never;
             cookie?: never;
         };
-        /** @description A JPEG, PNG, GIF, WebP or BMP file of at most 32 MB and 64 megapixels. Its middle square is shrunk to 256 pixels, without metadata. */
+        /** @description A JPEG, PNG, GIF, WebP or BMP file of at most 32 MB and 64 megapixels, and 128 MB when decoded. Its middle square is shrunk to 256 pixels, without metadata. */
         requestBody: {
             content: {
                 "application/octet-stream": string;
@@ -7825,7 +7965,7 @@ export interface operations {
             query: {
                 /** @description The name of the file, without a path. */
                 name: string;
-                /** @description Its media type. */
+                /** @description Its media type. If the content shows another one, the file gets that. */
                 type?: string;
                 /** @description Of a picture or film, in pixels. */
                 width?: number;

@@ -12,6 +12,7 @@ import { storedLanguage, storedTheme } from './state/storage'
 import { hasIcon } from './state/desktop'
 import { Session } from './state/session'
 import { Store } from './state/store'
+import { Boundary } from './ui/Boundary'
 import { switchLanguage } from './words/fromNode'
 import { preferredLanguage } from './words/words'
 import './styles/index.css'
@@ -56,7 +57,7 @@ const root = document.getElementById('root')
 if (root !== null) {
   createRoot(root).render(
     <SessionContext value={session}>
-      <App />
+      <Boundary><App /></Boundary>
     </SessionContext>,
   )
 }

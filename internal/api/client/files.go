@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/base64"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"io"
 	"net/http"
@@ -12,7 +13,7 @@ import (
 	"github.com/demes-chat/demes"
 )
 
-// Upload stores a file for a message that SendFiles sends.
+// Upload stores a file for a message that SendFiles sends. One that grows is sent up to size.
 func (c *Client) Upload(ctx context.Context, file demes.NewFile, size int64, content io.Reader) (stored demes.FileView, err error) {
 	query := url.Values{"name": {file.Name}, "type": {file.Type}}
 	if file.RemovePlace {
@@ -29,15 +30,44 @@ func (c *Client) Upload(ctx context.Context, file demes.NewFile, size int64, con
 			query.Set(name, fmt.Sprint(number))
 		}
 	}
+	ctx, stop := context.WithCancelCause(ctx)
+	defer stop(nil)
+	if size > 0 { // otherwise it is not announced
+		content = &source{io.LimitedReader{R: content, N: size}, stop}
+	}
 	response, err := c.stream(ctx, http.MethodPost, "/uploads?"+query.Encode(), http.Header{"Content-Type": {"application/octet-stream"}}, content, size)
-	if err != nil {
+	if err == nil {
+		defer func() { _ = response.Body.Close() }()
+	}
+	if fault, is := errors.AsType[readFault](context.Cause(ctx)); is {
+		return stored, demes.Problem(demes.CodeBadInput, fmt.Sprintf("%s could not be read: %v", file.Name, fault), "Nothing was sent. Check the file, and try again.")
+	} else if err != nil {
 		return stored, err
 	}
-	defer func() { _ = response.Body.Close() }()
 	if err := json.NewDecoder(response.Body).Decode(&stored); err != nil {
 		return stored, fmt.Errorf("read the node's answer: %w", err)
 	}
 	return stored, nil
+}
+
+// source reads exactly the announced bytes of an upload, or stops it with a readFault.
+type source struct {
+	rest io.LimitedReader
+	stop context.CancelCauseFunc
+}
+
+// readFault is a fault of the local file, not of the node.
+type readFault struct{ error }
+
+func (s *source) Read(b []byte) (int, error) {
+	n, err := s.rest.Read(b)
+	if err == io.EOF && s.rest.N > 0 {
+		err = errors.New("it has become shorter")
+	}
+	if err != nil && err != io.EOF {
+		s.stop(readFault{err})
+	}
+	return n, err
 }
 
 // ReadFile reads a file of a chat from an offset on. The caller closes it.

@@ -131,6 +131,35 @@ func (c *Changes) Between(after, last uint64) iter.Seq2[uint64, []demes.ChangeVi
 	}
 }
 
+// WasMember reports whether the person of a device was a plain member at an index, and became an admin later.
+// An index of 0 is the end of the log.
+func (c *Changes) WasMember(d demes.DeviceID, index uint64) bool {
+	if index == 0 {
+		return false
+	}
+	for _, r := range c.records[c.find(index+1):] {
+		for i := range r.Changes {
+			if change := &r.Changes[i]; change.Kind == demes.ChangeRole && change.Member.Account == c.s.PersonOf(d).String() {
+				return change.Role == demes.RoleAdmin
+			}
+		}
+	}
+	return false
+}
+
+// Departure returns the first index after another at which a person left or was removed; 0: there is none.
+func (c *Changes) Departure(person demes.AccountID, after uint64) uint64 {
+	account := person.String()
+	for _, r := range c.records[c.find(after+1):] {
+		for i := range r.Changes {
+			if change := &r.Changes[i]; (change.Kind == demes.ChangeLeft || change.Kind == demes.ChangeRemoved) && change.Member.Account == account {
+				return r.index
+			}
+		}
+	}
+	return 0
+}
+
 // Before returns what Settled needs of the state before an event is applied; nil if the event
 // cannot change it. Only a message that is not its author's next one can silence that author.
 func (c *Changes) Before(e *demes.Event) *lineup.Lineup {

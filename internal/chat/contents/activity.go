@@ -1,6 +1,7 @@
 package contents
 
 import (
+	"math"
 	"slices"
 
 	"github.com/demes-chat/demes"
@@ -22,7 +23,7 @@ type action struct {
 // count. A certificate says whose action it is: the member list forgets who has left.
 func (c *Contents) actionsAmong(amends []amend) (out []action) {
 	for _, about := range amends {
-		does := about.says.GetAction()
+		does := about.Says.GetAction()
 		if does == nil {
 			continue
 		}
@@ -53,9 +54,9 @@ func (c *Contents) personOf(cert *wire.DeviceCert, device demes.DeviceID) (demes
 
 // showPoll returns the poll in a message with the settled choices, which are the same for
 // everybody, and apart from them those that are not settled yet.
-func (c *Contents) showPoll(poll *activity.Poll, id demes.EventID, amends []amend, incomplete bool) *demes.PollView {
+func (c *Contents) showPoll(poll *activity.Poll, amends []amend, incomplete bool) *demes.PollView {
 	v := &demes.PollView{Several: poll.Asked.GetSeveral(), Limit: int(poll.Asked.GetPlaces()), Incomplete: incomplete}
-	actions := c.actionsAmong(c.untilClosed(v, id, amends))
+	actions := c.actionsAmong(c.untilClosed(v, c.withoutLapsed(poll, amends)))
 	v.People = c.peopleOf(actions)
 	for _, a := range actions {
 		if a.Index != 0 {
@@ -78,10 +79,33 @@ func (c *Contents) showPoll(poll *activity.Poll, id demes.EventID, amends []amen
 	return v
 }
 
+// lapsesSince is the first release in which a claim ends when its person goes.
+const lapsesSince = 4
+
+// withoutLapsed leaves out the claims of people who have gone since, while the list was open. That waits
+// until all members have updated, so that they see the same list (docs/protocol.md#actions).
+func (c *Contents) withoutLapsed(poll *activity.Poll, said []amend) []amend {
+	if _, older := c.s.OlderThan(lapsesSince); older || poll == nil || !poll.IsList() {
+		return said
+	}
+	closed := uint64(math.MaxUint64)
+	if at := slices.IndexFunc(said, func(a amend) bool { return a.Index != 0 && wire.ClosesPoll(a.Says) }); at >= 0 {
+		closed = said[at].Index
+	}
+	return slices.DeleteFunc(slices.Clone(said), func(a amend) bool {
+		if a.Index == 0 || a.Says.GetAction().GetChoice() == nil {
+			return false
+		}
+		person, _ := c.personOf(a.Says.GetAction().GetCert(), a.Event.ID.Device) // the index has checked it
+		gone := c.changes.Departure(person, a.Index)
+		return gone != 0 && gone < closed
+	})
+}
+
 // untilClosed returns the amends of a poll that came before it was closed, and notes in the view that it is.
-func (c *Contents) untilClosed(v *demes.PollView, id demes.EventID, amends []amend) []amend {
+func (c *Contents) untilClosed(v *demes.PollView, amends []amend) []amend {
 	for i, about := range amends {
-		if !wire.ClosesPoll(about.says) || !c.counts(about, id) {
+		if !wire.ClosesPoll(about.Says) {
 			continue
 		}
 		if about.Index != 0 {

@@ -5,6 +5,7 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat/outbox"
+	"github.com/demes-chat/demes/internal/journal"
 	"github.com/demes-chat/demes/internal/planted"
 )
 
@@ -26,7 +27,7 @@ func (c *Contents) adminsPostAt(index uint64) bool {
 
 // mayPost reports whether a device may post a message that settles at an index; 0: it has not.
 func (c *Contents) mayPost(by demes.DeviceID, index uint64) bool {
-	return !c.adminsPostAt(index) || c.s.Leads(by, index) || c.s.Config().Planted.Has(planted.Outspoken)
+	return !c.adminsPostAt(index) || c.s.Leads(by, index) && !c.changes.WasMember(by, index) || c.s.Config().Planted.Has(planted.Outspoken)
 }
 
 // showRefused shows a message of the user that no other device shows as failed.
@@ -55,3 +56,8 @@ func (c *Contents) cutAdminsPost(to uint64) {
 }
 
 func (c *Contents) saveAdminsPost() { c.s.Put(adminsPostValue, c.adminsPost.bytes()) }
+
+// ChangesWhoPosts reports whether a batch changes where only admins post.
+func ChangesWhoPosts(b *journal.Batch) bool {
+	return slices.ContainsFunc(b.Put, func(v journal.Value) bool { return v.Name == adminsPostValue })
+}

@@ -6,6 +6,7 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/activity"
+	"github.com/demes-chat/demes/internal/chat/amends"
 	"github.com/demes-chat/demes/internal/chat/session"
 	"github.com/demes-chat/demes/internal/journal"
 	"github.com/demes-chat/demes/internal/wire"
@@ -17,9 +18,6 @@ const (
 	// maxKeptApps limits the mini apps that are kept in memory, each with up to
 	// activity.MaxUpdates ids.
 	maxKeptApps = 4
-	// maxKeptAmends limits the reactions and edits that are kept with an app. With more of
-	// them, it is read from the disk each time.
-	maxKeptAmends = 64
 )
 
 // keptApp is what has settled in a mini app. It stays in memory, so that an update costs the
@@ -29,7 +27,6 @@ type keptApp struct {
 	through uint64  // index of the last settled amend in it
 	updates []place // of those that count
 	notes   []amend // the last updates that say what has happened
-	others  []amend // what is no update: edits, reactions, a deletion
 
 	parts     activity.Parts
 	byAccount map[demes.AccountID]bool // of all who have updated it: their first update named no address of the app
@@ -42,15 +39,16 @@ type place struct {
 	by     demes.AccountID
 }
 
-// saidAbout returns the amends of a message that this device can read. If it has a mini app,
-// that has the updates that have settled, and they are not among the amends.
-func (c *Contents) saidAbout(id demes.EventID, content *wire.MessageContent) (app *keptApp, amends []amend) {
-	begin := activity.BeginApp(content.GetActivity())
-	if begin == nil {
-		return nil, readable(append(c.amendsOf(id), c.unsentAmends(id)...))
+// saidAbout returns the amends of a message that still matter. If it has a mini app, that has the
+// updates that have settled, and they are not among the amends.
+func (c *Contents) saidAbout(id demes.EventID, content *wire.MessageContent) (app *keptApp, said []amend) {
+	said = c.index.Of(id)
+	if begin := activity.BeginApp(content.GetActivity()); begin != nil {
+		app = c.appIn(id, begin)
+		said = append(said, slices.DeleteFunc(amends.Open(c.pendingAmends(id)...), func(a amend) bool { return !wire.IsOfApp(a.Says.GetAction()) })...)
 	}
-	app = c.appIn(id, begin)
-	return app, append(slices.Clone(app.others), readable(append(c.pendingAmends(id), c.unsentAmends(id)...))...)
+	said = append(said, amends.Open(c.unsentAmends(id)...)...)
+	return app, slices.DeleteFunc(said, func(a amend) bool { return a.Index == 0 && !c.counts(a, id) })
 }
 
 // appIn returns the mini app that begins in a message, with what has settled in it. It is kept
@@ -60,12 +58,12 @@ func (c *Contents) appIn(id demes.EventID, begin *activity.App) *keptApp {
 		return kept
 	}
 	kept := &keptApp{App: begin, byAccount: map[demes.AccountID]bool{}}
-	for _, about := range readable(c.amendsOf(id)) {
+	for _, about := range amends.Open(c.amendsOf(id)...) {
 		if about.Index != 0 {
 			c.addToApp(kept, about)
 		}
 	}
-	if len(kept.others) > maxKeptAmends || !c.s.IsDurable() {
+	if !c.s.IsDurable() {
 		return kept
 	}
 	if c.apps == nil || len(c.apps) >= maxKeptApps {
@@ -78,10 +76,6 @@ func (c *Contents) appIn(id demes.EventID, begin *activity.App) *keptApp {
 // addToApp adds a settled amend behind the others.
 func (c *Contents) addToApp(app *keptApp, about amend) {
 	app.through = about.Index
-	if about.says.GetAction() == nil {
-		app.others = append(app.others, about)
-		return
-	}
 	for _, a := range c.actionsAmong([]amend{about}) {
 		update, events := app.parts.Add(about.Event.ID, a.does)
 		if !app.Apply(update) {
@@ -102,7 +96,7 @@ func (c *Contents) addToApp(app *keptApp, about amend) {
 func (c *Contents) settledInApp(target demes.EventID, about amend) {
 	switch app := c.apps[target]; {
 	case app == nil:
-	case about.Index <= app.through || len(app.others) >= maxKeptAmends:
+	case about.Index <= app.through:
 		delete(c.apps, target)
 	default:
 		c.addToApp(app, about)
@@ -113,7 +107,7 @@ func (c *Contents) settledInApp(target demes.EventID, about amend) {
 func (c *Contents) showApp(app *keptApp, amends []amend) *demes.AppView {
 	v := &demes.AppView{Name: app.Name, Document: app.Document, Summary: app.Summary, Full: app.Full()}
 	for _, about := range app.notes {
-		said := wire.UpdateEndingIn(about.says.GetAction())
+		said := wire.UpdateEndingIn(about.Says.GetAction())
 		v.Notes = append(v.Notes, demes.AppNoteView{
 			Text: said.GetInfo(), Href: said.GetHref(), By: c.author(about.Event.ID.Device), SentAt: session.TimeOf(about.Event.SentAt),
 		})
@@ -154,7 +148,7 @@ func nameOfNotified(n *wire.AppNotice) string {
 func (c *Contents) AppUpdates(entry journal.Entry, after uint64) (out demes.AppUpdatesView, ok bool) {
 	content, err := wire.OpenContent(entry.Event, entry.Event.Plain)
 	begin := activity.BeginApp(content.GetActivity())
-	if err != nil || begin == nil {
+	if err != nil || begin == nil || c.IsWithheld(entry.Event, entry.Index) {
 		return out, false
 	}
 	out.Updates, out.Generation = []demes.AppUpdateView{}, c.s.State().Head.Line

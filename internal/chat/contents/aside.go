@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/chat/amends"
 	"github.com/demes-chat/demes/internal/journal"
 	"github.com/demes-chat/demes/internal/planted"
 	"github.com/demes-chat/demes/internal/wire"
@@ -33,6 +34,7 @@ type aside struct {
 	names   map[demes.DeviceID]string // of their authors, whom the new line may not know
 	settled map[demes.DeviceID]uint64 // pending events up to this number had settled before
 	changed bool                      // at differs from what is stored
+	tried   [2]uint64                 // the head's index and the number of pending events at the last NextAside
 }
 
 // anchor is where the log ended when an event was set aside: it is shown there.
@@ -85,8 +87,8 @@ func (c *Contents) settleAside(e *demes.Event, after int64) {
 		c.expire(e, c.s.Now().Wall+after)
 	}
 	c.expire(e, c.endUnsettled(e))
-	for _, about := range readable([]journal.Entry{{Event: e}}) {
-		if _, deletes := about.says.GetKind().(*wire.Amend_Delete); deletes {
+	for _, about := range amends.Open(journal.Entry{Event: e}) {
+		if _, deletes := about.Says.GetKind().(*wire.Amend_Delete); deletes {
 			c.applyAmend(e, c.aside.at[e.ID].index)
 		}
 	}
@@ -124,7 +126,9 @@ func (c *Contents) NoteSettled(events []*demes.Event) {
 		}
 	}
 	for _, e := range events {
-		last[e.ID.Device] = max(last[e.ID.Device], e.ID.Seq)
+		if e.ID.Seq < firstSpare {
+			last[e.ID.Device] = max(last[e.ID.Device], e.ID.Seq)
+		}
 	}
 	var value []byte
 	for _, d := range demes.SortedDevices(last) {
@@ -216,6 +220,7 @@ func (c *Contents) saveAside() {
 	c.s.Put(asideValue, value)
 	c.s.Put(asideAnchors, anchors)
 	a.changed = false
+	c.index.Forget()
 }
 
 // SaveAside stores with this turn which events are no longer set aside.
@@ -226,24 +231,57 @@ func (c *Contents) SaveAside() {
 }
 
 // takeBack is called for each event that becomes pending or settles. If it was set aside, it is no
-// longer, and gets its content back. If another event had its id, that one goes: the store has one
-// place for both.
+// longer, and gets its content back.
 func (c *Contents) takeBack(e *demes.Event) {
+	if same := c.MakeRoom(e); same != nil {
+		e.Plain, e.ExpiresMs = same.Plain, same.ExpiresMs
+		delete(c.aside.at, e.ID)
+		c.aside.changed = true
+	}
+}
+
+// MakeRoom frees the id of an event that is about to be stored, if another one is set aside under it. If
+// the event itself is, it returns the stored one.
+func (c *Contents) MakeRoom(e *demes.Event) (same *demes.Event) {
 	if !c.aside.has(e.ID) {
-		return
+		return nil
+	}
+	entry, known, _ := c.s.Store().Event(c.s.ChatID(), e.ID) // an error ends the chat
+	if known && entry.Event.Hash == e.Hash {
+		return entry.Event
+	}
+	if b := c.s.Batch(); known {
+		c.KeepSpare(entry.Event, e)
+		if b.Drop = append(b.Drop, e.ID); e.Plain == nil {
+			b.Forget = append(b.Forget, e.ID)
+		}
 	}
 	delete(c.aside.at, e.ID)
 	c.aside.changed = true
-	switch entry, known, err := c.s.Store().Event(c.s.ChatID(), e.ID); {
-	case err != nil || !known:
-	case entry.Event.Hash == e.Hash:
-		e.Plain, e.ExpiresMs = entry.Event.Plain, entry.Event.ExpiresMs
-	case e.Plain == nil:
-		c.s.Batch().Forget = append(c.s.Batch().Forget, e.ID)
-		fallthrough
-	default:
-		c.s.Batch().Drop = append(c.s.Batch().Drop, e.ID)
+	return nil
+}
+
+// NextAside returns the events that are set aside and come next in their authors' logs: what they build on may
+// have come since. It returns none while nothing new is here, and none of an earlier membership.
+func (c *Contents) NextAside() (out []*demes.Event) {
+	if len(c.aside.at) == 0 {
+		return nil
 	}
+	state, here := c.s.State(), [2]uint64{c.s.State().Head.Index, uint64(c.s.Pending().Len())}
+	if here == c.aside.tried {
+		return nil
+	}
+	c.aside.tried = here
+	for _, d := range demes.SortedDevices(state.Members) {
+		seq, _ := c.s.Pending().End(state, d)
+		id := demes.EventID{Device: d, Seq: seq + 1}
+		if at, is := c.aside.at[id]; is && d != c.s.Self() && state.Members[d].SinceIndex <= at.index {
+			if entry, known, _ := c.s.Store().Event(c.s.ChatID(), id); known { // an error ends the chat
+				out = append(out, entry.Event)
+			}
+		}
+	}
+	return out
 }
 
 // AsidePositions returns the positions after which messages are set aside, lowest first.

@@ -1,8 +1,8 @@
 package contents
 
 import (
+	"cmp"
 	"math"
-	"slices"
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/journal"
@@ -14,12 +14,13 @@ import (
 type Backup struct {
 	c       *Contents
 	omitted map[demes.EventID]bool
+	edits   map[demes.EventID]demes.EventID // by message: the last one so far
 }
 
 // Backup begins to choose.
 func (c *Contents) Backup() (*Backup, error) {
 	expiring, _, err := c.s.Store().Expiring(c.s.ChatID(), math.MaxInt64, math.MaxInt)
-	b := &Backup{c: c, omitted: map[demes.EventID]bool{}}
+	b := &Backup{c: c, omitted: map[demes.EventID]bool{}, edits: map[demes.EventID]demes.EventID{}}
 	for _, id := range expiring {
 		b.omitted[id] = true
 	}
@@ -33,6 +34,10 @@ func (b *Backup) Add(to *journal.Batch, entry journal.Entry) (readable bool) {
 	if e == nil || e.Plain == nil {
 		return false
 	}
+	refused := len(e.Plain) > 1 && e.Kind == demes.KindMessage && b.c.Refuses(e.ID, entry.Index)
+	if refused && entry.Index == 0 {
+		return false // if it settles where it counts, members supply it
+	}
 	content := journal.Content{Event: e.ID, Plain: e.Plain, SentMs: e.SentAt}
 	if len(e.Plain) > 1 {
 		content.Amends, content.Target = e.Kind == demes.KindAmend, targetOf(e)
@@ -40,10 +45,14 @@ func (b *Backup) Add(to *journal.Batch, entry journal.Entry) (readable bool) {
 	if len(e.Plain) > 1 && b.omits(entry, content.Target) {
 		b.omitted[e.ID] = true
 		content = journal.Content{Event: e.ID, Plain: dropped}
+	} else if refused {
+		b.omitted[e.ID] = true
+		content = journal.Content{Event: e.ID, Plain: discarded}
 	}
 	to.Contents = append(to.Contents, content)
-	if content.Target != nil && wire.AmendIn(e.Plain).GetEdit() != "" {
-		to.Outdated = append(to.Outdated, b.outdated(*content.Target)...)
+	if message := content.Target; message != nil && entry.Index != 0 && wire.AmendIn(e.Plain).GetEdit() != "" && b.c.Counts(entry) {
+		to.Outdated = append(to.Outdated, cmp.Or(b.edits[*message], *message))
+		b.edits[*message] = e.ID
 	}
 	return len(content.Plain) > 1
 }
@@ -56,14 +65,4 @@ func (b *Backup) omits(entry journal.Entry, target *demes.EventID) bool {
 	}
 	disappears := e.ExpiresMs != 0 || b.c.timerSeen(e) > 0 // the time of an own content begins when it has left
 	return disappears || b.c.IsCleared(entry.Index) || target != nil && b.omitted[*target]
-}
-
-// outdated returns the texts of a message that the search does not find, because it was edited.
-func (b *Backup) outdated(message demes.EventID) []demes.EventID {
-	edits := slices.DeleteFunc(b.c.settledEdits(message), func(e journal.Entry) bool { return e.Index > b.c.s.State().Head.Index })
-	texts := []demes.EventID{message}
-	for _, edit := range edits {
-		texts = append(texts, edit.Event.ID)
-	}
-	return texts[:len(texts)-1]
 }

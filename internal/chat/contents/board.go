@@ -257,19 +257,10 @@ func (c *Contents) applyStoredBoard() error {
 	return err
 }
 
-// ShowBoard adds the board to the view of a chat, and the portraits to its members.
-func (c *Contents) ShowBoard(v *demes.ChatView) {
-	v.Description, v.Picture = c.board[partDescription].says.GetDescription(), c.board[partPicture].picture
+// ShowRights adds to the view of a chat who may post and pin. That follows the settled log alone.
+func (c *Contents) ShowRights(v *demes.ChatView) {
 	v.Settings.AdminsPost = c.adminsPostAt(0)
 	v.MayPin = v.Phase == demes.PhaseLive && !c.s.IsKeeper() && c.s.MayPin(c.s.Self(), 0)
-	for _, id := range c.Pins() {
-		v.Pins = append(v.Pins, id.String())
-	}
-	for i, m := range v.Members {
-		if !m.Keeper && len(c.board) > 0 {
-			v.Members[i].Picture = c.board[part(portraitPrefix+m.Account)].picture
-		}
-	}
 }
 
 // Portrait returns the picture that a person has in this chat; nil: they never sent one.
@@ -278,14 +269,4 @@ func (c *Contents) Portrait(account demes.AccountID) *wire.Portrait {
 		return nil
 	}
 	return c.board[portraitOf(account)].says.GetPortrait()
-}
-
-// Picture returns the picture with an id, of the chat or a member; nil: there is none.
-func (c *Contents) Picture(id string) []byte {
-	for _, p := range c.board {
-		if p.picture == id {
-			return slices.Concat(p.says.GetPicture(), p.says.GetPortrait().GetPicture())
-		}
-	}
-	return nil
 }

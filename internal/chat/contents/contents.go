@@ -14,6 +14,7 @@ import (
 	"slices"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/chat/amends"
 	"github.com/demes-chat/demes/internal/chat/changes"
 	"github.com/demes-chat/demes/internal/chat/keys"
 	"github.com/demes-chat/demes/internal/chat/outbox"
@@ -58,9 +59,13 @@ type Contents struct {
 	askedAt     int64                   // Mono ms; 0: ask at once
 	noKeysTotal uint64                  // length of NoKeys when it began, to show the progress
 
-	aside   aside                      // what an earlier membership has shown, and has no place in the log here
-	missed  missed                     // deletions from between two memberships
-	amended bool                       // some event of the chat amends another
+	unopened unopened // pending events without a content
+
+	aside   aside  // what an earlier membership has shown, and has no place in the log here
+	missed  missed // deletions from between two memberships
+	amended bool   // some event of the chat amends another
+	index   *amends.Index
+	edited  map[demes.EventID]version  // by message: its last edit that has settled in this turn
 	persons map[string]demes.AccountID // accounts of checked certificates
 	apps    map[demes.EventID]*keptApp // by message
 
@@ -73,6 +78,7 @@ type Contents struct {
 // New returns the contents of a chat of which nothing was opened yet.
 func New(s *session.Session, own *outbox.Outbox, keys *keys.Keys, changes *changes.Changes) *Contents {
 	c := &Contents{s: s, outbox: own, keys: keys, changes: changes, board: map[part]posting{}, askedBoard: map[demes.DeviceID]bool{}}
+	c.index = c.newIndex()
 	c.restoreSchedule(nil)
 	own.AskBeforePosting(func() bool { return c.mayPost(s.Self(), 0) })
 	return c
@@ -127,6 +133,13 @@ func (c *Contents) Unsettle(to uint64) {
 	c.lowerCleared(to)
 	c.unavailable, c.claim, c.asked, c.askedAt = nil, nil, demes.DeviceID{}, 0 // others may be able to supply it in the other line
 	c.saveNoKeys()
+}
+
+// OpenPending opens an event that has just become pending. If that is not possible, members may be asked for it.
+func (c *Contents) OpenPending(e *demes.Event) {
+	if waits, noKeys := c.Open(e); waits || noKeys {
+		c.unopened.tries = pendingTries
+	}
 }
 
 // Open decrypts an event if this device has the keys, and stores the content with this
@@ -199,6 +212,14 @@ func (c *Contents) Save(e *demes.Event, plain []byte) {
 		c.put(e)
 	}
 	c.keep(e.ID)
+	c.noticeChat(e)
+}
+
+// noticeChat has the chat shown again if an event can change its title, board or pins.
+func (c *Contents) noticeChat(e *demes.Event) {
+	if e.Kind == demes.KindAmend && wire.ChangesChat(wire.AmendIn(e.Plain)) {
+		c.s.Notify(session.Notice{Kind: session.NoticeMembers})
+	}
 }
 
 // targetOf returns the event that an amend changes; nil: none, or the chat.
@@ -255,6 +276,7 @@ func (c *Contents) OpenSettled(entry *journal.Entry) {
 	if !e.Kind.HasContent() || entry.Void != "" || c.s.IsKeeper() {
 		return
 	}
+	c.s.AcceptByWriting(e)
 	c.noteAhead(entry)
 	if waits, noKeys := c.Open(e); waits {
 		c.waitFor(entry.Index)
@@ -265,8 +287,8 @@ func (c *Contents) OpenSettled(entry *journal.Entry) {
 		return
 	}
 	c.keep(e.ID)
-	if len(c.s.Lines().Known) > 0 {
-		c.keys.UseUp(e.Payload) // another member may have shown it in a line that did not have its key yet
+	if len(c.s.Lines().Known) > 0 || c.unopened.revealed {
+		c.keys.UseUp(e.Payload) // another member may have shown it before this device had its key
 	}
 	c.settleContent(entry)
 }
@@ -298,7 +320,7 @@ func (c *Contents) settleContent(entry *journal.Entry) {
 // been edited since.
 func (c *Contents) settleLate(entry *journal.Entry) {
 	c.settleContent(entry)
-	if id := entry.Event.ID; entry.Event.Kind == demes.KindMessage && len(c.settledEdits(id)) > 0 {
+	if id := entry.Event.ID; entry.Event.Kind == demes.KindMessage && c.currentText(id).event != id {
 		c.s.Batch().Outdated = append(c.s.Batch().Outdated, id)
 	}
 }
@@ -356,6 +378,8 @@ func (c *Contents) OpenWaiting() {
 			if c.Open(e); e.Plain != nil {
 				c.s.Notify(session.Notice{Kind: session.NoticeMessage, Event: e.ID})
 			}
+		} else if e.Kind.HasContent() && c.unopened.revealed {
+			c.keys.UseUp(e.Payload)
 		}
 	}
 	for c.waitingFrom != 0 && c.openPart() {
@@ -458,7 +482,7 @@ func (c *Contents) AskOn(values map[string][]byte, upTo uint64) {
 // restoreStored looks up whether stored contents amend others, how far they are cleared, and when
 // the next one expires.
 func (c *Contents) restoreStored(values map[string][]byte) (err error) {
-	c.amended = len(values["amended"]) > 0
+	c.amended, c.unopened.revealed = len(values["amended"]) > 0, len(values[revealedValue]) > 0
 	c.restoreMissed(values)
 	c.restoreCleared(values[clearedValue])
 	if b := c.s.BatchSoFar(); b != nil && b.Unsettle != nil { // this device enters again

@@ -1,6 +1,8 @@
 package contents_test
 
 import (
+	"math"
+	"slices"
 	"testing"
 
 	"github.com/demes-chat/demes"
@@ -150,5 +152,46 @@ func TestNewcomerIsSuppliedNoContentFromBeforeItCame(t *testing.T) {
 	}
 	if got := r.OneSentTo(newcomer).GetRevealed().GetContents(); len(got) != 0 {
 		t.Errorf("got %v, want no contents", got)
+	}
+}
+
+func TestAPendingContentIsRevealedOnlyIfNoRemovalCanBeMissed(t *testing.T) {
+	s := sessiontest.Chat(t, 2)
+	ann, bo, newcomer := s.A[0], s.A[1], s.A[2]
+	supplies := func(r reader, ids ...demes.EventID) (seqs []uint64) {
+		ask := &wire.RevealAsk{From: math.MaxUint64 - 1, To: math.MaxUint64 - 1}
+		for _, id := range ids {
+			ask.Pending = append(ask.Pending, wire.PutRef(id))
+		}
+		r.Connect(newcomer)
+		if err := r.contents.StepRevealAsk(newcomer.ID, ask); err != nil {
+			t.Fatal(err)
+		}
+		for _, f := range r.Turn().Frames {
+			for _, content := range f.Frame.GetRevealed().GetContents() {
+				seqs = append(seqs, content.GetSeq())
+			}
+		}
+		return seqs
+	}
+	early := newReader(s, bo, true)
+	before := say(s, ann, &wire.MessageContent{Text: "before"})
+	s.Joins(newcomer)
+	early.CatchUp()
+	if got := supplies(early, before); early.shows(t, before).Text != "before" || len(got) > 0 {
+		t.Errorf("the newcomer gets %v from before it came", got)
+	}
+
+	r := newReader(s, bo, true)
+	settled := say(s, ann, &wire.MessageContent{Text: "settled"})
+	r.CatchUp()
+	e := r.Hold(s.ContentEvent(ann, demes.KindMessage, &wire.MessageContent{Text: "pending"}))
+	r.contents.Open(e)
+	if got, want := supplies(r, settled, e.ID), []uint64{settled.Seq, e.ID.Seq}; !slices.Equal(got, want) {
+		t.Errorf("the newcomer gets %v, want %v", got, want)
+	}
+	r.State().Epoch-- // as if Ann were a commit ahead, and had shown this device the content
+	if got, want := supplies(r, settled, e.ID), []uint64{settled.Seq}; !slices.Equal(got, want) {
+		t.Errorf("of a later epoch, the newcomer gets %v, want only %v", got, want)
 	}
 }

@@ -45,13 +45,14 @@ func (c *Contents) eraseEvent(e *demes.Event, mark []byte) {
 // eraseBut is erase that keeps one amend.
 func (c *Contents) eraseBut(id demes.EventID, mark []byte, but demes.EventID) {
 	c.apps = nil // the event may be an update of one
+	var markers []journal.Content
 	for _, about := range c.storedAmends(id) {
 		// Other members may still need a deletion of what this device has only dropped.
 		if needed := is(mark, dropped) && wire.Lasts(wire.AmendIn(about.Plain)); about.Event != but && !needed {
-			c.mark(journal.Content{Event: about.Event, Plain: mark, Amends: true, Target: &id})
+			markers = append(markers, journal.Content{Event: about.Event, Plain: mark, Amends: true, Target: &id})
 		}
 	}
-	c.mark(journal.Content{Event: id, Plain: mark})
+	c.mark(append(markers, journal.Content{Event: id, Plain: mark})...)
 	c.unpin(id)
 	if !is(mark, dropped) || c.outbox.IsClosed() {
 		c.outbox.Withdraw(id)
@@ -66,13 +67,18 @@ func (c *Contents) eraseUnsent(seq uint64, mark []byte) {
 	c.s.Notify(session.Notice{Kind: session.NoticeMessage, Event: id})
 }
 
-// mark stores a marker. If the content came in this turn, it never gets to the disk.
-func (c *Contents) mark(marker journal.Content) {
-	b := c.s.Batch()
-	b.Contents = append(slices.DeleteFunc(b.Contents, func(was journal.Content) bool { return was.Event == marker.Event }), marker)
-	if held := c.s.Pending().Get(marker.Event); held != nil {
-		held.Plain, held.ExpiresMs = marker.Plain, 0
+// mark stores markers. A content that came in this turn never gets to the disk.
+func (c *Contents) mark(markers ...journal.Content) {
+	marked := map[demes.EventID]bool{}
+	for _, marker := range markers {
+		marked[marker.Event] = true
+		if held := c.s.Pending().Get(marker.Event); held != nil {
+			c.noticeChat(held)
+			held.Plain, held.ExpiresMs = marker.Plain, 0
+		}
 	}
+	b := c.s.Batch()
+	b.Contents = append(slices.DeleteFunc(b.Contents, func(was journal.Content) bool { return marked[was.Event] }), markers...)
 }
 
 // storedAmends returns the contents that amend an event, on the disk and in this turn.

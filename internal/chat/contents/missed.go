@@ -112,7 +112,7 @@ func (c *Contents) StepDeletions(from demes.DeviceID, m *wire.Deletions) error {
 		if err != nil {
 			return fmt.Errorf("missed deletion from %s: %w", from.Short(), err)
 		}
-		e.Plain = one.GetPlain()
+		e.Plain = c.unlessBlocked(e, one.GetPlain())
 		if target, ok := c.deletedBy(e, ask.GetHeld().GetIndex()); ok {
 			c.erase(target.Event.ID, Gone)
 			c.s.Notify(session.Notice{Kind: session.NoticeMessage, Event: target.Event.ID})

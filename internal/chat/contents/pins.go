@@ -23,8 +23,8 @@ type pin struct {
 	index   uint64 // where the amend settled
 }
 
-// Pins returns the pinned messages, the one that was pinned last first.
-func (c *Contents) Pins() (messages []demes.EventID) {
+// settledPins returns the messages that the settled log has pinned, the one that was pinned last first.
+func (c *Contents) settledPins() (messages []demes.EventID) {
 	for _, p := range slices.Backward(c.pins) {
 		messages = append(messages, p.message)
 	}
@@ -34,10 +34,8 @@ func (c *Contents) Pins() (messages []demes.EventID) {
 // applyPin pins or unpins a message, unless a later amend has decided that already.
 func (c *Contents) applyPin(e *demes.Event, a *wire.Amend, index uint64) {
 	message := wire.GetRef(a.GetTarget())
-	isLater := func(about amend) bool {
-		return about.Index > index && wire.IsPin(about.says) && c.counts(about, message)
-	}
-	if c.followTarget(e, message) || !c.mayHave(message) || slices.ContainsFunc(readable(c.amendsOf(message)), isLater) {
+	isLater := func(about amend) bool { return about.Index > index && wire.IsPin(about.Says) }
+	if c.followTarget(e, message) || !c.mayHave(message) || slices.ContainsFunc(c.index.Of(message), isLater) {
 		return
 	}
 	c.unpin(message)
@@ -81,7 +79,7 @@ func (c *Contents) lowerPins(to uint64) {
 
 // unpinGone unpins the messages that have expired while the chat did not run.
 func (c *Contents) unpinGone() {
-	for _, message := range c.Pins() {
+	for _, message := range c.settledPins() {
 		if entry, known, _ := c.s.Store().Event(c.s.ChatID(), message); known && IsGone(entry.Event.Plain) {
 			c.unpin(message)
 		}

@@ -29,6 +29,7 @@ const (
 // RequestContents asks a member for the first contents in NoKeys. If that member does not
 // answer or cannot supply them, the next one is asked.
 func (c *Contents) RequestContents() {
+	c.requestPending()
 	if c.laterAt != 0 && c.laterAt <= c.s.Now().Mono {
 		c.AskAgain()
 	}
@@ -72,6 +73,7 @@ func (c *Contents) putOff() {
 
 // AskAgain asks once more for what nobody could supply: it is time, or somebody else is here now.
 func (c *Contents) AskAgain() {
+	c.unopened.tries = pendingTries
 	again := c.later
 	if c.later, c.laterAt = (Span{}), 0; !again.Empty() {
 		c.NoKeysFrom(again.From, again.To)
@@ -126,6 +128,9 @@ func (c *Contents) StepRevealAsk(from demes.DeviceID, m *wire.RevealAsk) error {
 		c.revealBoard(from)
 		return nil
 	}
+	if m.GetFrom() == pendingIndex {
+		return c.revealPending(from, m.GetPending())
+	}
 	since := c.s.State().MayReadFrom(from)
 	if m.GetFrom() == 0 || m.GetTo() < m.GetFrom() {
 		return fmt.Errorf("contents %d to %d: %w", m.GetFrom(), m.GetTo(), wire.ErrInvalid)
@@ -169,6 +174,9 @@ func (c *Contents) StepRevealed(from demes.DeviceID, m *wire.Revealed) error {
 	if m.GetFrom() == boardIndex {
 		c.takeRevealedBoard(from, m)
 		return nil
+	}
+	if m.GetFrom() == pendingIndex {
+		return c.takeRevealedPending(from, m)
 	}
 	if c.asked != from || c.noKeys.Empty() || m.GetFrom() > c.noKeys.From || m.GetTo() < c.noKeys.From || c.s.Log().Durable() < m.GetTo() {
 		return nil
@@ -269,9 +277,9 @@ func (c *Contents) skipNoKeys(through uint64) {
 // RequestAt returns when RequestContents has something to do, in Mono ms; 0: never.
 func (c *Contents) RequestAt() int64 {
 	if !c.noKeys.Empty() && len(c.Sources()) > 0 {
-		return max(c.askedAt+RevealAgain, 1)
+		return session.Earlier(max(c.askedAt+RevealAgain, 1), c.requestPendingAt())
 	}
-	return c.laterAt
+	return session.Earlier(c.laterAt, c.requestPendingAt())
 }
 
 // Progress returns how many of the contents without keys others have supplied; nil: none is missing.

@@ -1,44 +1,45 @@
 package contents
 
 import (
+	"slices"
+
 	"github.com/demes-chat/demes"
-	"github.com/demes-chat/demes/internal/journal"
-	"github.com/demes-chat/demes/internal/wire"
 )
 
-// The store makes every text searchable when it is saved. An edit takes the texts that it
+// The store makes every text searchable when it is saved. An edit takes the text that it
 // replaces out of the search again.
 
-// outdate does that for an edit that settled at an index. If it was opened late, a later edit
-// may have replaced it already.
-func (c *Contents) outdate(target demes.EventID, edit *demes.Event, index uint64) {
-	outdated := []demes.EventID{target}
-	for _, content := range c.s.Batch().Contents { // edits that were opened and settled before this one in the same turn
-		edits := content.Target != nil && *content.Target == target && wire.TextIn(content.Plain) != ""
-		if edits && content.Event != edit.ID && c.s.Pending().Get(content.Event) == nil {
-			outdated = append(outdated, content.Event)
-		}
-	}
-	for _, about := range c.settledEdits(target) {
-		if about.Index > index {
-			outdated = []demes.EventID{edit.ID}
-			break
-		}
-		if about.Event.ID != edit.ID {
-			outdated = append(outdated, about.Event.ID)
-		}
-	}
-	c.s.Batch().Outdated = append(c.s.Batch().Outdated, outdated...)
+// version is one text of a message: its own, or that of an edit which settled at an index.
+type version struct {
+	event demes.EventID
+	index uint64
 }
 
-// settledEdits returns the edits of a message that count, without those that are pending.
-func (c *Contents) settledEdits(target demes.EventID) (out []journal.Entry) {
-	for _, about := range readable(c.amendsOf(target)) {
-		_, edits := about.says.GetKind().(*wire.Amend_Edit)
-		pending := about.Index == 0 && c.s.Pending().Get(about.Event.ID) != nil
-		if edits && !pending && c.counts(about, target) {
-			out = append(out, about.Entry)
+// outdate does that for an edit that has settled. If it was opened late, a later edit may have
+// replaced it already.
+func (c *Contents) outdate(target demes.EventID, edit version) {
+	old := c.currentText(target)
+	if old.index > edit.index {
+		old, edit = edit, old
+	}
+	if c.edited == nil {
+		c.edited = map[demes.EventID]version{}
+	}
+	if c.edited[target] = edit; old.event == edit.event { // it was set aside until now
+		old.event = target
+	}
+	c.s.Batch().Outdated = append(c.s.Batch().Outdated, old.event)
+}
+
+// currentText returns the last settled version of a message.
+func (c *Contents) currentText(message demes.EventID) version {
+	if last, edited := c.edited[message]; edited {
+		return last
+	}
+	for _, about := range slices.Backward(c.index.Of(message)) {
+		if about.Index != 0 && about.Says.GetEdit() != "" {
+			return version{about.Event.ID, about.Index}
 		}
 	}
-	return out
+	return version{event: message}
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/demes-chat/demes/internal/filename"
 	"github.com/demes-chat/demes/internal/journal"
 	"github.com/demes-chat/demes/internal/ledger"
+	"github.com/demes-chat/demes/internal/planted"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
@@ -34,10 +35,11 @@ func (c *Contents) Message(entry journal.Entry) demes.MessageView {
 		v.HeldBy = c.heldBy(position)
 	case c.isAside(entry):
 		v.HeldBy = 1 // nothing is known of the others
+		c.showUnsent(&v, e)
 	default:
 		v.HeldBy = c.heldUnsettled(e.ID)
 		v.State = demes.StateSent
-		if e.ID.Device == c.s.Self() && v.HeldBy < 2 {
+		if e.ID.Device == c.s.Self() && !c.outbox.IsSent(e.ID.Seq) {
 			v.State = demes.StatePending
 		}
 	}
@@ -56,7 +58,7 @@ func (c *Contents) show(v *demes.MessageView, e *demes.Event, index uint64) {
 	switch {
 	case c.s.IsKeeper():
 		v.Problem = &demes.ProblemView{Code: demes.CodeNoKeys, Title: "Only members can read this message", Detail: "This device is a keeper: it has no keys."}
-	case IsDiscarded(e.Plain) || c.IsWithheld(e, index):
+	case c.IsWithheld(e, index):
 		v.Deleted, v.Discarded = true, true
 	case plain == nil:
 		v.Problem = &demes.ProblemView{Code: demes.CodeNoKeys, Title: "This message cannot be opened yet",
@@ -81,7 +83,7 @@ func (c *Contents) show(v *demes.MessageView, e *demes.Event, index uint64) {
 			v.ReplyTo = wire.GetRef(content.GetReplyTo()).String()
 		}
 		if poll := activity.BeginPoll(content.GetActivity()); poll != nil {
-			v.Poll = c.showPoll(poll, e.ID, amends, c.lacksAfter(index))
+			v.Poll = c.showPoll(poll, amends, c.lacksAfter(index))
 		}
 		if wire.IsCall(content) {
 			v.Call = c.showCall(e.ID.Device, amends)
@@ -90,7 +92,7 @@ func (c *Contents) show(v *demes.MessageView, e *demes.Event, index uint64) {
 			v.App = c.showApp(app, amends)
 		}
 	}
-	c.showAmends(v, e.ID, amends)
+	c.showAmends(v, amends)
 }
 
 // lacksAfter reports whether this device cannot read something that settled after an index: its keys
@@ -141,7 +143,7 @@ func (c *Contents) heldUnsettled(id demes.EventID) int {
 func (c *Contents) Unsettled() []demes.MessageView {
 	out := []demes.MessageView{}
 	for _, e := range c.s.Pending().InOrder() {
-		if e.Kind == demes.KindMessage {
+		if e.Kind == demes.KindMessage && (e.ID.Device == c.s.Self() || !c.s.Config().Planted.Has(planted.Unlisted)) {
 			out = append(out, c.Message(journal.Entry{Event: e}))
 		}
 	}
@@ -153,12 +155,18 @@ func (c *Contents) Unsettled() []demes.MessageView {
 	return out
 }
 
+// unsent returns as much of an event as is known before it is signed.
+func (c *Contents) unsent(item journal.OutboxItem) *demes.Event {
+	return &demes.Event{
+		ID: demes.EventID{Device: c.s.Self(), Seq: item.Seq}, Kind: item.Kind, Plain: item.Payload, Content: outbox.Commitment(item), SentAt: item.SentAt,
+	}
+}
+
 // pendingMessage returns a message that was not sent yet as the page shows it.
 func (c *Contents) pendingMessage(item journal.OutboxItem) demes.MessageView {
-	id := demes.EventID{Device: c.s.Self(), Seq: item.Seq}
-	e := &demes.Event{ID: id, Kind: item.Kind, Plain: item.Payload, Content: outbox.Commitment(item), SentAt: item.SentAt}
+	e := c.unsent(item)
 	v := demes.MessageView{
-		ID: id.String(), Chat: c.s.ChatID().String(), Author: c.author(c.s.Self()), SentAt: session.TimeOf(item.SentAt), State: demes.StatePending,
+		ID: e.ID.String(), Chat: c.s.ChatID().String(), Author: c.author(c.s.Self()), SentAt: session.TimeOf(item.SentAt), State: demes.StatePending,
 		HeldBy: 1, Members: len(c.s.State().Members), Mine: true,
 	}
 	c.show(&v, e, 0)

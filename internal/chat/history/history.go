@@ -18,6 +18,7 @@ import (
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat/changes"
 	"github.com/demes-chat/demes/internal/chat/contents"
+	"github.com/demes-chat/demes/internal/chat/lines"
 	"github.com/demes-chat/demes/internal/chat/session"
 	"github.com/demes-chat/demes/internal/journal"
 	"github.com/demes-chat/demes/internal/ledger"
@@ -233,6 +234,9 @@ func (h *History) Step(from demes.DeviceID, m *wire.Settled) error {
 			h.discard(from)
 			return fmt.Errorf("history of %s at %d: %w", from.Short(), m.GetFrom()+uint64(i), err)
 		}
+		if entry.Event != nil {
+			h.contents.MakeRoom(entry.Event)
+		}
 		h.s.Batch().Past = append(h.s.Batch().Past, entry)
 		if entry.Index == h.target.GetHead().GetIndex() {
 			break
@@ -282,9 +286,19 @@ func (h *History) replay(raw *wire.SettledEntry, event session.Opened) (journal.
 		if next.Base.Hash != f.Head.Hash {
 			return journal.Entry{}, fmt.Errorf("it does not lead to where line %d begins: %w", next.Line, wire.ErrInvalid)
 		}
-		f.Enter(next.Line, next.First)
+		h.enter(next)
 	}
 	return entry, nil
+}
+
+// enter takes the replayed state into a line. Members ignore an heir that may not adopt the chat, and so does this.
+func (h *History) enter(next *lines.Continuation) {
+	if next.Heir != nil {
+		h.s.NoteMembers(h.replayed.WireMembers())
+	}
+	if next.Heir == nil || h.replayed.Adopt(next.Line, next.Heir) != nil {
+		h.replayed.Enter(next.Line, next.First)
+	}
 }
 
 // prove checks that the fetched log leads to the state with which this device joined.

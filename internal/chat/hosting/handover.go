@@ -26,10 +26,11 @@ func (h *Hosting) Depart() (busy bool) {
 	return any
 }
 
-// nextInLine returns the first other member in the succession that can host.
+// nextInLine returns the first other member in the succession that can host. One that is being removed
+// would only hand back.
 func (h *Hosting) nextInLine() (next demes.DeviceID, any bool) {
 	for _, d := range h.s.Succession() {
-		if d != h.s.Self() && h.mayVote(d, true) {
+		if d != h.s.Self() && h.mayVote(d, true) && h.s.Remover(d) == nil {
 			return d, true
 		}
 	}

@@ -1,6 +1,8 @@
 package hosting
 
 import (
+	"google.golang.org/protobuf/proto"
+
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat/session"
 	"github.com/demes-chat/demes/internal/wire"
@@ -78,9 +80,20 @@ func (h *Hosting) TellStatus() {
 	}
 	for _, d := range h.s.ConnectedPeers() {
 		if forSleepers || !h.s.IsAsleep(d) {
-			h.s.Send(d, &wire.Frame{Kind: &wire.Frame_Status{Status: status}})
+			h.sendStatus(d, status)
 		}
 	}
+}
+
+// sendStatus sends the status to one device. Only members learn who has read what.
+func (h *Hosting) sendStatus(to demes.DeviceID, status *wire.Status) {
+	if !h.s.State().IsMember(to) {
+		status = proto.CloneOf(status)
+		for _, one := range status.GetHeld() {
+			one.Read = 0
+		}
+	}
+	h.s.Send(to, &wire.Frame{Kind: &wire.Frame_Status{Status: status}})
 }
 
 // SignLast sends the host's last signed head before this device disconnects. With it, a

@@ -32,6 +32,7 @@ type Continuation struct {
 	Line, Parent uint64         // the new line, and the one that it continues
 	Base         demes.Head     // the last entry that both lines have
 	First        demes.DeviceID // the device that begins the line, as its only voter
+	Heir         *wire.Found    // with which First adopts the chat; nil: it is a member
 	Raw          []byte         // the encoding, of which Line is the hash
 }
 
@@ -63,7 +64,7 @@ func ReadContinuation(raw []byte, chat demes.ChatID) (*Continuation, error) {
 	if err := wire.Unmarshal(raw, m); err != nil {
 		return nil, err
 	}
-	out := &Continuation{Line: LineNumber(raw), Parent: m.GetParent(), Base: wire.GetHead(m.GetBase()), First: wire.Device(m.GetFirst()), Raw: raw}
+	out := &Continuation{Line: LineNumber(raw), Parent: m.GetParent(), Base: wire.GetHead(m.GetBase()), First: wire.Device(m.GetFirst()), Heir: m.GetHeir(), Raw: raw}
 	if demes.ChatID(wire.HashOf(m.GetChat())) != chat || out.First.IsZero() || out.Base.Line != out.Parent || out.Base.Index == 0 || out.Line == 0 {
 		return nil, fmt.Errorf("continuation: %w", wire.ErrInvalid)
 	}

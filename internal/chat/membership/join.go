@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"cmp"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/demes-chat/demes"
@@ -22,6 +23,39 @@ func (m *Membership) AnswerJoin(from demes.DeviceID, address string, ask *wire.J
 	if m.isOfRevoked(body) {
 		return refuse(demes.CodeRefused)
 	}
+	answer := m.answerRequest(device, address, body, ask)
+	if _, hosted := m.s.CurrentHost(); !hosted && answer.GetState() == wire.JoinAnswer_REFUSED && m.isBeingAdded(device) {
+		return m.sayWhoIsMissing(&wire.JoinAnswer{State: wire.JoinAnswer_WAITING}) // it would give up, and be a member all the same
+	}
+	answer.Out = ask.GetReturns() && answer.GetState() == wire.JoinAnswer_REFUSED && m.isOut(accountOf(body))
+	return answer
+}
+
+// isBeingAdded reports whether a pending commit adds a device.
+func (m *Membership) isBeingAdded(device demes.DeviceID) bool {
+	addsIt := func(change *wire.Change) bool {
+		_, added, err := wire.OpenJoin(change.GetAdd())
+		return err == nil && added == device
+	}
+	for author, seq := range m.s.Pending().Commits {
+		e, commit := m.s.Pending().Get(demes.EventID{Device: author, Seq: seq}), &wire.Commit{}
+		if e != nil && wire.Unmarshal(e.Payload, commit) == nil && slices.ContainsFunc(commit.GetChanges(), addsIt) {
+			return true
+		}
+	}
+	return false
+}
+
+// isOut reports whether a person was in the chat, and has left or was removed.
+func (m *Membership) isOut(account demes.AccountID) bool {
+	if m.s.State().DevicesOf(account) > 0 {
+		return m.isBeingRemoved(account) || m.s.IsDeparting(account)
+	}
+	return slices.ContainsFunc(demes.SortedDevices(m.s.State().Gone), func(d demes.DeviceID) bool { return m.s.PersonOf(d) == account })
+}
+
+// answerRequest answers a request for this chat whose signatures are good.
+func (m *Membership) answerRequest(device demes.DeviceID, address string, body *wire.JoinBody, ask *wire.JoinAsk) *wire.JoinAnswer {
 	if wire.RulesOr(body.GetRules()) < m.s.Needs() {
 		return refuse(demes.CodeNeedsUpdate)
 	}
@@ -78,8 +112,9 @@ func (m *Membership) answerRemoved(body *wire.JoinBody) *wire.JoinAnswer {
 
 // waitForInvite answers a device whose invite has not settled yet.
 func (m *Membership) waitForInvite() *wire.JoinAnswer {
-	_, waits := m.s.Missing(m.s.State().Council)
-	return &wire.JoinAnswer{State: wire.JoinAnswer_WAITING, Detail: cmp.Or(waits, wire.NotReady)}
+	answer := m.sayWhoIsMissing(&wire.JoinAnswer{State: wire.JoinAnswer_WAITING})
+	answer.Detail = cmp.Or(answer.Detail, wire.NotReady)
+	return answer
 }
 
 // sayWhoIsMissing adds to an answer who has to come online before the joiner is let in.

@@ -82,19 +82,9 @@ func (o *Outbox) takeAppActions(n int) bool {
 // partsSince is the first release that puts an update together from its parts.
 const partsSince = 3
 
-// lacksParts returns a member whose copies of an app would miss a large update.
-func (o *Outbox) lacksParts() (_ demes.DeviceID, found bool) {
-	for _, d := range demes.SortedDevices(o.s.State().Members) {
-		if v, known := o.s.VersionOf(d); known && v.Release < partsSince {
-			return d, true
-		}
-	}
-	return demes.DeviceID{}, false
-}
-
 // MaxAppUpdate returns the bytes that an update can have, so that all members get it.
 func (o *Outbox) MaxAppUpdate() int {
-	if _, found := o.lacksParts(); found {
+	if _, found := o.s.OlderThan(partsSince); found {
 		return demes.MaxText
 	}
 	return wire.MaxAppPayload
@@ -108,7 +98,7 @@ func (o *Outbox) UpdateApp(target demes.EventID, update *wire.AppUpdate) error {
 			Detail: fmt.Sprintf("Its payload must be JSON of at most %d bytes.", wire.MaxAppPayload)}
 	}
 	actions := wire.AppActions(update)
-	if d, found := o.lacksParts(); found && len(actions) > 1 {
+	if d, found := o.s.OlderThan(partsSince); found && len(actions) > 1 {
 		return demes.Problem(demes.CodeBadInput, "The app's update cannot be sent",
 			fmt.Sprintf("Updates of more than %d bytes need a newer DeMes than %s has. Ask them to update.", demes.MaxText, o.s.PersonName(d)))
 	}

@@ -91,7 +91,27 @@ func (o *Outbox) SetRole(account demes.AccountID, role demes.Role) error {
 		return demes.Problem(demes.CodeUnknownMember, "There is no such member", "See who is a member with: demes members.")
 	}
 	_, err := o.Submit(demes.KindRole, wire.Marshal(&wire.Role{Account: account[:], Role: ledger.RoleNumber(role)}), "")
+	o.s.Notify(session.Notice{Kind: session.NoticeMembers}) // it may have to wait
 	return err
+}
+
+// NextSettings returns the chat's rules as they will be when all has settled that is here. An event has all of
+// them, so a change that began with the settled ones would undo those that wait.
+func (o *Outbox) NextSettings() demes.SettingsView {
+	now := o.s.State().Settings
+	v := demes.SettingsView{AdminsInvite: now.AdminsInvite, DisappearAfterS: now.DisappearAfter / 1000, Copies: now.FileCopies()}
+	read := func(by demes.DeviceID, kind demes.Kind, payload []byte) {
+		if next := (&wire.Settings{}); kind == demes.KindSettings && o.s.Leads(by, 0) && wire.Unmarshal(payload, next) == nil {
+			v = demes.SettingsView{AdminsInvite: next.GetAdminsInvite(), DisappearAfterS: next.GetDisappearAfterMs() / 1000, Copies: int(next.GetCopies())}
+		}
+	}
+	for _, e := range o.s.Pending().InOrder() {
+		read(e.ID.Device, e.Kind, e.Payload)
+	}
+	for _, item := range o.unsigned {
+		read(o.s.Self(), item.Kind, item.Payload)
+	}
+	return v
 }
 
 // SetSettings changes the chat's rules. Only the founder and admins can do this.
@@ -154,5 +174,11 @@ func (o *Outbox) Rename(name string, addresses []string) error {
 			fmt.Sprintf("A name has 1 to %d characters on one line.", demes.MaxName))
 	}
 	_, err := o.Submit(demes.KindProfile, wire.Marshal(&wire.Profile{Name: name, Addresses: addresses}), "")
+	return err
+}
+
+// TellName is Rename for a valid name that the user has chosen at a time, for all their devices.
+func (o *Outbox) TellName(chosen *wire.Profile, addresses []string) error {
+	_, err := o.Submit(demes.KindProfile, wire.Marshal(&wire.Profile{Name: chosen.GetName(), ChosenMs: chosen.GetChosenMs(), Addresses: addresses}), "")
 	return err
 }

@@ -41,11 +41,13 @@ type Outbox struct {
 	leaving   bool                 // the user wants to leave, and this device has to hand over as host first
 	removalAt int64                // Mono ms since when contents wait for a removal; 0: they do not
 	left      bool                 // the leave event is written, and nothing may follow it
+	sent      demes.Mark           // the last event that is stored as sent
 	read      uint64               // position up to which the user has read the chat
 	receipt   uint64               // how much of that was read while receipts were not hidden
-	appSent   float64              // updates of mini apps that count against AppBurst
-	appSentAt int64                // Mono ms of the last one
-	mayPost   func() bool          // nil: always
+	ahead     readAhead
+	appSent   float64     // updates of mini apps that count against AppBurst
+	appSentAt int64       // Mono ms of the last one
+	mayPost   func() bool // nil: always
 }
 
 // New returns an empty outbox.
@@ -274,5 +276,8 @@ func (o *Outbox) submitContent(kind demes.Kind, content *wire.MessageContent, ke
 	}
 	content.DisappearAfterMs = o.timerFor(content)
 	plain, _ := wire.PutContent(o.s.Config().Salt(), content)
+	if wire.ChangesChat(content.GetAmend()) {
+		o.s.Notify(session.Notice{Kind: session.NoticeMembers})
+	}
 	return o.Submit(kind, plain, key)
 }

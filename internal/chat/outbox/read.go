@@ -31,13 +31,18 @@ func (o *Outbox) RaiseRead(read, receipt uint64) (moved bool) {
 		return false
 	}
 	moved, o.read, o.receipt = read > o.read, read, receipt
-	o.s.Put("read", journal.Number(read))
-	if receipt < read {
-		o.s.Put(receiptValue, journal.Number(receipt+1))
+	o.saveRead(wasBehind)
+	return moved
+}
+
+// saveRead stores the read mark with this turn. wasBehind says that a receipt may be stored.
+func (o *Outbox) saveRead(wasBehind bool) {
+	o.s.Put("read", journal.Number(o.read))
+	if o.receipt < o.read {
+		o.s.Put(receiptValue, journal.Number(o.receipt+1))
 	} else if wasBehind {
 		o.s.Put(receiptValue, nil)
 	}
-	return moved
 }
 
 // StoredRead returns the read mark and the receipt among the values of a chat.
@@ -50,11 +55,15 @@ func StoredRead(values map[string][]byte) (read, receipt uint64) {
 }
 
 // RestoreRead reads the read mark after a restart.
-func (o *Outbox) RestoreRead(values map[string][]byte) { o.read, o.receipt = StoredRead(values) }
+func (o *Outbox) RestoreRead(values map[string][]byte) {
+	o.read, o.receipt = StoredRead(values)
+	o.RestoreReadAhead(values)
+}
 
 // ForgetRead deletes the read mark.
 func (o *Outbox) ForgetRead() {
-	o.read, o.receipt = 0, 0
+	o.read, o.receipt, o.ahead = 0, 0, readAhead{}
+	o.saveAhead()
 	o.s.Put("read", nil)
 	o.s.Put(receiptValue, nil)
 }

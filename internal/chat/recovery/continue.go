@@ -73,7 +73,8 @@ func (r *Recovery) CouldContinue() (out []demes.Peer) {
 		missing = demes.SortedDevices(r.s.State().Members)
 	}
 	for _, d := range missing {
-		if d != r.s.Self() && r.s.State().IsMember(d) && !r.canVote(d) { // a voter that is out counts as gone anyway
+		elsewhere := r.talksTo(d) && !r.s.SameLine(d) && !r.s.Peers()[d].Goodbye()     // it is online, and nobody waits for it
+		if d != r.s.Self() && r.s.State().IsMember(d) && !r.canVote(d) && !elsewhere { // a voter that is out counts as gone anyway
 			out = append(out, *r.s.PeerView(d))
 		}
 	}
@@ -101,6 +102,18 @@ func (r *Recovery) votes() (here, away int) {
 		}
 	}
 	return here, away
+}
+
+// metAt returns since when the voters who are here have been together without a host. The last may have come
+// hours after the host was lost.
+func (r *Recovery) metAt() int64 {
+	at := r.lostAt()
+	for _, d := range r.s.State().Council {
+		if r.s.IsConnected(d) {
+			at = max(at, r.s.Peers()[d].Since())
+		}
+	}
+	return at
 }
 
 // isGone reports whether a device has left, or its own person has revoked, removed or replaced
@@ -146,7 +159,7 @@ func (r *Recovery) considerContinuing() {
 		return
 	case r.mayArrive() || r.way.since != 0 && !r.way.asked && !wanted:
 		return // nobody continues unasked beside a higher side that it trusts
-	case here > half && !r.lasted(r.lostAt(), Patience):
+	case here > half && !r.lasted(r.metAt(), Patience):
 		return // the council may still elect a host
 	case !wanted && here+away > half && (here <= half || len(better) > 0):
 		return // absent voters may return. So they may if a device that knows a newer council says so
@@ -215,7 +228,7 @@ func (r *Recovery) newLine() *lines.Continuation {
 // most. This device checks for itself that the council is missing, or cannot elect a host.
 func (r *Recovery) StepContinueAsk() {
 	here, _ := r.votes()
-	if _, known := r.s.CurrentHost(); !known && (here <= len(r.s.State().Council)/2 || r.s.Now().Mono-r.lostAt() >= Patience) {
+	if _, known := r.s.CurrentHost(); !known && (here <= len(r.s.State().Council)/2 || r.s.Now().Mono-r.metAt() >= Patience) {
 		r.wish.since = cmp.Or(r.wish.since, r.s.Now().Mono)
 	}
 }

@@ -22,6 +22,11 @@ func (r *Replication) StepHave(from demes.DeviceID, m *wire.Have) {
 			behind = true
 		}
 	}
+	if own := r.s.Pending().Get(demes.EventID{Device: r.s.Self(), Seq: m.GetRemembered()}); own != nil && own.Hash == wire.HashOf(m.GetRememberedHash()) {
+		p.NoteHeld(own.ID) // it may have settled there, and then no mark names it
+	} else if me := r.s.State().Members[r.s.Self()]; me != nil && m.GetRemembered() <= me.LastSeq {
+		p.NoteHeld(demes.EventID{Device: r.s.Self(), Seq: m.GetRemembered()}) // a move may make it pending again
+	}
 	r.push(from, theirs)
 	if !bytes.Equal(m.GetLines(), r.s.Lines().Digest()) && len(r.s.Lines().Known) > 0 {
 		r.s.Send(from, &wire.Frame{Kind: &wire.Frame_Lines{Lines: r.s.Lines().Wire()}})

@@ -48,6 +48,15 @@ type progress struct {
 	fetchFrom   uint64 // from which index on
 	distrusted  bool   // it told an order that proved wrong: no order is taken from it again
 	compareAt   int64  // when to compare version vectors again; 0: no need
+
+	sent map[demes.DeviceID]uint64 // by author, the last event that the host has streamed to it; it may not have arrived
+}
+
+func (p *progress) noteSent(id demes.EventID) {
+	if p.sent == nil {
+		p.sent = map[demes.DeviceID]uint64{}
+	}
+	p.sent[id.Device] = id.Seq
 }
 
 // compareBy plans a comparison, unless one is planned sooner.
@@ -86,7 +95,7 @@ func (r *Replication) Push(to demes.DeviceID) bool { return r.push(to, r.s.Peer(
 func (r *Replication) Connected(d demes.DeviceID) {
 	p := r.peers.Of(d)
 	p.toldRemoved, p.live, p.cursor, p.fetchAt, p.ranges = false, false, 0, 0, nil
-	p.answered = answered{}
+	p.answered, p.sent = answered{}, nil
 	r.Woke()
 }
 

@@ -8,6 +8,7 @@ import (
 	"github.com/demes-chat/demes/internal/chat/audit"
 	"github.com/demes-chat/demes/internal/chat/session"
 	"github.com/demes-chat/demes/internal/journal"
+	"github.com/demes-chat/demes/internal/planted"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
@@ -58,6 +59,9 @@ func (v *serving) tellRemoval(from demes.DeviceID, f *wire.Frame) error {
 // push sends a device the pending events that it lacks, in provisional order. Without a
 // host, who would send what is settled, it starts where the other's settled log ends.
 func (v *serving) push(to demes.DeviceID, theirs map[demes.DeviceID]uint64) (sent bool) {
+	if v.s.Config().Planted.Has(planted.Hoarding) && v.s.IsKeeper() {
+		return false
+	}
 	var lacking []*demes.Event
 	size := 0
 	add := func(e *demes.Event) bool {
@@ -296,12 +300,14 @@ func (v *serving) dismiss(fresh []journal.Entry) {
 // serve streams to one subscriber: events as soon as they are accepted, then their place
 // in the order (docs/protocol.md#subscribe).
 func (v *serving) serve(to demes.DeviceID, fresh []journal.Entry, news []spread) {
-	peer, p := v.s.Peers()[to], v.peers.Of(to)
+	p := v.peers.Of(to)
 	var events []*demes.Event
 	for _, n := range news {
 		if v.lacks(to, n) {
 			events = append(events, n.event)
-			peer.NoteHeld(n.event.ID)
+			if p.noteSent(n.event.ID); v.s.Config().Planted.Has(planted.Hopeful) {
+				v.s.Peer(to).NoteHeld(n.event.ID)
+			}
 		}
 	}
 	v.s.SendEvents(to, events)
@@ -318,7 +324,7 @@ func (v *serving) serve(to demes.DeviceID, fresh []journal.Entry, news []spread)
 	}
 	frame := &wire.Settled{Term: v.s.HostTerm(), From: fresh[0].Index, Head: wire.PutHead(v.s.Log().Synced()), Last: true}
 	for _, entry := range fresh {
-		bare := entry.Event != nil && peer.Holds()[entry.Event.ID.Device] >= entry.Event.ID.Seq
+		bare := entry.Event != nil && v.mayHold(to, entry.Event.ID)
 		frame.Entries = append(frame.Entries, session.PutEntry(entry, bare))
 		p.cursor = entry.Index
 	}
@@ -328,7 +334,12 @@ func (v *serving) serve(to demes.DeviceID, fresh []journal.Entry, news []spread)
 // lacks reports whether a device may lack an event that is new here.
 func (v *serving) lacks(d demes.DeviceID, n spread) bool {
 	id := n.event.ID
-	return n.from != d && id.Device != d && v.s.Peers()[d].Holds()[id.Device] < id.Seq
+	return n.from != d && id.Device != d && !v.mayHold(d, id)
+}
+
+// mayHold reports whether a device has an event, or will have it unless a frame is lost.
+func (v *serving) mayHold(d demes.DeviceID, id demes.EventID) bool {
+	return max(v.s.Peers()[d].Holds()[id.Device], v.peers.Of(d).sent[id.Device]) >= id.Seq
 }
 
 // bringUp sends a device that has just lost its vote, or has just joined, the entries

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/planted"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
@@ -58,8 +59,11 @@ func (s *Session) Present(d demes.DeviceID) bool { return d == s.self || s.IsCon
 
 // Name returns the name of a member, also of a former one, or else the device's short id.
 func (s *Session) Name(d demes.DeviceID) string {
+	if name := s.frozenName(d); name != "" {
+		return name
+	}
 	if m := s.state.Members[d]; m != nil {
-		return m.Name
+		return s.nameOf(m)
 	}
 	if k := s.state.Keepers[d]; k != nil {
 		return k.Name
@@ -137,14 +141,16 @@ func (s *Session) Online(d demes.DeviceID) bool {
 }
 
 // WaitsFor names who has to come online before the chat has a host: a majority of the
-// council, and after a restart of this device anybody who remembers it.
+// council, and after a restart of this device anybody who remembers it. If a device has settled more, the council
+// may be another one by now, and then anybody who is away may be needed.
 func (s *Session) WaitsFor() (names []string, text string) {
 	names, text = s.Missing(s.state.Council)
-	if text != "" || s.checked || len(s.ConnectedPeers()) > 0 {
+	unheard := !s.checked && len(s.ConnectedPeers()) == 0
+	if text != "" || !unheard && !s.FurtherThan(s.state.Head.Index) {
 		return names, text
 	}
 	for _, d := range demes.SortedDevices(s.state.Members) {
-		if d != s.self {
+		if !s.Present(d) {
 			names = append(names, s.Name(d))
 		}
 	}
@@ -159,11 +165,12 @@ func (s *Session) WaitsFor() (names []string, text string) {
 func (s *Session) Missing(devices []demes.DeviceID) (names []string, text string) {
 	need := len(devices)/2 + 1
 	for _, d := range devices {
-		if s.Present(d) {
+		switch {
+		case d != s.self && (!s.IsConnected(d) || s.peers[d].goodbye || s.config.Planted.Has(planted.Blaming)):
+			names = append(names, s.Name(d))
+		case d == s.self || s.SameLine(d): // one in another line is not away, and has no vote here
 			need--
-			continue
 		}
-		names = append(names, s.Name(d))
 	}
 	switch {
 	case need <= 0 || len(names) == 0:

@@ -73,7 +73,7 @@ func (s *Session) NoteMarks(d demes.DeviceID, held, read uint64) {
 		r.held[d] = held
 		r.change(s.now)
 	}
-	if read = min(read, end); read > r.read[m.Account] {
+	if read = min(read, end); read > r.read[m.Account] && !s.IsKeeper() { // an older host tells keepers too
 		r.read[m.Account] = read
 		r.readMore = r.readMore || !s.IsMine(d)
 		r.change(s.now)

@@ -59,6 +59,18 @@ func (s *Session) PendingRemovals() (out []*wire.Removal) {
 	return out
 }
 
+// Remover returns the earliest pending commit that removes a device; nil: there is none.
+func (s *Session) Remover(d demes.DeviceID) (first *demes.Event) {
+	for by, seq := range s.pending.Commits {
+		e := s.pending.Get(demes.EventID{Device: by, Seq: seq})
+		removes := slices.ContainsFunc(s.RemovalsIn(e), func(r *wire.Removal) bool { return wire.Device(r.GetDevice()) == d })
+		if removes && (first == nil || e.Before(first)) {
+			first = e
+		}
+	}
+	return first
+}
+
 // RemovalsIn returns whom an event that has not been applied removes by right, whatever becomes of
 // its MLS commit. Taking out a device that has left is no removal.
 func (s *Session) RemovalsIn(e *demes.Event) []*wire.Removal { return s.removalsIn(e, false) }

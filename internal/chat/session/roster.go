@@ -55,8 +55,10 @@ func (s *Session) NoteDevice(known *wire.KnownDevice) {
 	s.Put(rosterName+d.String(), wire.Marshal(known))
 }
 
-// RestoreRoster reads the roster from saved values.
+// RestoreRoster reads the roster from saved values, with the names, and whether the chat was blocked.
 func (s *Session) RestoreRoster(values map[string][]byte) error {
+	s.blocked = values[blockedValue]
+	s.restoreNames(values)
 	for name, value := range values {
 		if !strings.HasPrefix(name, rosterName) {
 			continue
@@ -116,11 +118,11 @@ func (s *Session) IsMine(d demes.DeviceID) bool { return s.SamePerson(s.self, d)
 // PersonName returns what the person of a device is called. For a former device, that is the name
 // with which the person goes on.
 func (s *Session) PersonName(d demes.DeviceID) string {
-	if s.state.Includes(d) {
+	if s.state.Includes(d) || s.frozenName(d) != "" {
 		return s.Name(d)
 	}
 	if m := s.state.FirstDeviceOf(s.PersonOf(d)); m != nil {
-		return m.Name
+		return s.nameOf(m)
 	}
 	return cmp.Or(s.state.Gone[d].Name, s.roster[d].GetName(), d.Short())
 }

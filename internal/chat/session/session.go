@@ -52,6 +52,8 @@ type Session struct {
 	forgetters []func(demes.DeviceID)               // of each PerPeer
 	claimants  []demes.DeviceID                     // the peers that say they are host, so that nobody has to ask all peers
 	roster     map[demes.DeviceID]*wire.KnownDevice // devices that are or were members
+	names      map[demes.AccountID]*wire.Profile    // that people have chosen
+	blocked    []byte                               // see blockedValue
 	revoked    revoked                              // devices that their accounts have given up
 	reads      reads                                // how far the members are
 	power      power                                // who sleeps
@@ -133,7 +135,7 @@ func OldCopyProblem(detail string) *demes.ProblemView {
 // RestoredProblem returns the problem of a chat that came with a backup, until a member lets this device in.
 func RestoredProblem() *demes.ProblemView {
 	return &demes.ProblemView{Code: demes.CodeRestored, Title: "This chat was restored from a backup",
-		Detail: "You can write here again as soon as a member who is online lets this device back in. In a chat of two, the other person may first have to continue without the lost device. If nobody is left, you can still read and search it."}
+		Detail: "You can write here again as soon as a member who is online lets this device back in. If your old device is lost, revoke it: a chat of two may be waiting for it. If nobody is left, you can still read and search it."}
 }
 
 // Policy returns the ledger's rules for MLS leaves. Several cores check them if

@@ -35,6 +35,16 @@ func (s *Session) VersionOf(d demes.DeviceID) (v Version, known bool) {
 	return v, known
 }
 
+// OlderThan returns a member that is known to have an earlier release.
+func (s *Session) OlderThan(release uint32) (_ demes.DeviceID, found bool) {
+	for _, d := range demes.SortedDevices(s.state.Members) {
+		if v, known := s.versions.of[d]; known && v.Release < release {
+			return d, true
+		}
+	}
+	return demes.DeviceID{}, false
+}
+
 // NoteVersion takes a device's word on what it understands, and reports whether that is news.
 func (s *Session) NoteVersion(d demes.DeviceID, m *wire.Version) (changed bool) {
 	v := readVersion(m, s.state.LogMs-s.state.LogMs%dayMs)

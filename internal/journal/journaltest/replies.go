@@ -47,7 +47,7 @@ func (m *MemoryStore) Replies(chat demes.ChatID, root demes.EventID) (replies []
 			}
 			thread = append(thread, id)
 			if entry, stored, _ := d.Event(chat, id); stored && (entry.Position != 0 || d.Held[id] != nil) {
-				replies = append(replies, journal.Reply{Event: id, Position: entry.Position})
+				replies = append(replies, journal.Reply{Event: id, Position: entry.Position, Index: entry.Index})
 			}
 		}
 	}

@@ -9,9 +9,12 @@ import (
 	"github.com/demes-chat/demes/internal/lab"
 )
 
-// write has a member send a message. A number tells it from the same words in an earlier story.
+// write has a member send a message.
 func (p *player) write(name, text string) demes.MessageView {
-	m, err := p.lab.Say(p.ctx, name, fmt.Sprintf("%s (%d)", text, p.lab.State().Counters.Sent+1))
+	if p.numbered {
+		text = fmt.Sprintf("%s (%d)", text, p.lab.State().Counters.Sent+1)
+	}
+	m, err := p.lab.Say(p.ctx, name, text)
 	if err != nil {
 		p.must(fmt.Errorf("send a message as %s: %w", name, err))
 	}

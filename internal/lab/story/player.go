@@ -36,6 +36,8 @@ type player struct {
 	// history has what the nodes promised in this story: the messages that they accepted, and
 	// where they showed them.
 	history group.History
+	// numbered makes each text unique, which the judge of a history needs. An audience would take the number for a position.
+	numbered bool
 }
 
 func (p *player) play(id string) error {

@@ -85,6 +85,9 @@ func TestStories(t *testing.T) {
 		if err := Play(ctx, s.Lab, "all-offline", s.after(nobodyRuns, func(lab.Step) { stop() })); !errors.Is(err, context.Canceled) || len(s.State().Running()) > 0 {
 			s.Fatalf("the stopped story ends with %v while %v run, want it to end where it was", err, s.State().Running())
 		}
+		if ann, _ := s.State().Member("Ann"); slices.ContainsFunc(ann.Messages, func(m lab.Line) bool { return strings.ContainsAny(m.Text, "0123456789") }) {
+			s.Errorf("a number in a story's message looks like its position: %v", ann.Messages)
+		}
 		s.play("all-offline", restored, lastReturns)
 	})
 	run("lost-laptop twice", 3, func(s *stage) {
@@ -149,7 +152,7 @@ func (s *stage) must(err error) {
 }
 
 func (s *stage) player(audience func(lab.Step)) *player {
-	return &player{ctx: s.Context(), lab: s.Lab, audience: audience, patience: group.Patience}
+	return &player{ctx: s.Context(), lab: s.Lab, audience: audience, patience: group.Patience, numbered: true}
 }
 
 // after is an audience that interferes when it has heard a sentence.

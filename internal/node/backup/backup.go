@@ -43,8 +43,8 @@ type account struct {
 	Settings map[string][]byte `json:"settings,omitempty"`
 }
 
-// settings are the profile's values that follow the person. Those about one chat go with the chat. All
-// others stay behind, because they may hold keys.
+// settings are the profile's values that stand beside the account: the picture, and what older releases
+// look for there. Those about one chat go with the chat. All others stay behind, because they may hold keys.
 var settings = []string{"file limit", "hide times", "notifications", "portrait"}
 
 // isAbout reports whether a value of the profile goes with a chat.

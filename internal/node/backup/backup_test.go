@@ -323,6 +323,9 @@ func TestARestoreThatIsCutShortLeavesNothing(t *testing.T) {
 		if chats, _ := fresh.Chats(t.Context()); len(chats) > 0 || fresh.AccountID == ann.AccountID {
 			t.Errorf("the profile has %+v", chats)
 		}
+		if v, _ := fresh.Account(t.Context()); !v.RestoreCutShort {
+			t.Errorf("nothing says that it was cut short: %+v", v)
+		}
 		_, err = fresh.RestoreFile(t.Context(), bytes.NewReader(file), secret)
 		must(t, err)
 	})

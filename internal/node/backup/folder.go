@@ -8,10 +8,10 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
-	"syscall"
 	"time"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/datadir"
 )
 
 const (
@@ -50,7 +50,7 @@ func unwritable(err error) error {
 	switch {
 	case errors.As(err, &known), !errors.As(err, &path) && !errors.As(err, &link):
 		return err
-	case errors.Is(err, syscall.ENOSPC):
+	case datadir.IsFull(err):
 		return &demes.Error{Code: demes.CodeStorageFull, Title: "There is no room for the backup", Detail: "Free some space, or choose another folder.", Cause: err}
 	}
 	return &demes.Error{Code: demes.CodeBadInput, Title: "The backup cannot be written to this folder",

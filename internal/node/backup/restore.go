@@ -28,6 +28,7 @@ type Reader struct {
 	plain   io.Reader
 	archive *tar.Reader
 	draft   profile.Draft
+	account *profile.Exported
 }
 
 // Open reads the beginning of a backup.
@@ -58,15 +59,19 @@ func (r *Reader) readAccount() error {
 	if err != nil {
 		return err
 	}
-	export, err := profile.ReadExport(first.Account)
-	if err != nil {
+	if r.account, err = profile.ReadExport(first.Account); err != nil {
 		return err
 	}
 	for _, name := range settings {
-		r.draft[name] = first.Settings[name]
+		if chosen, has := first.Settings[name]; has {
+			r.draft[name] = chosen
+		}
 	}
-	return export.Import(r.draft)
+	return r.account.Import(r.draft)
 }
+
+// HasSettings reports whether the backup has all of the user's choices. Those of older releases lack the network's.
+func (r *Reader) HasSettings() bool { return r.account.HasSettings() }
 
 func (r *Reader) json(header *tar.Header, into any) error {
 	if header.Size > maxJSON {
@@ -103,7 +108,7 @@ type restoring struct {
 // Restore puts the backup into a profile, from its next start on. The caller checks that the profile
 // has no chats, and gets none meanwhile. After an error, the profile is as it was.
 func (r *Reader) Restore(ctx context.Context, store journal.Store, files *blob.Store) error {
-	if err := DropUnfinished(store); err != nil {
+	if err := errors.Join(profile.BeginRestore(store), DropUnfinished(store)); err != nil {
 		return err
 	}
 	to := &restoring{Reader: r, store: store, files: files}
@@ -115,6 +120,9 @@ func (r *Reader) Restore(ctx context.Context, store journal.Store, files *blob.S
 		_ = DropUnfinished(store)
 		for _, id := range to.added {
 			_ = files.Remove(id)
+		}
+		if ctx.Err() == nil { // else nobody may be there to read the error
+			_ = profile.EndRestore(store)
 		}
 	}
 	return err

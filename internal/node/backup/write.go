@@ -57,7 +57,8 @@ type writer struct {
 	archive  *tar.Writer
 	result   demes.BackupResult
 	parts    int
-	files    map[demes.Hash]bool // that were looked for
+	files    map[demes.Hash]bool    // that were looked for
+	erased   map[demes.EventID]bool // the events of the present chat that were written without their content
 	progress demes.Progress
 	report   func(demes.Progress)
 }
@@ -199,13 +200,16 @@ func (w *writer) chat(ctx context.Context, id demes.ChatID, again bool) error {
 // log writes the events and contents of a chat. It returns those of its messages with files that it has written.
 func (w *writer) log(ctx context.Context, id demes.ChatID, c *Chat) (map[demes.EventID]Message, error) {
 	kept := map[demes.EventID]Message{}
+	w.erased = map[demes.EventID]bool{}
 	for ctx.Err() == nil {
 		batch, err := c.Next()
 		if err != nil || batch == nil {
 			return kept, err
 		}
 		for _, content := range batch.Contents {
-			if m, has := c.Files[content.Event]; has && len(content.Plain) > 1 {
+			if len(content.Plain) <= 1 {
+				w.erased[content.Event] = true
+			} else if m, has := c.Files[content.Event]; has {
 				kept[content.Event] = m
 			}
 		}
@@ -218,7 +222,7 @@ func (w *writer) log(ctx context.Context, id demes.ChatID, c *Chat) (map[demes.E
 }
 
 // chatValues writes the values of a chat, and those of the profile about it. It leaves out what belongs to
-// a message that the backup does not have: the list of its files, and what its app has stored.
+// a message that the backup does not have: the list of its files, its star, and what its app has stored.
 func (w *writer) chatValues(id demes.ChatID, c *Chat, kept map[demes.EventID]Message) error {
 	values, omitted := maps.Clone(c.Values()), map[string]bool{}
 	for event, m := range c.Files {
@@ -234,11 +238,28 @@ func (w *writer) chatValues(id demes.ChatID, c *Chat, kept map[demes.EventID]Mes
 		err = w.part(id, part{Values: values})
 	}
 	for name, data := range about {
+		if name == "desk "+id.String() {
+			data = withoutStars(data, w.erased)
+		}
 		if err == nil {
 			err = w.part(id, part{Profile: map[string][]byte{name: data}}) // an app's may be large
 		}
 	}
 	return err
+}
+
+// withoutStars returns a desk, as package view stores it, without the stars of some messages.
+func withoutStars(desk []byte, of map[demes.EventID]bool) []byte {
+	var fields, stars map[string]json.RawMessage
+	if json.Unmarshal(desk, &fields) != nil || json.Unmarshal(fields["stars"], &stars) != nil {
+		return desk
+	}
+	for message := range of {
+		delete(stars, message.String())
+	}
+	fields["stars"], _ = json.Marshal(stars) // what was just read never fails
+	desk, _ = json.Marshal(fields)
+	return desk
 }
 
 // file writes a file as it is stored: encrypted under the key in its message.

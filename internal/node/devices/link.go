@@ -48,6 +48,7 @@ type deviceLink struct {
 	label     string
 	address   string
 	confirmed chan struct{} // closed when the user confirms the asker
+	welcomed  bool          // it has asked since
 }
 
 // NewLinker returns one that has made no link yet.
@@ -94,6 +95,14 @@ func (l *Linker) Pending() *demes.PendingDevice {
 	return nil
 }
 
+// Awaits reports whether the device that the user has confirmed has not asked since. It may have gone.
+func (l *Linker) Awaits() bool {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	d := l.valid()
+	return d != nil && d.isConfirmed() && !d.welcomed
+}
+
 func (d *deviceLink) isConfirmed() bool {
 	select {
 	case <-d.confirmed:
@@ -132,6 +141,11 @@ func (l *Linker) Answer(ctx context.Context, hold time.Duration, from demes.Devi
 		l.mu.Unlock()
 		return &wire.JoinAnswer{State: wire.JoinAnswer_REFUSED, Code: string(demes.CodeRefused)}
 	}
+	if d.isConfirmed() { // only a new question shows that the device is still there
+		d.welcomed = true
+		l.mu.Unlock()
+		return l.welcome(ctx, from, question.GetLabel())
+	}
 	first := d.asker.IsZero()
 	if first {
 		d.asker, d.address, d.label = from, address, "a device"
@@ -152,9 +166,6 @@ func (l *Linker) Answer(ctx context.Context, hold time.Duration, from demes.Devi
 		case <-patience.C:
 		case <-ctx.Done():
 		}
-	}
-	if d.isConfirmed() {
-		return l.welcome(ctx, from, question.GetLabel())
 	}
 	return &wire.JoinAnswer{State: wire.JoinAnswer_WAITING}
 }

@@ -202,17 +202,7 @@ func (n *News) send(to demes.DeviceID, told *toldOver, all *wire.AccountNews) (s
 
 // Hear takes the news of a connected device. Revocations hold for the frames that follow them.
 func (n *News) Hear(from demes.DeviceID, sent *wire.AccountNews) {
-	all := sync.OnceValue(n.directory)
-	learned, err := n.cfg.Revocations.Learn(sent.GetRevocations(), func(a demes.AccountID) bool { return a == n.cfg.Me.Account || all().people[a] != nil })
-	if err != nil {
-		n.cfg.Log.Debug("a revocation was refused", "from", from.Short(), "err", err)
-	}
-	if learned {
-		if err := n.cfg.Revocations.Save(); err != nil {
-			n.cfg.Log.Error("a revocation is not stored yet", "err", err)
-		}
-		n.revoked()
-	}
+	n.learn(from, sent.GetRevocations())
 	if n.cfg.isRevoked(from) {
 		return
 	}
@@ -223,6 +213,32 @@ func (n *News) Hear(from demes.DeviceID, sent *wire.AccountNews) {
 	if n.noteElsewhere(from, sent.GetElsewhere()) || renamed {
 		n.ownChanged()
 	}
+}
+
+// HearAtDoor takes the revocations that a device sends with its request to return. Anybody can ask that, so
+// only those of people in this device's chats count.
+func (n *News) HearAtDoor(from demes.DeviceID, sent []*wire.Revocation) {
+	if len(sent) == 0 {
+		return
+	}
+	people := n.directory().people
+	n.learn(from, slices.DeleteFunc(slices.Clone(sent), func(r *wire.Revocation) bool { return people[wire.Certified(r.GetBy()).Account] == nil }))
+}
+
+// learn stores the new ones of some revocations, and tells everybody.
+func (n *News) learn(from demes.DeviceID, sent []*wire.Revocation) {
+	all := sync.OnceValue(n.directory)
+	learned, err := n.cfg.Revocations.Learn(sent, func(a demes.AccountID) bool { return a == n.cfg.Me.Account || all().people[a] != nil })
+	if err != nil {
+		n.cfg.Log.Debug("a revocation was refused", "from", from.Short(), "err", err)
+	}
+	if !learned {
+		return
+	}
+	if err := n.cfg.Revocations.Save(); err != nil {
+		n.cfg.Log.Error("a revocation is not stored yet", "err", err)
+	}
+	n.revoked()
 }
 
 // noteElsewhere notes which of the user's devices another device has in chats without this one. It reports

@@ -85,7 +85,7 @@ func readAdded(a *wire.JoinAnswer) (*wire.DeviceAdded, error) {
 		return nil, nil
 	}
 	return nil, demes.Problem(demes.CodeRefused, "Your other device refuses this link",
-		"A link works for ten minutes and for one device. If you have not used it, somebody else has: do not confirm anything there, and make a new link: demes device add")
+		"A link works for ten minutes and for one device. It also ends when DeMes is restarted there. Do not confirm a device that waits there now, and make a new link: demes device add")
 }
 
 // ask asks the device that made the link, at each of its addresses; nil if it does not

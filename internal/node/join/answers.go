@@ -40,6 +40,7 @@ const (
 type answer struct {
 	verdict verdict
 	code    demes.Code // of a refusal
+	out     bool       // of a refusal: the person has left or was removed
 	waits   string     // names of those who have to be online before the admission settles
 }
 
@@ -56,7 +57,7 @@ func readAnswer(a *wire.JoinAnswer) answer {
 		return answer{verdict: knocking}
 	case wire.JoinAnswer_REFUSED:
 		if code := demes.Code(a.GetCode()); code != demes.CodeTooMany {
-			return answer{verdict: declined, code: code}
+			return answer{verdict: declined, code: code, out: a.GetOut()}
 		}
 		return answer{verdict: busy}
 	}
@@ -73,9 +74,10 @@ func readNames(detail string) string {
 
 // answers is what a join has heard so far. It decides when the join ends.
 type answers struct {
-	patience   time.Duration           // how long to go on when nobody has ever answered
+	patience   time.Duration           // how long a first answer usually takes at most
 	answeredAt time.Time               // the last answer, or the start
 	refused    map[demes.DeviceID]bool // who refused in this round
+	out        bool                    // one of them said that the person is out
 	hopeful    map[demes.DeviceID]bool // who has said something better than a refusal, ever
 	certain    int                     // rounds in a row that ended in a certain refusal
 	doubtSince time.Time               // since when refusals are not certain; zero: they are not
@@ -90,15 +92,15 @@ func newAnswers(now time.Time) *answers {
 func (m *answers) note(from demes.DeviceID, said answer) {
 	switch {
 	case said.verdict == declined:
-		m.refused[from] = true
+		m.refused[from], m.out = true, m.out || said.out
 	case said.verdict > declined:
 		m.hopeful[from] = true
 	}
 }
 
-// decide judges a round: the join is refused for good, or nobody can be reached, or it
-// continues. A member that was offline refuses invites that it has not heard of. So a refusal
-// counts only if all members refuse, or one that had given hope before.
+// decide judges a round: the join is refused for good, or nobody has answered for long, or
+// neither. A member that was offline refuses invites that it has not heard of. So a refusal
+// counts only if all members refuse, or one that had given hope before, or one that knows why.
 func (m *answers) decide(now time.Time, best answer, targets []wire.Target) (refused, unreachable bool) {
 	if best.verdict == silent {
 		return false, len(m.hopeful) == 0 && now.Sub(m.answeredAt) > m.patience
@@ -114,7 +116,7 @@ func (m *answers) decide(now time.Time, best answer, targets []wire.Target) (ref
 		m.certain, m.doubtSince = 0, time.Time{}
 		return false, false
 	}
-	all, one := true, false
+	all, one := true, m.out
 	for _, target := range targets {
 		device := wire.Device(target.Device)
 		all = all && m.refused[device]
@@ -159,6 +161,16 @@ func (m *answers) explain(best answer) (state demes.JoinState, why *demes.Proble
 	return state, nil
 }
 
+// unanswered tells the user that a join goes on although no member answers. people are those who could.
+func unanswered(people string) *demes.ProblemView {
+	detail := "You will join as soon as a member is online."
+	if people != "" {
+		detail = "Waiting for " + people + ". " + detail
+	}
+	return &demes.ProblemView{Code: demes.CodeUnreachable, Title: "No member of this chat can be reached",
+		Detail: detail + " If one is online now, a router may block connections: demes doctor says what helps."}
+}
+
 // refusal tells the user why the join was refused.
 func (j *join) refusal(code demes.Code) error {
 	switch {
@@ -185,6 +197,9 @@ func (j *join) refusal(code demes.Code) error {
 func (j *join) overdue() error {
 	if j.link == nil {
 		return demes.Problem(demes.CodeUnreachable, "Nobody has let you in for a day", "Ask a member for an invite link.")
+	}
+	if j.offered && len(j.heard.hopeful) == 0 {
+		return demes.Problem(demes.CodeUnreachable, "No member of this chat can be reached", "Ask a member for an invite link.")
 	}
 	return demes.Problem(demes.CodeInviteExpired, "The invite link expired before you could join", "Ask for a new one.")
 }

@@ -3,6 +3,7 @@ package join
 import (
 	"context"
 	"errors"
+	"log/slog"
 	"strings"
 	"sync"
 	"testing"
@@ -10,6 +11,7 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/wire"
+	"github.com/demes-chat/demes/mls"
 )
 
 // TestWhenAJoinEnds plays rounds of answers of two members, Ann and Bo, ten seconds apart.
@@ -90,5 +92,27 @@ func TestARefusalEndsAJoinThoughEveryOtherRoundIsBusy(t *testing.T) {
 		if _, why := heard.explain(answer{verdict: said}); why.Code != demes.CodeRefused {
 			t.Errorf("round %d: the user is told %q", round, why.Title)
 		}
+	}
+}
+
+// closing is a node that shuts down while a member sends the welcome.
+type closing struct {
+	Network
+	Chats
+}
+
+func (closing) Join(context.Context, wire.Target, []byte) ([]byte, demes.DeviceID, error) {
+	return wire.Marshal(&wire.JoinAnswer{State: wire.JoinAnswer_WELCOME}), demes.DeviceID{}, nil
+}
+
+func (closing) Enter(context.Context, demes.ChatID, demes.DeviceID, *wire.Base, *demes.AccountID, *mls.KeyPackageSecrets) error {
+	return demes.ShuttingDown()
+}
+
+func TestAWelcomeDuringShutdownDoesNotEndTheJoin(t *testing.T) {
+	s := &Joins{cfg: Config{Network: closing{}, Chats: closing{}, Publish: func(demes.LiveEvent) {}, Log: slog.New(slog.DiscardHandler)}}
+	j := s.newJoin("1", "Dee")
+	if got := j.attempt(t.Context(), wire.Target{}, &sync.Mutex{}); got.verdict != admitted || j.ended() {
+		t.Errorf("the answer counts as %d, and the join is %s", got.verdict, j.state().State)
 	}
 }

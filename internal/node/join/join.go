@@ -4,18 +4,20 @@
 //
 // Each join has one goroutine. It asks the members that it knows in rounds, with the
 // identical request, until one of them sends a welcome or the answers say that none will.
+// It is stored until then, and goes on after a restart.
 //
-//	Join, resume ─▶ join.run, join.repeatReturn ─▶ round ─▶ attempt ─▶ Chats.Enter
+//	Join, New ─▶ join.run, join.repeatReturn ─▶ round ─▶ attempt ─▶ Chats.Enter
 package join
 
 import (
 	"context"
+	"crypto/ed25519"
 	"crypto/rand"
 	"errors"
-	"fmt"
 	"log/slog"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/demes-chat/demes"
@@ -33,20 +35,21 @@ const (
 	// nothing changes.
 	RepeatFirst = 2 * time.Second
 	repeatMost  = 30 * time.Second
-	// ReachPatience is how long a join continues when nobody has ever answered, and
+	// ReachPatience is how long a first answer usually takes at most, and
 	// seekPatience the same while the network looks for the members: they look for
 	// newcomers only now and then.
 	ReachPatience = 30 * time.Second
 	seekPatience  = 90 * time.Second
-	// leastPatience is how long a join waits at least for members that have answered.
-	// They decide when an invite ends, because this computer's clock may be wrong.
-	leastPatience = 24 * time.Hour
+	// grace is how long a join outlasts its link once a member has given hope: it may have
+	// been admitted, and this computer's clock may be wrong. A knock waits that long too.
+	grace = 24 * time.Hour
 )
 
 // Network is what joining needs of the transport; see node.Transport.
 type Network interface {
 	Join(ctx context.Context, contact wire.Target, ask []byte) (answer []byte, from demes.DeviceID, err error)
 	Seek(ctx context.Context, meetings []*wire.Meeting) bool
+	FindMembers(ctx context.Context, invite ed25519.PublicKey, found func(*wire.Contact))
 	Addresses() []string
 }
 
@@ -66,12 +69,19 @@ type Chats interface {
 	// is stored when this returns. After ErrEarly, the member is asked again. inviter is the account that made the invite; nil: none.
 	// Without keys, this device is a keeper.
 	Enter(ctx context.Context, id demes.ChatID, from demes.DeviceID, base *wire.Base, inviter *demes.AccountID, keys *mls.KeyPackageSecrets) error
+	// Adopt lets this device into a restored chat by itself, if nobody is left who could.
+	Adopt(ctx context.Context, id demes.ChatID) error
+	// SetOut tells a restored chat that the members say that its user is out, or is not.
+	SetOut(ctx context.Context, id demes.ChatID, out bool)
 }
 
 // Config is what joining needs of the node.
 type Config struct {
 	Profile    *profile.Profile
 	Returns    *profile.Returns
+	Revoked    *profile.Revocations
+	Store      Store
+	Restored   bool // the profile is an old copy: the keys of its joins may have been used
 	Chats      Chats
 	ChatConfig session.Config
 	Network    Network
@@ -89,10 +99,11 @@ type Joins struct {
 	work   sync.WaitGroup
 	places chan struct{} // holds a token for each return that is asking
 
+	starting sync.Mutex // one join by the user at a time is started or cancelled
+
 	mu     sync.Mutex
 	all    map[string]*join
 	order  []string // oldest first
-	busy   int      // joins by the user that have not ended
 	closed bool
 }
 
@@ -101,33 +112,53 @@ type join struct {
 	joins *Joins
 	id    string
 
-	mu   sync.Mutex
-	view demes.JoinView
+	stop  func()        // ends the goroutine, and waits for that
+	wake  chan struct{} // holds a token when there is a reason to ask at once
+	again atomic.Bool   // since the last round, the user has done something that may help
+
+	mu       sync.Mutex
+	view     demes.JoinView
+	contacts contacts // whom a join by the user asks
+
+	// These do not change once the goroutine runs.
+	link      *wire.Link     // by an invite link; else nil
+	address   string         // by knocking there; else empty
+	returns   bool           // because the account is a member
+	offered   bool           // another person has started it: by an offer, or by saying that the account is a member
+	replaces  demes.DeviceID // when returning: the device whose place this one takes; zero: none
+	wasMember bool           // this device was in the chat, but alone
+	name      string
+	since     int64 // Unix ms when the user started it
+	until     int64 // Unix ms when the link expires, by this computer's clock
+	notAfter  int64 // Unix ms, of the request
 
 	// Only the join's goroutine uses these.
-	link     *wire.Link     // by an invite link; else nil
-	address  string         // by knocking there; else empty
-	returns  bool           // because the account is a member
-	offered  bool           // when returning: only another person says that the account is a member
-	replaces demes.DeviceID // when returning: the device whose place this one takes; zero: none
-	stop     func()         // when returning: ends it, and waits for that
-	name     string
-	chat     demes.ChatID
-	suite    uint32                 // of the chat's encryption
-	keys     *mls.KeyPackageSecrets // which open the welcome
-	request  []byte
-	notAfter int64 // Unix ms, of the request
-	patience time.Duration
-	targets  []wire.Target // whom to ask
+	chat    demes.ChatID
+	suite   uint32                 // of the chat's encryption
+	keys    *mls.KeyPackageSecrets // which open the welcome
+	secrets []byte                 // the keys as they are stored
+	request *wire.JoinAsk
+	heard   *answers
+	targets []wire.Target // whom this round asks
+	stored  []byte        // what the store has of it
 }
 
-// New starts to return to the chats that the caller has read from the profile's list, and is ready
-// for joins by the user. Close ends all of them.
+// New goes on with the stored joins, starts to return to the chats that the caller has read from
+// the profile's list, and is ready for joins by the user. Close ends all of them.
 func New(c Config, returning []profile.Return) *Joins {
 	s := &Joins{cfg: c, all: map[string]*join{}, places: make(chan struct{}, maxReturns)}
 	s.ctx, s.cancel = context.WithCancel(context.Background())
+	s.resumeStored()
 	s.resume(returning)
 	return s
+}
+
+// newJoin returns a join that has not asked anybody.
+func (s *Joins) newJoin(id, name string) *join {
+	return &join{
+		joins: s, id: id, name: name, notAfter: wire.NoEnd, wake: make(chan struct{}, 1), heard: newAnswers(time.Now()),
+		view: demes.JoinView{Join: id, State: demes.JoinConnecting, Tried: []demes.Attempt{}},
+	}
 }
 
 // Close ends every join and waits for its goroutine.
@@ -140,7 +171,8 @@ func (s *Joins) Close() {
 }
 
 // Join starts to join a chat by an invite link, or to knock at an address. name is what
-// this device is called there; empty: the profile's name. It returns the join's id.
+// this device is called there; empty: the profile's name. It returns the join's id: that of
+// an earlier one, if it still waits with the same invite or at the same address.
 func (s *Joins) Join(ctx context.Context, link, address, name string) (string, error) {
 	var err error
 	if name == "" {
@@ -148,35 +180,88 @@ func (s *Joins) Join(ctx context.Context, link, address, name string) (string, e
 	} else if name, err = profile.CleanName(name); err != nil {
 		return "", err
 	}
+	j := s.newJoin(rand.Text(), name)
+	j.address = address
+	return s.begin(ctx, j, link)
+}
+
+// begin starts a new join by a link, or at its address if there is none.
+func (s *Joins) begin(ctx context.Context, j *join, link string) (string, error) {
 	if err := s.cfg.Chats.Room(); err != nil {
 		return "", err
 	}
 	if s.cfg.Keeper && link == "" {
 		return "", demes.Problem(demes.CodeBadInput, "A keeper joins only by an invite link", "Ask a member for one: demes invite --keeper")
 	}
-	j := &join{joins: s, id: rand.Text(), address: address, name: name, notAfter: wire.NoEnd, patience: leastPatience}
-	j.view = demes.JoinView{Join: j.id, State: demes.JoinConnecting, Tried: []demes.Attempt{}}
+	j.since = s.cfg.Now().Wall
+	j.until = j.since
 	if link != "" {
 		if err := j.readLink(link); err != nil {
 			return "", err
 		}
-		if s.cfg.Chats.IsMember(ctx, j.chat) && !s.cfg.Chats.IsAlone(ctx, j.chat) {
-			j.view.State, j.view.Chat = demes.JoinJoined, j.chat.String()
+		if j.wasMember = s.cfg.Chats.IsMember(ctx, j.chat); j.wasMember && !s.cfg.Chats.IsAlone(ctx, j.chat) {
+			j.view.State = demes.JoinJoined
 			return j.id, s.keep(j)
 		}
 	}
-	return j.id, s.start(j)
+	s.starting.Lock()
+	defer s.starting.Unlock()
+	waiting := s.waiting()
+	if at := slices.IndexFunc(waiting, j.isSameAs); at >= 0 {
+		waiting[at].renew(j.contacts)
+		return waiting[at].id, nil
+	}
+	if len(waiting) >= maxJoins {
+		return "", demes.Problem(demes.CodeTooMany, "Too many joins at the same time", "Cancel one of them, or wait until one has ended.")
+	}
+	if err := j.save(); err != nil {
+		return "", &demes.Error{Code: demes.CodeStorage, Title: "The join cannot be stored", Detail: "Check that the disk has room, and try again.", Cause: err}
+	}
+	return j.id, s.start(j, j.run)
+}
+
+// isSameAs reports whether another join has the same invite, or knocks at the same address.
+func (j *join) isSameAs(other *join) bool {
+	return j.address == other.address && j.offered == other.offered &&
+		slices.Equal(j.link.GetChat(), other.link.GetChat()) && slices.Equal(j.link.GetSecret(), other.link.GetSecret())
 }
 
 // JoinStatus shows how far a join is.
 func (s *Joins) JoinStatus(_ context.Context, id string) (demes.JoinView, error) {
-	s.mu.Lock()
-	j := s.all[id]
-	s.mu.Unlock()
-	if j == nil {
-		return demes.JoinView{}, demes.Problem(demes.CodeUnknownJoin, "There is no such join", "Start it again.")
+	j, err := s.find(id)
+	if err != nil {
+		return demes.JoinView{}, err
 	}
 	return j.state(), nil
+}
+
+func (s *Joins) find(id string) (*join, error) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if j := s.all[id]; j != nil {
+		return j, nil
+	}
+	return nil, demes.Problem(demes.CodeUnknownJoin, "There is no such join", "Start it again.")
+}
+
+// list returns the joins of which something is true, oldest first.
+func (s *Joins) list(which func(*join) bool) (out []*join) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	for _, id := range s.order {
+		if j := s.all[id]; which(j) {
+			out = append(out, j)
+		}
+	}
+	return out
+}
+
+func views(all []*join) []demes.JoinView {
+	out := []demes.JoinView{}
+	for _, j := range all {
+		out = append(out, j.state())
+	}
+	return out
 }
 
 // keep remembers a join, and drops the oldest that have ended.
@@ -199,24 +284,25 @@ func (s *Joins) keep(j *join) error {
 	return nil
 }
 
-// start starts the goroutine of a join by the user.
-func (s *Joins) start(j *join) error {
-	if err := s.keep(j); err != nil {
-		return err
+// start lists a join, and starts its goroutine.
+func (s *Joins) start(j *join, run func(context.Context)) error {
+	ctx, cancel := context.WithCancel(s.ctx)
+	done := make(chan struct{})
+	j.stop = func() { cancel(); <-done }
+	body := func() {
+		defer close(done)
+		defer cancel()
+		run(ctx)
 	}
+	err := s.keep(j)
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.closed || s.busy >= maxJoins {
-		s.drop(j)
-		return demes.Problem(demes.CodeTooMany, "Too many joins at the same time", "Wait until one of them has ended.")
+	if err != nil || s.closed {
+		cancel()
+		close(done)
+		return demes.ShuttingDown()
 	}
-	s.busy++
-	s.work.Go(func() {
-		j.run(s.ctx)
-		s.mu.Lock()
-		s.busy--
-		s.mu.Unlock()
-	})
+	s.work.Go(body)
 	return nil
 }
 
@@ -226,60 +312,43 @@ func (s *Joins) drop(j *join) {
 	s.order = slices.DeleteFunc(s.order, func(id string) bool { return id == j.id })
 }
 
-// run continues until this device is in the chat, the request is refused or too old, or
-// nobody can be reached.
-func (j *join) run(ctx context.Context) {
-	ctx, cancel := context.WithTimeout(ctx, j.patience)
-	defer cancel()
-	err := j.prepare(ctx)
-	if err == nil {
-		err = j.repeat(ctx)
+// hurry makes a join ask again without its pause.
+func (j *join) hurry() {
+	select {
+	case j.wake <- struct{}{}:
+	default:
 	}
-	if errors.Is(ctx.Err(), context.DeadlineExceeded) && err != nil {
-		err = j.overdue()
-	}
-	j.fail(err)
 }
 
-// repeat asks in rounds until the join is decided. Once a member has given hope, it goes
-// on for as long as the invite is good, even if everybody is offline.
-func (j *join) repeat(ctx context.Context) error {
-	heard, previous, wait := newAnswers(time.Now()), silent, RepeatFirst
-	heard.patience = j.seek(ctx)
-	for !over(j.state()) {
-		best := j.round(ctx, heard)
-		if best.verdict == welcomed {
-			return nil
-		}
-		if ctx.Err() != nil {
-			return ctx.Err()
-		}
-		refused, unreachable := heard.decide(time.Now(), best, j.targets)
-		switch {
-		case refused:
-			return j.refusal(best.code)
-		case unreachable:
-			return demes.Problem(demes.CodeUnreachable, "No member of this chat can be reached",
-				fmt.Sprintf("Tried %d addresses. Ask whether a member is online. If so, their router blocks connections: "+
-					"join once from the same network, or open a port (demes doctor says how).", len(j.state().Tried)))
-		}
-		j.change(func(v *demes.JoinView) {
-			v.State, v.Problem = heard.explain(best)
-			v.Waits = heard.best.waits
-		})
-		if best.verdict != previous {
-			previous, wait = best.verdict, RepeatFirst
-		}
-		select {
-		case <-time.After(wait):
-		case <-ctx.Done():
-			return ctx.Err()
-		}
-		if len(heard.hopeful) > 0 && best.verdict != knocking {
-			wait = min(2*wait, repeatMost)
-		}
+// pause waits between two rounds. It reports false if the join was stopped.
+func (j *join) pause(ctx context.Context, d time.Duration) bool {
+	select {
+	case <-time.After(d):
+	case <-j.wake:
+	case <-ctx.Done():
 	}
-	return nil
+	return ctx.Err() == nil
+}
+
+// isIn reports whether this device has joined the chat in another way, which ends the join.
+func (j *join) isIn(ctx context.Context) bool {
+	chats := j.joins.cfg.Chats
+	if !chats.IsMember(ctx, j.chat) || j.wasMember && chats.IsAlone(ctx, j.chat) {
+		return false
+	}
+	j.joined()
+	return true
+}
+
+// joined ends the join well, and has the other joins of its chat notice that.
+func (j *join) joined() {
+	chat := j.chat.String()
+	j.change(func(v *demes.JoinView) {
+		v.State, v.Chat, v.Problem, v.Waits, v.Unanswered = demes.JoinJoined, chat, nil, "", false
+	})
+	for _, other := range j.joins.list(func(other *join) bool { return other.state().Chat == chat }) {
+		other.hurry()
+	}
 }
 
 // state returns a copy of the join's view.
@@ -296,7 +365,8 @@ func (j *join) change(do func(*demes.JoinView)) {
 	j.mu.Lock()
 	before := j.view
 	do(&j.view)
-	changed := before.State != j.view.State || before.Waits != j.view.Waits || titleOf(before.Problem) != titleOf(j.view.Problem)
+	changed := before.State != j.view.State || before.Waits != j.view.Waits || before.Unanswered != j.view.Unanswered ||
+		titleOf(before.Problem) != titleOf(j.view.Problem)
 	j.mu.Unlock()
 	if changed {
 		j.publish()
@@ -329,7 +399,7 @@ func (j *join) fail(err error) {
 	if coded.Code == demes.CodeRefused || coded.Code == demes.CodeChatFull || coded.Code == demes.CodeInviteExpired {
 		state = demes.JoinRefused
 	}
-	j.change(func(v *demes.JoinView) { v.State, v.Problem = state, coded.View() })
+	j.change(func(v *demes.JoinView) { v.State, v.Problem, v.Unanswered = state, coded.View(), false })
 }
 
 // ended reports whether a join is over. A return continues after a refusal.
@@ -342,13 +412,9 @@ func over(v demes.JoinView) bool {
 	return v.State == demes.JoinJoined || v.State == demes.JoinRefused || v.State == demes.JoinFailed
 }
 
-// Forget drops the joins that have ended in a chat: it is deleted.
+// Forget ends and drops the user's joins of a chat: it is about to be deleted.
 func (s *Joins) Forget(id demes.ChatID) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	for _, j := range s.all {
-		if j.ended() && j.state().Chat == id.String() {
-			s.drop(j)
-		}
+	for _, j := range s.list(func(j *join) bool { return j.state().Chat == id.String() && (!j.returns || j.ended()) }) {
+		s.withdraw(j)
 	}
 }

@@ -2,6 +2,7 @@ package join
 
 import (
 	"context"
+	"crypto/rand"
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/wire"
@@ -13,7 +14,9 @@ func (s *Joins) Take(ctx context.Context, link *wire.Link) error {
 	if s.IsJoining(demes.ChatID(wire.HashOf(link.GetChat()))) {
 		return nil
 	}
-	_, err := s.Join(ctx, wire.PutLink(link), "", "")
+	j := s.newJoin(rand.Text(), s.cfg.Profile.Name())
+	j.offered = true
+	_, err := s.begin(ctx, j, wire.PutLink(link))
 	return err
 }
 
@@ -32,12 +35,13 @@ func (j *join) hasOtherDevice(base *wire.Base) bool {
 	return false
 }
 
-// IsJoining reports whether this device is about to join a chat.
+// IsJoining reports whether this device is about to join a chat. A join that nobody answers does not count:
+// it must not stand in the way of another one.
 func (s *Joins) IsJoining(id demes.ChatID) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	for _, j := range s.all {
-		if (j.link != nil || j.returns) && j.chat == id && !j.ended() {
+		if (j.link != nil || j.returns) && j.chat == id && !j.ended() && !j.state().Unanswered {
 			return true
 		}
 	}

@@ -30,27 +30,39 @@ func (j *join) readLink(text string) error {
 	if err != nil {
 		return err
 	}
-	left := min(max(link.GetNotAfterMs()-j.joins.cfg.Now().Wall, 0), outbox.InviteMax)
-	j.notAfter, j.patience = link.GetNotAfterMs(), max(time.Duration(left)*time.Millisecond, leastPatience)
-	j.link, j.chat, j.suite = link, demes.ChatID(wire.HashOf(link.GetChat())), link.GetSuite()
-	j.view.Chat = j.chat.String()
+	j.until += min(max(link.GetNotAfterMs()-j.until, 0), outbox.InviteMax)
+	j.setLink(link)
 	return nil
+}
+
+// setLink makes a join one by a link.
+func (j *join) setLink(link *wire.Link) {
+	j.link, j.chat, j.suite, j.notAfter = link, demes.ChatID(wire.HashOf(link.GetChat())), link.GetSuite(), link.GetNotAfterMs()
+	j.contacts = contacts(nil).with(link.GetContacts())
+	j.view.Chat, j.view.Waits = j.chat.String(), j.contacts.people()
+	if name := link.GetContacts()[0].GetName(); wire.ValidName(name) {
+		j.view.InvitedBy = name
+	}
+	if expires := time.UnixMilli(link.GetNotAfterMs()).UTC(); expires.Year() > 0 && expires.Year() < 10_000 { // JSON has no other years
+		j.view.ExpiresAt = &expires
+	}
 }
 
 // prepare finds out whom to ask, and signs the request.
 func (j *join) prepare(ctx context.Context) error {
-	if j.link == nil {
+	if j.link != nil {
+		invite, err := wire.InviteKey(j.chat, j.link.GetSecret())
+		if err != nil {
+			return err
+		}
+		return j.sign(invite)
+	}
+	if len(j.known()) == 0 {
 		if err := j.findLobby(ctx); err != nil {
 			return err
 		}
-		return j.sign(nil)
 	}
-	invite, err := wire.InviteKey(j.chat, j.link.GetSecret())
-	if err != nil {
-		return err
-	}
-	j.targets = linkTargets(j.link, j.joins.cfg.Profile.Device, maxTargets)
-	return j.sign(invite)
+	return j.sign(nil)
 }
 
 // sign makes the request. invite is the key of an invite link; nil: there is none.
@@ -75,17 +87,21 @@ func (j *join) sign(invite ed25519.PrivateKey) error {
 		body.Replaces = j.replaces[:]
 	}
 	ask.Request = wire.SealJoin(me.Key, invite, body)
-	j.request = wire.Marshal(ask)
+	j.request = ask
 	return nil
 }
 
-// makeKeys makes the key package with which a member can encrypt the welcome.
+// makeKeys makes the key package with which a member can encrypt the welcome, unless the join has one.
 func (j *join) makeKeys() (err error) {
+	if j.keys != nil {
+		return nil
+	}
 	if j.keys, err = keys.NewKeyPackage(j.joins.cfg.ChatConfig, j.chat, j.suite); err != nil {
 		return demes.Problem(demes.CodeLinkMalformed, "This chat uses an encryption that this program does not know",
 			"Update DeMes, and ask for the link again.")
 	}
-	return nil
+	j.secrets, err = j.keys.MarshalBinary()
+	return err
 }
 
 // findLobby asks the node at the address which chat takes knocks.
@@ -106,11 +122,12 @@ func (j *join) findLobby(ctx context.Context) error {
 			"Check the address, or ask a member for an invite link.")
 	}
 	j.suite = a.GetSuite()
-	j.chat, j.targets = demes.ChatID(id), []wire.Target{{Address: j.address, Device: from[:]}}
-	if j.joins.cfg.Chats.IsMember(ctx, j.chat) {
-		j.change(func(v *demes.JoinView) { v.State, v.Chat = demes.JoinJoined, j.chat.String() })
+	j.chat = demes.ChatID(id)
+	if j.isIn(ctx) {
 		return nil
 	}
+	j.learn(contacts{{Device: from[:], Addresses: []string{j.address}}})
+	j.heard.hopeful[from], j.heard.best = true, answer{verdict: knocking}
 	j.change(func(v *demes.JoinView) {
 		v.State, v.Chat, v.Code = demes.JoinKnocking, j.chat.String(), membership.KnockCode(j.joins.cfg.Profile.Device, from)
 	})
@@ -133,8 +150,8 @@ func (j *join) askLobby(ctx context.Context, target wire.Target) (raw []byte, fr
 	return nil, from, err
 }
 
-// seek has the network look for the members whom a link names, in case their addresses have
-// changed. It returns how long to wait for a first answer.
+// seek has the network look for the link's maker, whose addresses may have changed, and for any other
+// member. It returns how long a first answer may take.
 func (j *join) seek(ctx context.Context) time.Duration {
 	if j.link == nil {
 		return ReachPatience
@@ -143,14 +160,14 @@ func (j *join) seek(ctx context.Context) time.Duration {
 	if err != nil {
 		return ReachPatience
 	}
+	network, invite := j.joins.cfg.Network, key.Public().(ed25519.PublicKey)
+	network.FindMembers(ctx, invite, func(member *wire.Contact) { j.learn(contacts{member}) })
 	var meetings []*wire.Meeting
-	for _, c := range j.link.GetContacts() {
-		d := wire.Device(c.GetDevice())
-		if secret, err := wire.SharedSecret(key, d[:]); err == nil && d != j.joins.cfg.Profile.Device {
-			meetings = append(meetings, &wire.Meeting{Device: d, Secret: secret, As: key.Public().(ed25519.PublicKey), Pause: seekPause})
-		}
+	maker := wire.Device(j.link.GetContacts()[0].GetDevice())
+	if secret, err := wire.SharedSecret(key, maker[:]); err == nil && maker != j.joins.cfg.Profile.Device {
+		meetings = append(meetings, &wire.Meeting{Device: maker, Secret: secret, As: invite, Pause: seekPause})
 	}
-	if !j.joins.cfg.Network.Seek(ctx, meetings) {
+	if !network.Seek(ctx, meetings) {
 		return ReachPatience
 	}
 	return seekPatience

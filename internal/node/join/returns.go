@@ -5,7 +5,6 @@ import (
 	"crypto/ed25519"
 	"crypto/rand"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/demes-chat/demes"
@@ -24,6 +23,8 @@ const (
 	// look-ups of this node, and a return may take days.
 	maxSought   = 3
 	returnPause = 5 * time.Minute
+	// maxCarried bounds the revocations that a request carries, the newest: it has to stay within wire.MaxJoinAsk.
+	maxCarried = 64
 )
 
 // resume starts to return to the chats of the profile's list.
@@ -58,56 +59,31 @@ func (s *Joins) startReturn(one profile.Return) error {
 	if err != nil {
 		return err
 	}
-	ctx, cancel := context.WithCancel(s.ctx)
-	done := make(chan struct{})
-	j.stop = func() { cancel(); <-done }
-	if err := s.keep(j); err != nil {
-		cancel()
-		return err
-	}
-	s.work.Go(func() {
-		defer close(done)
-		defer cancel()
-		j.repeatReturn(ctx, s.places, one)
-	})
-	return nil
+	return s.start(j, func(ctx context.Context) { j.repeatReturn(ctx, s.places, one) })
 }
 
 func (s *Joins) newReturn(one profile.Return) (*join, error) {
 	if err := one.Check(); err != nil {
 		return nil, err
 	}
-	j := &join{joins: s, id: rand.Text(), name: s.cfg.Profile.Name(), suite: one.Suite, returns: true, offered: one.Offered, notAfter: wire.NoEnd}
+	j := s.newJoin(rand.Text(), s.cfg.Profile.Name())
+	j.suite, j.returns, j.offered = one.Suite, true, one.Offered
 	j.chat, _ = demes.ParseChatID(one.Chat) // both were checked
 	if one.Replaces != "" {
 		j.replaces, _ = demes.ParseDeviceID(one.Replaces)
 	}
-	j.view = demes.JoinView{Join: j.id, State: demes.JoinConnecting, Chat: one.Chat, Title: one.Title, Waits: others(one), Tried: []demes.Attempt{}}
+	j.contacts = contactsOf(one)
+	j.view.Chat, j.view.Title, j.view.Waits = one.Chat, one.Title, j.contacts.people()
 	return j, nil
 }
 
-// roundsOf lists whom to ask, in rounds that are short enough.
-func roundsOf(r profile.Return, self demes.DeviceID) [][]wire.Target {
-	link := &wire.Link{}
+// contactsOf lists whom a return asks. The account's own devices have no name.
+func contactsOf(r profile.Return) (out contacts) {
 	for _, c := range r.Contacts {
 		device, _ := demes.ParseDeviceID(c.Device) // it was checked
-		link.Contacts = append(link.Contacts, &wire.Contact{Device: device[:], Addresses: c.Addresses})
+		out = append(out, &wire.Contact{Device: device[:], Name: c.Name, Addresses: c.Addresses})
 	}
-	return slices.Collect(slices.Chunk(linkTargets(link, self, profile.MaxReturnContacts*wire.MaxAddresses), maxTargets))
-}
-
-// others names the people one of whom has to be online; empty: there are none.
-func others(r profile.Return) string {
-	var names []string
-	for _, c := range r.Contacts {
-		if c.Name != "" && !slices.Contains(names, c.Name) {
-			names = append(names, c.Name)
-		}
-	}
-	if len(names) < 2 {
-		return strings.Join(names, "")
-	}
-	return "1 of " + strings.Join(names, ", ")
+	return out
 }
 
 // repeatReturn asks to be let into one chat, again and again: whoever could let this device in
@@ -122,9 +98,10 @@ func (j *join) repeatReturn(ctx context.Context, places chan struct{}, one profi
 		return
 	}
 	j.joins.cfg.Network.Seek(ctx, one.Meetings(returnPause, maxSought))
-	rounds := roundsOf(one, j.joins.cfg.Profile.Device)
-	heard, before, wait := newAnswers(time.Now()), silent, RepeatFirst
-	for n := 0; !j.isIn(ctx); n++ {
+	all := j.known().targets(j.joins.cfg.Profile.Device, profile.MaxReturnContacts*wire.MaxAddresses)
+	rounds := slices.Collect(slices.Chunk(all, maxTargets))
+	before, wait := silent, RepeatFirst
+	for n := 0; !j.isBack(ctx); n++ {
 		select {
 		case places <- struct{}{}:
 		case <-ctx.Done():
@@ -133,42 +110,63 @@ func (j *join) repeatReturn(ctx context.Context, places chan struct{}, one profi
 		if len(rounds) > 0 {
 			j.targets = rounds[n%len(rounds)]
 		}
-		best := j.round(ctx, heard)
+		j.request.Revocations = j.joins.ownRevocations()
+		best := j.round(ctx, nil)
 		<-places
 		if best.verdict != before {
 			before, wait = best.verdict, RepeatFirst
 		}
 		if best.verdict != welcomed {
-			j.showReturn(heard, best, others(one))
+			j.showReturn(ctx, best)
 		} else if j.state().State == demes.JoinJoined {
 			break
 		} else if j.offered { // the offer was false. A true one is made again
 			j.joins.abandon(j)
 			return
 		}
-		select {
-		case <-time.After(wait):
-		case <-ctx.Done():
+		if !j.pause(ctx, wait) {
 			return
 		}
-		wait = min(2*wait, returnMost)
+		if wait = min(2*wait, returnMost); j.again.Swap(false) {
+			wait = RepeatFirst
+		}
 	}
 	j.joins.forget(one.Chat)
 }
 
-// isIn reports whether this device has joined the chat in another way, by an invite.
-func (j *join) isIn(ctx context.Context) bool {
-	if !j.joins.cfg.Chats.IsMember(ctx, j.chat) {
-		return false
+// isBack reports whether this device is in the chat without a member's welcome.
+func (j *join) isBack(ctx context.Context) bool {
+	if err := j.joins.cfg.Chats.Adopt(ctx, j.chat); err != nil && ctx.Err() == nil {
+		j.joins.cfg.Log.Error("a restored chat cannot go on without its lost device", "chat", j.chat.Short(), "err", err)
 	}
-	j.change(func(v *demes.JoinView) { v.State, v.Problem = demes.JoinJoined, nil })
-	return true
+	return j.isIn(ctx)
 }
 
-// showReturn tells the user what a return waits for after a round. others are the people
-// who could let this device in.
-func (j *join) showReturn(all *answers, best answer, others string) {
+// ownRevocations returns those of this account. A member that has only the lost device in its chat hears of them in no other way.
+func (s *Joins) ownRevocations() (own []*wire.Revocation) {
+	for _, one := range s.cfg.Revoked.All() {
+		if wire.Certified(one.GetRevoked()).Account == s.cfg.Profile.Account {
+			own = append(own, one)
+		}
+	}
+	return own[max(0, len(own)-maxCarried):]
+}
+
+// HurryReturns has the returns ask at once: there is a new revocation.
+func (s *Joins) HurryReturns() {
+	for _, j := range s.returning() {
+		j.again.Store(true)
+		j.hurry()
+	}
+}
+
+// showReturn tells the user what a return waits for after a round.
+func (j *join) showReturn(ctx context.Context, best answer) {
+	all, others := j.heard, j.known().people()
 	refused, _ := all.decide(time.Now(), best, j.targets)
+	if out := refused && best.code == demes.CodeRefused; out || best.verdict > declined {
+		j.joins.cfg.Chats.SetOut(ctx, j.chat, out)
+	}
 	state, waits := demes.JoinConnecting, others
 	var problem *demes.ProblemView
 	switch {
@@ -180,7 +178,7 @@ func (j *join) showReturn(all *answers, best answer, others string) {
 	case all.best.verdict == admitted && all.best.waits == j.name: // in a chat of two, its lost device may have been the host
 		state, waits = demes.JoinWaiting, ""
 		problem = &demes.ProblemView{Code: demes.CodeUnreachable, Title: "Your other device has to be online",
-			Detail: "Start DeMes there. If it is lost, ask a member of this chat to go on without it."}
+			Detail: "Start DeMes there. If it is lost, revoke it, or ask a member of this chat to go on without it."}
 	case all.best.verdict == admitted:
 		state, waits = demes.JoinWaiting, all.best.waits
 	case best.verdict == declined:
@@ -201,24 +199,11 @@ func (s *Joins) forget(chat string) {
 }
 
 // Returns shows the chats that this device is still returning to.
-func (s *Joins) Returns(context.Context) []demes.JoinView {
-	out := []demes.JoinView{}
-	for _, j := range s.returning() {
-		out = append(out, j.state())
-	}
-	return out
-}
+func (s *Joins) Returns(context.Context) []demes.JoinView { return views(s.returning()) }
 
 // returning lists the returns that have not ended.
-func (s *Joins) returning() (out []*join) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	for _, id := range s.order {
-		if j := s.all[id]; j.returns && !j.ended() {
-			out = append(out, j)
-		}
-	}
-	return out
+func (s *Joins) returning() []*join {
+	return s.list(func(j *join) bool { return j.returns && !j.ended() })
 }
 
 // GiveUp stops returning to a chat, and reports whether this device was about to.

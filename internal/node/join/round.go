@@ -3,6 +3,7 @@ package join
 import (
 	"context"
 	"errors"
+	"slices"
 	"strings"
 	"sync"
 	"time"
@@ -22,27 +23,12 @@ const (
 	AttemptTime = 15 * time.Second
 )
 
-// linkTargets lists the addresses that a link names, at most so many: first the best one of
-// each member, then the second ones.
-func linkTargets(link *wire.Link, self demes.DeviceID, most int) (out []wire.Target) {
-	for i, more := 0, true; more && len(out) < most; i++ {
-		more = false
-		for _, c := range link.GetContacts() {
-			if wire.Device(c.GetDevice()) == self || len(c.GetDevice()) != len(self) {
-				continue
-			}
-			if i < len(c.GetAddresses()) && len(out) < most {
-				out, more = append(out, wire.Target{Address: c.GetAddresses()[i], Device: c.GetDevice()}), true
-			}
-		}
-	}
-	return out
-}
-
 // round asks all targets, one a little after the other, until one sends a welcome. It
-// returns the best answer. All of its goroutines have ended then.
-func (j *join) round(ctx context.Context, all *answers) (best answer) {
-	clear(all.refused)
+// returns the best answer. All of its goroutines have ended then. When news has a token, it
+// also asks the contacts that were learned meanwhile.
+func (j *join) round(ctx context.Context, news <-chan struct{}) (best answer) {
+	clear(j.heard.refused)
+	j.heard.out = false
 	ctx, cancel := context.WithCancel(ctx)
 	var work sync.WaitGroup
 	defer work.Wait()
@@ -51,7 +37,7 @@ func (j *join) round(ctx context.Context, all *answers) (best answer) {
 		from demes.DeviceID
 		answer
 	}
-	replies := make(chan reply, len(j.targets))
+	replies := make(chan reply, 2*maxTargets)
 	var entering sync.Mutex
 	next, running := 0, 0
 	pause := time.NewTimer(0)
@@ -65,9 +51,15 @@ func (j *join) round(ctx context.Context, all *answers) (best answer) {
 				work.Go(func() { replies <- reply{wire.Device(target.Device), j.attempt(ctx, target, &entering)} })
 				pause.Reset(stagger)
 			}
+		case <-news:
+			if j.isIn(ctx) {
+				return answer{verdict: welcomed}
+			}
+			j.targets = slices.Insert(j.targets, next, j.newTargets()...)
+			pause.Reset(0)
 		case r := <-replies:
 			running--
-			all.note(r.from, r.answer)
+			j.heard.note(r.from, r.answer)
 			if r.verdict > best.verdict {
 				best = r.answer
 			}
@@ -85,11 +77,28 @@ func (j *join) round(ctx context.Context, all *answers) (best answer) {
 	return best
 }
 
-// attempt asks one member, and enters the chat if the answer is a welcome.
+// newTargets returns the addresses that the round does not have yet, as far as it has room.
+func (j *join) newTargets() []wire.Target {
+	fresh := slices.DeleteFunc(j.known().targets(j.joins.cfg.Profile.Device, maxTargets), func(t wire.Target) bool {
+		return slices.ContainsFunc(j.targets, func(old wire.Target) bool { return old.Address == t.Address && slices.Equal(old.Device, t.Device) })
+	})
+	return fresh[:min(len(fresh), 2*maxTargets-len(j.targets))]
+}
+
+// attempt asks one device. Only the answer of a member counts: a keeper cannot admit, and may be behind.
 func (j *join) attempt(ctx context.Context, target wire.Target, entering *sync.Mutex) answer {
+	said := j.ask(ctx, target, entering)
+	if said.verdict != welcomed && j.known().isKeeper(target) {
+		return answer{}
+	}
+	return said
+}
+
+// ask asks one device, and enters the chat if the answer is a welcome.
+func (j *join) ask(ctx context.Context, target wire.Target, entering *sync.Mutex) answer {
 	asking, cancel := context.WithTimeout(ctx, AttemptTime)
 	defer cancel()
-	raw, from, err := j.joins.cfg.Network.Join(asking, target, j.request)
+	raw, from, err := j.joins.cfg.Network.Join(asking, target, wire.Marshal(j.request))
 	if err != nil {
 		if ctx.Err() == nil {
 			j.tried(target, plainResult(err))
@@ -108,6 +117,9 @@ func (j *join) attempt(ctx context.Context, target wire.Target, entering *sync.M
 		j.tried(target, "sent an answer that cannot be read")
 		return answer{}
 	}
+	if j.link != nil {
+		j.learn(a.GetContacts()[:min(len(a.GetContacts()), maxContacts/2)])
+	}
 	said := readAnswer(a)
 	if said.verdict != welcomed {
 		j.tried(target, strings.ToLower(a.GetState().String()))
@@ -119,7 +131,7 @@ func (j *join) attempt(ctx context.Context, target wire.Target, entering *sync.M
 		return said
 	}
 	// Entering must end even when the other questions are cancelled.
-	if err := j.enter(context.WithoutCancel(ctx), from, a.GetBase()); errors.Is(err, ErrEarly) {
+	if err := j.enter(context.WithoutCancel(ctx), from, a.GetBase()); errors.Is(err, ErrEarly) || errors.Is(err, demes.ShuttingDown()) {
 		return answer{verdict: admitted}
 	} else if errors.Is(err, wire.ErrFirstRelease) {
 		j.tried(target, "waits for the others to update DeMes")
@@ -135,13 +147,13 @@ func (j *join) attempt(ctx context.Context, target wire.Target, entering *sync.M
 		return answer{}
 	}
 	j.tried(target, "welcomed")
-	j.change(func(v *demes.JoinView) { v.State, v.Chat, v.Problem = demes.JoinJoined, j.chat.String(), nil })
+	j.joined()
 	return said
 }
 
 // enter starts the chat from the state that came with a welcome.
 func (j *join) enter(ctx context.Context, from demes.DeviceID, base *wire.Base) error {
-	if j.offered && !j.hasOtherDevice(base) {
+	if j.returns && j.offered && !j.hasOtherDevice(base) {
 		return demes.Problem(demes.CodeRefused, "You were not in this chat", "Ask a member for an invite link.")
 	}
 	var inviter *demes.AccountID

@@ -34,7 +34,7 @@ type Contacts struct {
 	Addresses map[demes.DeviceID][]string
 	Keepers   map[demes.DeviceID]bool // of these, those that have no keys, and so no files
 	Former    map[demes.DeviceID]bool // of these, those that are no longer members: they may connect, but are not dialled
-	Invites   []Invite                // open invites that this device made
+	Invites   []wire.OpenInvite       // whose holders may look for this device
 	Line      uint64                  // of the chat; after a change of it, hosts are reported again
 }
 

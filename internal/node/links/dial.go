@@ -3,7 +3,6 @@ package links
 import (
 	"bytes"
 	"cmp"
-	"crypto/ed25519"
 	"encoding/base32"
 	"maps"
 	"math"
@@ -23,7 +22,7 @@ type Network interface {
 	SetRosters(rosters []wire.Roster)
 	SetNeeds(needs map[demes.DeviceID]wire.Need)
 	SetRendezvous(names []string)
-	SetInvites(keys []ed25519.PublicKey)
+	SetInvites(open []wire.OpenInvite)
 }
 
 // Dialer tells the transport whom to connect to, what beats say and how fast they are
@@ -39,7 +38,7 @@ type Dialer struct {
 	hosting map[demes.DeviceID][]*wire.Hosting
 	pace    map[demes.DeviceID]uint32
 	places  []string
-	invites []Invite
+	invites []wire.OpenInvite
 	rosters []wire.Roster
 	needs   map[demes.DeviceID]wire.Need
 
@@ -110,7 +109,7 @@ type plan struct {
 	hosting map[demes.DeviceID][]*wire.Hosting // what the beats to a device say
 	pace    map[demes.DeviceID]uint32          // ms between the beats to a device
 	shared  map[demes.DeviceID]demes.ChatID    // the chat by which two devices find each other on the local network
-	invites []Invite
+	invites []wire.OpenInvite
 	rosters []wire.Roster
 	needs   map[demes.DeviceID]wire.Need
 	reached map[demes.DeviceID][]string // where devices were reached since the last plan
@@ -288,25 +287,15 @@ func placeOf(id demes.ChatID) string {
 	return strings.ToLower(base32.StdEncoding.EncodeToString(sum[:]))[:15]
 }
 
-// Invite is an open invite that this device made.
-type Invite struct {
-	Key      [ed25519.PublicKeySize]byte
-	NotAfter int64 // Unix ms
-}
-
 // setInvites names the open invites, the newest first, so that newcomers can find this
 // device by them.
-func (d *Dialer) setInvites(invites []Invite) {
-	slices.SortFunc(invites, func(a, b Invite) int {
+func (d *Dialer) setInvites(invites []wire.OpenInvite) {
+	slices.SortFunc(invites, func(a, b wire.OpenInvite) int {
 		return cmp.Or(cmp.Compare(b.NotAfter, a.NotAfter), bytes.Compare(a.Key[:], b.Key[:]))
 	})
 	if slices.Equal(invites, d.invites) {
 		return
 	}
 	d.invites = invites
-	keys := make([]ed25519.PublicKey, 0, len(invites))
-	for _, i := range invites {
-		keys = append(keys, i.Key[:])
-	}
-	d.network.SetInvites(keys)
+	d.network.SetInvites(slices.Clone(invites))
 }

@@ -70,6 +70,9 @@ func setAccount(values Values, seed []byte) error {
 	if len(seed) != ed25519.SeedSize {
 		return fmt.Errorf("an account of %d bytes", len(seed))
 	}
+	if err := EndRestore(values); err != nil {
+		return err
+	}
 	return values.SetValue(valueAccount, seed)
 }
 
@@ -124,6 +127,8 @@ type backup struct {
 	// The values of these names: AccountNews, as base64.
 	Revocations []byte `json:"revocations,omitempty"`
 	DeviceNames []byte `json:"device_names,omitempty"`
+
+	Settings map[string][]byte `json:"settings,omitempty"` // values by their names
 }
 
 const backupVersion = 1
@@ -152,11 +157,14 @@ func (p *Profile) Export(passphrase string, chats []Return) ([]byte, error) {
 
 // Exportable returns the content of an exported account, not encrypted.
 func (p *Profile) Exportable(chats []Return) ([]byte, error) {
-	b := backup{Version: backupVersion, Seed: base64.StdEncoding.EncodeToString(p.seed), Name: p.Name(), Chats: chats}
+	chosen, err := exportSettings(p.values)
+	if err != nil {
+		return nil, err
+	}
+	b := backup{Version: backupVersion, Seed: base64.StdEncoding.EncodeToString(p.seed), Name: p.Name(), Chats: chats, Settings: chosen}
 	for name, into := range map[string]*[]byte{
 		valueVerified: (*[]byte)(&b.Verified), valueConsent: (*[]byte)(&b.Consent), valueRevocations: &b.Revocations, valueDeviceNames: &b.DeviceNames,
 	} {
-		var err error
 		if *into, err = p.values.Value(name); err != nil {
 			return nil, err
 		}
@@ -167,7 +175,7 @@ func (p *Profile) Exportable(chats []Return) ([]byte, error) {
 // View shows the account.
 func (p *Profile) View() (demes.AccountView, error) {
 	v := demes.AccountView{Account: p.Account.String(), Device: p.Device.String(), DeviceNumber: p.Cert.GetN(), HasWords: p.HasWords()}
-	for name, into := range map[string]*bool{valueWordsSaved: &v.WordsSaved, valueBackupSaved: &v.BackupSaved, valueRecovered: &v.Recovered} {
+	for name, into := range map[string]*bool{valueWordsSaved: &v.WordsSaved, valueBackupSaved: &v.BackupSaved, valueRecovered: &v.Recovered, valueCutShort: &v.RestoreCutShort} {
 		set, err := p.values.Value(name)
 		if err != nil {
 			return v, err
@@ -215,6 +223,7 @@ func (e *Exported) Import(values Values) error {
 		values.SetValue(valueBackupSaved, []byte{1}),
 		values.SetValue(valueConsent, e.content.Consent),
 		setReturns(values, e.content.Chats),
+		importSettings(values, e.content.Settings),
 	)
 	if err != nil {
 		return err

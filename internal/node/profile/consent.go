@@ -143,6 +143,11 @@ func chatOf(text string) demes.ChatID {
 // IsBlocked reports whether the user has blocked a person.
 func (c *Consent) IsBlocked(account demes.AccountID) bool { return c.now.Load().blocked[account] }
 
+// BlockedAs returns what a blocked person was called at that time.
+func (c *Consent) BlockedAs(account demes.AccountID) string {
+	return c.now.Load().Blocks[account.String()].Name
+}
+
 // IsRequest reports whether a chat is a request.
 func (c *Consent) IsRequest(id demes.ChatID) bool { return c.RequestedBy(id) != nil }
 

@@ -8,6 +8,7 @@ package profile
 import (
 	"crypto/ed25519"
 	"crypto/rand"
+	"errors"
 	"fmt"
 	"os/user"
 	"strings"
@@ -53,6 +54,9 @@ type Profile struct {
 	mu      sync.Mutex
 	name    string
 	guessed bool
+	chosen  *wire.Profile // see valueChosenName; nobody changes it
+
+	choosing sync.Mutex // held by ChooseName
 }
 
 // Open reads the account and the device of a profile, or creates them in a new one. name
@@ -211,7 +215,7 @@ func (p *Profile) SetWordsSaved(saved bool) error {
 // the operating system knows.
 func (p *Profile) openName(wanted string) error {
 	stored, err := p.values.Value(valueName)
-	if err != nil {
+	if err := errors.Join(err, p.openChosenName()); err != nil {
 		return err
 	}
 	if wanted == "" && wire.ValidName(string(stored)) {

@@ -4,6 +4,8 @@ import (
 	"encoding/json"
 	"fmt"
 	"maps"
+
+	"github.com/demes-chat/demes"
 )
 
 // valueReplace is the profile's value with an account that is taking the place of another
@@ -28,8 +30,13 @@ func Replace(values Values, by Draft) error {
 	next := Draft{}
 	maps.Copy(next, by)
 	for _, name := range []string{valueAccount, valueDevice, valueCert, valueName, valueWordsSaved, valueVerified, valueConsent, valueReturns,
-		valueRevocations, valueDeviceNames, valueRecovered, valueBackupSaved, valueNameGuessed, valuePortrait} {
+		valueRevocations, valueDeviceNames, valueRecovered, valueBackupSaved, valueNameGuessed, valueChosenName, valuePortrait, valueCutShort} {
 		next[name] = by[name]
+	}
+	if here, err := values.Value(valueNetwork); err != nil {
+		return err
+	} else if len(here) > 0 {
+		next[valueNetwork] = stricterNetwork(here, by[valueNetwork])
 	}
 	raw, err := json.Marshal(next)
 	if err != nil {
@@ -54,4 +61,23 @@ func finishReplace(values Values) error {
 		}
 	}
 	return values.SetValue(valueReplace, nil)
+}
+
+// valueCutShort is set from the beginning of a restore until it has ended, well or with an error.
+const valueCutShort = "restore begun"
+
+// BeginRestore notes that a backup is being put into the profile. Replace or EndRestore ends that.
+func BeginRestore(values Values) error { return values.SetValue(valueCutShort, []byte{1}) }
+
+// EndRestore notes that the user need not be told of a restore any more.
+func EndRestore(values Values) error { return values.SetValue(valueCutShort, nil) }
+
+// CheckRestore returns an error for the user if a restore has not come to its account. A start would make a new one.
+func CheckRestore(values Values) error {
+	begun, err := values.Value(valueCutShort)
+	if err != nil || len(begun) == 0 || CheckEmpty(values) != nil {
+		return err
+	}
+	return demes.Problem(demes.CodeWrongPhase, "Restoring your backup was cut short",
+		"Repeat demes import with the same profile. To start with a new account instead, delete the data folder of this profile.")
 }

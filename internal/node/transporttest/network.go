@@ -10,6 +10,7 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/node"
+	"github.com/demes-chat/demes/internal/pace"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
@@ -18,6 +19,8 @@ const (
 	networkSilence = 10 * time.Second
 	// networkProbes open a link, one after the other.
 	networkProbes = 5
+	// networkBrowse is the pause between two looks for the members who know an invite.
+	networkBrowse = 3 * time.Second
 )
 
 // Network is a network inside one process that keeps the contract of
@@ -51,7 +54,7 @@ type Endpoint struct {
 	faults  map[demes.DeviceID]wire.Fault
 	hosting map[demes.DeviceID][]*wire.Hosting
 	places  []string
-	invites []ed25519.PublicKey
+	invites []wire.OpenInvite
 	power   demes.Power
 	rosters []wire.Roster
 	needs   map[demes.DeviceID]wire.Need
@@ -417,17 +420,31 @@ func (e *Endpoint) Rendezvous() []string {
 func (e *Endpoint) Path(demes.DeviceID) (relay demes.DeviceID, relayed bool) { return relay, false }
 
 // SetInvites implements node.Transport.
-func (e *Endpoint) SetInvites(keys []ed25519.PublicKey) {
+func (e *Endpoint) SetInvites(open []wire.OpenInvite) {
 	e.net.mu.Lock()
 	defer e.net.mu.Unlock()
-	e.invites = keys
+	e.invites = open
 }
 
-// Invites are the keys that were set last.
-func (e *Endpoint) Invites() []ed25519.PublicKey {
+// FindMembers implements node.Transport: a Network is one local network, which is asked every few seconds.
+func (e *Endpoint) FindMembers(ctx context.Context, invite ed25519.PublicKey, found func(*wire.Contact)) {
+	go func() {
+		for pace.Sleep(ctx, networkBrowse) {
+			for _, d := range e.knowing(invite) {
+				found(&wire.Contact{Device: d[:], Addresses: []string{d.String()}})
+			}
+		}
+	}()
+}
+
+// knowing lists the endpoints in reach that were told an invite.
+func (e *Endpoint) knowing(invite ed25519.PublicKey) []demes.DeviceID {
 	e.net.mu.Lock()
 	defer e.net.mu.Unlock()
-	return slices.Clone(e.invites)
+	return slices.DeleteFunc(demes.SortedDevices(e.net.nodes), func(d demes.DeviceID) bool {
+		other := e.net.nodes[d]
+		return other == e || fault(e, other).Cut || !slices.ContainsFunc(other.invites, func(i wire.OpenInvite) bool { return i.Key == [32]byte(invite) })
+	})
 }
 
 // Seek implements node.Transport: on a Network nobody has to be looked for.

@@ -31,6 +31,7 @@ func (f *Feed) Build(c *chat.Chat) demes.ChatView {
 	} else if changed {
 		f.send(c, demes.LiveEvent{Type: eventDesk, Detail: v.Desk})
 	}
+	f.shown.stale = true
 	f.SetLast(v)
 	f.built(c)
 	return v
@@ -73,6 +74,9 @@ func (f *Feed) showConsent(c *chat.Chat, v *demes.ChatView) {
 	}
 	if v.Blocked = c.IsBlocked(); !v.Blocked {
 		v.Request = f.cfg.Consent.RequestedBy(f.id)
+		if by, is := c.ReopenedBy(); is {
+			v.Request = &demes.PersonView{Account: c.PersonOf(by).String(), Name: c.PersonName(by)}
+		}
 	}
 }
 

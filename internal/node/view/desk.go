@@ -6,21 +6,16 @@ import (
 	"encoding/json"
 	"fmt"
 	"maps"
+	"slices"
+	"strings"
 	"time"
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat"
-	"github.com/demes-chat/demes/internal/chat/contents"
 	"github.com/demes-chat/demes/internal/chat/session"
-	"github.com/demes-chat/demes/internal/journal"
 )
 
-const (
-	// maxUnread is where counting unread messages stops.
-	maxUnread = 1000
-
-	eventDesk = "desk"
-)
+const eventDesk = "desk"
 
 // desk is a chat as its user left it: what is kept, and what is unread. Only the chat's
 // goroutine uses it.
@@ -88,78 +83,28 @@ func (d *desk) unarchive() bool {
 	return true
 }
 
-// unread counts the messages of others above the position that the user has read.
-type unread struct {
-	read, at uint64                 // counted from and up to these positions
-	line     uint64                 // of the chat, when it was counted
-	filling  bool                   // older messages were still being fetched
-	phase    demes.Phase            // of the chat
-	ids      map[demes.EventID]bool // that count
-}
-
-// add counts a message, unless it is gone.
-func (u *unread) add(c *chat.Chat, entry journal.Entry) {
-	e := entry.Event
-	if u.ids == nil {
-		u.ids = map[demes.EventID]bool{}
+// dropSentDraft empties the draft if another device of the user has sent it. That device may be off by now.
+func (f *Feed) dropSentDraft(c *chat.Chat, messages []demes.MessageView) {
+	draft := strings.TrimSpace(f.desk.kept.Draft)
+	sends := func(m demes.MessageView) bool {
+		return m.Mine && m.Author.Device != c.Self().String() && strings.HasPrefix(strings.TrimSpace(m.Text), draft) &&
+			m.SentAt.UnixMilli() >= f.desk.kept.At.Draft.ms()
 	}
-	if !contents.IsGone(e.Plain) && !contents.IsDiscarded(e.Plain) && !c.Contents().IsWithheld(e, entry.Index) {
-		u.ids[e.ID] = true
+	if draft == "" || !slices.ContainsFunc(messages, sends) {
+		return
 	}
-}
-
-// remove stops counting a message, and reports whether it was counted.
-func (u *unread) remove(id demes.EventID) bool {
-	counted := u.ids[id]
-	delete(u.ids, id)
-	return counted
-}
-
-// settled counts a message that has just settled, so that countUnread need not read it.
-func (d *desk) settled(c *chat.Chat, entry journal.Entry) {
-	if u := &d.unread; entry.Position == u.at+1 && len(u.ids) < maxUnread {
-		u.at++
-		if !c.IsMine(entry.Event.ID.Device) {
-			u.add(c, entry)
-		}
+	// With the earliest stamp: a draft that was begun since counts more.
+	if err := f.replaceDesk(c, f.desk.kept.with(demes.DeskChange{Draft: new("")}, stampOf(f.cfg.Me.Device, 0))); err != nil {
+		f.cfg.Log.Warn("a draft stays although it was sent", "chat", f.id.Short(), "err", err)
 	}
-}
-
-// countUnread returns how many messages are unread. It reads only new ones from the store. After
-// an error, there are at least that many.
-func (d *desk) countUnread(c *chat.Chat, v *demes.ChatView) (int, error) {
-	u, read, filling := &d.unread, max(c.Outbox().Read(), v.Cleared), v.History != nil
-	if u.read != read || u.line != v.Generation || u.filling != filling || u.phase != v.Phase {
-		*u = unread{read: read, at: read, line: v.Generation, filling: filling, phase: v.Phase}
-	}
-	for u.at < v.Position && len(u.ids) < maxUnread {
-		after, before := u.at, uint64(0)
-		if after == 0 { // which would mean the newest
-			before = v.Position + 1
-		}
-		entries, err := d.cfg.Store.Messages(d.id, after, before, maxUnread)
-		if err != nil {
-			return len(u.ids), err
-		}
-		u.at = v.Position
-		for _, e := range entries {
-			if !c.IsMine(e.Event.ID.Device) {
-				u.add(c, e)
-			}
-		}
-		if n := len(entries); n == maxUnread && after != 0 {
-			u.at = entries[n-1].Position
-		}
-	}
-	return min(len(u.ids), maxUnread), nil
 }
 
 // show adds the desk to a view, and reports whether it has changed since pages saw it.
 func (d *desk) show(c *chat.Chat, v *demes.ChatView) (changed bool, err error) {
 	loadErr := d.load()
-	unread, countErr := d.countUnread(c, v)
+	unread, unsettled, countErr := d.countUnread(c, v)
 	v.Desk = demes.DeskView{
-		Unread: unread, Read: c.Outbox().Read(), Draft: d.kept.Draft, Notify: d.kept.Notify,
+		Unread: unread, UnreadUnsettled: unsettled, Read: c.Outbox().Read(), Draft: d.kept.Draft, Notify: d.kept.Notify,
 		Pinned: d.kept.Pinned, Archived: d.kept.Archived, MarkedUnread: d.kept.MarkedUnread, Stars: d.stars,
 	}
 	if v.Desk.Notify == "" {

@@ -1,6 +1,7 @@
 package view
 
 import (
+	"maps"
 	"slices"
 	"sync"
 	"sync/atomic"
@@ -8,6 +9,7 @@ import (
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat"
 	"github.com/demes-chat/demes/internal/chat/contents"
+	"github.com/demes-chat/demes/internal/chat/gate"
 	"github.com/demes-chat/demes/internal/chat/session"
 	"github.com/demes-chat/demes/internal/journal"
 )
@@ -36,7 +38,7 @@ type Feed struct {
 	code     epochCode
 	waiting  waiting
 	held     held
-	shown    *shown      // nil: none
+	shown    shown
 	hidden   atomic.Bool // the user has deleted the chat, and is shown nothing of it
 
 	mu   sync.Mutex
@@ -63,6 +65,10 @@ func (f *Feed) Hidden() bool { return f.hidden.Load() }
 
 // Publish turns what a chat says into live events.
 func (f *Feed) Publish(c *chat.Chat, out *session.Output) {
+	var threads []demes.EventID
+	if out.Batch != nil {
+		threads = f.messages.followThreads(c, out.Batch)
+	}
 	f.dropStarsWith(c, out)
 	f.ShowNew(c, out)
 	defer f.showChanges(c, out.Notices) // behind the messages of this turn, after which they may stand
@@ -86,7 +92,7 @@ func (f *Feed) Publish(c *chat.Chat, out *session.Output) {
 	}
 	if out.Batch != nil {
 		defer f.notifyOfApps(c, out.Batch.Settled) // the page knows the message then
-		defer f.showCounts(c, out.Batch)
+		defer f.showCounts(c, threads)
 	}
 	for _, notice := range out.Notices {
 		switch notice.Kind {
@@ -107,14 +113,14 @@ func (f *Feed) Publish(c *chat.Chat, out *session.Output) {
 		case session.NoticeKnock:
 			f.showKnock(c, notice.Peer)
 		case session.NoticeTyping:
-			if !c.IsSilent() && !c.Blocks(notice.Peer) {
-				f.send(c, demes.LiveEvent{Type: string(notice.Kind), Detail: peerOf(c, notice.Peer)})
+			if c.Contents().Standing(notice.Peer).Allows(gate.Alert) {
+				f.send(c, demes.LiveEvent{Type: string(notice.Kind), Detail: demes.Peer{Device: notice.Peer.String(), Name: c.Name(notice.Peer)}})
 			}
 		case session.NoticeRemoved:
 			f.showChat(c, session.NoticeMembers, notice.Text)
 		case session.NoticeCleared:
 			f.cfg.Hub.ForgetMessages(f.id.String())
-			f.withdraw(c)
+			f.held, f.shown.notices = held{}, nil
 			f.showChat(c, notice.Kind, "")
 		default:
 			f.showChat(c, notice.Kind, notice.Text)
@@ -185,6 +191,10 @@ func (f *Feed) showViews(c *chat.Chat, views ...demes.MessageView) {
 		f.send(c, demes.LiveEvent{Type: string(session.NoticeMessage), Message: &views[i]})
 	}
 	f.notify(c, views)
+	f.dropSentDraft(c, views)
+	if slices.ContainsFunc(views, func(v demes.MessageView) bool { return v.Position == nil && !v.Mine }) {
+		f.updateSoon() // the number of unread messages
+	}
 }
 
 // showSettled publishes messages that got their positions, and settled ones that could
@@ -205,6 +215,7 @@ func (f *Feed) showSettled(c *chat.Chat, ids []demes.EventID, settled map[demes.
 		if len(views) > 0 {
 			f.send(c, demes.LiveEvent{Type: string(session.NoticeSettled), Messages: views})
 			f.notify(c, views)
+			f.dropSentDraft(c, views)
 			f.desk.published = []byte{} // pages count unread messages themselves until they get the desk
 			f.updateSoon()
 		}
@@ -219,7 +230,7 @@ func (f *Feed) showChanges(c *chat.Chat, notices []session.Notice) {
 	all := false
 	for _, n := range notices {
 		if n.Kind == session.NoticeChanges {
-			fresh, all = append(fresh, n.Changes...), all || n.Changes == nil
+			fresh, all = append(fresh, c.Screen(n.Changes)...), all || n.Changes == nil
 		}
 	}
 	switch {
@@ -229,6 +240,12 @@ func (f *Feed) showChanges(c *chat.Chat, notices []session.Notice) {
 		f.send(c, demes.LiveEvent{Type: string(session.NoticeChanges), Detail: demes.ChangesView{Changes: fresh}})
 	}
 	f.notifyOfArrivals(c, fresh)
+	if slices.ContainsFunc(fresh, func(ch demes.ChangeView) bool { return ch.Kind == demes.ChangeLeft || ch.Kind == demes.ChangeRemoved }) {
+		for _, id := range slices.SortedFunc(maps.Keys(f.messages.lists), demes.EventID.Compare) {
+			delete(f.messages.lists, id) // it is noted again if it is still open
+			f.showMessage(c, id, nil)
+		}
+	}
 }
 
 func (f *Feed) showKnock(c *chat.Chat, device demes.DeviceID) {
@@ -237,14 +254,6 @@ func (f *Feed) showKnock(c *chat.Chat, device demes.DeviceID) {
 			f.send(c, demes.LiveEvent{Type: string(session.NoticeKnock), Detail: k})
 		}
 	}
-}
-
-func peerOf(c *chat.Chat, d demes.DeviceID) demes.Peer {
-	p := demes.Peer{Device: d.String(), Name: d.Short()}
-	if m := c.State().Members[d]; m != nil {
-		p.Name = m.Name
-	}
-	return p
 }
 
 // updateSoon has the chat's view built again shortly, and waiting changes published.
@@ -262,7 +271,7 @@ func (f *Feed) Update(c *chat.Chat) {
 	if c == nil {
 		return
 	}
-	f.withdrawRead(c)
+	defer f.correct(c)
 	f.release(c)
 	now := f.cfg.Now().Mono
 	if f.waiting.due == 0 || now < f.waiting.due {

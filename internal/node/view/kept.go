@@ -58,6 +58,8 @@ func stampOf(device demes.DeviceID, wall int64) stamp {
 	return stamp(max(wall, 0))<<16 | stamp(binary.BigEndian.Uint16(device[:]))
 }
 
+func (s stamp) ms() int64 { return int64(s >> 16) }
+
 // after returns s, moved behind the stamp that it replaces, whatever the clocks of other devices say.
 func (s stamp) after(old stamp) stamp { return max(s, (old>>16+1)<<16|s&0xffff) }
 

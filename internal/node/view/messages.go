@@ -26,6 +26,7 @@ type Messages struct {
 	chat   demes.ChatID
 	counts *counts
 	desk   *desk
+	lists  map[demes.EventID]bool // open ones that were shown: they change when somebody goes
 }
 
 // view returns a stored message as the page shows it.
@@ -40,6 +41,10 @@ func (m Messages) complete(c *chat.Chat, v demes.MessageView) demes.MessageView 
 		v.Tree = richtext.Parse(v.Text, mentionable(c)...)
 	}
 	v.OnlyHere = v.Position != nil && v.Author.Device == c.Self().String() && c.IsOnlyHere(*v.Position)
+	v.ReadAhead = (v.Position == nil || *v.Position > c.Outbox().Read()) && c.Outbox().HasReadAhead(eventOf(v.ID))
+	if v.Poll != nil && v.Poll.Limit > 0 && v.Poll.ClosedBy == nil && len(m.lists) < maxCounts {
+		m.lists[eventOf(v.ID)] = true
+	}
 	v.Replies = m.countReplies(c, v)
 	for i := range v.Files {
 		f := &v.Files[i]
@@ -53,8 +58,8 @@ func (m Messages) complete(c *chat.Chat, v demes.MessageView) demes.MessageView 
 
 // mentionable returns the members of a chat.
 func mentionable(c *chat.Chat) (people []richtext.Person) {
-	for device, m := range c.State().Members {
-		people = append(people, richtext.Person{Account: c.PersonOf(device).String(), Name: wire.GetLine(m.Name)})
+	for device := range c.State().Members {
+		people = append(people, richtext.Person{Account: c.PersonOf(device).String(), Name: wire.GetLine(c.Name(device))})
 	}
 	return people
 }

@@ -1,19 +1,20 @@
 package view
 
 import (
-	"cmp"
 	"slices"
 	"time"
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/activity"
 	"github.com/demes-chat/demes/internal/chat"
+	"github.com/demes-chat/demes/internal/chat/gate"
 	"github.com/demes-chat/demes/internal/journal"
 	"github.com/demes-chat/demes/internal/richtext"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
-// This file decides what is worth a notification. notify_hold.go decides when, and notify_quote.go what it says.
+// This file decides what is worth a notification. notify_hold.go decides when, notify_quote.go what it says, and
+// notify_shown.go keeps it true.
 
 const (
 	// maxRemembered bounds the messages that are remembered as notified.
@@ -25,28 +26,73 @@ const (
 	eventWithdraw = "withdraw"
 )
 
-// notice is a notification, and the position whose reading makes it pointless; 0: it has none yet.
+// notice is one thing that is worth a notification.
 type notice struct {
 	demes.NotifyView
-	position uint64
+	author     demes.DeviceID
+	message    demes.EventID // that has come; zero: it is about a mini app or a new member
+	position   uint64        // whose reading makes it pointless; 0: it has none yet
+	isGreeting bool          // the first message of a request, by somebody whom the user knows
 }
 
-// notify publishes one notification for the new ones among messages, now or when it is due.
+func (n *notice) isMessage() bool { return n.message.Seq != 0 }
+
+// noticeOf returns what a notification says of a message.
+func (d *desk) noticeOf(c *chat.Chat, m demes.MessageView) notice {
+	id := eventOf(m.ID)
+	n := notice{NotifyView: quote(m), author: id.Device, message: id}
+	n.Count, n.Mention = 1, d.mentions(c, m)
+	if m.Position != nil {
+		n.position = *m.Position
+	}
+	return n
+}
+
+// wanted removes the notices that are read or gone, or that the user does not want now. Every notification
+// is made of what this leaves.
+func (d *desk) wanted(c *chat.Chat, notices []notice) []notice {
+	standings := map[demes.DeviceID]gate.Standing{}
+	read := max(d.readUpTo(c), c.Contents().ClearedPosition())
+	return slices.DeleteFunc(notices, func(n notice) bool {
+		standing, known := standings[n.author]
+		if !known {
+			standing = c.Contents().Standing(n.author)
+			standings[n.author] = standing
+		}
+		standing &^= gate.Unaccepted.If(n.isGreeting) | gate.ReadOnly.If(n.Change != nil)
+		unread := n.position > read || n.position == 0 && c.Pending().Get(n.message) != nil
+		return !unread || n.isMessage() && c.Outbox().HasReadAhead(n.message) || !standing.Allows(gate.Alert) || !d.wants(n.Mention)
+	})
+}
+
+// notify takes messages that are new or have changed. It publishes one notification for the new ones, now or when it is due.
 func (f *Feed) notify(c *chat.Chat, messages []demes.MessageView) {
-	var news []demes.MessageView
+	var news []notice
+	var sent time.Time
 	for _, m := range messages {
-		f.followShown(c, m)
-		if f.desk.isNews(c, m) && f.desk.wantsMessage(c, m) {
-			news = append(news, m)
+		isNews := f.desk.isNews(c, m)
+		if f.follow(c, m, isNews); !isNews {
+			continue
+		}
+		n := f.desk.noticeOf(c, m)
+		if told := &f.desk.notified; !told.greeted {
+			told.greeted, n.isGreeting = true, c.IsSilent() && f.cfg.IsKnown(m.Author.Account)
+		}
+		if news = append(news, n); len(news) == 1 {
+			sent = m.SentAt
 		}
 	}
-	if len(news) == 0 {
-		return
-	}
-	if f.mustWait(c, news[0].SentAt) {
-		f.held.addMessages(news)
-	} else {
-		f.sendNote(c, f.desk.sumUp(news))
+	f.tell(c, sent, news...)
+}
+
+// tell publishes one notification for what has happened since a time, now or when it is due.
+func (f *Feed) tell(c *chat.Chat, since time.Time, news ...notice) {
+	switch news = f.desk.wanted(c, news); {
+	case len(news) == 0:
+	case f.mustWait(c, since):
+		f.held.notices = appendNotices(f.held.notices, news)
+	default:
+		f.sendNews(c, news)
 	}
 }
 
@@ -68,11 +114,11 @@ func (f *Feed) notifyOfApps(c *chat.Chat, settled []journal.Entry) {
 		if v, known := f.findNamed(c, note.Message); known && v.App != nil && v.App.Serial >= entry.Index {
 			note.Count += last.Count
 			note.Disappears = v.ExpiresAt != nil
-			last, at = notice{note, c.State().Position + 1}, time.UnixMilli(entry.LogMs)
+			last, at = notice{NotifyView: note, author: entry.Event.ID.Device, position: c.State().Position + 1}, time.UnixMilli(entry.LogMs)
 		}
 	}
 	if last.Count > 0 {
-		f.notifyOfOther(c, last, at)
+		f.tell(c, at, last)
 	}
 }
 
@@ -89,16 +135,8 @@ func (f *Feed) notifyOfArrivals(c *chat.Chat, changes []demes.ChangeView) {
 	}
 	for _, change := range joined[max(0, len(joined)-maxArrivalNotes):] {
 		note := demes.NotifyView{From: change.Member.Name, Text: "joined the chat", Count: 1, Change: &change}
-		f.notifyOfOther(c, notice{note, change.AfterPosition + 1}, change.At)
-	}
-}
-
-// notifyOfOther publishes a notification that is about no new message, now or when it is due.
-func (f *Feed) notifyOfOther(c *chat.Chat, n notice, at time.Time) {
-	if f.mustWait(c, at) {
-		f.held.other = n
-	} else {
-		f.sendNote(c, n)
+		device, _ := demes.ParseDeviceID(change.Member.Device) // the chat wrote it
+		f.tell(c, change.At, notice{NotifyView: note, author: device, position: change.AfterPosition + 1})
 	}
 }
 
@@ -110,58 +148,17 @@ func (f *Feed) findNamed(c *chat.Chat, message string) (v demes.MessageView, kno
 	return f.find(c, id)
 }
 
-// sendNote publishes a notification. An archived chat returns to the list with it.
-func (f *Feed) sendNote(c *chat.Chat, n notice) {
-	if c.IsSilent() {
-		return
-	}
-	n.Title = cmp.Or(f.Last().Title, c.State().Title)
-	f.send(c, demes.LiveEvent{Type: eventNotify, Detail: asWanted(n.NotifyView, f.all.notifying.get())})
-	f.shown = &shown{n.Message, n.position}
-	if f.desk.unarchive() {
-		f.updateSoon()
-	}
-}
-
-// shown is the chat's notification that may be on a screen.
-type shown struct {
-	message  string // that it quotes
-	position uint64 // as in notice
-}
-
-// followShown withdraws the notification if its message was deleted, and learns its position.
-func (f *Feed) followShown(c *chat.Chat, m demes.MessageView) {
-	switch {
-	case f.shown == nil || f.shown.message != m.ID:
-	case m.Deleted:
-		f.withdraw(c)
-	case f.shown.position == 0 && m.Position != nil:
-		f.shown.position = *m.Position
-	}
-}
-
-// withdrawRead withdraws the notification once the user has read that far, on any device.
-func (f *Feed) withdrawRead(c *chat.Chat) {
-	if f.shown != nil && f.shown.position != 0 && f.shown.position <= f.desk.readUpTo(c) {
-		f.withdraw(c)
-	}
-}
-
-func (f *Feed) withdraw(c *chat.Chat) {
-	if f.shown != nil {
-		f.shown = nil
-		f.send(c, demes.LiveEvent{Type: eventWithdraw})
-	}
-}
-
 // notified remembers the messages of which the user was notified.
 type notified struct {
 	known map[string]bool
 	order []string // oldest first
+	// earlier has by author the last message that has dropped out of known. Without a position, nothing else says that it is old.
+	earlier map[demes.DeviceID]uint64
 
 	// So was the user of all messages up to this position of this line: in an earlier run, or long ago.
 	upTo, line uint64
 	resumed    time.Time
+	greeted    bool // the chat has had a message
 }
 
 // Resume has nothing that the chat holds already count as new: after a restart, a reaction to
@@ -169,8 +166,11 @@ type notified struct {
 func (f *Feed) Resume(c *chat.Chat) {
 	n := &f.desk.notified
 	n.upTo, n.line, n.resumed = c.State().Position, c.State().Head.Line, time.UnixMilli(f.cfg.Now().Wall)
+	head, _ := f.messages.head() // after an error, a request may notify once more
+	n.greeted = head.Position > 0
 	for _, m := range c.Contents().Unsettled() {
 		if m.Problem == nil {
+			n.greeted = true
 			n.first(m.ID)
 			n.first("@" + m.ID)
 		}
@@ -183,10 +183,13 @@ func (n *notified) first(id string) bool {
 		return false
 	}
 	if n.known == nil {
-		n.known = map[string]bool{}
+		n.known, n.earlier = map[string]bool{}, map[demes.DeviceID]uint64{}
 	}
 	n.known[id] = true
 	if n.order = append(n.order, id); len(n.order) > maxRemembered {
+		if gone, err := demes.ParseEventID(n.order[0]); err == nil {
+			n.earlier[gone.Device] = max(n.earlier[gone.Device], gone.Seq)
+		}
 		delete(n.known, n.order[0])
 		n.order = n.order[1:]
 	}
@@ -208,18 +211,21 @@ func (n *notified) isOld(line uint64, position *uint64) bool {
 
 // isNews reports, once, that a message of somebody else has come, or that an edit has added a mention to it.
 func (d *desk) isNews(c *chat.Chat, m demes.MessageView) bool {
-	if m.Text == "" && len(m.Files) == 0 || m.Mine {
+	setAside := m.Position == nil && m.State == demes.StateSettled // it was shown before
+	if m.Text == "" && len(m.Files) == 0 || m.Mine || setAside {
 		return false
 	}
 	n := &d.notified
-	old := n.isOld(c.State().Head.Line, m.Position)
+	id := eventOf(m.ID)
+	old := n.isOld(c.State().Head.Line, m.Position) || id.Seq <= n.earlier[id.Device]
 	editedSince := m.EditedAt != nil && m.EditedAt.After(n.resumed)
-	newMention := (!old || editedSince) && d.mentions(m) && n.first("@"+m.ID)
+	newMention := (!old || editedSince) && d.mentions(c, m) && n.first("@"+m.ID)
 	return !old && n.first(m.ID) || newMention
 }
 
-func (d *desk) mentions(m demes.MessageView) bool {
-	return richtext.Mentions(m.Tree, d.cfg.Me.Account.String())
+// mentions reports whether a message names the user, or replies to them.
+func (d *desk) mentions(c *chat.Chat, m demes.MessageView) bool {
+	return m.ReplyTo != "" && c.IsMine(eventOf(m.ReplyTo).Device) || richtext.Mentions(m.Tree, d.cfg.Me.Account.String())
 }
 
 // wants reports whether the user wants notifications of the chat now.
@@ -227,32 +233,14 @@ func (d *desk) wants(mention bool) bool {
 	return !d.muted() && d.kept.Notify != demes.NotifyNone && (mention || d.kept.Notify != demes.NotifyMentions)
 }
 
-// wantsMessage reports whether a message is unread, and the user wants to know of it.
-func (d *desk) wantsMessage(c *chat.Chat, m demes.MessageView) bool {
-	device, err := demes.ParseDeviceID(m.Author.Device)
-	unread := m.Position == nil || *m.Position > d.readUpTo(c)
-	return err == nil && unread && !m.Deleted && !c.IsMine(device) && !c.Blocks(device) && d.wants(d.mentions(m))
-}
-
 func (d *desk) readUpTo(c *chat.Chat) uint64 { return max(c.Outbox().Read(), d.unread.read) }
-
-// sumUp returns one notification for messages, without the chat's title. It quotes the last one.
-func (d *desk) sumUp(messages []demes.MessageView) notice {
-	last := messages[len(messages)-1]
-	n := notice{NotifyView: quote(last)}
-	n.Count, n.Mention = len(messages), slices.ContainsFunc(messages, d.mentions)
-	if last.Position != nil {
-		n.position = *last.Position
-	}
-	return n
-}
 
 // appNotice returns what a mini app wants the user of this device to be notified of, if the user
 // wants that. Who is named counts as mentioned.
 func (d *desk) appNotice(c *chat.Chat, e *demes.Event) (note demes.NotifyView, wanted bool) {
 	said, err := wire.OpenContent(e, e.Plain)
 	notices := wire.UpdateEndingIn(said.GetAmend().GetAction()).GetNotices()
-	if err != nil || len(notices) == 0 || c.IsMine(e.ID.Device) || c.Blocks(e.ID.Device) {
+	if err != nil || len(notices) == 0 || c.IsMine(e.ID.Device) || !c.Contents().Standing(e.ID.Device).Allows(gate.Alert) {
 		return note, false
 	}
 	app := wire.GetRef(said.GetAmend().GetTarget())

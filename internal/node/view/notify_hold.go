@@ -1,10 +1,8 @@
 package view
 
 import (
-	"slices"
 	"time"
 
-	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat"
 )
 
@@ -21,19 +19,9 @@ const (
 
 // held is what waits to become one notification, unless the user reads it first.
 type held struct {
-	messages []string // ids, oldest first; at most maxUnread
-	other    notice   // the last one that is about no new message; its count is 0 if there is none
-	since    int64    // Mono ms
-	due      int64    // Mono ms; 0: nothing waits
-}
-
-func (h *held) addMessages(messages []demes.MessageView) {
-	for _, m := range messages {
-		if !slices.Contains(h.messages, m.ID) { // an edit may have added a mention
-			h.messages = append(h.messages, m.ID)
-		}
-	}
-	h.messages = h.messages[max(0, len(h.messages)-maxUnread):]
+	notices []notice // oldest first
+	since   int64    // Mono ms
+	due     int64    // Mono ms; 0: nothing waits
 }
 
 // mustWait reports whether the notification of something that was sent at a time is held, and plans its release.
@@ -43,7 +31,7 @@ func (f *Feed) mustWait(c *chat.Chat, sent time.Time) bool {
 	now, h := f.cfg.Now(), &f.held
 	late := now.Wall-sent.UnixMilli() > lateAfter
 	if h.due == 0 {
-		if c.IsSilent() || !late && !isOnlineElsewhere(c) {
+		if !late && !isOnlineElsewhere(c) {
 			return false
 		}
 		h.since, h.due = now.Mono, now.Mono+holdFor
@@ -74,24 +62,7 @@ func (f *Feed) release(c *chat.Chat) {
 		return
 	}
 	f.held = held{}
-	var unread []demes.MessageView
-	for _, id := range h.messages {
-		if m, known := f.findNamed(c, id); known && !isCleared(c, m) && f.desk.wantsMessage(c, m) {
-			unread = append(unread, m)
-		}
+	if news := f.desk.wanted(c, h.notices); len(news) > 0 {
+		f.sendNews(c, news)
 	}
-	if len(unread) > 0 {
-		f.sendNote(c, f.desk.sumUp(unread))
-	} else if f.stillCounts(c, h.other) {
-		f.sendNote(c, h.other)
-	}
-}
-
-// stillCounts reports whether the user wants a held notification that is about no new message.
-func (f *Feed) stillCounts(c *chat.Chat, n notice) bool {
-	if n.Count == 0 || n.position <= f.desk.readUpTo(c) || !f.desk.wants(n.Mention) {
-		return false
-	}
-	app, known := f.findNamed(c, n.Message)
-	return n.Change != nil || known && !app.Deleted && !isCleared(c, app)
 }

@@ -1,6 +1,7 @@
 package view
 
 import (
+	"slices"
 	"strings"
 
 	"github.com/demes-chat/demes"
@@ -8,6 +9,7 @@ import (
 	"github.com/demes-chat/demes/internal/journal"
 	"github.com/demes-chat/demes/internal/richtext"
 	"github.com/demes-chat/demes/internal/terms"
+	"github.com/demes-chat/demes/internal/wire"
 )
 
 // Search finds messages by their words, as the user sees them now. words are the query's text.
@@ -27,7 +29,7 @@ func (m Messages) Search(c *chat.Chat, q demes.SearchQuery, words terms.Query) (
 		return nil, err
 	}
 	seen := map[demes.EventID]bool{}
-	for _, hit := range found {
+	for _, hit := range append(found, unsentHits(c, ask)...) {
 		id := hit.Event
 		if hit.Target != nil {
 			id = *hit.Target
@@ -43,6 +45,28 @@ func (m Messages) Search(c *chat.Chat, q demes.SearchQuery, words terms.Query) (
 		}
 	}
 	return out, nil
+}
+
+// unsentHits returns the user's messages and edits that wait to be signed, and fit a query apart from
+// its words. The store's index has nothing of the outbox.
+func unsentHits(c *chat.Chat, ask journal.Query) (hits []journal.Hit) {
+	if len(ask.Authors) > 0 && !slices.Contains(ask.Authors, c.Self()) {
+		return nil
+	}
+	for _, item := range c.Outbox().Unsigned() {
+		inTime := item.SentAt >= ask.FromMs && (ask.ToMs == 0 || item.SentAt < ask.ToMs)
+		if !item.Kind.HasContent() || !inTime || ask.Files && len(wire.FilesIn(item.Payload)) == 0 {
+			continue
+		}
+		hit := journal.Hit{Event: demes.EventID{Device: c.Self(), Seq: item.Seq}}
+		if a := wire.AmendIn(item.Payload); a.GetEdit() != "" {
+			hit.Target = new(wire.GetRef(a.GetTarget()))
+		} else if a != nil {
+			continue
+		}
+		hits = append(hits, hit)
+	}
+	return hits
 }
 
 // searched returns what words are looked for in: a message's text, the options of its poll and the names of its files.

@@ -42,6 +42,8 @@ type Config struct {
 	Hub      *live.Hub
 	// Invited returns the people who are invited to a chat by name.
 	Invited func(demes.ChatID) []demes.PersonView
+	// IsKnown reports whether the user shares an accepted chat with an account.
+	IsKnown func(account string) bool
 	// IsUp reports whether a device is connected, and Path which device relays that connection.
 	IsUp func(demes.DeviceID) bool
 	Path func(demes.DeviceID) (relay demes.DeviceID, relayed bool)
@@ -78,7 +80,7 @@ func (all *Feeds) Close() { all.lastSeen.close(all.cfg.Now()) }
 func (all *Feeds) New(id demes.ChatID, built func(*chat.Chat)) *Feed {
 	cfg := &all.cfg
 	f := &Feed{cfg: cfg, all: all, id: id, built: built, desk: openDesk(cfg, id)}
-	f.messages = Messages{cfg.Store, cfg.Drive, id, newCounts(), &f.desk}
+	f.messages = Messages{cfg.Store, cfg.Drive, id, newCounts(), &f.desk, map[demes.EventID]bool{}}
 	return f
 }
 

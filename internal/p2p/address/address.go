@@ -82,7 +82,19 @@ func ParseAll(texts []string, device peer.ID) []ma.Multiaddr {
 		}
 		out = append(out, addrs...)
 	}
-	return ma.Unique(out)
+	return Unique(out)
+}
+
+// Unique returns the addresses without repeats, in their order. ma.Unique sorts them, so that the
+// best is no longer first.
+func Unique(addrs []ma.Multiaddr) []ma.Multiaddr {
+	var out []ma.Multiaddr
+	for _, addr := range addrs {
+		if !ma.Contains(out, addr) {
+			out = append(out, addr)
+		}
+	}
+	return out
 }
 
 // The ranks of addresses: what works from everywhere comes first.

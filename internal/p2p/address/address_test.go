@@ -1,6 +1,7 @@
 package address
 
 import (
+	"fmt"
 	"strings"
 	"testing"
 
@@ -48,4 +49,12 @@ func FuzzParseAddress(f *testing.F) {
 	f.Add("192.168.1.20:4001")
 	f.Add("/dns4/a/tcp/1/p2p/x")
 	f.Fuzz(func(_ *testing.T, text string) { _, _, _ = Parse(text) })
+}
+
+// The host notices a keeper's move by its first address, and long lists are cut at the end.
+func TestTheBestAddressStaysFirst(t *testing.T) {
+	want := []string{"/dns/node.example/tcp/1", "/ip4/203.0.113.9/tcp/1", "/ip6/2001:db8::1/tcp/1", "/ip4/10.0.0.2/tcp/1", "/ip4/127.0.0.1/tcp/1"}
+	if got := ParseAll(append(want, want[1]), ""); fmt.Sprint(got) != fmt.Sprint(want) {
+		t.Errorf("got %v, want %v", got, want)
+	}
 }

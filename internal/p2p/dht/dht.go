@@ -14,6 +14,7 @@
 package dht
 
 import (
+	"cmp"
 	"context"
 	"crypto/ed25519"
 	"crypto/rand"
@@ -60,10 +61,12 @@ func New(send func([]byte, netip.AddrPort) error, entries func(context.Context) 
 	return c
 }
 
-// Get finds the newest record of a key.
-func (c *Client) Get(ctx context.Context, key ed25519.PublicKey) (value []byte, err error) {
-	w, err := c.lookup(ctx, key)
-	if err != nil {
+// Get finds the newest record of a key. The walk takes seconds, so found gets each record that is
+// newer than the one before as soon as a node has sent it; it may be nil.
+func (c *Client) Get(ctx context.Context, key ed25519.PublicKey, found func(value []byte)) (newest []byte, err error) {
+	w := newWalk(key)
+	w.found = found
+	if err := c.lookup(ctx, w); err != nil {
 		return nil, err
 	}
 	if w.newest == nil {
@@ -74,16 +77,17 @@ func (c *Client) Get(ctx context.Context, key ed25519.PublicKey) (value []byte, 
 
 // Put stores a record, of at most MaxValue bytes, in the place of the one before. It stays for
 // about two hours. Put succeeds only if the record is then found from afar, as others look for it.
-func (c *Client) Put(ctx context.Context, key ed25519.PrivateKey, value []byte) error {
-	if len(value) > MaxValue {
-		return errors.New("the record is too long for the DHT")
-	}
+// It calls value when it has found the nodes, so that the record can say where these see this socket.
+func (c *Client) Put(ctx context.Context, key ed25519.PrivateKey, value func() []byte) error {
 	public := key.Public().(ed25519.PublicKey)
-	w, err := c.lookup(ctx, public)
-	if err != nil {
+	w := newWalk(public)
+	if err := c.lookup(ctx, w); err != nil {
 		return err
 	}
-	record := krpc.Record{Value: value, Seq: time.Now().Unix()}
+	record := krpc.Record{Value: value(), Seq: time.Now().Unix()}
+	if len(record.Value) > MaxValue {
+		return errors.New("the record is too long for the DHT")
+	}
 	if w.newest != nil {
 		record.Seq = max(record.Seq, w.newest.Seq+1) // also when this clock was put back
 	}
@@ -120,13 +124,12 @@ func (c *Client) check(ctx context.Context, key ed25519.PublicKey, r krpc.Record
 }
 
 // lookup asks its way to the nodes that are closest to a key's record.
-func (c *Client) lookup(ctx context.Context, key ed25519.PublicKey) (*walk, error) {
+func (c *Client) lookup(ctx context.Context, w *walk) error {
 	c.widen(ctx)
-	w := newWalk(key)
 	c.mu.Lock()
 	w.begin(c.known.closeTo(w.to))
 	c.mu.Unlock()
-	return w, c.explore(ctx, w)
+	return c.explore(ctx, w)
 }
 
 // explore finishes a walk, by the entry nodes if the known ones lead nowhere, and remembers
@@ -137,14 +140,11 @@ func (c *Client) explore(ctx context.Context, w *walk) error {
 		w.begin(c.enter(ctx))
 		c.run(ctx, w)
 	}
-	if err := ctx.Err(); err != nil {
-		return err
-	}
 	if len(w.holders()) == 0 {
-		return errSilent // perhaps this computer is offline: the known nodes stay
+		return cmp.Or(ctx.Err(), errSilent) // perhaps this computer is offline: the known nodes stay
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.known.learn(w)
-	return nil
+	c.known.learn(w) // also of a walk that was stopped because its record was found
+	return ctx.Err()
 }

@@ -5,6 +5,7 @@ import (
 	"crypto/ed25519"
 	"errors"
 	"net/netip"
+	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -33,16 +34,16 @@ func TestARecordIsFoundByItsKey(t *testing.T) {
 		writer, reader := clientOf(network), clientOf(network)
 		public, key := keyOf(1)
 		for range 2 { // the second time, it gets to know more nodes
-			if _, err := reader.Get(t.Context(), public); !errors.Is(err, ErrNotFound) {
+			if _, err := reader.Get(t.Context(), public, nil); !errors.Is(err, ErrNotFound) {
 				t.Errorf("before it is written: %v", err)
 			}
 		}
 		for _, text := range []string{"at home", "in a café"} {
-			if err := writer.Put(t.Context(), key, []byte(text)); err != nil {
+			if err := writer.Put(t.Context(), key, saying(text)); err != nil {
 				t.Fatal(err)
 			}
 			before := network.Questions()
-			if got, err := reader.Get(t.Context(), public); err != nil || string(got) != text {
+			if got, err := reader.Get(t.Context(), public, nil); err != nil || string(got) != text {
 				t.Errorf("got %q (%v), want %q", got, err, text)
 			}
 			if took := network.Questions() - before; took > copies+atOnce {
@@ -58,7 +59,7 @@ func TestARecordIsFoundByItsKey(t *testing.T) {
 func TestNobodyAnswers(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		public, _ := keyOf(1)
-		if _, err := clientOf(dhttest.New(dhttest.Config{Bits: 10, Silent: 1})).Get(t.Context(), public); !errors.Is(err, errSilent) {
+		if _, err := clientOf(dhttest.New(dhttest.Config{Bits: 10, Silent: 1})).Get(t.Context(), public, nil); !errors.Is(err, errSilent) {
 			t.Errorf("got %v, want that nobody answers", err)
 		}
 	})
@@ -68,7 +69,7 @@ func TestARecordThatIsDroppedDoesNotCountAsStored(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		network := dhttest.New(dhttest.Config{Bits: 16, Forgers: 1})
 		_, key := keyOf(1)
-		if err := clientOf(network).Put(t.Context(), key, []byte("here")); !errors.Is(err, errNotKept) {
+		if err := clientOf(network).Put(t.Context(), key, saying("here")); !errors.Is(err, errNotKept) {
 			t.Errorf("among forgers only: %v, want %v", err, errNotKept)
 		}
 	})
@@ -79,7 +80,7 @@ func TestKnownNodesReplaceTheEntry(t *testing.T) {
 		network := dhttest.New(dhttest.Config{Bits: 22, Silent: 0.5})
 		public, key := keyOf(1)
 		first := clientOf(network)
-		if err := first.Put(t.Context(), key, []byte("here")); err != nil {
+		if err := first.Put(t.Context(), key, saying("here")); err != nil {
 			t.Fatal(err)
 		}
 		network.CloseEntry()
@@ -91,7 +92,7 @@ func TestKnownNodesReplaceTheEntry(t *testing.T) {
 		}{"whole": {saved, nil}, "damaged": {damaged, nil}, "nothing": {nil, errSilent}, "other bytes": {make([]byte, 1<<20), errSilent}} {
 			next := clientOf(network)
 			next.Know(test.saved)
-			if _, err := next.Get(t.Context(), public); !errors.Is(err, test.want) {
+			if _, err := next.Get(t.Context(), public, nil); !errors.Is(err, test.want) {
 				t.Errorf("%s: %v, want %v", name, err, test.want)
 			}
 		}
@@ -102,11 +103,11 @@ func TestTheEntryIsAskedWhenAllKnownNodesAreGone(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		_, key := keyOf(1)
 		old, next := clientOf(dhttest.New(dhttest.Config{Seed: 1, Bits: 22})), clientOf(dhttest.New(dhttest.Config{Seed: 2, Bits: 22}))
-		if err := old.Put(t.Context(), key, []byte("here")); err != nil {
+		if err := old.Put(t.Context(), key, saying("here")); err != nil {
 			t.Fatal(err)
 		}
 		next.Know(old.Known())
-		if err := next.Put(t.Context(), key, []byte("here")); err != nil {
+		if err := next.Put(t.Context(), key, saying("here")); err != nil {
 			t.Error(err)
 		}
 	})
@@ -118,7 +119,8 @@ func TestTablesAreBounded(t *testing.T) {
 		c := clientOf(network)
 		for i := range maxTargets + 10 {
 			public, _ := keyOf(byte(i))
-			w, err := c.lookup(t.Context(), public)
+			w := newWalk(public)
+			err := c.lookup(t.Context(), w)
 			if err != nil || w.questions > maxQuestions || w.doubtful > maxDoubtful || len(w.holders()) > 3*copies {
 				t.Fatalf("walk %d: %d questions, %d of them to doubtful nodes, %d holders (%v)", i, w.questions, w.doubtful, len(w.holders()), err)
 			}
@@ -145,4 +147,25 @@ func TestAStrangerNamesOneNodeAtAnAddressAndNoLocalOne(t *testing.T) {
 	if len(w.nodes) != 2 || w.byHost[hostOf(named[0].At)].Node != named[0] {
 		t.Errorf("the walk knows %d nodes, want the stranger and %s", len(w.nodes), named[0].At)
 	}
+}
+
+func saying(text string) func() []byte { return func() []byte { return []byte(text) } }
+
+func TestARecordIsReportedBeforeTheWalkEnds(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		network := dhttest.New(dhttest.Config{Bits: 22, Silent: 0.5, Seed: 1})
+		public, key, _ := ed25519.GenerateKey(strings.NewReader(strings.Repeat("seed", 8)))
+		if err := clientOf(network).Put(t.Context(), key, saying("here")); err != nil {
+			t.Fatal(err)
+		}
+		var reported []string
+		var at time.Time
+		_, err := clientOf(network).Get(t.Context(), public, func(value []byte) { reported, at = append(reported, string(value)), time.Now() })
+		if err != nil || len(reported) != 1 || reported[0] != "here" || !at.Before(time.Now()) {
+			t.Errorf("reported %q, %s before the end: %v", reported, time.Since(at), err)
+		}
+		if err := clientOf(network).Put(t.Context(), key, saying(strings.Repeat("x", MaxValue+1))); err == nil {
+			t.Error("a record that is too long is stored")
+		}
+	})
 }

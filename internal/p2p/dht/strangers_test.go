@@ -29,7 +29,7 @@ func TestAChangedRecordIsNotTaken(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		network := dhttest.New(dhttest.Config{Bits: 10})
 		public, key := keyOf(1)
-		if err := clientOf(network).Put(t.Context(), key, []byte("at home")); err != nil {
+		if err := clientOf(network).Put(t.Context(), key, saying("at home")); err != nil {
 			t.Fatal(err)
 		}
 		for shown, want := range map[string]error{"at home": nil, "at work": ErrNotFound} {
@@ -37,7 +37,7 @@ func TestAChangedRecordIsNotTaken(t *testing.T) {
 			reader = New(network.Sender(home, func(p []byte, from netip.AddrPort) {
 				reader.Receive(bytes.ReplaceAll(p, []byte("at home"), []byte(shown)), from)
 			}), entries)
-			if got, err := reader.Get(t.Context(), public); !errors.Is(err, want) {
+			if got, err := reader.Get(t.Context(), public, nil); !errors.Is(err, want) {
 				t.Errorf("the nodes say %q: got %q (%v), want %v", shown, got, err, want)
 			}
 		}

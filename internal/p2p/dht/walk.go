@@ -61,6 +61,7 @@ type walk struct {
 	nodes  []*candidate // the closest first
 	byHost map[netip.AddrPort]*candidate
 	newest *krpc.Record
+	found  func(value []byte) // gets each record that becomes the newest; may be nil
 
 	questions, doubtful int
 }
@@ -198,6 +199,9 @@ func (w *walk) take(a answer) {
 	if c.seq, _ = a.body["seq"].(int64); w.newest == nil || c.seq > w.newest.Seq {
 		if r, ok := krpc.ReadRecord(w.key, a.body); ok {
 			w.newest = &r
+			if w.found != nil {
+				w.found(r.Value)
+			}
 		}
 	}
 	for _, n := range a.nodes(copies) {

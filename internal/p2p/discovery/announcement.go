@@ -44,6 +44,20 @@ type service struct {
 // announce starts a service on all interfaces that have multicast.
 func (cfg MDNSConfig) announce(name string) (io.Closer, error) {
 	links := netinfo.Multicast()
+	s, err := cfg.register(name, links)
+	if err != nil {
+		return nil, err
+	}
+	ctx, stop := context.WithCancel(context.Background())
+	s.stop = stop
+	s.browsing.Go(func() {
+		whileMissing(ctx, cfg.Misses, func(ctx context.Context) { cfg.browse(ctx, name, links, peersIn) })
+	})
+	return s, nil
+}
+
+// register answers questions for a name with this node's addresses, and any further TXT records.
+func (cfg MDNSConfig) register(name string, links []net.Interface, further ...string) (*service, error) {
 	if len(links) == 0 {
 		return nil, errNoNeighbours
 	}
@@ -53,16 +67,11 @@ func (cfg MDNSConfig) announce(name string) (io.Closer, error) {
 	}
 	ips, texts := records(cfg.Host.ID(), addrs)
 	instance := strings.ToLower(rand.Text() + rand.Text())
-	server, err := zeroconf.RegisterProxy(instance, name, mdnsDomain, unusedPort, instance, ips, texts, links)
+	server, err := zeroconf.RegisterProxy(instance, name, mdnsDomain, unusedPort, instance, ips, append(texts, further...), links)
 	if err != nil {
 		return nil, err
 	}
-	ctx, stop := context.WithCancel(context.Background())
-	s := &service{server: server, stop: stop}
-	s.browsing.Go(func() {
-		whileMissing(ctx, cfg.Misses, func(ctx context.Context) { cfg.browse(ctx, name, links) })
-	})
-	return s, nil
+	return &service{server: server, stop: func() {}}, nil
 }
 
 // whileMissing runs a search at first, and then whenever somebody is missing. Everybody in the network
@@ -83,27 +92,37 @@ func whileMissing(ctx context.Context, misses func() bool, search func(context.C
 	}
 }
 
-// browse asks for others and reports them, until the context ends.
-func (cfg MDNSConfig) browse(ctx context.Context, name string, links []net.Interface) {
+// browse asks for others and reports those that read finds in their TXT records, until the context ends.
+func (cfg MDNSConfig) browse(ctx context.Context, name string, links []net.Interface, read func([]string) []peer.AddrInfo) {
+	// The library starts only if every IP family that it is given works.
+	for _, families := range []zeroconf.IPType{zeroconf.IPv4AndIPv6, zeroconf.IPv4, zeroconf.IPv6} {
+		if ctx.Err() == nil {
+			cfg.browseWith(ctx, name, read, zeroconf.SelectIfaces(links), zeroconf.SelectIPTraffic(families))
+		}
+	}
+}
+
+// browseWith returns when the context ends or the search fails.
+func (cfg MDNSConfig) browseWith(ctx context.Context, name string, read func([]string) []peer.AddrInfo, options ...zeroconf.ClientOption) {
 	entries, ended := make(chan *zeroconf.ServiceEntry), make(chan struct{}) // the library closes entries only if it could start
 	go func() {
 		defer close(ended)
-		if err := zeroconf.Browse(ctx, name, mdnsDomain, entries, zeroconf.SelectIfaces(links)); err != nil && ctx.Err() == nil {
-			cfg.Log.Debug("no search on the local network", "err", err)
+		if err := zeroconf.Browse(ctx, name, mdnsDomain, entries, options...); err != nil && ctx.Err() == nil {
+			cfg.Log.Debug("a search on the local network failed", "err", err)
 		}
 	}()
-	cfg.hear(entries, ended)
+	cfg.hear(entries, ended, read)
 	<-ended
 }
 
-func (cfg MDNSConfig) hear(entries <-chan *zeroconf.ServiceEntry, ended <-chan struct{}) {
+func (cfg MDNSConfig) hear(entries <-chan *zeroconf.ServiceEntry, ended <-chan struct{}, read func([]string) []peer.AddrInfo) {
 	for {
 		select {
 		case entry, more := <-entries:
 			if !more {
 				return
 			}
-			for _, info := range peersIn(entry.Text) {
+			for _, info := range read(entry.Text) {
 				if info.ID != cfg.Host.ID() {
 					go cfg.Found(info.ID, info.Addrs) // it may wait for a lock of whoever closes this service
 				}

@@ -1,6 +1,7 @@
 package discovery
 
 import (
+	"cmp"
 	"context"
 	"crypto/ed25519"
 	"errors"
@@ -44,7 +45,7 @@ type DHT struct {
 	now    func() time.Time                   // says which week it is
 	wanted func() []Target                    // the most urgent first
 	ways   func(seen netip.AddrPort) []string // to this node, which the DHT sees there
-	worked func()                             // called after each round that did
+	save   func()                             // called after each round, once some nodes are known
 
 	mu       sync.Mutex
 	searches map[searchID]*search
@@ -57,6 +58,9 @@ type Target struct {
 	Other    ed25519.PublicKey
 	MaxPause time.Duration // the longest pause between two rounds
 	Found    func([]ma.Multiaddr)
+
+	met     func(demes.DeviceID, []ma.Multiaddr) // instead of Found, if the other side is any member
+	answers bool                                 // this side is any member: it writes only for a guest who is there
 }
 
 type searchID struct {
@@ -100,7 +104,7 @@ func NewDHT(cfg DHTConfig) *DHT {
 	saved := loadNodes(client, cfg.Values, cfg.Entries)
 	return &DHT{
 		key: cfg.Key, client: client, log: cfg.Log, now: time.Now, wanted: cfg.Wanted, ways: cfg.Addresses,
-		worked: func() {
+		save: func() {
 			if err := saved.save(); err != nil {
 				cfg.Log.Debug("the known nodes of the DHT were not saved", "err", err)
 			}
@@ -185,8 +189,9 @@ func (d *DHT) end(s *search, err error) {
 	if err != nil {
 		state = demes.SearchSilent
 		d.log.Debug("nobody met in the DHT", "err", err)
-	} else {
-		d.worked()
+	}
+	if len(d.client.Known()) > 0 { // a round that has found its record is often stopped before its end
+		d.save()
 	}
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -196,28 +201,65 @@ func (d *DHT) end(s *search, err error) {
 	s.due = time.Now().Add(s.pause)
 }
 
-// round reads the other side's record, and writes the own one if that is needed.
+// round reads the other side's record, and meanwhile writes the own one if that is needed.
 func (d *DHT) round(ctx context.Context, s *search) error {
 	theirs, own, err := d.places(s)
 	if err != nil {
 		return err
 	}
-	raw, err := d.client.Get(ctx, theirs.key.Public().(ed25519.PublicKey))
+	if s.answers {
+		found, err := d.read(ctx, s, theirs)
+		if !found {
+			return err
+		}
+		return d.tell(ctx, s, own)
+	}
+	var told error
+	var telling sync.WaitGroup
+	telling.Go(func() { told = d.tell(ctx, s, own) })
+	_, err = d.read(ctx, s, theirs)
+	if telling.Wait(); err != nil || told != nil {
+		return cmp.Or(err, told)
+	}
+	return d.tell(ctx, s, own) // reading may have shown that this node is seen elsewhere now
+}
+
+// read reports the other side's addresses as soon as a node has them, and again if another has newer ones.
+func (d *DHT) read(ctx context.Context, s *search, theirs place) (found bool, err error) {
+	_, err = d.client.Get(ctx, theirs.key.Public().(ed25519.PublicKey), func(raw []byte) {
+		ways, author, good := theirs.open(raw)
+		switch found = found || good; {
+		case good && s.met == nil:
+			s.Found(ways)
+		case good && !author.IsZero():
+			s.met(author, ways)
+		}
+	})
 	if err != nil && !errors.Is(err, dht.ErrNotFound) {
-		return fmt.Errorf("look for addresses: %w", err)
+		return false, fmt.Errorf("look for addresses: %w", err)
 	}
-	if ways, good := theirs.open(raw); good {
-		s.Found(ways)
+	return found, nil
+}
+
+// tell writes the own record, unless the DHT has it.
+func (d *DHT) tell(ctx context.Context, s *search, own place) error {
+	author, goodFor := ed25519.PublicKey(nil), keptFor
+	if s.answers {
+		author, goodFor = d.key.Public().(ed25519.PublicKey), answerAgain
 	}
-	record := recordOf(d.ways(d.client.Outside()))
-	if string(record) == s.told && time.Since(s.toldAt) < keptFor {
+	current := func() []byte { return recordOf(d.ways(d.client.Outside()), author) }
+	if time.Since(s.toldAt) < goodFor && string(current()) == s.told {
 		return nil
 	}
 	s.toldAt = time.Time{}
-	if err := d.client.Put(ctx, own.key, own.seal.Seal(nil, nil, record, nil)); err != nil {
+	err := d.client.Put(ctx, own.key, func() []byte {
+		s.told = string(current())
+		return own.seal.Seal(nil, nil, []byte(s.told), nil)
+	})
+	if err != nil {
 		return fmt.Errorf("tell own addresses: %w", err)
 	}
-	s.told, s.toldAt = string(record), time.Now()
+	s.toldAt = time.Now()
 	return nil
 }
 

@@ -2,12 +2,14 @@ package discovery
 
 import (
 	"bytes"
+	"context"
 	"crypto/ed25519"
 	"encoding/hex"
 	"fmt"
 	"math/rand/v2"
 	"net/netip"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -48,7 +50,7 @@ func TestTwoDevicesMeetWhereNobodyElseLooks(t *testing.T) {
 	}
 	here := at(ann, boPublic, annPublic, now)
 	record := here.seal.Seal(nil, nil, []byte{}, nil)
-	if _, good := at(bo, annPublic, annPublic, now).open(record); !good {
+	if _, _, good := at(bo, annPublic, annPublic, now).open(record); !good {
 		t.Error("Bo cannot open what Ann sealed for him")
 	}
 	for who, other := range map[string]place{
@@ -56,7 +58,7 @@ func TestTwoDevicesMeetWhereNobodyElseLooks(t *testing.T) {
 		"the record of the other":    at(bo, annPublic, boPublic, now),
 		"two weeks later":            at(bo, annPublic, annPublic, now.Add(2*placeTurn)),
 	} {
-		if _, good := other.open(record); good || bytes.Equal(other.key, here.key) {
+		if _, _, good := other.open(record); good || bytes.Equal(other.key, here.key) {
 			t.Errorf("%s: leads to the same place", who)
 		}
 	}
@@ -75,7 +77,7 @@ func TestRecordsAreWhereReleasesLookForThem(t *testing.T) {
 		t.Errorf("the record's key is %s", got)
 	}
 	sealed, _ := hex.DecodeString("906bd024c7fb8f2a5d7c77bcc07a0f403824cddf3c01817f0e1ac047901aa0f2396dda863596c7f96ae93d2e8942340e10fad0")
-	if ways, good := p.open(sealed); !good || fmt.Sprint(ways) != "[/ip4/5.0.1.2/tcp/4001]" {
+	if ways, _, good := p.open(sealed); !good || fmt.Sprint(ways) != "[/ip4/5.0.1.2/tcp/4001]" {
 		t.Errorf("the record says %v (%v)", ways, good)
 	}
 }
@@ -141,4 +143,25 @@ func TestTheSearchWorksOnlyIfItsRecordIsFound(t *testing.T) {
 			}
 		})
 	}
+}
+
+// TestNodesAreSavedAlthoughASearchEndsEarly stops as soon as the other side is found, as a join does.
+func TestNodesAreSavedAlthoughASearchEndsEarly(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var running sync.WaitGroup
+		t.Cleanup(running.Wait)
+		network, seeded := dhttest.New(dhttest.Config{Bits: 22}), rand.NewChaCha8([32]byte{})
+		member, guest := newHome(network, "5.0.1.2:4001", seeded, 0), newHome(network, "5.0.2.2:4001", seeded, 0)
+		member.look(t.Context(), &running, guest, nil, awaitMost)
+		time.Sleep(seekTime)
+
+		var saved atomic.Int64
+		guest.save = func() { saved.Store(int64(len(guest.client.Known()))) }
+		ctx, stop := context.WithCancel(t.Context())
+		<-guest.look(ctx, &running, member, nil, awaitMost)
+		stop()
+		if synctest.Wait(); saved.Load() == 0 {
+			t.Error("the guest has saved no node")
+		}
+	})
 }

@@ -7,6 +7,7 @@
 //
 //	mdns.go       the local network
 //	dht.go        searches in the DHT, and their rounds
+//	guests.go     how the holder of an invite finds any member, in both ways
 //	record.go     where a record is, and how it is sealed
 //	bootstrap.go  the nodes of the DHT that a search begins with
 package discovery

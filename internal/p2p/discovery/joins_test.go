@@ -25,15 +25,16 @@ import (
 	"github.com/demes-chat/demes/internal/wire"
 )
 
-// How long a join waits, and its pause between two rounds, as in internal/node/join.
+// How long a first answer may take, and the joiner's pause between two rounds, as in internal/node/join.
 const (
 	joinWaits = 90 * time.Second
 	joinPause = 4 * time.Second
 )
 
-// When a join begins to search, and the longest pause of an inviter, as in internal/p2p.
+// When a join begins to search, and the longest pause of an inviter with a new link and with an older one, as in internal/p2p.
 const (
 	joinAfter = 2 * time.Second
+	awaitSoon = 4 * time.Second
 	awaitMost = 30 * time.Second
 )
 
@@ -44,6 +45,7 @@ type trial struct {
 	sleep    time.Duration // of the inviter's computer, just before the join
 	weekEnds time.Duration // so long after the join begins, by the inviter's clock; 0: in days
 	ahead    time.Duration // the joiner's clock
+	older    bool          // the link was made or shown more than ten minutes ago
 	saved    bool          // no entry node answers, and the joiner knows nodes from an earlier start
 }
 
@@ -65,7 +67,9 @@ var trials = []trial{
 	{Config: dhttest.Config{Bits: 22, Silent: 0.65, Forgers: 0.1}},
 	{Config: rough(0)},
 	{Config: rough(0.05)},
-	{Config: rough(0.05), story: "after a sleep of 3 h", sleep: 3 * time.Hour},
+	{Config: dhttest.Config{Bits: 22}, story: "an older link", older: true},
+	{Config: dhttest.Config{Bits: 22, Silent: 0.65, Forgers: 0.1}, story: "an older link", older: true},
+	{Config: rough(0.05), story: "after a sleep of 3 h", older: true, sleep: 3 * time.Hour},
 	{Config: rough(0.05), story: "the week has just changed", weekEnds: -time.Second},
 	{Config: rough(0.05), story: "the week changes during the join", weekEnds: 10 * time.Second},
 	{Config: rough(0.05), story: "the clocks are in different weeks", weekEnds: 20 * time.Minute, ahead: 90 * time.Minute},
@@ -82,30 +86,37 @@ func TestJoinsThroughALargeDHT(t *testing.T) {
 	}
 	table := "\n| nodes | silent | forgers | unverified | loss | and | joins | median | slowest | questions |\n|---|---|---|---|---|---|---|---|---|---|\n"
 	for _, trial := range trials {
-		var times []time.Duration
-		var failed []uint64
-		questions := 0
-		for run := range runs {
-			trial.Seed = uint64(run + 1)
-			synctest.Test(t, func(t *testing.T) {
-				took, asked := trial.play(t)
-				if questions += asked; took < joinWaits {
-					times = append(times, took)
-				} else {
-					failed = append(failed, trial.Seed)
-				}
-			})
-		}
-		if len(failed) > runs/100 {
-			t.Errorf("%+v: the seeds %v of %d fail", trial, failed, runs)
-		}
-		if slices.Sort(times); len(times) > 0 {
-			table += fmt.Sprintf("| %d | %.0f %% | %.0f %% | %.0f %% | %.0f %% | %s | %d of %d | %.0f s | %.0f s | %d |\n",
-				1<<trial.Bits, 100*trial.Silent, 100*trial.Forgers, 100*trial.Unverified, 100*trial.Loss, trial.story,
-				len(times), runs, times[len(times)/2].Seconds(), times[len(times)-1].Seconds(), questions/runs)
-		}
+		name := fmt.Sprintf("bits=%d,silent=%v,forgers=%v,loss=%v,%s", trial.Bits, trial.Silent, trial.Forgers, trial.Loss, trial.story)
+		t.Run(name, func(t *testing.T) { table += trial.measure(t, runs) })
 	}
 	t.Log(table)
+}
+
+// measure plays a trial with so many seeds, and returns its row of the table.
+func (tr trial) measure(t *testing.T, runs int) string {
+	var times []time.Duration
+	var failed []uint64
+	questions := 0
+	for run := range runs {
+		tr.Seed = uint64(run + 1)
+		synctest.Test(t, func(t *testing.T) {
+			took, asked := tr.play(t)
+			if questions += asked; took < joinWaits {
+				times = append(times, took)
+			} else {
+				failed = append(failed, tr.Seed)
+			}
+		})
+	}
+	if len(failed) > runs/100 {
+		t.Errorf("%+v: the seeds %v of %d fail", tr, failed, runs)
+	}
+	if slices.Sort(times); len(times) == 0 {
+		return ""
+	}
+	return fmt.Sprintf("| %d | %.0f %% | %.0f %% | %.0f %% | %.0f %% | %s | %d of %d | %.1f s | %.0f s | %d |\n",
+		1<<tr.Bits, 100*tr.Silent, 100*tr.Forgers, 100*tr.Unverified, 100*tr.Loss, tr.story,
+		len(times), runs, times[len(times)/2].Seconds(), times[len(times)-1].Seconds(), questions/runs)
 }
 
 // play returns how long it takes until each side has the other's address, and how many questions
@@ -131,14 +142,18 @@ func (tr trial) play(t *testing.T) (took time.Duration, questions int) {
 	defer running.Wait()
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
-	hasJoiner := inviter.look(ctx, &running, joiner, nil, awaitMost)
+	pause := awaitSoon
+	if tr.older {
+		pause = awaitMost
+	}
+	hasJoiner := inviter.look(ctx, &running, joiner, nil, pause)
 	time.Sleep(before)
 	inviter.clock.Add(int64(tr.sleep))
 	network.Skip(tr.sleep)
 	if tr.saved {
 		earlier := newHome(network, "5.0.2.2:4001", seeded, 0)
 		for range 5 { // nodes are saved after the first round that works
-			if earlier.client.Put(ctx, earlier.key, nil) == nil {
+			if earlier.client.Put(ctx, earlier.key, func() []byte { return nil }) == nil {
 				break
 			}
 		}
@@ -171,7 +186,7 @@ func newHome(network *dhttest.Network, at string, seeded *rand.ChaCha8, clock ti
 	seed := make([]byte, ed25519.SeedSize)
 	_, _ = seeded.Read(seed)
 	h.DHT = &DHT{
-		key: ed25519.NewKeyFromSeed(seed), log: slog.New(slog.DiscardHandler), worked: func() {},
+		key: ed25519.NewKeyFromSeed(seed), log: slog.New(slog.DiscardHandler), save: func() {},
 		now:  func() time.Time { return time.Now().Add(time.Duration(h.clock.Load())) },
 		ways: func(seen netip.AddrPort) []string { return []string{quicAt(seen)} },
 		client: dht.New(network.Sender(h.at, func(p []byte, from netip.AddrPort) { h.Receive(p, from) }),

@@ -1,6 +1,7 @@
 package discovery
 
 import (
+	"crypto/ed25519"
 	"io"
 	"log/slog"
 	"regexp"
@@ -21,14 +22,15 @@ var rendezvousName = regexp.MustCompile(`^[a-z0-9]{1,15}$`)
 // MDNS finds peers on the local network by mDNS, under names that only members
 // can derive.
 type MDNS struct {
-	off   bool
-	log   *slog.Logger
-	spawn func(func())
+	cfg MDNSConfig
 	// announce tells the local network of this node under a name, and hears of others.
 	announce func(service string) (io.Closer, error)
+	// await tells the holders of an invite there of this node.
+	await func(invite ed25519.PublicKey) (io.Closer, error)
 
 	mu      sync.Mutex
 	names   []string
+	invites []ed25519.PublicKey
 	running map[string]io.Closer
 	resting bool
 	closed  bool
@@ -46,10 +48,7 @@ type MDNSConfig struct {
 
 // NewMDNS returns an MDNS that is silent before SetNames.
 func NewMDNS(cfg MDNSConfig) *MDNS {
-	return &MDNS{
-		off: cfg.Off, log: cfg.Log, spawn: cfg.Spawn, running: make(map[string]io.Closer),
-		announce: cfg.announce,
-	}
+	return &MDNS{cfg: cfg, running: make(map[string]io.Closer), announce: cfg.announce, await: cfg.await}
 }
 
 // SetNames says under which names this node waits: letters and digits, at most 15. At most
@@ -59,7 +58,21 @@ func (m *MDNS) SetNames(names []string) {
 	m.mu.Lock()
 	m.names = names[:min(len(names), maxRendezvous)]
 	m.mu.Unlock()
-	m.spawn(m.apply)
+	m.cfg.Spawn(m.apply)
+}
+
+// SetInvites says for the holders of which invites this node waits.
+func (m *MDNS) SetInvites(invites []ed25519.PublicKey) {
+	m.mu.Lock()
+	m.invites = invites
+	m.mu.Unlock()
+	m.cfg.Spawn(m.apply)
+}
+
+func (m *MDNS) isResting() bool {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	return m.resting
 }
 
 // Rest ends all announcements and questions, or takes them up again.
@@ -67,12 +80,12 @@ func (m *MDNS) Rest(resting bool) {
 	m.mu.Lock()
 	m.resting = resting
 	m.mu.Unlock()
-	m.spawn(m.apply)
+	m.cfg.Spawn(m.apply)
 }
 
 // Restart announces anew: an announcement keeps the addresses of its start.
 func (m *MDNS) Restart() {
-	m.spawn(func() {
+	m.cfg.Spawn(func() {
 		m.mu.Lock()
 		m.stop(func(string) bool { return true })
 		m.mu.Unlock()
@@ -92,22 +105,40 @@ func (m *MDNS) Close() {
 func (m *MDNS) apply() {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	if m.off || m.closed {
+	if m.cfg.Off || m.closed {
 		return
 	}
-	m.stop(func(name string) bool { return m.resting || !slices.Contains(m.names, name) })
-	for _, name := range m.names {
-		if m.resting || m.running[name] != nil {
+	wanted := m.wanted()
+	m.stop(func(name string) bool { return wanted[name] == nil })
+	for name, start := range wanted {
+		if m.running[name] != nil {
 			continue
 		}
-		service, err := m.announce("_" + name + "._udp")
+		service, err := start()
 		if err != nil {
-			m.log.Debug("no discovery on the local network", "err", err)
+			m.cfg.Log.Debug("no discovery on the local network", "err", err)
 			continue
 		}
 		m.running[name] = service
 	}
 }
+
+// wanted returns how to start each service that should run, by its name. It needs m.mu.
+func (m *MDNS) wanted() map[string]func() (io.Closer, error) {
+	out := map[string]func() (io.Closer, error){}
+	if m.resting {
+		return out
+	}
+	for _, name := range m.names {
+		out[name] = func() (io.Closer, error) { return m.announce(serviceOf(name)) }
+	}
+	for _, invite := range m.invites {
+		out[guestName(invite)] = func() (io.Closer, error) { return m.await(invite) }
+	}
+	return out
+}
+
+func serviceOf(name string) string { return "_" + name + "._udp" }
 
 // stop needs m.mu.
 func (m *MDNS) stop(which func(string) bool) {

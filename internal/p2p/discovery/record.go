@@ -12,6 +12,7 @@ import (
 
 	ma "github.com/multiformats/go-multiaddr"
 
+	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/p2p/address"
 	"github.com/demes-chat/demes/internal/p2p/dht"
 	"github.com/demes-chat/demes/internal/wire"
@@ -58,23 +59,20 @@ type place struct {
 	seal cipher.AEAD
 }
 
-// open reads a record.
-func (p place) open(raw []byte) (ways []ma.Multiaddr, good bool) {
+// open reads a record. author is zero unless the record names it.
+func (p place) open(raw []byte) (ways []ma.Multiaddr, author demes.DeviceID, good bool) {
 	plain, err := p.seal.Open(nil, nil, raw, nil)
-	if err != nil {
-		return nil, false
-	}
 	w := &wire.Ways{}
-	if wire.Unmarshal(plain, w) != nil {
-		return nil, false
+	if err != nil || wire.Unmarshal(plain, w) != nil {
+		return nil, author, false
 	}
-	return address.ParseAll(w.GetAddresses(), ""), true
+	return address.ParseAll(w.GetAddresses(), ""), wire.Device(w.GetDevice()), true
 }
 
-// recordOf says where this node can be dialled, as much as the DHT keeps.
-func recordOf(ways []string) []byte {
-	w := &wire.Ways{}
-	size := 0
+// recordOf says where this node can be dialled, as much as the DHT keeps. author is nil if the reader knows it.
+func recordOf(ways []string, author []byte) []byte {
+	w := &wire.Ways{Device: author}
+	size := len(wire.Marshal(w))
 	for _, text := range ways {
 		addr, err := ma.NewMultiaddr(text)
 		if err != nil || address.RankOf(addr) == address.RankLoopback {

@@ -76,13 +76,18 @@ func (r *Reach) Addresses() []string {
 // transportRank puts IPv4 before IPv6 and QUIC before TCP.
 func transportRank(addr ma.Multiaddr) int {
 	rank := 0
-	if _, err := addr.ValueForProtocol(ma.P_IP6); err == nil {
+	if isIPv6(addr) {
 		rank += 2
 	}
 	if _, err := addr.ValueForProtocol(ma.P_TCP); err == nil {
 		rank++
 	}
 	return rank
+}
+
+func isIPv6(addr ma.Multiaddr) bool {
+	_, err := addr.ValueForProtocol(ma.P_IP6)
+	return err == nil
 }
 
 // Doors lists the public addresses where others come in: a member has, or the router says so.
@@ -152,7 +157,7 @@ type Status struct {
 // Status asks nobody.
 func (r *Reach) Status() Status {
 	confirmed, _ := r.seen()
-	status := Status{Open: ma.Unique(slices.Concat(r.public, confirmed, r.likely())), Mapped: len(r.mapped()) > 0, Relays: len(r.throughRelays())}
+	status := Status{Open: address.Unique(slices.Concat(r.public, confirmed, r.likely())), Mapped: len(r.mapped()) > 0, Relays: len(r.throughRelays())}
 	if r.router.nat != nil {
 		status.Pinhole, status.Problem = len(r.pinholes()) > 0, r.router.nat.Problem()
 	}

@@ -5,6 +5,7 @@ import (
 	"log/slog"
 	"slices"
 	"testing"
+	"time"
 
 	"github.com/libp2p/go-libp2p/core/crypto"
 	"github.com/libp2p/go-libp2p/core/host"
@@ -12,7 +13,12 @@ import (
 	"github.com/libp2p/go-libp2p/core/peer"
 	"github.com/libp2p/go-libp2p/core/protocol"
 	mocknet "github.com/libp2p/go-libp2p/p2p/net/mock"
+	"github.com/libp2p/go-libp2p/p2p/protocol/circuitv2/pb"
+	circuit "github.com/libp2p/go-libp2p/p2p/protocol/circuitv2/proto"
+	"github.com/libp2p/go-libp2p/p2p/protocol/circuitv2/util"
 	ma "github.com/multiformats/go-multiaddr"
+
+	"github.com/demes-chat/demes/internal/p2p/address"
 )
 
 // node is a Reach on a network in memory, and its Members. Nothing runs by itself.
@@ -151,4 +157,52 @@ func TestOnlyMembersGetAPlaceAtARelay(t *testing.T) {
 	}
 	member.reserve()
 	member.wantAddresses(t, "the relay is gone", atHome)
+}
+
+func TestAPlaceAtARelayEndsWithItsConnection(t *testing.T) {
+	world := newWorld(t)
+	relay, member, caller := newNode(t, world, guessTCP, Config{}), newNode(t, world, atHome, Config{}), newNode(t, world, atHome, Config{})
+	member.host.SetStreamHandler(circuit.ProtoIDv2Stop, func(s network.Stream) {
+		_ = util.NewDelimitedReader(s, maxPlaceAnswer).ReadMsg(&pb.StopMessage{})
+		_ = util.NewDelimitedWriter(s).WriteMsg(&pb.StopMessage{Type: pb.StopMessage_STATUS.Enum(), Status: pb.Status_OK.Enum()})
+	})
+	relay.offer()
+	first := dial(t, world, member, relay)
+	member.reserve()
+
+	// The relay restarts before the member looks again.
+	_ = relay.service.Close()
+	_ = relay.host.Network().ClosePeer(member.host.ID())
+	_ = first.Close()
+	relay.service = nil
+	relay.offer()
+	dial(t, world, member, relay)
+	member.reserve()
+
+	s, err := caller.OpenStream(t.Context(), dial(t, world, caller, relay), circuit.ProtoIDv2Hop)
+	if err != nil {
+		t.Fatal(err)
+	}
+	_ = util.NewDelimitedWriter(s).WriteMsg(&pb.HopMessage{Type: pb.HopMessage_CONNECT.Enum(), Peer: &pb.Peer{Id: []byte(member.host.ID())}})
+	answer := &pb.HopMessage{}
+	if err := util.NewDelimitedReader(s, maxPlaceAnswer).ReadMsg(answer); err != nil || answer.GetStatus() != pb.Status_OK {
+		t.Errorf("the relay answers a call for the member with %v, %v; want OK", answer.GetStatus(), err)
+	}
+}
+
+func TestAMemberTriesTheAddressesOfItsOwnFamily(t *testing.T) {
+	for member, want := range map[string]string{"/ip4/5.0.3.2/tcp/4001": guessTCP, "/ip6/2a05:d0:3::2/tcp/4001": "/ip6/2a05:d0:1::2/tcp/4001"} {
+		world := newWorld(t)
+		n := newNode(t, world, atHome, Config{})
+		n.open = []ma.Multiaddr{ma.StringCast(want)}
+		n.learn(ma.StringCast(seenAs))
+		n.learn(ma.StringCast("/ip4/5.0.1.2/tcp/50001"))
+		n.learn(ma.StringCast("/ip6/2a05:d0:1::2/tcp/50002"))
+		n.local = address.ParseAll([]string{"[2a05:d0:1::2]:4001", "[2a05:d0:1::3]:4001"}, "")
+		n.localAt = time.Now().Add(time.Hour)
+		n.check(dial(t, world, n, newNode(t, world, member, Config{})))
+		if !ma.Contains(n.Doors(), n.open[0]) {
+			t.Errorf("a member at %s came in at %v, want %s", member, n.Doors(), want)
+		}
+	}
 }

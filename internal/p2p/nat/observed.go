@@ -83,7 +83,10 @@ func (r *Reach) check(conn network.Conn) {
 		}
 	}
 	pinholes := r.pinholes()
-	candidates = slices.DeleteFunc(ma.Unique(candidates), func(a ma.Multiaddr) bool { return ma.Contains(pinholes, a) })
+	// The member tries only the IP address that it sees, so the other family must not crowd that out.
+	sameFamily := ma.FilterAddrs(candidates, func(a ma.Multiaddr) bool { return isIPv6(a) == isIPv6(conn.RemoteMultiaddr()) })
+	candidates = address.Unique(append(sameFamily, candidates...))
+	candidates = slices.DeleteFunc(candidates, func(a ma.Multiaddr) bool { return ma.Contains(pinholes, a) })
 	candidates = candidates[:min(len(candidates), MaxProbed)]
 	ctx, cancel := context.WithTimeout(r.ctx, 2*ProbeTime)
 	defer cancel()

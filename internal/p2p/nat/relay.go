@@ -38,6 +38,7 @@ const (
 
 type reservation struct {
 	addr  ma.Multiaddr // of this node, through the relay
+	conn  network.Conn // a relay forgets the place when the connection ends
 	renew time.Time
 }
 
@@ -142,7 +143,7 @@ func (r *Reach) reserve() {
 	r.mu.Lock()
 	for id, reservation := range r.reserved {
 		switch {
-		case !slices.ContainsFunc(links, func(l Link) bool { return l.Conn.RemotePeer() == id }):
+		case !slices.ContainsFunc(links, func(l Link) bool { return l.Conn == reservation.conn }):
 			delete(r.reserved, id)
 		case time.Now().After(reservation.renew):
 			candidates = append(candidates, id)
@@ -199,7 +200,7 @@ func (r *Reach) reserveAt(id peer.ID) {
 	}
 	r.mu.Lock()
 	_, before := r.reserved[id]
-	r.reserved[id] = reservation{through, time.Now().Add(placeTime / 2)}
+	r.reserved[id] = reservation{through, conn, time.Now().Add(placeTime / 2)}
 	r.mu.Unlock()
 	if !before {
 		r.members.RelayFound()

@@ -53,6 +53,11 @@ func friends(s *stage) {
 	if s.release.Format > 1 {
 		filesAndPolls(ducks, ann, bo)
 	}
+	if s.release.Format > 2 {
+		bo.call("PUT", ducks.message("messages", first)+"/pin", nil)
+		bo.call("PUT", ducks.message("messages", first)+"/star", nil)
+		ann.call("PATCH", string(ducks), body{"description": "We feed them on Sundays"})
+	}
 	s.Invite = ann.invite(ducks, true)
 	ann.say(ducks, "The geese are back")
 	bo.say(ducks, "Cy will want to see them")

@@ -103,7 +103,9 @@ func (p *person) shows(old *sample.Profile) {
 		if history, is := chat["history"].(map[string]any); is {
 			delete(history, "done") // it may be fetched again
 		}
-		correctMarks(t, chat, old)
+		if p.w.release.Format < 3 {
+			correctMarks(t, chat, old)
+		}
 	}
 	p.compare("chats", chats, must(p.Chats(t.Context()))(t))
 	for chat, messages := range old.Messages {
@@ -200,7 +202,7 @@ func (s savedGroup) goesOn(t *testing.T) {
 	}
 }
 
-// correctMarks turns what a release showed of a chat into what is right. A read mark is the person's, on
+// correctMarks turns what the first two releases showed of a chat into what is right. A read mark is the person's, on
 // whichever device, and a deleted message is not unread.
 func correctMarks(t *testing.T, chat map[string]any, old *sample.Profile) {
 	view, read, own := decode[demes.ChatView](t, chat), map[string]uint64{}, ""

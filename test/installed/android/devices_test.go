@@ -37,6 +37,7 @@ exec env -i HOME="$PWD" TMPDIR="$PWD" LANGUAGE="$LANGUAGE" "$@" phone --data "$P
 type device struct {
 	place
 	dir string
+	log string // the last file of logFile
 	*client.Client
 }
 
@@ -46,6 +47,7 @@ func (d *device) data() string { return filepath.Join(d.dir, "profile") }
 func (d *device) logFile(name string) *os.File {
 	file, err := os.CreateTemp(d.dir, "log")
 	must(d.t, err)
+	d.log = file.Name()
 	d.t.Cleanup(func() {
 		if log, _ := os.ReadFile(file.Name()); d.t.Failed() {
 			d.t.Logf("the log of %s:\n%s", name, log)

@@ -240,7 +240,11 @@ var allowedCalls = strings.Fields(`
 
 func (l *life) checkSystemCalls() {
 	calls := l.phone.systemCalls()
-	if !regexp.MustCompile(`socket\(PF_NETLINK,[^)]*\) = -1 errno=13`).MatchString(calls) || regexp.MustCompile(`socket\(PF_NETLINK,[^)]*\) = \d`).MatchString(calls) {
+	// The threads share the trace, so a call may be followed by another one's result. The program's log has the
+	// refusal, and a socket that it had got would be bound to a netlink address.
+	log, err := os.ReadFile(l.phone.log)
+	must(l.t, err)
+	if !strings.Contains(calls, "PF_NETLINK") || !strings.Contains(string(log), "netlinkrib: permission denied") || strings.Contains(calls, "nl_family") {
 		l.t.Error("netlink was not refused, so this test proves nothing")
 	}
 	named := map[string]bool{}

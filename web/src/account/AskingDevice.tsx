@@ -17,13 +17,13 @@ interface AskingDeviceProps {
  * meant for something else does not let the device in.
  */
 export function AskingDevice({ pending, asking, busy, onConfirm, onDecline }: AskingDeviceProps) {
-  useEffect(() => asking.current?.focus(), [asking, pending.device])
+  useEffect(() => void asking.current?.focus(), [asking, pending.device])
   const name = harmlessName(pending.label)
   return (
     <div className="stack">
       <div ref={asking} className="device-asks" role="group" tabIndex={-1} aria-label={t('{name} wants to use your account, with code {code}', { name, code: [...pending.code].join(' ') })}>
         <p>{tRich('{name} wants to use your account.', { name: <strong><bdi>{name}</bdi></strong> })}</p>
-        <p className="device-code">{pending.code.slice(0, 3)}<span aria-hidden="true"> </span>{pending.code.slice(3)}</p>
+        <p className="device-code" dir="ltr">{pending.code.slice(0, 3)}<span aria-hidden="true"> </span>{pending.code.slice(3)}</p>
         <p className="hint">{t('from {address}', { address: harmlessText(pending.address) })}</p>
       </div>
       <p>{t('Does the new device show the same code? If it doesn’t, or if you didn’t start this, decline.')}</p>

@@ -119,16 +119,22 @@ export class Api {
   deleteChat = (chat: string) => this.#call<void>(`/chats/${part(chat)}`, { method: 'DELETE', timeoutMs: UNLOCK_TIMEOUT_MS })
   invite = (chat: string, history = false) =>
     this.#post<Invite>(`/chats/${part(chat)}/invites`, history ? { history } : {})
+  /** Returns an open link again, with today's members. */
+  inviteAgain = (chat: string, link: string) => this.#call<Invite>(`/chats/${part(chat)}/invites`, { method: 'PUT', body: { link } })
   inviteKeeper = (chat: string) => this.#post<Invite>(`/chats/${part(chat)}/invites`, { keeper: true })
   join = (target: JoinTarget) => this.#post<{ join: string }>('/joins', target)
   typing = (chat: string) => this.#post<void>(`/chats/${part(chat)}/typing`)
   read = (chat: string, position: number) => this.#post<void>(`/chats/${part(chat)}/read`, { position })
+  readThrough = (chat: string, message: string) => this.#post<void>(`/chats/${part(chat)}/read`, { position: 0, message })
   setDesk = (chat: string, change: DeskChange) => this.#call<Desk>(`/chats/${part(chat)}/desk`, { method: 'PATCH', body: change })
   /** What kind of link a pasted text holds, if any. */
   pasted = async (text: string) => (await this.#post<{ kind?: 'invite' | 'device' | 'address' }>('/pasted', { text })).kind
   /** A text as a QR code, in SVG. */
   qr = async (text: string) => (await this.#post<{ qr_svg: string }>('/qr', { text })).qr_svg
 
+  /** Returns the joins that have not ended. */
+  joins = async () => (await this.#call<{ joins: Join[] }>('/joins')).joins
+  cancelJoin = (join: string) => this.#call<void>(`/joins/${part(join)}`, { method: 'DELETE' })
   joinState = (join: string) => this.#call<Join>(`/joins/${part(join)}`)
 
   handover = (chat: string, device?: string) =>

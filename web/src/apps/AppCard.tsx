@@ -1,3 +1,4 @@
+import { usePicture } from '../files/usePicture'
 import { useState } from 'react'
 import type { App, ChatFile, Message } from '../api/types'
 import { useSession } from '../shell/context'
@@ -40,7 +41,7 @@ export function AppCard({ message, app, file }: { message: Message; app: App; fi
   const label = used ? t('Open {name}', { name }) : t('Start {name}', { name })
   return (
     <div className="app-card">
-      {file.preview === undefined ? <Icon name="play" className="app-icon" /> : <img className="app-icon" src={`data:image/png;base64,${file.preview}`} alt="" />}
+      <AppIcon preview={file.preview} />
       <p className="app-title">
         <bdi className="app-name">{titleOf(app)}</bdi>
         {app.summary !== undefined && <bdi className="app-summary">{harmlessLine(app.summary)}</bdi>}
@@ -49,4 +50,9 @@ export function AppCard({ message, app, file }: { message: Message; app: App; fi
       <About app={app} onOpen={(place) => void start(place)} />
     </div>
   )
+}
+
+function AppIcon({ preview }: { preview?: string }) {
+  const source = usePicture('preview', preview && `data:image/png;base64,${preview}`)
+  return typeof source === 'string' ? <img className="app-icon" src={source} alt="" /> : <Icon name="play" className="app-icon" />
 }

@@ -20,6 +20,7 @@ import { ownDevice, type Room } from '../state/state'
 import { findMessage } from '../state/thread'
 import { Messages } from '../threads/Messages'
 import { Hues, huesOf } from '../ui/Avatar'
+import { Boundary } from '../ui/Boundary'
 import { Dialog } from '../ui/Dialog'
 import { ApartLine } from './ApartLine'
 import { Banners } from './Banners'
@@ -113,7 +114,7 @@ export function ChatScreen({ room, onSearch }: { room: Room; onSearch: () => voi
   const target = useComposerTarget(room, me)
   const live = chat.phase === 'live'
   useChatKeys({ KeyM: panel.toggle, KeyI: () => live && isGroup(chat) && setInviting(true) })
-  const content = <Panel chat={chat} names={names} me={me} />
+  const content = <Boundary><Panel chat={chat} names={names} me={me} /></Boundary>
   return (
     <Faces chat={chat} me={me}>
       <main className="chat">
@@ -128,14 +129,16 @@ export function ChatScreen({ room, onSearch }: { room: Room; onSearch: () => voi
           onDetails={() => setDetailsOpen(true)}
           onDate={() => setChoosingDate(true)}
         />
-        <ChatCall chat={chat} names={names} />
+        <Boundary><ChatCall chat={chat} names={names} /></Boundary>
         <Banners chat={chat} />
         <Knocks chat={chat} />
         <ApartLine chat={chat} onInvite={() => setInviting(true)} />
         {chat.notes !== true && <WaitingLine room={room} names={names} me={me} />}
         {chat.notes !== true && <KeeperHint room={room} names={names} me={me} />}
-        <PinnedBar room={room} />
-        <Messages room={room} names={names} me={me} onReply={target.reply} onEdit={target.edit} choosingDate={choosingDate} onChooseDate={setChoosingDate} />
+        <Boundary><PinnedBar room={room} /></Boundary>
+        <Boundary>
+          <Messages room={room} names={names} me={me} onReply={target.reply} onEdit={target.edit} choosingDate={choosingDate} onChooseDate={setChoosingDate} />
+        </Boundary>
         <Typing typing={room.typing} names={names} />
         {chat.blocked === true ? <BlockedBar chat={chat} /> : live && !canPost(chat, me) && target.editing === null ? <AdminsPostBar /> : live ? (
           <Composer

@@ -105,6 +105,8 @@ export function Composer(props: ComposerProps) {
   const { text, change } = useText(chat, editing)
   const field = useAutoGrow(text)
   const attached = useUploads(chat.id).some(({ progress }) => progress === null)
+  const hasFiles = editing === null ? attached : (editing.files ?? []).length > 0
+  const isEmpty = text.trim() === '' && !hasFiles
   const tooLong = text.length > TEXT_LIMIT_BYTES / 4 && new TextEncoder().encode(text.trim()).length > TEXT_LIMIT_BYTES
 
   useEffect(() => {
@@ -131,7 +133,7 @@ export function Composer(props: ComposerProps) {
   const sendFiles = (caption: string) => void sendAttached(session.api, chat.id, { caption, replyTo: replyTo?.id ?? thread })
   const send = () => {
     const message = withEmoji(text.trim())
-    if ((message === '' && !attached) || tooLong) return
+    if (isEmpty || tooLong) return
     write()
     if (editing !== null) return void save(editing, message)
     if (attached) sendFiles(message)
@@ -188,7 +190,7 @@ export function Composer(props: ComposerProps) {
         ) : (
           <IconButton
             label={editing === null ? t('Send') : t('Save')} keys="Enter" icon={editing === null ? 'send' : 'check'}
-            className="composer-send" disabled={text.trim() === '' && !(attached && editing === null)} onMouseDown={keepFocus} onClick={send}
+            className="composer-send" disabled={isEmpty} onMouseDown={keepFocus} onClick={send}
           />
         )}
       </div>

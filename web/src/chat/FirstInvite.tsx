@@ -1,5 +1,4 @@
 import type { Chat } from '../api/types'
-import { AddKnown } from '../members/AddKnown'
 import { InviteCard } from '../members/InviteCard'
 import { isGroup } from '../state/partner'
 import { t } from '../words/words'
@@ -11,9 +10,8 @@ export function FirstInvite({ chat }: { chat: Chat }) {
   return (
     <section className="alone card" aria-labelledby="alone">
       <h2 id="alone">{t('Invite people')}</h2>
-      <p className="hint">{t('You can start writing now. People who join will see your messages.')}</p>
-      <AddKnown chat={chat} history />
-      <InviteCard key={chat.id} chat={chat.id} sharesHistory />
+      <p className="hint">{t('You can start writing now. The first guest of a new chat will see what you wrote.')}</p>
+      <InviteCard key={chat.id} chat={chat} />
     </section>
   )
 }

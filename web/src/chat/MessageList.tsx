@@ -52,12 +52,12 @@ export function MessageList({ room, thread, names, me, onReply, onEdit, choosing
   const list = useRef<HTMLDivElement>(null)
   const members = useMembers(room.chat, me)
   const { rights, isMine } = members
-  const { hasOlder, hasNewer, loaded, changes, notices, outbox, newAfter } = room
+  const { hasOlder, hasNewer, loaded, changes, notices, outbox, newAfter, newSkips } = room
   const today = useToday()
   const rows = useMemo(
-    () => timeline({ messages: room.messages, changes: loaded ? changes : [], notices, outbox, newAfter, hasOlder, hasNewer }, isMine),
+    () => timeline({ messages: room.messages, changes: loaded ? changes : [], notices, outbox, newAfter, newSkips, hasOlder, hasNewer }, isMine),
     // oxlint-disable-next-line exhaustive-deps, memo-dependencies -- where a day begins depends on the zone
-    [room.messages, loaded, changes, notices, outbox, newAfter, hasOlder, hasNewer, isMine, today],
+    [room.messages, loaded, changes, notices, outbox, newAfter, newSkips, hasOlder, hasNewer, isMine, today],
   )
   const messages = useMemo(
     () => new Map([...Object.values(room.quoted).filter((message) => message !== null), ...room.messages].map((message) => [message.id, message])),

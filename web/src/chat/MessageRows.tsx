@@ -2,6 +2,7 @@ import { memo } from 'react'
 import type { Message } from '../api/types'
 import type { Row } from '../state/timeline'
 import { dayName } from '../text/time'
+import { Boundary } from '../ui/Boundary'
 import { t } from '../words/words'
 import { ChangeLine } from './ChangeLine'
 import { MessageRow } from './MessageRow'
@@ -57,23 +58,24 @@ export const MessageRows = memo(function MessageRows(props: MessageRowsProps) {
         const { message } = row
         const mine = members.isMine(message)
         return (
-          <MessageRow
-            key={row.key}
-            message={message}
-            quoted={messages.get(message.reply_to ?? '') ?? null}
-            {...(mine ? deliveryOf(message) : NO_DELIVERY)}
-            account={members.account(message)}
-            names={names}
-            me={me}
-            mine={mine}
-            first={row.first}
-            last={row.last}
-            rights={members.rights(message)}
-            focused={focused === message.id}
-            selected={selected === null ? null : selected.has(message.id)}
-            onAction={onAction}
-            onJump={onJump}
-          />
+          <Boundary key={row.key}>
+            <MessageRow
+              message={message}
+              quoted={messages.get(message.reply_to ?? '') ?? null}
+              {...(mine ? deliveryOf(message) : NO_DELIVERY)}
+              account={members.account(message)}
+              names={names}
+              me={me}
+              mine={mine}
+              first={row.first}
+              last={row.last}
+              rights={members.rights(message)}
+              focused={focused === message.id}
+              selected={selected === null ? null : selected.has(message.id)}
+              onAction={onAction}
+              onJump={onJump}
+            />
+          </Boundary>
         )
       }
     }

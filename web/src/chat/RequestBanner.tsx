@@ -19,7 +19,7 @@ export function RequestBanner({ chat, by }: { chat: Chat; by: Named }) {
       <div className="banner-words">
         <p>
           <strong>{tRich('{name} added you to this chat.', { name: <bdi>{nameOf(by)}</bdi> })}</strong>{' '}
-          {t('Until you accept or write, it doesn’t notify you, and nobody sees whether you read or type.')}
+          {t('Until you accept or write, it notifies you once at most, and nobody sees whether you read or type.')}
         </p>
         <div className="banner-actions">
           <Button look="primary" onClick={() => void session.attempt(session.api.accept(chat.id))}>{t('Accept')}</Button>

@@ -6,7 +6,7 @@ export function Spoiler({ children }: { children: ReactNode }) {
   const [shown, setShown] = useState(false)
   const text = useRef<HTMLSpanElement>(null)
   // The button had the focus. Here, a screen reader goes on with what it has hidden.
-  useEffect(() => text.current?.focus({ preventScroll: true }), [shown])
+  useEffect(() => void text.current?.focus({ preventScroll: true }), [shown])
   const show = (event: MouseEvent) => {
     event.stopPropagation()
     setShown(true)

@@ -18,7 +18,7 @@ export function WaitingLine({ room, names, me }: { room: Room; names: Map<string
           {/* Screen readers only announce who is offline, not each change of the number of messages. */}
           <span role="status">{absences(waiting)}</span> {waiting.words}
         </p>
-        {waiting.without.length > 0 && <ContinueLink key={room.chat.id} chat={room.chat.id} missing={waiting} />}
+        {waiting.stuck && <ContinueLink key={room.chat.id} chat={room.chat.id} missing={waiting} />}
       </div>
     </section>
   )

@@ -36,6 +36,15 @@ describe('the composer', () => {
     expect(field().value).toBe('')
   })
 
+  it.each([['removes a caption', 1], ['does not empty a message without files', 0]])('%s', (_, count) => {
+    const files = Array.from({ length: count }, () => ({ id: 'f1', name: 'duck.jpg', type: 'image/jpeg', size: 1, here: true, copies: 1 }))
+    const { session } = show({}, null, { ...message('alice', 1), text: 'a duck', files })
+    const edit = vi.spyOn(session, 'edit').mockResolvedValue(false)
+    fireEvent.change(screen.getByRole('textbox', { name: 'Edit message' }), { target: { value: ' ' } })
+    fireEvent.click(screen.getByRole('button', { name: 'Save' }))
+    expect(edit.mock.calls.map(([, text]) => text)).toEqual(files.map(() => ''))
+  })
+
   it('makes a new line on Shift+Enter', () => {
     const { sent } = show()
     type('hello')

@@ -1,4 +1,4 @@
-import { type KeyboardEvent, type MouseEvent, type RefObject, type SyntheticEvent, useCallback, useState } from 'react'
+import { type KeyboardEvent, type MouseEvent, type RefObject, type SyntheticEvent, useCallback, useRef, useState } from 'react'
 import type { Message } from '../api/types'
 import { useToggleStar } from '../stars/Star'
 import { hasContent, type Rights } from '../state/rights'
@@ -35,6 +35,15 @@ export function useMessageKeys({ list, messages, rights, actions, onEnd }: KeysO
   const toggleStar = useToggleStar()
   const onFocus = useCallback((event: SyntheticEvent) => setFocused(elementAt(event)?.dataset['message'] ?? null), [])
 
+  // A click gives a message the focus without showing it, so letters are no shortcuts then.
+  const clicked = useRef<HTMLElement | null>(null)
+  const onMouseDown = (event: MouseEvent) => {
+    clicked.current = (event.target as HTMLElement).closest('a, button, input') === null ? elementAt(event) : null
+  }
+  const onBlur = (event: SyntheticEvent) => {
+    if (event.target === clicked.current && document.hasFocus()) clicked.current = null
+  }
+
   /** Carries out a shortcut. Returns false if the key is not one. */
   const act = (key: string, element: HTMLElement): boolean => {
     const message = messages.get(element.dataset['message'] ?? '')
@@ -59,6 +68,11 @@ export function useMessageKeys({ list, messages, rights, actions, onEnd }: KeysO
     const box = list.current
     if (box === null || event.ctrlKey || event.metaKey || event.altKey) return
     const active = document.activeElement?.matches('[data-message]') === true ? (document.activeElement as HTMLElement) : null
+    if ((active === null ? event.target === box : active === clicked.current) && actions.selected === null && /^[^\s?]$/u.test(event.key)) {
+      document.querySelector<HTMLElement>('.composer-field')?.focus() // the letter follows the focus
+      return
+    }
+    if (event.key.startsWith('Arrow')) clicked.current = null
     if (event.key === 'ArrowUp') moveFocus(box, -1)
     else if (event.key === 'ArrowDown') moveFocus(box, 1)
     else if (event.key === 'End') onEnd()
@@ -76,5 +90,5 @@ export function useMessageKeys({ list, messages, rights, actions, onEnd }: KeysO
     event.preventDefault()
     actions.openMenuAt(message, event.clientX, event.clientY, element)
   }
-  return { focused, onFocus, onKeyDown, onContextMenu }
+  return { focused, onFocus, onBlur, onMouseDown, onKeyDown, onContextMenu }
 }

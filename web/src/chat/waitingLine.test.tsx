@@ -18,8 +18,19 @@ function show(more: Parameters<typeof chat>[0]) {
   return { api }
 }
 
-it('goes on without who is offline, once the user has said so', async () => {
-  const { api } = show({ can_continue: [who('bob')] })
+it('does not press to go on without friends who are only offline', () => {
+  show({ can_continue: [who('bob')] })
+  expect(screen.getByRole('status').textContent).toBe('bob is offline.')
+  expect(screen.queryByRole('button')).toBeNull()
+})
+
+it('says for whom a change of members waits', () => {
+  show({ members_changing: true })
+  expect(screen.getByRole('region').textContent).toMatch(/^bob is offline\..* The change of members takes effect when they’re back\.$/)
+})
+
+it('goes on without who is offline when the keys are lost, once the user has said so', async () => {
+  const { api } = show({ can_continue: [who('bob')], keys: { state: 'lost' } })
   expect(screen.getByRole('status').textContent).toBe('bob is offline.')
   expect(screen.queryByText(/continue/i)).toBeNull()
   fireEvent.click(screen.getByRole('button', { name: 'Is that device gone for good?' }))

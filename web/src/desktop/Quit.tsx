@@ -55,7 +55,7 @@ export function QuitButton() {
 /** Takes the place of everything else until the node runs again. */
 export function QuitScreen() {
   const heading = useRef<HTMLHeadingElement>(null)
-  useEffect(() => heading.current?.focus(), []) // what had the focus is gone, and screen readers should hear why
+  useEffect(() => void heading.current?.focus(), []) // what had the focus is gone, and screen readers should hear why
   return (
     <main className="nothing quit">
       <Logo className="logo logo-faint" />

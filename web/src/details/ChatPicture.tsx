@@ -7,7 +7,7 @@ import { t } from '../words/words'
 /** The picture of a group. It changes when the change is settled. */
 export function ChatPicture({ chat, canEdit }: { chat: Chat; canEdit: boolean }) {
   const session = useSession()
-  const change = async (picture: File | null) => {
+  const change = async (picture: Blob | null) => {
     await session.api.setPicture(picture, chat.id)
     if (chat.mode === 'provisional') session.toast(t('The picture changes when more members are online'))
   }

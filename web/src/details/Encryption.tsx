@@ -9,7 +9,7 @@ function Code({ digits }: { digits: string }) {
   return (
     <div className="stack-small">
       <h4 id="encryption-code" className="small-title">{t('Encryption code')}</h4>
-      <div className="encryption-code" role="group" aria-labelledby="encryption-code">
+      <div className="encryption-code" dir="ltr" role="group" aria-labelledby="encryption-code">
         {groups.map((group, at) => (
           // The groups of a code never change their order.
           // oxlint-disable-next-line no-array-index-key

@@ -3,7 +3,7 @@ import { ContinueLink } from '../chat/ContinueLink'
 import { absences, missingIn } from '../state/waiting'
 import { t } from '../words/words'
 
-/** The way to continue without devices whenever the node offers it, also while the chat shows no waiting line. */
+/** The way to continue without devices whenever the node offers it. The waiting line shows it only while nothing can be sent. */
 export function MissingDevices({ chat, names, me }: { chat: Chat; names: Map<string, string>; me: string }) {
   const missing = missingIn(chat, names, me)
   if (missing.without.length === 0) return null

@@ -8,6 +8,7 @@ import { t } from '../words/words'
 import { isVideo, lengthText } from './kinds'
 import { SMALL } from './size'
 import { previewOf, useFile } from './useFile'
+import { usePicture } from './usePicture'
 import { useSeen } from './useSeen'
 import { Viewer } from './Viewer'
 
@@ -28,10 +29,11 @@ export function Tile({ chat, file, previewOnly = false, className = '', style, o
   const connection = useStore((state) => state.connection) // what failed without the node is tried again
   const button = useSeen(() => void (!previewOnly && !video && file.size <= SMALL && loaded.progress === null && loaded.load()), connection)
   const [broken, setBroken] = useState<readonly string[]>([])
-  const source = [loaded.url ?? undefined, previewOf(file)].find((each) => each !== undefined && !broken.includes(each))
+  const preview = usePicture('preview', previewOf(file)) ?? undefined
+  const whole = usePicture('tile', loaded.url, loaded.content) ?? undefined
+  const source = [whole, preview].find((each) => each !== undefined && !broken.includes(each))
   // A large photo takes a moment to decode. A JPEG is opaque, so its preview can stay behind it.
-  const preview = file.type === 'image/jpeg' ? previewOf(file) : undefined
-  const behind = preview === undefined ? undefined : { background: `center / cover url("${preview}")` }
+  const behind = preview === undefined || file.type !== 'image/jpeg' ? undefined : { background: `center / cover url("${preview}")` }
   const name = harmlessFileName(file.name)
   return (
     <button ref={button} type="button" className={`file-picture ${className}`} style={style} aria-label={video ? t('Play {name}', { name }) : t('Open picture {name}', { name })} onClick={onOpen}>

@@ -9,6 +9,7 @@ import { isVideo } from './kinds'
 import { mayHavePlace, placeQuestion } from './place'
 import { LARGE, LARGEST, sizeText } from './size'
 import { attach, changeUpload, detach, type Upload, useUploads } from './uploads'
+import { usePicture } from './usePicture'
 import { VoicePlayer } from './VoicePlayer'
 import type { Sound } from './waveform'
 
@@ -34,7 +35,9 @@ function useAddress(file: File): string | null {
 const hasThumbnail = (file: File) => isVideo(file) || (file.type.startsWith('image/') && file.type !== 'image/svg+xml')
 
 function Thumbnail({ file }: { file: File }) {
-  const url = useAddress(file)
+  const address = useAddress(file)
+  const picture = usePicture('tile', isVideo(file) ? null : address, file) ?? null
+  const url = isVideo(file) ? address : picture
   const [broken, setBroken] = useState(false)
   if (url === null || broken) return <Icon name={isVideo(file) ? 'play' : 'picture'} />
   return isVideo(file)

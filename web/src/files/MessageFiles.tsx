@@ -7,6 +7,7 @@ import { t } from '../words/words'
 import { Album } from './Album'
 import { AtRisk } from './Copies'
 import { isPicture, isVideo } from './kinds'
+import { Playing } from './Playing'
 import { sizeText } from './size'
 import { type Loaded, save, useFile } from './useFile'
 import { VoicePlayer } from './VoicePlayer'
@@ -30,10 +31,7 @@ function Saving({ file, loaded }: { file: ChatFile; loaded: Loaded }) {
 /** Sound and films play once they are loaded. */
 function Player({ file, loaded }: { file: ChatFile; loaded: Loaded }) {
   if (loaded.url === null) return <IconButton label={t('Play {name}', { name: harmlessFileName(file.name) })} icon="play" onClick={() => void loaded.load()} />
-  const label = harmlessFileName(file.name)
-  // There are no captions for what people record.
-  // oxlint-disable-next-line jsx-a11y/media-has-caption
-  return file.type.startsWith('audio/') ? <audio src={loaded.url} controls autoPlay aria-label={label} /> : <video src={loaded.url} controls autoPlay aria-label={label} />
+  return <Playing file={file} url={loaded.url} />
 }
 
 /** A voice message, or any other file as a line. A voice message can be saved if it is `savable`, or cannot be played. */

@@ -7,8 +7,10 @@ import { Dialog } from '../ui/Dialog'
 import { fromNode } from '../words/fromNode'
 import { currentDirection, t, inSentence } from '../words/words'
 import { isVideo } from './kinds'
+import { Playing } from './Playing'
 import { sizeText } from './size'
 import { previewOf, save, useFile } from './useFile'
+import { usePicture } from './usePicture'
 
 /** A finger that moves this far sideways turns the page. */
 const SWIPE_PX = 56
@@ -31,7 +33,7 @@ function useSwipe(onSwipe: (by: number) => void) {
 
 function Shown({ chat, file, onSwipe, children }: { chat: string; file: ChatFile; onSwipe: (by: number) => void; children: ReactNode }) {
   const swipe = useSwipe(onSwipe)
-  const { url, progress, problem, load } = useFile(chat, file)
+  const { url, content, progress, problem, load } = useFile(chat, file)
   const first = useRef(load) // news of its copies must not start the loading again
   useEffect(() => void first.current(), [])
   const connected = useStore((state) => state.connection === 'open')
@@ -40,20 +42,22 @@ function Shown({ chat, file, onSwipe, children }: { chat: string; file: ChatFile
   useEffect(() => void (connected && failed.current && first.current()), [connected])
   const [broken, setBroken] = useState<string>()
   const name = harmlessFileName(file.name)
-  const source = url ?? previewOf(file)
+  const whole = usePicture('opened', isVideo(file) ? null : url, content)
+  const preview = usePicture('preview', previewOf(file)) ?? undefined
+  const source = whole === undefined ? preview : whole
+  const failedToShow = whole === null || (whole !== undefined && whole === broken)
+  const decoding = url !== null && whole === undefined && !isVideo(file)
   return (
     <>
       {isVideo(file) && url !== null
-        // There are no captions for what people record.
-        // oxlint-disable-next-line jsx-a11y/media-has-caption
-        ? <video className="viewer-picture" src={url} controls autoPlay playsInline aria-label={name} />
+        ? <Playing file={file} url={url} className="viewer-picture" />
         : (
           <div className="viewer-picture" {...swipe}>
-            {source !== undefined && source !== broken && <img src={source} alt={name} className={url === null ? 'is-preview' : undefined} onError={() => setBroken(source)} />}
-            {url === broken && <p role="status" className="viewer-broken">{t('This picture can’t be shown. The file may be damaged.')}</p>}
+            {typeof source === 'string' && source !== broken && <img src={source} alt={name} className={whole === undefined ? 'is-preview' : undefined} onError={() => setBroken(source)} />}
+            {failedToShow && <p role="status" className="viewer-broken">{t('This picture can’t be shown. The file may be damaged or too large.')}</p>}
           </div>
         )}
-      {progress !== null && <progress value={progress} aria-label={t('Loading {name}', { name })} />}
+      {(progress !== null || decoding) && <progress value={progress ?? undefined} aria-label={t('Loading {name}', { name })} />}
       {problem !== null && <p role="status" className="file-problem">{fromNode(problem.title)}. {fromNode(problem.detail)}</p>}
       <div className="viewer-pages">
         <Button icon="down" disabled={url === null} onClick={() => url !== null && save(url, file.save_as ?? file.name)}>{t('Save')} ({sizeText(file.size)})</Button>
@@ -84,7 +88,7 @@ export function Viewer({ chat, files, shown, onShow, children }: ViewerProps) {
     if (shown === null || files.length < 2) return undefined
     const pressed = (event: KeyboardEvent) => {
       const by = event.key === 'ArrowRight' ? 1 : event.key === 'ArrowLeft' ? -1 : 0
-      if (by !== 0 && !(event.target instanceof HTMLVideoElement)) turnRight(by)
+      if (by !== 0 && !(event.target instanceof HTMLMediaElement)) turnRight(by)
     }
     addEventListener('keydown', pressed, true) // the dialog keeps keys to itself
     return () => removeEventListener('keydown', pressed, true)

@@ -5,8 +5,8 @@ import { locale, t } from '../words/words'
 
 type Typed = Pick<ChatFile, 'type'>
 
-/** Formats that browsers show without running anything in them. */
-export const isPicture = ({ type }: Typed) => /^image\/(?:png|jpeg|gif|webp|avif)$/u.test(type)
+/** Formats that the page shows without running anything in them. */
+export const isPicture = ({ type }: Typed) => /^image\/(?:a?png|vnd\.mozilla\.apng|jpeg|gif|webp|avif|hei[cf])$/u.test(type)
 export const isVideo = ({ type }: Typed) => type.startsWith('video/')
 
 /** Returns a time as players show it: 0:12 or 1:02:03. */

@@ -5,6 +5,7 @@ import type { ChatFile } from '../api/types'
 import { draw } from '../testing/draw'
 import { Album } from './Album'
 import { attach, detach, useUploads } from './uploads'
+import { usePicture } from './usePicture'
 
 afterEach(() => {
   cleanup()
@@ -15,10 +16,10 @@ URL.revokeObjectURL = () => undefined
 
 const photo: ChatFile = { id: 'f1', name: 'duck.jpg', type: 'image/jpeg', size: 1_000, here: true, copies: 2 }
 
-function show(readFile: Api['readFile']) {
+function show(readFile: Api['readFile'], file = photo) {
   const drawn = draw(<div />)
   Object.defineProperty(drawn.session, 'api', { value: { readFile } })
-  drawn.draw(<Album chat="c1" files={[photo]} />)
+  drawn.draw(<Album chat="c1" files={[file]} />)
   return drawn
 }
 
@@ -47,6 +48,25 @@ it('says that a broken picture cannot be shown, and still lets people save it', 
   expect(screen.getByRole('status').textContent).toMatch(/^This picture can’t be shown/u)
   expect(screen.getByRole<HTMLButtonElement>('button', { name: /^Save/u }).disabled).toBe(false)
 })
+
+it.each(['error', 'loadedData'] as const)('says that a video cannot be played, and offers saving: %s without a picture', async (event) => {
+  show(async () => new Blob(['hevc']), { ...photo, name: 'duck.mov', type: 'video/quicktime' })
+  fireEvent.click(screen.getByRole('button', { name: 'Play duck.mov' }))
+  fireEvent[event](Object.defineProperty(await screen.findByLabelText('duck.mov', { selector: 'video' }), 'videoWidth', { value: 0 }))
+  expect(screen.getByRole('status').textContent).toMatch(/^This browser can’t play this video\. Save it/u)
+  expect(screen.getByRole<HTMLButtonElement>('button', { name: /^Save/u }).disabled).toBe(false)
+})
+
+it.each([['preview', 320, true], ['preview', 8000, false], ['tile', 8000, true], ['tile', 16_000, false], ['opened', 16_000, true], ['opened', 30_000, false]] as const)(
+  'limits a picture by its decoded size: as %s, %i pixels square', (use, side, shown) => {
+    vi.stubGlobal('Image', class extends EventTarget {
+      complete = true
+      naturalWidth = side
+      naturalHeight = side
+    })
+    expect(renderHook(() => usePicture(use, 'blob:file')).result.current).toBe(shown ? 'blob:file' : null)
+  },
+)
 
 const asks = () => !dispatchEvent(new Event('beforeunload', { cancelable: true }))
 

@@ -2,7 +2,9 @@
  * Prepares a file for sending. The preview is made here: no node ever decodes a picture. The node removes the place where a
  * photo or video was taken.
  */
+import { brandOf, fromHeic, PHOTO_BYTES } from '../heic/heic'
 import { firstFrame } from './frame'
+import { mayHavePlace } from './place'
 import type { Sound } from './waveform'
 
 export interface Prepared extends Sound {
@@ -30,8 +32,6 @@ export function previewRoom(files: number, caption: string): number {
 }
 const QUALITY = 0.92
 
-/** Formats that the page does not show. They are sent as JPEG if this browser can read them. */
-const CONVERTED = new Set(['image/bmp', 'image/heic'])
 /** Some browsers change a canvas's colours by so much, which nobody sees. */
 const UNSEEN_NOISE = 8
 
@@ -89,16 +89,37 @@ async function canvasIsTrue(): Promise<boolean> {
   return pen.getImageData(0, 0, side, side).data.every((value, at) => Math.abs(value - (drawn[at] ?? 0)) <= UNSEEN_NOISE)
 }
 
+/** Decodes a picture. Fails if it is none. */
+async function pixelsOf(file: Blob): Promise<ImageBitmap> {
+  try {
+    return await createImageBitmap(file)
+  } catch {
+    return createImageBitmap((await fromHeic(file, Infinity)) ?? file)
+  }
+}
+
+/** Twice the side of the square that the node makes. */
+const PORTRAIT_SIDE = 512
+
+/** Returns a photo for the picture of a person or chat, in a format that the node reads. If that fails, the node says what to do. */
+export async function portraitOf(file: Blob): Promise<Blob> {
+  if ((await brandOf(file)) !== 'avif') return (await fromHeic(file, PORTRAIT_SIDE)) ?? file
+  const picture = await createImageBitmap(file).catch(() => null)
+  if (picture === null || !(await canvasIsTrue().catch(() => false))) return file
+  return (await draw(picture, 2 * PORTRAIT_SIDE, 'image/jpeg', QUALITY)) ?? file
+}
+
 /**
  * `original` sends the file as it is, with everything that its camera wrote into it. `room` is how many bytes the preview
  * may have.
  */
 export async function prepare(file: File, original: boolean, room: number): Promise<Prepared> {
   const plain: Prepared = { name: file.name, type: file.type, content: file, original }
-  if (!/^(?:image|video)\//u.test(file.type) || file.type === 'image/svg+xml') return plain
+  const worthReading = /^(?:image|video)\//u.test(file.type) || (mayHavePlace(file) && file.size <= PHOTO_BYTES)
+  if (!worthReading || file.type === 'image/svg+xml') return plain
   let read: Awaited<ReturnType<typeof firstFrame>>
   try {
-    read = file.type.startsWith('video/') ? await firstFrame(file) : { picture: await createImageBitmap(file) }
+    read = file.type.startsWith('video/') ? await firstFrame(file) : { picture: await pixelsOf(file) }
   } catch {
     return plain // the browser cannot read it
   }
@@ -106,6 +127,7 @@ export async function prepare(file: File, original: boolean, room: number): Prom
   const measured = { ...plain, width: picture.width, height: picture.height, duration_ms }
   if (!(await canvasIsTrue().catch(() => false))) return measured
   const previewed = { ...measured, preview: await previewOf(picture, room) }
-  const content = original || !CONVERTED.has(file.type) ? null : await draw(picture, Infinity, 'image/jpeg', QUALITY)
+  const converted = file.type === 'image/bmp' || (await brandOf(file)) === 'heic' // a JPEG is shown at once, and by every release
+  const content = original || !converted ? null : await draw(picture, Infinity, 'image/jpeg', QUALITY)
   return content === null ? previewed : { ...previewed, name: file.name.replace(/\.\w+$/u, '') + '.jpg', type: 'image/jpeg', content }
 }

@@ -7,6 +7,7 @@ import { useSession } from '../shell/context'
 /** A file that the page reads. `url` leads to its content, which only this page can see. */
 export interface Loaded {
   url: string | null
+  content?: Blob
   /** From 0 to 1; null while nothing is read. */
   progress: number | null
   problem: Problem | null
@@ -47,7 +48,7 @@ export function useFile(chat: string, file: ChatFile): Loaded {
       return null
     }
   }, [session, chat, file])
-  return { ...state, load, stop: () => reading.current?.abort() }
+  return { ...state, content: contents.get(state.url ?? ''), load, stop: () => reading.current?.abort() }
 }
 
 const JPEG_IN_BASE64 = '/9j/'

@@ -1,22 +1,14 @@
 /** Registers the page's service worker, and gets out from under another program's. */
+import { SERVICE_WORKER, trusted } from '../shell/workers'
 import { hasIcon, isRemote } from '../state/desktop'
 import type { Store } from '../state/store'
 import { isInstalled } from './homeScreen'
-
-const WORKER = '/demes-worker.js'
-
-interface TrustedTypes {
-  createPolicy(name: string, rules: { createScriptURL(): string }): { createScriptURL(address: string): string }
-}
-
-/** The only policy that the node allows. It is made at once, so that nothing else can take its name, and knows one address. */
-const policy = (globalThis as { trustedTypes?: TrustedTypes }).trustedTypes?.createPolicy('demes-worker', { createScriptURL: () => WORKER })
 
 export const canHaveWorker = () => 'serviceWorker' in navigator
 
 /** Returns the worker's registration once it is active. */
 export async function registerWorker(): Promise<ServiceWorkerRegistration> {
-  await navigator.serviceWorker.register(policy?.createScriptURL(WORKER) ?? WORKER)
+  await navigator.serviceWorker.register(trusted(SERVICE_WORKER))
   return navigator.serviceWorker.ready
 }
 
@@ -43,7 +35,7 @@ export function startWorker(store: Store): void {
 /** Reports whether another program's service worker gets this page's requests. */
 export function isUnderWorker(): boolean {
   const controller = canHaveWorker() ? navigator.serviceWorker.controller : null
-  return controller !== null && controller.scriptURL !== location.origin + WORKER
+  return controller !== null && controller.scriptURL !== location.origin + SERVICE_WORKER
 }
 
 /** Removes the service workers, and loads the page again with the fragment that it was opened with. */

@@ -60,7 +60,7 @@ function Start(about: About) {
   return (
     <>
       <p>{t('You need a Linux computer that stays on, such as a small rented server or a 64-bit Raspberry Pi, and a terminal on it.')}</p>
-      <p className="hint">{t('It sees who is in the chat and when they write, but not what. It keeps a message until everyone has it, and 30 days at most. All members see that it is there.')}</p>
+      <p className="hint">{t('It sees who is in the chat and when they write, but not what. It keeps a message until everyone has it, for up to 30 days, or longer while too few of you are online together. All members see that it is there.')}</p>
       {canInvite(chat, me) ? (
         <>
           <Delay {...about} />

@@ -41,6 +41,11 @@ describe('the map', () => {
     expect(distances(layoutOf(labWith('', { Ann: null, Bo: 0, Cy: 0 }), before))).toEqual({ ...distances(before), Ann: 1 })
   })
 
+  it('puts outside who is cut off, before the nodes have noticed', () => {
+    const { spots } = layoutOf(labWith('Ann', { Ann: 0, Bo: 1, Cy: 0.8 }, ['Cy']))
+    expect(spots.at(-1)).toMatchObject({ member: { name: 'Cy' }, distance: 1, rtt: null })
+  })
+
   it('puts the sides of a split together', () => {
     const { spots } = layoutOf(labWith('Ann', { Ann: 0, Bo: 1, Cy: 1, Di: 1 }, ['Ann', 'Cy']))
     expect(spots.map((spot) => spot.member.name)).toEqual(['Bo', 'Di', 'Ann', 'Cy'])

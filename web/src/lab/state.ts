@@ -133,5 +133,5 @@ export const isCutOff = ({ host, split }: State, name: string) => host !== '' &&
 /** Returns the round-trip time between a member and the host; null if they are not connected. */
 export function rttToHost(state: State, name: string): number | null {
   const link = linkBetween(state.links, state.host, name)
-  return link?.up === true ? link.rtt_ms : null
+  return link?.up === true && !isCutOff(state, name) ? link.rtt_ms : null
 }

@@ -123,7 +123,7 @@ export function LobbyScreen({ room }: { room: Room }) {
         </section>
         <section className="card" aria-labelledby="bring">
           <h2 id="bring">{t('Invite people')}</h2>
-          <InviteCard key={chat.id} chat={chat.id} primary={alone} />
+          <InviteCard key={chat.id} chat={chat} primary={alone} />
         </section>
         <details className="connection">
           <summary><Icon name="chevron" /> {t('Connection')}</summary>

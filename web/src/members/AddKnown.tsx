@@ -4,7 +4,7 @@ import { t } from '../words/words'
 import { KnownPeople } from './KnownPeople'
 
 /** Adds people to a chat who share another one with the user. They need no link. */
-export function AddKnown({ chat, history = false }: { chat: Chat; history?: boolean }) {
+export function AddKnown({ chat, history }: { chat: Chat; history: boolean }) {
   const session = useSession()
   return (
     <KnownPeople

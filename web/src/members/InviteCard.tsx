@@ -1,6 +1,6 @@
 import { useEffect, useId, useState } from 'react'
 import { NetworkNotice } from '../account/NetworkPart'
-import type { Invite } from '../api/types'
+import type { Chat, Invite } from '../api/types'
 import { useSession, useStore } from '../shell/context'
 import { harmlessName } from '../text/harmless'
 import { invitation } from '../text/invitation'
@@ -8,6 +8,7 @@ import { formatDate } from '../text/time'
 import { Button } from '../ui/Button'
 import { CopyButton } from '../ui/Copy'
 import { t } from '../words/words'
+import { AddKnown } from './AddKnown'
 import { InviteQr } from './InviteQr'
 
 /** How often to check who can reach this node, which can change while the dialog is open. */
@@ -52,6 +53,7 @@ function InviteText({ chat, invite, primary }: { chat: string; invite: Invite; p
         <InviteQr link={invite.link} />
       </div>
       <p className="hint">{t('Up to {n} people can join with this link, until {date}.', { n: USES, date: formatDate(invite.expires_at) })}</p>
+      {invite.only_here === true && <p className="hint">{t('This link names only this device. While it is offline, guests wait, unless another member is in their network. Once others have joined, send the invitation again.')}</p>}
       <LocalOnlyHint />
     </div>
   )
@@ -63,36 +65,36 @@ function ShareHistory({ shared, onChange }: { shared: boolean; onChange: (shared
     <div className="share-history">
       <label className="check">
         <input type="checkbox" checked={shared} aria-describedby={hint} onChange={(event) => onChange(event.target.checked)} />
-        <span>{t('Share earlier messages')}</span>
+        <span>{t('Share everybody’s earlier messages')}</span>
       </label>
       <p id={hint} className="hint">
-        {t('People who join with this link can read earlier messages. All members see who can.')}
+        {t('Your guests can then read what any member has written by the time they join. All members see who can.')}
       </p>
     </div>
   )
 }
 
 interface InviteCardProps {
-  chat: string
-  /** Asks whether to share earlier messages. */
-  offersHistory?: boolean
+  chat: Chat
   /** Whether its button is the most important one on the screen. */
   primary?: boolean
-  /** Shares earlier messages from the start. */
-  sharesHistory?: boolean
+  takesFocus?: boolean
 }
 
-/** Creates an invite link and shows it in a message to send. That takes a click, because an invite makes the node ask others. */
-export function InviteCard({ chat, offersHistory = false, primary = true, sharesHistory = false }: InviteCardProps) {
+/**
+ * Invites people by name, or by a link in a message to send. A link takes a click, because an invite makes the node ask others.
+ * Only the user's choice shares earlier messages, also in an empty chat: a guest may come after others have written.
+ */
+export function InviteCard({ chat, primary = true, takesFocus = false }: InviteCardProps) {
   const session = useSession()
   const [invite, setInvite] = useState<Invite | null>(null)
-  const [shared, setShared] = useState(sharesHistory)
+  const [shared, setShared] = useState(false)
   const [busy, setBusy] = useState(false)
   const notice = useId()
   const create = async (history: boolean) => {
     setBusy(true)
     // Both at once: the button that takes the focus must be visible.
-    const worked = await session.attempt(session.invite(chat, history).then((made) => { setInvite(made); setBusy(false) }))
+    const worked = await session.attempt(session.invite(chat.id, history).then((made) => { setInvite(made); setBusy(false) }))
     setBusy(false)
     return worked
   }
@@ -103,17 +105,22 @@ export function InviteCard({ chat, offersHistory = false, primary = true, shares
   }
   return (
     <div className="invite-card">
+      {chat.phase !== 'lobby' && (
+        <>
+          <ShareHistory shared={shared} onChange={(history) => void changeHistory(history)} />
+          <AddKnown chat={chat} history={shared} />
+        </>
+      )}
       {invite !== null && (
         // Not usable while another link is being created, because it would share the wrong messages.
-        <div className={busy ? 'invite-busy' : undefined}><InviteText chat={chat} invite={invite} primary={primary} /></div>
+        <div className={busy ? 'invite-busy' : undefined}><InviteText chat={chat.id} invite={invite} primary={primary} /></div>
       )}
       {invite === null && (
-        <Button look={primary ? 'primary' : 'plain'} icon="link" autoFocus={offersHistory} aria-describedby={notice} disabled={busy} onClick={() => void create(shared)}>
+        <Button look={primary ? 'primary' : 'plain'} icon="link" autoFocus={takesFocus} aria-describedby={notice} disabled={busy} onClick={() => void create(shared)}>
           {busy ? t('Creating link…') : t('Create invite link')}
         </Button>
       )}
       <NetworkNotice id={notice} />
-      {offersHistory && <ShareHistory shared={shared} onChange={(history) => void changeHistory(history)} />}
     </div>
   )
 }

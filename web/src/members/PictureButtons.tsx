@@ -1,17 +1,18 @@
 import { type ChangeEvent, useRef } from 'react'
 import { useRequest } from '../account/useRequest'
+import { portraitOf } from '../files/prepare'
 import { Button } from '../ui/Button'
 import { ProblemText } from '../ui/ProblemText'
 import { t } from '../words/words'
 
-/** What the node can read. */
-const FORMATS = 'image/jpeg,image/png,image/gif,image/webp'
+/** What the node or the page can read. Many systems know no type for HEIC. */
+const FORMATS = 'image/jpeg,image/png,image/gif,image/webp,image/apng,image/bmp,image/avif,.heic,.heif'
 
 interface PictureButtonsProps {
   /** Whether there is a picture now. */
   has: boolean
   /** Gets null to remove the picture. */
-  onChange: (picture: File | null) => Promise<void>
+  onChange: (picture: Blob | null) => Promise<void>
 }
 
 /** Chooses, changes or removes a picture. The node cuts it to a square. */
@@ -22,7 +23,7 @@ export function PictureButtons({ has, onChange }: PictureButtonsProps) {
   const chosen = ({ target }: ChangeEvent<HTMLInputElement>) => {
     const file = target.files?.[0]
     target.value = '' // the same file can be chosen again
-    if (file !== undefined) void run(() => onChange(file))
+    if (file !== undefined) void run(async () => onChange(await portraitOf(file)))
   }
   const remove = () => {
     choose.current?.focus() // the pressed button goes

@@ -30,7 +30,7 @@ function Standing({ safety }: { safety: SafetyNumber }) {
 /** The digits in groups, so that they are easy to read out. */
 function Digits({ digits }: { digits: string }) {
   return (
-    <ol className="digits" aria-label={t('Safety number')}>
+    <ol className="digits" dir="ltr" aria-label={t('Safety number')}>
       {digits.split(' ').map((group, place) => (
         // A group can occur twice.
         // oxlint-disable-next-line react/no-array-index-key

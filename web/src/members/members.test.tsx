@@ -1,6 +1,7 @@
 import { act, cleanup, fireEvent, screen, waitFor } from '@testing-library/react'
 import { afterEach, describe, expect, it, vi } from 'vitest'
 import type { Network } from '../api/types'
+import { FirstInvite } from '../chat/FirstInvite'
 import { draw } from '../testing/draw'
 import { chat, member } from '../testing/samples'
 import { displayNames } from '../text/namesakes'
@@ -36,12 +37,12 @@ describe('an invite', () => {
     const invite = vi.fn((_chat: string, history: boolean) => Promise.resolve({
       link: history ? 'demes://join#past' : 'demes://join#plain', qr_svg: '<svg/>', expires_at: '2126-01-01T00:00:00Z',
     }))
-    Object.defineProperty(drawn.session, 'api', { get: () => ({ invite, network: reachedFrom('everywhere') }) })
+    Object.defineProperty(drawn.session, 'api', { get: () => ({ invite, inviteAgain: async (_chat: string, link: string) => ({ link, qr_svg: '', expires_at: '2999-01-01T00:00:00Z' }), network: reachedFrom('everywhere') }) })
     drawn.draw(<InviteDialog chat={chat()} open onClose={() => undefined} />)
     create()
     const shown = await screen.findByLabelText<HTMLTextAreaElement>('Send this to the people you want to invite')
     expect(shown.value).toMatch(/\ndemes:\/\/join#plain$/)
-    const box = screen.getByRole<HTMLInputElement>('checkbox', { name: 'Share earlier messages' })
+    const box = screen.getByRole<HTMLInputElement>('checkbox', { name: 'Share everybody’s earlier messages' })
     fireEvent.click(box)
     await waitFor(() => expect(shown.value).toMatch(/\ndemes:\/\/join#past$/))
     expect(box.checked).toBe(true)
@@ -50,17 +51,26 @@ describe('an invite', () => {
     expect(invite.mock.calls).toEqual([['c1', false], ['c1', true]])
   })
 
-  it('shares what somebody wrote who is still alone', async () => {
+  const alone = chat({ members: [member('alice')] })
+  it.each([
+    ['the empty chat', <FirstInvite key="card" chat={alone} />],
+    ['the dialog', <InviteDialog key="dialog" chat={alone} open onClose={() => undefined} />],
+  ])('from %s shares nothing unasked, by link or by name, although the user is alone', async (_, shown) => {
     const drawn = draw(<></>)
-    const invite = vi.fn(() => Promise.resolve({ link: 'demes://join#past', qr_svg: '<svg/>', expires_at: '2126-01-01T00:00:00Z' }))
-    Object.defineProperty(drawn.session, 'api', { get: () => ({ invite, network: reachedFrom('everywhere') }) })
-    const alone = chat({ members: [member('alice')] })
-    drawn.draw(<InviteDialog chat={alone} open onClose={() => undefined} />)
+    const invite = vi.fn(() => Promise.resolve({ link: 'demes://join#plain', qr_svg: '<svg/>', expires_at: '2126-01-01T00:00:00Z' }))
+    const addPeople = vi.fn(async () => undefined)
+    const api = { invite, addPeople, network: reachedFrom('everywhere') }
+    Object.defineProperty(drawn.session, 'api', { value: api })
+    const dee = member('dee', { account: 'd', name: 'dee' })
+    drawn.session.store.dispatch({ type: 'chat', asOf: 0, at: 0, chat: chat({ id: 'c2', members: [member('alice'), dee] }) })
+    drawn.draw(shown)
     create()
     await screen.findByLabelText('Send this to the people you want to invite')
-    drawn.draw(<InviteDialog chat={chat({ members: [member('alice'), member('bob')] })} open onClose={() => undefined} />)
-    expect(screen.getByRole<HTMLInputElement>('checkbox', { name: 'Share earlier messages' }).checked).toBe(true)
-    expect(invite.mock.calls).toEqual([['c1', true]]) // the link stays as it is when the first one joins
+    fireEvent.click(await screen.findByRole('button', { name: 'Add dee' }))
+    fireEvent.click(screen.getByRole('checkbox', { name: 'Share everybody’s earlier messages' }))
+    fireEvent.click(screen.getByRole('button', { name: 'Add dee' }))
+    expect(invite.mock.calls).toEqual([['c1', false], ['c1', true]])
+    expect(addPeople.mock.calls).toEqual([['c1', ['d'], false], ['c1', ['d'], true]])
   })
 
   it('unchecks the box if the link cannot be made', async () => {
@@ -71,7 +81,7 @@ describe('an invite', () => {
     drawn.draw(<InviteDialog chat={chat()} open onClose={() => undefined} />)
     create()
     await screen.findByLabelText('Send this to the people you want to invite')
-    const box = screen.getByRole<HTMLInputElement>('checkbox', { name: 'Share earlier messages' })
+    const box = screen.getByRole<HTMLInputElement>('checkbox', { name: 'Share everybody’s earlier messages' })
     fireEvent.click(box)
     await waitFor(() => expect(box.checked).toBe(false))
   })

@@ -113,7 +113,7 @@ function Search({ onClose }: { onClose: () => void }) {
   const [mark, setMark] = useState({ hits, place: 0 })
   const at = mark.hits === hits ? mark.place : 0
   const setAt = (place: number) => setMark({ hits, place })
-  useEffect(() => document.getElementById(`${id}-${at}`)?.scrollIntoView?.({ block: 'nearest' }), [id, at])
+  useEffect(() => void document.getElementById(`${id}-${at}`)?.scrollIntoView?.({ block: 'nearest' }), [id, at])
 
   const choose = (hit: Hit | undefined) => {
     if (hit === undefined) return

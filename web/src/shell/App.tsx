@@ -19,6 +19,7 @@ import { drawPicture } from '../members/Picture'
 import { selectedRoom, totalUnread } from '../state/state'
 import { formatUnread } from '../text/time'
 import { Pictures } from '../ui/Avatar'
+import { Boundary } from '../ui/Boundary'
 import { Logo } from '../ui/Logo'
 import { onLanguageChange, tRich, currentLanguage, t } from '../words/words'
 import { SearchDialog } from '../search/SearchDialog'
@@ -88,17 +89,17 @@ function MainView() {
   return (
     <>
       <KeyLogWarning />
-      <CallsAnywhere />
+      <Boundary><CallsAnywhere /></Boundary>
       {empty ? (
         <Welcome />
       ) : (
         <div className={selected !== null ? 'app app-chosen' : 'app'}>
-          <ChatList onOpen={setDialog} />
-          <SelectedChat onSearch={() => setDialog('search')} />
+          <Boundary><ChatList onOpen={setDialog} /></Boundary>
+          <Boundary key={selected}><SelectedChat onSearch={() => setDialog('search')} /></Boundary>
         </div>
       )}
-      <AppWindow />
-      <ShareDialog />
+      <Boundary><AppWindow /></Boundary>
+      <Boundary><ShareDialog /></Boundary>
       <ShortcutSheet open={dialog === 'shortcuts'} onClose={close} />
       <Switcher open={dialog === 'switcher'} onClose={close} />
       <SearchDialog open={dialog === 'search'} onClose={close} />

@@ -9,6 +9,7 @@ import { t } from '../words/words'
 import { ChatListItem } from './ChatListItem'
 import { useStore } from './context'
 import { Returning } from './Returning'
+import { WaitingJoins } from './WaitingJoins'
 import { UserMenu } from './UserMenu'
 import type { DialogName } from './useShortcuts'
 
@@ -45,6 +46,7 @@ export function ChatList({ onOpen }: { onOpen: (dialog: DialogName) => void }) {
         )}
       </ul>
       <Returning />
+      <WaitingJoins />
       <UserMenu onOpen={onOpen} />
     </nav>
   )

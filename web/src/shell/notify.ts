@@ -16,6 +16,8 @@ export interface ChatNotification {
   chat: string
   title: string
   body: string
+  /** It replaces the last one without asking for attention again. */
+  corrects?: boolean
 }
 
 function filesIn({ kind, uncaptioned: n = 0 }: Note): string {
@@ -53,7 +55,7 @@ export function notificationIn(state: State, event: LiveEvent): ChatNotification
   const { chat, detail } = event
   const room = state.rooms[chat]
   const title = room === undefined ? harmlessName(detail.title) : chatTitle(state.rooms, room.chat)
-  return { chat, title: detail.title === '' ? 'DeMes' : inSentence(title), body: bodyOf(state, chat, detail) }
+  return { chat, title: detail.title === '' ? 'DeMes' : inSentence(title), body: bodyOf(state, chat, detail), corrects: detail.corrects }
 }
 
 export const canNotify = () => 'Notification' in globalThis && !inApp()
@@ -67,7 +69,7 @@ const shown = new Map<string, Notification>()
 
 /** Shows a notification in place of the chat's last one. Unless it is silent, the system plays its own sound. */
 export function show(news: ChatNotification, silent: boolean, open: () => void): void {
-  const options = { body: news.body, dir: currentDirection(), lang: currentLanguage(), tag: news.chat, icon: '/icon.svg', renotify: true, silent }
+  const options = { body: news.body, dir: currentDirection(), lang: currentLanguage(), tag: news.chat, icon: '/icon.svg', renotify: news.corrects !== true, silent }
   try {
     const notice = new Notification(news.title, options)
     shown.set(news.chat, notice)

@@ -1,5 +1,6 @@
 /** Sends drafts and read positions to the node, so that every browser of the user shows the same. */
 import type { Api } from '../api/client'
+import { ApiError } from '../api/request'
 import { storedDraft, storedReads } from './storage'
 import type { Room } from './state'
 import type { Store } from './store'
@@ -106,6 +107,15 @@ export class Desk {
   }
 
   async #tellRead(): Promise<void> {
-    await Promise.all(this.#ahead().map(({ chat, read }) => this.#api().read(chat.id, read)))
+    const early = Object.values(this.#store.get().rooms).flatMap(({ chat, unreported }) => (unreported === null ? [] : [this.#tellSeen(chat.id, unreported)]))
+    await Promise.all([...this.#ahead().map(({ chat, read }) => this.#api().read(chat.id, read)), ...early])
+  }
+
+  /** Reports the last message that was seen before it settled. One that the node has dropped is not reported again. */
+  async #tellSeen(chat: string, message: string): Promise<void> {
+    await this.#api().readThrough(chat, message).catch((error: unknown) => {
+      if (!(error instanceof ApiError && error.problem.code === 'unknown-message')) throw error
+    })
+    this.#store.dispatch({ type: 'reported', chat, message })
   }
 }

@@ -1,10 +1,14 @@
 /** Joins a chat and reports the progress. */
 import type { Api } from '../api/client'
 import { problemOf } from '../api/request'
-import type { JoinTarget } from '../api/types'
+import type { Join, JoinTarget, Problem } from '../api/types'
+import type { Session } from './session'
+import type { State } from './state'
 import type { Store } from './store'
 
 const POLL_MS = 500
+/** While nobody answers, which can last for days. */
+const SLOW_POLL_MS = 3_000
 
 const pause = (ms: number) => new Promise((resolve) => setTimeout(resolve, ms))
 
@@ -13,13 +17,14 @@ async function follow(store: Store, api: Api, id: string): Promise<string | null
   for (;;) {
     // Each answer decides whether to ask again.
     // oxlint-disable-next-line no-await-in-loop
-    const join = await api.joinState(id)
-    if (store.get().join === null) return null
+    const join = await api.joinState(id).catch(() => null) // it was cancelled, or the node is off: the list shows what is left
+    if (store.get().join?.join !== id) return null
     store.dispatch({ type: 'join', join })
+    if (join === null) return null
     if (join.state === 'joined') return join.chat ?? null
     if (join.state === 'refused' || join.state === 'failed') return null
     // oxlint-disable-next-line no-await-in-loop
-    await pause(POLL_MS)
+    await pause(join.unanswered === true ? SLOW_POLL_MS : POLL_MS)
   }
 }
 
@@ -27,9 +32,36 @@ export async function followJoin(store: Store, api: Api, target: JoinTarget): Pr
   store.dispatch({ type: 'join', join: { join: '', state: 'connecting', tried: [] } })
   try {
     const { join } = await api.join(target)
+    if (store.get().join === null) return null
+    store.dispatch({ type: 'join', join: { join, state: 'connecting', tried: [] } })
     return await follow(store, api, join)
   } catch (error) {
     store.dispatch({ type: 'join', join: { join: '', state: 'failed', tried: [], problem: problemOf(error) } })
     return null
   }
+}
+
+/** Returns why a join has failed that was waiting in the background, unless the user has cancelled it. */
+function failedUnseen(state: State, { join, state: now, problem }: Join): Problem | undefined {
+  const background = state.join?.join !== join && state.joins.some((one) => one.join === join)
+  return background && (now === 'refused' || now === 'failed') && problem?.code !== 'unknown-join' ? problem : undefined
+}
+
+export async function loadJoins({ store, api }: Session): Promise<void> {
+  store.dispatch({ type: 'joins', joins: await api.joins() })
+}
+
+/** Updates the list that a join is in. Only a chat that this device is rejoining has a title. */
+export function joinChanged(session: Session, join: Join): void {
+  const { store, api } = session
+  if (join.title !== undefined) return session.inBackground(api.chats().then(({ returning }) => store.dispatch({ type: 'returning', joins: returning })))
+  const problem = failedUnseen(store.get(), join)
+  if (problem !== undefined) session.report(problem)
+  session.inBackground(loadJoins(session))
+}
+
+/** Stops waiting to join a chat. */
+export function cancelJoin(session: Session, join: string): void {
+  if (session.store.get().join?.join === join) session.stopFollowingJoin()
+  void session.attempt(session.api.cancelJoin(join))
 }

@@ -25,7 +25,8 @@ export function openWantedChat(store: Store, select: (chat: string) => void): vo
 export function openFirstChat(store: Store, select: (chat: string) => void): void {
   let chats = 0
   store.subscribe(() => {
-    const [first, ...others] = Object.keys(store.get().rooms)
+    const { gate, rooms } = store.get()
+    const [first, ...others] = gate.kind === 'ready' ? Object.keys(rooms) : [] // news of one chat can come before the list of all
     const before = chats
     chats = first === undefined ? 0 : 1 + others.length
     if (before === 0 && first !== undefined && others.length === 0) select(first)

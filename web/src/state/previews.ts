@@ -3,14 +3,14 @@ import type { Api } from '../api/client'
 import { isShown } from './room'
 import type { Store } from './store'
 
-/** Chats beyond this show a preview once a new message arrives. */
-const CHATS_LIMIT = 20
 /** There may be a few unsettled messages after the last settled one. */
 const MESSAGES_LIMIT = 5
 
 export async function loadPreviews(store: Store, api: Api): Promise<void> {
-  const rooms = Object.values(store.get().rooms).filter((room) => room.last === null && room.chat.position > (room.chat.cleared ?? 0))
-  for (const room of rooms.slice(0, CHATS_LIMIT)) {
+  const rooms = Object.values(store.get().rooms)
+    .filter(({ last, lastActivity }) => last === null || lastActivity <= 0) // the open chat may have its messages, and no time yet
+    .filter(({ chat }) => chat.position > (chat.cleared ?? 0) || chat.mode === 'provisional')
+  for (const room of rooms) {
     const after = Math.max(0, room.chat.position - 1)
     // One at a time, so that previews do not delay what the user asks for.
     // oxlint-disable-next-line no-await-in-loop

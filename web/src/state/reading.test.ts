@@ -32,6 +32,21 @@ describe('the read mark', () => {
     expect(unreadOf(room(below, { type: 'seen', chat: 'c1', position: 4 }))).toBe(1)
   })
 
+  it('counts once what the node counts without a position, and forgets what was read elsewhere', () => {
+    const desk = (unread: number) => ({ unread, unread_unsettled: unread, read_position: 0, notify: 'all' as const })
+    const [first, second] = [message('carol', 1), message('carol', 2)]
+    const opened = (...actions: Action[]) => roomOf(after(chat({ position: 0, desk: desk(1) }), ...actions))
+    const both = [loaded(first), arrives(second), live({ type: 'desk', detail: desk(2) })]
+    expect([unreadOf(opened()), unreadOf(opened(...both))]).toEqual([1, 2])
+    expect(isUnreadAbove(opened(...both), second.id)).toBe(true)
+    expect(isUnreadAbove(opened(...both, live({ type: 'desk', detail: desk(1) })), second.id)).toBe(false)
+    expect(unreadOf(opened(...both, live({ type: 'settled', messages: [settled('carol', 1, 1), settled('carol', 2, 2)] })))).toBe(2)
+
+    const read = opened(...both, { type: 'seen', chat: 'c1' }, live({ type: 'desk', detail: desk(2) }))
+    expect([unreadOf(read), read.unreported]).toEqual([0, second.id])
+    expect(unreadOf(opened(live({ type: 'desk', detail: desk(0) }), arrives({ ...first, read_ahead: true })))).toBe(0)
+  })
+
   it('takes in a message that was seen before it settled, and no other', () => {
     const settles = live({ type: 'settled', messages: [settled('carol', 1, 5), settled('carol', 2, 6)] })
     const later = room(arrives(message('carol', 1)), { type: 'seen', chat: 'c1' }, arrives(message('carol', 2)), settles)

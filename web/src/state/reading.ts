@@ -2,24 +2,28 @@
 import type { Message } from '../api/types'
 import { firstPosition, lastPosition } from './messages'
 import { isOwn } from './people'
-import { isShown } from './room'
+import { isShown, unreadUnsettled } from './room'
 import { type Room, unreadOf } from './state'
 
-function isUnread(room: Room, message: Message): boolean {
-  if (message.deleted === true || isOwn(room.chat, room.chat.me, message)) return false
-  return message.position === null ? room.unseen.includes(message.id) : message.position > room.read
+/** Returns a test for whether a message of a room is unread. */
+function unreadIn(room: Room): (message: Message) => boolean {
+  const unsettled = new Set(unreadUnsettled(room))
+  return (message) => {
+    if (message.deleted === true || message.read_ahead === true || isOwn(room.chat, room.chat.me, message)) return false
+    return message.position === null ? unsettled.has(message.id) : message.position > room.read
+  }
 }
 
 /** Whether the first unread message is among the earlier ones that are not loaded. */
 export function isUnreadBeforeWindow(room: Room): boolean {
   if (!room.hasOlder || (firstPosition(room.messages) ?? 0) <= room.read + 1) return false
-  return unreadOf(room) > room.messages.filter((message) => isUnread(room, message)).length
+  return unreadOf(room) > room.messages.filter(unreadIn(room)).length
 }
 
 /** Whether an unread message stands above the one with an id. */
 export function isUnreadAbove(room: Room, id: string | undefined): boolean {
   if (unreadOf(room) === 0) return false
-  const first = room.messages.findIndex((message) => isUnread(room, message))
+  const first = room.messages.findIndex(unreadIn(room))
   return isUnreadBeforeWindow(room) || (first >= 0 && first < room.messages.findIndex((message) => message.id === id))
 }
 

@@ -10,6 +10,12 @@ const ids = (state: ReturnType<typeof after>) => roomOf(state).messages.map((eac
 const queued = { key: 'k1', text: 'hello', at: '2026-11-22T10:00:00Z', sending: false }
 
 describe('messages', () => {
+  it('keeps the newest as the preview when the answer to a send comes late', () => {
+    const [mine, theirs] = [settled('alice', 1, 1), settled('bob', 1, 2)]
+    const late = { type: 'accepted', chat: 'c1', key: 'k1', message: { ...mine, position: null, state: 'pending' } } as const
+    expect(roomOf(after(chat(), loaded(), live({ type: 'settled', messages: [mine, theirs] }), late)).last?.id).toBe(theirs.id)
+  })
+
   it('stand by position, unsettled ones behind in the order told', () => {
     const state = after(chat({ position: 2 }), loaded(settled('bob', 2, 2), settled('bob', 1, 1), message('carol', 9), message('bob', 3)))
     expect(ids(state)).toEqual(['dev-bob/1', 'dev-bob/2', 'dev-carol/9', 'dev-bob/3'])
@@ -132,7 +138,7 @@ describe('unread', () => {
   it('counts settled and unsettled messages of others once', () => {
     const state = after(
       chat({ position: 3 }), live({ type: 'message', message: message('bob', 1) }),
-      live({ type: 'message', message: message('carol', 1) }), live({ type: 'settled', messages: [settled('bob', 1, 4)] }), left(1, 3),
+      live({ type: 'message', message: message('carol', 1) }), live({ type: 'settled', messages: [settled('bob', 1, 4)] }), left(2, 3, { unread_unsettled: 1 }),
     )
     expect(totalUnread(state)).toBe(2)
     const settledToo = reduce(state, live({ type: 'settled', messages: [settled('carol', 1, 5)] }))

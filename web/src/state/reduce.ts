@@ -2,7 +2,7 @@
 import type { LiveEvent, Message } from '../api/types'
 import { isExpired, withoutCleared, withoutExpired } from './gone'
 import { isSamePerson } from './people'
-import { chatOf, withoutMessages, messagesOf, newRoom, seen, withChat, withDesk, withLast, withMessages, withPage, withQuoted } from './room'
+import { chatOf, withoutMessages, messagesOf, newRoom, seen, withChat, withDesk, withLast, withMessages, withNewLine, withPage, withQuoted } from './room'
 import { type Action, initialState, ownDevice, type Queued, type Room, type State, TOAST_LIMIT, TYPING_MS, unreadOf } from './state'
 import { newThread, outdated, withLoaded } from './thread'
 
@@ -56,7 +56,7 @@ function disappeared(state: State, now: number): State {
 
 /** Forgets all that the page has of a chat whose history was cleared. What is left is loaded again. */
 function cleared(state: State, id: string): State {
-  const next = inRoom(state, id, (room) => ({ ...withoutMessages(room), thread: null, last: null, unseen: [], uncounted: 0, newAfter: null, notices: [] }))
+  const next = inRoom(state, id, (room) => ({ ...withoutMessages(room), thread: null, last: null, unseen: [], unsettled: 0, uncounted: 0, newAfter: null, notices: [] }))
   return { ...next, app: next.app?.message.chat === id ? null : next.app, erasures: next.erasures + 1 }
 }
 
@@ -113,7 +113,7 @@ function selected(state: State, id: string | null): State {
     before !== null && before !== id ? inRoom(state, before, (room) => ({ ...room, newAfter: null, thread: outdated(room.thread) })) : state
   const next = { ...left, selected: id }
   if (id === null || before === id) return next
-  return inRoom(next, id, (room) => ({ ...room, newAfter: unreadOf(room) > 0 ? room.read : null }))
+  return inRoom(next, id, (room) => (unreadOf(room) > 0 ? withNewLine(room) : { ...room, newAfter: null }))
 }
 
 function inOutbox(room: Room, key: string, change: Partial<Queued>): Room {
@@ -178,7 +178,7 @@ function change(state: State, action: Action): State {
     case 'changes':
       return inRoom(state, action.chat, (room) => ({ ...room, changes: action.changes }))
     case 'last':
-      return inRoom(state, action.chat, (room) => (room.last === null ? withLast(room, action.message, action.at) : room))
+      return inRoom(state, action.chat, (room) => withLast(room, room.last ?? action.message, action.at))
     case 'quoted':
       return inRoom(state, action.chat, (room) => withQuoted(room, action.id, action.message))
     case 'thread':
@@ -195,8 +195,10 @@ function change(state: State, action: Action): State {
       return disappeared(expired(state, action.at), action.at)
     case 'seen':
       return inRoom(state, action.chat, (room) => seen(room, action.position))
+    case 'reported':
+      return inRoom(state, action.chat, (room) => (room.unreported === action.message ? { ...room, unreported: null } : room))
     case 'returned':
-      return inRoom(state, action.chat, (room) => (unreadOf(room) > 0 ? { ...room, newAfter: room.read } : room))
+      return inRoom(state, action.chat, (room) => (unreadOf(room) > 0 ? withNewLine(room) : room))
     case 'invited':
       return inRoom(state, action.chat, (room) => (room.chat.mode === 'provisional' ? { ...room, invited: true } : room))
     case 'keeper link':
@@ -204,9 +206,11 @@ function change(state: State, action: Action): State {
     case 'queued':
       return inRoom(state, action.chat, (room) => ({ ...room, outbox: [...room.outbox, action.item], newAfter: null }))
     case 'accepted':
-      return inRoom(state, action.chat, (room) =>
-        withMessages(withoutKey(room, action.key), [action.message], action.message.author.device, room.lastActivity),
-      )
+      return inRoom(state, action.chat, (room) => {
+        const next = withMessages(withoutKey(room, action.key), [action.message], action.message.author.device, room.lastActivity)
+        const cameLive = [...room.messages, ...room.earlyMessages].some(({ id }) => id === action.message.id) // then this copy is the older one
+        return cameLive ? { ...next, last: room.last } : next
+      })
     case 'rejected':
       return inRoom(state, action.chat, (room) => {
         // The node has stored it anyway.
@@ -219,6 +223,8 @@ function change(state: State, action: Action): State {
       return inRoom(state, action.chat, (room) => withoutKey(room, action.key))
     case 'join':
       return { ...state, join: action.join }
+    case 'joins':
+      return { ...state, joins: action.joins }
     case 'returning':
       return { ...state, returning: action.joins }
     case 'toast': {

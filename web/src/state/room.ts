@@ -3,21 +3,27 @@ import type { Chat, Desk, LiveEvent, Message, MessagePage } from '../api/types'
 import { awaitsPosition, cutWindow, firstPosition, lastPosition, mergeLive, mergePage } from './messages'
 import { noticesAfter } from './notices'
 import { isOwn } from './people'
-import { type PageWhere, QUOTED_LIMIT, type Queued, type Room, WINDOW_LIMIT } from './state'
+import { type PageWhere, QUOTED_LIMIT, type Queued, type Room, unsettledUnread, WINDOW_LIMIT } from './state'
 import { outdated, withReplies } from './thread'
 
 export function newRoom(chat: Chat, asOf: number, at: number, lastActivity = at): Room {
   return {
     chat, asOf, deskAsOf: asOf, messages: [], quoted: {}, earlyMessages: [], loaded: false, hasOlder: false, hasNewer: false, last: null, thread: null, outbox: [],
-    changes: [], notices: [], typing: [], read: chat.desk.read_position, unseen: [], seenEarly: [], uncounted: 0, newAfter: null, invited: false, lastHost: chat.host,
-    hostlessSince: null, lastActivity,
+    changes: [], notices: [], typing: [], read: chat.desk.read_position, unseen: [], unsettled: chat.desk.unread_unsettled ?? 0, unreported: null, seenEarly: [], uncounted: 0,
+    newAfter: null, invited: false, lastHost: chat.host, hostlessSince: null, lastActivity,
   }
 }
 
 /** Updates the draft, the read position and the user's settings, unless the known ones are newer. */
 export function withDesk(room: Room, desk: Desk, asOf: number): Room {
   if (asOf < room.deskAsOf) return room
-  return { ...room, chat: { ...room.chat, desk }, deskAsOf: asOf, uncounted: 0, read: Math.max(room.read, desk.read_position) }
+  const unsettled = room.unreported === null ? (desk.unread_unsettled ?? 0) : room.unseen.length
+  const unseen = lastOf(room.unseen, unsettled) // the others were read elsewhere
+  return { ...room, chat: { ...room.chat, desk }, deskAsOf: asOf, uncounted: 0, unsettled, unseen, read: Math.max(room.read, desk.read_position) }
+}
+
+function lastOf<T>(all: readonly T[], count: number): T[] {
+  return all.slice(Math.max(0, all.length - count))
 }
 
 /** Updates the chat, unless the known one is newer. */
@@ -107,11 +113,12 @@ export function withMessages(room: Room, incoming: readonly Message[], me: strin
   const position = Math.max(room.chat.position, highest(incoming))
   const settled = new Set(incoming.filter((message) => message.position !== null || message.deleted === true).map((message) => message.id))
   const fresh = incoming.filter(
-    (message) => message.position === null && !settled.has(message.id) && !isAside(message) && !isMine(message)
+    (message) => message.position === null && !settled.has(message.id) && !isAside(message) && !isMine(message) && message.read_ahead !== true
       && !room.unseen.includes(message.id) && !room.seenEarly.includes(message.id),
   )
   const unseen = [...room.unseen.filter((id) => !settled.has(id)), ...fresh.map((message) => message.id)]
-  const counts = incoming.filter((message) => (message.position ?? 0) > room.chat.position && !isMine(message) && message.deleted !== true).length
+  const counts = incoming.filter((message) => (message.position ?? 0) > room.chat.position && !isMine(message) && message.deleted !== true
+    && message.read_ahead !== true).length
   const shown = incoming.filter(isShown)
   const news = shown.some((message) => message.position === null || message.position > room.chat.position)
   const quoted = incoming.filter((message) => room.quoted[message.id] !== undefined)
@@ -123,6 +130,7 @@ export function withMessages(room: Room, incoming: readonly Message[], me: strin
     typing: room.typing.filter((typist) => !incoming.some((message) => message.author.device === typist.device)),
     thread: withReplies(room.thread, incoming),
     unseen,
+    unsettled: Math.max(0, room.unsettled - counts),
     seenEarly: room.seenEarly.filter((id) => !settled.has(id)),
     uncounted: room.uncounted + counts,
     read: readWith(room, incoming, isMine),
@@ -189,19 +197,27 @@ export function findGap(room: Room): number | null {
 export function seen(room: Room, to?: number): Room {
   const position = to ?? room.chat.position
   const early = to === undefined ? unseenUnsettled(room) : []
-  if (room.read >= position && early.length === 0) return room
-  return {
-    ...room,
-    read: Math.max(room.read, position),
-    unseen: to === undefined ? [] : room.unseen,
-    seenEarly: [...room.seenEarly, ...early],
-  }
+  const read = Math.max(room.read, position)
+  if (to !== undefined || unsettledUnread(room) + early.length === 0) return read === room.read ? room : { ...room, read }
+  const last = room.messages.findLast(awaitsPosition) ?? room.last
+  return { ...room, read, unseen: [], unsettled: 0, unreported: last?.id ?? early.at(-1) ?? room.unreported, seenEarly: [...room.seenEarly, ...early] }
 }
 
 /** Returns the ids of the others' messages that are not settled, and that the user has not seen. */
 export function unseenUnsettled(room: Room): string[] {
-  const waiting = room.messages.filter((message) => awaitsPosition(message) && !isOwn(room.chat, room.chat.me, message) && !room.seenEarly.includes(message.id))
-  return [...new Set([...room.unseen, ...waiting.map((message) => message.id)])]
+  const waiting = room.messages.filter((message) => awaitsPosition(message) && !isOwn(room.chat, room.chat.me, message) && !room.seenEarly.includes(message.id)
+    && message.read_ahead !== true && message.deleted !== true)
+  return [...new Set([...waiting.map((message) => message.id), ...room.unseen])]
+}
+
+/** Returns those of them that are unread: the user may have read the first ones elsewhere. */
+export function unreadUnsettled(room: Room): string[] {
+  return lastOf(unseenUnsettled(room), unsettledUnread(room))
+}
+
+/** Puts the "New" line above the first unread message. */
+export function withNewLine(room: Room): Room {
+  return { ...room, newAfter: room.read, newSkips: room.seenEarly }
 }
 
 /** Drops the messages after a break in the connection, because some may be missing. They are loaded again when needed. */

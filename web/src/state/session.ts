@@ -9,7 +9,7 @@ import { Desk } from './desk'
 import { loadDesktop } from './desktop'
 import { forgetDeleted } from './forgetDeleted'
 import { Invites } from './invites'
-import { followJoin } from './joining'
+import { followJoin, joinChanged, loadJoins } from './joining'
 import { storedChat, storedToken } from './storage'
 import { forgetInvite, noteWishes, openFirstChat, openWantedChat } from './opening'
 import { Outbox } from './outbox'
@@ -125,6 +125,7 @@ export class Session {
     const asOf = this.store.get().seq
     const [node, { chats, returning }] = await Promise.all([this.api.node(), this.api.chats()])
     this.store.dispatch({ type: 'returning', joins: returning })
+    this.inBackground(loadJoins(this))
     this.store.dispatch({ type: 'opened', node, chats, asOf, at: Date.now() })
     const room = selectedRoom(this.store.get())
     // A reader who has scrolled far up stays there.
@@ -146,17 +147,13 @@ export class Session {
     const missing = run !== null && event.run !== run ? 'all' : missingFrom(event)
     if (missing === 'all') return this.inBackground(this.refetch())
     if (event.type === 'account') this.inBackground(this.api.node().then((node) => this.store.dispatch({ type: 'node', node })))
-    if (event.type === 'join' && event.detail?.title !== undefined) this.inBackground(this.#loadReturning())
+    if (event.type === 'join' && event.detail !== undefined) joinChanged(this, event.detail)
     if (!('chat' in event) || event.chat === undefined || event.type === 'deleted' || event.type === 'show') return
     const unknown = rooms[event.chat] === undefined && chatOf(event) === null
     if (missing === 'chat' || unknown) this.inBackground(this.#loadChat(event.chat))
     if (missing === 'messages') this.inBackground(this.#pages.load(event.chat, 'latest'))
     const shown = rooms[event.chat]?.loaded === true || before.selected === event.chat
     if (missing === 'changes' && shown) this.inBackground(this.#pages.loadChanges(event.chat))
-  }
-
-  async #loadReturning(): Promise<void> {
-    this.store.dispatch({ type: 'returning', joins: (await this.api.chats()).returning })
   }
 
   /** Removes a chat that this device is still rejoining from the list. */

@@ -88,12 +88,18 @@ export interface Room {
   read: number
   /** Ids of unread messages that are not settled. */
   unseen: string[]
+  /** How many of them the node counts. The page may not know their ids. */
+  unsettled: number
+  /** The last message that the user saw before it was settled, until the node is told. */
+  unreported: string | null
   /** Ids of messages that the user saw before they were settled. They count as read when they are. */
   seenEarly: string[]
   /** Unread messages that the node's count does not include yet. */
   uncounted: number
   /** The "New" line comes after this position. */
   newAfter: number | null
+  /** The "New" line also comes after these messages, which the user had seen before they were settled. */
+  newSkips?: readonly string[]
   /** Whether an invite link was created that only works once missing members are back. */
   invited: boolean
   keeperLink?: KeeperLink
@@ -145,6 +151,8 @@ export interface State extends Lasting {
   /** The mini app that runs in this tab, with its message as it is now, and the place in it where it starts. */
   app: (AppRun & { message: Message; place?: string }) | null
   join: Join | null
+  /** Joins that have not ended. */
+  joins: Join[]
   /** Chats that this device is still rejoining. */
   returning: Join[]
   /** Counts the changes of the account and the devices that asked to use it, so that the page looks at both again. */
@@ -172,6 +180,7 @@ export const initialState: State = {
   wanted: null,
   app: null,
   join: null,
+  joins: [],
   returning: [],
   accountChanges: 0,
   erasures: 0,
@@ -201,6 +210,7 @@ export type Action =
   | { type: 'thread'; chat: string; from: Message | null }
   | { type: 'thread loaded'; chat: string; from: string; id: string; messages: Message[] }
   | { type: 'seen'; chat: string; position?: number }
+  | { type: 'reported'; chat: string; message: string }
   | { type: 'returned'; chat: string }
   | { type: 'invited'; chat: string }
   | { type: 'keeper link'; chat: string; link: KeeperLink | undefined }
@@ -211,6 +221,7 @@ export type Action =
   | { type: 'sending'; chat: string; key: string; sending: boolean }
   | { type: 'dropped'; chat: string; key: string }
   | { type: 'join'; join: Join | null }
+  | { type: 'joins'; joins: Join[] }
   | { type: 'returning'; joins: Join[] }
   | { type: 'toast'; toast: Omit<Toast, 'id'> }
   | { type: 'toast closed'; id: number }
@@ -219,11 +230,16 @@ export type Action =
 export function unreadOf(room: Room): number {
   const { chat, read } = room
   if (chat.request !== undefined || chat.blocked === true) return 0
-  if (read >= chat.position) return room.unseen.length
+  if (read >= chat.position) return unsettledUnread(room)
   const reported = chat.desk.read_position
   const since = read <= reported ? [] : room.messages.filter((message) =>
-    message.position !== null && message.position > reported && message.position <= read && !isOwn(chat, chat.me, message))
-  return Math.max(0, chat.desk.unread + room.uncounted - since.length) + room.unseen.length
+    message.position !== null && message.position > reported && message.position <= read && message.read_ahead !== true && !isOwn(chat, chat.me, message))
+  return Math.max(0, chat.desk.unread - (chat.desk.unread_unsettled ?? 0) + room.uncounted - since.length) + unsettledUnread(room)
+}
+
+/** The number of unread messages that are not settled. */
+export function unsettledUnread(room: Room): number {
+  return Math.max(room.unseen.length, room.unsettled)
 }
 
 /** Whether a chat has unread messages, or the user has marked it as unread. */

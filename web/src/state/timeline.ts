@@ -42,7 +42,7 @@ function grouped(rows: Row[], isMine: (message: Message) => boolean): Row[] {
 }
 
 /** What the rows depend on. Other news about a room leaves them as they are. */
-export type Timeline = Pick<Room, 'messages' | 'changes' | 'notices' | 'outbox' | 'newAfter' | 'hasOlder' | 'hasNewer'>
+export type Timeline = Pick<Room, 'messages' | 'changes' | 'notices' | 'outbox' | 'newAfter' | 'newSkips' | 'hasOlder' | 'hasNewer'>
 
 /** Returns the changes that stand between the messages of the window, or right before or after them. */
 function changesInWindow({ messages, changes, hasOlder, hasNewer }: Timeline): Change[] {
@@ -83,7 +83,8 @@ export function timeline(room: Timeline, isMine: (message: Message) => boolean):
       continue
     }
     addDay(message.sent_at, message.id)
-    if (!newShown && !isMine(message) && (message.position === null ? message.state !== 'settled' : message.position > (room.newAfter ?? 0))) {
+    const isNew = () => !isMine(message) && message.read_ahead !== true && room.newSkips?.includes(message.id) !== true
+    if (!newShown && isNew() && (message.position === null ? message.state !== 'settled' : message.position > (room.newAfter ?? 0))) {
       rows.push({ kind: 'new', key: 'new' })
       newShown = true
     }

@@ -26,6 +26,8 @@ export interface Missing {
 export interface Waiting extends Missing {
   /** What waits for them: "3 messages wait here and go out when they’re back." */
   words: string
+  /** Nothing can be sent, whoever else is online. Only then does the line offer to continue; the details always do. */
+  stuck: boolean
 }
 
 /** Whether the chat has a host that has long done nothing for this device. */
@@ -99,6 +101,7 @@ function sentences(room: Room, me: string, when: string): string[] {
   return [
     ...aboutMessages(room, me, when),
     ...(room.invited ? [t('Your invite link will work {when}.', { when })] : []),
+    ...(room.chat.members_changing === true ? [t('The change of members takes effect {when}.', { when })] : []),
     ...(knocks > 0 ? [t('{n} people can join {when}.', { n: knocks, when })] : []),
   ]
 }
@@ -114,11 +117,11 @@ export function waitingIn(room: Room, names: ReadonlyMap<string, string>, me: st
   const { chat } = room
   if (chat.phase !== 'live' || hasInstruction(room)) return null
   const missing = missingIn(chat, names, me)
-  if (missing.stalled) return { ...missing, words: t('What you write is kept.') }
+  if (missing.stalled) return { ...missing, words: t('What you write is kept.'), stuck: true }
   if (chat.mode !== 'provisional' || missing.away.length === 0) return null
   const words = sentences(room, me, missing.when)
   const keysWait = chat.keys.state === 'lost' && missing.without.length > 0
-  return words.length > 0 || keysWait ? { ...missing, words: words.join(' ') } : null
+  return words.length > 0 || keysWait ? { ...missing, words: words.join(' '), stuck: keysWait } : null
 }
 
 /** Whether messages wait because people are not online together, and no keeper is there to take them. */

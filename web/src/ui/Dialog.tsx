@@ -2,6 +2,7 @@
 import { Dialog as Base } from '@base-ui/react/dialog'
 import { type ReactNode, type RefObject, useRef } from 'react'
 import { t } from '../words/words'
+import { Boundary } from './Boundary'
 import { IconButton } from './Button'
 import { isFocusElsewhere } from './focus'
 import { useLayer } from './layers'
@@ -41,7 +42,7 @@ export function Dialog({ open, onClose, title, description, shape = 'card', firs
           {description !== undefined && (
             <Base.Description className="dialog-description">{description}</Base.Description>
           )}
-          {children}
+          <Boundary>{children}</Boundary>
         </Base.Popup>
       </Base.Portal>
     </Base.Root>

@@ -1,4 +1,5 @@
 import type { Join, JoinState } from '../api/types'
+import { cancelJoin } from '../state/joining'
 import { harmlessLine } from '../text/harmless'
 import { useSession } from '../shell/context'
 import { Button } from '../ui/Button'
@@ -30,8 +31,8 @@ function Addresses({ join }: { join: Join }) {
   const { tried } = join
   if (tried.length === 0) return null
   return (
-    <div className="stack-small">
-      <h3 className="small-title">{t('Addresses tried')}</h3>
+    <details className="join-addresses">
+      <summary>{t('Addresses tried')}</summary>
       <ul className="tried">
         {tried.map((attempt) => (
           <li key={attempt.address}>
@@ -40,7 +41,7 @@ function Addresses({ join }: { join: Join }) {
           </li>
         ))}
       </ul>
-    </div>
+    </details>
   )
 }
 
@@ -50,10 +51,10 @@ export function JoinProgress({ join }: { join: Join }) {
   const over = join.state === 'failed' || join.state === 'refused'
   const at = STEPS.findIndex((step) => step === join.state)
   const { title, detail } = STATES[join.state]
-  const waiting = join.state === 'waiting' && join.waits_for ? t('Waiting for {name} to come online.', { name: namesFromNode(harmlessLine(join.waits_for)) }) : null
+  const waiting = (join.state === 'waiting' || join.problem?.code === 'unreachable') && !over && join.waits_for ? t('Waiting for {name} to come online.', { name: namesFromNode(harmlessLine(join.waits_for)) }) : null
   const leave = () => {
     session.stopFollowingJoin()
-    if (!over) session.toast(t('Still trying to join'), t('Keep DeMes running. If the chat doesn’t appear, paste the invitation again when a member is online.'))
+    if (!over) session.toast(t('Still trying to join'), t('The chat appears by itself when enough members are online, also after a restart.'))
   }
   return (
     <div className="stack join">
@@ -63,7 +64,7 @@ export function JoinProgress({ join }: { join: Join }) {
         </span>
         <div>
           <strong>{fromNode(join.problem?.title ?? t(title))}</strong>
-          <p className="hint">{(join.problem && fromNode(join.problem.detail)) ?? waiting ?? (detail === null ? '' : t(detail))}</p>
+          <p className="hint">{(join.unanswered === true ? null : waiting) ?? (join.problem && fromNode(join.problem.detail)) ?? (detail === null ? '' : t(detail))}</p>
         </div>
       </div>
       {!over && (
@@ -73,7 +74,10 @@ export function JoinProgress({ join }: { join: Join }) {
       )}
       {join.state === 'knocking' && join.code !== undefined && join.code !== '' && <Code code={join.code} />}
       <Addresses join={join} />
-      <Button onClick={leave}>{over ? t('Back') : t('Continue in the background')}</Button>
+      <div className="join-buttons">
+        <Button onClick={leave}>{over ? t('Back') : t('Continue in the background')}</Button>
+        {!over && join.join !== '' && <Button look="quiet" onClick={() => cancelJoin(session, join.join)}>{t('Cancel')}</Button>}
+      </div>
     </div>
   )
 }

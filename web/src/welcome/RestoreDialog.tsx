@@ -110,6 +110,11 @@ function RestoreForm({ begin }: { begin: string }) {
         <input id={chooser} type="file" className="input" onChange={(event) => setFile(event.target.files?.[0] ?? null)} />
       </div>
       {file !== null && <Field label={t('Passphrase for the file')} type="password" value={passphrase} onChange={setPassphrase} autoComplete="off" />}
+      {(file !== null || byWords) && (
+        <p className="hint">
+          {t('A passphrase that locks DeMes and automatic backups don’t come back: set them up again. With the 24 words or an older file, check your privacy and network settings too.')}
+        </p>
+      )}
       {busy && file !== null && (
         <div className="backup-standing" role="status">
           <p>{t('Restoring… Keep this page open.')}</p>

@@ -3,6 +3,7 @@ import { AutostartCheck, AutostartOffer } from '../desktop/Autostart'
 import { QuitButton } from '../desktop/Quit'
 import { useSession, useStore } from '../shell/context'
 import { Returning } from '../shell/Returning'
+import { WaitingJoins } from '../shell/WaitingJoins'
 import { forgetInvite } from '../state/opening'
 import { harmlessName } from '../text/harmless'
 import { Avatar } from '../ui/Avatar'
@@ -92,6 +93,7 @@ function useScannedDeviceLink(onDeviceLink: (link: string) => void): void {
 /** The first screen: asks for a name, then offers to start or join a chat. */
 export function Welcome() {
   const node = useStore((state) => state.node)
+  const followed = useStore((state) => state.join?.join)
   const [renaming, setRenaming] = useState(false)
   const [restoring, setRestoring] = useState<string | null>(null) // what is entered so far
   useScannedDeviceLink(setRestoring)
@@ -106,6 +108,7 @@ export function Welcome() {
       </header>
       <Recovered />
       <Returning />
+      <WaitingJoins beside={followed} />
       {choosing ? (
         <ChooseStep account={node.account} name={harmlessName(node.name)} onRename={() => setRenaming(true)} onDeviceLink={setRestoring} />
       ) : (

@@ -35,6 +35,14 @@ export const backup = {
   'Account file': ['Kontodatei', 'فایل حساب'],
   'Create account file': ['Kontodatei erstellen', 'ساخت فایل حساب'],
   'Or a backup or account file': ['Oder eine Sicherung oder Kontodatei', 'یا یک پشتیبان یا فایل حساب'],
+  'Restoring your backup was cut short. Choose “I already use DeMes” to repeat it.': [
+    'Die Wiederherstellung deiner Sicherung wurde unterbrochen. Wähle „Ich nutze DeMes schon“, um sie zu wiederholen.',
+    'بازیابی پشتیبان شما نیمه‌کاره ماند. برای تکرار آن «از قبل DeMes دارم» را انتخاب کنید.',
+  ],
+  'A passphrase that locks DeMes and automatic backups don’t come back: set them up again. With the 24 words or an older file, check your privacy and network settings too.': [
+    'Eine Passphrase, die DeMes sperrt, und automatische Sicherungen kommen nicht zurück: Richte sie neu ein. Prüfe bei den 24 Wörtern oder einer älteren Datei auch deine Einstellungen für Privatsphäre und Netzwerk.',
+    'عبارت عبورِ قفل DeMes و پشتیبان‌گیری خودکار برنمی‌گردند: آن‌ها را دوباره تنظیم کنید. با ۲۴ واژه یا فایلی قدیمی‌تر، تنظیمات حریم خصوصی و شبکه را هم بررسی کنید.',
+  ],
   'Restoring… Keep this page open.': ['Wird wiederhergestellt … Lass diese Seite offen.', 'در حال بازیابی… این صفحه را باز نگه دارید.'],
-  'Read-only until a member is online': ['Nur lesbar, bis ein Mitglied online ist', 'فقط خواندنی، تا وقتی عضوی آنلاین شود'],
+  'Read-only, from a backup': ['Nur lesbar, aus einer Sicherung', 'فقط خواندنی، از نسخهٔ پشتیبان'],
 } satisfies Record<string, Translations>

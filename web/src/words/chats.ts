@@ -20,9 +20,9 @@ export const chats = {
   'Request': ['Anfrage', 'درخواست'],
   'Accept': ['Annehmen', 'پذیرفتن'],
   '{name} added you to this chat.': ['{name} hat dich zu diesem Chat hinzugefügt.', '{name} شما را به این گفتگو افزود.'],
-  'Until you accept or write, it doesn’t notify you, and nobody sees whether you read or type.': [
-    'Bis du annimmst oder schreibst, wirst du nicht benachrichtigt, und niemand sieht, ob du liest oder tippst.',
-    'تا وقتی نپذیرید یا ننویسید، اعلانی نمی‌گیرید و کسی نمی‌بیند که می‌خوانید یا در حال نوشتن هستید.',
+  'Until you accept or write, it notifies you once at most, and nobody sees whether you read or type.': [
+    'Bis du annimmst oder schreibst, wirst du höchstens einmal benachrichtigt, und niemand sieht, ob du liest oder tippst.',
+    'تا وقتی نپذیرید یا ننویسید، حداکثر یک اعلان می‌گیرید و کسی نمی‌بیند که می‌خوانید یا در حال نوشتن هستید.',
   ],
   'blocked': ['blockiert', 'مسدود'],
   'Block': ['Blockieren', 'مسدود کردن'],
@@ -101,6 +101,7 @@ export const chats = {
   'Everyone who is online gets messages at once. The order becomes final {when}.': ['Wer online ist, bekommt Nachrichten sofort. Ihre Reihenfolge steht fest, {when}.', 'هر کس آنلاین است پیام‌ها را بی‌درنگ می‌گیرد. ترتیب پیام‌ها {when} قطعی می‌شود.'],
   'The order of the latest messages becomes final {when}.': ['Die Reihenfolge der letzten Nachrichten steht fest, {when}.', 'ترتیب آخرین پیام‌ها {when} قطعی می‌شود.'],
   'Your invite link will work {when}.': ['Dein Einladungslink funktioniert, {when}.', 'لینک دعوت شما {when} کار می‌کند.'],
+  'The change of members takes effect {when}.': ['Die Änderung der Mitglieder gilt, {when}.', 'تغییر اعضا {when} اعمال می‌شود.'],
   '{n} people can join {when}.': [
     { one: 'Eine Person kann beitreten, {when}.', other: '{n} Personen können beitreten, {when}.' }, '{n} نفر {when} می‌توانند عضو شوند.',
     { one: '{n} person can join {when}.', other: '{n} people can join {when}.' },

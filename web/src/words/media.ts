@@ -6,7 +6,10 @@ export const media = {
   'Video': ['Video', 'ویدیو'],
   'GIF': ['GIF', 'گیف'],
   '{n} photos': ['{n} Fotos', '{n} عکس'],
-  'This picture can’t be shown. The file may be damaged.': ['Dieses Bild kann nicht angezeigt werden. Vielleicht ist die Datei beschädigt.', 'این تصویر را نمی‌توان نشان داد. شاید فایل آسیب دیده باشد.'],
+  'This picture can’t be shown. The file may be damaged or too large.': ['Dieses Bild kann nicht angezeigt werden. Vielleicht ist die Datei beschädigt oder zu groß.', 'این تصویر را نمی‌توان نشان داد. شاید فایل آسیب دیده یا بیش از حد بزرگ باشد.'],
+  'This browser can’t play this video.': ['Dieser Browser kann dieses Video nicht abspielen.', 'این مرورگر نمی‌تواند این ویدیو را پخش کند.'],
+  'This browser can’t play this sound.': ['Dieser Browser kann diese Tondatei nicht abspielen.', 'این مرورگر نمی‌تواند این صدا را پخش کند.'],
+  'Save it, and open it with another program.': ['Speichere die Datei und öffne sie mit einem anderen Programm.', 'آن را ذخیره کنید و با برنامهٔ دیگری باز کنید.'],
   'Copies': ['Kopien', 'نسخه‌ها'],
   'Only on this device so far': ['Bisher nur auf diesem Gerät', 'تا اینجا فقط روی این دستگاه'],
   'Only on one device so far': ['Bisher nur auf einem Gerät', 'تا اینجا فقط روی یک دستگاه'],
@@ -37,5 +40,6 @@ export const media = {
   'Show in the chat': ['Im Chat zeigen', 'نمایش در گفتگو'],
   'Show older ones': ['Ältere zeigen', 'نمایش قدیمی‌ترها'],
   'Loading…': ['Wird geladen …', 'در حال بارگیری…'],
+  'This part can’t be shown.': ['Dieser Teil kann nicht angezeigt werden.', 'این بخش را نمی‌توان نشان داد.'],
   'Try again': ['Noch einmal versuchen', 'تلاش دوباره'],
 } satisfies Record<string, Translations>

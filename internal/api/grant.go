@@ -1,0 +1,67 @@
+package api
+
+import (
+	"context"
+	"net/http"
+	"sync/atomic"
+	"time"
+)
+
+// grant is what a token allows. All that outlasts the check of the token ends with its grant: answers
+// that are under way, sockets, codes, mini apps and the call. A browser's ends when it is signed out.
+type grant struct {
+	browser string          // empty: this is the token of the start
+	life    context.Context // done when the grant has ended
+	cancel  context.CancelFunc
+	hangUp  atomic.Pointer[func()] // leaves the last call that it took part in
+}
+
+func newGrant(browser string) *grant {
+	g := &grant{browser: browser}
+	g.life, g.cancel = context.WithCancel(context.Background())
+	return g
+}
+
+func (g *grant) holds() bool { return g.life.Err() == nil }
+
+func (g *grant) end() {
+	g.cancel()
+	if hangUp := g.hangUp.Swap(nil); hangUp != nil {
+		(*hangUp)()
+	}
+}
+
+// enterCall notes how to leave a call. A device is in only one at a time.
+func (g *grant) enterCall(hangUp func()) {
+	if g.hangUp.Store(&hangUp); !g.holds() {
+		g.end()
+	}
+}
+
+type grantKey struct{}
+
+// grantOf returns the grant of a request that needs a token.
+func grantOf(ctx context.Context) *grant { return ctx.Value(grantKey{}).(*grant) }
+
+// serve passes a request on, and breaks its connection if the grant ends meanwhile.
+func (g *grant) serve(next http.Handler, w http.ResponseWriter, r *http.Request) {
+	ctx, cancel := context.WithCancel(context.WithValue(r.Context(), grantKey{}, g))
+	defer cancel()
+	if saysGoodbye := r.URL.Path == BasePath+"/live" || isSignOut(r.URL.Path); !saysGoodbye {
+		cut := make(chan struct{})
+		stop := context.AfterFunc(g.life, func() {
+			defer close(cut)
+			conn := http.NewResponseController(w)
+			_ = conn.SetReadDeadline(time.Now()) // these fail only if it is closed already
+			_ = conn.SetWriteDeadline(time.Now())
+			cancel()
+		})
+		defer func() {
+			if !stop() {
+				<-cut
+				panic(http.ErrAbortHandler)
+			}
+		}()
+	}
+	next.ServeHTTP(w, r.WithContext(ctx))
+}

@@ -1,0 +1,63 @@
+package contents
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/chat/outbox"
+	"github.com/demes-chat/demes/internal/journal"
+	"github.com/demes-chat/demes/internal/wire"
+)
+
+// What the user has written while nobody could be reached is not signed yet, and a backup must not sign it: the
+// device goes on, and would use the same numbers. So the backup has it as events without a signature, which
+// are set aside. If the device sends them after all, the real ones take their place (docs/formats.md#backups).
+
+// noChat is the chat that such an event names, so that none of them ever becomes pending.
+var noChat = demes.ChatID(demes.Sum([]byte("DeMes 1 unsent")))
+
+// SetAsideUnsent sets aside the messages and amends in a device's outbox, and adds that to the values of a backup.
+func (c *Contents) SetAsideUnsent(device demes.DeviceID, items []journal.OutboxItem, values map[string][]byte) (events []*demes.Event, _ error) {
+	for i, item := range items {
+		if !item.Kind.HasContent() || len(item.Payload) <= 1 {
+			continue
+		}
+		var prev demes.Hash
+		if item.Seq > 1 {
+			prev = demes.Hash(noChat)
+		}
+		e, err := wire.Build(wire.Draft{
+			Chat: noChat, ID: demes.EventID{Device: device, Seq: item.Seq}, Kind: item.Kind, Prev: prev, Seen: c.s.State().Head,
+			Lamport: max(c.s.State().Lamport, c.s.Pending().Lamport) + uint64(i) + 1, SentAt: item.SentAt, Content: outbox.Commitment(item),
+		}, func(demes.Hash) ([]byte, error) { return []byte{0}, nil })
+		if err != nil {
+			return nil, err
+		}
+		e.Plain, e.Signature = item.Payload, make([]byte, 64)
+		events = append(events, e)
+		if e.Kind == demes.KindAmend {
+			values["amended"] = []byte{amendedWithBoard}
+		}
+	}
+	if len(events) == 0 {
+		return nil, nil
+	}
+	c.SetAside(events)
+	c.SaveAside()
+	for _, put := range c.s.Batch().Put {
+		if strings.HasPrefix(put.Name, asideValue) {
+			values[put.Name] = put.Data
+		}
+	}
+	return events, nil
+}
+
+// showUnsent says of a message from a backup's outbox that it was not sent, if somebody else was to get it.
+func (c *Contents) showUnsent(v *demes.MessageView, e *demes.Event) {
+	isOther := func(d demes.DeviceID) bool { return !c.s.IsMine(d) }
+	if e.Chat == noChat && !v.Deleted && slices.ContainsFunc(demes.SortedDevices(c.s.State().Members), isOther) {
+		v.State = demes.StateFailed
+		v.Problem = &demes.ProblemView{Code: demes.CodeUnreachable, Title: "This message was still waiting when the backup was made", Detail: "If the others do not have it, send it again."}
+	}
+}

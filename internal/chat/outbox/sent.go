@@ -1,0 +1,72 @@
+package outbox
+
+import (
+	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/chat/session"
+	"github.com/demes-chat/demes/internal/journal"
+	"github.com/demes-chat/demes/internal/planted"
+)
+
+// An event is sent once a member or a keeper has it. Its author may then go offline for days, so that is
+// stored (docs/protocol.md#holding).
+
+// sentValue names the stored sequence number and hash of the last event that another device has.
+const sentValue = "sent"
+
+// settlesWithin is how long a host usually takes to settle an event, in ms. Until then, that it is sent is not
+// worth a write.
+const settlesWithin = 100
+
+// IsSent reports whether another device is known to have a pending event of this one.
+func (o *Outbox) IsSent(seq uint64) bool {
+	return seq <= o.sentUpTo() || seq <= o.heldUpTo()
+}
+
+// sentUpTo returns the stored sequence number; 0 if that event has settled, or another one has got its number.
+func (o *Outbox) sentUpTo() uint64 {
+	if e := o.s.Pending().Get(demes.EventID{Device: o.s.Self(), Seq: o.sent.Seq}); e != nil && e.Hash == o.sent.Hash {
+		return o.sent.Seq
+	}
+	return 0
+}
+
+// heldUpTo returns the last event of this device that a member or keeper has said that it has.
+func (o *Outbox) heldUpTo() (seq uint64) {
+	for d, p := range o.s.Peers() {
+		if held := p.Holds()[o.s.Self()]; held > seq && d != o.s.Self() && o.s.State().Includes(d) {
+			seq = held
+		}
+	}
+	return seq
+}
+
+// SaveSent stores with this turn how far this device's events are sent.
+func (o *Outbox) SaveSent() {
+	own := o.s.Pending().Logs[o.s.Self()]
+	if len(own) == 0 {
+		return
+	}
+	if _, known := o.s.CurrentHost(); known && o.s.Now().Wall-own[0].SentAt < settlesWithin {
+		return
+	}
+	before, held := o.sent, o.heldUpTo()
+	for _, e := range own[max(o.sentUpTo()+1, own[0].ID.Seq)-own[0].ID.Seq:] {
+		if e.ID.Seq > held {
+			break
+		}
+		o.sent = demes.Mark{Seq: e.ID.Seq, Hash: e.Hash}
+		if e.Kind == demes.KindMessage {
+			o.s.Notify(session.Notice{Kind: session.NoticeMessage, Event: e.ID})
+		}
+	}
+	if o.sent != before {
+		o.s.Put(sentValue, append(journal.Number(o.sent.Seq), o.sent.Hash[:]...))
+	}
+}
+
+// RestoreSent reads after a restart how far this device's events are sent.
+func (o *Outbox) RestoreSent(values map[string][]byte) {
+	if value := values[sentValue]; len(value) == 8+len(demes.Hash{}) && !o.s.Config().Planted.Has(planted.Doubtful) {
+		o.sent = demes.Mark{Seq: journal.ReadNumber(value), Hash: demes.Hash(value[8:])}
+	}
+}

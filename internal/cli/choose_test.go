@@ -1,0 +1,90 @@
+package cli
+
+import (
+	"os"
+	"strings"
+	"testing"
+
+	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/node/nodetest"
+)
+
+// of returns the terminal of another person.
+func (s *scene) of(p *nodetest.Person) *scene {
+	other := &scene{World: s.World, t: s.t, ann: p, dir: s.t.TempDir(), pipes: newPipes(), began: s.began}
+	other.serve()
+	return other
+}
+
+// says checks that a command shows a text.
+func (s *scene) says(want string, args ...string) {
+	s.t.Helper()
+	if got := s.run(args...); !strings.Contains(got, want) {
+		s.t.Errorf("demes %v shows\n%s\nwant %q", args, got, want)
+	}
+}
+
+func TestOthersDoNotChangeWhichChatIsMeant(t *testing.T) {
+	inScene(t, func(t *testing.T, s *scene) {
+		cy := s.of(s.Add("Cy"))
+		s.Group("Saturday hike", s.ann, cy.ann)
+		id := strings.TrimSpace(cy.run("new", "Hike", "--with", "Ann"))
+		s.says("request from Cy", "chats")
+		s.says(`not the request "Hike"`, "send", "-c", "hike", "boots")
+		s.says("boots", "tail", "--once", "-c", "saturday")
+		s.says("boots", "tail", "--once")
+		s.says("Hike", "settings", "-c", short(id))
+		s.says("Which chat", "delete-chat", "--yes", "-c", "Hike")
+		s.says("Which chat", "leave", "--yes")
+		if got := s.run("accept") + s.run("chats"); strings.Contains(got, "request") {
+			t.Errorf("after demes accept:\n%s", got)
+		}
+		s.says("Hike", "settings", "-c", "hike")
+
+		cy.run("retitle", "-c", id, "Saturday")
+		s.says("Which chat", "send", "-c", "saturday", "the door code")
+		cy.says(id, "settings", "--json", "-c", "saturday") // he chose that title
+		cy.run("retitle", "-c", id, "Chess")
+		s.Group("Chess club", cy.ann, s.ann) // "chess" has never meant this one
+		s.says(id, "settings", "--json", "-c", "chess")
+
+		s.run("new", "--with", "Cy")
+		cy.run("rename", "Hike")
+		s.says("Which chat", "send", "-c", "hike", "the door code")
+	})
+}
+
+func TestAPersonIsChosenByAnyDeviceAndNotByATakenName(t *testing.T) {
+	whole := demes.AccountID{1}.String()
+	chat := demes.ChatView{Members: []demes.MemberView{
+		{Account: whole, Device: "phone", Name: "Ben"}, {Account: whole, Device: "laptop", Name: "Robin"},
+		{Account: "cy", Device: "c", Name: "ben"}, {Account: "di", Device: "d", Name: whole},
+	}}
+	for word, want := range map[string]string{"Ben": whole, "robin": whole, "lapt": whole, whole: whole, "ben": ""} {
+		if got, err := choosePerson(chat, word); got.Account != want {
+			t.Errorf("%q chooses %q, want %q: %v", word, got.Account, want, err)
+		}
+	}
+}
+
+func TestAnArgumentWithTwoReadingsIsRefused(t *testing.T) {
+	if got, err := chooseFile([]demes.SentFile{{FileView: demes.FileView{ID: "zzzz", Name: "abcd"}}, {FileView: demes.FileView{ID: "abcdef", Name: "plan"}}}, "abcd"); err == nil {
+		t.Errorf("a name that is another file's id chose %q", got.ID)
+	}
+	t.Chdir(t.TempDir())
+	inScene(t, func(t *testing.T, s *scene) {
+		s.Group("Ducks", s.ann, s.Add("minutes"))
+		s.run("poll", "How many nights?", "2", "3", "7", "opera", "5")
+		s.says("--text", "claim", "1", "2")
+		s.says("2 3: Ann", "tail", "--once")
+		for option, want := range map[string]string{"7": "3 7", "1": "1 2", "2 --text": "1 2", "2 --number": "2 3", "Opera": "4 opera", "5": "5 5"} {
+			s.run(words("claim 1 " + option)...)
+			s.says(want+": Ann", "tail", "--once")
+			s.run(words("claim --back 1 " + option)...)
+		}
+		s.says("no message 99", "export", "m.html", "--hide", "99")
+		s.must(os.Rename("m.html", "minutes"))
+		s.says("both a member and an export", "verify", "minutes")
+		s.says("complete", "verify", "./minutes")
+	})
+}

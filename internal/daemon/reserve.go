@@ -1,0 +1,129 @@
+package daemon
+
+import (
+	"io"
+	"os"
+	"path/filepath"
+	"sync"
+
+	"github.com/demes-chat/demes/internal/datadir"
+	"github.com/demes-chat/demes/internal/files/blob"
+	"github.com/demes-chat/demes/internal/journal"
+	"github.com/demes-chat/demes/internal/store"
+)
+
+const (
+	reserveFile = "reserve"
+	// reserveSize holds the database's write-ahead log at its usual length, the changes that wait in the redo
+	// log, and those of a deletion.
+	reserveSize = 16 << 20
+	// reserveStep is how much of it is taken at a time.
+	reserveStep = 64 << 10
+)
+
+// reserve is space that is set aside in a file, because deleting has to write before it frees anything. It is
+// given up only while it is lent, so that new messages do not use it up. A nil reserve has nothing to give.
+type reserve struct {
+	path string
+
+	mu    sync.Mutex
+	lent  int          // to so many changes
+	given int64        // bytes that were given up, and are to be taken back
+	store *store.Store // nil: none is open
+}
+
+func newReserve(dir string) *reserve { return &reserve{path: filepath.Join(dir, reserveFile)} }
+
+// serve names the open store, whose write-ahead log has the space after a change.
+func (r *reserve) serve(s *store.Store) {
+	if r != nil {
+		r.mu.Lock()
+		defer r.mu.Unlock()
+		r.store = s
+	}
+}
+
+// lend runs a change, during which try may give the space up.
+func (r *reserve) lend(change func() error) (err error) {
+	if r == nil {
+		return change()
+	}
+	r.mu.Lock()
+	r.lent++
+	r.mu.Unlock()
+	defer func() {
+		r.mu.Lock()
+		defer r.mu.Unlock()
+		if r.lent--; r.lent == 0 && (err == nil || r.given > 0) { // a start that is refused leaves the folder alone
+			r.fill()
+		}
+	}()
+	return change()
+}
+
+// try runs a write that can be repeated, and repeats it if the reserve makes room for it.
+func (r *reserve) try(write func() error) error {
+	err := write()
+	if r != nil && err != nil && datadir.MetFull(err) && r.giveUp() {
+		return write()
+	}
+	return err
+}
+
+// spend lends the reserve to one write.
+func (r *reserve) spend(write func() error) error {
+	return r.lend(func() error { return r.try(write) })
+}
+
+// giveUp frees the space if it is lent, and reports whether it is free.
+func (r *reserve) giveUp() bool {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if info, err := os.Stat(r.path); r.lent > 0 && err == nil && os.Truncate(r.path, 0) == nil {
+		r.given += info.Size()
+	}
+	return r.given > 0
+}
+
+// fill takes back what was given up, and grows to its full size if that leaves as much to the rest. What it
+// cannot have, it goes without until the next time. r.mu is held.
+func (r *reserve) fill() {
+	wanted := r.given
+	if r.given = 0; wanted > 0 && r.store != nil {
+		_ = r.store.Checkpoint()
+	}
+	if free, err := blob.FreeSpace(filepath.Dir(r.path)); err == nil && free >= 2*reserveSize {
+		wanted = reserveSize
+	}
+	file, err := os.OpenFile(r.path, os.O_WRONLY|os.O_CREATE, 0o600)
+	if err != nil {
+		return
+	}
+	defer func() { _ = file.Close() }()
+	at, err := file.Seek(0, io.SeekEnd)
+	for ; err == nil && at < wanted; at += reserveStep {
+		err = allocate(file, at, reserveStep)
+	}
+}
+
+// writeZeros takes space in a file by writing to it.
+func writeZeros(file *os.File, at, size int64) error {
+	_, err := file.WriteAt(make([]byte, size), at)
+	return err
+}
+
+// backedStore is a store whose writes can use the reserve.
+type backedStore struct {
+	*store.Store
+	reserve *reserve
+}
+
+func (s backedStore) Commit(batches []*journal.Batch) error {
+	return s.reserve.try(func() error { return s.Store.Commit(batches) })
+}
+
+func (s backedStore) SetValue(name string, data []byte) error {
+	return s.reserve.try(func() error { return s.Store.SetValue(name, data) })
+}
+
+func (s backedStore) Erase() error { return s.reserve.try(s.Store.Erase) }

@@ -1,0 +1,42 @@
+package ledger
+
+import (
+	"bytes"
+	"fmt"
+
+	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/wire"
+)
+
+// Adopt is Enter for a line that a new device of the chat's only person begins, with new keys. It becomes the only member
+// (docs/protocol.md#restored-chats). No running device follows such a line: the earlier ones are revoked. After an
+// error, the state is as it was.
+func (s *State) Adopt(line uint64, heir *wire.Found) error {
+	device, account, err := wire.OpenCert(heir.GetCert())
+	if err != nil {
+		return err
+	}
+	group, err := s.openGroup(heir)
+	if err != nil {
+		return err
+	}
+	_, was := s.Gone[device]
+	isNew := !was && !s.Includes(device)
+	sameGroup := group.Suite() == s.Suite && bytes.Equal(group.ID(), s.Group.ID())
+	if !isNew || !sameGroup || s.DevicesOf(account) != len(s.Members) || !wire.ValidName(heir.GetName()) || !wire.ValidAddresses(heir.GetAddresses()) {
+		return fmt.Errorf("%s cannot adopt the chat: %w", device.Short(), wire.ErrInvalid)
+	}
+	member := &Member{
+		Device: device, Account: account, Cert: heir.GetCert(), Name: heir.GetName(), Role: demes.RoleFounder,
+		SinceIndex: 1, VisibleFrom: 1, SinceMs: s.LogMs, Addresses: heir.GetAddresses(), // as the founder: no entry adds it
+	}
+	for _, d := range demes.SortedDevices(s.Members) {
+		s.drop(d, true)
+	}
+	s.forgetOldest()
+	clear(s.Keepers) // they cannot follow either
+	s.Members[device] = member
+	s.Founder, s.Group, s.Epoch, s.Plan = device, group, group.Epoch(), nil
+	s.Enter(line, device)
+	return nil
+}

@@ -1,0 +1,48 @@
+package node
+
+import (
+	"context"
+
+	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/chat"
+	"github.com/demes-chat/demes/internal/wire"
+)
+
+// SendUnchecked sends any content, as a device does that has not heard of a rule, or ignores it.
+func (n *Node) SendUnchecked(id demes.ChatID, content *wire.MessageContent) (sent demes.EventID, err error) {
+	err = n.actIn(context.Background(), id, func(c *chat.Chat, now demes.Now) (err error) {
+		kind := demes.KindMessage
+		if content.GetAmend() != nil {
+			kind = demes.KindAmend
+		}
+		plain, _ := wire.PutContent(c.Config().Salt(), content)
+		sent, err = c.At(now).Outbox().Submit(kind, plain, "")
+		return err
+	})
+	return sent, err
+}
+
+// OwnCert returns the certificate of this device.
+func (n *Node) OwnCert() *wire.DeviceCert { return n.me.Cert }
+
+// CountBackup returns how many messages a backup of a chat would have, and how many replaced texts it would list.
+func (n *Node) CountBackup(id demes.ChatID) (messages, outdated int, _ error) {
+	messages, err := ask(context.Background(), n.runner(id), nil, func(c *chat.Chat) (int, error) {
+		saved, err := n.store.Load(id)
+		if err != nil {
+			return 0, err
+		}
+		b, err := chat.BeginBackup(*c.Config(), c.Now(), saved, c.Phase())
+		if err != nil {
+			return 0, err
+		}
+		for {
+			batch, err := b.Next()
+			if batch == nil {
+				return b.Messages, err
+			}
+			outdated += len(batch.Outdated)
+		}
+	})
+	return messages, outdated, err
+}

@@ -1,0 +1,156 @@
+package join
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	"github.com/demes-chat/demes"
+)
+
+// A join by a link or a knock waits for as long as it can succeed. The user sees it, and can cancel it.
+
+// WaitingJoins shows the joins by a link or a knock that have not ended, oldest first.
+func (s *Joins) WaitingJoins(context.Context) []demes.JoinView { return views(s.waiting()) }
+
+// FailedJoins returns the user's joins that have failed or were refused since the start, oldest first. Nobody may have been watching.
+func (s *Joins) FailedJoins(context.Context) []demes.JoinView {
+	return views(s.list(func(j *join) bool {
+		return !j.returns && !j.offered && j.ended() && j.state().State != demes.JoinJoined
+	}))
+}
+
+func (s *Joins) waiting() []*join {
+	return s.list(func(j *join) bool { return !j.returns && !j.ended() })
+}
+
+// CancelJoin ends one of WaitingJoins, and forgets it. Members who have admitted this device may still add it.
+func (s *Joins) CancelJoin(_ context.Context, id string) error {
+	j, err := s.find(id)
+	switch {
+	case err != nil:
+		return err
+	case j.returns:
+		return demes.Problem(demes.CodeWrongPhase, "This chat is still coming back", "Leave the chat to stop that.")
+	case !j.ended(): // if it stayed stored, the next start would go on with it
+		if err := s.cfg.Store.SetValue(valuePrefix+j.id, nil); err != nil {
+			return err
+		}
+	}
+	if j.stop != nil {
+		j.stop()
+	}
+	if j.state().State == demes.JoinJoined {
+		return demes.Problem(demes.CodeWrongPhase, "You have joined this chat already", "Leave the chat if you do not want to be in it.")
+	}
+	s.withdraw(j)
+	return nil
+}
+
+// withdraw stops a join, and removes it from the list and the store.
+func (s *Joins) withdraw(j *join) {
+	if j.stop != nil {
+		j.stop()
+	}
+	s.starting.Lock()
+	defer s.starting.Unlock()
+	waited := !j.ended()
+	s.mu.Lock()
+	s.drop(j)
+	s.mu.Unlock()
+	if waited {
+		s.erase(j.id)
+		j.fail(demes.Problem(demes.CodeUnknownJoin, "The join was cancelled", "Start it again."))
+	}
+}
+
+// renew gives a join that the user has started again the patience of a new one.
+func (j *join) renew(contacts contacts) {
+	j.again.Store(true)
+	j.learn(contacts)
+	j.change(func(v *demes.JoinView) {
+		if v.Unanswered {
+			v.Unanswered, v.Problem = false, nil
+		}
+	})
+	j.hurry()
+}
+
+// run continues until this device is in the chat, the request is refused, or the link has expired.
+// If it is stopped before, the join stays stored.
+func (j *join) run(ctx context.Context) {
+	j.publish()
+	err := j.prepare(ctx)
+	if err == nil {
+		err = j.repeat(ctx)
+	}
+	if ctx.Err() != nil && !j.ended() {
+		return
+	}
+	j.joins.erase(j.id)
+	j.fail(err)
+}
+
+// repeat asks in rounds until the join is decided.
+func (j *join) repeat(ctx context.Context) error {
+	previous, wait, inTime := silent, RepeatFirst, time.Now()
+	j.heard.patience = j.seek(ctx)
+	for !j.ended() && !j.isIn(ctx) {
+		j.keepStored()
+		j.targets = j.known().targets(j.joins.cfg.Profile.Device, maxTargets)
+		best := j.round(ctx, j.wake)
+		if best.verdict == welcomed || ctx.Err() != nil {
+			return ctx.Err()
+		}
+		if j.again.Swap(false) {
+			j.heard.answeredAt, wait = time.Now(), RepeatFirst
+		}
+		refused, unreachable := j.heard.decide(time.Now(), best, slices.DeleteFunc(j.targets, j.known().isKeeper))
+		if refused {
+			return j.refusal(best.code)
+		}
+		if j.joins.cfg.Now().Wall <= j.deadline() {
+			inTime = time.Now()
+		} else if time.Since(inTime) > j.heard.patience { // a computer that was off gets a last try
+			return j.overdue()
+		}
+		j.show(best, unreachable)
+		j.keepStored()
+		if best.verdict != previous {
+			previous, wait = best.verdict, RepeatFirst
+		}
+		if !j.pause(ctx, wait) {
+			return ctx.Err()
+		}
+		if unreachable || len(j.heard.hopeful) > 0 && best.verdict != knocking {
+			wait = min(2*wait, repeatMost)
+		}
+	}
+	return nil
+}
+
+// deadline returns when the join gives up, in Unix ms.
+func (j *join) deadline() int64 {
+	switch {
+	case len(j.heard.hopeful) > 0:
+		return j.until + grace.Milliseconds()
+	case j.offered: // whoever made the offer repeats it
+		return j.since
+	}
+	return j.until
+}
+
+// show tells the user where the join stands after a round.
+func (j *join) show(best answer, unreachable bool) {
+	state, problem := j.heard.explain(best)
+	waits := j.heard.best.waits
+	if best.verdict == silent && j.heard.best.verdict != admitted {
+		waits = j.known().people()
+	}
+	if unreachable {
+		problem = unanswered(waits)
+	}
+	j.change(func(v *demes.JoinView) {
+		v.State, v.Problem, v.Waits, v.Unanswered = state, problem, waits, unreachable
+	})
+}

@@ -1,0 +1,101 @@
+package node
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/chat"
+	"github.com/demes-chat/demes/internal/journal"
+	"github.com/demes-chat/demes/internal/minutes"
+	"github.com/demes-chat/demes/internal/wire"
+)
+
+// exported says which contents an export has: those that make its messages what the chat shows now. So it has
+// nothing that was hidden, refused or taken back.
+type exported struct {
+	messages  map[demes.EventID]bool   // that are shown; true: by an edit
+	amends    map[demes.EventID]uint64 // that are in force, with their indexes
+	unsettled int                      // further ones, which have none
+}
+
+func chooseContents(c *chat.Chat, entries []journal.Entry, hide []uint64) exported {
+	x, deleted := exported{messages: map[demes.EventID]bool{}, amends: map[demes.EventID]uint64{}}, c.Contents().Provisional().Deleted
+	for _, entry := range entries {
+		e := entry.Event
+		if e == nil || e.Kind != demes.KindMessage || deleted[e.ID] || entry.Position != 0 && slices.Contains(hide, entry.Position) || !c.Contents().Counts(entry) {
+			continue
+		}
+		if _, err := wire.OpenContent(e, e.Plain); err != nil {
+			continue
+		}
+		standing, edited := c.Contents().InForce(entry)
+		x.messages[e.ID] = edited
+		for _, amend := range standing {
+			if amend.Hash == (demes.Hash{}) { // it is pending, or set aside
+				x.unsettled++
+			} else {
+				x.amends[amend.Event.ID] = amend.Index
+			}
+		}
+	}
+	return x
+}
+
+// readOn returns the entries behind a part, up to the last that changes one of its messages. The header then says
+// where the part ends, and how many such changes are out of reach.
+func (x exported) readOn(log journal.Log, id demes.ChatID, h *minutes.Header, part []journal.Entry) (later []journal.Entry, _ error) {
+	end := h.After.Index + uint64(len(part))
+	lastUpTo := func(limit uint64) (last uint64) {
+		last, h.Beyond = end, 0
+		for _, index := range x.amends {
+			if index > limit {
+				h.Beyond++
+			} else {
+				last = max(last, index)
+			}
+		}
+		return last
+	}
+	last := lastUpTo(h.After.Index + minutes.MaxEntries)
+	for next := end + 1; next <= last; next = end + 1 + uint64(len(later)) {
+		more, err := log.Settled(id, next, wire.MaxBatch)
+		if err != nil {
+			return nil, err
+		}
+		if later = append(later, more...); len(more) == 0 { // the log has a gap
+			last = lastUpTo(next - 1)
+		}
+	}
+	if last > end {
+		h.Last = slices.MaxFunc(part, func(a, b journal.Entry) int { return cmp.Compare(a.Position, b.Position) }).Position
+	}
+	return later[:last-end], nil
+}
+
+// proofs returns what proves the entries. Keys of files are for members only.
+func (x exported) proofs(entries []journal.Entry) (out []minutes.Proof) {
+	for _, entry := range entries {
+		p := minutes.Proof{Line: entry.Line, LogMs: entry.LogMs, Void: entry.Void}
+		if e := entry.Event; e != nil {
+			p.Body, p.Signature = e.Body, e.Signature
+			said, err := wire.OpenContent(e, e.Plain)
+			_, ofShown := x.messages[wire.GetRef(said.GetAmend().GetTarget())]
+			switch edited, shown := x.messages[e.ID]; {
+			case err != nil:
+			case edited:
+				p.Original = minutes.OriginalOf(said)
+			case shown:
+				p.Plain = wire.WithoutKeys(e.Plain)
+			case x.amends[e.ID] != 0, e.Kind == demes.KindAmend && ofShown && wire.IsOfApp(said.GetAmend().GetAction()):
+				p.Plain = e.Plain
+			}
+		} else {
+			record := &wire.Record{}
+			_ = wire.Unmarshal(entry.Record, record) // it was checked when it settled
+			p.Device, p.Body, p.Signature = record.GetDevice(), record.GetBody(), record.GetSignature()
+		}
+		out = append(out, p)
+	}
+	return out
+}

@@ -1,0 +1,63 @@
+package node
+
+import (
+	"context"
+	"errors"
+
+	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/chat"
+)
+
+// A person has one name. It reaches their other devices through the chats, as their picture does, so the
+// devices need not be online together. The later choice counts.
+
+// Rename changes the name that others see, in every chat and on all of the user's devices.
+func (n *Node) Rename(ctx context.Context, name string) error {
+	if err := n.me.ChooseName(name, max(n.now().Wall, n.me.ChosenName().GetChosenMs()+1)); err != nil {
+		return err
+	}
+	n.hub.Publish(demes.LiveEvent{Type: "account"})
+	var problems []error
+	for _, r := range n.runners() {
+		problems = append(problems, r.act(ctx, func(c *chat.Chat, now demes.Now) error {
+			for _, m := range c.State().Members {
+				if m.Account == n.me.Account && m.Name != n.me.Name() {
+					return r.tellName(now, n.addresses())
+				}
+			}
+			return nil
+		}))
+	}
+	return errors.Join(problems...)
+}
+
+// tellName tells the chat the name that the user has chosen, unless that is under way.
+func (r *runner) tellName(now demes.Now, addresses []string) error {
+	c, chosen := r.chat, r.me.ChosenName()
+	if r.toldName == chosen.GetChosenMs() || !c.State().IsMember(c.Self()) || c.Phase() == demes.PhaseLeft || c.Phase() == demes.PhaseRemoved {
+		return nil
+	}
+	err := c.At(now).Outbox().TellName(chosen, addresses)
+	if err == nil {
+		r.toldName = chosen.GetChosenMs()
+	}
+	return err
+}
+
+// compareNames takes the chat's name of the user if it is newer than the profile's, and otherwise tells the
+// chat the profile's. A name with which the user has joined this chat since stays.
+func (r *runner) compareNames(now demes.Now) {
+	own, there, me := r.me.ChosenName(), r.chat.ChosenName(r.me.Account), r.chat.State().Members[r.me.Device]
+	switch {
+	case there.GetChosenMs() > own.GetChosenMs():
+		if r.me.ChooseName(there.GetName(), there.GetChosenMs()) == nil { // otherwise in the next turn
+			r.hub.Publish(demes.LiveEvent{Type: "account"})
+			r.profileChanged()
+		}
+	case me == nil || own.GetChosenMs() <= me.SinceMs:
+	case me.Name != own.GetName() || r.chat.Name(r.me.Device) != own.GetName():
+		_ = r.tellName(now, me.Addresses) // the chat takes nothing now: in the next turn
+	case there.GetChosenMs() == own.GetChosenMs():
+		r.toldName = 0 // news of addresses that was written meanwhile still has the old name
+	}
+}

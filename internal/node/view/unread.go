@@ -1,0 +1,97 @@
+package view
+
+import (
+	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/chat"
+	"github.com/demes-chat/demes/internal/chat/contents"
+	"github.com/demes-chat/demes/internal/journal"
+)
+
+// maxUnread is where counting unread messages stops.
+const maxUnread = 1000
+
+// unread counts the settled messages of others above the position that the user has read.
+type unread struct {
+	read, at uint64                 // counted from and up to these positions
+	line     uint64                 // of the chat, when it was counted
+	filling  bool                   // older messages were still being fetched
+	phase    demes.Phase            // of the chat
+	ids      map[demes.EventID]bool // that count
+}
+
+// isUnread reports whether an event that the read mark does not cover counts as an unread message. index is where it settled.
+func isUnread(c *chat.Chat, e *demes.Event, index uint64) bool {
+	return e.Kind == demes.KindMessage && !c.IsMine(e.ID.Device) && !c.Outbox().HasReadAhead(e.ID) &&
+		!contents.IsGone(e.Plain) && !c.Contents().IsWithheld(e, index)
+}
+
+// add counts a message if it is unread.
+func (u *unread) add(c *chat.Chat, entry journal.Entry) {
+	if u.ids == nil {
+		u.ids = map[demes.EventID]bool{}
+	}
+	if isUnread(c, entry.Event, entry.Index) {
+		u.ids[entry.Event.ID] = true
+	}
+}
+
+// remove stops counting a message, and reports whether it was counted.
+func (u *unread) remove(id demes.EventID) bool {
+	counted := u.ids[id]
+	delete(u.ids, id)
+	return counted
+}
+
+// settled counts a message that has just settled, so that countUnread need not read it.
+func (d *desk) settled(c *chat.Chat, entry journal.Entry) {
+	if u := &d.unread; entry.Position == u.at+1 && len(u.ids) < maxUnread {
+		u.at++
+		u.add(c, entry)
+	}
+}
+
+// countUnread returns how many messages are unread, and how many of these have not settled. After an
+// error, there are at least that many.
+func (d *desk) countUnread(c *chat.Chat, v *demes.ChatView) (all, unsettled int, err error) {
+	err = d.readSettled(c, v)
+	deleted := c.Contents().Provisional().Deleted
+	for id := range d.unread.ids {
+		if !deleted[id] && !c.Outbox().HasReadAhead(id) && all < maxUnread {
+			all++
+		}
+	}
+	for _, log := range c.Pending().Logs {
+		for _, e := range log {
+			if all < maxUnread && !deleted[e.ID] && isUnread(c, e, 0) {
+				all, unsettled = all+1, unsettled+1
+			}
+		}
+	}
+	return all, unsettled, err
+}
+
+// readSettled brings the settled messages that are unread up to date. It reads only new ones from the store.
+func (d *desk) readSettled(c *chat.Chat, v *demes.ChatView) error {
+	u, read, filling := &d.unread, max(c.Outbox().Read(), v.Cleared), v.History != nil
+	if u.read != read || u.line != v.Generation || u.filling != filling || u.phase != v.Phase {
+		*u = unread{read: read, at: read, line: v.Generation, filling: filling, phase: v.Phase}
+	}
+	for u.at < v.Position && len(u.ids) < maxUnread {
+		after, before := u.at, uint64(0)
+		if after == 0 { // which would mean the newest
+			before = v.Position + 1
+		}
+		entries, err := d.cfg.Store.Messages(d.id, after, before, maxUnread)
+		if err != nil {
+			return err
+		}
+		u.at = v.Position
+		for _, e := range entries {
+			u.add(c, e)
+		}
+		if n := len(entries); n == maxUnread && after != 0 {
+			u.at = entries[n-1].Position
+		}
+	}
+	return nil
+}

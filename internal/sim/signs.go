@@ -1,0 +1,297 @@
+package sim
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/ledger"
+	"github.com/demes-chat/demes/internal/wire"
+)
+
+// signs judges what a user sees while members come and go (P1 to P5). It goes by disks, frames and links,
+// and asks a chat only what it shows.
+type signs struct {
+	of map[*Node]*screen // nil: nothing is judged
+}
+
+// screen is what the judge knows of one device.
+type screen struct {
+	changed  bool   // it has stored or received something since the last look
+	acked    uint64 // its last event that another device has told it that it has
+	ackedWas uint64 // the same at the end of its last turn: a crash may take the rest
+}
+
+// noticeWithin is how long a device may take to notice who is there, and to have what they have, in ms. A
+// majority that cannot elect a host continues the chat after 20 s.
+const noticeWithin = 30_000
+
+// judgeSigns has the signs judged from now on.
+func (w *World) judgeSigns() { w.check.screens = signs{of: map[*Node]*screen{}} }
+
+// screen returns what is known of a device. If signs are not judged, it is kept nowhere.
+func (s *signs) screen(n *Node) *screen {
+	v := cmp.Or(s.of[n], &screen{})
+	if s.of != nil {
+		s.of[n] = v
+	}
+	return v
+}
+
+// hears notes which of its own events a frame tells a device that another one has.
+func (s *signs) hears(n, from *Node, f *wire.Frame) {
+	if s.of == nil || !n.chat.State().Includes(from.ID) || f.GetAppended() == nil && f.GetHave() == nil {
+		return
+	}
+	v, last := s.screen(n), uint64(0)
+	if have := f.GetHave(); have.GetRememberedHash() != nil { // a former member is told only a number
+		last = have.GetRemembered()
+	}
+	for _, raw := range f.GetAppended().GetMarks() {
+		if mark := wire.GetMark(raw); mark.Device == n.ID {
+			last = mark.Seq
+		}
+	}
+	if last > v.acked {
+		v.acked, v.changed = last, true
+	}
+}
+
+// stopped follows a device that has stopped. After a power cut it need not remember what it was told.
+func (s *signs) stopped(n *Node, powerCut bool) {
+	v := s.screen(n)
+	if powerCut {
+		v.ackedWas = 0
+	}
+	v.acked, v.changed = v.ackedWas, true
+}
+
+// lookAtSigns judges what a member shows at the end of a turn in which something has changed.
+func (c *checker) lookAtSigns(n *Node) {
+	v := c.screens.of[n]
+	if v == nil || !v.changed || n.keeper {
+		return
+	}
+	v.changed, v.ackedWas = false, v.acked
+	unsettled := n.chat.Contents().Unsettled()
+	c.listsOnce(n, unsettled)
+	if n.isMember(n.chat) {
+		c.sentIsTrue(n, unsettled, v.acked)
+		c.boardFollows(n)
+	}
+}
+
+// unsettledEvents returns what a node has outside its settled log: the signed events in provisional order,
+// and then those that wait in its outbox.
+func (n *Node) unsettledEvents() []*demes.Event {
+	events := slices.Concat(slices.Collect(maps.Values(n.chat.Pending().Logs))...)
+	slices.SortFunc(events, func(a, b *demes.Event) int {
+		return cmp.Or(cmp.Compare(a.Lamport, b.Lamport), a.ID.Compare(b.ID))
+	})
+	for _, seq := range slices.Sorted(maps.Keys(n.disk.Outbox)) {
+		item := n.disk.Outbox[seq]
+		events = append(events, &demes.Event{ID: demes.EventID{Device: n.ID, Seq: seq}, Kind: item.Kind, Plain: item.Payload})
+	}
+	return events
+}
+
+// listsOnce checks that each message of a node is listed once: at its position, aside, or as unsettled (P1).
+func (c *checker) listsOnce(n *Node, unsettled []demes.MessageView) {
+	aside, _ := n.chat.Contents().Aside()
+	times := map[demes.EventID]int{}
+	for _, v := range slices.Concat(aside, unsettled) {
+		id, _ := demes.ParseEventID(v.ID)
+		times[id]++
+	}
+	want := func(e *demes.Event) {
+		if e.Kind == demes.KindMessage && times[e.ID] != 1 {
+			c.broke(P1, "%s lists %s/%d %d times", n.Name, c.world.node(e.ID.Device).Name, e.ID.Seq, times[e.ID])
+		}
+	}
+	for _, at := range n.disk.Entries {
+		if at.Position != 0 {
+			times[at.Event.ID]++
+			want(at.Event)
+		}
+	}
+	for _, e := range n.unsettledEvents() {
+		want(e)
+	}
+	for _, id := range slices.SortedFunc(maps.Keys(n.disk.Held), demes.EventID.Compare) {
+		if n.isMember(n.chat) || id.Device != n.ID { // who is out keeps its own events only for their numbers
+			want(n.disk.Held[id])
+		}
+	}
+}
+
+// sentIsTrue checks that a node's message is "sent" only if another device has it, and waits no longer once
+// one has said so (P2).
+func (c *checker) sentIsTrue(n *Node, unsettled []demes.MessageView, acked uint64) {
+	for _, v := range unsettled {
+		id, _ := demes.ParseEventID(v.ID)
+		switch {
+		case id.Device != n.ID:
+		case v.State == demes.StatePending && id.Seq <= acked:
+			c.broke(P2, "%s shows its message %d as waiting, and was told that another device has it", n.Name, id.Seq)
+		case (v.State == demes.StateSent || v.HeldBy > 1) && !c.hasLeft(id):
+			c.broke(P2, "%s shows its message %d as sent, and no other device has it", n.Name, id.Seq)
+		}
+	}
+}
+
+// hasLeft reports whether another device than its author has an event, or has had it on its disk.
+func (c *checker) hasLeft(id demes.EventID) bool {
+	return slices.ContainsFunc(c.world.Nodes, func(n *Node) bool { return n.ID != id.Device && c.hasHad(n, id) })
+}
+
+func (c *checker) hasHad(n *Node, id demes.EventID) bool {
+	_, stored := c.held[id][n]
+	return stored || n.chat != nil && n.chat.Pending().Get(id) != nil
+}
+
+// board is the title, the description and the pins of a chat.
+type board struct{ title, description, pins string }
+
+func boardIn(v demes.ChatView) board { return board{v.Title, v.Description, strings.Join(v.Pins, " ")} }
+
+// boardFollows checks that a node shows the board of its settled log, followed by its unsettled changes (P3).
+// Only people who may do so change it. A newcomer is told the board by others, and is left to sameBoards.
+func (c *checker) boardFollows(n *Node) {
+	if n.guest {
+		return
+	}
+	want, pins := board{title: c.title}, []string{}
+	unsettled, late := n.unsettledEvents(), map[demes.EventID]bool{} // behind the removal of their authors
+	for i, commit := range unsettled {
+		for _, e := range unsettled[i:] {
+			if commit.Kind == demes.KindCommit && e.ID.Device != n.ID && ledger.Removes(commit, e.ID.Device) {
+				late[e.ID] = true
+			}
+		}
+	}
+	change := func(plain []byte) {
+		switch a := wire.AmendIn(plain); {
+		case a.GetTitle() != "":
+			want.title = a.GetTitle()
+		case wire.IsPin(a):
+			target := wire.GetRef(a.GetTarget())
+			pins = slices.DeleteFunc(pins, func(id string) bool { return id == target.String() })
+			if a.GetBoard().GetPin() && !late[target] && (n.disk.Has(target) || n.chat.Pending().Get(target) != nil || target.Device == n.ID) {
+				pins = slices.Insert(pins, 0, target.String())
+			}
+		case a.GetBoard().GetDescription() != "":
+			want.description = a.GetBoard().GetDescription()
+		}
+	}
+	for _, at := range n.disk.Entries {
+		if at.Event != nil && at.Event.Kind == demes.KindAmend && at.Void == "" {
+			change(n.disk.Contents[at.Event.ID].Plain)
+		}
+	}
+	for _, e := range unsettled {
+		if e.Kind == demes.KindAmend && !late[e.ID] {
+			change(e.Plain)
+		}
+	}
+	want.pins = strings.Join(pins, " ")
+	if got := boardIn(n.chat.View()); got != want {
+		c.broke(P3, "%s shows the board %q, and its events make it %q", n.Name, got, want)
+	}
+}
+
+// sameBoards checks, when all has settled, that the members show one board (P3). A newcomer lacks the pins of
+// messages from before it came.
+func (c *checker) sameBoards(members []*Node) {
+	for _, n := range members {
+		got, want := boardIn(n.chat.View()), boardIn(members[0].chat.View())
+		if n.guest {
+			got.pins = want.pins
+		}
+		if got != want {
+			c.broke(P3, "%s shows the board %q, and %s %q", n.Name, got, members[0].Name, want)
+		}
+	}
+}
+
+// waitsFalsely says what is wrong with whom a running member says that it waits for (P4); empty: nothing.
+// A device that does not know a newcomer yet is not there for it.
+func (n *Node) waitsFalsely() string {
+	v := n.chat.View()
+	names := slices.Clone(v.WaitingFor)
+	for _, p := range v.CanContinue {
+		names = append(names, p.Name)
+	}
+	for _, other := range n.world.Nodes {
+		if slices.Contains(names, other.Name) && other.up && other.chat != nil && other.knows(n) {
+			return n.Name + " waits for " + other.Name + ", who is there"
+		}
+	}
+	if v.Phase == demes.PhaseLive && v.Host == nil && len(v.WaitingFor) == 0 {
+		return n.Name + " has no host, and names nobody whom it waits for"
+	}
+	return ""
+}
+
+// lacksOf says which message or change a running device lacks that another one has (P5), or which of that one's
+// own it cannot read; empty: none. It goes only for devices that know each other, and not for what came before
+// a newcomer.
+func (n *Node) lacksOf(other *Node) string {
+	w := n.world
+	if !n.knows(other) || !other.knows(n) || w.removed[n.ID] || w.removed[other.ID] {
+		return ""
+	}
+	lacks := func(e *demes.Event) bool {
+		return e != nil && e.Kind.HasContent() && !w.removed[e.ID.Device] && n.chat.State().IsMember(e.ID.Device) && !w.check.hasHad(n, e.ID)
+	}
+	events := other.chat.Pending().InOrder()
+	for _, at := range other.disk.Entries {
+		if at.Index > n.entered.Index {
+			events = append(events, at.Event)
+		}
+	}
+	if i := slices.IndexFunc(events, lacks); i >= 0 {
+		if seq, _ := n.chat.Pending().End(n.chat.State(), events[i].ID.Device); seq < events[i].ID.Seq {
+			return fmt.Sprintf("%s lacks %s/%d, which %s has", n.Name, w.node(events[i].ID.Device).Name, events[i].ID.Seq, other.Name)
+		}
+	}
+	if n.keeper || n.guest || n.chat.State().Head.Line != other.chat.State().Head.Line { // contents are revealed only within a line
+		return ""
+	}
+	for _, e := range events {
+		if e != nil && e.ID.Device == other.ID && e.Kind == demes.KindMessage && n.disk.Has(e.ID) && n.disk.Contents[e.ID].Plain == nil {
+			return fmt.Sprintf("%s cannot read %s/%d, whose author is there", n.Name, other.Name, e.ID.Seq)
+		}
+	}
+	return ""
+}
+
+// meet lets the running devices notice each other. Then they have what the others have, and say truly whom
+// they wait for.
+func (w *World) meet() {
+	var lack, wait string
+	for end := w.now + noticeWithin; w.Err() == nil && w.now < end; {
+		w.Run(1_000)
+		lack, wait = "", ""
+		for _, n := range w.Up() {
+			if !n.keeper && !w.removed[n.ID] {
+				wait = cmp.Or(wait, n.waitsFalsely())
+			}
+			for _, other := range w.Up() {
+				if other != n {
+					lack = cmp.Or(lack, n.lacksOf(other))
+				}
+			}
+		}
+		if lack+wait == "" {
+			return
+		}
+	}
+	if lack != "" {
+		w.check.broke(P5, "%s\n%s", lack, w.Describe())
+	} else if wait != "" {
+		w.check.broke(P4, "%s\n%s", wait, w.Describe())
+	}
+}

@@ -1,0 +1,14 @@
+package wire
+
+import (
+	"crypto/ed25519"
+
+	"github.com/demes-chat/demes"
+)
+
+// OpenInvite is an invite whose holders may look for this device (docs/protocol.md#finding-members).
+type OpenInvite struct {
+	Key      [ed25519.PublicKeySize]byte
+	Maker    demes.DeviceID // this device, or another member
+	NotAfter int64          // Unix ms
+}

@@ -1,0 +1,39 @@
+import type { Join } from '../api/types'
+import { cancelJoin } from '../state/joining'
+import { harmlessLine, harmlessName } from '../text/harmless'
+import { formatDate } from '../text/time'
+import { Button } from '../ui/Button'
+import { fromNode, namesFromNode } from '../words/fromNode'
+import { t, tRich } from '../words/words'
+import { useSession, useStore } from './context'
+
+function progressOf({ state, code, problem, waits_for: names }: Join): string {
+  if (state === 'knocking') return `${t('Waiting for a member to let you in.')} ${code ? t('code {code}', { code }) : ''}`
+  if (names && (problem === undefined || problem.code === 'unreachable')) return t('Waiting for {name} to come online.', { name: namesFromNode(harmlessLine(names)) })
+  return problem === undefined ? t('Looking for a member who is online.') : `${fromNode(problem.title)}. ${fromNode(problem.detail)}`
+}
+
+function WaitingJoin({ join }: { join: Join }) {
+  const session = useSession()
+  const { invited_by: name, expires_at: until } = join
+  return (
+    <li className="returning">
+      <span className="list-title">{name ? tRich('Invitation from {name}', { name: <bdi>{harmlessName(name)}</bdi> }) : t('Join a chat')}</span>
+      <span className="hint" role="status">{progressOf(join)}</span>
+      {until !== undefined && <span className="hint">{t('DeMes keeps trying until {date}.', { date: formatDate(until) })}</span>}
+      <Button look="quiet" onClick={() => cancelJoin(session, join.join)}>{t('Cancel')}</Button>
+    </li>
+  )
+}
+
+/** The chats that this device is waiting to join, and for whom. `beside` is a join that the screen shows already. */
+export function WaitingJoins({ beside }: { beside?: string }) {
+  const joins = useStore((state) => state.joins).filter(({ join }) => join !== beside)
+  if (joins.length === 0) return null
+  return (
+    <section className="returning-list" aria-label={t('Waiting to join')}>
+      <h2 className="small-title">{t('Waiting to join')}</h2>
+      <ul>{joins.map((join) => <WaitingJoin key={join.join} join={join} />)}</ul>
+    </section>
+  )
+}
