@@ -81,9 +81,10 @@ async function inOtherLanguages({ browser, nodes, watch, page }) {
   await field.press('Tab')
   assert.equal(await field.inputValue(), '🦔 ')
   await page.locator('.bar .icon-search').click()
+  await page.locator('.search .fold-button').click()
   const days = page.locator('.search-day input')
   await days.nth(1).waitFor()
-  const tops = await days.evaluateAll((all) => all.map((day) => day.getBoundingClientRect().top)) // at one moment: the dialog moves in
+  const tops = await days.evaluateAll((all) => all.map((day) => day.getBoundingClientRect().top)) // at one moment
   assert.equal(tops[0], tops.at(-1))
   await shot(page, 'search')
   if (!process.env.SHOTS) return

@@ -20,6 +20,8 @@ export async function habits({ browser, nodes, step, watch }) {
   await page.locator('.bar .icon-search').click()
   await page.getByRole('combobox', { name: 'Words in a message' }).fill('duck')
   await page.locator('.search-hit').nth(1).click()
+  await page.getByText('2 of 2', { exact: true }).waitFor()
+  await page.getByRole('button', { name: 'Close the search' }).click()
   await page.locator('.search').waitFor({ state: 'detached' })
   await row(page, 'the first duck').waitFor()
 

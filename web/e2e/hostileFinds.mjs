@@ -44,5 +44,5 @@ export async function hostileFinds({ page, bob, id, step }) {
     await harmless(page, `the results for ${words}`)
   }
   await page.keyboard.press('Escape')
-  await page.getByRole('dialog').waitFor({ state: 'detached' })
+  await page.locator('.search').waitFor({ state: 'detached' })
 }

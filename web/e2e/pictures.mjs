@@ -98,7 +98,8 @@ export async function pictures({ browser, nodes, watch, step }) {
 
   step('pictures: bob finds it by the name of a file')
   await bob.keyboard.press('Control+f')
-  const search = bob.getByRole('dialog', { name: 'Search messages' })
+  const search = bob.getByRole('complementary', { name: 'Search messages' })
+  await search.getByRole('button', { name: 'Filters' }).click()
   await search.getByRole('checkbox', { name: 'With files' }).check()
   await search.locator('.search-hit').nth(1).waitFor()
   await search.getByRole('combobox', { name: 'Words in a message' }).fill('lake.jp')

@@ -15,6 +15,7 @@ import { gallery } from './gallery.mjs'
 import { expression } from './expression.mjs'
 import { habits } from './habits.mjs'
 import { faces } from './faces.mjs'
+import { finding } from './finding.mjs'
 import { goOn } from './goOn.mjs'
 import { installed } from './installed.mjs'
 import { lab } from './lab.mjs'
@@ -40,7 +41,7 @@ import { invitation, workflow } from './workflow.mjs'
 /** The longest ones first. */
 const TESTS = [
   everyday, hostile, calls, lab, installed, phone, goOn, amends, together, apps, hostileApp, builtApps, workflow, invitation, gallery, pictures, languages, leftWorker, media, staysOpen, consent,
-  lostLaptop, seldom, waiting, notify, signs, board, marks, faces, backup, expression, habits, thumb, targets,
+  lostLaptop, seldom, waiting, notify, signs, board, marks, faces, backup, expression, habits, finding, thumb, targets,
 ]
 /** Which tests run in which browser. Firefox has those that depend most on the browser; `media` has Chromium beside it. */
 const PLAN = {

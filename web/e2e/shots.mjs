@@ -82,7 +82,7 @@ const SHOTS = {
   details: { scene: 'chat', who: 'alice', act: async (page) => { await openChat(page); await page.locator('.bar .icon-menu').click(); await page.locator('.menu .icon-settings').click(); await page.locator('.details').waitFor() } },
   add: { scene: 'chat', who: 'alice', act: async (page) => { await openChat(page); await page.locator('.composer-add').click(); await page.getByRole('menu').waitFor() } },
   poll: { scene: 'chat', who: 'alice', act: async (page) => { await openChat(page); await page.locator('.composer-add').click(); await page.locator('.menu .icon-poll').click(); await page.getByRole('dialog').waitFor() } },
-  search: { scene: 'chat', who: 'alice', act: async (page) => { await openChat(page); await page.keyboard.press('Control+f'); await page.getByRole('dialog').waitFor() } },
+  search: { scene: 'chat', who: 'alice', act: async (page) => { await openChat(page); await page.keyboard.press('Control+f'); await page.locator('.search > input').fill('the'); await page.locator('.search-hit').first().waitFor() } },
   date: { scene: 'chat', who: 'alice', act: async (page) => { await openChat(page); await page.locator('.day button').first().click(); await page.getByRole('dialog').waitFor() } },
   account: { scene: 'chat', who: 'alice', act: async (page) => { await page.locator('.me-button').click(); await page.locator('.menu .icon-people').click(); await page.locator('.account').waitFor() } },
   'signed-out': {

@@ -86,7 +86,7 @@ async function inChat({ page, finger, title, check, open, backTo }) {
   await visit(['Chat details'])
   await visit(['More', 'Jump to a date'])
   await visit(['More', 'Leave chat'])
-  await open(['Search messages', page.locator('.search summary')])
+  await open(['Search messages', 'Filters'])
   await page.getByRole('combobox').first().fill('station')
   await page.locator('.search-hit').waitFor()
   await check('found')

@@ -74,7 +74,7 @@ export type MessagePage = Schemas['Page']
 export type Change = Schemas['Change']
 export type Hit = Schemas['Hit']
 /** Empty fields do not matter. */
-export type SearchQuery = { q?: string; chat?: string; from?: string; since?: string; before?: string; files?: boolean }
+export type SearchQuery = { q?: string; chat?: string; from?: string; since?: string; before?: string; files?: boolean; limit?: number }
 export type Poll = Schemas['Poll']
 export type NewPoll = Omit<Schemas['PollInputBody'], '$schema'>
 /** A mini app in a message. */

@@ -1,4 +1,4 @@
-import { useCallback, useMemo, useRef } from 'react'
+import { useCallback, useMemo, useRef, useState } from 'react'
 import type { Chat, Message } from '../api/types'
 import { useSession } from '../shell/context'
 import { people } from '../state/people'
@@ -9,12 +9,14 @@ import { Button } from '../ui/Button'
 import { t } from '../words/words'
 import { DateDialog } from './DateDialog'
 import { FirstInvite } from './FirstInvite'
+import { FloatingDay } from './FloatingDay'
 import { MessageRows } from './MessageRows'
 import type { Delivery } from './MessageState'
 import { Mentioned } from './MessageText'
 import { messageTouch } from './messageTouch'
 import { NoMessages } from './NoMessages'
 import { SkippedBar } from './SkippedBar'
+import { spotsOf } from './spots'
 import { useJumps } from './useJumps'
 import { useMembers } from './useMembers'
 import { useMessageActions } from './useMessageActions'
@@ -67,10 +69,12 @@ export function MessageList({ room, thread, names, me, onReply, onEdit, choosing
   const { others, deliveryOf } = useDelivery(room.chat.members, me)
   const onOlder = useCallback(() => void (hasOlder && session.loadOlder(id)), [session, id, hasOlder])
   const onNewer = useCallback(() => void (hasNewer && session.loadNewer(id)), [session, id, hasNewer])
-  const scroll = useScroll({ list, rows, loaded, first: thread?.from, hasNewer, onOlder, onNewer })
+  const [kept] = useState(() => (thread === undefined ? spotsOf(session).kept.get(id) : undefined))
+  const [first] = useState(thread === undefined ? kept : { message: thread.from })
+  const scroll = useScroll({ list, rows, loaded, first, hasNewer, onOlder, onNewer })
   const { atEnd, span } = scroll
-  const { toNewest, toMessage, toDay, toUnread } = useJumps(room, thread, scroll.go)
-  const skipped = useReading({ room, scroll, counts: thread === undefined, toUnread })
+  const { toNewest, toMessage, toDay, toUnread, back } = useJumps(room, thread, scroll, kept)
+  const skipped = useReading({ room, scroll, inThread: thread !== undefined, toUnread })
 
   const actions = useMessageActions({ room, names, me, rights, isMine, deliveryOf, onReply, onEdit })
   const { focused, ...handlers } = useMessageKeys({ list, messages, rights, actions, onEnd: () => void toNewest() })
@@ -103,6 +107,10 @@ export function MessageList({ room, thread, names, me, onReply, onEdit, choosing
           />
           {loaded && room.messages.length + outbox.length === 0 && !alone && <NoMessages chat={room.chat} />}
         </div>
+        <FloatingDay list={list} rows={rows} />
+        {back !== null && (
+          <Button className="way-back" icon="back" aria-label={t('Back to where you were')} onClick={() => { list.current?.focus({ preventScroll: true }); back() }}>{t('Back')}</Button>
+        )}
         {!atEnd && (
           <Button className="to-newest" icon="down" onClick={() => void toNewest()}>
             {unread > 0 ? t('{n} new', { n: unread }) : t('Latest messages')}

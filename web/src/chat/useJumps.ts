@@ -1,27 +1,34 @@
 /** Takes the message list to another place, and loads the messages that are there. */
-import { useCallback, useEffect, useRef } from 'react'
+import { useCallback, useEffect, useLayoutEffect, useRef } from 'react'
 import { onSent } from '../api/sent'
 import { useSession, useStore } from '../shell/context'
 import { isUnreadBeforeWindow } from '../state/reading'
 import type { Room, Thread } from '../state/state'
+import type { Spot } from './spots'
 import type { Scroll } from './useScroll'
+import { useWayBack } from './useWayBack'
 
-/** `thread` is set for the list of a thread. It leaves to the chat's list what is not in the thread. */
-export function useJumps(room: Room, thread: Thread | undefined, go: Scroll['go']) {
+/** `thread` is set for the list of a thread. It leaves to the chat's list what is not in the thread. `kept` is where the user left the chat. */
+export function useJumps(room: Room, thread: Thread | undefined, scroll: Scroll, kept: Spot | undefined) {
   const session = useSession()
   const { id } = room.chat
   const inThread = thread !== undefined
   const latest = useRef(room)
   latest.current = room
+  const { go } = scroll
+  const { depart, back } = useWayBack(room, inThread, scroll)
 
   const toNewest = useCallback(() => go('end', latest.current.hasNewer ? session.loadLatest(id) : undefined), [session, id, go])
   const toMessage = useCallback(async (message: string, position: number | null = null) => {
-    if (!inThread) return go({ message }, session.loadMessage(id, message, position))
-    return latest.current.messages.some((each) => each.id === message) ? go({ message }) : session.showMessage(id, message, position)
-  }, [session, id, inThread, go])
+    if (inThread && !latest.current.messages.some((each) => each.id === message)) return session.showMessage(id, message, position)
+    depart()
+    return go({ message }, inThread ? undefined : session.loadMessage(id, message, position))
+  }, [session, id, inThread, go, depart])
   const toDay = async (day: Date) => {
     const first = await session.firstSince(id, day)
-    return first === null ? toNewest() : toMessage(first.id, first.position)
+    if (first !== null) return toMessage(first.id, first.position)
+    depart()
+    return toNewest()
   }
   const toUnread = useCallback(() => {
     const now = latest.current
@@ -29,6 +36,16 @@ export function useJumps(room: Room, thread: Thread | undefined, go: Scroll['go'
     void go('new', isUnreadBeforeWindow(now) ? session.loadMessage(id, '', now.read) : undefined)
     session.store.dispatch({ type: 'returned', chat: id })
   }, [session, id, go])
+
+  // The list opens at the kept place by itself if it has that message. After a break in the connection, it has not.
+  const unvisited = useRef(kept)
+  useLayoutEffect(() => {
+    const spot = unvisited.current
+    if (spot === undefined || !room.loaded) return
+    unvisited.current = undefined
+    if (session.store.get().wanted?.chat === id || spot.position === null || latest.current.messages.some((each) => each.id === spot.message)) return
+    void go(spot, session.loadMessage(id, spot.message, spot.position))
+  }, [session, id, room.loaded, go])
 
   const wanted = useStore((state) => (state.wanted?.chat === id && !inThread ? state.wanted : null))
   useEffect(() => {
@@ -52,5 +69,5 @@ export function useJumps(room: Room, thread: Thread | undefined, go: Scroll['go'
     if (inThread ? !isBeside : isBeside || latest.current.thread === null) void toNewest()
   }), [session, id, inThread, toNewest])
 
-  return { toNewest, toMessage, toDay, toUnread }
+  return { toNewest, toMessage, toDay, toUnread, back }
 }

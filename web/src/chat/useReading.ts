@@ -7,10 +7,12 @@ import { useSession } from '../shell/context'
 import { isUnreadAbove, readUpTo } from '../state/reading'
 import { unseenUnsettled } from '../state/room'
 import { type Room, unreadOf } from '../state/state'
+import { readInThread } from '../threads/reading'
 import { layers } from '../ui/layers'
 import type { Scroll } from './useScroll'
 
-const isLooking = () => document.visibilityState === 'visible' && document.hasFocus() && layers.count() === 0
+/** `own` is the number of layers that do not cover the list: a thread is one itself. */
+const isLooking = (own = 0) => document.visibilityState === 'visible' && document.hasFocus() && layers.count() === own
 
 /** Calls a function when the user may have begun or ceased to look at the messages. */
 function onLooking(listener: () => void): () => void {
@@ -29,14 +31,14 @@ function onLooking(listener: () => void): () => void {
 interface ReadingOptions {
   room: Room
   scroll: Pick<Scroll, 'view' | 'watch'>
-  /** False for a list that leaves messages out. */
-  counts: boolean
+  /** Whether this is the list of a thread, which leaves messages out. */
+  inThread: boolean
   /** Goes to the first unread message. */
   toUnread: () => void
 }
 
 /** Returns whether the user has jumped past unread messages. */
-export function useReading({ room, scroll: { view, watch }, counts, toUnread }: ReadingOptions): boolean {
+export function useReading({ room, scroll: { view, watch }, inThread, toUnread }: ReadingOptions): boolean {
   const session = useSession()
   const { id } = room.chat
   const drawn = useRef(room)
@@ -49,7 +51,12 @@ export function useReading({ room, scroll: { view, watch }, counts, toUnread }: 
   const check = useCallback(() => {
     const now = session.store.get().rooms[id]
     const seen = view()
-    if (!counts || seen === null || now?.loaded !== true || now.messages !== drawn.current.messages) return // it is drawn again soon
+    if (seen === null || now?.loaded !== true || (inThread ? now.thread : now)?.messages !== drawn.current.messages) return // it is drawn again soon
+    if (inThread) {
+      const to = isLooking(1) ? readInThread(now, seen.first, seen.last) : 0
+      if (to > now.read) session.markRead(id, to)
+      return
+    }
     if (!isUnreadAbove(now, seen.first)) passed.current = null
     else if (seen.by !== 'scroll' && passed.current !== 'jump') passed.current = seen.by
     setSkipped(passed.current === 'jump')
@@ -62,7 +69,7 @@ export function useReading({ room, scroll: { view, watch }, counts, toUnread }: 
     const to = readUpTo(now, seen.last)
     if (to === 'all') session.markRead(id)
     else if (to !== null && to > now.read) session.markRead(id, to)
-  }, [session, id, counts, view, toUnread])
+  }, [session, id, inThread, view, toUnread])
 
   useLayoutEffect(() => {
     // The list tells while the page is drawn, and before a dialog that opens with it counts.
@@ -73,7 +80,7 @@ export function useReading({ room, scroll: { view, watch }, counts, toUnread }: 
   const unread = unreadOf(room)
   useEffect(check, [check, unread])
   // What was seen before it settled is read without a further look.
-  const unreported = counts && room.read > room.chat.desk.read_position ? room.read : null
+  const unreported = !inThread && room.read > room.chat.desk.read_position ? room.read : null
   useEffect(() => {
     if (unreported !== null) session.markRead(id, unreported)
   }, [session, id, unreported])

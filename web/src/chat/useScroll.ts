@@ -22,13 +22,26 @@ const CONTEXT_PX = NEAR_PX
 /** The key of the "New" line. */
 const NEW_LINE = 'new'
 
+/** A message, and how far below the list's upper edge it begins. Without that, it is in the middle. */
+interface Place {
+  message: string
+  offset?: number
+}
+
+/** A row to scroll to, and whether to point it out. */
+interface Target {
+  key: string
+  offset?: number | undefined
+  point: boolean
+}
+
 interface ScrollOptions {
   list: RefObject<HTMLDivElement | null>
   rows: readonly Row[]
   /** Whether the first page is loaded. The list then opens at `first`. */
   loaded: boolean
-  /** The id of the message to open at. Without one, it is the "New" line, or else the end. */
-  first?: string
+  /** The message to open at. Without one, it is the "New" line, or else the end. */
+  first?: Place | undefined
   hasNewer: boolean
   onOlder: () => void
   onNewer: () => void
@@ -45,17 +58,17 @@ export interface View {
 }
 
 /** Scrolls to a row, and returns it if it is in the DOM. */
-function place(box: HTMLElement, key: string): HTMLElement | null {
+function place(box: HTMLElement, { key, offset }: Target): HTMLElement | null {
   const row = box.querySelector<HTMLElement>(key === NEW_LINE ? '.new-line' : `[data-message="${CSS.escape(key)}"]`)
   if (row === null) return null
-  box.scrollTop = row.offsetTop - (key === NEW_LINE ? CONTEXT_PX : Math.max(0, (box.clientHeight - row.offsetHeight) / 2))
+  box.scrollTop = row.offsetTop - (key === NEW_LINE ? CONTEXT_PX : offset ?? Math.max(0, (box.clientHeight - row.offsetHeight) / 2))
   if (key === NEW_LINE && belowOf(box) < NEAR_PX) box.scrollTop = box.scrollHeight
   return row
 }
 
-/** Gives a message the focus, and marks it for a moment. */
+/** Marks a message for a moment, and gives it the focus, unless that is on a control for stepping on. */
 function point(message: HTMLElement): void {
-  const focus = () => message.focus({ preventScroll: true })
+  const focus = () => void (document.activeElement?.closest('[data-keeps-focus]') ?? message.focus({ preventScroll: true }))
   focus()
   requestAnimationFrame(focus) // a dialog that is closing may give the focus back until then
   message.animate?.({ background: ['var(--accent-soft)', 'transparent'] }, { duration: MARKED_MS, easing: 'ease-in' })
@@ -70,10 +83,11 @@ export function useScroll({ list, rows, loaded, first, hasNewer, onOlder, onNewe
   const span = useMemo(() => spanFrom(rows, above), [rows, above])
   const now = useRef({ rows, following: true, opened: false, by: 'jump' as View['by'], loading: 0 })
   /** The row to scroll to. It may not be in the DOM yet. */
-  const target = useRef<{ key: string; point: boolean } | null>(null)
+  const target = useRef<Target | null>(null)
   /** The row that the list has jumped to, until the user scrolls. */
-  const held = useRef<string | null>(null)
+  const held = useRef<Target | null>(null)
   const measures = useRef<Measures>(undefined)
+  const seen = useRef<(Required<Place> & { atEnd: boolean }) | null>(null)
   const watcher = useRef<() => void>(undefined)
   const isJumping = useCallback(() => target.current !== null && now.current.rows.some((row) => row.key === target.current?.key), [])
   const { remember, keep } = usePlace(list)
@@ -87,6 +101,9 @@ export function useScroll({ list, rows, loaded, first, hasNewer, onOlder, onNewe
     follow(belowOf(box) < NEAR_PX && span.below === 0 && !hasNewer)
     remember(box)
     measures.current = measure(box)
+    const row = firstVisible(box)
+    const message = row?.dataset['message']
+    if (row !== undefined && message !== undefined) seen.current = { message, offset: row.offsetTop - box.scrollTop, atEnd: now.current.following }
     watcher.current?.()
   }, [span, hasNewer, follow, remember])
 
@@ -99,12 +116,12 @@ export function useScroll({ list, rows, loaded, first, hasNewer, onOlder, onNewe
   }, [keep])
 
   /** Scrolls to a row now, or when the rows change next. Returns whether it is in the DOM. */
-  const jump = useCallback((to: { key: string; point: boolean }) => {
+  const jump = useCallback((to: Target) => {
     const box = list.current
-    const row = box === null ? null : place(box, to.key)
+    const row = box === null ? null : place(box, to)
     now.current.by = 'jump'
     target.current = row === null ? to : null
-    held.current = to.key
+    held.current = to
     const at = now.current.rows.findIndex(({ key }) => key === to.key)
     if (box !== null && row !== null) {
       measures.current = measure(box) // the scroll event that follows is not the user's
@@ -127,7 +144,7 @@ export function useScroll({ list, rows, loaded, first, hasNewer, onOlder, onNewe
     now.current.rows = rows
     if (loaded && !now.current.opened) {
       now.current.opened = true
-      target.current = { key: first ?? NEW_LINE, point: false }
+      target.current = { key: first?.message ?? NEW_LINE, offset: first?.offset, point: false }
     }
     if (!isJumping()) target.current = null
     if (target.current === null) settle(box)
@@ -161,7 +178,7 @@ export function useScroll({ list, rows, loaded, first, hasNewer, onOlder, onNewe
   }, [moved])
 
   /** Jumps to a message, the "New" line or the end, once the rows for it are loaded. What shows meanwhile is not on the screen. */
-  const go = useCallback(async (to: { message: string } | 'new' | 'end', loading?: Promise<unknown>) => {
+  const go = useCallback(async (to: Place | 'new' | 'end', loading?: Promise<unknown>) => {
     now.current.loading++
     await loading
     now.current.loading--
@@ -174,7 +191,7 @@ export function useScroll({ list, rows, loaded, first, hasNewer, onOlder, onNewe
       setTop(null)
       box.scrollTop = box.scrollHeight
       measures.current = measure(box)
-    } else jump(to === 'new' ? { key: NEW_LINE, point: false } : { key: to.message, point: true })
+    } else jump(to === 'new' ? { key: NEW_LINE, point: false } : { key: to.message, offset: to.offset, point: to.offset === undefined })
     setJumps((count) => count + 1)
   }, [list, jump, follow])
 
@@ -188,7 +205,9 @@ export function useScroll({ list, rows, loaded, first, hasNewer, onOlder, onNewe
 
   /** Sets the one function that hears when something else may be on the screen. */
   const watch = useCallback((listener: (() => void) | undefined) => void (watcher.current = listener), [])
-  return { atEnd, span, moved, go, view, watch }
+  /** Returns where the list was when it last had messages. That is also known while it leaves the page. */
+  const lastSeen = useCallback(() => seen.current, [])
+  return { atEnd, span, moved, go, view, watch, lastSeen }
 }
 
 export type Scroll = ReturnType<typeof useScroll>

@@ -1,50 +1,111 @@
 import { cleanup, fireEvent, screen, waitFor } from '@testing-library/react'
 import { afterEach, expect, it, vi } from 'vitest'
 import type { Hit, SearchQuery } from '../api/types'
+import { ONE_COLUMN } from '../shell/useMedia'
 import { draw } from '../testing/draw'
 import { chat, node, who } from '../testing/samples'
-import { SearchDialog } from './SearchDialog'
+import { Search } from './Search'
 
-afterEach(cleanup)
+afterEach(() => {
+  cleanup()
+  vi.unstubAllGlobals()
+})
 
 const hit = (seq: number, text: string): Hit => ({
   chat: 'c1', message: `dev-bob/${seq}`, position: seq, author: who('bob'), sent_at: '2026-11-22T10:00:00Z',
   snippet: text, parts: [{ text: 'we ' }, { text, found: true }],
 })
 
+/** A node with so many hits, the newest first. */
+const nodeWith = (count: number) => async ({ limit = 0 }: SearchQuery) => Array.from({ length: Math.min(count, limit) }, (_, n) => hit(count - n, 'dinner'))
+
 function show(search: (query: SearchQuery) => Promise<Hit[]>) {
   const onClose = vi.fn()
-  const drawn = draw(<SearchDialog open={false} onClose={onClose} />, { type: 'opened', node, chats: [chat()], asOf: 0, at: 0 }, { type: 'selected', chat: 'c1' })
+  const drawn = draw(<Search asked={0} onClose={onClose} />, { type: 'opened', node, chats: [chat()], asOf: 0, at: 0 }, { type: 'selected', chat: 'c1' })
   Object.defineProperty(drawn.session, 'api', { value: { search } })
-  drawn.draw(<SearchDialog open onClose={onClose} />)
-  return { ...drawn, onClose }
+  const ask = (asked: number) => drawn.draw(<Search asked={asked} onClose={onClose} />)
+  ask(1)
+  return { ...drawn, onClose, ask, shown: () => drawn.session.store.get().wanted?.position }
 }
 
-it('shows what was found, and jumps to it with the keyboard', async () => {
-  const asked: SearchQuery[] = []
-  const { session, onClose } = show(async (query) => {
-    asked.push(query)
-    return [hit(7, 'dinner'), hit(3, 'dinners')]
-  })
-  const field = screen.getByRole('combobox', { name: 'Words in a message' })
-  fireEvent.change(field, { target: { value: 'dinner' } })
+const field = () => screen.getByRole<HTMLInputElement>('combobox', { name: 'Words in a message' })
+const type = (value: string) => fireEvent.change(field(), { target: { value } })
+const click = (name: string) => fireEvent.click(screen.getByRole('button', { name }))
+
+it('shows what was found, jumps to it with the keyboard, and stays open', async () => {
+  const search = vi.fn(async (_: SearchQuery) => [hit(7, 'dinner'), hit(3, 'dinners')])
+  const { session, onClose } = show(search)
+  type('dinner')
   await screen.findByText('2 messages found')
-  expect(asked).toEqual([{ q: 'dinner', chat: 'c1' }])
+  expect(search.mock.calls).toEqual([[{ q: 'dinner', chat: 'c1', limit: 51 }]])
   expect(screen.getAllByRole('option', { name: /dinner/u })[0]?.querySelector('mark')?.textContent).toBe('dinner')
-  fireEvent.keyDown(field, { key: 'ArrowDown' })
-  fireEvent.keyDown(field, { key: 'Enter' })
-  expect(onClose).toHaveBeenCalled()
+  fireEvent.keyDown(field(), { key: 'ArrowDown' })
+  fireEvent.keyDown(field(), { key: 'Enter' })
   expect(session.store.get().wanted).toEqual({ chat: 'c1', message: 'dev-bob/3', position: 3 })
+  screen.getByText('2 of 2')
+  expect(onClose).not.toHaveBeenCalled()
 })
 
-it('narrows the search, and says when nothing fits', async () => {
+it('keeps its filters out of the way, narrows the search, and says when nothing fits', async () => {
   const search = vi.fn<(query: SearchQuery) => Promise<Hit[]>>(async () => [])
   show(search)
+  expect(screen.queryByLabelText('Written by')).toBeNull()
+  click('Filters')
   fireEvent.change(screen.getByRole('combobox', { name: 'Search in' }), { target: { value: 'true' } })
   fireEvent.change(screen.getByRole('combobox', { name: 'Written by' }), { target: { value: 'acc-bob' } })
   await screen.findByText('No messages found.')
-  expect(search).toHaveBeenCalledWith({ q: '', from: 'acc-bob' })
+  expect(search).toHaveBeenCalledWith({ q: '', from: 'acc-bob', limit: 51 })
   fireEvent.change(screen.getByLabelText('Until'), { target: { value: '2026-12-01' } })
   fireEvent.click(screen.getByRole('checkbox', { name: 'With files' }))
-  await waitFor(() => expect(search).toHaveBeenCalledWith({ q: '', from: 'acc-bob', files: true, before: new Date('2026-12-02T00:00').toISOString() }))
+  await waitFor(() => expect(search).toHaveBeenCalledWith({ q: '', from: 'acc-bob', files: true, before: new Date('2026-12-02T00:00').toISOString(), limit: 51 }))
+  screen.getByText('Filters (4)')
+})
+
+it('shows no limit as a total, and loads the rest', async () => {
+  show(nodeWith(100))
+  type('dinner')
+  await screen.findByText('More than 50 messages found')
+  fireEvent.click(screen.getByText('More results'))
+  await screen.findByText('100 messages found')
+  expect(screen.queryByText('More results')).toBeNull()
+})
+
+it('steps through the hits, also past the first page', async () => {
+  const { shown } = show(nodeWith(60))
+  type('dinner')
+  await screen.findByText('More than 50 messages found')
+  fireEvent.keyDown(document.body, { key: 'F3' })
+  expect(shown()).toBe(60)
+  screen.getByText('1 of more than 50')
+  fireEvent.click(document.querySelectorAll('.search-hit')[49] as Element)
+  await screen.findByText('50 of 60')
+  fireEvent.click(screen.getByLabelText('Next result'))
+  expect(shown()).toBe(10)
+  fireEvent.click(screen.getByLabelText('Previous result'))
+  expect(shown()).toBe(11)
+})
+
+it('has its query again when it opens again', async () => {
+  const { ask, onClose } = show(nodeWith(2))
+  type('dinner')
+  fireEvent.keyDown(field(), { key: 'Escape' })
+  expect(onClose).toHaveBeenCalled()
+  ask(0)
+  expect(screen.queryByRole('combobox')).toBeNull()
+  ask(1)
+  expect([field().value, document.activeElement]).toEqual(['dinner', field()])
+  await screen.findByText('2 messages found')
+})
+
+it('gives way to a hit on a phone, and leaves a bar that steps on', async () => {
+  vi.stubGlobal('matchMedia', (query: string) => Object.assign(new EventTarget(), { matches: query === ONE_COLUMN }))
+  const { shown } = show(nodeWith(3))
+  type('dinner')
+  await screen.findByText('3 messages found')
+  fireEvent.keyDown(field(), { key: 'Enter' })
+  await waitFor(() => expect(screen.queryByRole('dialog')).toBeNull())
+  click('Next result')
+  expect(shown()).toBe(2)
+  click('Show all results')
+  expect(field().value).toBe('dinner')
 })

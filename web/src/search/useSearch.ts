@@ -5,40 +5,46 @@ import { useSession, useStore } from '../shell/context'
 
 /** Searches start when the user stops typing for this long. */
 const PAUSE_MS = 120
+/** So many hits are loaded first. Each further page doubles them, and is asked for with those before it: new messages shift nothing then. */
+const FIRST_PAGE = 50
+/** The last doubling that the node answers. */
+const HITS_LIMIT = 1_600
 
-export interface Found {
+interface Answer {
+  /** The query as JSON; empty before the first search. */
+  key: string
   hits: Hit[]
+  /** Whether there are more than these. */
+  more: boolean
   problem: Problem | null
-  /** What was searched for; empty before the first search. */
-  query: SearchQuery
 }
 
-const NOTHING: Found = { hits: [], problem: null, query: {} }
+const NOTHING: Answer = { key: '', hits: [], more: false, problem: null }
 
 /** Whether a query says what to look for. The node rejects others. */
 const isAsking = ({ q = '', from = '', files = false }: SearchQuery) => /[\p{L}\p{N}\p{So}]/u.test(q) || from !== '' || files
 
-/** Returns the messages that fit a query. The last ones stay until new ones are there. */
-export function useSearch(query: SearchQuery): Found {
-  const { api } = useSession()
-  const [found, setFound] = useState(NOTHING)
+/** Returns the messages that fit a query, while the search is `active`. The last ones stay until new ones are there. */
+export function useSearch(query: SearchQuery, active: boolean) {
+  const session = useSession()
+  const [answer, setAnswer] = useState(NOTHING)
   const erasures = useStore((state) => state.erasures)
   const key = JSON.stringify(query)
+  const [grown, setGrown] = useState({ key, count: FIRST_PAGE })
+  const count = grown.key === key ? grown.count : FIRST_PAGE
   useEffect(() => {
     const wanted = JSON.parse(key) as SearchQuery
-    if (!isAsking(wanted)) return setFound(NOTHING)
+    if (!active || !isAsking(wanted)) return setAnswer(NOTHING)
     let over = false
-    const show = (next: Omit<Found, 'query'>) => !over && setFound({ ...next, query: wanted })
+    const show = (hits: Hit[], problem: Problem | null) => !over && setAnswer({ key, hits: hits.slice(0, count), more: hits.length > count, problem })
     const timer = setTimeout(() => {
-      api.search(wanted).then(
-        (hits) => show({ hits, problem: null }),
-        (error: unknown) => show({ hits: [], problem: problemOf(error) }),
-      )
+      session.api.search({ ...wanted, limit: count + 1 }).then((hits) => show(hits, null), (error: unknown) => show([], problemOf(error)))
     }, PAUSE_MS)
     return () => {
       over = true
       clearTimeout(timer)
     }
-  }, [api, key, erasures])
-  return found
+  }, [session, key, count, active, erasures])
+  const canLoad = answer.more && answer.key === key && answer.hits.length < HITS_LIMIT
+  return { ...answer, isStale: answer.key !== key, loadMore: canLoad ? () => setGrown({ key, count: 2 * answer.hits.length }) : undefined }
 }

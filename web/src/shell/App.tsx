@@ -1,4 +1,4 @@
-import { type ReactNode, useEffect, useState, useSyncExternalStore } from 'react'
+import { type ReactNode, useCallback, useEffect, useState, useSyncExternalStore } from 'react'
 import { AppWindow } from '../apps/AppWindow'
 import { CallsAnywhere } from '../calls/CallsAnywhere'
 import { ChatScreen } from '../chat/ChatScreen'
@@ -22,7 +22,7 @@ import { Pictures } from '../ui/Avatar'
 import { Boundary } from '../ui/Boundary'
 import { Logo } from '../ui/Logo'
 import { onLanguageChange, tRich, currentLanguage, t } from '../words/words'
-import { SearchDialog } from '../search/SearchDialog'
+import { Search } from '../search/Search'
 import { ShareDialog } from '../share/ShareDialog'
 import { ChatList } from './ChatList'
 import { ConnectionPill } from './ConnectionPill'
@@ -72,7 +72,13 @@ function MainView() {
   const empty = useStore((state) => Object.keys(state.rooms).length === 0)
   const selected = useStore((state) => state.selected)
   const invitedBy = useStore((state) => state.invitedBy)
-  useShortcuts(setDialog)
+  const [searches, setSearches] = useState(0)
+  // The search is no dialog: it stays while chats and dialogs come and go.
+  const show = useCallback((name: DialogName) => {
+    setDialog(name === 'search' ? null : name)
+    if (name === 'search') setSearches((count) => count + 1)
+  }, [])
+  useShortcuts(show)
   useDesktop()
   usePush()
   useRefusals(empty || dialog === 'new')
@@ -94,15 +100,15 @@ function MainView() {
         <Welcome />
       ) : (
         <div className={selected !== null ? 'app app-chosen' : 'app'}>
-          <Boundary><ChatList onOpen={setDialog} /></Boundary>
-          <Boundary key={selected}><SelectedChat onSearch={() => setDialog('search')} /></Boundary>
+          <Boundary><ChatList onOpen={show} /></Boundary>
+          <Boundary key={selected}><SelectedChat onSearch={() => show('search')} /></Boundary>
+          <Boundary><Search asked={searches} onClose={() => setSearches(0)} /></Boundary>
         </div>
       )}
       <Boundary><AppWindow /></Boundary>
       <Boundary><ShareDialog /></Boundary>
       <ShortcutSheet open={dialog === 'shortcuts'} onClose={close} />
       <Switcher open={dialog === 'switcher'} onClose={close} />
-      <SearchDialog open={dialog === 'search'} onClose={close} />
       <NewChatDialog open={dialog === 'new'} onClose={close} />
     </>
   )

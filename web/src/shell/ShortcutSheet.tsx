@@ -7,6 +7,8 @@ const GROUPS: { title: Text; keys: [string[], Text][] }[] = [
     keys: [
       [['Ctrl', 'K'], 'Find a chat'],
       [['Ctrl', 'F'], 'Search messages'],
+      [['F3'], 'Next result'],
+      [['Shift', 'F3'], 'Previous result'],
       [['Alt', '↑'], 'Previous chat'],
       [['Alt', '↓'], 'Next chat'],
       [['Alt', 'Shift', '↓'], 'Next unread chat'],

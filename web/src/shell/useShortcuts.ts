@@ -35,7 +35,7 @@ function meaning(event: KeyboardEvent, session: Session, show: (dialog: DialogNa
   const control = event.ctrlKey || event.metaKey
   if (control && !event.altKey && event.key.toLowerCase() === 'k') return () => show('switcher')
   // A second time opens the browser's own search.
-  if (control && !event.altKey && !event.shiftKey && event.key.toLowerCase() === 'f' && document.querySelector('.search') === null) return () => show('search')
+  if (control && !event.altKey && !event.shiftKey && event.key.toLowerCase() === 'f' && document.activeElement?.matches('.search > input') !== true) return () => show('search')
   if (control && event.key === '/') return () => show('shortcuts')
   if (event.key === '?' && !typing(event.target)) return () => show('shortcuts')
   if (event.key === 'F6') return () => nextRegion(event.shiftKey ? -1 : 1)

@@ -1,7 +1,7 @@
 import { useEffect, useRef, useState } from 'react'
 import { useRequest } from '../account/useRequest'
 import type { Hit } from '../api/types'
-import { Result } from '../search/SearchDialog'
+import { Result } from '../search/Result'
 import { useSession, useStore } from '../shell/context'
 import { IconButton } from '../ui/Button'
 import { Dialog } from '../ui/Dialog'

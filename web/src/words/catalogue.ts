@@ -19,6 +19,7 @@ import { details } from './details'
 import { expression } from './expression'
 import { faces } from './faces'
 import { files } from './files'
+import { finding } from './finding'
 import { installed } from './installed'
 import { joining } from './joining'
 import { journey } from './journey'
@@ -43,6 +44,7 @@ export const catalogue = {
   ...expression,
   ...faces,
   ...files,
+  ...finding,
   ...installed,
   ...joining,
   ...journey,

@@ -1,0 +1,25 @@
+import { createElement } from 'react'
+import type { Hit } from '../api/types'
+import { usePersonName, useStore } from '../shell/context'
+import { chatTitle } from '../state/directory'
+import { directionOf } from '../text/direction'
+import { shortTime } from '../text/time'
+
+/** A message in a list of messages from anywhere. */
+export function Result({ hit, withChat }: { hit: Hit; withChat: boolean }) {
+  const title = useStore((state) => {
+    const room = state.rooms[hit.chat]
+    return room === undefined ? '' : chatTitle(state.rooms, room.chat)
+  })
+  const nameOf = usePersonName()
+  return (
+    <>
+      <span className="search-about">
+        <bdi>{nameOf(hit.author)}</bdi>
+        {withChat && <bdi>{title}</bdi>}
+        <time dateTime={hit.sent_at}>{shortTime(hit.sent_at, Date.now())}</time>
+      </span>
+      <span className="search-text" dir={directionOf(hit.parts.map((part) => part.text).join(''))}>{hit.parts.map((part, at) => createElement(part.found === true ? 'mark' : 'span', { key: at }, part.text))}</span>
+    </>
+  )
+}
