@@ -33,7 +33,7 @@ const type = (value: string) => fireEvent.change(field(), { target: { value } })
 const click = (name: string) => fireEvent.click(screen.getByRole('button', { name }))
 
 it('shows what was found, jumps to it with the keyboard, and stays open', async () => {
-  const search = vi.fn(async (_: SearchQuery) => [hit(7, 'dinner'), hit(3, 'dinners')])
+  const search = vi.fn<(query: SearchQuery) => Promise<Hit[]>>(async () => [hit(7, 'dinner'), hit(3, 'dinners')])
   const { session, onClose } = show(search)
   type('dinner')
   await screen.findByText('2 messages found')
