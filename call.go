@@ -13,13 +13,18 @@ type CallView struct {
 	People  []CallerView `json:"people" doc:"The devices that are in the call, in the order in which this one learned of them. Empty: there is no call."`
 	Message string       `json:"message,omitempty" doc:"The message that stands for the call in the chat."`
 	BeganAt *time.Time   `json:"began_at,omitempty"`
-	Session string       `json:"session,omitempty" doc:"Set while this device is in the call. Each joining has another one."`
-	Ringing bool         `json:"ringing,omitempty" doc:"The other person of a chat of two calls the user."`
-	Waiting bool         `json:"waiting,omitempty" doc:"The user calls the other person of a chat of two, who has not answered yet."`
-	Lost    bool         `json:"lost,omitempty" doc:"The other person of a chat of two was cut off, and may come back."`
+	// AnsweredAt is where the length of a call counts from.
+	AnsweredAt *time.Time `json:"answered_at,omitempty" doc:"When a second person came into the call."`
+	Session    string     `json:"session,omitempty" doc:"Set while this device is in the call. Each joining has another one."`
+	Ringing    bool       `json:"ringing,omitempty" doc:"The other person of a chat of two calls the user."`
+	Waiting    bool       `json:"waiting,omitempty" doc:"The user calls the other person of a chat of two, who has not answered yet."`
+	Lost       bool       `json:"lost,omitempty" doc:"The other person of a chat of two was cut off, and may come back."`
 	// Forwarder is missing while two talk directly, and outside the call.
 	Forwarder *Peer   `json:"forwarder,omitempty" doc:"The device that passes on what this one sends. Missing while two talk directly, and outside the call."`
 	Ended     CallEnd `json:"ended,omitempty" enum:"left,no_answer,declined,hung_up,alone,out" doc:"Why this device has just left the call. Missing if its connection has ended."`
+	// These two refine Waiting and Ended, whose values programs rely on.
+	Unreachable bool `json:"unreachable,omitempty" doc:"With waiting, or the end no_answer: no device of the other person was reached, so it has not rung."`
+	CutOff      bool `json:"cut_off,omitempty" doc:"With the ends hung_up and alone: no goodbye came. The others were lost, or are in a new call."`
 }
 
 // CallerView is one device in a call. Outside the call, only who it is is known.
@@ -66,6 +71,8 @@ type CallChange struct {
 type CallOffer struct {
 	Offer  string `json:"offer" maxLength:"65536" doc:"A WebRTC offer (SDP) to send one Opus track, and perhaps one VP8 track. It needs no candidates."`
 	Resume bool   `json:"resume,omitempty" doc:"Join only if there is a call, and start none."`
+	// Message keeps the consent to one call from carrying into the next.
+	Message string `json:"message,omitempty" maxLength:"128" doc:"Join only the call that has this message, and start none."`
 	CallChange
 }
 
@@ -80,5 +87,5 @@ type CallLineView struct {
 	Answered bool   `json:"answered,omitempty" doc:"Another person than the caller was in it."`
 	Joined   bool   `json:"joined,omitempty" doc:"The user was in it, on any device."`
 	Declined bool   `json:"declined,omitempty" doc:"The person who was called has declined it."`
-	LengthMs uint32 `json:"length_ms,omitempty" doc:"Missing while it goes on, if nobody answered, and if its last device was lost."`
+	LengthMs uint32 `json:"length_ms,omitempty" doc:"From the answer on. Missing while it goes on, if nobody answered, and if its last device was lost."`
 }

@@ -4,7 +4,7 @@
 // forwards its packets, and takes packets from whoever brings them. So a call needs no majority,
 // and nobody's leaving ends it.
 //
-//	who is in the call     presence.go, part.go, view.go
+//	who is in the call     presence.go, part.go, line.go, view.go
 //	who forwards           route.go, link.go
 //	the own sound, picture send.go, keys.go, packet.go
 //	those of others        forward.go, bundle.go, receive.go

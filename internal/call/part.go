@@ -3,7 +3,6 @@ package call
 import (
 	"cmp"
 	"fmt"
-	"math"
 	"slices"
 
 	"github.com/demes-chat/demes"
@@ -19,8 +18,6 @@ const (
 	aloneFor      = 10 * 60_000
 	// lingerFor is how long a device goes on forwarding after it has left, so that a handover has no gap.
 	lingerFor = 1_000
-	// sameStart is the time within which two calls count as begun at once.
-	sameStart = 5_000
 )
 
 // Session names one joining of a device. It is the context of its keys.
@@ -37,13 +34,9 @@ type part struct {
 	lingerUntil int64 // 0: it does not
 	declined    demes.EventID
 	ended       demes.CallEnd
-}
-
-// line is the message that stands for the call in the chat.
-type line struct {
-	message  demes.EventID // zero: there is no call
-	began    int64
-	answered bool // two people have been in it
+	cutOff      bool // it has ended without a goodbye of the others
+	reached     bool // another person's device was connected during this joining
+	stray       stray
 }
 
 // IsActive reports whether this device is in the call, or forwards it as a keeper.
@@ -61,6 +54,9 @@ func (c *Call) Session() Session {
 
 // IsOn reports whether anybody is in the call.
 func (c *Call) IsOn() bool { return c.role == wire.CallPresence_IN || c.countIn() > 0 }
+
+// Message returns the message that stands for the call.
+func (c *Call) Message() demes.EventID { return c.line.message }
 
 // IsFull reports whether there is no place for this device.
 func (c *Call) IsFull() bool { return c.role != wire.CallPresence_IN && c.countIn() >= demes.MaxInCall }
@@ -92,7 +88,8 @@ func (c *Call) enter(role wire.CallPresence_Role) Session {
 		}
 	}
 	c.role, c.own, c.sender = role, source{session: session}, sender{}
-	c.aloneSince, c.lingerUntil, c.ended = 0, 0, ""
+	c.aloneSince, c.lingerUntil, c.ended, c.cutOff = 0, 0, "", false
+	c.reached = c.reachesOthers()
 	clear(c.told)
 	c.tickAt = c.now
 	return session
@@ -119,6 +116,19 @@ func (c *Call) Leave(now int64, why demes.CallEnd) {
 	if c.now = now; c.IsActive() {
 		c.end(why)
 	}
+}
+
+// Drop takes this device out of the call because its browser is lost. Its presence then names no
+// call, so the others wait for it as for a lost device.
+func (c *Call) Drop(now int64) {
+	if c.now = now; !c.IsActive() {
+		return
+	}
+	left := c.line
+	c.line = line{}
+	c.end("")
+	c.line = left
+	c.endLine()
 }
 
 func (c *Call) end(why demes.CallEnd) {
@@ -157,7 +167,7 @@ func (c *Call) note(kind wire.CallStep_Kind) {
 	}
 	step := &wire.CallStep{Kind: kind}
 	if kind == wire.CallStep_ENDED && c.line.answered {
-		step.LengthMs = uint32(min(max(1, cmp.Or(c.aloneSince, c.now)-c.line.began), math.MaxUint32))
+		step.LengthMs = c.line.length()
 	}
 	c.world.Note(c.line.message, step)
 }
@@ -171,6 +181,16 @@ func (c *Call) anyone(mine bool, role wire.CallPresence_Role) bool {
 	return slices.ContainsFunc(c.peers, func(p *peer) bool {
 		return p.said.GetRole() == role && c.isMine(p) == mine && (p.isIn() || wire.GetRef(p.said.GetMessage()) == c.line.message)
 	})
+}
+
+// reachesOthers reports whether a device of another person is connected.
+func (c *Call) reachesOthers() bool {
+	for _, m := range c.room.Members {
+		if m.Connected && !m.Keeper && m.Account != c.room.Members[c.cfg.Self].Account {
+			return true
+		}
+	}
+	return false
 }
 
 func (c *Call) rings() bool {
@@ -192,7 +212,10 @@ func (c *Call) followPart() {
 	case keeper && !needed && c.IsActive():
 		c.end("")
 	case c.role == wire.CallPresence_IN:
+		c.reached = c.reached || c.reachesOthers()
+		c.timeLine()
 		if why := c.whyToEnd(); why != "" {
+			c.cutOff = why == demes.CallHungUp && !c.anyone(false, wire.CallPresence_LEFT)
 			c.end(why)
 		}
 	}
@@ -219,29 +242,4 @@ func (c *Call) whyToEnd() demes.CallEnd {
 		return demes.CallNoAnswer
 	}
 	return ""
-}
-
-// learnLine takes the line of somebody who is in the call. Of two calls that were begun apart, the older one's counts.
-func (c *Call) learnLine(said *wire.CallPresence) {
-	theirs := line{wire.GetRef(said.GetMessage()), c.now - int64(said.GetAgeMs()), said.GetAnswered()}
-	switch {
-	case theirs.message == c.line.message:
-		c.line.answered = c.line.answered || theirs.answered
-	case c.role != wire.CallPresence_IN && (c.countIn() == 1 || c.line.message.Seq == 0):
-		c.line = theirs
-	case !theirs.isBefore(c.line):
-	case c.role == wire.CallPresence_IN:
-		c.note(wire.CallStep_ENDED)
-		c.line = theirs
-		c.note(wire.CallStep_JOINED)
-	default:
-		c.line = theirs
-	}
-}
-
-func (l line) isBefore(other line) bool {
-	if apart := other.began - l.began; max(apart, -apart) > sameStart {
-		return apart > 0
-	}
-	return cmp.Or(l.message.Device.Compare(other.message.Device), cmp.Compare(l.message.Seq, other.message.Seq)) < 0
 }

@@ -47,11 +47,11 @@ func TestACallOfTwoIsAnsweredOnOneDeviceAndEndsForBoth(t *testing.T) {
 		t.Fatalf("after the answer: %+v, %+v", ann.view(), phone.view())
 	}
 	bo.leave()
-	if w.run(200); ann.view().Ended != demes.CallHungUp || phone.view().Ringing {
+	if w.run(200); ann.view().Ended != demes.CallHungUp || ann.view().CutOff || phone.view().Ringing {
 		t.Errorf("after hanging up: %+v, %+v", ann.view(), phone.view())
 	}
 	w.wantQuiet(t)
-	if length := w.notes[1].step.GetLengthMs(); !slices.Equal(w.steps(), []wire.CallStep_Kind{wire.CallStep_JOINED, wire.CallStep_ENDED}) || length < 60_000 || length > 61_000 {
+	if length := w.notes[1].step.GetLengthMs(); !slices.Equal(w.steps(), []wire.CallStep_Kind{wire.CallStep_JOINED, wire.CallStep_ENDED}) || length < 59_800 || length > 60_200 {
 		t.Errorf("the line has %v, and %d ms", w.steps(), length)
 	}
 }
@@ -81,7 +81,7 @@ func TestARequestDoesNotRing(t *testing.T) {
 
 func TestACallThatNobodyAnswersEnds(t *testing.T) {
 	w, ann, bo, _ := ringing(t)
-	if w.run(ringFor); ann.view().Ended != demes.CallNoAnswer || bo.view().Ringing {
+	if w.run(ringFor); ann.view().Ended != demes.CallNoAnswer || ann.view().Unreachable || bo.view().Ringing {
 		t.Errorf("after the ringing: %+v, %+v", ann.view(), bo.view())
 	}
 	if w.wantQuiet(t); len(w.notes) != 1 || w.notes[0].step.GetLengthMs() != 0 {
@@ -107,7 +107,7 @@ func TestACallOfTwoWaitsForALostDevice(t *testing.T) {
 		t.Fatalf("it has not come back: %+v", ann.view())
 	}
 	bo.dead = true
-	if w.run(45_000); ann.view().Ended != demes.CallHungUp {
+	if w.run(45_000); ann.view().Ended != demes.CallHungUp || !ann.view().CutOff {
 		t.Errorf("the other waits for ever: %+v", ann.view())
 	}
 	if length := w.notes[len(w.notes)-1].step.GetLengthMs(); length > 40_000 {

@@ -91,10 +91,10 @@ func (c *Call) Hear(now int64, from demes.DeviceID, said *wire.CallPresence) {
 	if !direct {
 		device = wire.Device(said.GetDevice())
 	}
-	p, session := c.peerOf(device), Session(said.GetSession())
-	if !c.isSound(device, said) || !direct && !c.trusts(from, p) {
+	if !c.isSound(device, said) || !direct && !c.trusts(from, c.peerOf(device)) || c.keepCallsApart(device, said) {
 		return
 	}
+	p, session := c.peerOf(device), Session(said.GetSession())
 	if p == nil {
 		p = &peer{device: device}
 		c.peers = append(c.peers, p)
@@ -228,6 +228,7 @@ func (c *Call) presence(next int64, inside bool) *wire.CallPresence {
 		return said
 	}
 	said.NextMs, said.AgeMs, said.Answered = uint32(next), uint32(min(c.now-c.line.began, math.MaxUint32)), c.line.answered
+	said.AnsweredMs = uint32(min(c.line.answeredAt, math.MaxUint32))
 	if !inside {
 		return said
 	}

@@ -5,17 +5,24 @@ import (
 	"github.com/demes-chat/demes/internal/wire"
 )
 
-// View returns what the user sees of the call, without its times, and when it began.
-func (c *Call) View(now int64) (v demes.CallView, began int64) {
+// Times says when a call began, and when it was answered; 0: it was not.
+type Times struct{ Began, Answered int64 }
+
+// View returns what the user sees of the call. Its times come apart, because the call has no wall clock.
+func (c *Call) View(now int64) (v demes.CallView, times Times) {
 	c.now = now
-	v = demes.CallView{Chat: c.cfg.Chat.String(), People: []demes.CallerView{}, Ended: c.ended}
-	if !c.IsOn() {
-		return v, 0
+	v = demes.CallView{Chat: c.cfg.Chat.String(), People: []demes.CallerView{}, Ended: c.ended, CutOff: c.cutOff}
+	if v.Unreachable = c.ended == demes.CallNoAnswer && !c.reached; !c.IsOn() {
+		return v, times
+	}
+	if times.Began = c.line.began; c.line.answered {
+		times.Answered = c.line.began + c.line.answeredAt
 	}
 	in := c.Session() != 0
 	v.Message, v.Ringing = c.line.message.String(), c.rings()
 	if in {
 		v.Session, v.Waiting = c.own.session.String(), c.room.Pair && !c.line.answered
+		v.Unreachable = v.Waiting && !c.reached
 		v.Lost = c.room.Pair && c.line.answered && c.aloneSince != 0
 		v.People = append(v.People, demes.CallerView{
 			Peer: c.name(c.cfg.Self), Session: v.Session, Muted: c.muted, Speaking: c.own.speaks(now) && !c.muted, Poor: now < c.poorUntil, Picture: pictureOf(c.own.shows),
@@ -37,7 +44,7 @@ func (c *Call) View(now int64) (v demes.CallView, began int64) {
 		}
 		v.People = append(v.People, caller)
 	}
-	return v, c.line.began
+	return v, times
 }
 
 func (c *Call) name(d demes.DeviceID) demes.Peer {

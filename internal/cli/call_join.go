@@ -249,8 +249,15 @@ func errCutOff() error {
 // call did not come about.
 func (a *attendance) sayWhyOut() error {
 	why := "This device has left the call"
+	if a.view.CutOff {
+		a.answer(nil, "The call has ended, because the connection to the others was lost.\n")
+		return nil
+	}
 	switch a.view.Ended {
 	case demes.CallNoAnswer:
+		if a.view.Unreachable {
+			return errors.New("there was no answer: the other person cannot be reached")
+		}
 		return errors.New("there was no answer")
 	case demes.CallDeclined:
 		return errors.New("the call was declined")

@@ -54,7 +54,7 @@ func (cs calls) JoinCall(ctx context.Context, id demes.ChatID, offer demes.CallO
 	}
 	var session conference.Session // only the chat's goroutine uses it
 	answer, err := ask(ctx, r, func(c *chat.Chat, now demes.Now) (err error) {
-		joining := calling.Joining{Room: r.callRoom(), Source: source, Change: offer.CallChange}
+		joining := calling.Joining{Room: r.callRoom(), Source: source, Change: offer.CallChange, Message: offer.Message}
 		if !offer.Resume {
 			joining.Start = c.At(now).Outbox().StartCall
 		}

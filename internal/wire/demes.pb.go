@@ -6091,15 +6091,16 @@ func (*Frame_Call) isFrame_Kind() {}
 
 // CallPresence is what a device does in the call of a chat (docs/protocol.md#calls).
 type CallPresence struct {
-	state    protoimpl.MessageState `protogen:"open.v1"`
-	Role     CallPresence_Role      `protobuf:"varint,1,opt,name=role,proto3,enum=demes.v1.CallPresence_Role" json:"role,omitempty"`
-	Session  uint64                 `protobuf:"varint,2,opt,name=session,proto3" json:"session,omitempty"`             // 48 random bits for each joining
-	Message  *EventRef              `protobuf:"bytes,3,opt,name=message,proto3" json:"message,omitempty"`              // that stands for the call
-	AgeMs    uint32                 `protobuf:"varint,4,opt,name=age_ms,json=ageMs,proto3" json:"age_ms,omitempty"`    // of the call
-	Answered bool                   `protobuf:"varint,5,opt,name=answered,proto3" json:"answered,omitempty"`           // two people have been in it
-	NextMs   uint32                 `protobuf:"varint,6,opt,name=next_ms,json=nextMs,proto3" json:"next_ms,omitempty"` // until the next presence
-	Device   []byte                 `protobuf:"bytes,7,opt,name=device,proto3" json:"device,omitempty"`                // whose it is, if the sender passes it on
-	Last     bool                   `protobuf:"varint,14,opt,name=last,proto3" json:"last,omitempty"`                  // it has left last, and so written the end of the line
+	state      protoimpl.MessageState `protogen:"open.v1"`
+	Role       CallPresence_Role      `protobuf:"varint,1,opt,name=role,proto3,enum=demes.v1.CallPresence_Role" json:"role,omitempty"`
+	Session    uint64                 `protobuf:"varint,2,opt,name=session,proto3" json:"session,omitempty"`                          // 48 random bits for each joining
+	Message    *EventRef              `protobuf:"bytes,3,opt,name=message,proto3" json:"message,omitempty"`                           // that stands for the call
+	AgeMs      uint32                 `protobuf:"varint,4,opt,name=age_ms,json=ageMs,proto3" json:"age_ms,omitempty"`                 // of the call
+	Answered   bool                   `protobuf:"varint,5,opt,name=answered,proto3" json:"answered,omitempty"`                        // two people have been in it
+	NextMs     uint32                 `protobuf:"varint,6,opt,name=next_ms,json=nextMs,proto3" json:"next_ms,omitempty"`              // until the next presence
+	Device     []byte                 `protobuf:"bytes,7,opt,name=device,proto3" json:"device,omitempty"`                             // whose it is, if the sender passes it on
+	Last       bool                   `protobuf:"varint,14,opt,name=last,proto3" json:"last,omitempty"`                               // it has left last, and so written the end of the line
+	AnsweredMs uint32                 `protobuf:"varint,15,opt,name=answered_ms,json=answeredMs,proto3" json:"answered_ms,omitempty"` // the call's age when it was answered; 0: unknown
 	// Only for those in the call.
 	Muted         bool                 `protobuf:"varint,8,opt,name=muted,proto3" json:"muted,omitempty"`
 	Picture       CallPresence_Picture `protobuf:"varint,9,opt,name=picture,proto3,enum=demes.v1.CallPresence_Picture" json:"picture,omitempty"`
@@ -6195,6 +6196,13 @@ func (x *CallPresence) GetLast() bool {
 		return x.Last
 	}
 	return false
+}
+
+func (x *CallPresence) GetAnsweredMs() uint32 {
+	if x != nil {
+		return x.AnsweredMs
+	}
+	return 0
 }
 
 func (x *CallPresence) GetMuted() bool {
@@ -11620,7 +11628,7 @@ const file_demes_proto_rawDesc = "" +
 	"\x04desk\x18< \x01(\v2\x0e.demes.v1.DeskH\x00R\x04desk\x12,\n" +
 	"\x04call\x18F \x01(\v2\x16.demes.v1.CallPresenceH\x00R\x04call\x12)\n" +
 	"\x04news\x18\x1b \x01(\v2\x15.demes.v1.AccountNewsR\x04newsB\x06\n" +
-	"\x04kind\"\x86\x04\n" +
+	"\x04kind\"\xa7\x04\n" +
 	"\fCallPresence\x12/\n" +
 	"\x04role\x18\x01 \x01(\x0e2\x1b.demes.v1.CallPresence.RoleR\x04role\x12\x18\n" +
 	"\asession\x18\x02 \x01(\x04R\asession\x12,\n" +
@@ -11629,7 +11637,9 @@ const file_demes_proto_rawDesc = "" +
 	"\banswered\x18\x05 \x01(\bR\banswered\x12\x17\n" +
 	"\anext_ms\x18\x06 \x01(\rR\x06nextMs\x12\x16\n" +
 	"\x06device\x18\a \x01(\fR\x06device\x12\x12\n" +
-	"\x04last\x18\x0e \x01(\bR\x04last\x12\x14\n" +
+	"\x04last\x18\x0e \x01(\bR\x04last\x12\x1f\n" +
+	"\vanswered_ms\x18\x0f \x01(\rR\n" +
+	"answeredMs\x12\x14\n" +
 	"\x05muted\x18\b \x01(\bR\x05muted\x128\n" +
 	"\apicture\x18\t \x01(\x0e2\x1e.demes.v1.CallPresence.PictureR\apicture\x12\x12\n" +
 	"\x04poor\x18\n" +

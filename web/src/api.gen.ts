@@ -1845,9 +1845,16 @@ export interface components {
             browsers: components["schemas"]["Browser"][];
         };
         Call: {
+            /**
+             * Format: date-time
+             * @description When a second person came into the call.
+             */
+            answered_at?: string;
             /** Format: date-time */
             began_at?: string;
             chat: string;
+            /** @description With the ends hung_up and alone: no goodbye came. The others were lost, or are in a new call. */
+            cut_off?: boolean;
             /**
              * @description Why this device has just left the call. Missing if its connection has ended.
              * @enum {string}
@@ -1870,6 +1877,8 @@ export interface components {
             serial: number;
             /** @description Set while this device is in the call. Each joining has another one. */
             session?: string;
+            /** @description With waiting, or the end no_answer: no device of the other person was reached, so it has not rung. */
+            unreachable?: boolean;
             /** @description The user calls the other person of a chat of two, who has not answered yet. */
             waiting?: boolean;
         };
@@ -1901,7 +1910,7 @@ export interface components {
             joined?: boolean;
             /**
              * Format: int32
-             * @description Missing while it goes on, if nobody answered, and if its last device was lost.
+             * @description From the answer on. Missing while it goes on, if nobody answered, and if its last device was lost.
              */
             length_ms?: number;
         };
@@ -2417,6 +2426,8 @@ export interface components {
             waits_for?: string;
         };
         JoinCallInputBody: {
+            /** @description Join only the call that has this message, and start none. */
+            message?: string;
             /** @description The node sends no sound while this is true. */
             muted?: boolean;
             /** @description A WebRTC offer (SDP) to send one Opus track, and perhaps one VP8 track. It needs no candidates. */

@@ -12,6 +12,7 @@ import (
 	"regexp"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/pion/ice/v4"
@@ -25,10 +26,9 @@ import (
 	"github.com/demes-chat/demes"
 )
 
-// A connection fails after so long without a packet. Browsers send one at least every 5 s.
 const (
-	silentAfter = 8 * time.Second
-	failedAfter = 7 * time.Second // more
+	silentAfter = 8 * time.Second // without a packet, a connection is lost. Browsers send one at least every 5 s
+	failedAfter = 7 * time.Second // more, for one that never comes up
 	checkEvery  = 2 * time.Second
 )
 
@@ -125,7 +125,11 @@ type connection struct {
 	ended  context.Context
 	end    context.CancelFunc
 	closed chan struct{}
+	lost   atomic.Bool
 }
+
+// IsLost reports whether the connection has ended in silence, and not because one side closed it.
+func (c *connection) IsLost() bool { return c.lost.Load() }
 
 // Close ends the connection, and does not wait for that.
 func (c *connection) Close() { c.end() }
@@ -158,7 +162,10 @@ func (g *Gate) connect(ctx context.Context, c *connection, offer string, refused
 		switch state {
 		case webrtc.PeerConnectionStateConnected:
 			up()
-		case webrtc.PeerConnectionStateFailed, webrtc.PeerConnectionStateClosed:
+		case webrtc.PeerConnectionStateDisconnected, webrtc.PeerConnectionStateFailed:
+			c.lost.Store(true)
+			c.end()
+		case webrtc.PeerConnectionStateClosed:
 			c.end()
 		}
 	})

@@ -289,3 +289,33 @@ func TestADeviceIsInOneCallAndKeepsNothingOfIt(t *testing.T) {
 		return err == nil && free.Close() == nil && len(ann.Calls()) == 0
 	})
 }
+
+func TestAnOfferForOneCallJoinsNoOther(t *testing.T) {
+	t.Parallel()
+	w := nodetest.ForTest(t)
+	ann, bo := w.Add("Ann"), w.Add("Bo")
+	chat := w.Group("Ducks", ann, bo)
+	rejoin := func(message string) error {
+		sender, err := player.Send(t.Context(), func(offer string) (string, error) {
+			joined, err := bo.JoinCall(t.Context(), chat, demes.CallOffer{Offer: offer, Message: message})
+			return joined.Answer, err
+		})
+		if err == nil {
+			t.Cleanup(sender.Close)
+		}
+		return err
+	}
+	join(t, w, ann, chat)
+	old := sees(w, bo, chat, "it ring", func(v demes.CallView) bool { return v.Ringing }).Message
+	succeeds(t, ann.LeaveCall(chat, ""))
+	sees(w, bo, chat, "nobody", people(0))
+	fails(t, rejoin(old), demes.CodeNoCall)
+
+	join(t, w, ann, chat)
+	next := sees(w, bo, chat, "it ring again", func(v demes.CallView) bool { return v.Ringing })
+	fails(t, rejoin(old), demes.CodeNoCall)
+	succeeds(t, rejoin(next.Message))
+	if v := sees(w, ann, chat, "the answer", func(v demes.CallView) bool { return v.AnsweredAt != nil }); next.AnsweredAt != nil || !v.AnsweredAt.After(*v.BeganAt) {
+		t.Errorf("before the answer: %+v; after it: %+v", next, v)
+	}
+}

@@ -28,7 +28,7 @@ type room struct {
 	timer   *time.Timer
 	dueAt   int64 // when the timer fires; 0: it is not set
 	shown   demes.CallView
-	began   int64 // in the view that was shown
+	times   call.Times // in the view that was shown
 	shownAt int64
 	up      int // what the call allows files; 0: it has not said
 	down    int
@@ -131,13 +131,20 @@ func (r *room) forget() {
 // show publishes the view if it has changed.
 func (r *room) show() {
 	now := r.all.cfg.Now()
-	v, began := r.call.View(now.Mono)
-	if v.Message != "" {
-		if v.BeganAt = r.shown.BeganAt; v.BeganAt == nil || began != r.began {
-			v.BeganAt = new(time.UnixMilli(now.Wall - (now.Mono - began)).UTC())
+	v, times := r.call.View(now.Mono)
+	onWall := func(at, before int64, shown *time.Time) *time.Time {
+		if shown != nil && at == before { // the two clocks drift, and that is no news
+			return shown
 		}
+		return new(time.UnixMilli(now.Wall - (now.Mono - at)).UTC())
 	}
-	if r.began, r.shownAt = began, now.Mono; !reflect.DeepEqual(v, r.shown) {
+	if v.Message != "" {
+		v.BeganAt = onWall(times.Began, r.times.Began, r.shown.BeganAt)
+	}
+	if times.Answered != 0 {
+		v.AnsweredAt = onWall(times.Answered, r.times.Answered, r.shown.AnsweredAt)
+	}
+	if r.times, r.shownAt = times, now.Mono; !reflect.DeepEqual(v, r.shown) {
 		r.publish(v)
 	}
 }

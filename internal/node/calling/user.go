@@ -36,6 +36,8 @@ type Joining struct {
 	Room   call.Room
 	Source *browser.Source
 	Change demes.CallChange
+	// Message names the only call to join; empty: any.
+	Message string
 	// Start writes the message of a new call; nil: join only one that is on.
 	Start func() (demes.EventID, error)
 }
@@ -48,6 +50,8 @@ func (cs *Calls) Join(chat demes.ChatID, j Joining) (session call.Session, err e
 	switch r := cs.rooms[chat]; {
 	case cs.closed:
 		return 0, demes.ShuttingDown()
+	case j.Message != "" && (r == nil || !r.call.IsOn() || r.call.Message().String() != j.Message):
+		return 0, errNoCall()
 	case r != nil && r.call.IsFull():
 		return 0, demes.Problem(demes.CodeTooMany, "This call is full", fmt.Sprintf("A call has at most %d devices.", demes.MaxInCall))
 	case r != nil && r.call.IsOn():
@@ -78,7 +82,11 @@ func (cs *Calls) Join(chat demes.ChatID, j Joining) (session call.Session, err e
 	cs.work.Go(func() {
 		<-j.Source.Closed()
 		cs.in(chat, func(r *room) {
-			if r.source == j.Source {
+			switch {
+			case r.source != j.Source:
+			case j.Source.IsLost():
+				r.do(r.call.Drop)
+			default:
 				r.do(r.leave(""))
 			}
 		})
