@@ -32,7 +32,7 @@ export function MessageBody({ message }: { message: Message }) {
     return (
       <>
         {message.app !== undefined && message.files?.[0] !== undefined && <AppCard message={message} app={message.app} file={message.files[0]} />}
-        {message.app === undefined && message.files !== undefined && <MessageFiles chat={message.chat} files={message.files} members={message.members} sentAt={message.sent_at} />}
+        {message.app === undefined && message.files !== undefined && <MessageFiles chat={message.chat} files={message.files} members={message.members} sentAt={message.sent_at} said={message} />}
         {message.text !== '' && <MessageText text={message.text} tree={message.tree} />}
         {message.newer === true && <p className="message-placeholder">{t('A part of this needs a newer version of DeMes')}</p>}
       </>

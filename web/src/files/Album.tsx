@@ -10,7 +10,7 @@ import { SMALL } from './size'
 import { previewOf, useFile } from './useFile'
 import { usePicture } from './usePicture'
 import { useSeen } from './useSeen'
-import { Viewer } from './Viewer'
+import { type Said, Viewer } from './Viewer'
 
 interface TileProps {
   chat: string
@@ -35,12 +35,13 @@ export function Tile({ chat, file, previewOnly = false, className = '', style, o
   // A large photo takes a moment to decode. A JPEG is opaque, so its preview can stay behind it.
   const behind = preview === undefined || file.type !== 'image/jpeg' ? undefined : { background: `center / cover url("${preview}")` }
   const name = harmlessFileName(file.name)
+  const length = file.duration_ms === undefined ? '' : lengthText(file.duration_ms)
   return (
-    <button ref={button} type="button" className={`file-picture ${className}`} style={style} aria-label={video ? t('Play {name}', { name }) : t('Open picture {name}', { name })} onClick={onOpen}>
+    <button ref={button} type="button" className={`file-picture ${className}`} style={style} aria-label={video ? `${t('Play {name}', { name })} ${length}`.trim() : t('Open picture {name}', { name })} onClick={onOpen}>
       {source === undefined
         ? <Icon name={video ? 'play' : 'picture'} />
         : <img src={source} width={file.width} height={file.height} style={behind} alt="" decoding="async" onError={() => setBroken([...broken, source])} />}
-      {video && <span className="tile-length" dir="ltr"><Icon name="play" />{file.duration_ms !== undefined && lengthText(file.duration_ms)}</span>}
+      {video && <span className="tile-length" dir="ltr"><Icon name="play" />{length}</span>}
     </button>
   )
 }
@@ -62,7 +63,7 @@ function shapeOf({ width, height }: ChatFile): CSSProperties | undefined {
 }
 
 /** One picture, or a grid of them. All open in one viewer. */
-export function Album({ chat, files }: { chat: string; files: readonly ChatFile[] }) {
+export function Album({ chat, files, said }: { chat: string; files: readonly ChatFile[]; said?: Said | undefined }) {
   const [shown, setShown] = useState<number | null>(null)
   const inRow = albumRows(files.length).flatMap((count) => Array<number>(count).fill(count))
   const alone = files.length === 1
@@ -74,7 +75,7 @@ export function Album({ chat, files }: { chat: string; files: readonly ChatFile[
           className={alone ? '' : `one-of-${inRow[at]}`}
         />
       ))}
-      <Viewer chat={chat} files={files} shown={shown} onShow={setShown} />
+      <Viewer chat={chat} files={files} said={said} shown={shown} onShow={setShown} />
     </div>
   )
 }

@@ -1,4 +1,5 @@
 import type { ChatFile } from '../api/types'
+import { useStore } from '../shell/context'
 import { harmlessFileName } from '../text/harmless'
 import { IconButton } from '../ui/Button'
 import { Icon } from '../ui/Icon'
@@ -10,6 +11,7 @@ import { isPicture, isVideo } from './kinds'
 import { Playing } from './Playing'
 import { sizeText } from './size'
 import { type Loaded, save, useFile } from './useFile'
+import type { Said } from './Viewer'
 import { VoicePlayer } from './VoicePlayer'
 
 /** The buttons and the progress of a file that can be saved. */
@@ -60,14 +62,25 @@ export function FileLine({ chat, file, savable = false }: { chat: string; file: 
 
 const isInAlbum = (file: ChatFile) => isPicture(file) || (isVideo(file) && file.preview !== undefined)
 
+interface MessageFilesProps {
+  chat: string
+  files: readonly ChatFile[]
+  members: number
+  sentAt?: string
+  /** Their message, for the viewer. */
+  said?: Said
+}
+
 /** The files of a message. */
-export function MessageFiles({ chat, files, members, sentAt = '' }: { chat: string; files: readonly ChatFile[]; members: number; sentAt?: string }) {
+export function MessageFiles({ chat, files, members, sentAt = '', said }: MessageFilesProps) {
+  // Nobody tells a former member who keeps a file.
+  const isOut = useStore(({ rooms: { [chat]: room } }) => room?.chat.phase === 'left' || room?.chat.phase === 'removed')
   const album = files.filter(isInAlbum)
   return (
     <div className="message-file">
-      {album.length > 0 && <Album chat={chat} files={album} />}
+      {album.length > 0 && <Album chat={chat} files={album} said={said} />}
       {files.filter((file) => !isInAlbum(file)).map((file) => <FileLine key={file.id} chat={chat} file={file} />)}
-      <AtRisk files={files} members={members} sentAt={sentAt} />
+      {!isOut && <AtRisk files={files} members={members} sentAt={sentAt} />}
     </div>
   )
 }

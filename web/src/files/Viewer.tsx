@@ -1,7 +1,9 @@
-import { type ReactNode, type TouchEvent, useEffect, useRef, useState } from 'react'
-import type { ChatFile } from '../api/types'
-import { useStore } from '../shell/context'
+import { type ReactNode, type TouchEvent, useEffect, useLayoutEffect, useRef, useState } from 'react'
+import type { ChatFile, Message } from '../api/types'
+import { lastDirection, MessageText } from '../chat/MessageText'
+import { usePersonName, useStore } from '../shell/context'
 import { harmlessFileName } from '../text/harmless'
+import { clockTime, dayName } from '../text/time'
 import { Button, IconButton } from '../ui/Button'
 import { Dialog } from '../ui/Dialog'
 import { fromNode } from '../words/fromNode'
@@ -11,16 +13,21 @@ import { Playing } from './Playing'
 import { sizeText } from './size'
 import { previewOf, save, useFile } from './useFile'
 import { usePicture } from './usePicture'
+import { useZoom, ZOOM_STEP, type Zooming } from './useZoom'
+import { SCALE_LIMIT } from './zoom'
+
+/** Who sent a picture, when, and with which words. */
+export type Said = Pick<Message, 'author' | 'sent_at'> & Partial<Pick<Message, 'text' | 'tree'>>
 
 /** A finger that moves this far sideways turns the page. */
 const SWIPE_PX = 56
 
 /** Returns the handlers for swipes. `onSwipe` gets 1 for one to the left, and -1 for one to the right. */
-function useSwipe(onSwipe: (by: number) => void) {
+function useSwipe(onSwipe: (by: number) => void, isEnlarged: boolean) {
   const begin = useRef<{ x: number; y: number }>(null)
   return {
     onTouchStart: ({ touches }: TouchEvent) => {
-      const finger = touches.length === 1 && (visualViewport?.scale ?? 1) <= 1 ? touches[0] : undefined // otherwise it zooms or pans
+      const finger = touches.length === 1 && !isEnlarged && (visualViewport?.scale ?? 1) <= 1 ? touches[0] : undefined // otherwise it zooms or pans
       begin.current = finger === undefined ? null : { x: finger.clientX, y: finger.clientY }
     },
     onTouchEnd: ({ changedTouches: { 0: finger } }: TouchEvent) => {
@@ -31,9 +38,19 @@ function useSwipe(onSwipe: (by: number) => void) {
   }
 }
 
-function Shown({ chat, file, onSwipe, children }: { chat: string; file: ChatFile; onSwipe: (by: number) => void; children: ReactNode }) {
-  const swipe = useSwipe(onSwipe)
+interface ShownProps {
+  chat: string
+  file: ChatFile
+  zoom: Zooming
+  onSwipe: (by: number) => void
+  /** Tells where the file can be saved from, once it is loaded. */
+  onLoaded: (url: string | null) => void
+}
+
+function Shown({ chat, file, zoom, onSwipe, onLoaded }: ShownProps) {
+  const swipe = useSwipe(onSwipe, zoom.scale > 1)
   const { url, content, progress, problem, load } = useFile(chat, file)
+  useLayoutEffect(() => onLoaded(url), [url, onLoaded])
   const first = useRef(load) // news of its copies must not start the loading again
   useEffect(() => void first.current(), [])
   const connected = useStore((state) => state.connection === 'open')
@@ -52,24 +69,54 @@ function Shown({ chat, file, onSwipe, children }: { chat: string; file: ChatFile
       {isVideo(file) && url !== null
         ? <Playing file={file} url={url} className="viewer-picture" />
         : (
-          <div className="viewer-picture" {...swipe}>
-            {typeof source === 'string' && source !== broken && <img src={source} alt={name} className={whole === undefined ? 'is-preview' : undefined} onError={() => setBroken(source)} />}
+          <div className={`viewer-picture viewer-frame ${zoom.scale > 1 ? 'is-enlarged' : ''}`} {...swipe} {...zoom.frameProps}>
+            {typeof source === 'string' && source !== broken && (
+              <img
+                src={source} alt={name} className={whole === undefined ? 'is-preview' : undefined} style={{ transform: zoom.transform }}
+                draggable={false} onError={() => setBroken(source)}
+              />
+            )}
             {failedToShow && <p role="status" className="viewer-broken">{t('This picture can’t be shown. The file may be damaged or too large.')}</p>}
           </div>
         )}
       {(progress !== null || decoding) && <progress value={progress ?? undefined} aria-label={t('Loading {name}', { name })} />}
       {problem !== null && <p role="status" className="file-problem">{fromNode(problem.title)}. {fromNode(problem.detail)}</p>}
-      <div className="viewer-pages">
-        <Button icon="down" disabled={url === null} onClick={() => url !== null && save(url, file.save_as ?? file.name)}>{t('Save')} ({sizeText(file.size)})</Button>
-        {children}
-      </div>
     </>
+  )
+}
+
+function Title({ file, said }: { file: ChatFile; said: Said | undefined }) {
+  const nameOf = usePersonName()
+  const name = inSentence(harmlessFileName(file.name))
+  if (said === undefined) return name
+  return (
+    <>
+      <span><bdi>{nameOf(said.author)}</bdi></span>{' '}
+      <span className="hint">{dayName(said.sent_at, Date.now())} · {clockTime(said.sent_at)}</span>{' '}
+      <span className="visually-hidden">{name}</span>
+    </>
+  )
+}
+
+function Caption({ text = '', tree }: Partial<Said>) {
+  if (text === '') return null
+  return <div className="viewer-caption" role="group" aria-label={t('Caption')} tabIndex={0} dir={lastDirection({ text, tree })}><MessageText text={text} tree={tree} /></div>
+}
+
+function ZoomButtons({ zoom: { scale, by } }: { zoom: Zooming }) {
+  return (
+    <div className="viewer-pages">
+      <IconButton label={t('Zoom out')} keys="-" icon="zoomOut" aria-disabled={scale <= 1} onClick={() => by(1 / ZOOM_STEP)} />
+      <IconButton label={t('Zoom in')} keys="+" icon="zoomIn" aria-disabled={scale >= SCALE_LIMIT} onClick={() => by(ZOOM_STEP)} />
+    </div>
   )
 }
 
 interface ViewerProps {
   chat: string
   files: readonly ChatFile[]
+  /** The message of the picture that is shown. */
+  said?: Said | undefined
   /** The number of the picture that is shown; null if the viewer is closed. */
   shown: number | null
   onShow: (next: number | null) => void
@@ -77,33 +124,46 @@ interface ViewerProps {
   children?: ReactNode
 }
 
-/** Shows pictures and videos as large as the window allows. The arrow keys and swipes turn the pages. */
-export function Viewer({ chat, files, shown, onShow, children }: ViewerProps) {
-  const last = useRef(0) // stays while the viewer closes
-  if (shown !== null) last.current = shown
-  const file = files[last.current]
-  const turn = (by: number) => onShow((last.current + by + files.length) % files.length)
+/** Shows pictures and videos as large as the window allows. The arrow keys and swipes turn the pages, or move an enlarged picture. */
+export function Viewer({ chat, files, said, shown, onShow, children }: ViewerProps) {
+  const last = useRef({ at: 0, said }) // stays while the viewer closes
+  if (shown !== null) last.current = { at: shown, said }
+  const { at } = last.current
+  const file = files[at]
+  const zoom = useZoom(shown === null ? undefined : file?.id)
+  const [url, setUrl] = useState<string | null>(null)
+  const turn = (by: number) => onShow((at + by + files.length) % files.length)
   const turnRight = (by: number) => turn(currentDirection() === 'rtl' ? -by : by)
   useEffect(() => {
-    if (shown === null || files.length < 2) return undefined
+    if (shown === null) return undefined
     const pressed = (event: KeyboardEvent) => {
-      const by = event.key === 'ArrowRight' ? 1 : event.key === 'ArrowLeft' ? -1 : 0
-      if (by !== 0 && !(event.target instanceof HTMLMediaElement)) turnRight(by)
+      if (event.ctrlKey || event.metaKey || event.altKey || event.target instanceof HTMLMediaElement) return
+      if (zoom.press(event.key)) event.preventDefault()
+      else if (event.key === 'ArrowRight') turnRight(1)
+      else if (event.key === 'ArrowLeft') turnRight(-1)
     }
     addEventListener('keydown', pressed, true) // the dialog keeps keys to itself
     return () => removeEventListener('keydown', pressed, true)
   })
   if (file === undefined) return null
   return (
-    <Dialog open={shown !== null} onClose={() => onShow(null)} title={inSentence(harmlessFileName(file.name))} shape="picture">
-      <Shown key={file.id} chat={chat} file={file} onSwipe={turnRight}>{children}</Shown>
-      {files.length > 1 && (
-        <div className="viewer-pages">
-          <IconButton label={t('Previous picture')} keys="←" icon="back" onClick={() => turn(-1)} />
-          <span role="status">{t('{n} of {limit}', { n: last.current + 1, limit: files.length })}</span>
-          <IconButton label={t('Next picture')} keys="→" icon="next" onClick={() => turn(1)} />
-        </div>
-      )}
+    <Dialog open={shown !== null} onClose={() => onShow(null)} title={<Title file={file} said={last.current.said} />} shape="picture">
+      <Shown key={file.id} chat={chat} file={file} zoom={zoom} onSwipe={turnRight} onLoaded={setUrl} />
+      <Caption text={last.current.said?.text} tree={last.current.said?.tree} />
+      <div className="viewer-tools">
+        {files.length > 1 && (
+          <div className="viewer-pages">
+            <IconButton label={t('Previous picture')} keys="←" icon="back" onClick={() => turn(-1)} />
+            <span role="status">{t('{n} of {limit}', { n: at + 1, limit: files.length })}</span>
+            <IconButton label={t('Next picture')} keys="→" icon="next" onClick={() => turn(1)} />
+          </div>
+        )}
+        {!isVideo(file) && <ZoomButtons zoom={zoom} />}
+        <Button icon="down" title={harmlessFileName(file.name)} disabled={url === null} onClick={() => url !== null && save(url, file.save_as ?? file.name)}>
+          {t('Save')} ({sizeText(file.size)})
+        </Button>
+        {children}
+      </div>
     </Dialog>
   )
 }

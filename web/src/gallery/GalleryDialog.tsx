@@ -16,6 +16,7 @@ import { OutsideLink } from '../ui/OutsideLink'
 import { ProblemText } from '../ui/ProblemText'
 import { currentDirection, locale, t, type Text } from '../words/words'
 import type { GalleryItem, GalleryKind } from './types'
+import { useCaption } from './useCaption'
 import { keyOf, useGallery } from './useGallery'
 
 const PARTS: { kind: GalleryKind; title: Text; empty: Text }[] = [
@@ -50,6 +51,7 @@ function Media({ chat, items, onJump }: ItemsProps) {
   const [opened, setOpened] = useState<string | null>(null)
   const at = items.findIndex((item) => keyOf(item) === opened)
   const shown = items[at]
+  const said = useCaption(chat, shown)
   return (
     <>
       {byMonth(items).map((run) => (
@@ -63,7 +65,7 @@ function Media({ chat, items, onJump }: ItemsProps) {
         </div>
       ))}
       <Viewer
-        chat={chat} files={items.flatMap(({ file }) => file ?? [])} shown={shown === undefined ? null : at}
+        chat={chat} files={items.flatMap(({ file }) => file ?? [])} said={said} shown={shown === undefined ? null : at}
         onShow={(next) => setOpened(next === null || items[next] === undefined ? null : keyOf(items[next]))}
       >
         <Button icon="message" onClick={() => shown !== undefined && onJump(shown)}>{t('Show in the chat')}</Button>

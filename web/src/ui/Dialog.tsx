@@ -11,7 +11,7 @@ import { isTouchScreen } from './touchScreen'
 interface DialogProps {
   open: boolean
   onClose: () => void
-  title: string
+  title: ReactNode
   description?: string
   /** `side` slides in from the edge, and fills a narrow screen. */
   shape?: 'card' | 'side' | 'picture' | 'app'

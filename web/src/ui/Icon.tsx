@@ -65,6 +65,8 @@ const PATHS = {
   text: 'M9 4h6M9 20h6M12 4v16M8 8H3v8h5M16 8h5v8h-5',
   trash: 'M4.5 6.5h15M9.5 6.5V4h5v2.5M6.5 6.5l1 13.5h9l1-13.5M10 10.5v6M14 10.5v6',
   unlink: 'M9 15l6-6M10.5 6.7l1.6-1.5a4 4 0 015.7 5.7l-1.5 1.6M13.5 17.3l-1.6 1.5a4 4 0 01-5.7-5.7l1.5-1.6',
+  zoomIn: 'M11 18a7 7 0 100-14 7 7 0 000 14zM16 16l4.5 4.5M8 11h6M11 8v6',
+  zoomOut: 'M11 18a7 7 0 100-14 7 7 0 000 14zM16 16l4.5 4.5M8 11h6',
 } as const
 
 export type IconName = keyof typeof PATHS

@@ -13,4 +13,7 @@ export const finding = {
   'To find older ones, add a word or a filter.': ['Ältere findest du mit einem weiteren Wort oder Filter.', 'برای یافتن پیام‌های قدیمی‌تر، واژه یا فیلتری اضافه کنید.'],
   'Filters ({n})': ['Filter ({n})', 'فیلترها ({n})'],
   'Back to where you were': ['Zurück zur vorigen Stelle', 'بازگشت به جای قبلی'],
+  'Zoom in': ['Vergrößern', 'بزرگ‌نمایی'],
+  'Zoom out': ['Verkleinern', 'کوچک‌نمایی'],
+  'Caption': ['Bildunterschrift', 'شرح عکس'],
 } satisfies Record<string, Translations>
