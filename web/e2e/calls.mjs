@@ -80,12 +80,13 @@ async function inGroup({ people, chat, check, step, kind }) {
   const [alice, bob, carol] = people
   await alice.page.evaluate(() => { window.seen.refuses = true })
   await told(alice, 'DeMes isn’t allowed to use the microphone', () => button(alice, 'Start a call').click())
-  assert.deepEqual((await alice.call('GET', `/chats/${chat}/call`)).people, [])
-  await alice.page.evaluate(() => { window.seen.refuses = false })
-  step('a refused microphone starts no call')
-
-  await button(alice, 'Start a call').click()
   await button(bob, 'Join the call').click()
+  await tile(bob, alice).getByRole('img', { name: 'microphone off' }).waitFor()
+  await hears(alice, bob, chat)
+  await alice.page.evaluate(() => { window.seen.refuses = false })
+  await button(alice, 'Unmute').click()
+  step('without a microphone, one can listen')
+
   await carol.page.getByRole('region', { name: 'Ongoing call' }).getByText(/ are in a call/).waitFor()
   await check(carol, 'join')
   await log(carol.page).getByRole('button', { name: 'Join', exact: true }).click() // in Firefox, Enter presses buttons only in the active window
@@ -115,7 +116,13 @@ async function inGroup({ people, chat, check, step, kind }) {
     await tile(alice, carol).and(alice.page.locator('[data-large]')).waitFor()
     await sees(alice, carol, chat)
   }
+  await tile(alice, bob).getByRole('button', { name: /^Enlarge/ }).click()
+  await tile(alice, bob).and(alice.page.locator('[data-large]')).waitFor()
   await check(alice, 'pictures')
+  await chatIn(bob.page, 'Other').click()
+  await bob.page.getByRole('region', { name: 'Your call' }).waitFor()
+  await sees(bob, alice, chat)
+  await bob.page.getByRole('button', { name: /^Go to the call/ }).click()
   step('all three see each other')
 }
 

@@ -84,7 +84,7 @@ async function voice({ page, step, files }) {
   await page.keyboard.press('Enter')
   const waiting = page.getByRole('list', { name: 'Files to send' })
   await waiting.getByRole('button', { name: /^Play Voice message/ }).click()
-  await until('it is heard', () => waiting.locator('audio').evaluate((sound) => sound.played.length > 0 && sound.played.end(0) > 0))
+  await until('it is heard', () => page.locator('audio').evaluate((sound) => sound.played.length > 0 && sound.played.end(0) > 0))
   await look(page, 'listening')
   await composer(page).press('Enter')
   const player = log(page).locator('.voice')

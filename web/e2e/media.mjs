@@ -41,9 +41,11 @@ async function record(page, caption) {
  * gives up within milliseconds, and the page then removes the player.
  */
 async function plays(page, caption) {
-  const heard = await row(page, caption).evaluateHandle((message) => {
-    const events = []
-    for (const type of ['playing', 'timeupdate', 'error']) message.addEventListener(type, ({ target }) => events.push({ type, at: target.currentTime }), true)
+  const heard = await page.evaluateHandle(() => {
+    const [events, earlier] = [[], document.querySelector('audio')]
+    for (const type of ['playing', 'timeupdate', 'error']) {
+      document.addEventListener(type, ({ target }) => target instanceof HTMLAudioElement && target !== earlier && events.push({ type, at: target.currentTime }), true)
+    }
     return events
   })
   await row(page, caption).getByRole('button', { name: /^Play/ }).click()

@@ -1,5 +1,4 @@
-import { type CSSProperties, useEffect, useRef, useState } from 'react'
-import type { Caller } from '../api/calls'
+import { useEffect, useRef, useState } from 'react'
 import type { Chat } from '../api/types'
 import { useChatTitle } from '../shell/context'
 import { displayName } from '../text/namesakes'
@@ -9,37 +8,12 @@ import { t } from '../words/words'
 import { CallStatus, HangUpButton, MediaButtons } from './Controls'
 import { DevicesDialog } from './DevicesDialog'
 import type { OwnCallState } from './ownCall'
-import { Tile } from './Tile'
+import { Tiles } from './Tiles'
 
 interface CallPanelProps {
   chat: Chat
   names: Map<string, string>
   own: OwnCallState
-}
-
-/** Returns the others, and then this device as it is here and now. */
-function callers(chat: Chat, { view, muted, picture }: OwnCallState): Caller[] {
-  const people = view?.people ?? []
-  const { account, name = '' } = chat.members.find(({ device }) => device === chat.me) ?? {}
-  const there = people.find(({ device }) => device === chat.me)
-  const me = { device: chat.me, account, name, session: '', ...there, muted, picture: picture === 'none' ? undefined : picture }
-  return [...people.filter((each) => each !== there), me]
-}
-
-function Tiles({ chat, names, own }: CallPanelProps) {
-  const all = callers(chat, own)
-  const screen = all.find(({ device, picture }) => picture === 'screen' && device !== chat.me)
-  const layout = screen !== undefined ? 'screen' : all.some(({ picture }) => picture !== undefined) ? 'pictures' : 'voices'
-  const grid = { '--tiles': all.length, '--columns': Math.ceil(Math.sqrt(all.length)) } as CSSProperties
-  return (
-    <ul className="call-tiles" data-layout={layout} style={grid} aria-label={t('In the call')} tabIndex={layout === 'pictures' ? undefined : 0}>
-      {all.map((caller) => {
-        const isOwn = caller.device === chat.me
-        const stream = isOwn ? own.preview : (own.pictures.get(caller.session) ?? null)
-        return <Tile key={caller.device} {...caller} label={displayName(names, caller)} own={isOwn} large={caller === screen} stream={stream} />
-      })}
-    </ul>
-  )
 }
 
 /** Lets the call fill the page, and the page the screen where the browser can. Dialogs and notices then still show. */

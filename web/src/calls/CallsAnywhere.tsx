@@ -1,5 +1,6 @@
 import { type ReactNode, useEffect, useState } from 'react'
 import type { Chat } from '../api/types'
+import { VoiceStrip } from '../files/VoiceStrip'
 import { useChatTitle, useSession, useStore } from '../shell/context'
 import { Button } from '../ui/Button'
 import { ConfirmDialog } from '../ui/ConfirmDialog'
@@ -8,6 +9,7 @@ import { t } from '../words/words'
 import { CallStatus, HangUpButton, MediaButtons } from './Controls'
 import type { OwnCallState } from './ownCall'
 import { Ringing } from './Ringing'
+import { SmallTiles } from './Tiles'
 import { RING_BACK, useTone } from './tones'
 import { useCalls } from './useCalls'
 
@@ -16,7 +18,7 @@ const LEAVING_MS = 1_000
 
 const useChat = (id: string | undefined) => useStore(({ rooms }) => (id === undefined ? undefined : rooms[id]?.chat))
 
-function Strip({ chat, words, children }: { chat: Chat; words: ReactNode; children: ReactNode }) {
+function Strip({ chat, words, pictures, children }: { chat: Chat; words: ReactNode; pictures?: ReactNode; children: ReactNode }) {
   const session = useSession()
   const title = useChatTitle(chat)
   return (
@@ -27,6 +29,7 @@ function Strip({ chat, words, children }: { chat: Chat; words: ReactNode; childr
         <bdi>{title}</bdi>
       </button>
       <p className="call-words">{words}</p>
+      {pictures}
       <div className="call-buttons">{children}</div>
     </section>
   )
@@ -36,9 +39,9 @@ function Strip({ chat, words, children }: { chat: Chat; words: ReactNode; childr
 function OwnStrip({ own }: { own: OwnCallState }) {
   const chat = useChat(own.chat)
   const isShown = useStore((state) => state.selected === own.chat)
-  useTone(RING_BACK, own.phase === 'on' && own.view?.waiting === true)
+  useTone(RING_BACK, own.phase === 'on' && own.view?.waiting === true && own.view.unreachable !== true)
   if (chat === undefined || isShown) return null
-  return <Strip chat={chat} words={<CallStatus own={own} />}><MediaButtons own={own} /><HangUpButton /></Strip>
+  return <Strip chat={chat} words={<CallStatus own={own} />} pictures={<SmallTiles chat={chat} own={own} />}><MediaButtons own={own} /><HangUpButton /></Strip>
 }
 
 function ElsewhereStrip() {
@@ -62,7 +65,7 @@ function SwitchDialog() {
   const { calls } = useSession()
   const wanted = useCalls((all) => all.wanted)
   const confirm = async () => {
-    if (wanted !== null) calls.join(wanted)
+    calls.joinWanted()
     return true
   }
   return (
@@ -73,7 +76,7 @@ function SwitchDialog() {
   )
 }
 
-/** What calls show in whichever chat the user is. */
+/** What calls and voice messages show in whichever chat the user is. */
 export function CallsAnywhere() {
   const own = useCalls((calls) => calls.own)
   const isJoined = useCalls(({ views }) => views.joined() !== undefined)
@@ -81,6 +84,7 @@ export function CallsAnywhere() {
   return (
     <>
       {own !== null ? <OwnStrip own={own} /> : isJoined && <ElsewhereStrip />}
+      <VoiceStrip />
       {ringing !== undefined && <Ringing chat={ringing} />}
       <SwitchDialog />
     </>

@@ -8,6 +8,7 @@ import { Button } from '../ui/Button'
 import { t } from '../words/words'
 import { CallPanel } from './CallPanel'
 import { canJoinCall } from './calls'
+import { MannerButtons } from './Controls'
 import { useCalls } from './useCalls'
 
 /** More faces do not fit a narrow screen. The names are all there. */
@@ -25,6 +26,7 @@ function WhoIsIn({ chat, names, view }: ChatCallProps & { view: CallView }) {
     <section className="call-banner" aria-label={t('Ongoing call')}>
       <span className="call-faces">{people.slice(0, FACES).map(([account, name]) => <Avatar key={account} account={account} name={name} size="small" />)}</span>
       <p>{t('{who} are in a call', { who: formatList(people.map(([, name]) => name)), n: people.length })}</p>
+      <MannerButtons muted={t('Join muted')} video={t('Join with video')} onJoin={(manner) => calls.ask(chat.id, manner)} />
       <Button look="primary" icon="call" onClick={() => calls.ask(chat.id)}>{t('Join')}</Button>
     </section>
   )

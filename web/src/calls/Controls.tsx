@@ -7,7 +7,7 @@ import { isTouchScreen } from '../ui/touchScreen'
 import { t } from '../words/words'
 import { canFilm, canShareScreen } from './devices'
 import { CALL_KEYS } from './keys'
-import type { OwnCallState } from './ownCall'
+import type { Manner, OwnCallState } from './ownCall'
 
 function Length({ since }: { since: string }) {
   const [now, setNow] = useState(Date.now)
@@ -21,7 +21,7 @@ function Length({ since }: { since: string }) {
 function waitingFor({ phase, view }: OwnCallState, isLost: boolean): string | null {
   if (phase === 'starting') return t('Connecting…')
   if (phase === 'reconnecting' || isLost) return t('Reconnecting…')
-  if (view?.waiting === true) return t('Calling…')
+  if (view?.waiting === true) return view.unreachable === true ? t('Not reachable yet. Still trying…') : t('Calling…')
   if (view?.lost === true) return t('The other person was cut off. Waiting for them…')
   return view?.people.length === 1 ? t('Waiting for others to join') : null
 }
@@ -29,7 +29,7 @@ function waitingFor({ phase, view }: OwnCallState, isLost: boolean): string | nu
 /** Says what the call is waiting for, or else how long it has lasted. */
 export function CallStatus({ own }: { own: OwnCallState }) {
   const waiting = waitingFor(own, useStore((state) => state.connection === 'lost'))
-  const since = own.view?.began_at
+  const since = own.view?.answered_at
   return (
     <span className="call-status">
       <span role="status">{waiting}</span>
@@ -47,6 +47,16 @@ export function MediaButtons({ own: { muted, picture } }: { own: OwnCallState })
       {canFilm() && <IconButton label={filming ? t('Turn camera off') : t('Turn camera on')} icon={filming ? 'camera' : 'cameraOff'} className={filming ? 'call-going' : ''} onClick={() => calls.togglePicture('camera')} />}
       {canShareScreen() && <IconButton label={sharing ? t('Stop sharing') : t('Share your screen')} icon="screen" className={sharing ? 'call-going' : ''} onClick={() => calls.togglePicture('screen')} />}
     </>
+  )
+}
+
+/** The two other ways into a call, beside the usual one. */
+export function MannerButtons({ muted, video, onJoin }: { muted: string; video: string; onJoin: (manner: Manner) => void }) {
+  return (
+    <div className="call-buttons">
+      <IconButton label={muted} icon="microphoneOff" onClick={() => onJoin('muted')} />
+      {canFilm() && <IconButton label={video} icon="camera" onClick={() => onJoin('video')} />}
+    </div>
   )
 }
 

@@ -1,35 +1,36 @@
 import { createPortal } from 'react-dom'
 import type { Chat } from '../api/types'
 import { ChatFace } from '../chat/ChatFace'
-import { useChatTitle, usePersonName, useSession } from '../shell/context'
+import { useChatTitle, useSession } from '../shell/context'
 import { isGroup } from '../state/partner'
 import { isMuted } from '../state/state'
 import { Button } from '../ui/Button'
 import { t } from '../words/words'
+import { MannerButtons } from './Controls'
 import { CALL_KEYS } from './keys'
-import { RING, useTone } from './tones'
-import { useCalls } from './useCalls'
+import { RING, useTone, WAITING } from './tones'
+import { useCalls, useWhoCalls } from './useCalls'
 
 /** A call that rings, above whatever is open. It never takes the focus: the user may be typing, and Enter would answer. */
 export function Ringing({ chat }: { chat: Chat }) {
   const { calls } = useSession()
   const title = useChatTitle(chat)
-  const nameOf = usePersonName()
-  const caller = useCalls(({ views }) => views.goingOn(chat.id)?.people[0])
-  const isBusy = useCalls(({ own, views }) => own !== null || views.joined() !== undefined)
-  useTone(RING, !isMuted(chat.desk) && !isBusy)
+  const whoCalls = useWhoCalls()
+  const isBusy = useCalls((all) => all.isBusy())
+  useTone(isBusy ? WAITING : RING, !isMuted(chat.desk))
   return createPortal(
     <section className="call-ringing" aria-label={t('Incoming call')}>
       <div className="call-ringing-card" data-region tabIndex={-1}>
         <ChatFace chat={chat} />
         <div className="call-ringing-words" role="alert">
-          <strong>{t('{name} is calling', { name: caller === undefined ? title : nameOf(caller) })}</strong>
+          <strong>{whoCalls}</strong>
           {isGroup(chat) && <p className="hint"><bdi>{title}</bdi></p>}
           {isBusy && <p className="hint">{t('If you answer, you leave your current call.')}</p>}
           <p className="visually-hidden">{t('Answer with {answer}, or decline with {decline}.', { answer: CALL_KEYS.call, decline: CALL_KEYS.hangUp })}</p>
         </div>
         <div className="call-ringing-buttons">
           <Button look="danger" icon="hangUp" title={CALL_KEYS.hangUp} onClick={() => calls.decline(chat.id)}>{t('Decline')}</Button>
+          <MannerButtons muted={t('Answer muted')} video={t('Answer with video')} onJoin={(manner) => calls.answer(chat.id, manner)} />
           <Button look="primary" icon="call" title={CALL_KEYS.call} onClick={() => calls.answer(chat.id)}>{t('Answer')}</Button>
         </div>
       </div>

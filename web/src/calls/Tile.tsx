@@ -26,12 +26,15 @@ interface TileProps extends Omit<Caller, 'session'> {
   own: boolean
   large: boolean
   stream: MediaStream | null
+  /** Gets the device whose tile is to be large, or null for none. */
+  onEnlarge?: (device: string | null) => void
 }
 
 /** One device in a call: its picture, or else its face. */
-export const Tile = memo(function Tile({ device, account, label, own, large, stream, picture, muted, speaking, poor, paused }: TileProps) {
+export const Tile = memo(function Tile({ device, account, label, own, large, stream, picture, muted, speaking, poor, paused, onEnlarge }: TileProps) {
   const shown = picture !== undefined && paused !== true ? stream : null
   const speaks = speaking === true && muted !== true
+  const action = large ? t('Show everybody at the same size') : own ? t('Enlarge your own picture') : t('Enlarge {name}', { name: label })
   return (
     <li
       className="call-tile" data-device={device} data-own={own || undefined} data-large={large || undefined} data-picture={picture}
@@ -50,6 +53,11 @@ export const Tile = memo(function Tile({ device, account, label, own, large, str
           {poor === true && <span>{t('Poor connection')}</span>}
           {paused === true && <span>{t('Picture paused')}</span>}
         </p>
+      )}
+      {onEnlarge !== undefined && (
+        <button type="button" className="call-enlarge" aria-label={action} title={action} onClick={() => onEnlarge(large ? null : device)}>
+          <Icon name={large ? 'shrink' : 'expand'} />
+        </button>
       )}
     </li>
   )

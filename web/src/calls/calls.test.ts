@@ -32,7 +32,7 @@ async function open() {
 /** Alice is in a call with Bob. */
 async function inCall() {
   const all = await open()
-  all.node.set({ people: [caller('bob')] })
+  all.node.set({ people: [caller('bob')], message: 'dev-bob/1' })
   all.calls.join('c1')
   await pass()
   expect([all.calls.own?.phase, all.browser.sent()]).toEqual(['on', ['microphone']])
@@ -67,14 +67,62 @@ describe('starting a call', () => {
   })
 
   it.each([['NotAllowedError', /isn’t allowed to use the microphone/u], ['NotFoundError', /No microphone/u], ['NotReadableError', /Another program/u]])(
-    'starts none without a microphone: %s', async (name, words) => {
+    'joins muted without a microphone: %s', async (name, words) => {
       const { browser, node, calls, told } = await open()
       browser.permission = refuse(name)
       calls.join('c1')
       await pass()
-      expect([node.offers, calls.own]).toEqual([[], null])
+      expect([calls.own?.phase, calls.own?.muted, node.own()?.muted]).toEqual(['on', true, true])
       expect(told()).toMatch(words)
     })
+
+  it('joins muted, and opens the microphone only to unmute', async () => {
+    const { browser, node, calls } = await open()
+    calls.join('c1', 'muted')
+    await pass()
+    expect([calls.own?.phase, browser.tracks, node.offers[0]?.muted]).toEqual(['on', [], true])
+    calls.toggleMute()
+    await pass()
+    expect([browser.sent(), node.own()?.muted]).toEqual([['microphone'], false])
+  })
+
+  it('joins with video, also after asking, and the next call has none', async () => {
+    const { browser, node, calls } = await inCall()
+    calls.ask('c2', 'video')
+    calls.joinWanted()
+    await pass()
+    expect([browser.sent(), node.own('c2')?.picture]).toEqual([['microphone', 'camera'], 'camera'])
+    calls.join('c1')
+    await pass()
+    expect(browser.on()).toEqual(['microphone'])
+  })
+
+  it('opens no camera if the user hangs up while the browser asks for the microphone', async () => {
+    const { browser, calls } = await open()
+    browser.permission = () => new Promise((allow) => setTimeout(allow, 100))
+    calls.join('c1', 'video')
+    calls.hangUp()
+    await pass(300)
+    expect(browser.tracks.map(({ device, live }) => [device, live])).toEqual([['microphone', false]])
+  })
+
+  it.each([true, false])('takes a call over from another tab as it is there: muted %s', async (muted) => {
+    const { browser, node, calls } = await open()
+    node.join('c1', { offer: '', muted, picture: 'camera' })
+    calls.answer('c1')
+    await pass()
+    expect([node.view().session, node.offers[1]?.muted, browser.on()]).toEqual(['own 2', muted, muted ? [] : ['microphone']])
+  })
+
+  it('joins no call that has replaced the chosen one while the browser asked', async () => {
+    const { browser, node, calls } = await open()
+    browser.permission = () => new Promise((allow) => setTimeout(allow, 100))
+    node.set({ people: [caller('bob')], message: 'dev-bob/1' })
+    calls.join('c1')
+    node.set({ message: 'dev-bob/2' })
+    await pass(100)
+    expect([node.own(), calls.own, browser.on()]).toEqual([undefined, null, []])
+  })
 
   it('says that the browser has no WebRTC', async () => {
     const { browser, calls, told } = await open()
@@ -138,7 +186,7 @@ describe('in a call', () => {
     expect(calls.own?.muted).toBe(true)
   })
 
-  it('shows one picture at a time, and ends sharing when the browser does', async () => {
+  it('shows one picture at a time, and after sharing what it showed before', async () => {
     const { browser, node, calls } = await inCall()
     calls.togglePicture('camera')
     await pass()
@@ -148,7 +196,13 @@ describe('in a call', () => {
     expect([browser.on(), node.own()?.picture, browser.tracks.at(-1)?.contentHint]).toEqual([['microphone', 'screen'], 'screen', 'detail'])
     browser.tracks.at(-1)?.end()
     await pass()
-    expect([calls.own?.picture, node.own()?.picture]).toEqual(['none', undefined])
+    expect([browser.sent(), node.own()?.picture]).toEqual([['microphone', 'camera'], 'camera'])
+    calls.togglePicture('camera')
+    calls.togglePicture('screen')
+    await pass()
+    calls.togglePicture('screen')
+    await pass()
+    expect([browser.on(), calls.own?.picture, node.own()?.picture]).toEqual([['microphone'], 'none', undefined])
   })
 
   it('goes on when the camera is refused, and says nothing when no screen is chosen', async () => {
@@ -206,10 +260,24 @@ describe('a broken connection', () => {
     node.start()
     await pass(3 * REJOIN_EVERY_MS)
     expect(calls.own?.phase).toBe('reconnecting')
-    node.set({ people: [caller('bob')] })
+    node.set({ people: [caller('bob')], message: 'dev-bob/1' })
     await pass(REJOIN_EVERY_MS)
-    expect(node.offers.at(-1)).toMatchObject({ resume: true, muted: true, picture: 'camera' })
+    expect(node.offers.at(-1)).toMatchObject({ resume: true, message: 'dev-bob/1', muted: true, picture: 'camera' })
     expect([calls.own?.phase, browser.sent(), browser.open('recvonly').length, told()]).toEqual(['on', ['camera'], 1, ''])
+  })
+
+  it('is not made again to a new call, which rings', async () => {
+    const { browser, node, calls, told } = await inCall()
+    calls.togglePicture('camera')
+    await pass()
+    node.kill()
+    browser.open('sendonly')[0]?.become('failed')
+    await pass(3 * REJOIN_EVERY_MS)
+    node.start()
+    node.set({ people: [caller('bob')], message: 'dev-bob/2', ringing: true })
+    await pass(3 * REJOIN_EVERY_MS)
+    expect([node.own(), calls.own, browser.on(), calls.ringing()?.message]).toEqual([undefined, null, [], 'dev-bob/2'])
+    expect(told()).toMatch(/cut off/u)
   })
 
   it('is made again when the node has lost it', async () => {
@@ -257,11 +325,16 @@ describe('the end', () => {
     expect(asks()).toBe(false)
   })
 
-  it('says why the node has ended it, and does not rejoin', async () => {
+  it.each([
+    ['hung_up', {}, 'Call ended. The other person hung up.'],
+    ['hung_up', { cut_off: true }, 'The call was cut off. The connection broke and didn’t come back in time.'],
+    ['no_answer', {}, 'Call ended. Nobody answered.'],
+    ['no_answer', { unreachable: true }, 'Call ended. The other person can’t be reached. They may be offline.'],
+  ] as const)('says why the node has ended it, and does not rejoin: %s %j', async (ended, more, words) => {
     const { browser, node, told } = await inCall()
-    node.drop('c1', 'hung_up')
+    node.drop('c1', ended, more)
     await pass(REJOIN_EVERY_MS)
-    expect([told(), browser.on(), node.offers.length]).toEqual(['Call ended. The other person hung up.', [], 1])
+    expect([told(), browser.on(), node.offers.length]).toEqual([words, [], 1])
   })
 
   it('leaves the call to a tab that has taken it over', async () => {

@@ -3,13 +3,14 @@
  * not to a component, so a call goes on whatever the page shows.
  */
 import type { Chat } from '../api/types'
+import { type MicrophoneUser, releaseMicrophone, takeMicrophone } from '../files/soundOwner'
 import { setAskBeforeLeaving } from '../shell/leaving'
 import { canPost } from '../state/rights'
 import type { Session } from '../state/session'
 import type { State } from '../state/state'
 import { storedDevice } from '../state/storage'
 import { hasWebRTC } from './link'
-import { OwnCall, type OwnCallState } from './ownCall'
+import { type Manner, OwnCall, type OwnCallState } from './ownCall'
 import { noWebRTC } from './problems'
 import { CallViews } from './views'
 
@@ -36,6 +37,8 @@ export class Calls {
   readonly #session: Session
   readonly #listeners = new Set<() => void>()
   #call: OwnCall | null = null
+  #wantedManner: Manner = 'voice'
+  readonly #microphone: MicrophoneUser = {}
   #connected = false
 
   constructor(session: Session) {
@@ -57,11 +60,16 @@ export class Calls {
   }
 
   /** Starts or joins the call of a chat, unless that would end another one. */
-  ask(chat: string): void {
+  ask(chat: string, manner: Manner = 'voice'): void {
     const current = this.own?.chat ?? this.views.joined()?.chat
-    if (current === undefined || current === chat) return this.join(chat)
+    if (current === undefined || current === chat) return this.join(chat, manner)
     this.wanted = chat
+    this.#wantedManner = manner
     this.#changed()
+  }
+
+  joinWanted(): void {
+    if (this.wanted !== null) this.join(this.wanted, this.#wantedManner)
   }
 
   dropWanted(): void {
@@ -70,18 +78,18 @@ export class Calls {
   }
 
   /** Starts or joins the call of a chat, or takes it over from another tab. It leaves any other call. */
-  join(chat: string): void {
+  join(chat: string, manner: Manner = 'voice'): void {
     if (this.#call?.chat === chat) return
     if (!hasWebRTC()) return this.#session.report(noWebRTC())
     this.hangUp()
     this.#call = new OwnCall(chat, this.#session, this.views, () => this.#changed())
     this.#changed()
-    void this.#call.start(this.views.goingOn(chat) !== undefined)
+    void this.#call.start(manner)
   }
 
-  answer(chat: string): void {
+  answer(chat: string, manner: Manner = 'voice'): void {
     this.#session.select(chat)
-    this.join(chat)
+    this.join(chat, manner)
   }
 
   decline(chat: string): void {
@@ -93,6 +101,9 @@ export class Calls {
     const view = this.views.ringing()
     return view?.chat === this.own?.chat ? undefined : view
   }
+
+  /** Whether this device is in a call, in whichever tab or program. */
+  isBusy = () => this.own !== null || this.views.joined() !== undefined
 
   hangUp(): void {
     this.#call?.end()
@@ -109,7 +120,9 @@ export class Calls {
   }
 
   togglePicture(picture: 'camera' | 'screen'): void {
-    void this.#call?.media.show(this.#call.media.picture === picture ? 'none' : picture)
+    const media = this.#call?.media
+    if (media?.picture !== picture) void media?.show(picture)
+    else void (picture === 'screen' ? media.stopSharing() : media.show('none'))
   }
 
   /** Uses a device from now on, also in later calls. The empty id is the system's default. */
@@ -149,6 +162,8 @@ export class Calls {
   }
 
   #notify(): void {
+    if (this.isBusy()) takeMicrophone(this.#microphone)
+    else releaseMicrophone(this.#microphone)
     for (const listener of this.#listeners) listener()
   }
 }

@@ -5,7 +5,8 @@ import { t } from '../words/words'
 import { Feed } from './feed'
 import { Link } from './link'
 import { OwnMedia } from './ownMedia'
-import { connectionLost, joinProblem, whyEnded } from './problems'
+import { connectionLost, cutOff, joinProblem, whyEnded } from './problems'
+import { JOINED, LEFT, playOnce } from './tones'
 import type { CallViews } from './views'
 
 /** Long enough for the node to start again and find the others. */
@@ -14,6 +15,9 @@ export const REJOIN_FOR_MS = 30_000
 export const REJOIN_EVERY_MS = 1_000
 
 export type Phase = 'starting' | 'on' | 'reconnecting'
+
+/** How the user comes into a call. */
+export type Manner = 'voice' | 'muted' | 'video'
 
 /** What the page shows of it. */
 export interface OwnCallState {
@@ -27,6 +31,8 @@ export interface OwnCallState {
   /** The pictures of the others, by session. */
   pictures: ReadonlyMap<string, MediaStream | null>
 }
+
+const hasMore = (one: CallView, other: CallView) => one.people.some(({ device }) => !other.people.some((each) => each.device === device))
 
 export class OwnCall {
   readonly chat: string
@@ -62,11 +68,16 @@ export class OwnCall {
     return { chat: this.chat, phase: this.#phase, view: this.#view, muted, picture, preview: video.stream, pictures }
   }
 
-  /** With `resume` it only joins, and starts no call if that one is over by now. */
-  async start(resume: boolean): Promise<void> {
-    if (!(await this.media.listen())) return this.end()
+  /** Joins the call that is going on now, and no later one; or else starts one. Without a microphone, the user is muted. */
+  async start(manner: Manner): Promise<void> {
+    const chosen = this.#views.goingOn(this.chat)
+    if (manner === 'muted' || this.#isMutedThere()) this.media.mute(true)
+    else await this.media.listen()
+    if (manner === 'video' && !this.over) await this.media.show('camera')
+    if (this.over) return
+    if (this.#isMutedThere()) this.media.mute(true) // the browser may have asked for long
     try {
-      await this.#join(resume)
+      await this.#join(chosen)
     } catch (error) {
       if (!this.over) this.#session.report(joinProblem(error))
       this.end()
@@ -95,19 +106,32 @@ export class OwnCall {
     if (this.over || view === undefined) return
     if (view.session !== undefined && view.session === this.#joining) return this.#show(view)
     const isAboutThisCall = this.#view !== null || !this.#isJoining
-    if (view.ended !== undefined && isAboutThisCall) return this.#endBecause(t('Call ended'), whyEnded(view.ended))
+    if (view.ended !== undefined && isAboutThisCall) return this.#endBecause(...whyEnded(view.ended, view))
     if (this.#isJoining) return
     if (this.#views.joined() !== undefined) return this.#endBecause(t('You’re now in a call in another tab or program'))
+    if (view.message !== undefined && this.#view !== null && view.message !== this.#view.message) return this.#endBecause(...cutOff())
     this.#reconnect()
   }
 
+  /** Whether the node has this device in the call, muted, for whichever tab or program. */
+  #isMutedThere(): boolean {
+    const view = this.#views.goingOn(this.chat)
+    return view?.people.some(({ session, muted }) => session === view.session && muted === true) === true
+  }
+
+  /** Makes heard that somebody has come or gone. */
+  #sound(before: CallView, now: CallView): void {
+    if (hasMore(now, before)) playOnce(this.#session, JOINED)
+    else if (hasMore(before, now)) playOnce(this.#session, LEFT)
+  }
+
   #show(view: CallView): void {
+    if (this.#view !== null) this.#sound(this.#view, view)
     this.#view = view
     if (this.#phase === 'on') {
       this.#keepFeeds(view.people.map(({ session }) => session).filter((session) => session !== view.session))
       // Another program has muted the device, or the node has not heard that the user wants to speak.
-      const isMutedThere = view.people.some(({ session, muted }) => session === view.session && muted === true)
-      if (isMutedThere && this.#untold === 0 && !this.media.muted) this.media.mute(true)
+      if (this.#isMutedThere() && this.#untold === 0 && !this.media.muted) this.media.mute(true)
     }
     this.#onChange()
   }
@@ -123,12 +147,13 @@ export class OwnCall {
     }
   }
 
-  async #join(resume: boolean): Promise<void> {
+  /** Joins only the given call; without one, it may start a call. */
+  async #join(call: CallView | undefined): Promise<void> {
     const [before, link] = [this.#link, new Link('sendonly')]
     this.#link = link
     this.#isJoining = true
     try {
-      await link.connect((offer) => this.#offer(offer, resume), () => this.#link === link && this.#reconnect())
+      await link.connect((offer) => this.#offer(offer, call), () => this.#link === link && this.#reconnect())
       await link.send(this.media.microphone.track, this.media.video.track)
       this.#views.take(await this.#session.api.calls.get(this.chat))
     } finally {
@@ -142,9 +167,9 @@ export class OwnCall {
     this.follow()
   }
 
-  async #offer(offer: string, resume: boolean) {
+  async #offer(offer: string, call: CallView | undefined) {
     const { muted, picture } = this.media
-    const answer = await this.#session.api.calls.join(this.chat, { offer, resume, muted, picture })
+    const answer = await this.#session.api.calls.join(this.chat, { offer, resume: call !== undefined, message: call?.message, muted, picture })
     this.#joining = answer.session
     if (this.over) this.#leave()
     this.follow()
@@ -157,6 +182,7 @@ export class OwnCall {
 
   #reconnect(): void {
     if (this.over || this.#phase !== 'on') return
+    if (this.#view === null) return this.#endBecause(...cutOff()) // it does not know which call to rejoin
     this.#phase = 'reconnecting'
     this.#onChange()
     this.#rejoinSoon(Date.now() + REJOIN_FOR_MS)
@@ -172,7 +198,7 @@ export class OwnCall {
     }
     this.#retry = setTimeout(() => {
       this.#session.retryNow() // a node that has started again has other tokens
-      this.#join(true).catch(failed)
+      this.#join(this.#view ?? undefined).catch(failed)
     }, REJOIN_EVERY_MS)
   }
 
@@ -180,6 +206,7 @@ export class OwnCall {
     this.#joining = null // the node has ended it
     this.end()
     this.#session.toast(title, detail)
+    playOnce(this.#session, LEFT)
   }
 
   /** Sends the tracks that are open now, and tells the node what they are. */

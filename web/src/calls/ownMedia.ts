@@ -10,6 +10,8 @@ export class OwnMedia {
   readonly video = new Capture()
   muted = false
   picture: CallPicture = 'none'
+  /** What is shown when the sharing of a screen ends. */
+  #beforeScreen: CallPicture = 'none'
   #listening = Promise.resolve(false)
   readonly #onChange: () => void
   readonly #report: (problem: Problem) => void
@@ -53,13 +55,20 @@ export class OwnMedia {
     }
     const isCamera = picture === 'camera'
     try {
-      const onEnded = () => void (isCamera ? this.changeCamera() : this.show('none'))
+      const onEnded = () => void (isCamera ? this.changeCamera() : this.stopSharing())
       if (await this.video.open(isCamera ? openCamera : openScreen, onEnded)) this.#shows(picture)
     } catch (error) {
       const problem = isCamera ? cameraProblem(error) : screenProblem(error)
       if (problem !== null) this.#report(problem)
       if (this.video.stream === null) this.#shows('none')
     }
+  }
+
+  /** Ends the sharing at once, and goes back to the camera if that was on. */
+  async stopSharing(): Promise<void> {
+    const next = this.#beforeScreen
+    void this.show('none')
+    if (next === 'camera') await this.show('camera')
   }
 
   /** Goes on with the chosen camera, if one is on. */
@@ -76,6 +85,7 @@ export class OwnMedia {
   }
 
   #shows(picture: CallPicture): void {
+    if (picture === 'screen' && this.picture !== 'screen') this.#beforeScreen = this.picture
     this.picture = picture
     this.#onChange()
   }

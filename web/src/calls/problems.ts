@@ -47,5 +47,12 @@ const ENDINGS: Record<Ending, Text> = {
   left: 'You left it in another tab or program.',
 }
 
+type Notice = [title: string, detail: string]
+
+export const cutOff = (): Notice => [t('The call was cut off'), t('The connection broke and didn’t come back in time.')]
+
 /** Says why the node has taken this device out of a call. */
-export const whyEnded = (ended: Ending) => t(ENDINGS[ended])
+export function whyEnded(ended: Ending, view: CallView): Notice {
+  if (view.cut_off === true) return cutOff()
+  return [t('Call ended'), view.unreachable === true ? t('The other person can’t be reached. They may be offline.') : t(ENDINGS[ended])]
+}

@@ -9,6 +9,7 @@ import { draw } from '../testing/draw'
 import { after, chat, loaded, member, node as alice, settled } from '../testing/samples'
 import { setLanguage } from '../words/words'
 import { callText } from './lineText'
+import { JOINED, LEFT, RING_BACK, WAITING } from './tones'
 
 vi.mock('../installed/usePush', () => ({ usePush: () => undefined }))
 
@@ -90,6 +91,7 @@ it('rings in another chat without taking the focus, and is declined or answered 
   field.focus()
   set({ people: [caller('bob')], ringing: true }, 'c2')
   expect(within(screen.getByRole('region', { name: 'Incoming call' })).getByRole('alert').textContent).toContain('bob is calling')
+  expect(document.title).toContain('bob is calling')
   fireEvent.keyDown(field, { key: 'Enter' })
   expect([document.activeElement, session.calls.own]).toEqual([field, null])
   press('KeyH')
@@ -108,6 +110,79 @@ it.each([[true, 'all', 1], [false, 'all', 0], [true, 'none', 0]] as const)('with
   set({ people: [caller('bob')], ringing: true })
   await act(async () => undefined)
   expect([opened.mock.calls.length, button('Answer') === null]).toEqual([tones, false])
+})
+
+/** Returns the list of the tones that the page plays from now on, by their length in seconds. */
+function listen(): number[] {
+  const played: number[] = []
+  vi.stubGlobal('AudioContext', class {
+    sampleRate = 100
+    close = async () => undefined
+    createBuffer(_: number, length: number) {
+      played.push(length / this.sampleRate)
+      return { getChannelData: () => new Float32Array(length) }
+    }
+  })
+  vi.stubGlobal('AudioBufferSourceNode', class extends EventTarget {
+    connect = () => undefined
+    start = () => undefined
+  })
+  Object.defineProperty(navigator, 'userActivation', { configurable: true, value: { hasBeenActive: true } })
+  return played
+}
+
+it('has tones for who joins, who leaves, and a call that waits', async () => {
+  const played = listen()
+  const { node, set } = await show()
+  await click('Start a call')
+  await screen.findByText('Waiting for others to join')
+  const alone = node.view().people
+  set({ people: [...alone, caller('bob')] })
+  set({ people: [...alone, caller('bob', { speaking: true })] })
+  set({ people: alone })
+  set({ people: [caller('carol')], ringing: true }, 'c2')
+  await waitFor(() => expect(played).toEqual([JOINED, LEFT, WAITING].map(({ lastsS }) => lastsS)))
+})
+
+it('rings back only once the other is reached, and counts from the answer', async () => {
+  const played = listen()
+  const { node, set } = await show()
+  set({ waiting: true, unreachable: true })
+  await click('Start a call')
+  await screen.findByText('Not reachable yet. Still trying…')
+  await act(async () => undefined)
+  expect(played).toEqual([])
+  set({ unreachable: false })
+  await screen.findByText('Calling…')
+  await waitFor(() => expect(played).toEqual([RING_BACK.lastsS]))
+  const ago = (minutes: number) => new Date(Date.now() - minutes * 60_000 - 1_000).toISOString()
+  set({ waiting: false, people: [...node.view().people, caller('bob')], began_at: ago(9), answered_at: ago(2) })
+  expect(screen.getByRole('timer').textContent).toMatch(/^2:/u)
+})
+
+it.each([['Answer muted', []], ['Answer with video', ['microphone', 'camera']]])('offers: %s', async (name, devices) => {
+  const { browser, node, set } = await show()
+  set({ people: [caller('bob')], ringing: true })
+  await click(name)
+  await waitFor(() => expect([node.own()?.name, browser.on()]).toEqual(['alice', devices]))
+})
+
+it('enlarges the newest screen, or any tile that is clicked, and keeps it in sight in another chat', async () => {
+  const { node, session, set } = await show()
+  await click('Start a call')
+  await screen.findByText('Waiting for others to join')
+  const large = () => document.querySelector<HTMLElement>('[data-large]')?.dataset.device
+  const [alone, bob] = [node.view().people, caller('bob', { picture: 'screen' })]
+  set({ people: [...alone, bob, caller('carol')] })
+  expect(large()).toBe('dev-bob')
+  set({ people: [...alone, bob, caller('carol', { picture: 'screen' })] })
+  expect(large()).toBe('dev-carol')
+  fireEvent.click(screen.getByRole('button', { name: /^Enlarge .?bob/u }))
+  expect(large()).toBe('dev-bob')
+  await click('Show everybody at the same size')
+  expect(large()).toBeUndefined()
+  act(() => session.select('c2'))
+  await waitFor(() => expect(screen.getByRole('region', { name: 'Your call' }).querySelectorAll('video')).toHaveLength(2))
 })
 
 it('lets a second tab take the call over', async () => {

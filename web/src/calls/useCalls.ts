@@ -1,13 +1,23 @@
 /** Hooks that give components the calls. */
 import { useSyncExternalStore } from 'react'
 import type { Message } from '../api/types'
-import { useSession } from '../shell/context'
+import { useSession, useStore } from '../shell/context'
+import { everybody } from '../state/directory'
+import { displayName, displayNames } from '../text/namesakes'
+import { t } from '../words/words'
 import type { Calls } from './calls'
 
 /** Returns something about the calls. `select` must not create a new object. */
 export function useCalls<T>(select: (calls: Calls) => T): T {
   const { calls } = useSession()
   return useSyncExternalStore(calls.subscribe, () => select(calls))
+}
+
+/** Says who is calling, while a call rings. */
+export function useWhoCalls(): string | undefined {
+  const caller = useCalls((calls) => calls.ringing()?.people[0])
+  const name = useStore(({ gate, rooms }) => (caller === undefined || gate.kind !== 'ready' ? undefined : displayName(displayNames([], everybody(rooms)), caller)))
+  return name === undefined ? undefined : t('{name} is calling', { name })
 }
 
 const never = () => () => undefined

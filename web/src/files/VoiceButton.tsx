@@ -7,7 +7,6 @@ import { playingTime } from './kinds'
 import { microphoneProblem, record } from './recording'
 import { setAskBeforeLeaving } from '../shell/leaving'
 import { attach } from './uploads'
-import { silence } from './VoicePlayer'
 
 export { canRecord } from './recording'
 
@@ -61,7 +60,6 @@ export function VoiceButton(props: VoiceButtonProps) {
     const { chat } = props
     const own: Take = { ending: 'keep' }
     current.current = own
-    silence()
     try {
       own.stop = await record({
         onLevels: (levels) => setShown({ ms: levels.at(-1)?.at ?? 0, levels: levels.slice(-SHOWN_LEVELS).map(({ level }) => level) }),
@@ -77,7 +75,8 @@ export function VoiceButton(props: VoiceButtonProps) {
       current.current = null
       return session.report(microphoneProblem(error))
     }
-    if (own.abandoned === true) end('discard')
+    if (own.stop === undefined) current.current = null
+    else if (own.abandoned === true) end('discard')
     else setShown({ ms: 0, levels: [] })
   }
 

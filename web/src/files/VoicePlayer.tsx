@@ -1,80 +1,54 @@
-import { type ReactNode, type SyntheticEvent, useEffect, useMemo, useRef, useState, useSyncExternalStore } from 'react'
+import { type ReactNode, type SyntheticEvent, useEffect, useId, useMemo } from 'react'
+import { useSession } from '../shell/context'
+import { selectedRoom } from '../state/state'
 import { IconButton } from '../ui/Button'
 import { t } from '../words/words'
 import { Bars } from './Bars'
 import { fileLabel, lengthText, playingTime } from './kinds'
+import { closeVoice, nextSpeed, pauseVoice, playback, playVoice, seekVoice, showVoice, supplyVoice, usePlayback } from './playback'
 import type { Loaded } from './useFile'
 import { barsOf, type Sound } from './waveform'
 
 const BARS = 32
-const SPEEDS = [1, 1.5, 2]
-
-/** All voice messages have one speed. */
-let speed = 1
-const listeners = new Set<() => void>()
-
-function subscribe(listener: () => void): () => void {
-  listeners.add(listener)
-  return () => void listeners.delete(listener)
-}
-
-function nextSpeed(): void {
-  speed = SPEEDS[SPEEDS.indexOf(speed) + 1] ?? 1
-  for (const listener of listeners) listener()
-}
-
-/** Pauses what plays in the page, except one sound. */
-export function silence(except?: HTMLMediaElement): void {
-  for (const each of document.querySelectorAll<HTMLMediaElement>('audio, video')) if (each !== except && !each.paused) each.pause()
-}
 
 /** The list of messages would take the slider's keys and swipes for its own. */
 const keep = (event: SyntheticEvent) => event.stopPropagation()
 const SLIDER_KEYS = new Set(['ArrowUp', 'ArrowDown', 'Home', 'End'])
 
 interface VoicePlayerProps {
-  sound: Sound
-  source: Pick<Loaded, 'url' | 'progress' | 'load' | 'stop'>
+  /** It has an id once it is sent. */
+  sound: Sound & { id?: string }
+  source: Pick<Loaded, 'url' | 'content' | 'progress' | 'load' | 'stop'>
   /** What is offered if the browser cannot play it. */
   instead?: ReactNode
 }
 
-/** Plays a voice message. Its length is the one that its sender has measured: what browsers record often has none. */
+/** Shows a voice message of the open chat. Its length is the one that its sender has measured: what browsers record often has none. */
 export function VoicePlayer({ sound, source, instead }: VoicePlayerProps) {
-  const audio = useRef<HTMLAudioElement>(null)
-  const [playing, setPlaying] = useState(false)
-  const [time, setTime] = useState(0)
-  const [measured, setMeasured] = useState(0)
-  const [failed, setFailed] = useState(false)
-  const rate = useSyncExternalStore(subscribe, () => speed)
+  const { store } = useSession()
+  const unsent = useId()
+  const key = sound.id ?? unsent
+  const isCurrent = usePlayback(() => playback.current()?.key === key)
+  const playing = usePlayback(() => playback.plays(key))
+  const { time, measured, failed } = usePlayback(() => playback.progress(key))
+  const rate = usePlayback(playback.speed)
   const bars = useMemo(() => barsOf(sound.waveform, BARS), [sound.waveform])
   const length = sound.duration_ms === undefined ? measured : sound.duration_ms / 1000
-  const { url } = source
-
-  // A place that was chosen before the sound was there is where it begins.
-  const chosen = useRef(0)
+  const content = source.content ?? source.url
+  useEffect(() => showVoice(key), [key])
   useEffect(() => {
-    if (audio.current !== null && chosen.current > 0) audio.current.currentTime = chosen.current
-  }, [url])
-  useEffect(() => {
-    if (audio.current !== null) audio.current.playbackRate = rate
-  }, [rate, url])
-  useEffect(() => {
-    const element = audio.current
-    if (element === null) return
-    if (playing) element.play().catch(() => setPlaying(false))
-    else if (!element.paused) element.pause()
-  }, [playing, url])
+    if (isCurrent && content !== null) supplyVoice(key, content)
+  }, [key, isCurrent, content])
 
   const toggle = async () => {
-    setPlaying(!playing)
-    if (playing) source.stop()
-    else if ((await source.load()) === null) setPlaying(false)
-  }
-  const seek = (to: number) => {
-    setTime(to)
-    chosen.current = to
-    if (audio.current !== null) audio.current.currentTime = to
+    if (playing) {
+      pauseVoice()
+      return source.stop()
+    }
+    const room = selectedRoom(store.get())
+    const voice = { key, sound, chat: room?.chat.id ?? null, message: room?.messages.find(({ files }) => files?.some(({ id }) => id === key)) }
+    playVoice(voice)
+    if ((await source.load()) === null && playback.current() === voice) closeVoice()
   }
   if (failed) return <><p className="voice-failed" role="status">{t('This browser can’t play this voice message.')}</p>{instead}</>
   const name = fileLabel({ ...sound, voice: true, name: '', type: '' })
@@ -88,23 +62,12 @@ export function VoicePlayer({ sound, source, instead }: VoicePlayerProps) {
         <input
           type="range" min={0} max={end} step={end > 100 ? 5 : 1} value={Math.min(end, Math.round(time))} disabled={length === 0}
           aria-label={t('Position in the voice message')} aria-valuetext={t('{time} of {length}', { time: playingTime(time), length: total })}
-          onChange={(event) => seek(Math.min(length, event.target.valueAsNumber))}
+          onChange={(event) => seekVoice(key, Math.min(length, event.target.valueAsNumber))}
           onPointerDown={keep} onKeyDown={(event) => SLIDER_KEYS.has(event.key) && keep(event)}
         />
       </span>
       <span className="voice-time">{playing || time > 0 ? playingTime(time) : total}</span>
       <button type="button" className="voice-speed" aria-label={t('Speed: {n}×', { n: rate })} onClick={nextSpeed}><span>{t('{n}×', { n: rate })}</span></button>
-      {url !== null && (
-        // There are no captions for what people record.
-        // oxlint-disable-next-line jsx-a11y/media-has-caption
-        <audio
-          ref={audio} src={url}
-          onDurationChange={({ currentTarget: { duration } }) => Number.isFinite(duration) && setMeasured(duration)}
-          onTimeUpdate={({ currentTarget }) => currentTarget.readyState > 0 && setTime(currentTarget.currentTime)}
-          onPlay={({ currentTarget }) => { silence(currentTarget); setPlaying(true) }}
-          onPause={() => setPlaying(false)} onEnded={() => seek(0)} onError={() => setFailed(true)}
-        />
-      )}
     </div>
   )
 }

@@ -2,6 +2,7 @@
 import { inApp } from '../android/port'
 import type { Problem } from '../api/types'
 import { t } from '../words/words'
+import { releaseMicrophone, takeMicrophone } from './soundOwner'
 import { type Level, type Sound, waveformOf } from './waveform'
 
 /** Whether the browser can record sound. */
@@ -46,11 +47,21 @@ function meter(stream: MediaStream): { level: () => number; close: () => void } 
   return { level, close: () => void context.close() }
 }
 
-/** Starts to record, and returns the function that stops it. */
-export async function record({ onLevels, onEnd }: Listener): Promise<() => void> {
-  const stream = await navigator.mediaDevices.getUserMedia({ audio: true })
-  const release = () => stream.getTracks().forEach((track) => track.stop())
+/** A call has the microphone. */
+class InCall extends Error {}
+
+/** Starts to record, and returns the function that stops it; undefined if a call began while the browser asked. A later call stops it. */
+export async function record({ onLevels, onEnd }: Listener): Promise<(() => void) | undefined> {
+  let [isOusted, stream] = [false, null as MediaStream | null]
+  const user = { giveWay: () => void (isOusted = true) }
+  const release = () => {
+    stream?.getTracks().forEach((track) => track.stop())
+    releaseMicrophone(user)
+  }
+  if (!takeMicrophone(user)) throw new InCall()
   try {
+    stream = await navigator.mediaDevices.getUserMedia({ audio: true })
+    if (isOusted) return void release()
     const recorder = new MediaRecorder(stream, { audioBitsPerSecond: BITS_PER_SECOND })
     const loudness = meter(stream)
     const stop = () => void (recorder.state !== 'inactive' && recorder.stop())
@@ -73,6 +84,7 @@ export async function record({ onLevels, onEnd }: Listener): Promise<() => void>
       const sound = { voice: true, duration_ms: length, waveform: waveformOf(levels, length) }
       onEnd(parts.some(({ size }) => size > 0) ? { file: voiceFile(parts, recorder.mimeType), sound } : null)
     })
+    user.giveWay = stop
     return stop
   } catch (error) {
     release()
@@ -83,6 +95,7 @@ export async function record({ onLevels, onEnd }: Listener): Promise<() => void>
 /** Says why `record` has failed, and what helps. */
 export function microphoneProblem(error: unknown): Problem {
   const code = 'microphone'
+  if (error instanceof InCall) return { code, title: t('You can’t record during a call'), detail: t('Hang up, then try again.') }
   const name = (error as Partial<DOMException> | null)?.name
   if (name === 'NotAllowedError' || name === 'SecurityError') {
     const detail = inApp() ? t('Allow it for DeMes in Android’s settings, then try again.') : t('Allow it for this page in your browser, then try again.')

@@ -1,6 +1,7 @@
 import { type ReactNode, useCallback, useEffect, useState, useSyncExternalStore } from 'react'
 import { AppWindow } from '../apps/AppWindow'
 import { CallsAnywhere } from '../calls/CallsAnywhere'
+import { useWhoCalls } from '../calls/useCalls'
 import { ChatScreen } from '../chat/ChatScreen'
 import { QuitScreen } from '../desktop/Quit'
 import { useDesktop } from '../desktop/useDesktop'
@@ -36,13 +37,15 @@ import { Toasts } from './Toasts'
 import { useNotifications } from './useNotifications'
 import { type DialogName, useShortcuts } from './useShortcuts'
 
-/** Shows the number of unread messages in the tab's title. */
+/** Shows in the tab's title who is calling, or else the open chat, and the number of unread messages. */
 function useTitle(): void {
   const unread = useStore((state) => formatUnread(state.quit ? 0 : totalUnread(state)))
-  const title = useStore((state) => {
+  const whoCalls = useWhoCalls()
+  const open = useStore((state) => {
     const room = selectedRoom(state)
     return room === null || state.quit ? undefined : chatTitle(state.rooms, room.chat)
   })
+  const title = whoCalls ?? open
   useEffect(() => {
     const count = unread === '' ? '' : `(${unread}) `
     document.title = `${count}${title === undefined ? '' : `${isolate(title, 'ltr')} · `}DeMes`

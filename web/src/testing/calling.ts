@@ -143,22 +143,23 @@ export class FakeNode {
   own = (chat = 'c1') => this.view(chat).people.find(({ name }) => name === 'alice')
 
   set(change: Partial<CallView>, chat = 'c1'): CallView {
-    const view = { ...this.view(chat), ended: undefined, ...change, serial: ++this.#serial }
+    const view = { ...this.view(chat), ended: undefined, cut_off: undefined, ...change, serial: ++this.#serial }
     this.#views.set(chat, view)
     this.#session.calls.views.take(view)
     return view
   }
 
   join(chat: string, offer: CallOffer): string {
-    if (offer.resume === true && this.view(chat).people.length === 0) throw new ApiError({ code: 'no-call', title: 'There is no call', detail: '' })
+    const isOver = this.view(chat).people.length === 0 || (offer.message !== undefined && offer.message !== this.view(chat).message)
+    if (offer.resume === true && isOver) throw new ApiError({ code: 'no-call', title: 'There is no call', detail: '' })
     const joining = `own ${this.offers.push(offer)}`
     this.#enter(chat, joining, offer)
     return joining
   }
 
   /** Takes the device out of a call. */
-  drop(chat = 'c1', ended?: CallView['ended']): void {
-    this.set({ session: undefined, people: this.#others(chat), ended }, chat)
+  drop(chat = 'c1', ended?: CallView['ended'], more: Partial<CallView> = {}): void {
+    this.set({ session: undefined, people: this.#others(chat), ended, ...more }, chat)
   }
 
   kill(): void {

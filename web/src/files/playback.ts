@@ -1,0 +1,151 @@
+/** Plays one voice message at a time. The sound belongs to the page and not to a message's row, so it goes on in other chats. */
+import { useSyncExternalStore } from 'react'
+import type { Message } from '../api/types'
+import { onSilence, silence } from './soundOwner'
+import type { Sound } from './waveform'
+
+const SPEEDS = [1, 1.5, 2]
+
+export interface Voice {
+  key: string
+  sound: Sound
+  chat: string | null
+  /** Missing for a recording that is not sent yet, and for an old one in the gallery. */
+  message?: Message
+}
+
+/** What is known of a voice message that was played or sought in. Times are in seconds. */
+interface Progress {
+  time: number
+  measured: number
+  failed: boolean
+}
+
+const UNHEARD: Progress = { time: 0, measured: 0, failed: false }
+
+const progress = new Map<string, Progress>()
+/** How many players show each voice message. */
+const players = new Map<string, number>()
+const listeners = new Set<() => void>()
+let current: Voice | null = null
+let playing = false
+/** All voice messages have one speed. */
+let speed = 1
+/** The sound of the current one, once it is loaded. Only with an address of its own does it outlast its players. */
+let loaded: { audio: HTMLAudioElement; ownUrl: string | null; closed: AbortController } | null = null
+
+export const playback = {
+  current: () => current,
+  speed: () => speed,
+  plays: (key: string) => playing && current?.key === key,
+  progress: (key: string) => progress.get(key) ?? UNHEARD,
+  /** Returns the current voice message if no player shows it. */
+  unseen: () => (current !== null && !players.has(current.key) ? current : null),
+}
+
+function subscribe(listener: () => void): () => void {
+  listeners.add(listener)
+  return () => void listeners.delete(listener)
+}
+
+export const usePlayback = <T>(select: () => T): T => useSyncExternalStore(subscribe, select)
+
+function changed(): void {
+  for (const listener of listeners) listener()
+}
+
+function note(key: string, change: Partial<Progress>): void {
+  progress.set(key, { ...playback.progress(key), ...change })
+  changed()
+}
+
+function setPlaying(on: boolean): void {
+  const audio = loaded?.audio
+  playing = on
+  if (on) audio?.play().catch(() => loaded?.audio === audio && audio.paused && setPlaying(false))
+  else if (audio?.paused === false) audio.pause()
+  changed()
+}
+
+export const pauseVoice = () => setPlaying(false)
+onSilence((except) => (except === undefined || except !== loaded?.audio) && pauseVoice())
+
+/** Plays a voice message from where it was, as soon as `supplyVoice` has brought its sound. */
+export function playVoice(voice: Voice): void {
+  silence()
+  if (current?.key !== voice.key) closeVoice()
+  current = voice
+  setPlaying(true)
+}
+
+/** Brings the sound of the current voice message: its content, or an address that lasts as long as its player. */
+export function supplyVoice(key: string, sound: Blob | string): void {
+  if (current?.key !== key || loaded !== null) return
+  const audio = document.body.appendChild(document.createElement('audio'))
+  const url = typeof sound === 'string' ? sound : URL.createObjectURL(sound)
+  loaded = { audio, ownUrl: url === sound ? null : url, closed: new AbortController() }
+  follow(key, audio, loaded.closed.signal)
+  audio.src = url
+  audio.playbackRate = speed
+  const { time } = playback.progress(key)
+  if (time > 0) audio.currentTime = time
+  setPlaying(playing)
+}
+
+function follow(key: string, audio: HTMLAudioElement, signal: AbortSignal): void {
+  const on = (type: string, listener: () => unknown) => audio.addEventListener(type, listener, { signal })
+  const end = (change: Partial<Progress>) => {
+    closeVoice()
+    note(key, change)
+  }
+  on('durationchange', () => Number.isFinite(audio.duration) && note(key, { measured: audio.duration }))
+  on('timeupdate', () => audio.readyState > 0 && note(key, { time: audio.currentTime }))
+  // The system's media keys play and pause it too.
+  for (const type of ['play', 'pause']) {
+    on(type, () => {
+      if (!audio.paused) silence(audio)
+      playing = !audio.paused
+      changed()
+    })
+  }
+  on('ended', () => end({ time: 0 }))
+  on('error', () => end({ failed: true }))
+}
+
+/** Ends the playback. The voice message keeps its place. */
+export function closeVoice(): void {
+  if (loaded !== null) {
+    loaded.closed.abort()
+    loaded.audio.pause()
+    loaded.audio.remove()
+    if (loaded.ownUrl !== null) URL.revokeObjectURL(loaded.ownUrl)
+  }
+  loaded = current = null
+  setPlaying(false)
+}
+
+export function seekVoice(key: string, time: number): void {
+  if (current?.key === key && loaded !== null) loaded.audio.currentTime = time
+  note(key, { time })
+}
+
+export function nextSpeed(): void {
+  speed = SPEEDS[SPEEDS.indexOf(speed) + 1] ?? 1
+  if (loaded !== null) loaded.audio.playbackRate = speed
+  changed()
+}
+
+/** Says that a player shows a voice message, until the returned function is called. */
+export function showVoice(key: string): () => void {
+  const count = (more: number) => {
+    const all = (players.get(key) ?? 0) + more
+    if (all > 0) players.set(key, all)
+    else players.delete(key)
+    if (current?.key === key) changed()
+  }
+  count(1)
+  return () => {
+    count(-1)
+    if (playback.unseen() !== null && (loaded?.ownUrl ?? null) === null) closeVoice()
+  }
+}
