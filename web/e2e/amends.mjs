@@ -107,7 +107,10 @@ export async function amends({ browser, nodes, watch, step }) {
   }
 
   step('amends: the encryption code is the same on both screens')
-  for (const page of [alice, bob]) await details(page)
+  for (const page of [alice, bob]) {
+    await details(page)
+    await page.getByRole('button', { name: 'Details', exact: true }).click()
+  }
   await until('equal codes', async () => (await code(alice)) === (await code(bob)))
   assert.match(await code(alice) ?? '', /^\d{5}( \d{5}){5}$/)
   await alice.getByText('protected against future quantum computers').waitFor()
@@ -167,6 +170,7 @@ export async function amends({ browser, nodes, watch, step }) {
 
   step('amends: a cleared history stays empty, and the other keeps it')
   await bob.getByRole('button', { name: 'More', exact: true }).click()
+  await bob.getByRole('menuitem', { name: 'Manage chat' }).click()
   await bob.getByRole('menuitem', { name: 'Clear history' }).click()
   await bob.getByRole('dialog').getByRole('button', { name: 'Clear history' }).click()
   await bob.getByText('You have cleared the history').waitFor()

@@ -24,7 +24,7 @@ export async function consent({ browser, nodes, watch, step }) {
   step('a new chat tells, and asks nobody')
   await page.getByLabel('Chat name').fill('Quiet')
   await page.getByRole('button', { name: 'Create chat' }).click()
-  await page.getByText(/^For an invite, DeMes looks for your guests in the BitTorrent network/).waitFor()
+  await page.getByText(/Strangers may then see its internet address/).waitFor()
   assert.equal(await page.locator('.invite-text').count(), 0)
   assert.deepEqual([await search(), questions], ['idle', 0])
 
@@ -36,6 +36,7 @@ export async function consent({ browser, nodes, watch, step }) {
 
   step('the switch stops it, by keyboard')
   await page.locator('summary', { hasText: 'Network settings' }).press('Enter')
+  await page.getByText(/^For an invite, DeMes looks for your guests in the BitTorrent network/).waitFor()
   assert.ok(await page.getByLabel('Ask my router to open a port').isDisabled(), 'a test never asks the router')
   await page.getByLabel(SWITCH).press('Space')
   await page.getByText('DeMes asks neither your router nor the BitTorrent network.').waitFor()

@@ -60,6 +60,10 @@ async function emoji({ page }) {
   assert.deepEqual(await axe(page, 'emoji'), [])
   await field.press('Enter')
   await until('it is in the field', async () => (await composer(page).inputValue()) === '👋🏾')
+  await field.press('Enter')
+  await until('the picker has stayed open', async () => (await composer(page).inputValue()) === '👋🏾👋🏾')
+  await field.press('Escape')
+  await field.waitFor({ state: 'detached' })
 
   await log(page).locator('[data-message]').last().press('+')
   await page.getByRole('group', { name: 'Recently used' }).getByText('👋🏾').waitFor()
@@ -67,6 +71,7 @@ async function emoji({ page }) {
   await field.fill('keycap 1')
   await field.press('Enter')
   await page.getByRole('button', { name: /^1️⃣ 1 by you/ }).waitFor()
+  await until('the message has the focus again', () => page.evaluate(() => document.activeElement.matches('[data-message]')))
 }
 
 async function inOtherLanguages({ browser, nodes, watch, page }) {

@@ -164,7 +164,7 @@ const SHOTS = {
       await page.keyboard.press('Control+Enter')
     },
   },
-  leave: { scene: 'chat', who: 'alice', act: async (page) => { await openChat(page); await page.locator('.bar .icon-menu').click(); await page.locator('.menu .icon-leave').click(); await page.getByRole('dialog').waitFor() } },
+  leave: { scene: 'chat', who: 'alice', act: async (page) => { await openChat(page); await page.locator('.bar .icon-menu').click(); await page.locator('.menu .icon-menu').click(); await page.locator('.menu .icon-leave').click(); await page.getByRole('dialog').waitFor() } },
 }
 
 const browser = await launch()

@@ -59,13 +59,16 @@ export async function staysOpen({ browser, nodes, watch, step }) {
   await tab.getByRole('heading', { name: 'Sign in to DeMes' }).waitFor()
 
   step('staysOpen: a wrong address is refused with words, and the right one opens')
+  const terminal = tab.getByRole('button', { name: 'I started DeMes in a terminal' })
   const address = tab.getByLabel('Or paste the address from the terminal')
   for (const wrong of [bookmark, `${bookmark}#token=old`]) {
+    await terminal.click()
     await address.fill(wrong)
     await tab.getByRole('button', { name: 'Open', exact: true }).click()
     await tab.getByRole('alert').getByText('This address doesn’t work').waitFor()
     await tab.reload()
   }
+  await terminal.click()
   await address.fill(nodes.urls.alice)
   await tab.getByRole('button', { name: 'Open', exact: true }).click()
   await ready(tab)

@@ -74,8 +74,8 @@ async function inList({ page, check, open, backTo }) {
   await visit(['Change your name'])
   await visit([/your profile/, 'Your picture'])
   await visit([/your profile/, 'Quit DeMes'])
-  await open([/your profile/, 'Your account', 'Set a passphrase', 'Back up automatically', 'Create account file'])
-  await visit(['Add a device'], '.invite-link')
+  await open([/your profile/, 'Your account', /^Privacy and security/, 'Set a passphrase', /^Backup and recovery/, 'Back up automatically', 'Create account file', /^Storage and network/])
+  await visit([/^Devices/, 'Add a device'], '.invite-link')
 }
 
 async function inChat({ page, finger, title, check, open, backTo }) {
@@ -83,9 +83,9 @@ async function inChat({ page, finger, title, check, open, backTo }) {
   await open([chatIn(page, title)], '.reaction')
   assert.deepEqual(await axe(page, 'chat on a phone'), [])
   await open(['More'], '[role=menu]')
-  await visit(['Chat details'])
+  await visit(['Chat details', 'Details'])
   await visit(['More', 'Jump to a date'])
-  await visit(['More', 'Leave chat'])
+  await visit(['More', 'Manage chat', 'Leave chat'])
   await open(['Search messages', 'Filters'])
   await page.getByRole('combobox').first().fill('station')
   await page.locator('.search-hit').waitFor()
@@ -139,7 +139,7 @@ async function firstScreens({ page, check, open, backTo, nodes }) {
   await check('lobby')
   await page.goto(new URL(nodes.urls.bob).origin)
   await page.getByText('Sign in to DeMes').waitFor()
-  await check('signed out')
+  await open(['I started DeMes in a terminal'], '.field')
 }
 
 export async function targets({ browser, nodes, watch, step }) {

@@ -89,6 +89,7 @@ async function answering({ alice, others, id, step }) {
 async function saving({ alice, step }) {
   step('together: the chat is saved as a page, which runs nothing')
   await alice.getByRole('button', { name: 'More', exact: true }).click()
+  await alice.getByRole('menuitem', { name: 'Manage chat' }).click()
   const [download] = await Promise.all([alice.waitForEvent('download'), alice.getByRole('menuitem', { name: 'Save as a file' }).click()])
   assert.match(download.suggestedFilename(), /\.html$/)
   const page = await alice.context().newPage()

@@ -2,6 +2,7 @@ import type { Lock } from '../api/types'
 import { BackupPart } from '../backup/BackupPart'
 import { Button } from '../ui/Button'
 import { Dialog } from '../ui/Dialog'
+import { Fold } from '../ui/Fold'
 import { useSession } from '../shell/context'
 import { t, type Text } from '../words/words'
 import { BlockedPart } from './BlockedPart'
@@ -34,34 +35,51 @@ function LockPart({ lock, onDone }: { lock: Lock; onDone: () => void }) {
   )
 }
 
+/** The groups of settings that a reminder leads to. */
+export type AccountGroup = 'recovery' | 'devices'
+
 interface AccountDialogProps {
   state: AccountState
   devices: DevicesState | null
+  /** The group that is open at first. */
+  group?: AccountGroup | undefined
   open: boolean
   onClose: () => void
 }
 
 /** The user's account: its 24 words, devices, passphrase and backup. */
-export function AccountDialog({ state, devices, open, onClose }: AccountDialogProps) {
+export function AccountDialog({ state, devices, group, open, onClose }: AccountDialogProps) {
   const { account, lock, refresh } = state
   return (
     <Dialog open={open} onClose={onClose} title={t('Your account')} shape="side">
       <div className="account">
-        <WordsPart account={account} lock={lock} onDone={refresh} />
-        {account.has_words && <BackupPart lock={lock} />}
-        {devices !== null && <DevicesPart state={devices} />}
-        <LockPart lock={lock} onDone={refresh} />
-        <BlockedPart />
-        <PrivacyPart />
-        <StoragePart />
-        <NetworkPart />
-        {account.has_words && <ExportPart lock={lock} onDone={refresh} />}
-        <dl className="account-ids">
-          <dt>{t('Account ID')}</dt>
-          <dd><code>{account.account}</code></dd>
-          <dt>{t('Device ID')}</dt>
-          <dd><code>{account.device}</code></dd>
-        </dl>
+        <Fold icon="archive" title={t('Backup and recovery')} hint={t('Your 24 words, backups, account file')} startsOpen={group === 'recovery'}>
+          <WordsPart account={account} lock={lock} onDone={refresh} />
+          {account.has_words && <BackupPart lock={lock} />}
+          {account.has_words && <ExportPart lock={lock} onDone={refresh} />}
+        </Fold>
+        {devices !== null && (
+          <Fold icon="system" title={t('Devices')} hint={t('Add, rename or remove one')} startsOpen={group === 'devices' || account.revoked === true || devices.devices.pending !== undefined}>
+            <DevicesPart state={devices} />
+          </Fold>
+        )}
+        <Fold icon="lock" title={t('Privacy and security')} hint={t('Passphrase, read receipts, blocked people')}>
+          <LockPart lock={lock} onDone={refresh} />
+          <PrivacyPart />
+          <BlockedPart />
+        </Fold>
+        <Fold icon="language" title={t('Storage and network')} hint={t('Space for files, reaching other networks')}>
+          <StoragePart />
+          <NetworkPart />
+        </Fold>
+        <Fold title={t('Details')}>
+          <dl className="account-ids">
+            <dt>{t('Account ID')}</dt>
+            <dd><code>{account.account}</code></dd>
+            <dt>{t('Device ID')}</dt>
+            <dd><code>{account.device}</code></dd>
+          </dl>
+        </Fold>
       </div>
     </Dialog>
   )

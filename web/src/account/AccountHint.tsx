@@ -3,6 +3,7 @@ import type { Account, Devices } from '../api/types'
 import { storedAnswers } from '../state/storage'
 import { Button } from '../ui/Button'
 import { t, type Text } from '../words/words'
+import type { AccountGroup } from './AccountDialog'
 
 interface Reminder {
   /** The name under which "Not now" is remembered. */
@@ -11,6 +12,8 @@ interface Reminder {
   title: Text
   text: Text
   action: Text
+  /** Where in the account's settings the action leads. */
+  group: AccountGroup
   /** "Not now" lasts only while the page is open. */
   returns?: boolean
   /** `used`: the user has something to lose. */
@@ -20,20 +23,20 @@ interface Reminder {
 /** The most urgent comes first. */
 const REMINDERS: Reminder[] = [
   {
-    id: 'lost device', label: 'Your devices', title: 'Have you lost a device?', text: 'It gets your messages until you remove it.', action: 'Show devices',
+    id: 'lost device', label: 'Your devices', title: 'Have you lost a device?', text: 'It gets your messages until you remove it.', action: 'Show devices', group: 'devices',
     isDue: (account, devices) => account.recovered === true &&
       devices?.devices.some((device) => device.revoked !== true && Date.parse(device.added_at) < account.device_number * 1000) === true,
   },
   {
-    id: 'backup failed', label: 'Backup', title: 'Your last backup failed.', text: 'DeMes tries again every hour.', action: 'Show why', returns: true,
+    id: 'backup failed', label: 'Backup', title: 'Your last backup failed.', text: 'DeMes tries again every hour.', action: 'Show why', group: 'recovery', returns: true,
     isDue: (account) => account.backup_failed === true,
   },
   {
-    id: 'words', label: 'Your 24 words', title: 'Write down your 24 words.', text: 'Without them, no one can recover your account.', action: 'Show words',
+    id: 'words', label: 'Your 24 words', title: 'Write down your 24 words.', text: 'Without them, no one can recover your account.', action: 'Show words', group: 'recovery',
     isDue: (account, _, used) => used && account.has_words && !account.words_saved,
   },
   {
-    id: 'history', label: 'Backup', title: 'Back up your chats.', text: 'Unlike the 24 words, a backup brings back your messages and files.', action: 'Set up backup',
+    id: 'history', label: 'Backup', title: 'Back up your chats.', text: 'Unlike the 24 words, a backup brings back your messages and files.', action: 'Set up backup', group: 'recovery',
     isDue: (account, _, used) => used && account.has_words && account.words_saved && account.history_saved !== true,
   },
 ]

@@ -84,14 +84,22 @@ function sentenceOf(settings: NetworkSettings | null): Text {
   return 'DeMes asks neither your router nor the BitTorrent network.'
 }
 
+/** Says the same for somebody who knows neither routers nor BitTorrent. */
+function gistOf(settings: NetworkSettings | null): Text {
+  const { dht, port_mapping: router } = settings ?? { dht: true, port_mapping: true }
+  if (dht) return 'DeMes makes this device reachable, so that guests elsewhere can join. Strangers may then see its internet address, but never your messages.'
+  return router ? 'DeMes makes this device reachable, so that guests elsewhere can join.' : 'Guests who are not in your network may be unable to join.'
+}
+
 /** What the user should know before creating an invite, with the switches. */
 export function NetworkNotice({ id }: { id: string }) {
   const state = useNetworkSettings()
   return (
     <div className="network-notice">
-      <p id={id} className="hint">{t(sentenceOf(state.settings))}</p>
+      <p id={id} className="hint">{t(gistOf(state.settings))}</p>
       <details>
         <summary><Icon name="chevron" /> {t('Network settings')}</summary>
+        <p className="hint">{t(sentenceOf(state.settings))}</p>
         <Switches {...state} />
       </details>
     </div>

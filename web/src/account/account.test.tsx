@@ -44,11 +44,19 @@ describe('the lock screen', () => {
 })
 
 describe('the account', () => {
+  it('opens as a short list, with its ids under Details', () => {
+    draw(<AccountDialog state={{ account: mine, lock: open, refresh: vi.fn() }} devices={null} open onClose={() => undefined} />)
+    expect([screen.queryAllByRole('heading', { level: 3 }), screen.queryByText('Account ID')]).toEqual([[], null])
+    fireEvent.click(screen.getByRole('button', { name: 'Details' }))
+    screen.getByText('Account ID')
+  })
+
   const show = (account: Account, lock: Lock, api: object) => {
     const refresh = vi.fn()
     const drawn = draw(<div />)
     withApi(drawn.session, { privacy: async () => ({ hide_times: false }), backups: async () => ({}), storage: async () => ({ limit: 1, used: 0, free: 1 }), networkSettings: async () => ({ dht: true, port_mapping: true, dht_fixed: false, port_mapping_fixed: false }), ...api })
-    drawn.draw(<AccountDialog state={{ account, lock, refresh }} devices={null} open onClose={() => undefined} />)
+    drawn.draw(<AccountDialog state={{ account, lock, refresh }} devices={null} group="recovery" open onClose={() => undefined} />)
+    fireEvent.click(screen.getByRole('button', { name: /^Privacy and security/u }))
     return refresh
   }
 
@@ -78,7 +86,7 @@ describe('the account', () => {
   it('says where the words are when they are not here', () => {
     show({ ...mine, has_words: false }, open, {})
     expect(screen.getByText(/on the device that you used to add this one/)).toBeTruthy()
-    expect(screen.queryByRole('button', { name: /backup/ })).toBeNull()
+    expect(screen.queryByRole('button', { name: /Save a backup|Create account file/ })).toBeNull()
   })
 
   it('sets a passphrase that was typed twice', async () => {

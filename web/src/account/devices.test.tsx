@@ -68,6 +68,8 @@ async function show(devices: Devices, more: object = {}) {
 async function openAccount() {
   fireEvent.click(await screen.findByRole('button', { name: /your profile and settings/ }))
   fireEvent.click(await screen.findByRole('menuitem', { name: 'Your account' }))
+  const group = await screen.findByRole('button', { name: /^Devices/ })
+  if (group.getAttribute('aria-expanded') === 'false') fireEvent.click(group)
   return within(await screen.findByRole('region', { name: 'Your devices' }))
 }
 

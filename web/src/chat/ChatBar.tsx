@@ -12,7 +12,7 @@ import { isGroup, partnerOf } from '../state/partner'
 import { people } from '../state/people'
 import { displayName } from '../text/namesakes'
 import { formatDuration, formatList, lastSeen } from '../text/time'
-import { IconButton } from '../ui/Button'
+import { Button, IconButton } from '../ui/Button'
 import { Icon } from '../ui/Icon'
 import { Name } from '../ui/Name'
 import { tRich, t } from '../words/words'
@@ -97,7 +97,7 @@ export function ChatBar({ chat, me, names, panelOpen, onPanel, onInvite, onSearc
       </div>
       <CallButton chat={chat} />
       <IconButton label={t('Search messages')} keys="Ctrl+F" icon="search" onClick={onSearch} />
-      {invite !== undefined && !isNarrow && <IconButton label={t('Invite')} keys="Alt+I" icon="link" onClick={invite} />}
+      {invite !== undefined && !isNarrow && <Button look="quiet" icon="link" className="bar-invite" aria-label={t('Invite')} title={`${t('Invite')} (Alt+I)`} onClick={invite}><span>{t('Invite')}</span></Button>}
       {chat.notes !== true && <IconButton label={panelName(chat)} keys="Alt+M" icon={isGroup(chat) ? 'people' : 'info'} aria-pressed={panelOpen} onClick={onPanel} />}
       <ChatMenu chat={chat} onInvite={isNarrow ? invite : undefined} onDetails={live ? onDetails : undefined} onDate={onDate} />
     </header>

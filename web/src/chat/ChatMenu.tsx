@@ -11,7 +11,7 @@ import { shortTime } from '../text/time'
 import { IconButton } from '../ui/Button'
 import { download } from '../ui/download'
 import type { IconName } from '../ui/Icon'
-import { Menu, MenuChoice, MenuItem, MenuLine } from '../ui/Menu'
+import { Menu, MenuChoice, MenuGroup, MenuItem, MenuLine } from '../ui/Menu'
 import { t } from '../words/words'
 import { ClearDialog } from './ClearDialog'
 import { DeleteChatDialog } from './DeleteChatDialog'
@@ -79,22 +79,25 @@ export function useChatMenu({ chat, onInvite, onDetails, onDate }: ChatMenuProps
       {chat.phase !== 'lobby' && <MenuItem icon="picture" onClick={() => setBrowsing(true)}>{t('Media, files and links')}</MenuItem>}
       {desk.stars !== undefined && <MenuItem icon="star" onClick={() => setStarsOpen(true)}>{t('Starred messages')}</MenuItem>}
       {onDate !== undefined && <MenuItem icon="calendar" onClick={onDate}>{t('Jump to a date')}</MenuItem>}
-      {chat.phase !== 'lobby' && <MenuItem icon="down" onClick={save}>{t('Save as a file')}</MenuItem>}
-      <UnreadItem chat={chat} />
-      <MenuItem icon="pin" onClick={() => change({ pinned: desk.pinned !== true })}>{desk.pinned === true ? t('Unpin') : t('Pin')}</MenuItem>
-      <MenuItem icon="archive" onClick={() => change({ archived: desk.archived !== true })}>{desk.archived === true ? t('Unarchive') : t('Archive')}</MenuItem>
-      <MenuLine />
+      {chat.phase !== 'lobby' && <MenuLine />}
       <MenuChoice
+        icon={desk.muted_until === undefined && desk.notify !== 'none' ? 'bell' : 'mute'}
         label={t('Notifications')}
         value={desk.muted_until === undefined ? desk.notify : 'muted'}
         options={notificationOptions(desk)}
         onChange={(choice) => change(notificationChange(choice, Date.now()))}
       />
+      <UnreadItem chat={chat} />
+      <MenuItem icon="pin" onClick={() => change({ pinned: desk.pinned !== true })}>{desk.pinned === true ? t('Unpin') : t('Pin')}</MenuItem>
+      <MenuItem icon="archive" onClick={() => change({ archived: desk.archived !== true })}>{desk.archived === true ? t('Unarchive') : t('Archive')}</MenuItem>
       <MenuLine />
-      {chat.phase !== 'lobby' && <MenuItem icon="trash" danger onClick={() => setClearing(true)}>{t('Clear history')}</MenuItem>}
-      {chat.phase !== 'left' && chat.phase !== 'removed' && chat.notes !== true && <MenuItem icon="leave" danger onClick={() => setLeaving(true)}>{t('Leave chat')}</MenuItem>}
-      {other !== undefined && other.blocked !== true && <MenuItem icon="block" danger onClick={() => setBlocking(true)}>{t('Block {name}', { name: nameOf(other) })}</MenuItem>}
-      <MenuItem icon="trash" danger onClick={() => setDeleting(true)}>{t('Delete chat')}</MenuItem>
+      <MenuGroup icon="menu" label={t('Manage chat')}>
+        {chat.phase !== 'lobby' && <MenuItem icon="down" onClick={save}>{t('Save as a file')}</MenuItem>}
+        {chat.phase !== 'lobby' && <MenuItem icon="trash" danger onClick={() => setClearing(true)}>{t('Clear history')}</MenuItem>}
+        {chat.phase !== 'left' && chat.phase !== 'removed' && chat.notes !== true && <MenuItem icon="leave" danger onClick={() => setLeaving(true)}>{t('Leave chat')}</MenuItem>}
+        {other !== undefined && other.blocked !== true && <MenuItem icon="block" danger onClick={() => setBlocking(true)}>{t('Block {name}', { name: nameOf(other) })}</MenuItem>}
+        <MenuItem icon="trash" danger onClick={() => setDeleting(true)}>{t('Delete chat')}</MenuItem>
+      </MenuGroup>
     </>
   )
   const dialogs = (

@@ -21,7 +21,7 @@ export function ContinueLink({ chat, missing }: { chat: string; missing: Missing
         open={asking}
         title={t('Continue without {who}?', { who })}
         description={stalled
-          ? t('That device hosts the chat, but for half a minute nothing from this one has got through there. If you continue, another device takes over.')
+          ? t('That device puts the chat’s messages in order, but for half a minute nothing from this one has got through there. If you continue, another device takes over.')
           : t('This is for devices that are gone for good: lost, broken, or with DeMes uninstalled.')}
         action={stalled ? t('Continue without it') : t('Continue without them')}
         look="plain"

@@ -1,7 +1,10 @@
-import { type RefObject, useState } from 'react'
+import { type RefObject, useCallback, useEffect, useLayoutEffect, useRef, useState } from 'react'
+import { createPortal } from 'react-dom'
 import { EmojiPicker } from '../emoji/EmojiPicker'
 import { IconButton } from '../ui/Button'
-import { AnchoredPopover } from '../ui/Popover'
+import { isComposing } from '../ui/composing'
+import { useLayer } from '../ui/layers'
+import { isTouchScreen } from '../ui/touchScreen'
 import { t } from '../words/words'
 
 interface EmojiButtonProps {
@@ -10,23 +13,66 @@ interface EmojiButtonProps {
   onChange: (text: string) => void
 }
 
-/** Puts emoji into the field, where the cursor is. */
+interface PanelProps {
+  composer: Element
+  field: EmojiButtonProps['field']
+  onChoose: (emoji: string) => void
+  onClose: () => void
+}
+
+/** The picker as a part of the composer: above the field, or on a touch screen below it, in the keyboard's place. */
+function EmojiPanel({ composer, field, onChoose, onClose }: PanelProps) {
+  const panel = useRef<HTMLDivElement>(null)
+  useLayer(true, onClose)
+  useEffect(() => {
+    const stop = new AbortController()
+    const options = { capture: true, signal: stop.signal }
+    const first = isTouchScreen() ? panel.current : panel.current?.querySelector('input')
+    first?.focus({ preventScroll: true })
+    const pressed = (event: KeyboardEvent) => {
+      if (event.key !== 'Escape' || isComposing(event)) return
+      event.preventDefault()
+      event.stopPropagation() // it would also end a reply
+      field.current?.focus()
+      onClose()
+    }
+    const went = ({ target }: Event) => {
+      if (!composer.contains(target as Node) || (target === field.current && isTouchScreen())) onClose()
+    }
+    addEventListener('keydown', pressed, options)
+    // Not on `pointerdown`: the messages would move under the finger.
+    for (const type of ['click', 'focusin']) addEventListener(type, went, options)
+    return () => stop.abort()
+  }, [composer, field, onClose])
+  return createPortal(
+    <div ref={panel} className="emoji-panel" role="dialog" aria-label={t('Emoji')} tabIndex={-1}><EmojiPicker onChoose={onChoose} /></div>,
+    composer,
+  )
+}
+
+/** Puts emoji into the field, where the cursor is. The picker stays open for more, until the message is sent. */
 export function EmojiButton({ field, text, onChange }: EmojiButtonProps) {
-  const [anchor, setAnchor] = useState<HTMLElement | null>(null)
-  const [open, setOpen] = useState(false)
+  const [composer, setComposer] = useState<Element | null>(null)
+  const close = useCallback(() => setComposer(null), [])
+  const cursor = useRef<number | null>(null)
+  useLayoutEffect(() => {
+    if (cursor.current !== null) field.current?.setSelectionRange(cursor.current, cursor.current)
+    cursor.current = null
+    if (text === '') close()
+  }, [field, text, close])
   const choose = (emoji: string) => {
     const area = field.current
     const [begin, end] = [area?.selectionStart ?? text.length, area?.selectionEnd ?? text.length]
+    cursor.current = begin + emoji.length
     onChange(text.slice(0, begin) + emoji + text.slice(end))
-    setOpen(false)
-    requestAnimationFrame(() => area?.setSelectionRange(begin + emoji.length, begin + emoji.length))
+    // After a click, typing and Enter go to the field. With the keyboard, the user stays in the picker.
+    if (!isTouchScreen() && document.activeElement?.matches(':focus-visible') !== true) area?.focus()
   }
+  const toggle = (button: Element) => setComposer(composer === null ? button.closest('.composer') : null)
   return (
     <>
-      <IconButton ref={setAnchor} label={t('Emoji')} icon="smile" className="composer-emoji" aria-expanded={open} onClick={() => setOpen(!open)} />
-      <AnchoredPopover open={open} anchor={anchor} back={field} title={t('Emoji')} onClose={() => setOpen(false)}>
-        <EmojiPicker onChoose={choose} />
-      </AnchoredPopover>
+      <IconButton label={t('Emoji')} icon="smile" className="composer-emoji" aria-expanded={composer !== null} onClick={(event) => toggle(event.currentTarget)} />
+      {composer !== null && <EmojiPanel composer={composer} field={field} onChoose={choose} onClose={close} />}
     </>
   )
 }

@@ -8,6 +8,7 @@ import { harmlessEmoji } from '../text/harmless'
 import { displayName } from '../text/namesakes'
 import { formatList, fullTime } from '../text/time'
 import { Dialog } from '../ui/Dialog'
+import { Fold } from '../ui/Fold'
 import { Icon } from '../ui/Icon'
 import { Name } from '../ui/Name'
 import { useLastValue } from '../ui/useLastValue'
@@ -60,7 +61,7 @@ export function InfoDialog({ message, onClose, ...rest }: Omit<MessageInfoProps,
             ))}
           </dl>
           <Recipients message={shown} {...rest} />
-          {shown.deleted !== true && <Journey key={shown.id} message={shown} {...rest} />}
+          {shown.deleted !== true && <Fold key={shown.id} title={t('Details')}><Journey message={shown} {...rest} /></Fold>}
         </>
       )}
     </Dialog>

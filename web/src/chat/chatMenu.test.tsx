@@ -17,10 +17,12 @@ async function open(desk: Partial<Desk> = {}) {
   return api.setDesk
 }
 
+const enter = (name: string) => fireEvent.click(screen.getByRole('menuitem', { name }))
 const choose = (name: string) => fireEvent.click(screen.getByRole('menuitemradio', { name }))
 
 it('mutes a chat for some hours', async () => {
   const setDesk = await open()
+  enter('Notifications')
   expect(screen.getByRole('menuitemradio', { checked: true }).textContent).toBe('Only when I’m mentioned')
   const before = Date.now()
   choose('Mute for 8 hours')
@@ -31,6 +33,7 @@ it('mutes a chat for some hours', async () => {
 
 it('says until when a chat is muted, and ends that with another choice', async () => {
   const setDesk = await open({ muted_until: new Date(Date.now() + 60_000).toISOString() })
+  enter('Notifications')
   expect(screen.getByRole('menuitemradio', { checked: true }).textContent).toMatch(/^Muted until \d/)
   choose('All messages')
   expect(setDesk).toHaveBeenCalledWith('c1', { notify: 'all', muted_until: '1970-01-01T00:00:00.000Z' })
@@ -45,5 +48,16 @@ it('pins and archives', async () => {
 it.each(['left', 'removed'] as const)('offers to save a chat in the phase %s', async (phase) => {
   draw(<ChatMenu chat={chat({ phase })} />)
   fireEvent.click(screen.getByRole('button', { name: 'More' }))
+  fireEvent.click(await screen.findByRole('menuitem', { name: 'Manage chat' }))
   expect(await screen.findByRole('menuitem', { name: 'Save as a file' })).toBeTruthy()
+})
+
+it('is short, has nothing red at first, and leads into a group and out of it by arrows', async () => {
+  await open()
+  expect(document.querySelectorAll('[role^=menuitem]').length).toBeLessThan(10)
+  expect(document.querySelector('.menu-danger')).toBeNull()
+  fireEvent.keyDown(screen.getByRole('menuitem', { name: 'Manage chat' }), { key: 'ArrowRight' })
+  expect(document.activeElement?.textContent).toBe('Save as a file')
+  fireEvent.keyDown(screen.getByRole('menuitem', { name: 'Delete chat' }), { key: 'ArrowLeft' })
+  expect(document.activeElement?.textContent).toBe('Manage chat')
 })

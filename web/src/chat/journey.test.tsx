@@ -4,7 +4,9 @@ import { afterEach, expect, it, vi } from 'vitest'
 import { PrivacyPart } from '../account/PrivacyPart'
 import type { Message, Privacy, Trace } from '../api/types'
 import { draw } from '../testing/draw'
+import { message } from '../testing/samples'
 import { Journey } from './Journey'
+import { InfoDialog } from './MessageInfo'
 
 afterEach(cleanup)
 
@@ -34,6 +36,14 @@ it('reads a journey device by device, and wakes nobody unasked', async () => {
   expect(trace.mock.calls).toEqual([['ducks', 'aaaa1/3', false]])
   fireEvent.click(await screen.findByRole('button', { name: 'Also ask sleeping devices' }))
   expect(trace).toHaveBeenLastCalledWith('ducks', 'aaaa1/3', true)
+})
+
+it('asks for a journey only when the details are opened', async () => {
+  const trace = vi.fn(async () => ({ message: 'aaaa1/3', steps: [step(ada, 'sealed', 0)], missing: [] }))
+  drawWith({ trace }, <InfoDialog message={message('bob', 1)} names={new Map()} me="aaaa1" onClose={() => undefined} />)
+  expect(trace).not.toHaveBeenCalled()
+  fireEvent.click(screen.getByRole('button', { name: 'Details' }))
+  await screen.findByText('0.0 ms')
 })
 
 it('hides the times of this device', async () => {

@@ -17,7 +17,7 @@ interface DetailsProps {
   me: string
 }
 
-/** The picture, name, description, encryption and settings of a chat. */
+/** The picture, name, description, settings and encryption of a chat. */
 export function DetailsDialog({ open, onClose, ...props }: DetailsProps & { open: boolean; onClose: () => void }) {
   const { chat, me } = props
   const canEdit = canManage(chat, me)
@@ -33,10 +33,10 @@ export function DetailsDialog({ open, onClose, ...props }: DetailsProps & { open
             {canEdit ? <DescriptionForm chat={chat} /> : <Description chat={chat} />}
           </>
         )}
-        <Encryption chat={chat} />
         <ChatSettings chat={chat} canEdit={canEdit} />
         <MissingDevices {...props} />
         {(chat.phase === 'live' || chat.phase === 'lobby') && <OpenLinks chat={chat} names={props.names} />}
+        <Encryption chat={chat} />
         {!canEdit && chat.phase === 'live' && <p className="hint">{whoEdits}</p>}
       </div>
     </Dialog>

@@ -1,5 +1,6 @@
 import type { Chat } from '../api/types'
 import { CopyButton } from '../ui/Copy'
+import { Fold } from '../ui/Fold'
 import { Icon } from '../ui/Icon'
 import { t } from '../words/words'
 
@@ -26,11 +27,17 @@ function Code({ digits }: { digits: string }) {
 
 /** Says that the chat is encrypted, with a code to check it. */
 export function Encryption({ chat }: { chat: Chat }) {
+  const code = chat.epoch_code ?? ''
   return (
     <section className="details-part" aria-labelledby="encryption">
       <h3 id="encryption"><Icon name="lock" /> {t('End-to-end encrypted')}</h3>
-      <p className="hint">{t('Only members can read this chat.')} {chat.post_quantum && t('New messages are also protected against future quantum computers. Earlier ones that a member passes on may not be.')}</p>
-      {chat.epoch_code !== undefined && chat.epoch_code !== '' && <Code digits={chat.epoch_code} />}
+      <p className="hint">{t('Only members can read this chat.')}</p>
+      {(chat.post_quantum || code !== '') && (
+        <Fold title={t('Details')}>
+          {chat.post_quantum && <p className="hint">{t('New messages are also protected against future quantum computers. Earlier ones that a member passes on may not be.')}</p>}
+          {code !== '' && <Code digits={code} />}
+        </Fold>
+      )}
     </section>
   )
 }

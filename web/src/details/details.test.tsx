@@ -70,6 +70,8 @@ describe('the details of a chat', () => {
   it('show the encryption and a code in groups of five', () => {
     show(chat({ post_quantum: true, epoch_code: '123450000011111222223333344444' }))
     expect(screen.getByRole('heading', { name: 'End-to-end encrypted' })).toBeTruthy()
+    expect(screen.queryByText(/quantum/)).toBeNull()
+    fireEvent.click(screen.getByRole('button', { name: 'Details' }))
     expect(screen.getByRole('group', { name: 'Encryption code' }).textContent?.trim()).toBe('12345 00000 11111 22222 33333 44444')
     expect(screen.getByText(/protected against future quantum computers/)).toBeTruthy()
   })

@@ -73,7 +73,7 @@ describe('the guide to a keeper', () => {
     return { open, redraw, session: drawn.session }
   }
   const create = async () => {
-    fireEvent.click(await screen.findByRole('button', { name: 'Create a link for the keeper', description: /your router.*BitTorrent/ }))
+    fireEvent.click(await screen.findByRole('button', { name: 'Create a link for the keeper', description: /reachable.*Strangers may then see its internet address/ }))
     await screen.findByText('Waiting for the keeper…')
   }
 

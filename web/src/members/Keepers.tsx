@@ -38,7 +38,7 @@ export function Keepers({ chat, names, me }: { chat: Chat; names: Map<string, st
           </li>
         ))}
       </ul>
-      <p className="hint">{t('They store messages for members who are offline, and cannot read them.')}</p>
+      <p className="hint">{t('A keeper is a computer that stays on. It holds messages for members who are offline, and cannot read them.')}</p>
       {canAdd && <AddKeeper chat={chat} names={names} me={me} />}
       <ConfirmDialog
         open={removing !== null}

@@ -24,7 +24,8 @@ describe('an invite', () => {
     const api = { invite: vi.fn(), networkSettings: async () => settings, changeNetwork: async (change: object) => ({ ...Object.assign(kept, change) }) }
     Object.defineProperty(drawn.session, 'api', { get: () => api })
     drawn.draw(<InviteDialog chat={chat()} open onClose={() => undefined} />)
-    screen.getByRole('button', { name: 'Create invite link', description: /your router.*BitTorrent/ })
+    screen.getByRole('button', { name: 'Create invite link', description: /reachable.*Strangers may then see its internet address/ })
+    screen.getByText(/your router.*BitTorrent/, { selector: 'details p' })
     fireEvent.click(await screen.findByLabelText('Find people through the BitTorrent network'))
     await screen.findByText('For an invite, DeMes asks your router to open a port.')
     fireEvent.click(screen.getByLabelText('Ask my router to open a port'))

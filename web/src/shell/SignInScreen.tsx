@@ -3,6 +3,7 @@ import type { Problem } from '../api/types'
 import { storedChat } from '../state/storage'
 import { Button } from '../ui/Button'
 import { Field } from '../ui/Field'
+import { Fold } from '../ui/Fold'
 import { Logo } from '../ui/Logo'
 import { ProblemText } from '../ui/ProblemText'
 import { tRich, t } from '../words/words'
@@ -42,21 +43,27 @@ export function SignInScreen({ problem }: { problem: Problem | null }) {
         <Logo />
         <h1>{t('Sign in to DeMes')}</h1>
         <p>
-          {tRich('This browser isn’t signed in. Open DeMes with its icon, or run {command} in a terminal.', { command: <code className="unbroken">demes open</code> })}
+          {t('This browser isn’t signed in. Open DeMes with its icon, like any other program.')}
           {storedChat.get() !== null && ` ${t('Anything you typed is still there.')}`}
         </p>
-        <p className="hint">{tRich('If you started DeMes with {profile} or {data}, add the same.', { profile: option('--profile'), data: option('--data') })}</p>
-        {refused ? problem !== before && <WrongAddress /> : <ProblemText problem={problem} />}
-        <Field
-          label={t('Or paste the address from the terminal')}
-          dir="ltr"
-          placeholder="http://127.0.0.1:3000/#token=…"
-          value={address}
-          onChange={setAddress}
-          autoComplete="off"
-          spellCheck={false}
-        />
-        <Button look="primary" type="submit" disabled={address.trim() === ''}>{t('Open')}</Button>
+        {!refused && <ProblemText problem={problem} />}
+        <Fold title={t('I started DeMes in a terminal')}>
+          <p>
+            {tRich('Run {command}.', { command: option('demes open') })}{' '}
+            {tRich('If you started DeMes with {profile} or {data}, add the same.', { profile: option('--profile'), data: option('--data') })}
+          </p>
+          {refused && problem !== before && <WrongAddress />}
+          <Field
+            label={t('Or paste the address from the terminal')}
+            hint={t('{command} shows it.', { command: 'demes open --print' })}
+            dir="ltr"
+            value={address}
+            onChange={setAddress}
+            autoComplete="off"
+            spellCheck={false}
+          />
+          <Button look="primary" type="submit" disabled={address.trim() === ''}>{t('Open')}</Button>
+        </Fold>
       </form>
     </main>
   )

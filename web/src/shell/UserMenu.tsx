@@ -1,5 +1,5 @@
 import { type FormEvent, useState } from 'react'
-import { AccountDialog } from '../account/AccountDialog'
+import { AccountDialog, type AccountGroup } from '../account/AccountDialog'
 import { AccountHint, useReminder } from '../account/AccountHint'
 import { AddDeviceDialog } from '../account/AddDeviceDialog'
 import { DeviceHint } from '../account/DeviceHint'
@@ -64,6 +64,7 @@ export function UserMenu({ onOpen }: { onOpen: (dialog: DialogName) => void }) {
   const account = useAccount()
   const devices = useDevices()
   const [accountOpen, setAccountOpen] = useState(false)
+  const [group, setGroup] = useState<AccountGroup>()
   const [comparing, setComparing] = useState(false)
   const used = useStore((state) => Object.values(state.rooms).some((room) => room.chat.position >= WORDS_AFTER))
   const { reminder, later, putOff } = useReminder(account?.account, devices?.devices, used)
@@ -78,12 +79,16 @@ export function UserMenu({ onOpen }: { onOpen: (dialog: DialogName) => void }) {
     setTheme(next)
     chooseTheme(next)
   }
+  const openAccount = (at?: AccountGroup) => {
+    setGroup(at)
+    setAccountOpen(true)
+  }
   const pending = devices?.devices.pending
   const unsaved = account !== null && account.account.has_words && !account.account.words_saved
   return (
     <footer className="me">
       {pending !== undefined && !accountOpen && !comparing && <DeviceHint pending={pending} onOpen={() => setComparing(true)} />}
-      {reminder === undefined ? offer : <AccountHint reminder={reminder} onOpen={() => setAccountOpen(true)} onLater={later} />}
+      {reminder === undefined ? offer : <AccountHint reminder={reminder} onOpen={() => openAccount(reminder.group)} onLater={later} />}
       <Menu
         side="top"
         align="start"
@@ -99,20 +104,20 @@ export function UserMenu({ onOpen }: { onOpen: (dialog: DialogName) => void }) {
           </button>
         }
       >
-        {node.keeper !== true && <MenuItem icon="star" onClick={() => setStarsOpen(true)}>{t('Starred messages')}</MenuItem>}
+        {account !== null && <MenuItem icon="people" onClick={() => openAccount()}>{t('Your account')}</MenuItem>}
         <MenuItem icon="pen" onClick={() => setRenaming(true)}>{t('Change your name')}</MenuItem>
         {node.keeper !== true && <MenuItem icon="picture" onClick={() => setSetting('picture')}>{t('Your picture')}</MenuItem>}
-        {account !== null && <MenuItem icon="people" onClick={() => setAccountOpen(true)}>{t('Your account')}</MenuItem>}
-        {!inApp() && <MenuItem icon="qr" onClick={() => setSetting('pair')}>{t('Open on a phone')}</MenuItem>}
+        {node.keeper !== true && <MenuItem icon="star" onClick={() => setStarsOpen(true)}>{t('Starred messages')}</MenuItem>}
+        <MenuLine />
         {node.keeper !== true && <MenuItem icon="bell" onClick={() => setSetting('notify')}>{t('Notifications')}</MenuItem>}
-        {account?.lock.has_passphrase === true && <MenuItem icon="lock" onClick={() => void session.lock()}>{t('Lock now')}</MenuItem>}
+        <MenuChoice icon="sun" label={t('Theme')} value={theme} options={themes()} onChange={choose} />
+        <MenuChoice icon="language" label={t('Language')} value={currentLanguage()} options={languages} onChange={chooseLanguage} />
         <MenuItem icon="keyboard" keys="Ctrl /" onClick={() => onOpen('shortcuts')}>{t('Keyboard shortcuts')}</MenuItem>
+        {!inApp() && <MenuItem icon="qr" onClick={() => setSetting('pair')}>{t('Open on a phone')}</MenuItem>}
         <AutostartItem />
+        <MenuLine />
+        {account?.lock.has_passphrase === true && <MenuItem icon="lock" onClick={() => void session.lock()}>{t('Lock now')}</MenuItem>}
         <MenuItem icon="power" onClick={() => setQuitting(true)}>{t('Quit DeMes')}</MenuItem>
-        <MenuLine />
-        <MenuChoice label={t('Theme')} value={theme} options={themes()} onChange={choose} />
-        <MenuLine />
-        <MenuChoice label={t('Language')} value={currentLanguage()} options={languages} onChange={chooseLanguage} />
         <p className="menu-version">DeMes {node.version}</p>
       </Menu>
       <Dialog
@@ -129,7 +134,7 @@ export function UserMenu({ onOpen }: { onOpen: (dialog: DialogName) => void }) {
       <StarsDialog open={starsOpen} onClose={() => setStarsOpen(false)} />
       <QuitDialog open={quitting} onClose={() => setQuitting(false)} />
       {devices !== null && <AddDeviceDialog state={devices} open={comparing} onClose={() => setComparing(false)} />}
-      {account !== null && <AccountDialog state={account} devices={devices} open={accountOpen} onClose={() => setAccountOpen(false)} />}
+      {account !== null && <AccountDialog state={account} devices={devices} group={group} open={accountOpen} onClose={() => setAccountOpen(false)} />}
     </footer>
   )
 }

@@ -1,5 +1,6 @@
 import { Menu as Base } from '@base-ui/react/menu'
-import { type ReactElement, type ReactNode, useRef, useState } from 'react'
+import { createContext, type KeyboardEvent, type ReactElement, type ReactNode, type RefObject, useCallback, useContext, useEffect, useRef, useState } from 'react'
+import { currentDirection, t } from '../words/words'
 import { isFocusElsewhere } from './focus'
 import { Icon, type IconName } from './Icon'
 import { useLayer } from './layers'
@@ -17,9 +18,57 @@ export function landmarkOf(element: Element | null): HTMLElement | undefined {
   return part === null || part.getAttribute('role') === 'dialog' ? undefined : part
 }
 
+interface Group {
+  label: string
+  items: ReactNode
+}
+
+const OpenGroup = createContext<(group: Group) => void>(() => undefined)
+
+/** Whether a key points in the direction of reading (1), against it (-1), or neither. */
+const sideways = ({ key }: KeyboardEvent) => (key === 'ArrowRight' ? 1 : key === 'ArrowLeft' ? -1 : 0) * (currentDirection() === 'rtl' ? -1 : 1)
+
+/** Shows the items of a menu, or in their place those of the group that the user has opened. That works alike for mouse and finger. */
+function Items({ popup, children }: { popup: RefObject<HTMLElement | null>; children: ReactNode }) {
+  const [shown, setShown] = useState<{ group: Group; isOpen: boolean } | null>(null)
+  const open = useCallback((group: Group) => setShown({ group, isOpen: true }), [])
+  useEffect(() => {
+    if (shown === null) return
+    const wanted = shown.isOpen ? '.menu-group [role^="menuitem"]:not(.menu-back)' : `[data-group="${CSS.escape(shown.group.label)}"]`
+    popup.current?.querySelector<HTMLElement>(wanted)?.focus()
+  }, [popup, shown])
+  if (shown?.isOpen !== true) return <OpenGroup value={open}>{children}</OpenGroup>
+  const { group } = shown
+  const back = () => setShown({ group, isOpen: false })
+  return (
+    <Base.Group className="menu-group" aria-label={group.label} onKeyDown={(event) => sideways(event) < 0 && back()}>
+      <Base.Item className="menu-item menu-back" closeOnClick={false} onClick={back}>
+        <Icon name="back" />
+        <span className="menu-words"><span className="visually-hidden">{t('Back')}: </span>{group.label}</span>
+      </Base.Item>
+      <MenuLine />
+      {group.items}
+    </Base.Group>
+  )
+}
+
+/** An item that leads to more items. */
+export function MenuGroup({ icon, label, children }: { icon: IconName; label: string; children: ReactNode }) {
+  const openGroup = useContext(OpenGroup)
+  const open = () => openGroup({ label, items: children })
+  return (
+    <Base.Item className="menu-item" data-group={label} aria-haspopup="menu" closeOnClick={false} onClick={open} onKeyDown={(event) => sideways(event) > 0 && open()}>
+      <Icon name={icon} />
+      <span className="menu-words">{label}</span>
+      <Icon name="next" />
+    </Base.Item>
+  )
+}
+
 export function Menu({ trigger, side = 'bottom', align = 'end', children }: MenuProps) {
   const [button, setButton] = useState<HTMLElement | null>(null)
   const [open, setOpen] = useState(false)
+  const popup = useRef<HTMLDivElement>(null)
   useLayer(open, () => setOpen(false))
   return (
     <Base.Root open={open} onOpenChange={setOpen}>
@@ -27,7 +76,7 @@ export function Menu({ trigger, side = 'bottom', align = 'end', children }: Menu
       <Base.Portal container={landmarkOf(button)}>
         <Base.Backdrop className="backdrop sheet-backdrop" />
         <Base.Positioner side={side} align={align} sideOffset={6} className="positioner">
-          <Base.Popup className="menu">{children}</Base.Popup>
+          <Base.Popup ref={popup} className="menu"><Items popup={popup}>{children}</Items></Base.Popup>
         </Base.Positioner>
       </Base.Portal>
     </Base.Root>
@@ -69,27 +118,29 @@ export function MenuSwitch({ icon, on, onChange, children }: { icon: IconName; o
 }
 
 interface ChoiceProps<T extends string> {
+  icon: IconName
   label: string
   value: T
   options: readonly { value: T; label: string; icon: IconName }[]
   onChange: (value: T) => void
 }
 
-/** A group of menu items of which one is selected. */
-export function MenuChoice<T extends string>({ label, value, options, onChange }: ChoiceProps<T>) {
+/** An item that leads to some of which one is selected. */
+export function MenuChoice<T extends string>({ icon, label, value, options, onChange }: ChoiceProps<T>) {
   return (
-    <Base.RadioGroup value={value} onValueChange={(next: T) => onChange(next)} aria-label={label}>
-      <div className="menu-label" aria-hidden="true">{label}</div>
-      {options.map((option) => (
-        <Base.RadioItem key={option.value} value={option.value} className="menu-item" closeOnClick>
-          <Icon name={option.icon} />
-          <span className="menu-words">{option.label}</span>
-          <Base.RadioItemIndicator className="menu-chosen">
-            <Icon name="check" />
-          </Base.RadioItemIndicator>
-        </Base.RadioItem>
-      ))}
-    </Base.RadioGroup>
+    <MenuGroup icon={icon} label={label}>
+      <Base.RadioGroup value={value} onValueChange={(next: T) => onChange(next)}>
+        {options.map((option) => (
+          <Base.RadioItem key={option.value} value={option.value} className="menu-item" closeOnClick>
+            <Icon name={option.icon} />
+            <span className="menu-words">{option.label}</span>
+            <Base.RadioItemIndicator className="menu-chosen">
+              <Icon name="check" />
+            </Base.RadioItemIndicator>
+          </Base.RadioItem>
+        ))}
+      </Base.RadioGroup>
+    </MenuGroup>
   )
 }
 
@@ -121,7 +172,7 @@ export function AnchoredMenu({ open, anchor, back, onClose, children }: BesidePr
           <Base.Popup ref={popup} className="menu" finalFocus={() => {
             if (!isFocusElsewhere(popup.current)) back?.focus({ preventScroll: true })
             return false
-          }}>{children}</Base.Popup>
+          }}><Items popup={popup}>{children}</Items></Base.Popup>
         </Base.Positioner>
       </Base.Portal>
     </Base.Root>

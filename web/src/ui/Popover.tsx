@@ -1,5 +1,5 @@
 import { Popover as Base } from '@base-ui/react/popover'
-import { type ReactElement, type ReactNode, type RefObject, useRef, useState } from 'react'
+import { type ReactElement, type ReactNode, useRef, useState } from 'react'
 import { isFocusElsewhere } from './focus'
 import { useLayer } from './layers'
 import { landmarkOf } from './Menu'
@@ -39,21 +39,23 @@ export function Popover({ trigger, title, onOpen, children }: PopoverProps) {
 
 interface BesideProps {
   open: boolean
-  /** The element next to the card. */
+  /** The element next to the card. It gets the focus back. */
   anchor: HTMLElement | null
-  /** What gets the focus when it closes; otherwise the anchor. */
-  back?: RefObject<HTMLElement | null>
   title: string
   onClose: () => void
   children: ReactNode
 }
 
 /** A card without a button of its own. It opens next to any element. */
-export function AnchoredPopover({ open, anchor, back, title, onClose, children }: BesideProps) {
+export function AnchoredPopover({ open, anchor, title, onClose, children }: BesideProps) {
   const popup = useRef<HTMLDivElement>(null)
   useLayer(open, onClose)
   const focusFirst = () => !isTouchScreen() || popup.current
-  const focusAfter = () => !isFocusElsewhere(popup.current) && (back?.current ?? anchor ?? true)
+  // Given a message, the library would focus the first control in it.
+  const focusAfter = () => {
+    if (!isFocusElsewhere(popup.current)) anchor?.focus({ preventScroll: true })
+    return false
+  }
   return (
     <Base.Root open={open} onOpenChange={(next) => !next && onClose()}>
       <Base.Portal container={landmarkOf(anchor)}>

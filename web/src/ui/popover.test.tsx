@@ -18,7 +18,7 @@ const settle = () => act(() => new Promise<void>((done) => { setTimeout(done, 50
 
 for (const [name, popup] of Object.entries(POPUPS)) {
   async function close(meanwhile: () => void) {
-    render(<><button type="button">Opener</button><input aria-label="Message" /></>)
+    render(<><div tabIndex={-1}>Opener<button type="button">Reply</button></div><input aria-label="Message" /></>)
     const opener = screen.getByText('Opener')
     const { rerender } = render(popup(true, opener))
     await settle()

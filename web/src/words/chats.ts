@@ -128,7 +128,7 @@ export const chats = {
   'What you write is kept.': ['Was du schreibst, bleibt erhalten.', 'آنچه می‌نویسید نگه داشته می‌شود.'],
   'Continue without it…': ['Ohne das Gerät weitermachen …', 'ادامه بدون آن…'],
   'Continue without it': ['Ohne das Gerät weitermachen', 'ادامه بدون آن'],
-  'That device hosts the chat, but for half a minute nothing from this one has got through there. If you continue, another device takes over.': ['Das Gerät ist Host des Chats, aber seit einer halben Minute kommt von hier nichts mehr durch. Machst du weiter, übernimmt ein anderes Gerät.', 'آن دستگاه میزبان گفتگوست، اما نیم دقیقه است که چیزی از این دستگاه از آن عبور نکرده است. اگر ادامه دهید، دستگاه دیگری جایش را می‌گیرد.'],
+  'That device puts the chat’s messages in order, but for half a minute nothing from this one has got through there. If you continue, another device takes over.': ['Das Gerät ordnet die Nachrichten des Chats, aber seit einer halben Minute kommt von hier nichts mehr durch. Machst du weiter, übernimmt ein anderes Gerät.', 'آن دستگاه پیام‌های گفتگو را مرتب می‌کند، اما نیم دقیقه است که چیزی از این دستگاه از آن عبور نکرده است. اگر ادامه دهید، دستگاه دیگری جایش را می‌گیرد.'],
   'Everybody comes together again afterwards.': ['Danach finden alle wieder zusammen.', 'پس از آن همه دوباره به هم می‌پیوندند.'],
   'Another copy of this chat': ['Eine andere Kopie dieses Chats', 'نسخهٔ دیگری از این گفتگو'],
   'other members': ['andere Mitglieder', 'اعضای دیگر'],

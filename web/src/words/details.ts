@@ -14,7 +14,6 @@ export const details = {
   'full history': ['ganzer Verlauf', 'کل پیام‌ها'],
   'Can read earlier messages': ['Kann frühere Nachrichten lesen', 'پیام‌های قبلی را می‌خواند'],
   'Keepers': ['Verwahrer', 'نگهدارنده‌ها'],
-  'They store messages for members who are offline, and cannot read them.': ['Sie bewahren Nachrichten für Mitglieder auf, die offline sind, und können sie nicht lesen.', 'پیام‌ها را برای اعضای آفلاین نگه می‌دارند و نمی‌توانند آن‌ها را بخوانند.'],
   'Remove {name}': ['{name} entfernen', 'حذف {name}'],
   'It gets no more messages. Nothing is lost.': ['Es bekommt keine Nachrichten mehr. Nichts geht verloren.', 'دیگر پیامی نمی‌گیرد. چیزی از دست نمی‌رود.'],
   'Make admin': ['Zum Admin machen', 'مدیر کردن'],

@@ -16,4 +16,37 @@ export const finding = {
   'Zoom in': ['Vergrößern', 'بزرگ‌نمایی'],
   'Zoom out': ['Verkleinern', 'کوچک‌نمایی'],
   'Caption': ['Bildunterschrift', 'شرح عکس'],
+  'Manage chat': ['Chat verwalten', 'مدیریت گفتگو'],
+  'Details': ['Details', 'جزئیات'],
+  'Backup and recovery': ['Sicherung und Wiederherstellung', 'پشتیبان و بازیابی'],
+  'Your 24 words, backups, account file': ['Deine 24 Wörter, Sicherungen, Kontodatei', '۲۴ واژهٔ شما، پشتیبان‌ها، فایل حساب'],
+  'Devices': ['Geräte', 'دستگاه‌ها'],
+  'Add, rename or remove one': ['Hinzufügen, umbenennen oder entfernen', 'افزودن، تغییر نام یا حذف'],
+  'Privacy and security': ['Privatsphäre und Sicherheit', 'حریم خصوصی و امنیت'],
+  'Passphrase, read receipts, blocked people': ['Passphrase, Lesebestätigungen, blockierte Personen', 'عبارت عبور، رسید خواندن، افراد مسدود'],
+  'Storage and network': ['Speicher und Netzwerk', 'فضای ذخیره و شبکه'],
+  'Space for files, reaching other networks': ['Platz für Dateien, andere Netzwerke erreichen', 'فضای فایل‌ها، دسترسی به شبکه‌های دیگر'],
+  'A keeper is a computer that stays on. It holds messages for members who are offline, and cannot read them.': [
+    'Ein Verwahrer ist ein Computer, der immer läuft. Er bewahrt Nachrichten für Mitglieder auf, die offline sind, und kann sie nicht lesen.',
+    'نگهدارنده رایانه‌ای است که همیشه روشن می‌ماند. پیام‌ها را برای اعضای آفلاین نگه می‌دارد و نمی‌تواند آن‌ها را بخواند.',
+  ],
+  'This browser isn’t signed in. Open DeMes with its icon, like any other program.': [
+    'Dieser Browser ist nicht angemeldet. Öffne DeMes über sein Symbol, wie jedes andere Programm.',
+    'این مرورگر وارد نشده است. DeMes را مانند هر برنامهٔ دیگری با نمادش باز کنید.',
+  ],
+  'I started DeMes in a terminal': ['Ich habe DeMes in einem Terminal gestartet', 'DeMes را در ترمینال اجرا کرده‌ام'],
+  'Run {command}.': ['Führe {command} aus.', 'فرمان {command} را اجرا کنید.'],
+  'DeMes makes this device reachable, so that guests elsewhere can join. Strangers may then see its internet address, but never your messages.': [
+    'DeMes macht dieses Gerät erreichbar, damit Gäste von anderswo beitreten können. Fremde sehen dann vielleicht seine Internetadresse, aber nie deine Nachrichten.',
+    'DeMes این دستگاه را در دسترس می‌گذارد تا مهمانانتان از جاهای دیگر بپیوندند. غریبه‌ها ممکن است نشانی اینترنتی آن را ببینند، اما پیام‌هایتان را هرگز.',
+  ],
+  'DeMes makes this device reachable, so that guests elsewhere can join.': [
+    'DeMes macht dieses Gerät erreichbar, damit Gäste von anderswo beitreten können.',
+    'DeMes این دستگاه را در دسترس می‌گذارد تا مهمانانتان از جاهای دیگر بپیوندند.',
+  ],
+  'Guests who are not in your network may be unable to join.': [
+    'Gäste außerhalb deines Netzwerks können vielleicht nicht beitreten.',
+    'مهمانانی که در شبکهٔ شما نیستند شاید نتوانند بپیوندند.',
+  ],
+  '{command} shows it.': ['{command} zeigt sie.', 'فرمان {command} آن را نشان می‌دهد.'],
 } satisfies Record<string, Translations>

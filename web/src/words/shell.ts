@@ -17,11 +17,10 @@ export const shell = {
   'Nothing is lost. If DeMes has stopped, open it again.': ['Nichts ist verloren. Falls DeMes nicht mehr läuft, öffne es wieder.', 'چیزی از بین نرفته است. اگر DeMes متوقف شده، دوباره بازش کنید.'],
   'DeMes answered with error {status}': ['DeMes hat mit Fehler {status} geantwortet', 'DeMes با خطای {status} پاسخ داد'],
   'Something went wrong on this page': ['Auf dieser Seite ist etwas schiefgegangen', 'مشکلی در این صفحه پیش آمد'],
+  'Or paste the address from the terminal': ['Oder füge die Adresse aus dem Terminal ein', 'یا آدرس را از ترمینال بچسبانید'],
   'Sign in to DeMes': ['Bei DeMes anmelden', 'ورود به DeMes'],
   'Anything you typed is still there.': ['Was du getippt hast, ist noch da.', 'آنچه نوشته بودید هنوز هست.'],
   'If you started DeMes with {profile} or {data}, add the same.': ['Wenn du DeMes mit {profile} oder {data} gestartet hast, gib dasselbe wieder an.', 'اگر DeMes را با {profile} یا {data} اجرا کرده‌اید، همان را اضافه کنید.'],
-  'This browser isn’t signed in. Open DeMes with its icon, or run {command} in a terminal.': ['Dieser Browser ist nicht angemeldet. Öffne DeMes über sein Symbol, oder führe {command} in einem Terminal aus.', 'این مرورگر وارد نشده است. DeMes را با نمادش باز کنید، یا {command} را در ترمینال اجرا کنید.'],
-  'Or paste the address from the terminal': ['Oder füge die Adresse aus dem Terminal ein', 'یا آدرس را از ترمینال بچسبانید'],
   'This address doesn’t work': ['Diese Adresse funktioniert nicht', 'این آدرس کار نمی‌کند'],
   'Copy the whole address, or get a new one with {command}.': [
     'Kopiere die ganze Adresse, oder hol dir mit {command} eine neue.',
