@@ -156,10 +156,10 @@ func (p *program) run(ctx context.Context, flags runFlags) error {
 	hasScreen, _ := desktop.CanBrowse(p.env)
 	defer p.addDesktop(ctx, &cfg, hasScreen && flags.isLikeDesktop(), false)()
 	cfg.Ready = func(page daemon.Page) {
-		p.printPage(page)
-		if cfg.KeyLog != nil {
+		if cfg.KeyLog != nil { // before the address, which tells scripts that the start is over
 			cfg.Log.Warn("the key log is on: whoever has this file can decrypt a capture of this node's connections", "file", cfg.KeyLog.Path())
 		}
+		p.printPage(page)
 		if !flags.noBrowser {
 			p.openFirst(cfg, page, flags.invite)
 		}
