@@ -92,6 +92,9 @@ func (c *Client) Put(ctx context.Context, key ed25519.PrivateKey, value func() [
 		record.Seq = max(record.Seq, w.newest.Seq+1) // also when this clock was put back
 	}
 	c.store(ctx, w.holders(), key, record)
+	if w.isStuck() { // the check would begin at the same few nodes, and find it there
+		return errNotKept
+	}
 	return c.check(ctx, public, record)
 }
 
@@ -136,7 +139,7 @@ func (c *Client) lookup(ctx context.Context, w *walk) error {
 // whom it met.
 func (c *Client) explore(ctx context.Context, w *walk) error {
 	c.run(ctx, w)
-	if len(w.holders()) < copies/2 {
+	if len(w.holders()) < copies/2 || w.isStuck() {
 		w.begin(c.enter(ctx))
 		c.run(ctx, w)
 	}

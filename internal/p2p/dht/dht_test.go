@@ -6,6 +6,7 @@ import (
 	"errors"
 	"net/netip"
 	"strings"
+	"sync"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -166,6 +167,26 @@ func TestARecordIsReportedBeforeTheWalkEnds(t *testing.T) {
 		}
 		if err := clientOf(network).Put(t.Context(), key, saying(strings.Repeat("x", MaxValue+1))); err == nil {
 			t.Error("a record that is too long is stored")
+		}
+	})
+}
+
+func TestARecordAtTheOnlyNodeThatAnswersDoesNotCountAsStored(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var writer *Client
+		var only netip.AddrPort
+		var first sync.Once
+		writer = New(dhttest.New(dhttest.Config{Bits: 22}).Sender(home, func(p []byte, from netip.AddrPort) {
+			if from != dhttest.Entry {
+				if first.Do(func() { only = from }); from != only {
+					return
+				}
+			}
+			writer.Receive(p, from)
+		}), entries)
+		_, key := keyOf(1)
+		if err := writer.Put(t.Context(), key, saying("here")); !errors.Is(err, errNotKept) {
+			t.Errorf("got %v, want %v: nobody else would look there", err, errNotKept)
 		}
 	})
 }

@@ -128,6 +128,18 @@ func (w *walk) holders() []*candidate {
 	return w.closest(func(c *candidate) bool { return c.state == answered })
 }
 
+// isStuck reports whether the walk has run out of nodes to ask, because most were silent. Its
+// holders are then any nodes that happened to answer, and not those that others find.
+func (w *walk) isStuck() bool {
+	var count [failed + 1]int
+	for _, c := range w.nodes {
+		if c.rank == trusted {
+			count[c.state]++
+		}
+	}
+	return count[answered] < copies && count[failed] >= copies
+}
+
 // next is the node to ask next, if there is one. A slow node is passed over like a silent one.
 func (w *walk) next(now time.Time) *candidate {
 	if w.questions >= maxQuestions {
