@@ -16,6 +16,7 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat/contents"
+	"github.com/demes-chat/demes/internal/chat/keys"
 	"github.com/demes-chat/demes/internal/files/blob"
 	"github.com/demes-chat/demes/internal/journal"
 	"github.com/demes-chat/demes/internal/journal/journaltest"
@@ -370,7 +371,7 @@ func TestRealtimeReachesWhoListensToTheSameApp(t *testing.T) {
 			}
 			time.Sleep(time.Second)
 		}
-		time.Sleep(time.Minute) // the council takes Bo in
+		time.Sleep((keys.RefreshFirst+keys.RefreshSpan)*time.Millisecond + time.Minute) // the council takes Bo in, and he renews his keys
 		head := ann.chat(id).Head
 		says(apps[0], "before he listens")
 		_, next, _ := bo.ListenRealtime(ctx, id, apps[0], 0)
