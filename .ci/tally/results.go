@@ -130,8 +130,9 @@ func readGo(in io.Reader, progress io.Writer, r results) error {
 	return nil
 }
 
+// withoutFraming drops the lines that only announce a test, also those of a test that another one quotes behind "| ".
 func withoutFraming(line string) string {
-	if text := strings.TrimSpace(line); strings.HasPrefix(text, "=== ") || strings.HasPrefix(text, "--- ") {
+	if text := strings.TrimLeft(line, " \t|"); strings.HasPrefix(text, "=== ") || strings.HasPrefix(text, "--- ") {
 		return ""
 	}
 	return line
