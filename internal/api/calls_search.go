@@ -20,7 +20,7 @@ type searchInput struct {
 	Since  pastTime `query:"since" doc:"Only messages from this time on."`
 	Before pastTime `query:"before" doc:"Only messages from before this time."`
 	Files  bool     `query:"files" doc:"Only messages with files. Their names are searched too."`
-	Limit  int      `query:"limit" minimum:"1" maximum:"200" default:"50" doc:"The number of results."`
+	Limit  int      `query:"limit" minimum:"1" maximum:"2000" default:"50" doc:"The number of results."`
 }
 
 // hitList is the answer of a search.

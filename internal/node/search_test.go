@@ -67,3 +67,16 @@ func TestASearchFindsWhatTheUserSees(t *testing.T) {
 		t.Error("a search without a word found something")
 	}
 }
+
+func TestMessagesThatASearchHidesDoNotShortenItsResults(t *testing.T) {
+	longtest.Only(t)
+	w := newWorld(t)
+	id, all := w.group("Alice", "Bob")
+	for _, text := range []string{"duck one", "duck two", "a ||duck|| in secret", "duck three"} {
+		all[0].say(id, text)
+	}
+	w.settled(id, 4, all...)
+	if hits, err := all[0].Search(context.Background(), demes.SearchQuery{Text: "duck", Limit: 3}); err != nil || len(hits) != 3 {
+		t.Errorf("Alice asks for 3 of the 3 ducks outside spoilers: got %d, %v", len(hits), err)
+	}
+}

@@ -12,6 +12,10 @@ import (
 	"github.com/demes-chat/demes/internal/wire"
 )
 
+// searchDepth is how many times its limit a search reads from the index at most, to make up for
+// hits that it hides. The chat waits meanwhile, and a member can write any number of spoilers.
+const searchDepth = 4
+
 // Search finds messages by their words, as the user sees them now. words are the query's text.
 func (m Messages) Search(c *chat.Chat, q demes.SearchQuery, words terms.Query) (out []demes.HitView, err error) {
 	ask := journal.Query{Terms: words.Terms(), Chat: m.chat, Authors: authors(c, q.From), Files: q.Files, Limit: q.Limit}
@@ -24,12 +28,23 @@ func (m Messages) Search(c *chat.Chat, q demes.SearchQuery, words terms.Query) (
 	if !q.Before.IsZero() {
 		ask.ToMs = q.Before.UnixMilli()
 	}
-	found, err := m.store.Search(ask)
-	if err != nil {
-		return nil, err
+	for {
+		found, err := m.store.Search(ask)
+		if err != nil {
+			return nil, err
+		}
+		out, err = m.shownHits(c, append(found, unsentHits(c, ask)...), words)
+		if err != nil || len(out) >= q.Limit || len(found) < ask.Limit || ask.Limit >= searchDepth*q.Limit {
+			return out, err
+		}
+		ask.Limit *= 2 // or a short result would pass for all there is
 	}
+}
+
+// shownHits returns the hits of the index in which the user can see the words, each message once.
+func (m Messages) shownHits(c *chat.Chat, hits []journal.Hit, words terms.Query) (out []demes.HitView, err error) {
 	seen := map[demes.EventID]bool{}
-	for _, hit := range append(found, unsentHits(c, ask)...) {
+	for _, hit := range hits {
 		id := hit.Event
 		if hit.Target != nil {
 			id = *hit.Target
