@@ -9,18 +9,14 @@ import (
 )
 
 // invitation is the message for somebody who does not have DeMes yet, in the words of the page.
-// It has no file names: messengers take "….app.zip" for a web address.
+// It leaves the file names to the guide: messengers take "….app.zip" for a web address.
 const invitation = `%s invites you to %s on DeMes, a private group chat without a server.
 
-1. Download DeMes:
+1. Download DeMes for Windows, Mac, Linux or Android (a preview):
 https://github.com/demes-chat/demes/releases/latest
-• Windows: the MSI file with “amd64” in its name
-• macOS: the ZIP file with “darwin_arm64” (for Intel: “darwin_amd64”)
-• Linux: the DEB file (Debian, Ubuntu) or RPM file (Fedora) with “amd64”
-• Android (a preview): the APK file
 • iPhone: no app, only a window to DeMes on your own always-on computer
 
-2. Install it and open it. If your system warns you, read this:
+2. Install it and open it. This page says which file to take, and what to do if your system warns you:
 https://github.com/demes-chat/demes/blob/main/docs/install.md
 
 3. Go to “Join a chat” and paste this whole message, while one of us is online.

@@ -9,16 +9,11 @@ export function invitation(name: string, title: string, link: string): string {
   return [
     t('{name} invites you to “{title}” on DeMes, a private group chat without a server.', { name, title }),
     '',
-    t('1. Download DeMes:'),
+    t('1. Download DeMes for Windows, Mac, Linux or Android (a preview):'),
     DOWNLOADS,
-    // No file names: messengers take "….app.zip" for a web address.
-    t('• Windows: the MSI file with “amd64” in its name'),
-    t('• macOS: the ZIP file with “darwin_arm64” (for Intel: “darwin_amd64”)'),
-    t('• Linux: the DEB file (Debian, Ubuntu) or RPM file (Fedora) with “amd64”'),
-    t('• Android (a preview): the APK file'),
     t('• iPhone: no app, only a window to DeMes on your own always-on computer'),
     '',
-    t('2. Install it and open it. If your system warns you, read this:'),
+    t('2. Install it and open it. This page says which file to take, and what to do if your system warns you:'),
     INSTALL_GUIDE,
     '',
     t('3. Go to “Join a chat” and paste this whole message, while one of us is online.'),
