@@ -191,6 +191,29 @@ async function keyboard({ page, go, step }) {
   assert.equal(await isFocused(composer(page)), false, 'closing a dialog opens the keyboard')
 }
 
+async function pinch({ page, finger, go, depth, step }) {
+  step('thumb: two fingers zoom a picture, and not the page')
+  await page.locator('.file-picture').tap()
+  await page.locator('.viewer-frame img').waitFor()
+  await depth(2)
+  await finger.spread(await pointIn(page.locator('.viewer-frame')))
+  await page.locator('.is-enlarged').waitFor()
+  assert.equal(await page.evaluate(() => visualViewport.scale), 1)
+  await go(-1)
+  await gone(page.getByRole('dialog'))
+
+  step('thumb: the emoji picker stays open below the field')
+  await composer(page).fill('')
+  await button(page, 'Emoji').tap()
+  for (const name of ['grinning face', 'grinning face with big eyes']) await button(page, name).last().tap()
+  assert.equal(await composer(page).inputValue(), '😀😃')
+  assert.ok(await page.locator('.composer').evaluate((it) => it.querySelector('textarea').getBoundingClientRect().bottom <= it.querySelector('.emoji-panel').getBoundingClientRect().top))
+  await composer(page).tap()
+  await gone(page.getByRole('dialog'))
+  await composer(page).fill('')
+  await depth(1)
+}
+
 async function mirrored({ page, finger, step }) {
   step('thumb: right to left, the swipe is mirrored; two fingers zoom')
   await page.evaluate(() => localStorage.setItem('language', 'fa'))
@@ -208,6 +231,6 @@ async function mirrored({ page, finger, step }) {
 export async function thumb({ browser, nodes, watch, step }) {
   const chat = await phoneChat(nodes)
   const alice = await phone(browser, nodes.urls.alice, 'alice', watch)
-  for (const part of [back, hold, swipe, keyboard, mirrored]) await part({ ...chat, ...alice, nodes, step })
+  for (const part of [back, hold, swipe, keyboard, pinch, mirrored]) await part({ ...chat, ...alice, nodes, step })
 }
 thumb.guests = ['bob']

@@ -9,7 +9,7 @@ import type { Scroll } from './useScroll'
 const ORIGINS_LIMIT = 20
 
 /** Where a jump began: in this list, or in another chat, which has kept its own place. */
-type Origin = { spot: Spot; atEnd: boolean } | { chat: string }
+type Origin = { spot: Spot; atEnd: boolean; newest: number } | { chat: string }
 
 export function useWayBack(room: Room, inThread: boolean, { go, view, lastSeen, atEnd }: Scroll) {
   const session = useSession()
@@ -24,7 +24,7 @@ export function useWayBack(room: Room, inThread: boolean, { go, view, lastSeen, 
     const seen = lastSeen()
     if (seen === null) return null
     const position = latest.current.messages.find((message) => message.id === seen.message)?.position ?? null
-    return { spot: { message: seen.message, offset: seen.offset, position }, atEnd: seen.atEnd }
+    return { spot: { message: seen.message, offset: seen.offset, position }, atEnd: seen.atEnd, newest: latest.current.chat.position }
   }, [lastSeen])
 
   useLayoutEffect(() => {
@@ -58,6 +58,7 @@ export function useWayBack(room: Room, inThread: boolean, { go, view, lastSeen, 
     setOrigins(origins.slice(0, -1))
     jumped.current = false
     if ('chat' in origin) return session.select(origin.chat)
+    if (origin.atEnd && origin.newest === room.chat.position) return go('end', room.hasNewer ? session.loadLatest(id) : undefined)
     const { spot } = origin
     return go(spot, inThread ? undefined : session.loadMessage(id, spot.message, spot.position))
   }
