@@ -82,6 +82,24 @@ async function wayBack({ page, step }) {
   })
 }
 
+async function inMenu({ page, step }) {
+  step('finding: the keyboard leads into a group of a menu, and out again')
+  const reach = async (key, name) => {
+    await page.keyboard.press(key)
+    await page.locator('[role^=menuitem]:focus', { hasText: name }).waitFor()
+  }
+  await button(page, 'More').focus()
+  await reach('Enter', 'Chat details')
+  await reach('End', 'Manage chat')
+  await reach('Enter', 'Save as a file')
+  await reach('ArrowDown', 'Clear history')
+  await look(page, 'menu')
+  await reach('ArrowLeft', 'Manage chat')
+  await reach('ArrowUp', 'Archive')
+  await page.keyboard.press('Escape')
+  await page.getByRole('menu').waitFor({ state: 'detached' })
+}
+
 async function onPhone({ browser, nodes, watch, step }) {
   step('finding: on a phone, a bar steps through the hits')
   const { page } = await phone(browser, nodes.urls.alice, 'phone', watch, { colorScheme: 'dark' })
@@ -90,6 +108,7 @@ async function onPhone({ browser, nodes, watch, step }) {
   await field(page).fill('duck')
   await page.getByText('More than 50 messages found').waitFor()
   await look(page, 'phone')
+  assert.ok(await page.locator('.search-hit').first().evaluate((hit) => hit.scrollHeight <= hit.clientHeight), 'the hits overlap')
   await page.getByRole('option', { name: /duck 180\./ }).tap()
   await page.getByRole('dialog').waitFor({ state: 'detached' })
   await button(page, 'Next result').tap()
@@ -110,6 +129,7 @@ export async function finding({ browser, nodes, step, watch }) {
   await alice.call('POST', `/chats/${other.id}/messages`, { text: 'a goose' })
   await beside({ page, step })
   await wayBack({ page, step })
+  await inMenu({ page, step })
   await onPhone({ browser, nodes, watch, step })
 }
 finding.guests = ['bob']
