@@ -78,6 +78,8 @@ const released = ({ page, name }) => until(`the devices of ${name} are off`, () 
 
 async function inGroup({ people, chat, check, step, kind }) {
   const [alice, bob, carol] = people
+  // On a machine without a default route, Firefox gives addresses only to a page that captures something.
+  const capture = await alice.page.evaluateHandle(() => navigator.mediaDevices.getUserMedia({ audio: true }))
   await alice.page.evaluate(() => { window.seen.refuses = true })
   await told(alice, 'DeMes isn’t allowed to use the microphone', () => button(alice, 'Start a call').click())
   await button(bob, 'Join the call').click()
@@ -85,6 +87,8 @@ async function inGroup({ people, chat, check, step, kind }) {
   await hears(alice, bob, chat)
   await alice.page.evaluate(() => { window.seen.refuses = false })
   await button(alice, 'Unmute').click()
+  await hears(bob, alice, chat)
+  await capture.evaluate((stream) => stream.getTracks().forEach((track) => track.stop()))
   step('without a microphone, one can listen')
 
   await carol.page.getByRole('region', { name: 'Ongoing call' }).getByText(/ are in a call/).waitFor()

@@ -146,6 +146,7 @@ export function showVoice(key: string): () => void {
   count(1)
   return () => {
     count(-1)
-    if (playback.unseen() !== null && (loaded?.ownUrl ?? null) === null) closeVoice()
+    const goesOn = playing && loaded !== null && loaded.ownUrl !== null
+    if (current?.key === key && !players.has(key) && !goesOn) closeVoice()
   }
 }

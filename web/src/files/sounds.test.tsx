@@ -71,6 +71,8 @@ it('plays a voice message on in another chat, where it can be paused', async () 
   expect(heard()).toHaveLength(0)
   await click(/^Go to the voice message/u)
   expect([screen.getByRole<HTMLInputElement>('slider').value, screen.queryByRole('region', { name: 'Voice message' })]).toEqual(['4', null])
+  act(() => session.select('c2'))
+  expect(screen.queryByRole('region', { name: 'Voice message' })).toBeNull() // a paused one does not follow
 })
 
 it('plays one voice message at a time, and each keeps its place', async () => {
