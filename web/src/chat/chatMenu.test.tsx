@@ -1,4 +1,4 @@
-import { cleanup, fireEvent, screen } from '@testing-library/react'
+import { cleanup, fireEvent, screen, waitFor } from '@testing-library/react'
 import { afterEach, expect, it, vi } from 'vitest'
 import type { Desk } from '../api/types'
 import { draw } from '../testing/draw'
@@ -57,7 +57,7 @@ it('is short, has nothing red at first, and leads into a group and out of it by 
   expect(document.querySelectorAll('[role^=menuitem]').length).toBeLessThan(10)
   expect(document.querySelector('.menu-danger')).toBeNull()
   fireEvent.keyDown(screen.getByRole('menuitem', { name: 'Manage chat' }), { key: 'ArrowRight' })
-  expect(document.activeElement?.textContent).toBe('Save as a file')
+  await waitFor(() => expect(document.activeElement?.textContent).toBe('Save as a file'))
   fireEvent.keyDown(screen.getByRole('menuitem', { name: 'Delete chat' }), { key: 'ArrowLeft' })
-  expect(document.activeElement?.textContent).toBe('Manage chat')
+  await waitFor(() => expect(document.activeElement?.textContent).toBe('Manage chat'))
 })

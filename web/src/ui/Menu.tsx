@@ -33,9 +33,12 @@ function Items({ popup, children }: { popup: RefObject<HTMLElement | null>; chil
   const [shown, setShown] = useState<{ group: Group; isOpen: boolean } | null>(null)
   const open = useCallback((group: Group) => setShown({ group, isOpen: true }), [])
   useEffect(() => {
-    if (shown === null) return
+    if (shown === null) return undefined
     const wanted = shown.isOpen ? '.menu-group [role^="menuitem"]:not(.menu-back)' : `[data-group="${CSS.escape(shown.group.label)}"]`
-    popup.current?.querySelector<HTMLElement>(wanted)?.focus()
+    popup.current?.focus()
+    // The arrow keys go on from an item only once the library has counted the new ones.
+    const frame = requestAnimationFrame(() => popup.current?.querySelector<HTMLElement>(wanted)?.focus())
+    return () => cancelAnimationFrame(frame)
   }, [popup, shown])
   if (shown?.isOpen !== true) return <OpenGroup value={open}>{children}</OpenGroup>
   const { group } = shown
