@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/demes-chat/demes/bench/group"
+	"github.com/demes-chat/demes/internal/release"
 )
 
 // TestTheSecondReleaseIsToldOfACall goes on writing during the call, with either program as host.
@@ -50,4 +51,24 @@ func TestTheSecondReleaseIsToldOfACall(t *testing.T) {
 	update(old, binary)
 	prints(t, g, old, ": Missed call (0:", "tail", "--once", "--since", "1h")
 	traffic.CheckSettled(g.UntilEqual())
+}
+
+// TestACallWithTheFirstReleaseThatHasCalls has each of the two programs call the other.
+func TestACallWithTheFirstReleaseThatHasCalls(t *testing.T) {
+	needsFFmpeg(t)
+	g := lobbyWith(t, released(t, release.All()[2]), 2)
+	g.Start()
+	update(g.Nodes[0], binary)
+	g.UntilWhole()
+	for i, from := range g.Nodes {
+		to := g.Nodes[1-i]
+		calling := joinCall(t, g, from, endlessTone(t, tones[0]), "--play", "-")
+		prints(t, g, to, "It rings.", "call")
+		called := joinCall(t, g, to, endlessTone(t, tones[1]), "--play", "-")
+		hearEachOther(calling, called)
+		calling.interrupt()
+		called.ends(0, "The other person has hung up.")
+		prints(t, g, from, "There is no call", "call")
+		prints(t, g, to, "There is no call", "call")
+	}
 }
