@@ -132,15 +132,14 @@ func (u *user) notifyBesidePage() {
 func (u *user) unread() {
 	node := nodes()
 	u.closeWindow()
-	panel := u.startPanel()
+	killPanel := u.startPanel()
 	u.ann.Send("Anybody?")
 	u.until("the tray", u.tray, "[DeMes: 2 unread]Open DeMes|"+label+" (2)|Quit|")
 	u.shot("unread")
 	if nodes() != node || u.notifications() != "1 shown" {
 		u.Errorf("the node is %s and %s, want the node %s and one notification for the chat", nodes(), u.notifications(), node)
 	}
-	u.must(panel.Process.Kill())
-	_ = panel.Wait()
+	killPanel()
 	u.startPanel()
 	u.until("the new panel", u.tray, "[DeMes: 2 unread]")
 }

@@ -25,7 +25,7 @@ import (
 var tools = map[string]string{
 	"Xvfb": "xvfb", "dbus-daemon": "dbus", "openbox": "openbox", "chromium": "chromium", "dunst": "dunst", "wmctrl": "wmctrl", "xdotool": "xdotool",
 	"gio": "libglib2.0-bin", "xdg-open": "xdg-utils", "desktop-file-validate": "desktop-file-utils", "ip": "iproute2", "dpkg": "dpkg",
-	"gtk-sni-tray-standalone": "haskell-gtk-sni-tray-utils",
+	"gtk-sni-tray-standalone": "haskell-gtk-sni-tray-utils", "status-notifier-watcher": "haskell-status-notifier-item-utils",
 }
 
 // setUp gives a mount namespace system folders that can be changed, and an empty package database.
@@ -123,7 +123,7 @@ func (s *session) logIn(home string) {
 	s.sh(`printf '[urgency_normal]\ntimeout = 0\n' >/run/dunstrc`)
 	s.start("dunst", "-conf", "/run/dunstrc")
 	s.untilWorks("wmctrl -m")
-	s.untilOwned("org.freedesktop.Notifications")
+	s.until("dunst is on the bus", s.owned("org.freedesktop.Notifications"), "true")
 }
 
 // start starts a program that runs until the test ends.

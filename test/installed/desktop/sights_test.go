@@ -71,21 +71,32 @@ func (s *session) bus() *dbus.Conn {
 	return bus
 }
 
-func (s *session) untilOwned(name string) {
-	s.Helper()
-	s.until(name+" is on the bus", func() string {
+// owned returns a function for until that says whether a name is on the bus.
+func (s *session) owned(name string) func() string {
+	return func() string {
 		return fmt.Sprint(s.bus().BusObject().Call("org.freedesktop.DBus.NameHasOwner", 0, name).Body)
-	}, "true")
+	}
 }
 
 const watcher = "org.kde.StatusNotifierWatcher"
 
-// startPanel starts a tray.
-func (s *session) startPanel() *exec.Cmd {
+// startPanel starts a tray, and returns a function that kills it. The watcher is a program of its own:
+// with --watcher, the tray ends at once if it is quicker than the watcher that it has started.
+func (s *session) startPanel() (kill func()) {
 	s.Helper()
-	panel := s.start("gtk-sni-tray-standalone", "--watcher", "--bottom")
-	s.untilOwned(watcher)
-	return panel
+	list := s.start("status-notifier-watcher")
+	s.until("the watcher answers", func() string {
+		_, err := s.bus().Object(watcher, "/StatusNotifierWatcher").GetProperty(watcher + ".RegisteredStatusNotifierItems")
+		return fmt.Sprint(err)
+	}, "<nil>")
+	tray := s.start("gtk-sni-tray-standalone", "--bottom")
+	return func() {
+		for _, program := range []*exec.Cmd{tray, list} {
+			s.must(program.Process.Kill())
+			_ = program.Wait()
+		}
+		s.until("the watcher has left the bus", s.owned(watcher), "false")
+	}
 }
 
 // trayItem is the bus name of the latest item that the panel has.
