@@ -286,6 +286,8 @@ type DeskView struct {
 	Stars        int  `json:"stars,omitempty"` // how many of its messages the user has starred
 	// UnreadUnsettled is how many of the unread messages have no position yet.
 	UnreadUnsettled int `json:"unread_unsettled,omitempty" doc:"How many of the unread messages have no position yet. Name one as message to mark them as read."`
+	// Mentioned: one of the unread messages names the user, or replies to them.
+	Mentioned bool `json:"mentioned,omitempty" doc:"An unread message names the user, or replies to them."`
 }
 
 // DeskChange changes what it names.
@@ -396,6 +398,15 @@ type MessageView struct {
 	Newer bool `json:"newer,omitempty"`
 	// Starred: the user has starred it. Only their own devices know.
 	Starred bool `json:"starred,omitempty"`
+	// Forwarded: its author says that it is a copy of another message.
+	Forwarded bool `json:"forwarded,omitempty" doc:"Its author says that it is a copy of another message."`
+}
+
+// PreviewView is what a list of chats shows of one.
+type PreviewView struct {
+	Chat string       `json:"chat"`
+	At   time.Time    `json:"at" doc:"The latest time among its last messages; without messages, when it last changed."`
+	Last *MessageView `json:"last,omitempty" doc:"Its last message that is not discarded."`
 }
 
 // FileView is a file that was sent to a chat.

@@ -8,6 +8,7 @@ import (
 	"github.com/danielgtaylor/huma/v2"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/chat/outbox"
 	"github.com/demes-chat/demes/internal/node"
 	"github.com/demes-chat/demes/internal/richtext"
 )
@@ -23,6 +24,7 @@ func (s *Server) registerMessages() {
 	register(s, call("list-messages", http.MethodGet, "/chats/{chat}/messages", http.StatusOK,
 		"Settled messages by position, then unsettled ones in their provisional order"), listMessages)
 	s.registerThreads()
+	register(s, call("list-previews", http.MethodGet, "/previews", http.StatusOK, "The last message of each chat, the latest first"), listPreviews)
 }
 
 type sendInput struct {
@@ -32,6 +34,8 @@ type sendInput struct {
 		Text    string   `json:"text" doc:"At most 16 KiB of UTF-8. It can be empty if there are files."`
 		ReplyTo string   `json:"reply_to,omitempty" maxLength:"256" doc:"The id of the message that this one replies to."`
 		Files   []string `json:"files,omitempty" maxItems:"10" doc:"The ids of files that upload-file has stored, in the order in which they are shown."`
+
+		Forwarded bool `json:"forwarded,omitempty" doc:"Mark it as a copy of another message."`
 	}
 }
 
@@ -49,13 +53,13 @@ func sendMessage(ctx context.Context, n *node.Node, in *sendInput) (*answer[deme
 		return nil, err
 	}
 	if len(files) > 0 {
-		message, err := n.SendFiles(ctx, id, files, in.Body.Text, replyTo, in.Key)
+		message, err := n.SendFiles(ctx, id, files, in.Body.Text, replyTo, in.Key, outbox.Forwarded(in.Body.Forwarded))
 		return answered(read(message), err)
 	}
 	if err := messageText(in.Body.Text); err != nil {
 		return nil, err
 	}
-	message, err := n.SendMessage(ctx, id, in.Body.Text, replyTo, in.Key)
+	message, err := n.SendMessage(ctx, id, in.Body.Text, replyTo, in.Key, outbox.Forwarded(in.Body.Forwarded))
 	return answered(read(message), err)
 }
 

@@ -8,6 +8,7 @@ import (
 	"github.com/danielgtaylor/huma/v2"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/chat/outbox"
 	"github.com/demes-chat/demes/internal/node"
 )
 
@@ -29,6 +30,8 @@ type pollInput struct {
 		Kind     string   `json:"kind,omitempty" enum:"vote,claim" default:"vote" doc:"In a vote, everybody can choose an option. In a claim, only the first ones have it."`
 		Limit    int      `json:"limit,omitempty" minimum:"1" maximum:"1000" doc:"For a claim: how many people can have each option. The default is 1."`
 		Several  bool     `json:"several,omitempty" doc:"For a vote: a person can choose several options. In a claim, everybody can."`
+
+		Forwarded bool `json:"forwarded,omitempty" doc:"Mark it as a copy of another message."`
 	}
 }
 
@@ -44,7 +47,7 @@ func sendPoll(ctx context.Context, n *node.Node, in *pollInput) (*answer[demes.M
 	case in.Body.Limit != 0:
 		return nil, badField("body.limit", `is only for polls of the kind "claim"`)
 	}
-	message, err := n.SendPoll(ctx, id, poll, in.Key)
+	message, err := n.SendPoll(ctx, id, poll, in.Key, outbox.Forwarded(in.Body.Forwarded))
 	return answered(read(message), err)
 }
 

@@ -270,6 +270,9 @@ func wholeTextOf(m demes.MessageView) string {
 	case m.State == demes.StateFailed && m.Problem != nil && !m.Deleted:
 		m.State = ""
 		return "(not sent: " + m.Problem.Title + ") " + wholeTextOf(m)
+	case m.Forwarded:
+		m.Forwarded = false
+		return "(forwarded) " + wholeTextOf(m)
 	case m.Newer:
 		m.Newer = false
 		return wholeTextOf(m) + " (a part needs a newer version of DeMes)"

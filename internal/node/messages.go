@@ -3,10 +3,12 @@ package node
 import (
 	"context"
 	"math"
+	"slices"
 	"time"
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat"
+	"github.com/demes-chat/demes/internal/chat/outbox"
 	"github.com/demes-chat/demes/internal/node/view"
 	"github.com/demes-chat/demes/internal/wire"
 )
@@ -22,6 +24,18 @@ func (cs calls) Messages(ctx context.Context, id demes.ChatID, after, before uin
 	}
 	p, err := ask(ctx, r, nil, func(c *chat.Chat) (view.Page, error) { return r.messages.Page(c, after, before, limit) })
 	return p.Messages, p.Head, err
+}
+
+// Previews returns the last message of each chat, the latest first. A chat that cannot be read is left
+// out: its view says why.
+func (cs calls) Previews(ctx context.Context) (out []demes.PreviewView) {
+	for _, r := range cs.runners() {
+		if p, err := ask(ctx, r, nil, func(c *chat.Chat) (demes.PreviewView, error) { return r.messages.Preview(c) }); err == nil {
+			out = append(out, p)
+		}
+	}
+	slices.SortStableFunc(out, func(a, b demes.PreviewView) int { return b.At.Compare(a.At) })
+	return out
 }
 
 // FindMessage returns one message.
@@ -45,17 +59,17 @@ func (cs calls) PositionBefore(ctx context.Context, id demes.ChatID, at time.Tim
 
 // SendMessage stores a message on this device and sends it. A repeated call with the same key
 // returns the message that the first one stored.
-func (cs calls) SendMessage(ctx context.Context, id demes.ChatID, text string, replyTo *demes.EventID, key string) (demes.MessageView, error) {
+func (cs calls) SendMessage(ctx context.Context, id demes.ChatID, text string, replyTo *demes.EventID, key string, options ...outbox.Option) (demes.MessageView, error) {
 	return cs.send(ctx, id, key, func(c *chat.Chat, now demes.Now) (demes.EventID, error) {
-		return c.At(now).Outbox().SendText(text, replyTo, key)
+		return c.At(now).Outbox().SendText(text, replyTo, key, options...)
 	})
 }
 
 // SendPoll is SendMessage for a question with options to choose from.
-func (cs calls) SendPoll(ctx context.Context, id demes.ChatID, poll demes.NewPoll, key string) (demes.MessageView, error) {
+func (cs calls) SendPoll(ctx context.Context, id demes.ChatID, poll demes.NewPoll, key string, options ...outbox.Option) (demes.MessageView, error) {
 	begin := &wire.Poll{Options: poll.Options, Several: poll.Several, Places: uint32(poll.Limit)}
 	return cs.send(ctx, id, key, func(c *chat.Chat, now demes.Now) (demes.EventID, error) {
-		return c.At(now).Outbox().SendPoll(poll.Question, begin, key)
+		return c.At(now).Outbox().SendPoll(poll.Question, begin, key, options...)
 	})
 }
 

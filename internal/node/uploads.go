@@ -9,6 +9,7 @@ import (
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat"
 	"github.com/demes-chat/demes/internal/chat/contents"
+	"github.com/demes-chat/demes/internal/chat/outbox"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
@@ -74,13 +75,13 @@ func (cs calls) Upload(_ context.Context, file demes.NewFile, size int64, body i
 }
 
 // SendFiles sends a message with files that were uploaded before. The text may be empty.
-func (cs calls) SendFiles(ctx context.Context, id demes.ChatID, files []demes.Hash, text string, replyTo *demes.EventID, key string) (demes.MessageView, error) {
+func (cs calls) SendFiles(ctx context.Context, id demes.ChatID, files []demes.Hash, text string, replyTo *demes.EventID, key string, options ...outbox.Option) (demes.MessageView, error) {
 	return cs.send(ctx, id, key, func(c *chat.Chat, now demes.Now) (demes.EventID, error) {
 		taken, err := cs.uploads.take(files)
 		if err != nil {
 			return demes.EventID{}, err
 		}
-		sent, err := sendStored(c, now, taken, text, replyTo, key)
+		sent, err := sendStored(c, now, taken, text, replyTo, key, options...)
 		if err != nil {
 			for _, f := range taken {
 				cs.uploads.add(f) // there is room: it was there before
@@ -91,7 +92,7 @@ func (cs calls) SendFiles(ctx context.Context, id demes.ChatID, files []demes.Ha
 }
 
 // sendStored queues a message with stored files. One that is a mini app alone can be started.
-func sendStored(c *chat.Chat, now demes.Now, files []storedFile, text string, replyTo *demes.EventID, key string) (demes.EventID, error) {
+func sendStored(c *chat.Chat, now demes.Now, files []storedFile, text string, replyTo *demes.EventID, key string, options ...outbox.Option) (demes.EventID, error) {
 	app, list := "", make([]*wire.File, 0, len(files))
 	if len(files) == 1 {
 		app = files[0].app
@@ -99,5 +100,5 @@ func sendStored(c *chat.Chat, now demes.Now, files []storedFile, text string, re
 	for _, f := range files {
 		list = append(list, f.File)
 	}
-	return c.At(now).Outbox().SendFiles(list, app, text, replyTo, key)
+	return c.At(now).Outbox().SendFiles(list, app, text, replyTo, key, options...)
 }

@@ -693,6 +693,7 @@ schema = {
     [12] = { name = "cost", form = "uint", encoding = 0 },
     [13] = { name = "hears", form = "uint", encoding = 0, repeated = true },
     [14] = { name = "last", form = "bool", encoding = 0 },
+    [15] = { name = "answered_ms", form = "uint", encoding = 0 },
   },
   ["card"] = {
     [1] = { name = "chat", form = "id", encoding = 2 },

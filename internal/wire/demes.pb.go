@@ -2814,6 +2814,7 @@ type MessageContent struct {
 	Activity         *Activity              `protobuf:"bytes,80,opt,name=activity,proto3" json:"activity,omitempty"`                                                 // what the members can do together in this message
 	MoreFiles        []*File                `protobuf:"bytes,300,rep,name=more_files,json=moreFiles,proto3" json:"more_files,omitempty"`                             // that were sent together with file
 	Fallback         bool                   `protobuf:"varint,500,opt,name=fallback,proto3" json:"fallback,omitempty"`                                               // the text tells 2b75ff3 of a change of the board; later releases hide it
+	Forwarded        bool                   `protobuf:"varint,700,opt,name=forwarded,proto3" json:"forwarded,omitempty"`                                             // the author says that it is a copy of another message
 	unknownFields    protoimpl.UnknownFields
 	sizeCache        protoimpl.SizeCache
 }
@@ -2900,6 +2901,13 @@ func (x *MessageContent) GetMoreFiles() []*File {
 func (x *MessageContent) GetFallback() bool {
 	if x != nil {
 		return x.Fallback
+	}
+	return false
+}
+
+func (x *MessageContent) GetForwarded() bool {
+	if x != nil {
+		return x.Forwarded
 	}
 	return false
 }
@@ -11363,7 +11371,7 @@ const file_demes_proto_rawDesc = "" +
 	"\aMessage\x12\x12\n" +
 	"\x04salt\x18\x01 \x01(\fR\x04salt\x12\x18\n" +
 	"\acontent\x18\x02 \x01(\fR\acontent\x12\x1c\n" +
-	"\tfile_keys\x18\xac\x02 \x03(\fR\bfileKeys\"\xe5\x02\n" +
+	"\tfile_keys\x18\xac\x02 \x03(\fR\bfileKeys\"\x84\x03\n" +
 	"\x0eMessageContent\x12\x12\n" +
 	"\x04text\x18\x01 \x01(\tR\x04text\x12-\n" +
 	"\breply_to\x18\x02 \x01(\v2\x12.demes.v1.EventRefR\areplyTo\x12%\n" +
@@ -11373,7 +11381,8 @@ const file_demes_proto_rawDesc = "" +
 	"\bactivity\x18P \x01(\v2\x12.demes.v1.ActivityR\bactivity\x12.\n" +
 	"\n" +
 	"more_files\x18\xac\x02 \x03(\v2\x0e.demes.v1.FileR\tmoreFiles\x12\x1b\n" +
-	"\bfallback\x18\xf4\x03 \x01(\bR\bfallbackB\x15\n" +
+	"\bfallback\x18\xf4\x03 \x01(\bR\bfallback\x12\x1d\n" +
+	"\tforwarded\x18\xbc\x05 \x01(\bR\tforwardedB\x15\n" +
 	"\x13_disappear_after_ms\"\x83\x01\n" +
 	"\bActivity\x12$\n" +
 	"\x04poll\x18\x01 \x01(\v2\x0e.demes.v1.PollH\x00R\x04poll\x12\"\n" +

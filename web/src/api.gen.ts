@@ -1477,6 +1477,23 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/previews": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** The last message of each chat, the latest first */
+        get: operations["list-previews"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/privacy": {
         parameters: {
             query?: never;
@@ -2121,6 +2138,8 @@ export interface components {
             archived?: boolean;
             draft?: string;
             marked_unread?: boolean;
+            /** @description An unread message names the user, or replies to them. */
+            mentioned?: boolean;
             /** Format: date-time */
             muted_until?: string;
             /** @enum {string} */
@@ -2575,6 +2594,8 @@ export interface components {
             /** Format: date-time */
             expires_at?: string;
             files?: components["schemas"]["File"][];
+            /** @description Its author says that it is a copy of another message. */
+            forwarded?: boolean;
             /** Format: int64 */
             held_by: number;
             id: string;
@@ -2862,6 +2883,8 @@ export interface components {
             several?: boolean;
         };
         PollInputBody: {
+            /** @description Mark it as a copy of another message. */
+            forwarded?: boolean;
             /**
              * @description In a vote, everybody can choose an option. In a claim, only the first ones have it.
              * @default vote
@@ -2903,6 +2926,19 @@ export interface components {
             mode: "awake" | "asleep";
             /** @description A phone hosts and votes only while no other device can, even when it is awake. Absent: as before. */
             phone?: boolean;
+        };
+        Preview: {
+            /**
+             * Format: date-time
+             * @description The latest time among its last messages; without messages, when it last changed.
+             */
+            at: string;
+            chat: string;
+            /** @description Its last message that is not discarded. */
+            last?: components["schemas"]["Message"];
+        };
+        PreviewsOutput: {
+            previews: components["schemas"]["Preview"][];
         };
         Privacy: {
             hide_last_seen?: boolean;
@@ -3116,6 +3152,8 @@ export interface components {
         SendInputBody: {
             /** @description The ids of files that upload-file has stored, in the order in which they are shown. */
             files?: string[];
+            /** @description Mark it as a copy of another message. */
+            forwarded?: boolean;
             /** @description The id of the message that this one replies to. */
             reply_to?: string;
             /** @description At most 16 KiB of UTF-8. It can be empty if there are files. */
@@ -7509,6 +7547,35 @@ export interface operations {
                 };
                 content: {
                     "application/json": components["schemas"]["Power"];
+                };
+            };
+            /** @description Error */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    "list-previews": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["PreviewsOutput"];
                 };
             };
             /** @description Error */

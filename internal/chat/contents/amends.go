@@ -178,7 +178,7 @@ func (c *Contents) showAmends(v *demes.MessageView, amends []amend) {
 	}
 	if v.Deleted {
 		v.Text, v.ReplyTo, v.EditedAt, v.Problem, v.Poll, v.App, v.Files = "", "", nil, nil, nil, nil, nil
-		v.Newer, v.Call = false, nil
+		v.Newer, v.Forwarded, v.Call = false, false, nil
 		return
 	}
 	for _, r := range reactions.First(MaxReactions) {

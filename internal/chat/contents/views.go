@@ -75,7 +75,7 @@ func (c *Contents) show(v *demes.MessageView, e *demes.Event, index uint64) {
 	case err != nil:
 		v.Problem = &demes.ProblemView{Code: demes.CodeBadInput, Title: "This message cannot be read", Detail: "Its author sent something that is not a message. Ask them to send it again."}
 	default:
-		v.Text, v.Newer = wire.TextOf(content), wire.HasNewer(content)
+		v.Text, v.Newer, v.Forwarded = wire.TextOf(content), wire.HasNewer(content), content.GetForwarded()
 		for _, file := range wire.Files(content) {
 			v.Files = append(v.Files, FileView(file))
 		}

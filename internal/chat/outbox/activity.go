@@ -11,11 +11,11 @@ import (
 )
 
 // SendPoll queues a message with a poll, or with a list of things to claim.
-func (o *Outbox) SendPoll(question string, poll *wire.Poll, key string) (demes.EventID, error) {
+func (o *Outbox) SendPoll(question string, poll *wire.Poll, key string, options ...Option) (demes.EventID, error) {
 	if err := checkPoll(question, poll.GetOptions()); err != nil {
 		return demes.EventID{}, err
 	}
-	return o.submitContent(demes.KindMessage, &wire.MessageContent{Text: question, Activity: &wire.Activity{Kind: &wire.Activity_Poll{Poll: poll}}}, key)
+	return o.submitMessage(&wire.MessageContent{Text: question, Activity: &wire.Activity{Kind: &wire.Activity_Poll{Poll: poll}}}, nil, key, options)
 }
 
 // checkPoll returns why a poll cannot be sent, or nil.

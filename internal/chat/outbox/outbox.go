@@ -200,16 +200,25 @@ func (o *Outbox) Restore() {
 	}
 }
 
+// An Option changes the content of a new message.
+type Option func(*wire.MessageContent)
+
+// Forwarded marks a message as a copy of another one, or not.
+func Forwarded(is bool) Option { return func(c *wire.MessageContent) { c.Forwarded = is } }
+
 // SendText queues a message and returns its id, which never changes. The message is on disk
 // when this turn is durable.
-func (o *Outbox) SendText(text string, replyTo *demes.EventID, key string) (demes.EventID, error) {
+func (o *Outbox) SendText(text string, replyTo *demes.EventID, key string, options ...Option) (demes.EventID, error) {
 	if err := checkText(text); err != nil {
 		return demes.EventID{}, err
 	}
-	return o.submitMessage(&wire.MessageContent{Text: text}, replyTo, key)
+	return o.submitMessage(&wire.MessageContent{Text: text}, replyTo, key, options)
 }
 
-func (o *Outbox) submitMessage(content *wire.MessageContent, replyTo *demes.EventID, key string) (demes.EventID, error) {
+func (o *Outbox) submitMessage(content *wire.MessageContent, replyTo *demes.EventID, key string, options []Option) (demes.EventID, error) {
+	for _, option := range options {
+		option(content)
+	}
 	if replyTo != nil {
 		content.ReplyTo = wire.PutRef(*replyTo)
 	}
@@ -218,7 +227,7 @@ func (o *Outbox) submitMessage(content *wire.MessageContent, replyTo *demes.Even
 
 // SendFiles queues a message with files, whose chunks are stored already. The text is their
 // caption, and may be empty. app is the name of the mini app that a single file is; else it is empty.
-func (o *Outbox) SendFiles(files []*wire.File, app, text string, replyTo *demes.EventID, key string) (demes.EventID, error) {
+func (o *Outbox) SendFiles(files []*wire.File, app, text string, replyTo *demes.EventID, key string, options ...Option) (demes.EventID, error) {
 	content := &wire.MessageContent{Text: text, File: files[0], MoreFiles: files[1:]}
 	if err := wire.CheckFiles(content); err != nil {
 		return demes.EventID{}, &demes.Error{Code: demes.CodeBadInput, Title: "These files cannot be sent like this", Cause: err,
@@ -228,7 +237,7 @@ func (o *Outbox) SendFiles(files []*wire.File, app, text string, replyTo *demes.
 	if app != "" {
 		content.Activity = &wire.Activity{Kind: &wire.Activity_App{App: &wire.App{Name: app}}}
 	}
-	return o.submitMessage(content, replyTo, key)
+	return o.submitMessage(content, replyTo, key, options)
 }
 
 // checkText returns why a text cannot be sent, or nil.

@@ -102,9 +102,9 @@ func (f *Feed) dropSentDraft(c *chat.Chat, messages []demes.MessageView) {
 // show adds the desk to a view, and reports whether it has changed since pages saw it.
 func (d *desk) show(c *chat.Chat, v *demes.ChatView) (changed bool, err error) {
 	loadErr := d.load()
-	unread, unsettled, countErr := d.countUnread(c, v)
+	unread, unsettled, mentioned, countErr := d.countUnread(c, v)
 	v.Desk = demes.DeskView{
-		Unread: unread, UnreadUnsettled: unsettled, Read: c.Outbox().Read(), Draft: d.kept.Draft, Notify: d.kept.Notify,
+		Unread: unread, UnreadUnsettled: unsettled, Mentioned: mentioned, Read: c.Outbox().Read(), Draft: d.kept.Draft, Notify: d.kept.Notify,
 		Pinned: d.kept.Pinned, Archived: d.kept.Archived, MarkedUnread: d.kept.MarkedUnread, Stars: d.stars,
 	}
 	if v.Desk.Notify == "" {

@@ -47,10 +47,18 @@ func (f *Feed) Starred(c *chat.Chat) (out []demes.HitView, err error) {
 			return nil, err
 		}
 		if known && !isGone(c, v) {
-			out = append(out, hitView(v, terms.Query{}, demes.FileView.Label))
+			out = append(out, hitView(asAlbum(v), terms.Query{}, demes.FileView.Label))
 		}
 	}
 	return out, nil
+}
+
+// asAlbum returns a message whose photos are named together, if it has several and no other file.
+func asAlbum(v demes.MessageView) demes.MessageView {
+	if len(v.Files) > 1 && !slices.ContainsFunc(v.Files, func(f demes.FileView) bool { return !f.IsPicture() }) {
+		v.Files = []demes.FileView{{Name: fmt.Sprintf("%d photos", len(v.Files))}}
+	}
+	return v
 }
 
 // eventOf reads an id that was checked.

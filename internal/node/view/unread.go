@@ -5,6 +5,8 @@ import (
 	"github.com/demes-chat/demes/internal/chat"
 	"github.com/demes-chat/demes/internal/chat/contents"
 	"github.com/demes-chat/demes/internal/journal"
+	"github.com/demes-chat/demes/internal/richtext"
+	"github.com/demes-chat/demes/internal/wire"
 )
 
 // maxUnread is where counting unread messages stops.
@@ -16,7 +18,8 @@ type unread struct {
 	line     uint64                 // of the chat, when it was counted
 	filling  bool                   // older messages were still being fetched
 	phase    demes.Phase            // of the chat
-	ids      map[demes.EventID]bool // that count
+	ids      map[demes.EventID]bool // that count, and whether each is for the user
+	mentions map[demes.EventID]bool // what isForUser has found
 }
 
 // isUnread reports whether an event that the read mark does not cover counts as an unread message. index is where it settled.
@@ -25,20 +28,43 @@ func isUnread(c *chat.Chat, e *demes.Event, index uint64) bool {
 		!contents.IsGone(e.Plain) && !c.Contents().IsWithheld(e, index)
 }
 
-// add counts a message if it is unread.
-func (u *unread) add(c *chat.Chat, entry journal.Entry) {
+// isForUser reports whether an unread message names the user, or replies to them. It reads each one once.
+func (d *desk) isForUser(c *chat.Chat, e *demes.Event) bool {
+	is, known := d.unread.mentions[e.ID]
+	if known || e.Plain == nil {
+		return is
+	}
+	content, _ := wire.OpenContent(e, e.Plain) // one that cannot be read names nobody
+	var m demes.MessageView
+	if content.GetReplyTo() != nil {
+		m.ReplyTo = wire.GetRef(content.GetReplyTo()).String()
+	}
+	if richtext.MayMention(content.GetText()) {
+		m.Tree = richtext.Parse(content.GetText(), mentionable(c)...)
+	}
+	if d.unread.mentions == nil {
+		d.unread.mentions = map[demes.EventID]bool{}
+	}
+	d.unread.mentions[e.ID] = d.mentions(c, m)
+	return d.unread.mentions[e.ID]
+}
+
+// addUnread counts a message if it is unread.
+func (d *desk) addUnread(c *chat.Chat, entry journal.Entry) {
+	u := &d.unread
 	if u.ids == nil {
 		u.ids = map[demes.EventID]bool{}
 	}
 	if isUnread(c, entry.Event, entry.Index) {
-		u.ids[entry.Event.ID] = true
+		u.ids[entry.Event.ID] = d.isForUser(c, entry.Event)
 	}
 }
 
 // remove stops counting a message, and reports whether it was counted.
 func (u *unread) remove(id demes.EventID) bool {
-	counted := u.ids[id]
+	_, counted := u.ids[id]
 	delete(u.ids, id)
+	delete(u.mentions, id)
 	return counted
 }
 
@@ -46,28 +72,28 @@ func (u *unread) remove(id demes.EventID) bool {
 func (d *desk) settled(c *chat.Chat, entry journal.Entry) {
 	if u := &d.unread; entry.Position == u.at+1 && len(u.ids) < maxUnread {
 		u.at++
-		u.add(c, entry)
+		d.addUnread(c, entry)
 	}
 }
 
-// countUnread returns how many messages are unread, and how many of these have not settled. After an
-// error, there are at least that many.
-func (d *desk) countUnread(c *chat.Chat, v *demes.ChatView) (all, unsettled int, err error) {
+// countUnread returns how many messages are unread, how many of these have not settled, and whether one
+// is for the user. After an error, there are at least that many.
+func (d *desk) countUnread(c *chat.Chat, v *demes.ChatView) (all, unsettled int, mentioned bool, err error) {
 	err = d.readSettled(c, v)
 	deleted := c.Contents().Provisional().Deleted
-	for id := range d.unread.ids {
+	for id, isForUser := range d.unread.ids {
 		if !deleted[id] && !c.Outbox().HasReadAhead(id) && all < maxUnread {
-			all++
+			all, mentioned = all+1, mentioned || isForUser
 		}
 	}
 	for _, log := range c.Pending().Logs {
 		for _, e := range log {
 			if all < maxUnread && !deleted[e.ID] && isUnread(c, e, 0) {
-				all, unsettled = all+1, unsettled+1
+				all, unsettled, mentioned = all+1, unsettled+1, mentioned || d.isForUser(c, e)
 			}
 		}
 	}
-	return all, unsettled, err
+	return all, unsettled, mentioned, err
 }
 
 // readSettled brings the settled messages that are unread up to date. It reads only new ones from the store.
@@ -87,7 +113,7 @@ func (d *desk) readSettled(c *chat.Chat, v *demes.ChatView) error {
 		}
 		u.at = v.Position
 		for _, e := range entries {
-			u.add(c, e)
+			d.addUnread(c, e)
 		}
 		if n := len(entries); n == maxUnread && after != 0 {
 			u.at = entries[n-1].Position

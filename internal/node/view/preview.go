@@ -1,0 +1,42 @@
+package view
+
+import (
+	"math"
+	"time"
+
+	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/chat"
+)
+
+// previewPages are how many messages are read to find one that is shown: first few, then more.
+var previewPages = [...]int{5, 100}
+
+// Preview returns what a list of chats shows of this one.
+func (m Messages) Preview(c *chat.Chat) (demes.PreviewView, error) {
+	p := demes.PreviewView{Chat: m.chat.String()}
+	for _, limit := range previewPages {
+		page, err := m.Page(c, 0, 0, limit)
+		if err != nil {
+			return p, err
+		}
+		for _, v := range page.Messages {
+			if v.Discarded {
+				continue
+			}
+			if p.Last = &v; v.SentAt.After(p.At) { // one that was written long ago can come last, and must not move its chat down
+				p.At = v.SentAt
+			}
+		}
+		if p.Last != nil {
+			return p, nil
+		}
+	}
+	founded, _, err := m.store.Event(m.chat, demes.EventID{Device: c.State().Founder, Seq: 1})
+	p.At = time.UnixMilli(founded.LogMs).UTC()
+	for _, changes := range c.Changes().Between(0, math.MaxUint64) {
+		for _, change := range c.Screen(changes) {
+			p.At = change.At
+		}
+	}
+	return p, err
+}
