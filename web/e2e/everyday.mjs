@@ -45,8 +45,10 @@ async function menus({ alice, step }) {
   await alice.getByRole('toolbar').getByRole('button', { name: 'Forward' }).click()
   await alice.keyboard.type('Second')
   await alice.keyboard.press('Enter')
+  assert.deepEqual(await axe(alice, 'forward'), [])
+  await alice.getByRole('dialog').getByRole('button', { name: 'Forward' }).click()
   await chatIn(alice, /Second/).click()
-  await row(alice, 'ask @alice').waitFor()
+  await row(alice, 'ask @alice').getByText('Forwarded').waitFor()
   await row(alice, 'first line').waitFor()
 }
 

@@ -108,6 +108,7 @@ async function voice({ page, step, files }) {
   step('gallery: it is forwarded whole')
   await log(page).locator('.message', { has: page.locator('.voice') }).press('f')
   await page.getByRole('dialog').getByRole('option').first().click()
+  await page.getByRole('dialog').getByRole('button', { name: 'Forward' }).click()
   await until('two voice messages', async () => (await files()).filter((file) => file.voice && file.waveform === sent[0].waveform && file.duration_ms === sent[0].duration_ms).length === 2)
 }
 

@@ -4,6 +4,7 @@ import { connectToApp } from './android/android'
 import { installWithAddress, isKeptForHomeScreen } from './installed/homeScreen'
 import { isUnderWorker, leaveWorker, startWorker } from './installed/registration'
 import { App } from './shell/App'
+import { Colours } from './shell/Colours'
 import { SessionContext } from './shell/context'
 import { followHistory } from './shell/history'
 import { applyTheme } from './shell/theme'
@@ -57,7 +58,7 @@ const root = document.getElementById('root')
 if (root !== null) {
   createRoot(root).render(
     <SessionContext value={session}>
-      <Boundary><App /></Boundary>
+      <Boundary><Colours><App /></Colours></Boundary>
     </SessionContext>,
   )
 }

@@ -5,9 +5,9 @@ import { callRoutes } from './calls'
 import { type Call, send } from './request'
 import { sent } from './sent'
 import { fetchBackup, type Passphrases, sendBackup } from './backupFile'
-import { type AboutFiles, download, type OnProgress, upload } from './transfer'
+import { download, type OnProgress, upload } from './transfer'
 import type {
-  Account, AppRun, AppUpdates, Backups, Blocked, Browser, Change, Chat, ChatChange, ChatFile, ChatList, Desk, DeskChange, Desktop, Devices, Hit, Invite, Join, JoinTarget, LiveEvent, Lock, Message, MessagePage, Network, NetworkChange, NetworkSettings, NewBackupSchedule, NewPoll, NewSubscription, NewUpdate, Node, NotifyOffer, NotifySettings, OpenInvite, Pairing, PairingCode, Privacy, Push, RestoreFrom, Safety, SearchQuery, Storage, ThreadPage, Trace,
+  Account, AppRun, AppUpdates, Backups, Blocked, Browser, Change, Chat, ChatChange, ChatFile, ChatList, Desk, DeskChange, Desktop, Devices, Hit, Invite, Join, JoinTarget, LiveEvent, Lock, Message, MessagePage, Network, NetworkChange, NetworkSettings, NewBackupSchedule, NewPoll, NewSubscription, NewUpdate, Node, NotifyOffer, NotifySettings, OpenInvite, Pairing, PairingCode, Preview, Privacy, Push, RestoreFrom, Safety, SearchQuery, Storage, ThreadPage, Trace,
 } from './types'
 
 export const BASE = '/api/v1'
@@ -103,6 +103,7 @@ export class Api {
   changeNetwork = (change: NetworkChange) => this.#call<NetworkSettings>('/network/settings', { method: 'PATCH', body: change })
   rename = (name: string) => this.#call<Node>('/node', { method: 'PATCH', body: { name } })
   chats = () => this.#call<ChatList>('/chats')
+  previews = async () => (await this.#call<{ previews: Preview[] }>('/previews')).previews
   chat = (chat: string) => this.#call<Chat>(`/chats/${part(chat)}`)
   /** With people and no title, the chat has their names, and there is only one of the same people. */
   createChat = (title: string, people: string[] = []) => this.#post<Chat>('/chats', { title, with: people })
@@ -151,22 +152,14 @@ export class Api {
     this.#post<void>(`/chats/${part(chat)}/knocks/${part(device)}`, { admit })
 
   /** The node stores one message for each key, so sending again is safe. */
-  send = (chat: string, key: string, text: string, replyTo?: string) =>
-    this.#post<Message>(
-      `/chats/${part(chat)}/messages`,
-      replyTo === undefined ? { text } : { text, reply_to: replyTo },
-      { 'Idempotency-Key': key },
-    )
+  send = (chat: string, key: string, text: string, replyTo?: string, more: { files?: readonly string[]; forwarded?: boolean } = {}) =>
+    this.#post<Message>(`/chats/${part(chat)}/messages`, { text, reply_to: replyTo, ...more }, { 'Idempotency-Key': key })
 
   storage = () => this.#call<Storage>('/storage')
   setStorage = (limit: number) => this.#call<Storage>('/storage', { method: 'PATCH', body: { limit } })
 
-  /** Stores a file on the node, for a message that `sendFiles` sends. */
+  /** Stores a file on the node, for a message that `send` sends. */
   upload = (file: Prepared, onProgress: OnProgress, signal: AbortSignal) => upload(`${this.#base}/uploads`, this.#token, file, onProgress, signal)
-
-  /** Sends uploaded files in one message. The node stores one message for each key. */
-  sendFiles = (chat: string, key: string, files: readonly string[], { caption, replyTo }: AboutFiles) =>
-    this.#post<Message>(`/chats/${part(chat)}/messages`, { text: caption, reply_to: replyTo, files }, { 'Idempotency-Key': key }).then(sent)
 
   /** A page of a chat's gallery. `before` is the `next` of the page before. */
   gallery = (chat: string, kind: GalleryKind, before?: number) =>

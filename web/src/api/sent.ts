@@ -1,4 +1,4 @@
-/** Tells of the files and polls that this page sends. Texts go through the room's outbox. */
+/** Tells of the polls that this page sends. All else goes through the room's outbox. */
 import type { Message } from './types'
 
 const listeners = new Set<(message: Message) => void>()

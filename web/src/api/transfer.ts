@@ -6,12 +6,6 @@ import type { ChatFile } from './types'
 /** How much of a file has been transferred, from 0 to 1. */
 export type OnProgress = (part: number) => void
 
-/** What a message says besides its files. */
-export interface AboutFiles {
-  caption: string
-  replyTo?: string
-}
-
 /** Sends a file to the node. Only XMLHttpRequest reports how much has been sent. */
 export function upload(url: string, token: string, file: Prepared, onProgress: OnProgress, signal: AbortSignal): Promise<ChatFile> {
   const query = new URLSearchParams({ name: file.name, type: file.type })

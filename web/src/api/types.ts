@@ -72,6 +72,8 @@ export type ThreadPage = Schemas['Thread']
 export type MessagePage = Schemas['Page']
 /** A line between the messages: who came or went, or what was changed. */
 export type Change = Schemas['Change']
+/** The last message of a chat, and the time that sorts the list of chats. */
+export type Preview = Schemas['Preview']
 export type Hit = Schemas['Hit']
 /** Empty fields do not matter. */
 export type SearchQuery = { q?: string; chat?: string; from?: string; since?: string; before?: string; files?: boolean; limit?: number }

@@ -6,9 +6,9 @@ import { AddMenu } from '../chat/AddMenu'
 import { MessageBody } from '../chat/MessageBody'
 import { Attachments } from '../files/Attachments'
 import type { Prepared } from '../files/prepare'
-import { sendAttached } from '../files/uploads'
+import { takeAttached } from '../files/uploads'
 import { draw } from '../testing/draw'
-import { message } from '../testing/samples'
+import { chat, message } from '../testing/samples'
 import { AppWindow } from './AppWindow'
 import { AppFrame } from './AppFrame'
 import { Bridge, type Chat } from './bridge'
@@ -212,10 +212,10 @@ it('sends a photo from an app only when the user does, and has its place removed
     abort = () => undefined
     send = () => this.dispatchEvent(new Event('load'))
   })
-  const { session, draw: redraw } = draw(<div />)
-  const sendFiles = vi.fn(async () => message('alice', 1))
+  const { session, draw: redraw } = draw(<div />, { type: 'chat', chat: chat({ id: 'c8' }), asOf: 0, at: 0 })
+  const send = vi.fn(async () => message('alice', 1))
   Object.defineProperty(session, 'api', {
-    value: { sendFiles, upload: (file: Prepared, onProgress: () => void, signal: AbortSignal) => upload('/uploads', '', file, onProgress, signal) },
+    value: { send, upload: (file: Prepared, onProgress: () => void, signal: AbortSignal) => upload('/uploads', '', file, onProgress, signal) },
   })
   const app = message('bob', 1, { chat: 'c8', app: { name: 'Camera', serial: 0 } })
   redraw(<><AppFrame run={{ ...RUN, message: app }} onClosed={() => undefined} /><Attachments chat="c8" /></>)
@@ -224,9 +224,9 @@ it('sends a photo from an app only when the user does, and has its place removed
   fireEvent(window, new MessageEvent('message', { source, data: { app: 'chat', file: { name: 'lake.jpg', blob: new Blob(['photo']), original: true } } }))
   await screen.findByRole('button', { name: 'Remove lake.jpg' })
   expect(asked).toEqual([])
-  await act(() => sendAttached(session.api, 'c8', { caption: '' }))
+  act(() => session.outbox.add('c8', { text: '' }, takeAttached('c8')))
+  await vi.waitFor(() => expect(send).toHaveBeenCalledOnce())
   expect(asked).toEqual([expect.stringContaining('remove_place=true')])
-  expect(sendFiles).toHaveBeenCalledOnce()
   vi.unstubAllGlobals()
 })
 

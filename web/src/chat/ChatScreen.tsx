@@ -1,5 +1,5 @@
-import { useCallback, useEffect, useMemo, useState, type ReactNode } from 'react'
-import type { Chat, Message } from '../api/types'
+import { useEffect, useState, type ReactNode } from 'react'
+import type { Chat } from '../api/types'
 import { AdminsPostBar } from '../board/AdminsPostBar'
 import { PinnedBar } from '../board/PinnedBar'
 import { ChatCall } from '../calls/ChatCall'
@@ -10,16 +10,13 @@ import { InviteDialog } from '../members/InviteDialog'
 import { Panel, panelName } from '../members/Panel'
 import { PersonCards } from '../members/PersonCard'
 import { Partner } from '../members/PersonLink'
-import { useNames, useSession, useStore } from '../shell/context'
+import { useNames, useStore } from '../shell/context'
 import { PANEL_BESIDE, useMedia } from '../shell/useMedia'
-import { isGone } from '../state/gone'
 import { isGroup, partnerOf } from '../state/partner'
 import { storedPanel } from '../state/storage'
-import { canPost, lastEditable } from '../state/rights'
+import { canPost } from '../state/rights'
 import { ownDevice, type Room } from '../state/state'
-import { findMessage } from '../state/thread'
 import { Messages } from '../threads/Messages'
-import { Hues, huesOf } from '../ui/Avatar'
 import { Boundary } from '../ui/Boundary'
 import { Dialog } from '../ui/Dialog'
 import { ApartLine } from './ApartLine'
@@ -30,36 +27,7 @@ import { Composer } from './Composer'
 import { Typing } from './Typing'
 import { WaitingLine } from './WaitingLine'
 import { whyOver } from './over'
-
-/** Remembers which message the user is replying to or editing. */
-function useComposerTarget(room: Room, me: string) {
-  const [replyTo, setReplyTo] = useState<Message | null>(null)
-  if (replyTo !== null && isGone(room, replyTo, Date.now())) setReplyTo(null)
-  const { store } = useSession()
-  const [edited, setEdited] = useState<string | null>(null)
-  const found = findMessage(room, edited)
-  const editing = found === undefined || found.deleted === true ? null : found
-  // A reply that was begun elsewhere would leave the thread.
-  const [thread, setThread] = useState(room.thread?.from)
-  if (thread !== room.thread?.from) {
-    setThread(room.thread?.from)
-    if (room.thread !== null) setReplyTo(null)
-  }
-  const edit = useCallback((message: Message) => {
-    setReplyTo(null)
-    setEdited(message.id)
-  }, [])
-  const reply = useCallback((message: Message) => {
-    setEdited(null)
-    setReplyTo(message)
-    store.dispatch({ type: 'quoted', chat: message.chat, id: message.id, message }) // to hear of its end, wherever the chat is scrolled to
-  }, [store])
-  const editLast = () => {
-    const last = lastEditable(room.chat, me, (room.thread ?? room).messages)
-    if (last !== undefined) edit(last)
-  }
-  return { replyTo, editing, edit, reply, editLast, endReply: () => setReplyTo(null), endEdit: () => setEdited(null) }
-}
+import { useComposerTarget } from './useComposerTarget'
 
 /** The members' panel: a column on wide screens, which stays open, and a dialog on others. */
 function usePanel(exists: boolean) {
@@ -88,18 +56,9 @@ function useChatKeys(keys: Record<string, () => void>): void {
   })
 }
 
-/** Gives the faces and names of a chat their colours and cards. */
+/** Gives the faces and names of a chat their cards. */
 function Faces({ chat, me, children }: { chat: Chat; me: string; children: ReactNode }) {
-  const accounts = chat.members.map((member) => member.account).join(' ')
-  const chats = useStore((state) => Object.keys(state.rooms).join(' '))
-  const partner = partnerOf(chat)?.account
-  // The chat, and the person of a chat of two, have the colour that they have in the list.
-  const hues = useMemo(() => new Map([...huesOf(chats.split(' ')), ...huesOf(partner === undefined ? accounts.split(' ') : [])]), [accounts, chats, partner])
-  return (
-    <Hues value={hues}>
-      <Partner value={partner}><PersonCards chat={chat} me={me}>{children}</PersonCards></Partner>
-    </Hues>
-  )
+  return <Partner value={partnerOf(chat)?.account}><PersonCards chat={chat} me={me}>{children}</PersonCards></Partner>
 }
 
 export function ChatScreen({ room, onSearch }: { room: Room; onSearch: () => void }) {

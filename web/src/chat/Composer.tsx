@@ -1,11 +1,12 @@
 import { type KeyboardEvent, type MouseEvent, useEffect, useId, useLayoutEffect, useRef, useState } from 'react'
 import type { Chat, Message } from '../api/types'
 import { Attachments } from '../files/Attachments'
+import { LARGEST } from '../files/size'
 import { canRecord, VoiceButton } from '../files/VoiceButton'
-import { attach, sendAttached, useUploads } from '../files/uploads'
+import { attach, takeAttached, useUploads } from '../files/uploads'
 import { useSession } from '../shell/context'
 import { useKnowsPresence } from '../shell/presence'
-import { storedDraft } from '../state/storage'
+import { storedDraft, storedUnfinished } from '../state/storage'
 import { people } from '../state/people'
 import { directionOfField } from '../text/direction'
 import { IconButton } from '../ui/Button'
@@ -62,7 +63,7 @@ function useAutoGrow(text: string) {
 /** The text in the field: the draft, or the message that the user is editing. The draft comes back afterwards. */
 function useText({ id, desk: { draft = '' } }: Chat, editing: Message | null) {
   const session = useSession()
-  const initial = () => editing?.text ?? storedDraft.get(id) ?? draft
+  const initial = () => (editing === null ? storedDraft.get(id) ?? draft : storedUnfinished.get(id, 'edit text') ?? editing.text)
   const [text, setText] = useState(initial)
   const [edited, setEdited] = useState(editing?.id)
   const [nodeDraft, setNodeDraft] = useState(draft)
@@ -77,6 +78,7 @@ function useText({ id, desk: { draft = '' } }: Chat, editing: Message | null) {
   const change = (next: string) => {
     setText(next)
     if (editing === null) session.draft(id, next)
+    else storedUnfinished.set(id, 'edit text', next)
   }
   return { text, change }
 }
@@ -104,7 +106,9 @@ export function Composer(props: ComposerProps) {
   const knowsPresence = useKnowsPresence()
   const { text, change } = useText(chat, editing)
   const field = useAutoGrow(text)
-  const attached = useUploads(chat.id).some(({ progress }) => progress === null)
+  const uploads = useUploads(chat.id)
+  const attached = uploads.length > 0
+  const tooLarge = editing === null && uploads.some(({ file }) => file.size > LARGEST)
   const hasFiles = editing === null ? attached : (editing.files ?? []).length > 0
   const isEmpty = text.trim() === '' && !hasFiles
   const tooLong = text.length > TEXT_LIMIT_BYTES / 4 && new TextEncoder().encode(text.trim()).length > TEXT_LIMIT_BYTES
@@ -130,10 +134,10 @@ export function Composer(props: ComposerProps) {
   const write = () => {
     if (!isTouchScreen()) field.current?.focus()
   }
-  const sendFiles = (caption: string) => void sendAttached(session.api, chat.id, { caption, replyTo: replyTo?.id ?? thread })
+  const sendFiles = (caption: string) => session.outbox.add(chat.id, { text: caption, replyTo: replyTo?.id ?? thread }, takeAttached(chat.id))
   const send = () => {
     const message = withEmoji(text.trim())
-    if (isEmpty || tooLong) return
+    if (isEmpty || tooLong || tooLarge) return
     write()
     if (editing !== null) return void save(editing, message)
     if (attached) sendFiles(message)
@@ -165,6 +169,7 @@ export function Composer(props: ComposerProps) {
         <textarea
           ref={field}
           className="composer-field"
+          data-region
           rows={1}
           dir={directionOfField(text)}
           aria-label={editing === null ? t('Message') : t('Edit message')}
@@ -190,7 +195,7 @@ export function Composer(props: ComposerProps) {
         ) : (
           <IconButton
             label={editing === null ? t('Send') : t('Save')} keys="Enter" icon={editing === null ? 'send' : 'check'}
-            className="composer-send" disabled={isEmpty} onMouseDown={keepFocus} onClick={send}
+            className="composer-send" disabled={isEmpty || tooLarge} onMouseDown={keepFocus} onClick={send}
           />
         )}
       </div>

@@ -6,7 +6,8 @@ import { t } from '../words/words'
 interface FailedHelpProps {
   problem: Problem | undefined
   text: string
-  onRetry: (button: HTMLElement) => void
+  /** Missing if it cannot be sent again. */
+  onRetry?: (button: HTMLElement) => void
   /** Missing if the node has stored the message already. */
   onDiscard?: () => void
 }
@@ -16,8 +17,8 @@ export function FailedHelp({ problem, text, onRetry, onDiscard }: FailedHelpProp
   return (
     <div className="failed-help" role="alert">
       <p><strong>{fromNode(problem?.title ?? t('Not sent'))}.</strong> {fromNode(problem?.detail ?? '')}</p>
-      <Button onClick={(event) => onRetry(event.currentTarget)}>{t('Send again')}</Button>
-      <Button look="quiet" onClick={() => void navigator.clipboard.writeText(text)}>{t('Copy')}</Button>
+      {onRetry !== undefined && <Button onClick={(event) => onRetry(event.currentTarget)}>{t('Send again')}</Button>}
+      {text !== '' && <Button look="quiet" onClick={() => void navigator.clipboard.writeText(text)}>{t('Copy')}</Button>}
       {onDiscard !== undefined && <Button look="quiet" onClick={onDiscard}>{t('Delete')}</Button>}
     </div>
   )

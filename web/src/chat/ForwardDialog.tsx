@@ -1,28 +1,46 @@
+import { useState } from 'react'
 import type { Message } from '../api/types'
-import { forwardFiles } from '../files/forward'
-import { useSession } from '../shell/context'
+import { useSession, useStore } from '../shell/context'
 import { ChatSearch } from '../shell/ChatSearch'
 import { chatTitle } from '../state/directory'
+import { formatList } from '../text/time'
+import { Button } from '../ui/Button'
 import { Dialog } from '../ui/Dialog'
 import { isTouchScreen } from '../ui/touchScreen'
 import { t } from '../words/words'
 
-/** Sends messages to another chat, as the user's own. */
-export function ForwardDialog({ messages, onClose }: { messages: readonly Message[]; onClose: () => void }) {
+interface ForwardProps {
+  messages: readonly Message[]
+  onClose: () => void
+}
+
+function Choice({ messages, onClose }: ForwardProps) {
   const session = useSession()
+  const rooms = useStore((state) => state.rooms)
+  const [chosen, setChosen] = useState<readonly string[]>([])
+  const chats = chosen.flatMap((id) => rooms[id]?.chat ?? [])
+  const titles = formatList(chats.map((chat) => chatTitle(rooms, chat)))
+  const forward = () => {
+    for (const { id } of chats) for (const message of messages) session.outbox.addCopy(id, message, { forwarded: true })
+    session.toast(t('Forwarding to {title}', { title: titles }))
+    onClose()
+  }
+  return (
+    <>
+      <ChatSearch writable chosen={chosen} onChoose={({ chat: { id } }) => setChosen(chosen.includes(id) ? chosen.filter((each) => each !== id) : [...chosen, id])} />
+      <div className="forward-foot">
+        <p className="hint" aria-live="polite">{chats.length === 0 ? t('Choose one or more chats.') : titles}</p>
+        <Button look="primary" icon="forward" disabled={chats.length === 0} onClick={forward}>{t('Forward')}</Button>
+      </div>
+    </>
+  )
+}
+
+/** Sends copies of messages to the chats that the user chooses. They are the user's own, with a mark. */
+export function ForwardDialog({ messages, onClose }: ForwardProps) {
   return (
     <Dialog open={messages.length > 0} onClose={onClose} title={t('Forward to…')} first={isTouchScreen() ? undefined : 'input'}>
-      <ChatSearch
-        writable
-        onChoose={(room) => {
-          for (const message of messages) {
-            if (message.files === undefined) session.send(room.chat.id, message.text)
-            else void session.attempt(forwardFiles(session.api, message, message.files, room.chat.id))
-          }
-          session.toast(t('Forwarded to {title}', { title: chatTitle(session.store.get().rooms, room.chat) }))
-          onClose()
-        }}
-      />
+      <Choice messages={messages} onClose={onClose} />
     </Dialog>
   )
 }

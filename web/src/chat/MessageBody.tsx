@@ -2,7 +2,7 @@ import type { Message } from '../api/types'
 import { AppCard } from '../apps/AppCard'
 import { CallLine } from '../calls/CallLine'
 import { MessageFiles } from '../files/MessageFiles'
-import { isExpired } from '../state/gone'
+import { hasDisappeared } from '../state/gone'
 import { isReadable } from '../state/rights'
 import { Icon, type IconName } from '../ui/Icon'
 import { fromNode } from '../words/fromNode'
@@ -12,7 +12,7 @@ import { MessageText } from './MessageText'
 /** Returns what to show instead of the text, or null if the text is shown. */
 export function placeholderFor(message: Message): { icon: IconName; title: string; detail: string } | null {
   if (message.deleted_here === true) return { icon: 'trash', title: t('Deleted from this device'), detail: t('You deleted it only here.') }
-  if (message.deleted === true && isExpired(message, Date.now())) return { icon: 'hourglass', title: t('Message disappeared'), detail: t('Its timer ran out.') }
+  if (hasDisappeared(message, Date.now())) return { icon: 'hourglass', title: t('Message disappeared'), detail: t('Its timer ran out.') }
   if (message.deleted === true) return { icon: 'trash', title: t('Message deleted'), detail: t('Deleted by its author, the founder or an admin.') }
   if (isReadable(message)) return null
   if (message.problem?.code === 'no-keys') {

@@ -7,12 +7,14 @@ import { displayName } from '../text/namesakes'
 import { clockTime, fullTime, timeLeft } from '../text/time'
 import { useToday } from '../text/today'
 import { InThread, Replies } from '../threads/Replies'
+import { useHue } from '../ui/Avatar'
 import { IconButton } from '../ui/Button'
 import { Icon } from '../ui/Icon'
 import { Name } from '../ui/Name'
 import { OwnWords } from '../ui/OwnWords'
 import { t } from '../words/words'
 import { FailedHelp } from './FailedHelp'
+import { ForwardedMark } from './ForwardedMark'
 import { MessageBody, placeholderFor } from './MessageBody'
 import { MessageState, type Delivery } from './MessageState'
 import { lastDirection } from './MessageText'
@@ -68,7 +70,8 @@ function Quote({ message, quoted, names, onJump }: Pick<MessageRowProps, 'messag
 function accessibleLabel(message: Message, name: string, summary: string): string {
   const failed = message.state === 'failed' ? `, ${t('Not sent')}` : ''
   const edited = message.edited_at === undefined ? '' : `, ${t('edited')}`
-  return `${name}, ${clockTime(message.sent_at)}${failed}${edited}: ${summary}`
+  const forwarded = message.forwarded === true ? `, ${t('Forwarded')}` : ''
+  return `${name}, ${clockTime(message.sent_at)}${failed}${edited}${forwarded}: ${summary}`
 }
 
 /** When a message was sent and edited, and when it disappears. The remaining time is updated when the pointer enters. */
@@ -78,6 +81,7 @@ function Times({ message }: { message: Message }) {
   const disappears = left === '' ? '' : t('Disappears in {time}', { time: left })
   return (
     <>
+      {disappears !== '' && <span className="timer" title={disappears}><Icon name="hourglass" /></span>}
       {message.edited_at !== undefined && <span className="edited" title={t('Edited {time}', { time: fullTime(message.edited_at) })}>{t('edited')}</span>}
       <time dateTime={message.sent_at} title={`${fullTime(message.sent_at)}\n${disappears}`.trim()} onPointerEnter={() => setNow(Date.now())}>{clockTime(message.sent_at)}</time>
       {disappears !== '' && <span className="visually-hidden">, {disappears}</span>}
@@ -122,6 +126,7 @@ export const MessageRow = memo(function MessageRow(props: MessageRowProps) {
   const name = displayName(names, message.author)
   const summary = useSummary(message)
   const author = { account, name: message.author.name }
+  const hue = useHue(account)
   const named = useContext(Partner) !== account && !mine
   const textless = placeholderFor(message) !== null ? ' is-textless' : ''
   const shape = `${mine ? 'mine' : 'theirs'}${first ? ' first' : ''}${last ? ' last' : ''} is-${message.state}${textless}${selected === true ? ' is-selected' : ''}`
@@ -136,9 +141,10 @@ export const MessageRow = memo(function MessageRow(props: MessageRowProps) {
       {selected !== null && <SelectBox selected={selected} message={message} onAction={onAction} />}
       {named && <span className="message-face">{last && <FaceButton person={author} name={name} tab={props.focused && !first} />}</span>}
       <div className="message-main">
-        {first && named && <p className="message-author"><PersonLink person={author} tab={props.focused}><Name>{name}</Name></PersonLink></p>}
+        {first && named && <p className={`message-author hue-${hue}`}><PersonLink person={author} tab={props.focused}><Name>{name}</Name></PersonLink></p>}
         <div className="bubble-line">
           <div className="bubble">
+            {message.forwarded === true && <ForwardedMark />}
             <Quote message={message} quoted={quoted} names={names} onJump={onJump} />
             <div className="said" dir={message.text === '' || message.call !== undefined || textless !== '' ? undefined : lastDirection(message)}>
               <MessageBody message={message} />

@@ -38,8 +38,8 @@ function stateOf(message: Message, { delivered, others, read }: Delivery, here: 
   if (here === 'alone') return { icon: 'system', title: t('Saved on this device'), detail: t('No other device is in this chat.') }
   if (message.state === 'pending' || here === 'waits') return { icon: 'clock', title: t('Waiting to send'), detail: t('It will be sent as soon as someone is online.') }
   if (message.state === 'sent' || delivered === 0) return { icon: 'check', title: t('Sent'), detail: later }
-  if (delivered < others) return { icon: 'checks', title: t('Delivered to {n} of {others}', { n: delivered, others }), detail: later }
-  return read ? { icon: 'checks', title: t('Read by everyone'), detail: '' } : { icon: 'checks', title: t('Delivered'), detail: t('Everyone has it.') }
+  if (delivered < others) return { icon: 'check', title: t('Delivered to {n} of {others}', { n: delivered, others }), detail: later }
+  return read ? { icon: 'read', title: t('Read by everyone'), detail: '' } : { icon: 'checks', title: t('Delivered'), detail: t('Everyone has it.') }
 }
 
 interface MessageStateProps {

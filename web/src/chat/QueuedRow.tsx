@@ -1,22 +1,34 @@
-import { useSession } from '../shell/context'
+import { QueuedFiles } from '../files/Attachments'
+import { useSession, useStore } from '../shell/context'
+import { hasLostFiles } from '../state/outbox'
 import type { Queued } from '../state/state'
+import { storedDraft } from '../state/storage'
 import { clockTime } from '../text/time'
 import { Icon } from '../ui/Icon'
 import { t } from '../words/words'
 import { FailedHelp } from './FailedHelp'
+import { ForwardedMark } from './ForwardedMark'
 import { MessageText, lastDirection } from './MessageText'
 
 /** A message that the node has not stored yet. */
 export function QueuedRow({ chat, item }: { chat: string; item: Queued }) {
   const session = useSession()
   const { problem } = item
+  const draft = useStore((state) => state.rooms[chat]?.chat.desk.draft ?? '')
+  /** Without its files the message is not sent, and a caption that the user has typed goes back to the field. */
+  const cancel = () => {
+    session.outbox.drop(chat, item.key)
+    if (item.text !== '' && item.forwarded !== true) session.draft(chat, `${item.text}\n${storedDraft.get(chat) ?? draft}`.trim())
+  }
   const words = problem === undefined ? t('Waiting to send') : t('Not sent')
   return (
-    <article className={`message mine first last ${problem === undefined ? 'is-pending' : 'is-failed'}`} aria-label={`${t('You')}: ${item.text}`}>
+    <article className={`message mine first last ${problem === undefined ? 'is-pending' : 'is-failed'}`} aria-label={`${t('You')}: ${item.text === '' ? words : item.text}`}>
       <div className="message-main">
         <div className="bubble">
-          <div className="said" dir={lastDirection(item)}>
-            <MessageText text={item.text} />
+          {item.forwarded === true && <ForwardedMark />}
+          <QueuedFiles message={item.key} fixed={item.stored !== undefined} onEmpty={cancel} />
+          <div className="said" dir={item.text === '' ? undefined : lastDirection(item)}>
+            {item.text !== '' && <MessageText text={item.text} />}
             <span className="meta">
               <time dateTime={item.at}>{clockTime(item.at)}</time>
               <span className={problem === undefined ? 'state state-pending' : 'state state-failed'} title={words}>
@@ -30,8 +42,8 @@ export function QueuedRow({ chat, item }: { chat: string; item: Queued }) {
           <FailedHelp
             problem={problem}
             text={item.text}
-            onRetry={() => session.retrySend(chat, item.key)}
-            onDiscard={() => session.store.dispatch({ type: 'dropped', chat, key: item.key })}
+            onRetry={hasLostFiles(item) ? undefined : () => session.outbox.retry(chat, item.key)}
+            onDiscard={() => session.outbox.drop(chat, item.key)}
           />
         )}
       </div>

@@ -77,7 +77,7 @@ export function useMessageActions({ room, names, me, rights, isMine, deliveryOf,
         session.refresh(id) // who has received it is not reported at once
         return setState({ message, anchor })
       case 'select': return toggle(message)
-      case 'resend': return session.send(id, message.text, message.reply_to)
+      case 'resend': return session.outbox.addCopy(id, message, { replyTo: message.reply_to, forwarded: message.forwarded })
       case 'menu': return setMenu({ message, anchor, back: anchor })
     }
   }, [session, id, toggle, onReply, onEdit])

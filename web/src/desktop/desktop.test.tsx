@@ -21,6 +21,7 @@ function answer(call: string, body: { name: string; autostart: boolean }): unkno
   switch (call) {
     case 'GET /node': return running.node
     case 'PATCH /node': return (running.node = { ...node, name: body.name })
+    case 'GET /previews': return { previews: [] }
     case 'GET /chats': return { chats: running.chats, returning: [] }
     case 'GET /desktop': return running.desktop
     case 'PUT /desktop': return (running.desktop = { autostart: body.autostart ? 'on' : 'off', autostart_asked: true })

@@ -3,7 +3,6 @@ import { harmlessFileName } from '../text/harmless'
 import { Button, IconButton } from '../ui/Button'
 import { Icon } from '../ui/Icon'
 import { isTouchScreen } from '../ui/touchScreen'
-import { fromNode } from '../words/fromNode'
 import { t } from '../words/words'
 import { isVideo } from './kinds'
 import { mayHavePlace, placeQuestion } from './place'
@@ -14,10 +13,10 @@ import { VoicePlayer } from './VoicePlayer'
 import type { Sound } from './waveform'
 
 /** What the user should know before sending a file. */
-function note({ file, problem }: Upload): string {
+function note({ file, failed, progress }: Upload): string {
   if (file.size > LARGEST) return t('Too large: a file can have up to 2 GB.')
-  if (problem !== null) return `${fromNode(problem.title)}. ${fromNode(problem.detail)}`
-  if (file.size > LARGE) return t('This takes a while, and space on the members’ devices.')
+  if (failed) return t('Not sent')
+  if (file.size > LARGE && progress === null) return t('This takes a while, and space on the members’ devices.')
   return ''
 }
 
@@ -50,8 +49,8 @@ function Recording({ file, sound }: { file: File; sound: Sound }) {
   return <VoicePlayer sound={sound} source={{ url, progress: null, load: () => Promise.resolve(url), stop: () => undefined }} />
 }
 
-function Attachment({ chat, upload, onEmpty }: { chat: string; upload: Upload; onEmpty?: () => void }) {
-  const { key, file, sound, progress, agree } = upload
+function Attachment({ owner, upload, onEmpty }: { owner: string; upload: Upload; onEmpty?: () => void }) {
+  const { key, file, from, sound, progress, agree } = upload
   const app = /^(.+)\.xdc$/iu.exec(file.name)?.[1]
   const name = sound === undefined ? harmlessFileName(app ?? file.name) : t('Voice message')
   const about = agree === null ? note(upload) : ''
@@ -59,16 +58,16 @@ function Attachment({ chat, upload, onEmpty }: { chat: string; upload: Upload; o
   const remove = ({ currentTarget }: MouseEvent) => {
     const item = currentTarget.closest('li')
     const neighbour = (item?.nextElementSibling ?? item?.previousElementSibling)?.querySelector<HTMLElement>('.attachment-remove')
+    detach(owner, key)
     if (neighbour === null || neighbour === undefined) onEmpty?.()
     else neighbour.focus()
-    detach(chat, key)
   }
   return (
     <li className={sound === undefined ? 'attachment' : 'attachment attachment-voice'}>
       {sound === undefined ? (
         <>
-          <span className="attachment-thumbnail">{hasThumbnail(file) ? <Thumbnail file={file} /> : <Icon name={app === undefined ? 'file' : 'play'} />}</span>
-          <span className="attachment-name" title={name}><bdi>{name}</bdi> <span className="file-size">{app === undefined ? sizeText(file.size) : t('Mini app')}</span></span>
+          <span className="attachment-thumbnail">{from === undefined && hasThumbnail(file) ? <Thumbnail file={file} /> : <Icon name={app === undefined ? 'file' : 'play'} />}</span>
+          <span className="attachment-name" title={name}><bdi>{name}</bdi> <span className="file-size">{app === undefined ? sizeText((from?.file ?? file).size) : t('Mini app')}</span></span>
         </>
       ) : <Recording file={file} sound={sound} />}
       {progress !== null && agree === null && <progress value={progress} aria-label={t('Sending {name}', { name })} />}
@@ -93,19 +92,34 @@ function Original({ chat, uploads }: { chat: string; uploads: readonly Upload[] 
   )
 }
 
-/** The files above the field, before and while they are sent. `onEmpty` is called when the user removes the last. */
+/** The files above the field. `onEmpty` is called when the user removes the last. */
 export function Attachments({ chat, onEmpty }: { chat: string; onEmpty?: () => void }) {
   const uploads = useUploads(chat)
   if (uploads.length === 0) return null
-  const photos = uploads.filter(({ file, progress }) => progress === null && mayHavePlace(file))
+  const photos = uploads.filter(({ file }) => mayHavePlace(file))
   return (
     <div className="attachments">
-      <ul aria-label={t('Files to send')}>{uploads.map((upload) => <Attachment key={upload.key} chat={chat} upload={upload} onEmpty={onEmpty} />)}</ul>
+      <ul aria-label={t('Files to send')}>{uploads.map((upload) => <Attachment key={upload.key} owner={chat} upload={upload} onEmpty={onEmpty} />)}</ul>
       {photos.length > 0 && <Original chat={chat} uploads={photos} />}
+    </div>
+  )
+}
+
+/** The files of a queued message, in its bubble. Once the node has them, they cannot be removed one by one. */
+export function QueuedFiles({ message, fixed, onEmpty }: { message: string; fixed: boolean; onEmpty: () => void }) {
+  const uploads = useUploads(message)
+  const refuse = (key: string) => {
+    detach(message, key)
+    if (uploads.length === 1) onEmpty()
+  }
+  if (uploads.length === 0) return null
+  return (
+    <div className="attachments">
+      <ul aria-label={t('Files that are being sent')} inert={fixed}>{uploads.map((upload) => <Attachment key={upload.key} owner={message} upload={upload} onEmpty={onEmpty} />)}</ul>
       {uploads.map(({ key, file, agree }) => agree !== null && (
         <div key={key} className="attachment-question">
           <p role="alert">{placeQuestion(file.name)}</p>
-          <Button onClick={() => detach(chat, key)}>{t('Don’t send')}</Button>
+          <Button onClick={() => refuse(key)}>{t('Don’t send')}</Button>
           <Button onClick={() => agree()}>{t('Send the original')}</Button>
         </div>
       ))}

@@ -1,19 +1,15 @@
-import { act, cleanup, fireEvent, screen, waitFor } from '@testing-library/react'
+import { act, cleanup, fireEvent, screen } from '@testing-library/react'
 import { afterEach, expect, it, vi } from 'vitest'
-import type { Api } from '../api/client'
-import type { AboutFiles } from '../api/transfer'
 import type { ChatFile } from '../api/types'
-import { Composer } from '../chat/Composer'
 import { plainText } from '../text/plain'
 import { draw } from '../testing/draw'
-import { chat, message, settled } from '../testing/samples'
+import { message } from '../testing/samples'
 import { albumRows } from './Album'
 import { Attachments, FileInput } from './Attachments'
 import { CopiesFact } from './Copies'
-import { forwardFiles } from './forward'
 import { MessageFiles } from './MessageFiles'
 import { LARGE, LARGEST, sizeText } from './size'
-import { attach, sendAttached } from './uploads'
+import { attach } from './uploads'
 
 afterEach(cleanup)
 URL.createObjectURL = () => 'blob:file'
@@ -66,56 +62,6 @@ it('opens several pictures in one viewer, and turns the pages with the keyboard'
   }
   fireEvent.click(screen.getByRole('button', { name: 'Next picture' }))
   expect(await screen.findByRole('img', { name: 'lake.png' })).toBeTruthy()
-})
-
-it('sends what was chosen together in one message, without what fails', async () => {
-  const sent: [readonly string[], AboutFiles][] = []
-  const { session } = draw(<Composer chat={chat({ id: 'c4' })} names={new Map()} replyTo={settled('bob', 1, 1)} onReplyEnd={() => undefined} editing={null} onEditEnd={() => undefined} onEditLast={() => undefined} />)
-  const upload: Api['upload'] = async ({ name }) => {
-    if (name === 'bad') throw new Error('the disk is full')
-    return file({ id: `id of ${name}` })
-  }
-  const sendFiles: Api['sendFiles'] = async (_chat, _key, files, about) => {
-    sent.push([files, about])
-    return message('alice', 1)
-  }
-  Object.defineProperty(session, 'api', { value: { upload, sendFiles } })
-  const names = ['map.pdf', 'bad', ...Array.from({ length: 9 }, (_, at) => `${at}`)]
-  act(() => attach('c4', names.map((name) => fileOf(name, 10))))
-  const field = screen.getByRole('textbox', { name: 'Message' })
-  fireEvent.change(field, { target: { value: 'here it is' } })
-  fireEvent.keyDown(field, { key: 'Enter' })
-  const ids = names.filter((name) => name !== 'bad').map((name) => `id of ${name}`)
-  await waitFor(() => expect(sent).toEqual([[ids.slice(0, 9), { caption: 'here it is', replyTo: 'dev-bob/1' }], [ids.slice(9), { caption: '' }]]))
-  expect(screen.getByRole('button', { name: 'Remove bad' })).toBeTruthy()
-})
-
-/** A node that cannot remove the place from files that end in .avi. */
-function unsureOfFilms() {
-  const upload: Api['upload'] = async ({ name }) => file({ id: name, place: name.endsWith('.avi') ? 'unsure' : 'removed' })
-  const sendFiles = vi.fn<Api['sendFiles']>(async () => message('alice', 1))
-  const { session } = draw(<Attachments chat="c5" />)
-  Object.defineProperty(session, 'api', { value: { upload, sendFiles, readFile: async () => new Blob(['x']) } })
-  return { api: session.api, sent: () => sendFiles.mock.calls.map(([, , files, about]) => [files, about.caption]) }
-}
-
-it.each([['Send the original', ['film.avi', 'lake']], ['Don’t send', ['lake']]])('lets a message wait if a place may be in it: %s', async (answer, files) => {
-  const { api, sent } = unsureOfFilms()
-  act(() => attach('c5', [fileOf('film.avi', 10), fileOf('lake', 10)]))
-  void sendAttached(api, 'c5', { caption: 'our trip' })
-  expect((await screen.findByRole('alert')).textContent).toContain('film.avi may tell where it was taken')
-  expect(sent()).toEqual([])
-  fireEvent.click(screen.getByRole('button', { name: answer }))
-  await waitFor(() => expect(sent()).toEqual([[files, 'our trip']]))
-})
-
-it.each([[true, ['film.avi', 'lake']], [false, ['lake']]])('asks before it forwards a place: %s', async (agrees, files) => {
-  const { api, sent } = unsureOfFilms()
-  vi.stubGlobal('confirm', () => agrees)
-  const forwarded = message('bob', 1)
-  await forwardFiles(api, forwarded, [file({ name: 'film.avi' }), file({ name: 'lake' })], 'c6')
-  expect(sent()).toEqual([[files, forwarded.text]])
-  vi.unstubAllGlobals()
 })
 
 it('says how large a file is', () => {

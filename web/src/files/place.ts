@@ -6,8 +6,8 @@ import { t } from '../words/words'
 /** Reports whether the node could not make sure that the place is gone. */
 export const mayTellPlace = (place: ChatFile['place']) => place === 'unsure'
 
-/** Reports whether a file may be a photo or video. Many systems know no type for HEIC. */
-export const mayHavePlace = ({ type }: File) => /^(image\/|video\/|application\/octet-stream$|$)/u.test(type)
+/** Reports whether a file may be a photo or video. Many systems know no type for HEIC, and none knows one for mini apps. */
+export const mayHavePlace = ({ name, type }: File) => /^(image\/|video\/|application\/octet-stream$|$)/u.test(type) && !/\.xdc$/iu.test(name)
 
 export const placeQuestion = (name: string) =>
   t('{name} may tell where it was taken, and DeMes can’t remove that. Send it anyway?', { name: harmlessFileName(name) })

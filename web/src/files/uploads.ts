@@ -1,122 +1,131 @@
-/** The files that the user is about to send, by chat. They stay when another chat is opened. */
+/**
+ * The files that the user is about to send. Each list has an owner: the chat to whose field they are attached, or the queued
+ * message that has them. They stay when another chat is opened.
+ */
 import { useSyncExternalStore } from 'react'
 import type { Api } from '../api/client'
-import { problemOf } from '../api/request'
-import type { AboutFiles } from '../api/transfer'
-import type { Problem } from '../api/types'
+import type { ChatFile } from '../api/types'
 import { mayHavePlace, mayTellPlace } from './place'
 import { prepare, previewRoom } from './prepare'
-import { LARGEST } from './size'
 import { setAskBeforeLeaving } from '../shell/leaving'
 import type { Sound } from './waveform'
 
 export interface Upload {
   key: string
   file: File
+  /** Where a forwarded file is. `file` then has only its name and type. */
+  from?: { chat: string; file: ChatFile }
   /** Of a voice message. */
   sound?: Sound
   /** Send the photo or video as it is, with its metadata. */
   original: boolean
   /** From 0 to 1; null before it is sent. */
   progress: number | null
-  problem: Problem | null
-  /** The id of the file once the node has it. */
-  stored: string | null
+  /** Its message was not sent because of it. */
+  failed: boolean
   /** Lets it be sent although it may tell where it was taken. While this is set, its message waits. */
   agree: (() => void) | null
   stop: AbortController
 }
 
 const NONE: readonly Upload[] = []
-const chats = new Map<string, readonly Upload[]>()
+const lists = new Map<string, readonly Upload[]>()
 const listeners = new Set<() => void>()
 
-function set(chat: string, next: readonly Upload[]): void {
-  chats.set(chat, next.length === 0 ? NONE : next)
-  setAskBeforeLeaving(chat, next.length > 0)
+function set(owner: string, next: readonly Upload[]): void {
+  if (next.length === 0) lists.delete(owner)
+  else lists.set(owner, next)
+  setAskBeforeLeaving(owner, next.length > 0)
   for (const listener of listeners) listener()
 }
 
-const get = (chat: string) => chats.get(chat) ?? NONE
+const get = (owner: string) => lists.get(owner) ?? NONE
 
 function subscribe(listener: () => void): () => void {
   listeners.add(listener)
   return () => void listeners.delete(listener)
 }
 
-export const useUploads = (chat: string) => useSyncExternalStore(subscribe, () => get(chat))
+export const useUploads = (owner: string) => useSyncExternalStore(subscribe, () => get(owner))
 
 /** Changes one upload, if the user has not removed it. */
-export function changeUpload(chat: string, key: string, change: Partial<Upload>): void {
-  set(chat, get(chat).map((each) => (each.key === key ? Object.assign({}, each, change) : each)))
+export function changeUpload(owner: string, key: string, change: Partial<Upload>): void {
+  set(owner, get(owner).map((each) => (each.key === key ? Object.assign({}, each, change) : each)))
+}
+
+function newUpload(file: File): Upload {
+  return { key: crypto.randomUUID(), file, original: false, progress: null, failed: false, agree: null, stop: new AbortController() }
 }
 
 export function attach(chat: string, files: Iterable<File>, sound?: Sound): void {
-  const original = get(chat).some((each) => each.original && each.progress === null) // there is one choice for all
-  const added = Array.from(files, (file): Upload => ({
-    key: crypto.randomUUID(), file, sound, original: original && mayHavePlace(file), progress: null, problem: null, stored: null, agree: null, stop: new AbortController(),
-  }))
-  set(chat, [...get(chat), ...added])
+  const original = get(chat).some((each) => each.original) // there is one choice for all
+  set(chat, [...get(chat), ...Array.from(files, (file) => ({ ...newUpload(file), sound, original: original && mayHavePlace(file) }))])
 }
 
-export function detach(chat: string, key: string): void {
-  get(chat).find((each) => each.key === key)?.stop.abort()
-  set(chat, get(chat).filter((each) => each.key !== key))
+export function detach(owner: string, key: string): void {
+  get(owner).find((each) => each.key === key)?.stop.abort()
+  set(owner, get(owner).filter((each) => each.key !== key))
 }
 
-/** So many files fit into one message. */
-const TOGETHER = 10
-
-/** Sends what is attached: up to ten files in one message. The caption and the reply belong to the first message. */
-export async function sendAttached(api: Api, chat: string, first: AboutFiles): Promise<void> {
-  const all = get(chat).filter(({ file, progress }) => progress === null && file.size <= LARGEST)
-  for (const { key } of all) changeUpload(chat, key, { progress: 0, problem: null })
-  let about = first
-  for (let from = 0; from < all.length; from += TOGETHER) {
-    // In the order in which the user has chosen them.
-    // oxlint-disable-next-line no-await-in-loop
-    if (await sendTogether(api, chat, all.slice(from, from + TOGETHER), about)) about = { caption: '' }
-  }
+/** Takes what is attached to a chat. */
+export function takeAttached(chat: string): readonly Upload[] {
+  const all = get(chat)
+  set(chat, [])
+  return all
 }
 
-/** Sends files in one message, without those that fail or that the user removes meanwhile. */
-async function sendTogether(api: Api, chat: string, uploads: readonly Upload[], about: AboutFiles): Promise<boolean> {
-  const room = previewRoom(uploads.length, about.caption)
-  for (const upload of uploads) {
-    // One after the other, so that the first is soon done.
-    // oxlint-disable-next-line no-await-in-loop
-    await store(api, chat, upload, room)
+/** Returns a file of a message, to be sent again. The members of the other chat get keys of their own. */
+export function copyOf(chat: string, file: ChatFile): Upload {
+  return { ...newUpload(new File([], file.name, { type: file.type })), from: { chat, file } }
+}
+
+/** Keeps the files of a queued message. */
+export function keepUploads(message: string, uploads: readonly Upload[]): void {
+  set(message, uploads.map((upload) => ({ ...upload, progress: 0 })))
+}
+
+export const hasUploads = (message: string) => get(message).length > 0
+
+export function dropUploads(message: string): void {
+  for (const { stop } of get(message)) stop.abort()
+  set(message, [])
+}
+
+/** Hands the files of a queued message to the node, and returns their ids. Those that the user removes meanwhile are left out. */
+export async function storeUploads(api: Api, message: string, caption: string): Promise<string[]> {
+  const all = get(message)
+  const room = previewRoom(all.length, caption)
+  const ids = new Map<string, string>()
+  for (const { key } of all) changeUpload(message, key, { progress: 0, failed: false })
+  for (const upload of all) {
+    try {
+      // One after the other, so that only one is in memory.
+      // oxlint-disable-next-line no-await-in-loop
+      if (!upload.stop.signal.aborted) ids.set(upload.key, await store(api, message, upload, room))
+    } catch (error) {
+      if (upload.stop.signal.aborted) continue
+      changeUpload(message, upload.key, { failed: true })
+      throw error
+    }
   }
-  const ready = get(chat).filter(({ key, stored }) => stored !== null && uploads.some((each) => each.key === key))
-  const [first] = ready
-  if (first === undefined) return false
-  try {
-    await api.sendFiles(chat, first.key, ready.map(({ stored }) => stored ?? ''), about)
-  } catch (error) {
-    // The node may have lost them, so they are sent to it again.
-    for (const { key } of ready) changeUpload(chat, key, { progress: null, stored: null, problem: problemOf(error) })
-    return false
-  }
-  for (const { key } of ready) detach(chat, key)
-  return true
+  return get(message).flatMap(({ key }) => ids.get(key) ?? [])
 }
 
 /** Waits until the user agrees to send a file as it is, or removes it. */
-function ask(chat: string, key: string, removed: AbortSignal): Promise<void> {
+function ask(message: string, key: string, removed: AbortSignal): Promise<void> {
   return new Promise((answered) => {
     removed.addEventListener('abort', () => answered())
-    changeUpload(chat, key, { agree: answered })
+    changeUpload(message, key, { agree: answered })
   })
 }
 
-/** Hands a file to the node. */
-async function store(api: Api, chat: string, { key, file, sound, original, stop }: Upload, room: number): Promise<void> {
-  if (stop.signal.aborted) return
-  try {
-    const { id, place } = await api.upload({ ...(await prepare(file, original, room)), ...sound }, (progress) => changeUpload(chat, key, { progress }), stop.signal)
-    if (!original && mayTellPlace(place) && !stop.signal.aborted) await ask(chat, key, stop.signal)
-    changeUpload(chat, key, { stored: id, agree: null })
-  } catch (error) {
-    if (!stop.signal.aborted) changeUpload(chat, key, { progress: null, problem: problemOf(error) })
-  }
+async function store(api: Api, message: string, { key, file, from, sound, original, stop: { signal } }: Upload, room: number): Promise<string> {
+  const prepared = from === undefined
+    ? { ...(await prepare(file, original, room)), ...sound }
+    : { ...from.file, content: await api.readFile(from.chat, from.file, () => undefined, signal) }
+  signal.throwIfAborted()
+  const { id, place } = await api.upload(prepared, (progress) => changeUpload(message, key, { progress }), signal)
+  if (!original && mayTellPlace(place) && !signal.aborted) await ask(message, key, signal)
+  changeUpload(message, key, { agree: null })
+  return id
 }

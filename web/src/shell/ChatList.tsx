@@ -1,7 +1,6 @@
 import { useMemo, useState } from 'react'
 import { looksUnread, sortedRooms, unarchivedRooms } from '../state/state'
 import { formatNumber } from '../text/time'
-import { Hues, huesOf } from '../ui/Avatar'
 import { Button, IconButton } from '../ui/Button'
 import { Icon } from '../ui/Icon'
 import { Logo } from '../ui/Logo'
@@ -20,8 +19,6 @@ export function ChatList({ onOpen }: { onOpen: (dialog: DialogName) => void }) {
   const archived = Object.values(rooms).filter((room) => room.chat.desk.archived === true)
   const unread = archived.filter(looksUnread).length
   const shown = useMemo(() => (showArchived ? sortedRooms(rooms) : unarchivedRooms({ rooms, selected })), [rooms, selected, showArchived])
-  const ids = Object.keys(rooms).sort().join(' ')
-  const hues = useMemo(() => huesOf(ids.split(' ')), [ids])
   return (
     <nav className="list" aria-label={t('Chats')} data-region tabIndex={-1}>
       <header className="list-head">
@@ -31,11 +28,7 @@ export function ChatList({ onOpen }: { onOpen: (dialog: DialogName) => void }) {
         <IconButton label={t('Start or join a chat')} keys="Alt+N" icon="plus" onClick={() => onOpen('new')} />
       </header>
       <ul className="list-chats">
-        <Hues value={hues}>
-          {shown.map((room) => (
-            <ChatListItem key={room.chat.id} room={room} selected={room.chat.id === selected} />
-          ))}
-        </Hues>
+        {shown.map((room) => <ChatListItem key={room.chat.id} room={room} selected={room.chat.id === selected} />)}
         {archived.length > 0 && (
           <li>
             <Button look="quiet" className="list-archive" aria-expanded={showArchived} onClick={() => setShowArchived(!showArchived)}>

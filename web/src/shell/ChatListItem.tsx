@@ -6,6 +6,7 @@ import { useChatMenu } from '../chat/ChatMenu'
 import { whyOver } from '../chat/over'
 import { useSummary } from '../chat/useSummary'
 import { presence } from '../members/presence'
+import { hasDisappeared } from '../state/gone'
 import { isGroup, partnerOf } from '../state/partner'
 import { isOwn, people } from '../state/people'
 import { isMuted, ownDevice, type Room, unreadOf } from '../state/state'
@@ -45,8 +46,8 @@ function Preview({ room, names, me }: { room: Room; names: Map<string, string>; 
   const [knock] = chat.knocks ?? []
   if (knock !== undefined) return <span>{tRich('{name} wants to join', { name: <bdi>{harmlessName(knock.name)}</bdi> })}</span>
   const you = chat.notes !== true && <><span>{t('You')}:</span> </>
-  if (waiting !== undefined) return <>{you}<OwnWords>{harmlessText(waiting.text)}</OwnWords></>
-  if (last === null || chat.phase !== 'live') return <span>{here}</span>
+  if (waiting !== undefined) return <>{you}<OwnWords>{waiting.text === '' ? t('Waiting to send') : harmlessText(waiting.text)}</OwnWords></>
+  if (last === null || hasDisappeared(last, Date.now()) || chat.phase !== 'live') return <span>{here}</span>
   const author = isOwn(chat, me, last) ? you : isGroup(chat) && <><span><bdi>{displayName(names, last.author)}</bdi>:</span> </>
   return <>{author}<OwnWords>{summary}</OwnWords></>
 }
@@ -132,6 +133,7 @@ export const ChatListItem = memo(function ChatListItem({ room, selected }: ChatL
             <span className="list-preview"><Preview room={room} names={names} me={me} /></span>
             {chat.request !== undefined && <span className="tag">{t('Request')}</span>}
             {chat.blocked === true && <span className="tag">{t('blocked')}</span>}
+            {unread > 0 && chat.desk.mentioned === true && <span className="badge badge-mention" role="img" aria-label={t('You were mentioned')}>@</span>}
             {unread > 0 && <UnreadBadge count={unread} quiet={muted} />}
             {unread === 0 && chat.desk.marked_unread === true && <span className={`badge badge-mark ${muted ? 'badge-quiet' : ''}`} role="img" aria-label={t('marked as unread')} />}
           </span>

@@ -9,6 +9,11 @@ export function isExpired(message: Message, now: number): boolean {
   return message.expires_at !== undefined && Date.parse(message.expires_at) <= now
 }
 
+/** Whether a message was emptied because its timer ran out. It leaves no trace in the list. */
+export function hasDisappeared(message: Message, now: number): boolean {
+  return message.deleted === true && isExpired(message, now)
+}
+
 /** Returns a message without all that it said. */
 function emptied({ id, chat, position, author, sent_at, state, held_by, members, expires_at, replies }: Message): Message {
   return { id, chat, position, author, sent_at, state, held_by, members, expires_at, replies, text: '', deleted: true }

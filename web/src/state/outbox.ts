@@ -1,33 +1,63 @@
-/** Sends the queued messages of each room in order, one at a time. Idempotency keys make retries safe. */
+/** Sends the queued texts, files and forwards of each room in order, one at a time. Idempotency keys make retries safe. */
 import type { Api } from '../api/client'
-import { problemOf } from '../api/request'
+import { ApiError, problemOf } from '../api/request'
+import type { Message, Poll } from '../api/types'
+import { copyOf, dropUploads, hasUploads, keepUploads, storeUploads, type Upload } from '../files/uploads'
+import { t } from '../words/words'
+import type { Outgoing, Queued } from './state'
 import type { Store } from './store'
 
 /** How long to wait before sending again, while the socket is open. */
 const AGAIN_MS = 2_000
 
+/** So many files fit into one message. */
+const TOGETHER = 10
+
 /** Temporary problems: the message stays queued and is sent again. */
 const FOR_NOW = new Set(['unreachable', 'storage-full', 'locked'])
 
+/** Whether the page was reloaded before the node had the files of a message. */
+export const hasLostFiles = ({ key, files, stored }: Queued) => files !== undefined && stored === undefined && !hasUploads(key)
+
+/** Returns a poll without its answers. */
+function withoutAnswers({ options, limit = 0, several }: Poll): Outgoing['poll'] {
+  const texts = options.map(({ text }) => text)
+  return limit > 0 ? { options: texts, kind: 'claim', limit } : { options: texts, kind: 'vote', several }
+}
+
 export class Outbox {
   readonly #store: Store
-  readonly #api: Api
+  readonly #api: () => Api
   readonly #busy = new Set<string>()
 
-  constructor(store: Store, api: Api) {
+  constructor(store: Store, api: () => Api) {
     this.#store = store
     this.#api = api
   }
 
-  add(chat: string, text: string, replyTo?: string): void {
-    const item = { key: crypto.randomUUID(), text, replyTo, at: new Date().toISOString(), sending: false }
+  /** Queues a message. Many files take several messages, of which the first has the text and the reply. */
+  add(chat: string, message: Outgoing, uploads: readonly Upload[] = []): void {
+    const [key, own] = [crypto.randomUUID(), uploads.slice(0, TOGETHER)]
+    keepUploads(key, own)
+    const item = { ...message, key, files: own.length === 0 ? undefined : own.length, at: new Date().toISOString(), sending: false }
     this.#store.dispatch({ type: 'queued', chat, item })
+    if (uploads.length > TOGETHER) this.add(chat, { text: '' }, uploads.slice(TOGETHER))
     void this.#flush(chat)
+  }
+
+  /** Queues a copy of a message, with its files or its poll. */
+  addCopy(chat: string, { chat: from, text, poll, files = [] }: Message, more: Pick<Outgoing, 'replyTo' | 'forwarded'>): void {
+    this.add(chat, { ...more, text, poll: poll && withoutAnswers(poll) }, files.map((file) => copyOf(from, file)))
   }
 
   retry(chat: string, key: string): void {
     this.#store.dispatch({ type: 'sending', chat, key, sending: false })
     void this.#flush(chat)
+  }
+
+  drop(chat: string, key: string): void {
+    this.#store.dispatch({ type: 'dropped', chat, key })
+    dropUploads(key)
   }
 
   flushAll(): void {
@@ -47,27 +77,45 @@ export class Outbox {
       if (item === undefined) break
       // One after the other, because the order of the requests is the order of the messages.
       // oxlint-disable-next-line no-await-in-loop
-      answered = await this.#sendOne(chat, item.key, item.text, item.replyTo)
+      answered = await this.#sendOne(chat, item)
     }
     this.#busy.delete(chat)
     if (!answered && this.#store.get().connection === 'open') setTimeout(() => void this.#flush(chat), AGAIN_MS)
   }
 
   /** Returns false if the message has to be sent again. */
-  async #sendOne(chat: string, key: string, text: string, replyTo?: string): Promise<boolean> {
+  async #sendOne(chat: string, item: Queued): Promise<boolean> {
+    const { key, text, replyTo, forwarded, poll } = item
     this.#store.dispatch({ type: 'sending', chat, key, sending: true })
+    let files = item.stored
     try {
-      const message = await this.#api.send(chat, key, text, replyTo)
+      if (item.files !== undefined) files ??= await this.#upload(chat, item)
+      if (files?.length === 0) return true // the user has removed them all, and with them the message
+      const message = await (poll === undefined
+        ? this.#api().send(chat, key, text, replyTo, { files, forwarded })
+        : this.#api().sendPoll(chat, key, { ...poll, question: text, forwarded }))
       this.#store.dispatch({ type: 'accepted', chat, key, message })
+      dropUploads(key)
       return true
     } catch (error) {
       const problem = problemOf(error)
-      if (FOR_NOW.has(problem.code)) {
+      // A file that a running node does not take would be uploaded again and again.
+      const refused = item.files !== undefined && files === undefined && this.#store.get().connection === 'open'
+      if (FOR_NOW.has(problem.code) && !refused) {
         this.#store.dispatch({ type: 'sending', chat, key, sending: false })
         return false
       }
+      this.#store.dispatch({ type: 'stored', chat, key, files: undefined }) // the node may have lost them
       this.#store.dispatch({ type: 'rejected', chat, key, problem })
       return true
     }
+  }
+
+  async #upload(chat: string, item: Queued): Promise<string[]> {
+    if (hasLostFiles(item)) throw new ApiError({ code: 'bad-input', title: t('Not sent'), detail: t('The page was reloaded before the files were sent. Attach them again.') })
+    const files = await storeUploads(this.#api(), item.key, item.text)
+    if (files.length === 0) this.drop(chat, item.key)
+    else this.#store.dispatch({ type: 'stored', chat, key: item.key, files })
+    return files
   }
 }

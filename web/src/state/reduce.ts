@@ -2,7 +2,7 @@
 import type { LiveEvent, Message } from '../api/types'
 import { isExpired, withoutCleared, withoutExpired } from './gone'
 import { isSamePerson } from './people'
-import { chatOf, withoutMessages, messagesOf, newRoom, seen, withChat, withDesk, withLast, withMessages, withNewLine, withPage, withQuoted } from './room'
+import { chatOf, withoutMessages, messagesOf, newRoom, seen, withChat, withDesk, withMessages, withNewLine, withPage, withPreview, withQuoted } from './room'
 import { type Action, initialState, ownDevice, type Queued, type Room, type State, TOAST_LIMIT, TYPING_MS, unreadOf } from './state'
 import { newThread, outdated, withLoaded } from './thread'
 
@@ -23,6 +23,10 @@ function opened(state: State, action: Extract<Action, { type: 'opened' }>): Stat
         ? newRoom(chat, asOf, action.at, -place)
         : withoutCleared(withChat(chat.id === state.selected ? { ...known, quoted: {}, thread: outdated(known.thread) } : withoutMessages(known), chat, asOf, action.at))
   })
+  for (const preview of action.previews ?? []) {
+    const room = rooms[preview.chat]
+    if (room !== undefined) rooms[preview.chat] = withoutCleared(withPreview(room, preview, room.lastAsOf <= asOf, action.at))
+  }
   const selected = state.selected !== null && rooms[state.selected] !== undefined ? state.selected : null
   return { ...state, gate: { kind: 'ready' }, node: action.node, rooms, selected }
 }
@@ -62,7 +66,7 @@ function cleared(state: State, id: string): State {
 
 /** Sequence numbers start again with each run of the node. */
 function anotherRun(state: State, event: LiveEvent): State {
-  const rooms = Object.entries(state.rooms).map(([id, room]): [string, Room] => [id, { ...room, asOf: 0, deskAsOf: 0 }])
+  const rooms = Object.entries(state.rooms).map(([id, room]): [string, Room] => [id, { ...room, asOf: 0, deskAsOf: 0, lastAsOf: 0 }])
   return { ...state, run: event.run, seq: event.seq, rooms: Object.fromEntries(rooms) }
 }
 
@@ -103,7 +107,7 @@ function live(state: State, event: LiveEvent, at: number): State {
   return inRoom(known, event.chat, (room) => {
     const next = chat === null ? room : withChat(room, chat, event.seq, at)
     const messages = messagesOf(event)
-    return messages.length === 0 ? next : withMessages(next, messages, ownDevice(next.chat, state.node), at)
+    return messages.length === 0 ? next : { ...withMessages(next, messages, ownDevice(next.chat, state.node), at), lastAsOf: event.seq }
   })
 }
 
@@ -177,8 +181,6 @@ function change(state: State, action: Action): State {
       return inRoom(state, action.chat, (room) => withPage(room, action.page, action.where, action.full))
     case 'changes':
       return inRoom(state, action.chat, (room) => ({ ...room, changes: action.changes }))
-    case 'last':
-      return inRoom(state, action.chat, (room) => withLast(room, room.last ?? action.message, action.at))
     case 'quoted':
       return inRoom(state, action.chat, (room) => withQuoted(room, action.id, action.message))
     case 'thread':
@@ -219,6 +221,8 @@ function change(state: State, action: Action): State {
       })
     case 'sending':
       return inRoom(state, action.chat, (room) => inOutbox(room, action.key, { sending: action.sending, problem: undefined }))
+    case 'stored':
+      return inRoom(state, action.chat, (room) => inOutbox(room, action.key, { stored: action.files }))
     case 'dropped':
       return inRoom(state, action.chat, (room) => withoutKey(room, action.key))
     case 'join':

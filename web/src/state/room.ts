@@ -1,5 +1,5 @@
 /** Pure functions that return the next state of one room. */
-import type { Chat, Desk, LiveEvent, Message, MessagePage } from '../api/types'
+import type { Chat, Desk, LiveEvent, Message, MessagePage, Preview } from '../api/types'
 import { awaitsPosition, cutWindow, firstPosition, lastPosition, mergeLive, mergePage } from './messages'
 import { noticesAfter } from './notices'
 import { isOwn } from './people'
@@ -8,7 +8,7 @@ import { outdated, withReplies } from './thread'
 
 export function newRoom(chat: Chat, asOf: number, at: number, lastActivity = at): Room {
   return {
-    chat, asOf, deskAsOf: asOf, messages: [], quoted: {}, earlyMessages: [], loaded: false, hasOlder: false, hasNewer: false, last: null, thread: null, outbox: [],
+    chat, asOf, deskAsOf: asOf, lastAsOf: 0, messages: [], quoted: {}, earlyMessages: [], loaded: false, hasOlder: false, hasNewer: false, last: null, thread: null, outbox: [],
     changes: [], notices: [], typing: [], read: chat.desk.read_position, unseen: [], unsettled: chat.desk.unread_unsettled ?? 0, unreported: null, seenEarly: [], uncounted: 0,
     newAfter: null, invited: false, lastHost: chat.host, hostlessSince: null, lastActivity,
   }
@@ -44,10 +44,16 @@ export function withChat(room: Room, chat: Chat, asOf: number, at: number): Room
   }
 }
 
-/** Sets the newest message, which sorts the chat list. A time in the future counts as now. */
-export function withLast(room: Room, message: Message, now: number): Room {
-  const sent = Date.parse(message.sent_at)
-  return { ...room, last: message, lastActivity: Math.max(room.lastActivity, Number.isNaN(sent) ? 0 : Math.min(sent, now)) }
+/**
+ * Takes the last message and the time that sorts the chat list from the node. Unless the preview is `current`, a live message
+ * may be newer. A time in the future counts as now.
+ */
+export function withPreview(room: Room, { last, at }: Preview, current: boolean, now: number): Room {
+  return {
+    ...room,
+    last: current ? (last ?? null) : newest(last ?? null, room.last),
+    lastActivity: Math.max(room.lastActivity, Math.min(Date.parse(at), now)),
+  }
 }
 
 /** Whether a message is from before this device entered the chat again, and has no place in the order here. */
@@ -68,6 +74,10 @@ function newest(a: Message | null, b: Message | null): Message | null {
   return b.position === null ? b : a
 }
 
+function isCopyOf({ text, files, stored }: Queued, message: Message): boolean {
+  return text === message.text && (files === undefined ? message.files === undefined : stored !== undefined && stored[0] === message.files?.[0]?.id)
+}
+
 /**
  * Links queued messages with the node's copies of them. A copy may arrive through the socket before the request that sent the
  * message is answered. The queued one is hidden, not dropped: without an answer it has to be sent again.
@@ -77,7 +87,7 @@ function withEcho(outbox: readonly Queued[], incoming: readonly Message[], known
   const marked = [...outbox]
   for (const message of incoming) {
     if (message.author.device !== me || withRead.has(message.id)) continue
-    const at = marked.findIndex((item) => item.sending && item.echo === undefined && item.text === message.text)
+    const at = marked.findIndex((item) => item.sending && item.echo === undefined && isCopyOf(item, message))
     const item = marked[at]
     if (item !== undefined) marked[at] = { ...item, echo: message.id }
   }

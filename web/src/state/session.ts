@@ -15,7 +15,6 @@ import { forgetInvite, noteWishes, openFirstChat, openWantedChat } from './openi
 import { Outbox } from './outbox'
 import { Pages } from './pages'
 import { storeOutboxes } from './storeOutboxes'
-import { loadPreviews } from './previews'
 import { pair, signIn, staySignedIn } from './signIn'
 import { chatOf, missingFrom } from './room'
 import { selectedRoom, type State, TYPING_MS } from './state'
@@ -28,7 +27,7 @@ export class Session {
   readonly store: Store
   readonly calls: Calls
   #api: Api | null = null
-  #outbox: Outbox | null = null
+  readonly outbox: Outbox
   #connection: Connection | null = null
   readonly #pages: Pages
   readonly #desk: Desk
@@ -38,6 +37,7 @@ export class Session {
     this.store = store
     this.#pages = new Pages(store, () => this.api)
     this.#desk = new Desk(store, () => this.api)
+    this.outbox = new Outbox(store, () => this.api)
     this.calls = new Calls(this)
     storeOutboxes(store)
     forgetDeleted(store, (chat) => this.#invites.forget(chat))
@@ -73,7 +73,6 @@ export class Session {
     if (token !== storedToken.get()) this.store.dispatch({ type: 'lasting', change: { quit: false } }) // each start has new tokens
     storedToken.set(token)
     this.#api = new Api(token)
-    this.#outbox = new Outbox(this.store, this.#api)
     this.inBackground(loadDesktop(this.store, this.#api))
     this.#connection?.close()
     this.#connection = new Connection(this.store, this.#api, {
@@ -87,10 +86,9 @@ export class Session {
   async #opened(): Promise<void> {
     await this.refetch()
     this.store.dispatch({ type: 'connection', to: 'open', at: Date.now() })
-    this.#outbox?.flushAll()
+    this.outbox.flushAll()
     this.#desk.catchUp()
     if (this.store.get().selected === null) this.select(storedChat.get())
-    this.inBackground(loadPreviews(this.store, this.api))
   }
 
   /** Tokens end with each restart of the node: gets a new one if this browser stays signed in. */
@@ -123,10 +121,10 @@ export class Session {
 
   async refetch(): Promise<void> {
     const asOf = this.store.get().seq
-    const [node, { chats, returning }] = await Promise.all([this.api.node(), this.api.chats()])
+    const [node, { chats, returning }, previews] = await Promise.all([this.api.node(), this.api.chats(), this.api.previews()])
     this.store.dispatch({ type: 'returning', joins: returning })
     this.inBackground(loadJoins(this))
-    this.store.dispatch({ type: 'opened', node, chats, asOf, at: Date.now() })
+    this.store.dispatch({ type: 'opened', node, chats, previews, asOf, at: Date.now() })
     const room = selectedRoom(this.store.get())
     // A reader who has scrolled far up stays there.
     if (room !== null) await (room.hasNewer ? this.#pages.loadChanges(room.chat.id) : this.#pages.load(room.chat.id, 'latest'))
@@ -226,7 +224,7 @@ export class Session {
 
   /** Queues a message. It waits in the page until the node has stored it. */
   send(chat: string, text: string, replyTo?: string): void {
-    this.#outbox?.add(chat, text, replyTo)
+    this.outbox.add(chat, { text, replyTo })
   }
 
   edit(message: Message, text: string): Promise<boolean> {
@@ -239,10 +237,6 @@ export class Session {
 
   react(message: Message, emoji: string, on: boolean): Promise<boolean> {
     return this.attempt(this.api.react(message.chat, message.id, emoji, on))
-  }
-
-  retrySend(chat: string, key: string): void {
-    this.#outbox?.retry(chat, key)
   }
 
   /** Creates a chat and opens it. People of other chats join by themselves. */

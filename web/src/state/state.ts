@@ -1,5 +1,5 @@
 /** The state of the page. Only `reduce` changes it. */
-import type { AppRun, Change, Chat, Desk, Desktop, Device, Invite, Join, LiveEvent, Message, MessagePage, Node, Problem } from '../api/types'
+import type { AppRun, Change, Chat, Desk, Desktop, Device, Invite, Join, LiveEvent, Message, MessagePage, NewPoll, Node, Preview, Problem } from '../api/types'
 import { isOwn, type Person, readers } from './people'
 
 /** How many messages of a chat the page keeps. The node has the others. */
@@ -17,8 +17,15 @@ export const TYPING_MS = 6_000
 /** A message that the node has not stored yet. */
 export interface Queued {
   key: string
+  /** The text, the caption of files, or the question of a poll. */
   text: string
   replyTo?: string
+  forwarded?: boolean
+  poll?: Omit<NewPoll, 'question'>
+  /** How many files it has. They are in `files/uploads`, under its key, until the page is reloaded. */
+  files?: number
+  /** The ids of its files, once the node has all of them. */
+  stored?: string[]
   at: string
   /** Whether a request is under way. */
   sending: boolean
@@ -26,6 +33,9 @@ export interface Queued {
   echo?: string
   problem?: Problem
 }
+
+/** What the user sends. */
+export type Outgoing = Pick<Queued, 'text' | 'replyTo' | 'forwarded' | 'poll'>
 
 /** A line between the messages about a pause. */
 export interface Notice {
@@ -64,6 +74,8 @@ export interface Room {
   asOf: number
   /** The same for `chat.desk`, which has live events of its own. */
   deskAsOf: number
+  /** The same for `last`. */
+  lastAsOf: number
   /** Invariant: settled messages by position, then unsettled ones in provisional order. */
   messages: Message[]
   loaded: boolean
@@ -192,7 +204,7 @@ export const initialState: State = {
 export type PageWhere = 'latest' | 'older' | 'newer' | 'around'
 
 export type Action =
-  | { type: 'opened'; node: Node; chats: Chat[]; asOf: number; at: number }
+  | { type: 'opened'; node: Node; chats: Chat[]; previews?: Preview[]; asOf: number; at: number }
   | { type: 'locked'; problem: Problem | null }
   | { type: 'passphrase' }
   | { type: 'lasting'; change: Partial<Lasting> }
@@ -202,7 +214,6 @@ export type Action =
   | { type: 'chat'; chat: Chat; asOf: number; at: number }
   | { type: 'page'; chat: string; page: MessagePage; where: PageWhere; full: boolean }
   | { type: 'changes'; chat: string; changes: Change[] }
-  | { type: 'last'; chat: string; message: Message; at: number }
   | { type: 'selected'; chat: string | null }
   | { type: 'wanted'; wanted: State['wanted'] }
   | { type: 'app'; app: State['app'] }
@@ -219,6 +230,7 @@ export type Action =
   | { type: 'accepted'; chat: string; key: string; message: Message }
   | { type: 'rejected'; chat: string; key: string; problem: Problem }
   | { type: 'sending'; chat: string; key: string; sending: boolean }
+  | { type: 'stored'; chat: string; key: string; files: string[] | undefined }
   | { type: 'dropped'; chat: string; key: string }
   | { type: 'join'; join: Join | null }
   | { type: 'joins'; joins: Join[] }

@@ -39,6 +39,12 @@ export const storedDraft = {
   set: (chat: string, text: string | null) => write(sessionStorage, `draft ${chat}`, text),
 }
 
+/** The id of the message that a draft replies to, that of a message that is being edited, and the new text for it. */
+export const storedUnfinished = {
+  get: (chat: string, what: 'reply' | 'edit' | 'edit text') => read(sessionStorage, `${what} ${chat}`),
+  set: (chat: string, what: 'reply' | 'edit' | 'edit text', value: string | null) => write(sessionStorage, `${what} ${chat}`, value),
+}
+
 /** Messages that the node has not stored yet, by device and chat. They survive a reload. */
 export const storedOutbox = {
   get: (device: string, chat: string): Queued[] => {

@@ -1,6 +1,7 @@
 /** Turns a room into the rows of its message list, top to bottom. */
 import type { Change, Message } from '../api/types'
 import { dayKey } from '../text/time'
+import { hasDisappeared } from './gone'
 import { firstPosition, lastPosition } from './messages'
 import type { Notice, Queued, Room } from './state'
 
@@ -59,6 +60,7 @@ function standsAbove(change: Change, message: Message): boolean {
 /** `isMine` recognises what the user wrote on any device: the "New" line never stands above that. */
 export function timeline(room: Timeline, isMine: (message: Message) => boolean): Row[] {
   const rows: Row[] = []
+  const now = Date.now()
   const notices = noticesByAnchor(room.notices)
   let day = ''
   const addDay = (time: string, key: string) => {
@@ -78,7 +80,7 @@ export function timeline(room: Timeline, isMine: (message: Message) => boolean):
   if (!room.hasOlder) rows.push(...(notices.get(null) ?? []).map(noticeRow))
   for (const message of room.messages) {
     addChanges((change) => standsAbove(change, message))
-    if (message.discarded === true) {
+    if (message.discarded === true || hasDisappeared(message, now)) {
       rows.push(...(notices.get(message.id) ?? []).map(noticeRow))
       continue
     }

@@ -15,15 +15,20 @@ function initial(name: string): string {
   return first.toLocaleUpperCase()
 }
 
-/** Assigns colours to accounts or chats. Two get the same one only if there are more of them than colours. */
-export function huesOf(accounts: Iterable<string>): Map<string, number> {
+/** Gives each account or chat one colour. Two that are seen in a group get the same only if they have more neighbours than there are colours. */
+export function huesOf(groups: readonly (readonly string[])[]): Map<string, number> {
+  const takenIn = new Map<string, Set<number>[]>()
+  for (const group of groups) {
+    const taken = new Set<number>()
+    for (const id of group) takenIn.set(id, [...(takenIn.get(id) ?? []), taken])
+  }
   const hues = new Map<string, number>()
-  const taken = new Set<number>()
-  for (const account of [...new Set(accounts)].sort()) {
-    let hue = hueOf(account)
-    while (taken.size < HUES && taken.has(hue)) hue = (hue + 5) % HUES
-    taken.add(hue)
-    hues.set(account, hue)
+  for (const id of [...takenIn.keys()].sort()) {
+    const around = takenIn.get(id) ?? []
+    const choices = Array.from({ length: HUES }, (_, step) => (hueOf(id) + 5 * step) % HUES)
+    const hue = choices.find((each) => !around.some((taken) => taken.has(each))) ?? hueOf(id)
+    for (const taken of around) taken.add(hue)
+    hues.set(id, hue)
   }
   return hues
 }
