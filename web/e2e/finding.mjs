@@ -119,8 +119,23 @@ async function onPhone({ browser, nodes, watch, step }) {
   await inView(page, `duck ${MANY}.`)
 }
 
+async function inThread({ page, alice, bob, id, step }) {
+  step('finding: a reply that is seen in its open thread is read')
+  await button(page, 'Latest messages').click()
+  const root = await row(page, `duck ${MANY}.`).getAttribute('data-message')
+  const reply = (text) => bob.call('POST', `/chats/${id}/messages`, { text, reply_to: root })
+  await until('bob has all', async () => (await bob.call('GET', `/chats/${id}`)).position >= MANY)
+  await reply('quack')
+  await page.locator('.replies').click()
+  const replies = page.getByRole('log', { name: 'Replies' })
+  await replies.getByText('quack').waitFor()
+  await reply('and again')
+  await replies.getByText('and again').waitFor()
+  await until('it is read', async () => (await alice.call('GET', `/chats/${id}`)).desk.read_position === MANY + 2)
+}
+
 export async function finding({ browser, nodes, step, watch }) {
-  const [alice, { id }] = [member(nodes.urls.alice), await startChat(nodes)]
+  const [alice, { bob, id }] = [member(nodes.urls.alice), await startChat(nodes)]
   for (let n = 1; n <= MANY; n++) await alice.call('POST', `/chats/${id}/messages`, { text: `${n % 2 === 0 ? 'duck' : 'note'} ${n}.` })
   await until('all are settled', async () => (await alice.call('GET', `/chats/${id}`)).position >= MANY)
   const page = await open(browser, nodes.urls.alice, 'alice', watch)
@@ -131,5 +146,6 @@ export async function finding({ browser, nodes, step, watch }) {
   await wayBack({ page, step })
   await inMenu({ page, step })
   await onPhone({ browser, nodes, watch, step })
+  await inThread({ page, alice, bob, id, step })
 }
 finding.guests = ['bob']
