@@ -36,11 +36,12 @@ import { targets } from './targets.mjs'
 import { thumb } from './thumb.mjs'
 import { together } from './together.mjs'
 import { waiting } from './waiting.mjs'
+import { walk } from './walk.mjs'
 import { invitation, workflow } from './workflow.mjs'
 
 /** The longest ones first. */
 const TESTS = [
-  everyday, hostile, calls, lab, installed, phone, goOn, amends, together, apps, hostileApp, builtApps, workflow, invitation, gallery, pictures, languages, leftWorker, media, staysOpen, consent,
+  walk, everyday, hostile, calls, lab, installed, phone, goOn, amends, together, apps, hostileApp, builtApps, workflow, invitation, gallery, pictures, languages, leftWorker, media, staysOpen, consent,
   lostLaptop, seldom, waiting, notify, signs, board, marks, faces, backup, expression, habits, finding, thumb, targets,
 ]
 /** Which tests run in which browser. Firefox has those that depend most on the browser; `media` has Chromium beside it. */
