@@ -75,8 +75,11 @@ func TestTheMarkOfAForwardReachesTheOthers(t *testing.T) {
 		w := nodetest.ForTest(t)
 		ann, bo := w.Add("Ann"), w.Add("Bo")
 		s, path := serverOf(t, ann), "chats/"+w.Group("Ducks", ann, bo).String()
+		var copied demes.MessageView
 		want(t, s, 202, ask{method: "POST", path: path + "/messages", body: `{"text":"own"}`}, nil)
-		want(t, s, 202, ask{method: "POST", path: path + "/messages", body: `{"text":"text","forwarded":true}`}, nil)
+		want(t, s, 202, ask{method: "POST", path: path + "/messages", body: `{"text":"txet","forwarded":true}`}, &copied)
+		rest()
+		want(t, s, 202, ask{method: "PATCH", path: path + "/messages/" + copied.ID, body: `{"text":"text"}`}, nil)
 		want(t, s, 202, ask{method: "POST", path: path + "/polls", body: `{"question":"poll","options":["yes"],"forwarded":true}`}, nil)
 		rest()
 		var page demes.PageView

@@ -2,7 +2,7 @@ import { useCallback, useMemo, useRef, useState } from 'react'
 import type { Chat, Message } from '../api/types'
 import { useSession } from '../shell/context'
 import { people } from '../state/people'
-import { countDelivered, type Room, type Thread, unreadOf } from '../state/state'
+import { countDelivered, type Room, type Thread, UNREAD_LIMIT, unreadOf } from '../state/state'
 import { timeline } from '../state/timeline'
 import { useToday } from '../text/today'
 import { Button } from '../ui/Button'
@@ -113,7 +113,7 @@ export function MessageList({ room, thread, names, me, onReply, onEdit, choosing
         )}
         {!atEnd && (
           <Button className="to-newest" icon="down" onClick={() => void toNewest()}>
-            {unread > 0 ? t('{n} new', { n: unread }) : t('Latest messages')}
+            {unread >= UNREAD_LIMIT ? t('Many new') : unread > 0 ? t('{n} new', { n: unread }) : t('Latest messages')}
           </Button>
         )}
         {actions.dialogs}

@@ -1,3 +1,4 @@
+import { UNREAD_LIMIT } from '../state/state'
 import { Button } from '../ui/Button'
 import { t } from '../words/words'
 
@@ -5,7 +6,7 @@ import { t } from '../words/words'
 export function SkippedBar({ unread, onShow, onRead }: { unread: number; onShow: () => void; onRead: () => void }) {
   return (
     <div className="skipped">
-      <Button look="quiet" icon="down" onClick={onShow}>{t('{n} unread above', { n: unread })}</Button>
+      <Button look="quiet" icon="down" onClick={onShow}>{unread >= UNREAD_LIMIT ? t('Many unread above') : t('{n} unread above', { n: unread })}</Button>
       <Button look="quiet" onClick={onRead}>{t('Mark all as read')}</Button>
     </div>
   )

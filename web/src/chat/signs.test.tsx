@@ -43,3 +43,14 @@ it.each<[Partial<Chat>, RegExp]>([
   show(chat(more))
   expect(screen.getByText(words)).toBeTruthy()
 })
+
+it('tells by its shape whether a message was sent, delivered or read', () => {
+  const shapes = [[1, 0, 0], [1, 1, 0], [1, 1, 1]].map(([bob = 0, cleo = 0, read = 0]) => {
+    const members = [member('alice', { held: 1 }), member('bob', { held: bob, read }), member('cleo', { held: cleo, read })]
+    show(chat({ members }), { ...settled('alice', 1, 1), held_by: 1, members: 3 })
+    const shape = document.querySelector('.state path')?.getAttribute('d')
+    cleanup()
+    return shape
+  })
+  expect(new Set(shapes.filter(Boolean)).size).toBe(3)
+})

@@ -9,6 +9,8 @@ export const WINDOW_DROP = 200
 export const PAGE_LIMIT = 100
 /** How many messages from outside the window are kept because others reply to them. */
 export const QUOTED_LIMIT = 200
+/** Here the node stops counting unread messages. */
+export const UNREAD_LIMIT = 1000
 export const NOTICE_LIMIT = 50
 export const TOAST_LIMIT = 4
 /** "Is typing" ends after this time without news. */

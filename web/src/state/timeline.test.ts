@@ -64,3 +64,9 @@ it('shows what waits to be sent at the end, once', () => {
   )
   expect(kinds(copied)).toEqual(['day', 'message', 'message'])
 })
+
+it('has no row for a message that has disappeared, nor for its day', () => {
+  const [gone, deleted] = [{ ...settled('bob', 1, 1), deleted: true, expires_at: '2026-01-01T00:00:00Z' }, { ...settled('bob', 2, 2), deleted: true }]
+  expect(kinds(after(chat(), loaded(gone)))).toEqual([])
+  expect(kinds(after(chat(), loaded(gone, deleted)))).toEqual(['day', 'message'])
+})

@@ -16,6 +16,8 @@ export const messages = {
   'No messages yet. Say hello!': ['Noch keine Nachrichten. Sag Hallo!', 'هنوز پیامی نیست. سلام کنید!'],
   'Loading earlier messages…': ['Frühere Nachrichten werden geladen …', 'در حال بارگذاری پیام‌های قبلی…'],
   'New': ['Neu', 'جدید'],
+  'Many new': ['Viele neue', 'پیام‌های جدید زیاد'],
+  'Many unread above': ['Viele ungelesene oben', 'خوانده‌نشده‌های زیاد در بالا'],
   '{n} new': ['{n} neue', '{n} پیام جدید'],
   'Latest messages': ['Neueste Nachrichten', 'جدیدترین پیام‌ها'],
   '{who} are typing…': [{ one: '{who} schreibt …', other: '{who} schreiben …' }, '{who} در حال نوشتن…', { one: '{who} is typing…', other: '{who} are typing…' }],
