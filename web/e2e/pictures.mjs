@@ -39,7 +39,7 @@ async function sees(page) {
   return picture
 }
 
-export async function pictures({ browser, nodes, watch, step }) {
+export async function pictures({ browser, kind, nodes, watch, step }) {
   const alice = member(nodes.urls.alice)
   await until('three members', async () => (await alice.call('GET', '/chats')).chats[0]?.members.length === 3)
   const [{ id }] = (await alice.call('GET', '/chats')).chats
@@ -76,7 +76,7 @@ export async function pictures({ browser, nodes, watch, step }) {
   assert.equal(await viewer.evaluate((it) => getComputedStyle(it).backgroundColor), 'rgb(14, 17, 15)')
   await viewer.getByRole('heading', { name: /^alice/ }).waitFor()
   const frame = viewer.locator('.viewer-frame')
-  await frame.dblclick()
+  await (kind === 'chromium' ? frame.dblclick() : frame.dispatchEvent('dblclick')) // Firefox’s driver makes two single clicks
   await viewer.locator('.is-enlarged').waitFor()
   await bob.keyboard.press('0')
   await viewer.locator('.is-enlarged').waitFor({ state: 'detached' })
