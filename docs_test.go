@@ -20,7 +20,7 @@ const (
 )
 
 // limited matches the packages whose limits have to be on testsPage: the root, and those of the protocol.
-var limited = regexp.MustCompile(`^(\.|internal/(activity|miniapp|wire|council|ledger|chat)(/.+)?)$`)
+var limited = regexp.MustCompile(`^(\.|internal/council|internal/(feature/activity|feature/miniapp|wire|ledger|chat)(/.+)?)$`)
 
 // row is one item of a list on testsPage: a rule or claim, and its tests.
 type row struct {

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/demes-chat/demes/bench/group"
+	"github.com/demes-chat/demes/internal/lab/group"
 )
 
 // gap is what one change of host cost.

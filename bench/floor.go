@@ -13,7 +13,7 @@ import (
 	"time"
 
 	"github.com/demes-chat/demes/bench/floor"
-	"github.com/demes-chat/demes/bench/group"
+	"github.com/demes-chat/demes/internal/lab/group"
 )
 
 // floorNode is one process of package floor.

@@ -10,8 +10,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/demes-chat/demes/bench/group"
 	"github.com/demes-chat/demes/internal/chat/keys"
+	"github.com/demes-chat/demes/internal/lab/group"
 	"github.com/demes-chat/demes/internal/ledger"
 )
 

@@ -25,7 +25,7 @@ import (
 	"time"
 
 	"github.com/demes-chat/demes/bench/calls"
-	"github.com/demes-chat/demes/bench/group"
+	"github.com/demes-chat/demes/internal/lab/group"
 )
 
 // measurement is one named thing to measure, with the aim of the design.

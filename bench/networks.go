@@ -9,8 +9,8 @@ import (
 	"slices"
 	"sync"
 
-	"github.com/demes-chat/demes/bench/group"
 	"github.com/demes-chat/demes/bench/networks"
+	"github.com/demes-chat/demes/internal/lab/group"
 )
 
 // networksRun is "bench networks": real nodes behind routers, in namespaces.

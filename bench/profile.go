@@ -7,7 +7,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/demes-chat/demes/bench/group"
+	"github.com/demes-chat/demes/internal/lab/group"
 )
 
 // profile has all nodes of a group write down where their processor time goes, for as long

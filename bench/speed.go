@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/demes-chat/demes/bench/group"
+	"github.com/demes-chat/demes/internal/lab/group"
 )
 
 // trip sends messages one by one, each when the one before it is everywhere,

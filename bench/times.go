@@ -7,7 +7,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/demes-chat/demes/bench/group"
+	"github.com/demes-chat/demes/internal/lab/group"
 )
 
 // times are what was measured of one kind.

@@ -10,8 +10,8 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/demes-chat/demes/bench/group"
 	"github.com/demes-chat/demes/bench/torture"
+	"github.com/demes-chat/demes/internal/lab/group"
 )
 
 // tortureRun is "bench torture": rounds of random faults. A round that breaks a

@@ -3,7 +3,7 @@ package mls
 import (
 	"bytes"
 
-	"github.com/demes-chat/demes/internal/signature"
+	"github.com/demes-chat/demes/internal/identity/signature"
 )
 
 // opened is a message whose signature is valid, and whose key may have been used before.

@@ -5,7 +5,7 @@ import (
 	"sync"
 	"testing"
 
-	"github.com/demes-chat/demes/internal/signature"
+	"github.com/demes-chat/demes/internal/identity/signature"
 )
 
 // The groups of the benchmarks are made once for each size. Their trees are fully

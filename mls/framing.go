@@ -3,7 +3,7 @@ package mls
 import (
 	"fmt"
 
-	"github.com/demes-chat/demes/internal/signature"
+	"github.com/demes-chat/demes/internal/identity/signature"
 )
 
 // senderType tells who sent a message (RFC 9420 §6).

@@ -10,7 +10,7 @@ import (
 	"fmt"
 	"hash"
 
-	"github.com/demes-chat/demes/internal/signature"
+	"github.com/demes-chat/demes/internal/identity/signature"
 )
 
 // label is the prefix of RFC 9420 §5.1.2, §5.1.3 and §8.

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/demes-chat/demes/internal/signature"
+	"github.com/demes-chat/demes/internal/identity/signature"
 )
 
 // Version is a protocol version.

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/demes-chat/demes/internal/signature"
+	"github.com/demes-chat/demes/internal/identity/signature"
 )
 
 // demands is what a group's extensions ask of every leaf (RFC 9420 §7.3, §11.1,

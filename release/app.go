@@ -10,7 +10,7 @@ import (
 	"os"
 	"strings"
 
-	"github.com/demes-chat/demes/internal/icon"
+	"github.com/demes-chat/demes/internal/platform/icon"
 )
 
 const bundleID = "io.github.demes-chat.demes"

@@ -10,7 +10,7 @@ import (
 	"github.com/tc-hib/winres"
 	"github.com/tc-hib/winres/version"
 
-	"github.com/demes-chat/demes/internal/icon"
+	"github.com/demes-chat/demes/internal/platform/icon"
 )
 
 // english is the language of the resources and of the installer.

@@ -14,7 +14,7 @@ import (
 	"text/template"
 	"time"
 
-	"github.com/demes-chat/demes/internal/icon"
+	"github.com/demes-chat/demes/internal/platform/icon"
 )
 
 var msiFormat = format{ending: "msi", systems: []string{"windows"}, check: checkMSI, write: writeMSI}

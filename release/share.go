@@ -14,7 +14,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/demes-chat/demes/internal/icon"
+	"github.com/demes-chat/demes/internal/platform/icon"
 )
 
 var (

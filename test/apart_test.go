@@ -12,8 +12,8 @@ import (
 	"github.com/ncruces/go-sqlite3"
 
 	"github.com/demes-chat/demes"
-	"github.com/demes-chat/demes/bench/group"
-	"github.com/demes-chat/demes/internal/keystore"
+	"github.com/demes-chat/demes/internal/lab/group"
+	"github.com/demes-chat/demes/internal/platform/keystore"
 )
 
 // cut cuts a node off from some others, and from nobody else.

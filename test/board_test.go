@@ -10,7 +10,7 @@ import (
 	"testing"
 
 	"github.com/demes-chat/demes"
-	"github.com/demes-chat/demes/bench/group"
+	"github.com/demes-chat/demes/internal/lab/group"
 )
 
 // TestTheSecondReleaseStaysInAChatWithABoard uses that release's own program: it shows a fallback, lets

@@ -16,8 +16,8 @@ import (
 	"time"
 
 	"github.com/demes-chat/demes"
-	"github.com/demes-chat/demes/bench/group"
 	"github.com/demes-chat/demes/internal/call/player"
+	"github.com/demes-chat/demes/internal/lab/group"
 )
 
 // ffmpeg runs that program or ffprobe, which must have no complaint.

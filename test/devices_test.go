@@ -10,7 +10,7 @@ import (
 	"testing"
 
 	"github.com/demes-chat/demes"
-	"github.com/demes-chat/demes/bench/group"
+	"github.com/demes-chat/demes/internal/lab/group"
 )
 
 // cli runs a command of the binary on a node's folder.

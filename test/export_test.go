@@ -23,7 +23,7 @@ import (
 	"time"
 
 	"github.com/demes-chat/demes"
-	"github.com/demes-chat/demes/bench/group"
+	"github.com/demes-chat/demes/internal/lab/group"
 )
 
 // collector is OpenTelemetry's own receiver (collector/), behind a proxy that keeps the raw requests.

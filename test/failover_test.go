@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/demes-chat/demes"
-	"github.com/demes-chat/demes/bench/group"
+	"github.com/demes-chat/demes/internal/lab/group"
 )
 
 // TestAnotherHostsWhenTheHostIsKilled does not ask who: on a busy machine any of them

@@ -11,7 +11,7 @@ import (
 	"testing"
 
 	"github.com/demes-chat/demes"
-	"github.com/demes-chat/demes/bench/group"
+	"github.com/demes-chat/demes/internal/lab/group"
 )
 
 // nextRelease are the changes of a release to come, by file. It has newer rules and waits only seconds for a

@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"github.com/demes-chat/demes"
-	"github.com/demes-chat/demes/bench/group"
+	"github.com/demes-chat/demes/internal/lab/group"
 )
 
 func TestAHostOfTheSecondReleaseGetsNoHiddenReadMark(t *testing.T) {

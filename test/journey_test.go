@@ -9,7 +9,7 @@ import (
 	"testing"
 
 	"github.com/demes-chat/demes"
-	"github.com/demes-chat/demes/bench/group"
+	"github.com/demes-chat/demes/internal/lab/group"
 )
 
 func traceOf(t *testing.T, asker *group.Node, message demes.MessageView) (trace demes.Trace) {

@@ -19,8 +19,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/demes-chat/demes/bench/group"
 	"github.com/demes-chat/demes/internal/lab"
+	"github.com/demes-chat/demes/internal/lab/group"
 )
 
 // labRun is demes lab as a shell starts it: in a process group of its own.

@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/demes-chat/demes/bench/group"
+	"github.com/demes-chat/demes/internal/lab/group"
 	"github.com/demes-chat/demes/internal/release"
 )
 

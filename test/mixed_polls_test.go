@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"github.com/demes-chat/demes"
-	"github.com/demes-chat/demes/bench/group"
+	"github.com/demes-chat/demes/internal/lab/group"
 )
 
 // TestTheSecondReleaseShowsThatAPollIsClosed has that release vote too late, and get a keycap as a reaction.

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/demes-chat/demes"
-	"github.com/demes-chat/demes/bench/group"
+	"github.com/demes-chat/demes/internal/lab/group"
 )
 
 // TestASleeperAmongDevicesOfTheSecondRelease puts the host to sleep while everybody writes. The others know

@@ -13,7 +13,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/demes-chat/demes/bench/group"
+	"github.com/demes-chat/demes/internal/lab/group"
 	"github.com/demes-chat/demes/internal/release"
 	"github.com/demes-chat/demes/internal/release/surface"
 )

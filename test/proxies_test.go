@@ -27,7 +27,7 @@ import (
 	"github.com/coder/websocket"
 
 	"github.com/demes-chat/demes"
-	"github.com/demes-chat/demes/bench/group"
+	"github.com/demes-chat/demes/internal/lab/group"
 )
 
 // proxies wrap the lines of docs/server.md in what that page leaves to its reader. They listen

@@ -18,7 +18,7 @@ import (
 	"testing"
 
 	"github.com/demes-chat/demes"
-	"github.com/demes-chat/demes/bench/group"
+	"github.com/demes-chat/demes/internal/lab/group"
 )
 
 // TestTsharkShowsFramesButNoContents follows docs/inside.md. Bob, who has no key log, joins over QUIC and

@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"github.com/demes-chat/demes"
-	"github.com/demes-chat/demes/bench/group"
+	"github.com/demes-chat/demes/internal/lab/group"
 )
 
 // TestTheSecondReleaseGetsAVoiceMessageAsASoundFile and, once it is updated, shows it as a voice message in its gallery.

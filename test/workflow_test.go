@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/demes-chat/demes/bench/group"
+	"github.com/demes-chat/demes/internal/lab/group"
 )
 
 func TestThreeTerminalsChat(t *testing.T) {

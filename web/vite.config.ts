@@ -8,7 +8,7 @@ import { emojiFiles } from './src/emoji/build.ts'
 const root = fileURLToPath(new URL('.', import.meta.url))
 
 /** The files that decide what dist contains. embed_test.go walks the same list. */
-const hashed = ['src', 'public', 'index.html', 'package-lock.json', 'vite.config.ts', '../internal/terms/letters.json']
+const hashed = ['src', 'public', 'index.html', 'package-lock.json', 'vite.config.ts', '../internal/text/tokenize/letters.json']
 
 function filesUnder(path: string): string[] {
   if (!statSync(path).isDirectory()) return [path]

@@ -26,7 +26,7 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/demes-chat/demes/bench/group"
+	"github.com/demes-chat/demes/internal/lab/group"
 )
 
 // scene is one thing to measure.

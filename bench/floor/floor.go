@@ -15,7 +15,7 @@ import (
 
 	"github.com/quic-go/quic-go"
 
-	"github.com/demes-chat/demes/internal/signature"
+	"github.com/demes-chat/demes/internal/identity/signature"
 	"github.com/demes-chat/demes/internal/store/redo"
 )
 

@@ -12,8 +12,8 @@ import (
 	"time"
 
 	"github.com/demes-chat/demes"
-	"github.com/demes-chat/demes/bench/group"
 	"github.com/demes-chat/demes/internal/api/client"
+	"github.com/demes-chat/demes/internal/lab/group"
 )
 
 // endWithin is what a node gets to end when it is asked to.

@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"github.com/demes-chat/demes"
-	"github.com/demes-chat/demes/bench/group"
 	"github.com/demes-chat/demes/internal/api/client"
+	"github.com/demes-chat/demes/internal/lab/group"
 )
 
 // begin does a fault, to the first member from f.who on that it can hit. A kill

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/demes-chat/demes/bench/group"
+	"github.com/demes-chat/demes/internal/lab/group"
 )
 
 // Tally is what some rounds had and measured.

@@ -6,7 +6,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/demes-chat/demes/bench/group"
+	"github.com/demes-chat/demes/internal/lab/group"
 )
 
 // watch keeps what the members show as settled, by their live events.

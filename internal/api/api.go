@@ -25,10 +25,10 @@ import (
 
 	"github.com/danielgtaylor/huma/v2"
 
+	"github.com/demes-chat/demes/internal/inspect/traffic"
 	"github.com/demes-chat/demes/internal/node"
 	"github.com/demes-chat/demes/internal/notify"
-	"github.com/demes-chat/demes/internal/push"
-	"github.com/demes-chat/demes/internal/traffic"
+	"github.com/demes-chat/demes/internal/notify/push"
 )
 
 const (

@@ -12,7 +12,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/demes-chat/demes/internal/miniapp"
+	"github.com/demes-chat/demes/internal/feature/miniapp"
 )
 
 // Mini apps run in a frame of the page, at an address that nobody can guess: a name under

@@ -11,7 +11,7 @@ import (
 	"testing/synctest"
 
 	"github.com/demes-chat/demes"
-	"github.com/demes-chat/demes/internal/miniapp"
+	"github.com/demes-chat/demes/internal/feature/miniapp"
 )
 
 // browse asks for an address as a browser does, without a token.

@@ -10,8 +10,8 @@ import (
 	"github.com/danielgtaylor/huma/v2"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/files/picture"
 	"github.com/demes-chat/demes/internal/node"
-	"github.com/demes-chat/demes/internal/picture"
 )
 
 func (s *Server) registerBoard() {

@@ -13,9 +13,9 @@ import (
 	"github.com/danielgtaylor/huma/v2/adapters/humago"
 
 	"github.com/demes-chat/demes"
-	"github.com/demes-chat/demes/internal/filename"
 	"github.com/demes-chat/demes/internal/files/chunks"
 	"github.com/demes-chat/demes/internal/node"
+	"github.com/demes-chat/demes/internal/text/filename"
 	"github.com/demes-chat/demes/internal/wire"
 )
 

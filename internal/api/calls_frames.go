@@ -13,8 +13,8 @@ import (
 	"github.com/danielgtaylor/huma/v2/adapters/humago"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/inspect/traffic"
 	"github.com/demes-chat/demes/internal/node"
-	"github.com/demes-chat/demes/internal/traffic"
 )
 
 const jsonLines = "application/x-ndjson"

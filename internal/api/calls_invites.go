@@ -7,7 +7,7 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/node"
-	"github.com/demes-chat/demes/internal/pasted"
+	"github.com/demes-chat/demes/internal/text/pasted"
 )
 
 func (s *Server) registerInvites() {

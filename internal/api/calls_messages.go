@@ -10,7 +10,7 @@ import (
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat/outbox"
 	"github.com/demes-chat/demes/internal/node"
-	"github.com/demes-chat/demes/internal/richtext"
+	"github.com/demes-chat/demes/internal/text/richtext"
 )
 
 const (

@@ -9,7 +9,7 @@ import (
 	"github.com/danielgtaylor/huma/v2"
 
 	"github.com/demes-chat/demes"
-	"github.com/demes-chat/demes/internal/minutes"
+	"github.com/demes-chat/demes/internal/feature/transcript"
 	"github.com/demes-chat/demes/internal/node"
 )
 
@@ -44,7 +44,7 @@ func exportChat(ctx context.Context, n *node.Node, in *minutesInput) (*file, err
 	if err != nil {
 		return nil, err
 	}
-	m, err := n.Minutes(ctx, id, minutes.Part{From: in.From, To: in.To, Hide: in.Hide, Signed: in.Signed})
+	m, err := n.Minutes(ctx, id, transcript.Part{From: in.From, To: in.To, Hide: in.Hide, Signed: in.Signed})
 	if err != nil {
 		return nil, err
 	}
@@ -55,7 +55,7 @@ func exportChat(ctx context.Context, n *node.Node, in *minutesInput) (*file, err
 	} else {
 		out.Body = m.JSON()
 	}
-	if len(out.Body) > minutes.MaxFile {
+	if len(out.Body) > transcript.MaxFile {
 		return nil, demes.Problem(demes.CodeTooMany, "These are too many messages for one file", "Choose a part of the chat with --from and --to.")
 	}
 	return out, nil
@@ -97,9 +97,9 @@ type witness struct {
 }
 
 func verifyExport(_ context.Context, in *verifyInput) (*answer[verifiedExport], error) {
-	m, err := minutes.Verify(in.body)
+	m, err := transcript.Verify(in.body)
 	if err != nil {
-		return nil, minutes.Problem(err)
+		return nil, transcript.Problem(err)
 	}
 	out := verifiedExport{Chat: m.Chat, Title: m.Title, Unproven: m.Unproven(), Unsettled: m.Unsettled.Messages, Gaps: m.Gaps(), Signers: []signer{}, Witnesses: []witness{}}
 	out.From, out.To, out.Hidden = m.Range()

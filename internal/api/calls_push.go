@@ -9,7 +9,7 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/node"
-	"github.com/demes-chat/demes/internal/push"
+	"github.com/demes-chat/demes/internal/notify/push"
 )
 
 // PushView says which browsers get notifications through their push service.

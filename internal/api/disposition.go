@@ -8,7 +8,7 @@ import (
 
 	"golang.org/x/text/unicode/norm"
 
-	"github.com/demes-chat/demes/internal/filename"
+	"github.com/demes-chat/demes/internal/text/filename"
 )
 
 // disposition returns a Content-Disposition as in RFC 6266. Browsers take a name that is legal on

@@ -9,7 +9,7 @@ import (
 	"testing"
 
 	"github.com/demes-chat/demes"
-	"github.com/demes-chat/demes/internal/traffic"
+	"github.com/demes-chat/demes/internal/inspect/traffic"
 )
 
 func TestFramesNeedTheTokenAndAnOpenProfile(t *testing.T) {

@@ -13,7 +13,7 @@ import (
 	"github.com/coder/websocket"
 
 	"github.com/demes-chat/demes"
-	"github.com/demes-chat/demes/internal/miniapp"
+	"github.com/demes-chat/demes/internal/feature/miniapp"
 	"github.com/demes-chat/demes/internal/node/nodetest"
 )
 

@@ -10,7 +10,7 @@ import (
 	"github.com/danielgtaylor/huma/v2"
 
 	"github.com/demes-chat/demes"
-	"github.com/demes-chat/demes/internal/datadir"
+	"github.com/demes-chat/demes/internal/platform/datadir"
 )
 
 // The codes of problems that arise before a call reaches the node; those of the

@@ -5,8 +5,8 @@ import (
 	"testing/synctest"
 
 	"github.com/demes-chat/demes"
-	"github.com/demes-chat/demes/internal/datadir"
 	"github.com/demes-chat/demes/internal/node/nodetest"
+	"github.com/demes-chat/demes/internal/platform/datadir"
 )
 
 func TestAChangeThatIsNotStoredNamesTheFullDisk(t *testing.T) {

@@ -5,7 +5,7 @@ import (
 
 	"github.com/danielgtaylor/huma/v2"
 
-	"github.com/demes-chat/demes/internal/typed"
+	"github.com/demes-chat/demes/internal/text/humanparse"
 )
 
 // typedTime is a time in a request, in any form that the command line takes.
@@ -22,7 +22,7 @@ type pastTime struct{ typedTime }
 
 // UnmarshalText implements encoding.TextUnmarshaler.
 func (t *pastTime) UnmarshalText(text []byte) (err error) {
-	t.at, err = typed.Past(string(text), time.Now())
+	t.at, err = humanparse.Past(string(text), time.Now())
 	return err
 }
 
@@ -31,7 +31,7 @@ type futureTime struct{ typedTime }
 
 // UnmarshalText implements encoding.TextUnmarshaler.
 func (t *futureTime) UnmarshalText(text []byte) (err error) {
-	t.at, err = typed.Future(string(text), time.Now())
+	t.at, err = humanparse.Future(string(text), time.Now())
 	return err
 }
 

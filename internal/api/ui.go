@@ -10,7 +10,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/demes-chat/demes/internal/miniapp"
+	"github.com/demes-chat/demes/internal/feature/miniapp"
 )
 
 // mediaTypes are those of the files that a user interface is made of. They do

@@ -5,9 +5,9 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat/session"
+	"github.com/demes-chat/demes/internal/feature/memberlog"
 	"github.com/demes-chat/demes/internal/journal"
 	"github.com/demes-chat/demes/internal/ledger"
-	"github.com/demes-chat/demes/internal/lineup"
 	"github.com/demes-chat/demes/internal/planted"
 	"github.com/demes-chat/demes/internal/wire"
 )
@@ -44,7 +44,7 @@ func (c *Chat) apply(s ledger.Entry) ledger.Outcome {
 }
 
 // recordSettled writes an entry to the log and updates the parts that care about it.
-func (c *Chat) recordSettled(s ledger.Entry, void string, before *lineup.Lineup) {
+func (c *Chat) recordSettled(s ledger.Entry, void string, before *memberlog.Lineup) {
 	entry := session.EntryOf(c.State(), s, void)
 	c.changes.Settled(before, &entry)
 	b := c.Batch()

@@ -12,10 +12,10 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/api/client"
-	"github.com/demes-chat/demes/internal/atomicfile"
 	"github.com/demes-chat/demes/internal/identity"
-	"github.com/demes-chat/demes/internal/keystore"
 	nodeprofile "github.com/demes-chat/demes/internal/node/profile"
+	"github.com/demes-chat/demes/internal/platform/atomicfile"
+	"github.com/demes-chat/demes/internal/platform/keystore"
 	"github.com/demes-chat/demes/internal/store"
 )
 

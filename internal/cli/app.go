@@ -12,7 +12,7 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/api/client"
-	"github.com/demes-chat/demes/internal/miniapp"
+	"github.com/demes-chat/demes/internal/feature/miniapp"
 )
 
 func appCommand(p *program) *cobra.Command {

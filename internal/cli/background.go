@@ -20,8 +20,8 @@ import (
 	"github.com/demes-chat/demes/internal/api"
 	"github.com/demes-chat/demes/internal/api/client"
 	"github.com/demes-chat/demes/internal/daemon"
-	"github.com/demes-chat/demes/internal/desktop"
-	"github.com/demes-chat/demes/internal/pace"
+	"github.com/demes-chat/demes/internal/platform/desktop"
+	"github.com/demes-chat/demes/internal/platform/pace"
 )
 
 // The node in the background is this program again, as "demes desktop --node". If it cannot

@@ -18,9 +18,9 @@ import (
 	"github.com/demes-chat/demes/internal/files/blob"
 	"github.com/demes-chat/demes/internal/node/backup"
 	nodeprofile "github.com/demes-chat/demes/internal/node/profile"
-	"github.com/demes-chat/demes/internal/pace"
+	"github.com/demes-chat/demes/internal/platform/pace"
 	"github.com/demes-chat/demes/internal/store"
-	"github.com/demes-chat/demes/internal/typed"
+	"github.com/demes-chat/demes/internal/text/humanparse"
 )
 
 func backupCommand(p *program) *cobra.Command {
@@ -85,7 +85,7 @@ func backupContents(b demes.BackupResult) string {
 		}
 		return strconv.Itoa(n) + " " + thing
 	}
-	text := fmt.Sprintf("%s, %s, %s (%s)", some(b.Chats, "chat"), some(b.Messages, "message"), some(b.Files, "file"), typed.SizeText(b.Size))
+	text := fmt.Sprintf("%s, %s, %s (%s)", some(b.Chats, "chat"), some(b.Messages, "message"), some(b.Files, "file"), humanparse.SizeText(b.Size))
 	if b.MissingFiles > 0 {
 		text += "; without " + some(b.MissingFiles, "file") + " that this device does not have"
 	}

@@ -12,7 +12,7 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/api/client"
-	"github.com/demes-chat/demes/internal/picture"
+	"github.com/demes-chat/demes/internal/files/picture"
 )
 
 func describeCommand(p *program) *cobra.Command {

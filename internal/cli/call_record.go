@@ -17,7 +17,7 @@ import (
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/api/client"
 	"github.com/demes-chat/demes/internal/call/player"
-	"github.com/demes-chat/demes/internal/filename"
+	"github.com/demes-chat/demes/internal/text/filename"
 )
 
 // recordings are the files of demes call join --record. A nil one records nothing.

@@ -9,7 +9,7 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/api/client"
-	"github.com/demes-chat/demes/internal/terms"
+	"github.com/demes-chat/demes/internal/text/tokenize"
 )
 
 const (
@@ -59,7 +59,9 @@ func (t *task) findChat(ctx context.Context, all []demes.ChatView, word string) 
 
 // displaced returns the chats that a word may have meant until somebody else gave the chosen one its title.
 func (t *task) displaced(ctx context.Context, chosen demes.ChatView, all []demes.ChatView, word string) []demes.ChatView {
-	rivals := only(all, func(c demes.ChatView) bool { return c.ID != chosen.ID && terms.FitOf(word, c.Title) > terms.Unfit })
+	rivals := only(all, func(c demes.ChatView) bool {
+		return c.ID != chosen.ID && tokenize.FitOf(word, c.Title) > tokenize.Unfit
+	})
 	if len(rivals) == 0 {
 		return nil
 	}
@@ -136,10 +138,10 @@ func chatsMeant(all []demes.ChatView, word string) []demes.ChatView {
 	if found := only(all, func(c demes.ChatView) bool { return strings.Contains(strings.ToLower(c.Title), strings.ToLower(word)) }); len(found) == 1 {
 		return found
 	}
-	if found := terms.Best(all, word, terms.Folded, title); len(found) > 0 {
+	if found := tokenize.Best(all, word, tokenize.Folded, title); len(found) > 0 {
 		return found
 	}
-	return only(all, func(c demes.ChatView) bool { return terms.FitOf(word, c.Title) > terms.Unfit })
+	return only(all, func(c demes.ChatView) bool { return tokenize.FitOf(word, c.Title) > tokenize.Unfit })
 }
 
 // meant returns what a word names: by the start of its id, or by its whole name. A name as it is
@@ -148,7 +150,7 @@ func meant[T any](all []T, word string, id, name func(T) string) []T {
 	if found := named(all, word, id, name); len(found) > 0 {
 		return found
 	}
-	return terms.Best(all, word, terms.Folded, name)
+	return tokenize.Best(all, word, tokenize.Folded, name)
 }
 
 // named returns those whose id starts with a word, and those that have it as their name, in the same case if any do.
@@ -156,7 +158,7 @@ func named[T any](all []T, word string, id, name func(T) string) []T {
 	if whole := only(all, func(one T) bool { return id(one) == word }); len(whole) > 0 { // no name can hide an id
 		return whole
 	}
-	best := terms.Best(all, word, terms.Caseless, name)
+	best := tokenize.Best(all, word, tokenize.Caseless, name)
 	return only(all, func(one T) bool {
 		return beginsID(word, id(one)) || slices.ContainsFunc(best, func(other T) bool { return name(other) == name(one) })
 	})
@@ -188,10 +190,10 @@ func choosePeer(peers []demes.Peer, wanted, what string) (demes.Peer, error) {
 func personAmong(members []demes.MemberView, word, what string) (demes.MemberView, error) {
 	found := only(members, func(m demes.MemberView) bool { return m.Account == word || m.Device == word })
 	if len(found) == 0 {
-		found = terms.Best(members, word, terms.Folded, func(m demes.MemberView) string { return m.Name })
+		found = tokenize.Best(members, word, tokenize.Folded, func(m demes.MemberView) string { return m.Name })
 		casual := word == strings.ToLower(word) // who takes the name "ben" must not get what is meant for Ben
 		found = append(found, only(members, func(m demes.MemberView) bool {
-			return beginsID(word, m.Account) || beginsID(word, m.Device) || casual && terms.FitOf(word, m.Name) >= terms.Folded
+			return beginsID(word, m.Account) || beginsID(word, m.Device) || casual && tokenize.FitOf(word, m.Name) >= tokenize.Folded
 		})...)
 	}
 	if _, err := onePeer(accountsOf(found), accountsOf(members), word, what); err != nil {

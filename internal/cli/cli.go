@@ -13,9 +13,9 @@ import (
 	"syscall"
 
 	"github.com/demes-chat/demes/internal/daemon"
-	"github.com/demes-chat/demes/internal/desktop"
-	"github.com/demes-chat/demes/internal/keystore"
 	"github.com/demes-chat/demes/internal/lab"
+	"github.com/demes-chat/demes/internal/platform/desktop"
+	"github.com/demes-chat/demes/internal/platform/keystore"
 )
 
 // Main runs the command line of this process and returns its exit code. Release is the

@@ -10,7 +10,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/demes-chat/demes"
-	"github.com/demes-chat/demes/internal/typed"
+	"github.com/demes-chat/demes/internal/text/humanparse"
 )
 
 // changeDesk changes what only this user sees of a chat.
@@ -65,7 +65,7 @@ open the chat or read on. Only you see this: read receipts are not taken back.`,
 
 func notifyCommand(p *program) *cobra.Command {
 	levels := []string{string(demes.NotifyAll), string(demes.NotifyMentions), string(demes.NotifyNone)}
-	var mute typed.Span
+	var mute humanparse.Span
 	command := &cobra.Command{
 		Use:   "notify [all|mentions|none]",
 		Short: "Choose the notifications of a chat, or mute it",

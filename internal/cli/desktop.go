@@ -12,9 +12,9 @@ import (
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/api"
 	"github.com/demes-chat/demes/internal/api/client"
-	"github.com/demes-chat/demes/internal/desktop"
-	"github.com/demes-chat/demes/internal/pace"
-	"github.com/demes-chat/demes/internal/pasted"
+	"github.com/demes-chat/demes/internal/platform/desktop"
+	"github.com/demes-chat/demes/internal/platform/pace"
+	"github.com/demes-chat/demes/internal/text/pasted"
 )
 
 // connectsWithin is how long the page of an open window may take to connect to its node.

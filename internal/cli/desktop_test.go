@@ -8,8 +8,8 @@ import (
 
 	"github.com/demes-chat/demes/internal/api/client"
 	"github.com/demes-chat/demes/internal/daemon"
-	"github.com/demes-chat/demes/internal/desktop"
 	"github.com/demes-chat/demes/internal/longtest"
+	"github.com/demes-chat/demes/internal/platform/desktop"
 )
 
 func TestOnlyALaterVersionIsNewer(t *testing.T) {

@@ -13,8 +13,8 @@ import (
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/api/client"
 	"github.com/demes-chat/demes/internal/daemon"
-	"github.com/demes-chat/demes/internal/pace"
-	"github.com/demes-chat/demes/internal/terms"
+	"github.com/demes-chat/demes/internal/platform/pace"
+	"github.com/demes-chat/demes/internal/text/tokenize"
 )
 
 const devicesPath = "/account/devices"
@@ -192,7 +192,7 @@ func findDevice(all []demes.DeviceView, text string) (string, error) {
 	}
 	found := only(all, func(d demes.DeviceView) bool { return d.Name == text || strings.HasPrefix(d.Device, text) })
 	if len(found) == 0 {
-		found = terms.Best(all, text, terms.Folded, func(d demes.DeviceView) string { return d.Name })
+		found = tokenize.Best(all, text, tokenize.Folded, func(d demes.DeviceView) string { return d.Name })
 	}
 	var names []string
 	for _, d := range found {

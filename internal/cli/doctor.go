@@ -13,8 +13,8 @@ import (
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/api/client"
 	"github.com/demes-chat/demes/internal/files/blob"
-	"github.com/demes-chat/demes/internal/keystore"
-	"github.com/demes-chat/demes/internal/typed"
+	"github.com/demes-chat/demes/internal/platform/keystore"
+	"github.com/demes-chat/demes/internal/text/humanparse"
 )
 
 const (
@@ -235,9 +235,9 @@ func checkDisk(dir string) check {
 	case err != nil:
 		return check{Name: "disk", OK: true, Detail: "The free disk space is unknown: " + err.Error()}
 	case free < leastFree:
-		return check{Name: "disk", Detail: "Only " + typed.SizeText(free) + " are free", Advice: "Free some space. On a full disk DeMes cannot save messages."}
+		return check{Name: "disk", Detail: "Only " + humanparse.SizeText(free) + " are free", Advice: "Free some space. On a full disk DeMes cannot save messages."}
 	}
-	return check{Name: "disk", OK: true, Detail: typed.SizeText(free) + " are free"}
+	return check{Name: "disk", OK: true, Detail: humanparse.SizeText(free) + " are free"}
 }
 
 // checkKey says what protects the chats on this disk.

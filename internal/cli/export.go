@@ -14,8 +14,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/demes-chat/demes"
-	"github.com/demes-chat/demes/internal/atomicfile"
-	"github.com/demes-chat/demes/internal/minutes"
+	"github.com/demes-chat/demes/internal/feature/transcript"
+	"github.com/demes-chat/demes/internal/platform/atomicfile"
 )
 
 // part says what demes export puts into a file.
@@ -108,14 +108,14 @@ func (t *task) exportChat(ctx context.Context, file string, part part) error {
 		return unwritable(file, err)
 	}
 	t.answer(struct{}{}, "%s\n", plain(file))
-	m, err := minutes.Check(made)
+	m, err := transcript.Check(made)
 	if err != nil {
 		return nil // the node's release is newer, and the file is saved in any case
 	}
 	for _, lacks := range m.Gaps() {
 		_, _ = fmt.Fprintln(t.stderr, plain(lacks))
 	}
-	if m.Unsettled != (minutes.Unsettled{}) && t.chat.WaitingText != "" {
+	if m.Unsettled != (transcript.Unsettled{}) && t.chat.WaitingText != "" {
 		_, _ = fmt.Fprintf(t.stderr, "Export again when that has settled. The chat waits for %s.\n", plain(t.chat.WaitingText))
 	}
 	first, last, _ := m.Range()
@@ -131,7 +131,7 @@ func (t *task) exportChat(ctx context.Context, file string, part part) error {
 }
 
 // warnOfEarlier says so if this device has messages from before the export of a whole chat.
-func (t *task) warnOfEarlier(ctx context.Context, m *minutes.Minutes) {
+func (t *task) warnOfEarlier(ctx context.Context, m *transcript.Minutes) {
 	page, _ := t.node.Messages(ctx, t.chat.ID, fmt.Sprintf("before=%d&limit=1", m.Position+1)) // the file is saved in any case
 	for _, earlier := range page.Messages {
 		if at := earlier.Position; at != nil {
@@ -173,12 +173,12 @@ func isExport(path string) bool {
 		return false
 	}
 	defer func() { _ = file.Close() }()
-	_, err = minutes.Verify(file)
-	return !errors.Is(err, minutes.ErrNoExport)
+	_, err = transcript.Verify(file)
+	return !errors.Is(err, transcript.ErrNoExport)
 }
 
 // readMinutes verifies a file, or standard input.
-func (c *console) readMinutes(name string) (*minutes.Minutes, error) {
+func (c *console) readMinutes(name string) (*transcript.Minutes, error) {
 	const advice = "Choose a file that demes export has saved."
 	from := c.stdin
 	if name != fromInput {
@@ -187,16 +187,16 @@ func (c *console) readMinutes(name string) (*minutes.Minutes, error) {
 			return nil, unreadable(name, err, advice)
 		}
 		defer func() { _ = file.Close() }()
-		if info, err := file.Stat(); err == nil && info.Size() > 2*minutes.MaxFile { // UTF-16 takes twice the bytes
-			return nil, minutes.Problem(minutes.ErrTooLarge)
+		if info, err := file.Stat(); err == nil && info.Size() > 2*transcript.MaxFile { // UTF-16 takes twice the bytes
+			return nil, transcript.Problem(transcript.ErrTooLarge)
 		}
 		from = file
 	}
-	m, err := minutes.Verify(from)
-	if errors.Is(err, minutes.ErrUnread) {
+	m, err := transcript.Verify(from)
+	if errors.Is(err, transcript.ErrUnread) {
 		return nil, unreadable(name, err, advice)
 	} else if err != nil {
-		return nil, minutes.Problem(err)
+		return nil, transcript.Problem(err)
 	}
 	return m, nil
 }
@@ -233,7 +233,7 @@ func (c *console) checkMinutes(name string) error {
 }
 
 // verdictOn is what verify --json says of a genuine file.
-func verdictOn(m *minutes.Minutes) map[string]any {
+func verdictOn(m *transcript.Minutes) map[string]any {
 	signers, witnesses := []any{}, []any{}
 	for _, s := range m.Signers {
 		signers = append(signers, map[string]any{"name": s.Name, "account": s.Account, "at": s.At.Format(time.RFC3339), "changes": s.Changes})
@@ -249,7 +249,7 @@ func verdictOn(m *minutes.Minutes) map[string]any {
 }
 
 // vouchedChanges says how far the lines about members and settings in a file are proven.
-func vouchedChanges(m *minutes.Minutes) string {
+func vouchedChanges(m *transcript.Minutes) string {
 	var names []string
 	for _, signer := range m.Signers {
 		if signer.Changes {

@@ -16,9 +16,9 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/api/client"
-	"github.com/demes-chat/demes/internal/filename"
 	"github.com/demes-chat/demes/internal/files/chunks"
-	"github.com/demes-chat/demes/internal/typed"
+	"github.com/demes-chat/demes/internal/text/filename"
+	"github.com/demes-chat/demes/internal/text/humanparse"
 )
 
 // sendFiles sends a message with files, and the arguments as their caption. about is what the flags say of them.
@@ -98,7 +98,7 @@ func sizeToSend(path string) (int64, error) {
 	case !info.Mode().IsRegular():
 		return 0, demes.Problem(demes.CodeBadInput, path+" is not a file", "To send a folder, pack it first.")
 	case info.Size() > chunks.MaxFile:
-		return 0, demes.Problem(demes.CodeFileTooLarge, path+" is too large: it has "+typed.SizeText(info.Size()), "A file can have up to 2 GB. Send it in parts.")
+		return 0, demes.Problem(demes.CodeFileTooLarge, path+" is too large: it has "+humanparse.SizeText(info.Size()), "A file can have up to 2 GB. Send it in parts.")
 	}
 	return info.Size(), nil
 }
@@ -115,7 +115,7 @@ func filesCommand(p *program) *cobra.Command {
 		}
 		rows := [][]string{{"ID", "NAME", "SIZE", "KEPT BY", "FROM", "SENT"}}
 		for _, f := range list.Files {
-			rows = append(rows, []string{short(f.ID), f.Name, typed.SizeText(f.Size), keptBy(f, list.Members), f.Author.Name, f.SentAt.Local().Format(minuteFormat)})
+			rows = append(rows, []string{short(f.ID), f.Name, humanparse.SizeText(f.Size), keptBy(f, list.Members), f.Author.Name, f.SentAt.Local().Format(minuteFormat)})
 		}
 		t.answerTable(list, rows)
 		return nil
@@ -276,7 +276,7 @@ func (p *progress) Read(b []byte) (int, error) {
 	p.done += int64(n)
 	if now := time.Now(); now.After(p.next) {
 		p.next, p.shown = now.Add(progressEvery), true
-		_, _ = fmt.Fprintf(p.console.stderr, "\r%s of %s ", typed.SizeText(p.done), typed.SizeText(p.total))
+		_, _ = fmt.Fprintf(p.console.stderr, "\r%s of %s ", humanparse.SizeText(p.done), humanparse.SizeText(p.total))
 	}
 	if (err != nil || p.done >= p.total) && p.shown {
 		p.shown = false

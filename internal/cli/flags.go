@@ -12,11 +12,11 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"github.com/demes-chat/demes/internal/typed"
+	"github.com/demes-chat/demes/internal/text/humanparse"
 )
 
 // spanFlag adds a flag for a length of time.
-func spanFlag(command *cobra.Command, span *typed.Span, name, usage string) {
+func spanFlag(command *cobra.Command, span *humanparse.Span, name, usage string) {
 	command.Flags().Var(&spanValue{span, command}, name, usage)
 }
 
@@ -40,7 +40,7 @@ func sayDoubt(command *cobra.Command, doubt string) {
 
 // spanValue implements pflag.Value.
 type spanValue struct {
-	span    *typed.Span
+	span    *humanparse.Span
 	command *cobra.Command
 }
 
@@ -48,9 +48,9 @@ func (*spanValue) Type() string     { return "duration" }
 func (v *spanValue) String() string { return v.span.Length().String() }
 
 func (v *spanValue) Set(text string) error {
-	span, err := typed.Duration(text)
+	span, err := humanparse.Duration(text)
 	if *v.span = span; err == nil {
-		sayDoubt(v.command, typed.Doubt(text))
+		sayDoubt(v.command, humanparse.Doubt(text))
 	}
 	return err
 }
@@ -58,15 +58,15 @@ func (v *spanValue) Set(text string) error {
 // pastFlag adds a flag for a date, or for how long ago something was.
 func pastFlag(command *cobra.Command, at *time.Time, name, usage string) {
 	command.Flags().Func(name, usage, func(text string) (err error) {
-		*at, err = typed.Past(text, time.Now())
+		*at, err = humanparse.Past(text, time.Now())
 		return err
 	})
 }
 
 // cleaners are by what the help calls the value of a flag.
 var cleaners = map[string]func(string) string{
-	"NUMBER": typed.Plain, "PORT": typed.Plain,
-	"NUMBERS": func(list string) string { return strings.ReplaceAll(typed.Plain(list), ", ", ",") },
+	"NUMBER": humanparse.Plain, "PORT": humanparse.Plain,
+	"NUMBERS": func(list string) string { return strings.ReplaceAll(humanparse.Plain(list), ", ", ",") },
 	"FILE":    localPath, "FOLDER": localPath, "PATH": localPath,
 }
 
@@ -194,7 +194,7 @@ func findFlag(cmd *cobra.Command, arg string) (flag *pflag.Flag, written string,
 	if parts == nil {
 		return nil, "", false
 	}
-	name := typed.Plain(parts[2])
+	name := humanparse.Plain(parts[2])
 	flag, written = flags.Lookup(name), "--"+name
 	if len(name) == 1 && !strings.HasPrefix(arg, "--") {
 		flag, written = flags.ShorthandLookup(name), "-"+name

@@ -9,7 +9,7 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/api/client"
-	"github.com/demes-chat/demes/internal/typed"
+	"github.com/demes-chat/demes/internal/text/humanparse"
 )
 
 func galleryCommand(p *program) *cobra.Command {
@@ -59,7 +59,7 @@ func galleryRows(kind demes.GalleryKind, items []demes.GalleryItem) [][]string {
 	for _, item := range items {
 		row := []string{messageName(item.Message, item.Position), item.SentAt.Local().Format(minuteFormat), item.Author.Name}
 		if f := item.File; f != nil {
-			rows = append(rows, append(row, short(f.ID), typed.SizeText(f.Size), f.Label()))
+			rows = append(rows, append(row, short(f.ID), humanparse.SizeText(f.Size), f.Label()))
 		} else {
 			rows = append(rows, append(row, item.Link))
 		}

@@ -13,8 +13,8 @@ import (
 	"unicode/utf8"
 
 	"github.com/demes-chat/demes"
-	"github.com/demes-chat/demes/internal/pasted"
-	"github.com/demes-chat/demes/internal/plaintext"
+	"github.com/demes-chat/demes/internal/text/pasted"
+	"github.com/demes-chat/demes/internal/text/plaintext"
 )
 
 const (

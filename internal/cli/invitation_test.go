@@ -7,7 +7,7 @@ import (
 )
 
 func TestTheShellInvitesInTheWordsOfThePage(t *testing.T) {
-	page, err := os.ReadFile("../pasted/testdata/invitation-en.txt") // the page's tests keep it current
+	page, err := os.ReadFile("../text/pasted/testdata/invitation-en.txt") // the page's tests keep it current
 	if err != nil {
 		t.Fatal(err)
 	}

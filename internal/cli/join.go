@@ -12,9 +12,9 @@ import (
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/api"
 	"github.com/demes-chat/demes/internal/api/client"
-	"github.com/demes-chat/demes/internal/pace"
-	"github.com/demes-chat/demes/internal/pasted"
-	"github.com/demes-chat/demes/internal/typed"
+	"github.com/demes-chat/demes/internal/platform/pace"
+	"github.com/demes-chat/demes/internal/text/humanparse"
+	"github.com/demes-chat/demes/internal/text/pasted"
 )
 
 // The API's limits for an invite.
@@ -29,7 +29,7 @@ const lookAtUnanswered = 2 * time.Second
 func inviteCommand(p *program) *cobra.Command {
 	var uses int
 	var again string
-	var expires typed.Span
+	var expires humanparse.Span
 	var history, keeper, message, qr bool
 	command := &cobra.Command{
 		Use:   "invite",

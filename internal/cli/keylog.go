@@ -8,7 +8,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/demes-chat/demes"
-	"github.com/demes-chat/demes/internal/traffic"
+	"github.com/demes-chat/demes/internal/inspect/traffic"
 )
 
 // addKeyLogFlag adds --keylog. Without it, path stays nil.

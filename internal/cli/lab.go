@@ -16,12 +16,12 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/demes-chat/demes/internal/api"
-	"github.com/demes-chat/demes/internal/desktop"
+	"github.com/demes-chat/demes/internal/inspect/otlp"
 	"github.com/demes-chat/demes/internal/lab"
 	"github.com/demes-chat/demes/internal/lab/load"
 	"github.com/demes-chat/demes/internal/lab/serve"
 	"github.com/demes-chat/demes/internal/lab/story"
-	"github.com/demes-chat/demes/internal/otlp"
+	"github.com/demes-chat/demes/internal/platform/desktop"
 )
 
 // lastWordsWithin is how long a lab that is asked to end waits for its output to be taken.

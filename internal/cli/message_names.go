@@ -9,7 +9,7 @@ import (
 	"strings"
 
 	"github.com/demes-chat/demes"
-	"github.com/demes-chat/demes/internal/typed"
+	"github.com/demes-chat/demes/internal/text/humanparse"
 )
 
 // Commands name a message by its position. One that has none yet is named by a short form of its id,
@@ -29,7 +29,7 @@ func messageName(id string, position *uint64) string {
 
 // message finds the message that a word names, by position, id or short id, and returns its path in the API.
 func (t *task) message(ctx context.Context, word string) (path string, err error) {
-	name := strings.TrimPrefix(typed.Plain(word), "#")
+	name := strings.TrimPrefix(humanparse.Plain(word), "#")
 	id := name
 	if position, notNumber := strconv.ParseUint(name, 10, 63); notNumber == nil {
 		id, err = t.messageAt(ctx, position)

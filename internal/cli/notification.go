@@ -9,7 +9,7 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/daemon"
-	"github.com/demes-chat/demes/internal/desktop"
+	"github.com/demes-chat/demes/internal/platform/desktop"
 )
 
 // spokenNotifier puts a node's notifications into words. It implements daemon.Notifier.

@@ -13,8 +13,8 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/identity"
-	"github.com/demes-chat/demes/internal/keystore"
-	"github.com/demes-chat/demes/internal/plaintext"
+	"github.com/demes-chat/demes/internal/platform/keystore"
+	"github.com/demes-chat/demes/internal/text/plaintext"
 )
 
 // given is a passphrase as it was read.

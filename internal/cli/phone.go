@@ -17,11 +17,11 @@ import (
 	"github.com/demes-chat/demes/internal/api"
 	"github.com/demes-chat/demes/internal/api/client"
 	"github.com/demes-chat/demes/internal/daemon"
-	"github.com/demes-chat/demes/internal/desktop"
-	"github.com/demes-chat/demes/internal/netinfo"
 	"github.com/demes-chat/demes/internal/node"
-	"github.com/demes-chat/demes/internal/pace"
-	"github.com/demes-chat/demes/internal/phone"
+	"github.com/demes-chat/demes/internal/platform/desktop"
+	"github.com/demes-chat/demes/internal/platform/netinfo"
+	"github.com/demes-chat/demes/internal/platform/pace"
+	"github.com/demes-chat/demes/internal/platform/phone"
 )
 
 func phoneCommand(p *program) *cobra.Command {

@@ -12,8 +12,8 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/api/client"
-	"github.com/demes-chat/demes/internal/terms"
-	"github.com/demes-chat/demes/internal/typed"
+	"github.com/demes-chat/demes/internal/text/humanparse"
+	"github.com/demes-chat/demes/internal/text/tokenize"
 )
 
 func pollCommand(p *program) *cobra.Command {
@@ -94,9 +94,9 @@ func (t *task) chooseOption(poll *demes.PollView, word string, byText, byNumber 
 		for i := range poll.Options {
 			found = append(found, i)
 		}
-		found = terms.Best(found, word, terms.Caseless, func(i int) string { return poll.Options[i].Text })
+		found = tokenize.Best(found, word, tokenize.Caseless, func(i int) string { return poll.Options[i].Text })
 	}
-	if n, err := strconv.Atoi(typed.Plain(word)); err == nil && !byText && n >= 1 && n <= len(poll.Options) {
+	if n, err := strconv.Atoi(humanparse.Plain(word)); err == nil && !byText && n >= 1 && n <= len(poll.Options) {
 		if len(found) > 0 && !slices.Contains(found, n-1) { // scripts rely on the number
 			t.warn(fmt.Sprintf("This is option number %d, %s, and not the option %s", n, inQuotes(poll.Options[n-1].Text), inQuotes(word)), "For that one, add --text.")
 		}

@@ -13,7 +13,7 @@ import (
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/api/client"
 	"github.com/demes-chat/demes/internal/daemon"
-	"github.com/demes-chat/demes/internal/desktop"
+	"github.com/demes-chat/demes/internal/platform/desktop"
 )
 
 const (

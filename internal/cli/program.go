@@ -10,8 +10,8 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/daemon"
-	"github.com/demes-chat/demes/internal/desktop"
-	"github.com/demes-chat/demes/internal/keystore"
+	"github.com/demes-chat/demes/internal/platform/desktop"
+	"github.com/demes-chat/demes/internal/platform/keystore"
 )
 
 // The exit codes. Leaving because of a signal is a success.

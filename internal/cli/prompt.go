@@ -13,7 +13,7 @@ import (
 	"golang.org/x/term"
 	"golang.org/x/text/width"
 
-	"github.com/demes-chat/demes/internal/pasted"
+	"github.com/demes-chat/demes/internal/text/pasted"
 )
 
 // pastePause is how long input has to rest for a paste to be over. Terminals and SSH deliver a

@@ -10,7 +10,7 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/identity"
-	"github.com/demes-chat/demes/internal/typed"
+	"github.com/demes-chat/demes/internal/text/humanparse"
 )
 
 func retitleCommand(p *program) *cobra.Command {
@@ -29,7 +29,7 @@ const longestTimer = 365 * 24 * time.Hour
 
 func settingsCommand(p *program) *cobra.Command {
 	var adminsInvite, adminsPost bool
-	var disappear typed.Span
+	var disappear humanparse.Span
 	var copies int
 	command := &cobra.Command{
 		Use:   "settings",

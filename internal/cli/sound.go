@@ -9,13 +9,13 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/demes-chat/demes"
-	"github.com/demes-chat/demes/internal/typed"
+	"github.com/demes-chat/demes/internal/text/humanparse"
 )
 
 // soundFlags are what demes send can say about a sound or film.
 type soundFlags struct {
 	voice    bool
-	duration typed.Span
+	duration humanparse.Span
 	waveform []uint
 }
 

@@ -8,7 +8,7 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/api/client"
-	"github.com/demes-chat/demes/internal/typed"
+	"github.com/demes-chat/demes/internal/text/humanparse"
 )
 
 func storageCommand(p *program) *cobra.Command {
@@ -21,7 +21,7 @@ func storageCommand(p *program) *cobra.Command {
 only files that you open. Files that are here stay.`,
 		Example: "  demes storage --limit 50GB",
 		Args: func(cmd *cobra.Command, args []string) error {
-			if _, err := typed.Size(limit); limit != "" && err != nil {
+			if _, err := humanparse.Size(limit); limit != "" && err != nil {
 				return flagError(cmd, fmt.Errorf(`invalid argument %q for "--limit" flag: %w`, limit, err))
 			}
 			return needs()(cmd, args)
@@ -30,17 +30,17 @@ only files that you open. Files that are here stay.`,
 	command.Flags().StringVar(&limit, "limit", "", "let files take up to this `SIZE`, such as 500MB or 50GB")
 	return p.nodeCommand(command, func(ctx context.Context, t *task) error {
 		if limit != "" {
-			bytes, _ := typed.Size(limit)
+			bytes, _ := humanparse.Size(limit)
 			if err := t.node.Call(ctx, "PATCH", "/storage", map[string]int64{"limit": bytes}, nil); err != nil {
 				return err
 			}
-			sayDoubt(command, typed.SizeDoubt(limit))
+			sayDoubt(command, humanparse.SizeDoubt(limit))
 		}
 		view, err := client.Get[demes.StorageView](ctx, t.node, "/storage")
 		if err != nil {
 			return err
 		}
-		t.answerTable(view, [][]string{{"files", typed.SizeText(view.Used)}, {"limit", typed.SizeText(view.Limit)}, {"free on the disk", typed.SizeText(view.Free)}})
+		t.answerTable(view, [][]string{{"files", humanparse.SizeText(view.Used)}, {"limit", humanparse.SizeText(view.Limit)}, {"free on the disk", humanparse.SizeText(view.Free)}})
 		return nil
 	})
 }

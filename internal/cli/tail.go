@@ -12,8 +12,8 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/api/client"
-	"github.com/demes-chat/demes/internal/richtext"
-	"github.com/demes-chat/demes/internal/typed"
+	"github.com/demes-chat/demes/internal/text/humanparse"
+	"github.com/demes-chat/demes/internal/text/richtext"
 )
 
 const (
@@ -289,7 +289,7 @@ func wholeTextOf(m demes.MessageView) string {
 	case len(m.Files) > 0:
 		text := ""
 		for _, f := range m.Files {
-			text += fmt.Sprintf("[%s, %s] ", f.Label(), typed.SizeText(f.Size))
+			text += fmt.Sprintf("[%s, %s] ", f.Label(), humanparse.SizeText(f.Size))
 		}
 		return strings.TrimSpace(text + m.Text)
 	case m.EditedAt != nil:

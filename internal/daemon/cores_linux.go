@@ -6,7 +6,7 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/demes-chat/demes/internal/pace"
+	"github.com/demes-chat/demes/internal/platform/pace"
 )
 
 // A message passes through half a dozen goroutines, one after the other. With a free core, Go wakes

@@ -19,12 +19,12 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/api"
-	"github.com/demes-chat/demes/internal/datadir"
-	"github.com/demes-chat/demes/internal/keystore"
+	"github.com/demes-chat/demes/internal/inspect/otlp"
+	"github.com/demes-chat/demes/internal/inspect/traffic"
 	"github.com/demes-chat/demes/internal/node"
-	"github.com/demes-chat/demes/internal/otlp"
-	"github.com/demes-chat/demes/internal/push"
-	"github.com/demes-chat/demes/internal/traffic"
+	"github.com/demes-chat/demes/internal/notify/push"
+	"github.com/demes-chat/demes/internal/platform/datadir"
+	"github.com/demes-chat/demes/internal/platform/keystore"
 	"github.com/demes-chat/demes/web"
 )
 

@@ -10,8 +10,8 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/api/client"
-	"github.com/demes-chat/demes/internal/atomicfile"
-	"github.com/demes-chat/demes/internal/datadir"
+	"github.com/demes-chat/demes/internal/platform/atomicfile"
+	"github.com/demes-chat/demes/internal/platform/datadir"
 )
 
 // browsersFile holds the public keys of the browsers that stay signed in. It can be

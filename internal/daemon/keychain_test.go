@@ -4,7 +4,7 @@ import (
 	"path/filepath"
 	"testing"
 
-	"github.com/demes-chat/demes/internal/keystore"
+	"github.com/demes-chat/demes/internal/platform/keystore"
 )
 
 // memoryRing is a keychain in memory.

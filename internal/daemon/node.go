@@ -14,11 +14,11 @@ import (
 	"strconv"
 
 	"github.com/demes-chat/demes"
-	"github.com/demes-chat/demes/internal/battery"
 	"github.com/demes-chat/demes/internal/files/blob"
-	"github.com/demes-chat/demes/internal/keystore"
 	"github.com/demes-chat/demes/internal/node"
 	"github.com/demes-chat/demes/internal/p2p"
+	"github.com/demes-chat/demes/internal/platform/battery"
+	"github.com/demes-chat/demes/internal/platform/keystore"
 	"github.com/demes-chat/demes/internal/store"
 )
 

@@ -6,9 +6,9 @@ import (
 	"path/filepath"
 	"sync"
 
-	"github.com/demes-chat/demes/internal/datadir"
 	"github.com/demes-chat/demes/internal/files/blob"
 	"github.com/demes-chat/demes/internal/journal"
+	"github.com/demes-chat/demes/internal/platform/datadir"
 	"github.com/demes-chat/demes/internal/store"
 )
 

@@ -9,7 +9,7 @@ import (
 
 	"golang.org/x/text/encoding/charmap"
 
-	"github.com/demes-chat/demes/internal/plaintext"
+	"github.com/demes-chat/demes/internal/text/plaintext"
 )
 
 // mend undoes what happens to a sealed file that is saved or mailed as text, as far as no byte

@@ -54,7 +54,7 @@ type Store interface {
 
 // Query says what to search for.
 type Query struct {
-	Terms   []string         // as terms.Query makes them: all must occur
+	Terms   []string         // as tokenize.Query makes them: all must occur
 	Chat    demes.ChatID     // zero: all chats
 	Authors []demes.DeviceID // none: everybody
 	Files   bool             // only messages with files
@@ -62,7 +62,7 @@ type Query struct {
 	ToMs    int64            // only what was sent before this time; 0: no bound
 	Limit   int
 
-	Links bool // only texts for which terms.MayLink holds
+	Links bool // only texts for which tokenize.MayLink holds
 	// Below, unless it is 0, asks only for settled messages below this position. They come by position,
 	// the highest first, and each only once. Chat must be set.
 	Below uint64

@@ -9,7 +9,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/demes-chat/demes/internal/desktop"
+	"github.com/demes-chat/demes/internal/platform/desktop"
 )
 
 const (

@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"github.com/demes-chat/demes"
-	"github.com/demes-chat/demes/bench/group"
-	"github.com/demes-chat/demes/internal/pace"
+	"github.com/demes-chat/demes/internal/lab/group"
+	"github.com/demes-chat/demes/internal/platform/pace"
 )
 
 const (

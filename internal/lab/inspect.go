@@ -8,7 +8,7 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/api/client"
-	"github.com/demes-chat/demes/internal/pace"
+	"github.com/demes-chat/demes/internal/platform/pace"
 )
 
 const (

@@ -1,7 +1,7 @@
 // Package lab runs a few real nodes in one chat, lets its user break them and their links, and
 // reports what they make of it.
 //
-// Nothing is acted. The nodes are processes of the program itself (bench/group), on loopback and
+// Nothing is acted. The nodes are processes of the program itself (internal/lab/group), on loopback and
 // with --faults. All that State says about the chat was read from their local APIs:
 //
 //	live events ─▶ follow.go ─▶ each member's last messages, and the dots
@@ -21,8 +21,8 @@ import (
 	"time"
 
 	"github.com/demes-chat/demes"
-	"github.com/demes-chat/demes/bench/group"
 	"github.com/demes-chat/demes/internal/api/client"
+	"github.com/demes-chat/demes/internal/lab/group"
 )
 
 const (

@@ -9,7 +9,7 @@ import (
 	"sync"
 
 	"github.com/demes-chat/demes"
-	"github.com/demes-chat/demes/bench/group"
+	"github.com/demes-chat/demes/internal/lab/group"
 )
 
 // member is one place in the lab. Changing node or run needs Lab.acting; all else needs Lab.mu.

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/demes-chat/demes"
-	"github.com/demes-chat/demes/internal/pace"
+	"github.com/demes-chat/demes/internal/platform/pace"
 )
 
 // GentleChatter is often enough to see messages travel, and seldom enough to read them.

@@ -5,8 +5,8 @@ import (
 	"slices"
 
 	"github.com/demes-chat/demes"
-	"github.com/demes-chat/demes/bench/group"
-	"github.com/demes-chat/demes/internal/centrality"
+	"github.com/demes-chat/demes/internal/council/centrality"
+	"github.com/demes-chat/demes/internal/lab/group"
 )
 
 // State returns what the lab knows now. It asks no node.

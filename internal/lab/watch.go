@@ -6,7 +6,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/demes-chat/demes/internal/pace"
+	"github.com/demes-chat/demes/internal/platform/pace"
 )
 
 const (

@@ -11,8 +11,8 @@ import (
 	"time"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/feature/transcript"
 	"github.com/demes-chat/demes/internal/longtest"
-	"github.com/demes-chat/demes/internal/minutes"
 )
 
 func inWords(changes []demes.ChangeView) (out []string) {
@@ -160,21 +160,21 @@ func TestANewMemberIsNotifiedToTheOthers(t *testing.T) {
 func TestAnExportHasTheChanges(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		_, id, ana, _, _, want := eventful(t)
-		export := func(part minutes.Part) *minutes.Minutes {
+		export := func(part transcript.Part) *transcript.Minutes {
 			m, err := ana.Minutes(context.Background(), id, part)
 			if err != nil {
 				t.Fatal(err)
 			}
 			return m
 		}
-		signed, unsigned := export(minutes.Part{Signed: true}), export(minutes.Part{From: 2})
-		for m, want := range map[*minutes.Minutes][]string{signed: want, unsigned: want[6:]} {
+		signed, unsigned := export(transcript.Part{Signed: true}), export(transcript.Part{From: 2})
+		for m, want := range map[*transcript.Minutes][]string{signed: want, unsigned: want[6:]} {
 			for _, file := range [][]byte{m.HTML(), m.JSON()} {
-				back, err := minutes.Check(file)
+				back, err := transcript.Check(file)
 				if err != nil || !slices.Equal(inWords(back.Changes), want) || bytes.Contains(file, []byte("<b>Geese")) {
 					t.Fatalf("the file does not verify, or lacks %q: %v\n%s", want, err, file)
 				}
-				if _, err := minutes.Check(bytes.Replace(file, []byte("Ana removed Cleo"), []byte("Cleo left"), 1)); err == nil {
+				if _, err := transcript.Check(bytes.Replace(file, []byte("Ana removed Cleo"), []byte("Cleo left"), 1)); err == nil {
 					t.Error("a file with other words verifies")
 				}
 			}
@@ -192,7 +192,7 @@ func TestAnExportHasTheChanges(t *testing.T) {
 		}
 
 		// A liar writes the file anew. Some lies only the signatures show.
-		whole, second := export(minutes.Part{}), int64(1)
+		whole, second := export(transcript.Part{}), int64(1)
 		for name, lie := range map[string]struct {
 			kind     demes.ChangeKind
 			change   func(*demes.ChangeView)
@@ -207,15 +207,15 @@ func TestAnExportHasTheChanges(t *testing.T) {
 			"another old name":  {demes.ChangeName, func(c *demes.ChangeView) { c.FormerName = "Eve" }, false},
 			"no join":           {demes.ChangeJoined, nil, false},
 		} {
-			for m, noticed := range map[*minutes.Minutes]bool{signed: true, whole: lie.unsigned} {
+			for m, noticed := range map[*transcript.Minutes]bool{signed: true, whole: lie.unsigned} {
 				entries := slices.Clone(m.Entries)
-				p := &entries[slices.IndexFunc(entries, func(p minutes.Proof) bool { return len(p.Changes) > 0 && p.Changes[0].Kind == lie.kind })]
+				p := &entries[slices.IndexFunc(entries, func(p transcript.Proof) bool { return len(p.Changes) > 0 && p.Changes[0].Kind == lie.kind })]
 				if p.Changes = slices.Clone(p.Changes); lie.change == nil {
 					p.Changes = nil
 				} else {
 					lie.change(&p.Changes[0])
 				}
-				if _, err := minutes.Read(m.Header, entries); noticed && err == nil {
+				if _, err := transcript.Read(m.Header, entries); noticed && err == nil {
 					t.Errorf("%s: a file with %d signatures verifies", name, len(m.Signers))
 				}
 			}

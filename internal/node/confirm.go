@@ -12,7 +12,7 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat"
-	"github.com/demes-chat/demes/internal/minutes"
+	"github.com/demes-chat/demes/internal/feature/transcript"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
@@ -29,11 +29,11 @@ const (
 
 // sign adds the signatures of this device and of all members who are online to an export.
 // The export names the others.
-func (cs calls) sign(ctx context.Context, r *runner, m *minutes.Minutes) error {
+func (cs calls) sign(ctx context.Context, r *runner, m *transcript.Minutes) error {
 	if err := cs.collectSignatures(ctx, r.id, m); err != nil {
 		return err
 	}
-	absent, err := ask(ctx, r, nil, func(c *chat.Chat) ([]minutes.Absent, error) { return unsigned(c, m), nil })
+	absent, err := ask(ctx, r, nil, func(c *chat.Chat) ([]transcript.Absent, error) { return unsigned(c, m), nil })
 	for _, who := range absent {
 		m.NoteUnsigned(who.Name, who.Why)
 	}
@@ -41,24 +41,24 @@ func (cs calls) sign(ctx context.Context, r *runner, m *minutes.Minutes) error {
 }
 
 // unsigned returns the people in a chat of whom no device has signed an export.
-func unsigned(c *chat.Chat, m *minutes.Minutes) (out []minutes.Absent) {
-	people := map[demes.AccountID]minutes.Absent{}
+func unsigned(c *chat.Chat, m *transcript.Minutes) (out []transcript.Absent) {
+	people := map[demes.AccountID]transcript.Absent{}
 	for d, member := range c.State().Members {
-		why := cmp.Or(people[member.Account].Why, minutes.Offline)
+		why := cmp.Or(people[member.Account].Why, transcript.Offline)
 		switch {
-		case c.IsOut(d) || slices.ContainsFunc(m.Signers, func(s minutes.Signer) bool { return s.Account == member.Account.String() }):
+		case c.IsOut(d) || slices.ContainsFunc(m.Signers, func(s transcript.Signer) bool { return s.Account == member.Account.String() }):
 			continue
 		case c.State().MayReadFrom(d) > max(m.After.Index, 1):
-			why = minutes.CameLater
+			why = transcript.CameLater
 		case c.Online(d):
-			why = minutes.NoAnswer
+			why = transcript.NoAnswer
 		}
-		people[member.Account] = minutes.Absent{Name: c.Name(d), Why: why}
+		people[member.Account] = transcript.Absent{Name: c.Name(d), Why: why}
 	}
-	return slices.SortedFunc(maps.Values(people), func(a, b minutes.Absent) int { return cmp.Compare(a.Name, b.Name) })
+	return slices.SortedFunc(maps.Values(people), func(a, b transcript.Absent) int { return cmp.Compare(a.Name, b.Name) })
 }
 
-func (cs calls) collectSignatures(ctx context.Context, id demes.ChatID, m *minutes.Minutes) error {
+func (cs calls) collectSignatures(ctx context.Context, id demes.ChatID, m *transcript.Minutes) error {
 	part := m.Part()
 	mine, err := cs.confirm(id, part)
 	if err == nil {
@@ -121,7 +121,7 @@ func (cs *chats) confirm(id demes.ChatID, ask *wire.ConfirmAsk) (*wire.Confirmat
 	cs.confirming.Lock() // one part at a time is in memory
 	defer cs.confirming.Unlock()
 	after, last := wire.GetHead(ask.GetAfter()), wire.GetHead(ask.GetLast())
-	if last.Index < after.Index || last.Index-after.Index > minutes.MaxEntries {
+	if last.Index < after.Index || last.Index-after.Index > transcript.MaxEntries {
 		return nil, fmt.Errorf("a part from %d to %d: %w", after.Index, last.Index, wire.ErrInvalid)
 	}
 	body := &wire.ConfirmationBody{Chat: id[:], After: ask.GetAfter(), Last: ask.GetLast(), SignedAtMs: cs.now().Wall}
@@ -144,7 +144,7 @@ func (cs *chats) confirm(id demes.ChatID, ask *wire.ConfirmAsk) (*wire.Confirmat
 				return nil, errors.New("this device has another entry there")
 			}
 			if e.Index > after.Index {
-				effects = minutes.NextEffect(effects, e.Void)
+				effects = transcript.NextEffect(effects, e.Void)
 			}
 		}
 	}
@@ -173,5 +173,5 @@ func (cs *chats) hasChanges(id demes.ChatID, part *wire.ConfirmAsk) bool {
 		}
 		return all, nil
 	})
-	return err == nil && slices.Equal(minutes.HashChanges(own), part.GetChanges())
+	return err == nil && slices.Equal(transcript.HashChanges(own), part.GetChanges())
 }

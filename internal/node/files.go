@@ -11,11 +11,11 @@ import (
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat"
 	"github.com/demes-chat/demes/internal/chat/contents"
+	"github.com/demes-chat/demes/internal/feature/miniapp"
 	"github.com/demes-chat/demes/internal/files/blob"
 	"github.com/demes-chat/demes/internal/files/chunks"
+	"github.com/demes-chat/demes/internal/files/filetype"
 	"github.com/demes-chat/demes/internal/files/replicate"
-	"github.com/demes-chat/demes/internal/filetype"
-	"github.com/demes-chat/demes/internal/miniapp"
 	"github.com/demes-chat/demes/internal/wire"
 )
 

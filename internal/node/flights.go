@@ -4,9 +4,9 @@ import (
 	"time"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/inspect/otlp"
 	"github.com/demes-chat/demes/internal/node/journey"
 	"github.com/demes-chat/demes/internal/node/spans"
-	"github.com/demes-chat/demes/internal/otlp"
 )
 
 const (

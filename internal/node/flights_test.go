@@ -9,9 +9,9 @@ import (
 	"time"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/inspect/otlp"
 	"github.com/demes-chat/demes/internal/node"
 	"github.com/demes-chat/demes/internal/node/nodetest"
-	"github.com/demes-chat/demes/internal/otlp"
 )
 
 // spanBox keeps what one node exports.

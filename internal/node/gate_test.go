@@ -18,7 +18,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/demes-chat/demes"
-	"github.com/demes-chat/demes/internal/minutes"
+	"github.com/demes-chat/demes/internal/feature/transcript"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
@@ -125,7 +125,7 @@ func (s *gateScene) look() map[string]string {
 	add("apps", len(apps), ann.updates(s.id, s.app.String()))
 	saved, _, backupErr := ann.CountBackup(s.id)
 	add("backup", saved)
-	export, exportErr := ann.Minutes(ctx, s.id, minutes.Part{})
+	export, exportErr := ann.Minutes(ctx, s.id, transcript.Part{})
 	ann.ok(errors.Join(linksErr, filesErr, threadErr, appsErr, backupErr, exportErr))
 	for i, proof := range export.Entries {
 		if len(proof.Plain) > 0 {

@@ -15,9 +15,9 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat/contents"
+	"github.com/demes-chat/demes/internal/feature/transcript"
 	"github.com/demes-chat/demes/internal/journal"
 	"github.com/demes-chat/demes/internal/longtest"
-	"github.com/demes-chat/demes/internal/minutes"
 	"github.com/demes-chat/demes/internal/node"
 )
 
@@ -309,7 +309,7 @@ func TestWhatIsDeletedHereIsGoneAndStaysWithTheOthers(t *testing.T) {
 				s.calm()
 				s.wantGone(bo)
 				s.wantKept(cy)
-				export, err := bo.Minutes(ctx, s.id, minutes.Part{})
+				export, err := bo.Minutes(ctx, s.id, transcript.Part{})
 				s.do(err)
 				if len(export.Messages) != 3 {
 					t.Errorf("the export has %d messages, want 3", len(export.Messages))

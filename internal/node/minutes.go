@@ -9,23 +9,23 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat"
+	"github.com/demes-chat/demes/internal/feature/memberlog"
+	"github.com/demes-chat/demes/internal/feature/transcript"
 	"github.com/demes-chat/demes/internal/journal"
-	"github.com/demes-chat/demes/internal/lineup"
-	"github.com/demes-chat/demes/internal/minutes"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
 // Minutes returns a part of a chat with its proof.
-func (cs calls) Minutes(ctx context.Context, id demes.ChatID, part minutes.Part) (*minutes.Minutes, error) {
+func (cs calls) Minutes(ctx context.Context, id demes.ChatID, part transcript.Part) (*transcript.Minutes, error) {
 	r, err := cs.find(id)
 	if err != nil {
 		return nil, err
 	}
 	var first uint64
 	var base demes.Head
-	header, err := ask(ctx, r, nil, func(c *chat.Chat) (minutes.Header, error) {
+	header, err := ask(ctx, r, nil, func(c *chat.Chat) (transcript.Header, error) {
 		first, base = max(c.Log().First(), 1), c.Log().Base()
-		return minutes.Header{Chat: id.String(), Title: r.feed.Build(c).Title, People: peopleIn(c)}, nil
+		return transcript.Header{Chat: id.String(), Title: r.feed.Build(c).Title, People: peopleIn(c)}, nil
 	})
 	if err != nil {
 		return nil, err
@@ -65,7 +65,7 @@ func (cs calls) Minutes(ctx context.Context, id demes.ChatID, part minutes.Part)
 		return nil, err
 	}
 	entries = append(entries, later...)
-	m, err := minutes.Make(header, withChanges(shown.proofs(entries), entries, changes))
+	m, err := transcript.Make(header, withChanges(shown.proofs(entries), entries, changes))
 	if err != nil {
 		return nil, demes.Problem(demes.CodeInternal, "The messages do not prove themselves: "+err.Error(), "Choose messages from after the chat was continued.")
 	}
@@ -76,7 +76,7 @@ func (cs calls) Minutes(ctx context.Context, id demes.ChatID, part minutes.Part)
 }
 
 // leftOut counts what the user sees in a part that begins after a position, and what no log proves.
-func leftOut(c *chat.Chat, after uint64, part minutes.Part) (u minutes.Unsettled, _ error) {
+func leftOut(c *chat.Chat, after uint64, part transcript.Part) (u transcript.Unsettled, _ error) {
 	var messages []demes.MessageView
 	for _, at := range c.Contents().AsidePositions() {
 		if at >= after && (part.To == 0 || at < part.To) {
@@ -95,9 +95,9 @@ func leftOut(c *chat.Chat, after uint64, part minutes.Part) (u minutes.Unsettled
 }
 
 // peopleIn names all devices that are in the chat, or were.
-func peopleIn(c *chat.Chat) (out []minutes.Person) {
+func peopleIn(c *chat.Chat) (out []transcript.Person) {
 	for _, d := range c.Devices() {
-		person := minutes.Person{Device: d.String(), Name: c.PersonName(d)}
+		person := transcript.Person{Device: d.String(), Name: c.PersonName(d)}
 		if cert := c.CertOf(d); cert != nil {
 			person.Cert = wire.Marshal(cert)
 		}
@@ -108,7 +108,7 @@ func peopleIn(c *chat.Chat) (out []minutes.Person) {
 
 // startOf returns the index at which the export of a part begins: the entry before its first message. A device
 // that came back has a log with a gap. Unless the user names messages, it is the part from first on.
-func (cs calls) startOf(id demes.ChatID, first uint64, part minutes.Part) (uint64, error) {
+func (cs calls) startOf(id demes.ChatID, first uint64, part transcript.Part) (uint64, error) {
 	if part.From == 0 && part.To == 0 {
 		return first, nil
 	}
@@ -135,7 +135,7 @@ func noSuchMessages() error {
 }
 
 // checkEnd returns an error for the user if a part goes on behind a gap in the log.
-func (cs calls) checkEnd(ctx context.Context, id demes.ChatID, read []journal.Entry, part minutes.Part) ([]journal.Entry, error) {
+func (cs calls) checkEnd(ctx context.Context, id demes.ChatID, read []journal.Entry, part transcript.Part) ([]journal.Entry, error) {
 	next, err := cs.store.From(id, read[len(read)-1].Index+1, 1)
 	if err != nil || len(next) == 0 || next[0].Index == read[len(read)-1].Index+1 { // no gap: that entry settled after the log was read
 		return read, err
@@ -156,7 +156,7 @@ func (cs calls) checkEnd(ctx context.Context, id demes.ChatID, read []journal.En
 }
 
 // entriesOf reads the log from an index to the last message of a part.
-func (cs calls) entriesOf(ctx context.Context, id demes.ChatID, first uint64, part minutes.Part) (out []journal.Entry, err error) {
+func (cs calls) entriesOf(ctx context.Context, id demes.ChatID, first uint64, part transcript.Part) (out []journal.Entry, err error) {
 	for from := first; ctx.Err() == nil; from = out[len(out)-1].Index + 1 {
 		more, err := cs.store.Settled(id, from, wire.MaxBatch)
 		if err != nil {
@@ -174,7 +174,7 @@ func (cs calls) entriesOf(ctx context.Context, id demes.ChatID, first uint64, pa
 		if len(out) == 0 {
 			return nil, noSuchMessages()
 		}
-		if len(out) > minutes.MaxEntries {
+		if len(out) > transcript.MaxEntries {
 			return nil, demes.Problem(demes.CodeTooMany, "These are too many messages for one file", "Choose a part of the chat with --from and --to.")
 		}
 	}
@@ -182,19 +182,19 @@ func (cs calls) entriesOf(ctx context.Context, id demes.ChatID, first uint64, pa
 }
 
 // withChanges adds to the proofs of entries what these have changed, and what proves that. changes are by index.
-func withChanges(proofs []minutes.Proof, entries []journal.Entry, changes map[uint64][]demes.ChangeView) []minutes.Proof {
+func withChanges(proofs []transcript.Proof, entries []journal.Entry, changes map[uint64][]demes.ChangeView) []transcript.Proof {
 	for i, entry := range entries {
 		p := &proofs[i]
 		if p.Changes = changes[entry.Index]; len(p.Changes) == 0 || entry.Event == nil {
 			continue
 		}
-		if minutes.ShowsPayload(entry.Event.Kind) {
+		if transcript.ShowsPayload(entry.Event.Kind) {
 			p.Payload = entry.Event.Payload
 		}
 		if p.Changes[0].Kind != demes.ChangeTitle {
 			continue
 		}
-		if _, readable := lineup.TitleIn(&entry); readable {
+		if _, readable := memberlog.TitleIn(&entry); readable {
 			p.Plain = entry.Event.Plain
 		} else {
 			p.Changes = nil

@@ -6,8 +6,8 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat"
+	"github.com/demes-chat/demes/internal/feature/transcript"
 	"github.com/demes-chat/demes/internal/journal"
-	"github.com/demes-chat/demes/internal/minutes"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
@@ -44,7 +44,7 @@ func chooseContents(c *chat.Chat, entries []journal.Entry, hide []uint64) export
 
 // readOn returns the entries behind a part, up to the last that changes one of its messages. The header then says
 // where the part ends, and how many such changes are out of reach.
-func (x exported) readOn(log journal.Log, id demes.ChatID, h *minutes.Header, part []journal.Entry) (later []journal.Entry, _ error) {
+func (x exported) readOn(log journal.Log, id demes.ChatID, h *transcript.Header, part []journal.Entry) (later []journal.Entry, _ error) {
 	end := h.After.Index + uint64(len(part))
 	lastUpTo := func(limit uint64) (last uint64) {
 		last, h.Beyond = end, 0
@@ -57,7 +57,7 @@ func (x exported) readOn(log journal.Log, id demes.ChatID, h *minutes.Header, pa
 		}
 		return last
 	}
-	last := lastUpTo(h.After.Index + minutes.MaxEntries)
+	last := lastUpTo(h.After.Index + transcript.MaxEntries)
 	for next := end + 1; next <= last; next = end + 1 + uint64(len(later)) {
 		more, err := log.Settled(id, next, wire.MaxBatch)
 		if err != nil {
@@ -74,9 +74,9 @@ func (x exported) readOn(log journal.Log, id demes.ChatID, h *minutes.Header, pa
 }
 
 // proofs returns what proves the entries. Keys of files are for members only.
-func (x exported) proofs(entries []journal.Entry) (out []minutes.Proof) {
+func (x exported) proofs(entries []journal.Entry) (out []transcript.Proof) {
 	for _, entry := range entries {
-		p := minutes.Proof{Line: entry.Line, LogMs: entry.LogMs, Void: entry.Void}
+		p := transcript.Proof{Line: entry.Line, LogMs: entry.LogMs, Void: entry.Void}
 		if e := entry.Event; e != nil {
 			p.Body, p.Signature = e.Body, e.Signature
 			said, err := wire.OpenContent(e, e.Plain)
@@ -84,7 +84,7 @@ func (x exported) proofs(entries []journal.Entry) (out []minutes.Proof) {
 			switch edited, shown := x.messages[e.ID]; {
 			case err != nil:
 			case edited:
-				p.Original = minutes.OriginalOf(said)
+				p.Original = transcript.OriginalOf(said)
 			case shown:
 				p.Plain = wire.WithoutKeys(e.Plain)
 			case x.amends[e.ID] != 0, e.Kind == demes.KindAmend && ofShown && wire.IsOfApp(said.GetAmend().GetAction()):

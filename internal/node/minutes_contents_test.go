@@ -10,19 +10,19 @@ import (
 	"time"
 
 	"github.com/demes-chat/demes"
-	"github.com/demes-chat/demes/internal/minutes"
+	"github.com/demes-chat/demes/internal/feature/transcript"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
 // exportHas checks that an export verifies, what its page shows, and what neither the page nor the proof has.
-func (p *party) exportHas(id demes.ChatID, part minutes.Part, shows, lacks []string) *minutes.Minutes {
+func (p *party) exportHas(id demes.ChatID, part transcript.Part, shows, lacks []string) *transcript.Minutes {
 	t := p.w.t
 	t.Helper()
 	time.Sleep(5 * time.Second)
 	m, err := p.Minutes(t.Context(), id, part)
 	p.ok(err)
 	for _, file := range [][]byte{m.JSON(), m.HTML()} {
-		m, err = minutes.Check(file)
+		m, err = transcript.Check(file)
 		p.ok(err)
 	}
 	page, _, _ := strings.Cut(strings.NewReplacer("<bdi>", "", "</bdi>", "").Replace(string(m.HTML())), "<script")
@@ -32,7 +32,7 @@ func (p *party) exportHas(id demes.ChatID, part minutes.Part, shows, lacks []str
 		}
 	}
 	for _, text := range lacks {
-		if strings.Contains(page, text) || slices.ContainsFunc(m.Entries, func(p minutes.Proof) bool { return bytes.Contains(p.Plain, []byte(text)) }) {
+		if strings.Contains(page, text) || slices.ContainsFunc(m.Entries, func(p transcript.Proof) bool { return bytes.Contains(p.Plain, []byte(text)) }) {
 			t.Errorf("%+v has %q", part, text)
 		}
 	}
@@ -47,7 +47,7 @@ func TestAnExportSaysWhatTheChatSays(t *testing.T) {
 		ann, bo, cy := all[0], all[1], all[2]
 		laptop := w.secondDevice(bo, id)
 		boat := ann.writes(id, "Keep the boat?")
-		if m := ann.exportHas(id, minutes.Part{}, nil, nil); m.Format != minutes.Format {
+		if m := ann.exportHas(id, transcript.Part{}, nil, nil); m.Format != transcript.Format {
 			t.Errorf("a plain export has format %d, which earlier releases cannot verify", m.Format)
 		}
 		code := bo.answers(id, boat, "the code is x4711")
@@ -62,29 +62,29 @@ func TestAnExportSaysWhatTheChatSays(t *testing.T) {
 		time.Sleep(time.Second)
 		ann.ok(ann.ClosePoll(ctx, id, r.poll))
 		shows := []string{"In reply to 1, Ann: Keep the boat?", "Agreed", "👍 Bo", "🦆 Cy", "b: Cy", "Closed by Ann"}
-		ann.exportHas(id, minutes.Part{}, shows, []string{"x471", "👎"})
-		ann.exportHas(id, minutes.Part{Hide: []uint64{1}}, []string{"In reply to 1, Ann"}, []string{"boat", "👍"})
-		m := ann.exportHas(id, minutes.Part{To: 3, Signed: true}, shows, []string{"x471", "status", "Later"})
+		ann.exportHas(id, transcript.Part{}, shows, []string{"x471", "👎"})
+		ann.exportHas(id, transcript.Part{Hide: []uint64{1}}, []string{"In reply to 1, Ann"}, []string{"boat", "👍"})
+		m := ann.exportHas(id, transcript.Part{To: 3, Signed: true}, shows, []string{"x471", "status", "Later"})
 		if witnesses := m.Witnesses(); len(witnesses) != 3 {
 			t.Errorf("three people have written, and the witnesses are %v", witnesses)
 		}
-		votes := slices.DeleteFunc(slices.Clone(m.Entries), func(p minutes.Proof) bool { return wire.AmendIn(p.Plain).GetAction() == nil })
+		votes := slices.DeleteFunc(slices.Clone(m.Entries), func(p transcript.Proof) bool { return wire.AmendIn(p.Plain).GetAction() == nil })
 		if _, last, hidden := m.Range(); last != 3 || hidden != 0 || len(votes) != 1 {
 			t.Errorf("the part ends at %d, hides %d and has %d votes", last, hidden, len(votes))
 		}
-		if _, err := minutes.Check(bytes.Replace(m.HTML(), []byte("<bdi>🦆</bdi> <bdi>Cy"), []byte("<bdi>🦆</bdi> <bdi>Bo"), 1)); err == nil {
+		if _, err := transcript.Check(bytes.Replace(m.HTML(), []byte("<bdi>🦆</bdi> <bdi>Cy"), []byte("<bdi>🦆</bdi> <bdi>Bo"), 1)); err == nil {
 			t.Error("a reaction can be given to somebody else")
 		}
 
 		w.letIn(id, ann, w.add("Dee"))
 		cy.close()
-		ann.exportHas(id, minutes.Part{From: 2, Signed: true},
+		ann.exportHas(id, transcript.Part{From: 2, Signed: true},
 			[]string{"not in this file", "Cy did not sign: they were not online", "Dee did not sign: the file begins before they joined"}, []string{"Bo did not"})
 		bo.kill()
 		laptop.kill()
 		ann.restart()
 		ann.ok(ann.EditMessage(ctx, id, boat, "Never mind"))
-		ann.exportHas(id, minutes.Part{To: 1}, nil, []string{"boat"})
+		ann.exportHas(id, transcript.Part{To: 1}, nil, []string{"boat"})
 	})
 }
 
@@ -114,7 +114,7 @@ func TestThePlaceOfWhoIsGonePassesToTheNext(t *testing.T) {
 		}
 		ann.ok(ann.ClosePoll(ctx, id, closed))
 		ann.remove(id, cy.device())
-		ann.exportHas(id, minutes.Part{}, []string{"a: Bo<", "a: Cy (next in line: Bo)"}, nil)
+		ann.exportHas(id, transcript.Part{}, []string{"a: Bo<", "a: Cy (next in line: Bo)"}, nil)
 		inLine(open, bo)
 		inLine(closed, cy, bo)
 		if !bo.toldOf(open.String(), func(m demes.MessageView) bool { return slices.Contains(m.Poll.Options[0].By, bo.person().String()) }) {
@@ -125,6 +125,6 @@ func TestThePlaceOfWhoIsGonePassesToTheNext(t *testing.T) {
 		claims(cy, open)
 		inLine(open, bo, cy)
 		bo.ok(bo.LeaveChat(ctx, id))
-		ann.exportHas(id, minutes.Part{}, []string{"a: Cy<"}, nil)
+		ann.exportHas(id, transcript.Part{}, []string{"a: Cy<"}, nil)
 	})
 }

@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"github.com/demes-chat/demes"
-	"github.com/demes-chat/demes/internal/minutes"
+	"github.com/demes-chat/demes/internal/feature/transcript"
 )
 
 func TestAnExportSaysWhoClosedAPoll(t *testing.T) {
@@ -21,9 +21,9 @@ func TestAnExportSaysWhoClosedAPoll(t *testing.T) {
 	if bo.Choose(ctx, id, eventID(t, sent.ID), demes.Choice{Text: "yes"}) == nil {
 		t.Error("a closed poll takes a choice")
 	}
-	m, err := bo.Minutes(ctx, id, minutes.Part{})
+	m, err := bo.Minutes(ctx, id, transcript.Part{})
 	bo.ok(err)
-	back, err := minutes.Check(m.HTML())
+	back, err := transcript.Check(m.HTML())
 	bo.ok(err)
 	if !back.Messages[0].Poll.Closed || !strings.Contains(string(m.HTML()), "Closed by Ann") {
 		t.Errorf("the export has %+v", back.Messages[0])

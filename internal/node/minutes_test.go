@@ -10,8 +10,8 @@ import (
 	"testing"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/feature/transcript"
 	"github.com/demes-chat/demes/internal/longtest"
-	"github.com/demes-chat/demes/internal/minutes"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
@@ -55,13 +55,13 @@ func minuted(t *testing.T) (w *world, id demes.ChatID, all []*party) {
 func TestAnExportProvesItself(t *testing.T) {
 	longtest.Only(t)
 	_, id, all := minuted(t)
-	for _, part := range []minutes.Part{{}, {From: 2, To: 6}, {Hide: []uint64{2}}} {
+	for _, part := range []transcript.Part{{}, {From: 2, To: 6}, {Hide: []uint64{2}}} {
 		m, err := all[2].Minutes(context.Background(), id, part)
 		if err != nil {
 			t.Fatalf("%+v: %v", part, err)
 		}
 		for kind, file := range map[string][]byte{"a page": m.HTML(), "lines": m.JSON()} {
-			back, err := minutes.Check(file)
+			back, err := transcript.Check(file)
 			if err != nil {
 				t.Fatalf("%+v as %s: %v", part, kind, err)
 			}
@@ -91,15 +91,15 @@ func TestAnExportProvesItself(t *testing.T) {
 // TestAChangedExportIsNoticed changes a file in the ways in which a liar would.
 func TestAChangedExportIsNoticed(t *testing.T) {
 	_, id, all := minuted(t)
-	m, err := all[0].Minutes(context.Background(), id, minutes.Part{From: 2})
+	m, err := all[0].Minutes(context.Background(), id, transcript.Part{From: 2})
 	if err != nil {
 		t.Fatal(err)
 	}
 	// again writes the file anew from changed proofs, as a liar with this program could.
-	again := func(change func(h *minutes.Header, entries []minutes.Proof) []minutes.Proof) []byte {
+	again := func(change func(h *transcript.Header, entries []transcript.Proof) []transcript.Proof) []byte {
 		header := m.Header
 		entries := change(&header, slices.Clone(m.Entries))
-		lied, err := minutes.Read(header, entries)
+		lied, err := transcript.Read(header, entries)
 		if err != nil {
 			return nil // it does not even get that far
 		}
@@ -111,39 +111,39 @@ func TestAChangedExportIsNoticed(t *testing.T) {
 			said = i
 		}
 	}
-	signed, err := all[0].Minutes(context.Background(), id, minutes.Part{From: 2, Signed: true})
+	signed, err := all[0].Minutes(context.Background(), id, transcript.Part{From: 2, Signed: true})
 	if err != nil {
 		t.Fatal(err)
 	}
 	// signedAgain is again for a file that members have signed.
-	signedAgain := func(change func(h *minutes.Header, entries []minutes.Proof)) []byte {
+	signedAgain := func(change func(h *transcript.Header, entries []transcript.Proof)) []byte {
 		m = signed
-		return again(func(h *minutes.Header, entries []minutes.Proof) []minutes.Proof {
+		return again(func(h *transcript.Header, entries []transcript.Proof) []transcript.Proof {
 			change(h, entries)
 			return entries
 		})
 	}
 	for name, file := range map[string][]byte{
-		"what had an effect, in a signed file": signedAgain(func(_ *minutes.Header, entries []minutes.Proof) { entries[said].Void = "right" }),
-		"the numbers, in a signed file":        signedAgain(func(h *minutes.Header, _ []minutes.Proof) { h.Position++ }),
-		"a signature":                          signedAgain(func(h *minutes.Header, _ []minutes.Proof) { h.Signed[0].Device = h.Signed[1].Device }),
+		"what had an effect, in a signed file": signedAgain(func(_ *transcript.Header, entries []transcript.Proof) { entries[said].Void = "right" }),
+		"the numbers, in a signed file":        signedAgain(func(h *transcript.Header, _ []transcript.Proof) { h.Position++ }),
+		"a signature":                          signedAgain(func(h *transcript.Header, _ []transcript.Proof) { h.Signed[0].Device = h.Signed[1].Device }),
 		"a word in the page":                   bytes.Replace(m.HTML(), []byte("thanks</p>"), []byte("no thanks</p>"), 1),
 		"a word in the lines":                  bytes.Replace(m.JSON(), []byte(`"thanks"`), []byte(`"no thanks"`), 1),
 		"the author":                           bytes.Replace(m.JSON(), []byte(`"author":"Bo"`), []byte(`"author":"Ann"`), 1),
 		"a script in the page":                 append(m.HTML(), "<script>alert(1)</script>"...),
 		"the last line is gone":                m.JSON()[:bytes.LastIndexByte(bytes.TrimSpace(m.JSON()), '\n')/2],
-		"an entry is left out": again(func(_ *minutes.Header, entries []minutes.Proof) []minutes.Proof {
+		"an entry is left out": again(func(_ *transcript.Header, entries []transcript.Proof) []transcript.Proof {
 			return slices.Delete(entries, said, said+1)
 		}),
-		"two entries change places": again(func(_ *minutes.Header, entries []minutes.Proof) []minutes.Proof {
+		"two entries change places": again(func(_ *transcript.Header, entries []transcript.Proof) []transcript.Proof {
 			entries[said], entries[said+1] = entries[said+1], entries[said]
 			return entries
 		}),
-		"another time": again(func(_ *minutes.Header, entries []minutes.Proof) []minutes.Proof {
+		"another time": again(func(_ *transcript.Header, entries []transcript.Proof) []transcript.Proof {
 			entries[said].LogMs++
 			return entries
 		}),
-		"another text": again(func(_ *minutes.Header, entries []minutes.Proof) []minutes.Proof {
+		"another text": again(func(_ *transcript.Header, entries []transcript.Proof) []transcript.Proof {
 			entries[said].Plain = slices.Clone(entries[said].Plain)
 			entries[said].Plain[len(entries[said].Plain)-1] ^= 1
 			return entries
@@ -153,7 +153,7 @@ func TestAChangedExportIsNoticed(t *testing.T) {
 		if bytes.Equal(file, m.HTML()) || bytes.Equal(file, m.JSON()) {
 			t.Errorf("%s: the file was not changed", name)
 		}
-		if _, err := minutes.Check(file); err == nil {
+		if _, err := transcript.Check(file); err == nil {
 			t.Errorf("%s: nobody notices", name)
 		}
 	}
@@ -161,13 +161,13 @@ func TestAChangedExportIsNoticed(t *testing.T) {
 
 func TestMembersWhoAreThereSignAnExport(t *testing.T) {
 	w, id, all := minuted(t)
-	signers := func(part minutes.Part) string {
+	signers := func(part transcript.Part) string {
 		part.Signed = true
 		m, err := all[0].Minutes(context.Background(), id, part)
 		if err != nil {
 			t.Fatal(err)
 		}
-		file, err := minutes.Check(m.HTML())
+		file, err := transcript.Check(m.HTML())
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -181,14 +181,14 @@ func TestMembersWhoAreThereSignAnExport(t *testing.T) {
 		slices.Sort(names)
 		return fmt.Sprint(names)
 	}
-	for _, part := range []minutes.Part{{}, {From: 2, To: 5}, {Hide: []uint64{2}}} {
+	for _, part := range []transcript.Part{{}, {From: 2, To: 5}, {Hide: []uint64{2}}} {
 		if got := signers(part); got != "[<i>Cem Ann Bo]" {
 			t.Errorf("%+v is signed by %s, want all three", part, got)
 		}
 	}
 	all[1].close()
 	w.until("Ann sees that Bo is gone", func() bool { return all[0].online(id) == 2 })
-	if got := signers(minutes.Part{}); got != "[<i>Cem Ann]" {
+	if got := signers(transcript.Part{}); got != "[<i>Cem Ann]" {
 		t.Errorf("without Bo it is signed by %s", got)
 	}
 }
@@ -214,11 +214,11 @@ func TestAnExportKeepsSecrets(t *testing.T) {
 	}
 	ann.say(id, "the end")
 	w.settled(id, 3, all...)
-	m, err := ann.Minutes(ctx, id, minutes.Part{From: 2})
+	m, err := ann.Minutes(ctx, id, transcript.Part{From: 2})
 	if err != nil {
 		t.Fatal(err)
 	}
-	file, err := minutes.Check(m.HTML())
+	file, err := transcript.Check(m.HTML())
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -9,10 +9,10 @@ import (
 	"time"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/feature/transcript"
 	"github.com/demes-chat/demes/internal/journal"
 	"github.com/demes-chat/demes/internal/journal/journaltest"
 	"github.com/demes-chat/demes/internal/longtest"
-	"github.com/demes-chat/demes/internal/minutes"
 )
 
 // ok ends the test if a call of the party has failed.
@@ -158,7 +158,7 @@ func TestWhatARevokedDeviceWroteStaysThePersons(t *testing.T) {
 		if hits, err := cy.Search(ctx, demes.SearchQuery{From: v.Author.Account, Limit: 10}); err != nil || len(hits) != 2 {
 			t.Errorf("Cy finds %+v, %v by Bo's account, want both messages", hits, err)
 		}
-		file, err := cy.Minutes(ctx, id, minutes.Part{})
+		file, err := cy.Minutes(ctx, id, transcript.Part{})
 		cy.ok(err)
 		for _, m := range file.Messages {
 			if !m.Edited {

@@ -6,7 +6,7 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/files/chunks"
-	"github.com/demes-chat/demes/internal/place"
+	"github.com/demes-chat/demes/internal/files/geotag"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
@@ -31,7 +31,7 @@ func (cs calls) withoutPlace(original storedFile, file demes.NewFile) (out store
 		return out, err
 	}
 	defer func() { _ = disk.Close() }()
-	plan, err := place.Examine(disk.Plain(chunks.Key(original.GetKey())), disk.Size, file.Name, file.Type)
+	plan, err := geotag.Examine(disk.Plain(chunks.Key(original.GetKey())), disk.Size, file.Name, file.Type)
 	if err != nil {
 		return out, err
 	}
@@ -47,7 +47,7 @@ func (cs calls) withoutPlace(original storedFile, file demes.NewFile) (out store
 // previewWithoutPlace cleans a preview, to which a program may have copied the photo's metadata.
 // It returns none if it cannot be sure.
 func previewWithoutPlace(preview []byte) []byte {
-	plan, err := place.Examine(bytes.NewReader(preview), int64(len(preview)), "", "image/*")
+	plan, err := geotag.Examine(bytes.NewReader(preview), int64(len(preview)), "", "image/*")
 	if err != nil || plan.Outcome == demes.PlaceUnsure || len(preview) == 0 {
 		return nil
 	}

@@ -4,8 +4,8 @@ import (
 	"sync"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/files/picture"
 	"github.com/demes-chat/demes/internal/node/profile"
-	"github.com/demes-chat/demes/internal/picture"
 )
 
 // Each chat compares the user's picture with the one that it has of them, and the newer one

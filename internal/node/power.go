@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/demes-chat/demes"
-	"github.com/demes-chat/demes/internal/pace"
+	"github.com/demes-chat/demes/internal/platform/pace"
 )
 
 // batteryEvery is the pause between two looks at the battery.

@@ -17,8 +17,8 @@ import (
 	"github.com/demes-chat/demes/internal/chat/amends"
 	"github.com/demes-chat/demes/internal/journal"
 	"github.com/demes-chat/demes/internal/journal/journaltest"
-	"github.com/demes-chat/demes/internal/keystore"
 	"github.com/demes-chat/demes/internal/node"
+	"github.com/demes-chat/demes/internal/platform/keystore"
 	sqlite "github.com/demes-chat/demes/internal/store"
 )
 

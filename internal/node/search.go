@@ -7,12 +7,12 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat"
-	"github.com/demes-chat/demes/internal/terms"
+	"github.com/demes-chat/demes/internal/text/tokenize"
 )
 
 // Search finds messages by their words, as the user sees them now, newest first.
 func (cs calls) Search(ctx context.Context, q demes.SearchQuery) ([]demes.HitView, error) {
-	words := terms.Parse(q.Text)
+	words := tokenize.Parse(q.Text)
 	if words.Empty() && q.From == "" && !q.Files {
 		return nil, demes.Problem(demes.CodeBadInput, "There is no word to search for", "Use letters or numbers, or choose a person or files.")
 	}

@@ -14,7 +14,7 @@ import (
 	"time"
 
 	"github.com/demes-chat/demes"
-	"github.com/demes-chat/demes/internal/miniapp"
+	"github.com/demes-chat/demes/internal/feature/miniapp"
 	"github.com/demes-chat/demes/internal/wire"
 )
 

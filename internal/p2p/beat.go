@@ -9,8 +9,8 @@ import (
 	"google.golang.org/protobuf/encoding/protowire"
 	"google.golang.org/protobuf/proto"
 
-	"github.com/demes-chat/demes/internal/pace"
-	"github.com/demes-chat/demes/internal/traffic"
+	"github.com/demes-chat/demes/internal/inspect/traffic"
+	"github.com/demes-chat/demes/internal/platform/pace"
 	"github.com/demes-chat/demes/internal/wire"
 )
 

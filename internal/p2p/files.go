@@ -8,7 +8,7 @@ import (
 	"github.com/libp2p/go-libp2p/core/protocol"
 
 	"github.com/demes-chat/demes"
-	"github.com/demes-chat/demes/internal/traffic"
+	"github.com/demes-chat/demes/internal/inspect/traffic"
 	"github.com/demes-chat/demes/internal/wire"
 )
 

@@ -14,8 +14,8 @@ import (
 	"github.com/multiformats/go-multistream"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/inspect/traffic"
 	"github.com/demes-chat/demes/internal/p2p/address"
-	"github.com/demes-chat/demes/internal/traffic"
 	"github.com/demes-chat/demes/internal/wire"
 )
 

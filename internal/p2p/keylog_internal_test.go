@@ -9,8 +9,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/demes-chat/demes/internal/inspect/traffic"
 	"github.com/demes-chat/demes/internal/node/transporttest"
-	"github.com/demes-chat/demes/internal/traffic"
 	"github.com/demes-chat/demes/internal/wire"
 )
 

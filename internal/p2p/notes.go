@@ -13,7 +13,7 @@ import (
 	"github.com/multiformats/go-multistream"
 	"google.golang.org/protobuf/proto"
 
-	"github.com/demes-chat/demes/internal/traffic"
+	"github.com/demes-chat/demes/internal/inspect/traffic"
 	"github.com/demes-chat/demes/internal/wire"
 )
 

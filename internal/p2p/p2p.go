@@ -37,9 +37,9 @@ import (
 	"github.com/libp2p/go-libp2p/p2p/net/swarm"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/inspect/traffic"
 	"github.com/demes-chat/demes/internal/p2p/discovery"
 	"github.com/demes-chat/demes/internal/p2p/nat"
-	"github.com/demes-chat/demes/internal/traffic"
 	"github.com/demes-chat/demes/internal/wire"
 )
 

@@ -14,9 +14,9 @@ import (
 	manet "github.com/multiformats/go-multiaddr/net"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/inspect/traffic"
 	"github.com/demes-chat/demes/internal/p2p/address"
 	"github.com/demes-chat/demes/internal/p2p/nat"
-	"github.com/demes-chat/demes/internal/traffic"
 	"github.com/demes-chat/demes/internal/wire"
 )
 

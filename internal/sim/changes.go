@@ -5,7 +5,7 @@ import (
 	"reflect"
 
 	"github.com/demes-chat/demes"
-	"github.com/demes-chat/demes/internal/lineup"
+	"github.com/demes-chat/demes/internal/feature/memberlog"
 )
 
 // sameChanges checks the lines between the messages. A member who has the whole log shows exactly
@@ -45,7 +45,7 @@ func (n *Node) awaitsAmend(index uint64) bool {
 
 // changesOf tells the changes of a whole log by index, and checks that they lead to the node's state.
 func (c *checker) changesOf(n *Node) map[uint64][]demes.ChangeView {
-	all, now, position := map[uint64][]demes.ChangeView{}, &lineup.Lineup{}, uint64(0)
+	all, now, position := map[uint64][]demes.ChangeView{}, &memberlog.Lineup{}, uint64(0)
 	for _, stored := range n.disk.Entries {
 		if stored.Event != nil {
 			stored, _, _ = n.disk.Event(n.disk.Chat, stored.Event.ID) // with its content
@@ -53,7 +53,7 @@ func (c *checker) changesOf(n *Node) map[uint64][]demes.ChangeView {
 		all[stored.Index], _ = now.Apply(&stored, position)
 		position = max(position, stored.Position)
 	}
-	if state := lineup.Of(n.chat.State()); !maps.Equal(now.Devices, state.Devices) || now.TimerMs != state.TimerMs {
+	if state := memberlog.Of(n.chat.State()); !maps.Equal(now.Devices, state.Devices) || now.TimerMs != state.TimerMs {
 		c.fail("the changes of %s lead to %+v, and its state has %+v", n.Name, now, state)
 	}
 	return all

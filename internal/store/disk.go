@@ -6,7 +6,7 @@ import (
 	"github.com/ncruces/go-sqlite3/vfs"
 	"github.com/ncruces/go-sqlite3/vfs/adiantum"
 
-	"github.com/demes-chat/demes/internal/datadir"
+	"github.com/demes-chat/demes/internal/platform/datadir"
 )
 
 // encryptedVFS is how SQLite reaches the file: its own operating system layer,

@@ -3,7 +3,7 @@ package store
 import (
 	"fmt"
 
-	"github.com/demes-chat/demes/internal/datadir"
+	"github.com/demes-chat/demes/internal/platform/datadir"
 )
 
 // Hold keeps a profile that is locked from being used by another process.

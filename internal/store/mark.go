@@ -9,8 +9,8 @@ import (
 	"fmt"
 	"io/fs"
 
-	"github.com/demes-chat/demes/internal/atomicfile"
-	"github.com/demes-chat/demes/internal/datadir"
+	"github.com/demes-chat/demes/internal/platform/atomicfile"
+	"github.com/demes-chat/demes/internal/platform/datadir"
 )
 
 // A mark is a random word that is renewed at every start. It stands in a file

@@ -9,9 +9,9 @@ import (
 	"path/filepath"
 
 	"github.com/demes-chat/demes"
-	"github.com/demes-chat/demes/internal/atomicfile"
-	"github.com/demes-chat/demes/internal/datadir"
-	"github.com/demes-chat/demes/internal/keystore"
+	"github.com/demes-chat/demes/internal/platform/atomicfile"
+	"github.com/demes-chat/demes/internal/platform/datadir"
+	"github.com/demes-chat/demes/internal/platform/keystore"
 	"github.com/demes-chat/demes/internal/store/redo"
 )
 

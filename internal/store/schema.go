@@ -6,7 +6,7 @@ import (
 	"log/slog"
 	"strconv"
 
-	"github.com/demes-chat/demes/internal/datadir"
+	"github.com/demes-chat/demes/internal/platform/datadir"
 )
 
 // schemaFiles are the steps of the schema: schema/n.sql leads from format n-1

@@ -10,7 +10,7 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/journal"
-	"github.com/demes-chat/demes/internal/terms"
+	"github.com/demes-chat/demes/internal/text/tokenize"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
@@ -31,7 +31,7 @@ import (
 
 // searchVersion is of the index: when terms or what a row says change, it has to be built anew.
 // Otherwise a row could not be deleted, which takes the terms that it was made with.
-const searchVersion = "8 " + terms.Tables
+const searchVersion = "8 " + tokenize.Tables
 
 const (
 	searchValue = "search" // profile value: the version, once the index is complete
@@ -88,11 +88,11 @@ func indexRow(chat int64, id demes.EventID, plain []byte, edited string) string 
 	if text != "" {
 		files += edited
 	}
-	row := terms.Of(text + "\n" + files + "\n" + wire.OptionsIn(plain))
+	row := tokenize.Of(text + "\n" + files + "\n" + wire.OptionsIn(plain))
 	if files != "" {
 		row = append(row, fileTerm)
 	}
-	if terms.MayLink(text) {
+	if tokenize.MayLink(text) {
 		row = append(row, linkTerm)
 	}
 	if len(row) == 0 {
@@ -353,7 +353,7 @@ func (c *conn) match(q journal.Query) (match string, known bool, err error) {
 // choices returns the part of a query for one of its terms.
 func (c *conn) choices(term string) (match string, err error) {
 	var choices []string
-	for _, beginnings := range terms.Choices(term) {
+	for _, beginnings := range tokenize.Choices(term) {
 		for i, beginning := range beginnings {
 			if beginnings[i], err = c.endings(beginning); err != nil {
 				return "", err

@@ -12,7 +12,7 @@ import (
 	"github.com/demes-chat/demes/internal/journal"
 	"github.com/demes-chat/demes/internal/longtest"
 	"github.com/demes-chat/demes/internal/store"
-	"github.com/demes-chat/demes/internal/terms"
+	"github.com/demes-chat/demes/internal/text/tokenize"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
@@ -34,7 +34,7 @@ func needleContent(n uint64) journal.Content {
 
 func find(t *testing.T, s *store.Store, words string) int {
 	t.Helper()
-	hits, err := s.Search(journal.Query{Terms: terms.Parse(words).Terms(), Limit: 1000})
+	hits, err := s.Search(journal.Query{Terms: tokenize.Parse(words).Terms(), Limit: 1000})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -280,7 +280,7 @@ func BenchmarkSearch100k(b *testing.B) {
 		{"the", journal.Query{Authors: []demes.DeviceID{canaryEvent(0).Device}, FromMs: 600_000_000, ToMs: 900_000_000}},
 	} {
 		b.Run(fmt.Sprintf("%s,files=%v,dates=%v", query.words, query.Files, query.ToMs > 0), func(b *testing.B) {
-			query.Terms, query.Limit = terms.Parse(query.words).Terms(), 50
+			query.Terms, query.Limit = tokenize.Parse(query.words).Terms(), 50
 			for b.Loop() {
 				if _, err := s.Search(query.Query); err != nil {
 					b.Fatal(err)

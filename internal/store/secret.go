@@ -11,7 +11,7 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/journal"
-	"github.com/demes-chat/demes/internal/keystore"
+	"github.com/demes-chat/demes/internal/platform/keystore"
 )
 
 // Records that hold keys are sealed with AES-256-GCM inside the encryption of the

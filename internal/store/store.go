@@ -54,8 +54,8 @@ import (
 	"time"
 
 	"github.com/demes-chat/demes"
-	"github.com/demes-chat/demes/internal/datadir"
-	"github.com/demes-chat/demes/internal/keystore"
+	"github.com/demes-chat/demes/internal/platform/datadir"
+	"github.com/demes-chat/demes/internal/platform/keystore"
 	"github.com/demes-chat/demes/internal/store/redo"
 )
 

@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"github.com/demes-chat/demes"
-	"github.com/demes-chat/demes/internal/signature"
+	"github.com/demes-chat/demes/internal/identity/signature"
 )
 
 // Events that a device writes at the same time share one signature, over the root of a Merkle tree.

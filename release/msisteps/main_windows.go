@@ -15,7 +15,7 @@ import (
 	"golang.org/x/sys/windows"
 	"golang.org/x/sys/windows/registry"
 
-	"github.com/demes-chat/demes/internal/desktop"
+	"github.com/demes-chat/demes/internal/platform/desktop"
 )
 
 // stoppedKey lists the nodes that wait to be started again: each value's name is the arguments

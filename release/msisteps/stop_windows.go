@@ -8,7 +8,7 @@ import (
 
 	"golang.org/x/sys/windows"
 
-	"github.com/demes-chat/demes/internal/desktop"
+	"github.com/demes-chat/demes/internal/platform/desktop"
 )
 
 const (

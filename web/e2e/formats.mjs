@@ -9,7 +9,7 @@ import { log } from './page.mjs'
 const SAMPLES = { 'placed.heic': 'image/heic', 'placed.avif': 'image/avif', 'moving.apng': 'image/png', 'moving.webp': 'image/webp' }
 const PLACE = 'Berlin'
 
-const sample = (name) => readFileSync(new URL(`../../internal/picture/testdata/${name}`, import.meta.url))
+const sample = (name) => readFileSync(new URL(`../../internal/files/picture/testdata/${name}`, import.meta.url))
 
 async function allShown(within) {
   for (const name of Object.keys(SAMPLES)) {

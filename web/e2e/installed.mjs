@@ -36,7 +36,7 @@ async function scan(page) {
 }
 
 /** What the node's tests paste, with a link in it. */
-const saved = (language, link) => readFileSync(new URL(`../../internal/pasted/testdata/invitation-${language}-qr.txt`, import.meta.url), 'utf8').replace('LINK', link)
+const saved = (language, link) => readFileSync(new URL(`../../internal/text/pasted/testdata/invitation-${language}-qr.txt`, import.meta.url), 'utf8').replace('LINK', link)
 
 async function invite({ alice, bob, open, nodes, step }) {
   step('installed: the QR code holds the invitation')

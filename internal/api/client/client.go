@@ -28,7 +28,7 @@ import (
 	"time"
 
 	"github.com/demes-chat/demes"
-	"github.com/demes-chat/demes/internal/atomicfile"
+	"github.com/demes-chat/demes/internal/platform/atomicfile"
 )
 
 const (

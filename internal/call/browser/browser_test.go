@@ -9,7 +9,7 @@ import (
 	"testing"
 
 	"github.com/demes-chat/demes"
-	"github.com/demes-chat/demes/internal/netinfo"
+	"github.com/demes-chat/demes/internal/platform/netinfo"
 )
 
 func TestThePortTakesOtherMachinesOnlyIfItWasNamed(t *testing.T) {

@@ -12,7 +12,7 @@ import (
 	"github.com/pion/ice/v4"
 
 	"github.com/demes-chat/demes"
-	"github.com/demes-chat/demes/internal/netinfo"
+	"github.com/demes-chat/demes/internal/platform/netinfo"
 )
 
 const (

@@ -1,6 +1,6 @@
 // Package changes keeps the lines between a chat's messages: who came and went, and what was changed.
 //
-// Package lineup tells them from the settled log. They are stored with the entries that they come
+// Package memberlog tells them from the settled log. They are stored with the entries that they come
 // from and taken back with them, so that showing them never reads the log
 // (docs/protocol.md#changes).
 //
@@ -18,9 +18,9 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat/session"
+	"github.com/demes-chat/demes/internal/feature/memberlog"
 	"github.com/demes-chat/demes/internal/journal"
 	"github.com/demes-chat/demes/internal/ledger"
-	"github.com/demes-chat/demes/internal/lineup"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
@@ -40,7 +40,7 @@ type Changes struct {
 type record struct {
 	index   uint64
 	Changes []demes.ChangeView `json:"changes,omitempty"`
-	Undo    *lineup.Undo       `json:"undo,omitempty"` // leads to the lineup before the entry
+	Undo    *memberlog.Undo    `json:"undo,omitempty"` // leads to the lineup before the entry
 }
 
 func (r record) isTitle() bool { return len(r.Changes) == 1 && r.Changes[0].Kind == demes.ChangeTitle }
@@ -61,7 +61,7 @@ func (c *Changes) withTitle(r record) record {
 	}
 	readable := false
 	if entries, _ := c.s.Store().Settled(c.s.ChatID(), r.index, 1); len(entries) > 0 {
-		r.Changes[0].Title, readable = lineup.TitleIn(&entries[0])
+		r.Changes[0].Title, readable = memberlog.TitleIn(&entries[0])
 	}
 	if !readable {
 		r.Changes = nil
@@ -81,7 +81,7 @@ func (c *Changes) Begin() {
 // arrive tells of this device's own arrival. state is the one with which it began.
 func (c *Changes) arrive(state *ledger.State) {
 	if me := state.Members[c.s.Self()]; me != nil && me.SinceIndex > 1 {
-		c.set(record{index: me.SinceIndex, Changes: lineup.Arrivals(state, me)})
+		c.set(record{index: me.SinceIndex, Changes: memberlog.Arrivals(state, me)})
 	}
 }
 
@@ -162,14 +162,14 @@ func (c *Changes) Departure(person demes.AccountID, after uint64) uint64 {
 
 // Before returns what Settled needs of the state before an event is applied; nil if the event
 // cannot change it. Only a message that is not its author's next one can silence that author.
-func (c *Changes) Before(e *demes.Event) *lineup.Lineup {
+func (c *Changes) Before(e *demes.Event) *memberlog.Lineup {
 	if e == nil || c.s.IsKeeper() {
 		return nil
 	}
 	if author := c.s.State().Members[e.ID.Device]; !e.Kind.Decides() && (author == nil || author.LastHash == e.Prev) {
 		return nil
 	}
-	before := lineup.Of(c.s.State())
+	before := memberlog.Of(c.s.State())
 	if author := c.s.State().Members[e.ID.Device]; e.Kind == demes.KindLeave && author != nil && c.hasLeft(author) {
 		before.NoteFarewell(author.Device)
 	}
@@ -187,8 +187,8 @@ func (c *Changes) hasLeft(m *ledger.Member) bool {
 }
 
 // Settled takes an entry that has just been applied, with what Before said.
-func (c *Changes) Settled(before *lineup.Lineup, entry *journal.Entry) {
-	if before != nil && lineup.Concerns(entry) {
+func (c *Changes) Settled(before *memberlog.Lineup, entry *journal.Entry) {
+	if before != nil && memberlog.Concerns(entry) {
 		c.tell(before, entry, c.s.State().Position)
 	}
 }
@@ -196,13 +196,13 @@ func (c *Changes) Settled(before *lineup.Lineup, entry *journal.Entry) {
 // Opened takes a settled entry whose content can be read now. If that is a title, it counts by the
 // role that its author had then.
 func (c *Changes) Opened(entry *journal.Entry) {
-	if _, is := lineup.TitleIn(entry); is && entry.Index >= c.s.Log().First() {
+	if _, is := memberlog.TitleIn(entry); is && entry.Index >= c.s.Log().First() {
 		c.tell(c.lineupAt(entry.Index), entry, c.positionAt(entry.Index))
 	}
 }
 
 // tell stores what an entry has changed, and tells the user.
-func (c *Changes) tell(before *lineup.Lineup, entry *journal.Entry, position uint64) {
+func (c *Changes) tell(before *memberlog.Lineup, entry *journal.Entry, position uint64) {
 	changes, undo := before.Apply(entry, position)
 	c.set(record{entry.Index, changes, undo})
 	if len(changes) > 0 {
@@ -214,8 +214,8 @@ func (c *Changes) tell(before *lineup.Lineup, entry *journal.Entry, position uin
 func (c *Changes) notifyAll() { c.s.Notify(session.Notice{Kind: session.NoticeChanges}) }
 
 // lineupAt returns the lineup after an index of the settled log, from Log.First-1 on.
-func (c *Changes) lineupAt(index uint64) *lineup.Lineup {
-	r := lineup.Of(c.s.State())
+func (c *Changes) lineupAt(index uint64) *memberlog.Lineup {
+	r := memberlog.Of(c.s.State())
 	for _, later := range slices.Backward(c.records[c.find(index+1):]) {
 		if later.Undo != nil {
 			r.Undo(later.Undo)

@@ -5,21 +5,21 @@ import (
 	"math"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/feature/memberlog"
 	"github.com/demes-chat/demes/internal/ledger"
-	"github.com/demes-chat/demes/internal/lineup"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
 // Reading is a part of the stored log that is being read for its changes: the history that a device
 // has fetched, or what an older release has stored.
 type Reading struct {
-	lineup   *lineup.Lineup // before next
+	lineup   *memberlog.Lineup // before next
 	next, to uint64
 	position uint64 // of the last message before next
 }
 
 // Read begins to read the entries from one index to another. before is the lineup before them.
-func (c *Changes) Read(before *lineup.Lineup, from, to uint64) *Reading {
+func (c *Changes) Read(before *memberlog.Lineup, from, to uint64) *Reading {
 	r := &Reading{lineup: before, next: from, to: to}
 	if from > 1 {
 		r.position = c.positionAt(from - 1)
@@ -59,13 +59,13 @@ func (c *Changes) Rebuild(start *ledger.State) error {
 	switch began := start.Head.Index; {
 	case c.s.IsKeeper():
 	case first <= 1:
-		parts = append(parts, c.Read(&lineup.Lineup{}, 1, head))
+		parts = append(parts, c.Read(&memberlog.Lineup{}, 1, head))
 	default:
 		c.arrive(start)
 		parts = append(parts,
-			c.Read(&lineup.Lineup{}, 1, first-1), // as far as an earlier membership has left it
+			c.Read(&memberlog.Lineup{}, 1, first-1), // as far as an earlier membership has left it
 			c.Read(Guess(start, first), first, began),
-			c.Read(lineup.Of(start), max(began+1, first), head))
+			c.Read(memberlog.Of(start), max(began+1, first), head))
 	}
 	for _, part := range parts {
 		if _, err := c.Fill(part, math.MaxInt); err != nil {
@@ -79,8 +79,8 @@ func (c *Changes) Rebuild(start *ledger.State) error {
 // Guess returns the lineup before an index from a later state, for a history that an older release has
 // fetched from there on. It lacks the accounts of those who have gone since, and takes the names and
 // roles of the others from that state.
-func Guess(later *ledger.State, index uint64) *lineup.Lineup {
-	r := lineup.Of(later)
+func Guess(later *ledger.State, index uint64) *memberlog.Lineup {
+	r := memberlog.Of(later)
 	r.TimerMs = 0
 	for d, m := range r.Devices {
 		if m.Leaving = false; m.SinceIndex < index {
@@ -91,7 +91,7 @@ func Guess(later *ledger.State, index uint64) *lineup.Lineup {
 	}
 	for d, gone := range later.Gone {
 		if gone.Index >= index && !gone.Keeper {
-			r.Devices[d] = lineup.Device{Name: gone.Name, Role: demes.RoleMember}
+			r.Devices[d] = memberlog.Device{Name: gone.Name, Role: demes.RoleMember}
 		}
 	}
 	return r

@@ -4,13 +4,13 @@ import (
 	"errors"
 
 	"github.com/demes-chat/demes"
-	"github.com/demes-chat/demes/internal/activity"
 	"github.com/demes-chat/demes/internal/chat/outbox"
 	"github.com/demes-chat/demes/internal/chat/session"
-	"github.com/demes-chat/demes/internal/filename"
+	"github.com/demes-chat/demes/internal/feature/activity"
 	"github.com/demes-chat/demes/internal/journal"
 	"github.com/demes-chat/demes/internal/ledger"
 	"github.com/demes-chat/demes/internal/planted"
+	"github.com/demes-chat/demes/internal/text/filename"
 	"github.com/demes-chat/demes/internal/wire"
 )
 

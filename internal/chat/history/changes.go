@@ -4,8 +4,8 @@ import (
 	"encoding/json"
 
 	"github.com/demes-chat/demes/internal/chat/changes"
+	"github.com/demes-chat/demes/internal/feature/memberlog"
 	"github.com/demes-chat/demes/internal/ledger"
-	"github.com/demes-chat/demes/internal/lineup"
 )
 
 // valueLineup is the name under which the lineup is stored with which the visible history begins.
@@ -16,19 +16,19 @@ const readBatch = 10_000
 
 // visible is the part of the history that this device may see. Only its changes are shown.
 type visible struct {
-	before  *lineup.Lineup   // nil: it begins with the log, or the fetch has not got there
-	reading *changes.Reading // nil: it has not begun
+	before  *memberlog.Lineup // nil: it begins with the log, or the fetch has not got there
+	reading *changes.Reading  // nil: it has not begun
 }
 
 func (v *visible) restore(values map[string][]byte) {
-	if r := (&lineup.Lineup{}); json.Unmarshal(values[valueLineup], r) == nil {
+	if r := (&memberlog.Lineup{}); json.Unmarshal(values[valueLineup], r) == nil {
 		v.before = r
 	}
 }
 
 // keepLineup notes who was in the chat where the visible history begins. The entries before are not kept.
 func (h *History) keepLineup(replayed *ledger.State) {
-	h.visible.before = lineup.Of(replayed)
+	h.visible.before = memberlog.Of(replayed)
 	data, _ := json.Marshal(h.visible.before) // these types give no error
 	h.s.Put(valueLineup, data)
 }
@@ -39,7 +39,7 @@ func (h *History) readChanges(from uint64) (done bool) {
 	if v.reading == nil {
 		switch {
 		case from == 1:
-			v.before = &lineup.Lineup{}
+			v.before = &memberlog.Lineup{}
 		case v.before == nil:
 			v.before = changes.Guess(h.s.State(), from)
 		}

@@ -4,8 +4,8 @@ import (
 	"math"
 
 	"github.com/demes-chat/demes"
-	"github.com/demes-chat/demes/internal/centrality"
 	"github.com/demes-chat/demes/internal/chat/session"
+	"github.com/demes-chat/demes/internal/council/centrality"
 	"github.com/demes-chat/demes/internal/planted"
 	"github.com/demes-chat/demes/internal/wire"
 )

@@ -2,7 +2,7 @@ package hosting
 
 import (
 	"github.com/demes-chat/demes"
-	"github.com/demes-chat/demes/internal/centrality"
+	"github.com/demes-chat/demes/internal/council/centrality"
 	"github.com/demes-chat/demes/internal/wire"
 )
 

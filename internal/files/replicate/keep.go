@@ -11,7 +11,7 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/files/chunks"
-	"github.com/demes-chat/demes/internal/typed"
+	"github.com/demes-chat/demes/internal/text/humanparse"
 )
 
 // Limits say what a device fetches without being asked, and how much space files may take.
@@ -284,7 +284,7 @@ func (d *Drive) Most() int64 {
 func (d *Drive) Room(size int64) error {
 	if size > d.Most() {
 		return demes.Problem(demes.CodeStorageFull, "There is not enough space for this file",
-			fmt.Sprintf("All files together can take %s here. Delete messages with files, and try again.", typed.SizeText(d.Limits.Total)))
+			fmt.Sprintf("All files together can take %s here. Delete messages with files, and try again.", humanparse.SizeText(d.Limits.Total)))
 	}
 	free, err := d.Blobs.Free()
 	if err != nil || free-size >= d.Limits.KeepOff {

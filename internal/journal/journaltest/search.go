@@ -6,7 +6,7 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/journal"
-	"github.com/demes-chat/demes/internal/terms"
+	"github.com/demes-chat/demes/internal/text/tokenize"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
@@ -47,12 +47,12 @@ func (d *Disk) matches(q journal.Query, c journal.Content) bool {
 	if c.Target != nil && text != "" {
 		files = wire.NamesIn(d.Contents[*c.Target].Plain)
 	}
-	if q.Links && !terms.MayLink(text) {
+	if q.Links && !tokenize.MayLink(text) {
 		return false
 	}
-	has := terms.Of(text + "\n" + files + "\n" + wire.OptionsIn(c.Plain))
+	has := tokenize.Of(text + "\n" + files + "\n" + wire.OptionsIn(c.Plain))
 	for _, term := range q.Terms {
-		if !terms.Has(has, term) {
+		if !tokenize.Has(has, term) {
 			return false
 		}
 	}

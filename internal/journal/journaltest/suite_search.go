@@ -5,7 +5,7 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/journal"
-	"github.com/demes-chat/demes/internal/terms"
+	"github.com/demes-chat/demes/internal/text/tokenize"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
@@ -24,7 +24,7 @@ func edit(e, target *demes.Event, sent int64, says string) journal.Content {
 // finds searches for words and wants these events.
 func (s *storeTest) finds(words string, q journal.Query, want ...*demes.Event) {
 	s.Helper()
-	q.Terms = terms.Parse(words).Terms()
+	q.Terms = tokenize.Parse(words).Terms()
 	if q.Limit == 0 {
 		q.Limit = 100
 	}
@@ -70,7 +70,7 @@ func testSearch(s *storeTest) {
 		s.finds("every-where", journal.Query{}, b[0])
 		s.finds("acht-again", journal.Query{})
 		for _, hostile := range []string{`"`, `cafe" OR "x`, `cafe*`, `NEAR(`, `text:`, `-cafe`, "a\x00b", `\`, `'; DROP TABLE terms; --`, "\ue000c1", "\xff"} {
-			if _, err := s.Search(journal.Query{Terms: terms.Parse(hostile).Terms(), Limit: 1}); err != nil {
+			if _, err := s.Search(journal.Query{Terms: tokenize.Parse(hostile).Terms(), Limit: 1}); err != nil {
 				s.Errorf("search %q: %v", hostile, err)
 			}
 		}

@@ -6,7 +6,7 @@ import (
 	"strconv"
 	"time"
 
-	"github.com/demes-chat/demes/internal/typed"
+	"github.com/demes-chat/demes/internal/text/humanparse"
 )
 
 // unknown stands for a figure that was not measured.
@@ -37,7 +37,7 @@ func size(bytes float64) string {
 	if math.IsNaN(bytes) {
 		return unknown
 	}
-	return typed.SizeText(int64(math.Round(bytes)))
+	return humanparse.SizeText(int64(math.Round(bytes)))
 }
 
 func milliseconds(ms float64) string {

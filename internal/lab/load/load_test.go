@@ -9,8 +9,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/demes-chat/demes/bench/group"
 	"github.com/demes-chat/demes/internal/lab"
+	"github.com/demes-chat/demes/internal/lab/group"
 	"github.com/demes-chat/demes/internal/longtest"
 )
 

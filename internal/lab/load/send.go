@@ -7,9 +7,9 @@ import (
 	"sync"
 	"time"
 
-	"github.com/demes-chat/demes/bench/group"
 	"github.com/demes-chat/demes/internal/api/client"
 	"github.com/demes-chat/demes/internal/lab"
+	"github.com/demes-chat/demes/internal/lab/group"
 )
 
 const (

@@ -5,8 +5,8 @@ import (
 	"time"
 
 	"github.com/demes-chat/demes"
-	"github.com/demes-chat/demes/bench/group"
 	"github.com/demes-chat/demes/internal/lab"
+	"github.com/demes-chat/demes/internal/lab/group"
 )
 
 // write has a member send a message.

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/demes-chat/demes/internal/centrality"
+	"github.com/demes-chat/demes/internal/council/centrality"
 	"github.com/demes-chat/demes/internal/lab"
 )
 

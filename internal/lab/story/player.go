@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"github.com/demes-chat/demes"
-	"github.com/demes-chat/demes/bench/group"
 	"github.com/demes-chat/demes/internal/lab"
+	"github.com/demes-chat/demes/internal/lab/group"
 )
 
 // lookGap returns the time until the next look at what the nodes report. It grows with the wait, so that

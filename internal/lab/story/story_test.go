@@ -14,8 +14,8 @@ import (
 	"time"
 
 	"github.com/demes-chat/demes"
-	"github.com/demes-chat/demes/bench/group"
 	"github.com/demes-chat/demes/internal/lab"
+	"github.com/demes-chat/demes/internal/lab/group"
 	"github.com/demes-chat/demes/internal/longtest"
 )
 

@@ -17,7 +17,7 @@ import (
 	"time"
 
 	"github.com/demes-chat/demes"
-	"github.com/demes-chat/demes/internal/centrality"
+	"github.com/demes-chat/demes/internal/council/centrality"
 	"github.com/demes-chat/demes/internal/wire"
 )
 

@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"github.com/demes-chat/demes"
-	"github.com/demes-chat/demes/internal/centrality"
+	"github.com/demes-chat/demes/internal/council/centrality"
 	"github.com/demes-chat/demes/internal/wire"
 )
 

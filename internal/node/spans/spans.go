@@ -20,7 +20,7 @@ import (
 	"time"
 
 	"github.com/demes-chat/demes"
-	"github.com/demes-chat/demes/internal/otlp"
+	"github.com/demes-chat/demes/internal/inspect/otlp"
 )
 
 // latest bounds the time of sending, in Unix ms, so that OTLP's nanoseconds can hold it: the year 2200.

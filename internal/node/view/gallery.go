@@ -9,7 +9,7 @@ import (
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat"
 	"github.com/demes-chat/demes/internal/journal"
-	"github.com/demes-chat/demes/internal/richtext"
+	"github.com/demes-chat/demes/internal/text/richtext"
 )
 
 // galleryReads is how many messages one page reads at most: the chat waits meanwhile.

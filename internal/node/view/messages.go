@@ -9,7 +9,7 @@ import (
 	"github.com/demes-chat/demes/internal/chat"
 	"github.com/demes-chat/demes/internal/files/replicate"
 	"github.com/demes-chat/demes/internal/journal"
-	"github.com/demes-chat/demes/internal/richtext"
+	"github.com/demes-chat/demes/internal/text/richtext"
 	"github.com/demes-chat/demes/internal/wire"
 )
 

@@ -7,7 +7,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/demes-chat/demes"
-	"github.com/demes-chat/demes/internal/richtext"
+	"github.com/demes-chat/demes/internal/text/richtext"
 )
 
 // maxNotifyText bounds what a notification quotes, in characters.

@@ -7,8 +7,8 @@ import (
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat"
 	"github.com/demes-chat/demes/internal/journal"
-	"github.com/demes-chat/demes/internal/richtext"
-	"github.com/demes-chat/demes/internal/terms"
+	"github.com/demes-chat/demes/internal/text/richtext"
+	"github.com/demes-chat/demes/internal/text/tokenize"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
@@ -17,7 +17,7 @@ import (
 const searchDepth = 4
 
 // Search finds messages by their words, as the user sees them now. words are the query's text.
-func (m Messages) Search(c *chat.Chat, q demes.SearchQuery, words terms.Query) (out []demes.HitView, err error) {
+func (m Messages) Search(c *chat.Chat, q demes.SearchQuery, words tokenize.Query) (out []demes.HitView, err error) {
 	ask := journal.Query{Terms: words.Terms(), Chat: m.chat, Authors: authors(c, q.From), Files: q.Files, Limit: q.Limit}
 	if q.From != "" && len(ask.Authors) == 0 {
 		return nil, nil
@@ -42,7 +42,7 @@ func (m Messages) Search(c *chat.Chat, q demes.SearchQuery, words terms.Query) (
 }
 
 // shownHits returns the hits of the index in which the user can see the words, each message once.
-func (m Messages) shownHits(c *chat.Chat, hits []journal.Hit, words terms.Query) (out []demes.HitView, err error) {
+func (m Messages) shownHits(c *chat.Chat, hits []journal.Hit, words tokenize.Query) (out []demes.HitView, err error) {
 	seen := map[demes.EventID]bool{}
 	for _, hit := range hits {
 		id := hit.Event
@@ -109,7 +109,7 @@ func authors(c *chat.Chat, word string) (out []demes.DeviceID) {
 	if word == "" {
 		return nil
 	}
-	name := terms.ParseBeginnings(word)
+	name := tokenize.ParseBeginnings(word)
 	for _, d := range c.Devices() {
 		account := c.CertOf(d) != nil && c.PersonOf(d).String() == word
 		if account || d.String() == word || len(name.Find(c.PersonName(d))) > 0 {
@@ -120,11 +120,11 @@ func authors(c *chat.Chat, word string) (out []demes.DeviceID) {
 }
 
 // hitView shows what was found, without the marks of the text. label says what to call a file.
-func hitView(v demes.MessageView, words terms.Query, label func(demes.FileView) string) demes.HitView {
+func hitView(v demes.MessageView, words tokenize.Query, label func(demes.FileView) string) demes.HitView {
 	found := allText(v, richtext.Plain(v.Text), label)
 	out := demes.HitView{Chat: v.Chat, Message: v.ID, Position: v.Position, Author: v.Author, SentAt: v.SentAt}
 	var text strings.Builder
-	for _, part := range terms.Snippet(found, words.Find(found)) {
+	for _, part := range tokenize.Snippet(found, words.Find(found)) {
 		text.WriteString(part.Text)
 		out.Parts = append(out.Parts, demes.SnippetPart{Text: part.Text, Found: part.Found})
 	}

@@ -10,7 +10,7 @@ import (
 	"github.com/demes-chat/demes/internal/chat/contents"
 	"github.com/demes-chat/demes/internal/chat/session"
 	"github.com/demes-chat/demes/internal/journal"
-	"github.com/demes-chat/demes/internal/terms"
+	"github.com/demes-chat/demes/internal/text/tokenize"
 )
 
 // A star is the id of a message in the desk. It keeps nothing else of the message, and goes with it.
@@ -47,7 +47,7 @@ func (f *Feed) Starred(c *chat.Chat) (out []demes.HitView, err error) {
 			return nil, err
 		}
 		if known && !isGone(c, v) {
-			out = append(out, hitView(asAlbum(v), terms.Query{}, demes.FileView.Label))
+			out = append(out, hitView(asAlbum(v), tokenize.Query{}, demes.FileView.Label))
 		}
 	}
 	return out, nil

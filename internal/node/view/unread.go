@@ -5,7 +5,7 @@ import (
 	"github.com/demes-chat/demes/internal/chat"
 	"github.com/demes-chat/demes/internal/chat/contents"
 	"github.com/demes-chat/demes/internal/journal"
-	"github.com/demes-chat/demes/internal/richtext"
+	"github.com/demes-chat/demes/internal/text/richtext"
 	"github.com/demes-chat/demes/internal/wire"
 )
 

@@ -17,7 +17,7 @@ import (
 	"github.com/demes-chat/demes/internal/node/live"
 	"github.com/demes-chat/demes/internal/node/profile"
 	"github.com/demes-chat/demes/internal/node/view"
-	"github.com/demes-chat/demes/internal/terms"
+	"github.com/demes-chat/demes/internal/text/tokenize"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
@@ -199,7 +199,7 @@ func TestMessagesAreReadByPageTimeAndWord(t *testing.T) {
 	if got := must(messages.PositionBefore(start + 2_500)); got != 2 {
 		t.Errorf("position %d is the last of 2.5 s, want 2", got)
 	}
-	hits := must(messages.Search(r.chat, demes.SearchQuery{Limit: 10}, terms.Parse("duck")))
+	hits := must(messages.Search(r.chat, demes.SearchQuery{Limit: 10}, tokenize.Parse("duck")))
 	if len(hits) != 2 || hits[0].Snippet != "three ducks" || hits[1].Snippet != "one duck" {
 		t.Errorf("a search for duck finds %+v", hits)
 	}

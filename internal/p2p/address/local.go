@@ -4,7 +4,7 @@ import (
 	ma "github.com/multiformats/go-multiaddr"
 	manet "github.com/multiformats/go-multiaddr/net"
 
-	"github.com/demes-chat/demes/internal/netinfo"
+	"github.com/demes-chat/demes/internal/platform/netinfo"
 )
 
 // Interfaces lists the IP addresses of this machine.

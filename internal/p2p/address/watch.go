@@ -4,7 +4,7 @@ import (
 	"context"
 	"time"
 
-	"github.com/demes-chat/demes/internal/pace"
+	"github.com/demes-chat/demes/internal/platform/pace"
 )
 
 const (

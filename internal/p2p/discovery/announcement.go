@@ -16,9 +16,9 @@ import (
 	ma "github.com/multiformats/go-multiaddr"
 	manet "github.com/multiformats/go-multiaddr/net"
 
-	"github.com/demes-chat/demes/internal/netinfo"
 	"github.com/demes-chat/demes/internal/p2p/address"
-	"github.com/demes-chat/demes/internal/pace"
+	"github.com/demes-chat/demes/internal/platform/netinfo"
+	"github.com/demes-chat/demes/internal/platform/pace"
 )
 
 // The records are those of libp2p's mDNS specification. Its own implementation asks the system

@@ -13,8 +13,8 @@ import (
 	ma "github.com/multiformats/go-multiaddr"
 
 	"github.com/demes-chat/demes"
-	"github.com/demes-chat/demes/internal/netinfo"
-	"github.com/demes-chat/demes/internal/pace"
+	"github.com/demes-chat/demes/internal/platform/netinfo"
+	"github.com/demes-chat/demes/internal/platform/pace"
 )
 
 // A guest holds an invite, and looks for members that its link does not name. Both sides derive all from the invite's

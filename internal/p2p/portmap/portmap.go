@@ -27,7 +27,7 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/p2p/address"
-	"github.com/demes-chat/demes/internal/pace"
+	"github.com/demes-chat/demes/internal/platform/pace"
 )
 
 const (

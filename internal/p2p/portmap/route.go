@@ -8,7 +8,7 @@ import (
 	"strconv"
 	"time"
 
-	"github.com/demes-chat/demes/internal/netinfo"
+	"github.com/demes-chat/demes/internal/platform/netinfo"
 )
 
 // maxPacket is larger than every message of PCP (1,100 bytes) and SSDP.

@@ -13,7 +13,7 @@ import (
 
 	"golang.org/x/net/ipv4"
 
-	"github.com/demes-chat/demes/internal/netinfo"
+	"github.com/demes-chat/demes/internal/platform/netinfo"
 )
 
 const (

@@ -1,11 +1,11 @@
 package main
 
 import (
-	"bytes"
 	"encoding/json"
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 )
 
 // unknown has the marker that the second release stores for a content that it cannot read. Ann's program
@@ -33,12 +33,12 @@ func (s *stage) buildNewer() (binary string) {
 	file, changed := filepath.Join(source, "internal", "chat", "outbox", "outbox.go"), filepath.Join(s.dir, "outbox.go")
 	code, err := os.ReadFile(file)
 	check("read the source", err)
-	sends := []byte("return o.submitMessage(&wire.MessageContent{Text: text}, replyTo, key)")
-	code = bytes.Replace(code, sends, append([]byte(`if content := (&wire.MessageContent{}); text == "newer" {
+	sends := regexp.MustCompile(`return o\.submitMessage\(&wire\.MessageContent\{Text: text\}(.*)`) // the other arguments differ between releases
+	code = sends.ReplaceAll(code, []byte(`if content := (&wire.MessageContent{}); text == "newer" {
 		content.ProtoReflect().SetUnknown([]byte("\xa2\x38\x05newer"))
-		return o.submitMessage(content, replyTo, key)
+		return o.submitMessage(content${1}
 	}
-	`), sends...), 1)
+	${0}`))
 	check("change the source", os.WriteFile(changed, code, 0o600))
 	overlay, _ := json.Marshal(body{"Replace": body{file: changed}}) // strings always encode
 	check("write the overlay", os.WriteFile(changed+".json", overlay, 0o600))

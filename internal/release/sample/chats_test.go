@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/feature/transcript"
 	"github.com/demes-chat/demes/internal/longtest"
-	"github.com/demes-chat/demes/internal/minutes"
 	"github.com/demes-chat/demes/internal/release"
 	"github.com/demes-chat/demes/internal/release/sample"
 )
@@ -29,7 +29,7 @@ func TestFriendsGoOn(t *testing.T) {
 			t.Errorf("the newcomer sees the title %q", title)
 		}
 		w.sameChanges(ducks, eve, ann, tablet, bo)
-		export := must(minutes.Check(must(eve.Minutes(t.Context(), ducks, minutes.Part{Signed: true}))(t).HTML()))(t)
+		export := must(transcript.Check(must(eve.Minutes(t.Context(), ducks, transcript.Part{Signed: true}))(t).HTML()))(t)
 		if len(export.Messages) != len(ann.texts(ducks)) || len(export.Signers) < 2 {
 			t.Errorf("the export has %d messages and %d signers, want %d and several", len(export.Messages), len(export.Signers), len(ann.texts(ducks)))
 		}

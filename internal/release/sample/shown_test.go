@@ -13,7 +13,7 @@ import (
 	"time"
 
 	"github.com/demes-chat/demes"
-	"github.com/demes-chat/demes/internal/minutes"
+	"github.com/demes-chat/demes/internal/feature/transcript"
 	"github.com/demes-chat/demes/internal/release"
 	"github.com/demes-chat/demes/internal/release/sample"
 	"github.com/demes-chat/demes/mls"
@@ -150,7 +150,7 @@ func TestExportsOfChatsVerify(t *testing.T) {
 		var want []demes.MessageView
 		must(0, json.Unmarshal(s.Profile("Ann").Messages[s.Chats["Ducks"]], &want))(t)
 		for _, format := range []string{"html", "jsonl"} {
-			m := must(minutes.Check(s.Exports[format]))(t)
+			m := must(transcript.Check(s.Exports[format]))(t)
 			if len(m.Messages) != len(want) || m.Messages[0].Text != want[0].Text || len(m.Signers) == 0 {
 				t.Errorf("%s of %s has %d messages and %d signers, want %d and some", format, r, len(m.Messages), len(m.Signers), len(want))
 			}

@@ -11,7 +11,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/demes-chat/demes/bench/group"
+	"github.com/demes-chat/demes/internal/lab/group"
 )
 
 // TestThreeTerminalsOfTheReadme types the README's commands, and then uses only the shell.

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import cases from '../../../internal/terms/testdata/fits.json'
+import cases from '../../../internal/text/tokenize/testdata/fits.json'
 import { fitOf, FITS, fitting } from './fit'
 
 it.each(cases)('$typed fits $name as the node says: $fit', ({ typed, name, fit }) => expect(FITS[fitOf(typed, name)]).toBe(fit))

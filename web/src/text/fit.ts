@@ -1,8 +1,8 @@
 /**
- * How well something that was typed fits a name or a title. The node has the same rule in internal/terms: both read its letters.json,
+ * How well something that was typed fits a name or a title. The node has the same rule in internal/text/tokenize: both read its letters.json,
  * and are tested with its testdata/fits.json.
  */
-import letters from '../../../internal/terms/letters.json'
+import letters from '../../../internal/text/tokenize/letters.json'
 
 /** The fits, from the worst to the best. */
 export const FITS = ['unfit', 'inside', 'begins', 'folded', 'caseless', 'exact'] as const

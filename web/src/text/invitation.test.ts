@@ -31,7 +31,7 @@ describe.each(['en', 'de', 'fa'] as const)('an invitation in %s', (language) => 
 
   it('is what the node’s tests paste', async () => {
     const [whole, short] = both('LINK')
-    await expect(whole).toMatchFileSnapshot(`../../../internal/pasted/testdata/invitation-${language}.txt`)
-    await expect(short).toMatchFileSnapshot(`../../../internal/pasted/testdata/invitation-${language}-qr.txt`)
+    await expect(whole).toMatchFileSnapshot(`../../../internal/text/pasted/testdata/invitation-${language}.txt`)
+    await expect(short).toMatchFileSnapshot(`../../../internal/text/pasted/testdata/invitation-${language}-qr.txt`)
   })
 })

@@ -13,7 +13,7 @@ const PAGE_MS = 15_000
 /** What a proxy answers when the node behind it is off. */
 const NO_NODE = new Set([502, 503, 504])
 
-/** What the node pushes: `notification` in internal/push. */
+/** What the node pushes: `notification` in internal/notify/push. */
 interface Pushed {
   chat?: string
   title?: string

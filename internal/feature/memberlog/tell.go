@@ -1,0 +1,210 @@
+package memberlog
+
+import (
+	"fmt"
+	"math"
+	"slices"
+
+	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/journal"
+	"github.com/demes-chat/demes/internal/ledger"
+	"github.com/demes-chat/demes/internal/wire"
+)
+
+// Apply follows the next settled entry. It returns what the entry has changed for people, and what
+// takes the lineup back; nil if the lineup is as before. position is that of the last message so far.
+func (l *Lineup) Apply(entry *journal.Entry, position uint64) ([]demes.ChangeView, *Undo) {
+	if !Concerns(entry) {
+		return placed(l.title(entry), entry.Index, entry.LogMs, position), nil
+	}
+	before := l.Clone()
+	l.follow(entry)
+	var changes []demes.ChangeView
+	if e := entry.Event; e != nil && e.Kind != demes.KindFound {
+		s := step{before, l, entry}
+		changes = slices.Concat(s.arrivals(), s.departures(), s.roles(), s.name(), s.timer(), s.start())
+	}
+	return placed(changes, entry.Index, entry.LogMs, position), l.UndoTo(before)
+}
+
+// placed says where the changes of an entry stand.
+func placed(changes []demes.ChangeView, index uint64, logMs int64, position uint64) []demes.ChangeView {
+	for i := range changes {
+		c := &changes[i]
+		c.ID, c.AfterPosition, c.At = fmt.Sprintf("%d-%d", index, i), position, demes.ChangeTime(logMs)
+	}
+	return changes
+}
+
+// TitleIn returns the title that an entry gives the chat, if its author may do that.
+func TitleIn(entry *journal.Entry) (title string, is bool) {
+	e := entry.Event
+	if e == nil || e.Kind != demes.KindAmend || entry.Void != "" || len(e.Plain) == 0 {
+		return "", false
+	}
+	said, err := wire.OpenContent(e, e.Plain)
+	_, is = said.GetAmend().GetKind().(*wire.Amend_Title)
+	return said.GetAmend().GetTitle(), is && wire.IsKept(err)
+}
+
+func (l *Lineup) title(entry *journal.Entry) []demes.ChangeView {
+	title, is := TitleIn(entry)
+	if !is || ledger.RoleNumber(l.Devices[entry.Event.ID.Device].Role) == 0 {
+		return nil
+	}
+	return []demes.ChangeView{{Kind: demes.ChangeTitle, By: l.person(entry.Event.ID.Device), Title: title}}
+}
+
+// step is an event with the lineups around it. What it has changed is the difference between them.
+type step struct {
+	before, after *Lineup
+	entry         *journal.Entry
+}
+
+func (s step) author() *demes.ChangePerson { return s.before.person(s.entry.Event.ID.Device) }
+
+// arrivals tells of new devices. A person joins with the first one.
+func (s step) arrivals() (out []demes.ChangeView) {
+	joined := map[string]bool{}
+	for _, d := range demes.SortedDevices(s.after.Devices) {
+		m, kind := s.after.Devices[d], demes.ChangeDeviceAdded
+		switch {
+		case m.SinceIndex != s.entry.Index:
+			continue
+		case m.Role == "":
+			kind = demes.ChangeKeeperAdded
+		case !joined[m.Account] && len(s.before.present(m.Account)) == 0:
+			kind, joined[m.Account] = demes.ChangeJoined, true
+		}
+		out = append(out, demes.ChangeView{Kind: kind, Member: s.after.person(d)})
+	}
+	return out
+}
+
+// departures tells of devices that are no longer heard. A person goes with the last one. The commit
+// that takes out a device that has left or is silenced is no news.
+func (s step) departures() (out []demes.ChangeView) {
+	if author := s.entry.Event.ID.Device; s.isFarewell() {
+		s.after.NoteFarewell(author)
+		return []demes.ChangeView{{Kind: demes.ChangeLeft, Member: s.author()}}
+	} else if s.entry.Event.Kind == demes.KindLeave && s.after.farewells[author] {
+		delete(s.after.farewells, author)
+		return nil
+	}
+	told := map[string]bool{}
+	devices := demes.SortedDevices(s.before.Devices)
+	slices.SortFunc(devices, s.before.bySeniority)
+	for _, d := range devices {
+		was := s.before.Devices[d]
+		if now, still := s.after.Devices[d]; was.Leaving || still && !now.Leaving || told[was.Account] {
+			continue
+		}
+		change := demes.ChangeView{Kind: demes.ChangeRemoved, Member: s.before.person(d), By: s.remover(d)}
+		switch {
+		case was.Role == "":
+			change.Kind, change.By = demes.ChangeKeeperRemoved, s.author()
+		case len(s.after.present(was.Account)) > 0:
+			change.Kind = demes.ChangeDeviceRemoved
+		default:
+			told[was.Account] = was.Account != ""
+			if s.entry.Event.Kind == demes.KindLeave && s.entry.Void == "" {
+				change.Kind = demes.ChangeLeft
+			}
+		}
+		out = append(out, change)
+	}
+	return out
+}
+
+// isFarewell reports whether the event silences its author's other devices because the person leaves.
+// That is told at once: those devices do not hear of the leave event that follows.
+func (s step) isFarewell() bool {
+	e := s.entry.Event
+	return s.entry.Void == ledger.VoidEpoch && payload(e.Payload, &wire.Commit{}).GetEpoch() == math.MaxUint64 && len(s.after.present(s.author().Account)) == 1
+}
+
+// NoteFarewell notes that a device's person was told to have left, so that its leave event is no news.
+// A state does not show that.
+func (l *Lineup) NoteFarewell(d demes.DeviceID) {
+	if l.farewells == nil {
+		l.farewells = map[demes.DeviceID]bool{}
+	}
+	l.farewells[d] = true
+}
+
+// remover returns who took a device out; nil if its own account or the chat's rules did.
+func (s step) remover(d demes.DeviceID) *demes.ChangePerson {
+	e := s.entry.Event
+	own := e.ID.Device == d || s.author().Account == s.before.Devices[d].Account
+	named := slices.ContainsFunc(payload(e.Payload, &wire.Commit{}).GetChanges(), func(c *wire.Change) bool { return wire.Device(c.GetRemove()) == d })
+	if e.Kind != demes.KindCommit || own || !named { // a device that is not named was replaced by a new one of its account
+		return nil
+	}
+	return s.author()
+}
+
+// roles tells of people who were given a role, or became the founder's heir.
+func (s step) roles() (out []demes.ChangeView) {
+	for _, d := range demes.SortedDevices(s.after.Devices) {
+		m := s.after.Devices[d]
+		was, known := s.before.Devices[d]
+		if !known || was.Role == m.Role {
+			continue
+		}
+		if present := s.after.present(m.Account); len(present) == 0 || present[0] != d {
+			continue
+		}
+		change := demes.ChangeView{Kind: demes.ChangeRole, Member: s.after.person(d), Role: m.Role}
+		if s.entry.Event.Kind == demes.KindRole {
+			change.By = s.author()
+		}
+		out = append(out, change)
+	}
+	return out
+}
+
+// name tells of a new name, unless another device of the person has it already.
+func (s step) name() []demes.ChangeView {
+	author := s.entry.Event.ID.Device
+	now := s.after.Devices[author]
+	hasIt := func(d demes.DeviceID) bool { return s.before.Devices[d].Name == now.Name }
+	if s.entry.Event.Kind != demes.KindProfile || hasIt(author) || slices.ContainsFunc(s.before.present(now.Account), hasIt) {
+		return nil
+	}
+	return []demes.ChangeView{{Kind: demes.ChangeName, Member: s.after.person(author), FormerName: s.author().Name}}
+}
+
+func (s step) timer() []demes.ChangeView {
+	if s.before.TimerMs == s.after.TimerMs {
+		return nil
+	}
+	seconds := (s.after.TimerMs + 999) / 1000 // 0 only if it is off
+	return []demes.ChangeView{{Kind: demes.ChangeTimer, By: s.author(), DisappearAfterS: &seconds}}
+}
+
+// start tells of the end of a lobby in which others have waited.
+func (s step) start() []demes.ChangeView {
+	if s.entry.Event.Kind != demes.KindStart || s.entry.Void != "" || len(s.before.devicesOf(s.author().Account)) == len(s.before.Devices) {
+		return nil
+	}
+	return []demes.ChangeView{{Kind: demes.ChangeStarted, By: s.author()}}
+}
+
+// Arrivals tells who came with the commit that added a member, from a state alone: a device that
+// joins is not sent that entry.
+func Arrivals(state *ledger.State, m *ledger.Member) []demes.ChangeView {
+	after := Of(state)
+	before := after.Clone()
+	for d, other := range after.Devices {
+		if other.SinceIndex >= m.SinceIndex {
+			delete(before.Devices, d)
+		}
+	}
+	for d, gone := range state.Gone {
+		if replaced := gone.Index == m.SinceIndex && gone.Revoked; replaced && m.VisibleFrom < m.SinceIndex {
+			before.Devices[d] = Device{Account: m.Account.String()}
+		}
+	}
+	s := step{before, after, &journal.Entry{Index: m.SinceIndex}}
+	return placed(s.arrivals(), m.SinceIndex, m.SinceMs, state.Position)
+}

@@ -1,0 +1,139 @@
+package transcript
+
+import (
+	"encoding/json"
+	"errors"
+	"slices"
+
+	"golang.org/x/text/unicode/norm"
+
+	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/ledger"
+	"github.com/demes-chat/demes/internal/wire"
+)
+
+// An entry can carry what it has changed in the chat. The entry proves the place, the time, the sort of
+// change and who made it, and with its payload a new title, timer or role. It cannot prove who came or
+// went, or a new name: those payloads have the members' network addresses, and stay out of the file.
+// That, and that no change is missing, only the members' signatures prove.
+
+// madeBy lists the kinds of changes that an event of each kind can make, if it is not void.
+var madeBy = map[demes.Kind][]demes.ChangeKind{
+	demes.KindCommit:   {demes.ChangeJoined, demes.ChangeDeviceAdded, demes.ChangeRemoved, demes.ChangeDeviceRemoved, demes.ChangeRole},
+	demes.KindLeave:    {demes.ChangeLeft, demes.ChangeDeviceRemoved},
+	demes.KindRole:     {demes.ChangeRole},
+	demes.KindProfile:  {demes.ChangeName},
+	demes.KindSettings: {demes.ChangeTimer},
+	demes.KindKeeper:   {demes.ChangeKeeperAdded, demes.ChangeKeeperRemoved},
+	demes.KindStart:    {demes.ChangeStarted},
+	demes.KindAmend:    {demes.ChangeTitle},
+}
+
+// ShowsPayload reports whether the payload of an event belongs beside its changes.
+func ShowsPayload(kind demes.Kind) bool { return kind == demes.KindRole || kind == demes.KindSettings }
+
+// HashChanges returns what members sign of the changes in a part of a chat.
+func HashChanges(changes []demes.ChangeView) []byte {
+	sum := demes.Sum(marshalChanges(changes))
+	return sum[:]
+}
+
+func marshalChanges(changes []demes.ChangeView) []byte {
+	data, _ := json.Marshal(append([]demes.ChangeView{}, changes...)) // they were read from JSON, or are stored as that
+	return data
+}
+
+// hasChanges reports whether a signed hash is that of the file's changes. An editor may have
+// composed or decomposed the letters of their names.
+func (m *Minutes) hasChanges(signed []byte) bool {
+	data := marshalChanges(m.Changes)
+	is := func(data []byte) bool { sum := demes.Sum(data); return slices.Equal(signed, sum[:]) }
+	return is(data) || is(norm.NFC.Bytes(data)) || is(norm.NFD.Bytes(data))
+}
+
+// takeChanges checks the changes that an event is said to have made.
+func (m *Minutes) takeChanges(e *demes.Event, p *Proof) error {
+	if len(p.Payload) > 0 {
+		if _, err := wire.ReadEvent(&wire.Event{Body: p.Body, Signature: p.Signature, Payload: p.Payload}); err != nil {
+			return errors.New("has another payload than its author signed")
+		}
+	}
+	for _, c := range p.Changes {
+		if !isKnown(c.Kind) {
+			return wire.ErrNewer
+		}
+		placed := (c.AfterPosition == m.position || len(m.Messages) == 0) && c.At.Equal(demes.ChangeTime(p.LogMs))
+		if !placed || !canMake(e.Kind, p.Void, c.Kind) || !isBy(e, c) || !says(e, p, c) || !m.fits(c.By) || !m.fits(c.Member) {
+			return errors.New("has not changed what the file says")
+		}
+	}
+	m.Changes = append(m.Changes, p.Changes...)
+	return nil
+}
+
+func isKnown(change demes.ChangeKind) bool {
+	for _, kinds := range madeBy {
+		if slices.Contains(kinds, change) {
+			return true
+		}
+	}
+	return false
+}
+
+// canMake reports whether an event can make a kind of change. A void one can only silence somebody.
+func canMake(kind demes.Kind, void string, change demes.ChangeKind) bool {
+	if void == "" {
+		return slices.Contains(madeBy[kind], change)
+	}
+	removes := change == demes.ChangeRemoved || change == demes.ChangeDeviceRemoved
+	return void == ledger.VoidFork && removes || void == ledger.VoidEpoch && kind == demes.KindCommit && (removes || change == demes.ChangeLeft)
+}
+
+// isBy reports whether a change names the author of its event as the one who made it.
+func isBy(e *demes.Event, c demes.ChangeView) bool {
+	if c.Kind == demes.ChangeLeft || e.Kind == demes.KindLeave || e.Kind == demes.KindProfile {
+		return c.By == nil && c.Member != nil && c.Member.Device == e.ID.Device.String()
+	}
+	if c.By == nil {
+		return c.Member != nil
+	}
+	return c.By.Device == e.ID.Device.String()
+}
+
+// says reports whether a new title, timer or role is the one that its author signed.
+func says(e *demes.Event, p *Proof, c demes.ChangeView) bool {
+	switch {
+	case c.Kind == demes.ChangeTitle:
+		said, err := wire.OpenContent(e, p.Plain)
+		title, is := said.GetAmend().GetKind().(*wire.Amend_Title)
+		return wire.IsKept(err) && is && norm.NFC.String(title.Title) == norm.NFC.String(c.Title)
+	case c.Kind == demes.ChangeTimer:
+		settings := &wire.Settings{}
+		_, err := wire.ReadEvent(&wire.Event{Body: p.Body, Signature: p.Signature, Payload: p.Payload}) // it may be empty
+		return err == nil && wire.Unmarshal(p.Payload, settings) == nil &&
+			c.DisappearAfterS != nil && *c.DisappearAfterS == (settings.GetDisappearAfterMs()+999)/1000
+	case c.Kind == demes.ChangeRole && e.Kind == demes.KindRole:
+		role := &wire.Role{}
+		return len(p.Payload) > 0 && wire.Unmarshal(p.Payload, role) == nil && role.GetRole() == ledger.RoleNumber(c.Role) &&
+			c.Member != nil && c.Member.Account == demes.AccountID(wire.HashOf(role.GetAccount())).String()
+	}
+	return true
+}
+
+// fits reports whether somebody in a change has no other account than the file proves for the device.
+func (m *Minutes) fits(p *demes.ChangePerson) bool {
+	if p == nil {
+		return true
+	}
+	device, err := demes.ParseDeviceID(p.Device)
+	account, proven := m.Accounts[device]
+	return err == nil && (!proven || p.Account == "" || p.Account == account.String())
+}
+
+// sentences returns the changes of an entry in words.
+func sentences(p Proof) (out []string) {
+	for _, c := range p.Changes {
+		out = append(out, c.Sentence())
+	}
+	return out
+}

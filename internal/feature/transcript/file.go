@@ -1,0 +1,151 @@
+package transcript
+
+import (
+	"bytes"
+	"encoding/json"
+	"html/template"
+	"strings"
+
+	"github.com/demes-chat/demes"
+)
+
+// line is an entry as JSON Lines have it: what it says, and its proof.
+type line struct {
+	Message   uint64     `json:"message,omitempty"` // its number in the chat
+	Author    string     `json:"author,omitempty"`
+	SentAt    string     `json:"sent_at,omitempty"`
+	Text      string     `json:"text,omitempty"`  // with all edits in the file
+	Files     []string   `json:"files,omitempty"` // their names
+	Edited    bool       `json:"edited,omitempty"`
+	Hidden    bool       `json:"hidden,omitempty"`
+	Choices   []choice   `json:"choices,omitempty"`
+	ReplyTo   *uint64    `json:"reply_to,omitempty"` // the number of that message; 0: it is not in the file
+	Reactions []reaction `json:"reactions,omitempty"`
+	Unproven  bool       `json:"unproven,omitempty"` // files and reply_to
+	Changed   []string   `json:"changed,omitempty"`  // who came or went, and what else has changed, in words
+	Evidence  Proof      `json:"proof"`
+}
+
+// choice is an option of a poll with the people who have it.
+type choice struct {
+	Option string   `json:"option"`
+	By     []string `json:"by"`
+	Late   []string `json:"late,omitempty"`
+}
+
+// JSON returns the minutes as JSON Lines: the header, and a line for each entry.
+func (m *Minutes) JSON() []byte { return m.appendLines(nil) }
+
+func (m *Minutes) appendLines(out []byte) []byte {
+	for i := range len(m.Entries) + 1 {
+		out = append(append(out, m.marshal(i)...), '\n')
+	}
+	return out
+}
+
+// marshal returns the header for 0, and otherwise the line of the nth entry. It escapes <, > and &:
+// the lines can stand in a page.
+func (m *Minutes) marshal(n int) []byte {
+	var value any = m.Header
+	if n > 0 {
+		l := line{Changed: sentences(m.Entries[n-1]), Evidence: m.Entries[n-1]}
+		if v := m.at[m.After.Index+uint64(n)]; v != nil {
+			l.Message, l.Author, l.Text, l.Edited, l.Hidden = v.Position, v.Author, v.Text, v.Edited, v.Hidden
+			l.Files = v.Files
+			l.SentAt = v.SentAt.Format("2006-01-02T15:04:05.000Z")
+			l.Choices, l.Reactions, l.Unproven = m.choices(v), m.reactions(v), v.Unproven
+			if position, words := m.answered(v); words != "" {
+				l.ReplyTo = &position
+			}
+		}
+		value = l
+	}
+	out, _ := json.Marshal(value) // these types give no error
+	return out
+}
+
+// choices returns the result of the poll in a message.
+func (m *Minutes) choices(v *Message) (out []choice) {
+	if v.Poll == nil {
+		return nil
+	}
+	for i, text := range v.Poll.Asked.GetOptions() {
+		have, late := v.Poll.Places(i)
+		out = append(out, choice{text, m.people(have), m.people(late)})
+	}
+	return out
+}
+
+// Data stands between these lines in a page. No browser runs it.
+const (
+	dataBegin = "<script type=\"application/jsonl\">\n"
+	dataEnd   = "</script>\n"
+)
+
+// HTML returns the minutes as one page, which loads and runs nothing.
+func (m *Minutes) HTML() []byte { return append(m.appendLines(m.shown()), dataEnd...) }
+
+// shown returns the page up to its data.
+func (m *Minutes) shown() []byte {
+	var out bytes.Buffer
+	type shown struct {
+		*Message
+		Choices   []choice
+		Reactions []reaction
+		Answered  string
+		Changes   []demes.ChangeView
+	}
+	var entries []shown
+	for i, proof := range m.Entries {
+		one := shown{Message: m.at[m.After.Index+uint64(i)+1], Changes: proof.Changes}
+		if one.Message != nil {
+			one.Choices, one.Reactions = m.choices(one.Message), m.reactions(one.Message)
+			_, one.Answered = m.answered(one.Message)
+		}
+		entries = append(entries, one)
+	}
+	if err := page.Execute(&out, map[string]any{"Title": m.Title, "Entries": entries, "Signers": m.Signers, "Gaps": m.Gaps()}); err != nil {
+		panic("minutes: the page cannot be written: " + err.Error()) // the template fits its values
+	}
+	out.WriteString(dataBegin)
+	return out.Bytes()
+}
+
+var page = template.Must(template.New("page").Funcs(template.FuncMap{"join": strings.Join}).Parse(`<!doctype html>
+<html lang="en">
+<meta charset="utf-8">
+<meta http-equiv="Content-Security-Policy" content="default-src 'none'; style-src 'unsafe-inline'">
+<meta name="viewport" content="width=device-width">
+<title>{{.Title}}</title>
+<style>
+body { max-width: 46rem; margin: 2rem auto; padding: 0 1rem; font: 1rem/1.5 system-ui, sans-serif; color: #1d2a24; background: #fff; }
+article { padding: 0.625rem 0; border-top: 1px solid #dde5df; overflow-wrap: anywhere; }
+header { color: #55645c; font-size: 0.875rem; }
+b { color: #1d2a24; }
+p { margin: 0; white-space: pre-wrap; }
+.hidden { color: #55645c; background: repeating-linear-gradient(-45deg, #eef2ef 0 6px, #fff 6px 12px); }
+footer { margin-top: 2rem; color: #55645c; }
+</style>
+<main>
+<h1 dir="auto">{{.Title}}</h1>
+{{range .Gaps}}<p><b>{{.}}</b></p>
+{{end}}{{range .Entries}}{{if .Message}}<article>
+<header>{{if .Position}}{{.Position}} · {{end}}<b><bdi>{{.Author}}</bdi></b> · {{.SentAt.Format "2006-01-02 15:04"}} UTC{{if .Edited}} · edited{{end}}{{if .Void}} · had no effect{{end}}</header>
+{{with .Answered}}<header>In reply to <bdi>{{.}}</bdi></header>
+{{end}}{{if .Hidden}}<p class="hidden">This message is not shown.</p>{{else if .Text}}<p dir="auto">{{.Text}}</p>{{end}}
+{{range .Files}}<p>File: <bdi>{{.}}</bdi></p>
+{{end}}{{range .Choices}}<p dir="auto">• {{.Option}}: {{join .By ", "}}{{if .Late}} (next in line: {{join .Late ", "}}){{end}}</p>
+{{end}}{{with .ClosedBy}}<p dir="auto">Closed by {{.}}</p>
+{{end}}{{range .Reactions}}<header><bdi>{{.Emoji}}</bdi> <bdi>{{join .By ", "}}</bdi></header>
+{{end}}{{if .Unproven}}<header>After the edit, only the text is proven: not its files, or what it replies to.</header>
+{{end}}</article>
+{{end}}{{range .Changes}}<article><header>{{.At.UTC.Format "2006-01-02 15:04"}} UTC · <bdi>{{.Sentence}}</bdi></header></article>
+{{end}}{{end}}<footer>
+{{if .Signers}}<p>Signed as complete and unchanged:</p>
+<ul>
+{{range .Signers}}<li><b><bdi>{{.Name}}</bdi></b>, {{.At.Format "2006-01-02 15:04"}} UTC, account {{if .Account}}{{.Account}}{{else}}unknown{{end}}</li>
+{{end}}</ul>
+{{end}}<p>This page cannot check itself. To see whether it was changed, and who has signed it, run: demes verify FILE</p>
+</footer>
+</main>
+`))

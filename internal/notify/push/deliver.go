@@ -1,0 +1,148 @@
+package push
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/node/live"
+	"github.com/demes-chat/demes/internal/platform/pace"
+)
+
+const (
+	// hold is how long a note waits: a user who has the chat open has read the message by then,
+	// and messages that come together make one push.
+	hold = 2 * time.Second
+	// After a failure that may pass, the next try waits for firstRetry. That doubles up to lastRetry.
+	firstRetry = 2 * time.Second
+	lastRetry  = 10 * time.Minute
+)
+
+// follow queues the node's notifications for all browsers, until the context ends or the node closes.
+func (s *Sender) follow(ctx context.Context, events <-chan demes.LiveEvent) {
+	for {
+		count := 0
+		for event := range events {
+			count++
+			if note, is := event.Detail.(demes.NotifyView); is {
+				s.enqueue(event.Chat, note, event.Seq)
+			}
+		}
+		if ctx.Err() != nil || count <= 1 { // a closed node only greets; else this was too slow
+			return
+		}
+		events, _ = s.node.Live(ctx, "", live.FromNow)
+	}
+}
+
+func (s *Sender) enqueue(chat string, note demes.NotifyView, seq uint64) {
+	if note.Disappears {
+		note.Text = "" // the service and the system keep what they get
+	}
+	now := time.Now()
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	for _, r := range s.receivers {
+		r.queue.add(waiting{chat, []timedNote{{note, now, seq}}})
+	}
+}
+
+// ToldHere notes that a page or the system has shown a notify event on the node's computer. Browsers there get no push of it.
+func (s *Sender) ToldHere(chat string, seq uint64) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.toldHere[chat] = max(s.toldHere[chat], seq)
+}
+
+func (s *Sender) wasToldHere(w waiting) bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.toldHere[w.chat] >= w.notes[len(w.notes)-1].seq
+}
+
+// deliver sends one browser's pushes, one at a time, until the context ends.
+func (s *Sender) deliver(ctx context.Context, r *receiver) {
+	for retry := firstRetry; ctx.Err() == nil; {
+		first, has := r.queue.since()
+		if !has {
+			select {
+			case <-r.queue.filled:
+			case <-ctx.Done():
+			}
+			continue
+		}
+		pace.Sleep(ctx, time.Until(first.Add(hold)))
+		next, has := s.takeDue(ctx, r.queue)
+		if !has {
+			continue
+		}
+		got := s.send(ctx, r, next)
+		if got.err == nil || !got.isPassing() {
+			retry = firstRetry
+			continue
+		}
+		r.queue.add(next)
+		pace.Sleep(ctx, max(retry, got.wait))
+		retry = min(2*retry, lastRetry)
+	}
+}
+
+// takeDue takes the next entry of a queue. If the user has read the notes that have waited long
+// enough, the younger ones go back, to get their time too.
+func (s *Sender) takeDue(ctx context.Context, q *queue) (next waiting, isDue bool) {
+	next, has := q.take()
+	young := slices.IndexFunc(next.notes, func(note timedNote) bool { return time.Since(note.at) < hold })
+	if young < 0 || sumUp(ctx, s.node, next.chat, next.notes[:young]).Count > 0 {
+		return next, has
+	}
+	q.add(waiting{next.chat, next.notes[young:]})
+	return waiting{}, false
+}
+
+// send pushes what waits, unless it has become pointless.
+func (s *Sender) send(ctx context.Context, r *receiver, w waiting) answer {
+	ttl := life - time.Since(w.notes[len(w.notes)-1].at)
+	note := sumUp(ctx, s.node, w.chat, w.notes)
+	to, by, isOn := s.target(r)
+	if !isOn || note.Count == 0 || ttl <= 0 || to.Local && s.wasToldHere(w) {
+		return answer{}
+	}
+	title, text := s.options.Words(note, to.Language)
+	got := post(ctx, s.client, by, to, w.chat, notification{w.chat, title, text, to.Language, note.Silent}.encode(), ttl)
+	if ctx.Err() == nil {
+		s.record(r, to, got)
+	}
+	return got
+}
+
+// target returns where a receiver's pushes go. isOn is false if they have ended.
+func (s *Sender) target(r *receiver) (to Subscription, by *signer, isOn bool) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.dropSignedOut()
+	return s.state.Browsers[r.browser].Subscription, s.signer, s.receivers[r.browser] == r
+}
+
+// record notes how a push went, and drops a subscription that its service has ended.
+func (s *Sender) record(r *receiver, to Subscription, got answer) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.receivers[r.browser] != r {
+		return
+	}
+	switch {
+	case got.err == nil:
+		r.pushed, r.problem = time.Now().UTC().Truncate(time.Second), ""
+	case got.isGone():
+		s.log.Info("a push service has ended a subscription; the page renews it when it is opened", "browser", r.browser)
+		s.changeOrLog(func(browsers map[string]entry) {
+			browsers[r.browser] = entry{Subscription: Subscription{Language: to.Language, Local: to.Local}}
+		})
+	default:
+		if r.problem == "" {
+			s.log.Warn("a push failed; demes push shows the latest reason", "browser", r.browser, "error", got.err)
+		}
+		r.problem = got.err.Error()
+	}
+}

@@ -1,0 +1,100 @@
+package keystore
+
+import (
+	"bytes"
+	"errors"
+	"io/fs"
+
+	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/platform/datadir"
+)
+
+// Key is the key of an open profile. It stays the same for ever; what moves is where
+// it is kept. Its methods are for one caller at a time.
+type Key struct {
+	dir    string
+	secret []byte
+}
+
+// NewKey returns the key that a KeySource has handed out for the profile in dir.
+func NewKey(dir string, secret []byte) *Key { return &Key{dir: dir, secret: secret} }
+
+// KeyPlace is where the key is kept.
+func (k *Key) KeyPlace() (KeyPlace, error) { return PlaceOfKey(k.dir) }
+
+// CheckPassphrase checks the passphrase of the profile; it takes a moment on
+// purpose. Without one it is demes.CodeNoPassphrase.
+func (k *Key) CheckPassphrase(text string) error {
+	sealed, err := readPassphraseFile(k.dir)
+	if errors.Is(err, fs.ErrNotExist) {
+		return noPassphrase()
+	}
+	if err != nil {
+		return datadir.Problem("read the sealed key", err)
+	}
+	key, err := openKeyFile(k.dir, text, sealed)
+	if err == nil && !bytes.Equal(key, k.secret) {
+		err = datadir.Damaged("the file "+passphraseFile+" holds another profile's key", nil)
+	}
+	return err
+}
+
+// SetPassphrase sets or changes the passphrase of the profile. The ring is where
+// the key may be now. An error of the code demes.CodeNoKeychain means that the
+// passphrase is set and the old place could not be cleared.
+func (k *Key) SetPassphrase(text string, ring Ring) error {
+	p := Passphrase{Text: text, Ring: ring}
+	if err := p.keep(k.dir, k.secret); err != nil {
+		return datadir.Problem("set the passphrase", err)
+	}
+	if err := p.tidy(k.dir, k.secret); err != nil {
+		left := demes.Problem(demes.CodeNoKeychain, "The passphrase is set, but the old copy of the key could not be removed",
+			"DeMes tries again the next time you unlock it. Log in to your desktop first, so that the keychain is open.")
+		left.Cause = err
+		return left
+	}
+	return nil
+}
+
+// RemovePassphrase moves the key to where a new profile would have it. The
+// fallback is told why that is not the ring, as in Remembered.
+func (k *Key) RemovePassphrase(ring Ring, fallback func(error)) error {
+	if place, err := k.KeyPlace(); err != nil || place != KeyPassphrase {
+		return errors.Join(err, noPassphraseUnless(err))
+	}
+	err := Keychain{ring}.keep(k.dir, k.secret)
+	if err != nil {
+		if ring != nil && fallback != nil {
+			fallback(err)
+		}
+		err = writeKeyFile(k.dir, k.secret)
+	}
+	if err == nil {
+		err = datadir.Erase(k.dir, passphraseFile)
+	}
+	return datadir.Problem("remove the passphrase", err)
+}
+
+func noPassphraseUnless(err error) error {
+	if err != nil {
+		return nil
+	}
+	return noPassphrase()
+}
+
+// MoveToKeychain moves the key from the key file to the keychain.
+func (k *Key) MoveToKeychain(ring Ring) error {
+	place, err := k.KeyPlace()
+	if err != nil || place == KeyKeychain {
+		return err
+	}
+	if place == KeyPassphrase {
+		return demes.Problem(demes.CodeNotAllowed, "The key of this profile is protected by a passphrase", "To use the keychain instead, first remove the passphrase: demes passphrase remove")
+	}
+	if err := (Keychain{ring}).keep(k.dir, k.secret); err != nil {
+		none := demes.Problem(demes.CodeNoKeychain, "No keychain is available on this system", "The key stays in the key file. You can protect it with a passphrase: demes passphrase set")
+		none.Cause = err
+		return none
+	}
+	return datadir.Problem("move the key", removeKeyFile(k.dir, k.secret))
+}

@@ -1,0 +1,62 @@
+package tokenize
+
+import (
+	"iter"
+	"slices"
+	"strings"
+	"unicode"
+	"unicode/utf8"
+)
+
+// inner begins the term of an ending. No word has this character, so a short query meets no endings.
+const inner = "\ue001"
+
+// Limits of endings, in letters. Each ending makes the index larger.
+const (
+	leastBefore = 2  // "Umweg" has the ending "weg"
+	leastEnding = 3  // fewer letters are in too many words
+	mostLetters = 32 // what is longer is no word, but a key or an address
+)
+
+// endings returns the ends of a word's parts, each with the number of its part. A part with digits has none.
+func (p piece) endings(text string) iter.Seq2[int, string] {
+	return func(yield func(int, string) bool) {
+		for i := range p.parts {
+			letters := p.part(i)
+			if p.kind != word || len(letters) < leastBefore+leastEnding-1 || len(letters) > mostLetters || // "öl" may be spelled out
+				slices.ContainsFunc(letters, func(l letter) bool { return unicode.IsNumber(l.r) }) {
+				continue
+			}
+			usual := spell(letters)
+			for _, whole := range slices.Compact([]string{usual, p.respelled(text, i, usual)}) {
+				end := whole[bytesOf(whole, leastBefore):]
+				for ; utf8.RuneCountInString(end) >= leastEnding; end = end[bytesOf(end, 1):] {
+					if !yield(i, end) {
+						return
+					}
+				}
+			}
+		}
+	}
+}
+
+// addEndings lets a word of a query also find the beginnings of endings.
+func (w *wanted) addEndings() {
+	for _, choice := range w.choices {
+		if w.kind == word && len(choice) == 1 && utf8.RuneCountInString(choice[0]) >= leastEnding {
+			w.choices = append(w.choices, []string{inner + choice[0]})
+		}
+	}
+}
+
+// findEndings adds the parts of this word that have an ending which is sought.
+func (p piece) findEndings(text string, found map[sought][]Match) {
+	for i, end := range p.endings(text) {
+		for s := range found {
+			if beginning, is := strings.CutPrefix(s.text, inner); is && strings.HasPrefix(end, beginning) {
+				part := p.part(i)
+				found[s] = append(found[s], Match{part[0].from, part[len(part)-1].to})
+			}
+		}
+	}
+}
