@@ -80,6 +80,7 @@ export async function pictures({ browser, kind, nodes, watch, step }) {
   await viewer.locator('.is-enlarged').waitFor()
   await bob.keyboard.press('0')
   await viewer.locator('.is-enlarged').waitFor({ state: 'detached' })
+  await frame.hover()
   await bob.mouse.wheel(0, -200)
   await viewer.locator('.is-enlarged').waitFor()
   await bob.keyboard.press('Escape')
