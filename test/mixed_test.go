@@ -199,7 +199,7 @@ func TestACommandSaysThatAnOlderNodeIsRunning(t *testing.T) {
 	for _, r := range release.All()[:2] {
 		g := lobbyWith(t, released(t, r), 1)
 		out, err := exec.Command(binary, "network", "--dht", "off", "--data", g.Folder(0)).CombinedOutput()
-		if err == nil || !strings.Contains(string(out), "demes stop") {
+		if err == nil || !strings.Contains(string(out), "demes node stop") {
 			t.Errorf("%v: %v: %s", r, err, out)
 		}
 	}

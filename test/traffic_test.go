@@ -57,7 +57,7 @@ func TestTsharkShowsFramesButNoContents(t *testing.T) {
 	line := printed()
 	if err := json.Unmarshal(line, &frame); err != nil || frame.Direction != "out" || frame.Chat != g.Chat || frame.Size < len(text) ||
 		!bytes.Contains(line, []byte(`"kind":"message"`)) || bytes.Contains(line, []byte(canary)) {
-		t.Errorf("demes frames printed %s: %v", line, err)
+		t.Errorf("demes node frames printed %s: %v", line, err)
 	}
 	var invite demes.InviteView
 	alice.Must("POST", "/chats/"+g.Chat+"/invites", map[string]bool{"history": true}, &invite)
@@ -91,12 +91,12 @@ func TestTsharkShowsFramesButNoContents(t *testing.T) {
 	}
 	packets := strings.Split(all, "<packet>")
 	for what, fields := range map[string][]string{
-		"Bob's message, as demes frames has it": {"udp.srcport=" + ports[1], "demes.kind=events", fmt.Sprint("demes.size=", frame.Size), "demes.chat=" + g.Chat, "demes.event_body.device=" + bob.Device},
-		"a join over TCP":                       {"tcp.srcport=" + ports[0], "demes.kind=join_answer", "demes.stream=/demes/join/1"},
-		"a relayed stream":                      {"demes.relayed=1", "demes.stream=/demes/frames/2"},
-		"the history":                           {"udp.dstport=" + ports[3], "demes.kind=revealed"},
-		"a heartbeat":                           {"demes.kind=beat", "demes.beat.seq=1"},
-		"Raft's first entries":                  {"demes.kind=raft", "demes.raft_message.type=3"},
+		"Bob's message, as demes node frames has it": {"udp.srcport=" + ports[1], "demes.kind=events", fmt.Sprint("demes.size=", frame.Size), "demes.chat=" + g.Chat, "demes.event_body.device=" + bob.Device},
+		"a join over TCP":      {"tcp.srcport=" + ports[0], "demes.kind=join_answer", "demes.stream=/demes/join/1"},
+		"a relayed stream":     {"demes.relayed=1", "demes.stream=/demes/frames/2"},
+		"the history":          {"udp.dstport=" + ports[3], "demes.kind=revealed"},
+		"a heartbeat":          {"demes.kind=beat", "demes.beat.seq=1"},
+		"Raft's first entries": {"demes.kind=raft", "demes.raft_message.type=3"},
 	} {
 		if !slices.ContainsFunc(packets, func(packet string) bool { return hasFields(packet, fields) }) {
 			t.Errorf("no packet shows %s: %q", what, fields)
@@ -159,18 +159,18 @@ func startUntil(t *testing.T, program *exec.Cmd, words string) (said string, cam
 	return said, false
 }
 
-// watchFrames starts demes frames, and returns what waits for its output.
+// watchFrames starts demes node frames, and returns what waits for its output.
 func watchFrames(t *testing.T, n *group.Node, args ...string) func() []byte {
 	t.Helper()
 	var out bytes.Buffer
 	frames := exec.Command(binary, append([]string{"frames", "--verbose", "--data", n.Dir}, args...)...)
 	frames.Stdout = &out
 	if said, came := startUntil(t, frames, "waiting for frames"); !came {
-		t.Fatalf("demes frames: %s", said)
+		t.Fatalf("demes node frames: %s", said)
 	}
 	return func() []byte {
 		if err := frames.Wait(); err != nil {
-			t.Fatalf("demes frames: %v", err)
+			t.Fatalf("demes node frames: %v", err)
 		}
 		return out.Bytes()
 	}

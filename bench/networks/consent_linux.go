@@ -43,7 +43,7 @@ func consent(s *stage) {
 	}
 	s.talk("messages of both", soon, ann, bo)
 	bo.stop()
-	s.must(ann.call("GET", "/network", nil, nil)) // as demes doctor does
+	s.must(ann.call("GET", "/network", nil, nil)) // as demes node doctor does
 	time.Sleep(watchFor)
 	s.step("one has left: neither has asked anybody", 0, func() error { return errors.Join(anns.still(packets{}), bos.still(packets{})) })
 

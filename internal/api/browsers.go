@@ -329,7 +329,7 @@ func (s *Server) forgetBrowser(_ context.Context, in *browserPath) (*empty, erro
 }
 
 func unknownBrowser() *Problem {
-	return newProblem(http.StatusNotFound, codeNotFound, "There is no such browser", "List the browsers that are signed in: demes browsers")
+	return newProblem(http.StatusNotFound, codeNotFound, "There is no such browser", "List the browsers that are signed in: demes device browsers")
 }
 
 // agentName says in a few words which browser a User-Agent is of.

@@ -42,7 +42,7 @@ func (s *Server) Shut() {
 }
 
 func lockedProblem() *Problem {
-	return newProblem(http.StatusLocked, demes.CodeLocked, "DeMes is locked", "Enter your passphrase in the page, or run demes unlock.")
+	return newProblem(http.StatusLocked, demes.CodeLocked, "DeMes is locked", "Enter your passphrase in the page, or run demes node unlock.")
 }
 
 // worksLocked are the calls that need no node.

@@ -29,7 +29,7 @@ func accountCommand(p *program) *cobra.Command {
 		if err != nil {
 			return err
 		}
-		words := "not written down yet; see them with demes words"
+		words := "not written down yet; see them with demes account words"
 		switch {
 		case !account.HasWords:
 			words = "on another device"
@@ -43,13 +43,13 @@ func accountCommand(p *program) *cobra.Command {
 		rows := [][]string{{"account", account.Account}, {"device", device}, {"24 words", words}}
 		switch {
 		case account.BackupFailed:
-			rows = append(rows, []string{"backup file", "the last one has failed: see demes backup"})
+			rows = append(rows, []string{"backup file", "the last one has failed: see demes account backup"})
 		case account.HistorySaved:
-			rows = append(rows, []string{"backup file", "saved with your messages and files: see demes backup"})
+			rows = append(rows, []string{"backup file", "saved with your messages and files: see demes account backup"})
 		case account.BackupSaved:
-			rows = append(rows, []string{"backup file", "saved; it knows only the chats that you had then (with messages: demes backup save FILE)"})
+			rows = append(rows, []string{"backup file", "saved; it knows only the chats that you had then (with messages: demes account backup save FILE)"})
 		case account.HasWords:
-			rows = append(rows, []string{"backup file", "none yet; unlike the words, it brings back your chats: demes backup save FILE"})
+			rows = append(rows, []string{"backup file", "none yet; unlike the words, it brings back your chats: demes account backup save FILE"})
 		}
 		t.answerTable(account, append(rows, []string{"protected by", protections[lock.Key]}))
 		return nil
@@ -60,7 +60,7 @@ func accountCommand(p *program) *cobra.Command {
 var protections = map[string]string{
 	string(keystore.KeyKeychain):   "the system's keychain",
 	string(keystore.KeyPassphrase): "a passphrase",
-	string(keystore.KeyInFile):     "a key file; anyone who can read the data folder can read your chats (set a passphrase: demes passphrase set)",
+	string(keystore.KeyInFile):     "a key file; anyone who can read the data folder can read your chats (set a passphrase: demes node passphrase set)",
 }
 
 func renameCommand(p *program) *cobra.Command {
@@ -82,7 +82,7 @@ func wordsCommand(p *program) *cobra.Command {
 		Long: `Show the 24 words that restore your account when you lose this device: see demes
 recover. Write them down on paper, and keep them secret: anyone who has them can
 act as you. They bring back neither your name nor your chats. A backup file does:
-demes backup save FILE.` + aboutPassphrase,
+demes account backup save FILE.` + aboutPassphrase,
 		Args: optionalDash,
 	}, func(ctx context.Context, t *task) error {
 		body, err := t.currentPassphrase(ctx, "passphrase")
@@ -152,7 +152,7 @@ func recoverCommand(p *program) *cobra.Command {
 		Use:   "recover [-]",
 		Short: "Restore your account from its 24 words",
 		Long: `Restore your account from its 24 words, in a new profile. The words do not
-contain your name or your chats. If you have a backup file, use demes import
+contain your name or your chats. If you have a backup file, use demes account import
 instead: it brings back both.
 
 The words stay hidden while you type. "-" reads them from standard input.
@@ -176,7 +176,7 @@ Paste them as they are, also with numbers, in columns or on several lines.`,
 				return err
 			}
 			if name == "" {
-				p.printf("\nThe words do not contain your name. Others will see you as %q, your login\nname, unless you change it: demes rename NAME\n", plain(nodeprofile.SystemName()))
+				p.printf("\nThe words do not contain your name. Others will see you as %q, your login\nname, unless you change it: demes account rename NAME\n", plain(nodeprofile.SystemName()))
 			}
 			p.printf("%s", afterRecovery)
 			return nil
@@ -191,11 +191,11 @@ const afterRecovery = `
 The words do not contain your chats. To get them back:
 
   1. Ask somebody for an invite link, and join:   demes join LINK
-  2. Remove the device that you have lost:        demes devices
+  2. Remove the device that you have lost:        demes device list
                                                   demes device revoke DEVICE
      Then its other chats with these people come here by themselves.
   3. Ask for invite links to the remaining chats.
-  4. Save a backup file, which brings back chats: demes backup save FILE
+  4. Save a backup file, which brings back chats: demes account backup save FILE
 `
 
 // askName asks on the terminal what others should see; empty: the user has given no name.
@@ -220,7 +220,7 @@ func importCommand(p *program) *cobra.Command {
 	return &cobra.Command{
 		Use:   "import FILE [-]",
 		Short: "Restore a backup, or an exported account",
-		Long: `Restore a file that demes backup or demes export has saved, in a new profile. The
+		Long: `Restore a file that demes account backup or demes chat export has saved, in a new profile. The
 messages and files of a backup can be read at once, without any other member.
 You rejoin each of your chats automatically, as soon as one of its members is
 online: see demes chats. If your old device still works, you can use both.` + aboutPassphrase,
@@ -257,7 +257,7 @@ online: see demes chats. If your old device still works, you can use both.` + ab
 }
 
 func unreadableExport(name string, err error) error {
-	return demes.Problem(demes.CodeBadInput, name+" cannot be read: "+reason(err), "Choose a file that demes backup or demes export has saved.")
+	return demes.Problem(demes.CodeBadInput, name+" cannot be read: "+reason(err), "Choose a file that demes account backup or demes chat export has saved.")
 }
 
 // What a restore does not bring back.
@@ -265,14 +265,14 @@ const (
 	neverRestored = `
 These did not come back. If you had them, set them up again:
 
-  the profile's passphrase   demes passphrase set
-  automatic backups          demes backup schedule daily FOLDER
+  the profile's passphrase   demes node passphrase set
+  automatic backups          demes account backup schedule daily FOLDER
 `
-	noNetworkChoices = neverRestored + `  network choices            start with --no-dht --no-port-mapping, and see demes network
+	noNetworkChoices = neverRestored + `  network choices            start with --no-dht --no-port-mapping, and see demes node network
 `
-	noDeviceChoices = noNetworkChoices + `  privacy settings           demes privacy, demes notifications
+	noDeviceChoices = noNetworkChoices + `  privacy settings           demes account privacy, demes node notifications
 `
-	noSettings = noDeviceChoices + `  blocked people             demes block
+	noSettings = noDeviceChoices + `  blocked people             demes member block
 `
 )
 

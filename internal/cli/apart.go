@@ -77,7 +77,7 @@ func apartNames(apart *demes.ApartView, conjunction string) string {
 
 // commandFor is a command about one chat, ready to be copied.
 func commandFor(chat demes.ChatView, command string) string {
-	return "demes " + command + " -c " + short(chat.ID)
+	return "demes chat " + command + " -c " + short(chat.ID)
 }
 
 // problemOf returns a chat's problem, unless it only repeats apartAdvice for older programs.

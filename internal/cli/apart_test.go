@@ -28,7 +28,7 @@ func TestEachStepOfMembersWhoAreApartIsOneInstruction(t *testing.T) {
 	refused.Problem = &demes.ProblemView{Code: demes.CodeWrongPhase, Title: "The others continue without this device", Detail: "Ask a member for a new invite."}
 	for want, chat := range map[string]demes.ChatView{
 		"this device is joining Bo and Cy by itself: nothing to do":                                                apartAt(demes.ApartMoving, "Bo", "Cy"),
-		"another copy goes on with Bo and Cy: if you know them, run demes join-them -c aeaaaaaa":                   apartAt(demes.ApartConfirm, "Bo", "Cy"),
+		"another copy goes on with Bo and Cy: if you know them, run demes chat join-them -c aeaaaaaa":              apartAt(demes.ApartConfirm, "Bo", "Cy"),
 		"you joined while some were away: wait for Bo or Cy to let you in (code 482913)":                           knocking,
 		"the others go on without this device: ask Bo or Cy for a new invite, then run demes join LINK":            refused,
 		"this device is unknown to Bo\ufffd[2J Eve: send them the link that you get with demes invite -c aeaaaaaa": apartAt(demes.ApartInvite, "Bo\x1b[2J\nEve"),

@@ -31,7 +31,7 @@ func backupCommand(p *program) *cobra.Command {
 
 A backup is one encrypted file with your account and all your chats, with their
 messages and the files that are on this device. Disappearing messages are left
-out. demes import restores it, also if no other member is left.`,
+out. demes account import restores it, also if no other member is left.`,
 	}, func(ctx context.Context, t *task) error {
 		state, err := client.Get[demes.BackupView](ctx, t.node, "/backup")
 		if err == nil {
@@ -64,13 +64,13 @@ func backupRows(state demes.BackupView) (rows [][]string) {
 		rows = append(rows, []string{"failed", when(failure.At) + ": " + failure.Problem.Title + ". " + failure.Problem.Detail})
 	}
 	if last := state.Last; last == nil {
-		rows = append(rows, []string{"last backup", "none yet: demes backup save FILE"})
+		rows = append(rows, []string{"last backup", "none yet: demes account backup save FILE"})
 	} else if rows = append(rows, []string{"last backup", when(last.At) + ": " + backupContents(*last)}); last.File != "" {
 		rows = append(rows, []string{"file", last.File})
 	}
 	s := state.Schedule
 	if s == nil {
-		return append(rows, []string{"schedule", "off: demes backup schedule daily FOLDER"})
+		return append(rows, []string{"schedule", "off: demes account backup schedule daily FOLDER"})
 	}
 	return append(rows, []string{"schedule", fmt.Sprintf("%s into %s, keeping %d", s.Every, s.Folder, s.Keep)}, []string{"next", when(*state.NextAt)})
 }
@@ -116,7 +116,7 @@ func saveBackupCommand(p *program) *cobra.Command {
 		Use:     "save FILE [-]",
 		Short:   "Save a backup to a file",
 		Long:    "Save a backup to a new file, encrypted with a passphrase that you choose.\nDisappearing messages are left out." + aboutPassphrase,
-		Example: "  demes backup save chats" + backup.Extension,
+		Example: "  demes account backup save chats" + backup.Extension,
 		Args:    wordsAndDash("a file"),
 	}, func(ctx context.Context, t *task) error {
 		name := localPath(t.args[0])
@@ -210,7 +210,7 @@ func (t *task) backupMade(ctx context.Context, file string) error {
 	case state.Failure != nil && file == "":
 		return problemOfBackup(state.Failure)
 	case state.Last == nil:
-		return demes.Problem(demes.CodeWrongPhase, "The backup was called off", "See the schedule with demes backup.")
+		return demes.Problem(demes.CodeWrongPhase, "The backup was called off", "See the schedule with demes account backup.")
 	case file != "":
 		state.Last.File = file
 	}

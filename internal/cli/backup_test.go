@@ -45,7 +45,7 @@ func TestMessagesAndFilesComeBackFromABackup(t *testing.T) {
 	if _, err := os.Stat(filepath.Join(h.dir, "data", "demes", "new")); !os.IsNotExist(err) {
 		t.Errorf("a bad backup made a profile: %v", err)
 	}
-	h.wants(exitOK, "demes passphrase set", "of the file\n", "import", file, "--profile", "told", "-")
+	h.wants(exitOK, "demes node passphrase set", "of the file\n", "import", file, "--profile", "told", "-")
 	h.wants(exitOK, "demes run --profile new", "of the file\n", "import", file, "--profile", "new", "-")
 	h.wants(exitError, "--profile NAME", "of the file\n", "import", file, "--profile", "new", "-")
 	p = h.start("--port", "0", "--profile", "new")

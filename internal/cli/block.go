@@ -23,7 +23,7 @@ func acceptCommand(p *program) *cobra.Command {
 and the others do not see whether you read or type. Accept it to end that. Writing
 in it does the same.
 
-If you do not want it, use demes delete-chat, and perhaps demes block.`,
+If you do not want it, use demes chat delete, and perhaps demes member block.`,
 	}, func(ctx context.Context, t *task) error {
 		return t.node.Call(ctx, "POST", t.inChat("accept"), nil, nil)
 	})
@@ -118,7 +118,7 @@ func consentState(chat demes.ChatView) string {
 	case chat.Blocked:
 		return ", blocked"
 	case chat.Request != nil:
-		return ", request from " + chat.Request.Name + " (see demes accept)"
+		return ", request from " + chat.Request.Name + " (see demes chat accept)"
 	}
 	return ""
 }

@@ -116,7 +116,7 @@ func savePictureCommand(p *program) *cobra.Command {
 		Use:     "save-picture FILE",
 		Short:   "Save the picture of a chat or a member",
 		Long:    "Save the picture of a chat to a new JPEG file, or with --of that of a member.",
-		Example: "  demes save-picture bo.jpg --of Bo",
+		Example: "  demes chat save-picture bo.jpg --of Bo",
 		Args:    needs("a file"),
 	}
 	command.Flags().StringVar(&member, "of", "", "the `MEMBER` whose picture to save")

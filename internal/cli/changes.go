@@ -43,7 +43,7 @@ type tailChanges struct {
 	waiting []demes.ChangeView // not printed yet, oldest first
 }
 
-// loadChanges fetches the changes. Scripts get them as live events, or from demes changes.
+// loadChanges fetches the changes. Scripts get them as live events, or from demes chat changes.
 func (t *tail) loadChanges(ctx context.Context) error {
 	if t.json {
 		return nil

@@ -38,7 +38,7 @@ With --lobby, people gather first, and the chat begins when you start it.`,
 			return needs("a title")(cmd, args)
 		},
 	}
-	command.Flags().BoolVar(&lobby, "lobby", false, "wait in a lobby until you start the chat with demes start")
+	command.Flags().BoolVar(&lobby, "lobby", false, "wait in a lobby until you start the chat with demes chat start")
 	command.Flags().BoolVar(&notes, "notes", false, "open your notes to self, and create them if there are none")
 	command.Flags().StringSliceVar(&with, "with", nil, "add the person with this `NAME`, whom you know from another chat; can be repeated")
 	return p.nodeCommand(command, func(ctx context.Context, t *task) error {
@@ -107,7 +107,7 @@ func stateOf(chat demes.ChatView) string {
 	case chat.Phase == demes.PhaseLive && chat.Mode == demes.ModeProvisional:
 		state += ", waiting for " + cmp.Or(chat.WaitingText, "members")
 		if slices.ContainsFunc(chat.Members, func(m demes.MemberView) bool { return m.Incompatible }) {
-			state += " (an update is needed: see demes members)"
+			state += " (an update is needed: see demes member list)"
 		} else if chat.MembersChanging {
 			state += " (to change members)"
 		}
@@ -116,7 +116,7 @@ func stateOf(chat demes.ChatView) string {
 		state += fmt.Sprintf(", catching up: %d of %d", chat.CatchingUp.Done, chat.CatchingUp.Total)
 	}
 	if len(chat.Knocks) > 0 {
-		state += fmt.Sprintf(", %d asking to join (see demes knocks)", len(chat.Knocks))
+		state += fmt.Sprintf(", %d asking to join (see demes member knocks)", len(chat.Knocks))
 	}
 	return state + consentState(chat) + deskState(chat.Desk)
 }

@@ -37,7 +37,7 @@ func TestOthersDoNotChangeWhichChatIsMeant(t *testing.T) {
 		s.says("Which chat", "delete-chat", "--yes", "-c", "Hike")
 		s.says("Which chat", "leave", "--yes")
 		if got := s.run("accept") + s.run("chats"); strings.Contains(got, "request") {
-			t.Errorf("after demes accept:\n%s", got)
+			t.Errorf("after demes chat accept:\n%s", got)
 		}
 		s.says("Hike", "settings", "-c", "hike")
 

@@ -25,7 +25,7 @@ your IP address, but no messages, and no files are shared.
 
 With both off, people elsewhere connect only through a member that anyone can
 reach, such as a server.`,
-		Example: "  demes network --dht off --port-mapping off",
+		Example: "  demes node network --dht off --port-mapping off",
 		Args:    needs(),
 	}
 	command.Flags().Var(onOff{&change.DHT}, "dht", "look for members in the BitTorrent network: `on|off`")
@@ -77,10 +77,10 @@ func (t *task) tellWhoIsAsked(ctx context.Context) {
 		return // the link is good all the same
 	}
 	if settings.PortMapping {
-		t.warn("For this invite, DeMes asks your router to open a port", "To turn that off: demes network --port-mapping off")
+		t.warn("For this invite, DeMes asks your router to open a port", "To turn that off: demes node network --port-mapping off")
 	}
 	if settings.DHT {
 		t.warn("Without an open port, it looks for your guests in the BitTorrent network, where strangers see your IP address but no messages",
-			"To turn that off: demes network --dht off")
+			"To turn that off: demes node network --dht off")
 	}
 }

@@ -29,7 +29,7 @@ func TestTheUserIsToldAndCanSayNo(t *testing.T) {
 	}
 	want(exitOK, "", "new", "Ducks")
 	want(exitOK, "dht on port mapping off, by a flag", "network")
-	if out, _ := want(exitOK, "demes network --dht off", "invite"); !strings.HasPrefix(out, "demes://") || strings.Count(out, "\n") != 1 {
+	if out, _ := want(exitOK, "demes node network --dht off", "invite"); !strings.HasPrefix(out, "demes://") || strings.Count(out, "\n") != 1 {
 		t.Errorf("standard output is more than the link: %q", out)
 	}
 	want(exitError, "bad search The search for members in the BitTorrent network does not work", "doctor")

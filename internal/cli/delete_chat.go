@@ -19,7 +19,7 @@ func deleteChatCommand(p *program) *cobra.Command {
 a member, you leave it on all your devices. These and the other members keep
 their messages.
 
-This cannot be undone. To keep a copy, run demes export first.`,
+This cannot be undone. To keep a copy, run demes chat export first.`,
 	}
 	command.Flags().BoolVarP(&yes, "yes", "y", false, "do not ask for confirmation")
 	return p.listedChatCommand(command, func(ctx context.Context, t *task) error {

@@ -40,7 +40,7 @@ func archiveCommand(p *program) *cobra.Command {
 		Long: `Move a chat to your archive, or back to your list with --off. You stay a member.
 
 The next notification moves the chat back to your list. To keep it in the
-archive, turn its notifications off: demes notify none.`,
+archive, turn its notifications off: demes chat notify none.`,
 	}
 	command.Flags().BoolVar(&off, "off", false, "move the chat back to your list")
 	return p.chatCommand(command, func(ctx context.Context, t *task) error {
@@ -76,7 +76,7 @@ some time.`,
 			muted := cmd.Flags().Changed("mute")
 			switch {
 			case muted && mute.Length() == 0:
-				return usageError{errors.New("--mute takes a time such as 8h; to unmute the chat: demes notify all")}
+				return usageError{errors.New("--mute takes a time such as 8h; to unmute the chat: demes chat notify all")}
 			case len(args) == 0 && muted, len(args) == 1 && slices.Contains(levels, args[0]):
 				return nil
 			}

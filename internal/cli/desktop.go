@@ -30,7 +30,7 @@ With an invite link, the page asks whether you want to join.
 
 If your node is not running, it starts in the background, with an icon in the
 tray. Closing the window keeps it running. To end it, choose Quit in the page or
-the tray, or run: demes stop. Its log is desktop/demes.log in the data folder.
+the tray, or run: demes node stop. Its log is desktop/demes.log in the data folder.
 
 An older version that runs in the background is replaced after a hand-over. A
 node that you have started in another way stays as it is.

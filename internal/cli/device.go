@@ -100,7 +100,7 @@ func confirmDeviceCommand(p *program) *cobra.Command {
 		Use:   "confirm",
 		Short: "Add the new device if both show the same code",
 		Long: `Add the new device that waits. Give --code with the code that it shows, or first
-compare that with the one in demes devices: somebody else may have got the link.`,
+compare that with the one in demes device list: somebody else may have got the link.`,
 	}
 	command.Flags().StringVar(&code, "code", "", "only add a device that shows this `CODE`")
 	return p.nodeCommand(command, func(ctx context.Context, t *task) error {
@@ -141,7 +141,7 @@ func renameDeviceCommand(p *program) *cobra.Command {
 		Use:   "rename DEVICE NAME",
 		Short: "Change the name of a device",
 		Long: `Change the name of one of your devices. Only your own devices see it. DEVICE is
-its name, its id or the start of it, from demes devices.`,
+its name, its id or the start of it, from demes device list.`,
 		Args: needs("a device", "a name"),
 	}, func(ctx context.Context, t *task) error {
 		return t.changeDevice(ctx, "PATCH", map[string]string{"name": t.args[1]})
@@ -153,7 +153,7 @@ func revokeDeviceCommand(p *program) *cobra.Command {
 		Use:   "revoke DEVICE",
 		Short: "Remove a lost device from your account",
 		Long: `Remove a lost device from your account, for good. DEVICE is its name, its id or
-the start of it, from demes devices.
+the start of it, from demes device list.
 
 Everybody who hears of it stops sending to that device, in all chats, and tells
 the other members. Tell people who share no chat with them or with this device
@@ -223,7 +223,7 @@ one in all your chats. Your messages stay.`,
 		}
 		text := "This profile is now a new device. It rejoins your chats automatically.\n"
 		if lock.Locked {
-			text = "This profile is now a new device. It rejoins your chats when you unlock it: demes unlock\n"
+			text = "This profile is now a new device. It rejoins your chats when you unlock it: demes node unlock\n"
 		}
 		t.answer(lock, "%s", text)
 		return nil

@@ -29,21 +29,21 @@ const (
 
 // These results do not hold for a keeper, which invites nobody and has to start by itself.
 const (
-	inviteToCheck  = "To check them, create an invite (demes invite) and run demes doctor again."
+	inviteToCheck  = "To check them, create an invite (demes invite) and run demes node doctor again."
 	routerNotAsked = "Not checked: your router is asked for a port once you invite somebody"
 	keyInFile      = "The key of your chats is stored next to them: anyone who can read the data folder can read your chats"
-	setPassphrase  = "Set a passphrase: demes passphrase set"
+	setPassphrase  = "Set a passphrase: demes node passphrase set"
 )
 
 // forKeeper says the results as they hold for a keeper.
 var forKeeper = strings.NewReplacer(
-	inviteToCheck, "Run demes doctor again when a member in another network is online.",
+	inviteToCheck, "Run demes node doctor again when a member in another network is online.",
 	routerNotAsked, "Not checked: your router is asked for a port once a member is in another network",
 	keyInFile, "A keeper has no key that opens messages",
 	setPassphrase, "",
 )
 
-// check is one result of demes doctor.
+// check is one result of demes node doctor.
 type check struct {
 	Name   string `json:"name"`
 	OK     bool   `json:"ok"`
@@ -180,7 +180,7 @@ func checkRouter(v demes.NetworkView) check {
 	case v.Mapped:
 		c.Detail = "Your router opens a port for this node"
 	case v.Router == demes.RouterOff:
-		c.Detail = "Asking your router for a port is turned off (see demes network)"
+		c.Detail = "Asking your router for a port is turned off (see demes node network)"
 	case v.Router == demes.RouterIdle:
 		c.Detail = routerNotAsked
 	}
@@ -198,13 +198,13 @@ func checkSearch(v demes.NetworkView) check {
 	const search = "The search for members in the BitTorrent network "
 	switch v.Search {
 	case demes.SearchOff:
-		return check{Name: "search", OK: true, Detail: search + "is turned off (see demes network)"}
+		return check{Name: "search", OK: true, Detail: search + "is turned off (see demes node network)"}
 	case demes.SearchIdle:
 		return check{Name: "search", OK: true, Detail: "Not checked: there is nobody to look for in the BitTorrent network"}
 	case demes.SearchWorks:
 		return check{Name: "search", OK: true, Detail: search + "works"}
 	case demes.SearchStarting:
-		return check{Name: "search", Detail: search + "has no result yet", Advice: "Run demes doctor again in a minute."}
+		return check{Name: "search", Detail: search + "has no result yet", Advice: "Run demes node doctor again in a minute."}
 	}
 	return check{Name: "search", Detail: search + "does not work",
 		Advice: "Your network may block it, or UDP. A member on a server makes it unnecessary: see docs/server.md."}

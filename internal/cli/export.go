@@ -18,7 +18,7 @@ import (
 	"github.com/demes-chat/demes/internal/platform/atomicfile"
 )
 
-// part says what demes export puts into a file.
+// part says what demes chat export puts into a file.
 type part struct {
 	chat     string
 	from, to uint64
@@ -42,7 +42,7 @@ import restores on another device. It contains who you are, whom you verified an
 the list of your chats, but no messages. You choose a passphrase for the file. If
 your profile has a passphrase, you are asked for that one first. "-" reads both
 from standard input, one line each.`,
-		Example: `  demes export minutes.html --from 41 --to 57 --hide 44,45 --signed
+		Example: `  demes chat export minutes.html --from 41 --to 57 --hide 44,45 --signed
   demes verify minutes.html`,
 		Args: func(cmd *cobra.Command, args []string) error {
 			if account == "" {
@@ -179,7 +179,7 @@ func isExport(path string) bool {
 
 // readMinutes verifies a file, or standard input.
 func (c *console) readMinutes(name string) (*transcript.Minutes, error) {
-	const advice = "Choose a file that demes export has saved."
+	const advice = "Choose a file that demes chat export has saved."
 	from := c.stdin
 	if name != fromInput {
 		file, err := os.Open(name)
@@ -201,7 +201,7 @@ func (c *console) readMinutes(name string) (*transcript.Minutes, error) {
 	return m, nil
 }
 
-// checkMinutes verifies a file that demes export has written, and says who vouches for it.
+// checkMinutes verifies a file that demes chat export has written, and says who vouches for it.
 func (c *console) checkMinutes(name string) error {
 	m, err := c.readMinutes(name)
 	if err != nil {

@@ -152,7 +152,7 @@ func getCommand(p *program) *cobra.Command {
 		Long: `Save a file of a chat in this folder, or where -o says. If it is interrupted,
 the same command goes on where it stopped. With -o -, the file is printed.
 
-FILE is a name, or the start of an id, from demes files.`,
+FILE is a name, or the start of an id, from demes file list.`,
 		Args: needs("a file"),
 	}
 	command.Flags().StringVarP(&target, "output", "o", "", "save it as `PATH`, or in that folder")
@@ -186,14 +186,14 @@ func chooseFile(files []demes.SentFile, wanted string) (demes.SentFile, error) {
 	if found := meant(files, wanted, func(f demes.SentFile) string { return f.ID }, func(f demes.SentFile) string { return f.Name }); len(found) > 0 {
 		byID := slices.ContainsFunc(found, func(f demes.SentFile) bool { return beginsID(wanted, f.ID) })
 		if byID && slices.ContainsFunc(found, func(f demes.SentFile) bool { return f.ID != found[0].ID }) {
-			return demes.SentFile{}, demes.Problem(demes.CodeBadInput, inQuotes(wanted)+" can mean several files", "Use a whole id from demes files --json.")
+			return demes.SentFile{}, demes.Problem(demes.CodeBadInput, inQuotes(wanted)+" can mean several files", "Use a whole id from demes file list --json.")
 		}
 		return found[0], nil
 	}
 	if at := slices.IndexFunc(files, func(f demes.SentFile) bool { return filename.Collide(unquoted(wanted), f.Name) }); at >= 0 {
 		return files[at], nil
 	}
-	return demes.SentFile{}, demes.Problem(demes.CodeUnknownFile, fmt.Sprintf("There is no file %q in this chat", wanted), "See the files with demes files.")
+	return demes.SentFile{}, demes.Problem(demes.CodeUnknownFile, fmt.Sprintf("There is no file %q in this chat", wanted), "See the files with demes file list.")
 }
 
 // saveIn saves a file in a folder, under a name near the one that its sender chose. All are the

@@ -29,7 +29,7 @@ func dissectorCommand(p *program) *cobra.Command {
 		Long: `Print the Lua script with which Wireshark and tshark show the frames of DeMes.
 It needs the keys of --keylog, and a capture that begins before the node does:
 
-  demes dissector > demes.lua
+  demes node dissector > demes.lua
   sudo tshark -i any -f "port 4001" -w - > demes.pcapng
   demes run --p2p-port 4001 --keylog keys.log      (in another terminal)
 
@@ -38,7 +38,7 @@ Then end the capture with Ctrl-C, and read it:
   tshark -r demes.pcapng -X lua_script:demes.lua -o tls.keylog_file:keys.log \
     -o udp.try_heuristic_first:TRUE -Y demes
 
-demes frames shows the same without a capture.`,
+demes node frames shows the same without a capture.`,
 		Args: needs(),
 		Run:  func(*cobra.Command, []string) { p.printf("%s", traffic.Dissector) },
 	}

@@ -19,9 +19,9 @@ func galleryCommand(p *program) *cobra.Command {
 		Use:   "gallery [media|voice|files|links]",
 		Short: "List the media, voice messages, files or links of a chat",
 		Long: `List the pictures and videos of a chat, the newest first; or its voice messages,
-its other files, or its links. demes get saves a file by its id.`,
-		Example: `  demes gallery links
-  demes gallery media --before 120`,
+its other files, or its links. demes file save saves a file by its id.`,
+		Example: `  demes file gallery links
+  demes file gallery media --before 120`,
 		ValidArgs: []string{string(demes.GalleryMedia), string(demes.GalleryVoice), string(demes.GalleryFiles), string(demes.GalleryLinks)},
 		Args: func(cmd *cobra.Command, args []string) error {
 			if len(args) > 1 || cobra.OnlyValidArgs(cmd, args) != nil {

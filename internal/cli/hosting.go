@@ -58,7 +58,7 @@ Nobody is removed from the chat. If the devices do return, everybody comes
 together again. No message is lost, but the order of messages may change.
 
 Without --without, the command shows who is missing, and asks.`,
-		Example: "  demes continue --without Ben Carol",
+		Example: "  demes chat continue --without Ben Carol",
 		Args: func(cmd *cobra.Command, args []string) error {
 			if len(args) > 0 && len(without) == 0 {
 				return usageError{fmt.Errorf("put --without before the names; see: %s --help", cmd.CommandPath())}

@@ -22,7 +22,7 @@ func invitesCommand(p *program) *cobra.Command {
 		Short: "List the open invite links of a chat, and cancel them",
 		Long: `List the invite links that still let somebody in: who made them, until when and
 for how many they work, and whether they share earlier messages. To cancel one,
-use demes invites cancel.`,
+use demes chat invites cancel.`,
 		Args: noCommand,
 	}, func(ctx context.Context, t *task) error {
 		open, err := client.Get[inviteList](ctx, t.node, t.inChat("invites"))
@@ -61,7 +61,7 @@ func cancelInviteCommand(p *program) *cobra.Command {
 	return p.chatCommand(&cobra.Command{
 		Use:   "cancel ID",
 		Short: "Cancel an invite link",
-		Long: `Cancel an invite link. ID is its id, or the start of it, from demes invites.
+		Long: `Cancel an invite link. ID is its id, or the start of it, from demes chat invites.
 People who have joined with it stay. You can cancel the links that this device
 made; the founder and admins can cancel all.`,
 		Args: needs("an id"),
@@ -91,7 +91,7 @@ func chooseInvite(open []demes.OpenInviteView, wanted string) (id string, err er
 		id = i.ID
 	}
 	if id == "" {
-		return "", demes.Problem(demes.CodeUnknownInvite, "No open link has this id", "It may be used up, expired or cancelled already. See the ids with: demes invites.")
+		return "", demes.Problem(demes.CodeUnknownInvite, "No open link has this id", "It may be used up, expired or cancelled already. See the ids with: demes chat invites.")
 	}
 	return id, nil
 }

@@ -173,12 +173,12 @@ func (t *task) warnAboutReach(ctx context.Context) {
 		return
 	}
 	if network.Reach == demes.ReachNear && (network.Search == demes.SearchIdle || network.Search == demes.SearchStarting) {
-		t.warn("It is not known yet whether people elsewhere can use this link", "Stay online until they have joined. demes doctor checks it.")
+		t.warn("It is not known yet whether people elsewhere can use this link", "Stay online until they have joined. demes node doctor checks it.")
 		return
 	}
 	switch network.Reach {
 	case demes.ReachNear:
-		t.warn("This link works only in your local network for now", "Run demes doctor to see how people elsewhere can connect.")
+		t.warn("This link works only in your local network for now", "Run demes node doctor to see how people elsewhere can connect.")
 	case demes.ReachSought:
 		t.warn("People elsewhere may need a minute to join with this link", "Stay online until they have joined.")
 	}
@@ -207,7 +207,7 @@ Without a link, you can ask to join at the address of a member's node:
 
 The command ends when you have joined, or when that failed. If no member answers,
 it ends with an error, but the node goes on trying until the link expires, also
-after a restart: see demes joins.`,
+after a restart: see demes chat joins.`,
 		Args: orPasted(needs("a link or an address")),
 	}, func(ctx context.Context, t *task) error {
 		target, err := t.readLink(ctx, strings.Join(t.args, " "))
@@ -245,7 +245,7 @@ func (t *task) awaitJoin(ctx context.Context, id string, wait bool) error {
 			return err
 		}
 		if join.Unanswered && !wait {
-			return withAdvice(t.endJoin(join), "This node goes on trying until the link expires. To stop that: demes joins cancel "+short(join.Join))
+			return withAdvice(t.endJoin(join), "This node goes on trying until the link expires. To stop that: demes chat joins cancel "+short(join.Join))
 		}
 		if line := joinProgress(join); line != "" && line != said && !t.json {
 			said = line

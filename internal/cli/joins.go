@@ -24,7 +24,7 @@ func joinsCommand(p *program) *cobra.Command {
 		Short: "List the chats that you are waiting to join, and cancel that",
 		Long: `List the joins that have not ended, and whom each is waiting for. A join goes on
 by itself, also after a restart, until its link expires. To stop one, use
-demes joins cancel.`,
+demes chat joins cancel.`,
 		Args: noCommand,
 	}, func(ctx context.Context, t *task) error {
 		list, err := client.Get[joinList](ctx, t.node, "/joins")
@@ -68,7 +68,7 @@ func cancelJoinCommand(p *program) *cobra.Command {
 		Use:   "cancel ID",
 		Short: "Stop waiting to join a chat",
 		Long: `Stop waiting to join a chat. ID is the join's id, or the start of it, from
-demes joins. If you were accepted already, the members may still list you.`,
+demes chat joins. If you were accepted already, the members may still list you.`,
 		Args: needs("an id"),
 	}, func(ctx context.Context, t *task) error {
 		list, err := client.Get[joinList](ctx, t.node, "/joins")
@@ -79,7 +79,7 @@ demes joins. If you were accepted already, the members may still list you.`,
 		fitting := slices.DeleteFunc(list.Joins, func(join demes.JoinView) bool { return wanted == "" || !strings.HasPrefix(join.Join, wanted) })
 		switch len(fitting) {
 		case 0:
-			return demes.Problem(demes.CodeUnknownJoin, "No waiting join has this id", "It may have ended. See the ids with: demes joins.")
+			return demes.Problem(demes.CodeUnknownJoin, "No waiting join has this id", "It may have ended. See the ids with: demes chat joins.")
 		case 1:
 			return t.node.Call(ctx, "DELETE", client.Path("joins", fitting[0].Join), nil, nil)
 		}

@@ -15,7 +15,7 @@ func TestAJoinThatNobodyAnswersGoesOnInTheNode(t *testing.T) {
 		for range 2 { // the second time too, it tries before it gives up
 			began := time.Now()
 			said := s.run("join", link)
-			if !strings.Contains(said, "Waiting for Bo.") || !strings.Contains(said, "demes joins cancel") || !strings.HasSuffix(said, "exit 1\n") || time.Since(began) < 30*time.Second {
+			if !strings.Contains(said, "Waiting for Bo.") || !strings.Contains(said, "demes chat joins cancel") || !strings.HasSuffix(said, "exit 1\n") || time.Since(began) < 30*time.Second {
 				t.Fatalf("after %s, join says\n%s", time.Since(began), said)
 			}
 		}

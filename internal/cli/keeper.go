@@ -56,7 +56,7 @@ func (t *task) refuseKeepersLink(ctx context.Context, link string) error {
 func (t *task) warnOfMembersLink(ctx context.Context, link string) {
 	if invite, isOpen := t.openInvite(ctx, link); isOpen && !invite.Keeper && isKeeper(ctx, t.node) {
 		t.warn("This link is for members: whoever finds it on this computer can join and read the chat",
-			"This node is a keeper all the same. Cancel the link on your own computer: demes invites cancel "+short(invite.ID))
+			"This node is a keeper all the same. Cancel the link on your own computer: demes chat invites cancel "+short(invite.ID))
 	}
 }
 
@@ -64,7 +64,7 @@ func (t *task) warnOfMembersLink(ctx context.Context, link string) {
 func (t *task) warnOfRole(ctx context.Context, wantsKeeper bool) {
 	switch self, err := client.Get[demes.NodeView](ctx, t.node, "/node"); {
 	case errors.Is(err, &demes.Error{Code: demes.CodeLocked}):
-		t.warn("This profile is locked, so the node is offline", "Unlock it with demes unlock. Without a passphrase it would start by itself.")
+		t.warn("This profile is locked, so the node is offline", "Unlock it with demes node unlock. Without a passphrase it would start by itself.")
 	case err != nil || self.Keeper == wantsKeeper:
 	case self.Keeper:
 		t.warn("This profile is a keeper, and stays one", "For a member, choose another profile or data folder.")

@@ -66,7 +66,7 @@ func (c labCapture) advice(system string) string {
 		device, quoted = `\Device\NPF_Loopback`, `"`+option+`"`
 	}
 	return fmt.Sprintf(`The key log is on. To see the frames, in another terminal:
-  demes dissector > demes.lua
+  demes node dissector > demes.lua
   tshark -i %s -f "portrange %d-%d" -X lua_script:demes.lua -o %s -o udp.try_heuristic_first:TRUE -Y demes
 tshark reads only connections that begin after it: kill and revive a member, or start it before the lab.
 `, device, c.first, c.first+lab.MaxNodes-1, quoted)

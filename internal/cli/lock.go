@@ -29,7 +29,7 @@ func lockCommand(p *program) *cobra.Command {
 		Use:   "lock",
 		Short: "Lock your node with its passphrase",
 		Long: `Lock your node: it goes offline, and nobody can read your chats here until you
-enter the passphrase, in the page or with demes unlock.`,
+enter the passphrase, in the page or with demes node unlock.`,
 	}, func(ctx context.Context, t *task) error {
 		lock, err := client.Post[demes.LockView](ctx, t.node, "/lock", nil)
 		if err == nil {
@@ -69,7 +69,7 @@ func passphraseCommand(p *program) *cobra.Command {
 		Long: `Set, change or remove your passphrase. With a passphrase, the node is locked
 after each start, and nobody can read your chats without it.
 
-A forgotten passphrase cannot be reset. Your 24 words (demes words) restore your
+A forgotten passphrase cannot be reset. Your 24 words (demes account words) restore your
 account, but not the messages on this device.`,
 		Args: noCommand,
 		RunE: func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
@@ -90,7 +90,7 @@ account, but not the messages on this device.`,
 	return command
 }
 
-// passphraseChange is one of the commands below "demes passphrase".
+// passphraseChange is one of the commands below "demes node passphrase".
 type passphraseChange struct {
 	verb, done       string
 	asksOld, asksNew bool
@@ -102,11 +102,11 @@ func (c passphraseChange) run(ctx context.Context, t *task) error {
 	case err != nil:
 		return err
 	case lock.Locked:
-		return demes.Problem(demes.CodeLocked, "DeMes is locked", "Unlock it first: demes unlock")
+		return demes.Problem(demes.CodeLocked, "DeMes is locked", "Unlock it first: demes node unlock")
 	case c.asksOld && !lock.HasPassphrase:
-		return demes.Problem(demes.CodeNoPassphrase, "You have no passphrase", "Set one: demes passphrase set")
+		return demes.Problem(demes.CodeNoPassphrase, "You have no passphrase", "Set one: demes node passphrase set")
 	case !c.asksOld && lock.HasPassphrase:
-		return demes.Problem(demes.CodeNotAllowed, "You already have a passphrase", "Change it: demes passphrase change")
+		return demes.Problem(demes.CodeNotAllowed, "You already have a passphrase", "Change it: demes node passphrase change")
 	}
 	body := map[string]string{}
 	if c.asksOld {

@@ -45,7 +45,7 @@ func TestLifeOfAPassphrase(t *testing.T) {
 	if !strings.Contains(before, "a key file") {
 		t.Errorf("account says %q", before)
 	}
-	h.wants(exitError, "DeMes can only be locked with a passphrase\n  Set one: demes passphrase set\n", "", "lock")
+	h.wants(exitError, "DeMes can only be locked with a passphrase\n  Set one: demes node passphrase set\n", "", "lock")
 	h.wants(exitUsage, "no terminal", "", "passphrase", "set")
 	h.wants(exitUsage, "does not take secrets", "", "passphrase", "set", "secret")
 	h.wants(exitError, "too short", "short\n", "passphrase", "set", "-")
@@ -127,7 +127,7 @@ func TestAccountComesBack(t *testing.T) {
 	}
 	h.wants(exitOK, "demes run --profile new", words, "recover", "--profile", "new", "--name", "Ann B", "-")
 	h.wants(exitError, "--profile NAME", words, "recover", "--profile", "new", "-")
-	h.wants(exitOK, "your login\nname, unless you change it: demes rename NAME\n"+afterRecovery, words, "recover", "--profile", "nameless", "-")
+	h.wants(exitOK, "your login\nname, unless you change it: demes account rename NAME\n"+afterRecovery, words, "recover", "--profile", "nameless", "-")
 	h.wants(exitError, "wrong", "another\n", "import", file, "--profile", "third", "-")
 	h.wants(exitError, "not a file that DeMes has saved", "x\n", "import", filepath.Join(h.dir, "data", "demes", "default", "profile.txt"), "--profile", "third", "-")
 	h.wants(exitError, "cannot be read", "x\n", "import", h.dir+"/none", "--profile", "third", "-")

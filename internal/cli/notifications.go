@@ -19,8 +19,8 @@ func notificationsCommand(p *program) *cobra.Command {
 		Long: `Show the settings of this device's notifications. With a flag, change one. They
 hold for all chats, and for the page, the system and push alike.
 
-To choose which messages of a chat notify you, use demes notify.`,
-		Example: "  demes notifications --show name --sound=false",
+To choose which messages of a chat notify you, use demes chat notify.`,
+		Example: "  demes node notifications --show name --sound=false",
 		Args: func(cmd *cobra.Command, args []string) error {
 			known := []demes.NotifyShow{demes.ShowText, demes.ShowName, demes.ShowNothing}
 			if cmd.Flags().Changed("show") && !slices.Contains(known, demes.NotifyShow(show)) {

@@ -9,6 +9,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/spf13/cobra"
 )
 
 // fullOutput refuses every write, also an empty one, as /dev/full does.
@@ -42,7 +44,11 @@ func TestEveryCommandPrintsJSONAndReportsLostOutput(t *testing.T) {
 			s.run(words(line)...)
 		}
 		var names []string
-		for _, command := range below(new(program).command()) {
+		var all []*cobra.Command // a verb is the same command as its spelling without a noun
+		for _, top := range new(program).command().Commands() {
+			all = append(append(all, top), below(top)...)
+		}
+		for _, command := range slices.DeleteFunc(all, isVerb) {
 			if name := strings.TrimPrefix(command.CommandPath(), "demes "); command.Flag("json") != nil && !slices.Contains(last, name) {
 				names = append(names, name)
 			}
@@ -74,6 +80,17 @@ func TestEveryCommandPrintsJSONAndReportsLostOutput(t *testing.T) {
 			}
 		}
 	})
+}
+
+// isVerb reports whether a command is one of the table of nouns, or below such a one.
+func isVerb(command *cobra.Command) bool {
+	path := strings.Fields(command.CommandPath())
+	for _, n := range nouns {
+		if len(path) > 2 && n.make(new(program)).Name() == path[1] {
+			return slices.ContainsFunc(n.verbs, func(v verb) bool { return v.name == path[2] })
+		}
+	}
+	return false
 }
 
 func TestACommandStopsWhenItsOutputIsLost(t *testing.T) {

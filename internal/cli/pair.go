@@ -25,7 +25,7 @@ The node needs an https address (demes run --ui-origin), and must not be a
 keeper. This computer keeps the keys and the messages: the phone shows them only
 while it can reach this computer, and can do all that you can do in the page.
 
-demes browsers lists the paired phones, and signs them out.`,
+demes device browsers lists the paired phones, and signs them out.`,
 	}, func(ctx context.Context, t *task) error {
 		made, err := client.Post[api.PairingCode](ctx, t.node, "/pairing", nil)
 		if err != nil {

@@ -23,13 +23,13 @@ func pollCommand(p *program) *cobra.Command {
 		Use:   "poll QUESTION OPTION...",
 		Short: "Ask a question with options, or offer things to claim",
 		Long: `Ask a question with options. Everybody can answer it in the page, or with
-demes claim. demes tail shows who has chosen what.
+demes message vote. demes tail shows who has chosen what.
 
 With --places, it is a list of things to claim: each can be had by as many
 people as you say. If several people want the last one at the same moment, the
 order of the chat decides, and everybody sees the same names.`,
-		Example: `  demes poll "Lunch?" noon "one o'clock"
-  demes poll "Three tickets" opera --places 3`,
+		Example: `  demes message poll "Lunch?" noon "one o'clock"
+  demes message poll "Three tickets" opera --places 3`,
 		Args: needsAtLeast("a question", "options"),
 	}
 	command.Flags().BoolVar(&several, "several", false, "a person can choose several options")

@@ -19,7 +19,7 @@ func powerCommand(p *program) *cobra.Command {
 it. Asleep, it still gets and sends messages, with very little traffic. It hosts
 and votes only while no other device can, and fetches large files only when you
 open them. A node always starts awake.`,
-		Example:   "  demes power asleep",
+		Example:   "  demes node power asleep",
 		ValidArgs: []string{string(demes.PowerAwake), string(demes.PowerAsleep)},
 		Args: func(cmd *cobra.Command, args []string) error {
 			if len(args) == 0 {

@@ -12,7 +12,7 @@ func privacyCommand(p *program) *cobra.Command {
 	command := &cobra.Command{
 		Use:   "privacy",
 		Short: "Show or change what you keep from members",
-		Long: `Members can ask when this device received a message (demes trace), and that
+		Long: `Members can ask when this device received a message (demes message trace), and that
 tells when it came online. With --hide-times it tells nobody, in any chat, and
 others do not say when they sent it something.
 
@@ -22,7 +22,7 @@ still can. These two hold for all your devices. A trace still shows when you cam
 back online, unless you also set --hide-times on each device.
 
 Members always see whether you are online now. To end a setting, add =false.`,
-		Example: "  demes privacy --hide-times\n  demes privacy --hide-read --hide-last-seen=false",
+		Example: "  demes account privacy --hide-times\n  demes account privacy --hide-read --hide-last-seen=false",
 	}
 	flag := func(name, usage string) func() *bool {
 		value := command.Flags().Bool(name, false, usage)

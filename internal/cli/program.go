@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/daemon"
@@ -37,34 +38,14 @@ type program struct {
 // usageError is a mistake in the command line.
 type usageError struct{ error }
 
-const about = `DeMes is a private group chat that its own members host. There is no server, and
-nothing to sign up for.
-
-"demes" starts your node and opens its page in the browser. The other commands
-talk to the running node, for example: demes send hello
+const about = `DeMes is a private group chat that its own members host. "demes" alone is
+"demes run": it starts your node, to which the other commands talk.
 
 To try it on one machine, use three terminals:
 
   demes run --profile alice --port 3000 --open-lobby
   demes run --profile bob   --port 3001 --join localhost:3000
-  demes run --profile carol --port 3002 --join localhost:3000
-
-Then press "Start chat" at http://localhost:3000. To chat with people elsewhere,
-send them an invite link: demes invite`
-
-// groups are all commands, as the help lists them.
-var groups = []struct {
-	title    string
-	commands []func(*program) *cobra.Command
-}{
-	{"Start here:", []func(*program) *cobra.Command{runCommand, desktopCommand, openCommand, newCommand, inviteCommand, joinCommand, labCommand}},
-	{"Messages:", []func(*program) *cobra.Command{sendCommand, tailCommand, threadCommand, searchCommand, starCommand, starsCommand, traceCommand, reactCommand, pinMessageCommand, pinsCommand, editCommand, deleteCommand, clearCommand, filesCommand, galleryCommand, getCommand, pollCommand, claimCommand, closePollCommand, appCommand, exportCommand}},
-	{"Calls:", []func(*program) *cobra.Command{callCommand, callsCommand}},
-	{"Chats:", []func(*program) *cobra.Command{chatsCommand, acceptCommand, startCommand, settingsCommand, retitleCommand, describeCommand, chatPictureCommand, savePictureCommand, notifyCommand, pinCommand, archiveCommand, unreadCommand, handoverCommand, continueCommand, joinThemCommand, leaveCommand, deleteChatCommand}},
-	{"Members:", []func(*program) *cobra.Command{membersCommand, changesCommand, addCommand, removeCommand, blockCommand, unblockCommand, invitesCommand, joinsCommand, knocksCommand, roleCommand, pingCommand, safetyCommand, verifyCommand}},
-	{"Your account and devices:", []func(*program) *cobra.Command{accountCommand, renameCommand, pictureCommand, wordsCommand, backupCommand, recoverCommand, importCommand, devicesCommand, deviceCommand, pairCommand, browsersCommand, pushCommand}},
-	{"This node:", []func(*program) *cobra.Command{serveCommand, phoneCommand, statusCommand, storageCommand, networkCommand, powerCommand, notificationsCommand, privacyCommand, doctorCommand, framesCommand, dissectorCommand, lockCommand, unlockCommand, passphraseCommand, autostartCommand, stopCommand, versionCommand}},
-}
+  demes run --profile carol --port 3002 --join localhost:3000`
 
 func init() {
 	cobra.EnableCommandSorting = false // the help keeps the order of groups
@@ -115,16 +96,9 @@ func (p *program) command() *cobra.Command {
 	root.SetFlagErrorFunc(flagError)
 	root.CompletionOptions.HiddenDefaultCmd = true
 	addRunFlags(root, &flags)
+	root.Flags().VisitAll(func(flag *pflag.Flag) { flag.Hidden = true }) // the help of "demes run" has them
 	root.Flags().BoolVar(&version, "version", false, "print the version")
-	for _, group := range groups {
-		root.AddGroup(&cobra.Group{ID: group.title, Title: group.title})
-		for _, make := range group.commands {
-			command := make(p)
-			command.GroupID = group.title
-			root.AddCommand(command)
-		}
-		root.SetHelpCommandGroupID(group.title) // in the end: the last one
-	}
+	p.addCommands(root)
 	cleanValues(root)
 	hideEmptyDefaults(root)
 	return root
@@ -139,8 +113,7 @@ func noCommand(cmd *cobra.Command, args []string) error {
 		return usageError{errors.New("a link needs a command: demes open LINK, demes join LINK, or for a new keeper demes serve LINK")}
 	}
 	hint := "see"
-	cmd.SuggestionsMinimumDistance = 2
-	if like := cmd.SuggestionsFor(args[0]); len(like) > 0 {
+	if like := suggestions(cmd, args[0]); len(like) > 0 {
 		hint = "did you mean " + strings.Join(like, " or ") + "? See"
 	}
 	return usageError{fmt.Errorf("there is no command %q; %s: %s --help", plain(args[0]), hint, cmd.CommandPath())}

@@ -119,7 +119,7 @@ func TestHelpIsTheManual(t *testing.T) {
 	var manual strings.Builder
 	var walk func(*cobra.Command)
 	walk = func(command *cobra.Command) {
-		if command.Name() == "completion" || command.Name() == "help" {
+		if command.Name() == "completion" || command.Name() == "help" || command.Hidden {
 			return
 		}
 		term.out.text.Reset()

@@ -23,6 +23,8 @@ const referenceHead = `<!-- Made by "go generate ./internal/cli" from the comman
 'demes' alone is 'demes run': it starts your node. Most other commands talk to the running node of the same profile.
 'demes COMMAND --help' says more about each. The [guide](guide.md) is ordered by task.
 
+- '--off' undoes: a pin, a star, a vote, a picture.
+- Commands of earlier releases that have a noun now, such as 'demes pin-message', keep working.
 - A person or a device is given by name, or by the start of its id.
 - 'MESSAGE' is the number that 'demes tail' shows before a message.
 - '-' in place of a text, a link or a secret reads it from standard input. Other users of the machine can see arguments, but not input.
@@ -67,10 +69,12 @@ func reference(root *cobra.Command) string {
 	return page.String()
 }
 
-// below lists all commands under one, each before its own.
+// below lists all listed commands under one, each before its own.
 func below(command *cobra.Command) (all []*cobra.Command) {
 	for _, child := range command.Commands() {
-		all = append(append(all, child), below(child)...)
+		if !child.Hidden {
+			all = append(append(all, child), below(child)...)
+		}
 	}
 	return all
 }

@@ -66,8 +66,8 @@ With --keeper, this node stores and relays the messages of its chats, so that
 they reach people who are never online at the same time. It has no keys and
 cannot read them. Use a profile of its own: it stays a keeper.
 
-If you have set a passphrase (demes passphrase set), the node starts locked.
-Unlock it in the page or with demes unlock. "--passphrase -" reads the
+If you have set a passphrase (demes node passphrase set), the node starts locked.
+Unlock it in the page or with demes node unlock. "--passphrase -" reads the
 passphrase from the first line of standard input instead. A new profile gets
 this passphrase.
 

@@ -71,7 +71,7 @@ func TestStopCommandEndsTheNode(t *testing.T) {
 		t.Errorf("stop says %q", said)
 	}
 	if hold, err := store.HoldProfile(dir); err != nil || hold.Release() != nil {
-		t.Errorf("the profile is still open after demes stop: %v", err)
+		t.Errorf("the profile is still open after demes node stop: %v", err)
 	}
 	if code := <-ended; code != exitOK {
 		t.Errorf("the node left with exit code %d", code)

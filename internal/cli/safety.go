@@ -91,9 +91,9 @@ func verifyCommand(p *program) *cobra.Command {
 		Use:   "verify NAME | verify FILE",
 		Short: "Mark a member as verified, or check a file that proves itself",
 		Long: `Mark a member as verified. First compare the safety number that you share: see
-demes safety.
+demes member safety.
 
-With a file that demes export has saved, check that no message in it was changed
+With a file that demes chat export has saved, check that no message in it was changed
 or left out. That needs no account and no running node. "-" reads the file from
 standard input.`,
 		Args: needs("a name or a file"),

@@ -61,7 +61,7 @@ func (s *scene) serve() {
 		if err := s.server.Serve(ctx, []net.Listener{s.pipes}, time.Second); err != nil {
 			s.t.Error(err)
 		}
-		_ = os.Remove(filepath.Join(s.dir, client.TokenFile)) // demes stop waits for it
+		_ = os.Remove(filepath.Join(s.dir, client.TokenFile)) // demes node stop waits for it
 	})
 }
 

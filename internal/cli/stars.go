@@ -13,7 +13,7 @@ func starCommand(p *program) *cobra.Command {
 	command := &cobra.Command{
 		Use:   "star MESSAGE",
 		Short: "Star a message, to find it again",
-		Long:  "Star a message, or remove its star with --off. Only you see this, on all your\ndevices. demes stars lists them." + aboutMessage,
+		Long:  "Star a message, or remove its star with --off. Only you see this, on all your\ndevices. demes message stars lists them." + aboutMessage,
 		Args:  needs("a message"),
 	}
 	command.Flags().BoolVar(&off, "off", false, "remove the star")
@@ -58,7 +58,7 @@ its number, its time and its author.`,
 		}
 		t.answerTable(found, hitRows(found.Hits, list.Chats))
 		if len(found.Hits) == 0 && !t.json {
-			t.warn("No message is starred", "Star one with: demes star MESSAGE")
+			t.warn("No message is starred", "Star one with: demes message star MESSAGE")
 		}
 		return nil
 	})

@@ -47,7 +47,7 @@ func statusCommand(p *program) *cobra.Command {
 			t.showStatus(node, list)
 		}
 		for _, join := range waiting.Joins {
-			t.printf("\nJoining a chat: %s (see demes joins)\n", plain(joinSummary(join)))
+			t.printf("\nJoining a chat: %s (see demes chat joins)\n", plain(joinSummary(join)))
 		}
 		for _, c := range problems {
 			t.printf("\n! %s.\n  %s\n", plain(c.Detail), plain(c.Advice))
@@ -107,7 +107,7 @@ func (t *task) showDetails(node demes.NodeView, list chatList) {
 		t.printf("\n%s\n", plain(join.Title))
 		t.table([][]string{{"  id", join.Chat}, {"  state", rejoinState(join)}})
 		if join.Problem != nil {
-			t.printf("    %s\n    To remove the chat from the list: demes leave --chat %s\n", plain(join.Problem.Detail), short(join.Chat))
+			t.printf("    %s\n    To remove the chat from the list: demes chat leave --chat %s\n", plain(join.Problem.Detail), short(join.Chat))
 		}
 	}
 }

@@ -21,7 +21,7 @@ func TestCommandsSayWhatWaitsOrIsMissing(t *testing.T) {
 		s.says(`In "Ducks", this waits for`, "rename", "Anna")
 		_, err := s.ann.Join(t.Context(), link, "", "")
 		s.must(err)
-		s.says("demes joins", "status")
+		s.says("demes chat joins", "status")
 		s.says(`"joins":[{`, "status", "--json")
 		if got := s.run("remove", "Cy"); strings.Contains(got, "?") || !strings.Contains(got, "is being removed") {
 			t.Errorf("without input, remove shows\n%s", got)

@@ -19,7 +19,7 @@ func storageCommand(p *program) *cobra.Command {
 		Long: `Show how much space the files of all your chats take on this device. With
 --limit, change how much they may take. When it is reached, this device fetches
 only files that you open. Files that are here stay.`,
-		Example: "  demes storage --limit 50GB",
+		Example: "  demes node storage --limit 50GB",
 		Args: func(cmd *cobra.Command, args []string) error {
 			if _, err := humanparse.Size(limit); limit != "" && err != nil {
 				return flagError(cmd, fmt.Errorf(`invalid argument %q for "--limit" flag: %w`, limit, err))

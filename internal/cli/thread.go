@@ -19,8 +19,8 @@ func threadCommand(p *program) *cobra.Command {
 one, and the replies to those.
 
 With a text, reply to the message. "-" reads the reply from standard input.` + aboutMessage,
-		Example: `  demes thread 12
-  demes thread 12 count me in`,
+		Example: `  demes message thread 12
+  demes message thread 12 count me in`,
 		Args: func(cmd *cobra.Command, args []string) error {
 			if len(args) == 0 {
 				return needs("a message")(cmd, nil)

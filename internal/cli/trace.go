@@ -23,7 +23,7 @@ The devices' clocks need not agree; ± says how far a time can be off.
 
 Devices remember only recent messages, and only until they restart. Those that
 cannot or will not tell are listed with the reason.` + aboutMessage,
-		Example: "  demes trace 12",
+		Example: "  demes message trace 12",
 		Args:    needs("a message"),
 	}
 	command.Flags().BoolVar(&wake, "wake", false, "also ask devices that sleep")

@@ -61,7 +61,7 @@ func (t *task) explainVersion(ctx context.Context, err error) error {
 	}
 	return &demes.Error{
 		Code: refusal.Code, Title: "The DeMes that is running cannot do this", Cause: err,
-		Detail: fmt.Sprintf("It is version %s, and this command is %s. Stop it with demes stop, and start it again.", node.Version, t.version),
+		Detail: fmt.Sprintf("It is version %s, and this command is %s. Stop it with demes node stop, and start it again.", node.Version, t.version),
 	}
 }
 

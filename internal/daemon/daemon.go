@@ -144,7 +144,7 @@ func run(ctx context.Context, cfg Config, open opener) error {
 		withdraw, err = announce(cfg.Dir, s.token, port)
 		return err
 	})
-	defer withdraw() // last: demes stop waits for it
+	defer withdraw() // last: demes node stop waits for it
 	defer flush()
 	if err == nil {
 		err = s.serve(ctx)

@@ -214,7 +214,7 @@ func (l *locker) holdProfile() {
 func (l *locker) Lock(ctx context.Context) error {
 	return l.whileOpen(ctx, func(node *openedNode, place keystore.KeyPlace) error {
 		if place != keystore.KeyPassphrase {
-			return demes.Problem(demes.CodeNoPassphrase, "DeMes can only be locked with a passphrase", "Set one: demes passphrase set")
+			return demes.Problem(demes.CodeNoPassphrase, "DeMes can only be locked with a passphrase", "Set one: demes node passphrase set")
 		}
 		l.closeNode(node)
 		l.holdProfile()
@@ -279,7 +279,7 @@ func (l *locker) Check(ctx context.Context, passphrase string) error {
 func (l *locker) check(ctx context.Context, passphrase string) (profileKeys, error) {
 	node := l.current()
 	if node == nil {
-		return nil, demes.Problem(demes.CodeLocked, "DeMes is locked", "Unlock it first: demes unlock")
+		return nil, demes.Problem(demes.CodeLocked, "DeMes is locked", "Unlock it first: demes node unlock")
 	}
 	if place, err := node.keyPlace(); err != nil || place != keystore.KeyPassphrase {
 		return node.keys, err

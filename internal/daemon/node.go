@@ -131,7 +131,7 @@ func openAtUsual(kept *store.Store, usual int, cfg p2p.Config) (*p2p.Transport, 
 		if transport, err := p2p.Open(there); !errors.Is(err, &demes.Error{Code: demes.CodePortTaken}) {
 			return transport, err
 		}
-		cfg.Log.Warn("another program has the usual p2p port; demes doctor names the one to open in a firewall", slog.Int("usual", usual))
+		cfg.Log.Warn("another program has the usual p2p port; demes node doctor names the one to open in a firewall", slog.Int("usual", usual))
 	}
 	return openTransport(kept, cfg)
 }

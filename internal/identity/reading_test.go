@@ -37,7 +37,7 @@ var (
 	layouts = map[string]func([]string) string{
 		"in a line": joined(" "), "in lines": joined("\r\n"), "with commas": joined(", "), "with tabs": joined("\t"), "with hyphens": joined("-"),
 		"with no-break spaces": joined("\u00a0"), "with wide spaces": joined("\u3000"), "as a list": joined("\n• "), "with nbsp": joined("&nbsp;"),
-		"as demes words prints them": table("%2d. %-9s", 4, false), "in two columns": table("%d) %s\t", 2, true), "in four columns": table("%02d %s  ", 4, true),
+		"as demes account words prints them": table("%2d. %-9s", 4, false), "in two columns": table("%d) %s\t", 2, true), "in four columns": table("%02d %s  ", 4, true),
 		"with labels": table("Word %d: %s", 1, false), "in a table": table("| %d | %s ", 3, true), "as CSV": table("%d;\"%s\"", 1, false),
 		"in HTML": func(words []string) string { return "<ol><li>" + strings.Join(words, "</li><li>") + "</li></ol>" },
 		"as JSON": func(words []string) string {
@@ -59,7 +59,7 @@ var (
 		"with soft hyphens": func(w string) string { return w[:2] + "\u00ad" + w[2:] },
 	}
 	frames = map[string]string{
-		"alone": "%s", "after the command": "ann@laptop:~$ demes words\n%s\nann@laptop:~$ ", "in a note": "Secret phrase: %s\n\nDo not lose this!",
+		"alone": "%s", "after the command": "ann@laptop:~$ demes account words\n%s\nann@laptop:~$ ", "in a note": "Secret phrase: %s\n\nDo not lose this!",
 		"in the page": "Your 24 words\nWrite them on paper, in this order. Anyone who has them can use your account, so never type them into a website.\n\n%s\nI’ve written them down\nHide",
 		"in a mail":   "On 3 May 2026 at 10:24, Ann wrote:\n> Meine Wörter für DeMes:\n> %s\n\nSent from my phone", "in a sentence": "my words are %s so guard them",
 	}

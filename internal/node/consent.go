@@ -44,7 +44,7 @@ func (cs *chats) checkUnblocked(account demes.AccountID) error {
 	if !cs.consent.IsBlocked(account) {
 		return nil
 	}
-	return demes.Problem(demes.CodeNotAllowed, "You have blocked this person", "Unblock them first: in the list of members, or with demes unblock.")
+	return demes.Problem(demes.CodeNotAllowed, "You have blocked this person", "Unblock them first: in the list of members, or with demes member unblock.")
 }
 
 // AcceptChat ends a request: the chat is like any other from now on.

@@ -100,7 +100,7 @@ func (cs *chats) ownCert(ctx context.Context, device demes.DeviceID) (*wire.Devi
 		return nil, err
 	}
 	if known[device] == nil {
-		return nil, demes.Problem(demes.CodeUnknownDevice, "You have no such device", "See your devices with: demes devices")
+		return nil, demes.Problem(demes.CodeUnknownDevice, "You have no such device", "See your devices with: demes device list")
 	}
 	return known[device].cert, nil
 }

@@ -301,7 +301,7 @@ func (r *runner) fileByID(id demes.Hash) (*wire.File, error) {
 			}
 		}
 	}
-	return nil, demes.Problem(demes.CodeUnknownFile, "There is no such file in this chat", "It may have been deleted. See the files with: demes files.")
+	return nil, demes.Problem(demes.CodeUnknownFile, "There is no such file in this chat", "It may have been deleted. See the files with: demes file list.")
 }
 
 // plainOf returns what a message says, also if it was not sent yet.

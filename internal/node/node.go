@@ -175,7 +175,7 @@ func New(cfg Config) (*Node, error) {
 		return nil, err
 	}
 	if n.export != nil && n.hiding.IsOn() {
-		n.log.Warn("nothing is exported to OpenTelemetry while this device keeps its times to itself; see demes privacy")
+		n.log.Warn("nothing is exported to OpenTelemetry while this device keeps its times to itself; see demes account privacy")
 	}
 	n.links = links.NewTable(n.me.Device, n.now)
 	n.openCalling()

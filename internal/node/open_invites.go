@@ -53,7 +53,7 @@ func (cs calls) CancelInvite(ctx context.Context, id demes.ChatID, invite string
 		at := slices.IndexFunc(open, func(i membership.Invite) bool { return invites.ID(i.Key) == invite })
 		if at < 0 {
 			return demes.Problem(demes.CodeUnknownInvite, "There is no such open link",
-				"It may be used up, expired or cancelled already. See the open links with: demes invites.")
+				"It may be used up, expired or cancelled already. See the open links with: demes chat invites.")
 		}
 		return c.At(now).Membership().CancelInvite(open[at])
 	})

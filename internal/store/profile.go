@@ -38,7 +38,7 @@ const notice = `This folder is a DeMes profile: the chats of one person on one d
   reserve        empty space, so that DeMes can start and delete on a full disk
 
 Do not use copies of this folder at the same time. Anyone who has both demes.db and
-the file key can read your chats. To prevent that: demes passphrase set
+the file key can read your chats. To prevent that: demes node passphrase set
 `
 
 // profile is a profile's folder, locked.

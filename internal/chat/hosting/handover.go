@@ -45,7 +45,7 @@ func (h *Hosting) Handover(to *demes.DeviceID) error {
 	case !known || !h.s.State().Live:
 		return demes.Problem(demes.CodeNotHost, "This chat has no host right now", "Try again when it has one. If it has not started yet, the founder has to start it.")
 	case to != nil && h.s.State().Members[*to] == nil:
-		return demes.Problem(demes.CodeUnknownMember, "There is no such member", "See who is a member with: demes members.")
+		return demes.Problem(demes.CodeUnknownMember, "There is no such member", "See who is a member with: demes member list.")
 	case to != nil && *to == host:
 		return nil
 	case to != nil && !h.s.Online(*to):

@@ -125,7 +125,7 @@ func (m *Membership) Knocks() (out []demes.KnockView) {
 func (m *Membership) Decide(device demes.DeviceID, in bool) error {
 	k := m.knocks[device]
 	if k == nil {
-		return demes.Problem(demes.CodeUnknownMember, "This request to join is no longer there", "The device may have given up, or it is a member already. See who is a member with: demes members.")
+		return demes.Problem(demes.CodeUnknownMember, "This request to join is no longer there", "The device may have given up, or it is a member already. See who is a member with: demes member list.")
 	}
 	if !in {
 		k.refused = true

@@ -108,7 +108,7 @@ func (m *Membership) Remove(device demes.DeviceID) error {
 	target, me := m.s.State().Members[device], m.s.State().Members[m.s.Self()]
 	switch {
 	case target == nil || me == nil:
-		return demes.Problem(demes.CodeUnknownMember, "There is no such member", "See who is a member with: demes members.")
+		return demes.Problem(demes.CodeUnknownMember, "There is no such member", "See who is a member with: demes member list.")
 	case device == m.s.Self():
 		return demes.Problem(demes.CodeBadInput, "You cannot remove yourself", "To go, leave the chat.")
 	case target.Account != me.Account && target.Role == demes.RoleFounder:

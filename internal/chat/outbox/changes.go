@@ -88,7 +88,7 @@ func (o *Outbox) SetRole(account demes.AccountID, role demes.Role) error {
 	case account == me.Account:
 		return demes.Problem(demes.CodeBadInput, "The founder's own role cannot change", "Choose another member.")
 	case o.s.State().DevicesOf(account) == 0:
-		return demes.Problem(demes.CodeUnknownMember, "There is no such member", "See who is a member with: demes members.")
+		return demes.Problem(demes.CodeUnknownMember, "There is no such member", "See who is a member with: demes member list.")
 	}
 	_, err := o.Submit(demes.KindRole, wire.Marshal(&wire.Role{Account: account[:], Role: ledger.RoleNumber(role)}), "")
 	o.s.Notify(session.Notice{Kind: session.NoticeMembers}) // it may have to wait

@@ -257,7 +257,7 @@ func checkText(text string) error {
 // checkPosting returns why the user may not post a message, of whatever kind, or nil.
 func (o *Outbox) checkPosting() error {
 	if o.s.IsBlocked() {
-		return demes.Problem(demes.CodeNotAllowed, "You have blocked this person", "To write here, unblock them: in the chat, or with demes unblock.")
+		return demes.Problem(demes.CodeNotAllowed, "You have blocked this person", "To write here, unblock them: in the chat, or with demes member unblock.")
 	}
 	if o.mayPost != nil && !o.mayPost() && o.CheckWritable() == nil {
 		return AdminsPostProblem()

@@ -29,7 +29,7 @@ func (r *Recovery) Continue(without []demes.DeviceID) error {
 	for _, d := range without {
 		switch {
 		case r.s.State().Members[d] == nil:
-			return demes.Problem(demes.CodeUnknownMember, "There is no such member", "See who is a member with: demes members.")
+			return demes.Problem(demes.CodeUnknownMember, "There is no such member", "See who is a member with: demes member list.")
 		case d == r.s.Self():
 			return demes.Problem(demes.CodeBadInput, "This is your own device", "Name only the devices that are gone for good.")
 		case r.canVote(d) && !r.s.IsSplit() && !(r.HostFails() && d == host):

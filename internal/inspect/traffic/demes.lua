@@ -1,4 +1,4 @@
--- Shows the frames of DeMes in Wireshark and tshark, 4.0 or newer. "demes dissector" prints this file.
+-- Shows the frames of DeMes in Wireshark and tshark, 4.0 or newer. "demes node dissector" prints this file.
 --
 --   demes run --p2p-port 4001 --keylog keys.log
 --   tshark -X lua_script:demes.lua -o tls.keylog_file:keys.log -o udp.try_heuristic_first:TRUE -r demes.pcapng -Y demes

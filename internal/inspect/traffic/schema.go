@@ -56,7 +56,7 @@ const (
 	formSize    form = "size" // only its size
 )
 
-// message and field are demes.proto as both demes frames and the dissector show it.
+// message and field are demes.proto as both demes node frames and the dissector show it.
 type message struct {
 	name   string
 	fields []*field // by number

@@ -213,7 +213,7 @@ func (b *Backups) EndSchedule() error {
 func (b *Backups) RunSchedule() error {
 	switch v := b.View(); {
 	case v.Schedule == nil:
-		return demes.Problem(demes.CodeWrongPhase, "There is no schedule of backups", "Set one up: demes backup schedule daily FOLDER")
+		return demes.Problem(demes.CodeWrongPhase, "There is no schedule of backups", "Set one up: demes account backup schedule daily FOLDER")
 	case v.Running != nil:
 		return nil
 	}

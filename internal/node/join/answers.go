@@ -168,7 +168,7 @@ func unanswered(people string) *demes.ProblemView {
 		detail = "Waiting for " + people + ". " + detail
 	}
 	return &demes.ProblemView{Code: demes.CodeUnreachable, Title: "No member of this chat can be reached",
-		Detail: detail + " If one is online now, a router may block connections: demes doctor says what helps."}
+		Detail: detail + " If one is online now, a router may block connections: demes node doctor says what helps."}
 }
 
 // refusal tells the user why the join was refused.

@@ -84,7 +84,7 @@ func OpenConsent(values Values, self demes.AccountID, chats Chats) (*Consent, er
 	stored, err := readChoices(raw)
 	if err != nil {
 		return nil, &demes.Error{Code: demes.CodeProfileDamaged, Title: "The list of blocked people is damaged", Cause: err,
-			Detail: "Keep the data folder, and make a new profile from your 24 words: demes recover"}
+			Detail: "Keep the data folder, and make a new profile from your 24 words: demes account recover"}
 	}
 	c := &Consent{values: values, self: self, chats: chats}
 	c.now.Store(stored.index(1))

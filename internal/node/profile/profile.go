@@ -149,7 +149,7 @@ func accountOf(seed []byte) demes.AccountID {
 
 func damaged(what string, cause error) error {
 	return &demes.Error{Code: demes.CodeProfileDamaged, Title: "The profile's keys are damaged", Cause: cause,
-		Detail: what + " Keep the data folder. Start with a new --profile, or restore your account from its 24 words: demes recover"}
+		Detail: what + " Keep the data folder. Start with a new --profile, or restore your account from its 24 words: demes account recover"}
 }
 
 // openKey reads a key's seed, or creates one and stores it before it is used.

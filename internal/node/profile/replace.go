@@ -79,5 +79,5 @@ func CheckRestore(values Values) error {
 		return err
 	}
 	return demes.Problem(demes.CodeWrongPhase, "Restoring your backup was cut short",
-		"Repeat demes import with the same profile. To start with a new account instead, delete the data folder of this profile.")
+		"Repeat demes account import with the same profile. To start with a new account instead, delete the data folder of this profile.")
 }

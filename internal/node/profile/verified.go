@@ -48,7 +48,7 @@ func OpenVerified(values Values) (*Verified, error) {
 	}
 	if s.marks, err = readMarks(raw); err != nil {
 		return nil, &demes.Error{Code: demes.CodeProfileDamaged, Title: "The list of verified people is damaged", Cause: err,
-			Detail: "Keep the data folder, and make a new profile from your 24 words: demes recover"}
+			Detail: "Keep the data folder, and make a new profile from your 24 words: demes account recover"}
 	}
 	return s, nil
 }

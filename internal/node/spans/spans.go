@@ -38,7 +38,7 @@ type Part struct {
 // Of returns a device's part for a message that was sealed or arrived there so long after its
 // sending. It reports false if the message states an impossible time.
 func Of(e *demes.Event, self demes.DeviceID, after time.Duration) (Part, bool) {
-	trace := sha256.Sum256(slices.Concat([]byte("demes trace"), e.Hash[:]))
+	trace := sha256.Sum256(slices.Concat([]byte("demes message trace"), e.Hash[:]))
 	sentAt := time.UnixMilli(e.SentAt)
 	part := Part{message: e.Hash, trace: otlp.TraceID(trace[:]), self: self, sentAt: sentAt, here: sentAt.Add(max(0, after))}
 	return part, e.SentAt > 0 && e.SentAt < latest

@@ -141,7 +141,7 @@ func (s *Sender) record(r *receiver, to Subscription, got answer) {
 		})
 	default:
 		if r.problem == "" {
-			s.log.Warn("a push failed; demes push shows the latest reason", "browser", r.browser, "error", got.err)
+			s.log.Warn("a push failed; demes device push shows the latest reason", "browser", r.browser, "error", got.err)
 		}
 		r.problem = got.err.Error()
 	}

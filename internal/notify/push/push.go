@@ -125,7 +125,7 @@ func (s *Sender) load() error {
 // Close ends all requests and waits for the goroutines. What has not been pushed is dropped.
 func (s *Sender) Close() {
 	s.mu.Lock()
-	s.state, s.unusable = state{}, demes.Problem(demes.CodeLocked, "DeMes is locked", "Unlock it first: demes unlock")
+	s.state, s.unusable = state{}, demes.Problem(demes.CodeLocked, "DeMes is locked", "Unlock it first: demes node unlock")
 	s.adjust()
 	s.mu.Unlock()
 	s.running.Wait()

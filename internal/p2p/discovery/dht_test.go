@@ -123,7 +123,7 @@ func TestKnownNodesAreSavedInTheProfile(t *testing.T) {
 	}
 }
 
-// TestTheSearchWorksOnlyIfItsRecordIsFound is what demes doctor goes by.
+// TestTheSearchWorksOnlyIfItsRecordIsFound is what demes node doctor goes by.
 func TestTheSearchWorksOnlyIfItsRecordIsFound(t *testing.T) {
 	for cfg, want := range map[dhttest.Config]demes.Search{
 		{Bits: 22}: demes.SearchWorks, {Bits: 22, Silent: 1}: demes.SearchSilent, {Bits: 22, Forgers: 1}: demes.SearchSilent,

@@ -77,7 +77,7 @@ func (k Keychain) Key(dir string, create bool) ([]byte, error) {
 func noKeychainKey(err error) error {
 	problem := demes.Problem(demes.CodeNoKeychain, "The key of this profile cannot be read from the system's keychain",
 		"Log in to your desktop, which opens the keychain, and start DeMes there. If the key was deleted, this profile cannot be opened again: "+
-			"restore your account from its 24 words with demes recover.")
+			"restore your account from its 24 words with demes account recover.")
 	if errors.Is(err, errNoAnswer) {
 		problem = demes.Problem(demes.CodeNoKeychain, "The system's keychain did not answer in time",
 			"Start DeMes again, and enter the keychain's password if it asks for it.")

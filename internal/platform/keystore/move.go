@@ -89,10 +89,10 @@ func (k *Key) MoveToKeychain(ring Ring) error {
 		return err
 	}
 	if place == KeyPassphrase {
-		return demes.Problem(demes.CodeNotAllowed, "The key of this profile is protected by a passphrase", "To use the keychain instead, first remove the passphrase: demes passphrase remove")
+		return demes.Problem(demes.CodeNotAllowed, "The key of this profile is protected by a passphrase", "To use the keychain instead, first remove the passphrase: demes node passphrase remove")
 	}
 	if err := (Keychain{ring}).keep(k.dir, k.secret); err != nil {
-		none := demes.Problem(demes.CodeNoKeychain, "No keychain is available on this system", "The key stays in the key file. You can protect it with a passphrase: demes passphrase set")
+		none := demes.Problem(demes.CodeNoKeychain, "No keychain is available on this system", "The key stays in the key file. You can protect it with a passphrase: demes node passphrase set")
 		none.Cause = err
 		return none
 	}

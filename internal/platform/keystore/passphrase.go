@@ -59,7 +59,7 @@ func TryPassphrase(dir, text string) error {
 
 // noPassphrase says that there is nothing to unlock.
 func noPassphrase() error {
-	return demes.Problem(demes.CodeNoPassphrase, "The profile has no passphrase", "Set one: demes passphrase set")
+	return demes.Problem(demes.CodeNoPassphrase, "The profile has no passphrase", "Set one: demes node passphrase set")
 }
 
 func readPassphraseFile(dir string) ([]byte, error) {

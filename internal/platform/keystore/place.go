@@ -72,7 +72,7 @@ func (r Remembered) Key(dir string, create bool) ([]byte, error) {
 	}
 	switch place {
 	case KeyPassphrase:
-		return nil, demes.Problem(demes.CodeLocked, "The profile is locked", "Unlock it with its passphrase: demes unlock")
+		return nil, demes.Problem(demes.CodeLocked, "The profile is locked", "Unlock it with its passphrase: demes node unlock")
 	case KeyKeychain:
 		return r.fromKeychain(dir)
 	case KeyInFile:

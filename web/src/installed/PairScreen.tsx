@@ -54,7 +54,7 @@ export function PairScreen({ problem }: { problem: Problem | null }) {
         <form className="card" onSubmit={submit}>
           <Logo />
           <h1>{t('Pair with your computer')}</h1>
-          <p>{tRich('On the computer, choose “Open on a phone” in the menu of DeMes, or run {command}. Type the code that it shows.', { command: <code>demes pair</code> })}</p>
+          <p>{tRich('On the computer, choose “Open on a phone” in the menu of DeMes, or run {command}. Type the code that it shows.', { command: <code>demes device pair</code> })}</p>
           {needsHomeScreen() && <p className="hint">{t('To get notifications, first add this page to your Home Screen, and type the code there.')}</p>}
           <ProblemText problem={busy || problem?.code === 'unauthorized' ? null : problem} />
           <Field

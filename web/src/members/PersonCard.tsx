@@ -19,7 +19,7 @@ import { devicePresence, presence, roleName } from './presence'
 import { Safety } from './Safety'
 import { versionNote } from './versions'
 
-/** As much of a device's id as `demes members` shows. */
+/** As much of a device's id as `demes member list` shows. */
 const SHORT = 8
 
 function Action({ icon, danger = false, onClick, children }: { icon: IconName; danger?: boolean; onClick: () => void; children: ReactNode }) {
