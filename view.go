@@ -406,7 +406,7 @@ type MessageView struct {
 type PreviewView struct {
 	Chat string       `json:"chat"`
 	At   time.Time    `json:"at" doc:"The latest time among its last messages; without messages, when it last changed."`
-	Last *MessageView `json:"last,omitempty" doc:"Its last message that is not discarded."`
+	Last *MessageView `json:"last,omitempty" doc:"Its last message that is not discarded, and has not disappeared."`
 }
 
 // FileView is a file that was sent to a chat.

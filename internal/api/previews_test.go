@@ -28,6 +28,9 @@ func TestPreviewsBeginWithTheLatestChat(t *testing.T) {
 		for range 10 {
 			say(cy, ducks, "unwanted")
 		}
+		want(t, s, 202, ask{method: "PATCH", path: "chats/" + geese.String(), body: `{"settings":{"disappear_after_s":5}}`}, nil)
+		say(ann, geese, "soon gone")
+		time.Sleep(time.Minute)
 		var list previewsOutput
 		want(t, s, 200, ask{path: "previews"}, &list)
 		var got []string

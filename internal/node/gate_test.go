@@ -251,7 +251,7 @@ func TestTheGateIsTriedWithEveryKind(t *testing.T) {
 	}
 	for message, fields := range map[string]string{
 		// They only carry or qualify what is tried.
-		"MessageContent": "amend activity disappear_after_ms fallback", "Amend": "target action board", "Action": "cert",
+		"MessageContent": "amend activity disappear_after_ms fallback forwarded", "Amend": "target action board", "Action": "cert",
 		// They keep the chat running. What they carry is opened like any other content.
 		"Frame": "chat line raft events settled have fetch suspicion lines continue_ask latency status goodbye handover handover_ask marks appended " +
 			"keys_ask keys_info rejoin judge reveal_ask revealed head knock deletions_ask deletions power power_heard desk news",

@@ -41,6 +41,10 @@ async function menus({ alice, step }) {
   await alice.getByRole('menuitem', { name: 'Select' }).click()
   await row(alice, 'ask @alice').getByRole('checkbox').click()
   await alice.getByText('2 selected').waitFor()
+  for (const count of [1, 2]) {
+    await row(alice, 'first line').locator('.bubble').click()
+    await alice.getByText(`${count} selected`).waitFor()
+  }
   assert.deepEqual(await axe(alice, 'selection'), [])
   await alice.getByRole('toolbar').getByRole('button', { name: 'Forward' }).click()
   await alice.keyboard.type('Second')

@@ -88,9 +88,10 @@ const WRITES = {
     return [text, `after ${text}`]
   },
   async draftOverAVisit({ page, chat, chats }, text) {
-    await composer(page).fill(text)
+    await composer(page).fill(text.slice(0, -1))
     await itemOf(page, chats.find((other) => other !== chat)).click()
     await itemOf(page, chat).click()
+    await composer(page).press(text.at(-1))
     await composer(page).press('Enter')
     return [text]
   },

@@ -2934,7 +2934,7 @@ export interface components {
              */
             at: string;
             chat: string;
-            /** @description Its last message that is not discarded. */
+            /** @description Its last message that is not discarded, and has not disappeared. */
             last?: components["schemas"]["Message"];
         };
         PreviewsOutput: {

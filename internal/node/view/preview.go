@@ -23,13 +23,19 @@ func (m Messages) Preview(c *chat.Chat) (demes.PreviewView, error) {
 			if v.Discarded {
 				continue
 			}
-			if p.Last = &v; v.SentAt.After(p.At) { // one that was written long ago can come last, and must not move its chat down
+			if v.SentAt.After(p.At) { // one that was written long ago can come last, and must not move its chat down
 				p.At = v.SentAt
+			}
+			if v.ExpiresAt == nil || v.ExpiresAt.UnixMilli() > c.Now().Wall || !v.Deleted {
+				p.Last = &v
 			}
 		}
 		if p.Last != nil {
 			return p, nil
 		}
+	}
+	if !p.At.IsZero() {
+		return p, nil
 	}
 	founded, _, err := m.store.Event(m.chat, demes.EventID{Device: c.State().Founder, Seq: 1})
 	p.At = time.UnixMilli(founded.LogMs).UTC()

@@ -38,7 +38,8 @@ const IN_MEMORY = 16 * 1024 ** 2
 
 /** Reads a file. Its media type is the one that the node allows. */
 export async function download(url: string, token: string, size: number, onProgress: OnProgress, signal: AbortSignal): Promise<Blob> {
-  const response = await fetch(url, { headers: { Authorization: `Bearer ${token}` }, signal, credentials: 'omit', cache: 'no-store' })
+  const lost = (error: unknown) => Promise.reject(signal.aborted ? error : new ApiError(unreachable()))
+  const response = await fetch(url, { headers: { Authorization: `Bearer ${token}` }, signal, credentials: 'omit', cache: 'no-store' }).catch(lost)
   if (!response.ok || response.body === null) throw new ApiError(readProblem(response, await response.text()))
   const parts: Blob[] = []
   let fresh: Uint8Array<ArrayBuffer>[] = []
@@ -48,7 +49,7 @@ export async function download(url: string, token: string, size: number, onProgr
   for (;;) {
     // The parts come one after the other.
     // oxlint-disable-next-line no-await-in-loop
-    const { done, value } = await reader.read()
+    const { done, value } = await reader.read().catch(lost)
     if (value !== undefined) {
       fresh.push(value)
       waiting += value.length

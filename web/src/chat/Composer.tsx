@@ -117,6 +117,8 @@ export function Composer(props: ComposerProps) {
     if (replyTo !== null || editing !== null) field.current?.focus()
   }, [replyTo, editing, field])
   useEffect(() => {
+    const end = field.current?.value.length ?? 0
+    field.current?.setSelectionRange(end, end) // a draft goes on where it ended
     // On a touch screen, the keyboard would cover the messages.
     if (matchMedia('(hover: hover)').matches && !isTouchScreen()) field.current?.focus()
   }, [field])

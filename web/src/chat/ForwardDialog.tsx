@@ -23,6 +23,7 @@ function Choice({ messages, onClose }: ForwardProps) {
   const forward = () => {
     for (const { id } of chats) for (const message of messages) session.outbox.addCopy(id, message, { forwarded: true })
     session.toast(t('Forwarding to {title}', { title: titles }))
+    setChosen([]) // the dialog stays for a moment, and a second click must do nothing
     onClose()
   }
   return (

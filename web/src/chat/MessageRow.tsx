@@ -1,4 +1,4 @@
-import { memo, useContext, useState } from 'react'
+import { memo, type MouseEvent, useContext, useState } from 'react'
 import type { Message } from '../api/types'
 import { FaceButton, Partner, PersonLink } from '../members/PersonLink'
 import { StarSign } from '../stars/Star'
@@ -107,15 +107,9 @@ function Tools({ message, rights, focused, hovered, name, onAction }: Pick<Messa
   )
 }
 
-function SelectBox({ selected, message, onAction }: Pick<MessageRowProps, 'selected' | 'message' | 'onAction'>) {
-  return (
-    <button
-      type="button" role="checkbox" aria-checked={selected === true} aria-label={t('Select')} className="select-box"
-      onClick={(event) => onAction('select', message, event.currentTarget)}
-    >
-      {selected === true && <Icon name="check" />}
-    </button>
-  )
+/** The row takes its clicks. */
+function SelectBox({ selected }: { selected: boolean }) {
+  return <button type="button" role="checkbox" aria-checked={selected} aria-label={t('Select')} className="select-box">{selected && <Icon name="check" />}</button>
 }
 
 export const MessageRow = memo(function MessageRow(props: MessageRowProps) {
@@ -129,16 +123,22 @@ export const MessageRow = memo(function MessageRow(props: MessageRowProps) {
   const hue = useHue(account)
   const named = useContext(Partner) !== account && !mine
   const textless = placeholderFor(message) !== null ? ' is-textless' : ''
+  const select = (event: MouseEvent<HTMLElement>) => {
+    event.stopPropagation() // a link or a picture in it does not open
+    event.preventDefault()
+    onAction('select', message, event.currentTarget)
+  }
   const shape = `${mine ? 'mine' : 'theirs'}${first ? ' first' : ''}${last ? ' last' : ''} is-${message.state}${textless}${selected === true ? ' is-selected' : ''}`
   return (
     <article
       className={`message ${shape}`} data-message={message.id} data-position={message.position ?? undefined} tabIndex={-1}
       aria-label={accessibleLabel(message, mine ? t('You') : name, summary)} onPointerEnter={() => setHovered(true)}
+      onClickCapture={selected === null ? undefined : select}
       // On a touch screen the pointer leaves right away, and the buttons have to stay.
       onPointerLeave={(event) => event.pointerType !== 'touch' && setHovered(false)}
     >
       {hovered && <Icon name="reply" className="swipe-sign" />}
-      {selected !== null && <SelectBox selected={selected} message={message} onAction={onAction} />}
+      {selected !== null && <SelectBox selected={selected} />}
       {named && <span className="message-face">{last && <FaceButton person={author} name={name} tab={props.focused && !first} />}</span>}
       <div className="message-main">
         {first && named && <p className={`message-author hue-${hue}`}><PersonLink person={author} tab={props.focused}><Name>{name}</Name></PersonLink></p>}

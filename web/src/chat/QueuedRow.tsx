@@ -1,32 +1,40 @@
+import { useContext } from 'react'
 import { QueuedFiles } from '../files/Attachments'
 import { useSession, useStore } from '../shell/context'
 import { hasLostFiles } from '../state/outbox'
 import type { Queued } from '../state/state'
-import { storedDraft } from '../state/storage'
+import { findMessage } from '../state/thread'
 import { clockTime } from '../text/time'
+import { InThread } from '../threads/Replies'
 import { Icon } from '../ui/Icon'
+import { OwnWords } from '../ui/OwnWords'
 import { t } from '../words/words'
 import { FailedHelp } from './FailedHelp'
 import { ForwardedMark } from './ForwardedMark'
 import { MessageText, lastDirection } from './MessageText'
+import { useSummary } from './useSummary'
+
+/** The message that a queued one replies to, unless that is the first of the open thread. */
+function Quote({ chat, id }: { chat: string; id: string }) {
+  const quoted = useStore(({ rooms: { [chat]: room } }) => (room === undefined ? null : findMessage(room, id) ?? room.quoted[id] ?? null))
+  const summary = useSummary(quoted)
+  if (useContext(InThread) === id) return null
+  if (quoted === null) return <p className="quote quote-far">{t('In reply to an earlier message')}</p>
+  return <p className="quote"><span className="visually-hidden">{t('In reply to')} </span><OwnWords className="quote-text">{summary}</OwnWords></p>
+}
 
 /** A message that the node has not stored yet. */
 export function QueuedRow({ chat, item }: { chat: string; item: Queued }) {
   const session = useSession()
   const { problem } = item
-  const draft = useStore((state) => state.rooms[chat]?.chat.desk.draft ?? '')
-  /** Without its files the message is not sent, and a caption that the user has typed goes back to the field. */
-  const cancel = () => {
-    session.outbox.drop(chat, item.key)
-    if (item.text !== '' && item.forwarded !== true) session.draft(chat, `${item.text}\n${storedDraft.get(chat) ?? draft}`.trim())
-  }
   const words = problem === undefined ? t('Waiting to send') : t('Not sent')
   return (
     <article className={`message mine first last ${problem === undefined ? 'is-pending' : 'is-failed'}`} aria-label={`${t('You')}: ${item.text === '' ? words : item.text}`}>
       <div className="message-main">
         <div className="bubble">
           {item.forwarded === true && <ForwardedMark />}
-          <QueuedFiles message={item.key} fixed={item.stored !== undefined} onEmpty={cancel} />
+          {item.replyTo !== undefined && <Quote chat={chat} id={item.replyTo} />}
+          <QueuedFiles message={item.key} fixed={item.stored !== undefined} onEmpty={() => session.outbox.dropFiles(chat, item.key)} />
           <div className="said" dir={item.text === '' ? undefined : lastDirection(item)}>
             {item.text !== '' && <MessageText text={item.text} />}
             <span className="meta">

@@ -2,7 +2,7 @@ import { useId, useState } from 'react'
 import type { Chat, Settings } from '../api/types'
 import { useSession } from '../shell/context'
 import { isGroup } from '../state/partner'
-import { formatDuration } from '../text/time'
+import { formatNumber, formatDuration } from '../text/time'
 import { t } from '../words/words'
 import { CustomTimer } from './CustomTimer'
 
@@ -60,7 +60,7 @@ function Copies({ count, onChange }: { count: number; onChange: (count: number) 
     <div className="field">
       <label htmlFor={id}>{t('Copies of large files')}</label>
       <select id={id} className="input" value={count} onChange={(event) => onChange(Number(event.target.value))}>
-        {[...new Set([...COPIES, count])].toSorted((a, b) => a - b).map((each) => <option key={each}>{each}</option>)}
+        {[...new Set([...COPIES, count])].toSorted((a, b) => a - b).map((each) => <option key={each} value={each}>{formatNumber(each)}</option>)}
       </select>
       <p className="hint">{t('How many devices keep each file larger than 5 MB. Every device keeps the smaller ones.')}</p>
     </div>
@@ -93,7 +93,7 @@ export function ChatSettings({ chat, canEdit }: { chat: Chat; canEdit: boolean }
       ) : (
         <dl className="facts">
           <div><dt>{t('Disappearing messages')}</dt><dd>{timerName(settings.disappear_after_s)}</dd></div>
-          <div><dt>{t('Copies of large files')}</dt><dd>{settings.copies}</dd></div>
+          <div><dt>{t('Copies of large files')}</dt><dd>{formatNumber(settings.copies)}</dd></div>
           {isGroup(chat) && <div><dt>{t('Who can invite people')}</dt><dd>{settings.admins_invite ? t('founder and admins') : t('everyone')}</dd></div>}
           {isGroup(chat) && <div><dt>{t('Who can post')}</dt><dd>{settings.admins_post === true ? t('founder and admins') : t('everyone')}</dd></div>}
         </dl>

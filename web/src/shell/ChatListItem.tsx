@@ -42,10 +42,11 @@ function Preview({ room, names, me }: { room: Room; names: Map<string, string>; 
   const { chat, last } = room
   const here = usePresence(chat, me)
   const summary = useSummary(last)
-  const waiting = room.outbox.findLast((item) => item.echo === undefined)
+  const waiting = room.outbox.findLast((item) => item.echo === undefined && (item.problem === undefined || Date.parse(item.at) >= room.lastActivity))
   const [knock] = chat.knocks ?? []
   if (knock !== undefined) return <span>{tRich('{name} wants to join', { name: <bdi>{harmlessName(knock.name)}</bdi> })}</span>
   const you = chat.notes !== true && <><span>{t('You')}:</span> </>
+  if (waiting?.problem !== undefined) return <><span>{t('Not sent')}:</span> <OwnWords>{harmlessText(waiting.text)}</OwnWords></>
   if (waiting !== undefined) return <>{you}<OwnWords>{waiting.text === '' ? t('Waiting to send') : harmlessText(waiting.text)}</OwnWords></>
   if (last === null || hasDisappeared(last, Date.now()) || chat.phase !== 'live') return <span>{here}</span>
   const author = isOwn(chat, me, last) ? you : isGroup(chat) && <><span><bdi>{displayName(names, last.author)}</bdi>:</span> </>

@@ -2,6 +2,7 @@ import { act, cleanup, fireEvent, screen, waitFor } from '@testing-library/react
 import { afterEach, expect, it, vi } from 'vitest'
 import type { Api } from '../api/client'
 import { ApiError } from '../api/request'
+import { download } from '../api/transfer'
 import type { ChatFile, Message } from '../api/types'
 import { ChatScreen } from '../chat/ChatScreen'
 import { ForwardDialog } from '../chat/ForwardDialog'
@@ -112,15 +113,35 @@ it.each([['Send the original', 'film.avi+lake'], ['Don’t send', 'lake']])('ask
   await waitFor(() => expect(sent).toEqual([`c1 trip ${files} forwarded`]))
 })
 
-it('gives the caption back if its last file is taken out', async () => {
-  const { sent, session } = open()
-  const draft = vi.spyOn(session, 'draft')
+it('keeps caption and reply if the last file is taken out', async () => {
+  const { sent } = open()
+  press('where?', 'r')
   say('our trip', 'film.avi')
   say('next')
   await screen.findByRole('alert')
   click('Don’t send')
   await waitFor(() => expect(sent).toEqual(['c1 next']))
-  expect(draft).toHaveBeenLastCalledWith('c1', 'our trip')
+  expect(screen.getByRole('alert').closest('article')?.textContent).toMatch(/where\?.*our trip.*Not sent/u)
+  click('Send again')
+  await waitFor(() => expect(sent).toEqual(['c1 next', 'c1 our trip dev-bob/1']))
+})
+
+it('lets a forwarded file wait, and what follows it, while the node is off', async () => {
+  const { sent, session, api } = open()
+  const { readFile } = api
+  vi.stubGlobal('fetch', () => Promise.reject(new TypeError('Failed to fetch')))
+  const failed = vi.fn<Api['readFile']>((_, file, onProgress, signal) => download('/file', '', file.size, onProgress, signal))
+  api.readFile = failed
+  act(() => session.outbox.addCopy('c1', message('bob', 2, { text: 'trip', files: [stored('lake')] }), { forwarded: true }))
+  say('next')
+  await waitFor(() => expect(session.store.get().rooms['c1']?.outbox.map(({ sending, problem }) => [sending, problem])).toEqual([[false, undefined], [false, undefined]]))
+  vi.unstubAllGlobals()
+  api.readFile = readFile
+  await waitFor(() => {
+    session.outbox.flushAll()
+    expect(sent).toEqual(['c1 trip lake forwarded', 'c1 next'])
+  })
+  expect(failed).toHaveBeenCalledOnce()
 })
 
 it('says that a reload has lost files, and keeps their caption', async () => {

@@ -60,6 +60,15 @@ export class Outbox {
     dropUploads(key)
   }
 
+  /** Ends a message whose files the user has all taken out. A caption that they typed stays, with its reply, until they decide. */
+  dropFiles(chat: string, key: string): void {
+    const item = this.#store.get().rooms[chat]?.outbox.find((each) => each.key === key)
+    this.drop(chat, key)
+    if (item === undefined || item.text === '' || item.forwarded === true) return
+    const problem = { code: 'bad-input', title: t('Not sent'), detail: t('You took its files out. You can send the text alone.') }
+    this.#store.dispatch({ type: 'queued', chat, item: { key: crypto.randomUUID(), text: item.text, replyTo: item.replyTo, at: item.at, sending: false, problem } })
+  }
+
   flushAll(): void {
     for (const chat of Object.keys(this.#store.get().rooms)) void this.#flush(chat)
   }
@@ -114,7 +123,7 @@ export class Outbox {
   async #upload(chat: string, item: Queued): Promise<string[]> {
     if (hasLostFiles(item)) throw new ApiError({ code: 'bad-input', title: t('Not sent'), detail: t('The page was reloaded before the files were sent. Attach them again.') })
     const files = await storeUploads(this.#api(), item.key, item.text)
-    if (files.length === 0) this.drop(chat, item.key)
+    if (files.length === 0) this.dropFiles(chat, item.key)
     else this.#store.dispatch({ type: 'stored', chat, key: item.key, files })
     return files
   }

@@ -1,5 +1,5 @@
 /** The page's reducer: pure, and tested without a browser. */
-import type { LiveEvent, Message } from '../api/types'
+import type { LiveEvent, Message, Preview } from '../api/types'
 import { isExpired, withoutCleared, withoutExpired } from './gone'
 import { isSamePerson } from './people'
 import { chatOf, withoutMessages, messagesOf, newRoom, seen, withChat, withDesk, withMessages, withNewLine, withPage, withPreview, withQuoted } from './room'
@@ -13,6 +13,10 @@ function inRoom(state: State, id: string, change: (room: Room) => Room): State {
   return next === room ? state : { ...state, rooms: { ...state.rooms, [id]: next } }
 }
 
+function previewed(state: State, previews: readonly Preview[], asOf: number, at: number): State {
+  return previews.reduce((next, preview) => inRoom(next, preview.chat, (room) => withPreview(room, preview, room.lastAsOf <= asOf, at)), state)
+}
+
 function opened(state: State, action: Extract<Action, { type: 'opened' }>): State {
   const asOf = Math.min(action.asOf, state.seq) // the node may have restarted since the request
   const rooms: Record<string, Room> = {}
@@ -23,12 +27,8 @@ function opened(state: State, action: Extract<Action, { type: 'opened' }>): Stat
         ? newRoom(chat, asOf, action.at, -place)
         : withoutCleared(withChat(chat.id === state.selected ? { ...known, quoted: {}, thread: outdated(known.thread) } : withoutMessages(known), chat, asOf, action.at))
   })
-  for (const preview of action.previews ?? []) {
-    const room = rooms[preview.chat]
-    if (room !== undefined) rooms[preview.chat] = withoutCleared(withPreview(room, preview, room.lastAsOf <= asOf, action.at))
-  }
   const selected = state.selected !== null && rooms[state.selected] !== undefined ? state.selected : null
-  return { ...state, gate: { kind: 'ready' }, node: action.node, rooms, selected }
+  return previewed({ ...state, gate: { kind: 'ready' }, node: action.node, rooms, selected }, action.previews ?? [], asOf, action.at)
 }
 
 function typed(state: State, event: Extract<LiveEvent, { type: 'typing' }>, at: number): State {
@@ -181,6 +181,8 @@ function change(state: State, action: Action): State {
       return inRoom(state, action.chat, (room) => withPage(room, action.page, action.where, action.full))
     case 'changes':
       return inRoom(state, action.chat, (room) => ({ ...room, changes: action.changes }))
+    case 'previews':
+      return previewed(state, action.previews, action.asOf, action.at)
     case 'quoted':
       return inRoom(state, action.chat, (room) => withQuoted(room, action.id, action.message))
     case 'thread':

@@ -15,6 +15,7 @@ import { forgetInvite, noteWishes, openFirstChat, openWantedChat } from './openi
 import { Outbox } from './outbox'
 import { Pages } from './pages'
 import { storeOutboxes } from './storeOutboxes'
+import { renewPreviews } from './previews'
 import { pair, signIn, staySignedIn } from './signIn'
 import { chatOf, missingFrom } from './room'
 import { selectedRoom, type State, TYPING_MS } from './state'
@@ -44,7 +45,10 @@ export class Session {
     store.subscribe(() => this.#loadSelected())
     openFirstChat(store, (chat) => this.select(chat))
     openWantedChat(store, (chat) => this.select(chat))
-    setInterval(() => store.dispatch({ type: 'clock', at: Date.now() }), CLOCK_MS)
+    setInterval(() => {
+      store.dispatch({ type: 'clock', at: Date.now() })
+      this.inBackground(renewPreviews(store, () => this.api, Date.now()))
+    }, CLOCK_MS)
     addEventListener('pagehide', () => this.#desk.flush())
   }
 

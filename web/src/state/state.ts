@@ -216,6 +216,7 @@ export type Action =
   | { type: 'chat'; chat: Chat; asOf: number; at: number }
   | { type: 'page'; chat: string; page: MessagePage; where: PageWhere; full: boolean }
   | { type: 'changes'; chat: string; changes: Change[] }
+  | { type: 'previews'; previews: Preview[]; asOf: number; at: number }
   | { type: 'selected'; chat: string | null }
   | { type: 'wanted'; wanted: State['wanted'] }
   | { type: 'app'; app: State['app'] }

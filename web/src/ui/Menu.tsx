@@ -99,7 +99,7 @@ export function MenuItem({ icon, danger = false, onClick, keys, children }: Item
     <Base.Item className={danger ? 'menu-item menu-danger' : 'menu-item'} onClick={onClick}>
       <Icon name={icon} />
       <span className="menu-words">{children}</span>
-      {keys !== undefined && <kbd>{keys}</kbd>}
+      {keys !== undefined && <kbd><bdi dir="ltr">{keys}</bdi></kbd>}
     </Base.Item>
   )
 }

@@ -66,6 +66,7 @@ export const messages = {
   'Forwarded': ['Weitergeleitet', 'بازارسال‌شده'],
   'Choose one or more chats.': ['Wähle einen oder mehrere Chats.', 'یک یا چند گفتگو را انتخاب کنید.'],
   'You were mentioned': ['Du wurdest erwähnt', 'به شما اشاره شده است'],
+  'You took its files out. You can send the text alone.': ['Du hast die Dateien herausgenommen. Du kannst den Text allein senden.', 'فایل‌های آن را برداشتید. می‌توانید متن را به‌تنهایی بفرستید.'],
   'Files that are being sent': ['Dateien, die gesendet werden', 'فایل‌های در حال ارسال'],
   'The page was reloaded before the files were sent. Attach them again.': [
     'Die Seite wurde neu geladen, bevor die Dateien gesendet waren. Hänge sie noch einmal an.', 'صفحه پیش از ارسال فایل‌ها دوباره بارگیری شد. آن‌ها را دوباره پیوست کنید.',
