@@ -128,7 +128,24 @@ func (cs calls) EditMessage(ctx context.Context, id demes.ChatID, target demes.E
 
 // DeleteMessage deletes a message on all devices.
 func (cs calls) DeleteMessage(ctx context.Context, id demes.ChatID, target demes.EventID) error {
-	return cs.changeMessage(ctx, id, target, func(c *chat.Chat, now demes.Now, _ demes.MessageView) error { return c.At(now).Outbox().Delete(target) })
+	r, err := cs.find(id)
+	if err != nil {
+		return err
+	}
+	// A host that needs nobody else settles the deletion in the same turn. Only that frees the files, and
+	// on a full disk it needs the space that is lent to this call.
+	ended := make(chan struct{})
+	err = cs.changeMessage(ctx, id, target, func(c *chat.Chat, now demes.Now, _ demes.MessageView) error {
+		r.afterTurn = append(r.afterTurn, ended)
+		return c.At(now).Outbox().Delete(target)
+	})
+	if err == nil {
+		select {
+		case <-ended:
+		case <-ctx.Done(): // it is stored
+		}
+	}
+	return err
 }
 
 // React adds an emoji to a message, or removes it.

@@ -67,6 +67,7 @@ type runner struct {
 	broken    error      // why the chat has stopped until a restart; nil: it has not
 	forgetAt  int64      // Mono ms when a chat that has stopped deletes expired contents; 0: it has none
 	unstored  unstored
+	afterTurn []chan struct{} // closed when this turn has ended
 	share     share
 	flights   flights
 	envelopes envelopes
@@ -167,6 +168,10 @@ func (r *runner) run() {
 		}
 		r.stats.wakeUps.Add(1)
 		did := r.guard(r.turn)
+		for _, ended := range r.afterTurn {
+			close(ended)
+		}
+		r.afterTurn = nil
 		r.count()
 		if did {
 			r.activeAt = r.now().Mono
