@@ -14,6 +14,7 @@ const arrives = (one: Message) => live({ type: 'message', message: one })
 describe('the read mark', () => {
   it('goes on only from the first unread message', () => {
     expect([1, 2, 3].map((n) => isUnreadAbove(room(), bob(n).id))).toEqual([false, false, true])
+    expect(isUnreadAbove(room(), undefined)).toBe(true) // what is being sent fills the screen
     expect([3, 4].map((n) => readUpTo(room(), bob(n).id))).toEqual([3, 'all'])
   })
 

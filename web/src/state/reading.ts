@@ -20,11 +20,11 @@ export function isUnreadBeforeWindow(room: Room): boolean {
   return unreadOf(room) > room.messages.filter(unreadIn(room)).length
 }
 
-/** Whether an unread message stands above the one with an id. */
+/** Whether an unread message stands above the one with an id. Without an id, all are above: only queued ones are on the screen. */
 export function isUnreadAbove(room: Room, id: string | undefined): boolean {
   if (unreadOf(room) === 0) return false
   const first = room.messages.findIndex(unreadIn(room))
-  return isUnreadBeforeWindow(room) || (first >= 0 && first < room.messages.findIndex((message) => message.id === id))
+  return isUnreadBeforeWindow(room) || (first >= 0 && (id === undefined || first < room.messages.findIndex((message) => message.id === id)))
 }
 
 /** Returns how far one has read who has read up to the message with an id: a position, 'all', or null for nothing. */
