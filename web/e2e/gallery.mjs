@@ -87,7 +87,7 @@ async function voice({ page, step, files }) {
   await until('it is heard', () => page.locator('audio').evaluate((sound) => sound.played.length > 0 && sound.played.end(0) > 0))
   await look(page, 'listening')
   await composer(page).press('Enter')
-  const player = log(page).locator('.voice')
+  const player = log(page).locator('[data-message] .voice') // not the one in the bubble that is being sent
   await player.waitFor()
   await until('the node lists it', async () => (await files()).some((file) => file.voice))
   const sent = (await files()).filter((file) => file.voice)

@@ -26,6 +26,7 @@ async function send(page, caption) {
   await page.getByRole('list', { name: 'Files to send' }).waitFor()
   await composer(page).fill(caption)
   await composer(page).press('Enter')
+  await page.locator('.bubble .attachments').waitFor({ state: 'detached' })
 }
 
 async function record(page, caption) {

@@ -58,7 +58,7 @@ const LOOKS = {
     await page.mouse.wheel(0, by)
   },
   async reload({ page }) {
-    await page.getByRole('list', { name: 'Files that are being sent' }).waitFor({ state: 'detached' }) // else the browser asks
+    await page.locator('.bubble .attachments').waitFor({ state: 'detached' }) // else the browser asks
     await page.reload()
     await composer(page).waitFor()
   },
