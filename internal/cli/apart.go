@@ -56,7 +56,7 @@ func apartAdvice(chat demes.ChatView) string {
 	case demes.ApartMoving:
 		return "this device is joining " + all + " by itself: nothing to do"
 	case demes.ApartConfirm:
-		return fmt.Sprintf("another copy goes on with %s: if you know them, run %s", all, commandFor(chat, "join-them"))
+		return fmt.Sprintf("another copy goes on with %s: if you know them, run %s", all, commandFor(chat, "chat join-them"))
 	case demes.ApartKnocking:
 		advice := "you joined while some were away: wait for " + one + " to let you in"
 		if chat.Apart.Code != "" {
@@ -77,7 +77,7 @@ func apartNames(apart *demes.ApartView, conjunction string) string {
 
 // commandFor is a command about one chat, ready to be copied.
 func commandFor(chat demes.ChatView, command string) string {
-	return "demes chat " + command + " -c " + short(chat.ID)
+	return "demes " + command + " -c " + short(chat.ID)
 }
 
 // problemOf returns a chat's problem, unless it only repeats apartAdvice for older programs.

@@ -103,7 +103,7 @@ func stateOf(chat demes.ChatView) string {
 	case chat.Apart != nil:
 		state += ", " + apartAdvice(chat)
 	case isHostStalled(chat):
-		state += fmt.Sprintf(", nothing gets through at %s's device: see %s", chat.Host.Name, commandFor(chat, "continue"))
+		state += fmt.Sprintf(", nothing gets through at %s's device: see %s", chat.Host.Name, commandFor(chat, "chat continue"))
 	case chat.Phase == demes.PhaseLive && chat.Mode == demes.ModeProvisional:
 		state += ", waiting for " + cmp.Or(chat.WaitingText, "members")
 		if slices.ContainsFunc(chat.Members, func(m demes.MemberView) bool { return m.Incompatible }) {
