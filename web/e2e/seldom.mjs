@@ -48,6 +48,8 @@ export async function seldom({ browser, nodes, watch, step }) {
   await page.goto('about:blank')
   await nodes.kill('bob')
   alice = member(await nodes.restart('alice'))
+  // Two messages whose authors had not seen each other's may stand in either order.
+  await until('Alice has his answer', async () => (await alice.call('GET', `${chat}/messages`)).messages.some(({ text }) => text === 'Yes'))
   await aliceWrites('Bring boots')
   url = await nodes.restart('bob')
   await until('one is unread', async () => (await unread()) === 1)
