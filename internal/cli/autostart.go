@@ -1,13 +1,16 @@
 package cli
 
 import (
-	"fmt"
 	"reflect"
 
 	"github.com/spf13/cobra"
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/api"
+	"github.com/demes-chat/demes/internal/cli/cmdline"
+	"github.com/demes-chat/demes/internal/cli/console"
+	"github.com/demes-chat/demes/internal/cli/localfile"
+	"github.com/demes-chat/demes/internal/cli/task"
 	"github.com/demes-chat/demes/internal/platform/desktop"
 )
 
@@ -17,13 +20,13 @@ func autostartCommand(p *program) *cobra.Command {
 		Short: "Show or set whether DeMes starts with the computer",
 		Long: `Show or set whether DeMes starts when you log in. It then runs without a window,
 as after: demes desktop --no-window`,
-		Args:      takesOne("word"),
+		Args:      cmdline.TakesOne("word"),
 		ValidArgs: []string{api.AutostartOn, api.AutostartOff},
 		RunE: func(_ *cobra.Command, args []string) error {
 			if len(args) == 1 && args[0] != api.AutostartOn && args[0] != api.AutostartOff {
-				return usageError{fmt.Errorf("autostart is on or off, not %s", inQuotes(args[0]))}
+				return console.Usagef("autostart is on or off, not %s", console.InQuotes(args[0]))
 			}
-			dir, err := p.folder()
+			dir, err := p.Folder()
 			if err != nil {
 				return err
 			}
@@ -34,11 +37,11 @@ as after: demes desktop --no-window`,
 				}
 			}
 			state := login.State()
-			p.answer(map[string]any{"autostart": state.Autostart, "autostart_asked": state.AutostartAsked}, "%s\n", state.Autostart)
+			p.Answer(map[string]any{"autostart": state.Autostart, "autostart_asked": state.AutostartAsked}, "%s\n", state.Autostart)
 			return nil
 		},
 	}
-	p.addJSONFlag(command)
+	p.AddJSONFlag(command)
 	return command
 }
 
@@ -52,13 +55,13 @@ type login struct {
 
 // login returns that of the profile in a data folder.
 func (p *program) login(dir string, available bool) login {
-	l := login{folder: desktop.Folder{Data: dir}, version: p.version}
-	l.entry = desktop.Autostart{Name: "demes", Args: append([]string{"desktop", "--no-window"}, p.profileArgs(dir)...), Env: p.env}
+	l := login{folder: desktop.Folder{Data: dir}, version: p.Version}
+	l.entry = desktop.Autostart{Name: "demes", Args: append([]string{"desktop", "--no-window"}, p.profileArgs(dir)...), Env: p.Env}
 	switch {
-	case p.data != "":
+	case p.Data != "":
 		l.entry.Name = l.folder.Tag()
-	case p.name != defaultProfile:
-		l.entry.Name += "-" + p.name
+	case p.Name != task.DefaultProfile:
+		l.entry.Name += "-" + p.Name
 	}
 	if available {
 		l.entry.Program, _ = desktop.Program()
@@ -69,10 +72,10 @@ func (p *program) login(dir string, available bool) login {
 // profileArgs are the flags that name this profile to another process.
 func (p *program) profileArgs(dir string) []string {
 	switch {
-	case p.data != "":
+	case p.Data != "":
 		return []string{"--data", dir}
-	case p.name != defaultProfile:
-		return []string{"--profile", p.name}
+	case p.Name != task.DefaultProfile:
+		return []string{"--profile", p.Name}
 	}
 	return nil
 }
@@ -102,7 +105,7 @@ func (l login) SetAutostart(on bool) error {
 		err = l.folder.NoteAsked()
 	}
 	if err != nil {
-		return &demes.Error{Code: demes.CodeStorage, Title: "The setting could not be saved: " + reason(err), Cause: err,
+		return &demes.Error{Code: demes.CodeStorage, Title: "The setting could not be saved: " + localfile.Reason(err), Cause: err,
 			Detail: "Check that your home folder belongs to you and that the disk is not full."}
 	}
 	return nil

@@ -19,6 +19,7 @@ import (
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/api"
 	"github.com/demes-chat/demes/internal/api/client"
+	"github.com/demes-chat/demes/internal/cli/task"
 	"github.com/demes-chat/demes/internal/daemon"
 	"github.com/demes-chat/demes/internal/platform/desktop"
 	"github.com/demes-chat/demes/internal/platform/pace"
@@ -55,11 +56,11 @@ func failureOf(err error) failure {
 // ensureNode returns the running node, and whether it had to be started.
 func (p *program) ensureNode(ctx context.Context, folder desktop.Folder) (node *client.Client, isFresh bool, err error) {
 	for until := time.Now().Add(freeWithin); ; {
-		if node := p.runningNode(ctx); node != nil {
+		if node := p.RunningNode(ctx); node != nil {
 			if !p.replaces(ctx, node) {
 				return node, false, nil
 			}
-			if err := p.stop(ctx, node); err != nil {
+			if err := p.Stop(ctx, node); err != nil {
 				return nil, false, err
 			}
 		}
@@ -82,7 +83,7 @@ func (p *program) replaces(ctx context.Context, node *client.Client) bool {
 		about, _ := client.Get[demes.NodeView](ctx, node, "/node")
 		state.Version = about.Version
 	}
-	if !isNewer(p.version, state.Version) {
+	if !isNewer(p.Version, state.Version) {
 		return false
 	}
 	if !state.Background {
@@ -105,7 +106,7 @@ func (p *program) startNode(ctx context.Context, folder desktop.Folder) (*client
 		return nil, err
 	}
 	command := exec.Command(exe, append([]string{"desktop", "--" + nodeFlag}, p.profileArgs(folder.Data)...)...) // #nosec G204 -- this program
-	if p.verbose {
+	if p.Verbose {
 		command.Args = append(command.Args, "--verbose")
 	}
 	var said bytes.Buffer
@@ -126,8 +127,8 @@ func (p *program) startNode(ctx context.Context, folder desktop.Folder) (*client
 			return nil, demes.Problem(demes.CodeUnreachable, "DeMes is still starting", "It may be waiting for the password of your keychain. Open DeMes again in a moment.")
 		case <-ctx.Done():
 			return nil, ctx.Err()
-		case <-time.After(lookEvery):
-			if node := p.runningNode(ctx); node != nil {
+		case <-time.After(task.LookEvery):
+			if node := p.RunningNode(ctx); node != nil {
 				return node, nil
 			}
 		}
@@ -136,20 +137,20 @@ func (p *program) startNode(ctx context.Context, folder desktop.Folder) (*client
 
 // runInBackground is demes run without a terminal: with a log file, a tray and the same port each time.
 func (p *program) runInBackground(ctx context.Context) error {
-	dir, err := p.folder()
+	dir, err := p.Folder()
 	if err != nil {
 		return err
 	}
 	folder := desktop.Folder{Data: dir}
 	signal.Notify(make(chan os.Signal, 1), syscall.SIGHUP) // at logout, systemd sends it after SIGTERM: it must not end the hand-over
-	p.stderr = folder.OpenLog()
-	slog.SetDefault(p.logger()) // for libraries
+	p.Stderr = folder.OpenLog()
+	slog.SetDefault(p.Logger()) // for libraries
 	wasReady, err := p.serveDesktop(ctx, folder)
 	switch {
 	case err != nil && wasReady:
 		p.alertOf(err)
 	case err != nil:
-		p.printJSON(failureOf(err))
+		p.PrintJSON(failureOf(err))
 	}
 	return err
 }
@@ -174,7 +175,7 @@ func (p *program) serveDesktop(ctx context.Context, folder desktop.Folder) (wasR
 	}
 	cfg.Ready = func(page daemon.Page) {
 		wasReady = true
-		cfg.Log.Info("running in the background", "version", p.version, "page", page.URL())
+		cfg.Log.Info("running in the background", "version", p.Version, "page", page.URL())
 		if err := folder.KeepPort(page.Port); err != nil {
 			cfg.Log.Warn("the port of the page could not be saved", "error", err)
 		}
@@ -184,7 +185,7 @@ func (p *program) serveDesktop(ctx context.Context, folder desktop.Folder) (wasR
 				quit()
 			}
 		}()
-		if p.data == "" && p.name == defaultProfile {
+		if p.Data == "" && p.Name == task.DefaultProfile {
 			p.claimLinks(cfg.Log)
 		}
 	}
@@ -210,9 +211,9 @@ func (p *program) opener(ctx context.Context, folder desktop.Folder) func(chat s
 	return func(chat string) {
 		clicked := time.Now()
 		defer takeTurn(ctx, folder)()
-		node, err := p.node()
+		node, err := p.Node()
 		if err == nil {
-			err = showWindow(ctx, node, desktop.Window{Folder: folder, Env: p.env}, sight{Chat: chat}, clicked)
+			err = showWindow(ctx, node, desktop.Window{Folder: folder, Env: p.Env}, sight{Chat: chat}, clicked)
 		}
 		if ctx.Err() == nil {
 			p.alertOf(err)

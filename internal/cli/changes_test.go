@@ -5,7 +5,6 @@ import (
 	"regexp"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/demes-chat/demes"
 )
@@ -38,15 +37,4 @@ func TestChangesStandBetweenTheMessages(t *testing.T) {
 			}
 		}
 	})
-}
-
-// A member with another program may have any name.
-func TestAChangeIsPrintedWithoutEscapes(t *testing.T) {
-	term := newTerminal()
-	follower := tail{task: &task{console: &term.console}, shown: map[string]string{}}
-	follower.between.waiting = []demes.ChangeView{{Kind: demes.ChangeJoined, At: time.Now(), Member: &demes.ChangePerson{Name: "Di\x1b[2J"}}}
-	follower.printChanges(nil)
-	if text := term.out.String(); !strings.Contains(text, "Di\ufffd[2J") {
-		t.Errorf("tail prints %q", text)
-	}
 }

@@ -6,6 +6,8 @@ import (
 	"testing"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/cli/choose"
+	"github.com/demes-chat/demes/internal/cli/wording"
 	"github.com/demes-chat/demes/internal/node/nodetest"
 )
 
@@ -33,7 +35,7 @@ func TestOthersDoNotChangeWhichChatIsMeant(t *testing.T) {
 		s.says(`not the request "Hike"`, "send", "-c", "hike", "boots")
 		s.says("boots", "tail", "--once", "-c", "saturday")
 		s.says("boots", "tail", "--once")
-		s.says("Hike", "settings", "-c", short(id))
+		s.says("Hike", "settings", "-c", wording.Short(id))
 		s.says("Which chat", "delete-chat", "--yes", "-c", "Hike")
 		s.says("Which chat", "leave", "--yes")
 		if got := s.run("accept") + s.run("chats"); strings.Contains(got, "request") {
@@ -61,16 +63,13 @@ func TestAPersonIsChosenByAnyDeviceAndNotByATakenName(t *testing.T) {
 		{Account: "cy", Device: "c", Name: "ben"}, {Account: "di", Device: "d", Name: whole},
 	}}
 	for word, want := range map[string]string{"Ben": whole, "robin": whole, "lapt": whole, whole: whole, "ben": ""} {
-		if got, err := choosePerson(chat, word); got.Account != want {
+		if got, err := choose.Person(chat, word); got.Account != want {
 			t.Errorf("%q chooses %q, want %q: %v", word, got.Account, want, err)
 		}
 	}
 }
 
 func TestAnArgumentWithTwoReadingsIsRefused(t *testing.T) {
-	if got, err := chooseFile([]demes.SentFile{{FileView: demes.FileView{ID: "zzzz", Name: "abcd"}}, {FileView: demes.FileView{ID: "abcdef", Name: "plan"}}}, "abcd"); err == nil {
-		t.Errorf("a name that is another file's id chose %q", got.ID)
-	}
 	t.Chdir(t.TempDir())
 	inScene(t, func(t *testing.T, s *scene) {
 		s.Group("Ducks", s.ann, s.Add("minutes"))

@@ -1,17 +1,22 @@
 // Package cli is the command line of DeMes.
 //
-// "demes run" turns its flags into a daemon.Config (run.go). Nearly all other commands are
-// clients of the local API (task.go): what the page can do, a command can do too. Nothing
-// here decides anything about chats.
+// This package lists all commands (commands.go), and has those that start a node: they turn their
+// flags into a daemon.Config (run.go). The others are in the packages that end in "cmd", by subject.
+// Nearly all of those are clients of the local API (package task): what the page can do, a command
+// can do too. Nothing here decides anything about chats.
 package cli
 
 import (
 	"cmp"
 	"context"
+	"io"
 	"os"
 	"os/signal"
-	"syscall"
 
+	"github.com/spf13/cobra"
+
+	"github.com/demes-chat/demes/internal/cli/console"
+	"github.com/demes-chat/demes/internal/cli/task"
 	"github.com/demes-chat/demes/internal/daemon"
 	"github.com/demes-chat/demes/internal/lab"
 	"github.com/demes-chat/demes/internal/platform/desktop"
@@ -23,14 +28,17 @@ import (
 func Main(release string) int {
 	// The first signal stops the node cleanly. The second one is no longer caught and ends
 	// the process.
-	ctx, stop := signal.NotifyContext(context.Background(), leaveSignals()...)
+	ctx, stop := signal.NotifyContext(context.Background(), console.LeaveSignals()...)
 	context.AfterFunc(ctx, stop)
 	if os.Getenv("GOMAXPROCS") == "" {
 		go daemon.AdjustCores(ctx)
 	}
 	p := &program{
-		console: console{stdin: os.Stdin, stdout: os.Stdout, stderr: os.Stderr}, profile: profile{env: os.Getenv, service: serviceFolder, canStartService: canStartService},
-		version: cmp.Or(release, builtVersion()), keyring: keystore.SystemRing(),
+		Program: task.Program{
+			Console: console.Console{Stdin: os.Stdin, Stdout: os.Stdout, Stderr: os.Stderr},
+			Profile: task.Profile{Env: os.Getenv, Service: task.ServiceFolder, CanStartService: task.CanStartService},
+			Version: cmp.Or(release, builtVersion()), Keyring: keystore.SystemRing(),
+		},
 		runDaemon: runWhileWanted, browse: desktop.OpenBrowser, notifier: desktop.NewNotifier, alert: desktop.Alert,
 	}
 	if os.Getenv(lab.NodeVariable) == "1" {
@@ -43,17 +51,18 @@ func Main(release string) int {
 	return p.execute(ctx, os.Args[1:])
 }
 
-// leaveSignals ask the program to end. Closing the terminal window counts, unless nohup is used.
-func leaveSignals() []os.Signal {
-	if signal.Ignored(syscall.SIGHUP) {
-		return []os.Signal{os.Interrupt, syscall.SIGTERM}
-	}
-	return []os.Signal{os.Interrupt, syscall.SIGTERM, syscall.SIGHUP}
-}
-
 // runWhileWanted runs a node, which also leaves when the system asks for that without a signal.
 func runWhileWanted(ctx context.Context, cfg daemon.Config) error {
 	ctx, end := desktop.WhileWanted(ctx)
 	defer end()
 	return daemon.Run(ctx, cfg)
+}
+
+// Root returns the root command, to make manual pages and shell completions from. It cannot be run.
+func Root() *cobra.Command { return new(program).command() }
+
+// endWithLab ends a node of a lab when the lab is gone, which closes the node's standard input.
+func endWithLab() {
+	_, _ = io.Copy(io.Discard, os.Stdin)
+	os.Exit(exitError)
 }

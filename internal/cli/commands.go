@@ -1,22 +1,43 @@
 package cli
 
 import (
-	"fmt"
-	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
+
+	"github.com/demes-chat/demes/internal/cli/accountcmd"
+	"github.com/demes-chat/demes/internal/cli/callcmd"
+	"github.com/demes-chat/demes/internal/cli/chatcmd"
+	"github.com/demes-chat/demes/internal/cli/cmdline"
+	"github.com/demes-chat/demes/internal/cli/console"
+	"github.com/demes-chat/demes/internal/cli/devicecmd"
+	"github.com/demes-chat/demes/internal/cli/exportcmd"
+	"github.com/demes-chat/demes/internal/cli/filecmd"
+	"github.com/demes-chat/demes/internal/cli/invitecmd"
+	"github.com/demes-chat/demes/internal/cli/labcmd"
+	"github.com/demes-chat/demes/internal/cli/membercmd"
+	"github.com/demes-chat/demes/internal/cli/messagecmd"
+	"github.com/demes-chat/demes/internal/cli/nodecmd"
+	"github.com/demes-chat/demes/internal/cli/task"
 )
 
 // maker makes a command.
 type maker = func(*program) *cobra.Command
 
+// limited is the maker of a command of another package, which sees only a part of the program.
+func limited(make func(*task.Program) *cobra.Command) maker {
+	return func(p *program) *cobra.Command { return make(&p.Program) }
+}
+
 // everyday are the commands that need no noun.
-var everyday = []maker{runCommand, openCommand, newCommand, inviteCommand, joinCommand, sendCommand, tailCommand, searchCommand, chatsCommand, statusCommand}
+var everyday = []maker{
+	runCommand, openCommand, limited(chatcmd.New), limited(invitecmd.Invite), limited(invitecmd.Join),
+	limited(messagecmd.Send), limited(messagecmd.Tail), limited(messagecmd.Search), limited(chatcmd.List), limited(nodecmd.Status),
+}
 
 // others are about the program itself.
-var others = []maker{desktopCommand, serveCommand, labCommand, versionCommand}
+var others = []maker{desktopCommand, serveCommand, func(p *program) *cobra.Command { return labcmd.Lab(&p.Program, p.browse) }, versionCommand}
 
 // verb is a command below a noun. It also works without the noun, unlisted, under the name that its maker gives it.
 type verb struct {
@@ -25,7 +46,9 @@ type verb struct {
 	words []string // of the page and of other programs, which lead to it in a hint
 }
 
-func is(name string, make maker, words ...string) verb { return verb{name, make, words} }
+func is(name string, make func(*task.Program) *cobra.Command, words ...string) verb {
+	return verb{name, limited(make), words}
+}
 
 // nouns are all other commands, as the help lists them.
 var nouns = []struct {
@@ -34,45 +57,45 @@ var nouns = []struct {
 	also  []verb // unlisted here, because the help has them elsewhere
 }{
 	{noun("message", "Reply to, edit, delete, star or pin a message, or make a poll"), []verb{
-		is("thread", threadCommand, "reply"), is("edit", editCommand), is("delete", deleteCommand), is("react", reactCommand),
-		is("star", starCommand), is("stars", starsCommand), is("pin", pinMessageCommand, "unpin"), is("pins", pinsCommand),
-		is("poll", pollCommand), is("vote", claimCommand), is("close-poll", closePollCommand), is("trace", traceCommand),
-	}, []verb{is("send", sendCommand), is("list", tailCommand), is("search", searchCommand)}},
+		is("thread", messagecmd.Thread, "reply"), is("edit", messagecmd.Edit), is("delete", messagecmd.Delete), is("react", messagecmd.React),
+		is("star", messagecmd.Star), is("stars", messagecmd.Stars), is("pin", messagecmd.Pin, "unpin"), is("pins", messagecmd.Pins),
+		is("poll", messagecmd.Poll), is("vote", messagecmd.Vote), is("close-poll", messagecmd.ClosePoll), is("trace", messagecmd.Trace),
+	}, []verb{is("send", messagecmd.Send), is("list", messagecmd.Tail), is("search", messagecmd.Search)}},
 	{noun("file", "List and save the files of a chat"), []verb{
-		is("list", filesCommand), is("save", getCommand, "download"), is("gallery", galleryCommand),
-	}, []verb{is("verify", verifyCommand)}},
-	{appCommand, nil, nil},
-	{callCommand, []verb{is("list", callsCommand)}, nil},
+		is("list", filecmd.List), is("save", filecmd.Save, "download"), is("gallery", filecmd.Gallery),
+	}, []verb{is("verify", exportcmd.Verify)}},
+	{limited(messagecmd.App), nil, nil},
+	{limited(callcmd.Call), []verb{is("list", callcmd.List)}, nil},
 	{noun("chat", "Change, mute, archive, export or leave a chat"), []verb{
-		is("accept", acceptCommand), is("start", startCommand), is("settings", settingsCommand), is("rename", retitleCommand),
-		is("describe", describeCommand), is("picture", chatPictureCommand), is("save-picture", savePictureCommand),
-		is("notify", notifyCommand, "mute", "unmute"), is("pin", pinCommand, "unpin"), is("archive", archiveCommand, "unarchive"), is("unread", unreadCommand),
-		is("invites", invitesCommand), is("joins", joinsCommand), is("changes", changesCommand), is("export", exportCommand),
-		is("handover", handoverCommand), is("continue", continueCommand), is("join-them", joinThemCommand),
-		is("clear", clearCommand), is("leave", leaveCommand), is("delete", deleteChatCommand),
-	}, []verb{is("new", newCommand), is("list", chatsCommand), is("invite", inviteCommand), is("join", joinCommand)}},
+		is("accept", chatcmd.Accept), is("start", chatcmd.Start), is("settings", chatcmd.Settings), is("rename", chatcmd.Rename),
+		is("describe", chatcmd.Describe), is("picture", filecmd.ChatPicture), is("save-picture", filecmd.SavePicture),
+		is("notify", chatcmd.Notify, "mute", "unmute"), is("pin", chatcmd.Pin, "unpin"), is("archive", chatcmd.Archive, "unarchive"), is("unread", chatcmd.Unread),
+		is("invites", invitecmd.Invites), is("joins", invitecmd.Joins), is("changes", chatcmd.Changes), is("export", exportcmd.Export),
+		is("handover", chatcmd.Handover), is("continue", chatcmd.Continue), is("join-them", chatcmd.JoinThem),
+		is("clear", chatcmd.Clear), is("leave", chatcmd.Leave), is("delete", chatcmd.Delete),
+	}, []verb{is("new", chatcmd.New), is("list", chatcmd.List), is("invite", invitecmd.Invite), is("join", invitecmd.Join)}},
 	{noun("member", "List, add, remove, block or verify people"), []verb{
-		is("list", membersCommand), is("add", addCommand), is("remove", removeCommand, "kick"), is("role", roleCommand, "admin"),
-		is("block", blockCommand), is("unblock", unblockCommand), is("knocks", knocksCommand),
-		is("safety", safetyCommand), is("verify", verifyCommand), is("ping", pingCommand),
+		is("list", membercmd.List), is("add", membercmd.Add), is("remove", membercmd.Remove, "kick"), is("role", membercmd.Role, "admin"),
+		is("block", membercmd.Block), is("unblock", membercmd.Unblock), is("knocks", membercmd.Knocks),
+		is("safety", membercmd.Safety), is("verify", exportcmd.Verify), is("ping", membercmd.Ping),
 	}, nil},
-	{accountCommand, []verb{
-		is("rename", renameCommand), is("picture", pictureCommand), is("privacy", privacyCommand), is("words", wordsCommand),
-		is("backup", backupCommand), is("recover", recoverCommand), is("import", importCommand, "restore"),
+	{limited(accountcmd.Account), []verb{
+		is("rename", accountcmd.Rename), is("picture", filecmd.OwnPicture), is("privacy", accountcmd.Privacy), is("words", accountcmd.Words),
+		is("backup", accountcmd.Backup), is("recover", accountcmd.Recover), is("import", accountcmd.Import, "restore"),
 	}, nil},
-	{deviceCommand, []verb{is("list", devicesCommand), is("pair", pairCommand), is("browsers", browsersCommand), is("push", pushCommand)}, nil},
+	{limited(devicecmd.Device), []verb{is("list", devicecmd.List), is("pair", devicecmd.Pair), is("browsers", devicecmd.Browsers), is("push", devicecmd.Push)}, nil},
 	{noun("node", "Check, set up, lock or stop this node"), []verb{
-		is("doctor", doctorCommand), is("storage", storageCommand), is("network", networkCommand), is("power", powerCommand),
-		is("notifications", notificationsCommand), is("autostart", autostartCommand),
-		is("lock", lockCommand), is("unlock", unlockCommand), is("passphrase", passphraseCommand),
-		is("frames", framesCommand), is("dissector", dissectorCommand), is("stop", stopCommand, "quit"),
-	}, []verb{is("run", runCommand), is("status", statusCommand)}},
+		is("doctor", nodecmd.Doctor), is("storage", nodecmd.Storage), is("network", nodecmd.Network), is("power", nodecmd.Power),
+		is("notifications", nodecmd.Notifications), {name: "autostart", make: autostartCommand},
+		is("lock", nodecmd.Lock), is("unlock", nodecmd.Unlock), is("passphrase", nodecmd.Passphrase),
+		is("frames", nodecmd.Frames), is("dissector", nodecmd.Dissector), is("stop", nodecmd.Stop, "quit"),
+	}, []verb{{name: "run", make: runCommand}, is("status", nodecmd.Status)}},
 }
 
 // noun returns the maker of a command that only has verbs.
 func noun(name, short string) maker {
 	return func(*program) *cobra.Command {
-		return &cobra.Command{Use: name, Short: short, Args: noCommand, RunE: func(cmd *cobra.Command, _ []string) error { return cmd.Help() }}
+		return &cobra.Command{Use: name, Short: short, Args: cmdline.NoCommand, RunE: func(cmd *cobra.Command, _ []string) error { return cmd.Help() }}
 	}
 }
 
@@ -141,39 +164,13 @@ func withHints(command, own *cobra.Command, name string) *cobra.Command {
 				isVerb := n == own && name == "list" && other.Name() == args[0]
 				fits := n != own && !n.Hidden && other.Name() == cmd.Name() && other.ValidateArgs(args) == nil
 				if isVerb || fits {
-					return usageError{fmt.Errorf("%w; or did you mean: %s", err, other.CommandPath())}
+					return console.Usagef("%w; or did you mean: %s", err, other.CommandPath())
 				}
 			}
 		}
 		return err
 	}
 	return command
-}
-
-// suggestions lists the commands below one that a word may mean. If a verb is written like it, or
-// stands for it, commands that are only spelled alike are left out.
-func suggestions(cmd *cobra.Command, word string) []string {
-	var exact, alike []string
-	for _, parent := range append([]*cobra.Command{cmd}, cmd.Commands()...) {
-		if parent.Hidden {
-			continue
-		}
-		parent.SuggestionsMinimumDistance = 2
-		for _, child := range parent.Commands() {
-			name := strings.TrimPrefix(child.CommandPath(), cmd.CommandPath()+" ")
-			switch {
-			case !slices.Contains(parent.SuggestionsFor(word), child.Name()):
-			case child.Name() == word || slices.Contains(child.SuggestFor, word):
-				exact = append(exact, name)
-			case parent == cmd || len(alike) == 0:
-				alike = append(alike, name)
-			}
-		}
-	}
-	if len(exact) > 0 {
-		return exact
-	}
-	return alike
 }
 
 // acceptOff lets --off undo in a command, and in all below it, where that flag has another name.

@@ -12,6 +12,10 @@ import (
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/api"
 	"github.com/demes-chat/demes/internal/api/client"
+	"github.com/demes-chat/demes/internal/cli/cmdline"
+	"github.com/demes-chat/demes/internal/cli/console"
+	"github.com/demes-chat/demes/internal/cli/localfile"
+	"github.com/demes-chat/demes/internal/cli/task"
 	"github.com/demes-chat/demes/internal/platform/desktop"
 	"github.com/demes-chat/demes/internal/platform/pace"
 	"github.com/demes-chat/demes/internal/text/pasted"
@@ -37,19 +41,19 @@ node that you have started in another way stays as it is.
 
 The window needs Chromium, Chrome, Edge, Brave or Vivaldi. Without one of them,
 the page opens in your default browser.`,
-		Args: orPasted(takesOne("link")),
+		Args: cmdline.OrPasted(cmdline.TakesOne("link")),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if isNode {
 				return p.runInBackground(cmd.Context())
 			}
 			if noWindow && len(args) > 0 {
-				return usageError{errors.New("a link needs a window: leave out --no-window")}
+				return console.Usagef("a link needs a window: leave out --no-window")
 			}
-			link, err := p.readLink(cmd.Context(), strings.Join(args, " "))
+			link, err := p.ReadLink(cmd.Context(), strings.Join(args, " "))
 			if err == nil {
 				err = p.launch(cmd.Context(), link, !noWindow)
 			}
-			if !isTerminal(p.stderr) {
+			if !console.IsTerminal(p.Stderr) {
 				p.alertOf(err)
 			}
 			return err
@@ -84,11 +88,11 @@ func sightOf(link string) sight {
 // launch makes sure that the node runs, and shows its window.
 func (p *program) launch(ctx context.Context, link string, withWindow bool) error {
 	clicked := time.Now()
-	dir, err := p.folder()
+	dir, err := p.Folder()
 	if err != nil {
 		return err
 	}
-	if withWindow && !desktop.HasDisplay(p.env) {
+	if withWindow && !desktop.HasDisplay(p.Env) {
 		return demes.Problem(demes.CodeNotAllowed, "There is no display for a window", "Use demes run, or add --no-window.")
 	}
 	folder := desktop.Folder{Data: dir}
@@ -104,9 +108,9 @@ func (p *program) launch(ctx context.Context, link string, withWindow bool) erro
 		return nil
 	}
 	if link == "" {
-		link = folder.BundleLink(p.version)
+		link = folder.BundleLink(p.Version)
 	}
-	window, what := desktop.Window{Folder: folder, Env: p.env}, sightOf(link)
+	window, what := desktop.Window{Folder: folder, Env: p.Env}, sightOf(link)
 	if isFresh { // a window that is still open has the page of the last node
 		return openWindow(ctx, node, window, what)
 	}
@@ -145,7 +149,7 @@ func showInPage(ctx context.Context, node *client.Client, what sight) bool {
 	}
 	for {
 		shown, err := client.Post[struct{ Pages int }](ctx, node, "/desktop/show", what)
-		if err != nil || shown.Pages > 0 || !pace.Sleep(ctx, lookEvery) {
+		if err != nil || shown.Pages > 0 || !pace.Sleep(ctx, task.LookEvery) {
 			return shown.Pages > 0
 		}
 	}
@@ -162,7 +166,7 @@ func openWindow(ctx context.Context, node *client.Client, window desktop.Window,
 		return &demes.Error{Code: demes.CodeUnreachable, Title: "DeMes is running, but no browser could be started to show it", Cause: err,
 			Detail: "Install a browser such as Chromium or Firefox, and open DeMes again."}
 	case err != nil:
-		return &demes.Error{Code: demes.CodeStorage, Title: "DeMes is running, but its window could not be opened: " + reason(err), Cause: err,
+		return &demes.Error{Code: demes.CodeStorage, Title: "DeMes is running, but its window could not be opened: " + localfile.Reason(err), Cause: err,
 			Detail: "Check that your home folder belongs to you and that the disk is not full."}
 	}
 	return nil
@@ -175,7 +179,7 @@ func isLocked(ctx context.Context, node *client.Client) bool {
 
 // inform tells the user something that needs no answer: in the terminal, and as a notification.
 func (p *program) inform(title, detail string) {
-	p.warn(title, detail)
+	p.Warn(title, detail)
 	if in := desktop.UserLanguage(); p.notifier != nil {
 		notifier := p.notifier(func(string) {})
 		defer notifier.Close()
@@ -185,9 +189,9 @@ func (p *program) inform(title, detail string) {
 
 // alertOf shows an error on the screen.
 func (p *program) alertOf(err error) {
-	if err == nil || errors.Is(err, context.Canceled) || p.alert == nil || !desktop.HasDisplay(p.env) {
+	if err == nil || errors.Is(err, context.Canceled) || p.alert == nil || !desktop.HasDisplay(p.Env) {
 		return
 	}
 	in, failed := desktop.UserLanguage(), failureOf(err)
-	_ = p.alert(plain(in.Say(failed.Title)), plain(in.Say(failed.Detail))) // nothing is left to try
+	_ = p.alert(console.Plain(in.Say(failed.Title)), console.Plain(in.Say(failed.Detail))) // nothing is left to try
 }

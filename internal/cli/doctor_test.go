@@ -4,44 +4,7 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
-
-	"github.com/demes-chat/demes"
 )
-
-// TestTheDoctorsAdvice has each fault that a running node can see. A well node gets no advice.
-func TestTheDoctorsAdvice(t *testing.T) {
-	hour := int64(3_600_000)
-	for name, test := range map[string]struct {
-		check  check
-		ok     bool
-		says   string
-		advice string
-	}{
-		"open":              {checkReach(demes.NetworkView{Reach: demes.ReachAll, Open: []string{"/ip4/5.0.0.1/tcp/4001"}}), true, "at /ip4/5.0.0.1/tcp/4001", ""},
-		"through others":    {checkReach(demes.NetworkView{Reach: demes.ReachAll, Relays: 2}), true, "through 2 other members", ""},
-		"behind a router":   {checkReach(demes.NetworkView{Reach: demes.ReachNear, Port: 4001}), false, "Only people in your local network", "forward port 4001"},
-		"found by a search": {checkReach(demes.NetworkView{Reach: demes.ReachSought, Port: 4001}), true, "may take a minute", "forward port 4001"},
-		"no network":        {checkReach(demes.NetworkView{Reach: demes.ReachNone}), false, "has no network", "Wi-Fi or cable"},
-		"nobody invited":    {checkReach(demes.NetworkView{Reach: demes.ReachNear, Search: demes.SearchIdle}), true, "not checked", "demes invite"},
-		"no search needed":  {checkSearch(demes.NetworkView{Search: demes.SearchIdle}), true, "Not checked", ""},
-		"search works":      {checkSearch(demes.NetworkView{Search: demes.SearchWorks}), true, "works", ""},
-		"search fails":      {checkSearch(demes.NetworkView{Search: demes.SearchSilent}), false, "does not work", "may block it"},
-		"search hangs":      {checkSearch(demes.NetworkView{Search: demes.SearchStarting}), false, "no result yet", "again"},
-		"router not asked":  {checkRouter(demes.NetworkView{Router: demes.RouterIdle}), true, "Not checked", ""},
-		"no router answers": {checkRouter(demes.NetworkView{Router: demes.RouterClosed, RouterProblem: demes.RouterSilent}), true, "No router answers", "Turn on UPnP"},
-		"two routers":       {checkRouter(demes.NetworkView{Mapped: true, RouterProblem: demes.RouterPrivate}), true, "behind another router", "public IPv4 address"},
-		"only IPv6 is open": {checkRouter(demes.NetworkView{RouterProblem: demes.RouterOffline, Pinhole: true}), true, "For IPv6, its firewall", "provider's"},
-		"alone":             {checkClock(demes.NetworkView{}), true, "No member is online", ""},
-		"right clock":       {checkClock(demes.NetworkView{Connected: 3, ClockOff: 900}), true, "is right", ""},
-		"fast clock":        {checkClock(demes.NetworkView{Connected: 3, ClockOff: hour}), false, "1h0m ahead of", "Let your system set the time"},
-		"slow clock of two": {checkClock(demes.NetworkView{Connected: 1, ClockOff: -hour}), false, "1h0m behind", "One of the two is wrong"},
-	} {
-		c := test.check
-		if c.OK != test.ok || !strings.Contains(c.Detail, test.says) || !strings.Contains(c.Advice, test.advice) || test.advice == "" && c.Advice != "" {
-			t.Errorf("%s: ok %v, %q, %q", name, c.OK, c.Detail, c.Advice)
-		}
-	}
-}
 
 // TestTheDoctorBeforeTheFirstStart has nothing to say about a disk and a key that are not there.
 func TestTheDoctorBeforeTheFirstStart(t *testing.T) {

@@ -5,6 +5,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/demes-chat/demes/internal/cli/cmdline"
 )
 
 func TestCommandLinesAreReadAsMeant(t *testing.T) {
@@ -28,7 +30,7 @@ func TestCommandLinesAreReadAsMeant(t *testing.T) {
 		"send|- milk|--chat":                "",
 		"help|send":                         "",
 	} {
-		got, err := asMeant(newTerminal().command(), strings.Split(line, "|"))
+		got, err := cmdline.AsMeant(newTerminal().command(), strings.Split(line, "|"))
 		if want == "" {
 			want = line
 		}
@@ -45,7 +47,7 @@ func FuzzAsMeant(f *testing.F) {
 	root := newTerminal().command()
 	f.Fuzz(func(t *testing.T, line string) {
 		args := strings.Split(line, "|")
-		got, err := asMeant(root, args)
+		got, err := cmdline.AsMeant(root, args)
 		if err == nil && len(got) != len(args) && (len(got) != len(args)+1 || slices.Index(got, "--") < 0) {
 			t.Errorf("%q is read as %q", args, got)
 		}

@@ -2,7 +2,6 @@ package cli
 
 import (
 	"bytes"
-	"context"
 	"errors"
 	"io"
 	"slices"
@@ -16,41 +15,13 @@ import (
 	"golang.org/x/text/encoding/unicode"
 	"golang.org/x/text/encoding/unicode/utf32"
 
+	"github.com/demes-chat/demes/internal/cli/cmdline"
+	"github.com/demes-chat/demes/internal/cli/console"
+	"github.com/demes-chat/demes/internal/cli/invitecmd"
 	"github.com/demes-chat/demes/internal/platform/keystore"
 	"github.com/demes-chat/demes/internal/text/pasted"
 	"github.com/demes-chat/demes/internal/wire"
 )
-
-func TestScriptAgreesUnlessItSaysSomethingElse(t *testing.T) {
-	for input, want := range map[string]bool{
-		"": true, "y\n": true, "\ufeff Yes \r\n": true, "\xff\xfey\x00\r\x00\n\x00": true, "n\xf6\n": false,
-		"n\n": false, "no": false, "\n": false, "Geese\n": false, strings.Repeat("n", maxSecret+2): false,
-	} {
-		c := console{stdin: strings.NewReader(input), stderr: io.Discard}
-		if sure, err := c.confirmUnlessScript(t.Context(), "Leave?"); sure != want || err != nil {
-			t.Errorf("input %.20q: %v, %v; want %v", input, sure, err, want)
-		}
-	}
-}
-
-func TestScriptWithAnOpenInputDoesNotHang(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		ask := func(ctx context.Context) (bool, error) {
-			silent, other := io.Pipe()
-			defer other.Close()
-			c := console{stdin: silent, stderr: io.Discard}
-			return c.confirmUnlessScript(ctx, "Leave?")
-		}
-		if sure, err := ask(t.Context()); !sure || err != nil {
-			t.Errorf("without an answer: %v, %v; want yes", sure, err)
-		}
-		interrupted, cancel := context.WithTimeout(t.Context(), scriptAnswersWithin/2)
-		defer cancel()
-		if sure, err := ask(interrupted); sure || !errors.Is(err, context.DeadlineExceeded) {
-			t.Errorf("interrupted: %v, %v; want no and the cause", sure, err)
-		}
-	})
-}
 
 // savedAs returns a text as editors and shells save it.
 func savedAs(text string) map[string]string {
@@ -67,17 +38,17 @@ func savedAs(text string) map[string]string {
 	return all
 }
 
-func reading(input string) *console {
-	return &console{stdin: strings.NewReader(input), stderr: io.Discard}
+func reading(input string) *console.Console {
+	return &console.Console{Stdin: strings.NewReader(input), Stderr: io.Discard}
 }
 
 func TestAMessageIsSentAsCleanText(t *testing.T) {
 	for form, input := range savedAs("Grüße\n\nam See 🎉\n") {
-		if got, err := reading(input).readMessage([]string{fromInput}); got != "Grüße\n\nam See 🎉" || err != nil {
+		if got, err := reading(input).ReadMessage([]string{console.FromInput}); got != "Grüße\n\nam See 🎉" || err != nil {
 			t.Errorf("%s: %q, %v", form, got, err)
 		}
 	}
-	if _, err := reading("Gr\xfc\xdfe").readMessage([]string{fromInput}); err == nil || !strings.Contains(err.Error(), "Windows-1252") {
+	if _, err := reading("Gr\xfc\xdfe").ReadMessage([]string{console.FromInput}); err == nil || !strings.Contains(err.Error(), "Windows-1252") {
 		t.Errorf("in an older encoding: %v", err)
 	}
 }
@@ -86,13 +57,13 @@ func TestAPassphraseOpensHoweverItsFileWasSaved(t *testing.T) {
 	const typed = "Grüße am See"
 	files := savedAs(typed + "\n")
 	for form, input := range files {
-		if got, err := reading(input).newPassphrase(t.Context(), "passphrase", true); got != typed || err != nil {
+		if got, err := reading(input).NewPassphrase(t.Context(), "passphrase", true); got != typed || err != nil {
 			t.Errorf("a new one in %s: %q, %v", form, got, err)
 		}
 	}
 	files["Windows-1252"], _ = charmap.Windows1252.NewEncoder().String(typed + "\r\n")
 	files["code page 850"], _ = charmap.CodePage850.NewEncoder().String(typed + "\r\n")
-	if _, err := reading(files["Windows-1252"]).newPassphrase(t.Context(), "passphrase", true); err == nil || !strings.Contains(err.Error(), "Windows-1252") {
+	if _, err := reading(files["Windows-1252"]).NewPassphrase(t.Context(), "passphrase", true); err == nil || !strings.Contains(err.Error(), "Windows-1252") {
 		t.Errorf("a new one in an older encoding: %v", err)
 	}
 	for form, input := range files {
@@ -103,7 +74,7 @@ func TestAPassphraseOpensHoweverItsFileWasSaved(t *testing.T) {
 			if _, err := (keystore.Passphrase{Text: set}).Key(dir, true); err != nil {
 				t.Fatal(err)
 			}
-			got, err := reading(input).passphraseFor(t.Context(), func() (string, error) { return dir, nil }, true)
+			got, err := reading(input).PassphraseFor(t.Context(), func() (string, error) { return dir, nil }, true)
 			if err = errors.Join(err, keystore.TryPassphrase(dir, got)); err != nil {
 				t.Errorf("set as %q, read from %s: %v", set, form, err)
 			}
@@ -122,24 +93,24 @@ func TestALinkIsReadFromAllOfStandardInput(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		link := sampleLink(1)
 		for form, input := range savedAs("Ann invites you to “Hike”.\n\n" + link[:72] + "\n" + link[72:] + "\n\nSee you\n") {
-			text, err := reading(input).readLink(t.Context(), fromInput)
-			if got, _ := splitTarget(text); got != link {
+			text, err := reading(input).ReadLink(t.Context(), console.FromInput)
+			if got, _ := invitecmd.SplitTarget(text); got != link {
 				t.Errorf("%s: %q, %v", form, text, err)
 			}
 		}
-		if text, err := reading("Gr\xfc\xdfe \x84"+link+"\x93\r\n").readLink(t.Context(), fromInput); !holdsLink(text) {
+		if text, err := reading("Gr\xfc\xdfe \x84"+link+"\x93\r\n").ReadLink(t.Context(), console.FromInput); !console.HoldsLink(text) {
 			t.Errorf("in Windows-1252: %q, %v", text, err)
 		}
-		if text, _ := reading(link+"\n"+sampleLink(2)+"\n").readLink(t.Context(), fromInput); holdsLink(text) {
+		if text, _ := reading(link+"\n"+sampleLink(2)+"\n").ReadLink(t.Context(), console.FromInput); console.HoldsLink(text) {
 			t.Error("the second of two links was not noticed")
 		}
-		if _, err := reading(strings.Repeat("more\n", pasted.MaxText)).readLink(t.Context(), fromInput); err == nil || !strings.Contains(err.Error(), "too long") {
+		if _, err := reading(strings.Repeat("more\n", pasted.MaxText)).ReadLink(t.Context(), console.FromInput); err == nil || !strings.Contains(err.Error(), "too long") {
 			t.Errorf("a book: %v", err)
 		}
 		for _, line := range []string{link, "nonsense"} {
 			open, other := io.Pipe()
 			go func() { _, _ = io.WriteString(other, line+"\n") }()
-			if text, err := (&console{stdin: open}).readLink(t.Context(), fromInput); text != line || err != nil {
+			if text, err := (&console.Console{Stdin: open}).ReadLink(t.Context(), console.FromInput); text != line || err != nil {
 				t.Errorf("from an input that stays open: %q, %v", text, err)
 			}
 			_ = other.Close()
@@ -149,8 +120,8 @@ func TestALinkIsReadFromAllOfStandardInput(t *testing.T) {
 
 func TestRunReadsPassphraseAndLinksInTurn(t *testing.T) {
 	term := newTerminal()
-	term.data, term.stdin = t.TempDir(), strings.NewReader("\ufeffcorrect horse\r\nlocalhost:3000\r\ndemes://device#x\r\n")
-	cfg, err := term.configure(t.Context(), runFlags{passphrase: fromInput, join: fromInput, link: fromInput})
+	term.Data, term.Stdin = t.TempDir(), strings.NewReader("\ufeffcorrect horse\r\nlocalhost:3000\r\ndemes://device#x\r\n")
+	cfg, err := term.configure(t.Context(), runFlags{passphrase: console.FromInput, join: console.FromInput, link: console.FromInput})
 	if err != nil || cfg.Passphrase != "correct horse" || cfg.Join.Address != "localhost:3000" || cfg.Enrol.Link != "demes://device#x" {
 		t.Errorf("%+v, %v", cfg, err)
 	}
@@ -161,12 +132,12 @@ func TestALinkThatTheShellHasSplitIsOneArgument(t *testing.T) {
 	at := strings.Index(link[20:], "--") + 20
 	pieces := []string{link[:at], link[at : at+50], link[at+50:]}
 	for _, command := range [][]string{{"join"}, {"open"}, {"run", "--join"}, {"--join"}, {"--profile", "two", "join", "Come:"}} {
-		got := mendLink(newTerminal().command(), slices.Concat(command, pieces, []string{"--verbose"}))
+		got := cmdline.MendLink(newTerminal().command(), slices.Concat(command, pieces, []string{"--verbose"}))
 		if want := slices.Concat(command, []string{strings.Join(pieces, " "), "--verbose"}); !slices.Equal(got, want) {
 			t.Errorf("got %q, want %q", got, want)
 		}
 	}
-	if message := append([]string{"send"}, pieces...); !slices.Equal(mendLink(newTerminal().command(), message), message) {
+	if message := append([]string{"send"}, pieces...); !slices.Equal(cmdline.MendLink(newTerminal().command(), message), message) {
 		t.Error("a message was changed")
 	}
 }

@@ -3,8 +3,6 @@ package cli
 import (
 	"strings"
 	"testing"
-
-	"github.com/demes-chat/demes"
 )
 
 func TestLinksAreListedAndCancelledFromTheTerminal(t *testing.T) {
@@ -20,15 +18,6 @@ func TestLinksAreListedAndCancelledFromTheTerminal(t *testing.T) {
 			t.Errorf("after cancelling, the list is\n%s", text)
 		}
 	})
-}
-
-func TestALinkIsChosenOnlyByAClearID(t *testing.T) {
-	open := []demes.OpenInviteView{{ID: "abc"}, {ID: "abd"}}
-	for wanted, want := range map[string]string{"abc": "abc", " ABD\r": "abd", "ab": "", "": "", "x": ""} {
-		if id, err := chooseInvite(open, wanted); id != want || (err == nil) != (want != "") {
-			t.Errorf("%q chooses %q (%v), want %q", wanted, id, err, want)
-		}
-	}
 }
 
 func TestALinkThatNamesOnlyThisDeviceSaysSo(t *testing.T) {

@@ -3,28 +3,7 @@ package cli
 import (
 	"net"
 	"testing"
-
-	"github.com/demes-chat/demes"
 )
-
-func TestJoinProgressSaysWhatAJoinWaitsFor(t *testing.T) {
-	away := &demes.ProblemView{Title: "Nobody has answered yet", Detail: "Still trying."}
-	for _, c := range []struct {
-		view demes.JoinView
-		want string
-	}{
-		{demes.JoinView{State: demes.JoinConnecting}, "connecting"},
-		{demes.JoinView{State: demes.JoinConnecting, Problem: away}, "Nobody has answered yet: Still trying."},
-		{demes.JoinView{State: demes.JoinKnocking, Code: "123456"}, "waiting for a member to let you in; both of you must see the code 123456"},
-		{demes.JoinView{State: demes.JoinWaiting, Waits: "Ann\nand Bo"}, "accepted; waiting for Ann and Bo"},
-		{demes.JoinView{State: demes.JoinJoined, Waits: "Ann"}, "joined"},
-		{demes.JoinView{State: demes.JoinFailed, Problem: away}, ""},
-	} {
-		if got := joinProgress(c.view); got != c.want {
-			t.Errorf("%+v: %q, want %q", c.view, got, c.want)
-		}
-	}
-}
 
 func TestJoinSaysWhenNoNodeAnswers(t *testing.T) {
 	dir := t.TempDir()

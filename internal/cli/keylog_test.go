@@ -1,11 +1,8 @@
 package cli
 
 import (
-	"fmt"
 	"os"
 	"path/filepath"
-	"slices"
-	"strconv"
 	"strings"
 	"testing"
 )
@@ -38,24 +35,5 @@ func TestBadKeyLogIsRefusedAtTheStart(t *testing.T) {
 		if code := term.execute(t.Context(), []string{"run", "--data", dir, "--keylog", path}); code == exitOK || !strings.Contains(term.err.String(), want) {
 			t.Errorf("--keylog %q ends with %d and says %q, want %q", path, code, term.err.String(), want)
 		}
-	}
-}
-
-func TestLabPassesItsKeyLogOnAndSaysHowToCapture(t *testing.T) {
-	file := filepath.Join(t.TempDir(), "ann's keys")
-	c, err := newTerminal().newLabCapture(&file)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if got, want := c.flags(2), []string{"--keylog", file, "--p2p-port", strconv.Itoa(c.first + 2)}; !slices.Equal(got, want) {
-		t.Errorf("the third member gets %q, want %q", got, want)
-	}
-	for _, want := range []string{fmt.Sprintf(`tshark -i lo -f "portrange %d-%d"`, c.first, c.first+11), `ann'\''s keys' `} {
-		if !strings.Contains(c.advice("linux"), want) {
-			t.Errorf("no %q in:\n%s", want, c.advice("linux"))
-		}
-	}
-	if off, _ := newTerminal().newLabCapture(nil); off.flags(0) != nil || off.advice("linux") != "" {
-		t.Errorf("a lab without a key log has %+v", off)
 	}
 }

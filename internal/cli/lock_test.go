@@ -151,3 +151,14 @@ func field(object, name string) string {
 	value, _, _ := strings.Cut(rest, `"`)
 	return value
 }
+
+const afterRecovery = `
+The words do not contain your chats. To get them back:
+
+  1. Ask somebody for an invite link, and join:   demes join LINK
+  2. Remove the device that you have lost:        demes device list
+                                                  demes device revoke DEVICE
+     Then its other chats with these people come here by themselves.
+  3. Ask for invite links to the remaining chats.
+  4. Save a backup file, which brings back chats: demes account backup save FILE
+`

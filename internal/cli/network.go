@@ -1,14 +1,14 @@
 package cli
 
 import (
-	"errors"
-	"fmt"
 	"net"
 	"net/netip"
 	"strconv"
 	"strings"
 
 	"github.com/spf13/pflag"
+
+	"github.com/demes-chat/demes/internal/cli/console"
 )
 
 // netFlags are the flags about how other members reach the node, and how it finds them.
@@ -35,14 +35,14 @@ func (n *netFlags) add(f *pflag.FlagSet) {
 func (n *netFlags) check() error {
 	for _, node := range n.dhtNodes {
 		if !isHostPort(node) {
-			return usageError{fmt.Errorf("--dht-node takes HOST:PORT, not %q", plain(node))}
+			return console.Usagef("--dht-node takes HOST:PORT, not %q", console.Plain(node))
 		}
 	}
 	if n.public != "" && !isHostPort(n.public) && !isHostPort(net.JoinHostPort(n.public, "1")) {
-		return usageError{fmt.Errorf("--public takes HOST or HOST:PORT, not %q", plain(n.public))}
+		return console.Usagef("--public takes HOST or HOST:PORT, not %q", console.Plain(n.public))
 	}
 	if n.public != "" && n.loopback {
-		return usageError{errors.New("nobody else can reach a node that keeps to this machine: use either --public or --loopback")}
+		return console.Usagef("nobody else can reach a node that keeps to this machine: use either --public or --loopback")
 	}
 	return nil
 }

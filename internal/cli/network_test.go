@@ -1,10 +1,11 @@
 package cli
 
 import (
-	"errors"
 	"testing"
 
 	"github.com/spf13/pflag"
+
+	"github.com/demes-chat/demes/internal/cli/console"
 )
 
 func TestHowANodeIsReached(t *testing.T) {
@@ -36,7 +37,7 @@ func TestHowANodeIsReached(t *testing.T) {
 				err = n.check()
 			}
 			if err != nil {
-				if !errors.As(err, &usageError{}) || test.good {
+				if !console.IsUsage(err) || test.good {
 					t.Errorf("got %v", err)
 				}
 				return

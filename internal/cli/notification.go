@@ -8,6 +8,8 @@ import (
 	"golang.org/x/text/unicode/bidi"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/cli/console"
+	"github.com/demes-chat/demes/internal/cli/wording"
 	"github.com/demes-chat/demes/internal/daemon"
 	"github.com/demes-chat/demes/internal/platform/desktop"
 )
@@ -33,11 +35,11 @@ var kinds = map[demes.NotifyKind]struct{ sign, one, several string }{
 
 // notification is the title and the text of a system notification.
 func notification(n demes.NotifyView, in desktop.Language) (title, text string) {
-	title = cmp.Or(plain(n.Title), "DeMes")
+	title = cmp.Or(console.Plain(n.Title), "DeMes")
 	if n.Kind == daemon.BackupFailed {
 		return title, in.Say("Your last backup failed. Open DeMes to see why.")
 	}
-	from, said := plain(n.From), whatIsSaid(n, in)
+	from, said := console.Plain(n.From), whatIsSaid(n, in)
 	if n.Hidden && n.Count > 1 {
 		return title, fmt.Sprintf(in.Say("%d new messages"), n.Count)
 	}
@@ -59,7 +61,7 @@ func notification(n demes.NotifyView, in desktop.Language) (title, text string) 
 
 // whatIsSaid is the part of a notification that follows the sender's name.
 func whatIsSaid(n demes.NotifyView, in desktop.Language) string {
-	kind, said := kinds[n.Kind], plain(n.Text)
+	kind, said := kinds[n.Kind], console.Plain(n.Text)
 	switch {
 	case n.Hidden:
 		return in.Say("New message")
@@ -70,12 +72,7 @@ func whatIsSaid(n demes.NotifyView, in desktop.Language) string {
 	case n.Uncaptioned == 1, n.Kind == demes.NotifyCall:
 		said = in.Say(kind.one)
 	}
-	return kind.sign + said + lengthInBrackets(n.DurationMs)
-}
-
-// lengthInBrackets is what a voice message's label adds for its length: " (1:07)", or nothing for 0.
-func lengthInBrackets(ms uint32) string {
-	return strings.TrimPrefix(demes.FileView{Voice: true, DurationMs: ms}.Label(), demes.FileView{Voice: true}.Label())
+	return kind.sign + said + wording.LengthInBrackets(n.DurationMs)
 }
 
 func isRightToLeft(r rune) bool {
@@ -85,3 +82,8 @@ func isRightToLeft(r rune) bool {
 
 // isolated gives a text its own direction, without effect on the words around it.
 func isolated(text string) string { return "\u2068" + text + "\u2069" }
+
+// pushWords puts a notification into the language of the browser that gets it.
+func pushWords(note demes.NotifyView, language string) (title, text string) {
+	return notification(note, desktop.Language(cmp.Or(language, "en")))
+}

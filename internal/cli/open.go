@@ -7,12 +7,12 @@ import (
 	"net/url"
 	"reflect"
 	"strings"
-	"time"
 
 	"github.com/spf13/cobra"
 
 	"github.com/demes-chat/demes/internal/api"
 	"github.com/demes-chat/demes/internal/api/client"
+	"github.com/demes-chat/demes/internal/cli/cmdline"
 	"github.com/demes-chat/demes/internal/platform/desktop"
 	"github.com/demes-chat/demes/internal/text/pasted"
 )
@@ -29,9 +29,9 @@ standard input.
 If DeMes cannot open your browser, use --print. It prints an address that signs
 one browser in within 60 seconds. With demes run --ui-origin, it is the address
 behind your proxy.`,
-		Args: orPasted(takesOne("link")),
+		Args: cmdline.OrPasted(cmdline.TakesOne("link")),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			link, err := p.readLink(cmd.Context(), strings.Join(args, " "))
+			link, err := p.ReadLink(cmd.Context(), strings.Join(args, " "))
 			if err != nil {
 				return err
 			}
@@ -39,15 +39,15 @@ behind your proxy.`,
 				link = found.Text
 			}
 			if show {
-				if _, err := p.nodeOrService(cmd); err != nil {
+				if _, err := p.NodeOrService(cmd); err != nil {
 					return err
 				}
 			}
-			switch node := p.runningNode(cmd.Context()); {
+			switch node := p.RunningNode(cmd.Context()); {
 			case node != nil:
 				return p.openPage(cmd.Context(), node, link, show)
 			case show:
-				return p.place().NotRunning()
+				return p.Place().NotRunning()
 			}
 			return p.run(cmd.Context(), runFlags{port: api.AnyPort, invite: link})
 		},
@@ -64,18 +64,18 @@ func (p *program) openPage(ctx context.Context, node *client.Client, link string
 		return err
 	}
 	made.Entrance = cmp.Or(made.Entrance, localPage(node.Port)) // 2b75ff3 has none
-	if ok, _ := desktop.CanBrowse(p.env); show || !ok {
-		p.printf("%s\n", pageAddress(cmp.Or(made.Origin, made.Entrance), made.Code, sight{Link: link}))
+	if ok, _ := desktop.CanBrowse(p.Env); show || !ok {
+		p.Printf("%s\n", pageAddress(cmp.Or(made.Origin, made.Entrance), made.Code, sight{Link: link}))
 		return nil
 	}
-	dir, err := p.folder()
+	dir, err := p.Folder()
 	if err == nil {
 		err = p.browseTo(dir, made, link)
 	}
 	if err != nil {
 		return fmt.Errorf("open the browser: %w; open the address yourself: demes open --print", err)
 	}
-	p.printf("demes: http://127.0.0.1:%d/\n", node.Port)
+	p.Printf("demes: http://127.0.0.1:%d/\n", node.Port)
 	return nil
 }
 
@@ -97,7 +97,7 @@ func localPage(port int) string { return fmt.Sprintf("http://localhost:%d", port
 
 // browseTo opens the page, and signs the browser in.
 func (p *program) browseTo(dir string, with api.SignIn, link string) error {
-	file, err := desktop.WriteRedirect(dir, redirectTo(with, sight{Link: link}), p.env)
+	file, err := desktop.WriteRedirect(dir, redirectTo(with, sight{Link: link}), p.Env)
 	if err != nil {
 		return err
 	}
@@ -117,33 +117,4 @@ func (f runFlags) isPlain() bool {
 	var untouched runFlags
 	addRunFlags(&cobra.Command{}, &untouched)
 	return reflect.DeepEqual(f, untouched)
-}
-
-func browsersCommand(p *program) *cobra.Command {
-	command := p.nodeCommand(&cobra.Command{
-		Use:   "browsers",
-		Short: "List the browsers that stay signed in",
-		Args:  noCommand,
-	}, func(ctx context.Context, t *task) error {
-		var answer struct {
-			Browsers []api.Browser `json:"browsers"`
-		}
-		if err := t.node.Call(ctx, "GET", "/browsers", nil, &answer); err != nil {
-			return err
-		}
-		rows := [][]string{{"ID", "BROWSER", "PAGE", "SINCE", "LAST USED"}}
-		for _, b := range answer.Browsers {
-			rows = append(rows, []string{b.ID, b.Name, cmp.Or(b.Origin, fmt.Sprintf("localhost:%d", b.Port)), b.MadeAt.Local().Format(time.DateOnly), b.UsedAt.Local().Format(minuteFormat)})
-		}
-		t.answerTable(answer, rows)
-		return nil
-	})
-	command.AddCommand(p.nodeCommand(&cobra.Command{
-		Use:   "forget ID",
-		Short: "Sign a browser out",
-		Args:  needs("the id of a browser"),
-	}, func(ctx context.Context, t *task) error {
-		return t.node.Call(ctx, "DELETE", client.Path("browsers", t.args[0]), nil, nil)
-	}))
-	return command
 }

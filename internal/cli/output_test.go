@@ -72,7 +72,7 @@ func TestEveryCommandPrintsJSONAndReportsLostOutput(t *testing.T) {
 			}
 			for _, flag := range []string{"", " --json"} {
 				term, full := s.terminal(), new(fullOutput)
-				term.stdout = full
+				term.Stdout = full
 				code := run(term, flag)
 				if lost, told := full.String() != "", code == exitError && strings.Contains(term.err.String(), "no space left"); lost != told {
 					t.Errorf("%s%s has lost %d bytes, and ends with %d: %s", name, flag, len(full.String()), code, term.err.String())
@@ -100,7 +100,7 @@ func TestACommandStopsWhenItsOutputIsLost(t *testing.T) {
 		defer cancel()
 		for _, name := range []string{"words", "dissector", "help", "tail"} {
 			term := s.terminal()
-			term.stdout = new(fullOutput)
+			term.Stdout = new(fullOutput)
 			if code := term.execute(ctx, []string{name, "--data", s.dir}); code != exitError || ctx.Err() != nil {
 				t.Errorf("%s ends with %d: %v", name, code, ctx.Err())
 			}

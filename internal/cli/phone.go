@@ -16,6 +16,8 @@ import (
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/api"
 	"github.com/demes-chat/demes/internal/api/client"
+	"github.com/demes-chat/demes/internal/cli/cmdline"
+	"github.com/demes-chat/demes/internal/cli/console"
 	"github.com/demes-chat/demes/internal/daemon"
 	"github.com/demes-chat/demes/internal/node"
 	"github.com/demes-chat/demes/internal/platform/desktop"
@@ -33,20 +35,20 @@ func phoneCommand(p *program) *cobra.Command {
 lines on standard input and output: networks, screen and battery one way, the
 page's address and notifications the other. The node sleeps while the page is
 hidden, and stops when the input ends. docs/android.md lists the lines.`,
-		Args: needs(),
+		Args: cmdline.Needs(),
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if err := flags.check(); err != nil {
 				return err
 			}
 			signal.Notify(make(chan os.Signal, 1), syscall.SIGPIPE) // the node says goodbye even if the app was killed
 			netinfo.ResolveWith(net.DefaultResolver)
-			app := &phoneApp{shell: phone.Connect(p.stdin, p.stdout, p.logger()), in: desktop.UserLanguage(), log: p.logger(), ready: make(chan struct{})}
+			app := &phoneApp{shell: phone.Connect(p.Stdin, p.Stdout, p.Logger()), in: desktop.UserLanguage(), log: p.Logger(), ready: make(chan struct{})}
 			err := p.runOnPhone(cmd.Context(), app, flags, deviceName)
 			if err == nil {
 				return cmd.Context().Err() // after a signal, the app is to start the node again
 			}
 			failed := failureOf(err)
-			app.shell.Fail(plain(app.in.Say(failed.Title)), plain(app.in.Say(failed.Detail)))
+			app.shell.Fail(console.Plain(app.in.Say(failed.Title)), console.Plain(app.in.Say(failed.Detail)))
 			return err
 		},
 	}
@@ -155,7 +157,7 @@ func (a *phoneApp) reply(ctx context.Context, node *client.Client, chat, text st
 		if coded, is := errors.AsType[*demes.Error](err); is {
 			reason = a.in.Say(coded.Title)
 		}
-		_ = a.shell.Show(chat, a.in.Say("Your reply was not sent"), plain(reason)+"\n"+text, true)
+		_ = a.shell.Show(chat, a.in.Say("Your reply was not sent"), console.Plain(reason)+"\n"+text, true)
 		return
 	}
 	a.markRead(ctx, node, chat)

@@ -3,8 +3,6 @@ package cli
 import (
 	"strings"
 	"testing"
-
-	"github.com/demes-chat/demes"
 )
 
 func TestAPollFromTheTerminal(t *testing.T) {
@@ -23,14 +21,4 @@ func TestAPollFromTheTerminal(t *testing.T) {
 			t.Errorf("search shows\n%s", text)
 		}
 	})
-}
-
-func TestPollLinesSayWhoIsNext(t *testing.T) {
-	got := pollLines(&demes.PollView{
-		Limit: 1, People: []demes.PersonView{{Account: "a", Name: "Ann"}, {Account: "b", Name: "Bo"}, {Account: "c", Name: "Cem"}},
-		Options: []demes.PollOptionView{{Text: "salad", By: []string{"a"}, Late: []string{"b"}, Pending: []string{"c"}}},
-	})
-	if want := "\n  1 salad (1 of 1): Ann; next in line: Bo [Cem …]"; got != want {
-		t.Errorf("got %q, want %q", got, want)
-	}
 }

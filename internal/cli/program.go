@@ -4,15 +4,17 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"strings"
+	"slices"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/cli/cmdline"
+	"github.com/demes-chat/demes/internal/cli/console"
+	"github.com/demes-chat/demes/internal/cli/task"
 	"github.com/demes-chat/demes/internal/daemon"
 	"github.com/demes-chat/demes/internal/platform/desktop"
-	"github.com/demes-chat/demes/internal/platform/keystore"
 )
 
 // The exit codes. Leaving because of a signal is a success.
@@ -22,21 +24,15 @@ const (
 	exitUsage = 2
 )
 
-// program is one run of demes, with everything that it sees of the machine.
+// program is one run of demes, with what only the commands that start a node may use.
 type program struct {
-	console
-	profile
-	version string
-	keyring keystore.Ring // the system's keychain; nil: none
+	task.Program
 
 	runDaemon func(context.Context, daemon.Config) error
 	browse    func(file string) error
 	notifier  func(open func(chat string)) desktop.Notifier // nil: no system notifications
 	alert     func(title, text string) error                // shows a failure on the screen; nil: nowhere
 }
-
-// usageError is a mistake in the command line.
-type usageError struct{ error }
 
 const about = `DeMes is a private group chat that its own members host. "demes" alone is
 "demes run": it starts your node, to which the other commands talk.
@@ -55,14 +51,14 @@ func init() {
 // execute runs one command line and returns the exit code.
 func (p *program) execute(ctx context.Context, args []string) int {
 	root := p.command()
-	args, err := asMeant(root, mendLink(root, args))
+	args, err := cmdline.AsMeant(root, cmdline.MendLink(root, args))
 	if err != nil {
 		return p.explain(err)
 	}
 	root.SetArgs(args)
-	root.SetIn(p.stdin)
-	root.SetErr(p.stderr)
-	if err := p.executeChecked(ctx, root, args); err != nil {
+	root.SetIn(p.Stdin)
+	root.SetErr(p.Stderr)
+	if err := p.ExecuteChecked(ctx, root, isNodeRunner(root, args)); err != nil {
 		return p.explain(err)
 	}
 	return exitOK
@@ -76,7 +72,7 @@ func (p *program) command() *cobra.Command {
 		Use:   "demes",
 		Short: "Private group chat that its own members host",
 		Long:  about,
-		Args:  noCommand,
+		Args:  cmdline.NoCommand,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if version {
 				p.printVersion()
@@ -85,88 +81,50 @@ func (p *program) command() *cobra.Command {
 			return p.run(cmd.Context(), flags)
 		},
 
-		PersistentPreRun: func(cmd *cobra.Command, _ []string) { p.readDataVariable(cmd) },
+		PersistentPreRun: func(cmd *cobra.Command, _ []string) { p.ReadDataVariable(cmd) },
 
 		SilenceErrors: true,
 		SilenceUsage:  true,
 	}
-	root.PersistentFlags().StringVar(&p.name, "profile", defaultProfile, "use the profile `NAME`; each one has its own account and chats")
-	root.PersistentFlags().StringVar(&p.data, "data", "", "keep the node's data in `FOLDER`, not in the profile's folder (also: DEMES_DATA)")
-	root.PersistentFlags().BoolVar(&p.verbose, "verbose", false, "print more details")
-	root.SetFlagErrorFunc(flagError)
+	root.PersistentFlags().StringVar(&p.Name, "profile", task.DefaultProfile, "use the profile `NAME`; each one has its own account and chats")
+	root.PersistentFlags().StringVar(&p.Data, "data", "", "keep the node's data in `FOLDER`, not in the profile's folder (also: DEMES_DATA)")
+	root.PersistentFlags().BoolVar(&p.Verbose, "verbose", false, "print more details")
+	root.SetFlagErrorFunc(cmdline.FlagError)
 	root.CompletionOptions.HiddenDefaultCmd = true
 	addRunFlags(root, &flags)
 	root.Flags().VisitAll(func(flag *pflag.Flag) { flag.Hidden = true }) // the help of "demes run" has them
 	root.Flags().BoolVar(&version, "version", false, "print the version")
 	p.addCommands(root)
-	cleanValues(root)
-	hideEmptyDefaults(root)
+	cmdline.CleanValues(root)
+	cmdline.HideEmptyDefaults(root)
 	return root
-}
-
-// noCommand is the check of commands whose arguments can only be other commands.
-func noCommand(cmd *cobra.Command, args []string) error {
-	if len(args) == 0 {
-		return nil
-	}
-	if !cmd.HasParent() && holdsLink(strings.Join(args, " ")) {
-		return usageError{errors.New("a link needs a command: demes open LINK, demes join LINK, or for a new keeper demes serve LINK")}
-	}
-	hint := "see"
-	if like := suggestions(cmd, args[0]); len(like) > 0 {
-		hint = "did you mean " + strings.Join(like, " or ") + "? See"
-	}
-	return usageError{fmt.Errorf("there is no command %q; %s: %s --help", plain(args[0]), hint, cmd.CommandPath())}
-}
-
-// needs makes the check of a command with exactly these arguments, named for the error.
-func needs(names ...string) cobra.PositionalArgs {
-	return func(cmd *cobra.Command, args []string) error {
-		switch {
-		case len(args) == len(names):
-			return nil
-		case len(names) == 0:
-			return usageError{fmt.Errorf("%q takes no arguments; see: %s --help", cmd.CommandPath(), cmd.CommandPath())}
-		}
-		return usageError{fmt.Errorf("%q needs %s; see: %s --help", cmd.CommandPath(), strings.Join(names, " and "), cmd.CommandPath())}
-	}
-}
-
-// needsAtLeast is the same for a command that takes more arguments after these.
-func needsAtLeast(names ...string) cobra.PositionalArgs {
-	return func(cmd *cobra.Command, args []string) error {
-		return needs(names...)(cmd, args[:min(len(args), len(names))])
-	}
-}
-
-// takesOne is the check of commands with one argument that can be left out.
-func takesOne(name string) cobra.PositionalArgs {
-	return func(cmd *cobra.Command, args []string) error {
-		if len(args) > 1 {
-			return usageError{fmt.Errorf("%q takes only one %s; see: %s --help", cmd.CommandPath(), name, cmd.CommandPath())}
-		}
-		return nil
-	}
 }
 
 // explain prints an error in one or two lines and returns the exit code.
 func (p *program) explain(err error) int {
-	var usage usageError
+
 	var coded *demes.Error
 	switch {
-	case errors.As(err, &usage):
-		p.warn(err.Error(), "")
+	case console.IsUsage(err):
+		p.Warn(err.Error(), "")
 		return exitUsage
 	case errors.As(err, &coded):
 		title := coded.Title
-		if coded.Cause != nil && p.verbose {
+		if coded.Cause != nil && p.Verbose {
 			title += fmt.Sprintf(" (%v)", coded.Cause)
 		}
-		p.warn(title, coded.Detail)
+		p.Warn(title, coded.Detail)
 	case errors.Is(err, context.Canceled):
-		p.warn("interrupted", "")
+		p.Warn("interrupted", "")
 	default:
-		p.warn(err.Error(), "")
+		p.Warn(err.Error(), "")
 	}
 	return exitError
+}
+
+// isNodeRunner reports whether a command line runs a node. Its output is only a log: a node goes on
+// without it, as on a full disk.
+func isNodeRunner(root *cobra.Command, args []string) bool {
+	cmd, _, _ := root.Find(args) // running it explains the error
+	return cmd == root && !slices.Contains(args, "--version") || slices.Contains([]string{"run", "desktop", "serve", "phone", "lab"}, cmd.Name())
 }

@@ -15,6 +15,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/demes-chat/demes/internal/api/client"
+	"github.com/demes-chat/demes/internal/cli/console"
+	"github.com/demes-chat/demes/internal/cli/task"
 	"github.com/demes-chat/demes/internal/daemon"
 )
 
@@ -49,9 +51,12 @@ func (b *lockedBuffer) String() string {
 func newTerminal() *terminal {
 	t := &terminal{variables: map[string]string{"DEMES_LOOPBACK": "1"}}
 	t.program = program{
-		console: console{stdin: strings.NewReader(""), stdout: &t.out, stderr: &t.err},
-		profile: profile{env: func(name string) string { return t.variables[name] }},
-		version: "test", runDaemon: daemon.Run, browse: func(string) error { return nil },
+		Program: task.Program{
+			Console: console.Console{Stdin: strings.NewReader(""), Stdout: &t.out, Stderr: &t.err},
+			Profile: task.Profile{Env: func(name string) string { return t.variables[name] }},
+			Version: "test",
+		},
+		runDaemon: daemon.Run, browse: func(string) error { return nil },
 	}
 	return t
 }
@@ -72,7 +77,7 @@ func runNode(t *testing.T, args ...string) (first string, term *terminal) {
 	t.Helper()
 	term = newTerminal()
 	read, write := io.Pipe()
-	term.stdout = write
+	term.Stdout = write
 	ctx, stop := context.WithCancel(context.Background())
 	ended := make(chan int)
 	go func() {
@@ -139,7 +144,7 @@ func TestHelpIsTheManual(t *testing.T) {
 // newTerminalOn is a fresh program that writes to the same terminal.
 func newTerminalOn(term *terminal) *program {
 	p := term.program
-	p.json, p.data, p.profile.name = false, "", ""
+	p.JSON, p.Data, p.Profile.Name = false, "", ""
 	return &p
 }
 
@@ -150,7 +155,7 @@ func command1(t *testing.T, dir string, args []string, input string) string {
 
 // shows runs one command and returns what the terminal shows of it.
 func (term *terminal) shows(t *testing.T, dir string, args []string, input string) string {
-	term.stdin = strings.NewReader(input)
+	term.Stdin = strings.NewReader(input)
 	code := term.execute(t.Context(), append(args, "--data", dir))
 	text := term.out.String()
 	for line := range strings.Lines(term.err.String()) {

@@ -12,12 +12,15 @@ import (
 	"golang.org/x/sys/unix"
 	"golang.org/x/term"
 
+	"github.com/demes-chat/demes/internal/cli/console"
+	"github.com/demes-chat/demes/internal/cli/invitecmd"
+	"github.com/demes-chat/demes/internal/cli/wording"
 	"github.com/demes-chat/demes/internal/identity"
 )
 
 // atTerminal runs a dialogue on a pseudo-terminal. Each of the inputs is entered once the text
 // before it is shown. It returns what was shown, and fails if input is left for the shell.
-func atTerminal(t *testing.T, dialogue func(*console), shownThenEntered ...string) string {
+func atTerminal(t *testing.T, dialogue func(*console.Console), shownThenEntered ...string) string {
 	t.Helper()
 	keyboard, err := os.OpenFile("/dev/ptmx", os.O_RDWR|unix.O_NOCTTY, 0)
 	if err != nil {
@@ -35,7 +38,7 @@ func atTerminal(t *testing.T, dialogue func(*console), shownThenEntered ...strin
 	var screen lockedBuffer
 	shown, ended := make(chan struct{}), make(chan struct{})
 	go func() { _, _ = io.Copy(&screen, keyboard); close(shown) }()
-	go func() { dialogue(&console{stdin: terminal, stderr: terminal}); close(ended) }()
+	go func() { dialogue(&console.Console{Stdin: terminal, Stderr: terminal}); close(ended) }()
 	for i := 0; i < len(shownThenEntered); i += 2 {
 		waitFor(t, "the prompt", shownThenEntered[i], screen.String)
 		_, _ = keyboard.WriteString(shownThenEntered[i+1])
@@ -44,8 +47,9 @@ func atTerminal(t *testing.T, dialogue func(*console), shownThenEntered ...strin
 	if mode, err := unix.IoctlGetTermios(int(terminal.Fd()), unix.TCGETS); err != nil || mode.Lflag&unix.ECHO == 0 {
 		t.Errorf("the terminal stays without echo (%v)", err)
 	}
-	if _, err := term.MakeRaw(int(terminal.Fd())); err != nil || hasInput(terminal, 0) { // as a shell reads
-		t.Errorf("input is left for the shell (%v)", err)
+	_, err = term.MakeRaw(int(terminal.Fd())) // as a shell reads
+	if left, failed := unix.IoctlGetInt(int(terminal.Fd()), unix.TIOCINQ); err != nil || failed != nil || left > 0 {
+		t.Errorf("input is left for the shell (%v)", errors.Join(err, failed))
 	}
 	_ = terminal.Close()
 	<-shown
@@ -54,7 +58,7 @@ func atTerminal(t *testing.T, dialogue func(*console), shownThenEntered ...strin
 
 func TestPromptsReadAllOfAPaste(t *testing.T) {
 	words, _ := identity.Phrase([]byte("thirty-two bytes make an account"))
-	columns := strings.ReplaceAll(inColumns(words), "\n", "\r")
+	columns := strings.ReplaceAll(wording.InColumns(words), "\n", "\r")
 	half := strings.Index(columns, "13.")
 	for name, script := range map[string][]string{
 		"at once":             {"24 words: ", columns},
@@ -64,12 +68,12 @@ func TestPromptsReadAllOfAPaste(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			screen := atTerminal(t, func(c *console) {
-				text, err := c.readWords(t.Context(), false)
+			screen := atTerminal(t, func(c *console.Console) {
+				text, err := c.ReadWords(t.Context(), false)
 				if seed, _ := identity.ReadPhrase(text); string(seed) != "thirty-two bytes make an account" {
 					t.Errorf("read %q, %v", text, err)
 				}
-				if name, err := c.askName(t.Context()); name != "Zoë" {
+				if name, err := c.AskName(t.Context(), "zoe"); name != "Zoë" {
 					t.Errorf("the name is %q, %v", name, err)
 				}
 			}, append(script, "Your name", "Zoë\r")...)
@@ -81,28 +85,28 @@ func TestPromptsReadAllOfAPaste(t *testing.T) {
 	t.Run("a link", func(t *testing.T) {
 		t.Parallel()
 		link := sampleLink(1)
-		atTerminal(t, func(c *console) {
-			text, err := c.readLink(t.Context(), fromInput)
-			if got, _ := splitTarget(text); got != link {
+		atTerminal(t, func(c *console.Console) {
+			text, err := c.ReadLink(t.Context(), console.FromInput)
+			if got, _ := invitecmd.SplitTarget(text); got != link {
 				t.Errorf("read %q, %v", text, err)
 			}
 		}, "Link: ", "Ann invites you.\r\r> "+link[:70]+"\r> "+link[70:]+"\r\rSee you\r")
 	})
 	t.Run("a passphrase", func(t *testing.T) {
 		t.Parallel()
-		atTerminal(t, func(c *console) {
-			if got, err := c.newPassphrase(t.Context(), "new passphrase", false); got != "Grüße am See" || err != nil {
+		atTerminal(t, func(c *console.Console) {
+			if got, err := c.NewPassphrase(t.Context(), "new passphrase", false); got != "Grüße am See" || err != nil {
 				t.Errorf("read %q, %v", got, err)
 			}
 		}, "New passphrase: ", "Grüße am See\r\nGru\u0308ße am See\r\nand half a line")
 	})
 	t.Run("given up", func(t *testing.T) {
 		t.Parallel()
-		atTerminal(t, func(c *console) {
-			if text, err := c.readWords(t.Context(), false); text != "zoo\n\n" || err != nil {
+		atTerminal(t, func(c *console.Console) {
+			if text, err := c.ReadWords(t.Context(), false); text != "zoo\n\n" || err != nil {
 				t.Errorf("after an empty line: %q, %v", text, err)
 			}
-			if _, err := c.readLink(t.Context(), fromInput); !errors.Is(err, context.Canceled) {
+			if _, err := c.ReadLink(t.Context(), console.FromInput); !errors.Is(err, context.Canceled) {
 				t.Errorf("after Ctrl-C: %v", err)
 			}
 		}, "24 words: ", "zoo\r", "fewer than 24", "\r", "Link: ", "demes\x03rest")

@@ -30,7 +30,7 @@ func TestFirstLineHasTheTokenOnRequest(t *testing.T) {
 	term.variables["DEMES_PRINT_TOKEN"] = "1"
 	ctx, stop := context.WithCancel(t.Context())
 	defer stop()
-	term.stdout = writerFunc(func(line []byte) {
+	term.Stdout = writerFunc(func(line []byte) {
 		defer stop()
 		if node, err := client.Find(dir); err != nil || string(line) != fmt.Sprintf("demes: http://127.0.0.1:%d/#token=%s\n", node.Port, node.Token) {
 			t.Errorf("the first line is %q (%v), want the page with its token", line, err)

@@ -13,10 +13,13 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/api"
+	"github.com/demes-chat/demes/internal/cli/cmdline"
+	"github.com/demes-chat/demes/internal/cli/console"
+	"github.com/demes-chat/demes/internal/cli/invitecmd"
+	"github.com/demes-chat/demes/internal/cli/task"
 	"github.com/demes-chat/demes/internal/daemon"
 	"github.com/demes-chat/demes/internal/notify/push"
 	"github.com/demes-chat/demes/internal/platform/desktop"
-	"github.com/demes-chat/demes/internal/platform/keystore"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
@@ -74,7 +77,7 @@ this passphrase.
 Without a passphrase, the key of your chats is in the system's keychain. If
 there is no keychain, or with DEMES_KEYCHAIN=off, it is in a file that only you
 can read. Anyone who copies the whole data folder can then read your chats.`,
-		Args: needs(),
+		Args: cmdline.Needs(),
 		RunE: func(cmd *cobra.Command, _ []string) error { return p.run(cmd.Context(), flags) },
 	}
 	addRunFlags(command, &flags)
@@ -99,7 +102,7 @@ func addRunFlags(command *cobra.Command, flags *runFlags) {
 	f.StringVar(&flags.passphrase, "passphrase", "", "`-` reads the passphrase from the first line of standard input")
 	f.BoolVar(&flags.inMemory, "in-memory", false, "save nothing on the disk: your chats are gone from here when the node stops")
 	f.BoolVar(&flags.faults, "faults", false, "let tests delay, drop and cut connections")
-	addKeyLogFlag(f, &flags.keyLog)
+	cmdline.AddKeyLogFlag(f, &flags.keyLog)
 	f.Lookup("port").DefValue = "0" // the help says it in words
 }
 
@@ -107,26 +110,26 @@ func addRunFlags(command *cobra.Command, flags *runFlags) {
 func (f *runFlags) check() error {
 	switch {
 	case f.keeper && f.openLobby:
-		return usageError{errors.New("a keeper has no lobby: use either --keeper or --open-lobby")}
+		return console.Usagef("a keeper has no lobby: use either --keeper or --open-lobby")
 	case f.port != api.AnyPort && (f.port < 0 || f.port > 65535):
-		return usageError{fmt.Errorf("--port takes a number from 1 to 65535, not %d", f.port)}
+		return console.Usagef("--port takes a number from 1 to 65535, not %d", f.port)
 	case f.p2pPort < 0 || f.p2pPort > 65535:
-		return usageError{fmt.Errorf("--p2p-port takes a number from 1 to 65535, not %d", f.p2pPort)}
+		return console.Usagef("--p2p-port takes a number from 1 to 65535, not %d", f.p2pPort)
 	case f.callPort < 0 || f.callPort > 65535:
-		return usageError{fmt.Errorf("--call-port takes a number from 1 to 65535, not %d", f.callPort)}
+		return console.Usagef("--call-port takes a number from 1 to 65535, not %d", f.callPort)
 	case f.callPort != 0 && f.callPort == f.p2pPort:
-		return usageError{errors.New("--call-port and --p2p-port need different ports")}
-	case f.passphrase != "" && f.passphrase != fromInput:
-		return usageError{errors.New("--passphrase takes only -, because other users of this machine can see command lines")}
+		return console.Usagef("--call-port and --p2p-port need different ports")
+	case f.passphrase != "" && f.passphrase != console.FromInput:
+		return console.Usagef("--passphrase takes only -, because other users of this machine can see command lines")
 	}
 	if _, wrong := wire.CleanLine("name", f.name, demes.MaxName); f.name != "" && wrong != nil {
-		return usageError{fmt.Errorf("--name takes up to %d characters on one line", demes.MaxName)}
+		return console.Usagef("--name takes up to %d characters on one line", demes.MaxName)
 	}
 	if f.origin != "" && !isPageOrigin(f.origin) {
-		return usageError{fmt.Errorf("--ui-origin takes an address such as https://chat.example.org or http://localhost:8080, not %q", plain(f.origin))}
+		return console.Usagef("--ui-origin takes an address such as https://chat.example.org or http://localhost:8080, not %q", console.Plain(f.origin))
 	}
 	if f.ownPush != "" && push.Origin(f.ownPush) == "" {
-		return usageError{fmt.Errorf("--push-service takes an address such as https://push.example.org, not %q", plain(f.ownPush))}
+		return console.Usagef("--push-service takes an address such as https://push.example.org, not %q", console.Plain(f.ownPush))
 	}
 	return f.net.check()
 }
@@ -145,7 +148,7 @@ func (p *program) run(ctx context.Context, flags runFlags) error {
 		return err
 	}
 	if flags.isPlain() {
-		if node := p.runningNode(ctx); node != nil {
+		if node := p.RunningNode(ctx); node != nil {
 			return p.openPage(ctx, node, "", false)
 		}
 	}
@@ -153,7 +156,7 @@ func (p *program) run(ctx context.Context, flags runFlags) error {
 	if err != nil {
 		return err
 	}
-	hasScreen, _ := desktop.CanBrowse(p.env)
+	hasScreen, _ := desktop.CanBrowse(p.Env)
 	defer p.addDesktop(ctx, &cfg, hasScreen && flags.isLikeDesktop(), false)()
 	cfg.Ready = func(page daemon.Page) {
 		if cfg.KeyLog != nil { // before the address, which tells scripts that the start is over
@@ -170,67 +173,59 @@ func (p *program) run(ctx context.Context, flags runFlags) error {
 // configure completes what the flags say about a node. It reads standard input in this order:
 // the passphrase, the link to join, the link of the device.
 func (p *program) configure(ctx context.Context, flags runFlags) (cfg daemon.Config, err error) {
-	flags.net.loopback = flags.net.loopback || p.env("DEMES_LOOPBACK") == "1"
+	flags.net.loopback = flags.net.loopback || p.Env("DEMES_LOOPBACK") == "1"
 	cfg = daemon.Config{
-		InMemory: flags.inMemory, Keychain: p.keychain(),
-		Name: flags.name, OpenLobby: flags.openLobby, Keeper: flags.keeper, Version: p.version,
+		InMemory: flags.inMemory, Keychain: p.Keychain(),
+		Name: flags.name, OpenLobby: flags.openLobby, Keeper: flags.keeper, Version: p.Version,
 		Port: flags.port, Origin: flags.origin, CallPort: flags.callPort,
 		Push:    push.Options{OwnService: flags.ownPush, OnlyOwn: flags.net.loopback, Words: pushWords},
 		P2PPort: flags.p2pPort, Public: flags.net.public, DHT: flags.net.dht(), Loopback: flags.net.loopback, NoPortMapping: flags.net.noMapping,
-		Faults: flags.faults, Log: p.logger(),
+		Faults: flags.faults, Log: p.Logger(),
 	}
 	if flags.keyLog != nil {
-		if cfg.KeyLog, err = openKeyLog(*flags.keyLog, cfg.Log); err != nil {
+		if cfg.KeyLog, err = cmdline.OpenKeyLog(*flags.keyLog, cfg.Log); err != nil {
 			return cfg, err
 		}
 	}
 	if cfg.Passphrase, err = p.startPassphrase(ctx, flags.passphrase); err != nil {
 		return cfg, err
 	}
-	folder := p.folder
+	folder := p.Folder
 	if flags.inMemory {
-		folder = p.newMemoryFolder
+		folder = p.NewMemoryFolder
 	}
 	if cfg.Dir, err = folder(); err != nil {
 		return cfg, err
 	}
-	if namedProfile := p.name != defaultProfile && wire.ValidName(p.name); cfg.Name == "" && namedProfile && isNew(cfg.Dir) && flags.link == "" { // a linked device has its account's name
-		cfg.Name = p.name
+	if namedProfile := p.Name != task.DefaultProfile && wire.ValidName(p.Name); cfg.Name == "" && namedProfile && task.IsNew(cfg.Dir) && flags.link == "" { // a linked device has its account's name
+		cfg.Name = p.Name
 	}
 	if cfg.ClockSkew, err = p.clockSkew(flags.faults); err != nil {
 		return cfg, err
 	}
-	pause := pastePause
-	if flags.link == fromInput {
+	pause := console.PastePause
+	if flags.link == console.FromInput {
 		pause = 0
 	}
-	target, err := p.readLinkAnd(ctx, flags.join, pause)
+	target, err := p.ReadLinkAnd(ctx, flags.join, pause)
 	if err != nil {
 		return cfg, err
 	}
-	cfg.Join.Link, cfg.Join.Address = splitTarget(target)
+	cfg.Join.Link, cfg.Join.Address = invitecmd.SplitTarget(target)
 	cfg.Enrol, err = p.enrolment(ctx, flags.link)
 	return cfg, err
-}
-
-// keychain is the system's keychain, unless the user has turned it off.
-func (p *program) keychain() keystore.Ring {
-	if p.env("DEMES_KEYCHAIN") == "off" {
-		return nil
-	}
-	return p.keyring
 }
 
 // clockSkew is how wrong the node's clock is to be. Tests set DEMES_CLOCK_SKEW, such as
 // -9h; it has no effect without --faults.
 func (p *program) clockSkew(faults bool) (time.Duration, error) {
-	text := p.env("DEMES_CLOCK_SKEW")
+	text := p.Env("DEMES_CLOCK_SKEW")
 	if !faults || text == "" {
 		return 0, nil
 	}
 	skew, err := time.ParseDuration(text)
 	if err != nil {
-		return 0, usageError{fmt.Errorf("DEMES_CLOCK_SKEW is a time such as -9h, not %q", text)}
+		return 0, console.Usagef("DEMES_CLOCK_SKEW is a time such as -9h, not %q", text)
 	}
 	return skew, nil
 }
@@ -240,25 +235,25 @@ func (p *program) startPassphrase(ctx context.Context, flag string) (string, err
 	if flag == "" {
 		return "", nil
 	}
-	passphrase, err := p.passphraseFor(ctx, p.folder, true)
+	passphrase, err := p.PassphraseFor(ctx, p.Folder, true)
 	if err == nil && passphrase == "" {
-		err = usageError{errors.New("the passphrase on standard input is empty")}
+		err = console.Usagef("the passphrase on standard input is empty")
 	}
 	return passphrase, err
 }
 
 // printPage prints the first line of a node that is ready.
 func (p *program) printPage(page daemon.Page) {
-	if isTerminal(p.stdout) || p.env("DEMES_PRINT_TOKEN") == "1" { // docs/compatibility.md
-		p.printf("demes: %s#token=%s\n", page.URL(), page.Token)
+	if console.IsTerminal(p.Stdout) || p.Env("DEMES_PRINT_TOKEN") == "1" { // docs/compatibility.md
+		p.Printf("demes: %s#token=%s\n", page.URL(), page.Token)
 	} else { // others may read it in a log
-		p.printf("demes: %s\n", page.URL())
+		p.Printf("demes: %s\n", page.URL())
 	}
 }
 
 // openFirst opens the page of a node that has just started, or logs why it cannot.
 func (p *program) openFirst(cfg daemon.Config, page daemon.Page, invite string) {
-	if ok, why := desktop.CanBrowse(p.env); !ok {
+	if ok, why := desktop.CanBrowse(p.Env); !ok {
 		cfg.Log.Info("the browser was not opened: "+why, "page", page.URL(), "from your own computer", fmt.Sprintf("ssh -L %d:127.0.0.1:%d THIS-MACHINE", page.Port, page.Port))
 		return
 	}
@@ -266,14 +261,14 @@ func (p *program) openFirst(cfg daemon.Config, page daemon.Page, invite string) 
 		cfg.Log.Info("the browser could not be opened; get an address for it with: demes open --print", "error", err)
 		return
 	}
-	if mainProfile := p.data == "" && p.name == defaultProfile; mainProfile && !cfg.InMemory {
+	if mainProfile := p.Data == "" && p.Name == task.DefaultProfile; mainProfile && !cfg.InMemory {
 		p.claimLinks(cfg.Log)
 	}
 }
 
 // claimLinks has the system open invite links with this program.
 func (p *program) claimLinks(log *slog.Logger) {
-	switch where, err := desktop.ClaimLinks(p.env); {
+	switch where, err := desktop.ClaimLinks(p.Env); {
 	case err != nil:
 		log.Debug("invite links do not open DeMes when they are clicked", "error", err)
 	case where != "":
@@ -289,15 +284,29 @@ func (p *program) explainInUse(ctx context.Context, err error) error {
 		return err
 	}
 	where := ""
-	if node := p.runningNode(ctx); node != nil {
+	if node := p.RunningNode(ctx); node != nil {
 		where = fmt.Sprintf(" at http://localhost:%d", node.Port)
 	} else if coded.Code == demes.CodePortTaken {
 		return coded
 	}
-	title := "A node of the profile " + p.profile.name + " is already running" + where
-	if p.data != "" {
+	title := "A node of the profile " + p.Profile.Name + " is already running" + where
+	if p.Data != "" {
 		title = "A node is already running in this data folder" + where
 	}
 	return &demes.Error{Code: demes.CodeProfileInUse, Title: title, Cause: err,
 		Detail: "Use it, or start a second node with another profile: demes run --profile NAME"}
+}
+
+// enrolment is what --link asks for; nil without a link.
+func (p *program) enrolment(ctx context.Context, link string) (*daemon.Enrolment, error) {
+	if link == "" {
+		return nil, nil
+	}
+	link, err := p.ReadLink(ctx, link)
+	if err != nil {
+		return nil, err
+	}
+	return &daemon.Enrolment{Link: link, Show: func(code string) {
+		_, _ = fmt.Fprintf(p.Stderr, "demes: the code is %s. Confirm it on your other device: in the page, or with demes device confirm --code %s\n", code, code)
+	}}, nil
 }

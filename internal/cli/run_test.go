@@ -18,6 +18,8 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/api/client"
+	"github.com/demes-chat/demes/internal/cli/invitecmd"
+	"github.com/demes-chat/demes/internal/cli/task"
 	"github.com/demes-chat/demes/internal/daemon"
 	"github.com/demes-chat/demes/internal/platform/keystore"
 	"github.com/demes-chat/demes/internal/store"
@@ -62,7 +64,7 @@ func TestStopCommandEndsTheNode(t *testing.T) {
 	term := newTerminal()
 	ended := make(chan int)
 	ready := make(chan bool)
-	term.stdout = writerFunc(func(raw []byte) { close(ready) })
+	term.Stdout = writerFunc(func(raw []byte) { close(ready) })
 	go func() {
 		ended <- term.execute(t.Context(), []string{"run", "--data", dir, "--port", "0", "--no-browser"})
 	}()
@@ -175,7 +177,7 @@ func TestClockIsWrongOnlyWithFaults(t *testing.T) {
 		{text: "late", faults: true, fails: true},
 		{text: "late"},
 	} {
-		p := program{profile: profile{env: func(name string) string { return map[string]string{"DEMES_CLOCK_SKEW": test.text}[name] }}}
+		p := program{Program: task.Program{Profile: task.Profile{Env: func(name string) string { return map[string]string{"DEMES_CLOCK_SKEW": test.text}[name] }}}}
 		if got, err := p.clockSkew(test.faults); got != test.want || (err != nil) != test.fails {
 			t.Errorf("DEMES_CLOCK_SKEW=%q with faults %v: wrong by %s, %v; want %s", test.text, test.faults, got, err, test.want)
 		}
@@ -192,7 +194,7 @@ func TestTakenPortSaysWhatToDo(t *testing.T) {
 	term := newTerminal()
 	dir := t.TempDir()
 	code := term.execute(t.Context(), []string{"run", "--data", dir, "--port", port})
-	if !isNew(dir) {
+	if !task.IsNew(dir) {
 		t.Error("the node was opened")
 	}
 	want := "demes: Port " + port + " is taken\n  Choose another one with --port, or leave --port out to use the next free one.\n"
@@ -287,25 +289,25 @@ func TestProfilesThatAreNoName(t *testing.T) {
 }
 
 func TestFolderOfAProfile(t *testing.T) {
-	p := profile{name: "ann", env: func(name string) string {
+	p := task.Profile{Name: "ann", Env: func(name string) string {
 		return map[string]string{"HOME": "/home/u", "XDG_DATA_HOME": "/data"}[name]
 	}}
 	if runtime.GOOS == "linux" {
-		if dir, err := p.folder(); err != nil || dir != "/data/demes/ann" {
+		if dir, err := p.Folder(); err != nil || dir != "/data/demes/ann" {
 			t.Errorf("folder %s, %v; want /data/demes/ann", dir, err)
 		}
 	}
-	p.env = func(string) string { return "" }
-	if _, err := p.folder(); err == nil {
+	p.Env = func(string) string { return "" }
+	if _, err := p.Folder(); err == nil {
 		t.Error("without a home there is a folder")
 	}
 }
 
 func TestALinkedDeviceIsNotNamedAfterItsProfile(t *testing.T) {
 	home := t.TempDir()
-	p := &program{profile: profile{name: "two", env: func(name string) string {
+	p := &program{Program: task.Program{Profile: task.Profile{Name: "two", Env: func(name string) string {
 		return map[string]string{"HOME": home, "XDG_DATA_HOME": home, "AppData": home, "LocalAppData": home}[name]
-	}}}
+	}}}}
 	for link, want := range map[string]string{"": "two", "demes:device/x": ""} {
 		if cfg, err := p.configure(t.Context(), runFlags{link: link}); err != nil || cfg.Name != want {
 			t.Errorf("with the link %q the name is %q, %v; want %q", link, cfg.Name, err, want)
@@ -344,7 +346,7 @@ func TestTargets(t *testing.T) {
 		"localhost:3000": true, "10.0.0.1:4000": true, "[::1]:3000": true, "host.local:1": true, "/ip4/1.2.3.4/tcp/1": true, "/dns4/x/tcp/1": true,
 		"demes:abc": false, "https://demes.example/#x": false, "https://h:80": false, "abc": false, "localhost": false, "host:port": false, "h:99999": false,
 	} {
-		link, got := splitTarget(target)
+		link, got := invitecmd.SplitTarget(target)
 		if (got == target) != address || (link == target) == address {
 			t.Errorf("%s: link %q, address %q", target, link, got)
 		}
@@ -353,8 +355,8 @@ func TestTargets(t *testing.T) {
 
 func TestKeychainCanBeSwitchedOff(t *testing.T) {
 	for value, want := range map[string]bool{"": true, "on": true, "off": false} {
-		p := program{keyring: struct{ keystore.Ring }{}, profile: profile{env: func(name string) string { return map[string]string{"DEMES_KEYCHAIN": value}[name] }}}
-		if got := p.keychain() != nil; got != want {
+		p := program{Program: task.Program{Keyring: struct{ keystore.Ring }{}, Profile: task.Profile{Env: func(name string) string { return map[string]string{"DEMES_KEYCHAIN": value}[name] }}}}
+		if got := p.Keychain() != nil; got != want {
 			t.Errorf("DEMES_KEYCHAIN=%s: a keychain %v, want %v", value, got, want)
 		}
 	}

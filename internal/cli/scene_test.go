@@ -17,6 +17,7 @@ import (
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/api"
 	"github.com/demes-chat/demes/internal/api/client"
+	"github.com/demes-chat/demes/internal/cli/task"
 	"github.com/demes-chat/demes/internal/daemon"
 	"github.com/demes-chat/demes/internal/node"
 	"github.com/demes-chat/demes/internal/node/nodetest"
@@ -68,7 +69,7 @@ func (s *scene) serve() {
 // terminal makes a program that reaches Ann's node, and cannot start another one.
 func (s *scene) terminal() *terminal {
 	term := newTerminal()
-	term.http = &http.Client{Transport: &http.Transport{DialContext: s.pipes.dial, DisableKeepAlives: true}}
+	term.HTTP = &http.Client{Transport: &http.Transport{DialContext: s.pipes.dial, DisableKeepAlives: true}}
 	term.runDaemon = func(context.Context, daemon.Config) error { return errors.New("a scene starts no node") }
 	return term
 }
@@ -125,7 +126,7 @@ func (homeNetwork) Network(context.Context) demes.NetworkView {
 }
 
 func (h homeNetwork) Join(ctx context.Context, to wire.Target, ask []byte) ([]byte, demes.DeviceID, error) {
-	time.Sleep(lookEvery * 3 / 2) // demes join looks once in each state
+	time.Sleep(task.LookEvery * 3 / 2) // demes join looks once in each state
 	if to.Address == neighbour {
 		to.Address = h.scene.Person("Bo").DeviceID.String()
 	}

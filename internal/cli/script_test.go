@@ -12,6 +12,8 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/api"
+	"github.com/demes-chat/demes/internal/cli/choose"
+	"github.com/demes-chat/demes/internal/cli/wording"
 	"github.com/demes-chat/demes/internal/node"
 	"github.com/demes-chat/demes/internal/node/nodetest"
 )
@@ -99,7 +101,7 @@ func (s *script) command(line string) string {
 // real returns what a word of a script stands for.
 func (s *script) real(word string) string {
 	for i, id := range s.chats {
-		if len(word) >= leastID && strings.HasPrefix(chatStandIn(i), word) {
+		if word == strings.ToLower(word) && choose.BeginsID(word, chatStandIn(i)) {
 			return id[:len(word)]
 		}
 	}
@@ -127,7 +129,7 @@ func (s *script) withStandIns(text string) string {
 	}
 	pairs := []string{s.dir, "DATA"}
 	for i, id := range s.chats {
-		pairs = append(pairs, id, chatStandIn(i), short(id), short(chatStandIn(i)))
+		pairs = append(pairs, id, chatStandIn(i), wording.Short(id), wording.Short(chatStandIn(i)))
 	}
 	if s.ann != s.Person("Ann") {
 		pairs = append(pairs, s.ann.DeviceID.String(), "NEW DEVICE")

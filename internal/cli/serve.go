@@ -4,31 +4,29 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io"
+	"net"
 	"os"
 	"strings"
 	"sync"
-	"time"
 
 	"github.com/spf13/cobra"
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/api"
 	"github.com/demes-chat/demes/internal/api/client"
+	"github.com/demes-chat/demes/internal/cli/cmdline"
+	"github.com/demes-chat/demes/internal/cli/console"
+	"github.com/demes-chat/demes/internal/cli/invitecmd"
+	"github.com/demes-chat/demes/internal/cli/task"
 	"github.com/demes-chat/demes/internal/daemon"
 	"github.com/demes-chat/demes/internal/node"
-	"github.com/demes-chat/demes/internal/platform/pace"
 )
 
 const (
 	// servePort and serveP2PPort are the ports that docs/server.md names.
-	servePort    = 3100
-	serveP2PPort = 4001
-	// serveJoinFor is how long a server waits for a member to come online: as long as the link
-	// of a keeper works.
-	serveJoinFor   = 7 * 24 * time.Hour
-	serveJoinEvery = 2 * time.Second
-	keeperProfile  = "keeper"
+	servePort     = 3100
+	serveP2PPort  = 4001
+	keeperProfile = "keeper"
 )
 
 func serveCommand(p *program) *cobra.Command {
@@ -51,10 +49,10 @@ more chats, use demes join.
 
 Without --profile or --data, a keeper uses the profile "keeper", so that it stays
 apart from your own chats.`,
-		Args: orPasted(takesOne("link")),
+		Args: cmdline.OrPasted(cmdline.TakesOne("link")),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			keeper := flags.keeper || !member && !flags.openLobby // a keeper has no lobby
-			if keeper && p.data == "" && !namesNode(cmd) {
+			if keeper && p.Data == "" && !task.NamesNode(cmd) {
 				if err := p.placeKeeper(); err != nil {
 					return err
 				}
@@ -75,12 +73,12 @@ apart from your own chats.`,
 
 // placeKeeper chooses a profile for a keeper that was started without --profile or --data.
 func (p *program) placeKeeper() error {
-	if _, err := os.Lstat(p.service); err == nil { // a second keeper would use up the link
+	if _, err := os.Lstat(p.Service); err == nil { // a second keeper would use up the link
 		return demes.Problem(demes.CodeProfileInUse, "This computer has DeMes as a service",
 			"Give it the link: sudo demes join LINK. For a second keeper, add --profile NAME.")
 	}
-	p.name = keeperProfile
-	p.warn("This keeper has a profile of its own", "To talk to it, add --profile "+keeperProfile+" to a command.")
+	p.Name = keeperProfile
+	p.Warn("This keeper has a profile of its own", "To talk to it, add --profile "+keeperProfile+" to a command.")
 	return nil
 }
 
@@ -93,7 +91,7 @@ func (p *program) serve(ctx context.Context, flags runFlags, keeper bool, target
 	if err != nil {
 		return err
 	}
-	if target, err = p.readLink(ctx, target); err != nil {
+	if target, err = p.ReadLink(ctx, target); err != nil {
 		return err
 	}
 	cfg.IfNew = node.Role{Name: "server", Keeper: keeper}
@@ -108,13 +106,13 @@ func (p *program) serve(ctx context.Context, flags runFlags, keeper bool, target
 	defer stop()
 	cfg.Ready = func(page daemon.Page) {
 		p.printPage(page)
-		if err := p.tellSystemd(); err != nil {
+		if err := tellSystemd(&p.Program.Profile); err != nil {
 			cfg.Log.Warn("systemd was not told that the node is ready", "error", err)
 		}
-		t := &task{console: &console{stdout: p.stderr, stderr: p.stderr}, node: &client.Client{Port: page.Port, Token: page.Token}}
+		t := &task.Task{Console: &console.Console{Stdout: p.Stderr, Stderr: p.Stderr}, Node: &client.Client{Port: page.Port, Token: page.Token}}
 		joining.Go(func() {
-			if t.warnOfRole(joinCtx, cfg.IfNew.Keeper); target != "" {
-				t.joinPatiently(joinCtx, target)
+			if invitecmd.WarnOfRole(joinCtx, t, cfg.IfNew.Keeper); target != "" {
+				invitecmd.JoinPatiently(joinCtx, t, target)
 			}
 		})
 	}
@@ -133,34 +131,17 @@ func freeOrAny(port int) int {
 	return port
 }
 
-// joinPatiently joins as soon as the profile is unlocked and a member is online. Only the first
-// try prints its progress, so that a week of tries fills no log.
-func (t *task) joinPatiently(ctx context.Context, target string) {
-	loud := t.console
-	for end := time.Now().Add(serveJoinFor); ; {
-		err := t.join(ctx, target, true)
-		problem, _ := errors.AsType[*demes.Error](err)
-		early := problem != nil && (problem.Code == demes.CodeUnreachable || problem.Code == demes.CodeLocked)
-		switch {
-		case ctx.Err() != nil:
-			return
-		case err == nil && t.console != loud:
-			t.console = loud
-			continue // it returns at once, and says "joined"
-		case err == nil:
-			return
-		case problem == nil:
-			loud.warn(err.Error(), "")
-			return
-		case !early || time.Now().After(end):
-			loud.warn(problem.Title, problem.Detail+" This node goes on running; give it a link with: demes join LINK")
-			return
-		case t.console == loud:
-			loud.warn(problem.Title, problem.Detail+" This node goes on trying.")
-			t.console = &console{stdout: io.Discard, stderr: io.Discard}
-		}
-		if !pace.Sleep(ctx, serveJoinEvery) {
-			return
-		}
+// tellSystemd says that the node is ready, as sd_notify(3) describes. "systemctl start" waits for
+// that, so the next command finds the node.
+func tellSystemd(p *task.Profile) error {
+	socket := p.Env("NOTIFY_SOCKET")
+	if socket == "" {
+		return nil
 	}
+	conn, err := net.Dial("unixgram", socket)
+	if err != nil {
+		return err
+	}
+	_, err = conn.Write([]byte("READY=1"))
+	return errors.Join(err, conn.Close())
 }

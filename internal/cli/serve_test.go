@@ -18,6 +18,8 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/api/client"
+	"github.com/demes-chat/demes/internal/cli/invitecmd"
+	"github.com/demes-chat/demes/internal/cli/task"
 	"github.com/demes-chat/demes/internal/daemon"
 	"github.com/demes-chat/demes/internal/longtest"
 )
@@ -34,7 +36,7 @@ func startServer(t *testing.T, dir string, args ...string) *server {
 	t.Helper()
 	s := &server{terminal: newTerminal()}
 	ready, ended := make(chan bool), make(chan bool)
-	s.stdout = writerFunc(func([]byte) { close(ready) })
+	s.Stdout = writerFunc(func([]byte) { close(ready) })
 	ctx, cancel := context.WithCancel(context.Background())
 	go func() {
 		defer close(ended)
@@ -62,7 +64,7 @@ func startServer(t *testing.T, dir string, args ...string) *server {
 // says waits until the server has printed a text.
 func (s *server) says(t *testing.T, text string) {
 	t.Helper()
-	for end := time.Now().Add(3 * time.Minute); !strings.Contains(s.err.String(), text); time.Sleep(lookEvery) {
+	for end := time.Now().Add(3 * time.Minute); !strings.Contains(s.err.String(), text); time.Sleep(task.LookEvery) {
 		if time.Now().After(end) {
 			t.Fatalf("the server does not say %q:\n%s", text, s.err.String())
 		}
@@ -142,10 +144,10 @@ func (m sleepyMembers) RoundTrip(r *http.Request) (*http.Response, error) {
 func TestServeWaitsForAMemberToComeOnline(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		term := newTerminal()
-		term.stdout = term.stderr
+		term.Stdout = term.Stderr
 		members := sleepyMembers{time.Now().Add(3 * time.Hour)}
-		joiner := &task{console: &term.console, node: &client.Client{Port: 1, HTTP: &http.Client{Transport: members}}}
-		joiner.joinPatiently(t.Context(), "a link")
+		joiner := &task.Task{Console: &term.Console, Node: &client.Client{Port: 1, HTTP: &http.Client{Transport: members}}}
+		invitecmd.JoinPatiently(t.Context(), joiner, "a link")
 		if said, want := term.err.String(), "demes: Nobody is there\n  Wait. This node goes on trying.\njoined\n"; said != want {
 			t.Errorf("it says %q, want %q", said, want)
 		}
@@ -156,7 +158,7 @@ func TestCommandsFindTheServiceOfAUserWithoutANode(t *testing.T) {
 	service, home := t.TempDir(), t.TempDir()
 	status := func(variable string, args ...string) string {
 		term := newTerminal()
-		term.service = service
+		term.Service = service
 		term.variables["XDG_DATA_HOME"], term.variables["DEMES_DATA"] = home, variable
 		term.execute(t.Context(), append([]string{"status"}, args...))
 		return term.out.String() + term.err.String()
@@ -174,7 +176,7 @@ func TestCommandsFindTheServiceOfAUserWithoutANode(t *testing.T) {
 	expect("with --profile", status("", "--profile", "other"), "No node of the profile other")
 	expect("with DEMES_DATA", status(home), "No node is running in "+home)
 	expect("with DEMES_DATA and --data", status(home, "--data", service), "a keeper")
-	if err := os.MkdirAll(filepath.Join(home, "demes", defaultProfile, "files"), 0o700); err != nil {
+	if err := os.MkdirAll(filepath.Join(home, "demes", task.DefaultProfile, "files"), 0o700); err != nil {
 		t.Fatal(err)
 	}
 	expect("with a stopped node of one's own", status(""), "Your own node is not running\n  For this computer's service, use: sudo demes status --data "+service)
@@ -185,7 +187,7 @@ func TestMistakesWithAKeeperAreExplained(t *testing.T) {
 	expect := func(want string, args ...string) {
 		t.Helper()
 		term := newTerminal()
-		term.service, term.canStartService = service, func() bool { return true }
+		term.Service, term.CanStartService = service, func() bool { return true }
 		term.variables["XDG_DATA_HOME"], term.variables["HOME"], term.variables["LOCALAPPDATA"] = home, home, home
 		term.runDaemon = func(_ context.Context, cfg daemon.Config) error {
 			return errors.New("runs in " + filepath.Base(cfg.Dir))
@@ -202,7 +204,7 @@ func TestMistakesWithAKeeperAreExplained(t *testing.T) {
 	expect("this node is a member of that chat", "join", link, "--data", ann)
 	expect("demes serve LINK", link)
 	expect("runs in keeper", "serve", link)
-	expect("runs in "+defaultProfile, "serve", "--member")
+	expect("runs in "+task.DefaultProfile, "serve", "--member")
 	member.stop()
 	startServer(t, ann, "serve").says(t, "This profile is a member")
 

@@ -3,21 +3,24 @@ package cli
 import (
 	"context"
 	"fmt"
+	"net/http"
 	"regexp"
 	"strings"
 	"sync"
 	"testing"
 	"time"
 
+	"github.com/coder/websocket"
+
 	"github.com/demes-chat/demes"
-	"github.com/demes-chat/demes/internal/api/client"
+	"github.com/demes-chat/demes/internal/cli/wording"
 	"github.com/demes-chat/demes/internal/node"
 )
 
 // TestTailSinceShowsMoreThanOnePage has more messages than the API returns at once.
 func TestTailSinceShowsMoreThanOnePage(t *testing.T) {
 	inScene(t, func(t *testing.T, s *scene) {
-		const sent = 2*pageLimit + 1
+		const sent = 2*1000 + 1 // the API returns 1000 at once
 		chat := s.ann.Found("Ducks")
 		var senders sync.WaitGroup // at once, so that the node stores many in one step
 		for i := range sent {
@@ -67,7 +70,7 @@ func TestTailFollows(t *testing.T) {
 
 func TestTailMarksWhatWasNotSent(t *testing.T) {
 	m := demes.MessageView{Text: "quack", State: demes.StateFailed, Problem: &demes.ProblemView{Code: demes.CodeNotAllowed, Title: "Only admins can post in this chat"}}
-	if got, want := textOf(m), "(not sent: Only admins can post in this chat) quack"; got != want {
+	if got, want := wording.Text(m), "(not sent: Only admins can post in this chat) quack"; got != want {
 		t.Errorf("got %q, want %q", got, want)
 	}
 }
@@ -95,25 +98,35 @@ func TestTailShowsWhatItMissedBeforeAReset(t *testing.T) {
 		}{{0, false}, {1, false}, {1, true}} {
 			s.run("send", "before")
 			term := s.terminal()
-			term.data, term.json = s.dir, c.json
-			node, err := term.node()
-			s.must(err)
-			follower := tail{task: &task{console: &term.console, node: node, chat: s.ann.View(chat)}, lines: c.lines, shown: map[string]string{}}
-			s.must(follower.begin(t.Context()))
+			sockets := divertLive(t, term.HTTP)
+			ctx, stop := context.WithCancel(t.Context())
+			var following sync.WaitGroup
+			following.Go(func() {
+				term.execute(ctx, []string{"tail", "--data", s.dir, fmt.Sprint("--lines=", c.lines), fmt.Sprint("--json=", c.json)})
+			})
+			socket := <-sockets
+			tell := func(kind string) {
+				s.must(socket.Write(ctx, websocket.MessageText, fmt.Appendf(nil, `{"type":%q}`, kind)))
+				s.rest()
+			}
+			tell("hello")
 			for range 2 {
 				for range 3 {
 					s.run("send", "missed")
 				}
-				s.must(follower.take(t.Context(), client.Event{LiveEvent: demes.LiveEvent{Type: "reset"}}))
+				tell("reset")
 			}
 			if got := term.out.String(); strings.Count(got, "missed") != 6 || strings.Count(got, "before") != c.lines {
 				t.Errorf("%+v: want each message once, got\n%s", c, got)
 			}
 			s.run("edit", fmt.Sprint(s.ann.View(chat).Position), "amended")
-			s.must(follower.take(t.Context(), client.Event{LiveEvent: demes.LiveEvent{Type: "reset"}}))
+			tell("reset")
 			if got := term.out.String(); strings.Count(got, "amended") != 1 {
 				t.Errorf("%+v: want the edit once, got\n%s", c, got)
 			}
+			stop()
+			_ = socket.CloseNow()
+			following.Wait()
 		}
 	})
 }
@@ -134,4 +147,28 @@ func TestTailShowsANumberThatComesLate(t *testing.T) {
 		numbered := regexp.MustCompile(` 1 .*quack`)
 		s.Until("tail shows the number", func() bool { return numbered.MatchString(follower.out.String()) })
 	})
+}
+
+// divertLive gives the test the live sockets that a client opens. Its other calls reach the node.
+func divertLive(t *testing.T, of *http.Client) <-chan *websocket.Conn {
+	listener, sockets := newPipes(), make(chan *websocket.Conn, 1)
+	t.Cleanup(func() { _ = listener.Close() })
+	go http.Serve(listener, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		socket, err := websocket.Accept(w, r, &websocket.AcceptOptions{Subprotocols: []string{"demes.v1"}})
+		if err != nil {
+			t.Error(err)
+		}
+		sockets <- socket
+	}))
+	of.Transport = diverted{of.Transport, &http.Transport{DialContext: listener.dial}}
+	return sockets
+}
+
+type diverted struct{ calls, live http.RoundTripper }
+
+func (d diverted) RoundTrip(r *http.Request) (*http.Response, error) {
+	if strings.HasSuffix(r.URL.Path, "/live") {
+		return d.live.RoundTrip(r)
+	}
+	return d.calls.RoundTrip(r)
 }

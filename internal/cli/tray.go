@@ -7,6 +7,7 @@ import (
 
 	"github.com/clipperhouse/uax29/v2/graphemes"
 
+	"github.com/demes-chat/demes/internal/cli/console"
 	"github.com/demes-chat/demes/internal/daemon"
 	"github.com/demes-chat/demes/internal/platform/desktop"
 )
@@ -37,7 +38,7 @@ func trayView(unread daemon.Unread, in desktop.Language) desktop.TrayView {
 }
 
 func chatLabel(chat daemon.UnreadChat, in desktop.Language) string {
-	title, characters := "", graphemes.FromString(plain(chat.Title))
+	title, characters := "", graphemes.FromString(console.Plain(chat.Title))
 	for n := 0; characters.Next(); n++ {
 		if n == maxLabel {
 			title += "…"

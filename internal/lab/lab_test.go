@@ -115,7 +115,7 @@ func TestNodesInheritOnlyWhatCannotLeadThemAstray(t *testing.T) {
 // Every node links these packages. What they do before main, each start pays for.
 func TestTheLabDoesNoWorkAtAnOrdinaryStart(t *testing.T) {
 	var paths []string
-	for _, pattern := range []string{"*.go", "*/*.go", "../cli/lab*.go"} {
+	for _, pattern := range []string{"*.go", "*/*.go", "../cli/labcmd/*.go"} {
 		found, _ := filepath.Glob(pattern)
 		if len(found) == 0 {
 			t.Fatalf("no file matches %s", pattern)

@@ -1,0 +1,140 @@
+package chatcmd
+
+import (
+	"context"
+	"fmt"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/cli/cmdline"
+	"github.com/demes-chat/demes/internal/cli/console"
+	"github.com/demes-chat/demes/internal/cli/task"
+	"github.com/demes-chat/demes/internal/identity"
+	"github.com/demes-chat/demes/internal/text/humanparse"
+)
+
+// Rename makes "demes chat rename".
+func Rename(p *task.Program) *cobra.Command {
+	return p.ChatCommand(&cobra.Command{
+		Use:   "retitle TITLE",
+		Short: "Change the title of a chat",
+		Long:  "Change the title of a chat. Only the founder and admins can do that.",
+		Args:  cmdline.Needs("a title"),
+	}, func(ctx context.Context, t *task.Task) error {
+		return t.Node.Call(ctx, "PATCH", t.InChat(), map[string]string{"title": t.Args[0]}, nil)
+	})
+}
+
+// longestTimer is the API's limit for the time after which messages disappear.
+const longestTimer = 365 * 24 * time.Hour
+
+// Settings makes "demes chat settings".
+func Settings(p *task.Program) *cobra.Command {
+	var adminsInvite, adminsPost bool
+	var disappear humanparse.Span
+	var copies int
+	command := &cobra.Command{
+		Use:   "settings",
+		Short: "Show or change the settings of a chat",
+		Long: `Show the settings of a chat and its encryption. With a flag, change a setting.
+Only the founder and admins can do that.
+
+The encryption code is the same on every member's device. To be sure that nobody
+intercepts the chat, compare it with the others when you meet or talk on the
+phone.`,
+		Args: func(cmd *cobra.Command, args []string) error {
+			switch length := disappear.Length(); {
+			case disappear.Months != 0:
+				return console.Usagef("--disappear takes no months, which differ in length; use days, such as 30d")
+			case length != 0 && length < time.Second || length > longestTimer:
+				return console.Usagef("--disappear takes a time from 1s to %.0fd, or 0 to keep messages", longestTimer.Hours()/24)
+			}
+			return cmdline.Needs()(cmd, args)
+		},
+	}
+	command.Flags().BoolVar(&adminsInvite, "admins-invite", false, "let only the founder and admins invite people; --admins-invite=false lets everyone")
+	command.Flags().BoolVar(&adminsPost, "admins-post", false, "let only the founder and admins write messages; --admins-post=false lets everyone")
+	cmdline.SpanFlag(command, &disappear, "disappear", "delete new messages from all devices after this `TIME`, such as 24h or 7d; 0 keeps them")
+	command.Flags().IntVar(&copies, "copies", 0, "keep files of more than 5 MB on this `NUMBER` of members' devices; smaller ones are on all")
+	return p.ChatCommand(command, func(ctx context.Context, t *task.Task) error {
+		change := demes.SettingsChange{}
+		if command.Flags().Changed("copies") {
+			change.Copies = &copies
+		}
+		seconds := int64(disappear.Length() / time.Second)
+		if command.Flags().Changed("admins-invite") {
+			change.AdminsInvite = &adminsInvite
+		}
+		if command.Flags().Changed("admins-post") {
+			change.AdminsPost = &adminsPost
+		}
+		if command.Flags().Changed("disappear") {
+			change.DisappearAfterS = &seconds
+		}
+		if change == (demes.SettingsChange{}) {
+			showSettings(t)
+			return nil
+		}
+		return t.CallInOrder(ctx, "PATCH", t.InChat(), map[string]demes.SettingsChange{"settings": change})
+	})
+}
+
+func showSettings(t *task.Task) {
+	invites, messages, encryption, keys := "by everyone", "kept", "end-to-end, "+t.Chat.Suite, "ok"
+	if t.Chat.Settings.AdminsInvite {
+		invites = "by the founder and admins"
+	}
+	if s := t.Chat.Settings.DisappearAfterS; s > 0 {
+		messages = "disappear after " + cmdline.SpanText(time.Duration(s)*time.Second)
+	}
+	if t.Chat.PostQuantum {
+		encryption += " (post-quantum hybrid)"
+	}
+	if t.Chat.Keys.State == demes.KeysLost {
+		keys = "lost; this device gets new ones when a member is online"
+	}
+	rows := [][]string{{"title", t.Chat.Title}, {"invites", invites}, {"messages", messages}, {"copies", fmt.Sprintf("large files on %d devices", t.Chat.Settings.Copies)}, {"encryption", encryption}, {"keys", keys}, {"epoch", fmt.Sprint(t.Chat.Epoch)}}
+	if t.Chat.Settings.AdminsPost {
+		rows = append(rows, []string{"posts", "by the founder and admins"})
+	}
+	if t.Chat.EpochCode != "" {
+		rows = append(rows, []string{"code", identity.Group(t.Chat.EpochCode)})
+	}
+	t.AnswerTable(t.Chat, rows)
+}
+
+// Describe makes "demes chat describe".
+func Describe(p *task.Program) *cobra.Command {
+	var remove bool
+	command := &cobra.Command{
+		Use:   "describe [TEXT...]",
+		Short: "Show or change the description of a chat",
+		Long: `Show the description of a chat. With a text, change it; "-" reads it from
+standard input. Only the founder and admins can do that.`,
+		Args: func(cmd *cobra.Command, args []string) error {
+			if remove && len(args) > 0 {
+				return console.Usagef("--remove takes no text")
+			}
+			return nil
+		},
+	}
+	command.Flags().BoolVar(&remove, "remove", false, "remove the description")
+	return p.ChatCommand(command, func(ctx context.Context, t *task.Task) error {
+		if len(t.Args) == 0 && !remove {
+			var lines strings.Builder
+			for line := range strings.Lines(t.Chat.Description) {
+				lines.WriteString(console.Plain(strings.TrimSuffix(line, "\n")) + "\n")
+			}
+			t.Answer(map[string]string{"description": t.Chat.Description}, "%s", &lines)
+			return nil
+		}
+		text, err := t.ReadMessage(t.Args)
+		if err != nil {
+			return err
+		}
+		return t.Node.Call(ctx, "PATCH", t.InChat(), map[string]string{"description": text}, nil)
+	})
+}

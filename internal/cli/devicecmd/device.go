@@ -1,0 +1,239 @@
+// Package devicecmd has the commands that add and remove the user's devices and browsers.
+package devicecmd
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/api/client"
+	"github.com/demes-chat/demes/internal/cli/choose"
+	"github.com/demes-chat/demes/internal/cli/cmdline"
+	"github.com/demes-chat/demes/internal/cli/console"
+	"github.com/demes-chat/demes/internal/cli/task"
+	"github.com/demes-chat/demes/internal/cli/wording"
+	"github.com/demes-chat/demes/internal/platform/pace"
+	"github.com/demes-chat/demes/internal/text/tokenize"
+)
+
+const devicesPath = "/account/devices"
+
+// List makes "demes device list".
+func List(p *task.Program) *cobra.Command {
+	return p.NodeCommand(&cobra.Command{Use: "devices", Short: "List your devices"}, func(ctx context.Context, t *task.Task) error {
+		view, err := client.Get[demes.DevicesView](ctx, t.Node, devicesPath)
+		return showDevices(t, view, err)
+	})
+}
+
+// showDevices prints what a call about devices returned.
+func showDevices(t *task.Task, view demes.DevicesView, err error) error {
+	if err != nil {
+		return err
+	}
+	rows := [][]string{{"DEVICE", "NAME", "ADDED", "CHATS", "STATE"}}
+	for _, d := range view.Devices {
+		state := "offline"
+		switch {
+		case d.This && d.Revoked:
+			state = "this device; it was removed from your account"
+		case d.Revoked:
+			state = "revoked; it is being taken out of the chats"
+		case d.This:
+			state = "this device"
+		case d.Online:
+			state = "online"
+		case d.LastSeen != nil:
+			state = "offline since " + d.LastSeen.Local().Format("2 January 15:04")
+		}
+		rows = append(rows, []string{d.Device, d.Name, d.AddedAt.Local().Format("2 January 2006"), fmt.Sprint(d.Chats), state})
+	}
+	t.AnswerTable(view, rows)
+	if pending := view.Pending; pending != nil && !t.JSON {
+		t.Printf("\nA new device asks to be added: %s at %s, with the code %s.\nIf the new device shows the same code, add it with demes device confirm.\n",
+			console.Plain(pending.Label), console.Plain(pending.Address), console.Plain(pending.Code))
+	}
+	return nil
+}
+
+// Device makes "demes device".
+func Device(p *task.Program) *cobra.Command {
+	command := &cobra.Command{
+		Use:   "device",
+		Short: "Add, rename or remove a device",
+		Long: `Use your account on several devices. All of them are in all your chats, and each
+has its own keys. Only the first device has the 24 words of your account.
+
+To add a device:
+
+  1. Here:             demes device add
+  2. On the new one:   demes run --link LINK
+  3. Here, with the code that the new device shows: demes device confirm --code CODE`,
+		Args: cmdline.NoCommand,
+		RunE: func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
+	}
+	p.AddJSONFlag(command)
+	command.AddCommand(addDeviceCommand(p), confirmDeviceCommand(p), renameDeviceCommand(p), revokeDeviceCommand(p), renewDeviceCommand(p))
+	return command
+}
+
+func addDeviceCommand(p *task.Program) *cobra.Command {
+	var qr bool
+	command := &cobra.Command{
+		Use:   "add",
+		Short: "Create a link for a new device",
+		Long: `Create a link for a new device, and use it there: demes run --link LINK. The
+link works for one device and for 10 minutes. The device is added once you have
+confirmed it.`,
+	}
+	cmdline.AddQRFlag(command, &qr)
+	return p.NodeCommand(command, func(ctx context.Context, t *task.Task) error {
+		made, err := client.Post[demes.InviteView](ctx, t.Node, devicesPath, nil)
+		if err != nil {
+			return err
+		}
+		return t.ShowLink(made, qr)
+	})
+}
+
+func confirmDeviceCommand(p *task.Program) *cobra.Command {
+	var code string
+	command := &cobra.Command{
+		Use:   "confirm",
+		Short: "Add the new device if both show the same code",
+		Long: `Add the new device that waits. Give --code with the code that it shows, or first
+compare that with the one in demes device list: somebody else may have got the link.`,
+	}
+	command.Flags().StringVar(&code, "code", "", "only add a device that shows this `CODE`")
+	return p.NodeCommand(command, func(ctx context.Context, t *task.Task) error {
+		devices, err := client.Get[demes.DevicesView](ctx, t.Node, devicesPath)
+		if err != nil {
+			return err
+		}
+		if pending := devices.Pending; code != "" && (pending == nil || pending.Code != code) {
+			return demes.Problem(demes.CodeRefused, "No new device shows this code", "Do not confirm another one. Create a new link with demes device add.")
+		}
+		after, err := confirmDevice(ctx, t)
+		err = showDevices(t, after, err)
+		if err == nil && devices.Pending != nil && !t.JSON {
+			t.Printf("\nThe device with the code %s is added. It is listed once it has joined a chat.\n", devices.Pending.Code)
+		}
+		return err
+	})
+}
+
+// newDeviceWithin is how soon a device that still waits asks again, also if its first address leads nowhere.
+const newDeviceWithin = 20 * time.Second
+
+// confirmDevice confirms the new device, and waits until it has heard that.
+func confirmDevice(ctx context.Context, t *task.Task) (demes.DevicesView, error) {
+	devices, err := client.Post[demes.DevicesView](ctx, t.Node, devicesPath+"/confirm", nil)
+	for began := time.Now(); err == nil && devices.Awaited; {
+		if time.Since(began) > newDeviceWithin {
+			return devices, demes.Problem(demes.CodeUnreachable, "The new device no longer answers, so it is not added yet",
+				"If it was stopped, create a new link with demes device add.")
+		}
+		pace.Sleep(ctx, console.ProgressEvery)
+		devices, err = client.Get[demes.DevicesView](ctx, t.Node, devicesPath)
+	}
+	return devices, err
+}
+
+func renameDeviceCommand(p *task.Program) *cobra.Command {
+	return p.NodeCommand(&cobra.Command{
+		Use:   "rename DEVICE NAME",
+		Short: "Change the name of a device",
+		Long: `Change the name of one of your devices. Only your own devices see it. DEVICE is
+its name, its id or the start of it, from demes device list.`,
+		Args: cmdline.Needs("a device", "a name"),
+	}, func(ctx context.Context, t *task.Task) error {
+		return changeDevice(ctx, t, "PATCH", map[string]string{"name": t.Args[1]})
+	})
+}
+
+func revokeDeviceCommand(p *task.Program) *cobra.Command {
+	return p.NodeCommand(&cobra.Command{
+		Use:   "revoke DEVICE",
+		Short: "Remove a lost device from your account",
+		Long: `Remove a lost device from your account, for good. DEVICE is its name, its id or
+the start of it, from demes device list.
+
+Everybody who hears of it stops sending to that device, in all chats, and tells
+the other members. Tell people who share no chat with them or with this device
+yourself. The device keeps the messages it has. If it has your 24 words, whoever
+can unlock it can still act as you: then you need a new account.`,
+		Args: cmdline.Needs("a device"),
+	}, func(ctx context.Context, t *task.Task) error {
+		err := changeDevice(ctx, t, "DELETE", nil)
+		if err == nil && !t.JSON {
+			t.Printf("\nThe device is revoked. Keep DeMes running until your contacts have been online:\neach stops sending to it when they hear of it.\n")
+		}
+		return err
+	})
+}
+
+// changeDevice makes a call about the device that the first argument names, and shows all devices.
+func changeDevice(ctx context.Context, t *task.Task, method string, body any) error {
+	before, err := client.Get[demes.DevicesView](ctx, t.Node, devicesPath)
+	if err != nil {
+		return err
+	}
+	device, err := findDevice(before.Devices, t.Args[0])
+	if err != nil {
+		return err
+	}
+	var after demes.DevicesView
+	err = t.Node.Call(ctx, method, devicesPath+client.Path(device), body, &after)
+	return showDevices(t, after, err)
+}
+
+// findDevice returns the id of the one device that has a name, or whose id begins so. If there is none, the
+// node is left to say that.
+func findDevice(all []demes.DeviceView, text string) (string, error) {
+	if slices.ContainsFunc(all, func(d demes.DeviceView) bool { return d.Device == text }) { // no name can hide an id
+		return text, nil
+	}
+	found := choose.Only(all, func(d demes.DeviceView) bool { return d.Name == text || strings.HasPrefix(d.Device, text) })
+	if len(found) == 0 {
+		found = tokenize.Best(all, text, tokenize.Folded, func(d demes.DeviceView) string { return d.Name })
+	}
+	var names []string
+	for _, d := range found {
+		names = append(names, wording.NameOf(&demes.Peer{Device: d.Device, Name: d.Name}))
+	}
+	switch {
+	case text == "":
+		return "", console.Usagef("the device is empty")
+	case len(found) > 1:
+		return "", demes.Problem(demes.CodeBadInput, "This fits several of your devices", "Nothing was changed. Use the start of the id instead: "+strings.Join(names, ", "))
+	case len(found) == 1:
+		return found[0].Device, nil
+	}
+	return text, nil
+}
+
+func renewDeviceCommand(p *task.Program) *cobra.Command {
+	return p.NodeCommand(&cobra.Command{
+		Use:   "renew",
+		Short: "Repair a profile that was restored from an old backup",
+		Long: `Repair a profile that was restored from an old backup, or copied while another
+copy is still in use. It becomes a new device of yours, which replaces the old
+one in all your chats. Your messages stay.`,
+	}, func(ctx context.Context, t *task.Task) error {
+		lock, err := client.Post[demes.LockView](ctx, t.Node, devicesPath+"/renew", nil)
+		if err != nil {
+			return err
+		}
+		text := "This profile is now a new device. It rejoins your chats automatically.\n"
+		if lock.Locked {
+			text = "This profile is now a new device. It rejoins your chats when you unlock it: demes node unlock\n"
+		}
+		t.Answer(lock, "%s", text)
+		return nil
+	})
+}

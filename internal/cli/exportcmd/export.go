@@ -1,0 +1,161 @@
+// Package exportcmd has the commands that export a chat or an account, and that verify an export or a member.
+package exportcmd
+
+import (
+	"context"
+	"fmt"
+	"net/url"
+	"path/filepath"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/cli/choose"
+	"github.com/demes-chat/demes/internal/cli/cmdline"
+	"github.com/demes-chat/demes/internal/cli/console"
+	"github.com/demes-chat/demes/internal/cli/localfile"
+	"github.com/demes-chat/demes/internal/cli/task"
+	"github.com/demes-chat/demes/internal/feature/transcript"
+	"github.com/demes-chat/demes/internal/platform/atomicfile"
+)
+
+// part says what demes chat export puts into a file.
+type part struct {
+	chat     string
+	from, to uint64
+	hide     []uint
+	signed   bool
+}
+
+// Export makes "demes chat export".
+func Export(p *task.Program) *cobra.Command {
+	var account string
+	var part part
+	command := &cobra.Command{
+		Use:   "export FILE | export --account FILE [-]",
+		Short: "Save a chat to a file that proves itself, or your account",
+		Long: `Save a chat, or a part of it, to a file. FILE.html is a page that everybody can
+read, FILE.jsonl is for programs. Anybody can check with demes verify that no
+message in it was changed or left out, and needs no account for that. With
+--signed, the devices of all members who are online sign that, too.
+
+With --account, save your account to an encrypted file instead, which demes
+import restores on another device. It contains who you are, whom you verified and
+the list of your chats, but no messages. You choose a passphrase for the file. If
+your profile has a passphrase, you are asked for that one first. "-" reads both
+from standard input, one line each.`,
+		Example: `  demes chat export minutes.html --from 41 --to 57 --hide 44,45 --signed
+  demes verify minutes.html`,
+		Args: func(cmd *cobra.Command, args []string) error {
+			if account == "" {
+				return cmdline.Needs("a file, or --account FILE")(cmd, args)
+			}
+			return cmdline.OptionalDash(cmd, args)
+		},
+	}
+	flags := command.Flags()
+	flags.StringVar(&account, "account", "", "the `FILE` to create for your account")
+	flags.StringVarP(&part.chat, "chat", "c", "", "the `CHAT`: a part of its title, or the start of its id; not needed if you have only one")
+	flags.Uint64Var(&part.from, "from", 0, "begin with the message that has this `NUMBER`")
+	flags.Uint64Var(&part.to, "to", 0, "end with the message that has this `NUMBER`")
+	flags.UintSliceVar(&part.hide, "hide", nil, "black out the messages with these `NUMBERS`")
+	flags.BoolVar(&part.signed, "signed", false, "have it signed by the members who are online")
+	return p.NodeCommand(command, func(ctx context.Context, t *task.Task) error {
+		if account != "" {
+			return exportAccount(ctx, t, account)
+		}
+		return exportChat(ctx, t, localfile.Path(t.Args[0]), part)
+	})
+}
+
+// exportChat saves a part of a chat.
+func exportChat(ctx context.Context, t *task.Task, file string, part part) error {
+	kind := kindOf(file)
+	if kind == "" {
+		return demes.Problem(demes.CodeBadInput, "What kind of file do you want?", "Choose a name that ends with .html or .jsonl.")
+	}
+	if err := localfile.RequireFree(file); err != nil {
+		return err
+	}
+	list, err := t.Chats(ctx)
+	if err != nil {
+		return err
+	}
+	if accepted := choose.Only(list.Chats, task.IsAccepted); part.chat == "" && len(accepted) == 1 { // also one that the user has left
+		part.chat = accepted[0].ID
+	}
+	if t.Chat, err = t.FindChat(ctx, list.Chats, part.chat); err != nil {
+		return err
+	}
+	query := url.Values{"format": {kind}, "from": {fmt.Sprint(part.from)}, "to": {fmt.Sprint(part.to)}}
+	if len(part.hide) > 0 {
+		query.Set("hide", strings.ReplaceAll(strings.Trim(fmt.Sprint(part.hide), "[]"), " ", ","))
+	}
+	if part.signed {
+		query.Set("signed", "true")
+	}
+	made, err := t.Node.Export(ctx, t.Chat.ID, query)
+	if err != nil {
+		return err
+	}
+	if err := atomicfile.Write(file, made); err != nil {
+		return localfile.Unwritable(file, err)
+	}
+	t.Answer(struct{}{}, "%s\n", console.Plain(file))
+	m, err := transcript.Check(made)
+	if err != nil {
+		return nil // the node's release is newer, and the file is saved in any case
+	}
+	for _, lacks := range m.Gaps() {
+		_, _ = fmt.Fprintln(t.Stderr, console.Plain(lacks))
+	}
+	if m.Unsettled != (transcript.Unsettled{}) && t.Chat.WaitingText != "" {
+		_, _ = fmt.Fprintf(t.Stderr, "Export again when that has settled. The chat waits for %s.\n", console.Plain(t.Chat.WaitingText))
+	}
+	first, last, _ := m.Range()
+	for _, n := range part.hide {
+		if uint64(n) < first || uint64(n) > last {
+			t.Warn(fmt.Sprintf("The file has no message %d to black out", n), "Check the number before you pass the file on.")
+		}
+	}
+	if part.from == 0 && part.to == 0 && m.Position != 0 {
+		warnOfEarlier(ctx, t, m)
+	}
+	return nil
+}
+
+// warnOfEarlier says so if this device has messages from before the export of a whole chat.
+func warnOfEarlier(ctx context.Context, t *task.Task, m *transcript.Minutes) {
+	page, _ := t.Node.Messages(ctx, t.Chat.ID, fmt.Sprintf("before=%d&limit=1", m.Position+1)) // the file is saved in any case
+	for _, earlier := range page.Messages {
+		if at := earlier.Position; at != nil {
+			_, _ = fmt.Fprintf(t.Stderr, "Messages up to %d are from before you came back, and are not in this file. Export them with --to %[1]d.\n", *at)
+		}
+	}
+}
+
+// kindOf returns the format of an export that has this name, or nothing.
+func kindOf(file string) string {
+	return map[string]string{".html": "html", ".htm": "html", ".jsonl": "jsonl", ".ndjson": "jsonl"}[strings.ToLower(filepath.Ext(file))]
+}
+
+// exportAccount saves the account to an encrypted file.
+func exportAccount(ctx context.Context, t *task.Task, file string) error {
+	if err := localfile.RequireFree(file); err != nil {
+		return err
+	}
+	body, err := t.ExportPassphrases(ctx, "passphrase for the file")
+	if err != nil {
+		return err
+	}
+	var made struct{ File []byte }
+	if err := t.Node.Call(ctx, "POST", "/account/export", body, &made); err != nil {
+		return err
+	}
+	if err := atomicfile.Write(file, made.File); err != nil {
+		return demes.Problem(demes.CodeStorage, "The file cannot be written: "+localfile.Reason(err), "Choose another name or folder.")
+	}
+	t.Answer(struct{}{}, "%s\n", console.Plain(file))
+	return nil
+}

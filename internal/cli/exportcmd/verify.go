@@ -1,0 +1,177 @@
+package exportcmd
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/cli/choose"
+	"github.com/demes-chat/demes/internal/cli/cmdline"
+	"github.com/demes-chat/demes/internal/cli/console"
+	"github.com/demes-chat/demes/internal/cli/localfile"
+	"github.com/demes-chat/demes/internal/cli/task"
+	"github.com/demes-chat/demes/internal/cli/wording"
+	"github.com/demes-chat/demes/internal/feature/transcript"
+)
+
+// Verify makes "demes member verify".
+func Verify(p *task.Program) *cobra.Command {
+	var undo bool
+	command := &cobra.Command{
+		Use:   "verify NAME | verify FILE",
+		Short: "Mark a member as verified, or check a file that proves itself",
+		Long: `Mark a member as verified. First compare the safety number that you share: see
+demes member safety.
+
+With a file that demes chat export has saved, check that no message in it was changed
+or left out. That needs no account and no running node. "-" reads the file from
+standard input.`,
+		Args: cmdline.Needs("a name or a file"),
+	}
+	command.Flags().BoolVar(&undo, "undo", false, "remove the mark")
+	p.ChatCommand(command, func(ctx context.Context, t *task.Task) error {
+		who, err := choose.Person(t.Chat, t.Args[0])
+		if err != nil {
+			return err
+		}
+		if isExport(localfile.Path(t.Args[0])) {
+			return console.Usagef("%s is both a member and an export; put ./ before the file, or use the member's id, %s", console.InQuotes(t.Args[0]), wording.Short(who.Account))
+		}
+		var safety demes.SafetyView
+		if err := t.Node.Call(ctx, "PUT", t.InChat("safety", who.Account), map[string]bool{"verified": !undo}, &safety); err != nil {
+			return err
+		}
+		t.Answer(safety, "%s: %s\n", console.Plain(safety.Name), wording.Verification(safety))
+		return nil
+	})
+	member := command.RunE
+	command.RunE = func(cmd *cobra.Command, args []string) error {
+		return verifyMemberOrFile(&p.Console, args[0], func() error { return member(cmd, args) })
+	}
+	return command
+}
+
+// verifyMemberOrFile checks the file that a word names, unless it names a member whom mark marks.
+func verifyMemberOrFile(c *console.Console, word string, mark func() error) error {
+	path := localfile.Path(word)
+	if path == console.FromInput || kindOf(path) != "" {
+		return checkTranscript(c, path)
+	}
+	noMember := mark()
+	if noMember == nil || console.IsUsage(noMember) {
+		return noMember
+	}
+	info, missing := os.Stat(path)
+	hasFolder, isFile := filepath.Base(path) != path, missing == nil && !info.IsDir()
+	if err := checkTranscript(c, path); err == nil || hasFolder || isFile {
+		return err
+	}
+	return noMember
+}
+
+// isExport reports whether there is an export at a path, genuine or not.
+func isExport(path string) bool {
+	if info, err := os.Stat(path); err != nil || !info.Mode().IsRegular() {
+		return false
+	}
+	file, err := os.Open(path)
+	if err != nil {
+		return false
+	}
+	defer func() { _ = file.Close() }()
+	_, err = transcript.Verify(file)
+	return !errors.Is(err, transcript.ErrNoExport)
+}
+
+// readTranscript verifies a file, or standard input.
+func readTranscript(c *console.Console, name string) (*transcript.Minutes, error) {
+	const advice = "Choose a file that demes chat export has saved."
+	from := c.Stdin
+	if name != console.FromInput {
+		file, err := os.Open(name)
+		if err != nil {
+			return nil, localfile.Unreadable(name, err, advice)
+		}
+		defer func() { _ = file.Close() }()
+		if info, err := file.Stat(); err == nil && info.Size() > 2*transcript.MaxFile { // UTF-16 takes twice the bytes
+			return nil, transcript.Problem(transcript.ErrTooLarge)
+		}
+		from = file
+	}
+	m, err := transcript.Verify(from)
+	if errors.Is(err, transcript.ErrUnread) {
+		return nil, localfile.Unreadable(name, err, advice)
+	} else if err != nil {
+		return nil, transcript.Problem(err)
+	}
+	return m, nil
+}
+
+// checkTranscript verifies a file that demes chat export has written, and says who vouches for it.
+func checkTranscript(c *console.Console, name string) error {
+	m, err := readTranscript(c, name)
+	if err != nil {
+		return err
+	}
+	if c.JSON {
+		c.PrintJSON(verdictOn(m))
+		return nil
+	}
+	first, last, hidden := m.Range()
+	c.Printf("%s: messages %d to %d, complete and in their order. Blacked out or deleted: %d.\n", console.Plain(m.Title), first, last, hidden)
+	for _, lacks := range m.Gaps() {
+		c.Printf("%s\n", console.Plain(lacks))
+	}
+	for _, signer := range m.Signers {
+		c.Printf("  %s signed all of it on %s. Account %s\n", console.Plain(signer.Name), signer.At.Format("2006-01-02 15:04 UTC"), signer.Account)
+	}
+	if n := m.Unproven(); n > 0 {
+		c.Printf("That %d entries had no effect is only what the file says: nobody has signed it.\n", n)
+	}
+	c.Printf("%s", vouchedChanges(m))
+	for _, witness := range m.Witnesses() {
+		c.Printf("  %s signed the order up to message %d. Account %s\n", console.Plain(witness.Name), witness.Position, witness.Account)
+	}
+	c.Printf("Only the accounts prove who somebody is: names can be chosen freely.\n")
+	c.Printf("The title is not proven: anybody can change it in the file.\n")
+	c.Printf("Signatures do not show whether an edit, a vote, a reaction or a note of what is missing was taken out.\n")
+	return nil
+}
+
+// verdictOn is what verify --json says of a genuine file.
+func verdictOn(m *transcript.Minutes) map[string]any {
+	signers, witnesses := []any{}, []any{}
+	for _, s := range m.Signers {
+		signers = append(signers, map[string]any{"name": s.Name, "account": s.Account, "at": s.At.Format(time.RFC3339), "changes": s.Changes})
+	}
+	for _, w := range m.Witnesses() {
+		witnesses = append(witnesses, map[string]any{"name": w.Name, "account": w.Account, "position": w.Position})
+	}
+	first, last, hidden := m.Range()
+	return map[string]any{
+		"chat": m.Chat, "title": m.Title, "from": first, "to": last, "hidden": hidden, "unproven": m.Unproven(),
+		"signers": signers, "witnesses": witnesses, "gaps": append([]string{}, m.Gaps()...),
+	}
+}
+
+// vouchedChanges says how far the notices about members and settings in a file are proven.
+func vouchedChanges(m *transcript.Minutes) string {
+	var names []string
+	for _, signer := range m.Signers {
+		if signer.Changes {
+			names = append(names, console.Plain(signer.Name))
+		}
+	}
+	count := fmt.Sprintf("Lines about members and settings: %d. ", len(m.Changes))
+	if len(names) > 0 {
+		return count + "Signed as true and complete by " + strings.Join(names, ", ") + ".\n"
+	}
+	return count + "Who came and went, and that no such line is missing, is only what the file says: nobody has signed it.\n"
+}

@@ -1,0 +1,322 @@
+// Package invitecmd has the commands that make invite links, and that join with one.
+package invitecmd
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/api/client"
+	"github.com/demes-chat/demes/internal/cli/cmdline"
+	"github.com/demes-chat/demes/internal/cli/console"
+	"github.com/demes-chat/demes/internal/cli/task"
+	"github.com/demes-chat/demes/internal/cli/wording"
+	"github.com/demes-chat/demes/internal/text/humanparse"
+)
+
+// The API's limits for an invite.
+const (
+	mostUses      = 10_000
+	longestInvite = 365 * 24 * time.Hour
+)
+
+// inviteFlags are the flags of demes invite.
+type inviteFlags struct {
+	uses                         int
+	again                        string
+	expires                      humanparse.Span
+	history, keeper, message, qr bool
+}
+
+// Invite makes "demes invite".
+func Invite(p *task.Program) *cobra.Command {
+	var f inviteFlags
+	command := &cobra.Command{
+		Use:   "invite",
+		Short: "Create an invite link",
+		Long: `Create an invite link for a chat. Anyone who has the link can join, so send it
+only to people you trust. By default it works for 10 people and for 7 days.
+
+While you are offline, the other members let guests in. A link names up to four
+of them, and your keepers. Guests look for the rest in their local network and in
+the BitTorrent DHT. --again prints one of your links with today's members.
+
+On a terminal, the link comes in a message to send, which says where to get
+DeMes. A pipe or a file gets only the link, unless you add --message.
+
+New members see messages from the moment they join. The first guest of a new chat
+also sees what you wrote alone. With --history, guests see what any member has
+written by the time they join.
+
+With --keeper, the link is for one device that runs "demes run --keeper". Nobody
+can use it to read the chat.`,
+		Args: f.check,
+	}
+	f.addTo(command)
+	return p.ChatCommand(command, func(ctx context.Context, t *task.Task) error {
+		if !command.Flags().Changed("message") {
+			f.message = console.IsTerminal(t.Stdout) && !f.keeper
+		}
+		return f.run(ctx, t)
+	})
+}
+
+func (f *inviteFlags) addTo(command *cobra.Command) {
+	command.Flags().IntVar(&f.uses, "uses", 0, "let this `NUMBER` of people join")
+	cmdline.SpanFlag(command, &f.expires, "expires", "stop working after this `TIME`, such as 24h or 7d")
+	command.Flags().BoolVar(&f.history, "history", false, "share everybody's earlier messages too")
+	command.Flags().BoolVar(&f.keeper, "keeper", false, "let one keeper join, which cannot read messages")
+	command.Flags().BoolVar(&f.message, "message", false, "print the whole invitation, also into a pipe or a file")
+	command.Flags().StringVar(&f.again, "again", "", "print this open `LINK` again, with today's members; - reads it from standard input")
+	for _, other := range []string{"uses", "expires", "history", "keeper"} {
+		command.MarkFlagsMutuallyExclusive("again", other)
+	}
+	for _, other := range []string{"message", "uses", "expires", "history"} {
+		command.MarkFlagsMutuallyExclusive("keeper", other)
+	}
+	cmdline.AddQRFlag(command, &f.qr)
+}
+
+func (f *inviteFlags) check(cmd *cobra.Command, args []string) error {
+	switch flags := cmd.Flags(); {
+	case flags.Changed("uses") && (f.uses < 1 || f.uses > mostUses):
+		return console.Usagef("--uses takes a number from 1 to %d", mostUses)
+	case flags.Changed("expires") && (f.expires.Length() < time.Second || f.expires.Length() > longestInvite):
+		return console.Usagef("--expires takes a time from 1s to %.0fd, such as 24h", longestInvite.Hours()/24)
+	}
+	return cmdline.Needs()(cmd, args)
+}
+
+// request is what the flags ask of a new invite.
+func (f *inviteFlags) request() map[string]any {
+	body := map[string]any{}
+	if f.keeper {
+		body["keeper"] = true
+	}
+	if f.uses != 0 {
+		body["uses"] = f.uses
+	}
+	if now := time.Now(); f.expires.Length() != 0 {
+		body["expires_in_s"] = int(min(f.expires.After(now).Sub(now), longestInvite).Seconds()) // a leap year is longer
+	}
+	if f.history {
+		body["history"] = true
+	}
+	return body
+}
+
+// run prints the invite, and warns of what may keep guests out.
+func (f *inviteFlags) run(ctx context.Context, t *task.Task) error {
+	made, err := makeInvite(ctx, t, f.again, f.request())
+	if err != nil {
+		return err
+	}
+	tellWhoIsAsked(ctx, t)
+	if f.message {
+		err = showInvitation(ctx, t, made, f.qr)
+	} else {
+		err = t.ShowLink(made, f.qr)
+	}
+	if err != nil || t.JSON {
+		return err
+	}
+	warnAboutReach(ctx, t)
+	if f.again != "" {
+		warnOfHistory(ctx, t, made)
+	}
+	if made.OnlyHere && !f.keeper {
+		t.Warn("This link names only this device", "While it is offline, guests wait, unless they find another member in their local network. Once others have joined, demes invite --again LINK adds them.")
+	}
+	return nil
+}
+
+// warnOfHistory reminds of a choice that was made with a link, perhaps before anybody had written.
+func warnOfHistory(ctx context.Context, t *task.Task, link demes.InviteView) {
+	open, _ := client.Get[inviteList](ctx, t.Node, t.InChat("invites")) // the link is printed already
+	for _, one := range open.Invites {
+		if one.ID == link.ID && one.History {
+			t.Warn("This link shares everybody's earlier messages", "For one that does not, run: demes invite")
+		}
+	}
+}
+
+// makeInvite makes a new invite, unless again is the link of an open one.
+func makeInvite(ctx context.Context, t *task.Task, again string, body map[string]any) (invite demes.InviteView, err error) {
+	if again == "" {
+		return client.Post[demes.InviteView](ctx, t.Node, t.InChat("invites"), body)
+	}
+	link, err := t.ReadLink(ctx, again)
+	if err == nil {
+		err = t.Node.Call(ctx, "PUT", t.InChat("invites"), map[string]string{"link": link}, &invite)
+	}
+	return invite, err
+}
+
+// tellWhoIsAsked says on standard error whom the node asks because of an invite.
+func tellWhoIsAsked(ctx context.Context, t *task.Task) {
+	settings, err := client.Get[demes.NetworkSettings](ctx, t.Node, "/network/settings")
+	if err != nil {
+		return // the link is good all the same
+	}
+	if settings.PortMapping {
+		t.Warn("For this invite, DeMes asks your router to open a port", "To turn that off: demes node network --port-mapping off")
+	}
+	if settings.DHT {
+		t.Warn("Without an open port, it looks for your guests in the BitTorrent network, where strangers see your IP address but no messages",
+			"To turn that off: demes node network --dht off")
+	}
+}
+
+// warnAboutReach says when people elsewhere cannot use an invite link yet.
+func warnAboutReach(ctx context.Context, t *task.Task) {
+	network, err := client.Get[demes.NetworkView](ctx, t.Node, "/network")
+	if err != nil {
+		return // the link is good all the same
+	}
+	if network.Reach == demes.ReachNone || network.Reach == demes.ReachNear && onLoopback(ctx, t) {
+		t.Warn("This link works only on this computer for now: DeMes has no network", "For people elsewhere, connect the computer, and run DeMes without --loopback.")
+		return
+	}
+	if network.Reach == demes.ReachNear && (network.Search == demes.SearchIdle || network.Search == demes.SearchStarting) {
+		t.Warn("It is not known yet whether people elsewhere can use this link", "Stay online until they have joined. demes node doctor checks it.")
+		return
+	}
+	switch network.Reach {
+	case demes.ReachNear:
+		t.Warn("This link works only in your local network for now", "Run demes node doctor to see how people elsewhere can connect.")
+	case demes.ReachSought:
+		t.Warn("People elsewhere may need a minute to join with this link", "Stay online until they have joined.")
+	}
+}
+
+// onLoopback reports whether all addresses of the node lead only to this computer.
+func onLoopback(ctx context.Context, t *task.Task) bool {
+	node, _ := client.Get[demes.NodeView](ctx, t.Node, "/node") // it only words a warning
+	return len(node.Addresses) > 0 && !slices.ContainsFunc(node.Addresses, func(a string) bool {
+		return !strings.HasPrefix(a, "/ip4/127.") && !strings.HasPrefix(a, "/ip6/::1/")
+	})
+}
+
+// invitation is the message for somebody who does not have DeMes yet, in the words of the page.
+// It leaves the file names to the guide: messengers take "….app.zip" for a web address.
+const invitation = `%s invites you to %s on DeMes, a private group chat without a server.
+
+1. Download DeMes for Windows, Mac, Linux or Android (a preview):
+https://github.com/demes-chat/demes/releases/latest
+• iPhone: no app, only a window to DeMes on your own always-on computer
+
+2. Install it and open it. This page says which file to take, and what to do if your system warns you:
+https://github.com/demes-chat/demes/blob/main/docs/install.md
+
+3. Go to “Join a chat” and paste this whole message, while one of us is online.
+
+%s
+`
+
+// showInvitation prints a link that was just made, in a message to send.
+func showInvitation(ctx context.Context, t *task.Task, made demes.InviteView, qr bool) error {
+	me, err := client.Get[demes.NodeView](ctx, t.Node, "/node")
+	if err != nil {
+		return fmt.Errorf("read your name for the invitation: %w", err)
+	}
+	to := "“" + console.Plain(t.Chat.Title) + "”"
+	if t.Chat.Untitled { // its title is what this user calls the others
+		to = "a chat"
+	}
+	t.Answer(made, invitation, console.Plain(me.Name), to, console.Plain(made.Link))
+	if !qr {
+		return nil
+	}
+	return t.DrawQR(made.Link)
+}
+
+// inviteList is the API's list of open invites.
+type inviteList struct {
+	Invites []demes.OpenInviteView `json:"invites"`
+}
+
+// Invites makes "demes chat invites".
+func Invites(p *task.Program) *cobra.Command {
+	command := p.ChatCommand(&cobra.Command{
+		Use:   "invites",
+		Short: "List the open invite links of a chat, and cancel them",
+		Long: `List the invite links that still let somebody in: who made them, until when and
+for how many they work, and whether they share earlier messages. To cancel one,
+use demes chat invites cancel.`,
+		Args: cmdline.NoCommand,
+	}, func(ctx context.Context, t *task.Task) error {
+		open, err := client.Get[inviteList](ctx, t.Node, t.InChat("invites"))
+		if err != nil {
+			return err
+		}
+		rows := [][]string{{"ID", "BY", "UNTIL", "FOR", "EARLIER MESSAGES"}}
+		for _, i := range open.Invites {
+			history := "not shared"
+			if i.History {
+				history = "shared"
+			}
+			rows = append(rows, []string{wording.Short(i.ID), i.By.Name, wording.Minute(i.ExpiresAt), invitees(i), history})
+		}
+		t.AnswerTable(open, rows)
+		return nil
+	})
+	command.AddCommand(cancelInviteCommand(p))
+	return command
+}
+
+// invitees says who can still join with an invite.
+func invitees(i demes.OpenInviteView) string {
+	switch {
+	case i.For != "":
+		return i.For
+	case i.Keeper:
+		return "1 keeper"
+	case i.UsesLeft == 1:
+		return "1 person"
+	}
+	return fmt.Sprintf("%d people", i.UsesLeft)
+}
+
+func cancelInviteCommand(p *task.Program) *cobra.Command {
+	return p.ChatCommand(&cobra.Command{
+		Use:   "cancel ID",
+		Short: "Cancel an invite link",
+		Long: `Cancel an invite link. ID is its id, or the start of it, from demes chat invites.
+People who have joined with it stay. You can cancel the links that this device
+made; the founder and admins can cancel all.`,
+		Args: cmdline.Needs("an id"),
+	}, func(ctx context.Context, t *task.Task) error {
+		open, err := client.Get[inviteList](ctx, t.Node, t.InChat("invites"))
+		if err != nil {
+			return err
+		}
+		id, err := chooseInvite(open.Invites, t.Args[0])
+		if err != nil {
+			return err
+		}
+		return t.Node.Call(ctx, "DELETE", t.InChat("invites", id), nil, nil)
+	})
+}
+
+// chooseInvite finds an invite by the start of its id.
+func chooseInvite(open []demes.OpenInviteView, wanted string) (id string, err error) {
+	wanted = strings.ToLower(strings.TrimSpace(wanted))
+	for _, i := range open {
+		if wanted == "" || !strings.HasPrefix(i.ID, wanted) {
+			continue
+		}
+		if id != "" {
+			return "", demes.Problem(demes.CodeBadInput, "Several links have an id that starts like this", "Give more of the id. None was cancelled.")
+		}
+		id = i.ID
+	}
+	if id == "" {
+		return "", demes.Problem(demes.CodeUnknownInvite, "No open link has this id", "It may be used up, expired or cancelled already. See the ids with: demes chat invites.")
+	}
+	return id, nil
+}

@@ -1,0 +1,186 @@
+package invitecmd
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/api/client"
+	"github.com/demes-chat/demes/internal/cli/cmdline"
+	"github.com/demes-chat/demes/internal/cli/console"
+	"github.com/demes-chat/demes/internal/cli/task"
+	"github.com/demes-chat/demes/internal/cli/wording"
+	"github.com/demes-chat/demes/internal/platform/pace"
+	"github.com/demes-chat/demes/internal/text/pasted"
+)
+
+// lookAtUnanswered is the pause between two looks at a join that may wait for days.
+const lookAtUnanswered = 2 * time.Second
+
+// Join makes "demes join".
+func Join(p *task.Program) *cobra.Command {
+	var wait bool
+	command := p.NodeCommand(&cobra.Command{
+		Use:   "join LINK|HOST:PORT|-",
+		Short: "Join a chat with an invite link or an address",
+		Long: `Join a chat with an invite link. "-" reads the link from standard input, which
+keeps it out of the list of processes. There you can paste the whole message.
+
+Without a link, you can ask to join at the address of a member's node:
+
+  localhost:3000        a node on this machine, by the port of its page
+  192.168.1.20:4001     a node in your local network, by its p2p port
+
+The command ends when you have joined, or when that failed. If no member answers,
+it ends with an error, but the node goes on trying until the link expires, also
+after a restart: see demes chat joins.`,
+		Args: cmdline.OrPasted(cmdline.Needs("a link or an address")),
+	}, func(ctx context.Context, t *task.Task) error {
+		target, err := t.ReadLink(ctx, strings.Join(t.Args, " "))
+		if err != nil {
+			return err
+		}
+		return joinChat(ctx, t, target, wait)
+	})
+	command.Flags().BoolVar(&wait, "wait", false, "also wait while no member answers")
+	return command
+}
+
+// joinChat joins by a link or an address, and prints the progress. Without wait, it returns an error when no member answers.
+func joinChat(ctx context.Context, t *task.Task, target string, wait bool) error {
+	link, address := SplitTarget(target)
+	if err := refuseKeepersLink(ctx, t, link); err != nil {
+		return err
+	}
+	join, err := client.Post[demes.JoinView](ctx, t.Node, "/joins", map[string]string{"link": link, "address": address})
+	if err != nil {
+		return err
+	}
+	if err := awaitJoin(ctx, t, join.Join, wait); err != nil {
+		return explainRefusal(ctx, t, link, err)
+	}
+	warnOfMembersLink(ctx, t, link)
+	return nil
+}
+
+// awaitJoin prints the progress of a join until it ends.
+func awaitJoin(ctx context.Context, t *task.Task, id string, wait bool) error {
+	for said := ""; ; {
+		join, err := client.Get[demes.JoinView](ctx, t.Node, client.Path("joins", id))
+		if err != nil {
+			return err
+		}
+		if join.Unanswered && !wait {
+			return task.WithAdvice(endJoin(t, join), "This node goes on trying until the link expires. To stop that: demes chat joins cancel "+wording.Short(join.Join))
+		}
+		if line := wording.JoinProgress(join); line != "" && line != said && !t.JSON {
+			said = line
+			t.Printf("%s\n", line)
+		}
+		if hasEnded(join.State) {
+			return endJoin(t, join)
+		}
+		pause := task.LookEvery
+		if join.Unanswered {
+			pause = lookAtUnanswered
+		}
+		if !pace.Sleep(ctx, pause) {
+			return ctx.Err()
+		}
+	}
+}
+
+func hasEnded(state demes.JoinState) bool {
+	return state == demes.JoinJoined || state == demes.JoinRefused || state == demes.JoinFailed
+}
+
+// endJoin prints how a join ended.
+func endJoin(t *task.Task, join demes.JoinView) error {
+	t.Answer(join, "")
+	if join.State == demes.JoinJoined {
+		return nil
+	}
+	for _, attempt := range join.Tried {
+		if !t.JSON && attempt.Result != "" {
+			_, _ = fmt.Fprintf(t.Stderr, "  %s: %s\n", console.Plain(attempt.Address), console.Plain(attempt.Result))
+		}
+	}
+	if problem := join.Problem; problem != nil {
+		return demes.Problem(problem.Code, problem.Title, problem.Detail)
+	}
+	return demes.Problem(demes.CodeRefused, "The members did not let you in", "Ask one of them for an invite link.")
+}
+
+// SplitTarget returns the link or the address in a text. If there is none, the text stands in
+// for the link, and the node says what is wrong with it.
+func SplitTarget(text string) (link, address string) {
+	link, address, err := pasted.JoinTarget(text)
+	if err != nil {
+		return text, ""
+	}
+	return link, address
+}
+
+// Joins makes "demes chat joins".
+func Joins(p *task.Program) *cobra.Command {
+	command := p.NodeCommand(&cobra.Command{
+		Use:   "joins",
+		Short: "List the chats that you are waiting to join, and cancel that",
+		Long: `List the joins that have not ended, and whom each is waiting for. A join goes on
+by itself, also after a restart, until its link expires. To stop one, use
+demes chat joins cancel.`,
+		Args: cmdline.NoCommand,
+	}, func(ctx context.Context, t *task.Task) error {
+		list, err := client.Get[task.JoinList](ctx, t.Node, "/joins")
+		if err != nil {
+			return err
+		}
+		rows := [][]string{{"ID", "INVITED BY", "UNTIL", "STATE"}}
+		for _, join := range list.Joins {
+			until := "-"
+			if join.ExpiresAt != nil {
+				until = wording.Minute(*join.ExpiresAt)
+			}
+			rows = append(rows, []string{wording.Short(join.Join), cmp.Or(join.InvitedBy, "-"), until, wording.JoinSummary(join)})
+		}
+		t.AnswerTable(list, rows)
+		for _, join := range list.Failed {
+			if !t.JSON && join.Problem != nil {
+				t.Warn("Join "+wording.Short(join.Join)+" has ended: "+console.Plain(join.Problem.Title), console.Plain(join.Problem.Detail))
+			}
+		}
+		return nil
+	})
+	command.AddCommand(cancelJoinCommand(p))
+	return command
+}
+
+func cancelJoinCommand(p *task.Program) *cobra.Command {
+	return p.NodeCommand(&cobra.Command{
+		Use:   "cancel ID",
+		Short: "Stop waiting to join a chat",
+		Long: `Stop waiting to join a chat. ID is the join's id, or the start of it, from
+demes chat joins. If you were accepted already, the members may still list you.`,
+		Args: cmdline.Needs("an id"),
+	}, func(ctx context.Context, t *task.Task) error {
+		list, err := client.Get[task.JoinList](ctx, t.Node, "/joins")
+		if err != nil {
+			return err
+		}
+		wanted := strings.ToUpper(strings.TrimSpace(t.Args[0]))
+		fitting := slices.DeleteFunc(list.Joins, func(join demes.JoinView) bool { return wanted == "" || !strings.HasPrefix(join.Join, wanted) })
+		switch len(fitting) {
+		case 0:
+			return demes.Problem(demes.CodeUnknownJoin, "No waiting join has this id", "It may have ended. See the ids with: demes chat joins.")
+		case 1:
+			return t.Node.Call(ctx, "DELETE", client.Path("joins", fitting[0].Join), nil, nil)
+		}
+		return demes.Problem(demes.CodeBadInput, "Several joins have an id that starts like this", "Give more of the id. None was cancelled.")
+	})
+}

@@ -1,4 +1,0 @@
-package cli
-
-// ignoreBackgroundReads has nothing to do: Windows stops no process for reading.
-func ignoreBackgroundReads() {}

@@ -1,0 +1,231 @@
+// Package membercmd has the commands that list, add, remove and block people.
+package membercmd
+
+import (
+	"context"
+	"fmt"
+	"slices"
+
+	"github.com/spf13/cobra"
+
+	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/cli/choose"
+	"github.com/demes-chat/demes/internal/cli/cmdline"
+	"github.com/demes-chat/demes/internal/cli/console"
+	"github.com/demes-chat/demes/internal/cli/task"
+	"github.com/demes-chat/demes/internal/cli/wording"
+)
+
+// List makes "demes member list".
+func List(p *task.Program) *cobra.Command {
+	return p.ChatCommand(&cobra.Command{
+		Use:   "members",
+		Short: "List the members of a chat",
+		Long: `List the members of a chat: how you are connected with them, up to which message
+they have received and read the chat, and the order in which they host it.
+Keepers store and relay messages, and cannot read them.`,
+	}, func(_ context.Context, t *task.Task) error {
+		me := choose.OwnAccount(t.Chat)
+		rows := [][]string{{"DEVICE", "NAME", "ROLE", "ONLINE", "PATH", "RTT", "RECEIVED", "READ", "HOST ORDER"}}
+		for _, m := range t.Chat.Members {
+			name := m.Name
+			switch {
+			case m.Device == t.Chat.Me:
+				name += " (you)"
+			case m.Account == me:
+				name += " (your other device)"
+			case m.Blocked:
+				name += " (blocked)"
+			}
+			if m.Keeper {
+				rows = append(rows, []string{wording.Short(m.Device), name, "keeper", presence(m), pathTo(m), "-", "-", "-", "-"})
+				continue
+			}
+			rows = append(rows, []string{wording.Short(m.Device), name, string(m.Role), presence(m), pathTo(m),
+				wording.Milliseconds(m.RTTms), fmt.Sprint(m.Held), fmt.Sprint(m.Read), hostOrder(t.Chat, m.Device)})
+		}
+		t.AnswerTable(t.Chat, rows)
+		return nil
+	})
+}
+
+// Add makes "demes member add".
+func Add(p *task.Program) *cobra.Command {
+	var history bool
+	command := &cobra.Command{
+		Use:   "add NAME...",
+		Short: "Add people you know to a chat",
+		Long: `Add people whom you share another chat with. They need no invite link, and join by
+themselves when they are online. The command does not wait for that: they read
+only what is written after they have joined, unless you add --history.`,
+		Args: cmdline.NeedsAtLeast("a name"),
+	}
+	command.Flags().BoolVar(&history, "history", false, "let them read everybody's earlier messages")
+	return p.ChatCommand(command, func(ctx context.Context, t *task.Task) error {
+		people, err := t.FindPeople(ctx, t.Args)
+		if err != nil {
+			return err
+		}
+		return t.Node.Call(ctx, "POST", t.InChat("members"), map[string]any{"accounts": people, "history": history}, nil)
+	})
+}
+
+// presence says whether a member is online, or when this device last saw it online.
+func presence(m demes.MemberView) string {
+	switch {
+	case m.Revoked:
+		return "revoked by its owner"
+	case m.Incompatible && m.Release == demes.ReleaseNewer:
+		return "cannot connect: update your DeMes"
+	case m.Incompatible:
+		return "cannot connect: has to update DeMes"
+	case m.Asleep:
+		return "yes, asleep"
+	case m.Online && m.Release == demes.ReleaseNewer:
+		return "yes, with a newer DeMes"
+	case m.Online:
+		return "yes"
+	case m.LastSeen != nil:
+		return "last seen " + wording.Minute(*m.LastSeen)
+	}
+	return "no"
+}
+
+// pathTo says how a member is connected with this device.
+func pathTo(m demes.MemberView) string {
+	switch {
+	case m.Path == nil:
+		return "-"
+	case *m.Path == demes.PathRelayed && m.Through != "":
+		return "through " + m.Through
+	}
+	return string(*m.Path)
+}
+
+// hostOrder is a member's place in the order of hosts. The first one hosts now.
+func hostOrder(chat demes.ChatView, device string) string {
+	var order []string
+	if chat.Host != nil {
+		order = append(order, chat.Host.Device)
+	}
+	for _, rank := range chat.Succession {
+		if !slices.Contains(order, rank.Device) {
+			order = append(order, rank.Device)
+		}
+	}
+	if place := slices.Index(order, device); place >= 0 {
+		return fmt.Sprint(place + 1)
+	}
+	return "-"
+}
+
+// Ping makes "demes member ping".
+func Ping(p *task.Program) *cobra.Command {
+	return p.ChatCommand(&cobra.Command{Use: "ping", Short: "Show the round-trip times to the members of a chat"}, func(_ context.Context, t *task.Task) error {
+		rows := [][]string{{"NAME", "RTT"}}
+		for _, m := range t.Chat.Members {
+			switch {
+			case m.Device == t.Chat.Me:
+			case m.Online:
+				rows = append(rows, []string{m.Name, wording.Milliseconds(m.RTTms)})
+			default:
+				rows = append(rows, []string{m.Name, "offline"})
+			}
+		}
+		t.AnswerTable(t.Chat, rows)
+		return nil
+	})
+}
+
+// Knocks makes "demes member knocks".
+func Knocks(p *task.Program) *cobra.Command {
+	command := p.ChatCommand(&cobra.Command{
+		Use:   "knocks",
+		Short: "List people who ask to join a chat, and let them in",
+		Long:  "List people who ask to join a chat without an invite. To let them in, use\ndemes knocks admit.",
+		Args:  cmdline.NoCommand,
+	}, func(_ context.Context, t *task.Task) error {
+		rows := [][]string{{"DEVICE", "NAME", "CODE", "FROM"}}
+		for _, knock := range t.Chat.Knocks {
+			rows = append(rows, []string{wording.Short(knock.Device), knock.Name, knock.Code, knock.Address})
+		}
+		t.AnswerTable(t.Chat, rows)
+		return nil
+	})
+	command.AddCommand(
+		decideCommand(p, true, "admit NAME", "Let a person in", "Let a person in. First compare the code: both of you must see the same."),
+		decideCommand(p, false, "refuse NAME", "Turn a person away", "Turn a person away."),
+	)
+	return command
+}
+
+func decideCommand(p *task.Program, admit bool, use, short, long string) *cobra.Command {
+	return p.ChatCommand(&cobra.Command{Use: use, Short: short, Long: long, Args: cmdline.Needs("a name")}, func(ctx context.Context, t *task.Task) error {
+		var waiting []demes.Peer
+		for _, knock := range t.Chat.Knocks {
+			waiting = append(waiting, demes.Peer{Device: knock.Device, Name: knock.Name})
+		}
+		if len(waiting) == 0 {
+			return demes.Problem(demes.CodeUnknownMember, "Nobody is asking to join this chat", "They may have given up. Ask them to try again.")
+		}
+		who, err := choose.Peer(waiting, t.Args[0], "request to join from")
+		if err != nil {
+			return err
+		}
+		return t.Node.Call(ctx, "POST", t.InChat("knocks", who.Device), map[string]bool{"admit": admit}, nil)
+	})
+}
+
+// Role makes "demes member role".
+func Role(p *task.Program) *cobra.Command {
+	return p.ChatCommand(&cobra.Command{
+		Use:   "role NAME admin|member",
+		Short: "Make a member an admin, or an admin a member",
+		Long: `Make a member an admin, or an admin a member. Only the founder can do that.
+Admins change the title and the settings, delete anyone's messages and remove
+members.`,
+		Args: func(cmd *cobra.Command, args []string) error {
+			if len(args) == 2 && args[1] != string(demes.RoleAdmin) && args[1] != string(demes.RoleMember) {
+				return console.Usagef("a role is admin or member, not %q; see: %s --help", console.Plain(args[1]), cmd.CommandPath())
+			}
+			return cmdline.Needs("a name", "a role")(cmd, args)
+		},
+	}, func(ctx context.Context, t *task.Task) error {
+		who, err := choose.Person(t.Chat, t.Args[0])
+		if err != nil {
+			return err
+		}
+		return t.CallInOrder(ctx, "PUT", t.InChat("members", who.Account, "role"), map[string]string{"role": t.Args[1]})
+	})
+}
+
+// Remove makes "demes member remove".
+func Remove(p *task.Program) *cobra.Command {
+	command := &cobra.Command{
+		Use:   "remove NAME",
+		Short: "Remove a member from a chat, and cancel its invite links",
+		Long: `Remove a member with all their devices. They keep the messages they have. All
+open invite links of the chat are cancelled, because they may know them. People
+who were added by name still arrive.
+
+The founder can remove everybody, and admins can remove members. On a terminal
+you are asked first.`,
+		Args: cmdline.Needs("a name"),
+	}
+	p.AddYesFlag(command)
+	return p.ChatCommand(command, func(ctx context.Context, t *task.Task) error {
+		who, err := choose.Person(t.Chat, t.Args[0])
+		if err != nil {
+			return err
+		}
+		if sure, err := t.ConfirmUnlessScript(ctx, fmt.Sprintf("Remove %s, and cancel all open invite links?", console.Plain(who.Name))); err != nil || !sure {
+			return err
+		}
+		if err := t.Node.Call(ctx, "DELETE", t.InChat("members", who.Device), nil, nil); err != nil {
+			return err
+		}
+		t.Answer(who, "%s is being removed. All open invite links are cancelled. For a new one, use demes invite.\n", console.Plain(who.Name))
+		t.WarnOfWaiting()
+		return nil
+	})
+}

@@ -1,0 +1,162 @@
+// Package messagecmd has the commands that write and read messages, polls and mini apps.
+package messagecmd
+
+import (
+	"context"
+	"crypto/rand"
+	"slices"
+
+	"github.com/spf13/cobra"
+
+	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/api/client"
+	"github.com/demes-chat/demes/internal/cli/cmdline"
+	"github.com/demes-chat/demes/internal/cli/console"
+	"github.com/demes-chat/demes/internal/cli/task"
+)
+
+// Send makes "demes send".
+func Send(p *task.Program) *cobra.Command {
+	var files []string
+	var original bool
+	var sound soundFlags
+	command := &cobra.Command{
+		Use:   "send TEXT...",
+		Short: "Send a message or files",
+		Long: `Send a message. If nobody is online, it is sent as soon as a member is. "-"
+reads the message from standard input.
+
+With --file it sends a file of up to 2 GB, and the text is its caption. Repeat
+--file to send up to 10 files in one message.
+
+Photos and videos lose the place where they were taken, with their other
+metadata. One that is damaged or of an unknown format is sent as it is, with a
+warning.
+
+With --voice, a sound file is a voice message. DeMes does not decode it: give
+--duration and --waveform to have them shown before it is played.`,
+		Example: `  demes send we meet at eight
+  demes send --file lake.jpg --file duck.jpg our trip
+  demes send --file hello.ogg --voice --duration 12s`,
+		Args: func(cmd *cobra.Command, args []string) error {
+			if len(args) == 0 && len(files) == 0 && cmd.Flags().Changed("chat") { // -cheers is the chat "heers"
+				return console.Usagef("%q needs a message; %s", cmd.CommandPath(), cmdline.DashHint(cmd))
+			} else if len(args) == 0 && len(files) == 0 {
+				return cmdline.Needs("a message")(cmd, args)
+			}
+			return nil
+		},
+	}
+	command.Flags().StringArrayVar(&files, "file", nil, "send the file at `PATH`")
+	command.Flags().BoolVar(&original, "original", false, "send photos and videos as they are, with the place where they were taken")
+	sound.addTo(command)
+	return p.ChatCommand(command, func(ctx context.Context, t *task.Task) error {
+		about, err := sound.describe(len(files))
+		if err != nil {
+			return err
+		}
+		if about.RemovePlace = !original; len(files) > 0 {
+			return sendFiles(ctx, t, files, about)
+		}
+		text, err := t.ReadMessage(t.Args)
+		if err != nil {
+			return err
+		}
+		sent, err := t.Node.Send(ctx, t.Chat.ID, text, rand.Text())
+		if err != nil {
+			return err
+		}
+		answerSent(t, sent)
+		return nil
+	})
+}
+
+// answerSent answers with a new message, and warns if it has to wait because no other device is online.
+func answerSent(t *task.Task, sent demes.MessageView) {
+	t.Answer(sent, "")
+	others := slices.DeleteFunc(slices.Clone(t.Chat.Members), func(m demes.MemberView) bool { return m.Device == t.Chat.Me })
+	isShared := len(others)+len(t.Chat.Invited) > 0
+	anyOnline := slices.ContainsFunc(others, func(m demes.MemberView) bool { return m.Online })
+	if !t.JSON && isShared && !anyOnline {
+		t.Warn("Not sent yet: nobody else is online", "The message is saved. It goes out when another member is online while DeMes runs here.")
+	}
+}
+
+const aboutMessage = `
+
+MESSAGE is the number or name that demes tail shows before the message, or its id
+from demes tail --json.`
+
+// Edit makes "demes message edit".
+func Edit(p *task.Program) *cobra.Command {
+	return p.ChatCommand(&cobra.Command{
+		Use:   "edit MESSAGE TEXT...",
+		Short: "Edit a message you sent",
+		Long: `Edit a message you sent. "-" reads the new text from standard input.
+"" removes the caption of files.` + aboutMessage,
+		Args: cmdline.NeedsAtLeast("a message", "its new text"),
+	}, func(ctx context.Context, t *task.Task) error {
+		message, err := findMessage(ctx, t, t.Args[0])
+		if err != nil {
+			return err
+		}
+		text, err := t.ReadMessage(t.Args[1:])
+		if err != nil {
+			return err
+		}
+		return t.Node.Call(ctx, "PATCH", message, map[string]string{"text": text}, nil)
+	})
+}
+
+// Delete makes "demes message delete".
+func Delete(p *task.Program) *cobra.Command {
+	var here bool
+	command := &cobra.Command{
+		Use:   "delete MESSAGE",
+		Short: "Delete a message for everyone, or for you",
+		Long: `Delete a message you sent from the devices of all members. The founder and
+admins can delete any message. People who have read it may have copied it.
+
+With --for-me, delete any message from this device, with its files. The other
+members and your other devices keep it. This cannot be undone.` + aboutMessage,
+		Args: cmdline.Needs("a message"),
+	}
+	command.Flags().BoolVar(&here, "for-me", false, "delete it only from this device")
+	return p.ChatCommand(command, func(ctx context.Context, t *task.Task) error {
+		message, err := findMessage(ctx, t, t.Args[0])
+		if err != nil {
+			return err
+		}
+		if here {
+			message += client.Path("here")
+		}
+		return t.Node.Call(ctx, "DELETE", message, nil, nil)
+	})
+}
+
+// React makes "demes message react".
+func React(p *task.Program) *cobra.Command {
+	var off bool
+	command := &cobra.Command{
+		Use:   "react MESSAGE EMOJI",
+		Short: "React to a message with an emoji",
+		Long:  "React to a message with an emoji, or take your reaction back with --off." + aboutMessage,
+		Args:  cmdline.Needs("a message", "an emoji"),
+	}
+	command.Flags().BoolVar(&off, "off", false, "take your reaction back")
+	return p.ChatCommand(command, func(ctx context.Context, t *task.Task) error {
+		message, err := findMessage(ctx, t, t.Args[0])
+		if err != nil {
+			return err
+		}
+		return t.Node.Call(ctx, putOrDelete(off), message+client.Path("reactions", t.Args[1]), nil, nil)
+	})
+}
+
+// putOrDelete is the method that sets something, or with --off takes it back.
+func putOrDelete(off bool) string {
+	if off {
+		return "DELETE"
+	}
+	return "PUT"
+}

@@ -1,0 +1,277 @@
+package nodecmd
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/api/client"
+	"github.com/demes-chat/demes/internal/cli/cmdline"
+	"github.com/demes-chat/demes/internal/cli/console"
+	"github.com/demes-chat/demes/internal/cli/task"
+	"github.com/demes-chat/demes/internal/files/blob"
+	"github.com/demes-chat/demes/internal/platform/keystore"
+	"github.com/demes-chat/demes/internal/text/humanparse"
+)
+
+const (
+	// leastFree is how much free space a disk should have: a busy chat writes some
+	// megabytes a day.
+	leastFree = 200 << 20
+	// mostOff is how wrong the clock may be.
+	mostOff = 2 * time.Minute
+	// networkTries is how often the node is asked while its search has no result: half a minute.
+	networkTries = 10
+)
+
+// These results do not hold for a keeper, which invites nobody and has to start by itself.
+const (
+	inviteToCheck  = "To check them, create an invite (demes invite) and run demes node doctor again."
+	routerNotAsked = "Not checked: your router is asked for a port once you invite somebody"
+	keyInFile      = "The key of your chats is stored next to them: anyone who can read the data folder can read your chats"
+	setPassphrase  = "Set a passphrase: demes node passphrase set"
+)
+
+// forKeeper says the results as they hold for a keeper.
+var forKeeper = strings.NewReplacer(
+	inviteToCheck, "Run demes node doctor again when a member in another network is online.",
+	routerNotAsked, "Not checked: your router is asked for a port once a member is in another network",
+	keyInFile, "A keeper has no key that opens messages",
+	setPassphrase, "",
+)
+
+// check is one result of demes node doctor.
+type check struct {
+	Name   string `json:"name"`
+	OK     bool   `json:"ok"`
+	Detail string `json:"detail"`
+	Advice string `json:"advice"` // empty when there is nothing to improve
+}
+
+// Doctor makes "demes node doctor".
+func Doctor(p *task.Program) *cobra.Command {
+	command := &cobra.Command{
+		Use:   "doctor",
+		Short: "Check your network, clock, disk and keys",
+		Long: `Check your network, clock, disk and keys, and get advice. The exit code is 1
+when something needs your attention.`,
+		Args: cmdline.Needs(),
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			checks := checkNode(p, cmd)
+			dir, err := p.Folder()
+			if err != nil {
+				return err
+			}
+			node := p.RunningNode(cmd.Context())
+			if _, err := os.Stat(dir); err == nil {
+				checks = append(checks, checkDisk(dir))
+				if node != nil || dir != p.Service { // only the running service says whether it is a keeper, which needs no passphrase
+					checks = append(checks, checkKey(dir))
+				}
+			}
+			if node != nil {
+				checks = append(checks, checkBackups(cmd.Context(), node)...)
+			}
+			if node != nil && task.IsKeeper(cmd.Context(), node) {
+				for i, c := range checks {
+					checks[i].Detail, checks[i].Advice = forKeeper.Replace(c.Detail), forKeeper.Replace(c.Advice)
+				}
+			}
+			return printChecks(p, checks)
+		},
+	}
+	p.AddJSONFlag(command)
+	return command
+}
+
+func printChecks(p *task.Program, checks []check) error {
+	well := true
+	for _, c := range checks {
+		well = well && c.OK
+		if p.JSON {
+			continue
+		}
+		mark := "ok"
+		if !c.OK {
+			mark = "bad"
+		}
+		p.Printf("%-4s  %-8s %s\n", mark, c.Name, console.Plain(c.Detail))
+		if c.Advice != "" {
+			p.Printf("               %s\n", console.Plain(c.Advice))
+		}
+	}
+	if p.JSON {
+		p.PrintJSON(map[string][]check{"checks": checks})
+	}
+	if !well {
+		return fmt.Errorf("something needs your attention: see above")
+	}
+	return nil
+}
+
+// checkNode checks what only a running node knows.
+func checkNode(p *task.Program, cmd *cobra.Command) []check {
+	node, err := p.NodeOrService(cmd)
+	if err == nil {
+		var network demes.NetworkView
+		if network, err = settledNetwork(cmd.Context(), node); err == nil {
+			return []check{checkReach(network), checkRouter(network), checkSearch(network), checkClock(network)}
+		}
+	}
+	c := check{Name: "node", Detail: err.Error()}
+	if problem := (*demes.Error)(nil); errors.As(err, &problem) {
+		c.Detail, c.Advice = problem.Title+", so the network and the clock are not checked", problem.Detail
+	}
+	return []check{c}
+}
+
+// settledNetwork gives a search that has just begun some time. Each call waits for it a little.
+func settledNetwork(ctx context.Context, node *client.Client) (v demes.NetworkView, err error) {
+	for range networkTries {
+		if v, err = client.Get[demes.NetworkView](ctx, node, "/network"); err != nil || v.Search != demes.SearchStarting {
+			break
+		}
+	}
+	return v, err
+}
+
+// checkReach says who can connect to the node.
+func checkReach(v demes.NetworkView) check {
+	advice := fmt.Sprintf("Turn on UPnP in your router, or forward port %d (UDP and TCP) to this computer. A member on a server helps everyone in the chat: see docs/server.md.", v.Port)
+	switch {
+	case v.Reach == demes.ReachAll && len(v.Open) > 0:
+		return check{Name: "reach", OK: true, Detail: "Anyone can connect to this node, at " + strings.Join(v.Open, " and ")}
+	case v.Reach == demes.ReachAll:
+		return check{Name: "reach", OK: true, Detail: fmt.Sprintf("Anyone can connect to this node, through %d other members", v.Relays)}
+	case v.Reach == demes.ReachNone:
+		return check{Name: "reach", Detail: "This computer has no network", Advice: "Connect it by Wi-Fi or cable. What you write is sent then."}
+	case v.Reach == demes.ReachSought:
+		return check{Name: "reach", OK: true, Detail: "People in other networks can connect to this node, but it may take a minute and fails with some routers", Advice: advice}
+	case v.Search == demes.SearchIdle || v.Search == demes.SearchOff && v.Router == demes.RouterIdle:
+		return check{Name: "reach", OK: true, Detail: "People in your local network can connect to this node. Other networks are not checked",
+			Advice: inviteToCheck}
+	}
+	return check{Name: "reach", Detail: "Only people in your local network can connect to this node", Advice: advice}
+}
+
+// routerProblems says why a router opens no port, and what helps.
+var routerProblems = map[demes.RouterProblem]check{
+	demes.RouterSilent: {Detail: "No router answers the request for a port (PCP, NAT-PMP or UPnP)",
+		Advice: "Turn on UPnP in your router. A VPN or this computer's firewall may also be in the way."},
+	demes.RouterRefuses: {Detail: "Your router refuses to open a port for this node",
+		Advice: "In its settings, allow this computer to open ports."},
+	demes.RouterFull: {Detail: "Your router has no free port for this node",
+		Advice: "Remove port forwardings that you do not need, or choose another port with --p2p-port. Some routers also say this when they have no public address."},
+	demes.RouterOffline: {Detail: "Your router has no public address, so it opens no port",
+		Advice: "It is offline, or stands behind another router, which may be your provider's."},
+	demes.RouterPrivate: {Detail: "Your router stands behind another router, so its ports do not lead to the internet",
+		Advice: "If the other one is yours, forward the port there too. Otherwise ask your provider for a public IPv4 address."},
+}
+
+// checkRouter is never bad by itself: checkReach says what follows from it.
+func checkRouter(v demes.NetworkView) check {
+	c := check{Name: "router", OK: true, Detail: "Your router does not open a port for this node (PCP, NAT-PMP or UPnP)"}
+	problem, known := routerProblems[v.RouterProblem]
+	switch {
+	case known:
+		c.Detail, c.Advice = problem.Detail, problem.Advice
+	case v.Mapped:
+		c.Detail = "Your router opens a port for this node"
+	case v.Router == demes.RouterOff:
+		c.Detail = "Asking your router for a port is turned off (see demes node network)"
+	case v.Router == demes.RouterIdle:
+		c.Detail = routerNotAsked
+	}
+	if len(v.Open) > 0 { // the port is open in another way
+		c.Advice = ""
+	}
+	if v.Pinhole {
+		c.Detail += ". For IPv6, its firewall lets others in"
+	}
+	return c
+}
+
+// checkSearch says whether members who have a new address can be found.
+func checkSearch(v demes.NetworkView) check {
+	const search = "The search for members in the BitTorrent network "
+	switch v.Search {
+	case demes.SearchOff:
+		return check{Name: "search", OK: true, Detail: search + "is turned off (see demes node network)"}
+	case demes.SearchIdle:
+		return check{Name: "search", OK: true, Detail: "Not checked: there is nobody to look for in the BitTorrent network"}
+	case demes.SearchWorks:
+		return check{Name: "search", OK: true, Detail: search + "works"}
+	case demes.SearchStarting:
+		return check{Name: "search", Detail: search + "has no result yet", Advice: "Run demes node doctor again in a minute."}
+	}
+	return check{Name: "search", Detail: search + "does not work",
+		Advice: "Your network may block it, or UDP. A member on a server makes it unnecessary: see docs/server.md."}
+}
+
+func checkClock(v demes.NetworkView) check {
+	off, way := time.Duration(v.ClockOff)*time.Millisecond, "ahead of"
+	if off < 0 {
+		way = "behind"
+	}
+	switch {
+	case v.Connected == 0:
+		return check{Name: "clock", OK: true, Detail: "No member is online to compare your clock with"}
+	case off.Abs() > mostOff:
+		advice := "Let your system set the time automatically. Messages show the wrong time, and invites may expire too early or too late."
+		if v.Connected == 1 {
+			advice = "One of the two is wrong. " + advice
+		}
+		by := strings.TrimSuffix(off.Abs().Round(time.Minute).String(), "0s")
+		return check{Name: "clock", Detail: fmt.Sprintf("Your clock is %s %s the other members'", by, way), Advice: advice}
+	}
+	return check{Name: "clock", OK: true, Detail: "Your clock is right"}
+}
+
+func checkDisk(dir string) check {
+	free, err := blob.FreeSpace(dir)
+	switch {
+	case err != nil:
+		return check{Name: "disk", OK: true, Detail: "The free disk space is unknown: " + err.Error()}
+	case free < leastFree:
+		return check{Name: "disk", Detail: "Only " + humanparse.SizeText(free) + " are free", Advice: "Free some space. On a full disk DeMes cannot save messages."}
+	}
+	return check{Name: "disk", OK: true, Detail: humanparse.SizeText(free) + " are free"}
+}
+
+// checkKey says what protects the chats on this disk.
+func checkKey(dir string) check {
+	place, err := keystore.PlaceOfKey(dir)
+	switch {
+	case err != nil:
+		return check{Name: "key", Detail: "The key of your chats cannot be read: " + err.Error(), Advice: "Check that the data folder belongs to you."}
+	case place == keystore.KeyPassphrase:
+		return check{Name: "key", OK: true, Detail: "Your chats are protected by a passphrase"}
+	case place == keystore.KeyKeychain:
+		return check{Name: "key", OK: true, Detail: "Your chats are protected by the system's keychain"}
+	}
+	return check{Name: "key", OK: true, Detail: keyInFile,
+		Advice: setPassphrase}
+}
+
+// checkBackups returns what is wrong with the node's backups: nothing, if all is well or it does not say.
+func checkBackups(ctx context.Context, node *client.Client) (bad []check) {
+	account, _ := client.Get[demes.AccountView](ctx, node, "/account")
+	if account.RestoreCutShort {
+		bad = append(bad, check{Name: "restore", Detail: "Restoring your backup was cut short, so this is still a new account",
+			Advice: `Choose "I already use DeMes" in the page again: demes open`})
+	}
+	if !account.BackupFailed {
+		return bad
+	}
+	if state, _ := client.Get[demes.BackupView](ctx, node, "/backup"); state.Failure != nil {
+		why := state.Failure.Problem
+		bad = append(bad, check{Name: "backup", Detail: "Your last backup failed. " + why.Title, Advice: why.Detail})
+	}
+	return bad
+}

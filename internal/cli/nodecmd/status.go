@@ -1,0 +1,148 @@
+// Package nodecmd has the commands that check, set up, lock and stop a running node.
+package nodecmd
+
+import (
+	"context"
+	"fmt"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/api/client"
+	"github.com/demes-chat/demes/internal/cli/console"
+	"github.com/demes-chat/demes/internal/cli/task"
+	"github.com/demes-chat/demes/internal/cli/wording"
+)
+
+// Status makes "demes status".
+func Status(p *task.Program) *cobra.Command {
+	return p.NodeCommand(&cobra.Command{
+		Use:   "status",
+		Short: "Show the state of your node and your chats",
+		Long:  "Show the state of your node and your chats, one line for each. --verbose shows\nthe details.",
+	}, func(ctx context.Context, t *task.Task) error {
+		node, err := client.Get[demes.NodeView](ctx, t.Node, "/node")
+		if err != nil {
+			return err
+		}
+		list, err := t.Chats(ctx)
+		if err != nil {
+			return err
+		}
+		problems := checkBackups(ctx, t.Node)
+		if dir, err := t.Folder(); err == nil {
+			if disk := checkDisk(dir); !disk.OK {
+				problems = append(problems, disk)
+			}
+		}
+		waiting, _ := client.Get[task.JoinList](ctx, t.Node, "/joins") // a node of an earlier release has no such list
+		switch {
+		case t.JSON:
+			t.PrintJSON(struct {
+				Node demes.NodeView `json:"node"`
+				task.ChatList
+				Problems []check          `json:"problems,omitempty"`
+				Joins    []demes.JoinView `json:"joins,omitempty"`
+			}{node, list, problems, waiting.Joins})
+			return nil
+		case t.Verbose:
+			showDetails(t, node, list)
+		default:
+			showStatus(t, node, list)
+		}
+		for _, join := range waiting.Joins {
+			t.Printf("\nJoining a chat: %s (see demes chat joins)\n", console.Plain(wording.JoinSummary(join)))
+		}
+		for _, c := range problems {
+			t.Printf("\n! %s.\n  %s\n", console.Plain(c.Detail), console.Plain(c.Advice))
+		}
+		return nil
+	})
+}
+
+func showStatus(t *task.Task, node demes.NodeView, list task.ChatList) {
+	role := ""
+	if node.Keeper {
+		role = " (a keeper: it cannot read messages)"
+	}
+	t.Printf("%s%s, at http://localhost:%d/\n", console.Plain(node.Name), role, t.Node.Port)
+	warnIfRestored(t, node)
+	warnOfKeyLog(t, node)
+	var rows [][]string
+	for _, chat := range list.Chats {
+		unread := ""
+		if chat.Desk.Unread > 0 {
+			unread = fmt.Sprintf("%d unread", chat.Desk.Unread)
+		}
+		rows = append(rows, []string{"  " + chat.Title, presentIn(chat), wording.Summary(chat), unread})
+	}
+	for _, join := range list.Returning {
+		rows = append(rows, []string{"  " + join.Title, "", wording.RejoinState(join)})
+	}
+	t.Table(rows)
+}
+
+func showDetails(t *task.Task, node demes.NodeView, list task.ChatList) {
+	t.Table([][]string{
+		{"name", node.Name},
+		{"device", node.Device},
+		{"version", node.Version},
+		{"page", fmt.Sprintf("http://localhost:%d/", t.Node.Port)},
+		{"data", node.DataDir},
+		{"addresses", strings.Join(node.Addresses, " ")},
+	})
+	warnIfRestored(t, node)
+	warnOfKeyLog(t, node)
+	for _, chat := range list.Chats {
+		t.Printf("\n%s\n", console.Plain(chat.Title))
+		t.Table([][]string{
+			{"  id", chat.ID},
+			{"  state", wording.StateOf(chat)},
+			{"  host", wording.NameOf(chat.Host)},
+			{"  next host", wording.NameOf(chat.Next)},
+			{"  members", presentIn(chat)},
+			{"  messages", fmt.Sprint(chat.Position)},
+		})
+		if problem := wording.ProblemOf(chat); problem != nil {
+			t.Printf("  ! %s\n    %s\n", console.Plain(problem.Title), console.Plain(problem.Detail))
+		}
+	}
+	for _, join := range list.Returning {
+		t.Printf("\n%s\n", console.Plain(join.Title))
+		t.Table([][]string{{"  id", join.Chat}, {"  state", wording.RejoinState(join)}})
+		if join.Problem != nil {
+			t.Printf("    %s\n    To remove the chat from the list: demes chat leave --chat %s\n", console.Plain(join.Problem.Detail), wording.Short(join.Chat))
+		}
+	}
+}
+
+func warnIfRestored(t *task.Task, node demes.NodeView) {
+	if node.Restored {
+		t.Printf("\n! This profile was restored from a backup, or copied.\n  If another copy is running, stop it. Before you can write in a chat, DeMes asks\n  its members what this copy is missing.\n\n")
+	}
+}
+
+// presentIn says how many people are online, however many devices they have. Keepers are not
+// among them.
+func presentIn(chat demes.ChatView) string {
+	people := map[string]bool{}
+	for _, m := range chat.Members {
+		if !m.Keeper {
+			people[m.Account] = people[m.Account] || m.Online
+		}
+	}
+	online := 0
+	for _, here := range people {
+		if here {
+			online++
+		}
+	}
+	return fmt.Sprintf("%d of %d online", online, len(people))
+}
+
+func warnOfKeyLog(t *task.Task, node demes.NodeView) {
+	if node.KeyLog != "" {
+		t.Printf("\n! The key log is on: %s\n  Anyone who has this file can decrypt recorded connections of this device. To\n  turn it off, restart DeMes without --keylog.\n\n", console.Plain(node.KeyLog))
+	}
+}

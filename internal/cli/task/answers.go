@@ -1,0 +1,59 @@
+package task
+
+import (
+	"context"
+	"fmt"
+
+	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/api"
+	"github.com/demes-chat/demes/internal/cli/console"
+)
+
+// CallInOrder asks for a change that takes effect only when it has its place in the order.
+func (t *Task) CallInOrder(ctx context.Context, method, path string, body any) error {
+	err := t.Node.Call(ctx, method, path, body, nil)
+	if err == nil {
+		t.WarnOfWaiting()
+	}
+	return err
+}
+
+// WarnOfWaiting says for whom such a change has to wait.
+func (t *Task) WarnOfWaiting() {
+	if !t.JSON && len(t.Chat.WaitingFor) > 0 {
+		t.Warn("This waits for "+console.Plain(t.Chat.WaitingText), finishesByItself)
+	}
+}
+
+// WarnOfWaitingChats is WarnOfWaiting for a change in all chats.
+func (t *Task) WarnOfWaitingChats(ctx context.Context) {
+	list, _ := t.Chats(ctx) // the change is saved in any case
+	for _, chat := range list.Chats {
+		if !t.JSON && len(chat.WaitingFor) > 0 {
+			t.Warn(fmt.Sprintf("In %s, this waits for %s", console.InQuotes(chat.Title), chat.WaitingText), finishesByItself)
+		}
+	}
+}
+
+const finishesByItself = "It is saved, and finishes by itself when they are online while DeMes runs here."
+
+// ShowLink prints a link that was just made.
+func (t *Task) ShowLink(made demes.InviteView, qr bool) error {
+	t.Answer(made, "%s\n", console.Plain(made.Link))
+	if !qr {
+		return nil
+	}
+	return t.DrawQR(made.Link)
+}
+
+// DrawQR draws a QR code, but not into JSON.
+func (t *Task) DrawQR(text string) error {
+	if t.JSON {
+		return nil
+	}
+	drawn, err := api.QRText(text)
+	if err == nil {
+		t.Printf("%s", drawn)
+	}
+	return err
+}

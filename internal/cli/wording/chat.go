@@ -1,0 +1,167 @@
+package wording
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/cli/console"
+)
+
+// Summary is a chat's problem or its state, for a table. demes status --verbose shows both,
+// and what to do about the problem.
+func Summary(chat demes.ChatView) string {
+	if problem := ProblemOf(chat); problem != nil {
+		return "! " + problem.Title
+	}
+	return StateOf(chat)
+}
+
+// StateOf says in a few words how a chat is.
+func StateOf(chat demes.ChatView) string {
+	state := string(chat.Phase)
+	switch {
+	case chat.Apart != nil:
+		state += ", " + ApartAdvice(chat)
+	case IsHostStalled(chat):
+		state += fmt.Sprintf(", nothing gets through at %s's device: see %s", chat.Host.Name, commandFor(chat, "chat continue"))
+	case chat.Phase == demes.PhaseLive && chat.Mode == demes.ModeProvisional:
+		state += ", waiting for " + cmp.Or(chat.WaitingText, "members")
+		if slices.ContainsFunc(chat.Members, func(m demes.MemberView) bool { return m.Incompatible }) {
+			state += " (an update is needed: see demes member list)"
+		} else if chat.MembersChanging {
+			state += " (to change members)"
+		}
+	}
+	if chat.CatchingUp != nil {
+		state += fmt.Sprintf(", catching up: %d of %d", chat.CatchingUp.Done, chat.CatchingUp.Total)
+	}
+	if len(chat.Knocks) > 0 {
+		state += fmt.Sprintf(", %d asking to join (see demes member knocks)", len(chat.Knocks))
+	}
+	return state + consentState(chat) + preferencesState(chat.Desk)
+}
+
+// consentState continues a chat's state with what the user has not agreed to.
+func consentState(chat demes.ChatView) string {
+	switch {
+	case chat.Blocked:
+		return ", blocked"
+	case chat.Request != nil:
+		return ", request from " + chat.Request.Name + " (see demes chat accept)"
+	}
+	return ""
+}
+
+// preferencesState continues a chat's state with what only this user sees.
+func preferencesState(desk demes.DeskView) (words string) {
+	if desk.Pinned {
+		words += ", pinned"
+	}
+	if desk.MarkedUnread {
+		words += ", marked unread"
+	}
+	if desk.Archived {
+		words += ", archived"
+	}
+	if desk.Notify == demes.NotifyNone || desk.MutedUntil != nil {
+		words += ", muted"
+	}
+	return words
+}
+
+// RejoinState says in a few words why this device is not back in a chat yet.
+func RejoinState(join demes.JoinView) string {
+	switch {
+	case join.Problem != nil:
+		return "! " + join.Problem.Title
+	case join.Waits != "":
+		return "rejoining, waiting for " + join.Waits
+	}
+	return "rejoining"
+}
+
+// ApartAdvice says in one line what brings this device and the others of a chat together.
+func ApartAdvice(chat demes.ChatView) string {
+	all, one := ApartNames(chat.Apart, "and"), ApartNames(chat.Apart, "or")
+	switch chat.Apart.Step {
+	case demes.ApartMoving:
+		return "this device is joining " + all + " by itself: nothing to do"
+	case demes.ApartConfirm:
+		return fmt.Sprintf("another copy goes on with %s: if you know them, run %s", all, commandFor(chat, "chat join-them"))
+	case demes.ApartKnocking:
+		advice := "you joined while some were away: wait for " + one + " to let you in"
+		if chat.Apart.Code != "" {
+			advice += " (code " + console.Plain(chat.Apart.Code) + ")"
+		}
+		return advice
+	case demes.ApartAskInvite:
+		return "the others go on without this device: ask " + one + " for a new invite, then run demes join LINK"
+	case demes.ApartInvite:
+		return fmt.Sprintf("this device is unknown to %s: send them the link that you get with %s", all, commandFor(chat, "invite"))
+	}
+	return "another copy goes on with " + all // a step of a newer node
+}
+
+// ApartNames lists the members who go on in another branch of a chat.
+func ApartNames(apart *demes.ApartView, conjunction string) string {
+	return cmp.Or(nameList(apart.People, conjunction), "other members")
+}
+
+// commandFor is a command about one chat, ready to be copied.
+func commandFor(chat demes.ChatView, command string) string {
+	return "demes " + command + " -c " + Short(chat.ID)
+}
+
+// ProblemOf returns a chat's problem, unless it only repeats ApartAdvice for older programs.
+func ProblemOf(chat demes.ChatView) *demes.ProblemView {
+	if chat.Problem != nil && chat.Problem.Code == demes.CodeWrongPhase && chat.Apart != nil && chat.Apart.Step == demes.ApartAskInvite {
+		return nil
+	}
+	return chat.Problem
+}
+
+// IsHostStalled reports whether the chat has a host that has long done nothing for this device.
+func IsHostStalled(chat demes.ChatView) bool {
+	return chat.Host != nil && CanContinueWithout(chat, chat.Host.Device)
+}
+
+// CanContinueWithout reports whether the node offers to continue a chat without a device.
+func CanContinueWithout(chat demes.ChatView, device string) bool {
+	return slices.ContainsFunc(chat.CanContinue, func(p demes.Peer) bool { return p.Device == device })
+}
+
+// JoinProgress says in one line how far a join is. It is empty when the join failed.
+func JoinProgress(join demes.JoinView) string {
+	line := map[demes.JoinState]string{
+		demes.JoinConnecting: "connecting",
+		demes.JoinKnocking:   "waiting for a member to let you in",
+		demes.JoinWaiting:    "accepted; waiting for members to come online",
+		demes.JoinJoined:     "joined",
+	}[join.State]
+	switch {
+	case line == "":
+		return ""
+	case join.Problem != nil:
+		line = join.Problem.Title + ": " + join.Problem.Detail
+	case join.State == demes.JoinWaiting && join.Waits != "":
+		line = "accepted; waiting for " + join.Waits
+	}
+	if join.Code != "" {
+		line += "; both of you must see the code " + join.Code
+	}
+	return console.Plain(line)
+}
+
+// JoinSummary is JoinProgress for a table.
+func JoinSummary(join demes.JoinView) string {
+	switch {
+	case join.State == demes.JoinConnecting && join.Waits != "":
+		return "waiting for " + join.Waits
+	case join.State == demes.JoinConnecting && join.Problem != nil:
+		return join.Problem.Title
+	}
+	join.Problem = nil
+	return JoinProgress(join)
+}
