@@ -29,14 +29,17 @@ async function follow(store: Store, api: Api, id: string): Promise<string | null
 }
 
 export async function followJoin(store: Store, api: Api, target: JoinTarget): Promise<string | null> {
-  store.dispatch({ type: 'join', join: { join: '', state: 'connecting', tried: [] } })
+  const asking: Join = { join: '', state: 'connecting', tried: [] }
+  store.dispatch({ type: 'join', join: asking })
   try {
     const { join } = await api.join(target)
-    if (store.get().join === null) return null
+    if (store.get().join !== asking) return null
     store.dispatch({ type: 'join', join: { join, state: 'connecting', tried: [] } })
     return await follow(store, api, join)
   } catch (error) {
-    store.dispatch({ type: 'join', join: { join: '', state: 'failed', tried: [], problem: problemOf(error) } })
+    const problem = problemOf(error)
+    if (store.get().join === asking) store.dispatch({ type: 'join', join: { ...asking, state: 'failed', problem } })
+    else store.dispatch({ type: 'toast', toast: { tone: 'problem', title: problem.title, detail: problem.detail } }) // the user has gone on
     return null
   }
 }
