@@ -17,6 +17,7 @@ import (
 	"github.com/demes-chat/demes/client"
 	"github.com/demes-chat/demes/internal/api"
 	local "github.com/demes-chat/demes/internal/api/client"
+	"github.com/demes-chat/demes/internal/api/signin"
 	"github.com/demes-chat/demes/internal/longtest"
 	"github.com/demes-chat/demes/internal/node/nodetest"
 )
@@ -55,7 +56,7 @@ func newStage(t *testing.T) *stage {
 func (s *stage) serve() {
 	listeners, port, err := api.Listen(0)
 	s.check(err)
-	token := api.NewToken()
+	token := signin.NewToken()
 	server := api.New(api.Config{Node: s.bot.Node, Port: port, Token: token})
 	s.server = server
 	ctx, cancel := context.WithCancel(context.Background())

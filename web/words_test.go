@@ -14,12 +14,12 @@ const nodeWords = "src/words/node.json"
 // shownFields are the fields in which the node sends words that the page shows.
 var shownFields = []string{
 	".Error.Title", ".Error.Detail", ".ProblemView.Title", ".ProblemView.Detail",
-	"/internal/api.Problem.Title", "/internal/api.Problem.Detail",
+	"/internal/api/problem.Problem.Title", "/internal/api/problem.Problem.Detail",
 	".Attempt.Result", ".JoinView.Waits", "/internal/wire.JoinAnswer.Detail",
 }
 
 // values are no words to translate: what came from outside, the name of a field of the API, and a size.
-var values = []string{"shown.text", "badField.location", "SizeText"}
+var values = []string{"Shown.text", "BadField.location", "SizeText"}
 
 // librarySentences are not in the source: what huma says about a field, if a user can cause it,
 // the states of a wire.JoinAnswer, and the usual errors of a disk.

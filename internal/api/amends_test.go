@@ -7,6 +7,7 @@ import (
 	"testing/synctest"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/api/route"
 	"github.com/demes-chat/demes/internal/node/nodetest"
 )
 
@@ -80,7 +81,7 @@ func TestAnEmojiIsPercentEncoded(t *testing.T) {
 	chat := ann.Found("Ducks")
 	sent := ann.Say(chat, "x")
 	for text, status := range map[string]int{"🏳️‍🌈": 202, "👍/👍": 202, "<img src=x>": 400, "../..": 404} {
-		path := "http://" + address + BasePath + "/chats/" + chat.String() + "/messages/" + sent.String() + "/reactions/" + url.PathEscape(text)
+		path := "http://" + address + route.BasePath + "/chats/" + chat.String() + "/messages/" + sent.String() + "/reactions/" + url.PathEscape(text)
 		req, err := http.NewRequestWithContext(t.Context(), http.MethodPut, path, nil)
 		if err != nil {
 			t.Fatal(err)

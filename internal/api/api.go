@@ -7,6 +7,10 @@
 // same, so that neither another site nor a rebound name reaches a handler.
 // Every answer that is not a success is an RFC 9457 problem with a stable code.
 //
+// Every request passes package site (Host and Origin) and package signin (the token).
+// Packages chatroutes and accountroutes have the operations that need little but the
+// node; those that need the server's sockets or its owner are in calls_*.go here.
+//
 // The package calls the node's methods. It opens no store and no connection to
 // other members, and decides nothing about chats.
 // openapi.json in this folder is generated from the code here.
@@ -18,43 +22,38 @@ import (
 	"log/slog"
 	"net/http"
 	"runtime/debug"
-	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
 
-	"github.com/danielgtaylor/huma/v2"
-
+	"github.com/demes-chat/demes/internal/api/accountroutes"
+	"github.com/demes-chat/demes/internal/api/chatroutes"
+	"github.com/demes-chat/demes/internal/api/metrics"
+	"github.com/demes-chat/demes/internal/api/problem"
+	"github.com/demes-chat/demes/internal/api/route"
+	"github.com/demes-chat/demes/internal/api/signin"
+	"github.com/demes-chat/demes/internal/api/site"
 	"github.com/demes-chat/demes/internal/inspect/traffic"
 	"github.com/demes-chat/demes/internal/node"
 	"github.com/demes-chat/demes/internal/notify"
 	"github.com/demes-chat/demes/internal/notify/push"
 )
 
-const (
-	// BasePath is where the API begins.
-	BasePath = "/api/v1"
-
-	// maxLive bounds the open live sockets: a browser with many tabs, a few
-	// tools, and an end to a loop that forgets to close.
-	maxLive = 64
-
-	// callTimeout bounds one call. A call that needs longer than this waits for
-	// something that will not come.
-	callTimeout = 30 * time.Second
-)
+// maxLive bounds the open live sockets: a browser with many tabs, a few
+// tools, and an end to a loop that forgets to close.
+const maxLive = 64
 
 // Config is what a Server needs to know.
 type Config struct {
-	Node     *node.Node // nil: none until Open, because the profile is locked
-	Lock     Lock       // nil: the profile cannot be locked
-	Desktop  Desktop    // nil: none
-	UI       fs.FS      // the built user interface; nil: none
-	Port     int        // the port that Host headers must name
-	IPv6     bool       // the node listens on ::1 too
-	Origin   string     // where a proxy shows the page too, such as https://chat.example.org; empty: nowhere
+	Node     *node.Node         // nil: none until Open, because the profile is locked
+	Lock     accountroutes.Lock // nil: the profile cannot be locked
+	Desktop  Desktop            // nil: none
+	UI       fs.FS              // the built user interface; nil: none
+	Port     int                // the port that Host headers must name
+	IPv6     bool               // the node listens on ::1 too
+	Origin   string             // where a proxy shows the page too, such as https://chat.example.org; empty: nowhere
 	Token    string
-	Browsers Kept // where browsers stay signed in; nil: until the end
+	Browsers signin.Kept // where browsers stay signed in; nil: until the end
 	Push     push.Options
 	Tap      *traffic.Tap // sees the frames of the node; nil: there are none
 	Faults   bool         // serve the fault API
@@ -70,28 +69,21 @@ type Config struct {
 
 // Server answers the requests of this machine's user. It is an http.Handler.
 type Server struct {
-	cfg     Config
-	guard   guard
-	codes   codes
-	pairing pairing
-
-	browsers  *browsers
-	entrances *entrances
-
-	calls *http.ServeMux // everything but the user interface
-	ui    *ui
-	api   huma.API
-	spec  func() []byte // openapi.json
+	cfg      Config
+	guard    *site.Guard
+	sessions *signin.Sessions
+	calls    *http.ServeMux // everything but the user interface
+	routes   *route.Registry
+	ui       *site.UI
+	spec     func() []byte // openapi.json
 
 	node   atomic.Pointer[node.Node]   // nil while the profile is locked
 	pusher atomic.Pointer[push.Sender] // of that node
 
-	started sync.Map // the ids of this user's own chats for which start was called
-
 	sockets sockets
 	pages   pages
 	chooser *notify.Chooser
-	runs    runs
+	runs    *site.Apps
 }
 
 // New makes a server. Close ends its live sockets.
@@ -105,62 +97,41 @@ func New(cfg Config) *Server {
 	if cfg.Tap == nil {
 		cfg.Tap = &traffic.Tap{}
 	}
-	s := &Server{
-		cfg:   cfg,
-		guard: newGuard(cfg.Port, cfg.Token, cfg.Origin),
-
-		browsers:  newBrowsers(cfg),
-		entrances: newEntrances(cfg),
-
-		calls: http.NewServeMux(),
-		ui:    newUI(cfg.UI),
-	}
-	s.codes.now = cfg.Now
+	s := &Server{cfg: cfg, guard: site.NewGuard(cfg.Port, cfg.Origin), calls: http.NewServeMux(), ui: site.NewUI(cfg.UI)}
+	s.runs = site.NewApps(s.guard, s.ui)
+	s.routes = route.NewRegistry(s.calls, s.node.Load, cfg.WithReserve, cfg.Log)
+	s.sessions = signin.New(s.routes, signin.Config{
+		Token: cfg.Token, Port: cfg.Port, IPv6: cfg.IPv6, Origin: cfg.Origin, Guard: s.guard,
+		Browsers: cfg.Browsers, SignedOut: s.dropSignedOut, Now: cfg.Now, Log: cfg.Log,
+	})
 	s.chooser = notify.NewChooser(s.pages.count, cfg.SystemNotifies)
-	s.guard.browsers = s.browsers
 	s.Open(cfg.Node)
-	if cfg.Lock == nil {
-		s.cfg.Lock = open{}
-	}
 	if cfg.Desktop == nil {
 		s.cfg.Desktop = noDesktop{}
 	}
 	s.sockets.end, s.sockets.stop = context.WithCancel(context.Background())
-	s.api = newOperations(s.calls)
+	chatroutes.Register(s.routes)
+	accountroutes.Register(s.routes, cfg.Lock, cfg.Now)
 	s.registerNode()
-	s.registerChats()
-	s.registerConsent()
-	s.registerMessages()
-	s.registerFiles()
-	s.registerAmends()
-	s.registerSearch()
-	s.registerPolls()
 	s.registerCall()
 	s.registerApps()
-	s.registerMinutes()
-	s.registerSettings()
 	s.registerStorage()
 	s.registerPower()
-	s.registerTrace()
-	s.registerJoins()
 	s.registerFaults()
 	s.registerFrames()
-	s.registerLock()
-	s.registerAccount()
-	s.registerDevices()
-	s.registerBrowsers()
-	s.registerPairing()
 	s.registerPush()
 	s.registerDesktop()
 	s.registerNotifications()
-	s.spec = describe(s.api)
+	s.spec = describe(s.routes.Spec())
 	s.handlePlain()
 	return s
 }
 
-// NewCode makes a single-use code that a browser exchanges for the token
-// within 60 seconds.
-func (s *Server) NewCode() string { return s.codes.add(s.guard.start) }
+// NewCode makes a single-use code that a browser exchanges for the token within 60 seconds.
+func (s *Server) NewCode() string { return s.sessions.NewCode() }
+
+// NewSignIn makes such a code, and says where to use it.
+func (s *Server) NewSignIn() signin.SignIn { return s.sessions.NewSignIn() }
 
 // Close ends the live sockets and the pushes, and waits until their goroutines are gone.
 func (s *Server) Close() {
@@ -171,110 +142,58 @@ func (s *Server) Close() {
 
 // handlePlain registers what is no JSON call and so not in huma's hands.
 func (s *Server) handlePlain() {
-	s.calls.HandleFunc("GET "+BasePath+"/openapi.json", func(w http.ResponseWriter, _ *http.Request) {
+	s.calls.HandleFunc("GET "+route.BasePath+"/openapi.json", func(w http.ResponseWriter, _ *http.Request) {
 		w.Header().Set("Content-Type", "application/openapi+json")
 		_, _ = w.Write(s.spec())
 	})
-	s.calls.HandleFunc("GET "+BasePath+"/contact", s.contact)
-	s.calls.HandleFunc("GET "+BasePath+"/live", s.serveLive)
+	s.calls.HandleFunc("GET "+route.BasePath+"/contact", s.contact)
+	s.calls.HandleFunc("GET "+route.BasePath+"/live", s.serveLive)
 	s.calls.HandleFunc("GET /healthz", func(w http.ResponseWriter, _ *http.Request) {
 		w.Header().Set("Content-Type", "text/plain; charset=utf-8")
 		_, _ = w.Write([]byte("ok\n"))
 	})
-	s.handleDiagnostics()
+	metrics.Handle(s.calls, s.stats)
 }
 
 // ServeHTTP passes a request through the checks and to its handler.
 func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	defer s.recover(w, r)
-	secure(w.Header())
-	if hostName(r) == s.entrances.unused {
-		s.entrances.serveUnused(w, r)
+	site.Secure(w.Header())
+	if s.sessions.ServeUnused(w, r) || s.runs.Serve(w, r) {
 		return
 	}
-	if at, isApp := s.guard.appPlace(r); isApp {
-		s.serveApp(w, r, at)
+	if refusal := s.guard.Place(r); refusal != nil {
+		problem.Write(w, refusal)
 		return
 	}
-	if problem := s.guard.place(r); problem != nil {
-		writeProblem(w, problem)
+	if s.sessions.ServeWayIn(w, r) {
 		return
 	}
-	if s.entrances.serve(w, r) {
-		return
-	}
-	if !isCall(r.URL.Path) {
-		allowApps(w.Header(), s.guard.pages[strings.ToLower(r.Host)])
+	if !route.IsCall(r.URL.Path) {
+		s.guard.AllowApps(w.Header(), r)
 		s.ui.ServeHTTP(w, r)
 		return
 	}
 	w.Header().Set("Cache-Control", "no-store")
-	granted := s.guard.caller(r)
+	granted := s.sessions.Caller(r)
 	if granted == nil && !tokenless[r.URL.Path] {
-		writeProblem(w, unauthorized())
+		problem.Write(w, problem.Unauthorized())
 		return
 	}
-	if problem := unroutable(s.calls, w, r); problem != nil {
-		writeProblem(w, problem)
+	if refusal := route.Unroutable(s.calls, w, r); refusal != nil {
+		problem.Write(w, refusal)
 		return
 	}
-	if problem := s.unserved(r.URL.Path); problem != nil {
-		writeProblem(w, problem)
+	if refusal := s.unserved(r.URL.Path); refusal != nil {
+		problem.Write(w, refusal)
 		return
 	}
 	if granted == nil {
 		s.calls.ServeHTTP(w, r)
 		return
 	}
-	granted.serve(s.calls, w, r)
+	granted.Serve(s.calls, w, r)
 }
-
-// isCall tells calls from files of the user interface.
-func isCall(path string) bool {
-	return path == "/healthz" || path == "/metrics" || path == "/api" || path == "/debug" ||
-		strings.HasPrefix(path, "/api/") || strings.HasPrefix(path, "/debug/")
-}
-
-// unroutable finds out what is wrong with a request that no handler takes.
-func unroutable(calls *http.ServeMux, w http.ResponseWriter, r *http.Request) *Problem {
-	if !isClean(r.URL.Path) {
-		return notFound()
-	}
-	handler, pattern := calls.Handler(r)
-	if pattern != "" {
-		return nil
-	}
-	probe := &statusProbe{header: http.Header{}}
-	handler.ServeHTTP(probe, r)
-	if probe.status != http.StatusMethodNotAllowed {
-		return notFound()
-	}
-	allowed := probe.header.Get("Allow")
-	w.Header().Set("Allow", allowed)
-	return newProblem(http.StatusMethodNotAllowed, codeMethod, "This address does not support "+shown(r.Method, 16),
-		"Use "+allowed+".")
-}
-
-// isClean reports whether a path has no empty, "." or ".." segment, so that it
-// needs no redirect.
-func isClean(path string) bool {
-	for _, segment := range strings.Split(strings.TrimPrefix(path, "/"), "/") {
-		if segment == "." || segment == ".." {
-			return false
-		}
-	}
-	return strings.HasPrefix(path, "/") && !strings.Contains(path, "//")
-}
-
-// statusProbe hears what the mux would have said.
-type statusProbe struct {
-	header http.Header
-	status int
-}
-
-func (p *statusProbe) Header() http.Header         { return p.header }
-func (p *statusProbe) Write(b []byte) (int, error) { return len(b), nil }
-func (p *statusProbe) WriteHeader(status int)      { p.status = status }
 
 // recover answers for a handler that broke an invariant. The node goes on.
 func (s *Server) recover(w http.ResponseWriter, r *http.Request) {
@@ -286,7 +205,7 @@ func (s *Server) recover(w http.ResponseWriter, r *http.Request) {
 		panic(cause)
 	}
 	s.cfg.Log.Error("a call panicked", "method", r.Method, "path", r.URL.Path, "cause", cause, "stack", string(debug.Stack()))
-	writeProblem(w, internalProblem())
+	problem.Write(w, problem.Internal())
 }
 
 // sockets is the set of open live sockets.
@@ -316,4 +235,59 @@ func (l *sockets) leave() {
 	defer l.mu.Unlock()
 	l.count--
 	l.open.Done()
+}
+
+// Open serves a node from now on.
+func (s *Server) Open(n *node.Node) {
+	s.pushFor(n)
+	s.node.Store(n)
+}
+
+// Shut serves no node until Open: calls that need one answer "locked".
+func (s *Server) Shut() {
+	s.node.Store(nil)
+	s.pushFor(nil)
+	s.runs.Stop()
+	s.cfg.Tap.StopAll()
+}
+
+// worksLocked are the calls that need no node.
+var worksLocked = map[string]bool{
+	"/healthz":                        true,
+	"/metrics":                        true,
+	route.BasePath + "/session":       true,
+	route.BasePath + "/session/codes": true,
+	route.BasePath + "/browsers":      true,
+	route.BasePath + "/openapi.json":  true,
+	route.BasePath + "/contact":       true,
+	route.BasePath + "/shutdown":      true,
+	route.BasePath + "/desktop":       true,
+	route.BasePath + "/desktop/show":  true,
+	route.BasePath + "/lock":          true,
+	route.BasePath + "/unlock":        true,
+}
+
+// unserved refuses a call that needs a node while there is none.
+func (s *Server) unserved(path string) *problem.Problem {
+	if worksLocked[path] || signin.IsSignOut(path) || s.node.Load() != nil {
+		return nil
+	}
+	return problem.Locked()
+}
+
+// tokenless are the calls that work without a token: they tell nothing, or
+// check for themselves.
+var tokenless = map[string]bool{
+	"/healthz":                       true,
+	route.BasePath + "/session":      true,
+	route.BasePath + "/contact":      true,
+	route.BasePath + "/openapi.json": true,
+}
+
+// stats are the numbers of the node; zeros while the profile is locked.
+func (s *Server) stats() node.Stats {
+	if n := s.node.Load(); n != nil {
+		return n.Stats()
+	}
+	return node.Stats{}
 }

@@ -15,6 +15,8 @@ import (
 	"time"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/api/problem"
+	"github.com/demes-chat/demes/internal/api/route"
 	"github.com/demes-chat/demes/internal/node"
 	"github.com/demes-chat/demes/internal/node/nodetest"
 	"github.com/demes-chat/demes/internal/wire"
@@ -149,7 +151,7 @@ func TestKnockAtAPortOfThisMachine(t *testing.T) {
 	s := serverOf(t, ann)
 	own, address := listening(t, bo)
 	join := ask{method: "POST", path: "joins", body: `{"address":"` + address + `"}`}
-	refused(t, s, 409, CodeNoLobby, join)
+	refused(t, s, 409, problem.CodeNoLobby, join)
 	lobby := bo.Lobby("Ducks")
 	if p := refused(t, own, 400, demes.CodeBadInput, ask{method: "POST", path: "joins", body: join.body, host: address}); !strings.Contains(p.Title, "your own node") {
 		t.Errorf("knocking at oneself: %q", p.Title)
@@ -171,13 +173,6 @@ func TestKnockAtAPortOfThisMachine(t *testing.T) {
 		body: `{"address":"` + strings.TrimPrefix(other.URL, "http://") + `"}`})
 }
 
-func TestAKnockOnThisMachineTakesTheLoopback(t *testing.T) {
-	got := nearest(demes.Contact{PeerID: "peer", Addresses: []string{"/ip4/10.0.0.1/tcp/1", "/ip4/127.0.0.1/tcp/1"}})
-	if wanted := "/ip4/127.0.0.1/tcp/1/p2p/peer"; got != wanted {
-		t.Errorf("knocks at %q, want %q", got, wanted)
-	}
-}
-
 func TestNodeAndName(t *testing.T) {
 	s := serverOf(t, nodetest.ForTest(t).Add("Ann", func(c *node.Config) { c.DataDir = "/data" }))
 	var view demes.NodeView
@@ -195,7 +190,7 @@ func TestShutdownIsAskedFor(t *testing.T) {
 	asked := make(chan bool, 1)
 	s := New(Config{Node: nodetest.ForTest(t).Add("Ann").Node, Port: testPort, Token: testToken, Shutdown: func() { asked <- true }})
 	defer s.Close()
-	refused(t, s, 405, codeMethod, ask{path: "shutdown"})
+	refused(t, s, 405, problem.CodeMethod, ask{path: "shutdown"})
 	if len(asked) != 0 {
 		t.Fatal("GET shut the node down")
 	}
@@ -206,8 +201,8 @@ func TestShutdownIsAskedFor(t *testing.T) {
 func TestFaultsOnlyWhenTurnedOn(t *testing.T) {
 	off := New(Config{Node: nodetest.ForTest(t).Add("Ann").Node, Port: testPort, Token: testToken})
 	defer off.Close()
-	refused(t, off, 404, codeFaultsOff, ask{path: "faults"})
-	refused(t, off, 404, codeFaultsOff, ask{method: "PUT", path: "faults", body: `{"links":[]}`})
+	refused(t, off, 404, problem.CodeFaultsOff, ask{path: "faults"})
+	refused(t, off, 404, problem.CodeFaultsOff, ask{method: "PUT", path: "faults", body: `{"links":[]}`})
 
 	s, ann := newTestServer(t)
 	var set faultsBody
@@ -225,8 +220,8 @@ func TestFaultsOnlyWhenTurnedOn(t *testing.T) {
 func TestErrorsOfTheNodeBecomeProblems(t *testing.T) {
 	s, _ := newTestServer(t)
 	var failure error
-	registerWithoutNode(s, call("fail", http.MethodGet, "/fail", http.StatusOK, "Fail"), func(context.Context, *empty) (*empty, error) { return nil, failure })
-	for code, status := range statuses {
+	route.RegisterWithoutNode(s.routes, route.Operation("fail", http.MethodGet, "/fail", http.StatusOK, "Fail"), func(context.Context, *route.Empty) (*route.Empty, error) { return nil, failure })
+	for code, status := range problem.Statuses {
 		failure = fmt.Errorf("send: %w", &demes.Error{Code: code, Title: "T", Detail: "D", Cause: fmt.Errorf("secret cause")})
 		p := refused(t, s, status, code, ask{path: "fail"})
 		if text, _ := json.Marshal(p); strings.Contains(string(text), "secret") {
@@ -276,7 +271,7 @@ func TestDiagnostics(t *testing.T) {
 	want(t, s, 200, ask{path: "/debug/pprof/"}, nil)
 	want(t, s, 200, ask{path: "/debug/pprof/goroutine?debug=1"}, nil)
 	for _, path := range []string{"/metrics", "/debug/pprof/", "/debug/pprof/heap"} {
-		refused(t, s, 401, codeToken, ask{path: path, token: "-"})
+		refused(t, s, 401, problem.CodeToken, ask{path: path, token: "-"})
 	}
 }
 

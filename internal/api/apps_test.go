@@ -11,6 +11,7 @@ import (
 	"testing/synctest"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/api/site"
 	"github.com/demes-chat/demes/internal/feature/miniapp"
 )
 
@@ -84,7 +85,7 @@ func TestAnAppIsSentStartedAndUpdated(t *testing.T) {
 				t.Errorf("%q has the policy %s", path, policy)
 			}
 		}
-		for _, path := range []string{run.Path + "secret.txt", runPath, runPath + "guessed/index.html"} {
+		for _, path := range []string{run.Path + "secret.txt", site.RunPath, site.RunPath + "guessed/index.html"} {
 			if w := browse(s, path); w.Code != http.StatusNotFound {
 				t.Errorf("%s: %d", path, w.Code)
 			}
@@ -116,7 +117,7 @@ func TestAnAppHasARootOfItsOwn(t *testing.T) {
 		for front, root := range map[string]string{
 			"": "http://" + run.Name + ".localhost:3000/", "http://localhost:3200": "http://" + run.Name + ".localhost:3200/", "https://chat.example.org": "https://chat.example.org" + run.Path,
 		} {
-			s.guard = newGuard(testPort, testToken, front)
+			*s.guard = *site.NewGuard(testPort, front)
 			w := browse(s, root+"checklist.js")
 			policy := w.Header().Get("Content-Security-Policy")
 			if w.Code != 200 || !strings.HasPrefix(policy, "sandbox allow-scripts allow-forms; default-src "+root+" ") || !strings.HasSuffix(policy, cmp.Or(front, "http://localhost:3000")) {

@@ -17,6 +17,8 @@ import (
 	"time"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/api/problem"
+	"github.com/demes-chat/demes/internal/api/route"
 	"github.com/demes-chat/demes/internal/node/nodetest"
 )
 
@@ -66,7 +68,7 @@ func (a ask) request() *http.Request {
 	}
 	path := a.path
 	if !strings.HasPrefix(path, "/") {
-		path = BasePath + "/" + path
+		path = route.BasePath + "/" + path
 	}
 	r := httptest.NewRequest(http.MethodPost, "/", strings.NewReader(a.body))
 	r.Method = method // also those that no parser would let through
@@ -145,7 +147,7 @@ func viewOf(t testing.TB, s *Server, chat string) (view demes.ChatView) {
 }
 
 // refused checks that an answer is a well-formed problem of this status and code.
-func refused(t testing.TB, s *Server, status int, code demes.Code, a ask) Problem {
+func refused(t testing.TB, s *Server, status int, code demes.Code, a ask) problem.Problem {
 	t.Helper()
 	w := a.to(s)
 	p, err := readProblem(w.Result())
@@ -157,7 +159,7 @@ func refused(t testing.TB, s *Server, status int, code demes.Code, a ask) Proble
 	return p
 }
 
-func readProblem(res *http.Response) (p Problem, err error) {
+func readProblem(res *http.Response) (p problem.Problem, err error) {
 	raw, err := io.ReadAll(res.Body)
 	if err != nil {
 		return p, err
@@ -174,7 +176,7 @@ func readProblem(res *http.Response) (p Problem, err error) {
 		return p, fmt.Errorf("says status %d", p.Status)
 	case p.Code == "" || p.Title == "" || p.Detail == "" || p.Type == "":
 		return p, errors.New("a member of the problem is empty")
-	case slices.ContainsFunc(p.Errors, func(e FieldError) bool { return e.Location == "" || e.Message == "" }):
+	case slices.ContainsFunc(p.Errors, func(e problem.FieldError) bool { return e.Location == "" || e.Message == "" }):
 		return p, errors.New("a field error is empty")
 	}
 	return p, nil

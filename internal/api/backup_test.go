@@ -9,6 +9,7 @@ import (
 	"testing/synctest"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/api/route"
 	"github.com/demes-chat/demes/internal/identity"
 	"github.com/demes-chat/demes/internal/node/nodetest"
 )
@@ -35,7 +36,7 @@ func TestABackupIsMadeAndRestoredOverTheAPI(t *testing.T) {
 		var account exportOutput
 		want(t, s, 200, asked("account/export", "of the profile"), &account)
 		restore := func(file, passphrase string) ask {
-			header := map[string]string{"Content-Type": anyType, "Demes-Passphrase": url.PathEscape(passphrase)}
+			header := map[string]string{"Content-Type": route.AnyType, "Demes-Passphrase": url.PathEscape(passphrase)}
 			return ask{method: http.MethodPost, path: "backup/restore", body: file, header: header}
 		}
 		refused(t, s, 409, demes.CodeProfileExists, restore(made.Body.String(), passphrase))

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/api/problem"
 )
 
 var badIDs = []string{
@@ -223,7 +224,7 @@ func TestBodiesThatAreTooLarge(t *testing.T) {
 	s, _ := newTestServer(t)
 	for _, a := range withBodies(started(t, s)) {
 		a.body = `{"text":"` + strings.Repeat("x", 1<<20) + `"}`
-		refused(t, s, 413, codeTooLarge, a)
+		refused(t, s, 413, problem.CodeTooLarge, a)
 	}
 }
 
@@ -233,7 +234,7 @@ func TestBodiesOfOtherTypes(t *testing.T) {
 		a.body = `{"text":"x"}`
 		for _, media := range []string{"text/plain", "application/x-www-form-urlencoded", "multipart/form-data; boundary=x", "application/xml", "x", "application/cbor", ";+"} {
 			a.header = map[string]string{"Content-Type": media}
-			refused(t, s, 415, codeMediaType, a)
+			refused(t, s, 415, problem.CodeMediaType, a)
 		}
 	}
 }
@@ -257,7 +258,7 @@ func TestMethodsThatACallDoesNotTake(t *testing.T) {
 				continue
 			}
 			a := ask{method: method, path: path}
-			refused(t, s, 405, codeMethod, a)
+			refused(t, s, 405, problem.CodeMethod, a)
 			if allow := a.to(s).Header().Get("Allow"); strings.ReplaceAll(allow, ", ", " ") != methods {
 				t.Errorf("%s: Allow says %q, want %q", a, allow, methods)
 			}
@@ -281,7 +282,7 @@ func TestPathsThatLeadNowhere(t *testing.T) {
 				t.Errorf("%s %.80q: got %d, location %q; want 404", method, path, w.Code, w.Header().Get("Location"))
 			}
 		}
-		refused(t, s, 404, codeNotFound, ask{path: path})
+		refused(t, s, 404, problem.CodeNotFound, ask{path: path})
 	}
 }
 

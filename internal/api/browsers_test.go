@@ -14,6 +14,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/demes-chat/demes/internal/api/route"
+	"github.com/demes-chat/demes/internal/api/signin"
 	"github.com/demes-chat/demes/internal/node/nodetest"
 )
 
@@ -40,7 +42,7 @@ func newPage(t *testing.T) *page {
 
 func request(t *testing.T, s *Server, port int, method, path, token, body string) (int, map[string]any) {
 	t.Helper()
-	r := httptest.NewRequest(method, BasePath+path, strings.NewReader(body))
+	r := httptest.NewRequest(method, route.BasePath+path, strings.NewReader(body))
 	r.Host = fmt.Sprintf("localhost:%d", port)
 	r.Header.Set("Content-Type", "application/json")
 	r.Header.Set("User-Agent", "Mozilla/5.0 (X11; Linux x86_64) Gecko/20100101 Firefox/140.0")
@@ -95,8 +97,8 @@ func (p *page) answer(s *Server, port int, question string) (int, string) {
 	return status, token
 }
 
-func start(t *testing.T, kept Kept, port int) *Server {
-	return New(Config{Node: nodetest.ForTest(t).Add("Ann").Node, Port: port, Token: NewToken(), Browsers: kept})
+func start(t *testing.T, kept signin.Kept, port int) *Server {
+	return New(Config{Node: nodetest.ForTest(t).Add("Ann").Node, Port: port, Token: signin.NewToken(), Browsers: kept})
 }
 
 func TestBrowserStaysSignedInAfterARestart(t *testing.T) {
@@ -128,7 +130,7 @@ func TestSignedOutBrowserIsOutAtOnce(t *testing.T) {
 	s := start(t, kept, 3000)
 	p := newPage(t)
 	token := p.stay(s, 3000, s.cfg.Token)
-	gone := s.browsers.granted(token).life.Done()
+	gone := s.sessions.Caller(&http.Request{Header: http.Header{"Authorization": {"Bearer " + token}}}).Ended()
 	_, out := request(t, s, 3000, "GET", "/browsers", s.cfg.Token, "")
 	if list := fmt.Sprint(out["browsers"]); !strings.Contains(list, p.id) || !strings.Contains(list, "Firefox on Linux") || strings.Contains(list, "key") {
 		t.Errorf("the list says %s", list)
@@ -174,7 +176,7 @@ func TestQuestionIsOfThisStartAndPort(t *testing.T) {
 
 func TestQuestionsAndBrowsersExpire(t *testing.T) {
 	now := time.Unix(1_800_000_000, 0)
-	s := New(Config{Node: nodetest.ForTest(t).Add("Ann").Node, Port: 3000, Token: NewToken(), Now: func() time.Time { return now }})
+	s := New(Config{Node: nodetest.ForTest(t).Add("Ann").Node, Port: 3000, Token: signin.NewToken(), Now: func() time.Time { return now }})
 	defer s.Close()
 	p := newPage(t)
 	p.stay(s, 3000, s.cfg.Token)

@@ -6,37 +6,40 @@ import (
 	"net/http"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/api/route"
+	"github.com/demes-chat/demes/internal/api/signin"
+	"github.com/demes-chat/demes/internal/api/site"
 	"github.com/demes-chat/demes/internal/node"
 )
 
 func (s *Server) registerApps() {
 	const app = "/chats/{chat}/apps/{device}/{seq}"
-	register(s, call("list-apps", http.MethodGet, "/chats/{chat}/apps", http.StatusOK, "The messages of a chat that have a mini app, the newest first"), listApps)
-	register(s, call("start-app", http.MethodPost, app+"/runs", http.StatusCreated, "Start a mini app: its files are served until others are started"), s.startApp)
-	register(s, call("list-app-updates", http.MethodGet, app+"/updates", http.StatusOK, "What the copies of a mini app have told each other, in the order of the chat"), listUpdates)
-	register(s, call("update-app", http.MethodPost, app+"/updates", http.StatusAccepted, "Tell all copies of a mini app something"), updateApp)
-	store := call("store-for-app", http.MethodPut, app+"/storage", http.StatusNoContent, "Replace what a mini app has stored on this device")
+	route.Register(s.routes, route.Operation("list-apps", http.MethodGet, "/chats/{chat}/apps", http.StatusOK, "The messages of a chat that have a mini app, the newest first"), listApps)
+	route.Register(s.routes, route.Operation("start-app", http.MethodPost, app+"/runs", http.StatusCreated, "Start a mini app: its files are served until others are started"), s.startApp)
+	route.Register(s.routes, route.Operation("list-app-updates", http.MethodGet, app+"/updates", http.StatusOK, "What the copies of a mini app have told each other, in the order of the chat"), listUpdates)
+	route.Register(s.routes, route.Operation("update-app", http.MethodPost, app+"/updates", http.StatusAccepted, "Tell all copies of a mini app something"), updateApp)
+	store := route.Operation("store-for-app", http.MethodPut, app+"/storage", http.StatusNoContent, "Replace what a mini app has stored on this device")
 	store.MaxBodyBytes = 6 * node.MaxAppStorage // JSON writes a control character in six bytes
-	register(s, store, storeForApp)
-	register(s, call("get-app-databases", http.MethodGet, app+"/databases", http.StatusOK, "What a mini app has in IndexedDB on this device"), appDatabases)
-	keep := call("keep-app-databases", http.MethodPut, app+"/databases", http.StatusNoContent, "Replace what a mini app has in IndexedDB on this device")
+	route.Register(s.routes, store, storeForApp)
+	route.Register(s.routes, route.Operation("get-app-databases", http.MethodGet, app+"/databases", http.StatusOK, "What a mini app has in IndexedDB on this device"), appDatabases)
+	keep := route.Operation("keep-app-databases", http.MethodPut, app+"/databases", http.StatusNoContent, "Replace what a mini app has in IndexedDB on this device")
 	keep.MaxBodyBytes = 2*node.MaxAppDatabases + 1<<10 // JSON in a JSON string has at most twice its size
-	register(s, keep, keepAppDatabases)
-	register(s, call("send-realtime", http.MethodPost, app+"/realtime", http.StatusAccepted, "Tell the copies of a mini app that run now something that is not stored, and may be lost"), sendRealtime)
-	register(s, call("listen-realtime", http.MethodGet, app+"/realtime", http.StatusOK, "Wait up to 10 seconds for what running copies of a mini app say"), s.listenRealtime)
+	route.Register(s.routes, keep, keepAppDatabases)
+	route.Register(s.routes, route.Operation("send-realtime", http.MethodPost, app+"/realtime", http.StatusAccepted, "Tell the copies of a mini app that run now something that is not stored, and may be lost"), sendRealtime)
+	route.Register(s.routes, route.Operation("listen-realtime", http.MethodGet, app+"/realtime", http.StatusOK, "Wait up to 10 seconds for what running copies of a mini app say"), s.listenRealtime)
 }
 
 type appsOutput struct {
 	Apps []demes.MessageView `json:"apps"`
 }
 
-func listApps(ctx context.Context, n *node.Node, in *ChatPath) (*answer[appsOutput], error) {
-	id, err := chatID(in.Chat)
+func listApps(ctx context.Context, n *node.Node, in *route.ChatPath) (*route.Answer[appsOutput], error) {
+	id, err := route.ChatID(in.Chat)
 	if err != nil {
 		return nil, err
 	}
 	apps, err := n.Apps(ctx, id)
-	return answered(appsOutput{list(apps)}, err)
+	return route.Answered(appsOutput{route.List(apps)}, err)
 }
 
 type runOutput struct {
@@ -50,8 +53,8 @@ type runOutput struct {
 	Stored map[string]string `json:"stored,omitempty" doc:"What the app has stored on this device."`
 }
 
-func (s *Server) startApp(ctx context.Context, n *node.Node, in *MessagePath) (*answer[runOutput], error) {
-	chat, message, err := messageOf(*in)
+func (s *Server) startApp(ctx context.Context, n *node.Node, in *route.MessagePath) (*route.Answer[runOutput], error) {
+	chat, message, err := route.MessageOf(*in)
 	if err != nil {
 		return nil, err
 	}
@@ -67,68 +70,68 @@ func (s *Server) startApp(ctx context.Context, n *node.Node, in *MessagePath) (*
 	if err != nil {
 		return nil, err
 	}
-	secret := s.runs.start(app, grantOf(ctx))
-	return answered(runOutput{runPath + secret + "/", app.Own, secret, start.Address, start.MaxUpdate, stored}, nil)
+	secret := s.runs.Start(app, signin.GrantOf(ctx).Holds)
+	return route.Answered(runOutput{site.RunPath + secret + "/", app.Own, secret, start.Address, start.MaxUpdate, stored}, nil)
 }
 
 type appStorageInput struct {
-	MessagePath
+	route.MessagePath
 	Body struct {
 		Items map[string]string `json:"items" doc:"All that it has stored, by name. At most 5 MiB."`
 	}
 }
 
-func storeForApp(ctx context.Context, n *node.Node, in *appStorageInput) (*empty, error) {
-	chat, message, err := messageOf(in.MessagePath)
+func storeForApp(ctx context.Context, n *node.Node, in *appStorageInput) (*route.Empty, error) {
+	chat, message, err := route.MessageOf(in.MessagePath)
 	if err != nil {
 		return nil, err
 	}
-	return done(n.StoreForApp(ctx, chat, message, in.Body.Items))
+	return route.Done(n.StoreForApp(ctx, chat, message, in.Body.Items))
 }
 
 type databasesOutput struct {
 	Snapshot string `json:"snapshot" doc:"All of them, as the page writes them. At most 20 MiB. Empty: there are none."`
 }
 
-func appDatabases(ctx context.Context, n *node.Node, in *MessagePath) (*answer[databasesOutput], error) {
-	chat, message, err := messageOf(*in)
+func appDatabases(ctx context.Context, n *node.Node, in *route.MessagePath) (*route.Answer[databasesOutput], error) {
+	chat, message, err := route.MessageOf(*in)
 	if err != nil {
 		return nil, err
 	}
 	snapshot, err := n.AppDatabases(ctx, chat, message)
-	return answered(databasesOutput{snapshot}, err)
+	return route.Answered(databasesOutput{snapshot}, err)
 }
 
 type appDatabasesInput struct {
-	MessagePath
+	route.MessagePath
 	Body struct {
 		Snapshot string `json:"snapshot" doc:"All of them, as the page writes them. At most 20 MiB."`
 	}
 }
 
-func keepAppDatabases(ctx context.Context, n *node.Node, in *appDatabasesInput) (*empty, error) {
-	chat, message, err := messageOf(in.MessagePath)
+func keepAppDatabases(ctx context.Context, n *node.Node, in *appDatabasesInput) (*route.Empty, error) {
+	chat, message, err := route.MessageOf(in.MessagePath)
 	if err != nil {
 		return nil, err
 	}
-	return done(n.KeepAppDatabases(ctx, chat, message, in.Body.Snapshot))
+	return route.Done(n.KeepAppDatabases(ctx, chat, message, in.Body.Snapshot))
 }
 
 type updatesInput struct {
-	MessagePath
+	route.MessagePath
 	After uint64 `query:"after" doc:"Only updates with a higher serial."`
 }
 
-func listUpdates(ctx context.Context, n *node.Node, in *updatesInput) (*answer[demes.AppUpdatesView], error) {
-	chat, message, err := messageOf(in.MessagePath)
+func listUpdates(ctx context.Context, n *node.Node, in *updatesInput) (*route.Answer[demes.AppUpdatesView], error) {
+	chat, message, err := route.MessageOf(in.MessagePath)
 	if err != nil {
 		return nil, err
 	}
-	return answered(n.AppUpdates(ctx, chat, message, in.After))
+	return route.Answered(n.AppUpdates(ctx, chat, message, in.After))
 }
 
 type updateInput struct {
-	MessagePath
+	route.MessagePath
 	Body struct {
 		Payload  json.RawMessage `json:"payload" doc:"Any JSON. At most 128,000 bytes, or 16 KiB while a member has an older release."`
 		Info     string          `json:"info,omitempty" maxLength:"1000" doc:"What has happened, in a few words. The chat shows it."`
@@ -140,31 +143,31 @@ type updateInput struct {
 	}
 }
 
-func updateApp(ctx context.Context, n *node.Node, in *updateInput) (*empty, error) {
-	chat, message, err := messageOf(in.MessagePath)
+func updateApp(ctx context.Context, n *node.Node, in *updateInput) (*route.Empty, error) {
+	chat, message, err := route.MessageOf(in.MessagePath)
 	if err != nil {
 		return nil, err
 	}
-	return done(n.UpdateApp(ctx, chat, message, demes.AppUpdate(in.Body)))
+	return route.Done(n.UpdateApp(ctx, chat, message, demes.AppUpdate(in.Body)))
 }
 
 type realtimeInput struct {
-	MessagePath
+	route.MessagePath
 	Body struct {
 		Packets [][]byte `json:"packets" maxItems:"256" doc:"Each has at most 128,000 bytes."`
 	}
 }
 
-func sendRealtime(ctx context.Context, n *node.Node, in *realtimeInput) (*empty, error) {
-	chat, message, err := messageOf(in.MessagePath)
+func sendRealtime(ctx context.Context, n *node.Node, in *realtimeInput) (*route.Empty, error) {
+	chat, message, err := route.MessageOf(in.MessagePath)
 	if err != nil {
 		return nil, err
 	}
-	return done(n.SendRealtime(ctx, chat, message, in.Body.Packets))
+	return route.Done(n.SendRealtime(ctx, chat, message, in.Body.Packets))
 }
 
 type listenInput struct {
-	MessagePath
+	route.MessagePath
 	From uint64 `query:"from" doc:"The next of the last answer. Without it, the call joins the channel and answers at once."`
 }
 
@@ -173,8 +176,8 @@ type realtimeOutput struct {
 	Next    uint64   `json:"next"`
 }
 
-func (s *Server) listenRealtime(ctx context.Context, n *node.Node, in *listenInput) (*answer[realtimeOutput], error) {
-	chat, message, err := messageOf(in.MessagePath)
+func (s *Server) listenRealtime(ctx context.Context, n *node.Node, in *listenInput) (*route.Answer[realtimeOutput], error) {
+	chat, message, err := route.MessageOf(in.MessagePath)
 	if err != nil {
 		return nil, err
 	}
@@ -182,5 +185,5 @@ func (s *Server) listenRealtime(ctx context.Context, n *node.Node, in *listenInp
 	defer cancel()
 	defer context.AfterFunc(s.sockets.end, cancel)() // a node that stops does not wait for it
 	packets, next, err := n.ListenRealtime(ctx, chat, message, in.From)
-	return answered(realtimeOutput{list(packets), next}, err)
+	return route.Answered(realtimeOutput{route.List(packets), next}, err)
 }

@@ -5,6 +5,7 @@ import (
 	"net/http"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/api/route"
 )
 
 // The states of autostart.
@@ -37,12 +38,12 @@ func (noDesktop) State() DesktopView      { return DesktopView{Autostart: Autost
 func (noDesktop) SetAutostart(bool) error { return nil }
 
 func (s *Server) registerDesktop() {
-	registerWithoutNode(s, call("get-desktop", http.MethodGet, "/desktop", http.StatusOK, "Whether DeMes starts with the computer. Works while the profile is locked"),
-		func(context.Context, *empty) (*answer[DesktopView], error) {
-			return answered(s.cfg.Desktop.State(), nil)
+	route.RegisterWithoutNode(s.routes, route.Operation("get-desktop", http.MethodGet, "/desktop", http.StatusOK, "Whether DeMes starts with the computer. Works while the profile is locked"),
+		func(context.Context, *route.Empty) (*route.Answer[DesktopView], error) {
+			return route.Answered(s.cfg.Desktop.State(), nil)
 		})
-	registerWithoutNode(s, call("set-desktop", http.MethodPut, "/desktop", http.StatusOK, "Set whether DeMes starts with the computer"), s.setDesktop)
-	registerWithoutNode(s, call("show-in-pages", http.MethodPost, "/desktop/show", http.StatusOK, "Have the open pages show a chat, or ask about an invite link"), s.showInPages)
+	route.RegisterWithoutNode(s.routes, route.Operation("set-desktop", http.MethodPut, "/desktop", http.StatusOK, "Set whether DeMes starts with the computer"), s.setDesktop)
+	route.RegisterWithoutNode(s.routes, route.Operation("show-in-pages", http.MethodPost, "/desktop/show", http.StatusOK, "Have the open pages show a chat, or ask about an invite link"), s.showInPages)
 }
 
 type desktopInput struct {
@@ -51,12 +52,12 @@ type desktopInput struct {
 	}
 }
 
-func (s *Server) setDesktop(_ context.Context, in *desktopInput) (*answer[DesktopView], error) {
+func (s *Server) setDesktop(_ context.Context, in *desktopInput) (*route.Answer[DesktopView], error) {
 	if s.cfg.Desktop.State().Autostart == AutostartUnavailable {
 		return nil, demes.Problem(demes.CodeNotAllowed, "This node cannot start with the computer", "Open DeMes with its icon, and try again.")
 	}
 	err := s.cfg.Desktop.SetAutostart(in.Body.Autostart)
-	return answered(s.cfg.Desktop.State(), err)
+	return route.Answered(s.cfg.Desktop.State(), err)
 }
 
 type showInput struct {
@@ -70,11 +71,11 @@ type showOutput struct {
 	Pages int `json:"pages" doc:"How many pages are open. There are none while the profile is locked."`
 }
 
-func (s *Server) showInPages(_ context.Context, in *showInput) (*answer[showOutput], error) {
+func (s *Server) showInPages(_ context.Context, in *showInput) (*route.Answer[showOutput], error) {
 	if in.Body.Chat != "" {
-		if _, err := chatID(in.Body.Chat); err != nil {
+		if _, err := route.ChatID(in.Body.Chat); err != nil {
 			return nil, err
 		}
 	}
-	return answered(showOutput{s.pages.show(ShowEvent{Type: eventShow, Chat: in.Body.Chat, Link: in.Body.Link})}, nil)
+	return route.Answered(showOutput{s.pages.show(ShowEvent{Type: eventShow, Chat: in.Body.Chat, Link: in.Body.Link})}, nil)
 }

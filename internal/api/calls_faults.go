@@ -7,6 +7,8 @@ import (
 	"net/http"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/api/problem"
+	"github.com/demes-chat/demes/internal/api/route"
 	"github.com/demes-chat/demes/internal/node"
 )
 
@@ -16,11 +18,11 @@ const (
 )
 
 func (s *Server) registerFaults() {
-	register(s, call("get-faults", http.MethodGet, "/faults", http.StatusOK, "The faults of this node's links (only with --faults)"),
-		func(ctx context.Context, n *node.Node, _ *empty) (*answer[faultsBody], error) {
+	route.Register(s.routes, route.Operation("get-faults", http.MethodGet, "/faults", http.StatusOK, "The faults of this node's links (only with --faults)"),
+		func(ctx context.Context, n *node.Node, _ *route.Empty) (*route.Answer[faultsBody], error) {
 			return s.faults(ctx, n)
 		})
-	register(s, call("put-faults", http.MethodPut, "/faults", http.StatusOK, "Replace all faults until the node stops (only with --faults)"), s.putFaults)
+	route.Register(s.routes, route.Operation("put-faults", http.MethodPut, "/faults", http.StatusOK, "Replace all faults until the node stops (only with --faults)"), s.putFaults)
 }
 
 type faultsBody struct {
@@ -45,17 +47,17 @@ func (s *Server) faultsOff() error {
 	if s.cfg.Faults {
 		return nil
 	}
-	return newProblem(http.StatusNotFound, codeFaultsOff, "Faults are turned off", "Start the node with --faults to test with bad connections.")
+	return problem.New(http.StatusNotFound, problem.CodeFaultsOff, "Faults are turned off", "Start the node with --faults to test with bad connections.")
 }
 
-func (s *Server) faults(ctx context.Context, n *node.Node) (*answer[faultsBody], error) {
+func (s *Server) faults(ctx context.Context, n *node.Node) (*route.Answer[faultsBody], error) {
 	if err := s.faultsOff(); err != nil {
 		return nil, err
 	}
-	return answered(faultsBody{list(n.Faults(ctx))}, nil)
+	return route.Answered(faultsBody{route.List(n.Faults(ctx))}, nil)
 }
 
-func (s *Server) putFaults(ctx context.Context, n *node.Node, in *faultsInput) (*answer[faultsBody], error) {
+func (s *Server) putFaults(ctx context.Context, n *node.Node, in *faultsInput) (*route.Answer[faultsBody], error) {
 	if err := s.faultsOff(); err != nil {
 		return nil, err
 	}
@@ -75,19 +77,19 @@ func (s *Server) putFaults(ctx context.Context, n *node.Node, in *faultsInput) (
 
 func checkFault(location string, fault faultInput, seen map[string]bool) error {
 	if _, err := demes.ParseDeviceID(fault.Peer); err != nil && fault.Peer != "*" {
-		return badField(location+".peer", "must be a device or *")
+		return problem.BadField(location+".peer", "must be a device or *")
 	}
 	if seen[fault.Peer] {
-		return badField(location+".peer", "appears twice")
+		return problem.BadField(location+".peer", "appears twice")
 	}
 	seen[fault.Peer] = true
 	for name, value := range map[string]float64{"delay_ms": fault.DelayMs, "jitter_ms": fault.JitterMs} {
 		if value < 0 || value > maxFaultDelay || math.IsNaN(value) {
-			return badField(location+"."+name, fmt.Sprintf("must be between 0 and %d", maxFaultDelay))
+			return problem.BadField(location+"."+name, fmt.Sprintf("must be between 0 and %d", maxFaultDelay))
 		}
 	}
 	if fault.Loss < 0 || fault.Loss > 1 {
-		return badField(location+".loss", "must be between 0 and 1")
+		return problem.BadField(location+".loss", "must be between 0 and 1")
 	}
 	return nil
 }

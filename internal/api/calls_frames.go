@@ -13,6 +13,8 @@ import (
 	"github.com/danielgtaylor/huma/v2/adapters/humago"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/api/problem"
+	"github.com/demes-chat/demes/internal/api/route"
 	"github.com/demes-chat/demes/internal/inspect/traffic"
 	"github.com/demes-chat/demes/internal/node"
 )
@@ -20,13 +22,13 @@ import (
 const jsonLines = "application/x-ndjson"
 
 func (s *Server) registerFrames() {
-	op := call("watch-frames", http.MethodGet, "/frames", http.StatusOK, "The frames that this node sends and receives from now on, without contents or secrets")
-	frame := s.api.OpenAPI().Components.Schemas.Schema(reflect.TypeFor[traffic.FrameView](), true, "")
+	op := route.Operation("watch-frames", http.MethodGet, "/frames", http.StatusOK, "The frames that this node sends and receives from now on, without contents or secrets")
+	frame := s.routes.Spec().Components.Schemas.Schema(reflect.TypeFor[traffic.FrameView](), true, "")
 	op.Responses = map[string]*huma.Response{"200": {
 		Description: "One frame on each line, until the client goes, the profile is locked or the node stops.",
 		Content:     map[string]*huma.MediaType{jsonLines: {Schema: frame}},
 	}}
-	registerLong(s, op, s.watchFrames)
+	route.RegisterLong(s.routes, op, s.watchFrames)
 }
 
 type framesInput struct {
@@ -39,10 +41,10 @@ func (in *framesInput) filter() (filter traffic.Filter, err error) {
 	filter = traffic.Filter{Kinds: in.Kinds, Beats: in.Beats}
 	known := traffic.Kinds()
 	if slices.ContainsFunc(in.Kinds, func(kind string) bool { return !slices.Contains(known, kind) }) {
-		return filter, badField("query.kind", "must be one of "+strings.Join(known, ", "))
+		return filter, problem.BadField("query.kind", "must be one of "+strings.Join(known, ", "))
 	}
 	if in.Chat != "" {
-		filter.Chat, err = chatID(in.Chat)
+		filter.Chat, err = route.ChatID(in.Chat)
 	}
 	return filter, err
 }
@@ -55,14 +57,14 @@ func (s *Server) watchFrames(_ context.Context, n *node.Node, in *framesInput) (
 	return &huma.StreamResponse{Body: func(ctx huma.Context) {
 		r, w := humago.Unwrap(ctx)
 		if !s.sockets.enter() {
-			writeProblem(w, newProblem(http.StatusTooManyRequests, demes.CodeTooMany, "Too many pages or tools follow this node", "Close some of them."))
+			problem.Write(w, problem.New(http.StatusTooManyRequests, demes.CodeTooMany, "Too many pages or tools follow this node", "Close some of them."))
 			return
 		}
 		defer s.sockets.leave()
 		watch := s.cfg.Tap.Watch(filter)
 		defer watch.Stop()
 		if s.node.Load() != n { // Shut has missed this watch
-			writeProblem(w, lockedProblem())
+			problem.Write(w, problem.Locked())
 			return
 		}
 		written := make(chan struct{})

@@ -2,44 +2,46 @@ package api
 
 import (
 	"context"
+	"encoding/json"
 	"net/http"
+	"reflect"
 
 	"github.com/danielgtaylor/huma/v2"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/api/problem"
+	"github.com/demes-chat/demes/internal/api/route"
+	"github.com/demes-chat/demes/internal/api/site"
 	"github.com/demes-chat/demes/internal/node"
 )
 
 func (s *Server) registerNode() {
-	register(s, call("describe-node", http.MethodGet, "/node", http.StatusOK, "This node"),
-		func(_ context.Context, n *node.Node, _ *empty) (*answer[demes.NodeView], error) {
-			return answered(describeNode(n), nil)
+	route.Register(s.routes, route.Operation("describe-node", http.MethodGet, "/node", http.StatusOK, "This node"),
+		func(_ context.Context, n *node.Node, _ *route.Empty) (*route.Answer[demes.NodeView], error) {
+			return route.Answered(describeNode(n), nil)
 		})
-	register(s, call("rename-node", http.MethodPatch, "/node", http.StatusOK, "Change the user's name"), renameNode)
-	register(s, call("show-network", http.MethodGet, "/network", http.StatusOK, "How this node is connected, and who can connect to it"),
-		func(ctx context.Context, n *node.Node, _ *empty) (*answer[demes.NetworkView], error) {
-			return answered(n.Network(ctx), nil)
+	route.Register(s.routes, route.Operation("rename-node", http.MethodPatch, "/node", http.StatusOK, "Change the user's name"), renameNode)
+	route.Register(s.routes, route.Operation("show-network", http.MethodGet, "/network", http.StatusOK, "How this node is connected, and who can connect to it"),
+		func(ctx context.Context, n *node.Node, _ *route.Empty) (*route.Answer[demes.NetworkView], error) {
+			return route.Answered(n.Network(ctx), nil)
 		})
-	register(s, call("get-network-settings", http.MethodGet, "/network/settings", http.StatusOK, "Whether this node may ask the BitTorrent DHT and the router"),
-		func(ctx context.Context, n *node.Node, _ *empty) (*answer[demes.NetworkSettings], error) {
-			return answered(n.NetworkSettings(ctx), nil)
+	route.Register(s.routes, route.Operation("get-network-settings", http.MethodGet, "/network/settings", http.StatusOK, "Whether this node may ask the BitTorrent DHT and the router"),
+		func(ctx context.Context, n *node.Node, _ *route.Empty) (*route.Answer[demes.NetworkSettings], error) {
+			return route.Answered(n.NetworkSettings(ctx), nil)
 		})
-	register(s, call("change-network-settings", http.MethodPatch, "/network/settings", http.StatusOK, "Turn either on or off, at once and for later starts"), changeNetwork)
-	registerWithoutNode(s, call("shut-down", http.MethodPost, "/shutdown", http.StatusAccepted, "Stop the node. It first hands over the chats that it hosts"),
-		func(context.Context, *empty) (*empty, error) {
+	route.Register(s.routes, route.Operation("change-network-settings", http.MethodPatch, "/network/settings", http.StatusOK, "Turn either on or off, at once and for later starts"), changeNetwork)
+	route.RegisterWithoutNode(s.routes, route.Operation("shut-down", http.MethodPost, "/shutdown", http.StatusAccepted, "Stop the node. It first hands over the chats that it hosts"),
+		func(context.Context, *route.Empty) (*route.Empty, error) {
 			if s.cfg.Shutdown != nil {
 				s.cfg.Shutdown()
 			}
-			return &empty{}, nil
+			return &route.Empty{}, nil
 		})
-	open := call("open-session", http.MethodPost, "/session", http.StatusOK, "Sign in with a single-use code, or as a browser that stays signed in")
-	open.Security = []map[string][]string{}
-	registerWithoutNode(s, open, s.openSession)
 }
 
 func describeNode(n *node.Node) demes.NodeView {
 	view := n.Describe()
-	view.Addresses = list(view.Addresses)
+	view.Addresses = route.List(view.Addresses)
 	return view
 }
 
@@ -49,15 +51,15 @@ type renameInput struct {
 	}
 }
 
-func renameNode(ctx context.Context, n *node.Node, in *renameInput) (*answer[demes.NodeView], error) {
-	name, err := line("name", in.Body.Name, demes.MaxName)
+func renameNode(ctx context.Context, n *node.Node, in *renameInput) (*route.Answer[demes.NodeView], error) {
+	name, err := route.CleanLine("name", in.Body.Name, demes.MaxName)
 	if err != nil {
 		return nil, err
 	}
 	if err := n.Rename(ctx, name); err != nil {
 		return nil, err
 	}
-	return answered(describeNode(n), nil)
+	return route.Answered(describeNode(n), nil)
 }
 
 type networkInput struct {
@@ -67,71 +69,93 @@ type networkInput struct {
 	}
 }
 
-func changeNetwork(ctx context.Context, n *node.Node, in *networkInput) (*answer[demes.NetworkSettings], error) {
+func changeNetwork(ctx context.Context, n *node.Node, in *networkInput) (*route.Answer[demes.NetworkSettings], error) {
 	if in.Body.DHT == nil && in.Body.PortMapping == nil {
-		return nil, badField("body", "must have dht or port_mapping")
+		return nil, problem.BadField("body", "must have dht or port_mapping")
 	}
 	err := n.ChangeNetworkSettings(ctx, demes.NetworkChange(in.Body))
-	return answered(n.NetworkSettings(ctx), err)
+	return route.Answered(n.NetworkSettings(ctx), err)
 }
 
-type sessionInput struct {
-	from caller
+func (s *Server) registerPower() {
+	route.Register(s.routes, route.Operation("get-power", http.MethodGet, "/power", http.StatusOK, "Whether this node sleeps, and whether it runs on battery"), getPower)
+	route.Register(s.routes, route.Operation("set-power", http.MethodPut, "/power", http.StatusOK, "Put this node to sleep, or wake it. It always starts awake"), setPower)
+}
+
+func getPower(_ context.Context, n *node.Node, _ *route.Empty) (*route.Answer[demes.Power], error) {
+	return route.Answered(n.Power(), nil)
+}
+
+type powerInput struct {
 	Body struct {
-		Code      string `json:"code,omitempty" maxLength:"128" doc:"The code after #code= in the address that the node opened. It works once, for 60 seconds."`
-		Browser   string `json:"browser,omitempty" maxLength:"64" doc:"Instead of a code: the id of a browser that stays signed in. Without a signature, the answer is a question to sign."`
-		Question  string `json:"question,omitempty" maxLength:"128" doc:"The question that was signed."`
-		Signature []byte `json:"signature,omitempty" maxLength:"128" doc:"An ECDSA signature with SHA-256 over 'DeMes 1 browser', a zero byte and the question, in WebCrypto's format, as base64."`
-		Pairing   string `json:"pairing,omitempty" maxLength:"128" doc:"Instead of a code: the secret after #pair= in the address from POST /pairing, or its typed code. It works only at that origin."`
-		Key       []byte `json:"key,omitempty" maxLength:"128" doc:"With pairing: the browser's public key, as for POST /browsers."`
+		Mode    demes.PowerMode `json:"mode" enum:"awake,asleep" doc:"Asleep, a node stays reachable with little traffic, hosts and votes only while no other device can, and fetches no large files unasked."`
+		Battery *bool           `json:"battery,omitempty" doc:"On battery, a device ranks behind mains power as host. Until this is given, the node finds out by itself."`
+		Phone   *bool           `json:"phone,omitempty" doc:"A phone hosts and votes only while no other device can, even when it is awake. Absent: as before."`
 	}
 }
 
-// Resolve implements huma.Resolver.
-func (in *sessionInput) Resolve(ctx huma.Context) []error {
-	in.from = callerOf(ctx)
-	return nil
+func setPower(ctx context.Context, n *node.Node, in *powerInput) (*route.Answer[demes.Power], error) {
+	if err := n.ChangePower(demes.PowerChange(in.Body)); err != nil {
+		return nil, err
+	}
+	return getPower(ctx, n, nil)
 }
 
-type sessionOutput struct {
-	Browser  string `json:"browser,omitempty" doc:"After pairing: the id of the browser."`
-	Token    string `json:"token,omitempty"`
-	Question string `json:"question,omitempty" doc:"Sign it within 60 seconds."`
+func (s *Server) registerStorage() {
+	route.Register(s.routes, route.Operation("get-storage", http.MethodGet, "/storage", http.StatusOK, "How much of this device's disk the files of all chats take"), getStorage)
+	route.Register(s.routes, route.Operation("change-storage", http.MethodPatch, "/storage", http.StatusOK, "Change how much they may take. Files that are here stay"), changeStorage)
 }
 
-func (s *Server) openSession(_ context.Context, in *sessionInput) (*answer[sessionOutput], error) {
-	body := in.Body
-	if body.Pairing != "" {
-		return s.pair(in.from, body.Pairing, body.Key)
-	}
-	if body.Browser != "" && len(body.Signature) == 0 {
-		return answered(sessionOutput{Question: s.browsers.question(body.Browser)}, nil)
-	}
-	if body.Browser != "" {
-		token, ok := s.browsers.signIn(body.Browser, body.Question, body.Signature)
-		if !ok {
-			return nil, newProblem(http.StatusUnauthorized, codeSession, "This browser is no longer signed in", "Open the page with demes open.")
-		}
-		return answered(sessionOutput{Token: token}, nil)
-	}
-	if body.Code == "" {
-		return nil, badField("body.code", "is missing; sign in with a code or as a known browser")
-	}
-	maker := s.codes.take(body.Code)
-	if maker == nil {
-		return nil, newProblem(http.StatusUnauthorized, codeSession, "This address has expired or was already used",
-			"Open the page again with demes open.")
-	}
-	if maker.browser != "" { // the token of the start would outlast its sign-out
-		return answered(sessionOutput{Token: s.browsers.share(maker)}, nil)
-	}
-	return answered(sessionOutput{Token: s.cfg.Token}, nil)
+func getStorage(ctx context.Context, n *node.Node, _ *struct{}) (*route.Answer[demes.StorageView], error) {
+	view, err := n.Storage(ctx)
+	return route.Answered(view, err)
 }
 
-// list makes an empty list of none, so that no answer says null for a list.
-func list[T any](items []T) []T {
-	if items == nil {
-		return []T{}
+type storageInput struct {
+	Body struct {
+		Limit int64 `json:"limit" minimum:"0" doc:"In bytes. One chat may take a quarter of it, and what one device sends to a chat a tenth."`
 	}
-	return items
+}
+
+func changeStorage(ctx context.Context, n *node.Node, in *storageInput) (*route.Answer[demes.StorageView], error) {
+	if err := n.SetStorage(ctx, in.Body.Limit); err != nil {
+		return nil, err
+	}
+	return getStorage(ctx, n, nil)
+}
+
+// contact tells another node on this machine how to knock. It works without a
+// token, so it is for programs only, and says nothing unless a lobby is open.
+func (s *Server) contact(w http.ResponseWriter, r *http.Request) {
+	if site.FromBrowser(r) || s.guard.IsFront(r.Host) {
+		problem.Write(w, problem.Foreign())
+		return
+	}
+	var contact demes.Contact
+	ok := false
+	if n := s.node.Load(); n != nil { // while it is locked it takes no knocks either
+		contact, ok = n.Contact(r.Context())
+	}
+	if !ok {
+		problem.Write(w, problem.New(http.StatusNotFound, problem.CodeNoLobby, "There is no chat to join here",
+			"Create a chat on that node first."))
+		return
+	}
+	contact.Addresses = route.List(contact.Addresses)
+	writeJSON(w, contact)
+}
+
+func describeContact(spec *huma.OpenAPI) {
+	op := route.Operation("get-contact", http.MethodGet, "/contact", http.StatusOK, "How to ask to join a chat of this node; for programs on this machine, not for web pages")
+	op.Security = []map[string][]string{}
+	op.Responses = map[string]*huma.Response{
+		"200":     jsonResponse(spec, "People can ask to join a chat of this node", reflect.TypeFor[demes.Contact]()),
+		"default": problemResponse(spec),
+	}
+	spec.AddOperation(&op)
+}
+
+func writeJSON(w http.ResponseWriter, value any) {
+	w.Header().Set("Content-Type", "application/json")
+	_ = json.NewEncoder(w).Encode(value) // a client that is gone needs no answer
 }

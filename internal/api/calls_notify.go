@@ -5,21 +5,22 @@ import (
 	"net/http"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/api/route"
 	"github.com/demes-chat/demes/internal/node"
 	"github.com/demes-chat/demes/internal/notify"
 )
 
 func (s *Server) registerNotifications() {
-	register(s, call("get-notifications", http.MethodGet, "/notifications", http.StatusOK, "Whether the notifications of this device have a sound, and how much they show"), getNotifySettings)
-	register(s, call("change-notifications", http.MethodPatch, "/notifications", http.StatusOK, "Change the sound of notifications, or how much they show"), changeNotifySettings)
-	register(s, call("offer-to-notify", http.MethodPost, "/notifications/offers", http.StatusOK,
+	route.Register(s.routes, route.Operation("get-notifications", http.MethodGet, "/notifications", http.StatusOK, "Whether the notifications of this device have a sound, and how much they show"), getNotifySettings)
+	route.Register(s.routes, route.Operation("change-notifications", http.MethodPatch, "/notifications", http.StatusOK, "Change the sound of notifications, or how much they show"), changeNotifySettings)
+	route.Register(s.routes, route.Operation("offer-to-notify", http.MethodPost, "/notifications/offers", http.StatusOK,
 		"For a page: say what it can do about a notify event, and learn whether it is the one to tell the user"), s.offerToNotify)
-	registerWithoutNode(s, call("notify-on-desktop", http.MethodPost, "/desktop/notifications", http.StatusAccepted,
+	route.RegisterWithoutNode(s.routes, route.Operation("notify-on-desktop", http.MethodPost, "/desktop/notifications", http.StatusAccepted,
 		"Leave the last notify event of a chat to the system. That also happens by itself, unless a page offers to show it"), leaveToSystem)
 }
 
-func getNotifySettings(_ context.Context, n *node.Node, _ *empty) (*answer[demes.NotifySettings], error) {
-	return answered(n.NotifySettings(), nil)
+func getNotifySettings(_ context.Context, n *node.Node, _ *route.Empty) (*route.Answer[demes.NotifySettings], error) {
+	return route.Answered(n.NotifySettings(), nil)
 }
 
 type notifySettingsInput struct {
@@ -29,8 +30,8 @@ type notifySettingsInput struct {
 	}
 }
 
-func changeNotifySettings(_ context.Context, n *node.Node, in *notifySettingsInput) (*answer[demes.NotifySettings], error) {
-	return answered(n.ChangeNotifySettings(demes.NotifyChange(in.Body)))
+func changeNotifySettings(_ context.Context, n *node.Node, in *notifySettingsInput) (*route.Answer[demes.NotifySettings], error) {
+	return route.Answered(n.ChangeNotifySettings(demes.NotifyChange(in.Body)))
 }
 
 type offerInput struct {
@@ -47,16 +48,16 @@ type offerOutput struct {
 	Chosen bool `json:"chosen" doc:"This page tells the user as well as it can. Nothing else on its screen does."`
 }
 
-func (s *Server) offerToNotify(ctx context.Context, _ *node.Node, in *offerInput) (*answer[offerOutput], error) {
+func (s *Server) offerToNotify(ctx context.Context, _ *node.Node, in *offerInput) (*route.Answer[offerOutput], error) {
 	b := in.Body
-	if _, err := chatID(b.Chat); err != nil {
+	if _, err := route.ChatID(b.Chat); err != nil {
 		return nil, err
 	}
 	chosen := s.chooser.Answer(ctx, notify.Place{Run: b.Run, Seq: b.Seq}, notify.Offer{Screen: b.Screen, Can: b.Can})
 	if chosen && b.Screen == "" && b.Can != notify.Unable {
 		s.toldHere(b.Chat, b.Seq)
 	}
-	return answered(offerOutput{chosen}, nil)
+	return route.Answered(offerOutput{chosen}, nil)
 }
 
 // NotifyBySystem calls show for a notify event, unless a page on this computer tells the user.
@@ -81,7 +82,7 @@ type notifyInput struct {
 }
 
 // leaveToSystem has nothing to do: a page that makes no offer has left the notification to the system.
-func leaveToSystem(_ context.Context, in *notifyInput) (*empty, error) {
-	_, err := chatID(in.Body.Chat)
-	return done(err)
+func leaveToSystem(_ context.Context, in *notifyInput) (*route.Empty, error) {
+	_, err := route.ChatID(in.Body.Chat)
+	return route.Done(err)
 }

@@ -7,7 +7,9 @@ import (
 	"strings"
 	"time"
 
-	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/api/problem"
+	"github.com/demes-chat/demes/internal/api/route"
+	"github.com/demes-chat/demes/internal/api/signin"
 	"github.com/demes-chat/demes/internal/node"
 	"github.com/demes-chat/demes/internal/notify/push"
 )
@@ -30,16 +32,16 @@ type PushSubscription struct {
 }
 
 func (s *Server) registerPush() {
-	register(s, call("get-push", http.MethodGet, "/push", http.StatusOK, "The browsers that get Web Push, and the key to subscribe with"), s.getPush)
-	register(s, call("subscribe-to-push", http.MethodPut, "/push/{id}", http.StatusOK, "Turn Web Push on for a browser that stays signed in, or renew its subscription"), s.subscribe)
-	register(s, call("unsubscribe-from-push", http.MethodDelete, "/push/{id}", http.StatusAccepted, "Turn Web Push off for a browser"), s.unsubscribe)
+	route.Register(s.routes, route.Operation("get-push", http.MethodGet, "/push", http.StatusOK, "The browsers that get Web Push, and the key to subscribe with"), s.getPush)
+	route.Register(s.routes, route.Operation("subscribe-to-push", http.MethodPut, "/push/{id}", http.StatusOK, "Turn Web Push on for a browser that stays signed in, or renew its subscription"), s.subscribe)
+	route.Register(s.routes, route.Operation("unsubscribe-from-push", http.MethodDelete, "/push/{id}", http.StatusAccepted, "Turn Web Push off for a browser"), s.unsubscribe)
 }
 
 // pushFor sends the notifications of a node from now on, or of none.
 func (s *Server) pushFor(n *node.Node) {
 	var next *push.Sender
 	if n != nil {
-		next = push.Open(n, s.cfg.Push, s.browsers.has, s.cfg.Log)
+		next = push.Open(n, s.cfg.Push, s.sessions.HasBrowser, s.cfg.Log)
 	}
 	if old := s.pusher.Swap(next); old != nil {
 		old.Close()
@@ -51,16 +53,16 @@ func (s *Server) sender() (*push.Sender, error) {
 	if sender := s.pusher.Load(); sender != nil {
 		return sender, nil
 	}
-	return nil, lockedProblem()
+	return nil, problem.Locked()
 }
 
-func (s *Server) getPush(context.Context, *node.Node, *empty) (*answer[PushView], error) {
+func (s *Server) getPush(context.Context, *node.Node, *route.Empty) (*route.Answer[PushView], error) {
 	sender, err := s.sender()
 	if err != nil {
 		return nil, err
 	}
 	names := map[string]string{}
-	for _, b := range s.browsers.list() {
+	for _, b := range s.sessions.Browsers() {
 		names[b.ID] = b.Name
 	}
 	view := PushView{Subscriptions: []PushSubscription{}, Lapsed: []string{}}
@@ -76,7 +78,7 @@ func (s *Server) getPush(context.Context, *node.Node, *empty) (*answer[PushView]
 		view.Subscriptions = append(view.Subscriptions, one)
 	}
 	view.Key, err = sender.Key()
-	return answered(view, err)
+	return route.Answered(view, err)
 }
 
 // PushKeys are the keys of a browser's subscription.
@@ -97,15 +99,15 @@ type subscribeInput struct {
 	}
 }
 
-func (s *Server) subscribe(ctx context.Context, n *node.Node, in *subscribeInput) (*answer[PushView], error) {
+func (s *Server) subscribe(ctx context.Context, n *node.Node, in *subscribeInput) (*route.Answer[PushView], error) {
 	sender, err := s.sender()
 	switch {
 	case err != nil:
 		return nil, err
 	case n.Describe().Keeper:
-		return nil, keeperProblem()
-	case !s.browsers.has(in.ID):
-		return nil, unknownBrowser()
+		return nil, problem.Keeper()
+	case !s.sessions.HasBrowser(in.ID):
+		return nil, signin.UnknownBrowser()
 	}
 	body := in.Body
 	to := push.Subscription{Endpoint: body.Endpoint, Key: fromBase64(body.Keys.P256DH), Auth: fromBase64(body.Keys.Auth), Language: body.Language, Local: body.Local}
@@ -115,19 +117,15 @@ func (s *Server) subscribe(ctx context.Context, n *node.Node, in *subscribeInput
 	return s.getPush(ctx, n, nil)
 }
 
-func (s *Server) unsubscribe(_ context.Context, _ *node.Node, in *browserPath) (*empty, error) {
+func (s *Server) unsubscribe(_ context.Context, _ *node.Node, in *signin.BrowserPath) (*route.Empty, error) {
 	sender, err := s.sender()
 	if err != nil {
 		return nil, err
 	}
-	if !s.browsers.has(in.ID) {
-		return nil, unknownBrowser()
+	if !s.sessions.HasBrowser(in.ID) {
+		return nil, signin.UnknownBrowser()
 	}
-	return done(sender.Unsubscribe(in.ID))
-}
-
-func keeperProblem() error {
-	return demes.Problem(demes.CodeNotAllowed, "A keeper has no messages to show on a phone", "Use a node that is a member of your chats.")
+	return route.Done(sender.Unsubscribe(in.ID))
 }
 
 // fromBase64 reads base64 in either alphabet, with or without padding. It returns nil for anything else.
@@ -137,4 +135,11 @@ func fromBase64(text string) []byte {
 		return nil
 	}
 	return raw
+}
+
+// dropSignedOut ends the pushes to browsers that are signed out.
+func (s *Server) dropSignedOut() {
+	if sender := s.pusher.Load(); sender != nil {
+		sender.DropSignedOut()
+	}
 }

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/api/route"
 	"github.com/demes-chat/demes/internal/node"
 	"github.com/demes-chat/demes/internal/node/nodetest"
 )
@@ -108,7 +109,7 @@ func TestADeviceJoinsTheOthersOnItsUsersWord(t *testing.T) {
 }
 
 func TestThePeopleWhoAreApartAreNeverNull(t *testing.T) {
-	view := whole(demes.ChatView{Apart: &demes.ApartView{Step: demes.ApartAskInvite}})
+	view := route.WholeChat(demes.ChatView{Apart: &demes.ApartView{Step: demes.ApartAskInvite}})
 	if view.Apart.People == nil {
 		t.Errorf("apart is %#v, want an empty list of people", view.Apart)
 	}

@@ -1,6 +1,7 @@
 package api
 
 import (
+	_ "embed"
 	"html"
 	"net/http"
 	"net/http/httptest"
@@ -8,6 +9,8 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+
+	"github.com/demes-chat/demes/internal/api/signin"
 )
 
 // What browsers do with these answers is tested in web/e2e/leftWorker.mjs.
@@ -36,7 +39,7 @@ func leadsTo(s *Server, address string) string {
 }
 
 func serverAt3000(t *testing.T) *Server {
-	s := New(Config{Port: 3000, Token: NewToken(), IPv6: true, Origin: "https://chat.example.org"})
+	s := New(Config{Port: 3000, Token: signin.NewToken(), IPv6: true, Origin: "https://chat.example.org"})
 	t.Cleanup(s.Close)
 	return s
 }
@@ -105,8 +108,11 @@ func TestOnlyThePagesOriginsReplaceAWorker(t *testing.T) {
 		r.Header.Set("Service-Worker", "script")
 		w := httptest.NewRecorder()
 		s.ServeHTTP(w, r)
-		if got := strings.Contains(w.Body.String(), workerScript); got != want {
+		if got := strings.Contains(w.Body.String(), workerSource); got != want {
 			t.Errorf("%s gives a worker: %t, want %t", address, got, want)
 		}
 	}
 }
+
+//go:embed signin/entrance/worker.js
+var workerSource string

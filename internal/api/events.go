@@ -1,13 +1,17 @@
 package api
 
 import (
+	"encoding/json"
 	"net/http"
 	"reflect"
 	"strings"
+	"sync"
 
 	"github.com/danielgtaylor/huma/v2"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/api/problem"
+	"github.com/demes-chat/demes/internal/api/route"
 )
 
 // The types of events that the live stream itself adds.
@@ -93,7 +97,7 @@ type DeskEvent struct {
 	Detail *demes.DeskView `json:"detail,omitempty"`
 }
 
-// ChangesEvent tells of new lines between the messages. Without detail, any may have come or gone: fetch them.
+// ChangesEvent tells of new notices between the messages. Without detail, any may have come or gone: fetch them.
 type ChangesEvent struct {
 	EventPlace
 	Type   string             `json:"type" enum:"changes"`
@@ -170,7 +174,7 @@ func describeLive(spec *huma.OpenAPI) {
 	}
 	schemas.Map()["LiveEvent"] = union
 	refine(schemas.Map())
-	op := call("follow", http.MethodGet, "/live", http.StatusSwitchingProtocols, "Live events over a WebSocket")
+	op := route.Operation("follow", http.MethodGet, "/live", http.StatusSwitchingProtocols, "Live events over a WebSocket")
 	op.Description = "Subprotocols: demes.v1, and from a browser token.<base64url of the token> beside it. Each text frame is one " +
 		"LiveEvent. The first one is hello, or reset if events were missed. A reset also comes when this device has entered or opened a chat again, or could not read a message. Clients must not send anything."
 	op.Parameters = []*huma.Param{
@@ -190,7 +194,7 @@ func jsonResponse(spec *huma.OpenAPI, description string, t reflect.Type) *huma.
 }
 
 func problemResponse(spec *huma.OpenAPI) *huma.Response {
-	schema := spec.Components.Schemas.Schema(reflect.TypeFor[Problem](), true, "")
+	schema := spec.Components.Schemas.Schema(reflect.TypeFor[problem.Problem](), true, "")
 	return &huma.Response{Description: "Error", Content: map[string]*huma.MediaType{"application/problem+json": {Schema: schema}}}
 }
 
@@ -211,7 +215,7 @@ func refine(schemas map[string]*huma.Schema) {
 		{"Member", "role", words(demes.RoleFounder, demes.RoleAdmin, demes.RoleMember)},
 		{"Member", "release", words(demes.ReleaseOlder, demes.ReleaseNewer)},
 		{"Member", "path", append(words(demes.PathDirect, demes.PathRelayed), nil)},
-		{"Keys", "state", words(demes.KeysGood, keysWaiting, demes.KeysLost)},
+		{"Keys", "state", words(demes.KeysGood, route.KeysWaiting, demes.KeysLost)},
 		{"Message", "state", words(demes.StatePending, demes.StateSent, demes.StateSettled, demes.StateFailed)},
 		{"TextNode", "kind", words(demes.TextParagraph, demes.TextCodeBlock, demes.TextQuote, demes.TextList, demes.TextItem,
 			demes.TextPlain, demes.TextBold, demes.TextItalic, demes.TextStruck, demes.TextCode, demes.TextLink, demes.TextMention)},
@@ -224,7 +228,7 @@ func refine(schemas map[string]*huma.Schema) {
 	} {
 		schemas[field.schema].Properties[field.name].Enum = field.words
 	}
-	markDeprecated(schemas)
+	route.MarkDeprecated(schemas)
 	for name, schema := range schemas {
 		if !strings.Contains(name, "Input") {
 			schema.AdditionalProperties = nil // answers may grow
@@ -242,4 +246,18 @@ func words[T ~string](values ...T) []any {
 		texts[i] = string(value)
 	}
 	return texts
+}
+
+// describe adds what huma cannot see. It returns what renders the document, once and only if
+// somebody asks for it: that takes longer than all the rest of New.
+func describe(spec *huma.OpenAPI) (render func() []byte) {
+	describeLive(spec)
+	describeContact(spec)
+	return sync.OnceValue(func() []byte {
+		raw, err := json.MarshalIndent(spec, "", "  ")
+		if err != nil {
+			panic("api: the description of the calls is no JSON: " + err.Error())
+		}
+		return append(raw, '\n')
+	})
 }

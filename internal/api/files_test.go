@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/api/route"
 )
 
 // sendTo sends a file through the API and returns its id.
@@ -23,12 +24,12 @@ func TestAHostileFileRunsNothing(t *testing.T) {
 	chat := started(t, s)
 	for _, c := range []struct{ query, content, media, how string }{
 		{"name=duck.png&type=image/png", "png", "image/png", `inline; filename=duck.png`},
-		{"name=duck.svg&type=image/svg%2Bxml", "<svg onload=alert(1)>", anyType, `attachment; filename=duck.svg`},
-		{"name=x.html&type=text/html", "<script>", anyType, `attachment; filename=x.html`},
+		{"name=duck.svg&type=image/svg%2Bxml", "<svg onload=alert(1)>", route.AnyType, `attachment; filename=duck.svg`},
+		{"name=x.html&type=text/html", "<script>", route.AnyType, `attachment; filename=x.html`},
 		{"name=x.png&type=image/png%3Bx", "semicolon", "image/png", `inline; filename=x.png`},
-		{"name=..%2F..%2F.bashrc&type=", "path", anyType, `attachment; filename=bashrc`},
-		{"name=a%0D%0ASet-Cookie:x&type=text/html%0D%0Ax", "break", anyType, `attachment; filename=a__Set-Cookie_x`},
-		{"name=Caf%C3%A9+%E8%AD%B0%3F.pdf", "script", anyType, `attachment; filename="Cafe __.pdf"; filename*=utf-8''Caf%C3%A9%20%E8%AD%B0_.pdf`},
+		{"name=..%2F..%2F.bashrc&type=", "path", route.AnyType, `attachment; filename=bashrc`},
+		{"name=a%0D%0ASet-Cookie:x&type=text/html%0D%0Ax", "break", route.AnyType, `attachment; filename=a__Set-Cookie_x`},
+		{"name=Caf%C3%A9+%E8%AD%B0%3F.pdf", "script", route.AnyType, `attachment; filename="Cafe __.pdf"; filename*=utf-8''Caf%C3%A9%20%E8%AD%B0_.pdf`},
 	} {
 		file := sendTo(t, s, chat, c.query, c.content)
 		got := ask{path: "chats/" + chat + "/files/" + file}.to(s)

@@ -13,6 +13,8 @@ import (
 	"github.com/coder/websocket"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/api/problem"
+	"github.com/demes-chat/demes/internal/api/signin"
 	"github.com/demes-chat/demes/internal/feature/miniapp"
 	"github.com/demes-chat/demes/internal/node/nodetest"
 )
@@ -117,12 +119,12 @@ func TestSigningOutEndsTheCodesAndAppsOfABrowser(t *testing.T) {
 		want(t, s, 201, ask{method: "POST", path: "chats/" + chat + "/apps/" + only(t, s, chat).ID + "/runs", token: bearer}, &app)
 		signOut()
 
-		refused(t, s, 401, codeToken, ask{path: "node", token: "Bearer " + session.Token})
-		refused(t, s, 401, codeSession, posting("session", map[string]any{"code": unused.Code}))
+		refused(t, s, 401, problem.CodeToken, ask{path: "node", token: "Bearer " + session.Token})
+		refused(t, s, 401, problem.CodeSession, posting("session", map[string]any{"code": unused.Code}))
 		key, _ := newPage(t).key.PublicKey.Bytes()
 		pair := posting("session", map[string]any{"pairing": paired.Code, "key": key})
 		pair.host = "chat.example.org"
-		refused(t, s, 401, codeSession, pair)
+		refused(t, s, 401, problem.CodeSession, pair)
 		if w := browse(s, app.Path); w.Code != http.StatusNotFound {
 			t.Errorf("its app is still served: %d", w.Code)
 		}
@@ -152,7 +154,7 @@ func TestALockedNodeSignsOut(t *testing.T) {
 	s, _ := newLockedServer(t)
 	bearer, signOut := signedIn(t, s)
 	signOut()
-	refused(t, s, 401, codeToken, ask{path: "lock", token: bearer})
+	refused(t, s, 401, problem.CodeToken, ask{path: "lock", token: bearer})
 }
 
 // fullDrawer is a drawer on a disk that may be full.
@@ -176,13 +178,13 @@ func TestASignOutThatIsNotStoredFailsAndCanBeRepeated(t *testing.T) {
 	signOut := ask{method: "DELETE", path: "browsers/" + p.id}
 	kept.full = true
 	refused(t, s, 507, demes.CodeStorageFull, signOut)
-	refused(t, s, 401, codeToken, ask{path: "node", token: "Bearer " + token})
+	refused(t, s, 401, problem.CodeToken, ask{path: "node", token: "Bearer " + token})
 	if status, _ := p.answer(s, testPort, p.question(s, testPort)); status != http.StatusUnauthorized {
 		t.Errorf("it signs in again meanwhile: %d", status)
 	}
 	kept.full = false
 	want(t, s, 202, signOut, nil)
-	var stored []Browser
+	var stored []signin.Browser
 	if err := json.Unmarshal(kept.data, &stored); err != nil || len(stored) > 0 {
 		t.Errorf("stored are %v: %v", stored, err)
 	}

@@ -8,6 +8,8 @@ import (
 	"time"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/api/problem"
+	"github.com/demes-chat/demes/internal/api/signin"
 	"github.com/demes-chat/demes/internal/node/nodetest"
 )
 
@@ -25,7 +27,7 @@ func TestHostsThatAreNotThisNode(t *testing.T) {
 		"2130706433:3000", "0x7f000001:3000", "[::ffff:127.0.0.1]:3000", "127.0.0.1:3000 ", " 127.0.0.1:3000", "127.0.0.1:", ":3000", "-",
 	} {
 		for _, path := range []string{"/", "node", "/healthz", "contact", "session", "live"} {
-			if p := refused(t, s, 421, codeHost, ask{path: path, host: host}); p.Status == 0 {
+			if p := refused(t, s, 421, problem.CodeHost, ask{path: path, host: host}); p.Status == 0 {
 				t.FailNow()
 			}
 		}
@@ -49,7 +51,7 @@ func TestOriginsOfOtherPages(t *testing.T) {
 			{method: "OPTIONS", path: "node"}, {method: "DELETE", path: "chats/x/members/y"},
 		} {
 			a.header = header
-			refused(t, s, 403, codeOrigin, a)
+			refused(t, s, 403, problem.CodeOrigin, a)
 		}
 	}
 }
@@ -69,11 +71,11 @@ func TestAPageBehindAProxy(t *testing.T) {
 		{"chat.example.org", "https://chat.example.org", 200, ""},
 		{"Chat.example.org", "", 200, ""},
 		{testHost, "http://" + testHost, 200, ""},
-		{"chat.example.org", "http://chat.example.org", 403, codeOrigin},
-		{"chat.example.org", "https://evil.example", 403, codeOrigin},
-		{testHost, "https://chat.example.org", 403, codeOrigin},
-		{"chat.example.org:3000", "", 421, codeHost},
-		{"evil.example", "", 421, codeHost},
+		{"chat.example.org", "http://chat.example.org", 403, problem.CodeOrigin},
+		{"chat.example.org", "https://evil.example", 403, problem.CodeOrigin},
+		{testHost, "https://chat.example.org", 403, problem.CodeOrigin},
+		{"chat.example.org:3000", "", 421, problem.CodeHost},
+		{"evil.example", "", 421, problem.CodeHost},
 	} {
 		a := ask{path: "node", host: c.host}
 		if c.origin != "" {
@@ -85,8 +87,8 @@ func TestAPageBehindAProxy(t *testing.T) {
 			refused(t, s, c.status, c.code, a)
 		}
 	}
-	refused(t, s, 401, codeToken, ask{path: "node", host: "chat.example.org", token: "-"})
-	refused(t, s, 403, codeOrigin, ask{path: "contact", host: "chat.example.org", token: "-"})
+	refused(t, s, 401, problem.CodeToken, ask{path: "node", host: "chat.example.org", token: "-"})
+	refused(t, s, 403, problem.CodeOrigin, ask{path: "contact", host: "chat.example.org", token: "-"})
 	want(t, s, 200, ask{path: "contact", token: "-"}, nil)
 	opens := map[string]string{"Sec-Fetch-Mode": "navigate", "Sec-Fetch-Dest": "document"}
 	want(t, s, 200, ask{path: "/", host: "chat.example.org", token: "-", header: opens}, nil)
@@ -97,9 +99,9 @@ func TestRequestsThatABrowserCallsForeign(t *testing.T) {
 	for _, site := range []string{"cross-site", "same-site", "strange"} {
 		header := map[string]string{"Sec-Fetch-Site": site}
 		for _, path := range []string{"node", "/metrics", "/debug/pprof/", "/healthz"} {
-			refused(t, s, 403, codeOrigin, ask{path: path, header: header})
+			refused(t, s, 403, problem.CodeOrigin, ask{path: path, header: header})
 		}
-		refused(t, s, 403, codeOrigin, ask{method: "POST", path: "chats", body: `{"title":"x"}`, header: header})
+		refused(t, s, 403, problem.CodeOrigin, ask{method: "POST", path: "chats", body: `{"title":"x"}`, header: header})
 	}
 	// A link from elsewhere may lead to the page: it has no token there.
 	want(t, s, 200, ask{path: "/", token: "-", header: map[string]string{"Sec-Fetch-Site": "cross-site", "Sec-Fetch-Mode": "navigate"}}, nil)
@@ -118,18 +120,18 @@ func TestTokensThatAreWrong(t *testing.T) {
 		"Bearer " + strings.ToUpper(testToken), "Bearer " + strings.Repeat("a", 20000), "Bearer \x00", "Bearer " + testToken + "," + testToken,
 	} {
 		for _, path := range []string{"node", "chats", "faults", "live", "chats/x/messages", "nothing", "/api", "/api/v2/x", "/metrics"} {
-			refused(t, s, 401, codeToken, ask{path: path, token: token})
+			refused(t, s, 401, problem.CodeToken, ask{path: path, token: token})
 		}
-		refused(t, s, 401, codeToken, ask{method: "POST", path: "shutdown", token: token})
+		refused(t, s, 401, problem.CodeToken, ask{method: "POST", path: "shutdown", token: token})
 	}
 	r := ask{path: "node"}.request()
 	r.Header.Add("Authorization", "Bearer "+testToken)
-	if g := s.guard.caller(r); g != nil {
+	if g := s.sessions.Caller(r); g != nil {
 		t.Error("two Authorization headers pass")
 	}
 	// The subprotocol is for the live socket alone.
 	protocol := "demes.v1, token." + base64.RawURLEncoding.EncodeToString([]byte(testToken))
-	refused(t, s, 401, codeToken, ask{path: "node", token: "-", header: map[string]string{"Sec-WebSocket-Protocol": protocol}})
+	refused(t, s, 401, problem.CodeToken, ask{path: "node", token: "-", header: map[string]string{"Sec-WebSocket-Protocol": protocol}})
 }
 
 func TestCodesWorkOnceAndFor60Seconds(t *testing.T) {
@@ -146,20 +148,20 @@ func TestCodesWorkOnceAndFor60Seconds(t *testing.T) {
 	if session.Token != testToken {
 		t.Errorf("got token %q", session.Token)
 	}
-	refused(t, s, 401, codeSession, enter(code))
+	refused(t, s, 401, problem.CodeSession, enter(code))
 	late := s.NewCode()
 	now = now.Add(codeLife)
-	refused(t, s, 401, codeSession, enter(late))
+	refused(t, s, 401, problem.CodeSession, enter(late))
 	for _, wrong := range []string{"x", testToken, strings.Repeat("x", 128)} {
-		refused(t, s, 401, codeSession, enter(wrong))
+		refused(t, s, 401, problem.CodeSession, enter(wrong))
 	}
 	refused(t, s, 400, demes.CodeBadInput, enter(strings.Repeat("x", 129)))
-	refused(t, s, 405, codeMethod, ask{path: "session"})
+	refused(t, s, 405, problem.CodeMethod, ask{path: "session"})
 	oldest := s.NewCode()
 	for range maxCodes {
 		s.NewCode()
 	}
-	refused(t, s, 401, codeSession, enter(oldest))
+	refused(t, s, 401, problem.CodeSession, enter(oldest))
 }
 
 func TestContactIsForProgramsOfThisMachine(t *testing.T) {
@@ -168,10 +170,10 @@ func TestContactIsForProgramsOfThisMachine(t *testing.T) {
 		for name, value := range map[string]string{
 			"Origin": "http://127.0.0.1:3000", "Sec-Fetch-Site": "same-origin", "Sec-Fetch-Mode": "navigate", "Sec-Fetch-Dest": "document", "Sec-Fetch-User": "?1",
 		} {
-			refused(t, s, 403, codeOrigin, ask{path: "contact", header: map[string]string{name: value}})
+			refused(t, s, 403, problem.CodeOrigin, ask{path: "contact", header: map[string]string{name: value}})
 		}
 	}
-	refused(t, s, 404, CodeNoLobby, ask{path: "contact", token: "-"})
+	refused(t, s, 404, problem.CodeNoLobby, ask{path: "contact", token: "-"})
 	pagesAreRefused()
 	ann.Lobby("Ducks")
 	var contact demes.Contact
@@ -183,7 +185,7 @@ func TestContactIsForProgramsOfThisMachine(t *testing.T) {
 }
 
 func TestTokensAreFresh(t *testing.T) {
-	if a, b := NewToken(), NewToken(); a == b || len(a) != 43 {
+	if a, b := signin.NewToken(), signin.NewToken(); a == b || len(a) != 43 {
 		t.Errorf("tokens %q and %q, want two of 43 characters", a, b)
 	}
 }

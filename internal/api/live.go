@@ -13,6 +13,10 @@ import (
 	"github.com/coder/websocket"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/api/problem"
+	"github.com/demes-chat/demes/internal/api/route"
+	"github.com/demes-chat/demes/internal/api/signin"
+	"github.com/demes-chat/demes/internal/api/site"
 	"github.com/demes-chat/demes/internal/node"
 	"github.com/demes-chat/demes/internal/node/live"
 )
@@ -30,22 +34,22 @@ const (
 // serveLive sends live events over a WebSocket until the client goes, reads too
 // slowly, or the server closes.
 func (s *Server) serveLive(w http.ResponseWriter, r *http.Request) {
-	since, problem := liveRequest(r)
-	if problem != nil {
-		if problem.Status == http.StatusUpgradeRequired {
+	since, refusal := liveRequest(r)
+	if refusal != nil {
+		if refusal.Status == http.StatusUpgradeRequired {
 			w.Header().Set("Connection", "Upgrade")
 			w.Header().Set("Upgrade", "websocket")
 		}
-		writeProblem(w, problem)
+		problem.Write(w, refusal)
 		return
 	}
 	n := s.node.Load()
 	if n == nil {
-		writeProblem(w, lockedProblem())
+		problem.Write(w, problem.Locked())
 		return
 	}
 	if !s.sockets.enter() {
-		writeProblem(w, newProblem(http.StatusTooManyRequests, demes.CodeTooMany, "Too many pages or tools follow this node", "Close some of them."))
+		problem.Write(w, problem.New(http.StatusTooManyRequests, demes.CodeTooMany, "Too many pages or tools follow this node", "Close some of them."))
 		return
 	}
 	defer s.sockets.leave()
@@ -55,8 +59,8 @@ func (s *Server) serveLive(w http.ResponseWriter, r *http.Request) {
 		s.cfg.Log.Debug("a live socket was not accepted", "error", err)
 		return
 	}
-	to := listener{conn: conn, cork: cork, grant: grantOf(r.Context())}
-	if fromBrowser(r) {
+	to := listener{conn: conn, cork: cork, grant: signin.GrantOf(r.Context())}
+	if site.FromBrowser(r) {
 		shows, leave := s.pages.enter()
 		defer leave()
 		to.shows = shows
@@ -86,24 +90,24 @@ func hear(conn *websocket.Conn, cork *cork) {
 
 // liveRequest reads a request for live events, and says what is wrong before
 // anything is upgraded.
-func liveRequest(r *http.Request) (since uint64, problem *Problem) {
+func liveRequest(r *http.Request) (since uint64, refusal *problem.Problem) {
 	query := r.URL.Query()
 	since = live.FromNow
 	if text := query.Get("since"); text != "" {
 		n, err := strconv.ParseUint(text, 10, 64)
 		if err != nil {
-			return 0, badField("query.since", "must be a sequence number")
+			return 0, problem.BadField("query.since", "must be a sequence number")
 		}
 		since = n
 	}
 	if len(query.Get("run")) > 128 {
-		return 0, badField("query.run", "is longer than 128 characters")
+		return 0, problem.BadField("query.run", "is longer than 128 characters")
 	}
 	if !strings.EqualFold(r.Header.Get("Upgrade"), "websocket") || r.Header.Get("Sec-WebSocket-Key") == "" {
-		return 0, newProblem(http.StatusUpgradeRequired, codeUpgrade, "Live events come over a WebSocket", "Connect with a WebSocket client.")
+		return 0, problem.New(http.StatusUpgradeRequired, problem.CodeUpgrade, "Live events come over a WebSocket", "Connect with a WebSocket client.")
 	}
-	if offered := subprotocols(r); len(offered) > 0 && !slices.Contains(offered, liveProtocol) {
-		return 0, badField("header.Sec-WebSocket-Protocol", "must offer "+liveProtocol)
+	if offered := signin.Subprotocols(r); len(offered) > 0 && !slices.Contains(offered, liveProtocol) {
+		return 0, problem.BadField("header.Sec-WebSocket-Protocol", "must offer "+liveProtocol)
 	}
 	return since, nil
 }
@@ -112,7 +116,7 @@ func liveRequest(r *http.Request) (since uint64, problem *Problem) {
 type listener struct {
 	conn  *websocket.Conn
 	cork  *cork
-	grant *grant
+	grant *signin.Grant
 	shows <-chan ShowEvent // nil: it is no page
 }
 
@@ -134,7 +138,7 @@ func (s *Server) feed(gone context.Context, n *node.Node, to listener, run strin
 				farewell(conn, cork, websocket.StatusTryAgainLater, "too slow; resume with since")
 				return
 			}
-			if !to.grant.holds() {
+			if !to.grant.Holds() {
 				continue // select takes any case that is ready
 			}
 			if missed {
@@ -160,7 +164,7 @@ func (s *Server) feed(gone context.Context, n *node.Node, to listener, run strin
 			}
 		case <-gone.Done():
 			return
-		case <-to.grant.life.Done():
+		case <-to.grant.Ended():
 			farewell(conn, cork, websocket.StatusPolicyViolation, "signed out")
 			return
 		case <-s.sockets.end.Done():
@@ -196,7 +200,7 @@ func asReset(event demes.LiveEvent) demes.LiveEvent {
 // writeEvent writes one event. The cork limits how long that takes.
 func writeEvent(conn *websocket.Conn, event any) error {
 	var frame bytes.Buffer
-	encoder := json.NewEncoder(spelled{&frame})
+	encoder := json.NewEncoder(route.Spell(&frame))
 	encoder.SetEscapeHTML(false)
 	if err := encoder.Encode(event); err != nil {
 		return err
@@ -207,19 +211,19 @@ func writeEvent(conn *websocket.Conn, event any) error {
 // shownEvent fills the lists of what an event carries, and reads its messages.
 func shownEvent(event demes.LiveEvent) demes.LiveEvent {
 	if event.Message != nil {
-		message := read(*event.Message)
+		message := route.WholeMessage(*event.Message)
 		event.Message = &message
 	}
-	event.Messages = readAll(event.Messages)
+	event.Messages = route.WholeMessages(event.Messages)
 	switch detail := event.Detail.(type) {
 	case demes.ChatView:
-		event.Detail = whole(detail)
+		event.Detail = route.WholeChat(detail)
 	case *demes.ChatView:
 		if detail != nil {
-			event.Detail = whole(*detail)
+			event.Detail = route.WholeChat(*detail)
 		}
 	case demes.JoinView:
-		detail.Tried = list(detail.Tried)
+		detail.Tried = route.List(detail.Tried)
 		event.Detail = detail
 	}
 	return event

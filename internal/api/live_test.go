@@ -18,6 +18,8 @@ import (
 	"github.com/coder/websocket"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/api/problem"
+	"github.com/demes-chat/demes/internal/api/route"
 	"github.com/demes-chat/demes/internal/node/nodetest"
 )
 
@@ -60,7 +62,7 @@ func dial(t *testing.T, address, query string, options *websocket.DialOptions) (
 	}
 	ctx, cancel := context.WithTimeout(t.Context(), 10*time.Second)
 	defer cancel()
-	conn, res, err := websocket.Dial(ctx, "ws://"+address+BasePath+"/live"+query, options)
+	conn, res, err := websocket.Dial(ctx, "ws://"+address+route.BasePath+"/live"+query, options)
 	if conn != nil {
 		t.Cleanup(func() { _ = conn.CloseNow() })
 	}
@@ -195,8 +197,8 @@ func TestLiveSocketsThatAreRefused(t *testing.T) {
 
 func TestLiveWithoutWebSocket(t *testing.T) {
 	s, _ := newTestServer(t)
-	refused(t, s, 426, codeUpgrade, ask{path: "live"})
-	refused(t, s, 426, codeUpgrade, ask{path: "live", header: map[string]string{"Upgrade": "websocket"}})
+	refused(t, s, 426, problem.CodeUpgrade, ask{path: "live"})
+	refused(t, s, 426, problem.CodeUpgrade, ask{path: "live", header: map[string]string{"Upgrade": "websocket"}})
 }
 
 // closedWith waits until the server ends the socket and says why.

@@ -8,6 +8,9 @@ import (
 	"testing/synctest"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/api/accountroutes"
+	"github.com/demes-chat/demes/internal/api/problem"
+	"github.com/demes-chat/demes/internal/api/route"
 	"github.com/demes-chat/demes/internal/node/nodetest"
 )
 
@@ -99,14 +102,14 @@ func TestLockedNodeAnswersNothingElse(t *testing.T) {
 	}
 	refused(t, s, 423, demes.CodeLocked, ask{path: "/debug/pprof/"})
 	refused(t, s, 423, demes.CodeLocked, ask{method: "PUT", path: "lock", body: `{"new":"another one"}`})
-	refused(t, s, 404, CodeNoLobby, ask{path: "contact", token: "-"})
-	refused(t, s, 401, codeToken, ask{path: "lock", token: "-"})
-	refused(t, s, 401, codeToken, ask{method: "POST", path: "unlock", body: `{"passphrase":"correct horse"}`, token: "-"})
+	refused(t, s, 404, problem.CodeNoLobby, ask{path: "contact", token: "-"})
+	refused(t, s, 401, problem.CodeToken, ask{path: "lock", token: "-"})
+	refused(t, s, 401, problem.CodeToken, ask{method: "POST", path: "unlock", body: `{"passphrase":"correct horse"}`, token: "-"})
 	for _, path := range []string{"/", "/healthz", "/metrics", "/api/v1/openapi.json"} {
 		want(t, s, 200, ask{path: path}, nil)
 	}
-	refused(t, s, 401, codeToken, ask{path: "desktop", token: "-"})
-	refused(t, s, 401, codeToken, ask{method: "POST", path: "desktop/show", body: "{}", token: "-"})
+	refused(t, s, 401, problem.CodeToken, ask{path: "desktop", token: "-"})
+	refused(t, s, 401, problem.CodeToken, ask{method: "POST", path: "desktop/show", body: "{}", token: "-"})
 	want(t, s, 202, ask{method: "POST", path: "shutdown"}, nil)
 }
 
@@ -136,9 +139,9 @@ func TestCallThatMeetsTheLockAnswersLocked(t *testing.T) {
 	s, _ := newLockedServer(t)
 	upgrade := map[string]string{"Upgrade": "websocket", "Connection": "Upgrade", "Sec-WebSocket-Key": "eHh4eHh4eHh4eHh4eHh4eA==", "Sec-WebSocket-Version": "13"}
 	for _, a := range []ask{{path: "chats"}, {path: "live", header: upgrade}} {
-		worksLocked[BasePath+"/"+a.path] = true // it was let in just before
+		worksLocked[route.BasePath+"/"+a.path] = true // it was let in just before
 		refused(t, s, 423, demes.CodeLocked, a)
-		delete(worksLocked, BasePath+"/"+a.path)
+		delete(worksLocked, route.BasePath+"/"+a.path)
 	}
 }
 
@@ -182,7 +185,7 @@ func TestAccount(t *testing.T) {
 		t.Errorf("account %+v", account)
 	}
 	refused(t, s, 403, demes.CodeWrongPassphrase, ask{method: "POST", path: "account/words", body: `{}`})
-	refused(t, s, 405, codeMethod, ask{path: "account/words"})
+	refused(t, s, 405, problem.CodeMethod, ask{path: "account/words"})
 	var words wordsOutput
 	want(t, s, 200, ask{method: "POST", path: "account/words", body: `{"passphrase":"correct horse"}`}, &words)
 	if len(words.Words) != 24 {
@@ -192,7 +195,7 @@ func TestAccount(t *testing.T) {
 	refused(t, s, 400, demes.CodeBadInput, ask{method: "POST", path: "account/export", body: `{"passphrase":"short","current":"correct horse"}`})
 	var export map[string]string
 	want(t, s, 200, ask{method: "POST", path: "account/export", body: `{"passphrase":"of the file","current":"correct horse"}`}, &export)
-	if export["name"] != ExportName {
+	if export["name"] != accountroutes.ExportName {
 		t.Errorf("export %+v", export)
 	}
 	for how, body := range map[string]string{

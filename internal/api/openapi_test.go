@@ -11,6 +11,8 @@ import (
 	"testing"
 
 	"github.com/danielgtaylor/huma/v2"
+
+	"github.com/demes-chat/demes/internal/api/route"
 )
 
 //go:generate go test . -run TestOpenAPIIsCommitted -update
@@ -81,8 +83,8 @@ func TestEveryContractedCallIsDescribed(t *testing.T) {
 func checkAnswer(t testing.TB, s *Server, a ask, w *httptest.ResponseRecorder) {
 	t.Helper()
 	_, pattern := s.calls.Handler(a.request())
-	method, path, _ := strings.Cut(pattern, " "+BasePath)
-	item := s.api.OpenAPI().Paths[path]
+	method, path, _ := strings.Cut(pattern, " "+route.BasePath)
+	item := s.routes.Spec().Paths[path]
 	if item == nil || w.Code >= 300 {
 		return
 	}
@@ -99,7 +101,7 @@ func checkAnswer(t testing.TB, s *Server, a ask, w *httptest.ResponseRecorder) {
 // checkEvent compares a live event with its description.
 func checkEvent(t testing.TB, s *Server, frame []byte) {
 	t.Helper()
-	checkJSON(t, s, "a live event", s.api.OpenAPI().Components.Schemas.Map()["LiveEvent"], frame)
+	checkJSON(t, s, "a live event", s.routes.Spec().Components.Schemas.Map()["LiveEvent"], frame)
 }
 
 func checkJSON(t testing.TB, s *Server, what string, schema *huma.Schema, raw []byte) {
@@ -109,7 +111,7 @@ func checkJSON(t testing.TB, s *Server, what string, schema *huma.Schema, raw []
 		t.Fatalf("%s: %v", what, err)
 	}
 	var result huma.ValidateResult
-	huma.Validate(s.api.OpenAPI().Components.Schemas, schema, huma.NewPathBuffer(nil, 0), huma.ModeReadFromServer, parsed, &result)
+	huma.Validate(s.routes.Spec().Components.Schemas, schema, huma.NewPathBuffer(nil, 0), huma.ModeReadFromServer, parsed, &result)
 	if len(result.Errors) > 0 {
 		t.Errorf("%s is not what openapi.json says: %v\n%s", what, result.Errors, raw)
 	}

@@ -9,6 +9,8 @@ import (
 	"time"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/api/problem"
+	"github.com/demes-chat/demes/internal/api/signin"
 	"github.com/demes-chat/demes/internal/node"
 	"github.com/demes-chat/demes/internal/node/nodetest"
 	"github.com/demes-chat/demes/internal/notify/push"
@@ -20,8 +22,12 @@ const (
 	iPhone    = "Mozilla/5.0 (iPhone; CPU iPhone OS 18_0 like Mac OS X) AppleWebKit/605.1.15 Version/18.0 Mobile/15E148 Safari/604.1"
 )
 
-func behindProxy(t *testing.T, p *nodetest.Person, options push.Options) *Server {
-	s := New(Config{Node: p.Node, Port: testPort, Token: testToken, Origin: "https://" + frontHost, Push: options})
+func behindProxy(t *testing.T, p *nodetest.Person, options push.Options, changes ...func(*Config)) *Server {
+	cfg := Config{Node: p.Node, Port: testPort, Token: testToken, Origin: "https://" + frontHost, Push: options}
+	for _, change := range changes {
+		change(&cfg)
+	}
+	s := New(cfg)
 	t.Cleanup(s.Close)
 	return s
 }
@@ -29,7 +35,7 @@ func behindProxy(t *testing.T, p *nodetest.Person, options push.Options) *Server
 // newPairing returns the long secret and the typed code of a new pairing.
 func newPairing(t *testing.T, s *Server) (long, typed string) {
 	t.Helper()
-	var made PairingCode
+	var made signin.PairingCode
 	want(t, s, 201, ask{method: "POST", path: "pairing"}, &made)
 	long, isAtOrigin := strings.CutPrefix(made.URL, "https://"+frontHost+"/#pair=")
 	if !isAtOrigin || !strings.HasPrefix(made.QRSVG, "<svg") {
@@ -50,12 +56,12 @@ func TestPairingSignsInOneBrowserThatCanBeSignedOut(t *testing.T) {
 	long, typed := newPairing(t, s)
 	elsewhere := phone.pairing(long)
 	elsewhere.host = testHost
-	refused(t, s, 401, codeSession, elsewhere)
+	refused(t, s, 401, problem.CodeSession, elsewhere)
 	refused(t, s, 400, demes.CodeBadInput, ask{method: "POST", path: "session", body: `{"pairing":"` + long + `"}`, host: frontHost})
 	var paired sessionOutput
 	want(t, s, 200, phone.pairing(long), &paired)
-	refused(t, s, 401, codeSession, phone.pairing(long))
-	refused(t, s, 401, codeSession, phone.pairing(typed))
+	refused(t, s, 401, problem.CodeSession, phone.pairing(long))
+	refused(t, s, 401, problem.CodeSession, phone.pairing(typed))
 
 	asPhone := ask{path: "browsers", host: frontHost, token: "Bearer " + paired.Token}
 	var listed browsersOutput
@@ -68,38 +74,37 @@ func TestPairingSignsInOneBrowserThatCanBeSignedOut(t *testing.T) {
 		t.Errorf("signing in with the key: %d", status)
 	}
 	want(t, s, 202, ask{method: "DELETE", path: "browsers/" + paired.Browser}, nil)
-	refused(t, s, 401, codeToken, asPhone)
+	refused(t, s, 401, problem.CodeToken, asPhone)
 }
 
 func TestPairingCodeIsShortLivedAndHardToGuess(t *testing.T) {
-	s, phone := behindProxy(t, nodetest.ForTest(t).Add("Ann"), push.Options{}), newPage(t)
+	var ahead time.Duration
+	clock := func(cfg *Config) { cfg.Now = func() time.Time { return time.Now().Add(ahead) } }
+	s, phone := behindProxy(t, nodetest.ForTest(t).Add("Ann"), push.Options{}, clock), newPage(t)
 	guess := func(times int) {
 		for range times {
-			refused(t, s, 401, codeSession, phone.pairing("UUUU-UUUU"))
+			refused(t, s, 401, problem.CodeSession, phone.pairing("UUUU-UUUU"))
 		}
 	}
 	replaced, _ := newPairing(t, s)
 	_, typed := newPairing(t, s)
-	refused(t, s, 401, codeSession, phone.pairing(replaced))
+	refused(t, s, 401, problem.CodeSession, phone.pairing(replaced))
 	guess(maxTries - 1)
 	want(t, s, 200, phone.pairing(" "+strings.ToLower(typed)), nil)
 
 	long, typed := newPairing(t, s)
 	guess(maxTries)
-	refused(t, s, 401, codeSession, phone.pairing(typed))
-	var view PairingView
+	refused(t, s, 401, problem.CodeSession, phone.pairing(typed))
+	var view signin.PairingView
 	if want(t, s, 200, ask{path: "pairing"}, &view); !view.Waiting || view.TriesLeft != 0 {
 		t.Errorf("after the guesses: %+v", view)
 	}
 	want(t, s, 200, phone.pairing(long), nil)
 
 	long, typed = newPairing(t, s)
-	s.cfg.Now = func() time.Time { return time.Now().Add(pairingLife) }
-	refused(t, s, 401, codeSession, phone.pairing(long))
-	refused(t, s, 401, codeSession, phone.pairing(typed))
-	if got := asTyped("oIl۷ – ٣ab9"); got != "01173AB9" {
-		t.Errorf("a typed code is read as %s", got)
-	}
+	ahead = pairingLife
+	refused(t, s, 401, problem.CodeSession, phone.pairing(long))
+	refused(t, s, 401, problem.CodeSession, phone.pairing(typed))
 }
 
 func TestPairingNeedsHTTPSAndAMember(t *testing.T) {
@@ -145,7 +150,7 @@ func TestPushIsOffUntilTurnedOnAndEndsWithLockAndSignOut(t *testing.T) {
 		turnOn := ask{method: "PUT", path: "push/" + paired.Browser, body: body}
 
 		gets("paired", 0, rest)
-		refused(t, s, 404, codeNotFound, ask{method: "PUT", path: "push/nobody", body: body})
+		refused(t, s, 404, problem.CodeNotFound, ask{method: "PUT", path: "push/nobody", body: body})
 		want(t, s, 200, turnOn, &view)
 		if shown := (ask{path: "push"}).to(s).Body.String(); view.Subscriptions[0].Service != service.Origin || strings.Contains(shown, b.Endpoint) {
 			t.Errorf("shown: %s", shown)

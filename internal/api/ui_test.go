@@ -1,11 +1,10 @@
 package api
 
 import (
-	"net/http/httptest"
 	"strings"
 	"testing"
-	"testing/fstest"
 
+	"github.com/demes-chat/demes/internal/api/problem"
 	"github.com/demes-chat/demes/internal/node/nodetest"
 )
 
@@ -39,13 +38,6 @@ func TestPageAndItsHeaders(t *testing.T) {
 	}
 }
 
-func TestNodeDoesNotLoadThePageOfTheLab(t *testing.T) {
-	files := newUI(testPage).files
-	if _, loaded := files["/lab/lab.js"]; loaded {
-		t.Error("a node keeps the lab's script in memory")
-	}
-}
-
 func TestCallsAreNeverCachedOrFramed(t *testing.T) {
 	s, _ := newTestServer(t)
 	for _, a := range []ask{{path: "node"}, {path: "nothing"}, {path: "node", token: "-"}, {path: "node", host: "evil.example"}, {path: "/metrics"}} {
@@ -63,21 +55,8 @@ func TestCallsAreNeverCachedOrFramed(t *testing.T) {
 func TestServerWithoutAPage(t *testing.T) {
 	s := New(Config{Node: nodetest.ForTest(t).Add("Ann").Node, Port: testPort, Token: testToken})
 	defer s.Close()
-	p := refused(t, s, 404, codeNotFound, ask{path: "/"})
+	p := refused(t, s, 404, problem.CodeNotFound, ask{path: "/"})
 	if !strings.Contains(p.Title, "has no page") {
 		t.Errorf("says %q", p.Title)
-	}
-}
-
-func TestTheDecoderReachesNobodyAndIsLoadedOnDemand(t *testing.T) {
-	u := newUI(fstest.MapFS{decoderWorker[1:]: {Data: []byte("code")}, decoderCode[1:]: {Data: []byte("code")}})
-	for path, policy := range map[string]string{decoderWorker: "default-src 'none'; script-src 'wasm-unsafe-eval'", decoderCode: ""} {
-		w := httptest.NewRecorder()
-		if u.ServeHTTP(w, httptest.NewRequest("GET", path, nil)); w.Body.String() != "code" || w.Header().Get("Content-Security-Policy") != policy {
-			t.Errorf("%s: got %q with %v", path, w.Body, w.Header())
-		}
-	}
-	if _, loaded := u.files[decoderCode]; loaded {
-		t.Error("a node keeps the decoder in memory")
 	}
 }

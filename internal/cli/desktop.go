@@ -10,8 +10,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/demes-chat/demes"
-	"github.com/demes-chat/demes/internal/api"
 	"github.com/demes-chat/demes/internal/api/client"
+	"github.com/demes-chat/demes/internal/api/signin"
 	"github.com/demes-chat/demes/internal/cli/cmdline"
 	"github.com/demes-chat/demes/internal/cli/console"
 	"github.com/demes-chat/demes/internal/cli/localfile"
@@ -156,7 +156,7 @@ func showInPage(ctx context.Context, node *client.Client, what sight) bool {
 }
 
 func openWindow(ctx context.Context, node *client.Client, window desktop.Window, what sight) error {
-	made, err := client.Post[api.SignIn](ctx, node, "/session/codes", nil)
+	made, err := client.Post[signin.SignIn](ctx, node, "/session/codes", nil)
 	if err != nil {
 		return err
 	}

@@ -12,6 +12,7 @@ import (
 
 	"github.com/demes-chat/demes/internal/api"
 	"github.com/demes-chat/demes/internal/api/client"
+	"github.com/demes-chat/demes/internal/api/signin"
 	"github.com/demes-chat/demes/internal/cli/cmdline"
 	"github.com/demes-chat/demes/internal/platform/desktop"
 	"github.com/demes-chat/demes/internal/text/pasted"
@@ -59,7 +60,7 @@ behind your proxy.`,
 // openPage opens the page of a running node. Where it cannot, or with show, it prints the
 // address.
 func (p *program) openPage(ctx context.Context, node *client.Client, link string, show bool) error {
-	made, err := client.Post[api.SignIn](ctx, node, "/session/codes", nil)
+	made, err := client.Post[signin.SignIn](ctx, node, "/session/codes", nil)
 	if err != nil {
 		return err
 	}
@@ -96,7 +97,7 @@ func pageAddress(origin, code string, what sight) string {
 func localPage(port int) string { return fmt.Sprintf("http://localhost:%d", port) }
 
 // browseTo opens the page, and signs the browser in.
-func (p *program) browseTo(dir string, with api.SignIn, link string) error {
+func (p *program) browseTo(dir string, with signin.SignIn, link string) error {
 	file, err := desktop.WriteRedirect(dir, redirectTo(with, sight{Link: link}), p.Env)
 	if err != nil {
 		return err
@@ -105,7 +106,7 @@ func (p *program) browseTo(dir string, with api.SignIn, link string) error {
 }
 
 // redirectTo leads a browser to the page, and signs it in.
-func redirectTo(with api.SignIn, what sight) desktop.Redirect {
+func redirectTo(with signin.SignIn, what sight) desktop.Redirect {
 	return desktop.Redirect{
 		Address: pageAddress(with.Entrance, with.Code, what),
 		Named:   pageAddress(cmp.Or(with.Unused, with.Entrance), with.Code, what),

@@ -17,6 +17,7 @@ import (
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/api"
 	"github.com/demes-chat/demes/internal/api/client"
+	"github.com/demes-chat/demes/internal/api/signin"
 	"github.com/demes-chat/demes/internal/cli/task"
 	"github.com/demes-chat/demes/internal/daemon"
 	"github.com/demes-chat/demes/internal/node"
@@ -52,7 +53,7 @@ func inScene(t *testing.T, test func(*testing.T, *scene)) {
 
 // serve answers the API of Ann's node until the test ends, or a command stops it.
 func (s *scene) serve() {
-	token := api.NewToken()
+	token := signin.NewToken()
 	announce(s.t, s.dir, token, scenePort)
 	ctx, stop := context.WithCancel(s.t.Context())
 	s.server = api.New(api.Config{Node: s.ann.Node, Port: scenePort, Token: token, Shutdown: stop})

@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"github.com/demes-chat/demes"
-	"github.com/demes-chat/demes/internal/api"
+	"github.com/demes-chat/demes/internal/api/qrcode"
 	"github.com/demes-chat/demes/internal/cli/choose"
 	"github.com/demes-chat/demes/internal/cli/wording"
 	"github.com/demes-chat/demes/internal/node"
@@ -123,7 +123,7 @@ var (
 
 func (s *script) withStandIns(text string) string {
 	if link := linkText.FindString(text); link != "" {
-		drawn, err := api.QRText(link)
+		drawn, err := qrcode.Text(link)
 		s.must(err)
 		s.link, text = link, strings.NewReplacer(link, "LINK", drawn, "QR CODE OF THE LINK\n").Replace(text)
 	}

@@ -19,6 +19,7 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/api"
+	"github.com/demes-chat/demes/internal/api/signin"
 	"github.com/demes-chat/demes/internal/inspect/otlp"
 	"github.com/demes-chat/demes/internal/inspect/traffic"
 	"github.com/demes-chat/demes/internal/node"
@@ -103,7 +104,7 @@ func (cfg Config) stayAwake() {
 type Page struct {
 	Port      int
 	Token     string
-	NewSignIn func() api.SignIn // makes a code that signs one browser in
+	NewSignIn func() signin.SignIn // makes a code that signs one browser in
 }
 
 // URL is the address of the page on this machine.
@@ -133,7 +134,7 @@ func run(ctx context.Context, cfg Config, open opener) error {
 		return err
 	}
 	flush := startExport(&cfg)
-	s := service{cfg: cfg, port: port, listeners: listeners, token: api.NewToken(), locker: newLocker(cfg, open)}
+	s := service{cfg: cfg, port: port, listeners: listeners, token: signin.NewToken(), locker: newLocker(cfg, open)}
 	if err := s.locker.begin(passphrase); err != nil {
 		s.closeListeners()
 		flush()

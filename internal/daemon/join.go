@@ -7,7 +7,8 @@ import (
 	"time"
 
 	"github.com/demes-chat/demes"
-	"github.com/demes-chat/demes/internal/api"
+	"github.com/demes-chat/demes/internal/api/chatroutes"
+	"github.com/demes-chat/demes/internal/api/problem"
 	"github.com/demes-chat/demes/internal/node"
 	"github.com/demes-chat/demes/internal/platform/pace"
 )
@@ -30,7 +31,7 @@ type Target struct{ Link, Address string }
 // other node is not there.
 func joinFromStart(ctx context.Context, n *node.Node, target Target, log *slog.Logger) {
 	for end := time.Now().Add(joinFor); ; {
-		join, err := untilThere(ctx, log, func() (string, error) { return api.Join(ctx, n, target.Link, target.Address, "") })
+		join, err := untilThere(ctx, log, func() (string, error) { return chatroutes.Join(ctx, n, target.Link, target.Address, "") })
 		if err != nil {
 			if ctx.Err() == nil {
 				log.Warn("could not join", "problem", err)
@@ -50,8 +51,8 @@ func untilThere(ctx context.Context, log *slog.Logger, join func() (string, erro
 	end := time.Now().Add(joinFor)
 	for first := true; ; first = false {
 		id, err = join()
-		var problem *api.Problem
-		early := errors.Is(err, &demes.Error{Code: demes.CodeUnreachable}) || errors.As(err, &problem) && problem.Code == api.CodeNoLobby
+		var refusal *problem.Problem
+		early := errors.Is(err, &demes.Error{Code: demes.CodeUnreachable}) || errors.As(err, &refusal) && refusal.Code == problem.CodeNoLobby
 		if !early || time.Now().After(end) {
 			return id, err
 		}

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/demes-chat/demes"
-	"github.com/demes-chat/demes/internal/api"
+	"github.com/demes-chat/demes/internal/api/accountroutes"
 	"github.com/demes-chat/demes/internal/platform/keystore"
 	"github.com/demes-chat/demes/internal/platform/pace"
 	"github.com/demes-chat/demes/internal/store"
@@ -31,7 +31,7 @@ type profileKeys interface {
 	RemovePassphrase(ring keystore.Ring, fallback func(error)) error
 }
 
-// locker opens, locks and unlocks the profile of a node. It implements api.Lock.
+// locker opens, locks and unlocks the profile of a node. It implements accountroutes.Lock.
 type locker struct {
 	cfg      Config // guarded by turn
 	open     opener
@@ -142,7 +142,7 @@ func (l *locker) end() error {
 	return nil
 }
 
-// State implements api.Lock.
+// State implements accountroutes.Lock.
 func (l *locker) State() (demes.LockView, error) {
 	node := l.current()
 	if node == nil {
@@ -170,7 +170,7 @@ func (l *locker) attempt(ctx context.Context, try func() error) error {
 	return err
 }
 
-// Unlock implements api.Lock.
+// Unlock implements accountroutes.Lock.
 func (l *locker) Unlock(ctx context.Context, passphrase string) error {
 	if err := l.take(ctx); err != nil {
 		return err
@@ -210,7 +210,7 @@ func (l *locker) holdProfile() {
 	l.set(nil, hold)
 }
 
-// Lock implements api.Lock.
+// Lock implements accountroutes.Lock.
 func (l *locker) Lock(ctx context.Context) error {
 	return l.whileOpen(ctx, func(node *openedNode, place keystore.KeyPlace) error {
 		if place != keystore.KeyPassphrase {
@@ -222,7 +222,7 @@ func (l *locker) Lock(ctx context.Context) error {
 	})
 }
 
-// Reopen implements api.Lock. The passphrase is not kept in memory, so a profile that has
+// Reopen implements accountroutes.Lock. The passphrase is not kept in memory, so a profile that has
 // one is locked afterwards.
 func (l *locker) Reopen(ctx context.Context) error {
 	return l.whileOpen(ctx, func(node *openedNode, place keystore.KeyPlace) error {
@@ -265,7 +265,7 @@ func (l *locker) closeNode(node *openedNode) {
 	}
 }
 
-// Check implements api.Lock.
+// Check implements accountroutes.Lock.
 func (l *locker) Check(ctx context.Context, passphrase string) error {
 	if err := l.take(ctx); err != nil {
 		return err
@@ -287,7 +287,7 @@ func (l *locker) check(ctx context.Context, passphrase string) (profileKeys, err
 	return node.keys, l.attempt(ctx, func() error { return node.keys.CheckPassphrase(passphrase) })
 }
 
-// SetPassphrase implements api.Lock.
+// SetPassphrase implements accountroutes.Lock.
 func (l *locker) SetPassphrase(ctx context.Context, old, new string) error {
 	if err := l.take(ctx); err != nil {
 		return err
@@ -305,4 +305,4 @@ func (l *locker) SetPassphrase(ctx context.Context, old, new string) error {
 	return l.cfg.reserve.spend(func() error { return keys.SetPassphrase(new, l.keychain) })
 }
 
-var _ api.Lock = (*locker)(nil)
+var _ accountroutes.Lock = (*locker)(nil)

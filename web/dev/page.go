@@ -20,7 +20,7 @@ type page struct {
 	end      func() // nil: it is not served
 }
 
-// memoryFile implements api.Kept.
+// memoryFile implements signin.Kept.
 type memoryFile struct{ data []byte }
 
 func (f *memoryFile) Read() ([]byte, error)   { return f.data, nil }

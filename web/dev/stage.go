@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/demes-chat/demes"
-	"github.com/demes-chat/demes/internal/api"
+	"github.com/demes-chat/demes/internal/api/signin"
 	"github.com/demes-chat/demes/internal/node"
 	"github.com/demes-chat/demes/internal/node/nodetest"
 )
@@ -71,7 +71,7 @@ func (s *stage) open(scene string, port int, origin string) (err error) {
 	s.setClocks(0)
 	s.setLinks()
 	for i, p := range s.People() {
-		s.pages[p] = &page{token: api.NewToken()}
+		s.pages[p] = &page{token: signin.NewToken()}
 		if port != 0 {
 			s.pages[p].port = port + i
 		}

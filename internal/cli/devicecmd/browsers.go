@@ -10,6 +10,7 @@ import (
 
 	"github.com/demes-chat/demes/internal/api"
 	"github.com/demes-chat/demes/internal/api/client"
+	"github.com/demes-chat/demes/internal/api/signin"
 	"github.com/demes-chat/demes/internal/cli/cmdline"
 	"github.com/demes-chat/demes/internal/cli/console"
 	"github.com/demes-chat/demes/internal/cli/task"
@@ -24,7 +25,7 @@ func Browsers(p *task.Program) *cobra.Command {
 		Args:  cmdline.NoCommand,
 	}, func(ctx context.Context, t *task.Task) error {
 		var answer struct {
-			Browsers []api.Browser `json:"browsers"`
+			Browsers []signin.Browser `json:"browsers"`
 		}
 		if err := t.Node.Call(ctx, "GET", "/browsers", nil, &answer); err != nil {
 			return err
@@ -61,7 +62,7 @@ while it can reach this computer, and can do all that you can do in the page.
 
 demes device browsers lists the paired phones, and signs them out.`,
 	}, func(ctx context.Context, t *task.Task) error {
-		made, err := client.Post[api.PairingCode](ctx, t.Node, "/pairing", nil)
+		made, err := client.Post[signin.PairingCode](ctx, t.Node, "/pairing", nil)
 		if err != nil {
 			return err
 		}

@@ -5,7 +5,7 @@ import (
 	"fmt"
 
 	"github.com/demes-chat/demes"
-	"github.com/demes-chat/demes/internal/api"
+	"github.com/demes-chat/demes/internal/api/qrcode"
 	"github.com/demes-chat/demes/internal/cli/console"
 )
 
@@ -51,7 +51,7 @@ func (t *Task) DrawQR(text string) error {
 	if t.JSON {
 		return nil
 	}
-	drawn, err := api.QRText(text)
+	drawn, err := qrcode.Text(text)
 	if err == nil {
 		t.Printf("%s", drawn)
 	}

@@ -16,13 +16,15 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/api"
+	"github.com/demes-chat/demes/internal/api/problem"
+	"github.com/demes-chat/demes/internal/api/route"
 	"github.com/demes-chat/demes/internal/lab"
 	"github.com/demes-chat/demes/internal/lab/story"
 	"github.com/demes-chat/demes/web"
 )
 
 // BasePath is what all routes begin with.
-const BasePath = api.BasePath + "/lab"
+const BasePath = route.BasePath + "/lab"
 
 // maxBody has room for the longest message, with each byte escaped.
 const maxBody = 8 * demes.MaxText
@@ -105,7 +107,7 @@ func post[In any](mux *http.ServeMux, l *lab.Lab, path string, act func(In) erro
 			err = act(in)
 		}
 		if err != nil {
-			api.WriteError(w, err)
+			problem.WriteError(w, err)
 			return
 		}
 		writeJSON(w, l.State())

@@ -1,0 +1,114 @@
+package chatroutes
+
+import (
+	"context"
+	"io"
+	"net/http"
+	"time"
+
+	"github.com/danielgtaylor/huma/v2"
+
+	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/api/route"
+	"github.com/demes-chat/demes/internal/feature/transcript"
+	"github.com/demes-chat/demes/internal/node"
+)
+
+func registerExport(r *route.Registry) {
+	route.Register(r, route.Operation("export-chat", http.MethodGet, "/chats/{chat}/export", http.StatusOK,
+		"A chat, or a part of it, as one file that proves itself. Check it with demes verify"), exportChat)
+	verify := route.Operation("verify-export", http.MethodPost, "/exports/verify", http.StatusOK,
+		"Check that no message in an export was changed or left out, as demes verify does. A file that does not verify is a problem that names the cause")
+	verify.RequestBody = &huma.RequestBody{Required: true, Description: "The file, in either format.", Content: map[string]*huma.MediaType{route.AnyType: route.RawBytes()}}
+	verify.BodyReadTimeout = -1 // it is verified while it is read
+	route.Add(r, verify, verifyExport)
+}
+
+type minutesInput struct {
+	route.ChatPath
+	Format string   `query:"format" enum:"html,jsonl" default:"html" doc:"A page for people, or JSON Lines."`
+	From   uint64   `query:"from" doc:"The position of the first message."`
+	To     uint64   `query:"to" doc:"The position of the last message."`
+	Hide   []uint64 `query:"hide" maxItems:"1000" doc:"Positions of messages to black out."`
+	Signed bool     `query:"signed" doc:"Ask the members who are online to sign that nothing is missing or changed. That takes up to 10 seconds."`
+}
+
+// file is an answer that is saved.
+type file struct {
+	Type        string `header:"Content-Type"`
+	Disposition string `header:"Content-Disposition"`
+	Body        []byte
+}
+
+func exportChat(ctx context.Context, n *node.Node, in *minutesInput) (*file, error) {
+	id, err := route.ChatID(in.Chat)
+	if err != nil {
+		return nil, err
+	}
+	m, err := n.Minutes(ctx, id, transcript.Part{From: in.From, To: in.To, Hide: in.Hide, Signed: in.Signed})
+	if err != nil {
+		return nil, err
+	}
+	out := &file{Type: "application/jsonl", Disposition: route.Disposition("attachment", m.Title+".jsonl", "chat.jsonl")}
+	if in.Format == "html" {
+		out.Type, out.Disposition = "text/html; charset=utf-8", route.Disposition("attachment", m.Title+".html", "chat.html")
+		out.Body = m.HTML()
+	} else {
+		out.Body = m.JSON()
+	}
+	if len(out.Body) > transcript.MaxFile {
+		return nil, demes.Problem(demes.CodeTooMany, "These are too many messages for one file", "Choose a part of the chat with --from and --to.")
+	}
+	return out, nil
+}
+
+type verifyInput struct{ body io.Reader }
+
+// Resolve implements huma.Resolver: the body is not read into memory.
+func (in *verifyInput) Resolve(ctx huma.Context) []error {
+	in.body = ctx.BodyReader()
+	return nil
+}
+
+// verifiedExport is what an export proves.
+type verifiedExport struct {
+	Chat      string    `json:"chat"`
+	Title     string    `json:"title" doc:"It is not proven."`
+	From      uint64    `json:"from" doc:"The position of the first message."`
+	To        uint64    `json:"to" doc:"The position of the last message."`
+	Hidden    int       `json:"hidden" doc:"The number of messages that are blacked out or deleted."`
+	Unproven  int       `json:"unproven" doc:"The number of entries that had no effect only by what the file says."`
+	Unsettled int       `json:"unsettled,omitempty" doc:"The number of messages that the file says it leaves out, because they had no place in the order yet."`
+	Gaps      []string  `json:"gaps,omitempty" doc:"What the file says that it lacks, in English: messages, changes and signatures. It is not proven."`
+	Signers   []signer  `json:"signers" doc:"The members who have signed all of it."`
+	Witnesses []witness `json:"witnesses" doc:"The authors who have signed the order up to a message, by writing after it."`
+}
+
+type signer struct {
+	Name    string    `json:"name" doc:"It is not proven."`
+	Account string    `json:"account" doc:"Empty if the file does not prove it."`
+	At      time.Time `json:"at"`
+	Changes bool      `json:"changes" doc:"Whether the lines about members and settings are signed too."`
+}
+
+type witness struct {
+	Name     string `json:"name" doc:"It is not proven."`
+	Account  string `json:"account" doc:"Empty if the file does not prove it."`
+	Position uint64 `json:"position"`
+}
+
+func verifyExport(_ context.Context, in *verifyInput) (*route.Answer[verifiedExport], error) {
+	m, err := transcript.Verify(in.body)
+	if err != nil {
+		return nil, transcript.Problem(err)
+	}
+	out := verifiedExport{Chat: m.Chat, Title: m.Title, Unproven: m.Unproven(), Unsettled: m.Unsettled.Messages, Gaps: m.Gaps(), Signers: []signer{}, Witnesses: []witness{}}
+	out.From, out.To, out.Hidden = m.Range()
+	for _, one := range m.Signers {
+		out.Signers = append(out.Signers, signer(one))
+	}
+	for _, one := range m.Witnesses() {
+		out.Witnesses = append(out.Witnesses, witness(one))
+	}
+	return route.Answered(out, nil)
+}

@@ -1,0 +1,44 @@
+package chatroutes
+
+import (
+	"fmt"
+	"strings"
+	"unicode"
+
+	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/api/route"
+)
+
+func deviceID(text string) (demes.DeviceID, error) {
+	id, err := demes.ParseDeviceID(text)
+	if err != nil {
+		return id, demes.Problem(demes.CodeUnknownMember, "There is no such member", "Choose a device from the chat's list of members.")
+	}
+	return id, nil
+}
+
+// memberOf reads the chat and the device of a path.
+func memberOf(in MemberPath) (chat demes.ChatID, device demes.DeviceID, err error) {
+	if chat, err = route.ChatID(in.Chat); err != nil {
+		return chat, device, err
+	}
+	device, err = deviceID(in.Device)
+	return chat, device, err
+}
+
+// blank reports that nothing of a text can be seen.
+func blank(text string) bool {
+	return !strings.ContainsFunc(text, func(r rune) bool { return unicode.IsGraphic(r) && !unicode.IsSpace(r) })
+}
+
+// messageText checks what a message says.
+func messageText(text string) error {
+	switch {
+	case blank(text):
+		return demes.Problem(demes.CodeTextEmpty, "The message is empty", "Write something first.")
+	case len(text) > demes.MaxText:
+		return demes.Problem(demes.CodeTextTooLong, "The message is too long",
+			fmt.Sprintf("It has %d bytes, and the limit is %d. Send it in parts.", len(text), demes.MaxText))
+	}
+	return nil
+}

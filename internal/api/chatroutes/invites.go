@@ -1,0 +1,71 @@
+package chatroutes
+
+import (
+	"context"
+	"net/http"
+	"time"
+
+	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/api/route"
+	"github.com/demes-chat/demes/internal/node"
+	"github.com/demes-chat/demes/internal/text/pasted"
+)
+
+func registerInvites(r *route.Registry) {
+	route.Register(r, route.Operation("list-invites", http.MethodGet, "/chats/{chat}/invites", http.StatusOK, "The invite links that still let somebody in"), listInvites)
+	route.Register(r, route.Operation("invite-again", http.MethodPut, "/chats/{chat}/invites", http.StatusOK, "An open link of this device again, naming today's members and keepers. The old one goes on working"), inviteAgain)
+	route.Register(r, route.Operation("cancel-invite", http.MethodDelete, "/chats/{chat}/invites/{id}", http.StatusAccepted, "Cancel an invite link. The device that made it, the founder and admins can do that"), cancelInvite)
+}
+
+type invitesOutput struct {
+	Invites []demes.OpenInviteView `json:"invites" doc:"Those that expire first come first."`
+}
+
+func listInvites(ctx context.Context, n *node.Node, in *route.ChatPath) (*route.Answer[invitesOutput], error) {
+	id, err := route.ChatID(in.Chat)
+	if err != nil {
+		return nil, err
+	}
+	invites, err := n.Invites(ctx, id)
+	return route.Answered(invitesOutput{Invites: route.List(invites)}, err)
+}
+
+type cancelInviteInput struct {
+	route.ChatPath
+	ID string `path:"id" maxLength:"256" doc:"The invite's id."`
+}
+
+func cancelInvite(ctx context.Context, n *node.Node, in *cancelInviteInput) (*route.Empty, error) {
+	id, err := route.ChatID(in.Chat)
+	if err != nil {
+		return nil, err
+	}
+	return route.Done(n.CancelInvite(ctx, id, in.ID))
+}
+
+type inviteAgainInput struct {
+	route.ChatPath
+	Body struct {
+		Link string `json:"link" doc:"The link as it was shown before, or any pasted text that holds it."`
+	}
+}
+
+func inviteAgain(ctx context.Context, n *node.Node, in *inviteAgainInput) (*route.Answer[demes.InviteView], error) {
+	id, err := route.ChatID(in.Chat)
+	if err != nil {
+		return nil, err
+	}
+	old, _, err := pasted.JoinTarget(in.Body.Link)
+	if err != nil {
+		return nil, err
+	}
+	link, expires, err := n.InviteAgain(ctx, id, old)
+	return route.Answered(chatInviteView(n, link, expires), err)
+}
+
+// chatInviteView shows a new link of a chat, with the id by which it can be cancelled.
+func chatInviteView(n *node.Node, link string, expires time.Time) demes.InviteView {
+	view := route.InviteView(link, expires)
+	view.ID, view.OnlyHere = n.InviteID(link), n.NeedsThisDevice(link)
+	return view
+}

@@ -1,0 +1,109 @@
+// Package metrics serves what operators and developers look at: the node's Prometheus metrics, and
+// Go's profiles.
+package metrics
+
+import (
+	"net/http"
+	"net/http/pprof"
+	runtimemetrics "runtime/metrics"
+
+	"github.com/prometheus/client_golang/prometheus"
+	"github.com/prometheus/client_golang/prometheus/collectors"
+	"github.com/prometheus/client_golang/prometheus/promhttp"
+
+	"github.com/demes-chat/demes/internal/node"
+)
+
+// Handle serves what operators and developers look at.
+func Handle(mux *http.ServeMux, stats func() node.Stats) {
+	registry := prometheus.NewRegistry() // of its own: nothing else registers here
+	registry.MustRegister(collectors.NewGoCollector(), collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}))
+	registry.MustRegister(statsCollector(stats))
+	mux.Handle("GET /metrics", promhttp.HandlerFor(registry, promhttp.HandlerOpts{}))
+	mux.HandleFunc("GET /debug/pprof/", pprof.Index)
+	mux.HandleFunc("GET /debug/pprof/cmdline", pprof.Cmdline)
+	mux.HandleFunc("GET /debug/pprof/profile", pprof.Profile)
+	mux.HandleFunc("GET /debug/pprof/symbol", pprof.Symbol)
+	mux.HandleFunc("GET /debug/pprof/trace", pprof.Trace)
+}
+
+// statsCollector reads the node's numbers when they are asked for.
+type statsCollector func() node.Stats
+
+// Describe describes nothing, so that metrics cost nothing until somebody asks.
+func (statsCollector) Describe(chan<- *prometheus.Desc) {}
+
+// Collect lists all metrics of DeMes. None says which chat or which device it is about.
+func (c statsCollector) Collect(out chan<- prometheus.Metric) {
+	s, m := c(), metrics(out)
+	m.gauge("chats", "Chats of this node.", float64(s.Chats))
+	m.gauge("connections", "Devices that are connected.", float64(s.Connections))
+	m.counter("messages_total", "Messages settled on this device.", float64(s.Messages))
+	m.counter("chat_wakeups_total", "How often a chat looked for work.", float64(s.WakeUps))
+
+	m.counter("elections_total", "How often a chat got a host, also its first or the same again.", float64(s.Elections))
+	m.counter("host_changes_total", "How often another device became the host of a chat.", float64(s.HostChanges))
+	m.counter("host_losses_total", "How often a chat lost its host.", float64(s.HostLosses))
+	m.gauge("chats_hosted", "Chats that this device hosts.", float64(s.Hosted))
+	m.gauge("chats_without_host", "Chats that have no host.", float64(s.Hostless))
+	m.counter("without_host_seconds_total", "Time without a host, summed over the chats.", s.HostlessTime.Seconds())
+	m.histogram("election_duration_seconds", "From noticing the loss of a host to having one again.", s.ElectionTimes)
+
+	m.histogram("round_trip_seconds", "Round trips to connected devices.", s.RoundTrips)
+	m.counter("round_trips_lost_total", "Heartbeats that did not arrive.", float64(s.LostProbes))
+	for author, d := range map[string]node.Delays{"self": s.Own, "other": s.Others} {
+		const from = "From sending a message, or from the arrival of another device's, "
+		m.histogram("message_shown_seconds", from+"until it was shown here.", d.Shown, "author", author)
+		m.histogram("message_settled_seconds", from+"until it was settled here.", d.Settled, "author", author)
+	}
+
+	m.gauge("outbox_events", "Events of this device that wait to be signed and sent.", float64(s.Outbox))
+	m.gauge("pending_events", "Events that are not settled yet.", float64(s.Pending))
+	m.gauge("inbox_frames", "Received frames that wait for their chat.", float64(s.InboxFrames))
+	m.gauge("link_queue_bytes", "Bytes that wait to be sent.", float64(s.LinkBytes))
+	const dropped = "Frames that a queue did not take. Their contents are sent again."
+	m.counter("frames_dropped_total", dropped, float64(s.InboxDrops), "queue", "inbox")
+	m.counter("frames_dropped_total", dropped, float64(s.LinkDrops), "queue", "link")
+
+	m.gauge("store_queue_batches", "Batches that wait for a transaction.", float64(s.StoreBatches))
+	m.counter("store_commits_total", "Transactions of the store.", float64(s.Commits))
+	m.counter("store_commit_errors_total", "Transactions that failed.", float64(s.CommitErrors))
+	m.counter("store_commit_seconds_total", "Time that the transactions took.", s.CommitSeconds)
+	m.gauge("store_commit_seconds_max", "The longest transaction.", s.CommitSecondsMost)
+	m.histogram("store_commit_duration_seconds", "Time that a transaction took.", s.CommitTimes)
+	m.gauge("store_bytes", "Size of the database and its logs, without the chats' files.", float64(s.StoreBytes))
+	m.counter("store_checkpoints_total", "How often the write-ahead log was moved into the database.", float64(s.Checkpoints))
+
+	m.counter("spans_exported_total", "Spans that the OpenTelemetry collector has taken.", float64(s.SpansSent))
+	m.counter("spans_dropped_total", "Spans that were given up.", float64(s.SpansDropped))
+	m.gauge("heap_live_bytes", "Memory that was in use at the last garbage collection.", liveHeap())
+}
+
+func liveHeap() float64 {
+	sample := []runtimemetrics.Sample{{Name: "/gc/heap/live:bytes"}}
+	runtimemetrics.Read(sample)
+	return float64(sample[0].Value.Uint64())
+}
+
+// metrics takes the metrics of one request. A label is a name and a value.
+type metrics chan<- prometheus.Metric
+
+func (m metrics) gauge(name, help string, value float64) {
+	m <- prometheus.MustNewConstMetric(describeMetric(name, help, nil), prometheus.GaugeValue, value)
+}
+
+func (m metrics) counter(name, help string, value float64, label ...string) {
+	m <- prometheus.MustNewConstMetric(describeMetric(name, help, label), prometheus.CounterValue, value)
+}
+
+func (m metrics) histogram(name, help string, d node.Durations, label ...string) {
+	m <- prometheus.MustNewConstHistogram(describeMetric(name, help, label), d.Count, d.Seconds, d.Buckets())
+}
+
+func describeMetric(name, help string, label []string) *prometheus.Desc {
+	var labels prometheus.Labels
+	if label != nil {
+		labels = prometheus.Labels{label[0]: label[1]}
+	}
+	return prometheus.NewDesc("demes_"+name, help, nil, labels)
+}

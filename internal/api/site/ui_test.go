@@ -1,0 +1,27 @@
+package site
+
+import (
+	"net/http/httptest"
+	"testing"
+	"testing/fstest"
+)
+
+func TestNodeDoesNotLoadThePageOfTheLab(t *testing.T) {
+	files := NewUI(fstest.MapFS{"index.html": {}, "lab/lab.js": {Data: []byte("code")}}).files
+	if _, loaded := files["/lab/lab.js"]; loaded {
+		t.Error("a node keeps the lab's script in memory")
+	}
+}
+
+func TestTheDecoderReachesNobodyAndIsLoadedOnDemand(t *testing.T) {
+	u := NewUI(fstest.MapFS{decoderWorker[1:]: {Data: []byte("code")}, decoderCode[1:]: {Data: []byte("code")}})
+	for path, policy := range map[string]string{decoderWorker: "default-src 'none'; script-src 'wasm-unsafe-eval'", decoderCode: ""} {
+		w := httptest.NewRecorder()
+		if u.ServeHTTP(w, httptest.NewRequest("GET", path, nil)); w.Body.String() != "code" || w.Header().Get("Content-Security-Policy") != policy {
+			t.Errorf("%s: got %q with %v", path, w.Body, w.Header())
+		}
+	}
+	if _, loaded := u.files[decoderCode]; loaded {
+		t.Error("a node keeps the decoder in memory")
+	}
+}
