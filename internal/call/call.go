@@ -4,11 +4,11 @@
 // forwards its packets, and takes packets from whoever brings them. So a call needs no majority,
 // and nobody's leaving ends it.
 //
-//	who is in the call     presence.go, part.go, line.go, view.go
+//	who is in the call     presence.go, roster.go, part.go, notice.go, view.go
 //	who forwards           route.go, link.go
 //	the own sound, picture send.go, keys.go, packet.go
-//	those of others        forward.go, bundle.go, receive.go
-//	how much is sent       rate.go, shares.go, pacer.go, files.go
+//	those of others        forward.go, receive.go
+//	how much is sent       rate.go, shares.go, pacer.go, outlet.go, files.go
 //
 // The package is pure. The caller gives it the time with each input, and calls Tick at Deadline.
 package call
@@ -46,7 +46,7 @@ type World interface {
 	// WantKeyFrame and Allow steer the encoder of the user's picture.
 	WantKeyFrame()
 	Allow(rate int)
-	// Note adds a step to the call's line in the chat.
+	// Note adds a step to the call's notice in the chat.
 	Note(message demes.EventID, step *wire.CallStep)
 }
 
@@ -81,9 +81,10 @@ type Call struct {
 	cfg   Config
 	world World
 	now   int64
-	room  Room
 	keys  keys
-	peers []*peer // in the order in which they came
+	out   outlet
+
+	roster
 
 	part
 	told map[demes.DeviceID]int64 // when each member got the last presence
@@ -93,18 +94,17 @@ type Call struct {
 	files     struct{ up, down fileRate }
 	tickAt    int64
 	plannedAt int64
-	bundlesAt int64 // 0: none waits
 }
 
 // New returns a call in which nobody is yet. SetRoom comes first.
 func New(cfg Config) *Call {
-	return &Call{cfg: cfg, world: cfg.World, told: map[demes.DeviceID]int64{}}
+	return &Call{cfg: cfg, world: cfg.World, roster: roster{self: cfg.Self}, out: outlet{chat: cfg.Chat, world: cfg.World}, told: map[demes.DeviceID]int64{}}
 }
 
 // SetRoom tells the call how its chat is now. Whoever is out of the chat is out of the call.
 func (c *Call) SetRoom(now int64, room Room) {
 	c.now = now
-	_, in := room.Members[c.cfg.Self]
+	_, in := room.Members[c.self]
 	if !in && c.IsActive() { // while it still knows whom to tell
 		c.end(demes.CallOut)
 		c.lingerUntil = 0
@@ -127,8 +127,8 @@ func (c *Call) SetRoom(now int64, room Room) {
 // Deadline returns when Tick is due.
 func (c *Call) Deadline() int64 {
 	at := c.tickAt
-	if c.bundlesAt != 0 {
-		at = min(at, c.bundlesAt)
+	if c.out.bundlesAt != 0 {
+		at = min(at, c.out.bundlesAt)
 	}
 	for _, p := range c.peers {
 		if due, waits := p.pacer.due(p.rate.allowed); waits {
@@ -141,11 +141,11 @@ func (c *Call) Deadline() int64 {
 // Tick does what is due.
 func (c *Call) Tick(now int64) {
 	c.now = now
-	if c.sendBundles(); now >= c.tickAt {
+	if c.out.sendBundles(now, c.peers); now >= c.tickAt {
 		c.look(now-c.tickAt > stalled)
 	}
 	for _, p := range c.peers {
-		c.drain(p)
+		c.out.drain(c.now, p, c.IsActive())
 	}
 }
 
@@ -186,6 +186,6 @@ func (c *Call) dropPeers(gone func(*peer) bool) {
 		c.via = nil
 	}
 	if c.role != wire.CallPresence_IN && c.lingerUntil == 0 && c.countIn() == 0 {
-		c.line = line{}
+		c.notice = notice{}
 	}
 }

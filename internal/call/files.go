@@ -19,7 +19,7 @@ type fileRate struct {
 	cutAt   int64 // 0: never
 }
 
-// limitFiles lets files have what the call leaves. They share the line with it, whoever they are for.
+// limitFiles lets files have what the call leaves. They share the connection with it, whoever they are for.
 func (c *Call) limitFiles(span int64) {
 	if c.countIn() == 0 {
 		return

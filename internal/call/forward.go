@@ -1,6 +1,8 @@
 package call
 
 import (
+	"encoding/binary"
+
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/call/sframe"
 	"github.com/demes-chat/demes/internal/wire"
@@ -151,4 +153,18 @@ func (c *Call) countLouder(than *source) (n int) {
 		}
 	}
 	return n
+}
+
+// unbundle takes each packet of a bundle.
+func (c *Call) unbundle(from *peer, rest []byte) {
+	for len(rest) >= 2 {
+		end := 2 + int(binary.BigEndian.Uint16(rest))
+		if end > len(rest) {
+			return
+		}
+		if h, sealed, ok := readHeader(rest[2:end]); ok {
+			c.takeSealed(from, h, rest[2:end], sealed)
+		}
+		rest = rest[end:]
+	}
 }

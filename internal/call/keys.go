@@ -112,7 +112,7 @@ func (k *keys) seal(now int64, s Session, header, plain []byte) []byte {
 	return nil
 }
 
-// open tries each epoch whose number fits: those of two lines can have the same.
+// open tries each epoch whose number fits: those of two branches can have the same.
 func (k *keys) open(kid uint64, header, frame []byte) (plain []byte, ok bool) {
 	for _, e := range slices.Backward(k.epochs) {
 		if e.Number%(1<<epochBits) != kid%(1<<epochBits) {

@@ -72,7 +72,9 @@ func (l *link) isBusy(now int64) bool { return now < l.busyUntil || now < l.reli
 func (c *Call) sendBeats() {
 	for _, p := range c.peers {
 		fast := p.isBusy(c.now) || p == c.via
-		if !p.isActive() || !p.isIn() && c.Session() == 0 || !fast && !p.beatsFast && c.now < p.beatAt+slowBeat {
+		bothKeepers := !p.isIn() && c.Session() == 0
+		isDue := fast || p.beatsFast || c.now >= p.beatAt+slowBeat
+		if !p.isActive() || bothKeepers || !isDue {
 			continue
 		}
 		p.beatAt, p.beats, p.beatsFast = c.now, p.beats+1, fast
@@ -86,7 +88,7 @@ func (c *Call) sendBeats() {
 		if c.now < p.reliesUntil {
 			beat.Allows, beat.WantsKey, p.wantsKey = uint32(p.allowed), p.wantsKey, false
 		}
-		c.sendNow(p, append(header{kind: kindBeat}.append(nil, c.cfg.Chat), wire.Marshal(beat)...))
+		c.out.sendNow(p, append(header{kind: kindBeat}.append(nil, c.cfg.Chat), wire.Marshal(beat)...))
 	}
 }
 

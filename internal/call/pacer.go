@@ -82,26 +82,3 @@ func (p *pacer) close(s Session) {
 func (p *pacer) due(rate int) (at int64, waits bool) {
 	return p.at + int64(max(-p.credit, 0)*8000/rate) + 1, len(p.queue) > 0 || p.fills
 }
-
-// drain sends the pictures for which a link has room now.
-func (c *Call) drain(to *peer) {
-	p, rate := &to.pacer, to.rate.allowed
-	p.fills = p.fills && c.IsActive() && to.isActive()
-	p.credit = min(p.credit+int(min(c.now-p.at, longestWait))*rate/8000, max(packetSize, burstFor*rate/8000))
-	p.at = c.now
-	for len(p.queue) > 0 && (c.now > p.queue[0].at+longestWait || p.bytes > mostWaiting) {
-		p.close(p.queue[0].source)
-	}
-	for p.credit > 0 && (len(p.queue) > 0 || p.fills) {
-		var packet []byte
-		if len(p.queue) > 0 {
-			packet, p.queue[0] = p.queue[0].packet, waiting{}
-			p.queue, p.bytes = p.queue[1:], p.bytes-len(packet)
-		} else {
-			packet = header{kind: kindFiller}.append(make([]byte, 0, packetSize), c.cfg.Chat)[:packetSize]
-		}
-		p.credit -= len(packet) + wireBytes
-		to.sentPicture.add(packet)
-		c.world.Send(to.device, packet, false)
-	}
-}

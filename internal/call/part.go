@@ -28,7 +28,7 @@ func (s Session) String() string { return fmt.Sprintf("%012x", uint64(s)) }
 // part is what this device does in the call.
 type part struct {
 	role        wire.CallPresence_Role
-	line        line
+	notice      notice
 	muted       bool
 	aloneSince  int64 // 0: it is not
 	lingerUntil int64 // 0: it does not
@@ -56,14 +56,14 @@ func (c *Call) Session() Session {
 func (c *Call) IsOn() bool { return c.role == wire.CallPresence_IN || c.countIn() > 0 }
 
 // Message returns the message that stands for the call.
-func (c *Call) Message() demes.EventID { return c.line.message }
+func (c *Call) Message() demes.EventID { return c.notice.message }
 
 // IsFull reports whether there is no place for this device.
 func (c *Call) IsFull() bool { return c.role != wire.CallPresence_IN && c.countIn() >= demes.MaxInCall }
 
 // Start begins a call for which a message stands, and joins it.
 func (c *Call) Start(now int64, message demes.EventID) Session {
-	c.now, c.line = now, line{message: message, began: now}
+	c.now, c.notice = now, notice{message: message, began: now}
 	return c.enter(wire.CallPresence_IN)
 }
 
@@ -79,7 +79,7 @@ func (c *Call) Join(now int64) Session {
 func (c *Call) enter(role wire.CallPresence_Role) Session {
 	session := Session(max(1, c.cfg.Rand()>>(64-contextBits)))
 	if c.cfg.Planted.Has(planted.SameCallKey) {
-		session = Session(c.cfg.Self[0]) + 1
+		session = Session(c.self[0]) + 1
 	}
 	if !c.IsActive() {
 		c.route = route{cost: unknownCost}
@@ -124,11 +124,11 @@ func (c *Call) Drop(now int64) {
 	if c.now = now; !c.IsActive() {
 		return
 	}
-	left := c.line
-	c.line = line{}
+	left := c.notice
+	c.notice = notice{}
 	c.end("")
-	c.line = left
-	c.endLine()
+	c.notice = left
+	c.endNotice()
 }
 
 func (c *Call) end(why demes.CallEnd) {
@@ -137,16 +137,16 @@ func (c *Call) end(why demes.CallEnd) {
 	c.own.shows, c.sender = wire.CallPresence_NONE, sender{}
 	c.tellEverybody()
 	if c.lingerUntil = c.now + lingerFor; !wasIn {
-		c.line = line{}
+		c.notice = notice{}
 	}
-	c.endLine()
+	c.endNotice()
 }
 
-// endLine notes the end of a call that everybody has left. Two who leave at once both do.
-func (c *Call) endLine() {
+// endNotice notes the end of a call that everybody has left. Two who leave at once both do.
+func (c *Call) endNotice() {
 	if c.countIn() == 0 {
 		c.note(wire.CallStep_ENDED)
-		c.line = line{}
+		c.notice = notice{}
 	}
 }
 
@@ -155,65 +155,52 @@ func (c *Call) Decline(now int64) bool {
 	if c.now = now; !c.rings() {
 		return false
 	}
-	c.role, c.declined = wire.CallPresence_DECLINED, c.line.message
+	c.role, c.declined = wire.CallPresence_DECLINED, c.notice.message
 	c.note(wire.CallStep_DECLINED)
 	c.tellEverybody()
 	return true
 }
 
 func (c *Call) note(kind wire.CallStep_Kind) {
-	if c.line.message.Seq == 0 || c.room.Members[c.cfg.Self].Keeper {
+	if c.notice.message.Seq == 0 || c.me().Keeper {
 		return
 	}
 	step := &wire.CallStep{Kind: kind}
-	if kind == wire.CallStep_ENDED && c.line.answered {
-		step.LengthMs = c.line.length()
+	if kind == wire.CallStep_ENDED && c.notice.answered {
+		step.LengthMs = c.notice.length()
 	}
-	c.world.Note(c.line.message, step)
-}
-
-func (c *Call) isMine(p *peer) bool {
-	return c.room.Members[p.device].Account == c.room.Members[c.cfg.Self].Account
+	c.world.Note(c.notice.message, step)
 }
 
 // anyone reports whether a device of the user, or of somebody else, has a role in this call.
 func (c *Call) anyone(mine bool, role wire.CallPresence_Role) bool {
 	return slices.ContainsFunc(c.peers, func(p *peer) bool {
-		return p.said.GetRole() == role && c.isMine(p) == mine && (p.isIn() || wire.GetRef(p.said.GetMessage()) == c.line.message)
+		return p.said.GetRole() == role && c.isMine(p) == mine && (p.isIn() || wire.GetRef(p.said.GetMessage()) == c.notice.message)
 	})
 }
 
-// reachesOthers reports whether a device of another person is connected.
-func (c *Call) reachesOthers() bool {
-	for _, m := range c.room.Members {
-		if m.Connected && !m.Keeper && m.Account != c.room.Members[c.cfg.Self].Account {
-			return true
-		}
-	}
-	return false
-}
-
 func (c *Call) rings() bool {
-	if !c.room.Pair || c.room.Quiet || c.IsActive() || c.line.answered || c.room.Members[c.cfg.Self].Keeper {
+	if mayRing := c.room.Pair && !c.room.Quiet && !c.me().Keeper; !mayRing || c.IsActive() || c.notice.answered {
 		return false
 	}
-	return c.anyone(false, wire.CallPresence_IN) && !c.anyone(true, wire.CallPresence_IN) && c.declined != c.line.message && c.now < c.line.began+ringFor
+	isCalled := c.anyone(false, wire.CallPresence_IN) && !c.anyone(true, wire.CallPresence_IN)
+	return isCalled && c.declined != c.notice.message && c.now < c.notice.began+ringFor
 }
 
 // followPart does what follows from who else is there.
 func (c *Call) followPart() {
 	if c.lingerUntil != 0 && c.now >= c.lingerUntil {
 		c.lingerUntil = 0
-		c.endLine()
+		c.endNotice()
 	}
-	switch keeper, needed := c.room.Members[c.cfg.Self].Keeper, c.countIn() >= 2; {
+	switch keeper, needed := c.me().Keeper, c.countIn() >= 2; {
 	case keeper && needed && !c.IsActive():
 		c.enter(wire.CallPresence_FORWARDS)
 	case keeper && !needed && c.IsActive():
 		c.end("")
 	case c.role == wire.CallPresence_IN:
 		c.reached = c.reached || c.reachesOthers()
-		c.timeLine()
+		c.noteTimes()
 		if why := c.whyToEnd(); why != "" {
 			c.cutOff = why == demes.CallHungUp && !c.anyone(false, wire.CallPresence_LEFT)
 			c.end(why)
@@ -224,7 +211,7 @@ func (c *Call) followPart() {
 // whyToEnd says why this device has no call to be in any more; empty: it has.
 func (c *Call) whyToEnd() demes.CallEnd {
 	others := c.anyone(false, wire.CallPresence_IN)
-	if c.line.answered = c.line.answered || others; others || !c.room.Pair && c.countIn() > 0 {
+	if c.notice.answered = c.notice.answered || others; others || !c.room.Pair && c.countIn() > 0 {
 		c.aloneSince = 0
 		return ""
 	}
@@ -233,12 +220,12 @@ func (c *Call) whyToEnd() demes.CallEnd {
 	case alone >= aloneFor:
 		return demes.CallAlone
 	case !c.room.Pair:
-	case c.line.answered && (c.anyone(false, wire.CallPresence_LEFT) || alone >= waitForReturn):
+	case c.notice.answered && (c.anyone(false, wire.CallPresence_LEFT) || alone >= waitForReturn):
 		return demes.CallHungUp
-	case c.line.answered:
+	case c.notice.answered:
 	case c.anyone(false, wire.CallPresence_DECLINED):
 		return demes.CallDeclined
-	case c.now >= c.line.began+ringFor:
+	case c.now >= c.notice.began+ringFor:
 		return demes.CallNoAnswer
 	}
 	return ""

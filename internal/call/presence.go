@@ -50,38 +50,10 @@ func (p *peer) sign(now int64) {
 	}
 }
 
-func (c *Call) peerOf(d demes.DeviceID) *peer {
-	for _, p := range c.peers {
-		if p.device == d {
-			return p
-		}
-	}
-	return nil
-}
-
-func (c *Call) peerIn(s Session) *peer {
-	for _, p := range c.peers {
-		if p.session == s && p.isActive() {
-			return p
-		}
-	}
-	return nil
-}
-
 // Has reports whether a joining of another device is in the call.
 func (c *Call) Has(s Session) bool {
 	p := c.peerIn(s)
 	return p != nil && p.isIn()
-}
-
-// countIn counts the other devices in the call.
-func (c *Call) countIn() (n int) {
-	for _, p := range c.peers {
-		if p.isIn() {
-			n++
-		}
-	}
-	return n
 }
 
 // Hear takes a presence from a connected device: its own, or one that it passes on.
@@ -91,7 +63,7 @@ func (c *Call) Hear(now int64, from demes.DeviceID, said *wire.CallPresence) {
 	if !direct {
 		device = wire.Device(said.GetDevice())
 	}
-	if !c.isSound(device, said) || !direct && !c.trusts(from, c.peerOf(device)) || c.keepCallsApart(device, said) {
+	if isTrusted := direct || c.trusts(from, c.peerOf(device)); !isTrusted || !c.isSound(device, said) || c.keepCallsApart(device, said) {
 		return
 	}
 	p, session := c.peerOf(device), Session(said.GetSession())
@@ -114,11 +86,11 @@ func (c *Call) Hear(now int64, from demes.DeviceID, said *wire.CallPresence) {
 	}
 	switch {
 	case p.isIn():
-		c.learnLine(said)
+		c.learnNotice(said)
 	case said.GetRole() == wire.CallPresence_DECLINED && c.isMine(p):
 		c.declined = wire.GetRef(said.GetMessage())
 	case said.GetLast() && c.lingerUntil != 0 && c.countIn() == 0:
-		c.line = line{}
+		c.notice = notice{}
 	}
 	if came || !p.isActive() {
 		c.tickAt = min(c.tickAt, now)
@@ -128,7 +100,8 @@ func (c *Call) Hear(now int64, from demes.DeviceID, said *wire.CallPresence) {
 // isSound reports whether a device may say this of itself.
 func (c *Call) isSound(device demes.DeviceID, said *wire.CallPresence) bool {
 	m, member := c.room.Members[device]
-	if _, in := c.room.Members[c.cfg.Self]; !in || !member || device == c.cfg.Self || len(said.GetHears()) > len(c.room.Members)+demes.MaxInCall {
+	_, in := c.room.Members[c.self]
+	if isFellow := in && member && device != c.self; !isFellow || len(said.GetHears()) > len(c.room.Members)+demes.MaxInCall {
 		return false
 	}
 	session := Session(said.GetSession())
@@ -185,7 +158,7 @@ func (c *Call) tellEverybody() {
 func (c *Call) tellMembers() {
 	var due []demes.DeviceID
 	for d, m := range c.room.Members {
-		if at, told := c.told[d]; d != c.cfg.Self && (!told || c.now >= at+c.pauseFor(d, m)) {
+		if at, told := c.told[d]; d != c.self && (!told || c.now >= at+c.pauseFor(d, m)) {
 			due = append(due, d)
 		}
 	}
@@ -201,7 +174,7 @@ func (c *Call) tellMembers() {
 		inside := p != nil && p.isActive()
 		c.told[d] = c.now
 		switch {
-		case !inside && c.room.Members[c.cfg.Self].Keeper:
+		case !inside && c.me().Keeper:
 		case m.Connected:
 			c.world.Tell(d, c.presence(c.pauseFor(d, m), inside))
 		case c.IsActive() && (inside || c.via == nil && !m.Asleep):
@@ -222,13 +195,13 @@ func (c *Call) pauseFor(d demes.DeviceID, m Member) int64 {
 
 // presence is what this device says of itself. Only those inside the call learn more than that it is there.
 func (c *Call) presence(next int64, inside bool) *wire.CallPresence {
-	said := &wire.CallPresence{Role: c.role, Session: uint64(c.own.session), Message: wire.PutRef(c.line.message)}
+	said := &wire.CallPresence{Role: c.role, Session: uint64(c.own.session), Message: wire.PutRef(c.notice.message)}
 	if !c.IsActive() {
 		said.Last = c.countIn() == 0
 		return said
 	}
-	said.NextMs, said.AgeMs, said.Answered = uint32(next), uint32(min(c.now-c.line.began, math.MaxUint32)), c.line.answered
-	said.AnsweredMs = uint32(min(c.line.answeredAt, math.MaxUint32))
+	said.NextMs, said.AgeMs, said.Answered = uint32(next), uint32(min(c.now-c.notice.began, math.MaxUint32)), c.notice.answered
+	said.AnsweredMs = uint32(min(c.notice.answeredAt, math.MaxUint32))
 	if !inside {
 		return said
 	}

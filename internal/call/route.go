@@ -20,7 +20,7 @@ const (
 const (
 	unknownCost = 1_000
 	relayedCost = 30 // of each link through a relay
-	memberCost  = 40 // a keeper does not hang up, and mostly has the better line
+	memberCost  = 40 // a keeper does not hang up, and mostly has the better connection
 	batteryCost = 20
 	phoneCost   = 150
 	changeCost  = 5       // and a quarter more: the present forwarder keeps its job against one that is slightly better
@@ -34,9 +34,9 @@ type route struct {
 	cost     uint32 // as it was told to the others, so that all compare the same numbers
 	costAt   int64
 
-	upload       int   // the rate at which the own line was full; 0: it never was
+	upload       int   // the rate at which the own connection was full; 0: it never was
 	uploadUntil  int64 // when that is forgotten
-	limitedSince int64 // 0: the own line has room now
+	limitedSince int64 // 0: the own connection has room now
 	takes        int   // the highest rate that has lately come from all together
 	poorUntil    int64
 	lossyUntil   int64
@@ -83,7 +83,7 @@ func (r rank) isBefore(other rank) bool {
 }
 
 func (c *Call) rankOf(forwarder *peer) rank {
-	r := rank{cost: c.cost, device: c.cfg.Self}
+	r := rank{cost: c.cost, device: c.self}
 	if forwarder != nil {
 		r.cost, r.device = cmp.Or(forwarder.said.GetCost(), unknownCost), forwarder.device
 	}
@@ -112,7 +112,7 @@ func (c *Call) choose() {
 	if c.via != nil && !c.via.heard { // pictures were lost with it
 		c.own.wantsKey, c.sender.keyAt = true, 0
 	}
-	if c.via != nil && next != nil && next.rate.fullAt == 0 { // the own line is the same
+	if c.via != nil && next != nil && next.rate.fullAt == 0 { // the own connection is the same
 		next.rate.allowed = max(next.rate.allowed, c.via.rate.allowed)
 	}
 	c.via, c.viaSince = next, c.now
@@ -144,7 +144,7 @@ func (c *Call) ownCost() uint32 {
 	if count == 0 {
 		return unknownCost
 	}
-	keeper := c.room.Members[c.cfg.Self].Keeper
+	keeper := c.me().Keeper
 	if !keeper {
 		count++ // its own voice has no way to go
 	}

@@ -17,7 +17,7 @@ const (
 	keptPictures = 512
 	// keyEvery is the least time between two key frames that others ask for. They are large.
 	keyEvery = 1_000
-	// A receiver earns one repair for every repairEvery packets, and saves mostRepairs, so a bad line costs the others little.
+	// A receiver earns one repair for every repairEvery packets, and saves mostRepairs, so a bad connection costs the others little.
 	repairEvery = 4
 	mostRepairs = 100
 	sealBytes   = 48 // room for a header, and what SFrame adds
@@ -162,18 +162,13 @@ func (c *Call) pass(to *peer, from *source, h header, packet []byte) {
 	switch {
 	case h.kind == kindVoice && c.via == nil && c.countIn() >= bundleFrom:
 		to.busyUntil = c.now + busyFor
-		c.bundle(to, packet)
+		c.out.bundle(c.now, to, packet)
 	case h.kind != kindPicture || c.cfg.Planted.Has(planted.Unpaced):
 		to.busyUntil = c.now + busyFor
-		c.sendNow(to, packet)
+		c.out.sendNow(to, packet)
 	case to.pacer.admits(from, h):
 		to.busyUntil = c.now + busyFor
 		to.pacer.add(waiting{packet, from.session, c.now}, h.target != 0)
-		c.drain(to)
+		c.out.drain(c.now, to, c.IsActive())
 	}
-}
-
-func (c *Call) sendNow(to *peer, packet []byte) {
-	to.sentVoice.add(packet)
-	c.world.Send(to.device, packet, true)
 }

@@ -16,7 +16,7 @@ const (
 	// pauseAfter is how long a picture may be too large for a link.
 	pauseAfter = 1_000
 
-	// limitedAfter is how long most links must be full until this device's own line counts as the cause.
+	// limitedAfter is how long most links must be full until this device's own connection counts as the cause.
 	limitedAfter = 5_000
 	uploadFor    = 5 * 60_000
 
@@ -86,7 +86,7 @@ func (c *Call) plan() {
 			limited++
 		}
 	}
-	c.judgeLine(limited)
+	c.judgeConnection(limited)
 	c.limitFiles(span)
 }
 
@@ -161,8 +161,8 @@ func (c *Call) admit(p *peer, flows []flow) (limited bool) {
 	return p.heard && p.isBusy(c.now) && (full || p.out.queue > chokedQueue)
 }
 
-// judgeLine draws conclusions about this device's own line from what most of its links have in common.
-func (c *Call) judgeLine(limited int) {
+// judgeConnection draws conclusions about this device's own connection from what most of its links have in common.
+func (c *Call) judgeConnection(limited int) {
 	var busy, poor, sent int
 	for _, p := range c.peers {
 		if !p.heard || !p.isActive() || !p.isBusy(c.now) {
@@ -173,7 +173,7 @@ func (c *Call) judgeLine(limited int) {
 		if loss > poorLoss || queue > poorQueue {
 			poor++
 		}
-		if queue > chokedQueue { // a full line loses packets too, and more copies would only fill it further
+		if queue > chokedQueue { // a full connection loses packets too, and more copies would only fill it further
 			c.lossyUntil, p.queuedAt = 0, c.now
 		} else if loss > lossyFrom && (p.queuedAt == 0 || c.now > p.queuedAt+lossyFor) {
 			c.lossyUntil = c.now + lossyFor

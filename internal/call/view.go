@@ -15,22 +15,22 @@ func (c *Call) View(now int64) (v demes.CallView, times Times) {
 	if v.Unreachable = c.ended == demes.CallNoAnswer && !c.reached; !c.IsOn() {
 		return v, times
 	}
-	if times.Began = c.line.began; c.line.answered {
-		times.Answered = c.line.began + c.line.answeredAt
+	if times.Began = c.notice.began; c.notice.answered {
+		times.Answered = c.notice.began + c.notice.answeredAt
 	}
 	in := c.Session() != 0
-	v.Message, v.Ringing = c.line.message.String(), c.rings()
+	v.Message, v.Ringing = c.notice.message.String(), c.rings()
 	if in {
-		v.Session, v.Waiting = c.own.session.String(), c.room.Pair && !c.line.answered
+		v.Session, v.Waiting = c.own.session.String(), c.room.Pair && !c.notice.answered
 		v.Unreachable = v.Waiting && !c.reached
-		v.Lost = c.room.Pair && c.line.answered && c.aloneSince != 0
+		v.Lost = c.room.Pair && c.notice.answered && c.aloneSince != 0
 		v.People = append(v.People, demes.CallerView{
-			Peer: c.name(c.cfg.Self), Session: v.Session, Muted: c.muted, Speaking: c.own.speaks(now) && !c.muted, Poor: now < c.poorUntil, Picture: pictureOf(c.own.shows),
+			Peer: c.name(c.self), Session: v.Session, Muted: c.muted, Speaking: c.own.speaks(now) && !c.muted, Poor: now < c.poorUntil, Picture: pictureOf(c.own.shows),
 		})
 		if c.via != nil {
 			v.Forwarder = new(c.name(c.via.device))
 		} else if c.countIn() > 1 {
-			v.Forwarder = new(c.name(c.cfg.Self))
+			v.Forwarder = new(c.name(c.self))
 		}
 	}
 	for _, p := range c.peers {
@@ -45,14 +45,6 @@ func (c *Call) View(now int64) (v demes.CallView, times Times) {
 		v.People = append(v.People, caller)
 	}
 	return v, times
-}
-
-func (c *Call) name(d demes.DeviceID) demes.Peer {
-	m := c.room.Members[d]
-	if m.Keeper {
-		return demes.Peer{Device: d.String(), Name: m.Name}
-	}
-	return demes.Peer{Device: d.String(), Name: m.Name, Account: m.Account.String()}
 }
 
 func pictureOf(shows wire.CallPresence_Picture) demes.CallPicture {

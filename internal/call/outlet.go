@@ -1,0 +1,83 @@
+package call
+
+import (
+	"encoding/binary"
+
+	"github.com/demes-chat/demes"
+)
+
+const (
+	// From bundleFrom other devices on, a forwarder sends each link the voices of bundleEvery in one packet. That
+	// delays them a little, and halves its work, which goes by packets.
+	bundleFrom  = 4
+	bundleEvery = 20
+)
+
+// outlet puts packets on the links: at once, in bundles, or at the pace that a link allows.
+type outlet struct {
+	chat  demes.ChatID
+	world interface {
+		Send(to demes.DeviceID, packet []byte, urgent bool)
+	}
+	bundlesAt int64 // 0: none waits
+}
+
+// bundle has a voice wait for the others.
+func (o *outlet) bundle(now int64, to *peer, packet []byte) {
+	if len(to.bundled)+2+len(packet) > packetSize {
+		o.sendBundle(to)
+	}
+	if to.bundled == nil {
+		to.bundled = header{kind: kindBundle}.append(make([]byte, 0, packetSize), o.chat)
+	}
+	to.bundled = append(binary.BigEndian.AppendUint16(to.bundled, uint16(len(packet))), packet...)
+	if o.bundlesAt == 0 {
+		o.bundlesAt = (now/bundleEvery + 1) * bundleEvery
+	}
+}
+
+func (o *outlet) sendBundle(to *peer) {
+	if to.bundled != nil {
+		o.sendNow(to, to.bundled)
+		to.bundled = nil
+	}
+}
+
+// sendBundles sends what waits, if that is due.
+func (o *outlet) sendBundles(now int64, peers []*peer) {
+	if o.bundlesAt == 0 || now < o.bundlesAt {
+		return
+	}
+	o.bundlesAt = 0
+	for _, p := range peers {
+		o.sendBundle(p)
+	}
+}
+
+func (o *outlet) sendNow(to *peer, packet []byte) {
+	to.sentVoice.add(packet)
+	o.world.Send(to.device, packet, true)
+}
+
+// drain sends the pictures for which a link has room now. isActive says whether this device is in the call.
+func (o *outlet) drain(now int64, to *peer, isActive bool) {
+	p, rate := &to.pacer, to.rate.allowed
+	p.fills = p.fills && isActive && to.isActive()
+	p.credit = min(p.credit+int(min(now-p.at, longestWait))*rate/8000, max(packetSize, burstFor*rate/8000))
+	p.at = now
+	for len(p.queue) > 0 && (now > p.queue[0].at+longestWait || p.bytes > mostWaiting) {
+		p.close(p.queue[0].source)
+	}
+	for p.credit > 0 && (len(p.queue) > 0 || p.fills) {
+		var packet []byte
+		if len(p.queue) > 0 {
+			packet, p.queue[0] = p.queue[0].packet, waiting{}
+			p.queue, p.bytes = p.queue[1:], p.bytes-len(packet)
+		} else {
+			packet = header{kind: kindFiller}.append(make([]byte, 0, packetSize), o.chat)[:packetSize]
+		}
+		p.credit -= len(packet) + wireBytes
+		to.sentPicture.add(packet)
+		o.world.Send(to.device, packet, false)
+	}
+}
