@@ -21,7 +21,6 @@ var tooLarge = map[string]int{
 	"internal/node.calls":                 100,
 	"internal/chat/membership.Membership": 99,
 	"internal/chat/outbox.Outbox":         95,
-	"internal/p2p.Transport":              87,
 	"internal/node.runner":                85,
 }
 

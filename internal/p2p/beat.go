@@ -10,6 +10,8 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/demes-chat/demes/internal/inspect/traffic"
+	"github.com/demes-chat/demes/internal/p2p/disturb"
+	"github.com/demes-chat/demes/internal/p2p/framing"
 	"github.com/demes-chat/demes/internal/platform/pace"
 	"github.com/demes-chat/demes/internal/wire"
 )
@@ -57,10 +59,10 @@ var (
 // lives and what it hosts, and measures round trips with the same messages
 // (docs/protocol.md#beats).
 type beats struct {
-	link    *link
-	kicked  chan struct{} // a beat is due now
-	outLine *delayLine
-	inLine  *delayLine
+	link     *link
+	kicked   chan struct{} // a beat is due now
+	outDelay *disturb.Delayer
+	inDelay  *disturb.Delayer
 
 	mu       sync.Mutex
 	taken    bool
@@ -98,7 +100,7 @@ func isRare(intervalMs uint32) bool { return intervalMs > wire.SlowBeat }
 // drops reports whether a fault takes a beat. Rare beats are only delayed, as on a real stream:
 // the next one would not make up for them.
 func drops(fault wire.Fault, intervalMs uint32) bool {
-	return !isRare(intervalMs) && (fault.Cut || lost(fault))
+	return !isRare(intervalMs) && (fault.Cut || disturb.Lost(fault))
 }
 
 type sentBeat struct {
@@ -111,20 +113,15 @@ func newBeats(l *link) *beats {
 	faults, device := l.pair.t.faults, l.pair.device
 	now := time.Now()
 	return &beats{
-		link:    l,
-		kicked:  make(chan struct{}, 1),
-		outLine: newDelayLine(faults, device, l.closed),
-		inLine:  newDelayLine(faults, device, l.closed),
-		heardAt: now, wish: wire.SlowBeat, known: wire.SlowBeat, tokens: beatBurst, tokensAt: now,
+		link:     l,
+		kicked:   make(chan struct{}, 1),
+		outDelay: disturb.NewDelayer(faults, device, l.closed),
+		inDelay:  disturb.NewDelayer(faults, device, l.closed),
+		heardAt:  now, wish: wire.SlowBeat, known: wire.SlowBeat, tokens: beatBurst, tokensAt: now,
 	}
 }
 
-func (b *beats) kick() {
-	select {
-	case b.kicked <- struct{}{}:
-	default:
-	}
-}
+func (b *beats) kick() { pace.Wake(b.kicked) }
 
 // expect closes the link when no beat stream comes about.
 func (b *beats) expect() {
@@ -161,7 +158,7 @@ func (b *beats) serve(stream network.Stream) {
 	defer b.end.Stop()
 	b.mu.Unlock()
 	b.link.pair.t.spawn(func() { b.write(stream) })
-	in := newInlet(stream, wire.MaxBeat)
+	in := framing.NewReader(stream, wire.MaxBeat)
 	for {
 		if err := b.read(in); err != nil {
 			b.link.close("beats: " + err.Error())
@@ -171,7 +168,7 @@ func (b *beats) serve(stream network.Stream) {
 }
 
 func (b *beats) write(stream network.Stream) {
-	out := &outlet{stream: stream}
+	out := framing.NewWriter(stream)
 	timer := time.NewTimer(0)
 	defer timer.Stop()
 	for {
@@ -222,9 +219,9 @@ func (b *beats) await(now time.Time, heard bool) {
 }
 
 // beat writes one beat, or lets a fault have it.
-func (b *beats) beat(out *outlet) error {
+func (b *beats) beat(out *framing.Writer) error {
 	p := b.link.pair
-	fault, _ := p.t.faults.of(p.device)
+	fault, _ := p.t.faults.Of(p.device)
 	list := p.t.hostingOf(p.device)
 	now, wish := time.Now(), p.pace()
 	b.mu.Lock()
@@ -249,15 +246,11 @@ func (b *beats) beat(out *outlet) error {
 	}
 	raw, err := proto.Marshal(beat)
 	if err != nil || len(raw) > wire.MaxBeat {
-		return errors.Join(err, errOversized)
+		return errors.Join(err, framing.ErrOversized)
 	}
-	b.outLine.pass(len(raw), fault, p.t.spawn, func() {
+	b.outDelay.Pass(len(raw), fault, p.t.spawn, func() {
 		b.link.see(traffic.Out, traffic.Beat, raw)
-		err := out.put(raw)
-		if err == nil {
-			err = out.flush()
-		}
-		if err != nil {
+		if err := out.Send(raw); err != nil {
 			b.link.close("beats: " + err.Error())
 		}
 	})
@@ -296,8 +289,8 @@ func (b *beats) lose(n int) {
 }
 
 // read takes one beat. Garbage and floods are errors.
-func (b *beats) read(in *inlet) error {
-	raw, err := in.next(time.Time{})
+func (b *beats) read(in *framing.Reader) error {
+	raw, err := in.Next(time.Time{})
 	if err != nil {
 		return err
 	}
@@ -309,13 +302,13 @@ func (b *beats) read(in *inlet) error {
 		return errBeatFlood
 	}
 	p := b.link.pair
-	fault, _ := p.t.faults.of(p.device)
+	fault, _ := p.t.faults.Of(p.device)
 	// Kept even when a fault takes the beat: the list comes only once.
 	b.keep(beat)
 	if drops(fault, min(beat.IntervalMs, p.pace())) {
 		return nil
 	}
-	b.inLine.pass(len(raw), fault, p.t.spawn, func() {
+	b.inDelay.Pass(len(raw), fault, p.t.spawn, func() {
 		b.link.see(traffic.In, traffic.Beat, raw)
 		if err := b.take(beat, time.Now()); err != nil {
 			b.link.close("beats: " + err.Error())

@@ -59,3 +59,12 @@ func TestTheEchoOfAnOldBeatIsNoMeasurement(t *testing.T) {
 		t.Errorf("a round trip of %.0f ms", ms)
 	}
 }
+
+func FuzzParseBeat(f *testing.F) {
+	f.Add([]byte{8, 1, 16, 100})
+	f.Fuzz(func(t *testing.T, raw []byte) {
+		if beat, err := parseBeat(raw); err == nil && (beat.Seq == 0 || len(beat.Hosting) > maxHosting) {
+			t.Errorf("took %v", beat)
+		}
+	})
+}

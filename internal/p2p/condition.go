@@ -23,8 +23,8 @@ func (t *Transport) Network(ctx context.Context) demes.NetworkView {
 	for _, addr := range status.Open {
 		v.Open = append(v.Open, addr.String())
 	}
-	for _, minder := range t.sleep.care.Load().minders {
-		v.Minders = append(v.Minders, minder.String())
+	for _, relay := range t.sleep.care.Load().relays {
+		v.Minders = append(v.Minders, relay.String())
 	}
 	var offs []int64
 	for _, p := range t.allPairs() {
@@ -61,14 +61,14 @@ func alone() bool {
 
 // search says how the search in the DHT goes. It waits a little for one that has just begun.
 func (t *Transport) search(ctx context.Context) demes.Search {
-	if !t.settings.get().DHT {
+	if !t.settings.Get().DHT {
 		return demes.SearchOff
 	}
 	ctx, cancel := context.WithTimeout(ctx, answerWithin)
 	defer cancel()
 	for {
 		state := t.dht.State()
-		if state == demes.SearchIdle && t.reasons.awaitsGuests() {
+		if state == demes.SearchIdle && t.reasons.AwaitsGuests() {
 			state = demes.SearchStarting
 		}
 		if state != demes.SearchStarting {
@@ -85,11 +85,11 @@ func (t *Transport) search(ctx context.Context) demes.Search {
 // router says what came of asking the router for a port.
 func (t *Transport) router() demes.Router {
 	switch {
-	case !t.settings.get().PortMapping:
+	case !t.settings.Get().PortMapping:
 		return demes.RouterOff
 	case t.reach.Status().Mapped:
 		return demes.RouterOpen
-	case isClosed(t.reach.RouterAsked()):
+	case t.reasons.HasAskedRouter():
 		return demes.RouterClosed
 	}
 	return demes.RouterIdle

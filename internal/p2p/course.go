@@ -16,16 +16,16 @@ const (
 	napBackoff = 10 * time.Minute
 	// napDial bounds such a dial.
 	napDial = 4 * time.Second
-	// minderFirst is the back-off up to which an absent sleeper is dialled only through its minder.
-	minderFirst = 2 * time.Second
+	// relayFirst is the back-off up to which an absent sleeper is dialled only through its relay.
+	relayFirst = 2 * time.Second
 )
 
 // course is how sleep changes the dialling of a device. The zero course changes nothing.
 type course struct {
-	via  []demes.DeviceID // minders through which a link is to be made, even if there is one
+	via  []demes.DeviceID // relays through which a link is to be made, even if there is one
 	stay bool             // a relayed link stays relayed
 	lead bool             // a relayed link is to become direct, and this side begins
-	rest bool             // it is not dialled: it comes through a minder when it is there
+	rest bool             // it is not dialled: it comes through a relay when it is there
 	slow bool             // the pauses between dials grow to napBackoff
 	idle bool             // it rests because no link is needed
 }
@@ -33,7 +33,7 @@ type course struct {
 // courseTo says how a device is to be dialled.
 func (a *arrangement) courseTo(seen sight) (c course) {
 	asleep := a.power.IsAsleep()
-	claimed, usable := a.mindersOf(seen.device)
+	claimed, usable := a.relaysOf(seen.device)
 	sleeps := seen.heard.GetAsleep() || seen.heard == nil && claimed
 	c.slow = asleep
 	c.lead = slices.Contains(a.care.wanted, seen.device) && !seen.isDirect()
@@ -47,33 +47,33 @@ func (a *arrangement) courseTo(seen sight) (c course) {
 		c.rest = asleep && !claimed && a.covers(seen.device) && a.needs[seen.device] != wire.NeedNow
 		return c
 	}
-	minds := seen.heard.GetMinder() != wire.Sleep_NONE || a.care.chose(seen.device)
-	if seen.heard.GetAsleep() && !minds && !slices.Contains(usable, seen.link.relay) {
+	isRelay := seen.heard.GetMinder() != wire.Sleep_NONE || a.care.chose(seen.device)
+	if seen.heard.GetAsleep() && !isRelay && !slices.Contains(usable, seen.link.relay) {
 		c.via = usable
 	}
 	return c
 }
 
-// mindersOf reports whether somebody says that it minds a device, and lists those of them through
-// whom this node can reach it. A sleeper uses only its own minders: its other links are relayed.
-func (a *arrangement) mindersOf(d demes.DeviceID) (claimed bool, usable []demes.DeviceID) {
-	for _, minder := range a.minding[tagOf(d)] {
-		if minder.device == d || !a.rosters.share(minder.device, d) {
+// relaysOf reports whether somebody says that it relays for a device, and lists those of them through
+// whom this node can reach it. A sleeper uses only its own relays: its other links are relayed.
+func (a *arrangement) relaysOf(d demes.DeviceID) (claimed bool, usable []demes.DeviceID) {
+	for _, relay := range a.relaying[tagOf(d)] {
+		if relay.device == d || !a.rosters.share(relay.device, d) {
 			continue
 		}
 		claimed = true
-		if minder.isDirect() && (!a.power.IsAsleep() || slices.Contains(a.care.minders, minder.device)) {
-			usable = append(usable, minder.device)
+		if relay.isDirect() && (!a.power.IsAsleep() || slices.Contains(a.care.relays, relay.device)) {
+			usable = append(usable, relay.device)
 		}
 	}
 	return claimed, usable
 }
 
 // covers reports whether this node need not look for a device: it is no member, or it can come
-// through one of this node's minders.
+// through one of this node's relays.
 func (a *arrangement) covers(d demes.DeviceID) bool {
-	return !a.rosters.has(d) || slices.ContainsFunc(a.care.minders, func(minder demes.DeviceID) bool {
-		return a.rosters.share(minder, d) && !slices.Contains(a.notes[minder].GetApart(), tagOf(d))
+	return !a.rosters.has(d) || slices.ContainsFunc(a.care.relays, func(relay demes.DeviceID) bool {
+		return a.rosters.share(relay, d) && !slices.Contains(a.notes[relay].GetApart(), tagOf(d))
 	})
 }
 
@@ -104,18 +104,18 @@ func untilNap(now time.Time) time.Duration {
 	return now.Truncate(napBackoff).Add(napBackoff).Sub(now)
 }
 
-// dialThrough makes a link through one of the device's minders, and reports whether it did.
-func (d *dialer) dialThrough(ctx context.Context, minders []demes.DeviceID) bool {
+// dialThrough makes a link through one of the device's relays, and reports whether it did.
+func (d *dialer) dialThrough(ctx context.Context, relays []demes.DeviceID) bool {
 	t := d.pair.t
-	minder := t.pairOf(minders[rand.N(len(minders))])
-	if minder == nil {
+	relay := t.pairOf(relays[rand.N(len(relays))])
+	if relay == nil {
 		return false
 	}
 	ctx, cancel := context.WithTimeout(ctx, dialTime)
 	defer cancel()
-	err := t.circuits.add(ctx, minder.id, d.pair.id)
+	err := t.circuits.Connect(ctx, relay.id, d.pair.id)
 	if err != nil {
-		t.log.Debug("dial through a minder failed", "device", d.pair.device.Short(), "minder", minder.device.Short(), "err", err)
+		t.log.Debug("dial through a minder failed", "device", d.pair.device.Short(), "minder", relay.device.Short(), "err", err)
 		return false
 	}
 	t.handler.Reached(d.pair.device)

@@ -14,6 +14,7 @@ import (
 	ma "github.com/multiformats/go-multiaddr"
 
 	"github.com/demes-chat/demes/internal/p2p/address"
+	"github.com/demes-chat/demes/internal/platform/pace"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
@@ -183,7 +184,7 @@ func (d *dialer) seek(ctx context.Context, c course) {
 	case !c.slow:
 		d.backoff = min(d.backoff, lastBackoff)
 	}
-	early := d.backoff <= minderFirst
+	early := d.backoff <= relayFirst
 	d.mu.Unlock()
 	if len(c.via) > 0 && (d.dialThrough(ctx, c.via) || early) {
 		return
@@ -215,20 +216,12 @@ func (d *dialer) hurry() {
 	d.mu.Lock()
 	d.backoff, d.pause = 0, 0
 	d.mu.Unlock()
-	select {
-	case d.haste <- struct{}{}:
-	default:
-	}
+	pace.Wake(d.haste)
 	d.nudge()
 }
 
 // nudge has the loop look again how long to wait.
-func (d *dialer) nudge() {
-	select {
-	case d.wake <- struct{}{}:
-	default:
-	}
-}
+func (d *dialer) nudge() { pace.Wake(d.wake) }
 
 // pauseLonger doubles the pause between two attempts to leave a relay.
 func (d *dialer) pauseLonger() {

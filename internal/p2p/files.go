@@ -9,6 +9,8 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/inspect/traffic"
+	"github.com/demes-chat/demes/internal/p2p/framing"
+	"github.com/demes-chat/demes/internal/p2p/libhost"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
@@ -23,16 +25,16 @@ var errCut = errors.New("cut off by a fault")
 func (t *Transport) OpenFiles(ctx context.Context, to demes.DeviceID) (wire.Stream, error) {
 	p := t.pairOf(to)
 	if p == nil {
-		return nil, errNoDevice
+		return nil, libhost.ErrNoDevice
 	}
 	conn := p.connection()
 	if conn == nil || t.isCut(p.id) {
 		return nil, errors.New("not connected")
 	}
-	ctx, cancel := context.WithTimeout(ctx, setupTime)
+	ctx, cancel := context.WithTimeout(ctx, framing.SetupTime)
 	defer cancel()
-	t.tellFileRate(to, 0) // before the first chunk is asked for
-	stream, err := openStream(ctx, conn, filesProtocol)
+	t.packets.TellFileRate(to, 0) // before the first chunk is asked for
+	stream, err := framing.OpenStream(ctx, conn, filesProtocol)
 	if err != nil {
 		return nil, err
 	}
@@ -51,7 +53,7 @@ func (p *pair) connection() network.Conn {
 
 // serveFiles hands a member's stream to the handler.
 func (t *Transport) serveFiles(stream network.Stream) {
-	device, err := deviceOf(stream.Conn().RemotePeer())
+	device, err := libhost.DeviceOf(stream.Conn().RemotePeer())
 	if err != nil || !t.begin() {
 		_ = stream.Reset()
 		return
@@ -72,8 +74,8 @@ func (s filesStream) Read(p []byte) (int, error) {
 	if s.t.isCut(s.Conn().RemotePeer()) {
 		return 0, errors.Join(errCut, s.Reset())
 	}
-	n, err := s.Stream.Read(p[:s.t.tellFileRate(s.device, len(p))])
-	s.t.awaitReading(n)
+	n, err := s.Stream.Read(p[:s.t.packets.TellFileRate(s.device, len(p))])
+	s.t.packets.AwaitReading(n)
 	s.tap.See(traffic.In, p[:n])
 	return n, err
 }
@@ -84,7 +86,27 @@ func (s filesStream) Write(p []byte) (written int, err error) {
 	}
 	s.tap.See(traffic.Out, p)
 	for n := 0; written < len(p) && err == nil; written += n {
-		n, err = s.Stream.Write(p[written:][:s.t.awaitSending(s.device, len(p)-written)])
+		n, err = s.Stream.Write(p[written:][:s.t.packets.AwaitSending(s.device, len(p)-written)])
 	}
 	return written, err
+}
+
+// SendPacket sends a packet of a call to a connected device, or loses it. It does not block, and nobody may change the packet.
+func (t *Transport) SendPacket(to demes.DeviceID, packet []byte, urgent bool) {
+	t.packets.Send(to, packet, urgent)
+}
+
+// LimitFiles slows all files to so many bits per second in each direction, for some seconds. It returns
+// how many bytes of files were ever sent and got under a limit.
+func (t *Transport) LimitFiles(up, down int) (sent, got int64) { return t.packets.LimitFiles(up, down) }
+
+// packetConn returns the connection for the packets to a device; nil if there is none, or the transport closes.
+func (t *Transport) packetConn(to demes.DeviceID) network.Conn {
+	t.mu.Lock()
+	p, closed := t.pairs[to], t.closed
+	t.mu.Unlock()
+	if p == nil || closed {
+		return nil
+	}
+	return p.connection()
 }

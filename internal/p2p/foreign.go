@@ -9,6 +9,7 @@ import (
 	"github.com/libp2p/go-libp2p/core/protocol"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/p2p/libhost"
 )
 
 // watchProtocols tells the Handler of members with whom no link can be set up, because they speak only other
@@ -35,7 +36,7 @@ func (t *Transport) watchProtocols() error {
 }
 
 func (t *Transport) noteProtocols(done event.EvtPeerIdentificationCompleted) {
-	device, err := deviceOf(done.Peer)
+	device, err := libhost.DeviceOf(done.Peer)
 	if release := foreignRelease(done.Protocols); release != "" && err == nil {
 		t.handler.Foreign(device, release)
 	}

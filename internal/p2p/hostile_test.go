@@ -22,6 +22,7 @@ import (
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/node/transporttest"
 	"github.com/demes-chat/demes/internal/p2p"
+	"github.com/demes-chat/demes/internal/p2p/libhost"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
@@ -65,7 +66,7 @@ func newAttacker(t testing.TB, key ed25519.PrivateKey) *attacker {
 
 func infoOf(t testing.TB, d *device) peer.AddrInfo {
 	t.Helper()
-	id, err := p2p.PeerID(d.id)
+	id, err := libhost.PeerID(d.id)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -16,6 +16,9 @@ import (
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/inspect/traffic"
 	"github.com/demes-chat/demes/internal/p2p/address"
+	"github.com/demes-chat/demes/internal/p2p/framing"
+	"github.com/demes-chat/demes/internal/p2p/gate"
+	"github.com/demes-chat/demes/internal/p2p/libhost"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
@@ -25,9 +28,9 @@ const joinProtocol protocol.ID = "/demes/join/1"
 
 const (
 	// joinTime bounds a question and its answer, for either side.
-	joinTime = strangerTime
+	joinTime = gate.StrangerTime
 	// maxJoins bounds the questions that are answered at once.
-	maxJoins = maxStrangers
+	maxJoins = gate.MaxStrangers
 	// keepAsked is how long the connection stays after an answer: whoever was let in
 	// goes on with it as a member, and whoever has to wait asks again.
 	keepAsked = 5 * time.Second
@@ -84,11 +87,11 @@ func (j *joins) answer(stream network.Stream) {
 
 func (j *joins) serve(stream network.Stream) error {
 	id := stream.Conn().RemotePeer()
-	device, err := deviceOf(id)
+	device, err := libhost.DeviceOf(id)
 	if err != nil {
 		return err
 	}
-	if !j.t.gate.mayAsk(id) {
+	if !j.t.gate.MayAsk(id) {
 		return errors.New("a second question")
 	}
 	select {
@@ -105,14 +108,14 @@ func (j *joins) serve(stream network.Stream) error {
 	if err != nil {
 		return fmt.Errorf("read question: %w", err)
 	}
-	if err := j.t.disturb(ctx, device); err != nil {
+	if err := j.t.faults.Apply(ctx, device); err != nil {
 		return err
 	}
 	answer := j.t.handler.Joining(ctx, device, stream.Conn().RemoteMultiaddr().String(), ask)
 	if answer == nil || len(answer) > wire.MaxJoinAnswer {
 		return errors.New("no answer to give")
 	}
-	if err := j.t.disturb(ctx, device); err != nil {
+	if err := j.t.faults.Apply(ctx, device); err != nil {
 		return err
 	}
 	return j.t.writeMessage(stream, traffic.JoinAnswer, answer)
@@ -120,7 +123,7 @@ func (j *joins) serve(stream network.Stream) error {
 
 // readMessage reads the one frame of a stream.
 func (t *Transport) readMessage(stream network.Stream, of traffic.Type, max int, within time.Duration) ([]byte, error) {
-	message, err := newInlet(stream, max).next(time.Now().Add(within))
+	message, err := framing.NewReader(stream, max).Next(time.Now().Add(within))
 	if err == nil {
 		t.see(traffic.In, stream, of, message)
 	}
@@ -132,7 +135,7 @@ func (t *Transport) see(direction traffic.Direction, stream network.Stream, of t
 	if !t.tap.IsWatched() {
 		return
 	}
-	if device, err := deviceOf(stream.Conn().RemotePeer()); err == nil {
+	if device, err := libhost.DeviceOf(stream.Conn().RemotePeer()); err == nil {
 		t.tap.See(direction, device, of, message)
 	}
 }
@@ -140,32 +143,10 @@ func (t *Transport) see(direction traffic.Direction, stream network.Stream, of t
 // writeMessage writes one frame and ends the writing side.
 func (t *Transport) writeMessage(stream network.Stream, of traffic.Type, message []byte) error {
 	t.see(traffic.Out, stream, of, message)
-	out := outlet{stream: stream}
-	if err := out.put(message); err != nil {
-		return err
-	}
-	if err := out.flush(); err != nil {
+	if err := framing.NewWriter(stream).Send(message); err != nil {
 		return err
 	}
 	return stream.CloseWrite()
-}
-
-// disturb does to one message what the fault of a device says.
-func (t *Transport) disturb(ctx context.Context, device demes.DeviceID) error {
-	fault, _ := t.faults.of(device)
-	if fault.Cut || lost(fault) {
-		return errors.New("lost by a fault")
-	}
-	late := lateness(fault)
-	if late <= 0 {
-		return nil
-	}
-	select {
-	case <-time.After(late):
-		return nil
-	case <-ctx.Done():
-		return ctx.Err()
-	}
 }
 
 // unreachable is the error of Join for its user.
@@ -189,7 +170,7 @@ const (
 func (t *Transport) Join(ctx context.Context, contact wire.Target, ask []byte) ([]byte, demes.DeviceID, error) {
 	var device demes.DeviceID
 	if len(ask) > wire.MaxJoinAsk {
-		return nil, device, unreachable("The question is too long.", errOversized)
+		return nil, device, unreachable("The question is too long.", framing.ErrOversized)
 	}
 	ctx, cancel := context.WithTimeout(ctx, joinTime+negotiateTime)
 	defer cancel()
@@ -198,18 +179,18 @@ func (t *Transport) Join(ctx context.Context, contact wire.Target, ask []byte) (
 	if err != nil {
 		return nil, device, err
 	}
-	if device, err = deviceOf(id); err != nil {
+	if device, err = libhost.DeviceOf(id); err != nil {
 		return nil, device, unreachable(detailOther, err)
 	}
 	if device == t.self {
 		return nil, device, unreachable(detailSelf, nil)
 	}
-	if err := t.disturb(ctx, device); err != nil {
+	if err := t.faults.Apply(ctx, device); err != nil {
 		return nil, device, unreachable(detailOffline, err)
 	}
 	answer, err := t.question(ctx, id, addrs, ask)
 	if err == nil {
-		err = t.disturb(ctx, device)
+		err = t.faults.Apply(ctx, device)
 	}
 	if err != nil {
 		return nil, device, unreachable(detailOffline, err)
@@ -223,10 +204,10 @@ func (t *Transport) target(ctx context.Context, contact wire.Target) (peer.ID, [
 	if len(contact.Device) > 0 {
 		device := demes.DeviceID{}
 		if len(contact.Device) != len(device) {
-			return "", nil, unreachable(detailOther, errNoDevice)
+			return "", nil, unreachable(detailOther, libhost.ErrNoDevice)
 		}
 		copy(device[:], contact.Device)
-		id, err := PeerID(device)
+		id, err := libhost.PeerID(device)
 		if err != nil {
 			return "", nil, unreachable(detailOther, err)
 		}
@@ -247,7 +228,7 @@ func (t *Transport) target(ctx context.Context, contact wire.Target) (peer.ID, [
 	case named != "":
 		return named, addrs, nil
 	}
-	found, err := t.learn(ctx, addrs)
+	found, err := libhost.Learn(ctx, t.key, addrs, t.spawn)
 	if err != nil {
 		return "", nil, unreachable(detailOffline, err)
 	}
@@ -256,7 +237,7 @@ func (t *Transport) target(ctx context.Context, contact wire.Target) (peer.ID, [
 
 // question dials where needed, and asks.
 func (t *Transport) question(ctx context.Context, id peer.ID, addrs []ma.Multiaddr, ask []byte) ([]byte, error) {
-	done := t.gate.ask(id)
+	done := t.gate.Ask(id)
 	defer func() {
 		t.spawn(func() {
 			select {
@@ -270,10 +251,8 @@ func (t *Transport) question(ctx context.Context, id peer.ID, addrs []ma.Multiad
 	}()
 	t.swarm.Backoff().Clear(id)
 	t.host.Peerstore().AddAddrs(id, addrs, peerstore.TempAddrTTL)
-	if device, err := deviceOf(id); err == nil {
-		if p := t.pairOf(device); p != nil {
-			t.host.Peerstore().AddAddrs(id, p.dialer.addresses(), peerstore.TempAddrTTL)
-		}
+	if p := t.pairWith(id); p != nil {
+		t.host.Peerstore().AddAddrs(id, p.dialer.addresses(), peerstore.TempAddrTTL)
 	}
 	conn, err := t.dialPatiently(ctx, id)
 	if err != nil {
@@ -288,7 +267,7 @@ func (t *Transport) question(ctx context.Context, id peer.ID, addrs []ma.Multiad
 
 // askOver asks a question over a connection.
 func (t *Transport) askOver(ctx context.Context, conn network.Conn, ask []byte) ([]byte, error) {
-	stream, err := openStream(ctx, conn, joinProtocol)
+	stream, err := framing.OpenStream(ctx, conn, joinProtocol)
 	if err != nil {
 		return nil, fmt.Errorf("open join stream: %w", err)
 	}
@@ -311,8 +290,8 @@ const sliceTime = 4 * time.Second
 // dialPatiently dials a device. One that is looked for is dialled again and again,
 // because a dial that has begun does not learn of new addresses.
 func (t *Transport) dialPatiently(ctx context.Context, id peer.ID) (network.Conn, error) {
-	device, err := deviceOf(id)
-	if err != nil || !t.reasons.seeks(device) {
+	device, err := libhost.DeviceOf(id)
+	if err != nil || !t.reasons.Seeks(device) {
 		return t.swarm.DialPeer(ctx, id)
 	}
 	for {

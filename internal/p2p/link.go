@@ -16,6 +16,9 @@ import (
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/inspect/traffic"
 	"github.com/demes-chat/demes/internal/p2p/address"
+	"github.com/demes-chat/demes/internal/p2p/disturb"
+	"github.com/demes-chat/demes/internal/p2p/framing"
+	"github.com/demes-chat/demes/internal/p2p/libhost"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
@@ -26,8 +29,7 @@ const (
 )
 
 const (
-	// setupTime bounds what it takes from the connection to the first frame.
-	setupTime = 10 * time.Second
+
 	// unknownRetry is the pause before a device that does not know this one yet is
 	// tried again. It doubles: everybody tries each of those who are just joining.
 	unknownRetry = 100 * time.Millisecond
@@ -54,10 +56,10 @@ type link struct {
 	relay   demes.DeviceID // zero unless it is relayed
 	born    time.Time
 	serial  uint64
-	queue   *queue
+	queue   *framing.Queue
 	beats   *beats
 	notes   *notes
-	inLine  *delayLine
+	inDelay *disturb.Delayer
 	greeted chan struct{} // closed when the other side has said its number for the link
 	arrived chan struct{} // closed when the other side's frame stream is here
 	up      chan struct{} // closed when the link is ready
@@ -86,11 +88,11 @@ type link struct {
 func newLink(p *pair, conn network.Conn) *link {
 	l := &link{
 		pair: p, conn: conn,
-		dialled: isDialled(conn),
+		dialled: libhost.IsDialled(conn),
 		relayed: address.Relayed(conn.RemoteMultiaddr()),
 		born:    time.Now(),
 		serial:  p.t.serial.Add(1),
-		queue:   newQueue(),
+		queue:   framing.NewQueue(),
 		greeted: make(chan struct{}),
 		arrived: make(chan struct{}),
 		up:      make(chan struct{}),
@@ -98,7 +100,7 @@ func newLink(p *pair, conn network.Conn) *link {
 		over:    make(chan struct{}),
 		dropped: make(chan struct{}),
 	}
-	l.inLine = newDelayLine(p.t.faults, p.device, l.closed)
+	l.inDelay = disturb.NewDelayer(p.t.faults, p.device, l.closed)
 	l.beats, l.notes = newBeats(l), newNotes(l)
 	if l.relayed {
 		l.relay, _ = relayOf(conn.RemoteMultiaddr())
@@ -106,14 +108,10 @@ func newLink(p *pair, conn network.Conn) *link {
 	return l
 }
 
-func (l *link) dead() bool {
-	select {
-	case <-l.closed:
-		return true
-	default:
-		return false
-	}
-}
+// isOpen reports whether neither side has left the link. It needs pair.mu.
+func (l *link) isOpen() bool { return !l.retired && !l.ended && !l.dead() }
+
+func (l *link) dead() bool { return isClosed(l.closed) }
 
 // see shows the tap what goes over the link.
 func (l *link) see(direction traffic.Direction, of traffic.Type, raw []byte) {
@@ -149,7 +147,7 @@ func (l *link) close(reason string) {
 		t.complain("link closed", "device", l.pair.device.Short(), "reason", reason)
 		t.spawn(l.pair.choose)
 		if l.relayed && t.sleep.IsAsleep() {
-			t.spawn(t.sleep.doubt) // the minder may be gone
+			t.spawn(t.sleep.doubt) // the relay may be gone
 		}
 		t.spawn(func() {
 			_ = l.conn.Close()
@@ -194,8 +192,8 @@ func (l *link) begin() {
 	p, sleep := l.pair, l.pair.t.sleep
 	// The better link may be one that a sleeper is about to leave, or has lost without anybody noticing.
 	spared, replaces := sleep.IsAsleep() || p.sleeps(), sleep.prefers(l)
-	if !l.relayed && len(sleep.care.Load().minders) > 0 {
-		sleep.doubt() // members come directly when they have lost the minder
+	if !l.relayed && len(sleep.care.Load().relays) > 0 {
+		sleep.doubt() // members come directly when they have lost the relay
 	}
 	p.mu.Lock()
 	l.ready, l.spared, l.replaces = true, spared, replaces
@@ -219,7 +217,7 @@ func (l *link) sessionThere() uint64 {
 }
 
 func (l *link) open() (network.Stream, error) {
-	ctx, cancel := context.WithTimeout(l.pair.t.ctx, setupTime)
+	ctx, cancel := context.WithTimeout(l.pair.t.ctx, framing.SetupTime)
 	defer cancel()
 	stream, err := l.openFrames(ctx)
 	if err != nil {
@@ -231,7 +229,7 @@ func (l *link) open() (network.Stream, error) {
 		return nil, fmt.Errorf("open frame stream: %w", err)
 	}
 	if l.dialled {
-		beats, err := openStream(ctx, l.conn, beatsProtocol)
+		beats, err := framing.OpenStream(ctx, l.conn, beatsProtocol)
 		if err != nil {
 			return nil, fmt.Errorf("open beat stream: %w", err)
 		}
@@ -253,7 +251,7 @@ func (l *link) open() (network.Stream, error) {
 func (l *link) openFrames(ctx context.Context) (network.Stream, error) {
 	arrived := l.arrived
 	for wait := unknownRetry; ; wait *= 2 {
-		stream, err := openStream(ctx, l.conn, framesProtocol)
+		stream, err := framing.OpenStream(ctx, l.conn, framesProtocol)
 		if unknown := (multistream.ErrNotSupported[protocol.ID]{}); !errors.As(err, &unknown) {
 			return stream, err
 		}
@@ -269,76 +267,48 @@ func (l *link) openFrames(ctx context.Context) (network.Stream, error) {
 	}
 }
 
-// openStream opens a stream on this very connection.
-func openStream(ctx context.Context, conn network.Conn, id protocol.ID) (network.Stream, error) {
-	stream, err := conn.NewStream(ctx)
-	if err != nil {
-		return nil, err
-	}
-	defer context.AfterFunc(ctx, func() { _ = stream.Reset() })()
-	deadline, ok := ctx.Deadline()
-	if !ok {
-		deadline = time.Now().Add(setupTime)
-	}
-	err = stream.SetDeadline(deadline)
-	if err == nil {
-		err = multistream.SelectProtoOrFail(id, stream)
-	}
-	if err == nil {
-		err = stream.SetProtocol(id)
-	}
-	if err == nil {
-		err = stream.SetDeadline(time.Time{})
-	}
-	if err != nil {
-		_ = stream.Reset()
-		return nil, err
-	}
-	return stream, nil
-}
-
 // write writes the queue until the link is closed (nil error only when it was
 // retired and everything is written).
 func (l *link) write(stream network.Stream) error {
-	out := outlet{stream: stream}
-	defer func() { _ = out.flush() }()
+	out := framing.NewWriter(stream)
+	defer func() { _ = out.Flush() }()
 	started := false // the first message is no frame: see start
 	for {
-		item, ok, over := l.queue.pop()
+		item, ok, over := l.queue.Pop()
 		if !ok {
-			if err := out.flush(); err != nil || over {
+			if err := out.Flush(); err != nil || over {
 				return err
 			}
 			select {
 			case <-l.closed:
 				return errors.New("closed")
-			case <-l.queue.signal:
+			case <-l.queue.Signal:
 			}
 			continue
 		}
-		if err := l.hold(item.due, &out); err != nil {
+		if err := l.hold(item.Due, out); err != nil {
 			return err
 		}
 		if started {
-			l.see(traffic.Out, traffic.Frame, item.frame)
+			l.see(traffic.Out, traffic.Frame, item.Frame)
 		}
 		started = true
-		if err := out.put(item.frame); err != nil {
+		if err := out.Put(item.Frame); err != nil {
 			return err
 		}
 	}
 }
 
 // hold keeps a frame back as long as a fault says so.
-func (l *link) hold(due time.Time, out *outlet) error {
+func (l *link) hold(due time.Time, out *framing.Writer) error {
 	faults, device := l.pair.t.faults, l.pair.device
-	if fault, _ := faults.of(device); !fault.Cut && due.IsZero() {
+	if fault, _ := faults.Of(device); !fault.Cut && due.IsZero() {
 		return nil
 	}
-	if err := out.flush(); err != nil {
+	if err := out.Flush(); err != nil {
 		return err
 	}
-	if !faults.wait(device, due, l.closed) {
+	if !faults.Wait(device, due, l.closed) {
 		return errors.New("closed")
 	}
 	return nil
@@ -348,7 +318,7 @@ func (l *link) hold(due time.Time, out *outlet) error {
 // stream. It needs pair.mu.
 func (l *link) retire() {
 	l.retired = true
-	l.queue.finish()
+	l.queue.Finish()
 }
 
 // read takes the other side's frame stream and hands its frames over.
@@ -359,8 +329,8 @@ func (l *link) read(stream network.Stream) {
 		l.close("second frame stream")
 		return
 	}
-	in := newInlet(stream, wire.MaxFrame)
-	if err := l.greet(stream, in); err != nil {
+	in := framing.NewReader(stream, wire.MaxFrame)
+	if err := l.greet(in); err != nil {
 		l.close("greeting: " + err.Error())
 		return
 	}
@@ -375,17 +345,17 @@ func (l *link) read(stream network.Stream) {
 		return
 	}
 	for {
-		frame, err := in.next(time.Time{})
+		frame, err := in.Next(time.Time{})
 		if err != nil {
 			l.finish(err)
 			return
 		}
 		l.notes.signs.Add(1)
-		fault, _ := p.t.faults.of(p.device)
-		if lost(fault) {
+		fault, _ := p.t.faults.Of(p.device)
+		if disturb.Lost(fault) {
 			continue
 		}
-		l.inLine.pass(len(frame)+frameCost, fault, p.t.spawn, func() {
+		l.inDelay.Pass(len(frame)+framing.FrameCost, fault, p.t.spawn, func() {
 			l.see(traffic.In, traffic.Frame, frame)
 			p.tell(func(h Handler) { h.Frame(p.device, frame) })
 		})
@@ -406,13 +376,10 @@ func (l *link) take() bool {
 }
 
 // greet reads the sender's session. Links of an older process are closed.
-func (l *link) greet(stream network.Stream, in *inlet) error {
-	if err := stream.SetReadDeadline(time.Now().Add(setupTime)); err != nil {
-		return err
-	}
+func (l *link) greet(in *framing.Reader) error {
 	var head [sessionBytes + serialBytes]byte
-	if _, err := io.ReadFull(in.buffer, head[:]); err != nil {
-		return cutShort(err)
+	if err := in.Fill(head[:], time.Now().Add(framing.SetupTime)); err != nil {
+		return err
 	}
 	session := binary.BigEndian.Uint64(head[:])
 	p := l.pair
@@ -435,7 +402,7 @@ func (l *link) greet(stream network.Stream, in *inlet) error {
 // finish deals with the end of the other side's frames: a clean one means that
 // it left this link, anything else that the link is broken.
 func (l *link) finish(err error) {
-	l.inLine.pass(0, wire.Fault{}, l.pair.t.spawn, func() { l.overOnce.Do(func() { close(l.over) }) })
+	l.inDelay.Pass(0, wire.Fault{}, l.pair.t.spawn, func() { l.overOnce.Do(func() { close(l.over) }) })
 	if !errors.Is(err, io.EOF) {
 		l.close("read: " + err.Error())
 		return
@@ -453,8 +420,8 @@ func (l *link) finish(err error) {
 
 // follow waits, when the other side changes over to this link, until the frames
 // of the one before are through.
-func (l *link) follow(in *inlet) error {
-	first, err := in.next(time.Time{})
+func (l *link) follow(in *framing.Reader) error {
+	first, err := in.Next(time.Time{})
 	if err != nil {
 		return err
 	}
@@ -496,7 +463,7 @@ func (l *link) start(before *link) {
 	if before != nil {
 		serial = before.serial
 	}
-	l.queue.push(binary.BigEndian.AppendUint64(nil, serial), time.Time{})
+	l.queue.Push(binary.BigEndian.AppendUint64(nil, serial), time.Time{})
 }
 
 // linkOf finds or makes the link of a connection; nil when the device is no
@@ -510,7 +477,7 @@ func (t *Transport) linkOf(conn network.Conn) *link {
 		}
 		return l
 	}
-	device, err := deviceOf(conn.RemotePeer())
+	device, err := libhost.DeviceOf(conn.RemotePeer())
 	if err != nil || t.closed || conn.IsClosed() {
 		return nil
 	}

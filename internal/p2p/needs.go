@@ -11,7 +11,7 @@ func (t *Transport) SetNeeds(needs map[demes.DeviceID]wire.Need) {
 	t.sleep.nudge()
 }
 
-// isNeedless reports whether this node needs no link to a device. It needs those to its minders and wards.
+// isNeedless reports whether this node needs no link to a device. It needs those to its relays and wards.
 func (a *arrangement) isNeedless(seen sight) bool {
 	return a.needs[seen.device] == wire.NeedNone && seen.heard.GetMinder() == wire.Sleep_NONE && !a.care.chose(seen.device)
 }
@@ -19,7 +19,8 @@ func (a *arrangement) isNeedless(seen sight) bool {
 // endIfNeedless ends a link that neither side needs, if one of them says itself that it sleeps.
 // It waits for one that is being set up, which would take its place.
 func (a *arrangement) endIfNeedless(seen sight) {
-	if seen.link != nil && !seen.fluid && a.hushes(seen) && a.isNeedless(seen) && seen.heard.GetNeedless() {
+	isSettled := seen.link != nil && !seen.fluid
+	if isSettled && a.hushes(seen) && a.isNeedless(seen) && seen.heard.GetNeedless() {
 		seen.link.close("neither side needs it")
 	}
 }

@@ -14,6 +14,8 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/demes-chat/demes/internal/inspect/traffic"
+	"github.com/demes-chat/demes/internal/p2p/framing"
+	"github.com/demes-chat/demes/internal/platform/pace"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
@@ -28,7 +30,7 @@ const (
 )
 
 // notes are the two streams of the sleep protocol on one link. Neither is opened before one
-// end sleeps or minds somebody.
+// end sleeps or relays for a sleeper.
 type notes struct {
 	link  *link
 	start sync.Once
@@ -60,7 +62,7 @@ func (n *notes) report(add func(*news)) {
 	n.mu.Lock()
 	add(&n.news)
 	n.mu.Unlock()
-	signal(n.wake)
+	pace.Wake(n.wake)
 }
 
 func (n *notes) takeNews() (got news) {
@@ -93,15 +95,15 @@ func (p *pair) wakeNotes() {
 	}
 	for _, l := range p.readyLinks() {
 		l.notes.start.Do(func() { p.t.spawn(l.notes.write) })
-		signal(l.notes.wake)
+		pace.Wake(l.notes.wake)
 	}
 }
 
 // write sends notes until the link ends.
 func (n *notes) write() {
 	l := n.link
-	ctx, cancel := context.WithTimeout(l.pair.t.ctx, setupTime)
-	stream, err := openStream(ctx, l.conn, sleepProtocol)
+	ctx, cancel := context.WithTimeout(l.pair.t.ctx, framing.SetupTime)
+	stream, err := framing.OpenStream(ctx, l.conn, sleepProtocol)
 	cancel()
 	if unknown := (multistream.ErrNotSupported[protocol.ID]{}); errors.As(err, &unknown) {
 		n.unspoken.Store(true)
@@ -109,14 +111,14 @@ func (n *notes) write() {
 		return
 	}
 	if err == nil {
-		err = n.keepWriting(&outlet{stream: stream})
+		err = n.keepWriting(framing.NewWriter(stream))
 	}
 	if err != nil {
 		l.close("notes: " + err.Error())
 	}
 }
 
-func (n *notes) keepWriting(out *outlet) error {
+func (n *notes) keepWriting(out *framing.Writer) error {
 	l := n.link
 	pulse := newPulse(l)
 	defer pulse.stop()
@@ -134,7 +136,7 @@ func (n *notes) keepWriting(out *outlet) error {
 			said = max(said, note.GetSeq())
 			raw := wire.Marshal(note)
 			l.see(traffic.Out, traffic.Sleep, raw)
-			if err := errors.Join(out.put(raw), out.flush()); err != nil {
+			if err := out.Send(raw); err != nil {
 				return err
 			}
 		}
@@ -162,9 +164,9 @@ func (t *Transport) hearNotes(stream network.Stream) {
 		l.close("second stream of notes")
 		return
 	}
-	in := newInlet(stream, maxNote)
+	in := framing.NewReader(stream, maxNote)
 	for !l.dead() {
-		raw, err := in.next(time.Time{})
+		raw, err := in.Next(time.Time{})
 		if err == nil {
 			l.see(traffic.In, traffic.Sleep, raw)
 			err = l.notes.take(raw)
@@ -186,7 +188,7 @@ func (n *notes) take(raw []byte) error {
 		return err
 	}
 	if max(len(note.GetWards()), len(note.GetApart())) > maxWards {
-		return errOversized
+		return framing.ErrOversized
 	}
 	n.signs.Add(1)
 	isState := note.GetSeq() > n.heard.Load().GetSeq()

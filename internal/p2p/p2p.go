@@ -5,7 +5,8 @@
 // has an ordered stream of frames in each direction and one stream of beats on
 // which nothing else waits; the beats say who lives, who hosts, and how long a
 // round trip takes. The package finds the way by itself: package discovery tells
-// it where members are, and package nat gets it through routers (reach.go).
+// it where members are, and package nat gets it through routers (reach.go),
+// when package outreach sees a reason (outside.go).
 // A node that sleeps has its links relayed by one member, and sends no beats (sleep.go).
 //
 // Everything a peer sends is bounded before it is kept, and whoever is not
@@ -25,6 +26,7 @@ import (
 	"fmt"
 	"io"
 	"log/slog"
+	"maps"
 	"net/netip"
 	"slices"
 	"sync"
@@ -39,7 +41,12 @@ import (
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/inspect/traffic"
 	"github.com/demes-chat/demes/internal/p2p/discovery"
+	"github.com/demes-chat/demes/internal/p2p/disturb"
+	"github.com/demes-chat/demes/internal/p2p/gate"
+	"github.com/demes-chat/demes/internal/p2p/libhost"
 	"github.com/demes-chat/demes/internal/p2p/nat"
+	"github.com/demes-chat/demes/internal/p2p/outreach"
+	"github.com/demes-chat/demes/internal/p2p/packets"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
@@ -93,7 +100,7 @@ type Config struct {
 	// NoPortMapping keeps the node from asking the router, whatever the settings say.
 	NoPortMapping bool
 	// Values keeps the settings and the known nodes of the DHT; nil: nothing is kept.
-	Values Values
+	Values outreach.Values
 	// Public is HOST or HOST:PORT where others reach this node from everywhere, as its
 	// user says; it implies Reachable.
 	Public string
@@ -120,23 +127,25 @@ type Transport struct {
 	serial     atomic.Uint64
 	host       host.Host
 	swarm      *swarm.Swarm
-	gate       *gate
-	faults     *faults
+	gate       *gate.Gate
+	faults     *disturb.Table
 	hosting    sync.Map     // by device: *hostingList
 	paces      sync.Map     // by device: uint32, ms between own beats
 	dialling   atomic.Int64 // dials under way
 	crowd      atomic.Int64 // devices that this node wants to be connected to
 	reach      *nat.Reach
-	sockets    *sockets
+	sockets    *libhost.Sockets
 	dht        *discovery.DHT // nil: there is no DHT to use
-	reasons    *reasons
-	settings   *settings
+	reasons    *outreach.Reasons
+	settings   *outreach.Settings
 	lan        *discovery.MDNS
 	joins      *joins
 	sleep      *sleep
-	circuits   circuits
+	circuits   libhost.Circuits
 	complaints complaints
-	brakes     brakes
+	packets    *packets.Carrier
+	knockers   knockers
+	punching   sync.Map // the addresses of guests for whom the router is being opened, as text
 
 	ctx    context.Context
 	cancel context.CancelFunc
@@ -147,7 +156,6 @@ type Transport struct {
 	stopped bool // no goroutine starts any more
 	pairs   map[demes.DeviceID]*pair
 	links   map[network.Conn]*link
-	lanes   map[network.Conn]*lane
 }
 
 type hostingList struct {
@@ -160,11 +168,11 @@ func Open(cfg Config) (*Transport, error) {
 	if cfg.Handler == nil {
 		return nil, errors.New("open transport: no handler")
 	}
-	key, err := identity(cfg.Key)
+	key, err := libhost.PrivateKey(cfg.Key)
 	if err != nil {
 		return nil, fmt.Errorf("open transport: %w", err)
 	}
-	port, err := freePort(cfg.Port, cfg.Loopback)
+	port, err := libhost.FreePort(cfg.Port, cfg.Loopback)
 	if err != nil {
 		return nil, err
 	}
@@ -175,12 +183,9 @@ func Open(cfg Config) (*Transport, error) {
 	t := &Transport{
 		log: cfg.Log, handler: cfg.Handler, tap: cfg.Tap, key: cfg.Key, port: port,
 		session: binary.BigEndian.Uint64(random[:]) | 1,
-		gate:    newGate(),
-		faults:  newFaults(),
+		faults:  disturb.NewTable(),
 		pairs:   make(map[demes.DeviceID]*pair),
 		links:   make(map[network.Conn]*link),
-		lanes:   make(map[network.Conn]*lane),
-		brakes:  brakes{asked: map[demes.DeviceID]*brake{}, senders: map[demes.DeviceID]time.Time{}},
 	}
 	if t.log == nil {
 		t.log = slog.Default()
@@ -188,27 +193,33 @@ func Open(cfg Config) (*Transport, error) {
 	copy(t.self[:], cfg.Key.Public().(ed25519.PublicKey))
 	t.ctx, t.cancel = context.WithCancel(context.Background())
 	t.sleep = newSleep(t)
-	t.gate.cut = t.isCut
-	t.gate.expel = t.expel
-	t.sockets = &sockets{take: func(packet []byte, from netip.AddrPort) {
+	t.gate = gate.New(t.isCut, t.expel)
+	t.packets = packets.New(t.ctx, packets.Config{
+		Conn: t.packetConn, Deliver: func(from demes.DeviceID, packet []byte) { t.handler.Packet(from, packet) },
+		Faults: t.faults, Spawn: t.spawn, Begin: t.begin, Done: t.work.Done,
+	})
+	t.sockets = libhost.NewSockets(func(packet []byte, from netip.AddrPort) {
 		if t.dht != nil {
 			t.dht.Receive(packet, from)
 		}
-	}}
+	}, t.knockers.hear)
 	if cfg.Values == nil {
-		cfg.Values = noValues{}
+		cfg.Values = outreach.NoValues{}
 	}
-	t.settings, t.reasons = openSettings(cfg), newReasons(t, cfg.Values)
+	t.settings = outreach.OpenSettings(cfg.Values, len(cfg.DHT) > 0, cfg.mayMapPorts())
+	t.reasons = outreach.New(t.self, outside{t.sleep}, t.settings, t.log)
 	if len(cfg.DHT) > 0 {
 		t.dht = t.newDHT(cfg)
 	}
-	if t.host, err = newHost(key, port, cfg.Loopback, t.gate, t.sockets, &t.circuits, t.rank, cfg.KeyLog); err != nil {
+	if t.host, err = libhost.New(libhost.Config{
+		Key: key, Port: port, Loopback: cfg.Loopback, Gate: t.gate, Rank: t.rank, KeyLog: cfg.KeyLog, Sockets: t.sockets, Circuits: &t.circuits,
+	}); err != nil {
 		t.cancel()
 		return nil, err
 	}
 	if err := t.start(cfg); err != nil {
 		t.cancel()
-		return nil, errors.Join(err, t.host.Close(), t.sockets.close())
+		return nil, errors.Join(err, t.host.Close(), t.sockets.Close())
 	}
 	return t, nil
 }
@@ -219,7 +230,7 @@ func (t *Transport) start(cfg Config) error {
 	if t.swarm, ok = t.host.Network().(*swarm.Swarm); !ok {
 		return errors.New("open transport: libp2p's network is not a swarm")
 	}
-	if err := t.circuits.start(linkedHost{t.host, t}, t.swarm); err != nil {
+	if err := t.circuits.AddTo(linkedHost{t.host, t}, t.swarm); err != nil {
 		return err
 	}
 	t.joins = newJoins(t)
@@ -241,14 +252,14 @@ func (t *Transport) start(cfg Config) error {
 	})
 	t.host.SetStreamHandler(joinProtocol, t.joins.answer)
 	t.host.SetStreamHandler(filesProtocol, t.serveFiles)
-	t.host.SetStreamHandler(packetsProtocol, t.servePackets)
+	t.host.SetStreamHandler(packets.Protocol, t.packets.Serve)
 	t.host.SetStreamHandler(waysProtocol, t.hearWays)
 	t.host.SetStreamHandler(probeProtocol, t.probe)
 	t.host.SetStreamHandler(sleepProtocol, t.hearNotes)
 	// Members may use everything; libp2p's own handlers would answer strangers too.
 	members := t.swarm.StreamHandler()
 	t.swarm.SetStreamHandler(func(s network.Stream) {
-		if t.gate.member(s.Conn().RemotePeer()) {
+		if t.gate.IsMember(s.Conn().RemotePeer()) {
 			members(s)
 			return
 		}
@@ -264,7 +275,7 @@ func (t *Transport) start(cfg Config) error {
 	if err := t.watchProtocols(); err != nil {
 		return err
 	}
-	t.gate.setOpen(true)
+	t.gate.SetOpen(true)
 	t.spawn(t.sleep.run)
 	if t.dht != nil {
 		t.spawn(func() { t.dht.Run(t.ctx) })
@@ -282,25 +293,20 @@ func (t *Transport) forget(conn network.Conn) {
 		l.close("connection closed")
 	}
 	if id := conn.RemotePeer(); len(t.swarm.ConnsToPeer(id)) == 0 {
-		t.gate.left(id)
+		t.gate.Left(id)
 	}
 }
 
 // expel closes what a stranger has open when its time is over.
 func (t *Transport) expel(id peer.ID) {
-	if !t.gate.member(id) {
+	if !t.gate.IsMember(id) {
 		_ = t.swarm.ClosePeer(id)
 	}
 }
 
 func (t *Transport) isCut(id peer.ID) bool {
-	device, err := deviceOf(id)
-	return err == nil && t.isCutFrom(device)
-}
-
-func (t *Transport) isCutFrom(device demes.DeviceID) bool {
-	fault, _ := t.faults.of(device)
-	return fault.Cut
+	device, err := libhost.DeviceOf(id)
+	return err == nil && t.faults.Cuts(device)
 }
 
 // SetPeers names everybody this node talks to, with the addresses known for
@@ -317,7 +323,7 @@ func (t *Transport) SetPeers(peers map[demes.DeviceID][]string) {
 	t.crowd.Store(int64(len(peers)))
 	var added, gone, better []*pair
 	for device, texts := range peers {
-		id, err := PeerID(device)
+		id, err := libhost.PeerID(device)
 		if err != nil || device == t.self {
 			continue
 		}
@@ -338,7 +344,7 @@ func (t *Transport) SetPeers(peers map[demes.DeviceID][]string) {
 			gone = append(gone, p)
 		}
 	}
-	t.gate.setMembers(ids)
+	t.gate.SetMembers(ids)
 	t.mu.Unlock()
 	for _, p := range gone {
 		t.dismiss(p)
@@ -385,7 +391,7 @@ func (t *Transport) pairOf(device demes.DeviceID) *pair {
 
 // pairWith returns nil for who is no peer.
 func (t *Transport) pairWith(id peer.ID) *pair {
-	device, err := deviceOf(id)
+	device, err := libhost.DeviceOf(id)
 	if err != nil {
 		return nil
 	}
@@ -395,11 +401,7 @@ func (t *Transport) pairWith(id peer.ID) *pair {
 func (t *Transport) allPairs() []*pair {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	list := make([]*pair, 0, len(t.pairs))
-	for _, p := range t.pairs {
-		list = append(list, p)
-	}
-	return list
+	return slices.AppendSeq(make([]*pair, 0, len(t.pairs)), maps.Values(t.pairs))
 }
 
 // SetHosting tells what the beats to a device say from the next one on: whom this
@@ -453,7 +455,7 @@ func (t *Transport) SetRendezvous(names []string) { t.lan.SetNames(names) }
 
 // SetFaults replaces all faults. It is the only way to have any.
 func (t *Transport) SetFaults(list []wire.Fault) {
-	t.faults.set(list)
+	t.faults.Set(list)
 	t.sleep.nudge()
 	for _, p := range t.allPairs() {
 		p.dialer.hurry()
@@ -476,7 +478,7 @@ func (t *Transport) Close() error {
 	}
 	t.closed = true
 	t.mu.Unlock()
-	t.gate.setOpen(false)
+	t.gate.SetOpen(false)
 	t.lan.Close()
 	pairs := t.allPairs()
 	for _, p := range pairs {
@@ -492,7 +494,7 @@ func (t *Transport) Close() error {
 	for _, p := range pairs {
 		p.remove("this node is closing")
 	}
-	err := errors.Join(t.host.Close(), t.sockets.close())
+	err := errors.Join(t.host.Close(), t.sockets.Close())
 	t.mu.Lock()
 	t.stopped = true
 	t.mu.Unlock()
@@ -528,4 +530,21 @@ func (t *Transport) begin() bool {
 	}
 	t.work.Add(1)
 	return true
+}
+
+// Queued returns how many bytes wait in the queues of all links.
+func (t *Transport) Queued() (bytes int) {
+	for _, p := range t.allPairs() {
+		p.mu.Lock()
+		for _, l := range p.links {
+			bytes += l.queue.Size()
+		}
+		p.mu.Unlock()
+	}
+	return bytes
+}
+
+// mayMapPorts reports whether the router is ever asked.
+func (cfg Config) mayMapPorts() bool {
+	return !cfg.Loopback && !cfg.NoPortMapping && !cfg.Reachable && cfg.Public == ""
 }

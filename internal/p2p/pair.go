@@ -14,6 +14,7 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/p2p/address"
+	"github.com/demes-chat/demes/internal/p2p/disturb"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
@@ -52,7 +53,7 @@ type pair struct {
 	active    *link     // Invariant: nil, or in links and not dead
 	relays    bool      // it passes connections on for members
 	clockOff  int64     // ms that this clock is ahead of the device's
-	awaySince time.Time // since when there is no link, as absent looks
+	awaySince time.Time // since when there is no link, as Absent sees it
 	probed    time.Time // when it had its addresses tried last
 	interval  uint32    // of own beats, milliseconds
 }
@@ -81,7 +82,7 @@ func (p *pair) leadsThrough(relays []demes.DeviceID) bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	return slices.ContainsFunc(p.links, func(l *link) bool {
-		return slices.Contains(relays, l.relay) && !l.retired && !l.ended && !l.dead()
+		return slices.Contains(relays, l.relay) && l.isOpen()
 	})
 }
 
@@ -159,7 +160,7 @@ func (p *pair) choose() {
 	}
 }
 
-// makeWay retires the links that a new circuit through a minder replaces. Only a sleeper decides
+// makeWay retires the links that a new circuit through a sleeper's relay replaces. Only a sleeper decides
 // that, and the other side follows when it sees these links end. It needs mu.
 func (p *pair) makeWay() {
 	for _, l := range p.links {
@@ -168,7 +169,7 @@ func (p *pair) makeWay() {
 		}
 		l.replaces = false
 		for _, other := range p.links {
-			if other.ready && other.relay != l.relay && !l.retired && !l.ended && !l.dead() {
+			if other.ready && other.relay != l.relay && l.isOpen() {
 				other.retire()
 			}
 		}
@@ -186,7 +187,7 @@ func (p *pair) readyLinks() []*link {
 func (p *pair) best() *link {
 	var best *link
 	for _, l := range p.links {
-		if !l.ready || l.retired || l.ended || l.dead() {
+		if !l.ready || !l.isOpen() {
 			continue
 		}
 		if best == nil || l.betterThan(best) {
@@ -211,18 +212,18 @@ func (p *pair) send(frame []byte) bool {
 	if p.active == nil || p.active.dead() {
 		return false
 	}
-	fault, _ := p.t.faults.of(p.device)
-	if lost(fault) {
+	fault, _ := p.t.faults.Of(p.device)
+	if disturb.Lost(fault) {
 		return true
 	}
 	var due time.Time
-	if late := lateness(fault); late > 0 {
+	if late := disturb.Lateness(fault); late > 0 {
 		due = time.Now().Add(late)
 	}
 	if p.hush.Load() {
 		p.active.notes.report(func(got *news) { got.sent = true })
 	}
-	return p.active.queue.push(frame, due)
+	return p.active.queue.Push(frame, due)
 }
 
 // linkBefore finds the link that the other side used before it changed to l. While one
@@ -253,7 +254,8 @@ func (p *pair) began(l *link, after uint64) {
 	p.mu.Lock()
 	l.begun, l.after = true, after
 	for _, other := range p.links {
-		if after == 0 && other != l && other.begun && !other.ended && other.session == l.session && p.firstOf(other) < l.remote {
+		inUse := other != l && other.begun && !other.ended && other.session == l.session
+		if after == 0 && inUse && p.firstOf(other) < l.remote {
 			lost = append(lost, other)
 		}
 	}

@@ -12,6 +12,8 @@ import (
 	"github.com/quic-go/quic-go"
 	"google.golang.org/protobuf/proto"
 
+	"github.com/demes-chat/demes/internal/p2p/libhost"
+	"github.com/demes-chat/demes/internal/platform/pace"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
@@ -66,7 +68,7 @@ type period struct {
 func (p *period) now() time.Duration {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if p.lapses > 0 && elapsed(p.at) > lapseCounts {
+	if p.lapses > 0 && pace.Elapsed(p.at) > lapseCounts {
 		p.lapses, p.at = p.lapses-1, time.Now()
 	}
 	return p.periods[p.lapses]
@@ -87,11 +89,6 @@ func (p *period) reset() {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.lapses = 0
-}
-
-// elapsed is the time since an instant, including the time for which the machine was suspended.
-func elapsed(since time.Time) time.Duration {
-	return max(time.Since(since), time.Since(since.Round(0)))
 }
 
 // unheard is a link that ended because the pulses of the other side did not come.
@@ -143,7 +140,7 @@ func (p *pulse) stop() { p.listenAt(netip.AddrPort{}) }
 // now, if any, and when to call it again (0: with the next news). An error ends the link.
 func (p *pulse) step(got news, state *wire.Sleep) (note *wire.Sleep, wait time.Duration, err error) {
 	p.follow()
-	if p.running && elapsed(p.last) > p.cycle()+p.period()+p.sleep.period.answer {
+	if p.running && pace.Elapsed(p.last) > p.cycle()+p.period()+p.sleep.period.answer {
 		if p.sleep.IsAsleep() {
 			p.link.pair.t.reach.Moved()
 		}
@@ -185,7 +182,7 @@ func (p *pulse) follow() {
 		p.until = time.Time{} // beats watch the link
 	}
 	if lost := l.pair.unheard.Load(); running && lost != nil && l.pair.unheard.CompareAndSwap(lost, nil) {
-		if lost.session == l.sessionThere() && elapsed(lost.at) < backWithin {
+		if lost.session == l.sessionThere() && pace.Elapsed(lost.at) < backWithin {
 			p.lapse(lost.period) // the router gave the knocks another port
 		}
 	}
@@ -198,7 +195,7 @@ func (p *pulse) follow() {
 func (p *pulse) remote() (at netip.AddrPort) {
 	if p.quic != nil {
 		if addr, is := p.quic.RemoteAddr().(*net.UDPAddr); is {
-			return unmapped(addr)
+			return libhost.Unmapped(addr)
 		}
 	}
 	return at
@@ -208,7 +205,7 @@ func (p *pulse) listenAt(from netip.AddrPort) {
 	if from == p.from {
 		return
 	}
-	p.link.pair.t.sockets.knockers.move(p.link.notes, p.from, from)
+	p.link.pair.t.knockers.move(p.link.notes, p.from, from)
 	p.from = from
 }
 
@@ -277,13 +274,13 @@ func (p *pulse) cycle() time.Duration {
 func (p *pulse) restart(at time.Time) { p.last, p.knocked, p.knocks = at, time.Time{}, 0 }
 
 // quiet is the time since the last pulse or knock.
-func (p *pulse) quiet() time.Duration { return elapsed(cmp.Or(p.knocked, p.last)) }
+func (p *pulse) quiet() time.Duration { return pace.Elapsed(cmp.Or(p.knocked, p.last)) }
 
 func (p *pulse) untilPulse() time.Duration {
 	if p.quic != nil && p.pulses < earlyPulses && time.Since(p.link.born) < youngLink {
-		return p.lead() - elapsed(p.last)
+		return p.lead() - pace.Elapsed(p.last)
 	}
-	return min(p.gap()-p.quiet(), p.cycle()-elapsed(p.last))
+	return min(p.gap()-p.quiet(), p.cycle()-pace.Elapsed(p.last))
 }
 
 func (p *pulse) mayKnock() bool { return p.quic != nil && p.knocks < knocksEach }
@@ -297,7 +294,7 @@ func (p *pulse) hear(got news) {
 		return
 	}
 	// Lost knocks matter only to a caller that sleeps, behind a router that forgets sooner than this one.
-	ignored := !p.knocked.IsZero() && elapsed(p.knocked) < 2*p.lead() && p.link.notes.heard.Load().GetAsleep()
+	ignored := !p.knocked.IsZero() && pace.Elapsed(p.knocked) < 2*p.lead() && p.link.notes.heard.Load().GetAsleep()
 	if p.lost++; !ignored {
 		p.lost = 0
 	}
@@ -319,9 +316,9 @@ func (p *pulse) lapse(tooLong time.Duration) {
 func (p *pulse) listen() (ask bool) {
 	if p.mayKnock() && p.quiet() >= p.gap()-p.lead() {
 		p.knocked, p.knocks = time.Now(), p.knocks+1
-		p.link.pair.t.sockets.knock(p.quic.LocalAddr(), p.remote())
+		p.link.pair.t.sockets.Knock(p.quic.LocalAddr(), p.remote())
 	}
-	if p.overdue || elapsed(p.last) < p.cycle()+p.lead() {
+	if p.overdue || pace.Elapsed(p.last) < p.cycle()+p.lead() {
 		return false
 	}
 	p.overdue = true
@@ -337,7 +334,7 @@ func (p *pulse) doubts(got news) bool {
 		return false
 	case got.doubtful:
 		p.await(answer / 3)
-	case got.sent && (p.asked.IsZero() || elapsed(p.asked) > answer):
+	case got.sent && (p.asked.IsZero() || pace.Elapsed(p.asked) > answer):
 		p.await(answer)
 	default:
 		return false
@@ -366,7 +363,7 @@ func (p *pulse) countSigns() uint64 {
 // check fails when an awaited sign of life has not come.
 func (p *pulse) check() error {
 	switch l := p.link; {
-	case l.hushed() && l.pair.t.isCutFrom(l.pair.device): // a fault lets nothing count
+	case l.hushed() && l.pair.t.faults.Cuts(l.pair.device): // a fault lets nothing count
 		p.await(p.sleep.period.answer)
 	case p.countSigns() != p.signs:
 		p.until = time.Time{}
@@ -406,7 +403,7 @@ func (p *pulse) wait() time.Duration {
 	case p.mayKnock():
 		due = append(due, p.gap()-p.lead()-p.quiet())
 	case !p.overdue:
-		due = append(due, p.cycle()+p.lead()-elapsed(p.last))
+		due = append(due, p.cycle()+p.lead()-pace.Elapsed(p.last))
 	}
 	if p.running && p.sleep.IsAsleep() {
 		due = append(due, pulseLooks)

@@ -2,17 +2,19 @@ package p2p
 
 import (
 	"context"
-	"fmt"
 	"net"
 	"net/netip"
 	"slices"
 
+	"github.com/libp2p/go-libp2p/core/host"
 	"github.com/libp2p/go-libp2p/core/network"
 	"github.com/libp2p/go-libp2p/core/peer"
 	"github.com/libp2p/go-libp2p/core/protocol"
 	ma "github.com/multiformats/go-multiaddr"
 
 	"github.com/demes-chat/demes/internal/p2p/discovery"
+	"github.com/demes-chat/demes/internal/p2p/framing"
+	"github.com/demes-chat/demes/internal/p2p/libhost"
 	"github.com/demes-chat/demes/internal/p2p/nat"
 )
 
@@ -23,10 +25,10 @@ func (t *Transport) Addresses() []string { return t.reach.Addresses() }
 func (t *Transport) newReach(cfg Config) *nat.Reach {
 	reach := nat.Config{
 		Host: linkedHost{t.host, t}, Port: t.port, Members: members{t}, Log: t.log, Spawn: t.spawn,
-		Public: cfg.Public, Reachable: cfg.Reachable, MaxConns: maxConns, MaxAddressConns: maxAddressConns,
+		Public: cfg.Public, Reachable: cfg.Reachable, MaxConns: libhost.MaxConns, MaxAddressConns: libhost.MaxAddressConns,
 	}
 	if cfg.mayMapPorts() {
-		reach.WantsPort, reach.PortRests = t.reasons.forRouter, t.reasons.routerRests
+		reach.WantsPort, reach.PortRests = t.reasons.ForRouter, t.reasons.RouterRests
 	}
 	reach.Sleep = t.sleep
 	return nat.New(t.ctx, reach)
@@ -35,7 +37,7 @@ func (t *Transport) newReach(cfg Config) *nat.Reach {
 // members is the transport as a nat.Members.
 type members struct{ t *Transport }
 
-func (m members) IsMember(id peer.ID) bool { return m.t.gate.member(id) }
+func (m members) IsMember(id peer.ID) bool { return m.t.gate.IsMember(id) }
 func (m members) Announce()                { m.t.tellAll() }
 func (m members) Moved()                   { m.t.addressesChanged() }
 func (m members) RelayFound()              { m.t.seekThrough() }
@@ -54,30 +56,18 @@ func (m members) Probe(ctx context.Context, conn network.Conn, addrs []ma.Multia
 }
 
 func (members) OpenStream(ctx context.Context, conn network.Conn, id protocol.ID) (network.Stream, error) {
-	return openStream(ctx, conn, id)
-}
-
-// letIn opens the router for somebody who comes by an invite.
-func (t *Transport) letIn(from []ma.Multiaddr) {
-	guest := fmt.Sprint(from)
-	if _, underWay := t.reasons.punching.LoadOrStore(guest, nil); underWay {
-		return
-	}
-	t.spawn(func() {
-		defer t.reasons.punching.Delete(guest)
-		nat.Punch(t.ctx, t.sockets.send, from)
-	})
+	return framing.OpenStream(ctx, conn, id)
 }
 
 // newDHT connects the search in the DHT with this transport.
 func (t *Transport) newDHT(cfg Config) *discovery.DHT {
 	return discovery.NewDHT(discovery.DHTConfig{
-		Key: t.key, Entries: cfg.DHT, Values: cfg.Values, Log: t.log, Wanted: t.reasons.forDHT,
+		Key: t.key, Entries: cfg.DHT, Values: cfg.Values, Log: t.log, Wanted: t.reasons.ForDHT,
 		Send: func(packet []byte, to netip.AddrPort) error {
-			if !t.settings.get().DHT { // a round may be under way when the user turns it off
+			if !t.settings.Get().DHT { // a round may be under way when the user turns it off
 				return net.ErrClosed
 			}
-			return t.sockets.send(packet, to)
+			return t.sockets.Send(packet, to)
 		},
 		Addresses: func(seen netip.AddrPort) []string {
 			t.reach.SeenAt(seen)
@@ -109,11 +99,23 @@ func (t *Transport) missesAnybody() bool {
 
 // met hears that a peer is on the local network. The smaller id dials at once.
 func (t *Transport) met(id peer.ID, addrs []ma.Multiaddr) {
-	device, err := deviceOf(id)
-	if err != nil {
-		return
-	}
-	if p := t.pairOf(device); p != nil {
+	if p := t.pairWith(id); p != nil {
 		p.dialer.meet(addrs)
 	}
+}
+
+// linkedHost is the host as relays and their clients use it. It opens their streams on the link
+// that counts: libp2p might choose a second connection that is about to be closed.
+type linkedHost struct {
+	host.Host
+	t *Transport
+}
+
+func (h linkedHost) NewStream(ctx context.Context, id peer.ID, protocols ...protocol.ID) (network.Stream, error) {
+	if p := h.t.pairWith(id); p != nil && len(protocols) == 1 {
+		if seen := p.sight(); seen.isDirect() {
+			return framing.OpenStream(ctx, seen.link.conn, protocols[0])
+		}
+	}
+	return h.Host.NewStream(ctx, id, protocols...)
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/libp2p/go-libp2p/core/peer"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/platform/pace"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
@@ -20,10 +21,11 @@ const (
 )
 
 // sleep lets this node and its peers sleep (docs/protocol.md#sleep). A sleeper keeps a direct link
-// to a minder, which relays its other links, and those carry nothing while nothing happens.
+// to a relay, which passes its other links on, and those carry nothing while nothing happens. In
+// notes and in the API, such a relay is called a minder.
 //
 // One goroutine looks at all pairs whenever something has changed. From what it sees it derives
-// the minders (minders.go), what each peer is told (notes.go) and how it is dialled (course.go).
+// the relays (relays.go), what each peer is told (notes.go) and how it is dialled (course.go).
 // Links without beats are kept alive in pulse.go.
 type sleep struct {
 	t       *Transport
@@ -33,19 +35,19 @@ type sleep struct {
 	needs   atomic.Pointer[map[demes.DeviceID]wire.Need]
 	care    atomic.Pointer[care]
 	period  period
-	minders minders // only the goroutine uses it
+	relays  sleepRelays // only the goroutine uses it
 }
 
 // care is how this node is looked after. Nobody changes one.
 type care struct {
-	wanted  []demes.DeviceID // as minders
-	minders []demes.DeviceID // that relay for it
+	wanted  []demes.DeviceID // as relays
+	relays  []demes.DeviceID // that relay for it
 	resting bool             // it sleeps, and has nobody to look for
 }
 
-// chose reports whether a device is a minder of this node, or about to be one.
+// chose reports whether a device is a relay of this node, or about to be one.
 func (c *care) chose(d demes.DeviceID) bool {
-	return slices.Contains(c.wanted, d) || slices.Contains(c.minders, d)
+	return slices.Contains(c.wanted, d) || slices.Contains(c.relays, d)
 }
 
 // sight is a pair as an arrangement finds it.
@@ -67,7 +69,7 @@ func newSleep(t *Transport) *sleep {
 	return s
 }
 
-// SetPower says whether this node sleeps, and how well it is suited to mind others.
+// SetPower says whether this node sleeps, and how well it is suited to relay for sleepers.
 func (t *Transport) SetPower(power demes.Power) {
 	t.sleep.power.Store(&power)
 	t.sleep.nudge()
@@ -78,7 +80,7 @@ func (t *Transport) SetPower(power demes.Power) {
 func (t *Transport) SetRosters(list []wire.Roster) {
 	next := newRosters(list)
 	if t.sleep.rosters.Swap(next).size < next.size {
-		t.reasons.guestCame()
+		t.reasons.GuestCame()
 	}
 	t.sleep.nudge()
 }
@@ -98,14 +100,7 @@ func (s *sleep) IsResting() bool { return s.care.Load().resting }
 func (l *link) hushed() bool { return l.pair.hush.Load() }
 
 // nudge has everything arranged anew.
-func (s *sleep) nudge() { signal(s.wake) }
-
-func signal(c chan struct{}) {
-	select {
-	case c <- struct{}{}:
-	default:
-	}
-}
+func (s *sleep) nudge() { pace.Wake(s.wake) }
 
 // run arranges until the transport closes.
 func (s *sleep) run() {
@@ -133,9 +128,9 @@ func (s *sleep) run() {
 func (s *sleep) arrange() (wait time.Duration) {
 	a := s.look()
 	if a.power.IsAsleep() {
-		a.care, wait = s.minders.update(s.t, a)
+		a.care, wait = s.relays.update(s.t, a)
 	} else {
-		s.minders = minders{}
+		s.relays = sleepRelays{}
 	}
 	courses := make(map[*pair]course, len(a.sights))
 	a.care.resting = a.power.IsAsleep()
@@ -157,8 +152,8 @@ func (s *sleep) arrange() (wait time.Duration) {
 // publish makes a care the one that counts, and has the searches rest or work.
 func (s *sleep) publish(next care) {
 	before := s.care.Swap(&next)
-	if !slices.Equal(before.minders, next.minders) {
-		s.t.log.Debug("the minders have changed", "minders", shortNames(next.minders))
+	if !slices.Equal(before.relays, next.relays) {
+		s.t.log.Debug("the minders have changed", "minders", shortNames(next.relays))
 	}
 	if before.resting != next.resting {
 		s.t.lan.Rest(next.resting)
@@ -176,24 +171,24 @@ func shortNames(devices []demes.DeviceID) (names []string) {
 
 // arrangement is all that is known at one moment, and what follows from it.
 type arrangement struct {
-	self    demes.DeviceID
-	power   demes.Power
-	open    bool // others reach this node from outside
-	period  time.Duration
-	rosters *rosters
-	needs   map[demes.DeviceID]wire.Need
-	sights  []sight          // by device id
-	wards   []demes.DeviceID // the sleepers that this node minds
-	apart   []demes.DeviceID // the peers whose links are relayed: this node cannot relay for them
-	notes   map[demes.DeviceID]*wire.Sleep
-	minding map[uint32][]sight // by the tag of a sleeper: who says that it minds it
-	care    care
+	self     demes.DeviceID
+	power    demes.Power
+	open     bool // others reach this node from outside
+	period   time.Duration
+	rosters  *rosters
+	needs    map[demes.DeviceID]wire.Need
+	sights   []sight          // by device id
+	wards    []demes.DeviceID // the sleepers that this node relays for
+	apart    []demes.DeviceID // the peers whose links are relayed: this node cannot relay for them
+	notes    map[demes.DeviceID]*wire.Sleep
+	relaying map[uint32][]sight // by the tag of a sleeper: who says that it relays for it
+	care     care
 }
 
 func (s *sleep) look() *arrangement {
 	a := &arrangement{
 		self: s.t.self, power: *s.power.Load(), open: s.t.reach.Relays(), period: s.period.now(),
-		rosters: s.rosters.Load(), needs: *s.needs.Load(), minding: map[uint32][]sight{}, notes: map[demes.DeviceID]*wire.Sleep{},
+		rosters: s.rosters.Load(), needs: *s.needs.Load(), relaying: map[uint32][]sight{}, notes: map[demes.DeviceID]*wire.Sleep{},
 	}
 	for _, p := range s.t.allPairs() {
 		a.sights = append(a.sights, p.sight())
@@ -208,7 +203,7 @@ func (s *sleep) look() *arrangement {
 		}
 		a.notes[seen.device] = seen.heard
 		for _, tag := range seen.heard.GetWards() {
-			a.minding[tag] = append(a.minding[tag], seen)
+			a.relaying[tag] = append(a.relaying[tag], seen)
 		}
 	}
 	return a
@@ -230,7 +225,7 @@ func (p *pair) sight() sight {
 	return seen
 }
 
-// isWard reports whether this node minds the device.
+// isWard reports whether this node relays for the device.
 func (s sight) isWard() bool {
 	return s.isDirect() && s.heard.GetAsleep() && s.heard.GetMinder() == wire.Sleep_HELD
 }
@@ -251,7 +246,7 @@ func (p *pair) setHush(hush bool) {
 	}
 }
 
-// noteFor is what a device is to know of this node. It is empty while neither sleeps or minds.
+// noteFor is what a device is to know of this node. It is empty while neither sleeps nor relays for a sleeper.
 func (a *arrangement) noteFor(seen sight) *wire.Sleep {
 	note := &wire.Sleep{Asleep: a.power.IsAsleep(), Needless: a.isNeedless(seen)}
 	if seen.link == nil {
@@ -261,7 +256,7 @@ func (a *arrangement) noteFor(seen sight) *wire.Sleep {
 		note.Knows, note.Phone, note.Battery, note.Open = true, a.power.Phone, a.power.Battery, a.open
 	}
 	switch {
-	case slices.Contains(a.care.minders, seen.device):
+	case slices.Contains(a.care.relays, seen.device):
 		note.Minder = wire.Sleep_HELD
 	case slices.Contains(a.care.wanted, seen.device):
 		note.Minder = wire.Sleep_WANTED
@@ -292,17 +287,17 @@ func (s *sleep) MayReserve(id peer.ID) bool {
 	return p != nil && p.sleeps() && s.rosters.Load().has(p.device)
 }
 
-// MayConnect reports whether a peer is relayed to another because this node minds that one.
+// MayConnect reports whether a peer is relayed to another because this node relays for that one.
 func (s *sleep) MayConnect(from, to peer.ID) bool {
 	caller, ward := s.t.pairWith(from), s.t.pairWith(to)
 	return caller != nil && ward != nil && ward.sight().isWard() && s.rosters.Load().share(caller.device, ward.device)
 }
 
 // prefers reports whether a new link is to replace the others of its pair, because it leads
-// through a minder of this node.
+// through a relay of this node.
 func (s *sleep) prefers(l *link) bool {
 	c := s.care.Load()
-	return l.relayed && slices.Contains(c.minders, l.relay) &&
+	return l.relayed && slices.Contains(c.relays, l.relay) &&
 		!c.chose(l.pair.device) && l.pair.sight().heard.GetMinder() == wire.Sleep_NONE
 }
 

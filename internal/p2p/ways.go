@@ -16,6 +16,8 @@ import (
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/inspect/traffic"
 	"github.com/demes-chat/demes/internal/p2p/address"
+	"github.com/demes-chat/demes/internal/p2p/framing"
+	"github.com/demes-chat/demes/internal/p2p/libhost"
 	"github.com/demes-chat/demes/internal/p2p/nat"
 	"github.com/demes-chat/demes/internal/wire"
 )
@@ -67,7 +69,7 @@ func (t *Transport) waysFor(conn network.Conn) []byte {
 func (p *pair) exchange(conn network.Conn) error {
 	ctx, cancel := context.WithTimeout(p.t.ctx, negotiateTime)
 	defer cancel()
-	stream, err := openStream(ctx, conn, waysProtocol)
+	stream, err := framing.OpenStream(ctx, conn, waysProtocol)
 	if err != nil {
 		return err
 	}
@@ -144,12 +146,7 @@ func (p *pair) reached(conn network.Conn, ways []ma.Multiaddr) []string {
 // hearWays answers a member. One that comes through a relay is dialled at once.
 func (t *Transport) hearWays(stream network.Stream) {
 	conn := stream.Conn()
-	device, err := deviceOf(conn.RemotePeer())
-	if err != nil {
-		_ = stream.Reset()
-		return
-	}
-	p := t.pairOf(device)
+	p := t.pairWith(conn.RemotePeer())
 	if p == nil {
 		_ = stream.Reset()
 		return
@@ -157,14 +154,14 @@ func (t *Transport) hearWays(stream network.Stream) {
 	w, err := t.readWays(stream)
 	if err != nil {
 		_ = stream.Reset()
-		t.complain("ways of a member not read", "device", device.Short(), "err", err)
+		t.complain("ways of a member not read", "device", p.device.Short(), "err", err)
 		return
 	}
 	// A member that has its answer may end the stream before this side is told that the
 	// answer was written. What it said counts either way: it does not say it again.
 	if err := t.writeMessage(stream, traffic.Ways, t.waysFor(conn)); err != nil {
 		_ = stream.Reset()
-		t.log.Debug("a member did not wait for the ways to this node", "device", device.Short(), "err", err)
+		t.log.Debug("a member did not wait for the ways to this node", "device", p.device.Short(), "err", err)
 	} else {
 		_ = stream.Close()
 	}
@@ -259,7 +256,7 @@ func relayOf(addr ma.Multiaddr) (device demes.DeviceID, err error) {
 	if err != nil {
 		return device, err
 	}
-	return deviceOf(id)
+	return libhost.DeviceOf(id)
 }
 
 // probeProtocol asks a member whether it reaches this node by a new connection:
@@ -274,7 +271,7 @@ var errOften = errors.New("asked too often")
 // askProbe has the member at the other end of a connection try addresses, and
 // returns those where it found this node.
 func (t *Transport) askProbe(ctx context.Context, conn network.Conn, addrs []ma.Multiaddr) ([]ma.Multiaddr, error) {
-	stream, err := openStream(ctx, conn, probeProtocol)
+	stream, err := framing.OpenStream(ctx, conn, probeProtocol)
 	if err != nil {
 		return nil, err
 	}
@@ -308,7 +305,7 @@ func (t *Transport) probe(stream network.Stream) {
 
 func (t *Transport) answerProbe(stream network.Stream) error {
 	from := stream.Conn()
-	device, err := deviceOf(from.RemotePeer())
+	device, err := libhost.DeviceOf(from.RemotePeer())
 	if err != nil {
 		return err
 	}
@@ -326,15 +323,14 @@ func (t *Transport) answerProbe(stream network.Stream) error {
 	found := make(chan string, nat.MaxProbed)
 	tries := 0
 	for _, addr := range asked[:min(len(asked), nat.MaxProbed)] {
-		hello := helloOf(addr)
-		hostPort, ok := address.HostPort(addr)
-		if hello == nil || !ok || !sameIP(addr, from.RemoteMultiaddr()) {
+		hello := libhost.HelloOf(t.key, addr)
+		if hello == nil || !sameIP(addr, from.RemoteMultiaddr()) {
 			continue
 		}
 		tries++
 		t.spawn(func() {
 			text := ""
-			if id, err := hello(ctx, t, hostPort); err == nil && id == p.id {
+			if id, err := hello(ctx); err == nil && id == p.id {
 				text = addr.String()
 			}
 			found <- text

@@ -54,3 +54,16 @@ func Sleep(ctx context.Context, d time.Duration) bool {
 		return false
 	}
 }
+
+// Wake leaves a token in a channel for the loop that waits there, unless one is there already.
+func Wake(c chan<- struct{}) {
+	select {
+	case c <- struct{}{}:
+	default:
+	}
+}
+
+// Elapsed is the time since an instant, including the time for which the machine was suspended.
+func Elapsed(since time.Time) time.Duration {
+	return max(time.Since(since), time.Since(since.Round(0)))
+}

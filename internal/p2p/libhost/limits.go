@@ -1,4 +1,4 @@
-package p2p
+package libhost
 
 import (
 	"math"
@@ -18,15 +18,15 @@ import (
 )
 
 const (
-	// maxConns bounds all connections: four per member of a node's chats at 1,000
+	// MaxConns bounds all connections: four per member of a node's chats at 1,000
 	// members, plus strangers.
-	maxConns = 4096
+	MaxConns = 4096
 	// maxPeerStreams bounds the streams one peer can hold open: two frame
 	// streams, beats, joins and libp2p's own, on two connections. Relayed connections come on top.
 	maxPeerStreams = 48
-	// maxAddressConns bounds the connections from one IPv4 address: a whole
+	// MaxAddressConns bounds the connections from one IPv4 address: a whole
 	// office or a provider's NAT may sit behind it.
-	maxAddressConns = 512
+	MaxAddressConns = 512
 )
 
 const (
@@ -55,10 +55,10 @@ func newLimits(memory uint64) (network.ResourceManager, error) {
 	relayed, relayedOfPeer := streams(circuitsFor(memory)), streams(nat.MaxPeerCircuits)
 	relayed.Memory, relayedOfPeer.Memory = rcmgr.Unlimited64, rcmgr.Unlimited64
 	const ofPeer = maxPeerStreams + nat.MaxPeerCircuits
-	all := rcmgr.LimitVal(4*maxConns) + relayed.Streams
+	all := rcmgr.LimitVal(4*MaxConns) + relayed.Streams
 	limits := rcmgr.PartialLimitConfig{
 		System: rcmgr.ResourceLimits{
-			Conns: maxConns, ConnsInbound: maxConns, ConnsOutbound: maxConns,
+			Conns: MaxConns, ConnsInbound: MaxConns, ConnsOutbound: MaxConns,
 			Streams: all, StreamsInbound: all, StreamsOutbound: all,
 		},
 		Transient: rcmgr.ResourceLimits{
@@ -77,8 +77,8 @@ func newLimits(memory uint64) (network.ResourceManager, error) {
 	manager, err := rcmgr.NewResourceManager(rcmgr.NewFixedLimiter(limits),
 		rcmgr.WithMetricsDisabled(),
 		rcmgr.WithLimitPerSubnet(
-			[]rcmgr.ConnLimitPerSubnet{{PrefixLength: 32, ConnCount: maxAddressConns}},
-			[]rcmgr.ConnLimitPerSubnet{{PrefixLength: 56, ConnCount: maxAddressConns}}),
+			[]rcmgr.ConnLimitPerSubnet{{PrefixLength: 32, ConnCount: MaxAddressConns}},
+			[]rcmgr.ConnLimitPerSubnet{{PrefixLength: 56, ConnCount: MaxAddressConns}}),
 		rcmgr.WithNetworkPrefixLimit(
 			[]rcmgr.NetworkPrefixLimit{{Network: netip.MustParsePrefix("127.0.0.0/8"), ConnCount: math.MaxInt}},
 			[]rcmgr.NetworkPrefixLimit{{Network: netip.MustParsePrefix("::1/128"), ConnCount: math.MaxInt}}),
@@ -88,8 +88,8 @@ func newLimits(memory uint64) (network.ResourceManager, error) {
 				{Prefix: netip.MustParsePrefix("::1/128")},
 			},
 			SubnetRateLimiter: rate.SubnetLimiter{
-				IPv4SubnetLimits: []rate.SubnetLimit{{PrefixLength: 32, Limit: rate.Limit{RPS: 5, Burst: maxAddressConns}}},
-				IPv6SubnetLimits: []rate.SubnetLimit{{PrefixLength: 56, Limit: rate.Limit{RPS: 5, Burst: maxAddressConns}}},
+				IPv4SubnetLimits: []rate.SubnetLimit{{PrefixLength: 32, Limit: rate.Limit{RPS: 5, Burst: MaxAddressConns}}},
+				IPv6SubnetLimits: []rate.SubnetLimit{{PrefixLength: 56, Limit: rate.Limit{RPS: 5, Burst: MaxAddressConns}}},
 			},
 		}))
 	return &peerStreams{ResourceManager: manager, open: map[streamsOf]int{}}, err

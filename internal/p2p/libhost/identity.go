@@ -1,4 +1,4 @@
-package p2p
+package libhost
 
 import (
 	"crypto/ed25519"
@@ -11,7 +11,8 @@ import (
 	"github.com/demes-chat/demes"
 )
 
-var errNoDevice = errors.New("the peer's key is not an Ed25519 key")
+// ErrNoDevice says that a peer cannot be a device.
+var ErrNoDevice = errors.New("the peer's key is not an Ed25519 key")
 
 // PeerID gives the libp2p peer id of a device: its Ed25519 key, wrapped.
 func PeerID(device demes.DeviceID) (peer.ID, error) {
@@ -22,22 +23,23 @@ func PeerID(device demes.DeviceID) (peer.ID, error) {
 	return peer.IDFromPublicKey(key)
 }
 
-// deviceOf reads the device out of a peer id. Peers with another kind of key
+// DeviceOf reads the device out of a peer id. Peers with another kind of key
 // are no devices.
-func deviceOf(id peer.ID) (device demes.DeviceID, err error) {
+func DeviceOf(id peer.ID) (device demes.DeviceID, err error) {
 	key, err := id.ExtractPublicKey()
 	if err != nil {
-		return device, errNoDevice
+		return device, ErrNoDevice
 	}
 	raw, err := key.Raw()
 	if err != nil || key.Type() != crypto.Ed25519 || len(raw) != len(device) {
-		return device, errNoDevice
+		return device, ErrNoDevice
 	}
 	copy(device[:], raw)
 	return device, nil
 }
 
-func identity(key ed25519.PrivateKey) (crypto.PrivKey, error) {
+// PrivateKey returns a device's key in libp2p's form.
+func PrivateKey(key ed25519.PrivateKey) (crypto.PrivKey, error) {
 	if len(key) != ed25519.PrivateKeySize {
 		return nil, errors.New("read device key: not an Ed25519 private key")
 	}

@@ -1,25 +1,31 @@
-package p2p
+// Package disturb delays, drops and cuts traffic on purpose, for tests and the lab.
+package disturb
 
 import (
+	"context"
+	"errors"
 	"math/rand/v2"
 	"sync"
 	"time"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/platform/pace"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
-// faults is the table of links that are disturbed on purpose.
-type faults struct {
+// Table is the table of links that are disturbed on purpose.
+type Table struct {
 	mu      sync.Mutex
 	others  wire.Fault // for devices without a fault of their own
 	own     map[demes.DeviceID]wire.Fault
 	changed chan struct{} // closed and replaced by each set
 }
 
-func newFaults() *faults { return &faults{changed: make(chan struct{})} }
+// NewTable returns a table without faults.
+func NewTable() *Table { return &Table{changed: make(chan struct{})} }
 
-func (f *faults) set(list []wire.Fault) {
+// Set replaces all faults.
+func (f *Table) Set(list []wire.Fault) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	f.others = wire.Fault{}
@@ -35,9 +41,9 @@ func (f *faults) set(list []wire.Fault) {
 	f.changed = make(chan struct{})
 }
 
-// of gives the fault of a device, and a channel that closes when it may have
+// Of gives the fault of a device, and a channel that closes when it may have
 // changed.
-func (f *faults) of(device demes.DeviceID) (wire.Fault, <-chan struct{}) {
+func (f *Table) Of(device demes.DeviceID) (wire.Fault, <-chan struct{}) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	if fault, ok := f.own[device]; ok {
@@ -46,9 +52,11 @@ func (f *faults) of(device demes.DeviceID) (wire.Fault, <-chan struct{}) {
 	return f.others, f.changed
 }
 
-func lost(f wire.Fault) bool { return f.Loss > 0 && rand.Float64() < f.Loss }
+// Lost draws whether a fault loses a message.
+func Lost(f wire.Fault) bool { return f.Loss > 0 && rand.Float64() < f.Loss }
 
-func lateness(f wire.Fault) time.Duration {
+// Lateness draws how long a fault delays a message.
+func Lateness(f wire.Fault) time.Duration {
 	ms := f.DelayMs
 	if f.JitterMs > 0 {
 		ms += rand.Float64() * f.JitterMs
@@ -56,11 +64,11 @@ func lateness(f wire.Fault) time.Duration {
 	return time.Duration(ms * float64(time.Millisecond))
 }
 
-// wait blocks until the fault lets something through that is due at an instant
+// Wait blocks until the fault lets something through that is due at an instant
 // (zero: now). It reports false when done closes first.
-func (f *faults) wait(device demes.DeviceID, due time.Time, done <-chan struct{}) bool {
+func (f *Table) Wait(device demes.DeviceID, due time.Time, done <-chan struct{}) bool {
 	for {
-		fault, changed := f.of(device)
+		fault, changed := f.Of(device)
 		late := time.Until(due)
 		if !fault.Cut && (due.IsZero() || late <= 0) {
 			return true
@@ -78,10 +86,10 @@ func (f *faults) wait(device demes.DeviceID, due time.Time, done <-chan struct{}
 	}
 }
 
-// delayLine holds back what crosses a disturbed link, in order. Without faults
+// Delayer holds back what crosses a disturbed link, in order. Without faults
 // it is empty, costs nothing and has no goroutine.
-type delayLine struct {
-	faults *faults
+type Delayer struct {
+	faults *Table
 	device demes.DeviceID
 	done   <-chan struct{}
 
@@ -98,12 +106,13 @@ type delayed struct {
 	do   func()
 }
 
-func newDelayLine(f *faults, device demes.DeviceID, done <-chan struct{}) *delayLine {
-	return &delayLine{faults: f, device: device, done: done, room: make(chan struct{}, 1)}
+// NewDelayer makes the delayer of one direction of a link, which ends when done is closed.
+func NewDelayer(f *Table, device demes.DeviceID, done <-chan struct{}) *Delayer {
+	return &Delayer{faults: f, device: device, done: done, room: make(chan struct{}, 1)}
 }
 
-// pass runs do now or, under a fault, later. It blocks while the line is full.
-func (l *delayLine) pass(size int, fault wire.Fault, start func(func()), do func()) {
+// Pass runs do now or, under a fault, later. It blocks while the queue is full.
+func (l *Delayer) Pass(size int, fault wire.Fault, start func(func()), do func()) {
 	l.mu.Lock()
 	if !l.running && !fault.Cut && fault.DelayMs == 0 && fault.JitterMs == 0 {
 		l.mu.Unlock()
@@ -119,7 +128,7 @@ func (l *delayLine) pass(size int, fault wire.Fault, start func(func()), do func
 		}
 		l.mu.Lock()
 	}
-	due := time.Now().Add(lateness(fault))
+	due := time.Now().Add(Lateness(fault))
 	if n := len(l.items); n > 0 && l.items[n-1].due.After(due) {
 		due = l.items[n-1].due
 	}
@@ -132,7 +141,7 @@ func (l *delayLine) pass(size int, fault wire.Fault, start func(func()), do func
 	l.mu.Unlock()
 }
 
-func (l *delayLine) drain() {
+func (l *Delayer) drain() {
 	for {
 		l.mu.Lock()
 		if len(l.items) == 0 {
@@ -142,7 +151,7 @@ func (l *delayLine) drain() {
 		}
 		item := l.items[0]
 		l.mu.Unlock()
-		if !l.faults.wait(l.device, item.due, l.done) {
+		if !l.faults.Wait(l.device, item.due, l.done) {
 			return
 		}
 		item.do()
@@ -150,9 +159,30 @@ func (l *delayLine) drain() {
 		l.items = l.items[1:]
 		l.bytes -= item.size
 		l.mu.Unlock()
-		select {
-		case l.room <- struct{}{}:
-		default:
-		}
+		pace.Wake(l.room)
+	}
+}
+
+// Cuts reports whether a fault cuts a device off.
+func (f *Table) Cuts(device demes.DeviceID) bool {
+	fault, _ := f.Of(device)
+	return fault.Cut
+}
+
+// Apply does to one message what the fault of a device says.
+func (f *Table) Apply(ctx context.Context, device demes.DeviceID) error {
+	fault, _ := f.Of(device)
+	if fault.Cut || Lost(fault) {
+		return errors.New("lost by a fault")
+	}
+	late := Lateness(fault)
+	if late <= 0 {
+		return nil
+	}
+	select {
+	case <-time.After(late):
+		return nil
+	case <-ctx.Done():
+		return ctx.Err()
 	}
 }

@@ -1,7 +1,8 @@
-package p2p
+package libhost
 
 import (
 	"context"
+	"crypto/ed25519"
 	"errors"
 	"net"
 	"time"
@@ -16,27 +17,26 @@ import (
 	"github.com/demes-chat/demes/internal/p2p/address"
 )
 
-// learn finds out which device listens at an address, since libp2p dials only
+// Learn finds out which device listens at an address, since libp2p dials only
 // whom it knows by key: it makes the same handshake, accepts whatever key the
 // other side proves, and hangs up. QUIC and TCP are tried at once.
-func (t *Transport) learn(ctx context.Context, addrs []ma.Multiaddr) (peer.ID, error) {
+func Learn(ctx context.Context, key ed25519.PrivateKey, addrs []ma.Multiaddr, spawn func(func())) (peer.ID, error) {
 	type result struct {
 		id  peer.ID
 		err error
 	}
-	ctx, cancel := context.WithTimeout(ctx, negotiateTime)
+	ctx, cancel := context.WithTimeout(ctx, helloTime)
 	defer cancel()
 	results := make(chan result, len(addrs))
 	tries := 0
 	for _, addr := range addrs {
-		hello := helloOf(addr)
-		hostPort, ok := address.HostPort(addr)
-		if hello == nil || !ok {
+		hello := HelloOf(key, addr)
+		if hello == nil {
 			continue
 		}
 		tries++
-		t.spawn(func() {
-			id, err := hello(ctx, t, hostPort)
+		spawn(func() {
+			id, err := hello(ctx)
 			results <- result{id, err}
 		})
 	}
@@ -55,36 +55,39 @@ func (t *Transport) learn(ctx context.Context, addrs []ma.Multiaddr) (peer.ID, e
 	return "", err
 }
 
-type helloFunc func(ctx context.Context, t *Transport, hostPort string) (peer.ID, error)
+// helloTime bounds one handshake.
+const helloTime = 5 * time.Second
 
-func helloOf(addr ma.Multiaddr) helloFunc {
-	if address.Relayed(addr) {
+// HelloOf returns the handshake that learns who listens at an address; nil if it cannot be dialled directly.
+func HelloOf(key ed25519.PrivateKey, addr ma.Multiaddr) func(context.Context) (peer.ID, error) {
+	hostPort, ok := address.HostPort(addr)
+	if !ok || address.Relayed(addr) {
 		return nil
 	}
 	if _, err := addr.ValueForProtocol(ma.P_QUIC_V1); err == nil {
-		return quicHello
+		return func(ctx context.Context) (peer.ID, error) { return quicHello(ctx, key, hostPort) }
 	}
 	if _, err := addr.ValueForProtocol(ma.P_TCP); err == nil {
-		return tcpHello
+		return func(ctx context.Context) (peer.ID, error) { return tcpHello(ctx, key, hostPort) }
 	}
 	return nil
 }
 
-func tcpHello(ctx context.Context, t *Transport, hostPort string) (peer.ID, error) {
+func tcpHello(ctx context.Context, device ed25519.PrivateKey, hostPort string) (peer.ID, error) {
 	var dialer net.Dialer
 	conn, err := dialer.DialContext(ctx, "tcp", hostPort)
 	if err != nil {
 		return "", err
 	}
 	defer func() { _ = conn.Close() }()
-	if err := conn.SetDeadline(time.Now().Add(negotiateTime)); err != nil {
+	if err := conn.SetDeadline(time.Now().Add(helloTime)); err != nil {
 		return "", err
 	}
 	defer context.AfterFunc(ctx, func() { _ = conn.Close() })()
 	if err := multistream.SelectProtoOrFail(noise.ID, conn); err != nil {
 		return "", err
 	}
-	key, err := identity(t.key)
+	key, err := PrivateKey(device)
 	if err != nil {
 		return "", err
 	}
@@ -103,8 +106,8 @@ func tcpHello(ctx context.Context, t *Transport, hostPort string) (peer.ID, erro
 	return secured.RemotePeer(), nil
 }
 
-func quicHello(ctx context.Context, t *Transport, hostPort string) (peer.ID, error) {
-	key, err := identity(t.key)
+func quicHello(ctx context.Context, device ed25519.PrivateKey, hostPort string) (peer.ID, error) {
+	key, err := PrivateKey(device)
 	if err != nil {
 		return "", err
 	}
@@ -121,10 +124,10 @@ func quicHello(ctx context.Context, t *Transport, hostPort string) (peer.ID, err
 	select {
 	case remote := <-keys:
 		if remote == nil {
-			return "", errNoDevice
+			return "", ErrNoDevice
 		}
 		return peer.IDFromPublicKey(remote)
 	default:
-		return "", errNoDevice
+		return "", ErrNoDevice
 	}
 }

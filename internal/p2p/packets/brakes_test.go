@@ -1,4 +1,4 @@
-package p2p
+package packets
 
 import (
 	"encoding/binary"
@@ -7,18 +7,19 @@ import (
 	"time"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/p2p/disturb"
 )
 
-// braked returns as much of a transport as its brakes need. It has no peers, so what it tells is lost.
-func braked(t *testing.T) *Transport {
-	return &Transport{ctx: t.Context(), faults: newFaults(), brakes: brakes{asked: map[demes.DeviceID]*brake{}, senders: map[demes.DeviceID]time.Time{}}}
+// braked returns a carrier without peers, so what it tells is lost.
+func braked(t *testing.T) *Carrier {
+	return New(t.Context(), Config{Faults: disturb.NewTable()})
 }
 
 // sendingTakes returns the virtual time in which 125,000 bytes, a million bits, go to a device.
-func sendingTakes(t *Transport, to demes.DeviceID) time.Duration {
+func sendingTakes(t *Carrier, to demes.DeviceID) time.Duration {
 	start := time.Now()
 	for left := 125_000; left > 0; {
-		left -= t.awaitSending(to, left)
+		left -= t.AwaitSending(to, left)
 	}
 	return time.Since(start).Round(100 * time.Millisecond)
 }

@@ -1,4 +1,4 @@
-package p2p
+package libhost
 
 import (
 	"context"
@@ -26,17 +26,23 @@ import (
 type socket struct {
 	*net.UDPConn
 	packets *ipv4.PacketConn
-	owner   *sockets
+	owner   *Sockets
 }
 
-// sockets opens the sockets of a node, and knows the one for IPv4.
-type sockets struct {
-	take func(packet []byte, from netip.AddrPort) // of the DHT
+// Sockets opens the sockets of a node, and knows the one for IPv4.
+type Sockets struct {
+	take    func(packet []byte, from netip.AddrPort) // of the DHT
+	knocked func(from netip.AddrPort)
+
 	main atomic.Pointer[socket]
 	quic *quicreuse.ConnManager
 
-	all      sync.Map // by socketName: *socket
-	knockers knockers
+	all sync.Map // by socketName: *socket
+}
+
+// NewSockets makes the sockets of a node, which hand on the packets of the DHT and the knocks of sleepers.
+func NewSockets(forDHT func(packet []byte, from netip.AddrPort), knocked func(from netip.AddrPort)) *Sockets {
+	return &Sockets{take: forDHT, knocked: knocked}
 }
 
 // socketName tells the sockets of a node apart.
@@ -57,7 +63,7 @@ const (
 
 // manage makes what libp2p keeps its QUIC sockets by. libp2p closes only one that it
 // made itself: close does it here.
-func (s *sockets) manage(reset quic.StatelessResetKey, token quic.TokenGeneratorKey, options ...quicreuse.Option) (manager *quicreuse.ConnManager, err error) {
+func (s *Sockets) manage(reset quic.StatelessResetKey, token quic.TokenGeneratorKey, options ...quicreuse.Option) (manager *quicreuse.ConnManager, err error) {
 	if s.quic, err = quicreuse.NewConnManager(reset, token, options...); err != nil {
 		return nil, err
 	}
@@ -72,7 +78,8 @@ func (s *sockets) manage(reset quic.StatelessResetKey, token quic.TokenGenerator
 	return s.quic, nil
 }
 
-func (s *sockets) close() error {
+// Close closes the QUIC sockets.
+func (s *Sockets) Close() error {
 	if s.quic == nil {
 		return nil
 	}
@@ -81,7 +88,7 @@ func (s *sockets) close() error {
 
 // options are libp2p's own, which it leaves out when somebody else opens the sockets:
 // they count connections from their first packet on.
-func (s *sockets) options(limits network.ResourceManager) []quicreuse.Option {
+func (s *Sockets) options(limits network.ResourceManager) []quicreuse.Option {
 	return []quicreuse.Option{
 		quicreuse.OverrideListenUDP(s.listen),
 		quicreuse.VerifySourceAddress(limits.VerifySourceAddress),
@@ -102,7 +109,7 @@ func (s *sockets) options(limits network.ResourceManager) []quicreuse.Option {
 }
 
 // listen is for libp2p.
-func (s *sockets) listen(network string, at *net.UDPAddr) (net.PacketConn, error) {
+func (s *Sockets) listen(network string, at *net.UDPAddr) (net.PacketConn, error) {
 	conn, err := net.ListenUDP(network, at)
 	if err != nil {
 		return nil, err
@@ -117,8 +124,8 @@ func (s *sockets) listen(network string, at *net.UDPAddr) (net.PacketConn, error
 	return opened, nil
 }
 
-// knock sends a knock from the socket of a connection. One that is lost is made up for by a pulse.
-func (s *sockets) knock(local net.Addr, to netip.AddrPort) {
+// Knock sends a knock from the socket of a connection. One that is lost is made up for by a pulse.
+func (s *Sockets) Knock(local net.Addr, to netip.AddrPort) {
 	from, is := local.(*net.UDPAddr)
 	if !is {
 		return
@@ -128,13 +135,14 @@ func (s *sockets) knock(local net.Addr, to netip.AddrPort) {
 	}
 }
 
-func unmapped(addr *net.UDPAddr) netip.AddrPort {
+// Unmapped returns an address, in the form of IPv4 if it is one.
+func Unmapped(addr *net.UDPAddr) netip.AddrPort {
 	at := addr.AddrPort()
 	return netip.AddrPortFrom(at.Addr().Unmap(), at.Port())
 }
 
-// send sends a packet that is none of QUIC's.
-func (s *sockets) send(packet []byte, to netip.AddrPort) error {
+// Send sends a packet that is none of QUIC's.
+func (s *Sockets) Send(packet []byte, to netip.AddrPort) error {
 	main := s.main.Load()
 	if main == nil {
 		return fmt.Errorf("send to %s: %w", to, net.ErrClosed)
@@ -144,7 +152,7 @@ func (s *sockets) send(packet []byte, to netip.AddrPort) error {
 }
 
 // ReadBatch implements what quic-go reads by. A knock or a packet of the DHT becomes an empty
-// one, which quic-go passes over: buffers belong to places.
+// one, which quic-go skips. It cannot be taken out of the batch, because each place there has its own buffer.
 func (s *socket) ReadBatch(messages []ipv4.Message, flags int) (int, error) {
 	n, err := s.packets.ReadBatch(messages, flags)
 	for i := range messages[:max(n, 0)] {
@@ -167,7 +175,7 @@ func (s *socket) ReadFrom(p []byte) (int, net.Addr, error) {
 
 func (s *socket) isTaken(packet []byte, from *net.UDPAddr) bool {
 	if string(packet) == knock {
-		s.owner.knockers.hear(unmapped(from))
+		s.owner.knocked(Unmapped(from))
 		return true
 	}
 	if !dht.IsPacket(packet) || from.IP.To4() == nil {

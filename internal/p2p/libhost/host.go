@@ -1,11 +1,17 @@
-package p2p
+// Package libhost starts libp2p as DeMes needs it: with its sockets, limits, key log and relayed
+// connections, and with a device's key as its identity. It knows no members and no links.
+package libhost
 
 import (
 	"context"
+	"crypto/rand"
+	"crypto/x509"
+	"crypto/x509/pkix"
 	"errors"
 	"fmt"
 	"io"
 	"math"
+	"math/big"
 	"net"
 	"os"
 	"strconv"
@@ -13,6 +19,7 @@ import (
 	"time"
 
 	"github.com/libp2p/go-libp2p"
+	coreconnmgr "github.com/libp2p/go-libp2p/core/connmgr"
 	"github.com/libp2p/go-libp2p/core/crypto"
 	"github.com/libp2p/go-libp2p/core/host"
 	"github.com/libp2p/go-libp2p/core/network"
@@ -30,18 +37,30 @@ import (
 	"github.com/demes-chat/demes/internal/p2p/address"
 )
 
-// newHost starts libp2p with the parts that a private group needs and nothing
+// Config is what libp2p is started with.
+type Config struct {
+	Key      crypto.PrivKey
+	Port     int
+	Loopback bool // listen on this machine only
+	Gate     coreconnmgr.ConnectionGater
+	Rank     network.DialRanker
+	KeyLog   io.Writer // gets the keys of all connections; nil: nobody does
+	Sockets  *Sockets
+	Circuits *Circuits // the caller adds it to the new host
+}
+
+// New starts libp2p with the parts that a private group needs and nothing
 // else: no DHT, no browser transports, no AutoNAT (its dial-back comes from a
 // throw-away id, which the gate refuses), no AutoRelay (package nat does that), no hole
 // punching (it looks only at relayed connections that begin long after the start) and
 // no port mapping (it opens another port at each start).
-func newHost(key crypto.PrivKey, port int, loopback bool, gate *gate, sockets *sockets, circuits *circuits, rank network.DialRanker, keyLog io.Writer) (host.Host, error) {
+func New(cfg Config) (host.Host, error) {
 	// The kernel's default UDP buffer is enough for a chat; without this quic-go
 	// prints a warning past our log.
 	if err := os.Setenv("QUIC_GO_DISABLE_RECEIVE_BUFFER_WARNING", "true"); err != nil {
 		return nil, err
 	}
-	if keyLog != nil {
+	if cfg.KeyLog != nil {
 		if err := sendSingly(); err != nil {
 			return nil, err
 		}
@@ -50,25 +69,25 @@ func newHost(key crypto.PrivKey, port int, loopback bool, gate *gate, sockets *s
 	if err != nil {
 		return nil, err
 	}
-	trimmer, err := connmgr.NewConnManager(maxConns-1, maxConns)
+	trimmer, err := connmgr.NewConnManager(MaxConns-1, MaxConns)
 	if err != nil {
 		return nil, err
 	}
 	options := []libp2p.Option{
-		libp2p.Identity(key),
-		libp2p.ListenAddrStrings(listenAddresses(port, loopback)...),
+		libp2p.Identity(cfg.Key),
+		libp2p.ListenAddrStrings(listenAddresses(cfg.Port, cfg.Loopback)...),
 		libp2p.NoTransports,
 		libp2p.Transport(libp2pquic.NewTransport, libp2pquic.WithTLSIdentityOption(alwaysValid()),
-			libp2pquic.WithTLSIdentityOption(libp2ptls.WithKeyLogWriter(keyLog))),
-		libp2p.QUICReuse(sockets.manage, sockets.options(limits)...),
+			libp2pquic.WithTLSIdentityOption(libp2ptls.WithKeyLogWriter(cfg.KeyLog))),
+		libp2p.QUICReuse(cfg.Sockets.manage, cfg.Sockets.options(limits)...),
 		libp2p.Transport(func(upgrader transport.Upgrader, limits network.ResourceManager) (*tcp.TcpTransport, error) {
-			circuits.upgrader = upgrader // libp2p hands it only to the makers of transports
+			cfg.Circuits.upgrader = upgrader // libp2p hands it only to the makers of transports
 			return tcp.NewTCPTransport(upgrader, limits, nil)
 		}),
 		// Not TLS, which libp2p offers over TCP only with certificates that expire.
-		noiseSecurity(keyLog),
+		noiseSecurity(cfg.KeyLog),
 		libp2p.Muxer(yamux.ID, quietYamux()),
-		libp2p.ConnectionGater(gate),
+		libp2p.ConnectionGater(cfg.Gate),
 		libp2p.ResourceManager(limits),
 		libp2p.ConnectionManager(trimmer),
 		libp2p.DisableRelay(), // circuits.go takes its place
@@ -78,7 +97,7 @@ func newHost(key crypto.PrivKey, port int, loopback bool, gate *gate, sockets *s
 		libp2p.AddrsFactory(publishable),
 		libp2p.UserAgent("demes"),
 		libp2p.DisableMetrics(),
-		libp2p.SwarmOpts(swarm.WithDialRanker(rank)),
+		libp2p.SwarmOpts(swarm.WithDialRanker(cfg.Rank)),
 		libp2p.Ping(false),
 	}
 	h, err := libp2p.New(options...)
@@ -120,9 +139,9 @@ const portTries = 16
 var errPortTaken = demes.Problem(demes.CodePortTaken, "Another program uses this port.",
 	"Close the other program, or choose another port.")
 
-// freePort returns the port, or one that is free now where it is 0. libp2p
+// FreePort returns the port, or one that is free now where it is 0. libp2p
 // itself would share a taken TCP port or do without it in silence.
-func freePort(port int, loopback bool) (int, error) {
+func FreePort(port int, loopback bool) (int, error) {
 	if port < 0 || port > math.MaxUint16 {
 		return 0, demes.Problem(demes.CodeBadInput, "This is not a port.", "Choose a number from 1024 to 65535.")
 	}
@@ -178,4 +197,20 @@ func bindable(port int, loopback bool) (found int, err error) {
 		return 0, err
 	}
 	return tcpAddr.Port, packets.Close()
+}
+
+// alwaysValid makes a TLS identity's certificate valid whatever the clock of the
+// other side says. libp2p's own begins one hour before its maker's clock, so that two
+// computers could not talk when one clock is further off. The certificate proves the
+// device key, which does not expire: its dates mean nothing.
+//
+// Every identity needs an option of its own, because libp2p writes into the template.
+func alwaysValid() libp2ptls.IdentityOption {
+	number, _ := rand.Int(rand.Reader, big.NewInt(1<<62)) // never fails
+	return libp2ptls.WithCertTemplate(&x509.Certificate{
+		SerialNumber: number,
+		Subject:      pkix.Name{SerialNumber: number.String()}, // an issuer has to have a name
+		NotBefore:    time.Date(1950, 1, 1, 0, 0, 0, 0, time.UTC),
+		NotAfter:     time.Date(9999, 12, 31, 23, 59, 59, 0, time.UTC), // "never", by RFC 5280
+	})
 }

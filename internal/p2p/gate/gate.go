@@ -1,4 +1,6 @@
-package p2p
+// Package gate decides who may connect: members, those whom this node asks, and a few strangers for a
+// short time.
+package gate
 
 import (
 	"net/netip"
@@ -15,12 +17,12 @@ import (
 )
 
 const (
-	// maxStrangers may be connected at once, each for strangerTime and with
+	// MaxStrangers may be connected at once, each for StrangerTime and with
 	// strangerConns connections: the join protocol needs two, one to learn the
 	// device's key and one to ask. A class that gets a link at the same time finds
 	// room within seconds.
-	maxStrangers  = 64
-	strangerTime  = 10 * time.Second
+	MaxStrangers  = 64
+	StrangerTime  = 10 * time.Second
 	strangerConns = 4
 	// strangerPause is how long one may stay that has asked nothing: former
 	// members that keep dialling must not take the places of those who join.
@@ -36,12 +38,12 @@ const (
 	maxRates = 1024
 )
 
-// gate decides who may connect: members, whom this node asks, and a few
+// Gate decides who may connect: members, whom this node asks, and a few
 // strangers for a short time. It implements libp2p's ConnectionGater, which is
-// asked at set-up only; stream handlers ask again (admits, member).
-type gate struct {
-	cut   func(peer.ID) bool // whether a fault cuts the link
-	expel func(peer.ID)      // closes what a stranger has open
+// asked at set-up only; stream handlers ask again (MayAsk, IsMember).
+type Gate struct {
+	cut   func(peer.ID) bool
+	expel func(peer.ID)
 
 	mu        sync.Mutex
 	open      bool // false before the handlers are set and from Close on
@@ -66,8 +68,11 @@ type bucket struct {
 	at     time.Time
 }
 
-func newGate() *gate {
-	return &gate{
+// New makes a closed gate. cut reports whether a fault cuts a peer off, and expel closes a stranger's connections.
+func New(cut func(peer.ID) bool, expel func(peer.ID)) *Gate {
+	return &Gate{
+		cut: cut, expel: expel,
+
 		members:   make(map[peer.ID]struct{}),
 		asked:     make(map[peer.ID]int),
 		owed:      make(map[peer.ID]int),
@@ -76,13 +81,15 @@ func newGate() *gate {
 	}
 }
 
-func (g *gate) setOpen(open bool) {
+// SetOpen says whether connections are accepted at all.
+func (g *Gate) SetOpen(open bool) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	g.open = open
 }
 
-func (g *gate) setMembers(ids map[peer.ID]struct{}) {
+// SetMembers replaces the members. The map belongs to the gate.
+func (g *Gate) SetMembers(ids map[peer.ID]struct{}) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	g.members = ids
@@ -91,16 +98,17 @@ func (g *gate) setMembers(ids map[peer.ID]struct{}) {
 	}
 }
 
-func (g *gate) member(id peer.ID) bool {
+// IsMember reports whether a peer is among them.
+func (g *Gate) IsMember(id peer.ID) bool {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	_, ok := g.members[id]
 	return ok
 }
 
-// ask lets this node dial a device that is no member, until the returned
+// Ask lets this node dial a device that is no member, until the returned
 // function is called; that one reports whether nobody needs the connection now.
-func (g *gate) ask(id peer.ID) (done func() (idle bool)) {
+func (g *Gate) Ask(id peer.ID) (done func() (idle bool)) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	g.asked[id]++
@@ -117,9 +125,9 @@ func (g *gate) ask(id peer.ID) (done func() (idle bool)) {
 	}
 }
 
-// mayAsk counts a stranger's questions in one stay. One that this node has just asked has no stay, and
+// MayAsk counts a stranger's questions in one stay. One that this node has just asked has no stay, and
 // may ask as often over that connection: two devices can visit each other.
-func (g *gate) mayAsk(id peer.ID) bool {
+func (g *Gate) MayAsk(id peer.ID) bool {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	if _, ok := g.members[id]; ok {
@@ -136,22 +144,22 @@ func (g *gate) mayAsk(id peer.ID) bool {
 	return true
 }
 
-// left frees the place of a stranger that has no connection any more.
-func (g *gate) left(id peer.ID) {
+// Left frees the place of a stranger that has no connection any more.
+func (g *Gate) Left(id peer.ID) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	g.forget(id)
 }
 
 // forget needs g.mu.
-func (g *gate) forget(id peer.ID) {
+func (g *Gate) forget(id peer.ID) {
 	if s := g.strangers[id]; s != nil {
 		s.timer.Stop()
 		delete(g.strangers, id)
 	}
 }
 
-func (g *gate) InterceptPeerDial(id peer.ID) bool {
+func (g *Gate) InterceptPeerDial(id peer.ID) bool {
 	g.mu.Lock()
 	_, member := g.members[id]
 	allowed := member || g.asked[id] > 0
@@ -159,15 +167,15 @@ func (g *gate) InterceptPeerDial(id peer.ID) bool {
 	return allowed && !g.cut(id)
 }
 
-func (g *gate) InterceptAddrDial(peer.ID, ma.Multiaddr) bool { return true }
+func (g *Gate) InterceptAddrDial(peer.ID, ma.Multiaddr) bool { return true }
 
-func (g *gate) InterceptAccept(network.ConnMultiaddrs) bool {
+func (g *Gate) InterceptAccept(network.ConnMultiaddrs) bool {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	return g.open
 }
 
-func (g *gate) InterceptSecured(dir network.Direction, id peer.ID, addrs network.ConnMultiaddrs) bool {
+func (g *Gate) InterceptSecured(dir network.Direction, id peer.ID, addrs network.ConnMultiaddrs) bool {
 	if g.cut(id) {
 		return false
 	}
@@ -179,15 +187,15 @@ func (g *gate) InterceptSecured(dir network.Direction, id peer.ID, addrs network
 	return dir == network.DirInbound && g.open && g.admit(id, addrs.RemoteMultiaddr())
 }
 
-func (g *gate) InterceptUpgraded(network.Conn) (bool, control.DisconnectReason) { return true, 0 }
+func (g *Gate) InterceptUpgraded(network.Conn) (bool, control.DisconnectReason) { return true, 0 }
 
 // admit gives a stranger one of the places. It needs g.mu.
-func (g *gate) admit(id peer.ID, from ma.Multiaddr) bool {
+func (g *Gate) admit(id peer.ID, from ma.Multiaddr) bool {
 	if s := g.strangers[id]; s != nil {
 		s.conns++
 		return s.conns <= strangerConns
 	}
-	if len(g.strangers) >= maxStrangers || !g.spend(from, time.Now()) {
+	if len(g.strangers) >= MaxStrangers || !g.spend(from, time.Now()) {
 		return false
 	}
 	s := &stranger{conns: 1}
@@ -197,7 +205,7 @@ func (g *gate) admit(id peer.ID, from ma.Multiaddr) bool {
 }
 
 // check ends a stranger's stay, or lets one that asked have the rest of its time.
-func (g *gate) check(id peer.ID, s *stranger) {
+func (g *Gate) check(id peer.ID, s *stranger) {
 	g.mu.Lock()
 	if g.strangers[id] != s {
 		g.mu.Unlock()
@@ -205,7 +213,7 @@ func (g *gate) check(id peer.ID, s *stranger) {
 	}
 	if s.asks > 0 && !s.checked {
 		s.checked = true
-		s.timer.Reset(strangerTime - strangerPause)
+		s.timer.Reset(StrangerTime - strangerPause)
 		g.mu.Unlock()
 		return
 	}
@@ -215,7 +223,7 @@ func (g *gate) check(id peer.ID, s *stranger) {
 }
 
 // spend takes a token of an address. It needs g.mu.
-func (g *gate) spend(from ma.Multiaddr, now time.Time) bool {
+func (g *Gate) spend(from ma.Multiaddr, now time.Time) bool {
 	key := addressKey(from)
 	r, ok := g.rates[key]
 	if !ok {
@@ -240,7 +248,7 @@ func (r bucket) refilled(now time.Time) bucket {
 }
 
 // dropFullest forgets the address that has the least to be remembered for.
-func (g *gate) dropFullest(now time.Time) {
+func (g *Gate) dropFullest(now time.Time) {
 	var fullest netip.Prefix
 	most := -1.0
 	for key, r := range g.rates {

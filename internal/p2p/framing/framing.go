@@ -1,11 +1,19 @@
-package p2p
+// Package framing opens streams, and reads, queues and writes length-prefixed frames on them, within
+// limits of size and time.
+package framing
 
 import (
 	"bufio"
+	"context"
 	"encoding/binary"
 	"errors"
 	"io"
+	"sync"
 	"time"
+
+	"github.com/libp2p/go-libp2p/core/network"
+	"github.com/libp2p/go-libp2p/core/protocol"
+	"github.com/multiformats/go-multistream"
 )
 
 const (
@@ -21,7 +29,8 @@ const (
 	readerBytes = 8 << 10
 )
 
-var errOversized = errors.New("longer than allowed")
+// ErrOversized says that a message is longer than its limit.
+var ErrOversized = errors.New("longer than allowed")
 
 // deadlined is a stream that can be read with a deadline.
 type deadlined interface {
@@ -29,21 +38,31 @@ type deadlined interface {
 	SetReadDeadline(time.Time) error
 }
 
-// inlet reads length-prefixed frames: four bytes, big endian, then the frame
+// Reader reads length-prefixed frames: four bytes, big endian, then the frame
 // (docs/protocol.md#links).
-type inlet struct {
+type Reader struct {
 	stream deadlined
 	buffer *bufio.Reader
 	max    int
 }
 
-func newInlet(stream deadlined, max int) *inlet {
-	return &inlet{stream: stream, buffer: bufio.NewReaderSize(stream, readerBytes), max: max}
+// NewReader reads frames of up to max bytes from a stream.
+func NewReader(stream deadlined, max int) *Reader {
+	return &Reader{stream: stream, buffer: bufio.NewReaderSize(stream, readerBytes), max: max}
 }
 
-// next reads one frame. It waits for its start until the given instant (zero:
+// Fill reads bytes that have no length before them, until an instant at the latest.
+func (in *Reader) Fill(p []byte, until time.Time) error {
+	if err := in.stream.SetReadDeadline(until); err != nil {
+		return err
+	}
+	_, err := io.ReadFull(in.buffer, p)
+	return cutShort(err)
+}
+
+// Next reads one frame. It waits for its start until the given instant (zero:
 // for ever), then for the rest no longer than a slow link would take.
-func (in *inlet) next(until time.Time) ([]byte, error) {
+func (in *Reader) Next(until time.Time) ([]byte, error) {
 	if in.buffer.Buffered() == 0 {
 		if err := in.stream.SetReadDeadline(until); err != nil {
 			return nil, err
@@ -61,7 +80,7 @@ func (in *inlet) next(until time.Time) ([]byte, error) {
 	}
 	size := int(binary.BigEndian.Uint32(head))
 	if size > in.max {
-		return nil, errOversized
+		return nil, ErrOversized
 	}
 	if err := in.hurry(lengthBytes + size); err != nil {
 		return nil, err
@@ -72,7 +91,7 @@ func (in *inlet) next(until time.Time) ([]byte, error) {
 	return in.body(size)
 }
 
-func (in *inlet) body(size int) ([]byte, error) {
+func (in *Reader) body(size int) ([]byte, error) {
 	frame := make([]byte, min(size, stepBytes))
 	for got := 0; ; {
 		n, err := io.ReadFull(in.buffer, frame[got:])
@@ -89,7 +108,7 @@ func (in *inlet) body(size int) ([]byte, error) {
 }
 
 // hurry sets the deadline for what is not in the buffer yet.
-func (in *inlet) hurry(want int) error {
+func (in *Reader) hurry(want int) error {
 	missing := want - in.buffer.Buffered()
 	if missing <= 0 {
 		return nil
@@ -111,15 +130,27 @@ type writable interface {
 	SetWriteDeadline(time.Time) error
 }
 
-// outlet writes length-prefixed frames. Small ones share a write.
-type outlet struct {
+// Writer writes length-prefixed frames. Small ones share a write.
+type Writer struct {
 	stream writable
 	buffer []byte // at most stepBytes; nil while idle
 }
 
-func (out *outlet) put(frame []byte) error {
+// NewWriter writes frames to a stream.
+func NewWriter(stream writable) *Writer { return &Writer{stream: stream} }
+
+// Send writes a frame at once.
+func (out *Writer) Send(frame []byte) error {
+	if err := out.Put(frame); err != nil {
+		return err
+	}
+	return out.Flush()
+}
+
+// Put adds a frame, which may wait in the buffer until Flush.
+func (out *Writer) Put(frame []byte) error {
 	if len(out.buffer)+lengthBytes+len(frame) > stepBytes {
-		if err := out.flush(); err != nil {
+		if err := out.Flush(); err != nil {
 			return err
 		}
 	}
@@ -131,7 +162,7 @@ func (out *outlet) put(frame []byte) error {
 		out.buffer = append(out.buffer, frame...)
 		return nil
 	}
-	if err := out.flush(); err != nil {
+	if err := out.Flush(); err != nil {
 		return err
 	}
 	for len(frame) > 0 {
@@ -144,8 +175,8 @@ func (out *outlet) put(frame []byte) error {
 	return nil
 }
 
-// flush writes what is buffered and gives the buffer back.
-func (out *outlet) flush() error {
+// Flush writes what is buffered and gives the buffer back.
+func (out *Writer) Flush() error {
 	if out.buffer == nil {
 		return nil
 	}
@@ -155,10 +186,53 @@ func (out *outlet) flush() error {
 	return err
 }
 
-func (out *outlet) write(p []byte) error {
+func (out *Writer) write(p []byte) error {
 	if err := out.stream.SetWriteDeadline(time.Now().Add(3 * patience)); err != nil {
 		return err
 	}
 	_, err := out.stream.Write(p)
 	return err
 }
+
+var buffers = sync.Pool{New: func() any {
+	buffer := make([]byte, 0, stepBytes)
+	return &buffer
+}}
+
+func takeBuffer() []byte { return (*buffers.Get().(*[]byte))[:0] }
+
+func giveBuffer(buffer []byte) {
+	buffer = buffer[:0]
+	buffers.Put(&buffer)
+}
+
+// OpenStream opens a stream on this very connection.
+func OpenStream(ctx context.Context, conn network.Conn, id protocol.ID) (network.Stream, error) {
+	stream, err := conn.NewStream(ctx)
+	if err != nil {
+		return nil, err
+	}
+	defer context.AfterFunc(ctx, func() { _ = stream.Reset() })()
+	deadline, ok := ctx.Deadline()
+	if !ok {
+		deadline = time.Now().Add(SetupTime)
+	}
+	err = stream.SetDeadline(deadline)
+	if err == nil {
+		err = multistream.SelectProtoOrFail(id, stream)
+	}
+	if err == nil {
+		err = stream.SetProtocol(id)
+	}
+	if err == nil {
+		err = stream.SetDeadline(time.Time{})
+	}
+	if err != nil {
+		_ = stream.Reset()
+		return nil, err
+	}
+	return stream, nil
+}
+
+// SetupTime bounds what it takes from the connection to the first frame.
+const SetupTime = 10 * time.Second

@@ -1,4 +1,4 @@
-package p2p
+package libhost
 
 import (
 	"errors"
@@ -16,7 +16,7 @@ func TestOnlyATakenPortIsCalledTaken(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer held.Close()
-	if _, err := freePort(held.LocalAddr().(*net.UDPAddr).Port, true); !errors.Is(err, &demes.Error{Code: demes.CodePortTaken}) {
+	if _, err := FreePort(held.LocalAddr().(*net.UDPAddr).Port, true); !errors.Is(err, &demes.Error{Code: demes.CodePortTaken}) {
 		t.Errorf("a port that is taken for UDP: got %v", err)
 	}
 	for cause, want := range map[syscall.Errno]demes.Code{

@@ -1,4 +1,5 @@
-package p2p
+// Package packets carries the packets of calls, and slows files down while a call needs the bandwidth.
+package packets
 
 import (
 	"bufio"
@@ -15,11 +16,15 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/p2p/address"
+	"github.com/demes-chat/demes/internal/p2p/disturb"
+	"github.com/demes-chat/demes/internal/p2p/framing"
+	"github.com/demes-chat/demes/internal/p2p/libhost"
+	"github.com/demes-chat/demes/internal/platform/pace"
 )
 
-// packetsProtocol carries the packets of calls (docs/protocol.md#packets). While its stream is open, the
+// Protocol carries the packets of calls (docs/protocol.md#packets). While its stream is open, the
 // other side reads QUIC's datagrams. The stream itself has the packets where there are none: over TCP and relays.
-const packetsProtocol protocol.ID = "/demes/packets/1"
+const Protocol protocol.ID = "/demes/packets/1"
 
 const (
 	// A packet that has waited for staleAfter is of no use, nor are more than maxPackets of one urgency.
@@ -31,6 +36,36 @@ const (
 	// laneStuck is how long a stream may take nothing.
 	laneStuck = 10 * time.Second
 )
+
+// Config is what a carrier may use of its transport.
+type Config struct {
+	Conn    func(demes.DeviceID) network.Conn // returns nil unless the transport is open and the device connected
+	Deliver func(from demes.DeviceID, packet []byte)
+	Faults  *disturb.Table
+
+	// The transport waits for what Spawn runs, and from Begin until Done. Begin refuses once it closes.
+	Spawn func(func())
+	Begin func() bool
+	Done  func()
+}
+
+// Carrier sends and receives the packets of calls, and slows files down for them.
+type Carrier struct {
+	cfg    Config
+	ctx    context.Context
+	brakes brakes
+
+	mu    sync.Mutex
+	lanes map[network.Conn]*lane
+}
+
+// New makes a carrier that works until the context ends.
+func New(ctx context.Context, cfg Config) *Carrier {
+	return &Carrier{
+		cfg: cfg, ctx: ctx, lanes: map[network.Conn]*lane{},
+		brakes: brakes{asked: map[demes.DeviceID]*brake{}, senders: map[demes.DeviceID]time.Time{}},
+	}
+}
 
 // lane sends the packets for one connection. It has a goroutine of its own, because sending blocks
 // while the way is full: one slow member must not hold up the others.
@@ -47,29 +82,29 @@ type queuedPacket struct {
 	at   time.Time
 }
 
-// SendPacket sends a packet of a call to a connected device, or loses it. It does not block, and nobody may change the packet.
-func (t *Transport) SendPacket(to demes.DeviceID, packet []byte, urgent bool) {
+// Send sends a packet of a call to a connected device, or loses it. It does not block, and nobody may change the packet.
+func (c *Carrier) Send(to demes.DeviceID, packet []byte, urgent bool) {
 	if len(packet) == 0 || len(packet) > math.MaxUint16 {
 		return
 	}
-	t.underFaults(to, func() {
-		if l := t.laneTo(to); l != nil {
+	c.underFaults(to, func() {
+		if l := c.laneTo(to); l != nil {
 			l.put(packet, urgent)
 		}
 	})
 }
 
 // underFaults does something now, later or never, as the faults of a link say.
-func (t *Transport) underFaults(device demes.DeviceID, do func()) {
-	fault, _ := t.faults.of(device)
-	switch late := lateness(fault); {
-	case fault.Cut || lost(fault):
+func (c *Carrier) underFaults(device demes.DeviceID, do func()) {
+	fault, _ := c.cfg.Faults.Of(device)
+	switch late := disturb.Lateness(fault); {
+	case fault.Cut || disturb.Lost(fault):
 	case late == 0:
 		do()
 	default:
 		time.AfterFunc(late, func() {
-			if t.begin() {
-				defer t.work.Done()
+			if c.cfg.Begin() {
+				defer c.cfg.Done()
 				do()
 			}
 		})
@@ -77,22 +112,18 @@ func (t *Transport) underFaults(device demes.DeviceID, do func()) {
 }
 
 // laneTo returns nil if the device is not connected.
-func (t *Transport) laneTo(device demes.DeviceID) *lane {
-	p := t.pairOf(device)
-	if p == nil {
+func (c *Carrier) laneTo(device demes.DeviceID) *lane {
+	conn := c.cfg.Conn(device)
+	if conn == nil {
 		return nil
 	}
-	conn := p.connection()
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	if conn == nil || t.closed {
-		return nil
-	}
-	l := t.lanes[conn]
-	if l == nil {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	l := c.lanes[conn]
+	if l == nil && c.cfg.Begin() {
 		l = &lane{conn: conn, wake: make(chan struct{}, 1)}
-		t.lanes[conn] = l
-		t.spawnLocked(func() { t.runLane(l) })
+		c.lanes[conn] = l
+		go c.runLane(l)
 	}
 	return l
 }
@@ -108,7 +139,7 @@ func (l *lane) put(packet []byte, urgent bool) {
 	}
 	*queue = append(*queue, queuedPacket{packet, time.Now()})
 	l.mu.Unlock()
-	signal(l.wake)
+	pace.Wake(l.wake)
 }
 
 // take returns nil if nothing waits.
@@ -126,22 +157,23 @@ func (l *lane) take() []byte {
 	return nil
 }
 
-func (t *Transport) runLane(l *lane) {
-	ctx, cancel := context.WithTimeout(t.ctx, setupTime)
-	stream, err := openStream(ctx, l.conn, packetsProtocol)
+func (c *Carrier) runLane(l *lane) {
+	defer c.cfg.Done()
+	ctx, cancel := context.WithTimeout(c.ctx, framing.SetupTime)
+	stream, err := framing.OpenStream(ctx, l.conn, Protocol)
 	if cancel(); err == nil {
-		err = l.send(t.ctx, stream)
+		err = l.send(c.ctx, stream)
 		_ = stream.Reset()
 	}
 	if err != nil { // also towards a release without calls
 		select {
-		case <-t.ctx.Done():
+		case <-c.ctx.Done():
 		case <-time.After(laneRetry):
 		}
 	}
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	delete(t.lanes, l.conn)
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	delete(c.lanes, l.conn)
 }
 
 // send returns nil when the lane is idle.
@@ -182,20 +214,20 @@ func datagramsOf(conn network.Conn) (direct *quic.Conn) {
 	return direct
 }
 
-// servePackets hands a member's packets to the handler while its stream is open.
-func (t *Transport) servePackets(stream network.Stream) {
+// Serve hands a member's packets to the handler while its stream is open.
+func (c *Carrier) Serve(stream network.Stream) {
 	defer func() { _ = stream.Reset() }()
-	device, err := deviceOf(stream.Conn().RemotePeer())
-	if err != nil || !t.begin() {
+	device, err := libhost.DeviceOf(stream.Conn().RemotePeer())
+	if err != nil || !c.cfg.Begin() {
 		return
 	}
-	defer t.work.Done()
-	ctx, cancel := context.WithCancel(t.ctx)
+	defer c.cfg.Done()
+	ctx, cancel := context.WithCancel(c.ctx)
 	defer cancel()
 	if datagrams := datagramsOf(stream.Conn()); datagrams != nil {
-		t.spawn(func() {
+		c.cfg.Spawn(func() {
 			for packet, err := datagrams.ReceiveDatagram(ctx); err == nil; packet, err = datagrams.ReceiveDatagram(ctx) {
-				t.hearPacket(device, packet)
+				c.hearPacket(device, packet)
 			}
 		})
 	}
@@ -208,18 +240,18 @@ func (t *Transport) servePackets(stream network.Stream) {
 		if _, err := io.ReadFull(in, packet); err != nil {
 			return
 		}
-		t.hearPacket(device, packet)
+		c.hearPacket(device, packet)
 	}
 }
 
-func (t *Transport) hearPacket(from demes.DeviceID, packet []byte) {
-	t.underFaults(from, func() {
+func (c *Carrier) hearPacket(from demes.DeviceID, packet []byte) {
+	c.underFaults(from, func() {
 		switch {
 		case len(packet) == 0:
 		case packet[0] == packetFileRate:
-			t.brakes.hear(from, packet[1:])
+			c.brakes.hear(from, packet[1:])
 		default:
-			t.handler.Packet(from, packet)
+			c.cfg.Deliver(from, packet)
 		}
 	})
 }

@@ -9,37 +9,38 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/p2p/nat"
+	"github.com/demes-chat/demes/internal/platform/pace"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
 const (
 	// chooseAfter is how long a choice waits for peers that have not said yet what they can do.
 	chooseAfter = time.Second
-	// holdWithin is how long a chosen device has to become a minder: a hole may have to be punched.
+	// holdWithin is how long a chosen device has to become a relay: a hole may have to be punched.
 	holdWithin = dialTime + 5*time.Second
 	// placesEvery is how often a sleeper looks whether a place has to be renewed.
 	placesEvery = time.Minute
 )
 
-// minders chooses the minders of a sleeping node and keeps its places at their relays.
-type minders struct {
+// sleepRelays chooses the relays of a sleeping node and keeps its place at each.
+type sleepRelays struct {
 	since  time.Time                    // when the node fell asleep
 	wanted map[demes.DeviceID]time.Time // since when
 	places map[demes.DeviceID]*place
-	unfit  map[demes.DeviceID]*link // did not become a minder over this link
+	unfit  map[demes.DeviceID]*link // did not become a relay over this link
 }
 
-// place is a reservation at the relay of a minder.
+// place is a reservation at a relay.
 type place struct {
 	link          *link
 	asked         time.Time
 	held, refused atomic.Bool
 }
 
-// update returns who minds the node, and when to call it again.
-func (m *minders) update(t *Transport, a *arrangement) (c care, wait time.Duration) {
+// update returns who relays for the node, and when to call it again.
+func (m *sleepRelays) update(t *Transport, a *arrangement) (c care, wait time.Duration) {
 	if m.since.IsZero() {
-		*m = minders{since: time.Now(), places: map[demes.DeviceID]*place{}, unfit: map[demes.DeviceID]*link{}}
+		*m = sleepRelays{since: time.Now(), places: map[demes.DeviceID]*place{}, unfit: map[demes.DeviceID]*link{}}
 	}
 	fit := m.sift(a.sights)
 	wait = placesEvery
@@ -56,19 +57,19 @@ func (m *minders) update(t *Transport, a *arrangement) (c care, wait time.Durati
 		}
 	}
 	for d, p := range m.places {
-		if _, wanted := m.wanted[d]; !wanted && complete { // a minder stays until the next one works
+		if _, wanted := m.wanted[d]; !wanted && complete { // a relay stays until the next one works
 			delete(m.places, d)
 		} else if p.held.Load() {
-			c.minders = append(c.minders, d)
+			c.relays = append(c.relays, d)
 		}
 	}
-	slices.SortFunc(c.minders, demes.DeviceID.Compare)
+	slices.SortFunc(c.relays, demes.DeviceID.Compare)
 	c.wanted = slices.Collect(maps.Keys(m.wanted))
 	return c, wait
 }
 
-// sift returns the peers that can be minders, and forgets what was true of links that are gone.
-func (m *minders) sift(sights []sight) map[demes.DeviceID]sight {
+// sift returns the peers that can be relays, and forgets what was true of links that are gone.
+func (m *sleepRelays) sift(sights []sight) map[demes.DeviceID]sight {
 	fit, unfit := map[demes.DeviceID]sight{}, map[demes.DeviceID]*link{}
 	for _, seen := range sights {
 		switch {
@@ -85,7 +86,7 @@ func (m *minders) sift(sights []sight) map[demes.DeviceID]sight {
 }
 
 // failed reports whether a device that was wanted has refused, or was not reached in time.
-func (m *minders) failed(seen sight) bool {
+func (m *sleepRelays) failed(seen sight) bool {
 	if p := m.places[seen.device]; p != nil {
 		return p.link == seen.link && p.refused.Load()
 	}
@@ -94,12 +95,12 @@ func (m *minders) failed(seen sight) bool {
 }
 
 // awaits reports whether the answer of a peer is on its way.
-func (m *minders) awaits(seen sight) bool {
+func (m *sleepRelays) awaits(seen sight) bool {
 	return seen.link != nil && !seen.heard.GetKnows() && !seen.link.notes.unspoken.Load() &&
 		min(time.Since(m.since), time.Since(seen.link.born)) < chooseAfter
 }
 
-func (m *minders) want(devices []demes.DeviceID) {
+func (m *sleepRelays) want(devices []demes.DeviceID) {
 	next := make(map[demes.DeviceID]time.Time, len(devices))
 	for _, d := range devices {
 		next[d] = cmp.Or(m.wanted[d], time.Now())
@@ -108,7 +109,7 @@ func (m *minders) want(devices []demes.DeviceID) {
 }
 
 // hold asks for a place when there is none or it is old, and reports whether there is one.
-func (m *minders) hold(t *Transport, seen sight) bool {
+func (m *sleepRelays) hold(t *Transport, seen sight) bool {
 	if !seen.isDirect() {
 		return false // the dialer sees to that
 	}
@@ -120,7 +121,7 @@ func (m *minders) hold(t *Transport, seen sight) bool {
 		p = &place{link: seen.link}
 		m.places[seen.device] = p
 	}
-	if p.asked.IsZero() || elapsed(p.asked) > nat.RenewAfter {
+	if p.asked.IsZero() || pace.Elapsed(p.asked) > nat.RenewAfter {
 		p.asked = time.Now()
 		t.spawn(func() {
 			err := t.reach.Reserve(p.link.conn)
@@ -135,15 +136,15 @@ func (m *minders) hold(t *Transport, seen sight) bool {
 	return p.held.Load()
 }
 
-// candidate is a peer that could mind this node.
+// candidate is a peer that could relay for this node.
 type candidate struct {
 	device demes.DeviceID
 	note   *wire.Sleep
 	keeper bool
-	wards  int // the sleepers of this node's chats that it minds, this node included
+	wards  int // the sleepers of this node's chats that it relays for, this node included
 }
 
-func (m *minders) candidates(fit map[demes.DeviceID]sight, r *rosters) (list []candidate) {
+func (m *sleepRelays) candidates(fit map[demes.DeviceID]sight, r *rosters) (list []candidate) {
 	for d, seen := range fit {
 		c := candidate{device: d, note: seen.heard, keeper: r.isKeeper(d), wards: len(seen.heard.GetWards())}
 		if m.places[d] != nil {
@@ -154,8 +155,8 @@ func (m *minders) candidates(fit map[demes.DeviceID]sight, r *rosters) (list []c
 	return list
 }
 
-// choose picks as few minders as it takes for each device of the node's chats to share a chat
-// with one. Where everybody sleeps, the smallest id minds the others, and needs no minder itself.
+// choose picks as few relays as it takes for each device of the node's chats to share a chat
+// with one. Where everybody sleeps, the smallest id relays for the others, and needs no relay itself.
 func choose(self demes.DeviceID, candidates []candidate, r *rosters) (chosen []demes.DeviceID) {
 	candidates = slices.DeleteFunc(candidates, func(c candidate) bool { return c.note.GetAsleep() && self.Compare(c.device) < 0 })
 	covered := map[demes.DeviceID]bool{}
@@ -168,14 +169,14 @@ func choose(self demes.DeviceID, candidates []candidate, r *rosters) (chosen []d
 		if len(candidates) == 0 {
 			return chosen
 		}
-		best := slices.MinFunc(candidates, func(x, y candidate) int { return compareMinders(x, y, gains) })
+		best := slices.MinFunc(candidates, func(x, y candidate) int { return compareRelays(x, y, gains) })
 		chosen = append(chosen, best.device)
 		maps.Copy(covered, r.beside(best.device, covered))
 	}
 }
 
-// compareMinders puts the better minder first. All sleepers with the same chats see the same order.
-func compareMinders(x, y candidate, gains map[demes.DeviceID]int) int {
+// compareRelays puts the better relay first. All sleepers with the same chats see the same order.
+func compareRelays(x, y candidate, gains map[demes.DeviceID]int) int {
 	if x.note.GetAsleep() || y.note.GetAsleep() {
 		return cmp.Or(trueFirst(!x.note.GetAsleep(), !y.note.GetAsleep()), x.device.Compare(y.device))
 	}

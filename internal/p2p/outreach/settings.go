@@ -1,4 +1,4 @@
-package p2p
+package outreach
 
 import (
 	"encoding/json"
@@ -19,19 +19,14 @@ type Values interface {
 	SetValue(name string, data []byte) error
 }
 
-// noValues keeps nothing.
-type noValues struct{}
+// NoValues keeps nothing.
+type NoValues struct{}
 
-func (noValues) Value(string) ([]byte, error)  { return nil, nil }
-func (noValues) SetValue(string, []byte) error { return nil }
+func (NoValues) Value(string) ([]byte, error)  { return nil, nil }
+func (NoValues) SetValue(string, []byte) error { return nil }
 
-// mayMapPorts reports whether the router is ever asked.
-func (cfg Config) mayMapPorts() bool {
-	return !cfg.Loopback && !cfg.NoPortMapping && !cfg.Reachable && cfg.Public == ""
-}
-
-// settings says whom the node may ask: what the user has chosen, unless the Config rules it out.
-type settings struct {
+// Settings says whom the node may ask: what the user has chosen, unless a flag rules it out.
+type Settings struct {
 	values              Values
 	dhtFixed, portFixed bool
 
@@ -39,10 +34,10 @@ type settings struct {
 	dht, port atomic.Bool
 }
 
-// openSettings reads the user's choice. If that cannot be read it may have been a no, and
+// OpenSettings reads the user's choice. If that cannot be read it may have been a no, and
 // nobody is asked.
-func openSettings(cfg Config) *settings {
-	s := &settings{values: cfg.Values, dhtFixed: len(cfg.DHT) == 0, portFixed: !cfg.mayMapPorts()}
+func OpenSettings(values Values, hasDHT, mayMapPorts bool) *Settings {
+	s := &Settings{values: values, dhtFixed: !hasDHT, portFixed: !mayMapPorts}
 	var chosen demes.NetworkChange
 	raw, err := s.values.Value(valueSettings)
 	if err == nil && (raw == nil || json.Unmarshal(raw, &chosen) == nil) {
@@ -52,14 +47,16 @@ func openSettings(cfg Config) *settings {
 	return s
 }
 
-func (s *settings) get() demes.NetworkSettings {
+// Get returns what holds now.
+func (s *Settings) Get() demes.NetworkSettings {
 	return demes.NetworkSettings{
 		DHT: s.dht.Load() && !s.dhtFixed, DHTFixed: s.dhtFixed,
 		PortMapping: s.port.Load() && !s.portFixed, PortMappingFixed: s.portFixed,
 	}
 }
 
-func (s *settings) change(c demes.NetworkChange) error {
+// Change keeps the user's choice.
+func (s *Settings) Change(c demes.NetworkChange) error {
 	switch {
 	case s.dhtFixed && c.DHT != nil && *c.DHT:
 		return demes.Problem(demes.CodeNotAllowed, "This node was started without the BitTorrent network",
@@ -82,17 +79,5 @@ func (s *settings) change(c demes.NetworkChange) error {
 	}
 	s.dht.Store(*c.DHT)
 	s.port.Store(*c.PortMapping)
-	return nil
-}
-
-// Settings says whether the DHT and the router may be asked.
-func (t *Transport) Settings() demes.NetworkSettings { return t.settings.get() }
-
-// ChangeSettings keeps the user's choice, and follows it at once.
-func (t *Transport) ChangeSettings(c demes.NetworkChange) error {
-	if err := t.settings.change(c); err != nil {
-		return err
-	}
-	t.reach.CheckPort()
 	return nil
 }

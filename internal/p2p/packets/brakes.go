@@ -1,4 +1,4 @@
-package p2p
+package packets
 
 import (
 	"encoding/binary"
@@ -23,8 +23,8 @@ const (
 	leastTold = 20_000
 )
 
-// brakes slow files down while a call needs the line. Reading slowly is not enough: the sender would still fill
-// the line with each chunk. So it is told the rate, whichever chat it is in.
+// brakes slow files down while a call needs the bandwidth. Reading slowly is not enough: the sender would still fill
+// the link with each chunk. So it is told the rate, whichever chat it is in.
 type brakes struct {
 	until     atomic.Int64 // Unix ns until which any limit holds
 	sent, got atomic.Int64 // bytes under a limit
@@ -72,8 +72,8 @@ func (all *brakes) set(b *brake, rate int) {
 
 // LimitFiles slows all files to so many bits per second in each direction, for some seconds. It returns
 // how many bytes of files were ever sent and got under a limit.
-func (t *Transport) LimitFiles(up, down int) (sent, got int64) {
-	all := &t.brakes
+func (c *Carrier) LimitFiles(up, down int) (sent, got int64) {
+	all := &c.brakes
 	all.mu.Lock()
 	defer all.mu.Unlock()
 	all.set(&all.up, up)
@@ -97,9 +97,9 @@ func (all *brakes) hear(from demes.DeviceID, rate []byte) {
 
 func (all *brakes) areOff() bool { return time.Now().UnixNano() >= all.until.Load() }
 
-// awaitSending waits until bytes of a file may go to a device, and returns how many.
-func (t *Transport) awaitSending(to demes.DeviceID, size int) int {
-	all, now := &t.brakes, time.Now()
+// AwaitSending waits until bytes of a file may go to a device, and returns how many.
+func (c *Carrier) AwaitSending(to demes.DeviceID, size int) int {
+	all, now := &c.brakes, time.Now()
 	if all.areOff() {
 		return size
 	}
@@ -108,13 +108,13 @@ func (t *Transport) awaitSending(to demes.DeviceID, size int) int {
 	wait := max(all.asked[to].take(now, size), all.up.take(now, size))
 	all.mu.Unlock()
 	all.sent.Add(int64(size))
-	t.pause(wait)
+	c.pause(wait)
 	return size
 }
 
-// tellFileRate tells a device that is about to send a file its share, and returns how many bytes to read at once.
-func (t *Transport) tellFileRate(sender demes.DeviceID, size int) int {
-	all, now := &t.brakes, time.Now()
+// TellFileRate tells a device that is about to send a file its share, and returns how many bytes to read at once.
+func (c *Carrier) TellFileRate(sender demes.DeviceID, size int) int {
+	all, now := &c.brakes, time.Now()
 	if all.areOff() {
 		return size
 	}
@@ -128,14 +128,14 @@ func (t *Transport) tellFileRate(sender demes.DeviceID, size int) int {
 	size = all.down.slice(now, size)
 	all.mu.Unlock()
 	if due {
-		t.SendPacket(sender, binary.BigEndian.AppendUint32([]byte{packetFileRate}, uint32(share)), true)
+		c.Send(sender, binary.BigEndian.AppendUint32([]byte{packetFileRate}, uint32(share)), true)
 	}
 	return size
 }
 
-// awaitReading waits for the time of bytes that were read.
-func (t *Transport) awaitReading(size int) {
-	all := &t.brakes
+// AwaitReading waits for the time of bytes that were read.
+func (c *Carrier) AwaitReading(size int) {
+	all := &c.brakes
 	if all.areOff() {
 		return
 	}
@@ -143,13 +143,13 @@ func (t *Transport) awaitReading(size int) {
 	wait := all.down.take(time.Now(), size)
 	all.mu.Unlock()
 	all.got.Add(int64(size))
-	t.pause(wait)
+	c.pause(wait)
 }
 
-func (t *Transport) pause(wait time.Duration) {
+func (c *Carrier) pause(wait time.Duration) {
 	if wait > 0 {
 		select {
-		case <-t.ctx.Done():
+		case <-c.ctx.Done():
 		case <-time.After(wait):
 		}
 	}

@@ -1,4 +1,4 @@
-package p2p
+package libhost
 
 import (
 	"context"
@@ -8,25 +8,24 @@ import (
 	"github.com/libp2p/go-libp2p/core/host"
 	"github.com/libp2p/go-libp2p/core/network"
 	"github.com/libp2p/go-libp2p/core/peer"
-	"github.com/libp2p/go-libp2p/core/protocol"
 	"github.com/libp2p/go-libp2p/core/transport"
 	"github.com/libp2p/go-libp2p/p2p/net/swarm"
 	"github.com/libp2p/go-libp2p/p2p/protocol/circuitv2/client"
 	ma "github.com/multiformats/go-multiaddr"
 )
 
-// circuits is libp2p's transport for relayed connections, with one addition: it makes a circuit to
+// Circuits is libp2p's transport for relayed connections, with one addition: it makes a circuit to
 // a peer that is connected already. The swarm does not dial such a peer, but it takes whatever a
 // listener accepts.
-type circuits struct {
+type Circuits struct {
 	*client.Client
 	upgrader transport.Upgrader
 	accepted chan transport.CapableConn
 	ended    chan struct{} // closed with the listener
 }
 
-// start adds the transport to a host. It needs c.upgrader.
-func (c *circuits) start(h host.Host, s *swarm.Swarm) (err error) {
+// AddTo adds the transport to a host. The host must be one that New made with it.
+func (c *Circuits) AddTo(h host.Host, s *swarm.Swarm) (err error) {
 	if c.Client, err = client.New(h, c.upgrader); err != nil {
 		return fmt.Errorf("start relayed connections: %w", err)
 	}
@@ -41,24 +40,8 @@ func (c *circuits) start(h host.Host, s *swarm.Swarm) (err error) {
 	return nil
 }
 
-// linkedHost is the host as relays and their clients use it. It opens their streams on the link
-// that counts: libp2p might choose a second connection that is about to be closed.
-type linkedHost struct {
-	host.Host
-	t *Transport
-}
-
-func (h linkedHost) NewStream(ctx context.Context, id peer.ID, protocols ...protocol.ID) (network.Stream, error) {
-	if p := h.t.pairWith(id); p != nil && len(protocols) == 1 {
-		if seen := p.sight(); seen.isDirect() {
-			return openStream(ctx, seen.link.conn, protocols[0])
-		}
-	}
-	return h.Host.NewStream(ctx, id, protocols...)
-}
-
 // Listen implements transport.Transport.
-func (c *circuits) Listen(addr ma.Multiaddr) (transport.Listener, error) {
+func (c *Circuits) Listen(addr ma.Multiaddr) (transport.Listener, error) {
 	inner, err := c.Client.Listen(addr)
 	if err != nil {
 		return nil, err
@@ -78,7 +61,7 @@ func (c *circuits) Listen(addr ma.Multiaddr) (transport.Listener, error) {
 
 type circuitListener struct {
 	transport.Listener
-	circuits *circuits
+	circuits *Circuits
 }
 
 func (l circuitListener) Accept() (transport.CapableConn, error) {
@@ -90,8 +73,8 @@ func (l circuitListener) Accept() (transport.CapableConn, error) {
 	}
 }
 
-// add dials a peer through a relay that is connected, and hands the connection to the swarm.
-func (c *circuits) add(ctx context.Context, relay, to peer.ID) error {
+// Connect dials a peer through a relay that is connected, and hands the connection to the swarm.
+func (c *Circuits) Connect(ctx context.Context, relay, to peer.ID) error {
 	addr, err := ma.NewMultiaddr(fmt.Sprintf("/p2p/%s/p2p-circuit", relay))
 	if err != nil {
 		return err
@@ -125,8 +108,8 @@ func (c ownCircuit) Stat() (stat network.ConnStats) {
 	return stat
 }
 
-// isDialled reports whether this node has dialled a connection.
-func isDialled(conn network.Conn) bool {
+// IsDialled reports whether this node has dialled a connection.
+func IsDialled(conn network.Conn) bool {
 	stat := conn.Stat()
 	return stat.Direction == network.DirOutbound || stat.Extra[ownCircuitKey{}] != nil
 }
