@@ -1,7 +1,8 @@
-import { expect, it } from 'vitest'
+import { expect, it, vi } from 'vitest'
 import type { Api } from '../api/client'
 import { ApiError } from '../api/request'
 import { followJoin } from './joining'
+import { Session } from './session'
 import { Store } from './store'
 
 const problem = { code: 'bad-input', title: 'This is no link', detail: '' }
@@ -9,8 +10,10 @@ const problem = { code: 'bad-input', title: 'This is no link', detail: '' }
 /** Begins a join whose request the node has not answered yet. */
 function begin(store: Store) {
   let answer: (started: Promise<{ join: string }>) => void = () => undefined
+  const session = new Session(store)
   const api = { join: () => new Promise((resolve) => { answer = resolve }), joinState: () => Promise.resolve(null) }
-  const ended = followJoin(store, api as unknown as Api, { link: 'a link' })
+  vi.spyOn(session, 'api', 'get').mockReturnValue(api as unknown as Api)
+  const ended = followJoin(session, { link: 'a link' })
   return (started: Promise<{ join: string }>) => {
     answer(started)
     return ended

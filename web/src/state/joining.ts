@@ -28,7 +28,8 @@ async function follow(store: Store, api: Api, id: string): Promise<string | null
   }
 }
 
-export async function followJoin(store: Store, api: Api, target: JoinTarget): Promise<string | null> {
+export async function followJoin(session: Session, target: JoinTarget): Promise<string | null> {
+  const { store, api } = session
   const asking: Join = { join: '', state: 'connecting', tried: [] }
   store.dispatch({ type: 'join', join: asking })
   try {
@@ -39,7 +40,7 @@ export async function followJoin(store: Store, api: Api, target: JoinTarget): Pr
   } catch (error) {
     const problem = problemOf(error)
     if (store.get().join === asking) store.dispatch({ type: 'join', join: { ...asking, state: 'failed', problem } })
-    else store.dispatch({ type: 'toast', toast: { tone: 'problem', title: problem.title, detail: problem.detail } }) // the user has gone on
+    else session.report(problem) // the user has gone on
     return null
   }
 }

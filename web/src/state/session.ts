@@ -271,7 +271,7 @@ export class Session {
   /** Joins a chat. The state shows the progress. Returns whether it worked. */
   async join(target: JoinTarget): Promise<boolean> {
     forgetInvite(this.store)
-    const chat = await followJoin(this.store, this.api, target)
+    const chat = await followJoin(this, target)
     if (chat === null) return false
     await this.refetch()
     this.stopFollowingJoin()
