@@ -84,3 +84,15 @@ it('does not bring back a draft that was just sent from elsewhere', async () => 
   await vi.runAllTimersAsync()
   expect([storedDraft.get('c1'), kept.draft]).toEqual([null, ''])
 })
+
+it('notices a sent draft also if it comes and goes within one moment', async () => {
+  const { kept, store, desk } = page()
+  desk.saveDraft('c1', 'half a thought')
+  await vi.advanceTimersByTimeAsync(2000)
+  for (const [seq, draft] of ['half a thought', ''].entries()) {
+    kept.draft = draft
+    store.dispatch({ type: 'live', event: { type: 'desk', run: 'r1', seq: seq + 1, chat: 'c1', detail: { unread: 0, read_position: 0, notify: 'all', draft } }, at: 0 })
+  }
+  await vi.runAllTimersAsync()
+  expect([storedDraft.get('c1'), kept.draft]).toEqual([null, ''])
+})

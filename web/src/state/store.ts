@@ -1,9 +1,16 @@
 /** Holds the state and notifies subscribers when it changes. */
+import type { LiveEvent } from '../api/types'
 import { reduce } from './reduce'
 import { type Action, initialState, type State } from './state'
 
 /** Live events are collected for this long before the page is drawn again: hundreds may arrive at once. */
 const COLLECT_MS = 30
+
+/** A draft is not collected: who misses that it came and went would bring back one that was sent elsewhere. */
+function changesDraft(before: State, after: State, event: LiveEvent): boolean {
+  const draftIn = ({ rooms }: State) => ('chat' in event ? rooms[event.chat ?? '']?.chat.desk.draft : '') ?? ''
+  return draftIn(before) !== draftIn(after)
+}
 
 export class Store {
   #state: State = initialState
@@ -13,10 +20,10 @@ export class Store {
   get = (): State => this.#state
 
   dispatch = (action: Action): void => {
-    const next = reduce(this.#state, action)
-    if (next === this.#state) return
-    this.#state = next
-    if (action.type === 'live') this.#collecting ??= setTimeout(this.#notify, COLLECT_MS)
+    const before = this.#state
+    this.#state = reduce(before, action)
+    if (this.#state === before) return
+    if (action.type === 'live' && !changesDraft(before, this.#state, action.event)) this.#collecting ??= setTimeout(this.#notify, COLLECT_MS)
     else this.#notify()
   }
 
