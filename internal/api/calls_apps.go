@@ -34,11 +34,7 @@ type appsOutput struct {
 }
 
 func listApps(ctx context.Context, n *node.Node, in *route.ChatPath) (*route.Answer[appsOutput], error) {
-	id, err := route.ChatID(in.Chat)
-	if err != nil {
-		return nil, err
-	}
-	apps, err := n.Apps(ctx, id)
+	apps, err := n.Apps(ctx, in.ChatID())
 	return route.Answered(appsOutput{route.List(apps)}, err)
 }
 
@@ -54,10 +50,7 @@ type runOutput struct {
 }
 
 func (s *Server) startApp(ctx context.Context, n *node.Node, in *route.MessagePath) (*route.Answer[runOutput], error) {
-	chat, message, err := route.MessageOf(*in)
-	if err != nil {
-		return nil, err
-	}
+	chat, message := in.ChatID(), in.MessageID()
 	app, err := n.OpenApp(ctx, chat, message)
 	if err != nil {
 		return nil, err
@@ -82,11 +75,7 @@ type appStorageInput struct {
 }
 
 func storeForApp(ctx context.Context, n *node.Node, in *appStorageInput) (*route.Empty, error) {
-	chat, message, err := route.MessageOf(in.MessagePath)
-	if err != nil {
-		return nil, err
-	}
-	return route.Done(n.StoreForApp(ctx, chat, message, in.Body.Items))
+	return route.Done(n.StoreForApp(ctx, in.ChatID(), in.MessageID(), in.Body.Items))
 }
 
 type databasesOutput struct {
@@ -94,11 +83,7 @@ type databasesOutput struct {
 }
 
 func appDatabases(ctx context.Context, n *node.Node, in *route.MessagePath) (*route.Answer[databasesOutput], error) {
-	chat, message, err := route.MessageOf(*in)
-	if err != nil {
-		return nil, err
-	}
-	snapshot, err := n.AppDatabases(ctx, chat, message)
+	snapshot, err := n.AppDatabases(ctx, in.ChatID(), in.MessageID())
 	return route.Answered(databasesOutput{snapshot}, err)
 }
 
@@ -110,11 +95,7 @@ type appDatabasesInput struct {
 }
 
 func keepAppDatabases(ctx context.Context, n *node.Node, in *appDatabasesInput) (*route.Empty, error) {
-	chat, message, err := route.MessageOf(in.MessagePath)
-	if err != nil {
-		return nil, err
-	}
-	return route.Done(n.KeepAppDatabases(ctx, chat, message, in.Body.Snapshot))
+	return route.Done(n.KeepAppDatabases(ctx, in.ChatID(), in.MessageID(), in.Body.Snapshot))
 }
 
 type updatesInput struct {
@@ -123,11 +104,7 @@ type updatesInput struct {
 }
 
 func listUpdates(ctx context.Context, n *node.Node, in *updatesInput) (*route.Answer[demes.AppUpdatesView], error) {
-	chat, message, err := route.MessageOf(in.MessagePath)
-	if err != nil {
-		return nil, err
-	}
-	return route.Answered(n.AppUpdates(ctx, chat, message, in.After))
+	return route.Answered(n.AppUpdates(ctx, in.ChatID(), in.MessageID(), in.After))
 }
 
 type updateInput struct {
@@ -144,11 +121,7 @@ type updateInput struct {
 }
 
 func updateApp(ctx context.Context, n *node.Node, in *updateInput) (*route.Empty, error) {
-	chat, message, err := route.MessageOf(in.MessagePath)
-	if err != nil {
-		return nil, err
-	}
-	return route.Done(n.UpdateApp(ctx, chat, message, demes.AppUpdate(in.Body)))
+	return route.Done(n.UpdateApp(ctx, in.ChatID(), in.MessageID(), demes.AppUpdate(in.Body)))
 }
 
 type realtimeInput struct {
@@ -159,11 +132,7 @@ type realtimeInput struct {
 }
 
 func sendRealtime(ctx context.Context, n *node.Node, in *realtimeInput) (*route.Empty, error) {
-	chat, message, err := route.MessageOf(in.MessagePath)
-	if err != nil {
-		return nil, err
-	}
-	return route.Done(n.SendRealtime(ctx, chat, message, in.Body.Packets))
+	return route.Done(n.SendRealtime(ctx, in.ChatID(), in.MessageID(), in.Body.Packets))
 }
 
 type listenInput struct {
@@ -177,13 +146,9 @@ type realtimeOutput struct {
 }
 
 func (s *Server) listenRealtime(ctx context.Context, n *node.Node, in *listenInput) (*route.Answer[realtimeOutput], error) {
-	chat, message, err := route.MessageOf(in.MessagePath)
-	if err != nil {
-		return nil, err
-	}
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	defer context.AfterFunc(s.sockets.end, cancel)() // a node that stops does not wait for it
-	packets, next, err := n.ListenRealtime(ctx, chat, message, in.From)
+	packets, next, err := n.ListenRealtime(ctx, in.ChatID(), in.MessageID(), in.From)
 	return route.Answered(realtimeOutput{route.List(packets), next}, err)
 }

@@ -32,11 +32,7 @@ func listCalls(_ context.Context, n *node.Node, _ *route.Empty) (*route.Answer[c
 }
 
 func getCall(_ context.Context, n *node.Node, in *route.ChatPath) (*route.Answer[demes.CallView], error) {
-	id, err := route.ChatID(in.Chat)
-	if err != nil {
-		return nil, err
-	}
-	return route.Answered(n.Call(id))
+	return route.Answered(n.Call(in.ChatID()))
 }
 
 type joinCallInput struct {
@@ -45,13 +41,9 @@ type joinCallInput struct {
 }
 
 func (s *Server) joinCall(ctx context.Context, n *node.Node, in *joinCallInput) (*route.Answer[demes.CallAnswer], error) {
-	id, err := route.ChatID(in.Chat)
-	if err != nil {
-		return nil, err
-	}
-	joined, err := n.JoinCall(ctx, id, in.Body.CallOffer)
+	joined, err := n.JoinCall(ctx, in.ChatID(), in.Body.CallOffer)
 	if err == nil {
-		s.tieCall(ctx, id, joined.Session)
+		s.tieCall(ctx, in.ChatID(), joined.Session)
 	}
 	return route.Answered(joined, err)
 }
@@ -74,10 +66,7 @@ type feedInput struct {
 }
 
 func (s *Server) feedCall(ctx context.Context, n *node.Node, in *feedInput) (*route.Answer[demes.CallAnswer], error) {
-	id, err := route.ChatID(in.Chat)
-	if err != nil {
-		return nil, err
-	}
+	id := in.ChatID()
 	fed, err := n.FeedCall(ctx, id, in.Body.Session, in.Body.Offer)
 	if view, _ := n.Call(id); err == nil && view.Session != "" {
 		s.tieCall(ctx, id, view.Session)
@@ -91,11 +80,7 @@ type changeCallInput struct {
 }
 
 func changeCall(_ context.Context, n *node.Node, in *changeCallInput) (*route.Answer[demes.CallView], error) {
-	id, err := route.ChatID(in.Chat)
-	if err != nil {
-		return nil, err
-	}
-	return route.Answered(n.ChangeCall(id, in.Body.CallChange))
+	return route.Answered(n.ChangeCall(in.ChatID(), in.Body.CallChange))
 }
 
 type leaveCallInput struct {
@@ -104,17 +89,9 @@ type leaveCallInput struct {
 }
 
 func leaveCall(_ context.Context, n *node.Node, in *leaveCallInput) (*route.Empty, error) {
-	id, err := route.ChatID(in.Chat)
-	if err != nil {
-		return nil, err
-	}
-	return route.Done(n.LeaveCall(id, in.Session))
+	return route.Done(n.LeaveCall(in.ChatID(), in.Session))
 }
 
 func declineCall(_ context.Context, n *node.Node, in *route.ChatPath) (*route.Empty, error) {
-	id, err := route.ChatID(in.Chat)
-	if err != nil {
-		return nil, err
-	}
-	return route.Done(n.DeclineCall(id))
+	return route.Done(n.DeclineCall(in.ChatID()))
 }

@@ -29,11 +29,7 @@ func registerAmends(r *route.Registry) {
 }
 
 func getMessage(ctx context.Context, n *node.Node, in *route.MessagePath) (*route.Answer[demes.MessageView], error) {
-	chat, id, err := route.MessageOf(*in)
-	if err != nil {
-		return nil, err
-	}
-	message, err := n.FindMessage(ctx, chat, id)
+	message, err := n.FindMessage(ctx, in.ChatID(), in.MessageID())
 	return route.Answered(route.WholeMessage(message), err)
 }
 
@@ -45,52 +41,32 @@ type editInput struct {
 }
 
 func editMessage(ctx context.Context, n *node.Node, in *editInput) (*route.Empty, error) {
-	chat, message, err := route.MessageOf(in.MessagePath)
-	if err != nil {
-		return nil, err
-	}
 	if err := messageText(in.Body.Text); err != nil && in.Body.Text != "" { // the node knows whether it is a caption
 		return nil, err
 	}
-	return route.Done(n.EditMessage(ctx, chat, message, in.Body.Text))
+	return route.Done(n.EditMessage(ctx, in.ChatID(), in.MessageID(), in.Body.Text))
 }
 
 func deleteMessage(ctx context.Context, n *node.Node, in *route.MessagePath) (*route.Empty, error) {
-	chat, message, err := route.MessageOf(*in)
-	if err != nil {
-		return nil, err
-	}
-	return route.Done(n.DeleteMessage(ctx, chat, message))
+	return route.Done(n.DeleteMessage(ctx, in.ChatID(), in.MessageID()))
 }
 
 func deleteHere(ctx context.Context, n *node.Node, in *route.MessagePath) (*route.Empty, error) {
-	chat, message, err := route.MessageOf(*in)
-	if err != nil {
-		return nil, err
-	}
-	return route.Done(n.DeleteHere(ctx, chat, message))
+	return route.Done(n.DeleteHere(ctx, in.ChatID(), in.MessageID()))
 }
 
 func clearHistory(ctx context.Context, n *node.Node, in *route.ChatPath) (*route.Empty, error) {
-	chat, err := route.ChatID(in.Chat)
-	if err != nil {
-		return nil, err
-	}
-	return route.Done(n.ClearHistory(ctx, chat))
+	return route.Done(n.ClearHistory(ctx, in.ChatID()))
 }
 
 func react(on bool) func(context.Context, *node.Node, *ReactionPath) (*route.Empty, error) {
 	return func(ctx context.Context, n *node.Node, in *ReactionPath) (*route.Empty, error) {
-		chat, message, err := route.MessageOf(in.MessagePath)
-		if err != nil {
-			return nil, err
-		}
 		emoji := wire.PutEmoji(in.Emoji)
 		if !wire.ValidEmoji(emoji) {
 			p := problem.New(http.StatusBadRequest, demes.CodeBadInput, "This is not an emoji", "React with a single emoji.")
 			p.Errors = []problem.FieldError{{Location: "path.emoji", Message: "is not a single emoji"}}
 			return nil, p
 		}
-		return route.Done(n.React(ctx, chat, message, emoji, on))
+		return route.Done(n.React(ctx, in.ChatID(), in.MessageID(), emoji, on))
 	}
 }

@@ -69,11 +69,7 @@ func registerChats(r *route.Registry) {
 // onChat makes a handler of a method of the node that needs only a chat.
 func onChat(act func(*node.Node, context.Context, demes.ChatID) error) func(context.Context, *node.Node, *route.ChatPath) (*route.Empty, error) {
 	return func(ctx context.Context, n *node.Node, in *route.ChatPath) (*route.Empty, error) {
-		id, err := route.ChatID(in.Chat)
-		if err != nil {
-			return nil, err
-		}
-		return route.Done(act(n, ctx, id))
+		return route.Done(act(n, ctx, in.ChatID()))
 	}
 }
 
@@ -131,11 +127,7 @@ func foundChat(ctx context.Context, n *node.Node, in *foundInput) (*route.Answer
 }
 
 func getChat(ctx context.Context, n *node.Node, in *route.ChatPath) (*route.Answer[demes.ChatView], error) {
-	id, err := route.ChatID(in.Chat)
-	if err != nil {
-		return nil, err
-	}
-	chat, err := n.Chat(ctx, id)
+	chat, err := n.Chat(ctx, in.ChatID())
 	return route.Answered(route.WholeChat(chat), err)
 }
 
@@ -145,11 +137,8 @@ type starter struct{ started sync.Map }
 // startChat starts a lobby. A program may also start the chat that it has created without one,
 // so only the founder's second call is told that the chat has started.
 func (s *starter) startChat(ctx context.Context, n *node.Node, in *route.ChatPath) (*route.Empty, error) {
-	id, err := route.ChatID(in.Chat)
-	if err != nil {
-		return nil, err
-	}
-	err = n.StartChat(ctx, id)
+	id := in.ChatID()
+	err := n.StartChat(ctx, id)
 	if err == nil {
 		s.started.Store(id, true)
 	}
@@ -174,18 +163,14 @@ type readInput struct {
 }
 
 func markRead(ctx context.Context, n *node.Node, in *readInput) (*route.Empty, error) {
-	id, err := route.ChatID(in.Chat)
-	if err != nil {
-		return nil, err
-	}
 	if in.Body.Message == "" {
-		return route.Done(n.MarkRead(ctx, id, in.Body.Position))
+		return route.Done(n.MarkRead(ctx, in.ChatID(), in.Body.Position))
 	}
 	message, err := demes.ParseEventID(in.Body.Message)
 	if err != nil {
 		return nil, demes.Problem(demes.CodeUnknownMessage, "There is no such message", "Open the chat again.")
 	}
-	return route.Done(n.MarkReadThrough(ctx, id, in.Body.Position, &message))
+	return route.Done(n.MarkReadThrough(ctx, in.ChatID(), in.Body.Position, &message))
 }
 
 type deskInput struct {
@@ -201,15 +186,11 @@ type deskInput struct {
 }
 
 func setDesk(ctx context.Context, n *node.Node, in *deskInput) (*route.Answer[demes.DeskView], error) {
-	id, err := route.ChatID(in.Chat)
-	if err != nil {
-		return nil, err
-	}
 	if draft := in.Body.Draft; draft != nil && len(*draft) > 2*demes.MaxText {
 		return nil, problem.BadField("body.draft", "is longer than two messages")
 	}
 	b := in.Body
-	return route.Answered(n.SetDesk(ctx, id, demes.DeskChange{
+	return route.Answered(n.SetDesk(ctx, in.ChatID(), demes.DeskChange{
 		Draft: b.Draft, Notify: b.Notify, MutedUntil: b.MutedUntil.orNil(), Pinned: b.Pinned, Archived: b.Archived, MarkedUnread: b.MarkedUnread,
 	}))
 }
@@ -225,12 +206,8 @@ type inviteInput struct {
 }
 
 func makeInvite(ctx context.Context, n *node.Node, in *inviteInput) (*route.Answer[demes.InviteView], error) {
-	id, err := route.ChatID(in.Chat)
-	if err != nil {
-		return nil, err
-	}
 	if in.Body != nil && in.Body.Keeper {
-		link, expires, err := n.InviteKeeper(ctx, id)
+		link, expires, err := n.InviteKeeper(ctx, in.ChatID())
 		return route.Answered(chatInviteView(n, link, expires), err)
 	}
 	var uses, seconds int
@@ -238,7 +215,7 @@ func makeInvite(ctx context.Context, n *node.Node, in *inviteInput) (*route.Answ
 	if in.Body != nil {
 		uses, seconds, history = in.Body.Uses, in.Body.ExpiresIn, in.Body.History
 	}
-	link, expires, err := n.Invite(ctx, id, uses, time.Duration(seconds)*time.Second, history)
+	link, expires, err := n.Invite(ctx, in.ChatID(), uses, time.Duration(seconds)*time.Second, history)
 	return route.Answered(chatInviteView(n, link, expires), err)
 }
 
@@ -251,15 +228,11 @@ type peopleInput struct {
 }
 
 func addPeople(ctx context.Context, n *node.Node, in *peopleInput) (*route.Empty, error) {
-	id, err := route.ChatID(in.Chat)
-	if err != nil {
-		return nil, err
-	}
 	people, err := accountIDs(in.Body.Accounts)
 	if err != nil {
 		return nil, err
 	}
-	return route.Done(n.AddPeople(ctx, id, people, in.Body.History))
+	return route.Done(n.AddPeople(ctx, in.ChatID(), people, in.Body.History))
 }
 
 func accountIDs(texts []string) (out []demes.AccountID, err error) {
@@ -296,18 +269,14 @@ type handoverInput struct {
 }
 
 func handOver(ctx context.Context, n *node.Node, in *handoverInput) (*route.Empty, error) {
-	id, err := route.ChatID(in.Chat)
-	if err != nil {
-		return nil, err
-	}
 	if in.Body == nil || in.Body.Device == "" {
-		return route.Done(n.Handover(ctx, id, nil))
+		return route.Done(n.Handover(ctx, in.ChatID(), nil))
 	}
 	device, err := deviceID(in.Body.Device)
 	if err != nil {
 		return nil, err
 	}
-	return route.Done(n.Handover(ctx, id, &device))
+	return route.Done(n.Handover(ctx, in.ChatID(), &device))
 }
 
 type continueInput struct {
@@ -322,10 +291,6 @@ type continueOutput struct {
 }
 
 func continueChat(ctx context.Context, n *node.Node, in *continueInput) (*route.Answer[continueOutput], error) {
-	id, err := route.ChatID(in.Chat)
-	if err != nil {
-		return nil, err
-	}
 	var without []demes.DeviceID
 	if in.Body != nil {
 		for _, text := range in.Body.Without {
@@ -336,7 +301,7 @@ func continueChat(ctx context.Context, n *node.Node, in *continueInput) (*route.
 			without = append(without, device)
 		}
 	}
-	return route.Answered(continueOutput{Chat: id.String()}, n.ContinueChat(ctx, id, without))
+	return route.Answered(continueOutput{Chat: in.ChatID().String()}, n.ContinueChat(ctx, in.ChatID(), without))
 }
 
 func removeMember(ctx context.Context, n *node.Node, in *MemberPath) (*route.Empty, error) {
@@ -355,11 +320,7 @@ func registerChanges(r *route.Registry) {
 }
 
 func listChanges(ctx context.Context, n *node.Node, in *route.ChatPath) (*route.Answer[demes.ChangesView], error) {
-	id, err := route.ChatID(in.Chat)
-	if err != nil {
-		return nil, err
-	}
-	changes, err := n.Changes(ctx, id)
+	changes, err := n.Changes(ctx, in.ChatID())
 	return route.Answered(demes.ChangesView{Changes: route.List(changes)}, err)
 }
 

@@ -41,11 +41,7 @@ type file struct {
 }
 
 func exportChat(ctx context.Context, n *node.Node, in *minutesInput) (*file, error) {
-	id, err := route.ChatID(in.Chat)
-	if err != nil {
-		return nil, err
-	}
-	m, err := n.Minutes(ctx, id, transcript.Part{From: in.From, To: in.To, Hide: in.Hide, Signed: in.Signed})
+	m, err := n.Minutes(ctx, in.ChatID(), transcript.Part{From: in.From, To: in.To, Hide: in.Hide, Signed: in.Signed})
 	if err != nil {
 		return nil, err
 	}

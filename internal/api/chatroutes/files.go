@@ -124,10 +124,6 @@ type sendFileInput struct {
 }
 
 func sendFile(ctx context.Context, n *node.Node, in *sendFileInput) (*route.Answer[demes.MessageView], error) {
-	id, err := route.ChatID(in.Chat)
-	if err != nil {
-		return nil, err
-	}
 	file, err := in.file()
 	if err != nil {
 		return nil, err
@@ -138,7 +134,7 @@ func sendFile(ctx context.Context, n *node.Node, in *sendFileInput) (*route.Answ
 	if file.ReplyTo, err = repliedTo("query.reply_to", in.ReplyTo); err != nil {
 		return nil, err
 	}
-	message, err := n.SendFile(ctx, id, file, in.size, in.body, in.Key)
+	message, err := n.SendFile(ctx, in.ChatID(), file, in.size, in.body, in.Key)
 	return route.Answered(route.WholeMessage(message), err)
 }
 
@@ -157,15 +153,11 @@ type filesOutput struct {
 }
 
 func listFiles(ctx context.Context, n *node.Node, in *route.ChatPath) (*route.Answer[filesOutput], error) {
-	id, err := route.ChatID(in.Chat)
+	chat, err := n.Chat(ctx, in.ChatID())
 	if err != nil {
 		return nil, err
 	}
-	chat, err := n.Chat(ctx, id)
-	if err != nil {
-		return nil, err
-	}
-	files, err := n.Files(ctx, id)
+	files, err := n.Files(ctx, in.ChatID())
 	members := 0
 	for _, m := range chat.Members {
 		if !m.Keeper {
@@ -181,15 +173,11 @@ type readFileInput struct {
 }
 
 func readFile(ctx context.Context, n *node.Node, in *readFileInput) (*huma.StreamResponse, error) {
-	id, err := route.ChatID(in.Chat)
-	if err != nil {
-		return nil, err
-	}
 	file, err := demes.ParseHash(in.File)
 	if err != nil {
 		return nil, demes.Problem(demes.CodeUnknownFile, "There is no such file in this chat", "List the files with GET "+route.BasePath+"/chats/{chat}/files.")
 	}
-	view, content, err := n.OpenFile(ctx, id, file)
+	view, content, err := n.OpenFile(ctx, in.ChatID(), file)
 	if err != nil {
 		return nil, err
 	}
@@ -237,10 +225,6 @@ type galleryInput struct {
 }
 
 func gallery(ctx context.Context, n *node.Node, in *galleryInput) (*route.Answer[demes.GalleryPage], error) {
-	id, err := route.ChatID(in.Chat)
-	if err != nil {
-		return nil, err
-	}
-	page, err := n.Gallery(ctx, id, demes.GalleryKind(in.Kind), in.Before, in.Limit)
+	page, err := n.Gallery(ctx, in.ChatID(), demes.GalleryKind(in.Kind), in.Before, in.Limit)
 	return route.Answered(page, err)
 }

@@ -22,11 +22,7 @@ type invitesOutput struct {
 }
 
 func listInvites(ctx context.Context, n *node.Node, in *route.ChatPath) (*route.Answer[invitesOutput], error) {
-	id, err := route.ChatID(in.Chat)
-	if err != nil {
-		return nil, err
-	}
-	invites, err := n.Invites(ctx, id)
+	invites, err := n.Invites(ctx, in.ChatID())
 	return route.Answered(invitesOutput{Invites: route.List(invites)}, err)
 }
 
@@ -36,11 +32,7 @@ type cancelInviteInput struct {
 }
 
 func cancelInvite(ctx context.Context, n *node.Node, in *cancelInviteInput) (*route.Empty, error) {
-	id, err := route.ChatID(in.Chat)
-	if err != nil {
-		return nil, err
-	}
-	return route.Done(n.CancelInvite(ctx, id, in.ID))
+	return route.Done(n.CancelInvite(ctx, in.ChatID(), in.ID))
 }
 
 type inviteAgainInput struct {
@@ -51,15 +43,11 @@ type inviteAgainInput struct {
 }
 
 func inviteAgain(ctx context.Context, n *node.Node, in *inviteAgainInput) (*route.Answer[demes.InviteView], error) {
-	id, err := route.ChatID(in.Chat)
-	if err != nil {
-		return nil, err
-	}
 	old, _, err := pasted.JoinTarget(in.Body.Link)
 	if err != nil {
 		return nil, err
 	}
-	link, expires, err := n.InviteAgain(ctx, id, old)
+	link, expires, err := n.InviteAgain(ctx, in.ChatID(), old)
 	return route.Answered(chatInviteView(n, link, expires), err)
 }
 

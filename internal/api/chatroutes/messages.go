@@ -41,10 +41,6 @@ type sendInput struct {
 }
 
 func sendMessage(ctx context.Context, n *node.Node, in *sendInput) (*route.Answer[demes.MessageView], error) {
-	id, err := route.ChatID(in.Chat)
-	if err != nil {
-		return nil, err
-	}
 	replyTo, err := repliedTo("body.reply_to", in.Body.ReplyTo)
 	if err != nil {
 		return nil, err
@@ -54,13 +50,13 @@ func sendMessage(ctx context.Context, n *node.Node, in *sendInput) (*route.Answe
 		return nil, err
 	}
 	if len(files) > 0 {
-		message, err := n.SendFiles(ctx, id, files, in.Body.Text, replyTo, in.Key, outbox.Forwarded(in.Body.Forwarded))
+		message, err := n.SendFiles(ctx, in.ChatID(), files, in.Body.Text, replyTo, in.Key, outbox.Forwarded(in.Body.Forwarded))
 		return route.Answered(route.WholeMessage(message), err)
 	}
 	if err := messageText(in.Body.Text); err != nil {
 		return nil, err
 	}
-	message, err := n.SendMessage(ctx, id, in.Body.Text, replyTo, in.Key, outbox.Forwarded(in.Body.Forwarded))
+	message, err := n.SendMessage(ctx, in.ChatID(), in.Body.Text, replyTo, in.Key, outbox.Forwarded(in.Body.Forwarded))
 	return route.Answered(route.WholeMessage(message), err)
 }
 
@@ -97,10 +93,7 @@ type pageInput struct {
 }
 
 func listMessages(ctx context.Context, n *node.Node, in *pageInput) (*route.Answer[demes.PageView], error) {
-	id, err := route.ChatID(in.Chat)
-	if err != nil {
-		return nil, err
-	}
+	id := in.ChatID()
 	limit := min(in.Limit, pageMost)
 	if limit == 0 {
 		limit = pageDefault
@@ -180,11 +173,7 @@ type threadInput struct {
 }
 
 func getThread(ctx context.Context, n *node.Node, in *threadInput) (*route.Answer[demes.ThreadView], error) {
-	chat, message, err := route.MessageOf(in.MessagePath)
-	if err != nil {
-		return nil, err
-	}
-	thread, err := n.Thread(ctx, chat, message, in.Before.Value, cmp.Or(min(in.Limit, pageMost), pageDefault))
+	thread, err := n.Thread(ctx, in.ChatID(), in.MessageID(), in.Before.Value, cmp.Or(min(in.Limit, pageMost), pageDefault))
 	if thread.Root != nil {
 		thread.Root = new(route.WholeMessage(*thread.Root))
 	}

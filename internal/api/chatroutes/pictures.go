@@ -76,23 +76,15 @@ type chatPhotoInput struct {
 }
 
 func setChatPicture(ctx context.Context, n *node.Node, in *chatPhotoInput) (*route.Empty, error) {
-	id, err := route.ChatID(in.Chat)
-	if err != nil {
-		return nil, err
-	}
 	photo, err := in.photo()
 	if err != nil {
 		return nil, err
 	}
-	return route.Done(n.SetChatPicture(ctx, id, photo))
+	return route.Done(n.SetChatPicture(ctx, in.ChatID(), photo))
 }
 
 func removeChatPicture(ctx context.Context, n *node.Node, in *route.ChatPath) (*route.Empty, error) {
-	id, err := route.ChatID(in.Chat)
-	if err != nil {
-		return nil, err
-	}
-	return route.Done(n.SetChatPicture(ctx, id, nil))
+	return route.Done(n.SetChatPicture(ctx, in.ChatID(), nil))
 }
 
 type pictureInput struct {

@@ -17,11 +17,7 @@ func registerPins(r *route.Registry) {
 }
 
 func listPins(ctx context.Context, n *node.Node, in *route.ChatPath) (*route.Answer[demes.PinsView], error) {
-	id, err := route.ChatID(in.Chat)
-	if err != nil {
-		return nil, err
-	}
-	pinned, err := n.Pins(ctx, id)
+	pinned, err := n.Pins(ctx, in.ChatID())
 	for i := range pinned {
 		pinned[i] = route.WholeMessage(pinned[i])
 	}
@@ -30,10 +26,6 @@ func listPins(ctx context.Context, n *node.Node, in *route.ChatPath) (*route.Ans
 
 func pinMessage(on bool) func(context.Context, *node.Node, *route.MessagePath) (*route.Empty, error) {
 	return func(ctx context.Context, n *node.Node, in *route.MessagePath) (*route.Empty, error) {
-		chat, message, err := route.MessageOf(*in)
-		if err != nil {
-			return nil, err
-		}
-		return route.Done(n.Pin(ctx, chat, message, on))
+		return route.Done(n.Pin(ctx, in.ChatID(), in.MessageID(), on))
 	}
 }

@@ -38,10 +38,6 @@ type pollInput struct {
 }
 
 func sendPoll(ctx context.Context, n *node.Node, in *pollInput) (*route.Answer[demes.MessageView], error) {
-	id, err := route.ChatID(in.Chat)
-	if err != nil {
-		return nil, err
-	}
 	poll := demes.NewPoll{Question: in.Body.Question, Options: in.Body.Options, Several: in.Body.Several}
 	switch {
 	case in.Body.Kind == "claim":
@@ -49,7 +45,7 @@ func sendPoll(ctx context.Context, n *node.Node, in *pollInput) (*route.Answer[d
 	case in.Body.Limit != 0:
 		return nil, problem.BadField("body.limit", `is only for polls of the kind "claim"`)
 	}
-	message, err := n.SendPoll(ctx, id, poll, in.Key, outbox.Forwarded(in.Body.Forwarded))
+	message, err := n.SendPoll(ctx, in.ChatID(), poll, in.Key, outbox.Forwarded(in.Body.Forwarded))
 	return route.Answered(route.WholeMessage(message), err)
 }
 
@@ -62,19 +58,11 @@ type choiceInput struct {
 }
 
 func choose(ctx context.Context, n *node.Node, in *choiceInput) (*route.Empty, error) {
-	chat, message, err := route.MessageOf(in.MessagePath)
-	if err != nil {
-		return nil, err
-	}
-	return route.Done(n.Choose(ctx, chat, message, demes.Choice{Text: in.Body.Option.text, Number: in.Body.Option.number, Back: in.Body.Back}))
+	return route.Done(n.Choose(ctx, in.ChatID(), in.MessageID(), demes.Choice{Text: in.Body.Option.text, Number: in.Body.Option.number, Back: in.Body.Back}))
 }
 
 func closePoll(ctx context.Context, n *node.Node, in *route.MessagePath) (*route.Empty, error) {
-	chat, message, err := route.MessageOf(*in)
-	if err != nil {
-		return nil, err
-	}
-	return route.Done(n.ClosePoll(ctx, chat, message))
+	return route.Done(n.ClosePoll(ctx, in.ChatID(), in.MessageID()))
 }
 
 // option names an option of a poll by its text or its number.

@@ -35,10 +35,7 @@ type RulesInput struct {
 }
 
 func changeChat(ctx context.Context, n *node.Node, in *changeInput) (*route.Empty, error) {
-	id, err := route.ChatID(in.Chat)
-	if err != nil {
-		return nil, err
-	}
+	id := in.ChatID()
 	if in.Body.Title == nil && in.Body.Description == nil && in.Body.Settings == nil {
 		return nil, problem.BadField("body", "must have a title, a description or settings")
 	}

@@ -33,10 +33,6 @@ func listStars(ctx context.Context, n *node.Node, in *starsInput) (_ *route.Answ
 
 func setStar(on bool) func(context.Context, *node.Node, *route.MessagePath) (*route.Empty, error) {
 	return func(ctx context.Context, n *node.Node, in *route.MessagePath) (*route.Empty, error) {
-		chat, id, err := route.MessageOf(*in)
-		if err != nil {
-			return nil, err
-		}
-		return route.Done(n.Star(ctx, chat, id, on))
+		return route.Done(n.Star(ctx, in.ChatID(), in.MessageID(), on))
 	}
 }

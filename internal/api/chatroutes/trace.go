@@ -22,11 +22,7 @@ type traceInput struct {
 }
 
 func traceMessage(ctx context.Context, n *node.Node, in *traceInput) (*route.Answer[demes.Trace], error) {
-	chat, id, err := route.MessageOf(in.MessagePath)
-	if err != nil {
-		return nil, err
-	}
-	return route.Answered(n.Trace(ctx, chat, id, in.Wake))
+	return route.Answered(n.Trace(ctx, in.ChatID(), in.MessageID(), in.Wake))
 }
 
 func getPrivacy(_ context.Context, n *node.Node, _ *route.Empty) (*route.Answer[demes.Privacy], error) {

@@ -12,17 +12,42 @@ import (
 	"github.com/demes-chat/demes/internal/wire"
 )
 
-// ChatPath names a chat in a path. Embedded types are exported for huma, which
-// looks at no others.
+// ChatPath names a chat in a path. An input that embeds it reaches its handler only with a
+// well-formed id. Embedded types are exported for huma, which looks at no others.
 type ChatPath struct {
 	Chat string `path:"chat" maxLength:"256" doc:"The chat's id."`
+
+	id demes.ChatID
 }
 
-// MessagePath names a message in a path: its id is device/seq.
+// ChatID is the chat that the path names.
+func (p *ChatPath) ChatID() demes.ChatID { return p.id }
+
+func (p *ChatPath) parse() (err error) {
+	p.id, err = ChatID(p.Chat)
+	return err
+}
+
+// MessagePath is the same for a message, whose id is device/seq.
 type MessagePath struct {
-	Chat   string `path:"chat" maxLength:"256" doc:"The chat's id."`
+	ChatPath
 	Device string `path:"device" maxLength:"256" doc:"The first part of the message's id."`
 	Seq    string `path:"seq" maxLength:"32" doc:"The second part of the message's id."`
+
+	message demes.EventID
+}
+
+// MessageID is the message that the path names.
+func (p *MessagePath) MessageID() demes.EventID { return p.message }
+
+func (p *MessagePath) parse() (err error) {
+	if err = p.ChatPath.parse(); err != nil {
+		return err
+	}
+	if p.message, err = demes.ParseEventID(p.Device + "/" + p.Seq); err != nil {
+		return demes.Problem(demes.CodeUnknownMessage, "There is no such message", "List the messages with GET "+BasePath+"/chats/{chat}/messages.")
+	}
+	return nil
 }
 
 // ChatID reads the id in a path. Ids are opaque to callers, so a malformed one names nothing.
@@ -32,18 +57,6 @@ func ChatID(text string) (demes.ChatID, error) {
 		return id, demes.Problem(demes.CodeUnknownChat, "There is no such chat", "List your chats with GET "+BasePath+"/chats.")
 	}
 	return id, nil
-}
-
-// MessageOf reads the chat and the message of a path.
-func MessageOf(in MessagePath) (chat demes.ChatID, message demes.EventID, err error) {
-	if chat, err = ChatID(in.Chat); err != nil {
-		return chat, message, err
-	}
-	message, err = demes.ParseEventID(in.Device + "/" + in.Seq)
-	if err != nil {
-		return chat, message, demes.Problem(demes.CodeUnknownMessage, "There is no such message", "List the messages with GET "+BasePath+"/chats/{chat}/messages.")
-	}
-	return chat, message, nil
 }
 
 // CleanLine cleans a name or a title, and what says which: one line of visible text.

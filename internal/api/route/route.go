@@ -141,12 +141,17 @@ func RegisterWithoutNode[I, O any](r *Registry, op huma.Operation, handle func(c
 }
 
 // withNode gives a handler the node that is served once the request has arrived. The profile
-// may have been locked since the request was let in.
+// may have been locked since the request was let in. It also reads the ids of a ChatPath or MessagePath.
 func withNode[I, O any](r *Registry, handle func(context.Context, *node.Node, *I) (*O, error)) func(context.Context, *I) (*O, error) {
 	return func(ctx context.Context, in *I) (*O, error) {
 		n := r.node()
 		if n == nil {
 			return nil, problem.Locked()
+		}
+		if path, has := any(in).(interface{ parse() error }); has {
+			if err := path.parse(); err != nil {
+				return nil, err
+			}
 		}
 		return handle(ctx, n, in)
 	}

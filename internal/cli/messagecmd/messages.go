@@ -89,17 +89,13 @@ from demes tail --json.`
 
 // Edit makes "demes message edit".
 func Edit(p *task.Program) *cobra.Command {
-	return p.ChatCommand(&cobra.Command{
+	return messageCommand(p, &cobra.Command{
 		Use:   "edit MESSAGE TEXT...",
 		Short: "Edit a message you sent",
 		Long: `Edit a message you sent. "-" reads the new text from standard input.
 "" removes the caption of files.` + aboutMessage,
 		Args: cmdline.NeedsAtLeast("a message", "its new text"),
-	}, func(ctx context.Context, t *task.Task) error {
-		message, err := findMessage(ctx, t, t.Args[0])
-		if err != nil {
-			return err
-		}
+	}, func(ctx context.Context, t *task.Task, message string) error {
 		text, err := t.ReadMessage(t.Args[1:])
 		if err != nil {
 			return err
@@ -122,11 +118,7 @@ members and your other devices keep it. This cannot be undone.` + aboutMessage,
 		Args: cmdline.Needs("a message"),
 	}
 	command.Flags().BoolVar(&here, "for-me", false, "delete it only from this device")
-	return p.ChatCommand(command, func(ctx context.Context, t *task.Task) error {
-		message, err := findMessage(ctx, t, t.Args[0])
-		if err != nil {
-			return err
-		}
+	return messageCommand(p, command, func(ctx context.Context, t *task.Task, message string) error {
 		if here {
 			message += client.Path("here")
 		}
@@ -144,11 +136,7 @@ func React(p *task.Program) *cobra.Command {
 		Args:  cmdline.Needs("a message", "an emoji"),
 	}
 	command.Flags().BoolVar(&off, "off", false, "take your reaction back")
-	return p.ChatCommand(command, func(ctx context.Context, t *task.Task) error {
-		message, err := findMessage(ctx, t, t.Args[0])
-		if err != nil {
-			return err
-		}
+	return messageCommand(p, command, func(ctx context.Context, t *task.Task, message string) error {
 		return t.Node.Call(ctx, putOrDelete(off), message+client.Path("reactions", t.Args[1]), nil, nil)
 	})
 }

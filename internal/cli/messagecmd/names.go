@@ -8,11 +8,24 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/spf13/cobra"
+
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/cli/task"
 	"github.com/demes-chat/demes/internal/cli/wording"
 	"github.com/demes-chat/demes/internal/text/humanparse"
 )
+
+// messageCommand completes a command whose first argument names a message. run gets its path in the API.
+func messageCommand(p *task.Program, command *cobra.Command, run func(ctx context.Context, t *task.Task, message string) error) *cobra.Command {
+	return p.ChatCommand(command, func(ctx context.Context, t *task.Task) error {
+		message, err := findMessage(ctx, t, t.Args[0])
+		if err != nil {
+			return err
+		}
+		return run(ctx, t, message)
+	})
+}
 
 // findMessage finds the message that a word names, by position, id or short id, and returns its path in the API.
 func findMessage(ctx context.Context, t *task.Task, word string) (path string, err error) {

@@ -25,11 +25,7 @@ pinned messages: one more unpins the oldest.`, demes.MaxPins) + aboutMessage,
 		Args: cmdline.Needs("a message"),
 	}
 	command.Flags().BoolVar(&off, "off", false, "unpin it")
-	return p.ChatCommand(command, func(ctx context.Context, t *task.Task) error {
-		message, err := findMessage(ctx, t, t.Args[0])
-		if err != nil {
-			return err
-		}
+	return messageCommand(p, command, func(ctx context.Context, t *task.Task, message string) error {
 		return t.Node.Call(ctx, putOrDelete(off), message+"/pin", nil, nil)
 	})
 }

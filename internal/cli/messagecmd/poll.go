@@ -68,11 +68,7 @@ With --back, you give it back, and the next in line has it.` + aboutMessage,
 	command.Flags().BoolVar(&byText, "text", false, "OPTION is the text of an option")
 	command.Flags().BoolVar(&byNumber, "number", false, "OPTION is the number of an option")
 	command.MarkFlagsMutuallyExclusive("text", "number")
-	return p.ChatCommand(command, func(ctx context.Context, t *task.Task) error {
-		message, err := findMessage(ctx, t, t.Args[0])
-		if err != nil {
-			return err
-		}
+	return messageCommand(p, command, func(ctx context.Context, t *task.Task, message string) error {
 		m, err := client.Get[demes.MessageView](ctx, t.Node, message)
 		if err != nil {
 			return err
@@ -129,11 +125,7 @@ func ClosePoll(p *task.Program) *cobra.Command {
 do not count. Its author, the founder and admins can do this.` + aboutMessage,
 		Args: cmdline.Needs("a message"),
 	}
-	return p.ChatCommand(command, func(ctx context.Context, t *task.Task) error {
-		message, err := findMessage(ctx, t, t.Args[0])
-		if err != nil {
-			return err
-		}
+	return messageCommand(p, command, func(ctx context.Context, t *task.Task, message string) error {
 		return t.CallInOrder(ctx, http.MethodPost, strings.Replace(message, "/messages/", "/polls/", 1)+"/close", nil)
 	})
 }

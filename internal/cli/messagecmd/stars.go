@@ -20,11 +20,7 @@ func Star(p *task.Program) *cobra.Command {
 		Args:  cmdline.Needs("a message"),
 	}
 	command.Flags().BoolVar(&off, "off", false, "remove the star")
-	return p.ChatCommand(command, func(ctx context.Context, t *task.Task) error {
-		message, err := findMessage(ctx, t, t.Args[0])
-		if err != nil {
-			return err
-		}
+	return messageCommand(p, command, func(ctx context.Context, t *task.Task, message string) error {
 		return t.Node.Call(ctx, putOrDelete(off), message+"/star", nil, nil)
 	})
 }

@@ -15,7 +15,7 @@ import (
 
 // Thread makes "demes message thread".
 func Thread(p *task.Program) *cobra.Command {
-	return p.ChatCommand(&cobra.Command{
+	return messageCommand(p, &cobra.Command{
 		Use:   "thread MESSAGE [TEXT...]",
 		Short: "Show a message with its replies, or reply to it",
 		Long: `Show the thread of a message: the message that began it, the replies to that
@@ -25,11 +25,7 @@ With a text, reply to the message. "-" reads the reply from standard input.` + a
 		Example: `  demes message thread 12
   demes message thread 12 count me in`,
 		Args: cmdline.NeedsAtLeast("a message"),
-	}, func(ctx context.Context, t *task.Task) error {
-		message, err := findMessage(ctx, t, t.Args[0])
-		if err != nil {
-			return err
-		}
+	}, func(ctx context.Context, t *task.Task, message string) error {
 		if len(t.Args) > 1 {
 			return reply(ctx, t, message, t.Args[1:])
 		}

@@ -31,11 +31,7 @@ cannot or will not tell are listed with the reason.` + aboutMessage,
 		Args:    cmdline.Needs("a message"),
 	}
 	command.Flags().BoolVar(&wake, "wake", false, "also ask devices that sleep")
-	return p.ChatCommand(command, func(ctx context.Context, t *task.Task) error {
-		path, err := findMessage(ctx, t, t.Args[0])
-		if err != nil {
-			return err
-		}
+	return messageCommand(p, command, func(ctx context.Context, t *task.Task, path string) error {
 		trace, err := client.Get[demes.Trace](ctx, t.Node, fmt.Sprintf("%s/trace?wake=%t", path, wake))
 		if err == nil {
 			t.AnswerTable(trace, traceRows(trace))
