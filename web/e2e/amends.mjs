@@ -93,6 +93,7 @@ export async function amends({ browser, nodes, watch, step }) {
   step('amends: a deletion asks first, and leaves a quiet place')
   await say(bob, 'said too early')
   await row(alice, 'said too early').waitFor()
+  await settled(bob, 'said too early') // the bubble that stands for it until then has no menu
   await row(bob, 'said too early').click({ button: 'right' })
   await bob.getByRole('menuitem', { name: 'Delete for everyone' }).click()
   await bob.getByRole('button', { name: 'Cancel' }).click()

@@ -94,15 +94,16 @@ async function restarted({ alice, nodes, others, id, step }) {
   assert.equal(await log(alice).locator('.is-failed').count(), 0)
 }
 
-async function jumped({ alice, step }) {
+async function jumped({ alice, others, id, step }) {
   step('everyday: jump to a date')
   await alice.getByRole('button', { name: 'More', exact: true }).click()
   await alice.getByRole('menuitem', { name: 'Jump to a date' }).click()
-  await alice.getByRole('textbox', { name: 'Date' }).fill(await alice.evaluate(() => new Date().toLocaleDateString('sv-SE')))
+  const { messages: [oldest] } = await others.alice.call('GET', `/chats/${id}/messages?after=0&limit=1`) // midnight may have passed since
+  await alice.getByRole('textbox', { name: 'Date' }).fill(await alice.evaluate((at) => new Date(at).toLocaleDateString('sv-SE'), oldest.sent_at))
   assert.deepEqual(await axe(alice, 'date'), [])
   await alice.getByRole('button', { name: 'Show messages' }).click()
   const first = row(alice, 'Packing')
-  await until('the first message of today has the focus', async () => await first.evaluate((element) => element === document.activeElement).catch(() => false))
+  await until('the first message of that day has the focus', async () => await first.evaluate((element) => element === document.activeElement).catch(() => false))
   await alice.getByRole('button', { name: 'Latest messages' }).click()
   await row(alice, 'call me').waitFor()
 }
@@ -133,6 +134,7 @@ async function told({ alice, others, id, step }) {
   await alice.getByRole('button', { name: 'More', exact: true }).click()
   await alice.getByRole('menuitem', { name: 'Notifications' }).click()
   await alice.getByRole('menuitemradio', { name: 'Only when I’m mentioned' }).click()
+  await until('her node has the setting', async () => (await others.alice.call('GET', `/chats/${id}`)).desk.notify === 'mentions')
   await look(alice, true)
   await others.bob.call('POST', `/chats/${id}/messages`, { text: 'not for you' })
   await others.bob.call('POST', `/chats/${id}/messages`, { text: 'but this, @alice' })

@@ -136,11 +136,14 @@ async function hostileMember({ browser, nodes, watch, step, problems }) {
   for (const pasted of PASTED) {
     const field = page.getByLabel('Invite link', { exact: true })
     await field.fill(pasted)
-    await page.getByRole('button', { name: 'Join', exact: true }).click()
-    const again = page.getByRole('button', { name: /^Back$|Continue in the background/ })
-    await Promise.race([again.waitFor(), page.locator('.toast').first().waitFor()])
+    const [answer] = await Promise.all([
+      page.waitForResponse((each) => each.request().method() === 'POST' && each.url().endsWith('/joins')),
+      page.getByRole('button', { name: 'Join', exact: true }).click(),
+    ])
+    const again = page.getByRole('button', { name: answer.ok() ? /^Back$|Continue in the background/ : /^Back$/ })
+    await again.waitFor()
     await harmless(page, `pasted ${pasted}`)
-    if (await again.isVisible()) await again.click()
+    await again.click()
   }
   await page.close()
   await context.close()

@@ -72,6 +72,7 @@ export async function secondDevice({ alice, bob, browser, nodes, open, watch, st
   await alice.getByRole('button', { name: 'Remove from chat' }).click()
   await alice.getByRole('button', { name: 'Remove', exact: true }).click()
   await bob.getByText('You were removed from this chat').first().waitFor()
+  await alice.getByRole('button', { name: 'Remove from chat', includeHidden: true }).waitFor({ state: 'detached' }) // his card closes when her node answers
   await alice.getByRole('button', { name: 'Members' }).click()
   for (const page of [alice, bob]) await chatIn(page, /^First/).click()
   await composer(alice).waitFor()

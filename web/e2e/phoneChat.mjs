@@ -21,9 +21,12 @@ export async function phoneChat(nodes) {
   await bob.upload(`${chat}/files?name=dot.gif&type=image/gif&width=1&height=1`, GIF)
   await send({ bob, id, caption: 'An app', files: WANDERER })
   await bob.call('POST', `${chat}/polls`, { question: 'Lunch?', options: ['Lake', 'Ridge'] })
+  const aliceHas = (position) => until(`alice has ${position} messages`, async () => (await alice.call('GET', chat)).position === position)
+  await aliceHas(6) // else hers could come before one of them
   const own = await alice.call('POST', `${chat}/messages`, { text: 'I bring the stove' })
   await until('bob has it', () => bob.call('PUT', `${chat}/messages/${own.id}/reactions/👍`).then(() => true, () => false))
   await say('See you at the station')
+  await aliceHas(8)
   const { title } = await alice.call('GET', chat)
   return { alice, bob, id, title, say }
 }

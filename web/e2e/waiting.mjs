@@ -15,17 +15,18 @@ export async function waiting({ browser, nodes, watch, step }) {
   page.setDefaultTimeout(60_000)
   watch(page, 'bob')
   await page.goto(nodes.urls.bob)
+  const progress = page.locator('.join')
   const follow = async () => {
     await page.getByLabel('Invite link', { exact: true }).fill(link)
     await page.getByRole('button', { name: 'Join', exact: true }).click()
-    await page.getByText('Waiting for alice to come online.').waitFor()
+    await progress.getByText('Waiting for alice to come online.').waitFor() // the list may still have a cancelled one
   }
   await follow()
   await page.getByText('Addresses tried').waitFor()
   assert.equal(await page.locator('.tried').isVisible(), false)
 
   step('waiting: it can be cancelled')
-  await page.getByRole('button', { name: 'Cancel' }).click()
+  await progress.getByRole('button', { name: 'Cancel' }).click()
   await until('nothing waits', async () => (await member(nodes.urls.bob).call('GET', '/joins')).joins.length === 0)
 
   step('waiting: it is listed after a restart, and finishes by itself')
