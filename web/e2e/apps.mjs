@@ -33,7 +33,9 @@ async function checklist({ pages, step }) {
   await until('the app has the theme of the page', async () => (await alice.locator('html').evaluate((root) => getComputedStyle(root).colorScheme)) === 'dark')
   await add(alice, 'Milk')
   await Promise.all(lists.map((list) => list.getByRole('checkbox', { name: 'Milk' }).waitFor()))
-  await Promise.all([add(alice, 'Bread'), add(bob, '<b>Honey</b>'), alice.getByRole('checkbox', { name: 'Milk' }).check(), bob.getByRole('checkbox', { name: 'Milk' }).check()])
+  // One thing at a time in each page: a click would take the focus from the field.
+  await Promise.all([alice, bob].map((list) => list.getByRole('checkbox', { name: 'Milk' }).check()))
+  await Promise.all([add(alice, 'Bread'), add(bob, '<b>Honey</b>')])
   const seen = () => Promise.all(lists.map((list) => list.locator('main').innerText()))
   await until('all see the same three things', async () => {
     const [first, ...rest] = await seen()

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict'
 import { BROWSERS } from './browser.mjs'
 import { formats } from './formats.mjs'
 import { member, until } from './member.mjs'
-import { composer, log, row } from './page.mjs'
+import { composer, log, row, settled } from './page.mjs'
 
 const SOON_MS = 60_000
 const PLACE = '52.5200 N 13.4050 E'
@@ -111,6 +111,7 @@ async function voices({ sender, other, stored, kind, step }) {
   await record(other, 'and me')
   const answer = await stored('Voice message', id)
   for (const page of [sender, other]) {
+    await settled(page, 'and me') // its row moves the other one, and a click at that moment misses
     for (const caption of ['hear me', 'and me']) await plays(page, caption)
     for (const recording of [content, answer.content]) assert.ok(await decoded(page, recording) > 0, 'a recording is empty')
   }
