@@ -6,6 +6,7 @@ import { chat } from '../testing/samples'
 import { ChatMenu } from './ChatMenu'
 
 afterEach(cleanup)
+afterEach(() => vi.useRealTimers())
 
 async function open(desk: Partial<Desk> = {}) {
   const drawn = draw(<></>)
@@ -32,6 +33,7 @@ it('mutes a chat for some hours', async () => {
 })
 
 it('says until when a chat is muted, and ends that with another choice', async () => {
+  vi.setSystemTime(new Date(2026, 10, 22, 12)) // a time after midnight would name its day
   const setDesk = await open({ muted_until: new Date(Date.now() + 60_000).toISOString() })
   enter('Notifications')
   expect(screen.getByRole('menuitemradio', { checked: true }).textContent).toMatch(/^Muted until \d/)
