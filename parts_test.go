@@ -24,13 +24,14 @@ func TestThePartsOfAChatOwnTheirState(t *testing.T) {
 
 func TestTrespassesAreNoticed(t *testing.T) {
 	for _, source := range []string{
-		`type T struct{ *session.Session }`,
-		`type T struct{ s *session.Session; Dirty bool }`,
+		`type T struct{ s *session.Session }`,
+		`type T struct{ *session.Peers }`,
+		`type T struct{ facts *session.Facts; Dirty bool }`,
 		`type T struct{ o session.Owner }`,
-		`func f() { p.s.State().Term++ }`,
-		`func f() { p.s.Peer(d).Holds()[d] = 1 }`,
-		`func f() { clear(p.s.Peers()) }`,
-		`func f() { p.s.Config().Log.Settled() }`,
+		`func f() { p.facts.State().Term++ }`,
+		`func f() { p.peers.Peer(d).Holds()[d] = 1 }`,
+		`func f() { clear(p.peers.All()) }`,
+		`func f() { p.facts.Config().Log.Settled() }`,
 	} {
 		file, err := parser.ParseFile(token.NewFileSet(), "", "package part; "+source, 0)
 		if err != nil {
@@ -68,6 +69,8 @@ func trespasses(file *ast.File) (faults []string) {
 		case *ast.SelectorExpr:
 			if text := types.ExprString(n); strings.HasSuffix(text, ".Config().Log") {
 				faults = append(faults, "read the log through Store, which notices errors")
+			} else if text == "session.Session" {
+				faults = append(faults, "no part holds the whole session: take the pieces that it needs")
 			} else if text == "session.Owner" && !inChat {
 				faults = append(faults, "only Chat has the session's Owner")
 			}
@@ -84,20 +87,25 @@ func withoutIndex(e ast.Expr) ast.Expr {
 	return e
 }
 
-// sharedFields lists the exported and embedded fields of a type that is the session, or holds it.
+// pieces are the types of package session that have its state.
+var pieces = []string{"Facts", "Turn", "Verifier", "Roster", "Status", "Reads", "Peers", "Hosts", "Peer", "Raft", "Log"}
+
+// sharedFields lists the exported and embedded fields of a type that is a piece of the session, or holds one.
 func sharedFields(spec *ast.TypeSpec) (faults []string) {
 	fields, is := spec.Type.(*ast.StructType)
 	if !is {
 		return nil
 	}
-	isSession := func(f *ast.Field) bool { return types.ExprString(f.Type) == "*session.Session" }
+	isPiece := func(f *ast.Field) bool {
+		return slices.Contains(pieces, strings.TrimPrefix(types.ExprString(f.Type), "*session."))
+	}
 	name := spec.Name.Name
-	if !slices.Contains([]string{"Session", "Peer", "Raft", "Log"}, name) && !slices.ContainsFunc(fields.Fields.List, isSession) {
+	if !slices.Contains(pieces, name) && !slices.ContainsFunc(fields.Fields.List, isPiece) {
 		return nil
 	}
 	for _, f := range fields.Fields.List {
-		if isSession(f) && len(f.Names) == 0 && name != "Chat" {
-			faults = append(faults, name+" embeds the session: hold it in a field")
+		if isPiece(f) && len(f.Names) == 0 {
+			faults = append(faults, name+" embeds a piece of the session: hold it in a field")
 		}
 		if slices.ContainsFunc(f.Names, (*ast.Ident).IsExported) {
 			faults = append(faults, name+" has the exported field "+f.Names[0].Name)

@@ -14,14 +14,8 @@ const maxMethods = 80
 
 // tooLarge are the types with more methods than that, and how many they have. A number may only go down.
 var tooLarge = map[string]int{
-	"internal/chat/contents.Contents":     207,
-	"internal/chat/session.Session":       203,
-	"internal/chat.Chat":                  160,
-	"internal/chat/hosting.Hosting":       113,
-	"internal/node.calls":                 100,
-	"internal/chat/membership.Membership": 99,
-	"internal/chat/outbox.Outbox":         95,
-	"internal/node.runner":                85,
+	"internal/node.calls":  100,
+	"internal/node.runner": 85,
 }
 
 func TestNoLargeTypeGrows(t *testing.T) {

@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"github.com/demes-chat/demes"
-	"github.com/demes-chat/demes/internal/chat/outbox"
+	"github.com/demes-chat/demes/internal/feature/apps"
 	"github.com/demes-chat/demes/internal/wire"
 	"github.com/demes-chat/demes/mls"
 )
@@ -15,14 +15,14 @@ import (
 func TestClaimsThatAreReadLateCount(t *testing.T) {
 	r := newRoomIn(t, mls.X25519, 4)
 	g := r.others(r.host())[0]
-	list, err := r.host().chat.At(r.clock()).outbox.SendPoll("Two tickets", &wire.Poll{Options: []string{"opera"}, Several: true, Places: 2}, "")
+	list, err := r.host().chat.At(r.clock()).Features().Polls.Send("Two tickets", &wire.Poll{Options: []string{"opera"}, Several: true, Places: 2}, "")
 	if err != nil {
 		t.Fatal(err)
 	}
 	r.run(1_000)
 	claim := func(by *guest) {
 		t.Helper()
-		if err := by.chat.At(r.clock()).outbox.Choose(list, 0, false); err != nil {
+		if err := by.chat.At(r.clock()).Features().Polls.Choose(list, 0, false); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -43,9 +43,9 @@ func TestClaimsThatAreReadLateCount(t *testing.T) {
 	}
 	others := []demes.AccountID{}
 	for _, by := range r.others(g) {
-		others = append(others, r.host().chat.State().AccountOf(by.ID))
+		others = append(others, r.host().chat.facts.State().AccountOf(by.ID))
 	}
-	want := fmt.Sprintf("%v %v [] false", others[:2], append(others[2:], g.chat.State().AccountOf(g.ID)))
+	want := fmt.Sprintf("%v %v [] false", others[:2], append(others[2:], g.chat.facts.State().AccountOf(g.ID)))
 	if !r.until(20_000, func() bool { return result(g) == want }) {
 		t.Fatalf("it sees %s, want %s", result(g), want)
 	}
@@ -54,8 +54,8 @@ func TestClaimsThatAreReadLateCount(t *testing.T) {
 			t.Errorf("%s sees %s, want %s", other.Name, got, want)
 		}
 	}
-	last := g.chat.State().Head.Index
-	if g.chat.contents.NoKeysFrom(last, last); !g.shows(list).Poll.Incomplete {
+	last := g.chat.facts.State().Head.Index
+	if g.chat.contents.Fetcher().NoKeysFrom(last, last); !g.shows(list).Poll.Incomplete {
 		t.Error("it lacks something that settled, and does not say that the result may change")
 	}
 }
@@ -64,17 +64,17 @@ func TestClaimsThatAreReadLateCount(t *testing.T) {
 func TestAnActionIsOfWhoseCertificateItHas(t *testing.T) {
 	r := newRoomIn(t, mls.X25519, 3)
 	liar, victim := r.guests[1], r.guests[2]
-	list, err := liar.chat.At(r.clock()).outbox.SendPoll("Lunch?", &wire.Poll{Options: []string{"noon"}}, "")
+	list, err := liar.chat.At(r.clock()).Features().Polls.Send("Lunch?", &wire.Poll{Options: []string{"noon"}}, "")
 	if err != nil {
 		t.Fatal(err)
 	}
-	honest := liar.chat.Config().Cert
-	for _, cert := range []*wire.DeviceCert{victim.chat.Config().Cert, {Version: 1, Device: liar.ID[:], Account: victim.chat.Config().Cert.GetAccount(), Signature: make([]byte, 64)}} {
-		liar.chat.Config().Cert = cert
-		if err := liar.chat.At(r.clock()).outbox.Choose(list, 0, false); err != nil {
+	honest := liar.chat.facts.Config().Cert
+	for _, cert := range []*wire.DeviceCert{victim.chat.facts.Config().Cert, {Version: 1, Device: liar.ID[:], Account: victim.chat.facts.Config().Cert.GetAccount(), Signature: make([]byte, 64)}} {
+		liar.chat.facts.Config().Cert = cert
+		if err := liar.chat.At(r.clock()).Features().Polls.Choose(list, 0, false); err != nil {
 			t.Fatal(err)
 		}
-		liar.chat.Config().Cert = honest
+		liar.chat.facts.Config().Cert = honest
 		r.run(1_000)
 		for _, g := range r.guests {
 			if option := g.shows(list).Poll.Options[0]; len(option.By)+len(option.Pending) != 0 {
@@ -96,11 +96,11 @@ func TestAnAppCannotFloodTheChat(t *testing.T) {
 	for _, after := range []struct {
 		ms   int64
 		took int
-	}{{0, outbox.AppBurst}, {1_000, outbox.AppRate}, {60_000, outbox.AppBurst}} {
+	}{{0, apps.Burst}, {1_000, apps.Rate}, {60_000, apps.Burst}} {
 		now.Mono += after.ms
 		took := 0
-		for range 2 * outbox.AppBurst {
-			if c.At(now).outbox.UpdateApp(message, &wire.AppUpdate{Payload: "1"}) == nil {
+		for range 2 * apps.Burst {
+			if c.At(now).Features().Apps.Update(message, &wire.AppUpdate{Payload: "1"}) == nil {
 				took++
 			}
 		}
@@ -113,15 +113,15 @@ func TestAnAppCannotFloodTheChat(t *testing.T) {
 func TestAClaimLapsesOnlyWhenAllMembersWouldSeeThat(t *testing.T) {
 	r := newRoom(t, 3)
 	ann, bo, cy := r.guests[0], r.guests[1], r.guests[2]
-	list, err := ann.chat.At(r.clock()).outbox.SendPoll("One ticket", &wire.Poll{Options: []string{"opera"}, Places: 1}, "")
+	list, err := ann.chat.At(r.clock()).Features().Polls.Send("One ticket", &wire.Poll{Options: []string{"opera"}, Places: 1}, "")
 	r.done(ann, err)
-	r.done(cy, cy.chat.At(r.clock()).outbox.Choose(list, 0, false))
+	r.done(cy, cy.chat.At(r.clock()).Features().Polls.Choose(list, 0, false))
 	if err := cy.chat.Leave(r.clock()); err != nil {
 		t.Fatal(err)
 	}
 	r.run(5_000)
 	for release, holders := range map[uint32]int{3: 1, wire.Release: 0} {
-		ann.chat.NoteVersion(bo.ID, &wire.Version{Release: release})
+		ann.chat.peers.NoteVersion(bo.ID, &wire.Version{Release: release})
 		if by := ann.shows(list).Poll.Options[0].By; len(by) != holders {
 			t.Errorf("with a member of release %d, the ticket is held by %v", release, by)
 		}

@@ -16,18 +16,18 @@ import (
 // which this device goes on; nil: this one.
 func (c *Chat) Visited(now demes.Now, from demes.DeviceID, answer *wire.JoinAnswer) *Chat {
 	welcome := c.At(now).recovery.Visited(from, answer)
-	if c.setPhase(); welcome == nil || CheckBase(welcome.Base, c.ChatID(), c.Self(), nil) != nil {
+	if c.setPhase(); welcome == nil || CheckBase(welcome.Base, c.facts.ChatID(), c.facts.Self(), nil) != nil {
 		return nil
 	}
-	next, err := Enter(*c.Config(), now, welcome.Base, welcome.Secrets)
-	if err != nil || next.Phase() != demes.PhaseLive && next.Phase() != demes.PhaseLobby {
+	next, err := Enter(*c.facts.Config(), now, welcome.Base, welcome.Secrets)
+	if err != nil || next.facts.Phase() != demes.PhaseLive && next.facts.Phase() != demes.PhaseLobby {
 		return nil
 	}
 	if !welcome.Agreed && (c.grantsMore(next, from) || c.breaksOwnLog(next)) {
 		c.recovery.Doubt()
 		return nil
 	}
-	if c.Err() != nil { // it is not known what its own log has
+	if c.facts.Err() != nil { // it is not known what its own log has
 		return nil
 	}
 	return next
@@ -36,24 +36,24 @@ func (c *Chat) Visited(now demes.Now, from demes.DeviceID, answer *wire.JoinAnsw
 // grantsMore reports whether somebody could do or read more by another chat's state than by this one's.
 // Otherwise a door that makes the state up gains nothing that it could not get by continuing alone.
 func (c *Chat) grantsMore(next *Chat, door demes.DeviceID) bool {
-	if !c.State().MayInvite(door) || c.State().Settings.AdminsInvite && !next.State().Settings.AdminsInvite {
+	if !c.facts.State().MayInvite(door) || c.facts.State().Settings.AdminsInvite && !next.facts.State().Settings.AdminsInvite {
 		return true // it could make up members and invites
 	}
-	for d := range c.State().Members {
-		_, gone := next.State().Gone[d]
-		if there := next.State().Members[d]; d != c.Self() && !c.IsOut(d) && (there == nil && gone || there != nil && there.Leaving) {
+	for d := range c.facts.State().Members {
+		_, gone := next.facts.State().Gone[d]
+		if there := next.facts.State().Members[d]; d != c.facts.Self() && !c.roster.IsOut(d) && (there == nil && gone || there != nil && there.Leaving) {
 			return true // it would cut this device off from that member
 		}
 	}
 	shared := c.sharedWith(next)
-	for d, there := range next.State().Members {
+	for d, there := range next.facts.State().Members {
 		role, reads := demes.RoleMember, uint64(1) // an invite can share the history
-		if here := c.State().FirstDeviceOf(there.Account); here != nil {
-			role, reads = here.Role, min(shared+1, c.State().MayReadFrom(here.Device))
+		if here := c.facts.State().FirstDeviceOf(there.Account); here != nil {
+			role, reads = here.Role, min(shared+1, c.facts.State().MayReadFrom(here.Device))
 		}
-		_, was := c.State().Gone[d]
-		isBack := (c.WasRemoved(there.Account) || was && !c.Departed(d) && !there.Leaving) && c.RemovalOf(there) == nil
-		if d != c.Self() && (isBack || ledger.RoleNumber(there.Role) > ledger.RoleNumber(role) || next.State().MayReadFrom(d) < reads) {
+		_, was := c.facts.State().Gone[d]
+		isBack := (c.roster.WasRemoved(there.Account) || was && !c.roster.Departed(d) && !there.Leaving) && c.roster.RemovalOf(there) == nil
+		if d != c.facts.Self() && (isBack || ledger.RoleNumber(there.Role) > ledger.RoleNumber(role) || next.facts.State().MayReadFrom(d) < reads) {
 			return true
 		}
 	}
@@ -65,24 +65,24 @@ func (c *Chat) grantsMore(next *Chat, door demes.DeviceID) bool {
 func (c *Chat) breaksOwnLog(next *Chat) bool {
 	settled, _ := c.settledAbove(c.sharedWith(next))
 	if len(settled) == 0 {
-		settled, _ = c.settledAbove(max(c.sharedWith(next), c.Log().First()-1))
+		settled, _ = c.settledAbove(max(c.sharedWith(next), c.facts.Log().First()-1))
 	}
 	trial := ledger.NewPending()
 	for _, entry := range settled {
-		trial.Accept(next.State(), entry.Event)
+		trial.Accept(next.facts.State(), entry.Event)
 	}
-	for _, e := range c.Pending().InOrder() {
-		trial.Accept(next.State(), e)
+	for _, e := range c.facts.Pending().InOrder() {
+		trial.Accept(next.facts.State(), e)
 	}
-	seq, hash := c.Pending().End(c.State(), c.Self())
-	seqThere, hashThere := trial.End(next.State(), c.Self())
+	seq, hash := c.facts.Pending().End(c.facts.State(), c.facts.Self())
+	seqThere, hashThere := trial.End(next.facts.State(), c.facts.Self())
 	return seq != seqThere || hash != hashThere
 }
 
 // sharedWith returns the index up to which this device keeps its log when it enters another chat.
 func (c *Chat) sharedWith(next *Chat) uint64 {
-	here, there := c.State().Head, next.State().Head
-	return min(max(c.Lines().SharedUpTo(here.Line, there.Line), next.Lines().SharedUpTo(here.Line, there.Line)), there.Index)
+	here, there := c.facts.State().Head, next.facts.State().Head
+	return min(max(c.facts.Lines().SharedUpTo(here.Line, there.Line), next.facts.Lines().SharedUpTo(here.Line, there.Line)), there.Index)
 }
 
 // rebuildGap is the least time between two earlier states for one member, in ms. Each replays the log.
@@ -92,22 +92,22 @@ const rebuildGap = 10_000
 // fetches all that it has missed. head is where its own log ends. It reports false if the member has to
 // ask again later.
 func (c *Chat) closeGap(base *wire.Base, member demes.DeviceID, head demes.Head) bool {
-	since, rebuiltAt := c.State().Members[member].SinceIndex, c.rebuiltAt.Of(member)
-	from := min(head.Index, c.Lines().SharedUpTo(head.Line, c.State().Head.Line), c.State().Head.Index)
+	since, rebuiltAt := c.facts.State().Members[member].SinceIndex, c.rebuiltAt.Of(member)
+	from := min(head.Index, c.facts.Lines().SharedUpTo(head.Line, c.facts.State().Head.Line), c.facts.State().Head.Index)
 	if from < since && base.GetState().GetIndex() == since {
 		return true // it is the state right after its add, with the welcome
 	}
-	if *rebuiltAt != 0 && c.Now().Mono-*rebuiltAt < rebuildGap {
+	if *rebuiltAt != 0 && c.facts.Now().Mono-*rebuiltAt < rebuildGap {
 		return false
 	}
-	if hash, here := c.HashAt(head.Index); here && from == head.Index && hash != head.Hash {
+	if hash, here := c.facts.HashAt(head.Index); here && from == head.Index && hash != head.Hash {
 		from = 0 // it was told another order
 	}
-	*rebuiltAt = c.Now().Mono
+	*rebuiltAt = c.facts.Now().Mono
 	if state, err := c.snapshots.stateNear(max(from, since)); err == nil { // otherwise the newest state will do
 		base.State, base.Tree, base.Welcome = state.Wire(), state.Group.Tree(), nil
 		if state.Head.Index == since && from < since {
-			base.Welcome = c.membership.WelcomeAt(since)
+			base.Welcome = c.membership.Door().WelcomeAt(since)
 		}
 	}
 	return true
@@ -118,17 +118,17 @@ func (c *Chat) closeGap(base *wire.Base, member demes.DeviceID, head demes.Head)
 // without it, and it knows who sent the state. A stranger is visited, so that the user can be asked.
 func (c *Chat) Invited(now demes.Now, from demes.DeviceID, sent *Chat) (enters bool, err error) {
 	c.At(now)
-	here, there, door := c.State().Members[c.Self()], sent.State().Members[c.Self()], sent.State().Members[from]
+	here, there, door := c.facts.State().Members[c.facts.Self()], sent.facts.State().Members[c.facts.Self()], sent.facts.State().Members[from]
 	if here == nil || there == nil || door == nil {
 		return false, nil
 	}
-	_, was := c.State().Gone[from]
+	_, was := c.facts.State().Gone[from]
 	switch anew := here.SinceIndex != there.SinceIndex || here.SinceMs != there.SinceMs; {
 	case !c.IsAlone():
-	case c.WasRemoved(door.Account) || was && !c.Departed(from) || c.State().IsMember(from) && c.IsOut(from):
+	case c.roster.WasRemoved(door.Account) || was && !c.roster.Departed(from) || c.facts.State().IsMember(from) && c.roster.IsOut(from):
 		return false, demes.Problem(demes.CodeWrongPhase, door.Name+" is no longer in this chat",
 			"This invite does not lead to the other members. To write to "+door.Name+", start another chat.")
-	case !c.State().IsMember(from):
+	case !c.facts.State().IsMember(from):
 		c.recovery.Introduce(from, door.Addresses)
 	default:
 		return anew, nil
@@ -139,8 +139,8 @@ func (c *Chat) Invited(now demes.Now, from demes.DeviceID, sent *Chat) (enters b
 // IsAlone reports whether this device has nobody else on its side of the chat, or cannot go where the
 // others are. Then an invite may lead somewhere.
 func (c *Chat) IsAlone() bool {
-	host, known := c.CurrentHost()
-	with := func(d demes.DeviceID) bool { return c.SameLine(d) && c.Peers()[d].Answered() }
+	host, known := c.hosts.CurrentHost()
+	with := func(d demes.DeviceID) bool { return c.peers.SameLine(d) && c.peers.All()[d].Answered() }
 	apart := c.recovery.Apart()
-	return apart != nil && apart.Step != demes.ApartInvite || !known || host == c.Self() && !slices.ContainsFunc(c.ConnectedMembers(), with)
+	return apart != nil && apart.Step != demes.ApartInvite || !known || host == c.facts.Self() && !slices.ContainsFunc(c.peers.ConnectedMembers(), with)
 }

@@ -19,7 +19,7 @@ func (r *room) sendsApp(by *guest) demes.EventID {
 
 func (r *room) updatesApp(by *guest, app demes.EventID, u *wire.AppUpdate) {
 	r.t.Helper()
-	r.done(by, by.chat.At(r.clock()).outbox.UpdateApp(app, u))
+	r.done(by, by.chat.At(r.clock()).Features().Apps.Update(app, u))
 }
 
 func TestALargeUpdateIsSentOnlyIfAllMembersCanReadIt(t *testing.T) {
@@ -28,29 +28,29 @@ func TestALargeUpdateIsSentOnlyIfAllMembersCanReadIt(t *testing.T) {
 	app := r.sendsApp(ann)
 	large := &wire.AppUpdate{Payload: `"` + strings.Repeat("€", 42_666) + `"`, Info: "a drawing", Summary: "1"}
 	r.updatesApp(ann, app, large)
-	told, _ := bo.chat.contents.AppUpdates(bo.entry(app), 0)
+	told, _ := bo.chat.Features().Apps.Updates(bo.entry(app), 0)
 	if shown := bo.shows(app).App; len(told.Updates) != 1 || string(told.Updates[0].Payload) != large.Payload || shown.Serial != told.Last || shown.Notes[0].Text != "a drawing" || shown.Summary != "1" {
 		t.Errorf("Bo's app is told %d updates, and his chat shows %+v", len(told.Updates), shown)
 	}
-	ann.chat.NoteVersion(bo.ID, nil) // as release 2 says it
-	if err := ann.chat.outbox.UpdateApp(app, large); err == nil || len(ann.chat.outbox.Unsigned()) > 0 || ann.chat.outbox.MaxAppUpdate() != demes.MaxText {
-		t.Errorf("with a member of release 2, apps are told of %d bytes, and a large update gets %v", ann.chat.outbox.MaxAppUpdate(), err)
+	ann.chat.peers.NoteVersion(bo.ID, nil) // as release 2 says it
+	if err := ann.chat.Features().Apps.Update(app, large); err == nil || len(ann.chat.outbox.Unsigned()) > 0 || ann.chat.Features().Apps.MaxUpdate() != demes.MaxText {
+		t.Errorf("with a member of release 2, apps are told of %d bytes, and a large update gets %v", ann.chat.Features().Apps.MaxUpdate(), err)
 	}
 }
 
 func TestAPersonHasAnotherAddressInEachAppAndKeepsAnOldOne(t *testing.T) {
 	r := newRoomIn(t, mls.X25519, 2)
 	ann, bo := r.guests[0], r.guests[1]
-	account := ann.chat.State().AccountOf(ann.ID)
+	account := ann.chat.facts.State().AccountOf(ann.ID)
 	old, one, other := r.sendsApp(bo), r.sendsApp(bo), r.sendsApp(bo)
 	r.updatesApp(ann, old, &wire.AppUpdate{Payload: "1"}) // of release 2
 	addresses := map[demes.AccountID]demes.EventID{}
 	for _, app := range []demes.EventID{old, one, other} {
-		own, err := ann.chat.contents.AppAddress(app, account)
+		own := ann.chat.Features().Apps.Address(app, account)
 		r.updatesApp(ann, app, &wire.AppUpdate{Payload: "2", AppAddress: true})
-		told, _ := bo.chat.contents.AppUpdates(bo.entry(app), 0)
-		if seen := told.Updates[len(told.Updates)-1].Address; err != nil || seen != own.String() {
-			t.Errorf("Ann's address is %s for her (%v), and %s for Bo", own, err, seen)
+		told, _ := bo.chat.Features().Apps.Updates(bo.entry(app), 0)
+		if seen := told.Updates[len(told.Updates)-1].Address; seen != own.String() {
+			t.Errorf("Ann's address is %s for her, and %s for Bo", own, seen)
 		}
 		addresses[own] = app
 	}

@@ -15,23 +15,23 @@ import (
 // apply applies one entry of the order to the state, and adds what follows from it to
 // this turn's output. Nothing else changes the state.
 func (c *Chat) apply(s ledger.Entry) ledger.Outcome {
-	if wire.RulesIn(s.Record) > c.Config().Rules {
+	if wire.RulesIn(s.Record) > c.facts.Config().Rules {
 		panic("chat: an entry with unknown rules was accepted") // neither a voter nor catchUp does
 	}
-	council := c.State().Council
-	removals := c.RemovalsIn(s.Event) // by the members before it
-	c.NoteBefore(s.Event, c.State())
+	council := c.facts.State().Council
+	removals := c.roster.RemovalsIn(s.Event) // by the members before it
+	c.roster.NoteBefore(s.Event, c.facts.State())
 	if s.Event != nil && s.Event.Kind == demes.KindCommit {
-		c.NoteBlocked()
+		c.roster.NoteBlocked()
 	}
 	before := c.changes.Before(s.Event)
-	out, void := c.State().Apply(s)
-	if c.Config().Planted.Has(planted.Diverge) && c.Self()[0]%2 == 0 {
-		c.State().Lamport++
+	out, void := c.facts.State().Apply(s)
+	if c.facts.Config().Planted.Has(planted.Diverge) && c.facts.Self()[0]%2 == 0 {
+		c.facts.State().Lamport++
 	}
 	switch out {
 	case ledger.Consumed:
-		c.NoteAfter(s.Event, void, c.State())
+		c.roster.NoteAfter(s.Event, void, c.facts.State())
 		c.membership.Settled(s.Event, void, removals)
 		c.recordSettled(s, void, before)
 		if s.Record != nil {
@@ -45,9 +45,9 @@ func (c *Chat) apply(s ledger.Entry) ledger.Outcome {
 
 // recordSettled writes an entry to the log and updates the parts that care about it.
 func (c *Chat) recordSettled(s ledger.Entry, void string, before *memberlog.Lineup) {
-	entry := session.EntryOf(c.State(), s, void)
+	entry := session.EntryOf(c.facts.State(), s, void)
 	c.changes.Settled(before, &entry)
-	b := c.Batch()
+	b := c.out.Batch()
 	b.Settled = append(b.Settled, entry)
 	c.shelf.add(sizeOf(entry))
 	c.replication.Settled(entry)
@@ -59,17 +59,17 @@ func (c *Chat) recordSettled(s ledger.Entry, void string, before *memberlog.Line
 			c.haste.said()
 		}
 		c.contents.OpenSettled(&entry)
-		branch := c.Pending().Logs[s.Event.ID.Device]
-		dropped := c.Pending().Settle(s.Event)
+		branch := c.facts.Pending().Logs[s.Event.ID.Device]
+		dropped := c.facts.Pending().Settle(s.Event)
 		c.dropEvents(branch[:len(dropped)], s.Event)
-		if len(dropped) > 1 && s.Event.ID.Device != c.Self() {
+		if len(dropped) > 1 && s.Event.ID.Device != c.facts.Self() {
 			c.reportFork(branch[1:])
 		}
 		if void == ledger.VoidFork {
 			c.saveForkProof(s.Event)
 		}
-		if s.Event.ID.Device == c.Self() && (len(dropped) > 0 || void == ledger.VoidFork) {
-			c.StopAsOldCopy(demes.DeviceID{}, s.Event) // a copy of this device wrote it
+		if s.Event.ID.Device == c.facts.Self() && (len(dropped) > 0 || void == ledger.VoidFork) {
+			c.status.StopAsOldCopy(demes.DeviceID{}, s.Event) // a copy of this device wrote it
 		}
 		if c.outbox.CommitSettled(s.Event.ID) { // judged; what it did not bring about is staged again
 			if void != "" {
@@ -84,9 +84,9 @@ func (c *Chat) recordSettled(s ledger.Entry, void string, before *memberlog.Line
 			c.keys.CommitSettled(s.Event)
 		}
 		if s.Event.Kind == demes.KindProfile && void == "" {
-			c.NoteName(s.Event)
+			c.roster.NoteName(s.Event)
 		}
-		c.outbox.ReadOn(entry)
+		c.outbox.ReadMarks().ReadOn(entry)
 		c.announce(entry)
 	}
 	c.afterApply(s, void)
@@ -98,20 +98,20 @@ func (c *Chat) dropEvents(log []*demes.Event, settled *demes.Event) {
 	var ids []demes.EventID
 	var shown []*demes.Event
 	for _, e := range log {
-		if c.contents.HadSettled(e) && (settled == nil || e.ID != settled.ID) {
+		if c.contents.Aside().HadSettled(e) && (settled == nil || e.ID != settled.ID) {
 			shown = append(shown, e)
 		} else {
 			ids = append(ids, e.ID)
 		}
 	}
-	c.contents.SetAside(shown)
-	if settled != nil && len(log) > 0 && c.contents.HadSettled(log[0]) {
-		c.contents.KeepSpare(log[0], settled)
+	c.contents.Aside().SetAside(shown)
+	if settled != nil && len(log) > 0 && c.contents.Aside().HadSettled(log[0]) {
+		c.contents.Aside().KeepSpare(log[0], settled)
 	}
 	if len(ids) == 0 {
 		return
 	}
-	b := c.Batch()
+	b := c.out.Batch()
 	b.Events = slices.DeleteFunc(b.Events, func(e *demes.Event) bool { // the store would keep these
 		_, dropped := slices.BinarySearchFunc(ids, e.ID, demes.EventID.Compare)
 		return dropped
@@ -129,11 +129,11 @@ func (c *Chat) announce(entry journal.Entry) {
 	e := entry.Event
 	switch {
 	case entry.Position != 0:
-		c.NotifySettled(e.ID)
+		c.out.NotifySettled(e.ID)
 	case e.Kind == demes.KindMessage:
-		c.Notify(session.Notice{Kind: session.NoticeMessage, Event: e.ID})
+		c.out.Notify(session.Notice{Kind: session.NoticeMessage, Event: e.ID})
 	default:
-		c.Notify(session.Notice{Kind: session.NoticeMembers})
+		c.out.Notify(session.Notice{Kind: session.NoticeMembers})
 	}
 }
 
@@ -147,7 +147,7 @@ func (c *Chat) afterApply(s ledger.Entry, void string) {
 	}
 	if void == ledger.VoidFork || s.Event.Kind.Decides() {
 		c.snapshots.saveSoon() // membership is worth a write
-		c.membership.SaveBase()
+		c.membership.Door().SaveBase()
 		c.dropSilenced()
 		c.owner.ForgetGone()
 		c.setPhase()
@@ -157,7 +157,7 @@ func (c *Chat) afterApply(s ledger.Entry, void string) {
 	}
 	if s.Event.Kind == demes.KindStart && void == "" {
 		c.hosting.Started()
-		c.Notify(session.Notice{Kind: session.NoticeMode})
+		c.out.Notify(session.Notice{Kind: session.NoticeMode})
 	}
 }
 
@@ -165,11 +165,11 @@ func (c *Chat) afterApply(s ledger.Entry, void string) {
 // will not be settled. It keeps those of this device. If it comes in again, others may have them,
 // and it must not sign their numbers twice.
 func (c *Chat) dropSilenced() {
-	for _, d := range demes.SortedDevices(c.Pending().Logs) {
-		if m := c.State().Members[d]; d != c.Self() && (m == nil || m.Leaving) {
-			c.dropEvents(c.Pending().Logs[d], nil)
-			c.Pending().Drop(d)
-			c.Notify(session.Notice{Kind: session.NoticeMode}) // messages are gone: look again
+	for _, d := range demes.SortedDevices(c.facts.Pending().Logs) {
+		if m := c.facts.State().Members[d]; d != c.facts.Self() && (m == nil || m.Leaving) {
+			c.dropEvents(c.facts.Pending().Logs[d], nil)
+			c.facts.Pending().Drop(d)
+			c.out.Notify(session.Notice{Kind: session.NoticeMode}) // messages are gone: look again
 		}
 	}
 }
@@ -177,28 +177,28 @@ func (c *Chat) dropSilenced() {
 // requeueEarly keeps an event that was ordered before its dependencies. The host proposes
 // it again.
 func (c *Chat) requeueEarly(e *demes.Event) {
-	switch c.Pending().Accept(c.State(), e) {
+	switch c.facts.Pending().Accept(c.facts.State(), e) {
 	case ledger.Accepted:
 		c.accepted(e, demes.DeviceID{})
 	case ledger.Missing:
-		c.Pending().Buffer(e)
+		c.facts.Pending().Buffer(e)
 	}
-	c.hosting.ProposeAgain()
+	c.hosting.Sequencer().ProposeAgain()
 }
 
 // reportFork sends the host, or who stands in for it, the rest of a branch after another one has settled.
 // That proves the fork, and silences its author. Otherwise what others wrote on top of the branch would wait
 // forever.
 func (c *Chat) reportFork(rest []*demes.Event) {
-	for _, d := range c.Targets() {
-		c.SendEvents(d, rest)
+	for _, d := range c.hosts.Targets() {
+		c.peers.SendEvents(d, rest)
 	}
 }
 
 // saveForkProof keeps an event that contradicts an earlier one of its author. The newest
 // of each author is proof enough.
 func (c *Chat) saveForkProof(e *demes.Event) {
-	c.Put("fork:"+e.ID.Device.String(), wire.Marshal(wire.PutEvent(e)))
+	c.out.Put("fork:"+e.ID.Device.String(), wire.Marshal(wire.PutEvent(e)))
 }
 
 // rollBack takes the settled log back to an index. The events above it become pending
@@ -211,7 +211,7 @@ func (c *Chat) rollBack(to uint64) error {
 	var loose []*demes.Event
 	var lost []journal.Entry
 	for from := to + 1; ; {
-		entries, err := c.Store().Settled(c.ChatID(), from, wire.MaxBatch)
+		entries, err := c.facts.Store().Settled(c.facts.ChatID(), from, wire.MaxBatch)
 		if err != nil {
 			return err
 		}
@@ -226,24 +226,24 @@ func (c *Chat) rollBack(to uint64) error {
 		}
 		from = entries[len(entries)-1].Index + 1
 	}
-	tail := append(loose, c.Pending().InOrder()...)
-	back.Planted = c.Config().Planted
-	c.NoteMembers(c.State().WireMembers())
+	tail := append(loose, c.facts.Pending().InOrder()...)
+	back.Planted = c.facts.Config().Planted
+	c.roster.NoteMembers(c.facts.State().WireMembers())
 	c.owner.SetState(back, ledger.NewPending())
-	c.Pending().Restore(c.State(), tail)
-	b := c.Batch()
+	c.facts.Pending().Restore(c.facts.State(), tail)
+	b := c.out.Batch()
 	b.Unsettle, b.Settled = &to, nil
 	c.keys.Unsettle()
 	c.contents.Unsettle(to)
-	c.contents.NoteSettled(loose)
+	c.contents.Aside().NoteSettled(loose)
 	c.setAsideRefused(tail, func(e *demes.Event) bool { return e.Plain != nil })
 	c.changes.Unsettle(to)
 	c.outbox.Restore()
 	c.membership.Unsettle()
-	c.contents.LowerTitle(to)
-	c.LowerMarks()
-	c.outbox.UnsettleRead(lost)
-	c.UnsettleDepartures()
+	c.metadata.LowerTitle(to)
+	c.reads.LowerMarks()
+	c.outbox.ReadMarks().UnsettleRead(lost)
+	c.roster.UnsettleDepartures()
 	b.Events = append(b.Events, loose...)
 	c.owner.NoteLoaded()
 	c.owner.NoteSynced(back.Head)
@@ -255,5 +255,5 @@ func (c *Chat) rollBack(to uint64) error {
 // setAsideRefused sets aside events that were shown and could not become pending again, usually
 // because their authors are not members here.
 func (c *Chat) setAsideRefused(events []*demes.Event, shown func(*demes.Event) bool) {
-	c.contents.SetAside(slices.DeleteFunc(slices.Clone(events), func(e *demes.Event) bool { return c.Pending().Get(e.ID) != nil || !shown(e) }))
+	c.contents.Aside().SetAside(slices.DeleteFunc(slices.Clone(events), func(e *demes.Event) bool { return c.facts.Pending().Get(e.ID) != nil || !shown(e) }))
 }

@@ -65,7 +65,7 @@ func BeginBackup(cfg session.Config, now demes.Now, saved *journal.Saved, phase 
 	if err != nil {
 		return nil, err
 	}
-	unsent, err := c.contents.SetAsideUnsent(self, saved.Outbox, values)
+	unsent, err := c.contents.Aside().SetAsideUnsent(self, saved.Outbox, values)
 	if err != nil {
 		return nil, err
 	}
@@ -76,19 +76,19 @@ func BeginBackup(cfg session.Config, now demes.Now, saved *journal.Saved, phase 
 // shownSelf returns the device that stands for the user in the chat's view. Until a restored device is let
 // in, that is one of the same account: otherwise the user would count as one of the other people.
 func (c *Chat) shownSelf() demes.DeviceID {
-	if why := c.Trouble(); why != nil && why.Code == demes.CodeRestored {
-		if m := c.State().FirstDeviceOf(c.PersonOf(c.Self())); m != nil {
+	if why := c.facts.Trouble(); why != nil && why.Code == demes.CodeRestored {
+		if m := c.facts.State().FirstDeviceOf(c.roster.PersonOf(c.facts.Self())); m != nil {
 			return m.Device
 		}
 	}
-	return c.Self()
+	return c.facts.Self()
 }
 
 // Values returns the chat's stored values that belong into the backup.
 func (b *Backup) Values() map[string][]byte { return b.values }
 
 // Entries returns about how many entries there are to read.
-func (b *Backup) Entries() uint64 { return b.copy.State().Head.Index }
+func (b *Backup) Entries() uint64 { return b.copy.facts.State().Head.Index }
 
 // Next returns the next part of the log with its contents, and at last the events that have not settled.
 // After that it returns nil.
@@ -97,7 +97,7 @@ func (b *Backup) Next() (*journal.Batch, error) {
 	if err != nil {
 		return nil, err
 	}
-	batch := &journal.Batch{Chat: b.copy.ChatID(), Settled: entries}
+	batch := &journal.Batch{Chat: b.copy.facts.ChatID(), Settled: entries}
 	if len(entries) == 0 {
 		n := min(len(b.held), backupPage)
 		if batch.Events, b.held = b.held[:n], b.held[n:]; n == 0 {
@@ -112,17 +112,17 @@ func (b *Backup) Next() (*journal.Batch, error) {
 			b.Messages++
 		}
 	}
-	return batch, b.copy.Err()
+	return batch, b.copy.facts.Err()
 }
 
 // readLog returns the next entries up to the head at which the backup began.
 func (b *Backup) readLog() ([]journal.Entry, error) {
-	head := b.copy.State().Head
+	head := b.copy.facts.State().Head
 	if b.next > head.Index {
 		return nil, nil
 	}
 	// The last entry is read once more: its hash stands for all before it.
-	entries, err := b.copy.Store().From(b.copy.ChatID(), max(b.last.Index, 1), backupPage)
+	entries, err := b.copy.facts.Store().From(b.copy.facts.ChatID(), max(b.last.Index, 1), backupPage)
 	if err != nil {
 		return nil, err
 	}
@@ -134,7 +134,7 @@ func (b *Backup) readLog() ([]journal.Entry, error) {
 	}
 	entries = slices.DeleteFunc(entries, func(e journal.Entry) bool { return e.Index > head.Index })
 	if len(entries) == 0 {
-		if b.next = head.Index + 1; b.copy.Log().First() <= head.Index { // else the log here begins after the head
+		if b.next = head.Index + 1; b.copy.facts.Log().First() <= head.Index { // else the log here begins after the head
 			return nil, ErrMoved
 		}
 		return nil, nil

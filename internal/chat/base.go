@@ -4,8 +4,8 @@ import (
 	"fmt"
 
 	"github.com/demes-chat/demes"
-	"github.com/demes-chat/demes/internal/chat/contents"
 	"github.com/demes-chat/demes/internal/chat/lines"
+	"github.com/demes-chat/demes/internal/chat/metadata"
 	"github.com/demes-chat/demes/internal/ledger"
 	"github.com/demes-chat/demes/internal/wire"
 )
@@ -17,7 +17,7 @@ func CheckBase(base *wire.Base, id demes.ChatID, self demes.DeviceID, inviter *d
 	if err != nil || found.Chat != id || found.Kind != demes.KindFound {
 		return fmt.Errorf("the base does not begin with this chat's found event: %w", wire.ErrInvalid)
 	}
-	if _, err := contents.OpenTitle(id, base.GetTitle()); err != nil {
+	if _, err := metadata.OpenTitle(id, base.GetTitle()); err != nil {
 		return fmt.Errorf("the base's title: %w", err)
 	}
 	fold, err := checkState(base, id, inviter)

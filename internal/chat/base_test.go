@@ -16,7 +16,7 @@ func TestAJoinerChecksItsBase(t *testing.T) {
 	r := newRoom(t, 3)
 	r.goesOn()
 	c, self, evil := r.host().chat, r.guests[1].ID, ledgertest.NewAuthor(66)
-	inviter := r.guests[2].chat.State().Members[r.guests[2].ID].Account
+	inviter := r.guests[2].chat.facts.State().Members[r.guests[2].ID].Account
 	stranger := demes.AccountID{1}
 	for _, k := range []struct {
 		name    string
@@ -31,7 +31,7 @@ func TestAJoinerChecksItsBase(t *testing.T) {
 		{"without its found event", func(b *wire.Base) { b.Found = nil }, nil, false},
 		{"with another's found event", func(b *wire.Base) { b.Found.Signature[0] ^= 1 }, nil, false},
 		{"with another event of the chat for its found event", func(b *wire.Base) {
-			b.Found = wire.PutEvent(wire.Seal(r.guests[0].Key, wire.Draft{Chat: c.ChatID(), ID: demes.EventID{Device: r.guests[0].ID, Seq: 9}, Kind: demes.KindLeave}))
+			b.Found = wire.PutEvent(wire.Seal(r.guests[0].Key, wire.Draft{Chat: c.facts.ChatID(), ID: demes.EventID{Device: r.guests[0].ID, Seq: 9}, Kind: demes.KindLeave}))
 		}, nil, false},
 		{"with another member", func(b *wire.Base) {
 			b.State.Members = append(b.State.Members, &wire.MemberState{Device: evil.ID[:], Cert: evil.Cert(), Name: "Mallory"})
@@ -51,11 +51,11 @@ func TestAJoinerChecksItsBase(t *testing.T) {
 	} {
 		base := r.base(r.host())
 		k.change(base)
-		if err := CheckBase(base, c.ChatID(), self, k.inviter); (err == nil) != k.good {
+		if err := CheckBase(base, c.facts.ChatID(), self, k.inviter); (err == nil) != k.good {
 			t.Errorf("a base %s: %v", k.name, err)
 		}
 	}
-	if err := CheckBase(r.base(r.host()), c.ChatID(), evil.ID, nil); err == nil {
+	if err := CheckBase(r.base(r.host()), c.facts.ChatID(), evil.ID, nil); err == nil {
 		t.Error("a base in which the joiner is no member is accepted")
 	}
 	if err := CheckBase(r.base(r.host()), demes.ChatID{1}, self, nil); err == nil {

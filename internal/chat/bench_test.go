@@ -13,13 +13,13 @@ import (
 // signed are n messages of one author, ready to be sent.
 func signed(r *room, by *guest, n int) (out []*wire.Event) {
 	c := by.chat
-	m := c.State().Members[by.ID]
+	m := c.facts.State().Members[by.ID]
 	seq, prev := m.LastSeq, m.LastHash
 	plain, commit := wire.PutContent([16]byte{1}, &wire.MessageContent{Text: "a message of some forty characters, or so"})
 	for i := range n {
 		e, err := wire.SealWith(by.Key, wire.Draft{
-			Chat: c.ChatID(), ID: demes.EventID{Device: by.ID, Seq: seq + 1}, Kind: demes.KindMessage, Prev: prev, Seen: c.State().Head,
-			Lamport: c.State().Lamport + uint64(i) + 1, SentAt: r.clock().Wall, Content: commit,
+			Chat: c.facts.ChatID(), ID: demes.EventID{Device: by.ID, Seq: seq + 1}, Kind: demes.KindMessage, Prev: prev, Seen: c.facts.State().Head,
+			Lamport: c.facts.State().Lamport + uint64(i) + 1, SentAt: r.clock().Wall, Content: commit,
 		}, func(context demes.Hash) ([]byte, error) { return c.keys.SealContent(plain, context) })
 		if err != nil {
 			r.t.Fatal(err)
@@ -81,7 +81,7 @@ func BenchmarkThousandMessages(b *testing.B) {
 	b.ReportAllocs()
 	b.ResetTimer()
 	for range b.N {
-		want := by.chat.State().Position + 1_000
+		want := by.chat.facts.State().Position + 1_000
 		for i := range 1_000 {
 			if _, err := by.chat.At(r.clock()).outbox.SendText(fmt.Sprint("message ", i), nil, ""); err != nil {
 				b.Fatal(err)
@@ -90,7 +90,7 @@ func BenchmarkThousandMessages(b *testing.B) {
 		r.pump()
 		settled := func() bool {
 			for _, g := range r.guests {
-				if g.chat.State().Position < want {
+				if g.chat.facts.State().Position < want {
 					return false
 				}
 			}
@@ -114,8 +114,8 @@ func BenchmarkOpen(b *testing.B) {
 		r.pump()
 		r.run(1_000)
 	}
-	if by.chat.State().Position != 10_000 {
-		b.Fatalf("position %d, want 10000", by.chat.State().Position)
+	if by.chat.facts.State().Position != 10_000 {
+		b.Fatalf("position %d, want 10000", by.chat.facts.State().Position)
 	}
 	b.ReportAllocs()
 	b.ResetTimer()
@@ -132,11 +132,11 @@ func BenchmarkView(b *testing.B) {
 	c := r.host().chat
 	for i := range uint64(47) {
 		a := ledgertest.NewAuthor(100 + i)
-		c.State().Members[a.ID] = &ledger.Member{Device: a.ID, Name: a.Name}
-		c.Connected(r.clock(), a.ID)
+		c.facts.State().Members[a.ID] = &ledger.Member{Device: a.ID, Name: a.Name}
+		c.links.Connected(r.clock(), a.ID)
 	}
-	for from := range c.State().Members {
-		for to := range c.State().Members {
+	for from := range c.facts.State().Members {
+		for to := range c.facts.State().Members {
 			c.hosting.StepLatency(from, &wire.Latency{Reports: []*wire.Report{{From: from[:], To: to[:], P50Us: 1_000}}})
 		}
 	}

@@ -17,7 +17,7 @@ func TestAfterAWrongClockEverythingGoesOn(t *testing.T) {
 	right := func(r *room) {
 		r.ahead = 0
 		for _, g := range r.guests { // who reads tells the host its time
-			g.chat.At(r.clock()).outbox.MarkRead(g.chat.State().Position)
+			g.chat.At(r.clock()).outbox.ReadMarks().MarkRead(g.chat.facts.State().Position)
 		}
 		r.run(500)
 	}
@@ -55,13 +55,13 @@ func TestAfterAWrongClockEverythingGoesOn(t *testing.T) {
 			r.ahead = ahead
 			r.goesOn()
 			r.goesOn()
-			if got := r.host().chat.State().LogMs; got < ledgertest.Start+ahead {
+			if got := r.host().chat.facts.State().LogMs; got < ledgertest.Start+ahead {
 				t.Fatalf("log time is %d days ahead, want 300", (got-ledgertest.Start)/24/hour)
 			}
 			c.do(r)
 			r.goesOn()
 			r.goesOn()
-			if got, want := r.host().chat.State().LogMs, r.clock().Wall; got > want+hosting.MaxAheadMs {
+			if got, want := r.host().chat.facts.State().LogMs, r.clock().Wall; got > want+hosting.MaxAheadMs {
 				t.Errorf("log time is still %d hours ahead", (got-want)/hour)
 			}
 		})
@@ -80,9 +80,9 @@ func (r *room) admits(by *guest, who *ledgertest.Author, invite ed25519.PrivateK
 // renews has a guest change its keys when its own program thinks that it may.
 func (r *room) renews(by *guest) {
 	r.t.Helper()
-	epoch := by.chat.State().Epoch
+	epoch := by.chat.facts.State().Epoch
 	by.chat.membership.WantRefresh()
-	if !r.until(20_000, func() bool { return by.chat.State().Epoch > epoch }) {
+	if !r.until(20_000, func() bool { return by.chat.facts.State().Epoch > epoch }) {
 		r.t.Fatalf("%s cannot renew its keys\n%s", by.Name, r)
 	}
 }

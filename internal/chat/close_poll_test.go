@@ -9,7 +9,7 @@ import (
 
 func (r *room) asks(by *guest) demes.EventID {
 	r.t.Helper()
-	id, err := by.chat.At(r.clock()).outbox.SendPoll("Lunch?", &wire.Poll{Options: []string{"noon", "one"}}, "")
+	id, err := by.chat.At(r.clock()).Features().Polls.Send("Lunch?", &wire.Poll{Options: []string{"noon", "one"}}, "")
 	r.done(by, err)
 	return id
 }
@@ -18,18 +18,18 @@ func TestChoicesAfterAPollWasClosedDoNotCount(t *testing.T) {
 	r := newRoom(t, 4)
 	author, early, late := r.followers()[0], r.followers()[1], r.followers()[2]
 	id := r.asks(author)
-	r.done(early, early.chat.At(r.clock()).outbox.Choose(id, 0, false))
+	r.done(early, early.chat.At(r.clock()).Features().Polls.Choose(id, 0, false))
 	r.loses(late)
-	if err := late.chat.At(r.clock()).outbox.Choose(id, 1, false); err != nil {
+	if err := late.chat.At(r.clock()).Features().Polls.Choose(id, 1, false); err != nil {
 		t.Fatal(err)
 	}
-	if err := author.chat.At(r.clock()).outbox.ClosePoll(id, author.shows(id).Poll); err != nil {
+	if err := author.chat.At(r.clock()).Features().Polls.Close(id, author.shows(id).Poll); err != nil {
 		t.Fatal(err)
 	}
 	r.run(1_000)
 	r.finds(late)
 	r.run(10_000)
-	r.done(early, early.chat.At(r.clock()).outbox.Choose(id, 0, true))
+	r.done(early, early.chat.At(r.clock()).Features().Polls.Choose(id, 0, true))
 	for _, g := range r.guests {
 		v := g.shows(id)
 		noon, one := v.Poll.Options[0], v.Poll.Options[1]
@@ -43,7 +43,7 @@ func TestOnlyItsAuthorAndAdminsCloseAPoll(t *testing.T) {
 	r := newRoom(t, 3)
 	founder, author, other := r.guests[0], r.guests[1], r.guests[2]
 	id := r.asks(author)
-	if other.chat.At(r.clock()).outbox.ClosePoll(id, other.shows(id).Poll) == nil {
+	if other.chat.At(r.clock()).Features().Polls.Close(id, other.shows(id).Poll) == nil {
 		t.Error("a member may close somebody else's poll")
 	}
 	r.submits(other, demes.KindAmend, &wire.MessageContent{Amend: wire.ClosePoll(wire.PutRef(id))})
@@ -52,7 +52,7 @@ func TestOnlyItsAuthorAndAdminsCloseAPoll(t *testing.T) {
 			t.Errorf("%s sees %+v with %v after a member without the right has closed it", g.Name, v.Poll, v.Reactions)
 		}
 	}
-	r.done(founder, founder.chat.At(r.clock()).outbox.ClosePoll(id, founder.shows(id).Poll))
+	r.done(founder, founder.chat.At(r.clock()).Features().Polls.Close(id, founder.shows(id).Poll))
 	if by := other.shows(id).Poll.ClosedBy; by == nil || by.Device != founder.ID.String() {
 		t.Errorf("it is closed by %v, want the founder", by)
 	}

@@ -44,7 +44,7 @@ func (r *room) continues(by *guest, without ...*guest) {
 		r.t.Fatal(err)
 	}
 	if !r.until(30_000, func() bool {
-		return r.host() != nil && !slices.ContainsFunc(r.guests, func(g *guest) bool { return g.chat.State().Head.Line != r.host().chat.State().Head.Line })
+		return r.host() != nil && !slices.ContainsFunc(r.guests, func(g *guest) bool { return g.chat.facts.State().Head.Line != r.host().chat.facts.State().Head.Line })
 	}) {
 		r.t.Fatalf("the chat is not continued\n%s", r)
 	}
@@ -58,7 +58,7 @@ func (r *room) meets(lost ...*guest) {
 		r.finds(g)
 	}
 	if !r.until(120_000, func() bool {
-		return r.host() != nil && !slices.ContainsFunc(r.guests, func(g *guest) bool { return g.chat.State().Head != r.host().chat.State().Head })
+		return r.host() != nil && !slices.ContainsFunc(r.guests, func(g *guest) bool { return g.chat.facts.State().Head != r.host().chat.facts.State().Head })
 	}) {
 		r.t.Fatalf("they do not find together\n%s", r)
 	}
@@ -70,7 +70,7 @@ func (r *room) meets(lost ...*guest) {
 func TestAChatIsContinuedWithoutItsCouncil(t *testing.T) {
 	for _, people := range []int{2, 3, 4, 5} {
 		r, lost := parted(t, people)
-		before := r.guests[0].chat.State().Position
+		before := r.guests[0].chat.facts.State().Position
 		alone, err := lost[0].chat.At(r.clock()).outbox.SendText("written alone", nil, "")
 		if err != nil {
 			t.Fatal(err)
@@ -86,12 +86,12 @@ func TestAChatIsContinuedWithoutItsCouncil(t *testing.T) {
 		r.meets(lost...)
 		r.settles(alone)
 		for _, g := range r.guests {
-			if want := before + 2 + uint64(people-len(lost)+people); g.chat.State().Position != want {
-				t.Errorf("of %d people, %s has %d messages, want %d", people, g.Name, g.chat.State().Position, want)
+			if want := before + 2 + uint64(people-len(lost)+people); g.chat.facts.State().Position != want {
+				t.Errorf("of %d people, %s has %d messages, want %d", people, g.Name, g.chat.facts.State().Position, want)
 			}
 			for id, text := range map[demes.EventID]string{alone: "written alone", waiting: "written without a host"} {
 				if v := g.shows(id); v.Text != text {
-					r.until(60_000, func() bool { return g.chat.contents.NoKeys().Empty() && g.waitsFrom() == 0 })
+					r.until(60_000, func() bool { return g.chat.contents.Fetcher().NoKeys().Empty() && g.waitsFrom() == 0 })
 					if v = g.shows(id); v.Text != text {
 						t.Errorf("of %d people, %s reads %q, want %q; %v", people, g.Name, v.Text, text, v.Problem)
 					}
@@ -111,7 +111,7 @@ func TestAMuteVoterDoesNotHideTheWayOut(t *testing.T) {
 	r.guests = r.others(lost)
 	mute := r.others(by)[0]
 	mute.busy = true
-	if r.run(recovery.Patience - 1_000); by.chat.State().Head.Line != 0 {
+	if r.run(recovery.Patience - 1_000); by.chat.facts.State().Head.Line != 0 {
 		t.Fatalf("the council was given no time to elect a host\n%s", r)
 	}
 	if r.run(2_000); !by.chat.IsHost() {
@@ -130,7 +130,7 @@ func TestWhatIsOfferedIsAccepted(t *testing.T) {
 	r.guests = r.others(lost)
 	left := r.others(by)[0]
 	left.restarts()
-	left.chat.Connected(r.clock(), by.ID)
+	left.chat.links.Connected(r.clock(), by.ID)
 	left.busy = true // nobody confirms its memory, so it does nothing more
 	if err := by.chat.Step(r.clock(), left.ID, &wire.Frame{Kind: &wire.Frame_Goodbye{Goodbye: &wire.Goodbye{}}}); err != nil {
 		t.Fatal(err)
@@ -153,7 +153,7 @@ func TestWhoCanBeLeftBehind(t *testing.T) {
 		}
 	}
 	r.run(30_000)
-	if line := by.chat.State().Head.Line; line != 0 {
+	if line := by.chat.facts.State().Head.Line; line != 0 {
 		t.Errorf("after words that were refused the chat is in line %d", line)
 	}
 	r.meets(lost...)
@@ -162,7 +162,7 @@ func TestWhoCanBeLeftBehind(t *testing.T) {
 	}
 	r.run(30_000)
 	r.goesOn()
-	if line := by.chat.State().Head.Line; line != 0 {
+	if line := by.chat.facts.State().Head.Line; line != 0 {
 		t.Errorf("a chat with a host was continued in line %d", line)
 	}
 }
@@ -174,7 +174,7 @@ func (r *room) leaves(g *guest) {
 		r.t.Fatal(err)
 	}
 	by := r.others(g)[0]
-	if !r.until(60_000, func() bool { return by.chat.State().Members[g.ID] == nil && r.host() != nil && r.host() != g }) {
+	if !r.until(60_000, func() bool { return by.chat.facts.State().Members[g.ID] == nil && r.host() != nil && r.host() != g }) {
 		r.t.Fatalf("%s cannot leave\n%s", g.Name, r)
 	}
 	r.loses(g)
@@ -195,8 +195,8 @@ func TestWhoWentOnAloneLeaves(t *testing.T) {
 func TestANewcomerKnowsHowTheChatWentOn(t *testing.T) {
 	r, lost := parted(t, 6)
 	r.continues(r.guests[0], lost...)
-	line := r.guests[0].chat.State().Head.Line
-	r.leaves(r.guest(r.guests[0].chat.Lines().Known[line].First))
+	line := r.guests[0].chat.facts.State().Head.Line
+	r.leaves(r.guest(r.guests[0].chat.facts.Lines().Known[line].First))
 	by, key := r.guests[0], ledgertest.KeyOf(7_000)
 	if _, err := by.chat.At(r.clock()).outbox.Invite(key.Public().(ed25519.PublicKey), 1, hour, false); err != nil {
 		t.Fatal(err)
@@ -206,7 +206,7 @@ func TestANewcomerKnowsHowTheChatWentOn(t *testing.T) {
 	r.guests = append(r.guests, g)
 	r.comesIn(g, by, "10.0.0.9:1", ask, secrets)
 	r.run(2_000)
-	if _, ok := g.chat.Lines().Path(line); !ok || !bytes.Equal(g.chat.Lines().Digest(), by.chat.Lines().Digest()) {
+	if _, ok := g.chat.facts.Lines().Path(line); !ok || !bytes.Equal(g.chat.facts.Lines().Digest(), by.chat.facts.Lines().Digest()) {
 		t.Errorf("the newcomer does not know the line in which it is: %v", ok)
 	}
 	r.goesOn()
@@ -241,7 +241,7 @@ func TestWhoLetSomebodyInFindsBack(t *testing.T) {
 	}
 	r.guests = append(apart, stay...) // the newcomers were let in where the chat is not, and ask again
 	if !r.until(120_000, func() bool {
-		return !slices.ContainsFunc(r.guests, func(g *guest) bool { return g.chat.State().Head != r.guests[0].chat.State().Head })
+		return !slices.ContainsFunc(r.guests, func(g *guest) bool { return g.chat.facts.State().Head != r.guests[0].chat.facts.State().Head })
 	}) {
 		t.Fatalf("they do not find together\n%s", r)
 	}
@@ -253,17 +253,17 @@ func TestALineThatNobodyCanEnter(t *testing.T) {
 	r, lost := parted(t, 4)
 	by := r.guests[0]
 	r.continues(by, lost...)
-	line, liar := by.chat.State().Head.Line, r.guests[1]
+	line, liar := by.chat.facts.State().Head.Line, r.guests[1]
 	entry := by.disk.Entries[1]
 	base := demes.Head{Line: line, Index: entry.Index, Hash: entry.Hash}
-	raw := wire.Marshal(&wire.Continuation{Chat: by.chat.RawChatID(), Parent: line, Base: wire.PutHead(base), First: liar.ID[:]})
+	raw := wire.Marshal(&wire.Continuation{Chat: by.chat.facts.RawChatID(), Parent: line, Base: wire.PutHead(base), First: liar.ID[:]})
 	if err := liar.tells(by, &wire.Frame{Kind: &wire.Frame_Lines{Lines: &wire.Lines{Continuations: [][]byte{raw}}}}); err != nil {
 		t.Fatal(err)
 	}
 	by.chat.recovery.GoTo(lines.LineNumber(raw))
 	r.run(1_000)
-	if by.chat.Trouble() != nil || by.chat.State().Head.Line != line {
-		t.Errorf("it is in line %d, want %d; trouble: %v", by.chat.State().Head.Line, line, by.chat.Trouble())
+	if by.chat.facts.Trouble() != nil || by.chat.facts.State().Head.Line != line {
+		t.Errorf("it is in line %d, want %d; trouble: %v", by.chat.facts.State().Head.Line, line, by.chat.facts.Trouble())
 	}
 	r.goesOn()
 }
@@ -272,16 +272,16 @@ func TestALineThatNobodyCanEnter(t *testing.T) {
 func TestAMoveInVainEnds(t *testing.T) {
 	r, _ := parted(t, 4)
 	by := r.guests[0]
-	base := demes.Head{Index: by.chat.State().Head.Index + 9, Hash: demes.Hash{1}}
-	raw := wire.Marshal(&wire.Continuation{Chat: by.chat.RawChatID(), Base: wire.PutHead(base), First: r.guests[1].ID[:]})
+	base := demes.Head{Index: by.chat.facts.State().Head.Index + 9, Hash: demes.Hash{1}}
+	raw := wire.Marshal(&wire.Continuation{Chat: by.chat.facts.RawChatID(), Base: wire.PutHead(base), First: r.guests[1].ID[:]})
 	if err := r.guests[1].tells(by, &wire.Frame{Kind: &wire.Frame_Lines{Lines: &wire.Lines{Continuations: [][]byte{raw}}}}); err != nil {
 		t.Fatal(err)
 	}
 	by.chat.recovery.GoTo(lines.LineNumber(raw))
-	if r.run(1_000); !by.chat.Moving() {
+	if r.run(1_000); !by.chat.facts.Moving() {
 		t.Fatal("it does not wait for the log")
 	}
-	if !r.until(recovery.Patience, func() bool { return !by.chat.Moving() }) {
+	if !r.until(recovery.Patience, func() bool { return !by.chat.facts.Moving() }) {
 		t.Error("it waits for ever")
 	}
 }
@@ -293,7 +293,7 @@ func TestAVoteComesBackByANewerRecordOnly(t *testing.T) {
 	r := newRoom(t, 3)
 	g := r.backup()
 	c := g.chat
-	was := voting.Record{Term: c.Raft().Group().Term(), Last: c.Raft().Group().LastIndex()}
+	was := voting.Record{Term: c.hosts.Raft().Group().Term(), Last: c.hosts.Raft().Group().LastIndex()}
 	c.voting.LeaveLine(0)
 	if was.Term == 0 || was.Last == 0 {
 		t.Fatalf("it has not voted: %+v", was)
@@ -303,9 +303,9 @@ func TestAVoteComesBackByANewerRecordOnly(t *testing.T) {
 		t.Errorf("after a restart it remembers %+v, want %+v", kept, was)
 	}
 	named := func(slot uint64) bool {
-		c.Raft().Join(nil)
+		c.hosts.Raft().Join(nil)
 		c.voting.CouncilNamed(nil, was.Term+1, slot)
-		return !c.LostVote()
+		return !c.facts.LostVote()
 	}
 	if named(was.Last) {
 		t.Error("a record that it may have acknowledged makes it a voter again")
@@ -326,13 +326,13 @@ func TestWhoHasLeftIsNobodyToWaitFor(t *testing.T) {
 	g := r.guests[1]
 	gone := r.others(g)
 	g.restarts()
-	g.chat.Connected(r.clock(), gone[1].ID)
-	g.chat.Peer(gone[1].ID).NoteAnswer()
-	g.chat.State().Council = []demes.DeviceID{g.ID, gone[1].ID}
+	g.chat.links.Connected(r.clock(), gone[1].ID)
+	g.chat.peers.Peer(gone[1].ID).NoteAnswer()
+	g.chat.facts.State().Council = []demes.DeviceID{g.ID, gone[1].ID}
 	r.now += recovery.Patience
 	for _, left := range []bool{false, true} {
 		if left {
-			g.chat.Peer(gone[1].ID).NoteGoodbye()
+			g.chat.peers.Peer(gone[1].ID).NoteGoodbye()
 		}
 		if offered := g.chat.At(r.clock()).recovery.CouldContinue(); (len(offered) == len(gone)) != left {
 			t.Errorf("left %v: offered to continue without %v", left, offered)
@@ -347,17 +347,17 @@ func TestAConvictedHostCannotForgiveItself(t *testing.T) {
 	judge := r.guests[0]
 	liar, other := r.others(judge)[0], r.others(judge)[1]
 	const line, term = 7, 3
-	judge.chat.State().Head.Line = line // it was there when it heard the lie
-	judge.chat.SetLie(session.Lie{Host: liar.ID, Term: term})
-	judge.chat.State().Head.Line = 0
+	judge.chat.facts.State().Head.Line = line // it was there when it heard the lie
+	judge.chat.hosts.SetLie(session.Lie{Host: liar.ID, Term: term})
+	judge.chat.facts.State().Head.Line = 0
 	says := func(g *guest, term uint64) {
-		judge.chat.NoteHosting(g.ID, &wire.Hosting{Line: line, Term: term, Host: liar.ID[:]})
+		judge.chat.hosts.NoteHosting(g.ID, &wire.Hosting{Line: line, Term: term, Host: liar.ID[:]})
 	}
 	for _, c := range []struct {
 		liar, other uint64 // the terms in which they say that the liar hosts; 0: they do not say so
 		follows     bool
 	}{{term + 1, 0, false}, {term, term, false}, {term + 1, term + 1, true}} {
-		judge.chat.NoteHosting(other.ID, nil)
+		judge.chat.hosts.NoteHosting(other.ID, nil)
 		if says(liar, c.liar); c.other != 0 {
 			says(other, c.other)
 		}

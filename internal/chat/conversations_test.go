@@ -168,19 +168,19 @@ func (c *conversation) act(name, verb, rest string) error {
 		return own.React(c.message(g, rest), "👍", true)
 	case "asks": // "Lunch? noon, one"
 		question, options, _ := strings.Cut(rest, "? ")
-		_, err := own.SendPoll(question+"?", &wire.Poll{Options: strings.Split(options, ", ")}, "")
+		_, err := g.chat.Features().Polls.Send(question+"?", &wire.Poll{Options: strings.Split(options, ", ")}, "")
 		return err
 	case "offers": // "2 Tickets: opera"
 		places, list, _ := strings.Cut(rest, " ")
 		title, options, _ := strings.Cut(list, ": ")
 		n, _ := strconv.Atoi(places)
-		_, err := own.SendPoll(title, &wire.Poll{Options: strings.Split(options, ", "), Several: true, Places: uint32(n)}, "")
+		_, err := g.chat.Features().Polls.Send(title, &wire.Poll{Options: strings.Split(options, ", "), Several: true, Places: uint32(n)}, "")
 		return err
 	case "takes", "returns": // "opera of Tickets"
 		option, title, _ := strings.Cut(rest, " of ")
-		return own.Choose(c.message(g, title), c.option(g, title, option), verb == "returns")
+		return g.chat.Features().Polls.Choose(c.message(g, title), c.option(g, title, option), verb == "returns")
 	case "titles":
-		return own.Retitle(strings.TrimPrefix(rest, "the chat "))
+		return g.chat.metadata.Retitle(strings.TrimPrefix(rest, "the chat "))
 	case "invites":
 		c.joins(rest, "by "+name)
 		return nil
@@ -210,7 +210,7 @@ func (c *conversation) act(name, verb, rest string) error {
 	case "goes":
 		var missing []demes.DeviceID
 		for _, other := range c.all {
-			if c.away[other] || other != g && !g.chat.IsConnected(other.ID) && g.chat.State().IsMember(other.ID) {
+			if c.away[other] || other != g && !g.chat.peers.IsConnected(other.ID) && g.chat.facts.State().IsMember(other.ID) {
 				missing = append(missing, other.ID)
 			}
 		}
@@ -275,15 +275,15 @@ func (c *conversation) option(g *guest, title, text string) int {
 
 func (c *conversation) messages(g *guest) (out []demes.MessageView) {
 	var entries []journal.Entry
-	for from := max(g.chat.Log().First(), 1); len(entries) == 0 && from <= g.chat.State().Head.Index; from++ {
-		entries, _ = g.disk.Settled(g.chat.ChatID(), from, 1<<30)
+	for from := max(g.chat.facts.Log().First(), 1); len(entries) == 0 && from <= g.chat.facts.State().Head.Index; from++ {
+		entries, _ = g.disk.Settled(g.chat.facts.ChatID(), from, 1<<30)
 	}
 	for _, entry := range entries {
 		if entry.Position != 0 {
-			out = append(out, g.chat.contents.Message(entry))
+			out = append(out, g.chat.contents.Views().Message(entry))
 		}
 	}
-	return append(out, g.chat.contents.Unsettled()...)
+	return append(out, g.chat.contents.Views().Unsettled()...)
 }
 
 // sights says what everybody sees. Those who see the same share a line.

@@ -18,7 +18,7 @@ func TestEventFramesAreCut(t *testing.T) {
 		events = append(events, ledgertest.Event(a, seq+1, 1, 20_000))
 	}
 	events = append(events, ledgertest.Event(a, 41, 1, 1<<20)) // one that is larger than a part
-	c.SendEvents(demes.DeviceID{}, events)
+	c.Peers.SendEvents(demes.DeviceID{}, events)
 	n := 0
 	for _, out := range owner.TakeOutput().Frames {
 		part, size := out.Frame.GetEvents().GetEvents(), 0

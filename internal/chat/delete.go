@@ -27,14 +27,14 @@ func (c *Chat) Delete(now demes.Now) error {
 	if c.deletedAt != 0 {
 		return nil
 	}
-	if c.IsKeeper() {
+	if c.facts.IsKeeper() {
 		return c.Leave(now) // it says why that is not possible
 	}
 	c.deletedAt = max(now.Wall, 1)
-	c.Put(valueDeleted, journal.Number(uint64(c.deletedAt)))
-	c.Batch().DeleteContents = true
-	c.MakeStrict()
-	c.outbox.ForgetRead() // it may have been held back
+	c.out.Put(valueDeleted, journal.Number(uint64(c.deletedAt)))
+	c.out.Batch().DeleteContents = true
+	c.out.MakeStrict()
+	c.outbox.ReadMarks().ForgetRead() // it may have been held back
 	c.outbox.DropContents()
 	_ = c.Leave(now) // a device that cannot write is not needed
 	return nil
@@ -43,7 +43,7 @@ func (c *Chat) Delete(now demes.Now) error {
 // resumeDelete goes on after a restart, which may have come before the host had handed over.
 func (c *Chat) resumeDelete(values map[string][]byte) {
 	if c.deletedAt = int64(journal.ReadNumber(values[valueDeleted])); c.deletedAt != 0 {
-		_ = c.Leave(c.Now())
+		_ = c.Leave(c.facts.Now())
 	}
 }
 
@@ -52,7 +52,7 @@ func IsDeleted(saved *journal.Saved) bool { return len(saved.Values[valueDeleted
 
 // IsNeeded reports whether other members have yet to learn that this device has left, or to
 // replace its vote.
-func (c *Chat) IsNeeded() bool { return !c.Gone() && !c.isAlone() && c.Trouble() == nil }
+func (c *Chat) IsNeeded() bool { return !c.facts.Gone() && !c.isAlone() && c.facts.Trouble() == nil }
 
 // Remnant returns the batch that deletes a stored chat. It keeps what Inherit needs so that this
 // device never signs a sequence number twice, and never votes twice: its encrypted events that
@@ -107,13 +107,16 @@ func lastSettled(saved *journal.Saved, log journal.Log, d demes.DeviceID) (seq u
 // CheckRemnant returns an error for the user if a chat that was just joined lacks events that
 // this device had settled before it deleted the chat. It would sign their numbers again.
 func (c *Chat) CheckRemnant(saved *journal.Saved) error {
-	last, err := lastSettled(saved, c.Store(), c.Self())
+	last, err := lastSettled(saved, c.facts.Store(), c.facts.Self())
 	if err != nil {
 		return err
 	}
-	if seq, _ := c.Pending().End(c.State(), c.Self()); seq < last {
+	if seq, _ := c.facts.Pending().End(c.facts.State(), c.facts.Self()); seq < last {
 		return demes.Problem(demes.CodeWrongPhase, "These members lack things that you wrote before you deleted the chat",
 			"Use the link again when they have been online together with the others. If those are gone for good, first run: demes device renew")
 	}
 	return nil
 }
+
+// DeletedAt returns when the user deleted the chat, in Unix ms; 0: it is not deleted.
+func (c *Chat) DeletedAt() int64 { return c.deletedAt }

@@ -27,11 +27,11 @@ func (r *room) wish(of *ledgertest.Author, key ed25519.PrivateKey, notAfter int6
 func (r *room) wishWith(of *ledgertest.Author, key ed25519.PrivateKey, change func(b *wire.JoinBody)) (*wire.JoinAsk, *mls.KeyPackageSecrets) {
 	r.t.Helper()
 	c := r.guests[0].chat
-	secrets := ledgertest.KeyPackage(r.t, of.Profile(r.t, c.State().Suite, c.RawChatID()))
+	secrets := ledgertest.KeyPackage(r.t, of.Profile(r.t, c.facts.State().Suite, c.facts.RawChatID()))
 	keys := secrets.KeyPackage.Bytes()
 	sum := demes.Sum(keys)
 	body := &wire.JoinBody{
-		Chat: c.RawChatID(), Cert: of.Cert(), Name: of.Name, Nonce: []byte{1}, NotAfterMs: ledgertest.Start + 600_000, KeyPackageHash: sum[:],
+		Chat: c.facts.RawChatID(), Cert: of.Cert(), Name: of.Name, Nonce: []byte{1}, NotAfterMs: ledgertest.Start + 600_000, KeyPackageHash: sum[:],
 	}
 	change(body)
 	return &wire.JoinAsk{Request: wire.SealJoin(of.Key, key, body), KeyPackage: keys}, secrets
@@ -58,11 +58,11 @@ func TestTwoCommitsOfOneEpochBothTakeEffectInTheEnd(t *testing.T) {
 	r := newRoom(t, 3)
 	key := r.invited(r.guests[0], 5)
 	one, two := ledgertest.NewAuthor(50), ledgertest.NewAuthor(51)
-	epoch := r.guests[0].chat.State().Epoch
+	epoch := r.guests[0].chat.facts.State().Epoch
 	r.ask(r.guests[1], one, r.wish(one, key, ledgertest.Start+3_600_000))
 	r.ask(r.guests[2], two, r.wish(two, key, ledgertest.Start+3_600_000))
 	r.run(2_000)
-	f := r.guests[0].chat.State()
+	f := r.guests[0].chat.facts.State()
 	if f.Members[one.ID] == nil || f.Members[two.ID] == nil || f.Epoch != epoch+2 {
 		t.Fatalf("members %v and %v, epoch %d; want both, %d", f.Members[one.ID], f.Members[two.ID], f.Epoch, epoch+2)
 	}
@@ -82,7 +82,7 @@ func TestACrowdComesInByFewCommits(t *testing.T) {
 	const crowd = 30
 	r := newRoom(t, 3)
 	key, door := r.invited(r.guests[0], crowd), r.guests[1]
-	epoch, members := door.chat.State().Epoch, len(door.chat.State().Members)
+	epoch, members := door.chat.facts.State().Epoch, len(door.chat.facts.State().Members)
 	for i := range uint64(crowd) {
 		of := ledgertest.NewAuthor(50 + i)
 		r.ask(door, of, r.wish(of, key, ledgertest.Start+3_600_000))
@@ -91,7 +91,7 @@ func TestACrowdComesInByFewCommits(t *testing.T) {
 		}
 	}
 	r.run(1_000)
-	f := r.guests[0].chat.State()
+	f := r.guests[0].chat.facts.State()
 	if len(f.Members) != members+crowd || f.Epoch > epoch+3 {
 		t.Errorf("%d members came in by %d commits, want %d by at most 3", len(f.Members)-members, f.Epoch-epoch, crowd)
 	}
@@ -106,7 +106,7 @@ func TestTheLastUseOfAnInviteIsTakenOnce(t *testing.T) {
 	r.ask(r.guests[1], one, first)
 	r.ask(r.guests[2], two, second)
 	r.run(2_000)
-	f := r.guests[0].chat.State()
+	f := r.guests[0].chat.facts.State()
 	if (f.Members[one.ID] != nil) == (f.Members[two.ID] != nil) {
 		t.Fatalf("in are %v and %v, want one of them", f.Members[one.ID] != nil, f.Members[two.ID] != nil)
 	}
@@ -220,7 +220,7 @@ func TestKnocksAreBoundedAndWaitForTheFounder(t *testing.T) {
 		t.Fatal(err)
 	}
 	r.run(200)
-	if c.State().Members[first.ID] == nil {
+	if c.facts.State().Members[first.ID] == nil {
 		t.Error("whom the founder let in is no member")
 	}
 	second := ledgertest.NewAuthor(101)
@@ -261,7 +261,7 @@ func everythingWantedFits(t *testing.T, r *room) {
 	}
 	c.outbox.CommitMade(0)
 	r.run(3_000)
-	if got := len(r.guests[0].chat.State().Members); got != membership.MaxWanted+2 {
+	if got := len(r.guests[0].chat.facts.State().Members); got != membership.MaxWanted+2 {
 		t.Fatalf("%d members, want %d", got, membership.MaxWanted+2)
 	}
 	largest := 0
@@ -292,7 +292,7 @@ func TestMoreWishesThanTheyCanBeGranted(t *testing.T) {
 		g.chat.outbox.CommitMade(0)
 		r.run(3_000)
 	}
-	members := len(g.chat.State().Members)
+	members := len(g.chat.facts.State().Members)
 	busy(func() {
 		for i := range uint64(4) {
 			a := ledgertest.NewAuthor(50 + i)
@@ -300,7 +300,7 @@ func TestMoreWishesThanTheyCanBeGranted(t *testing.T) {
 			r.ask(g, a, r.wish(a, key, ledgertest.Start+3_600_000))
 		}
 	})
-	if got := len(r.guests[0].chat.State().Members); got != members+2 {
+	if got := len(r.guests[0].chat.facts.State().Members); got != members+2 {
 		t.Errorf("%d members, want %d: an invite for two let four ask", got, members+2)
 	}
 	busy(func() {
@@ -310,15 +310,15 @@ func TestMoreWishesThanTheyCanBeGranted(t *testing.T) {
 			r.ask(g, a, r.wish(a, nil, ledgertest.Start+3_600_000))
 		}
 	})
-	if got := r.guests[0].chat.State().DevicesOf(r.guests[0].chat.State().Members[g.ID].Account); got != ledger.MaxDevices {
+	if got := r.guests[0].chat.facts.State().DevicesOf(r.guests[0].chat.facts.State().Members[g.ID].Account); got != ledger.MaxDevices {
 		t.Errorf("%d devices of one person, want %d", got, ledger.MaxDevices)
 	}
-	in := g.chat.State().Members
-	g.chat.State().Members = nil // a wish that was granted would show again, too
+	in := g.chat.facts.State().Members
+	g.chat.facts.State().Members = nil // a wish that was granted would show again, too
 	if slices.ContainsFunc(asked, g.chat.membership.StillAdmits) {
 		t.Error("a wish is kept that was granted, or cannot be")
 	}
-	g.chat.State().Members = in
+	g.chat.facts.State().Members = in
 	void := 0
 	for _, s := range r.guests[0].disk.Entries {
 		if s.Void != "" {
@@ -356,18 +356,18 @@ func TestRequestsWithoutTheirKeyPackage(t *testing.T) {
 			replace(ask, r.naming(joiner, key, append(append([]byte(nil), ask.KeyPackage...), 0)))
 		}},
 		{"of another device", func(ask *wire.JoinAsk) {
-			replace(ask, r.naming(joiner, key, ledgertest.KeyPackage(t, ledgertest.NewAuthor(51).Profile(t, r.suite, r.guests[0].chat.RawChatID())).KeyPackage.Bytes()))
+			replace(ask, r.naming(joiner, key, ledgertest.KeyPackage(t, ledgertest.NewAuthor(51).Profile(t, r.suite, r.guests[0].chat.facts.RawChatID())).KeyPackage.Bytes()))
 		}},
 		{"of another chat", func(ask *wire.JoinAsk) {
 			replace(ask, r.naming(joiner, key, ledgertest.KeyPackage(t, joiner.Profile(t, r.suite, make([]byte, 32))).KeyPackage.Bytes()))
 		}},
 		{"of another suite", func(ask *wire.JoinAsk) {
-			replace(ask, r.naming(joiner, key, ledgertest.KeyPackage(t, joiner.Profile(t, mls.XWing, r.guests[0].chat.RawChatID())).KeyPackage.Bytes()))
+			replace(ask, r.naming(joiner, key, ledgertest.KeyPackage(t, joiner.Profile(t, mls.XWing, r.guests[0].chat.facts.RawChatID())).KeyPackage.Bytes()))
 		}},
 		{"of another account", func(ask *wire.JoinAsk) {
 			two := ledgertest.NewAuthor(50)
 			two.Account = ledgertest.KeyOf(888)
-			replace(ask, r.naming(joiner, key, ledgertest.KeyPackage(t, two.Profile(t, r.suite, r.guests[0].chat.RawChatID())).KeyPackage.Bytes()))
+			replace(ask, r.naming(joiner, key, ledgertest.KeyPackage(t, two.Profile(t, r.suite, r.guests[0].chat.facts.RawChatID())).KeyPackage.Bytes()))
 		}},
 	} {
 		ask := r.wish(joiner, key, ledgertest.Start+3_600_000)
@@ -377,7 +377,7 @@ func TestRequestsWithoutTheirKeyPackage(t *testing.T) {
 		}
 	}
 	r.run(1_000)
-	if r.guests[0].chat.State().Members[joiner.ID] != nil {
+	if r.guests[0].chat.facts.State().Members[joiner.ID] != nil {
 		t.Error("one of them let it in")
 	}
 	r.goesOn()
@@ -423,7 +423,7 @@ func TestWhoIsBehindWelcomesNobody(t *testing.T) {
 	if !r.until(20_000, func() bool { return r.ask(door, of, ask) == wire.JoinAnswer_WELCOME }) {
 		t.Fatalf("not welcomed\n%s", r)
 	}
-	door.chat.Peer(host.ID).NoteHead(demes.Head{Index: host.chat.State().Head.Index + 10_000})
+	door.chat.peers.Peer(host.ID).NoteHead(demes.Head{Index: host.chat.facts.State().Head.Index + 10_000})
 	if got := r.ask(door, of, ask); got != wire.JoinAnswer_WAITING {
 		t.Errorf("who is behind answers %s", got)
 	}

@@ -38,7 +38,7 @@ func TestNothingLeavesBeforeItIsDurable(t *testing.T) {
 	}
 	for _, other := range r.guests {
 		if other != g {
-			other.chat.Disconnected(r.clock(), g.ID)
+			other.chat.links.Disconnected(r.clock(), g.ID)
 		}
 	}
 	g.chat = c
@@ -67,7 +67,7 @@ func TestARemovedVoterComesToRest(t *testing.T) {
 	if _, err := g.chat.At(r.clock()).outbox.SendText("too late", nil, ""); err != nil {
 		t.Fatal(err)
 	}
-	g.chat.State().Members[g.ID].Leaving = true // as a removal does that came too late for its epoch
+	g.chat.facts.State().Members[g.ID].Leaving = true // as a removal does that came too late for its epoch
 	for turns := 0; g.turn(); turns++ {
 		if turns == 100 {
 			t.Fatal("the chat does not come to rest")
@@ -83,7 +83,7 @@ func TestAChatThatIsNotAdvancedVouchesForNothing(t *testing.T) {
 	if _, err := host.chat.At(r.clock()).outbox.SendText("to be settled", nil, ""); err != nil {
 		t.Fatal(err)
 	}
-	durable := g.chat.Log().Durable()
+	durable := g.chat.facts.Log().Durable()
 	first := true
 	for range 40 { // the others go on; this one's disk hangs in its first output
 		for _, other := range r.guests {
@@ -101,8 +101,8 @@ func TestAChatThatIsNotAdvancedVouchesForNothing(t *testing.T) {
 	if first {
 		t.Fatal("the chat asked for no batch")
 	}
-	if g.chat.Log().Durable() != durable {
-		t.Errorf("the log is durable up to %d, want %d", g.chat.Log().Durable(), durable)
+	if g.chat.facts.Log().Durable() != durable {
+		t.Errorf("the log is durable up to %d, want %d", g.chat.facts.Log().Durable(), durable)
 	}
 	if err := host.tells(g, &wire.Frame{Kind: &wire.Frame_Fetch{Fetch: &wire.Fetch{From: durable}}}); err != nil {
 		t.Fatal(err)
@@ -129,8 +129,8 @@ func TestARestartReplaysWhatTheStateLacks(t *testing.T) {
 	}
 	again := r.reopened(t)
 	for _, g := range again.guests {
-		if g.chat.State().Position != r.host().chat.State().Position {
-			t.Errorf("%s is at position %d after a restart, was %d", g.Name, g.chat.State().Position, r.host().chat.State().Position)
+		if g.chat.facts.State().Position != r.host().chat.facts.State().Position {
+			t.Errorf("%s is at position %d after a restart, was %d", g.Name, g.chat.facts.State().Position, r.host().chat.facts.State().Position)
 		}
 	}
 	again.goesOn()
@@ -172,20 +172,20 @@ func TestALongWayIsProvenBeforeItIsTaken(t *testing.T) {
 	longtest.Only(t)
 	from, to, entries, end := longLog(t, replication.MaxChainBytes/demes.MaxText+200)
 	c := to
-	begun, err := lines.ReadContinuation(wire.Marshal(&wire.Continuation{Chat: c.RawChatID(), Base: wire.PutHead(end), First: from[:]}), c.ChatID())
+	begun, err := lines.ReadContinuation(wire.Marshal(&wire.Continuation{Chat: c.facts.RawChatID(), Base: wire.PutHead(end), First: from[:]}), c.facts.ChatID())
 	if err != nil {
 		t.Fatal(err)
 	}
-	c.Lines().Add(begun) // this device goes to a line that begins at the end
+	c.facts.Lines().Add(begun) // this device goes to a line that begins at the end
 	c.recovery.GoTo(begun.Line)
 	c.owner.Connect(from)
-	at := c.State().Head.Index + 1
+	at := c.facts.State().Head.Index + 1
 	serve := func(lie bool) (taken int, most int) {
 		for range 2_000 {
 			if asked := fetches(c); len(asked) > 0 {
 				at = asked[len(asked)-1]
 			}
-			if c.State().Head.Index >= end.Index {
+			if c.facts.State().Head.Index >= end.Index {
 				return taken, most
 			}
 			part := entries[at-1 : min(int(at)+15, len(entries))]
@@ -197,7 +197,7 @@ func TestALongWayIsProvenBeforeItIsTaken(t *testing.T) {
 				}
 				m.Entries = append(m.Entries, entry)
 			}
-			before := c.State().Head.Index
+			before := c.facts.State().Head.Index
 			err := c.replication.StepSettled(from, m)
 			if lie && err != nil {
 				return taken, most
@@ -205,20 +205,20 @@ func TestALongWayIsProvenBeforeItIsTaken(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			taken += int(c.State().Head.Index - before)
-			most = max(most, int(c.State().Head.Index-before)*demes.MaxText) // what is taken at once was kept until then
+			taken += int(c.facts.State().Head.Index - before)
+			most = max(most, int(c.facts.State().Head.Index-before)*demes.MaxText) // what is taken at once was kept until then
 		}
 		t.Fatal("never arrives")
 		return
 	}
-	start := c.State().Head
-	if taken, _ := serve(true); taken != 0 || c.State().Head != start || !c.replication.IsDistrusted(from) {
+	start := c.facts.State().Head
+	if taken, _ := serve(true); taken != 0 || c.facts.State().Head != start || !c.replication.IsDistrusted(from) {
 		t.Fatalf("%d entries of a lie were taken; the liar is known: %v", taken, c.replication.IsDistrusted(from))
 	}
 	c.replication.TrustAgain()
 	taken, most := serve(false)
-	if c.State().Head.Index != end.Index || c.State().Head.Hash != end.Hash {
-		t.Fatalf("the way ends at %s after %d entries, want %s", c.State().Head, taken, end)
+	if c.facts.State().Head.Index != end.Index || c.facts.State().Head.Hash != end.Hash {
+		t.Fatalf("the way ends at %s after %d entries, want %s", c.facts.State().Head, taken, end)
 	}
 	if most > replication.MaxChainBytes {
 		t.Errorf("%d bytes were kept unproven, want at most %d", most, replication.MaxChainBytes)
@@ -230,15 +230,15 @@ func TestALongWayIsProvenBeforeItIsTaken(t *testing.T) {
 // send each other the same for ever.
 func TestWhoWentAnotherWayIsNotAskedAllTheTime(t *testing.T) {
 	from, c, entries, end := longLog(t, 20)
-	begun, err := lines.ReadContinuation(wire.Marshal(&wire.Continuation{Chat: c.RawChatID(), Base: wire.PutHead(end), First: from[:]}), c.ChatID())
+	begun, err := lines.ReadContinuation(wire.Marshal(&wire.Continuation{Chat: c.facts.RawChatID(), Base: wire.PutHead(end), First: from[:]}), c.facts.ChatID())
 	if err != nil {
 		t.Fatal(err)
 	}
-	c.Lines().Add(begun)
+	c.facts.Lines().Add(begun)
 	c.recovery.GoTo(begun.Line)
 	c.owner.Connect(from)
 	const elsewhere = 77
-	asked, at := 0, c.State().Head.Index+1
+	asked, at := 0, c.facts.State().Head.Index+1
 	for range 20 {
 		m := &wire.Settled{From: at, Answer: true, Last: true, Head: &wire.Head{Line: elsewhere, Index: end.Index, Hash: end.Hash[:]}}
 		for _, s := range entries[at-1:] {
@@ -306,6 +306,6 @@ func longLog(t *testing.T, n int) (from demes.DeviceID, c *Chat, entries []journ
 	c.owner.BeginAfter(demes.Head{})
 	c.owner.NoteLoaded()
 	c.owner.SetPhase(demes.PhaseLive)
-	c.MarkChecked()
+	c.status.MarkChecked()
 	return s.A[0].ID, c, entries, s.State.Head
 }

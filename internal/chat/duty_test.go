@@ -30,7 +30,7 @@ func (r *room) voters() []*guest {
 	}
 	out := []*guest{host}
 	for _, g := range r.others(host) {
-		if slices.Contains(host.chat.State().Council, g.ID) {
+		if slices.Contains(host.chat.facts.State().Council, g.ID) {
 			out = append(out, g)
 		}
 	}
@@ -43,9 +43,9 @@ func TestWhoShouldVote(t *testing.T) {
 	sleeps := func(r *room, who ...*guest) {
 		host := r.host().chat
 		for _, g := range who {
-			host.Disconnected(r.clock(), g.ID)
+			host.links.Disconnected(r.clock(), g.ID)
 		}
-		r.now += host.Config().Timing.Replace + 1
+		r.now += host.facts.Config().Timing.Replace + 1
 	}
 	outside := func(r *room) []*guest { return r.others(r.voters()...) }
 	for _, c := range []struct {
@@ -60,33 +60,33 @@ func TestWhoShouldVote(t *testing.T) {
 		{"three people have three", 3, func(*room) {}, 3, 3},
 		{"of three people one sleeps, and nobody can take its place", 3, func(r *room) { sleeps(r, r.voters()[1]) }, 3, 3},
 		{"of three people two sleep", 3, func(r *room) { sleeps(r, r.voters()[1:]...) }, 3, 3},
-		{"of three people one is lost for a moment", 3, func(r *room) { r.host().chat.Disconnected(r.clock(), r.voters()[1].ID) }, 3, 3},
+		{"of three people one is lost for a moment", 3, func(r *room) { r.host().chat.links.Disconnected(r.clock(), r.voters()[1].ID) }, 3, 3},
 		{"of four people one who does not vote sleeps", 4, func(r *room) { sleeps(r, outside(r)...) }, 3, 3},
-		{"of four people a voter is lost for a moment", 4, func(r *room) { r.host().chat.Disconnected(r.clock(), r.voters()[1].ID) }, 3, 3},
+		{"of four people a voter is lost for a moment", 4, func(r *room) { r.host().chat.links.Disconnected(r.clock(), r.voters()[1].ID) }, 3, 3},
 		{"of four people a voter sleeps, and is replaced", 4, func(r *room) { sleeps(r, r.voters()[1]) }, 3, 2},
 		{"of four people two voters sleep, and one is replaced", 4, func(r *room) { sleeps(r, r.voters()[1:]...) }, 3, 2},
 		{"of four people a voter says goodbye", 4, func(r *room) {
 			host, gone := r.host().chat, r.voters()[1]
-			host.stepGoodbye(gone.ID)
-			host.Disconnected(r.clock(), gone.ID)
+			host.links.stepGoodbye(gone.ID)
+			host.links.Disconnected(r.clock(), gone.ID)
 		}, 3, 2},
 		{"of seven people the other voters leave, and the rest have just come back", 7, func(r *room) {
 			host, back := r.host().chat, outside(r)
 			for _, g := range r.voters()[1:] {
-				host.State().Members[g.ID].Leaving = true
+				host.facts.State().Members[g.ID].Leaving = true
 			}
 			for _, g := range back {
-				host.Disconnected(r.clock(), g.ID)
-				host.Connected(r.clock(), g.ID)
+				host.links.Disconnected(r.clock(), g.ID)
+				host.links.Connected(r.clock(), g.ID)
 			}
 		}, 5, 5}, // one alone would be refused
 		{"five are there", 5, func(*room) {}, 5, 5},
 		{"of five people one sleeps", 5, func(r *room) { sleeps(r, r.voters()[1]) }, 3, 3},
 		{"of five people three sleep", 5, func(r *room) { sleeps(r, r.voters()[1:4]...) }, 3, 3},
 		{"of six people one sleeps, and five are there", 6, func(r *room) { sleeps(r, r.voters()[1]) }, 5, 4},
-		{"a voter that forgot how it voted goes first", 4, func(r *room) { r.host().chat.Peer(r.voters()[1].ID).NoteLostVote(true) }, 2, 2},
+		{"a voter that forgot how it voted goes first", 4, func(r *room) { r.host().chat.peers.Peer(r.voters()[1].ID).NoteLostVote(true) }, 2, 2},
 		{"one that forgot how it votes is given no vote", 4, func(r *room) {
-			r.host().chat.Peer(outside(r)[0].ID).NoteLostVote(true)
+			r.host().chat.peers.Peer(outside(r)[0].ID).NoteLostVote(true)
 			sleeps(r, r.voters()[1])
 		}, 3, 3},
 	} {
@@ -95,20 +95,20 @@ func TestWhoShouldVote(t *testing.T) {
 			host := r.host().chat
 			c.do(r)
 			host.At(r.clock())
-			want := host.hosting.WantedVoters()
+			want := host.hosting.Voters().WantedVoters()
 			if want == nil {
-				want = host.State().Council // nothing better than what is there
+				want = host.facts.State().Council // nothing better than what is there
 			}
 			stay, people := 0, map[demes.AccountID]bool{}
 			for _, d := range want {
-				people[host.State().AccountOf(d)] = true
-				if slices.Contains(host.State().Council, d) {
+				people[host.facts.State().AccountOf(d)] = true
+				if slices.Contains(host.facts.State().Council, d) {
 					stay++
 				}
 			}
-			if len(want) != c.want || stay != c.stay || len(people) != len(want) || !slices.Contains(want, host.Self()) {
+			if len(want) != c.want || stay != c.stay || len(people) != len(want) || !slices.Contains(want, host.facts.Self()) {
 				t.Errorf("%d voters, %d of them voted before, of %d people, the host among them: %v; want %d and %d",
-					len(want), stay, len(people), slices.Contains(want, host.Self()), c.want, c.stay)
+					len(want), stay, len(people), slices.Contains(want, host.facts.Self()), c.want, c.stay)
 			}
 		})
 	}
@@ -127,7 +127,7 @@ func TestAPersonHasOneVote(t *testing.T) {
 		r.run(10_000)
 		people := map[demes.AccountID]bool{}
 		for _, g := range r.voters() {
-			people[g.chat.State().AccountOf(g.ID)] = true
+			people[g.chat.facts.State().AccountOf(g.ID)] = true
 		}
 		if len(people) != 3 || len(r.voters()) != 3 {
 			t.Fatalf("%s: %d voters of %d people, want 3 of 3\n%s", when, len(r.voters()), len(people), r)
@@ -137,7 +137,7 @@ func TestAPersonHasOneVote(t *testing.T) {
 	sleeper := r.voters()[1]
 	r.loses(sleeper)
 	r.guests = r.others(sleeper)
-	r.run(sleeper.chat.Config().Timing.Replace)
+	r.run(sleeper.chat.facts.Config().Timing.Replace)
 	oneEach("when one voter sleeps")
 	if slices.Contains(r.voters(), sleeper) {
 		t.Error("who sleeps votes, and another device of its person is there")
@@ -154,7 +154,7 @@ func TestTheCouncilReplacesWhoSleeps(t *testing.T) {
 		sleeper := r.voters()[1]
 		r.loses(sleeper)
 		r.guests = r.others(sleeper)
-		r.run(sleeper.chat.Config().Timing.Replace + 10_000)
+		r.run(sleeper.chat.facts.Config().Timing.Replace + 10_000)
 		for _, g := range r.voters() {
 			if g == sleeper {
 				t.Fatalf("%s sleeps and votes\n%s", g.Name, r)
@@ -180,13 +180,13 @@ func TestACouncilIsNotMadeOfThoseWhoAreOffline(t *testing.T) {
 	voters := slices.DeleteFunc(slices.Clone(r.voters()), func(g *guest) bool { return g == host })
 	for _, g := range r.guests {
 		if g != host && g != voters[0] {
-			host.chat.Disconnected(r.clock(), g.ID)
+			host.chat.links.Disconnected(r.clock(), g.ID)
 		}
 	}
-	host.chat.State().Members[voters[0].ID].Leaving = true
+	host.chat.facts.State().Members[voters[0].ID].Leaving = true
 	offline := 0
-	for _, d := range host.chat.hosting.WantedVoters() {
-		if d != host.ID && !host.chat.IsConnected(d) {
+	for _, d := range host.chat.hosting.Voters().WantedVoters() {
+		if d != host.ID && !host.chat.peers.IsConnected(d) {
 			offline++
 		}
 	}
@@ -200,7 +200,7 @@ func TestACouncilIsNotMadeOfThoseWhoAreOffline(t *testing.T) {
 func TestNobodyHandsOverToWhoLeaves(t *testing.T) {
 	r := newRoom(t, 3)
 	host, other := r.host(), r.backup()
-	host.chat.State().Members[other.ID].Leaving = true
+	host.chat.facts.State().Members[other.ID].Leaving = true
 	if err := host.chat.At(r.clock()).hosting.Handover(&other.ID); err == nil {
 		t.Error("somebody may become host who has left")
 	}
@@ -210,18 +210,18 @@ func TestNobodyHandsOverToWhoLeaves(t *testing.T) {
 func TestWhoLeavesDoesNotHandOverToWhomItRemoves(t *testing.T) {
 	r := newRoom(t, 2)
 	ann, bo := r.guests[0], r.guests[1]
-	if err := ann.chat.At(r.clock()).hosting.Handover(&bo.ID); err != nil || !r.until(5_000, bo.chat.Raft().IsHost) {
+	if err := ann.chat.At(r.clock()).hosting.Handover(&bo.ID); err != nil || !r.until(5_000, bo.chat.hosts.Raft().IsHost) {
 		t.Fatalf("Bo does not host: %v", err)
 	}
 	r.run(1_000)
-	before := ann.chat.State().Term
+	before := ann.chat.facts.State().Term
 	removed := ann.chat.Remove(r.clock(), bo.ID)
 	ann.turn()
 	if err := errors.Join(removed, ann.chat.Leave(r.clock())); err != nil {
 		t.Fatal(err)
 	}
 	r.run(10_000)
-	if terms := ann.chat.State().Term - before; terms > 3 || ann.chat.Phase() != demes.PhaseLeft || bo.chat.Phase() != demes.PhaseRemoved {
+	if terms := ann.chat.facts.State().Term - before; terms > 3 || ann.chat.facts.Phase() != demes.PhaseLeft || bo.chat.facts.Phase() != demes.PhaseRemoved {
 		t.Errorf("after %d changes of host:\n%s", terms, r)
 	}
 }

@@ -32,7 +32,7 @@ func FuzzStep(f *testing.F) {
 		if to == evil {
 			return
 		}
-		chat := evil.chat.ChatID()
+		chat := evil.chat.facts.ChatID()
 		frame.Chat = chat[:] // the shell gives a frame to the chat that it names
 		_ = to.chat.Step(again.clock(), evil.ID, frame)
 		again.pump()
@@ -69,22 +69,22 @@ func frameSeeds(r *room) (seeds [][]byte) {
 		r.now += 50
 	}
 	c := r.guests[0].chat
-	begun := wire.Marshal(&wire.Continuation{Chat: c.RawChatID(), Base: wire.PutHead(c.State().Head), First: c.RawSelf()})
+	begun := wire.Marshal(&wire.Continuation{Chat: c.facts.RawChatID(), Base: wire.PutHead(c.facts.State().Head), First: c.facts.RawSelf()})
 	note(&wire.Frame{Kind: &wire.Frame_Lines{Lines: &wire.Lines{
-		Continuations: [][]byte{begun}, Stands: []*wire.Stand{wire.SealStand(r.guests[1].Key, c.ChatID(), lines.LineNumber(begun), 1)},
+		Continuations: [][]byte{begun}, Stands: []*wire.Stand{wire.SealStand(r.guests[1].Key, c.facts.ChatID(), lines.LineNumber(begun), 1)},
 	}}})
 	note(&wire.Frame{Kind: &wire.Frame_ContinueAsk{}})
 	note(&wire.Frame{Kind: &wire.Frame_Fetch{Fetch: &wire.Fetch{From: 2}}})
 	note(&wire.Frame{Kind: &wire.Frame_Typing{}})
 	note(&wire.Frame{Kind: &wire.Frame_HandoverAsk{}})
 	info, _ := c.keys.Group().GroupInfo(false)
-	note(&wire.Frame{Kind: &wire.Frame_KeysAsk{KeysAsk: &wire.KeysAsk{Epoch: c.State().Epoch}}})
-	note(&wire.Frame{Kind: &wire.Frame_KeysInfo{KeysInfo: &wire.KeysInfo{Epoch: c.State().Epoch, GroupInfo: info}}})
-	note(&wire.Frame{Kind: &wire.Frame_Rejoin{Rejoin: &wire.Rejoin{Epoch: c.State().Epoch, Mls: []byte{1}}}})
-	note(&wire.Frame{Kind: &wire.Frame_Judge{Judge: &wire.Judge{Event: c.RawChatID(), Good: true}}})
+	note(&wire.Frame{Kind: &wire.Frame_KeysAsk{KeysAsk: &wire.KeysAsk{Epoch: c.facts.State().Epoch}}})
+	note(&wire.Frame{Kind: &wire.Frame_KeysInfo{KeysInfo: &wire.KeysInfo{Epoch: c.facts.State().Epoch, GroupInfo: info}}})
+	note(&wire.Frame{Kind: &wire.Frame_Rejoin{Rejoin: &wire.Rejoin{Epoch: c.facts.State().Epoch, Mls: []byte{1}}}})
+	note(&wire.Frame{Kind: &wire.Frame_Judge{Judge: &wire.Judge{Event: c.facts.RawChatID(), Good: true}}})
 	note(&wire.Frame{Kind: &wire.Frame_RevealAsk{RevealAsk: &wire.RevealAsk{From: 1, To: 1 << 40}}})
 	note(&wire.Frame{Kind: &wire.Frame_Revealed{Revealed: &wire.Revealed{From: 1, To: 1 << 40}}})
-	note(&wire.Frame{Kind: &wire.Frame_Suspicion{Suspicion: &wire.Suspicion{Term: 2, Suspect: c.RawSelf()}}})
+	note(&wire.Frame{Kind: &wire.Frame_Suspicion{Suspicion: &wire.Suspicion{Term: 2, Suspect: c.facts.RawSelf()}}})
 	r.run(3_000)
 	return seeds
 }
@@ -128,7 +128,7 @@ func FuzzCheckBase(f *testing.F) {
 	self := r.guests[1].ID
 	f.Fuzz(func(t *testing.T, raw []byte) {
 		base := &wire.Base{}
-		if wire.Unmarshal(raw, base) != nil || CheckBase(base, c.ChatID(), self, nil) != nil {
+		if wire.Unmarshal(raw, base) != nil || CheckBase(base, c.facts.ChatID(), self, nil) != nil {
 			return
 		}
 		if _, err := Enter((&guest{Author: r.guests[1].Author, room: r, disk: journaltest.NewDisk()}).config(), demes.Now{Mono: 1}, base, nil); err != nil {

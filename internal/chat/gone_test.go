@@ -51,7 +51,7 @@ func TestATimerRunsOnAfterLeaving(t *testing.T) {
 	if err := leaver.chat.Leave(r.clock()); err != nil {
 		t.Fatal(err)
 	}
-	if !r.until(15_000, leaver.chat.Gone) || !leaver.keeps("a secret") || leaver.pastEpochs() == 0 {
+	if !r.until(15_000, leaver.chat.facts.Gone) || !leaver.keeps("a secret") || leaver.pastEpochs() == 0 {
 		t.Fatalf("want it gone, with the text and old keys\n%s", r)
 	}
 	r.run(20_000)
@@ -128,12 +128,12 @@ func TestAMessageThatNeverSettlesDisappears(t *testing.T) {
 		t.Fatal(err)
 	}
 	r.run(5_000)
-	if v, pending := reader.chat.contents.Find(id); !pending || v.Text != "another secret" || v.ExpiresAt == nil {
+	if v, pending := reader.chat.contents.Views().Find(id); !pending || v.Text != "another secret" || v.ExpiresAt == nil {
 		t.Fatalf("want it pending with a timer, got %+v\n%s", v, r)
 	}
 	r.run(9_000)
 	for _, g := range []*guest{author, reader} {
-		if v, _ := g.chat.contents.Find(id); !v.Deleted || g.keeps("secret") {
+		if v, _ := g.chat.contents.Views().Find(id); !v.Deleted || g.keeps("secret") {
 			t.Errorf("%s shows %q, and keeps it: %t", g.Name, v.Text, g.keeps("secret"))
 		}
 	}
@@ -186,7 +186,7 @@ func TestATimerOfTheLastReleaseHoldsToo(t *testing.T) {
 	}
 	r.done(founder, founder.chat.At(r.clock()).outbox.SetSettings(demes.SettingsView{}))
 	r.settles(id)
-	if entry := founder.entry(id); entry.Index != founder.chat.State().Head.Index {
+	if entry := founder.entry(id); entry.Index != founder.chat.facts.State().Head.Index {
 		t.Fatal("want it settled after the timer was turned off")
 	}
 	for _, g := range r.guests {

@@ -13,7 +13,7 @@ const UntitledGroup = "Untitled group"
 
 // foundingTitle returns what a chat is called until somebody changes its title.
 func foundingTitle(c *Chat) string {
-	state := c.State()
+	state := c.facts.State()
 	if state.Title != UntitledGroup || len(state.Members) == 0 {
 		return state.Title
 	}
@@ -21,7 +21,7 @@ func foundingTitle(c *Chat) string {
 	named := map[demes.AccountID]bool{}
 	for _, d := range demes.SortedDevices(state.Members) {
 		if m := state.Members[d]; !named[m.Account] {
-			named[m.Account], people = true, append(people, demes.PersonView{Name: c.Name(d)})
+			named[m.Account], people = true, append(people, demes.PersonView{Name: c.roster.Name(d)})
 		}
 	}
 	slices.SortStableFunc(people, func(a, b demes.PersonView) int {

@@ -29,7 +29,10 @@ const (
 // haste knows how soon a host that is gone has to be noticed: at once while this device
 // waits for it, and later the longer the chat is quiet.
 type haste struct {
-	s         *session.Session
+	facts *session.Facts
+	peers *session.Peers
+	hosts *session.Hosts
+
 	saidAt    int64 // Mono ms when somebody's message or change of one settled last
 	pendingAt int64 // Mono ms when there was something pending again; 0: nothing waits
 	alarmedAt int64 // Mono ms when another device suspected the host; 0: none did
@@ -45,20 +48,20 @@ type haste struct {
 func (h *haste) pending() {
 	h.stir()
 	if h.pendingAt == 0 {
-		h.pendingAt = h.s.Now().Mono
+		h.pendingAt = h.facts.Now().Mono
 	}
 }
 
 // said notes that somebody's message or change of one has settled.
-func (h *haste) said() { h.saidAt = h.s.Now().Mono }
+func (h *haste) said() { h.saidAt = h.facts.Now().Mono }
 
 // calm reports whether the chat is quiet.
-func (h *haste) calm() bool { return h.s.Now().Mono >= h.saidAt+calmAfter }
+func (h *haste) calm() bool { return h.facts.Now().Mono >= h.saidAt+calmAfter }
 
 // stir notes news after which a device without a host may find one.
 func (h *haste) stir() {
 	if h.hostless {
-		h.seekTo = h.s.Now().Mono + seekFor
+		h.seekTo = h.facts.Now().Mono + seekFor
 	}
 }
 
@@ -67,15 +70,15 @@ func (h *haste) seeks() bool { return h.seekTo != 0 }
 
 // inVain reports whether there has been no host for so long that nobody has to be found silent.
 func (h *haste) inVain() bool {
-	lostAt := h.s.Raft().LostAt()
-	return lostAt != 0 && h.s.Now().Mono >= lostAt+electionMost
+	lostAt := h.hosts.Raft().LostAt()
+	return lostAt != 0 && h.facts.Now().Mono >= lostAt+electionMost
 }
 
 // linksChanged notes that a link has begun, ended, fallen asleep or woken up.
 func (h *haste) linksChanged() {
 	h.asleep = nil
-	for d, p := range h.s.Peers() {
-		if p.Connected() && h.s.Sleeps(d) {
+	for d, p := range h.peers.All() {
+		if p.Connected() && h.peers.Sleeps(d) {
 			h.asleep = append(h.asleep, d)
 		}
 	}
@@ -85,46 +88,46 @@ func (h *haste) linksChanged() {
 // alarm notes that another device suspects the host.
 func (h *haste) alarm() {
 	if h.alarmedAt == 0 && !h.inVain() {
-		h.alarmedAt = h.s.Now().Mono
+		h.alarmedAt = h.facts.Now().Mono
 	}
 }
 
 // patience returns how long an event may wait before this device wants quick heartbeats. In a large
 // chat, those who elect nobody wait longer: their heartbeats would make a slow host slower.
 func (h *haste) patience() int64 {
-	if h.s.State().Votes(h.s.Self()) {
+	if h.facts.State().Votes(h.facts.Self()) {
 		return hasteAfter
 	}
-	return h.s.Calm(hasteAfter)
+	return h.facts.Calm(hasteAfter)
 }
 
 // update ends waits that are over, and tells the Raft group since when there is one.
 func (h *haste) update() {
-	now := h.s.Now().Mono
-	if h.s.Pending().Len() == 0 || h.s.Raft().IsHost() || now >= h.pendingAt+hasteMost {
+	now := h.facts.Now().Mono
+	if h.facts.Pending().Len() == 0 || h.hosts.Raft().IsHost() || now >= h.pendingAt+hasteMost {
 		h.pendingAt = 0
 	}
-	if h.s.Raft().IsHost() || now >= h.alarmedAt+alarmFor {
+	if h.hosts.Raft().IsHost() || now >= h.alarmedAt+alarmFor {
 		h.alarmedAt = 0
 	}
 	if h.calmAt = h.saidAt + calmAfter; h.calm() {
 		h.calmAt = 0
 	}
 	h.quick = h.alarmedAt != 0 || h.pendingAt != 0 && now >= h.pendingAt+h.patience()
-	if g := h.s.Raft().Group(); g != nil {
-		g.Await(h.s.Now(), session.Earlier(h.pendingAt, h.alarmedAt))
+	if g := h.hosts.Raft().Group(); g != nil {
+		g.Await(h.facts.Now(), session.Earlier(h.pendingAt, h.alarmedAt))
 	}
 	h.updateSeeking()
 }
 
 // updateSeeking begins to look for a host when it is lost, and ends that.
 func (h *haste) updateSeeking() {
-	g, had := h.s.Raft().Group(), !h.hostless
-	h.hostless = h.s.Raft().LostAt() != 0 || g != nil && g.Suspected() && h.s.State().Votes(h.s.Self())
+	g, had := h.hosts.Raft().Group(), !h.hostless
+	h.hostless = h.hosts.Raft().LostAt() != 0 || g != nil && g.Suspected() && h.facts.State().Votes(h.facts.Self())
 	if had {
 		h.stir()
 	}
-	if !h.hostless || h.s.Now().Mono >= h.seekTo {
+	if !h.hostless || h.facts.Now().Mono >= h.seekTo {
 		h.seekTo = 0
 	}
 }
@@ -146,8 +149,8 @@ func (h *haste) due() int64 {
 }
 
 // Pace returns how many heartbeats the chat wants, and of whom.
-func (c *Chat) Pace() wire.Pace {
-	h := c.haste
+func (l *Links) Pace() wire.Pace {
+	h := l.haste
 	p := wire.Pace{Others: wire.SlowBeat, Asleep: h.asleep}
 	if h.calmAt == 0 && !h.seeks() {
 		p.Others = wire.CalmBeat
@@ -156,15 +159,15 @@ func (c *Chat) Pace() wire.Pace {
 	if p.Others == wire.CalmBeat && !hurries {
 		return p
 	}
-	peers := c.CouncilPeers()
-	host, known := c.CurrentHost()
+	peers := l.CouncilPeers()
+	host, known := l.hosts.CurrentHost()
 	switch {
 	case hurries:
 		p.Every, p.With, p.Urgent = wire.FastBeat, peers, true
 	case h.seeks():
 		p.Every, p.With, p.Urgent = wire.SlowBeat, peers, true
-	case !known || peers == nil || !c.State().Votes(c.Self()) && len(c.State().Members) > SmallChat:
-	case host == c.Self():
+	case !known || peers == nil || !l.facts.State().Votes(l.facts.Self()) && len(l.facts.State().Members) > SmallChat:
+	case host == l.facts.Self():
 		p.Every, p.With = wire.IdleBeat, peers
 	default:
 		p.Every, p.With = wire.IdleBeat, []demes.DeviceID{host}
@@ -174,15 +177,15 @@ func (c *Chat) Pace() wire.Pace {
 
 // alertCouncil sends an event of this device to the voters that it does not go to anyway, if they have
 // hardly any beats of the host. If that is gone, a majority then waits for it from the start.
-func (c *Chat) alertCouncil(e *demes.Event) {
-	host, known := c.CurrentHost()
-	if !known || c.State().Votes(c.Self()) || !c.haste.calm() && !c.PowerOf(host).IsAsleep() {
+func (l *Links) alertCouncil(e *demes.Event) {
+	host, known := l.hosts.CurrentHost()
+	if !known || l.facts.State().Votes(l.facts.Self()) || !l.haste.calm() && !l.peers.PowerOf(host).IsAsleep() {
 		return
 	}
-	targets := c.Targets()
-	for _, d := range c.State().Council {
-		if c.SameLine(d) && !slices.Contains(targets, d) {
-			c.SendEvents(d, []*demes.Event{e})
+	targets := l.hosts.Targets()
+	for _, d := range l.facts.State().Council {
+		if l.peers.SameLine(d) && !slices.Contains(targets, d) {
+			l.peers.SendEvents(d, []*demes.Event{e})
 		}
 	}
 }

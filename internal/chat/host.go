@@ -2,59 +2,81 @@ package chat
 
 import (
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/chat/audit"
+	"github.com/demes-chat/demes/internal/chat/hosting"
+	"github.com/demes-chat/demes/internal/chat/keys"
+	"github.com/demes-chat/demes/internal/chat/replication"
 	"github.com/demes-chat/demes/internal/chat/session"
 )
 
+// hostWatch notices a new host, or that there is none.
+type hostWatch struct {
+	facts       *session.Facts
+	roster      *session.Roster
+	peers       *session.Peers
+	hosts       *session.Hosts
+	out         *session.Turn
+	owner       session.Owner
+	keys        *keys.Keys
+	hosting     *hosting.Hosting
+	audit       *audit.Audit
+	replication *replication.Replication
+	haste       *haste
+	links       *Links
+
+	toldHead demes.Head // the head when tellHostless last looked
+}
+
 // noticeHost keeps track of who hosts and whether a majority is there. It runs at the end
 // of each turn.
-func (c *Chat) noticeHost() {
-	c.noticeRules()
-	now := c.owner.TrackHost()
+func (w *hostWatch) noticeHost() {
+	w.links.noticeRules()
+	now := w.owner.TrackHost()
 	if now.Known {
-		c.reach = reach{}
+		w.links.reach = reach{}
 	}
 	if now.New {
-		c.greetHost(now.Host, now.Last)
+		w.greetHost(now.Host, now.Last)
 	}
 	mode := demes.ModeSettled
-	if !now.Known && c.Now().Mono-c.Raft().LostAt() >= c.provisionalAfter() {
+	if !now.Known && w.facts.Now().Mono-w.hosts.Raft().LostAt() >= w.facts.Config().Timing.ProvisionalAfter() {
 		mode = demes.ModeProvisional
 	}
-	if mode != c.Mode() {
-		c.owner.SetMode(mode)
-		c.replication.RetryNow()
-		c.Notify(session.Notice{Kind: session.NoticeMode})
+	if mode != w.facts.Mode() {
+		w.owner.SetMode(mode)
+		w.replication.RetryNow()
+		w.out.Notify(session.Notice{Kind: session.NoticeMode})
 	}
-	c.haste.update()
-	c.compareWithBest()
-	c.tellHostless()
-	c.replication.ReviewGaps()
-	c.audit.NameHead()
-	c.hosting.ReviewVote()
-	c.hosting.TellMarks()
-	c.hosting.TellStatus()
+	w.haste.update()
+	w.compareWithBest()
+	w.tellHostless()
+	w.replication.ReviewGaps()
+	w.audit.NameHead()
+	w.hosting.ReviewVote()
+	w.hosting.Marks().TellMarks()
+	w.hosting.TellStatus()
 }
 
 // greetHost sends a new host what it needs from this device.
-func (c *Chat) greetHost(host, last demes.DeviceID) {
-	if p := c.Peers()[last]; p != nil && last != host && p.Connected() && c.fellSilent(p) {
-		c.setSilent(p, true)
+func (w *hostWatch) greetHost(host, last demes.DeviceID) {
+	if p := w.peers.All()[last]; p != nil && last != host && p.Connected() && w.links.fellSilent(p) {
+		w.links.setSilent(p, true)
 	}
 	text := ""
-	if last != host && !last.IsZero() && c.State().Live {
-		text = c.Name(host) + " hosts now"
-		if !c.Online(last) {
-			text = c.Name(last) + " went away; " + text
+	if last != host && !last.IsZero() && w.facts.State().Live {
+		text = w.roster.Name(host) + " hosts now"
+		if !w.hosts.Online(last) {
+			text = w.roster.Name(last) + " went away; " + text
 		}
 	}
-	c.Notify(session.Notice{Kind: session.NoticeHost, Peer: host, Text: text})
-	c.hosting.TellMarksAgain()
-	c.hosting.TellLatency(c.hosting.OwnReports()) // a new host, too: it knows only what the last one told
-	if host == c.Self() {
+	w.out.Notify(session.Notice{Kind: session.NoticeHost, Peer: host, Text: text})
+	w.hosting.Marks().TellMarksAgain()
+	w.hosting.TellLatency(w.hosting.OwnReports()) // a new host, too: it knows only what the last one told
+	if host == w.facts.Self() {
 		return
 	}
-	c.replication.GreetHost(host)
-	c.keys.ReportCommits()
+	w.replication.GreetHost(host)
+	w.keys.ReportCommits()
 }
 
 // comparePause is the time between two comparisons of devices that have no host and no news, in ms.
@@ -63,36 +85,36 @@ const comparePause = 60_000
 // compareWithBest keeps comparing notes with the members next in line while no host is
 // known: one of them may follow a host that this device cannot reach. On links that sleep, it does so
 // only after news.
-func (c *Chat) compareWithBest() {
-	if c.Mode() != demes.ModeProvisional {
+func (w *hostWatch) compareWithBest() {
+	if w.facts.Mode() != demes.ModeProvisional {
 		return
 	}
-	soon := c.Config().Timing.ResendMost
-	for _, d := range c.Targets() {
-		switch follows, tells := c.Peer(d).Hosting() != nil, c.Sleeps(d) && c.KnowsPower(d); {
-		case c.haste.seeks() || follows && !tells:
-			c.replication.CompareWithin(d, soon)
-		case !c.Sleeps(d):
-			c.replication.CompareWithin(d, comparePause)
+	soon := w.facts.Config().Timing.ResendMost
+	for _, d := range w.hosts.Targets() {
+		switch follows, tells := w.peers.Peer(d).Hosting() != nil, w.peers.Sleeps(d) && w.peers.KnowsPower(d); {
+		case w.haste.seeks() || follows && !tells:
+			w.replication.CompareWithin(d, soon)
+		case !w.peers.Sleeps(d):
+			w.replication.CompareWithin(d, comparePause)
 		}
 	}
-	if c.haste.seeks() {
-		for _, d := range c.haste.asleep {
-			c.replication.CompareWithin(d, soon)
+	if w.haste.seeks() {
+		for _, d := range w.haste.asleep {
+			w.replication.CompareWithin(d, soon)
 		}
 	}
 }
 
 // tellHostless tells members who have no host that the log has grown, if their link sleeps: they do
 // not ask.
-func (c *Chat) tellHostless() {
-	if c.toldHead == c.State().Head {
+func (w *hostWatch) tellHostless() {
+	if w.toldHead == w.facts.State().Head {
 		return
 	}
-	c.toldHead = c.State().Head
-	for _, d := range c.haste.asleep {
-		if c.State().IsMember(d) && c.Peer(d).Hosting() == nil {
-			c.replication.CompareWithin(d, c.Config().Timing.Resend)
+	w.toldHead = w.facts.State().Head
+	for _, d := range w.haste.asleep {
+		if w.facts.State().IsMember(d) && w.peers.Peer(d).Hosting() == nil {
+			w.replication.CompareWithin(d, w.facts.Config().Timing.Resend)
 		}
 	}
 }
@@ -100,14 +122,14 @@ func (c *Chat) tellHostless() {
 // duties is the host's regular look at its chat: the succession, who has to be removed,
 // the council, and who should host.
 func (c *Chat) duties() {
-	c.DutyDone()
+	c.hosts.DutyDone()
 	if !c.hosting.HasOpened() {
 		return
 	}
 	c.hosting.Plan()
 	c.membership.PlanRemovals()
-	c.membership.TellPlaces()
-	if c.hosting.MustOutdate() {
+	c.membership.Door().TellPlaces()
+	if c.hosting.Sequencer().MustOutdate() {
 		c.membership.WantRefresh()
 	}
 	c.stage()

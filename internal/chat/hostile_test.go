@@ -16,7 +16,7 @@ import (
 
 // tells steps a frame of one guest at another.
 func (g *guest) tells(to *guest, f *wire.Frame) error {
-	f.Chat, f.Line = g.chat.RawChatID(), g.chat.State().Head.Line
+	f.Chat, f.Line = g.chat.facts.RawChatID(), g.chat.facts.State().Head.Line
 	return to.chat.Step(g.room.clock(), g.ID, f)
 }
 
@@ -29,17 +29,17 @@ func TestAStatusCannotMakeMembersUp(t *testing.T) {
 		status.Online[i] = stranger[:]
 	}
 	third := r.others(host, to)[0]
-	to.chat.Disconnected(r.clock(), third.ID) // only the host can say that it is online
-	to.chat.NoteOnline(nil)
+	to.chat.links.Disconnected(r.clock(), third.ID) // only the host can say that it is online
+	to.chat.hosts.NoteOnline(nil)
 	status.Online[0] = third.ID[:]
 	if err := host.tells(to, &wire.Frame{Kind: &wire.Frame_Status{Status: status}}); err != nil {
 		t.Fatal(err)
 	}
-	online := slices.DeleteFunc(status.Online, func(d []byte) bool { return !to.chat.Online(wire.Device(d)) })
-	if len(online) != 1 || !to.chat.Online(third.ID) {
+	online := slices.DeleteFunc(status.Online, func(d []byte) bool { return !to.chat.hosts.Online(wire.Device(d)) })
+	if len(online) != 1 || !to.chat.hosts.Online(third.ID) {
 		t.Errorf("%d devices are online, want only %s", len(online), third.Name)
 	}
-	to.chat.Connected(r.clock(), third.ID)
+	to.chat.links.Connected(r.clock(), third.ID)
 	r.goesOn()
 }
 
@@ -52,7 +52,7 @@ func TestAClockOutOfTimeStopsNoClock(t *testing.T) {
 		r.now += 5_000
 		c := r.host().chat
 		c.At(r.clock())
-		if got, want := c.hosting.Stamp(), r.clock().Wall; got != want {
+		if got, want := c.hosting.Sequencer().Stamp(), r.clock().Wall; got != want {
 			t.Errorf("with a clock at %d: log time %d, want %d", wall, got, want)
 		}
 	}
@@ -82,16 +82,16 @@ func TestAPlanNamesEverybodyOnce(t *testing.T) {
 	r := newRoom(t, 3)
 	c := r.guests[0].chat
 	for range 100 {
-		c.State().Plan = append(c.State().Plan, ledger.Rank{Device: r.guests[1].ID}, ledger.Rank{Device: demes.DeviceID{1}})
+		c.facts.State().Plan = append(c.facts.State().Plan, ledger.Rank{Device: r.guests[1].ID}, ledger.Rank{Device: demes.DeviceID{1}})
 	}
-	if got := c.State().Succession(); len(got) != 3 {
+	if got := c.facts.State().Succession(); len(got) != 3 {
 		t.Errorf("the succession has %d places, want 3", len(got))
 	}
 }
 
 func TestOnlyTheHostHasLinksMeasuredAnew(t *testing.T) {
 	r := newRoom(t, 3)
-	host, known := r.guests[1].chat.CurrentHost()
+	host, known := r.guests[1].chat.hosts.CurrentHost()
 	if !known {
 		t.Fatal("nobody hosts")
 	}
@@ -112,31 +112,31 @@ func TestAnEvilMembersMemoryIsBounded(t *testing.T) {
 	longtest.Only(t)
 	r := newRoom(t, 3)
 	evil, to := r.backup(), r.host()
-	me := to.chat.State().Members[evil.ID]
+	me := to.chat.facts.State().Members[evil.ID]
 	for i := range 600 {
 		payload := make([]byte, 200_000)
 		d := wire.Draft{
-			Chat: to.chat.ChatID(), ID: demes.EventID{Device: evil.ID, Seq: me.LastSeq + 2 + uint64(i)}, Kind: demes.KindCommit,
+			Chat: to.chat.facts.ChatID(), ID: demes.EventID{Device: evil.ID, Seq: me.LastSeq + 2 + uint64(i)}, Kind: demes.KindCommit,
 			Prev: demes.Hash{byte(i)}, Lamport: 1, Payload: payload,
 		}
 		raw := wire.PutEvent(wire.Seal(evil.Key, d))
 		_ = evil.tells(to, &wire.Frame{Kind: &wire.Frame_Events{Events: &wire.Events{Events: []*wire.Event{raw}}}})
 		base := wire.PutHead(demes.Head{Index: 1, Hash: demes.Hash{byte(i), byte(i >> 8)}})
 		_ = evil.tells(to, &wire.Frame{Kind: &wire.Frame_Lines{Lines: &wire.Lines{
-			Continuations: [][]byte{wire.Marshal(&wire.Continuation{Chat: to.chat.RawChatID(), Base: base, First: evil.ID[:]})},
-			Stands:        []*wire.Stand{wire.SealStand(evil.Key, to.chat.ChatID(), uint64(i), uint64(i))},
+			Continuations: [][]byte{wire.Marshal(&wire.Continuation{Chat: to.chat.facts.RawChatID(), Base: base, First: evil.ID[:]})},
+			Stands:        []*wire.Stand{wire.SealStand(evil.Key, to.chat.facts.ChatID(), uint64(i), uint64(i))},
 		}}})
 		stranger := demes.Sum([]byte(fmt.Sprint(i)))
 		_ = evil.tells(to, &wire.Frame{Kind: &wire.Frame_Appended{Appended: &wire.Appended{Marks: []*wire.Mark{{Device: stranger[:], Seq: 1}}}}})
 	}
 	c := to.chat
-	if got := c.Pending().Waiting; got > ledger.MaxBufferedBytes {
+	if got := c.facts.Pending().Waiting; got > ledger.MaxBufferedBytes {
 		t.Errorf("%d bytes are parked, want at most %d", got, ledger.MaxBufferedBytes)
 	}
-	if got := len(c.Lines().Known); got > lines.MaxLinesBy || len(c.Lines().Stands) > 1 {
-		t.Errorf("%d continuations and %d stands of one are kept, want at most %d and 1", got, len(c.Lines().Stands), lines.MaxLinesBy)
+	if got := len(c.facts.Lines().Known); got > lines.MaxLinesBy || len(c.facts.Lines().Stands) > 1 {
+		t.Errorf("%d continuations and %d stands of one are kept, want at most %d and 1", got, len(c.facts.Lines().Stands), lines.MaxLinesBy)
 	}
-	if got := len(c.Peers()[evil.ID].Holds()); got > session.MaxMarks {
+	if got := len(c.peers.All()[evil.ID].Holds()); got > session.MaxMarks {
 		t.Errorf("%d marks of one are kept, want at most %d", got, session.MaxMarks)
 	}
 	r.goesOn()

@@ -23,9 +23,9 @@ import (
 // left: the others went on without it. Then it also sends what was not sent yet. After an error, this
 // chat cannot be used.
 func (c *Chat) Inherit(saved *journal.Saved, stayed bool) error {
-	b := c.Batch()
+	b := c.out.Batch()
 	if IsRemnant(saved) {
-		c.Put(valueRemnant, nil)
+		c.out.Put(valueRemnant, nil)
 	}
 	for line, was := range voting.ReadRecords(saved.Values["left"]) {
 		c.voting.Remember(line, was)
@@ -33,11 +33,11 @@ func (c *Chat) Inherit(saved *journal.Saved, stayed bool) error {
 	for name := range saved.Values {
 		earlierStart := strings.HasPrefix(name, "start/") || strings.HasPrefix(name, "start.tree/") // the log has a gap after it
 		if (earlierStart || slices.Contains([]string{session.ValueStale, session.ValueRestored, "lies", session.ValueDismissed, "versions", "unread", "lacks", "ahead", "reads", "raft.hard", "raft.config", "raft.compacted", "raft.applied", "raft.from"}, name)) && !c.puts(name) {
-			c.Put(name, nil)
+			c.out.Put(name, nil)
 		}
 	}
 	if b.Raft == nil {
-		b.Raft = &journal.RaftChange{Line: c.State().Head.Line, Reset: true}
+		b.Raft = &journal.RaftChange{Line: c.facts.State().Head.Line, Reset: true}
 	}
 	spaces := []string{keys.SpaceOwn, keys.SpaceBack}
 	if c.keys.Group() == nil {
@@ -50,11 +50,11 @@ func (c *Chat) Inherit(saved *journal.Saved, stayed bool) error {
 	before, first := &wire.State{}, &wire.Head{}
 	_ = wire.Unmarshal(saved.Values["fold"], before) // a malformed one is of the first line
 	_ = wire.Unmarshal(saved.Values["first"], first)
-	_ = c.RestoreRoster(saved.Values) // what is malformed is learned again
-	c.NoteMembers(before)
-	c.NoteMembers(c.State().WireMembers())
-	c.outbox.RaiseRead(outbox.StoredRead(saved.Values))
-	c.outbox.RestoreReadAhead(saved.Values)
+	_ = c.roster.RestoreRoster(saved.Values) // what is malformed is learned again
+	c.roster.NoteMembers(before)
+	c.roster.NoteMembers(c.facts.State().WireMembers())
+	c.outbox.ReadMarks().RaiseRead(outbox.StoredRead(saved.Values))
+	c.outbox.ReadMarks().RestoreReadAhead(saved.Values)
 	if len(saved.Values["raft.hard"]) > 0 {
 		term, last := council.Sworn(voting.ReadRaft(saved, journal.ReadNumber(saved.Values["raft.line"])))
 		c.voting.Remember(journal.ReadNumber(saved.Values["raft.line"]), voting.Record{Term: term, Last: last})
@@ -62,27 +62,29 @@ func (c *Chat) Inherit(saved *journal.Saved, stayed bool) error {
 	if known := (&wire.Lines{}); stayed && wire.Unmarshal(saved.Values["lines"], known) == nil {
 		c.recovery.Inherit(known)
 	}
-	keep := min(c.Lines().SharedUpTo(before.GetLine(), c.State().Head.Line), c.State().Head.Index)
+	keep := min(c.facts.Lines().SharedUpTo(before.GetLine(), c.facts.State().Head.Line), c.facts.State().Head.Index)
 	b.Unsettle = &keep
 	c.changes.Inherit(saved.Values, keep)
-	c.contents.InheritBoard(saved.Values, keep)
-	if c.endOfLog(keep, keep).Hash == c.State().Head.Hash && first.GetIndex() < keep && len(saved.Values["history"]) == 0 { // there is no gap
+	c.metadata.Inherit(saved.Values, keep)
+	c.contents.Features().Restore(saved.Values)
+	c.contents.Features().Unsettle(keep)
+	if c.endOfLog(keep, keep).Hash == c.facts.State().Head.Hash && first.GetIndex() < keep && len(saved.Values["history"]) == 0 { // there is no gap
 		c.history.Cancel()
 		c.owner.BeginAfter(wire.GetHead(first))
-		c.Put("first", saved.Values["first"])
-		c.contents.AskOn(saved.Values, keep)
+		c.out.Put("first", saved.Values["first"])
+		c.contents.Fetcher().AskOn(saved.Values, keep)
 	}
 	settled, end := c.settledAbove(keep)
 	if end < first.GetIndex() { // the log has a gap where that membership began
 		more, _ := c.settledAbove(first.GetIndex())
 		settled = append(settled, more...)
 	}
-	c.writeAgain(c.inheritEvents(saved, before, settled))
-	c.contents.AskForMissed(c.endOfLog(min(before.GetIndex(), keep), keep))
+	c.signer.writeAgain(c.inheritEvents(saved, before, settled))
+	c.contents.Fetcher().AskForMissed(c.endOfLog(min(before.GetIndex(), keep), keep))
 	c.inheritOutbox(saved, stayed)
 	c.outbox.Restore()
 	c.membership.Inherit(saved.Values, stayed)
-	return c.Err()
+	return c.facts.Err()
 }
 
 // inheritEvents takes over the events that are not in the settled log any more, or not yet. What
@@ -109,10 +111,10 @@ func (c *Chat) inheritEvents(saved *journal.Saved, before *wire.State, settled [
 	var refused []journal.Entry
 	var aside, wereSettled []*demes.Event
 	for _, entry := range entries {
-		pending := c.Pending().Accept(c.State(), entry.Event) == ledger.Accepted
-		if !pending && entry.Event.ID.Device == c.Self() { // what it builds on may still come: see unblock
-			c.Pending().Restore(c.State(), []*demes.Event{entry.Event})
-			pending = c.Pending().Get(entry.Event.ID) == entry.Event
+		pending := c.facts.Pending().Accept(c.facts.State(), entry.Event) == ledger.Accepted
+		if !pending && entry.Event.ID.Device == c.facts.Self() { // what it builds on may still come: see unblock
+			c.facts.Pending().Restore(c.facts.State(), []*demes.Event{entry.Event})
+			pending = c.facts.Pending().Get(entry.Event.ID) == entry.Event
 		}
 		if !pending {
 			refused = append(refused, entry)
@@ -121,27 +123,27 @@ func (c *Chat) inheritEvents(saved *journal.Saved, before *wire.State, settled [
 			wereSettled = append(wereSettled, entry.Event)
 		}
 	}
-	last, _ := c.Pending().End(c.State(), c.Self())
+	last, _ := c.facts.Pending().End(c.facts.State(), c.facts.Self())
 	for _, entry := range refused {
 		e := entry.Event
-		if e.ID.Device == c.Self() && e.ID.Seq > last {
+		if e.ID.Device == c.facts.Self() && e.ID.Seq > last {
 			reused = append(reused, entry)
-		} else if e.Plain != nil && entry.Void == "" || e.ID.Device == c.Self() && !e.Kind.HasContent() { // another line may lack its own
+		} else if e.Plain != nil && entry.Void == "" || e.ID.Device == c.facts.Self() && !e.Kind.HasContent() { // another line may lack its own
 			aside = append(aside, e)
 			continue
 		}
-		c.Batch().Drop, c.Batch().Forget = append(c.Batch().Drop, e.ID), append(c.Batch().Forget, e.ID)
+		c.out.Batch().Drop, c.out.Batch().Forget = append(c.out.Batch().Drop, e.ID), append(c.out.Batch().Forget, e.ID)
 	}
-	c.contents.Inherit(saved.Values, before, aside, unsettled)
-	c.contents.NoteSettled(wereSettled)
+	c.contents.Aside().Inherit(saved.Values, before, aside, unsettled)
+	c.contents.Aside().NoteSettled(wereSettled)
 	return reused
 }
 
 // reviveAside makes events pending again that were set aside only because this device lacked what they build on.
 func (c *Chat) reviveAside() {
-	for next := c.contents.NextAside(); len(next) > 0; next = c.contents.NextAside() {
+	for next := c.contents.Aside().NextAside(); len(next) > 0; next = c.contents.Aside().NextAside() {
 		for _, e := range next {
-			if c.Pending().Accept(c.State(), e) == ledger.Accepted {
+			if c.facts.Pending().Accept(c.facts.State(), e) == ledger.Accepted {
 				c.accepted(e, demes.DeviceID{})
 			}
 		}
@@ -161,7 +163,7 @@ func (c *Chat) inheritOutbox(saved *journal.Saved, stayed bool) {
 		return
 	}
 	for _, item := range unsent {
-		c.Batch().OutboxDone = append(c.Batch().OutboxDone, item.Seq)
+		c.out.Batch().OutboxDone = append(c.out.Batch().OutboxDone, item.Seq)
 	}
 }
 
@@ -169,7 +171,7 @@ func (c *Chat) inheritOutbox(saved *journal.Saved, stayed bool) {
 // it does not return to. Nobody else may have them. end is where the log ends or has a gap.
 func (c *Chat) settledAbove(index uint64) (events []journal.Entry, end uint64) {
 	for {
-		entries, err := c.Store().Settled(c.ChatID(), index+1, wire.MaxBatch)
+		entries, err := c.facts.Store().Settled(c.facts.ChatID(), index+1, wire.MaxBatch)
 		if err != nil || len(entries) == 0 {
 			return events, index
 		}
@@ -184,7 +186,7 @@ func (c *Chat) settledAbove(index uint64) (events []journal.Entry, end uint64) {
 // endOfLog returns the last entry of the stored log, looking from one index up to another.
 func (c *Chat) endOfLog(from, to uint64) (end demes.Head) {
 	for {
-		entries, _ := c.Store().Settled(c.ChatID(), from, wire.MaxBatch)
+		entries, _ := c.facts.Store().Settled(c.facts.ChatID(), from, wire.MaxBatch)
 		for _, entry := range entries {
 			if from = entry.Index + 1; entry.Index <= to {
 				end = demes.Head{Line: entry.Line, Index: entry.Index, Hash: entry.Hash}
@@ -198,5 +200,5 @@ func (c *Chat) endOfLog(from, to uint64) (end demes.Head) {
 
 // puts reports whether this turn's batch sets a value already.
 func (c *Chat) puts(name string) bool {
-	return slices.ContainsFunc(c.Batch().Put, func(v journal.Value) bool { return v.Name == name })
+	return slices.ContainsFunc(c.out.Batch().Put, func(v journal.Value) bool { return v.Name == name })
 }

@@ -40,7 +40,7 @@ func TestWhoNeverLeftSendsWhatItWrote(t *testing.T) {
 		if got := len(again.outbox.Unsigned()); got != c.want {
 			t.Errorf("%s: it sends %d of 2 texts, want %d", c.name, got, c.want)
 		}
-		if done := len(again.Batch().OutboxDone); done != 2-c.want {
+		if done := len(again.out.Batch().OutboxDone); done != 2-c.want {
 			t.Errorf("%s: it forgets %d of 2 texts, want %d", c.name, done, 2-c.want)
 		}
 	}

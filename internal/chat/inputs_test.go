@@ -40,12 +40,12 @@ func TestRunningHash(t *testing.T) {
 func TestFramesThatAreRefused(t *testing.T) {
 	r := newRoom(t, 3)
 	to, from := r.host(), r.backup()
-	head, other := to.chat.State().Head, demes.ChatID{1}
+	head, other := to.chat.facts.State().Head, demes.ChatID{1}
 	reveal := func(from, to uint64) *wire.Frame {
 		return &wire.Frame{Kind: &wire.Frame_RevealAsk{RevealAsk: &wire.RevealAsk{From: from, To: to}}}
 	}
 	signed := func(h *wire.SignedHead) *wire.Frame { return &wire.Frame{Kind: &wire.Frame_Head{Head: h}} }
-	unsigned := wire.SealHead(from.Key, to.chat.ChatID(), head)
+	unsigned := wire.SealHead(from.Key, to.chat.facts.ChatID(), head)
 	unsigned.Signature = nil
 	for _, c := range []struct {
 		name string
@@ -57,7 +57,7 @@ func TestFramesThatAreRefused(t *testing.T) {
 		{"contents from 2 to 1", reveal(2, 1), wire.ErrInvalid},
 		{"contents from 1 to 1", reveal(1, 1), nil},
 		{"contents to the end of numbers", reveal(1, 1<<64-1), nil},
-		{"a signed head", signed(wire.SealHead(from.Key, to.chat.ChatID(), head)), nil},
+		{"a signed head", signed(wire.SealHead(from.Key, to.chat.facts.ChatID(), head)), nil},
 		{"a signed head of another chat", signed(wire.SealHead(from.Key, other, head)), wire.ErrSignature},
 		{"an unsigned head", signed(unsigned), wire.ErrSignature},
 		{"an empty head", signed(&wire.SignedHead{}), wire.ErrSignature},
@@ -77,7 +77,7 @@ func TestFramesThatAreRefused(t *testing.T) {
 func TestRangesOfTheLog(t *testing.T) {
 	r := newRoom(t, 3)
 	to, from := r.host(), r.backup()
-	since, end := to.chat.State().Members[from.ID].SinceIndex, to.chat.State().Head.Index
+	since, end := to.chat.facts.State().Members[from.ID].SinceIndex, to.chat.facts.State().Head.Index
 	for _, c := range []struct {
 		from    uint64
 		entries int // -1: no answer
@@ -107,7 +107,7 @@ func TestRangesOfTheLog(t *testing.T) {
 func TestTheNextRangeIsOnItsWay(t *testing.T) {
 	r := newRoom(t, 3)
 	to, from := r.host(), r.backup()
-	first := to.chat.State().Head.Index + 1
+	first := to.chat.facts.State().Head.Index + 1
 	for range 5 * wire.MaxBatch / demes.MaxText {
 		r.says(to, strings.Repeat("x", demes.MaxText))
 	}
@@ -152,13 +152,13 @@ func TestContentsWaitForARemovalThatIsOnItsWay(t *testing.T) {
 	r := newRoom(t, 3)
 	c, by, gone := r.guests[1].chat, r.guests[0], r.guests[2]
 	removal := r.forges(by, demes.KindCommit, demes.Hash{}, func(demes.Hash) []byte {
-		return wire.Marshal(&wire.Commit{Epoch: c.State().Epoch, Changes: []*wire.Change{ledgertest.Remove(gone.Author)}})
+		return wire.Marshal(&wire.Commit{Epoch: c.facts.State().Epoch, Changes: []*wire.Change{ledgertest.Remove(gone.Author)}})
 	})
 	c.At(r.clock())
 	if c.outbox.WaitsForRemoval() {
 		t.Error("contents wait for nothing")
 	}
-	if got := c.Pending().Accept(c.State(), removal); got != ledger.Accepted {
+	if got := c.facts.Pending().Accept(c.facts.State(), removal); got != ledger.Accepted {
 		t.Fatalf("the removal is not held: %d", got)
 	}
 	since := r.now

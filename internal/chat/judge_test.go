@@ -22,12 +22,12 @@ func (r *room) commits(by *guest, make func(context demes.Hash) *wire.Commit) *d
 func (by *guest) refresh(context demes.Hash) *wire.Commit {
 	by.room.t.Helper()
 	c := by.chat
-	staged, err := c.keys.Group().Commit(mls.Commit{Envelope: mls.Envelope{AuthenticatedData: context[:]}}, time.UnixMilli(c.State().LogMs))
+	staged, err := c.keys.Group().Commit(mls.Commit{Envelope: mls.Envelope{AuthenticatedData: context[:]}}, time.UnixMilli(c.facts.State().LogMs))
 	if err != nil {
 		by.room.t.Fatal(err)
 	}
 	defer staged.Discard()
-	return &wire.Commit{Epoch: c.State().Epoch, Mls: staged.Message}
+	return &wire.Commit{Epoch: c.facts.State().Epoch, Mls: staged.Message}
 }
 
 // TestACommitThatNobodyCanFollowStopsNobody has a member write commits that look
@@ -60,18 +60,18 @@ func TestACommitThatNobodyCanFollowStopsNobody(t *testing.T) {
 			return commit
 		}},
 		{"of garbage", func(evil *guest, _ demes.Hash) *wire.Commit {
-			return &wire.Commit{Epoch: evil.chat.State().Epoch, Mls: []byte("garbage")}
+			return &wire.Commit{Epoch: evil.chat.facts.State().Epoch, Mls: []byte("garbage")}
 		}},
 	} {
 		for _, n := range []int{2, 3, 4} {
 			t.Run(fmt.Sprintf("%s, of %d", c.name, n), func(t *testing.T) {
 				r := newRoom(t, n)
 				evil := r.backup()
-				epoch := evil.chat.State().Epoch
+				epoch := evil.chat.facts.State().Epoch
 				e := r.commits(evil, func(context demes.Hash) *wire.Commit { return c.make(evil, context) })
 				evil.gives(e, r.others(evil)...)
 				r.run(3_000)
-				want := r.host().chat.State().Position
+				want := r.host().chat.facts.State().Position
 				for _, g := range r.others(evil) {
 					if _, err := g.chat.At(r.clock()).outbox.SendText("on we go", nil, ""); err != nil {
 						t.Fatal(err)
@@ -79,17 +79,17 @@ func TestACommitThatNobodyCanFollowStopsNobody(t *testing.T) {
 					want++
 				}
 				r.pump()
-				r.until(10_000, func() bool { return r.others(evil)[0].chat.State().Position >= want })
+				r.until(10_000, func() bool { return r.others(evil)[0].chat.facts.State().Position >= want })
 				for _, g := range r.others(evil) {
-					if g.chat.State().Position < want || !g.chat.keys.Current() || g.chat.State().Epoch != epoch {
-						t.Fatalf("%s is at position %d, want %d; its keys are good: %v; epoch %d, was %d\n%s", g.Name, g.chat.State().Position, want,
-							g.chat.keys.Current(), g.chat.State().Epoch, epoch, r)
+					if g.chat.facts.State().Position < want || !g.chat.keys.Current() || g.chat.facts.State().Epoch != epoch {
+						t.Fatalf("%s is at position %d, want %d; its keys are good: %v; epoch %d, was %d\n%s", g.Name, g.chat.facts.State().Position, want,
+							g.chat.keys.Current(), g.chat.facts.State().Epoch, epoch, r)
 					}
 				}
 				by := r.others(evil)[0]
 				by.chat.membership.WantRefresh()
 				r.pump()
-				if !r.until(10_000, func() bool { return by.chat.State().Epoch == epoch+1 && by.chat.keys.Current() }) {
+				if !r.until(10_000, func() bool { return by.chat.facts.State().Epoch == epoch+1 && by.chat.keys.Current() }) {
 					t.Fatalf("the others cannot change their keys any more\n%s", r)
 				}
 			})
@@ -102,8 +102,8 @@ func TestACommitThatNobodyCanFollowStopsNobody(t *testing.T) {
 func TestACommitThatTimeMakesGoodIsJudgedBad(t *testing.T) {
 	r := newRoom(t, 3)
 	by, other := r.guests[1], r.guests[2]
-	later := time.UnixMilli(by.chat.State().LogMs).Add(time.Hour)
-	profile, err := keys.NewProfile(by.chat.Config(), by.chat.State().Suite, by.chat.RawChatID())
+	later := time.UnixMilli(by.chat.facts.State().LogMs).Add(time.Hour)
+	profile, err := keys.NewProfile(by.chat.facts.Config(), by.chat.facts.State().Suite, by.chat.facts.RawChatID())
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -117,7 +117,7 @@ func TestACommitThatTimeMakesGoodIsJudgedBad(t *testing.T) {
 			t.Fatal(err)
 		}
 		defer staged.Discard()
-		return &wire.Commit{Epoch: by.chat.State().Epoch, Mls: staged.Message}
+		return &wire.Commit{Epoch: by.chat.facts.State().Epoch, Mls: staged.Message}
 	})
 	if good, can := other.chat.keys.CheckCommit(e); good || !can {
 		t.Errorf("judged good: %v, %v", good, can)

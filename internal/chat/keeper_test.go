@@ -36,7 +36,7 @@ func (r *room) keeps(g, by *guest, invite ed25519.PrivateKey) {
 		}
 		base := &wire.Base{}
 		_ = wire.Unmarshal(wire.Marshal(answer.GetBase()), base)
-		if err := CheckKeeperBase(base, by.chat.ChatID(), g.ID, nil); err != nil {
+		if err := CheckKeeperBase(base, by.chat.facts.ChatID(), g.ID, nil); err != nil {
 			r.t.Fatalf("%s refuses its base: %v", g.Name, err)
 		}
 		c, err := Enter(g.config(), r.clock(), base, nil)
@@ -75,7 +75,7 @@ func TestWhatAKeeperMaySend(t *testing.T) {
 		{"a knock", &wire.Frame{Kind: &wire.Frame_Knock{Knock: &wire.Knock{}}}, false},
 		{"that it is typing", &wire.Frame{Kind: &wire.Frame_Typing{Typing: &wire.Typing{}}}, false},
 	} {
-		c.frame.Chat = keeper.chat.RawChatID()
+		c.frame.Chat = keeper.chat.facts.RawChatID()
 		if err := member.chat.Step(r.clock(), keeper.ID, c.frame); errors.Is(err, ErrStranger) == c.may {
 			t.Errorf("a keeper sends %s: %v; it may: %v", c.name, err, c.may)
 		}
@@ -112,10 +112,10 @@ func TestAKeeperCannotMakeUpAnOrder(t *testing.T) {
 			victim, signer := r.guests[0], c.signs(r, keeper)
 			r.loses(victim)
 			r.run(3_000) // it may take a host a little over two seconds to see that it is alone
-			victim.chat.Connected(r.clock(), keeper.ID)
-			before := victim.chat.State().Head
-			_ = victim.chat.Step(r.clock(), keeper.ID, madeUp(victim.chat.State(), signer))
-			if took := victim.chat.State().Head != before; took != c.takes {
+			victim.chat.links.Connected(r.clock(), keeper.ID)
+			before := victim.chat.facts.State().Head
+			_ = victim.chat.Step(r.clock(), keeper.ID, madeUp(victim.chat.facts.State(), signer))
+			if took := victim.chat.facts.State().Head != before; took != c.takes {
 				t.Errorf("an order signed by %s is taken: %v", c.name, took)
 			}
 		})
@@ -125,7 +125,7 @@ func TestAKeeperCannotMakeUpAnOrder(t *testing.T) {
 // voter returns a guest that has a vote, or the one that has none, and is not the first.
 func (r *room) voter(votes bool) *guest {
 	for _, g := range r.guests[1:] {
-		if f := r.guests[0].chat.State(); f.IsMember(g.ID) && f.Votes(g.ID) == votes {
+		if f := r.guests[0].chat.facts.State(); f.IsMember(g.ID) && f.Votes(g.ID) == votes {
 			return g
 		}
 	}
@@ -204,7 +204,7 @@ func TestAKeeperDeletesWhatEverybodyHas(t *testing.T) {
 	r.guests = append(r.guests, bo)
 	r.connect(bo)
 	r.run(5_000)
-	if bo.chat.State().Head != ann.chat.State().Head {
+	if bo.chat.facts.State().Head != ann.chat.facts.State().Head {
 		t.Errorf("who was away for too long does not get the rest from the member\n%s", r)
 	}
 }
@@ -219,11 +219,11 @@ func TestMembersLearnWhereAKeeperIs(t *testing.T) {
 	moves := func(address string) {
 		for _, g := range r.guests {
 			if g != keeper { // each is connected with it, and only one writes
-				g.chat.At(r.clock()).membership.KeeperAt(keeper.ID, []string{address, "/ip4/192.168.1.2/tcp/4001"})
+				g.chat.At(r.clock()).membership.Door().KeeperAt(keeper.ID, []string{address, "/ip4/192.168.1.2/tcp/4001"})
 			}
 		}
 	}
-	known := func() string { return member.chat.State().Keepers[keeper.ID].Addresses[0] }
+	known := func() string { return member.chat.facts.State().Keepers[keeper.ID].Addresses[0] }
 	told := func() (times int) {
 		for _, e := range member.disk.Entries {
 			if e.Event != nil && e.Event.Kind == demes.KindKeeper {
@@ -262,7 +262,7 @@ func TestAKeeperGetsNoReadMarks(t *testing.T) {
 	_, err := host.chat.At(r.clock()).outbox.SendText("hello", nil, "")
 	r.done(host, err)
 	for _, g := range r.others(keeper) {
-		g.chat.At(r.clock()).outbox.MarkRead(1)
+		g.chat.At(r.clock()).outbox.ReadMarks().MarkRead(1)
 	}
 	r.run(5_000)
 	host.chat.At(r.clock()).hosting.SignLast()

@@ -28,8 +28,8 @@ func (r *room) agree(when string) {
 	first := r.guests[0].chat
 	for _, g := range r.guests {
 		c := g.chat
-		if !c.keys.Current() || !bytes.Equal(authenticator(c), authenticator(first)) || !c.State().LeavesAreMembers(c.State().Group) {
-			r.t.Fatalf("%s: the keys of %s are not everybody's: epoch %d of %d, current %v", when, g.Name, c.keys.Group().Epoch(), c.State().Epoch, c.keys.Current())
+		if !c.keys.Current() || !bytes.Equal(authenticator(c), authenticator(first)) || !c.facts.State().LeavesAreMembers(c.facts.State().Group) {
+			r.t.Fatalf("%s: the keys of %s are not everybody's: epoch %d of %d, current %v", when, g.Name, c.keys.Group().Epoch(), c.facts.State().Epoch, c.keys.Current())
 		}
 	}
 }
@@ -42,14 +42,14 @@ func authenticator(c *Chat) []byte {
 // refreshes has a guest renew its keys, and waits until everybody has taken that.
 func (r *room) refreshes(by *guest) {
 	r.t.Helper()
-	epoch := by.chat.State().Epoch
+	epoch := by.chat.facts.State().Epoch
 	for _, g := range r.guests {
-		g.chat.State().Refreshed = ledger.Instant{} // the rule would have them wait
+		g.chat.facts.State().Refreshed = ledger.Instant{} // the rule would have them wait
 	}
 	by.chat.membership.WantRefresh()
 	r.pump()
 	if !r.until(5_000, func() bool {
-		return !slices.ContainsFunc(r.guests, func(g *guest) bool { return g.chat.State().Epoch == epoch || !g.chat.keys.Current() })
+		return !slices.ContainsFunc(r.guests, func(g *guest) bool { return g.chat.facts.State().Epoch == epoch || !g.chat.keys.Current() })
 	}) {
 		r.t.Fatalf("the keys of %s are not renewed\n%s", by.Name, r)
 	}
@@ -118,7 +118,7 @@ func TestWhatIsSaidIsNowhereInTheClear(t *testing.T) {
 // group is a device's group as its disk has it.
 func (g *guest) group() *mls.Group {
 	g.room.t.Helper()
-	group, err := mls.Load(keys.MlsRecords(g.disk.Load().Secrets[keys.SpaceNow]), g.chat.Policy())
+	group, err := mls.Load(keys.MlsRecords(g.disk.Load().Secrets[keys.SpaceNow]), g.chat.facts.Policy())
 	if err != nil {
 		g.room.t.Fatal(err)
 	}
@@ -144,7 +144,7 @@ func TestAKeyOpensOneMessageOnce(t *testing.T) {
 // opens returns which keys on a guest's disk open a message; empty if none do.
 func (g *guest) opens(message []byte) string {
 	for space, records := range g.disk.Load().Secrets {
-		if group, err := mls.Load(keys.MlsRecords(records), g.chat.Policy()); err == nil {
+		if group, err := mls.Load(keys.MlsRecords(records), g.chat.facts.Policy()); err == nil {
 			if _, err := group.Receive(message, time.Time{}); err == nil {
 				return space
 			}
@@ -157,8 +157,8 @@ func (g *guest) opens(message []byte) string {
 func (r *room) knowsLines() {
 	r.t.Helper()
 	for _, g := range r.guests {
-		m := &wire.Lines{Continuations: [][]byte{begun(g.chat.ChatID(), r.guests[0].Author, 0, 5)}}
-		if _, err := g.chat.Lines().Merge(g.chat.ChatID(), m, lines.Anyone); err != nil {
+		m := &wire.Lines{Continuations: [][]byte{begun(g.chat.facts.ChatID(), r.guests[0].Author, 0, 5)}}
+		if _, err := g.chat.facts.Lines().Merge(g.chat.facts.ChatID(), m, lines.Anyone); err != nil {
 			r.t.Fatal(err)
 		}
 	}
@@ -168,14 +168,14 @@ func (r *room) knowsLines() {
 // Both events are given to nobody yet, as if the two had been in another line of the chat.
 func (r *room) sealsAhead(by, committer *guest, text string) (commit, said *demes.Event, plain []byte) {
 	r.t.Helper()
-	at := time.UnixMilli(by.chat.State().LogMs)
+	at := time.UnixMilli(by.chat.facts.State().LogMs)
 	var staged *mls.Staged
 	commit = r.commits(committer, func(context demes.Hash) *wire.Commit {
 		var err error
 		if staged, err = committer.chat.keys.Group().Commit(mls.Commit{Envelope: mls.Envelope{AuthenticatedData: context[:]}}, at); err != nil {
 			r.t.Fatal(err)
 		}
-		return &wire.Commit{Epoch: committer.chat.State().Epoch, Mls: staged.Message}
+		return &wire.Commit{Epoch: committer.chat.facts.State().Epoch, Mls: staged.Message}
 	})
 	committer.chat.keys.SaveOwn(commit.Hash, staged)
 	next := by.group()
@@ -219,11 +219,11 @@ func TestMessagesWhoseKeysComeLate(t *testing.T) {
 				r = r.reopened(t)
 				author, committer, reader = r.guest(author.ID), r.guest(committer.ID), r.guest(reader.ID)
 			}
-			epoch := reader.chat.State().Epoch
+			epoch := reader.chat.facts.State().Epoch
 			committer.gives(commit, author, reader)
 			r.settles(commit.ID)
 			r.run(1_000)
-			if now := reader.chat.State().Epoch; now == epoch || !reader.chat.keys.Current() {
+			if now := reader.chat.facts.State().Epoch; now == epoch || !reader.chat.keys.Current() {
 				t.Fatalf("the reader did not get the keys: epoch %d after %d", now, epoch)
 			}
 			if v := reader.shows(early.ID); v.Text != "from another line" {
@@ -246,7 +246,7 @@ func TestAMessageThatWasShownInAnotherLine(t *testing.T) {
 	commit, early, plain := r.sealsAhead(author, committer, "from another line")
 	r.loses(reader)
 	author.gives(early, reader)
-	reader.chat.Pending().Get(early.ID).Plain = plain // as it is when the log is taken back
+	reader.chat.facts.Pending().Get(early.ID).Plain = plain // as it is when the log is taken back
 	committer.gives(commit, author, host)
 	all := r.guests
 	r.guests = r.others(reader)
@@ -271,7 +271,7 @@ func TestWhoWasRemovedOpensNothingLater(t *testing.T) {
 	}
 	r.pump()
 	if !r.until(10_000, func() bool {
-		return founder.chat.State().Members[out.ID] == nil && founder.chat.keys.Current()
+		return founder.chat.facts.State().Members[out.ID] == nil && founder.chat.keys.Current()
 	}) {
 		t.Fatalf("not removed\n%s", r)
 	}
@@ -280,7 +280,7 @@ func TestWhoWasRemovedOpensNothingLater(t *testing.T) {
 	payload := founder.entry(id).Event.Payload
 	for name, disk := range map[string]*journaltest.Disk{"before": stolen, "after": out.disk} {
 		for space, records := range disk.Load().Secrets {
-			group, err := mls.Load(keys.MlsRecords(records), founder.chat.Policy())
+			group, err := mls.Load(keys.MlsRecords(records), founder.chat.facts.Policy())
 			if err != nil {
 				continue
 			}
@@ -358,7 +358,7 @@ func TestAWelcomeIsForOneDevice(t *testing.T) {
 	if c := enter(nil); c.keys.Group() != nil {
 		t.Error("nobody's key package opens the welcome")
 	}
-	if err := CheckBase(base, r.guests[0].chat.ChatID(), thief.ID, nil); err == nil {
+	if err := CheckBase(base, r.guests[0].chat.facts.ChatID(), thief.ID, nil); err == nil {
 		t.Error("the base is good for who is no member")
 	}
 }
@@ -396,9 +396,9 @@ func TestADeviceThatLostItsKeysComesBack(t *testing.T) {
 			}
 			r.finds(g)
 			if !r.until(20_000, func() bool {
-				return g.chat.keys.Group() != nil && g.chat.keys.Current() && g.chat.contents.NoKeys().Empty()
+				return g.chat.keys.Group() != nil && g.chat.keys.Current() && g.chat.contents.Fetcher().NoKeys().Empty()
 			}) {
-				t.Fatalf("it does not come back; lacks %v\n%s", g.chat.contents.NoKeys(), r)
+				t.Fatalf("it does not come back; lacks %v\n%s", g.chat.contents.Fetcher().NoKeys(), r)
 			}
 			r.settles(pending)
 			r.agree("once it is back")
@@ -411,12 +411,12 @@ func TestADeviceThatLostItsKeysComesBack(t *testing.T) {
 				if v := other.shows(pending); v.Text != "written without keys" {
 					t.Errorf("%s shows %q, problem %v", other.Name, v.Text, v.Problem)
 				}
-				if other.chat.State().Members[g.ID].Rejoined.Index == 0 {
+				if other.chat.facts.State().Members[g.ID].Rejoined.Index == 0 {
 					t.Errorf("%s does not know that it came back", other.Name)
 				}
 			}
 			r.goesOn()
-			if got := g.chat.State().Members[g.ID].SinceIndex; got == 0 || len(g.disk.Secrets[keys.SpaceBack]) != 0 {
+			if got := g.chat.facts.State().Members[g.ID].SinceIndex; got == 0 || len(g.disk.Secrets[keys.SpaceBack]) != 0 {
 				t.Errorf("it is a member since %d, and keeps %d records of its way back", got, len(g.disk.Secrets[keys.SpaceBack]))
 			}
 		})
@@ -428,15 +428,15 @@ func (g *guest) asks(of *guest, lacks contents.Span) {
 	g.room.t.Helper()
 	c, others := g.chat.At(g.room.clock()), g.room.others(g)
 	for _, other := range others {
-		c.Peer(other.ID).NoteHead(demes.Head{})
+		c.peers.Peer(other.ID).NoteHead(demes.Head{})
 	}
-	c.Peer(of.ID).NoteHead(of.chat.State().Head) // nobody else seems to have them
-	c.contents.NoKeysFrom(lacks.From, lacks.To)
+	c.peers.Peer(of.ID).NoteHead(of.chat.facts.State().Head) // nobody else seems to have them
+	c.contents.Fetcher().NoKeysFrom(lacks.From, lacks.To)
 	if !slices.ContainsFunc(g.sent(), func(f session.Outgoing) bool { return f.To == of.ID && f.Frame.GetRevealAsk() != nil }) {
 		g.room.t.Fatalf("%s does not ask %s for contents", g.Name, of.Name)
 	}
 	for _, other := range others {
-		c.Peer(other.ID).NoteHead(other.chat.State().Head)
+		c.peers.Peer(other.ID).NoteHead(other.chat.facts.State().Head)
 	}
 }
 
@@ -467,30 +467,30 @@ func TestWhatIsShownIsWhatWasSaid(t *testing.T) {
 		if err := answer(liar, plain); err == nil && len(plain) > 1 {
 			t.Errorf("%s is taken without a word", name)
 		}
-		if v := g.shows(id); v.Text != "" || g.chat.contents.NoKeys().Empty() {
+		if v := g.shows(id); v.Text != "" || g.chat.contents.Fetcher().NoKeys().Empty() {
 			t.Errorf("%s is shown: %+v", name, v)
 		}
 	}
-	if err := answer(liar, nil); err != nil || g.chat.contents.NoKeys().Empty() {
+	if err := answer(liar, nil); err != nil || g.chat.contents.Fetcher().NoKeys().Empty() {
 		t.Errorf("who has nothing to show: %v", err)
 	}
 	_ = answer(liar, contents.Gone)
-	member := g.chat.State().Members[liar.ID]
-	delete(g.chat.State().Members, liar.ID)
+	member := g.chat.facts.State().Members[liar.ID]
+	delete(g.chat.facts.State().Members, liar.ID)
 	r.now += contents.RevealAgain
-	if g.chat.At(r.clock()).contents.RequestContents(); g.chat.contents.NoKeys().Empty() {
+	if g.chat.At(r.clock()).contents.Fetcher().RequestContents(); g.chat.contents.Fetcher().NoKeys().Empty() {
 		t.Error("the word of a former member counts for the author, who was never asked")
 	}
-	g.chat.State().Members[liar.ID] = member
+	g.chat.facts.State().Members[liar.ID] = member
 	if err := answer(author, author.disk.Contents[id].Plain); err != nil {
 		t.Fatal(err)
 	}
-	if v := g.shows(id); v.Text != "the truth" || !g.chat.contents.NoKeys().Empty() {
+	if v := g.shows(id); v.Text != "the truth" || !g.chat.contents.Fetcher().NoKeys().Empty() {
 		t.Errorf("it shows %+v in the end", v)
 	}
 	before := len(g.disk.Contents)
 	g.asks(author, contents.Span{From: index, To: index})
-	if _ = liar.tells(g, &wire.Frame{Kind: &wire.Frame_Revealed{Revealed: &wire.Revealed{From: index, To: index}}}); len(g.disk.Contents) != before || g.chat.contents.NoKeys().Empty() {
+	if _ = liar.tells(g, &wire.Frame{Kind: &wire.Frame_Revealed{Revealed: &wire.Revealed{From: index, To: index}}}); len(g.disk.Contents) != before || g.chat.contents.Fetcher().NoKeys().Empty() {
 		t.Error("an answer of who was not asked counts")
 	}
 }
@@ -508,26 +508,26 @@ func TestOneLostContentHidesNoOther(t *testing.T) {
 	if err := author.tells(g, &wire.Frame{Kind: &wire.Frame_Revealed{Revealed: &wire.Revealed{From: span.From, To: span.To}}}); err != nil {
 		t.Fatal(err)
 	}
-	p := g.chat.Peer(elsewhere.ID)
+	p := g.chat.peers.Peer(elsewhere.ID)
 	p.NoteLine(9)
 	p.NoteHead(demes.Head{Line: 9, Index: 1})
-	if g.chat.contents.RequestContents(); g.chat.contents.NoKeys().From != span.To {
-		t.Errorf("it lacks %v, and waits for the first of them; want to go on at %d", g.chat.contents.NoKeys(), span.To)
+	if g.chat.contents.Fetcher().RequestContents(); g.chat.contents.Fetcher().NoKeys().From != span.To {
+		t.Errorf("it lacks %v, and waits for the first of them; want to go on at %d", g.chat.contents.Fetcher().NoKeys(), span.To)
 	}
 	// The author may have got it since from somebody else.
 	for wait := int64(5_000); wait < 100_000; wait *= 2 {
 		r.now += wait - 1
-		if g.chat.At(r.clock()).contents.RequestContents(); g.chat.contents.NoKeys().From == span.From {
+		if g.chat.At(r.clock()).contents.Fetcher().RequestContents(); g.chat.contents.Fetcher().NoKeys().From == span.From {
 			t.Fatalf("it asks again before %d ms are over", wait)
 		}
 		r.now++
-		if g.chat.At(r.clock()).contents.RequestContents(); g.chat.contents.NoKeys().From != span.From {
-			t.Fatalf("after %d ms it asks for %v", wait, g.chat.contents.NoKeys())
+		if g.chat.At(r.clock()).contents.Fetcher().RequestContents(); g.chat.contents.Fetcher().NoKeys().From != span.From {
+			t.Fatalf("after %d ms it asks for %v", wait, g.chat.contents.Fetcher().NoKeys())
 		}
 		if err := author.tells(g, &wire.Frame{Kind: &wire.Frame_Revealed{Revealed: &wire.Revealed{From: span.From, To: span.To}}}); err != nil {
 			t.Fatal(err)
 		}
-		g.chat.contents.RequestContents()
+		g.chat.contents.Fetcher().RequestContents()
 	}
 }
 
@@ -541,7 +541,7 @@ func TestWhoComesBackTakesNoTextAway(t *testing.T) {
 	if len(read.Event.Plain) == 0 {
 		t.Fatal("it was not read: this shows nothing")
 	}
-	b := g.chat.Batch()
+	b := g.chat.out.Batch()
 	b.Forget = append(b.Forget, id) // as when the author leaves
 	if g.chat.contents.OpenSettled(&read); slices.Contains(b.Forget, id) {
 		t.Error("the text is deleted")
@@ -555,7 +555,7 @@ func TestWhoIsBehindDoesNotDenyContents(t *testing.T) {
 	for _, c := range []struct {
 		from    uint64
 		answers int
-	}{{g.chat.State().Head.Index, 1}, {g.chat.State().Head.Index + 1, 0}} {
+	}{{g.chat.facts.State().Head.Index, 1}, {g.chat.facts.State().Head.Index + 1, 0}} {
 		if err := asker.tells(g, &wire.Frame{Kind: &wire.Frame_RevealAsk{RevealAsk: &wire.RevealAsk{From: c.from, To: c.from}}}); err != nil {
 			t.Fatal(err)
 		}
@@ -567,7 +567,7 @@ func TestWhoIsBehindDoesNotDenyContents(t *testing.T) {
 			}
 		}
 		if answers != c.answers {
-			t.Errorf("asked for %d of %d, it answers %d times, want %d", c.from, g.chat.State().Head.Index, answers, c.answers)
+			t.Errorf("asked for %d of %d, it answers %d times, want %d", c.from, g.chat.facts.State().Head.Index, answers, c.answers)
 		}
 		g.commit(out.Batch)
 		g.chat.Advance()
@@ -576,7 +576,7 @@ func TestWhoIsBehindDoesNotDenyContents(t *testing.T) {
 
 // pastEpochs counts the earlier epochs of which a guest's running chat has keys.
 func (g *guest) pastEpochs() (n int) {
-	for epoch := range g.chat.State().Epoch + 1 {
+	for epoch := range g.chat.facts.State().Epoch + 1 {
 		current := g.chat.keys.Group() != nil && g.chat.keys.Group().Epoch() == epoch
 		if _, known, _ := g.chat.keys.OpenContent(nil, epoch); known && !current {
 			n++
@@ -597,7 +597,7 @@ func TestPastKeysAreBounded(t *testing.T) {
 	if _, err := author.chat.At(r.clock()).outbox.SendText("sealed before, come after", nil, ""); err != nil {
 		t.Fatal(err)
 	}
-	author.chat.MarkChecked()
+	author.chat.status.MarkChecked()
 	late := r.forges(author, demes.KindMessage, commitOf("late"), func(context demes.Hash) []byte {
 		plain, _ := wire.PutContent([16]byte{1}, &wire.MessageContent{Text: "late"})
 		return author.seal(plain, context[:])
@@ -661,7 +661,7 @@ func TestKeysChangeWithTheirCommit(t *testing.T) {
 			if at := g.chat.Deadline(); at != 0 && at <= r.now {
 				g.chat.Tick(r.clock())
 			}
-			if changed[g] = g.chat.State().Members[out.ID] == nil; changed[g] && g != out && !g.chat.keys.Current() {
+			if changed[g] = g.chat.facts.State().Members[out.ID] == nil; changed[g] && g != out && !g.chat.keys.Current() {
 				t.Fatalf("%s has settled the removal, and seals under the keys of before", g.Name)
 			}
 		}
@@ -694,11 +694,11 @@ func TestACommitSurvivesItsAuthorsRestart(t *testing.T) {
 	}
 	by.chat = c
 	r.finds(by)
-	if !r.until(10_000, func() bool { return by.chat.State().Members[joiner.ID] != nil && by.chat.keys.Current() }) {
+	if !r.until(10_000, func() bool { return by.chat.facts.State().Members[joiner.ID] != nil && by.chat.keys.Current() }) {
 		t.Fatalf("the commit did not settle, or its author lost its keys: %v\n%s", by.chat.keys.Group() == nil, r)
 	}
 	r.agree("after the restart")
-	if by.chat.State().Members[by.ID].Rejoined.Index != 0 {
+	if by.chat.facts.State().Members[by.ID].Rejoined.Index != 0 {
 		t.Error("the author of the commit had to come back by an external one")
 	}
 	r.goesOn()
@@ -714,7 +714,7 @@ func TestAWayBackThatLeadsNowhereIsGivenUp(t *testing.T) {
 	misled := func() {
 		c.keys.Lose()
 		back := append(r.host().disk.Load().Secrets[keys.SpaceNow],
-			journal.Value{Name: "commit", Data: []byte("nobody can follow this")}, journal.Value{Name: "ends", Data: journal.Number(c.State().Epoch)})
+			journal.Value{Name: "commit", Data: []byte("nobody can follow this")}, journal.Value{Name: "ends", Data: journal.Number(c.facts.State().Epoch)})
 		c.keys.Load(&journal.Saved{Secrets: map[string][]journal.Value{keys.SpaceBack: back}})
 	}
 	helpers := func() (asked []*guest) { // lets time go by for this device alone until it asks for help
@@ -750,7 +750,7 @@ func TestAWayBackThatLeadsNowhereIsGivenUp(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	_ = liar.tells(g, &wire.Frame{Kind: &wire.Frame_KeysInfo{KeysInfo: &wire.KeysInfo{Epoch: c.State().Epoch, GroupInfo: info}}})
+	_ = liar.tells(g, &wire.Frame{Kind: &wire.Frame_KeysInfo{KeysInfo: &wire.KeysInfo{Epoch: c.facts.State().Epoch, GroupInfo: info}}})
 	if g.sent(); len(g.disk.Secrets[keys.SpaceBack]) > 0 {
 		t.Error("after a lie, one is believed who was not asked")
 	}

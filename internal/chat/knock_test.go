@@ -60,10 +60,10 @@ func TestOnlyWhoMayInviteAdmits(t *testing.T) {
 	r.run(500)
 	joiner := ledgertest.NewAuthor(50)
 	request := r.wish(joiner, nil, ledgertest.Start+hour)
-	if got := r.ask(r.guests[1], joiner, request); got != wire.JoinAnswer_REFUSED || r.guests[1].chat.membership.TakesKnocks() {
+	if got := r.ask(r.guests[1], joiner, request); got != wire.JoinAnswer_REFUSED || r.guests[1].chat.membership.Door().TakesKnocks() {
 		t.Errorf("a member that may not invite answers a knock with %v", got)
 	}
-	r.guests[0].chat.At(r.clock()).membership.OpenLobby(false)
+	r.guests[0].chat.At(r.clock()).membership.Door().OpenLobby(false)
 	if got := r.ask(r.guests[0], joiner, request); got != wire.JoinAnswer_KNOCKING {
 		t.Errorf("the founder answers a knock with %v", got)
 	}

@@ -31,7 +31,7 @@ func TestWhatAUserEntersAtItsLimits(t *testing.T) {
 		return err
 	}
 	asks := func(question string, options ...string) error {
-		_, err := c.At(r.clock()).outbox.SendPoll(question, &wire.Poll{Options: options}, "")
+		_, err := c.At(r.clock()).Features().Polls.Send(question, &wire.Poll{Options: options}, "")
 		return err
 	}
 	letters := func(n int64) string { return strings.Repeat("é", int(n)) }
@@ -53,7 +53,7 @@ func TestWhatAUserEntersAtItsLimits(t *testing.T) {
 			}
 			return asks("?", options...)
 		}},
-		{"characters of a title", demes.MaxTitle, func(n int64) error { return c.At(r.clock()).outbox.Retitle(letters(n)) }},
+		{"characters of a title", demes.MaxTitle, func(n int64) error { return c.At(r.clock()).metadata.Retitle(letters(n)) }},
 		{"characters of a name", demes.MaxName, func(n int64) error { return c.At(r.clock()).outbox.Rename(letters(n), nil) }},
 		{"uses of an invite", ledger.MaxInviteUses, func(n int64) error { return invite(uint32(n), 1_000) }},
 		{"time that an invite is good", outbox.InviteMax, func(n int64) error { return invite(1, n) }},
@@ -99,13 +99,13 @@ func TestNobodyWritesFasterThanTheGroupFollows(t *testing.T) {
 				t.Fatal(err)
 			}
 		}
-		c.seal()
-		if held := len(c.Pending().Logs[c.Self()]); held != outbox.Window || !c.outbox.IsCrowded() {
+		c.signer.seal()
+		if held := len(c.facts.Pending().Logs[c.facts.Self()]); held != outbox.Window || !c.outbox.IsCrowded() {
 			t.Errorf("%s has signed %d events at a time, and %d may be", g.Name, held, outbox.Window)
 		}
 	}
 	r.run(5_000)
-	if n := host.chat.State().Position; n != uint64(3*len(r.guests)*outbox.Window) {
+	if n := host.chat.facts.State().Position; n != uint64(3*len(r.guests)*outbox.Window) {
 		t.Errorf("only %d messages have settled", n)
 	}
 	for _, g := range r.guests {
@@ -120,7 +120,7 @@ func TestNobodyWritesFasterThanTheGroupFollows(t *testing.T) {
 func TestWhoWritesWithoutEndCanRemoveSomebody(t *testing.T) {
 	r := newRoom(t, 4)
 	c := r.guests[0].chat
-	gone := r.guests[slices.IndexFunc(r.guests, func(g *guest) bool { return !c.State().Votes(g.ID) })]
+	gone := r.guests[slices.IndexFunc(r.guests, func(g *guest) bool { return !c.facts.State().Votes(g.ID) })]
 	for range 3 * outbox.Window {
 		if _, err := c.At(r.clock()).outbox.SendText("and another thing", nil, ""); err != nil {
 			t.Fatal(err)
@@ -140,30 +140,30 @@ func TestWhoComesInAgainRemembersWhatItWrote(t *testing.T) {
 	r := newRoom(t, 4)
 	founder, g := r.guests[0], r.guests[3]
 	for _, other := range r.guests[:3] {
-		g.chat.Disconnected(r.clock(), other.ID)
-		other.chat.Disconnected(r.clock(), g.ID)
+		g.chat.links.Disconnected(r.clock(), other.ID)
+		other.chat.links.Disconnected(r.clock(), g.ID)
 	}
 	if _, err := g.chat.At(r.clock()).outbox.SendText("does anybody hear me?", nil, ""); err != nil {
 		t.Fatal(err)
 	}
-	g.chat.Connected(r.clock(), founder.ID) // somebody to send it to, who does not get it
+	g.chat.links.Connected(r.clock(), founder.ID) // somebody to send it to, who does not get it
 	r.run(200)
-	g.chat.Disconnected(r.clock(), founder.ID)
-	wrote, _ := g.chat.Pending().End(g.chat.State(), g.ID)
+	g.chat.links.Disconnected(r.clock(), founder.ID)
+	wrote, _ := g.chat.facts.Pending().End(g.chat.facts.State(), g.ID)
 	if err := founder.chat.Remove(r.clock(), g.ID); err != nil {
 		t.Fatal(err)
 	}
-	if !r.until(60_000, func() bool { return founder.chat.State().Members[g.ID] == nil }) {
+	if !r.until(60_000, func() bool { return founder.chat.facts.State().Members[g.ID] == nil }) {
 		t.Fatalf("nobody is removed\n%s", r)
 	}
 	r.connect(g)
-	if !r.until(10_000, g.chat.Gone) {
+	if !r.until(10_000, g.chat.facts.Gone) {
 		t.Fatalf("%s does not hear of it\n%s", g.Name, r)
 	}
 	g.chat = nil
 	ask, secrets := r.wishWith(g.Author, r.invited(founder, 1), func(b *wire.JoinBody) { b.NotAfterMs = r.clock().Wall + hour })
 	r.comesIn(g, founder, "10.0.0.9:1", ask, secrets)
-	if has, _ := g.chat.Pending().End(g.chat.State(), g.ID); wrote == 0 || has < wrote {
+	if has, _ := g.chat.facts.Pending().End(g.chat.facts.State(), g.ID); wrote == 0 || has < wrote {
 		t.Errorf("%s wrote event %d, and is at %d now", g.Name, wrote, has)
 	}
 	r.goesOn()
@@ -175,22 +175,22 @@ func TestWithoutAHostNothingIsHeldBack(t *testing.T) {
 	host, other := r.host(), r.backup()
 	for _, g := range r.guests {
 		if g != host {
-			g.chat.Disconnected(r.clock(), host.ID)
-			host.chat.Disconnected(r.clock(), g.ID)
+			g.chat.links.Disconnected(r.clock(), host.ID)
+			host.chat.links.Disconnected(r.clock(), g.ID)
 		}
 	}
 	c := host.chat
-	if !r.until(20_000, func() bool { _, known := c.CurrentHost(); return !known }) {
+	if !r.until(20_000, func() bool { _, known := c.hosts.CurrentHost(); return !known }) {
 		t.Fatalf("the old host still thinks that it is one\n%s", r)
 	}
-	c.Connected(r.clock(), other.ID)
+	c.links.Connected(r.clock(), other.ID)
 	for i := range 2 * outbox.Window {
 		if _, err := c.At(r.clock()).outbox.SendText(fmt.Sprint(i), nil, ""); err != nil {
 			t.Fatal(err)
 		}
 	}
-	c.seal()
-	if held := len(c.Pending().Logs[c.Self()]); held != 2*outbox.Window {
+	c.signer.seal()
+	if held := len(c.facts.Pending().Logs[c.facts.Self()]); held != 2*outbox.Window {
 		t.Errorf("%d of %d messages are signed", held, 2*outbox.Window)
 	}
 }
@@ -213,13 +213,13 @@ func TestLogTimeKeepsToTheMembersClocks(t *testing.T) {
 	r := newRoom(t, 3)
 	c := r.host().chat
 	real := r.clock().Wall
-	for _, d := range c.At(r.clock()).ConnectedMembers() {
-		c.hosting.StepMarks(d, &wire.Marks{WallMs: real})
+	for _, d := range c.At(r.clock()).peers.ConnectedMembers() {
+		c.hosting.Marks().StepMarks(d, &wire.Marks{WallMs: real})
 	}
 	for _, off := range []int64{0, hosting.MaxAheadMs - 1, hosting.MaxAheadMs, hosting.MaxAheadMs + 1, 1 << 40} {
 		for _, sign := range []int64{1, -1} {
-			c.At(demes.Now{Mono: r.now, Wall: real + sign*off}).State().LogMs = 0
-			if got, want := c.hosting.Stamp()-real, sign*min(off, hosting.MaxAheadMs); got != want {
+			c.At(demes.Now{Mono: r.now, Wall: real + sign*off}).facts.State().LogMs = 0
+			if got, want := c.hosting.Sequencer().Stamp()-real, sign*min(off, hosting.MaxAheadMs); got != want {
 				t.Errorf("a clock that is %d ms off stamps with %d ms, want %d", sign*off, got, want)
 			}
 		}
@@ -238,7 +238,7 @@ func TestVersionVectorsAtTheEdgeOfTheirLimit(t *testing.T) {
 	r := newRoom(t, 2)
 	from, to := r.guests[0], r.guests[1]
 	have := func(n int) error {
-		return from.tells(to, &wire.Frame{Kind: &wire.Frame_Have{Have: &wire.Have{Head: wire.PutHead(from.chat.State().Head), Marks: marksOf(n)}}})
+		return from.tells(to, &wire.Frame{Kind: &wire.Frame_Have{Have: &wire.Have{Head: wire.PutHead(from.chat.facts.State().Head), Marks: marksOf(n)}}})
 	}
 	if err := have(session.MaxMarks); err != nil {
 		t.Errorf("a version vector of %d marks: %v", session.MaxMarks, err)
@@ -247,11 +247,11 @@ func TestVersionVectorsAtTheEdgeOfTheirLimit(t *testing.T) {
 		t.Errorf("a version vector of %d marks: %v, want too large", session.MaxMarks+1, err)
 	}
 	for n, want := range map[int]int{session.MaxMarks: session.MaxMarks, session.MaxMarks + 1: 0} {
-		clear(to.chat.Peer(from.ID).Holds())
+		clear(to.chat.peers.Peer(from.ID).Holds())
 		if err := from.tells(to, &wire.Frame{Kind: &wire.Frame_Appended{Appended: &wire.Appended{Marks: marksOf(n)}}}); err != nil {
 			t.Fatal(err)
 		}
-		if got := len(to.chat.Peer(from.ID).Holds()); got != want {
+		if got := len(to.chat.peers.Peer(from.ID).Holds()); got != want {
 			t.Errorf("of %d marks that are acknowledged %d count, want %d", n, got, want)
 		}
 	}
@@ -262,18 +262,18 @@ func TestAStatusAtTheEdgeOfItsLimit(t *testing.T) {
 	r := newRoom(t, 3)
 	host, to := r.host(), r.backup()
 	third := r.others(host, to)[0]
-	to.chat.Disconnected(r.clock(), third.ID) // only the host can say that it is online
+	to.chat.links.Disconnected(r.clock(), third.ID) // only the host can say that it is online
 	for n, taken := range map[int]bool{hosting.MaxReports: true, hosting.MaxReports + 1: false} {
-		to.chat.NoteOnline(nil)
+		to.chat.hosts.NoteOnline(nil)
 		status := &wire.Status{Online: [][]byte{third.ID[:]}, Reports: slices.Repeat([]*wire.Report{{}}, n)}
 		if err := host.tells(to, &wire.Frame{Kind: &wire.Frame_Status{Status: status}}); err != nil {
 			t.Fatal(err)
 		}
-		if got := to.chat.Online(third.ID); got != taken {
+		if got := to.chat.hosts.Online(third.ID); got != taken {
 			t.Errorf("a status with %d reports is taken: %v, want %v", n, got, taken)
 		}
 	}
-	to.chat.Connected(r.clock(), third.ID)
+	to.chat.links.Connected(r.clock(), third.ID)
 	r.goesOn()
 }
 
@@ -295,10 +295,10 @@ func TestAChatGoesOnAfterTooManyJudgements(t *testing.T) {
 func TestWhatAnAuthorMaySettle(t *testing.T) {
 	a := ledgertest.NewAuthor(1)
 	s, _ := session.New(session.Config{Key: a.Key}, demes.Now{}, ledger.New(demes.ChatID{}))
-	h := hosting.New(s, nil, nil)
+	h := hosting.New(s.Facts, s.Roster, s.Peers, s.Hosts, s.Reads, s.Turn, nil, nil)
 	part := ledgertest.Event(a, 1, 1, 1<<20)
 	for i := range hosting.AuthorBurst / part.Size() {
-		if !h.WithinAllowance(part, 1) {
+		if !h.Sequencer().WithinAllowance(part, 1) {
 			t.Fatalf("only %d MiB are settled at once, want %d", i, hosting.AuthorBurst>>20)
 		}
 	}
@@ -309,11 +309,11 @@ func TestWhatAnAuthorMaySettle(t *testing.T) {
 	}{
 		{1, 1, false}, {1_001, hosting.AuthorRate + 1, false}, {1_001, hosting.AuthorRate, true}, {1_001, 1, false},
 	} {
-		if got := h.WithinAllowance(ledgertest.Event(a, 2, 1, c.size), c.at); got != c.want {
+		if got := h.Sequencer().WithinAllowance(ledgertest.Event(a, 2, 1, c.size), c.at); got != c.want {
 			t.Errorf("after %d ms %d bytes more are settled: %v, want %v", c.at-1, c.size, got, c.want)
 		}
 	}
-	if !h.WithinAllowance(ledgertest.Event(ledgertest.NewAuthor(2), 1, 1, hosting.AuthorBurst), 1) {
+	if !h.Sequencer().WithinAllowance(ledgertest.Event(ledgertest.NewAuthor(2), 1, 1, hosting.AuthorBurst), 1) {
 		t.Error("another author has less for it")
 	}
 }
@@ -386,7 +386,7 @@ func TestHowFarADeviceCanGoBack(t *testing.T) {
 	for line := range uint64(MaxStarts + 5) {
 		c.snapshots.start = lineStart{state: journal.Number(line + 1)}
 		c.snapshots.keepStart(line)
-		c.Lines().Add(&lines.Continuation{Line: line + 1, Parent: line})
+		c.facts.Lines().Add(&lines.Continuation{Line: line + 1, Parent: line})
 		if got, want := len(c.snapshots.earlier), min(int(line)+1, MaxStarts+1); got != want {
 			t.Fatalf("from line %d it can go back to %d lines, want %d", line+1, got, want)
 		}

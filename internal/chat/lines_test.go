@@ -238,11 +238,11 @@ func TestWhoStandsWhere(t *testing.T) {
 	r.run(1_000)
 	c := r.guests[0].chat
 	for i, s := range []struct{ line, n uint64 }{{7, 3}, {7, 1}, {8, 1}, {8, 1}, {8, 1}, {9, 2}} { // the phone's word is newer than its laptop's
-		c.Lines().Stand(r.guests[i].ID, lines.Stand{Line: s.line, N: s.n, Raw: &wire.Stand{}})
+		c.facts.Lines().Stand(r.guests[i].ID, lines.Stand{Line: s.line, N: s.n, Raw: &wire.Stand{}})
 	}
 	follow := func(line uint64, host demes.DeviceID, by ...int) {
 		for _, i := range by {
-			c.NoteHosting(r.guests[i].ID, &wire.Hosting{Line: line, Host: host[:]})
+			c.hosts.NoteHosting(r.guests[i].ID, &wire.Hosting{Line: line, Host: host[:]})
 		}
 	}
 	check := func(when string, want ...recovery.Rank) {
@@ -253,8 +253,8 @@ func TestWhoStandsWhere(t *testing.T) {
 			}
 		}
 	}
-	for d := range c.Peers() {
-		c.NoteHosting(d, nil)
+	for d := range c.peers.All() {
+		c.hosts.NoteHosting(d, nil)
 	}
 	rank := func(line uint64, followers, people int) recovery.Rank {
 		return recovery.Rank{Followers: followers, People: people, Line: line}
@@ -270,6 +270,6 @@ func TestWhoStandsWhere(t *testing.T) {
 	check("when somebody has moved, and its stand has not come yet", rank(8, 2, 2), rank(9, 2, 2))
 	follow(8, ledgertest.NewAuthor(99).ID, 2, 3)
 	check("with a host that came while this device was away", rank(8, 2, 2))
-	c.State().Members[r.guests[3].ID].Leaving = true
+	c.facts.State().Members[r.guests[3].ID].Leaving = true
 	check("when one has left", rank(8, 1, 1))
 }

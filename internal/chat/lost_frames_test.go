@@ -19,7 +19,7 @@ func TestWhoLostFramesCatchesUp(t *testing.T) {
 				r := newRoom(t, n)
 				busy := r.guests[i]
 				busy.busy = true
-				want := r.guests[0].chat.State().Position
+				want := r.guests[0].chat.facts.State().Position
 				for _, g := range r.guests {
 					if g != busy {
 						want++
@@ -30,7 +30,7 @@ func TestWhoLostFramesCatchesUp(t *testing.T) {
 				busy.busy = false
 				if !r.until(30_000, func() bool {
 					for _, g := range r.guests {
-						if g.chat.State().Position != want {
+						if g.chat.facts.State().Position != want {
 							return false
 						}
 					}
@@ -54,8 +54,8 @@ func TestAHostThatCameLaterIsNotAskedForEver(t *testing.T) {
 		r.run(200)
 	}
 	away.busy = false
-	host.chat.SetFirst(host.chat.State().Head.Index)
-	if !r.until(20_000, func() bool { return away.chat.State().Head == host.chat.State().Head }) {
+	host.chat.status.SetFirst(host.chat.facts.State().Head.Index)
+	if !r.until(20_000, func() bool { return away.chat.facts.State().Head == host.chat.facts.State().Head }) {
 		t.Errorf("%s lacks messages\n%s", away.Name, r)
 	}
 }
@@ -72,7 +72,7 @@ func TestANewHostIsAskedAtOnce(t *testing.T) {
 	if !asks() || asks() {
 		t.Fatal("the host is not asked once in the same moment")
 	}
-	if g.chat.greetHost(host.ID, host.ID); !asks() {
+	if g.chat.hostWatch.greetHost(host.ID, host.ID); !asks() {
 		t.Error("the new host is asked only after a second")
 	}
 }

@@ -15,21 +15,21 @@ const ReachOut = 20_000
 // NearPeers returns the members that this device has to reach soon: the council and the keepers,
 // and for a voter or a keeper everybody (nil). Other members tell each other little that the council does
 // not. Without a host, those who could stand in for it are added, the best placed first.
-func (c *Chat) NearPeers() []demes.DeviceID {
-	if !c.keepsFew() {
+func (l *Links) NearPeers() []demes.DeviceID {
+	if !l.keepsFew() {
 		return nil
 	}
-	near := slices.Concat(c.State().Council, demes.SortedDevices(c.State().Keepers))
-	if c.reach.more == 0 {
+	near := slices.Concat(l.facts.State().Council, demes.SortedDevices(l.facts.State().Keepers))
+	if l.reach.more == 0 {
 		return near
 	}
-	others := slices.DeleteFunc(c.Succession(), func(d demes.DeviceID) bool { return d == c.Self() || c.State().Votes(d) })
-	return append(near, others[:min(len(others), c.reach.more)]...)
+	others := slices.DeleteFunc(l.peers.Succession(), func(d demes.DeviceID) bool { return d == l.facts.Self() || l.facts.State().Votes(d) })
+	return append(near, others[:min(len(others), l.reach.more)]...)
 }
 
 // keepsFew reports whether this device first connects to some members only.
-func (c *Chat) keepsFew() bool {
-	return !c.Gone() && c.hosting.IsLarge() && !c.State().Votes(c.Self()) && !c.IsKeeper()
+func (l *Links) keepsFew() bool {
+	return !l.facts.Gone() && l.hosting.IsLarge() && !l.facts.State().Votes(l.facts.Self()) && !l.facts.IsKeeper()
 }
 
 // reach is whom this device seeks while there is no host.
@@ -39,30 +39,30 @@ type reach struct {
 }
 
 // reachAt returns when to seek more members.
-func reachAt(c *Chat) int64 {
-	if c.Raft().LostAt() == 0 || c.reach.more >= len(c.State().Members) || !c.keepsFew() {
+func (l *Links) reachAt() int64 {
+	if l.hosts.Raft().LostAt() == 0 || l.reach.more >= len(l.facts.State().Members) || !l.keepsFew() {
 		return 0
 	}
-	return max(c.reach.at, c.Raft().LostAt()+ReachOut)
+	return max(l.reach.at, l.hosts.Raft().LostAt()+ReachOut)
 }
 
-func (c *Chat) reachOut() {
-	c.reach = reach{more: max(1, 2*c.reach.more), at: c.Now().Mono + ReachOut}
+func (l *Links) reachOut() {
+	l.reach = reach{more: max(1, 2*l.reach.more), at: l.facts.Now().Mono + ReachOut}
 }
 
 // NeedlessPeers returns the members to whom this device needs no link, sorted: in a large chat with a host, those
 // who are not near, if one of the two sleeps. The user's own devices stay connected.
-func (c *Chat) NeedlessPeers() (out []demes.DeviceID) {
-	host, known := c.CurrentHost()
-	if !known || !c.keepsFew() {
+func (l *Links) NeedlessPeers() (out []demes.DeviceID) {
+	host, known := l.hosts.CurrentHost()
+	if !known || !l.keepsFew() {
 		return nil
 	}
-	among := c.AsleepByHost()
-	if c.PowerOf(c.Self()).IsAsleep() {
-		among = maps.Keys(c.State().Members)
+	among := l.hosts.AsleepByHost()
+	if l.peers.PowerOf(l.facts.Self()).IsAsleep() {
+		among = maps.Keys(l.facts.State().Members)
 	}
 	for d := range among {
-		if c.State().IsMember(d) && d != host && !c.State().Votes(d) && !c.IsMine(d) {
+		if l.facts.State().IsMember(d) && d != host && !l.facts.State().Votes(d) && !l.roster.IsMine(d) {
 			out = append(out, d)
 		}
 	}

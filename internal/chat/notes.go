@@ -16,15 +16,15 @@ func NotesNonce(random [16]byte, account demes.AccountID) [16]byte {
 
 // IsNotes reports whether the chat was made for this user's notes, and nobody else is or was in it.
 func (c *Chat) IsNotes() bool {
-	f := c.State()
+	f := c.facts.State()
 	if f.Group == nil || len(f.Group.ID()) != 16 {
 		return false
 	}
-	if marked := NotesNonce([16]byte(f.Group.ID()), c.PersonOf(c.Self())); !bytes.Equal(marked[:], f.Group.ID()) {
+	if marked := NotesNonce([16]byte(f.Group.ID()), c.roster.PersonOf(c.facts.Self())); !bytes.Equal(marked[:], f.Group.ID()) {
 		return false
 	}
 	for d := range f.Members {
-		if !c.IsMine(d) {
+		if !c.roster.IsMine(d) {
 			return false
 		}
 	}

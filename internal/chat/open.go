@@ -6,8 +6,8 @@ import (
 	"fmt"
 
 	"github.com/demes-chat/demes"
-	"github.com/demes-chat/demes/internal/chat/contents"
 	"github.com/demes-chat/demes/internal/chat/lines"
+	"github.com/demes-chat/demes/internal/chat/metadata"
 	"github.com/demes-chat/demes/internal/chat/session"
 	"github.com/demes-chat/demes/internal/journal"
 	"github.com/demes-chat/demes/internal/ledger"
@@ -38,9 +38,9 @@ func Create(cfg session.Config, now demes.Now, title, name string, nonce [16]byt
 		ID: demes.EventID{Device: self, Seq: 1}, Kind: demes.KindFound, Lamport: 1, SentAt: now.Wall, Payload: payload,
 	})
 	c.owner.SetID(e.Chat)
-	c.MarkChecked()
-	c.State().Council = []demes.DeviceID{self}
-	c.Batch().Events = append(c.Batch().Events, e)
+	c.status.MarkChecked()
+	c.facts.State().Council = []demes.DeviceID{self}
+	c.out.Batch().Events = append(c.out.Batch().Events, e)
 	if out := c.apply(ledger.Entry{LogMs: now.Wall, Event: e}); out != ledger.Consumed {
 		return nil, demes.Problem(demes.CodeInternal, "The chat could not be founded", "Try another title.")
 	}
@@ -48,7 +48,7 @@ func Create(cfg session.Config, now demes.Now, title, name string, nonce [16]byt
 	c.changes.Begin()
 	c.snapshots.saveState(true)
 	c.voting.EnterLine(nil, true)
-	c.MakeStrict()
+	c.out.MakeStrict()
 	return c, nil
 }
 
@@ -70,41 +70,41 @@ func Enter(cfg session.Config, now demes.Now, base *wire.Base, secrets *mls.KeyP
 
 // enterBase sets up a new chat that has the state of a base. first says that this device begins that line.
 func (c *Chat) enterBase(base *wire.Base, secrets *mls.KeyPackageSecrets, first bool) (*Chat, error) {
-	fold := c.State()
-	if m := fold.Members[c.Self()]; m == nil || m.LastSeq == 0 {
-		c.MarkChecked() // it has written nothing that anyone could remember
+	fold := c.facts.State()
+	if m := fold.Members[c.facts.Self()]; m == nil || m.LastSeq == 0 {
+		c.status.MarkChecked() // it has written nothing that anyone could remember
 	}
 	c.owner.SetFound(base.GetFound())
-	if _, err := c.Lines().Merge(c.ChatID(), base.GetLines(), lines.Anyone); err != nil {
+	if _, err := c.facts.Lines().Merge(c.facts.ChatID(), base.GetLines(), lines.Anyone); err != nil {
 		return nil, fmt.Errorf("enter chat: %w", err)
 	}
-	title, err := contents.OpenTitle(c.ChatID(), base.GetTitle())
+	title, err := metadata.OpenTitle(c.facts.ChatID(), base.GetTitle())
 	if err != nil {
 		return nil, fmt.Errorf("enter chat: %w", err)
 	}
-	c.contents.SetTitle(title)
-	c.contents.LowerTitle(fold.Head.Index) // it may have changed after the state of the base
-	c.contents.TakeBoard(base.GetBoard())
+	c.metadata.SetTitle(title)
+	c.metadata.LowerTitle(fold.Head.Index) // it may have changed after the state of the base
+	c.metadata.Take(base.GetBoard())
 	c.keys.EnterGroup(base, secrets)
-	c.outbox.MarkRead(base.GetRead())
-	c.membership.KeepAdmission(base.GetAdmission())
+	c.outbox.ReadMarks().MarkRead(base.GetRead())
+	c.membership.Door().KeepAdmission(base.GetAdmission())
 	c.membership.TakeRemovals(base.GetRemovals())
 	c.owner.BeginAfter(fold.Head)
 	c.owner.NoteLoaded()
-	if len(c.Lines().Known) > 0 {
+	if len(c.facts.Lines().Known) > 0 {
 		c.recovery.TakeStand()
 	}
-	c.Put("lines", wire.Marshal(c.Lines().Wire()))
-	c.Put("left", nil)
+	c.out.Put("lines", wire.Marshal(c.facts.Lines().Wire()))
+	c.out.Put("left", nil)
 	c.keys.PlanRefresh()
-	c.Put("first", wire.Marshal(wire.PutHead(fold.Head)))
+	c.out.Put("first", wire.Marshal(wire.PutHead(fold.Head)))
 	c.changes.Begin()
-	c.contents.BeginSchedule()
+	c.contents.Timers().BeginSchedule()
 	c.history.Begin()
 	c.snapshots.saveState(true)
 	c.setPhase()
 	c.voting.EnterLine(nil, first)
-	c.MakeStrict()
+	c.out.MakeStrict()
 	return c.ifReadable()
 }
 
@@ -138,23 +138,23 @@ func Open(cfg session.Config, now demes.Now, saved *journal.Saved) (*Chat, error
 		}
 		c.owner.NoteLoaded()
 	}
-	if err := c.restoreRoster(saved.Values); err != nil {
+	if err := c.rosterFiller.restoreRoster(saved.Values); err != nil {
 		return nil, fmt.Errorf("open chat: %w", err)
 	}
-	if err := c.RestoreMarks(saved.Values); err != nil {
+	if err := c.reads.RestoreMarks(saved.Values); err != nil {
 		return nil, fmt.Errorf("open chat: %w", err)
 	}
-	if c.Config().Planted.Has(planted.Forget) {
+	if c.facts.Config().Planted.Has(planted.Forget) {
 		saved.Tail, saved.Outbox = nil, nil
 	}
-	held := c.contents.RestoreAside(saved.Values, saved.Tail)
-	c.Pending().Restore(c.State(), held)
-	c.setAsideRefused(held, c.contents.HadSettled) // a device that is out cannot restore its own events
+	held := c.contents.Aside().RestoreAside(saved.Values, saved.Tail)
+	c.facts.Pending().Restore(c.facts.State(), held)
+	c.setAsideRefused(held, c.contents.Aside().HadSettled) // a device that is out cannot restore its own events
 	c.outbox.Load(saved.Outbox)
 	c.outbox.Restore()
 	if !old {
 		c.keys.Load(saved)
-	} else if err := c.upgrade(saved); err != nil {
+	} else if err := c.upgrader.upgrade(saved); err != nil {
 		return nil, fmt.Errorf("open chat of the first release: %w", err)
 	}
 	c.keys.PlanRefresh()
@@ -167,18 +167,18 @@ func Open(cfg session.Config, now demes.Now, saved *journal.Saved) (*Chat, error
 	if err := c.restoreChanges(saved.Values); err != nil {
 		return nil, fmt.Errorf("open chat: %w", err)
 	}
-	if err := c.RestoreVersions(saved.Values); err != nil {
+	if err := c.peers.RestoreVersions(saved.Values); err != nil {
 		return nil, fmt.Errorf("open chat: %w", err)
 	}
-	c.reviewOwnVersion()
-	if c.isAlone() || c.IsKeeper() {
-		c.MarkChecked()
+	c.links.reviewOwnVersion()
+	if c.isAlone() || c.facts.IsKeeper() {
+		c.status.MarkChecked()
 	}
 	if err := c.audit.Restore(saved.Values["signed"]); err != nil {
 		return nil, fmt.Errorf("open chat: %w", err)
 	}
 	c.setPhase()
-	if c.State().IsMember(c.Self()) && !old { // who left votes on until it is replaced
+	if c.facts.State().IsMember(c.facts.Self()) && !old { // who left votes on until it is replaced
 		c.voting.EnterLine(saved, false)
 	}
 	c.explainRestored(saved.Values[session.ValueRestored])
@@ -188,7 +188,7 @@ func Open(cfg session.Config, now demes.Now, saved *journal.Saved) (*Chat, error
 
 // ifReadable returns the chat, unless the store could not be read while it was set up.
 func (c *Chat) ifReadable() (*Chat, error) {
-	if err := c.Err(); err != nil {
+	if err := c.facts.Err(); err != nil {
 		return nil, err
 	}
 	return c, nil
@@ -211,8 +211,9 @@ func (c *Chat) readValues(values map[string][]byte) error {
 	c.snapshots.readStarts(values)
 	c.snapshots.readWaypoints(values)
 	c.shelf.restore(values)
-	c.outbox.RestoreRead(values)
+	c.outbox.ReadMarks().RestoreRead(values)
 	c.outbox.RestoreSent(values)
-	c.final = readFinal(values["final.indices"])
-	return errors.Join(c.owner.Restore(values), c.contents.RestoreTitle(values), c.contents.RestoreBoard(values), c.membership.Restore(values))
+	c.contents.Features().Restore(values)
+	c.upgrader.final = readFinal(values["final.indices"])
+	return errors.Join(c.owner.Restore(values), c.metadata.RestoreTitle(values), c.metadata.Restore(values), c.membership.Restore(values))
 }

@@ -28,9 +28,9 @@ func (r *room) furtherDevice(of *guest) *guest {
 // areOut waits until the founder has taken the guests out, and checks that they may come back.
 func (r *room) areOut(all ...*guest) {
 	r.t.Helper()
-	state := func(g *guest) bool { return !r.guests[0].chat.State().IsMember(g.ID) }
+	state := func(g *guest) bool { return !r.guests[0].chat.facts.State().IsMember(g.ID) }
 	for _, g := range all {
-		if !r.until(20_000, func() bool { return state(g) }) || r.guests[0].chat.State().Gone[g.ID].Revoked {
+		if !r.until(20_000, func() bool { return state(g) }) || r.guests[0].chat.facts.State().Gone[g.ID].Revoked {
 			r.t.Fatalf("%s is still a member, or can never return\n%s", g.Name, r)
 		}
 	}
@@ -59,8 +59,8 @@ func TestADeviceWithoutKeysLeavesWithTheOthers(t *testing.T) {
 	}
 	r.finds(bo)
 	r.areOut(bo, laptop)
-	if laptop.chat.Phase() != demes.PhaseLeft {
-		t.Errorf("the other device shows %s", laptop.chat.Phase())
+	if laptop.chat.facts.Phase() != demes.PhaseLeft {
+		t.Errorf("the other device shows %s", laptop.chat.facts.Phase())
 	}
 }
 
@@ -117,7 +117,7 @@ func TestMissedDeletionsTellNothingElse(t *testing.T) {
 	r := newRoom(t, 2)
 	ann, bo := r.guests[0], r.guests[1]
 	old, kept := r.says(ann, "old"), r.says(ann, "kept")
-	held := wire.PutHead(bo.chat.State().Head)
+	held := wire.PutHead(bo.chat.facts.State().Head)
 	if err := bo.chat.Leave(r.clock()); err != nil {
 		t.Fatal(err)
 	}
@@ -154,10 +154,10 @@ func TestAReportAheadOfTheLogIsNotKept(t *testing.T) {
 	r := newRoom(t, 2)
 	ann, bo := r.guests[0], r.guests[1]
 	r.says(ann, "one")
-	bo.chat.NoteMarks(bo.ID, 0, 1_000)
+	bo.chat.reads.NoteMarks(bo.ID, 0, 1_000)
 	r.run(2_000)
 	r.says(ann, "two")
-	if r.run(1_000); bo.chat.outbox.Read() != 1 {
-		t.Errorf("after one false report, Bo has read %d messages, want only the one that was there", bo.chat.outbox.Read())
+	if r.run(1_000); bo.chat.outbox.ReadMarks().Read() != 1 {
+		t.Errorf("after one false report, Bo has read %d messages, want only the one that was there", bo.chat.outbox.ReadMarks().Read())
 	}
 }

@@ -49,91 +49,92 @@ type powerNews struct {
 
 // SetPower tells the chat the power of this device, and the chat tells its peers if that is news. It
 // is not stored: call it before any other input, and again when it changes.
-func (c *Chat) SetPower(now demes.Now, power demes.Power) {
-	before := c.At(now).PowerOf(c.Self())
+func (l *Links) SetPower(now demes.Now, power demes.Power) {
+	l.owner.SetNow(now)
+	before := l.peers.PowerOf(l.facts.Self())
 	switch power = wire.GetPower(wire.PutPower(power)); {
 	case power == before:
 		return
 	case power.Phone:
-		c.naps = naps{wait: DrowsyLeast} // it is the last resort, asleep or not
+		l.naps = naps{wait: DrowsyLeast} // it is the last resort, asleep or not
 	case power.IsAsleep() && !before.IsAsleep():
-		c.naps.sleep(now.Mono)
+		l.naps.sleep(now.Mono)
 	case before.IsAsleep() && !power.IsAsleep():
-		c.naps.wake(now.Mono)
+		l.naps.wake(now.Mono)
 	}
-	c.changePower(power)
+	l.changePower(power)
 }
 
 // endDrowsiness tells the others that this device has been awake for long enough.
-func (c *Chat) endDrowsiness() {
-	c.naps.fitAt = 0
-	c.changePower(c.PowerOf(c.Self()))
+func (l *Links) endDrowsiness() {
+	l.naps.fitAt = 0
+	l.changePower(l.peers.PowerOf(l.facts.Self()))
 }
 
 // changePower sets the power of this device, and tells the peers.
-func (c *Chat) changePower(power demes.Power) {
-	defer c.watchPower(c.Self())()
-	c.owner.SetPower(power, c.naps.fitAt != 0)
-	c.powerNews = powerNews{unheard: map[demes.DeviceID]bool{}}
-	for _, d := range c.ConnectedPeers() {
-		c.powerNews.unheard[d] = !c.Gone()
+func (l *Links) changePower(power demes.Power) {
+	defer l.watchPower(l.facts.Self())()
+	l.owner.SetPower(power, l.naps.fitAt != 0)
+	l.powerNews = powerNews{unheard: map[demes.DeviceID]bool{}}
+	for _, d := range l.peers.ConnectedPeers() {
+		l.powerNews.unheard[d] = !l.facts.Gone()
 	}
-	c.tellPower()
+	l.tellPower()
 }
 
 // tellPower sends the power of this device to those who have not acknowledged it. Whoever connects
 // later reads it in a Have.
-func (c *Chat) tellPower() {
-	news := &c.powerNews
+func (l *Links) tellPower() {
+	news := &l.powerNews
 	news.at, news.wait = 0, min(max(2*news.wait, session.AskAgain), tellPowerMost)
 	for _, d := range demes.SortedDevices(news.unheard) {
-		if !news.unheard[d] || !c.IsConnected(d) || !c.State().Includes(d) || c.Peer(d).Goodbye() || c.IgnoresPower(d) {
+		if !news.unheard[d] || !l.peers.IsConnected(d) || !l.facts.State().Includes(d) || l.peers.Peer(d).Goodbye() || l.peers.IgnoresPower(d) {
 			delete(news.unheard, d)
 			continue
 		}
-		c.Send(d, &wire.Frame{Kind: &wire.Frame_Power{Power: c.OwnPower()}})
-		news.at = c.Now().Mono + news.wait
+		l.peers.Send(d, &wire.Frame{Kind: &wire.Frame_Power{Power: l.peers.OwnPower()}})
+		news.at = l.facts.Now().Mono + news.wait
 	}
 }
 
 // stepPower takes and acknowledges the news that a device's power has changed.
-func (c *Chat) stepPower(from demes.DeviceID, m *wire.Power) {
-	c.hearPower(from, m)
-	c.Send(from, &wire.Frame{Kind: &wire.Frame_PowerHeard{PowerHeard: &wire.PowerHeard{Number: m.GetNumber()}}})
+func (l *Links) stepPower(from demes.DeviceID, m *wire.Power) {
+	l.hearPower(from, m)
+	l.peers.Send(from, &wire.Frame{Kind: &wire.Frame_PowerHeard{PowerHeard: &wire.PowerHeard{Number: m.GetNumber()}}})
 }
 
 // stepPowerHeard takes the acknowledgement of this device's power.
-func (c *Chat) stepPowerHeard(from demes.DeviceID, m *wire.PowerHeard) {
-	if m.GetNumber() != c.OwnPower().GetNumber() {
+func (l *Links) stepPowerHeard(from demes.DeviceID, m *wire.PowerHeard) {
+	if m.GetNumber() != l.peers.OwnPower().GetNumber() {
 		return
 	}
-	if delete(c.powerNews.unheard, from); len(c.powerNews.unheard) == 0 {
-		c.powerNews.at = 0
+	if delete(l.powerNews.unheard, from); len(l.powerNews.unheard) == 0 {
+		l.powerNews.at = 0
 	}
 }
 
 // hearPower takes a device's word on its power.
-func (c *Chat) hearPower(from demes.DeviceID, m *wire.Power) {
-	defer c.watchPower(from)()
-	c.NotePower(from, m)
+func (l *Links) hearPower(from demes.DeviceID, m *wire.Power) {
+	defer l.watchPower(from)()
+	l.peers.NotePower(from, m)
 }
 
 // watchPower returns a function that does what is due if the power of a device has changed by then.
-func (c *Chat) watchPower(d demes.DeviceID) func() {
-	before, standing := c.PowerOf(d), c.StandingOf(d)
+func (l *Links) watchPower(d demes.DeviceID) func() {
+	before, standing := l.peers.PowerOf(d), l.peers.StandingOf(d)
 	return func() {
-		now := c.PowerOf(d)
-		if c.Gone() {
+		now := l.peers.PowerOf(d)
+		if l.facts.Gone() {
 			return
 		}
 		if now.Mode != before.Mode {
-			c.modeChanged(d)
-			c.hosting.SleepChanged()
-			c.Notify(session.Notice{Kind: session.NoticeMembers})
+			l.modeChanged(d)
+			l.hosting.SleepChanged()
+			l.out.Notify(session.Notice{Kind: session.NoticeMembers})
 		}
-		if c.StandingOf(d) != standing || standing == session.Fit && now.Battery != before.Battery {
-			c.hosting.StandingChanged(d)
-			c.voting.UpdateSuccession()
+		if l.peers.StandingOf(d) != standing || standing == session.Fit && now.Battery != before.Battery {
+			l.hosting.StandingChanged(d)
+			l.voting.UpdateSuccession()
 		}
 	}
 }

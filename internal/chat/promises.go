@@ -15,7 +15,9 @@ const promiseWait = 100
 // make it untrue. Everything else leaves before the disk is synced
 // (docs/protocol.md#output).
 type promises struct {
-	s        *session.Session
+	facts *session.Facts
+	hosts *session.Hosts
+
 	synced   func(demes.Head)   // is told the head that a sync makes safe
 	waiting  []session.Outgoing // frames that leave after the next sync
 	syncBy   int64              // Mono ms when they have waited long enough; 0: none waits
@@ -34,7 +36,7 @@ func (p *promises) split(out session.Output) session.Output {
 		return out
 	}
 	p.taken = true
-	sync := urgent || p.s.Raft().MustSync() || p.due()
+	sync := urgent || p.hosts.Raft().MustSync() || p.due()
 	if out.Strict || sync && len(early)+len(out.Notices) == 0 {
 		return p.sync(out)
 	}
@@ -49,7 +51,7 @@ func (p *promises) split(out session.Output) session.Output {
 func (p *promises) syncsNow() bool { return p.syncNext && !p.taken }
 
 // noteHead notes that the next output stores the log up to its present head.
-func (p *promises) noteHead() { p.stored = p.s.State().Head }
+func (p *promises) noteHead() { p.stored = p.facts.State().Head }
 
 // advance notes that the last output is stored, and returns its head.
 func (p *promises) advance() demes.Head {
@@ -58,7 +60,7 @@ func (p *promises) advance() demes.Head {
 }
 
 // due reports whether frames have waited long enough.
-func (p *promises) due() bool { return p.syncBy != 0 && p.syncBy <= p.s.Now().Mono }
+func (p *promises) due() bool { return p.syncBy != 0 && p.syncBy <= p.facts.Now().Mono }
 
 // sort returns the frames that need not wait, and adds the others to those that do. urgent
 // reports whether somebody waits for one of them.
@@ -71,7 +73,7 @@ func (p *promises) sort(frames []session.Outgoing) (early []session.Outgoing, ur
 		p.waiting = append(p.waiting, f)
 		urgent = urgent || f.When == session.AfterSync
 		if p.syncBy == 0 {
-			p.syncBy = p.s.Now().Mono + promiseWait
+			p.syncBy = p.facts.Now().Mono + promiseWait
 		}
 	}
 	return early, urgent
@@ -81,10 +83,10 @@ func (p *promises) sort(frames []session.Outgoing) (early []session.Outgoing, ur
 // all that waits.
 func (p *promises) sync(out session.Output) session.Output {
 	if out.Batch == nil && p.unsynced {
-		out.Batch = &journal.Batch{Chat: p.s.ChatID()}
+		out.Batch = &journal.Batch{Chat: p.facts.ChatID()}
 	}
 	if out.Batch != nil {
-		out.Batch.Relaxed = p.s.Config().Planted.Has(planted.Rash)
+		out.Batch.Relaxed = p.facts.Config().Planted.Has(planted.Rash)
 	}
 	out.Frames = append(p.waiting, out.Frames...)
 	p.waiting, p.syncBy, p.syncNext, p.unsynced = nil, 0, false, false

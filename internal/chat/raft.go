@@ -15,7 +15,7 @@ import (
 // stepRaft hands a message to the Raft group. A snapshot waits until this device has the
 // settled log that it stands for.
 func (c *Chat) stepRaft(from demes.DeviceID, m *wire.Raft) error {
-	if c.Raft().Group() == nil {
+	if c.hosts.Raft().Group() == nil {
 		return nil
 	}
 	if data, is := council.SnapshotData(m); is {
@@ -23,29 +23,29 @@ func (c *Chat) stepRaft(from demes.DeviceID, m *wire.Raft) error {
 		if err := wire.Unmarshal(data, head); err != nil {
 			return fmt.Errorf("snapshot from %s: %w", from.Short(), err)
 		}
-		if head.GetIndex() > c.Log().Durable() {
-			if host, known := c.CurrentHost(); !known || host != from {
+		if head.GetIndex() > c.facts.Log().Durable() {
+			if host, known := c.hosts.CurrentHost(); !known || host != from {
 				return fmt.Errorf("snapshot from %s, who is not host here: %w", from.Short(), wire.ErrInvalid) // a host sends it again
 			}
-			c.Raft().HoldSnapshot(from, m)
+			c.hosts.Raft().HoldSnapshot(from, m)
 			c.replication.Request(from)
 			return nil
 		}
 	}
-	return c.Raft().Group().Step(c.Now(), from, m)
+	return c.hosts.Raft().Group().Step(c.facts.Now(), from, m)
 }
 
 // takeReady adds what the Raft group made ready to this turn's output, and applies what
 // is committed.
 func (c *Chat) takeReady() {
-	r, ok := c.Raft().TakeReady()
+	r, ok := c.hosts.Raft().TakeReady()
 	if !ok {
 		return
 	}
 	c.voting.SaveReady(r)
 	c.keys.OpenAhead(c.voting.NoteEntries(r.Entries))
 	c.deliver(r.Entries)
-	if c.Config().Planted.Has(planted.Swap) && c.Self()[0]%2 == 0 {
+	if c.facts.Config().Planted.Has(planted.Swap) && c.facts.Self()[0]%2 == 0 {
 		slices.Reverse(r.Committed)
 	}
 	c.audit.CompareRaft()
@@ -59,7 +59,7 @@ func (c *Chat) takeReady() {
 		if m.Early {
 			when = session.AtOnce
 		}
-		c.SendWhen(when, m.To, raftFrame(m))
+		c.peers.SendWhen(when, m.To, raftFrame(m))
 	}
 }
 
@@ -79,19 +79,19 @@ func (c *Chat) deliver(entries []council.Entry) {
 	if len(entries) == 0 {
 		return
 	}
-	host, known := c.CurrentHost()
-	for _, in := range c.Raft().Logged() {
+	host, known := c.hosts.CurrentHost()
+	for _, in := range c.hosts.Raft().Logged() {
 		if in.Index < entries[0].Index || in.Event == nil {
 			continue
 		}
-		if known && host != c.Self() {
-			c.Peer(host).NoteHeld(in.Event.ID)
+		if known && host != c.facts.Self() {
+			c.peers.Peer(host).NoteHeld(in.Event.ID)
 		}
-		if c.Pending().Accept(c.State(), in.Event) == ledger.Accepted {
+		if c.facts.Pending().Accept(c.facts.State(), in.Event) == ledger.Accepted {
 			c.accepted(in.Event, host)
 		}
 	}
-	for _, e := range c.Pending().AcceptBuffered(c.State()) {
+	for _, e := range c.facts.Pending().AcceptBuffered(c.facts.State()) {
 		c.accepted(e, host)
 	}
 }
@@ -99,15 +99,15 @@ func (c *Chat) deliver(entries []council.Entry) {
 // applyCommitted applies an entry that the council committed. What nobody can decode is
 // skipped by everybody.
 func (c *Chat) applyCommitted(e council.Entry) {
-	in, ok := c.Raft().Commit(e.Index)
+	in, ok := c.hosts.Raft().Commit(e.Index)
 	if !ok {
 		return // not decodable: ignored by everybody
 	}
-	if e.Index <= c.State().Slot {
+	if e.Index <= c.facts.State().Slot {
 		return // another member sent it before Raft did
 	}
 	c.apply(ledger.Entry{
-		Line: c.State().Head.Line, Term: e.Term, Slot: e.Index, LogMs: in.Entry.GetLogMs(),
+		Line: c.facts.State().Head.Line, Term: e.Term, Slot: e.Index, LogMs: in.Entry.GetLogMs(),
 		Event: in.Event, Record: in.Entry.GetRecord(),
 	})
 }

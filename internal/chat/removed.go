@@ -5,6 +5,8 @@ import (
 	"strings"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/chat/membership"
+	"github.com/demes-chat/demes/internal/chat/outbox"
 	"github.com/demes-chat/demes/internal/chat/session"
 	"github.com/demes-chat/demes/internal/wire"
 )
@@ -22,10 +24,23 @@ type lingering struct {
 	overdue bool  // for lingerFor
 }
 
+// removalWatch notices removed people who are members all the same.
+type removalWatch struct {
+	facts      *session.Facts
+	roster     *session.Roster
+	peers      *session.Peers
+	out        *session.Turn
+	outbox     *outbox.Outbox
+	membership *membership.Membership
+	leave      func(demes.Now) error
+
+	removed lingering
+}
+
 // lingerers returns the devices of removed people that nobody takes out.
-func (c *Chat) lingerers() (out []demes.DeviceID) {
-	for _, r := range c.Excluded().GetRemovals() {
-		if d := wire.Device(r.GetDevice()); c.membership.Lingers(d) {
+func (rw *removalWatch) lingerers() (out []demes.DeviceID) {
+	for _, r := range rw.roster.Excluded().GetRemovals() {
+		if d := wire.Device(r.GetDevice()); rw.membership.Lingers(d) {
 			out = append(out, d)
 		}
 	}
@@ -33,37 +48,37 @@ func (c *Chat) lingerers() (out []demes.DeviceID) {
 }
 
 // watchRemovals is called in each turn. It leaves the chat if this device is one of those.
-func (c *Chat) watchRemovals() {
-	was, devices := c.lingering, c.lingerers()
+func (rw *removalWatch) watchRemovals() {
+	was, devices := rw.removed, rw.lingerers()
 	switch {
 	case len(devices) == 0:
-		c.lingering = lingering{}
+		rw.removed = lingering{}
 	case was.since == 0:
-		c.lingering.since = c.Now().Mono
-	case !was.overdue && c.Now().Mono >= was.since+lingerFor:
-		c.lingering.overdue = true
+		rw.removed.since = rw.facts.Now().Mono
+	case !was.overdue && rw.facts.Now().Mono >= was.since+lingerFor:
+		rw.removed.overdue = true
 	}
-	if c.lingering.overdue != was.overdue {
-		c.Notify(session.Notice{Kind: session.NoticeMode})
+	if rw.removed.overdue != was.overdue {
+		rw.out.Notify(session.Notice{Kind: session.NoticeMode})
 	}
-	if c.lingering.overdue && slices.Contains(devices, c.Self()) && !c.Behind() && !c.outbox.Leaving() {
-		_ = c.Leave(c.Now()) // a device that has to be updated first tries again then
+	if rw.removed.overdue && slices.Contains(devices, rw.facts.Self()) && !rw.peers.Behind() && !rw.outbox.Leaving() {
+		_ = rw.leave(rw.facts.Now()) // a device that has to be updated first tries again then
 	}
 }
 
 // lingerAt returns when watchRemovals has something to do.
-func lingerAt(c *Chat) int64 {
-	if c.lingering.since == 0 || c.lingering.overdue {
+func (rw *removalWatch) lingerAt() int64 {
+	if rw.removed.since == 0 || rw.removed.overdue {
 		return 0
 	}
-	return c.lingering.since + lingerFor
+	return rw.removed.since + lingerFor
 }
 
 // lingerProblem warns of removed people who are still members; nil: there are none.
-func (c *Chat) lingerProblem() *demes.ProblemView {
+func (rw *removalWatch) lingerProblem() *demes.ProblemView {
 	var names []string
-	for _, d := range c.lingerers() {
-		if name := c.Name(d); c.lingering.overdue && d != c.Self() && !slices.Contains(names, name) {
+	for _, d := range rw.lingerers() {
+		if name := rw.roster.Name(d); rw.removed.overdue && d != rw.facts.Self() && !slices.Contains(names, name) {
 			names = append(names, name)
 		}
 	}

@@ -18,7 +18,7 @@ const restoredOut = 2
 
 // isRestored reports whether the chat came with a backup, and this device is not in it yet.
 func (c *Chat) isRestored() bool {
-	why := c.Trouble()
+	why := c.facts.Trouble()
 	return why != nil && why.Code == demes.CodeRestored
 }
 
@@ -42,40 +42,40 @@ func (c *Chat) SetOut(out bool) {
 	if !c.isRestored() {
 		return
 	}
-	stored, before := []byte{1}, *c.Trouble()
+	stored, before := []byte{1}, *c.facts.Trouble()
 	if out {
 		stored[0] = restoredOut
 	}
-	if c.explainRestored(stored); *c.Trouble() != before {
-		c.Put(session.ValueRestored, stored)
-		c.Notify(session.Notice{Kind: session.NoticeMembers})
+	if c.explainRestored(stored); *c.facts.Trouble() != before {
+		c.out.Put(session.ValueRestored, stored)
+		c.out.Notify(session.Notice{Kind: session.NoticeMembers})
 	}
 }
 
 // IsOrphaned reports whether the chat is restored notes, and the user has revoked all devices that were in them.
 func (c *Chat) IsOrphaned() bool {
-	return c.isRestored() && c.IsNotes() && !c.IsRevoked(c.Self()) && len(c.RevokedMembers()) == len(c.State().Members)
+	return c.isRestored() && c.IsNotes() && !c.roster.IsRevoked(c.facts.Self()) && len(c.roster.RevokedMembers()) == len(c.facts.State().Members)
 }
 
 // Adopt returns the chat that goes on in the place of one that IsOrphaned. It is entered like any other, but this device makes
 // the state itself: a new line with new keys, in which it is the only member. The caller lets it Inherit.
 func (c *Chat) Adopt(now demes.Now, name string, addresses []string) (*Chat, error) {
-	state, err := ledger.Decode(c.State().Wire(), c.State().Group.Tree(), true)
+	state, err := ledger.Decode(c.facts.State().Wire(), c.facts.State().Group.Tree(), true)
 	if err != nil {
 		return nil, fmt.Errorf("adopt chat: %w", err)
 	}
-	next := newChat(*c.Config(), now, state)
+	next := newChat(*c.facts.Config(), now, state)
 	info, err := next.keys.FoundGroup(state.Suite, state.Group.ID())
 	if err != nil {
 		return nil, fmt.Errorf("adopt chat: %w", err)
 	}
-	heir := &wire.Found{Suite: uint32(state.Suite), Cert: c.Config().Cert, Name: name, Nonce: state.Group.ID(), Mls: info, Addresses: addresses}
-	line := wire.Marshal(&wire.Continuation{Chat: c.RawChatID(), Parent: state.Head.Line, Base: wire.PutHead(state.Head), First: c.RawSelf(), Heir: heir})
+	heir := &wire.Found{Suite: uint32(state.Suite), Cert: c.facts.Config().Cert, Name: name, Nonce: state.Group.ID(), Mls: info, Addresses: addresses}
+	line := wire.Marshal(&wire.Continuation{Chat: c.facts.RawChatID(), Parent: state.Head.Line, Base: wire.PutHead(state.Head), First: c.facts.RawSelf(), Heir: heir})
 	if err := state.Adopt(lines.LineNumber(line), heir); err != nil {
 		return nil, fmt.Errorf("adopt chat: %w", err)
 	}
 	return next.enterBase(&wire.Base{
-		Found: c.Found(), Title: c.contents.Title().Wire(), Board: c.contents.Board(),
-		Lines: &wire.Lines{Continuations: append(c.Lines().Wire().GetContinuations(), line)},
+		Found: c.facts.Found(), Title: c.metadata.Title().Wire(), Board: c.metadata.Proofs(),
+		Lines: &wire.Lines{Continuations: append(c.facts.Lines().Wire().GetContinuations(), line)},
 	}, nil, true)
 }

@@ -10,11 +10,11 @@ import (
 // it before any other input, and again when there are more. It reports whether the chat has one of them.
 func (c *Chat) Revoked(now demes.Now, all map[wire.AccountDevice]bool) (concerned bool) {
 	c.At(now)
-	c.SetRevoked(all)
+	c.roster.SetRevoked(all)
 	c.setPhase()
 	c.shutOutRevoked()
-	if concerned = c.IsRevoked(c.Self()) || len(c.RevokedMembers()) > 0; concerned {
-		c.Notify(session.Notice{Kind: session.NoticeMembers})
+	if concerned = c.roster.IsRevoked(c.facts.Self()) || len(c.roster.RevokedMembers()) > 0; concerned {
+		c.out.Notify(session.Notice{Kind: session.NoticeMembers})
 	}
 	return concerned
 }
@@ -22,16 +22,16 @@ func (c *Chat) Revoked(now demes.Now, all map[wire.AccountDevice]bool) (concerne
 // shutOutRevoked treats the revoked members as lost for good. It runs in each turn, because a member who
 // has not heard of a revocation may add the device, and so may a move to another line.
 func (c *Chat) shutOutRevoked() {
-	revoked := c.RevokedMembers()
-	if len(revoked) == 0 || c.Gone() {
+	revoked := c.roster.RevokedMembers()
+	if len(revoked) == 0 || c.facts.Gone() {
 		return
 	}
 	for _, d := range revoked {
-		c.Disconnected(c.Now(), d)
+		c.links.Disconnected(c.facts.Now(), d)
 		c.membership.RemoveRevoked(d)
 	}
-	if !c.Checked() && c.Trouble() == nil && c.isAlone() {
-		c.MarkChecked() // nobody is left who could remember more of this device
+	if !c.facts.Checked() && c.facts.Trouble() == nil && c.isAlone() {
+		c.status.MarkChecked() // nobody is left who could remember more of this device
 		c.voting.Activate()
 	}
 }

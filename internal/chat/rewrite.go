@@ -12,29 +12,29 @@ import (
 // no gaps, so it has to use their numbers again (docs/protocol.md#entering-again).
 
 // unblock writes this device's pending events again if the first has long waited for one that nobody has.
-func (c *Chat) unblock() {
-	own := c.Pending().Logs[c.Self()]
-	if !c.recovery.WaitsLong() || len(own) == 0 || c.Moving() || c.Pending().DependenciesHeld(c.State(), own[0].After) {
+func (sg *signer) unblock() {
+	own := sg.facts.Pending().Logs[sg.facts.Self()]
+	if !sg.recovery.WaitsLong() || len(own) == 0 || sg.facts.Moving() || sg.facts.Pending().DependenciesHeld(sg.facts.State(), own[0].After) {
 		return
 	}
 	var entries []journal.Entry
 	for _, e := range own {
 		entries = append(entries, journal.Entry{Event: e})
 	}
-	b, later := c.Batch(), c.outbox.TakeAll()
-	ids := c.Pending().Drop(c.Self())
-	b.Events = slices.DeleteFunc(b.Events, func(e *demes.Event) bool { return e.ID.Device == c.Self() })
+	b, later := sg.out.Batch(), sg.outbox.TakeAll()
+	ids := sg.facts.Pending().Drop(sg.facts.Self())
+	b.Events = slices.DeleteFunc(b.Events, func(e *demes.Event) bool { return e.ID.Device == sg.facts.Self() })
 	b.Drop, b.Forget = append(b.Drop, ids...), append(b.Forget, ids...)
-	c.writeAgain(entries)
-	c.outbox.Requeue(later...)
-	c.outbox.Restore()
-	c.keys.ForgetOwn()
+	sg.writeAgain(entries)
+	sg.outbox.Requeue(later...)
+	sg.outbox.Restore()
+	sg.keys.ForgetOwn()
 }
 
 // writeAgain queues events of this device that it has dropped. Each keeps its number, so that edits and
 // replies still name it. Commits, and what is gone or was void, become profile events that change nothing.
-func (c *Chat) writeAgain(entries []journal.Entry) {
-	me := c.State().Members[c.Self()]
+func (sg *signer) writeAgain(entries []journal.Entry) {
+	me := sg.facts.State().Members[sg.facts.Self()]
 	if len(entries) == 0 || me == nil {
 		return
 	}
@@ -50,12 +50,12 @@ func (c *Chat) writeAgain(entries []journal.Entry) {
 		}
 	}
 	same := wire.Marshal(&wire.Profile{Name: me.Name, Addresses: me.Addresses})
-	for seq := c.outbox.LastOwn() + 1; seq <= last; seq++ {
+	for seq := sg.outbox.LastOwn() + 1; seq <= last; seq++ {
 		item, again := said[seq]
 		if !again {
-			item = journal.OutboxItem{Seq: seq, Kind: demes.KindProfile, Payload: same, SentAt: c.Now().Wall}
+			item = journal.OutboxItem{Seq: seq, Kind: demes.KindProfile, Payload: same, SentAt: sg.facts.Now().Wall}
 		}
-		c.outbox.Requeue(item)
+		sg.outbox.Requeue(item)
 	}
-	c.outbox.Save()
+	sg.outbox.Save()
 }

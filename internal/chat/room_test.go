@@ -85,7 +85,7 @@ func newRoomOf(t testing.TB, suite mls.Suite, people ...*ledgertest.Author) *roo
 		t.Fatal(err)
 	}
 	founder.chat = c
-	c.At(r.clock()).membership.OpenLobby(true)
+	c.At(r.clock()).membership.Door().OpenLobby(true)
 	for _, g := range r.guests[1:] {
 		r.enter(g)
 	}
@@ -94,7 +94,7 @@ func newRoomOf(t testing.TB, suite mls.Suite, people ...*ledgertest.Author) *roo
 		t.Fatal(err)
 	}
 	r.run(8_000)
-	if host := r.host(); host == nil || !host.chat.State().Live || len(host.chat.State().Council) != votersOf(n) {
+	if host := r.host(); host == nil || !host.chat.facts.State().Live || len(host.chat.facts.State().Council) != votersOf(n) {
 		t.Fatalf("the chat is not live, or its council is not of %d\n%s", votersOf(n), r)
 	}
 	return r
@@ -129,7 +129,7 @@ func (r *room) comesIn(g, by *guest, address string, ask *wire.JoinAsk, secrets 
 		}
 		base := &wire.Base{}
 		_ = wire.Unmarshal(wire.Marshal(answer.GetBase()), base)
-		if err := CheckBase(base, by.chat.ChatID(), g.ID, nil); err != nil {
+		if err := CheckBase(base, by.chat.facts.ChatID(), g.ID, nil); err != nil {
 			r.t.Fatalf("%s refuses its base: %v", g.Name, err)
 		}
 		c, err := Enter(g.config(), r.clock(), base, secrets)
@@ -151,15 +151,15 @@ func (r *room) comesIn(g, by *guest, address string, ask *wire.JoinAsk, secrets 
 // base is what a guest would give a joiner now, apart from a welcome.
 func (r *room) base(of *guest) *wire.Base {
 	c := of.chat
-	return proto.CloneOf(&wire.Base{State: c.State().Wire(), Lines: c.Lines().Wire(), Found: c.Found(), Tree: c.State().Group.Tree()})
+	return proto.CloneOf(&wire.Base{State: c.facts.State().Wire(), Lines: c.facts.Lines().Wire(), Found: c.facts.Found(), Tree: c.facts.State().Group.Tree()})
 }
 
 // connect joins a guest to all others that are there.
 func (r *room) connect(g *guest) {
 	for _, other := range r.guests {
 		if other != g && other.chat != nil {
-			g.chat.Connected(r.clock(), other.ID)
-			other.chat.Connected(r.clock(), g.ID)
+			g.chat.links.Connected(r.clock(), other.ID)
+			other.chat.links.Connected(r.clock(), g.ID)
 		}
 	}
 	r.pump()
@@ -191,8 +191,8 @@ func (r *room) reopened(t testing.TB) *room {
 	}
 	for i, g := range again.guests {
 		for _, other := range again.guests[:i] {
-			g.chat.Connected(again.clock(), other.ID)
-			other.chat.Connected(again.clock(), g.ID)
+			g.chat.links.Connected(again.clock(), other.ID)
+			other.chat.links.Connected(again.clock(), g.ID)
 		}
 	}
 	again.until(10_000, func() bool { return again.host() != nil })
@@ -235,7 +235,7 @@ func (g *guest) turn() bool {
 	g.chat.Advance()
 	for _, f := range out.Frames {
 		to := g.room.guest(f.To)
-		if to == nil || to.chat == nil || to.busy || !to.chat.IsConnected(g.ID) {
+		if to == nil || to.chat == nil || to.busy || !to.chat.peers.IsConnected(g.ID) {
 			continue
 		}
 		frame, raw := &wire.Frame{}, wire.Marshal(f.Frame)
@@ -324,15 +324,15 @@ func (r *room) beats() {
 		if from.chat == nil {
 			continue
 		}
-		hosting := from.chat.Beat()
+		hosting := from.chat.links.Beat()
 		for j, to := range r.guests {
-			if to == from || to.chat == nil || !to.chat.IsConnected(from.ID) {
+			if to == from || to.chat == nil || !to.chat.peers.IsConnected(from.ID) {
 				continue
 			}
 			every := min(paces[i](to), paces[j](from))
-			last := to.chat.Peer(from.ID)
+			last := to.chat.peers.Peer(from.ID)
 			if news := every != last.Interval() || !proto.Equal(hosting, last.Hosting()); r.now%every < 50 || news && every > wire.SlowBeat {
-				to.chat.Heard(r.clock(), from.ID, uint32(every), hosting)
+				to.chat.links.Heard(r.clock(), from.ID, uint32(every), hosting)
 			}
 		}
 	}
@@ -340,7 +340,7 @@ func (r *room) beats() {
 
 // pace returns how many milliseconds a device lets pass between beats to another.
 func pace(of *guest) func(to *guest) int64 {
-	pace := of.chat.Pace()
+	pace := of.chat.links.Pace()
 	return func(to *guest) int64 { return int64(pace.Of(to.ID, slices.Contains(pace.Asleep, to.ID))) }
 }
 
@@ -375,7 +375,7 @@ func (r *room) goesOn() {
 	r.t.Helper()
 	want := uint64(0)
 	for _, g := range r.guests {
-		want = max(want, g.chat.State().Position)
+		want = max(want, g.chat.facts.State().Position)
 	}
 	for _, g := range r.guests {
 		if _, err := g.chat.At(r.clock()).outbox.SendText("and on we go", nil, ""); err != nil {
@@ -385,7 +385,7 @@ func (r *room) goesOn() {
 	}
 	settled := func() bool {
 		for _, g := range r.guests {
-			if g.chat.State().Position < want || g.chat.State().Head != r.guests[0].chat.State().Head {
+			if g.chat.facts.State().Position < want || g.chat.facts.State().Head != r.guests[0].chat.facts.State().Head {
 				return false
 			}
 		}
@@ -403,9 +403,9 @@ func (r *room) String() (out string) {
 			out += g.Name + " is not in\n"
 			continue
 		}
-		host, known := g.chat.CurrentHost()
-		out += fmt.Sprintf("%s: %s %s, head %s, position %d, host %s (%v), council of %d, %d in the tail, trouble %v\n", g.Name, g.chat.Phase(), g.chat.Mode(),
-			g.chat.State().Head, g.chat.State().Position, g.chat.Name(host), known, len(g.chat.State().Council), g.chat.Pending().Len(), g.chat.Trouble())
+		host, known := g.chat.hosts.CurrentHost()
+		out += fmt.Sprintf("%s: %s %s, head %s, position %d, host %s (%v), council of %d, %d in the tail, trouble %v\n", g.Name, g.chat.facts.Phase(), g.chat.facts.Mode(),
+			g.chat.facts.State().Head, g.chat.facts.State().Position, g.chat.roster.Name(host), known, len(g.chat.facts.State().Council), g.chat.facts.Pending().Len(), g.chat.facts.Trouble())
 	}
 	return out
 }

@@ -5,52 +5,61 @@ import (
 	"slices"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/chat/session"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
 // rosterFilled is the stored value that says that fillRoster has nothing more to find.
 const rosterFilled = "roster.filled"
 
+// rosterFiller makes the roster of a chat that was stored without one.
+type rosterFiller struct {
+	facts     *session.Facts
+	roster    *session.Roster
+	out       *session.Turn
+	snapshots *snapshots
+}
+
 // restoreRoster reads the roster after a restart. Earlier releases kept none: then it is filled,
 // once, from what they have stored.
-func (c *Chat) restoreRoster(values map[string][]byte) error {
-	if err := c.RestoreRoster(values); err != nil {
+func (rf *rosterFiller) restoreRoster(values map[string][]byte) error {
+	if err := rf.roster.RestoreRoster(values); err != nil {
 		return err
 	}
-	unknown := func(d demes.DeviceID) bool { return c.CertOf(d) == nil && !c.State().Gone[d].Keeper }
-	if len(values[rosterFilled]) > 0 || c.IsKeeper() || !slices.ContainsFunc(c.Devices(), unknown) {
+	unknown := func(d demes.DeviceID) bool { return rf.roster.CertOf(d) == nil && !rf.facts.State().Gone[d].Keeper }
+	if len(values[rosterFilled]) > 0 || rf.facts.IsKeeper() || !slices.ContainsFunc(rf.roster.Devices(), unknown) {
 		return nil
 	}
-	c.fillRoster(values)
-	c.Put(rosterFilled, []byte{1})
+	rf.fillRoster(values)
+	rf.out.Put(rosterFilled, []byte{1})
 	return nil
 }
 
 // fillRoster finds the devices that were members when this device came, and those that were added
 // in the part of the log that it holds.
-func (c *Chat) fillRoster(values map[string][]byte) {
+func (rf *rosterFiller) fillRoster(values map[string][]byte) {
 	states := [][]byte{values["history.fold"]}
-	for _, line := range slices.Sorted(maps.Keys(c.snapshots.earlier)) {
-		states = append(states, c.snapshots.earlier[line].state)
+	for _, line := range slices.Sorted(maps.Keys(rf.snapshots.earlier)) {
+		states = append(states, rf.snapshots.earlier[line].state)
 	}
-	for _, raw := range append(states, c.snapshots.start.state) {
+	for _, raw := range append(states, rf.snapshots.start.state) {
 		if state := (&wire.State{}); wire.Unmarshal(raw, state) == nil {
-			c.NoteMembers(state)
+			rf.roster.NoteMembers(state)
 		}
 	}
-	if found := (&wire.Found{}); wire.Unmarshal(c.Found().GetPayload(), found) == nil {
-		c.noteAdded(found.GetCert(), found.GetName(), found.GetAddresses())
+	if found := (&wire.Found{}); wire.Unmarshal(rf.facts.Found().GetPayload(), found) == nil {
+		rf.noteAdded(found.GetCert(), found.GetName(), found.GetAddresses())
 	}
-	if end := c.noteAddedFrom(1); end < c.Log().First() { // an earlier membership may have left a part before a gap
-		c.noteAddedFrom(c.Log().First())
+	if end := rf.noteAddedFrom(1); end < rf.facts.Log().First() { // an earlier membership may have left a part before a gap
+		rf.noteAddedFrom(rf.facts.Log().First())
 	}
 }
 
 // noteAddedFrom notes the devices that commits have added from an index on. It returns the index
 // at which the log ends or has a gap.
-func (c *Chat) noteAddedFrom(index uint64) uint64 {
+func (rf *rosterFiller) noteAddedFrom(index uint64) uint64 {
 	for {
-		entries, err := c.Store().Settled(c.ChatID(), index, wire.MaxBatch)
+		entries, err := rf.facts.Store().Settled(rf.facts.ChatID(), index, wire.MaxBatch)
 		if err != nil || len(entries) == 0 {
 			return index
 		}
@@ -62,7 +71,7 @@ func (c *Chat) noteAddedFrom(index uint64) uint64 {
 			}
 			for _, change := range commit.GetChanges() {
 				if body := (&wire.JoinBody{}); wire.Unmarshal(change.GetAdd().GetBody(), body) == nil {
-					c.noteAdded(body.GetCert(), body.GetName(), body.GetAddresses())
+					rf.noteAdded(body.GetCert(), body.GetName(), body.GetAddresses())
 				}
 			}
 		}
@@ -70,8 +79,8 @@ func (c *Chat) noteAddedFrom(index uint64) uint64 {
 }
 
 // noteAdded notes a device as it came in, unless more is known of it.
-func (c *Chat) noteAdded(cert *wire.DeviceCert, name string, addresses []string) {
-	if d, _, err := wire.OpenCert(cert); err == nil && c.CertOf(d) == nil {
-		c.NoteDevice(&wire.KnownDevice{Cert: cert, Name: name, Addresses: addresses})
+func (rf *rosterFiller) noteAdded(cert *wire.DeviceCert, name string, addresses []string) {
+	if d, _, err := wire.OpenCert(cert); err == nil && rf.roster.CertOf(d) == nil {
+		rf.roster.NoteDevice(&wire.KnownDevice{Cert: cert, Name: name, Addresses: addresses})
 	}
 }

@@ -34,7 +34,7 @@ func (r *room) settles(id demes.EventID) {
 	r.pump()
 	if !r.until(10_000, func() bool {
 		for _, g := range r.guests {
-			if m := g.chat.State().Members[id.Device]; m == nil || m.LastSeq < id.Seq || g.chat.State().Head != r.guests[0].chat.State().Head {
+			if m := g.chat.facts.State().Members[id.Device]; m == nil || m.LastSeq < id.Seq || g.chat.facts.State().Head != r.guests[0].chat.facts.State().Head {
 				return false
 			}
 		}
@@ -55,7 +55,7 @@ func (r *room) done(by *guest, err error) {
 
 // entry is an event as a guest's disk has it settled.
 func (g *guest) entry(id demes.EventID) journal.Entry {
-	entry, ok, _ := g.disk.Event(g.chat.ChatID(), id)
+	entry, ok, _ := g.disk.Event(g.chat.facts.ChatID(), id)
 	if !ok || entry.Index == 0 {
 		g.room.t.Fatalf("%s has not settled %s", g.Name, id)
 	}
@@ -64,7 +64,7 @@ func (g *guest) entry(id demes.EventID) journal.Entry {
 
 // shows is what a guest is shown of a message.
 func (g *guest) shows(id demes.EventID) demes.MessageView {
-	return g.chat.contents.Message(g.entry(id))
+	return g.chat.contents.Views().Message(g.entry(id))
 }
 
 // waitsFrom is the index of the first settled event for whose keys a guest waits; 0: none.
@@ -84,10 +84,10 @@ func (r *room) others(but ...*guest) (out []*guest) {
 func (r *room) forges(by *guest, kind demes.Kind, content demes.Hash, payload func(context demes.Hash) []byte) *demes.Event {
 	r.t.Helper()
 	c := by.chat
-	seq, prev := c.Pending().End(c.State(), by.ID)
+	seq, prev := c.facts.Pending().End(c.facts.State(), by.ID)
 	e, err := wire.SealWith(by.Key, wire.Draft{
-		Chat: c.ChatID(), ID: demes.EventID{Device: by.ID, Seq: seq + 1}, Kind: kind, Prev: prev, Seen: c.State().Head,
-		Lamport: c.State().Lamport + 1, SentAt: r.clock().Wall, Content: content,
+		Chat: c.facts.ChatID(), ID: demes.EventID{Device: by.ID, Seq: seq + 1}, Kind: kind, Prev: prev, Seen: c.facts.State().Head,
+		Lamport: c.facts.State().Lamport + 1, SentAt: r.clock().Wall, Content: content,
 	}, func(context demes.Hash) ([]byte, error) { return payload(context), nil })
 	if err != nil {
 		r.t.Fatal(err)
@@ -181,26 +181,26 @@ func TestTheAuthorIsWhoSealedIt(t *testing.T) {
 			return withEpoch(evil, evil.seal(plain, context[:]), 1<<60)
 		}},
 		{"under keys of the next epoch", commit, func(_ *room, evil *guest, context demes.Hash) []byte {
-			return withEpoch(evil, evil.seal(plain, context[:]), evil.chat.State().Epoch+1)
+			return withEpoch(evil, evil.seal(plain, context[:]), evil.chat.facts.State().Epoch+1)
 		}},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			r := newRoom(t, 3)
 			evil := r.backup()
-			before := evil.chat.State().Position
+			before := evil.chat.facts.State().Position
 			e := r.forges(evil, demes.KindMessage, c.content, func(context demes.Hash) []byte { return c.payload(r, evil, context) })
 			evil.gives(e, r.others(evil)...)
 			r.settles(e.ID)
 			for _, g := range r.others(evil) {
 				entry, v := g.entry(e.ID), g.shows(e.ID)
-				if entry.Void != "" || entry.Position != before+1 || g.chat.State().Position != before+1 {
+				if entry.Void != "" || entry.Position != before+1 || g.chat.facts.State().Position != before+1 {
 					t.Errorf("%s does not count it: void %q, position %d", g.Name, entry.Void, entry.Position)
 				}
 				if !bytes.Equal(entry.Event.Plain, contents.Unreadable) || v.Text != "" || v.Problem == nil || v.Problem.Code != demes.CodeBadInput {
 					t.Errorf("%s reads %x, shown as %q with problem %v", g.Name, entry.Event.Plain, v.Text, v.Problem)
 				}
-				if g.waitsFrom() != 0 || !g.chat.contents.NoKeys().Empty() {
-					t.Errorf("%s waits for keys or contents: from %d, lacks %v", g.Name, g.waitsFrom(), g.chat.contents.NoKeys())
+				if g.waitsFrom() != 0 || !g.chat.contents.Fetcher().NoKeys().Empty() {
+					t.Errorf("%s waits for keys or contents: from %d, lacks %v", g.Name, g.waitsFrom(), g.chat.contents.Fetcher().NoKeys())
 				}
 			}
 			for _, g := range r.others(evil) {
@@ -230,8 +230,8 @@ func TestWhoCopiesAPayloadFirstTakesNothingAway(t *testing.T) {
 	r := newRoom(t, 3)
 	evil, author := r.backup(), r.host()
 	reader := r.others(evil, author)[0]
-	author.chat.Disconnected(r.clock(), reader.ID) // the reader hears of it later
-	reader.chat.Disconnected(r.clock(), author.ID)
+	author.chat.links.Disconnected(r.clock(), reader.ID) // the reader hears of it later
+	reader.chat.links.Disconnected(r.clock(), author.ID)
 	id, err := author.chat.At(r.clock()).outbox.SendText("the original", nil, "")
 	if err != nil {
 		t.Fatal(err)
@@ -239,15 +239,15 @@ func TestWhoCopiesAPayloadFirstTakesNothingAway(t *testing.T) {
 	out, _ := author.chat.Output()
 	author.commit(out.Batch)
 	author.chat.Advance()
-	original := author.chat.Pending().Get(id)
+	original := author.chat.facts.Pending().Get(id)
 	if original == nil {
 		t.Fatal("the message is not sealed")
 	}
 	copied := r.forges(evil, demes.KindMessage, original.Content, func(demes.Hash) []byte { return original.Payload })
 	evil.gives(copied, reader, author)
 	r.pump()
-	author.chat.Connected(r.clock(), reader.ID)
-	reader.chat.Connected(r.clock(), author.ID)
+	author.chat.links.Connected(r.clock(), reader.ID)
+	reader.chat.links.Connected(r.clock(), author.ID)
 	r.settles(id)
 	r.settles(copied.ID)
 	r.until(10_000, func() bool { return reader.shows(id).Text != "" })
@@ -295,8 +295,8 @@ func TestAMessageUnderKeysThatNeverComeKeepsNothingBack(t *testing.T) {
 func (r *room) loses(g *guest) {
 	for _, other := range r.guests {
 		if other != g {
-			g.chat.Disconnected(r.clock(), other.ID)
-			other.chat.Disconnected(r.clock(), g.ID)
+			g.chat.links.Disconnected(r.clock(), other.ID)
+			other.chat.links.Disconnected(r.clock(), g.ID)
 		}
 	}
 }
@@ -321,7 +321,7 @@ func TestWhoMayAmendWhat(t *testing.T) {
 	title := func(demes.EventID) *wire.Amend { return &wire.Amend{Kind: &wire.Amend_Title{Title: "another title"}} }
 	changed := func(g *guest, id demes.EventID) bool {
 		v := g.shows(id)
-		return v.Text != "as it was" || v.Deleted || v.EditedAt != nil || len(v.Reactions) > 0 || g.chat.contents.Title().Text == "another title"
+		return v.Text != "as it was" || v.Deleted || v.EditedAt != nil || len(v.Reactions) > 0 || g.chat.metadata.Title().Text == "another title"
 	}
 	for _, c := range []struct {
 		name  string
@@ -332,7 +332,7 @@ func TestWhoMayAmendWhat(t *testing.T) {
 		{"edit", edit, func(g *guest, id demes.EventID) error { return g.chat.At(r.clock()).outbox.Edit(id, "edited") }, []*guest{author}},
 		{"delete", del, func(g *guest, id demes.EventID) error { return g.chat.At(r.clock()).outbox.Delete(id) }, []*guest{author, admin, founder}},
 		{"react to", react, func(g *guest, id demes.EventID) error { return g.chat.At(r.clock()).outbox.React(id, "👍", true) }, r.guests},
-		{"retitle beside", title, func(g *guest, _ demes.EventID) error { return g.chat.At(r.clock()).outbox.Retitle("another title") }, []*guest{founder, admin}},
+		{"retitle beside", title, func(g *guest, _ demes.EventID) error { return g.chat.At(r.clock()).metadata.Retitle("another title") }, []*guest{founder, admin}},
 	} {
 		for _, by := range r.guests {
 			may := slices.Contains(c.may, by)
@@ -355,7 +355,7 @@ func TestWhoMayAmendWhat(t *testing.T) {
 					}
 				}
 				if c.name == "retitle beside" && may {
-					r.done(founder, founder.chat.At(r.clock()).outbox.Retitle("a chat"))
+					r.done(founder, founder.chat.At(r.clock()).metadata.Retitle("a chat"))
 				}
 			}
 		}
@@ -363,7 +363,7 @@ func TestWhoMayAmendWhat(t *testing.T) {
 }
 
 func account(of *guest) demes.AccountID {
-	return of.chat.State().Members[of.ID].Account
+	return of.chat.facts.State().Members[of.ID].Account
 }
 
 // TestTheLastEditIsFound has a message edited again while the first edit settles. Everybody's search
@@ -558,7 +558,7 @@ func TestAnEditLastsAsLongAsItsMessage(t *testing.T) {
 			t.Errorf("%s still shows %q", g.Name, v.Text)
 		}
 		for _, e := range g.disk.Events() {
-			if entry, _, _ := g.disk.Event(g.chat.ChatID(), e.ID); bytes.Contains(entry.Event.Plain, []byte("secret")) {
+			if entry, _, _ := g.disk.Event(g.chat.facts.ChatID(), e.ID); bytes.Contains(entry.Event.Plain, []byte("secret")) {
 				t.Errorf("%s still has on its disk what was said in %s: %q", g.Name, e.ID, entry.Event.Plain)
 			}
 		}

@@ -39,7 +39,7 @@ func (g *guest) writes() demes.EventID {
 func (r *room) followers() (out []*guest) {
 	for _, votes := range []bool{false, true} {
 		for _, g := range r.guests {
-			if g != r.host() && g.chat.HasVote() == votes {
+			if g != r.host() && g.chat.facts.HasVote() == votes {
 				out = append(out, g)
 			}
 		}
@@ -50,7 +50,7 @@ func (r *room) followers() (out []*guest) {
 // skipsTo sets the clock to the end of a wait, which has to come before anything is sent again.
 func (r *room) skipsTo(at int64) {
 	r.t.Helper()
-	if wait, most := at-r.now, r.guests[0].chat.Config().Timing.Resend; wait <= 0 || wait >= most {
+	if wait, most := at-r.now, r.guests[0].chat.facts.Config().Timing.Resend; wait <= 0 || wait >= most {
 		r.t.Fatalf("the wait ends in %d ms, want less than %d and more than none", wait, most)
 	}
 	r.now = at
@@ -59,12 +59,12 @@ func (r *room) skipsTo(at int64) {
 func TestAPostponedMessageIsStoredInTime(t *testing.T) {
 	for name, then := range map[string]func(from, to *guest){
 		"when its receipt is due, even if nobody gets that": func(from, to *guest) {
-			to.chat.Disconnected(to.room.clock(), from.ID)
+			to.chat.links.Disconnected(to.room.clock(), from.ID)
 			to.room.skipsTo(to.chat.replication.ReceiptsAt())
 			to.chat.Tick(to.room.clock())
 		},
 		"before the store is read":           func(_, to *guest) { to.chat.StoreNow() },
-		"before the device says what it has": func(from, to *guest) { to.chat.SendHave(from.ID, true) },
+		"before the device says what it has": func(from, to *guest) { to.chat.peers.SendHave(from.ID, true) },
 		"before the device answers it":       func(_, to *guest) { to.writes() },
 		"when too many wait": func(_, to *guest) {
 			third := to.room.host()
@@ -77,12 +77,12 @@ func TestAPostponedMessageIsStoredInTime(t *testing.T) {
 			id := from.writes()
 			for to.turn() {
 			}
-			if v, _ := to.chat.contents.Find(id); v.Text != "hello" || len(to.disk.Load().Tail) != 0 {
+			if v, _ := to.chat.contents.Views().Find(id); v.Text != "hello" || len(to.disk.Load().Tail) != 0 {
 				t.Fatalf("a new message shows %q, and %d events are stored; want its text, and none", v.Text, len(to.disk.Load().Tail))
 			}
 			then(from, to)
 			to.turn()
-			if entry, stored, _ := to.disk.Event(to.chat.ChatID(), id); !stored || wire.TextIn(entry.Event.Plain) != "hello" {
+			if entry, stored, _ := to.disk.Event(to.chat.facts.ChatID(), id); !stored || wire.TextIn(entry.Event.Plain) != "hello" {
 				t.Error("the next output does not store the message with its text")
 			}
 		})
@@ -96,7 +96,7 @@ func TestAPostponedMessageCanBeReadAfterACrash(t *testing.T) {
 	r = r.reopened(t)
 	r.goesOn()
 	for _, g := range r.guests {
-		if entry, _, _ := g.disk.Event(g.chat.ChatID(), id); entry.Position == 0 || wire.TextIn(entry.Event.Plain) != "hello" {
+		if entry, _, _ := g.disk.Event(g.chat.facts.ChatID(), id); entry.Position == 0 || wire.TextIn(entry.Event.Plain) != "hello" {
 			t.Errorf("%s has not settled the message with its text", g.Name)
 		}
 	}
@@ -107,8 +107,8 @@ func TestAPostponedMessageThatIsDroppedIsNotStored(t *testing.T) {
 	from, to := r.followers()[0], r.followers()[1]
 	from.writes()
 	to.turn()
-	to.chat.dropEvents(to.chat.Pending().Logs[from.ID], nil)
-	to.chat.Pending().Drop(from.ID)
+	to.chat.dropEvents(to.chat.facts.Pending().Logs[from.ID], nil)
+	to.chat.facts.Pending().Drop(from.ID)
 	to.turn()
 	if n := len(to.disk.Load().Tail); n != 0 {
 		t.Errorf("%d dropped events are on the disk", n)
@@ -122,7 +122,7 @@ func TestABurstNamesEachDependencyOnce(t *testing.T) {
 	order := []demes.EventID{ann.writes(), bo.writes(), bo.writes(), ann.writes(), bo.writes()}
 	events := make([]*wire.Event, len(order))
 	for i, want := range []int{0, 1, 0, 1, 1} {
-		e := bo.chat.Pending().Get(order[i])
+		e := bo.chat.facts.Pending().Get(order[i])
 		if events[i] = wire.PutEvent(e); len(e.After) != want {
 			t.Errorf("message %d has %d dependencies, want %d", i+1, len(e.After), want)
 		}
@@ -133,7 +133,7 @@ func TestABurstNamesEachDependencyOnce(t *testing.T) {
 	}
 	r.pump()
 	for i, id := range order {
-		if entry, _, _ := host.disk.Event(host.chat.ChatID(), id); entry.Position != uint64(i+1) {
+		if entry, _, _ := host.disk.Event(host.chat.facts.ChatID(), id); entry.Position != uint64(i+1) {
 			t.Errorf("message %d has settled at position %d", i+1, entry.Position)
 		}
 	}
@@ -142,8 +142,8 @@ func TestABurstNamesEachDependencyOnce(t *testing.T) {
 func TestAChangedCopyOfAPendingEventIsRefused(t *testing.T) {
 	r := newRoom(t, 3)
 	from, to := r.followers()[0], r.followers()[1]
-	good := wire.PutEvent(from.chat.Pending().Get(from.writes()))
-	if to.chat.Known(good) == nil {
+	good := wire.PutEvent(from.chat.facts.Pending().Get(from.writes()))
+	if to.chat.verifier.Known(good) == nil {
 		t.Fatal("a pending event is not recognized")
 	}
 	bad := proto.CloneOf(good)
@@ -164,7 +164,7 @@ func TestALargeChatShowsWhatDoesNotSettle(t *testing.T) {
 	host, reader := r.host(), r.followers()[0]
 	r.run(10_000)       // no other timer is due soon
 	id := host.writes() // no voter gets a turn to answer
-	if reader.chat.Pending().Get(id) != nil {
+	if reader.chat.facts.Pending().Get(id) != nil {
 		t.Fatal("the host did not wait for the message to settle")
 	}
 	if r.skipsTo(host.chat.replication.RelayAt()); host.chat.Deadline() > r.now {
@@ -172,7 +172,7 @@ func TestALargeChatShowsWhatDoesNotSettle(t *testing.T) {
 	}
 	host.chat.Tick(r.clock())
 	host.turn()
-	if reader.chat.Pending().Get(id) == nil {
+	if reader.chat.facts.Pending().Get(id) == nil {
 		t.Error("a member without a vote does not get the message")
 	}
 }
@@ -190,9 +190,9 @@ func TestReadingIsReportedNowAndThen(t *testing.T) {
 				reports++
 			}
 		}
-		last := reader.chat.State().Position
+		last := reader.chat.facts.State().Position
 		for position := range last {
-			reader.chat.At(r.clock()).outbox.MarkRead(position + 1)
+			reader.chat.At(r.clock()).outbox.ReadMarks().MarkRead(position + 1)
 			r.pump()
 		}
 		r.run(2_000)
@@ -200,8 +200,8 @@ func TestReadingIsReportedNowAndThen(t *testing.T) {
 			t.Errorf("%s reads %d messages and sends %d reports, want the first and the last", reader.Name, last, reports)
 		}
 		for _, g := range r.guests {
-			if g != reader && g.chat.ReadBy(reader.ID) != last {
-				t.Errorf("%s thinks that %s has read %d of %d messages", g.Name, reader.Name, g.chat.ReadBy(reader.ID), last)
+			if g != reader && g.chat.reads.ReadBy(reader.ID) != last {
+				t.Errorf("%s thinks that %s has read %d of %d messages", g.Name, reader.Name, g.chat.reads.ReadBy(reader.ID), last)
 			}
 		}
 	}
@@ -214,7 +214,7 @@ func TestRememberedHashesAreThoseOfTheLog(t *testing.T) {
 	}
 	g := r.host()
 	for _, entry := range g.disk.Entries {
-		if hash, here := g.chat.HashAt(entry.Index); !here || hash != entry.Hash {
+		if hash, here := g.chat.facts.HashAt(entry.Index); !here || hash != entry.Hash {
 			t.Fatalf("the hash at index %d is not that of the log", entry.Index)
 		}
 	}

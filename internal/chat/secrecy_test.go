@@ -13,7 +13,7 @@ import (
 func TestAKeeperIsSentNothingReadable(t *testing.T) {
 	r := newRoom(t, 2)
 	ann, bo := r.guests[0], r.guests[1]
-	r.done(ann, ann.chat.At(r.clock()).outbox.Retitle("canary club"))
+	r.done(ann, ann.chat.At(r.clock()).metadata.Retitle("canary club"))
 	looks := func(raw []byte) {
 		if bytes.Contains(raw, []byte("canary")) || bytes.Contains(raw, []byte("🐤")) {
 			t.Errorf("this is sent in the clear: %q", raw)
@@ -40,8 +40,8 @@ func TestAKeeperIsSentNothingReadable(t *testing.T) {
 		}
 	}
 	r.run(1_000)
-	if keeper.chat.State().Head != ann.chat.State().Head || keeper.chat.State().Position != 2 || len(keeper.disk.Secrets) != 0 {
-		t.Errorf("the keeper has %d messages, and keys of %d kinds\n%s", keeper.chat.State().Position, len(keeper.disk.Secrets), r)
+	if keeper.chat.facts.State().Head != ann.chat.facts.State().Head || keeper.chat.facts.State().Position != 2 || len(keeper.disk.Secrets) != 0 {
+		t.Errorf("the keeper has %d messages, and keys of %d kinds\n%s", keeper.chat.facts.State().Position, len(keeper.disk.Secrets), r)
 	}
 
 	r.done(ann, ann.chat.Remove(r.clock(), keeper.ID))

@@ -18,7 +18,12 @@ const (
 // shelf is the settled log of a keeper. It deletes the entries that every member has, and
 // those that are too old or too many.
 type shelf struct {
-	s         *session.Session
+	facts  *session.Facts
+	peers  *session.Peers
+	hosts  *session.Hosts
+	status *session.Status
+	out    *session.Turn
+
 	snapshots *snapshots
 	size      int   // bytes of the entries
 	heardAt   int64 // Unix ms, roughly, when the last event became pending
@@ -27,7 +32,7 @@ type shelf struct {
 
 // due returns when to look for entries to delete, in Mono ms; 0: never.
 func (h *shelf) due() int64 {
-	if !h.s.IsKeeper() {
+	if !h.facts.IsKeeper() {
 		return 0
 	}
 	return h.lookAt
@@ -40,35 +45,35 @@ func (h *shelf) restore(values map[string][]byte) {
 
 // heard notes that an event has become pending.
 func (h *shelf) heard() {
-	if now := h.s.Now().Wall; h.s.IsKeeper() && (now >= h.heardAt+ShelfPace || now < h.heardAt) {
+	if now := h.facts.Now().Wall; h.facts.IsKeeper() && (now >= h.heardAt+ShelfPace || now < h.heardAt) {
 		h.heardAt = now
-		h.s.Put("shelf.heard", journal.Number(uint64(now)))
+		h.out.Put("shelf.heard", journal.Number(uint64(now)))
 	}
 }
 
 // dropAbandoned deletes the pending events when none has come for ShelfFor. The old ones cannot go
 // sooner: nobody takes an event without those before it.
 func (h *shelf) dropAbandoned() {
-	if h.heardAt == 0 && h.s.Pending().Len() > 0 { // an earlier release has stored them
+	if h.heardAt == 0 && h.facts.Pending().Len() > 0 { // an earlier release has stored them
 		h.heard()
 	}
-	if h.s.Now().Wall < h.heardAt+ShelfFor {
+	if h.facts.Now().Wall < h.heardAt+ShelfFor {
 		return
 	}
-	for _, d := range demes.SortedDevices(h.s.Pending().Logs) {
-		h.s.Batch().Drop = append(h.s.Batch().Drop, h.s.Pending().Drop(d)...)
+	for _, d := range demes.SortedDevices(h.facts.Pending().Logs) {
+		h.out.Batch().Drop = append(h.out.Batch().Drop, h.facts.Pending().Drop(d)...)
 	}
 }
 
 // add counts an entry that has just settled; size is negative if it was taken back.
 func (h *shelf) add(size int) {
-	if !h.s.IsKeeper() {
+	if !h.facts.IsKeeper() {
 		return
 	}
 	h.size += size
-	h.s.Put("shelf", journal.Number(uint64(max(h.size, 0))))
+	h.out.Put("shelf", journal.Number(uint64(max(h.size, 0))))
 	if h.size > MaxShelf {
-		h.lookAt = min(h.lookAt, h.s.Now().Mono+shelfAgain)
+		h.lookAt = min(h.lookAt, h.facts.Now().Mono+shelfAgain)
 	}
 }
 
@@ -83,34 +88,34 @@ func sizeOf(entry journal.Entry) int {
 // clear deletes what it can, and asks the members what they have by now: a sleeper only if that may
 // be something new.
 func (h *shelf) clear() {
-	h.lookAt = h.s.Now().Mono + ShelfPace
-	if h.s.Moving() || !h.s.IsDurable() {
-		h.lookAt = h.s.Now().Mono + shelfAgain
+	h.lookAt = h.facts.Now().Mono + ShelfPace
+	if h.facts.Moving() || !h.facts.IsDurable() {
+		h.lookAt = h.facts.Now().Mono + shelfAgain
 		return
 	}
 	h.dropAbandoned()
-	for _, d := range h.s.ConnectedMembers() {
-		if sleeps := h.s.IsAsleep(d) || h.s.IsAsleep(h.s.Self()); !sleeps || h.s.SettledBy(d) != h.s.State().Head.Index {
-			h.s.SendHave(d, false)
+	for _, d := range h.peers.ConnectedMembers() {
+		if sleeps := h.hosts.IsAsleep(d) || h.hosts.IsAsleep(h.facts.Self()); !sleeps || h.peers.SettledBy(d) != h.facts.State().Head.Index {
+			h.peers.SendHave(d, false)
 		}
 	}
 	upTo, size := h.cut()
-	if upTo < h.s.Log().First() || h.snapshots.forget(upTo) != nil {
+	if upTo < h.facts.Log().First() || h.snapshots.forget(upTo) != nil {
 		return // there is nothing to delete, or the disk fails: then it is tried again
 	}
-	h.s.SetFirst(upTo + 1)
-	h.s.Batch().DropSettled = upTo
+	h.status.SetFirst(upTo + 1)
+	h.out.Batch().DropSettled = upTo
 	h.add(-size)
 }
 
 // cut returns the last entry that can go with all before it, and how many bytes that are.
 func (h *shelf) cut() (upTo uint64, size int) {
-	everybody, old, most := h.heldByAll(), h.s.Now().Wall-ShelfFor, MaxShelf
+	everybody, old, most := h.heldByAll(), h.facts.Now().Wall-ShelfFor, MaxShelf
 	if h.size > most {
 		most = MaxShelf / 4 * 3 // so that the next look is not due at once
 	}
-	for upTo = h.s.Log().First() - 1; ; {
-		entries, err := h.s.Store().Settled(h.s.ChatID(), upTo+1, wire.MaxBatch)
+	for upTo = h.facts.Log().First() - 1; ; {
+		entries, err := h.facts.Store().Settled(h.facts.ChatID(), upTo+1, wire.MaxBatch)
 		if err != nil || len(entries) == 0 {
 			return upTo, size
 		}
@@ -125,10 +130,10 @@ func (h *shelf) cut() (upTo uint64, size int) {
 
 // heldByAll returns up to which index every member is known to have the log.
 func (h *shelf) heldByAll() uint64 {
-	index := h.s.State().Head.Index
-	for d, m := range h.s.State().Members {
+	index := h.facts.State().Head.Index
+	for d, m := range h.facts.State().Members {
 		if !m.Leaving {
-			index = min(index, h.s.SettledBy(d))
+			index = min(index, h.peers.SettledBy(d))
 		}
 	}
 	return index

@@ -21,10 +21,10 @@ func TestAHostThatFellSilentIsShownOffline(t *testing.T) {
 	shown := func(online bool) {
 		t.Helper()
 		for _, g := range r.guests {
-			if g != old && g.chat.Online(old.ID) != online {
+			if g != old && g.chat.hosts.Online(old.ID) != online {
 				t.Errorf("%s sees the old host online: %v, want %v", g.Name, !online, online)
 			}
-			if g != old && !g.chat.IsConnected(old.ID) {
+			if g != old && !g.chat.peers.IsConnected(old.ID) {
 				t.Errorf("%s has lost the connection, which is not what this test is about", g.Name)
 			}
 		}
@@ -41,7 +41,7 @@ func TestAHostThatDiesInAQuietChatIsShownOffline(t *testing.T) {
 	r := newRoom(t, 3)
 	r.run(calmAfter + 5_000)
 	old := r.host()
-	if every := old.chat.Pace().Of(r.backup().ID, false); every != wire.CalmBeat {
+	if every := old.chat.links.Pace().Of(r.backup().ID, false); every != wire.CalmBeat {
 		t.Fatalf("the chat is not quiet: a beat every %d ms", every)
 	}
 	writer := r.backup()
@@ -54,7 +54,7 @@ func TestAHostThatDiesInAQuietChatIsShownOffline(t *testing.T) {
 	}
 	r.run(100)
 	for _, g := range r.guests {
-		if g != old && g.chat.Online(old.ID) {
+		if g != old && g.chat.hosts.Online(old.ID) {
 			t.Errorf("%s sees the old host online", g.Name)
 		}
 	}
@@ -70,7 +70,7 @@ func TestAHostThatHandsOverStaysOnline(t *testing.T) {
 	}
 	if !r.until(5_000, func() bool {
 		for _, g := range r.guests {
-			if !g.chat.Online(old.ID) {
+			if !g.chat.hosts.Online(old.ID) {
 				t.Fatalf("%s sees the old host offline", g.Name)
 			}
 		}

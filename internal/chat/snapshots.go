@@ -24,7 +24,10 @@ const SaveEvery = 256
 // snapshots are written now and then, so that the state can be rebuilt from the log after
 // them.
 type snapshots struct {
-	s      *session.Session
+	facts *session.Facts
+	hosts *session.Hosts
+	out   *session.Turn
+
 	unkept int       // entries consumed since the state was written
 	start  lineStart // where this line, or this device's part in it, began
 	// earlier are the starts of the lines that this one continues, by line: this
@@ -41,14 +44,14 @@ func (n *snapshots) saveState(force bool) {
 		return
 	}
 	n.unkept = 0
-	encoded := n.s.State().Encode()
-	n.s.Put("fold", encoded)
-	if n.tree != n.s.State().Group {
-		n.tree = n.s.State().Group
-		n.s.Put("tree", n.s.State().Group.Tree())
+	encoded := n.facts.State().Encode()
+	n.out.Put("fold", encoded)
+	if n.tree != n.facts.State().Group {
+		n.tree = n.facts.State().Group
+		n.out.Put("tree", n.facts.State().Group.Tree())
 	}
 	if n.start.state == nil {
-		n.start = lineStart{encoded, n.s.State().Group.Tree()}
+		n.start = lineStart{encoded, n.facts.State().Group.Tree()}
 		n.putStart()
 	}
 	n.markWaypoint(encoded)
@@ -61,7 +64,7 @@ func (n *snapshots) settled() { n.unkept++ }
 func (n *snapshots) saveSoon() { n.unkept = SaveEvery }
 
 // treeIsSaved notes that the tree of the state is the one on the disk.
-func (n *snapshots) treeIsSaved() { n.tree = n.s.State().Group }
+func (n *snapshots) treeIsSaved() { n.tree = n.facts.State().Group }
 
 // startAt lets this line be rebuilt from another state.
 func (n *snapshots) startAt(state *ledger.State) {
@@ -71,14 +74,14 @@ func (n *snapshots) startAt(state *ledger.State) {
 // replay brings a state that was read from disk up to the end of the settled log.
 func (n *snapshots) replay() error {
 	for {
-		entries, err := n.s.Store().Settled(n.s.ChatID(), n.s.State().Head.Index+1, wire.MaxBatch)
+		entries, err := n.facts.Store().Settled(n.facts.ChatID(), n.facts.State().Head.Index+1, wire.MaxBatch)
 		if err != nil {
 			return err
 		}
 		if len(entries) == 0 {
 			return nil
 		}
-		if err := replayInto(n.s.State(), entries); err != nil {
+		if err := replayInto(n.facts.State(), entries); err != nil {
 			return err
 		}
 	}
@@ -122,7 +125,7 @@ func (n *snapshots) stateAt(index uint64) (*ledger.State, error) { return n.stat
 // cannot go back so far, it returns the earliest one.
 func (n *snapshots) stateNear(index uint64) (*ledger.State, error) {
 	start := n.start
-	for at := n.s.Lines().Known[n.s.State().Head.Line]; index < start.index() && n.hasStart(at); at = n.s.Lines().Known[at.Parent] {
+	for at := n.facts.Lines().Known[n.facts.State().Head.Line]; index < start.index() && n.hasStart(at); at = n.facts.Lines().Known[at.Parent] {
 		start = n.earlier[at.Parent]
 	}
 	return n.stateFrom(start, max(index, start.index()))
@@ -143,7 +146,7 @@ func (n *snapshots) stateFrom(start lineStart, index uint64) (*ledger.State, err
 		return nil, fmt.Errorf("fold again: %d is before the start %d of this line here", index, f.Head.Index)
 	}
 	for f.Head.Index < index {
-		entries, err := n.s.Store().Settled(n.s.ChatID(), f.Head.Index+1, wire.MaxBatch)
+		entries, err := n.facts.Store().Settled(n.facts.ChatID(), f.Head.Index+1, wire.MaxBatch)
 		if err != nil {
 			return nil, fmt.Errorf("fold again: %w", err)
 		}
@@ -160,7 +163,7 @@ func (n *snapshots) stateFrom(start lineStart, index uint64) (*ledger.State, err
 
 // earliest returns the earliest state from which this device can rebuild a line.
 func (n *snapshots) earliest() (*ledger.State, error) {
-	first := n.s.State()
+	first := n.facts.State()
 	starts := []lineStart{n.start}
 	for _, line := range slices.Sorted(maps.Keys(n.earlier)) {
 		starts = append(starts, n.earlier[line])
@@ -168,7 +171,7 @@ func (n *snapshots) earliest() (*ledger.State, error) {
 	for _, start := range starts {
 		state := &wire.State{}
 		err := wire.Unmarshal(start.state, state)
-		if err == nil && state.GetIndex()+1 >= max(n.s.Log().First(), 2) && state.GetIndex() < first.Head.Index {
+		if err == nil && state.GetIndex()+1 >= max(n.facts.Log().First(), 2) && state.GetIndex() < first.Head.Index {
 			first, err = ledger.Decode(state, start.tree, true)
 		}
 		if err != nil {
@@ -207,8 +210,8 @@ const MaxStarts = 8
 
 // putStart writes where the present line began.
 func (l *snapshots) putStart() {
-	l.s.Put("start", l.start.state)
-	l.s.Put("start.tree", l.start.tree)
+	l.out.Put("start", l.start.state)
+	l.out.Put("start.tree", l.start.tree)
 }
 
 // readStarts loads where the lines began.
@@ -228,7 +231,7 @@ func (l *snapshots) keepStart(line uint64) {
 	if l.earlier == nil {
 		l.earlier = map[uint64]lineStart{}
 	}
-	path, _ := l.s.Lines().Path(line)
+	path, _ := l.facts.Lines().Path(line)
 	for _, old := range path[:max(0, len(path)-MaxStarts)] {
 		l.setEarlier(old.Parent, lineStart{})
 	}
@@ -243,18 +246,18 @@ func (l *snapshots) hasStart(from *lines.Continuation) bool {
 
 // reaches reports whether this device can take its log back to where another line parts from it.
 func (l *snapshots) reaches(goal uint64) bool {
-	if _, known := l.s.Lines().Path(goal); !known {
+	if _, known := l.facts.Lines().Path(goal); !known {
 		return false
 	}
-	at, start := l.s.State().Head.Line, l.start
-	for !l.s.Lines().Continues(goal, at) {
-		if !l.hasStart(l.s.Lines().Known[at]) {
+	at, start := l.facts.State().Head.Line, l.start
+	for !l.facts.Lines().Continues(goal, at) {
+		if !l.hasStart(l.facts.Lines().Known[at]) {
 			return false
 		}
-		at = l.s.Lines().Known[at].Parent
+		at = l.facts.Lines().Known[at].Parent
 		start = l.earlier[at]
 	}
-	return start.index() <= l.s.Lines().SharedUpTo(goal, l.s.State().Head.Line)
+	return start.index() <= l.facts.Lines().SharedUpTo(goal, l.facts.State().Head.Line)
 }
 
 // index returns the index of the state; 0 if it is malformed, which shows when it is used.
@@ -278,8 +281,8 @@ func (l *snapshots) takeStart(line uint64) error {
 
 func (l *snapshots) setEarlier(line uint64, to lineStart) {
 	name := strconv.FormatUint(line, 10)
-	l.s.Put("start/"+name, to.state)
-	l.s.Put("start.tree/"+name, to.tree)
+	l.out.Put("start/"+name, to.state)
+	l.out.Put("start.tree/"+name, to.tree)
 	if delete(l.earlier, line); to.state != nil {
 		l.earlier[line] = to
 	}
@@ -288,21 +291,21 @@ func (l *snapshots) setEarlier(line uint64, to lineStart) {
 // beforeLie returns the last index of this line that all members were told alike: before
 // the term of the host that lied. Without a lie that is everything.
 func (n *snapshots) beforeLie() uint64 {
-	if !n.s.IsSplit() {
-		return n.s.State().Head.Index
+	if !n.hosts.IsSplit() {
+		return n.facts.State().Head.Index
 	}
-	return n.before(n.s.Lies()[n.s.State().Head.Line].Term)
+	return n.before(n.hosts.Lies()[n.facts.State().Head.Line].Term)
 }
 
 // before returns the last index of this line before a term, or where this device joined.
 func (n *snapshots) before(term uint64) uint64 {
 	start := &wire.State{}
 	if wire.Unmarshal(n.start.state, start) != nil {
-		return n.s.State().Head.Index
+		return n.facts.State().Head.Index
 	}
 	first := start.GetIndex() + 1
-	older := sort.Search(int(n.s.Log().Durable()+1-first), func(i int) bool {
-		entries, err := n.s.Store().Settled(n.s.ChatID(), first+uint64(i), 1)
+	older := sort.Search(int(n.facts.Log().Durable()+1-first), func(i int) bool {
+		entries, err := n.facts.Store().Settled(n.facts.ChatID(), first+uint64(i), 1)
 		return err != nil || len(entries) == 0 || entries[0].Term >= term
 	})
 	return first + uint64(older) - 1

@@ -26,11 +26,11 @@ func TestAMessageAfterAPauseHasItsWholeTime(t *testing.T) {
 		},
 		"both sleep": func(r *room) (*room, demes.EventID) {
 			host, other := r.host(), r.backup()
-			host.chat.Disconnected(r.clock(), other.ID)
-			other.chat.Disconnected(r.clock(), host.ID)
+			host.chat.links.Disconnected(r.clock(), other.ID)
+			other.chat.links.Disconnected(r.clock(), host.ID)
 			r.ahead += hour // the monotonic clock stands still
-			host.chat.Connected(r.clock(), other.ID)
-			other.chat.Connected(r.clock(), host.ID)
+			host.chat.links.Connected(r.clock(), other.ID)
+			other.chat.links.Connected(r.clock(), host.ID)
 			return r, writes(r, host)
 		},
 	} {

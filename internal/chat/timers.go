@@ -26,7 +26,7 @@ type timer struct {
 
 // timers lists all of them, in the order in which they run. Tick and Deadline read
 // nothing else, so nothing can be due without being done.
-var timers = append([]timer{{raftAt, func(c *Chat) { c.Raft().Group().Tick(c.Now()) }}}, otherTimers...)
+var timers = append([]timer{{raftAt, func(c *Chat) { c.hosts.Raft().Group().Tick(c.facts.Now()) }}}, otherTimers...)
 
 // otherTimers are all but Raft's.
 var otherTimers = slices.Concat(memberTimers, lastingTimers)
@@ -34,7 +34,7 @@ var otherTimers = slices.Concat(memberTimers, lastingTimers)
 // lastingTimers delete things. They also run when this device is out of the chat.
 var lastingTimers = []timer{
 	{func(c *Chat) int64 { return byWallClock(c, c.keys.PruneAt()) }, func(c *Chat) { c.keys.Prune() }},
-	{expiryAt, func(c *Chat) { c.contents.ForgetExpired() }},
+	{expiryAt, func(c *Chat) { c.contents.Timers().ForgetExpired() }},
 	{func(c *Chat) int64 { return c.contents.ClearAt() }, func(c *Chat) { c.contents.ClearMore() }},
 }
 
@@ -45,12 +45,12 @@ var memberTimers = []timer{
 	{func(c *Chat) int64 { return c.replication.CompareAt() }, func(c *Chat) { c.replication.Compare() }},
 	{func(c *Chat) int64 { return c.replication.GapsAt() }, func(c *Chat) { c.replication.RepairGaps() }},
 	{func(c *Chat) int64 { return c.hosting.ApartAt() }, func(c *Chat) { c.hosting.TellApart() }},
-	{func(c *Chat) int64 { return c.naps.fitAt }, (*Chat).endDrowsiness},
-	{func(c *Chat) int64 { return c.powerNews.at }, (*Chat).tellPower},
-	{func(c *Chat) int64 { return c.headsAt }, (*Chat).compareHeads},
-	{reachAt, (*Chat).reachOut},
+	{func(c *Chat) int64 { return c.links.naps.fitAt }, func(c *Chat) { c.links.endDrowsiness() }},
+	{func(c *Chat) int64 { return c.links.powerNews.at }, func(c *Chat) { c.links.tellPower() }},
+	{func(c *Chat) int64 { return c.links.headsAt }, func(c *Chat) { c.links.compareHeads() }},
+	{func(c *Chat) int64 { return c.links.reachAt() }, func(c *Chat) { c.links.reachOut() }},
 	{func(c *Chat) int64 { return c.replication.RequestAt() }, func(c *Chat) { c.replication.RequestMore() }},
-	{func(c *Chat) int64 { return c.SaveMarksAt() }, func(c *Chat) { c.SaveMarks() }},
+	{func(c *Chat) int64 { return c.reads.SaveMarksAt() }, func(c *Chat) { c.reads.SaveMarks() }},
 	{leaveAt, (*Chat).tryLeave},
 	{func(c *Chat) int64 { return c.shelf.due() }, func(c *Chat) { c.shelf.clear() }},
 	{func(c *Chat) int64 { return c.keys.RefreshAt() }, func(c *Chat) { c.membership.RefreshKeys() }},
@@ -63,11 +63,11 @@ var memberTimers = []timer{
 	{at: noHostAt},
 	{at: func(c *Chat) int64 { return c.membership.AddAt() }},
 	{at: func(c *Chat) int64 { return c.hosting.StatusAt() }},
-	{at: func(c *Chat) int64 { return c.hosting.MarksAt() }},
+	{at: func(c *Chat) int64 { return c.hosting.Marks().MarksAt() }},
 	{at: func(c *Chat) int64 { return c.keys.RejoinDue() }},
-	{at: func(c *Chat) int64 { return c.contents.RequestAt() }},
+	{at: func(c *Chat) int64 { return c.contents.Fetcher().RequestAt() }},
 	{at: func(c *Chat) int64 { return c.audit.DoubtEnds() }},
-	{at: lingerAt},
+	{at: func(c *Chat) int64 { return c.removalWatch.lingerAt() }},
 	{at: func(c *Chat) int64 { return c.audit.HeadAt() }},
 	{at: func(c *Chat) int64 { return c.recovery.LookAt() }},
 	{at: func(c *Chat) int64 { return c.audit.LookAt() }},
@@ -81,7 +81,7 @@ func (c *Chat) Deadline() int64 { return c.earliest(timers) }
 // RestsUntil returns the deadline of a quiet chat for as long as the heartbeats of its council come on
 // time. ok is false if the chat is not quiet, or has more to do in the council than to listen.
 func (c *Chat) RestsUntil() (next int64, ok bool) {
-	if c.haste.calmAt != 0 || raftAt(c) == 0 || !c.Raft().Group().OnlyListens() {
+	if c.haste.calmAt != 0 || raftAt(c) == 0 || !c.hosts.Raft().Group().OnlyListens() {
 		return 0, false
 	}
 	return c.earliest(otherTimers), true
@@ -98,9 +98,9 @@ func (c *Chat) earliest(of []timer) (next int64) {
 // running returns those of some timers that run on this device.
 func (c *Chat) running(of []timer) []timer {
 	switch {
-	case !c.Gone():
+	case !c.facts.Gone():
 		return of
-	case c.Config().Planted.Has(planted.Idle):
+	case c.facts.Config().Planted.Has(planted.Idle):
 		return nil
 	}
 	return lastingTimers
@@ -125,15 +125,15 @@ func (c *Chat) Tick(now demes.Now) {
 // raftAt returns when the Raft group wants a tick. A device that lost its vote has
 // nothing to wait for.
 func raftAt(c *Chat) int64 {
-	if g := c.Raft().Group(); g != nil && (c.State().Votes(c.Self()) || g.IsHost()) {
+	if g := c.hosts.Raft().Group(); g != nil && (c.facts.State().Votes(c.facts.Self()) || g.IsHost()) {
 		return g.Deadline()
 	}
 	return 0
 }
 
 func dutiesAt(c *Chat) int64 {
-	if c.Raft().IsHost() {
-		return c.DutyAt()
+	if c.hosts.Raft().IsHost() {
+		return c.hosts.DutyAt()
 	}
 	return 0
 }
@@ -146,7 +146,7 @@ func leaveAt(c *Chat) int64 {
 }
 
 func moveAt(c *Chat) int64 {
-	if c.Moving() {
+	if c.facts.Moving() {
 		return max(c.pollAt, 1)
 	}
 	return 0
@@ -154,19 +154,16 @@ func moveAt(c *Chat) int64 {
 
 // noHostAt returns when to tell the user that there is no host.
 func noHostAt(c *Chat) int64 {
-	if c.Raft().LostAt() != 0 && c.Mode() == demes.ModeSettled {
-		return c.Raft().LostAt() + c.provisionalAfter()
+	if c.hosts.Raft().LostAt() != 0 && c.facts.Mode() == demes.ModeSettled {
+		return c.hosts.Raft().LostAt() + c.facts.Config().Timing.ProvisionalAfter()
 	}
 	return 0
 }
 
-// provisionalAfter is how long there may be no host before the user is told.
-func (c *Chat) provisionalAfter() int64 { return c.Config().Timing.Silence + 3*c.Config().Timing.Slot }
-
 // expiryAt returns when to delete contents, or to look at the clock again.
 func expiryAt(c *Chat) int64 {
-	if at := byWallClock(c, c.contents.ExpiresAt()); at != 0 {
-		return min(at, c.Now().Mono+wallPace)
+	if at := byWallClock(c, c.contents.Timers().ExpiresAt()); at != 0 {
+		return min(at, c.facts.Now().Mono+wallPace)
 	}
 	return 0
 }
@@ -176,5 +173,5 @@ func byWallClock(c *Chat, ms int64) int64 {
 	if ms == 0 {
 		return 0
 	}
-	return max(c.Now().Mono+ms-c.Now().Wall, 1)
+	return max(c.facts.Now().Mono+ms-c.facts.Now().Wall, 1)
 }

@@ -32,21 +32,21 @@ func TestANewcomerHandsTheTitleOn(t *testing.T) {
 			}
 		}
 	}
-	r.done(founder, founder.chat.At(r.clock()).outbox.Retitle("geese"))
+	r.done(founder, founder.chat.At(r.clock()).metadata.Retitle("geese"))
 	first := r.joins(r.guests[1], 30)
 	r.joins(first, 31)
 	titled("geese")
 	r = r.reopened(t)
 	titled("geese")
 	founder = r.guests[0]
-	r.done(founder, founder.chat.At(r.clock()).outbox.Retitle("swans"))
+	r.done(founder, founder.chat.At(r.clock()).metadata.Retitle("swans"))
 	titled("swans")
 }
 
 func TestAJoinerChecksTheTitle(t *testing.T) {
 	r := newRoom(t, 3)
 	founder, joiner := r.guests[0], r.guests[1]
-	id := founder.chat.ChatID()
+	id := founder.chat.facts.ChatID()
 	said := func(kind demes.Kind, content *wire.MessageContent) *wire.Retitled {
 		plain, commit := wire.PutContent([16]byte{3}, content)
 		e := r.forges(founder, kind, commit, func(demes.Hash) []byte { return []byte("sealed") })
@@ -58,8 +58,8 @@ func TestAJoinerChecksTheTitle(t *testing.T) {
 	forged.Event.Signature[0] ^= 1
 	replaced.Plain = title("swans").GetPlain()
 	other := newRoom(t, 1)
-	other.done(other.guests[0], other.guests[0].chat.At(other.clock()).outbox.Retitle("geese"))
-	elsewhere := other.guests[0].chat.contents.Title().Wire()
+	other.done(other.guests[0], other.guests[0].chat.At(other.clock()).metadata.Retitle("geese"))
+	elsewhere := other.guests[0].chat.metadata.Title().Wire()
 	for _, c := range []struct {
 		name  string
 		title *wire.Retitled
@@ -87,8 +87,8 @@ func TestAJoinerChecksTheTitle(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if c.View().Title != "geese" || c.contents.Title().Index > c.State().Head.Index {
-		t.Errorf("the title is %q from index %d, and the log ends at %d: no later title could win", c.View().Title, c.contents.Title().Index, c.State().Head.Index)
+	if c.View().Title != "geese" || c.metadata.Title().Index > c.facts.State().Head.Index {
+		t.Errorf("the title is %q from index %d, and the log ends at %d: no later title could win", c.View().Title, c.metadata.Title().Index, c.facts.State().Head.Index)
 	}
 }
 
@@ -100,7 +100,7 @@ func TestATitleDoesNotDisappear(t *testing.T) {
 	id := r.says(founder, "from before the rule")
 	r.done(founder, founder.chat.At(r.clock()).outbox.SetSettings(demes.SettingsView{DisappearAfterS: 60}))
 	r.loses(away)
-	for _, err := range []error{founder.chat.At(r.clock()).outbox.Retitle("geese"), founder.chat.At(r.clock()).outbox.Delete(id)} {
+	for _, err := range []error{founder.chat.At(r.clock()).metadata.Retitle("geese"), founder.chat.At(r.clock()).outbox.Delete(id)} {
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -146,15 +146,15 @@ func (r *faultyRoom) watch(g *guest, out session.Output) {
 // reopen goes on with a guest's chat as it is stored, and with the connections that it had.
 func (r *faultyRoom) reopen(g *guest) {
 	r.fault.hit = nil
-	with := slices.DeleteFunc(r.others(g), func(other *guest) bool { return !other.chat.IsConnected(g.ID) })
+	with := slices.DeleteFunc(r.others(g), func(other *guest) bool { return !other.chat.peers.IsConnected(g.ID) })
 	g.restarts()
-	if last := g.disk.Entries[len(g.disk.Entries)-1]; g.chat.State().Head.Hash != last.Hash || g.chat.Trouble() != nil {
+	if last := g.disk.Entries[len(g.disk.Entries)-1]; g.chat.facts.State().Head.Hash != last.Hash || g.chat.facts.Trouble() != nil {
 		r.t.Fatalf("%s has stored entry %d, and does not go on from there\n%s", g.Name, last.Index, r.room)
 	}
 	for _, other := range with {
-		other.chat.Disconnected(r.clock(), g.ID)
-		other.chat.Connected(r.clock(), g.ID)
-		g.chat.Connected(r.clock(), other.ID)
+		other.chat.links.Disconnected(r.clock(), g.ID)
+		other.chat.links.Connected(r.clock(), g.ID)
+		g.chat.links.Connected(r.clock(), other.ID)
 	}
 }
 
@@ -193,7 +193,7 @@ func TestAFailedReadStopsTheTurn(t *testing.T) {
 	host, other := prepared.host(), prepared.backup()
 	edited := prepared.says(other, "a draft")
 	prepared.done(other, other.chat.At(prepared.clock()).outbox.Edit(edited, "edited"))
-	prepared.done(host, host.chat.At(prepared.clock()).outbox.Retitle("another title"))
+	prepared.done(host, host.chat.At(prepared.clock()).metadata.Retitle("another title"))
 	texts := map[demes.EventID]string{edited: "edited", prepared.says(host, "kept"): "kept"}
 
 	for _, scene := range []struct {
@@ -230,7 +230,7 @@ func TestAFailedReadStopsTheTurn(t *testing.T) {
 			r.finds(g)
 			r.run(2_000)
 			for _, history := range []bool{false, true} {
-				_ = g.tells(host, &wire.Frame{Kind: &wire.Frame_Fetch{Fetch: &wire.Fetch{From: g.chat.Log().First(), History: history}}})
+				_ = g.tells(host, &wire.Frame{Kind: &wire.Frame_Fetch{Fetch: &wire.Fetch{From: g.chat.facts.Log().First(), History: history}}})
 				r.pump()
 			}
 		}},
@@ -244,7 +244,7 @@ func TestAFailedReadStopsTheTurn(t *testing.T) {
 			r.guests = []*guest{host, g}
 			r.begin()
 			r.finds(g)
-			if !r.until(120_000, func() bool { return host.chat.State().Head == g.chat.State().Head }) {
+			if !r.until(120_000, func() bool { return host.chat.facts.State().Head == g.chat.facts.State().Head }) {
 				r.t.Fatalf("they do not find together\n%s", r.room)
 			}
 		}},
@@ -266,7 +266,7 @@ func TestAFailedReadStopsTheTurn(t *testing.T) {
 					g.shows(entry.Event.ID)
 				}
 			}
-			for range g.chat.changes.Between(0, g.chat.State().Head.Index) {
+			for range g.chat.changes.Between(0, g.chat.facts.State().Head.Index) {
 			}
 		}},
 		{"delete here and clear", func(r *faultyRoom, _, g *guest) {

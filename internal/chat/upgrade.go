@@ -7,7 +7,12 @@ import (
 	"google.golang.org/protobuf/encoding/protowire"
 
 	"github.com/demes-chat/demes"
-	"github.com/demes-chat/demes/internal/chat/contents"
+	"github.com/demes-chat/demes/internal/chat/keys"
+	"github.com/demes-chat/demes/internal/chat/metadata"
+	"github.com/demes-chat/demes/internal/chat/recovery"
+	"github.com/demes-chat/demes/internal/chat/replication"
+	"github.com/demes-chat/demes/internal/chat/session"
+	"github.com/demes-chat/demes/internal/chat/voting"
 	"github.com/demes-chat/demes/internal/journal"
 	"github.com/demes-chat/demes/internal/ledger"
 	"github.com/demes-chat/demes/internal/wire"
@@ -19,6 +24,24 @@ import (
 // (docs/compatibility.md#chats-of-the-first-release).
 //
 // All changes go into the chat's first batch. Until that is stored, the disk has the old form.
+
+// upgrader brings a chat of the first release up to date.
+type upgrader struct {
+	facts       *session.Facts
+	peers       *session.Peers
+	status      *session.Status
+	out         *session.Turn
+	owner       session.Owner
+	keys        *keys.Keys
+	metadata    *metadata.Metadata
+	voting      *voting.Voting
+	recovery    *recovery.Recovery
+	replication *replication.Replication
+	snapshots   *snapshots
+	rollBack    func(to uint64) error
+
+	final []uint64 // in a line of the first release: see setFinal
+}
 
 // isFirstRelease reports whether the first release has saved a chat.
 func isFirstRelease(saved *journal.Saved) bool { return len(saved.Values["raft.line"]) == 0 }
@@ -84,29 +107,29 @@ func instantIn(raw []byte, field protowire.Number) *wire.Instant {
 
 // upgrade loads the keys of a chat of the first release, and stores the chat in today's form. The
 // state is at the end of the log. It also rewrites the values that Open has still to read.
-func (c *Chat) upgrade(saved *journal.Saved) error {
-	start, err := c.snapshots.startState()
+func (up *upgrader) upgrade(saved *journal.Saved) error {
+	start, err := up.snapshots.startState()
 	if err != nil {
 		return err
 	}
-	if err := c.upgradeKeys(saved); err != nil {
+	if err := up.upgradeKeys(saved); err != nil {
 		return fmt.Errorf("upgrade keys: %w", err)
 	}
-	if err := c.upgradeTitle(string(saved.Values["title"])); err != nil {
+	if err := up.upgradeTitle(string(saved.Values["title"])); err != nil {
 		return fmt.Errorf("upgrade title: %w", err)
 	}
-	c.upgradeHistory(saved.Values, start)
-	if err := c.startAtFound(); err != nil {
+	up.upgradeHistory(saved.Values, start)
+	if err := up.startAtFound(); err != nil {
 		return err
 	}
-	c.setFinal(c.finalIndices(saved.Values, start.Head.Index)...)
+	up.setFinal(up.finalIndices(saved.Values, start.Head.Index)...)
 	for _, name := range []string{"chain", "final", "rekey", "title", "title.at"} {
-		c.Put(name, nil)
+		up.out.Put(name, nil)
 	}
-	c.snapshots.putStart()
-	c.snapshots.saveState(true)
-	c.voting.EnterLine(nil, false)
-	c.MakeStrict()
+	up.snapshots.putStart()
+	up.snapshots.saveState(true)
+	up.voting.EnterLine(nil, false)
+	up.out.MakeStrict()
 	return nil
 }
 
@@ -121,28 +144,28 @@ func (n *snapshots) startState() (*ledger.State, error) {
 
 // upgradeKeys loads the keys, and takes the commits that were settled and not final: the first
 // release waited with these. All members may be in that state, so nobody could help with a rejoin.
-func (c *Chat) upgradeKeys(saved *journal.Saved) error {
-	end := c.State()
-	defer c.owner.SetState(end, c.Pending())
+func (up *upgrader) upgradeKeys(saved *journal.Saved) error {
+	end := up.facts.State()
+	defer up.owner.SetState(end, up.facts.Pending())
 	if from := journal.ReadNumber(saved.Values["rekey"]); from != 0 {
-		before, err := c.snapshots.stateAt(from - 1)
+		before, err := up.snapshots.stateAt(from - 1)
 		if err != nil {
 			return err
 		}
-		c.owner.SetState(before, c.Pending())
+		up.owner.SetState(before, up.facts.Pending())
 	}
-	c.keys.Load(saved)
-	for c.State().Head.Index < end.Head.Index {
-		entries, err := c.Store().Settled(c.ChatID(), c.State().Head.Index+1, wire.MaxBatch)
+	up.keys.Load(saved)
+	for up.facts.State().Head.Index < end.Head.Index {
+		entries, err := up.facts.Store().Settled(up.facts.ChatID(), up.facts.State().Head.Index+1, wire.MaxBatch)
 		if err != nil || len(entries) == 0 {
 			return err
 		}
 		for i, entry := range entries {
-			if err := replayInto(c.State(), entries[i:i+1]); err != nil {
+			if err := replayInto(up.facts.State(), entries[i:i+1]); err != nil {
 				return err
 			}
 			if e := entry.Event; e != nil && e.Kind == demes.KindCommit && entry.Void == "" {
-				c.keys.CommitSettled(e)
+				up.keys.CommitSettled(e)
 			}
 		}
 	}
@@ -150,15 +173,15 @@ func (c *Chat) upgradeKeys(saved *journal.Saved) error {
 }
 
 // upgradeTitle finds the event that gave the chat its title. Newcomers need it as proof.
-func (c *Chat) upgradeTitle(text string) error {
+func (up *upgrader) upgradeTitle(text string) error {
 	if text == "" {
 		return nil
 	}
-	changes, err := c.Store().Amends(c.ChatID(), nil)
+	changes, err := up.facts.Store().Amends(up.facts.ChatID(), nil)
 	for _, entry := range changes {
-		title, bad := contents.OpenTitle(c.ChatID(), &wire.Retitled{Event: wire.PutEvent(entry.Event), Plain: entry.Event.Plain, Index: entry.Index})
+		title, bad := metadata.OpenTitle(up.facts.ChatID(), &wire.Retitled{Event: wire.PutEvent(entry.Event), Plain: entry.Event.Plain, Index: entry.Index})
 		if bad == nil && entry.Index != 0 && title.Text == text {
-			c.contents.SetTitle(title)
+			up.metadata.SetTitle(title)
 		}
 	}
 	return err
@@ -166,7 +189,7 @@ func (c *Chat) upgradeTitle(text string) error {
 
 // upgradeHistory gives a fetch of the history that was under way an end that can be checked
 // today. What was fetched and not proven yet is fetched again.
-func (c *Chat) upgradeHistory(values map[string][]byte, start *ledger.State) {
+func (up *upgrader) upgradeHistory(values map[string][]byte, start *ledger.State) {
 	if len(values["history"]) == 0 {
 		return
 	}
@@ -176,32 +199,32 @@ func (c *Chat) upgradeHistory(values map[string][]byte, start *ledger.State) {
 	values["history"] = wire.Marshal(&wire.HistoryEnd{Head: wire.PutHead(start.Head), StateHash: hash[:]})
 	values["history.fold"], values["history.tree"] = nil, nil
 	for _, name := range []string{"history", "history.fold", "history.tree"} {
-		c.Put(name, values[name])
+		up.out.Put(name, values[name])
 	}
-	c.Batch().DropPast = len(values["history.proven"]) == 0
+	up.out.Batch().DropPast = len(values["history.proven"]) == 0
 }
 
 // startAtFound lets a device that has the whole log go back to any entry. The first release could
 // go back only within a generation, but members who updated earlier may continue from before it.
-func (c *Chat) startAtFound() error {
-	if c.Log().First() > 1 {
+func (up *upgrader) startAtFound() error {
+	if up.facts.Log().First() > 1 {
 		return nil
 	}
-	entries, err := c.Store().Settled(c.ChatID(), 1, 1)
+	entries, err := up.facts.Store().Settled(up.facts.ChatID(), 1, 1)
 	if err != nil || len(entries) == 0 {
 		return err
 	}
-	found := ledger.New(c.ChatID())
+	found := ledger.New(up.facts.ChatID())
 	if err := replayInto(found, entries[:1]); err != nil {
 		return err
 	}
-	c.snapshots.startAt(found)
+	up.snapshots.startAt(found)
 	return nil
 }
 
 // finalIndices returns where the first release has made the log final, the newest first: at its last
 // proof, and where its generations began. They go back as far as this device can, as a member.
-func (c *Chat) finalIndices(values map[string][]byte, start uint64) []uint64 {
+func (up *upgrader) finalIndices(values map[string][]byte, start uint64) []uint64 {
 	proof := &wire.HeadBody{}
 	_ = wire.Unmarshal(wire.MessageIn(wire.MessageIn(values["final"], proofReceipts), receiptBody), proof) // there may be none
 	indices, oldest := []uint64{start, proof.GetHead().GetIndex()}, start
@@ -211,7 +234,7 @@ func (c *Chat) finalIndices(values map[string][]byte, start uint64) []uint64 {
 			indices = append(indices, value.GetBase().GetIndex())
 		}
 	}
-	if me := c.State().Members[c.Self()]; me != nil && c.Log().First() <= 1 {
+	if me := up.facts.State().Members[up.facts.Self()]; me != nil && up.facts.Log().First() <= 1 {
 		oldest = me.SinceIndex
 	}
 	slices.Sort(indices)
@@ -220,13 +243,13 @@ func (c *Chat) finalIndices(values map[string][]byte, start uint64) []uint64 {
 }
 
 // setFinal notes the final indices that this device has not gone back to yet.
-func (c *Chat) setFinal(indices ...uint64) {
+func (up *upgrader) setFinal(indices ...uint64) {
 	var value []byte
 	for _, index := range indices {
 		value = append(value, journal.Number(index)...)
 	}
-	c.final = indices
-	c.Put("final.indices", value)
+	up.final = indices
+	up.out.Put("final.indices", value)
 }
 
 // readFinal reads what setFinal has stored.
@@ -241,39 +264,39 @@ func readFinal(value []byte) (indices []uint64) {
 // it: that release dropped what was not final when it began a generation, and members may have gone
 // on with it after some had updated. If so, this device goes back to what was final before, and the
 // events after that become pending again.
-func (c *Chat) leaveFirstRelease() {
-	if !c.Moving() || !c.State().FirstRelease() || !c.IsDurable() {
+func (up *upgrader) leaveFirstRelease() {
+	if !up.facts.Moving() || !up.facts.State().FirstRelease() || !up.facts.IsDurable() {
 		return
 	}
-	next, _ := c.recovery.NextLine(c.State().Head.Line)
+	next, _ := up.recovery.NextLine(up.facts.State().Head.Line)
 	if next == nil {
 		return
 	}
 	start := &wire.State{}
-	if wire.Unmarshal(c.snapshots.start.state, start) != nil || next.Base.Index < start.GetIndex() {
-		c.recovery.GiveUp() // it cannot go back so far
+	if wire.Unmarshal(up.snapshots.start.state, start) != nil || next.Base.Index < start.GetIndex() {
+		up.recovery.GiveUp() // it cannot go back so far
 		return
 	}
-	back := slices.IndexFunc(c.final, func(index uint64) bool { return index < min(next.Base.Index, c.State().Head.Index) })
-	if back < 0 || !c.differsFrom(next.Base) {
+	back := slices.IndexFunc(up.final, func(index uint64) bool { return index < min(next.Base.Index, up.facts.State().Head.Index) })
+	if back < 0 || !up.differsFrom(next.Base) {
 		return
 	}
-	electors := c.State().Council
-	if err := c.rollBack(c.final[back]); err != nil {
-		c.Halt(err)
+	electors := up.facts.State().Council
+	if err := up.rollBack(up.final[back]); err != nil {
+		up.status.Halt(err)
 		return
 	}
-	c.State().Council = electors // the log does not name them
-	c.snapshots.saveState(true)
-	c.setFinal(c.final[back+1:]...)
-	c.replication.TrustAgain()
+	up.facts.State().Council = electors // the log does not name them
+	up.snapshots.saveState(true)
+	up.setFinal(up.final[back+1:]...)
+	up.replication.TrustAgain()
 }
 
 // differsFrom reports whether the log here does not lead to a head. For a head that is further on,
 // that shows when a member's entries do not lead there.
-func (c *Chat) differsFrom(head demes.Head) bool {
-	if hash, here := c.HashAt(head.Index); here {
+func (up *upgrader) differsFrom(head demes.Head) bool {
+	if hash, here := up.facts.HashAt(head.Index); here {
 		return hash != head.Hash
 	}
-	return slices.ContainsFunc(c.ConnectedPeers(), c.replication.IsDistrusted)
+	return slices.ContainsFunc(up.peers.ConnectedPeers(), up.replication.IsDistrusted)
 }

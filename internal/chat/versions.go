@@ -14,33 +14,33 @@ import (
 // switched them on, and they do for it. They exchange nothing but their versions (docs/protocol.md#versions).
 
 // hearVersion takes the version in a frame, and reports whether the sender may take part.
-func (c *Chat) hearVersion(from demes.DeviceID, f *wire.Frame) (fits bool) {
+func (l *Links) hearVersion(from demes.DeviceID, f *wire.Frame) (fits bool) {
 	have := f.GetHave()
-	if have != nil && c.Knows(from) && c.NoteVersion(from, have.GetVersion()) {
-		c.reviewPeer(from)
-		c.reviewOwnVersion()
-		c.Notify(session.Notice{Kind: session.NoticeMembers})
-		if c.State().Rules() < c.Config().Rules {
-			c.WakeHost(c.Calm(50))
+	if have != nil && l.facts.Knows(from) && l.peers.NoteVersion(from, have.GetVersion()) {
+		l.reviewPeer(from)
+		l.reviewOwnVersion()
+		l.out.Notify(session.Notice{Kind: session.NoticeMembers})
+		if l.facts.State().Rules() < l.facts.Config().Rules {
+			l.hosts.WakeHost(l.facts.Calm(50))
 		}
 	}
-	if !c.Misfits(from) {
+	if !l.peers.Misfits(from) {
 		return true
 	}
 	if have == nil || !have.GetAnswer() {
-		c.SendHave(from, have != nil) // if it sends more, one of the two has missed the other's version
+		l.peers.SendHave(from, have != nil) // if it sends more, one of the two has missed the other's version
 	}
 	return false
 }
 
 // reviewPeer bars a device that does not fit any more, or lets one in that fits again.
-func (c *Chat) reviewPeer(d demes.DeviceID) {
-	switch p := c.Peer(d); {
-	case p.Connected() && c.Misfits(d):
-		c.Disconnected(c.Now(), d)
+func (l *Links) reviewPeer(d demes.DeviceID) {
+	switch p := l.peers.Peer(d); {
+	case p.Connected() && l.peers.Misfits(d):
+		l.Disconnected(l.facts.Now(), d)
 		p.SetBarred(true)
-	case p.Barred() && !c.Misfits(d):
-		c.Connected(c.Now(), d)
+	case p.Barred() && !l.peers.Misfits(d):
+		l.Connected(l.facts.Now(), d)
 	}
 }
 
@@ -48,15 +48,15 @@ func (c *Chat) reviewPeer(d demes.DeviceID) {
 type rulesSeen struct{ needed, settled uint32 }
 
 // noticeRules reviews all devices when the rules of the log have changed, and tells those that are barred.
-func (c *Chat) noticeRules() {
-	now := rulesSeen{c.Needs(), c.State().Rules()}
-	if now == c.rules {
+func (l *Links) noticeRules() {
+	now := rulesSeen{l.facts.Needs(), l.facts.State().Rules()}
+	if now == l.rules {
 		return
 	}
-	c.rules = now
-	for _, d := range demes.SortedDevices(c.Peers()) {
-		if c.reviewPeer(d); c.Peers()[d].Barred() {
-			c.SendHave(d, true)
+	l.rules = now
+	for _, d := range demes.SortedDevices(l.peers.All()) {
+		if l.reviewPeer(d); l.peers.All()[d].Barred() {
+			l.peers.SendHave(d, true)
 		}
 	}
 }
@@ -64,20 +64,16 @@ func (c *Chat) noticeRules() {
 // reviewOwnVersion stops this device when two people say that it lacks the chat's rules; in a chat of two,
 // one. So one liar stops nobody. It would otherwise write with old keys, which a member may have who was
 // removed since.
-func (c *Chat) reviewOwnVersion() {
-	ahead := c.PeopleAhead()
-	outdated := ahead >= 2 || ahead == 1 && len(c.State().People()) <= 2
+func (l *Links) reviewOwnVersion() {
+	ahead := l.peers.PeopleAhead()
+	outdated := ahead >= 2 || ahead == 1 && len(l.facts.State().People()) <= 2
 	switch {
-	case outdated && c.Trouble() == nil:
-		c.owner.SetTrouble(session.UpdateProblem().View())
-	case !outdated && c.isOutdated():
-		c.owner.SetTrouble(nil)
-		c.voting.Activate()
+	case outdated && l.facts.Trouble() == nil:
+		l.owner.SetTrouble(session.UpdateProblem().View())
+	case !outdated && l.facts.IsOutdated():
+		l.owner.SetTrouble(nil)
+		l.voting.Activate()
 	}
-}
-
-func (c *Chat) isOutdated() bool {
-	return c.Trouble() != nil && c.Trouble().Code == demes.CodeNeedsUpdate
 }
 
 // checkRules returns an error for the user if a state is of a kind that this device does not know.
@@ -91,25 +87,25 @@ func checkRules(state *wire.State, cfg session.Config) error {
 }
 
 // Foreign notes that no link to a device can be set up, because its release speaks another protocol.
-func (c *Chat) Foreign(now demes.Now, d demes.DeviceID, release demes.Release) {
-	c.At(now)
-	if p := c.Peer(d); p.Foreign() != release {
+func (l *Links) Foreign(now demes.Now, d demes.DeviceID, release demes.Release) {
+	l.owner.SetNow(now)
+	if p := l.peers.Peer(d); p.Foreign() != release {
 		p.SetForeign(release)
-		c.Notify(session.Notice{Kind: session.NoticeMembers})
+		l.out.Notify(session.Notice{Kind: session.NoticeMembers})
 	}
 }
 
 // showVersion adds to the view of a device how its release compares with this one.
-func (c *Chat) showVersion(view *demes.MemberView, d demes.DeviceID) {
-	v, known := c.VersionOf(d)
-	switch foreign := c.Peer(d).Foreign(); {
+func (l *Links) showVersion(view *demes.MemberView, d demes.DeviceID) {
+	v, known := l.peers.VersionOf(d)
+	switch foreign := l.peers.Peer(d).Foreign(); {
 	case foreign != "":
 		view.Release, view.Incompatible = foreign, true
 	case !known:
-	case v.Release > wire.Release || max(v.Rules, v.Needs) > c.Config().Rules:
-		view.Release, view.Incompatible = demes.ReleaseNewer, c.Misfits(d)
-	case v.Release < wire.Release || v.Rules < c.Config().Rules:
-		view.Release, view.Incompatible = demes.ReleaseOlder, c.Misfits(d)
+	case v.Release > wire.Release || max(v.Rules, v.Needs) > l.facts.Config().Rules:
+		view.Release, view.Incompatible = demes.ReleaseNewer, l.peers.Misfits(d)
+	case v.Release < wire.Release || v.Rules < l.facts.Config().Rules:
+		view.Release, view.Incompatible = demes.ReleaseOlder, l.peers.Misfits(d)
 	}
 	view.Online = view.Online && !view.Incompatible
 	view.Asleep = view.Asleep && view.Online

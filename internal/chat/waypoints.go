@@ -30,7 +30,7 @@ func waypointNames(place int) (state, tree string) {
 
 // markWaypoint keeps the present state if a waypoint is due. encoded is that state.
 func (n *snapshots) markWaypoint(encoded []byte) {
-	state := n.s.State()
+	state := n.facts.State()
 	number := state.Head.Index / waypointEvery
 	if number == 0 || state.FirstRelease() {
 		return
@@ -44,14 +44,14 @@ func (n *snapshots) markWaypoint(encoded []byte) {
 	}
 	n.waypoints[place] = waypoint{lineStart{encoded, state.Group.Tree()}, state.Head, state.Slot}
 	stateName, treeName := waypointNames(place)
-	n.s.Put(stateName, encoded)
-	n.s.Put(treeName, n.waypoints[place].tree)
+	n.out.Put(stateName, encoded)
+	n.out.Put(treeName, n.waypoints[place].tree)
 }
 
 // readWaypoints loads the waypoints. One that is malformed is left out.
 func (n *snapshots) readWaypoints(values map[string][]byte) {
 	n.waypoints = map[int]waypoint{}
-	for place := range bits.Len64(n.s.State().Head.Index / waypointEvery) {
+	for place := range bits.Len64(n.facts.State().Head.Index / waypointEvery) {
 		stateName, treeName := waypointNames(place)
 		if state := (&wire.State{}); len(values[stateName]) > 0 && wire.Unmarshal(values[stateName], state) == nil {
 			head := demes.Head{Line: state.GetLine(), Index: state.GetIndex(), Hash: wire.HashOf(state.GetHash())}
@@ -78,7 +78,7 @@ func (n *snapshots) nearest(start lineStart, index uint64) lineStart {
 
 // isInLog reports whether the log leads to a waypoint. Its hash does not cover the slot.
 func (n *snapshots) isInLog(w waypoint) bool {
-	entries, _ := n.s.Store().Settled(n.s.ChatID(), w.head.Index, 1)
+	entries, _ := n.facts.Store().Settled(n.facts.ChatID(), w.head.Index, 1)
 	if len(entries) == 0 {
 		return false
 	}

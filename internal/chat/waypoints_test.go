@@ -26,7 +26,7 @@ func (l firstRead) Settled(chat demes.ChatID, from uint64, maxBytes int) ([]jour
 func TestGoingBackDoesNotReplayTheWholeChat(t *testing.T) {
 	r := newRoom(t, 2)
 	host := r.host()
-	for host.chat.State().Head.Index < waypointEvery+2*SaveEvery {
+	for host.chat.facts.State().Head.Index < waypointEvery+2*SaveEvery {
 		for range 64 {
 			if _, err := host.chat.At(r.clock()).outbox.SendText("more", nil, ""); err != nil {
 				t.Fatal(err)
@@ -40,7 +40,7 @@ func TestGoingBackDoesNotReplayTheWholeChat(t *testing.T) {
 	r.finds(host)
 	r.goesOn()
 
-	n, end := host.chat.snapshots, host.chat.State().Head.Index
+	n, end := host.chat.snapshots, host.chat.facts.State().Head.Index
 	lowest = end
 	near, err := n.stateAt(end - 10)
 	if err != nil {
@@ -49,7 +49,7 @@ func TestGoingBackDoesNotReplayTheWholeChat(t *testing.T) {
 	if lowest < waypointEvery {
 		t.Errorf("to go back 10 of %d entries, the log is read from %d on", end, lowest)
 	}
-	all := &snapshots{s: n.s, start: n.start}
+	all := &snapshots{facts: n.facts, hosts: n.hosts, out: n.out, start: n.start}
 	if want, err := all.stateAt(end - 10); err != nil || !bytes.Equal(near.Encode(), want.Encode()) {
 		t.Errorf("the state differs from the one that the whole log gives: %v", err)
 	}

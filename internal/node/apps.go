@@ -77,8 +77,8 @@ func (cs calls) StartOfApp(ctx context.Context, id demes.ChatID, target demes.Ev
 		return AppStart{}, err
 	}
 	return ask(ctx, r, nil, func(c *chat.Chat) (AppStart, error) {
-		address, err := c.Contents().AppAddress(target, cs.me.Account)
-		return AppStart{address.String(), c.Outbox().MaxAppUpdate()}, err
+		apps := c.Features().Apps
+		return AppStart{apps.Address(target, cs.me.Account).String(), apps.MaxUpdate()}, c.Facts().Err()
 	})
 }
 
@@ -93,11 +93,11 @@ func (cs calls) AppUpdates(ctx context.Context, id demes.ChatID, target demes.Ev
 		if err != nil {
 			return demes.AppUpdatesView{}, err
 		}
-		if v, unsettled := c.Contents().Find(target); !known && unsettled && v.App != nil { // nobody has said anything yet
-			return demes.AppUpdatesView{Updates: []demes.AppUpdateView{}, Generation: c.State().Head.Line}, nil
+		if v, unsettled := c.Views().Find(target); !known && unsettled && v.App != nil { // nobody has said anything yet
+			return demes.AppUpdatesView{Updates: []demes.AppUpdateView{}, Generation: c.Facts().State().Head.Line}, nil
 		}
 		if known {
-			if updates, ok := c.Contents().AppUpdates(entry, after); ok {
+			if updates, ok := c.Features().Apps.Updates(entry, after); ok {
 				return updates, nil
 			}
 		}
@@ -122,7 +122,7 @@ func (cs calls) UpdateApp(ctx context.Context, id demes.ChatID, target demes.Eve
 		if v.App.Full {
 			return demes.Problem(demes.CodeTooMany, "This app is full", "Send it again to go on: the new one begins empty.")
 		}
-		return c.At(now).Outbox().UpdateApp(target, said)
+		return c.At(now).Features().Apps.Update(target, said)
 	})
 }
 

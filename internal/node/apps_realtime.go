@@ -28,7 +28,7 @@ func (cs calls) SendRealtime(ctx context.Context, id demes.ChatID, target demes.
 				continue
 			}
 			frame := wire.Marshal(&wire.Frame{
-				Chat: id[:], Line: c.State().Head.Line, Kind: &wire.Frame_Realtime{Realtime: &wire.Realtime{App: wire.PutRef(target), Data: data}},
+				Chat: id[:], Line: c.Facts().State().Head.Line, Kind: &wire.Frame_Realtime{Realtime: &wire.Realtime{App: wire.PutRef(target), Data: data}},
 			})
 			for d := range r.contacts.links.Connected() {
 				if sharesRealtime(c, d) {
@@ -75,5 +75,5 @@ func (r *runner) hearRealtime(from demes.DeviceID, said *wire.Realtime) {
 
 // sharesRealtime reports whether apps here and on another device may hear each other. A keeper is no member.
 func sharesRealtime(c *chat.Chat, d demes.DeviceID) bool {
-	return c.Phase() == demes.PhaseLive && c.Contents().Standing(d).Allows(gate.Exchange)
+	return c.Facts().Phase() == demes.PhaseLive && c.Contents().Standing(d).Allows(gate.Exchange)
 }

@@ -15,8 +15,8 @@ import (
 	"time"
 
 	"github.com/demes-chat/demes"
-	"github.com/demes-chat/demes/internal/chat/contents"
 	"github.com/demes-chat/demes/internal/chat/keys"
+	"github.com/demes-chat/demes/internal/feature/apps"
 	"github.com/demes-chat/demes/internal/feature/miniapp"
 	"github.com/demes-chat/demes/internal/files/blob"
 	"github.com/demes-chat/demes/internal/journal"
@@ -107,7 +107,7 @@ func TestAllCopiesOfAnAppAreToldTheSame(t *testing.T) {
 	if err != nil || len(last.Updates) != 1 || last.Last != app.Serial || last.Earlier != 14 || last.Updates[0].Summary != app.Summary {
 		t.Errorf("after the last but one there is %+v, %v; the message shows %+v", last, err, app)
 	}
-	if len(app.Notes) != contents.MaxAppNotes || app.Notes[contents.MaxAppNotes-1].Text != "tap of "+app.Summary || app.Pending != 0 {
+	if len(app.Notes) != apps.MaxNotes || app.Notes[apps.MaxNotes-1].Text != "tap of "+app.Summary || app.Pending != 0 {
 		t.Errorf("the message shows %+v", app)
 	}
 	if apps, err := bo.Apps(ctx, id); err != nil || len(apps) != 1 || apps[0].ID != sent.ID {

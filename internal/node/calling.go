@@ -56,7 +56,7 @@ func (cs calls) JoinCall(ctx context.Context, id demes.ChatID, offer demes.CallO
 	answer, err := ask(ctx, r, func(c *chat.Chat, now demes.Now) (err error) {
 		joining := calling.Joining{Room: r.callRoom(), Source: source, Change: offer.CallChange, Message: offer.Message}
 		if !offer.Resume {
-			joining.Start = c.At(now).Outbox().StartCall
+			joining.Start = c.At(now).Features().Calls.Start
 		}
 		session, err = cs.calling.Join(id, joining)
 		return err
@@ -107,7 +107,7 @@ func (cs *chats) noteCall(id demes.ChatID, message demes.EventID, step *wire.Cal
 	ctx, cancel := context.WithTimeout(context.Background(), noteWithin)
 	defer cancel()
 	if r := cs.runner(id); r != nil {
-		if err := r.act(ctx, func(c *chat.Chat, now demes.Now) error { return c.At(now).Outbox().NoteCall(message, step) }); err != nil {
+		if err := r.act(ctx, func(c *chat.Chat, now demes.Now) error { return c.At(now).Features().Calls.Note(message, step) }); err != nil {
 			cs.log.Debug("a step of a call was not noted", "chat", id.Short(), "err", err)
 		}
 	}
@@ -126,25 +126,25 @@ func (r *runner) quitCall() { r.calling.SetRoom(r.id, conference.Room{}) }
 // callRoom returns what a call needs of the chat. It is empty if this device may be in none.
 func (r *runner) callRoom() conference.Room {
 	c := r.chat
-	if r.feed.Hidden() || c.Phase() != demes.PhaseLive || c.Gone() || c.IsBlocked() {
+	if r.feed.Hidden() || c.Facts().Phase() != demes.PhaseLive || c.Facts().Gone() || c.Roster().IsBlocked() {
 		return conference.Room{}
 	}
 	room := conference.Room{Members: map[demes.DeviceID]conference.Member{}, Power: r.power.get(), Quiet: true}
 	add := func(d demes.DeviceID, m conference.Member) {
-		if m.Name, m.Asleep, m.Connected = wire.GetLine(c.Name(d)), c.IsAsleep(d), c.IsConnected(d); m.Connected {
+		if m.Name, m.Asleep, m.Connected = wire.GetLine(c.Roster().Name(d)), c.Hosts().IsAsleep(d), c.Peers().IsConnected(d); m.Connected {
 			_, m.Relayed = r.path(d)
 		}
 		room.Members[d] = m
 	}
 	people := map[demes.AccountID]bool{}
-	for d, m := range c.State().Members {
-		if !c.IsOut(d) {
+	for d, m := range c.Facts().State().Members {
+		if !c.Roster().IsOut(d) {
 			add(d, conference.Member{Account: m.Account})
 			people[m.Account] = true
-			room.Quiet = room.Quiet && (c.IsMine(d) || !c.Contents().Standing(d).Allows(gate.Alert))
+			room.Quiet = room.Quiet && (c.Roster().IsMine(d) || !c.Contents().Standing(d).Allows(gate.Alert))
 		}
 	}
-	for d := range c.State().Keepers {
+	for d := range c.Facts().State().Keepers {
 		add(d, conference.Member{Keeper: true})
 	}
 	room.Pair = len(people) == 2

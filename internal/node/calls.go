@@ -28,10 +28,10 @@ func (cs calls) act(ctx context.Context, id demes.ChatID, do func(*chat.Chat, de
 // actIn is act for changes that only a member can make.
 func (cs calls) actIn(ctx context.Context, id demes.ChatID, do func(*chat.Chat, demes.Now) error) error {
 	return cs.act(ctx, id, func(c *chat.Chat, now demes.Now) error {
-		if why := c.Trouble(); why != nil && why.Code == demes.CodeRestored {
+		if why := c.Facts().Trouble(); why != nil && why.Code == demes.CodeRestored {
 			return demes.Problem(why.Code, why.Title, why.Detail)
 		}
-		if c.Phase() == demes.PhaseLeft || c.Phase() == demes.PhaseRemoved {
+		if c.Facts().Phase() == demes.PhaseLeft || c.Facts().Phase() == demes.PhaseRemoved {
 			return demes.Problem(demes.CodeWrongPhase, "You are not in this chat any more", "Ask a member for a new invite.")
 		}
 		return do(c, now)
@@ -207,20 +207,20 @@ func (cs calls) MarkReadThrough(ctx context.Context, id demes.ChatID, position u
 	readOn := false
 	_, err = ask(ctx, r, func(c *chat.Chat, now demes.Now) error {
 		own := c.At(now).Outbox()
-		read, ahead := own.Read(), own.ReadAheadVersion()
+		read, ahead := own.ReadMarks().Read(), own.ReadMarks().ReadAheadVersion()
 		if message != nil {
 			v, err := r.messages.Named(c, *message)
 			switch {
 			case err != nil:
 				return err
 			case v.Position != nil:
-				own.MarkRead(*v.Position)
+				own.ReadMarks().MarkRead(*v.Position)
 			case v.State == demes.StatePending || v.State == demes.StateSent:
-				own.MarkReadThrough(*message)
+				own.ReadMarks().MarkReadThrough(*message)
 			}
 		}
-		own.MarkRead(position)
-		readOn = own.Read() > read || own.ReadAheadVersion() > ahead
+		own.ReadMarks().MarkRead(position)
+		readOn = own.ReadMarks().Read() > read || own.ReadMarks().ReadAheadVersion() > ahead
 		return nil
 	}, func(c *chat.Chat) (demes.DeskView, error) {
 		desk := r.feed.Build(c).Desk // building the view tells the other pages
@@ -250,15 +250,15 @@ func (cs calls) Typing(ctx context.Context, id demes.ChatID) error {
 	}
 	return r.enqueue(ctx, &call{answer: func(c *chat.Chat) error {
 		now := cs.now()
-		if c.Phase() != demes.PhaseLive || c.IsSilent() || now.Mono < r.typedAt+typingEvery.Milliseconds() && r.typedAt != 0 {
+		if c.Facts().Phase() != demes.PhaseLive || c.Roster().IsSilent() || now.Mono < r.typedAt+typingEvery.Milliseconds() && r.typedAt != 0 {
 			return nil
 		}
 		r.typedAt = now.Mono
 		frame := wire.Marshal(&wire.Frame{
-			Chat: r.id[:], Line: c.State().Head.Line, Kind: &wire.Frame_Typing{Typing: &wire.Typing{}},
+			Chat: r.id[:], Line: c.Facts().State().Head.Line, Kind: &wire.Frame_Typing{Typing: &wire.Typing{}},
 		})
 		for d := range r.contacts.links.Connected() {
-			if !c.IsOut(d) {
+			if !c.Roster().IsOut(d) {
 				cs.transport.Send(d, frame)
 			}
 		}
@@ -268,14 +268,14 @@ func (cs calls) Typing(ctx context.Context, id demes.ChatID) error {
 
 // Retitle changes a chat's title.
 func (cs calls) Retitle(ctx context.Context, id demes.ChatID, title string) error {
-	return cs.actIn(ctx, id, func(c *chat.Chat, now demes.Now) error { return c.At(now).Outbox().Retitle(title) })
+	return cs.actIn(ctx, id, func(c *chat.Chat, now demes.Now) error { return c.At(now).Metadata().Retitle(title) })
 }
 
 // SetSettings changes those settings of a chat that change names.
 func (cs calls) SetSettings(ctx context.Context, id demes.ChatID, change demes.SettingsChange) error {
 	return cs.actIn(ctx, id, func(c *chat.Chat, now demes.Now) error {
 		if change.AdminsPost != nil {
-			err := c.At(now).Outbox().SetAdminsPost(*change.AdminsPost)
+			err := c.At(now).Metadata().SetAdminsPost(*change.AdminsPost)
 			if err != nil || change == (demes.SettingsChange{AdminsPost: change.AdminsPost}) {
 				return err
 			}

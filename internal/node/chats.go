@@ -158,7 +158,7 @@ func (cs *chats) room() error {
 // begin starts the goroutine of a new chat and returns when the chat is stored. If it cannot
 // be stored, nothing of it is left.
 func (cs *chats) begin(ctx context.Context, c *chat.Chat) (*runner, error) {
-	r := newRunner(cs.services, c.ChatID(), c)
+	r := newRunner(cs.services, c.Facts().ChatID(), c)
 	if err := cs.launch(ctx, r); err != nil {
 		cs.remove(r)
 		return nil, err

@@ -87,7 +87,7 @@ func (cs *chats) handOver(ctx context.Context) {
 	})
 	for _, r := range all {
 		_ = r.act(ctx, func(c *chat.Chat, now demes.Now) error {
-			c.SayGoodbye(now)
+			c.Links().SayGoodbye(now)
 			return nil
 		})
 	}

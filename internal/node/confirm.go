@@ -43,17 +43,17 @@ func (cs calls) sign(ctx context.Context, r *runner, m *transcript.Minutes) erro
 // unsigned returns the people in a chat of whom no device has signed an export.
 func unsigned(c *chat.Chat, m *transcript.Minutes) (out []transcript.Absent) {
 	people := map[demes.AccountID]transcript.Absent{}
-	for d, member := range c.State().Members {
+	for d, member := range c.Facts().State().Members {
 		why := cmp.Or(people[member.Account].Why, transcript.Offline)
 		switch {
-		case c.IsOut(d) || slices.ContainsFunc(m.Signers, func(s transcript.Signer) bool { return s.Account == member.Account.String() }):
+		case c.Roster().IsOut(d) || slices.ContainsFunc(m.Signers, func(s transcript.Signer) bool { return s.Account == member.Account.String() }):
 			continue
-		case c.State().MayReadFrom(d) > max(m.After.Index, 1):
+		case c.Facts().State().MayReadFrom(d) > max(m.After.Index, 1):
 			why = transcript.CameLater
-		case c.Online(d):
+		case c.Hosts().Online(d):
 			why = transcript.NoAnswer
 		}
-		people[member.Account] = transcript.Absent{Name: c.Name(d), Why: why}
+		people[member.Account] = transcript.Absent{Name: c.Roster().Name(d), Why: why}
 	}
 	return slices.SortedFunc(maps.Values(people), func(a, b transcript.Absent) int { return cmp.Compare(a.Name, b.Name) })
 }

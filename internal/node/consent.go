@@ -56,7 +56,7 @@ func (cs calls) AcceptChat(ctx context.Context, id demes.ChatID) error {
 	if err := cs.consent.Accept(id); err != nil {
 		return err
 	}
-	if err := r.act(ctx, func(c *chat.Chat, _ demes.Now) error { c.Accept(); return nil }); err != nil {
+	if err := r.act(ctx, func(c *chat.Chat, _ demes.Now) error { c.Roster().Accept(); return nil }); err != nil {
 		return err
 	}
 	r.showMembers(ctx)
@@ -92,11 +92,11 @@ func (n *Node) Join(ctx context.Context, link, address, name string) (string, er
 // acceptByWriting accepts a request in which the user has just written something.
 func (r *runner) acceptByWriting() {
 	isContent := func(item journal.OutboxItem) bool { return item.Kind.HasContent() }
-	_, reopened := r.chat.ReopenedBy()
+	_, reopened := r.chat.Roster().ReopenedBy()
 	if !r.consent.IsRequest(r.id) && !reopened || !slices.ContainsFunc(r.chat.Outbox().Unsigned(), isContent) {
 		return
 	}
-	r.chat.Accept()
+	r.chat.Roster().Accept()
 	if err := r.consent.Accept(r.id); err != nil {
 		r.log.Warn("a chat stays a request", "chat", r.id.Short(), "err", err)
 	}

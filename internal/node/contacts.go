@@ -26,7 +26,7 @@ type contacts struct {
 func (t *contacts) tellBeats(c *chat.Chat, now demes.Now, beats []links.Beat) {
 	for _, b := range beats {
 		came := demes.Now{Mono: b.At, Wall: now.Wall - (now.Mono - b.At)}
-		c.Heard(came, b.From, b.IntervalMs, b.Hosting)
+		c.Links().Heard(came, b.From, b.IntervalMs, b.Hosting)
 	}
 }
 
@@ -36,29 +36,29 @@ func (t *contacts) tellChanges(c *chat.Chat, now demes.Now) bool {
 	changes := t.links.Changes()
 	for _, l := range changes {
 		if l.Lost {
-			c.Disconnected(now, l.Device)
+			c.Links().Disconnected(now, l.Device)
 		}
 	}
 	for _, l := range changes {
 		if l.Foreign != "" {
-			c.Foreign(now, l.Device, l.Foreign)
+			c.Links().Foreign(now, l.Device, l.Foreign)
 		}
 		if l.Reached {
 			c.At(now).Recovery().Reached(l.Device)
 		}
 		if l.Connected {
-			c.Connected(now, l.Device)
+			c.Links().Connected(now, l.Device)
 			t.connectedAt = now.Mono
 			t.stale = t.stale || l.Former // its time to learn that it is out starts
 		}
 		if l.IntervalMs != 0 {
-			c.Heard(now, l.Device, l.IntervalMs, l.Hosting)
+			c.Links().Heard(now, l.Device, l.IntervalMs, l.Hosting)
 		}
 		if s := l.Latency; s != nil {
 			c.At(now).Hosting().Latency(l.Device, micro(s.P50), micro(s.P95), uint32(s.Loss*1e6), s.Relayed)
 		}
 		if l.Places != nil {
-			c.At(now).Membership().KeeperAt(l.Device, l.Places)
+			c.At(now).Membership().Door().KeeperAt(l.Device, l.Places)
 		}
 	}
 	return len(changes) > 0
@@ -69,7 +69,7 @@ func micro(ms float64) int64 { return int64(math.Round(ms * 1000)) }
 // update tells the links what the chat wants of them now. It reports whether the members may be
 // others than before.
 func (t *contacts) update(c *chat.Chat, self demes.DeviceID, now demes.Now) (changed bool) {
-	if line := c.State().Head.Line; line != t.line {
+	if line := c.Facts().State().Head.Line; line != t.line {
 		t.line, t.stale = line, true
 	}
 	if next := t.former.next; next != 0 && next <= now.Mono {
@@ -81,9 +81,9 @@ func (t *contacts) update(c *chat.Chat, self demes.DeviceID, now demes.Now) (cha
 	}
 	if changed = t.stale; changed {
 		t.stale = false
-		wanted := links.Contacts{Addresses: c.Contacts(), Invites: openInvites(c, self, now), Line: t.line}
+		wanted := links.Contacts{Addresses: c.Links().Contacts(), Invites: openInvites(c, self, now), Line: t.line}
 		wanted.Keepers = map[demes.DeviceID]bool{}
-		for d := range c.State().Keepers {
+		for d := range c.Facts().State().Keepers {
 			wanted.Keepers[d] = true
 		}
 		up := t.links.Connected()
@@ -93,9 +93,9 @@ func (t *contacts) update(c *chat.Chat, self demes.DeviceID, now demes.Now) (cha
 		}
 		t.links.SetContacts(wanted)
 	}
-	t.links.SetHosting(c.Beat(), c.CouncilPeers(), c.NearPeers())
-	t.links.SetPace(c.Pace())
-	t.links.SetNeedless(c.NeedlessPeers())
+	t.links.SetHosting(c.Links().Beat(), c.Links().CouncilPeers(), c.Links().NearPeers())
+	t.links.SetPace(c.Links().Pace())
+	t.links.SetNeedless(c.Links().NeedlessPeers())
 	return changed
 }
 
@@ -104,8 +104,8 @@ const maxStandIns = 16
 
 // openInvites returns the invites that can still be used, and for whose holders this device waits.
 func openInvites(c *chat.Chat, self demes.DeviceID, now demes.Now) (out []wire.OpenInvite) {
-	state := c.State()
-	standsIn := !c.Gone() && (len(state.Members) <= maxStandIns || c.IsKeeper() || slices.Contains(state.Council, self))
+	state := c.Facts().State()
+	standsIn := !c.Facts().Gone() && (len(state.Members) <= maxStandIns || c.Facts().IsKeeper() || slices.Contains(state.Council, self))
 	for key, i := range state.Invites {
 		if (i.Author == self || standsIn) && i.UsesLeft > 0 && i.NotAfter > now.Wall {
 			out = append(out, wire.OpenInvite{Key: key, Maker: i.Author, NotAfter: i.NotAfter})

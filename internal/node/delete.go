@@ -92,7 +92,7 @@ func (r *runner) noteParting() {
 		until = r.chat.DeletedAt() + partingMost.Milliseconds()
 	case until != 0:
 		until = min(until, now+formerFor)
-	case len(r.chat.ConnectedPeers()) > 0 && !r.chat.Gone():
+	case len(r.chat.Peers().ConnectedPeers()) > 0 && !r.chat.Facts().Gone():
 		until = now + formerFor
 	default:
 		until = now

@@ -27,7 +27,7 @@ type deskNews struct {
 // sharesDesk reports whether a device may have the desk.
 func (r *runner) sharesDesk(d demes.DeviceID) bool {
 	c := r.chat
-	return !r.feed.Hidden() && !c.Gone() && !c.IsKeeper() && c.State().IsMember(d) && c.IsMine(d) && !c.IsRevoked(d) && c.IsConnected(d)
+	return !r.feed.Hidden() && !c.Facts().Gone() && !c.Facts().IsKeeper() && c.Facts().State().IsMember(d) && c.Roster().IsMine(d) && !c.Roster().IsRevoked(d) && c.Peers().IsConnected(d)
 }
 
 // meetDesk has the desks compared with a device that says what it holds: it may have missed something.
@@ -53,11 +53,11 @@ func (r *runner) tellDesk() {
 		news.quietAt = 0
 	}
 	for d, told := range news.told {
-		draftWaits := news.quietAt != 0 || r.chat.IsAsleep(d)
+		draftWaits := news.quietAt != 0 || r.chat.Hosts().IsAsleep(d)
 		switch {
 		case !r.sharesDesk(d):
 			delete(news.told, d)
-		case !known || !r.chat.SameLine(d) || told == version || told.Rest == version.Rest && draftWaits:
+		case !known || !r.chat.Peers().SameLine(d) || told == version || told.Rest == version.Rest && draftWaits:
 		default:
 			news.told[d] = version
 			hash := version.Hash()
@@ -67,7 +67,7 @@ func (r *runner) tellDesk() {
 }
 
 func (r *runner) sendDesk(to demes.DeviceID, d *wire.Desk) {
-	r.send(session.Outgoing{To: to, Frame: &wire.Frame{Chat: r.id[:], Line: r.chat.State().Head.Line, Kind: &wire.Frame_Desk{Desk: d}}})
+	r.send(session.Outgoing{To: to, Frame: &wire.Frame{Chat: r.id[:], Line: r.chat.Facts().State().Head.Line, Kind: &wire.Frame_Desk{Desk: d}}})
 }
 
 // hearDesk takes one step of an exchange: another hash is answered with a key, that with the desk and

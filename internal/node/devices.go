@@ -77,14 +77,14 @@ func (cs *chats) ownDevices(ctx context.Context) (map[demes.DeviceID]*ownDevice,
 
 // countDevices adds what one chat knows about this account's devices.
 func (cs *chats) countDevices(c *chat.Chat, known map[demes.DeviceID]*ownDevice) {
-	for d, m := range c.State().Members {
+	for d, m := range c.Facts().State().Members {
 		if m.Account != cs.me.Account || m.Leaving {
 			continue
 		}
 		if known[d] == nil {
 			known[d] = &ownDevice{cert: m.Cert}
 		}
-		online, _ := c.Seen(d)
+		online, _ := c.Links().Seen(d)
 		known[d].chats++
 		known[d].online = known[d].online || online
 	}
@@ -207,16 +207,16 @@ func (cs *chats) forAddedDevice(ctx context.Context) (all []*wire.AddedChat) {
 // most so many members; nil if this device is not a member.
 func (r *runner) forOwnDevice(ctx context.Context, most int) (*wire.AddedChat, error) {
 	return ask(ctx, r, nil, func(c *chat.Chat) (*wire.AddedChat, error) {
-		if c.State().Members[r.me.Device] == nil || c.Phase() == demes.PhaseLeft {
+		if c.Facts().State().Members[r.me.Device] == nil || c.Facts().Phase() == demes.PhaseLeft {
 			return nil, nil
 		}
 		contacts := r.linkContacts(c, most)
 		for _, one := range contacts {
-			if d := wire.Device(one.GetDevice()); !c.IsMine(d) {
-				one.Name = c.State().Members[d].Name
+			if d := wire.Device(one.GetDevice()); !c.Roster().IsMine(d) {
+				one.Name = c.Facts().State().Members[d].Name
 			}
 		}
-		return &wire.AddedChat{Chat: r.id[:], Suite: uint32(c.State().Suite), Title: r.feed.Build(c).Title, Contacts: contacts}, nil
+		return &wire.AddedChat{Chat: r.id[:], Suite: uint32(c.Facts().State().Suite), Title: r.feed.Build(c).Title, Contacts: contacts}, nil
 	})
 }
 

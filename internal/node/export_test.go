@@ -15,7 +15,7 @@ func (n *Node) SendUnchecked(id demes.ChatID, content *wire.MessageContent) (sen
 		if content.GetAmend() != nil {
 			kind = demes.KindAmend
 		}
-		plain, _ := wire.PutContent(c.Config().Salt(), content)
+		plain, _ := wire.PutContent(c.Facts().Config().Salt(), content)
 		sent, err = c.At(now).Outbox().Submit(kind, plain, "")
 		return err
 	})
@@ -32,7 +32,7 @@ func (n *Node) CountBackup(id demes.ChatID) (messages, outdated int, _ error) {
 		if err != nil {
 			return 0, err
 		}
-		b, err := chat.BeginBackup(*c.Config(), c.Now(), saved, c.Phase())
+		b, err := chat.BeginBackup(*c.Facts().Config(), c.Facts().Now(), saved, c.Facts().Phase())
 		if err != nil {
 			return 0, err
 		}

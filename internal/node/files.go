@@ -62,16 +62,16 @@ func (n driveNetwork) Sleepers(id demes.ChatID) map[demes.DeviceID]bool {
 
 // driveView returns what the drive must know of a chat.
 func driveView(c *chat.Chat, self demes.DeviceID) *replicate.Chat {
-	out := &replicate.Chat{Open: true, Peers: map[demes.DeviceID]replicate.Peer{}, Copies: c.State().Settings.FileCopies()}
-	if c.Gone() {
+	out := &replicate.Chat{Open: true, Peers: map[demes.DeviceID]replicate.Peer{}, Copies: c.Facts().State().Settings.FileCopies()}
+	if c.Facts().Gone() {
 		return out
 	}
-	for d, m := range c.State().Members {
-		if !c.IsRevoked(d) {
+	for d, m := range c.Facts().State().Members {
+		if !c.Roster().IsRevoked(d) {
 			out.Peers[d] = replicate.Peer{Account: m.Account}
 		}
 	}
-	for d := range c.State().Keepers {
+	for d := range c.Facts().State().Keepers {
 		out.Peers[d] = replicate.Peer{Keeper: true}
 	}
 	out.Mine = out.Peers[self].Account

@@ -71,7 +71,7 @@ func (r *runner) timeNote(n journey.Note) {
 	case journey.Shown:
 		if f := all.open[n.Message]; f != nil {
 			f.shown = n.At
-			if e := r.chat.Pending().Get(n.Message); e != nil { // otherwise it settles in this turn
+			if e := r.chat.Facts().Pending().Get(n.Message); e != nil { // otherwise it settles in this turn
 				r.openFlight(f, e)
 			}
 		}
@@ -115,7 +115,7 @@ func (r *runner) openFlight(f *flight, e *demes.Event) {
 
 // hides reports whether members would not be told the times of a flight. They may read the collector.
 func (r *runner) hides(f *flight) bool {
-	return r.chat.IsSilent() || r.hiding.Covers([]journey.Step{{At: r.clock.At(f.here)}})
+	return r.chat.Roster().IsSilent() || r.hiding.Covers([]journey.Step{{At: r.clock.At(f.here)}})
 }
 
 // exportFlight exports only this device's own times. Whom it sent a message to, and when, would tell
@@ -148,7 +148,7 @@ func (r *runner) role() string {
 	switch {
 	case r.keeper:
 		return "keeper"
-	case r.chat.Raft().IsHost():
+	case r.chat.Hosts().Raft().IsHost():
 		return "host"
 	}
 	return "member"

@@ -27,12 +27,12 @@ type follower struct {
 
 // followersOf returns the devices that this one has to call.
 func followersOf(c *chat.Chat) (out []follower) {
-	if c.Phase() != demes.PhaseLive && c.Phase() != demes.PhaseLobby {
+	if c.Facts().Phase() != demes.PhaseLive && c.Facts().Phase() != demes.PhaseLobby {
 		return nil
 	}
-	for d := range c.State().Gone {
-		if c.IsMine(d) && c.MayFollow(d) {
-			out = append(out, follower{d, fewAddresses(c.LastAddresses(d))})
+	for d := range c.Facts().State().Gone {
+		if c.Roster().IsMine(d) && c.Roster().MayFollow(d) {
+			out = append(out, follower{d, fewAddresses(c.Roster().LastAddresses(d))})
 		}
 	}
 	return out
@@ -84,7 +84,7 @@ func (a *announcer) call(ctx context.Context, f follower, question []byte) {
 // person calls it back. known says that the caller is the user's in another chat.
 func (r *runner) isCalledBy(ctx context.Context, from demes.DeviceID, known bool) bool {
 	yes, err := ask(ctx, r, nil, func(c *chat.Chat) (bool, error) {
-		return c.Phase() == demes.PhaseLeft && (known || c.IsMine(from)) && !c.WasRevoked(from), nil
+		return c.Facts().Phase() == demes.PhaseLeft && (known || c.Roster().IsMine(from)) && !c.Roster().WasRevoked(from), nil
 	})
 	return err == nil && yes
 }

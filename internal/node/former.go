@@ -33,15 +33,15 @@ type former struct {
 // with this one any more: revoked members and the latest former ones, or, if this device itself is out,
 // everybody to whom it is connected. up are the connected contacts.
 func formerMembers(c *chat.Chat, up map[demes.DeviceID]bool) []demes.DeviceID {
-	if phase := c.Phase(); (phase == demes.PhaseLeft || phase == demes.PhaseRemoved) && len(c.Contacts()) == 0 {
+	if phase := c.Facts().Phase(); (phase == demes.PhaseLeft || phase == demes.PhaseRemoved) && len(c.Links().Contacts()) == 0 {
 		return slices.Collect(maps.Keys(up))
 	}
-	gone := c.State().Gone
+	gone := c.Facts().State().Gone
 	out := slices.Collect(maps.Keys(gone))
 	slices.SortFunc(out, func(a, b demes.DeviceID) int {
 		return cmp.Or(cmp.Compare(gone[b].Index, gone[a].Index), a.Compare(b))
 	})
-	return append(c.RevokedMembers(), out[:min(len(out), maxFormer)]...)
+	return append(c.Roster().RevokedMembers(), out[:min(len(out), maxFormer)]...)
 }
 
 // allow returns the former members that may be connected now. The time of each starts when it

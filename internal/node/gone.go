@@ -39,10 +39,10 @@ func (cs calls) ClearHistory(ctx context.Context, id demes.ChatID) error {
 func (r *runner) forgetExpired() (did bool) {
 	for r.broken == nil && r.unstored.output == nil {
 		r.chat.At(r.now())
-		if at := r.chat.Contents().ExpiresAt(); at == 0 || at > r.chat.Now().Wall {
+		if at := r.chat.Contents().Timers().ExpiresAt(); at == 0 || at > r.chat.Facts().Now().Wall {
 			break
 		}
-		r.chat.Contents().ForgetExpired()
+		r.chat.Contents().Timers().ForgetExpired()
 		did = true
 		if out, any := r.chat.Output(); any {
 			r.complete(&out) // if it cannot be stored, the turn stalls

@@ -22,17 +22,17 @@ const (
 func (s *services) guides(c *chat.Chat, most int) []*wire.Contact {
 	contacts := s.linkContacts(c, most)
 	for _, one := range contacts {
-		name := []rune(c.Name(wire.Device(one.GetDevice())))
+		name := []rune(c.Roster().Name(wire.Device(one.GetDevice())))
 		if len(name) > maxLinkName {
 			name = append(name[:maxLinkName-1], '…')
 		}
 		one.Name = string(name)
 	}
-	contacts[0].Keeper = c.IsKeeper()
+	contacts[0].Keeper = c.Facts().IsKeeper()
 	members := len(contacts)
-	for _, d := range demes.SortedDevices(c.State().Keepers) {
+	for _, d := range demes.SortedDevices(c.Facts().State().Keepers) {
 		if d != s.me.Device && len(contacts) < members+maxLinkKeepers {
-			contacts = append(contacts, &wire.Contact{Device: d[:], Keeper: true, Addresses: fewAddresses(c.State().Keepers[d].Addresses)})
+			contacts = append(contacts, &wire.Contact{Device: d[:], Keeper: true, Addresses: fewAddresses(c.Facts().State().Keepers[d].Addresses)})
 		}
 	}
 	return contacts
@@ -40,11 +40,11 @@ func (s *services) guides(c *chat.Chat, most int) []*wire.Contact {
 
 // refer adds today's guides to the answer for a guest that has to wait. That is all that a keeper can do for one.
 func (s *services) refer(c *chat.Chat, from demes.DeviceID, question *wire.JoinAsk, answer *wire.JoinAnswer) {
-	waits := answer.GetState() == wire.JoinAnswer_WAITING || c.IsKeeper()
+	waits := answer.GetState() == wire.JoinAnswer_WAITING || c.Facts().IsKeeper()
 	if !waits || question.GetCard() != nil || !c.Membership().IsGuest(from, question.GetRequest()) {
 		return
 	}
-	if answer.Contacts = s.guides(c, maxReferred); c.IsKeeper() {
+	if answer.Contacts = s.guides(c, maxReferred); c.Facts().IsKeeper() {
 		answer.State, answer.Code = wire.JoinAnswer_REFERRED, ""
 	}
 }

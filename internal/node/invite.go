@@ -111,8 +111,8 @@ func (cs calls) InviteAgain(ctx context.Context, id demes.ChatID, old string) (l
 // linkTo returns the link of an invite as it is today.
 func (s *services) linkTo(c *chat.Chat, secret []byte, notAfter int64) *wire.Link {
 	return &wire.Link{
-		Chat: c.RawChatID(), Account: s.me.Account[:], Secret: secret, NotAfterMs: notAfter, Contacts: s.guides(c, maxLinkContacts),
-		Suite: uint32(c.State().Suite),
+		Chat: c.Facts().RawChatID(), Account: s.me.Account[:], Secret: secret, NotAfterMs: notAfter, Contacts: s.guides(c, maxLinkContacts),
+		Suite: uint32(c.Facts().State().Suite),
 	}
 }
 
@@ -143,8 +143,8 @@ func (s *services) linkContacts(c *chat.Chat, most int) []*wire.Contact {
 	contacts := []*wire.Contact{{Device: s.me.Device[:], Addresses: fewAddresses(s.addresses())}}
 	for _, text := range order {
 		d, err := demes.ParseDeviceID(text)
-		m := c.State().Members[d]
-		if err != nil || m == nil || m.Leaving || c.IsRevoked(d) || d == s.me.Device || len(contacts) >= most {
+		m := c.Facts().State().Members[d]
+		if err != nil || m == nil || m.Leaving || c.Roster().IsRevoked(d) || d == s.me.Device || len(contacts) >= most {
 			continue
 		}
 		contacts = append(contacts, &wire.Contact{Device: d[:], Addresses: fewAddresses(m.Addresses)})

@@ -113,9 +113,9 @@ func (cs *chats) nameLobby(ctx context.Context, address string) []byte {
 		return refused(demes.CodeRefused)
 	}
 	answer, err := ask(ctx, r, nil, func(c *chat.Chat) (*wire.JoinAnswer, error) {
-		named := &wire.JoinAnswer{State: wire.JoinAnswer_KNOCKING, Chat: r.id[:], Device: cs.me.Device[:], Suite: uint32(c.State().Suite)}
-		if c.Phase() == demes.PhaseLobby { // not the title that is shown, which may name the members
-			named.Title = cmp.Or(c.Contents().Provisional().Title, c.State().Title)
+		named := &wire.JoinAnswer{State: wire.JoinAnswer_KNOCKING, Chat: r.id[:], Device: cs.me.Device[:], Suite: uint32(c.Facts().State().Suite)}
+		if c.Facts().Phase() == demes.PhaseLobby { // not the title that is shown, which may name the members
+			named.Title = cmp.Or(c.Views().Provisional().Title, c.Facts().State().Title)
 		}
 		return named, nil
 	})

@@ -13,7 +13,7 @@ import (
 func (e *entrance) enterDeleted(ctx context.Context, id demes.ChatID, sent *chat.Chat) error {
 	if old := e.runner(id); old != nil {
 		leaving, _ := ask(ctx, old, nil, func(c *chat.Chat) (bool, error) { // a chat that has stopped does not leave
-			here, there := c.State().Members[c.Self()], sent.State().Members[c.Self()]
+			here, there := c.Facts().State().Members[c.Facts().Self()], sent.Facts().State().Members[c.Facts().Self()]
 			return c.IsNeeded() && here != nil && there != nil && here.SinceIndex == there.SinceIndex, nil
 		})
 		if leaving { // the member who answered has not heard of it yet

@@ -26,7 +26,7 @@ func (e *entrance) IsMember(ctx context.Context, id demes.ChatID) bool {
 
 // IsAlone implements join.Chats.
 func (e *entrance) IsAlone(ctx context.Context, id demes.ChatID) bool {
-	return e.holds(ctx, id, func(c *chat.Chat) bool { return c.Phase() == demes.PhaseLive && c.IsAlone() })
+	return e.holds(ctx, id, func(c *chat.Chat) bool { return c.Facts().Phase() == demes.PhaseLive && c.IsAlone() })
 }
 
 // holds reports whether this device is in a chat of which something is true.
@@ -36,7 +36,7 @@ func (e *entrance) holds(ctx context.Context, id demes.ChatID, what func(*chat.C
 		return false
 	}
 	yes, err := ask(ctx, r, nil, func(c *chat.Chat) (bool, error) {
-		return (c.Phase() == demes.PhaseLobby || c.Phase() == demes.PhaseLive) && what(c), nil
+		return (c.Facts().Phase() == demes.PhaseLobby || c.Facts().Phase() == demes.PhaseLive) && what(c), nil
 	})
 	return err == nil && yes
 }
@@ -70,7 +70,7 @@ func (e *entrance) Enter(ctx context.Context, id demes.ChatID, from demes.Device
 			return err
 		}
 	}
-	if c.Phase() == demes.PhaseLeft || c.Phase() == demes.PhaseRemoved {
+	if c.Facts().Phase() == demes.PhaseLeft || c.Facts().Phase() == demes.PhaseRemoved {
 		return demes.Problem(demes.CodeWrongPhase, "You have just left this chat", "The members are still removing you, for which most of them have to be online. Use the link again in a few minutes.")
 	}
 	if e.isDeleted(id) {

@@ -22,7 +22,7 @@ func (r *runner) jot(what journey.What, id demes.EventID, peer demes.DeviceID, a
 
 // held returns the sequence number up to which this device holds the events of another.
 func (r *runner) held(author demes.DeviceID) uint64 {
-	seq, _ := r.chat.Pending().End(r.chat.State(), author)
+	seq, _ := r.chat.Facts().Pending().End(r.chat.Facts().State(), author)
 	return seq
 }
 
@@ -31,14 +31,14 @@ func (r *runner) step(now demes.Now, f peerFrame) error {
 	if desk := f.frame.GetDesk(); desk != nil {
 		return r.hearDesk(f.from, desk)
 	}
-	if r.chat.Knows(f.from) {
+	if r.chat.Facts().Knows(f.from) {
 		if err := r.envelopes.open(f.from, f.frame); err != nil {
 			return err
 		}
 	}
 	r.carried = slices.DeleteFunc(wire.AppendCarried(r.carried[:0], f.frame), func(id demes.EventID) bool {
 		held := r.held(id.Device)
-		if id.Seq > held && r.chat.Knows(id.Device) {
+		if id.Seq > held && r.chat.Facts().Knows(id.Device) {
 			r.notes.Follow(id.Device, held)
 		}
 		return id.Seq <= held
@@ -51,7 +51,7 @@ func (r *runner) step(now demes.Now, f peerFrame) error {
 	}
 	r.timeFrame(now, f)
 	for _, id := range r.carried {
-		if r.chat.Knows(f.from) && r.chat.Knows(id.Device) { // the frame itself may have added the author
+		if r.chat.Facts().Knows(f.from) && r.chat.Facts().Knows(id.Device) { // the frame itself may have added the author
 			r.jot(journey.Received, id, f.from, f.at)
 			r.notes.Follow(id.Device, id.Seq-1)
 		}
@@ -88,7 +88,7 @@ func (r *runner) send(f session.Outgoing) {
 	}
 	if !r.transport.Send(f.To, wire.Marshal(frame)) {
 		r.stats.linkDrops.Add(1)
-		r.chat.Dropped(r.now(), f.To)
+		r.chat.Links().Dropped(r.now(), f.To)
 		return
 	}
 	for _, id := range r.carried {
@@ -121,7 +121,7 @@ func (r *runner) noteShown(notices []session.Notice) {
 
 // hasNews reports whether a notice names a pending message of another device that was not shown yet.
 func (r *runner) hasNews(n session.Notice) bool {
-	return n.Kind == session.NoticeMessage && n.Event.Device != r.me.Device && r.notes.IsUnshown(n.Event) && r.chat.Pending().Get(n.Event) != nil
+	return n.Kind == session.NoticeMessage && n.Event.Device != r.me.Device && r.notes.IsUnshown(n.Event) && r.chat.Facts().Pending().Get(n.Event) != nil
 }
 
 // noteSettled notes the messages that a batch has just given their place. It may be nil.

@@ -55,7 +55,7 @@ func (r *runner) planTrace(c *chat.Chat, id demes.EventID, wake bool) (journey.A
 	case err != nil:
 	case v.Deleted:
 		err = demes.Problem(demes.CodeUnknownMessage, "This message is gone", "A message that was deleted or has disappeared has no journey.")
-	case c.IsKeeper() || c.Gone() || c.Phase() == demes.PhaseLeft:
+	case c.Facts().IsKeeper() || c.Facts().Gone() || c.Facts().Phase() == demes.PhaseLeft:
 		err = demes.Problem(demes.CodeNotAllowed, "Only members can ask for a message’s journey", "This device is a keeper, or is not in the chat any more.")
 	case r.consent.IsRequest(r.id):
 		err = demes.Problem(demes.CodeNotAllowed, "Accept the chat to see a message’s journey", "Asking for it would tell the others that you have looked.")
@@ -73,7 +73,7 @@ func (r *runner) planTrace(c *chat.Chat, id demes.EventID, wake bool) (journey.A
 		d, _ := demes.ParseDeviceID(m.Device) // this node wrote it
 		a.Devices = append(a.Devices, journey.Device{ID: d, Name: m.Name, Skip: r.whyNotAsk(d, m, id, index, wake)})
 	}
-	if !c.State().Includes(id.Device) {
+	if !c.Facts().State().Includes(id.Device) {
 		a.Devices = append(a.Devices, journey.Device{ID: id.Device, Name: v.Author.Name, Skip: demes.GapLeft})
 	}
 	slices.SortStableFunc(a.Devices, func(a, b journey.Device) int { return cmp.Compare(a.Name, b.Name) })
@@ -87,7 +87,7 @@ func (r *runner) onClock(wall time.Time) time.Duration {
 
 // indexOf returns where a message has settled; 0 if that is not known any more.
 func (r *runner) indexOf(id demes.EventID) (uint64, error) {
-	if _, pending := r.chat.Contents().Find(id); pending {
+	if _, pending := r.chat.Views().Find(id); pending {
 		return unsettled, nil
 	}
 	entry, _, err := r.store.Event(r.id, id)
@@ -96,7 +96,7 @@ func (r *runner) indexOf(id demes.EventID) (uint64, error) {
 
 // whyNotAsk returns why a device is not asked about the message at an index; empty: it is.
 func (r *runner) whyNotAsk(d demes.DeviceID, m demes.MemberView, id demes.EventID, index uint64, wake bool) demes.GapReason {
-	state, self := r.chat.State(), d == r.me.Device
+	state, self := r.chat.Facts().State(), d == r.me.Device
 	sealed := index != unsettled || id.Seq <= r.held(id.Device)
 	switch {
 	case !sealed && self:
@@ -105,9 +105,9 @@ func (r *runner) whyNotAsk(d demes.DeviceID, m demes.MemberView, id demes.EventI
 		return demes.GapJoinedLater
 	case self:
 		return ""
-	case m.Revoked, !m.Keeper && r.chat.IsOut(d):
+	case m.Revoked, !m.Keeper && r.chat.Roster().IsOut(d):
 		return demes.GapLeft
-	case r.chat.Blocks(d):
+	case r.chat.Roster().Blocks(d):
 		return demes.GapBlocked
 	case m.Incompatible && m.Release == demes.ReleaseOlder:
 		return demes.GapOlder
@@ -155,7 +155,7 @@ func (cs *chats) tellJourney(from demes.DeviceID, id demes.ChatID, question *wir
 
 // recall returns what this device tells the asker about a message. An error means that it gets no answer.
 func (r *runner) recall(c *chat.Chat, q journey.Question) (journey.Account, error) {
-	if c.IsOut(q.Asker) || c.Gone() {
+	if c.Roster().IsOut(q.Asker) || c.Facts().Gone() {
 		return journey.Account{}, chat.ErrStranger
 	}
 	account := r.notes.Recall(q.Message)
@@ -170,7 +170,7 @@ func (r *runner) recall(c *chat.Chat, q journey.Question) (journey.Account, erro
 	switch {
 	case !known:
 		account = journey.Account{Lack: wire.JourneyAnswer_FORGOTTEN}
-	case index < c.State().MayReadFrom(q.Asker):
+	case index < c.Facts().State().MayReadFrom(q.Asker):
 		account = journey.Account{Lack: wire.JourneyAnswer_BEFORE_YOU}
 	case v.Deleted && !v.DeletedHere && !v.Discarded: // what only this user did to it must not show
 		account = journey.Account{Lack: wire.JourneyAnswer_DELETED}

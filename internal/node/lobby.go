@@ -31,7 +31,7 @@ func (cs calls) openLobby() error {
 	}
 	r.open.Store(true)
 	err = r.act(ctx, func(c *chat.Chat, now demes.Now) error {
-		c.At(now).Membership().OpenLobby(true)
+		c.At(now).Membership().Door().OpenLobby(true)
 		return nil
 	})
 	return errors.Join(err, cs.store.SetValue(valueOpen, r.id[:]))
@@ -49,13 +49,13 @@ func (cs calls) openedBefore(ctx context.Context) (found *runner, err error) {
 	for _, r := range cs.runners() {
 		var takes bool // only the chat's goroutine uses it
 		phase, err := ask(ctx, r, func(c *chat.Chat, _ demes.Now) error {
-			takes = c.Membership().TakesKnocks()
+			takes = c.Membership().Door().TakesKnocks()
 			return nil
 		}, func(c *chat.Chat) (demes.Phase, error) {
 			if !takes {
 				return "", nil
 			}
-			return c.Phase(), nil
+			return c.Facts().Phase(), nil
 		})
 		if err != nil {
 			continue // a chat that has stopped lets nobody in
@@ -80,9 +80,9 @@ const (
 // noteKnocks stores whether the chat takes knocks, for lobby.
 func (r *runner) noteKnocks(c *chat.Chat) {
 	switch {
-	case !c.Membership().TakesKnocks():
+	case !c.Membership().Door().TakesKnocks():
 		r.knocks.Store(knocksNone)
-	case c.Phase() == demes.PhaseLobby:
+	case c.Facts().Phase() == demes.PhaseLobby:
 		r.knocks.Store(knocksLobby)
 	default:
 		r.knocks.Store(knocksLive)

@@ -15,16 +15,16 @@ type memberList struct {
 func (r *runner) noteMembers() {
 	c := r.chat
 	next := &memberList{devices: devices.Members{}}
-	if !c.Gone() || c.IsRevoked(c.Self()) && c.State().IsMember(c.Self()) { // a revoked device tells the members so
-		for d, m := range c.State().Members {
+	if !c.Facts().Gone() || c.Roster().IsRevoked(c.Facts().Self()) && c.Facts().State().IsMember(c.Facts().Self()) { // a revoked device tells the members so
+		for d, m := range c.Facts().State().Members {
 			next.devices[d] = m.Cert
 		}
-		for d := range c.State().Keepers {
+		for d := range c.Facts().State().Keepers {
 			next.devices[d] = nil
 		}
 	}
-	if !c.Gone() && !c.IsKeeper() {
-		next.vacant = c.PeopleWhoRevoked()
+	if !c.Facts().Gone() && !c.Facts().IsKeeper() {
+		next.vacant = c.Roster().PeopleWhoRevoked()
 	}
 	r.members.Store(next)
 	r.news.Wake()

@@ -69,7 +69,7 @@ func (cs calls) SendMessage(ctx context.Context, id demes.ChatID, text string, r
 func (cs calls) SendPoll(ctx context.Context, id demes.ChatID, poll demes.NewPoll, key string, options ...outbox.Option) (demes.MessageView, error) {
 	begin := &wire.Poll{Options: poll.Options, Several: poll.Several, Places: uint32(poll.Limit)}
 	return cs.send(ctx, id, key, func(c *chat.Chat, now demes.Now) (demes.EventID, error) {
-		return c.At(now).Outbox().SendPoll(poll.Question, begin, key, options...)
+		return c.At(now).Features().Polls.Send(poll.Question, begin, key, options...)
 	})
 }
 
@@ -83,7 +83,7 @@ func (cs calls) Choose(ctx context.Context, id demes.ChatID, target demes.EventI
 		if !known {
 			return demes.Problem(demes.CodeBadInput, "The message has no such option", "Choose one of the options of a poll, by its text or its number.")
 		}
-		return c.At(now).Outbox().Choose(target, option, choice.Back)
+		return c.At(now).Features().Polls.Choose(target, option, choice.Back)
 	})
 }
 
@@ -185,7 +185,7 @@ func (cs calls) Changes(ctx context.Context, id demes.ChatID) ([]demes.ChangeVie
 	return ask(ctx, r, nil, func(c *chat.Chat) ([]demes.ChangeView, error) {
 		var out []demes.ChangeView
 		for _, changes := range c.Changes().Between(c.Contents().ClearedIndex(), math.MaxUint64) {
-			out = append(out, c.Screen(changes)...)
+			out = append(out, c.Roster().Screen(changes)...)
 		}
 		return out, nil
 	})

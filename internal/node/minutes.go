@@ -24,7 +24,7 @@ func (cs calls) Minutes(ctx context.Context, id demes.ChatID, part transcript.Pa
 	var first uint64
 	var base demes.Head
 	header, err := ask(ctx, r, nil, func(c *chat.Chat) (transcript.Header, error) {
-		first, base = max(c.Log().First(), 1), c.Log().Base()
+		first, base = max(c.Facts().Log().First(), 1), c.Facts().Log().Base()
 		return transcript.Header{Chat: id.String(), Title: r.feed.Build(c).Title, People: peopleIn(c)}, nil
 	})
 	if err != nil {
@@ -78,17 +78,17 @@ func (cs calls) Minutes(ctx context.Context, id demes.ChatID, part transcript.Pa
 // leftOut counts what the user sees in a part that begins after a position, and what no log proves.
 func leftOut(c *chat.Chat, after uint64, part transcript.Part) (u transcript.Unsettled, _ error) {
 	var messages []demes.MessageView
-	for _, at := range c.Contents().AsidePositions() {
+	for _, at := range c.Contents().Aside().AsidePositions() {
 		if at >= after && (part.To == 0 || at < part.To) {
-			aside, err := c.Contents().AsideAfter(at)
+			aside, err := c.Contents().Aside().AsideAfter(at)
 			if messages = append(messages, aside...); err != nil {
 				return u, err
 			}
 		}
 	}
 	if part.To == 0 {
-		messages = append(messages, c.Contents().Unsettled()...)
-		u.Changes = c.Contents().Provisional().Changes
+		messages = append(messages, c.Views().Unsettled()...)
+		u.Changes = c.Views().Provisional().Changes
 	}
 	u.Messages = len(slices.DeleteFunc(messages, func(v demes.MessageView) bool { return v.Deleted }))
 	return u, nil
@@ -96,9 +96,9 @@ func leftOut(c *chat.Chat, after uint64, part transcript.Part) (u transcript.Uns
 
 // peopleIn names all devices that are in the chat, or were.
 func peopleIn(c *chat.Chat) (out []transcript.Person) {
-	for _, d := range c.Devices() {
-		person := transcript.Person{Device: d.String(), Name: c.PersonName(d)}
-		if cert := c.CertOf(d); cert != nil {
+	for _, d := range c.Roster().Devices() {
+		person := transcript.Person{Device: d.String(), Name: c.Roster().PersonName(d)}
+		if cert := c.Roster().CertOf(d); cert != nil {
 			person.Cert = wire.Marshal(cert)
 		}
 		out = append(out, person)

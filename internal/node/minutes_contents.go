@@ -20,7 +20,7 @@ type exported struct {
 }
 
 func chooseContents(c *chat.Chat, entries []journal.Entry, hide []uint64) exported {
-	x, deleted := exported{messages: map[demes.EventID]bool{}, amends: map[demes.EventID]uint64{}}, c.Contents().Provisional().Deleted
+	x, deleted := exported{messages: map[demes.EventID]bool{}, amends: map[demes.EventID]uint64{}}, c.Views().Provisional().Deleted
 	for _, entry := range entries {
 		e := entry.Event
 		if e == nil || e.Kind != demes.KindMessage || deleted[e.ID] || entry.Position != 0 && slices.Contains(hide, entry.Position) || !c.Contents().Counts(entry) {
@@ -29,7 +29,7 @@ func chooseContents(c *chat.Chat, entries []journal.Entry, hide []uint64) export
 		if _, err := wire.OpenContent(e, e.Plain); err != nil {
 			continue
 		}
-		standing, edited := c.Contents().InForce(entry)
+		standing, edited := c.Views().InForce(entry)
 		x.messages[e.ID] = edited
 		for _, amend := range standing {
 			if amend.Hash == (demes.Hash{}) { // it is pending, or set aside

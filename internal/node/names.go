@@ -20,7 +20,7 @@ func (n *Node) Rename(ctx context.Context, name string) error {
 	var problems []error
 	for _, r := range n.runners() {
 		problems = append(problems, r.act(ctx, func(c *chat.Chat, now demes.Now) error {
-			for _, m := range c.State().Members {
+			for _, m := range c.Facts().State().Members {
 				if m.Account == n.me.Account && m.Name != n.me.Name() {
 					return r.tellName(now, n.addresses())
 				}
@@ -34,7 +34,7 @@ func (n *Node) Rename(ctx context.Context, name string) error {
 // tellName tells the chat the name that the user has chosen, unless that is under way.
 func (r *runner) tellName(now demes.Now, addresses []string) error {
 	c, chosen := r.chat, r.me.ChosenName()
-	if r.toldName == chosen.GetChosenMs() || !c.State().IsMember(c.Self()) || c.Phase() == demes.PhaseLeft || c.Phase() == demes.PhaseRemoved {
+	if r.toldName == chosen.GetChosenMs() || !c.Facts().State().IsMember(c.Facts().Self()) || c.Facts().Phase() == demes.PhaseLeft || c.Facts().Phase() == demes.PhaseRemoved {
 		return nil
 	}
 	err := c.At(now).Outbox().TellName(chosen, addresses)
@@ -47,7 +47,7 @@ func (r *runner) tellName(now demes.Now, addresses []string) error {
 // compareNames takes the chat's name of the user if it is newer than the profile's, and otherwise tells the
 // chat the profile's. A name with which the user has joined this chat since stays.
 func (r *runner) compareNames(now demes.Now) {
-	own, there, me := r.me.ChosenName(), r.chat.ChosenName(r.me.Account), r.chat.State().Members[r.me.Device]
+	own, there, me := r.me.ChosenName(), r.chat.Roster().ChosenName(r.me.Account), r.chat.Facts().State().Members[r.me.Device]
 	switch {
 	case there.GetChosenMs() > own.GetChosenMs():
 		if r.me.ChooseName(there.GetName(), there.GetChosenMs()) == nil { // otherwise in the next turn
@@ -55,7 +55,7 @@ func (r *runner) compareNames(now demes.Now) {
 			r.profileChanged()
 		}
 	case me == nil || own.GetChosenMs() <= me.SinceMs:
-	case me.Name != own.GetName() || r.chat.Name(r.me.Device) != own.GetName():
+	case me.Name != own.GetName() || r.chat.Roster().Name(r.me.Device) != own.GetName():
 		_ = r.tellName(now, me.Addresses) // the chat takes nothing now: in the next turn
 	case there.GetChosenMs() == own.GetChosenMs():
 		r.toldName = 0 // news of addresses that was written meanwhile still has the old name

@@ -30,7 +30,7 @@ func (o offerer) Status(ctx context.Context, id demes.ChatID, key [32]byte, invi
 		switch why := c.Membership().Cancelled(key); {
 		case why == nil:
 			return invites.Valid, nil
-		case why.GetRemoval() && !c.WasRemoved(invited) && c.State().MayInvite(c.Self()):
+		case why.GetRemoval() && !c.Roster().WasRemoved(invited) && c.Facts().State().MayInvite(c.Facts().Self()):
 			return invites.Renewable, nil
 		}
 		return invites.Cancelled, nil

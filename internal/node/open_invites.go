@@ -31,14 +31,14 @@ func (cs calls) Invites(ctx context.Context, id demes.ChatID) ([]demes.OpenInvit
 		c.At(now) // a quiet chat has not looked at the clock for long
 		return nil
 	}, func(c *chat.Chat) (out []demes.OpenInviteView, _ error) {
-		if c.Gone() {
+		if c.Facts().Gone() {
 			return nil, nil // it does not hear what becomes of them
 		}
 		for _, i := range c.Membership().Invites() {
 			out = append(out, demes.OpenInviteView{
-				ID: invites.ID(i.Key), By: demes.Peer{Device: i.Author.String(), Name: c.Name(i.Author)}, UsesLeft: int(i.UsesLeft),
+				ID: invites.ID(i.Key), By: demes.Peer{Device: i.Author.String(), Name: c.Roster().Name(i.Author)}, UsesLeft: int(i.UsesLeft),
 				ExpiresAt: time.UnixMilli(i.NotAfter).UTC(), History: i.History, Keeper: i.Keeper,
-				For: named[i.Key], CanCancel: c.Membership().MayRevoke(c.Self(), i.Author),
+				For: named[i.Key], CanCancel: c.Membership().MayRevoke(c.Facts().Self(), i.Author),
 			})
 		}
 		return out, nil

@@ -42,7 +42,7 @@ func (a *announcer) share(ctx context.Context, r *runner, own []demes.DeviceID) 
 // forNewDevice is forOwnDevice, but nil for a device that was in the chat before.
 func (r *runner) forNewDevice(ctx context.Context, device demes.DeviceID) *wire.AddedChat {
 	former, err := ask(ctx, r, nil, func(c *chat.Chat) (bool, error) {
-		_, was := c.State().Gone[device]
+		_, was := c.Facts().State().Gone[device]
 		return was, nil
 	})
 	if err != nil || former {

@@ -52,7 +52,7 @@ func (n *Node) SetPicture(photo []byte) error {
 // otherwise tells the chat the profile's. A chat that the user has not accepted is told nothing.
 func (r *runner) comparePortraits(now demes.Now) {
 	own, ownMs := r.portraits.Get()
-	there := r.chat.Contents().Portrait(r.me.Account)
+	there := r.chat.Metadata().Portrait(r.me.Account)
 	times := [2]int64{ownMs, there.GetChosenMs()}
 	switch {
 	case ownMs == there.GetChosenMs() || times == r.compared:
@@ -63,7 +63,7 @@ func (r *runner) comparePortraits(now demes.Now) {
 		r.compared = times
 		r.profileChanged()
 	case ownMs == 0 || len(own) == 0 && there == nil:
-	case r.chat.Phase() == demes.PhaseLive && !r.chat.IsSilent() && r.chat.At(now).Outbox().SetPortrait(own, ownMs) == nil:
+	case r.chat.Facts().Phase() == demes.PhaseLive && !r.chat.Roster().IsSilent() && r.chat.At(now).Metadata().SetPortrait(own, ownMs) == nil:
 		r.compared = times
 	}
 }

@@ -122,7 +122,7 @@ func (p *publisher) look() {
 	}
 	for _, r := range p.runners() {
 		r.inbox.putCall(&call{done: make(chan struct{}), do: func(c *chat.Chat, now demes.Now) error {
-			me := c.State().Members[p.me.Device]
+			me := c.Facts().State().Members[p.me.Device]
 			if me == nil || !lacks(me.Addresses, addresses) && (what == newPlaces || !lacks(addresses, me.Addresses)) {
 				return nil
 			}

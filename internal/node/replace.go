@@ -24,7 +24,7 @@ func (cs *chats) replace(ctx context.Context, old *runner, c *chat.Chat, stayed 
 		err = c.Inherit(saved, stayed)
 	}
 	if err == nil {
-		r := newRunner(cs.services, c.ChatID(), c)
+		r := newRunner(cs.services, c.Facts().ChatID(), c)
 		r.files.restore(saved) // the files of an earlier membership go with their messages
 		if stayed {
 			r.keys.restore(saved)

@@ -260,7 +260,7 @@ func (r *runner) turn() (did bool) {
 		if !any {
 			r.tellDesk()
 			r.visits.start(r, r.chat.Recovery().Visits())
-			if r.feed.Update(r.chat); r.chat.Err() == nil { // otherwise the next output says so
+			if r.feed.Update(r.chat); r.chat.Facts().Err() == nil { // otherwise the next output says so
 				return did
 			}
 		}
@@ -270,7 +270,7 @@ func (r *runner) turn() (did bool) {
 // apply hands the chat its inputs.
 func (r *runner) apply(now demes.Now, beats []links.Beat) {
 	r.tellRevoked(now)
-	r.chat.SetPower(now, r.power.get())
+	r.chat.Links().SetPower(now, r.power.get())
 	r.contacts.tellBeats(r.chat, now, beats) // they are older than any change of the links
 	changed := r.contacts.tellChanges(r.chat, now)
 	frames := r.expected
@@ -465,8 +465,8 @@ func (r *runner) finish() {
 	for len(r.calls) > 0 {
 		c := r.calls[0]
 		if c.err == nil && c.answer != nil {
-			if c.err = c.answer(r.chat); r.chat.Err() != nil {
-				c.err = unreadable(r.chat.Err())
+			if c.err = c.answer(r.chat); r.chat.Facts().Err() != nil {
+				c.err = unreadable(r.chat.Facts().Err())
 			}
 		}
 		r.calls = r.calls[1:]

@@ -136,7 +136,7 @@ type load struct {
 
 // count brings the node's numbers up to date after a turn.
 func (r *runner) count() {
-	if r.broken != nil || r.chat.Gone() {
+	if r.broken != nil || r.chat.Facts().Gone() {
 		r.setLoad(load{})
 		return
 	}
@@ -145,9 +145,9 @@ func (r *runner) count() {
 
 // watchHost counts what has become of the host, and returns the chat's load.
 func (r *runner) watchHost(c *chat.Chat) load {
-	now := load{outbox: int64(len(c.Outbox().Unsigned())), pending: int64(c.Pending().Len())}
+	now := load{outbox: int64(len(c.Outbox().Unsigned())), pending: int64(c.Facts().Pending().Len())}
 	s := &r.share
-	host, known := c.CurrentHost()
+	host, known := c.Hosts().CurrentHost()
 	if !known {
 		if now.hostless = 1; s.lostAt == 0 && !s.host.IsZero() {
 			s.lostAt = r.now().Mono

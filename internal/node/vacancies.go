@@ -48,14 +48,14 @@ func (a *announcer) offerPlace(ctx context.Context, r *runner, to wire.AccountDe
 
 // placeFor returns what another person's device needs to join the chat; nil if it has left the chat before.
 func (r *runner) placeFor(c *chat.Chat, to wire.AccountDevice) *wire.AddedChat {
-	if _, was := c.State().Gone[to.Device]; was || c.Gone() || c.HasRevoked(to) {
+	if _, was := c.Facts().State().Gone[to.Device]; was || c.Facts().Gone() || c.Roster().HasRevoked(to) {
 		return nil
 	}
 	view := c.View()
-	place := &wire.AddedChat{Chat: r.id[:], Suite: uint32(c.State().Suite), Title: view.Title, Contacts: r.linkContacts(c, maxLinkContacts)}
+	place := &wire.AddedChat{Chat: r.id[:], Suite: uint32(c.Facts().State().Suite), Title: view.Title, Contacts: r.linkContacts(c, maxLinkContacts)}
 	var others []demes.PersonView
 	for _, one := range place.Contacts {
-		m := c.State().Members[wire.Device(one.GetDevice())]
+		m := c.Facts().State().Members[wire.Device(one.GetDevice())]
 		if m.Account == to.Account {
 			continue
 		}

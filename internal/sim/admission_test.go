@@ -30,7 +30,7 @@ func splitOff(t *testing.T, w *World, n *Node, with ...*Node) {
 	w.Partition(side...)
 	w.Run(5_000)
 	continues(t, n, slices.DeleteFunc(others(w, n), func(other *Node) bool { return slices.Contains(with, other) })...)
-	awaits(t, w, 60_000, n.Name+" hosts a new line", func() bool { return n.chat.State().Head.Line != 0 && n.chat.IsHost() })
+	awaits(t, w, 60_000, n.Name+" hosts a new line", func() bool { return n.chat.Facts().State().Head.Line != 0 && n.chat.IsHost() })
 }
 
 // admittedApart is a chat of five whose last member has gone on alone, and has let a newcomer in.
@@ -47,7 +47,7 @@ func admittedApart(t *testing.T, seed uint64, bugs planted.Bugs) (w *World, late
 
 // isBack reports whether a node is a member in the first line, by its own state and the founder's.
 func (n *Node) isBack() bool {
-	return in(n) && n.chat.State().Head.Line == 0 && n.isMember(n.world.Nodes[0].chat) && n.world.Settled()
+	return in(n) && n.chat.Facts().State().Head.Line == 0 && n.isMember(n.world.Nodes[0].chat) && n.world.Settled()
 }
 
 func TestANewcomerOfAnAbandonedLineNeedsNoInvite(t *testing.T) {
@@ -64,13 +64,13 @@ func TestAnAdmissionThatMissedARemovalOnlyKnocks(t *testing.T) {
 	w, late := admittedApart(t, 12, lan.Planted)
 	founder, x := w.Nodes[0], w.Nodes[3]
 	removes(t, founder, x)
-	awaits(t, w, 60_000, "the removal", func() bool { return !founder.chat.State().IsMember(x.ID) })
+	awaits(t, w, 60_000, "the removal", func() bool { return !founder.chat.Facts().State().IsMember(x.ID) })
 	w.Partition()
 	knocks := func() bool {
 		return late.chat.View().Apart != nil && late.chat.View().Apart.Step == demes.ApartKnocking
 	}
 	awaits(t, w, 60_000, "the newcomer knocks", knocks)
-	if w.Run(30_000); !knocks() || slices.ContainsFunc(others(w, late), func(n *Node) bool { return n.chat.State().IsMember(late.ID) }) {
+	if w.Run(30_000); !knocks() || slices.ContainsFunc(others(w, late), func(n *Node) bool { return n.chat.Facts().State().IsMember(late.ID) }) {
 		t.Fatalf("the newcomer does not wait at the door\n%s", w.Describe())
 	}
 	if !w.usersUntil(60_000, late.isBack) {
@@ -83,7 +83,7 @@ func TestWhoReturnedInAnAbandonedLineNeedsNoNewLink(t *testing.T) {
 	w := amongStrangers(t, 13, 5, lan.Planted)
 	back, door := w.Nodes[3], w.Nodes[4]
 	back.input(func() { _ = back.chat.Leave(back.clock()) })
-	awaits(t, w, 30_000, "it has left", func() bool { return !door.chat.State().IsMember(back.ID) && w.Settled() })
+	awaits(t, w, 30_000, "it has left", func() bool { return !door.chat.Facts().State().IsMember(back.ID) && w.Settled() })
 	splitOff(t, w, door, back)
 	back.life++
 	back.chat, back.writing, back.inbox = nil, nil, nil
@@ -103,14 +103,14 @@ func TestWhoEntersAgainGetsTheMessagesInBetween(t *testing.T) {
 		t.Run(fmt.Sprint("in a new line: ", continued), func(t *testing.T) {
 			w := amongStrangers(t, 14, 3, lan.Planted)
 			a, b, away := w.Nodes[0], w.Nodes[1], w.Nodes[2]
-			from := away.chat.State().Head.Index
+			from := away.chat.Facts().State().Head.Index
 			w.Partition(away.index)
 			_ = a.Say("first in between")
 			awaits(t, w, 20_000, "two go on", func() bool { return settledTexts(a)["first in between"] })
 			if continued {
 				b.Crash()
 				splitOff(t, w, a, b)
-				from = a.chat.Lines().Known[a.chat.State().Head.Line].Base.Index // no state of that line is earlier
+				from = a.chat.Facts().Lines().Known[a.chat.Facts().State().Head.Line].Base.Index // no state of that line is earlier
 				startAll(t, []*Node{b})
 			}
 			_ = a.Say("second in between")
@@ -135,14 +135,14 @@ func TestWhoMissedTheEndOfItsLeavingComesToRest(t *testing.T) {
 	gone := others(w, host)[0]
 	w.withhold(func(_ *Node, f session.Outgoing) bool { return f.To == gone.ID })
 	gone.input(func() { _ = gone.chat.Leave(gone.clock()) })
-	awaits(t, w, 60_000, "the others take it out", func() bool { return !host.chat.State().IsMember(gone.ID) })
-	awaits(t, w, 60_000, "it is told", func() bool { return gone.chat.Dismissed() })
+	awaits(t, w, 60_000, "the others take it out", func() bool { return !host.chat.Facts().State().IsMember(gone.ID) })
+	awaits(t, w, 60_000, "it is told", func() bool { return gone.chat.Facts().Dismissed() })
 	for _, when := range []string{"at first", "after a restart"} {
-		if !gone.chat.State().IsMember(gone.ID) {
+		if !gone.chat.Facts().State().IsMember(gone.ID) {
 			t.Fatal("it has missed nothing")
 		}
-		if v := gone.chat.View(); !gone.chat.Gone() || v.Phase != demes.PhaseLeft || v.Apart != nil || len(v.CanContinue) > 0 {
-			t.Errorf("%s it is %s, gone: %v, with the step %+v and the offer %v", when, v.Phase, gone.chat.Gone(), v.Apart, v.CanContinue)
+		if v := gone.chat.View(); !gone.chat.Facts().Gone() || v.Phase != demes.PhaseLeft || v.Apart != nil || len(v.CanContinue) > 0 {
+			t.Errorf("%s it is %s, gone: %v, with the step %+v and the offer %v", when, v.Phase, gone.chat.Facts().Gone(), v.Apart, v.CanContinue)
 		}
 		if err := w.fallSilent(); err != nil {
 			t.Fatalf("%s: %v", when, err)
@@ -161,20 +161,20 @@ func (n *Node) pleads(door *Node, admission *wire.Admission) bool {
 		if returns {
 			ask = n.request(w.inviteKey(fmt.Appendf(nil, "own key %08d", w.now)))
 		}
-		ask.Returns, ask.Card = returns, cardOf(n, door.chat.Found(), 5)
+		ask.Returns, ask.Card = returns, cardOf(n, door.chat.Facts().Found(), 5)
 		ask.Card.Admission = admission
 		for range 6 {
 			door.input(func() { door.chat.Ask(door.clock(), n.ID, "203.0.113.1", ask) })
 			w.Run(500)
 		}
 	}
-	return door.chat.State().IsMember(n.ID)
+	return door.chat.Facts().State().IsMember(n.ID)
 }
 
 func TestAFalseAdmissionLetsNobodyIn(t *testing.T) {
 	w := amongStrangers(t, 16, 4, lan.Planted)
 	founder, member, x, late := w.Nodes[0], w.Nodes[1], w.Nodes[3], w.addLate(2)
-	old := x.chat.Membership().Admission()
+	old := x.chat.Membership().Door().Admission()
 	if old == nil {
 		t.Fatal("a member has no admission")
 	}
@@ -182,9 +182,9 @@ func TestAFalseAdmissionLetsNobodyIn(t *testing.T) {
 	founder.input(func() {
 		_ = founder.chat.At(founder.clock()).Outbox().SetSettings(demes.SettingsView{AdminsInvite: true})
 	})
-	awaits(t, w, 20_000, "the removal", func() bool { return !founder.chat.State().IsMember(x.ID) && w.Settled() })
+	awaits(t, w, 20_000, "the removal", func() bool { return !founder.chat.Facts().State().IsMember(x.ID) && w.Settled() })
 	signs := func(by, of *Node) *wire.Admission { // in a line that has all of this log
-		head := founder.chat.State().Head
+		head := founder.chat.Facts().State().Head
 		raw, line := (&villain{Node: by}).continuation(0, head, by.ID)
 		return wire.SealAdmission(by.key, &wire.AdmissionBody{Chat: w.Chat[:], Device: of.ID[:], Line: line, SinceIndex: head.Index + 2, Continuations: [][]byte{raw}})
 	}
@@ -217,16 +217,16 @@ func TestAFalseAdmissionLetsNobodyIn(t *testing.T) {
 func pleadAfterRemoval(t *testing.T, seed uint64, bugs planted.Bugs) error {
 	w := amongStrangers(t, seed, 5, bugs)
 	founder, x, apart := w.Nodes[0], w.Nodes[3], w.Nodes[4]
-	old, second, door := x.chat.Membership().Admission(), w.again(x), w.addLate(1)[0]
+	old, second, door := x.chat.Membership().Door().Admission(), w.again(x), w.addLate(1)[0]
 	splitOff(t, w, apart, second)
 	w.oneDoor = true
 	w.comesIn(second, nil, apart.index)
 	awaits(t, w, 20_000, "the further device is in", func() bool { return in(second) })
-	admission := second.chat.Membership().Admission()
+	admission := second.chat.Membership().Door().Admission()
 	apart.Crash()
 	second.Crash()
 	removes(t, founder, x)
-	awaits(t, w, 60_000, "the removal", func() bool { return !founder.chat.State().IsMember(x.ID) })
+	awaits(t, w, 60_000, "the removal", func() bool { return !founder.chat.Facts().State().IsMember(x.ID) })
 	w.welcoming = func(base *wire.Base) { base.Removals = nil } // as 2b75ff3 sends it
 	w.comesInAt(door, founder)
 	if x.pleads(door, old) || second.pleads(door, admission) {

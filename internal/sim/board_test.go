@@ -15,18 +15,18 @@ func overstep(t *testing.T, seed uint64, bugs planted.Bugs) error {
 	w := live(t, seed, 3, net)
 	founder, member := w.Nodes[0], w.Nodes[1]
 	_ = founder.Say("news")
-	founder.input(func() { _ = founder.chat.At(founder.clock()).Outbox().SetAdminsPost(true) })
+	founder.input(func() { _ = founder.chat.At(founder.clock()).Metadata().SetAdminsPost(true) })
 	w.Run(2_000)
 	var last demes.EventID
 	send := func(kind demes.Kind, content *wire.MessageContent) {
-		plain, _ := wire.PutContent(member.chat.Config().Salt(), content)
+		plain, _ := wire.PutContent(member.chat.Facts().Config().Salt(), content)
 		member.input(func() { last, _ = member.chat.At(member.clock()).Outbox().Submit(kind, plain, "") })
 	}
 	send(demes.KindAmend, &wire.MessageContent{Amend: wire.PinAmend(founder.Sent[0], true)})
 	send(demes.KindAmend, &wire.MessageContent{Amend: wire.BoardAmend(&wire.BoardChange{Kind: &wire.BoardChange_Description{Description: "mine"}})})
 	send(demes.KindAmend, &wire.MessageContent{Amend: wire.BoardAmend(&wire.BoardChange{Kind: &wire.BoardChange_AdminsPost{}})})
 	send(demes.KindMessage, &wire.MessageContent{Text: "out of turn"})
-	if !w.Until(20_000, func() bool { return w.Settled() && founder.chat.State().Position == 2 }) {
+	if !w.Until(20_000, func() bool { return w.Settled() && founder.chat.Facts().State().Position == 2 }) {
 		t.Fatalf("the member's events have not settled: %v\n%s", w.Err(), w.Describe())
 	}
 	for _, n := range others(w, member) {

@@ -70,7 +70,7 @@ func expenseOf(t *testing.T, members int, pace int64) (cost expense) {
 	}
 	verified := func() (sum int) {
 		for _, n := range w.Nodes {
-			sum += n.chat.Verified()
+			sum += n.chat.Verifier().Verified()
 		}
 		return sum
 	}

@@ -52,7 +52,7 @@ func TestWhatIsSaidLeavesSealed(t *testing.T) {
 	does(author, func(c *chat.Chat, now demes.Now) error { return c.At(now).Outbox().Edit(target, "another canary") })
 	w.check.texts[target] = append(w.check.texts[target], "another canary")
 	settle(t, w, 15_000)
-	does(w.Nodes[0], func(c *chat.Chat, now demes.Now) error { return c.At(now).Outbox().Retitle("the canary's chat") })
+	does(w.Nodes[0], func(c *chat.Chat, now demes.Now) error { return c.At(now).Metadata().Retitle("the canary's chat") })
 	late := w.addLate(1)[0]
 	w.JoinBy(late.index, 0, secret)
 	w.Host().Crash()

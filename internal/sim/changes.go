@@ -13,17 +13,17 @@ import (
 // same, from where they may read.
 func (c *checker) sameChanges(members []*Node) {
 	for _, whole := range members {
-		if whole.chat.Log().First() > 1 || whole.chat.View().History != nil || whole.writing != nil {
+		if whole.chat.Facts().Log().First() > 1 || whole.chat.View().History != nil || whole.writing != nil {
 			continue
 		}
 		want := c.changesOf(whole)
 		for _, n := range members {
-			if n.chat.State().Head != whole.chat.State().Head || n.chat.View().History != nil {
+			if n.chat.Facts().State().Head != whole.chat.Facts().State().Head || n.chat.View().History != nil {
 				continue
 			}
-			after := max(n.chat.Log().First(), 1) - 1
-			got := maps.Collect(n.chat.Changes().Between(after, n.chat.State().Head.Index+1<<20))
-			for index := after + 1; index <= n.chat.State().Head.Index; index++ {
+			after := max(n.chat.Facts().Log().First(), 1) - 1
+			got := maps.Collect(n.chat.Changes().Between(after, n.chat.Facts().State().Head.Index+1<<20))
+			for index := after + 1; index <= n.chat.Facts().State().Head.Index; index++ {
 				if len(got[index])+len(want[index]) > 0 && !reflect.DeepEqual(got[index], want[index]) && !n.awaitsAmend(index) && !whole.awaitsAmend(index) {
 					c.fail("%s shows entry %d as %q, and the log of %s says %q", n.Name, index, sentences(got[index]), whole.Name, sentences(want[index]))
 				}
@@ -53,7 +53,7 @@ func (c *checker) changesOf(n *Node) map[uint64][]demes.ChangeView {
 		all[stored.Index], _ = now.Apply(&stored, position)
 		position = max(position, stored.Position)
 	}
-	if state := memberlog.Of(n.chat.State()); !maps.Equal(now.Devices, state.Devices) || now.TimerMs != state.TimerMs {
+	if state := memberlog.Of(n.chat.Facts().State()); !maps.Equal(now.Devices, state.Devices) || now.TimerMs != state.TimerMs {
 		c.fail("the changes of %s lead to %+v, and its state has %+v", n.Name, now, state)
 	}
 	return all

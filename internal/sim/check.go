@@ -129,7 +129,7 @@ func (n *Node) stores(id demes.EventID) bool {
 
 // isMember reports whether a node is a member by the state of its chat.
 func (n *Node) isMember(of *chat.Chat) bool {
-	m := of.State().Members[n.ID]
+	m := of.Facts().State().Members[n.ID]
 	return m != nil && !m.Leaving
 }
 
@@ -197,8 +197,8 @@ func (c *checker) auditAll(n *Node) {
 		seen[id.Device] = id.Seq
 		left[id.Device] = left[id.Device] || s.Event.Kind == demes.KindLeave || s.Void == ledger.VoidFork
 		for _, m := range s.Event.After {
-			_, was := n.chat.State().Gone[m.Device]
-			if author := n.chat.State().Members[m.Device]; author == nil && !was || author != nil && author.SinceIndex > s.Index {
+			_, was := n.chat.Facts().State().Gone[m.Device]
+			if author := n.chat.Facts().State().Members[m.Device]; author == nil && !was || author != nil && author.SinceIndex > s.Index {
 				continue // it joined in another line, and was no member of this one yet
 			}
 			if whole && seen[m.Device] < m.Seq && !left[m.Device] && !c.world.removed[m.Device] {
@@ -210,7 +210,7 @@ func (c *checker) auditAll(n *Node) {
 
 // look checks what a node shows after a turn.
 func (c *checker) look(n *Node) {
-	f := n.chat.State()
+	f := n.chat.Facts().State()
 	last := c.heads[n]
 	if f.Head.Line == last.Line && f.Head.Index < last.Index && !c.lied && !c.misled[n] {
 		c.broke(S8, "the head of %s went from %s back to %s", n.Name, last, f.Head)
@@ -242,10 +242,10 @@ func (c *checker) look(n *Node) {
 // same, and none is ever left for another of its number (B5).
 func (c *checker) sameKeys(n *Node) {
 	epoch, secret := n.chat.Keys().Authenticator()
-	if secret == nil || epoch != n.chat.State().Epoch {
+	if secret == nil || epoch != n.chat.Facts().State().Epoch {
 		return
 	}
-	group := string(n.chat.State().GroupState())
+	group := string(n.chat.Facts().State().GroupState())
 	if have, was := c.keys[group]; was && have != string(secret) {
 		c.broke(B5, "%s has other keys in epoch %d than another", n.Name, epoch)
 	}
@@ -268,7 +268,7 @@ func (c *checker) unread(n *Node) string {
 		if view.Text != "" {
 			c.broke(B2, "%s shows %s as %q, not one of %q", n.Name, name, view.Text, want)
 		}
-		whileOut := n.isMember(n.chat) && s.Index < n.chat.State().MayReadFrom(n.ID) // it may have settled that as it left
+		whileOut := n.isMember(n.chat) && s.Index < n.chat.Facts().State().MayReadFrom(n.ID) // it may have settled that as it left
 		if whileOut || !c.readable(s.Event.ID) {
 			continue
 		}
@@ -281,15 +281,15 @@ func (c *checker) unread(n *Node) string {
 // If the author has gone before anybody could read it, nobody can.
 func (c *checker) readable(id demes.EventID) bool {
 	return slices.ContainsFunc(c.world.members(), func(n *Node) bool {
-		entry, _, _ := n.disk.Event(n.chat.ChatID(), id)
+		entry, _, _ := n.disk.Event(n.chat.Facts().ChatID(), id)
 		return entry.Index != 0 && n.shows(id).Text != ""
 	})
 }
 
 // shows is an event as the node shows it to its user.
 func (n *Node) shows(id demes.EventID) demes.MessageView {
-	entry, _, _ := n.disk.Event(n.chat.ChatID(), id)
-	return n.chat.Contents().Message(entry)
+	entry, _, _ := n.disk.Event(n.chat.Facts().ChatID(), id)
+	return n.chat.Views().Message(entry)
 }
 
 // reopened checks that a restart remembers everything that the device has signed, and all that
@@ -299,7 +299,7 @@ func (c *checker) reopened(n *Node, opened *chat.Chat) {
 		return
 	}
 	saved := n.disk.Load() // anew: the chat may have changed what it was given
-	last, _ := opened.Pending().End(opened.State(), n.ID)
+	last, _ := opened.Facts().Pending().End(opened.Facts().State(), n.ID)
 	for _, e := range saved.Tail {
 		if e.ID.Device == n.ID && e.ID.Seq > last {
 			c.broke(S6, "%s forgot its event %d at a restart; the last one that it remembers is %d", n.Name, e.ID.Seq, last)
@@ -322,11 +322,11 @@ func (c *checker) crashed(n *Node) {
 func (w *World) furthest() (far *Node) {
 	in, up := map[uint64]int{}, w.Up()
 	for _, n := range up {
-		in[n.chat.State().Head.Line]++
+		in[n.chat.Facts().State().Head.Line]++
 	}
 	var head demes.Head
 	for _, n := range up {
-		f := n.chat.State()
+		f := n.chat.Facts().State()
 		if far == nil || in[f.Head.Line] > in[head.Line] || in[f.Head.Line] == in[head.Line] && f.Head.Index > head.Index {
 			far, head = n, f.Head
 		}
@@ -339,7 +339,7 @@ func (w *World) furthest() (far *Node) {
 func (w *World) members() (out []*Node) {
 	far := w.furthest()
 	for _, n := range w.Up() {
-		if m := far.chat.State().Members[n.ID]; m != nil && !m.Leaving && !far.left(n) {
+		if m := far.chat.Facts().State().Members[n.ID]; m != nil && !m.Leaving && !far.left(n) {
 			out = append(out, n)
 		}
 	}
@@ -361,7 +361,7 @@ func (n *Node) left(other *Node) bool {
 func (w *World) Settled() bool {
 	up := w.members()
 	for _, n := range up {
-		if n.writing != nil || n.chat.State().Head != up[0].chat.State().Head || len(w.check.own[n]) > 0 || len(n.chat.Contents().Unsettled()) > 0 {
+		if n.writing != nil || n.chat.Facts().State().Head != up[0].chat.Facts().State().Head || len(w.check.own[n]) > 0 || len(n.chat.Views().Unsettled()) > 0 {
 			return false
 		}
 	}
@@ -426,7 +426,7 @@ func buildsOnTheLost(members []*Node, id demes.EventID, seen map[demes.EventID]b
 		}
 	}
 	return slices.ContainsFunc(needs, func(need demes.EventID) bool {
-		if author := members[0].chat.State().Members[need.Device]; author == nil || need.Seq <= author.LastSeq || seen[need] {
+		if author := members[0].chat.Facts().State().Members[need.Device]; author == nil || need.Seq <= author.LastSeq || seen[need] {
 			return false
 		}
 		seen[need] = true
@@ -448,7 +448,7 @@ func (w *World) Describe() (out string) {
 		}
 		epoch, _ := n.chat.Keys().Authenticator()
 		out += fmt.Sprintf("%s %s %s head %s host %s term %d, %d unsettled, %d of its own not seen settled, keys %s of epoch %d in %d, unread %q, problem %v\n",
-			n.Name, v.Phase, v.Mode, n.chat.State().Head, host, v.Term, len(n.chat.Contents().Unsettled()), len(w.check.own[n]),
+			n.Name, v.Phase, v.Mode, n.chat.Facts().State().Head, host, v.Term, len(n.chat.Views().Unsettled()), len(w.check.own[n]),
 			v.Keys.State, epoch, v.Epoch, w.check.unread(n), v.Problem)
 		if v.Apart != nil || len(v.CanContinue) > 0 {
 			out += fmt.Sprintf("    its page: %+v, continue without %v\n", v.Apart, v.CanContinue)
@@ -463,8 +463,8 @@ func (w *World) Describe() (out string) {
 // describePeers says who votes, as a node knows it, and whom the others follow.
 func (w *World) describePeers(n *Node) (out string) {
 	for _, other := range w.Nodes {
-		p := n.chat.Peers()[other.ID]
-		votes, member := slices.Contains(n.chat.State().Council, other.ID), n.chat.State().Members[other.ID] != nil
+		p := n.chat.Peers().All()[other.ID]
+		votes, member := slices.Contains(n.chat.Facts().State().Council, other.ID), n.chat.Facts().State().Members[other.ID] != nil
 		if !votes && !member {
 			continue
 		}

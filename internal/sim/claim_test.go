@@ -22,7 +22,7 @@ func TestAClaimAloneMakesNobodyHost(t *testing.T) {
 	var voters []*Node
 	var liar *Node
 	for _, n := range w.Nodes {
-		if slices.Contains(w.Nodes[0].chat.State().Council, n.ID) {
+		if slices.Contains(w.Nodes[0].chat.Facts().State().Council, n.ID) {
 			voters = append(voters, n)
 		} else {
 			liar = n
@@ -33,13 +33,13 @@ func TestAClaimAloneMakesNobodyHost(t *testing.T) {
 	voters[1].Crash()
 	w.Run(5_000)
 	victim := voters[2]
-	before, order := victim.chat.State().Head, v.order(victim, v.made(3))
+	before, order := victim.chat.Facts().State().Head, v.order(victim, v.made(3))
 	for range 2_000 {
 		v.claim(victim, v.fold.Term+5)
 		v.say(victim, order)
 		w.Run(5)
 	}
-	if now := victim.chat.State().Head; now != before {
+	if now := victim.chat.Facts().State().Head; now != before {
 		t.Errorf("%s settled %s by the word of one member", victim.Name, now)
 	}
 }
@@ -61,7 +61,7 @@ func aloneWithALiar(t *testing.T, seed uint64) {
 	w.Run(5_000)
 	var voters []*Node
 	for _, n := range w.Nodes {
-		if slices.Contains(w.Nodes[0].chat.State().Council, n.ID) {
+		if slices.Contains(w.Nodes[0].chat.Facts().State().Council, n.ID) {
 			voters = append(voters, n)
 		}
 	}
@@ -75,13 +75,13 @@ func aloneWithALiar(t *testing.T, seed uint64) {
 		}
 	}
 	w.Run(9_000)
-	before, order := victim.chat.State().Head, v.order(victim, v.made(3))
+	before, order := victim.chat.Facts().State().Head, v.order(victim, v.made(3))
 	for range 2_000 {
 		v.claim(victim, v.fold.Term+5)
 		v.say(victim, order)
 		w.Run(5)
 	}
-	if victim.chat.State().Head == before {
+	if victim.chat.Facts().State().Head == before {
 		t.Fatal("the liar told nothing: this shows nothing")
 	}
 	for _, n := range honest {
@@ -91,7 +91,7 @@ func aloneWithALiar(t *testing.T, seed uint64) {
 	}
 	together := func() bool {
 		for _, n := range honest {
-			if n.chat.State().Head != honest[0].chat.State().Head || n.chat.Mode() != "settled" {
+			if n.chat.Facts().State().Head != honest[0].chat.Facts().State().Head || n.chat.Facts().Mode() != "settled" {
 				return false
 			}
 		}
@@ -128,19 +128,19 @@ func TestWhoAloneConvictsAHostFindsBack(t *testing.T) {
 	}
 	_ = witness.Say("is it ten?")
 	settle(t, w, 10_000)
-	told := witness.chat.Beat()
-	told.Head = wire.PutHead(judge.chat.State().Head)
+	told := witness.chat.Links().Beat()
+	told.Head = wire.PutHead(judge.chat.Facts().State().Head)
 	told.Head.Hash = make([]byte, 32)
-	judge.input(func() { judge.chat.Heard(judge.clock(), witness.ID, wire.SlowBeat, told) })
-	alone := func() bool { return judge.chat.State().Head.Line != 0 && judge.chat.Raft().IsHost() }
-	if !w.Until(30_000, alone) || len(judge.chat.Lies()) == 0 {
+	judge.input(func() { judge.chat.Links().Heard(judge.clock(), witness.ID, wire.SlowBeat, told) })
+	alone := func() bool { return judge.chat.Facts().State().Head.Line != 0 && judge.chat.Hosts().Raft().IsHost() }
+	if !w.Until(30_000, alone) || len(judge.chat.Hosts().Lies()) == 0 {
 		t.Fatalf("%s has not convicted the host: this shows nothing\n%s", judge.Name, w.Describe())
 	}
 	w.Partition(judge.index)
 	for _, turn := range [][2]*Node{{host, witness}, {witness, host}} {
 		from, to := turn[0], turn[1]
 		from.input(func() { _ = from.chat.At(from.clock()).Hosting().Handover(&to.ID) })
-		if !w.Until(20_000, func() bool { return to.chat.Raft().IsHost() }) {
+		if !w.Until(20_000, func() bool { return to.chat.Hosts().Raft().IsHost() }) {
 			t.Fatalf("%s does not host\n%s", to.Name, w.Describe())
 		}
 		w.Run(3_000)
@@ -148,7 +148,7 @@ func TestWhoAloneConvictsAHostFindsBack(t *testing.T) {
 	w.tamper = nil
 	w.Partition()
 	settle(t, w, 60_000)
-	if len(judge.chat.Lies()) != 0 || judge.chat.State().Head.Line != 0 {
+	if len(judge.chat.Hosts().Lies()) != 0 || judge.chat.Facts().State().Head.Line != 0 {
 		t.Errorf("%s is not back\n%s", judge.Name, w.Describe())
 	}
 }

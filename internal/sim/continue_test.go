@@ -13,7 +13,7 @@ func goOn(t *testing.T, w *World, by *Node) {
 	t.Helper()
 	var without []demes.DeviceID
 	for _, n := range w.Nodes {
-		if !n.up && by.chat.State().Members[n.ID] != nil {
+		if !n.up && by.chat.Facts().State().Members[n.ID] != nil {
 			without = append(without, n.ID)
 		}
 	}

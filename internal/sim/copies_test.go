@@ -72,7 +72,7 @@ func (w *World) allKnowMore(n *Node, old *journaltest.Disk) bool {
 		if other == n || other.disk.Has(next) {
 			continue
 		}
-		if other.chat == nil || other.chat.State().Members[n.ID] == nil || other.chat.State().Members[n.ID].LastSeq < next.Seq {
+		if other.chat == nil || other.chat.Facts().State().Members[n.ID] == nil || other.chat.Facts().State().Members[n.ID].LastSeq < next.Seq {
 			return false
 		}
 	}

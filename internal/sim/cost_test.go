@@ -79,7 +79,7 @@ func costs(b *testing.B, n int) {
 		}
 		founder.turn()
 		gone := func() bool {
-			return host.chat.State().Members[late.ID] == nil && host.chat.View().Keys.State == demes.KeysGood
+			return host.chat.Facts().State().Members[late.ID] == nil && host.chat.View().Keys.State == demes.KeysGood
 		}
 		if !w.Until(20_000, gone) {
 			b.Fatalf("it stays\n%s", w.Err())
@@ -100,7 +100,7 @@ func (w *World) ghosts(b testing.TB, n int, secret []byte) {
 		b.Fatal(err)
 	}
 	host := w.Host()
-	before := len(host.chat.State().Members)
+	before := len(host.chat.Facts().State().Members)
 	for i := range n {
 		ghost := newNode(w, 100+i)
 		if state := host.chat.Ask(host.clock(), ghost.ID, "127.0.0.1:1", ghost.request(key)).GetState(); state != wire.JoinAnswer_WAITING {
@@ -109,7 +109,7 @@ func (w *World) ghosts(b testing.TB, n int, secret []byte) {
 		if i%32 == 31 || i == n-1 {
 			host.turn()
 			if !w.Until(20_000, func() bool {
-				return len(host.chat.State().Members) == before+i+1 && host.chat.View().Keys.State == demes.KeysGood
+				return len(host.chat.Facts().State().Members) == before+i+1 && host.chat.View().Keys.State == demes.KeysGood
 			}) {
 				b.Fatalf("the ghosts are not let in\n%s", w.Describe())
 			}

@@ -66,7 +66,7 @@ func (n *Node) Edit(id demes.EventID, text string) {
 
 // isGone reports whether a node shows a message as deleted. A real one refuses to change it then.
 func (n *Node) isGone(id demes.EventID) bool {
-	if view, unsettled := n.chat.Contents().Find(id); unsettled {
+	if view, unsettled := n.chat.Views().Find(id); unsettled {
 		return view.Deleted
 	}
 	return !n.disk.Has(id) || n.shows(id).Deleted
@@ -76,7 +76,7 @@ func (n *Node) isGone(id demes.EventID) bool {
 // that is while a change of their own is under way.
 func (c *checker) saidUnder(n *Node, id demes.EventID) {
 	c.expiry.texts = slices.DeleteFunc(c.expiry.texts, func(t timed) bool { return t.id == id || t.of == id }) // a crash took it
-	if after := n.chat.State().Settings.DisappearAfter; after > 0 && n.chat.State().Members[n.ID].LastSeq >= n.setTimer {
+	if after := n.chat.Facts().State().Settings.DisappearAfter; after > 0 && n.chat.Facts().State().Members[n.ID].LastSeq >= n.setTimer {
 		c.watch(timed{id: id, after: after})
 	}
 }

@@ -34,7 +34,7 @@ func (u timerUse) happen(w *World, step int, r *rare) {
 	}
 	for _, n := range w.Nodes {
 		for _, t := range w.check.expiry.texts {
-			if n.up && n.chat != nil && n.chat.Gone() && len(n.disk.Contents[t.id].Plain) > 1 {
+			if n.up && n.chat != nil && n.chat.Facts().Gone() && len(n.disk.Contents[t.id].Plain) > 1 {
 				r.mark("a timer on a device that is out")
 			}
 			if n.disk.Held[t.id] != nil && contents.IsGone(n.disk.Contents[t.id].Plain) {
@@ -64,7 +64,7 @@ func outliveTimers(t *testing.T, seed uint64, bugs planted.Bugs) error {
 	}
 	leaver.input(func() { _ = leaver.chat.Leave(leaver.clock()) })
 	founder.input(func() { _ = founder.Remove(removed) })
-	if !w.Until(20_000, func() bool { return leaver.chat.Gone() && removed.chat.Gone() }) {
+	if !w.Until(20_000, func() bool { return leaver.chat.Facts().Gone() && removed.chat.Facts().Gone() }) {
 		t.Fatalf("they are not out: %v\n%s", w.Err(), w.Describe())
 	}
 	off.Crash()

@@ -18,7 +18,7 @@ func TestAFlappingNetworkCostsLittle(t *testing.T) {
 					who = i
 				}
 			}
-			head, term := w.Host().chat.State().Head, w.Host().chat.View().Term
+			head, term := w.Host().chat.Facts().State().Head, w.Host().chat.View().Term
 			for range flaps {
 				w.Partition(who)
 				w.Run(2_000)
@@ -26,7 +26,7 @@ func TestAFlappingNetworkCostsLittle(t *testing.T) {
 				w.Run(4_000)
 			}
 			settle(t, w, 30_000)
-			entries, elections := w.Host().chat.State().Head.Index-head.Index, w.Host().chat.View().Term-term
+			entries, elections := w.Host().chat.Facts().State().Head.Index-head.Index, w.Host().chat.View().Term-term
 			if entries > mostEntries || elections > mostElections {
 				t.Errorf("seed %d, the host's network: %v: %d entries and %d elections, want at most %d and %d",
 					seed, isHost, entries, elections, mostEntries, mostElections)

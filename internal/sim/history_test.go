@@ -74,7 +74,7 @@ func TestANewcomerWithHistorySeesWhatWasSaid(t *testing.T) {
 		_ = late.Say("thank you")
 		settle(t, w, 5_000)
 		w.Run(10_000)
-		votes := slices.Contains(late.chat.State().Council, late.ID) // then it watches the host
+		votes := slices.Contains(late.chat.Facts().State().Council, late.ID) // then it watches the host
 		if at := late.chat.Deadline(); !votes && at != 0 && at < late.clock().Mono+10_000 {
 			t.Errorf("seed %d: a history that is there wakes the chat in %d ms", w.Seed, at-late.clock().Mono)
 		}
@@ -89,7 +89,7 @@ func TestANewcomerWithoutHistoryGetsNone(t *testing.T) {
 	if !w.Until(20_000, func() bool { return late.chat != nil && w.Settled() }) {
 		t.Fatalf("the newcomer did not come in\n%s", w.Describe())
 	}
-	since := late.chat.State().Members[late.ID].SinceIndex
+	since := late.chat.Facts().State().Members[late.ID].SinceIndex
 	if late.chat.View().History != nil || len(late.disk.Entries) > 0 && late.disk.Entries[0].Index < since {
 		t.Errorf("it has the log from before %d, where it came", since)
 	}
@@ -261,7 +261,7 @@ func TestAFurtherDeviceSeesWhatItsPersonMay(t *testing.T) {
 		if !w.Until(20_000, func() bool { return first.chat != nil && w.Settled() }) {
 			t.Fatalf("seed %d: the first device did not come in\n%s", w.Seed, w.Describe())
 		}
-		since := first.chat.State().Members[first.ID].SinceIndex
+		since := first.chat.Facts().State().Members[first.ID].SinceIndex
 		_ = first.Say("on the first device")
 		settle(t, w, 10_000)
 		second := w.addLate(1)[0]
@@ -281,7 +281,7 @@ func TestAFurtherDeviceSeesWhatItsPersonMay(t *testing.T) {
 		if !w.Until(30_000, func() bool { return told(w, third) }) {
 			t.Fatalf("seed %d: the third device has no history\n%s", w.Seed, w.Describe())
 		}
-		f := third.chat.State()
+		f := third.chat.Facts().State()
 		if f.Members[first.ID] != nil || !f.Gone[first.ID].Revoked || !settledTexts(third)["on the first device"] || settledTexts(third)["said before 29"] {
 			t.Errorf("seed %d: the first device is %v, the third shows %v", w.Seed, f.Gone[first.ID], settledTexts(third))
 		}
@@ -292,7 +292,7 @@ func TestAFurtherDeviceSeesWhatItsPersonMay(t *testing.T) {
 		})
 		w.removed[third.ID] = true
 		if !w.Until(20_000, func() bool {
-			return third.chat.Phase() == demes.PhaseRemoved && w.Nodes[0].chat.State().Gone[third.ID].Revoked
+			return third.chat.Facts().Phase() == demes.PhaseRemoved && w.Nodes[0].chat.Facts().State().Gone[third.ID].Revoked
 		}) {
 			t.Fatalf("seed %d: a device of one's own is not revoked\n%s", w.Seed, w.Describe())
 		}

@@ -53,7 +53,7 @@ func TestAPathThatOneMemberCannotOpen(t *testing.T) {
 		}
 	}
 	v.toAll(v.commit(&wire.Commit{}, mls.Commit{}, nil))
-	if !w.Until(20_000, func() bool { return w.Nodes[0].chat.State().Epoch == v.fold.Epoch+2 && victim.hasKeys() }) {
+	if !w.Until(20_000, func() bool { return w.Nodes[0].chat.Facts().State().Epoch == v.fold.Epoch+2 && victim.hasKeys() }) {
 		t.Fatalf("%s does not come back\n%s", victim.Name, w.Describe())
 	}
 	if victim != w.Host() && (len(bad) != 1 || !bad[victim.Name]) {
@@ -221,9 +221,9 @@ func TestTwoRemovalsAtOnce(t *testing.T) {
 		settleQuiet(t, w)
 		founder, admin := w.Nodes[0], w.Nodes[1]
 		founder.input(func() {
-			_ = founder.chat.At(founder.clock()).Outbox().SetRole(founder.chat.State().Members[admin.ID].Account, demes.RoleAdmin)
+			_ = founder.chat.At(founder.clock()).Outbox().SetRole(founder.chat.Facts().State().Members[admin.ID].Account, demes.RoleAdmin)
 		})
-		w.Until(5_000, func() bool { return admin.chat.State().Members[admin.ID].Role == demes.RoleAdmin })
+		w.Until(5_000, func() bool { return admin.chat.Facts().State().Members[admin.ID].Role == demes.RoleAdmin })
 		for i, n := range []*Node{founder, admin} {
 			who := w.Nodes[3+i]
 			w.removed[who.ID] = true
@@ -233,7 +233,7 @@ func TestTwoRemovalsAtOnce(t *testing.T) {
 				}
 			})
 		}
-		if !w.Until(20_000, func() bool { return len(founder.chat.State().Members) == 4 }) {
+		if !w.Until(20_000, func() bool { return len(founder.chat.Facts().State().Members) == 4 }) {
 			t.Fatalf("seed %d: not both are removed\n%s", w.Seed, w.Describe())
 		}
 		goesOn(t, w)
@@ -251,11 +251,11 @@ func TestARemovedMemberCommitsNothing(t *testing.T) {
 		}
 	})
 	w.removed[v.ID] = true
-	if !w.Until(20_000, func() bool { return founder.chat.State().Members[v.ID] == nil }) {
+	if !w.Until(20_000, func() bool { return founder.chat.Facts().State().Members[v.ID] == nil }) {
 		t.Fatalf("not removed\n%s", w.Describe())
 	}
 	settle(t, w, 5_000)
-	epoch := founder.chat.State().Epoch
+	epoch := founder.chat.Facts().State().Epoch
 	info, err := w.Nodes[2].group().GroupInfo(true)
 	if err != nil {
 		t.Fatal(err)
@@ -282,7 +282,7 @@ func TestARemovedMemberCommitsNothing(t *testing.T) {
 		}
 	}
 	goesOn(t, w)
-	if now := founder.chat.State().Epoch; now != epoch || told > 0 {
+	if now := founder.chat.Facts().State().Epoch; now != epoch || told > 0 {
 		t.Errorf("epoch %d, want %d; told %d times", now, epoch, told)
 	}
 }
@@ -322,8 +322,8 @@ func TestAMemberBehindManyEpochs(t *testing.T) {
 	settleQuiet(t, w)
 	away := w.Nodes[4]
 	away.Crash()
-	epoch := w.Nodes[0].chat.State().Epoch
-	for round := 0; w.Nodes[0].chat.State().Epoch < epoch+keys.MaxPastEpochs+10; round++ {
+	epoch := w.Nodes[0].chat.Facts().State().Epoch
+	for round := 0; w.Nodes[0].chat.Facts().State().Epoch < epoch+keys.MaxPastEpochs+10; round++ {
 		if round > 60 {
 			t.Fatalf("keys change too seldom\n%s", w.Describe())
 		}

@@ -28,7 +28,7 @@ func isOut(t *testing.T, w *World, n *Node) {
 	if err := n.Say("from the past"); err == nil {
 		t.Errorf("seed %d: an old copy can write", w.Seed)
 	}
-	if n.chat.Beat() != nil {
+	if n.chat.Links().Beat() != nil {
 		t.Errorf("seed %d: an old copy claims to host", w.Seed)
 	}
 	n.Crash() // its user stops it
@@ -130,7 +130,7 @@ func TestNoHostKeepsNamingWhoGaveUpItsVote(t *testing.T) {
 		w.Run(1_000)
 		n.restore(backup)
 		startAll(t, []*Node{n})
-		if !w.Until(20_000, func() bool { return n.chat.Raft().Group() == nil }) {
+		if !w.Until(20_000, func() bool { return n.chat.Hosts().Raft().Group() == nil }) {
 			t.Fatalf("%d members: the old copy votes on\n%s", members, w.Describe())
 		}
 		if err := w.fallSilent(); err != nil {
@@ -153,7 +153,7 @@ func TestTwoClonesAreOneTooMany(t *testing.T) {
 		w.Partition(n.index, friend.index)
 		w.Run(6_000) // they are two of five: provisional
 		_ = n.Say("what the first one wrote")
-		if !w.Until(5_000, func() bool { return len(friend.chat.Contents().Unsettled()) == 1 }) {
+		if !w.Until(5_000, func() bool { return len(friend.chat.Views().Unsettled()) == 1 }) {
 			t.Fatalf("seed %d: the friend did not get it\n%s", w.Seed, w.Describe())
 		}
 		n.Crash()
@@ -215,7 +215,7 @@ func TestAForkMakesNobodyMute(t *testing.T) {
 			}
 			v.offer(host, v.write(v.draft("to the rest")))
 			goesOn(t, w)
-			if m := host.chat.State().Members[v.ID]; m != nil && !m.Leaving {
+			if m := host.chat.Facts().State().Members[v.ID]; m != nil && !m.Leaving {
 				t.Error("who wrote two histories is a member still")
 			}
 		})
@@ -254,7 +254,7 @@ func TestAForkSilencesItsAuthor(t *testing.T) {
 		if seed%3 == 0 {
 			continue // nobody was shown another one
 		}
-		gone := func() bool { m := w.Host().chat.State().Members[v.ID]; return m == nil || m.Leaving }
+		gone := func() bool { m := w.Host().chat.Facts().State().Members[v.ID]; return m == nil || m.Leaving }
 		if !w.Until(30_000, gone) {
 			t.Fatalf("seed %d: who wrote two histories is a member still\n%s", w.Seed, w.Describe())
 		}

@@ -59,7 +59,7 @@ func (v *keyVillain) leads(e *demes.Event, to []*Node) {
 			}
 			v.claim(n, term)
 			v.say(n, &wire.Frame{Kind: &wire.Frame_Raft{Raft: &wire.Raft{Message: raw}}})
-			if len(m.Entries) > 0 && n.chat.State().Head == v.fold.Head {
+			if len(m.Entries) > 0 && n.chat.Facts().State().Head == v.fold.Head {
 				f := v.order(n, settled)
 				f.GetSettled().Head = nil // else it is caught in a lie about its hash
 				v.say(n, f)

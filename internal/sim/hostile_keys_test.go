@@ -231,7 +231,7 @@ func (v *keyVillain) plays(a keyAttack) (problem string) {
 	first := v.fold.Head.Index
 	a.do(v)
 	w.Run(3_000)
-	if now := w.Up()[0].chat.State(); len(now.Members) != members || now.Epoch != epoch {
+	if now := w.Up()[0].chat.Facts().State(); len(now.Members) != members || now.Epoch != epoch {
 		return fmt.Sprintf("seed %d: %d members in epoch %d, want %d in %d", w.Seed, len(now.Members), now.Epoch, members, epoch)
 	}
 	w.Nodes[4].loseKeys(t) // and an honest commit still wins its epoch

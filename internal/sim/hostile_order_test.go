@@ -35,7 +35,7 @@ func misled(t *testing.T, seed uint64) (w *World, v *villain, victim *Node) {
 func (v *villain) swapped(to *Node) []*wire.SettledEntry {
 	var out []*wire.SettledEntry
 	for _, s := range v.disk.Entries {
-		if s.Index <= to.chat.State().Head.Index || s.Line != to.chat.State().Head.Line {
+		if s.Index <= to.chat.Facts().State().Head.Index || s.Line != to.chat.Facts().State().Head.Line {
 			continue
 		}
 		entry := &wire.SettledEntry{Term: s.Term, LogMs: s.LogMs, Line: s.Line}
@@ -68,7 +68,7 @@ func (v *villain) swapped(to *Node) []*wire.SettledEntry {
 func TestAnOrderOfOneLiarIsNotTaken(t *testing.T) {
 	for seed := range worlds(5) {
 		w, v, victim := misled(t, 40+seed)
-		entries, before := v.swapped(victim), victim.chat.State().Head
+		entries, before := v.swapped(victim), victim.chat.Facts().State().Head
 		if entries == nil {
 			t.Fatalf("seed %d: nothing to swap", w.Seed)
 		}
@@ -76,7 +76,7 @@ func TestAnOrderOfOneLiarIsNotTaken(t *testing.T) {
 			v.say(victim, v.order(victim, entries[:n+1]))
 		}
 		w.Run(100)
-		if got := victim.chat.State().Head; got != before {
+		if got := victim.chat.Facts().State().Head; got != before {
 			t.Fatalf("seed %d: the victim took an order that nobody signed: its head is %s, was %s", w.Seed, got, before)
 		}
 		w.Partition()
@@ -92,18 +92,18 @@ func TestWhoHasNoVoteIsNotBelievedToHost(t *testing.T) {
 	settleQuiet(t, w)
 	var outside []*Node
 	for _, n := range w.Up() {
-		if !slices.Contains(n.chat.State().Council, n.ID) {
+		if !slices.Contains(n.chat.Facts().State().Council, n.ID) {
 			outside = append(outside, n)
 		}
 	}
 	v, victim := turnBad(outside[0]), outside[1]
-	before, made := victim.chat.State().Head, v.made(3)
+	before, made := victim.chat.Facts().State().Head, v.made(3)
 	for _, term := range []uint64{v.fold.Term, v.fold.Term + 1, math.MaxUint64} {
 		v.claim(victim, term)
 		v.say(victim, v.order(victim, made))
 	}
 	w.Run(50)
-	if got := victim.chat.State().Head; got != before {
+	if got := victim.chat.Facts().State().Head; got != before {
 		t.Fatalf("the victim took the order of a host that cannot be one: its head is %s, was %s", got, before)
 	}
 	goesOn(t, w)

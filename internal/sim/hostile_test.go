@@ -28,7 +28,7 @@ type villain struct {
 
 // turnBad takes over a node of a world at rest.
 func turnBad(n *Node) *villain {
-	v := &villain{Node: n, fold: n.chat.State(), keys: n.group()}
+	v := &villain{Node: n, fold: n.chat.Facts().State(), keys: n.group()}
 	me := v.fold.Members[n.ID]
 	v.seq, v.prev = me.LastSeq, me.LastHash
 	n.life++
@@ -97,7 +97,7 @@ func (v *villain) offer(to *Node, e *demes.Event) { v.sayEvents(to, wire.PutEven
 // claim says in a beat that it is host.
 func (v *villain) claim(to *Node, term uint64) {
 	to.input(func() {
-		to.chat.Heard(to.clock(), v.ID, wire.FastBeat, &wire.Hosting{Chat: v.world.Chat[:], Line: v.fold.Head.Line, Term: term, Host: v.ID[:]})
+		to.chat.Links().Heard(to.clock(), v.ID, wire.FastBeat, &wire.Hosting{Chat: v.world.Chat[:], Line: v.fold.Head.Line, Term: term, Host: v.ID[:]})
 	})
 }
 
@@ -117,7 +117,7 @@ func (v *villain) made(n int) []*wire.SettledEntry {
 
 // order is a Settled frame with entries that follow the victim's head.
 func (v *villain) order(to *Node, entries []*wire.SettledEntry) *wire.Frame {
-	head := to.chat.State().Head
+	head := to.chat.Facts().State().Head
 	return &wire.Frame{Kind: &wire.Frame_Settled{Settled: &wire.Settled{
 		Term: math.MaxUint64, From: head.Index + 1, Entries: entries, Answer: true, Last: true,
 		Head: wire.PutHead(demes.Head{Line: head.Line, Index: head.Index + uint64(len(entries))}),
@@ -139,7 +139,7 @@ func goesOn(t *testing.T, w *World) {
 		if p := n.chat.View().Problem; p != nil {
 			t.Errorf("seed %d: %s is in trouble: %s: %s", w.Seed, n.Name, p.Title, p.Detail)
 		}
-		if got, want := n.chat.State().Hash(), w.Up()[0].chat.State().Hash(); got != want {
+		if got, want := n.chat.Facts().State().Hash(), w.Up()[0].chat.Facts().State().Hash(); got != want {
 			t.Errorf("seed %d: the state of %s is %s, that of %s %s", w.Seed, n.Name, got, w.Up()[0].Name, want)
 		}
 	}
@@ -220,8 +220,8 @@ func eventAttacks() []attack {
 	return []attack{
 		{"an event in another's name", event(func(v *villain, d *wire.Draft) {
 			host := v.world.Host()
-			d.ID = demes.EventID{Device: host.ID, Seq: host.chat.State().Members[host.ID].LastSeq + 1}
-			d.Prev = host.chat.State().Members[host.ID].LastHash
+			d.ID = demes.EventID{Device: host.ID, Seq: host.chat.Facts().State().Members[host.ID].LastSeq + 1}
+			d.Prev = host.chat.Facts().State().Members[host.ID].LastHash
 		})},
 		{"an altered body", raw(func(_ *villain, e *wire.Event) { e.Body[len(e.Body)-1] ^= 1 })},
 		{"another payload", raw(func(_ *villain, e *wire.Event) { e.Payload = append([]byte{}, "other"...) })},
@@ -310,8 +310,8 @@ func orderAttacks() []attack {
 // snapshot is a Raft snapshot far ahead of the victim, well formed.
 func (v *villain) snapshot(to *Node) *wire.Frame {
 	id := func(d demes.DeviceID) *uint64 { return new(binary.BigEndian.Uint64(d[:8])) }
-	term := new(to.chat.State().Term)
-	data := wire.Marshal(wire.PutHead(demes.Head{Line: v.fold.Head.Line, Index: to.chat.State().Head.Index + 3}))
+	term := new(to.chat.Facts().State().Term)
+	data := wire.Marshal(wire.PutHead(demes.Head{Line: v.fold.Head.Line, Index: to.chat.Facts().State().Head.Index + 3}))
 	message, err := proto.Marshal(&pb.Message{
 		Type: pb.MsgSnap.Enum(), From: id(v.ID), To: id(to.ID), Term: term,
 		Snapshot: &pb.Snapshot{Data: data, Metadata: &pb.SnapshotMetadata{
@@ -453,7 +453,7 @@ func lineAttacks() []attack {
 			raw, line := v.continuation(v.fold.Head.Line, base(v), first(v, to))
 			v.say(to, lines([][]byte{raw}, wire.SealStand(v.key, v.world.Chat, line, math.MaxUint64)))
 			to.input(func() {
-				to.chat.Heard(to.clock(), v.ID, wire.FastBeat, &wire.Hosting{Chat: v.world.Chat[:], Line: line, Term: 9, Host: v.ID[:]})
+				to.chat.Links().Heard(to.clock(), v.ID, wire.FastBeat, &wire.Hosting{Chat: v.world.Chat[:], Line: line, Term: 9, Host: v.ID[:]})
 			})
 		}
 	}
@@ -514,7 +514,7 @@ func lineAttacks() []attack {
 		{"follows a host that is none", func(v *villain, to *Node) {
 			for d := range v.fold.Members {
 				to.input(func() {
-					to.chat.Heard(to.clock(), v.ID, wire.FastBeat, &wire.Hosting{Chat: v.world.Chat[:], Line: v.fold.Head.Line, Term: math.MaxUint64, Host: d[:]})
+					to.chat.Links().Heard(to.clock(), v.ID, wire.FastBeat, &wire.Hosting{Chat: v.world.Chat[:], Line: v.fold.Head.Line, Term: math.MaxUint64, Host: d[:]})
 				})
 			}
 		}},

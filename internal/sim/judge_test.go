@@ -97,8 +97,8 @@ func (w *World) outside(views map[*Node]*demes.ChatView) (out []*Node) {
 	members := w.members()
 	for _, n := range w.Up() {
 		v := views[n]
-		keeps := n.keeper && len(members) > 0 && members[0].knows(n) && n.chat.State().Head.Index >= members[0].chat.State().Head.Index
-		with := v != nil && (keeps || slices.Contains(members, n)) && v.Generation == members[0].chat.State().Head.Line && v.Host != nil && v.Keys.State == demes.KeysGood
+		keeps := n.keeper && len(members) > 0 && members[0].knows(n) && n.chat.Facts().State().Head.Index >= members[0].chat.Facts().State().Head.Index
+		with := v != nil && (keeps || slices.Contains(members, n)) && v.Generation == members[0].chat.Facts().State().Head.Line && v.Host != nil && v.Keys.State == demes.KeysGood
 		if (!with || v.Apart != nil || v.Problem != nil || len(v.CanContinue) > 0) && !w.isToldOut(n) {
 			out = append(out, n)
 		}
@@ -120,7 +120,7 @@ func (w *World) partFromStrangers(waited int64, mark func(string)) {
 	near := []*Node{w.furthest()}
 	for i := 0; i < len(near); i++ {
 		for _, n := range w.Up() {
-			if !slices.Contains(near, n) && (n.chat.State().Includes(near[i].ID) || near[i].chat.State().Includes(n.ID)) {
+			if !slices.Contains(near, n) && (n.chat.Facts().State().Includes(near[i].ID) || near[i].chat.Facts().State().Includes(n.ID)) {
 				near = append(near, n)
 			}
 		}

@@ -85,7 +85,7 @@ func (w *World) loseKeeper(t *testing.T, keeper *Node) {
 			t.Fatal(err)
 		}
 	})
-	if !w.Until(20_000, func() bool { return keeper.chat.Phase() == demes.PhaseRemoved }) {
+	if !w.Until(20_000, func() bool { return keeper.chat.Facts().Phase() == demes.PhaseRemoved }) {
 		t.Fatalf("seed %d: the keeper does not learn that it is out\n%s", w.Seed, w.Describe())
 	}
 	_ = founder.Say("we are among ourselves")

@@ -88,13 +88,13 @@ func (w *World) othersStay(n *Node) bool {
 
 // isOut reports whether the node knows that it is no member any more.
 func (n *Node) isOut() bool {
-	phase := n.chat.Phase()
+	phase := n.chat.Facts().Phase()
 	return phase == demes.PhaseLeft || phase == demes.PhaseRemoved
 }
 
 // isOutOf reports whether another node is no member by this one's log.
 func (n *Node) isOutOf(other *Node) bool {
-	f := n.chat.State()
+	f := n.chat.Facts().State()
 	_, was := f.Gone[other.ID]
 	return was && f.Members[other.ID] == nil
 }

@@ -121,13 +121,13 @@ const endOfLog = 1 << 62
 // past epochs.
 func renewed(t *testing.T, w *World) {
 	t.Helper()
-	epoch := w.Nodes[0].chat.State().Epoch
+	epoch := w.Nodes[0].chat.Facts().State().Epoch
 	for range 4 {
 		w.skip(ledger.RefreshGap + 1)
 		w.Run(5_000)
 		chatter(t, w, "in between", 1)
 	}
-	if now := w.Nodes[0].chat.State().Epoch; now <= epoch {
+	if now := w.Nodes[0].chat.Facts().State().Epoch; now <= epoch {
 		t.Fatalf("seed %d: nobody renewed its keys: epoch %d", w.Seed, now)
 	}
 }
@@ -142,7 +142,7 @@ func TestARemovedMembersDiskOpensNothingLater(t *testing.T) {
 	renewed(t, w)
 	gone, founder := w.Nodes[3], w.Nodes[0]
 	gone.Crash()
-	known := founder.chat.State().Head.Index + 1
+	known := founder.chat.Facts().State().Head.Index + 1
 	chatter(t, w, "while it is away", 2)
 	stolen := steal(gone.disk.Clone())
 	var err error
@@ -151,10 +151,10 @@ func TestARemovedMembersDiskOpensNothingLater(t *testing.T) {
 		t.Fatal(err)
 	}
 	w.removed[gone.ID] = true
-	if !w.Until(30_000, func() bool { return founder.chat.State().Members[gone.ID] == nil }) {
+	if !w.Until(30_000, func() bool { return founder.chat.Facts().State().Members[gone.ID] == nil }) {
 		t.Fatalf("not removed\n%s", w.Describe())
 	}
-	removed := founder.chat.State().Head.Index
+	removed := founder.chat.Facts().State().Head.Index
 	chatter(t, w, "without it", 3)
 	w.skip(keys.RefreshEvery)
 	w.Run(700_000) // all renew their keys
@@ -201,7 +201,7 @@ func TestAJoinersDiskOpensNothingEarlier(t *testing.T) {
 	if !w.Until(30_000, func() bool { return joiner.chat != nil && joiner.chat.View().Keys.State == demes.KeysGood }) {
 		t.Fatalf("the joiner does not come in\n%s", w.Describe())
 	}
-	since := joiner.chat.State().Members[joiner.ID].SinceIndex
+	since := joiner.chat.Facts().State().Members[joiner.ID].SinceIndex
 	chatter(t, w, "for all ears", 3)
 	greedy := turnBad(joiner)
 	for _, n := range w.Up() {
@@ -252,7 +252,7 @@ func reopened(t *testing.T, seed uint64, planted planted.Bugs) error {
 	chatter(t, w, "read once", 3)
 	w.Partition(2) // what comes late, of a past epoch, is read once as well
 	_ = w.Nodes[2].Say("from afar")
-	renewed := func() bool { return w.Nodes[0].chat.State().Epoch > 2 }
+	renewed := func() bool { return w.Nodes[0].chat.Facts().State().Epoch > 2 }
 	for !renewed() && w.now < 40*ledger.RefreshGap {
 		w.skip(ledger.RefreshGap)
 		w.Run(30_000)

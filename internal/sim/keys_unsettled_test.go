@@ -40,9 +40,9 @@ func TestACommitOfALineThatIsLeftChangesNoKeys(t *testing.T) {
 		}
 		w.Run(20_000)
 		for _, n := range []*Node{w.Nodes[1], w.Nodes[3]} {
-			epoch := n.chat.State().Epoch
+			epoch := n.chat.Facts().State().Epoch
 			n.loseKeys(t)
-			if !w.Until(60_000, func() bool { return n.chat.State().Epoch > epoch && n.hasKeys() }) {
+			if !w.Until(60_000, func() bool { return n.chat.Facts().State().Epoch > epoch && n.hasKeys() }) {
 				t.Fatalf("seed %d: no commit settles on the side of %s\n%s", seed, n.Name, w.Describe())
 			}
 		}

@@ -12,12 +12,12 @@ import (
 func TestALateVoterTakesTheCouncilAsItIs(t *testing.T) {
 	w := live(t, 3, 5, lan)
 	host := w.Host()
-	three := func() bool { return len(host.chat.Raft().Group().Voters()) == 3 }
+	three := func() bool { return len(host.chat.Hosts().Raft().Group().Voters()) == 3 }
 	if !w.Until(120_000, three) {
 		t.Fatalf("no council of three:\n%s", w.Describe())
 	}
-	old := host.chat.Raft().Group().Voters()
-	if !w.Until(120_000, func() bool { return len(host.chat.State().Council) == 5 }) || !three() {
+	old := host.chat.Hosts().Raft().Group().Voters()
+	if !w.Until(120_000, func() bool { return len(host.chat.Facts().State().Council) == 5 }) || !three() {
 		t.Fatalf("no council of five is announced:\n%s", w.Describe())
 	}
 	var late *Node
@@ -27,7 +27,7 @@ func TestALateVoterTakesTheCouncilAsItIs(t *testing.T) {
 		}
 	}
 	w.Partition(late.index)
-	if !w.Until(10_000, host.chat.Raft().Group().Changing) {
+	if !w.Until(10_000, host.chat.Hosts().Raft().Group().Changing) {
 		t.Fatalf("the council does not grow:\n%s", w.Describe())
 	}
 	for _, n := range w.Nodes {
@@ -58,7 +58,7 @@ func oldVoterContinues(t *testing.T, wait int64) {
 	var voters []*Node
 	var fresh *Node
 	for _, n := range others(w, host) {
-		if host.chat.State().Votes(n.ID) {
+		if host.chat.Facts().State().Votes(n.ID) {
 			voters = append(voters, n)
 		} else {
 			fresh = n
@@ -67,15 +67,15 @@ func oldVoterContinues(t *testing.T, wait int64) {
 	late, leaver := voters[0], voters[1]
 	w.Partition(late.index)
 	leaver.input(func() { _ = leaver.chat.Leave(leaver.clock()) })
-	if !w.Until(20_000, func() bool { return fresh.chat.HasVote() && !fresh.chat.Raft().Group().Changing() }) || !fresh.chat.State().Votes(late.ID) {
+	if !w.Until(20_000, func() bool { return fresh.chat.Facts().HasVote() && !fresh.chat.Hosts().Raft().Group().Changing() }) || !fresh.chat.Facts().State().Votes(late.ID) {
 		t.Fatalf("the one who left is not replaced:\n%s", w.Describe())
 	}
 	host.Crash()
 	leaver.Crash()
 	w.Run(20_000)
 	w.Partition()
-	before := late.chat.State().Head
-	if w.Run(wait); late.chat.State().Head != before || len(late.chat.Recovery().CouldContinue()) != 2 {
+	before := late.chat.Facts().State().Head
+	if w.Run(wait); late.chat.Facts().State().Head != before || len(late.chat.Recovery().CouldContinue()) != 2 {
 		t.Fatalf("a voter takes the log on a stranger's word, or its user is not asked:\n%s", w.Describe())
 	}
 	goOn(t, w, late)

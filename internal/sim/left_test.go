@@ -18,7 +18,7 @@ func TestWhoReturnsFindsTheOnlyOneLeft(t *testing.T) {
 	c.Crash()
 	w.Run(40_000) // the council replaces C
 	b.input(func() { _ = b.chat.Leave(b.clock()) })
-	if !w.Until(30_000, func() bool { return a.chat.IsHost() && a.chat.State().Members[b.ID] == nil }) {
+	if !w.Until(30_000, func() bool { return a.chat.IsHost() && a.chat.Facts().State().Members[b.ID] == nil }) {
 		t.Fatalf("A does not host alone:\n%s", w.Describe())
 	}
 	_ = a.Say("alone")
@@ -27,7 +27,7 @@ func TestWhoReturnsFindsTheOnlyOneLeft(t *testing.T) {
 		t.Fatal(err)
 	}
 	settle(t, w, 30_000)
-	if len(c.chat.State().Members) != 2 {
+	if len(c.chat.Facts().State().Members) != 2 {
 		t.Fatalf("C has not caught up:\n%s", w.Describe())
 	}
 }
@@ -37,7 +37,7 @@ func TestWhoReturnsFindsTheOnlyOneLeft(t *testing.T) {
 func TestAVoterFindsTheOnlyOneLeft(t *testing.T) {
 	w := live(t, 3, 4, lan)
 	w.Run(15_000)
-	council := w.Nodes[0].chat.State().Council
+	council := w.Nodes[0].chat.Facts().State().Council
 	var voters []*Node
 	var last *Node
 	for _, n := range w.Nodes {
@@ -55,7 +55,7 @@ func TestAVoterFindsTheOnlyOneLeft(t *testing.T) {
 	w.Run(60_000) // the council replaces it
 	for _, n := range voters[1:] {
 		n.input(func() { _ = n.chat.Leave(n.clock()) })
-		if !w.Until(60_000, func() bool { return last.chat.State().Members[n.ID] == nil }) {
+		if !w.Until(60_000, func() bool { return last.chat.Facts().State().Members[n.ID] == nil }) {
 			t.Fatalf("%s is still a member:\n%s", n.Name, w.Describe())
 		}
 	}
@@ -66,7 +66,7 @@ func TestAVoterFindsTheOnlyOneLeft(t *testing.T) {
 	if err := back.Start(); err != nil {
 		t.Fatal(err)
 	}
-	if together(t, w); back.chat.State().Head.Line != 0 || len(back.chat.State().Members) != 2 {
+	if together(t, w); back.chat.Facts().State().Head.Line != 0 || len(back.chat.Facts().State().Members) != 2 {
 		t.Fatalf("%s has not caught up:\n%s", back.Name, w.Describe())
 	}
 }
@@ -88,7 +88,9 @@ func TestWhoReturnsFindsAHostThatItDoesNotKnow(t *testing.T) {
 	for _, n := range late {
 		w.JoinBy(n.index, a.index, secret)
 	}
-	if !w.Until(60_000, func() bool { return late[0].chat != nil && late[1].chat != nil && a.chat.State().Members[b.ID] == nil }) {
+	if !w.Until(60_000, func() bool {
+		return late[0].chat != nil && late[1].chat != nil && a.chat.Facts().State().Members[b.ID] == nil
+	}) {
 		t.Fatalf("not all are in:\n%s", w.Describe())
 	}
 	w.Run(10_000)
@@ -102,7 +104,7 @@ func TestWhoReturnsFindsAHostThatItDoesNotKnow(t *testing.T) {
 		t.Fatal(err)
 	}
 	settle(t, w, 30_000)
-	if len(c.chat.State().Members) != 4 {
+	if len(c.chat.Facts().State().Members) != 4 {
 		t.Fatalf("C has not caught up:\n%s", w.Describe())
 	}
 }
@@ -116,7 +118,7 @@ func TestWhoRestartsRightAfterTheOtherHasLeftGoesOn(t *testing.T) {
 	b := others(w, a)[0]
 	var left *journaltest.Disk
 	w.kept = func(n *Node, _ *journal.Batch) {
-		if m := n.chat.State().Members[b.ID]; n == a && m != nil && m.Leaving {
+		if m := n.chat.Facts().State().Members[b.ID]; n == a && m != nil && m.Leaving {
 			left = n.disk.Clone()
 		}
 	}
@@ -127,7 +129,7 @@ func TestWhoRestartsRightAfterTheOtherHasLeftGoesOn(t *testing.T) {
 	if err := a.Start(); err != nil {
 		t.Fatal(err)
 	}
-	if !w.Until(10_000, func() bool { return a.chat.IsHost() && len(a.chat.State().Members) == 1 }) {
+	if !w.Until(10_000, func() bool { return a.chat.IsHost() && len(a.chat.Facts().State().Members) == 1 }) {
 		t.Fatalf("A does not go on alone:\n%s", w.Describe())
 	}
 }

@@ -49,7 +49,7 @@ func (w *World) probeAfter(wait int64, a, b *Node) {
 // probe measures one round trip, and the next at the pace of the pair's beats.
 func (w *World) probe(m *meter, a, b *Node) {
 	l := a.links[b.ID]
-	sleeps := a.chat != nil && a.chat.Sleeps(b.ID)
+	sleeps := a.chat != nil && a.chat.Peers().Sleeps(b.ID)
 	if _, measured := m.Report(); a.up && b.up && l.connected && a.chat != nil && b.chat != nil && !(sleeps && measured) {
 		rtt := float64(2*l.delay+w.jitter()+w.jitter()) + w.Rand.Float64()
 		if w.Net.Spikes > 0 && w.Rand.Float64() < w.Net.Spikes {

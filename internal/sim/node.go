@@ -122,7 +122,7 @@ func (n *Node) Chat() *chat.Chat { return n.chat }
 // begin starts a chat on this node and connects it to everybody.
 func (n *Node) begin(c *chat.Chat) {
 	n.chat, n.shown.shaken = c, true
-	c.SetPower(n.clock(), n.power)
+	c.Links().SetPower(n.clock(), n.power)
 	n.turn()
 	for _, other := range n.world.Nodes {
 		if other == n {
@@ -131,7 +131,7 @@ func (n *Node) begin(c *chat.Chat) {
 		l := n.links[other.ID]
 		if l.connected {
 			peer := other.ID
-			n.input(func() { n.chat.Connected(n.clock(), peer) })
+			n.input(func() { n.chat.Links().Connected(n.clock(), peer) })
 			n.world.At(150, func() { n.measure(other) })
 			continue
 		}
@@ -263,7 +263,7 @@ func (n *Node) send(f session.Outgoing) {
 		}
 	}
 	if w.Rand.Float64() < w.Net.Loss {
-		n.chat.Dropped(n.clock(), f.To) // as a real node does: a new turn would overtake this output
+		n.chat.Links().Dropped(n.clock(), f.To) // as a real node does: a new turn would overtake this output
 		return
 	}
 	copies := 1
@@ -289,7 +289,7 @@ func (n *Node) send(f session.Outgoing) {
 // pace is how many milliseconds the node wants between the beats on a link.
 func (n *Node) pace(to *Node) int64 {
 	if n.up && n.chat != nil {
-		pace := n.chat.Pace()
+		pace := n.chat.Links().Pace()
 		return int64(pace.Of(to.ID, slices.Contains(pace.Asleep, to.ID)))
 	}
 	return wire.SlowBeat
@@ -341,10 +341,10 @@ func (n *Node) goOn() {
 	n.input(func() {
 		var without []demes.DeviceID
 		for _, other := range n.world.Nodes {
-			if n.chat == nil || n.chat.State().Members[other.ID] == nil {
+			if n.chat == nil || n.chat.Facts().State().Members[other.ID] == nil {
 				continue
 			}
-			if left := n.chat.Peer(other.ID).Goodbye(); left || n.world.lost[other] {
+			if left := n.chat.Peers().Peer(other.ID).Goodbye(); left || n.world.lost[other] {
 				without = append(without, other.ID)
 			}
 		}
@@ -436,8 +436,8 @@ func (n *Node) Start() error {
 		return fmt.Errorf("%s does not open again: %w", n.Name, err)
 	}
 	n.world.check.reopened(n, c)
-	if at := c.Contents().ExpiresAt(); at != 0 && at <= n.clock().Wall { // as a real node does before any input
-		c.Contents().ForgetExpired()
+	if at := c.Contents().Timers().ExpiresAt(); at != 0 && at <= n.clock().Wall { // as a real node does before any input
+		c.Contents().Timers().ForgetExpired()
 	}
 	n.begin(c)
 	return nil

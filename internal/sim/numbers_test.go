@@ -19,7 +19,7 @@ func writesApart(t *testing.T, seed uint64, removed bool, bugs planted.Bugs) (w 
 	w = linked(t, seed, 7, bugs)
 	founder, admin, author = w.Nodes[0], w.Nodes[1], w.Nodes[6]
 	founder.input(func() {
-		_ = founder.chat.At(founder.clock()).Outbox().SetRole(admin.chat.State().AccountOf(admin.ID), demes.RoleAdmin)
+		_ = founder.chat.At(founder.clock()).Outbox().SetRole(admin.chat.Facts().State().AccountOf(admin.ID), demes.RoleAdmin)
 	})
 	w.Run(1_000)
 	goesOnAlone(t, w, author.index)
@@ -68,7 +68,7 @@ func signTwice(t *testing.T, seed uint64, removed bool, bugs planted.Bugs) error
 	w.Partition(founder.index)
 	if removed { // she sets his messages aside before he is back. Otherwise they are pending when the new ones settle
 		w.Partition()
-		awaits(t, w, 90_000, "she is back", func() bool { return founder.chat.State().Head.Line == 0 && w.Settled() })
+		awaits(t, w, 90_000, "she is back", func() bool { return founder.chat.Facts().State().Head.Line == 0 && w.Settled() })
 	}
 	invitedAgain(t, author, admin, false)
 	awaits(t, w, 60_000, "he is back", func() bool { return in(author) })

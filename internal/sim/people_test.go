@@ -26,7 +26,7 @@ func (w *World) comesIn(late, old *Node, door int) {
 	w.ask(late, door, ask)
 }
 
-func in(n *Node) bool { return n.chat != nil && n.chat.Phase() == demes.PhaseLive }
+func in(n *Node) bool { return n.chat != nil && n.chat.Facts().Phase() == demes.PhaseLive }
 
 // TestOneOfTwoGetsANewLaptop: the other one need not do anything: the new device says
 // that the old one is gone.
@@ -44,7 +44,7 @@ func TestOneOfTwoGetsANewLaptop(t *testing.T) {
 			if !w.Until(60_000, func() bool { return in(late) && w.Settled() }) {
 				t.Fatalf("not back in after a minute\n%s%v", w.Describe(), w.Err())
 			}
-			if stays.chat.State().Members[old.ID] != nil {
+			if stays.chat.Facts().State().Members[old.ID] != nil {
 				t.Error("the old device is a member still")
 			}
 			able(t, w, stays)
@@ -76,7 +76,7 @@ func TestAStolenDeviceIsRevoked(t *testing.T) {
 			w.Run(30_000)
 			var err error
 			second.input(func() { err = second.chat.Remove(second.clock(), stolen.ID) })
-			if !w.Until(60_000, func() bool { return w.Settled() && w.Nodes[0].chat.State().Members[stolen.ID] == nil }) || err != nil {
+			if !w.Until(60_000, func() bool { return w.Settled() && w.Nodes[0].chat.Facts().State().Members[stolen.ID] == nil }) || err != nil {
 				t.Fatalf("not revoked after a minute: %v\n%s", err, w.Describe())
 			}
 			able(t, w, second)
@@ -135,11 +135,11 @@ func TestTheFounderLeaves(t *testing.T) {
 	})
 	w.Run(2_000)
 	founder.input(func() { _ = founder.chat.Leave(founder.clock()) })
-	if !w.Until(60_000, func() bool { h := w.Host(); return h != nil && h.chat.State().Members[founder.ID] == nil }) {
+	if !w.Until(60_000, func() bool { h := w.Host(); return h != nil && h.chat.Facts().State().Members[founder.ID] == nil }) {
 		t.Fatal("the founder is not taken out", w.Describe())
 	}
 	w.Run(5_000)
-	f := w.Host().chat.State()
+	f := w.Host().chat.Facts().State()
 	if f.Members[f.Founder] == nil || f.Members[f.Founder].Role != demes.RoleFounder {
 		t.Fatal("nobody has the founder's role")
 	}
@@ -151,7 +151,7 @@ func TestTheFounderLeaves(t *testing.T) {
 	}
 	w.removed[troll.ID] = true
 	heir.turn()
-	if !w.Until(20_000, func() bool { return heir.chat.State().Members[troll.ID] == nil }) {
+	if !w.Until(20_000, func() bool { return heir.chat.Facts().State().Members[troll.ID] == nil }) {
 		t.Fatal("the troll is a member still", w.Describe())
 	}
 }
@@ -175,7 +175,7 @@ func TestAClockThatWasWrongOnce(t *testing.T) {
 	}
 	_ = w.Nodes[1].Say("what time is it?")
 	settle(t, w, 10_000)
-	if ahead := w.Nodes[0].chat.State().LogMs - w.now - epoch; ahead > day {
+	if ahead := w.Nodes[0].chat.Facts().State().LogMs - w.now - epoch; ahead > day {
 		t.Errorf("log time is %d days ahead", ahead/day)
 	}
 }

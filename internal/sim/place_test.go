@@ -79,7 +79,7 @@ func TestHostThatLeavesHandsOverFirst(t *testing.T) {
 			if !w.Until(3_000, moved) {
 				t.Fatalf("seed %d: of %d, nobody took over from the host that goes\n%s", seed, n, w.Describe())
 			}
-			host.input(func() { host.chat.SayGoodbye(host.clock()) })
+			host.input(func() { host.chat.Links().SayGoodbye(host.clock()) })
 			w.Run(50)
 			host.Crash()
 			_ = w.Up()[0].Say("the others go on")
@@ -95,13 +95,13 @@ func TestMemberWhoLeavesIsRemovedAndTheRestGoOn(t *testing.T) {
 	gone.input(func() { _ = gone.chat.Leave(gone.clock()) })
 	removed := func() bool {
 		host := w.Host()
-		return host != nil && host.chat.State().Members[gone.ID] == nil && len(host.chat.State().Council) == 3
+		return host != nil && host.chat.Facts().State().Members[gone.ID] == nil && len(host.chat.Facts().State().Council) == 3
 	}
 	if !w.Until(60_000, removed) {
 		t.Fatalf("the leaver is still a member\n%s", w.Describe())
 	}
-	if gone.chat.Phase() != demes.PhaseLeft && gone.chat.Phase() != demes.PhaseRemoved {
-		t.Errorf("the leaver's phase is %s", gone.chat.Phase())
+	if gone.chat.Facts().Phase() != demes.PhaseLeft && gone.chat.Facts().Phase() != demes.PhaseRemoved {
+		t.Errorf("the leaver's phase is %s", gone.chat.Facts().Phase())
 	}
 	if err := gone.Say("one more thing"); err == nil {
 		t.Error("the leaver could write")
@@ -118,7 +118,7 @@ func TestTheCouncilStaysAtThree(t *testing.T) {
 		t.Helper()
 		voters := func() int {
 			if host := w.Host(); host != nil {
-				return len(host.chat.State().Council)
+				return len(host.chat.Facts().State().Council)
 			}
 			return 0
 		}
@@ -155,7 +155,7 @@ func TestMinorityGoesOnProvisionallyAndMerges(t *testing.T) {
 			w.Run(200)
 		}
 		small := w.Nodes[0].chat
-		if small.Mode() != demes.ModeProvisional || len(small.Contents().Unsettled()) == 0 {
+		if small.Facts().Mode() != demes.ModeProvisional || len(small.Views().Unsettled()) == 0 {
 			t.Fatalf("seed %d: the minority is not provisional\n%s", seed, w.Describe())
 		}
 		if text := small.View().WaitingText; text == "" {
@@ -163,7 +163,7 @@ func TestMinorityGoesOnProvisionallyAndMerges(t *testing.T) {
 		}
 		w.Partition()
 		settle(t, w, 15_000)
-		if got := w.Nodes[4].chat.State().Position; got != 10 {
+		if got := w.Nodes[4].chat.Facts().State().Position; got != 10 {
 			t.Fatalf("seed %d: position %d, want 10", seed, got)
 		}
 	}

@@ -13,11 +13,11 @@ import (
 // poll returns a poll as a node shows it.
 func (n *Node) poll(t *testing.T, id demes.EventID) *demes.PollView {
 	t.Helper()
-	entry, known, err := n.disk.Event(n.chat.ChatID(), id)
+	entry, known, err := n.disk.Event(n.chat.Facts().ChatID(), id)
 	if err != nil || !known {
 		t.Fatalf("%s has no poll: %v", n.Name, err)
 	}
-	return n.chat.Contents().Message(journal.Entry(entry)).Poll
+	return n.chat.Views().Message(journal.Entry(entry)).Poll
 }
 
 // TestClaimsAmongCrashesHaveOneResult has everybody claim and give back for a while, as hosts
@@ -29,7 +29,7 @@ func TestClaimsAmongCrashesHaveOneResult(t *testing.T) {
 		w.Run(5_000)
 		var list demes.EventID
 		w.Nodes[0].input(func() {
-			list, _ = w.Nodes[0].chat.At(w.Nodes[0].clock()).Outbox().SendPoll("Three tickets", &wire.Poll{Options: []string{"opera", "cinema"}, Several: true, Places: 3}, "")
+			list, _ = w.Nodes[0].chat.At(w.Nodes[0].clock()).Features().Polls.Send("Three tickets", &wire.Poll{Options: []string{"opera", "cinema"}, Several: true, Places: 3}, "")
 		})
 		settle(t, w, 10_000)
 		for turn := range 60 {
@@ -42,7 +42,7 @@ func TestClaimsAmongCrashesHaveOneResult(t *testing.T) {
 					t.Fatal(err)
 				}
 			default:
-				n.input(func() { _ = n.chat.At(n.clock()).Outbox().Choose(list, w.Rand.IntN(2), w.Rand.IntN(3) == 0) })
+				n.input(func() { _ = n.chat.At(n.clock()).Features().Polls.Choose(list, w.Rand.IntN(2), w.Rand.IntN(3) == 0) })
 			}
 			w.Run(w.Rand.Int64N(150))
 		}
@@ -52,7 +52,7 @@ func TestClaimsAmongCrashesHaveOneResult(t *testing.T) {
 					t.Fatal(err)
 				}
 			}
-			n.input(func() { _ = n.chat.At(n.clock()).Outbox().Choose(list, 0, false) }) // all at once
+			n.input(func() { _ = n.chat.At(n.clock()).Features().Polls.Choose(list, 0, false) }) // all at once
 		}
 		settle(t, w, 60_000)
 		w.Run(5_000)

@@ -20,13 +20,13 @@ func cutAllPower(t *testing.T, seed uint64, net Net) error {
 	t.Helper()
 	w := live(t, seed, 3+int(seed%4), net)
 	author := w.Nodes[seed%3]
-	before := w.Host().chat.State().Position
+	before := w.Host().chat.Facts().State().Position
 	if err := author.Say("settled"); err != nil {
 		t.Fatal(err)
 	}
 	shown := func() bool {
 		for _, n := range w.Nodes {
-			if n.chat.State().Position > before {
+			if n.chat.Facts().State().Position > before {
 				return true
 			}
 		}
@@ -80,7 +80,7 @@ func TestAHostVotesAgainAfterAPowerCut(t *testing.T) {
 	if !w.Until(30_000, w.Settled) {
 		t.Fatalf("the chat does not go on\n%s", w.Describe())
 	}
-	if host.chat.LostVote() {
+	if host.chat.Facts().LostVote() {
 		t.Errorf("the host has given up its vote\n%s", w.Describe())
 	}
 }

@@ -30,7 +30,7 @@ type noise struct {
 func (w *World) listen(ms int64) noise {
 	heard := noise{frames: map[string]int{}, beats: -w.beaten, wakeUps: -w.ticked}
 	note := func(from, to *Node, kind string) {
-		if from.chat.Sleeps(to.ID) {
+		if from.chat.Peers().Sleeps(to.ID) {
 			heard.frames[from.Name+"→"+to.Name+" "+kind]++
 		}
 	}
@@ -151,7 +151,7 @@ func TestASilentHostIsReplacedOnceSomebodyWrites(t *testing.T) {
 				w.Run(20_000)
 				pick := func() *Node {
 					rest := others(w, w.Host())
-					return rest[slices.IndexFunc(rest, func(n *Node) bool { return n.chat.State().Votes(n.ID) == c.votes })]
+					return rest[slices.IndexFunc(rest, func(n *Node) bool { return n.chat.Facts().State().Votes(n.ID) == c.votes })]
 				}
 				writer := pick()
 				if c.sleeps {

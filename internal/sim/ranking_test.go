@@ -52,16 +52,16 @@ func (w *World) judgePlan(plan []ledger.Rank, share float64) error {
 // host has stayed.
 func (w *World) followChange() (movedAfter int64, err error) {
 	best := slices.MinFunc(w.Nodes, func(a, b *Node) int { return cmp.Compare(w.trueScore(a), w.trueScore(b)) })
-	hosts, oldPlan := []*Node{w.Host()}, best.chat.State().Plan
+	hosts, oldPlan := []*Node{w.Host()}, best.chat.Facts().State().Plan
 	begin := w.Now()
 	watch := func() bool {
 		if w.Now()-begin < noticeAfter {
-			oldPlan = best.chat.State().Plan
+			oldPlan = best.chat.Facts().State().Plan
 		}
 		if host := w.Host(); host != nil && host != hosts[len(hosts)-1] {
 			hosts = append(hosts, host)
 		}
-		if plan := best.chat.State().Plan; err == nil && !slices.Equal(plan, oldPlan) {
+		if plan := best.chat.Facts().State().Plan; err == nil && !slices.Equal(plan, oldPlan) {
 			if err = w.judgePlan(plan, 0.2); err != nil {
 				err = fmt.Errorf("%w: a wrong succession was published: %w", L7, err)
 			}
@@ -76,7 +76,7 @@ func (w *World) followChange() (movedAfter int64, err error) {
 	}
 	w.Until(orderWithin, watch)
 	for _, n := range w.Nodes {
-		err = cmp.Or(err, w.judgePlan(n.chat.State().Plan, 0.2))
+		err = cmp.Or(err, w.judgePlan(n.chat.Facts().State().Plan, 0.2))
 	}
 	if w.Until(correctWithin, watch); len(hosts) > 2 {
 		return 0, fmt.Errorf("%w: the host moved %d times", L7, len(hosts)-1)
@@ -140,11 +140,11 @@ func TestAWrongEstimateIsCorrectedInSilence(t *testing.T) {
 		w.Net.Spikes = 0.35
 		w.Run(moveWithin + w.Rand.Int64N(60_000))
 		w.Net.Spikes = 0
-		if w.judgePlan(w.Nodes[0].chat.State().Plan, 0.2) != nil {
+		if w.judgePlan(w.Nodes[0].chat.Facts().State().Plan, 0.2) != nil {
 			wrong++
 		}
 		w.Run(correctWithin)
-		if err := w.judgePlan(w.Nodes[0].chat.State().Plan, 0.2); err != nil {
+		if err := w.judgePlan(w.Nodes[0].chat.Facts().State().Plan, 0.2); err != nil {
 			t.Errorf("seed %d: %v", seed, err)
 		}
 	}

@@ -133,10 +133,10 @@ func (r *rare) kept(w *World, n *Node, b *journal.Batch) {
 // look notes what the world has come to.
 func (r *rare) look(w *World, before map[*Node]*ledger.State) {
 	for _, n := range w.Up() {
-		if n.chat.Mode() == demes.ModeProvisional {
+		if n.chat.Facts().Mode() == demes.ModeProvisional {
 			r.mark("provisional")
 		}
-		f, old := n.chat.State(), before[n]
+		f, old := n.chat.Facts().State(), before[n]
 		switch {
 		case old == nil:
 		case f.Head.Line == old.Head.Line:
@@ -174,7 +174,7 @@ func (r *rare) remove(w *World, n *Node, what string) {
 		return
 	}
 	founder.input(func() {
-		if founder.chat.State().Members[n.ID] != nil && founder.Remove(n) == nil {
+		if founder.chat.Facts().State().Members[n.ID] != nil && founder.Remove(n) == nil {
 			w.leavers++
 			r.mark(what)
 		}
@@ -202,11 +202,11 @@ func (r *rare) one(w *World, what string, step int) error {
 		}
 	case "pause":
 		if n.up && n.chat != nil {
-			line := n.chat.State().Head.Line
+			line := n.chat.Facts().State().Head.Line
 			n.Pause()
 			w.Run(15_000 + w.Rand.Int64N(40_000))
 			for _, other := range w.Up() {
-				if other.chat.State().Head.Line != line && n.chat != nil && n.chat.State().Head.Line == line {
+				if other.chat.Facts().State().Head.Line != line && n.chat != nil && n.chat.Facts().State().Head.Line == line {
 					r.mark("a pause across lines")
 					break
 				}

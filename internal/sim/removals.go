@@ -110,12 +110,12 @@ func (w *World) relink(n, door *Node, ask *wire.JoinAsk) *wire.JoinAsk {
 	knows := func(m *Node) bool { return m.chat != nil && m.chat.Membership().Cancelled(key).GetRemoval() }
 	made := func(r *removal) bool { return r.of == w.links[string(key[:])] }
 	cancelled := slices.ContainsFunc(w.Nodes, knows) || slices.ContainsFunc(w.check.removals, made)
-	lostWithMaker := w.lost[w.links[string(key[:])]] && door.chat.State().Invites[key] == nil
+	lostWithMaker := w.lost[w.links[string(key[:])]] && door.chat.Facts().State().Invites[key] == nil
 	if err != nil || !invited || !cancelled && !lostWithMaker {
 		return ask
 	}
 	secret := fmt.Appendf(nil, "new link %07d", len(w.links))
-	if door.chat.IsOut(door.ID) || w.Invite(door.index, secret) != nil {
+	if door.chat.Roster().IsOut(door.ID) || w.Invite(door.index, secret) != nil {
 		return ask
 	}
 	w.trace(n, "gets", "a new link from "+door.Name)
@@ -148,8 +148,8 @@ func (w *World) pester(secret []byte) {
 			if d == x || d.chat == nil || x.links[d.ID].cut {
 				continue
 			}
-			reveal := &wire.RevealAsk{From: max(d.chat.State().Head.Index, 32) - 31, To: 1 << 20}
-			x.send(session.Outgoing{To: d.ID, Frame: &wire.Frame{Chat: w.Chat[:], Line: x.chat.State().Head.Line, Kind: &wire.Frame_RevealAsk{RevealAsk: reveal}}})
+			reveal := &wire.RevealAsk{From: max(d.chat.Facts().State().Head.Index, 32) - 31, To: 1 << 20}
+			x.send(session.Outgoing{To: d.ID, Frame: &wire.Frame{Chat: w.Chat[:], Line: x.chat.Facts().State().Head.Line, Kind: &wire.Frame_RevealAsk{RevealAsk: reveal}}})
 			d.input(func() {
 				for _, ask := range asks {
 					if d.chat != nil {

@@ -39,9 +39,9 @@ func removes(t *testing.T, by, x *Node) {
 }
 
 func renews(w *World, n *Node) {
-	epoch := n.chat.State().Epoch
+	epoch := n.chat.Facts().State().Epoch
 	n.input(func() { n.chat.Membership().WantRefresh() })
-	w.Until(10_000, func() bool { return n.chat.State().Epoch > epoch })
+	w.Until(10_000, func() bool { return n.chat.Facts().State().Epoch > epoch })
 	w.Run(1_000)
 }
 
@@ -58,12 +58,12 @@ func removeApart(t *testing.T, seed uint64, s split, bugs planted.Bugs) error {
 	w.Run(30_000)
 	x, without := far[len(far)-1], []demes.DeviceID{}
 	for _, n := range far {
-		if without = append(without, n.ID); !n.chat.State().Votes(n.ID) {
+		if without = append(without, n.ID); !n.chat.Facts().State().Votes(n.ID) {
 			x = n // somebody without a vote, if there is one
 		}
 	}
 	a.input(func() { _ = a.chat.At(a.clock()).Recovery().Continue(without) })
-	if !w.Until(30_000, func() bool { return a.chat.State().Head.Line != 0 }) {
+	if !w.Until(30_000, func() bool { return a.chat.Facts().State().Head.Line != 0 }) {
 		t.Fatalf("she did not continue\n%s", w.Describe())
 	}
 	w.Run(15_000)
@@ -128,7 +128,7 @@ func TestWhatFollowsARemovalIsNotForTheRemoved(t *testing.T) {
 	startAll(t, []*Node{a, x})
 	w.Run(20_000)
 	startAll(t, []*Node{b})
-	if !w.Until(60_000, func() bool { return w.Settled() && !b.chat.State().IsMember(x.ID) }) {
+	if !w.Until(60_000, func() bool { return w.Settled() && !b.chat.Facts().State().IsMember(x.ID) }) {
 		t.Fatalf("%v\n%s", w.Err(), w.Describe())
 	}
 	said := a.Sent[len(a.Sent)-1]
@@ -147,8 +147,8 @@ func removeAsEarlier(t *testing.T, by, x *Node) {
 			t.Error(err)
 		}
 		c.Outbox().TakeAll()
-		c.Excluded().Reset()
-		c.Put("excluded", nil)
+		c.Roster().Excluded().Reset()
+		c.Roster().SaveExcluded()
 	})
 	by.world.removed[x.ID] = true
 }
@@ -186,7 +186,7 @@ func TestNobodyAdmitsWhomAnEarlierProgramHasRemoved(t *testing.T) {
 	w.Partition(0)
 	removeAsEarlier(t, a, x)
 	w.Run(100)
-	pending := a.chat.Pending().Logs[a.ID]
+	pending := a.chat.Facts().Pending().Logs[a.ID]
 	if len(pending) != 1 || !ledger.Removes(pending[0], x.ID) {
 		t.Fatalf("she has written %d events, want the commit alone", len(pending))
 	}
@@ -200,7 +200,7 @@ func TestNobodyAdmitsWhomAnEarlierProgramHasRemoved(t *testing.T) {
 	}
 	tries("while it is pending", door)
 	door.turn()
-	if !w.Until(30_000, func() bool { return x.chat.Phase() == demes.PhaseRemoved }) {
+	if !w.Until(30_000, func() bool { return x.chat.Facts().Phase() == demes.PhaseRemoved }) {
 		t.Fatal(w.Describe())
 	}
 	w.Run(2_000)
@@ -210,7 +210,7 @@ func TestNobodyAdmitsWhomAnEarlierProgramHasRemoved(t *testing.T) {
 	}
 	startAll(t, rest)
 	tries("after a restart", rest...)
-	if _, open := door.chat.State().Invites[[32]byte(w.inviteKey(oldLink)[32:])]; open {
+	if _, open := door.chat.Facts().State().Invites[[32]byte(w.inviteKey(oldLink)[32:])]; open {
 		t.Error("the member has not revoked its own link")
 	}
 }

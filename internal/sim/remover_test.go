@@ -29,7 +29,9 @@ func loseTheRemover(t *testing.T, seed uint64, away bool, bugs planted.Bugs) err
 		x.Crash()
 	}
 	w.Partition()
-	if !w.usersUntil(60_000, func() bool { return carol.chat != nil && carol.chat.State().Head == b.chat.State().Head }) {
+	if !w.usersUntil(60_000, func() bool {
+		return carol.chat != nil && carol.chat.Facts().State().Head == b.chat.Facts().State().Head
+	}) {
 		return errors.Join(w.Err(), fmt.Errorf("she is not in again\n%s", w.Describe()))
 	}
 	w.Run(500) // she connects
@@ -46,7 +48,7 @@ func loseTheRemover(t *testing.T, seed uint64, away bool, bugs planted.Bugs) err
 		}
 		startAll(t, []*Node{x})
 	}
-	if !w.Until(30_000, func() bool { return w.Settled() && !b.chat.State().IsMember(x.ID) }) {
+	if !w.Until(30_000, func() bool { return w.Settled() && !b.chat.Facts().State().IsMember(x.ID) }) {
 		return errors.Join(w.Err(), fmt.Errorf("he is still in\n%s", w.Describe()))
 	}
 	if phase := x.chat.View().Phase; phase != demes.PhaseRemoved {
@@ -57,7 +59,7 @@ func loseTheRemover(t *testing.T, seed uint64, away bool, bugs planted.Bugs) err
 			t.Errorf("he reads %q", x.shows(id).Text)
 		}
 	}
-	if p := b.chat.View().Problem; p != nil || b.chat.State().Invites[[32]byte(w.inviteKey(oldLink)[32:])] != nil {
+	if p := b.chat.View().Problem; p != nil || b.chat.Facts().State().Invites[[32]byte(w.inviteKey(oldLink)[32:])] != nil {
 		t.Errorf("the old link is still open, or a problem is left: %v", p)
 	}
 	return w.Err()
@@ -77,7 +79,7 @@ func TestANoteNeedsTheRightToRemove(t *testing.T) {
 	w := live(t, 6, 4, lan)
 	a, b, c, x := w.Nodes[0], w.Nodes[1], w.Nodes[2], w.Nodes[3]
 	note := func(by, of *Node, chat demes.ChatID, later uint64) *wire.RemovalNote {
-		return wire.SealRemoval(by.key, &wire.RemovalBody{Chat: chat[:], Device: of.ID[:], SinceIndex: b.chat.State().Members[of.ID].SinceIndex + later})
+		return wire.SealRemoval(by.key, &wire.RemovalBody{Chat: chat[:], Device: of.ID[:], SinceIndex: b.chat.Facts().State().Members[of.ID].SinceIndex + later})
 	}
 	forged := note(c, x, w.Chat, 0)
 	forged.Device = a.ID[:]
@@ -85,15 +87,15 @@ func TestANoteNeedsTheRightToRemove(t *testing.T) {
 		"a member's": note(c, x, w.Chat, 0), "against the founder": note(c, a, w.Chat, 0), "in the founder's name": forged,
 		"of another chat": note(a, x, demes.ChatID{1}, 0), "of another membership": note(a, x, w.Chat, 1), "empty": {},
 	} {
-		if b.chat.Membership().HearRemovals([]*wire.RemovalNote{bad}); len(b.chat.Excluded().GetRemovals()) > 0 {
+		if b.chat.Membership().HearRemovals([]*wire.RemovalNote{bad}); len(b.chat.Roster().Excluded().GetRemovals()) > 0 {
 			t.Fatalf("a note counts that is %s", what)
 		}
 	}
 	many := append(make([]*wire.RemovalNote, wire.MaxNotes), note(a, x, w.Chat, 0))
-	if b.chat.Membership().HearRemovals(many); b.chat.IsOut(x.ID) {
+	if b.chat.Membership().HearRemovals(many); b.chat.Roster().IsOut(x.ID) {
 		t.Fatal("a note counts beyond the limit")
 	}
-	if b.chat.Membership().HearRemovals(many[1:]); !b.chat.IsOut(x.ID) {
+	if b.chat.Membership().HearRemovals(many[1:]); !b.chat.Roster().IsOut(x.ID) {
 		t.Error("the founder's note does not count")
 	}
 }
@@ -120,7 +122,7 @@ func TestWhoJoinedAfterARemovalCarriesIt(t *testing.T) {
 	a.Crash()
 	w.lost[a] = true
 	w.Partition()
-	if together(t, w); b.chat.State().IsMember(x.ID) || x.disk.Has(dan.Sent[0]) && x.shows(dan.Sent[0]).Text != "" {
+	if together(t, w); b.chat.Facts().State().IsMember(x.ID) || x.disk.Has(dan.Sent[0]) && x.shows(dan.Sent[0]).Text != "" {
 		t.Errorf("who was removed is a member, or reads what was said afterwards\n%s", w.Describe())
 	}
 }

@@ -88,7 +88,7 @@ func TestAChatGoesOnWhenAllKeysAreLost(t *testing.T) {
 			w := atRest(t, 1, people, lan.Planted)
 			allRead(t, w, 60_000, append(allLoseKeys(t, w), "in peace 0")...)
 			for _, n := range w.Nodes {
-				if s := n.chat.State(); s.Head.Line != 0 || len(s.Members) != people || n.reentries > 0 {
+				if s := n.chat.Facts().State(); s.Head.Line != 0 || len(s.Members) != people || n.reentries > 0 {
 					t.Errorf("%s has %d members in line %d, and entered %d times again; want the same chat", n.Name, len(s.Members), s.Head.Line, n.reentries)
 				}
 			}
@@ -131,7 +131,7 @@ func TestKeysRestartWhileLogTimeStandsStill(t *testing.T) {
 			for range 2 {
 				allRead(t, w, 60_000, allLoseKeys(t, w)...)
 			}
-			if ahead := host.chat.State().LogMs - host.clock().Wall; ahead < ledger.RejoinGap {
+			if ahead := host.chat.Facts().State().LogMs - host.clock().Wall; ahead < ledger.RejoinGap {
 				t.Errorf("log time is only %d ms ahead, so nobody had to wait for it", ahead)
 			}
 		})
@@ -149,8 +149,8 @@ func TestARestartGivesTheRemovedNoKeys(t *testing.T) {
 		t.Fatal("a member's keys do not open a message")
 	}
 	removes(t, a, x)
-	awaits(t, w, 20_000, "the removal", func() bool { return x.chat.Phase() == demes.PhaseRemoved && w.Settled() })
-	from := a.chat.State().Head.Index
+	awaits(t, w, 20_000, "the removal", func() bool { return x.chat.Facts().Phase() == demes.PhaseRemoved && w.Settled() })
+	from := a.chat.Facts().State().Head.Index
 	allRead(t, w, 60_000, allLoseKeys(t, w)...)
 	chatter(t, w, "under new keys", 1)
 	after, keys := messages(a.disk, from, endOfLog), append(old, steal(x.disk)...).follow(a.disk.Entries)
@@ -218,10 +218,10 @@ func continues(t *testing.T, n *Node, without ...*Node) {
 // staysPut demands that some nodes keep their line for a while. Their pages may only ask whether to join others.
 func staysPut(t *testing.T, w *World, ms int64, nodes ...*Node) {
 	t.Helper()
-	line := nodes[0].chat.State().Head.Line
+	line := nodes[0].chat.Facts().State().Head.Line
 	for end := w.now + ms; w.now < end; w.Run(100) {
 		for _, n := range nodes {
-			if apart := n.chat.Recovery().Apart(); n.chat.Moving() || n.chat.State().Head.Line != line || apart != nil && apart.Step != demes.ApartConfirm || w.Err() != nil {
+			if apart := n.chat.Recovery().Apart(); n.chat.Facts().Moving() || n.chat.Facts().State().Head.Line != line || apart != nil && apart.Step != demes.ApartConfirm || w.Err() != nil {
 				t.Fatalf("%s leaves line %d unasked: %+v\n%s%v", n.Name, line, apart, w.Describe(), w.Err())
 			}
 		}
@@ -237,7 +237,7 @@ func TestWhomTheHostLocksOutGoesOnWithoutIt(t *testing.T) {
 			victim.Crash()
 			startAll(t, []*Node{victim})
 			staysPut(t, w, 2*recovery.Patience, victim)
-			if !victim.chat.Checked() { // nobody has answered it since, so it could be an old copy
+			if !victim.chat.Facts().Checked() { // nobody has answered it since, so it could be an old copy
 				continues(t, victim, slices.DeleteFunc(slices.Clone(w.Nodes), func(n *Node) bool { return n == victim })...)
 			}
 			_ = victim.Say("still here")

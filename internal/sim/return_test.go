@@ -18,7 +18,7 @@ func continuedAlone(t *testing.T) (w *World, a, b, c *Node) {
 	c.Crash()
 	w.Run(3_000)
 	a.input(func() { _ = a.chat.At(a.clock()).Recovery().Continue([]demes.DeviceID{b.ID, c.ID}) })
-	if !w.Until(10_000, func() bool { return a.chat.State().Head.Line != 0 }) {
+	if !w.Until(10_000, func() bool { return a.chat.Facts().State().Head.Line != 0 }) {
 		t.Fatal("she did not continue")
 	}
 	w.cut(b, c, true)
@@ -39,7 +39,7 @@ func TestNobodyLeavesAHostThatWasJustElected(t *testing.T) {
 		w.Run(5_000 + 10*int64(wait))
 		w.cut(b, c, false)
 		goesOn(t, w)
-		if stands := a.chat.Lines().Stands; stands[b.ID].Raw != nil || stands[c.ID].Raw != nil {
+		if stands := a.chat.Facts().Lines().Stands; stands[b.ID].Raw != nil || stands[c.ID].Raw != nil {
 			t.Fatalf("they meet after %d ms: somebody left the line in which two were together", 5_000+10*wait)
 		}
 	}
@@ -50,9 +50,9 @@ func TestNobodyLeavesAHostThatWasJustElected(t *testing.T) {
 // nobody can be elected, though everybody is online.
 func TestACouncilThatCameApartIsReplaced(t *testing.T) {
 	w, a, b, c := continuedAlone(t)
-	line := a.chat.State().Head.Line
+	line := a.chat.Facts().State().Head.Line
 	w.cut(b, c, false)
-	if !w.Until(10_000, func() bool { return a.chat.State().Head.Line == 0 }) {
+	if !w.Until(10_000, func() bool { return a.chat.Facts().State().Head.Line == 0 }) {
 		t.Fatal("she did not return")
 	}
 	c.input(func() { c.chat.Recovery().GoTo(line) })
@@ -65,7 +65,7 @@ func TestWhoRemovedSomebodyAloneComesBack(t *testing.T) {
 	w, a, b, c := continuedAlone(t)
 	a.input(func() { _ = a.chat.Remove(a.clock(), b.ID) })
 	w.cut(b, c, false)
-	if !w.Until(30_000, func() bool { return a.chat.State().Head.Line == c.chat.State().Head.Line }) {
+	if !w.Until(30_000, func() bool { return a.chat.Facts().State().Head.Line == c.chat.Facts().State().Head.Line }) {
 		t.Fatalf("they are not together again\n%s", w.Describe())
 	}
 }
@@ -80,7 +80,7 @@ func TestTheLastWordsOfWhoLeftAreNotLost(t *testing.T) {
 	b.Crash()
 	w.Run(3_000)
 	c.input(func() { _ = c.chat.Leave(c.clock()) })
-	if !w.Until(10_000, func() bool { m := a.chat.State().Members[c.ID]; return m == nil || m.Leaving }) {
+	if !w.Until(10_000, func() bool { m := a.chat.Facts().State().Members[c.ID]; return m == nil || m.Leaving }) {
 		t.Fatal("she could not leave")
 	}
 	w.Run(1_000)
@@ -89,8 +89,8 @@ func TestTheLastWordsOfWhoLeftAreNotLost(t *testing.T) {
 		t.Fatal(err)
 	}
 	left := func() bool {
-		m := b.chat.State().Members[c.ID]
-		return m == nil || m.Leaving || b.chat.Pending().Logs[c.ID] != nil
+		m := b.chat.Facts().State().Members[c.ID]
+		return m == nil || m.Leaving || b.chat.Facts().Pending().Logs[c.ID] != nil
 	}
 	if !w.Until(10_000, left) {
 		t.Fatalf("nobody told him that she left\n%s", w.Describe())
@@ -112,7 +112,7 @@ func TestNewcomersCanOutnumberThoseWhoWereAway(t *testing.T) {
 		w.JoinBy(n.index, a.index, secret)
 	}
 	vote := func() bool {
-		return late[0].chat != nil && late[1].chat != nil && a.chat.State().Votes(late[0].ID) && a.chat.State().Votes(late[1].ID)
+		return late[0].chat != nil && late[1].chat != nil && a.chat.Facts().State().Votes(late[0].ID) && a.chat.Facts().State().Votes(late[1].ID)
 	}
 	if !w.Until(90_000, vote) {
 		t.Fatalf("the newcomers did not come in, or got no vote\n%s", w.Describe())
@@ -139,7 +139,7 @@ func TestWhoKnowsOnlyPeopleWhoLeftIsInvited(t *testing.T) {
 	a.Crash()
 	goOn(t, w, b)
 	b.input(func() { _ = b.chat.Leave(b.clock()) })
-	if !w.Until(60_000, func() bool { return w.Host() != nil && w.Host() != b && b.chat.Gone() }) {
+	if !w.Until(60_000, func() bool { return w.Host() != nil && w.Host() != b && b.chat.Facts().Gone() }) {
 		t.Fatalf("he could not leave\n%s", w.Describe())
 	}
 	if err := a.Start(); err != nil {
@@ -159,7 +159,9 @@ func TestWhoCameBackIsRemembered(t *testing.T) {
 	settleQuiet(t, w)
 	a, b, c := w.Nodes[0], w.Nodes[1], w.Nodes[2]
 	b.input(func() { _ = b.chat.Leave(b.clock()) })
-	if !w.Until(60_000, func() bool { return a.chat.State().Members[b.ID] == nil && c.chat.State().Members[b.ID] == nil }) {
+	if !w.Until(60_000, func() bool {
+		return a.chat.Facts().State().Members[b.ID] == nil && c.chat.Facts().State().Members[b.ID] == nil
+	}) {
 		t.Fatalf("he could not leave\n%s", w.Describe())
 	}
 	w.Run(5_000)
@@ -189,7 +191,7 @@ func TestWhoCameBackIsRemembered(t *testing.T) {
 	w.Run(5_000)
 	b.input(func() { _ = b.chat.At(b.clock()).Recovery().Continue([]demes.DeviceID{c.ID}) })
 	_ = b.Say("is anybody here?")
-	if !w.Until(30_000, func() bool { return b.chat.IsHost() && b.chat.Pending().Len() == 0 }) {
+	if !w.Until(30_000, func() bool { return b.chat.IsHost() && b.chat.Facts().Pending().Len() == 0 }) {
 		t.Fatalf("he cannot go on\n%s", w.Describe())
 	}
 }

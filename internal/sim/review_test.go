@@ -29,7 +29,7 @@ func TestWhoIsRemovedIsTold(t *testing.T) {
 			t.Fatal(err)
 		}
 		founder.turn()
-		if !w.Until(10_000, func() bool { return gone.chat.Phase() == demes.PhaseRemoved }) {
+		if !w.Until(10_000, func() bool { return gone.chat.Facts().Phase() == demes.PhaseRemoved }) {
 			t.Fatalf("seed %d: %s does not know that it is removed\n%s", w.Seed, gone.Name, w.Describe())
 		}
 	}
@@ -46,9 +46,9 @@ func TestRemovedMemberIsNotWaitedFor(t *testing.T) {
 		if err := founder.chat.Remove(founder.clock(), victim.ID); err != nil {
 			t.Error(err)
 		}
-		founder.chat.Dropped(founder.clock(), victim.ID)
+		founder.chat.Links().Dropped(founder.clock(), victim.ID)
 	})
-	if !w.Until(5_000, func() bool { return founder.chat.State().Members[victim.ID] == nil }) {
+	if !w.Until(5_000, func() bool { return founder.chat.Facts().State().Members[victim.ID] == nil }) {
 		t.Fatal(w.Describe())
 	}
 	w.Run(60_000)
@@ -102,7 +102,7 @@ func TestLeaveIsCarriedOutByAHostThatWasRestarted(t *testing.T) {
 		leaver = others(w, host)[1]
 	}
 	leaver.input(func() { _ = leaver.chat.Leave(leaver.clock()) })
-	if !w.Until(60_000, func() bool { h := w.Host(); return h != nil && h.chat.State().Members[leaver.ID] == nil }) {
+	if !w.Until(60_000, func() bool { h := w.Host(); return h != nil && h.chat.Facts().State().Members[leaver.ID] == nil }) {
 		t.Fatalf("who left is still a member\n%s", w.Describe())
 	}
 }
@@ -160,7 +160,7 @@ func TestClockThatJumpsDoesNotTakeTheLogAlong(t *testing.T) {
 			_ = n.Say("this one")
 		}
 		settle(t, w, 5_000)
-		if ahead := w.Nodes[0].chat.State().LogMs - w.now - epoch; ahead > 11*60_000 {
+		if ahead := w.Nodes[0].chat.Facts().State().LogMs - w.now - epoch; ahead > 11*60_000 {
 			t.Errorf("%d members: log time is %d days ahead", size, ahead/86_400_000)
 		}
 	}
@@ -199,7 +199,7 @@ func TestNewHostWithAWrongClockDoesNotTakeTheLogAlong(t *testing.T) {
 		w.Until(5_000, func() bool { return w.Host() != nil })
 		_ = w.Host().Say("what year is it?")
 		settle(t, w, 5_000)
-		if ahead := w.Up()[0].chat.State().LogMs - w.now - epoch; ahead > 11*60_000 {
+		if ahead := w.Up()[0].chat.Facts().State().LogMs - w.now - epoch; ahead > 11*60_000 {
 			t.Errorf("seed %d: log time is %d days ahead", seed, ahead/86_400_000)
 		}
 		_ = host.Start()

@@ -44,7 +44,7 @@ func TestWorkDoesNotGrowWithTheGroup(t *testing.T) {
 			if err := w.GoLive(); err != nil {
 				t.Fatal(err)
 			}
-			if made := w.Nodes[0].chat.State().Epoch; made > commitsPerJoin {
+			if made := w.Nodes[0].chat.Facts().State().Epoch; made > commitsPerJoin {
 				t.Errorf("%d members came in by %d commits, want at most %d", n, made, commitsPerJoin)
 			}
 			w.Run(20_000)
@@ -91,7 +91,7 @@ func TestWhoHasNotArrivedGetsNoVote(t *testing.T) {
 		t.Fatalf("nobody let it in\n%s", w.Describe())
 	}
 	w.ghosts(t, 5, secret)
-	if council := w.Host().chat.State().Council; len(council) != 1 {
+	if council := w.Host().chat.Facts().State().Council; len(council) != 1 {
 		t.Errorf("%d voters where only two of seven members are there, want 1", len(council))
 	}
 }

@@ -256,7 +256,7 @@ func chaos(seed uint64, bugs Net, trace *strings.Builder, seen map[string]int) e
 func (w *World) lose(n int, r *rare) {
 	var council []demes.DeviceID
 	if far := w.furthest(); far != nil {
-		council = far.chat.State().Council
+		council = far.chat.Facts().State().Council
 	}
 	for _, i := range w.Rand.Perm(len(w.Nodes))[:n] {
 		if node := w.Nodes[i]; w.othersStay(node) {

@@ -25,12 +25,12 @@ func allGo(t *testing.T, w *World) {
 func TestAMajorityThatGathersLateElectsAHost(t *testing.T) {
 	for seed := range worlds(3) {
 		w := live(t, seed, 5, Net{DelayMin: 80, DelayMax: 120, Jitter: 10, Fsync: 10})
-		awaits(t, w, 60_000, "five voters", func() bool { return len(w.Nodes[0].chat.State().Council) == 5 })
+		awaits(t, w, 60_000, "five voters", func() bool { return len(w.Nodes[0].chat.Facts().State().Council) == 5 })
 		allGo(t, w)
 		startAll(t, w.Nodes[:2])
 		w.Run(2 * recovery.Patience)
 		startAll(t, w.Nodes[2:3])
-		if !w.Until(10_000, func() bool { return w.Host() != nil }) || len(w.Host().chat.Lines().Known) > 0 {
+		if !w.Until(10_000, func() bool { return w.Host() != nil }) || len(w.Host().chat.Facts().Lines().Known) > 0 {
 			t.Fatalf("seed %d: no host, or the chat was continued\n%s", seed, w.Describe())
 		}
 	}
@@ -40,14 +40,14 @@ func TestAMajorityThatGathersLateElectsAHost(t *testing.T) {
 // do not vote any more.
 func TestWhoMissedACouncilIsToldTheTruth(t *testing.T) {
 	w := linked(t, 1, 4, lan.Planted)
-	voters := slices.DeleteFunc(others(w, w.Host()), func(n *Node) bool { return !n.chat.HasVote() })
+	voters := slices.DeleteFunc(others(w, w.Host()), func(n *Node) bool { return !n.chat.Facts().HasVote() })
 	away, met := voters[0], voters[1]
 	away.input(func() { _, _ = away.chat.At(away.clock()).Outbox().SendText("bye", nil, "") })
-	for end := w.now + 1_000; w.now < end && w.Host().chat.Pending().Len() == 0; {
+	for end := w.now + 1_000; w.now < end && w.Host().chat.Facts().Pending().Len() == 0; {
 		w.Run(1)
 	}
 	away.Crash()
-	awaits(t, w, 60_000, "another council", func() bool { return !met.chat.State().Votes(away.ID) })
+	awaits(t, w, 60_000, "another council", func() bool { return !met.chat.Facts().State().Votes(away.ID) })
 	allGo(t, w)
 	startAll(t, []*Node{away, met})
 	w.Run(5_000)
@@ -102,7 +102,7 @@ func TestRemovalsAndRolesWaitForAMajority(t *testing.T) {
 	}
 	startAll(t, []*Node{stays})
 	awaits(t, w, 30_000, "both have happened", func() bool {
-		f := stays.chat.State()
+		f := stays.chat.Facts().State()
 		return f.Members[goes.ID] == nil && f.Members[stays.ID].Role == demes.RoleAdmin
 	})
 }
@@ -112,9 +112,9 @@ func TestRemovalsAndRolesWaitForAMajority(t *testing.T) {
 func TestWhoMissedARemovalGetsWhatFollows(t *testing.T) {
 	w := linked(t, 1, 7, lan.Planted)
 	founder := w.Nodes[0]
-	rest := slices.DeleteFunc(slices.Clone(w.Nodes[1:]), func(n *Node) bool { return n.chat.HasVote() })
+	rest := slices.DeleteFunc(slices.Clone(w.Nodes[1:]), func(n *Node) bool { return n.chat.Facts().HasVote() })
 	asks, late := rest[0], rest[1]
-	answers := w.Nodes[1+slices.IndexFunc(w.Nodes[1:], func(n *Node) bool { return n.chat.HasVote() })]
+	answers := w.Nodes[1+slices.IndexFunc(w.Nodes[1:], func(n *Node) bool { return n.chat.Facts().HasVote() })]
 	allGo(t, w)
 	startAll(t, []*Node{asks, answers})
 	_ = asks.Say("question")
@@ -125,7 +125,7 @@ func TestWhoMissedARemovalGetsWhatFollows(t *testing.T) {
 	answers.Crash()
 	startAll(t, slices.DeleteFunc(slices.Clone(w.Nodes), func(n *Node) bool { return n == asks || n == answers || n == late }))
 	removes(t, founder, asks)
-	awaits(t, w, 30_000, "the removal", func() bool { return founder.chat.State().Members[asks.ID] == nil })
+	awaits(t, w, 30_000, "the removal", func() bool { return founder.chat.Facts().State().Members[asks.ID] == nil })
 	startAll(t, []*Node{answers})
 	allGo(t, w)
 	startAll(t, []*Node{answers, late})

@@ -70,15 +70,15 @@ func (c *checker) stillShown(n *Node) {
 		return
 	}
 	n.shown.shaken = false
-	aside, _ := n.chat.Contents().Aside()
+	aside, _ := n.chat.Contents().Aside().Aside()
 	listed := map[string]demes.MessageView{}
-	for _, v := range slices.Concat(aside, n.chat.Contents().Unsettled()) {
+	for _, v := range slices.Concat(aside, n.chat.Views().Unsettled()) {
 		listed[v.ID] = v
 	}
 	for _, id := range slices.SortedFunc(maps.Keys(n.shown.texts), demes.EventID.Compare) {
 		view := listed[id.String()]
 		if entry, _, _ := n.disk.Event(n.disk.Chat, id); entry.Position != 0 {
-			view = n.chat.Contents().Message(entry)
+			view = n.chat.Views().Message(entry)
 		}
 		want := n.shown.texts[id].text
 		if moved, is := listed[n.shown.texts[id].spare.String()]; is {
@@ -97,8 +97,8 @@ func (n *Node) listed() (out []demes.MessageView) {
 			out = append(out, n.shows(at.Event.ID))
 		}
 	}
-	aside, _ := n.chat.Contents().Aside() // simulated disks can always be read
-	return slices.Concat(out, aside, n.chat.Contents().Unsettled())
+	aside, _ := n.chat.Contents().Aside().Aside() // simulated disks can always be read
+	return slices.Concat(out, aside, n.chat.Views().Unsettled())
 }
 
 // textOf returns the text of a stored message; empty if it has none.

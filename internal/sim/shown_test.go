@@ -16,12 +16,12 @@ func goesOnAlone(t *testing.T, w *World, with ...int) {
 	w.Run(30_000)
 	var without []demes.DeviceID
 	for _, n := range w.Nodes[1:] {
-		if a.links[n.ID].cut && a.chat.State().IsMember(n.ID) {
+		if a.links[n.ID].cut && a.chat.Facts().State().IsMember(n.ID) {
 			without = append(without, n.ID)
 		}
 	}
 	a.input(func() { _ = a.chat.At(a.clock()).Recovery().Continue(without) })
-	if !w.Until(30_000, func() bool { return a.chat.State().Head.Line != 0 && a.chat.Raft().IsHost() }) {
+	if !w.Until(30_000, func() bool { return a.chat.Facts().State().Head.Line != 0 && a.chat.Hosts().Raft().IsHost() }) {
 		t.Fatalf("she did not continue\n%s", w.Describe())
 	}
 }
@@ -32,7 +32,7 @@ func returnWithoutTheAuthor(t *testing.T, seed uint64, admitted bool, bugs plant
 	w := linked(t, seed, 7, bugs)
 	a, admin, author := w.Nodes[0], w.Nodes[1], w.Nodes[6]
 	a.input(func() {
-		_ = a.chat.At(a.clock()).Outbox().SetRole(admin.chat.State().Members[admin.ID].Account, demes.RoleAdmin)
+		_ = a.chat.At(a.clock()).Outbox().SetRole(admin.chat.Facts().State().Members[admin.ID].Account, demes.RoleAdmin)
 	})
 	w.Run(1_000)
 	if admitted {
@@ -53,7 +53,7 @@ func returnWithoutTheAuthor(t *testing.T, seed uint64, admitted bool, bugs plant
 	author.Crash()
 	w.lost[author] = true
 	w.Partition()
-	if !w.Until(90_000, func() bool { return a.chat.State().Head.Line == 0 && w.Settled() }) && w.Err() == nil {
+	if !w.Until(90_000, func() bool { return a.chat.Facts().State().Head.Line == 0 && w.Settled() }) && w.Err() == nil {
 		return fmt.Errorf("not settled\n%s", w.Describe())
 	}
 	a.Crash()
@@ -92,7 +92,7 @@ func TestEnteringAgainKeepsWhatBuildsOnTheLost(t *testing.T) {
 	w.Run(1_000)
 	w.comesInAt(carol, a)
 	question, err := asks.chat.At(asks.clock()).Outbox().SendText("question", nil, "")
-	if asks.turn(); err != nil || !w.Until(1_000, func() bool { return carol.chat.Pending().Get(question) != nil }) {
+	if asks.turn(); err != nil || !w.Until(1_000, func() bool { return carol.chat.Facts().Pending().Get(question) != nil }) {
 		t.Fatalf("she has not seen the question pending (%v)", err)
 	}
 	_ = carol.Say("answer")

@@ -32,7 +32,7 @@ func cardOf(n *Node, found *wire.Event, line uint64) *wire.Card {
 // lose their links to it, so that their visits to it do not fail.
 func boast(n *Node, to ...*Node) *boaster {
 	w := n.world
-	b := &boaster{found: n.chat.Found(), villain: &villain{Node: n, fold: n.chat.State()}}
+	b := &boaster{found: n.chat.Facts().Found(), villain: &villain{Node: n, fold: n.chat.Facts().State()}}
 	n.Crash()
 	w.Run(1_000)
 	b.branch(b.fold.Head)
@@ -92,7 +92,7 @@ func TestNewStandsDoNotHoldUpContinuing(t *testing.T) {
 		v.say(victim, &wire.Frame{Kind: &wire.Frame_Lines{Lines: &wire.Lines{Continuations: [][]byte{raw}, Stands: []*wire.Stand{stand}}}})
 	})
 	goesOnWhenOffered(t, w, victim, lost)
-	if got := victim.chat.Lines().Stands[v.ID].N; got < 20 {
+	if got := victim.chat.Facts().Lines().Stands[v.ID].N; got < 20 {
 		t.Errorf("only %d stands have arrived", got)
 	}
 }
@@ -114,10 +114,10 @@ func TestASideWithoutALogDoesNotHoldUpContinuing(t *testing.T) {
 			v.say(victim, &wire.Frame{Kind: &wire.Frame_Lines{Lines: said}})
 			w.repeat(wire.FastBeat, func() {
 				victim.input(func() {
-					victim.chat.Heard(victim.clock(), v.ID, wire.FastBeat, &wire.Hosting{Chat: w.Chat[:], Line: line, Term: 1, Host: host(v, lost)})
+					victim.chat.Links().Heard(victim.clock(), v.ID, wire.FastBeat, &wire.Hosting{Chat: w.Chat[:], Line: line, Term: 1, Host: host(v, lost)})
 				})
 			})
-			awaits(t, w, recovery.Patience, "the victim sets out", func() bool { return victim.chat.Moving() })
+			awaits(t, w, recovery.Patience, "the victim sets out", func() bool { return victim.chat.Facts().Moving() })
 			goesOnWhenOffered(t, w, victim, lost)
 		})
 	}
@@ -172,7 +172,7 @@ func TestAStateThatCouldDoHarmNeedsConsent(t *testing.T) {
 	w, b := lateDoor(t, demes.SettingsView{})
 	founder, victim, x, door := w.Nodes[0], w.Nodes[1], w.Nodes[3], b.Node
 	removes(t, founder, x)
-	awaits(t, w, 60_000, "the removal", func() bool { return !victim.chat.State().IsMember(x.ID) && w.Settled() })
+	awaits(t, w, 60_000, "the removal", func() bool { return !victim.chat.Facts().State().IsMember(x.ID) && w.Settled() })
 	if w.leaveAlone(victim); !b.welcomes(victim, falseState{}) {
 		t.Fatalf("the true state is not entered: %+v\n%s", victim.chat.Recovery().Apart(), w.Describe())
 	}
@@ -252,19 +252,19 @@ func TestCardsOfOutsidersCountForNothing(t *testing.T) {
 	w := atRest(t, 10, 4, lan.Planted)
 	founder, n, member, x, outsider := w.Nodes[0], w.Nodes[1], w.Nodes[2], w.Nodes[3], newNode(w, 700)
 	removes(t, founder, x)
-	awaits(t, w, 20_000, "the removal", func() bool { return !n.chat.State().IsMember(x.ID) && w.Settled() })
+	awaits(t, w, 20_000, "the removal", func() bool { return !n.chat.Facts().State().IsMember(x.ID) && w.Settled() })
 	w.Run(15_000)
 	for _, other := range []*Node{founder, member, x} {
 		other.Crash()
 	}
-	found := n.chat.Found()
+	found := n.chat.Facts().Found()
 	shows := func(from *Node, proof []byte) (answer *wire.Card, counts bool) {
 		card := cardOf(from, found, 5)
 		card.Proof, card.Followers, card.People = proof, 2, 9
 		for range 2 * session.FollowAfter / 500 {
 			n.input(func() { answer = n.chat.Ask(n.clock(), from.ID, "203.0.113.1", &wire.JoinAsk{Card: card}).GetCard() })
 			w.Run(500)
-			counts = counts || n.chat.Recovery().Apart() != nil || n.chat.Moving()
+			counts = counts || n.chat.Recovery().Apart() != nil || n.chat.Facts().Moving()
 		}
 		return answer, counts
 	}
@@ -287,7 +287,7 @@ func TestCardsOfOutsidersCountForNothing(t *testing.T) {
 			t.Errorf("the card of %s counts: %v, and gets %v, want only the rank", from.Name, counts, answer)
 		}
 	}
-	if answer, counts := shows(member, wire.CardProof(found, member.ID)); !counts || answer.GetName() != n.Name || wire.GetHead(answer.GetHead()) != n.chat.State().Head {
+	if answer, counts := shows(member, wire.CardProof(found, member.ID)); !counts || answer.GetName() != n.Name || wire.GetHead(answer.GetHead()) != n.chat.Facts().State().Head {
 		t.Errorf("a member's card counts: %v, and gets %v", counts, answer)
 	}
 }

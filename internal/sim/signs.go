@@ -43,7 +43,7 @@ func (s *signs) screen(n *Node) *screen {
 
 // hears notes which of its own events a frame tells a device that another one has.
 func (s *signs) hears(n, from *Node, f *wire.Frame) {
-	if s.of == nil || !n.chat.State().Includes(from.ID) || f.GetAppended() == nil && f.GetHave() == nil {
+	if s.of == nil || !n.chat.Facts().State().Includes(from.ID) || f.GetAppended() == nil && f.GetHave() == nil {
 		return
 	}
 	v, last := s.screen(n), uint64(0)
@@ -76,7 +76,7 @@ func (c *checker) lookAtSigns(n *Node) {
 		return
 	}
 	v.changed, v.ackedWas = false, v.acked
-	unsettled := n.chat.Contents().Unsettled()
+	unsettled := n.chat.Views().Unsettled()
 	c.listsOnce(n, unsettled)
 	if n.isMember(n.chat) {
 		c.sentIsTrue(n, unsettled, v.acked)
@@ -87,7 +87,7 @@ func (c *checker) lookAtSigns(n *Node) {
 // unsettledEvents returns what a node has outside its settled log: the signed events in provisional order,
 // and then those that wait in its outbox.
 func (n *Node) unsettledEvents() []*demes.Event {
-	events := slices.Concat(slices.Collect(maps.Values(n.chat.Pending().Logs))...)
+	events := slices.Concat(slices.Collect(maps.Values(n.chat.Facts().Pending().Logs))...)
 	slices.SortFunc(events, func(a, b *demes.Event) int {
 		return cmp.Or(cmp.Compare(a.Lamport, b.Lamport), a.ID.Compare(b.ID))
 	})
@@ -100,7 +100,7 @@ func (n *Node) unsettledEvents() []*demes.Event {
 
 // listsOnce checks that each message of a node is listed once: at its position, aside, or as unsettled (P1).
 func (c *checker) listsOnce(n *Node, unsettled []demes.MessageView) {
-	aside, _ := n.chat.Contents().Aside()
+	aside, _ := n.chat.Contents().Aside().Aside()
 	times := map[demes.EventID]int{}
 	for _, v := range slices.Concat(aside, unsettled) {
 		id, _ := demes.ParseEventID(v.ID)
@@ -149,7 +149,7 @@ func (c *checker) hasLeft(id demes.EventID) bool {
 
 func (c *checker) hasHad(n *Node, id demes.EventID) bool {
 	_, stored := c.held[id][n]
-	return stored || n.chat != nil && n.chat.Pending().Get(id) != nil
+	return stored || n.chat != nil && n.chat.Facts().Pending().Get(id) != nil
 }
 
 // board is the title, the description and the pins of a chat.
@@ -179,7 +179,7 @@ func (c *checker) boardFollows(n *Node) {
 		case wire.IsPin(a):
 			target := wire.GetRef(a.GetTarget())
 			pins = slices.DeleteFunc(pins, func(id string) bool { return id == target.String() })
-			if a.GetBoard().GetPin() && !late[target] && (n.disk.Has(target) || n.chat.Pending().Get(target) != nil || target.Device == n.ID) {
+			if a.GetBoard().GetPin() && !late[target] && (n.disk.Has(target) || n.chat.Facts().Pending().Get(target) != nil || target.Device == n.ID) {
 				pins = slices.Insert(pins, 0, target.String())
 			}
 		case a.GetBoard().GetDescription() != "":
@@ -244,20 +244,20 @@ func (n *Node) lacksOf(other *Node) string {
 		return ""
 	}
 	lacks := func(e *demes.Event) bool {
-		return e != nil && e.Kind.HasContent() && !w.removed[e.ID.Device] && n.chat.State().IsMember(e.ID.Device) && !w.check.hasHad(n, e.ID)
+		return e != nil && e.Kind.HasContent() && !w.removed[e.ID.Device] && n.chat.Facts().State().IsMember(e.ID.Device) && !w.check.hasHad(n, e.ID)
 	}
-	events := other.chat.Pending().InOrder()
+	events := other.chat.Facts().Pending().InOrder()
 	for _, at := range other.disk.Entries {
 		if at.Index > n.entered.Index {
 			events = append(events, at.Event)
 		}
 	}
 	if i := slices.IndexFunc(events, lacks); i >= 0 {
-		if seq, _ := n.chat.Pending().End(n.chat.State(), events[i].ID.Device); seq < events[i].ID.Seq {
+		if seq, _ := n.chat.Facts().Pending().End(n.chat.Facts().State(), events[i].ID.Device); seq < events[i].ID.Seq {
 			return fmt.Sprintf("%s lacks %s/%d, which %s has", n.Name, w.node(events[i].ID.Device).Name, events[i].ID.Seq, other.Name)
 		}
 	}
-	if n.keeper || n.guest || n.chat.State().Head.Line != other.chat.State().Head.Line { // contents are revealed only within a line
+	if n.keeper || n.guest || n.chat.Facts().State().Head.Line != other.chat.Facts().State().Head.Line { // contents are revealed only within a line
 		return ""
 	}
 	for _, e := range events {

@@ -119,14 +119,14 @@ func TestMeasuringCostsASilentChatLittle(t *testing.T) {
 			if c.jitter > 0 {
 				w.Run(2 * minutes * 60_000)
 			}
-			sent, head := 0, w.Host().chat.State().Head
+			sent, head := 0, w.Host().chat.Facts().State().Head
 			w.watch = func(n *Node, f session.Outgoing) {
 				if n.chat.IsHost() {
 					sent += len(wire.Marshal(f.Frame))
 				}
 			}
 			w.Run(minutes * 60_000)
-			if grown := w.Host().chat.State().Head.Index - head.Index; grown > 0 {
+			if grown := w.Host().chat.Facts().State().Head.Index - head.Index; grown > 0 {
 				t.Errorf("the log has grown by %d entries", grown)
 			}
 			if got := sent / (minutes * 60); got > c.bytesPerSecond {

@@ -61,7 +61,7 @@ func TestALargeGroup(t *testing.T) {
 		_ = n.Say("with another host")
 	}
 	settle(t, w, 20_000)
-	if got := w.Host().chat.State().Position; got != uint64(people+again) {
+	if got := w.Host().chat.Facts().State().Position; got != uint64(people+again) {
 		t.Fatalf("position %d, want %d", got, people+again)
 	}
 }

@@ -15,7 +15,7 @@ func (n *Node) SetPower(power demes.Power) {
 	n.world.trace(n, "power", fmt.Sprintf("%+v", power))
 	n.input(func() {
 		if n.power = power; n.chat != nil {
-			n.chat.SetPower(n.clock(), power)
+			n.chat.Links().SetPower(n.clock(), power)
 		}
 	})
 }
@@ -53,7 +53,7 @@ func (w *World) wrongSeat() string {
 	} else if host == nil {
 		return "nobody hosts"
 	}
-	state := host.chat.State()
+	state := host.chat.Facts().State()
 	var sleeper *Node
 	seated := map[demes.AccountID]bool{} // people who vote with a device that is awake
 	for _, d := range state.Council {
@@ -69,7 +69,7 @@ func (w *World) wrongSeat() string {
 		return sleeper.Name + " sleeps in a council of more than three"
 	}
 	for _, n := range w.members() {
-		can := !n.power.IsLastResort() && host.chat.SameLine(n.ID) && !n.chat.Seatless() && !host.chat.HasLied(n.ID)
+		can := !n.power.IsLastResort() && host.chat.Peers().SameLine(n.ID) && !n.chat.Facts().Seatless() && !host.chat.Hosts().HasLied(n.ID)
 		switch {
 		case can && host.power.IsLastResort():
 			return fmt.Sprintf("%s hosts asleep although %s can", host.Name, n.Name)

@@ -76,7 +76,7 @@ func within(t *testing.T, w *World, ms int64, what string, holds func() bool) {
 
 func (w *World) seatsAreRight() bool { return w.wrongSeat() == "" }
 
-func (w *World) council() []demes.DeviceID { return w.furthest().chat.State().Council }
+func (w *World) council() []demes.DeviceID { return w.furthest().chat.Facts().State().Council }
 
 // chatOn has everybody say something, and demands that it settles.
 func chatOn(t *testing.T, w *World) {
@@ -123,7 +123,7 @@ func TestAHostThatFallsAsleepHandsOverAtOnce(t *testing.T) {
 				t.Errorf("want %d voters, and the sleeper only if nobody else can\n%s", c.voters, w.Describe())
 			}
 			for _, n := range w.Nodes {
-				if plan := n.chat.State().Succession(); plan[len(plan)-1] != sleeper.ID {
+				if plan := n.chat.Facts().State().Succession(); plan[len(plan)-1] != sleeper.ID {
 					t.Errorf("for %s, the sleeper is not last in the succession", n.Name)
 				}
 				for _, m := range n.chat.View().Members {
@@ -230,7 +230,7 @@ func TestAScreenThatGoesOnAndOffChangesNothing(t *testing.T) {
 			best := w.Nodes[4]
 			best.SetPower(demes.Power{Mode: demes.PowerAsleep, Phone: c.phone})
 			calm(t, w)
-			before := w.Host().chat.State().Head.Index
+			before := w.Host().chat.Facts().State().Head.Index
 			for i := range 15 {
 				best.SetMode(demes.PowerAwake)
 				w.Run(20_000)
@@ -241,7 +241,7 @@ func TestAScreenThatGoesOnAndOffChangesNothing(t *testing.T) {
 					w.Partition()
 				}
 			}
-			if grown := w.Host().chat.State().Head.Index - before; grown > c.entries {
+			if grown := w.Host().chat.Facts().State().Head.Index - before; grown > c.entries {
 				t.Errorf("the log has grown by %d entries, want at most %d", grown, c.entries)
 			}
 			best.SetMode(demes.PowerAwake)
@@ -271,7 +271,7 @@ func TestBatteryRanksBehindUnlessItIsMuchBetterPlaced(t *testing.T) {
 		}
 		laptop.SetPower(demes.Power{Battery: true})
 		w.Run(15_000)
-		if first := laptop.chat.State().Succession()[0]; (w.Host() == laptop) != c.hosts || (first == laptop.ID) != c.hosts {
+		if first := laptop.chat.Facts().State().Succession()[0]; (w.Host() == laptop) != c.hosts || (first == laptop.ID) != c.hosts {
 			t.Errorf("%+v: %s hosts, and %s is first", c, w.Host().Name, w.node(first).Name)
 		}
 	}
@@ -295,7 +295,7 @@ func TestSleepIsKnownWithoutALinkAndDespiteLoss(t *testing.T) {
 		}
 		sleeper.SetMode(mode)
 		within(t, w, 5_000, "it is shown as "+string(mode), func() bool {
-			return far.chat.Online(sleeper.ID) && far.chat.IsAsleep(sleeper.ID) == (mode == demes.PowerAsleep)
+			return far.chat.Hosts().Online(sleeper.ID) && far.chat.Hosts().IsAsleep(sleeper.ID) == (mode == demes.PowerAsleep)
 		})
 	}
 }
@@ -350,8 +350,8 @@ func TestAnOlderHostLeavesSleepersAlone(t *testing.T) {
 			w.Nodes[1].SetMode(demes.PowerAsleep)
 			within(t, w, 15_000, "no sleeper hosts or votes without need", w.seatsAreRight)
 			w.Run(90_000)
-			before := w.Host().chat.State().Head
-			if w.Run(5 * 60_000); w.Host().chat.State().Head != before || !w.seatsAreRight() || len(w.council())%2 == 0 {
+			before := w.Host().chat.Facts().State().Head
+			if w.Run(5 * 60_000); w.Host().chat.Facts().State().Head != before || !w.seatsAreRight() || len(w.council())%2 == 0 {
 				t.Fatalf("the chat does not come to rest: %s\n%s", w.wrongSeat(), w.Describe())
 			}
 			if older >= 3 { // the sleepers are needed again
@@ -378,7 +378,7 @@ func TestTheFirstRenewalOfKeysWaitsWhileSomebodySleeps(t *testing.T) {
 			if err := w.GoLive(); err != nil {
 				t.Fatal(err)
 			}
-			epoch := func() uint64 { return w.Nodes[0].chat.State().Epoch }
+			epoch := func() uint64 { return w.Nodes[0].chat.Facts().State().Epoch }
 			before := epoch()
 			w.Nodes[1].SetMode(demes.PowerAsleep)
 			if w.Run(span); epoch() != before {
@@ -408,7 +408,7 @@ func TestASleeperIsToldOfANewSuccessionWithTheNextMessage(t *testing.T) {
 	w.Nodes[4].SetMode(demes.PowerAsleep)
 	within(t, w, seatsWithin, "the sleeper has no vote", w.seatsAreRight)
 	w.Run(120_000)
-	state := w.Nodes[0].chat.State
+	state := w.Nodes[0].chat.Facts().State
 	before := state().Head
 	place(1, 60, 40, 20, 20)
 	if w.Run(300_000); state().Head != before {

@@ -21,7 +21,7 @@ func TestWrongSlotsHoldUpNobody(t *testing.T) {
 			settleQuiet(t, w)
 			host := w.Host()
 			rest := others(w, host)
-			victim := rest[slices.IndexFunc(rest, func(n *Node) bool { return slices.Contains(host.chat.State().Council, n.ID) == votes })]
+			victim := rest[slices.IndexFunc(rest, func(n *Node) bool { return slices.Contains(host.chat.Facts().State().Council, n.ID) == votes })]
 			w.Partition(victim.index)
 			for i := range 8 {
 				_ = host.Say(fmt.Sprint("while one is away ", i))
@@ -32,14 +32,14 @@ func TestWrongSlotsHoldUpNobody(t *testing.T) {
 				if lied || from != host || f.To != victim.ID || f.Frame.GetRaft() == nil && f.Frame.GetSettled() == nil {
 					return false
 				}
-				order := &wire.Settled{From: victim.chat.State().Head.Index + 1, Term: host.chat.State().Term, Head: wire.PutHead(host.chat.State().Head), Last: true}
+				order := &wire.Settled{From: victim.chat.Facts().State().Head.Index + 1, Term: host.chat.Facts().State().Term, Head: wire.PutHead(host.chat.Facts().State().Head), Last: true}
 				for _, entry := range host.disk.Entries {
 					if entry.Index >= order.From {
 						entry.Slot += 1000
 						order.Entries = append(order.Entries, session.PutEntry(entry, false))
 					}
 				}
-				f.Frame.Kind, lied = &wire.Frame_Settled{Settled: order}, len(order.Entries) > 0 && victim.chat.State().Term == host.chat.State().Term
+				f.Frame.Kind, lied = &wire.Frame_Settled{Settled: order}, len(order.Entries) > 0 && victim.chat.Facts().State().Term == host.chat.Facts().State().Term
 				return true
 			}
 			w.Partition()

@@ -104,7 +104,7 @@ func (s *sparse) found(withKeeper bool) error {
 }
 
 func (n *Node) setRole(other *Node, role demes.Role) {
-	n.input(func() { _ = n.chat.At(n.clock()).Outbox().SetRole(n.chat.State().AccountOf(other.ID), role) })
+	n.input(func() { _ = n.chat.At(n.clock()).Outbox().SetRole(n.chat.Facts().State().AccountOf(other.ID), role) })
 }
 
 // stay draws how long a device stays on, in ms.
@@ -162,7 +162,7 @@ func (s *sparse) isCrowded(n *Node) bool {
 	if n.keeper || len(there) == 0 || s.crowd == byChance {
 		return false
 	}
-	council, votes := there[0].chat.State().Council, 0
+	council, votes := there[0].chat.Facts().State().Council, 0
 	for _, m := range append(there, n) {
 		if slices.Contains(council, m.ID) {
 			votes++
@@ -186,7 +186,7 @@ func (s *sparse) leave(n *Node) {
 				break
 			}
 		}
-		n.input(func() { n.chat.SayGoodbye(n.clock()) })
+		n.input(func() { n.chat.Links().SayGoodbye(n.clock()) })
 		s.Run(100)
 	}
 	n.Crash()
@@ -211,7 +211,7 @@ func (s *sparse) act() {
 }
 
 func (s *sparse) changeBoard(n *Node, what, pick int, text string) {
-	own := n.chat.At(n.clock()).Outbox()
+	own := n.chat.At(n.clock()).Metadata()
 	switch pins, listed := n.chat.View().Pins, n.listed(); {
 	case what == 0:
 		_ = own.Retitle(text)
@@ -219,17 +219,17 @@ func (s *sparse) changeBoard(n *Node, what, pick int, text string) {
 		_ = own.Describe(text)
 	case what == 2 && len(pins) > 0:
 		id, _ := demes.ParseEventID(pins[pick%len(pins)])
-		_ = own.Pin(id, false)
+		_ = n.chat.Features().Pins.Set(id, false)
 	case what <= 3 && len(listed) > 0 && s.pins < demes.MaxPins:
 		id, _ := demes.ParseEventID(listed[len(listed)-1-pick%min(len(listed), 5)].ID)
 		s.pins++
-		_ = own.Pin(id, true)
+		_ = n.chat.Features().Pins.Set(id, true)
 	}
 }
 
 // note counts in which company somebody writes.
 func (s *sparse) note(n *Node, there []*Node) {
-	switch _, hosted := n.chat.CurrentHost(); {
+	switch _, hosted := n.chat.Hosts().CurrentHost(); {
 	case hosted:
 		s.mark("sparse: written with a host")
 	case len(there) > 1:

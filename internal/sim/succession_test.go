@@ -72,7 +72,7 @@ func TestMessageToTheHostThatHasJustDiedIsSettledOnce(t *testing.T) {
 			}
 		}
 		settle(t, w, 8_000)
-		if got := rest[0].chat.State().Position; got != 5 {
+		if got := rest[0].chat.Facts().State().Position; got != 5 {
 			t.Fatalf("seed %d: position %d, want 5", seed, got)
 		}
 	}
@@ -94,7 +94,7 @@ func TestHostThatReturnsCatchesUp(t *testing.T) {
 			t.Fatal(err)
 		}
 		settle(t, w, 8_000)
-		if got := host.chat.State().Position; got != 20 {
+		if got := host.chat.Facts().State().Position; got != 20 {
 			t.Fatalf("seed %d: the returned host is at position %d, want 20", seed, got)
 		}
 	}
@@ -167,7 +167,7 @@ func TestStuckHostIsReplacedAndFenced(t *testing.T) {
 		host := w.Host()
 		host.Pause()
 		rest := others(w, host)
-		replaced := func() bool { return rest[0].chat.Beat() != nil || rest[1].chat.Beat() != nil }
+		replaced := func() bool { return rest[0].chat.Links().Beat() != nil || rest[1].chat.Links().Beat() != nil }
 		if !w.Until(5_000, replaced) {
 			t.Fatalf("seed %d: the stuck host was not replaced\n%s", seed, w.Describe())
 		}
@@ -189,7 +189,7 @@ func TestFallbackWhenNoMajorityExists(t *testing.T) {
 		second := w.Host()
 		second.Crash()
 		third := w.Up()[0]
-		if !w.Until(5_000, func() bool { return third.chat.Mode() == demes.ModeProvisional }) {
+		if !w.Until(5_000, func() bool { return third.chat.Facts().Mode() == demes.ModeProvisional }) {
 			t.Fatalf("seed %d: the third does not say that it is provisional\n%s", seed, w.Describe())
 		}
 		for i := range 10 {
@@ -198,7 +198,7 @@ func TestFallbackWhenNoMajorityExists(t *testing.T) {
 			}
 			w.Run(50)
 		}
-		if got := len(third.chat.Contents().Unsettled()); got != 10 {
+		if got := len(third.chat.Views().Unsettled()); got != 10 {
 			t.Fatalf("seed %d: %d provisional messages, want 10", seed, got)
 		}
 		for _, n := range []*Node{first, second} {
@@ -207,7 +207,7 @@ func TestFallbackWhenNoMajorityExists(t *testing.T) {
 			}
 		}
 		settle(t, w, 10_000)
-		if third.chat.Mode() != demes.ModeSettled || third.chat.State().Position != 10 {
+		if third.chat.Facts().Mode() != demes.ModeSettled || third.chat.Facts().State().Position != 10 {
 			t.Fatalf("seed %d: not settled later\n%s", seed, w.Describe())
 		}
 	}
@@ -246,7 +246,7 @@ func TestJoinALiveChatWhileTheInviterIsAway(t *testing.T) {
 		w.Run(1_000)
 		_ = w.Nodes[0].chat.At(w.Nodes[0].clock()).Hosting().Start()
 		w.Nodes[0].turn()
-		if !w.Until(10_000, func() bool { return w.Host() != nil && w.Host().chat.Phase() == demes.PhaseLive }) {
+		if !w.Until(10_000, func() bool { return w.Host() != nil && w.Host().chat.Facts().Phase() == demes.PhaseLive }) {
 			t.Fatal(w.Describe())
 		}
 		secret := []byte("sixteen bytes !!")
@@ -305,7 +305,7 @@ func TestAwayForLongerThanTheCouncilKeepsItsLog(t *testing.T) {
 		t.Fatal(err)
 	}
 	settle(t, w, 30_000)
-	if got := away.chat.State().Position; got != 6_000 {
+	if got := away.chat.Facts().State().Position; got != 6_000 {
 		t.Fatalf("position %d, want 6000", got)
 	}
 	_ = away.Say("I am back")
@@ -324,7 +324,7 @@ func TestDelayedDroppedDoubledAndReorderedMessages(t *testing.T) {
 		}
 		w.Net.Loss, w.Net.Duplicate, w.Net.Reorder, w.Net.Jitter = 0, 0, 0, 2
 		settle(t, w, 15_000)
-		if got := w.Nodes[0].chat.State().Position; got != 60 {
+		if got := w.Nodes[0].chat.Facts().State().Position; got != 60 {
 			t.Fatalf("seed %d: position %d, want 60", seed, got)
 		}
 	}
@@ -338,7 +338,7 @@ func TestTheNextInLineGetsAVote(t *testing.T) {
 		w.Run(30_000) // the council is complete
 		keepKeys(w)
 		host := w.Host()
-		next := w.Nodes[slices.IndexFunc(w.Nodes, func(n *Node) bool { return !host.chat.State().Votes(n.ID) })]
+		next := w.Nodes[slices.IndexFunc(w.Nodes, func(n *Node) bool { return !host.chat.Facts().State().Votes(n.ID) })]
 		costs := map[demes.DeviceID]int64{}
 		for _, n := range w.Nodes {
 			costs[n.ID] = 20
@@ -351,7 +351,7 @@ func TestTheNextInLineGetsAVote(t *testing.T) {
 			}
 		}
 		w.Run(2 * hosting.SwapGap)
-		if !next.chat.HasVote() || host.chat.View().Next.Device != next.ID.String() {
+		if !next.chat.Facts().HasVote() || host.chat.View().Next.Device != next.ID.String() {
 			t.Errorf("%d members: %s has no vote, or is not shown as next\n%s", members, next.Name, w.Describe())
 		}
 		if frames, commits, _ := costOfSilence(w); frames+commits > 0 {

@@ -28,7 +28,7 @@ func twoOrders(w *World, host, victim *Node, signs bool) {
 			return shift(m)
 		}
 		if s := f.Frame.GetStatus(); s.GetHead() != nil {
-			s.Head = wire.SealHead(host.key, w.Chat, victim.chat.State().Head)
+			s.Head = wire.SealHead(host.key, w.Chat, victim.chat.Facts().State().Head)
 			return true
 		}
 		return false
@@ -81,8 +81,8 @@ func TestAHostThatTellsTwoOrdersIsLeftBehind(t *testing.T) {
 			}
 			together := func() bool {
 				for _, n := range honest {
-					f := n.chat.State()
-					if f.Head != honest[0].chat.State().Head || f.Head.Line == 0 || len(n.chat.Contents().Unsettled()) > 0 || f.Position != 41 {
+					f := n.chat.Facts().State()
+					if f.Head != honest[0].chat.Facts().State().Head || f.Head.Line == 0 || len(n.chat.Views().Unsettled()) > 0 || f.Position != 41 {
 						return false
 					}
 				}
@@ -125,7 +125,7 @@ func TestAHostThatLeavesSomebodyOutIsReplaced(t *testing.T) {
 			}
 			id := author.Sent[len(author.Sent)-1]
 			for _, n := range w.Nodes {
-				if n != host && n.chat.State().Members[author.ID].LastSeq < id.Seq {
+				if n != host && n.chat.Facts().State().Members[author.ID].LastSeq < id.Seq {
 					t.Errorf("%s has not settled it after 20 s", n.Name)
 				}
 			}
@@ -142,10 +142,10 @@ func TestAConvictionEndsWithTheNextHost(t *testing.T) {
 	w := live(t, 51, 4, lan)
 	w.Run(30_000)
 	host := w.Host()
-	alone := w.Nodes[slices.IndexFunc(w.Nodes, func(n *Node) bool { return !host.chat.State().Votes(n.ID) })]
-	alone.input(func() { alone.chat.SetLie(session.Lie{Host: host.ID, Term: host.chat.State().Term}) })
+	alone := w.Nodes[slices.IndexFunc(w.Nodes, func(n *Node) bool { return !host.chat.Facts().State().Votes(n.ID) })]
+	alone.input(func() { alone.chat.Hosts().SetLie(session.Lie{Host: host.ID, Term: host.chat.Facts().State().Term}) })
 	host.input(func() { _ = host.chat.At(host.clock()).Hosting().Handover(nil) })
-	if w.Run(10_000); w.Host() == host || alone.chat.IsSplit() {
+	if w.Run(10_000); w.Host() == host || alone.chat.Hosts().IsSplit() {
 		t.Fatalf("%s is still apart\n%s", alone.Name, w.Describe())
 	}
 	settle(t, w, 10_000)

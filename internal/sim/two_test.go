@@ -24,7 +24,7 @@ func TestTwoPassTheHostOn(t *testing.T) {
 			}
 		}
 		settle(t, w, 10_000)
-		if len(w.Host().chat.Lines().Known) > 0 {
+		if len(w.Host().chat.Facts().Lines().Known) > 0 {
 			t.Fatalf("seed %d: somebody continued the chat without need\n%s", seed, w.Describe())
 		}
 	}
@@ -55,7 +55,7 @@ func TestAHandOverBetweenTwoIsInterrupted(t *testing.T) {
 			_ = to.Say("are you there?")
 			w.Partition()
 			settle(t, w, 30_000)
-			if len(to.chat.Lines().Known) > 0 {
+			if len(to.chat.Facts().Lines().Known) > 0 {
 				t.Fatalf("the chat was continued without need\n%s", w.Describe())
 			}
 		})

@@ -34,7 +34,7 @@ func update(t *testing.T, nodes ...*Node) {
 func wantRules(t *testing.T, rules uint32, nodes ...*Node) {
 	t.Helper()
 	for _, n := range nodes {
-		if got := n.chat.State().Rules(); got != rules {
+		if got := n.chat.Facts().State().Rules(); got != rules {
 			t.Fatalf("seed %d: %s has the rules %d, want %d\n%s", n.world.Seed, n.Name, got, rules, n.world.Describe())
 		}
 	}
@@ -51,7 +51,7 @@ func daysPass(t *testing.T, w *World, days int64) {
 		w.Run(3_000)
 	}
 	host := w.Host()
-	host.input(func() { host.chat.WakeHost(0) })
+	host.input(func() { host.chat.Hosts().WakeHost(0) })
 	w.Run(70_000)
 }
 
@@ -100,7 +100,7 @@ func updateOneByOne(t *testing.T, w *World) error {
 		update(t, w.Nodes[i])
 		w.Until(30_000, w.Settled)
 		for _, n := range w.Nodes {
-			if needs := w.Nodes[i].chat.State().Rules(); n.chat.Config().Rules < needs {
+			if needs := w.Nodes[i].chat.Facts().State().Rules(); n.chat.Facts().Config().Rules < needs {
 				return fmt.Errorf("%w: seed %d: the rules %d are on, and %s does not know them", U1, w.Seed, needs, n.Name)
 			}
 		}
@@ -151,13 +151,13 @@ func TestASleeperKeepsWhatItHasAndCatchesUpAfterTheUpdate(t *testing.T) {
 		w, sleeper := leftBehind(t, seed, 2+int(seed+1)%4)
 		other := w.Host()
 		startAll(t, []*Node{sleeper})
-		kept := sleeper.chat.State().Hash()
+		kept := sleeper.chat.Facts().State().Hash()
 		for _, when := range []string{"at first", "after a restart"} {
 			_ = other.Say("by the next rules, " + when)
 			w.Run(40_000)
 			view := sleeper.chat.View()
-			if view.Problem == nil || view.Problem.Code != demes.CodeNeedsUpdate || view.CanContinue != nil || sleeper.chat.State().Hash() != kept {
-				t.Fatalf("seed %d, %s: the sleeper shows %+v, and has kept its state: %v", seed, when, view.Problem, sleeper.chat.State().Hash() == kept)
+			if view.Problem == nil || view.Problem.Code != demes.CodeNeedsUpdate || view.CanContinue != nil || sleeper.chat.Facts().State().Hash() != kept {
+				t.Fatalf("seed %d, %s: the sleeper shows %+v, and has kept its state: %v", seed, when, view.Problem, sleeper.chat.Facts().State().Hash() == kept)
 			}
 			if err := sleeper.Say("with old keys"); !errors.Is(err, needsUpdate) {
 				t.Errorf("seed %d, %s: writing gives %v", seed, when, err)
@@ -198,7 +198,7 @@ func TestARemovalWaitsForNoOldDevice(t *testing.T) {
 		t.Helper()
 		w.removed[n.ID] = true
 		founder.input(func() { _ = founder.chat.Remove(founder.clock(), n.ID) })
-		if !w.Until(5_000, func() bool { return !founder.chat.State().IsMember(n.ID) }) {
+		if !w.Until(5_000, func() bool { return !founder.chat.Facts().State().IsMember(n.ID) }) {
 			t.Fatalf("%s is still a member\n%s", n.Name, w.Describe())
 		}
 	}
@@ -213,7 +213,7 @@ func TestARemovalWaitsForNoOldDevice(t *testing.T) {
 	wantRules(t, nextRules, founder)
 	remove(old)
 	update(t, old)
-	if !w.Until(10_000, func() bool { return old.chat.Phase() == demes.PhaseRemoved }) {
+	if !w.Until(10_000, func() bool { return old.chat.Facts().Phase() == demes.PhaseRemoved }) {
 		t.Errorf("after its update, the old device does not learn that it was removed\n%s", w.Describe())
 	}
 }
@@ -255,11 +255,11 @@ func TestOneLiarSwitchesOnNoRules(t *testing.T) {
 		liar := w.Host()
 		honest := others(w, liar)
 		liar.input(func() {
-			liar.chat.Config().Rules = nextRules
+			liar.chat.Facts().Config().Rules = nextRules
 			for _, n := range honest {
-				liar.chat.NoteVersion(n.ID, &wire.Version{Release: wire.Release, Rules: nextRules})
+				liar.chat.Peers().NoteVersion(n.ID, &wire.Version{Release: wire.Release, Rules: nextRules})
 			}
-			liar.chat.WakeHost(0)
+			liar.chat.Hosts().WakeHost(0)
 		})
 		w.tamper = func(from *Node, f session.Outgoing) bool {
 			if have := f.Frame.GetHave(); have != nil && from == liar {
@@ -267,17 +267,17 @@ func TestOneLiarSwitchesOnNoRules(t *testing.T) {
 			}
 			return true
 		}
-		if !w.Until(2_000, func() bool { return liar.chat.Needs() == nextRules }) {
+		if !w.Until(2_000, func() bool { return liar.chat.Facts().Needs() == nextRules }) {
 			t.Fatalf("seed %d: the liar has proposed nothing", seed)
 		}
-		before := honest[0].chat.State().Position
+		before := honest[0].chat.Facts().State().Position
 		if err := honest[0].Say("are we still there?"); err != nil {
 			t.Fatal(err)
 		}
 		w.Run(60_000)
 		wantRules(t, wire.BaseRules, honest...)
 		for _, n := range honest {
-			if n.chat.State().Position != before+1 || n.chat.View().Problem != nil {
+			if n.chat.Facts().State().Position != before+1 || n.chat.View().Problem != nil {
 				t.Fatalf("seed %d: %s is held up\n%s", seed, n.Name, w.Describe())
 			}
 		}

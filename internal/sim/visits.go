@@ -77,13 +77,13 @@ func (n *Node) question(to *Node, ask *wire.JoinAsk, answered func(*wire.JoinAns
 // enterAgain ends the chat of a node that has never left it, and goes on with another.
 func (n *Node) enterAgain(next *chat.Chat) {
 	w := n.world
-	w.trace(n, "enters", fmt.Sprint("again at ", next.State().Head))
-	n.next, n.before, n.timer, n.entered = nil, nil, 0, next.State().Head
+	w.trace(n, "enters", fmt.Sprint("again at ", next.Facts().State().Head))
+	n.next, n.before, n.timer, n.entered = nil, nil, 0, next.Facts().State().Head
 	n.life++
 	n.reentries++
 	delete(w.check.heads, n) // it may come in again below what it had settled
 	delete(w.check.named, n)
-	maps.DeleteFunc(w.check.own[n], func(id demes.EventID, _ bool) bool { return id.Seq <= next.State().Members[n.ID].LastSeq }) // settled there
+	maps.DeleteFunc(w.check.own[n], func(id demes.EventID, _ bool) bool { return id.Seq <= next.Facts().State().Members[n.ID].LastSeq }) // settled there
 	if err := next.Inherit(n.disk.Load(), true); err != nil {
 		w.check.fail("%s cannot enter again: %v", n.Name, err)
 	}
@@ -154,7 +154,9 @@ func (w *World) mayConnect(a, b *Node) bool {
 		return false
 	}
 	l := a.links[b.ID]
-	allows := func(n, other *Node) bool { return n.knows(other) || n.knew(other) || n.chat.Gone() && l.connected }
+	allows := func(n, other *Node) bool {
+		return n.knows(other) || n.knew(other) || n.chat.Facts().Gone() && l.connected
+	}
 	switch {
 	case a.knows(b) && b.knows(a):
 		l.formerAt = 0
@@ -168,10 +170,12 @@ func (w *World) mayConnect(a, b *Node) bool {
 }
 
 // knows reports whether a node is in the chat, and has another one as a member or keeper.
-func (n *Node) knows(other *Node) bool { return !n.chat.Gone() && n.chat.State().Includes(other.ID) }
+func (n *Node) knows(other *Node) bool {
+	return !n.chat.Facts().Gone() && n.chat.Facts().State().Includes(other.ID)
+}
 
 // knew reports whether it has the other one as a former member.
 func (n *Node) knew(other *Node) bool {
-	_, was := n.chat.State().Gone[other.ID]
-	return was && !n.chat.Gone()
+	_, was := n.chat.Facts().State().Gone[other.ID]
+	return was && !n.chat.Facts().Gone()
 }

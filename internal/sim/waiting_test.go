@@ -37,7 +37,7 @@ func TestAdmissionWaitsForAHostAndSaysSo(t *testing.T) {
 		t.Fatal(err)
 	}
 	w.ask(late, there.index, request)
-	if !w.Until(10_000, func() bool { return late.chat != nil && late.chat.Phase() == demes.PhaseLive }) {
+	if !w.Until(10_000, func() bool { return late.chat != nil && late.chat.Facts().Phase() == demes.PhaseLive }) {
 		t.Fatalf("not welcomed when the host was back\n%s", w.Describe())
 	}
 }

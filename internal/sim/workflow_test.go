@@ -39,7 +39,7 @@ func TestThreePeopleChat(t *testing.T) {
 		w.Run(20)
 	}
 	settle(t, w, 5_000)
-	if got := w.Nodes[2].chat.State().Position; got != 30 {
+	if got := w.Nodes[2].chat.Facts().State().Position; got != 30 {
 		t.Fatalf("position %d, want 30", got)
 	}
 }
@@ -63,7 +63,7 @@ func answerFirst(t *testing.T, bugs planted.Bugs) error {
 	asker, answerer := rest[0], rest[1]
 	asker.links[host.ID].delay = 400 // and from then on nothing comes by another way
 	_ = asker.Say("who brings the cake?")
-	if !w.Until(200, func() bool { return len(answerer.chat.Contents().Unsettled()) == 1 }) {
+	if !w.Until(200, func() bool { return len(answerer.chat.Views().Unsettled()) == 1 }) {
 		t.Fatal("the question did not reach who is near")
 	}
 	_ = answerer.Say("I do")

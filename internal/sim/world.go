@@ -192,7 +192,7 @@ func (w *World) Found() error {
 	if err != nil {
 		return err
 	}
-	w.Chat = c.ChatID()
+	w.Chat = c.Facts().ChatID()
 	n.begin(c)
 	return nil
 }
@@ -285,9 +285,9 @@ func (w *World) ask(n *Node, door int, request *wire.JoinAsk) {
 		d = up[w.Rand.IntN(len(up))]
 	}
 	if n.up && d.up && d.chat != nil && !n.links[d.ID].cut {
-		d.chat.At(d.clock()).Membership().OpenLobby(true)
+		d.chat.At(d.clock()).Membership().Door().OpenLobby(true)
 		answer := d.chat.Ask(d.clock(), n.ID, "127.0.0.1:1", request)
-		d.chat.At(d.clock()).Membership().OpenLobby(false)
+		d.chat.At(d.clock()).Membership().Door().OpenLobby(false)
 		d.turn()
 		if answer.GetState() == wire.JoinAnswer_REFUSED && w.relinks {
 			request = w.relink(n, d, request)
@@ -312,7 +312,7 @@ func (w *World) ask(n *Node, door int, request *wire.JoinAsk) {
 				w.check.fail("joiner %s cannot enter: %v", n.Name, err)
 				return
 			}
-			if n.outside && c.Phase() != demes.PhaseLive { // the door has not taken it out yet
+			if n.outside && c.Facts().Phase() != demes.PhaseLive { // the door has not taken it out yet
 				w.At(askAgain, func() { w.ask(n, door, request) })
 				return
 			}
@@ -320,7 +320,7 @@ func (w *World) ask(n *Node, door int, request *wire.JoinAsk) {
 				n.renew(d)
 				return
 			}
-			n.entered = c.State().Head
+			n.entered = c.Facts().State().Head
 			w.welcome, w.entering = len(raw), time.Since(begun)
 			n.begin(c)
 			w.askUnlessStored(n, door, request)
@@ -350,13 +350,13 @@ const (
 // Live reports whether node i has the chat and it is live there.
 func (w *World) Live(i int) bool {
 	n := w.Nodes[i]
-	return n.up && n.chat != nil && n.chat.Phase() == demes.PhaseLive
+	return n.up && n.chat != nil && n.chat.Facts().Phase() == demes.PhaseLive
 }
 
 // Up lists the nodes that run and are in the chat.
 func (w *World) Up() (out []*Node) {
 	for _, n := range w.Nodes {
-		if n.up && n.chat != nil && (n.chat.Phase() == demes.PhaseLobby || n.chat.Phase() == demes.PhaseLive) {
+		if n.up && n.chat != nil && (n.chat.Facts().Phase() == demes.PhaseLobby || n.chat.Facts().Phase() == demes.PhaseLive) {
 			out = append(out, n)
 		}
 	}
@@ -413,7 +413,7 @@ func (w *World) sever(a, b *Node) {
 			peer := pair[1].ID
 			n.input(func() {
 				if n.chat != nil {
-					n.chat.Disconnected(n.clock(), peer)
+					n.chat.Links().Disconnected(n.clock(), peer)
 				}
 			})
 		}
@@ -432,7 +432,7 @@ func (w *World) connect(a, b *Node) {
 			n, peer := pair[0], pair[1]
 			n.input(func() {
 				if n.chat != nil {
-					n.chat.Connected(n.clock(), peer.ID)
+					n.chat.Links().Connected(n.clock(), peer.ID)
 				}
 			})
 			delete(n.beats, peer.ID)
@@ -456,7 +456,7 @@ func (w *World) beat(from, to *Node, during int) {
 	next := beat{at: w.now, interval: max(w.Net.Beat, min(from.pace(to), to.pace(from)))}
 	var hosting *wire.Hosting
 	if from.chat != nil && (!w.realBeats || from.knows(to) || from.knew(to)) {
-		hosting = from.chat.Beat()
+		hosting = from.chat.Links().Beat()
 		next.line, next.term, next.host = hosting.GetLine(), hosting.GetTerm(), wire.Device(hosting.GetHost())
 	}
 	rare := next.interval > wire.SlowBeat
@@ -480,7 +480,7 @@ func (w *World) beat(from, to *Node, during int) {
 	w.At(l.delay+w.jitter(), func() {
 		to.input(func() {
 			if to.chat != nil && l.connected {
-				to.chat.Heard(to.clock(), from.ID, uint32(next.interval), hosting)
+				to.chat.Links().Heard(to.clock(), from.ID, uint32(next.interval), hosting)
 			}
 		})
 	})

@@ -12,6 +12,7 @@ import (
 	"slices"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/feature"
 	"github.com/demes-chat/demes/internal/feature/activity"
 	"github.com/demes-chat/demes/internal/journal"
 	"github.com/demes-chat/demes/internal/wire"
@@ -25,16 +26,13 @@ const (
 )
 
 // Amend is an amend that this device can read. Its index is 0 until it has settled.
-type Amend struct {
-	journal.Entry
-	Says *wire.Amend
-}
+type Amend = feature.Change
 
 // Open reads amends, and leaves out those that it cannot read.
 func Open(entries ...journal.Entry) (out []Amend) {
 	for _, entry := range entries {
 		if said, err := wire.OpenContent(entry.Event, entry.Event.Plain); wire.IsKept(err) {
-			out = append(out, Amend{entry, said.GetAmend()})
+			out = append(out, Amend{Entry: entry, Says: said.GetAmend()})
 		}
 	}
 	return out

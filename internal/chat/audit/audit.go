@@ -8,7 +8,7 @@
 //
 // The caller runs WatchHost in each turn, asks Accepts before it takes an entry from
 // the host, and passes on the heads that others name (Compare, StepHead, CompareHost).
-// What follows from a lie is done elsewhere: see Misinformed and TakeBack, and session.Session.Lies.
+// What follows from a lie is done elsewhere: see Misinformed and TakeBack, and session.Hosts.Lies.
 package audit
 
 import (
@@ -41,7 +41,13 @@ const (
 // Audit is what this device knows about the honesty of its host. It is valid for one
 // line.
 type Audit struct {
-	s      *session.Session
+	facts    *session.Facts
+	roster   *session.Roster
+	peers    *session.Peers
+	hosts    *session.Hosts
+	verifier *session.Verifier
+	out      *session.Turn
+
 	keys   *keys.Keys
 	voting *voting.Voting
 
@@ -70,23 +76,26 @@ type Audit struct {
 }
 
 // New returns the audit of the current line's hosts.
-func New(s *session.Session, keys *keys.Keys, voting *voting.Voting) *Audit {
-	return &Audit{s: s, keys: keys, voting: voting, compared: session.NewPerPeer[demes.Head](s)}
+func New(
+	facts *session.Facts, roster *session.Roster, peers *session.Peers, hosts *session.Hosts, verifier *session.Verifier, out *session.Turn,
+	keys *keys.Keys, voting *voting.Voting,
+) *Audit {
+	return &Audit{facts: facts, roster: roster, peers: peers, hosts: hosts, verifier: verifier, out: out, keys: keys, voting: voting, compared: session.NewPerPeer[demes.Head](peers)}
 }
 
 // Reset forgets everything about the hosts. Call it when the device enters another
 // line.
 func (a *Audit) Reset() {
-	*a = Audit{s: a.s, keys: a.keys, voting: a.voting, compared: a.compared}
+	*a = Audit{facts: a.facts, roster: a.roster, peers: a.peers, hosts: a.hosts, verifier: a.verifier, out: a.out, keys: a.keys, voting: a.voting, compared: a.compared}
 }
 
 // Believes reports whether to believe a device that says it is host: this device's own
 // group follows it, or enough others do.
 func (a *Audit) Believes(host demes.DeviceID) bool {
-	if now, _, known := a.s.Raft().Group().Host(); known && now == host {
+	if now, _, known := a.hosts.Raft().Group().Host(); known && now == host {
 		return true
 	}
-	return a.s.IsConfirmedHost(host)
+	return a.hosts.IsConfirmedHost(host)
 }
 
 // LookAt returns when WatchHost has something to check, in Mono ms; 0: nothing is pending.

@@ -6,7 +6,6 @@ import (
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat/audit"
 	"github.com/demes-chat/demes/internal/chat/session/sessiontest"
-	"github.com/demes-chat/demes/internal/chat/voting"
 	"github.com/demes-chat/demes/internal/ledger"
 	"github.com/demes-chat/demes/internal/ledger/ledgertest"
 	"github.com/demes-chat/demes/internal/wire"
@@ -24,10 +23,10 @@ func newWatcher(t *testing.T) watcher {
 	s := sessiontest.Chat(t, 3)
 	s.Record(s.A[0], s.State.Term, ledgertest.HostRecord(s.A[:3]...), ledger.Consumed)
 	d := sessiontest.As(s, s.A[1])
-	v := voting.New(d.Session, nil)
+	v := d.NewVoting()
 	v.CouncilNamed(nil, s.State.Term, s.Slot)
 	d.Follow(s.A[0], s.A[2])
-	return watcher{d, audit.New(d.Session, d.Keys(), v), s, s.A[0], s.A[2]}
+	return watcher{d, audit.New(d.Facts, d.Roster, d.Peers, d.Hosts, d.Verifier, d.Session.Turn, d.Keys(), v), s, s.A[0], s.A[2]}
 }
 
 // otherOrder returns a head with the same index as the watcher's, and another hash.

@@ -13,21 +13,21 @@ func (a *Audit) AcceptsEntry(index uint64, data []byte) bool {
 	if wire.Unmarshal(data, entry) != nil {
 		return true
 	}
-	if wire.RulesIn(entry.GetRecord()) > a.s.Config().Rules { // so rules that most voters do not know never settle
-		return index <= a.s.State().Slot
+	if wire.RulesIn(entry.GetRecord()) > a.facts.Config().Rules { // so rules that most voters do not know never settle
+		return index <= a.facts.State().Slot
 	}
 	if entry.GetEvent() == nil {
 		return true
 	}
-	e := a.s.Known(entry.GetEvent())
+	e := a.verifier.Known(entry.GetEvent())
 	if e == nil {
 		var err error
 		if e, err = wire.ReadEvent(entry.GetEvent()); err != nil {
 			return true
 		}
 	}
-	author := a.s.State().Members[e.ID.Device]
-	return author == nil || e.ID.Seq <= author.LastSeq || a.Accepts(e, index == a.s.Raft().Group().Applied()+1)
+	author := a.facts.State().Members[e.ID.Device]
+	return author == nil || e.ID.Seq <= author.LastSeq || a.Accepts(e, index == a.hosts.Raft().Group().Applied()+1)
 }
 
 // Accepts reports whether this voter accepts an event on the host's word. next says
@@ -37,11 +37,11 @@ func (a *Audit) AcceptsEntry(index uint64, data []byte) bool {
 // (docs/protocol.md#judging).
 func (a *Audit) Accepts(e *demes.Event, next bool) bool {
 	commit := &wire.Commit{}
-	if e.Kind != demes.KindCommit || e.ID.Device == a.s.Self() || !a.s.State().Votes(a.s.Self()) || !a.keys.CanHelp() ||
-		wire.Unmarshal(e.Payload, commit) != nil || commit.GetEpoch() < a.s.State().Epoch || a.complainedInVain() {
+	if e.Kind != demes.KindCommit || e.ID.Device == a.facts.Self() || !a.facts.State().Votes(a.facts.Self()) || !a.keys.CanHelp() ||
+		wire.Unmarshal(e.Payload, commit) != nil || commit.GetEpoch() < a.facts.State().Epoch || a.complainedInVain() {
 		return true
 	}
-	if commit.GetEpoch() > a.s.State().Epoch {
+	if commit.GetEpoch() > a.facts.State().Epoch {
 		return next // it is void, unless an earlier commit settles first
 	}
 	good, _ := a.keys.CheckCommit(e)
@@ -52,10 +52,10 @@ func (a *Audit) Accepts(e *demes.Event, next bool) bool {
 // beats, counting this one, are ahead of this device.
 func (a *Audit) settledByMost() bool {
 	all, further := 1, 0
-	for _, p := range a.s.Peers() {
-		if head := wire.GetHead(p.Hosting().GetHead()); head.Index > 0 && head.Line == a.s.State().Head.Line {
+	for _, p := range a.peers.All() {
+		if head := wire.GetHead(p.Hosting().GetHead()); head.Index > 0 && head.Line == a.facts.State().Head.Line {
 			all++
-			if head.Index > a.s.State().Head.Index {
+			if head.Index > a.facts.State().Head.Index {
 				further++
 			}
 		}

@@ -18,24 +18,24 @@ func (a *Audit) HeadForBeat() *wire.Head {
 }
 
 func (a *Audit) namesHead() bool {
-	return a.s.IsKeeper() || a.s.Raft().Group() != nil && a.s.State().Votes(a.s.Self())
+	return a.facts.IsKeeper() || a.hosts.Raft().Group() != nil && a.facts.State().Votes(a.facts.Self())
 }
 
 // NameHead lets the beats name the newest settled head, but not more often than HeadPace
 // allows.
 func (a *Audit) NameHead() {
-	if at := a.HeadAt(); at != 0 && at <= a.s.Now().Mono {
-		a.beatHead, a.beatHeadAt = a.s.Log().Safe(), a.s.Now().Mono
+	if at := a.HeadAt(); at != 0 && at <= a.facts.Now().Mono {
+		a.beatHead, a.beatHeadAt = a.facts.Log().Safe(), a.facts.Now().Mono
 	}
 }
 
 // HeadAt returns when NameHead has something to do, in Mono ms; 0: the beats name the newest
 // head. By that, members notice that they lack something.
 func (a *Audit) HeadAt() int64 {
-	if !a.namesHead() || a.beatHead == a.s.Log().Safe() {
+	if !a.namesHead() || a.beatHead == a.facts.Log().Safe() {
 		return 0
 	}
-	return max(a.beatHeadAt+a.s.Calm(HeadPace), 1)
+	return max(a.beatHeadAt+a.facts.Calm(HeadPace), 1)
 }
 
 // Compare checks the head that another voter names in its beats against the log here.
@@ -44,14 +44,14 @@ func (a *Audit) HeadAt() int64 {
 // signed that index.
 func (a *Audit) Compare(from demes.DeviceID, head demes.Head) {
 	compared := a.compared.Of(from)
-	if head.Line != a.s.State().Head.Line || head.Index == 0 || head == *compared || a.s.IsSplit() {
+	if head.Line != a.facts.State().Head.Line || head.Index == 0 || head == *compared || a.hosts.IsSplit() {
 		return
 	}
-	mine, here := a.s.HashAt(head.Index)
+	mine, here := a.facts.HashAt(head.Index)
 	if here && mine == head.Hash {
 		*compared = head
 	}
-	if here && mine == head.Hash && head.Index >= a.unconfirmedFrom && from != a.s.State().Host {
+	if here && mine == head.Hash && head.Index >= a.unconfirmedFrom && from != a.facts.State().Host {
 		a.unconfirmedFrom = 0 // another voter has the same log
 	}
 	if !here || mine == head.Hash {
@@ -59,10 +59,10 @@ func (a *Audit) Compare(from demes.DeviceID, head demes.Head) {
 	}
 	a.checkSigned()
 	if a.signed.raw != nil {
-		a.s.Send(from, &wire.Frame{Kind: &wire.Frame_Head{Head: a.signed.raw}})
+		a.peers.Send(from, &wire.Frame{Kind: &wire.Frame_Head{Head: a.signed.raw}})
 	}
 	if a.doubt == 0 && a.signed.head.Index < head.Index {
-		a.doubt, a.doubtAt = head.Index, a.s.Now().Mono
+		a.doubt, a.doubtAt = head.Index, a.facts.Now().Mono
 	}
 }
 
@@ -75,10 +75,10 @@ func (a *Audit) StepHead(from demes.DeviceID, m *wire.SignedHead) error {
 		return fmt.Errorf("from %s: %w", from.Short(), err)
 	}
 	head, signer := signed.head, signed.signer
-	if head.Line != a.s.State().Head.Line || signer != a.s.State().Host || signer == a.s.Self() || a.s.IsSplit() {
+	if head.Line != a.facts.State().Head.Line || signer != a.facts.State().Host || signer == a.facts.Self() || a.hosts.IsSplit() {
 		return nil
 	}
-	if mine, here := a.s.HashAt(head.Index); here && mine != head.Hash {
+	if mine, here := a.facts.HashAt(head.Index); here && mine != head.Hash {
 		a.recordLie(signer, m)
 		return nil
 	}
@@ -98,8 +98,8 @@ type signedHead struct {
 
 // open checks the signature of a head.
 func (a *Audit) open(m *wire.SignedHead) (signedHead, error) {
-	a.s.CountVerified()
-	head, signer, err := wire.OpenHead(m, a.s.ChatID())
+	a.verifier.CountVerified()
+	head, signer, err := wire.OpenHead(m, a.facts.ChatID())
 	return signedHead{m, head, signer}, err
 }
 
@@ -110,9 +110,9 @@ func (a *Audit) checkSigned() {
 		return
 	}
 	head, signer := a.newSigned.head, a.newSigned.signer
-	mine, here := a.s.HashAt(head.Index)
+	mine, here := a.facts.HashAt(head.Index)
 	switch {
-	case head.Line != a.s.State().Head.Line || signer != a.s.State().Host:
+	case head.Line != a.facts.State().Head.Line || signer != a.facts.State().Host:
 		a.newSigned = signedHead{}
 	case here && mine != head.Hash:
 		a.recordLie(signer, a.newSigned.raw)
@@ -130,12 +130,12 @@ func (a *Audit) Signed() *wire.SignedHead { return a.signed.raw }
 
 // SaveSigned stores it on a keeper, which proves the order with it after a restart, too.
 func (a *Audit) SaveSigned() {
-	if !a.s.IsKeeper() {
+	if !a.facts.IsKeeper() {
 		return
 	}
 	if a.checkSigned(); a.signed.raw != a.saved {
 		a.saved = a.signed.raw
-		a.s.Put("signed", wire.Marshal(a.saved))
+		a.out.Put("signed", wire.Marshal(a.saved))
 	}
 }
 
@@ -155,11 +155,11 @@ func (a *Audit) Restore(raw []byte) error {
 // checkDoubt holds the host for a liar if it has not signed its head within SignWithin
 // of a voter's doubt: an honest host can always sign.
 func (a *Audit) checkDoubt() {
-	if a.doubt == 0 || a.s.IsSplit() {
+	if a.doubt == 0 || a.hosts.IsSplit() {
 		return
 	}
-	if a.checkSigned(); a.doubt != 0 && a.s.Now().Mono-a.doubtAt >= SignWithin {
-		if host, known := a.s.CurrentHost(); known && host == a.s.State().Host && host != a.s.Self() {
+	if a.checkSigned(); a.doubt != 0 && a.facts.Now().Mono-a.doubtAt >= SignWithin {
+		if host, known := a.hosts.CurrentHost(); known && host == a.facts.State().Host && host != a.facts.Self() {
 			a.recordLie(host, nil)
 		}
 		a.doubt, a.doubtAt = 0, 0
@@ -186,27 +186,27 @@ func (a *Audit) recordLie(liar demes.DeviceID, head *wire.SignedHead) {
 		a.misinformed = true
 		return
 	}
-	a.s.SetLie(session.Lie{Host: liar, Term: a.s.State().Term})
+	a.hosts.SetLie(session.Lie{Host: liar, Term: a.facts.State().Term})
 	if head != nil {
-		a.s.Put("lie:"+liar.String(), wire.Marshal(head)) // the proof
+		a.out.Put("lie:"+liar.String(), wire.Marshal(head)) // the proof
 	}
-	for _, d := range a.s.ConnectedPeers() {
+	for _, d := range a.peers.ConnectedPeers() {
 		for _, one := range []*wire.SignedHead{head, a.signed.raw, a.newSigned.raw} {
 			if one != nil {
-				a.s.Send(d, &wire.Frame{Kind: &wire.Frame_Head{Head: one}})
+				a.peers.Send(d, &wire.Frame{Kind: &wire.Frame_Head{Head: one}})
 			}
 		}
 	}
 	a.voting.GiveUpVote()
-	a.s.Notify(session.Notice{Kind: session.NoticeHost, Peer: liar, Text: a.s.Name(liar) + " sent the members different versions of this chat. The chat continues without it"})
+	a.out.Notify(session.Notice{Kind: session.NoticeHost, Peer: liar, Text: a.roster.Name(liar) + " sent the members different versions of this chat. The chat continues without it"})
 }
 
 // Forgive forgets the lie of this line: this device has come back to stay, and takes the log that
 // the others have. Its own log may come from the liar, so it counts as unconfirmed.
 func (a *Audit) Forgive() {
-	if a.s.IsSplit() {
+	if a.hosts.IsSplit() {
 		a.unconfirmedFrom = 1
-		a.s.SetLie(session.Lie{})
+		a.hosts.SetLie(session.Lie{})
 	}
 }
 
@@ -214,14 +214,14 @@ func (a *Audit) Forgive() {
 // and others follow this host, too, then it was this device that was misinformed: by
 // somebody with whom it was alone.
 func (a *Audit) CompareHost(host demes.DeviceID, head demes.Head) {
-	now, known := a.s.CurrentHost()
-	if !known || now != host || head.Line != a.s.State().Head.Line || a.s.IsSplit() {
+	now, known := a.hosts.CurrentHost()
+	if !known || now != host || head.Line != a.facts.State().Head.Line || a.hosts.IsSplit() {
 		return
 	}
-	switch mine, here := a.s.HashAt(head.Index); {
+	switch mine, here := a.facts.HashAt(head.Index); {
 	case here && mine == head.Hash:
 		a.backTo = 0
-	case here && a.s.HasFollowers(host, 2):
+	case here && a.hosts.HasFollowers(host, 2):
 		a.misinformed = true
 	}
 }
@@ -230,7 +230,7 @@ func (a *Audit) CompareHost(host demes.DeviceID, head demes.Head) {
 // entry of a later term at the place of its last one, that person has lied. Otherwise this device
 // could be elected, sign that log, and count as the liar.
 func (a *Audit) CompareRaft() {
-	if a.unconfirmedFrom != 0 && !a.s.IsSplit() && a.s.Raft().Group().CommittedTerm(a.s.State().Slot) > a.s.State().Term {
+	if a.unconfirmedFrom != 0 && !a.hosts.IsSplit() && a.hosts.Raft().Group().CommittedTerm(a.facts.State().Slot) > a.facts.State().Term {
 		a.misinformed = true
 	}
 }
@@ -239,9 +239,9 @@ func (a *Audit) CompareRaft() {
 // host whom others follow, and this device is stuck, their logs differ. CompareHost cannot see it,
 // because the host's head is out of reach.
 func (a *Audit) Misfit(from demes.DeviceID, line uint64) {
-	host, known := a.s.CurrentHost()
-	stuck := a.s.Now().Mono-a.s.Log().MovedAt() >= session.StuckAfter
-	if known && host == from && line == a.s.State().Head.Line && stuck && !a.s.IsSplit() && a.s.HasFollowers(host, 2) {
+	host, known := a.hosts.CurrentHost()
+	stuck := a.facts.Now().Mono-a.facts.Log().MovedAt() >= session.StuckAfter
+	if known && host == from && line == a.facts.State().Head.Line && stuck && !a.hosts.IsSplit() && a.hosts.HasFollowers(host, 2) {
 		a.misinformed = true
 	}
 }
@@ -249,7 +249,7 @@ func (a *Audit) Misfit(from demes.DeviceID, line uint64) {
 // TakenOnOneWord notes that the next entries settle here on the word of one person only.
 func (a *Audit) TakenOnOneWord() {
 	if a.unconfirmedFrom == 0 {
-		a.unconfirmedFrom = a.s.State().Head.Index + 1
+		a.unconfirmedFrom = a.facts.State().Head.Index + 1
 	}
 }
 
@@ -258,10 +258,10 @@ func (a *Audit) TakenOnOneWord() {
 // without that end first: at the beginning of the term, it may know nobody but the liar. before
 // returns the last index before a term.
 func (a *Audit) TakeBack(before func(term uint64) uint64) uint64 {
-	back := before(a.s.State().Term)
-	if entries, _ := a.s.Store().Settled(a.s.ChatID(), a.backTo, 1); a.backTo != 0 && len(entries) > 0 {
+	back := before(a.facts.State().Term)
+	if entries, _ := a.facts.Store().Settled(a.facts.ChatID(), a.backTo, 1); a.backTo != 0 && len(entries) > 0 {
 		back = before(entries[0].Term)
-	} else if from := a.unconfirmedFrom; from != 0 && from <= a.s.State().Head.Index {
+	} else if from := a.unconfirmedFrom; from != 0 && from <= a.facts.State().Head.Index {
 		back = max(back, from-1)
 	}
 	a.misinformed, a.unconfirmedFrom, a.backTo = false, 0, back

@@ -14,31 +14,31 @@ type pendingEvent struct {
 // itself.
 func (a *Audit) WatchHost() {
 	a.checkDoubt()
-	host, known := a.s.CurrentHost()
-	if !known || host == a.s.Self() || a.s.Pending().Len() == 0 || a.s.Raft().Group() == nil {
+	host, known := a.hosts.CurrentHost()
+	if !known || host == a.facts.Self() || a.facts.Pending().Len() == 0 || a.hosts.Raft().Group() == nil {
 		a.oldest, a.lookAt = nil, 0
 		return
 	}
-	if a.lookAt > a.s.Now().Mono {
+	if a.lookAt > a.facts.Now().Mono {
 		return
 	}
-	a.lookAt = a.s.Now().Mono + IgnoredAfter/10
+	a.lookAt = a.facts.Now().Mono + IgnoredAfter/10
 	before := a.oldest
 	a.oldest = map[demes.DeviceID]pendingEvent{}
-	for d, log := range a.s.Pending().Logs {
+	for d, log := range a.facts.Pending().Logs {
 		first, since := log[0], before[d]
 		if since.at == 0 || since.seq != first.ID.Seq || len(log) > IgnoredMost {
-			since = pendingEvent{first.ID.Seq, a.s.Now().Mono}
+			since = pendingEvent{first.ID.Seq, a.facts.Now().Mono}
 		}
 		a.oldest[d] = since
-		switch waited := a.s.Now().Mono - since.at; {
+		switch waited := a.facts.Now().Mono - since.at; {
 		case waited < IgnoredAfter/2 || !a.couldSettle(first):
 		case waited < IgnoredAfter:
 			a.showCouncil(first) // each voter judges for itself
 		default:
-			a.s.Raft().Group().Complain(a.s.Now(), host)
-			if a.complainingSince <= a.s.Log().MovedAt() {
-				a.complainingSince = a.s.Now().Mono
+			a.hosts.Raft().Group().Complain(a.facts.Now(), host)
+			if a.complainingSince <= a.facts.Log().MovedAt() {
+				a.complainingSince = a.facts.Now().Mono
 			}
 		}
 	}
@@ -47,14 +47,14 @@ func (a *Audit) WatchHost() {
 // complainedInVain reports whether this voter has complained for InVain and nothing has
 // settled since.
 func (a *Audit) complainedInVain() bool {
-	return a.complainingSince > a.s.Log().MovedAt() && a.s.Now().Mono-a.complainingSince >= InVain
+	return a.complainingSince > a.facts.Log().MovedAt() && a.facts.Now().Mono-a.complainingSince >= InVain
 }
 
 // showCouncil sends an event to the voters that may not hold it.
 func (a *Audit) showCouncil(e *demes.Event) {
-	for _, d := range a.s.State().Council {
-		if d != a.s.Self() && a.s.SameLine(d) && a.s.Peers()[d].Holds()[e.ID.Device] < e.ID.Seq {
-			a.s.SendEvents(d, []*demes.Event{e})
+	for _, d := range a.facts.State().Council {
+		if d != a.facts.Self() && a.peers.SameLine(d) && a.peers.All()[d].Holds()[e.ID.Device] < e.ID.Seq {
+			a.peers.SendEvents(d, []*demes.Event{e})
 		}
 	}
 }
@@ -62,8 +62,8 @@ func (a *Audit) showCouncil(e *demes.Event) {
 // couldSettle reports whether the host alone keeps an event from settling: its author
 // is a member, all that it depends on is settled, and a commit can be processed.
 func (a *Audit) couldSettle(e *demes.Event) bool {
-	m := a.s.State().Members[e.ID.Device]
-	if m == nil || m.Leaving || e.ID.Seq != m.LastSeq+1 || !a.s.State().DependenciesSettled(e.After) {
+	m := a.facts.State().Members[e.ID.Device]
+	if m == nil || m.Leaving || e.ID.Seq != m.LastSeq+1 || !a.facts.State().DependenciesSettled(e.After) {
 		return false
 	}
 	if e.Kind != demes.KindCommit {

@@ -32,7 +32,10 @@ const (
 
 // Changes are the changes of one chat, as far as this device may see them.
 type Changes struct {
-	s       *session.Session
+	facts  *session.Facts
+	roster *session.Roster
+	out    *session.Turn
+
 	records []record // by index
 }
 
@@ -60,7 +63,7 @@ func (c *Changes) withTitle(r record) record {
 		return r
 	}
 	readable := false
-	if entries, _ := c.s.Store().Settled(c.s.ChatID(), r.index, 1); len(entries) > 0 {
+	if entries, _ := c.facts.Store().Settled(c.facts.ChatID(), r.index, 1); len(entries) > 0 {
 		r.Changes[0].Title, readable = memberlog.TitleIn(&entries[0])
 	}
 	if !readable {
@@ -70,17 +73,19 @@ func (c *Changes) withTitle(r record) record {
 }
 
 // New returns the changes of a chat that has none yet.
-func New(s *session.Session) *Changes { return &Changes{s: s} }
+func New(facts *session.Facts, roster *session.Roster, out *session.Turn) *Changes {
+	return &Changes{facts: facts, roster: roster, out: out}
+}
 
 // Begin notes that this device has just founded or joined the chat.
 func (c *Changes) Begin() {
-	c.s.Put(valueKept, []byte{1})
-	c.arrive(c.s.State())
+	c.out.Put(valueKept, []byte{1})
+	c.arrive(c.facts.State())
 }
 
 // arrive tells of this device's own arrival. state is the one with which it began.
 func (c *Changes) arrive(state *ledger.State) {
-	if me := state.Members[c.s.Self()]; me != nil && me.SinceIndex > 1 {
+	if me := state.Members[c.facts.Self()]; me != nil && me.SinceIndex > 1 {
 		c.set(record{index: me.SinceIndex, Changes: memberlog.Arrivals(state, me)})
 	}
 }
@@ -139,7 +144,7 @@ func (c *Changes) WasMember(d demes.DeviceID, index uint64) bool {
 	}
 	for _, r := range c.records[c.find(index+1):] {
 		for i := range r.Changes {
-			if change := &r.Changes[i]; change.Kind == demes.ChangeRole && change.Member.Account == c.s.PersonOf(d).String() {
+			if change := &r.Changes[i]; change.Kind == demes.ChangeRole && change.Member.Account == c.roster.PersonOf(d).String() {
 				return change.Role == demes.RoleAdmin
 			}
 		}
@@ -163,14 +168,14 @@ func (c *Changes) Departure(person demes.AccountID, after uint64) uint64 {
 // Before returns what Settled needs of the state before an event is applied; nil if the event
 // cannot change it. Only a message that is not its author's next one can silence that author.
 func (c *Changes) Before(e *demes.Event) *memberlog.Lineup {
-	if e == nil || c.s.IsKeeper() {
+	if e == nil || c.facts.IsKeeper() {
 		return nil
 	}
-	if author := c.s.State().Members[e.ID.Device]; !e.Kind.Decides() && (author == nil || author.LastHash == e.Prev) {
+	if author := c.facts.State().Members[e.ID.Device]; !e.Kind.Decides() && (author == nil || author.LastHash == e.Prev) {
 		return nil
 	}
-	before := memberlog.Of(c.s.State())
-	if author := c.s.State().Members[e.ID.Device]; e.Kind == demes.KindLeave && author != nil && c.hasLeft(author) {
+	before := memberlog.Of(c.facts.State())
+	if author := c.facts.State().Members[e.ID.Device]; e.Kind == demes.KindLeave && author != nil && c.hasLeft(author) {
 		before.NoteFarewell(author.Device)
 	}
 	return before
@@ -178,7 +183,7 @@ func (c *Changes) Before(e *demes.Event) *memberlog.Lineup {
 
 // hasLeft reports whether a change says that a member has left.
 func (c *Changes) hasLeft(m *ledger.Member) bool {
-	for _, changes := range c.Between(m.SinceIndex, c.s.State().Head.Index) {
+	for _, changes := range c.Between(m.SinceIndex, c.facts.State().Head.Index) {
 		if len(changes) > 0 && changes[0].Kind == demes.ChangeLeft && changes[0].Member.Device == m.Device.String() {
 			return true
 		}
@@ -189,14 +194,14 @@ func (c *Changes) hasLeft(m *ledger.Member) bool {
 // Settled takes an entry that has just been applied, with what Before said.
 func (c *Changes) Settled(before *memberlog.Lineup, entry *journal.Entry) {
 	if before != nil && memberlog.Concerns(entry) {
-		c.tell(before, entry, c.s.State().Position)
+		c.tell(before, entry, c.facts.State().Position)
 	}
 }
 
 // Opened takes a settled entry whose content can be read now. If that is a title, it counts by the
 // role that its author had then.
 func (c *Changes) Opened(entry *journal.Entry) {
-	if _, is := memberlog.TitleIn(entry); is && entry.Index >= c.s.Log().First() {
+	if _, is := memberlog.TitleIn(entry); is && entry.Index >= c.facts.Log().First() {
 		c.tell(c.lineupAt(entry.Index), entry, c.positionAt(entry.Index))
 	}
 }
@@ -206,16 +211,16 @@ func (c *Changes) tell(before *memberlog.Lineup, entry *journal.Entry, position 
 	changes, undo := before.Apply(entry, position)
 	c.set(record{entry.Index, changes, undo})
 	if len(changes) > 0 {
-		c.s.Notify(session.Notice{Kind: session.NoticeChanges, Changes: changes})
+		c.out.Notify(session.Notice{Kind: session.NoticeChanges, Changes: changes})
 	}
 }
 
 // notifyAll tells the user that any of the changes may be different now.
-func (c *Changes) notifyAll() { c.s.Notify(session.Notice{Kind: session.NoticeChanges}) }
+func (c *Changes) notifyAll() { c.out.Notify(session.Notice{Kind: session.NoticeChanges}) }
 
 // lineupAt returns the lineup after an index of the settled log, from Log.First-1 on.
 func (c *Changes) lineupAt(index uint64) *memberlog.Lineup {
-	r := memberlog.Of(c.s.State())
+	r := memberlog.Of(c.facts.State())
 	for _, later := range slices.Backward(c.records[c.find(index+1):]) {
 		if later.Undo != nil {
 			r.Undo(later.Undo)
@@ -227,8 +232,8 @@ func (c *Changes) lineupAt(index uint64) *memberlog.Lineup {
 // positionAt returns the position of the last message up to an index: one less than that of the next.
 func (c *Changes) positionAt(index uint64) uint64 {
 	next := func(e journal.Entry) bool { return e.Index > index && e.Position != 0 }
-	for from := index + 1; from <= c.s.Log().Durable(); {
-		entries, err := c.s.Store().Settled(c.s.ChatID(), from, wire.MaxBatch)
+	for from := index + 1; from <= c.facts.Log().Durable(); {
+		entries, err := c.facts.Store().Settled(c.facts.ChatID(), from, wire.MaxBatch)
 		if err != nil || len(entries) == 0 {
 			break
 		}
@@ -237,17 +242,17 @@ func (c *Changes) positionAt(index uint64) uint64 {
 		}
 		from = entries[len(entries)-1].Index + 1
 	}
-	if at := slices.IndexFunc(c.s.Batch().Settled, next); at >= 0 {
-		return c.s.Batch().Settled[at].Position - 1
+	if at := slices.IndexFunc(c.out.Batch().Settled, next); at >= 0 {
+		return c.out.Batch().Settled[at].Position - 1
 	}
-	return c.s.State().Position
+	return c.facts.State().Position
 }
 
 // Unsettle forgets the changes above an index.
 func (c *Changes) Unsettle(to uint64) {
 	at := c.find(to + 1)
 	for _, r := range c.records[at:] {
-		if c.s.Put(nameOf(r.index), nil); len(r.Changes) > 0 {
+		if c.out.Put(nameOf(r.index), nil); len(r.Changes) > 0 {
 			c.notifyAll()
 		}
 	}
@@ -259,12 +264,12 @@ func (c *Changes) set(r record) {
 	at := c.find(r.index)
 	if at < len(c.records) && c.records[at].index == r.index {
 		c.records = slices.Delete(c.records, at, at+1)
-		c.s.Put(nameOf(r.index), nil)
+		c.out.Put(nameOf(r.index), nil)
 	}
 	if len(r.Changes) > 0 || r.Undo != nil {
 		c.records = slices.Insert(c.records, at, r)
 		data, _ := json.Marshal(r.withoutTitle()) // see demes.ChangeTime: nothing else could fail
-		c.s.Put(nameOf(r.index), data)
+		c.out.Put(nameOf(r.index), data)
 	}
 }
 

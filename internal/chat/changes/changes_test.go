@@ -42,7 +42,7 @@ func wantLines(t *testing.T, c *changes.Changes, want ...string) {
 func visit(t *testing.T) (*sessiontest.Device, *changes.Changes) {
 	s := sessiontest.Chat(t, 1)
 	d := sessiontest.As(s, s.A[0])
-	c := changes.New(d.Session)
+	c := d.NewChanges()
 	c.Begin()
 	s.Joins(s.A[1])
 	s.Says(s.A[1], "hello", "")
@@ -55,7 +55,7 @@ func TestChangesStandBetweenTheMessagesAfterARestart(t *testing.T) {
 	d, c := visit(t)
 	wantLines(t, c, "joined after 0", "removed after 1")
 
-	restarted := changes.New(d.Session)
+	restarted := d.NewChanges()
 	if !restarted.Restore(d.Saved().Values) {
 		t.Error("the log has to be read again")
 	}
@@ -67,7 +67,7 @@ func TestChangesAreTakenBackWithTheirEntries(t *testing.T) {
 	c.Unsettle(d.State().Head.Index - 1)
 	wantLines(t, c, "joined after 0")
 
-	restarted := changes.New(d.Session)
+	restarted := d.NewChanges()
 	restarted.Restore(d.Saved().Values)
 	wantLines(t, restarted, "joined after 0")
 }
@@ -75,7 +75,7 @@ func TestChangesAreTakenBackWithTheirEntries(t *testing.T) {
 func TestOnlyAnEventWithEffectIsAnnouncedAsAChange(t *testing.T) {
 	s := sessiontest.Chat(t, 3)
 	d := sessiontest.As(s, s.A[0])
-	c := changes.New(d.Session)
+	c := d.NewChanges()
 
 	s.GivesRole(s.A[1], s.A[2], demes.RoleAdmin, ledger.VoidRight)
 	if got := settle(d, c).Notices; len(got) != 0 {
@@ -92,7 +92,7 @@ func TestDamagedChangesAreRebuiltFromTheLog(t *testing.T) {
 	d, _ := visit(t)
 	d.Put(fmt.Sprint("change:", d.State().Head.Index), []byte("damaged"))
 
-	c := changes.New(d.Session)
+	c := d.NewChanges()
 	if c.Restore(d.Saved().Values) {
 		t.Fatal("a damaged record was not noticed")
 	}

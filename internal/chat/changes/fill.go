@@ -33,7 +33,7 @@ func (c *Changes) Fill(r *Reading, most int) (done bool, _ error) {
 		if most <= 0 {
 			return false, nil
 		}
-		entries, err := c.s.Store().Settled(c.s.ChatID(), r.next, wire.MaxBatch)
+		entries, err := c.facts.Store().Settled(c.facts.ChatID(), r.next, wire.MaxBatch)
 		if err != nil {
 			return false, fmt.Errorf("read the changes of the log: %w", err)
 		}
@@ -54,10 +54,10 @@ func (c *Changes) Fill(r *Reading, most int) (done bool, _ error) {
 
 // Rebuild reads the whole log for its changes. start is the earliest state that this device has kept.
 func (c *Changes) Rebuild(start *ledger.State) error {
-	head, first := c.s.State().Head.Index, c.s.Log().First()
+	head, first := c.facts.State().Head.Index, c.facts.Log().First()
 	var parts []*Reading
 	switch began := start.Head.Index; {
-	case c.s.IsKeeper():
+	case c.facts.IsKeeper():
 	case first <= 1:
 		parts = append(parts, c.Read(&memberlog.Lineup{}, 1, head))
 	default:
@@ -72,7 +72,7 @@ func (c *Changes) Rebuild(start *ledger.State) error {
 			return err
 		}
 	}
-	c.s.Put(valueKept, []byte{1})
+	c.out.Put(valueKept, []byte{1})
 	return nil
 }
 

@@ -19,7 +19,7 @@ type ahead struct {
 // noteAhead notes a settled event if its epoch has not begun.
 func (c *Contents) noteAhead(entry *journal.Entry) {
 	header, err := mls.Inspect(entry.Event.Payload)
-	if err != nil || header.Epoch <= c.s.State().Epoch {
+	if err != nil || header.Epoch <= c.facts.State().Epoch {
 		return
 	}
 	if c.ahead.Empty() || header.Epoch < c.ahead.epoch {
@@ -35,7 +35,7 @@ func (c *Contents) saveAhead() {
 	if !c.ahead.Empty() {
 		value = slices.Concat(journal.Number(c.ahead.From), journal.Number(c.ahead.To), journal.Number(c.ahead.epoch))
 	}
-	c.s.Put("ahead", value)
+	c.out.Put("ahead", value)
 }
 
 // restoreAhead reads the range after a restart.
@@ -50,12 +50,12 @@ func (c *Contents) restoreAhead(value []byte) {
 // are opened next.
 func (c *Contents) reviewAhead() {
 	begun := c.ahead
-	if begun.Empty() || c.s.State().Epoch < begun.epoch {
+	if begun.Empty() || c.facts.State().Epoch < begun.epoch {
 		return
 	}
 	c.ahead = ahead{}
 	for next := begun.From; next <= begun.To; {
-		entries, err := c.s.Store().Settled(c.s.ChatID(), next, wire.MaxBatch)
+		entries, err := c.facts.Store().Settled(c.facts.ChatID(), next, wire.MaxBatch)
 		if err != nil {
 			c.ahead = begun // try again with the next keys; the user hears of a disk error elsewhere
 		}
@@ -77,7 +77,7 @@ func (c *Contents) review(entry *journal.Entry, first uint64) {
 	header, err := mls.Inspect(entry.Event.Payload)
 	switch {
 	case err != nil || header.Epoch < first:
-	case header.Epoch > c.s.State().Epoch:
+	case header.Epoch > c.facts.State().Epoch:
 		c.noteAhead(entry)
 	case entry.Event.Plain != nil:
 		c.keys.UseUp(entry.Event.Payload)

@@ -6,6 +6,7 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat/amends"
+	"github.com/demes-chat/demes/internal/chat/outbox"
 	"github.com/demes-chat/demes/internal/chat/session"
 	"github.com/demes-chat/demes/internal/feature/activity"
 	"github.com/demes-chat/demes/internal/journal"
@@ -26,30 +27,32 @@ func (c *Contents) applyAmend(e *demes.Event, index uint64) {
 	}
 	a := said.GetAmend()
 	target := wire.GetRef(a.GetTarget())
-	c.settledInApp(target, amend{Entry: journal.Entry{Index: index, Event: e}, Says: a})
-	if !c.s.MayAmend(e.ID.Device, target.Device, a, index) {
+	if !c.roster.MayAmend(e.ID.Device, target.Device, a, index) {
 		return
 	}
+	change := amend{Entry: journal.Entry{Index: index, Event: e}, Says: a}
 	if a.GetBoard() != nil {
-		c.applyBoard(e, a, index)
+		if c.metadata.Apply(e, a, index); !wire.IsPin(a) || !c.followTarget(e, target) {
+			c.features.Settled(change)
+		}
 		return
 	}
 	switch kind := a.GetKind().(type) {
 	case *wire.Amend_Title:
-		if index < c.title.Index {
-			return
-		}
-		c.SetTitle(Title{kind.Title, index, wire.PutEvent(e), e.Plain})
-		c.s.Notify(session.Notice{Kind: session.NoticeMembers})
+		c.metadata.ApplyTitle(e, kind.Title, index)
 		return
 	case *wire.Amend_Delete:
 		c.eraseBut(target, Gone, e.ID)
 	default:
-		if !c.followTarget(e, target) && a.GetEdit() != "" {
+		if c.followTarget(e, target) {
+			break
+		}
+		if a.GetEdit() != "" {
 			c.outdate(target, version{e.ID, index})
 		}
+		c.features.Settled(change)
 	}
-	c.s.Notify(session.Notice{Kind: session.NoticeMessage, Event: target})
+	c.out.Notify(session.Notice{Kind: session.NoticeMessage, Event: target})
 }
 
 // isDeleted reports whether an amend deletes a message whose content is not here.
@@ -67,31 +70,24 @@ func (c *Contents) amendsOf(target demes.EventID) []journal.Entry {
 	if !c.amended {
 		return nil
 	}
-	entries, err := c.s.Store().Amends(c.s.ChatID(), []demes.EventID{target})
+	entries, err := c.facts.Store().Amends(c.facts.ChatID(), []demes.EventID{target})
 	if err != nil {
 		return nil
 	}
-	return c.placeAside(entries)
-}
-
-// pendingAmends returns the amends of an event that were sent and have not settled.
-func (c *Contents) pendingAmends(target demes.EventID) (out []journal.Entry) {
-	for _, e := range c.s.Pending().InOrder() {
-		if e.Kind != demes.KindAmend {
-			continue
-		}
-		if said, err := wire.OpenContent(e, e.Plain); err == nil && wire.GetRef(said.GetAmend().GetTarget()) == target {
-			out = append(out, journal.Entry{Event: e})
-		}
-	}
-	return out
+	return c.aside.placeAside(entries)
 }
 
 type amend = amends.Amend
 
+// deletes reports whether an amend deletes its message.
+func deletes(a amend) bool {
+	_, is := a.Says.GetKind().(*wire.Amend_Delete)
+	return is && a.Says.GetBoard() == nil
+}
+
 // counts reports whether the author of an amend had the right to make it.
 func (c *Contents) counts(about amend, target demes.EventID) bool {
-	return c.s.MayAmend(about.Event.ID.Device, target.Device, about.Says, about.Index) &&
+	return c.roster.MayAmend(about.Event.ID.Device, target.Device, about.Says, about.Index) &&
 		c.standingAt(about.Event, about.Index).Allows(c.effectOf(about.Event, about.Says))
 }
 
@@ -100,13 +96,13 @@ func (c *Contents) newIndex() *amends.Index {
 	return amends.NewIndex(amends.Chat{
 		Stored:    c.amendsOf,
 		Departure: c.changes.Departure,
-		Pending:   func(id demes.EventID) *demes.Event { return c.s.Pending().Get(id) },
+		Pending:   func(id demes.EventID) *demes.Event { return c.facts.Pending().Get(id) },
 		Author: func(about amend, target demes.EventID) (demes.AccountID, bool) {
 			by := about.Event.ID.Device
 			if action := about.Says.GetAction(); action != nil && about.Says.GetBoard() == nil {
 				return c.personOf(action.GetCert(), by)
 			}
-			return cmp.Or(c.s.PersonOf(by), demes.AccountID(by)), c.counts(about, target)
+			return cmp.Or(c.roster.PersonOf(by), demes.AccountID(by)), c.counts(about, target)
 		},
 		Poll: func(id demes.EventID) *activity.Poll {
 			e := c.held(id).Event
@@ -121,10 +117,10 @@ func (c *Contents) newIndex() *amends.Index {
 
 // held returns an event that is pending or stored. Otherwise the entry has none.
 func (c *Contents) held(id demes.EventID) journal.Entry {
-	if e := c.s.Pending().Get(id); e != nil {
+	if e := c.facts.Pending().Get(id); e != nil {
 		return journal.Entry{Event: e}
 	}
-	entry, _, _ := c.s.Store().Event(c.s.ChatID(), id) // an error ends the chat
+	entry, _, _ := c.facts.Store().Event(c.facts.ChatID(), id) // an error ends the chat
 	return entry
 }
 
@@ -134,58 +130,56 @@ func (c *Contents) Follow(b *journal.Batch) {
 	c.edited = nil
 }
 
-// unsentAmends returns the user's own amends of an event that have not been sent yet.
-func (c *Contents) unsentAmends(target demes.EventID) (out []journal.Entry) {
-	for _, item := range c.outbox.Unsigned() {
-		if item.Kind != demes.KindAmend {
-			continue
+// maxPersons limits the certificates that are remembered as checked.
+const maxPersons = 1024
+
+// personOf checks a certificate, which must be the device's, and returns its account.
+func (c *Contents) personOf(cert *wire.DeviceCert, device demes.DeviceID) (demes.AccountID, bool) {
+	key := string(wire.Marshal(cert))
+	account, known := c.persons[key]
+	if !known {
+		var of demes.DeviceID
+		var err error
+		if of, account, err = wire.OpenCert(cert); err != nil || of != device {
+			return demes.AccountID{}, false
 		}
-		e := c.unsent(item)
-		if said, err := wire.OpenContent(e, e.Plain); err == nil && wire.GetRef(said.GetAmend().GetTarget()) == target {
-			out = append(out, journal.Entry{Event: e})
+		if c.persons == nil || len(c.persons) >= maxPersons {
+			c.persons = map[string]demes.AccountID{}
 		}
+		c.persons[key] = account
 	}
-	return out
+	return account, wire.Device(cert.GetDevice()) == device
 }
 
-// showAmends applies all amends of a message to the way it is shown.
-func (c *Contents) showAmends(v *demes.MessageView, amends []amend) {
-	var reactions activity.Reactions
-	for _, about := range amends {
-		by := about.Event.ID.Device
-		samePerson := func(d demes.DeviceID) bool { return c.s.SamePerson(d, by) }
-		v.Newer = v.Newer || wire.HasNewer(&wire.MessageContent{Amend: about.Says})
-		if about.Says.GetBoard() != nil || wire.ClosesPoll(about.Says) {
-			continue
-		}
-		switch kind := about.Says.GetKind().(type) {
-		case *wire.Amend_Edit:
-			if v.Poll != nil || v.Call != nil {
-				continue // people have answered it as it was
+// pinsLookBack is how many entries of the log are searched for pins after an update.
+const pinsLookBack = 10_000
+
+// applyStoredBoard applies the changes of the board that 2b75ff3 has stored without knowing them.
+func (c *Contents) applyStoredBoard() error {
+	apply := func(entries []journal.Entry) {
+		for _, entry := range entries {
+			if e := entry.Event; e != nil && e.Kind == demes.KindAmend && entry.Index != 0 && entry.Void == "" && wire.AmendIn(e.Plain).GetBoard() != nil {
+				c.applyAmend(e, entry.Index)
 			}
-			at := session.TimeOf(about.Event.SentAt)
-			v.Text, v.EditedAt, v.Problem = kind.Edit, &at, nil
-			if v.Text == wire.NoCaption && len(v.Files) > 0 {
-				v.Text = ""
-			}
-		case *wire.Amend_Delete:
-			v.Deleted = true
-		case *wire.Amend_React:
-			reactions.Add(kind.React, by, samePerson)
-		case *wire.Amend_Unreact:
-			reactions.Remove(kind.Unreact, samePerson)
 		}
 	}
-	if v.Deleted {
-		v.Text, v.ReplyTo, v.EditedAt, v.Problem, v.Poll, v.App, v.Files = "", "", nil, nil, nil, nil, nil
-		v.Newer, v.Forwarded, v.Call = false, false, nil
-		return
-	}
-	for _, r := range reactions.First(MaxReactions) {
-		shown := demes.ReactionView{Emoji: r.Emoji, Mine: slices.ContainsFunc(r.By, c.s.IsMine)}
-		for _, d := range r.By {
-			shown.By = append(shown.By, c.author(d))
+	head := c.facts.State().Head.Index
+	from := head - min(head, pinsLookBack)
+	entries, err := c.facts.Store().Amends(c.facts.ChatID(), []demes.EventID{wire.BoardTarget()})
+	apply(slices.DeleteFunc(entries, func(e journal.Entry) bool { return e.Index >= from }))
+	for err == nil {
+		if entries, err = c.facts.Store().From(c.facts.ChatID(), from, ExpireBatch); len(entries) == 0 {
+			break
 		}
-		v.Reactions = append(v.Reactions, shown)
+		apply(entries)
+		from = entries[len(entries)-1].Index + 1
+	}
+	return err
+}
+
+// unsent returns as much of an event as is known before it is signed.
+func (c *Contents) unsent(item journal.OutboxItem) *demes.Event {
+	return &demes.Event{
+		ID: demes.EventID{Device: c.facts.Self(), Seq: item.Seq}, Kind: item.Kind, Plain: item.Payload, Content: outbox.Commitment(item), SentAt: item.SentAt,
 	}
 }

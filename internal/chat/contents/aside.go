@@ -8,6 +8,7 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat/amends"
+	"github.com/demes-chat/demes/internal/chat/session"
 	"github.com/demes-chat/demes/internal/journal"
 	"github.com/demes-chat/demes/internal/planted"
 	"github.com/demes-chat/demes/internal/wire"
@@ -27,8 +28,8 @@ const (
 	settledValue = "aside.settled" // the last event of each device that had settled, and was taken back
 )
 
-// aside are the events that were set aside.
-type aside struct {
+// asideEvents are the events that were set aside.
+type asideEvents struct {
 	order   []demes.EventID // as they were shown; it may have ids that are no longer in at
 	at      map[demes.EventID]anchor
 	names   map[demes.DeviceID]string // of their authors, whom the new line may not know
@@ -40,9 +41,21 @@ type aside struct {
 // anchor is where the log ended when an event was set aside: it is shown there.
 type anchor struct{ index, position uint64 }
 
-func (c *Contents) here() anchor { return anchor{c.s.State().Head.Index, c.s.State().Position} }
+// Aside keeps the events that were set aside, and shows them at their places.
+type Aside struct {
+	facts    *session.Facts
+	roster   *session.Roster
+	out      *session.Turn
+	index    *amends.Index
+	contents *Contents
+	views    *Views
 
-func (a *aside) has(id demes.EventID) bool {
+	events asideEvents // what an earlier membership has shown, and has no place in the log here
+}
+
+func (as *Aside) here() anchor { return anchor{as.facts.State().Head.Index, as.facts.State().Position} }
+
+func (a *asideEvents) has(id demes.EventID) bool {
 	_, is := a.at[id]
 	return is
 }
@@ -50,9 +63,9 @@ func (a *aside) has(id demes.EventID) bool {
 // Inherit continues with the contents that an earlier membership left in the store. before is the
 // state of that membership. events are to be set aside, in the order in which they were shown.
 // Of these, the ones in unsettled had not settled.
-func (c *Contents) Inherit(values map[string][]byte, before *wire.State, events []*demes.Event, unsettled map[demes.EventID]bool) {
-	if c.restoreStored(values) != nil {
-		c.expireMs = c.s.Now().Wall // ForgetExpired tries again
+func (as *Aside) Inherit(values map[string][]byte, before *wire.State, events []*demes.Event, unsettled map[demes.EventID]bool) {
+	if as.contents.restoreStored(values) != nil {
+		as.contents.timers.expireMs = as.facts.Now().Wall // ForgetExpired tries again
 	}
 	names := map[demes.DeviceID]string{}
 	for _, m := range before.GetMembers() {
@@ -61,67 +74,67 @@ func (c *Contents) Inherit(values map[string][]byte, before *wire.State, events 
 	for _, m := range before.GetGone() {
 		names[wire.Device(m.GetDevice())] = m.GetName()
 	}
-	c.aside = aside{settled: readSettled(values)}
+	as.events = asideEvents{settled: readSettled(values)}
 	for _, e := range events {
-		c.aside.add(e.ID, c.here(), values)
-		if d := e.ID.Device; names[d] != "" && c.aside.names[d] != names[d] {
-			c.aside.names[d] = names[d]
-			c.s.Put(asideName+d.String(), []byte(names[d]))
+		as.events.add(e.ID, as.here(), values)
+		if d := e.ID.Device; names[d] != "" && as.events.names[d] != names[d] {
+			as.events.names[d] = names[d]
+			as.out.Put(asideName+d.String(), []byte(names[d]))
 		}
 	}
-	c.saveAside()
-	after := c.s.State().Settings.DisappearAfter
+	as.saveAside()
+	after := as.facts.State().Settings.DisappearAfter
 	if was := before.GetSettings().GetDisappearAfterMs(); was > 0 {
 		after = was
 	}
 	for _, e := range events {
 		if unsettled[e.ID] {
-			c.settleAside(e, after)
+			as.settleAside(e, after)
 		}
 	}
 }
 
 // settleAside deletes what would have been deleted if an event had settled. after is the timer in ms.
-func (c *Contents) settleAside(e *demes.Event, after int64) {
+func (as *Aside) settleAside(e *demes.Event, after int64) {
 	if after > 0 && e.Kind == demes.KindMessage && len(e.Plain) > 1 && e.ExpiresMs == 0 {
-		c.expire(e, c.s.Now().Wall+after)
+		as.contents.timers.expire(e, as.facts.Now().Wall+after)
 	}
-	c.expire(e, c.endUnsettled(e))
+	as.contents.timers.expire(e, as.contents.timers.endUnsettled(e))
 	for _, about := range amends.Open(journal.Entry{Event: e}) {
 		if _, deletes := about.Says.GetKind().(*wire.Amend_Delete); deletes {
-			c.applyAmend(e, c.aside.at[e.ID].index)
+			as.contents.applyAmend(e, as.events.at[e.ID].index)
 		}
 	}
 }
 
 // SetAside keeps showing events that are neither settled nor pending any more, where the log ends now.
-func (c *Contents) SetAside(events []*demes.Event) {
+func (as *Aside) SetAside(events []*demes.Event) {
 	if len(events) == 0 {
 		return
 	}
-	c.aside.order = slices.DeleteFunc(c.aside.order, func(id demes.EventID) bool { return !c.aside.has(id) })
+	as.events.order = slices.DeleteFunc(as.events.order, func(id demes.EventID) bool { return !as.events.has(id) })
 	for _, e := range events {
-		c.aside.add(e.ID, c.here(), nil)
-		c.expire(e, c.endUnsettled(e))
+		as.events.add(e.ID, as.here(), nil)
+		as.contents.timers.expire(e, as.contents.timers.endUnsettled(e))
 	}
-	c.aside.changed = true
+	as.events.changed = true
 }
 
 // lowerAside moves what was set aside above the end of the log to that end.
-func (c *Contents) lowerAside() {
-	for id, at := range c.aside.at {
-		if at.index > c.s.State().Head.Index {
-			c.aside.at[id], c.aside.changed = c.here(), true
+func (as *Aside) lowerAside() {
+	for id, at := range as.events.at {
+		if at.index > as.facts.State().Head.Index {
+			as.events.at[id], as.events.changed = as.here(), true
 		}
 	}
 }
 
 // NoteSettled remembers that events had settled. If they are pending again and then dropped, they
 // have to be set aside.
-func (c *Contents) NoteSettled(events []*demes.Event) {
+func (as *Aside) NoteSettled(events []*demes.Event) {
 	last := map[demes.DeviceID]uint64{}
-	for d, seq := range c.aside.settled {
-		if m := c.s.State().Members[d]; m == nil || m.LastSeq < seq {
+	for d, seq := range as.events.settled {
+		if m := as.facts.State().Members[d]; m == nil || m.LastSeq < seq {
 			last[d] = seq
 		}
 	}
@@ -134,13 +147,13 @@ func (c *Contents) NoteSettled(events []*demes.Event) {
 	for _, d := range demes.SortedDevices(last) {
 		value = appendID(value, demes.EventID{Device: d, Seq: last[d]})
 	}
-	c.aside.settled = last
-	c.s.Put(settledValue, value)
+	as.events.settled = last
+	as.out.Put(settledValue, value)
 }
 
 // HadSettled reports whether a pending event has a content that was shown as settled before.
-func (c *Contents) HadSettled(e *demes.Event) bool {
-	return e.Plain != nil && e.ID.Seq <= c.aside.settled[e.ID.Device] && !c.s.Config().Planted.Has(planted.Careless)
+func (as *Aside) HadSettled(e *demes.Event) bool {
+	return e.Plain != nil && e.ID.Seq <= as.events.settled[e.ID.Device] && !as.facts.Config().Planted.Has(planted.Careless)
 }
 
 func readSettled(values map[string][]byte) map[demes.DeviceID]uint64 {
@@ -151,7 +164,7 @@ func readSettled(values map[string][]byte) map[demes.DeviceID]uint64 {
 	return last
 }
 
-func (a *aside) add(id demes.EventID, at anchor, values map[string][]byte) {
+func (a *asideEvents) add(id demes.EventID, at anchor, values map[string][]byte) {
 	if a.at == nil {
 		a.at, a.names = map[demes.EventID]anchor{}, map[demes.DeviceID]string{}
 	}
@@ -192,23 +205,23 @@ func AsideIn(values map[string][]byte) []demes.EventID {
 
 // RestoreAside reads after a restart which events are set aside. It returns the other ones of
 // those that the store holds: they are pending.
-func (c *Contents) RestoreAside(values map[string][]byte, held []*demes.Event) (pending []*demes.Event) {
-	c.aside.settled = readSettled(values)
+func (as *Aside) RestoreAside(values map[string][]byte, held []*demes.Event) (pending []*demes.Event) {
+	as.events.settled = readSettled(values)
 	for i, id := range AsideIn(values) {
 		at := readAnchor(values[asideValue])
 		if anchors := values[asideAnchors]; len(anchors) >= (i+1)*anchorSize {
 			at = readAnchor(anchors[i*anchorSize:])
 		}
-		c.aside.add(id, at, values)
+		as.events.add(id, at, values)
 	}
-	if len(c.aside.at) == 0 {
+	if len(as.events.at) == 0 {
 		return held
 	}
-	return slices.DeleteFunc(slices.Clone(held), func(e *demes.Event) bool { return c.aside.has(e.ID) })
+	return slices.DeleteFunc(slices.Clone(held), func(e *demes.Event) bool { return as.events.has(e.ID) })
 }
 
-func (c *Contents) saveAside() {
-	a := &c.aside
+func (as *Aside) saveAside() {
+	a := &as.events
 	a.order = slices.DeleteFunc(a.order, func(id demes.EventID) bool { return !a.has(id) })
 	var value, anchors []byte
 	if len(a.order) > 0 {
@@ -217,66 +230,66 @@ func (c *Contents) saveAside() {
 	for _, id := range a.order {
 		value, anchors = appendID(value, id), appendAnchor(anchors, a.at[id])
 	}
-	c.s.Put(asideValue, value)
-	c.s.Put(asideAnchors, anchors)
+	as.out.Put(asideValue, value)
+	as.out.Put(asideAnchors, anchors)
 	a.changed = false
-	c.index.Forget()
+	as.index.Forget()
 }
 
 // SaveAside stores with this turn which events are no longer set aside.
-func (c *Contents) SaveAside() {
-	if c.aside.changed {
-		c.saveAside()
+func (as *Aside) SaveAside() {
+	if as.events.changed {
+		as.saveAside()
 	}
 }
 
 // takeBack is called for each event that becomes pending or settles. If it was set aside, it is no
 // longer, and gets its content back.
-func (c *Contents) takeBack(e *demes.Event) {
-	if same := c.MakeRoom(e); same != nil {
+func (as *Aside) takeBack(e *demes.Event) {
+	if same := as.MakeRoom(e); same != nil {
 		e.Plain, e.ExpiresMs = same.Plain, same.ExpiresMs
-		delete(c.aside.at, e.ID)
-		c.aside.changed = true
+		delete(as.events.at, e.ID)
+		as.events.changed = true
 	}
 }
 
 // MakeRoom frees the id of an event that is about to be stored, if another one is set aside under it. If
 // the event itself is, it returns the stored one.
-func (c *Contents) MakeRoom(e *demes.Event) (same *demes.Event) {
-	if !c.aside.has(e.ID) {
+func (as *Aside) MakeRoom(e *demes.Event) (same *demes.Event) {
+	if !as.events.has(e.ID) {
 		return nil
 	}
-	entry, known, _ := c.s.Store().Event(c.s.ChatID(), e.ID) // an error ends the chat
+	entry, known, _ := as.facts.Store().Event(as.facts.ChatID(), e.ID) // an error ends the chat
 	if known && entry.Event.Hash == e.Hash {
 		return entry.Event
 	}
-	if b := c.s.Batch(); known {
-		c.KeepSpare(entry.Event, e)
+	if b := as.out.Batch(); known {
+		as.KeepSpare(entry.Event, e)
 		if b.Drop = append(b.Drop, e.ID); e.Plain == nil {
 			b.Forget = append(b.Forget, e.ID)
 		}
 	}
-	delete(c.aside.at, e.ID)
-	c.aside.changed = true
+	delete(as.events.at, e.ID)
+	as.events.changed = true
 	return nil
 }
 
 // NextAside returns the events that are set aside and come next in their authors' logs: what they build on may
 // have come since. It returns none while nothing new is here, and none of an earlier membership.
-func (c *Contents) NextAside() (out []*demes.Event) {
-	if len(c.aside.at) == 0 {
+func (as *Aside) NextAside() (out []*demes.Event) {
+	if len(as.events.at) == 0 {
 		return nil
 	}
-	state, here := c.s.State(), [2]uint64{c.s.State().Head.Index, uint64(c.s.Pending().Len())}
-	if here == c.aside.tried {
+	state, here := as.facts.State(), [2]uint64{as.facts.State().Head.Index, uint64(as.facts.Pending().Len())}
+	if here == as.events.tried {
 		return nil
 	}
-	c.aside.tried = here
+	as.events.tried = here
 	for _, d := range demes.SortedDevices(state.Members) {
-		seq, _ := c.s.Pending().End(state, d)
+		seq, _ := as.facts.Pending().End(state, d)
 		id := demes.EventID{Device: d, Seq: seq + 1}
-		if at, is := c.aside.at[id]; is && d != c.s.Self() && state.Members[d].SinceIndex <= at.index {
-			if entry, known, _ := c.s.Store().Event(c.s.ChatID(), id); known { // an error ends the chat
+		if at, is := as.events.at[id]; is && d != as.facts.Self() && state.Members[d].SinceIndex <= at.index {
+			if entry, known, _ := as.facts.Store().Event(as.facts.ChatID(), id); known { // an error ends the chat
 				out = append(out, entry.Event)
 			}
 		}
@@ -285,8 +298,8 @@ func (c *Contents) NextAside() (out []*demes.Event) {
 }
 
 // AsidePositions returns the positions after which messages are set aside, lowest first.
-func (c *Contents) AsidePositions() (out []uint64) {
-	for _, at := range c.aside.at {
+func (as *Aside) AsidePositions() (out []uint64) {
+	for _, at := range as.events.at {
 		out = append(out, at.position)
 	}
 	slices.Sort(out)
@@ -294,42 +307,42 @@ func (c *Contents) AsidePositions() (out []uint64) {
 }
 
 // Aside returns the messages that were set aside, without those that the history has brought since.
-func (c *Contents) Aside() ([]demes.MessageView, error) {
-	return c.asideWhere(func(anchor) bool { return true })
+func (as *Aside) Aside() ([]demes.MessageView, error) {
+	return as.asideWhere(func(anchor) bool { return true })
 }
 
 // AsideAfter returns those of them that are shown after a position.
-func (c *Contents) AsideAfter(position uint64) ([]demes.MessageView, error) {
-	return c.asideWhere(func(at anchor) bool { return at.position == position })
+func (as *Aside) AsideAfter(position uint64) ([]demes.MessageView, error) {
+	return as.asideWhere(func(at anchor) bool { return at.position == position })
 }
 
-func (c *Contents) asideWhere(wanted func(anchor) bool) (out []demes.MessageView, _ error) {
-	for _, id := range c.aside.order {
-		if at, is := c.aside.at[id]; !is || !wanted(at) {
+func (as *Aside) asideWhere(wanted func(anchor) bool) (out []demes.MessageView, _ error) {
+	for _, id := range as.events.order {
+		if at, is := as.events.at[id]; !is || !wanted(at) {
 			continue
 		}
-		entry, known, err := c.s.Store().Event(c.s.ChatID(), id)
+		entry, known, err := as.facts.Store().Event(as.facts.ChatID(), id)
 		if err != nil {
 			return nil, err
 		}
-		if known && c.isAside(entry) && entry.Event.Kind == demes.KindMessage {
-			out = append(out, c.Message(entry))
+		if known && as.isAside(entry) && entry.Event.Kind == demes.KindMessage {
+			out = append(out, as.views.Message(entry))
 		}
 	}
 	return out, nil
 }
 
-func (c *Contents) isAside(entry journal.Entry) bool {
-	return entry.Index == 0 && c.aside.has(entry.Event.ID)
+func (as *Aside) isAside(entry journal.Entry) bool {
+	return entry.Index == 0 && as.events.has(entry.Event.ID)
 }
 
 // author names who wrote an event, also if only an earlier membership knew them.
-func (c *Contents) author(d demes.DeviceID) demes.Peer {
-	peer := demes.Peer{Device: d.String(), Name: c.s.PersonName(d)}
-	if account := c.s.PersonOf(d); account != (demes.AccountID{}) {
+func (as *Aside) author(d demes.DeviceID) demes.Peer {
+	peer := demes.Peer{Device: d.String(), Name: as.roster.PersonName(d)}
+	if account := as.roster.PersonOf(d); account != (demes.AccountID{}) {
 		peer.Account = account.String()
 	}
-	if name := c.aside.names[d]; name != "" && peer.Name == d.Short() {
+	if name := as.events.names[d]; name != "" && peer.Name == d.Short() {
 		peer.Name = name
 	}
 	return peer
@@ -337,16 +350,16 @@ func (c *Contents) author(d demes.DeviceID) demes.Peer {
 
 // placeAside lets the amends that were set aside count where that happened: before all that
 // settled since. Updates of mini apps stay without an index, because each needs its own.
-func (c *Contents) placeAside(amends []journal.Entry) []journal.Entry {
-	if len(c.aside.at) == 0 {
+func (as *Aside) placeAside(amends []journal.Entry) []journal.Entry {
+	if len(as.events.at) == 0 {
 		return amends
 	}
 	after := map[demes.EventID]uint64{} // the index at or behind which each counts
 	for i, entry := range amends {
 		id := entry.Event.ID
 		switch {
-		case c.isAside(entry):
-			after[id] = c.aside.at[id].index
+		case as.isAside(entry):
+			after[id] = as.events.at[id].index
 			if said, _ := wire.OpenContent(entry.Event, entry.Event.Plain); !wire.IsOfApp(said.GetAmend().GetAction()) {
 				amends[i].Index = after[id]
 			}

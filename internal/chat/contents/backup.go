@@ -19,7 +19,7 @@ type Backup struct {
 
 // Backup begins to choose.
 func (c *Contents) Backup() (*Backup, error) {
-	expiring, _, err := c.s.Store().Expiring(c.s.ChatID(), math.MaxInt64, math.MaxInt)
+	expiring, _, err := c.facts.Store().Expiring(c.facts.ChatID(), math.MaxInt64, math.MaxInt)
 	b := &Backup{c: c, omitted: map[demes.EventID]bool{}, edits: map[demes.EventID]demes.EventID{}}
 	for _, id := range expiring {
 		b.omitted[id] = true
@@ -63,6 +63,6 @@ func (b *Backup) omits(entry journal.Entry, target *demes.EventID) bool {
 	if !isCleanable(e) {
 		return false
 	}
-	disappears := e.ExpiresMs != 0 || b.c.timerSeen(e) > 0 // the time of an own content begins when it has left
+	disappears := e.ExpiresMs != 0 || b.c.timers.timerSeen(e) > 0 // the time of an own content begins when it has left
 	return disappears || b.c.IsCleared(entry.Index) || target != nil && b.omitted[*target]
 }

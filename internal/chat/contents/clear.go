@@ -42,19 +42,19 @@ func isCleanable(e *demes.Event) bool {
 
 // DeleteHere deletes a message from this device, with all that was said about it.
 func (c *Contents) DeleteHere(id demes.EventID) error {
-	if c.s.IsKeeper() {
+	if c.facts.IsKeeper() {
 		return errKeeper
 	}
-	if id.Device == c.s.Self() && c.outbox.IsUnsigned(id.Seq) {
+	if id.Device == c.facts.Self() && c.outbox.IsUnsigned(id.Seq) {
 		if !c.outbox.IsClosed() {
 			return demes.Problem(demes.CodeWrongPhase, "This message has not been sent yet", "Wait until it is sent, or delete it for everyone.")
 		}
 		c.eraseUnsent(id.Seq, dropped)
 		return nil
 	}
-	e := c.s.Pending().Get(id)
+	e := c.facts.Pending().Get(id)
 	if e == nil {
-		entry, _, err := c.s.Store().Event(c.s.ChatID(), id)
+		entry, _, err := c.facts.Store().Event(c.facts.ChatID(), id)
 		if e = entry.Event; err != nil {
 			return err
 		}
@@ -63,7 +63,7 @@ func (c *Contents) DeleteHere(id demes.EventID) error {
 		return demes.Problem(demes.CodeUnknownMessage, "There is no such message", "Open the chat again.")
 	}
 	c.drop(e)
-	c.s.Notify(session.Notice{Kind: session.NoticeMessage, Event: id})
+	c.out.Notify(session.Notice{Kind: session.NoticeMessage, Event: id})
 	return nil
 }
 
@@ -83,23 +83,23 @@ func (c *Contents) drop(e *demes.Event) {
 // Clear deletes all messages so far from this device, except the user's own that can still be sent.
 // They are not shown from now on. ClearMore erases the settled ones, also after a restart.
 func (c *Contents) Clear() error {
-	if c.s.IsKeeper() {
+	if c.facts.IsKeeper() {
 		return errKeeper
 	}
-	events := c.s.Pending().InOrder()
-	for _, id := range c.aside.order {
-		entry, known, err := c.s.Store().Event(c.s.ChatID(), id)
+	events := c.facts.Pending().InOrder()
+	for _, id := range c.aside.events.order {
+		entry, known, err := c.facts.Store().Event(c.facts.ChatID(), id)
 		if err != nil {
 			return err
 		}
-		if known && c.isAside(entry) {
+		if known && c.aside.isAside(entry) {
 			events = append(events, entry.Event)
 		}
 	}
 	for _, e := range events {
 		c.drop(e)
-		if c.s.Pending().Get(e.ID) != nil {
-			c.s.Notify(session.Notice{Kind: session.NoticeMessage, Event: e.ID})
+		if c.facts.Pending().Get(e.ID) != nil {
+			c.out.Notify(session.Notice{Kind: session.NoticeMessage, Event: e.ID})
 		}
 	}
 	for _, item := range c.outbox.Unsigned() {
@@ -107,10 +107,10 @@ func (c *Contents) Clear() error {
 			c.eraseUnsent(item.Seq, dropped)
 		}
 	}
-	c.cleared = cleared{upTo: c.s.State().Head.Index, position: c.s.State().Position, next: 1}
+	c.cleared = cleared{upTo: c.facts.State().Head.Index, position: c.facts.State().Position, next: 1}
 	c.saveCleared()
-	c.s.Notify(session.Notice{Kind: session.NoticeCleared})
-	c.s.Notify(session.Notice{Kind: session.NoticeChanges})
+	c.out.Notify(session.Notice{Kind: session.NoticeCleared})
+	c.out.Notify(session.Notice{Kind: session.NoticeChanges})
 	return nil
 }
 
@@ -128,12 +128,12 @@ func (c *Contents) ClearMore() {
 	if k.next == 0 {
 		return
 	}
-	if k.nextAt = c.s.Now().Mono + 1; c.s.Log().Durable() < k.upTo {
+	if k.nextAt = c.facts.Now().Mono + 1; c.facts.Log().Durable() < k.upTo {
 		return // the log is read from the disk
 	}
-	entries, err := c.s.Store().From(c.s.ChatID(), k.next, ExpireBatch)
+	entries, err := c.facts.Store().From(c.facts.ChatID(), k.next, ExpireBatch)
 	if err != nil {
-		k.nextAt = c.s.Now().Mono + 1_000
+		k.nextAt = c.facts.Now().Mono + 1_000
 		return
 	}
 	for _, entry := range entries {
@@ -156,7 +156,7 @@ func (c *Contents) lowerCleared(to uint64) {
 		return
 	}
 	for from := to + 1; from <= k.upTo; {
-		entries, _ := c.s.Store().From(c.s.ChatID(), from, ExpireBatch)
+		entries, _ := c.facts.Store().From(c.facts.ChatID(), from, ExpireBatch)
 		if at := slices.IndexFunc(entries, func(e journal.Entry) bool { return e.Position != 0 }); at >= 0 {
 			k.position = min(k.position, entries[at].Position-1)
 			break
@@ -166,14 +166,14 @@ func (c *Contents) lowerCleared(to uint64) {
 		}
 		from = entries[len(entries)-1].Index + 1
 	}
-	k.upTo, k.position = to, min(k.position, c.s.State().Position)
+	k.upTo, k.position = to, min(k.position, c.facts.State().Position)
 	c.saveCleared()
-	c.s.Notify(session.Notice{Kind: session.NoticeMembers})
+	c.out.Notify(session.Notice{Kind: session.NoticeMembers})
 }
 
 func (c *Contents) saveCleared() {
 	k := c.cleared
-	c.s.Put(clearedValue, slices.Concat(journal.Number(k.upTo), journal.Number(k.position), journal.Number(k.next)))
+	c.out.Put(clearedValue, slices.Concat(journal.Number(k.upTo), journal.Number(k.position), journal.Number(k.next)))
 }
 
 func (c *Contents) restoreCleared(value []byte) {

@@ -5,8 +5,8 @@
 // that deletes the message key. If the keys will never come, another member supplies the
 // content, and the author's signature proves it (docs/protocol.md#revealing).
 //
-// The caller passes new events to Open and settled ones to OpenSettled. It calls
-// OpenWaiting and RequestContents in each turn, and ForgetExpired and ClearMore when they are due.
+// The caller passes new events to OpenPending and settled ones to OpenSettled. It calls OpenWaiting and
+// Fetcher.RequestContents in each turn, and Timers.ForgetExpired and ClearMore when they are due.
 package contents
 
 import (
@@ -17,8 +17,10 @@ import (
 	"github.com/demes-chat/demes/internal/chat/amends"
 	"github.com/demes-chat/demes/internal/chat/changes"
 	"github.com/demes-chat/demes/internal/chat/keys"
+	"github.com/demes-chat/demes/internal/chat/metadata"
 	"github.com/demes-chat/demes/internal/chat/outbox"
 	"github.com/demes-chat/demes/internal/chat/session"
+	"github.com/demes-chat/demes/internal/feature/features"
 	"github.com/demes-chat/demes/internal/journal"
 	"github.com/demes-chat/demes/internal/ledger"
 	"github.com/demes-chat/demes/internal/planted"
@@ -26,61 +28,56 @@ import (
 	"github.com/demes-chat/demes/mls"
 )
 
-// Contents knows which contents this device has opened. The others wait for keys
-// (WaitingFrom), or their keys will never come and other members are asked for them
-// (NoKeys).
+// Contents opens contents, stores them, and does what they say.
 type Contents struct {
-	s       *session.Session
+	facts  *session.Facts
+	roster *session.Roster
+	peers  *session.Peers
+	hosts  *session.Hosts
+	out    *session.Turn
+
 	outbox  *outbox.Outbox
 	keys    *keys.Keys
 	changes *changes.Changes
 
-	title      Title                   // of the chat, if it was changed
-	board      map[part]posting        // what is in force
-	pins       []pin                   // in index order
-	adminsPost schedule                // where only admins post
-	lacksBoard bool                    // the base had none
-	askedBoard map[demes.DeviceID]bool // members who were asked for it in this run
+	features *features.Features
+	metadata *metadata.Metadata
+	index    *amends.Index
+	aside    *Aside
+	fetcher  *Fetcher
+	timers   *Timers
+	views    *Views
 
 	waitingFrom uint64 // index of the first settled event that waits for keys; 0: none
 	newKeys     bool   // keys have come since events were last opened
-	noKeys      Span   // settled events whose keys never come
+	ahead       ahead  // settled events whose keys may still come
+	cleared     cleared
 
-	later       Span                    // the same, but nobody who is connected can supply them
-	laterAt     int64                   // Mono ms when to ask for these again; 0: there are none
-	laterWait   int64                   // the last wait for that, in ms
-	ahead       ahead                   // settled events whose keys may still come
-	unavailable map[demes.DeviceID]bool // members that cannot supply the first event of NoKeys
-	lackedTo    uint64                  // index up to which all of them lack everything
-	claim       []byte                  // the marker that one of them has instead; nil: none has
-	turn        int                     // whose turn it is to be asked
-	source      demes.DeviceID          // the member that supplied contents last; zero: ask the next
-	asked       demes.DeviceID          // the member whose answer is awaited; zero: none
-	askedAt     int64                   // Mono ms; 0: ask at once
-	noKeysTotal uint64                  // length of NoKeys when it began, to show the progress
-
-	unopened unopened // pending events without a content
-
-	aside   aside  // what an earlier membership has shown, and has no place in the log here
-	missed  missed // deletions from between two memberships
-	amended bool   // some event of the chat amends another
-	index   *amends.Index
+	amended bool                       // some event of the chat amends another
 	edited  map[demes.EventID]version  // by message: its last edit that has settled in this turn
 	persons map[string]demes.AccountID // accounts of checked certificates
-	apps    map[demes.EventID]*keptApp // by message
-
-	schedule schedule // of the chat's timers
-	expireMs int64    // wall-clock ms when the next stored content expires; 0: none does
-	timedOwn uint64   // sequence number up to which TimeOwn has seen this device's events
-	cleared  cleared
 }
 
 // New returns the contents of a chat of which nothing was opened yet.
-func New(s *session.Session, own *outbox.Outbox, keys *keys.Keys, changes *changes.Changes) *Contents {
-	c := &Contents{s: s, outbox: own, keys: keys, changes: changes, board: map[part]posting{}, askedBoard: map[demes.DeviceID]bool{}}
+func New(
+	facts *session.Facts, roster *session.Roster, peers *session.Peers, hosts *session.Hosts, reads *session.Reads, out *session.Turn,
+	own *outbox.Outbox, keys *keys.Keys, changes *changes.Changes,
+) *Contents {
+	c := &Contents{facts: facts, roster: roster, peers: peers, hosts: hosts, out: out, outbox: own, keys: keys, changes: changes}
 	c.index = c.newIndex()
-	c.restoreSchedule(nil)
-	own.AskBeforePosting(func() bool { return c.mayPost(s.Self(), 0) })
+	c.features = features.New(writer{facts, roster, out, own}, reader{c}, reader{c})
+	c.metadata = metadata.New(facts, roster, peers, out, own, changes, func(id demes.EventID) {
+		c.mark(journal.Content{Event: id, Plain: Gone, Amends: true, Target: new(wire.BoardTarget())})
+	})
+	c.aside = &Aside{facts: facts, roster: roster, out: out, index: c.index, contents: c}
+	c.fetcher = &Fetcher{facts: facts, roster: roster, peers: peers, out: out, keys: keys, metadata: c.metadata, contents: c}
+	c.timers = &Timers{facts: facts, peers: peers, out: out, outbox: own, contents: c}
+	c.views = &Views{
+		facts: facts, roster: roster, peers: peers, reads: reads,
+		outbox: own, features: c.features, metadata: c.metadata, index: c.index, contents: c, aside: c.aside, fetcher: c.fetcher,
+	}
+	c.aside.views = c.views
+	c.timers.restoreSchedule(nil)
 	return c
 }
 
@@ -117,28 +114,25 @@ func (s Span) with(other Span) Span {
 // Unsettle forgets what was noted about entries above an index. They are looked at again
 // when they settle.
 func (c *Contents) Unsettle(to uint64) {
-	c.apps = nil
-	c.lowerAside()
+	c.features.Unsettle(to)
+	c.aside.lowerAside()
 	if c.waitingFrom > to {
 		c.waitingFrom = 0
-		c.s.Put("unread", nil)
+		c.out.Put("unread", nil)
 	}
-	c.noKeys.cut(to)
-	c.later.cut(to)
 	c.ahead.cut(to)
 	c.saveAhead()
-	c.timedOwn = 0
-	c.cutSchedule(to)
-	c.lowerBoard(to)
+	c.timers.timedOwn = 0
+	c.timers.cutSchedule(to)
+	c.metadata.Unsettle(to)
 	c.lowerCleared(to)
-	c.unavailable, c.claim, c.asked, c.askedAt = nil, nil, demes.DeviceID{}, 0 // others may be able to supply it in the other line
-	c.saveNoKeys()
+	c.fetcher.unsettle(to)
 }
 
 // OpenPending opens an event that has just become pending. If that is not possible, members may be asked for it.
 func (c *Contents) OpenPending(e *demes.Event) {
 	if waits, noKeys := c.Open(e); waits || noKeys {
-		c.unopened.tries = pendingTries
+		c.fetcher.unopened.tries = pendingTries
 	}
 }
 
@@ -146,20 +140,20 @@ func (c *Contents) OpenPending(e *demes.Event) {
 // turn, which also deletes the message key. waits means that the keys may still come,
 // noKeys that they never will.
 func (c *Contents) Open(e *demes.Event) (waits, noKeys bool) {
-	c.takeBack(e)
-	if !e.Kind.HasContent() || c.s.IsKeeper() {
+	c.aside.takeBack(e)
+	if !e.Kind.HasContent() || c.facts.IsKeeper() {
 		return false, false
 	}
-	if mine := c.s.Pending().Get(e.ID); mine != nil && mine.Hash == e.Hash && mine.Plain != nil {
+	if mine := c.facts.Pending().Get(e.ID); mine != nil && mine.Hash == e.Hash && mine.Plain != nil {
 		e.Plain, e.ExpiresMs = mine.Plain, mine.ExpiresMs // it came before, and its key was used then
 	}
 	if e.Plain != nil {
 		return false, false
 	}
-	if e.ID.Device == c.s.Self() {
+	if e.ID.Device == c.facts.Self() {
 		return false, true // MLS does not let a sender open its own messages
 	}
-	if c.s.LeftBefore(e) {
+	if c.roster.LeftBefore(e) {
 		return true, false // this device has keys until the commit that removes it, and does not use them
 	}
 	header, err := mls.Inspect(e.Payload)
@@ -178,7 +172,7 @@ func (c *Contents) Open(e *demes.Event) (waits, noKeys bool) {
 	switch {
 	case err != nil && c.keys.MayCome(header.Epoch):
 		return true, false
-	case err != nil && (e.Seen.Line != c.s.State().Head.Line || header.Epoch != c.s.State().Epoch || !c.keys.Current()):
+	case err != nil && (e.Seen.Line != c.facts.State().Head.Line || header.Epoch != c.facts.State().Epoch || !c.keys.Current()):
 		return false, true // other members can supply it
 	}
 	if err != nil || !c.isOf(e, opened) {
@@ -194,7 +188,7 @@ func (c *Contents) Open(e *demes.Event) (waits, noKeys bool) {
 func (c *Contents) isOf(e *demes.Event, opened *mls.Received) bool {
 	context, err := wire.Context(e)
 	if err != nil || opened.Kind != mls.ContentApplication || string(opened.AuthenticatedData) != string(context[:]) ||
-		ledger.LeafDevice(opened.Leaf) != e.ID.Device && !c.s.Config().Planted.Has(planted.Credulous) {
+		ledger.LeafDevice(opened.Leaf) != e.ID.Device && !c.facts.Config().Planted.Has(planted.Credulous) {
 		return false
 	}
 	_, err = wire.OpenContent(e, opened.Data)
@@ -204,8 +198,8 @@ func (c *Contents) isOf(e *demes.Event, opened *mls.Received) bool {
 // Save stores the content of an event with this turn. If it has a timer, its time begins. What is
 // said about a message that is gone is gone at once.
 func (c *Contents) Save(e *demes.Event, plain []byte) {
-	if e.Plain, e.ExpiresMs = plain, 0; e.ID.Device != c.s.Self() {
-		e.ExpiresMs = c.endUnsettled(e) // for this device's own, see TimeOwn
+	if e.Plain, e.ExpiresMs = plain, 0; e.ID.Device != c.facts.Self() {
+		e.ExpiresMs = c.timers.endUnsettled(e) // for this device's own, see TimeOwn
 	}
 	target := targetOf(e)
 	if target == nil || wire.Lasts(wire.AmendIn(plain)) || !c.followTarget(e, *target) {
@@ -218,7 +212,7 @@ func (c *Contents) Save(e *demes.Event, plain []byte) {
 // noticeChat has the chat shown again if an event can change its title, board or pins.
 func (c *Contents) noticeChat(e *demes.Event) {
 	if e.Kind == demes.KindAmend && wire.ChangesChat(wire.AmendIn(e.Plain)) {
-		c.s.Notify(session.Notice{Kind: session.NoticeMembers})
+		c.out.Notify(session.Notice{Kind: session.NoticeMembers})
 	}
 }
 
@@ -243,51 +237,51 @@ func (c *Contents) put(e *demes.Event) {
 	}
 	if content.Amends && !c.amended {
 		c.amended = true
-		c.s.Put("amended", []byte{amendedWithBoard})
+		c.out.Put("amended", []byte{amendedWithBoard})
 	}
-	b := c.s.Batch()
+	b := c.out.Batch()
 	if n := len(b.Contents); n > 0 && b.Contents[n-1].Event == e.ID {
 		b.Contents = b.Contents[:n-1]
 	}
 	b.Contents = append(b.Contents, content)
-	c.expireMs = session.Earlier(c.expireMs, e.ExpiresMs)
+	c.timers.expireMs = session.Earlier(c.timers.expireMs, e.ExpiresMs)
 }
 
 // keep stops this turn from deleting a content: the author may have left and joined again in the
 // same turn.
 func (c *Contents) keep(id demes.EventID) {
-	b := c.s.Batch()
+	b := c.out.Batch()
 	b.Forget = slices.DeleteFunc(b.Forget, func(other demes.EventID) bool { return other == id })
 }
 
 // OpenSettled opens an event that has just settled, and does what its content says.
 func (c *Contents) OpenSettled(entry *journal.Entry) {
 	e := entry.Event
-	c.takeBack(e)
+	c.aside.takeBack(e)
 	if e.Kind == demes.KindSettings {
-		c.NoteTimer(entry.Index, c.s.State().Settings.DisappearAfter)
+		c.timers.NoteTimer(entry.Index, c.facts.State().Settings.DisappearAfter)
 	}
 	if e.Kind == demes.KindCommit {
-		c.forgetFormerPeople()
+		c.metadata.ForgetFormerPeople()
 	}
-	if held := c.s.Pending().Get(e.ID); entry.Void != "" && held != nil && held.Hash == e.Hash {
-		c.expire(held, c.endUnsettled(held))
+	if held := c.facts.Pending().Get(e.ID); entry.Void != "" && held != nil && held.Hash == e.Hash {
+		c.timers.expire(held, c.timers.endUnsettled(held))
 	}
-	if !e.Kind.HasContent() || entry.Void != "" || c.s.IsKeeper() {
+	if !e.Kind.HasContent() || entry.Void != "" || c.facts.IsKeeper() {
 		return
 	}
-	c.s.AcceptByWriting(e)
+	c.roster.AcceptByWriting(e)
 	c.noteAhead(entry)
 	if waits, noKeys := c.Open(e); waits {
 		c.waitFor(entry.Index)
 		c.newKeys = c.newKeys || c.isAhead(entry)
 		return
 	} else if noKeys {
-		c.addNoKeys(entry.Index)
+		c.fetcher.addNoKeys(entry.Index)
 		return
 	}
 	c.keep(e.ID)
-	if len(c.s.Lines().Known) > 0 || c.unopened.revealed {
+	if len(c.facts.Lines().Known) > 0 || c.fetcher.unopened.revealed {
 		c.keys.UseUp(e.Payload) // another member may have shown it before this device had its key
 	}
 	c.settleContent(entry)
@@ -298,7 +292,7 @@ func (c *Contents) OpenSettled(entry *journal.Entry) {
 // never end.
 func (c *Contents) isAhead(entry *journal.Entry) bool {
 	header, err := mls.Inspect(entry.Event.Payload)
-	return err != nil || header.Epoch > c.s.State().Epoch
+	return err != nil || header.Epoch > c.facts.State().Epoch
 }
 
 // settleContent does what a settled content says. If it has a timer, that counts from here.
@@ -308,7 +302,7 @@ func (c *Contents) settleContent(entry *journal.Entry) {
 		c.drop(e)
 	}
 	if len(e.Plain) > 1 {
-		c.expire(e, session.Earlier(c.endOf(entry), c.endUnsettled(e))) // log time may be ahead of this clock
+		c.timers.expire(e, session.Earlier(c.timers.endOf(entry), c.timers.endUnsettled(e))) // log time may be ahead of this clock
 	}
 	if e.Kind == demes.KindAmend {
 		c.applyAmend(e, entry.Index)
@@ -321,7 +315,7 @@ func (c *Contents) settleContent(entry *journal.Entry) {
 func (c *Contents) settleLate(entry *journal.Entry) {
 	c.settleContent(entry)
 	if id := entry.Event.ID; entry.Event.Kind == demes.KindMessage && c.currentText(id).event != id {
-		c.s.Batch().Outdated = append(c.s.Batch().Outdated, id)
+		c.out.Batch().Outdated = append(c.out.Batch().Outdated, id)
 	}
 }
 
@@ -329,37 +323,8 @@ func (c *Contents) settleLate(entry *journal.Entry) {
 func (c *Contents) waitFor(index uint64) {
 	if c.waitingFrom == 0 {
 		c.waitingFrom = index
-		c.s.Put("unread", journal.Number(index))
+		c.out.Put("unread", journal.Number(index))
 	}
-}
-
-// addNoKeys notes that the keys of a settled event never come.
-func (c *Contents) addNoKeys(index uint64) {
-	c.noKeys.add(index)
-	c.noKeysTotal = max(c.noKeysTotal, c.noKeys.To-c.noKeys.From+1)
-	c.saveNoKeys()
-}
-
-// missing returns a range with all settled events whose contents are missing.
-func (c *Contents) missing() Span { return c.noKeys.with(c.later) }
-
-// NoKeysFrom notes that the keys of a range of entries never come: this device was not a
-// member then, and these entries have only now joined the log.
-func (c *Contents) NoKeysFrom(first, to uint64) {
-	c.noKeys.add(first)
-	c.noKeys.add(to)
-	c.noKeysTotal = c.noKeys.To - c.noKeys.From + 1
-	c.unavailable, c.claim, c.asked, c.askedAt = nil, nil, demes.DeviceID{}, 0
-	c.saveNoKeys()
-}
-
-// saveNoKeys stores with this turn which contents are missing.
-func (c *Contents) saveNoKeys() {
-	var value []byte
-	if missing := c.missing(); !missing.Empty() {
-		value = append(journal.Number(missing.From), journal.Number(missing.To)...)
-	}
-	c.s.Put("lacks", value)
 }
 
 // OpenWaiting opens what has waited for keys that are here now: first pending events, then
@@ -368,17 +333,17 @@ func (c *Contents) OpenWaiting() {
 	if !c.newKeys {
 		return
 	}
-	if !c.s.IsDurable() || c.s.Raft().Ready() {
+	if !c.facts.IsDurable() || c.hosts.Raft().Ready() {
 		return // the settled log is read from disk: wait until it is complete there
 	}
 	c.newKeys = false
 	c.reviewAhead()
-	for _, e := range c.s.Pending().InOrder() {
+	for _, e := range c.facts.Pending().InOrder() {
 		if e.Kind.HasContent() && e.Plain == nil {
 			if c.Open(e); e.Plain != nil {
-				c.s.Notify(session.Notice{Kind: session.NoticeMessage, Event: e.ID})
+				c.out.Notify(session.Notice{Kind: session.NoticeMessage, Event: e.ID})
 			}
-		} else if e.Kind.HasContent() && c.unopened.revealed {
+		} else if e.Kind.HasContent() && c.fetcher.unopened.revealed {
 			c.keys.UseUp(e.Payload)
 		}
 	}
@@ -389,7 +354,7 @@ func (c *Contents) OpenWaiting() {
 // openPart opens the next part of the settled events that wait. It reports whether the one
 // after it can follow in the same turn.
 func (c *Contents) openPart() (more bool) {
-	entries, err := c.s.Store().Settled(c.s.ChatID(), c.waitingFrom, wire.MaxBatch)
+	entries, err := c.facts.Store().Settled(c.facts.ChatID(), c.waitingFrom, wire.MaxBatch)
 	if err != nil {
 		return false
 	}
@@ -409,21 +374,21 @@ func (c *Contents) openPart() (more bool) {
 			break
 		}
 		if noKeys {
-			c.addNoKeys(entry.Index)
+			c.fetcher.addNoKeys(entry.Index)
 			continue
 		}
 		c.settleLate(entry)
 		ids = append(ids, entry.Event.ID)
 	}
 	if len(ids) > 0 {
-		c.s.Notify(session.Notice{Kind: session.NoticeSettled, Ids: ids})
+		c.out.Notify(session.Notice{Kind: session.NoticeSettled, Ids: ids})
 	}
-	if next == 0 && len(entries) > 0 && entries[len(entries)-1].Index < c.s.State().Head.Index {
+	if next == 0 && len(entries) > 0 && entries[len(entries)-1].Index < c.facts.State().Head.Index {
 		next, more = entries[len(entries)-1].Index+1, len(ids) == 0
 		c.newKeys = true
 	}
 	c.waitingFrom = next
-	c.s.Put("unread", numberOrNone(next))
+	c.out.Put("unread", numberOrNone(next))
 	return more
 }
 
@@ -434,7 +399,7 @@ func (c *Contents) openLate(entry *journal.Entry) (waits, noKeys bool) {
 	if !waits || !c.isAhead(entry) {
 		return waits, noKeys
 	}
-	if len(c.s.Lines().Known) > 0 || entry.Event.Seen.Line != c.s.State().Head.Line {
+	if len(c.facts.Lines().Known) > 0 || entry.Event.Seen.Line != c.facts.State().Head.Line {
 		return false, true // it came from another line, whose members may supply it
 	}
 	c.Save(entry.Event, Unreadable)
@@ -452,51 +417,45 @@ func numberOrNone(n uint64) []byte {
 // Restore reads the saved values after a restart.
 func (c *Contents) Restore(values map[string][]byte) error {
 	c.waitingFrom, c.newKeys = journal.ReadNumber(values["unread"]), true
-	if lacks := values["lacks"]; len(lacks) == 16 {
-		c.noKeys = Span{journal.ReadNumber(lacks), journal.ReadNumber(lacks[8:])}
-		c.noKeysTotal = c.noKeys.To - c.noKeys.From + 1
-	}
+	c.fetcher.restore(values)
 	c.restoreAhead(values["ahead"])
-	c.restoreSchedule(values[scheduleValue])
+	c.timers.restoreSchedule(values[scheduleValue])
 	err := c.restoreStored(values)
-	c.timePending()
-	c.unpinGone()
+	c.timers.timePending()
 	if err == nil && c.amended && values["amended"][0] != amendedWithBoard {
-		c.s.Put("amended", []byte{amendedWithBoard})
+		c.out.Put("amended", []byte{amendedWithBoard})
 		err = c.applyStoredBoard()
 	}
 	return err
 }
 
-// AskOn goes on asking for the contents that an earlier membership lacked, as far as its log stays.
-func (c *Contents) AskOn(values map[string][]byte, upTo uint64) {
-	from := journal.ReadNumber(values["unread"])
-	if lacks := values["lacks"]; len(lacks) == 16 && (from == 0 || journal.ReadNumber(lacks) < from) {
-		from = journal.ReadNumber(lacks)
-	}
-	if from != 0 && from <= upTo {
-		c.NoKeysFrom(from, upTo)
-	}
-}
-
 // restoreStored looks up whether stored contents amend others, how far they are cleared, and when
 // the next one expires.
 func (c *Contents) restoreStored(values map[string][]byte) (err error) {
-	c.amended, c.unopened.revealed = len(values["amended"]) > 0, len(values[revealedValue]) > 0
-	c.restoreMissed(values)
+	c.amended, c.fetcher.unopened.revealed = len(values["amended"]) > 0, len(values[revealedValue]) > 0
+	c.fetcher.restoreMissed(values)
 	c.restoreCleared(values[clearedValue])
-	if b := c.s.BatchSoFar(); b != nil && b.Unsettle != nil { // this device enters again
+	if b := c.out.BatchSoFar(); b != nil && b.Unsettle != nil { // this device enters again
 		c.lowerCleared(*b.Unsettle)
 	}
-	_, c.expireMs, err = c.s.Store().Expiring(c.s.ChatID(), 0, 0)
+	_, c.timers.expireMs, err = c.facts.Store().Expiring(c.facts.ChatID(), 0, 0)
 	return err
 }
 
 // KeysChanged has what waits for keys tried again.
 func (c *Contents) KeysChanged() { c.newKeys = true }
 
-// Title returns the title of the chat, if it was changed.
-func (c *Contents) Title() Title { return c.title }
+// Metadata returns the title of the chat, its picture and the like.
+func (c *Contents) Metadata() *metadata.Metadata { return c.metadata }
 
-// NoKeys returns the settled events whose keys never come, and that members are asked for.
-func (c *Contents) NoKeys() Span { return c.noKeys }
+// Aside returns the part that has what an earlier membership has shown.
+func (c *Contents) Aside() *Aside { return c.aside }
+
+// Fetcher returns the part that asks for missing contents.
+func (c *Contents) Fetcher() *Fetcher { return c.fetcher }
+
+// Views returns the part that shows messages.
+func (c *Contents) Views() *Views { return c.views }
+
+// Timers returns the part that lets contents disappear.
+func (c *Contents) Timers() *Timers { return c.timers }

@@ -6,10 +6,7 @@ import (
 	"testing"
 
 	"github.com/demes-chat/demes"
-	"github.com/demes-chat/demes/internal/chat/changes"
 	"github.com/demes-chat/demes/internal/chat/contents"
-	"github.com/demes-chat/demes/internal/chat/keys"
-	"github.com/demes-chat/demes/internal/chat/outbox"
 	"github.com/demes-chat/demes/internal/chat/session/sessiontest"
 	"github.com/demes-chat/demes/internal/ledger"
 	"github.com/demes-chat/demes/internal/ledger/ledgertest"
@@ -25,11 +22,11 @@ type reader struct {
 // newReader returns a member that opens what settles from here on. Without keys it can open nothing.
 func newReader(s *ledgertest.Script, member *ledgertest.Author, hasKeys bool) reader {
 	d := sessiontest.As(s, member)
-	k := keys.New(d.Session)
+	k := d.NewKeys()
 	if hasKeys {
 		k = d.Keys()
 	}
-	c := contents.New(d.Session, outbox.New(d.Session), k, changes.New(d.Session))
+	c := contents.New(d.Facts, d.Roster, d.Peers, d.Hosts, d.Reads, d.Session.Turn, d.NewOutbox(), k, d.NewChanges())
 	d.Settled = c.OpenSettled
 	return reader{d, c}
 }
@@ -42,7 +39,7 @@ func (r reader) shows(t *testing.T, id demes.EventID) demes.MessageView {
 	if !ok {
 		t.Fatalf("message %s is not stored: %v", id, err)
 	}
-	return r.contents.Message(entry)
+	return r.contents.Views().Message(entry)
 }
 
 // say settles a message or an amend in the script.
@@ -68,8 +65,8 @@ func TestMessageIsOpenedOnceAndShownBeforeItSettles(t *testing.T) {
 	}
 	s.Apply(e, ledger.Consumed, "")
 	r.CatchUp()
-	if v := r.shows(t, e.ID); v.Text != "hello" || v.State != demes.StateSettled || !r.contents.NoKeys().Empty() {
-		t.Errorf("when it has settled: got %q, %s, and no keys for %v", v.Text, v.State, r.contents.NoKeys())
+	if v := r.shows(t, e.ID); v.Text != "hello" || v.State != demes.StateSettled || !r.contents.Fetcher().NoKeys().Empty() {
+		t.Errorf("when it has settled: got %q, %s, and no keys for %v", v.Text, v.State, r.contents.Fetcher().NoKeys())
 	}
 }
 
@@ -96,11 +93,11 @@ func TestContentLeavesTheDiskWhenItsTimeIsOver(t *testing.T) {
 	r.CatchUp()
 
 	r.Wait(timer - 1)
-	if r.contents.ForgetExpired(); r.shows(t, id).Text != "a secret" {
+	if r.contents.Timers().ForgetExpired(); r.shows(t, id).Text != "a secret" {
 		t.Error("the message has disappeared early")
 	}
 	r.Wait(1)
-	r.contents.ForgetExpired()
+	r.contents.Timers().ForgetExpired()
 	r.Turn()
 	if entry, _, _ := r.Disk.Event(r.ChatID(), id); !contents.IsGone(entry.Event.Plain) {
 		t.Errorf("the disk still has %q", entry.Event.Plain)
@@ -119,20 +116,20 @@ func TestSuppliedContentCountsOnlyIfItsAuthorSignedIt(t *testing.T) {
 	lost.contents.OpenWaiting()
 
 	lost.Connect(ann)
-	lost.contents.RequestContents()
+	lost.contents.Fetcher().RequestContents()
 	ask := lost.OneSentTo(ann).GetRevealAsk()
 	forged, _ := wire.PutContent([16]byte{1}, &wire.MessageContent{Text: "no"})
 	lie := &wire.Revealed{From: ask.GetFrom(), To: ask.GetTo(), Contents: []*wire.Content{{Device: ann.ID[:], Seq: id.Seq, Plain: forged}}}
-	if err := lost.contents.StepRevealed(ann.ID, lie); err == nil {
+	if err := lost.contents.Fetcher().StepRevealed(ann.ID, lie); err == nil {
 		t.Error("a changed content was accepted")
 	}
 
 	lost.Connect(bo)
-	lost.contents.RequestContents()
-	if err := helper.contents.StepRevealAsk(cy.ID, lost.OneSentTo(bo).GetRevealAsk()); err != nil {
+	lost.contents.Fetcher().RequestContents()
+	if err := helper.contents.Fetcher().StepRevealAsk(cy.ID, lost.OneSentTo(bo).GetRevealAsk()); err != nil {
 		t.Fatal(err)
 	}
-	if err := lost.contents.StepRevealed(bo.ID, helper.OneSentTo(cy).GetRevealed()); err != nil {
+	if err := lost.contents.Fetcher().StepRevealed(bo.ID, helper.OneSentTo(cy).GetRevealed()); err != nil {
 		t.Fatal(err)
 	}
 	if got := lost.shows(t, id).Text; got != "yes" {
@@ -147,7 +144,7 @@ func TestNewcomerIsSuppliedNoContentFromBeforeItCame(t *testing.T) {
 	s.Joins(newcomer)
 	r.CatchUp()
 
-	if err := r.contents.StepRevealAsk(newcomer.ID, &wire.RevealAsk{From: 1, To: s.State.Head.Index}); err != nil {
+	if err := r.contents.Fetcher().StepRevealAsk(newcomer.ID, &wire.RevealAsk{From: 1, To: s.State.Head.Index}); err != nil {
 		t.Fatal(err)
 	}
 	if got := r.OneSentTo(newcomer).GetRevealed().GetContents(); len(got) != 0 {
@@ -164,7 +161,7 @@ func TestAPendingContentIsRevealedOnlyIfNoRemovalCanBeMissed(t *testing.T) {
 			ask.Pending = append(ask.Pending, wire.PutRef(id))
 		}
 		r.Connect(newcomer)
-		if err := r.contents.StepRevealAsk(newcomer.ID, ask); err != nil {
+		if err := r.contents.Fetcher().StepRevealAsk(newcomer.ID, ask); err != nil {
 			t.Fatal(err)
 		}
 		for _, f := range r.Turn().Frames {

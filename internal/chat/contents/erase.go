@@ -44,7 +44,6 @@ func (c *Contents) eraseEvent(e *demes.Event, mark []byte) {
 
 // eraseBut is erase that keeps one amend.
 func (c *Contents) eraseBut(id demes.EventID, mark []byte, but demes.EventID) {
-	c.apps = nil // the event may be an update of one
 	var markers []journal.Content
 	for _, about := range c.storedAmends(id) {
 		// Other members may still need a deletion of what this device has only dropped.
@@ -53,7 +52,7 @@ func (c *Contents) eraseBut(id demes.EventID, mark []byte, but demes.EventID) {
 		}
 	}
 	c.mark(append(markers, journal.Content{Event: id, Plain: mark})...)
-	c.unpin(id)
+	c.features.Gone(id)
 	if !is(mark, dropped) || c.outbox.IsClosed() {
 		c.outbox.Withdraw(id)
 	}
@@ -61,10 +60,10 @@ func (c *Contents) eraseBut(id demes.EventID, mark []byte, but demes.EventID) {
 
 // eraseUnsent deletes an item of the outbox that will never be sent.
 func (c *Contents) eraseUnsent(seq uint64, mark []byte) {
-	id := demes.EventID{Device: c.s.Self(), Seq: seq}
+	id := demes.EventID{Device: c.facts.Self(), Seq: seq}
 	c.outbox.Replace(seq, mark)
 	c.outbox.Withdraw(id)
-	c.s.Notify(session.Notice{Kind: session.NoticeMessage, Event: id})
+	c.out.Notify(session.Notice{Kind: session.NoticeMessage, Event: id})
 }
 
 // mark stores markers. A content that came in this turn never gets to the disk.
@@ -72,12 +71,12 @@ func (c *Contents) mark(markers ...journal.Content) {
 	marked := map[demes.EventID]bool{}
 	for _, marker := range markers {
 		marked[marker.Event] = true
-		if held := c.s.Pending().Get(marker.Event); held != nil {
+		if held := c.facts.Pending().Get(marker.Event); held != nil {
 			c.noticeChat(held)
 			held.Plain, held.ExpiresMs = marker.Plain, 0
 		}
 	}
-	b := c.s.Batch()
+	b := c.out.Batch()
 	b.Contents = append(slices.DeleteFunc(b.Contents, func(was journal.Content) bool { return marked[was.Event] }), markers...)
 }
 
@@ -86,7 +85,7 @@ func (c *Contents) storedAmends(target demes.EventID) (out []journal.Content) {
 	for _, about := range c.amendsOf(target) {
 		out = append(out, journal.Content{Event: about.Event.ID, Plain: about.Event.Plain})
 	}
-	for _, content := range c.s.Batch().Contents {
+	for _, content := range c.out.Batch().Contents {
 		if content.Target != nil && *content.Target == target {
 			out = append(out, content)
 		}
@@ -96,12 +95,12 @@ func (c *Contents) storedAmends(target demes.EventID) (out []journal.Content) {
 
 // markOf returns the marker of a message that is gone, in this turn or before; nil: it is not.
 func (c *Contents) markOf(target demes.EventID) []byte {
-	for _, content := range slices.Backward(c.s.Batch().Contents) {
+	for _, content := range slices.Backward(c.out.Batch().Contents) {
 		if content.Event == target && IsGone(content.Plain) {
 			return content.Plain
 		}
 	}
-	entry, known, err := c.s.Store().Event(c.s.ChatID(), target)
+	entry, known, err := c.facts.Store().Event(c.facts.ChatID(), target)
 	switch {
 	case err != nil || !known:
 	case IsGone(entry.Event.Plain):
@@ -123,7 +122,7 @@ func (c *Contents) dueMark(entry *journal.Entry) []byte {
 	if c.IsCleared(entry.Index) && isCleanable(e) {
 		return dropped
 	}
-	if at := c.endOf(entry); at != 0 && at <= c.s.Now().Wall {
+	if at := c.timers.endOf(entry); at != 0 && at <= c.facts.Now().Wall {
 		return expired
 	}
 	return nil

@@ -2,6 +2,7 @@ package contents
 
 import (
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/chat/outbox"
 	"github.com/demes-chat/demes/internal/chat/session"
 	"github.com/demes-chat/demes/internal/journal"
 	"github.com/demes-chat/demes/internal/planted"
@@ -19,20 +20,33 @@ const (
 	ExpireBatch = 512
 )
 
+// Timers lets contents disappear when their time is over.
+type Timers struct {
+	facts    *session.Facts
+	peers    *session.Peers
+	out      *session.Turn
+	outbox   *outbox.Outbox
+	contents *Contents
+
+	schedule session.Schedule // of the chat's timers
+	expireMs int64            // wall-clock ms when the next stored content expires; 0: none does
+	timedOwn uint64           // sequence number up to which TimeOwn has seen this device's events
+}
+
 // timerSeen returns the timer that the author of a content saw, in ms; 0: none. If the content
 // does not name it, it is the chat's at the head that the author had.
-func (c *Contents) timerSeen(e *demes.Event) int64 {
+func (ts *Timers) timerSeen(e *demes.Event) int64 {
 	if len(e.Plain) <= 1 || e.Kind == demes.KindAmend && wire.Lasts(wire.AmendIn(e.Plain)) {
 		return 0
 	}
-	if c.s.Config().Planted.Has(planted.Belated) {
+	if ts.facts.Config().Planted.Has(planted.Belated) {
 		return 0
 	}
 	if after, named := wire.TimerIn(e.Plain); named || e.Kind != demes.KindMessage {
 		return after
 	}
-	head := c.s.State().Head
-	if after, known := c.schedule.at(e.Seen.Index); known && e.Seen.Index <= min(head.Index, c.s.Lines().SharedUpTo(e.Seen.Line, head.Line)) {
+	head := ts.facts.State().Head
+	if after, known := ts.schedule.At(e.Seen.Index); known && e.Seen.Index <= min(head.Index, ts.facts.Lines().SharedUpTo(e.Seen.Line, head.Line)) {
 		return after
 	}
 	return 0
@@ -40,10 +54,10 @@ func (c *Contents) timerSeen(e *demes.Event) int64 {
 
 // endOf returns when a settled content expires, in Unix ms; 0: never. The shorter timer counts:
 // its author's, or the chat's where it settled.
-func (c *Contents) endOf(entry *journal.Entry) int64 {
-	after := c.timerSeen(entry.Event)
+func (ts *Timers) endOf(entry *journal.Entry) int64 {
+	after := ts.timerSeen(entry.Event)
 	if entry.Event.Kind == demes.KindMessage {
-		there, _ := c.schedule.at(entry.Index)
+		there, _ := ts.schedule.At(entry.Index)
 		after = session.Earlier(after, there)
 	}
 	if after == 0 {
@@ -53,88 +67,88 @@ func (c *Contents) endOf(entry *journal.Entry) int64 {
 }
 
 // endUnsettled returns when a content that is here from now on expires at the latest; 0: never.
-func (c *Contents) endUnsettled(e *demes.Event) int64 {
-	if after := c.timerSeen(e); after > 0 {
-		return c.s.Now().Wall + after + SettleWithin
+func (ts *Timers) endUnsettled(e *demes.Event) int64 {
+	if after := ts.timerSeen(e); after > 0 {
+		return ts.facts.Now().Wall + after + SettleWithin
 	}
 	return 0
 }
 
 // expire sets when a content is deleted, unless that is earlier already. If the time is over, it
 // deletes the content now. 0 changes nothing.
-func (c *Contents) expire(e *demes.Event, atMs int64) {
+func (ts *Timers) expire(e *demes.Event, atMs int64) {
 	switch atMs = session.Earlier(atMs, e.ExpiresMs); {
 	case atMs == 0:
-	case atMs <= c.s.Now().Wall:
-		c.eraseEvent(e, expired)
+	case atMs <= ts.facts.Now().Wall:
+		ts.contents.eraseEvent(e, expired)
 	case atMs != e.ExpiresMs:
 		e.ExpiresMs = atMs
-		c.put(e)
+		ts.contents.put(e)
 	}
 }
 
 // left returns what is left of a stored content. If its time is over, that is a marker, even if the
 // disk has not let it be deleted.
-func (c *Contents) left(e *demes.Event) []byte {
-	if e.ExpiresMs != 0 && e.ExpiresMs <= c.s.Now().Wall {
+func (ts *Timers) left(e *demes.Event) []byte {
+	if e.ExpiresMs != 0 && e.ExpiresMs <= ts.facts.Now().Wall {
 		return expired
 	}
 	return e.Plain
 }
 
 // timePending gives the pending contents their end that an older release has stored without one.
-func (c *Contents) timePending() {
-	for _, e := range c.s.Pending().InOrder() {
-		if e.ExpiresMs == 0 && e.ID.Device != c.s.Self() {
-			c.expire(e, c.endUnsettled(e))
+func (ts *Timers) timePending() {
+	for _, e := range ts.facts.Pending().InOrder() {
+		if e.ExpiresMs == 0 && e.ID.Device != ts.facts.Self() {
+			ts.expire(e, ts.endUnsettled(e))
 		}
 	}
 }
 
 // TimeOwn begins the time of this device's pending contents as soon as another device has them, or
 // none can get them any more. Until then they are not sent, and wait. Call it in each turn.
-func (c *Contents) TimeOwn(leftBehind bool) {
-	own := c.s.Pending().Logs[c.s.Self()]
-	if len(own) == 0 || own[len(own)-1].ID.Seq <= c.timedOwn {
+func (ts *Timers) TimeOwn(leftBehind bool) {
+	own := ts.facts.Pending().Logs[ts.facts.Self()]
+	if len(own) == 0 || own[len(own)-1].ID.Seq <= ts.timedOwn {
 		return
 	}
 	upTo := own[len(own)-1].ID.Seq
-	if !c.outbox.IsClosed() && c.s.Trouble() == nil && !leftBehind {
+	if !ts.outbox.IsClosed() && ts.facts.Trouble() == nil && !leftBehind {
 		upTo = 0
-		for _, p := range c.s.Peers() {
-			upTo = max(upTo, p.Holds()[c.s.Self()])
+		for _, p := range ts.peers.All() {
+			upTo = max(upTo, p.Holds()[ts.facts.Self()])
 		}
 	}
 	for _, e := range own {
 		if e.ID.Seq > upTo {
 			break
 		}
-		if e.ID.Seq > c.timedOwn {
-			c.timedOwn = e.ID.Seq
-			c.expire(e, c.endUnsettled(e))
+		if e.ID.Seq > ts.timedOwn {
+			ts.timedOwn = e.ID.Seq
+			ts.expire(e, ts.endUnsettled(e))
 		}
 	}
 }
 
 // ExpiresAt returns when ForgetExpired has something to do, in Unix ms; 0: never.
-func (c *Contents) ExpiresAt() int64 {
-	next := c.expireMs
-	if len(c.outbox.Unsigned()) > 0 && c.outbox.IsClosed() {
-		for _, item := range c.outbox.Unsigned() {
-			next = session.Earlier(next, c.endUnsent(item))
+func (ts *Timers) ExpiresAt() int64 {
+	next := ts.expireMs
+	if len(ts.outbox.Unsigned()) > 0 && ts.outbox.IsClosed() {
+		for _, item := range ts.outbox.Unsigned() {
+			next = session.Earlier(next, ts.endUnsent(item))
 		}
 	}
 	return next
 }
 
 // endUnsent returns when an item expires that will never be sent; 0: never.
-func (c *Contents) endUnsent(item journal.OutboxItem) int64 {
+func (ts *Timers) endUnsent(item journal.OutboxItem) int64 {
 	if !item.Kind.HasContent() || len(item.Payload) <= 1 {
 		return 0
 	}
 	after, named := wire.TimerIn(item.Payload)
 	if !named && item.Kind == demes.KindMessage {
-		after = c.s.State().Settings.DisappearAfter
+		after = ts.facts.State().Settings.DisappearAfter
 	}
 	if after == 0 {
 		return 0
@@ -143,33 +157,33 @@ func (c *Contents) endUnsent(item journal.OutboxItem) int64 {
 }
 
 // ForgetExpired deletes contents whose time is over. If they are many, the rest is due at once.
-func (c *Contents) ForgetExpired() {
-	c.forgetUnsent()
-	ids, next, err := c.s.Store().Expiring(c.s.ChatID(), c.s.Now().Wall, ExpireBatch)
+func (ts *Timers) ForgetExpired() {
+	ts.forgetUnsent()
+	ids, next, err := ts.facts.Store().Expiring(ts.facts.ChatID(), ts.facts.Now().Wall, ExpireBatch)
 	if err != nil {
-		c.expireMs = c.s.Now().Wall + 1_000
+		ts.expireMs = ts.facts.Now().Wall + 1_000
 		return
 	}
 	for _, id := range ids {
-		c.erase(id, expired)
-		c.s.Notify(session.Notice{Kind: session.NoticeMessage, Event: id})
+		ts.contents.erase(id, expired)
+		ts.out.Notify(session.Notice{Kind: session.NoticeMessage, Event: id})
 	}
-	if b := c.s.BatchSoFar(); b != nil {
+	if b := ts.out.BatchSoFar(); b != nil {
 		for _, content := range b.Contents { // the disk does not have these yet
 			next = session.Earlier(next, content.ExpiresMs)
 		}
 	}
-	c.expireMs = next
+	ts.expireMs = next
 }
 
 // forgetUnsent deletes what will never be sent, if its time is over.
-func (c *Contents) forgetUnsent() {
-	if !c.outbox.IsClosed() {
+func (ts *Timers) forgetUnsent() {
+	if !ts.outbox.IsClosed() {
 		return
 	}
-	for _, item := range c.outbox.Unsigned() {
-		if at := c.endUnsent(item); at != 0 && at <= c.s.Now().Wall {
-			c.eraseUnsent(item.Seq, expired)
+	for _, item := range ts.outbox.Unsigned() {
+		if at := ts.endUnsent(item); at != 0 && at <= ts.facts.Now().Wall {
+			ts.contents.eraseUnsent(item.Seq, expired)
 		}
 	}
 }

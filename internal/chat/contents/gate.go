@@ -20,32 +20,32 @@ func IsDiscarded(plain []byte) bool { return is(plain, discarded) }
 
 // unlessBlocked returns what to store of a content that has just come.
 func (c *Contents) unlessBlocked(e *demes.Event, plain []byte) []byte {
-	if standing := c.s.BlockOf(e.ID.Device); standing != 0 && !standing.Allows(c.effectOf(e, wire.AmendIn(plain))) {
+	if standing := c.roster.BlockOf(e.ID.Device); standing != 0 && !standing.Allows(c.effectOf(e, wire.AmendIn(plain))) {
 		return discarded
 	}
 	return plain
 }
 
 func (c *Contents) effectOf(e *demes.Event, a *wire.Amend) gate.Effect {
-	return gate.EffectOf(e.Kind, a, c.s.SamePerson(e.ID.Device, wire.GetRef(a.GetTarget()).Device))
+	return gate.EffectOf(e.Kind, a, c.roster.SamePerson(e.ID.Device, wire.GetRef(a.GetTarget()).Device))
 }
 
 // Standing returns what speaks against a device now.
 func (c *Contents) Standing(d demes.DeviceID) gate.Standing {
-	out := c.s.IsOut(d)
-	return c.s.BlockOf(d) | gate.Unaccepted.If(c.s.IsSilent()) | gate.ReadOnly.If(!c.mayPost(d, 0)) | gate.Absent.If(out) |
-		gate.Removed.If(out && (c.s.IsRevoked(d) || c.s.WasRemoved(c.s.PersonOf(d)) || c.s.Remover(d) != nil))
+	out := c.roster.IsOut(d)
+	return c.roster.BlockOf(d) | gate.Unaccepted.If(c.roster.IsSilent()) | gate.ReadOnly.If(!c.metadata.MayPost(d, 0)) | gate.Absent.If(out) |
+		gate.Removed.If(out && (c.roster.IsRevoked(d) || c.roster.WasRemoved(c.roster.PersonOf(d)) || c.roster.Remover(d) != nil))
 }
 
 // standingAt returns what speaks against the author of a stored event at its place in the order. index is
 // where it settled; 0: it has not, and the provisional order says whether a removal came first.
 func (c *Contents) standingAt(e *demes.Event, index uint64) gate.Standing {
 	if index == 0 {
-		index = c.aside.at[e.ID].index
+		index = c.aside.events.at[e.ID].index
 	}
-	standing := gate.ReadOnly.If(e.Kind == demes.KindMessage && !c.mayPost(e.ID.Device, index))
-	if index == 0 && c.s.Pending().Get(e.ID) != nil && !c.s.IsMine(e.ID.Device) && !c.HadSettled(e) {
-		commit := c.s.Remover(e.ID.Device)
+	standing := gate.ReadOnly.If(e.Kind == demes.KindMessage && !c.metadata.MayPost(e.ID.Device, index))
+	if index == 0 && c.facts.Pending().Get(e.ID) != nil && !c.roster.IsMine(e.ID.Device) && !c.aside.HadSettled(e) {
+		commit := c.roster.Remover(e.ID.Device)
 		standing |= gate.Removed.If(commit != nil && commit.Before(e))
 	}
 	return standing
@@ -53,11 +53,11 @@ func (c *Contents) standingAt(e *demes.Event, index uint64) gate.Standing {
 
 // Refuses reports whether the gate keeps a stored message of somebody else from the user.
 func (c *Contents) Refuses(id demes.EventID, index uint64) bool {
-	e := c.s.Pending().Get(id)
+	e := c.facts.Pending().Get(id)
 	if e == nil {
 		e = &demes.Event{ID: id, Kind: demes.KindMessage}
 	}
-	return !c.standingAt(e, index).Allows(gate.Post) && !c.s.IsMine(id.Device)
+	return !c.standingAt(e, index).Allows(gate.Post) && !c.roster.IsMine(id.Device)
 }
 
 // IsWithheld reports whether the user is not meant to see an event. Either it has not passed the gate, or is
@@ -66,10 +66,10 @@ func (c *Contents) IsWithheld(e *demes.Event, index uint64) bool {
 	if IsDiscarded(e.Plain) || e.Kind == demes.KindMessage && (wire.IsFallback(e.Plain) || c.Refuses(e.ID, index)) {
 		return true
 	}
-	if e.Plain != nil || c.s.IsKeeper() {
+	if e.Plain != nil || c.facts.IsKeeper() {
 		return false
 	}
-	return !c.s.State().IsMember(c.s.Self()) || c.s.Departed(c.s.Self()) || index != 0 && index < c.s.State().MayReadFrom(c.s.Self())
+	return !c.facts.State().IsMember(c.facts.Self()) || c.roster.Departed(c.facts.Self()) || index != 0 && index < c.facts.State().MayReadFrom(c.facts.Self())
 }
 
 // Counts reports whether the author of a stored content had the right to it. That is the same for all members.

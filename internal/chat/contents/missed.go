@@ -27,47 +27,47 @@ type missed struct {
 }
 
 // AskForMissed notes that the log of an earlier membership ended at a head.
-func (c *Contents) AskForMissed(end demes.Head) {
-	switch from := cmp.Or(c.missed.ask.GetFrom(), end.Index+1); {
-	case end.Index == 0 && c.missed.ask == nil: // it has kept nothing
-	case from >= c.s.State().MayReadFrom(c.s.Self()): // the history has them
-		c.missed = missed{}
-		c.s.Put(missedValue, nil)
-	case c.missed.ask == nil: // else an earlier question is still open
-		c.setMissed(&wire.DeletionsAsk{Held: wire.PutHead(end), From: from})
+func (fr *Fetcher) AskForMissed(end demes.Head) {
+	switch from := cmp.Or(fr.missed.ask.GetFrom(), end.Index+1); {
+	case end.Index == 0 && fr.missed.ask == nil: // it has kept nothing
+	case from >= fr.facts.State().MayReadFrom(fr.facts.Self()): // the history has them
+		fr.missed = missed{}
+		fr.out.Put(missedValue, nil)
+	case fr.missed.ask == nil: // else an earlier question is still open
+		fr.setMissed(&wire.DeletionsAsk{Held: wire.PutHead(end), From: from})
 	}
 }
 
-func (c *Contents) setMissed(ask *wire.DeletionsAsk) {
-	c.missed = missed{ask, map[demes.DeviceID]int64{}}
-	c.s.Put(missedValue, wire.Marshal(ask))
+func (fr *Fetcher) setMissed(ask *wire.DeletionsAsk) {
+	fr.missed = missed{ask, map[demes.DeviceID]int64{}}
+	fr.out.Put(missedValue, wire.Marshal(ask))
 }
 
 // restoreMissed reads the open question after a restart.
-func (c *Contents) restoreMissed(values map[string][]byte) {
+func (fr *Fetcher) restoreMissed(values map[string][]byte) {
 	if ask := (&wire.DeletionsAsk{}); wire.Unmarshal(values[missedValue], ask) == nil && ask.GetFrom() != 0 {
-		c.missed = missed{ask, map[demes.DeviceID]int64{}}
+		fr.missed = missed{ask, map[demes.DeviceID]int64{}}
 	}
 }
 
 // RequestMissed asks a member that has just said what it holds, unless it was asked a moment ago or
 // cannot answer.
-func (c *Contents) RequestMissed(d demes.DeviceID) {
-	at, asked := c.missed.askedAt[d]
-	if c.missed.ask == nil || !c.s.State().IsMember(d) || asked && (at < 0 || c.s.Now().Mono-at < RevealAgain) {
+func (fr *Fetcher) RequestMissed(d demes.DeviceID) {
+	at, asked := fr.missed.askedAt[d]
+	if fr.missed.ask == nil || !fr.facts.State().IsMember(d) || asked && (at < 0 || fr.facts.Now().Mono-at < RevealAgain) {
 		return
 	}
-	c.missed.askedAt[d] = c.s.Now().Mono
-	c.s.Send(d, &wire.Frame{Kind: &wire.Frame_DeletionsAsk{DeletionsAsk: c.missed.ask}})
+	fr.missed.askedAt[d] = fr.facts.Now().Mono
+	fr.peers.Send(d, &wire.Frame{Kind: &wire.Frame_DeletionsAsk{DeletionsAsk: fr.missed.ask}})
 }
 
 // StepDeletionsAsk answers with the deletions of messages that the asker shows to have, from the part
 // of the log that it may not read.
-func (c *Contents) StepDeletionsAsk(from demes.DeviceID, m *wire.DeletionsAsk) error {
-	held, end := wire.GetHead(m.GetHeld()), c.s.State().MayReadFrom(from)
+func (fr *Fetcher) StepDeletionsAsk(from demes.DeviceID, m *wire.DeletionsAsk) error {
+	held, end := wire.GetHead(m.GetHeld()), fr.facts.State().MayReadFrom(from)
 	answer := &wire.Deletions{From: m.GetFrom()}
-	if hash, here := c.s.HashAt(held.Index); here && hash == held.Hash && m.GetFrom() > held.Index && !c.s.IsOut(from) {
-		entries, err := c.s.Store().Settled(c.s.ChatID(), m.GetFrom(), wire.MaxBatch)
+	if hash, here := fr.facts.HashAt(held.Index); here && hash == held.Hash && m.GetFrom() > held.Index && !fr.roster.IsOut(from) {
+		entries, err := fr.facts.Store().Settled(fr.facts.ChatID(), m.GetFrom(), wire.MaxBatch)
 		if err != nil {
 			return fmt.Errorf("read missed deletions: %w", err)
 		}
@@ -76,19 +76,19 @@ func (c *Contents) StepDeletionsAsk(from demes.DeviceID, m *wire.DeletionsAsk) e
 				break
 			}
 			answer.To = entry.Index
-			if _, deletes := c.deletedBy(entry.Event, held.Index); deletes && entry.Void == "" {
+			if _, deletes := fr.deletedBy(entry.Event, held.Index); deletes && entry.Void == "" {
 				answer.Deletions = append(answer.Deletions, &wire.Deletion{Event: wire.PutEvent(entry.Event), Plain: entry.Event.Plain})
 			}
 		}
 	}
-	c.s.Send(from, &wire.Frame{Kind: &wire.Frame_Deletions{Deletions: answer}})
+	fr.peers.Send(from, &wire.Frame{Kind: &wire.Frame_Deletions{Deletions: answer}})
 	return nil
 }
 
 // deletedBy returns the message that an event deletes, if that is stored here and did not settle
 // after an index.
-func (c *Contents) deletedBy(e *demes.Event, upTo uint64) (target journal.Entry, ok bool) {
-	if e == nil || e.Kind != demes.KindAmend || e.Chat != c.s.ChatID() {
+func (fr *Fetcher) deletedBy(e *demes.Event, upTo uint64) (target journal.Entry, ok bool) {
+	if e == nil || e.Kind != demes.KindAmend || e.Chat != fr.facts.ChatID() {
 		return target, false
 	}
 	said, err := wire.OpenContent(e, e.Plain)
@@ -96,15 +96,15 @@ func (c *Contents) deletedBy(e *demes.Event, upTo uint64) (target journal.Entry,
 		return target, false
 	}
 	id := wire.GetRef(said.GetAmend().GetTarget())
-	target, known, err := c.s.Store().Event(c.s.ChatID(), id)
+	target, known, err := fr.facts.Store().Event(fr.facts.ChatID(), id)
 	return target, err == nil && known && target.Event.Kind == demes.KindMessage && target.Index <= upTo &&
-		c.s.MayAmend(e.ID.Device, id.Device, said.GetAmend(), target.Index)
+		fr.roster.MayAmend(e.ID.Device, id.Device, said.GetAmend(), target.Index)
 }
 
 // StepDeletions checks and carries out the deletions in an answer, and asks for the next part.
-func (c *Contents) StepDeletions(from demes.DeviceID, m *wire.Deletions) error {
-	ask := c.missed.ask
-	if _, asked := c.missed.askedAt[from]; !asked || len(m.GetDeletions()) > maxMissed {
+func (fr *Fetcher) StepDeletions(from demes.DeviceID, m *wire.Deletions) error {
+	ask := fr.missed.ask
+	if _, asked := fr.missed.askedAt[from]; !asked || len(m.GetDeletions()) > maxMissed {
 		return nil
 	}
 	for _, one := range m.GetDeletions() {
@@ -112,22 +112,22 @@ func (c *Contents) StepDeletions(from demes.DeviceID, m *wire.Deletions) error {
 		if err != nil {
 			return fmt.Errorf("missed deletion from %s: %w", from.Short(), err)
 		}
-		e.Plain = c.unlessBlocked(e, one.GetPlain())
-		if target, ok := c.deletedBy(e, ask.GetHeld().GetIndex()); ok {
-			c.erase(target.Event.ID, Gone)
-			c.s.Notify(session.Notice{Kind: session.NoticeMessage, Event: target.Event.ID})
+		e.Plain = fr.contents.unlessBlocked(e, one.GetPlain())
+		if target, ok := fr.deletedBy(e, ask.GetHeld().GetIndex()); ok {
+			fr.contents.erase(target.Event.ID, Gone)
+			fr.out.Notify(session.Notice{Kind: session.NoticeMessage, Event: target.Event.ID})
 		}
 	}
 	switch {
 	case m.GetFrom() != ask.GetFrom(): // another member was faster
 	case m.GetTo() < m.GetFrom():
-		c.missed.askedAt[from] = -1
-	case m.GetTo() >= c.s.State().MayReadFrom(c.s.Self())-1:
-		c.missed = missed{}
-		c.s.Put(missedValue, nil)
+		fr.missed.askedAt[from] = -1
+	case m.GetTo() >= fr.facts.State().MayReadFrom(fr.facts.Self())-1:
+		fr.missed = missed{}
+		fr.out.Put(missedValue, nil)
 	default:
-		c.setMissed(&wire.DeletionsAsk{Held: ask.GetHeld(), From: m.GetTo() + 1})
-		c.RequestMissed(from)
+		fr.setMissed(&wire.DeletionsAsk{Held: ask.GetHeld(), From: m.GetTo() + 1})
+		fr.RequestMissed(from)
 	}
 	return nil
 }

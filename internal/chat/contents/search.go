@@ -28,7 +28,7 @@ func (c *Contents) outdate(target demes.EventID, edit version) {
 	if c.edited[target] = edit; old.event == edit.event { // it was set aside until now
 		old.event = target
 	}
-	c.s.Batch().Outdated = append(c.s.Batch().Outdated, old.event)
+	c.out.Batch().Outdated = append(c.out.Batch().Outdated, old.event)
 }
 
 // currentText returns the last settled version of a message.

@@ -25,49 +25,49 @@ func SpareID(e *demes.Event) demes.EventID {
 
 // KeepSpare goes on showing an event whose number another one takes, with its author's amends that are set
 // aside. The caller deletes the event. There is nothing to keep if the author has written the same again.
-func (c *Contents) KeepSpare(old, taker *demes.Event) {
-	if old.Content == taker.Content || old.ID.Device == c.s.Self() || c.s.Config().Planted.Has(planted.Overwritten) {
+func (as *Aside) KeepSpare(old, taker *demes.Event) {
+	if old.Content == taker.Content || old.ID.Device == as.facts.Self() || as.facts.Config().Planted.Has(planted.Overwritten) {
 		return
 	}
-	spare := c.copyAside(old, targetOf(old))
+	spare := as.copyAside(old, targetOf(old))
 	if spare == nil {
 		return
 	}
-	b := c.s.Batch()
-	for _, about := range amends.Open(c.amendsOf(old.ID)...) {
-		if id := about.Event.ID; id.Device == old.ID.Device && c.aside.has(id) {
-			c.copyAside(about.Event, &spare.ID)
-			delete(c.aside.at, id)
+	b := as.out.Batch()
+	for _, about := range amends.Open(as.contents.amendsOf(old.ID)...) {
+		if id := about.Event.ID; id.Device == old.ID.Device && as.events.has(id) {
+			as.copyAside(about.Event, &spare.ID)
+			delete(as.events.at, id)
 			b.Drop, b.Forget = append(b.Drop, id), append(b.Forget, id)
 			if about.Says.GetEdit() != "" {
 				b.Outdated = append(b.Outdated, spare.ID)
 			}
 		}
 	}
-	c.s.Notify(session.Notice{Kind: session.NoticeMessage, Event: spare.ID})
+	as.out.Notify(session.Notice{Kind: session.NoticeMessage, Event: spare.ID})
 }
 
 // copyAside sets a copy of an event aside, where the event is shown. If it is an amend, the copy changes
 // target. It returns nil if nothing is left of the content.
-func (c *Contents) copyAside(e *demes.Event, target *demes.EventID) *demes.Event {
-	content, err := wire.OpenContent(e, c.left(e))
+func (as *Aside) copyAside(e *demes.Event, target *demes.EventID) *demes.Event {
+	content, err := wire.OpenContent(e, as.contents.timers.left(e))
 	if !wire.IsKept(err) {
 		return nil
 	}
 	if target != nil {
 		content.Amend.Target = wire.PutRef(*target)
 	}
-	plain, commit := wire.PutContent(c.s.Config().Salt(), content)
+	plain, commit := wire.PutContent(as.facts.Config().Salt(), content)
 	draft := wire.Draft{Chat: e.Chat, ID: SpareID(e), Kind: e.Kind, Seen: e.Seen, Lamport: e.Lamport, SentAt: e.SentAt, Content: commit}
 	spare, _ := wire.Build(draft, func(demes.Hash) ([]byte, error) { return nil, nil }) // only that function could fail
 	spare.Plain, spare.ExpiresMs = plain, e.ExpiresMs
-	c.s.Batch().Events = append(c.s.Batch().Events, spare)
-	c.put(spare)
+	as.out.Batch().Events = append(as.out.Batch().Events, spare)
+	as.contents.put(spare)
 
-	a := &c.aside
+	a := &as.events
 	at, was := a.at[e.ID]
 	if !was {
-		at = c.here()
+		at = as.here()
 	}
 	a.add(spare.ID, at, nil)
 	if i := slices.Index(a.order, e.ID); i >= 0 {

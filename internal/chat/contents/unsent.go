@@ -18,7 +18,7 @@ import (
 var noChat = demes.ChatID(demes.Sum([]byte("DeMes 1 unsent")))
 
 // SetAsideUnsent sets aside the messages and amends in a device's outbox, and adds that to the values of a backup.
-func (c *Contents) SetAsideUnsent(device demes.DeviceID, items []journal.OutboxItem, values map[string][]byte) (events []*demes.Event, _ error) {
+func (as *Aside) SetAsideUnsent(device demes.DeviceID, items []journal.OutboxItem, values map[string][]byte) (events []*demes.Event, _ error) {
 	for i, item := range items {
 		if !item.Kind.HasContent() || len(item.Payload) <= 1 {
 			continue
@@ -28,8 +28,8 @@ func (c *Contents) SetAsideUnsent(device demes.DeviceID, items []journal.OutboxI
 			prev = demes.Hash(noChat)
 		}
 		e, err := wire.Build(wire.Draft{
-			Chat: noChat, ID: demes.EventID{Device: device, Seq: item.Seq}, Kind: item.Kind, Prev: prev, Seen: c.s.State().Head,
-			Lamport: max(c.s.State().Lamport, c.s.Pending().Lamport) + uint64(i) + 1, SentAt: item.SentAt, Content: outbox.Commitment(item),
+			Chat: noChat, ID: demes.EventID{Device: device, Seq: item.Seq}, Kind: item.Kind, Prev: prev, Seen: as.facts.State().Head,
+			Lamport: max(as.facts.State().Lamport, as.facts.Pending().Lamport) + uint64(i) + 1, SentAt: item.SentAt, Content: outbox.Commitment(item),
 		}, func(demes.Hash) ([]byte, error) { return []byte{0}, nil })
 		if err != nil {
 			return nil, err
@@ -43,9 +43,9 @@ func (c *Contents) SetAsideUnsent(device demes.DeviceID, items []journal.OutboxI
 	if len(events) == 0 {
 		return nil, nil
 	}
-	c.SetAside(events)
-	c.SaveAside()
-	for _, put := range c.s.Batch().Put {
+	as.SetAside(events)
+	as.SaveAside()
+	for _, put := range as.out.Batch().Put {
 		if strings.HasPrefix(put.Name, asideValue) {
 			values[put.Name] = put.Data
 		}
@@ -54,9 +54,9 @@ func (c *Contents) SetAsideUnsent(device demes.DeviceID, items []journal.OutboxI
 }
 
 // showUnsent says of a message from a backup's outbox that it was not sent, if somebody else was to get it.
-func (c *Contents) showUnsent(v *demes.MessageView, e *demes.Event) {
-	isOther := func(d demes.DeviceID) bool { return !c.s.IsMine(d) }
-	if e.Chat == noChat && !v.Deleted && slices.ContainsFunc(demes.SortedDevices(c.s.State().Members), isOther) {
+func (as *Aside) showUnsent(v *demes.MessageView, e *demes.Event) {
+	isOther := func(d demes.DeviceID) bool { return !as.roster.IsMine(d) }
+	if e.Chat == noChat && !v.Deleted && slices.ContainsFunc(demes.SortedDevices(as.facts.State().Members), isOther) {
 		v.State = demes.StateFailed
 		v.Problem = &demes.ProblemView{Code: demes.CodeUnreachable, Title: "This message was still waiting when the backup was made", Detail: "If the others do not have it, send it again."}
 	}

@@ -2,11 +2,16 @@ package contents
 
 import (
 	"errors"
+	"slices"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/chat/amends"
+	"github.com/demes-chat/demes/internal/chat/metadata"
 	"github.com/demes-chat/demes/internal/chat/outbox"
 	"github.com/demes-chat/demes/internal/chat/session"
+	"github.com/demes-chat/demes/internal/feature"
 	"github.com/demes-chat/demes/internal/feature/activity"
+	"github.com/demes-chat/demes/internal/feature/features"
 	"github.com/demes-chat/demes/internal/journal"
 	"github.com/demes-chat/demes/internal/ledger"
 	"github.com/demes-chat/demes/internal/planted"
@@ -14,14 +19,29 @@ import (
 	"github.com/demes-chat/demes/internal/wire"
 )
 
+// Views shows messages as the user sees them. It changes nothing.
+type Views struct {
+	facts    *session.Facts
+	roster   *session.Roster
+	peers    *session.Peers
+	reads    *session.Reads
+	outbox   *outbox.Outbox
+	features *features.Features
+	metadata *metadata.Metadata
+	index    *amends.Index
+	contents *Contents
+	aside    *Aside
+	fetcher  *Fetcher
+}
+
 // Message returns a stored message as the page shows it.
-func (c *Contents) Message(entry journal.Entry) demes.MessageView {
+func (vs *Views) Message(entry journal.Entry) demes.MessageView {
 	e := entry.Event
 	v := demes.MessageView{
-		ID: e.ID.String(), Chat: c.s.ChatID().String(), Author: c.author(e.ID.Device), SentAt: session.TimeOf(e.SentAt),
-		State: demes.StateSettled, Members: len(c.s.State().Members), Mine: c.s.IsMine(e.ID.Device),
+		ID: e.ID.String(), Chat: vs.facts.ChatID().String(), Author: vs.aside.author(e.ID.Device), SentAt: session.TimeOf(e.SentAt),
+		State: demes.StateSettled, Members: len(vs.facts.State().Members), Mine: vs.roster.IsMine(e.ID.Device),
 	}
-	c.show(&v, e, entry.Index)
+	vs.show(&v, e, entry.Index)
 	if e.ExpiresMs != 0 {
 		at := session.TimeOf(e.ExpiresMs)
 		v.ExpiresAt = &at
@@ -32,33 +52,33 @@ func (c *Contents) Message(entry journal.Entry) demes.MessageView {
 	case entry.Position != 0:
 		position := entry.Position
 		v.Position = &position
-		v.HeldBy = c.heldBy(position)
-	case c.isAside(entry):
+		v.HeldBy = vs.heldBy(position)
+	case vs.aside.isAside(entry):
 		v.HeldBy = 1 // nothing is known of the others
-		c.showUnsent(&v, e)
+		vs.aside.showUnsent(&v, e)
 	default:
-		v.HeldBy = c.heldUnsettled(e.ID)
+		v.HeldBy = vs.heldUnsettled(e.ID)
 		v.State = demes.StateSent
-		if e.ID.Device == c.s.Self() && !c.outbox.IsSent(e.ID.Seq) {
+		if e.ID.Device == vs.facts.Self() && !vs.outbox.IsSent(e.ID.Seq) {
 			v.State = demes.StatePending
 		}
 	}
-	c.showRefused(&v, e, entry.Index)
+	vs.showRefused(&v, e, entry.Index)
 	return v
 }
 
 // show fills in what a message says. index is where it settled.
-func (c *Contents) show(v *demes.MessageView, e *demes.Event, index uint64) {
-	plain := c.left(e)
-	if c.IsCleared(index) {
+func (vs *Views) show(v *demes.MessageView, e *demes.Event, index uint64) {
+	plain := vs.contents.timers.left(e)
+	if vs.contents.IsCleared(index) {
 		plain = dropped
 	}
 	content, err := wire.OpenContent(e, plain)
-	app, amends := c.saidAbout(e.ID, content)
+	amends := vs.saidAbout(e.ID, content)
 	switch {
-	case c.s.IsKeeper():
+	case vs.facts.IsKeeper():
 		v.Problem = &demes.ProblemView{Code: demes.CodeNoKeys, Title: "Only members can read this message", Detail: "This device is a keeper: it has no keys."}
-	case c.IsWithheld(e, index):
+	case vs.contents.IsWithheld(e, index):
 		v.Deleted, v.Discarded = true, true
 	case plain == nil:
 		v.Problem = &demes.ProblemView{Code: demes.CodeNoKeys, Title: "This message cannot be opened yet",
@@ -82,23 +102,17 @@ func (c *Contents) show(v *demes.MessageView, e *demes.Event, index uint64) {
 		if content.GetReplyTo() != nil {
 			v.ReplyTo = wire.GetRef(content.GetReplyTo()).String()
 		}
-		if poll := activity.BeginPoll(content.GetActivity()); poll != nil {
-			v.Poll = c.showPoll(poll, amends, c.lacksAfter(index))
-		}
-		if wire.IsCall(content) {
-			v.Call = c.showCall(e.ID.Device, amends)
-		}
-		if app != nil {
-			v.App = c.showApp(app, amends)
+		if !slices.ContainsFunc(amends, deletes) {
+			vs.features.ShowMessage(v, feature.Message{ID: e.ID, Content: content, Changes: amends, Incomplete: vs.lacksAfter(index)})
 		}
 	}
-	c.showAmends(v, amends)
+	vs.showAmends(v, amends)
 }
 
 // lacksAfter reports whether this device cannot read something that settled after an index: its keys
 // or its content have not come, or it is from between two memberships.
-func (c *Contents) lacksAfter(index uint64) bool {
-	return c.waitingFrom != 0 || c.missing().To > index || index != 0 && index+1 < c.s.Log().First()
+func (vs *Views) lacksAfter(index uint64) bool {
+	return vs.contents.waitingFrom != 0 || vs.fetcher.missing().To > index || index != 0 && index+1 < vs.facts.Log().First()
 }
 
 // FileView returns a file as the page shows it: without its key.
@@ -118,9 +132,9 @@ func FileView(f *wire.File) demes.FileView {
 }
 
 // heldBy counts the members that have the settled messages up to a position.
-func (c *Contents) heldBy(position uint64) (n int) {
-	for d := range c.s.State().Members {
-		if c.s.HeldBy(d) >= position {
+func (vs *Views) heldBy(position uint64) (n int) {
+	for d := range vs.facts.State().Members {
+		if vs.reads.HeldBy(d) >= position {
 			n++
 		}
 	}
@@ -128,10 +142,10 @@ func (c *Contents) heldBy(position uint64) (n int) {
 }
 
 // heldUnsettled counts the members that are known to have an unsettled event.
-func (c *Contents) heldUnsettled(id demes.EventID) int {
+func (vs *Views) heldUnsettled(id demes.EventID) int {
 	n := 1
-	for d, p := range c.s.Peers() {
-		if (p.Holds()[id.Device] >= id.Seq || d == id.Device) && d != c.s.Self() && c.s.State().IsMember(d) {
+	for d, p := range vs.peers.All() {
+		if (p.Holds()[id.Device] >= id.Seq || d == id.Device) && d != vs.facts.Self() && vs.facts.State().IsMember(d) {
 			n++
 		}
 	}
@@ -140,47 +154,40 @@ func (c *Contents) heldUnsettled(id demes.EventID) int {
 
 // Unsettled returns the messages without a position: first the pending ones in provisional
 // order, then those that were not sent yet.
-func (c *Contents) Unsettled() []demes.MessageView {
+func (vs *Views) Unsettled() []demes.MessageView {
 	out := []demes.MessageView{}
-	for _, e := range c.s.Pending().InOrder() {
-		if e.Kind == demes.KindMessage && (e.ID.Device == c.s.Self() || !c.s.Config().Planted.Has(planted.Unlisted)) {
-			out = append(out, c.Message(journal.Entry{Event: e}))
+	for _, e := range vs.facts.Pending().InOrder() {
+		if e.Kind == demes.KindMessage && (e.ID.Device == vs.facts.Self() || !vs.facts.Config().Planted.Has(planted.Unlisted)) {
+			out = append(out, vs.Message(journal.Entry{Event: e}))
 		}
 	}
-	for _, item := range c.outbox.Unsigned() {
+	for _, item := range vs.outbox.Unsigned() {
 		if item.Kind == demes.KindMessage {
-			out = append(out, c.pendingMessage(item))
+			out = append(out, vs.pendingMessage(item))
 		}
 	}
 	return out
 }
 
-// unsent returns as much of an event as is known before it is signed.
-func (c *Contents) unsent(item journal.OutboxItem) *demes.Event {
-	return &demes.Event{
-		ID: demes.EventID{Device: c.s.Self(), Seq: item.Seq}, Kind: item.Kind, Plain: item.Payload, Content: outbox.Commitment(item), SentAt: item.SentAt,
-	}
-}
-
 // pendingMessage returns a message that was not sent yet as the page shows it.
-func (c *Contents) pendingMessage(item journal.OutboxItem) demes.MessageView {
-	e := c.unsent(item)
+func (vs *Views) pendingMessage(item journal.OutboxItem) demes.MessageView {
+	e := vs.contents.unsent(item)
 	v := demes.MessageView{
-		ID: e.ID.String(), Chat: c.s.ChatID().String(), Author: c.author(c.s.Self()), SentAt: session.TimeOf(item.SentAt), State: demes.StatePending,
-		HeldBy: 1, Members: len(c.s.State().Members), Mine: true,
+		ID: e.ID.String(), Chat: vs.facts.ChatID().String(), Author: vs.aside.author(vs.facts.Self()), SentAt: session.TimeOf(item.SentAt), State: demes.StatePending,
+		HeldBy: 1, Members: len(vs.facts.State().Members), Mine: true,
 	}
-	c.show(&v, e, 0)
+	vs.show(&v, e, 0)
 	return v
 }
 
 // Find returns a message that is not settled; ok is false if there is none with this id.
-func (c *Contents) Find(id demes.EventID) (demes.MessageView, bool) {
-	if e := c.s.Pending().Get(id); e != nil && e.Kind == demes.KindMessage {
-		return c.Message(journal.Entry{Event: e}), true
+func (vs *Views) Find(id demes.EventID) (demes.MessageView, bool) {
+	if e := vs.facts.Pending().Get(id); e != nil && e.Kind == demes.KindMessage {
+		return vs.Message(journal.Entry{Event: e}), true
 	}
-	for _, item := range c.outbox.Unsigned() {
-		if id.Device == c.s.Self() && item.Seq == id.Seq && item.Kind == demes.KindMessage {
-			return c.pendingMessage(item), true
+	for _, item := range vs.outbox.Unsigned() {
+		if id.Device == vs.facts.Self() && item.Seq == id.Seq && item.Kind == demes.KindMessage {
+			return vs.pendingMessage(item), true
 		}
 	}
 	return demes.MessageView{}, false
@@ -202,4 +209,91 @@ func voidProblem(reason string) *demes.ProblemView {
 		p = demes.ProblemView{Code: demes.CodeBadInput, Title: "The message had no effect", Detail: "Send it again."}
 	}
 	return &p
+}
+
+// showRefused shows a message of the user that no other device shows as failed.
+func (vs *Views) showRefused(v *demes.MessageView, e *demes.Event, index uint64) {
+	if v.Mine && !v.Deleted && index != 0 && !vs.metadata.MayPost(e.ID.Device, index) {
+		v.State, v.Problem = demes.StateFailed, outbox.AdminsPostProblem().View()
+	}
+}
+
+// showAmends applies all amends of a message to the way it is shown.
+func (vs *Views) showAmends(v *demes.MessageView, amends []amend) {
+	var reactions activity.Reactions
+	for _, about := range amends {
+		by := about.Event.ID.Device
+		samePerson := func(d demes.DeviceID) bool { return vs.roster.SamePerson(d, by) }
+		v.Newer = v.Newer || wire.HasNewer(&wire.MessageContent{Amend: about.Says})
+		if about.Says.GetBoard() != nil || wire.ClosesPoll(about.Says) {
+			continue
+		}
+		switch kind := about.Says.GetKind().(type) {
+		case *wire.Amend_Edit:
+			if v.Poll != nil || v.Call != nil {
+				continue // people have answered it as it was
+			}
+			at := session.TimeOf(about.Event.SentAt)
+			v.Text, v.EditedAt, v.Problem = kind.Edit, &at, nil
+			if v.Text == wire.NoCaption && len(v.Files) > 0 {
+				v.Text = ""
+			}
+		case *wire.Amend_Delete:
+			v.Deleted = true
+		case *wire.Amend_React:
+			reactions.Add(kind.React, by, samePerson)
+		case *wire.Amend_Unreact:
+			reactions.Remove(kind.Unreact, samePerson)
+		}
+	}
+	if v.Deleted {
+		v.Text, v.ReplyTo, v.EditedAt, v.Problem, v.Files = "", "", nil, nil, nil
+		v.Newer, v.Forwarded = false, false
+		return
+	}
+	for _, r := range reactions.First(MaxReactions) {
+		shown := demes.ReactionView{Emoji: r.Emoji, Mine: slices.ContainsFunc(r.By, vs.roster.IsMine)}
+		for _, d := range r.By {
+			shown.By = append(shown.By, vs.aside.author(d))
+		}
+		v.Reactions = append(v.Reactions, shown)
+	}
+}
+
+// saidAbout returns the amends of a message that still matter. Of the updates of a mini app, it has
+// only those that have not settled.
+func (vs *Views) saidAbout(id demes.EventID, content *wire.MessageContent) []amend {
+	said := vs.index.Of(id)
+	if activity.BeginApp(content.GetActivity()) != nil {
+		said = append(said, slices.DeleteFunc(amends.Open(vs.pendingAmends(id)...), func(a amend) bool { return !wire.IsOfApp(a.Says.GetAction()) })...)
+	}
+	said = append(said, amends.Open(vs.unsentAmends(id)...)...)
+	return slices.DeleteFunc(said, func(a amend) bool { return a.Index == 0 && !vs.contents.counts(a, id) })
+}
+
+// pendingAmends returns the amends of an event that were sent and have not settled.
+func (vs *Views) pendingAmends(target demes.EventID) (out []journal.Entry) {
+	for _, e := range vs.facts.Pending().InOrder() {
+		if e.Kind != demes.KindAmend {
+			continue
+		}
+		if said, err := wire.OpenContent(e, e.Plain); err == nil && wire.GetRef(said.GetAmend().GetTarget()) == target {
+			out = append(out, journal.Entry{Event: e})
+		}
+	}
+	return out
+}
+
+// unsentAmends returns the user's own amends of an event that have not been sent yet.
+func (vs *Views) unsentAmends(target demes.EventID) (out []journal.Entry) {
+	for _, item := range vs.outbox.Unsigned() {
+		if item.Kind != demes.KindAmend {
+			continue
+		}
+		e := vs.contents.unsent(item)
+		if said, err := wire.OpenContent(e, e.Plain); err == nil && wire.GetRef(said.GetAmend().GetTarget()) == target {
+			out = append(out, journal.Entry{Event: e})
+		}
+	}
+	return out
 }

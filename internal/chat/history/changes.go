@@ -30,7 +30,7 @@ func (v *visible) restore(values map[string][]byte) {
 func (h *History) keepLineup(replayed *ledger.State) {
 	h.visible.before = memberlog.Of(replayed)
 	data, _ := json.Marshal(h.visible.before) // these types give no error
-	h.s.Put(valueLineup, data)
+	h.out.Put(valueLineup, data)
 }
 
 // readChanges reads the next part of the adopted history for its changes, and reports whether it is done.
@@ -41,7 +41,7 @@ func (h *History) readChanges(from uint64) (done bool) {
 		case from == 1:
 			v.before = &memberlog.Lineup{}
 		case v.before == nil:
-			v.before = changes.Guess(h.s.State(), from)
+			v.before = changes.Guess(h.facts.State(), from)
 		}
 		v.reading = h.changes.Read(v.before, from, h.target.GetHead().GetIndex())
 	}

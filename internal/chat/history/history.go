@@ -38,7 +38,13 @@ const (
 // (target is nil); fetching and replaying; proven, when it is moved into the settled
 // log part by part.
 type History struct {
-	s        *session.Session
+	facts    *session.Facts
+	roster   *session.Roster
+	peers    *session.Peers
+	verifier *session.Verifier
+	status   *session.Status
+	out      *session.Turn
+
 	contents *contents.Contents
 	changes  *changes.Changes
 	visible  visible
@@ -62,34 +68,37 @@ type History struct {
 }
 
 // New returns the history part of a chat.
-func New(s *session.Session, reading *contents.Contents, changes *changes.Changes) *History {
-	return &History{s: s, contents: reading, changes: changes}
+func New(
+	facts *session.Facts, roster *session.Roster, peers *session.Peers, verifier *session.Verifier, status *session.Status, out *session.Turn,
+	reading *contents.Contents, changes *changes.Changes,
+) *History {
+	return &History{facts: facts, roster: roster, peers: peers, verifier: verifier, status: status, out: out, contents: reading, changes: changes}
 }
 
 // mayReadEarlier reports whether a member may see anything from before it joined: its
 // person was there, or its invite shared the history.
 func (h *History) mayReadEarlier(d demes.DeviceID) bool {
-	m := h.s.State().Members[d]
-	return m != nil && h.s.State().MayReadFrom(d) < m.SinceIndex
+	m := h.facts.State().Members[d]
+	return m != nil && h.facts.State().MayReadFrom(d) < m.SinceIndex
 }
 
 // Begin starts to fetch the earlier log, if this device may see any of it. Call it when
 // the device has just joined.
 func (h *History) Begin() {
-	if h.Cancel(); !h.mayReadEarlier(h.s.Self()) {
+	if h.Cancel(); !h.mayReadEarlier(h.facts.Self()) {
 		return
 	}
-	state := h.s.State().Hash()
-	h.target = &wire.HistoryEnd{Head: wire.PutHead(h.s.State().Head), StateHash: state[:]}
-	h.s.Put("history", wire.Marshal(h.target))
-	h.s.Batch().DropPast = true // the same
+	state := h.facts.State().Hash()
+	h.target = &wire.HistoryEnd{Head: wire.PutHead(h.facts.State().Head), StateHash: state[:]}
+	h.out.Put("history", wire.Marshal(h.target))
+	h.out.Batch().DropPast = true // the same
 }
 
 // Cancel forgets what this device, or an earlier membership of it, was to fetch.
 func (h *History) Cancel() {
 	h.target = nil
 	for _, name := range []string{"history", "history.proven", "history.fold", "history.tree", valueLineup} {
-		h.s.Put(name, nil)
+		h.out.Put(name, nil)
 	}
 }
 
@@ -129,7 +138,7 @@ func (h *History) next() uint64 {
 // Continue does the next step: it asks for entries, or moves a part of the proven
 // history into the settled log.
 func (h *History) Continue() {
-	if h.target == nil || h.s.Trouble() != nil || h.s.Now().Mono < h.nextAt {
+	if h.target == nil || h.facts.Trouble() != nil || h.facts.Now().Mono < h.nextAt {
 		return
 	}
 	if h.proven {
@@ -137,7 +146,7 @@ func (h *History) Continue() {
 		return
 	}
 	if !h.asked.IsZero() {
-		if h.s.IsConnected(h.asked) && h.s.Now().Mono-h.askedAt < HistoryWait {
+		if h.peers.IsConnected(h.asked) && h.facts.Now().Mono-h.askedAt < HistoryWait {
 			return
 		}
 		h.pause(h.asked)
@@ -149,8 +158,8 @@ func (h *History) Continue() {
 		if h.oneSource && len(h.senders) > 0 && !h.senders[d] {
 			continue
 		}
-		h.asked, h.askedAt = d, h.s.Now().Mono
-		h.s.Send(d, &wire.Frame{Kind: &wire.Frame_Fetch{Fetch: &wire.Fetch{From: h.next(), History: true}}})
+		h.asked, h.askedAt = d, h.facts.Now().Mono
+		h.peers.Send(d, &wire.Frame{Kind: &wire.Frame_Fetch{Fetch: &wire.Fetch{From: h.next(), History: true}}})
 		return
 	}
 }
@@ -162,7 +171,7 @@ func (h *History) pause(d demes.DeviceID) {
 		h.skipped, h.waits = map[demes.DeviceID]int64{}, map[demes.DeviceID]int64{}
 	}
 	h.waits[d] = min(max(2*h.waits[d], HistoryWait), HistoryAgain)
-	h.skipped[d] = h.s.Now().Mono + h.waits[d]
+	h.skipped[d] = h.facts.Now().Mono + h.waits[d]
 	h.asked = demes.DeviceID{}
 }
 
@@ -172,10 +181,10 @@ func (h *History) Connected(d demes.DeviceID) { delete(h.skipped, d) }
 // sources returns the connected members to ask, best first: this person's own devices,
 // then those that joined earliest and so have the most.
 func (h *History) sources() []demes.DeviceID {
-	me := h.s.State().Members[h.s.Self()]
-	out := slices.DeleteFunc(h.s.ConnectedMembers(), func(d demes.DeviceID) bool { return h.distrusted[d] || h.skipped[d] > h.s.Now().Mono })
+	me := h.facts.State().Members[h.facts.Self()]
+	out := slices.DeleteFunc(h.peers.ConnectedMembers(), func(d demes.DeviceID) bool { return h.distrusted[d] || h.skipped[d] > h.facts.Now().Mono })
 	slices.SortStableFunc(out, func(a, b demes.DeviceID) int {
-		x, y := h.s.State().Members[a], h.s.State().Members[b]
+		x, y := h.facts.State().Members[a], h.facts.State().Members[b]
 		if own := x.Account == me.Account; own != (y.Account == me.Account) {
 			if own {
 				return -1
@@ -195,19 +204,19 @@ func (h *History) Serve(from demes.DeviceID, m *wire.Fetch) error {
 	if !h.mayReadEarlier(from) || m.GetFrom() == 0 {
 		return fmt.Errorf("history for %s from %d: %w", from.Short(), m.GetFrom(), wire.ErrInvalid)
 	}
-	answer := &wire.Settled{From: m.GetFrom(), Head: wire.PutHead(h.s.State().Head), Answer: true, History: true}
-	if m.GetFrom() >= h.s.Log().First() {
-		entries, err := h.s.Store().Settled(h.s.ChatID(), m.GetFrom(), wire.MaxBatch)
+	answer := &wire.Settled{From: m.GetFrom(), Head: wire.PutHead(h.facts.State().Head), Answer: true, History: true}
+	if m.GetFrom() >= h.facts.Log().First() {
+		entries, err := h.facts.Store().Settled(h.facts.ChatID(), m.GetFrom(), wire.MaxBatch)
 		if err != nil {
 			return fmt.Errorf("answer fetch of history: %w", err)
 		}
 		for _, entry := range entries {
-			if entry.Index <= h.s.Log().Durable() {
+			if entry.Index <= h.facts.Log().Durable() {
 				answer.Entries = append(answer.Entries, session.PutEntry(entry, false))
 			}
 		}
 	}
-	h.s.Send(from, &wire.Frame{Kind: &wire.Frame_Settled{Settled: answer}})
+	h.peers.Send(from, &wire.Frame{Kind: &wire.Frame_Settled{Settled: answer}})
 	return nil
 }
 
@@ -220,24 +229,24 @@ func (h *History) Step(from demes.DeviceID, m *wire.Settled) error {
 		h.pause(from)
 		return nil
 	}
-	h.asked, h.nextAt = demes.DeviceID{}, h.s.Now().Mono+HistoryPace
+	h.asked, h.nextAt = demes.DeviceID{}, h.facts.Now().Mono+HistoryPace
 	if h.replayed == nil {
-		h.replayed = ledger.New(h.s.ChatID())
+		h.replayed = ledger.New(h.facts.ChatID())
 	}
 	if h.senders == nil {
 		h.senders = map[demes.DeviceID]bool{}
 	}
 	h.senders[from] = true
-	for i, event := range h.s.OpenEntries(m.GetEntries()) {
+	for i, event := range h.verifier.OpenEntries(m.GetEntries()) {
 		entry, err := h.replay(m.GetEntries()[i], event)
 		if err != nil {
 			h.discard(from)
 			return fmt.Errorf("history of %s at %d: %w", from.Short(), m.GetFrom()+uint64(i), err)
 		}
 		if entry.Event != nil {
-			h.contents.MakeRoom(entry.Event)
+			h.contents.Aside().MakeRoom(entry.Event)
 		}
-		h.s.Batch().Past = append(h.s.Batch().Past, entry)
+		h.out.Batch().Past = append(h.out.Batch().Past, entry)
 		if entry.Index == h.target.GetHead().GetIndex() {
 			break
 		}
@@ -245,12 +254,12 @@ func (h *History) Step(from demes.DeviceID, m *wire.Settled) error {
 	if h.replayed.Head.Index == h.target.GetHead().GetIndex() {
 		return h.prove(from)
 	}
-	h.s.Put("history.fold", h.replayed.Encode())
+	h.out.Put("history.fold", h.replayed.Encode())
 	if h.tree != h.replayed.Group {
 		h.tree = h.replayed.Group
-		h.s.Put("history.tree", h.replayed.Group.Tree())
+		h.out.Put("history.tree", h.replayed.Group.Tree())
 	}
-	h.s.Notify(session.Notice{Kind: session.NoticeMembers})
+	h.out.Notify(session.Notice{Kind: session.NoticeMembers})
 	return nil
 }
 
@@ -265,20 +274,20 @@ func (h *History) replay(raw *wire.SettledEntry, event session.Opened) (journal.
 		}
 		s.Event = event.Event
 	}
-	h.s.NoteBefore(s.Event, f)
-	if f.Head.Index > 0 && f.Head.Index+1 == h.s.State().MayReadFrom(h.s.Self()) {
+	h.roster.NoteBefore(s.Event, f)
+	if f.Head.Index > 0 && f.Head.Index+1 == h.facts.State().MayReadFrom(h.facts.Self()) {
 		h.keepLineup(f)
 	}
 	out, void := f.Apply(s)
 	if out != ledger.Consumed {
 		return journal.Entry{}, fmt.Errorf("it is not the next: %w", wire.ErrInvalid)
 	}
-	h.s.NoteAfter(s.Event, void, f)
+	h.roster.NoteAfter(s.Event, void, f)
 	entry := session.EntryOf(f, s, void)
 	if entry.Index < h.target.GetHead().GetIndex() {
-		h.contents.NoteTimer(entry.Index, f.Settings.DisappearAfter)
+		h.contents.Timers().NoteTimer(entry.Index, f.Settings.DisappearAfter)
 	}
-	path, _ := h.s.Lines().Path(h.target.GetHead().GetLine())
+	path, _ := h.facts.Lines().Path(h.target.GetHead().GetLine())
 	for _, next := range path {
 		if next.Parent != f.Head.Line || next.Base.Index != f.Head.Index {
 			continue
@@ -294,7 +303,7 @@ func (h *History) replay(raw *wire.SettledEntry, event session.Opened) (journal.
 // enter takes the replayed state into a line. Members ignore an heir that may not adopt the chat, and so does this.
 func (h *History) enter(next *lines.Continuation) {
 	if next.Heir != nil {
-		h.s.NoteMembers(h.replayed.WireMembers())
+		h.roster.NoteMembers(h.replayed.WireMembers())
 	}
 	if next.Heir == nil || h.replayed.Adopt(next.Line, next.Heir) != nil {
 		h.replayed.Enter(next.Line, next.First)
@@ -310,9 +319,9 @@ func (h *History) prove(from demes.DeviceID) error {
 		return fmt.Errorf("the history that %s told does not lead to where this device began: %w", from.Short(), wire.ErrInvalid)
 	}
 	h.replayed, h.tree, h.proven, h.senders, h.skipped = nil, nil, true, nil, nil
-	h.s.Put("history.proven", []byte{1})
-	h.s.Put("history.fold", nil)
-	h.s.Put("history.tree", nil)
+	h.out.Put("history.proven", []byte{1})
+	h.out.Put("history.fold", nil)
+	h.out.Put("history.tree", nil)
 	return nil
 }
 
@@ -332,47 +341,47 @@ func (h *History) discard(from demes.DeviceID) {
 // reset drops everything that was fetched.
 func (h *History) reset() {
 	h.replayed, h.tree, h.senders, h.asked = nil, nil, nil, demes.DeviceID{}
-	b := h.s.Batch()
+	b := h.out.Batch()
 	b.Past, b.DropPast = nil, true
-	h.contents.ForgetTimersBefore(h.target.GetHead().GetIndex())
-	h.s.Put("history.fold", nil)
-	h.s.Put("history.tree", nil)
+	h.contents.Timers().ForgetTimersBefore(h.target.GetHead().GetIndex())
+	h.out.Put("history.fold", nil)
+	h.out.Put("history.tree", nil)
 }
 
 // adopt moves a part of the proven history into the settled log, newest entries first,
 // as far back as this device may see. Then it has its changes read, and its contents asked for.
 func (h *History) adopt() {
-	from := h.s.State().MayReadFrom(h.s.Self())
-	h.nextAt = h.s.Now().Mono + HistoryPace
-	if h.s.Log().First() > from {
-		h.s.SetFirst(max(from, h.s.Log().First()-min(AdoptBatch, h.s.Log().First())))
-		h.s.Batch().Adopt = h.s.Log().First()
-		h.s.Notify(session.Notice{Kind: session.NoticeMode}) // the user sees more messages now
+	from := h.facts.State().MayReadFrom(h.facts.Self())
+	h.nextAt = h.facts.Now().Mono + HistoryPace
+	if h.facts.Log().First() > from {
+		h.status.SetFirst(max(from, h.facts.Log().First()-min(AdoptBatch, h.facts.Log().First())))
+		h.out.Batch().Adopt = h.facts.Log().First()
+		h.out.Notify(session.Notice{Kind: session.NoticeMode}) // the user sees more messages now
 		return
 	}
 	if !h.readChanges(from) {
 		return
 	}
-	h.contents.NoKeysFrom(from, h.target.GetHead().GetIndex())
-	h.s.Batch().DropPast = true // this device may not see the rest
-	h.s.Put("history", nil)
-	h.s.Put("history.proven", nil)
-	h.s.Put(valueLineup, nil)
-	*h = *New(h.s, h.contents, h.changes)
-	h.s.Notify(session.Notice{Kind: session.NoticeMembers})
+	h.contents.Fetcher().NoKeysFrom(from, h.target.GetHead().GetIndex())
+	h.out.Batch().DropPast = true // this device may not see the rest
+	h.out.Put("history", nil)
+	h.out.Put("history.proven", nil)
+	h.out.Put(valueLineup, nil)
+	*h = *New(h.facts, h.roster, h.peers, h.verifier, h.status, h.out, h.contents, h.changes)
+	h.out.Notify(session.Notice{Kind: session.NoticeMembers})
 }
 
 // Deadline returns when Continue has something to do, in Mono ms; 0: never.
 func (h *History) Deadline() (next int64) {
 	switch {
-	case h.target == nil || h.s.Trouble() != nil:
+	case h.target == nil || h.facts.Trouble() != nil:
 	case !h.proven && !h.asked.IsZero():
 		return h.askedAt + HistoryWait
 	case h.proven || len(h.sources()) > 0:
 		return max(h.nextAt, 1)
 	default:
 		for d, until := range h.skipped {
-			if h.s.IsConnected(d) && h.s.State().Members[d] != nil && (next == 0 || until < next) {
+			if h.peers.IsConnected(d) && h.facts.State().Members[d] != nil && (next == 0 || until < next) {
 				next = until
 			}
 		}

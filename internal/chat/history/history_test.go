@@ -5,10 +5,8 @@ import (
 	"testing"
 
 	"github.com/demes-chat/demes"
-	"github.com/demes-chat/demes/internal/chat/changes"
 	"github.com/demes-chat/demes/internal/chat/contents"
 	"github.com/demes-chat/demes/internal/chat/history"
-	"github.com/demes-chat/demes/internal/chat/outbox"
 	"github.com/demes-chat/demes/internal/chat/session/sessiontest"
 	"github.com/demes-chat/demes/internal/ledger/ledgertest"
 	"github.com/demes-chat/demes/internal/wire"
@@ -21,8 +19,8 @@ type device struct {
 }
 
 func with(d *sessiontest.Device) device {
-	lines := changes.New(d.Session)
-	return device{d, history.New(d.Session, contents.New(d.Session, outbox.New(d.Session), d.Keys(), lines), lines)}
+	lines := d.NewChanges()
+	return device{d, history.New(d.Facts, d.Roster, d.Peers, d.Verifier, d.Status, d.Session.Turn, contents.New(d.Facts, d.Roster, d.Peers, d.Hosts, d.Reads, d.Session.Turn, d.NewOutbox(), d.Keys(), lines), lines)}
 }
 
 // join has A[2] join a chat of two with one message, by an invite that may share the history.

@@ -10,8 +10,8 @@ type allowance struct {
 
 // WithinAllowance reports whether an event fits into its author's allowance, and takes
 // its size off it. The allowance grows by AuthorRate, up to AuthorBurst.
-func (h *Hosting) WithinAllowance(e *demes.Event, now int64) bool {
-	a, known := h.allowances[e.ID.Device]
+func (sq *Sequencer) WithinAllowance(e *demes.Event, now int64) bool {
+	a, known := sq.allowances[e.ID.Device]
 	if !known {
 		a = allowance{AuthorBurst, now}
 	}
@@ -20,6 +20,6 @@ func (h *Hosting) WithinAllowance(e *demes.Event, now int64) bool {
 	if enough {
 		a.left -= int64(e.Size())
 	}
-	h.allowances[e.ID.Device] = a
+	sq.allowances[e.ID.Device] = a
 	return enough
 }

@@ -10,13 +10,13 @@ import (
 // Depart hands over to the next member that can host, because this device leaves. It
 // reports whether a hand-over is under way. Call it again until it is not.
 func (h *Hosting) Depart() (busy bool) {
-	if !h.s.Raft().IsHost() || h.s.Moving() {
+	if !h.hosts.Raft().IsHost() || h.facts.Moving() {
 		return false
 	}
 	if h.continueHandover() {
 		return true
 	}
-	if _, moving := h.s.Raft().Group().HandingOver(); moving {
+	if _, moving := h.hosts.Raft().Group().HandingOver(); moving {
 		return true
 	}
 	next, any := h.nextInLine()
@@ -29,8 +29,8 @@ func (h *Hosting) Depart() (busy bool) {
 // nextInLine returns the first other member in the succession that can host. One that is being removed
 // would only hand back.
 func (h *Hosting) nextInLine() (next demes.DeviceID, any bool) {
-	for _, d := range h.s.Succession() {
-		if d != h.s.Self() && h.mayVote(d, true) && h.s.Remover(d) == nil {
+	for _, d := range h.peers.Succession() {
+		if d != h.facts.Self() && h.voters.mayVote(d, true) && h.roster.Remover(d) == nil {
 			return d, true
 		}
 	}
@@ -40,24 +40,24 @@ func (h *Hosting) nextInLine() (next demes.DeviceID, any bool) {
 // Handover moves the host to the given member, or to the next in the succession if that
 // is nil. A device that is not host asks the host to do it.
 func (h *Hosting) Handover(to *demes.DeviceID) error {
-	host, known := h.s.CurrentHost()
+	host, known := h.hosts.CurrentHost()
 	switch {
-	case !known || !h.s.State().Live:
+	case !known || !h.facts.State().Live:
 		return demes.Problem(demes.CodeNotHost, "This chat has no host right now", "Try again when it has one. If it has not started yet, the founder has to start it.")
-	case to != nil && h.s.State().Members[*to] == nil:
+	case to != nil && h.facts.State().Members[*to] == nil:
 		return demes.Problem(demes.CodeUnknownMember, "There is no such member", "See who is a member with: demes member list.")
 	case to != nil && *to == host:
 		return nil
-	case to != nil && !h.s.Online(*to):
-		return demes.Problem(demes.CodeUnreachable, h.s.Name(*to)+" is offline", "A host has to be online. Choose somebody else, or try again later.")
+	case to != nil && !h.hosts.Online(*to):
+		return demes.Problem(demes.CodeUnreachable, h.roster.Name(*to)+" is offline", "A host has to be online. Choose somebody else, or try again later.")
 	case to != nil && h.refuseAsHost(*to, host) != nil:
 		return h.refuseAsHost(*to, host)
-	case host != h.s.Self():
+	case host != h.facts.Self():
 		ask := &wire.HandoverAsk{}
 		if to != nil {
 			ask.To = to[:]
 		}
-		h.s.Send(host, &wire.Frame{Kind: &wire.Frame_HandoverAsk{HandoverAsk: ask}})
+		h.peers.Send(host, &wire.Frame{Kind: &wire.Frame_HandoverAsk{HandoverAsk: ask}})
 		return nil
 	}
 	return h.handoverAsHost(to)
@@ -66,41 +66,41 @@ func (h *Hosting) Handover(to *demes.DeviceID) error {
 // handoverAsHost is Handover on the host.
 func (h *Hosting) handoverAsHost(to *demes.DeviceID) error {
 	if to == nil {
-		if next, any := h.nextInLine(); (!any || h.refuseAsHost(next, h.s.Self()) == nil) && h.Depart() {
+		if next, any := h.nextInLine(); (!any || h.refuseAsHost(next, h.facts.Self()) == nil) && h.Depart() {
 			return nil
 		}
 		return demes.Problem(demes.CodeUnreachable, "Nobody can take over now", "Try again when another member is online.")
 	}
-	if !h.mayVote(*to, true) {
-		return demes.Problem(demes.CodeUnreachable, h.s.Name(*to)+" cannot be host now", "This device has just connected, or is still catching up. Try again in a moment.")
+	if !h.voters.mayVote(*to, true) {
+		return demes.Problem(demes.CodeUnreachable, h.roster.Name(*to)+" cannot be host now", "This device has just connected, or is still catching up. Try again in a moment.")
 	}
 	h.startHandover(*to)
-	h.steering.Moved(h.s.Now().Mono)
+	h.steering.Moved(h.facts.Now().Mono)
 	return nil
 }
 
 // StepHandoverAsk moves the host because a member asks for it, at most once in MoveGap
 // (promise L4). The new host has to be connected and able to host.
 func (h *Hosting) StepHandoverAsk(from demes.DeviceID, m *wire.HandoverAsk) error {
-	if !h.s.Raft().IsHost() || !h.s.State().Live || h.movedAt != 0 && h.s.Now().Mono-h.movedAt < MoveGap {
+	if !h.hosts.Raft().IsHost() || !h.facts.State().Live || h.movedAt != 0 && h.facts.Now().Mono-h.movedAt < MoveGap {
 		return nil
 	}
 	var to *demes.DeviceID
 	if d := wire.Device(m.GetTo()); !d.IsZero() {
-		if d == h.s.Self() || h.s.State().Members[d] == nil || !h.s.IsConnected(d) || h.refuseAsHost(d, h.s.Self()) != nil {
+		if d == h.facts.Self() || h.facts.State().Members[d] == nil || !h.peers.IsConnected(d) || h.refuseAsHost(d, h.facts.Self()) != nil {
 			return nil
 		}
 		to = &d
 	}
-	h.movedAt = h.s.Now().Mono
+	h.movedAt = h.facts.Now().Mono
 	return h.handoverAsHost(to)
 }
 
 // startHandover begins a hand-over to a device.
 func (h *Hosting) startHandover(to demes.DeviceID) {
-	h.successor, h.successorAt = to, h.s.Now().Mono
+	h.successor, h.successorAt = to, h.facts.Now().Mono
 	h.continueHandover()
-	h.s.WakeHost(0)
+	h.hosts.WakeHost(0)
 }
 
 // SuccessorWait is how long a host tries to hand over to one device, in ms.
@@ -109,28 +109,28 @@ const SuccessorWait = 5_000
 // continueHandover takes the next step of a hand-over, and reports whether one is under
 // way. The new host gets a vote first. A host that votes alone gives its own vote away.
 func (h *Hosting) continueHandover() bool {
-	g := h.s.Raft().Group()
+	g := h.hosts.Raft().Group()
 	if h.successor.IsZero() {
 		return false
 	}
-	if h.s.Now().Mono-h.successorAt > SuccessorWait || !h.s.SameLine(h.successor) || h.isGoing(h.successor) {
+	if h.facts.Now().Mono-h.successorAt > SuccessorWait || !h.peers.SameLine(h.successor) || h.voters.isGoing(h.successor) {
 		h.successor = demes.DeviceID{}
 		return false
 	}
-	h.s.WakeHost(HandPace)
+	h.hosts.WakeHost(HandPace)
 	if _, moving := g.HandingOver(); moving || g.Changing() {
 		return true
 	}
 	voters := g.Voters()
 	switch {
 	case slices.Contains(voters, h.successor):
-		_ = g.Handover(h.s.Now(), h.successor) // if it still lags, the next look tries again
+		_ = g.Handover(h.facts.Now(), h.successor) // if it still lags, the next look tries again
 		return true
 	case len(voters) > 1:
 		return false // adjustCouncil gives it a vote
-	case !slices.Equal(h.s.State().Council, []demes.DeviceID{h.successor}):
-		return h.announceCouncil([]demes.DeviceID{h.successor})
+	case !slices.Equal(h.facts.State().Council, []demes.DeviceID{h.successor}):
+		return h.voters.announceCouncil([]demes.DeviceID{h.successor})
 	}
-	_ = g.Handover(h.s.Now(), h.successor)
+	_ = g.Handover(h.facts.Now(), h.successor)
 	return true
 }

@@ -6,8 +6,6 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat/hosting"
-	"github.com/demes-chat/demes/internal/chat/keys"
-	"github.com/demes-chat/demes/internal/chat/outbox"
 	"github.com/demes-chat/demes/internal/chat/session/sessiontest"
 	"github.com/demes-chat/demes/internal/ledger/ledgertest"
 	"github.com/demes-chat/demes/internal/wire"
@@ -16,9 +14,9 @@ import (
 // host returns the founder's device, whose term as host has begun.
 func host(s *ledgertest.Script) (*sessiontest.Device, *hosting.Hosting) {
 	d := sessiontest.As(s, s.A[0])
-	h := hosting.New(d.Session, outbox.New(d.Session), d.Keys())
+	h := hosting.New(d.Facts, d.Roster, d.Peers, d.Hosts, d.Reads, d.Session.Turn, d.NewOutbox(), d.Keys())
 	d.Host()
-	h.ProposePending()
+	h.Sequencer().ProposePending()
 	return d, h
 }
 
@@ -30,15 +28,15 @@ func TestHostOrdersAnAnswerAfterItsQuestion(t *testing.T) {
 	draft.After, draft.Lamport = []demes.Mark{{Device: s.A[1].ID, Seq: question.ID.Seq, Hash: question.Hash}}, question.Lamport+1
 	answer := d.Hold(s.Write(s.A[2], draft))
 
-	h.Enqueue(answer)
-	h.Enqueue(question)
-	h.ProposePending()
+	h.Sequencer().Enqueue(answer)
+	h.Sequencer().Enqueue(question)
+	h.Sequencer().ProposePending()
 	want := []demes.EventID{question.ID, answer.ID}
 	if got := d.Proposed(); !slices.Equal(got, want) {
 		t.Fatalf("got the order %v, want %v", got, want)
 	}
-	h.ProposeAgain()
-	if h.ProposePending(); !slices.Equal(d.Proposed(), want) {
+	h.Sequencer().ProposeAgain()
+	if h.Sequencer().ProposePending(); !slices.Equal(d.Proposed(), want) {
 		t.Errorf("after a second look: got %v, want each event once", d.Proposed())
 	}
 }
@@ -50,20 +48,20 @@ func TestCommitWaitsForAVerdictButNotForEver(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	h.Enqueue(d.Hold(commit))
-	if h.ProposePending(); len(d.Proposed()) != 1 {
+	h.Sequencer().Enqueue(d.Hold(commit))
+	if h.Sequencer().ProposePending(); len(d.Proposed()) != 1 {
 		t.Error("the only voter can process the commit, and it was not proposed")
 	}
 
 	d = sessiontest.As(s, s.A[0])
 	d.Host()
 	d.Hold(commit)
-	keyless := hosting.New(d.Session, outbox.New(d.Session), keys.New(d.Session))
-	if keyless.ProposePending(); len(d.Proposed()) != 0 {
+	keyless := hosting.New(d.Facts, d.Roster, d.Peers, d.Hosts, d.Reads, d.Session.Turn, d.NewOutbox(), d.NewKeys())
+	if keyless.Sequencer().ProposePending(); len(d.Proposed()) != 0 {
 		t.Error("no voter has judged the commit, and it was proposed at once")
 	}
 	d.Wait(hosting.JudgeWait)
-	if keyless.ProposePending(); len(d.Proposed()) != 1 {
+	if keyless.Sequencer().ProposePending(); len(d.Proposed()) != 1 {
 		t.Error("a voter that cannot judge stops the chat")
 	}
 }
@@ -73,7 +71,7 @@ func TestCouncilHasOneThreeOrFiveVoters(t *testing.T) {
 		s := sessiontest.Chat(t, people)
 		d, h := host(s)
 		d.Connect(s.A[1:people]...)
-		if got := h.WantedVoters(); len(got) != want || !slices.Contains(got, d.Self()) {
+		if got := h.Voters().WantedVoters(); len(got) != want || !slices.Contains(got, d.Self()) {
 			t.Errorf("%d people are online: got the voters %v, want %d with the host", people, got, want)
 		}
 	}
@@ -85,10 +83,10 @@ func TestStampStaysNearTheMembersClocks(t *testing.T) {
 	d, h := host(s)
 	for _, a := range s.A[1:3] {
 		d.Connect(a)
-		h.StepMarks(a.ID, &wire.Marks{WallMs: s.Now})
+		h.Marks().StepMarks(a.ID, &wire.Marks{WallMs: s.Now})
 	}
 	d.Owner.SetNow(demes.Now{Mono: d.Now().Mono, Wall: s.Now + hour})
-	if ahead := h.Stamp() - s.Now; ahead != hosting.MaxAheadMs {
+	if ahead := h.Sequencer().Stamp() - s.Now; ahead != hosting.MaxAheadMs {
 		t.Errorf("the host's clock jumps by an hour: the stamp is %d ms ahead, want %d", ahead, hosting.MaxAheadMs)
 	}
 }
@@ -96,7 +94,7 @@ func TestStampStaysNearTheMembersClocks(t *testing.T) {
 func TestStatusIsTakenOnlyFromTheHost(t *testing.T) {
 	s := sessiontest.Chat(t, 4)
 	d, far := sessiontest.As(s, s.A[1]), s.A[3].ID
-	h := hosting.New(d.Session, outbox.New(d.Session), d.Keys())
+	h := hosting.New(d.Facts, d.Roster, d.Peers, d.Hosts, d.Reads, d.Session.Turn, d.NewOutbox(), d.Keys())
 	d.Follow(s.A[0], s.A[2])
 	status := &wire.Status{Online: [][]byte{far[:]}}
 

@@ -32,22 +32,22 @@ type verdict struct {
 
 // mayPropose reports whether the host may put an event into the log now. Commits wait
 // for the voters' answers.
-func (h *Hosting) mayPropose(e *demes.Event) bool {
+func (sq *Sequencer) mayPropose(e *demes.Event) bool {
 	if e.Kind != demes.KindCommit {
 		return true
 	}
 	commit := &wire.Commit{}
-	if wire.Unmarshal(e.Payload, commit) != nil || commit.GetEpoch() < h.s.State().Epoch || ledger.IsDeparture(e) {
+	if wire.Unmarshal(e.Payload, commit) != nil || commit.GetEpoch() < sq.facts.State().Epoch || ledger.IsDeparture(e) {
 		return true // it will settle without effect
 	}
-	v := h.verdicts[e.Hash]
-	if v == nil || v.epoch != h.s.State().Epoch || v.untilMs == 0 {
-		v = h.askVoters(e)
+	v := sq.verdicts[e.Hash]
+	if v == nil || v.epoch != sq.facts.State().Epoch || v.untilMs == 0 {
+		v = sq.askVoters(e)
 	}
-	if commit.GetEpoch() > h.s.State().Epoch {
-		return h.s.Now().Mono >= v.untilMs // the commit before it has not settled yet; if it never does, this one is void
+	if commit.GetEpoch() > sq.facts.State().Epoch {
+		return sq.facts.Now().Mono >= v.untilMs // the commit before it has not settled yet; if it never does, this one is void
 	}
-	good, bad, voters := 0, 0, h.s.Raft().Group().Voters()
+	good, bad, voters := 0, 0, sq.hosts.Raft().Group().Voters()
 	for _, d := range voters {
 		if word, said := v.said[d]; said && word {
 			good++
@@ -56,11 +56,11 @@ func (h *Hosting) mayPropose(e *demes.Event) bool {
 		}
 	}
 	switch {
-	case good > len(voters)/2, h.s.Now().Mono >= v.untilMs && bad <= len(voters)/2:
-		return h.canSpare(e, voters, v)
+	case good > len(voters)/2, sq.facts.Now().Mono >= v.untilMs && bad <= len(voters)/2:
+		return sq.canSpare(e, voters, v)
 	case bad > len(voters)/2 && !v.refused:
 		v.refused = true
-		h.s.WakeHost(DutyPace)
+		sq.hosts.WakeHost(DutyPace)
 	}
 	return false
 }
@@ -68,63 +68,63 @@ func (h *Hosting) mayPropose(e *demes.Event) bool {
 // canSpare reports whether the council can do without the voters that a commit removes,
 // because nobody listens to them afterwards. It asks for their replacement, and waits
 // for that until ReplaceWait has passed.
-func (h *Hosting) canSpare(e *demes.Event, voters []demes.DeviceID, v *verdict) bool {
+func (sq *Sequencer) canSpare(e *demes.Event, voters []demes.DeviceID, v *verdict) bool {
 	waits := false
 	for _, d := range voters {
 		if ledger.Removes(e, d) {
-			waits, h.beingRemoved[d] = true, true
+			waits, sq.hosting.beingRemoved[d] = true, true
 		}
 	}
 	// When one of three people is removed, nobody can take that vote, so waiting would not help.
-	irreplaceable := len(voters) == 3 && len(h.s.State().People()) == 3 && slices.ContainsFunc(h.s.RemovalsIn(e), (*wire.Removal).GetPerson)
-	if !waits || irreplaceable || len(h.s.State().Members) == 1 || h.s.Now().Mono >= v.untilMs+ReplaceWait {
+	irreplaceable := len(voters) == 3 && len(sq.facts.State().People()) == 3 && slices.ContainsFunc(sq.roster.RemovalsIn(e), (*wire.Removal).GetPerson)
+	if !waits || irreplaceable || len(sq.facts.State().Members) == 1 || sq.facts.Now().Mono >= v.untilMs+ReplaceWait {
 		return true
 	}
-	h.s.WakeHost(HandPace)
+	sq.hosts.WakeHost(HandPace)
 	return false
 }
 
 // askVoters sends a commit to the voters that may not hold it. Each one that can judge
 // it answers with a Judge frame.
-func (h *Hosting) askVoters(e *demes.Event) *verdict {
-	for hash, old := range h.verdicts {
-		if old.epoch != h.s.State().Epoch {
-			delete(h.verdicts, hash)
+func (sq *Sequencer) askVoters(e *demes.Event) *verdict {
+	for hash, old := range sq.verdicts {
+		if old.epoch != sq.facts.State().Epoch {
+			delete(sq.verdicts, hash)
 		}
 	}
-	v := h.verdicts[e.Hash]
+	v := sq.verdicts[e.Hash]
 	if v == nil {
-		v = h.newVerdict(e.Hash)
+		v = sq.newVerdict(e.Hash)
 	}
-	v.untilMs = h.s.Now().Mono + JudgeWait
-	if good, can := h.keys.CheckCommit(e); can {
-		v.said[h.s.Self()] = good
+	v.untilMs = sq.facts.Now().Mono + JudgeWait
+	if good, can := sq.keys.CheckCommit(e); can {
+		v.said[sq.facts.Self()] = good
 	}
-	for _, d := range h.s.Raft().Group().Voters() {
-		if d != h.s.Self() && h.s.IsConnected(d) && h.s.Peers()[d].Holds()[e.ID.Device] < e.ID.Seq {
-			h.s.SendEvents(d, []*demes.Event{e})
+	for _, d := range sq.hosts.Raft().Group().Voters() {
+		if d != sq.facts.Self() && sq.peers.IsConnected(d) && sq.peers.All()[d].Holds()[e.ID.Device] < e.ID.Seq {
+			sq.peers.SendEvents(d, []*demes.Event{e})
 		}
 	}
-	h.s.WakeHost(JudgeWait)
+	sq.hosts.WakeHost(JudgeWait)
 	return v
 }
 
 // StepJudge takes a voter's answer: whether it could process a commit.
-func (h *Hosting) StepJudge(from demes.DeviceID, m *wire.Judge) error {
+func (sq *Sequencer) StepJudge(from demes.DeviceID, m *wire.Judge) error {
 	event := wire.HashOf(m.GetEvent())
-	v := h.verdicts[event]
+	v := sq.verdicts[event]
 	if v == nil {
-		if !h.s.Raft().IsHost() || len(h.verdicts) >= MaxVerdicts {
+		if !sq.hosts.Raft().IsHost() || len(sq.verdicts) >= MaxVerdicts {
 			return nil
 		}
-		v = h.newVerdict(event)
+		v = sq.newVerdict(event)
 	}
 	v.said[from] = m.GetGood()
 	return nil
 }
 
-func (h *Hosting) newVerdict(event demes.Hash) *verdict {
-	v := &verdict{epoch: h.s.State().Epoch, said: map[demes.DeviceID]bool{}}
-	h.verdicts[event] = v
+func (sq *Sequencer) newVerdict(event demes.Hash) *verdict {
+	v := &verdict{epoch: sq.facts.State().Epoch, said: map[demes.DeviceID]bool{}}
+	sq.verdicts[event] = v
 	return v
 }

@@ -14,8 +14,8 @@ import (
 // that are offline count as unreachable.
 func (h *Hosting) matrix() *centrality.Matrix {
 	var members []centrality.Member
-	for _, d := range demes.SortedDevices(h.s.State().Members) {
-		if m := h.s.State().Members[d]; !m.Leaving && h.isFit(d) {
+	for _, d := range demes.SortedDevices(h.facts.State().Members) {
+		if m := h.facts.State().Members[d]; !m.Leaving && h.isFit(d) {
 			members = append(members, centrality.Member{ID: d, Since: int64(m.SinceIndex), Presence: h.presenceOf(d)})
 		}
 	}
@@ -24,7 +24,7 @@ func (h *Hosting) matrix() *centrality.Matrix {
 		return nil
 	}
 	for pair, r := range h.reports {
-		matrix.Report(pair[0], pair[1], sample(r, h.s.Present(pair[0]) && h.s.Present(pair[1])))
+		matrix.Report(pair[0], pair[1], sample(r, h.peers.Present(pair[0]) && h.peers.Present(pair[1])))
 	}
 	return matrix
 }
@@ -45,41 +45,41 @@ func sample(r *wire.Report, present bool) centrality.Sample {
 // Latency takes this device's own measurement of its connection to another, and reports
 // it to the host. On a link that sleeps, it reports only the first one.
 func (h *Hosting) Latency(to demes.DeviceID, p50Us, p95Us int64, lossPpm uint32, relayed bool) {
-	if h.s.State().Members[to] == nil || h.s.Gone() {
+	if h.facts.State().Members[to] == nil || h.facts.Gone() {
 		return
 	}
-	r := &wire.Report{From: h.s.RawSelf(), To: to[:], P50Us: p50Us, P95Us: p95Us, LossPpm: lossPpm, Relayed: relayed}
-	if host, _ := h.s.CurrentHost(); h.Ping(to) == nil || !h.s.Sleeps(host) {
+	r := &wire.Report{From: h.facts.RawSelf(), To: to[:], P50Us: p50Us, P95Us: p95Us, LossPpm: lossPpm, Relayed: relayed}
+	if host, _ := h.hosts.CurrentHost(); h.Ping(to) == nil || !h.peers.Sleeps(host) {
 		h.TellLatency([]*wire.Report{r})
 	}
 	h.links.Of(to).ping = r
-	h.s.Notify(session.Notice{Kind: session.NoticeLatency})
+	h.out.Notify(session.Notice{Kind: session.NoticeLatency})
 }
 
 // TellLatency sends this device's measurements to the host. Those of a keeper do not count.
 func (h *Hosting) TellLatency(reports []*wire.Report) {
-	host, known := h.s.CurrentHost()
-	if !known || len(reports) == 0 || h.s.IsKeeper() {
+	host, known := h.hosts.CurrentHost()
+	if !known || len(reports) == 0 || h.facts.IsKeeper() {
 		return
 	}
-	if host == h.s.Self() {
-		h.StepLatency(h.s.Self(), &wire.Latency{Reports: reports})
+	if host == h.facts.Self() {
+		h.StepLatency(h.facts.Self(), &wire.Latency{Reports: reports})
 		return
 	}
-	h.s.Send(host, &wire.Frame{Kind: &wire.Frame_Latency{Latency: &wire.Latency{Reports: h.forHost(host, reports)}}})
+	h.peers.Send(host, &wire.Frame{Kind: &wire.Frame_Latency{Latency: &wire.Latency{Reports: h.forHost(host, reports)}}})
 }
 
 // Woke catches up on the reports that were not sent while a device slept. It may be this one.
 func (h *Hosting) Woke(d demes.DeviceID) {
 	h.matrixSent = false
-	if host, _ := h.s.CurrentHost(); d == host || d == h.s.Self() {
+	if host, _ := h.hosts.CurrentHost(); d == host || d == h.facts.Self() {
 		h.TellLatency(h.OwnReports())
 	}
 }
 
 // OwnReports returns this device's newest measurement of each connection.
 func (h *Hosting) OwnReports() (out []*wire.Report) {
-	for _, d := range h.s.ConnectedMembers() {
+	for _, d := range h.peers.ConnectedMembers() {
 		if r := h.Ping(d); r != nil {
 			out = append(out, r)
 		}
@@ -97,12 +97,12 @@ func (h *Hosting) ApartAt() int64 { return h.apartAt }
 // TellApart tells the host which members are online, but no longer connected to this device.
 func (h *Hosting) TellApart() {
 	var reports []*wire.Report
-	for _, d := range demes.SortedDevices(h.s.State().Members) {
-		if p := h.s.Peers()[d]; p != nil && !p.Connected() && p.LostAt() != 0 && h.s.Now().Mono >= p.LostAt()+apartAfter && h.s.Online(d) {
-			reports = append(reports, &wire.Report{From: h.s.RawSelf(), To: d[:], Unreachable: true})
+	for _, d := range demes.SortedDevices(h.facts.State().Members) {
+		if p := h.peers.All()[d]; p != nil && !p.Connected() && p.LostAt() != 0 && h.facts.Now().Mono >= p.LostAt()+apartAfter && h.hosts.Online(d) {
+			reports = append(reports, &wire.Report{From: h.facts.RawSelf(), To: d[:], Unreachable: true})
 		}
 	}
-	if h.TellLatency(reports); h.s.Now().Mono >= h.apartAt {
+	if h.TellLatency(reports); h.facts.Now().Mono >= h.apartAt {
 		h.apartAt = 0
 	}
 }
@@ -117,7 +117,7 @@ func (h *Hosting) StepLatency(from demes.DeviceID, m *wire.Latency) {
 	news := false
 	for _, r := range m.GetReports() {
 		to := wire.Device(r.GetTo())
-		if wire.Device(r.GetFrom()) != from || h.s.State().Members[to] == nil || to == from {
+		if wire.Device(r.GetFrom()) != from || h.facts.State().Members[to] == nil || to == from {
 			continue
 		}
 		pair := [2]demes.DeviceID{from, to}
@@ -134,8 +134,8 @@ func (h *Hosting) StepLatency(from demes.DeviceID, m *wire.Latency) {
 		h.dirty, news = true, true
 	}
 	if news {
-		h.s.WakeHost(h.s.Calm(50))
-		h.s.Notify(session.Notice{Kind: session.NoticeLatency})
+		h.hosts.WakeHost(h.facts.Calm(50))
+		h.out.Notify(session.Notice{Kind: session.NoticeLatency})
 	}
 }
 
@@ -144,9 +144,9 @@ func (h *Hosting) noteChange(old, r *wire.Report) {
 	switch {
 	case old == nil || old.GetUnreachable() != r.GetUnreachable():
 		h.urgent = true
-	case h.s.State().Live && h.HasOpened() && sample(r, true).IsMarked(sample(old, true)):
+	case h.facts.State().Live && h.HasOpened() && sample(r, true).IsMarked(sample(old, true)):
 		h.survey.marked = true
-		if h.s.Config().Planted.Has(planted.Mixed) {
+		if h.facts.Config().Planted.Has(planted.Mixed) {
 			h.survey.marked, h.urgent = false, true
 		}
 	}
@@ -161,8 +161,8 @@ const newFor = 30_000
 // and each time that is an entry of the log.
 func (h *Hosting) isNews(pair [2]demes.DeviceID, r *wire.Report) bool {
 	old, since := h.reports[pair], h.hostSince
-	if p := h.s.Peers()[pair[0]]; p != nil {
+	if p := h.peers.All()[pair[0]]; p != nil {
 		since = max(since, p.Since())
 	}
-	return old == nil || h.isAsked(pair) || !h.s.State().Live || h.s.Now().Mono < since+newFor || sample(r, true).Differs(sample(old, true))
+	return old == nil || h.isAsked(pair) || !h.facts.State().Live || h.facts.Now().Mono < since+newFor || sample(r, true).Differs(sample(old, true))
 }

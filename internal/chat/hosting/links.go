@@ -17,31 +17,31 @@ type link struct {
 // Connected notes a new connection to a device.
 func (h *Hosting) Connected(d demes.DeviceID) {
 	h.links.Of(d).clock = 0 // Mono stands still while a computer sleeps
-	if d == h.s.Raft().Host() {
-		h.TellMarksAgain() // it has forgotten this device's clock too
+	if d == h.hosts.Raft().Host() {
+		h.marks.TellMarksAgain() // it has forgotten this device's clock too
 	}
-	if h.s.Gone() || !h.s.State().Includes(d) {
+	if h.facts.Gone() || !h.facts.State().Includes(d) {
 		return
 	}
-	if h.s.State().IsMember(d) {
+	if h.facts.State().IsMember(d) {
 		h.dirty, h.urgent = true, true
 	}
 	h.OnlineChanged()
-	h.s.WakeHost(h.s.Calm(50))
+	h.hosts.WakeHost(h.facts.Calm(50))
 }
 
 // Disconnected notes that the connection to a device is lost.
 func (h *Hosting) Disconnected(d demes.DeviceID) {
 	l := h.links.Of(d)
 	l.ping, l.flaps = nil, l.flaps+1
-	if h.s.Gone() || !h.s.State().Includes(d) {
+	if h.facts.Gone() || !h.facts.State().Includes(d) {
 		return
 	}
-	if h.s.State().IsMember(d) {
-		h.dirty, h.apartAt = true, h.s.Now().Mono+apartAfter
+	if h.facts.State().IsMember(d) {
+		h.dirty, h.apartAt = true, h.facts.Now().Mono+apartAfter
 	}
 	h.OnlineChanged()
-	h.s.WakeHost(h.s.Calm(50))
+	h.hosts.WakeHost(h.facts.Calm(50))
 }
 
 // OnlineChanged notes that the next status has something new to say about who is online.
@@ -55,8 +55,8 @@ func (h *Hosting) Ping(d demes.DeviceID) *wire.Report { return h.links.Get(d).pi
 func (h *Hosting) MembersChanged() {
 	clear(h.beingRemoved)
 	maps.DeleteFunc(h.reports, func(pair [2]demes.DeviceID, _ *wire.Report) bool {
-		return !h.s.State().IsMember(pair[0]) || !h.s.State().IsMember(pair[1])
+		return !h.facts.State().IsMember(pair[0]) || !h.facts.State().IsMember(pair[1])
 	})
 	h.dirty = true
-	h.s.WakeHost(h.s.Calm(50))
+	h.hosts.WakeHost(h.facts.Calm(50))
 }

@@ -23,26 +23,28 @@ const (
 )
 
 // HasOpened reports whether this device hosts and has proposed its host record.
-func (h *Hosting) HasOpened() bool { return h.s.Raft().IsHost() && !h.s.Moving() && h.term != 0 }
+func (h *Hosting) HasOpened() bool {
+	return h.hosts.Raft().IsHost() && !h.facts.Moving() && h.term != 0
+}
 
 // SteerCouncil does what is due for a host: it starts the chat, replaces voters, and
 // moves the host to a better place. DutyAt says when to call it again.
 func (h *Hosting) SteerCouncil() {
-	if !h.s.State().Live {
+	if !h.facts.State().Live {
 		h.startWhenMeasured()
 	}
-	me := h.s.State().Members[h.s.Self()]
-	if h.outbox.Left() || me != nil && me.Leaving || h.beingRemoved[h.s.Self()] {
+	me := h.facts.State().Members[h.facts.Self()]
+	if h.outbox.Left() || me != nil && me.Leaving || h.beingRemoved[h.facts.Self()] {
 		h.Depart()
-	} else if h.s.State().Live {
+	} else if h.facts.State().Live {
 		h.yield()
 	}
-	switch founder := h.s.State().Founder; {
-	case h.continueHandover() || h.adjustCouncil():
-	case h.s.State().Live:
+	switch founder := h.facts.State().Founder; {
+	case h.continueHandover() || h.voters.adjustCouncil():
+	case h.facts.State().Live:
 		h.switchRules()
 		h.steerHost()
-	case founder != h.s.Self() && h.s.SameLine(founder) && !h.isGoing(founder):
+	case founder != h.facts.Self() && h.peers.SameLine(founder) && !h.voters.isGoing(founder):
 		_ = h.handoverAsHost(&founder) // it starts the chat only as host; if this fails, the next duty tries again
 	}
 }
@@ -53,24 +55,24 @@ func (h *Hosting) Plan() {
 	if h.measure(); !h.dirty || h.survey.isMixed() {
 		return
 	}
-	if left := h.planAt + h.s.Calm(PlanPace) - h.s.Now().Mono; left > 0 && h.planAt != 0 {
-		h.s.WakeHost(left)
+	if left := h.planAt + h.facts.Calm(PlanPace) - h.facts.Now().Mono; left > 0 && h.planAt != 0 {
+		h.hosts.WakeHost(left)
 		return
 	}
-	h.dirty, h.planAt = false, h.s.Now().Mono
+	h.dirty, h.planAt = false, h.facts.Now().Mono
 	ranks := h.rank()
-	if !planChanged(h.s.State().Plan, ranks) {
+	if !planChanged(h.facts.State().Plan, ranks) {
 		return
 	}
 	if h.planWaits = h.sparesSleepers(ranks); h.planWaits {
 		return
 	}
-	if !h.proposeRecord(&wire.RecordBody{Kind: &wire.RecordBody_Plan{Plan: &wire.PlanRecord{Ranks: ledger.PutRanks(ranks)}}}) {
+	if !h.sequencer.proposeRecord(&wire.RecordBody{Kind: &wire.RecordBody_Plan{Plan: &wire.PlanRecord{Ranks: ledger.PutRanks(ranks)}}}) {
 		h.dirty = true
-		h.s.WakeHost(PlanPace)
+		h.hosts.WakeHost(PlanPace)
 		return
 	}
-	h.planned = planned{term: h.term, position: h.s.State().Position}
+	h.planned = planned{term: h.term, position: h.facts.State().Position}
 }
 
 // rank returns the succession by the newest measurements. Members without any have the
@@ -89,12 +91,12 @@ func (h *Hosting) rank() []ledger.Rank {
 	var out []ledger.Rank
 	for _, r := range matrix.Routes().Succession() {
 		d, score := demes.DeviceID(r.ID), int64(-1)
-		if measured[d] || len(h.s.State().Members) == 1 {
+		if measured[d] || len(h.facts.State().Members) == 1 {
 			score = int64(math.Round(r.ScoreMs * 1000))
 		}
 		out = append(out, ledger.Rank{Device: d, ScoreUs: score})
 	}
-	for _, d := range h.s.State().Succession() {
+	for _, d := range h.facts.State().Succession() {
 		if !h.isFit(d) {
 			out = append(out, ledger.Rank{Device: d, ScoreUs: -1})
 		}
@@ -127,7 +129,7 @@ func (h *Hosting) steerHost() {
 		h.urgent = false
 		h.steering.Changed()
 	}
-	if h.survey.isMixed() || !h.isFit(h.s.Self()) {
+	if h.survey.isMixed() || !h.isFit(h.facts.Self()) {
 		return
 	}
 	matrix := h.matrix()
@@ -136,20 +138,20 @@ func (h *Hosting) steerHost() {
 	}
 	for _, r := range matrix.Routes().Succession() {
 		d := demes.DeviceID(r.ID)
-		if d == h.s.Self() || h.mayVote(d, false) {
+		if d == h.facts.Self() || h.voters.mayVote(d, false) {
 			ranks = append(ranks, r)
 		}
 	}
 	if len(ranks) < 2 {
 		return
 	}
-	switch to, advice := h.steering.Advise(h.s.Now().Mono, h.s.Self(), ranks); advice {
+	switch to, advice := h.steering.Advise(h.facts.Now().Mono, h.facts.Self(), ranks); advice {
 	case centrality.Survey:
 		h.startSurvey()
 	case centrality.Move:
 		h.startHandover(to)
 	}
 	if h.steering.HasRivals() {
-		h.s.WakeHost(h.steering.NextLook(h.s.Now().Mono))
+		h.hosts.WakeHost(h.steering.NextLook(h.facts.Now().Mono))
 	}
 }

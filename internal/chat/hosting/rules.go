@@ -19,35 +19,35 @@ const (
 // switchRules proposes the newest rules that all devices know, except for those that have been away for
 // HoldBack (docs/protocol.md#rules).
 func (h *Hosting) switchRules() {
-	rules := h.s.Config().Rules
-	if rules <= h.s.Needs() || !h.s.State().IsMember(h.s.Self()) {
+	rules := h.facts.Config().Rules
+	if rules <= h.facts.Needs() || !h.facts.State().IsMember(h.facts.Self()) {
 		return
 	}
-	for _, d := range slices.Concat(h.s.State().Succession(), demes.SortedDevices(h.s.State().Keepers)) {
-		v, _ := h.s.VersionOf(d)
-		if known := wire.RulesOr(v.Rules); d != h.s.Self() && known < rules && !h.isLongAway(d) && !h.s.Config().Planted.Has(planted.Impatient) {
+	for _, d := range slices.Concat(h.facts.State().Succession(), demes.SortedDevices(h.facts.State().Keepers)) {
+		v, _ := h.peers.VersionOf(d)
+		if known := wire.RulesOr(v.Rules); d != h.facts.Self() && known < rules && !h.isLongAway(d) && !h.facts.Config().Planted.Has(planted.Impatient) {
 			rules = known
 		}
 	}
-	if rules <= h.s.Needs() {
+	if rules <= h.facts.Needs() {
 		return
 	}
-	h.s.WakeHost(DutyPace)
-	if h.rulesAt == 0 || h.s.Now().Mono-h.rulesAt >= DutyPace {
-		h.rulesAt = h.s.Now().Mono
-		h.proposeRecord(&wire.RecordBody{Kind: &wire.RecordBody_Rules{Rules: &wire.RulesRecord{Rules: rules}}})
+	h.hosts.WakeHost(DutyPace)
+	if h.rulesAt == 0 || h.facts.Now().Mono-h.rulesAt >= DutyPace {
+		h.rulesAt = h.facts.Now().Mono
+		h.sequencer.proposeRecord(&wire.RecordBody{Kind: &wire.RecordBody_Rules{Rules: &wire.RulesRecord{Rules: rules}}})
 	}
 }
 
 // isLongAway reports whether there has been no sign of a device for HoldBack. A member that is in use
 // renews its keys every week, so the log shows it even if this device has never been online with it.
 func (h *Hosting) isLongAway(d demes.DeviceID) bool {
-	p := h.s.Peer(d)
-	if p.Connected() || p.LostAt() != 0 && h.s.Now().Mono-p.LostAt() < HoldBack || h.s.State().LogMs-h.lastSign(d) < HoldBack {
+	p := h.peers.Peer(d)
+	if p.Connected() || p.LostAt() != 0 && h.facts.Now().Mono-p.LostAt() < HoldBack || h.facts.State().LogMs-h.lastSign(d) < HoldBack {
 		return false
 	}
-	if left := h.hostSince + arriveWithin - h.s.Now().Mono; left > 0 {
-		h.s.WakeHost(left)
+	if left := h.hostSince + arriveWithin - h.facts.Now().Mono; left > 0 {
+		h.hosts.WakeHost(left)
 		return false
 	}
 	return true
@@ -55,15 +55,15 @@ func (h *Hosting) isLongAway(d demes.DeviceID) bool {
 
 // lastSign returns the log time at which a device was last known to be in use.
 func (h *Hosting) lastSign(d demes.DeviceID) int64 {
-	v, _ := h.s.VersionOf(d)
-	at := max(v.SeenMs, h.s.State().Members[h.s.Self()].SinceMs) // of the time before, this device knows nothing
-	m := h.s.State().Members[d]
+	v, _ := h.peers.VersionOf(d)
+	at := max(v.SeenMs, h.facts.State().Members[h.facts.Self()].SinceMs) // of the time before, this device knows nothing
+	m := h.facts.State().Members[d]
 	if m == nil {
 		return at
 	}
-	entry, _, err := h.s.Store().Event(h.s.ChatID(), demes.EventID{Device: d, Seq: m.LastSeq})
+	entry, _, err := h.facts.Store().Event(h.facts.ChatID(), demes.EventID{Device: d, Seq: m.LastSeq})
 	if err != nil {
-		return h.s.State().LogMs // in doubt, it is in use
+		return h.facts.State().LogMs // in doubt, it is in use
 	}
 	return max(at, m.SinceMs, entry.LogMs)
 }

@@ -15,29 +15,29 @@ type start struct{ wanted, at int64 }
 // Start ends the lobby: the chat starts once the connections between its members have
 // been measured. Only the founder can start it.
 func (h *Hosting) Start() error {
-	if h.s.Phase() != demes.PhaseLobby || h.s.State().Live {
+	if h.facts.Phase() != demes.PhaseLobby || h.facts.State().Live {
 		return demes.Problem(demes.CodeWrongPhase, "The chat has already started", "You can write messages now.")
 	}
-	if h.s.Self() != h.s.State().Founder {
+	if h.facts.Self() != h.facts.State().Founder {
 		return demes.Problem(demes.CodeNotAllowed, "Only the founder can start the chat",
-			"Ask "+h.s.Name(h.s.State().Founder)+" to press Start chat.")
+			"Ask "+h.roster.Name(h.facts.State().Founder)+" to press Start chat.")
 	}
 	if h.starting.wanted == 0 {
-		h.starting.wanted = h.s.Now().Mono
+		h.starting.wanted = h.facts.Now().Mono
 	}
 	h.dirty, h.planAt = true, 0 // the succession comes first, and does not wait for its pace
-	h.s.WakeHost(0)
+	h.hosts.WakeHost(0)
 	return nil
 }
 
 // startWhenMeasured writes the start event once every pair of members is measured, or
 // StartWait has passed.
 func (h *Hosting) startWhenMeasured() {
-	if h.starting.wanted == 0 || h.starting.at != 0 || h.outbox.LastSeq() > h.s.State().Members[h.s.Self()].LastSeq {
+	if h.starting.wanted == 0 || h.starting.at != 0 || h.outbox.LastSeq() > h.facts.State().Members[h.facts.Self()].LastSeq {
 		return
 	}
-	if !h.measured() && h.s.Now().Mono-h.starting.wanted < StartWait || h.dirty {
-		h.s.WakeHost(50)
+	if !h.measured() && h.facts.Now().Mono-h.starting.wanted < StartWait || h.dirty {
+		h.hosts.WakeHost(50)
 		return
 	}
 	_, _ = h.outbox.Submit(demes.KindStart, wire.Marshal(&wire.Start{}), "")
@@ -51,7 +51,7 @@ func (h *Hosting) measured() bool {
 
 // eachPair reports whether something holds for every ordered pair of present members.
 func (h *Hosting) eachPair(holds func(pair [2]demes.DeviceID) bool) bool {
-	there := append(h.s.ConnectedMembers(), h.s.Self())
+	there := append(h.peers.ConnectedMembers(), h.facts.Self())
 	for _, from := range there {
 		for _, to := range there {
 			if from != to && !holds([2]demes.DeviceID{from, to}) {
@@ -64,6 +64,6 @@ func (h *Hosting) eachPair(holds func(pair [2]demes.DeviceID) bool) bool {
 
 // Started notes that the start has settled.
 func (h *Hosting) Started() {
-	h.starting.at, h.urgent = h.s.Now().Mono, true
-	h.s.WakeHost(0) // a founder alone has nobody whose word would
+	h.starting.at, h.urgent = h.facts.Now().Mono, true
+	h.hosts.WakeHost(0) // a founder alone has nobody whose word would
 }

@@ -16,14 +16,14 @@ const marksWait = 250
 func (h *Hosting) Settled() {
 	h.resumePlan()
 	if h.statusSent {
-		h.statusSent, h.statusAt = false, max(h.statusAt, h.s.Now().Mono+marksWait)
+		h.statusSent, h.statusAt = false, max(h.statusAt, h.facts.Now().Mono+marksWait)
 	}
 }
 
 // StatusAt returns when TellStatus has something to do, in Mono ms; 0: it has not.
 func (h *Hosting) StatusAt() int64 {
 	switch {
-	case !h.s.Raft().IsHost():
+	case !h.hosts.Raft().IsHost():
 		return 0
 	case !h.statusSent || h.sleepNews:
 		return max(h.statusAt, 1)
@@ -43,43 +43,43 @@ func (h *Hosting) SleepChanged() {
 // TellStatus sends everybody the host's view of the chat, when it has changed: who is
 // online, how far each member is, the latency matrix, and the host's signed head.
 func (h *Hosting) TellStatus() {
-	if at := h.StatusAt(); at == 0 || h.s.Now().Mono < at {
+	if at := h.StatusAt(); at == 0 || h.facts.Now().Mono < at {
 		return
 	}
 	forSleepers := !h.statusSent
 	h.sleepNews = false
-	h.statusSent = len(h.s.State().Keepers) == 0 || h.s.Log().Safe() == h.s.State().Head // a keeper needs the last head, too
-	h.statusAt = h.s.Now().Mono + h.s.Calm(h.s.Config().Timing.Status)
-	status := &wire.Status{Term: h.s.HostTerm(), Online: [][]byte{h.s.RawSelf()}}
-	if (len(h.s.State().Council) > 1 || len(h.s.State().Keepers) > 0) && h.s.Log().Safe().Line == h.s.State().Head.Line {
-		status.Head = wire.SealHead(h.s.Config().Key, h.s.ChatID(), h.s.Log().Safe())
+	h.statusSent = len(h.facts.State().Keepers) == 0 || h.facts.Log().Safe() == h.facts.State().Head // a keeper needs the last head, too
+	h.statusAt = h.facts.Now().Mono + h.facts.Calm(h.facts.Config().Timing.Status)
+	status := &wire.Status{Term: h.hosts.HostTerm(), Online: [][]byte{h.facts.RawSelf()}}
+	if (len(h.facts.State().Council) > 1 || len(h.facts.State().Keepers) > 0) && h.facts.Log().Safe().Line == h.facts.State().Head.Line {
+		status.Head = wire.SealHead(h.facts.Config().Key, h.facts.ChatID(), h.facts.Log().Safe())
 	}
-	status.Held = append(status.Held, &wire.Held{Device: h.s.RawSelf(), Held: h.s.State().Position, Read: h.outbox.Receipt(), Unseen: h.s.UnseenOf(h.s.Self())})
-	for _, d := range demes.SortedDevices(h.s.Peers()) {
-		if d == h.s.Self() || !h.s.State().Includes(d) {
+	status.Held = append(status.Held, &wire.Held{Device: h.facts.RawSelf(), Held: h.facts.State().Position, Read: h.outbox.ReadMarks().Receipt(), Unseen: h.reads.UnseenOf(h.facts.Self())})
+	for _, d := range demes.SortedDevices(h.peers.All()) {
+		if d == h.facts.Self() || !h.facts.State().Includes(d) {
 			continue
 		}
-		p := h.s.Peers()[d]
+		p := h.peers.All()[d]
 		if p.Connected() && !p.Silent() {
 			status.Online = append(status.Online, d[:])
 		}
-		if h.s.State().IsMember(d) {
-			status.Held = append(status.Held, &wire.Held{Device: d[:], Held: h.s.HeldBy(d), Read: h.s.ReadBy(d), Unseen: h.s.UnseenOf(d)})
+		if h.facts.State().IsMember(d) {
+			status.Held = append(status.Held, &wire.Held{Device: d[:], Held: h.reads.HeldBy(d), Read: h.reads.ReadBy(d), Unseen: h.reads.UnseenOf(d)})
 		}
 	}
 	for _, raw := range status.Online {
-		if h.s.IsAsleep(wire.Device(raw)) {
+		if h.hosts.IsAsleep(wire.Device(raw)) {
 			status.Asleep = append(status.Asleep, raw)
 		}
 	}
-	if !h.matrixSent && h.s.Now().Mono >= h.matrixAt {
+	if !h.matrixSent && h.facts.Now().Mono >= h.matrixAt {
 		h.matrixSent, status.Reports = true, h.shownMatrix()
-		if h.s.State().Live || h.IsLarge() { // people in a lobby watch it
-			h.matrixAt = h.s.Now().Mono + h.s.Calm(MatrixPace)
+		if h.facts.State().Live || h.IsLarge() { // people in a lobby watch it
+			h.matrixAt = h.facts.Now().Mono + h.facts.Calm(MatrixPace)
 		}
 	}
-	for _, d := range h.s.ConnectedPeers() {
-		if forSleepers || !h.s.IsAsleep(d) {
+	for _, d := range h.peers.ConnectedPeers() {
+		if forSleepers || !h.hosts.IsAsleep(d) {
 			h.sendStatus(d, status)
 		}
 	}
@@ -87,19 +87,19 @@ func (h *Hosting) TellStatus() {
 
 // sendStatus sends the status to one device. Only members learn who has read what.
 func (h *Hosting) sendStatus(to demes.DeviceID, status *wire.Status) {
-	if !h.s.State().IsMember(to) {
+	if !h.facts.State().IsMember(to) {
 		status = proto.CloneOf(status)
 		for _, one := range status.GetHeld() {
 			one.Read = 0
 		}
 	}
-	h.s.Send(to, &wire.Frame{Kind: &wire.Frame_Status{Status: status}})
+	h.peers.Send(to, &wire.Frame{Kind: &wire.Frame_Status{Status: status}})
 }
 
 // SignLast sends the host's last signed head before this device disconnects. With it, a
 // keeper can prove the order to members who come later.
 func (h *Hosting) SignLast() {
-	if len(h.s.State().Keepers) > 0 {
+	if len(h.facts.State().Keepers) > 0 {
 		h.statusSent, h.statusAt = false, 0
 		h.TellStatus()
 	}
@@ -107,18 +107,18 @@ func (h *Hosting) SignLast() {
 
 // IsLarge reports whether the chat has so many members that not every pair of them is
 // measured and shown.
-func (h *Hosting) IsLarge() bool { return len(h.s.State().Members) > MatrixShown }
+func (h *Hosting) IsLarge() bool { return len(h.facts.State().Members) > MatrixShown }
 
 // isShown reports whether everybody gets the reports of a pair: of all pairs in small chats, in
 // large ones only of those with the host.
 func (h *Hosting) isShown(from, to demes.DeviceID) bool {
-	return !h.IsLarge() || from == h.s.Self() || to == h.s.Self()
+	return !h.IsLarge() || from == h.facts.Self() || to == h.facts.Self()
 }
 
 // shownMatrix returns the reports that everybody gets.
 func (h *Hosting) shownMatrix() (out []*wire.Report) {
-	for _, from := range demes.SortedDevices(h.s.State().Members) {
-		for _, to := range demes.SortedDevices(h.s.State().Members) {
+	for _, from := range demes.SortedDevices(h.facts.State().Members) {
+		for _, to := range demes.SortedDevices(h.facts.State().Members) {
 			if r := h.reports[[2]demes.DeviceID{from, to}]; r != nil && h.isShown(from, to) {
 				out = append(out, r)
 			}
@@ -129,23 +129,23 @@ func (h *Hosting) shownMatrix() (out []*wire.Report) {
 
 // StepStatus takes the host's status. It reports false if the sender is not the host.
 func (h *Hosting) StepStatus(from demes.DeviceID, m *wire.Status) (takes bool) {
-	if host, known := h.s.CurrentHost(); !known || host != from || len(m.GetReports()) > MaxReports {
+	if host, known := h.hosts.CurrentHost(); !known || host != from || len(m.GetReports()) > MaxReports {
 		return false
 	}
-	h.s.NoteOnline(m.GetOnline())
-	h.s.NoteAsleep(m.GetAsleep())
+	h.hosts.NoteOnline(m.GetOnline())
+	h.hosts.NoteAsleep(m.GetAsleep())
 	for _, one := range m.GetHeld() {
-		h.s.NoteMarks(wire.Device(one.GetDevice()), one.GetHeld(), one.GetRead())
-		h.s.NoteUnseen(wire.Device(one.GetDevice()), one.GetUnseen())
+		h.reads.NoteMarks(wire.Device(one.GetDevice()), one.GetHeld(), one.GetRead())
+		h.reads.NoteUnseen(wire.Device(one.GetDevice()), one.GetUnseen())
 	}
 	for _, r := range m.GetReports() {
 		pair := [2]demes.DeviceID{wire.Device(r.GetFrom()), wire.Device(r.GetTo())}
 		known := h.reports[pair] != nil || len(h.reports) < MaxReports
-		if known && h.s.State().Members[pair[0]] != nil && h.s.State().Members[pair[1]] != nil {
+		if known && h.facts.State().Members[pair[0]] != nil && h.facts.State().Members[pair[1]] != nil {
 			h.reports[pair] = r
 		}
 	}
-	h.s.Notify(session.Notice{Kind: session.NoticeMembers})
+	h.out.Notify(session.Notice{Kind: session.NoticeMembers})
 	return true
 }
 
@@ -153,12 +153,12 @@ func (h *Hosting) StepStatus(from demes.DeviceID, m *wire.Status) (takes bool) {
 // large chat only the rows of the host and of this device are not empty.
 func (h *Hosting) LatencyView() demes.LatencyView {
 	v := demes.LatencyView{Devices: []string{}, RTTms: [][]*float64{}}
-	all := demes.SortedDevices(h.s.State().Members)
-	host, _ := h.s.CurrentHost()
+	all := demes.SortedDevices(h.facts.State().Members)
+	host, _ := h.hosts.CurrentHost()
 	for _, from := range all {
 		v.Devices = append(v.Devices, from.String())
 		row := []*float64{}
-		if !h.IsLarge() || from == host || from == h.s.Self() {
+		if !h.IsLarge() || from == host || from == h.facts.Self() {
 			row = h.latencyRow(from, all)
 		}
 		v.RTTms = append(v.RTTms, row)
@@ -189,7 +189,7 @@ func (h *Hosting) RoundTripUs(from, to demes.DeviceID) int64 {
 
 // reported returns the newest report for a pair, this device's own first; nil: none.
 func (h *Hosting) reported(from, to demes.DeviceID) *wire.Report {
-	if own := h.Ping(to); from == h.s.Self() && own != nil {
+	if own := h.Ping(to); from == h.facts.Self() && own != nil {
 		return own
 	}
 	return h.reports[[2]demes.DeviceID{from, to}]

@@ -40,19 +40,19 @@ func (h *Hosting) startSurvey() {
 	if h.survey.marked {
 		h.survey.round++
 	}
-	h.survey.at, h.survey.fresh, h.survey.marked = h.s.Now().Mono, map[[2]demes.DeviceID]bool{}, false
+	h.survey.at, h.survey.fresh, h.survey.marked = h.facts.Now().Mono, map[[2]demes.DeviceID]bool{}, false
 	h.survey.asked++
-	for _, d := range h.s.ConnectedMembers() {
+	for _, d := range h.peers.ConnectedMembers() {
 		if h.isFit(d) {
-			h.s.Send(d, &wire.Frame{Kind: &wire.Frame_Latency{Latency: &wire.Latency{}}})
+			h.peers.Send(d, &wire.Frame{Kind: &wire.Frame_Latency{Latency: &wire.Latency{}}})
 		}
 	}
-	h.s.WakeHost(connectWait)
+	h.hosts.WakeHost(connectWait)
 }
 
 // stepSurvey takes the host's wish for a survey.
 func (h *Hosting) stepSurvey(from demes.DeviceID) {
-	if host, known := h.s.CurrentHost(); known && host == from {
+	if host, known := h.hosts.CurrentHost(); known && host == from {
 		h.survey.asked++
 		h.TellApart()
 	}
@@ -70,20 +70,20 @@ func (h *Hosting) isAsked(pair [2]demes.DeviceID) bool {
 
 // noteSurveyed notes that a pair was reported, if a survey is under way.
 func (h *Hosting) noteSurveyed(pair [2]demes.DeviceID) {
-	if h.isAsked(pair) && h.s.Now().Mono-h.survey.at >= answerLeast {
+	if h.isAsked(pair) && h.facts.Now().Mono-h.survey.at >= answerLeast {
 		h.survey.fresh[pair] = true
 	}
 }
 
 // near reports whether a pair has to be measured: both are fit, and in a large chat one of them votes.
 func (h *Hosting) near(pair [2]demes.DeviceID) bool {
-	return h.isFit(pair[0]) && h.isFit(pair[1]) && (!h.IsLarge() || h.s.State().Votes(pair[0]) || h.s.State().Votes(pair[1]))
+	return h.isFit(pair[0]) && h.isFit(pair[1]) && (!h.IsLarge() || h.facts.State().Votes(pair[0]) || h.facts.State().Votes(pair[1]))
 }
 
 // measure begins and ends surveys.
 func (h *Hosting) measure() {
 	s := &h.survey
-	age, gap := h.s.Now().Mono-s.at, h.s.Calm(surveyGap)
+	age, gap := h.facts.Now().Mono-s.at, h.facts.Calm(surveyGap)
 	underWay := s.fresh != nil
 	switch complete := underWay && h.eachPair(h.hasAnswered); {
 	case complete && s.marked && s.round < maxRounds:
@@ -94,11 +94,11 @@ func (h *Hosting) measure() {
 	case underWay && age >= centrality.SurveyMs:
 		h.endSurvey()
 	case underWay && age < connectWait:
-		h.s.WakeHost(connectWait - age)
+		h.hosts.WakeHost(connectWait - age)
 	case underWay:
-		h.s.WakeHost(centrality.SurveyMs - age)
+		h.hosts.WakeHost(centrality.SurveyMs - age)
 	case s.marked && s.at != 0 && age < gap:
-		h.s.WakeHost(gap - age)
+		h.hosts.WakeHost(gap - age)
 	case s.marked:
 		h.startSurvey()
 	}
@@ -107,7 +107,7 @@ func (h *Hosting) measure() {
 // hasAnswered reports whether the survey need not wait for a pair any longer.
 func (h *Hosting) hasAnswered(pair [2]demes.DeviceID) bool {
 	r := h.reports[pair]
-	isApart := (r == nil || r.GetUnreachable()) && h.s.Now().Mono-h.survey.at >= connectWait
+	isApart := (r == nil || r.GetUnreachable()) && h.facts.Now().Mono-h.survey.at >= connectWait
 	return h.survey.fresh[pair] || isApart || !h.near(pair)
 }
 

@@ -19,20 +19,20 @@ const (
 )
 
 // AllowRejoin lets a member without keys make an external commit soon, if this device is host.
-func (h *Hosting) AllowRejoin(d demes.DeviceID) {
-	if m := h.s.State().Members[d]; m != nil && !m.Leaving {
-		h.endWait(m.Rejoined, ledger.RejoinGap)
+func (sq *Sequencer) AllowRejoin(d demes.DeviceID) {
+	if m := sq.facts.State().Members[d]; m != nil && !m.Leaving {
+		sq.endWait(m.Rejoined, ledger.RejoinGap)
 	}
 }
 
 // MustOutdate reports whether this host has to make a commit, so that one which the voters refuse
 // becomes void and can settle.
-func (h *Hosting) MustOutdate() bool {
-	for _, d := range demes.SortedDevices(h.s.Pending().Commits) {
-		commit := h.s.Pending().Get(demes.EventID{Device: d, Seq: h.s.Pending().Commits[d]})
-		if v := h.verdicts[commit.Hash]; v != nil && v.refused && v.epoch == h.s.State().Epoch {
-			if h.s.WakeHost(DutyPace); h.s.Now().Mono >= v.untilMs+OutdateAfter {
-				h.endWait(h.s.State().Refreshed, ledger.RefreshGap)
+func (sq *Sequencer) MustOutdate() bool {
+	for _, d := range demes.SortedDevices(sq.facts.Pending().Commits) {
+		commit := sq.facts.Pending().Get(demes.EventID{Device: d, Seq: sq.facts.Pending().Commits[d]})
+		if v := sq.verdicts[commit.Hash]; v != nil && v.refused && v.epoch == sq.facts.State().Epoch {
+			if sq.hosts.WakeHost(DutyPace); sq.facts.Now().Mono >= v.untilMs+OutdateAfter {
+				sq.endWait(sq.facts.State().Refreshed, ledger.RefreshGap)
 				return true
 			}
 		}
@@ -41,18 +41,18 @@ func (h *Hosting) MustOutdate() bool {
 }
 
 // endWait repeats the succession until what happened last may happen again.
-func (h *Hosting) endWait(last ledger.Instant, gapMs int64) {
-	if !h.HasOpened() || h.paddedAt != 0 && h.s.Now().Mono-h.paddedAt < PadGap {
+func (sq *Sequencer) endWait(last ledger.Instant, gapMs int64) {
+	if !sq.hosting.HasOpened() || sq.paddedAt != 0 && sq.facts.Now().Mono-sq.paddedAt < PadGap {
 		return
 	}
-	next := *h.s.State()
+	next := *sq.facts.State()
 	tooSoon := func(stamp int64) bool { next.LogMs = stamp; return next.TooSoon(last, gapMs) }
-	if !tooSoon(h.Stamp()) && !tooSoon(ledger.NextLogMs(h.s.State().LogMs, h.s.Now().Wall)) { // a commit is made by the latter
+	if !tooSoon(sq.Stamp()) && !tooSoon(ledger.NextLogMs(sq.facts.State().LogMs, sq.facts.Now().Wall)) { // a commit is made by the latter
 		return
 	}
-	h.paddedAt, h.dirty = h.s.Now().Mono, true // a newer succession may be on its way, and is proposed again
+	sq.paddedAt, sq.hosting.dirty = sq.facts.Now().Mono, true // a newer succession may be on its way, and is proposed again
 	for range last.Index + ledger.GapEntries - next.Head.Index {
-		h.proposeRecord(&wire.RecordBody{Kind: &wire.RecordBody_Plan{Plan: &wire.PlanRecord{Ranks: ledger.PutRanks(next.Plan)}}})
+		sq.proposeRecord(&wire.RecordBody{Kind: &wire.RecordBody_Plan{Plan: &wire.PlanRecord{Ranks: ledger.PutRanks(next.Plan)}}})
 	}
-	h.s.WakeHost(DutyPace)
+	sq.hosts.WakeHost(DutyPace)
 }

@@ -15,11 +15,11 @@ import (
 
 // sealingGroup returns the group to encrypt a content for.
 func (k *Keys) sealingGroup() (*mls.Group, error) {
-	if k.group != nil && !k.sharedWithRemoved() && len(k.s.RevokedMembers()) == 0 {
+	if k.group != nil && !k.sharedWithRemoved() && len(k.roster.RevokedMembers()) == 0 {
 		return k.group, nil
 	}
 	if k.aside == nil {
-		aside, err := k.newGroup(k.s.State().Suite, k.s.State().Group.ID())
+		aside, err := k.newGroup(k.facts.State().Suite, k.facts.State().Group.ID())
 		if err != nil {
 			return nil, fmt.Errorf("make keys for nobody: %w", err)
 		}
@@ -30,8 +30,8 @@ func (k *Keys) sealingGroup() (*mls.Group, error) {
 
 // sharedWithRemoved reports whether a device has the keys that was removed, or is being removed.
 func (k *Keys) sharedWithRemoved() bool {
-	return slices.ContainsFunc(slices.Concat(k.s.Excluded().GetRemovals(), k.s.PendingRemovals()), func(r *wire.Removal) bool {
-		m := k.s.State().Members[wire.Device(r.GetDevice())]
-		return m != nil && m.Device != k.s.Self() && m.SinceIndex == r.GetSinceIndex()
+	return slices.ContainsFunc(slices.Concat(k.roster.Excluded().GetRemovals(), k.roster.PendingRemovals()), func(r *wire.Removal) bool {
+		m := k.facts.State().Members[wire.Device(r.GetDevice())]
+		return m != nil && m.Device != k.facts.Self() && m.SinceIndex == r.GetSinceIndex()
 	})
 }

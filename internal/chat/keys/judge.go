@@ -13,10 +13,10 @@ import (
 // is false if it cannot tell.
 func (k *Keys) CheckCommit(e *demes.Event) (good, can bool) {
 	commit := &wire.Commit{}
-	if wire.Unmarshal(e.Payload, commit) != nil || !k.CanHelp() || commit.GetEpoch() != k.s.State().Epoch {
+	if wire.Unmarshal(e.Payload, commit) != nil || !k.CanHelp() || commit.GetEpoch() != k.facts.State().Epoch {
 		return false, false
 	}
-	public, err := k.s.State().Group.Commit(commit.GetMls(), time.UnixMilli(k.s.State().LogMs))
+	public, err := k.facts.State().Group.Commit(commit.GetMls(), time.UnixMilli(k.facts.State().LogMs))
 	if err != nil {
 		return !errors.Is(err, mls.ErrLifetime), true // every member finds it void, which does no harm, unless it becomes valid with time
 	}
@@ -26,7 +26,7 @@ func (k *Keys) CheckCommit(e *demes.Event) (good, can bool) {
 	if k.staged != nil && k.stagedOf == e.Hash {
 		return true, true
 	}
-	staged, err := k.Receive(commit.GetMls(), k.s.State().LogMs)
+	staged, err := k.Receive(commit.GetMls(), k.facts.State().LogMs)
 	if err != nil || !staged.Expelled && !public.Next.MatchesStaged(staged) {
 		return false, true
 	}
@@ -38,19 +38,19 @@ func (k *Keys) CheckCommit(e *demes.Event) (good, can bool) {
 // ReportCommit tells the host whether this voter could process a pending commit
 // (docs/protocol.md#judging).
 func (k *Keys) ReportCommit(e *demes.Event) {
-	host, known := k.s.CurrentHost()
-	if e.Kind != demes.KindCommit || !known || host == k.s.Self() || k.s.Raft().Group() == nil || !k.s.Raft().Group().IsVoter() {
+	host, known := k.hosts.CurrentHost()
+	if e.Kind != demes.KindCommit || !known || host == k.facts.Self() || k.hosts.Raft().Group() == nil || !k.hosts.Raft().Group().IsVoter() {
 		return
 	}
 	if good, can := k.CheckCommit(e); can {
-		k.s.Send(host, &wire.Frame{Kind: &wire.Frame_Judge{Judge: &wire.Judge{Event: e.Hash[:], Good: good}}})
+		k.peers.Send(host, &wire.Frame{Kind: &wire.Frame_Judge{Judge: &wire.Judge{Event: e.Hash[:], Good: good}}})
 	}
 }
 
 // ReportCommits reports on all pending commits again, in a new epoch or to a new host.
 func (k *Keys) ReportCommits() {
-	for _, d := range demes.SortedDevices(k.s.Pending().Logs) {
-		for _, e := range k.s.Pending().Logs[d] {
+	for _, d := range demes.SortedDevices(k.facts.Pending().Logs) {
+		for _, e := range k.facts.Pending().Logs[d] {
 			k.ReportCommit(e)
 		}
 	}

@@ -45,7 +45,13 @@ const (
 
 // Keys are this device's secrets of the chat's MLS group.
 type Keys struct {
-	s         *session.Session
+	facts    *session.Facts
+	roster   *session.Roster
+	peers    *session.Peers
+	hosts    *session.Hosts
+	verifier *session.Verifier
+	out      *session.Turn
+
 	group     *mls.Group      // in its newest epoch; nil: lost, and this device rejoins
 	suspended *mls.Group      // put aside when the log was taken back; used again if the same commits settle
 	aside     *mls.Group      // of this device alone and never stored, for what a removed device must not decrypt; nil: not needed yet
@@ -73,7 +79,9 @@ type Keys struct {
 }
 
 // New returns the keys of a device that has none yet.
-func New(s *session.Session) *Keys { return &Keys{s: s} }
+func New(facts *session.Facts, roster *session.Roster, peers *session.Peers, hosts *session.Hosts, verifier *session.Verifier, out *session.Turn) *Keys {
+	return &Keys{facts: facts, roster: roster, peers: peers, hosts: hosts, verifier: verifier, out: out}
+}
 
 // PastKeys are the keys of an earlier epoch, for messages that arrive late.
 type PastKeys struct {
@@ -137,7 +145,7 @@ func (k *Keys) FoundGroup(suite mls.Suite, id []byte) (info []byte, err error) {
 
 // newGroup creates a group of this device alone, in epoch 0.
 func (k *Keys) newGroup(suite mls.Suite, id []byte) (*mls.Group, error) {
-	profile, err := NewProfile(k.s.Config(), suite, id)
+	profile, err := NewProfile(k.facts.Config(), suite, id)
 	if err != nil {
 		return nil, err
 	}
@@ -145,7 +153,7 @@ func (k *Keys) newGroup(suite mls.Suite, id []byte) (*mls.Group, error) {
 	if err != nil {
 		return nil, err
 	}
-	return mls.Create(id, first, k.s.Policy())
+	return mls.Create(id, first, k.facts.Policy())
 }
 
 // EnterGroup joins the group by the welcome of a base. If that does not fit, this device
@@ -154,8 +162,8 @@ func (k *Keys) EnterGroup(base *wire.Base, secrets *mls.KeyPackageSecrets) {
 	if len(base.GetWelcome()) == 0 || secrets == nil {
 		return
 	}
-	group, err := mls.Join(base.GetWelcome(), base.GetTree(), secrets, k.s.Policy())
-	if err != nil || !k.s.State().Group.Matches(group) {
+	group, err := mls.Join(base.GetWelcome(), base.GetTree(), secrets, k.facts.Policy())
+	if err != nil || !k.facts.State().Group.Matches(group) {
 		return
 	}
 	k.group, k.changed = group, true
@@ -209,8 +217,8 @@ func (k *Keys) stagedFor(event demes.Hash, message []byte) *mls.Staged {
 		return k.staged
 	}
 	k.Drop()
-	staged, err := k.Receive(message, k.s.State().LogMs)
-	if err != nil || !staged.Expelled && !k.s.State().Group.MatchesStaged(staged) {
+	staged, err := k.Receive(message, k.facts.State().LogMs)
+	if err != nil || !staged.Expelled && !k.facts.State().Group.MatchesStaged(staged) {
 		return nil
 	}
 	return staged
@@ -245,7 +253,7 @@ func (k *Keys) Lose() {
 	k.Drop()
 	k.group, k.own = nil, nil
 	k.changes = append(k.changes, journal.SecretChange{Space: SpaceNow, Reset: true}, journal.SecretChange{Space: SpaceOwn, Reset: true})
-	k.s.Notify(session.Notice{Kind: session.NoticeMembers})
+	k.out.Notify(session.Notice{Kind: session.NoticeMembers})
 }
 
 // ForgetOwn drops this device's commit: it has settled, or another one has.
@@ -260,12 +268,12 @@ func (k *Keys) ForgetOwn() {
 
 // keepPast keeps the keys of an epoch that ends, for late messages.
 func (k *Keys) keepPast(group *mls.Group) {
-	until, epoch, name := k.s.Now().Wall+PastKeysFor, group.Epoch(), ""
+	until, epoch, name := k.facts.Now().Wall+PastKeysFor, group.Epoch(), ""
 	for n := 0; name == "" || slices.ContainsFunc(k.past, func(p PastKeys) bool { return p.name == name }); n++ {
 		name = fmt.Sprintf("%d-%d", epoch, n)
 	}
 	k.past = append(k.past, PastKeys{epoch: epoch, name: name, untilMs: until, group: group.Freeze(), changed: true})
-	k.s.Put("past."+name, journal.Number(uint64(until)))
+	k.out.Put("past."+name, journal.Number(uint64(until)))
 	for len(k.past) > MaxPastEpochs {
 		k.ForgetPast()
 	}
@@ -277,12 +285,12 @@ func (k *Keys) ForgetPast() {
 	name := k.past[0].name
 	k.past = k.past[1:]
 	k.changes = append(k.changes, journal.SecretChange{Space: SpacePast + name, Reset: true})
-	k.s.Put("past."+name, nil)
+	k.out.Put("past."+name, nil)
 }
 
 // Prune deletes past keys that are too old.
 func (k *Keys) Prune() {
-	for len(k.past) > 0 && k.past[0].untilMs <= k.s.Now().Wall {
+	for len(k.past) > 0 && k.past[0].untilMs <= k.facts.Now().Wall {
 		k.ForgetPast()
 	}
 	k.SchedulePrune()
@@ -305,29 +313,29 @@ func (k *Keys) Unsettle() {
 	if k.rejoin != nil {
 		k.dropRejoin() // it was made for the line that was left
 	}
-	if k.group != nil && !k.s.State().Group.Matches(k.group) {
+	if k.group != nil && !k.facts.State().Group.Matches(k.group) {
 		k.suspended, k.group = k.group, nil
-		k.s.Notify(session.Notice{Kind: session.NoticeMembers})
+		k.out.Notify(session.Notice{Kind: session.NoticeMembers})
 	}
 	k.resume()
 }
 
 // resume uses the keys again that were put aside, once the log has reached their epoch.
 func (k *Keys) resume() {
-	if k.group == nil && k.suspended != nil && k.s.State().Group.Matches(k.suspended) {
+	if k.group == nil && k.suspended != nil && k.facts.State().Group.Matches(k.suspended) {
 		k.group, k.suspended = k.suspended, nil
-		k.s.Notify(session.Notice{Kind: session.NoticeMembers})
+		k.out.Notify(session.Notice{Kind: session.NoticeMembers})
 	}
 }
 
 // Current reports whether this device has the keys of the log's epoch.
 func (k *Keys) Current() bool {
-	return k.group != nil && k.s.State().Group.Matches(k.group)
+	return k.group != nil && k.facts.State().Group.Matches(k.group)
 }
 
 // CanHelp reports whether others can count on this device's keys. One that has left writes no commit for
 // them, so its keys must not keep them from a restart.
-func (k *Keys) CanHelp() bool { return k.Current() && k.s.Phase() != demes.PhaseLeft }
+func (k *Keys) CanHelp() bool { return k.Current() && k.facts.Phase() != demes.PhaseLeft }
 
 // OpenContent decrypts a message of an epoch. known is false if this device has no keys of
 // it.
@@ -336,8 +344,8 @@ func (k *Keys) OpenContent(message []byte, epoch uint64) (r *mls.Received, known
 		if group == nil || group.Epoch() != epoch {
 			return false
 		}
-		*changed, known = *changed || !k.s.Config().Planted.Has(planted.Keep), true
-		k.s.CountVerified()
+		*changed, known = *changed || !k.facts.Config().Planted.Has(planted.Keep), true
+		k.verifier.CountVerified()
 		r, err = group.Receive(message, time.Time{})
 		return err == nil
 	}
@@ -360,7 +368,7 @@ func (k *Keys) OpenAhead(events []*demes.Event) {
 	}
 	var messages [][]byte
 	for _, e := range events {
-		if e.Kind.HasContent() && e.Plain == nil && e.ID.Device != k.s.Self() {
+		if e.Kind.HasContent() && e.Plain == nil && e.ID.Device != k.facts.Self() {
 			messages = append(messages, e.Payload)
 		}
 	}
@@ -380,7 +388,7 @@ func (k *Keys) UseUp(message []byte) {
 // MayCome reports whether this device may still get the keys of an epoch.
 func (k *Keys) MayCome(epoch uint64) bool {
 	if k.group == nil {
-		return k.rejoin != nil && epoch > k.rejoin.epoch || epoch > k.s.State().Epoch || epoch == k.s.State().Epoch && k.rejoin == nil
+		return k.rejoin != nil && epoch > k.rejoin.epoch || epoch > k.facts.State().Epoch || epoch == k.facts.State().Epoch && k.rejoin == nil
 	}
 	return epoch > k.group.Epoch()
 }
@@ -394,7 +402,7 @@ func (k *Keys) SealContent(plain []byte, context demes.Hash) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	k.changed = k.changed || !k.s.Config().Planted.Has(planted.Reuse)
+	k.changed = k.changed || !k.facts.Config().Planted.Has(planted.Reuse)
 	return group.Send(plain, mls.Envelope{AuthenticatedData: context[:], PadTo: PadTo})
 }
 

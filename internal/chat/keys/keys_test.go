@@ -50,7 +50,7 @@ func TestMessageKeyIsGoneFromTheDiskOnceUsed(t *testing.T) {
 	}
 	k.Save()
 
-	restarted := keys.New(d.Session)
+	restarted := d.NewKeys()
 	restarted.Load(d.Saved())
 	if a, b := open(restarted, first, s.State.Epoch), open(restarted, second, s.State.Epoch); a != "" || b != "second" {
 		t.Errorf("after a restart: got %q and %q, want only the unread message", a, b)
@@ -128,7 +128,7 @@ func TestGroupInfoFromBeforeARemovalIsRefused(t *testing.T) {
 		t.Fatal(err)
 	}
 	s.Commits(s.A[0], "", ledgertest.Remove(s.A[2]))
-	lost := keys.New(sessiontest.As(s, s.A[1]).Session)
+	lost := sessiontest.As(s, s.A[1]).NewKeys()
 
 	if err := lost.StepKeysInfo(s.A[0].ID, &wire.KeysInfo{Epoch: s.State.Epoch, GroupInfo: old}); !errors.Is(err, wire.ErrInvalid) {
 		t.Errorf("got %v, want %v", err, wire.ErrInvalid)

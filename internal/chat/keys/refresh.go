@@ -36,7 +36,7 @@ func (k *Keys) PlanRefresh() {
 	}
 	leaf := k.group.Leaf(k.group.Self())
 	wait := max(RefreshEvery-k.ageOf(leaf), RefreshFirst)
-	if leaf.Source != mls.SourceCommit && len(k.s.State().Members) > 1 {
+	if leaf.Source != mls.SourceCommit && len(k.facts.State().Members) > 1 {
 		wait = RefreshFirst
 	}
 	k.refreshAfter(wait)
@@ -56,17 +56,17 @@ func loadLeafAge(saved *journal.Saved) leafAge {
 // ageOf returns how many ms this device has had the key of its leaf. A clock that was set back to
 // before that time starts the count again.
 func (k *Keys) ageOf(leaf *mls.LeafNode) int64 {
-	now, sum := k.s.Now().Wall, uint64(crc32.ChecksumIEEE(leaf.EncryptionKey))
+	now, sum := k.facts.Now().Wall, uint64(crc32.ChecksumIEEE(leaf.EncryptionKey))
 	if sum != k.leaf.sum || now < k.leaf.sinceMs {
 		k.leaf = leafAge{sum: sum, sinceMs: now}
-		k.s.Put("leaf.sum", journal.Number(sum))
-		k.s.Put("leaf.since", journal.Number(uint64(now)))
+		k.out.Put("leaf.sum", journal.Number(sum))
+		k.out.Put("leaf.since", journal.Number(uint64(now)))
 	}
 	return now - k.leaf.sinceMs
 }
 
 func (k *Keys) refreshAfter(wait int64) {
-	k.SetRefreshAt(k.s.Now().Mono + wait + int64(k.s.Config().Rand()%RefreshSpan))
+	k.SetRefreshAt(k.facts.Now().Mono + wait + int64(k.facts.Config().Rand()%RefreshSpan))
 }
 
 // SetRefreshAt sets when this device renews its keys, in Mono ms; 0: not before its next commit.
@@ -74,7 +74,7 @@ func (k *Keys) SetRefreshAt(at int64) { k.refreshAt = at }
 
 // TakeRefresh reports whether it is time to renew the keys, and then plans the next attempt.
 func (k *Keys) TakeRefresh() (due bool) {
-	if due = k.refreshAt != 0 && k.refreshAt <= k.s.Now().Mono; due {
+	if due = k.refreshAt != 0 && k.refreshAt <= k.facts.Now().Mono; due {
 		k.refreshAfter(ledger.RefreshGap)
 	}
 	return due

@@ -24,18 +24,18 @@ const (
 
 // Lacks reports whether this device needs keys, and may get them.
 func (k *Keys) Lacks() bool {
-	me := k.s.State().Members[k.s.Self()]
-	return k.group == nil && me != nil && !me.Leaving && !k.s.Gone() && k.s.Trouble() == nil
+	me := k.facts.State().Members[k.facts.Self()]
+	return k.group == nil && me != nil && !me.Leaving && !k.facts.Gone() && k.facts.Trouble() == nil
 }
 
 // RequestRejoin does the next step of a device that lost its keys: it asks members for a
 // GroupInfo, or asks one to put the external commit into the log
 // (docs/protocol.md#rejoining).
 func (k *Keys) RequestRejoin() {
-	if k.planRestart(); !k.Lacks() || k.rejoinAt > k.s.Now().Mono {
+	if k.planRestart(); !k.Lacks() || k.rejoinAt > k.facts.Now().Mono {
 		return
 	}
-	if k.rejoin != nil && (k.rejoin.epoch != k.s.State().Epoch || k.rejoin.restart) {
+	if k.rejoin != nil && (k.rejoin.epoch != k.facts.State().Epoch || k.rejoin.restart) {
 		k.dropRejoin() // another commit has ended its epoch, or the restart has not settled in time
 	}
 	if k.restart() {
@@ -46,13 +46,13 @@ func (k *Keys) RequestRejoin() {
 		k.doubtHelpers, k.rejoinWait = true, 0
 	}
 	k.rejoinWait = min(max(2*k.rejoinWait, RejoinFirst), RejoinMost)
-	if k.rejoinAt = k.s.Now().Mono + k.rejoinWait; k.restartAt > k.s.Now().Mono {
+	if k.rejoinAt = k.facts.Now().Mono + k.rejoinWait; k.restartAt > k.facts.Now().Mono {
 		k.rejoinAt = min(k.rejoinAt, k.restartAt)
 	}
 	helpers := k.helpers()
 	if k.rejoin != nil {
-		if k.rejoin.epoch == k.s.State().Epoch && len(helpers) > 0 { // one is enough to put it into the log
-			k.s.Send(helpers[0], &wire.Frame{Kind: &wire.Frame_Rejoin{Rejoin: &wire.Rejoin{Epoch: k.rejoin.epoch, Mls: k.rejoin.mls}}})
+		if k.rejoin.epoch == k.facts.State().Epoch && len(helpers) > 0 { // one is enough to put it into the log
+			k.peers.Send(helpers[0], &wire.Frame{Kind: &wire.Frame_Rejoin{Rejoin: &wire.Rejoin{Epoch: k.rejoin.epoch, Mls: k.rejoin.mls}}})
 		}
 		return
 	}
@@ -61,12 +61,12 @@ func (k *Keys) RequestRejoin() {
 		most = 1 // one at a time, and only its answer counts
 	}
 	asked := helpers[:min(most, len(helpers))]
-	if host, known := k.s.CurrentHost(); known && host != k.s.Self() && !slices.Contains(asked, host) {
+	if host, known := k.hosts.CurrentHost(); known && host != k.facts.Self() && !slices.Contains(asked, host) {
 		asked = append([]demes.DeviceID{host}, asked...) // only it can end the wait between two rejoins
 	}
 	for _, d := range asked {
 		k.helper = d
-		k.s.Send(d, &wire.Frame{Kind: &wire.Frame_KeysAsk{KeysAsk: &wire.KeysAsk{Epoch: k.s.State().Epoch}}})
+		k.peers.Send(d, &wire.Frame{Kind: &wire.Frame_KeysAsk{KeysAsk: &wire.KeysAsk{Epoch: k.facts.State().Epoch}}})
 	}
 }
 
@@ -81,7 +81,7 @@ func (k *Keys) dropRejoin() {
 // turns, because whoever was asked may have lost its keys as well. In doubt the host takes
 // turns, too.
 func (k *Keys) helpers() []demes.DeviceID {
-	out := k.s.ConnectedMembers()
+	out := k.peers.ConnectedMembers()
 	if len(out) == 0 {
 		return nil
 	}
@@ -94,7 +94,7 @@ func (k *Keys) helpers() []demes.DeviceID {
 			out[0] = d
 		}
 	}
-	if host, known := k.s.CurrentHost(); known && !k.doubtHelpers {
+	if host, known := k.hosts.CurrentHost(); known && !k.doubtHelpers {
 		first(host)
 	}
 	if k.rejoin != nil {
@@ -105,7 +105,7 @@ func (k *Keys) helpers() []demes.DeviceID {
 
 // StepKeysAsk sends a member the GroupInfo that it needs for an external commit.
 func (k *Keys) StepKeysAsk(from demes.DeviceID, m *wire.KeysAsk) error {
-	if !k.CanHelp() || m.GetEpoch() != k.s.State().Epoch {
+	if !k.CanHelp() || m.GetEpoch() != k.facts.State().Epoch {
 		return nil
 	}
 	if k.info == nil {
@@ -115,45 +115,45 @@ func (k *Keys) StepKeysAsk(from demes.DeviceID, m *wire.KeysAsk) error {
 		}
 		k.info = info
 	}
-	k.s.Send(from, &wire.Frame{Kind: &wire.Frame_KeysInfo{KeysInfo: &wire.KeysInfo{Epoch: k.s.State().Epoch, GroupInfo: k.info}}})
+	k.peers.Send(from, &wire.Frame{Kind: &wire.Frame_KeysInfo{KeysInfo: &wire.KeysInfo{Epoch: k.facts.State().Epoch, GroupInfo: k.info}}})
 	return nil
 }
 
 // StepKeysInfo makes the external commit. The GroupInfo must match the settled log, so that
 // nobody can lead this device back to before a removal.
 func (k *Keys) StepKeysInfo(from demes.DeviceID, m *wire.KeysInfo) error {
-	if k.group != nil || k.rejoin != nil || m.GetEpoch() != k.s.State().Epoch || k.s.State().Members[k.s.Self()] == nil || k.doubtHelpers && from != k.helper {
+	if k.group != nil || k.rejoin != nil || m.GetEpoch() != k.facts.State().Epoch || k.facts.State().Members[k.facts.Self()] == nil || k.doubtHelpers && from != k.helper {
 		return nil
 	}
-	if !k.s.State().Group.MatchesInfo(m.GetGroupInfo()) {
+	if !k.facts.State().Group.MatchesInfo(m.GetGroupInfo()) {
 		return fmt.Errorf("group info from %s does not match the settled log: %w", from.Short(), wire.ErrInvalid)
 	}
 	join, err := k.externalJoin()
 	if err != nil {
 		return err
 	}
-	group, commit, err := mls.JoinExternal(m.GetGroupInfo(), k.s.State().Group.Tree(), join, k.s.Policy())
+	group, commit, err := mls.JoinExternal(m.GetGroupInfo(), k.facts.State().Group.Tree(), join, k.facts.Policy())
 	if err != nil {
 		return fmt.Errorf("rejoin with the group info from %s: %w", from.Short(), err)
 	}
 	k.helper = from
-	k.saveRejoin(&ExternalCommit{mls: commit, group: group, epoch: k.s.State().Epoch})
-	k.rejoinAt, k.rejoinWait = k.s.Now().Mono, 0
+	k.saveRejoin(&ExternalCommit{mls: commit, group: group, epoch: k.facts.State().Epoch})
+	k.rejoinAt, k.rejoinWait = k.facts.Now().Mono, 0
 	k.RequestRejoin()
 	return nil
 }
 
 // externalJoin returns a new leaf that takes the place of this device's own.
 func (k *Keys) externalJoin() (mls.ExternalJoin, error) {
-	profile, err := NewProfile(k.s.Config(), k.s.State().Suite, k.s.RawChatID())
+	profile, err := NewProfile(k.facts.Config(), k.facts.State().Suite, k.facts.RawChatID())
 	if err != nil {
 		return mls.ExternalJoin{}, err
 	}
 	join := mls.ExternalJoin{
-		Profile: profile, AuthenticatedData: wire.SealVoucher(k.s.Config().Key, k.s.ChatID(), k.s.State().Epoch, profile.Key.Public()),
+		Profile: profile, AuthenticatedData: wire.SealVoucher(k.facts.Config().Key, k.facts.ChatID(), k.facts.State().Epoch, profile.Key.Public()),
 	}
-	k.s.State().Group.Members(func(i mls.LeafIndex, leaf *mls.LeafNode) bool {
-		if ledger.LeafDevice(leaf) == k.s.Self() {
+	k.facts.State().Group.Members(func(i mls.LeafIndex, leaf *mls.LeafNode) bool {
+		if ledger.LeafDevice(leaf) == k.facts.Self() {
 			join.Replace = &i
 		}
 		return join.Replace == nil
@@ -181,12 +181,12 @@ func (k *Keys) finishRejoin() {
 		journal.SecretChange{Space: SpaceBack, Reset: true})
 	k.rejoin, k.info, k.rejoinAt, k.rejoinWait, k.helperTurn, k.doubtHelpers = nil, nil, 0, 0, 0, false
 	k.PlanRefresh()
-	k.s.Notify(session.Notice{Kind: session.NoticeMembers})
+	k.out.Notify(session.Notice{Kind: session.NoticeMembers})
 }
 
 // RejoinDue returns when RequestRejoin has something to do, in Mono ms; 0: never.
 func (k *Keys) RejoinDue() int64 {
-	if k.Lacks() && (k.s.Raft().IsHost() || len(k.s.ConnectedMembers()) > 0) {
+	if k.Lacks() && (k.hosts.Raft().IsHost() || len(k.peers.ConnectedMembers()) > 0) {
 		return max(k.rejoinAt, 1)
 	}
 	return 0

@@ -16,11 +16,11 @@ import (
 // rejoins with new keys.
 func (k *Keys) Load(saved *journal.Saved) {
 	if records := saved.Secrets[SpaceNow]; len(records) > 0 {
-		group, err := mls.Load(MlsRecords(records), k.s.Policy())
+		group, err := mls.Load(MlsRecords(records), k.facts.Policy())
 		switch {
 		case err != nil:
 			k.changes = append(k.changes, journal.SecretChange{Space: SpaceNow, Reset: true}) // other members can show what it would open
-		case k.s.State().Group.Matches(group):
+		case k.facts.State().Group.Matches(group):
 			k.group = group
 		default:
 			k.suspended = group
@@ -42,7 +42,7 @@ func (k *Keys) LoadPast(saved *journal.Saved) {
 		}
 		number, _, _ := strings.Cut(name, "-")
 		epoch, err1 := strconv.ParseUint(number, 10, 64)
-		group, err2 := mls.Load(MlsRecords(saved.Secrets[space]), k.s.Policy())
+		group, err2 := mls.Load(MlsRecords(saved.Secrets[space]), k.facts.Policy())
 		if err1 != nil || err2 != nil {
 			k.changes = append(k.changes, journal.SecretChange{Space: space, Reset: true})
 			continue
@@ -102,7 +102,7 @@ func (k *Keys) loadRejoin(records []journal.Value) {
 			rest = append(rest, r)
 		}
 	}
-	if group, err := mls.Load(MlsRecords(rest), k.s.Policy()); err == nil && len(back.mls) > 0 {
+	if group, err := mls.Load(MlsRecords(rest), k.facts.Policy()); err == nil && len(back.mls) > 0 {
 		back.group = group
 		k.rejoin = back
 	}
@@ -124,7 +124,7 @@ func (k *Keys) Save() {
 		}
 	}
 	if len(changes) > 0 {
-		k.s.Batch().Secrets = append(k.s.Batch().Secrets, changes...)
+		k.out.Batch().Secrets = append(k.out.Batch().Secrets, changes...)
 	}
 }
 

@@ -14,9 +14,9 @@ import (
 
 // WantsCommit reports whether this device has something to commit, and no commit under way.
 func (m *Membership) WantsCommit() bool {
-	me := m.s.State().Members[m.s.Self()]
-	underWay, isOut := m.outbox.Commit() != 0, m.s.Gone() || me == nil || me.Leaving
-	if hasLeft := m.outbox.Left() || m.s.Phase() == demes.PhaseLeft; underWay || isOut || hasLeft {
+	me := m.facts.State().Members[m.facts.Self()]
+	underWay, isOut := m.outbox.Commit() != 0, m.facts.Gone() || me == nil || me.Leaving
+	if hasLeft := m.outbox.Left() || m.facts.Phase() == demes.PhaseLeft; underWay || isOut || hasLeft {
 		return false
 	}
 	return len(m.admitted) > 0 && m.AddAt() == 0 || len(m.removals) > 0 || len(m.rejoins) > 0 || m.refreshWanted || m.keys.Restarts()
@@ -31,19 +31,19 @@ func (m *Membership) NextCommit() *demes.Event {
 	if !m.WantsCommit() {
 		return nil
 	}
-	maySign, leavesAtOnce := m.s.Checked() && m.s.Trouble() == nil, m.outbox.HasAudience() && len(m.outbox.Unsigned()) == 0
+	maySign, leavesAtOnce := m.facts.Checked() && m.facts.Trouble() == nil, m.outbox.HasAudience() && len(m.outbox.Unsigned()) == 0
 	if hasKeys := m.keys.Current() || m.keys.Restarts(); !maySign || !leavesAtOnce || !hasKeys {
 		return nil
 	}
-	item := journal.OutboxItem{Seq: m.outbox.NextSeq(), Kind: demes.KindCommit, SentAt: m.s.Now().Wall}
+	item := journal.OutboxItem{Seq: m.outbox.NextSeq(), Kind: demes.KindCommit, SentAt: m.facts.Now().Wall}
 	draft := m.outbox.Draft(item)
 	draft.After = m.afterLeavers(draft.After)
-	if !m.s.Pending().HasRoom(m.s.State(), m.s.Self(), draft.Lamport, demes.MaxCommitPayload) {
+	if !m.facts.Pending().HasRoom(m.facts.State(), m.facts.Self(), draft.Lamport, demes.MaxCommitPayload) {
 		return nil
 	}
 	var staged *mls.Staged
 	nothing := false
-	e, err := wire.SealWith(m.s.Config().Key, draft, func(context demes.Hash) ([]byte, error) {
+	e, err := wire.SealWith(m.facts.Config().Key, draft, func(context demes.Hash) ([]byte, error) {
 		commit, next, err := m.makeCommit(context)
 		if staged = next; commit == nil {
 			nothing = true
@@ -54,7 +54,7 @@ func (m *Membership) NextCommit() *demes.Event {
 	if nothing {
 		m.refreshWanted = false // too soon: RefreshKeys plans it again
 	}
-	if nothing || err != nil || len(e.Payload) > demes.MaxCommitPayload || m.s.Pending().Accept(m.s.State(), e) != ledger.Accepted {
+	if nothing || err != nil || len(e.Payload) > demes.MaxCommitPayload || m.facts.Pending().Accept(m.facts.State(), e) != ledger.Accepted {
 		if staged != nil {
 			staged.Discard()
 		}
@@ -62,7 +62,7 @@ func (m *Membership) NextCommit() *demes.Event {
 	}
 	m.outbox.CommitMade(item.Seq)
 	if len(m.admitted) > 0 {
-		m.addedAt = m.s.Now().Mono
+		m.addedAt = m.facts.Now().Mono
 	}
 	if staged != nil {
 		m.keys.SaveOwn(e.Hash, staged)
@@ -75,7 +75,7 @@ func (m *Membership) NextCommit() *demes.Event {
 func (m *Membership) afterLeavers(after []demes.Mark) []demes.Mark {
 	for d := range m.removals {
 		named := slices.ContainsFunc(after, func(mark demes.Mark) bool { return mark.Device == d })
-		if left := m.s.State().Members[d]; left != nil && left.Leaving && left.LastSeq > 0 && m.s.RemovalOf(left) == nil && !named && len(after) < wire.MaxAfter {
+		if left := m.facts.State().Members[d]; left != nil && left.Leaving && left.LastSeq > 0 && m.roster.RemovalOf(left) == nil && !named && len(after) < wire.MaxAfter {
 			after = append(after, demes.Mark{Device: d, Seq: left.LastSeq, Hash: left.LastHash})
 		}
 	}
@@ -93,7 +93,7 @@ func (m *Membership) makeCommit(context demes.Hash) (*wire.Commit, *mls.Staged, 
 	if commit := m.rejoinCommit(); commit != nil {
 		return commit, nil, nil
 	}
-	commit := &wire.Commit{Epoch: m.s.State().Epoch}
+	commit := &wire.Commit{Epoch: m.facts.State().Epoch}
 	order := mls.Commit{OmitTree: true, Envelope: mls.Envelope{AuthenticatedData: context[:]}}
 	leaves, trial := m.leaves(), m.corrected().Trial()
 	m.addAdmitted(commit, &order, leaves, trial)
@@ -102,12 +102,12 @@ func (m *Membership) makeCommit(context demes.Hash) (*wire.Commit, *mls.Staged, 
 		return nil, nil, nil
 	}
 	m.refreshWanted = false
-	profile, err := keys.NewProfile(m.s.Config(), m.s.State().Suite, m.s.RawChatID())
+	profile, err := keys.NewProfile(m.facts.Config(), m.facts.State().Suite, m.facts.RawChatID())
 	if err != nil {
 		return nil, nil, err
 	}
 	order.Profile = &profile
-	staged, err := m.keys.Group().Commit(order, time.UnixMilli(m.s.State().LogMs))
+	staged, err := m.keys.Group().Commit(order, time.UnixMilli(m.facts.State().LogMs))
 	if err != nil {
 		m.DropChanges(commit)
 		return nil, nil, err
@@ -120,8 +120,8 @@ func (m *Membership) makeCommit(context demes.Hash) (*wire.Commit, *mls.Staged, 
 // day ahead of this device's clock. A host with a wrong clock stamped it, and the next
 // entry will correct it. Requests are judged by the time of the entry that adds them.
 func (m *Membership) corrected() *ledger.State {
-	f := *m.s.State()
-	f.LogMs = min(f.LogMs, ledger.NextLogMs(f.LogMs, m.s.Now().Wall))
+	f := *m.facts.State()
+	f.LogMs = min(f.LogMs, ledger.NextLogMs(f.LogMs, m.facts.Now().Wall))
 	return &f
 }
 
@@ -149,8 +149,8 @@ func (m *Membership) DropChanges(commit *wire.Commit) {
 
 // leaves returns the place of each device in the MLS tree.
 func (m *Membership) leaves() map[demes.DeviceID]mls.LeafIndex {
-	out := make(map[demes.DeviceID]mls.LeafIndex, len(m.s.State().Members))
-	m.s.State().Group.Members(func(i mls.LeafIndex, leaf *mls.LeafNode) bool {
+	out := make(map[demes.DeviceID]mls.LeafIndex, len(m.facts.State().Members))
+	m.facts.State().Group.Members(func(i mls.LeafIndex, leaf *mls.LeafNode) bool {
 		out[ledger.LeafDevice(leaf)] = i
 		return true
 	})
@@ -164,8 +164,8 @@ func (m *Membership) addAdmitted(commit *wire.Commit, order *mls.Commit, leaves 
 	for _, d := range demes.SortedDevices(m.admitted) {
 		who := m.admitted[d]
 		body, device, err := wire.OpenJoin(who.request)
-		if err != nil || m.corrected().CheckJoin(m.s.Self(), body, device) != "" || m.shutsOut(body) || m.isOfRevoked(body) ||
-			m.isBeingRemoved(accountOf(body)) || m.s.IsDeparting(accountOf(body)) {
+		if err != nil || m.corrected().CheckJoin(m.facts.Self(), body, device) != "" || m.shutsOut(body) || m.isOfRevoked(body) ||
+			m.isBeingRemoved(accountOf(body)) || m.roster.IsDeparting(accountOf(body)) {
 			delete(m.admitted, d)
 			continue
 		}
@@ -174,10 +174,10 @@ func (m *Membership) addAdmitted(commit *wire.Commit, order *mls.Commit, leaves 
 		}
 		old := wire.Device(body.GetReplaces())
 		at, is := leaves[old]
-		if !old.IsZero() && (!is || old == m.s.Self() || m.removals[old]) {
+		if !old.IsZero() && (!is || old == m.facts.Self() || m.removals[old]) {
 			continue // not in this commit: the old device is this one, or it is being removed already
 		}
-		if trial.TryAdd(m.s.Self(), who.request, who.keys, old) != "" {
+		if trial.TryAdd(m.facts.Self(), who.request, who.keys, old) != "" {
 			continue // it does not fit into this commit: it is tried again in the next
 		}
 		if is {
@@ -194,15 +194,15 @@ func (m *Membership) addAdmitted(commit *wire.Commit, order *mls.Commit, leaves 
 func (m *Membership) addRemovals(commit *wire.Commit, order *mls.Commit, leaves map[demes.DeviceID]mls.LeafIndex, trial *ledger.State) {
 	for _, d := range demes.SortedDevices(m.removals) {
 		at, is := leaves[d]
-		if m.s.State().Members[d] != nil && !is {
+		if m.facts.State().Members[d] != nil && !is {
 			continue // this commit has replaced it already
 		}
-		if trial.RemoveMember(trial.Members[m.s.Self()], d) != "" {
+		if trial.RemoveMember(trial.Members[m.facts.Self()], d) != "" {
 			delete(m.removals, d)
 			continue
 		}
 		order.Remove = append(order.Remove, at)
-		removal := m.s.RemovalOf(m.s.State().Members[d])
+		removal := m.roster.RemovalOf(m.facts.State().Members[d])
 		commit.RevokedOwn = commit.RevokedOwn || removal.GetPerson()
 		if note := removal.GetNote(); note != nil {
 			commit.Notes = append(commit.Notes, note)
@@ -215,11 +215,11 @@ func (m *Membership) addRemovals(commit *wire.Commit, order *mls.Commit, leaves 
 // for the log; nil if there is none.
 func (m *Membership) rejoinCommit() *wire.Commit {
 	for _, d := range demes.SortedDevices(m.rejoins) {
-		commit := &wire.Commit{Epoch: m.s.State().Epoch, Mls: m.rejoins[d]}
+		commit := &wire.Commit{Epoch: m.facts.State().Epoch, Mls: m.rejoins[d]}
 		delete(m.rejoins, d)
-		seen, err := m.s.State().Group.Commit(commit.GetMls(), time.UnixMilli(m.s.State().LogMs))
-		trial := m.s.State().Trial()
-		trial.LogMs = ledger.NextLogMs(trial.LogMs, m.s.Now().Wall) // in a quiet chat the log time is old: estimate the host's next stamp
+		seen, err := m.facts.State().Group.Commit(commit.GetMls(), time.UnixMilli(m.facts.State().LogMs))
+		trial := m.facts.State().Trial()
+		trial.LogMs = ledger.NextLogMs(trial.LogMs, m.facts.Now().Wall) // in a quiet chat the log time is old: estimate the host's next stamp
 		if err != nil || !seen.External || trial.Rejoin(commit, seen) != "" {
 			continue
 		}
@@ -227,7 +227,7 @@ func (m *Membership) rejoinCommit() *wire.Commit {
 		// commit that cannot be processed is never put into the log: the host would not
 		// propose it, and it would block all later events of this device.
 		m.keys.Drop()
-		staged, err := m.keys.Receive(commit.GetMls(), m.s.State().LogMs)
+		staged, err := m.keys.Receive(commit.GetMls(), m.facts.State().LogMs)
 		if err == nil && seen.Next.MatchesStaged(staged) {
 			staged.Discard()
 			return commit
@@ -239,23 +239,23 @@ func (m *Membership) rejoinCommit() *wire.Commit {
 // refreshDue reports whether the rules allow this device a commit that only renews its
 // keys, with the local clock as an estimate of the host's next stamp.
 func (m *Membership) refreshDue() bool {
-	trial := *m.s.State()
-	trial.LogMs = ledger.NextLogMs(m.s.State().LogMs, m.s.Now().Wall)
-	return m.refreshWanted && !trial.TooSoon(m.s.State().Refreshed, ledger.RefreshGap)
+	trial := *m.facts.State()
+	trial.LogMs = ledger.NextLogMs(m.facts.State().LogMs, m.facts.Now().Wall)
+	return m.refreshWanted && !trial.TooSoon(m.facts.State().Refreshed, ledger.RefreshGap)
 }
 
 // RefreshKeys asks for new keys when they are due, and plans the next time.
 func (m *Membership) RefreshKeys() {
 	if m.keys.TakeRefresh() && !m.sparesSleepers() {
-		m.refreshWanted = m.s.State().Live && len(m.s.State().Members) > 1
+		m.refreshWanted = m.facts.State().Live && len(m.facts.State().Members) > 1
 	}
 }
 
 // sparesSleepers reports whether the early renewal of a new member waits, because a member sleeps. It
 // waits no longer than any other: a week.
 func (m *Membership) sparesSleepers() bool {
-	self := m.s.State().Members[m.s.Self()]
-	return self != nil && m.s.Now().Wall < self.SinceMs+keys.RefreshEvery && m.s.AnybodySleeps()
+	self := m.facts.State().Members[m.facts.Self()]
+	return self != nil && m.facts.Now().Wall < self.SinceMs+keys.RefreshEvery && m.hosts.AnybodySleeps()
 }
 
 // WantRefresh asks for new keys now.

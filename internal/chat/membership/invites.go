@@ -25,7 +25,7 @@ type Invite struct {
 // expire first come first.
 func (m *Membership) Invites() []Invite {
 	closed := m.closed()
-	now := ledger.NextLogMs(m.s.State().LogMs, m.s.Now().Wall)
+	now := ledger.NextLogMs(m.facts.State().LogMs, m.facts.Now().Wall)
 	return slices.DeleteFunc(m.known(), func(i Invite) bool { return closed[i.Key] || i.NotAfter < now })
 }
 
@@ -34,8 +34,8 @@ func (m *Membership) CancelInvite(invite Invite) error {
 	if err := m.outbox.CheckWritable(); err != nil {
 		return err
 	}
-	if !m.MayRevoke(m.s.Self(), invite.Author) {
-		return demes.Problem(demes.CodeNotAllowed, "You may not cancel this link", "Cancel it on the device of "+m.s.Name(invite.Author)+" that made it, or ask the founder or an admin.")
+	if !m.MayRevoke(m.facts.Self(), invite.Author) {
+		return demes.Problem(demes.CodeNotAllowed, "You may not cancel this link", "Cancel it on the device of "+m.roster.Name(invite.Author)+" that made it, or ask the founder or an admin.")
 	}
 	m.cancel(invite.Key, false)
 	m.revokeCancelled()
@@ -44,13 +44,13 @@ func (m *Membership) CancelInvite(invite Invite) error {
 
 // MayRevoke reports whether a device may revoke the invites of an author.
 func (m *Membership) MayRevoke(by, author demes.DeviceID) bool {
-	member := m.s.State().Members[by]
+	member := m.facts.State().Members[by]
 	return member != nil && (by == author || member.Role != demes.RoleMember)
 }
 
 // Cancelled returns how an invite was cancelled; nil: it was not.
 func (m *Membership) Cancelled(key [32]byte) *wire.CancelledInvite {
-	for _, i := range m.s.Excluded().GetInvites() {
+	for _, i := range m.roster.Excluded().GetInvites() {
 		if slices.Equal(i.GetInviteKey(), key[:]) {
 			return i
 		}
@@ -60,14 +60,14 @@ func (m *Membership) Cancelled(key [32]byte) *wire.CancelledInvite {
 
 // known returns the invites of the state, and this device's own that have not settled.
 func (m *Membership) known() (out []Invite) {
-	for key, invite := range m.s.State().Invites {
+	for key, invite := range m.facts.State().Invites {
 		out = append(out, Invite{key, *invite})
 	}
 	for _, payload := range m.unsettled(demes.KindInvite) {
 		i := &wire.Invite{}
 		_ = wire.Unmarshal(payload, i) // this device encoded it
-		if key, ok := wire.Bytes32(i.GetInviteKey()); ok && m.s.State().Invites[key] == nil {
-			out = append(out, Invite{key, ledger.Invite{Author: m.s.Self(), UsesLeft: i.GetUses(), NotAfter: i.GetNotAfterMs(), History: i.GetHistory(), Keeper: i.GetKeeper()}})
+		if key, ok := wire.Bytes32(i.GetInviteKey()); ok && m.facts.State().Invites[key] == nil {
+			out = append(out, Invite{key, ledger.Invite{Author: m.facts.Self(), UsesLeft: i.GetUses(), NotAfter: i.GetNotAfterMs(), History: i.GetHistory(), Keeper: i.GetKeeper()}})
 		}
 	}
 	slices.SortFunc(out, func(a, b Invite) int {
@@ -78,7 +78,7 @@ func (m *Membership) known() (out []Invite) {
 
 // unsettled returns the payloads of this device's events of a kind that have not settled.
 func (m *Membership) unsettled(kind demes.Kind) (payloads [][]byte) {
-	for _, e := range m.s.Pending().Logs[m.s.Self()] {
+	for _, e := range m.facts.Pending().Logs[m.facts.Self()] {
 		if e.Kind == kind && e.ID.Seq > m.lastSettled() {
 			payloads = append(payloads, e.Payload)
 		}
@@ -93,24 +93,24 @@ func (m *Membership) unsettled(kind demes.Kind) (payloads [][]byte) {
 
 // lastSettled returns the sequence number of this device's last event in the log.
 func (m *Membership) lastSettled() uint64 {
-	if me := m.s.State().Members[m.s.Self()]; me != nil {
+	if me := m.facts.State().Members[m.facts.Self()]; me != nil {
 		return me.LastSeq
 	}
-	return m.s.State().Gone[m.s.Self()].LastSeq
+	return m.facts.State().Gone[m.facts.Self()].LastSeq
 }
 
 // closed returns the invites that are cancelled, or will be when what is pending has settled and
 // their removed authors are out.
 func (m *Membership) closed() map[[32]byte]bool {
 	out := map[[32]byte]bool{}
-	for _, i := range m.s.Excluded().GetInvites() {
+	for _, i := range m.roster.Excluded().GetInvites() {
 		key, _ := wire.Bytes32(i.GetInviteKey())
 		out[key] = true
 	}
-	for key, invite := range m.s.State().Invites {
-		out[key] = out[key] || m.s.RemovalOf(m.s.State().Members[invite.Author]) != nil || m.s.IsRevoked(invite.Author)
+	for key, invite := range m.facts.State().Invites {
+		out[key] = out[key] || m.roster.RemovalOf(m.facts.State().Members[invite.Author]) != nil || m.roster.IsRevoked(invite.Author)
 	}
-	for _, log := range m.s.Pending().Logs {
+	for _, log := range m.facts.Pending().Logs {
 		for _, e := range log {
 			if key, _, counts := m.readRevoke(e); counts {
 				out[key] = true
@@ -124,10 +124,10 @@ func (m *Membership) closed() map[[32]byte]bool {
 // closeBy adds the invites that a pending event cancels by removing a person.
 func (m *Membership) closeBy(e *demes.Event, closed map[[32]byte]bool) {
 	commit := &wire.Commit{}
-	if !slices.ContainsFunc(m.s.RemovalsIn(e), (*wire.Removal).GetPerson) || wire.Unmarshal(e.Payload, commit) != nil {
+	if !slices.ContainsFunc(m.roster.RemovalsIn(e), (*wire.Removal).GetPerson) || wire.Unmarshal(e.Payload, commit) != nil {
 		return
 	}
-	for key, invite := range m.s.State().Invites {
+	for key, invite := range m.facts.State().Invites {
 		closed[key] = closed[key] || !commit.GetRevokedOwn() || invite.Author != e.ID.Device
 	}
 }
@@ -141,7 +141,7 @@ func (m *Membership) readRevoke(e *demes.Event) (key [32]byte, removal, counts b
 	}
 	key, counts = wire.Bytes32(revoke.GetInviteKey())
 	var author demes.DeviceID
-	if invite := m.s.State().Invites[key]; invite != nil {
+	if invite := m.facts.State().Invites[key]; invite != nil {
 		author = invite.Author
 	}
 	return key, revoke.GetRemoval(), counts && m.MayRevoke(e.ID.Device, author)
@@ -151,10 +151,10 @@ func (m *Membership) readRevoke(e *demes.Event) (key [32]byte, removal, counts b
 // the log. The removed person may have got its link.
 func (m *Membership) inviteSettled(e *demes.Event) {
 	missed := func(r *wire.Removal) bool {
-		return r.GetPerson() && wire.Device(r.GetBy()) != e.ID.Device && m.s.SeenBy(e) < r.GetIndex() &&
-			r.GetIndex() < m.s.State().Head.Index && r.GetIndex() <= m.s.Lines().SharedUpTo(r.GetLine(), m.s.State().Head.Line)
+		return r.GetPerson() && wire.Device(r.GetBy()) != e.ID.Device && m.roster.SeenBy(e) < r.GetIndex() &&
+			r.GetIndex() < m.facts.State().Head.Index && r.GetIndex() <= m.facts.Lines().SharedUpTo(r.GetLine(), m.facts.State().Head.Line)
 	}
-	if invite := (&wire.Invite{}); slices.ContainsFunc(m.s.Excluded().GetRemovals(), missed) && wire.Unmarshal(e.Payload, invite) == nil {
+	if invite := (&wire.Invite{}); slices.ContainsFunc(m.roster.Excluded().GetRemovals(), missed) && wire.Unmarshal(e.Payload, invite) == nil {
 		key, _ := wire.Bytes32(invite.GetInviteKey())
 		m.cancel(key, true)
 	}
@@ -163,7 +163,7 @@ func (m *Membership) inviteSettled(e *demes.Event) {
 // cancelAll cancels the known invites that a removed person could know.
 func (m *Membership) cancelAll(couldKnow func(Invite) bool) {
 	for _, i := range m.known() {
-		if couldKnow(i) && !m.s.Config().Planted.Has(planted.Ajar) {
+		if couldKnow(i) && !m.facts.Config().Planted.Has(planted.Ajar) {
 			m.cancel(i.Key, true)
 		}
 	}
@@ -174,17 +174,17 @@ func (m *Membership) cancel(key [32]byte, removal bool) {
 	if m.Cancelled(key) != nil {
 		return
 	}
-	all := m.s.Excluded().Invites
-	m.s.SetCancelled(append(all[max(0, len(all)+1-maxCancelled):],
-		&wire.CancelledInvite{InviteKey: key[:], Removal: removal, Line: m.s.State().Head.Line, Index: m.s.State().Head.Index}))
+	all := m.roster.Excluded().Invites
+	m.roster.SetCancelled(append(all[max(0, len(all)+1-maxCancelled):],
+		&wire.CancelledInvite{InviteKey: key[:], Removal: removal, Line: m.facts.State().Head.Line, Index: m.facts.State().Head.Index}))
 	m.save()
-	m.s.Notify(session.Notice{Kind: session.NoticeMembers})
+	m.out.Notify(session.Notice{Kind: session.NoticeMembers})
 }
 
 // revokeCancelled writes a revoke for each cancelled invite that this device may revoke, unless it
 // has one under way. So devices that do not remember it refuse it too.
 func (m *Membership) revokeCancelled() {
-	if len(m.s.Excluded().GetInvites()) == 0 {
+	if len(m.roster.Excluded().GetInvites()) == 0 {
 		return
 	}
 	underWay := map[string]bool{}
@@ -194,7 +194,7 @@ func (m *Membership) revokeCancelled() {
 	for _, i := range m.known() {
 		why := m.Cancelled(i.Key)
 		payload := wire.Marshal(&wire.Revoke{InviteKey: i.Key[:], Removal: why.GetRemoval()})
-		if why == nil || underWay[string(payload)] || !m.MayRevoke(m.s.Self(), i.Author) {
+		if why == nil || underWay[string(payload)] || !m.MayRevoke(m.facts.Self(), i.Author) {
 			continue
 		}
 		if _, err := m.outbox.Submit(demes.KindRevoke, payload, ""); err != nil {

@@ -36,21 +36,21 @@ func isKnock(f *ledger.State, body *wire.JoinBody) bool {
 
 // answerKnock answers a knock at this device. It admits the device if that has been
 // decided; else the knock waits, and the other members are told of it.
-func (m *Membership) answerKnock(device demes.DeviceID, address string, who *applicant, ask *wire.JoinAsk) *wire.JoinAnswer {
-	k := m.noteKnock(device, address, who, m.s.Self())
+func (dr *Door) answerKnock(device demes.DeviceID, address string, who *applicant, ask *wire.JoinAsk) *wire.JoinAnswer {
+	k := dr.noteKnock(device, address, who, dr.facts.Self())
 	switch {
 	case k == nil:
 		return refuse(demes.CodeTooMany)
 	case k.refused:
 		return refuse(demes.CodeRefused)
-	case m.open && wire.IsLocal(address), m.admitted[device] != nil:
-		return m.admit(device, k.request)
+	case dr.open && wire.IsLocal(address), dr.membership.admitted[device] != nil:
+		return dr.admit(device, k.request)
 	}
-	others := m.s.ConnectedMembers()
-	if m.s.State().Live && len(others) > 0 && (k.toldAt == 0 || m.s.Now().Mono-k.toldAt >= KnockPace) {
-		k.toldAt = m.s.Now().Mono
+	others := dr.peers.ConnectedMembers()
+	if dr.facts.State().Live && len(others) > 0 && (k.toldAt == 0 || dr.facts.Now().Mono-k.toldAt >= KnockPace) {
+		k.toldAt = dr.facts.Now().Mono
 		for _, d := range others {
-			m.s.Send(d, &wire.Frame{Kind: &wire.Frame_Knock{Knock: &wire.Knock{Ask: ask, Address: address}}})
+			dr.peers.Send(d, &wire.Frame{Kind: &wire.Frame_Knock{Knock: &wire.Knock{Ask: ask, Address: address}}})
 		}
 	}
 	return &wire.JoinAnswer{State: wire.JoinAnswer_KNOCKING}
@@ -58,38 +58,38 @@ func (m *Membership) answerKnock(device demes.DeviceID, address string, who *app
 
 // noteKnock remembers a knock, or that it was repeated. It returns nil when there are
 // too many.
-func (m *Membership) noteKnock(device demes.DeviceID, address string, who *applicant, via demes.DeviceID) *knock {
-	k := m.knocks[device]
+func (dr *Door) noteKnock(device demes.DeviceID, address string, who *applicant, via demes.DeviceID) *knock {
+	k := dr.knocks[device]
 	if k == nil {
-		if len(m.knocks) >= MaxKnocks && !m.forgetKnock(m.s.Now().Mono) {
+		if len(dr.knocks) >= MaxKnocks && !dr.forgetKnock(dr.facts.Now().Mono) {
 			return nil
 		}
 		body, _, _ := wire.OpenJoin(who.request) // the caller has opened it before, so it is valid
 		k = &knock{request: who, name: body.GetName(), address: address, via: via}
-		m.knocks[device] = k
-		m.s.Notify(session.Notice{Kind: session.NoticeKnock, Peer: device})
-		m.s.Notify(session.Notice{Kind: session.NoticeMembers})
+		dr.knocks[device] = k
+		dr.out.Notify(session.Notice{Kind: session.NoticeKnock, Peer: device})
+		dr.out.Notify(session.Notice{Kind: session.NoticeMembers})
 	}
-	if k.heardAt = m.s.Now().Mono; via == m.s.Self() && k.via != via { // it knocks here too, and may show this device's code
+	if k.heardAt = dr.facts.Now().Mono; via == dr.facts.Self() && k.via != via { // it knocks here too, and may show this device's code
 		k.via = via
-		m.s.Notify(session.Notice{Kind: session.NoticeMembers})
+		dr.out.Notify(session.Notice{Kind: session.NoticeMembers})
 	}
 	return k
 }
 
 // StepKnock takes another member's notice that somebody knocks at its device. The
 // request is checked as if it had been made here.
-func (m *Membership) StepKnock(from demes.DeviceID, msg *wire.Knock) error {
+func (dr *Door) StepKnock(from demes.DeviceID, msg *wire.Knock) error {
 	body, device, err := wire.OpenJoin(msg.GetAsk().GetRequest())
-	if err != nil || demes.ChatID(wire.HashOf(body.GetChat())) != m.s.ChatID() || !isKnock(m.s.State(), body) || len(msg.GetAddress()) > maxKnockAddress {
+	if err != nil || demes.ChatID(wire.HashOf(body.GetChat())) != dr.facts.ChatID() || !isKnock(dr.facts.State(), body) || len(msg.GetAddress()) > maxKnockAddress {
 		return fmt.Errorf("knock told by %s: %w", from.Short(), wire.ErrInvalid)
 	}
-	who, err := m.readApplicant(body, msg.GetAsk())
+	who, err := dr.readApplicant(body, msg.GetAsk())
 	if err != nil {
 		return err
 	}
-	if m.s.State().Live && m.corrected().CheckJoin(m.s.Self(), body, device) == "" && !m.shutsOut(body) {
-		m.noteKnock(device, msg.GetAddress(), who, from)
+	if dr.facts.State().Live && dr.membership.corrected().CheckJoin(dr.facts.Self(), body, device) == "" && !dr.membership.shutsOut(body) {
+		dr.noteKnock(device, msg.GetAddress(), who, from)
 	}
 	return nil
 }
@@ -100,10 +100,10 @@ const maxKnockAddress = 64
 
 // forgetKnock makes room for a new knock by dropping one that was refused or is no
 // longer repeated. It reports whether there was one.
-func (m *Membership) forgetKnock(now int64) bool {
-	for _, device := range demes.SortedDevices(m.knocks) {
-		if k := m.knocks[device]; k.refused || now-k.heardAt > KnockFor {
-			delete(m.knocks, device)
+func (dr *Door) forgetKnock(now int64) bool {
+	for _, device := range demes.SortedDevices(dr.knocks) {
+		if k := dr.knocks[device]; k.refused || now-k.heardAt > KnockFor {
+			delete(dr.knocks, device)
 			return true
 		}
 	}
@@ -111,9 +111,9 @@ func (m *Membership) forgetKnock(now int64) bool {
 }
 
 // Knocks lists the knocks that wait for a decision.
-func (m *Membership) Knocks() (out []demes.KnockView) {
-	for _, d := range demes.SortedDevices(m.knocks) {
-		if k := m.knocks[d]; !k.refused && m.admitted[d] == nil && m.s.Now().Mono-k.heardAt <= KnockFor {
+func (dr *Door) Knocks() (out []demes.KnockView) {
+	for _, d := range demes.SortedDevices(dr.knocks) {
+		if k := dr.knocks[d]; !k.refused && dr.membership.admitted[d] == nil && dr.facts.Now().Mono-k.heardAt <= KnockFor {
 			out = append(out, demes.KnockView{Device: d.String(), Name: k.name, Code: KnockCode(k.via, d), Address: k.address})
 		}
 	}
@@ -122,29 +122,29 @@ func (m *Membership) Knocks() (out []demes.KnockView) {
 
 // Decide admits or refuses the device that knocks. In the lobby the founder decides,
 // later any member who may invite: see TakesKnocks.
-func (m *Membership) Decide(device demes.DeviceID, in bool) error {
-	k := m.knocks[device]
+func (dr *Door) Decide(device demes.DeviceID, in bool) error {
+	k := dr.knocks[device]
 	if k == nil {
 		return demes.Problem(demes.CodeUnknownMember, "This request to join is no longer there", "The device may have given up, or it is a member already. See who is a member with: demes member list.")
 	}
 	if !in {
 		k.refused = true
-		m.s.Notify(session.Notice{Kind: session.NoticeMembers})
+		dr.out.Notify(session.Notice{Kind: session.NoticeMembers})
 		return nil
 	}
-	m.admit(device, k.request)
+	dr.admit(device, k.request)
 	return nil
 }
 
 // OpenLobby sets whether knocks from this machine and private networks are admitted
 // without asking.
-func (m *Membership) OpenLobby(open bool) {
-	m.open = open
+func (dr *Door) OpenLobby(open bool) {
+	dr.open = open
 }
 
 // TakesKnocks reports whether this device's user may decide about knocks now.
-func (m *Membership) TakesKnocks() bool {
-	return m.s.Phase() == demes.PhaseLobby && m.s.Self() == m.s.State().Founder || m.s.Phase() == demes.PhaseLive && m.s.State().MayInvite(m.s.Self())
+func (dr *Door) TakesKnocks() bool {
+	return dr.facts.Phase() == demes.PhaseLobby && dr.facts.Self() == dr.facts.State().Founder || dr.facts.Phase() == demes.PhaseLive && dr.facts.State().MayInvite(dr.facts.Self())
 }
 
 // KnockCode returns six digits that the joiner and the member both see. They differ if

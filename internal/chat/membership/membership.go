@@ -39,19 +39,20 @@ const (
 // Membership holds the join requests that this device has received, and the changes of
 // members that it wants to commit.
 type Membership struct {
-	s      *session.Session
+	facts  *session.Facts
+	roster *session.Roster
+	peers  *session.Peers
+	hosts  *session.Hosts
+	out    *session.Turn
+
 	outbox *outbox.Outbox
 	keys   *keys.Keys
 
-	open          bool                          // knocks from this machine and private networks are admitted without asking
-	knocks        map[demes.DeviceID]*knock     // requests without an invite that wait for a decision
+	door *Door
+
 	admitted      map[demes.DeviceID]*applicant // accepted by this device, not settled yet
 	removals      map[demes.DeviceID]bool       // to be removed by this device, not settled yet
 	rejoins       map[demes.DeviceID][]byte     // external commits that members asked this device to put into the log
-	keepers       map[demes.DeviceID]uint64     // keepers that this device lets in: the sequence number of the event
-	places        map[demes.DeviceID]*place     // where keepers say that they are
-	bases         map[demes.DeviceID]*joinBase  // the states with which newly added devices begin, until these have arrived
-	admission     *wire.Admission               // of this device; nil: it founded the chat, or an older release let it in
 	refreshWanted bool                          // this device wants new keys: a commit without other changes will do
 	enforced      bool                          // nothing has changed since Enforce last did its work
 	addedAt       int64                         // Mono ms when this device last made a commit that adds members; 0: never
@@ -65,18 +66,22 @@ type applicant struct {
 }
 
 // New returns the membership part of a chat.
-func New(s *session.Session, own *outbox.Outbox, keys *keys.Keys) *Membership {
-	m := &Membership{s: s, outbox: own, keys: keys}
-	m.knocks, m.admitted = map[demes.DeviceID]*knock{}, map[demes.DeviceID]*applicant{}
-	m.removals, m.keepers = map[demes.DeviceID]bool{}, map[demes.DeviceID]uint64{}
-	m.places = map[demes.DeviceID]*place{}
-	m.rejoins, m.bases = map[demes.DeviceID][]byte{}, map[demes.DeviceID]*joinBase{}
+func New(
+	facts *session.Facts, roster *session.Roster, peers *session.Peers, hosts *session.Hosts, out *session.Turn,
+	own *outbox.Outbox, keys *keys.Keys,
+) *Membership {
+	m := &Membership{facts: facts, roster: roster, peers: peers, hosts: hosts, out: out, outbox: own, keys: keys}
+	m.door = &Door{facts: m.facts, roster: m.roster, peers: m.peers, hosts: m.hosts, out: m.out, outbox: m.outbox, membership: m}
+	m.door.knocks, m.admitted = map[demes.DeviceID]*knock{}, map[demes.DeviceID]*applicant{}
+	m.removals, m.door.keepers = map[demes.DeviceID]bool{}, map[demes.DeviceID]uint64{}
+	m.door.places = map[demes.DeviceID]*place{}
+	m.rejoins, m.door.bases = map[demes.DeviceID][]byte{}, map[demes.DeviceID]*joinBase{}
 	return m
 }
 
 // AddAt returns when to add the admitted devices if others were added just now; 0: at once.
 func (m *Membership) AddAt() int64 {
-	if at := m.addedAt + GatherAdds; len(m.admitted) > 0 && m.addedAt != 0 && at > m.s.Now().Mono {
+	if at := m.addedAt + GatherAdds; len(m.admitted) > 0 && m.addedAt != 0 && at > m.facts.Now().Mono {
 		return at
 	}
 	return 0
@@ -85,7 +90,7 @@ func (m *Membership) AddAt() int64 {
 // StillAdmits reports whether a device was admitted and is not a member yet, so that it would
 // get the same answer as before.
 func (m *Membership) StillAdmits(device demes.DeviceID) bool {
-	return m.admitted[device] != nil && m.s.State().Members[device] == nil
+	return m.admitted[device] != nil && m.facts.State().Members[device] == nil
 }
 
 // IsReplacing reports whether a device that was admitted takes the place of another one.
@@ -102,14 +107,14 @@ func (m *Membership) IsReplacing(old demes.DeviceID) bool {
 // account it removes only the given device, which can never come back. The removal
 // is stored with this turn, and takes effect when its commit is settled.
 func (m *Membership) Remove(device demes.DeviceID) error {
-	if keeper := m.s.State().Keepers[device]; keeper != nil {
-		return m.removeKeeper(keeper)
+	if keeper := m.facts.State().Keepers[device]; keeper != nil {
+		return m.door.removeKeeper(keeper)
 	}
-	target, me := m.s.State().Members[device], m.s.State().Members[m.s.Self()]
+	target, me := m.facts.State().Members[device], m.facts.State().Members[m.facts.Self()]
 	switch {
 	case target == nil || me == nil:
 		return demes.Problem(demes.CodeUnknownMember, "There is no such member", "See who is a member with: demes member list.")
-	case device == m.s.Self():
+	case device == m.facts.Self():
 		return demes.Problem(demes.CodeBadInput, "You cannot remove yourself", "To go, leave the chat.")
 	case target.Account != me.Account && target.Role == demes.RoleFounder:
 		return demes.Problem(demes.CodeNotAllowed, "Nobody can remove the founder", "You can leave the chat yourself.")
@@ -122,7 +127,7 @@ func (m *Membership) Remove(device demes.DeviceID) error {
 		return err
 	}
 	person := outranks(me, target)
-	removals := m.s.Removals(target, person, m.s.Self())
+	removals := m.roster.Removals(target, person, m.facts.Self())
 	if target.Account == me.Account {
 		m.remember(removals)
 	}
@@ -132,8 +137,8 @@ func (m *Membership) Remove(device demes.DeviceID) error {
 		m.cancelAll(func(Invite) bool { return true })
 		m.revokeCancelled()
 	}
-	m.s.MakeStrict()
-	for d, member := range m.s.State().Members {
+	m.out.MakeStrict()
+	for d, member := range m.facts.State().Members {
 		if d == device || member.Account == target.Account && target.Account != me.Account {
 			m.removals[d] = true
 		}
@@ -149,12 +154,12 @@ func outranks(by, target *ledger.Member) bool {
 // PlanRemovals makes the host remove the members that have left. A voter stays until
 // the council has replaced it.
 func (m *Membership) PlanRemovals() {
-	for _, d := range demes.SortedDevices(m.s.State().Members) {
-		member := m.s.State().Members[d]
-		if !member.Leaving || d == m.s.Self() {
+	for _, d := range demes.SortedDevices(m.facts.State().Members) {
+		member := m.facts.State().Members[d]
+		if !member.Leaving || d == m.facts.Self() {
 			continue
 		}
-		if slices.Contains(m.s.Raft().Group().Voters(), d) {
+		if slices.Contains(m.hosts.Raft().Group().Voters(), d) {
 			continue // the host replaces it first
 		}
 		m.removals[d] = true
@@ -164,7 +169,7 @@ func (m *Membership) PlanRemovals() {
 // StepRejoin takes an external commit by which a member gets back into the MLS group.
 // NextCommit checks it and puts it into the log (docs/protocol.md#rejoining).
 func (m *Membership) StepRejoin(from demes.DeviceID, msg *wire.Rejoin) {
-	if msg.GetEpoch() != m.s.State().Epoch || len(msg.GetMls()) > demes.MaxCommitPayload/2 {
+	if msg.GetEpoch() != m.facts.State().Epoch || len(msg.GetMls()) > demes.MaxCommitPayload/2 {
 		return
 	}
 	m.rejoins[from] = msg.GetMls()
@@ -174,9 +179,12 @@ func (m *Membership) StepRejoin(from demes.DeviceID, msg *wire.Rejoin) {
 // removals that are done, and tells the user. Otherwise this device might add one again after it was
 // removed, or remove one that has returned. Call it when an entry that may change the members has settled.
 func (m *Membership) MembersChanged() {
-	in := func(device demes.DeviceID) bool { return m.s.State().Members[device] != nil }
-	maps.DeleteFunc(m.knocks, func(device demes.DeviceID, _ *knock) bool { return in(device) })
+	in := func(device demes.DeviceID) bool { return m.facts.State().Members[device] != nil }
+	maps.DeleteFunc(m.door.knocks, func(device demes.DeviceID, _ *knock) bool { return in(device) })
 	maps.DeleteFunc(m.admitted, func(device demes.DeviceID, _ *applicant) bool { return in(device) })
 	maps.DeleteFunc(m.removals, func(device demes.DeviceID, _ bool) bool { return !in(device) })
-	m.s.Notify(session.Notice{Kind: session.NoticeMembers})
+	m.out.Notify(session.Notice{Kind: session.NoticeMembers})
 }
+
+// Door returns the part that answers those who ask to come in.
+func (m *Membership) Door() *Door { return m.door }

@@ -5,7 +5,6 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat/membership"
-	"github.com/demes-chat/demes/internal/chat/outbox"
 	"github.com/demes-chat/demes/internal/chat/session/sessiontest"
 	"github.com/demes-chat/demes/internal/ledger"
 	"github.com/demes-chat/demes/internal/ledger/ledgertest"
@@ -16,7 +15,7 @@ import (
 func member(s *ledgertest.Script, who *ledgertest.Author) (*sessiontest.Device, *membership.Membership) {
 	d := sessiontest.As(s, who)
 	d.Connect(s.A[1])
-	return d, membership.New(d.Session, outbox.New(d.Session), d.Keys())
+	return d, membership.New(d.Facts, d.Roster, d.Peers, d.Hosts, d.Session.Turn, d.NewOutbox(), d.Keys())
 }
 
 // ask returns a request as the joiner sends it.
@@ -40,11 +39,11 @@ func TestKnockerComesInOnlyAfterADecisionAndItsCommit(t *testing.T) {
 	d, m := member(s, s.A[0])
 	guest := s.A[2]
 
-	answer := m.AnswerJoin(guest.ID, "192.0.2.1", ask(s, s.Request(guest, nil)))
+	answer := m.Door().AnswerJoin(guest.ID, "192.0.2.1", ask(s, s.Request(guest, nil)))
 	if answer.GetState() != wire.JoinAnswer_KNOCKING || m.WantsCommit() {
 		t.Fatalf("before a decision: got %v, want the knock to wait", answer)
 	}
-	if err := m.Decide(guest.ID, true); err != nil {
+	if err := m.Door().Decide(guest.ID, true); err != nil {
 		t.Fatal(err)
 	}
 	if settleCommit(s, d, m); !d.State().IsMember(guest.ID) {
@@ -57,7 +56,7 @@ func TestInviteIsRefusedBeforeItsCancellationSettles(t *testing.T) {
 	guest := s.A[2]
 	request := ask(s, s.Request(guest, s.Invites(s.A[0], 1, 1, 3_600_000)))
 	_, unaware := member(s, s.A[0])
-	if got := unaware.AnswerJoin(guest.ID, "", request); got.GetState() != wire.JoinAnswer_WAITING {
+	if got := unaware.Door().AnswerJoin(guest.ID, "", request); got.GetState() != wire.JoinAnswer_WAITING {
 		t.Fatalf("with an open invite: got %v, want the guest admitted", got)
 	}
 
@@ -65,7 +64,7 @@ func TestInviteIsRefusedBeforeItsCancellationSettles(t *testing.T) {
 	if err := m.CancelInvite(m.Invites()[0]); err != nil {
 		t.Fatal(err)
 	}
-	if got := m.AnswerJoin(guest.ID, "", request); got.GetCode() != string(demes.CodeRefused) {
+	if got := m.Door().AnswerJoin(guest.ID, "", request); got.GetCode() != string(demes.CodeRefused) {
 		t.Errorf("with a cancelled invite: got %v, want a refusal", got)
 	}
 }

@@ -15,27 +15,24 @@ import (
 // invites for itself, and brings the log in line with them as far as it has the right
 // (docs/protocol.md#removals).
 
-// valueExcluded is the name under which the exclusions are stored.
-const valueExcluded = "excluded"
-
 // Restore reads the admission and the exclusions after a restart.
 func (m *Membership) Restore(values map[string][]byte) error {
-	return errors.Join(m.restoreAdmission(values[valueAdmission]), m.restoreExcluded(values))
+	return errors.Join(m.door.restoreAdmission(values[valueAdmission]), m.restoreExcluded(values))
 }
 
 func (m *Membership) restoreExcluded(values map[string][]byte) error {
-	if m.s.Config().Planted.Has(planted.Fickle) {
+	if m.facts.Config().Planted.Has(planted.Fickle) {
 		return nil
 	}
-	return wire.Unmarshal(values[valueExcluded], m.s.Excluded())
+	return wire.Unmarshal(values[session.ValueExcluded], m.roster.Excluded())
 }
 
 // Inherit takes over the exclusions of an earlier membership. A device that has been out of the
 // chat has missed who returned, and begins with those of its base.
 func (m *Membership) Inherit(values map[string][]byte, stayed bool) {
-	told := m.s.Excluded().GetRemovals()
+	told := m.roster.Excluded().GetRemovals()
 	if !stayed || m.restoreExcluded(values) != nil {
-		m.s.Excluded().Reset()
+		m.roster.Excluded().Reset()
 	}
 	m.remember(told)
 	m.reviewReturns(nil)
@@ -51,7 +48,7 @@ func (m *Membership) Unsettle() {
 
 func (m *Membership) save() {
 	m.enforced = false
-	m.s.Put(valueExcluded, wire.Marshal(m.s.Excluded()))
+	m.roster.SaveExcluded()
 }
 
 // Settled takes an event that has just been applied; nil for a record. removals is what
@@ -85,7 +82,7 @@ func (m *Membership) commitSettled(e *demes.Event, void string, removals []*wire
 	}
 	removals = append(removals, m.outrun(e, commit)...)
 	for _, r := range removals {
-		r.Line, r.Index = m.s.State().Head.Line, m.s.State().Head.Index
+		r.Line, r.Index = m.facts.State().Head.Line, m.facts.State().Head.Index
 	}
 	m.attachNotes(removals, commit.GetNotes())
 	m.remember(removals)
@@ -98,14 +95,14 @@ func (m *Membership) commitSettled(e *demes.Event, void string, removals []*wire
 func (m *Membership) remember(removals []*wire.Removal) {
 	for _, r := range removals {
 		m.forgetHeardOf(r)
-		all := slices.DeleteFunc(m.s.Excluded().Removals, func(old *wire.Removal) bool {
+		all := slices.DeleteFunc(m.roster.Excluded().Removals, func(old *wire.Removal) bool {
 			same := slices.Equal(old.GetDevice(), r.GetDevice())
 			if same && r.GetNote() == nil && old.GetSinceIndex() == r.GetSinceIndex() {
 				r.Note = old.GetNote()
 			}
 			return same
 		})
-		m.s.SetRemovals(append(all[max(0, len(all)+1-ledger.MaxGone):], r))
+		m.roster.SetRemovals(append(all[max(0, len(all)+1-ledger.MaxGone):], r))
 	}
 	if len(removals) > 0 {
 		m.save()
@@ -116,19 +113,19 @@ func (m *Membership) remember(removals []*wire.Removal) {
 // is back if a new invite let them in after the removal took effect. Otherwise the removal covers
 // the newcomer too. commit has just taken effect; nil: it is not known how they came.
 func (m *Membership) reviewReturns(commit *demes.Event) {
-	if len(m.s.Excluded().GetRemovals()) == 0 {
+	if len(m.roster.Excluded().GetRemovals()) == 0 {
 		return
 	}
-	for _, d := range demes.SortedDevices(m.s.State().Members) {
-		member := m.s.State().Members[d]
-		if !m.s.WasRemoved(member.Account) || m.s.RemovalOf(member) != nil {
+	for _, d := range demes.SortedDevices(m.facts.State().Members) {
+		member := m.facts.State().Members[d]
+		if !m.roster.WasRemoved(member.Account) || m.roster.RemovalOf(member) != nil {
 			continue
 		}
 		if m.isStillIn(member.Account) || commit != nil && m.cameUninvited(d, commit) {
 			m.remember([]*wire.Removal{{Device: d[:], Account: member.Account[:], SinceIndex: member.SinceIndex, Person: true}})
 			continue
 		}
-		m.s.SetRemovals(slices.DeleteFunc(m.s.Excluded().Removals, func(r *wire.Removal) bool { return session.IsOfPerson(r, member.Account) }))
+		m.roster.SetRemovals(slices.DeleteFunc(m.roster.Excluded().Removals, func(r *wire.Removal) bool { return session.IsOfPerson(r, member.Account) }))
 		m.save()
 	}
 }
@@ -142,7 +139,7 @@ func (m *Membership) cameUninvited(device demes.DeviceID, e *demes.Event) bool {
 		if body, d, err := wire.OpenJoin(change.GetAdd()); err == nil && d == device {
 			key, invited := wire.Bytes32(body.GetInviteKey())
 			gone := m.Cancelled(key)
-			later := gone.GetLine() == m.s.State().Head.Line && gone.GetIndex() >= m.s.State().Head.Index // the log is applied again
+			later := gone.GetLine() == m.facts.State().Head.Line && gone.GetIndex() >= m.facts.State().Head.Index // the log is applied again
 			return !invited || gone != nil && !later && !m.knewRemoval(e, accountOf(body))
 		}
 	}
@@ -152,26 +149,26 @@ func (m *Membership) cameUninvited(device demes.DeviceID, e *demes.Event) bool {
 // knewRemoval reports whether the author of an event had settled the removal of a person, and so refused
 // the links from before. A link that it took may have been cancelled since, in another line.
 func (m *Membership) knewRemoval(e *demes.Event, account demes.AccountID) bool {
-	author := m.s.State().Members[e.ID.Device]
-	version, _ := m.s.VersionOf(e.ID.Device)
+	author := m.facts.State().Members[e.ID.Device]
+	version, _ := m.peers.VersionOf(e.ID.Device)
 	missed := func(r *wire.Removal) bool {
-		here := r.GetIndex() != 0 && r.GetIndex() <= m.s.Lines().SharedUpTo(r.GetLine(), m.s.State().Head.Line)
-		return session.IsOfPerson(r, account) && (!here || author.SinceIndex >= r.GetIndex() || m.s.SeenBy(e) < r.GetIndex())
+		here := r.GetIndex() != 0 && r.GetIndex() <= m.facts.Lines().SharedUpTo(r.GetLine(), m.facts.State().Head.Line)
+		return session.IsOfPerson(r, account) && (!here || author.SinceIndex >= r.GetIndex() || m.roster.SeenBy(e) < r.GetIndex())
 	}
-	cancels := e.ID.Device == m.s.Self() || version.Release > wire.ReleaseOf(nil) // 2b75ff3 cancels no links
-	return author != nil && cancels && !slices.ContainsFunc(m.s.Excluded().GetRemovals(), missed)
+	cancels := e.ID.Device == m.facts.Self() || version.Release > wire.ReleaseOf(nil) // 2b75ff3 cancels no links
+	return author != nil && cancels && !slices.ContainsFunc(m.roster.Excluded().GetRemovals(), missed)
 }
 
 // isStillIn reports whether a removed person has a membership left that the removal has to end.
 func (m *Membership) isStillIn(account demes.AccountID) bool {
-	return slices.ContainsFunc(m.s.Excluded().GetRemovals(), func(r *wire.Removal) bool {
-		return session.IsOfPerson(r, account) && m.s.RemovalOf(m.s.State().Members[wire.Device(r.GetDevice())]) != nil
+	return slices.ContainsFunc(m.roster.Excluded().GetRemovals(), func(r *wire.Removal) bool {
+		return session.IsOfPerson(r, account) && m.roster.RemovalOf(m.facts.State().Members[wire.Device(r.GetDevice())]) != nil
 	})
 }
 
 // isBeingRemoved reports whether the removal of a person has yet to take effect.
 func (m *Membership) isBeingRemoved(account demes.AccountID) bool {
-	return m.isStillIn(account) || slices.ContainsFunc(m.s.PendingRemovals(), func(r *wire.Removal) bool { return session.IsOfPerson(r, account) })
+	return m.isStillIn(account) || slices.ContainsFunc(m.roster.PendingRemovals(), func(r *wire.Removal) bool { return session.IsOfPerson(r, account) })
 }
 
 // shutsOut reports whether this device refuses a request that the log may allow: its invite is
@@ -180,24 +177,24 @@ func (m *Membership) shutsOut(body *wire.JoinBody) bool {
 	if key, invited := wire.Bytes32(body.GetInviteKey()); invited {
 		return m.closed()[key]
 	}
-	return m.s.WasRemoved(accountOf(body))
+	return m.roster.WasRemoved(accountOf(body))
 }
 
 // Enforce revokes the cancelled invites that the log has as open, and has the removed devices
 // removed that it has as members.
 func (m *Membership) Enforce() {
-	me := m.s.State().Members[m.s.Self()]
-	if m.enforced || me == nil || m.s.Moving() || !m.s.Checked() || m.outbox.CheckWritable() != nil {
+	me := m.facts.State().Members[m.facts.Self()]
+	if m.enforced || me == nil || m.facts.Moving() || !m.facts.Checked() || m.outbox.CheckWritable() != nil {
 		return
 	}
 	m.enforced = true
 	m.revokeCancelled()
-	if m.s.Config().Planted.Has(planted.Fickle) {
+	if m.facts.Config().Planted.Has(planted.Fickle) {
 		return
 	}
-	for _, r := range m.s.Excluded().GetRemovals() {
-		member := m.s.State().Members[wire.Device(r.GetDevice())]
-		if m.s.RemovalOf(member) == nil || member.Leaving { // the host takes out who is silenced
+	for _, r := range m.roster.Excluded().GetRemovals() {
+		member := m.facts.State().Members[wire.Device(r.GetDevice())]
+		if m.roster.RemovalOf(member) == nil || member.Leaving { // the host takes out who is silenced
 			continue
 		}
 		if ledger.MayRemove(me, member) && r.GetPerson() == (member.Account != me.Account) {

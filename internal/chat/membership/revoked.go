@@ -10,8 +10,8 @@ import (
 // devices. While none of them is online, anybody with the right does it for them. But nobody takes out a
 // person's last device: it holds their role and their history for the next one.
 func (m *Membership) RemoveRevoked(device demes.DeviceID) {
-	me, revoked := m.s.State().Members[m.s.Self()], m.s.State().Members[device]
-	if me == nil || m.s.Moving() || revoked.Leaving || !ledger.MayRemove(me, revoked) { // the host takes out who is silenced
+	me, revoked := m.facts.State().Members[m.facts.Self()], m.facts.State().Members[device]
+	if me == nil || m.facts.Moving() || revoked.Leaving || !ledger.MayRemove(me, revoked) { // the host takes out who is silenced
 		return
 	}
 	if me.Account == revoked.Account || m.isAwayOnOtherDevice(revoked.Account) {
@@ -22,11 +22,11 @@ func (m *Membership) RemoveRevoked(device demes.DeviceID) {
 // isAwayOnOtherDevice reports whether a person has arrived in the chat with a device that stays, and is not
 // online.
 func (m *Membership) isAwayOnOtherDevice(account demes.AccountID) (away bool) {
-	for d, member := range m.s.State().Members {
-		if member.Account != account || m.s.IsOut(d) {
+	for d, member := range m.facts.State().Members {
+		if member.Account != account || m.roster.IsOut(d) {
 			continue
 		}
-		if m.s.Online(d) {
+		if m.hosts.Online(d) {
 			return false
 		}
 		away = away || member.LastSeq > 0
@@ -36,5 +36,5 @@ func (m *Membership) isAwayOnOtherDevice(account demes.AccountID) (away bool) {
 
 // isOfRevoked reports whether a join request is that of a revoked device. No invite helps it.
 func (m *Membership) isOfRevoked(body *wire.JoinBody) bool {
-	return m.s.HasRevoked(wire.Certified(body.GetCert()))
+	return m.roster.HasRevoked(wire.Certified(body.GetCert()))
 }

@@ -7,6 +7,7 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat/session"
+	"github.com/demes-chat/demes/internal/feature"
 	"github.com/demes-chat/demes/internal/ledger"
 	"github.com/demes-chat/demes/internal/wire"
 )
@@ -17,19 +18,19 @@ import (
 
 // Edit changes the text of a message that the user wrote.
 func (o *Outbox) Edit(target demes.EventID, text string) error {
-	if err := checkText(text); err != nil {
+	if err := feature.CheckText(text); err != nil {
 		return err
 	}
-	if e := o.signed(target); e != nil && e.Plain == nil && o.s.IsMine(target.Device) { // its timer is not known, and the edit could outlast it
+	if e := o.signed(target); e != nil && e.Plain == nil && o.roster.IsMine(target.Device) { // its timer is not known, and the edit could outlast it
 		return demes.Problem(demes.CodeWrongPhase, "This message cannot be read on this device yet", "Edit it when another member has supplied it.")
 	}
-	return o.submitAmend(target, &wire.Amend{Target: wire.PutRef(target), Kind: &wire.Amend_Edit{Edit: text}})
+	return o.SubmitAmend(&wire.Amend{Target: wire.PutRef(target), Kind: &wire.Amend_Edit{Edit: text}})
 }
 
 // Delete deletes a message for everybody. Users can delete their own, the founder and
 // admins any.
 func (o *Outbox) Delete(target demes.EventID) error {
-	return o.submitAmend(target, &wire.Amend{Target: wire.PutRef(target), Kind: &wire.Amend_Delete{Delete: true}})
+	return o.SubmitAmend(&wire.Amend{Target: wire.PutRef(target), Kind: &wire.Amend_Delete{Delete: true}})
 }
 
 // React adds an emoji to a message, or takes the user's back if on is false.
@@ -42,84 +43,66 @@ func (o *Outbox) React(target demes.EventID, emoji string, on bool) error {
 	if !on {
 		a.Kind = &wire.Amend_Unreact{Unreact: emoji}
 	}
-	return o.submitAmend(target, a)
+	return o.SubmitAmend(a)
 }
 
-// Retitle changes the title of the chat. Only the founder and admins can do this. The new
-// title is encrypted, so that only members learn it.
-func (o *Outbox) Retitle(title string) error {
-	me := o.s.State().Members[o.s.Self()]
-	switch {
-	case !wire.ValidTitle(title):
-		return demes.Problem(demes.CodeBadInput, "The title cannot be used", fmt.Sprintf("A title has 1 to %d characters on one line.", demes.MaxTitle))
-	case me == nil || me.Role == demes.RoleMember:
-		return notAllowed()
-	}
-	_, err := o.submitContent(demes.KindAmend, &wire.MessageContent{Amend: &wire.Amend{Kind: &wire.Amend_Title{Title: title}}}, "")
-	return err
-}
-
-// notAllowed returns the error for what only the founder and admins may do.
-func notAllowed() error {
-	return demes.Problem(demes.CodeNotAllowed, "Only the founder and admins may do this", "Ask one of them. The member list shows who they are.")
-}
-
-// submitAmend queues an amend, if this device's user may make it.
-func (o *Outbox) submitAmend(target demes.EventID, a *wire.Amend) error {
-	if !o.s.MayAmend(o.s.Self(), target.Device, a, 0) {
+// SubmitAmend queues an amend, if this device's user may make it.
+func (o *Outbox) SubmitAmend(a *wire.Amend) error {
+	target := wire.GetRef(a.GetTarget())
+	if !o.roster.MayAmend(o.facts.Self(), target.Device, a, 0) {
 		return demes.Problem(demes.CodeNotAllowed, "This message is not yours",
 			"Only its author can change it. The founder and admins can delete it.")
 	}
-	if _, err := o.submitContent(demes.KindAmend, &wire.MessageContent{Amend: a}, ""); err != nil {
+	if _, err := o.SubmitContent(demes.KindAmend, &wire.MessageContent{Amend: a}, ""); err != nil {
 		return err
 	}
-	o.s.Notify(session.Notice{Kind: session.NoticeMessage, Event: target})
+	o.out.Notify(session.Notice{Kind: session.NoticeMessage, Event: target})
 	return nil
 }
 
 // SetRole gives all devices of an account a role. Only the founder can do this.
 func (o *Outbox) SetRole(account demes.AccountID, role demes.Role) error {
-	me := o.s.State().Members[o.s.Self()]
+	me := o.facts.State().Members[o.facts.Self()]
 	switch {
 	case role != demes.RoleAdmin && role != demes.RoleMember:
 		return demes.Problem(demes.CodeBadInput, "There is no such role", `Choose "admin" or "member".`)
 	case me == nil || me.Role != demes.RoleFounder:
-		return demes.Problem(demes.CodeNotAllowed, "Only the founder can change roles", "Ask "+o.s.Name(o.s.State().Founder)+".")
+		return demes.Problem(demes.CodeNotAllowed, "Only the founder can change roles", "Ask "+o.roster.Name(o.facts.State().Founder)+".")
 	case account == me.Account:
 		return demes.Problem(demes.CodeBadInput, "The founder's own role cannot change", "Choose another member.")
-	case o.s.State().DevicesOf(account) == 0:
+	case o.facts.State().DevicesOf(account) == 0:
 		return demes.Problem(demes.CodeUnknownMember, "There is no such member", "See who is a member with: demes member list.")
 	}
 	_, err := o.Submit(demes.KindRole, wire.Marshal(&wire.Role{Account: account[:], Role: ledger.RoleNumber(role)}), "")
-	o.s.Notify(session.Notice{Kind: session.NoticeMembers}) // it may have to wait
+	o.out.Notify(session.Notice{Kind: session.NoticeMembers}) // it may have to wait
 	return err
 }
 
 // NextSettings returns the chat's rules as they will be when all has settled that is here. An event has all of
 // them, so a change that began with the settled ones would undo those that wait.
 func (o *Outbox) NextSettings() demes.SettingsView {
-	now := o.s.State().Settings
+	now := o.facts.State().Settings
 	v := demes.SettingsView{AdminsInvite: now.AdminsInvite, DisappearAfterS: now.DisappearAfter / 1000, Copies: now.FileCopies()}
 	read := func(by demes.DeviceID, kind demes.Kind, payload []byte) {
-		if next := (&wire.Settings{}); kind == demes.KindSettings && o.s.Leads(by, 0) && wire.Unmarshal(payload, next) == nil {
+		if next := (&wire.Settings{}); kind == demes.KindSettings && o.roster.Leads(by, 0) && wire.Unmarshal(payload, next) == nil {
 			v = demes.SettingsView{AdminsInvite: next.GetAdminsInvite(), DisappearAfterS: next.GetDisappearAfterMs() / 1000, Copies: int(next.GetCopies())}
 		}
 	}
-	for _, e := range o.s.Pending().InOrder() {
+	for _, e := range o.facts.Pending().InOrder() {
 		read(e.ID.Device, e.Kind, e.Payload)
 	}
 	for _, item := range o.unsigned {
-		read(o.s.Self(), item.Kind, item.Payload)
+		read(o.facts.Self(), item.Kind, item.Payload)
 	}
 	return v
 }
 
 // SetSettings changes the chat's rules. Only the founder and admins can do this.
 func (o *Outbox) SetSettings(v demes.SettingsView) error {
-	me := o.s.State().Members[o.s.Self()]
+	me := o.facts.State().Members[o.facts.Self()]
 	switch {
 	case me == nil || me.Role == demes.RoleMember:
-		return notAllowed()
+		return feature.AdminsOnly()
 	case v.DisappearAfterS < 0 || v.DisappearAfterS > ledger.MaxDisappear/1000:
 		return demes.Problem(demes.CodeBadInput, "The time cannot be used", "Choose at most one year, or 0 to keep messages.")
 	case v.Copies < 0 || v.Copies == 1 || v.Copies > ledger.MaxMembers:
@@ -156,17 +139,17 @@ func (o *Outbox) invite(invite *wire.Invite, validForMs int64) (notAfter int64, 
 		return 0, demes.Problem(demes.CodeBadInput, "The invite's limits are out of range",
 			fmt.Sprintf("Choose 1 to %d uses and at most one year.", ledger.MaxInviteUses))
 	}
-	if o.s.State().Members[o.s.Self()] != nil && !o.s.State().MayInvite(o.s.Self()) {
-		return 0, notAllowed()
+	if o.facts.State().Members[o.facts.Self()] != nil && !o.facts.State().MayInvite(o.facts.Self()) {
+		return 0, feature.AdminsOnly()
 	}
-	invite.NotAfterMs = max(o.s.Now().Wall, o.s.State().LogMs) + validForMs
+	invite.NotAfterMs = max(o.facts.Now().Wall, o.facts.State().LogMs) + validForMs
 	_, err = o.Submit(demes.KindInvite, wire.Marshal(invite), "")
 	return invite.GetNotAfterMs(), err
 }
 
 // Rename changes the user's name in this chat, and the addresses of this device.
 func (o *Outbox) Rename(name string, addresses []string) error {
-	if me := o.s.State().Members[o.s.Self()]; me == nil || me.Name == name && slices.Equal(me.Addresses, addresses) {
+	if me := o.facts.State().Members[o.facts.Self()]; me == nil || me.Name == name && slices.Equal(me.Addresses, addresses) {
 		return nil
 	}
 	if !wire.ValidName(name) {

@@ -19,6 +19,6 @@ func (o *Outbox) DropContents() {
 	}
 	o.lastSeq, o.kept = first+uint64(len(o.unsigned))-1, first-1
 	for seq := first; seq <= last; seq++ { // Save stores again what is still unsigned then
-		o.s.Batch().OutboxDone = append(o.s.Batch().OutboxDone, seq)
+		o.out.Batch().OutboxDone = append(o.out.Batch().OutboxDone, seq)
 	}
 }

@@ -14,10 +14,10 @@ package outbox
 import (
 	"fmt"
 	"slices"
-	"unicode/utf8"
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat/session"
+	"github.com/demes-chat/demes/internal/feature"
 	"github.com/demes-chat/demes/internal/journal"
 	"github.com/demes-chat/demes/internal/wire"
 )
@@ -33,7 +33,14 @@ const (
 
 // Outbox holds what this device's user did until it is settled.
 type Outbox struct {
-	s         *session.Session
+	facts  *session.Facts
+	roster *session.Roster
+	peers  *session.Peers
+	hosts  *session.Hosts
+	out    *session.Turn
+
+	marks *ReadMarks
+
 	unsigned  []journal.OutboxItem // numbered, and not signed yet
 	kept      uint64               // Unsigned is on disk up to this sequence number
 	lastSeq   uint64               // the last sequence number that was given out
@@ -42,33 +49,32 @@ type Outbox struct {
 	removalAt int64                // Mono ms since when contents wait for a removal; 0: they do not
 	left      bool                 // the leave event is written, and nothing may follow it
 	sent      demes.Mark           // the last event that is stored as sent
-	read      uint64               // position up to which the user has read the chat
-	receipt   uint64               // how much of that was read while receipts were not hidden
-	ahead     readAhead
-	appSent   float64     // updates of mini apps that count against AppBurst
-	appSentAt int64       // Mono ms of the last one
-	mayPost   func() bool // nil: always
+	mayPost   func() bool          // nil: always
 }
 
 // New returns an empty outbox.
-func New(s *session.Session) *Outbox { return &Outbox{s: s} }
+func New(facts *session.Facts, roster *session.Roster, peers *session.Peers, hosts *session.Hosts, out *session.Turn) *Outbox {
+	o := &Outbox{facts: facts, roster: roster, peers: peers, hosts: hosts, out: out}
+	o.marks = &ReadMarks{facts: o.facts, roster: o.roster, out: o.out}
+	return o
+}
 
 // CheckWritable returns why the user cannot write in this chat, or nil.
 func (o *Outbox) CheckWritable() error {
-	if o.s.IsRevoked(o.s.Self()) {
+	if o.roster.IsRevoked(o.facts.Self()) {
 		return session.RevokedProblem()
 	}
-	if o.s.IsKeeper() {
+	if o.facts.IsKeeper() {
 		return demes.Problem(demes.CodeNotAllowed, "This device is a keeper of the chat, not a member", "It only stores and relays messages. Write from a member's device.")
 	}
-	if why := o.s.Trouble(); why != nil && why.Code == demes.CodeRestored {
+	if why := o.facts.Trouble(); why != nil && why.Code == demes.CodeRestored {
 		return demes.Problem(why.Code, why.Title, why.Detail)
 	}
-	if me := o.s.State().Members[o.s.Self()]; o.s.Gone() || me == nil || me.Leaving || o.left || o.s.Phase() == demes.PhaseLeft && !o.leaving {
+	if me := o.facts.State().Members[o.facts.Self()]; o.facts.Gone() || me == nil || me.Leaving || o.left || o.facts.Phase() == demes.PhaseLeft && !o.leaving {
 		return demes.Problem(demes.CodeWrongPhase, "You are not in this chat any more", "Ask a member for a new invite.")
 	}
-	if o.s.Trouble() != nil && (o.s.Trouble().Code == demes.CodeStaleCopy || o.s.Trouble().Code == demes.CodeNeedsUpdate) {
-		return demes.Problem(o.s.Trouble().Code, o.s.Trouble().Title, o.s.Trouble().Detail)
+	if o.facts.Trouble() != nil && (o.facts.Trouble().Code == demes.CodeStaleCopy || o.facts.Trouble().Code == demes.CodeNeedsUpdate) {
+		return demes.Problem(o.facts.Trouble().Code, o.facts.Trouble().Title, o.facts.Trouble().Detail)
 	}
 	if len(o.unsigned) >= MaxOutbox {
 		return demes.Problem(demes.CodeTooMany, "Too many messages are waiting to be sent",
@@ -84,17 +90,17 @@ func (o *Outbox) Submit(kind demes.Kind, payload []byte, key string) (demes.Even
 		return demes.EventID{}, err
 	}
 	o.lastSeq = o.NextSeq()
-	o.unsigned = append(o.unsigned, journal.OutboxItem{Seq: o.lastSeq, Kind: kind, Payload: payload, SentAt: o.s.Now().Wall, Key: key})
-	id := demes.EventID{Device: o.s.Self(), Seq: o.lastSeq}
+	o.unsigned = append(o.unsigned, journal.OutboxItem{Seq: o.lastSeq, Kind: kind, Payload: payload, SentAt: o.facts.Now().Wall, Key: key})
+	id := demes.EventID{Device: o.facts.Self(), Seq: o.lastSeq}
 	if kind == demes.KindMessage {
-		o.s.Notify(session.Notice{Kind: session.NoticeMessage, Event: id})
+		o.out.Notify(session.Notice{Kind: session.NoticeMessage, Event: id})
 	}
 	return id, nil
 }
 
 // LastOwn returns the highest sequence number in this device's log, signed or not.
 func (o *Outbox) LastOwn() uint64 {
-	seq, _ := o.s.Pending().End(o.s.State(), o.s.Self())
+	seq, _ := o.facts.Pending().End(o.facts.State(), o.facts.Self())
 	if n := len(o.unsigned); n > 0 {
 		seq = max(seq, o.unsigned[n-1].Seq)
 	}
@@ -108,13 +114,13 @@ const RemovalWait = 3_000
 // WaitsForRemoval reports whether contents must wait, because a removal is pending and
 // there is a host to settle it.
 func (o *Outbox) WaitsForRemoval() bool {
-	_, known := o.s.CurrentHost()
-	for d, seq := range o.s.Pending().Commits {
-		if e := o.s.Pending().Get(demes.EventID{Device: d, Seq: seq}); known && e != nil && removesSomebody(e) {
+	_, known := o.hosts.CurrentHost()
+	for d, seq := range o.facts.Pending().Commits {
+		if e := o.facts.Pending().Get(demes.EventID{Device: d, Seq: seq}); known && e != nil && removesSomebody(e) {
 			if o.removalAt == 0 {
-				o.removalAt = o.s.Now().Mono
+				o.removalAt = o.facts.Now().Mono
 			}
-			return o.s.Now().Mono-o.removalAt < RemovalWait
+			return o.facts.Now().Mono-o.removalAt < RemovalWait
 		}
 	}
 	o.removalAt = 0
@@ -130,23 +136,23 @@ func removesSomebody(e *demes.Event) bool {
 
 // Draft returns the event of an item as it would be signed now.
 func (o *Outbox) Draft(item journal.OutboxItem) wire.Draft {
-	_, prev := o.s.Pending().End(o.s.State(), o.s.Self())
+	_, prev := o.facts.Pending().End(o.facts.State(), o.facts.Self())
 	return wire.Draft{
-		Chat: o.s.ChatID(), ID: demes.EventID{Device: o.s.Self(), Seq: item.Seq}, Kind: item.Kind, Prev: prev, After: o.dependencies(),
-		Seen: o.s.State().Head, Lamport: max(o.s.State().Lamport, o.s.Pending().Lamport) + 1, SentAt: item.SentAt, Content: Commitment(item),
+		Chat: o.facts.ChatID(), ID: demes.EventID{Device: o.facts.Self(), Seq: item.Seq}, Kind: item.Kind, Prev: prev, After: o.dependencies(),
+		Seen: o.facts.State().Head, Lamport: max(o.facts.State().Lamport, o.facts.Pending().Lamport) + 1, SentAt: item.SentAt, Content: Commitment(item),
 	}
 }
 
 // HasAudience reports whether there is somebody to send an event to. The host and a sole
 // member need nobody else.
 func (o *Outbox) HasAudience() bool {
-	return len(o.s.State().Members) == 1 || o.s.Raft().IsHost() || len(o.s.ConnectedPeers()) > 0
+	return len(o.facts.State().Members) == 1 || o.hosts.Raft().IsHost() || len(o.peers.ConnectedPeers()) > 0
 }
 
 // WindowFull reports whether the host has to settle something before more is signed.
 func (o *Outbox) WindowFull() bool {
-	_, known := o.s.CurrentHost()
-	return known && len(o.s.Pending().Logs[o.s.Self()]) >= Window
+	_, known := o.hosts.CurrentHost()
+	return known && len(o.facts.Pending().Logs[o.facts.Self()]) >= Window
 }
 
 // IsCrowded reports whether the user writes faster than the group can follow.
@@ -156,8 +162,8 @@ func (o *Outbox) IsCrowded() bool { return len(o.unsigned) > 0 && o.WindowFull()
 // latest pending events name, because they settle first. So in a burst, only the first event grows
 // with the number of people who write.
 func (o *Outbox) dependencies() []demes.Mark {
-	out := slices.DeleteFunc(o.s.Pending().Dependencies(), func(m demes.Mark) bool { return m.Device == o.s.Self() })
-	own := o.s.Pending().Logs[o.s.Self()]
+	out := slices.DeleteFunc(o.facts.Pending().Dependencies(), func(m demes.Mark) bool { return m.Device == o.facts.Self() })
+	own := o.facts.Pending().Logs[o.facts.Self()]
 	for _, e := range own[max(0, len(own)-Window):] {
 		out = slices.DeleteFunc(out, func(m demes.Mark) bool { return slices.Contains(e.After, m) })
 	}
@@ -177,9 +183,9 @@ func Commitment(item journal.OutboxItem) demes.Hash {
 func (o *Outbox) Save() {
 	for _, item := range o.unsigned {
 		if item.Seq > o.kept {
-			o.s.Batch().Outbox = append(o.s.Batch().Outbox, item)
-			o.s.Batch().OutboxDone = slices.DeleteFunc(o.s.Batch().OutboxDone, func(seq uint64) bool { return seq == item.Seq }) // see DropContents
-			o.s.MakeStrict()
+			o.out.Batch().Outbox = append(o.out.Batch().Outbox, item)
+			o.out.Batch().OutboxDone = slices.DeleteFunc(o.out.Batch().OutboxDone, func(seq uint64) bool { return seq == item.Seq }) // see DropContents
+			o.out.MakeStrict()
 			o.kept = item.Seq
 		}
 	}
@@ -192,7 +198,7 @@ func (o *Outbox) Restore() {
 	for _, item := range o.unsigned {
 		o.left = o.left || item.Kind == demes.KindLeave
 	}
-	for _, e := range o.s.Pending().Logs[o.s.Self()] {
+	for _, e := range o.facts.Pending().Logs[o.facts.Self()] {
 		o.left = o.left || e.Kind == demes.KindLeave
 		if e.Kind == demes.KindCommit {
 			o.commit = e.ID.Seq
@@ -201,7 +207,7 @@ func (o *Outbox) Restore() {
 }
 
 // An Option changes the content of a new message.
-type Option func(*wire.MessageContent)
+type Option = func(*wire.MessageContent)
 
 // Forwarded marks a message as a copy of another one, or not.
 func Forwarded(is bool) Option { return func(c *wire.MessageContent) { c.Forwarded = is } }
@@ -209,7 +215,7 @@ func Forwarded(is bool) Option { return func(c *wire.MessageContent) { c.Forward
 // SendText queues a message and returns its id, which never changes. The message is on disk
 // when this turn is durable.
 func (o *Outbox) SendText(text string, replyTo *demes.EventID, key string, options ...Option) (demes.EventID, error) {
-	if err := checkText(text); err != nil {
+	if err := feature.CheckText(text); err != nil {
 		return demes.EventID{}, err
 	}
 	return o.submitMessage(&wire.MessageContent{Text: text}, replyTo, key, options)
@@ -222,7 +228,7 @@ func (o *Outbox) submitMessage(content *wire.MessageContent, replyTo *demes.Even
 	if replyTo != nil {
 		content.ReplyTo = wire.PutRef(*replyTo)
 	}
-	return o.submitContent(demes.KindMessage, content, key)
+	return o.SubmitContent(demes.KindMessage, content, key)
 }
 
 // SendFiles queues a message with files, whose chunks are stored already. The text is their
@@ -240,23 +246,9 @@ func (o *Outbox) SendFiles(files []*wire.File, app, text string, replyTo *demes.
 	return o.submitMessage(content, replyTo, key, options)
 }
 
-// checkText returns why a text cannot be sent, or nil.
-func checkText(text string) error {
-	switch {
-	case text == "":
-		return demes.Problem(demes.CodeTextEmpty, "The message is empty", "Write something first.")
-	case len(text) > demes.MaxText:
-		return demes.Problem(demes.CodeTextTooLong, "The message is too long",
-			fmt.Sprintf("It has %d bytes, and %d is the most. Send it in parts.", len(text), demes.MaxText))
-	case !utf8.ValidString(text):
-		return demes.Problem(demes.CodeBadInput, "The message is not valid UTF-8", "Send text encoded as UTF-8.")
-	}
-	return nil
-}
-
 // checkPosting returns why the user may not post a message, of whatever kind, or nil.
 func (o *Outbox) checkPosting() error {
-	if o.s.IsBlocked() {
+	if o.roster.IsBlocked() {
 		return demes.Problem(demes.CodeNotAllowed, "You have blocked this person", "To write here, unblock them: in the chat, or with demes member unblock.")
 	}
 	if o.mayPost != nil && !o.mayPost() && o.CheckWritable() == nil {
@@ -267,14 +259,14 @@ func (o *Outbox) checkPosting() error {
 
 // checkLive is CheckWritable for what a lobby does not have.
 func (o *Outbox) checkLive() error {
-	if err := o.CheckWritable(); err != nil || o.s.State().Live {
+	if err := o.CheckWritable(); err != nil || o.facts.State().Live {
 		return err
 	}
 	return demes.Problem(demes.CodeWrongPhase, "The chat has not started", "Wait until the founder starts it.")
 }
 
-// submitContent queues an event that is encrypted when it is signed.
-func (o *Outbox) submitContent(kind demes.Kind, content *wire.MessageContent, key string) (demes.EventID, error) {
+// SubmitContent queues an event that is encrypted when it is signed.
+func (o *Outbox) SubmitContent(kind demes.Kind, content *wire.MessageContent, key string) (demes.EventID, error) {
 	if kind == demes.KindMessage && !content.GetFallback() {
 		if err := o.checkPosting(); err != nil {
 			return demes.EventID{}, err
@@ -284,9 +276,28 @@ func (o *Outbox) submitContent(kind demes.Kind, content *wire.MessageContent, ke
 		return demes.EventID{}, err
 	}
 	content.DisappearAfterMs = o.timerFor(content)
-	plain, _ := wire.PutContent(o.s.Config().Salt(), content)
+	plain, _ := wire.PutContent(o.facts.Config().Salt(), content)
 	if wire.ChangesChat(content.GetAmend()) {
-		o.s.Notify(session.Notice{Kind: session.NoticeMembers})
+		o.out.Notify(session.Notice{Kind: session.NoticeMembers})
 	}
 	return o.Submit(kind, plain, key)
 }
+
+// CheckCalling returns why the user cannot be in a call of this chat, or nil. Unlike starting one, that needs no right to post.
+func (o *Outbox) CheckCalling() error {
+	if o.roster.IsBlocked() {
+		return o.checkPosting()
+	}
+	return o.checkLive()
+}
+
+// AskBeforePosting sets what decides whether the user may post a message now.
+func (o *Outbox) AskBeforePosting(mayPost func() bool) { o.mayPost = mayPost }
+
+// AdminsPostProblem returns the error for a member's message in a chat where only admins post.
+func AdminsPostProblem() *demes.Error {
+	return demes.Problem(demes.CodeNotAllowed, "Only admins can post in this chat", "You can still react and vote.")
+}
+
+// ReadMarks returns how far the user has read.
+func (o *Outbox) ReadMarks() *ReadMarks { return o.marks }

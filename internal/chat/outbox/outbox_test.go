@@ -6,8 +6,10 @@ import (
 	"testing"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/chat/metadata"
 	"github.com/demes-chat/demes/internal/chat/outbox"
 	"github.com/demes-chat/demes/internal/chat/session/sessiontest"
+	"github.com/demes-chat/demes/internal/feature"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
@@ -23,13 +25,13 @@ func send(t *testing.T, o *outbox.Outbox, text string) demes.EventID {
 func TestUnsignedMessageKeepsItsNumberOverARestart(t *testing.T) {
 	s := sessiontest.Chat(t, 2)
 	d := sessiontest.As(s, s.A[1])
-	o := outbox.New(d.Session)
+	o := d.NewOutbox()
 	first := send(t, o, "written offline")
 	if o.Save(); o.HasAudience() || !d.Turn().Strict {
 		t.Error("a message that only this device has must wait unsigned, and be synced")
 	}
 
-	restarted := outbox.New(d.Session)
+	restarted := d.NewOutbox()
 	restarted.Load(d.Saved().Outbox)
 	if next := send(t, restarted, "and more"); !restarted.IsUnsigned(first.Seq) || next.Seq != first.Seq+1 {
 		t.Errorf("got %v, want the messages %d and %d", restarted.Unsigned(), first.Seq, first.Seq+1)
@@ -39,7 +41,7 @@ func TestUnsignedMessageKeepsItsNumberOverARestart(t *testing.T) {
 func TestDraftNamesWhatItsAuthorWasShown(t *testing.T) {
 	s := sessiontest.Chat(t, 2)
 	d := sessiontest.As(s, s.A[1])
-	o := outbox.New(d.Session)
+	o := d.NewOutbox()
 	send(t, o, "an answer")
 	shown := d.Hold(s.ContentEvent(s.A[0], demes.KindMessage, &wire.MessageContent{Text: "a question"}))
 
@@ -51,12 +53,13 @@ func TestDraftNamesWhatItsAuthorWasShown(t *testing.T) {
 
 func TestRefusedActionTakesNoSequenceNumber(t *testing.T) {
 	s := sessiontest.Chat(t, 2)
-	o, founders := outbox.New(sessiontest.As(s, s.A[1]).Session), demes.EventID{Device: s.A[0].ID, Seq: 1}
+	d := sessiontest.As(s, s.A[1])
+	o, founders := d.NewOutbox(), demes.EventID{Device: s.A[0].ID, Seq: 1}
 
 	_, err := o.SendText(strings.Repeat("a", demes.MaxText+1), nil, "")
 	sessiontest.Refused(t, "send too long a text", err, demes.CodeTextTooLong)
 	sessiontest.Refused(t, "edit the founder's message", o.Edit(founders, "mine"), demes.CodeNotAllowed)
-	sessiontest.Refused(t, "change the title as a member", o.Retitle("mine"), demes.CodeNotAllowed)
+	sessiontest.Refused(t, "change the title as a member", metadata.New(d.Facts, d.Roster, d.Peers, d.Session.Turn, o, d.NewChanges(), nil).Retitle("mine"), demes.CodeNotAllowed)
 	if id := send(t, o, strings.Repeat("a", demes.MaxText)); id.Seq != 1 {
 		t.Errorf("the first message has number %d", id.Seq)
 	}
@@ -64,7 +67,7 @@ func TestRefusedActionTakesNoSequenceNumber(t *testing.T) {
 
 func TestFullOutboxHasRoomAgainWhenOneItemIsSigned(t *testing.T) {
 	s := sessiontest.Chat(t, 2)
-	o := outbox.New(sessiontest.As(s, s.A[1]).Session)
+	o := sessiontest.As(s, s.A[1]).NewOutbox()
 	for range outbox.MaxOutbox {
 		send(t, o, "hello?")
 	}
@@ -76,7 +79,7 @@ func TestFullOutboxHasRoomAgainWhenOneItemIsSigned(t *testing.T) {
 
 func TestNothingIsQueuedAfterTheLeave(t *testing.T) {
 	s := sessiontest.Chat(t, 2)
-	o := outbox.New(sessiontest.As(s, s.A[1]).Session)
+	o := sessiontest.As(s, s.A[1]).NewOutbox()
 	if !o.SubmitLeave() {
 		t.Fatal("a member cannot leave")
 	}
@@ -86,14 +89,14 @@ func TestNothingIsQueuedAfterTheLeave(t *testing.T) {
 
 func TestWhoMayNotPostSendsNoKindOfMessage(t *testing.T) {
 	s := sessiontest.Chat(t, 2)
-	o := outbox.New(sessiontest.As(s, s.A[1]).Session)
+	o := sessiontest.As(s, s.A[1]).NewOutbox()
 	o.AskBeforePosting(func() bool { return false })
 
 	_, err := o.SendText("hello", nil, "")
 	sessiontest.Refused(t, "send a text", err, demes.CodeNotAllowed)
-	_, err = o.SendPoll("Lunch?", &wire.Poll{Options: []string{"noon", "one"}}, "")
+	_, err = o.SubmitContent(demes.KindMessage, &wire.MessageContent{Text: "Lunch?", Activity: &wire.Activity{Kind: &wire.Activity_Poll{}}}, "")
 	sessiontest.Refused(t, "send a poll", err, demes.CodeNotAllowed)
-	if err := o.Choose(demes.EventID{Device: s.A[0].ID, Seq: 1}, 0, false); err != nil {
+	if err := o.SubmitAmend(feature.Act(demes.EventID{Device: s.A[0].ID, Seq: 1}, &wire.Action{Kind: &wire.Action_Choice{}})); err != nil {
 		t.Errorf("voting: %v", err)
 	}
 }

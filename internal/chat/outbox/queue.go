@@ -29,7 +29,7 @@ func (o *Outbox) TakeAll() (items []journal.OutboxItem) {
 func (o *Outbox) Signed() {
 	seq := o.unsigned[0].Seq
 	if o.unsigned = o.unsigned[1:]; seq <= o.kept {
-		o.s.Batch().OutboxDone = append(o.s.Batch().OutboxDone, seq)
+		o.out.Batch().OutboxDone = append(o.out.Batch().OutboxDone, seq)
 	}
 }
 
@@ -41,7 +41,7 @@ func (o *Outbox) CommitMade(seq uint64) { o.lastSeq, o.commit = seq, seq }
 
 // CommitSettled reports whether a settled event is that commit, and then forgets it.
 func (o *Outbox) CommitSettled(id demes.EventID) (own bool) {
-	if own = id == (demes.EventID{Device: o.s.Self(), Seq: o.commit}); own {
+	if own = id == (demes.EventID{Device: o.facts.Self(), Seq: o.commit}); own {
 		o.commit = 0
 	}
 	return own
@@ -79,6 +79,3 @@ func (o *Outbox) Leaving() bool { return o.leaving }
 
 // Left reports whether the leave event is written.
 func (o *Outbox) Left() bool { return o.left }
-
-// Read returns the position up to which the user has read the chat.
-func (o *Outbox) Read() uint64 { return o.read }

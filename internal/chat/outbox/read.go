@@ -1,47 +1,61 @@
 package outbox
 
-import "github.com/demes-chat/demes/internal/journal"
+import (
+	"github.com/demes-chat/demes/internal/chat/session"
+	"github.com/demes-chat/demes/internal/journal"
+)
 
 // receiptValue is stored only while the receipt is behind the read mark. It is the receipt plus one.
 const receiptValue = "receipt"
 
+// ReadMarks knows how far the user has read the chat.
+type ReadMarks struct {
+	facts  *session.Facts
+	roster *session.Roster
+	out    *session.Turn
+
+	read    uint64 // position up to which the user has read the chat
+	receipt uint64 // how much of that was read while receipts were not hidden
+	ahead   readAhead
+}
+
 // Receipt returns the read mark that others are told.
-func (o *Outbox) Receipt() uint64 {
-	if o.receipt == 0 || o.s.IsSilent() || o.s.HidesRead() {
+func (rm *ReadMarks) Receipt() uint64 {
+	if rm.receipt == 0 || rm.roster.IsSilent() || rm.roster.HidesRead() {
 		return 0
 	}
-	return o.receipt
+	return rm.receipt
 }
 
 // MarkRead notes that the user has read the chat up to a position.
-func (o *Outbox) MarkRead(position uint64) {
-	if o.s.HidesRead() {
-		o.RaiseRead(position, 0)
+func (rm *ReadMarks) MarkRead(position uint64) {
+	if rm.roster.HidesRead() {
+		rm.RaiseRead(position, 0)
 	} else {
-		o.RaiseRead(position, position)
+		rm.RaiseRead(position, position)
 	}
 }
 
 // RaiseRead raises the read mark, and the part of it that others may know. It reports whether the read mark has moved.
-func (o *Outbox) RaiseRead(read, receipt uint64) (moved bool) {
-	end, wasBehind := o.s.State().Position, o.receipt < o.read
-	receipt = max(o.receipt, min(receipt, end))
-	read = max(o.read, receipt, min(read, end))
-	if read == o.read && receipt == o.receipt {
+func (rm *ReadMarks) RaiseRead(read, receipt uint64) (moved bool) {
+	end, wasBehind := rm.facts.State().Position, rm.receipt < rm.read
+	receipt = max(rm.receipt, min(receipt, end))
+	read = max(rm.read, receipt, min(read, end))
+	if read == rm.read && receipt == rm.receipt {
 		return false
 	}
-	moved, o.read, o.receipt = read > o.read, read, receipt
-	o.saveRead(wasBehind)
+	moved, rm.read, rm.receipt = read > rm.read, read, receipt
+	rm.saveRead(wasBehind)
 	return moved
 }
 
 // saveRead stores the read mark with this turn. wasBehind says that a receipt may be stored.
-func (o *Outbox) saveRead(wasBehind bool) {
-	o.s.Put("read", journal.Number(o.read))
-	if o.receipt < o.read {
-		o.s.Put(receiptValue, journal.Number(o.receipt+1))
+func (rm *ReadMarks) saveRead(wasBehind bool) {
+	rm.out.Put("read", journal.Number(rm.read))
+	if rm.receipt < rm.read {
+		rm.out.Put(receiptValue, journal.Number(rm.receipt+1))
 	} else if wasBehind {
-		o.s.Put(receiptValue, nil)
+		rm.out.Put(receiptValue, nil)
 	}
 }
 
@@ -55,15 +69,18 @@ func StoredRead(values map[string][]byte) (read, receipt uint64) {
 }
 
 // RestoreRead reads the read mark after a restart.
-func (o *Outbox) RestoreRead(values map[string][]byte) {
-	o.read, o.receipt = StoredRead(values)
-	o.RestoreReadAhead(values)
+func (rm *ReadMarks) RestoreRead(values map[string][]byte) {
+	rm.read, rm.receipt = StoredRead(values)
+	rm.RestoreReadAhead(values)
 }
 
 // ForgetRead deletes the read mark.
-func (o *Outbox) ForgetRead() {
-	o.read, o.receipt, o.ahead = 0, 0, readAhead{}
-	o.saveAhead()
-	o.s.Put("read", nil)
-	o.s.Put(receiptValue, nil)
+func (rm *ReadMarks) ForgetRead() {
+	rm.read, rm.receipt, rm.ahead = 0, 0, readAhead{}
+	rm.saveAhead()
+	rm.out.Put("read", nil)
+	rm.out.Put(receiptValue, nil)
 }
+
+// Read returns the position up to which the user has read the chat.
+func (rm *ReadMarks) Read() uint64 { return rm.read }

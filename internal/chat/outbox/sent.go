@@ -24,7 +24,7 @@ func (o *Outbox) IsSent(seq uint64) bool {
 
 // sentUpTo returns the stored sequence number; 0 if that event has settled, or another one has got its number.
 func (o *Outbox) sentUpTo() uint64 {
-	if e := o.s.Pending().Get(demes.EventID{Device: o.s.Self(), Seq: o.sent.Seq}); e != nil && e.Hash == o.sent.Hash {
+	if e := o.facts.Pending().Get(demes.EventID{Device: o.facts.Self(), Seq: o.sent.Seq}); e != nil && e.Hash == o.sent.Hash {
 		return o.sent.Seq
 	}
 	return 0
@@ -32,8 +32,8 @@ func (o *Outbox) sentUpTo() uint64 {
 
 // heldUpTo returns the last event of this device that a member or keeper has said that it has.
 func (o *Outbox) heldUpTo() (seq uint64) {
-	for d, p := range o.s.Peers() {
-		if held := p.Holds()[o.s.Self()]; held > seq && d != o.s.Self() && o.s.State().Includes(d) {
+	for d, p := range o.peers.All() {
+		if held := p.Holds()[o.facts.Self()]; held > seq && d != o.facts.Self() && o.facts.State().Includes(d) {
 			seq = held
 		}
 	}
@@ -42,11 +42,11 @@ func (o *Outbox) heldUpTo() (seq uint64) {
 
 // SaveSent stores with this turn how far this device's events are sent.
 func (o *Outbox) SaveSent() {
-	own := o.s.Pending().Logs[o.s.Self()]
+	own := o.facts.Pending().Logs[o.facts.Self()]
 	if len(own) == 0 {
 		return
 	}
-	if _, known := o.s.CurrentHost(); known && o.s.Now().Wall-own[0].SentAt < settlesWithin {
+	if _, known := o.hosts.CurrentHost(); known && o.facts.Now().Wall-own[0].SentAt < settlesWithin {
 		return
 	}
 	before, held := o.sent, o.heldUpTo()
@@ -56,17 +56,17 @@ func (o *Outbox) SaveSent() {
 		}
 		o.sent = demes.Mark{Seq: e.ID.Seq, Hash: e.Hash}
 		if e.Kind == demes.KindMessage {
-			o.s.Notify(session.Notice{Kind: session.NoticeMessage, Event: e.ID})
+			o.out.Notify(session.Notice{Kind: session.NoticeMessage, Event: e.ID})
 		}
 	}
 	if o.sent != before {
-		o.s.Put(sentValue, append(journal.Number(o.sent.Seq), o.sent.Hash[:]...))
+		o.out.Put(sentValue, append(journal.Number(o.sent.Seq), o.sent.Hash[:]...))
 	}
 }
 
 // RestoreSent reads after a restart how far this device's events are sent.
 func (o *Outbox) RestoreSent(values map[string][]byte) {
-	if value := values[sentValue]; len(value) == 8+len(demes.Hash{}) && !o.s.Config().Planted.Has(planted.Doubtful) {
+	if value := values[sentValue]; len(value) == 8+len(demes.Hash{}) && !o.facts.Config().Planted.Has(planted.Doubtful) {
 		o.sent = demes.Mark{Seq: journal.ReadNumber(value), Hash: demes.Hash(value[8:])}
 	}
 }

@@ -19,7 +19,7 @@ func (o *Outbox) timerFor(content *wire.MessageContent) *int64 {
 		}
 		return nil
 	}
-	if after := o.timerSeen(); after > 0 || o.s.State().Settings.DisappearAfter > 0 {
+	if after := o.timerSeen(); after > 0 || o.facts.State().Settings.DisappearAfter > 0 {
 		return &after
 	}
 	return nil
@@ -27,7 +27,7 @@ func (o *Outbox) timerFor(content *wire.MessageContent) *int64 {
 
 // timerSeen returns the chat's timer as the user knows it: a change of their own counts at once.
 func (o *Outbox) timerSeen() int64 {
-	after := o.s.State().Settings.DisappearAfter
+	after := o.facts.State().Settings.DisappearAfter
 	read := func(kind demes.Kind, payload []byte) {
 		if kind != demes.KindSettings {
 			return
@@ -36,7 +36,7 @@ func (o *Outbox) timerSeen() int64 {
 			after = settings.GetDisappearAfterMs()
 		}
 	}
-	for _, e := range o.s.Pending().Logs[o.s.Self()] {
+	for _, e := range o.facts.Pending().Logs[o.facts.Self()] {
 		read(e.Kind, e.Payload)
 	}
 	for _, item := range o.unsigned {
@@ -48,7 +48,7 @@ func (o *Outbox) timerSeen() int64 {
 // timerOf returns a timer with which an amend lasts at least as long as its message; 0: that
 // has none. So the amend also disappears from devices that never get the message.
 func (o *Outbox) timerOf(message demes.EventID) int64 {
-	if at := o.find(message.Seq); at >= 0 && message.Device == o.s.Self() {
+	if at := o.find(message.Seq); at >= 0 && message.Device == o.facts.Self() {
 		after, _ := wire.TimerIn(o.unsigned[at].Payload)
 		return after
 	}
@@ -59,15 +59,15 @@ func (o *Outbox) timerOf(message demes.EventID) int64 {
 	if after, _ := wire.TimerIn(e.Plain); after > 0 || e.ExpiresMs == 0 {
 		return after
 	}
-	return max(e.ExpiresMs-o.s.Now().Wall, 1)
+	return max(e.ExpiresMs-o.facts.Now().Wall, 1)
 }
 
 // signed returns a pending or settled event; nil: it is not here.
 func (o *Outbox) signed(id demes.EventID) *demes.Event {
-	if e := o.s.Pending().Get(id); e != nil {
+	if e := o.facts.Pending().Get(id); e != nil {
 		return e
 	}
-	entry, _, _ := o.s.Store().Event(o.s.ChatID(), id)
+	entry, _, _ := o.facts.Store().Event(o.facts.ChatID(), id)
 	return entry.Event
 }
 
@@ -82,8 +82,8 @@ func (o *Outbox) IsUnsigned(seq uint64) bool { return o.find(seq) >= 0 }
 // IsClosed reports whether nothing in Unsigned will ever be sent: this device is out of the chat,
 // or an old copy.
 func (o *Outbox) IsClosed() bool {
-	me := o.s.State().Members[o.s.Self()]
-	return me == nil || me.Leaving || o.s.Dismissed() || o.s.Trouble() != nil && o.s.Trouble().Code == demes.CodeStaleCopy
+	me := o.facts.State().Members[o.facts.Self()]
+	return me == nil || me.Leaving || o.facts.Dismissed() || o.facts.Trouble() != nil && o.facts.Trouble().Code == demes.CodeStaleCopy
 }
 
 // Replace overwrites what an item of Unsigned says, also on the disk.
@@ -94,7 +94,7 @@ func (o *Outbox) Replace(seq uint64, payload []byte) {
 	}
 	o.unsigned[at].Payload = payload
 	if seq <= o.kept {
-		o.s.Batch().Outbox = append(o.s.Batch().Outbox, o.unsigned[at])
+		o.out.Batch().Outbox = append(o.out.Batch().Outbox, o.unsigned[at])
 	}
 }
 
@@ -110,7 +110,7 @@ func (o *Outbox) Withdraw(message demes.EventID) {
 		}
 		if a := wire.AmendIn(item.Payload); wire.GetRef(a.GetTarget()) == message && !wire.Lasts(a) {
 			a.Kind, a.Board = &wire.Amend_Unreact{Unreact: nothing}, nil
-			plain, _ := wire.PutContent(o.s.Config().Salt(), &wire.MessageContent{Amend: a})
+			plain, _ := wire.PutContent(o.facts.Config().Salt(), &wire.MessageContent{Amend: a})
 			o.Replace(item.Seq, plain)
 		}
 	}

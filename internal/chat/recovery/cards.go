@@ -60,50 +60,50 @@ func (c *card) rank() Rank {
 
 // cardFor returns this device's card. One that it does not heed is told only the rank.
 func (r *Recovery) cardFor(to demes.DeviceID, heeds bool) *wire.Card {
-	own, me := r.ownRank(), r.s.State().Members[r.s.Self()]
-	_, was := r.s.State().Gone[to]
+	own, me := r.ownRank(), r.facts.State().Members[r.facts.Self()]
+	_, was := r.facts.State().Gone[to]
 	out := &wire.Card{
-		Chat: r.s.RawChatID(), Proof: wire.CardProof(r.s.Found(), r.s.Self()), Head: &wire.Head{Line: own.Line}, Followers: uint32(own.Followers), People: uint32(own.People),
-		Knows: r.s.State().IsMember(to), Out: was, Heeds: heeds,
+		Chat: r.facts.RawChatID(), Proof: wire.CardProof(r.facts.Found(), r.facts.Self()), Head: &wire.Head{Line: own.Line}, Followers: uint32(own.Followers), People: uint32(own.People),
+		Knows: r.facts.State().IsMember(to), Out: was, Heeds: heeds,
 	}
 	room := notesBytes
-	for _, removal := range slices.Backward(r.s.Excluded().GetRemovals()) {
+	for _, removal := range slices.Backward(r.roster.Excluded().GetRemovals()) {
 		size := len(removal.GetNote().GetBody())
 		if size > 0 && size <= room && len(out.Removals) < wire.MaxNotes && (heeds || wire.Device(removal.GetDevice()) == to) {
 			out.Removals, room = append(out.Removals, removal.GetNote()), room-size
 		}
 	}
-	if host, _ := r.s.CurrentHost(); heeds {
-		out.Head, out.Host, out.Term = wire.PutHead(r.s.State().Head), host[:], r.s.CurrentTerm()
-		out.Admission, out.Name, out.Addresses = r.membership.Admission(), me.Name, me.Addresses
+	if host, _ := r.hosts.CurrentHost(); heeds {
+		out.Head, out.Host, out.Term = wire.PutHead(r.facts.State().Head), host[:], r.hosts.CurrentTerm()
+		out.Admission, out.Name, out.Addresses = r.membership.Door().Admission(), me.Name, me.Addresses
 	}
 	return out
 }
 
 // hasCards reports whether this device gives and takes cards.
 func (r *Recovery) hasCards() bool {
-	return r.s.State().IsMember(r.s.Self()) && !r.s.Gone() && r.s.Trouble() == nil && !r.s.Moving()
+	return r.facts.State().IsMember(r.facts.Self()) && !r.facts.Gone() && r.facts.Trouble() == nil && !r.facts.Moving()
 }
 
 // hear takes the card of a device, and reports whether it is one of a member of this chat, in whatever line.
 func (r *Recovery) hear(from demes.DeviceID, m *wire.Card) bool {
-	if !r.hasCards() || from == r.s.Self() || r.s.IsRevoked(from) || !bytes.Equal(m.GetProof(), wire.CardProof(r.s.Found(), from)) {
+	if !r.hasCards() || from == r.facts.Self() || r.roster.IsRevoked(from) || !bytes.Equal(m.GetProof(), wire.CardProof(r.facts.Found(), from)) {
 		return false
 	}
 	r.membership.HearRemovals(m.GetRemovals())
 	_, introduced := r.cards.introduced[from]
-	now := &card{Card: m, since: r.s.Now().Mono, at: r.s.Now().Mono}
-	counts := !r.s.IsOut(from) || !r.s.State().IsMember(from) && (introduced || r.isForgotten(from) || r.membership.Vouches(from, m.GetAdmission()))
+	now := &card{Card: m, since: r.facts.Now().Mono, at: r.facts.Now().Mono}
+	counts := !r.roster.IsOut(from) || !r.facts.State().IsMember(from) && (introduced || r.isForgotten(from) || r.membership.Door().Vouches(from, m.GetAdmission()))
 	old := r.cards.heard[from]
 	if old != nil {
 		now.since = old.since
 	}
-	if !counts || old == nil && !r.s.State().IsMember(from) && r.strangers() >= maxStrangers {
+	if !counts || old == nil && !r.facts.State().IsMember(from) && r.strangers() >= maxStrangers {
 		delete(r.cards.heard, from)
 		return true
 	}
-	if m.GetKnows() && r.s.State().IsMember(from) && r.s.IsConnected(from) && !r.s.Peers()[from].Answered() {
-		r.s.SendHave(from, false) // the connection is older than a membership
+	if m.GetKnows() && r.facts.State().IsMember(from) && r.peers.IsConnected(from) && !r.peers.All()[from].Answered() {
+		r.peers.SendHave(from, false) // the connection is older than a membership
 	}
 	if r.cards.heard[from] = now; old == nil || old.rank() != now.rank() {
 		r.cards.since = 0
@@ -113,7 +113,7 @@ func (r *Recovery) hear(from demes.DeviceID, m *wire.Card) bool {
 
 func (r *Recovery) strangers() (n int) {
 	for d := range r.cards.heard {
-		if !r.s.State().IsMember(d) {
+		if !r.facts.State().IsMember(d) {
 			n++
 		}
 	}
@@ -140,7 +140,7 @@ func (r *Recovery) Visited(from demes.DeviceID, answer *wire.JoinAnswer) *Welcom
 		delete(r.cards.heard, from)
 	}
 	if heard := r.cards.heard[from]; heard != nil && heard.GetOut() && heard.GetFollowers() > 0 && r.isGoing() && r.ownRank().Followers < 2 {
-		r.s.Dismiss() // nobody there waits for what its log still says
+		r.status.Dismiss() // nobody there waits for what its log still says
 	}
 	if r.reviewedAt = 0; !r.hasCards() {
 		return nil
@@ -151,5 +151,5 @@ func (r *Recovery) Visited(from demes.DeviceID, answer *wire.JoinAnswer) *Welcom
 
 // isGoing reports whether this device has left, or has proof of its removal.
 func (r *Recovery) isGoing() bool {
-	return r.s.Phase() == demes.PhaseLeft || r.s.RemovalOf(r.s.State().Members[r.s.Self()]) != nil
+	return r.facts.Phase() == demes.PhaseLeft || r.roster.RemovalOf(r.facts.State().Members[r.facts.Self()]) != nil
 }

@@ -13,14 +13,14 @@ import (
 // GoTo begins to move this device to another line. The caller does the moving
 // (docs/protocol.md#moving).
 func (r *Recovery) GoTo(line uint64) {
-	r.goal, r.goingAt = line, r.s.Now().Mono
-	r.s.SetMoving(true)
-	r.s.Notify(session.Notice{Kind: session.NoticeMode})
+	r.goal, r.goingAt = line, r.facts.Now().Mono
+	r.status.SetMoving(true)
+	r.out.Notify(session.Notice{Kind: session.NoticeMode})
 }
 
 // Reconsider ends a move for which nobody supplies the log, or whose goal has no host any more.
 func (r *Recovery) Reconsider() {
-	if idle := r.s.Now().Mono - max(r.goingAt, r.s.Log().MovedAt()); idle >= Patience {
+	if idle := r.facts.Now().Mono - max(r.goingAt, r.facts.Log().MovedAt()); idle >= Patience {
 		r.GiveUp()
 	} else if idle >= GoAfter && !slices.ContainsFunc(r.words(), func(w word) bool { return w.line == r.goal }) {
 		r.endMove()
@@ -36,18 +36,18 @@ func (r *Recovery) GiveUp() {
 
 // endMove ends a move, and asks for a Review at once.
 func (r *Recovery) endMove() {
-	r.s.SetMoving(false)
-	r.lookAt = r.s.Now().Mono + 1
+	r.status.SetMoving(false)
+	r.lookAt = r.facts.Now().Mono + 1
 }
 
 // Interrupt ends a move whose reason has gone: the line here has a host after all.
-func (r *Recovery) Interrupt() { r.s.SetMoving(false) }
+func (r *Recovery) Interrupt() { r.status.SetMoving(false) }
 
 // Enter notes that this device enters a continuation, and reports whether it begins it.
 func (r *Recovery) Enter(next *lines.Continuation) (begins bool) {
 	if begins = r.begins == next; begins {
 		r.begins = nil
-		r.s.Lines().Add(next)
+		r.facts.Lines().Add(next)
 	}
 	return begins
 }
@@ -56,7 +56,7 @@ func (r *Recovery) Enter(next *lines.Continuation) (begins bool) {
 func (r *Recovery) Arrive() {
 	r.begins, r.way, r.wish, r.service = nil, way{}, wish{}, service{}
 	r.endMove()
-	if r.s.Lines().Known[r.goal] == nil || r.s.Lines().Known[r.goal].First != r.s.Self() {
+	if r.facts.Lines().Known[r.goal] == nil || r.facts.Lines().Known[r.goal].First != r.facts.Self() {
 		r.noLog = nil
 	}
 	r.show(nil, nil)
@@ -67,7 +67,7 @@ func (r *Recovery) Arrive() {
 // Inherit adds the lines that this device knew before it entered again. Its new stand has to outdo its
 // earlier ones.
 func (r *Recovery) Inherit(known *wire.Lines) {
-	if _, _ = r.s.Lines().Merge(r.s.ChatID(), known, lines.Anyone); len(r.s.Lines().Known) > 0 { // they were checked when they came
+	if _, _ = r.facts.Lines().Merge(r.facts.ChatID(), known, lines.Anyone); len(r.facts.Lines().Known) > 0 { // they were checked when they came
 		r.TakeStand()
 		r.TellLines()
 	}
@@ -80,7 +80,7 @@ func (r *Recovery) NextLine(at uint64) (next *lines.Continuation, ok bool) {
 	if r.begins != nil && r.begins.Line == r.goal && r.begins.Parent == at {
 		return r.begins, true
 	}
-	path, known := r.s.Lines().Path(r.goal)
+	path, known := r.facts.Lines().Path(r.goal)
 	if !known {
 		return nil, false
 	}
@@ -95,8 +95,8 @@ func (r *Recovery) NextLine(at uint64) (next *lines.Continuation, ok bool) {
 // Limit returns the index up to which this device may settle the log of its line. While
 // it is about to enter a continuation, that is where the continuation begins.
 func (r *Recovery) Limit() uint64 {
-	if r.s.Moving() {
-		if next, ok := r.NextLine(r.s.State().Head.Line); ok && next != nil {
+	if r.facts.Moving() {
+		if next, ok := r.NextLine(r.facts.State().Head.Line); ok && next != nil {
 			return next.Base.Index
 		}
 	}
@@ -105,33 +105,33 @@ func (r *Recovery) Limit() uint64 {
 
 // TakeStand signs that this device's person is in its present line.
 func (r *Recovery) TakeStand() {
-	if r.s.IsKeeper() {
+	if r.facts.IsKeeper() {
 		return // it follows the members, and is nobody's device
 	}
-	account := r.s.State().AccountOf(r.s.Self())
+	account := r.facts.State().AccountOf(r.facts.Self())
 	n := uint64(0)
-	for d, s := range r.s.Lines().Stands {
-		if r.s.State().AccountOf(d) == account {
+	for d, s := range r.facts.Lines().Stands {
+		if r.facts.State().AccountOf(d) == account {
 			n = max(n, s.N)
 		}
 	}
-	said := wire.SealStand(r.s.Config().Key, r.s.ChatID(), r.s.State().Head.Line, n+1)
-	r.s.Lines().Stand(r.s.Self(), lines.Stand{Line: r.s.State().Head.Line, N: n + 1, Raw: said})
+	said := wire.SealStand(r.facts.Config().Key, r.facts.ChatID(), r.facts.State().Head.Line, n+1)
+	r.facts.Lines().Stand(r.facts.Self(), lines.Stand{Line: r.facts.State().Head.Line, N: n + 1, Raw: said})
 }
 
 // TellLines saves all known lines and stands, and sends them to everybody.
 func (r *Recovery) TellLines() {
-	known := r.s.Lines().Wire()
-	r.s.Put("lines", wire.Marshal(known))
-	for _, d := range r.s.ConnectedPeers() {
-		r.s.Send(d, &wire.Frame{Kind: &wire.Frame_Lines{Lines: known}})
+	known := r.facts.Lines().Wire()
+	r.out.Put("lines", wire.Marshal(known))
+	for _, d := range r.peers.ConnectedPeers() {
+		r.peers.Send(d, &wire.Frame{Kind: &wire.Frame_Lines{Lines: known}})
 	}
-	r.s.Notify(session.Notice{Kind: session.NoticeMode})
+	r.out.Notify(session.Notice{Kind: session.NoticeMode})
 }
 
 // StepLines takes the lines and stands that another member knows.
 func (r *Recovery) StepLines(from demes.DeviceID, m *wire.Lines) error {
-	news, err := r.s.Lines().Merge(r.s.ChatID(), m, r.s.State().IsMember)
+	news, err := r.facts.Lines().Merge(r.facts.ChatID(), m, r.facts.State().IsMember)
 	if news {
 		r.TellLines()
 	}

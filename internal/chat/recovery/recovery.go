@@ -42,7 +42,13 @@ const (
 // Recovery decides whether this device stays on its side of the chat, goes to another, or begins a
 // new one.
 type Recovery struct {
-	s          *session.Session
+	facts  *session.Facts
+	roster *session.Roster
+	peers  *session.Peers
+	hosts  *session.Hosts
+	status *session.Status
+	out    *session.Turn
+
 	membership *membership.Membership
 	outbox     *outbox.Outbox
 	keys       *keys.Keys
@@ -67,23 +73,26 @@ type Recovery struct {
 }
 
 // New returns the recovery part of a chat.
-func New(s *session.Session, door *membership.Membership, own *outbox.Outbox, keys *keys.Keys, voting *voting.Voting, reaches func(line uint64) bool) *Recovery {
-	return &Recovery{s: s, membership: door, outbox: own, keys: keys, voting: voting, reaches: reaches, cards: newCards()}
+func New(
+	facts *session.Facts, roster *session.Roster, peers *session.Peers, hosts *session.Hosts, status *session.Status, out *session.Turn,
+	door *membership.Membership, own *outbox.Outbox, keys *keys.Keys, voting *voting.Voting, reaches func(line uint64) bool,
+) *Recovery {
+	return &Recovery{facts: facts, roster: roster, peers: peers, hosts: hosts, status: status, out: out, membership: door, outbox: own, keys: keys, voting: voting, reaches: reaches, cards: newCards()}
 }
 
 // Review is the watchdog. It also sets LookAt.
 func (r *Recovery) Review() {
 	r.lookAt = 0
-	if r.s.Moving() {
+	if r.facts.Moving() {
 		return
 	}
 	r.watchHost()
-	atEase := r.s.Trouble() != nil || r.hasSide() && r.cards.isEmpty()
-	if !atEase || len(r.s.Lines().Known) > 0 && r.s.Trouble() == nil { // in most turns there is nothing to review
+	atEase := r.facts.Trouble() != nil || r.hasSide() && r.cards.isEmpty()
+	if !atEase || len(r.facts.Lines().Known) > 0 && r.facts.Trouble() == nil { // in most turns there is nothing to review
 		if r.reviewedAt != 0 && !r.lasted(r.reviewedAt, LookPace) {
 			return
 		}
-		r.reviewedAt, atEase = r.s.Now().Mono, atEase && r.allAreHere()
+		r.reviewedAt, atEase = r.facts.Now().Mono, atEase && r.allAreHere()
 	}
 	if atEase {
 		r.way, r.wish = way{}, wish{}
@@ -104,9 +113,9 @@ func (r *Recovery) Review() {
 // allAreHere reports whether no device is, or may be, in another line.
 func (r *Recovery) allAreHere() bool {
 	elsewhere := func(d demes.DeviceID) bool {
-		return r.s.IsConnected(d) && r.s.State().IsMember(d) && !r.s.SameLine(d) || r.isForgotten(d)
+		return r.peers.IsConnected(d) && r.facts.State().IsMember(d) && !r.peers.SameLine(d) || r.isForgotten(d)
 	}
-	return !slices.ContainsFunc(r.s.Devices(), elsewhere)
+	return !slices.ContainsFunc(r.roster.Devices(), elsewhere)
 }
 
 // Apart returns what brings this device together with members on another side; nil: none is in sight.
@@ -119,13 +128,13 @@ func (r *Recovery) LeftBehind() bool { return r.apart != nil && r.apart.Step == 
 func (r *Recovery) show(apart *demes.ApartView, offer []demes.Peer) {
 	if (apart != nil || r.apart != nil || offer != nil || r.offer != nil) && !(reflect.DeepEqual(apart, r.apart) && reflect.DeepEqual(offer, r.offer)) {
 		r.apart, r.offer = apart, offer
-		r.s.Notify(session.Notice{Kind: session.NoticeMode})
+		r.out.Notify(session.Notice{Kind: session.NoticeMode})
 	}
 }
 
 // lasted reports whether a wait that began at a time is over. If not, it asks for a Review then.
 func (r *Recovery) lasted(since, wait int64) bool {
-	if r.s.Now().Mono < since+wait {
+	if r.facts.Now().Mono < since+wait {
 		r.lookAt = session.Earlier(r.lookAt, since+wait)
 		return false
 	}
@@ -133,7 +142,7 @@ func (r *Recovery) lasted(since, wait int64) bool {
 }
 
 // lostAt returns when the host was lost. Raft.LostAt is set only at the end of that turn.
-func (r *Recovery) lostAt() int64 { return cmp.Or(r.s.Raft().LostAt(), r.s.Now().Mono) }
+func (r *Recovery) lostAt() int64 { return cmp.Or(r.hosts.Raft().LostAt(), r.facts.Now().Mono) }
 
 // Goal returns the line to go to; it is valid during a move.
 func (r *Recovery) Goal() uint64 { return r.goal }

@@ -6,10 +6,8 @@ import (
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat/lines"
 	"github.com/demes-chat/demes/internal/chat/membership"
-	"github.com/demes-chat/demes/internal/chat/outbox"
 	"github.com/demes-chat/demes/internal/chat/recovery"
 	"github.com/demes-chat/demes/internal/chat/session/sessiontest"
-	"github.com/demes-chat/demes/internal/chat/voting"
 	"github.com/demes-chat/demes/internal/ledger/ledgertest"
 	"github.com/demes-chat/demes/internal/wire"
 )
@@ -17,9 +15,9 @@ import (
 // member returns the device of a member, and its part.
 func member(s *ledgertest.Script, who *ledgertest.Author) (*sessiontest.Device, *recovery.Recovery) {
 	d := sessiontest.As(s, who)
-	own, k := outbox.New(d.Session), d.Keys()
+	own, k := d.NewOutbox(), d.Keys()
 	anyLine := func(uint64) bool { return true }
-	return d, recovery.New(d.Session, membership.New(d.Session, own, k), own, k, voting.New(d.Session, nil), anyLine)
+	return d, recovery.New(d.Facts, d.Roster, d.Peers, d.Hosts, d.Status, d.Session.Turn, membership.New(d.Facts, d.Roster, d.Peers, d.Hosts, d.Session.Turn, own, k), own, k, d.NewVoting(), anyLine)
 }
 
 func TestSidesAreOrderedByFollowersPeopleAndLine(t *testing.T) {

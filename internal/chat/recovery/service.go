@@ -23,19 +23,19 @@ type awaited struct {
 
 // watchHost notes whether the host works for this device: it gets keys, and its events settle.
 func (r *Recovery) watchHost() {
-	host, known := r.s.CurrentHost()
-	now, own := awaited{host: host}, r.s.Pending().Logs[r.s.Self()]
+	host, known := r.hosts.CurrentHost()
+	now, own := awaited{host: host}, r.facts.Pending().Logs[r.facts.Self()]
 	switch {
-	case !known || host == r.s.Self() || !r.keys.Lacks() && len(own) == 0 || r.s.Behind() && r.s.Now().Mono-r.s.Log().MovedAt() < session.StuckAfter:
+	case !known || host == r.facts.Self() || !r.keys.Lacks() && len(own) == 0 || r.peers.Behind() && r.facts.Now().Mono-r.facts.Log().MovedAt() < session.StuckAfter:
 		r.service = service{}
 		return
 	case !r.keys.Lacks():
 		now.seq = own[0].ID.Seq
 	default:
 		if now.from = r.service.awaited.from; now.from == 0 {
-			now.from = r.s.State().Head.Index
+			now.from = r.facts.State().Head.Index
 		}
-		for _, m := range r.s.State().Members {
+		for _, m := range r.facts.State().Members {
 			if m.Rejoined.Index > now.from {
 				now.rejoined++
 			}
@@ -44,7 +44,7 @@ func (r *Recovery) watchHost() {
 	if old := r.service.awaited; now.seq == 0 && old.host == host && len(own) > 0 && old.seq == own[0].ID.Seq {
 		r.service.awaited = now // its event still waits, and now it lacks keys too
 	} else if now != old {
-		r.service = service{awaited: now, since: r.s.Now().Mono}
+		r.service = service{awaited: now, since: r.facts.Now().Mono}
 	}
 	r.service.long = r.lasted(r.service.since, Patience)
 	r.service.fails = r.lasted(r.service.since, FailAfter)
@@ -58,11 +58,11 @@ func (r *Recovery) WaitsLong() bool { return r.service.long }
 
 // isStuck reports whether the host has settled more than this device, which does not get it.
 func (r *Recovery) isStuck(host demes.DeviceID) bool {
-	return host != r.s.Self() && r.s.SettledBy(host) > r.s.State().Head.Index && r.lasted(r.s.Log().MovedAt(), session.StuckAfter)
+	return host != r.facts.Self() && r.peers.SettledBy(host) > r.facts.State().Head.Index && r.lasted(r.facts.Log().MovedAt(), session.StuckAfter)
 }
 
 // hasSide reports whether this device follows a host that works.
 func (r *Recovery) hasSide() bool {
-	host, known := r.s.CurrentHost()
-	return known && !r.s.IsSplit() && !r.HostFails() && !r.isStuck(host)
+	host, known := r.hosts.CurrentHost()
+	return known && !r.hosts.IsSplit() && !r.HostFails() && !r.isStuck(host)
 }

@@ -48,13 +48,13 @@ func (r *Recovery) words() (out []word) {
 			all[d] = word{d, wire.Device(heard.GetHost()), heard.GetHead().GetLine(), heard.GetTerm()}
 		}
 	}
-	for d, p := range r.s.Peers() {
-		if h := p.Hosting(); h != nil && p.Connected() && r.s.State().IsMember(d) {
+	for d, p := range r.peers.All() {
+		if h := p.Hosting(); h != nil && p.Connected() && r.facts.State().IsMember(d) {
 			all[d] = word{d, wire.Device(h.GetHost()), h.GetLine(), h.GetTerm()}
 		}
 	}
 	for _, d := range demes.SortedDevices(all) {
-		if !r.s.State().IsMember(d) || !r.s.IsOut(d) {
+		if !r.facts.State().IsMember(d) || !r.roster.IsOut(d) {
 			out = append(out, all[d])
 		}
 	}
@@ -64,19 +64,19 @@ func (r *Recovery) words() (out []word) {
 // talksTo reports whether a member is connected, and has this device as a member too.
 func (r *Recovery) talksTo(d demes.DeviceID) bool {
 	heard := r.cards.heard[d]
-	return r.s.State().IsMember(d) && r.s.IsConnected(d) && r.s.Peers()[d].Answered() && (heard == nil || heard.GetKnows())
+	return r.facts.State().IsMember(d) && r.peers.IsConnected(d) && r.peers.All()[d].Answered() && (heard == nil || heard.GetKnows())
 }
 
 // trusts reports whether the word of a device counts without asking the user. That of a host which this
 // device has given up does not, nor that of its followers until they have elected it again.
 func (r *Recovery) trusts(w word) bool {
-	lie, lied := r.s.Lies()[w.line]
-	for _, old := range r.s.Lies() {
-		if w.line != r.s.State().Head.Line && r.s.SamePerson(w.device, old.Host) {
+	lie, lied := r.hosts.Lies()[w.line]
+	for _, old := range r.hosts.Lies() {
+		if w.line != r.facts.State().Head.Line && r.roster.SamePerson(w.device, old.Host) {
 			return false // anybody can begin another line
 		}
 	}
-	return r.s.State().IsMember(w.device) && (!lied || !r.s.SamePerson(w.device, lie.Host) && (w.host != lie.Host || w.term > lie.Term))
+	return r.facts.State().IsMember(w.device) && (!lied || !r.roster.SamePerson(w.device, lie.Host) && (w.host != lie.Host || w.term > lie.Term))
 }
 
 // RankOf counts another side by the people whom this device knows and trusts.
@@ -85,17 +85,17 @@ func (r *Recovery) RankOf(line uint64) Rank { return r.rankOf(line, r.words()) }
 // rankOf counts a line. words are those of all lines.
 func (r *Recovery) rankOf(line uint64, words []word) Rank {
 	newest := map[demes.AccountID]demes.DeviceID{}
-	for d, m := range r.s.State().Members {
-		if other, has := newest[m.Account]; !r.s.IsOut(d) && (!has || r.s.Lines().Stands[d].Newer(r.s.Lines().Stands[other])) {
+	for d, m := range r.facts.State().Members {
+		if other, has := newest[m.Account]; !r.roster.IsOut(d) && (!has || r.facts.Lines().Stands[d].Newer(r.facts.Lines().Stands[other])) {
 			newest[m.Account] = d
 		}
 	}
 	stands, followers := map[demes.AccountID]bool{}, map[demes.AccountID]bool{}
 	for account, d := range newest {
-		stands[account] = r.s.Lines().Stands[d].Line == line
+		stands[account] = r.facts.Lines().Stands[d].Line == line
 	}
 	for _, w := range words { // a word is newer than any stand
-		if account := r.s.State().AccountOf(w.device); r.s.State().IsMember(w.device) && !followers[account] {
+		if account := r.facts.State().AccountOf(w.device); r.facts.State().IsMember(w.device) && !followers[account] {
 			stands[account], followers[account] = w.line == line, w.line == line && r.trusts(w)
 		}
 	}
@@ -113,12 +113,12 @@ func count(set map[demes.AccountID]bool) (n int) {
 
 // ownRank returns the rank of this device's side.
 func (r *Recovery) ownRank() Rank {
-	line := r.s.State().Head.Line
+	line := r.facts.State().Head.Line
 	if !r.hasSide() {
 		return Rank{Line: line}
 	}
-	host, _ := r.s.CurrentHost()
-	return r.rankOf(line, append(r.words(), word{r.s.Self(), host, line, r.s.CurrentTerm()}))
+	host, _ := r.hosts.CurrentHost()
+	return r.rankOf(line, append(r.words(), word{r.facts.Self(), host, line, r.hosts.CurrentTerm()}))
 }
 
 // sides returns the sides that are in sight, by line.
@@ -128,7 +128,7 @@ func (r *Recovery) sides() (out []*side) {
 		s := all[w.line]
 		if s == nil {
 			known := r.RankOf(w.line)
-			s = &side{line: w.line, host: w.host, known: known, claimed: known, forgives: w.line == r.s.State().Head.Line && r.s.IsSplit()}
+			s = &side{line: w.line, host: w.host, known: known, claimed: known, forgives: w.line == r.facts.State().Head.Line && r.hosts.IsSplit()}
 			all[w.line] = s
 		}
 		s.devices = append(s.devices, w.device)
@@ -170,5 +170,5 @@ func (r *Recovery) higherSide(own Rank) (best *side) {
 // the host is out of reach.
 func (r *Recovery) isAhead(d demes.DeviceID) bool {
 	heard := r.cards.heard[d]
-	return r.s.SettledBy(d) > r.s.State().Head.Index || heard != nil && (!heard.GetKnows() || heard.GetHead().GetIndex() > r.s.State().Head.Index)
+	return r.peers.SettledBy(d) > r.facts.State().Head.Index || heard != nil && (!heard.GetKnows() || heard.GetHead().GetIndex() > r.facts.State().Head.Index)
 }

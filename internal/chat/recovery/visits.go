@@ -19,8 +19,8 @@ type Visit struct {
 
 // Reached notes that a member is there. If no frames follow, it may not know this device.
 func (r *Recovery) Reached(d demes.DeviceID) {
-	if _, noted := r.cards.reached[d]; !noted && r.s.State().IsMember(d) && d != r.s.Self() {
-		r.cards.reached[d] = r.s.Now().Mono
+	if _, noted := r.cards.reached[d]; !noted && r.facts.State().IsMember(d) && d != r.facts.Self() {
+		r.cards.reached[d] = r.facts.Now().Mono
 		if r.cards.heard[d] == nil {
 			delete(r.cards.visited, d)
 		}
@@ -45,12 +45,12 @@ func (r *Recovery) Visits() (due []Visit) {
 // isForgotten reports whether a device was a member only in a line that this one has left. Perhaps it knows
 // nobody on this side.
 func (r *Recovery) isForgotten(d demes.DeviceID) bool {
-	_, was := r.s.State().Gone[d]
-	return len(r.s.Lines().Known) > 0 && !r.s.State().IsMember(d) && !was && r.s.CertOf(d) != nil && !r.s.WasRemoved(r.s.PersonOf(d)) && !r.s.WasRevoked(d)
+	_, was := r.facts.State().Gone[d]
+	return len(r.facts.Lines().Known) > 0 && !r.facts.State().IsMember(d) && !was && r.roster.CertOf(d) != nil && !r.roster.WasRemoved(r.roster.PersonOf(d)) && !r.roster.WasRevoked(d)
 }
 
 // isWith reports whether a device exchanges frames with this one in its line. Then a card says nothing new.
-func (r *Recovery) isWith(d demes.DeviceID) bool { return r.talksTo(d) && r.s.SameLine(d) }
+func (r *Recovery) isWith(d demes.DeviceID) bool { return r.talksTo(d) && r.peers.SameLine(d) }
 
 // toVisit returns the devices that may be on another side, sorted.
 func (r *Recovery) toVisit() []demes.DeviceID {
@@ -59,16 +59,16 @@ func (r *Recovery) toVisit() []demes.DeviceID {
 		set[d] = r.lasted(at, session.AskAgain) // most connect meanwhile
 	}
 	for d := range r.cards.heard {
-		set[d] = r.s.State().IsMember(d) // a stranger visits this device, and may not be reachable itself
+		set[d] = r.facts.State().IsMember(d) // a stranger visits this device, and may not be reachable itself
 	}
-	for _, d := range r.s.Devices() {
+	for _, d := range r.roster.Devices() {
 		set[d] = set[d] || r.isForgotten(d) || r.talksTo(d)
 	}
 	for d := range r.cards.introduced {
 		set[d] = true
 	}
 	maps.DeleteFunc(set, func(d demes.DeviceID, visit bool) bool {
-		return !visit || r.isWith(d) || r.s.State().IsMember(d) && r.s.IsOut(d)
+		return !visit || r.isWith(d) || r.facts.State().IsMember(d) && r.roster.IsOut(d)
 	})
 	if r.way.entry != nil {
 		for _, d := range r.way.doors {
@@ -84,7 +84,7 @@ func (r *Recovery) planVisits(own Rank) {
 	c := &r.cards
 	maps.DeleteFunc(c.heard, func(d demes.DeviceID, heard *card) bool { return r.isWith(d) || r.lasted(heard.at, VisitMost+Patience) })
 	maps.DeleteFunc(c.reached, func(d demes.DeviceID, at int64) bool { return r.isWith(d) || r.lasted(at, Patience) })
-	maps.DeleteFunc(c.introduced, func(d demes.DeviceID, _ []string) bool { return r.s.State().IsMember(d) })
+	maps.DeleteFunc(c.introduced, func(d demes.DeviceID, _ []string) bool { return r.facts.State().IsMember(d) })
 	devices := r.toVisit()
 	if own != c.rank || len(devices) == 0 {
 		c.hurry()
@@ -92,30 +92,30 @@ func (r *Recovery) planVisits(own Rank) {
 	if c.rank = own; !r.hasCards() || len(devices) == 0 {
 		return
 	}
-	c.since, c.due = cmp.Or(c.since, r.s.Now().Mono), nil
+	c.since, c.due = cmp.Or(c.since, r.facts.Now().Mono), nil
 	slices.SortStableFunc(devices, func(a, b demes.DeviceID) int { return cmp.Compare(c.visited[a], c.visited[b]) })
 	for _, d := range devices {
-		pause := min(max((r.s.Now().Mono-c.since)/8, GoAfter), silentMost)
-		if _, near := c.reached[d]; (near || c.heard[d] != nil) && (r.way.since != 0 || !r.s.Sleeps(d)) {
+		pause := min(max((r.facts.Now().Mono-c.since)/8, GoAfter), silentMost)
+		if _, near := c.reached[d]; (near || c.heard[d] != nil) && (r.way.since != 0 || !r.peers.Sleeps(d)) {
 			pause = min(pause, VisitMost)
-		} else if c.declined[d] && r.s.Now().Mono-c.since >= Patience {
+		} else if c.declined[d] && r.facts.Now().Mono-c.since >= Patience {
 			pause = silentMost
 		}
 		switch at := c.visited[d]; {
 		case at != 0 && !r.lasted(at, pause):
 		case len(c.due) == visitsAtOnce:
-			r.lasted(r.s.Now().Mono, LookPace)
+			r.lasted(r.facts.Now().Mono, LookPace)
 		default:
-			c.due, c.visited[d] = append(c.due, r.visit(d)), r.s.Now().Mono
-			r.lasted(r.s.Now().Mono, pause)
+			c.due, c.visited[d] = append(c.due, r.visit(d)), r.facts.Now().Mono
+			r.lasted(r.facts.Now().Mono, pause)
 		}
 	}
 }
 
 // visit returns the question for a device: this one's card, and its request if it wants to be let in there.
 func (r *Recovery) visit(d demes.DeviceID) Visit {
-	v := Visit{To: d, Addresses: r.s.LastAddresses(d), Ask: &wire.JoinAsk{Card: r.cardFor(d, true)}}
-	if m := r.s.State().Members[d]; m != nil {
+	v := Visit{To: d, Addresses: r.roster.LastAddresses(d), Ask: &wire.JoinAsk{Card: r.cardFor(d, true)}}
+	if m := r.facts.State().Members[d]; m != nil {
 		v.Addresses = m.Addresses
 	} else if heard := r.cards.heard[d]; heard != nil && len(heard.GetAddresses()) > 0 {
 		v.Addresses = heard.GetAddresses()

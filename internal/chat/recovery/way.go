@@ -41,19 +41,19 @@ func (r *Recovery) follow(to *side, own Rank) *demes.ApartView {
 		*w = way{}
 		return nil
 	}
-	if r.beside.last == 0 || w.since == 0 && r.s.Now().Mono-r.beside.last >= Patience {
-		r.beside.since = r.s.Now().Mono
+	if r.beside.last == 0 || w.since == 0 && r.facts.Now().Mono-r.beside.last >= Patience {
+		r.beside.since = r.facts.Now().Mono
 	}
-	r.beside.last = r.s.Now().Mono
+	r.beside.last = r.facts.Now().Mono
 	if w.since == 0 || w.line != to.line {
-		*w = way{since: cmp.Or(w.since, r.s.Now().Mono), seenAt: r.s.Now().Mono, line: to.line}
+		*w = way{since: cmp.Or(w.since, r.facts.Now().Mono), seenAt: r.facts.Now().Mono, line: to.line}
 	}
 	w.host, w.doors = to.host, r.doorsOf(to, !w.doubted && to.isSafe(own))
 	if w.asked = len(w.doors) == 0; w.asked {
 		w.doors = to.devices
 	}
-	mayElect := own.Followers == 0 && to.known.Followers < 2 && r.s.Raft().LostAt() != 0 && !r.lasted(r.lostAt(), session.FollowAfter)
-	byLog := r.s.Checked() && slices.ContainsFunc(w.doors, func(d demes.DeviceID) bool { return r.talksTo(d) && !slices.Contains(r.noLog, d) })
+	mayElect := own.Followers == 0 && to.known.Followers < 2 && r.hosts.Raft().LostAt() != 0 && !r.lasted(r.lostAt(), session.FollowAfter)
+	byLog := r.facts.Checked() && slices.ContainsFunc(w.doors, func(d demes.DeviceID) bool { return r.talksTo(d) && !slices.Contains(r.noLog, d) })
 	switch {
 	case !r.lasted(w.since, GoAfter) || mayElect:
 		return nil
@@ -66,7 +66,7 @@ func (r *Recovery) follow(to *side, own Rank) *demes.ApartView {
 		r.GoTo(to.line)
 	case r.isGoing():
 		return nil
-	case r.s.IsKeeper(): // it has no part in the keys, and cannot be let in by itself
+	case r.facts.IsKeeper(): // it has no part in the keys, and cannot be let in by itself
 		return r.stepAt(demes.ApartAskInvite, w.doors...)
 	case r.mayGetLog(to) && !r.lasted(w.since, Patience):
 		return nil
@@ -80,17 +80,17 @@ func (r *Recovery) follow(to *side, own Rank) *demes.ApartView {
 // the members if the side is safe.
 func (r *Recovery) doorsOf(to *side, safe bool) []demes.DeviceID {
 	return slices.DeleteFunc(slices.Clone(to.devices), func(d demes.DeviceID) bool {
-		return !slices.Contains(r.way.agreed, d) && !(safe && r.s.State().IsMember(d))
+		return !slices.Contains(r.way.agreed, d) && !(safe && r.facts.State().IsMember(d))
 	})
 }
 
 // mayGetLog reports whether the log may yet take this device to a side: one of its devices knows this
 // one, and may connect, supply the log or tell its line.
 func (r *Recovery) mayGetLog(to *side) bool {
-	_, known := r.s.Lines().Path(to.line)
+	_, known := r.facts.Lines().Path(to.line)
 	knows := func(d demes.DeviceID) bool {
 		heard := r.cards.heard[d]
-		return r.s.State().IsMember(d) && (heard == nil || heard.GetKnows()) && !slices.Contains(r.noLog, d)
+		return r.facts.State().IsMember(d) && (heard == nil || heard.GetKnows()) && !slices.Contains(r.noLog, d)
 	}
 	return (!known || r.reaches(to.line)) && slices.ContainsFunc(to.devices, knows)
 }
@@ -103,7 +103,7 @@ func (r *Recovery) mayArrive() bool { return r.way.since != 0 && !r.lasted(r.bes
 func (r *Recovery) enter() *demes.ApartView {
 	w := &r.way
 	out := slices.ContainsFunc(w.doors, func(d demes.DeviceID) bool { return r.cards.heard[d] != nil && r.cards.heard[d].GetOut() })
-	if (w.entry == nil || w.entry.ask.GetReturns() != out) && !r.s.Config().Planted.Has(planted.Homebound) {
+	if (w.entry == nil || w.entry.ask.GetReturns() != out) && !r.facts.Config().Planted.Has(planted.Homebound) {
 		w.entry = r.newEntry(out)
 		r.cards.hurry()
 	}
@@ -118,7 +118,7 @@ func (r *Recovery) enter() *demes.ApartView {
 		return r.stepAt(demes.ApartAskInvite, w.doors...)
 	case len(knocked) > 0 && len(said(wire.JoinAnswer_WAITING)) == 0:
 		step := r.stepAt(demes.ApartKnocking, knocked...)
-		step.Code = membership.KnockCode(r.s.Self(), knocked[0])
+		step.Code = membership.KnockCode(r.facts.Self(), knocked[0])
 		return step
 	}
 	return r.stepAt(demes.ApartMoving, w.doors...)
@@ -127,21 +127,21 @@ func (r *Recovery) enter() *demes.ApartView {
 // newEntry signs a request to join; nil: that has failed. The log lets a former device in only by an
 // invite, so such a one signs with a key of its own, which a member can make one.
 func (r *Recovery) newEntry(former bool) *entry {
-	me := r.s.State().Members[r.s.Self()]
-	secrets, err := keys.NewKeyPackage(*r.s.Config(), r.s.ChatID(), uint32(r.s.State().Suite))
+	me := r.facts.State().Members[r.facts.Self()]
+	secrets, err := keys.NewKeyPackage(*r.facts.Config(), r.facts.ChatID(), uint32(r.facts.State().Suite))
 	if err != nil {
 		return nil
 	}
 	ask := &wire.JoinAsk{KeyPackage: secrets.KeyPackage.Bytes(), Returns: former}
-	sum, nonce := demes.Sum(ask.KeyPackage), r.s.Config().Salt()
+	sum, nonce := demes.Sum(ask.KeyPackage), r.facts.Config().Salt()
 	var invite ed25519.PrivateKey
 	if former {
-		secret := demes.Sum(r.s.Config().Key.Seed(), sum[:])
+		secret := demes.Sum(r.facts.Config().Key.Seed(), sum[:])
 		invite = ed25519.NewKeyFromSeed(secret[:])
 	}
-	ask.Request = wire.SealJoin(r.s.Config().Key, invite, &wire.JoinBody{
-		Chat: r.s.RawChatID(), Cert: r.s.Config().Cert, Name: me.Name, Addresses: me.Addresses, KeyPackageHash: sum[:], Nonce: nonce[:],
-		NotAfterMs: wire.NoEnd, Rules: r.s.Config().Rules,
+	ask.Request = wire.SealJoin(r.facts.Config().Key, invite, &wire.JoinBody{
+		Chat: r.facts.RawChatID(), Cert: r.facts.Config().Cert, Name: me.Name, Addresses: me.Addresses, KeyPackageHash: sum[:], Nonce: nonce[:],
+		NotAfterMs: wire.NoEnd, Rules: r.facts.Config().Rules,
 	})
 	return &entry{ask: ask, secrets: secrets, answers: map[demes.DeviceID]wire.JoinAnswer_State{}}
 }
@@ -179,9 +179,9 @@ func (r *Recovery) JoinThem() error {
 	}
 	if r.apart.Step == demes.ApartConfirm {
 		r.way.agreed, r.reviewedAt = r.way.doors, 0
-		if r.way.line == r.s.State().Head.Line {
-			r.s.Raft().Believe(r.way.host)
-			r.way.since = r.s.Now().Mono // its order counts now, and gets time to come
+		if r.way.line == r.facts.State().Head.Line {
+			r.hosts.Raft().Believe(r.way.host)
+			r.way.since = r.facts.Now().Mono // its order counts now, and gets time to come
 		}
 	}
 	return nil
@@ -197,7 +197,7 @@ func (r *Recovery) awaited(own Rank) *demes.ApartView {
 	for _, d := range demes.SortedDevices(r.cards.heard) {
 		heard := r.cards.heard[d]
 		switch {
-		case heard.GetHeeds() || r.s.IsOut(d) || heard.rank().Compare(own) >= 0 || !r.lasted(heard.since, Patience):
+		case heard.GetHeeds() || r.roster.IsOut(d) || heard.rank().Compare(own) >= 0 || !r.lasted(heard.since, Patience):
 		case !heard.GetOut() && r.invitesFirst():
 			deaf = append(deaf, d)
 		case !heard.GetOut():
@@ -213,16 +213,16 @@ func (r *Recovery) awaited(own Rank) *demes.ApartView {
 
 // invitesFirst reports whether this device's user is the one to send an invite. One is enough.
 func (r *Recovery) invitesFirst() bool {
-	host, _ := r.s.CurrentHost()
-	return r.s.State().MayInvite(r.s.Self()) && (host == r.s.Self() || !r.s.State().MayInvite(host))
+	host, _ := r.hosts.CurrentHost()
+	return r.facts.State().MayInvite(r.facts.Self()) && (host == r.facts.Self() || !r.facts.State().MayInvite(host))
 }
 
 // stepAt returns a step that concerns some devices.
 func (r *Recovery) stepAt(step demes.ApartStep, devices ...demes.DeviceID) *demes.ApartView {
 	view := &demes.ApartView{Step: step}
 	for _, d := range devices {
-		peer := *r.s.PeerView(d)
-		if heard := r.cards.heard[d]; !r.s.State().IsMember(d) && heard != nil && wire.ValidName(heard.GetName()) {
+		peer := *r.roster.PeerView(d)
+		if heard := r.cards.heard[d]; !r.facts.State().IsMember(d) && heard != nil && wire.ValidName(heard.GetName()) {
 			peer.Name = heard.GetName()
 		}
 		view.People = append(view.People, peer)

@@ -16,8 +16,13 @@ import (
 
 // catchUp fetches what others have settled and this device has not.
 type catchUp struct {
-	s        *session.Session
-	peers    session.PerPeer[progress]
+	facts    *session.Facts
+	peers    *session.Peers
+	hosts    *session.Hosts
+	verifier *session.Verifier
+	status   *session.Status
+
+	progress session.PerPeer[progress]
 	history  *history.History
 	audit    *audit.Audit
 	keys     *keys.Keys
@@ -37,44 +42,44 @@ type catchUp struct {
 // requestHost asks the host for the settled log. It reports whether the host has not answered for a
 // while: perhaps it joined later, and does not have what this device lacks.
 func (u *catchUp) requestHost(host demes.DeviceID) (silent bool) {
-	if u.silent != host || u.s.Now().Mono > u.silentTo {
-		u.silent, u.silentAt = host, u.s.Now().Mono
+	if u.silent != host || u.facts.Now().Mono > u.silentTo {
+		u.silent, u.silentAt = host, u.facts.Now().Mono
 	}
-	u.silentTo = u.s.Now().Mono + session.StuckAfter
+	u.silentTo = u.facts.Now().Mono + session.StuckAfter
 	u.Request(host)
 	return u.isSilent(host)
 }
 
 func (u *catchUp) isSilent(host demes.DeviceID) bool {
-	return u.silent == host && u.s.Now().Mono-u.silentAt >= session.StuckAfter && u.s.Now().Mono <= u.silentTo
+	return u.silent == host && u.facts.Now().Mono-u.silentAt >= session.StuckAfter && u.facts.Now().Mono <= u.silentTo
 }
 
 // Request asks a device for the settled log from the end of this device's on.
 func (u *catchUp) Request(from demes.DeviceID) {
-	p := u.peers.Of(from)
-	if p.fetchAt != 0 && u.s.Now().Mono-p.fetchAt < session.AskAgain {
+	p := u.progress.Of(from)
+	if p.fetchAt != 0 && u.facts.Now().Mono-p.fetchAt < session.AskAgain {
 		return
 	}
-	p.fetchAt, p.fetchFrom = u.s.Now().Mono, u.next(from)
-	u.s.Send(from, &wire.Frame{Kind: &wire.Frame_Fetch{Fetch: &wire.Fetch{From: p.fetchFrom}}})
+	p.fetchAt, p.fetchFrom = u.facts.Now().Mono, u.next(from)
+	u.peers.Send(from, &wire.Frame{Kind: &wire.Frame_Fetch{Fetch: &wire.Fetch{From: p.fetchFrom}}})
 }
 
 // next returns the index of the first entry to ask a device for.
 func (u *catchUp) next(from demes.DeviceID) uint64 {
-	if w := u.chain; w != nil && w.from == from && w.base == u.s.State().Head {
+	if w := u.chain; w != nil && w.from == from && w.base == u.facts.State().Head {
 		return w.head.Index + 1
 	}
-	return u.s.State().Head.Index + 1
+	return u.facts.State().Head.Index + 1
 }
 
 // StepSettled takes a part of the settled log that another device sent.
 func (u *catchUp) StepSettled(from demes.DeviceID, m *wire.Settled) error {
-	p := u.peers.Of(from)
-	u.s.Peer(from).NoteHead(wire.GetHead(m.GetHead()))
+	p := u.progress.Of(from)
+	u.peers.Peer(from).NoteHead(wire.GetHead(m.GetHead()))
 	if m.GetHistory() {
 		return u.history.Step(from, m)
 	}
-	if host, known := u.s.CurrentHost(); known && host == from {
+	if host, known := u.hosts.CurrentHost(); known && host == from {
 		u.chain = nil // its word needs no proof
 		if m.GetFrom() <= u.next(from) {
 			u.silent = demes.DeviceID{}
@@ -92,7 +97,7 @@ func (u *catchUp) StepSettled(from demes.DeviceID, m *wire.Settled) error {
 		return err
 	}
 	u.audit.CompareHost(from, wire.GetHead(m.GetHead()))
-	if m.GetAnswer() && !m.GetLast() && u.s.Peer(from).Head().Index >= u.next(from) {
+	if m.GetAnswer() && !m.GetLast() && u.peers.Peer(from).Head().Index >= u.next(from) {
 		u.Request(from)
 	}
 	return nil
@@ -103,21 +108,21 @@ func (u *catchUp) StepSettled(from demes.DeviceID, m *wire.Settled) error {
 // else have to lead to a trusted head first (chain.go). Without a host, a head that a keeper
 // has from the last one is such a head (signed.go).
 func (u *catchUp) applyFrom(from demes.DeviceID, m *wire.Settled) error {
-	host, known := u.s.CurrentHost()
+	host, known := u.hosts.CurrentHost()
 	isHost, hostAnswers := known && host == from, known && !u.isSilent(host)
 	if !isHost && (hostAnswers || !u.knowsOrder(from)) {
-		if u.signed = (signedHead{}); !known && u.s.State().Keepers[from] != nil {
+		if u.signed = (signedHead{}); !known && u.facts.State().Keepers[from] != nil {
 			u.signed = u.readSigned(m.GetSigned())
 		}
 		return u.follow(from, m)
 	}
 	// The host's own followers settle by Raft; for them this is a range that
 	// Raft has compacted away.
-	skip := u.s.State().Head.Index + 1 - m.GetFrom()
+	skip := u.facts.State().Head.Index + 1 - m.GetFrom()
 	if skip >= uint64(len(m.GetEntries())) {
 		return nil
 	}
-	if known && (host != from || !u.s.HasFollowers(host, 2)) {
+	if known && (host != from || !u.hosts.HasFollowers(host, 2)) {
 		u.audit.TakenOnOneWord()
 	}
 	return u.applyAll(from, m.GetEntries()[skip:], false)
@@ -127,36 +132,36 @@ func (u *catchUp) applyFrom(from demes.DeviceID, m *wire.Settled) error {
 // it follows a host, as others do, or was the only voter. The latter may just have handed
 // its vote to this very device; otherwise both would wait for each other.
 func (u *catchUp) knowsOrder(d demes.DeviceID) bool {
-	if u.s.Moving() || !u.s.SameLine(d) || !u.s.State().IsMember(d) {
+	if u.facts.Moving() || !u.peers.SameLine(d) || !u.facts.State().IsMember(d) {
 		return false
 	}
-	h := u.s.Peers()[d].Hosting()
-	return h != nil && u.s.IsConfirmedHost(wire.Device(h.GetHost())) || slices.Equal(u.s.State().Council, []demes.DeviceID{d})
+	h := u.peers.All()[d].Hosting()
+	return h != nil && u.hosts.IsConfirmedHost(wire.Device(h.GetHost())) || slices.Equal(u.facts.State().Council, []demes.DeviceID{d})
 }
 
 // applyAll applies entries that follow the settled head. verified says that they lead to
 // a trusted head.
 func (u *catchUp) applyAll(from demes.DeviceID, entries []*wire.SettledEntry, proven bool) error {
-	opened := u.s.OpenEntries(entries)
+	opened := u.verifier.OpenEntries(entries)
 	u.keys.OpenAhead(session.Fresh(opened))
 	for i, entry := range entries {
-		if u.s.State().Head.Index >= u.recovery.Limit() {
+		if u.facts.State().Head.Index >= u.recovery.Limit() {
 			return nil
 		}
 		s, err := u.open(entry, opened[i])
 		if err != nil {
 			u.Request(from) // it named an event that is not held here
-			return fmt.Errorf("entry %d from %s: %w", u.s.State().Head.Index+1, from.Short(), err)
+			return fmt.Errorf("entry %d from %s: %w", u.facts.State().Head.Index+1, from.Short(), err)
 		}
-		if wire.RulesIn(s.Record) > u.s.Config().Rules {
-			return fmt.Errorf("entry %d from %s: %w", u.s.State().Head.Index+1, from.Short(), wire.ErrNewer)
+		if wire.RulesIn(s.Record) > u.facts.Config().Rules {
+			return fmt.Errorf("entry %d from %s: %w", u.facts.State().Head.Index+1, from.Short(), wire.ErrNewer)
 		}
 		if !proven && s.Event != nil && !u.audit.Accepts(s.Event, true) {
-			return fmt.Errorf("entry %d from %s is a commit that cannot be processed: %w", u.s.State().Head.Index+1, from.Short(), wire.ErrInvalid)
+			return fmt.Errorf("entry %d from %s is a commit that cannot be processed: %w", u.facts.State().Head.Index+1, from.Short(), wire.ErrInvalid)
 		}
 		if out := u.apply(s); out != ledger.Consumed {
 			u.audit.Misfit(from, s.Line)
-			return fmt.Errorf("entry %d from %s is not the next: %w", u.s.State().Head.Index+1, from.Short(), wire.ErrInvalid)
+			return fmt.Errorf("entry %d from %s is not the next: %w", u.facts.State().Head.Index+1, from.Short(), wire.ErrInvalid)
 		}
 	}
 	return nil
@@ -173,13 +178,13 @@ func (u *catchUp) open(entry *wire.SettledEntry, o session.Opened) (ledger.Entry
 		if o.Err != nil {
 			return s, o.Err
 		}
-		if u.s.Forgot(o.Event) {
-			u.s.StopAsOldCopy(demes.DeviceID{}, o.Event)
+		if u.facts.Forgot(o.Event) {
+			u.status.StopAsOldCopy(demes.DeviceID{}, o.Event)
 		}
 		s.Event = o.Event
 	case *wire.SettledEntry_Held:
 		mark := wire.GetMark(what.Held)
-		e := u.s.Pending().Get(demes.EventID{Device: mark.Device, Seq: mark.Seq})
+		e := u.facts.Pending().Get(demes.EventID{Device: mark.Device, Seq: mark.Seq})
 		if e == nil || e.Hash != mark.Hash {
 			return s, fmt.Errorf("event %s/%d is not held: %w", mark.Device.Short(), mark.Seq, wire.ErrInvalid)
 		}
@@ -192,16 +197,16 @@ func (u *catchUp) open(entry *wire.SettledEntry, o session.Opened) (ledger.Entry
 
 // RequestMore asks the host for the log; without one, everybody who has settled more.
 func (u *catchUp) RequestMore() {
-	if u.askAt <= u.s.Now().Mono {
-		u.askAt = u.s.Now().Mono + u.pause()
+	if u.askAt <= u.facts.Now().Mono {
+		u.askAt = u.facts.Now().Mono + u.pause()
 	}
-	if host, known := u.s.CurrentHost(); known && host != u.s.Self() && !u.s.Moving() {
+	if host, known := u.hosts.CurrentHost(); known && host != u.facts.Self() && !u.facts.Moving() {
 		if !u.requestHost(host) {
 			return
 		}
 	}
-	for _, d := range u.s.ConnectedPeers() {
-		if u.s.SettledBy(d) > u.s.State().Head.Index {
+	for _, d := range u.peers.ConnectedPeers() {
+		if u.peers.SettledBy(d) > u.facts.State().Head.Index {
 			u.Request(d)
 		}
 	}
@@ -210,13 +215,13 @@ func (u *catchUp) RequestMore() {
 // pause returns how long it is until the log is asked for again. Without a host, what others have
 // settled may not count for days.
 func (u *catchUp) pause() int64 {
-	wait, lostAt := int64(session.AskAgain), u.s.Raft().LostAt()
-	if lostAt == 0 || u.s.Moving() {
+	wait, lostAt := int64(session.AskAgain), u.hosts.Raft().LostAt()
+	if lostAt == 0 || u.facts.Moving() {
 		return wait
 	}
-	for d, p := range u.s.Peers() {
-		if p.Connected() && u.s.SettledBy(d) > u.s.State().Head.Index {
-			wait = u.s.Again(d, max(lostAt, p.Since(), u.s.Log().MovedAt())+recovery.Patience, wait)
+	for d, p := range u.peers.All() {
+		if p.Connected() && u.peers.SettledBy(d) > u.facts.State().Head.Index {
+			wait = u.peers.Again(d, max(lostAt, p.Since(), u.facts.Log().MovedAt())+recovery.Patience, wait)
 		}
 	}
 	return wait
@@ -225,10 +230,10 @@ func (u *catchUp) pause() int64 {
 // RequestAt returns when RequestMore is due, in Mono ms; 0: nobody has settled more than this device.
 func (u *catchUp) RequestAt() int64 {
 	switch {
-	case u.s.Behind():
+	case u.peers.Behind():
 		return max(u.askAt, 1)
-	case u.s.Lag(u.s.Self()) > 0 && u.s.FurtherThan(u.s.State().Head.Index): // Raft should bring it
-		return max(u.s.Log().MovedAt()+session.StuckAfter, u.askAt)
+	case u.peers.Lag(u.facts.Self()) > 0 && u.peers.FurtherThan(u.facts.State().Head.Index): // Raft should bring it
+		return max(u.facts.Log().MovedAt()+session.StuckAfter, u.askAt)
 	}
 	return 0
 }

@@ -62,11 +62,11 @@ func (w *chain) add(entry *wire.SettledEntry) {
 // if it arrives at once.
 func (u *catchUp) chainFrom(from demes.DeviceID) *chain {
 	w := u.chain
-	if w != nil && w.base == u.s.State().Head && w.from == from {
+	if w != nil && w.base == u.facts.State().Head && w.from == from {
 		return w
 	}
 	fresh := u.newChain(from)
-	if w == nil || w.base != u.s.State().Head || !u.s.IsConnected(w.from) || u.s.Now().Mono-w.at >= ChainWait {
+	if w == nil || w.base != u.facts.State().Head || !u.peers.IsConnected(w.from) || u.facts.Now().Mono-w.at >= ChainWait {
 		u.chain = fresh
 	}
 	return fresh
@@ -74,25 +74,25 @@ func (u *catchUp) chainFrom(from demes.DeviceID) *chain {
 
 // newChain begins a chain at the settled head.
 func (u *catchUp) newChain(from demes.DeviceID) *chain {
-	return &chain{from: from, base: u.s.State().Head, head: u.s.State().Head, logMs: u.s.State().LogMs, leaders: leaders{host: u.s.State().Host, voters: u.s.State().Council}}
+	return &chain{from: from, base: u.facts.State().Head, head: u.facts.State().Head, logMs: u.facts.State().LogMs, leaders: leaders{host: u.facts.State().Host, voters: u.facts.State().Council}}
 }
 
 // trustedHeads lists the heads that this device has to reach: the base of the line that
 // it moves to, the one that a host has signed, and those of a long chain that was verified.
 func (u *catchUp) trustedHeads() (out []demes.Head) {
-	if next, ok := u.recovery.NextLine(u.s.State().Head.Line); u.s.Moving() && ok && next != nil {
+	if next, ok := u.recovery.NextLine(u.facts.State().Head.Line); u.facts.Moving() && ok && next != nil {
 		out = append(out, next.Base)
 	}
 	out = append(append(out, u.proven...), u.signed.head)
 	return slices.DeleteFunc(out, func(h demes.Head) bool {
-		return h.Line != u.s.State().Head.Line || h.Index <= u.s.State().Head.Index
+		return h.Line != u.facts.State().Head.Line || h.Index <= u.facts.State().Head.Index
 	})
 }
 
 // follow adds entries to the chain of a device that is not the host.
 func (u *catchUp) follow(from demes.DeviceID, m *wire.Settled) error {
 	milestones := u.trustedHeads()
-	if len(milestones) == 0 || u.peers.Of(from).distrusted {
+	if len(milestones) == 0 || u.progress.Of(from).distrusted {
 		return nil
 	}
 	w := u.chainFrom(from)
@@ -104,7 +104,7 @@ func (u *catchUp) follow(from demes.DeviceID, m *wire.Settled) error {
 	}
 	for skip := w.head.Index + 1 - m.GetFrom(); skip < uint64(len(m.GetEntries())) && w.head.Index < u.recovery.Limit(); skip++ {
 		entry := m.GetEntries()[skip]
-		if entry.GetLine() != u.s.State().Head.Line {
+		if entry.GetLine() != u.facts.State().Head.Line {
 			break // from here on, it went another way
 		}
 		w.add(entry)
@@ -112,7 +112,7 @@ func (u *catchUp) follow(from demes.DeviceID, m *wire.Settled) error {
 			return err
 		}
 	}
-	w.at = u.s.Now().Mono
+	w.at = u.facts.Now().Mono
 	if n := len(w.parts); n == 0 || w.parts[n-1] != w.head {
 		w.parts = append(w.parts, w.head)
 	}
@@ -153,7 +153,7 @@ func (u *catchUp) verify(w *chain, milestones []demes.Head) error {
 		}
 		if t.Hash != w.head.Hash || t == u.signed.head && !w.leaders.led(u.signed.host) {
 			u.chain = nil
-			u.peers.Of(w.from).distrusted = true
+			u.progress.Of(w.from).distrusted = true
 			u.RequestMore()
 			return fmt.Errorf("the order that %s tells is not the proven one at %d: %w", w.from.Short(), t.Index, wire.ErrInvalid)
 		}
@@ -170,18 +170,18 @@ func (u *catchUp) verify(w *chain, milestones []demes.Head) error {
 			u.chain = nil
 			return err
 		}
-		w.base = u.s.State().Head
+		w.base = u.facts.State().Head
 		return nil
 	}
 	return nil
 }
 
 // IsDistrusted reports whether a device has told an order that proved wrong.
-func (u *catchUp) IsDistrusted(d demes.DeviceID) bool { return u.peers.Get(d).distrusted }
+func (u *catchUp) IsDistrusted(d demes.DeviceID) bool { return u.progress.Get(d).distrusted }
 
 // TrustAgain takes an order from everybody again: it was this device's log that did not fit.
 func (u *catchUp) TrustAgain() {
-	for _, p := range u.peers.All() {
+	for _, p := range u.progress.All() {
 		p.distrusted = false
 	}
 }

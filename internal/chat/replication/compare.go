@@ -11,50 +11,50 @@ import (
 // StepHave compares what another device has with what this one has, and sends what it lacks. The caller
 // has noted its head.
 func (r *Replication) StepHave(from demes.DeviceID, m *wire.Have) {
-	p := r.s.Peer(from)
+	p := r.peers.Peer(from)
 	behind := false
 	theirs := map[demes.DeviceID]uint64{}
 	for _, raw := range m.GetMarks() {
 		mark := wire.GetMark(raw)
 		theirs[mark.Device] = mark.Seq
 		p.NoteHeld(demes.EventID{Device: mark.Device, Seq: mark.Seq})
-		if seq, _ := r.s.Pending().End(r.s.State(), mark.Device); seq < mark.Seq && r.s.State().Members[mark.Device] != nil {
+		if seq, _ := r.facts.Pending().End(r.facts.State(), mark.Device); seq < mark.Seq && r.facts.State().Members[mark.Device] != nil {
 			behind = true
 		}
 	}
-	if own := r.s.Pending().Get(demes.EventID{Device: r.s.Self(), Seq: m.GetRemembered()}); own != nil && own.Hash == wire.HashOf(m.GetRememberedHash()) {
+	if own := r.facts.Pending().Get(demes.EventID{Device: r.facts.Self(), Seq: m.GetRemembered()}); own != nil && own.Hash == wire.HashOf(m.GetRememberedHash()) {
 		p.NoteHeld(own.ID) // it may have settled there, and then no mark names it
-	} else if me := r.s.State().Members[r.s.Self()]; me != nil && m.GetRemembered() <= me.LastSeq {
-		p.NoteHeld(demes.EventID{Device: r.s.Self(), Seq: m.GetRemembered()}) // a move may make it pending again
+	} else if me := r.facts.State().Members[r.facts.Self()]; me != nil && m.GetRemembered() <= me.LastSeq {
+		p.NoteHeld(demes.EventID{Device: r.facts.Self(), Seq: m.GetRemembered()}) // a move may make it pending again
 	}
 	r.push(from, theirs)
-	if !bytes.Equal(m.GetLines(), r.s.Lines().Digest()) && len(r.s.Lines().Known) > 0 {
-		r.s.Send(from, &wire.Frame{Kind: &wire.Frame_Lines{Lines: r.s.Lines().Wire()}})
+	if !bytes.Equal(m.GetLines(), r.facts.Lines().Digest()) && len(r.facts.Lines().Known) > 0 {
+		r.peers.Send(from, &wire.Frame{Kind: &wire.Frame_Lines{Lines: r.facts.Lines().Wire()}})
 	}
-	same := min(r.s.State().Head.Index, r.s.Lines().SharedUpTo(p.Head().Line, r.s.State().Head.Line)) // what both can have
-	if !m.GetAnswer() || r.s.SettledBy(from)+r.s.Lag(from) < same {
-		r.s.SendHave(from, true)
+	same := min(r.facts.State().Head.Index, r.facts.Lines().SharedUpTo(p.Head().Line, r.facts.State().Head.Line)) // what both can have
+	if !m.GetAnswer() || r.peers.SettledBy(from)+r.peers.Lag(from) < same {
+		r.peers.SendHave(from, true)
 	} else if behind {
-		r.s.SendHave(from, false)
+		r.peers.SendHave(from, false)
 	}
-	if p.Head() == r.s.State().Head && r.s.IsDurable() {
-		sent := r.peers.Of(from)
+	if p.Head() == r.facts.State().Head && r.facts.IsDurable() {
+		sent := r.progress.Of(from)
 		sent.live, sent.cursor = true, p.Head().Index
 	}
-	if r.s.SettledBy(from) > r.s.State().Head.Index+r.s.Lag(r.s.Self()) {
+	if r.peers.SettledBy(from) > r.facts.State().Head.Index+r.peers.Lag(r.facts.Self()) {
 		r.Request(from)
 	}
 }
 
 // CompareWithin has version vectors compared with a device after some ms, unless that is planned sooner.
 func (r *Replication) CompareWithin(d demes.DeviceID, wait int64) {
-	r.peers.Of(d).compareBy(r.s.Now().Mono + wait)
+	r.progress.Of(d).compareBy(r.facts.Now().Mono + wait)
 }
 
 // CompareAt returns when Compare is due, in Mono ms; 0: never.
 func (r *Replication) CompareAt() (next int64) {
-	for d, p := range r.peers.All() {
-		if p.compareAt != 0 && r.s.IsConnected(d) && r.s.State().Includes(d) {
+	for d, p := range r.progress.All() {
+		if p.compareAt != 0 && r.peers.IsConnected(d) && r.facts.State().Includes(d) {
 			next = session.Earlier(next, p.compareAt)
 		}
 	}
@@ -63,10 +63,10 @@ func (r *Replication) CompareAt() (next int64) {
 
 // Compare sends what this device has to the members with whom it is time to compare.
 func (r *Replication) Compare() {
-	for _, d := range r.s.ConnectedPeers() {
-		if p := r.peers.Of(d); p.compareAt != 0 && p.compareAt <= r.s.Now().Mono {
+	for _, d := range r.peers.ConnectedPeers() {
+		if p := r.progress.Of(d); p.compareAt != 0 && p.compareAt <= r.facts.Now().Mono {
 			p.compareAt = 0
-			r.s.SendHaveNow(d)
+			r.peers.SendHaveNow(d)
 		}
 	}
 }

@@ -8,7 +8,9 @@ import (
 // gaps asks for what events need that came before it. Usually that is on its way already, over
 // another connection, so this device waits a moment.
 type gaps struct {
-	s     *session.Session
+	facts *session.Facts
+	peers *session.Peers
+
 	from  map[demes.DeviceID]bool // who sent such events
 	since int64                   // Mono ms when the last one came
 	wait  int64                   // ms until they are asked again
@@ -18,16 +20,16 @@ type gaps struct {
 // NoteGap notes that a device has sent an event without something that it needs.
 func (g *gaps) NoteGap(from demes.DeviceID) {
 	if len(g.from) == 0 {
-		g.wait = g.s.Config().Timing.Resend
-		g.askAt = g.s.Now().Mono + g.wait
+		g.wait = g.facts.Config().Timing.Resend
+		g.askAt = g.facts.Now().Mono + g.wait
 	}
-	g.from[from], g.since = true, g.s.Now().Mono
+	g.from[from], g.since = true, g.facts.Now().Mono
 	g.askAt = min(g.askAt, g.since+g.wait)
 }
 
 // ReviewGaps notes when nothing is missing any more.
 func (g *gaps) ReviewGaps() {
-	if len(g.s.Pending().Buffered) == 0 {
+	if len(g.facts.Pending().Buffered) == 0 {
 		clear(g.from)
 	}
 }
@@ -42,13 +44,13 @@ func (g *gaps) GapsAt() int64 {
 
 // RepairGaps tells those who sent the events what is here, and so what is not.
 func (g *gaps) RepairGaps() {
-	g.wait = min(2*g.wait, g.s.Config().Timing.ResendMost)
+	g.wait = min(2*g.wait, g.facts.Config().Timing.ResendMost)
 	wait := g.wait
 	for _, d := range demes.SortedDevices(g.from) {
-		if g.s.IsConnected(d) {
-			g.s.SendHave(d, false)
+		if g.peers.IsConnected(d) {
+			g.peers.SendHave(d, false)
 		}
-		wait = g.s.Again(d, g.since, wait)
+		wait = g.peers.Again(d, g.since, wait)
 	}
-	g.askAt = g.s.Now().Mono + wait
+	g.askAt = g.facts.Now().Mono + wait
 }

@@ -30,12 +30,12 @@ func secondOfThree(t *testing.T) (*Replication, session.Owner, *ledgertest.Scrip
 		t.Fatal(err)
 	}
 	s, owner := session.New(session.Config{Key: script.A[1].Key, Log: journaltest.NewDisk()}, demes.Now{Mono: 1, Wall: ledgertest.Start}, state)
-	k := keys.New(s)
+	k := keys.New(s.Facts, s.Roster, s.Peers, s.Hosts, s.Verifier, s.Turn)
 	apply := func(entry ledger.Entry) ledger.Outcome {
 		out, _ := state.Apply(entry)
 		return out
 	}
-	return New(s, nil, audit.New(s, k, nil), k, recovery.New(s, nil, nil, k, nil, nil), apply), owner, script
+	return New(s.Facts, s.Roster, s.Peers, s.Hosts, s.Verifier, s.Status, s.Turn, nil, audit.New(s.Facts, s.Roster, s.Peers, s.Hosts, s.Verifier, s.Turn, k, nil), k, recovery.New(s.Facts, s.Roster, s.Peers, s.Hosts, s.Status, s.Turn, nil, nil, k, nil, nil), apply), owner, script
 }
 
 // TestAWayHasAsManyPartsAsMayBe is told an unproven order in more parts than are
@@ -61,7 +61,7 @@ func TestAWayHasAsManyPartsAsMayBe(t *testing.T) {
 func TestAnOldSilenceDoesNotCount(t *testing.T) {
 	r, owner, script := secondOfThree(t)
 	host := script.A[0].ID
-	wait := func(ms int64) { owner.SetNow(demes.Now{Mono: r.s.Now().Mono + ms, Wall: r.s.Now().Wall + ms}) }
+	wait := func(ms int64) { owner.SetNow(demes.Now{Mono: r.facts.Now().Mono + ms, Wall: r.facts.Now().Wall + ms}) }
 	for range 4 {
 		r.requestHost(host)
 		wait(session.AskAgain)
@@ -79,7 +79,7 @@ func TestAnOldSilenceDoesNotCount(t *testing.T) {
 func TestAnOrderThatWasToldBeforeItWasProvenIsTaken(t *testing.T) {
 	r, _, script := secondOfThree(t)
 	third := script.A[2].ID
-	told := &wire.Settled{From: r.s.State().Head.Index + 1, Answer: true, Last: true}
+	told := &wire.Settled{From: r.facts.State().Head.Index + 1, Answer: true, Last: true}
 	var heads []demes.Head
 	for range 4 {
 		entry := script.Entry(script.ContentEvent(script.A[0], demes.KindMessage, &wire.MessageContent{Text: "while one is away"}))
@@ -92,7 +92,7 @@ func TestAnOrderThatWasToldBeforeItWasProvenIsTaken(t *testing.T) {
 	if err := r.StepSettled(third, told); err != nil {
 		t.Fatal(err)
 	}
-	if got := r.s.State().Head; got != heads[1] {
+	if got := r.facts.State().Head; got != heads[1] {
 		t.Fatalf("at %s after it was told more than is proven, want %s", got, heads[1])
 	}
 	r.proven = append(r.proven, heads[3])
@@ -100,7 +100,7 @@ func TestAnOrderThatWasToldBeforeItWasProvenIsTaken(t *testing.T) {
 	if err := r.StepSettled(third, told); err != nil {
 		t.Fatal(err)
 	}
-	if got := r.s.State().Head; got != heads[3] {
+	if got := r.facts.State().Head; got != heads[3] {
 		t.Errorf("at %s once all is proven, want %s", got, heads[3])
 	}
 }

@@ -13,7 +13,11 @@ const receiptWait = 100
 
 // receipts are the acknowledgements that this device owes for events.
 type receipts struct {
-	s    *session.Session
+	facts *session.Facts
+	peers *session.Peers
+	hosts *session.Hosts
+	out   *session.Turn
+
 	owed map[demes.DeviceID]map[demes.DeviceID]bool // by who sent the events, their authors
 	due  int64                                      // Mono ms when they are sent; 0: none is owed
 }
@@ -25,32 +29,32 @@ func (r *receipts) OweReceipt(to, author demes.DeviceID) {
 	}
 	r.owed[to][author] = true
 	wait := int64(receiptWait)
-	if to == r.s.Raft().Host() { // it does not send again, and a busy host must not hear from everybody at once
-		wait = r.s.Calm(wait)
+	if to == r.hosts.Raft().Host() { // it does not send again, and a busy host must not hear from everybody at once
+		wait = r.facts.Calm(wait)
 	}
-	r.due = session.Earlier(r.due, r.s.Now().Mono+wait)
+	r.due = session.Earlier(r.due, r.facts.Now().Mono+wait)
 }
 
 // SendReceipts tells the senders up to where this device has the logs of the authors, except for what
 // has settled. The frames leave after a sync.
 func (r *receipts) SendReceipts() {
-	if r.s.Pending().Len() == 0 { // all have settled
+	if r.facts.Pending().Len() == 0 { // all have settled
 		clear(r.owed)
 		r.due = 0
 	}
-	if r.due == 0 || r.s.Now().Mono < r.due {
+	if r.due == 0 || r.facts.Now().Mono < r.due {
 		return
 	}
 	for _, to := range demes.SortedDevices(r.owed) {
 		var marks []demes.Mark
 		for _, d := range demes.SortedDevices(r.owed[to]) {
-			seq, hash := r.s.Pending().End(r.s.State(), d)
-			if m := r.s.State().Members[d]; m != nil && seq > m.LastSeq {
+			seq, hash := r.facts.Pending().End(r.facts.State(), d)
+			if m := r.facts.State().Members[d]; m != nil && seq > m.LastSeq {
 				marks = append(marks, demes.Mark{Device: d, Seq: seq, Hash: hash})
 			}
 		}
-		if len(marks) > 0 && r.s.IsConnected(to) {
-			r.s.Send(to, &wire.Frame{Kind: &wire.Frame_Appended{Appended: &wire.Appended{Marks: wire.PutMarks(marks)}}})
+		if len(marks) > 0 && r.peers.IsConnected(to) {
+			r.peers.Send(to, &wire.Frame{Kind: &wire.Frame_Appended{Appended: &wire.Appended{Marks: wire.PutMarks(marks)}}})
 		}
 	}
 	clear(r.owed)
@@ -65,12 +69,12 @@ func (r *receipts) StepAppended(from demes.DeviceID, m *wire.Appended) {
 	if len(m.GetMarks()) > session.MaxMarks {
 		return
 	}
-	p := r.s.Peer(from)
+	p := r.peers.Peer(from)
 	for _, raw := range m.GetMarks() {
 		mark := wire.GetMark(raw)
 		p.NoteHeld(demes.EventID{Device: mark.Device, Seq: mark.Seq})
-		if id := (demes.EventID{Device: r.s.Self(), Seq: mark.Seq}); mark.Device == r.s.Self() && r.s.Pending().Get(id) != nil {
-			r.s.Notify(session.Notice{Kind: session.NoticeMessage, Event: id})
+		if id := (demes.EventID{Device: r.facts.Self(), Seq: mark.Seq}); mark.Device == r.facts.Self() && r.facts.Pending().Get(id) != nil {
+			r.out.Notify(session.Notice{Kind: session.NoticeMessage, Event: id})
 		}
 	}
 }

@@ -27,13 +27,16 @@ import (
 
 // Replication is this device's exchange of events and entries with the others.
 type Replication struct {
-	s *session.Session
+	facts *session.Facts
+	peers *session.Peers
+	hosts *session.Hosts
+
 	*catchUp
 	*serving
 	*receipts
 	*gaps
-	peers session.PerPeer[progress]
-	retry retry
+	progress session.PerPeer[progress]
+	retry    retry
 }
 
 // progress is how far the exchange with one device has come. Times are Mono ms; 0 means never.
@@ -63,23 +66,26 @@ func (p *progress) noteSent(id demes.EventID) {
 func (p *progress) compareBy(at int64) { p.compareAt = session.Earlier(p.compareAt, at) }
 
 // New returns the replication part of a chat. apply applies the next entry of the order.
-func New(s *session.Session, past *history.History, a *audit.Audit, k *keys.Keys, r *recovery.Recovery, apply func(ledger.Entry) ledger.Outcome) *Replication {
-	peers := session.NewPerPeer[progress](s)
+func New(
+	facts *session.Facts, roster *session.Roster, peers *session.Peers, hosts *session.Hosts, verifier *session.Verifier, status *session.Status, out *session.Turn,
+	past *history.History, a *audit.Audit, k *keys.Keys, r *recovery.Recovery, apply func(ledger.Entry) ledger.Outcome,
+) *Replication {
+	of := session.NewPerPeer[progress](peers)
 	return &Replication{
-		s: s, peers: peers,
-		catchUp:  &catchUp{s: s, peers: peers, history: past, audit: a, keys: k, recovery: r, apply: apply},
-		serving:  &serving{s: s, peers: peers, audit: a},
-		receipts: &receipts{s: s, owed: map[demes.DeviceID]map[demes.DeviceID]bool{}},
-		gaps:     &gaps{s: s, from: map[demes.DeviceID]bool{}},
+		facts: facts, peers: peers, hosts: hosts, progress: of,
+		catchUp:  &catchUp{facts: facts, peers: peers, hosts: hosts, verifier: verifier, status: status, progress: of, history: past, audit: a, keys: k, recovery: r, apply: apply},
+		serving:  &serving{facts: facts, roster: roster, peers: peers, hosts: hosts, progress: of, audit: a},
+		receipts: &receipts{facts: facts, peers: peers, hosts: hosts, out: out, owed: map[demes.DeviceID]map[demes.DeviceID]bool{}},
+		gaps:     &gaps{facts: facts, peers: peers, from: map[demes.DeviceID]bool{}},
 	}
 }
 
 // Accepted takes an event that is pending for the first time, and who sent it.
 func (r *Replication) Accepted(e *demes.Event, from demes.DeviceID) {
-	if wait := r.s.Config().Timing.Resend; r.retry.at == 0 {
-		r.retry = retry{at: r.s.Now().Mono + wait, wait: wait}
+	if wait := r.facts.Config().Timing.Resend; r.retry.at == 0 {
+		r.retry = retry{at: r.facts.Now().Mono + wait, wait: wait}
 	}
-	r.spread = append(r.spread, spread{event: e, from: from, at: r.s.Now().Mono})
+	r.spread = append(r.spread, spread{event: e, from: from, at: r.facts.Now().Mono})
 }
 
 // Settled takes an entry that has just been applied.
@@ -89,11 +95,11 @@ func (r *Replication) Settled(entry journal.Entry) { r.fresh = append(r.fresh, e
 func (r *Replication) Unsettle() { r.fresh = nil }
 
 // Push sends a device the pending events that it is not known to have, and reports whether there were any.
-func (r *Replication) Push(to demes.DeviceID) bool { return r.push(to, r.s.Peer(to).Holds()) }
+func (r *Replication) Push(to demes.DeviceID) bool { return r.push(to, r.peers.Peer(to).Holds()) }
 
 // Connected begins the exchange with a device anew.
 func (r *Replication) Connected(d demes.DeviceID) {
-	p := r.peers.Of(d)
+	p := r.progress.Of(d)
 	p.toldRemoved, p.live, p.cursor, p.fetchAt, p.ranges = false, false, 0, 0, nil
 	p.answered, p.sent = answered{}, nil
 	r.Woke()
@@ -101,30 +107,30 @@ func (r *Replication) Connected(d demes.DeviceID) {
 
 // Disconnected notes that a connection has ended. Another device may stand in for the host then.
 func (r *Replication) Disconnected() {
-	if r.retry.at == 0 && r.s.Pending().Len() > 0 {
+	if r.retry.at == 0 && r.facts.Pending().Len() > 0 {
 		r.RetryNow()
 	}
 }
 
 // Woke ends the long pauses between questions on links that sleep.
 func (r *Replication) Woke() {
-	r.catchUp.askAt = min(r.catchUp.askAt, r.s.Now().Mono+session.AskAgain)
-	r.gaps.askAt = min(r.gaps.askAt, r.s.Now().Mono+r.gaps.wait)
+	r.catchUp.askAt = min(r.catchUp.askAt, r.facts.Now().Mono+session.AskAgain)
+	r.gaps.askAt = min(r.gaps.askAt, r.facts.Now().Mono+r.gaps.wait)
 }
 
 // Unsubscribe stops sending a device entries as they settle: it is gone, or in another line.
-func (r *Replication) Unsubscribe(d demes.DeviceID) { r.peers.Of(d).live = false }
+func (r *Replication) Unsubscribe(d demes.DeviceID) { r.progress.Of(d).live = false }
 
 // Dropped notes that a frame to a device was not sent. Comparing shows what it lacks.
 func (r *Replication) Dropped(d demes.DeviceID) {
-	p := r.peers.Of(d)
-	p.live, p.compareAt = false, r.s.Now().Mono+r.s.Config().Timing.Resend
+	p := r.progress.Of(d)
+	p.live, p.compareAt = false, r.facts.Now().Mono+r.facts.Config().Timing.Resend
 }
 
 // GreetHost asks a new host what it has. It may have answered before its word on the order counted.
 func (r *Replication) GreetHost(host demes.DeviceID) {
-	r.peers.Of(host).fetchAt = 0
-	r.s.SendHaveNow(host)
+	r.progress.Of(host).fetchAt = 0
+	r.peers.SendHaveNow(host)
 	r.Woke()
 	r.RetryNow()
 }
@@ -132,7 +138,7 @@ func (r *Replication) GreetHost(host demes.DeviceID) {
 // EnterLine forgets what was being fetched and sent in the line that this device has left.
 func (r *Replication) EnterLine() {
 	r.chain, r.proven = nil, nil
-	for _, p := range r.peers.All() {
+	for _, p := range r.progress.All() {
 		p.live, p.answered = false, answered{}
 	}
 }

@@ -7,15 +7,12 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat/audit"
-	"github.com/demes-chat/demes/internal/chat/changes"
 	"github.com/demes-chat/demes/internal/chat/contents"
 	"github.com/demes-chat/demes/internal/chat/history"
 	"github.com/demes-chat/demes/internal/chat/membership"
-	"github.com/demes-chat/demes/internal/chat/outbox"
 	"github.com/demes-chat/demes/internal/chat/recovery"
 	"github.com/demes-chat/demes/internal/chat/replication"
 	"github.com/demes-chat/demes/internal/chat/session/sessiontest"
-	"github.com/demes-chat/demes/internal/chat/voting"
 	"github.com/demes-chat/demes/internal/ledger/ledgertest"
 	"github.com/demes-chat/demes/internal/wire"
 )
@@ -28,10 +25,10 @@ type device struct {
 
 func newDevice(s *ledgertest.Script, member *ledgertest.Author) device {
 	d := sessiontest.As(s, member)
-	own, k, vote, lines := outbox.New(d.Session), d.Keys(), voting.New(d.Session, nil), changes.New(d.Session)
-	past := history.New(d.Session, contents.New(d.Session, own, k, lines), lines)
-	way := recovery.New(d.Session, membership.New(d.Session, own, k), own, k, vote, func(uint64) bool { return true })
-	return device{d, replication.New(d.Session, past, audit.New(d.Session, k, vote), k, way, d.Apply)}
+	own, k, vote, lines := d.NewOutbox(), d.Keys(), d.NewVoting(), d.NewChanges()
+	past := history.New(d.Facts, d.Roster, d.Peers, d.Verifier, d.Status, d.Session.Turn, contents.New(d.Facts, d.Roster, d.Peers, d.Hosts, d.Reads, d.Session.Turn, own, k, lines), lines)
+	way := recovery.New(d.Facts, d.Roster, d.Peers, d.Hosts, d.Status, d.Session.Turn, membership.New(d.Facts, d.Roster, d.Peers, d.Hosts, d.Session.Turn, own, k), own, k, vote, func(uint64) bool { return true })
+	return device{d, replication.New(d.Facts, d.Roster, d.Peers, d.Hosts, d.Verifier, d.Status, d.Session.Turn, past, audit.New(d.Facts, d.Roster, d.Peers, d.Hosts, d.Verifier, d.Session.Turn, k, vote), k, way, d.Apply)}
 }
 
 func message(s *ledgertest.Script, by *ledgertest.Author) *demes.Event {

@@ -12,31 +12,31 @@ type retry struct {
 func (r *Replication) RetryAt() int64 { return r.retry.at }
 
 // RetryNow has what the host lacks sent again at once.
-func (r *Replication) RetryNow() { r.retry = retry{at: r.s.Now().Mono} }
+func (r *Replication) RetryNow() { r.retry = retry{at: r.facts.Now().Mono} }
 
 // Retry sends the host, or whoever stands in for it, what it is not known to have.
 func (r *Replication) Retry() {
 	r.retry.at = 0
-	if r.s.Pending().Len() == 0 || r.s.Raft().IsHost() || len(r.s.ConnectedPeers()) == 0 {
+	if r.facts.Pending().Len() == 0 || r.hosts.Raft().IsHost() || len(r.peers.ConnectedPeers()) == 0 {
 		return // a new event, host or connection starts it again
 	}
-	waited, most := r.retry.wait, r.s.Config().Timing.ResendMost
-	r.retry.wait = min(max(2*waited, r.s.Config().Timing.Resend), most)
-	r.retry.at = r.s.Now().Mono + r.retry.wait
-	if r.s.Now().Mono-r.s.Log().MovedAt() < waited && waited < most {
+	waited, most := r.retry.wait, r.facts.Config().Timing.ResendMost
+	r.retry.wait = min(max(2*waited, r.facts.Config().Timing.Resend), most)
+	r.retry.at = r.facts.Now().Mono + r.retry.wait
+	if r.facts.Now().Mono-r.facts.Log().MovedAt() < waited && waited < most {
 		return // the host is there, and busy: more to read would not help it
 	}
 	var to []demes.DeviceID
-	host, known := r.s.CurrentHost()
+	host, known := r.hosts.CurrentHost()
 	if known {
 		to = append(to, host)
 	} else {
-		best, _ := r.s.BestReachable()
-		to = append(r.s.ConnectedKeepers(), best)
+		best, _ := r.hosts.BestReachable()
+		to = append(r.peers.ConnectedKeepers(), best)
 	}
 	sent := false
 	for _, d := range to {
-		if d != r.s.Self() && r.s.IsConnected(d) && r.Push(d) {
+		if d != r.facts.Self() && r.peers.IsConnected(d) && r.Push(d) {
 			sent = true
 		}
 	}

@@ -17,7 +17,7 @@ import (
 func (v *serving) TellGone(from demes.DeviceID, f *wire.Frame) error {
 	err := v.tellRemoval(from, f)
 	if m := f.GetHave(); m != nil && !m.GetAnswer() {
-		v.s.Send(from, &wire.Frame{Kind: &wire.Frame_Have{Have: &wire.Have{Answer: true, Remembered: v.s.State().Gone[from].LastSeq, Version: v.s.OwnVersion()}}})
+		v.peers.Send(from, &wire.Frame{Kind: &wire.Frame_Have{Have: &wire.Have{Answer: true, Remembered: v.facts.State().Gone[from].LastSeq, Version: v.facts.OwnVersion()}}})
 	}
 	return err
 }
@@ -26,40 +26,40 @@ func (v *serving) TellGone(from demes.DeviceID, f *wire.Frame) error {
 // ever.
 func (v *serving) tellRemoval(from demes.DeviceID, f *wire.Frame) error {
 	if m := f.GetHave(); m != nil {
-		v.s.Peer(from).NoteLastHead(wire.GetHead(m.GetHead()))
+		v.peers.Peer(from).NoteLastHead(wire.GetHead(m.GetHead()))
 	}
-	next, last := max(v.s.SettledBy(from)+1, f.GetFetch().GetFrom()), v.s.State().Gone[from].Index
-	if next > last || next < v.s.Log().First() {
+	next, last := max(v.peers.SettledBy(from)+1, f.GetFetch().GetFrom()), v.facts.State().Gone[from].Index
+	if next > last || next < v.facts.Log().First() {
 		return nil
 	}
-	entries, err := v.s.Store().Settled(v.s.ChatID(), next, wire.MaxBatch)
+	entries, err := v.facts.Store().Settled(v.facts.ChatID(), next, wire.MaxBatch)
 	if err != nil {
 		return fmt.Errorf("tell %s that it is removed: %w", from.Short(), err)
 	}
-	if v.s.Departed(from) && f.GetLine() != v.s.State().Head.Line { // it takes no entries of this line, but it takes events
+	if v.roster.Departed(from) && f.GetLine() != v.facts.State().Head.Line { // it takes no entries of this line, but it takes events
 		var events []*demes.Event
 		for _, entry := range entries {
-			if entry.Event != nil && entry.Index <= min(v.s.LeftAt(from), v.s.Log().Durable()) {
+			if entry.Event != nil && entry.Index <= min(v.roster.LeftAt(from), v.facts.Log().Durable()) {
 				events = append(events, entry.Event)
 			}
 		}
-		v.s.SendEvents(from, events)
+		v.peers.SendEvents(from, events)
 	}
-	answer := &wire.Settled{From: next, Head: wire.PutHead(demes.Head{Line: v.s.State().Head.Line, Index: last}), Answer: true}
+	answer := &wire.Settled{From: next, Head: wire.PutHead(demes.Head{Line: v.facts.State().Head.Line, Index: last}), Answer: true}
 	for _, entry := range entries {
-		if entry.Index <= min(last, v.s.Log().Durable()) {
+		if entry.Index <= min(last, v.facts.Log().Durable()) {
 			answer.Entries = append(answer.Entries, session.PutEntry(entry, false))
 			answer.Last = entry.Index == last
 		}
 	}
-	v.s.Send(from, &wire.Frame{Kind: &wire.Frame_Settled{Settled: answer}})
+	v.peers.Send(from, &wire.Frame{Kind: &wire.Frame_Settled{Settled: answer}})
 	return nil
 }
 
 // push sends a device the pending events that it lacks, in provisional order. Without a
 // host, who would send what is settled, it starts where the other's settled log ends.
 func (v *serving) push(to demes.DeviceID, theirs map[demes.DeviceID]uint64) (sent bool) {
-	if v.s.Config().Planted.Has(planted.Hoarding) && v.s.IsKeeper() {
+	if v.facts.Config().Planted.Has(planted.Hoarding) && v.facts.IsKeeper() {
 		return false
 	}
 	var lacking []*demes.Event
@@ -71,35 +71,35 @@ func (v *serving) push(to demes.DeviceID, theirs map[demes.DeviceID]uint64) (sen
 		}
 		return size <= PushBytes
 	}
-	if _, known := v.s.CurrentHost(); !known {
+	if _, known := v.hosts.CurrentHost(); !known {
 		for _, e := range v.settledAfter(to) {
 			if !add(e) {
 				break
 			}
 		}
 	}
-	if size <= PushBytes && v.s.Pending().Len() > 0 {
-		for _, e := range v.s.Pending().InOrder() {
+	if size <= PushBytes && v.facts.Pending().Len() > 0 {
+		for _, e := range v.facts.Pending().InOrder() {
 			if !add(e) {
 				break
 			}
 		}
 	}
-	v.s.SendEvents(to, lacking)
+	v.peers.SendEvents(to, lacking)
 	return len(lacking) > 0
 }
 
 // settledAfter lists events that this device has settled and another one has not, about
 // wire.MaxBatch bytes of them.
 func (v *serving) settledAfter(to demes.DeviceID) (out []*demes.Event) {
-	from := v.s.SettledBy(to) + 1
-	if came, ok := v.s.State().CameAt(to); ok {
+	from := v.peers.SettledBy(to) + 1
+	if came, ok := v.facts.State().CameAt(to); ok {
 		from = max(from, came)
 	}
-	if from > v.s.Log().Durable() || from < v.s.Log().First() {
+	if from > v.facts.Log().Durable() || from < v.facts.Log().First() {
 		return nil
 	}
-	entries, err := v.s.Store().Settled(v.s.ChatID(), from, wire.MaxBatch)
+	entries, err := v.facts.Store().Settled(v.facts.ChatID(), from, wire.MaxBatch)
 	if err != nil {
 		return nil
 	}
@@ -119,19 +119,19 @@ const rangesAhead = 2
 // that has the first of them asks for the next, and is sent one more. Whoever has reached the end of
 // the log is sent new entries from then on.
 func (v *serving) AnswerFetch(from demes.DeviceID, m *wire.Fetch) error {
-	came, ok := v.s.State().CameAt(from)
+	came, ok := v.facts.State().CameAt(from)
 	if !ok || m.GetFrom() == 0 {
 		return fmt.Errorf("fetch of %s from %d: %w", from.Short(), m.GetFrom(), wire.ErrInvalid)
 	}
 	if m.GetFrom() < came { // it left and came back, and has forgotten that
-		v.s.Send(from, &wire.Frame{Kind: &wire.Frame_Settled{Settled: &wire.Settled{From: came, Head: wire.PutHead(v.s.State().Head), Answer: true}}})
+		v.peers.Send(from, &wire.Frame{Kind: &wire.Frame_Settled{Settled: &wire.Settled{From: came, Head: wire.PutHead(v.facts.State().Head), Answer: true}}})
 		return nil
 	}
-	if m.GetFrom() < v.s.Log().First() || m.GetFrom() > v.s.State().Head.Index+1 {
+	if m.GetFrom() < v.facts.Log().First() || m.GetFrom() > v.facts.State().Head.Index+1 {
 		return nil // this device joined later, or is behind: somebody else has it
 	}
-	p := v.peers.Of(from)
-	if p.answered.isRecent(m.GetFrom(), v.s.Now().Mono) {
+	p := v.progress.Of(from)
+	if p.answered.isRecent(m.GetFrom(), v.facts.Now().Mono) {
 		return nil
 	}
 	next := m.GetFrom()
@@ -142,7 +142,7 @@ func (v *serving) AnswerFetch(from demes.DeviceID, m *wire.Fetch) error {
 		p.ranges = nil
 	}
 	for len(p.ranges) < rangesAhead {
-		if len(p.ranges) > 0 && next > v.s.Log().Durable() {
+		if len(p.ranges) > 0 && next > v.facts.Log().Durable() {
 			break // it has been sent everything
 		}
 		end, err := v.sendRange(from, next)
@@ -151,7 +151,7 @@ func (v *serving) AnswerFetch(from demes.DeviceID, m *wire.Fetch) error {
 		}
 		p.ranges, next = append(p.ranges, end), end+1
 	}
-	p.answered.note(m.GetFrom(), v.s.Now().Mono, len(p.ranges) > 1)
+	p.answered.note(m.GetFrom(), v.facts.Now().Mono, len(p.ranges) > 1)
 	return nil
 }
 
@@ -180,29 +180,29 @@ func (a *answered) note(from uint64, now int64, large bool) {
 
 // sendRange sends a device entries of the settled log, and returns the index of the last one.
 func (v *serving) sendRange(to demes.DeviceID, first uint64) (end uint64, err error) {
-	entries, err := v.s.Store().Settled(v.s.ChatID(), first, wire.MaxBatch)
+	entries, err := v.facts.Store().Settled(v.facts.ChatID(), first, wire.MaxBatch)
 	if err != nil {
 		return 0, err
 	}
-	answer := &wire.Settled{From: first, Head: wire.PutHead(v.s.State().Head), Answer: true}
-	answer.Term = v.s.HostTerm()
-	if v.s.IsKeeper() {
+	answer := &wire.Settled{From: first, Head: wire.PutHead(v.facts.State().Head), Answer: true}
+	answer.Term = v.hosts.HostTerm()
+	if v.facts.IsKeeper() {
 		answer.Signed = v.audit.Signed()
 	}
 	end = first - 1
 	for _, entry := range entries {
-		if entry.Index > v.s.Log().Durable() {
+		if entry.Index > v.facts.Log().Durable() {
 			break
 		}
 		answer.Entries = append(answer.Entries, session.PutEntry(entry, false))
 		end = entry.Index
 	}
-	answer.Last = end >= v.s.Log().Durable()
+	answer.Last = end >= v.facts.Log().Durable()
 	if answer.Last {
-		p := v.peers.Of(to)
+		p := v.progress.Of(to)
 		p.live, p.cursor = true, end
 	}
-	v.s.Send(to, &wire.Frame{Kind: &wire.Frame_Settled{Settled: answer}})
+	v.peers.Send(to, &wire.Frame{Kind: &wire.Frame_Settled{Settled: answer}})
 	return end, nil
 }
 
@@ -214,8 +214,12 @@ const (
 
 // serving sends events and settled entries to the members that lack them.
 type serving struct {
-	s        *session.Session
-	peers    session.PerPeer[progress]
+	facts  *session.Facts
+	roster *session.Roster
+	peers  *session.Peers
+	hosts  *session.Hosts
+
+	progress session.PerPeer[progress]
 	audit    *audit.Audit
 	fresh    []journal.Entry // consumed this turn
 	spread   []spread        // held for the first time this turn
@@ -245,13 +249,13 @@ func (v *serving) RelayAt() int64 {
 // takeNews returns the events to send on now. If they may wait, that is none until the oldest one
 // has waited long enough, or they fill a frame.
 func (v *serving) takeNews(mayWait bool) []spread {
-	v.withheld = slices.DeleteFunc(v.withheld, func(n spread) bool { return v.s.Pending().Get(n.event.ID) == nil })
+	v.withheld = slices.DeleteFunc(v.withheld, func(n spread) bool { return v.facts.Pending().Get(n.event.ID) == nil })
 	v.withheld = append(v.withheld, v.spread...)
 	size := 0
 	for _, n := range v.withheld {
 		size += n.event.Size()
 	}
-	if mayWait && size < wire.MaxBatch && v.s.Now().Mono < v.RelayAt() {
+	if mayWait && size < wire.MaxBatch && v.facts.Now().Mono < v.RelayAt() {
 		return nil
 	}
 	news := v.withheld
@@ -261,22 +265,22 @@ func (v *serving) takeNews(mayWait bool) []spread {
 
 // Relay sends on what was accepted and settled in this turn. large says whether the chat is large.
 func (v *serving) Relay(large bool) {
-	fresh, news := v.fresh, v.takeNews(large && v.s.Raft().IsHost())
+	fresh, news := v.fresh, v.takeNews(large && v.hosts.Raft().IsHost())
 	v.fresh, v.spread = nil, nil
 	if len(fresh) == 0 && len(news) == 0 {
 		return
 	}
 	v.sendOwn(news)
-	if v.s.Raft().IsHost() {
-		for _, d := range v.s.ConnectedPeers() {
-			if !v.s.Raft().Group().Serves(d) || v.s.Peers()[d].LostVote() {
+	if v.hosts.Raft().IsHost() {
+		for _, d := range v.peers.ConnectedPeers() {
+			if !v.hosts.Raft().Group().Serves(d) || v.peers.All()[d].LostVote() {
 				v.serve(d, fresh, news)
 			}
 		}
 		v.dismiss(fresh)
 		return
 	}
-	if v.s.Mode() == demes.ModeProvisional {
+	if v.facts.Mode() == demes.ModeProvisional {
 		v.passOn(news)
 	}
 }
@@ -284,11 +288,11 @@ func (v *serving) Relay(large bool) {
 // dismiss sends devices that were just removed the entry that says so. Nobody listens to
 // them any more, and they would wait for ever.
 func (v *serving) dismiss(fresh []journal.Entry) {
-	for _, d := range demes.SortedDevices(v.s.Peers()) {
-		p := v.peers.Of(d)
-		if v.s.State().Includes(d) {
+	for _, d := range demes.SortedDevices(v.peers.All()) {
+		p := v.progress.Of(d)
+		if v.facts.State().Includes(d) {
 			p.toldRemoved = false // it may have been connected before it joined
-		} else if len(fresh) > 0 && v.s.IsConnected(d) && !p.toldRemoved {
+		} else if len(fresh) > 0 && v.peers.IsConnected(d) && !p.toldRemoved {
 			p.toldRemoved = true
 			p.live, p.cursor = true, fresh[0].Index-1 // a council's member has the rest by Raft
 			v.serve(d, fresh, nil)
@@ -300,17 +304,17 @@ func (v *serving) dismiss(fresh []journal.Entry) {
 // serve streams to one subscriber: events as soon as they are accepted, then their place
 // in the order (docs/protocol.md#subscribe).
 func (v *serving) serve(to demes.DeviceID, fresh []journal.Entry, news []spread) {
-	p := v.peers.Of(to)
+	p := v.progress.Of(to)
 	var events []*demes.Event
 	for _, n := range news {
 		if v.lacks(to, n) {
 			events = append(events, n.event)
-			if p.noteSent(n.event.ID); v.s.Config().Planted.Has(planted.Hopeful) {
-				v.s.Peer(to).NoteHeld(n.event.ID)
+			if p.noteSent(n.event.ID); v.facts.Config().Planted.Has(planted.Hopeful) {
+				v.peers.Peer(to).NoteHeld(n.event.ID)
 			}
 		}
 	}
-	v.s.SendEvents(to, events)
+	v.peers.SendEvents(to, events)
 	if len(fresh) == 0 {
 		return
 	}
@@ -319,16 +323,16 @@ func (v *serving) serve(to demes.DeviceID, fresh []journal.Entry, news []spread)
 	}
 	if !p.live || p.cursor+1 != fresh[0].Index {
 		p.live = false // it asks for the rest when it hears of it
-		p.compareBy(v.s.Now().Mono + v.s.Config().Timing.Resend)
+		p.compareBy(v.facts.Now().Mono + v.facts.Config().Timing.Resend)
 		return
 	}
-	frame := &wire.Settled{Term: v.s.HostTerm(), From: fresh[0].Index, Head: wire.PutHead(v.s.Log().Synced()), Last: true}
+	frame := &wire.Settled{Term: v.hosts.HostTerm(), From: fresh[0].Index, Head: wire.PutHead(v.facts.Log().Synced()), Last: true}
 	for _, entry := range fresh {
 		bare := entry.Event != nil && v.mayHold(to, entry.Event.ID)
 		frame.Entries = append(frame.Entries, session.PutEntry(entry, bare))
 		p.cursor = entry.Index
 	}
-	v.s.SendWhen(session.AtOnce, to, &wire.Frame{Kind: &wire.Frame_Settled{Settled: frame}})
+	v.peers.SendWhen(session.AtOnce, to, &wire.Frame{Kind: &wire.Frame_Settled{Settled: frame}})
 }
 
 // lacks reports whether a device may lack an event that is new here.
@@ -339,18 +343,18 @@ func (v *serving) lacks(d demes.DeviceID, n spread) bool {
 
 // mayHold reports whether a device has an event, or will have it unless a frame is lost.
 func (v *serving) mayHold(d demes.DeviceID, id demes.EventID) bool {
-	return max(v.s.Peers()[d].Holds()[id.Device], v.peers.Of(d).sent[id.Device]) >= id.Seq
+	return max(v.peers.All()[d].Holds()[id.Device], v.progress.Of(d).sent[id.Device]) >= id.Seq
 }
 
 // bringUp sends a device that has just lost its vote, or has just joined, the entries
 // that it lacks, without being asked. Until now Raft brought them.
 func (v *serving) bringUp(to demes.DeviceID) {
-	p, next := v.peers.Of(to), v.s.SettledBy(to)+1
-	knowsWhere, isNear := v.s.SameLine(to) && v.s.Peers()[to].Head().Index != 0, next+BringMost >= v.s.State().Head.Index
-	if justSent := v.s.Now().Mono-p.broughtAt < v.s.Config().Timing.Resend; !knowsWhere || !isNear || justSent {
+	p, next := v.progress.Of(to), v.peers.SettledBy(to)+1
+	knowsWhere, isNear := v.peers.SameLine(to) && v.peers.All()[to].Head().Index != 0, next+BringMost >= v.facts.State().Head.Index
+	if justSent := v.facts.Now().Mono-p.broughtAt < v.facts.Config().Timing.Resend; !knowsWhere || !isNear || justSent {
 		return
 	}
-	p.broughtAt = v.s.Now().Mono
+	p.broughtAt = v.facts.Now().Mono
 	_ = v.AnswerFetch(to, &wire.Fetch{From: next}) // if it cannot be read, the device asks
 }
 
@@ -359,15 +363,15 @@ func (v *serving) bringUp(to demes.DeviceID) {
 func (v *serving) sendOwn(news []spread) {
 	var own []*demes.Event
 	for _, n := range news {
-		if n.from == v.s.Self() {
+		if n.from == v.facts.Self() {
 			own = append(own, n.event)
 		}
 	}
 	if len(own) == 0 {
 		return
 	}
-	for _, d := range v.s.Targets() {
-		v.s.SendEvents(d, own)
+	for _, d := range v.hosts.Targets() {
+		v.peers.SendEvents(d, own)
 	}
 }
 
@@ -375,13 +379,13 @@ func (v *serving) sendOwn(news []spread) {
 // sends to everybody, and so does a keeper. The others send to whoever they consider it, and
 // to the keepers (docs/protocol.md#provisional).
 func (v *serving) passOn(news []spread) {
-	best, _ := v.s.BestReachable()
-	to := append(v.s.ConnectedKeepers(), best)
-	if best == v.s.Self() || v.s.IsKeeper() {
-		to = v.s.ConnectedPeers()
+	best, _ := v.hosts.BestReachable()
+	to := append(v.peers.ConnectedKeepers(), best)
+	if best == v.facts.Self() || v.facts.IsKeeper() {
+		to = v.peers.ConnectedPeers()
 	}
 	for _, d := range to {
-		if d == v.s.Self() || !v.s.IsConnected(d) {
+		if d == v.facts.Self() || !v.peers.IsConnected(d) {
 			continue
 		}
 		var events []*demes.Event
@@ -390,6 +394,6 @@ func (v *serving) passOn(news []spread) {
 				events = append(events, n.event)
 			}
 		}
-		v.s.SendEvents(d, events)
+		v.peers.SendEvents(d, events)
 	}
 }

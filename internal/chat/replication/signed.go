@@ -21,7 +21,7 @@ func (u *catchUp) readSigned(m *wire.SignedHead) signedHead {
 	if m == nil {
 		return signedHead{}
 	}
-	head, host, err := wire.OpenHead(m, u.s.ChatID())
+	head, host, err := wire.OpenHead(m, u.facts.ChatID())
 	if err != nil {
 		return signedHead{}
 	}

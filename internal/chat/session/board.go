@@ -4,9 +4,9 @@ package session
 const BoardRelease = 3
 
 // HasMemberWithoutBoard reports whether a member is known to have an earlier release.
-func (s *Session) HasMemberWithoutBoard() bool {
-	for d := range s.state.Members {
-		if v, known := s.VersionOf(d); known && v.Release < BoardRelease {
+func (ps *Peers) HasMemberWithoutBoard() bool {
+	for d := range ps.facts.state.Members {
+		if v, known := ps.VersionOf(d); known && v.Release < BoardRelease {
 			return true
 		}
 	}

@@ -56,3 +56,6 @@ func (t Timing) orDefaults() Timing {
 	set(&t.Status, 500)
 	return t
 }
+
+// ProvisionalAfter is how long there may be no host before the user is told.
+func (t Timing) ProvisionalAfter() int64 { return t.Silence + 3*t.Slot }

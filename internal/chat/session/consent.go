@@ -19,22 +19,22 @@ type Consent interface {
 	IsRequest(chat demes.ChatID) bool
 	// HidesRead reports whether other people get no read receipts.
 	HidesRead() bool
-	// Unseen is odd while the user does not want to be shown as last seen: see Session.UnseenOf.
+	// Unseen is odd while the user does not want to be shown as last seen: see Reads.UnseenOf.
 	Unseen() uint64
 }
 
 // Blocks reports whether the user has blocked the person of a device.
-func (s *Session) Blocks(d demes.DeviceID) bool {
-	return s.config.Consent != nil && s.config.Consent.IsBlocked(s.PersonOf(d))
+func (ro *Roster) Blocks(d demes.DeviceID) bool {
+	return ro.facts.config.Consent != nil && ro.facts.config.Consent.IsBlocked(ro.PersonOf(d))
 }
 
 // others reports whether there are other people in the chat, and whether one of them is not blocked.
-func (s *Session) others() (some, welcome bool) {
-	for d := range s.state.Members {
-		if s.IsMine(d) {
+func (ro *Roster) others() (some, welcome bool) {
+	for d := range ro.facts.state.Members {
+		if ro.IsMine(d) {
 			continue
 		}
-		if some = true; !s.Blocks(d) {
+		if some = true; !ro.Blocks(d) {
 			return true, true
 		}
 	}
@@ -42,18 +42,18 @@ func (s *Session) others() (some, welcome bool) {
 }
 
 // IsBlocked reports whether the user has blocked everybody else in the chat.
-func (s *Session) IsBlocked() bool {
-	some, welcome := s.others()
+func (ro *Roster) IsBlocked() bool {
+	some, welcome := ro.others()
 	return some && !welcome
 }
 
 // BlockOf returns what the user's blocks say of a device.
-func (s *Session) BlockOf(d demes.DeviceID) gate.Standing {
-	if !s.Blocks(d) {
+func (ro *Roster) BlockOf(d demes.DeviceID) gate.Standing {
+	if !ro.Blocks(d) {
 		return 0
 	}
-	_, welcome := s.others()
-	_, reopened := s.ReopenedBy()
+	_, welcome := ro.others()
+	_, reopened := ro.ReopenedBy()
 	return gate.Blocked | gate.ShutOut.If(!welcome || reopened)
 }
 
@@ -64,46 +64,48 @@ func (s *Session) BlockOf(d demes.DeviceID) gate.Standing {
 const blockedValue = "blocked"
 
 // NoteBlocked remembers whether the chat is blocked. Call it before a commit is applied.
-func (s *Session) NoteBlocked() {
-	if !s.IsBlocked() {
+func (ro *Roster) NoteBlocked() {
+	if !ro.IsBlocked() {
 		return
 	}
-	members := demes.SortedDevices(s.state.Members)
-	s.blocked = append(journal.Number(s.state.Head.Index), members[slices.IndexFunc(members, s.Blocks)][:]...)
-	s.Put(blockedValue, s.blocked)
+	members := demes.SortedDevices(ro.facts.state.Members)
+	ro.blocked = append(journal.Number(ro.facts.state.Head.Index), members[slices.IndexFunc(members, ro.Blocks)][:]...)
+	ro.out.Put(blockedValue, ro.blocked)
 }
 
 // ReopenedBy returns a blocked person's device, if the chat has changed its members while it was blocked.
-func (s *Session) ReopenedBy() (d demes.DeviceID, is bool) {
-	if len(s.blocked) < 8 {
+func (ro *Roster) ReopenedBy() (d demes.DeviceID, is bool) {
+	if len(ro.blocked) < 8 {
 		return d, false
 	}
-	d = wire.Device(s.blocked[8:])
-	return d, s.Blocks(d)
+	d = wire.Device(ro.blocked[8:])
+	return d, ro.Blocks(d)
 }
 
 // Accept makes such a chat an ordinary group.
-func (s *Session) Accept() {
-	if len(s.blocked) > 0 {
-		s.blocked = nil
-		s.Put(blockedValue, nil)
-		s.Notify(Notice{Kind: NoticeMembers})
+func (ro *Roster) Accept() {
+	if len(ro.blocked) > 0 {
+		ro.blocked = nil
+		ro.out.Put(blockedValue, nil)
+		ro.out.Notify(Notice{Kind: NoticeMembers})
 	}
 }
 
 // AcceptByWriting calls Accept if a settled event shows that the user has written there, on any device.
-func (s *Session) AcceptByWriting(e *demes.Event) {
-	if len(s.blocked) > 0 && e.Kind == demes.KindMessage && s.IsMine(e.ID.Device) && e.Seen.Index > journal.ReadNumber(s.blocked) {
-		s.Accept()
+func (ro *Roster) AcceptByWriting(e *demes.Event) {
+	if len(ro.blocked) > 0 && e.Kind == demes.KindMessage && ro.IsMine(e.ID.Device) && e.Seen.Index > journal.ReadNumber(ro.blocked) {
+		ro.Accept()
 	}
 }
 
 // IsSilent reports whether the chat must not notify its user, nor tell the others that the user
 // reads or types.
-func (s *Session) IsSilent() bool {
-	_, reopened := s.ReopenedBy()
-	return s.config.Consent != nil && (s.config.Consent.IsRequest(s.chatID) || reopened || s.IsBlocked())
+func (ro *Roster) IsSilent() bool {
+	_, reopened := ro.ReopenedBy()
+	return ro.facts.config.Consent != nil && (ro.facts.config.Consent.IsRequest(ro.facts.chatID) || reopened || ro.IsBlocked())
 }
 
 // HidesRead reports whether only the user's own devices learn how far the user reads.
-func (s *Session) HidesRead() bool { return s.config.Consent != nil && s.config.Consent.HidesRead() }
+func (ro *Roster) HidesRead() bool {
+	return ro.facts.config.Consent != nil && ro.facts.config.Consent.HidesRead()
+}

@@ -69,31 +69,25 @@ const recentHeads = 64
 func (l *Log) remember(head demes.Head) { l.recent[head.Index%recentHeads] = head }
 
 // HashAt returns the running hash at an index, if the log has it here.
-func (s *Session) HashAt(index uint64) (demes.Hash, bool) {
-	if index == s.state.Head.Index {
-		return s.state.Head.Hash, true
+func (fs *Facts) HashAt(index uint64) (demes.Hash, bool) {
+	if index == fs.state.Head.Index {
+		return fs.state.Head.Hash, true
 	}
-	if index > s.log.durable || index < s.log.first {
+	if index > fs.log.durable || index < fs.log.first {
 		return demes.Hash{}, false
 	}
-	if head := s.log.recent[index%recentHeads]; head.Index == index && index != 0 {
+	if head := fs.log.recent[index%recentHeads]; head.Index == index && index != 0 {
 		return head.Hash, true
 	}
-	entries, err := s.Store().Settled(s.chatID, index, 1)
+	entries, err := fs.Store().Settled(fs.chatID, index, 1)
 	if err != nil || len(entries) == 0 {
 		return demes.Hash{}, false
 	}
 	return entries[0].Hash, true
 }
 
-// SetFirst notes and stores that the log here begins at another index.
-func (s *Session) SetFirst(index uint64) {
-	s.log.first = index
-	s.Put("first", wire.Marshal(wire.PutHead(demes.Head{Index: index - 1})))
-}
-
 // IsDurable reports whether the whole settled log is stored.
-func (s *Session) IsDurable() bool { return s.log.durable == s.state.Head.Index }
+func (fs *Facts) IsDurable() bool { return fs.log.durable == fs.state.Head.Index }
 
 // First returns the index of the first entry here.
 func (l *Log) First() uint64 { return l.first }

@@ -16,29 +16,29 @@ import (
 const chosenName = "name:"
 
 // ChosenName returns the name that a person has chosen last, and when; nil: none is known.
-func (s *Session) ChosenName(person demes.AccountID) *wire.Profile { return s.names[person] }
+func (ro *Roster) ChosenName(person demes.AccountID) *wire.Profile { return ro.names[person] }
 
 // NoteName follows a profile event that has just taken effect.
-func (s *Session) NoteName(e *demes.Event) {
-	person, said := s.PersonOf(e.ID.Device), &wire.Profile{}
-	if wire.Unmarshal(e.Payload, said) != nil || said.GetChosenMs() <= s.names[person].GetChosenMs() {
+func (ro *Roster) NoteName(e *demes.Event) {
+	person, said := ro.PersonOf(e.ID.Device), &wire.Profile{}
+	if wire.Unmarshal(e.Payload, said) != nil || said.GetChosenMs() <= ro.names[person].GetChosenMs() {
 		return
 	}
-	s.setName(person, &wire.Profile{Name: said.GetName(), ChosenMs: said.GetChosenMs()})
-	s.Put(chosenName+person.String(), wire.Marshal(s.names[person]))
+	ro.setName(person, &wire.Profile{Name: said.GetName(), ChosenMs: said.GetChosenMs()})
+	ro.out.Put(chosenName+person.String(), wire.Marshal(ro.names[person]))
 }
 
-func (s *Session) setName(person demes.AccountID, chosen *wire.Profile) {
-	if s.names == nil {
-		s.names = map[demes.AccountID]*wire.Profile{}
+func (ro *Roster) setName(person demes.AccountID, chosen *wire.Profile) {
+	if ro.names == nil {
+		ro.names = map[demes.AccountID]*wire.Profile{}
 	}
-	s.names[person] = chosen
+	ro.names[person] = chosen
 }
 
 // nameOf returns what a member is called: what its person has chosen, while one of their devices has that name.
-func (s *Session) nameOf(m *ledger.Member) string {
-	if chosen := s.names[m.Account].GetName(); chosen != "" && chosen != m.Name {
-		for _, other := range s.state.Members {
+func (ro *Roster) nameOf(m *ledger.Member) string {
+	if chosen := ro.names[m.Account].GetName(); chosen != "" && chosen != m.Name {
+		for _, other := range ro.facts.state.Members {
 			if other.Account == m.Account && other.Name == chosen {
 				return chosen
 			}
@@ -48,18 +48,18 @@ func (s *Session) nameOf(m *ledger.Member) string {
 }
 
 // frozenName returns the name under which a device's person was blocked, if a new one must not reach the user. Else it is empty.
-func (s *Session) frozenName(d demes.DeviceID) string {
-	if s.BlockOf(d).Allows(gate.Respond) {
+func (ro *Roster) frozenName(d demes.DeviceID) string {
+	if ro.BlockOf(d).Allows(gate.Respond) {
 		return ""
 	}
-	return s.config.Consent.BlockedAs(s.PersonOf(d))
+	return ro.facts.config.Consent.BlockedAs(ro.PersonOf(d))
 }
 
 // Screen returns lines between the messages without such names.
-func (s *Session) Screen(changes []demes.ChangeView) (out []demes.ChangeView) {
+func (ro *Roster) Screen(changes []demes.ChangeView) (out []demes.ChangeView) {
 	frozen := func(p demes.ChangePerson) string {
 		d, _ := demes.ParseDeviceID(p.Device) // there may be none
-		return s.frozenName(d)
+		return ro.frozenName(d)
 	}
 	for _, change := range changes {
 		if change.Kind == demes.ChangeName && frozen(*change.Member) != "" {
@@ -77,13 +77,35 @@ func (s *Session) Screen(changes []demes.ChangeView) (out []demes.ChangeView) {
 }
 
 // restoreNames reads them from saved values. Without one, each device is shown with its own.
-func (s *Session) restoreNames(values map[string][]byte) {
+func (ro *Roster) restoreNames(values map[string][]byte) {
 	for name, value := range values {
 		if account, is := strings.CutPrefix(name, chosenName); is {
 			person, err := demes.ParseAccountID(account)
 			if chosen := (&wire.Profile{}); err == nil && wire.Unmarshal(value, chosen) == nil {
-				s.setName(person, chosen)
+				ro.setName(person, chosen)
 			}
 		}
 	}
+}
+
+// Name returns the name of a member, also of a former one, or else the device's short id.
+func (ro *Roster) Name(d demes.DeviceID) string {
+	if name := ro.frozenName(d); name != "" {
+		return name
+	}
+	if m := ro.facts.state.Members[d]; m != nil {
+		return ro.nameOf(m)
+	}
+	if k := ro.facts.state.Keepers[d]; k != nil {
+		return k.Name
+	}
+	if g, was := ro.facts.state.Gone[d]; was && g.Name != "" {
+		return g.Name
+	}
+	return d.Short()
+}
+
+// PeerView returns a device as the API shows it.
+func (ro *Roster) PeerView(d demes.DeviceID) *demes.Peer {
+	return &demes.Peer{Device: d.String(), Name: ro.Name(d)}
 }

@@ -42,8 +42,10 @@ type Outgoing struct {
 type When int
 
 const (
+	// ByKind frames wait as all of their kind do. Package chat has the table, and fills that in.
+	ByKind When = iota
 	// AfterSync frames are promises, and the other side waits for them.
-	AfterSync When = iota
+	AfterSync
 	// WithNextSync frames are promises that may wait for a sync that happens anyway.
 	WithNextSync
 	// AtOnce frames promise nothing.
@@ -52,19 +54,6 @@ const (
 	// stored, and even if it cannot be.
 	Unstored
 )
-
-// whenOf returns when a frame may leave, by its kind.
-func whenOf(f *wire.Frame) When {
-	switch f.GetKind().(type) {
-	case *wire.Frame_Marks:
-		return WithNextSync
-	case *wire.Frame_Events, *wire.Frame_Typing, *wire.Frame_Latency:
-		return AtOnce
-	case *wire.Frame_Fetch:
-		return Unstored
-	}
-	return AfterSync
-}
 
 // Notice says that something has changed that a user can see.
 type Notice struct {
@@ -96,17 +85,23 @@ const (
 	NoticeCleared  NoticeKind = "cleared" // the user has cleared the history
 )
 
+// Turn collects the Output of the current turn. Frames are added through Peers.
+type Turn struct {
+	facts  *Facts
+	output Output
+}
+
 // Batch returns the batch of this turn, to be added to.
-func (s *Session) Batch() *journal.Batch {
-	if s.out.Batch == nil {
-		s.out.Batch = &journal.Batch{Chat: s.chatID}
+func (t *Turn) Batch() *journal.Batch {
+	if t.output.Batch == nil {
+		t.output.Batch = &journal.Batch{Chat: t.facts.chatID}
 	}
-	return s.out.Batch
+	return t.output.Batch
 }
 
 // Put stores a named value with this turn. An empty value deletes the name.
-func (s *Session) Put(name string, data []byte) {
-	b := s.Batch()
+func (t *Turn) Put(name string, data []byte) {
+	b := t.Batch()
 	for i := range b.Put {
 		if b.Put[i].Name == name {
 			b.Put[i].Data = data
@@ -117,48 +112,35 @@ func (s *Session) Put(name string, data []byte) {
 }
 
 // Notify adds a notice to this turn. One that says nothing new is left out.
-func (s *Session) Notify(n Notice) {
+func (t *Turn) Notify(n Notice) {
 	if n.Kind != NoticeMessage && n.Kind != NoticeSettled && n.Text == "" && n.Changes == nil {
-		for _, have := range s.out.Notices {
+		for _, have := range t.output.Notices {
 			if have.Kind == n.Kind && have.Peer == n.Peer && have.Text == "" && have.Changes == nil {
 				return
 			}
 		}
 	}
-	s.out.Notices = append(s.out.Notices, n)
-}
-
-// Send queues a frame to a device. If it promises something, it leaves when that is safe on
-// the disk.
-func (s *Session) Send(to demes.DeviceID, f *wire.Frame) { s.SendWhen(whenOf(f), to, f) }
-
-// SendWhen queues a frame that waits for something else than others of its kind.
-func (s *Session) SendWhen(when When, to demes.DeviceID, f *wire.Frame) {
-	if s.IsRevoked(to) || f.GetHave() == nil && !s.mayTell(to) {
-		return
-	}
-	f.Chat, f.Line = s.chatID[:], s.state.Head.Line
-	s.out.Frames = append(s.out.Frames, Outgoing{To: to, Frame: f, When: when})
+	t.output.Notices = append(t.output.Notices, n)
 }
 
 // BatchSoFar returns the batch of this turn; nil: there is nothing to store yet.
-func (s *Session) BatchSoFar() *journal.Batch { return s.out.Batch }
+func (t *Turn) BatchSoFar() *journal.Batch { return t.output.Batch }
 
 // MakeStrict makes the output of this turn Strict.
-func (s *Session) MakeStrict() { s.out.Strict = true }
+func (t *Turn) MakeStrict() { t.output.Strict = true }
 
 // NotifySettled adds a message to this turn's NoticeSettled.
-func (s *Session) NotifySettled(id demes.EventID) {
-	for i := range s.out.Notices {
-		if n := &s.out.Notices[i]; n.Kind == NoticeSettled {
+func (t *Turn) NotifySettled(id demes.EventID) {
+	for i := range t.output.Notices {
+		if n := &t.output.Notices[i]; n.Kind == NoticeSettled {
 			n.Ids = append(n.Ids, id)
 			return
 		}
 	}
-	s.Notify(Notice{Kind: NoticeSettled, Ids: []demes.EventID{id}})
+	t.Notify(Notice{Kind: NoticeSettled, Ids: []demes.EventID{id}})
 }
 
 // Unsend takes frames of this turn back.
-func (s *Session) Unsend(which func(Outgoing) bool) {
-	s.out.Frames = slices.DeleteFunc(s.out.Frames, which)
+func (t *Turn) Unsend(which func(Outgoing) bool) {
+	t.output.Frames = slices.DeleteFunc(t.output.Frames, which)
 }

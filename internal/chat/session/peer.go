@@ -78,14 +78,14 @@ func (p *Peer) SetForeign(release demes.Release) { p.foreign = release }
 
 // PerPeer is what one part knows of each peer. An entry is forgotten with its Peer.
 type PerPeer[T any] struct {
-	s  *Session
-	of map[demes.DeviceID]*T
+	peers *Peers
+	of    map[demes.DeviceID]*T
 }
 
 // NewPerPeer returns an empty PerPeer.
-func NewPerPeer[T any](s *Session) PerPeer[T] {
-	p := PerPeer[T]{s, map[demes.DeviceID]*T{}}
-	s.forgetters = append(s.forgetters, func(d demes.DeviceID) { delete(p.of, d) })
+func NewPerPeer[T any](peers *Peers) PerPeer[T] {
+	p := PerPeer[T]{peers, map[demes.DeviceID]*T{}}
+	peers.forgetters = append(peers.forgetters, func(d demes.DeviceID) { delete(p.of, d) })
 	return p
 }
 
@@ -93,7 +93,7 @@ func NewPerPeer[T any](s *Session) PerPeer[T] {
 func (p PerPeer[T]) Of(d demes.DeviceID) *T {
 	entry := p.of[d]
 	if entry == nil {
-		p.s.Peer(d)
+		p.peers.Peer(d)
 		entry = new(T)
 		p.of[d] = entry
 	}

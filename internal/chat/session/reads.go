@@ -23,8 +23,16 @@ const (
 	readsWait = 4_000
 )
 
-// reads are the positions up to which the members have the chat, and have read it.
-type reads struct {
+// Reads knows how far the members have the chat, and have read it.
+type Reads struct {
+	facts  *Facts
+	out    *Turn
+	roster *Roster
+	marks  marks
+}
+
+// marks are those positions.
+type marks struct {
 	held   map[demes.DeviceID]uint64
 	read   map[demes.AccountID]uint64
 	unseen map[demes.AccountID]uint64 // see UnseenOf
@@ -39,63 +47,63 @@ type reads struct {
 
 type report struct{ held, read uint64 }
 
-func (r *reads) change(now demes.Now) {
+func (r *marks) change(now demes.Now) {
 	if !r.changed {
 		r.changed, r.changedAt = true, now.Mono
 	}
 }
 
-func newReads() reads {
-	return reads{held: map[demes.DeviceID]uint64{}, read: map[demes.AccountID]uint64{}, unseen: map[demes.AccountID]uint64{}, ahead: map[demes.DeviceID]report{}}
+func newMarks() marks {
+	return marks{held: map[demes.DeviceID]uint64{}, read: map[demes.AccountID]uint64{}, unseen: map[demes.AccountID]uint64{}, ahead: map[demes.DeviceID]report{}}
 }
 
 // HeldBy returns up to which position a device is known to have the messages.
-func (s *Session) HeldBy(d demes.DeviceID) uint64 {
-	if d == s.self {
-		return s.state.Position
+func (rs *Reads) HeldBy(d demes.DeviceID) uint64 {
+	if d == rs.facts.self {
+		return rs.facts.state.Position
 	}
-	return s.reads.held[d]
+	return rs.marks.held[d]
 }
 
 // ReadBy returns up to which position the person of a device is known to have read, on any device.
-func (s *Session) ReadBy(d demes.DeviceID) uint64 { return s.reads.read[s.PersonOf(d)] }
+func (rs *Reads) ReadBy(d demes.DeviceID) uint64 { return rs.marks.read[rs.roster.PersonOf(d)] }
 
 // NoteMarks takes a report on how far a member holds and has read the chat.
-func (s *Session) NoteMarks(d demes.DeviceID, held, read uint64) {
-	r, m, end := &s.reads, s.state.Members[d], s.state.Position
+func (rs *Reads) NoteMarks(d demes.DeviceID, held, read uint64) {
+	r, m, end := &rs.marks, rs.facts.state.Members[d], rs.facts.state.Position
 	if delete(r.ahead, d); m == nil {
 		return
 	}
 	if max(held, read) > end {
 		r.ahead[d] = report{held, read}
 	}
-	if held = min(held, end); held > r.held[d] && d != s.self {
+	if held = min(held, end); held > r.held[d] && d != rs.facts.self {
 		r.held[d] = held
-		r.change(s.now)
+		r.change(rs.facts.now)
 	}
-	if read = min(read, end); read > r.read[m.Account] && !s.IsKeeper() { // an older host tells keepers too
+	if read = min(read, end); read > r.read[m.Account] && !rs.facts.IsKeeper() { // an older host tells keepers too
 		r.read[m.Account] = read
-		r.readMore = r.readMore || !s.IsMine(d)
-		r.change(s.now)
+		r.readMore = r.readMore || !rs.roster.IsMine(d)
+		r.change(rs.facts.now)
 	}
 }
 
 // NoteKept takes the head that a keeper has. A keeper reports no marks: it holds the messages if it has all of the log here.
-func (s *Session) NoteKept(d demes.DeviceID, head demes.Head) {
-	if s.state.Keepers[d] != nil && head == s.state.Head && s.state.Position > s.reads.held[d] {
-		s.reads.held[d] = s.state.Position
-		s.reads.change(s.now)
-		s.Notify(Notice{Kind: NoticeMembers})
+func (rs *Reads) NoteKept(d demes.DeviceID, head demes.Head) {
+	if rs.facts.state.Keepers[d] != nil && head == rs.facts.state.Head && rs.facts.state.Position > rs.marks.held[d] {
+		rs.marks.held[d] = rs.facts.state.Position
+		rs.marks.change(rs.facts.now)
+		rs.out.Notify(Notice{Kind: NoticeMembers})
 	}
 }
 
 // IsOnlyHere reports whether no other device is known to have the message at a position. That takes a
 // chat in which this device alone decides the order: otherwise another voter has what is settled.
-func (s *Session) IsOnlyHere(position uint64) bool {
-	if len(s.state.Council) != 1 || !s.state.Votes(s.self) {
+func (rs *Reads) IsOnlyHere(position uint64) bool {
+	if len(rs.facts.state.Council) != 1 || !rs.facts.state.Votes(rs.facts.self) {
 		return false
 	}
-	for _, held := range s.reads.held {
+	for _, held := range rs.marks.held {
 		if held >= position {
 			return false
 		}
@@ -104,81 +112,81 @@ func (s *Session) IsOnlyHere(position uint64) bool {
 }
 
 // NoteOwnRead takes a read mark that other people are not told.
-func (s *Session) NoteOwnRead(d demes.DeviceID, read uint64) {
-	if read != 0 && s.state.IsMember(d) && s.IsMine(d) {
-		s.reads.own = read
+func (rs *Reads) NoteOwnRead(d demes.DeviceID, read uint64) {
+	if read != 0 && rs.facts.state.IsMember(d) && rs.roster.IsMine(d) {
+		rs.marks.own = read
 	}
 }
 
 // OwnRead returns the last mark of NoteOwnRead. It may be beyond the log here.
-func (s *Session) OwnRead() uint64 { return s.reads.own }
+func (rs *Reads) OwnRead() uint64 { return rs.marks.own }
 
 // ReviewMarks counts the reports that were ahead of the log as far as it goes now.
-func (s *Session) ReviewMarks() {
-	for _, d := range demes.SortedDevices(s.reads.ahead) {
-		s.NoteMarks(d, s.reads.ahead[d].held, s.reads.ahead[d].read)
+func (rs *Reads) ReviewMarks() {
+	for _, d := range demes.SortedDevices(rs.marks.ahead) {
+		rs.NoteMarks(d, rs.marks.ahead[d].held, rs.marks.ahead[d].read)
 	}
 }
 
 // LowerMarks forgets what was said of positions that the log has no more: other messages may get them.
-func (s *Session) LowerMarks() {
-	r := &s.reads
+func (rs *Reads) LowerMarks() {
+	r := &rs.marks
 	for d := range r.held {
-		r.held[d] = min(r.held[d], s.state.Position)
+		r.held[d] = min(r.held[d], rs.facts.state.Position)
 	}
 	for account := range r.read {
-		r.read[account] = min(r.read[account], s.state.Position)
+		r.read[account] = min(r.read[account], rs.facts.state.Position)
 	}
 	clear(r.ahead)
 	r.own = 0
 	r.changed = true
-	s.SaveMarks()
+	rs.SaveMarks()
 }
 
 // SaveMarksAt returns when SaveMarks is due, in Mono ms; 0: nothing has changed.
-func (s *Session) SaveMarksAt() int64 {
-	if !s.reads.changed || s.IsKeeper() {
+func (rs *Reads) SaveMarksAt() int64 {
+	if !rs.marks.changed || rs.facts.IsKeeper() {
 		return 0
 	}
-	return s.reads.changedAt + s.Calm(readsWait)
+	return rs.marks.changedAt + rs.facts.Calm(readsWait)
 }
 
 // SaveMarksAlong calls SaveMarks if this turn stores settled entries anyway, or shows that somebody has read more.
-func (s *Session) SaveMarksAlong() {
-	if b := s.out.Batch; b != nil && len(b.Settled) > 0 && s.now.Mono >= s.reads.changedAt+s.Calm(readsPace) {
-		s.SaveMarks()
-	} else if s.reads.readMore {
-		s.SaveMarks()
-		s.reads.changed = true // this turn may not be synced, so the usual time to store them stays
+func (rs *Reads) SaveMarksAlong() {
+	if b := rs.out.output.Batch; b != nil && len(b.Settled) > 0 && rs.facts.now.Mono >= rs.marks.changedAt+rs.facts.Calm(readsPace) {
+		rs.SaveMarks()
+	} else if rs.marks.readMore {
+		rs.SaveMarks()
+		rs.marks.changed = true // this turn may not be synced, so the usual time to store them stays
 	}
 }
 
 // SaveMarks stores the marks with this turn, without those of people whom the state has forgotten.
-func (s *Session) SaveMarks() {
-	if s.SaveMarksAt() == 0 {
+func (rs *Reads) SaveMarks() {
+	if rs.SaveMarksAt() == 0 {
 		return
 	}
-	r, all := &s.reads, &wire.KnownMarks{}
-	maps.DeleteFunc(r.held, func(d demes.DeviceID, _ uint64) bool { return !s.state.Includes(d) })
-	for _, d := range slices.Concat(demes.SortedDevices(s.state.Members), demes.SortedDevices(s.state.Gone), demes.SortedDevices(s.state.Keepers)) {
-		if held, read, unseen := r.held[d], s.ReadBy(d), r.unseen[s.PersonOf(d)]; held != 0 || read != 0 || unseen != 0 {
+	r, all := &rs.marks, &wire.KnownMarks{}
+	maps.DeleteFunc(r.held, func(d demes.DeviceID, _ uint64) bool { return !rs.facts.state.Includes(d) })
+	for _, d := range slices.Concat(demes.SortedDevices(rs.facts.state.Members), demes.SortedDevices(rs.facts.state.Gone), demes.SortedDevices(rs.facts.state.Keepers)) {
+		if held, read, unseen := r.held[d], rs.ReadBy(d), r.unseen[rs.roster.PersonOf(d)]; held != 0 || read != 0 || unseen != 0 {
 			all.Devices = append(all.Devices, &wire.Held{Device: d[:], Held: held, Read: read, Unseen: unseen})
 		}
 	}
-	s.Put(readsValue, wire.Marshal(all))
+	rs.out.Put(readsValue, wire.Marshal(all))
 	r.changed, r.readMore = false, false
 }
 
 // RestoreMarks reads the marks after a restart, when the roster has been read.
-func (s *Session) RestoreMarks(values map[string][]byte) error {
+func (rs *Reads) RestoreMarks(values map[string][]byte) error {
 	all := &wire.KnownMarks{}
 	if err := wire.Unmarshal(values[readsValue], all); err != nil {
 		return err
 	}
 	for _, one := range all.GetDevices() {
 		d := wire.Device(one.GetDevice())
-		s.reads.held[d], s.reads.read[s.PersonOf(d)] = one.GetHeld(), one.GetRead()
-		s.reads.unseen[s.PersonOf(d)] = one.GetUnseen()
+		rs.marks.held[d], rs.marks.read[rs.roster.PersonOf(d)] = one.GetHeld(), one.GetRead()
+		rs.marks.unseen[rs.roster.PersonOf(d)] = one.GetUnseen()
 	}
 	return nil
 }

@@ -18,26 +18,26 @@ type revoked struct {
 
 // SetRevoked says which devices are revoked, in whatever chats they are. The set only grows, and
 // nobody changes the map afterwards.
-func (s *Session) SetRevoked(all map[wire.AccountDevice]bool) {
-	s.revoked = revoked{all: all, self: all[wire.Certified(s.config.Cert)]}
+func (ro *Roster) SetRevoked(all map[wire.AccountDevice]bool) {
+	ro.facts.revoked = revoked{all: all, self: all[wire.Certified(ro.facts.config.Cert)]}
 }
 
 // HasRevoked reports whether an account has revoked a device.
-func (s *Session) HasRevoked(who wire.AccountDevice) bool { return s.revoked.all[who] }
+func (ro *Roster) HasRevoked(who wire.AccountDevice) bool { return ro.facts.revoked.all[who] }
 
 // IsRevoked reports whether a member, or this device, is revoked.
-func (s *Session) IsRevoked(d demes.DeviceID) bool {
-	if d == s.self || len(s.revoked.all) == 0 {
-		return s.revoked.self
+func (ro *Roster) IsRevoked(d demes.DeviceID) bool {
+	if d == ro.facts.self || len(ro.facts.revoked.all) == 0 {
+		return ro.facts.revoked.self
 	}
-	m := s.state.Members[d]
-	return m != nil && s.revoked.all[wire.AccountDevice{Account: m.Account, Device: d}]
+	m := ro.facts.state.Members[d]
+	return m != nil && ro.facts.revoked.all[wire.AccountDevice{Account: m.Account, Device: d}]
 }
 
 // RevokedMembers returns the other members that are revoked, sorted. They still have the keys.
-func (s *Session) RevokedMembers() (out []demes.DeviceID) {
-	for who := range s.revoked.all {
-		if m := s.state.Members[who.Device]; m != nil && m.Account == who.Account && who.Device != s.self {
+func (ro *Roster) RevokedMembers() (out []demes.DeviceID) {
+	for who := range ro.facts.revoked.all {
+		if m := ro.facts.state.Members[who.Device]; m != nil && m.Account == who.Account && who.Device != ro.facts.self {
 			out = append(out, who.Device)
 		}
 	}
@@ -47,13 +47,13 @@ func (s *Session) RevokedMembers() (out []demes.DeviceID) {
 
 // PeopleWhoRevoked returns the people who stay in the chat, and have revoked a device that is or was in it.
 // Their other devices may not know the chat.
-func (s *Session) PeopleWhoRevoked() (out []demes.AccountID) {
+func (ro *Roster) PeopleWhoRevoked() (out []demes.AccountID) {
 	people := map[demes.AccountID]bool{}
-	for who := range s.revoked.all {
-		people[who.Account] = people[who.Account] || s.Knows(who.Device)
+	for who := range ro.facts.revoked.all {
+		people[who.Account] = people[who.Account] || ro.facts.Knows(who.Device)
 	}
-	for _, d := range demes.SortedDevices(s.state.Members) {
-		if m := s.state.Members[d]; people[m.Account] && !m.Leaving && s.RemovalOf(m) == nil {
+	for _, d := range demes.SortedDevices(ro.facts.state.Members) {
+		if m := ro.facts.state.Members[d]; people[m.Account] && !m.Leaving && ro.RemovalOf(m) == nil {
 			out, people[m.Account] = append(out, m.Account), false
 		}
 	}

@@ -16,49 +16,61 @@ import (
 // person's. So this device keeps a roster of all devices that it has seen in the log. Whatever asks
 // about the author of an event asks here, not the members of today (docs/protocol.md#people).
 
+// Roster knows the people of a chat and their devices, past and present: their names and rights,
+// who has left, was removed or revoked, and whom the user has blocked.
+type Roster struct {
+	facts *Facts
+	out   *Turn
+
+	devices  map[demes.DeviceID]*wire.KnownDevice // that are or were members
+	names    map[demes.AccountID]*wire.Profile    // that people have chosen
+	excluded *wire.Exclusions                     // removals and cancelled invites, in whatever line
+	blocked  []byte                               // see blockedValue
+}
+
 // rosterName and a device name its stored entry.
 const rosterName = "roster:"
 
 // NoteMembers adds the members of a state to the roster. Call it before the state changes or is
 // replaced by another. It may be a state of the past.
-func (s *Session) NoteMembers(state *wire.State) {
+func (ro *Roster) NoteMembers(state *wire.State) {
 	for _, m := range state.GetMembers() {
 		known := &wire.KnownDevice{Cert: m.GetCert(), Name: m.GetName(), Addresses: m.GetAddresses(), SinceIndex: m.GetSinceIndex()}
 		if m.GetRole() != ledger.RoleNumber(demes.RoleMember) {
 			known.LedUntil = state.GetIndex()
 		}
-		s.NoteDevice(known)
+		ro.NoteDevice(known)
 	}
 }
 
 // NoteBefore does the same if an event that is about to be applied to a state may remove members or
 // take a role away.
-func (s *Session) NoteBefore(e *demes.Event, state *ledger.State) {
+func (ro *Roster) NoteBefore(e *demes.Event, state *ledger.State) {
 	if e != nil && (e.Kind == demes.KindCommit || e.Kind == demes.KindRole) {
-		s.NoteMembers(state.WireMembers())
+		ro.NoteMembers(state.WireMembers())
 	}
 }
 
 // NoteDevice adds a device to the roster, or updates its entry. Its certificate has been checked.
-func (s *Session) NoteDevice(known *wire.KnownDevice) {
+func (ro *Roster) NoteDevice(known *wire.KnownDevice) {
 	d := wire.Device(known.GetCert().GetDevice())
-	old := s.roster[d]
+	old := ro.devices[d]
 	known.LedUntil = max(known.GetLedUntil(), old.GetLedUntil())
 	known.SinceIndex = max(known.GetSinceIndex(), old.GetSinceIndex())
 	if known.LeftAt = max(known.GetLeftAt(), old.GetLeftAt()); known.LeftAt <= known.SinceIndex {
 		known.LeftAt = 0 // it has come back
 	}
-	if s.IsKeeper() || proto.Equal(known, old) {
+	if ro.facts.IsKeeper() || proto.Equal(known, old) {
 		return
 	}
-	s.roster[d] = known
-	s.Put(rosterName+d.String(), wire.Marshal(known))
+	ro.devices[d] = known
+	ro.out.Put(rosterName+d.String(), wire.Marshal(known))
 }
 
 // RestoreRoster reads the roster from saved values, with the names, and whether the chat was blocked.
-func (s *Session) RestoreRoster(values map[string][]byte) error {
-	s.blocked = values[blockedValue]
-	s.restoreNames(values)
+func (ro *Roster) RestoreRoster(values map[string][]byte) error {
+	ro.blocked = values[blockedValue]
+	ro.restoreNames(values)
 	for name, value := range values {
 		if !strings.HasPrefix(name, rosterName) {
 			continue
@@ -67,83 +79,83 @@ func (s *Session) RestoreRoster(values map[string][]byte) error {
 		if err := wire.Unmarshal(value, known); err != nil {
 			return fmt.Errorf("read %s: %w", name, err)
 		}
-		s.roster[wire.Device(known.GetCert().GetDevice())] = known
+		ro.devices[wire.Device(known.GetCert().GetDevice())] = known
 	}
 	return nil
 }
 
 // Devices returns all devices that are or were members, as far as this device knows, sorted.
-func (s *Session) Devices() []demes.DeviceID {
+func (ro *Roster) Devices() []demes.DeviceID {
 	all := map[demes.DeviceID]bool{}
-	for d := range s.roster {
+	for d := range ro.devices {
 		all[d] = true
 	}
-	for d := range s.state.Members {
+	for d := range ro.facts.state.Members {
 		all[d] = true
 	}
-	for d := range s.state.Gone {
+	for d := range ro.facts.state.Gone {
 		all[d] = true
 	}
 	return demes.SortedDevices(all)
 }
 
 // CertOf returns the certificate of a device that is or was a member; nil: it is not known.
-func (s *Session) CertOf(d demes.DeviceID) *wire.DeviceCert {
-	if m := s.state.Members[d]; m != nil {
+func (ro *Roster) CertOf(d demes.DeviceID) *wire.DeviceCert {
+	if m := ro.facts.state.Members[d]; m != nil {
 		return m.Cert
 	}
-	if d == s.self {
-		return s.config.Cert
+	if d == ro.facts.self {
+		return ro.facts.config.Cert
 	}
-	return s.roster[d].GetCert()
+	return ro.devices[d].GetCert()
 }
 
 // LastAddresses returns where a former member could be dialled.
-func (s *Session) LastAddresses(d demes.DeviceID) []string { return s.roster[d].GetAddresses() }
+func (ro *Roster) LastAddresses(d demes.DeviceID) []string { return ro.devices[d].GetAddresses() }
 
 // PersonOf returns the account of a device that is or was a member; zero: it is not known.
-func (s *Session) PersonOf(d demes.DeviceID) demes.AccountID {
-	return demes.AccountID(wire.HashOf(s.CertOf(d).GetAccount()))
+func (ro *Roster) PersonOf(d demes.DeviceID) demes.AccountID {
+	return demes.AccountID(wire.HashOf(ro.CertOf(d).GetAccount()))
 }
 
 // SamePerson reports whether two devices belong to one account.
-func (s *Session) SamePerson(a, b demes.DeviceID) bool {
-	account := s.PersonOf(a)
-	return a == b || account != demes.AccountID{} && account == s.PersonOf(b)
+func (ro *Roster) SamePerson(a, b demes.DeviceID) bool {
+	account := ro.PersonOf(a)
+	return a == b || account != demes.AccountID{} && account == ro.PersonOf(b)
 }
 
 // IsMine reports whether a device is or was one of this device's user.
-func (s *Session) IsMine(d demes.DeviceID) bool { return s.SamePerson(s.self, d) }
+func (ro *Roster) IsMine(d demes.DeviceID) bool { return ro.SamePerson(ro.facts.self, d) }
 
 // PersonName returns what the person of a device is called. For a former device, that is the name
 // with which the person goes on.
-func (s *Session) PersonName(d demes.DeviceID) string {
-	if s.state.Includes(d) || s.frozenName(d) != "" {
-		return s.Name(d)
+func (ro *Roster) PersonName(d demes.DeviceID) string {
+	if ro.facts.state.Includes(d) || ro.frozenName(d) != "" {
+		return ro.Name(d)
 	}
-	if m := s.state.FirstDeviceOf(s.PersonOf(d)); m != nil {
-		return s.nameOf(m)
+	if m := ro.facts.state.FirstDeviceOf(ro.PersonOf(d)); m != nil {
+		return ro.nameOf(m)
 	}
-	return cmp.Or(s.state.Gone[d].Name, s.roster[d].GetName(), d.Short())
+	return cmp.Or(ro.facts.state.Gone[d].Name, ro.devices[d].GetName(), d.Short())
 }
 
 // MayAmend reports whether by may make an amend to what of wrote. The author's account may edit
 // and delete, the founder and admins may delete and change the title, and everybody may react.
 // index is where the amend settled; 0: it has not. It stays valid when by loses its role.
-func (s *Session) MayAmend(by, of demes.DeviceID, a *wire.Amend, index uint64) bool {
+func (ro *Roster) MayAmend(by, of demes.DeviceID, a *wire.Amend, index uint64) bool {
 	if a.GetBoard() != nil {
-		return s.mayChangeBoard(by, a, index)
+		return ro.mayChangeBoard(by, a, index)
 	}
-	leads := s.Leads(by, index)
+	leads := ro.Leads(by, index)
 	switch a.GetKind().(type) {
 	case *wire.Amend_Edit:
-		return s.SamePerson(by, of)
+		return ro.SamePerson(by, of)
 	case *wire.Amend_Delete:
-		return leads || s.SamePerson(by, of)
+		return leads || ro.SamePerson(by, of)
 	case *wire.Amend_Title:
 		return leads
 	case *wire.Amend_React:
-		return !wire.ClosesPoll(a) || leads || s.SamePerson(by, of)
+		return !wire.ClosesPoll(a) || leads || ro.SamePerson(by, of)
 	}
 	return true
 }

@@ -28,27 +28,6 @@ func TestHostNeedsMoreThanItsOwnWord(t *testing.T) {
 	}
 }
 
-func TestOnlyPromisesWaitForTheDisk(t *testing.T) {
-	s := sessiontest.Chat(t, 2)
-	d := sessiontest.As(s, s.A[0])
-	d.Connect(s.A[1])
-	for _, c := range []struct {
-		name  string
-		frame *wire.Frame
-		want  session.When
-	}{
-		{"a receipt", &wire.Frame{Kind: &wire.Frame_Appended{}}, session.AfterSync},
-		{"a read mark", &wire.Frame{Kind: &wire.Frame_Marks{}}, session.WithNextSync},
-		{"typing", &wire.Frame{Kind: &wire.Frame_Typing{}}, session.AtOnce},
-		{"a fetch", &wire.Frame{Kind: &wire.Frame_Fetch{}}, session.Unstored},
-	} {
-		d.Send(s.A[1].ID, c.frame)
-		if got := d.Turn().Frames; len(got) != 1 || got[0].When != c.want {
-			t.Errorf("%s: got %v, want one frame with When %d", c.name, got, c.want)
-		}
-	}
-}
-
 func TestRevokedDeviceIsSentNoFrame(t *testing.T) {
 	s := sessiontest.Chat(t, 3)
 	d, stolen, other := sessiontest.As(s, s.A[0]), s.A[1], s.A[2]
@@ -65,7 +44,7 @@ func TestRevokedDeviceIsSentNoFrame(t *testing.T) {
 func TestPartsForgetAPeerThatIsOutAndOffline(t *testing.T) {
 	s := sessiontest.Chat(t, 3)
 	d, stays, goes := sessiontest.As(s, s.A[0]), s.A[1], s.A[2]
-	notes := session.NewPerPeer[string](d.Session)
+	notes := session.NewPerPeer[string](d.Peers)
 	*notes.Of(stays.ID), *notes.Of(goes.ID) = "stays", "goes"
 	d.Connect(goes)
 	s.Commits(s.A[0], "", ledgertest.Remove(goes))

@@ -10,10 +10,10 @@ import (
 
 // Store returns the stored log. The first error in reading it ends the chat, whatever the reader makes
 // of it: see Output.Err. So a part may go on as if there were nothing, and none of that gets out.
-func (s *Session) Store() journal.Log { return s.store }
+func (fs *Facts) Store() journal.Log { return fs.store }
 
 // Err returns the first error in reading the store.
-func (s *Session) Err() error { return s.store.err }
+func (fs *Facts) Err() error { return fs.store.err }
 
 // checkedLog remembers the first error of a log.
 type checkedLog struct {

@@ -6,18 +6,18 @@ import "github.com/demes-chat/demes"
 // with each change, and is odd while they ask for that (docs/protocol.md#hiding).
 
 // UnseenOf returns the highest number that is known of the person of a device.
-func (s *Session) UnseenOf(d demes.DeviceID) uint64 {
-	if s.config.Consent != nil && s.IsMine(d) {
-		return s.config.Consent.Unseen()
+func (rs *Reads) UnseenOf(d demes.DeviceID) uint64 {
+	if rs.facts.config.Consent != nil && rs.roster.IsMine(d) {
+		return rs.facts.config.Consent.Unseen()
 	}
-	return s.reads.unseen[s.PersonOf(d)]
+	return rs.marks.unseen[rs.roster.PersonOf(d)]
 }
 
 // NoteUnseen takes a report on the number of a member.
-func (s *Session) NoteUnseen(d demes.DeviceID, number uint64) {
-	if m := s.state.Members[d]; m != nil && number > s.reads.unseen[m.Account] {
-		s.reads.unseen[m.Account] = number
-		s.reads.change(s.now)
-		s.Notify(Notice{Kind: NoticeMembers})
+func (rs *Reads) NoteUnseen(d demes.DeviceID, number uint64) {
+	if m := rs.facts.state.Members[d]; m != nil && number > rs.marks.unseen[m.Account] {
+		rs.marks.unseen[m.Account] = number
+		rs.marks.change(rs.facts.now)
+		rs.out.Notify(Notice{Kind: NoticeMembers})
 	}
 }

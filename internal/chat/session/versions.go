@@ -25,20 +25,20 @@ type Version struct {
 const dayMs = 24 * 3_600_000
 
 // OwnVersion returns what this device tells others that it understands.
-func (s *Session) OwnVersion() *wire.Version {
-	return &wire.Version{Release: wire.Release, Rules: s.config.Rules, Needs: s.state.Rules()}
+func (fs *Facts) OwnVersion() *wire.Version {
+	return &wire.Version{Release: wire.Release, Rules: fs.config.Rules, Needs: fs.state.Rules()}
 }
 
 // VersionOf returns what a device understands, if it has ever said so.
-func (s *Session) VersionOf(d demes.DeviceID) (v Version, known bool) {
-	v, known = s.versions.of[d]
+func (ps *Peers) VersionOf(d demes.DeviceID) (v Version, known bool) {
+	v, known = ps.versions.of[d]
 	return v, known
 }
 
 // OlderThan returns a member that is known to have an earlier release.
-func (s *Session) OlderThan(release uint32) (_ demes.DeviceID, found bool) {
-	for _, d := range demes.SortedDevices(s.state.Members) {
-		if v, known := s.versions.of[d]; known && v.Release < release {
+func (ps *Peers) OlderThan(release uint32) (_ demes.DeviceID, found bool) {
+	for _, d := range demes.SortedDevices(ps.facts.state.Members) {
+		if v, known := ps.versions.of[d]; known && v.Release < release {
 			return d, true
 		}
 	}
@@ -46,16 +46,16 @@ func (s *Session) OlderThan(release uint32) (_ demes.DeviceID, found bool) {
 }
 
 // NoteVersion takes a device's word on what it understands, and reports whether that is news.
-func (s *Session) NoteVersion(d demes.DeviceID, m *wire.Version) (changed bool) {
-	v := readVersion(m, s.state.LogMs-s.state.LogMs%dayMs)
-	if old, known := s.versions.of[d]; known && old == v {
+func (ps *Peers) NoteVersion(d demes.DeviceID, m *wire.Version) (changed bool) {
+	v := readVersion(m, ps.facts.state.LogMs-ps.facts.state.LogMs%dayMs)
+	if old, known := ps.versions.of[d]; known && old == v {
 		return false
 	}
-	if s.versions.of == nil {
-		s.versions.of = map[demes.DeviceID]Version{}
+	if ps.versions.of == nil {
+		ps.versions.of = map[demes.DeviceID]Version{}
 	}
-	s.versions.of[d] = v
-	s.saveVersions()
+	ps.versions.of[d] = v
+	ps.saveVersions()
 	return true
 }
 
@@ -65,47 +65,41 @@ func readVersion(m *wire.Version, seenMs int64) Version {
 
 // Needs returns the rules that a device has to know to take part: those that are on, or that the
 // council is about to switch on.
-func (s *Session) Needs() uint32 {
-	rules := s.state.Rules()
-	if rules == s.config.Rules {
+func (fs *Facts) Needs() uint32 {
+	rules := fs.state.Rules()
+	if rules == fs.config.Rules {
 		return rules
 	}
-	for _, in := range s.raft.logged {
+	for _, in := range fs.raft.logged {
 		rules = max(rules, wire.RulesIn(in.Entry.GetRecord()))
 	}
-	return min(rules, s.config.Rules)
+	return min(rules, fs.config.Rules)
 }
 
 // Misfits reports whether another device is known to lack rules that this one needs, or the other way round.
-func (s *Session) Misfits(d demes.DeviceID) bool {
-	v, known := s.versions.of[d]
-	return known && (v.Rules < s.Needs() || v.Needs > s.config.Rules)
+func (ps *Peers) Misfits(d demes.DeviceID) bool {
+	v, known := ps.versions.of[d]
+	return known && (v.Rules < ps.facts.Needs() || v.Needs > ps.facts.config.Rules)
 }
 
 // mayTell reports whether a device may be sent more than a Have. Release 2 would ignore a rules record,
 // and compute another state. So beyond the base rules, a member has to say first what it knows.
-func (s *Session) mayTell(d demes.DeviceID) bool {
-	if _, known := s.versions.of[d]; known {
-		return !s.Misfits(d)
+func (ps *Peers) mayTell(d demes.DeviceID) bool {
+	if _, known := ps.versions.of[d]; known {
+		return !ps.Misfits(d)
 	}
-	if s.Needs() == wire.BaseRules || !s.Knows(d) {
+	if ps.facts.Needs() == wire.BaseRules || !ps.facts.Knows(d) {
 		return true
 	}
-	s.SendHave(d, false) // its own may be lost
+	ps.SendHave(d, false) // its own may be lost
 	return false
 }
 
-// Knows reports whether a device is in the chat, or was.
-func (s *Session) Knows(d demes.DeviceID) bool {
-	_, was := s.state.Gone[d]
-	return was || s.state.Includes(d)
-}
-
 // PeopleAhead counts the people who say that the chat needs rules that this device does not know.
-func (s *Session) PeopleAhead() int {
+func (ps *Peers) PeopleAhead() int {
 	people := map[demes.AccountID]bool{}
-	for d, v := range s.versions.of {
-		if m := s.state.Members[d]; m != nil && v.Needs > s.config.Rules {
+	for d, v := range ps.versions.of {
+		if m := ps.facts.state.Members[d]; m != nil && v.Needs > ps.facts.config.Rules {
 			people[m.Account] = true
 		}
 	}
@@ -114,35 +108,40 @@ func (s *Session) PeopleAhead() int {
 
 // saveVersions stores the versions with this turn. In a chat where all have the same release and its rules
 // are on, there is nothing to store.
-func (s *Session) saveVersions() {
-	maps.DeleteFunc(s.versions.of, func(d demes.DeviceID, _ Version) bool { return !s.Knows(d) })
+func (ps *Peers) saveVersions() {
+	maps.DeleteFunc(ps.versions.of, func(d demes.DeviceID, _ Version) bool { return !ps.facts.Knows(d) })
 	all := &wire.Versions{}
-	for _, d := range demes.SortedDevices(s.versions.of) {
-		v := s.versions.of[d]
-		if v.Release == wire.Release && v.Rules == s.config.Rules && v.Needs == s.config.Rules {
+	for _, d := range demes.SortedDevices(ps.versions.of) {
+		v := ps.versions.of[d]
+		if v.Release == wire.Release && v.Rules == ps.facts.config.Rules && v.Needs == ps.facts.config.Rules {
 			continue
 		}
 		all.Devices = append(all.Devices, &wire.VersionKnown{
 			Device: d[:], Version: &wire.Version{Release: v.Release, Rules: v.Rules, Needs: v.Needs}, SeenMs: v.SeenMs,
 		})
 	}
-	if raw := wire.Marshal(all); !bytes.Equal(raw, s.versions.saved) {
-		s.versions.saved = raw
-		s.Put("versions", raw)
+	if raw := wire.Marshal(all); !bytes.Equal(raw, ps.versions.saved) {
+		ps.versions.saved = raw
+		ps.out.Put("versions", raw)
 	}
 }
 
 // RestoreVersions reads the saved versions after a restart.
-func (s *Session) RestoreVersions(values map[string][]byte) error {
+func (ps *Peers) RestoreVersions(values map[string][]byte) error {
 	all := &wire.Versions{}
 	if err := wire.Unmarshal(values["versions"], all); err != nil {
 		return err
 	}
-	s.versions = versions{of: map[demes.DeviceID]Version{}, saved: values["versions"]}
+	ps.versions = versions{of: map[demes.DeviceID]Version{}, saved: values["versions"]}
 	for _, one := range all.GetDevices() {
-		s.versions.of[wire.Device(one.GetDevice())] = readVersion(one.GetVersion(), one.GetSeenMs())
+		ps.versions.of[wire.Device(one.GetDevice())] = readVersion(one.GetVersion(), one.GetSeenMs())
 	}
 	return nil
+}
+
+// IsOutdated reports whether this device has stopped because it lacks the rules of the chat.
+func (fs *Facts) IsOutdated() bool {
+	return fs.trouble != nil && fs.trouble.Code == demes.CodeNeedsUpdate
 }
 
 // UpdateProblem returns what a device says that does not know the rules of its chat.

@@ -20,13 +20,13 @@ var forGood = Record{math.MaxUint64, math.MaxUint64}
 // ForgotVote reports whether a member remembers that this device had settled more of its
 // line. Then it may also have voted for what it has lost.
 func (v *Voting) ForgotVote(remembered demes.Head) bool {
-	return v.s.Raft().Group() != nil && remembered.Line == v.s.State().Head.Line && remembered.Index > v.s.State().Head.Index
+	return v.hosts.Raft().Group() != nil && remembered.Line == v.facts.State().Head.Line && remembered.Index > v.facts.State().Head.Index
 }
 
 // GiveUpVote ends this device's part in the council of its line for good: it may have
 // forgotten how it voted.
 func (v *Voting) GiveUpVote() {
-	v.Remember(v.s.State().Head.Line, forGood)
+	v.Remember(v.facts.State().Head.Line, forGood)
 	v.EnterLine(nil, false)
 }
 
@@ -34,7 +34,7 @@ func (v *Voting) GiveUpVote() {
 // there again (docs/protocol.md#votes).
 func (v *Voting) LeaveLine(line uint64) {
 	was := v.left[line]
-	if g := v.s.Raft().Group(); g != nil {
+	if g := v.hosts.Raft().Group(); g != nil {
 		was = Record{max(was.Term, g.Term()), max(was.Last, g.LastIndex())}
 	}
 	v.Remember(line, was)
@@ -46,8 +46,8 @@ func (v *Voting) Remember(line uint64, was Record) {
 		v.left = map[uint64]Record{}
 	}
 	v.left[line] = was
-	v.s.Raft().SetGaveUp(v.left[v.s.State().Head.Line] == forGood)
-	v.s.Put("left", WriteRecords(v.left))
+	v.hosts.Raft().SetGaveUp(v.left[v.facts.State().Head.Line] == forGood)
+	v.out.Put("left", WriteRecords(v.left))
 }
 
 // Restore reads the records after a restart.

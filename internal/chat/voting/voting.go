@@ -22,7 +22,13 @@ import (
 
 // Voting is this device's part in the council of its line.
 type Voting struct {
-	s       *session.Session
+	facts    *session.Facts
+	peers    *session.Peers
+	hosts    *session.Hosts
+	verifier *session.Verifier
+	status   *session.Status
+	out      *session.Turn
+
 	named   place                                // the entry that gave it a vote; zero: the line began with it
 	left    map[uint64]Record                    // lines that it left
 	accepts func(index uint64, data []byte) bool // whether it accepts an entry that the host proposes
@@ -34,8 +40,11 @@ type Voting struct {
 
 // New returns the voting of a device that has no vote yet. accepts reports whether it
 // accepts an entry that the host proposes.
-func New(s *session.Session, accepts func(index uint64, data []byte) bool) *Voting {
-	return &Voting{s: s, accepts: accepts}
+func New(
+	facts *session.Facts, peers *session.Peers, hosts *session.Hosts, verifier *session.Verifier, status *session.Status, out *session.Turn,
+	accepts func(index uint64, data []byte) bool,
+) *Voting {
+	return &Voting{facts: facts, peers: peers, hosts: hosts, verifier: verifier, status: status, out: out, accepts: accepts}
 }
 
 // place is an entry in the council's log.
@@ -45,20 +54,20 @@ type place struct{ index, term uint64 }
 // a restart, when saved is not nil. first says that the line begins with this device as its
 // only voter.
 func (v *Voting) EnterLine(saved *journal.Saved, first bool) {
-	v.s.Raft().Reset(v.s.Now().Mono, v.left[v.s.State().Head.Line] == forGood)
+	v.hosts.Raft().Reset(v.facts.Now().Mono, v.left[v.facts.State().Head.Line] == forGood)
 	v.named, v.applied, v.checkedAt = place{}, 0, 0
 	if saved == nil {
-		v.s.Batch().Raft = &journal.RaftChange{Line: v.s.State().Head.Line, Reset: true}
+		v.out.Batch().Raft = &journal.RaftChange{Line: v.facts.State().Head.Line, Reset: true}
 		for _, name := range []string{"raft.hard", "raft.config", "raft.compacted", "raft.applied", "raft.from"} {
-			v.s.Put(name, nil)
+			v.out.Put(name, nil)
 		}
-		v.s.Put("raft.line", journal.Number(v.s.State().Head.Line))
+		v.out.Put("raft.line", journal.Number(v.facts.State().Head.Line))
 	}
 	if saved != nil && len(saved.Values["raft.from"]) == 16 {
 		from := saved.Values["raft.from"]
 		v.named = place{journal.ReadNumber(from[:8]), journal.ReadNumber(from[8:])}
 	}
-	if was := ReadRaft(saved, v.s.State().Head.Line); was != nil || first {
+	if was := ReadRaft(saved, v.facts.State().Head.Line); was != nil || first {
 		v.joinCouncil(was)
 	}
 }
@@ -67,27 +76,27 @@ func (v *Voting) EnterLine(saved *journal.Saved, first bool) {
 // never did.
 func (v *Voting) joinCouncil(saved *council.Saved) {
 	cfg := council.Config{
-		Chat: v.s.ChatID(), Line: v.s.State().Head.Line, Self: v.s.Self(), First: v.firstVoter(),
-		Sign: func(body []byte) []byte { return wire.Sign(v.s.Config().Key, wire.LabelHandover, body) },
+		Chat: v.facts.ChatID(), Line: v.facts.State().Head.Line, Self: v.facts.Self(), First: v.firstVoter(),
+		Sign: func(body []byte) []byte { return wire.Sign(v.facts.Config().Key, wire.LabelHandover, body) },
 		Verify: func(d demes.DeviceID, body, signature []byte) bool {
 			return wire.Verify(d[:], wire.LabelHandover, body, signature)
 		},
-		From: v.named.index, FromTerm: v.named.term, Sworn: v.left[v.s.State().Head.Line].Term,
-		Takes: v.acceptsChange, TakesEntry: v.accepts, Sleeps: v.s.Sleeps, Rand: v.s.Config().Rand,
+		From: v.named.index, FromTerm: v.named.term, Sworn: v.left[v.facts.State().Head.Line].Term,
+		Takes: v.acceptsChange, TakesEntry: v.accepts, Sleeps: v.peers.Sleeps, Rand: v.facts.Config().Rand,
 	}
 	group, err := council.New(cfg, saved)
 	if err != nil {
-		v.s.Halt(fmt.Errorf("take part in the council: %w", err))
+		v.status.Halt(fmt.Errorf("take part in the council: %w", err))
 		return
 	}
-	v.s.Raft().Join(group)
+	v.hosts.Raft().Join(group)
 	if saved != nil {
 		v.NoteEntries(slices.DeleteFunc(slices.Clone(saved.Entries), func(e council.Entry) bool { return e.Index <= saved.Applied }))
 		v.checkedAt = saved.Applied
-		group.SetCheckpoint(saved.Applied, wire.Marshal(wire.PutHead(v.s.State().Head)))
+		group.SetCheckpoint(saved.Applied, wire.Marshal(wire.PutHead(v.facts.State().Head)))
 	}
-	for _, d := range v.s.ConnectedMembers() {
-		group.Connected(v.s.Now(), d)
+	for _, d := range v.peers.ConnectedMembers() {
+		group.Connected(v.facts.Now(), d)
 	}
 	v.UpdateSuccession()
 	v.Activate()
@@ -96,10 +105,10 @@ func (v *Voting) joinCouncil(saved *council.Saved) {
 // firstVoter returns the only voter at the beginning of this line: who continued the chat,
 // or its founder.
 func (v *Voting) firstVoter() demes.DeviceID {
-	if begun := v.s.Lines().Known[v.s.State().Head.Line]; begun != nil {
+	if begun := v.facts.Lines().Known[v.facts.State().Head.Line]; begun != nil {
 		return begun.First
 	}
-	found, err := wire.ReadEvent(v.s.Found())
+	found, err := wire.ReadEvent(v.facts.Found())
 	if err != nil {
 		return demes.DeviceID{}
 	}
@@ -111,37 +120,37 @@ func (v *Voting) firstVoter() demes.DeviceID {
 // line before, the record must be newer than anything that it may have acknowledged
 // (docs/protocol.md#votes).
 func (v *Voting) CouncilNamed(before []demes.DeviceID, term, slot uint64) {
-	newly := slices.Contains(v.s.State().Council, v.s.Self()) && !slices.Contains(before, v.s.Self())
-	if was := v.left[v.s.State().Head.Line]; v.s.Raft().Group() == nil && newly && slot > was.Last {
+	newly := slices.Contains(v.facts.State().Council, v.facts.Self()) && !slices.Contains(before, v.facts.Self())
+	if was := v.left[v.facts.State().Head.Line]; v.hosts.Raft().Group() == nil && newly && slot > was.Last {
 		v.named = place{index: slot, term: term}
-		v.s.Put("raft.from", append(journal.Number(slot), journal.Number(term)...))
+		v.out.Put("raft.from", append(journal.Number(slot), journal.Number(term)...))
 		v.joinCouncil(nil)
 	}
 	v.UpdateSuccession()
-	v.s.WakeHost(0)
+	v.hosts.WakeHost(0)
 }
 
 // acceptsChange reports whether this voter accepts a change of the council. A lying host
 // must not fill the council with devices that are its own or asleep
 // (docs/protocol.md#council).
 func (v *Voting) acceptsChange(index uint64, voters, added []demes.DeviceID) bool {
-	if index <= v.s.State().Slot {
+	if index <= v.facts.State().Slot {
 		return true // it is settled, and its voters may have left since
 	}
 	people := map[demes.AccountID]bool{}
 	for _, d := range voters {
-		m := v.s.State().Members[d]
+		m := v.facts.State().Members[d]
 		if m == nil || people[m.Account] {
 			return false
 		}
 		people[m.Account] = true
 	}
-	if len(voters) == 1 && len(v.s.State().People()) > 2 && voters[0] != v.s.Self() {
+	if len(voters) == 1 && len(v.facts.State().People()) > 2 && voters[0] != v.facts.Self() {
 		return false // one person alone must not decide for three
 	}
 	here := 0
 	for _, d := range added {
-		if v.s.Present(d) {
+		if v.peers.Present(d) {
 			here++
 		}
 	}
@@ -160,33 +169,33 @@ const giveInAfter = 20_000
 // givesIn reports whether this voter has refused a council for long enough.
 func (v *Voting) givesIn() bool {
 	switch {
-	case v.s.Pending().Len() == 0:
+	case v.facts.Pending().Len() == 0:
 		v.refused = 0
-	case v.refused <= v.s.Log().MovedAt():
-		v.refused = v.s.Now().Mono
+	case v.refused <= v.facts.Log().MovedAt():
+		v.refused = v.facts.Now().Mono
 	}
-	return v.refused != 0 && v.s.Now().Mono-v.refused >= giveInAfter
+	return v.refused != 0 && v.facts.Now().Mono-v.refused >= giveInAfter
 }
 
 // UpdateSuccession tells the group the voters that the log names, and in which order they take over.
 func (v *Voting) UpdateSuccession() {
-	if v.s.Raft().Group() != nil {
-		v.s.Raft().Group().SetCouncil(v.s.State().Council)
-		v.s.Raft().Group().SetSuccession(v.s.Succession())
+	if v.hosts.Raft().Group() != nil {
+		v.hosts.Raft().Group().SetCouncil(v.facts.State().Council)
+		v.hosts.Raft().Group().SetSuccession(v.peers.Succession())
 	}
-	v.s.Notify(session.Notice{Kind: session.NoticeHost})
+	v.out.Notify(session.Notice{Kind: session.NoticeHost})
 }
 
 // Activate lets this device vote, if another member has confirmed its memory. The first
 // voter of a line then makes itself host.
 func (v *Voting) Activate() {
-	g := v.s.Raft().Group()
-	if g == nil || !v.s.Checked() || v.s.Trouble() != nil {
+	g := v.hosts.Raft().Group()
+	if g == nil || !v.facts.Checked() || v.facts.Trouble() != nil {
 		return
 	}
-	g.Activate(v.s.Now())
-	if v.firstVoter() == v.s.Self() && v.s.State().Term == 0 && g.Term() <= 1 {
-		g.Campaign(v.s.Now())
+	g.Activate(v.facts.Now())
+	if v.firstVoter() == v.facts.Self() && v.facts.State().Term == 0 && g.Term() <= 1 {
+		g.Campaign(v.facts.Now())
 	}
 }
 
@@ -210,29 +219,29 @@ func ReadRaft(saved *journal.Saved, line uint64) *council.Saved {
 // SaveReady stores the state of the Raft group with this turn.
 func (v *Voting) SaveReady(r council.Ready) {
 	if r.Hard != nil {
-		v.s.Put("raft.hard", r.Hard)
+		v.out.Put("raft.hard", r.Hard)
 	}
 	if r.Config != nil {
-		v.s.Put("raft.config", r.Config)
+		v.out.Put("raft.config", r.Config)
 	}
 	if len(r.Entries) == 0 && r.CompactTo == 0 && r.Snapshot == nil {
 		return
 	}
-	b := v.s.Batch()
+	b := v.out.Batch()
 	if b.Raft == nil {
-		b.Raft = &journal.RaftChange{Line: v.s.State().Head.Line}
+		b.Raft = &journal.RaftChange{Line: v.facts.State().Head.Line}
 	}
 	if r.Snapshot != nil {
 		b.Raft.Reset = true
-		v.s.Put("raft.compacted", compactedValue(r.Snapshot.Index, r.Snapshot.Term))
-		v.s.Put("raft.applied", journal.Number(r.Snapshot.Index))
+		v.out.Put("raft.compacted", compactedValue(r.Snapshot.Index, r.Snapshot.Term))
+		v.out.Put("raft.applied", journal.Number(r.Snapshot.Index))
 	}
 	for _, e := range r.Entries {
 		b.Raft.Entries = append(b.Raft.Entries, journal.RaftEntry(e))
 	}
 	if r.CompactTo != 0 {
 		b.Raft.CompactedTo = r.CompactTo
-		v.s.Put("raft.compacted", compactedValue(r.CompactTo, r.CompactTerm))
+		v.out.Put("raft.compacted", compactedValue(r.CompactTo, r.CompactTerm))
 	}
 }
 
@@ -243,11 +252,11 @@ func (v *Voting) SaveApplied(r council.Ready) {
 	}
 	if r.Applied != v.applied || r.Snapshot != nil {
 		v.applied = r.Applied
-		v.s.Put("raft.applied", journal.Number(r.Applied))
+		v.out.Put("raft.applied", journal.Number(r.Applied))
 	}
 	if r.Applied >= v.checkedAt+session.CheckpointEvery || r.Config != nil { // who just got a vote is caught up from here
 		v.checkedAt = r.Applied
-		v.s.Raft().Group().SetCheckpoint(r.Applied, wire.Marshal(wire.PutHead(v.s.State().Head)))
+		v.hosts.Raft().Group().SetCheckpoint(r.Applied, wire.Marshal(wire.PutHead(v.facts.State().Head)))
 	}
 }
 
@@ -262,7 +271,7 @@ func (v *Voting) NoteEntries(appended []council.Entry) []*demes.Event {
 	if len(appended) == 0 {
 		return nil
 	}
-	v.s.Raft().Truncate(appended[0].Index)
+	v.hosts.Raft().Truncate(appended[0].Index)
 	var entries []session.InLog
 	var events []*wire.Event // nil for records
 	for _, e := range appended {
@@ -272,10 +281,10 @@ func (v *Voting) NoteEntries(appended []council.Entry) []*demes.Event {
 		}
 		entries, events = append(entries, session.InLog{Index: e.Index, Entry: entry}), append(events, entry.GetEvent())
 	}
-	opened := v.s.OpenLogged(events)
+	opened := v.verifier.OpenLogged(events)
 	for i, in := range entries {
 		if event := opened[i].Event; event != nil || events[i] == nil {
-			v.s.Raft().Append(session.InLog{Index: in.Index, Entry: in.Entry, Event: event})
+			v.hosts.Raft().Append(session.InLog{Index: in.Index, Entry: in.Entry, Event: event})
 		}
 	}
 	return session.Fresh(opened)

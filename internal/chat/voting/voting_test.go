@@ -22,7 +22,7 @@ func name(s *ledgertest.Script, d *sessiontest.Device, v *voting.Voting, voters 
 func found(t *testing.T) (*sessiontest.Device, *voting.Voting) {
 	s := ledgertest.NewScript(t, 0)
 	d := sessiontest.As(s, s.A[0])
-	return d, voting.New(d.Session, nil)
+	return d, d.NewVoting()
 }
 
 // saveReady stores what the Raft group has made ready.
@@ -43,7 +43,7 @@ func TestFirstVoterHostsAndRemembersItsTerm(t *testing.T) {
 	}
 	term := d.Raft().Group().Term()
 
-	voting.New(d.Session, nil).EnterLine(d.Saved(), false)
+	d.NewVoting().EnterLine(d.Saved(), false)
 	if g := d.Raft().Group(); g == nil || g.Term() < term {
 		t.Errorf("after a restart, the device does not remember that it voted in term %d", term)
 	}
@@ -56,7 +56,7 @@ func TestVoterWithoutItsStoredVoteStaysOutOfTheCouncil(t *testing.T) {
 	saved := d.Saved()
 	delete(saved.Values, "raft.hard")
 
-	voting.New(d.Session, nil).EnterLine(saved, false)
+	d.NewVoting().EnterLine(saved, false)
 	if !d.LostVote() {
 		t.Error("a device that does not know how it voted takes part in the council")
 	}
@@ -65,7 +65,7 @@ func TestVoterWithoutItsStoredVoteStaysOutOfTheCouncil(t *testing.T) {
 func TestVoteComesOnlyByARecordNewerThanWhatWasForgotten(t *testing.T) {
 	s := sessiontest.Chat(t, 3)
 	d := sessiontest.As(s, s.A[1])
-	v := voting.New(d.Session, nil)
+	v := d.NewVoting()
 	v.Remember(0, voting.Record{Term: 1, Last: s.Slot + 1})
 
 	if name(s, d, v, s.A[:3]...); d.Raft().Group() != nil {
@@ -80,10 +80,10 @@ func TestVoteComesOnlyByARecordNewerThanWhatWasForgotten(t *testing.T) {
 func TestGivenUpVoteStaysGoneAfterARestart(t *testing.T) {
 	s := sessiontest.Chat(t, 3)
 	before := sessiontest.As(s, s.A[1])
-	voting.New(before.Session, nil).GiveUpVote()
+	before.NewVoting().GiveUpVote()
 
 	d, saved := sessiontest.As(s, s.A[1]), before.Saved()
-	v := voting.New(d.Session, nil)
+	v := d.NewVoting()
 	v.Restore(saved.Values)
 	if v.EnterLine(saved, false); !d.Seatless() {
 		t.Error("the device does not tell the others that it has no vote")

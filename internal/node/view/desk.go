@@ -87,7 +87,7 @@ func (d *desk) unarchive() bool {
 func (f *Feed) dropSentDraft(c *chat.Chat, messages []demes.MessageView) {
 	draft := strings.TrimSpace(f.desk.kept.Draft)
 	sends := func(m demes.MessageView) bool {
-		return m.Mine && m.Author.Device != c.Self().String() && strings.HasPrefix(strings.TrimSpace(m.Text), draft) &&
+		return m.Mine && m.Author.Device != c.Facts().Self().String() && strings.HasPrefix(strings.TrimSpace(m.Text), draft) &&
 			m.SentAt.UnixMilli() >= f.desk.kept.At.Draft.ms()
 	}
 	if draft == "" || !slices.ContainsFunc(messages, sends) {
@@ -104,7 +104,7 @@ func (d *desk) show(c *chat.Chat, v *demes.ChatView) (changed bool, err error) {
 	loadErr := d.load()
 	unread, unsettled, mentioned, countErr := d.countUnread(c, v)
 	v.Desk = demes.DeskView{
-		Unread: unread, UnreadUnsettled: unsettled, Mentioned: mentioned, Read: c.Outbox().Read(), Draft: d.kept.Draft, Notify: d.kept.Notify,
+		Unread: unread, UnreadUnsettled: unsettled, Mentioned: mentioned, Read: c.Outbox().ReadMarks().Read(), Draft: d.kept.Draft, Notify: d.kept.Notify,
 		Pinned: d.kept.Pinned, Archived: d.kept.Archived, MarkedUnread: d.kept.MarkedUnread, Stars: d.stars,
 	}
 	if v.Desk.Notify == "" {

@@ -114,7 +114,7 @@ func (f *Feed) Publish(c *chat.Chat, out *session.Output) {
 			f.showKnock(c, notice.Peer)
 		case session.NoticeTyping:
 			if c.Contents().Standing(notice.Peer).Allows(gate.Alert) {
-				f.send(c, demes.LiveEvent{Type: string(notice.Kind), Detail: demes.Peer{Device: notice.Peer.String(), Name: c.Name(notice.Peer)}})
+				f.send(c, demes.LiveEvent{Type: string(notice.Kind), Detail: demes.Peer{Device: notice.Peer.String(), Name: c.Roster().Name(notice.Peer)}})
 			}
 		case session.NoticeRemoved:
 			f.showChat(c, session.NoticeMembers, notice.Text)
@@ -130,7 +130,7 @@ func (f *Feed) Publish(c *chat.Chat, out *session.Output) {
 
 // send publishes what was read of a chat, unless a part of that could not be read.
 func (f *Feed) send(c *chat.Chat, e demes.LiveEvent) {
-	if c.Err() == nil {
+	if c.Facts().Err() == nil {
 		f.publish(e)
 	}
 }
@@ -230,7 +230,7 @@ func (f *Feed) showChanges(c *chat.Chat, notices []session.Notice) {
 	all := false
 	for _, n := range notices {
 		if n.Kind == session.NoticeChanges {
-			fresh, all = append(fresh, c.Screen(n.Changes)...), all || n.Changes == nil
+			fresh, all = append(fresh, c.Roster().Screen(n.Changes)...), all || n.Changes == nil
 		}
 	}
 	switch {
@@ -280,7 +280,7 @@ func (f *Feed) Update(c *chat.Chat) {
 	before := f.waiting
 	f.waiting = waiting{next: now + gatherUnheard}
 	if f.cfg.Hub.Heard() {
-		f.waiting.next = now + c.Calm(gatherFor)
+		f.waiting.next = now + c.Facts().Calm(gatherFor)
 	}
 	view := f.Build(c)
 	if before.reset && !f.Hidden() {

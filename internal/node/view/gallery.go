@@ -20,7 +20,7 @@ const galleryReads = 500
 func (m Messages) Gallery(c *chat.Chat, kind demes.GalleryKind, before uint64, limit int) (demes.GalleryPage, error) {
 	page := demes.GalleryPage{Items: []demes.GalleryItem{}}
 	if before == 0 {
-		for _, v := range slices.Backward(c.Contents().Unsettled()) {
+		for _, v := range slices.Backward(c.Views().Unsettled()) {
 			page.Items = append(page.Items, galleryItems(m.complete(c, v), kind)...)
 		}
 	}

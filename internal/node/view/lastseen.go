@@ -71,7 +71,7 @@ func (s *lastSeen) look(now demes.Now, c *chat.Chat, v *demes.ChatView) {
 // isUnseen reports whether another person asks not to be shown as last seen. s.mu is held.
 func (s *lastSeen) isUnseen(c *chat.Chat, m *demes.MemberView) bool {
 	d, _ := demes.ParseDeviceID(m.Device) // the chat wrote it
-	if number := c.UnseenOf(d); number > s.unseen[m.Account] && !c.IsMine(d) {
+	if number := c.Reads().UnseenOf(d); number > s.unseen[m.Account] && !c.Roster().IsMine(d) {
 		s.unseen[m.Account] = number
 	}
 	return s.unseen[m.Account]%2 == 1

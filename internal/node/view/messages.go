@@ -31,7 +31,7 @@ type Messages struct {
 
 // view returns a stored message as the page shows it.
 func (m Messages) view(c *chat.Chat, entry journal.Entry) demes.MessageView {
-	return m.complete(c, c.Contents().Message(entry))
+	return m.complete(c, c.Views().Message(entry))
 }
 
 // complete adds to a message whom it mentions, its star, who has it and its files, and how many replies it has.
@@ -40,8 +40,8 @@ func (m Messages) complete(c *chat.Chat, v demes.MessageView) demes.MessageView 
 	if richtext.MayMention(v.Text) {
 		v.Tree = richtext.Parse(v.Text, mentionable(c)...)
 	}
-	v.OnlyHere = v.Position != nil && v.Author.Device == c.Self().String() && c.IsOnlyHere(*v.Position)
-	v.ReadAhead = (v.Position == nil || *v.Position > c.Outbox().Read()) && c.Outbox().HasReadAhead(eventOf(v.ID))
+	v.OnlyHere = v.Position != nil && v.Author.Device == c.Facts().Self().String() && c.Reads().IsOnlyHere(*v.Position)
+	v.ReadAhead = (v.Position == nil || *v.Position > c.Outbox().ReadMarks().Read()) && c.Outbox().ReadMarks().HasReadAhead(eventOf(v.ID))
 	if v.Poll != nil && v.Poll.Limit > 0 && v.Poll.ClosedBy == nil && len(m.lists) < maxCounts {
 		m.lists[eventOf(v.ID)] = true
 	}
@@ -58,8 +58,8 @@ func (m Messages) complete(c *chat.Chat, v demes.MessageView) demes.MessageView 
 
 // mentionable returns the members of a chat.
 func mentionable(c *chat.Chat) (people []richtext.Person) {
-	for device := range c.State().Members {
-		people = append(people, richtext.Person{Account: c.PersonOf(device).String(), Name: wire.GetLine(c.Name(device))})
+	for device := range c.Facts().State().Members {
+		people = append(people, richtext.Person{Account: c.Roster().PersonOf(device).String(), Name: wire.GetLine(c.Roster().Name(device))})
 	}
 	return people
 }
@@ -85,7 +85,7 @@ func (m Messages) Page(c *chat.Chat, after, before uint64, limit int) (Page, err
 	}
 	reachesEnd := before == 0 && (len(entries) == 0 || entries[len(entries)-1].Position == head.Position)
 	// What was set aside stands before the first message that settled after it, or last if there is none.
-	for _, aside := range slices.Backward(c.Contents().AsidePositions()) {
+	for _, aside := range slices.Backward(c.Contents().Aside().AsidePositions()) {
 		at := slices.IndexFunc(entries, func(e journal.Entry) bool { return e.Position == aside+1 })
 		if reachesEnd && head.Position <= aside {
 			at = len(entries)
@@ -93,7 +93,7 @@ func (m Messages) Page(c *chat.Chat, after, before uint64, limit int) (Page, err
 		if at < 0 {
 			continue
 		}
-		views, err := c.Contents().AsideAfter(aside)
+		views, err := c.Contents().Aside().AsideAfter(aside)
 		if err != nil {
 			return Page{}, err
 		}
@@ -104,7 +104,7 @@ func (m Messages) Page(c *chat.Chat, after, before uint64, limit int) (Page, err
 		p.Messages = slices.Insert(p.Messages, at, views...)
 	}
 	if reachesEnd {
-		for _, v := range c.Contents().Unsettled() {
+		for _, v := range c.Views().Unsettled() {
 			p.Messages = append(p.Messages, m.complete(c, v))
 		}
 	}
@@ -159,7 +159,7 @@ func (m Messages) Find(c *chat.Chat, id demes.EventID) (v demes.MessageView, kno
 
 // pending returns a message that is not settled; known is false if there is none with this id.
 func (m Messages) pending(c *chat.Chat, id demes.EventID) (v demes.MessageView, known bool) {
-	if v, known = c.Contents().Find(id); known {
+	if v, known = c.Views().Find(id); known {
 		v = m.complete(c, v)
 	}
 	return v, known

@@ -60,8 +60,8 @@ func (d *desk) wanted(c *chat.Chat, notices []notice) []notice {
 			standings[n.author] = standing
 		}
 		standing &^= gate.Unaccepted.If(n.isGreeting) | gate.ReadOnly.If(n.Change != nil)
-		unread := n.position > read || n.position == 0 && c.Pending().Get(n.message) != nil
-		return !unread || n.isMessage() && c.Outbox().HasReadAhead(n.message) || !standing.Allows(gate.Alert) || !d.wants(n.Mention)
+		unread := n.position > read || n.position == 0 && c.Facts().Pending().Get(n.message) != nil
+		return !unread || n.isMessage() && c.Outbox().ReadMarks().HasReadAhead(n.message) || !standing.Allows(gate.Alert) || !d.wants(n.Mention)
 	})
 }
 
@@ -76,7 +76,7 @@ func (f *Feed) notify(c *chat.Chat, messages []demes.MessageView) {
 		}
 		n := f.desk.noticeOf(c, m)
 		if told := &f.desk.notified; !told.greeted {
-			told.greeted, n.isGreeting = true, c.IsSilent() && f.cfg.IsKnown(m.Author.Account)
+			told.greeted, n.isGreeting = true, c.Roster().IsSilent() && f.cfg.IsKnown(m.Author.Account)
 		}
 		if news = append(news, n); len(news) == 1 {
 			sent = m.SentAt
@@ -114,7 +114,7 @@ func (f *Feed) notifyOfApps(c *chat.Chat, settled []journal.Entry) {
 		if v, known := f.findNamed(c, note.Message); known && v.App != nil && v.App.Serial >= entry.Index {
 			note.Count += last.Count
 			note.Disappears = v.ExpiresAt != nil
-			last, at = notice{NotifyView: note, author: entry.Event.ID.Device, position: c.State().Position + 1}, time.UnixMilli(entry.LogMs)
+			last, at = notice{NotifyView: note, author: entry.Event.ID.Device, position: c.Facts().State().Position + 1}, time.UnixMilli(entry.LogMs)
 		}
 	}
 	if last.Count > 0 {
@@ -124,7 +124,7 @@ func (f *Feed) notifyOfApps(c *chat.Chat, settled []journal.Entry) {
 
 // notifyOfArrivals publishes who has joined. A lobby shows who waits in it, and needs no notification.
 func (f *Feed) notifyOfArrivals(c *chat.Chat, changes []demes.ChangeView) {
-	if c.Phase() != demes.PhaseLive || !f.desk.wants(false) {
+	if c.Facts().Phase() != demes.PhaseLive || !f.desk.wants(false) {
 		return
 	}
 	var joined []demes.ChangeView
@@ -165,10 +165,10 @@ type notified struct {
 // an unread message must not notify of it again.
 func (f *Feed) Resume(c *chat.Chat) {
 	n := &f.desk.notified
-	n.upTo, n.line, n.resumed = c.State().Position, c.State().Head.Line, time.UnixMilli(f.cfg.Now().Wall)
+	n.upTo, n.line, n.resumed = c.Facts().State().Position, c.Facts().State().Head.Line, time.UnixMilli(f.cfg.Now().Wall)
 	head, _ := f.messages.head() // after an error, a request may notify once more
 	n.greeted = head.Position > 0
-	for _, m := range c.Contents().Unsettled() {
+	for _, m := range c.Views().Unsettled() {
 		if m.Problem == nil {
 			n.greeted = true
 			n.first(m.ID)
@@ -217,7 +217,7 @@ func (d *desk) isNews(c *chat.Chat, m demes.MessageView) bool {
 	}
 	n := &d.notified
 	id := eventOf(m.ID)
-	old := n.isOld(c.State().Head.Line, m.Position) || id.Seq <= n.earlier[id.Device]
+	old := n.isOld(c.Facts().State().Head.Line, m.Position) || id.Seq <= n.earlier[id.Device]
 	editedSince := m.EditedAt != nil && m.EditedAt.After(n.resumed)
 	newMention := (!old || editedSince) && d.mentions(c, m) && n.first("@"+m.ID)
 	return !old && n.first(m.ID) || newMention
@@ -225,7 +225,7 @@ func (d *desk) isNews(c *chat.Chat, m demes.MessageView) bool {
 
 // mentions reports whether a message names the user, or replies to them.
 func (d *desk) mentions(c *chat.Chat, m demes.MessageView) bool {
-	return m.ReplyTo != "" && c.IsMine(eventOf(m.ReplyTo).Device) || richtext.Mentions(m.Tree, d.cfg.Me.Account.String())
+	return m.ReplyTo != "" && c.Roster().IsMine(eventOf(m.ReplyTo).Device) || richtext.Mentions(m.Tree, d.cfg.Me.Account.String())
 }
 
 // wants reports whether the user wants notifications of the chat now.
@@ -233,25 +233,27 @@ func (d *desk) wants(mention bool) bool {
 	return !d.muted() && d.kept.Notify != demes.NotifyNone && (mention || d.kept.Notify != demes.NotifyMentions)
 }
 
-func (d *desk) readUpTo(c *chat.Chat) uint64 { return max(c.Outbox().Read(), d.unread.read) }
+func (d *desk) readUpTo(c *chat.Chat) uint64 {
+	return max(c.Outbox().ReadMarks().Read(), d.unread.read)
+}
 
 // appNotice returns what a mini app wants the user of this device to be notified of, if the user
 // wants that. Who is named counts as mentioned.
 func (d *desk) appNotice(c *chat.Chat, e *demes.Event) (note demes.NotifyView, wanted bool) {
 	said, err := wire.OpenContent(e, e.Plain)
 	notices := wire.UpdateEndingIn(said.GetAmend().GetAction()).GetNotices()
-	if err != nil || len(notices) == 0 || c.IsMine(e.ID.Device) || !c.Contents().Standing(e.ID.Device).Allows(gate.Alert) {
+	if err != nil || len(notices) == 0 || c.Roster().IsMine(e.ID.Device) || !c.Contents().Standing(e.ID.Device).Allows(gate.Alert) {
 		return note, false
 	}
 	app := wire.GetRef(said.GetAmend().GetTarget())
-	me := []demes.AccountID{d.cfg.Me.Account, activity.Address(c.ChatID(), app, d.cfg.Me.Account)}
+	me := []demes.AccountID{d.cfg.Me.Account, activity.Address(c.Facts().ChatID(), app, d.cfg.Me.Account)}
 	for _, n := range notices {
 		toAll := len(n.GetAccount()) == 0
 		if mine := !toAll && slices.Contains(me, demes.AccountID(n.GetAccount())); !mine && (!toAll || note.Mention) {
 			continue
 		}
 		note = demes.NotifyView{
-			From: c.PersonName(e.ID.Device), Text: n.GetText(), Message: app.String(), Mention: !toAll, Count: 1, Kind: demes.NotifyApp,
+			From: c.Roster().PersonName(e.ID.Device), Text: n.GetText(), Message: app.String(), Mention: !toAll, Count: 1, Kind: demes.NotifyApp,
 		}
 	}
 	return note, note.Count > 0 && d.wants(note.Mention)

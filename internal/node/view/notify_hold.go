@@ -40,15 +40,15 @@ func (f *Feed) mustWait(c *chat.Chat, sent time.Time) bool {
 		}
 	}
 	if late {
-		h.due = min(now.Mono+c.Calm(holdFor), h.since+holdMost)
+		h.due = min(now.Mono+c.Facts().Calm(holdFor), h.since+holdMost)
 	}
 	return true
 }
 
 // isOnlineElsewhere reports whether another device of the user is online, and awake.
 func isOnlineElsewhere(c *chat.Chat) bool {
-	for d := range c.State().Members {
-		if d != c.Self() && c.IsMine(d) && c.Online(d) && !c.IsAsleep(d) {
+	for d := range c.Facts().State().Members {
+		if d != c.Facts().Self() && c.Roster().IsMine(d) && c.Hosts().Online(d) && !c.Hosts().IsAsleep(d) {
 			return true
 		}
 	}

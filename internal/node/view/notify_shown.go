@@ -56,7 +56,7 @@ func (f *Feed) sendNews(c *chat.Chat, news []notice) {
 		s.notices = s.notices[:n-1]
 	}
 	s.notices, s.covers, s.corrections = appendNotices(s.notices, news), len(news), 0
-	s.title = cmp.Or(f.Last().Title, c.State().Title)
+	s.title = cmp.Or(f.Last().Title, c.Facts().State().Title)
 	s.note = f.sumUp(news)
 	f.send(c, demes.LiveEvent{Type: eventNotify, Detail: s.note})
 	if f.desk.unarchive() {
@@ -87,7 +87,7 @@ func (f *Feed) follow(c *chat.Chat, m demes.MessageView, anew bool) {
 
 // correct derives the notification again if something has changed.
 func (f *Feed) correct(c *chat.Chat) {
-	s, read := &f.shown, [2]uint64{f.desk.readUpTo(c), c.Outbox().ReadAheadVersion()}
+	s, read := &f.shown, [2]uint64{f.desk.readUpTo(c), c.Outbox().ReadMarks().ReadAheadVersion()}
 	if s.note.Count == 0 || !s.stale && s.read == read {
 		return
 	}

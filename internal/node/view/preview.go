@@ -26,7 +26,7 @@ func (m Messages) Preview(c *chat.Chat) (demes.PreviewView, error) {
 			if v.SentAt.After(p.At) { // one that was written long ago can come last, and must not move its chat down
 				p.At = v.SentAt
 			}
-			if v.ExpiresAt == nil || v.ExpiresAt.UnixMilli() > c.Now().Wall || !v.Deleted {
+			if v.ExpiresAt == nil || v.ExpiresAt.UnixMilli() > c.Facts().Now().Wall || !v.Deleted {
 				p.Last = &v
 			}
 		}
@@ -37,10 +37,10 @@ func (m Messages) Preview(c *chat.Chat) (demes.PreviewView, error) {
 	if !p.At.IsZero() {
 		return p, nil
 	}
-	founded, _, err := m.store.Event(m.chat, demes.EventID{Device: c.State().Founder, Seq: 1})
+	founded, _, err := m.store.Event(m.chat, demes.EventID{Device: c.Facts().State().Founder, Seq: 1})
 	p.At = time.UnixMilli(founded.LogMs).UTC()
 	for _, changes := range c.Changes().Between(0, math.MaxUint64) {
-		for _, change := range c.Screen(changes) {
+		for _, change := range c.Roster().Screen(changes) {
 			p.At = change.At
 		}
 	}

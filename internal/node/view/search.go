@@ -65,7 +65,7 @@ func (m Messages) shownHits(c *chat.Chat, hits []journal.Hit, words tokenize.Que
 // unsentHits returns the user's messages and edits that wait to be signed, and fit a query apart from
 // its words. The store's index has nothing of the outbox.
 func unsentHits(c *chat.Chat, ask journal.Query) (hits []journal.Hit) {
-	if len(ask.Authors) > 0 && !slices.Contains(ask.Authors, c.Self()) {
+	if len(ask.Authors) > 0 && !slices.Contains(ask.Authors, c.Facts().Self()) {
 		return nil
 	}
 	for _, item := range c.Outbox().Unsigned() {
@@ -73,7 +73,7 @@ func unsentHits(c *chat.Chat, ask journal.Query) (hits []journal.Hit) {
 		if !item.Kind.HasContent() || !inTime || ask.Files && len(wire.FilesIn(item.Payload)) == 0 {
 			continue
 		}
-		hit := journal.Hit{Event: demes.EventID{Device: c.Self(), Seq: item.Seq}}
+		hit := journal.Hit{Event: demes.EventID{Device: c.Facts().Self(), Seq: item.Seq}}
 		if a := wire.AmendIn(item.Payload); a.GetEdit() != "" {
 			hit.Target = new(wire.GetRef(a.GetTarget()))
 		} else if a != nil {
@@ -110,9 +110,9 @@ func authors(c *chat.Chat, word string) (out []demes.DeviceID) {
 		return nil
 	}
 	name := tokenize.ParseBeginnings(word)
-	for _, d := range c.Devices() {
-		account := c.CertOf(d) != nil && c.PersonOf(d).String() == word
-		if account || d.String() == word || len(name.Find(c.PersonName(d))) > 0 {
+	for _, d := range c.Roster().Devices() {
+		account := c.Roster().CertOf(d) != nil && c.Roster().PersonOf(d).String() == word
+		if account || d.String() == word || len(name.Find(c.Roster().PersonName(d))) > 0 {
 			out = append(out, d)
 		}
 	}

@@ -6,7 +6,7 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat"
-	"github.com/demes-chat/demes/internal/chat/contents"
+	"github.com/demes-chat/demes/internal/chat/metadata"
 	"github.com/demes-chat/demes/internal/chat/session"
 	"github.com/demes-chat/demes/internal/journal"
 	"github.com/demes-chat/demes/internal/wire"
@@ -109,7 +109,7 @@ func (m Messages) count(c *chat.Chat, root demes.EventID) (n int, err error) {
 	unsent := map[demes.EventID]bool{}
 	for _, item := range c.Outbox().Unsigned() {
 		if target, isReply := wire.ReplyIn(item.Payload); isReply && (target == root || s.rootOf[target] == root || unsent[target]) {
-			unsent[demes.EventID{Device: c.Self(), Seq: item.Seq}] = true
+			unsent[demes.EventID{Device: c.Facts().Self(), Seq: item.Seq}] = true
 		}
 	}
 	return n + len(unsent), err
@@ -137,7 +137,7 @@ func (m Messages) followThreads(c *chat.Chat, b *journal.Batch) (roots []demes.E
 	written := slices.Clone(b.Contents)
 	if len(b.Outbox) > 0 { // the store's index has nothing of the outbox
 		for _, item := range c.Outbox().Unsigned() {
-			written = append(written, journal.Content{Event: demes.EventID{Device: c.Self(), Seq: item.Seq}, Plain: item.Payload})
+			written = append(written, journal.Content{Event: demes.EventID{Device: c.Facts().Self(), Seq: item.Seq}, Plain: item.Payload})
 		}
 	}
 	found := map[demes.EventID]demes.EventID{} // so that a long chain is followed once
@@ -182,7 +182,7 @@ func (m Messages) move(c *chat.Chat, root, reply demes.EventID, in bool) {
 // upsetsThreads reports whether a batch removes events, or may change which pass the gate.
 func upsetsThreads(b *journal.Batch) bool {
 	changesRights := func(e *demes.Event) bool { return e != nil && (e.Kind == demes.KindCommit || e.Kind == demes.KindRole) }
-	return len(b.Forget)+len(b.Drop) > 0 || b.Unsettle != nil || b.Adopt != 0 || b.DeleteContents || contents.ChangesWhoPosts(b) ||
+	return len(b.Forget)+len(b.Drop) > 0 || b.Unsettle != nil || b.Adopt != 0 || b.DeleteContents || metadata.ChangesWhoPosts(b) ||
 		slices.ContainsFunc(b.Events, changesRights) ||
 		slices.ContainsFunc(b.Settled, func(entry journal.Entry) bool { return entry.Void != "" || changesRights(entry.Event) })
 }

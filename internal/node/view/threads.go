@@ -64,7 +64,7 @@ func (m Messages) unsettledReplies(c *chat.Chat, root demes.EventID, stored []jo
 	for _, r := range stored {
 		thread[r.Event.String()] = true
 	}
-	for _, v := range c.Contents().Unsettled() {
+	for _, v := range c.Views().Unsettled() {
 		if thread[v.ReplyTo] && v.ID != root.String() {
 			thread[v.ID] = true
 			out = append(out, m.complete(c, v))

@@ -24,7 +24,7 @@ type unread struct {
 
 // isUnread reports whether an event that the read mark does not cover counts as an unread message. index is where it settled.
 func isUnread(c *chat.Chat, e *demes.Event, index uint64) bool {
-	return e.Kind == demes.KindMessage && !c.IsMine(e.ID.Device) && !c.Outbox().HasReadAhead(e.ID) &&
+	return e.Kind == demes.KindMessage && !c.Roster().IsMine(e.ID.Device) && !c.Outbox().ReadMarks().HasReadAhead(e.ID) &&
 		!contents.IsGone(e.Plain) && !c.Contents().IsWithheld(e, index)
 }
 
@@ -80,13 +80,13 @@ func (d *desk) settled(c *chat.Chat, entry journal.Entry) {
 // is for the user. After an error, there are at least that many.
 func (d *desk) countUnread(c *chat.Chat, v *demes.ChatView) (all, unsettled int, mentioned bool, err error) {
 	err = d.readSettled(c, v)
-	deleted := c.Contents().Provisional().Deleted
+	deleted := c.Views().Provisional().Deleted
 	for id, isForUser := range d.unread.ids {
-		if !deleted[id] && !c.Outbox().HasReadAhead(id) && all < maxUnread {
+		if !deleted[id] && !c.Outbox().ReadMarks().HasReadAhead(id) && all < maxUnread {
 			all, mentioned = all+1, mentioned || isForUser
 		}
 	}
-	for _, log := range c.Pending().Logs {
+	for _, log := range c.Facts().Pending().Logs {
 		for _, e := range log {
 			if all < maxUnread && !deleted[e.ID] && isUnread(c, e, 0) {
 				all, unsettled, mentioned = all+1, unsettled+1, mentioned || d.isForUser(c, e)
@@ -98,7 +98,7 @@ func (d *desk) countUnread(c *chat.Chat, v *demes.ChatView) (all, unsettled int,
 
 // readSettled brings the settled messages that are unread up to date. It reads only new ones from the store.
 func (d *desk) readSettled(c *chat.Chat, v *demes.ChatView) error {
-	u, read, filling := &d.unread, max(c.Outbox().Read(), v.Cleared), v.History != nil
+	u, read, filling := &d.unread, max(c.Outbox().ReadMarks().Read(), v.Cleared), v.History != nil
 	if u.read != read || u.line != v.Generation || u.filling != filling || u.phase != v.Phase {
 		*u = unread{read: read, at: read, line: v.Generation, filling: filling, phase: v.Phase}
 	}

@@ -10,7 +10,9 @@ import (
 	"testing"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/chat/changes"
 	"github.com/demes-chat/demes/internal/chat/keys"
+	"github.com/demes-chat/demes/internal/chat/outbox"
 	"github.com/demes-chat/demes/internal/chat/session"
 	"github.com/demes-chat/demes/internal/chat/voting"
 	"github.com/demes-chat/demes/internal/journal"
@@ -36,13 +38,26 @@ func Chat(t testing.TB, n int) *ledgertest.Script {
 
 // Device is the session of one member. It may sign and vote, and is connected to nobody at first.
 type Device struct {
-	*session.Session
-	Owner session.Owner
-	Disk  *journaltest.MemoryStore
+	pieces
+	Session *session.Session
+	Owner   session.Owner
+	Disk    *journaltest.MemoryStore
 	// Settled, if set, is called with each entry that Apply has consumed.
 	Settled func(entry *journal.Entry)
 
 	script *ledgertest.Script
+}
+
+// pieces lets a test call all of them on the Device.
+type pieces struct {
+	*session.Facts
+	*session.Turn
+	*session.Verifier
+	*session.Roster
+	*session.Status
+	*session.Reads
+	*session.Peers
+	*session.Hosts
 }
 
 // As returns the device of a member that has stored the whole log so far.
@@ -72,12 +87,32 @@ func newDevice(s *ledgertest.Script, member *ledgertest.Author, state *ledger.St
 		Key: member.Key, Cert: member.Cert(), Log: d.Disk, Suite: s.Suite,
 		Rand: func() uint64 { return 0 }, Salt: func() [16]byte { return [16]byte{1} },
 	}, demes.Now{Mono: uptime, Wall: s.Now}, state)
+	all := d.Session
+	d.pieces = pieces{all.Facts, all.Turn, all.Verifier, all.Roster, all.Status, all.Reads, all.Peers, all.Hosts}
 	d.Owner.SetFound(wire.PutEvent(s.Log[0].Event))
 	if s.State.Live {
 		d.Owner.SetPhase(demes.PhaseLive)
 	}
 	d.MarkChecked()
 	return d
+}
+
+// NewOutbox returns an empty outbox.
+func (d *Device) NewOutbox() *outbox.Outbox {
+	return outbox.New(d.Facts, d.Roster, d.Peers, d.Hosts, d.Session.Turn)
+}
+
+// NewChanges returns the part that has the notices between the messages, without any.
+func (d *Device) NewChanges() *changes.Changes { return changes.New(d.Facts, d.Roster, d.Session.Turn) }
+
+// NewVoting returns the part that has the vote, before it has entered a line.
+func (d *Device) NewVoting() *voting.Voting {
+	return voting.New(d.Facts, d.Peers, d.Hosts, d.Verifier, d.Status, d.Session.Turn, nil)
+}
+
+// NewKeys returns the part that has the secrets, without any.
+func (d *Device) NewKeys() *keys.Keys {
+	return keys.New(d.Facts, d.Roster, d.Peers, d.Hosts, d.Verifier, d.Session.Turn)
 }
 
 // Keys returns the part that has this member's secrets, in the newest epoch of the script.
@@ -87,7 +122,7 @@ func (d *Device) Keys() *keys.Keys {
 		records = append(records, journal.Value{Name: r.Name, Data: r.Value})
 	}
 	d.Batch().Secrets = append(d.Batch().Secrets, journal.SecretChange{Space: keys.SpaceNow, Reset: true, Put: records})
-	k := keys.New(d.Session)
+	k := d.NewKeys()
 	k.Load(d.Saved())
 	return k
 }
@@ -119,7 +154,7 @@ func (d *Device) Follow(host *ledgertest.Author, followers ...*ledgertest.Author
 // Host makes the founder's device the host of a council of one.
 func (d *Device) Host() {
 	d.script.T.Helper()
-	voting.New(d.Session, nil).EnterLine(nil, true)
+	d.NewVoting().EnterLine(nil, true)
 	d.Raft().Group().Campaign(d.Now())
 	if d.Proposed(); !d.Raft().IsHost() {
 		d.script.T.Fatalf("%s has not become host: only the founder can", d.Name(d.Self()))
@@ -130,7 +165,7 @@ func (d *Device) Host() {
 // Proposed returns the events that this host has put into the council's log so far. They do not settle.
 func (d *Device) Proposed() (ids []demes.EventID) {
 	for r, ok := d.Raft().TakeReady(); ok; r, ok = d.Raft().TakeReady() {
-		voting.New(d.Session, nil).NoteEntries(r.Entries)
+		d.NewVoting().NoteEntries(r.Entries)
 		d.Raft().Advance()
 	}
 	for _, in := range d.Raft().Logged() {

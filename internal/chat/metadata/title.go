@@ -1,9 +1,10 @@
-package contents
+package metadata
 
 import (
 	"fmt"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/chat/session"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
@@ -62,27 +63,38 @@ func ReadTitle(id demes.ChatID, value []byte) (Title, error) {
 }
 
 // SetTitle changes what the chat is called here, and keeps it.
-func (c *Contents) SetTitle(t Title) {
-	c.title = t
+func (md *Metadata) SetTitle(t Title) {
+	md.title = t
 	var value []byte
 	if t.event != nil {
 		value = wire.Marshal(t.Wire())
 	}
-	c.s.Put("retitled", value)
+	md.out.Put("retitled", value)
 }
 
 // LowerTitle moves the change down to an index of the settled log, so that any
 // change above it wins.
-func (c *Contents) LowerTitle(to uint64) {
-	if c.title.Index > to {
-		t := c.title
+func (md *Metadata) LowerTitle(to uint64) {
+	if md.title.Index > to {
+		t := md.title
 		t.Index = to
-		c.SetTitle(t)
+		md.SetTitle(t)
 	}
 }
 
 // RestoreTitle reads the title after a restart.
-func (c *Contents) RestoreTitle(values map[string][]byte) (err error) {
-	c.title, err = ReadTitle(c.s.ChatID(), values["retitled"])
+func (md *Metadata) RestoreTitle(values map[string][]byte) (err error) {
+	md.title, err = ReadTitle(md.facts.ChatID(), values["retitled"])
 	return err
+}
+
+// Title returns the title of the chat, if it was changed.
+func (md *Metadata) Title() Title { return md.title }
+
+// ApplyTitle does what a settled change of the title says, unless a later one has. Its author had the right.
+func (md *Metadata) ApplyTitle(e *demes.Event, text string, index uint64) {
+	if index >= md.title.Index {
+		md.SetTitle(Title{text, index, wire.PutEvent(e), e.Plain})
+		md.out.Notify(session.Notice{Kind: session.NoticeMembers})
+	}
 }

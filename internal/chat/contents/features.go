@@ -1,0 +1,105 @@
+package contents
+
+import (
+	"slices"
+
+	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/chat/amends"
+	"github.com/demes-chat/demes/internal/chat/outbox"
+	"github.com/demes-chat/demes/internal/chat/session"
+	"github.com/demes-chat/demes/internal/feature"
+	"github.com/demes-chat/demes/internal/feature/features"
+	"github.com/demes-chat/demes/internal/journal"
+	"github.com/demes-chat/demes/internal/wire"
+)
+
+// This file has what package feature promises: the features of a chat get nothing else.
+
+// writer is the feature.Writer.
+type writer struct {
+	facts  *session.Facts
+	roster *session.Roster
+	out    *session.Turn
+	outbox *outbox.Outbox
+}
+
+func (w writer) Post(content *wire.MessageContent, key string) (demes.EventID, error) {
+	return w.outbox.SubmitContent(demes.KindMessage, content, key)
+}
+
+func (w writer) May(change *wire.Amend) bool {
+	return w.roster.MayAmend(w.facts.Self(), wire.GetRef(change.GetTarget()).Device, change, 0)
+}
+
+func (w writer) Submit(change *wire.Amend) error {
+	if action := change.GetAction(); action != nil {
+		action.Cert = w.facts.Config().Cert
+	}
+	return w.outbox.SubmitAmend(change)
+}
+
+func (w writer) Keep(name string, value []byte) {
+	w.out.Put(name, value)
+	w.out.Notify(session.Notice{Kind: session.NoticeMembers})
+}
+
+// reader is the feature.Log and the feature.People.
+type reader struct{ c *Contents }
+
+func (r reader) ChatID() demes.ChatID        { return r.c.facts.ChatID() }
+func (r reader) Generation() uint64          { return r.c.facts.State().Head.Line }
+func (r reader) Now() demes.Now              { return r.c.facts.Now() }
+func (r reader) IsDurable() bool             { return r.c.facts.IsDurable() }
+func (r reader) Unsettled() []feature.Change { return r.c.views.Provisional().Unsettled }
+
+func (r reader) ChangesOf(message demes.EventID) []feature.Change { return r.c.index.Of(message) }
+
+func (r reader) ActionsOf(message demes.EventID) []feature.Change {
+	return slices.DeleteFunc(amends.Open(r.c.amendsOf(message)...), func(a amend) bool { return a.Index == 0 || a.Says.GetAction() == nil })
+}
+
+func (r reader) Stored(id demes.EventID) (journal.Entry, bool) {
+	entry, known, err := r.c.facts.Store().Event(r.ChatID(), id)
+	return entry, known && err == nil
+}
+
+func (r reader) IsGone(message demes.EventID) bool {
+	entry, known := r.Stored(message)
+	return known && IsGone(entry.Event.Plain)
+}
+
+func (r reader) MayHave(message demes.EventID) bool {
+	facts := r.c.facts
+	isIt := func(entry journal.Entry) bool { return entry.Event != nil && entry.Event.ID == message }
+	if facts.State().MayReadFrom(facts.Self()) <= 1 || facts.Pending().Get(message) != nil || slices.ContainsFunc(r.c.out.Batch().Settled, isIt) {
+		return true
+	}
+	_, known := r.Stored(message)
+	return known
+}
+
+func (r reader) Shows(message demes.EventID) bool {
+	if message.Device == r.c.facts.Self() && r.c.outbox.IsUnsigned(message.Seq) {
+		return true
+	}
+	entry := r.c.held(message)
+	e := entry.Event
+	return e != nil && e.Kind == demes.KindMessage && !IsGone(e.Plain) && (e.Plain == nil || !r.c.IsWithheld(e, entry.Index))
+}
+
+func (r reader) Author(d demes.DeviceID) demes.Peer              { return r.c.aside.author(d) }
+func (r reader) PersonName(d demes.DeviceID) string              { return r.c.roster.PersonName(d) }
+func (r reader) PersonOf(d demes.DeviceID) demes.AccountID       { return r.c.roster.PersonOf(d) }
+func (r reader) IsMine(d demes.DeviceID) bool                    { return r.c.roster.IsMine(d) }
+func (r reader) OlderThan(release uint32) (demes.DeviceID, bool) { return r.c.peers.OlderThan(release) }
+
+func (r reader) Departure(person demes.AccountID, after uint64) uint64 {
+	return r.c.changes.Departure(person, after)
+}
+
+func (r reader) Certified(cert *wire.DeviceCert, d demes.DeviceID) (demes.AccountID, bool) {
+	return r.c.personOf(cert, d)
+}
+
+// Features returns the features of the chat.
+func (c *Contents) Features() *features.Features { return c.features }

@@ -1,0 +1,174 @@
+package chat
+
+import (
+	"cmp"
+	"reflect"
+
+	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/chat/session"
+	"github.com/demes-chat/demes/internal/ledger"
+	"github.com/demes-chat/demes/internal/wire"
+)
+
+// frameKind has the rules for one kind of frame. The zero values are the strictest: only members in
+// this line may send it, and it leaves after a sync, because it may promise something.
+type frameKind struct {
+	from    senders
+	former  bool         // a former member may send it, and is told that it is out
+	anyLine bool         // it makes sense to a device in another line
+	when    session.When // what it waits for before it leaves
+	step    func(c *Chat, from demes.DeviceID, f *wire.Frame) error
+}
+
+// senders says who may send a kind of frame.
+type senders int
+
+const (
+	members    senders = iota
+	keepersToo         // a keeper stores and relays, and has no say in anything else
+	// anybody may: it may have been added in entries that this device lacks, or be a removed voter that
+	// serves until it is replaced. What such a frame says is checked anyway.
+	anybody
+)
+
+func (s senders) include(state *ledger.State, d demes.DeviceID) bool {
+	return s == anybody || state.Members[d] != nil || s == keepersToo && state.Keepers[d] != nil
+}
+
+// frameKinds has every kind of frame.
+var frameKinds = map[reflect.Type]frameKind{
+	// The log.
+	reflect.TypeFor[*wire.Frame_Events](): {from: keepersToo, anyLine: true, when: session.AtOnce, step: func(c *Chat, from demes.DeviceID, f *wire.Frame) error {
+		return c.stepEvents(from, f.GetEvents())
+	}},
+	reflect.TypeFor[*wire.Frame_Appended](): {from: keepersToo, anyLine: true, step: func(c *Chat, from demes.DeviceID, f *wire.Frame) error {
+		c.replication.StepAppended(from, f.GetAppended())
+		return nil
+	}},
+	reflect.TypeFor[*wire.Frame_Have](): {from: keepersToo, anyLine: true, former: true, step: func(c *Chat, from demes.DeviceID, f *wire.Frame) error {
+		return c.stepHave(from, f.GetHave())
+	}},
+	reflect.TypeFor[*wire.Frame_Fetch](): {from: keepersToo, anyLine: true, former: true, when: session.Unstored, step: func(c *Chat, from demes.DeviceID, f *wire.Frame) error {
+		if f.GetFetch().GetHistory() {
+			return c.history.Serve(from, f.GetFetch())
+		}
+		return c.replication.AnswerFetch(from, f.GetFetch())
+	}},
+	reflect.TypeFor[*wire.Frame_Settled](): {from: anybody, anyLine: true, step: func(c *Chat, from demes.DeviceID, f *wire.Frame) error {
+		err := c.replication.StepSettled(from, f.GetSettled())
+		c.hosts.Raft().ReleaseSnapshot(c.facts.Now(), c.facts.State().Head.Index)
+		return err
+	}},
+	reflect.TypeFor[*wire.Frame_Lines](): {from: keepersToo, anyLine: true, step: func(c *Chat, from demes.DeviceID, f *wire.Frame) error {
+		return c.recovery.StepLines(from, f.GetLines())
+	}},
+	reflect.TypeFor[*wire.Frame_ContinueAsk](): {step: func(c *Chat, from demes.DeviceID, f *wire.Frame) error {
+		c.recovery.StepContinueAsk()
+		return nil
+	}},
+
+	// The council and its host.
+	reflect.TypeFor[*wire.Frame_Raft](): {from: anybody, step: func(c *Chat, from demes.DeviceID, f *wire.Frame) error {
+		return c.stepRaft(from, f.GetRaft())
+	}},
+	reflect.TypeFor[*wire.Frame_Suspicion](): {step: func(c *Chat, from demes.DeviceID, f *wire.Frame) error {
+		if g := c.hosts.Raft().Group(); g != nil {
+			c.haste.alarm()
+			g.Suspicion(c.facts.Now(), from, f.GetSuspicion())
+		}
+		return nil
+	}},
+	reflect.TypeFor[*wire.Frame_Handover](): {step: func(c *Chat, from demes.DeviceID, f *wire.Frame) error {
+		if g := c.hosts.Raft().Group(); g != nil {
+			return g.HandoverNote(c.facts.Now(), from, f.GetHandover())
+		}
+		return nil
+	}},
+	reflect.TypeFor[*wire.Frame_HandoverAsk](): {step: func(c *Chat, from demes.DeviceID, f *wire.Frame) error {
+		return c.hosting.StepHandoverAsk(from, f.GetHandoverAsk())
+	}},
+	reflect.TypeFor[*wire.Frame_Latency](): {when: session.AtOnce, step: func(c *Chat, from demes.DeviceID, f *wire.Frame) error {
+		c.hosting.StepLatency(from, f.GetLatency())
+		return nil
+	}},
+	reflect.TypeFor[*wire.Frame_Status](): {step: func(c *Chat, from demes.DeviceID, f *wire.Frame) error {
+		if m := f.GetStatus(); c.hosting.StepStatus(from, m) && m.GetHead() != nil {
+			return c.audit.StepHead(from, m.GetHead())
+		}
+		return nil
+	}},
+	reflect.TypeFor[*wire.Frame_Head](): {step: func(c *Chat, from demes.DeviceID, f *wire.Frame) error {
+		return c.audit.StepHead(from, f.GetHead())
+	}},
+	reflect.TypeFor[*wire.Frame_Judge](): {step: func(c *Chat, from demes.DeviceID, f *wire.Frame) error {
+		return c.hosting.Sequencer().StepJudge(from, f.GetJudge())
+	}},
+
+	// What members say about themselves.
+	reflect.TypeFor[*wire.Frame_Marks](): {when: session.WithNextSync, step: func(c *Chat, from demes.DeviceID, f *wire.Frame) error {
+		c.hosting.Marks().StepMarks(from, f.GetMarks())
+		c.readSync.hearReadAhead(from, f.GetMarks())
+		return nil
+	}},
+	reflect.TypeFor[*wire.Frame_Typing](): {anyLine: true, when: session.AtOnce, step: func(c *Chat, from demes.DeviceID, f *wire.Frame) error {
+		c.out.Notify(session.Notice{Kind: session.NoticeTyping, Peer: from})
+		return nil
+	}},
+	reflect.TypeFor[*wire.Frame_Power](): {from: keepersToo, anyLine: true, step: func(c *Chat, from demes.DeviceID, f *wire.Frame) error {
+		c.links.stepPower(from, f.GetPower())
+		return nil
+	}},
+	reflect.TypeFor[*wire.Frame_PowerHeard](): {from: keepersToo, anyLine: true, step: func(c *Chat, from demes.DeviceID, f *wire.Frame) error {
+		c.links.stepPowerHeard(from, f.GetPowerHeard())
+		return nil
+	}},
+	reflect.TypeFor[*wire.Frame_Goodbye](): {from: keepersToo, anyLine: true, step: func(c *Chat, from demes.DeviceID, f *wire.Frame) error {
+		c.links.stepGoodbye(from)
+		return nil
+	}},
+	reflect.TypeFor[*wire.Frame_Knock](): {anyLine: true, step: func(c *Chat, from demes.DeviceID, f *wire.Frame) error {
+		return c.membership.Door().StepKnock(from, f.GetKnock())
+	}},
+
+	// Keys and contents.
+	reflect.TypeFor[*wire.Frame_KeysAsk](): {anyLine: true, step: func(c *Chat, from demes.DeviceID, f *wire.Frame) error {
+		c.hosting.Sequencer().AllowRejoin(from)
+		return c.keys.StepKeysAsk(from, f.GetKeysAsk())
+	}},
+	reflect.TypeFor[*wire.Frame_KeysInfo](): {anyLine: true, step: func(c *Chat, from demes.DeviceID, f *wire.Frame) error {
+		return c.keys.StepKeysInfo(from, f.GetKeysInfo())
+	}},
+	reflect.TypeFor[*wire.Frame_Rejoin](): {anyLine: true, step: func(c *Chat, from demes.DeviceID, f *wire.Frame) error {
+		c.membership.StepRejoin(from, f.GetRejoin())
+		c.stage()
+		return nil
+	}},
+	reflect.TypeFor[*wire.Frame_RevealAsk](): {anyLine: true, step: func(c *Chat, from demes.DeviceID, f *wire.Frame) error {
+		return c.contents.Fetcher().StepRevealAsk(from, f.GetRevealAsk())
+	}},
+	reflect.TypeFor[*wire.Frame_Revealed](): {anyLine: true, step: func(c *Chat, from demes.DeviceID, f *wire.Frame) error {
+		c.membership.HearRemovals(f.GetRevealed().GetRemovals())
+		return c.contents.Fetcher().StepRevealed(from, f.GetRevealed())
+	}},
+	reflect.TypeFor[*wire.Frame_DeletionsAsk](): {anyLine: true, step: func(c *Chat, from demes.DeviceID, f *wire.Frame) error {
+		return c.contents.Fetcher().StepDeletionsAsk(from, f.GetDeletionsAsk())
+	}},
+	reflect.TypeFor[*wire.Frame_Deletions](): {anyLine: true, step: func(c *Chat, from demes.DeviceID, f *wire.Frame) error {
+		return c.contents.Fetcher().StepDeletions(from, f.GetDeletions())
+	}},
+
+	// The node takes these, and no chat sees them.
+	reflect.TypeFor[*wire.Frame_Realtime](): {},
+	reflect.TypeFor[*wire.Frame_Desk]():     {},
+	reflect.TypeFor[*wire.Frame_Call]():     {},
+}
+
+// kindOf returns the rules for a frame. One of a newer release has no step.
+func kindOf(f *wire.Frame) frameKind { return frameKinds[reflect.TypeOf(f.GetKind())] }
+
+// fillInWhen says what each frame waits for, unless its sender has.
+func fillInWhen(frames []session.Outgoing) {
+	for i, f := range frames {
+		frames[i].When = cmp.Or(f.When, kindOf(f.Frame).when, session.AfterSync)
+	}
+}

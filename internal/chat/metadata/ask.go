@@ -1,0 +1,77 @@
+package metadata
+
+import (
+	"math"
+
+	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/chat/session"
+	"github.com/demes-chat/demes/internal/wire"
+)
+
+// A base from 2b75ff3 has no board. Whoever may have got such a base asks the members who know boards,
+// with a question for revealed contents that no log reaches (docs/protocol.md#the-board).
+
+const (
+	// AskIndex is both ends of that question and its answer.
+	AskIndex = math.MaxUint64
+	// lacksBoardValue names the stored value that is set if the base had no board.
+	lacksBoardValue = "lacks-board"
+)
+
+// setLacksBoard stores whether the board may be missing. An answer does not end that: it may be
+// of a member who lacks a part too.
+func (md *Metadata) setLacksBoard(lacks bool) {
+	var value []byte
+	if md.lacksBoard = lacks; lacks {
+		value = []byte{1}
+	}
+	md.out.Put(lacksBoardValue, value)
+}
+
+// Request asks for the board if it may be missing: each member once in a run.
+func (md *Metadata) Request() {
+	if !md.lacksBoard || md.facts.IsKeeper() || !md.peers.HasMemberWithoutBoard() {
+		return
+	}
+	for _, d := range md.peers.ConnectedMembers() {
+		if v, known := md.peers.VersionOf(d); known && v.Release >= session.BoardRelease && !md.askedBoard[d] {
+			md.askedBoard[d] = true
+			md.peers.Send(d, &wire.Frame{Kind: &wire.Frame_RevealAsk{RevealAsk: &wire.RevealAsk{From: AskIndex, To: AskIndex}}})
+		}
+	}
+}
+
+// Reveal answers that question, if there is a board.
+func (md *Metadata) Reveal(to demes.DeviceID) {
+	if md.roster.IsOut(to) || len(md.board) == 0 {
+		return
+	}
+	answer := &wire.Revealed{From: AskIndex, To: AskIndex}
+	for _, proof := range md.Proofs() {
+		answer.Contents = append(answer.Contents, &wire.Content{Plain: wire.Marshal(proof)})
+	}
+	md.peers.Send(to, &wire.Frame{Kind: &wire.Frame_Revealed{Revealed: answer}})
+}
+
+// TakeRevealed takes the parts of an answer that this device lacks, if their authors had the
+// right. What has settled since it came is in its own log.
+func (md *Metadata) TakeRevealed(from demes.DeviceID, m *wire.Revealed) {
+	if !md.lacksBoard || !md.askedBoard[from] {
+		return
+	}
+	for _, one := range m.GetContents() {
+		proof := &wire.Retitled{}
+		if wire.Unmarshal(one.GetPlain(), proof) != nil || proof.GetIndex() >= md.facts.Log().First() {
+			continue
+		}
+		p, err := openPosting(md.facts.ChatID(), proof)
+		if _, has := md.board[p.part]; err != nil || has || p.part == "" || !md.roster.MayAmend(p.event.Device, demes.DeviceID{}, wire.BoardAmend(p.says), proof.GetIndex()) {
+			continue
+		}
+		if md.post(p); p.part == partAdminsPost {
+			md.noteAdminsPost(proof.GetIndex(), p.says.GetAdminsPost())
+		}
+	}
+	md.ForgetFormerPeople()
+	md.out.Notify(session.Notice{Kind: session.NoticeMembers})
+}

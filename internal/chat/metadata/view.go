@@ -1,0 +1,49 @@
+package metadata
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+
+	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/feature"
+)
+
+// View is the metadata with the changes that have not settled.
+type View struct {
+	Title string // empty: nobody has changed it
+	board map[part]posting
+}
+
+// With returns the metadata after changes that have not settled, and whose authors had the right.
+func (md *Metadata) With(unsettled []feature.Change) View {
+	v := View{Title: md.title.Text, board: maps.Clone(md.board)}
+	for _, c := range unsettled {
+		if says := c.Says.GetBoard(); says == nil {
+			v.Title = cmp.Or(c.Says.GetTitle(), v.Title)
+		} else if posted := newPosting(c.Event, c.Event.Plain, says, 0); posted.part != "" {
+			v.board[posted.part] = posted
+		}
+	}
+	return v
+}
+
+// Show adds the board to the view of a chat, and the portraits to its members.
+func (mv View) Show(v *demes.ChatView) {
+	v.Description, v.Picture = mv.board[partDescription].says.GetDescription(), mv.board[partPicture].picture
+	for i, m := range v.Members {
+		if !m.Keeper && len(mv.board) > 0 {
+			v.Members[i].Picture = mv.board[part(portraitPrefix+m.Account)].picture
+		}
+	}
+}
+
+// Picture returns the picture with an id, of the chat or a member; nil: there is none.
+func (mv View) Picture(id string) []byte {
+	for _, posted := range mv.board {
+		if posted.picture == id {
+			return slices.Concat(posted.says.GetPicture(), posted.says.GetPortrait().GetPicture())
+		}
+	}
+	return nil
+}

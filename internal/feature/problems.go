@@ -1,0 +1,27 @@
+package feature
+
+import (
+	"fmt"
+	"unicode/utf8"
+
+	"github.com/demes-chat/demes"
+)
+
+// CheckText returns why a text cannot be sent, or nil.
+func CheckText(text string) error {
+	switch {
+	case text == "":
+		return demes.Problem(demes.CodeTextEmpty, "The message is empty", "Write something first.")
+	case len(text) > demes.MaxText:
+		return demes.Problem(demes.CodeTextTooLong, "The message is too long",
+			fmt.Sprintf("It has %d bytes, and %d is the most. Send it in parts.", len(text), demes.MaxText))
+	case !utf8.ValidString(text):
+		return demes.Problem(demes.CodeBadInput, "The message is not valid UTF-8", "Send text encoded as UTF-8.")
+	}
+	return nil
+}
+
+// AdminsOnly returns the error for what only the founder and admins may do.
+func AdminsOnly() error {
+	return demes.Problem(demes.CodeNotAllowed, "Only the founder and admins may do this", "Ask one of them. The member list shows who they are.")
+}

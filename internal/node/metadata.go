@@ -1,0 +1,43 @@
+package node
+
+import (
+	"context"
+	"slices"
+
+	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/chat"
+)
+
+// SetDescription changes a chat's description. An empty one removes it.
+func (cs calls) SetDescription(ctx context.Context, id demes.ChatID, text string) error {
+	return cs.actIn(ctx, id, func(c *chat.Chat, now demes.Now) error { return c.At(now).Metadata().Describe(text) })
+}
+
+// SetChatPicture makes a chat's picture from a photo. Without one, it removes the picture.
+func (cs calls) SetChatPicture(ctx context.Context, id demes.ChatID, photo []byte) error {
+	small, err := cs.portraits.shrink(photo)
+	if err != nil {
+		return err
+	}
+	return cs.actIn(ctx, id, func(c *chat.Chat, now demes.Now) error { return c.At(now).Metadata().SetPicture(small) })
+}
+
+// Picture returns the JPEG that a view names: of the user, a chat or a member.
+func (cs calls) Picture(ctx context.Context, id string) ([]byte, error) {
+	if own, _ := cs.portraits.Get(); id != "" && demes.PictureID(own) == id {
+		return own, nil
+	}
+	for _, r := range cs.runners() {
+		v := r.feed.Last()
+		if v.Picture != id && !slices.ContainsFunc(v.Members, func(m demes.MemberView) bool { return m.Picture == id }) {
+			continue
+		}
+		if found, _ := ask(ctx, r, nil, func(c *chat.Chat) ([]byte, error) { return c.Views().Provisional().Picture(id), nil }); len(found) > 0 {
+			return found, nil
+		}
+	}
+	if ctx.Err() != nil {
+		return nil, ctx.Err()
+	}
+	return nil, demes.Problem(demes.CodeUnknownFile, "There is no such picture", "It may have been changed. Open the chat again.")
+}
