@@ -1,24 +1,29 @@
 package demes_test
 
 import (
+	"bytes"
 	"go/ast"
 	"go/types"
+	"os"
 	"path"
 	"path/filepath"
 	"strings"
 	"testing"
 )
 
-// maxMethods is how many methods a type may have. A type with more does a second thing.
-const maxMethods = 80
+// A type with more methods does a second thing, and so does a package with more lines.
+const (
+	maxMethods = 80
+	maxLines   = 5_000
+)
 
-// tooLarge are the types with more methods than that, and how many they have. A number may only go down.
-var tooLarge = map[string]int{
-	"internal/node.calls":  100,
-	"internal/node.runner": 85,
+// longPackages have more lines than that, and may not have more than these.
+var longPackages = map[string]int{
+	"mls":           7_600, // public: its types would lose their documentation in an inner package
+	"internal/node": 8_100,
 }
 
-func TestNoLargeTypeGrows(t *testing.T) {
+func TestNoTypeIsTooLarge(t *testing.T) {
 	methods := map[string]int{}
 	for name, file := range sources(t) {
 		for _, decl := range file.Decls {
@@ -28,13 +33,24 @@ func TestNoLargeTypeGrows(t *testing.T) {
 		}
 	}
 	for name, has := range methods {
-		if most := max(maxMethods, tooLarge[name]); has > most {
-			t.Errorf("%s has %d methods, and may have %d: give the new job a type or a package of its own", name, has, most)
+		if has > maxMethods {
+			t.Errorf("%s has %d methods, and may have %d: give the new job a type or a package of its own", name, has, maxMethods)
 		}
 	}
-	for name, listed := range tooLarge {
-		if methods[name] < listed {
-			t.Errorf("%s has %d methods now: lower its number in tooLarge, or take it out", name, methods[name])
+}
+
+func TestNoPackageIsTooLong(t *testing.T) {
+	lines := map[string]int{}
+	for name := range sources(t) {
+		source, err := os.ReadFile(name)
+		if err != nil {
+			t.Fatal(err)
+		}
+		lines[path.Dir(filepath.ToSlash(name))] += bytes.Count(source, []byte("\n"))
+	}
+	for name, has := range lines {
+		if most := max(maxLines, longPackages[name]); has > most {
+			t.Errorf("%s has %d lines, and may have %d: give the new job a package of its own", name, has, most)
 		}
 	}
 }

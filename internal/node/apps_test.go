@@ -23,6 +23,7 @@ import (
 	"github.com/demes-chat/demes/internal/journal/journaltest"
 	"github.com/demes-chat/demes/internal/longtest"
 	"github.com/demes-chat/demes/internal/node"
+	"github.com/demes-chat/demes/internal/node/miniapps"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
@@ -237,10 +238,10 @@ func TestWhatAnAppStoresStaysUntilItsMessageIsDeleted(t *testing.T) {
 	if err := ann.KeepAppDatabases(ctx, id, app, "7"); err != nil {
 		t.Fatal(err)
 	}
-	if err := ann.KeepAppDatabases(ctx, id, app, strings.Repeat("9", node.MaxAppDatabases+1)); err == nil {
+	if err := ann.KeepAppDatabases(ctx, id, app, strings.Repeat("9", miniapps.MaxAppDatabases+1)); err == nil {
 		t.Error("an app has larger databases than it may")
 	}
-	if err := ann.StoreForApp(ctx, id, app, map[string]string{"level": strings.Repeat("9", node.MaxAppStorage)}); err == nil {
+	if err := ann.StoreForApp(ctx, id, app, map[string]string{"level": strings.Repeat("9", miniapps.MaxAppStorage)}); err == nil {
 		t.Error("an app stored more than it may")
 	}
 	if err := ann.StoreForApp(ctx, id, eventID(t, ann.say(id, "no app").ID), map[string]string{"a": "b"}); err == nil {

@@ -29,10 +29,10 @@ func (n *Node) openCalling() {
 func (h handler) Packet(from demes.DeviceID, packet []byte) { h.chats.calling.Packet(from, packet) }
 
 // Calls returns the calls that are on in the user's chats.
-func (cs calls) Calls() []demes.CallView { return cs.calling.All() }
+func (cs operations) Calls() []demes.CallView { return cs.calling.All() }
 
 // Call returns the call of a chat. It has no people if there is none.
-func (cs calls) Call(id demes.ChatID) (demes.CallView, error) {
+func (cs operations) Call(id demes.ChatID) (demes.CallView, error) {
 	if _, err := cs.find(id); err != nil {
 		return demes.CallView{}, err
 	}
@@ -40,7 +40,7 @@ func (cs calls) Call(id demes.ChatID) (demes.CallView, error) {
 }
 
 // JoinCall brings this device into the call of a chat, or starts one. It stays while the offered connection lasts.
-func (cs calls) JoinCall(ctx context.Context, id demes.ChatID, offer demes.CallOffer) (demes.CallAnswer, error) {
+func (cs operations) JoinCall(ctx context.Context, id demes.ChatID, offer demes.CallOffer) (demes.CallAnswer, error) {
 	r, err := cs.find(id)
 	if err == nil {
 		_, err = ask(ctx, r, nil, func(c *chat.Chat) (bool, error) { return true, c.Outbox().CheckCalling() })
@@ -70,7 +70,7 @@ func (cs calls) JoinCall(ctx context.Context, id demes.ChatID, offer demes.CallO
 }
 
 // FeedCall gives the offered connection the sound and the picture of another device in the call.
-func (cs calls) FeedCall(ctx context.Context, id demes.ChatID, session, offer string) (v demes.CallAnswer, err error) {
+func (cs operations) FeedCall(ctx context.Context, id demes.ChatID, session, offer string) (v demes.CallAnswer, err error) {
 	if _, err = cs.find(id); err == nil {
 		v.Session = session
 		v.Answer, err = cs.calling.Feed(ctx, id, session, offer)
@@ -79,7 +79,7 @@ func (cs calls) FeedCall(ctx context.Context, id demes.ChatID, session, offer st
 }
 
 // ChangeCall mutes this device, or says what it shows.
-func (cs calls) ChangeCall(id demes.ChatID, change demes.CallChange) (v demes.CallView, err error) {
+func (cs operations) ChangeCall(id demes.ChatID, change demes.CallChange) (v demes.CallView, err error) {
 	if _, err = cs.find(id); err == nil {
 		err = cs.calling.Change(id, change)
 	}
@@ -87,7 +87,7 @@ func (cs calls) ChangeCall(id demes.ChatID, change demes.CallChange) (v demes.Ca
 }
 
 // LeaveCall takes this device out of a call; if a session is named, only that joining.
-func (cs calls) LeaveCall(id demes.ChatID, session string) error {
+func (cs operations) LeaveCall(id demes.ChatID, session string) error {
 	if _, err := cs.find(id); err != nil {
 		return err
 	}
@@ -95,7 +95,7 @@ func (cs calls) LeaveCall(id demes.ChatID, session string) error {
 }
 
 // DeclineCall declines a call that rings.
-func (cs calls) DeclineCall(id demes.ChatID) error {
+func (cs operations) DeclineCall(id demes.ChatID) error {
 	if _, err := cs.find(id); err != nil {
 		return err
 	}

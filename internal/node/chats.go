@@ -17,9 +17,8 @@ const MaxChats = profile.MaxChats
 
 // chats holds the runners of the profile's chats.
 type chats struct {
-	confirming sync.Mutex // guards the memory that a part of a log needs: see confirm
-	entering   sync.Mutex // one chat at a time is entered or deleted
-	opening    sync.Mutex // one call at a time looks for the user's notes, and creates them
+	entering sync.Mutex // one chat at a time is entered or deleted
+	opening  sync.Mutex // one call at a time looks for the user's notes, and creates them
 	*services
 
 	mu       sync.RWMutex

@@ -7,7 +7,7 @@ import (
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat"
 	"github.com/demes-chat/demes/internal/chat/session"
-	"github.com/demes-chat/demes/internal/node/view"
+	"github.com/demes-chat/demes/internal/feature/preferences"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
@@ -19,9 +19,9 @@ const draftPause = 3_000
 
 // deskNews is what the user's other devices in a chat were told of the desk.
 type deskNews struct {
-	told    map[demes.DeviceID]view.Version // by connected device; zero: nothing
-	draft   uint64                          // the version of the draft at the last look
-	quietAt int64                           // Mono ms when the user will have stopped typing; 0: they have
+	told    map[demes.DeviceID]preferences.Version // by connected device; zero: nothing
+	draft   uint64                                 // the version of the draft at the last look
+	quietAt int64                                  // Mono ms when the user will have stopped typing; 0: they have
 }
 
 // sharesDesk reports whether a device may have the desk.
@@ -36,9 +36,9 @@ func (r *runner) meetDesk(d demes.DeviceID) {
 		return
 	}
 	if r.desks.told == nil {
-		r.desks.told = map[demes.DeviceID]view.Version{}
+		r.desks.told = map[demes.DeviceID]preferences.Version{}
 	}
-	r.desks.told[d] = view.Version{}
+	r.desks.told[d] = preferences.Version{}
 }
 
 // tellDesk tells the user's devices that the desk has changed. A draft waits while it is typed, and for
@@ -101,7 +101,7 @@ func (r *runner) takeDesk(sealed []byte) error {
 }
 
 // Star puts a star on a message, or takes it off. Only the user's own devices learn of it.
-func (cs calls) Star(ctx context.Context, id demes.ChatID, message demes.EventID, on bool) error {
+func (cs operations) Star(ctx context.Context, id demes.ChatID, message demes.EventID, on bool) error {
 	r, err := cs.find(id)
 	if err != nil {
 		return err
@@ -111,6 +111,6 @@ func (cs calls) Star(ctx context.Context, id demes.ChatID, message demes.EventID
 }
 
 // Starred lists the starred messages of a chat, newest first. With the zero id, it lists those of all chats.
-func (cs calls) Starred(ctx context.Context, id demes.ChatID) ([]demes.HitView, error) {
+func (cs operations) Starred(ctx context.Context, id demes.ChatID) ([]demes.HitView, error) {
 	return cs.gather(ctx, id, func(r *runner, c *chat.Chat) ([]demes.HitView, error) { return r.feed.Starred(c) })
 }

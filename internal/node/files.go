@@ -16,6 +16,8 @@ import (
 	"github.com/demes-chat/demes/internal/files/chunks"
 	"github.com/demes-chat/demes/internal/files/filetype"
 	"github.com/demes-chat/demes/internal/files/replicate"
+	"github.com/demes-chat/demes/internal/node/export"
+	"github.com/demes-chat/demes/internal/node/miniapps"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
@@ -102,7 +104,7 @@ func (n driveNetwork) OpenFiles(ctx context.Context, to demes.DeviceID) (wire.St
 
 // openDrive returns the drive of a node; nil if it has no folder for files. most bounds what
 // all files take; 0: the user does.
-func openDrive(cs *chats, files *blob.Store, most int64) *replicate.Drive {
+func openDrive(cs *chats, exports *export.Exports, files *blob.Store, most int64) *replicate.Drive {
 	if files == nil {
 		return nil
 	}
@@ -110,7 +112,7 @@ func openDrive(cs *chats, files *blob.Store, most int64) *replicate.Drive {
 	if most > 0 {
 		limits.Total, limits.Strict, limits.KeepOff = most, true, most/8
 	}
-	return replicate.New(replicate.Config{Blobs: files, Network: driveNetwork{cs}, Memory: driveMemory{cs.store}, Self: cs.me.Device, Log: cs.log, Limits: limits, Changed: cs.fileChanged, Confirm: cs.confirm, Journey: cs.tellJourney})
+	return replicate.New(replicate.Config{Blobs: files, Network: driveNetwork{cs}, Memory: driveMemory{cs.store}, Self: cs.me.Device, Log: cs.log, Limits: limits, Changed: cs.fileChanged, Confirm: exports.Confirm, Journey: cs.tellJourney})
 }
 
 // fileChanged shows a message again whose file has other copies now.
@@ -136,7 +138,7 @@ func (h handler) Files(from demes.DeviceID, stream wire.Stream) {
 
 // SendFile encrypts a file, stores it, and sends the message that has it. size is -1 if the
 // caller does not know it yet. A repeated call with the same key returns the first message.
-func (cs calls) SendFile(ctx context.Context, id demes.ChatID, file demes.NewFile, size int64, body io.Reader, key string) (demes.MessageView, error) {
+func (cs operations) SendFile(ctx context.Context, id demes.ChatID, file demes.NewFile, size int64, body io.Reader, key string) (demes.MessageView, error) {
 	if _, err := cs.find(id); err != nil {
 		return demes.MessageView{}, err
 	}
@@ -170,7 +172,7 @@ func isStorage(err error) bool {
 var errFileTooLarge = demes.Problem(demes.CodeFileTooLarge, "This file is too large", "A file can have up to 2 GB. Send it in parts.")
 
 // storeFile stores a file of the user with the type of its content, and without its place if that is asked for.
-func (cs calls) storeFile(file demes.NewFile, size int64, body io.Reader) (storedFile, error) {
+func (cs operations) storeFile(file demes.NewFile, size int64, body io.Reader) (storedFile, error) {
 	stored, err := cs.storeBytes(file, size, body)
 	if err == nil && file.RemovePlace {
 		stored, err = cs.withoutPlace(stored, file)
@@ -185,7 +187,7 @@ func (cs calls) storeFile(file demes.NewFile, size int64, body io.Reader) (store
 }
 
 // typeOf returns the media type of a stored file. A video may tell that only at its end.
-func (cs calls) typeOf(stored storedFile, file demes.NewFile) (string, error) {
+func (cs operations) typeOf(stored storedFile, file demes.NewFile) (string, error) {
 	disk, err := cs.drive.Blobs.Open(wire.HashOf(stored.GetId()))
 	if err != nil {
 		return "", err
@@ -200,7 +202,7 @@ func (cs calls) typeOf(stored storedFile, file demes.NewFile) (string, error) {
 }
 
 // storeBytes encrypts and stores a file under a new key, and returns what the message says of it.
-func (cs calls) storeBytes(file demes.NewFile, size int64, body io.Reader) (out storedFile, err error) {
+func (cs operations) storeBytes(file demes.NewFile, size int64, body io.Reader) (out storedFile, err error) {
 	switch {
 	case cs.drive == nil:
 		return out, errNoFiles
@@ -214,7 +216,7 @@ func (cs calls) storeBytes(file demes.NewFile, size int64, body io.Reader) (out 
 		return out, err
 	}
 	if miniapp.IsName(file.Name) {
-		if out.app, body, err = checkApp(&file, body); err != nil {
+		if out.app, body, err = miniapps.Check(&file, body); err != nil {
 			return out, err
 		}
 	}
@@ -243,7 +245,7 @@ func (cs calls) storeBytes(file demes.NewFile, size int64, body io.Reader) (out 
 }
 
 // Files returns the files of a chat, the newest first.
-func (cs calls) Files(ctx context.Context, id demes.ChatID) ([]demes.SentFile, error) {
+func (cs operations) Files(ctx context.Context, id demes.ChatID) ([]demes.SentFile, error) {
 	r, err := cs.find(id)
 	if err != nil {
 		return nil, err
@@ -268,7 +270,7 @@ func (cs calls) Files(ctx context.Context, id demes.ChatID) ([]demes.SentFile, e
 
 // OpenFile opens a file of a chat, until the context ends. The caller closes it. What is not
 // here yet is fetched while it is read.
-func (cs calls) OpenFile(ctx context.Context, id demes.ChatID, file demes.Hash) (demes.FileView, io.ReadSeekCloser, error) {
+func (cs operations) OpenFile(ctx context.Context, id demes.ChatID, file demes.Hash) (demes.FileView, io.ReadSeekCloser, error) {
 	r, err := cs.find(id)
 	if err != nil {
 		return demes.FileView{}, nil, err

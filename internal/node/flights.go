@@ -4,9 +4,11 @@ import (
 	"time"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/chat"
 	"github.com/demes-chat/demes/internal/inspect/otlp"
 	"github.com/demes-chat/demes/internal/node/journey"
 	"github.com/demes-chat/demes/internal/node/spans"
+	"github.com/demes-chat/demes/internal/wire"
 )
 
 const (
@@ -30,6 +32,7 @@ type Exporter interface {
 // flights are the messages of a chat between their sealing or arrival and their settling. They
 // turn the notes of journeys into the node's numbers, and into spans. Only the chat's goroutine uses them.
 type flights struct {
+	*services
 	open   map[demes.EventID]*flight
 	grown  bool // open has held more than fewFlights
 	waited bool // the frame that the chat was handed last is part of a catch-up
@@ -48,18 +51,16 @@ type flight struct {
 	part   *spans.Part   // nil: it is not exported
 }
 
-// timeFrame notes whether the messages of a frame have waited for this device.
-func (r *runner) timeFrame(now demes.Now, f peerFrame) {
-	young := now.Mono-r.contacts.connectedAt < catchUpTime
-	r.flights.waited = f.frame.GetSettled().GetAnswer() || young
+// timeFrame notes whether the messages of a frame have waited for this device. The last connection began so many ms ago.
+func (all *flights) timeFrame(f *wire.Frame, connectedFor int64) {
+	all.waited = f.GetSettled().GetAnswer() || connectedFor < catchUpTime
 }
 
 // timeNote takes a note of a message that is not settled.
-func (r *runner) timeNote(n journey.Note) {
-	all := &r.flights
+func (all *flights) timeNote(c *chat.Chat, n journey.Note) {
 	switch n.What {
 	case journey.Sealed, journey.Received:
-		cameBack := n.What == journey.Received && n.Message.Device == r.me.Device // to a restored profile
+		cameBack := n.What == journey.Received && n.Message.Device == all.me.Device // to a restored profile
 		if f := all.open[n.Message]; cameBack || f != nil && f.opened {
 			return
 		}
@@ -71,16 +72,15 @@ func (r *runner) timeNote(n journey.Note) {
 	case journey.Shown:
 		if f := all.open[n.Message]; f != nil {
 			f.shown = n.At
-			if e := r.chat.Facts().Pending().Get(n.Message); e != nil { // otherwise it settles in this turn
-				r.openFlight(f, e)
+			if e := c.Facts().Pending().Get(n.Message); e != nil { // otherwise it settles in this turn
+				all.openFlight(c, f, e)
 			}
 		}
 	}
 }
 
 // timeSettled ends the flight of a message.
-func (r *runner) timeSettled(e *demes.Event) {
-	all := &r.flights
+func (all *flights) timeSettled(c *chat.Chat, e *demes.Event) {
 	f := all.open[e.ID]
 	if f == nil {
 		return
@@ -89,66 +89,66 @@ func (r *runner) timeSettled(e *demes.Event) {
 		all.open, all.grown = nil, false
 	}
 	took := time.Since(f.here)
-	r.openFlight(f, e)
-	r.stats.delaysOf(f).settled.add(f.queued + took)
-	if f.part != nil && !r.hides(f) {
-		r.export.Add(f.part.Settle(took))
+	all.openFlight(c, f, e)
+	all.stats.delaysOf(f).settled.add(f.queued + took)
+	if f.part != nil && !all.hides(c, f) {
+		all.export.Add(f.part.Settle(took))
 	}
 }
 
 // openFlight counts and exports what has happened until a message was shown, once.
-func (r *runner) openFlight(f *flight, e *demes.Event) {
+func (all *flights) openFlight(c *chat.Chat, f *flight, e *demes.Event) {
 	if f.opened {
 		return
 	}
 	f.opened = true
 	if f.from.IsZero() {
-		f.queued = max(0, r.sinceSending(e, f.here))
+		f.queued = max(0, all.sinceSending(e, f.here))
 	}
 	if !f.shown.IsZero() {
-		r.stats.delaysOf(f).shown.add(f.queued + f.shown.Sub(f.here))
+		all.stats.delaysOf(f).shown.add(f.queued + f.shown.Sub(f.here))
 	}
-	if r.export != nil && !r.hides(f) {
-		r.exportFlight(f, e)
+	if all.export != nil && !all.hides(c, f) {
+		all.exportFlight(c, f, e)
 	}
 }
 
 // hides reports whether members would not be told the times of a flight. They may read the collector.
-func (r *runner) hides(f *flight) bool {
-	return r.chat.Roster().IsSilent() || r.hiding.Covers([]journey.Step{{At: r.clock.At(f.here)}})
+func (all *flights) hides(c *chat.Chat, f *flight) bool {
+	return c.Roster().IsSilent() || all.hiding.Covers([]journey.Step{{At: all.clock.At(f.here)}})
 }
 
 // exportFlight exports only this device's own times. Whom it sent a message to, and when, would tell
 // when those were online.
-func (r *runner) exportFlight(f *flight, e *demes.Event) {
+func (all *flights) exportFlight(c *chat.Chat, f *flight, e *demes.Event) {
 	after, clock := f.queued, spans.Agreed
 	if !f.from.IsZero() {
-		author, hosting := e.ID.Device, r.chat.Hosting()
-		way := time.Duration(hosting.RoundTripUs(f.from, author)+hosting.RoundTripUs(r.me.Device, f.from)) * time.Microsecond / 2
-		after, clock = r.flights.clocks.Took(author, spans.Arrival{At: f.here, Lag: r.sinceSending(e, f.here), Way: way, Waited: f.waited})
+		author, hosting := e.ID.Device, c.Hosting()
+		way := time.Duration(hosting.RoundTripUs(f.from, author)+hosting.RoundTripUs(all.me.Device, f.from)) * time.Microsecond / 2
+		after, clock = all.clocks.Took(author, spans.Arrival{At: f.here, Lag: all.sinceSending(e, f.here), Way: way, Waited: f.waited})
 	}
-	part, possible := spans.Of(e, r.me.Device, after)
+	part, possible := spans.Of(e, all.me.Device, after)
 	if !possible {
 		return
 	}
 	f.part = &part
 	if f.from.IsZero() {
-		r.export.Add(part.Send(f.shown.Sub(f.here), r.role()))
-		r.export.Add(part.Seal())
+		all.export.Add(part.Send(f.shown.Sub(f.here), all.role(c)))
+		all.export.Add(part.Seal())
 		return
 	}
-	r.export.Add(part.Deliver(f.from, r.role(), clock))
+	all.export.Add(part.Deliver(f.from, all.role(c), clock))
 	if !f.shown.IsZero() {
-		r.export.Add(part.Show(f.shown.Sub(f.here)))
+		all.export.Add(part.Show(f.shown.Sub(f.here)))
 	}
 }
 
 // role is what this device is in the chat.
-func (r *runner) role() string {
+func (all *flights) role(c *chat.Chat) string {
 	switch {
-	case r.keeper:
+	case all.keeper:
 		return "keeper"
-	case r.chat.Hosts().Raft().IsHost():
+	case c.Hosts().Raft().IsHost():
 		return "host"
 	}
 	return "member"

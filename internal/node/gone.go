@@ -13,13 +13,13 @@ import (
 const stoppedPace = 60_000
 
 // DeleteHere deletes a message from this device. The other members and devices keep it.
-func (cs calls) DeleteHere(ctx context.Context, id demes.ChatID, target demes.EventID) error {
+func (cs operations) DeleteHere(ctx context.Context, id demes.ChatID, target demes.EventID) error {
 	return cs.act(ctx, id, func(c *chat.Chat, now demes.Now) error { return c.At(now).Contents().DeleteHere(target) })
 }
 
 // ClearHistory deletes all messages so far from this device, and returns when they are erased. That
 // goes on if the context ends before.
-func (cs calls) ClearHistory(ctx context.Context, id demes.ChatID) error {
+func (cs operations) ClearHistory(ctx context.Context, id demes.ChatID) error {
 	r, err := cs.find(id)
 	if err != nil {
 		return err

@@ -27,7 +27,7 @@ const (
 // Invite creates an invite link. It works as soon as the invite is settled. uses and validFor
 // have defaults if they are 0: 10 uses, 7 days. With history, the newcomers can read older
 // messages.
-func (cs calls) Invite(ctx context.Context, id demes.ChatID, uses int, validFor time.Duration, history bool) (link string, expires time.Time, err error) {
+func (cs operations) Invite(ctx context.Context, id demes.ChatID, uses int, validFor time.Duration, history bool) (link string, expires time.Time, err error) {
 	if err := cs.checkShared(id); err != nil {
 		return "", time.Time{}, err
 	}
@@ -46,14 +46,14 @@ func (cs calls) Invite(ctx context.Context, id demes.ChatID, uses int, validFor 
 }
 
 // InviteKeeper creates an invite link for one keeper. Nobody becomes a member by it.
-func (cs calls) InviteKeeper(ctx context.Context, id demes.ChatID) (link string, expires time.Time, err error) {
+func (cs operations) InviteKeeper(ctx context.Context, id demes.ChatID) (link string, expires time.Time, err error) {
 	return cs.makeLink(ctx, id, func(c *chat.Chat, now demes.Now, key ed25519.PublicKey) (int64, error) {
 		return c.At(now).Outbox().InviteKeeper(key)
 	})
 }
 
 // makeLink makes the link of a new invite. invite writes the invite into the log.
-func (cs calls) makeLink(ctx context.Context, id demes.ChatID, invite func(*chat.Chat, demes.Now, ed25519.PublicKey) (notAfter int64, err error)) (link string, expires time.Time, err error) {
+func (cs operations) makeLink(ctx context.Context, id demes.ChatID, invite func(*chat.Chat, demes.Now, ed25519.PublicKey) (notAfter int64, err error)) (link string, expires time.Time, err error) {
 	r, err := cs.find(id)
 	if err != nil {
 		return "", time.Time{}, err
@@ -81,7 +81,7 @@ func (cs calls) makeLink(ctx context.Context, id demes.ChatID, invite func(*chat
 }
 
 // InviteAgain returns the link of an open invite that this device has made, with today's members and keepers.
-func (cs calls) InviteAgain(ctx context.Context, id demes.ChatID, old string) (link string, expires time.Time, err error) {
+func (cs operations) InviteAgain(ctx context.Context, id demes.ChatID, old string) (link string, expires time.Time, err error) {
 	r, err := cs.find(id)
 	if err != nil {
 		return "", time.Time{}, err

@@ -17,7 +17,7 @@ import (
 func (r *runner) jot(what journey.What, id demes.EventID, peer demes.DeviceID, at time.Time) {
 	note := journey.Note{What: what, Message: id, Peer: peer, At: at}
 	r.notes.Add(note)
-	r.timeNote(note)
+	r.flights.timeNote(r.chat, note)
 }
 
 // held returns the sequence number up to which this device holds the events of another.
@@ -49,7 +49,7 @@ func (r *runner) step(now demes.Now, f peerFrame) error {
 	if f.frame.GetHave() != nil {
 		r.meetDesk(f.from)
 	}
-	r.timeFrame(now, f)
+	r.flights.timeFrame(f.frame, now.Mono-r.contacts.connectedAt)
 	for _, id := range r.carried {
 		if r.chat.Facts().Knows(f.from) && r.chat.Facts().Knows(id.Device) { // the frame itself may have added the author
 			r.jot(journey.Received, id, f.from, f.at)
@@ -132,7 +132,7 @@ func (r *runner) noteSettled(b *journal.Batch) {
 	for i := range b.Settled {
 		if e := &b.Settled[i]; e.Position != 0 {
 			r.jot(journey.Settled, e.Event.ID, demes.DeviceID{}, time.Now())
-			r.timeSettled(e.Event)
+			r.flights.timeSettled(r.chat, e.Event)
 		}
 	}
 }

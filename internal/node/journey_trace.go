@@ -28,7 +28,7 @@ const (
 
 // Trace asks the devices of a chat how a message has travelled. Those that sleep are asked only with wake.
 // It takes a few seconds if one does not answer.
-func (cs calls) Trace(ctx context.Context, id demes.ChatID, message demes.EventID, wake bool) (demes.Trace, error) {
+func (cs operations) Trace(ctx context.Context, id demes.ChatID, message demes.EventID, wake bool) (demes.Trace, error) {
 	r, err := cs.find(id)
 	if err != nil {
 		return demes.Trace{}, err

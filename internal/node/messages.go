@@ -17,7 +17,7 @@ import (
 // position, or those right before one. 0 is no bound; without both it returns the newest. If
 // the page reaches the last settled message, the unsettled ones follow in provisional order.
 // Messages that were set aside come in addition, where this device entered again.
-func (cs calls) Messages(ctx context.Context, id demes.ChatID, after, before uint64, limit int) ([]demes.MessageView, demes.PageHead, error) {
+func (cs operations) Messages(ctx context.Context, id demes.ChatID, after, before uint64, limit int) ([]demes.MessageView, demes.PageHead, error) {
 	r, err := cs.find(id)
 	if err != nil {
 		return nil, demes.PageHead{}, err
@@ -28,7 +28,7 @@ func (cs calls) Messages(ctx context.Context, id demes.ChatID, after, before uin
 
 // Previews returns the last message of each chat, the latest first. A chat that cannot be read is left
 // out: its view says why.
-func (cs calls) Previews(ctx context.Context) (out []demes.PreviewView) {
+func (cs operations) Previews(ctx context.Context) (out []demes.PreviewView) {
 	for _, r := range cs.runners() {
 		if p, err := ask(ctx, r, nil, func(c *chat.Chat) (demes.PreviewView, error) { return r.messages.Preview(c) }); err == nil {
 			out = append(out, p)
@@ -39,7 +39,7 @@ func (cs calls) Previews(ctx context.Context) (out []demes.PreviewView) {
 }
 
 // FindMessage returns one message.
-func (cs calls) FindMessage(ctx context.Context, id demes.ChatID, message demes.EventID) (demes.MessageView, error) {
+func (cs operations) FindMessage(ctx context.Context, id demes.ChatID, message demes.EventID) (demes.MessageView, error) {
 	r, err := cs.find(id)
 	if err != nil {
 		return demes.MessageView{}, err
@@ -49,7 +49,7 @@ func (cs calls) FindMessage(ctx context.Context, id demes.ChatID, message demes.
 
 // PositionBefore returns the position of the last message that settled before a time; 0
 // if there is none. Messages settle in order, so a binary search finds it.
-func (cs calls) PositionBefore(ctx context.Context, id demes.ChatID, at time.Time) (uint64, error) {
+func (cs operations) PositionBefore(ctx context.Context, id demes.ChatID, at time.Time) (uint64, error) {
 	r, err := cs.find(id)
 	if err != nil {
 		return 0, err
@@ -59,14 +59,14 @@ func (cs calls) PositionBefore(ctx context.Context, id demes.ChatID, at time.Tim
 
 // SendMessage stores a message on this device and sends it. A repeated call with the same key
 // returns the message that the first one stored.
-func (cs calls) SendMessage(ctx context.Context, id demes.ChatID, text string, replyTo *demes.EventID, key string, options ...outbox.Option) (demes.MessageView, error) {
+func (cs operations) SendMessage(ctx context.Context, id demes.ChatID, text string, replyTo *demes.EventID, key string, options ...outbox.Option) (demes.MessageView, error) {
 	return cs.send(ctx, id, key, func(c *chat.Chat, now demes.Now) (demes.EventID, error) {
 		return c.At(now).Outbox().SendText(text, replyTo, key, options...)
 	})
 }
 
 // SendPoll is SendMessage for a question with options to choose from.
-func (cs calls) SendPoll(ctx context.Context, id demes.ChatID, poll demes.NewPoll, key string, options ...outbox.Option) (demes.MessageView, error) {
+func (cs operations) SendPoll(ctx context.Context, id demes.ChatID, poll demes.NewPoll, key string, options ...outbox.Option) (demes.MessageView, error) {
 	begin := &wire.Poll{Options: poll.Options, Several: poll.Several, Places: uint32(poll.Limit)}
 	return cs.send(ctx, id, key, func(c *chat.Chat, now demes.Now) (demes.EventID, error) {
 		return c.At(now).Features().Polls.Send(poll.Question, begin, key, options...)
@@ -74,7 +74,7 @@ func (cs calls) SendPoll(ctx context.Context, id demes.ChatID, poll demes.NewPol
 }
 
 // Choose chooses an option of the poll in a message, or gives it back.
-func (cs calls) Choose(ctx context.Context, id demes.ChatID, target demes.EventID, choice demes.Choice) error {
+func (cs operations) Choose(ctx context.Context, id demes.ChatID, target demes.EventID, choice demes.Choice) error {
 	return cs.changeMessage(ctx, id, target, func(c *chat.Chat, now demes.Now, v demes.MessageView) error {
 		if v.Poll != nil && (v.Poll.ClosedBy != nil || v.Poll.Closing) {
 			return demes.Problem(demes.CodeWrongPhase, "This poll is closed", "Answers cannot be given or changed any more.")
@@ -88,7 +88,7 @@ func (cs calls) Choose(ctx context.Context, id demes.ChatID, target demes.EventI
 }
 
 // send stores a message that write makes, unless the same key has stored one before.
-func (cs calls) send(ctx context.Context, id demes.ChatID, key string, write func(*chat.Chat, demes.Now) (demes.EventID, error)) (demes.MessageView, error) {
+func (cs operations) send(ctx context.Context, id demes.ChatID, key string, write func(*chat.Chat, demes.Now) (demes.EventID, error)) (demes.MessageView, error) {
 	r, err := cs.find(id)
 	if err != nil {
 		return demes.MessageView{}, err
@@ -111,7 +111,7 @@ func (cs calls) send(ctx context.Context, id demes.ChatID, key string, write fun
 }
 
 // EditMessage changes the text of one of this account's messages. An empty text removes the caption of files.
-func (cs calls) EditMessage(ctx context.Context, id demes.ChatID, target demes.EventID, text string) error {
+func (cs operations) EditMessage(ctx context.Context, id demes.ChatID, target demes.EventID, text string) error {
 	return cs.changeMessage(ctx, id, target, func(c *chat.Chat, now demes.Now, v demes.MessageView) error {
 		if v.Poll != nil {
 			return demes.Problem(demes.CodeNotAllowed, "A poll cannot be edited", "People have answered it as it is. Delete it and send a new one.")
@@ -127,7 +127,7 @@ func (cs calls) EditMessage(ctx context.Context, id demes.ChatID, target demes.E
 }
 
 // DeleteMessage deletes a message on all devices.
-func (cs calls) DeleteMessage(ctx context.Context, id demes.ChatID, target demes.EventID) error {
+func (cs operations) DeleteMessage(ctx context.Context, id demes.ChatID, target demes.EventID) error {
 	r, err := cs.find(id)
 	if err != nil {
 		return err
@@ -149,7 +149,7 @@ func (cs calls) DeleteMessage(ctx context.Context, id demes.ChatID, target demes
 }
 
 // React adds an emoji to a message, or removes it.
-func (cs calls) React(ctx context.Context, id demes.ChatID, target demes.EventID, emoji string, on bool) error {
+func (cs operations) React(ctx context.Context, id demes.ChatID, target demes.EventID, emoji string, on bool) error {
 	return cs.changeMessage(ctx, id, target, func(c *chat.Chat, now demes.Now, _ demes.MessageView) error {
 		return c.At(now).Outbox().React(target, emoji, on)
 	})
@@ -157,7 +157,7 @@ func (cs calls) React(ctx context.Context, id demes.ChatID, target demes.EventID
 
 // changeMessage changes a message after checking that it is here and can be changed. The chat
 // itself accepts changes of unknown messages too, because others may send them first.
-func (cs calls) changeMessage(ctx context.Context, id demes.ChatID, target demes.EventID, do func(*chat.Chat, demes.Now, demes.MessageView) error) error {
+func (cs operations) changeMessage(ctx context.Context, id demes.ChatID, target demes.EventID, do func(*chat.Chat, demes.Now, demes.MessageView) error) error {
 	r, err := cs.find(id)
 	if err != nil {
 		return err
@@ -177,7 +177,7 @@ func (cs calls) changeMessage(ctx context.Context, id demes.ChatID, target demes
 }
 
 // Changes returns the lines between the messages of a chat, oldest first, without those of a cleared history.
-func (cs calls) Changes(ctx context.Context, id demes.ChatID) ([]demes.ChangeView, error) {
+func (cs operations) Changes(ctx context.Context, id demes.ChatID) ([]demes.ChangeView, error) {
 	r, err := cs.find(id)
 	if err != nil {
 		return nil, err

@@ -13,19 +13,22 @@
 // Where to look:
 //
 //	one chat's goroutine     runner.go, inbox.go, writer.go
-//	calls of the user        chats.go, calls.go, messages.go, invite.go
+//	calls of the user        chats.go, operations.go, messages.go, invite.go
 //	what the user sees       package view
 //	who is connected         package links, contacts.go, former.go, publish_addresses.go
 //	joining a chat           package join; join_answer.go and guides.go for the members' side
 //	members who are apart    visits.go, replace.go
 //	a store that fails       reopen.go
 //	adding people by name    package invites, people.go, offers.go, announcer.go
-//	files                    files.go, uploads.go, place.go, sent_files.go, storage.go
-//	exporting a chat         minutes.go, confirm.go
+//	files                    files.go, uploads.go, geotag.go, sent_files.go, storage.go
+//	exporting a chat         package export
+//	mini apps                package miniapps
+//	what those two may use   features.go
 //	a message's journey      package journey, journey_notes.go, journey_trace.go
 //	metrics and traces       stats.go, flights.go, package spans
 //	blocks and requests      consent.go, privacy.go
-//	drafts, pins and stars   package view, desks.go
+//	pins, title, pictures    pins.go, metadata.go
+//	drafts and stars         package view, desks.go
 //	voice and video calls    package calling, calling.go
 //	sleep and battery        power.go
 //	deleting a chat          delete.go, join_deleted.go
@@ -54,11 +57,13 @@ import (
 	"github.com/demes-chat/demes/internal/node/backup"
 	"github.com/demes-chat/demes/internal/node/calling"
 	"github.com/demes-chat/demes/internal/node/devices"
+	"github.com/demes-chat/demes/internal/node/export"
 	"github.com/demes-chat/demes/internal/node/invites"
 	"github.com/demes-chat/demes/internal/node/join"
 	"github.com/demes-chat/demes/internal/node/journey"
 	"github.com/demes-chat/demes/internal/node/links"
 	"github.com/demes-chat/demes/internal/node/live"
+	"github.com/demes-chat/demes/internal/node/miniapps"
 	"github.com/demes-chat/demes/internal/node/profile"
 	"github.com/demes-chat/demes/internal/node/realtime"
 	"github.com/demes-chat/demes/internal/node/view"
@@ -107,8 +112,10 @@ type Config struct {
 type Node struct {
 	*services
 	*chats
-	calls
+	operations
 	*joins
+	*miniapps.MiniApps
+	*export.Exports
 	cfg       Config
 	announcer *announcer
 	backups   *backup.Backups
@@ -170,7 +177,7 @@ func New(cfg Config) (*Node, error) {
 	s.questions = journey.NewAllowance(s.clock)
 	s.power.now = demes.Power{Mode: demes.PowerAwake, Phone: cfg.Phone, Battery: cfg.OnBattery != nil && cfg.OnBattery()}
 	all := &chats{services: s, all: map[demes.ChatID]*runner{}, remnants: map[demes.ChatID]bool{}}
-	n := &Node{cfg: cfg, services: s, chats: all, calls: calls{all}, announcer: newAnnouncer(all)}
+	n := &Node{cfg: cfg, services: s, chats: all, operations: operations{all}, announcer: newAnnouncer(all)}
 	if err := n.openProfile(); err != nil {
 		return nil, err
 	}
@@ -277,11 +284,12 @@ func (n *Node) openParts() (err error) {
 	n.linker = devices.NewLinker(devices.LinkerConfig{
 		Account: n.account(), Addresses: n.linkAddresses, Chats: n.forAddedDevice, Publish: n.hub.Publish, Now: n.now, Log: n.log,
 	})
-	n.offers, err = invites.OpenOffers(invites.Config{Values: n.store, Chats: offerer{n.calls}, IsBlocked: n.consent.IsBlocked, Sleeps: n.sleepsWith, Now: n.now, Log: n.log})
+	n.offers, err = invites.OpenOffers(invites.Config{Values: n.store, Chats: offerer{n.operations}, IsBlocked: n.consent.IsBlocked, Sleeps: n.sleepsWith, Now: n.now, Log: n.log})
 	if err != nil {
 		return fmt.Errorf("open offers: %w", err)
 	}
-	n.drive = openDrive(n.chats, n.cfg.Files, n.cfg.MaxFiles)
+	n.openFeatures()
+	n.drive = openDrive(n.chats, n.Exports, n.cfg.Files, n.cfg.MaxFiles)
 	n.feeds, err = view.Open(view.Config{
 		Store: n.store, Me: n.me, Verified: n.verified, Consent: n.consent, Drive: n.drive, Hub: n.hub,
 		Invited: n.offers.Of, IsKnown: n.isKnown, IsUp: n.links.IsUp, Path: n.path, StayAwake: n.cfg.StayAwake, Now: n.now, Log: n.log,

@@ -10,7 +10,7 @@ import (
 
 // Notes returns the user's notes to self, and creates them if there are none. Like any chat, they reach the user's other devices.
 func (n *Node) Notes(ctx context.Context) (demes.ChatView, error) {
-	cs := n.calls
+	cs := n.operations
 	cs.opening.Lock()
 	defer cs.opening.Unlock()
 	if r := cs.notes(); r != nil {

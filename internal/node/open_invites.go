@@ -12,7 +12,7 @@ import (
 )
 
 // InviteID returns the id of the invite that a link leads to; empty if it is no invite link.
-func (cs calls) InviteID(link string) string {
+func (cs operations) InviteID(link string) string {
 	key, err := invites.Key(link)
 	if err != nil {
 		return ""
@@ -21,7 +21,7 @@ func (cs calls) InviteID(link string) string {
 }
 
 // Invites lists the open invites of a chat. Those that expire first come first.
-func (cs calls) Invites(ctx context.Context, id demes.ChatID) ([]demes.OpenInviteView, error) {
+func (cs operations) Invites(ctx context.Context, id demes.ChatID) ([]demes.OpenInviteView, error) {
 	r, err := cs.find(id)
 	if err != nil {
 		return nil, err
@@ -47,7 +47,7 @@ func (cs calls) Invites(ctx context.Context, id demes.ChatID) ([]demes.OpenInvit
 
 // CancelInvite cancels an open invite. This device refuses it at once, and each other member when
 // it hears of it.
-func (cs calls) CancelInvite(ctx context.Context, id demes.ChatID, invite string) error {
+func (cs operations) CancelInvite(ctx context.Context, id demes.ChatID, invite string) error {
 	return cs.actIn(ctx, id, func(c *chat.Chat, now demes.Now) error {
 		open := c.Membership().Invites()
 		at := slices.IndexFunc(open, func(i membership.Invite) bool { return invites.ID(i.Key) == invite })

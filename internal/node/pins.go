@@ -8,14 +8,14 @@ import (
 )
 
 // Pin pins a message for everybody, or unpins it.
-func (cs calls) Pin(ctx context.Context, id demes.ChatID, message demes.EventID, on bool) error {
+func (cs operations) Pin(ctx context.Context, id demes.ChatID, message demes.EventID, on bool) error {
 	return cs.changeMessage(ctx, id, message, func(c *chat.Chat, now demes.Now, _ demes.MessageView) error {
 		return c.At(now).Features().Pins.Set(message, on)
 	})
 }
 
 // Pins returns the pinned messages of a chat that are on this device, the one that was pinned last first.
-func (cs calls) Pins(ctx context.Context, id demes.ChatID) ([]demes.MessageView, error) {
+func (cs operations) Pins(ctx context.Context, id demes.ChatID) ([]demes.MessageView, error) {
 	r, err := cs.find(id)
 	if err != nil {
 		return nil, err

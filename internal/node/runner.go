@@ -18,6 +18,7 @@ import (
 	"github.com/demes-chat/demes/internal/journal"
 	"github.com/demes-chat/demes/internal/node/journey"
 	"github.com/demes-chat/demes/internal/node/links"
+	"github.com/demes-chat/demes/internal/node/miniapps"
 	"github.com/demes-chat/demes/internal/node/view"
 	"github.com/demes-chat/demes/internal/platform/pace"
 	"github.com/demes-chat/demes/internal/wire"
@@ -100,7 +101,7 @@ type unstored struct {
 func newRunner(n *services, id demes.ChatID, c *chat.Chat) *runner {
 	r := &runner{
 		services: n, id: id, inbox: newInbox(), quit: make(chan struct{}), done: make(chan struct{}), changed: make(chan struct{}),
-		chat: c, keys: newIdempotency(), files: newSentFiles(n, id), notes: journey.NewNotes(n.clock),
+		chat: c, flights: flights{services: n}, keys: newIdempotency(), files: newSentFiles(n, id), notes: journey.NewNotes(n.clock),
 	}
 	r.feed = n.feeds.New(id, r.noteFollowers)
 	if c != nil {
@@ -286,7 +287,7 @@ func (r *runner) apply(now demes.Now, beats []links.Beat) {
 			continue // it is lost with its connection: the chat would take a goodbye, say, for one on the new connection
 		}
 		if said := f.frame.GetRealtime(); said != nil {
-			r.hearRealtime(f.from, said)
+			miniapps.Hear(&r.realtime, r.chat, f.from, said)
 		} else if said := f.frame.GetCall(); said != nil {
 			r.calling.Hear(r.id, r.callRoom, f.from, said)
 		} else if err := r.step(now, f); err != nil {

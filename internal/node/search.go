@@ -11,7 +11,7 @@ import (
 )
 
 // Search finds messages by their words, as the user sees them now, newest first.
-func (cs calls) Search(ctx context.Context, q demes.SearchQuery) ([]demes.HitView, error) {
+func (cs operations) Search(ctx context.Context, q demes.SearchQuery) ([]demes.HitView, error) {
 	words := tokenize.Parse(q.Text)
 	if words.Empty() && q.From == "" && !q.Files {
 		return nil, demes.Problem(demes.CodeBadInput, "There is no word to search for", "Use letters or numbers, or choose a person or files.")
@@ -21,7 +21,7 @@ func (cs calls) Search(ctx context.Context, q demes.SearchQuery) ([]demes.HitVie
 }
 
 // gather returns what is found in a chat, or in all for the zero id, newest first.
-func (cs calls) gather(ctx context.Context, id demes.ChatID, find func(*runner, *chat.Chat) ([]demes.HitView, error)) ([]demes.HitView, error) {
+func (cs operations) gather(ctx context.Context, id demes.ChatID, find func(*runner, *chat.Chat) ([]demes.HitView, error)) ([]demes.HitView, error) {
 	chats := cs.runners()
 	if id != (demes.ChatID{}) {
 		r, err := cs.find(id)

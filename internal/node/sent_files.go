@@ -9,6 +9,7 @@ import (
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/files/replicate"
 	"github.com/demes-chat/demes/internal/journal"
+	"github.com/demes-chat/demes/internal/node/miniapps"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
@@ -107,7 +108,9 @@ func (s *sentFiles) set(b *journal.Batch, event demes.EventID, files []sentFile)
 	value := journal.Value{Name: filePrefix + event.String()}
 	if len(files) == 0 {
 		delete(s.known, event)
-		s.forgetApp(s.chat, event)
+		if err := miniapps.Forget(s.store, s.chat, event); err != nil {
+			s.log.Warn("what a deleted app has stored is still there", "chat", s.chat.Short(), "err", err)
+		}
 	} else {
 		s.known[event] = files
 	}

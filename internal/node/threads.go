@@ -9,7 +9,7 @@ import (
 
 // Thread returns the thread that a message begins or is a reply in, with the last limit settled replies
 // before a position. 0 is no bound, and then the unsettled ones follow.
-func (cs calls) Thread(ctx context.Context, id demes.ChatID, message demes.EventID, before uint64, limit int) (demes.ThreadView, error) {
+func (cs operations) Thread(ctx context.Context, id demes.ChatID, message demes.EventID, before uint64, limit int) (demes.ThreadView, error) {
 	r, err := cs.find(id)
 	if err != nil {
 		return demes.ThreadView{}, err

@@ -13,6 +13,7 @@ import (
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat"
 	"github.com/demes-chat/demes/internal/chat/session"
+	"github.com/demes-chat/demes/internal/feature/preferences"
 )
 
 const eventDesk = "desk"
@@ -22,10 +23,10 @@ const eventDesk = "desk"
 type desk struct {
 	cfg       *Config
 	id        demes.ChatID
-	kept      kept
-	version   Version // of kept
-	stars     int     // in kept
-	loaded    bool    // kept was read from the store
+	kept      preferences.Preferences
+	version   preferences.Version // of kept
+	stars     int                 // in kept
+	loaded    bool                // kept was read from the store
 	unread    unread
 	notified  notified
 	published []byte // the desk as pages saw it last, as JSON; nil: never
@@ -47,17 +48,19 @@ func (d *desk) load() error {
 	}
 	err := readValue(d.cfg.Store, d.cfg.Log, deskName(d.id), &d.kept)
 	d.loaded = err == nil
-	d.use(d.kept.stamped(stampOf(d.cfg.Me.Device, 0)))
+	d.use(d.kept.Stamped(preferences.StampOf(d.cfg.Me.Device, 0)))
 	return err
 }
 
-func (d *desk) use(next kept) { d.kept, d.version, d.stars = next, next.version(), next.countStars() }
+func (d *desk) use(next preferences.Preferences) {
+	d.kept, d.version, d.stars = next, next.Version(), next.CountStars()
+}
 
 // now returns the stamp of a change that the user makes now.
-func (d *desk) now() stamp { return stampOf(d.cfg.Me.Device, d.cfg.Now().Wall) }
+func (d *desk) now() preferences.Stamp { return preferences.StampOf(d.cfg.Me.Device, d.cfg.Now().Wall) }
 
 // set stores what the user keeps, before it takes effect.
-func (d *desk) set(next kept) error {
+func (d *desk) set(next preferences.Preferences) error {
 	raw, err := json.Marshal(next)
 	if err != nil {
 		return fmt.Errorf("encode desk: %w", err)
@@ -75,7 +78,7 @@ func (d *desk) unarchive() bool {
 		return false
 	}
 	// With the earliest stamp: what the user has done since on another device counts more.
-	next := d.kept.with(demes.DeskChange{Archived: new(false)}, stampOf(d.cfg.Me.Device, 0))
+	next := d.kept.With(demes.DeskChange{Archived: new(false)}, preferences.StampOf(d.cfg.Me.Device, 0))
 	if err := d.set(next); err != nil {
 		d.cfg.Log.Warn("a chat stays in the archive", "chat", d.id.Short(), "err", err)
 		return false
@@ -88,13 +91,13 @@ func (f *Feed) dropSentDraft(c *chat.Chat, messages []demes.MessageView) {
 	draft := strings.TrimSpace(f.desk.kept.Draft)
 	sends := func(m demes.MessageView) bool {
 		return m.Mine && m.Author.Device != c.Facts().Self().String() && strings.HasPrefix(strings.TrimSpace(m.Text), draft) &&
-			m.SentAt.UnixMilli() >= f.desk.kept.At.Draft.ms()
+			m.SentAt.UnixMilli() >= f.desk.kept.At.Draft.Ms()
 	}
 	if draft == "" || !slices.ContainsFunc(messages, sends) {
 		return
 	}
 	// With the earliest stamp: a draft that was begun since counts more.
-	if err := f.replaceDesk(c, f.desk.kept.with(demes.DeskChange{Draft: new("")}, stampOf(f.cfg.Me.Device, 0))); err != nil {
+	if err := f.replaceDesk(c, f.desk.kept.With(demes.DeskChange{Draft: new("")}, preferences.StampOf(f.cfg.Me.Device, 0))); err != nil {
 		f.cfg.Log.Warn("a draft stays although it was sent", "chat", f.id.Short(), "err", err)
 	}
 }
@@ -135,18 +138,18 @@ func (f *Feed) ChangeDesk(c *chat.Chat, change demes.DeskChange) (demes.DeskView
 	if err := f.desk.load(); err != nil {
 		return demes.DeskView{}, err
 	}
-	err := f.replaceDesk(c, f.desk.kept.with(change, f.desk.now()))
+	err := f.replaceDesk(c, f.desk.kept.With(change, f.desk.now()))
 	return f.Last().Desk, err
 }
 
 // replaceDesk stores what the user keeps, and publishes what that changes.
-func (f *Feed) replaceDesk(c *chat.Chat, next kept) error {
+func (f *Feed) replaceDesk(c *chat.Chat, next preferences.Preferences) error {
 	before := f.desk.kept
 	if err := f.desk.set(next); err != nil {
 		return err
 	}
 	for id := range next.Stars {
-		if next.isStarred(id) == before.isStarred(id) {
+		if next.IsStarred(id) == before.IsStarred(id) {
 			continue
 		}
 		if v, known := f.find(c, eventOf(id)); known {
@@ -158,7 +161,7 @@ func (f *Feed) replaceDesk(c *chat.Chat, next kept) error {
 }
 
 // DeskVersion returns the version of the desk, and whether it has a draft. known is false if it cannot be read.
-func (f *Feed) DeskVersion() (v Version, drafting, known bool) {
+func (f *Feed) DeskVersion() (v preferences.Version, drafting, known bool) {
 	return f.desk.version, f.desk.kept.Draft != "", f.desk.loaded
 }
 
@@ -170,20 +173,20 @@ func (f *Feed) EncodeDesk() []byte {
 
 // MergeDesk takes over what is later on the desk of another device of the user.
 func (f *Feed) MergeDesk(c *chat.Chat, raw []byte) error {
-	theirs, err := readKept(raw)
+	theirs, err := preferences.Read(raw)
 	if err != nil {
 		return fmt.Errorf("read the desk of another device: %w", err)
 	}
 	if err := f.desk.load(); err != nil {
 		return err
 	}
-	maps.DeleteFunc(theirs.Stars, func(id string, s star) bool { return s.At <= f.desk.kept.Stars[id].At })
+	maps.DeleteFunc(theirs.Stars, func(id string, s preferences.Star) bool { return s.At <= f.desk.kept.Stars[id].At })
 	theirs.Stars = f.withoutGone(c, theirs.Stars)
-	if next := f.desk.kept.merged(theirs); next.version() != f.desk.version {
+	if next := f.desk.kept.Merged(theirs); next.Version() != f.desk.version {
 		return f.replaceDesk(c, next)
 	}
 	return nil
 }
 
 // ForgetDesk drops the desk of a deleted chat from memory, so that nothing stores it again.
-func (f *Feed) ForgetDesk() { f.desk.use(kept{}) }
+func (f *Feed) ForgetDesk() { f.desk.use(preferences.Preferences{}) }

@@ -36,7 +36,7 @@ func (m Messages) view(c *chat.Chat, entry journal.Entry) demes.MessageView {
 
 // complete adds to a message whom it mentions, its star, who has it and its files, and how many replies it has.
 func (m Messages) complete(c *chat.Chat, v demes.MessageView) demes.MessageView {
-	v.Starred = m.desk.kept.isStarred(v.ID) && !isGone(c, v)
+	v.Starred = m.desk.kept.IsStarred(v.ID) && !isGone(c, v)
 	if richtext.MayMention(v.Text) {
 		v.Tree = richtext.Parse(v.Text, mentionable(c)...)
 	}

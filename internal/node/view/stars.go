@@ -9,6 +9,7 @@ import (
 	"github.com/demes-chat/demes/internal/chat"
 	"github.com/demes-chat/demes/internal/chat/contents"
 	"github.com/demes-chat/demes/internal/chat/session"
+	"github.com/demes-chat/demes/internal/feature/preferences"
 	"github.com/demes-chat/demes/internal/journal"
 	"github.com/demes-chat/demes/internal/text/tokenize"
 )
@@ -22,15 +23,15 @@ func (f *Feed) Star(c *chat.Chat, id demes.EventID, on bool) error {
 	}
 	v, err := f.messages.Named(c, id)
 	switch {
-	case err != nil || f.desk.kept.isStarred(v.ID) == on:
+	case err != nil || f.desk.kept.IsStarred(v.ID) == on:
 		return err
 	case on && isGone(c, v):
 		return demes.Problem(demes.CodeUnknownMessage, "This message is gone", "A message that was deleted or has disappeared cannot be starred.")
-	case on && f.desk.kept.countStars() >= MaxStars:
-		return demes.Problem(demes.CodeTooMany, "This chat has too many starred messages", fmt.Sprintf("It can have %d. Remove a star first.", MaxStars))
+	case on && f.desk.kept.CountStars() >= preferences.MaxStars:
+		return demes.Problem(demes.CodeTooMany, "This chat has too many starred messages", fmt.Sprintf("It can have %d. Remove a star first.", preferences.MaxStars))
 	}
-	next := star{At: f.desk.now().after(f.desk.kept.Stars[v.ID].At), Off: !on}
-	return f.replaceDesk(c, f.desk.kept.withStars(map[string]star{v.ID: next}))
+	next := preferences.Star{At: f.desk.now().After(f.desk.kept.Stars[v.ID].At), Off: !on}
+	return f.replaceDesk(c, f.desk.kept.WithStars(map[string]preferences.Star{v.ID: next}))
 }
 
 // Starred returns the starred messages that this device has, in no order.
@@ -72,9 +73,9 @@ func isGone(c *chat.Chat, v demes.MessageView) bool {
 }
 
 // withoutGone returns stars without those of messages that are gone. A message that is unknown may still come.
-func (f *Feed) withoutGone(c *chat.Chat, stars map[string]star) map[string]star {
+func (f *Feed) withoutGone(c *chat.Chat, stars map[string]preferences.Star) map[string]preferences.Star {
 	stars = maps.Clone(stars)
-	maps.DeleteFunc(stars, func(id string, _ star) bool {
+	maps.DeleteFunc(stars, func(id string, _ preferences.Star) bool {
 		v, known := f.find(c, eventOf(id))
 		return known && isGone(c, v)
 	})

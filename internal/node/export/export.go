@@ -1,39 +1,63 @@
-package node
+// Package export writes a part of a chat as a transcript that proves itself, has the members sign it, and signs
+// for them.
+package export
 
 import (
 	"cmp"
 	"context"
+	"crypto/ed25519"
 	"fmt"
+	"log/slog"
 	"maps"
 	"slices"
+	"sync"
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat"
 	"github.com/demes-chat/demes/internal/feature/memberlog"
 	"github.com/demes-chat/demes/internal/feature/transcript"
 	"github.com/demes-chat/demes/internal/journal"
+	"github.com/demes-chat/demes/internal/node/view"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
+// Config is what exports need of a node.
+type Config struct {
+	Chats view.Chats
+	Store journal.Store
+	Key   ed25519.PrivateKey // of this device
+	// Signers returns the other members of a chat who are connected.
+	Signers func(demes.ChatID) []demes.DeviceID
+	// Ask asks one of them for a signature.
+	Ask func(context.Context, demes.ChatID, demes.DeviceID, *wire.ConfirmAsk) (*wire.Confirmation, error)
+	Now func() demes.Now
+	Log *slog.Logger
+}
+
+// Exports makes and signs the transcripts of a node's chats.
+type Exports struct {
+	cfg        Config
+	confirming sync.Mutex // guards the memory that a part of a log needs: see Confirm
+}
+
+// New returns the exports of a node.
+func New(cfg Config) *Exports { return &Exports{cfg: cfg} }
+
 // Minutes returns a part of a chat with its proof.
-func (cs calls) Minutes(ctx context.Context, id demes.ChatID, part transcript.Part) (*transcript.Minutes, error) {
-	r, err := cs.find(id)
-	if err != nil {
-		return nil, err
-	}
+func (ex *Exports) Minutes(ctx context.Context, id demes.ChatID, part transcript.Part) (*transcript.Minutes, error) {
 	var first uint64
 	var base demes.Head
-	header, err := ask(ctx, r, nil, func(c *chat.Chat) (transcript.Header, error) {
+	header, err := view.Ask(ctx, ex.cfg.Chats, id, func(c *chat.Chat, f *view.Feed) (transcript.Header, error) {
 		first, base = max(c.Facts().Log().First(), 1), c.Facts().Log().Base()
-		return transcript.Header{Chat: id.String(), Title: r.feed.Build(c).Title, People: peopleIn(c)}, nil
+		return transcript.Header{Chat: id.String(), Title: f.Build(c).Title, People: peopleIn(c)}, nil
 	})
 	if err != nil {
 		return nil, err
 	}
-	if first, err = cs.startOf(id, first, part); err != nil {
+	if first, err = ex.startOf(id, first, part); err != nil {
 		return nil, err
 	}
-	entries, err := cs.entriesOf(ctx, id, first, part)
+	entries, err := ex.entriesOf(ctx, id, first, part)
 	if err != nil {
 		return nil, err
 	}
@@ -51,7 +75,7 @@ func (cs calls) Minutes(ctx context.Context, id demes.ChatID, part transcript.Pa
 		}
 	}
 	var changes map[uint64][]demes.ChangeView
-	shown, err := ask(ctx, r, nil, func(c *chat.Chat) (_ exported, err error) {
+	shown, err := view.Ask(ctx, ex.cfg.Chats, id, func(c *chat.Chat, _ *view.Feed) (_ exported, err error) {
 		changes = maps.Collect(c.Changes().Between(header.After.Index, header.After.Index+uint64(len(entries))))
 		header.Unsettled, err = leftOut(c, header.Position, part)
 		return chooseContents(c, entries, part.Hide), err
@@ -60,7 +84,7 @@ func (cs calls) Minutes(ctx context.Context, id demes.ChatID, part transcript.Pa
 		return nil, err
 	}
 	header.Unsettled.Changes = max(header.Unsettled.Changes, shown.unsettled)
-	later, err := shown.readOn(cs.store, id, &header, entries)
+	later, err := shown.readOn(ex.cfg.Store, id, &header, entries)
 	if err != nil {
 		return nil, err
 	}
@@ -70,7 +94,7 @@ func (cs calls) Minutes(ctx context.Context, id demes.ChatID, part transcript.Pa
 		return nil, demes.Problem(demes.CodeInternal, "The messages do not prove themselves: "+err.Error(), "Choose messages from after the chat was continued.")
 	}
 	if part.Signed {
-		return m, cs.sign(ctx, r, m)
+		return m, ex.sign(ctx, id, m)
 	}
 	return m, nil
 }
@@ -108,22 +132,22 @@ func peopleIn(c *chat.Chat) (out []transcript.Person) {
 
 // startOf returns the index at which the export of a part begins: the entry before its first message. A device
 // that came back has a log with a gap. Unless the user names messages, it is the part from first on.
-func (cs calls) startOf(id demes.ChatID, first uint64, part transcript.Part) (uint64, error) {
+func (ex *Exports) startOf(id demes.ChatID, first uint64, part transcript.Part) (uint64, error) {
 	if part.From == 0 && part.To == 0 {
 		return first, nil
 	}
 	if part.From <= 1 {
-		oldest, err := cs.store.From(id, 1, 1)
+		oldest, err := ex.cfg.Store.From(id, 1, 1)
 		if err != nil || len(oldest) == 0 {
 			return first, err
 		}
 		return oldest[0].Index, nil
 	}
-	found, err := cs.store.Messages(id, part.From-1, 0, 1)
+	found, err := ex.cfg.Store.Messages(id, part.From-1, 0, 1)
 	if err != nil || len(found) == 0 {
 		return 0, cmp.Or(err, noSuchMessages())
 	}
-	before, err := cs.store.From(id, found[0].Index-1, 1)
+	before, err := ex.cfg.Store.From(id, found[0].Index-1, 1)
 	if err != nil || len(before) == 0 {
 		return first, err
 	}
@@ -135,8 +159,8 @@ func noSuchMessages() error {
 }
 
 // checkEnd returns an error for the user if a part goes on behind a gap in the log.
-func (cs calls) checkEnd(ctx context.Context, id demes.ChatID, read []journal.Entry, part transcript.Part) ([]journal.Entry, error) {
-	next, err := cs.store.From(id, read[len(read)-1].Index+1, 1)
+func (ex *Exports) checkEnd(ctx context.Context, id demes.ChatID, read []journal.Entry, part transcript.Part) ([]journal.Entry, error) {
+	next, err := ex.cfg.Store.From(id, read[len(read)-1].Index+1, 1)
 	if err != nil || len(next) == 0 || next[0].Index == read[len(read)-1].Index+1 { // no gap: that entry settled after the log was read
 		return read, err
 	}
@@ -145,9 +169,9 @@ func (cs calls) checkEnd(ctx context.Context, id demes.ChatID, read []journal.En
 		last = max(last, entry.Position)
 	}
 	if last == 0 {
-		return cs.entriesOf(ctx, id, next[0].Index, part)
+		return ex.entriesOf(ctx, id, next[0].Index, part)
 	}
-	later, err := cs.store.Messages(id, last, 0, 1)
+	later, err := ex.cfg.Store.Messages(id, last, 0, 1)
 	if err != nil || len(later) == 0 || part.To != 0 && later[0].Position > part.To {
 		return read, err
 	}
@@ -156,9 +180,9 @@ func (cs calls) checkEnd(ctx context.Context, id demes.ChatID, read []journal.En
 }
 
 // entriesOf reads the log from an index to the last message of a part.
-func (cs calls) entriesOf(ctx context.Context, id demes.ChatID, first uint64, part transcript.Part) (out []journal.Entry, err error) {
+func (ex *Exports) entriesOf(ctx context.Context, id demes.ChatID, first uint64, part transcript.Part) (out []journal.Entry, err error) {
 	for from := first; ctx.Err() == nil; from = out[len(out)-1].Index + 1 {
-		more, err := cs.store.Settled(id, from, wire.MaxBatch)
+		more, err := ex.cfg.Store.Settled(id, from, wire.MaxBatch)
 		if err != nil {
 			return nil, err
 		}
@@ -169,7 +193,7 @@ func (cs calls) entriesOf(ctx context.Context, id demes.ChatID, first uint64, pa
 			return append(out, more[:last+1]...), nil
 		}
 		if out = append(out, more...); len(more) == 0 && len(out) > 0 {
-			return cs.checkEnd(ctx, id, out, part)
+			return ex.checkEnd(ctx, id, out, part)
 		}
 		if len(out) == 0 {
 			return nil, noSuchMessages()

@@ -1,4 +1,6 @@
-package view
+// Package preferences has what a user keeps about a chat, for themselves and on all their devices: the draft,
+// stars, when to be notified, and the place in the list. The API and the protocol call it the desk.
+package preferences
 
 import (
 	"cmp"
@@ -22,10 +24,10 @@ const (
 	maxStamp = 1 << 62
 )
 
-// kept is what the user keeps about a chat: a draft, when to be notified, its place in the list, and
+// Preferences are what the user keeps about a chat: a draft, when to be notified, its place in the list, and
 // stars. The user's devices tell each other theirs, and merging them in any order gives the same
 // result (docs/protocol.md#desks). Nobody changes the map of one that is in use.
-type kept struct {
+type Preferences struct {
 	Draft        string            `json:"draft,omitempty"`
 	Notify       demes.NotifyLevel `json:"notify,omitempty"`
 	MutedUntil   time.Time         `json:"muted_until,omitzero"`
@@ -33,48 +35,50 @@ type kept struct {
 	Archived     bool              `json:"archived,omitempty"` // never together with Pinned
 	MarkedUnread bool              `json:"marked_unread,omitempty"`
 	At           stamps            `json:"at,omitzero"`
-	Stars        map[string]star   `json:"stars,omitempty"` // by message
+	Stars        map[string]Star   `json:"stars,omitempty"` // by message
 }
 
 // stamps say when each part was changed last.
 type stamps struct {
-	Draft  stamp `json:"draft,omitempty"`
-	Notify stamp `json:"notify,omitempty"`
-	Muted  stamp `json:"muted,omitempty"`
-	Place  stamp `json:"place,omitempty"` // pinned and archived
-	Unread stamp `json:"unread,omitempty"`
+	Draft  Stamp `json:"draft,omitempty"`
+	Notify Stamp `json:"notify,omitempty"`
+	Muted  Stamp `json:"muted,omitempty"`
+	Place  Stamp `json:"place,omitempty"` // pinned and archived
+	Unread Stamp `json:"unread,omitempty"`
 }
 
-// star is the user's last word about a message.
-type star struct {
-	At  stamp `json:"at"`
+// Star is the user's last word about a message.
+type Star struct {
+	At  Stamp `json:"at"`
 	Off bool  `json:"off,omitempty"`
 }
 
-// stamp orders changes: Unix ms, followed by 16 bits of the device that made the change. 0: there was none.
-type stamp uint64
+// Stamp orders changes: Unix ms, followed by 16 bits of the device that made the change. 0: there was none.
+type Stamp uint64
 
-func stampOf(device demes.DeviceID, wall int64) stamp {
-	return stamp(max(wall, 0))<<16 | stamp(binary.BigEndian.Uint16(device[:]))
+// StampOf returns the stamp of a change by a device, at a time in Unix ms.
+func StampOf(device demes.DeviceID, wall int64) Stamp {
+	return Stamp(max(wall, 0))<<16 | Stamp(binary.BigEndian.Uint16(device[:]))
 }
 
-func (s stamp) ms() int64 { return int64(s >> 16) }
+// Ms returns the time, in Unix ms.
+func (s Stamp) Ms() int64 { return int64(s >> 16) }
 
-// after returns s, moved behind the stamp that it replaces, whatever the clocks of other devices say.
-func (s stamp) after(old stamp) stamp { return max(s, (old>>16+1)<<16|s&0xffff) }
+// After returns s, moved behind the stamp that it replaces, whatever the clocks of other devices say.
+func (s Stamp) After(old Stamp) Stamp { return max(s, (old>>16+1)<<16|s&0xffff) }
 
 // put replaces a value if there is another one, and stamps it.
-func put[T comparable](value, next *T, at *stamp, now stamp) {
+func put[T comparable](value, next *T, at *Stamp, now Stamp) {
 	if next != nil && *next != *value {
-		*value, *at = *next, now.after(*at)
+		*value, *at = *next, now.After(*at)
 	}
 }
 
 // place is where a chat is in the list.
 type place struct{ pinned, archived bool }
 
-// with returns what is kept after a change.
-func (d kept) with(change demes.DeskChange, now stamp) kept {
+// With returns what is kept after a change.
+func (d Preferences) With(change demes.DeskChange, now Stamp) Preferences {
 	put(&d.Draft, change.Draft, &d.At.Draft, now)
 	put(&d.Notify, change.Notify, &d.At.Notify, now)
 	put(&d.MarkedUnread, change.MarkedUnread, &d.At.Unread, now)
@@ -93,20 +97,20 @@ func (d kept) with(change demes.DeskChange, now stamp) kept {
 	return d
 }
 
-// stamped gives what an earlier release has stored a stamp, so that it reaches the other devices.
-func (d kept) stamped(earliest stamp) kept {
-	for at, set := range map[*stamp]bool{
+// Stamped gives what an earlier release has stored a stamp, so that it reaches the other devices.
+func (d Preferences) Stamped(earliest Stamp) Preferences {
+	for at, set := range map[*Stamp]bool{
 		&d.At.Draft: d.Draft != "", &d.At.Notify: d.Notify != "", &d.At.Muted: !d.MutedUntil.IsZero(), &d.At.Place: d.Pinned || d.Archived,
 	} {
 		if set && *at == 0 {
-			*at = earliest.after(0)
+			*at = earliest.After(0)
 		}
 	}
 	return d
 }
 
-// merged returns, of each part, the later of two devices.
-func (d kept) merged(other kept) kept {
+// Merged returns, of each part, the later of two devices.
+func (d Preferences) Merged(other Preferences) Preferences {
 	if other.At.Draft > d.At.Draft {
 		d.Draft, d.At.Draft = other.Draft, other.At.Draft
 	}
@@ -122,13 +126,13 @@ func (d kept) merged(other kept) kept {
 	if other.At.Unread > d.At.Unread {
 		d.MarkedUnread, d.At.Unread = other.MarkedUnread, other.At.Unread
 	}
-	return d.withStars(other.Stars)
+	return d.WithStars(other.Stars)
 }
 
-// withStars adds the stars that are later than those here. Beyond MaxStars, it forgets first those
+// WithStars adds the stars that are later than those here. Beyond MaxStars, it forgets first those
 // that were taken off, and the oldest of these.
-func (d kept) withStars(more map[string]star) kept {
-	all := make(map[string]star, len(d.Stars)+len(more))
+func (d Preferences) WithStars(more map[string]Star) Preferences {
+	all := make(map[string]Star, len(d.Stars)+len(more))
 	maps.Copy(all, d.Stars)
 	for id, s := range more {
 		if s.At > all[id].At {
@@ -136,7 +140,7 @@ func (d kept) withStars(more map[string]star) kept {
 		}
 	}
 	if extra := len(all) - MaxStars; extra > 0 {
-		weight := func(s star) stamp {
+		weight := func(s Star) Stamp {
 			if s.Off {
 				return s.At
 			}
@@ -151,12 +155,14 @@ func (d kept) withStars(more map[string]star) kept {
 	return d
 }
 
-func (d kept) isStarred(id string) bool {
+// IsStarred reports whether a message has a star.
+func (d Preferences) IsStarred(id string) bool {
 	s, known := d.Stars[id]
 	return known && !s.Off
 }
 
-func (d kept) countStars() (n int) {
+// CountStars returns how many messages have one.
+func (d Preferences) CountStars() (n int) {
 	for _, s := range d.Stars {
 		if !s.Off {
 			n++
@@ -165,7 +171,7 @@ func (d kept) countStars() (n int) {
 	return n
 }
 
-// Version identifies a desk by its stamps alone, so it says nothing of what is kept. It is never zero.
+// Version identifies preferences by their stamps alone, so it says nothing of what is kept. It is never zero.
 type Version struct {
 	Draft uint64
 	Rest  demes.Hash
@@ -176,8 +182,9 @@ func (v Version) Hash() demes.Hash {
 	return demes.Sum(binary.BigEndian.AppendUint64(v.Rest[:], v.Draft))
 }
 
-func (d kept) version() Version {
-	all := []stamp{d.At.Notify, d.At.Muted, d.At.Place, d.At.Unread}
+// Version returns what identifies these preferences.
+func (d Preferences) Version() Version {
+	all := []Stamp{d.At.Notify, d.At.Muted, d.At.Place, d.At.Unread}
 	for _, id := range slices.Sorted(maps.Keys(d.Stars)) {
 		all = append(all, d.Stars[id].At)
 	}
@@ -188,8 +195,8 @@ func (d kept) version() Version {
 	return Version{Draft: uint64(d.At.Draft), Rest: demes.Sum(raw)}
 }
 
-// readKept reads what another device keeps.
-func readKept(raw []byte) (d kept, err error) {
+// Read reads what another device keeps.
+func Read(raw []byte) (d Preferences, err error) {
 	if err := json.Unmarshal(raw, &d); err != nil {
 		return d, err
 	}

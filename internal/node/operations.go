@@ -13,11 +13,11 @@ import (
 // typingEvery is the least time between two frames that say that the user is typing.
 const typingEvery = 2 * time.Second
 
-// calls are the user's calls into chats.
-type calls struct{ *chats }
+// operations are what the user does in chats.
+type operations struct{ *chats }
 
 // act changes a chat for the user, and returns when the change is stored.
-func (cs calls) act(ctx context.Context, id demes.ChatID, do func(*chat.Chat, demes.Now) error) error {
+func (cs operations) act(ctx context.Context, id demes.ChatID, do func(*chat.Chat, demes.Now) error) error {
 	r, err := cs.find(id)
 	if err != nil {
 		return err
@@ -26,7 +26,7 @@ func (cs calls) act(ctx context.Context, id demes.ChatID, do func(*chat.Chat, de
 }
 
 // actIn is act for changes that only a member can make.
-func (cs calls) actIn(ctx context.Context, id demes.ChatID, do func(*chat.Chat, demes.Now) error) error {
+func (cs operations) actIn(ctx context.Context, id demes.ChatID, do func(*chat.Chat, demes.Now) error) error {
 	return cs.act(ctx, id, func(c *chat.Chat, now demes.Now) error {
 		if why := c.Facts().Trouble(); why != nil && why.Code == demes.CodeRestored {
 			return demes.Problem(why.Code, why.Title, why.Detail)
@@ -39,7 +39,7 @@ func (cs calls) actIn(ctx context.Context, id demes.ChatID, do func(*chat.Chat, 
 }
 
 // Chats returns the views of all chats, oldest first.
-func (cs calls) Chats(ctx context.Context) ([]demes.ChatView, error) {
+func (cs operations) Chats(ctx context.Context) ([]demes.ChatView, error) {
 	out := []demes.ChatView{}
 	for _, r := range cs.runners() {
 		v, err := r.current(ctx)
@@ -52,7 +52,7 @@ func (cs calls) Chats(ctx context.Context) ([]demes.ChatView, error) {
 }
 
 // Chat returns the view of one chat.
-func (cs calls) Chat(ctx context.Context, id demes.ChatID) (demes.ChatView, error) {
+func (cs operations) Chat(ctx context.Context, id demes.ChatID) (demes.ChatView, error) {
 	r, err := cs.find(id)
 	if err != nil {
 		return demes.ChatView{}, err
@@ -61,7 +61,7 @@ func (cs calls) Chat(ctx context.Context, id demes.ChatID) (demes.ChatView, erro
 }
 
 // FoundChat creates a chat in its lobby, with this device as founder and host.
-func (cs calls) FoundChat(ctx context.Context, title string) (demes.ChatView, error) {
+func (cs operations) FoundChat(ctx context.Context, title string) (demes.ChatView, error) {
 	return cs.found(ctx, title, randomNonce())
 }
 
@@ -70,7 +70,7 @@ func randomNonce() (nonce [16]byte) {
 	return nonce
 }
 
-func (cs calls) found(ctx context.Context, title string, nonce [16]byte) (demes.ChatView, error) {
+func (cs operations) found(ctx context.Context, title string, nonce [16]byte) (demes.ChatView, error) {
 	if err := cs.room(); err != nil {
 		return demes.ChatView{}, err
 	}
@@ -90,7 +90,7 @@ func (cs calls) found(ctx context.Context, title string, nonce [16]byte) (demes.
 
 // FoundLive creates a chat without a lobby: its founder can write at once, and others can
 // join at any time.
-func (cs calls) FoundLive(ctx context.Context, title string) (demes.ChatView, error) {
+func (cs operations) FoundLive(ctx context.Context, title string) (demes.ChatView, error) {
 	v, err := cs.FoundChat(ctx, title)
 	if err != nil {
 		return v, err
@@ -99,7 +99,7 @@ func (cs calls) FoundLive(ctx context.Context, title string) (demes.ChatView, er
 }
 
 // startAlone starts a chat that was just created, and waits until it is live.
-func (cs calls) startAlone(ctx context.Context, v demes.ChatView) (demes.ChatView, error) {
+func (cs operations) startAlone(ctx context.Context, v demes.ChatView) (demes.ChatView, error) {
 	id, err := demes.ParseChatID(v.ID)
 	if err == nil {
 		err = cs.StartChat(ctx, id)
@@ -122,23 +122,23 @@ func (cs calls) startAlone(ctx context.Context, v demes.ChatView) (demes.ChatVie
 }
 
 // StartChat ends the lobby: from then on members can write.
-func (cs calls) StartChat(ctx context.Context, id demes.ChatID) error {
+func (cs operations) StartChat(ctx context.Context, id demes.ChatID) error {
 	return cs.actIn(ctx, id, func(c *chat.Chat, now demes.Now) error { return c.At(now).Hosting().Start() })
 }
 
 // DecideKnock lets somebody in who knocks, or turns them away.
-func (cs calls) DecideKnock(ctx context.Context, id demes.ChatID, device demes.DeviceID, admit bool) error {
+func (cs operations) DecideKnock(ctx context.Context, id demes.ChatID, device demes.DeviceID, admit bool) error {
 	return cs.actIn(ctx, id, func(c *chat.Chat, now demes.Now) error { return c.Decide(now, device, admit) })
 }
 
 // Handover makes a member the host; without one, the next in the succession.
-func (cs calls) Handover(ctx context.Context, id demes.ChatID, to *demes.DeviceID) error {
+func (cs operations) Handover(ctx context.Context, id demes.ChatID, to *demes.DeviceID) error {
 	return cs.actIn(ctx, id, func(c *chat.Chat, now demes.Now) error { return c.At(now).Hosting().Handover(to) })
 }
 
 // ContinueChat lets the chat go on without devices that are lost for good. Without a list,
 // these are all council members that are missing.
-func (cs calls) ContinueChat(ctx context.Context, id demes.ChatID, without []demes.DeviceID) error {
+func (cs operations) ContinueChat(ctx context.Context, id demes.ChatID, without []demes.DeviceID) error {
 	return cs.actIn(ctx, id, func(c *chat.Chat, now demes.Now) error {
 		if name := missedBy(c.View(), without); name != "" {
 			return demes.Problem(demes.CodeBadInput, "The chat waits for "+name+" too",
@@ -149,7 +149,7 @@ func (cs calls) ContinueChat(ctx context.Context, id demes.ChatID, without []dem
 }
 
 // JoinThem takes this device to the members who go on in another copy of a chat. Its user trusts them.
-func (cs calls) JoinThem(ctx context.Context, id demes.ChatID) error {
+func (cs operations) JoinThem(ctx context.Context, id demes.ChatID) error {
 	return cs.actIn(ctx, id, func(c *chat.Chat, now demes.Now) error { return c.At(now).Recovery().JoinThem() })
 }
 
@@ -175,7 +175,7 @@ func missedBy(v demes.ChatView, without []demes.DeviceID) string {
 }
 
 // RemoveMember removes all devices of a device's account from the chat.
-func (cs calls) RemoveMember(ctx context.Context, id demes.ChatID, device demes.DeviceID) error {
+func (cs operations) RemoveMember(ctx context.Context, id demes.ChatID, device demes.DeviceID) error {
 	return cs.actIn(ctx, id, func(c *chat.Chat, now demes.Now) error { return c.Remove(now, device) })
 }
 
@@ -194,12 +194,12 @@ func (n *Node) LeaveChat(ctx context.Context, id demes.ChatID) error {
 }
 
 // MarkRead stores up to which position the user has read the chat.
-func (cs calls) MarkRead(ctx context.Context, id demes.ChatID, position uint64) error {
+func (cs operations) MarkRead(ctx context.Context, id demes.ChatID, position uint64) error {
 	return cs.MarkReadThrough(ctx, id, position, nil)
 }
 
 // MarkReadThrough is MarkRead that also covers all messages up to one that need not have a position; nil: none.
-func (cs calls) MarkReadThrough(ctx context.Context, id demes.ChatID, position uint64, message *demes.EventID) error {
+func (cs operations) MarkReadThrough(ctx context.Context, id demes.ChatID, position uint64, message *demes.EventID) error {
 	r, err := cs.find(id)
 	if err != nil {
 		return err
@@ -233,7 +233,7 @@ func (cs calls) MarkReadThrough(ctx context.Context, id demes.ChatID, position u
 }
 
 // SetDesk changes the desk of a chat.
-func (cs calls) SetDesk(ctx context.Context, id demes.ChatID, change demes.DeskChange) (demes.DeskView, error) {
+func (cs operations) SetDesk(ctx context.Context, id demes.ChatID, change demes.DeskChange) (demes.DeskView, error) {
 	r, err := cs.find(id)
 	if err != nil {
 		return demes.DeskView{}, err
@@ -243,7 +243,7 @@ func (cs calls) SetDesk(ctx context.Context, id demes.ChatID, change demes.DeskC
 
 // Typing tells the connected members that the user is typing. It is not stored, and may be
 // lost.
-func (cs calls) Typing(ctx context.Context, id demes.ChatID) error {
+func (cs operations) Typing(ctx context.Context, id demes.ChatID) error {
 	r, err := cs.find(id)
 	if err != nil {
 		return err
@@ -267,12 +267,12 @@ func (cs calls) Typing(ctx context.Context, id demes.ChatID) error {
 }
 
 // Retitle changes a chat's title.
-func (cs calls) Retitle(ctx context.Context, id demes.ChatID, title string) error {
+func (cs operations) Retitle(ctx context.Context, id demes.ChatID, title string) error {
 	return cs.actIn(ctx, id, func(c *chat.Chat, now demes.Now) error { return c.At(now).Metadata().Retitle(title) })
 }
 
 // SetSettings changes those settings of a chat that change names.
-func (cs calls) SetSettings(ctx context.Context, id demes.ChatID, change demes.SettingsChange) error {
+func (cs operations) SetSettings(ctx context.Context, id demes.ChatID, change demes.SettingsChange) error {
 	return cs.actIn(ctx, id, func(c *chat.Chat, now demes.Now) error {
 		if change.AdminsPost != nil {
 			err := c.At(now).Metadata().SetAdminsPost(*change.AdminsPost)
@@ -295,6 +295,6 @@ func (cs calls) SetSettings(ctx context.Context, id demes.ChatID, change demes.S
 }
 
 // SetRole changes what the devices of an account may do in a chat.
-func (cs calls) SetRole(ctx context.Context, id demes.ChatID, account demes.AccountID, role demes.Role) error {
+func (cs operations) SetRole(ctx context.Context, id demes.ChatID, account demes.AccountID, role demes.Role) error {
 	return cs.actIn(ctx, id, func(c *chat.Chat, now demes.Now) error { return c.At(now).Outbox().SetRole(account, role) })
 }

@@ -1,12 +1,15 @@
-package node
+package miniapps
 
 import (
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat"
+	"github.com/demes-chat/demes/internal/journal"
+	"github.com/demes-chat/demes/internal/node/view"
 )
 
 // What a mini app can store on a device, in bytes. Each is written as a whole when it changes.
@@ -28,8 +31,8 @@ func appDatabases(chat demes.ChatID, message demes.EventID) string {
 }
 
 // AppStorage returns what a mini app has stored on this device.
-func (cs calls) AppStorage(_ context.Context, id demes.ChatID, target demes.EventID) (items map[string]string, err error) {
-	raw, err := cs.store.Value(appStorage(id, target))
+func (ma *MiniApps) AppStorage(_ context.Context, id demes.ChatID, target demes.EventID) (items map[string]string, err error) {
+	raw, err := ma.cfg.Store.Value(appStorage(id, target))
 	if err == nil && len(raw) > 0 {
 		err = json.Unmarshal(raw, &items)
 	}
@@ -37,7 +40,7 @@ func (cs calls) AppStorage(_ context.Context, id demes.ChatID, target demes.Even
 }
 
 // StoreForApp replaces what a mini app has stored on this device. It is deleted with the message.
-func (cs calls) StoreForApp(ctx context.Context, id demes.ChatID, target demes.EventID, items map[string]string) (err error) {
+func (ma *MiniApps) StoreForApp(ctx context.Context, id demes.ChatID, target demes.EventID, items map[string]string) (err error) {
 	size := 0
 	for name, text := range items {
 		size += len(name) + len(text)
@@ -51,21 +54,21 @@ func (cs calls) StoreForApp(ctx context.Context, id demes.ChatID, target demes.E
 			return err
 		}
 	}
-	return cs.keepForApp(ctx, id, target, appStorage(id, target), raw)
+	return ma.keepForApp(ctx, id, target, appStorage(id, target), raw)
 }
 
 // AppDatabases returns what a mini app has in IndexedDB on this device. Only the page reads it.
-func (cs calls) AppDatabases(_ context.Context, id demes.ChatID, target demes.EventID) (string, error) {
-	raw, err := cs.store.Value(appDatabases(id, target))
+func (ma *MiniApps) AppDatabases(_ context.Context, id demes.ChatID, target demes.EventID) (string, error) {
+	raw, err := ma.cfg.Store.Value(appDatabases(id, target))
 	return string(raw), err
 }
 
 // KeepAppDatabases replaces what a mini app has in IndexedDB on this device. It is deleted with the message.
-func (cs calls) KeepAppDatabases(ctx context.Context, id demes.ChatID, target demes.EventID, snapshot string) error {
+func (ma *MiniApps) KeepAppDatabases(ctx context.Context, id demes.ChatID, target demes.EventID, snapshot string) error {
 	if len(snapshot) > MaxAppDatabases {
 		return storesTooMuch(MaxAppDatabases)
 	}
-	return cs.keepForApp(ctx, id, target, appDatabases(id, target), []byte(snapshot))
+	return ma.keepForApp(ctx, id, target, appDatabases(id, target), []byte(snapshot))
 }
 
 func storesTooMuch(most int) error {
@@ -73,33 +76,27 @@ func storesTooMuch(most int) error {
 }
 
 // keepForApp sets a value in the chat's goroutine, so that it cannot outlast the message.
-func (cs calls) keepForApp(ctx context.Context, id demes.ChatID, target demes.EventID, name string, raw []byte) error {
-	r, err := cs.find(id)
-	if err != nil {
-		return err
-	}
-	_, err = ask(ctx, r, nil, func(c *chat.Chat) (struct{}, error) {
-		v, err := r.messages.Get(c, target)
+func (ma *MiniApps) keepForApp(ctx context.Context, id demes.ChatID, target demes.EventID, name string, raw []byte) error {
+	_, err := view.Ask(ctx, ma.cfg.Chats, id, func(c *chat.Chat, f *view.Feed) (struct{}, error) {
+		v, err := f.Messages().Get(c, target)
 		switch {
 		case err != nil || v.Deleted: // the app was still running
 		case v.App == nil:
 			err = errNoApp
 		default:
-			err = cs.store.SetValue(name, raw)
+			err = ma.cfg.Store.SetValue(name, raw)
 		}
 		return struct{}{}, err
 	})
 	return err
 }
 
-// forgetApp deletes what a mini app has stored: its message is being deleted.
-func (s *services) forgetApp(id demes.ChatID, message demes.EventID) {
+// Forget deletes what a mini app has stored: its message is being deleted.
+func Forget(store journal.Store, id demes.ChatID, message demes.EventID) (err error) {
 	for _, name := range []string{appStorage(id, message), appDatabases(id, message)} {
-		if raw, err := s.store.Value(name); err == nil && len(raw) == 0 {
-			continue
-		}
-		if err := s.store.SetValue(name, nil); err != nil {
-			s.log.Warn("what a deleted app has stored is still there", "chat", id.Short(), "err", err)
+		if raw, unread := store.Value(name); unread != nil || len(raw) > 0 {
+			err = errors.Join(err, store.SetValue(name, nil))
 		}
 	}
+	return err
 }

@@ -1,4 +1,4 @@
-package node
+package miniapps
 
 import (
 	"context"
@@ -8,6 +8,7 @@ import (
 	"github.com/demes-chat/demes/internal/chat"
 	"github.com/demes-chat/demes/internal/chat/gate"
 	"github.com/demes-chat/demes/internal/node/realtime"
+	"github.com/demes-chat/demes/internal/node/view"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
@@ -16,23 +17,23 @@ import (
 
 // SendRealtime tells the copies of a mini app that run on other devices something. It is not
 // stored, and may be lost.
-func (cs calls) SendRealtime(ctx context.Context, id demes.ChatID, target demes.EventID, packets [][]byte) error {
+func (ma *MiniApps) SendRealtime(ctx context.Context, id demes.ChatID, target demes.EventID, packets [][]byte) error {
 	for _, data := range packets {
 		if len(data) > wire.MaxRealtime {
 			return demes.Problem(demes.CodeBadInput, "The app's data cannot be sent", fmt.Sprintf("A packet has at most %d bytes.", wire.MaxRealtime))
 		}
 	}
-	return cs.inApp(ctx, id, target, func(r *runner, c *chat.Chat) {
+	return ma.inApp(ctx, id, target, func(c *chat.Chat) {
 		for _, data := range packets {
-			if !cs.realtime.MaySend(len(data)) {
+			if !ma.cfg.Realtime.MaySend(len(data)) {
 				continue
 			}
 			frame := wire.Marshal(&wire.Frame{
 				Chat: id[:], Line: c.Facts().State().Head.Line, Kind: &wire.Frame_Realtime{Realtime: &wire.Realtime{App: wire.PutRef(target), Data: data}},
 			})
-			for d := range r.contacts.links.Connected() {
+			for _, d := range c.Peers().ConnectedMembers() {
 				if sharesRealtime(c, d) {
-					cs.transport.Send(d, frame)
+					ma.cfg.Send(d, frame)
 				}
 			}
 		}
@@ -40,40 +41,36 @@ func (cs calls) SendRealtime(ctx context.Context, id demes.ChatID, target demes.
 }
 
 // ListenRealtime returns what copies of a mini app on other devices say: see realtime.Channels.Listen.
-func (cs calls) ListenRealtime(ctx context.Context, id demes.ChatID, target demes.EventID, from uint64) (packets [][]byte, next uint64, err error) {
-	if err := cs.inApp(ctx, id, target, func(*runner, *chat.Chat) {}); err != nil {
+func (ma *MiniApps) ListenRealtime(ctx context.Context, id demes.ChatID, target demes.EventID, from uint64) (packets [][]byte, next uint64, err error) {
+	if err := ma.inApp(ctx, id, target, func(*chat.Chat) {}); err != nil {
 		return nil, 0, err
 	}
-	return cs.realtime.Listen(ctx, realtime.App{Chat: id, Message: target}, from)
+	return ma.cfg.Realtime.Listen(ctx, realtime.App{Chat: id, Message: target}, from)
 }
 
 // inApp does something in a chat's goroutine, if a message has a mini app.
-func (cs calls) inApp(ctx context.Context, id demes.ChatID, target demes.EventID, do func(*runner, *chat.Chat)) error {
-	r, err := cs.find(id)
-	if err != nil {
-		return err
-	}
-	_, err = ask(ctx, r, nil, func(c *chat.Chat) (struct{}, error) {
-		v, err := r.messages.Get(c, target)
+func (ma *MiniApps) inApp(ctx context.Context, id demes.ChatID, target demes.EventID, do func(*chat.Chat)) error {
+	_, err := view.Ask(ctx, ma.cfg.Chats, id, func(c *chat.Chat, f *view.Feed) (struct{}, error) {
+		v, err := f.Messages().Get(c, target)
 		if err == nil && v.App == nil {
 			err = errNoApp
 		}
 		if err == nil {
-			do(r, c)
+			do(c)
 		}
 		return struct{}{}, err
 	})
 	return err
 }
 
-// hearRealtime passes on what a copy of a mini app on another device says.
-func (r *runner) hearRealtime(from demes.DeviceID, said *wire.Realtime) {
-	if sharesRealtime(r.chat, from) && len(said.GetData()) <= wire.MaxRealtime {
-		r.realtime.Deliver(realtime.App{Chat: r.id, Message: wire.GetRef(said.GetApp())}, said.GetData())
-	}
-}
-
 // sharesRealtime reports whether apps here and on another device may hear each other. A keeper is no member.
 func sharesRealtime(c *chat.Chat, d demes.DeviceID) bool {
 	return c.Facts().Phase() == demes.PhaseLive && c.Contents().Standing(d).Allows(gate.Exchange)
+}
+
+// Hear passes on what a copy of a mini app on another device says.
+func Hear(channels *realtime.Channels, c *chat.Chat, from demes.DeviceID, said *wire.Realtime) {
+	if sharesRealtime(c, from) && len(said.GetData()) <= wire.MaxRealtime {
+		channels.Deliver(realtime.App{Chat: c.Facts().ChatID(), Message: wire.GetRef(said.GetApp())}, said.GetData())
+	}
 }

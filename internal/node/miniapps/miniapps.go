@@ -1,4 +1,6 @@
-package node
+// Package miniapps gives the page what a mini app needs while it runs: its files, the updates of its copies, a
+// place to store things, and its realtime channel.
+package miniapps
 
 import (
 	"bytes"
@@ -12,12 +14,33 @@ import (
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat"
 	"github.com/demes-chat/demes/internal/feature/miniapp"
+	"github.com/demes-chat/demes/internal/journal"
+	"github.com/demes-chat/demes/internal/node/realtime"
+	"github.com/demes-chat/demes/internal/node/view"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
-// checkApp reads a mini app that the user sends, and refuses one that no member could start. It
+// Config is what mini apps need of a node.
+type Config struct {
+	Chats    view.Chats
+	Store    journal.Store
+	Account  demes.AccountID // of the user
+	Realtime *realtime.Channels
+	OpenFile func(context.Context, demes.ChatID, demes.Hash) (demes.FileView, io.ReadSeekCloser, error)
+	// WithFiles returns the messages of a chat that have files.
+	WithFiles func(context.Context, demes.ChatID) ([]demes.EventID, error)
+	Send      func(to demes.DeviceID, frame []byte)
+}
+
+// MiniApps are those in the chats of a node.
+type MiniApps struct{ cfg Config }
+
+// New returns the mini apps of a node.
+func New(cfg Config) *MiniApps { return &MiniApps{cfg} }
+
+// Check reads a mini app that the user sends, and refuses one that no member could start. It
 // returns the app's name, and the archive again.
-func checkApp(file *demes.NewFile, body io.Reader) (string, io.Reader, error) {
+func Check(file *demes.NewFile, body io.Reader) (string, io.Reader, error) {
 	archive, err := io.ReadAll(io.LimitReader(body, miniapp.MaxArchive+1))
 	if err != nil {
 		return "", nil, &demes.Error{Code: demes.CodeBadInput, Title: "The file did not arrive completely", Detail: "Send it again.", Cause: err}
@@ -36,12 +59,8 @@ func checkApp(file *demes.NewFile, body io.Reader) (string, io.Reader, error) {
 var errNoApp = demes.Problem(demes.CodeUnknownMessage, "This message has no mini app", "See the apps of a chat with: demes app.")
 
 // OpenApp reads the mini app in a message. If it is not here yet, it is fetched from members.
-func (cs calls) OpenApp(ctx context.Context, id demes.ChatID, target demes.EventID) (*miniapp.App, error) {
-	r, err := cs.find(id)
-	if err != nil {
-		return nil, err
-	}
-	v, err := ask(ctx, r, nil, func(c *chat.Chat) (demes.MessageView, error) { return r.messages.Get(c, target) })
+func (ma *MiniApps) OpenApp(ctx context.Context, id demes.ChatID, target demes.EventID) (*miniapp.App, error) {
+	v, err := view.Ask(ctx, ma.cfg.Chats, id, func(c *chat.Chat, f *view.Feed) (demes.MessageView, error) { return f.Messages().Get(c, target) })
 	switch {
 	case err != nil:
 		return nil, err
@@ -52,7 +71,7 @@ func (cs calls) OpenApp(ctx context.Context, id demes.ChatID, target demes.Event
 	if err != nil {
 		return nil, err
 	}
-	_, content, err := cs.OpenFile(ctx, id, file)
+	_, content, err := ma.cfg.OpenFile(ctx, id, file)
 	if err != nil {
 		return nil, err
 	}
@@ -64,32 +83,24 @@ func (cs calls) OpenApp(ctx context.Context, id demes.ChatID, target demes.Event
 	return miniapp.Open(archive, v.Files[0].Name)
 }
 
-// AppStart is what a mini app needs to know when it starts.
-type AppStart struct {
+// Start is what a mini app needs to know when it starts.
+type Start struct {
 	Address   string // what the user is called in it
 	MaxUpdate int    // in bytes
 }
 
 // StartOfApp returns what the mini app in a message needs to know when it starts.
-func (cs calls) StartOfApp(ctx context.Context, id demes.ChatID, target demes.EventID) (AppStart, error) {
-	r, err := cs.find(id)
-	if err != nil {
-		return AppStart{}, err
-	}
-	return ask(ctx, r, nil, func(c *chat.Chat) (AppStart, error) {
+func (ma *MiniApps) StartOfApp(ctx context.Context, id demes.ChatID, target demes.EventID) (Start, error) {
+	return view.Ask(ctx, ma.cfg.Chats, id, func(c *chat.Chat, _ *view.Feed) (Start, error) {
 		apps := c.Features().Apps
-		return AppStart{apps.Address(target, cs.me.Account).String(), apps.MaxUpdate()}, c.Facts().Err()
+		return Start{apps.Address(target, ma.cfg.Account).String(), apps.MaxUpdate()}, c.Facts().Err()
 	})
 }
 
 // AppUpdates returns what the copies of a mini app have told each other after a serial.
-func (cs calls) AppUpdates(ctx context.Context, id demes.ChatID, target demes.EventID, after uint64) (demes.AppUpdatesView, error) {
-	r, err := cs.find(id)
-	if err != nil {
-		return demes.AppUpdatesView{}, err
-	}
-	return ask(ctx, r, nil, func(c *chat.Chat) (demes.AppUpdatesView, error) {
-		entry, known, err := r.store.Event(id, target)
+func (ma *MiniApps) AppUpdates(ctx context.Context, id demes.ChatID, target demes.EventID, after uint64) (demes.AppUpdatesView, error) {
+	return view.Ask(ctx, ma.cfg.Chats, id, func(c *chat.Chat, _ *view.Feed) (demes.AppUpdatesView, error) {
+		entry, known, err := ma.cfg.Store.Event(id, target)
 		if err != nil {
 			return demes.AppUpdatesView{}, err
 		}
@@ -106,7 +117,7 @@ func (cs calls) AppUpdates(ctx context.Context, id demes.ChatID, target demes.Ev
 }
 
 // UpdateApp tells all copies of the mini app in a message something.
-func (cs calls) UpdateApp(ctx context.Context, id demes.ChatID, target demes.EventID, update demes.AppUpdate) error {
+func (ma *MiniApps) UpdateApp(ctx context.Context, id demes.ChatID, target demes.EventID, update demes.AppUpdate) error {
 	said := &wire.AppUpdate{
 		Payload: string(update.Payload), Info: miniapp.Line(update.Info, wire.MaxAppInfo, ""),
 		Document: miniapp.Line(update.Document, wire.MaxAppName, ""), Summary: miniapp.Line(update.Summary, wire.MaxAppName, ""),
@@ -115,7 +126,7 @@ func (cs calls) UpdateApp(ctx context.Context, id demes.ChatID, target demes.Eve
 	if href := strings.TrimPrefix(update.Href, "/"); wire.ValidHref(href) { // else the app opens at its start
 		said.Href = href
 	}
-	return cs.changeMessage(ctx, id, target, func(c *chat.Chat, now demes.Now, v demes.MessageView) error {
+	return ma.cfg.Chats.ChangeMessage(ctx, id, target, func(c *chat.Chat, now demes.Now, v demes.MessageView) error {
 		if v.App == nil {
 			return errNoApp
 		}
@@ -144,15 +155,15 @@ func appNotices(notify map[string]string) (out []*wire.AppNotice) {
 }
 
 // Apps returns the messages of a chat that have a mini app, the newest first.
-func (cs calls) Apps(ctx context.Context, id demes.ChatID) ([]demes.MessageView, error) {
-	r, err := cs.find(id)
+func (ma *MiniApps) Apps(ctx context.Context, id demes.ChatID) ([]demes.MessageView, error) {
+	withFiles, err := ma.cfg.WithFiles(ctx, id)
 	if err != nil {
 		return nil, err
 	}
-	return ask(ctx, r, nil, func(c *chat.Chat) ([]demes.MessageView, error) {
+	return view.Ask(ctx, ma.cfg.Chats, id, func(c *chat.Chat, f *view.Feed) ([]demes.MessageView, error) {
 		out := []demes.MessageView{}
-		for _, event := range r.files.messages() {
-			v, known, err := r.messages.Find(c, event)
+		for _, event := range withFiles {
+			v, known, err := f.Messages().Find(c, event)
 			if err != nil {
 				return nil, err
 			}

@@ -1,4 +1,4 @@
-package node
+package export
 
 import (
 	"cmp"
@@ -13,6 +13,7 @@ import (
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat"
 	"github.com/demes-chat/demes/internal/feature/transcript"
+	"github.com/demes-chat/demes/internal/node/view"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
@@ -29,11 +30,11 @@ const (
 
 // sign adds the signatures of this device and of all members who are online to an export.
 // The export names the others.
-func (cs calls) sign(ctx context.Context, r *runner, m *transcript.Minutes) error {
-	if err := cs.collectSignatures(ctx, r.id, m); err != nil {
+func (ex *Exports) sign(ctx context.Context, id demes.ChatID, m *transcript.Minutes) error {
+	if err := ex.collectSignatures(ctx, id, m); err != nil {
 		return err
 	}
-	absent, err := ask(ctx, r, nil, func(c *chat.Chat) ([]transcript.Absent, error) { return unsigned(c, m), nil })
+	absent, err := view.Ask(ctx, ex.cfg.Chats, id, func(c *chat.Chat, _ *view.Feed) ([]transcript.Absent, error) { return unsigned(c, m), nil })
 	for _, who := range absent {
 		m.NoteUnsigned(who.Name, who.Why)
 	}
@@ -58,28 +59,25 @@ func unsigned(c *chat.Chat, m *transcript.Minutes) (out []transcript.Absent) {
 	return slices.SortedFunc(maps.Values(people), func(a, b transcript.Absent) int { return cmp.Compare(a.Name, b.Name) })
 }
 
-func (cs calls) collectSignatures(ctx context.Context, id demes.ChatID, m *transcript.Minutes) error {
+func (ex *Exports) collectSignatures(ctx context.Context, id demes.ChatID, m *transcript.Minutes) error {
 	part := m.Part()
-	mine, err := cs.confirm(id, part)
+	mine, err := ex.Confirm(id, part)
 	if err == nil {
 		err = m.Sign(mine)
 	}
-	if err != nil || cs.drive == nil {
+	if err != nil {
 		return err
 	}
 	ctx, cancel := context.WithTimeout(ctx, confirmWithin)
 	defer cancel()
 	var all sync.WaitGroup
-	peers := driveNetwork(cs).Chat(id).Peers
+	peers := ex.cfg.Signers(id)
 	answers := make(chan *wire.Confirmation, len(peers))
-	for device, peer := range peers {
-		if peer.Keeper || !cs.links.IsUp(device) {
-			continue
-		}
+	for _, device := range peers {
 		all.Go(func() {
-			answer, err := cs.askConfirm(ctx, id, device, part)
+			answer, err := ex.askConfirm(ctx, id, device, part)
 			if err != nil {
-				cs.log.Info("a member did not sign an export", "member", device.Short(), "err", err)
+				ex.cfg.Log.Info("a member did not sign an export", "member", device.Short(), "err", err)
 				return
 			}
 			answers <- answer
@@ -89,14 +87,14 @@ func (cs calls) collectSignatures(ctx context.Context, id demes.ChatID, m *trans
 	close(answers)
 	for answer := range answers {
 		if err := m.Sign(answer); err != nil {
-			cs.log.Warn("a member signed another part of the chat", "err", err)
+			ex.cfg.Log.Warn("a member signed another part of the chat", "err", err)
 		}
 	}
 	return nil
 }
 
 // askConfirm asks a member to sign a part of a chat.
-func (cs calls) askConfirm(ctx context.Context, id demes.ChatID, device demes.DeviceID, part *wire.ConfirmAsk) (answer *wire.Confirmation, err error) {
+func (ex *Exports) askConfirm(ctx context.Context, id demes.ChatID, device demes.DeviceID, part *wire.ConfirmAsk) (answer *wire.Confirmation, err error) {
 	for try := range confirmTries {
 		if try > 0 {
 			select {
@@ -105,7 +103,7 @@ func (cs calls) askConfirm(ctx context.Context, id demes.ChatID, device demes.De
 				return nil, err
 			}
 		}
-		answer, err = cs.drive.AskConfirm(ctx, id, device, part)
+		answer, err = ex.cfg.Ask(ctx, id, device, part)
 		if err == nil && wire.Device(answer.GetDevice()) != device {
 			return nil, errors.New("it is signed by somebody else")
 		}
@@ -116,19 +114,19 @@ func (cs calls) askConfirm(ctx context.Context, id demes.ChatID, device demes.De
 	return nil, err
 }
 
-// confirm signs a part of a chat, if this device has settled the same entries.
-func (cs *chats) confirm(id demes.ChatID, ask *wire.ConfirmAsk) (*wire.Confirmation, error) {
-	cs.confirming.Lock() // one part at a time is in memory
-	defer cs.confirming.Unlock()
+// Confirm signs a part of a chat, if this device has settled the same entries.
+func (ex *Exports) Confirm(id demes.ChatID, ask *wire.ConfirmAsk) (*wire.Confirmation, error) {
+	ex.confirming.Lock() // one part at a time is in memory
+	defer ex.confirming.Unlock()
 	after, last := wire.GetHead(ask.GetAfter()), wire.GetHead(ask.GetLast())
 	if last.Index < after.Index || last.Index-after.Index > transcript.MaxEntries {
 		return nil, fmt.Errorf("a part from %d to %d: %w", after.Index, last.Index, wire.ErrInvalid)
 	}
-	body := &wire.ConfirmationBody{Chat: id[:], After: ask.GetAfter(), Last: ask.GetLast(), SignedAtMs: cs.now().Wall}
+	body := &wire.ConfirmationBody{Chat: id[:], After: ask.GetAfter(), Last: ask.GetLast(), SignedAtMs: ex.cfg.Now().Wall}
 	var effects demes.Hash
 	reached := demes.Head{Line: after.Line} // the log's begin
 	for next := max(after.Index, 1); next <= last.Index; next = reached.Index + 1 {
-		entries, err := cs.store.Settled(id, next, wire.MaxBatch)
+		entries, err := ex.cfg.Store.Settled(id, next, wire.MaxBatch)
 		if err != nil {
 			return nil, err
 		}
@@ -152,22 +150,18 @@ func (cs *chats) confirm(id demes.ChatID, ask *wire.ConfirmAsk) (*wire.Confirmat
 		return nil, errors.New("this device has another entry there")
 	}
 	body.Effects = effects[:]
-	if cs.hasChanges(id, ask) {
+	if ex.hasChanges(id, ask) {
 		body.Changes = ask.GetChanges()
 	}
-	return wire.SealConfirmation(cs.me.Key, body), nil
+	return wire.SealConfirmation(ex.cfg.Key, body), nil
 }
 
 // hasChanges reports whether this device shows the same changes in a part of a chat as the asker. It may
 // lack a title that it cannot read yet.
-func (cs *chats) hasChanges(id demes.ChatID, part *wire.ConfirmAsk) bool {
-	r := cs.runner(id)
-	if r == nil {
-		return false
-	}
+func (ex *Exports) hasChanges(id demes.ChatID, part *wire.ConfirmAsk) bool {
 	ctx, cancel := context.WithTimeout(context.Background(), confirmWithin)
 	defer cancel()
-	own, err := ask(ctx, r, nil, func(c *chat.Chat) (all []demes.ChangeView, _ error) {
+	own, err := view.Ask(ctx, ex.cfg.Chats, id, func(c *chat.Chat, _ *view.Feed) (all []demes.ChangeView, _ error) {
 		for _, changes := range c.Changes().Between(part.GetAfter().GetIndex(), part.GetLast().GetIndex()) {
 			all = append(all, changes...)
 		}

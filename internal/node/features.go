@@ -1,0 +1,65 @@
+package node
+
+import (
+	"context"
+
+	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/chat"
+	"github.com/demes-chat/demes/internal/node/export"
+	"github.com/demes-chat/demes/internal/node/miniapps"
+	"github.com/demes-chat/demes/internal/node/view"
+	"github.com/demes-chat/demes/internal/wire"
+)
+
+// The features of a node are packages of their own. This file gives each what it needs.
+
+// runningChats is the view.Chats of a node.
+type runningChats struct{ operations }
+
+func (cs runningChats) Read(ctx context.Context, id demes.ChatID, read func(*chat.Chat, *view.Feed) error) error {
+	r, err := cs.find(id)
+	if err != nil {
+		return err
+	}
+	return r.enqueue(ctx, &call{answer: func(c *chat.Chat) error { return read(c, r.feed) }})
+}
+
+func (cs runningChats) ChangeMessage(ctx context.Context, id demes.ChatID, target demes.EventID, do func(*chat.Chat, demes.Now, demes.MessageView) error) error {
+	return cs.changeMessage(ctx, id, target, do)
+}
+
+func (n *Node) openFeatures() {
+	chats := runningChats{n.operations}
+	n.Exports = export.New(export.Config{
+		Chats: chats, Store: n.store, Key: n.me.Key, Signers: n.signers, Now: n.now, Log: n.log,
+		Ask: func(ctx context.Context, id demes.ChatID, d demes.DeviceID, part *wire.ConfirmAsk) (*wire.Confirmation, error) {
+			return n.drive.AskConfirm(ctx, id, d, part)
+		},
+	})
+	n.MiniApps = miniapps.New(miniapps.Config{
+		Chats: chats, Store: n.store, Account: n.me.Account, Realtime: &n.realtime, OpenFile: n.OpenFile, WithFiles: n.withFiles,
+		Send: func(to demes.DeviceID, frame []byte) { n.transport.Send(to, frame) },
+	})
+}
+
+// signers returns the members of a chat who can be asked to sign an export.
+func (n *Node) signers(id demes.ChatID) (members []demes.DeviceID) {
+	if n.drive == nil {
+		return nil
+	}
+	for d, peer := range (driveNetwork{n.chats}).Chat(id).Peers {
+		if !peer.Keeper && n.links.IsUp(d) {
+			members = append(members, d)
+		}
+	}
+	return members
+}
+
+// withFiles returns the messages of a chat that have files.
+func (n *Node) withFiles(ctx context.Context, id demes.ChatID) ([]demes.EventID, error) {
+	r, err := n.find(id)
+	if err != nil {
+		return nil, err
+	}
+	return ask(ctx, r, nil, func(*chat.Chat) ([]demes.EventID, error) { return r.files.messages(), nil })
+}
