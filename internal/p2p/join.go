@@ -146,7 +146,8 @@ func (t *Transport) writeMessage(stream network.Stream, of traffic.Type, message
 	if err := framing.NewWriter(stream).Send(message); err != nil {
 		return err
 	}
-	return stream.CloseWrite()
+	_ = stream.CloseWrite() // over QUIC, this fails if the other side has read the frame and closed already
+	return nil
 }
 
 // unreachable is the error of Join for its user.
