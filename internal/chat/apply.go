@@ -44,7 +44,7 @@ func (c *Chat) apply(s ledger.Entry) ledger.Outcome {
 }
 
 // recordSettled writes an entry to the log and updates the parts that care about it.
-func (c *Chat) recordSettled(s ledger.Entry, void string, before *memberlog.Lineup) {
+func (c *Chat) recordSettled(s ledger.Entry, void string, before *memberlog.Snapshot) {
 	entry := session.EntryOf(c.facts.State(), s, void)
 	c.changes.Settled(before, &entry)
 	b := c.out.Batch()
@@ -56,7 +56,7 @@ func (c *Chat) recordSettled(s ledger.Entry, void string, before *memberlog.Line
 	c.owner.NoteSettled()
 	if s.Event != nil {
 		if s.Event.Kind.HasContent() {
-			c.haste.said()
+			c.heartbeat.Said()
 		}
 		c.contents.OpenSettled(&entry)
 		branch := c.facts.Pending().Logs[s.Event.ID.Device]

@@ -72,8 +72,8 @@ func (c *Chat) Output() (session.Output, bool) {
 	if err := c.facts.Err(); err != nil {
 		return session.Output{Err: err}, true
 	}
-	if c.promises.syncsNow() {
-		return c.promises.sync(session.Output{}), true
+	if c.barrier.SyncsNow() {
+		return c.barrier.Sync(session.Output{}), true
 	}
 	if !c.facts.Gone() {
 		c.shutOutRevoked()
@@ -115,20 +115,20 @@ func (c *Chat) Output() (session.Output, bool) {
 	if c.deletedAt != 0 && out.Batch != nil {
 		out.Batch.Contents = nil // they were opened only to use up their keys
 	}
-	c.promises.noteHead()
+	c.barrier.NoteHead()
 	if c.canPostpone(out) {
 		c.owner.Postpone(out.Batch)
 		out.Batch = nil
 	}
 	c.storeNow = false
 	c.contents.Follow(out.Batch)
-	if out.Batch == nil && len(out.Frames) == 0 && len(out.Notices) == 0 && !c.promises.due() {
+	if out.Batch == nil && len(out.Frames) == 0 && len(out.Notices) == 0 && !c.barrier.Due() {
 		if c.hosts.Raft().Ready() {
 			return session.Output{}, true
 		}
 		return session.Output{}, false
 	}
-	return c.promises.split(out), true
+	return c.barrier.Split(out), true
 }
 
 // rejoin does the next step of a device without keys.
@@ -148,12 +148,12 @@ func (c *Chat) stage() {
 
 // Syncing reports whether the next output only syncs what the last one has stored. Until
 // then the chat needs no further input.
-func (c *Chat) Syncing() bool { return c.promises.syncNext }
+func (c *Chat) Syncing() bool { return c.barrier.SyncsNext() }
 
 // Advance tells the chat that the last output is stored and was sent.
 func (c *Chat) Advance() {
 	c.contents.Follow(nil)
-	c.owner.NoteStored(c.promises.advance())
+	c.owner.NoteStored(c.barrier.Advance())
 	if !c.Syncing() {
 		c.hosts.Raft().Advance()
 	}

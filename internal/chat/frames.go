@@ -73,7 +73,7 @@ var frameKinds = map[reflect.Type]frameKind{
 	}},
 	reflect.TypeFor[*wire.Frame_Suspicion](): {step: func(c *Chat, from demes.DeviceID, f *wire.Frame) error {
 		if g := c.hosts.Raft().Group(); g != nil {
-			c.haste.alarm()
+			c.heartbeat.Alarm()
 			g.Suspicion(c.facts.Now(), from, f.GetSuspicion())
 		}
 		return nil

@@ -3,6 +3,7 @@ package chat
 import (
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat/audit"
+	"github.com/demes-chat/demes/internal/chat/heartbeat"
 	"github.com/demes-chat/demes/internal/chat/hosting"
 	"github.com/demes-chat/demes/internal/chat/keys"
 	"github.com/demes-chat/demes/internal/chat/replication"
@@ -21,7 +22,7 @@ type hostWatch struct {
 	hosting     *hosting.Hosting
 	audit       *audit.Audit
 	replication *replication.Replication
-	haste       *haste
+	heartbeat   *heartbeat.Rate
 	links       *Links
 
 	toldHead demes.Head // the head when tellHostless last looked
@@ -47,7 +48,7 @@ func (w *hostWatch) noticeHost() {
 		w.replication.RetryNow()
 		w.out.Notify(session.Notice{Kind: session.NoticeMode})
 	}
-	w.haste.update()
+	w.heartbeat.Update()
 	w.compareWithBest()
 	w.tellHostless()
 	w.replication.ReviewGaps()
@@ -92,14 +93,14 @@ func (w *hostWatch) compareWithBest() {
 	soon := w.facts.Config().Timing.ResendMost
 	for _, d := range w.hosts.Targets() {
 		switch follows, tells := w.peers.Peer(d).Hosting() != nil, w.peers.Sleeps(d) && w.peers.KnowsPower(d); {
-		case w.haste.seeks() || follows && !tells:
+		case w.heartbeat.Seeks() || follows && !tells:
 			w.replication.CompareWithin(d, soon)
 		case !w.peers.Sleeps(d):
 			w.replication.CompareWithin(d, comparePause)
 		}
 	}
-	if w.haste.seeks() {
-		for _, d := range w.haste.asleep {
+	if w.heartbeat.Seeks() {
+		for _, d := range w.heartbeat.Asleep() {
 			w.replication.CompareWithin(d, soon)
 		}
 	}
@@ -112,7 +113,7 @@ func (w *hostWatch) tellHostless() {
 		return
 	}
 	w.toldHead = w.facts.State().Head
-	for _, d := range w.haste.asleep {
+	for _, d := range w.heartbeat.Asleep() {
 		if w.facts.State().IsMember(d) && w.peers.Peer(d).Hosting() == nil {
 			w.replication.CompareWithin(d, w.facts.Config().Timing.Resend)
 		}

@@ -1,9 +1,12 @@
 package chat
 
 import (
+	"slices"
+
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat/audit"
 	"github.com/demes-chat/demes/internal/chat/contents"
+	"github.com/demes-chat/demes/internal/chat/heartbeat"
 	"github.com/demes-chat/demes/internal/chat/history"
 	"github.com/demes-chat/demes/internal/chat/hosting"
 	"github.com/demes-chat/demes/internal/chat/recovery"
@@ -30,7 +33,7 @@ type Links struct {
 	recovery    *recovery.Recovery
 	audit       *audit.Audit
 	replication *replication.Replication
-	haste       *haste
+	heartbeat   *heartbeat.Rate
 
 	reach     reach
 	rules     rulesSeen
@@ -134,4 +137,46 @@ func (l *Links) stepGoodbye(from demes.DeviceID) {
 		l.hosts.Raft().Group().Goodbye(l.facts.Now(), from)
 	}
 	l.hosts.WakeHost(0)
+}
+
+// Pace returns how many heartbeats the chat wants, and of whom.
+func (l *Links) Pace() wire.Pace {
+	h := l.heartbeat
+	p := wire.Pace{Others: wire.SlowBeat, Asleep: h.Asleep()}
+	if h.WasCalm() && !h.Seeks() {
+		p.Others = wire.CalmBeat
+	}
+	hurries := h.Hurries()
+	if p.Others == wire.CalmBeat && !hurries {
+		return p
+	}
+	peers := l.CouncilPeers()
+	host, known := l.hosts.CurrentHost()
+	switch {
+	case hurries:
+		p.Every, p.With, p.Urgent = wire.FastBeat, peers, true
+	case h.Seeks():
+		p.Every, p.With, p.Urgent = wire.SlowBeat, peers, true
+	case !known || peers == nil || !l.facts.State().Votes(l.facts.Self()) && len(l.facts.State().Members) > SmallChat:
+	case host == l.facts.Self():
+		p.Every, p.With = wire.IdleBeat, peers
+	default:
+		p.Every, p.With = wire.IdleBeat, []demes.DeviceID{host}
+	}
+	return p
+}
+
+// alertCouncil sends an event of this device to the voters that it does not go to anyway, if they have
+// hardly any beats of the host. If that is gone, a majority then waits for it from the start.
+func (l *Links) alertCouncil(e *demes.Event) {
+	host, known := l.hosts.CurrentHost()
+	if !known || l.facts.State().Votes(l.facts.Self()) || !l.heartbeat.Calm() && !l.peers.PowerOf(host).IsAsleep() {
+		return
+	}
+	targets := l.hosts.Targets()
+	for _, d := range l.facts.State().Council {
+		if l.peers.SameLine(d) && !slices.Contains(targets, d) {
+			l.peers.SendEvents(d, []*demes.Event{e})
+		}
+	}
 }

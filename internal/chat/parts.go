@@ -3,8 +3,10 @@ package chat
 import (
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat/audit"
+	"github.com/demes-chat/demes/internal/chat/barrier"
 	"github.com/demes-chat/demes/internal/chat/changes"
 	"github.com/demes-chat/demes/internal/chat/contents"
+	"github.com/demes-chat/demes/internal/chat/heartbeat"
 	"github.com/demes-chat/demes/internal/chat/history"
 	"github.com/demes-chat/demes/internal/chat/hosting"
 	"github.com/demes-chat/demes/internal/chat/keys"
@@ -45,9 +47,9 @@ type parts struct {
 	audit       *audit.Audit
 	replication *replication.Replication
 	snapshots   *snapshots
-	promises    *promises
+	barrier     *barrier.Barrier
 	shelf       *shelf
-	haste       *haste
+	heartbeat   *heartbeat.Rate
 
 	links        *Links
 	hostWatch    *hostWatch
@@ -67,9 +69,9 @@ func newChat(cfg session.Config, now demes.Now, fold *ledger.State) *Chat {
 	c.keys = keys.New(c.facts, c.roster, c.peers, c.hosts, c.verifier, c.out)
 	c.rebuiltAt = session.NewPerPeer[int64](c.peers)
 	c.snapshots = &snapshots{facts: c.facts, hosts: c.hosts, out: c.out}
-	c.promises = &promises{facts: c.facts, hosts: c.hosts, synced: owner.NoteSynced, unsynced: true}
+	c.barrier = barrier.New(c.facts, c.hosts, owner.NoteSynced)
 	c.shelf = &shelf{facts: c.facts, peers: c.peers, hosts: c.hosts, status: c.status, out: c.out, snapshots: c.snapshots, lookAt: now.Mono + ShelfPace}
-	c.haste = &haste{facts: c.facts, peers: c.peers, hosts: c.hosts, saidAt: now.Mono, calmAt: now.Mono + calmAfter}
+	c.heartbeat = heartbeat.New(c.facts, c.peers, c.hosts)
 	c.changes = changes.New(c.facts, c.roster, c.out)
 	c.contents = contents.New(c.facts, c.roster, c.peers, c.hosts, c.reads, c.out, c.outbox, c.keys, c.changes)
 	c.metadata = c.contents.Metadata()
@@ -82,11 +84,11 @@ func newChat(cfg session.Config, now demes.Now, fold *ledger.State) *Chat {
 	c.replication = replication.New(c.facts, c.roster, c.peers, c.hosts, c.verifier, c.status, c.out, c.history, c.audit, c.keys, c.recovery, c.apply)
 	c.links = &Links{
 		facts: c.facts, roster: c.roster, peers: c.peers, hosts: c.hosts, reads: c.reads, out: c.out, owner: c.owner,
-		contents: c.contents, history: c.history, hosting: c.hosting, voting: c.voting, recovery: c.recovery, audit: c.audit, replication: c.replication, haste: c.haste,
+		contents: c.contents, history: c.history, hosting: c.hosting, voting: c.voting, recovery: c.recovery, audit: c.audit, replication: c.replication, heartbeat: c.heartbeat,
 	}
 	c.hostWatch = &hostWatch{
 		facts: c.facts, roster: c.roster, peers: c.peers, hosts: c.hosts, out: c.out, owner: c.owner,
-		keys: c.keys, hosting: c.hosting, audit: c.audit, replication: c.replication, haste: c.haste, links: c.links,
+		keys: c.keys, hosting: c.hosting, audit: c.audit, replication: c.replication, heartbeat: c.heartbeat, links: c.links,
 	}
 	c.signer = &signer{
 		facts: c.facts, peers: c.peers, hosts: c.hosts, out: c.out,
@@ -148,7 +150,7 @@ func (p *parts) Metadata() *metadata.Metadata { return p.metadata }
 // Features returns pins, polls and the like.
 func (p *parts) Features() *features.Features { return p.contents.Features() }
 
-// Changes returns the part that has the lines between the messages.
+// Changes returns the part that has the system messages.
 func (p *parts) Changes() *changes.Changes { return p.changes }
 
 // Membership returns the part that lets devices in and takes them out.

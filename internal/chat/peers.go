@@ -19,8 +19,8 @@ func (l *Links) Connected(now demes.Now, d demes.DeviceID) {
 		return
 	}
 	l.owner.Connect(d)
-	l.haste.linksChanged()
-	l.haste.stir()
+	l.heartbeat.LinksChanged()
+	l.heartbeat.Stir()
 	l.replication.Connected(d)
 	l.history.Connected(d)
 	l.hosting.Connected(d)
@@ -47,7 +47,7 @@ func (l *Links) Disconnected(now demes.Now, d demes.DeviceID) {
 		return
 	}
 	l.owner.Disconnect(d)
-	l.haste.linksChanged()
+	l.heartbeat.LinksChanged()
 	l.replication.Unsubscribe(d)
 	l.hosting.Disconnected(d)
 	if l.facts.Gone() || !l.facts.State().Includes(d) {
@@ -82,7 +82,7 @@ func (l *Links) Heard(now demes.Now, d demes.DeviceID, intervalMs uint32, h *wir
 func (l *Links) heardMember(d demes.DeviceID, intervalMs uint32, h *wire.Hosting) {
 	p := l.peers.Peer(d)
 	if old := p.Hosting(); wire.Device(old.GetHost()) != wire.Device(h.GetHost()) || old.GetTerm() != h.GetTerm() {
-		l.haste.stir()
+		l.heartbeat.Stir()
 	}
 	l.hosts.NoteHosting(d, h)
 	p.NoteBeat(l.facts.Now().Mono, int64(intervalMs))
@@ -128,7 +128,7 @@ func (l *Links) compareHeads() {
 
 // modeChanged does what is due when a device has fallen asleep or woken up.
 func (l *Links) modeChanged(d demes.DeviceID) {
-	l.haste.linksChanged()
+	l.heartbeat.LinksChanged()
 	if !l.peers.PowerOf(d).IsAsleep() {
 		l.hosting.Woke(d)
 		l.replication.Woke()
@@ -151,7 +151,7 @@ const missedBeats = 2
 // send each other more.
 func (l *Links) fellSilent(p *session.Peer) bool {
 	every := p.Interval()
-	if l.haste.alarmedAt != 0 {
+	if l.heartbeat.IsAlarmed() {
 		every = wire.FastBeat
 	}
 	return p.HeardAt() != 0 && l.facts.Now().Mono-p.HeardAt() >= min(missedBeats*every, every+wire.SlowBeat)

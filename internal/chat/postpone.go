@@ -23,7 +23,7 @@ func (c *Chat) StoreNow() { c.storeNow = true }
 // canPostpone reports whether the batch of an output can wait for a later one. It waits no longer
 // than the receipts for its messages do.
 func (c *Chat) canPostpone(out session.Output) bool {
-	if out.Batch == nil || out.Strict || len(out.Frames) > 0 || c.storeNow || c.hosts.Raft().Ready() || c.promises.due() {
+	if out.Batch == nil || out.Strict || len(out.Frames) > 0 || c.storeNow || c.hosts.Raft().Ready() || c.barrier.Due() {
 		return false
 	}
 	return c.facts.Now().Mono < c.replication.ReceiptsAt() && onlyNewMessages(*out.Batch)

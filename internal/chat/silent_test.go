@@ -3,6 +3,7 @@ package chat
 import (
 	"testing"
 
+	"github.com/demes-chat/demes/internal/chat/heartbeat"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
@@ -39,7 +40,7 @@ func TestAHostThatFellSilentIsShownOffline(t *testing.T) {
 // that, so few are missing when another one hosts.
 func TestAHostThatDiesInAQuietChatIsShownOffline(t *testing.T) {
 	r := newRoom(t, 3)
-	r.run(calmAfter + 5_000)
+	r.run(heartbeat.CalmAfter + 5_000)
 	old := r.host()
 	if every := old.chat.links.Pace().Of(r.backup().ID, false); every != wire.CalmBeat {
 		t.Fatalf("the chat is not quiet: a beat every %d ms", every)

@@ -115,7 +115,7 @@ func (c *Chat) accepted(e *demes.Event, from demes.DeviceID) {
 	c.contents.OpenPending(e)
 	c.keys.ReportCommit(e)
 	c.hosting.Sequencer().Enqueue(e)
-	c.haste.pending()
+	c.heartbeat.Pending()
 	if e.Kind == demes.KindLeave {
 		c.setPhase() // it may be by another device of the user
 	}

@@ -55,9 +55,9 @@ var memberTimers = []timer{
 	{func(c *Chat) int64 { return c.shelf.due() }, func(c *Chat) { c.shelf.clear() }},
 	{func(c *Chat) int64 { return c.keys.RefreshAt() }, func(c *Chat) { c.membership.RefreshKeys() }},
 
-	{at: func(c *Chat) int64 { return c.promises.syncBy }},
+	{at: func(c *Chat) int64 { return c.barrier.SyncAt() }},
 	{at: func(c *Chat) int64 { return c.replication.ReceiptsAt() }},
-	{at: func(c *Chat) int64 { return c.haste.due() }},
+	{at: func(c *Chat) int64 { return c.heartbeat.Due() }},
 	{at: func(c *Chat) int64 { return c.replication.RelayAt() }},
 	{at: moveAt},
 	{at: noHostAt},
@@ -81,7 +81,7 @@ func (c *Chat) Deadline() int64 { return c.earliest(timers) }
 // RestsUntil returns the deadline of a quiet chat for as long as the heartbeats of its council come on
 // time. ok is false if the chat is not quiet, or has more to do in the council than to listen.
 func (c *Chat) RestsUntil() (next int64, ok bool) {
-	if c.haste.calmAt != 0 || raftAt(c) == 0 || !c.hosts.Raft().Group().OnlyListens() {
+	if !c.heartbeat.WasCalm() || raftAt(c) == 0 || !c.hosts.Raft().Group().OnlyListens() {
 		return 0, false
 	}
 	return c.earliest(otherTimers), true

@@ -160,15 +160,15 @@ func TestANewMemberIsNotifiedToTheOthers(t *testing.T) {
 func TestAnExportHasTheChanges(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		_, id, ana, _, _, want := eventful(t)
-		export := func(part transcript.Part) *transcript.Minutes {
-			m, err := ana.Minutes(context.Background(), id, part)
+		export := func(part transcript.Part) *transcript.Transcript {
+			m, err := ana.Transcript(context.Background(), id, part)
 			if err != nil {
 				t.Fatal(err)
 			}
 			return m
 		}
 		signed, unsigned := export(transcript.Part{Signed: true}), export(transcript.Part{From: 2})
-		for m, want := range map[*transcript.Minutes][]string{signed: want, unsigned: want[6:]} {
+		for m, want := range map[*transcript.Transcript][]string{signed: want, unsigned: want[6:]} {
 			for _, file := range [][]byte{m.HTML(), m.JSON()} {
 				back, err := transcript.Check(file)
 				if err != nil || !slices.Equal(inWords(back.Changes), want) || bytes.Contains(file, []byte("<b>Geese")) {
@@ -207,7 +207,7 @@ func TestAnExportHasTheChanges(t *testing.T) {
 			"another old name":  {demes.ChangeName, func(c *demes.ChangeView) { c.FormerName = "Eve" }, false},
 			"no join":           {demes.ChangeJoined, nil, false},
 		} {
-			for m, noticed := range map[*transcript.Minutes]bool{signed: true, whole: lie.unsigned} {
+			for m, noticed := range map[*transcript.Transcript]bool{signed: true, whole: lie.unsigned} {
 				entries := slices.Clone(m.Entries)
 				p := &entries[slices.IndexFunc(entries, func(p transcript.Proof) bool { return len(p.Changes) > 0 && p.Changes[0].Kind == lie.kind })]
 				if p.Changes = slices.Clone(p.Changes); lie.change == nil {

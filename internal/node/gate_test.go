@@ -125,7 +125,7 @@ func (s *gateScene) look() map[string]string {
 	add("apps", len(apps), ann.updates(s.id, s.app.String()))
 	saved, _, backupErr := ann.CountBackup(s.id)
 	add("backup", saved)
-	export, exportErr := ann.Minutes(ctx, s.id, transcript.Part{})
+	export, exportErr := ann.Transcript(ctx, s.id, transcript.Part{})
 	ann.ok(errors.Join(linksErr, filesErr, threadErr, appsErr, backupErr, exportErr))
 	for i, proof := range export.Entries {
 		if len(proof.Plain) > 0 {

@@ -309,7 +309,7 @@ func TestWhatIsDeletedHereIsGoneAndStaysWithTheOthers(t *testing.T) {
 				s.calm()
 				s.wantGone(bo)
 				s.wantKept(cy)
-				export, err := bo.Minutes(ctx, s.id, transcript.Part{})
+				export, err := bo.Transcript(ctx, s.id, transcript.Part{})
 				s.do(err)
 				if len(export.Messages) != 3 {
 					t.Errorf("the export has %d messages, want 3", len(export.Messages))

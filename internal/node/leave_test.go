@@ -60,7 +60,7 @@ func TestAPersonLeavesAndReturnsWithAllDevices(t *testing.T) {
 			t.Fatalf("%d devices of Bo are in the chat again", n)
 		}
 		restored.close()
-		if file, err := online.Minutes(ctx, id, transcript.Part{Signed: true}); err != nil || len(file.Messages) != 1 || file.Messages[0].Text != "hello" {
+		if file, err := online.Transcript(ctx, id, transcript.Part{Signed: true}); err != nil || len(file.Messages) != 1 || file.Messages[0].Text != "hello" {
 			t.Errorf("the export of the chat that was left: %+v, %v", file, err)
 		}
 
@@ -128,7 +128,7 @@ func TestWhoComesBackSeesWhatTheOthersSee(t *testing.T) {
 				w.until("Bo is out", func() bool { return !ann.lists(id, bo.device()) && bo.phase(id) != demes.PhaseLive })
 			}
 			goes()
-			if file, err := bo.Minutes(ctx, id, transcript.Part{}); err != nil || file.Messages[0].Text != "at 8" {
+			if file, err := bo.Transcript(ctx, id, transcript.Part{}); err != nil || file.Messages[0].Text != "at 8" {
 				t.Errorf("Bo's export: %+v, %v", file, err)
 			}
 			ann.ok(ann.EditMessage(ctx, id, later, "by train"))

@@ -176,7 +176,7 @@ func (cs operations) changeMessage(ctx context.Context, id demes.ChatID, target 
 	})
 }
 
-// Changes returns the lines between the messages of a chat, oldest first, without those of a cleared history.
+// Changes returns the system messages of a chat, oldest first, without those of a cleared history.
 func (cs operations) Changes(ctx context.Context, id demes.ChatID) ([]demes.ChangeView, error) {
 	r, err := cs.find(id)
 	if err != nil {

@@ -158,7 +158,7 @@ func TestWhatARevokedDeviceWroteStaysThePersons(t *testing.T) {
 		if hits, err := cy.Search(ctx, demes.SearchQuery{From: v.Author.Account, Limit: 10}); err != nil || len(hits) != 2 {
 			t.Errorf("Cy finds %+v, %v by Bo's account, want both messages", hits, err)
 		}
-		file, err := cy.Minutes(ctx, id, transcript.Part{})
+		file, err := cy.Transcript(ctx, id, transcript.Part{})
 		cy.ok(err)
 		for _, m := range file.Messages {
 			if !m.Edited {

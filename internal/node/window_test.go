@@ -66,7 +66,7 @@ func TestWhoCameBackExportsEachPart(t *testing.T) {
 			{from: 1, code: demes.CodeBadInput}, {from: 2, to: 4, code: demes.CodeBadInput},
 			{from: 3, to: 3, code: demes.CodeUnknownMessage}, {from: 5, code: demes.CodeUnknownMessage},
 		} {
-			m, err := ben.Minutes(t.Context(), id, transcript.Part{From: c.from, To: c.to})
+			m, err := ben.Transcript(t.Context(), id, transcript.Part{From: c.from, To: c.to})
 			if c.code != "" || err != nil {
 				if !errors.Is(err, &demes.Error{Code: c.code}) {
 					t.Errorf("%d to %d: %v, want %q", c.from, c.to, err, c.code)

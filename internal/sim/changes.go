@@ -45,7 +45,7 @@ func (n *Node) awaitsAmend(index uint64) bool {
 
 // changesOf tells the changes of a whole log by index, and checks that they lead to the node's state.
 func (c *checker) changesOf(n *Node) map[uint64][]demes.ChangeView {
-	all, now, position := map[uint64][]demes.ChangeView{}, &memberlog.Lineup{}, uint64(0)
+	all, now, position := map[uint64][]demes.ChangeView{}, &memberlog.Snapshot{}, uint64(0)
 	for _, stored := range n.disk.Entries {
 		if stored.Event != nil {
 			stored, _, _ = n.disk.Event(n.disk.Chat, stored.Event.ID) // with its content

@@ -84,7 +84,7 @@ func update(dir string, now demes.Now, opts ...store.Option) (s *store.Store, te
 			return s, "", err
 		}
 		_, keys := c.Keys().Authenticator()
-		text += fmt.Sprintf("%q: state %s, keys %x, %d not settled\n", c.Metadata().Title().Text, c.State().Hash(), keys, c.Pending().Len()+len(c.Outbox().Unsigned()))
+		text += fmt.Sprintf("%q: state %s, keys %x, %d not settled\n", c.Metadata().Title().Text, c.Facts().State().Hash(), keys, c.Facts().Pending().Len()+len(c.Outbox().Unsigned()))
 		entries, err := s.Settled(id, 1, 1<<30)
 		for _, e := range entries {
 			if text += fmt.Sprintln(e.Index, e.Line, e.Hash); e.Event != nil {

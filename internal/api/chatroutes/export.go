@@ -24,7 +24,7 @@ func registerExport(r *route.Registry) {
 	route.Add(r, verify, verifyExport)
 }
 
-type minutesInput struct {
+type transcriptInput struct {
 	route.ChatPath
 	Format string   `query:"format" enum:"html,jsonl" default:"html" doc:"A page for people, or JSON Lines."`
 	From   uint64   `query:"from" doc:"The position of the first message."`
@@ -40,8 +40,8 @@ type file struct {
 	Body        []byte
 }
 
-func exportChat(ctx context.Context, n *node.Node, in *minutesInput) (*file, error) {
-	m, err := n.Minutes(ctx, in.ChatID(), transcript.Part{From: in.From, To: in.To, Hide: in.Hide, Signed: in.Signed})
+func exportChat(ctx context.Context, n *node.Node, in *transcriptInput) (*file, error) {
+	m, err := n.Transcript(ctx, in.ChatID(), transcript.Part{From: in.From, To: in.To, Hide: in.Hide, Signed: in.Signed})
 	if err != nil {
 		return nil, err
 	}

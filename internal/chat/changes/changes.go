@@ -43,7 +43,7 @@ type Changes struct {
 type record struct {
 	index   uint64
 	Changes []demes.ChangeView `json:"changes,omitempty"`
-	Undo    *memberlog.Undo    `json:"undo,omitempty"` // leads to the lineup before the entry
+	Undo    *memberlog.Undo    `json:"undo,omitempty"` // leads to the snapshot before the entry
 }
 
 func (r record) isTitle() bool { return len(r.Changes) == 1 && r.Changes[0].Kind == demes.ChangeTitle }
@@ -167,7 +167,7 @@ func (c *Changes) Departure(person demes.AccountID, after uint64) uint64 {
 
 // Before returns what Settled needs of the state before an event is applied; nil if the event
 // cannot change it. Only a message that is not its author's next one can silence that author.
-func (c *Changes) Before(e *demes.Event) *memberlog.Lineup {
+func (c *Changes) Before(e *demes.Event) *memberlog.Snapshot {
 	if e == nil || c.facts.IsKeeper() {
 		return nil
 	}
@@ -192,7 +192,7 @@ func (c *Changes) hasLeft(m *ledger.Member) bool {
 }
 
 // Settled takes an entry that has just been applied, with what Before said.
-func (c *Changes) Settled(before *memberlog.Lineup, entry *journal.Entry) {
+func (c *Changes) Settled(before *memberlog.Snapshot, entry *journal.Entry) {
 	if before != nil && memberlog.Concerns(entry) {
 		c.tell(before, entry, c.facts.State().Position)
 	}
@@ -202,12 +202,12 @@ func (c *Changes) Settled(before *memberlog.Lineup, entry *journal.Entry) {
 // role that its author had then.
 func (c *Changes) Opened(entry *journal.Entry) {
 	if _, is := memberlog.TitleIn(entry); is && entry.Index >= c.facts.Log().First() {
-		c.tell(c.lineupAt(entry.Index), entry, c.positionAt(entry.Index))
+		c.tell(c.membersAt(entry.Index), entry, c.positionAt(entry.Index))
 	}
 }
 
 // tell stores what an entry has changed, and tells the user.
-func (c *Changes) tell(before *memberlog.Lineup, entry *journal.Entry, position uint64) {
+func (c *Changes) tell(before *memberlog.Snapshot, entry *journal.Entry, position uint64) {
 	changes, undo := before.Apply(entry, position)
 	c.set(record{entry.Index, changes, undo})
 	if len(changes) > 0 {
@@ -218,8 +218,8 @@ func (c *Changes) tell(before *memberlog.Lineup, entry *journal.Entry, position 
 // notifyAll tells the user that any of the changes may be different now.
 func (c *Changes) notifyAll() { c.out.Notify(session.Notice{Kind: session.NoticeChanges}) }
 
-// lineupAt returns the lineup after an index of the settled log, from Log.First-1 on.
-func (c *Changes) lineupAt(index uint64) *memberlog.Lineup {
+// membersAt returns the snapshot after an index of the settled log, from Log.First-1 on.
+func (c *Changes) membersAt(index uint64) *memberlog.Snapshot {
 	r := memberlog.Of(c.facts.State())
 	for _, later := range slices.Backward(c.records[c.find(index+1):]) {
 		if later.Undo != nil {

@@ -13,14 +13,14 @@ import (
 // Reading is a part of the stored log that is being read for its changes: the history that a device
 // has fetched, or what an older release has stored.
 type Reading struct {
-	lineup   *memberlog.Lineup // before next
+	snapshot *memberlog.Snapshot // before next
 	next, to uint64
 	position uint64 // of the last message before next
 }
 
-// Read begins to read the entries from one index to another. before is the lineup before them.
-func (c *Changes) Read(before *memberlog.Lineup, from, to uint64) *Reading {
-	r := &Reading{lineup: before, next: from, to: to}
+// Read begins to read the entries from one index to another. before is the snapshot before them.
+func (c *Changes) Read(before *memberlog.Snapshot, from, to uint64) *Reading {
+	r := &Reading{snapshot: before, next: from, to: to}
 	if from > 1 {
 		r.position = c.positionAt(from - 1)
 	}
@@ -42,7 +42,7 @@ func (c *Changes) Fill(r *Reading, most int) (done bool, _ error) {
 		}
 		for i := range entries[:min(uint64(len(entries)), r.to-r.next+1)] {
 			entry := &entries[i]
-			changes, undo := r.lineup.Apply(entry, r.position)
+			changes, undo := r.snapshot.Apply(entry, r.position)
 			c.set(record{entry.Index, changes, undo})
 			r.next, r.position = entry.Index+1, max(r.position, entry.Position)
 		}
@@ -59,11 +59,11 @@ func (c *Changes) Rebuild(start *ledger.State) error {
 	switch began := start.Head.Index; {
 	case c.facts.IsKeeper():
 	case first <= 1:
-		parts = append(parts, c.Read(&memberlog.Lineup{}, 1, head))
+		parts = append(parts, c.Read(&memberlog.Snapshot{}, 1, head))
 	default:
 		c.arrive(start)
 		parts = append(parts,
-			c.Read(&memberlog.Lineup{}, 1, first-1), // as far as an earlier membership has left it
+			c.Read(&memberlog.Snapshot{}, 1, first-1), // as far as an earlier membership has left it
 			c.Read(Guess(start, first), first, began),
 			c.Read(memberlog.Of(start), max(began+1, first), head))
 	}
@@ -76,10 +76,10 @@ func (c *Changes) Rebuild(start *ledger.State) error {
 	return nil
 }
 
-// Guess returns the lineup before an index from a later state, for a history that an older release has
+// Guess returns the snapshot before an index from a later state, for a history that an older release has
 // fetched from there on. It lacks the accounts of those who have gone since, and takes the names and
 // roles of the others from that state.
-func Guess(later *ledger.State, index uint64) *memberlog.Lineup {
+func Guess(later *ledger.State, index uint64) *memberlog.Snapshot {
 	r := memberlog.Of(later)
 	r.TimerMs = 0
 	for d, m := range r.Devices {

@@ -8,29 +8,29 @@ import (
 	"github.com/demes-chat/demes/internal/ledger"
 )
 
-// valueLineup is the name under which the lineup is stored with which the visible history begins.
-const valueLineup = "history.lineup"
+// valueMembers is the name under which the snapshot is stored with which the visible history begins.
+const valueMembers = "history.lineup"
 
 // readBatch is how many entries are read for their changes in one turn: about a tenth of a second.
 const readBatch = 10_000
 
 // visible is the part of the history that this device may see. Only its changes are shown.
 type visible struct {
-	before  *memberlog.Lineup // nil: it begins with the log, or the fetch has not got there
-	reading *changes.Reading  // nil: it has not begun
+	before  *memberlog.Snapshot // nil: it begins with the log, or the fetch has not got there
+	reading *changes.Reading    // nil: it has not begun
 }
 
 func (v *visible) restore(values map[string][]byte) {
-	if r := (&memberlog.Lineup{}); json.Unmarshal(values[valueLineup], r) == nil {
+	if r := (&memberlog.Snapshot{}); json.Unmarshal(values[valueMembers], r) == nil {
 		v.before = r
 	}
 }
 
-// keepLineup notes who was in the chat where the visible history begins. The entries before are not kept.
-func (h *History) keepLineup(replayed *ledger.State) {
+// keepMembers notes who was in the chat where the visible history begins. The entries before are not kept.
+func (h *History) keepMembers(replayed *ledger.State) {
 	h.visible.before = memberlog.Of(replayed)
 	data, _ := json.Marshal(h.visible.before) // these types give no error
-	h.out.Put(valueLineup, data)
+	h.out.Put(valueMembers, data)
 }
 
 // readChanges reads the next part of the adopted history for its changes, and reports whether it is done.
@@ -39,7 +39,7 @@ func (h *History) readChanges(from uint64) (done bool) {
 	if v.reading == nil {
 		switch {
 		case from == 1:
-			v.before = &memberlog.Lineup{}
+			v.before = &memberlog.Snapshot{}
 		case v.before == nil:
 			v.before = changes.Guess(h.facts.State(), from)
 		}

@@ -97,7 +97,7 @@ func (h *History) Begin() {
 // Cancel forgets what this device, or an earlier membership of it, was to fetch.
 func (h *History) Cancel() {
 	h.target = nil
-	for _, name := range []string{"history", "history.proven", "history.fold", "history.tree", valueLineup} {
+	for _, name := range []string{"history", "history.proven", "history.fold", "history.tree", valueMembers} {
 		h.out.Put(name, nil)
 	}
 }
@@ -276,7 +276,7 @@ func (h *History) replay(raw *wire.SettledEntry, event session.Opened) (journal.
 	}
 	h.roster.NoteBefore(s.Event, f)
 	if f.Head.Index > 0 && f.Head.Index+1 == h.facts.State().MayReadFrom(h.facts.Self()) {
-		h.keepLineup(f)
+		h.keepMembers(f)
 	}
 	out, void := f.Apply(s)
 	if out != ledger.Consumed {
@@ -366,7 +366,7 @@ func (h *History) adopt() {
 	h.out.Batch().DropPast = true // this device may not see the rest
 	h.out.Put("history", nil)
 	h.out.Put("history.proven", nil)
-	h.out.Put(valueLineup, nil)
+	h.out.Put(valueMembers, nil)
 	*h = *New(h.facts, h.roster, h.peers, h.verifier, h.status, h.out, h.contents, h.changes)
 	h.out.Notify(session.Notice{Kind: session.NoticeMembers})
 }

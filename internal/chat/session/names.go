@@ -55,7 +55,7 @@ func (ro *Roster) frozenName(d demes.DeviceID) string {
 	return ro.facts.config.Consent.BlockedAs(ro.PersonOf(d))
 }
 
-// Screen returns lines between the messages without such names.
+// Screen returns system messages without such names.
 func (ro *Roster) Screen(changes []demes.ChangeView) (out []demes.ChangeView) {
 	frozen := func(p demes.ChangePerson) string {
 		d, _ := demes.ParseDeviceID(p.Device) // there may be none

@@ -80,7 +80,7 @@ const (
 	NoticeElection NoticeKind = "election" // the host is lost
 	NoticeTyping   NoticeKind = "typing"
 	NoticeKnock    NoticeKind = "knock"
-	NoticeChanges  NoticeKind = "changes" // the lines between the messages
+	NoticeChanges  NoticeKind = "changes" // the system messages
 	NoticeRemoved  NoticeKind = "removed" // this device is no longer a member
 	NoticeCleared  NoticeKind = "cleared" // the user has cleared the history
 )

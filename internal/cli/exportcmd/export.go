@@ -126,7 +126,7 @@ func exportChat(ctx context.Context, t *task.Task, file string, part part) error
 }
 
 // warnOfEarlier says so if this device has messages from before the export of a whole chat.
-func warnOfEarlier(ctx context.Context, t *task.Task, m *transcript.Minutes) {
+func warnOfEarlier(ctx context.Context, t *task.Task, m *transcript.Transcript) {
 	page, _ := t.Node.Messages(ctx, t.Chat.ID, fmt.Sprintf("before=%d&limit=1", m.Position+1)) // the file is saved in any case
 	for _, earlier := range page.Messages {
 		if at := earlier.Position; at != nil {

@@ -91,7 +91,7 @@ func isExport(path string) bool {
 }
 
 // readTranscript verifies a file, or standard input.
-func readTranscript(c *console.Console, name string) (*transcript.Minutes, error) {
+func readTranscript(c *console.Console, name string) (*transcript.Transcript, error) {
 	const advice = "Choose a file that demes chat export has saved."
 	from := c.Stdin
 	if name != console.FromInput {
@@ -146,7 +146,7 @@ func checkTranscript(c *console.Console, name string) error {
 }
 
 // verdictOn is what verify --json says of a genuine file.
-func verdictOn(m *transcript.Minutes) map[string]any {
+func verdictOn(m *transcript.Transcript) map[string]any {
 	signers, witnesses := []any{}, []any{}
 	for _, s := range m.Signers {
 		signers = append(signers, map[string]any{"name": s.Name, "account": s.Account, "at": s.At.Format(time.RFC3339), "changes": s.Changes})
@@ -162,7 +162,7 @@ func verdictOn(m *transcript.Minutes) map[string]any {
 }
 
 // vouchedChanges says how far the notices about members and settings in a file are proven.
-func vouchedChanges(m *transcript.Minutes) string {
+func vouchedChanges(m *transcript.Transcript) string {
 	var names []string
 	for _, signer := range m.Signers {
 		if signer.Changes {

@@ -12,7 +12,7 @@ import (
 	"github.com/demes-chat/demes/internal/wire"
 )
 
-// Concerns reports whether an entry can change a lineup. Most cannot.
+// Concerns reports whether an entry can change a snapshot. Most cannot.
 func Concerns(entry *journal.Entry) bool {
 	if entry.Event == nil {
 		return entry.Index == 2 // see followRecord
@@ -20,8 +20,8 @@ func Concerns(entry *journal.Entry) bool {
 	return entry.Event.Kind.Decides() || entry.Void == ledger.VoidFork
 }
 
-// follow does to the lineup what a settled entry did to the state.
-func (l *Lineup) follow(entry *journal.Entry) {
+// follow does to the snapshot what a settled entry did to the state.
+func (l *Snapshot) follow(entry *journal.Entry) {
 	e := entry.Event
 	switch {
 	case e == nil:
@@ -35,15 +35,17 @@ func (l *Lineup) follow(entry *journal.Entry) {
 	}
 }
 
-func (l *Lineup) isFirstRelease(entry *journal.Entry) bool { return l.FirstRelease && entry.Line == 0 }
+func (l *Snapshot) isFirstRelease(entry *journal.Entry) bool {
+	return l.FirstRelease && entry.Line == 0
+}
 
 // followRecord notices the record by which a chat of the first release is known.
-func (l *Lineup) followRecord(entry *journal.Entry) {
+func (l *Snapshot) followRecord(entry *journal.Entry) {
 	body := payload(payload(entry.Record, &wire.Record{}).GetBody(), &wire.RecordBody{})
 	l.FirstRelease = entry.Line == 0 && body.GetHost() != nil && len(body.GetHost().GetCouncil()) == 0
 }
 
-func (l *Lineup) followEvent(entry *journal.Entry) {
+func (l *Snapshot) followEvent(entry *journal.Entry) {
 	e, author := entry.Event, entry.Event.ID.Device
 	switch e.Kind {
 	case demes.KindFound:
@@ -75,7 +77,7 @@ func (l *Lineup) followEvent(entry *journal.Entry) {
 	}
 }
 
-func (l *Lineup) followCommit(entry *journal.Entry, commit *wire.Commit) {
+func (l *Snapshot) followCommit(entry *journal.Entry, commit *wire.Commit) {
 	for _, change := range commit.GetChanges() {
 		delete(l.Devices, wire.Device(change.GetRemove()))
 		body, d, err := wire.OpenJoin(change.GetAdd())
@@ -95,7 +97,7 @@ func (l *Lineup) followCommit(entry *journal.Entry, commit *wire.Commit) {
 }
 
 // followLateCommit silences the devices that a commit for an earlier epoch removes.
-func (l *Lineup) followLateCommit(e *demes.Event) {
+func (l *Snapshot) followLateCommit(e *demes.Event) {
 	commit := payload(e.Payload, &wire.Commit{})
 	for _, change := range commit.GetChanges() {
 		d := wire.Device(change.GetRemove())
@@ -105,14 +107,14 @@ func (l *Lineup) followLateCommit(e *demes.Event) {
 	}
 }
 
-func (l *Lineup) silence(d demes.DeviceID) {
+func (l *Snapshot) silence(d demes.DeviceID) {
 	if m, known := l.Devices[d]; known {
 		m.Leaving = true
 		l.set(d, m)
 	}
 }
 
-func (l *Lineup) giveRole(account string, role demes.Role) {
+func (l *Snapshot) giveRole(account string, role demes.Role) {
 	for _, d := range l.devicesOf(account) {
 		m := l.Devices[d]
 		m.Role = role
@@ -121,7 +123,7 @@ func (l *Lineup) giveRole(account string, role demes.Role) {
 }
 
 // replaceFounder makes the longest-standing person with the highest role the founder.
-func (l *Lineup) replaceFounder() {
+func (l *Snapshot) replaceFounder() {
 	members := slices.DeleteFunc(demes.SortedDevices(l.Devices), func(d demes.DeviceID) bool { return l.Devices[d].Role == "" })
 	if len(members) == 0 {
 		return

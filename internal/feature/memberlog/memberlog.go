@@ -1,7 +1,7 @@
 // Package memberlog follows who is in a chat through its settled log, and tells what each entry has
 // changed for people: who joined, left or was removed, and who has a new device, role or name.
 //
-// It judges nothing. The ledger has decided which entries are void, and a lineup only follows that.
+// It judges nothing. The ledger has decided which entries are void, and a snapshot only follows that.
 // So it needs no keys and no complete state, and can begin in the middle of a log, where a device
 // joined (docs/protocol.md#changes).
 package memberlog
@@ -15,16 +15,16 @@ import (
 	"github.com/demes-chat/demes/internal/ledger"
 )
 
-// Lineup is the part of a chat's state that changes are told from. The zero value is that of a chat
+// Snapshot is the part of a chat's state that changes are told from. The zero value is that of a chat
 // before its first entry.
-type Lineup struct {
+type Snapshot struct {
 	Devices map[demes.DeviceID]Device `json:"devices,omitempty"` // members and keepers
 	Rules
 
 	farewells map[demes.DeviceID]bool // see NoteFarewell
 }
 
-// Rules are what a lineup knows of the chat as a whole.
+// Rules are what a snapshot knows of the chat as a whole.
 type Rules struct {
 	TimerMs      int64 `json:"timer_ms,omitempty"`
 	FirstRelease bool  `json:"first_release,omitempty"` // line 0 has the rules of the first release
@@ -40,9 +40,9 @@ type Device struct {
 	Leaving    bool       `json:"leaving,omitempty"` // it left or was silenced, and that was told
 }
 
-// Of returns the lineup of a state.
-func Of(s *ledger.State) *Lineup {
-	l := &Lineup{
+// Of returns the snapshot of a state.
+func Of(s *ledger.State) *Snapshot {
+	l := &Snapshot{
 		Devices: make(map[demes.DeviceID]Device, len(s.Members)),
 		Rules:   Rules{TimerMs: s.Settings.DisappearAfter, FirstRelease: s.FirstRelease()},
 	}
@@ -56,18 +56,18 @@ func Of(s *ledger.State) *Lineup {
 }
 
 // Clone returns a copy that can be changed without changing l.
-func (l *Lineup) Clone() *Lineup {
-	return &Lineup{Devices: maps.Clone(l.Devices), Rules: l.Rules}
+func (l *Snapshot) Clone() *Snapshot {
+	return &Snapshot{Devices: maps.Clone(l.Devices), Rules: l.Rules}
 }
 
-// Undo leads back from a lineup to an earlier one.
+// Undo leads back from a snapshot to an earlier one.
 type Undo struct {
 	Devices map[demes.DeviceID]Device `json:"devices,omitempty"` // those that differ, as they were
 	Rules
 }
 
-// UndoTo returns what leads back to an earlier lineup; nil if the two are equal.
-func (l *Lineup) UndoTo(earlier *Lineup) *Undo {
+// UndoTo returns what leads back to an earlier snapshot; nil if the two are equal.
+func (l *Snapshot) UndoTo(earlier *Snapshot) *Undo {
 	u := &Undo{Devices: map[demes.DeviceID]Device{}, Rules: earlier.Rules}
 	for _, devices := range []map[demes.DeviceID]Device{l.Devices, earlier.Devices} {
 		for d := range devices {
@@ -82,15 +82,15 @@ func (l *Lineup) UndoTo(earlier *Lineup) *Undo {
 	return u
 }
 
-// Undo takes the lineup back.
-func (l *Lineup) Undo(u *Undo) {
+// Undo takes the snapshot back.
+func (l *Snapshot) Undo(u *Undo) {
 	l.Rules = u.Rules
 	for d, was := range u.Devices {
 		l.set(d, was)
 	}
 }
 
-func (l *Lineup) set(d demes.DeviceID, to Device) {
+func (l *Snapshot) set(d demes.DeviceID, to Device) {
 	if l.Devices == nil {
 		l.Devices = map[demes.DeviceID]Device{}
 	}
@@ -100,7 +100,7 @@ func (l *Lineup) set(d demes.DeviceID, to Device) {
 }
 
 // devicesOf returns the devices of an account, the longest-standing first.
-func (l *Lineup) devicesOf(account string) (out []demes.DeviceID) {
+func (l *Snapshot) devicesOf(account string) (out []demes.DeviceID) {
 	for d, m := range l.Devices {
 		if m.Account == account && account != "" {
 			out = append(out, d)
@@ -110,23 +110,23 @@ func (l *Lineup) devicesOf(account string) (out []demes.DeviceID) {
 	return out
 }
 
-func (l *Lineup) bySeniority(a, b demes.DeviceID) int {
+func (l *Snapshot) bySeniority(a, b demes.DeviceID) int {
 	return cmp.Or(cmp.Compare(l.Devices[a].SinceIndex, l.Devices[b].SinceIndex), a.Compare(b))
 }
 
 // present returns the devices of an account that have not left, the longest-standing first.
-func (l *Lineup) present(account string) []demes.DeviceID {
+func (l *Snapshot) present(account string) []demes.DeviceID {
 	return slices.DeleteFunc(l.devicesOf(account), func(d demes.DeviceID) bool { return l.Devices[d].Leaving })
 }
 
 // person names a device as it is called now.
-func (l *Lineup) person(d demes.DeviceID) *demes.ChangePerson {
+func (l *Snapshot) person(d demes.DeviceID) *demes.ChangePerson {
 	m := l.Devices[d]
 	return &demes.ChangePerson{Account: m.Account, Name: cmp.Or(m.Name, d.Short()), Device: d.String()}
 }
 
 // member returns as much of a device as the ledger's rules of removal look at.
-func (l *Lineup) member(d demes.DeviceID) *ledger.Member {
+func (l *Snapshot) member(d demes.DeviceID) *ledger.Member {
 	m := l.Devices[d]
 	account, _ := demes.ParseAccountID(m.Account) // zero if it is not known
 	return &ledger.Member{Device: d, Account: account, Role: m.Role, Leaving: m.Leaving}

@@ -16,17 +16,17 @@ import (
 
 var add, remove = ledgertest.Add, ledgertest.Remove
 
-// told replays a script, and returns the changes from an entry on. After each entry the lineup has to be
+// told replays a script, and returns the changes from an entry on. After each entry the snapshot has to be
 // that of the ledger's state, and its undo has to lead back.
 func told(t *testing.T, s *ledgertest.Script, from int) (out []string) {
 	t.Helper()
-	state, now := ledger.New(s.Chat), &memberlog.Lineup{}
+	state, now := ledger.New(s.Chat), &memberlog.Snapshot{}
 	for i, entry := range s.Log {
 		_, void := state.Apply(entry)
 		before := now.Clone()
 		changes, undo := now.Apply(&journal.Entry{Index: state.Head.Index, LogMs: state.LogMs, Void: void, Event: entry.Event}, state.Position)
 		if want := memberlog.Of(state); !maps.Equal(now.Devices, want.Devices) || now.Rules != want.Rules {
-			t.Fatalf("after entry %d the lineup is %+v, and the state has %+v", i+1, now, want)
+			t.Fatalf("after entry %d the snapshot is %+v, and the state has %+v", i+1, now, want)
 		}
 		back := now.Clone()
 		if undo != nil {

@@ -12,8 +12,8 @@ import (
 )
 
 // Apply follows the next settled entry. It returns what the entry has changed for people, and what
-// takes the lineup back; nil if the lineup is as before. position is that of the last message so far.
-func (l *Lineup) Apply(entry *journal.Entry, position uint64) ([]demes.ChangeView, *Undo) {
+// takes the snapshot back; nil if the snapshot is as before. position is that of the last message so far.
+func (l *Snapshot) Apply(entry *journal.Entry, position uint64) ([]demes.ChangeView, *Undo) {
 	if !Concerns(entry) {
 		return placed(l.title(entry), entry.Index, entry.LogMs, position), nil
 	}
@@ -47,7 +47,7 @@ func TitleIn(entry *journal.Entry) (title string, is bool) {
 	return said.GetAmend().GetTitle(), is && wire.IsKept(err)
 }
 
-func (l *Lineup) title(entry *journal.Entry) []demes.ChangeView {
+func (l *Snapshot) title(entry *journal.Entry) []demes.ChangeView {
 	title, is := TitleIn(entry)
 	if !is || ledger.RoleNumber(l.Devices[entry.Event.ID.Device].Role) == 0 {
 		return nil
@@ -55,9 +55,9 @@ func (l *Lineup) title(entry *journal.Entry) []demes.ChangeView {
 	return []demes.ChangeView{{Kind: demes.ChangeTitle, By: l.person(entry.Event.ID.Device), Title: title}}
 }
 
-// step is an event with the lineups around it. What it has changed is the difference between them.
+// step is an event with the snapshots around it. What it has changed is the difference between them.
 type step struct {
-	before, after *Lineup
+	before, after *Snapshot
 	entry         *journal.Entry
 }
 
@@ -125,7 +125,7 @@ func (s step) isFarewell() bool {
 
 // NoteFarewell notes that a device's person was told to have left, so that its leave event is no news.
 // A state does not show that.
-func (l *Lineup) NoteFarewell(d demes.DeviceID) {
+func (l *Snapshot) NoteFarewell(d demes.DeviceID) {
 	if l.farewells == nil {
 		l.farewells = map[demes.DeviceID]bool{}
 	}

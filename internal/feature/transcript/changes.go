@@ -45,14 +45,14 @@ func marshalChanges(changes []demes.ChangeView) []byte {
 
 // hasChanges reports whether a signed hash is that of the file's changes. An editor may have
 // composed or decomposed the letters of their names.
-func (m *Minutes) hasChanges(signed []byte) bool {
+func (m *Transcript) hasChanges(signed []byte) bool {
 	data := marshalChanges(m.Changes)
 	is := func(data []byte) bool { sum := demes.Sum(data); return slices.Equal(signed, sum[:]) }
 	return is(data) || is(norm.NFC.Bytes(data)) || is(norm.NFD.Bytes(data))
 }
 
 // takeChanges checks the changes that an event is said to have made.
-func (m *Minutes) takeChanges(e *demes.Event, p *Proof) error {
+func (m *Transcript) takeChanges(e *demes.Event, p *Proof) error {
 	if len(p.Payload) > 0 {
 		if _, err := wire.ReadEvent(&wire.Event{Body: p.Body, Signature: p.Signature, Payload: p.Payload}); err != nil {
 			return errors.New("has another payload than its author signed")
@@ -121,7 +121,7 @@ func says(e *demes.Event, p *Proof, c demes.ChangeView) bool {
 }
 
 // fits reports whether somebody in a change has no other account than the file proves for the device.
-func (m *Minutes) fits(p *demes.ChangePerson) bool {
+func (m *Transcript) fits(p *demes.ChangePerson) bool {
 	if p == nil {
 		return true
 	}

@@ -42,14 +42,14 @@ func NextEffect(prev demes.Hash, void string) demes.Hash {
 }
 
 // Part returns what members are asked to confirm.
-func (m *Minutes) Part() *wire.ConfirmAsk {
+func (m *Transcript) Part() *wire.ConfirmAsk {
 	last := demes.Head{Line: m.line, Index: m.index, Hash: m.hashes[len(m.hashes)-1]}
 	after := demes.Head{Line: m.After.Generation, Index: m.After.Index, Hash: m.hashes[0]}
 	return &wire.ConfirmAsk{After: wire.PutHead(after), Last: wire.PutHead(last), Changes: HashChanges(m.Changes)}
 }
 
 // Sign adds a member's signature to the file, if it is one of the same entries.
-func (m *Minutes) Sign(c *wire.Confirmation) error {
+func (m *Transcript) Sign(c *wire.Confirmation) error {
 	s := Signature{Device: c.GetDevice(), Body: c.GetBody(), Signature: c.GetSignature()}
 	if err := m.readSignature(s); err != nil {
 		return err
@@ -58,7 +58,7 @@ func (m *Minutes) Sign(c *wire.Confirmation) error {
 	return nil
 }
 
-func (m *Minutes) readSignatures() error {
+func (m *Transcript) readSignatures() error {
 	if len(m.Signed) > maxSigned {
 		return errors.New("it has too many signatures")
 	}
@@ -71,7 +71,7 @@ func (m *Minutes) readSignatures() error {
 }
 
 // readSignature checks that somebody has signed what the entries say.
-func (m *Minutes) readSignature(s Signature) error {
+func (m *Transcript) readSignature(s Signature) error {
 	body, device, err := wire.OpenConfirmation(&wire.Confirmation{Device: s.Device, Body: s.Body, Signature: s.Signature})
 	if err != nil {
 		return errors.New("a signature is forged")
@@ -98,7 +98,7 @@ func (m *Minutes) readSignature(s Signature) error {
 }
 
 // Unproven returns how many entries are said to have had no effect, if nobody has signed that.
-func (m *Minutes) Unproven() (n int) {
+func (m *Transcript) Unproven() (n int) {
 	for _, p := range m.Entries {
 		if p.Void != "" && len(m.Signers) == 0 {
 			n++

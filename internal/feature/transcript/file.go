@@ -33,10 +33,10 @@ type choice struct {
 	Late   []string `json:"late,omitempty"`
 }
 
-// JSON returns the minutes as JSON Lines: the header, and a line for each entry.
-func (m *Minutes) JSON() []byte { return m.appendLines(nil) }
+// JSON returns the transcript as JSON Lines: the header, and a line for each entry.
+func (m *Transcript) JSON() []byte { return m.appendLines(nil) }
 
-func (m *Minutes) appendLines(out []byte) []byte {
+func (m *Transcript) appendLines(out []byte) []byte {
 	for i := range len(m.Entries) + 1 {
 		out = append(append(out, m.marshal(i)...), '\n')
 	}
@@ -45,7 +45,7 @@ func (m *Minutes) appendLines(out []byte) []byte {
 
 // marshal returns the header for 0, and otherwise the line of the nth entry. It escapes <, > and &:
 // the lines can stand in a page.
-func (m *Minutes) marshal(n int) []byte {
+func (m *Transcript) marshal(n int) []byte {
 	var value any = m.Header
 	if n > 0 {
 		l := line{Changed: sentences(m.Entries[n-1]), Evidence: m.Entries[n-1]}
@@ -65,7 +65,7 @@ func (m *Minutes) marshal(n int) []byte {
 }
 
 // choices returns the result of the poll in a message.
-func (m *Minutes) choices(v *Message) (out []choice) {
+func (m *Transcript) choices(v *Message) (out []choice) {
 	if v.Poll == nil {
 		return nil
 	}
@@ -82,11 +82,11 @@ const (
 	dataEnd   = "</script>\n"
 )
 
-// HTML returns the minutes as one page, which loads and runs nothing.
-func (m *Minutes) HTML() []byte { return append(m.appendLines(m.shown()), dataEnd...) }
+// HTML returns the transcript as one page, which loads and runs nothing.
+func (m *Transcript) HTML() []byte { return append(m.appendLines(m.shown()), dataEnd...) }
 
 // shown returns the page up to its data.
-func (m *Minutes) shown() []byte {
+func (m *Transcript) shown() []byte {
 	var out bytes.Buffer
 	type shown struct {
 		*Message
@@ -105,7 +105,7 @@ func (m *Minutes) shown() []byte {
 		entries = append(entries, one)
 	}
 	if err := page.Execute(&out, map[string]any{"Title": m.Title, "Entries": entries, "Signers": m.Signers, "Gaps": m.Gaps()}); err != nil {
-		panic("minutes: the page cannot be written: " + err.Error()) // the template fits its values
+		panic("transcript: the page cannot be written: " + err.Error()) // the template fits its values
 	}
 	out.WriteString(dataBegin)
 	return out.Bytes()

@@ -26,7 +26,7 @@ var errTail = errors.New("something was added after its end")
 var spacedTime = regexp.MustCompile(`("at": ?"[\d-]{10}) `)
 
 // readLines verifies a file of JSON values. Programs may have indented them, or put them in a list.
-func readLines(text *bufio.Reader) (*Minutes, error) {
+func readLines(text *bufio.Reader) (*Transcript, error) {
 	values := newValues(text)
 	if values.inList = skipSpace(text) == '['; values.inList {
 		_, _ = values.Token() // the bracket
@@ -59,7 +59,7 @@ func newValues(text io.Reader) *values {
 }
 
 // read verifies each entry as it comes, and in the end what the lines say besides their proofs.
-func (v *values) read() (*Minutes, error) {
+func (v *values) read() (*Transcript, error) {
 	var header Header
 	raw, err := v.next()
 	if err == nil {
@@ -110,7 +110,7 @@ func (v *values) more() bool {
 }
 
 // entry verifies the next entry, and returns it as it is written.
-func (v *values) entry(m *Minutes) ([]byte, error) {
+func (v *values) entry(m *Transcript) ([]byte, error) {
 	var l struct{ Proof Proof }
 	raw, err := v.next()
 	switch {

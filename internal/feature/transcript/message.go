@@ -52,12 +52,12 @@ func OriginalOf(said *wire.MessageContent) *Original {
 }
 
 // mayShowMore reports whether the file shows something that the first format does not, and notes if it does.
-func (m *Minutes) mayShowMore() bool {
+func (m *Transcript) mayShowMore() bool {
 	m.showsMore = m.Format != Format
 	return m.showsMore
 }
 
-func (m *Minutes) message(e *demes.Event, p *Proof) {
+func (m *Transcript) message(e *demes.Event, p *Proof) {
 	said, err := wire.OpenContent(e, p.Plain)
 	v := &Message{ID: e.ID, Author: m.name(e.ID.Device), SentAt: time.UnixMilli(e.SentAt).UTC(), Void: p.Void, Hidden: err != nil}
 	besides := p.Original
@@ -80,7 +80,7 @@ func (m *Minutes) message(e *demes.Event, p *Proof) {
 }
 
 // amend applies an amend to a message that is in the file. Of an edited message, the file has only the last text.
-func (m *Minutes) amend(e *demes.Event, p *Proof) {
+func (m *Transcript) amend(e *demes.Event, p *Proof) {
 	said, err := wire.OpenContent(e, p.Plain)
 	a, by := said.GetAmend(), e.ID.Device
 	target := m.ids[wire.GetRef(a.GetTarget())]
@@ -120,7 +120,7 @@ const maxQuote = 80
 
 // answered returns the position of the message that one replies to, and words for it. The position is 0 if the
 // file does not have that message. The words are empty if this is no reply.
-func (m *Minutes) answered(v *Message) (position uint64, words string) {
+func (m *Transcript) answered(v *Message) (position uint64, words string) {
 	id, _ := demes.ParseEventID(v.replyTo)
 	to := m.ids[id]
 	switch {
@@ -142,7 +142,7 @@ type reaction struct {
 	By    []string `json:"by"`
 }
 
-func (m *Minutes) reactions(v *Message) (out []reaction) {
+func (m *Transcript) reactions(v *Message) (out []reaction) {
 	for _, r := range v.reactions.First(math.MaxInt) {
 		one := reaction{Emoji: wire.GetLine(r.Emoji)}
 		for _, d := range r.By {

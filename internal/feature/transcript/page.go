@@ -37,7 +37,7 @@ var (
 )
 
 // readPage verifies a page.
-func readPage(text *bufio.Reader) (*Minutes, error) {
+func readPage(text *bufio.Reader) (*Transcript, error) {
 	found, data, err := lookAt(text)
 	if err != nil {
 		return nil, err

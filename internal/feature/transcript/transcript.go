@@ -90,8 +90,8 @@ type Part struct {
 	Signed   bool     // by the members who are online
 }
 
-// Minutes is the verified content of a file.
-type Minutes struct {
+// Transcript is the verified content of a file.
+type Transcript struct {
 	Header
 	Entries  []Proof
 	Messages []*Message
@@ -114,7 +114,7 @@ type Minutes struct {
 }
 
 // Make verifies a part of a chat for a new file. That gets the oldest format that shows all of it.
-func Make(h Header, entries []Proof) (*Minutes, error) {
+func Make(h Header, entries []Proof) (*Transcript, error) {
 	h.Format = formatFull
 	m, err := Read(h, entries)
 	if h.Format = Format; err == nil && h.fitsFormat() && !m.showsMore {
@@ -124,7 +124,7 @@ func Make(h Header, entries []Proof) (*Minutes, error) {
 }
 
 // Read verifies a part of a chat.
-func Read(h Header, entries []Proof) (*Minutes, error) {
+func Read(h Header, entries []Proof) (*Transcript, error) {
 	if len(entries) > MaxEntries {
 		return nil, errors.New("it has too many entries")
 	}
@@ -140,9 +140,9 @@ func Read(h Header, entries []Proof) (*Minutes, error) {
 	return m, m.readSignatures()
 }
 
-// begin verifies a header, and returns minutes without entries.
-func begin(h Header) (*Minutes, error) {
-	m := &Minutes{
+// begin verifies a header, and returns a transcript without entries.
+func begin(h Header) (*Transcript, error) {
+	m := &Transcript{
 		Header: h, Accounts: map[demes.DeviceID]demes.AccountID{}, Names: map[demes.DeviceID]string{},
 		Vouched: map[demes.DeviceID]uint64{}, ids: map[demes.EventID]*Message{}, at: map[uint64]*Message{},
 		index: h.After.Index, line: h.After.Generation, position: h.Position, upTo: []uint64{h.Position},
@@ -162,7 +162,7 @@ func begin(h Header) (*Minutes, error) {
 }
 
 // take verifies and keeps the next entry.
-func (m *Minutes) take(p Proof) error {
+func (m *Transcript) take(p Proof) error {
 	if len(m.Entries) == MaxEntries {
 		return ErrTooLarge
 	}
@@ -174,7 +174,7 @@ func (m *Minutes) take(p Proof) error {
 }
 
 // meet notes who a person of the header is.
-func (m *Minutes) meet(p Person) error {
+func (m *Transcript) meet(p Person) error {
 	device, err := demes.ParseDeviceID(p.Device)
 	if err != nil {
 		return errors.New("a person in the file is damaged")
@@ -194,7 +194,7 @@ func (m *Minutes) meet(p Person) error {
 }
 
 // certified notes the account of a device, if its certificate is good.
-func (m *Minutes) certified(cert *wire.DeviceCert, device demes.DeviceID) bool {
+func (m *Transcript) certified(cert *wire.DeviceCert, device demes.DeviceID) bool {
 	of, account, err := wire.OpenCert(cert)
 	if err != nil || of != device {
 		return false
@@ -204,7 +204,7 @@ func (m *Minutes) certified(cert *wire.DeviceCert, device demes.DeviceID) bool {
 }
 
 // add verifies the next entry and does what it says.
-func (m *Minutes) add(p *Proof) error {
+func (m *Transcript) add(p *Proof) error {
 	m.index++
 	if len(p.Device) > 0 {
 		record, _, err := wire.OpenRecord(&wire.Record{Device: p.Device, Body: p.Body, Signature: p.Signature})
@@ -256,14 +256,14 @@ func isEvent(body []byte) bool {
 }
 
 // next computes the running hash.
-func (m *Minutes) next(p *Proof) {
+func (m *Transcript) next(p *Proof) {
 	m.hashes = append(m.hashes, ledger.NextHash(m.hashes[len(m.hashes)-1], p.LogMs, demes.Sum(p.Body)))
 	m.upTo = append(m.upTo, m.position)
 	m.line, m.effects = p.Line, NextEffect(m.effects, p.Void)
 }
 
 // vouch compares the log in the file with what an event's author had seen of it.
-func (m *Minutes) vouch(e *demes.Event, line uint64) error {
+func (m *Transcript) vouch(e *demes.Event, line uint64) error {
 	if e.Seen.Line != line || e.Seen.Index < m.After.Index || e.Seen.Index >= m.index {
 		return nil // from before the file begins, or from before the chat was continued
 	}
@@ -275,7 +275,7 @@ func (m *Minutes) vouch(e *demes.Event, line uint64) error {
 	return nil
 }
 
-func (m *Minutes) name(d demes.DeviceID) string {
+func (m *Transcript) name(d demes.DeviceID) string {
 	if name := m.Names[d]; name != "" {
 		return name
 	}
@@ -283,7 +283,7 @@ func (m *Minutes) name(d demes.DeviceID) string {
 }
 
 // people names the accounts that have chosen something.
-func (m *Minutes) people(accounts []demes.AccountID) (out []string) {
+func (m *Transcript) people(accounts []demes.AccountID) (out []string) {
 	for _, account := range accounts {
 		for _, d := range demes.SortedDevices(m.Accounts) {
 			if m.Accounts[d] == account {
@@ -296,7 +296,7 @@ func (m *Minutes) people(accounts []demes.AccountID) (out []string) {
 }
 
 // Range returns the numbers of the first and the last message, and how many are blacked out or deleted.
-func (m *Minutes) Range() (first, last uint64, hidden int) {
+func (m *Transcript) Range() (first, last uint64, hidden int) {
 	for _, message := range m.Messages {
 		first, last = cmp.Or(first, message.Position), max(last, message.Position)
 		if message.Hidden {
@@ -314,7 +314,7 @@ type Witness struct {
 }
 
 // Witnesses returns the authors with what they have signed, the latest first.
-func (m *Minutes) Witnesses() (out []Witness) {
+func (m *Transcript) Witnesses() (out []Witness) {
 	for _, d := range demes.SortedDevices(m.Vouched) {
 		w := Witness{Name: m.name(d), Position: min(m.Vouched[d], cmp.Or(m.Last, m.position))}
 		if account, known := m.Accounts[d]; known {

@@ -39,11 +39,11 @@ var (
 var errShown = errors.New("the text that people see was changed: the proof says something else")
 
 // Check verifies a file in memory, as Verify does.
-func Check(file []byte) (*Minutes, error) { return Verify(bytes.NewReader(file)) }
+func Check(file []byte) (*Transcript, error) { return Verify(bytes.NewReader(file)) }
 
 // Verify reads and verifies a file of either kind, however it was saved. It stops at the first
 // entry that is wrong. Problem explains its errors.
-func Verify(file io.Reader) (*Minutes, error) {
+func Verify(file io.Reader) (*Transcript, error) {
 	source := &source{from: plaintext.NewReader(file), left: MaxFile}
 	text := bufio.NewReader(source)
 	read := readLines

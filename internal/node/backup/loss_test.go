@@ -87,7 +87,7 @@ func TestNotesGoOnAfterARestore(t *testing.T) {
 			if all, _ := p.Chats(ctx); len(all) != 1 || !all[0].Notes || len(all[0].Members) != 1 || len(p.Returns(ctx)) > 0 {
 				t.Errorf("the %s device has the chats %+v, and returns to %+v", name, all, p.Returns(ctx))
 			}
-			if exported, err := p.Minutes(ctx, notes, transcript.Part{}); err != nil || len(exported.Messages) != len(got) {
+			if exported, err := p.Transcript(ctx, notes, transcript.Part{}); err != nil || len(exported.Messages) != len(got) {
 				t.Errorf("the %s device cannot export all notes: %v", name, err)
 			}
 			want, file, last = got, save(t, p), p

@@ -30,7 +30,7 @@ const (
 
 // sign adds the signatures of this device and of all members who are online to an export.
 // The export names the others.
-func (ex *Exports) sign(ctx context.Context, id demes.ChatID, m *transcript.Minutes) error {
+func (ex *Exports) sign(ctx context.Context, id demes.ChatID, m *transcript.Transcript) error {
 	if err := ex.collectSignatures(ctx, id, m); err != nil {
 		return err
 	}
@@ -42,7 +42,7 @@ func (ex *Exports) sign(ctx context.Context, id demes.ChatID, m *transcript.Minu
 }
 
 // unsigned returns the people in a chat of whom no device has signed an export.
-func unsigned(c *chat.Chat, m *transcript.Minutes) (out []transcript.Absent) {
+func unsigned(c *chat.Chat, m *transcript.Transcript) (out []transcript.Absent) {
 	people := map[demes.AccountID]transcript.Absent{}
 	for d, member := range c.Facts().State().Members {
 		why := cmp.Or(people[member.Account].Why, transcript.Offline)
@@ -59,7 +59,7 @@ func unsigned(c *chat.Chat, m *transcript.Minutes) (out []transcript.Absent) {
 	return slices.SortedFunc(maps.Values(people), func(a, b transcript.Absent) int { return cmp.Compare(a.Name, b.Name) })
 }
 
-func (ex *Exports) collectSignatures(ctx context.Context, id demes.ChatID, m *transcript.Minutes) error {
+func (ex *Exports) collectSignatures(ctx context.Context, id demes.ChatID, m *transcript.Transcript) error {
 	part := m.Part()
 	mine, err := ex.Confirm(id, part)
 	if err == nil {

@@ -43,8 +43,8 @@ type Exports struct {
 // New returns the exports of a node.
 func New(cfg Config) *Exports { return &Exports{cfg: cfg} }
 
-// Minutes returns a part of a chat with its proof.
-func (ex *Exports) Minutes(ctx context.Context, id demes.ChatID, part transcript.Part) (*transcript.Minutes, error) {
+// Transcript returns a part of a chat with its proof.
+func (ex *Exports) Transcript(ctx context.Context, id demes.ChatID, part transcript.Part) (*transcript.Transcript, error) {
 	var first uint64
 	var base demes.Head
 	header, err := view.Ask(ctx, ex.cfg.Chats, id, func(c *chat.Chat, f *view.Feed) (transcript.Header, error) {

@@ -137,7 +137,7 @@ func (s *sparseChat) judge(u *user) {
 	if got := int(u.notified.Load()); got != len(u.came) {
 		t.Errorf("notified: %s was told of %d messages, and %d have come", u.Name, got, len(u.came))
 	}
-	export, err := u.Minutes(t.Context(), s.id, transcript.Part{})
+	export, err := u.Transcript(t.Context(), s.id, transcript.Part{})
 	if s.ok(err); len(export.Messages)+export.Unsettled.Messages != len(listed) {
 		t.Errorf("exported: %s's file has %d messages and admits %d, of %d", u.Name, len(export.Messages), export.Unsettled.Messages, len(listed))
 	}

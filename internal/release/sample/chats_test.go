@@ -29,7 +29,7 @@ func TestFriendsGoOn(t *testing.T) {
 			t.Errorf("the newcomer sees the title %q", title)
 		}
 		w.sameChanges(ducks, eve, ann, tablet, bo)
-		export := must(transcript.Check(must(eve.Minutes(t.Context(), ducks, transcript.Part{Signed: true}))(t).HTML()))(t)
+		export := must(transcript.Check(must(eve.Transcript(t.Context(), ducks, transcript.Part{Signed: true}))(t).HTML()))(t)
 		if len(export.Messages) != len(ann.texts(ducks)) || len(export.Signers) < 2 {
 			t.Errorf("the export has %d messages and %d signers, want %d and several", len(export.Messages), len(export.Signers), len(ann.texts(ducks)))
 		}

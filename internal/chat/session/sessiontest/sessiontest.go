@@ -102,7 +102,7 @@ func (d *Device) NewOutbox() *outbox.Outbox {
 	return outbox.New(d.Facts, d.Roster, d.Peers, d.Hosts, d.Session.Turn)
 }
 
-// NewChanges returns the part that has the notices between the messages, without any.
+// NewChanges returns the part that has the system messages, without any.
 func (d *Device) NewChanges() *changes.Changes { return changes.New(d.Facts, d.Roster, d.Session.Turn) }
 
 // NewVoting returns the part that has the vote, before it has entered a line.

@@ -56,7 +56,7 @@ func TestAnExportProvesItself(t *testing.T) {
 	longtest.Only(t)
 	_, id, all := minuted(t)
 	for _, part := range []transcript.Part{{}, {From: 2, To: 6}, {Hide: []uint64{2}}} {
-		m, err := all[2].Minutes(context.Background(), id, part)
+		m, err := all[2].Transcript(context.Background(), id, part)
 		if err != nil {
 			t.Fatalf("%+v: %v", part, err)
 		}
@@ -91,7 +91,7 @@ func TestAnExportProvesItself(t *testing.T) {
 // TestAChangedExportIsNoticed changes a file in the ways in which a liar would.
 func TestAChangedExportIsNoticed(t *testing.T) {
 	_, id, all := minuted(t)
-	m, err := all[0].Minutes(context.Background(), id, transcript.Part{From: 2})
+	m, err := all[0].Transcript(context.Background(), id, transcript.Part{From: 2})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -111,7 +111,7 @@ func TestAChangedExportIsNoticed(t *testing.T) {
 			said = i
 		}
 	}
-	signed, err := all[0].Minutes(context.Background(), id, transcript.Part{From: 2, Signed: true})
+	signed, err := all[0].Transcript(context.Background(), id, transcript.Part{From: 2, Signed: true})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -163,7 +163,7 @@ func TestMembersWhoAreThereSignAnExport(t *testing.T) {
 	w, id, all := minuted(t)
 	signers := func(part transcript.Part) string {
 		part.Signed = true
-		m, err := all[0].Minutes(context.Background(), id, part)
+		m, err := all[0].Transcript(context.Background(), id, part)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -214,7 +214,7 @@ func TestAnExportKeepsSecrets(t *testing.T) {
 	}
 	ann.say(id, "the end")
 	w.settled(id, 3, all...)
-	m, err := ann.Minutes(ctx, id, transcript.Part{From: 2})
+	m, err := ann.Transcript(ctx, id, transcript.Part{From: 2})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -21,7 +21,7 @@ func TestAnExportSaysWhoClosedAPoll(t *testing.T) {
 	if bo.Choose(ctx, id, eventID(t, sent.ID), demes.Choice{Text: "yes"}) == nil {
 		t.Error("a closed poll takes a choice")
 	}
-	m, err := bo.Minutes(ctx, id, transcript.Part{})
+	m, err := bo.Transcript(ctx, id, transcript.Part{})
 	bo.ok(err)
 	back, err := transcript.Check(m.HTML())
 	bo.ok(err)

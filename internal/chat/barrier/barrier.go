@@ -1,4 +1,5 @@
-package chat
+// Package barrier makes frames that promise something wait for a sync of the disk.
+package barrier
 
 import (
 	"github.com/demes-chat/demes"
@@ -11,10 +12,10 @@ import (
 // below Timing.Resend, after which others send again what was not acknowledged.
 const promiseWait = 100
 
-// promises holds back what this device says about its own memory until a power cut cannot
+// Barrier holds back what this device says about its own memory until a power cut cannot
 // make it untrue. Everything else leaves before the disk is synced
 // (docs/protocol.md#output).
-type promises struct {
+type Barrier struct {
 	facts *session.Facts
 	hosts *session.Hosts
 
@@ -27,18 +28,29 @@ type promises struct {
 	stored   demes.Head         // the settled head in the last output
 }
 
-// split takes from an output what has to wait for a sync. If that cannot wait long, the next
+// New returns the barrier of a chat whose disk may not be synced. synced is told the head that a sync makes safe.
+func New(facts *session.Facts, hosts *session.Hosts, synced func(demes.Head)) *Barrier {
+	return &Barrier{facts: facts, hosts: hosts, synced: synced, unsynced: true}
+}
+
+// SyncAt returns when frames have waited long enough, in Mono ms; 0: none waits.
+func (p *Barrier) SyncAt() int64 { return p.syncBy }
+
+// SyncsNext reports whether the output after the last one is a sync, and nothing else.
+func (p *Barrier) SyncsNext() bool { return p.syncNext }
+
+// Split takes from an output what has to wait for a sync. If that cannot wait long, the next
 // output is the sync.
-func (p *promises) split(out session.Output) session.Output {
+func (p *Barrier) Split(out session.Output) session.Output {
 	early, urgent := p.sort(out.Frames)
 	out.Frames = early
 	if p.taken {
 		return out
 	}
 	p.taken = true
-	sync := urgent || p.hosts.Raft().MustSync() || p.due()
+	sync := urgent || p.hosts.Raft().MustSync() || p.Due()
 	if out.Strict || sync && len(early)+len(out.Notices) == 0 {
-		return p.sync(out)
+		return p.Sync(out)
 	}
 	p.syncNext = sync
 	if out.Batch != nil {
@@ -47,24 +59,24 @@ func (p *promises) split(out session.Output) session.Output {
 	return out
 }
 
-// syncsNow reports whether the next output is a sync, and nothing else.
-func (p *promises) syncsNow() bool { return p.syncNext && !p.taken }
+// SyncsNow reports whether the next output is a sync, and nothing else.
+func (p *Barrier) SyncsNow() bool { return p.syncNext && !p.taken }
 
-// noteHead notes that the next output stores the log up to its present head.
-func (p *promises) noteHead() { p.stored = p.facts.State().Head }
+// NoteHead notes that the next output stores the log up to its present head.
+func (p *Barrier) NoteHead() { p.stored = p.facts.State().Head }
 
-// advance notes that the last output is stored, and returns its head.
-func (p *promises) advance() demes.Head {
+// Advance notes that the last output is stored, and returns its head.
+func (p *Barrier) Advance() demes.Head {
 	p.taken = false
 	return p.stored
 }
 
-// due reports whether frames have waited long enough.
-func (p *promises) due() bool { return p.syncBy != 0 && p.syncBy <= p.facts.Now().Mono }
+// Due reports whether frames have waited long enough.
+func (p *Barrier) Due() bool { return p.syncBy != 0 && p.syncBy <= p.facts.Now().Mono }
 
 // sort returns the frames that need not wait, and adds the others to those that do. urgent
 // reports whether somebody waits for one of them.
-func (p *promises) sort(frames []session.Outgoing) (early []session.Outgoing, urgent bool) {
+func (p *Barrier) sort(frames []session.Outgoing) (early []session.Outgoing, urgent bool) {
 	for _, f := range frames {
 		if f.When >= session.AtOnce {
 			early = append(early, f)
@@ -79,9 +91,9 @@ func (p *promises) sort(frames []session.Outgoing) (early []session.Outgoing, ur
 	return early, urgent
 }
 
-// sync returns an output that is stored safely before anything of it leaves, together with
+// Sync returns an output that is stored safely before anything of it leaves, together with
 // all that waits.
-func (p *promises) sync(out session.Output) session.Output {
+func (p *Barrier) Sync(out session.Output) session.Output {
 	if out.Batch == nil && p.unsynced {
 		out.Batch = &journal.Batch{Chat: p.facts.ChatID()}
 	}

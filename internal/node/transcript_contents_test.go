@@ -15,11 +15,11 @@ import (
 )
 
 // exportHas checks that an export verifies, what its page shows, and what neither the page nor the proof has.
-func (p *party) exportHas(id demes.ChatID, part transcript.Part, shows, lacks []string) *transcript.Minutes {
+func (p *party) exportHas(id demes.ChatID, part transcript.Part, shows, lacks []string) *transcript.Transcript {
 	t := p.w.t
 	t.Helper()
 	time.Sleep(5 * time.Second)
-	m, err := p.Minutes(t.Context(), id, part)
+	m, err := p.Transcript(t.Context(), id, part)
 	p.ok(err)
 	for _, file := range [][]byte{m.JSON(), m.HTML()} {
 		m, err = transcript.Check(file)
