@@ -1,0 +1,46 @@
+# Runs steps, one after the other or beside each other, and notes how they end.
+
+heading() { printf '\n== %s (at %d:%02d)\n' "$1" $((SECONDS / 60)) $((SECONDS % 60)); }
+
+# ended STEP STATUS SECONDS leaves a line for the verdict.
+ended() { echo "$*" >>"$work/steps"; }
+
+# run STEP ends the step at its first failure, and leaves that for the verdict.
+run() {
+  local step=$1 begin=$SECONDS status
+  heading "$1"
+  set +e # not "||", which would switch off -e inside the step
+  (set -e; "step_$1") > >(tee "$work/$1.log") 2>&1 # not a pipe, which would wait for what a failed test leaves running
+  status=$?
+  set -e
+  ended "$1" $status $((SECONDS - begin))
+  [ $status -eq 0 ] || heading "$1 FAILED"
+}
+
+# lane STEP… runs steps at the lowest priority. It must lead a session: Linux shares the processor
+# between sessions first, and every browser has its own, against which nice alone would not count.
+lane() {
+  renice -n 19 $$ >/dev/null
+  { echo 19 >/proc/self/autogroup; } 2>/dev/null || true # not every kernel has that
+  (tail --pid="$script" -f /dev/null && kill 0) & # ends the lane also if the script is killed
+  local step
+  for step; do run "$step"; done
+}
+
+# beside STEP… runs steps with the processor time that the others leave unused.
+beside() {
+  work=$work script=$$ targets=$targets begun=$SECONDS setsid bash -euo pipefail -c '
+    export -n work script targets begun; SECONDS=$begun
+    . .ci/needs.sh; . .ci/steps.sh; . .ci/lanes.sh
+    lane "$@"' lane "$@" >"$work/beside-$1.log" 2>&1 &
+  lanes+=($!)
+}
+
+# await LANE STEP… waits for steps of a lane. If the lane dies, they have failed.
+await() {
+  local step
+  for step in "${@:2}"; do
+    while kill -0 "$1" 2>/dev/null && ! grep -q "^$step " "$work/steps"; do sleep 1; done
+    grep -q "^$step " "$work/steps" || ended "$step" 1 0
+  done
+}

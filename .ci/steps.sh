@@ -1,0 +1,167 @@
+# The steps of .ci/run. Each says what it needs, and can run alone.
+
+# lint PACKAGE…
+lint() {
+  need staticcheck
+  local unformatted
+  unformatted=$(comm -23 <(git ls-files -co --exclude-standard '*.go' | sort) <(git ls-files -d | sort) | xargs gofmt -l)
+  [ -z "$unformatted" ] || { echo "not formatted: $unformatted"; return 1; }
+  vet "$@"
+  staticcheck "$@"
+}
+
+step_lint() {
+  lint ./... ./.ci/tally ./.ci/releases
+  roomy go vet -tags planted ./internal/planted ./internal/sim ./internal/call
+  staticcheck -tags planted ./internal/planted ./internal/sim ./internal/call
+}
+
+# changed lists the files that differ from the commit DEMES_SINCE. By default that is the last
+# commit, or the one before it if nothing has changed since.
+changed() {
+  local since=HEAD
+  [ -n "$(git status --porcelain)" ] || since=HEAD~
+  git -c core.quotePath=false diff --name-only --no-renames "${DEMES_SINCE:-$since}" --
+  git -c core.quotePath=false ls-files --others --exclude-standard
+}
+
+# owners reads files, and lists the nearest package at or above each.
+owners() {
+  local file all
+  all=$(go list -e -f '{{.Dir}}' ./... ./.ci/tally ./.ci/releases)
+  while read -r file; do
+    case $file in go.mod | go.sum) echo ./... && continue ;; esac
+    until file=$(dirname "$file"); [ "$file" = . ] || grep -qxF "$PWD/$file" <<<"$all"; do :; done
+    echo "./$file"
+  done | sort -u
+}
+
+step_quick() {
+  local files packages
+  files=$(changed)
+  mapfile -t packages < <(printf '%s\n' README.md "$files" | owners) # the root package always: it has the repository's rules
+  echo "changed: ${packages[*]}"
+  lint ./... ./.ci/tally ./.ci/releases
+  if grep -qP '^web/(?!.*\.(go|md)$)' <<<"$files"; then (check_page); fi
+  go_test quick -vet=off "${packages[@]}"
+  go_test quick-generated -vet=off ./internal/api ./internal/cli ./internal/inspect/traffic ./release ./web -run 'IsCommitted$|Current$|^TestDistIs|IsTranslated$'
+}
+
+check_page() {
+  need page
+  cd web
+  npm run check
+  npm run build
+  offline npm test -- --maxWorkers=2 --reporter=default --reporter=json --outputFile.json="$work/results/${step}-page.vitest.json"
+}
+
+step_web() {
+  check_page
+  git diff --exit-code -- dist # the committed build is that of the source
+  [ -z "$(git status --porcelain dist)" ] || { git status --short dist; return 1; }
+}
+
+# The README's command.
+step_short() {
+  need tools releases collector
+  go_test short ./... ./.ci/tally
+}
+
+# Never from the cache: it does not see a variable that a package reads before its tests begin.
+# Left out: packages whose tests do not look at the variable.
+step_long() {
+  need tools releases collector
+  local folder long=()
+  for folder in $(packages_but 'test|internal/sim|docs/models' | xargs go list -f '{{.Dir}}'); do
+    ! grep -qsE 'DEMES_LONG|longtest\.|journaltest\.' "$folder"/*_test.go || long+=("$folder")
+  done
+  DEMES_LONG=1 go_test long -count=1 -vet=off "${long[@]}"
+}
+
+# These have no real time, so they can wait for the processor.
+step_worlds() {
+  need tools
+  DEMES_LONG=1 GOGC=400 go_test worlds -timeout 120m -count=1 -vet=off -p 1 -parallel 1 ./internal/sim ./docs/models
+}
+
+# These wait for real time, so no other test competes with them.
+step_processes() {
+  need tools releases collector page
+  DEMES_LONG=1 DEMES_TORTURE=60 go_test processes ./test
+}
+
+step_race() {
+  need tools releases
+  # Left out: what has one goroutine (the packages that ARCHITECTURE.md calls pure, and the
+  # simulator), and tests whose work is done by other programs.
+  local pure race=(-race -vet=off) arithmetic
+  # Not watched: the arithmetic of other people's cryptography and the inside of SQLite, which have no goroutines.
+  for arithmetic in crypto/internal/fips140/{edwards25519,mlkem} github.com/{oasisprotocol/curve25519-voi,ncruces/go-sqlite3-wasm}; do
+    race+=("-gcflags=$arithmetic/...=-race=false -d=checkptr=0 -dwarf=false")
+  done
+  pure=$(awk '$2 == "pure" && $1 != "." { print $1 }' ARCHITECTURE.md | paste -sd '|')
+  go_test race "${race[@]}" $(packages_but "$pure|internal/sim|internal/release|release/manual|docs/models|test|internal/node|internal/cli|internal/daemon|internal/platform/desktop") ./mls/interop
+  # One thread each: the detector itself can abort in tests with virtual time, probably only with more threads.
+  go_test race-nodes -cpu 1 "${race[@]}" ./internal/node/... ./internal/cli/... ./internal/daemon ./internal/platform/desktop
+  go_test race-mls "${race[@]}" ./mls -run 'Goroutines|Parallel'
+}
+
+step_erasing() { # the files of mls that exist only with this experiment
+  need staticcheck
+  export GOEXPERIMENT=runtimesecret
+  go_test erasing -vet=off ./mls -run "^($(sed -nE 's/^func (Test\w+).*/\1/p' mls/memory_test.go | paste -sd '|'))\$"
+  roomy go vet ./mls
+  staticcheck ./mls
+}
+
+step_browser() {
+  need tools page
+  roomy go build -o "$work/demes" ./cmd/demes
+  cd web
+  DEMES_BIN="$work/demes" offline npm run e2e | tee "$work/results/browser.e2e.log"
+}
+
+step_release() {
+  need android nfpm
+  roomy offline go run ./release -out "$work/dist" -only "$targets"
+}
+
+step_systems() { # vets the files of the other systems, for processors that the release has compiled for
+  local target
+  for target in darwin/arm64 windows/amd64; do CGO_ENABLED=0 GOOS=${target%/*} GOARCH=${target#*/} roomy go vet ./...; done
+}
+
+step_installed() {
+  need wine page nfpm
+  [ -d "$work/dist" ] || step_release
+  DEMES_LONG=1 DEMES_DIST="$work/dist" go_test installed -count=1 -vet=off ./test/installed/...
+}
+
+# What they share.
+
+# offline COMMAND… runs a command in a network with only loopback, where that is possible. It
+# gets the signals that tests send, even if this script was started to ignore them.
+offline() {
+  if unshare --net true 2>/dev/null; then
+    GOPROXY=off unshare --net sh -c 'ip link set lo up && exec "$@"' sh env --default-signal=INT,HUP "$@"
+  else
+    echo "no network namespace here: the tests can reach the network" >&2
+    env --default-signal=INT,HUP "$@"
+  fi
+}
+
+# roomy COMMAND… gives Go's compiler and linker memory, which saves them a third of their time.
+roomy() { GOGC=off GOMEMLIMIT=2GiB "$@"; }
+
+go_test() { # go_test RESULTS ARGUMENT…; the tests themselves collect garbage as usual
+  local usual="env -u GOMEMLIMIT ${GOGC:+GOGC=}${GOGC:--u GOGC}"
+  roomy offline go test -exec "$usual" -json -timeout 30m "${@:2}" | tee "$work/results/$1.go.json" | "$work/tally" progress
+}
+
+packages_but() { # packages_but PATTERN
+  go list ./... | grep -vE "/($1)(/|\$)"
+}
+
+# vet ARGUMENT… runs go vet. It opens a file with cgo by the path in the build cache, which with
+# -trimpath can be that of another checkout. So that package gets a flag that differs in each.
+vet() { roomy go vet "-gcflags=./internal/daemon=-dwarf=false -D=$(pwd | cksum | tr -d ' ')" "$@"; }
