@@ -24,7 +24,9 @@ func (c Change) Target() demes.EventID { return wire.GetRef(c.Says.GetTarget()) 
 type Message struct {
 	ID      demes.EventID
 	Content *wire.MessageContent
-	Changes []Change // that still matter, in the order in which they count
+	// Changes are those that still matter, in the order in which they count. Of a person's settled actions of one
+	// kind that is the last, unless package amends knows better.
+	Changes []Change
 	// Incomplete says that this device cannot read something that has settled since, which may be a change.
 	Incomplete bool
 }

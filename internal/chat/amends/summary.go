@@ -20,7 +20,7 @@ const (
 // topic is what an amend decides. Of one author's amends with the same topic, only the last matters.
 type topic struct {
 	kind  kind
-	which string // the emoji, option or step
+	which string // the emoji, option, step or kind of action
 }
 
 type kind int
@@ -34,6 +34,7 @@ const (
 	reaction
 	choice
 	step
+	other // action
 )
 
 func topicOf(a *wire.Amend) topic {
@@ -55,6 +56,8 @@ func topicOf(a *wire.Amend) topic {
 		return topic{choice, fmt.Sprint(chosen.GetOption(), chosen.GetBack())}
 	case call != nil:
 		return topic{step, fmt.Sprint(call.GetKind(), call.GetLengthMs() != 0)}
+	case a.GetAction().GetKind() != nil:
+		return topic{other, fmt.Sprintf("%T", a.GetAction().GetKind())}
 	}
 	return topic{kind: unknown}
 }
