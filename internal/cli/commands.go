@@ -58,7 +58,7 @@ var nouns = []struct {
 }{
 	{noun("message", "Reply to, edit, delete, star or pin a message, or make a poll"), []verb{
 		is("thread", messagecmd.Thread, "reply"), is("edit", messagecmd.Edit), is("delete", messagecmd.Delete), is("react", messagecmd.React),
-		is("star", messagecmd.Star), is("stars", messagecmd.Stars), is("pin", messagecmd.Pin, "unpin"), is("pins", messagecmd.Pins),
+		is("star", messagecmd.Star), is("stars", messagecmd.Stars, "starred"), is("pin", messagecmd.Pin), is("pins", messagecmd.Pins),
 		is("poll", messagecmd.Poll), is("vote", messagecmd.Vote), is("close-poll", messagecmd.ClosePoll), is("trace", messagecmd.Trace),
 	}, []verb{is("send", messagecmd.Send), is("list", messagecmd.Tail), is("search", messagecmd.Search)}},
 	{noun("file", "List and save the files of a chat"), []verb{
@@ -69,11 +69,11 @@ var nouns = []struct {
 	{noun("chat", "Change, mute, archive, export or leave a chat"), []verb{
 		is("accept", chatcmd.Accept), is("start", chatcmd.Start), is("settings", chatcmd.Settings), is("rename", chatcmd.Rename),
 		is("describe", chatcmd.Describe), is("picture", filecmd.ChatPicture), is("save-picture", filecmd.SavePicture),
-		is("notify", chatcmd.Notify, "mute", "unmute"), is("pin", chatcmd.Pin, "unpin"), is("archive", chatcmd.Archive, "unarchive"), is("unread", chatcmd.Unread),
+		is("notify", chatcmd.Notify, "mute", "unmute"), is("pin", chatcmd.Pin), is("archive", chatcmd.Archive), is("unread", chatcmd.Unread),
 		is("invites", invitecmd.Invites), is("joins", invitecmd.Joins), is("changes", chatcmd.Changes), is("export", exportcmd.Export),
 		is("handover", chatcmd.Handover), is("continue", chatcmd.Continue), is("join-them", chatcmd.JoinThem),
 		is("clear", chatcmd.Clear), is("leave", chatcmd.Leave), is("delete", chatcmd.Delete),
-	}, []verb{is("new", chatcmd.New), is("list", chatcmd.List), is("invite", invitecmd.Invite), is("join", invitecmd.Join)}},
+	}, []verb{is("new", chatcmd.New), is("list", chatcmd.List), is("invite", invitecmd.Invite), is("join", invitecmd.Join), is("pins", messagecmd.Pins)}},
 	{noun("member", "List, add, remove, block or verify people"), []verb{
 		is("list", membercmd.List), is("add", membercmd.Add), is("remove", membercmd.Remove, "kick"), is("role", membercmd.Role, "admin"),
 		is("block", membercmd.Block), is("unblock", membercmd.Unblock), is("knocks", membercmd.Knocks),

@@ -11,7 +11,7 @@ import (
 	"github.com/demes-chat/demes/internal/wire"
 )
 
-// The features of a node are packages of their own. This file gives each what it needs.
+// Each feature of a node has a type of its own, which Node embeds. This file gives each what it needs.
 
 // runningChats is the view.Chats of a node.
 type runningChats struct{ operations }
@@ -30,6 +30,7 @@ func (cs runningChats) ChangeMessage(ctx context.Context, id demes.ChatID, targe
 
 func (n *Node) openFeatures() {
 	chats := runningChats{n.operations}
+	n.pinOperations, n.pollOperations = pinOperations{chats}, pollOperations{chats}
 	n.Exports = export.New(export.Config{
 		Chats: chats, Store: n.store, Key: n.me.Key, Signers: n.signers, Now: n.now, Log: n.log,
 		Ask: func(ctx context.Context, id demes.ChatID, d demes.DeviceID, part *wire.ConfirmAsk) (*wire.Confirmation, error) {

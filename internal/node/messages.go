@@ -73,20 +73,6 @@ func (cs operations) SendPoll(ctx context.Context, id demes.ChatID, poll demes.N
 	})
 }
 
-// Choose chooses an option of the poll in a message, or gives it back.
-func (cs operations) Choose(ctx context.Context, id demes.ChatID, target demes.EventID, choice demes.Choice) error {
-	return cs.changeMessage(ctx, id, target, func(c *chat.Chat, now demes.Now, v demes.MessageView) error {
-		if v.Poll != nil && (v.Poll.ClosedBy != nil || v.Poll.Closing) {
-			return demes.Problem(demes.CodeWrongPhase, "This poll is closed", "Answers cannot be given or changed any more.")
-		}
-		option, known := choice.In(v.Poll)
-		if !known {
-			return demes.Problem(demes.CodeBadInput, "The message has no such option", "Choose one of the options of a poll, by its text or its number.")
-		}
-		return c.At(now).Features().Polls.Choose(target, option, choice.Back)
-	})
-}
-
 // send stores a message that write makes, unless the same key has stored one before.
 func (cs operations) send(ctx context.Context, id demes.ChatID, key string, write func(*chat.Chat, demes.Now) (demes.EventID, error)) (demes.MessageView, error) {
 	r, err := cs.find(id)

@@ -23,7 +23,7 @@
 //	files                    files.go, uploads.go, geotag.go, sent_files.go, storage.go
 //	exporting a chat         package export
 //	mini apps                package miniapps
-//	what those two may use   features.go
+//	what features may use    features.go
 //	a message's journey      package journey, journey_notes.go, journey_trace.go
 //	metrics and traces       stats.go, flights.go, package spans
 //	blocks and requests      consent.go, privacy.go
@@ -114,6 +114,8 @@ type Node struct {
 	*chats
 	operations
 	*joins
+	pinOperations
+	pollOperations
 	*miniapps.MiniApps
 	*export.Exports
 	cfg       Config

@@ -61,12 +61,16 @@ var protections = map[string]string{
 
 // Rename makes "demes account rename".
 func Rename(p *task.Program) *cobra.Command {
-	return p.NodeCommand(&cobra.Command{Use: "rename NAME", Short: "Change your name", Args: cmdline.Needs("a name")}, func(ctx context.Context, t *task.Task) error {
+	command := &cobra.Command{Use: "rename NAME", Short: "Change your name", Args: cmdline.Needs("a name")}
+	return p.NodeCommand(command, func(ctx context.Context, t *task.Task) error {
 		var node demes.NodeView
 		err := t.Node.Call(ctx, "PATCH", "/node", map[string]string{"name": t.Args[0]}, &node)
 		if err == nil {
 			t.Answer(node, "")
 			t.WarnOfWaitingChats(ctx)
+		}
+		if err == nil && command.Parent() == command.Root() {
+			t.Warn("Your own name has changed", "To rename a chat: demes chat rename TITLE")
 		}
 		return err
 	})

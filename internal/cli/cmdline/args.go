@@ -18,11 +18,20 @@ func Needs(names ...string) cobra.PositionalArgs {
 		switch {
 		case len(args) == len(names):
 			return nil
+		case len(args) > len(names) && cmd.Flag("chat") != nil:
+			return console.Usagef("%q takes %s; name a chat with -c, and see: %s --help", cmd.CommandPath(), only(names), cmd.CommandPath())
 		case len(names) == 0:
 			return console.Usagef("%q takes no arguments; see: %s --help", cmd.CommandPath(), cmd.CommandPath())
 		}
 		return console.Usagef("%q needs %s; see: %s --help", cmd.CommandPath(), strings.Join(names, " and "), cmd.CommandPath())
 	}
+}
+
+func only(names []string) string {
+	if len(names) == 0 {
+		return "no arguments"
+	}
+	return "only " + strings.Join(names, " and ")
 }
 
 // NeedsAtLeast is the same for a command that takes more arguments after these.
@@ -98,6 +107,8 @@ func suggestions(cmd *cobra.Command, word string) []string {
 		for _, child := range parent.Commands() {
 			name := strings.TrimPrefix(child.CommandPath(), cmd.CommandPath()+" ")
 			switch {
+			case word == "un"+child.Name() && !child.Hidden && child.Flag("off") != nil:
+				exact = append(exact, name+" --off")
 			case !slices.Contains(parent.SuggestionsFor(word), child.Name()):
 			case child.Name() == word || slices.Contains(child.SuggestFor, word):
 				exact = append(exact, name)

@@ -85,8 +85,9 @@ To add a device:
 func addDeviceCommand(p *task.Program) *cobra.Command {
 	var qr bool
 	command := &cobra.Command{
-		Use:   "add",
-		Short: "Create a link for a new device",
+		Use:        "add",
+		SuggestFor: []string{"link", "new", "add-device"},
+		Short:      "Create a link for a new device",
 		Long: `Create a link for a new device, and use it there: demes run --link LINK. The
 link works for one device and for 10 minutes. The device is added once you have
 confirmed it.`,

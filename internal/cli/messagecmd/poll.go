@@ -48,6 +48,9 @@ order of the chat decides, and everybody sees the same names.`,
 			return err
 		}
 		answerSent(t, sent)
+		if slices.Contains([]string{"vote", "create", "new", "close"}, t.Args[0]) {
+			t.Warn(fmt.Sprintf("The question of your new poll is %q", t.Args[0]), "To answer a poll: demes message vote. To take this one back: demes message delete")
+		}
 		return nil
 	})
 }
