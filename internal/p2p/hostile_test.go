@@ -231,37 +231,44 @@ const places = 64
 
 func TestStrangersAreFew(t *testing.T) {
 	victim := newDevice(t, false)
-	var inside, most atomic.Int32
-	release := make(chan struct{})
+	const strangers = places + 4
+	inside, release := make(chan struct{}, strangers), make(chan struct{})
 	victim.Answer = func(context.Context, demes.DeviceID, []byte) []byte {
-		if n := inside.Add(1); n > most.Load() {
-			most.Store(n)
-		}
+		inside <- struct{}{}
 		<-release
 		return []byte("x")
 	}
-	const strangers = places + 4
+	// A place lasts only seconds, so all devices are made first.
 	results := make(chan error, strangers)
+	var questions []func()
 	for range strangers {
 		d := newDevice(t, false)
-		go func() {
+		questions = append(questions, func() {
 			_, _, err := d.Join(t.Context(), target(victim.Addresses()[0], victim.id), []byte("ask"))
 			results <- err
-		}()
+		})
 	}
-	for range strangers - places {
-		if err := <-results; err == nil {
-			t.Error("a stranger beyond the last place got an answer")
+	// They ask in turn: of many handshakes at once, a busy listener drops some.
+	admitted := 0
+	for i, ask := range questions {
+		go ask()
+		select {
+		case <-inside:
+			admitted++
+		case err := <-results:
+			if i < places || err == nil {
+				t.Errorf("the question of stranger %d has ended with %v", i+1, err)
+			}
 		}
 	}
 	close(release)
-	for range places {
+	for range admitted {
 		if err := <-results; err != nil {
 			t.Errorf("one with a place got no answer: %v", err)
 		}
 	}
-	if most.Load() != places {
-		t.Errorf("%d strangers at once, want %d", most.Load(), places)
+	if admitted != places {
+		t.Errorf("%d strangers at once, want %d", admitted, places)
 	}
 }
 
