@@ -20,6 +20,12 @@ type Change struct {
 // Target returns the message that the change is about.
 func (c Change) Target() demes.EventID { return wire.GetRef(c.Says.GetTarget()) }
 
+// Deletes reports whether the change deletes that message.
+func (c Change) Deletes() bool {
+	_, is := c.Says.GetKind().(*wire.Amend_Delete)
+	return is && c.Says.GetBoard() == nil
+}
+
 // Message is a message that the user can read, with what was said about it.
 type Message struct {
 	ID      demes.EventID

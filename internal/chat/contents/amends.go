@@ -58,7 +58,7 @@ func (c *Contents) applyAmend(e *demes.Event, index uint64) {
 // isDeleted reports whether an amend deletes a message whose content is not here.
 func (c *Contents) isDeleted(target demes.EventID) bool {
 	for _, about := range c.index.Of(target) {
-		if _, deletes := about.Says.GetKind().(*wire.Amend_Delete); deletes && c.counts(about, target) {
+		if about.Deletes() && c.counts(about, target) {
 			return true
 		}
 	}
@@ -78,12 +78,6 @@ func (c *Contents) amendsOf(target demes.EventID) []journal.Entry {
 }
 
 type amend = amends.Amend
-
-// deletes reports whether an amend deletes its message.
-func deletes(a amend) bool {
-	_, is := a.Says.GetKind().(*wire.Amend_Delete)
-	return is && a.Says.GetBoard() == nil
-}
 
 // counts reports whether the author of an amend had the right to make it.
 func (c *Contents) counts(about amend, target demes.EventID) bool {

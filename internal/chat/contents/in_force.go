@@ -19,6 +19,7 @@ func (vs *Views) InForce(message journal.Entry) (standing []journal.Entry, edite
 	if len(said) == 0 {
 		return nil, false
 	}
+	editable := activity.BeginPoll(content.GetActivity()) == nil && !wire.IsCall(content)
 	stands := map[*wire.Amend]bool{}
 	for _, a := range vs.features.InForce(feature.Message{ID: message.Event.ID, Content: content, Changes: said}) {
 		stands[a.Says] = true
@@ -30,8 +31,8 @@ func (vs *Views) InForce(message journal.Entry) (standing []journal.Entry, edite
 	takenBack := map[reaction]bool{}
 	for _, a := range slices.Backward(said) {
 		switch r := (reaction{vs.roster.PersonOf(a.Event.ID.Device), wire.EmojiKey(a.Says.GetReact() + a.Says.GetUnreact())}); {
-		case a.Says.GetBoard() != nil:
-		case a.Says.GetEdit() != "" && activity.BeginPoll(content.GetActivity()) == nil && !wire.IsCall(content):
+		case a.Says.GetBoard() != nil: // to older releases it looks like a reaction
+		case a.Says.GetEdit() != "" && editable:
 			stands[a.Says], edited = !edited, true
 		case a.Says.GetUnreact() != "":
 			takenBack[r] = true

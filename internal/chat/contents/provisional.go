@@ -29,7 +29,7 @@ func (vs *Views) Provisional() Provisional {
 		if !vs.contents.counts(about, about.Target()) || vs.facts.Config().Planted.Has(planted.Stiff) {
 			continue
 		}
-		if p.Unsettled = append(p.Unsettled, about); deletes(about) {
+		if p.Unsettled = append(p.Unsettled, about); about.Deletes() {
 			p.Deleted[about.Target()] = true
 		}
 	}

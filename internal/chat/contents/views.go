@@ -102,7 +102,7 @@ func (vs *Views) show(v *demes.MessageView, e *demes.Event, index uint64) {
 		if content.GetReplyTo() != nil {
 			v.ReplyTo = wire.GetRef(content.GetReplyTo()).String()
 		}
-		if !slices.ContainsFunc(amends, deletes) {
+		if !slices.ContainsFunc(amends, amend.Deletes) {
 			vs.features.ShowMessage(v, feature.Message{ID: e.ID, Content: content, Changes: amends, Incomplete: vs.lacksAfter(index)})
 		}
 	}

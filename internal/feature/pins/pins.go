@@ -69,7 +69,7 @@ func (p *Pins) with(unsettled []feature.Change) (list []demes.EventID) {
 	deleted := map[demes.EventID]bool{}
 	for _, c := range unsettled {
 		message := c.Target()
-		if _, deletes := c.Says.GetKind().(*wire.Amend_Delete); deletes && c.Says.GetBoard() == nil {
+		if c.Deletes() {
 			deleted[message] = true
 		} else if !wire.IsPin(c.Says) {
 			continue
