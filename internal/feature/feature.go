@@ -30,8 +30,8 @@ func (c Change) Deletes() bool {
 type Message struct {
 	ID      demes.EventID
 	Content *wire.MessageContent
-	// Changes are those that still matter, in the order in which they count. Of a person's settled actions of one
-	// kind that is the last, unless package amends knows better.
+	// Changes are those that still matter, in the order in which they count. By default, a person's
+	// settled action replaces their earlier one of the same kind; package amends has the exceptions.
 	Changes []Change
 	// Incomplete says that this device cannot read something that has settled since, which may be a change.
 	Incomplete bool

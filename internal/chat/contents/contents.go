@@ -457,5 +457,5 @@ func (c *Contents) Fetcher() *Fetcher { return c.fetcher }
 // Views returns the part that shows messages.
 func (c *Contents) Views() *Views { return c.views }
 
-// Timers returns the part that lets contents disappear.
+// Timers returns the part that deletes expired contents.
 func (c *Contents) Timers() *Timers { return c.timers }

@@ -20,7 +20,7 @@ const (
 	ExpireBatch = 512
 )
 
-// Timers lets contents disappear when their time is over.
+// Timers deletes the contents of disappearing messages when they expire.
 type Timers struct {
 	facts    *session.Facts
 	peers    *session.Peers

@@ -13,7 +13,7 @@ import (
 	"github.com/demes-chat/demes/internal/wire"
 )
 
-// This file has what package feature promises: the features of a chat get nothing else.
+// This file implements the interfaces of package feature. Features can reach nothing else of a chat.
 
 // writer is the feature.Writer.
 type writer struct {

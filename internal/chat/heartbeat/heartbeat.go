@@ -26,7 +26,7 @@ const (
 	electionMost = 5_000
 )
 
-// Rate knows how soon a host that is gone has to be noticed: at once while this device
+// Rate knows how soon the loss of the host has to be noticed: at once while this device
 // waits for it, and later the longer the chat is quiet.
 type Rate struct {
 	facts *session.Facts
@@ -70,7 +70,7 @@ func (h *Rate) Pending() {
 	}
 }
 
-// Said notes that somebody's message or change of one has settled.
+// Said notes that a message, or a change of one, has settled.
 func (h *Rate) Said() { h.saidAt = h.facts.Now().Mono }
 
 // Calm reports whether the chat is quiet.

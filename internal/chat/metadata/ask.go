@@ -12,7 +12,7 @@ import (
 // with a question for revealed contents that no log reaches (docs/protocol.md#the-board).
 
 const (
-	// AskIndex is both ends of that question and its answer.
+	// AskIndex stands for both ends of the range, in a request for the board and in its answer.
 	AskIndex = math.MaxUint64
 	// lacksBoardValue names the stored value that is set if the base had no board.
 	lacksBoardValue = "lacks-board"
@@ -41,7 +41,7 @@ func (md *Metadata) Request() {
 	}
 }
 
-// Reveal answers that question, if there is a board.
+// Reveal answers a member who asks for the board, if there is one.
 func (md *Metadata) Reveal(to demes.DeviceID) {
 	if md.roster.IsOut(to) || len(md.board) == 0 {
 		return

@@ -19,7 +19,7 @@ import (
 	"github.com/demes-chat/demes/internal/wire"
 )
 
-// Metadata is that of one chat.
+// Metadata is the settled metadata of one chat.
 type Metadata struct {
 	facts   *session.Facts
 	roster  *session.Roster

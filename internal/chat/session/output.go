@@ -42,7 +42,7 @@ type Outgoing struct {
 type When int
 
 const (
-	// ByKind frames wait as all of their kind do. Package chat has the table, and fills that in.
+	// ByKind leaves the choice to the table of frames in package chat.
 	ByKind When = iota
 	// AfterSync frames are promises, and the other side waits for them.
 	AfterSync

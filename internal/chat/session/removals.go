@@ -149,5 +149,5 @@ func (ro *Roster) Excluded() *wire.Exclusions { return ro.excluded }
 // ValueExcluded names the stored removals and cancelled invites.
 const ValueExcluded = "excluded"
 
-// SaveExcluded stores them with this turn.
+// SaveExcluded stores the removals and cancelled invites with this turn.
 func (ro *Roster) SaveExcluded() { ro.out.Put(ValueExcluded, wire.Marshal(ro.excluded)) }

@@ -7,7 +7,7 @@ import (
 	"github.com/demes-chat/demes/internal/wire"
 )
 
-// Status decides whether this device takes part in the chat. Facts tells what was decided.
+// Status stops this device in the chat, or lets it go on. Parts read the result from Facts.
 type Status struct {
 	facts  *Facts
 	out    *Turn

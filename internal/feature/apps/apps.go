@@ -112,7 +112,7 @@ func (x *Apps) Settled(about feature.Change) {
 // Unsettle has all apps read anew.
 func (x *Apps) Unsettle(uint64) { x.kept = nil }
 
-// Gone does the same: the event may be an update of one.
+// Gone has all apps read anew, because the event may be an update of one of them.
 func (x *Apps) Gone(demes.EventID) { x.kept = nil }
 
 // ShowMessage adds the mini app, if the message has one.

@@ -11,7 +11,7 @@ import (
 	"github.com/demes-chat/demes/internal/wire"
 )
 
-// Calls are those of one chat.
+// Calls writes and shows the call messages of one chat.
 type Calls struct {
 	feature.Base
 	writer feature.Writer

@@ -10,7 +10,7 @@ import (
 	"github.com/demes-chat/demes/internal/feature/polls"
 )
 
-// Features are those of one chat. As a feature.Feature, it tells each of them.
+// Features holds the features of one chat. It is a feature.Feature itself, and passes each call on to all of them.
 type Features struct {
 	Apps  *apps.Apps
 	Calls *calls.Calls

@@ -52,7 +52,7 @@ func (p *Pins) Set(message demes.EventID, on bool) error {
 // List returns the pinned messages that this device shows, the one that was pinned last first.
 func (p *Pins) List() []demes.EventID { return p.with(p.log.Unsettled()) }
 
-// ShowChat adds that list.
+// ShowChat adds the pinned messages.
 func (p *Pins) ShowChat(v *demes.ChatView, unsettled []feature.Change) {
 	for _, message := range p.with(unsettled) {
 		v.Pins = append(v.Pins, message.String())

@@ -15,7 +15,7 @@ import (
 	"github.com/demes-chat/demes/internal/wire"
 )
 
-// Polls are those of one chat.
+// Polls writes and shows the polls of one chat.
 type Polls struct {
 	feature.Base
 	writer feature.Writer

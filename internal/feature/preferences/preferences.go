@@ -161,7 +161,7 @@ func (d Preferences) IsStarred(id string) bool {
 	return known && !s.Off
 }
 
-// CountStars returns how many messages have one.
+// CountStars returns how many messages have a star.
 func (d Preferences) CountStars() (n int) {
 	for _, s := range d.Stars {
 		if !s.Off {

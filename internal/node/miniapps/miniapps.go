@@ -32,7 +32,7 @@ type Config struct {
 	Send      func(to demes.DeviceID, frame []byte)
 }
 
-// MiniApps are those in the chats of a node.
+// MiniApps serves the mini apps in all of a node's chats.
 type MiniApps struct{ cfg Config }
 
 // New returns the mini apps of a node.
