@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/feature"
 	"github.com/demes-chat/demes/internal/wire"
 	"github.com/demes-chat/demes/mls"
 )
@@ -56,5 +57,24 @@ func TestAPersonHasAnotherAddressInEachAppAndKeepsAnOldOne(t *testing.T) {
 	}
 	if len(addresses) != 3 || addresses[account] != old {
 		t.Errorf("the account %s has the addresses %v", account, addresses)
+	}
+}
+
+func TestAnAppInMemoryHasTheSameUpdatesAsOneFromTheDisk(t *testing.T) {
+	r := newRoomIn(t, mls.X25519, 2)
+	ann, bo := r.guests[0], r.guests[1]
+	app := r.sendsApp(ann)
+	r.updatesApp(bo, app, &wire.AppUpdate{Payload: "1"})
+	count := func() int {
+		told, _ := ann.chat.Features().Apps.Updates(ann.entry(app), 0)
+		return len(told.Updates)
+	}
+	count()
+	update := feature.Act(app, &wire.Action{Cert: bo.chat.facts.Config().Cert, Kind: &wire.Action_AppUpdate{AppUpdate: &wire.AppUpdate{Payload: "2"}}})
+	update.Board = &wire.BoardChange{} // which Bo has no right to
+	r.submits(bo, demes.KindAmend, &wire.MessageContent{Amend: update})
+	inMemory := count()
+	if ann.chat.Features().Apps.Unsettle(0); inMemory != 1 || count() != 1 {
+		t.Errorf("the app has %d updates in memory and %d from the disk, want only the first", inMemory, count())
 	}
 }

@@ -55,7 +55,9 @@ func (r reader) Unsettled() []feature.Change { return r.c.views.Provisional().Un
 func (r reader) ChangesOf(message demes.EventID) []feature.Change { return r.c.index.Of(message) }
 
 func (r reader) ActionsOf(message demes.EventID) []feature.Change {
-	return slices.DeleteFunc(amends.Open(r.c.amendsOf(message)...), func(a amend) bool { return a.Index == 0 || a.Says.GetAction() == nil })
+	return slices.DeleteFunc(amends.Open(r.c.amendsOf(message)...), func(a amend) bool {
+		return a.Index == 0 || a.Says.GetAction() == nil || !r.c.roster.MayAmend(a.Event.ID.Device, message.Device, a.Says, a.Index)
+	})
 }
 
 func (r reader) Stored(id demes.EventID) (journal.Entry, bool) {
