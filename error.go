@@ -47,6 +47,7 @@ const (
 	CodeOverdue        Code = "overdue"
 	CodeUnknownImport  Code = "unknown-import"
 	CodeDatesAmbiguous Code = "dates-ambiguous"
+	CodeIndexing       Code = "indexing"
 
 	CodeLocked          Code = "locked"
 	CodeWrongPassphrase Code = "wrong-passphrase"

@@ -288,6 +288,8 @@ type ImportView struct {
 	Overlaps bool           `json:"overlaps,omitempty" doc:"Only in the answer to an import: the chat has another import of the same people and days, so messages may show twice."`
 	Problem  *ProblemView   `json:"problem,omitempty" doc:"Why it cannot be read."`
 	Place    Place          `json:"place,omitempty" doc:"Only in the answer that shares it: what became of the place where its photos and videos were taken. With unsure, some were sent as they are: warn the user."`
+
+	LastMessage string `json:"last_message,omitempty" doc:"The id of its last message. The others have the same first part, and their numbers as the second."`
 }
 
 // ImportAuthor is somebody whom an import names.
@@ -328,6 +330,36 @@ type ImportedPage struct {
 	Next     int               `json:"next,omitempty" doc:"If more follow: the after of the next page."`
 }
 
+// ImportMark says where an imported message comes from. Its importer vouches for it, and nobody else.
+type ImportMark struct {
+	Import  string `json:"import" doc:"The id of the import."`
+	Number  int    `json:"number" doc:"Its place in the import, from 1."`
+	Source  string `json:"source" enum:"whatsapp,telegram"`
+	By      Peer   `json:"by" doc:"Who imported it."`
+	Account string `json:"account,omitempty" doc:"The member whom the importer takes its author for."`
+	Edited  bool   `json:"edited,omitempty"`
+	Missing bool   `json:"missing,omitempty" doc:"It had a file, which the export lacks."`
+}
+
+// PastQuery selects a page of the messages that were imported into a chat. At most one of the first four is set.
+type PastQuery struct {
+	After, Before, Around *EventID
+	Since                 time.Time
+	Limit                 int
+}
+
+// PastPage is a page of the messages that were imported into a chat.
+type PastPage struct {
+	Messages []MessageView `json:"messages" doc:"Oldest first. They have the field imported, and no position."`
+	HasOlder bool          `json:"has_older"`
+	HasNewer bool          `json:"has_newer"`
+}
+
+// AsImported returns a hit that has the field Imported in the form of the search of imports.
+func (h HitView) AsImported() ImportedHit {
+	return ImportedHit{Chat: h.Chat, Import: h.Imported.Import, Number: h.Imported.Number, Message: h.Message, Name: h.Author.Name, SentAt: h.SentAt, Parts: h.Parts}
+}
+
 // ImportedHit is an imported message that a search has found.
 type ImportedHit struct {
 	Chat   string        `json:"chat"`
@@ -336,6 +368,8 @@ type ImportedHit struct {
 	Name   string        `json:"name"`
 	SentAt time.Time     `json:"sent_at"`
 	Parts  []SnippetPart `json:"parts" doc:"The part of its text around the first match."`
+
+	Message string `json:"message,omitempty" doc:"Its id, for replies and stars."`
 }
 
 // Skipped is a chat or an import that a search had to leave out, so it may have further hits.

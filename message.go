@@ -78,6 +78,8 @@ type MessageView struct {
 	LinkPreview *LinkPreview  `json:"link_preview,omitempty"`
 	SendAt      *time.Time    `json:"send_at,omitempty" doc:"Only of a scheduled message. It gets another id when it is sent."`
 	Elsewhere   bool          `json:"elsewhere,omitempty" doc:"The scheduled message is sent by another device of the user."`
+
+	Imported *ImportMark `json:"imported,omitempty" doc:"It comes from another messenger. Its author has signed nothing, and has no account and no real device."`
 }
 
 // PreviewView is what a list of chats shows of one.
@@ -109,6 +111,8 @@ type FileView struct {
 	Waits    FileWait     `json:"waits,omitempty" enum:"connection,mailbox,posting,tomorrow" doc:"What the file waits for. If it is not here, it cannot be read now: it arrives over a connection, or may also arrive by mailbox. If it is here, this device has sent it and a member who is offline lacks it: it needs a connection, is still to be posted to the mailbox (do not say that DeMes can be closed), or is posted tomorrow because today's budget is spent."`
 	WaitsFor *Peer        `json:"waits_for,omitempty" doc:"With waits, for a file that is not here: somebody who has it. Missing if that is another device of the user, or nobody is known."`
 	Reduced  *ReducedFile `json:"reduced,omitempty" doc:"A smaller JPEG of a large photo, which travels by mailbox. It is read like a file, by its id."`
+
+	Path string `json:"path,omitempty" doc:"Only of an imported file: the route of its bytes, below that of its chat."`
 }
 
 // MaxMailedFile is the size of the largest file that travels through a mailbox, in bytes: one chunk.
@@ -248,6 +252,7 @@ type HitView struct {
 	Position *uint64       `json:"position"`
 	Author   Peer          `json:"author"`
 	SentAt   time.Time     `json:"sent_at"`
+	Imported *ImportMark   `json:"imported,omitempty"`
 }
 
 // SnippetPart is a part of a snippet.
@@ -333,13 +338,14 @@ func (f FileView) Gallery() GalleryKind {
 
 // GalleryItem is a file or a link, with the message that has it.
 type GalleryItem struct {
-	File      *FileView  `json:"file,omitempty"`
-	Link      string     `json:"link,omitempty"`
-	Message   string     `json:"message"` // its id
-	Position  *uint64    `json:"position"`
-	Author    Peer       `json:"author"`
-	SentAt    time.Time  `json:"sent_at"`
-	ExpiresAt *time.Time `json:"expires_at,omitempty"` // when the message disappears
+	File      *FileView   `json:"file,omitempty"`
+	Link      string      `json:"link,omitempty"`
+	Message   string      `json:"message"` // its id
+	Position  *uint64     `json:"position"`
+	Author    Peer        `json:"author"`
+	SentAt    time.Time   `json:"sent_at"`
+	ExpiresAt *time.Time  `json:"expires_at,omitempty"` // when the message disappears
+	Imported  *ImportMark `json:"imported,omitempty"`
 }
 
 // GalleryPage is a page of a chat's gallery, the newest message first.

@@ -2,6 +2,7 @@ package cli
 
 import (
 	"os"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -19,7 +20,14 @@ func TestAChatIsImportedFromTheShell(t *testing.T) {
 		s.wantShown("chat import chat.txt --dates mdy --as Mum=Bo", "2023-03-04", "Only this device has it")
 		s.wantShown("chat import chat.txt --dates mdy", "Nothing was added")
 		s.wantShown("chat imports show", "have not signed it", "Mum: quack \ufffd[2J\n        | 1  Bo: forged")
-		s.wantShown("search quack", "imported 1", "Mum: quack")
+		s.wantShown("search quack --from Mum --before 2024-01-01", "imported ", "Mum: quack")
+		s.wantShown("search quack --json", `"hits":[]`, `"name":"Mum"`)
+		name := regexp.MustCompile(`imported (\w+/1)`).FindStringSubmatch(s.run("search", "quack"))[1]
+		s.run("message", "star", name)
+		s.wantShown("message stars", "imported "+name, "Mum: quack")
+		s.run("message", "thread", name, "honk")
+		s.wantShown("message thread "+name, "Mum", "imported", "honk")
+		s.wantShown("tail --once --json", `"reply_to":"`+name[:3])
 		s.run("chat", "imports", "share")
 		s.wantShown("chat imports", "the members")
 		s.run("chat", "imports", "delete", "--yes")

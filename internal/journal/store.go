@@ -7,6 +7,7 @@ import "github.com/demes-chat/demes"
 // internal/journal/journaltest has the conformance suite.
 type Store interface {
 	Log
+	ImportIndexes
 
 	// Commit applies the batches in one transaction and syncs it to disk, unless all of them are relaxed. Relaxed
 	// batches become durable with the next synced commit, or within five seconds.

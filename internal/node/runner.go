@@ -115,7 +115,7 @@ func newRunner(n *services, id demes.ChatID, c *chat.Chat) *runner {
 		r.feed.Resume(c)
 	}
 	r.messages = r.feed.Messages()
-	r.reconciler = reconcile.Reconciler{Feed: r.feed, Imports: n.imports, FindKey: r.keys.find, Log: n.log}
+	r.reconciler = reconcile.Reconciler{Feed: r.feed, Imports: n.imports, FindKey: r.keys.find, HasFile: r.files.has, Log: n.log}
 	r.contacts = contacts{links: n.links.Chat(id, r.inbox.wake), stale: true}
 	return r
 }

@@ -54,6 +54,11 @@ func (cs *chats) collectHits(ctx context.Context, id demes.ChatID, find func(*ru
 		}
 		hits = append(hits, found...)
 	}
+	return newestHitsFirst(hits), ctx.Err()
+}
+
+// newestHitsFirst sorts hits by time, and returns them.
+func newestHitsFirst(hits []demes.HitView) []demes.HitView {
 	slices.SortStableFunc(hits, func(a, b demes.HitView) int { return b.SentAt.Compare(a.SentAt) })
-	return hits, ctx.Err()
+	return hits
 }

@@ -24,6 +24,7 @@ type sentFiles struct {
 	chat    demes.ChatID
 	known   map[demes.EventID][]sentFile
 	changed map[demes.EventID][]sentFile // the previous files of messages whose change is not persisted yet
+	imports sentImports
 }
 
 // sentFile is a file of a message.
@@ -36,7 +37,7 @@ type sentFile struct {
 const sentFileSize = len(demes.Hash{}) + 8
 
 func newSentFiles(n *services, chat demes.ChatID) *sentFiles {
-	return &sentFiles{services: n, chat: chat, known: map[demes.EventID][]sentFile{}, changed: map[demes.EventID][]sentFile{}}
+	return &sentFiles{services: n, chat: chat, known: map[demes.EventID][]sentFile{}, changed: map[demes.EventID][]sentFile{}, imports: newSentImports()}
 }
 
 // restore loads the index of each message's attachments from a chat's persisted state, and registers those files
@@ -47,6 +48,7 @@ func (s *sentFiles) restore(saved *journal.Saved) {
 	}
 	for event, files := range filesOf(saved) {
 		s.known[event] = files
+		s.imports.update(event, files)
 		for _, f := range files {
 			s.drive.Add(replicate.Message{Chat: s.chat, Event: event}, f.id, f.size)
 		}
@@ -108,6 +110,7 @@ func (s *sentFiles) set(b *journal.Batch, event demes.EventID, files []sentFile)
 	if _, noted := s.changed[event]; !noted {
 		s.changed[event] = before
 	}
+	s.imports.update(event, files)
 	value := journal.Value{Name: filePrefix + event.String()}
 	if len(files) == 0 {
 		delete(s.known, event)
@@ -143,6 +146,16 @@ func (s *sentFiles) commitChanges() {
 
 // messages returns the ids of the messages that have files.
 func (s *sentFiles) messages() []demes.EventID { return slices.Collect(maps.Keys(s.known)) }
+
+// has reports whether one of the messages has a file.
+func (s *sentFiles) has(id demes.Hash) bool {
+	for _, files := range s.known {
+		if slices.ContainsFunc(files, func(f sentFile) bool { return f.id == id }) {
+			return true
+		}
+	}
+	return false
+}
 
 // filesIn returns the files in a message's plaintext, with the reduced copies of its photos.
 func filesIn(plain []byte) (out []sentFile) {

@@ -3,7 +3,7 @@ package store
 import "github.com/demes-chat/demes"
 
 // deleteContents deletes all of a chat's decrypted messages, if the write batch requests it. It also deletes their
-// index rows, and each entry of the profile's key-value table whose name contains the chat id.
+// index rows, the indexes of its imports, and each entry of the profile's key-value table whose name contains the chat id.
 func (c change) deleteContents() error {
 	if !c.batch.DeleteContents && !c.batch.DeleteAll {
 		return nil
@@ -23,6 +23,9 @@ func (c change) deleteContents() error {
 		}
 	}
 	if err := c.emptyTables("found", "fresh", "reply", "content"); err != nil {
+		return err
+	}
+	if err := c.deleteImportIndexes(); err != nil {
 		return err
 	}
 	return c.execSensitive(sqlProfileDeleteAbout, c.batch.Chat.String())

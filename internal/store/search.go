@@ -369,13 +369,9 @@ func (s *Store) Search(q journal.Query) (hits []journal.Hit, err error) {
 // matchQuery translates the search query q into an FTS5 MATCH expression. known is false if q is empty or names an
 // unknown chat. Terms need no escaping, since they contain only letters, numbers, marks and emoji.
 func (c *conn) matchQuery(q journal.Query) (match string, known bool, err error) {
-	var all []string
-	for _, term := range q.Terms {
-		words, err := c.termQuery(term)
-		if err != nil {
-			return "", false, err
-		}
-		all = append(all, words)
+	all, err := c.termQueries(sqlNextTerm, q.Terms)
+	if err != nil {
+		return "", false, err
 	}
 	if q.Chat != (demes.ChatID{}) {
 		number, ok, err := c.findChat(q.Chat)
@@ -400,12 +396,24 @@ func (c *conn) matchQuery(q journal.Query) (match string, known bool, err error)
 	return strings.Join(all, " AND "), len(all) > 0, nil
 }
 
+// termQueries returns an FTS5 expression for each search term. nextTermSQL reads the vocabulary of the index.
+func (c *conn) termQueries(nextTermSQL string, terms []string) (all []string, err error) {
+	for _, term := range terms {
+		words, err := c.termQuery(nextTermSQL, term)
+		if err != nil {
+			return nil, err
+		}
+		all = append(all, words)
+	}
+	return all, nil
+}
+
 // termQuery returns the FTS5 expression for one search term: an OR over the term's alternative tokenizations.
-func (c *conn) termQuery(term string) (match string, err error) {
+func (c *conn) termQuery(nextTermSQL, term string) (match string, err error) {
 	var choices []string
 	for _, beginnings := range tokenize.Choices(term) {
 		for i, beginning := range beginnings {
-			if beginnings[i], err = c.prefixQuery(beginning); err != nil {
+			if beginnings[i], err = c.prefixQuery(nextTermSQL, beginning); err != nil {
 				return "", err
 			}
 		}
@@ -416,11 +424,11 @@ func (c *conn) termQuery(term string) (match string, err error) {
 
 // prefixQuery returns an FTS5 expression that matches every indexed word that starts with term. If there are only
 // a few such words, the expression lists them, which is faster than an FTS5 prefix search.
-func (c *conn) prefixQuery(term string) (match string, err error) {
+func (c *conn) prefixQuery(nextTermSQL, term string) (match string, err error) {
 	var words []string
 	for from := term; utf8.RuneCountInString(term) > 1; {
 		next := ""
-		err := c.each(sqlNextTerm, func(r row) error { next = r.ColumnText(0); return nil }, from)
+		err := c.each(nextTermSQL, func(r row) error { next = r.ColumnText(0); return nil }, from)
 		if err != nil {
 			return "", err
 		}

@@ -241,23 +241,18 @@ func TestAFirstSearchWaitsForFewTexts(t *testing.T) {
 	}
 }
 
-func BenchmarkSearch100k(b *testing.B) {
+func BenchmarkSearch300k(b *testing.B) {
 	s, err := store.Open(b.TempDir())
 	if err != nil {
 		b.Fatal(err)
 	}
 	defer s.Close()
-	words := strings.Fields("the a to and you I is it that of in for on we are be this have with at not so but what if can do my me will just like see at home late tomorrow train meeting dinner cat garden birthday call later maybe sure thanks great lunch hour bring key door wine film ticket doctor school mountain")
 	random := rand.New(rand.NewPCG(1, 1))
-	const messages = 100_000
+	const messages = 300_000
 	for n := uint64(0); n < messages; {
 		batch := &journal.Batch{Chat: chatID}
 		for range 500 {
-			text := fmt.Sprint("w", random.IntN(50000))
-			for range 9 {
-				text += " " + words[random.IntN(len(words))]
-			}
-			content := &wire.MessageContent{Text: text}
+			content := &wire.MessageContent{Text: everydayText(random)}
 			if n%50 == 0 {
 				content.File = &wire.File{Id: make([]byte, 32), Key: make([]byte, 32), Name: fmt.Sprint("picture", n, ".jpg"), Type: "image/jpeg"}
 			}
@@ -313,4 +308,15 @@ func BenchmarkSearchIndexing(b *testing.B) {
 			}
 		})
 	}
+}
+
+var everydayWords = strings.Fields("the a to and you I is it that of in for on we are be this have with at not so but what if can do my me will just like see at home late tomorrow train meeting dinner cat garden birthday call later maybe sure thanks great lunch hour bring key door wine film ticket doctor school mountain")
+
+// everydayText returns one rare word and nine frequent ones.
+func everydayText(random *rand.Rand) string {
+	text := fmt.Sprint("w", random.IntN(50000))
+	for range 9 {
+		text += " " + everydayWords[random.IntN(len(everydayWords))]
+	}
+	return text
 }

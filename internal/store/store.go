@@ -150,6 +150,9 @@ func open(dir string, o options) (_ *Store, err error) {
 		indexed, err = writer.openSearch()
 	}
 	if err == nil {
+		err = writer.openImportIndexes()
+	}
+	if err == nil {
 		err = writer.loadReplyFilter()
 	}
 	if err == nil {

@@ -10,7 +10,7 @@ const PICTURE = Buffer.from('R0lGODlhAQABAIAAAAuAWAAAACwAAAAAAQABAAACAkQBADs=', 
 const EXPORT = archiveOf({
   'WhatsApp Chat with Family.txt': [
     '03/04/2021, 09:00 - Mum: The <b>key</b> is under the flowerpot',
-    ...Array.from({ length: 120 }, (_, at) => `05/06/2021, 10:00 - ${at % 3 === 0 ? 'Mum' : 'Dad'}: Line ${at}`),
+    ...Array.from({ length: 320 }, (_, at) => `05/06/2021, 10:00 - ${at % 3 === 0 ? 'Mum' : 'Dad'}: Line ${at}`),
     '07/08/2021, 18:30 - Dad: IMG-1.gif (file attached)',
     'The lake',
   ].join('\n'),
@@ -43,25 +43,41 @@ export async function movingIn({ browser, nodes, watch, step }) {
     field.dispatchEvent(new DragEvent('drop', { dataTransfer, bubbles: true, cancelable: true }))
   }, [...EXPORT])
   await press(dialog, 'Import a chat')
-  await dialog.getByText('122 messages from WhatsApp').waitFor()
+  await dialog.getByText('322 messages from WhatsApp').waitFor()
   assert.ok(await dialog.getByRole('button', { name: 'Import', exact: true }).isDisabled(), 'the order of the dates is asked for')
   await dialog.getByRole('radio', { name: /^3 April 2021/ }).press('Space')
   await dialog.getByRole('combobox', { name: /^Dad/ }).selectOption({ label: 'bob' })
   await dialog.getByLabel('Share it with the members').press('Space')
   assert.deepEqual(await axe(page, 'what was found'), [])
   await press(dialog, 'Import')
-  await log(page).getByRole('heading', { name: 'Imported from WhatsApp by you' }).waitFor()
+  await log(page).getByRole('group', { name: 'Imported from WhatsApp by you' }).waitFor()
 
   step('movingIn: Bob reads it as the word of Alice, and finds its first line')
   const past = log(other).getByRole('group', { name: 'Imported from WhatsApp by alice' })
-  await past.getByRole('article', { name: /The lake/ }).locator('img').waitFor()
-  await past.getByText('(said to be bob)').first().waitFor()
+  await past.waitFor()
+  await log(other).getByRole('article', { name: /^You, Imported, .*The lake/ }).locator('img').waitFor()
   assert.deepEqual(await axe(other, 'the past'), [])
   await composer(other).press('Control+f')
   await other.getByRole('combobox', { name: 'Words in a message' }).fill('flowerpot')
-  await other.getByRole('list', { name: 'In imported chats' }).getByRole('button').press('Enter')
-  await other.getByRole('dialog').locator('.is-found:focus', { hasText: 'The <b>key</b> is under' }).waitFor()
-  await other.keyboard.press('Escape')
+  await other.getByRole('option', { name: /^Mum.*Imported.*flowerpot/ }).click()
+  const first = log(other).getByRole('article', { name: /^Mum, Imported, .*The <b>key<\/b> is under/ })
+  await first.and(other.locator(':focus')).waitFor()
+
+  step('movingIn: he stars it and replies to it')
+  await first.press('s')
+  await first.getByRole('img', { name: 'starred' }).waitFor()
+  await first.press('r')
+  await composer(other).fill('Found it')
+  await composer(other).press('Enter')
+  await row(other, 'Found it').waitFor()
+  await row(page, 'Found it').getByRole('button', { name: /In reply to Mum Imported/ }).click()
+  await log(page).locator('article:focus', { hasText: 'flowerpot' }).waitFor()
+
+  step('movingIn: she scrolls from there to the present')
+  await until('the list has reached the reply', async () => {
+    await log(page).evaluate((list) => list.scrollBy(0, 2000))
+    return row(page, 'Found it').isVisible()
+  })
 
   step('movingIn: a message waits for its time, or until she sends it')
   await composer(page).fill('Happy birthday')
@@ -104,6 +120,7 @@ export async function movingIn({ browser, nodes, watch, step }) {
   await dialog.getByRole('checkbox').press('Space')
   await press(dialog, 'Delete for everyone')
   await past.waitFor({ state: 'detached' })
+  await row(other, 'Found it').getByText('In reply to an earlier message').waitFor()
 }
 movingIn.guests = ['bob']
 movingIn.lobby = false

@@ -938,7 +938,7 @@ export interface paths {
             path?: never;
             cookie?: never;
         };
-        /** Return one message */
+        /** Return one message, which may be an imported one */
         get: operations["message"];
         put?: never;
         post?: never;
@@ -1047,6 +1047,23 @@ export interface paths {
         };
         /** Ask the members when a message was sealed, sent, received, shown and settled. Takes a few seconds if one does not answer */
         get: operations["trace-message"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/chats/{chat}/past": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** A page of the messages of all imports, in the form of the chat's own. Without a bound, it is the last */
+        get: operations["list-past"];
         put?: never;
         post?: never;
         delete?: never;
@@ -2558,6 +2575,8 @@ export interface components {
             /** Format: int64 */
             keepers?: number;
             name: string;
+            /** @description Only of an imported file: the route of its bytes, below that of its chat. */
+            path?: string;
             place?: string;
             preview?: string;
             /** @description A smaller JPEG of a large photo, which travels by mailbox. It is read like a file, by its id. */
@@ -2626,6 +2645,7 @@ export interface components {
             /** Format: date-time */
             expires_at?: string;
             file?: components["schemas"]["File"];
+            imported?: components["schemas"]["ImportMark"];
             link?: string;
             message: string;
             /** Format: int64 */
@@ -2652,6 +2672,7 @@ export interface components {
         Hit: {
             author: components["schemas"]["Peer"];
             chat: string;
+            imported?: components["schemas"]["ImportMark"];
             message: string;
             parts: components["schemas"]["SnippetPart"][];
             /** Format: int64 */
@@ -2662,7 +2683,7 @@ export interface components {
         };
         HitList: {
             hits: components["schemas"]["Hit"][];
-            /** @description The chats that were left out because they have stopped. */
+            /** @description The chats that were left out because they have stopped, and the imports that were not searched to the end. */
             skipped?: components["schemas"]["Skipped"][];
         };
         Import: {
@@ -2685,6 +2706,8 @@ export interface components {
             id: string;
             /** Format: date-time */
             last?: string;
+            /** @description The id of its last message. The others have the same first part, and their numbers as the second. */
+            last_message?: string;
             /** @description The message with which it was shared. Without one, only this device has it. */
             message?: string;
             /** Format: int64 */
@@ -2722,6 +2745,24 @@ export interface components {
             messages: number;
             name: string;
         };
+        ImportMark: {
+            /** @description The member whom the importer takes its author for. */
+            account?: string;
+            /** @description Who imported it. */
+            by: components["schemas"]["Peer"];
+            edited?: boolean;
+            /** @description The id of the import. */
+            import: string;
+            /** @description It had a file, which the export lacks. */
+            missing?: boolean;
+            /**
+             * Format: int64
+             * @description Its place in the import, from 1.
+             */
+            number: number;
+            /** @enum {string} */
+            source: "whatsapp" | "telegram";
+        };
         ImportedFile: {
             name: string;
             /** Format: int64 */
@@ -2731,6 +2772,8 @@ export interface components {
         ImportedHit: {
             chat: string;
             import: string;
+            /** @description Its id, for replies and stars. */
+            message?: string;
             name: string;
             /** Format: int64 */
             number: number;
@@ -3052,6 +3095,8 @@ export interface components {
             /** Format: int64 */
             held_by: number;
             id: string;
+            /** @description It comes from another messenger. Its author has signed nothing, and has no account and no real device. */
+            imported?: components["schemas"]["ImportMark"];
             link_preview?: components["schemas"]["LinkPreview"];
             /** @description The place that the text names in its first line. */
             location?: components["schemas"]["Location"];
@@ -3328,6 +3373,12 @@ export interface components {
             new?: string;
             /** @description The current passphrase, if there is one. */
             old?: string;
+        };
+        PastPage: {
+            has_newer: boolean;
+            has_older: boolean;
+            /** @description Oldest first. They have the field imported, and no position. */
+            messages: components["schemas"]["Message"][];
         };
         PastedInputBody: {
             /** @description The text as it was pasted. */
@@ -3700,6 +3751,8 @@ export interface components {
             keepers?: number;
             message: string;
             name: string;
+            /** @description Only of an imported file: the route of its bytes, below that of its chat. */
+            path?: string;
             place?: string;
             preview?: string;
             /** @description A smaller JPEG of a large photo, which travels by mailbox. It is read like a file, by its id. */
@@ -5785,6 +5838,8 @@ export interface operations {
                 before?: number;
                 /** @description The number of settled messages. A message can have several items, and the first page also has those that are not settled. */
                 limit?: number;
+                /** @description Go on with imported messages after the chat's own. next is then no position. */
+                imported?: boolean;
             };
             header?: never;
             path: {
@@ -7034,6 +7089,48 @@ export interface operations {
                 };
                 content: {
                     "application/json": components["schemas"]["Trace"];
+                };
+            };
+            /** @description Error */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    "list-past": {
+        parameters: {
+            query?: {
+                /** @description Begin after the imported message with this id. */
+                after?: string;
+                /** @description End before the imported message with this id. */
+                before?: string;
+                /** @description Have the imported message with this id in the middle. */
+                around?: string;
+                /** @description Begin with the first message from this time on. */
+                since?: string;
+                limit?: number;
+            };
+            header?: never;
+            path: {
+                /** @description The chat's id. */
+                chat: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["PastPage"];
                 };
             };
             /** @description Error */
@@ -8939,6 +9036,8 @@ export interface operations {
                 before?: string;
                 /** @description Only messages with files. Their names are searched too. */
                 files?: boolean;
+                /** @description Include messages that were imported from other messengers. While an import is being indexed, skipped lists it with the code indexing: ask again. */
+                imported?: boolean;
                 /** @description The number of results. */
                 limit?: number;
             };

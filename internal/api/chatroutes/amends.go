@@ -19,7 +19,7 @@ type ReactionPath struct {
 
 func registerAmends(r *route.Registry) {
 	const message = "/chats/{chat}/messages/{device}/{seq}"
-	route.Register(r, route.Operation("message", http.MethodGet, message, http.StatusOK, "Return one message"), getMessage)
+	route.Register(r, route.Operation("message", http.MethodGet, message, http.StatusOK, "Return one message, which may be an imported one"), getMessage)
 	route.Register(r, route.Operation("edit-message", http.MethodPatch, message, http.StatusAccepted, "Edit a message of this user"), editMessage)
 	route.Register(r, route.Operation("delete-message", http.MethodDelete, message, http.StatusAccepted, "Delete a message for everyone. Only its author, the founder and admins can do that"), deleteMessage)
 	route.Register(r, route.Operation("delete-message-here", http.MethodDelete, message+"/here", http.StatusNoContent, "Delete a message from this device. Other members and devices keep it"), deleteHere)
@@ -29,7 +29,7 @@ func registerAmends(r *route.Registry) {
 }
 
 func getMessage(ctx context.Context, n *node.Node, in *route.MessagePath) (*route.Answer[demes.MessageView], error) {
-	message, err := n.FindMessage(ctx, in.ChatID(), in.MessageID())
+	message, err := n.FindAnyMessage(ctx, in.ChatID(), in.MessageID())
 	return route.Answered(route.WholeMessage(message), err)
 }
 

@@ -25,6 +25,7 @@ func Register(r *route.Registry) {
 	registerThreads(r)
 	registerFiles(r)
 	registerImports(r)
+	registerPast(r)
 	registerScheduled(r)
 	registerLinks(r)
 	registerAmends(r)

@@ -168,7 +168,7 @@ func sendFile(ctx context.Context, n *node.Node, in *sendFileInput) (*route.Answ
 	if len(in.Text) > demes.MaxText { // before the file is read
 		return nil, messageText(in.Text)
 	}
-	if file.ReplyTo, err = repliedTo("query.reply_to", in.ReplyTo); err != nil {
+	if file.ReplyTo, err = optionalMessage("query.reply_to", in.ReplyTo); err != nil {
 		return nil, err
 	}
 	message, err := n.SendFile(ctx, in.ChatID(), file, in.size, in.content(), in.Key)
@@ -282,9 +282,15 @@ type galleryInput struct {
 	Kind   string `query:"kind" enum:"media,voice,files,links" default:"media" doc:"Pictures and videos, voice messages, all other files, or web addresses."`
 	Before uint64 `query:"before" doc:"Only messages before this position: the next of the page before."`
 	Limit  int    `query:"limit" minimum:"1" maximum:"200" default:"50" doc:"The number of settled messages. A message can have several items, and the first page also has those that are not settled."`
+
+	Imported bool `query:"imported" doc:"Go on with imported messages after the chat's own. next is then no position."`
 }
 
 func gallery(ctx context.Context, n *node.Node, in *galleryInput) (*route.Answer[demes.GalleryPage], error) {
-	page, err := n.Gallery(ctx, in.ChatID(), demes.GalleryKind(in.Kind), in.Before, in.Limit)
+	read := n.Gallery
+	if in.Imported {
+		read = n.GalleryWithImports
+	}
+	page, err := read(ctx, in.ChatID(), demes.GalleryKind(in.Kind), in.Before, in.Limit)
 	return route.Answered(page, err)
 }

@@ -45,7 +45,7 @@ type sendInput struct {
 }
 
 func sendMessage(ctx context.Context, n *node.Node, in *sendInput) (*route.Answer[demes.MessageView], error) {
-	replyTo, err := repliedTo("body.reply_to", in.Body.ReplyTo)
+	replyTo, err := optionalMessage("body.reply_to", in.Body.ReplyTo)
 	if err != nil {
 		return nil, err
 	}
@@ -94,8 +94,8 @@ func uploaded(ids []string) (files []demes.Hash, err error) {
 	return files, nil
 }
 
-// repliedTo returns the message that a new one replies to; nil if there is none.
-func repliedTo(field, text string) (*demes.EventID, error) {
+// optionalMessage parses a field that may have the id of a message. It returns nil if the field is empty.
+func optionalMessage(field, text string) (*demes.EventID, error) {
 	if text == "" {
 		return nil, nil
 	}
@@ -196,6 +196,12 @@ type threadInput struct {
 
 func getThread(ctx context.Context, n *node.Node, in *threadInput) (*route.Answer[demes.ThreadView], error) {
 	thread, err := n.Thread(ctx, in.ChatID(), in.MessageID(), in.Before.Value, cmp.Or(min(in.Limit, maxPageSize), defaultPageSize))
+	if root, malformed := demes.ParseEventID(thread.ID); malformed == nil && thread.Root == nil {
+		imported, _ := n.FindImported(ctx, in.ChatID(), root) // the replies are shown without it too
+		if len(imported) > 0 {
+			thread.Root = &imported[0]
+		}
+	}
 	if thread.Root != nil {
 		thread.Root = new(route.WholeMessage(*thread.Root))
 	}

@@ -14,19 +14,20 @@ func registerSearch(r *route.Registry) {
 }
 
 type searchInput struct {
-	Text   string   `query:"q" maxLength:"1024" doc:"Words or their beginnings, in any script. A message is found if it has all of them. Case, accents and the usual variants of letters do not matter."`
-	Chat   string   `query:"chat" maxLength:"256" doc:"Search only this chat."`
-	From   string   `query:"from" maxLength:"256" doc:"Only messages of this person: the beginning of a name, an account or a device."`
-	Since  pastTime `query:"since" doc:"Only messages from this time on."`
-	Before pastTime `query:"before" doc:"Only messages from before this time."`
-	Files  bool     `query:"files" doc:"Only messages with files. Their names are searched too."`
-	Limit  int      `query:"limit" minimum:"1" maximum:"2000" default:"50" doc:"The number of results."`
+	Text     string   `query:"q" maxLength:"1024" doc:"Words or their beginnings, in any script. A message is found if it has all of them. Case, accents and the usual variants of letters do not matter."`
+	Chat     string   `query:"chat" maxLength:"256" doc:"Search only this chat."`
+	From     string   `query:"from" maxLength:"256" doc:"Only messages of this person: the beginning of a name, an account or a device."`
+	Since    pastTime `query:"since" doc:"Only messages from this time on."`
+	Before   pastTime `query:"before" doc:"Only messages from before this time."`
+	Files    bool     `query:"files" doc:"Only messages with files. Their names are searched too."`
+	Imported bool     `query:"imported" doc:"Include messages that were imported from other messengers. While an import is being indexed, skipped lists it with the code indexing: ask again."`
+	Limit    int      `query:"limit" minimum:"1" maximum:"2000" default:"50" doc:"The number of results."`
 }
 
 // hitList is the answer of a search.
 type hitList struct {
 	Hits    []demes.HitView `json:"hits"`
-	Skipped []demes.Skipped `json:"skipped,omitempty" doc:"The chats that were left out because they have stopped."`
+	Skipped []demes.Skipped `json:"skipped,omitempty" doc:"The chats that were left out because they have stopped, and the imports that were not searched to the end."`
 }
 
 func search(ctx context.Context, n *node.Node, in *searchInput) (*route.Answer[hitList], error) {
@@ -36,6 +37,10 @@ func search(ctx context.Context, n *node.Node, in *searchInput) (*route.Answer[h
 		if q.Chat, err = route.ChatID(in.Chat); err != nil {
 			return nil, err
 		}
+	}
+	if in.Imported {
+		hits, skipped, err := n.SearchWithImports(ctx, q)
+		return route.Answered(hitList{route.List(hits), skipped}, err)
 	}
 	hits, err := n.Search(ctx, q)
 	return route.Answered(hitList{route.List(hits), n.SkippedChats(q.Chat)}, err)

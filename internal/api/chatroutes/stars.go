@@ -27,12 +27,12 @@ func listStars(ctx context.Context, n *node.Node, in *starsInput) (_ *route.Answ
 			return nil, err
 		}
 	}
-	hits, err := n.Starred(ctx, id)
+	hits, err := n.StarredWithImports(ctx, id)
 	return route.Answered(hitList{route.List(hits), n.SkippedChats(id)}, err)
 }
 
 func setStar(on bool) func(context.Context, *node.Node, *route.MessagePath) (*route.Empty, error) {
 	return func(ctx context.Context, n *node.Node, in *route.MessagePath) (*route.Empty, error) {
-		return route.Done(n.Star(ctx, in.ChatID(), in.MessageID(), on))
+		return route.Done(n.StarAnyMessage(ctx, in.ChatID(), in.MessageID(), on))
 	}
 }

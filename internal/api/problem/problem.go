@@ -49,6 +49,7 @@ var Statuses = map[demes.Code]int{
 	demes.CodeUnknownMessage: http.StatusNotFound,
 	demes.CodeUnknownFile:    http.StatusNotFound,
 	demes.CodeUnknownImport:  http.StatusNotFound,
+	demes.CodeIndexing:       http.StatusServiceUnavailable,
 	demes.CodeDatesAmbiguous: http.StatusUnprocessableEntity,
 	demes.CodeNoCall:         http.StatusNotFound,
 	demes.CodeFileTooLarge:   http.StatusRequestEntityTooLarge,

@@ -11,6 +11,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/api/client"
 	"github.com/demes-chat/demes/internal/cli/task"
 	"github.com/demes-chat/demes/internal/cli/wording"
 	"github.com/demes-chat/demes/internal/text/humanparse"
@@ -89,7 +90,8 @@ func wholeID(ctx context.Context, t *task.Task, short string) (string, error) {
 	return strings.Join(found, ""), nil
 }
 
-// authors returns the devices of the chat's members, and those that have written its latest messages.
+// authors returns the first parts of ids that a short id may stand for: the devices of the chat's members, those
+// that have written its latest messages, and its imports.
 func authors(ctx context.Context, t *task.Task) (devices []string, _ error) {
 	page, err := t.Node.Messages(ctx, t.Chat.ID, fmt.Sprint("limit=", pageLimit))
 	for _, m := range page.Messages {
@@ -97,6 +99,11 @@ func authors(ctx context.Context, t *task.Task) (devices []string, _ error) {
 	}
 	for _, m := range t.Chat.Members {
 		devices = append(devices, m.Device)
+	}
+	imports, _ := client.Get[struct{ Imports []demes.ImportView }](ctx, t.Node, t.InChat("imports")) // an older node has none
+	for _, one := range imports.Imports {
+		device, _, _ := strings.Cut(one.LastMessage, "/")
+		devices = append(devices, device)
 	}
 	slices.Sort(devices)
 	return slices.Compact(devices), err

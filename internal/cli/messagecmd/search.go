@@ -36,7 +36,7 @@ func Search(p *task.Program) *cobra.Command {
 		Short: "Find messages and files",
 		Long: `Find messages that have all the words, newest first. The beginning of a word is
 enough, and accents do not matter. It works in any script. The names of files are
-searched too, and imported chats unless you narrow the search by more than --chat.
+searched too, and so are imported chats.
 
 Before each message are its chat, its number, its time and its author.`,
 		Example: `  demes search dinner --from Ann --since 2026-12-01
@@ -50,7 +50,7 @@ Before each message are its chat, its number, its time and its author.`,
 	cmdline.PastFlag(command, &since, "since", "only messages since this `TIME`, such as 2h, 7d, yesterday or \"2026-12-24 18:00\"")
 	cmdline.PastFlag(command, &before, "before", "only messages from before this `TIME`")
 	return p.NodeCommand(command, func(ctx context.Context, t *task.Task) error {
-		query := url.Values{"q": {strings.Join(t.Args, " ")}, "limit": {fmt.Sprint(most)}}
+		query := url.Values{"q": {strings.Join(t.Args, " ")}, "limit": {fmt.Sprint(most)}, "imported": {"true"}}
 		if from != "" {
 			query.Set("from", from)
 		}
@@ -83,19 +83,15 @@ func listHits(ctx context.Context, t *task.Task, path string, query url.Values, 
 	if len(query) > 0 {
 		path += "?" + query.Encode()
 	}
-	found, err := client.Get[hitList](ctx, t.Node, path)
+	found, err := getHits(ctx, t, path)
 	if err != nil {
 		return err
 	}
-	importsErr := found.addImported(ctx, t, query)
-	t.PrintResultTable(found, slices.Concat(hitRows(found.Hits, list.Chats), importedRows(found.Imported, list.Chats)))
+	t.PrintResultTable(found.withImportedApart(), hitRows(found.Hits, list.Chats))
 	for _, one := range found.Skipped {
 		warnOfSkipped(t, one, list.Chats)
 	}
-	if importsErr != nil {
-		return task.WithAdvice(importsErr, "Imported chats were not searched. Try again, or search one chat with --chat.")
-	}
-	if len(found.Hits)+len(found.Imported)+len(found.Skipped) == 0 && !t.JSON {
+	if len(found.Hits)+len(found.Skipped) == 0 && !t.JSON {
 		t.Warn(none, advice)
 	}
 	return nil
@@ -119,42 +115,40 @@ func hitRows(hits []demes.HitView, chats []demes.ChatView) (rows [][]string) {
 		titles[chat.ID] = chat.Title
 	}
 	for _, hit := range hits {
-		rows = append(rows, []string{titles[hit.Chat], wording.MessageName(hit.Message, hit.Position), wording.Minute(hit.SentAt), hit.Author.Name + ": " + hit.Snippet})
+		name := wording.MessageName(hit.Message, hit.Position)
+		if hit.Imported != nil {
+			name = "imported " + name
+		}
+		rows = append(rows, []string{titles[hit.Chat], name, wording.Minute(hit.SentAt), hit.Author.Name + ": " + hit.Snippet})
 	}
 	return rows
 }
 
-// addImported adds what a search for words alone finds in imports. An older node has none.
-func (l *hitList) addImported(ctx context.Context, t *task.Task, query url.Values) error {
-	if query.Get("q") == "" || slices.ContainsFunc([]string{"from", "since", "before", "files"}, query.Has) {
-		return nil
-	}
-	found, err := client.Get[struct {
-		Hits    []demes.ImportedHit
-		Skipped []demes.Skipped
-	}](ctx, t.Node, "/search/imports?"+query.Encode())
-	if client.IsUnknownRoute(err) {
-		return nil
-	}
-	l.Imported = found.Hits
-	for _, one := range found.Skipped {
-		if !slices.Contains(l.Skipped, one) { // a stopped chat is in both answers
-			l.Skipped = append(l.Skipped, one)
+// getHits requests a list of hits. While imports are being indexed, it shows their progress and retries.
+func getHits(ctx context.Context, t *task.Task, path string) (hitList, error) {
+	for shown := ""; ; {
+		found, err := client.Get[hitList](ctx, t.Node, path) // the node waits a second for the index
+		at := slices.IndexFunc(found.Skipped, func(one demes.Skipped) bool { return one.Problem.Code == demes.CodeIndexing })
+		if err != nil || at < 0 {
+			return found, err
+		}
+		if progress := found.Skipped[at].Problem.Detail; progress != shown && console.IsTerminal(t.Stderr) {
+			shown = progress
+			_, _ = fmt.Fprintln(t.Stderr, "Reading an import for the search.", progress)
 		}
 	}
-	return err
 }
 
-func importedRows(hits []demes.ImportedHit, chats []demes.ChatView) (rows [][]string) {
-	for _, hit := range hits {
-		title, text := "", ""
-		if at := slices.IndexFunc(chats, func(chat demes.ChatView) bool { return chat.ID == hit.Chat }); at >= 0 {
-			title = chats[at].Title
+// withImportedApart returns the list as --json prints it: imported messages have a field of their own, so that no
+// script takes them for signed ones.
+func (l hitList) withImportedApart() hitList {
+	out := hitList{Hits: []demes.HitView{}, Skipped: l.Skipped}
+	for _, hit := range l.Hits {
+		if hit.Imported != nil {
+			out.Imported = append(out.Imported, hit.AsImported())
+		} else {
+			out.Hits = append(out.Hits, hit)
 		}
-		for _, part := range hit.Parts {
-			text += part.Text
-		}
-		rows = append(rows, []string{title, fmt.Sprint("imported ", hit.Number), wording.Minute(hit.SentAt), hit.Name + ": " + text})
 	}
-	return rows
+	return out
 }

@@ -45,6 +45,9 @@ func WholeText(m demes.MessageView) string {
 	case m.State == demes.StateFailed && m.Problem != nil && !m.Deleted:
 		m.State = ""
 		return "(not sent: " + m.Problem.Title + ") " + WholeText(m)
+	case m.Imported != nil:
+		m.Imported = nil
+		return "(imported) " + WholeText(m)
 	case m.Forwarded:
 		m.Forwarded = false
 		return "(forwarded) " + WholeText(m)

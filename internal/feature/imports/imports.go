@@ -17,6 +17,7 @@ import (
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/feature/imports/parse"
 	"github.com/demes-chat/demes/internal/files/blob"
+	"github.com/demes-chat/demes/internal/journal"
 )
 
 // MaxImports limits the local imports of a chat and, separately, the shared imports that it lists.
@@ -27,7 +28,7 @@ type Node interface {
 	Describe() demes.NodeView
 	Chat(context.Context, demes.ChatID) (demes.ChatView, error)
 	Chats(context.Context) ([]demes.ChatView, error)
-	Gallery(ctx context.Context, id demes.ChatID, kind demes.GalleryKind, before uint64, limit int) (demes.GalleryPage, error)
+	SharedImports(context.Context, demes.ChatID) ([]demes.MessageView, error)
 	OpenFile(context.Context, demes.ChatID, demes.Hash) (demes.FileView, io.ReadSeekCloser, error)
 	SendFile(ctx context.Context, id demes.ChatID, file demes.NewFile, size int64, body io.Reader, key string) (demes.MessageView, error)
 	DeleteMessage(context.Context, demes.ChatID, demes.EventID) error
@@ -40,28 +41,39 @@ type Values interface {
 	SetValue(name string, data []byte) error
 }
 
+// Store is the subset of journal.Store that imports need.
+type Store interface {
+	Values
+	journal.ImportIndexes
+	Erase() error
+}
+
 // Imports manages the imports of all chats. Its methods return user-facing errors.
 type Imports struct {
 	node      Node
 	now       func() demes.Now
 	local     *localStore // nil: the node has no folder for files
 	importing chan struct{}
+	store     Store
+	indexer   *indexer
+	summaries summaries
 }
 
 // Open returns the manager for chat histories imported from other messengers. It deletes files left by an
 // interrupted import. If files is nil, importing is disabled.
-func Open(node Node, values Values, files *blob.Store, now func() demes.Now) (*Imports, error) {
-	im := &Imports{node: node, now: now, importing: make(chan struct{}, 1)}
+func Open(node Node, store Store, files *blob.Store, now func() demes.Now) (*Imports, error) {
+	im := &Imports{node: node, now: now, importing: make(chan struct{}, 1), store: store, indexer: newIndexer()}
 	if files == nil {
 		return im, nil
 	}
 	var err error
-	im.local, err = openLocalStore(values, files)
+	im.local, err = openLocalStore(store, files)
 	return im, err
 }
 
-// CloseImports closes the file store that holds this device's imported chat histories.
+// CloseImports stops the indexing, and closes the file store that holds this device's imported chat histories.
 func (im *Imports) CloseImports() error {
+	im.indexer.close()
 	if im.local == nil {
 		return nil
 	}
@@ -174,6 +186,7 @@ func (im *Imports) storeExport(ctx context.Context, chat demes.ChatID, export *p
 		return v, errors.Join(err, im.local.remove(chat, func(f file) bool { return f.ID == kept.ID }))
 	}
 	v.Overlaps = overlaps
+	_, _ = im.ListImports(ctx, chat) // starts the indexing
 	return v, nil
 }
 
@@ -249,6 +262,7 @@ func (im *Imports) ListImports(ctx context.Context, chat demes.ChatID) ([]demes.
 	out := []demes.ImportView{}
 	for _, one := range all {
 		out = append(out, one.ImportView)
+		_, _ = im.startIndexing(chat, one) // a search retries, and reports the error
 	}
 	slices.SortStableFunc(out, func(a, b demes.ImportView) int { return a.First.Compare(b.First) })
 	return out, err
@@ -275,7 +289,10 @@ func (im *Imports) DeleteImport(ctx context.Context, chat demes.ChatID, id strin
 	if err != nil || one.own == nil {
 		return err
 	}
-	return im.local.remove(chat, func(f file) bool { return f.ID == one.own.ID })
+	if err := im.local.remove(chat, func(f file) bool { return f.ID == one.own.ID }); err != nil {
+		return err
+	}
+	return im.deleteIndexes(chat, func(other string) bool { return other == id })
 }
 
 // ForgetImports deletes this device's copies of all histories that the user imported into chat from other
@@ -284,7 +301,10 @@ func (im *Imports) ForgetImports(chat demes.ChatID) error {
 	if im.local == nil {
 		return nil
 	}
-	return im.local.remove(chat, func(file) bool { return true })
+	if err := im.local.remove(chat, func(file) bool { return true }); err != nil {
+		return err
+	}
+	return im.deleteIndexes(chat, func(string) bool { return true })
 }
 
 // ImportedMessages returns one page of a chat history imported from another messenger: up to limit messages whose

@@ -21,6 +21,8 @@ type item struct {
 	digest string
 	own    *file // the local file; nil: the import exists only in a message
 	isHere bool
+	size   int64 // of a shared import's file
+	pages  int   // 0 if it cannot be read
 }
 
 var errUnknown = demes.Problem(demes.CodeUnknownImport, "This chat has no such import", "It may have been deleted.")
@@ -39,29 +41,23 @@ func (im *Imports) sources(ctx context.Context, chat demes.ChatID) (all []item, 
 	for _, f := range own {
 		all = append(all, item{ImportView: demes.ImportView{ID: f.ID.String(), Mine: true, By: &demes.Peer{Device: me.Device, Name: me.Name, Account: me.Account}}, own: &f, isHere: true})
 	}
-	for before := uint64(0); len(all) < len(own)+MaxImports; {
-		page, err := im.node.Gallery(ctx, chat, demes.GalleryFiles, before, 200)
-		if err != nil {
-			return nil, err
-		}
-		for _, sent := range page.Items {
-			f := sent.File
-			isImport := f != nil && f.Type == demes.ImportType
-			hasRoom := len(all) < len(own)+MaxImports
-			if isImport && hasRoom && !slices.ContainsFunc(all, func(one item) bool { return one.ID == f.ID }) {
-				all = append(all, item{ImportView: demes.ImportView{ID: f.ID, Mine: sent.Author.Account == me.Account, By: &sent.Author, Message: sent.Message}, isHere: f.Here})
-			}
-		}
-		before = page.Next
-		if before == 0 {
-			break
+	shared, err := im.node.SharedImports(ctx, chat)
+	if err != nil {
+		return nil, err
+	}
+	for _, sent := range shared {
+		f := sent.Files[0]
+		hasRoom := len(all) < len(own)+MaxImports
+		if hasRoom && !slices.ContainsFunc(all, func(one item) bool { return one.ID == f.ID }) {
+			summary := demes.ImportView{ID: f.ID, Mine: sent.Author.Account == me.Account, By: &sent.Author, Message: sent.ID}
+			all = append(all, item{ImportView: summary, isHere: f.Here, size: f.Size})
 		}
 	}
 	return all, nil
 }
 
 // list returns the histories imported into a chat from other messengers, with a summary of each. A history that
-// the user both imported and sent to the chat is listed once.
+// one person has both imported and sent, or sent twice, is listed once.
 func (im *Imports) list(ctx context.Context, chat demes.ChatID) (all []item, err error) {
 	sources, err := im.sources(ctx, chat)
 	fetching, cancel := context.WithTimeout(ctx, fetchTimeout)
@@ -72,8 +68,9 @@ func (im *Imports) list(ctx context.Context, chat demes.ChatID) (all []item, err
 		} else {
 			im.describe(fetching, chat, &one)
 		}
-		mayBeDuplicate := one.Mine && one.digest != ""
-		same := slices.IndexFunc(all, func(other item) bool { return mayBeDuplicate && other.Mine && other.digest == one.digest })
+		same := slices.IndexFunc(all, func(other item) bool {
+			return one.Problem == nil && other.Problem == nil && other.device() == one.device()
+		})
 		if same < 0 {
 			all = append(all, one)
 		} else if all[same].Message == "" {
@@ -101,12 +98,12 @@ func (im *Imports) saveMessageIDs(all []item) error {
 // read, it sets the item's Problem field instead.
 func (im *Imports) describe(ctx context.Context, chat demes.ChatID, one *item) {
 	said := demes.ImportView{People: []string{}, Authors: []demes.ImportAuthor{}}
-	b, err := im.open(ctx, chat, *one)
+	m, err := im.manifest(ctx, chat, *one)
 	var known *demes.Error
 	switch {
 	case err == nil:
-		said, one.digest = b.Summary, b.Digest
-		_ = b.Close()
+		said, one.digest, one.pages = m.Summary, m.Digest, len(m.Pages)
+		said.LastMessage = one.messageID(said.Messages).String()
 	case errors.As(err, &known) && (one.isHere || known.Code != demes.CodeUnreachable):
 		said.Problem = &demes.ProblemView{Code: known.Code, Title: known.Title, Detail: known.Detail}
 	default:
@@ -114,6 +111,20 @@ func (im *Imports) describe(ctx context.Context, chat demes.ChatID, one *item) {
 	}
 	said.ID, said.By, said.Mine, said.Message = one.ID, one.By, one.Mine, one.Message
 	one.ImportView = said
+}
+
+// manifest returns the manifest of an import, from the cache if possible.
+func (im *Imports) manifest(ctx context.Context, chat demes.ChatID, one item) (parse.Manifest, error) {
+	key := importKey{chat, one.ID}
+	if m, known := im.summaries.get(key); known {
+		return m, nil
+	}
+	b, err := im.open(ctx, chat, one)
+	if err != nil {
+		return parse.Manifest{}, err
+	}
+	im.summaries.put(key, b.Manifest)
+	return b.Manifest, b.Close()
 }
 
 // find returns the imported chat history with the given id, including its summary.

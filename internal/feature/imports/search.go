@@ -1,12 +1,29 @@
 package imports
 
 import (
+	"cmp"
 	"context"
+	"encoding/json"
 	"errors"
+	"math"
 	"slices"
+	"time"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/journal"
+	"github.com/demes-chat/demes/internal/node/view"
 	"github.com/demes-chat/demes/internal/text/tokenize"
+)
+
+const (
+	// A search waits this long for indexes that are being built, and then returns what they have. SearchImports
+	// waits longer, because its callers do not retry.
+	shortIndexWait = time.Second
+	longIndexWait  = 20 * time.Second
+
+	// searchDepth caps the rows that a search reads at this multiple of its limit. Extra rows make up for those that
+	// have the terms, but not the words.
+	searchDepth = 4
 )
 
 // Found is the result of a search.
@@ -15,67 +32,129 @@ type Found struct {
 	Skipped []demes.Skipped
 }
 
-var errNotAllHere = demes.Problem(demes.CodeUnreachable, "This import is not completely on this device", "An import can be searched when all of it is here.")
+// SearchImports searches the imports for words. It returns up to limit hits, newest first, and lists the imports
+// that were not searched to the end. A zero chat id searches all chats.
+func (im *Imports) SearchImports(ctx context.Context, chat demes.ChatID, words string, limit int) (Found, error) {
+	hits, skipped, err := im.search(ctx, demes.SearchQuery{Text: words, Chat: chat, Limit: limit}, longIndexWait)
+	found := Found{Hits: []demes.ImportedHit{}, Skipped: skipped}
+	for _, hit := range hits {
+		found.Hits = append(found.Hits, hit.AsImported())
+	}
+	return found, err
+}
 
-// SearchImports searches the chat histories imported from other messengers for words. It returns up to limit hits,
-// newest first, and lists the histories that could not be searched. A zero chat id searches all chats.
-func (im *Imports) SearchImports(ctx context.Context, chat demes.ChatID, words string, limit int) (found Found, err error) {
-	chats, query := []demes.ChatView{{ID: chat.String()}}, tokenize.Parse(words)
-	found.Hits = []demes.ImportedHit{}
-	if query.Empty() {
-		return found, nil
+// SearchPast returns the imported messages that match a query, newest first, and the imports that were not
+// searched to the end.
+func (im *Imports) SearchPast(ctx context.Context, q demes.SearchQuery) ([]demes.HitView, []demes.Skipped, error) {
+	return im.search(ctx, q, shortIndexWait)
+}
+
+func (im *Imports) search(ctx context.Context, q demes.SearchQuery, wait time.Duration) (hits []demes.HitView, skipped []demes.Skipped, err error) {
+	words := tokenize.Parse(q.Text)
+	if words.Empty() && q.From == "" && !q.Files {
+		return nil, nil, nil
 	}
-	if chat.IsZero() {
-		if chats, err = im.node.Chats(ctx); err != nil {
-			return Found{}, err
-		}
+	chats, err := im.chatsToSearch(ctx, q.Chat)
+	if err != nil {
+		return nil, nil, err
 	}
-	for _, view := range chats {
-		id, _ := demes.ParseChatID(view.ID) // the node formatted it, so it parses
-		all, err := im.list(ctx, id)
-		if err != nil && !chat.IsZero() {
-			return Found{}, err
+	deadline := time.Now().Add(wait)
+	for _, chat := range chats {
+		all, err := im.list(ctx, chat)
+		if err != nil && !q.Chat.IsZero() {
+			return nil, nil, err
 		}
 		if !errors.Is(err, &demes.Error{Code: demes.CodeUnknownChat}) { // it was deleted meanwhile
-			found.skip(view.ID, "", err)
+			skipped = appendSkipped(skipped, chat, "", err)
 		}
 		for _, one := range all {
-			hits, err := im.searchOne(ctx, id, one, query, limit)
-			found.Hits = append(found.Hits, hits...)
-			found.skip(view.ID, one.ID, err)
+			incomplete := im.awaitIndex(ctx, chat, one, deadline)
+			found, err := im.searchOne(chat, one, q, words)
+			hits = append(hits, found...)
+			skipped = appendSkipped(skipped, chat, one.ID, cmp.Or(err, incomplete))
 		}
 	}
-	slices.SortStableFunc(found.Hits, func(a, b demes.ImportedHit) int { return b.SentAt.Compare(a.SentAt) })
-	found.Hits = found.Hits[:min(len(found.Hits), limit)]
-	return found, ctx.Err()
+	slices.SortStableFunc(hits, func(a, b demes.HitView) int { return b.SentAt.Compare(a.SentAt) })
+	return hits[:min(len(hits), q.Limit)], skipped, ctx.Err()
 }
 
-// searchOne searches one imported chat history and returns up to limit hits. On error it also returns the hits
-// found so far.
-func (im *Imports) searchOne(ctx context.Context, chat demes.ChatID, one item, query tokenize.Query, limit int) (hits []demes.ImportedHit, err error) {
-	if !one.isHere {
-		return nil, errNotAllHere
+// chatsToSearch returns the given chat, or all chats if it is zero.
+func (im *Imports) chatsToSearch(ctx context.Context, chat demes.ChatID) (ids []demes.ChatID, err error) {
+	if !chat.IsZero() {
+		return []demes.ChatID{chat}, nil
 	}
-	b, err := im.open(ctx, chat, one)
-	if err != nil {
-		return nil, err
+	chats, err := im.node.Chats(ctx)
+	for _, c := range chats {
+		id, _ := demes.ParseChatID(c.ID) // the node formatted it, so it parses
+		ids = append(ids, id)
 	}
-	defer func() { _ = b.Close() }()
-	err = b.Search(query, ctx.Err, func(hit demes.ImportedHit) bool {
-		hit.Chat, hit.Import = chat.String(), one.ID
-		hits = append(hits, hit)
-		return len(hits) < limit
-	})
-	return hits, err
+	return ids, err
 }
 
-// skip records that the imported history id could not be searched because of err. An empty id means all of the
-// chat's imported histories. It does nothing if err is nil.
-func (f *Found) skip(chat, id string, err error) {
+// searchOne returns the hits in the index of one import, newest first.
+func (im *Imports) searchOne(chat demes.ChatID, one item, q demes.SearchQuery, words tokenize.Query) (hits []demes.HitView, err error) {
+	ask, canMatch := indexQuery(one, q, words)
+	if !canMatch {
+		return nil, nil
+	}
+	v := im.viewerOf(chat, one)
+	for range searchDepth {
+		rows, err := im.store.SearchImport(chat, one.ID, ask)
+		if err != nil {
+			return hits, err
+		}
+		for _, row := range rows {
+			if hit, matches := view.Match(v.viewRow(row), words); matches {
+				hits = append(hits, hit)
+			}
+			ask.To = row.Key - 1
+		}
+		if len(hits) >= q.Limit || len(rows) < ask.Limit {
+			break
+		}
+	}
+	return hits, nil
+}
+
+// indexQuery translates a search for the index of an import. canMatch is false if nothing in the import can match.
+func indexQuery(one item, q demes.SearchQuery, words tokenize.Query) (ask journal.ImportQuery, canMatch bool) {
+	ask = journal.ImportQuery{Terms: words.Terms(), From: firstKeyAt(q.Since), To: math.MaxInt64, Limit: q.Limit}
+	if !q.Before.IsZero() {
+		ask.To = firstKeyAt(q.Before) - 1
+	}
+	if q.Files {
+		ask.Tags = append(ask.Tags, []string{galleryTag(demes.GalleryMedia), galleryTag(demes.GalleryVoice), galleryTag(demes.GalleryFiles)})
+	}
+	if q.From == "" {
+		return ask, one.Problem == nil
+	}
+	var authors []string
+	name := tokenize.ParseBeginnings(q.From)
+	for _, author := range one.Authors {
+		if author.Account == q.From || len(name.Find(author.Name)) > 0 {
+			authors = append(authors, authorTag(author.Name))
+		}
+	}
+	ask.Tags = append(ask.Tags, authors)
+	return ask, len(authors) > 0
+}
+
+// viewRow returns the message in a row of the import's index.
+func (v viewer) viewRow(row journal.ImportRow) demes.MessageView {
+	var m demes.ImportedMessage
+	_ = json.Unmarshal(row.Data, &m) // indexPage wrote it
+	return v.view(m)
+}
+
+func newestFirst(a, b journal.ImportRow) int { return cmp.Compare(b.Key, a.Key) }
+
+// appendSkipped records that an import was not searched to the end because of err, unless that is nil. An empty id
+// means all imports of the chat.
+func appendSkipped(skipped []demes.Skipped, chat demes.ChatID, id string, err error) []demes.Skipped {
 	if err == nil {
-		return
+		return skipped
 	}
 	why := demes.Problem(demes.CodeInternal, "This import cannot be read", "Try again.")
 	errors.As(err, &why)
-	f.Skipped = append(f.Skipped, demes.Skipped{Chat: chat, Import: id, Problem: *why.View()})
+	return append(skipped, demes.Skipped{Chat: chat.String(), Import: id, Problem: *why.View()})
 }

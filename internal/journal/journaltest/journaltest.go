@@ -59,6 +59,7 @@ func TestStore(t *testing.T, open Open) {
 		{"a search finds only what is there", testSearchGone},
 		{"a search finds messages by their files", testSearchFiles},
 		{"a search finds files and links by position", testSearchByPosition},
+		{"each import has a search index, which is deleted as a whole", testImportIndexes},
 		{"replies are found by the message that began them", testReplies},
 		{"a batch that fails takes secrets and contents with it", testSecretsAtomic},
 		{"erasing takes nothing that is there", testErase},

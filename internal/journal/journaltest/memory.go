@@ -18,6 +18,7 @@ type MemoryStore struct {
 	disks   []*Disk    // oldest first; a commit replaces disks and changes none
 	synced  []*Disk    // what a power cut leaves
 	values  map[string][]byte
+	imports map[importKey]*importIndex
 	closed  bool
 	failure error // what every Commit and SetValue answers, when not nil
 }
@@ -25,7 +26,9 @@ type MemoryStore struct {
 var _ journal.Store = (*MemoryStore)(nil)
 
 // NewMemoryStore returns an empty one.
-func NewMemoryStore() *MemoryStore { return &MemoryStore{values: map[string][]byte{}} }
+func NewMemoryStore() *MemoryStore {
+	return &MemoryStore{values: map[string][]byte{}, imports: map[importKey]*importIndex{}}
+}
 
 // Fail makes every Commit and SetValue from now on fail with the error and do
 // nothing; nil ends that.
@@ -96,6 +99,7 @@ func (m *MemoryStore) Commit(batches []*journal.Batch) error {
 	for _, b := range batches {
 		if b != nil && (b.DeleteContents || b.DeleteAll) {
 			maps.DeleteFunc(m.values, func(name string, _ []byte) bool { return strings.Contains(name, b.Chat.String()) })
+			maps.DeleteFunc(m.imports, func(key importKey, _ *importIndex) bool { return key.chat == b.Chat })
 		}
 	}
 	return nil

@@ -27,6 +27,8 @@ type Reconciler struct {
 	Imports *imports.Imports
 	// FindKey returns the sequence number of the message that this device has stored for an idempotency key.
 	FindKey func(key string) (seq uint64, known bool)
+	// HasFile reports whether one of the chat's messages has a file.
+	HasFile func(demes.Hash) bool
 	Log     *slog.Logger
 
 	isCurrent bool
@@ -48,7 +50,7 @@ func (r *Reconciler) Observe(out *session.Output) {
 
 // amendsOrErases reports whether a write batch contains a message edit, deletion, reaction or tombstone.
 func amendsOrErases(b *journal.Batch) bool {
-	return slices.ContainsFunc(b.Contents, func(c journal.Content) bool { return c.Amends || contents.IsGone(c.Plain) }) ||
+	return len(b.Forget) > 0 || slices.ContainsFunc(b.Contents, func(c journal.Content) bool { return c.Amends || contents.IsGone(c.Plain) }) ||
 		slices.ContainsFunc(b.Outbox, func(item journal.OutboxItem) bool { return item.Kind == demes.KindAmend })
 }
 
@@ -70,6 +72,7 @@ func (r *Reconciler) Run(c *chat.Chat) {
 	err := errors.Join(
 		schedule.Reconcile(c, r.Feed, sentWithKey),
 		r.Imports.ReconcileImports(c.Facts().ChatID(), sentWithKey, isGone),
+		r.Imports.DeleteStaleIndexes(c.Facts().ChatID(), r.HasFile),
 	)
 	r.isCurrent = err == nil
 	if err != nil {

@@ -22,7 +22,7 @@ func (m Messages) Gallery(c *chat.Chat, kind demes.GalleryKind, beforePosition u
 	page := demes.GalleryPage{Items: []demes.GalleryItem{}}
 	if beforePosition == 0 {
 		for _, v := range slices.Backward(c.Views().Unsettled()) {
-			page.Items = append(page.Items, galleryItems(m.complete(c, v), kind)...)
+			page.Items = append(page.Items, GalleryItems(m.complete(c, v), kind)...)
 		}
 	}
 	links := kind == demes.GalleryLinks
@@ -44,17 +44,17 @@ func (m Messages) Gallery(c *chat.Chat, kind demes.GalleryKind, beforePosition u
 			continue
 		}
 		last = *v.Position
-		if items := galleryItems(v, kind); len(items) > 0 {
+		if items := GalleryItems(v, kind); len(items) > 0 {
 			page.Items, limit = append(page.Items, items...), limit-1
 		}
 	}
 	return page, nil
 }
 
-// galleryItems returns a message's attachments or links of the given gallery kind.
-func galleryItems(v demes.MessageView, kind demes.GalleryKind) (items []demes.GalleryItem) {
+// GalleryItems returns a message's attachments or links of the given gallery kind.
+func GalleryItems(v demes.MessageView, kind demes.GalleryKind) (items []demes.GalleryItem) {
 	add := func(file *demes.FileView, link string) {
-		items = append(items, demes.GalleryItem{File: file, Link: link, Message: v.ID, Position: v.Position, Author: v.Author, SentAt: v.SentAt, ExpiresAt: v.ExpiresAt})
+		items = append(items, demes.GalleryItem{File: file, Link: link, Message: v.ID, Position: v.Position, Author: v.Author, SentAt: v.SentAt, ExpiresAt: v.ExpiresAt, Imported: v.Imported})
 	}
 	if kind == demes.GalleryLinks {
 		for _, link := range webLinks(nil, richtext.Parse(v.Text)) {

@@ -56,14 +56,24 @@ func (m Messages) visibleHits(c *chat.Chat, hits []journal.Hit, words tokenize.Q
 		if err != nil {
 			return nil, err
 		}
-		text := searchableText(v, richtext.Masked(v.Text)) // a hit would reveal the content of a spoiler
-		isCandidate := known && !seen[id] && text != ""
-		if isCandidate && (words.Empty() || len(words.Find(text)) > 0) {
+		if !known || seen[id] {
+			continue
+		}
+		if found, matches := Match(v, words); matches {
 			seen[id] = true
-			out = append(out, hitView(v, words, fileName))
+			out = append(out, found)
 		}
 	}
 	return out, nil
+}
+
+// Match returns the search result for a message, if its visible text has the words.
+func Match(v demes.MessageView, words tokenize.Query) (hit demes.HitView, matches bool) {
+	text := searchableText(v, richtext.Masked(v.Text)) // a hit would reveal the content of a spoiler
+	if text == "" || !words.Empty() && len(words.Find(text)) == 0 {
+		return hit, false
+	}
+	return hitView(v, words, fileName), true
 }
 
 // unsentHits returns search candidates from the outbox, which the store's index does not cover. These are the
@@ -133,7 +143,7 @@ func authors(c *chat.Chat, word string) (out []demes.DeviceID) {
 // label returns the text to show for an attached file.
 func hitView(v demes.MessageView, words tokenize.Query, label func(demes.FileView) string) demes.HitView {
 	found := allText(v, richtext.Plain(v.Text), label)
-	out := demes.HitView{Chat: v.Chat, Message: v.ID, Position: v.Position, Author: v.Author, SentAt: v.SentAt}
+	out := demes.HitView{Chat: v.Chat, Message: v.ID, Position: v.Position, Author: v.Author, SentAt: v.SentAt, Imported: v.Imported}
 	var text strings.Builder
 	for _, part := range tokenize.Snippet(found, words.Find(found)) {
 		text.WriteString(part.Text)

@@ -18,40 +18,63 @@ import (
 
 // Star stars or unstars a message, and persists the change.
 func (f *Feed) Star(c *chat.Chat, id demes.EventID, on bool) error {
-	if err := f.prefs.load(); err != nil {
-		return err
-	}
 	v, err := f.messages.Lookup(c, id)
 	switch {
-	case err != nil || f.prefs.stored.IsStarred(v.ID) == on:
+	case err != nil:
 		return err
 	case on && isRemoved(c, v):
 		return demes.Problem(demes.CodeUnknownMessage, "This message is gone", "A message that was deleted or has disappeared cannot be starred.")
+	}
+	return f.SetStar(c, v.ID, on)
+}
+
+// SetStar is like Star, for a message that the caller has looked up. That may be an imported one.
+func (f *Feed) SetStar(c *chat.Chat, id string, on bool) error {
+	err := f.prefs.load()
+	switch {
+	case err != nil || f.prefs.stored.IsStarred(id) == on:
+		return err
 	case on && f.prefs.stored.CountStars() >= preferences.MaxStars:
 		return demes.Problem(demes.CodeTooMany, "This chat has too many starred messages", fmt.Sprintf("It can have %d. Remove a star first.", preferences.MaxStars))
 	}
-	next := preferences.Star{At: f.prefs.newStamp().After(f.prefs.stored.Stars[v.ID].At), Off: !on}
-	return f.replacePrefs(c, f.prefs.stored.WithStars(map[string]preferences.Star{v.ID: next}))
+	next := preferences.Star{At: f.prefs.newStamp().After(f.prefs.stored.Stars[id].At), Off: !on}
+	return f.replacePrefs(c, f.prefs.stored.WithStars(map[string]preferences.Star{id: next}))
 }
 
 // Starred returns the chat's starred messages that are stored locally, in no particular order.
 func (f *Feed) Starred(c *chat.Chat) (out []demes.HitView, err error) {
-	if err := f.prefs.load(); err != nil {
+	ids, err := f.StarredIDs()
+	if err != nil {
 		return nil, err
 	}
-	for id, s := range f.prefs.stored.Stars {
-		if s.Off {
-			continue
-		}
-		v, known, err := f.messages.Find(c, parseValidEventID(id))
+	for _, id := range ids {
+		v, known, err := f.messages.Find(c, id)
 		if err != nil {
 			return nil, err
 		}
 		if known && !isRemoved(c, v) {
-			out = append(out, hitView(asAlbum(v), tokenize.Query{}, demes.FileView.Label))
+			out = append(out, StarredHit(v))
 		}
 	}
 	return out, nil
+}
+
+// StarredIDs returns the ids of the starred messages, including those that this device does not have.
+func (f *Feed) StarredIDs() (ids []demes.EventID, err error) {
+	if err := f.prefs.load(); err != nil {
+		return nil, err
+	}
+	for id, s := range f.prefs.stored.Stars {
+		if !s.Off {
+			ids = append(ids, parseValidEventID(id))
+		}
+	}
+	return ids, nil
+}
+
+// StarredHit returns the entry for a message in the list of stars.
+func StarredHit(v demes.MessageView) demes.HitView {
+	return hitView(asAlbum(v), tokenize.Query{}, demes.FileView.Label)
 }
 
 // asAlbum returns v with its files collapsed into one entry named "N photos", if it has several files and all are

@@ -172,7 +172,7 @@ export class Api {
 
   /** A page of a chat's gallery. `before` is the `next` of the page before. */
   gallery = (chat: string, kind: GalleryKind, before?: number) =>
-    this.#call<GalleryPage>(`/chats/${part(chat)}/gallery?kind=${kind}${before === undefined ? '' : `&before=${before}`}`)
+    this.#call<GalleryPage>(`/chats/${part(chat)}/gallery?imported=true&kind=${kind}${before === undefined ? '' : `&before=${before}`}`)
 
   /** Reads a file. The node fetches it from other members if necessary. */
   readFile = (chat: string, file: ChatFile, onProgress: OnProgress, signal: AbortSignal) =>
@@ -261,7 +261,7 @@ export class Api {
 
   search = (query: SearchQuery) => {
     const given = Object.entries(query).flatMap(([name, value]) => (value === undefined ? [] : [[name, String(value)]]))
-    return this.#call<Found<Hit>>(`/search?${new URLSearchParams(given)}`, { timeoutMs: SLOW_TIMEOUT_MS })
+    return this.#call<Found<Hit>>(`/search?imported=true&${new URLSearchParams(given)}`, { timeoutMs: SLOW_TIMEOUT_MS })
   }
 
   /** Subscribes to live events. They start after `from`, or now. */

@@ -6,8 +6,9 @@ import type { OnProgress } from './transport'
 type Schemas = components['schemas']
 
 export type Import = Schemas['Import']
-export type ImportedMessage = Schemas['ImportedMessage']
-export type ImportedHit = Schemas['ImportedHit']
+export type PastPage = Schemas['PastPage']
+/** Selects a page of imported messages by a message's id or a time. Without one, it is the last page. */
+export type PastRange = { after?: string; before?: string; around?: string; since?: string; limit?: string }
 export type DateOrder = Schemas['DateReading']['order']
 
 /** What the user says about an export. */
@@ -39,10 +40,6 @@ export function importRoutes(send: <T>(path: string, call?: Call) => Promise<T>,
     list: async (chat: string) => (await send<Schemas['ImportsOutput']>(path(chat))).imports,
     share: (chat: string, id: string) => send<Import>(`${path(chat, id)}/share`, { method: 'POST', timeoutMs: SLOW_MS }),
     remove: (chat: string, id: string, here: boolean) => send<void>(`${path(chat, id)}?here=${here}`, { method: 'DELETE' }),
-    messages: async (chat: string, id: string, after: number, limit: number) =>
-      (await send<Schemas['ImportedPage']>(`${path(chat, id)}/messages?after=${after}&limit=${limit}`)).messages,
-    /** Without a chat, it searches all. */
-    search: (q: string, chat: string | undefined, limit: number, signal: AbortSignal) =>
-      send<Schemas['ImportedHitsOutput']>(`/search/imports?${new URLSearchParams({ q, chat: chat ?? '', limit: String(limit) })}`, { signal }),
+    past: (chat: string, range: PastRange) => send<PastPage>(`/chats/${part(chat)}/past?${new URLSearchParams(range)}`),
   }
 }

@@ -68,8 +68,8 @@ export type Reaction = Schemas['Reaction']
 export type Member = Schemas['Member']
 export type Knock = Schemas['Knock']
 export type Message = Schemas['Message']
-/** A file that was sent to a chat. `File` is the browser's. An imported one has a `path` below that of its chat. */
-export type ChatFile = Schemas['File'] & { path?: string }
+/** A file that was sent to a chat. `File` is the browser's. */
+export type ChatFile = Schemas['File']
 export type LinkPreview = Schemas['LinkPreview']
 export type Place = Schemas['Location']
 export type MessageState = Message['state']

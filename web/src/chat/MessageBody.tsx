@@ -44,6 +44,7 @@ export function MessageBody({ message }: { message: Message }) {
         {location !== undefined && <PlaceCard place={location} />}
         {preview !== undefined && <LinkCard preview={preview} />}
         {text !== '' && <MessageText text={text} tree={location === undefined ? message.tree : undefined} />}
+        {message.imported?.missing === true && <p className="message-placeholder">{t('The export lacks this file.')}</p>}
         {message.newer === true && <p className="message-placeholder">{t('A part of this needs a newer version of DeMes')}</p>}
       </>
     )

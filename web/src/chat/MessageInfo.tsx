@@ -2,6 +2,7 @@ import type { Message } from '../api/types'
 import { CopiesFact } from '../files/Copies'
 import { PersonCards } from '../members/PersonCard'
 import { PersonLink } from '../members/PersonLink'
+import { messengerOf } from '../imports/describe'
 import { useCan, useStore } from '../shell/context'
 import { authorOf, people } from '../state/people'
 import { harmlessEmoji } from '../text/harmless'
@@ -50,6 +51,14 @@ export function InfoDialog({ message, onClose, ...rest }: Omit<MessageInfoProps,
   const shown = useLastValue(message)
   const canTrace = useCan('connections')
   const instead = shown === null ? null : placeholderFor(shown)
+  if (shown?.imported !== undefined) {
+    const values = { name: displayName(rest.names, shown.imported.by), messenger: messengerOf(shown.imported) }
+    return (
+      <Dialog open={message !== null} onClose={onClose} title={t('Message info')} description={t('{name} imported this from {messenger}. DeMes can’t check who wrote it.', values)}>
+        <dl className="facts"><div><dt>{t('Sent')}</dt><dd>{fullTime(shown.sent_at)}</dd></div></dl>
+      </Dialog>
+    )
+  }
   return (
     <Dialog open={message !== null} onClose={onClose} title={t('Message info')} description={instead?.detail}>
       {shown !== null && (

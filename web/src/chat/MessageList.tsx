@@ -1,12 +1,10 @@
-import { useCallback, useMemo, useRef, useState } from 'react'
+import { useMemo, useRef, useState } from 'react'
 import type { Chat, Message } from '../api/types'
-import { Pasts } from '../imports/Pasts'
 import { useSession } from '../shell/context'
 import { people } from '../state/people'
 import { countDelivered, type Room, type Thread, UNREAD_LIMIT, unreadOf } from '../state/state'
-import { timeline } from '../state/timeline'
-import { useToday } from '../text/today'
 import { Button } from '../ui/Button'
+import { fromNode } from '../words/fromNode'
 import { t } from '../words/words'
 import { DateDialog } from './DateDialog'
 import { FirstInvite } from './FirstInvite'
@@ -23,6 +21,7 @@ import { useMembers } from './useMembers'
 import { useMessageActions } from './useMessageActions'
 import { useMessageKeys } from './useMessageKeys'
 import { useReading } from './useReading'
+import { useRows } from './useRows'
 import { useScroll } from './useScroll'
 
 export interface MessageListProps {
@@ -55,33 +54,24 @@ export function MessageList({ room, thread, names, me, onReply, onEdit, choosing
   const list = useRef<HTMLDivElement>(null)
   const members = useMembers(room.chat, me)
   const { rights, isMine } = members
-  const { hasOlder, hasNewer, loaded, changes, notices, outbox, newAfter, newSkips } = room
-  const today = useToday()
-  const rows = useMemo(
-    () => timeline({ messages: room.messages, changes: loaded ? changes : [], notices, outbox, newAfter, newSkips, hasOlder, hasNewer }, isMine),
-    // oxlint-disable-next-line exhaustive-deps, memo-dependencies -- where a day begins depends on the zone
-    [room.messages, loaded, changes, notices, outbox, newAfter, newSkips, hasOlder, hasNewer, isMine, today],
-  )
-  const messages = useMemo(
-    () => new Map([...Object.values(room.quoted).filter((message) => message !== null), ...room.messages].map((message) => [message.id, message])),
-    [room.quoted, room.messages],
-  )
+  const { loaded, outbox } = room
+  const { rows, listed, messages, hasOlder, hasNewer, onOlder, onNewer, loader, hasPast, importsProblem } = useRows(room, thread !== undefined, isMine)
   const { id } = room.chat
   const { others, deliveryOf } = useDelivery(room.chat.members, me)
-  const onOlder = useCallback(() => void (hasOlder && session.loadOlder(id)), [session, id, hasOlder])
-  const onNewer = useCallback(() => void (hasNewer && session.loadNewer(id)), [session, id, hasNewer])
   const [kept] = useState(() => (thread === undefined ? spotsOf(session).kept.get(id) : undefined))
   const [first] = useState(thread === undefined ? kept : { message: thread.from })
   const scroll = useScroll({ list, rows, loaded, first, hasNewer, onOlder, onNewer })
   const { atEnd, span } = scroll
-  const { toNewest, toMessage, toDay, toUnread, back } = useJumps(room, thread, scroll, kept)
+  const { toNewest, toMessage, toDay, toUnread, back } = useJumps(room, thread, scroll, kept, loader)
   const skipped = useReading({ room, scroll, inThread: thread !== undefined, toUnread })
 
-  const actions = useMessageActions({ room, names, me, rights, isMine, deliveryOf, onReply, onEdit })
+  const actions = useMessageActions({ room, listed, names, me, rights, isMine, deliveryOf, onReply, onEdit })
   const { focused, ...handlers } = useMessageKeys({ list, messages, rights, actions, onEnd: () => void toNewest() })
 
   const unread = thread === undefined ? unreadOf(room) : 0
   const alone = thread === undefined && room.chat.phase === 'live' && others.length === 0 && room.chat.invited === undefined
+  const isEndShown = !hasNewer && span.below === 0
+  const isEmpty = loaded && !hasPast && room.messages.length + outbox.length === 0
   return (
     <Mentioned value={members.own}>
       <div className="messages-place" inert={thread === undefined && room.thread !== null}>
@@ -100,14 +90,15 @@ export function MessageList({ room, thread, names, me, onReply, onEdit, choosing
           {...handlers}
         >
           <div className="messages-top" />
-          {thread === undefined && loaded && !hasOlder && span.above === 0 && <Pasts chat={id} />}
-          {alone && <FirstInvite chat={room.chat} />}
+          {importsProblem !== null && <p className="inline-problem" role="alert"><strong>{t('Imported chats are left out.')}</strong> {fromNode(importsProblem.title)}.</p>}
+          {alone && !hasPast && <FirstInvite chat={room.chat} />}
           {(hasOlder || span.above > 0) && <p className="quiet">{t('Loading earlier messages…')}</p>}
           <MessageRows
             chat={id} rows={span.rows} messages={messages} members={members} names={names} me={me} deliveryOf={deliveryOf}
             focused={focused} selected={actions.selected} onAction={actions.act} onJump={toMessage} onChooseDate={onChooseDate}
           />
-          {loaded && room.messages.length + outbox.length === 0 && !alone && <NoMessages chat={room.chat} />}
+          {alone && hasPast && isEndShown && <FirstInvite chat={room.chat} />}
+          {isEmpty && !alone && <NoMessages chat={room.chat} />}
         </div>
         <FloatingDay list={list} rows={rows} />
         {back !== null && (

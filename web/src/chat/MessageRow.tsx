@@ -1,5 +1,6 @@
 import { memo, type MouseEvent, useContext, useState } from 'react'
 import type { Message } from '../api/types'
+import { ImportedMark } from '../imports/ImportedMark'
 import { FaceButton, Partner, PersonLink } from '../members/PersonLink'
 import { StarSign } from '../stars/Star'
 import type { Rights } from '../state/rights'
@@ -7,7 +8,7 @@ import { displayName } from '../text/namesakes'
 import { clockTime, fullTime, timeLeft } from '../text/time'
 import { useToday } from '../text/today'
 import { InThread, Replies } from '../threads/Replies'
-import { useHue } from '../ui/Avatar'
+import { Avatar, useHue } from '../ui/Avatar'
 import { IconButton } from '../ui/Button'
 import { Icon } from '../ui/Icon'
 import { Name } from '../ui/Name'
@@ -60,7 +61,7 @@ function Quote({ message, quoted, names, onJump }: Pick<MessageRowProps, 'messag
   return (
     <button type="button" className="quote" onClick={jump}>
       <span className="visually-hidden">{t('In reply to')} </span>
-      <Name>{displayName(names, quoted.author)}</Name>
+      <span className="quote-author"><Name>{displayName(names, quoted.author)}</Name><ImportedMark of={quoted} /></span>
       <OwnWords className="quote-text">{summary}</OwnWords>
     </button>
   )
@@ -70,8 +71,9 @@ function Quote({ message, quoted, names, onJump }: Pick<MessageRowProps, 'messag
 function accessibleLabel(message: Message, name: string, summary: string): string {
   const failed = message.state === 'failed' ? `, ${t('Not sent')}` : ''
   const edited = message.edited_at === undefined ? '' : `, ${t('edited')}`
+  const imported = message.imported === undefined ? '' : `, ${t('Imported')}`
   const forwarded = message.forwarded === true ? `, ${t('Forwarded')}` : ''
-  return `${name}, ${clockTime(message.sent_at)}${failed}${edited}${forwarded}: ${summary}`
+  return `${name}${imported}, ${clockTime(message.sent_at)}${failed}${edited}${forwarded}: ${summary}`
 }
 
 /** When a message was sent and edited, and when it disappears. The remaining time is updated when the pointer enters. */
@@ -83,6 +85,7 @@ function Times({ message }: { message: Message }) {
     <>
       {disappears !== '' && <span className="timer" title={disappears}><Icon name="hourglass" /></span>}
       {message.edited_at !== undefined && <span className="edited" title={t('Edited {time}', { time: fullTime(message.edited_at) })}>{t('edited')}</span>}
+      {message.imported?.edited === true && <span className="edited">{t('edited')}</span>}
       <time dateTime={message.sent_at} title={`${fullTime(message.sent_at)}\n${disappears}`.trim()} onPointerEnter={() => setNow(Date.now())}>{clockTime(message.sent_at)}</time>
       {disappears !== '' && <span className="visually-hidden">, {disappears}</span>}
     </>
@@ -120,6 +123,7 @@ export const MessageRow = memo(function MessageRow(props: MessageRowProps) {
   const name = displayName(names, message.author)
   const summary = useSummary(message)
   const author = { account, name: message.author.name }
+  const isSigned = message.imported === undefined
   const hue = useHue(account)
   const named = useContext(Partner) !== account && !mine
   const textless = placeholderFor(message) !== null ? ' is-textless' : ''
@@ -128,6 +132,7 @@ export const MessageRow = memo(function MessageRow(props: MessageRowProps) {
     event.preventDefault()
     onAction('select', message, event.currentTarget)
   }
+  const face = isSigned ? <FaceButton person={author} name={name} tab={props.focused && !first} /> : <Avatar account={account} name={name} />
   const shape = `${mine ? 'mine' : 'theirs'}${first ? ' first' : ''}${last ? ' last' : ''} is-${message.state}${textless}${selected === true ? ' is-selected' : ''}`
   return (
     <article
@@ -139,9 +144,9 @@ export const MessageRow = memo(function MessageRow(props: MessageRowProps) {
     >
       {hovered && <Icon name="reply" className="swipe-sign" />}
       {selected !== null && <SelectBox selected={selected} />}
-      {named && <span className="message-face">{last && <FaceButton person={author} name={name} tab={props.focused && !first} />}</span>}
+      {named && <span className="message-face">{last && face}</span>}
       <div className="message-main">
-        {first && named && <p className={`message-author hue-${hue}`}><PersonLink person={author} tab={props.focused}><Name>{name}</Name></PersonLink></p>}
+        {first && named && <p className={`message-author hue-${hue}`}><PersonLink person={isSigned ? author : { name }} tab={props.focused}><Name>{name}</Name></PersonLink></p>}
         <div className="bubble-line">
           <div className="bubble">
             {message.forwarded === true && <ForwardedMark />}
@@ -151,7 +156,8 @@ export const MessageRow = memo(function MessageRow(props: MessageRowProps) {
               <span className="meta">
                 <StarSign message={message} />
                 <Times message={message} />
-                {mine && message.deleted !== true && <MessageState message={message} delivery={delivery} onOpen={(button) => onAction('state', message, button)} />}
+                <ImportedMark of={message} />
+                {mine && isSigned && message.deleted !== true && <MessageState message={message} delivery={delivery} onOpen={(button) => onAction('state', message, button)} />}
               </span>
             </div>
             <Poll message={message} open={rights.react} />

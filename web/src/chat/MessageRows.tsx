@@ -3,6 +3,7 @@ import type { Message } from '../api/types'
 import type { Row } from '../state/timeline'
 import { dayName } from '../text/time'
 import { Boundary } from '../ui/Boundary'
+import { later } from '../ui/later'
 import { t } from '../words/words'
 import { ChangeLine } from './ChangeLine'
 import { MessageRow } from './MessageRow'
@@ -30,6 +31,8 @@ interface MessageRowsProps {
   onChooseDate: (open: boolean) => void
 }
 
+const ImportLine = later(async () => (await import('../imports/ImportLine')).ImportLine)
+
 const NO_DELIVERY: Delivery = { delivered: 0, others: 0, read: false }
 
 /**
@@ -52,6 +55,8 @@ export const MessageRows = memo(function MessageRows(props: MessageRowsProps) {
         return <NoticeLine key={row.key} notice={row.notice} />
       case 'change':
         return <ChangeLine key={row.key} change={row.change} names={names} />
+      case 'import':
+        return <ImportLine key={row.key} chat={chat} past={row.import} />
       case 'queued':
         return <QueuedRow key={row.key} chat={chat} item={row.item} />
       case 'message': {

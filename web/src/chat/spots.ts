@@ -6,6 +6,7 @@ export interface Spot {
   message: string
   position: number | null
   offset: number
+  isImported?: boolean
 }
 
 interface Spots {

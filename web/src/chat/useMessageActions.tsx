@@ -33,6 +33,8 @@ interface OpenMenu {
 
 interface ActionsOptions {
   room: Room
+  /** The messages of the list, with imported ones. */
+  listed: readonly Message[]
   names: Map<string, string>
   me: string
   rights: (message: Message) => Rights
@@ -42,10 +44,13 @@ interface ActionsOptions {
   onEdit: (message: Message) => void
 }
 
+/** An import is only deleted as a whole. */
+const isDeletable = (message: Message) => message.deleted !== true && message.imported === undefined
+
 const copy = (messages: readonly Message[]) => void navigator.clipboard.writeText(messages.map((message) => message.text).join('\n'))
 
 /** Carries out everything that the user can do with messages, and renders the menus and dialogs for it. */
-export function useMessageActions({ room, names, me, rights, isMine, deliveryOf, onReply, onEdit }: ActionsOptions) {
+export function useMessageActions({ room, listed, names, me, rights, isMine, deliveryOf, onReply, onEdit }: ActionsOptions) {
   const session = useSession()
   const { id } = room.chat
   const [menu, setMenu] = useState<OpenMenu | null>(null)
@@ -72,7 +77,7 @@ export function useMessageActions({ room, names, me, rights, isMine, deliveryOf,
       case 'edit': return onEdit(message)
       case 'react': return setReacting({ message, anchor })
       case 'delete': return setDeleting(message)
-      case 'deleteHere': return setDeletingHere(message)
+      case 'deleteHere': return setDeletingHere(isDeletable(message) ? message : null)
       case 'state':
         session.refresh(id) // who has received it is not reported at once
         return setState({ message, anchor })
@@ -87,7 +92,7 @@ export function useMessageActions({ room, names, me, rights, isMine, deliveryOf,
     setMenu({ message, anchor: { getBoundingClientRect: () => new DOMRect(x, y, 0, 0) }, back })
   }, [])
 
-  const selection = room.messages.filter((message) => selected?.has(message.id) === true && hasContent(message))
+  const selection = listed.filter((message) => selected?.has(message.id) === true && hasContent(message))
   const endSelection = () => setSelected(null)
   useLayer(selected !== null, endSelection)
   const shown = useLastValue(menu)
@@ -118,7 +123,7 @@ export function useMessageActions({ room, names, me, rights, isMine, deliveryOf,
             {can.edit && <MenuItem icon="pen" keys="E" onClick={() => onEdit(shown.message)}>{t('Edit')}</MenuItem>}
             {readable && <MenuItem icon="select" onClick={() => toggle(shown.message)}>{t('Select')}</MenuItem>}
             <MenuItem icon="info" onClick={() => setInfo(shown.message)}>{t('Info')}</MenuItem>
-            {shown.message.deleted !== true && <><MenuLine /><MenuItem icon="trash" keys={can.remove ? undefined : 'Del'} danger onClick={() => setDeletingHere(shown.message)}>{t('Delete for me')}</MenuItem></>}
+            {isDeletable(shown.message) && <><MenuLine /><MenuItem icon="trash" keys={can.remove ? undefined : 'Del'} danger onClick={() => setDeletingHere(shown.message)}>{t('Delete for me')}</MenuItem></>}
             {can.remove && <MenuItem icon="trash" keys="Del" danger onClick={() => setDeleting(shown.message)}>{t('Delete for everyone')}</MenuItem>}
           </>
         )}

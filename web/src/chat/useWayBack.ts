@@ -1,5 +1,6 @@
 /** Remembers where jumps began, and where the user leaves the chat. */
 import { useCallback, useEffect, useLayoutEffect, useRef, useState } from 'react'
+import type { Loader } from '../imports/usePast'
 import { useSession } from '../shell/context'
 import type { Room } from '../state/state'
 import { leave, type Spot, spotsOf } from './spots'
@@ -11,7 +12,7 @@ const ORIGINS_LIMIT = 20
 /** Where a jump began: in this list, or in another chat, which has kept its own place. */
 type Origin = { spot: Spot; atEnd: boolean; newest: number } | { chat: string }
 
-export function useWayBack(room: Room, inThread: boolean, { go, view, lastSeen, atEnd }: Scroll) {
+export function useWayBack(room: Room, inThread: boolean, { go, view, lastSeen, atEnd }: Scroll, loader: Loader) {
   const session = useSession()
   const { id } = room.chat
   const latest = useRef(room)
@@ -23,8 +24,9 @@ export function useWayBack(room: Room, inThread: boolean, { go, view, lastSeen, 
   const here = useCallback(() => {
     const seen = lastSeen()
     if (seen === null) return null
-    const position = latest.current.messages.find((message) => message.id === seen.message)?.position ?? null
-    return { spot: { message: seen.message, offset: seen.offset, position }, atEnd: seen.atEnd, newest: latest.current.chat.position }
+    const own = latest.current.messages.find((message) => message.id === seen.message)
+    const isImported = own === undefined && latest.current.loaded
+    return { spot: { message: seen.message, offset: seen.offset, position: own?.position ?? null, isImported }, atEnd: seen.atEnd, newest: latest.current.chat.position }
   }, [lastSeen])
 
   useLayoutEffect(() => {
@@ -58,9 +60,9 @@ export function useWayBack(room: Room, inThread: boolean, { go, view, lastSeen, 
     setOrigins(origins.slice(0, -1))
     jumped.current = false
     if ('chat' in origin) return session.select(origin.chat)
-    if (origin.atEnd && origin.newest === room.chat.position) return go('end', room.hasNewer ? session.loadLatest(id) : undefined)
+    if (origin.atEnd && origin.newest === room.chat.position) return go('end', inThread ? undefined : loader.loadLatest())
     const { spot } = origin
-    return go(spot, inThread ? undefined : session.loadMessage(id, spot.message, spot.position))
+    return go(spot, inThread ? undefined : loader.loadMessage(spot.message, spot.position))
   }
   return { depart, back: last === undefined || (atEnd && leadsToEnd(last)) ? null : () => void goBack(last) }
 }

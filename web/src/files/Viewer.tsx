@@ -1,6 +1,7 @@
 import { type ReactNode, type TouchEvent, useEffect, useLayoutEffect, useRef, useState } from 'react'
 import type { ChatFile, Message } from '../api/types'
 import { lastDirection, MessageText } from '../chat/MessageText'
+import { ImportedMark } from '../imports/ImportedMark'
 import { usePersonName, useStore } from '../shell/context'
 import { harmlessFileName } from '../text/harmless'
 import { clockTime, dayName } from '../text/time'
@@ -19,7 +20,7 @@ import { Waits } from './Waits'
 import { SCALE_LIMIT } from './zoom'
 
 /** Who sent a picture, when, and with which words. */
-export type Said = Pick<Message, 'author' | 'sent_at'> & Partial<Pick<Message, 'text' | 'tree'>>
+export type Said = Pick<Message, 'author' | 'sent_at'> & Partial<Pick<Message, 'text' | 'tree' | 'imported'>>
 
 /** A finger that moves this far sideways turns the page. */
 const SWIPE_PX = 56
@@ -95,7 +96,7 @@ function Title({ file, said }: { file: ChatFile; said: Said | undefined }) {
   return (
     <>
       <span><bdi>{nameOf(said.author)}</bdi></span>{' '}
-      <span className="hint">{dayName(said.sent_at, Date.now())} · {clockTime(said.sent_at)}</span>{' '}
+      <span className="hint">{dayName(said.sent_at, Date.now())} · {clockTime(said.sent_at)} <ImportedMark of={said} /></span>{' '}
       <span className="visually-hidden">{name}</span>
     </>
   )

@@ -5,6 +5,7 @@ import { Tile } from '../files/Album'
 import { FileLine } from '../files/MessageFiles'
 import { useSeen } from '../files/useSeen'
 import { Viewer } from '../files/Viewer'
+import { ImportedMark } from '../imports/ImportedMark'
 import { usePersonName, useSession } from '../shell/context'
 import { addressOf } from '../text/address'
 import { harmlessText } from '../text/harmless'
@@ -92,7 +93,7 @@ function Lines({ chat, items, onJump }: ItemsProps) {
         <li key={keyOf(item)}>
           {item.file === undefined ? <Link link={item.link ?? ''} /> : <FileLine chat={chat} file={item.file} savable />}
           <IconButton label={t('Show in the chat')} icon="message" onClick={() => onJump(item)} />
-          <p className="gallery-about"><bdi>{nameOf(item.author)}</bdi> · <time dateTime={item.sent_at}>{shortTime(item.sent_at, Date.now())}</time></p>
+          <p className="gallery-about"><bdi>{nameOf(item.author)}</bdi> · <time dateTime={item.sent_at}>{shortTime(item.sent_at, Date.now())}</time> <ImportedMark of={item} /></p>
         </li>
       ))}
     </ul>

@@ -2,6 +2,7 @@ import { useEffect, useState } from 'react'
 import type { Api } from '../api/client'
 import { problemOf } from '../api/request'
 import type { Problem } from '../api/types'
+import { importChanges } from '../imports/useImports'
 import { useSession, useStore } from '../shell/context'
 import type { GalleryItem, GalleryKind, GalleryPage } from './types'
 
@@ -29,7 +30,7 @@ async function read(api: Api, chat: string, kind: GalleryKind, there: readonly G
 /** Loads one part of a chat's gallery, page by page. What is deleted or disappears leaves it. */
 export function useGallery(chat: string, kind: GalleryKind) {
   const { api } = useSession()
-  const erasures = useStore((state) => state.erasures)
+  const erasures = useStore((state) => state.erasures) + importChanges.useValue()
   const [loaded, setLoaded] = useState<{ pages: readonly GalleryPage[]; erasures: number } | null>(null)
   const [wanted, setWanted] = useState({ pages: 1 })
   const [problem, setProblem] = useState<Problem | null>(null)

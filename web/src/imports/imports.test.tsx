@@ -5,8 +5,6 @@ import { withApi } from '../testing/withApi'
 import { chat } from '../testing/samples'
 import { ImportDialog } from './ImportDialog'
 import { looksLikeExport } from './kinds'
-import { Past } from './Past'
-import { PAGE, WINDOW } from './usePages'
 
 afterEach(cleanup)
 
@@ -29,21 +27,6 @@ it.each([
   ['package.json', '{}', false],
 ])('tells whether %s with %j looks like an export', async (name, content, does) => {
   expect(await looksLikeExport(new File([content], name))).toBe(does)
-})
-
-it('keeps a bounded part of a long past, as text, and says whose word it is', async () => {
-  const messages = (_chat: string, _id: string, after: number, limit: number) =>
-    Promise.resolve(Array.from({ length: limit }, (_, at) => ({ number: after + at + 1, name: 'Mum', sent_at: AT, text: `<b>${after + at + 1}</b>` })))
-  const { container } = withApi({ imports: { messages } }, <Past chat="c1" past={past} />)
-  await screen.findByText('<b>1000</b>')
-  for (let first = 1001 - 2 * PAGE; first > 750; first -= PAGE) {
-    press(/^Earlier messages/u)
-    await screen.findByText(`<b>${first}</b>`) // oxlint-disable-line no-await-in-loop
-  }
-  expect(container.querySelectorAll('article')).toHaveLength(WINDOW)
-  expect(container.querySelector('b, .bubble')).toBeNull()
-  screen.getByText(`Later messages (${PAGE})`)
-  screen.getByText('Imported from WhatsApp by bob')
 })
 
 function drop(add: (how: NewImport, signal: AbortSignal) => Promise<Import>) {

@@ -28,14 +28,14 @@ interface Listed {
   problem: Problem | null
 }
 
-/** Returns the imports of a chat, the oldest first. */
-export function useImports(chat: string): Listed {
+/** Returns the imports of a chat, the oldest first. It requests them only while they are needed. */
+export function useImports(chat: string, isNeeded: boolean): Listed {
   const session = useSession()
   const [listed, setListed] = useState<Listed>({ imports: null, problem: null })
   const changes = importChanges.useValue()
   const news = useStore((state) => `${state.connection} ${state.erasures} ${carriers(state.rooms[chat])}`)
   useEffect(() => {
-    if (!can(session.store.get(), 'imports')) return undefined
+    if (!isNeeded || !can(session.store.get(), 'imports')) return undefined
     let over = false
     let again: ReturnType<typeof setTimeout> | undefined
     const load = async () => {
@@ -54,6 +54,6 @@ export function useImports(chat: string): Listed {
       over = true
       clearTimeout(again)
     }
-  }, [session, chat, changes, news])
+  }, [session, chat, isNeeded, changes, news])
   return listed
 }

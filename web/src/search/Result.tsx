@@ -1,5 +1,6 @@
 import { createElement } from 'react'
 import type { Hit } from '../api/types'
+import { ImportedMark } from '../imports/ImportedMark'
 import { usePersonName, useStore } from '../shell/context'
 import { chatTitle } from '../state/directory'
 import { directionOf } from '../text/direction'
@@ -23,6 +24,7 @@ export function Result({ hit, withChat }: { hit: Hit; withChat: boolean }) {
         <bdi>{nameOf(hit.author)}</bdi>
         {withChat && <bdi>{title}</bdi>}
         <time dateTime={hit.sent_at}>{shortTime(hit.sent_at, Date.now())}</time>
+        <ImportedMark of={hit} />
       </span>
       <Snippet parts={hit.parts} />
     </>

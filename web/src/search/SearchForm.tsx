@@ -1,5 +1,4 @@
 import { type KeyboardEvent, type ReactNode, type UIEvent, useEffect, useId } from 'react'
-import { ImportedHits } from '../imports/ImportedHits'
 import { directionOfField } from '../text/direction'
 import { Button } from '../ui/Button'
 import { isComposing } from '../ui/composing'
@@ -60,7 +59,7 @@ export function SearchForm({ search, onShown, children }: SearchFormProps) {
       <FilterFold filters={search.filters} onChange={search.setFilters} />
       <div className="search-line"><Count search={search} />{hits.length > 0 && children}</div>
       <ProblemText problem={problem} />
-      {problem === null && search.key !== '' && <LeftOut skipped={search.skipped} importsProblem={search.importsProblem} />}
+      {problem === null && search.key !== '' && <LeftOut skipped={search.skipped} />}
       <div role="listbox" id={id} aria-label={t('Messages')} className="search-list" onScroll={scrolled}>
         {hits.map((hit, place) => (
           <div key={keyOf(hit)} role="option" id={`${id}-${place}`} aria-selected={place === at} tabIndex={-1} className="search-hit" onClick={() => choose(place)} onKeyDown={pressed}>
@@ -69,7 +68,6 @@ export function SearchForm({ search, onShown, children }: SearchFormProps) {
         ))}
       </div>
       <Further search={search} />
-      <ImportedHits hits={search.imported} withChat={search.everywhere} />
     </div>
   )
 }

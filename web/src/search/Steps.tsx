@@ -1,12 +1,12 @@
 import { IconButton } from '../ui/Button'
 import { t } from '../words/words'
 import type { Hits } from './useHits'
+import { isIndexing } from './useSearch'
 
-function statusOf({ key, problem, hits: { length }, imported, isSearchingImports, importsProblem, skipped, more, at, isShown }: Hits): string {
+function statusOf({ key, problem, hits: { length }, skipped, more, at, isShown }: Hits): string {
   if (key === '' || problem !== null) return ''
-  if (length === 0 && imported.length > 0) return t('Found only in imported chats.')
-  if (length === 0 && isSearchingImports) return t('Searching…')
-  if (length === 0) return importsProblem === null && skipped.length === 0 ? t('No messages found.') : ''
+  if (length === 0 && isIndexing(skipped)) return t('Searching…')
+  if (length === 0) return skipped.length === 0 ? t('No messages found.') : ''
   if (isShown) return t(more ? '{n} of more than {limit}' : '{n} of {limit}', { n: at + 1, limit: length })
   return t(more ? 'More than {n} messages found' : '{n} messages found', { n: length })
 }

@@ -1,7 +1,6 @@
 import { cleanup, fireEvent, screen, waitFor } from '@testing-library/react'
 import { afterEach, expect, it, vi } from 'vitest'
-import { ApiError } from '../api/request'
-import type { Found, Hit, SearchQuery } from '../api/types'
+import type { Hit, SearchQuery, Skipped } from '../api/types'
 import { ONE_COLUMN } from '../shell/useMedia'
 import { draw } from '../testing/draw'
 import { chat, node, who } from '../testing/samples'
@@ -20,10 +19,10 @@ const hit = (seq: number, text: string): Hit => ({
 /** A node with so many hits, the newest first. */
 const nodeWith = (count: number) => async ({ limit = 0 }: SearchQuery) => Array.from({ length: Math.min(count, limit) }, (_, n) => hit(count - n, 'dinner'))
 
-function show(search: (query: SearchQuery) => Promise<Hit[]>, inImports: () => Promise<Found<never>> = async () => ({ hits: [] })) {
+function show(search: (query: SearchQuery) => Promise<Hit[]>, skipped: () => Skipped[] = () => []) {
   const onClose = vi.fn()
   const drawn = draw(<Search asked={0} onClose={onClose} />, { type: 'opened', node, chats: [chat()], asOf: 0, at: 0 }, { type: 'selected', chat: 'c1' })
-  Object.defineProperty(drawn.session, 'api', { value: { search: async (query: SearchQuery) => ({ hits: await search(query) }), imports: { search: inImports } } })
+  Object.defineProperty(drawn.session, 'api', { value: { search: async (query: SearchQuery) => ({ hits: await search(query), skipped: skipped() }) } })
   const ask = (asked: number) => drawn.draw(<Search asked={asked} onClose={onClose} />)
   ask(1)
   return { ...drawn, onClose, ask, shown: () => drawn.session.store.get().wanted?.position }
@@ -113,22 +112,18 @@ it('gives way to a hit on a phone, and leaves a bar that steps on', async () => 
 
 const slow = { code: 'slow', title: 'The node did not finish in time', detail: '' }
 
-it.each([
-  ['failed', () => Promise.reject(new ApiError(slow)), 'Imported chats are left out.'],
-  ['skipped one', async () => ({ hits: [], skipped: [{ chat: 'c1', import: 'i1', problem: slow }] }), /An import of .* is left out/u],
-] as const)('does not say that nothing was found if the search of imports has %s', async (_, inImports, said) => {
-  show(async () => [], inImports as () => Promise<Found<never>>)
+it('does not say that nothing was found if an import was left out', async () => {
+  show(async () => [], () => [{ chat: 'c1', import: 'i1', problem: slow }])
   type('dinner')
-  expect((await screen.findByText(said)).parentElement?.textContent).toContain(slow.title)
+  expect((await screen.findByText(/An import of .* is left out/u)).parentElement?.textContent).toContain(slow.title)
   expect(screen.queryByText('No messages found.')).toBeNull()
 })
 
-it('says that nothing was found only when the imports are searched too', async () => {
-  let answer: ((found: Found<never>) => void) | undefined
-  const imports = new Promise<Found<never>>((resolve) => { answer = resolve })
-  show(async () => [], () => imports)
+it('asks again while an import is being indexed, and only then says that nothing was found', async () => {
+  let skipped: Skipped[] = [{ chat: 'c1', import: 'i1', problem: { ...slow, code: 'indexing' } }]
+  show(async () => [], () => skipped)
   type('dinner')
   await screen.findByText('Searching…')
-  answer?.({ hits: [] })
+  skipped = []
   await screen.findByText('No messages found.')
 })

@@ -1,6 +1,5 @@
 import { useEffect, useState } from 'react'
 import type { Hit } from '../api/types'
-import { useImportedHits } from '../imports/useImportedHits'
 import { useSession, useStore } from '../shell/context'
 import { NO_FILTERS, queryOf } from './Filters'
 import { useSearch } from './useSearch'
@@ -18,7 +17,6 @@ export function useHits(active: boolean) {
   const [filters, setFilters] = useState(NO_FILTERS)
   const query = queryOf(words, chat, filters)
   const found = useSearch(query, active)
-  const inImports = useImportedHits(query, active)
   const { hits, loadMore } = found
   const [mark, setMark] = useState({ query: '', hit: '', isShown: false })
   const marked = mark.query === found.key ? hits.findIndex((hit) => keyOf(hit) === mark.hit) : -1
@@ -46,8 +44,7 @@ export function useHits(active: boolean) {
   /** Returns where a step leads. The first one shows the marked hit. */
   const after = (by: 1 | -1) => (isShown || by < 0 ? at + by : at)
   return {
-    ...found, imported: inImports.hits, isSearchingImports: inImports.isRunning, importsProblem: inImports.problem, skipped: [...found.skipped, ...inImports.skipped],
-    words, setWords, filters, setFilters, everywhere: filters.everywhere || chat === null, at, isShown, point, show,
+    ...found, words, setWords, filters, setFilters, everywhere: filters.everywhere || chat === null, at, isShown, point, show,
     canStep: (by: 1 | -1) => hits[after(by)] !== undefined,
     step: (by: 1 | -1) => void show(after(by)),
   }

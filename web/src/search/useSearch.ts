@@ -1,6 +1,7 @@
 import { useEffect, useState } from 'react'
 import { problemOf } from '../api/request'
 import type { Hit, Problem, SearchQuery, Skipped } from '../api/types'
+import { importChanges } from '../imports/useImports'
 import { useSession, useStore } from '../shell/context'
 
 /** Searches start when the user stops typing for this long. */
@@ -25,11 +26,15 @@ const NOTHING: Answer = { key: '', hits: [], more: false, skipped: [], problem: 
 /** Whether a query says what to look for. The node rejects others. */
 const isAsking = ({ q = '', from = '', files = false }: SearchQuery) => /[\p{L}\p{N}\p{So}]/u.test(q) || from !== '' || files
 
+/** Whether an import is still being indexed, so that a later search finds more. */
+export const isIndexing = (skipped: readonly Skipped[]) => skipped.some(({ problem }) => problem.code === 'indexing')
+
 /** Returns the messages that fit a query, while the search is `active`. The last ones stay until new ones are there. */
 export function useSearch(query: SearchQuery, active: boolean) {
   const session = useSession()
   const [answer, setAnswer] = useState(NOTHING)
   const erasures = useStore((state) => state.erasures)
+  const changedImports = importChanges.useValue()
   const key = JSON.stringify(query)
   const [grown, setGrown] = useState({ key, count: FIRST_PAGE })
   const count = grown.key === key ? grown.count : FIRST_PAGE
@@ -38,14 +43,16 @@ export function useSearch(query: SearchQuery, active: boolean) {
     if (!active || !isAsking(wanted)) return setAnswer(NOTHING)
     let over = false
     const show = (hits: Hit[], skipped: Skipped[], problem: Problem | null) => !over && setAnswer({ key, hits: hits.slice(0, count), more: hits.length > count, skipped, problem })
-    const timer = setTimeout(() => {
-      session.api.search({ ...wanted, limit: count + 1 }).then(({ hits, skipped = [] }) => show(hits, skipped, null), (error: unknown) => show([], [], problemOf(error)))
-    }, PAUSE_MS)
+    const search = () => session.api.search({ ...wanted, limit: count + 1 }).then(({ hits, skipped = [] }) => {
+      show(hits, skipped, null)
+      if (!over && isIndexing(skipped)) timer = setTimeout(search, PAUSE_MS)
+    }, (error: unknown) => show([], [], problemOf(error)))
+    let timer = setTimeout(search, PAUSE_MS)
     return () => {
       over = true
       clearTimeout(timer)
     }
-  }, [session, key, count, active, erasures])
+  }, [session, key, count, active, erasures, changedImports])
   const canLoad = answer.more && answer.key === key && answer.hits.length < HITS_LIMIT
   return { ...answer, isStale: answer.key !== key, loadMore: canLoad ? () => setGrown({ key, count: 2 * answer.hits.length }) : undefined }
 }

@@ -53,13 +53,20 @@ export class Pages {
       const [page] = await Promise.all([this.#api().messages(id, range), scrolling ? null : this.loadChanges(id)])
       const now = this.#store.get().rooms[id]
       if (now === undefined || (scrolling && rangeOf(now, where, around).after !== range.after)) return // the user has jumped elsewhere
-      const full = where === 'older' ? range.after > 0 : page.messages.length >= range.limit
+      const full = page.messages.length >= range.limit && (where !== 'older' || range.after > 0)
       this.#store.dispatch({ type: 'page', chat: id, page, where, full })
     } finally {
       this.#loading.delete(id + where)
     }
     // Somebody asked again meanwhile, and this answer may be older than that.
     if (where === 'latest' && this.#again.delete(id)) await this.load(id, where)
+  }
+
+  /** Loads the first messages that the node has, unless the window begins with them. */
+  async loadFirst(id: string): Promise<void> {
+    const hasOlder = () => this.#store.get().rooms[id]?.hasOlder === true
+    if (hasOlder()) await this.load(id, 'around', 0)
+    if (hasOlder()) await this.load(id, 'older') // a guest's first position is above 1: this finds nothing before it
   }
 
   /** Loads the lines between the messages. Only the answer to the latest request counts. */

@@ -41,6 +41,7 @@ export const hasContent = (message: Message) => isReadable(message) && message.c
 
 export function rightsFor(chat: Chat, me: string, message: Message): Rights {
   if (chat.phase !== 'live' || message.deleted === true || message.state === 'failed') return NONE
+  if (message.imported !== undefined) return { ...NONE, reply: canPost(chat, me) }
   const own = isOwn(chat, me, message)
   const readable = isReadable(message)
   return { reply: readable && canPost(chat, me), react: readable, edit: own && readable && message.poll === undefined && message.call === undefined, remove: own || canManage(chat, me) }

@@ -180,16 +180,10 @@ export class Session {
 
   loadOlder = (chat: string) => this.attempt(this.#pages.load(chat, 'older'))
   loadNewer = (chat: string) => this.attempt(this.#pages.load(chat, 'newer'))
+  loadFirst = (chat: string) => this.attempt(this.#pages.loadFirst(chat))
   loadLatest = (chat: string) => this.attempt(this.#pages.load(chat, 'latest'))
 
   loadMessage = (chat: string, message: string, position?: number | null) => this.attempt(this.#pages.loadMessage(chat, message, position))
-
-  /** Returns the first message since a time; null if there is none, or if the request failed. */
-  async firstSince(chat: string, since: Date): Promise<Message | null> {
-    let found: Message | undefined
-    await this.attempt(this.api.messages(chat, { since, limit: 1 }).then(({ messages }) => void ([found] = messages)))
-    return found ?? null
-  }
 
   select(chat: string | null): void {
     const known = chat !== null && this.store.get().rooms[chat] !== undefined ? chat : null

@@ -1,4 +1,5 @@
 /** Turns a room into the rows of its message list, top to bottom. */
+import type { Import } from '../api/imports'
 import type { Change, Message } from '../api/types'
 import { dayKey } from '../text/time'
 import { hasDisappeared } from './gone'
@@ -14,6 +15,7 @@ export type Row =
   | { kind: 'notice'; key: string; notice: Notice }
   | { kind: 'change'; key: string; change: Change }
   | { kind: 'message'; key: string; message: Message; first: boolean; last: boolean }
+  | { kind: 'import'; key: string; import: Import }
   | { kind: 'queued'; key: string; item: Queued }
 
 function isSameGroup(a: Message, b: Message, isMine: (message: Message) => boolean): boolean {
@@ -29,7 +31,7 @@ function noticesByAnchor(notices: readonly Notice[]): Map<string | null, Notice[
 const noticeRow = (notice: Notice): Row => ({ kind: 'notice', key: notice.id, notice })
 
 /** Marks the first and last message of each group. */
-function grouped(rows: Row[], isMine: (message: Message) => boolean): Row[] {
+export function grouped(rows: Row[], isMine: (message: Message) => boolean): Row[] {
   return rows.map((row, at) => {
     if (row.kind !== 'message') return row
     const above = rows[at - 1]

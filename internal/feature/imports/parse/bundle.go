@@ -10,12 +10,13 @@ import (
 	"io"
 	"path"
 	"slices"
+	"sort"
 	"strconv"
+	"time"
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/files/filetype"
 	"github.com/demes-chat/demes/internal/text/filename"
-	"github.com/demes-chat/demes/internal/text/tokenize"
 )
 
 const (
@@ -288,31 +289,28 @@ func (b *Bundle) content(m stored) (*io.SectionReader, error) {
 	return io.NewSectionReader(b.file, offset, int64(part.UncompressedSize64)), nil
 }
 
-// Search calls found for each message that has a query's words, the newest first, until found returns false. goOn
-// is called before each page, and can abort the search with an error.
-func (b *Bundle) Search(query tokenize.Query, goOn func() error, found func(demes.ImportedHit) bool) error {
-	for at := len(b.Pages) - 1; at >= 0; at-- {
-		page, err := b.page(at)
-		if err = cmp.Or(goOn(), err); err != nil {
-			return err
-		}
-		for _, m := range slices.Backward(page) {
-			text := m.Text
-			if m.File != nil {
-				text += " " + m.File.Name
-			}
-			matches := query.Find(text)
-			if len(matches) == 0 {
-				continue
-			}
-			hit := demes.ImportedHit{Number: m.Number, Name: m.Name, SentAt: m.SentAt}
-			for _, part := range tokenize.Snippet(text, matches) {
-				hit.Parts = append(hit.Parts, demes.SnippetPart{Text: part.Text, Found: part.Found})
-			}
-			if !found(hit) {
-				return nil
-			}
-		}
+// Page returns the messages of a page, counted from 0.
+func (b *Bundle) Page(at int) ([]demes.ImportedMessage, error) {
+	page, err := b.page(at)
+	messages := make([]demes.ImportedMessage, len(page))
+	for i, m := range page {
+		messages[i] = m.ImportedMessage
 	}
-	return nil
+	return messages, err
+}
+
+// CountBefore returns how many messages precede the first one that was sent at or after t. It uses a binary
+// search, so it is approximate where an export's times are out of order.
+func (b *Bundle) CountBefore(t time.Time) (count int, err error) {
+	count = b.Summary.Messages
+	sort.Search(len(b.Pages), func(at int) bool {
+		page, pageErr := b.page(at)
+		err = cmp.Or(err, pageErr)
+		first := slices.IndexFunc(page, func(m stored) bool { return !m.SentAt.Before(t) })
+		if first >= 0 {
+			count = page[first].Number - 1
+		}
+		return first >= 0
+	})
+	return count, err
 }

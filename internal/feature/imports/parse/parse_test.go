@@ -11,7 +11,6 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/longtest"
-	"github.com/demes-chat/demes/internal/text/tokenize"
 )
 
 const result = `{"name": "Trip", "type": "private_group", "id": 1, "messages": [
@@ -135,13 +134,8 @@ func TestABundleIsReadInPagesAndSearched(t *testing.T) {
 			break
 		}
 	}
-	var hits []int
-	err := b.Search(tokenize.Parse("MESS n50"), func() error { return nil }, func(hit demes.ImportedHit) bool {
-		hits = append(hits, hit.Number)
-		return true
-	})
-	if got := fmt.Sprint(hits); seen != 1_100 || err != nil || got != "[509 508 507 506 505 504 503 502 501 500 50]" {
-		t.Errorf("%d messages; hits %s, %v", seen, got, err)
+	if seen != 1_100 {
+		t.Errorf("%d messages", seen)
 	}
 }
 

@@ -1,0 +1,22 @@
+package imports
+
+import "testing"
+
+func TestWhatsAppsMarksBecomeTheChatsOwn(t *testing.T) {
+	for typed, want := range map[string]string{
+		"*a* *b c* *d*, ~e~!":     "**a** **b c** **d**, ~~e~~!",
+		"_*both*_":                "_**both**_",
+		"2*3*4 and 2 * 3 * 4":     "2*3*4 and 2 * 3 * 4",
+		"**twice** ~/a ~/b":       "**twice** ~/a ~/b",
+		"* milk\n* eggs":          "* milk\n* eggs",
+		"```a *b* c``` *d*":       "```a *b* c``` **d**",
+		"https://example.org/~a~": "https://example.org/~a~",
+	} {
+		if got := shownText("whatsapp", typed); got != want {
+			t.Errorf("%q is shown as %q, want %q", typed, got, want)
+		}
+		if got := shownText("telegram", typed); got != typed {
+			t.Errorf("%q from Telegram is shown as %q", typed, got)
+		}
+	}
+}

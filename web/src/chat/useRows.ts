@@ -1,0 +1,49 @@
+/** Joins the imported messages and the chat's own into the rows of one list. */
+import { useCallback, useMemo } from 'react'
+import type { Message } from '../api/types'
+import { pastRows } from '../imports/pastWindow'
+import { usePast } from '../imports/usePast'
+import { useSession } from '../shell/context'
+import type { Room } from '../state/state'
+import { grouped, timeline } from '../state/timeline'
+import { useToday } from '../text/today'
+
+export function useRows(room: Room, inThread: boolean, isMine: (message: Message) => boolean) {
+  const session = useSession()
+  const { chat: { id }, hasOlder, hasNewer, loaded, changes, notices, outbox, newAfter, newSkips } = room
+  const { window: past, listed: listedImports, imports, problem, extend, loader } = usePast(room, inThread)
+  const isOnlyPast = past?.has_newer === true
+  const today = useToday()
+  const ownRows = useMemo(
+    () => timeline({ messages: room.messages, changes: loaded ? changes : [], notices, outbox, newAfter, newSkips, hasOlder, hasNewer }, isMine),
+    // oxlint-disable-next-line exhaustive-deps, memo-dependencies -- where a day begins depends on the zone
+    [room.messages, loaded, changes, notices, outbox, newAfter, newSkips, hasOlder, hasNewer, isMine, today],
+  )
+  // oxlint-disable-next-line exhaustive-deps, memo-dependencies -- the same
+  const importedRows = useMemo(() => grouped(pastRows(past, listedImports), isMine), [past, listedImports, isMine, today])
+  const rows = useMemo(() => (isOnlyPast ? importedRows : [...importedRows, ...ownRows]), [isOnlyPast, importedRows, ownRows])
+
+  const listed = useMemo(() => [...(past?.messages ?? []), ...room.messages], [past, room.messages])
+  /** By id, with those that are only quoted. */
+  const messages = useMemo(() => {
+    const isDeleted = ({ imported }: Message) => imported !== undefined && imports?.every((one) => one.id !== imported.import) === true
+    const quoted = Object.values(room.quoted).filter((message) => message !== null).filter((message) => !isDeleted(message))
+    return new Map([...quoted, ...listed].map((message) => [message.id, message]))
+  }, [room.quoted, listed, imports])
+
+  const hasOlderPast = past?.has_older
+  const onOlder = useCallback(() => {
+    if (hasOlderPast === true) extend('older')
+    else if (hasOlderPast === undefined && hasOlder) void session.loadOlder(id)
+  }, [session, id, hasOlderPast, hasOlder, extend])
+  const onNewer = useCallback(() => {
+    if (isOnlyPast) extend('newer')
+    else if (hasNewer) void session.loadNewer(id)
+  }, [session, id, isOnlyPast, hasNewer, extend])
+
+  return {
+    rows, listed, messages, onOlder, onNewer, loader, hasOlder: hasOlderPast ?? hasOlder, hasNewer: isOnlyPast || hasNewer,
+    hasPast: !inThread && (imports?.length ?? 0) > 0,
+    importsProblem: problem?.status === undefined ? null : problem, // the connection pill shows the others
+  }
+}

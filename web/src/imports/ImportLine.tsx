@@ -1,0 +1,25 @@
+import type { Import } from '../api/imports'
+import { usePersonName, useStore } from '../shell/context'
+import { Icon } from '../ui/Icon'
+import { fromNode } from '../words/fromNode'
+import { t } from '../words/words'
+import { messengerOf } from './describe'
+import { PastActions } from './PastActions'
+
+/** The line after the last message of an import. It says who imported it, and has the buttons to share and delete it. */
+export function ImportLine({ chat: id, past }: { chat: string; past: Import }) {
+  const chat = useStore((state) => state.rooms[id]?.chat)
+  const nameOf = usePersonName()
+  if (chat === undefined) return null
+  const { by, mine = false, problem } = past
+  const values = { name: nameOf(by ?? { name: '' }), messenger: messengerOf(past) }
+  const title = past.source === '' ? t('Imported by {name}', values) : mine ? t('Imported from {messenger} by you', values) : t('Imported from {messenger} by {name}', values)
+  const note = problem !== undefined ? `${fromNode(problem.title)}. ${fromNode(problem.detail)}` : past.message === undefined && t('Only this device has it.')
+  return (
+    <div className="import-line" role="group" aria-label={title}>
+      <p><Icon name="import" /> {title}</p>
+      {note !== false && <p>{note}</p>}
+      <PastActions chat={chat} past={past} />
+    </div>
+  )
+}

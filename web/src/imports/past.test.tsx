@@ -1,0 +1,74 @@
+import { act, cleanup, fireEvent, screen, within } from '@testing-library/react'
+import { afterEach, expect, it } from 'vitest'
+import type { Import, PastPage, PastRange } from '../api/imports'
+import type { Message } from '../api/types'
+import { ChatScreen } from '../chat/ChatScreen'
+import { useStore } from '../shell/context'
+import { selectedRoom, WINDOW_LIMIT } from '../state/state'
+import { draw } from '../testing/draw'
+import { chat, loaded, node, settled } from '../testing/samples'
+import { extended } from './pastWindow'
+
+afterEach(cleanup)
+
+const AT = '2021-04-03T10:00:00Z'
+const COUNT = 1000
+const by = { device: 'dev-bob', account: 'acc-bob', name: 'bob' }
+const one: Import = {
+  id: 'i1', source: 'whatsapp', messages: COUNT, people: ['bob'], authors: [], first: AT, last: AT, files: 0, missing: 0, skipped: 0, by, message: 'dev-bob/1', last_message: `past/${COUNT}`,
+}
+const imported = (number: number): Message => ({
+  id: `past/${number}`, chat: 'c1', position: null, author: { device: 'named-bob', name: 'bob' }, text: `<b>${number}</b>`, sent_at: AT, state: 'settled', held_by: 0, members: 0,
+  imported: { import: 'i1', number, source: 'whatsapp', by },
+})
+const pageOf = (first: number, last: number): PastPage =>
+  ({ messages: Array.from({ length: last - first + 1 }, (_, at) => imported(first + at)), has_older: first > 1, has_newer: last < COUNT })
+
+function Selected() {
+  const room = useStore(selectedRoom)
+  return room === null ? null : <ChatScreen room={room} onSearch={() => undefined} />
+}
+
+function show() {
+  const drawn = draw(<></>, { type: 'opened', node, chats: [chat({ position: 1 })], asOf: 0, at: 0 }, loaded(settled('bob', 1, 1)))
+  const never = new Promise<PastPage>(() => undefined)
+  const past = async (_chat: string, { around, before, after }: PastRange) => (around !== undefined ? pageOf(1, 3) : (before ?? after) === undefined ? pageOf(COUNT - 2, COUNT) : never)
+  const routes: Record<string | symbol, unknown> = { message: async () => imported(2), stars: async () => ({ hits: [] }), imports: { list: async () => [one], past } }
+  Object.defineProperty(drawn.session, 'api', { value: new Proxy(routes, { get: (_, name) => routes[name] ?? (() => never) }) })
+  act(() => drawn.session.store.dispatch({ type: 'selected', chat: 'c1' }))
+  drawn.draw(<Selected />)
+  return drawn
+}
+
+it('shows imported messages as text in the rows of the chat, each with a mark, and offers nothing that needs a signed one', async () => {
+  const { container } = show()
+  await screen.findByText('Imported from WhatsApp by bob')
+  const rows = [...container.querySelectorAll<HTMLElement>('article')]
+  expect(rows.map((row) => within(row).queryByRole('img', { name: 'Imported' }) !== null)).toEqual([true, true, true, false])
+  expect(container.querySelector('.bubble b')).toBeNull()
+  const [first = container] = rows
+  expect(first.querySelector('.person-link')).toBeNull()
+  fireEvent.click(within(first).getByRole('button', { name: 'Message menu' }))
+  const items = await screen.findAllByRole('menuitem')
+  expect(items.map((item) => item.textContent?.replace(/[A-Z]$/u, '').trim())).toEqual(['Reply', 'Copy', 'Forward', 'Star', 'Select', 'Info'])
+})
+
+it('hides the present while it shows a distant part of the past', async () => {
+  const { session } = show()
+  await screen.findByText(`<b>${COUNT}</b>`)
+  act(() => session.store.dispatch({ type: 'wanted', wanted: { chat: 'c1', message: 'past/2', position: null } }))
+  await screen.findByText('<b>2</b>')
+  expect(screen.queryByText('bob 1')).toBeNull()
+  fireEvent.click(await screen.findByText('Latest messages'))
+  await screen.findByText('bob 1')
+  await screen.findByText(`<b>${COUNT}</b>`)
+})
+
+it('keeps a bounded window, and ignores a page for a place that the user has left', () => {
+  const full = pageOf(COUNT - WINDOW_LIMIT + 1, COUNT)
+  const older = pageOf(COUNT - WINDOW_LIMIT - 9, COUNT - WINDOW_LIMIT)
+  const window = extended(full, older, 'older', `past/${COUNT - WINDOW_LIMIT + 1}`)
+  expect(window.messages.length).toBeLessThanOrEqual(WINDOW_LIMIT)
+  expect([window.messages[0], window.has_newer]).toEqual([older.messages[0], true])
+  expect(extended(full, older, 'older', 'past/7')).toBe(full)
+})
