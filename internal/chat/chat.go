@@ -85,6 +85,7 @@ func (c *Chat) Output() (session.Output, bool) {
 		c.contents.Fetcher().RequestContents()
 		c.contents.Aside().Resubmit(c.history.Progress() == nil)
 		c.mailbox.Review()
+		c.contents.Prologue().Continue(c.history.Progress() == nil)
 		c.membership.Enforce()
 		c.removalWatch.watchRemovals()
 		c.followDeparture()

@@ -22,6 +22,7 @@ func (c *Chat) HandleJoinRequest(now demes.Now, from demes.DeviceID, address str
 			return &wire.JoinAnswer{State: wire.JoinAnswer_WAITING, Card: card}
 		}
 		base.Board, base.Mailboxes = c.metadata.Proofs(), c.mailbox.ForBase(base.GetState().GetIndex())
+		base.Prologue = c.contents.Prologue().ForBase(from)
 		base.Title, base.Read = c.metadata.Title().Wire(), c.reads.ReadBy(from)
 		if c.roster.IsMine(from) {
 			base.Read = max(base.GetRead(), c.outbox.ReadMarks().Receipt()) // the rest follows in Marks

@@ -80,6 +80,9 @@ func (s *State) grantHistory(m *Member) {
 	}
 }
 
+// GivesEverything reports whether the next person to join may read the whole chat, whatever their invite says.
+func (s *State) GivesEverything() bool { return !s.Live || s.isFirstToJoin(demes.AccountID{}) }
+
 // isFirstToJoin reports whether the given account is new to a chat in which the founder has always been alone.
 func (s *State) isFirstToJoin(account demes.AccountID) bool {
 	// The result is false if any member has left or been removed before.

@@ -67,7 +67,7 @@ func (n *Node) checkBackup(passphrase string) error {
 
 // backupSource collects the inputs of a backup: the stores, the current list of chats and the exported account.
 func (n *Node) backupSource(ctx context.Context) (backup.Source, error) {
-	source := backup.Source{Store: n.store, Files: n.blobs(), Begin: n.beginBackup}
+	source := backup.Source{Store: n.store, Files: n.blobs(), Imports: n.imports, Begin: n.beginBackup}
 	for _, r := range n.runners() {
 		source.Chats = append(source.Chats, r.id)
 	}
@@ -158,6 +158,7 @@ func (n *Node) restoreBackup(ctx context.Context, file io.Reader, passphrase str
 	if err != nil {
 		return err
 	}
+	opened.Imports = n.imports.NewImportRestorer()
 	err = opened.Restore(ctx, n.store, n.blobs())
 	if known := (*demes.Error)(nil); err != nil && ctx.Err() == nil && !errors.As(err, &known) {
 		return storageError(err)

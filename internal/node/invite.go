@@ -26,11 +26,42 @@ const (
 )
 
 // Invite creates an invite link, which works as soon as the invite is committed to the chat's log. A maxUses of 0
-// means 10, and a validFor of 0 means 7 days. If history is true, invitees can read older messages.
+// means 10, and a validFor of 0 means 7 days. If history is true, invitees can read all older messages. Otherwise they
+// get the prologue: the shared imports, and what the founder wrote alone.
 func (cs *chats) Invite(ctx context.Context, id demes.ChatID, maxUses int, validFor time.Duration, history bool) (link string, expires time.Time, err error) {
 	if err := cs.checkInvitable(id); err != nil {
 		return "", time.Time{}, err
 	}
+	uses, validForMs := inviteLimits(maxUses, validFor)
+	return cs.makeLink(ctx, id, func(c *chat.Chat, now demes.Now, key ed25519.PublicKey) (int64, error) {
+		if history {
+			return c.At(now).Outbox().Invite(key, uses, validForMs, true)
+		}
+		notAfter, err := c.At(now).Outbox().InviteWithPrologue(key, uses, validForMs)
+		if err == nil {
+			c.Contents().Prologue().RecordInvite(key) // so that it is listed correctly before it settles
+		}
+		return notAfter, err
+	})
+}
+
+// InviteWithoutPast creates an invite link whose guests get no earlier message. It fails while the log's rules give
+// the next guest everything.
+func (cs *chats) InviteWithoutPast(ctx context.Context, id demes.ChatID, maxUses int, validFor time.Duration) (link string, expires time.Time, err error) {
+	if err := cs.checkInvitable(id); err != nil {
+		return "", time.Time{}, err
+	}
+	uses, validForMs := inviteLimits(maxUses, validFor)
+	return cs.makeLink(ctx, id, func(c *chat.Chat, now demes.Now, key ed25519.PublicKey) (int64, error) {
+		if c.Facts().State().GivesEverything() {
+			return 0, demes.Problem(demes.CodeWrongPhase, "The first guest of a chat always sees all of it", "Delete what they should not see, and create an ordinary link.")
+		}
+		return c.At(now).Outbox().Invite(key, uses, validForMs, false)
+	})
+}
+
+// inviteLimits applies the defaults to the limits of an invite.
+func inviteLimits(maxUses int, validFor time.Duration) (uses uint32, validForMs int64) {
 	if maxUses == 0 {
 		maxUses = outbox.DefaultInviteUses
 	}
@@ -40,9 +71,7 @@ func (cs *chats) Invite(ctx context.Context, id demes.ChatID, maxUses int, valid
 	if maxUses < 0 || maxUses > ledger.MaxInviteUses {
 		maxUses = ledger.MaxInviteUses + 1 // the chat rejects this value with an explanation
 	}
-	return cs.makeLink(ctx, id, func(c *chat.Chat, now demes.Now, key ed25519.PublicKey) (int64, error) {
-		return c.At(now).Outbox().Invite(key, uint32(maxUses), validFor.Milliseconds(), history)
-	})
+	return uint32(maxUses), validFor.Milliseconds()
 }
 
 // InviteKeeper creates an invite link for one keeper (storage-only peer). The link cannot be used to become a

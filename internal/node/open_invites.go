@@ -33,7 +33,7 @@ func (cs *chats) Invites(ctx context.Context, id demes.ChatID) ([]demes.OpenInvi
 		for _, i := range c.Membership().Invites() {
 			out = append(out, demes.OpenInviteView{
 				ID: invites.ID(i.Key), By: demes.Peer{Device: i.Author.String(), Name: c.Roster().Name(i.Author)}, UsesLeft: int(i.UsesLeft),
-				ExpiresAt: time.UnixMilli(i.NotAfter).UTC(), History: i.History, Keeper: i.Keeper,
+				ExpiresAt: time.UnixMilli(i.NotAfter).UTC(), History: i.History, Past: i.History || c.Contents().Prologue().IsGrantedBy(i.Key[:]), Keeper: i.Keeper,
 				For: named[i.Key], CanCancel: c.Membership().MayRevoke(c.Facts().Self(), i.Author),
 			})
 		}

@@ -123,7 +123,7 @@ func (x CallPresence_Role) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use CallPresence_Role.Descriptor instead.
 func (CallPresence_Role) EnumDescriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{69, 0}
+	return file_demes_proto_rawDescGZIP(), []int{72, 0}
 }
 
 type CallPresence_Picture int32
@@ -172,7 +172,7 @@ func (x CallPresence_Picture) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use CallPresence_Picture.Descriptor instead.
 func (CallPresence_Picture) EnumDescriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{69, 1}
+	return file_demes_proto_rawDescGZIP(), []int{72, 1}
 }
 
 type Cells_Column int32
@@ -224,7 +224,7 @@ func (x Cells_Column) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use Cells_Column.Descriptor instead.
 func (Cells_Column) EnumDescriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{104, 0}
+	return file_demes_proto_rawDescGZIP(), []int{107, 0}
 }
 
 type VoterState_Role int32
@@ -276,7 +276,7 @@ func (x VoterState_Role) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use VoterState_Role.Descriptor instead.
 func (VoterState_Role) EnumDescriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{123, 0}
+	return file_demes_proto_rawDescGZIP(), []int{126, 0}
 }
 
 type JoinAnswer_State int32
@@ -334,7 +334,7 @@ func (x JoinAnswer_State) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use JoinAnswer_State.Descriptor instead.
 func (JoinAnswer_State) EnumDescriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{137, 0}
+	return file_demes_proto_rawDescGZIP(), []int{140, 0}
 }
 
 // NAT says whether the sender's router keeps its external port for all destinations.
@@ -384,7 +384,7 @@ func (x Ways_NAT) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use Ways_NAT.Descriptor instead.
 func (Ways_NAT) EnumDescriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{141, 0}
+	return file_demes_proto_rawDescGZIP(), []int{144, 0}
 }
 
 type Sleep_Minder int32
@@ -433,7 +433,7 @@ func (x Sleep_Minder) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use Sleep_Minder.Descriptor instead.
 func (Sleep_Minder) EnumDescriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{142, 0}
+	return file_demes_proto_rawDescGZIP(), []int{145, 0}
 }
 
 // Why there are no notes, or not all.
@@ -498,7 +498,7 @@ func (x JourneyAnswer_Lack) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use JourneyAnswer_Lack.Descriptor instead.
 func (JourneyAnswer_Lack) EnumDescriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{153, 0}
+	return file_demes_proto_rawDescGZIP(), []int{156, 0}
 }
 
 type Event struct {
@@ -1948,8 +1948,9 @@ type Invite struct {
 	InviteKey     []byte                 `protobuf:"bytes,1,opt,name=invite_key,json=inviteKey,proto3" json:"invite_key,omitempty"` // the public half
 	Uses          uint32                 `protobuf:"varint,2,opt,name=uses,proto3" json:"uses,omitempty"`
 	NotAfterMs    int64                  `protobuf:"varint,3,opt,name=not_after_ms,json=notAfterMs,proto3" json:"not_after_ms,omitempty"`
-	History       bool                   `protobuf:"varint,4,opt,name=history,proto3" json:"history,omitempty"` // who joins by it may see earlier messages
-	Keeper        bool                   `protobuf:"varint,20,opt,name=keeper,proto3" json:"keeper,omitempty"`  // it lets in only keepers
+	History       bool                   `protobuf:"varint,4,opt,name=history,proto3" json:"history,omitempty"`     // who joins by it may see earlier messages
+	Keeper        bool                   `protobuf:"varint,20,opt,name=keeper,proto3" json:"keeper,omitempty"`      // it lets in only keepers
+	Prologue      bool                   `protobuf:"varint,900,opt,name=prologue,proto3" json:"prologue,omitempty"` // who joins by it gets the prologue; no part of the state
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2015,6 +2016,13 @@ func (x *Invite) GetHistory() bool {
 func (x *Invite) GetKeeper() bool {
 	if x != nil {
 		return x.Keeper
+	}
+	return false
+}
+
+func (x *Invite) GetPrologue() bool {
+	if x != nil {
+		return x.Prologue
 	}
 	return false
 }
@@ -5625,6 +5633,7 @@ type Base struct {
 	Removals      []*Removal             `protobuf:"bytes,9,rep,name=removals,proto3" json:"removals,omitempty"`     // the newest that have a note
 	Board         []*Retitled            `protobuf:"bytes,500,rep,name=board,proto3" json:"board,omitempty"`         // the changes of the board that are in force, without pins
 	Mailboxes     []*Mailbox             `protobuf:"bytes,501,rep,name=mailboxes,proto3" json:"mailboxes,omitempty"` // the box that is in force at the state, and later ones
+	Prologue      *PrologueGrants        `protobuf:"bytes,900,opt,name=prologue,proto3" json:"prologue,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -5736,6 +5745,187 @@ func (x *Base) GetMailboxes() []*Mailbox {
 	return nil
 }
 
+func (x *Base) GetPrologue() *PrologueGrants {
+	if x != nil {
+		return x.Prologue
+	}
+	return nil
+}
+
+// PrologueGrants tells a joiner who gets the prologue (spec/members.md#the-prologue).
+type PrologueGrants struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Invites       [][]byte               `protobuf:"bytes,1,rep,name=invites,proto3" json:"invites,omitempty"`   // the keys of invites with prologue
+	Accounts      [][]byte               `protobuf:"bytes,2,rep,name=accounts,proto3" json:"accounts,omitempty"` // the people who joined by one
+	Ask           bool                   `protobuf:"varint,3,opt,name=ask,proto3" json:"ask,omitempty"`          // the joiner is one of them, and the prologue may have messages
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *PrologueGrants) Reset() {
+	*x = PrologueGrants{}
+	mi := &file_demes_proto_msgTypes[67]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *PrologueGrants) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*PrologueGrants) ProtoMessage() {}
+
+func (x *PrologueGrants) ProtoReflect() protoreflect.Message {
+	mi := &file_demes_proto_msgTypes[67]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use PrologueGrants.ProtoReflect.Descriptor instead.
+func (*PrologueGrants) Descriptor() ([]byte, []int) {
+	return file_demes_proto_rawDescGZIP(), []int{67}
+}
+
+func (x *PrologueGrants) GetInvites() [][]byte {
+	if x != nil {
+		return x.Invites
+	}
+	return nil
+}
+
+func (x *PrologueGrants) GetAccounts() [][]byte {
+	if x != nil {
+		return x.Accounts
+	}
+	return nil
+}
+
+func (x *PrologueGrants) GetAsk() bool {
+	if x != nil {
+		return x.Ask
+	}
+	return false
+}
+
+// Prologue has the messages from before a guest joined that it gets without the history.
+type Prologue struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Events        []*PrologueEvent       `protobuf:"bytes,1,rep,name=events,proto3" json:"events,omitempty"`      // oldest first; an edit follows its message
+	Complete      bool                   `protobuf:"varint,2,opt,name=complete,proto3" json:"complete,omitempty"` // the sender has all of it
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Prologue) Reset() {
+	*x = Prologue{}
+	mi := &file_demes_proto_msgTypes[68]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Prologue) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Prologue) ProtoMessage() {}
+
+func (x *Prologue) ProtoReflect() protoreflect.Message {
+	mi := &file_demes_proto_msgTypes[68]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Prologue.ProtoReflect.Descriptor instead.
+func (*Prologue) Descriptor() ([]byte, []int) {
+	return file_demes_proto_rawDescGZIP(), []int{68}
+}
+
+func (x *Prologue) GetEvents() []*PrologueEvent {
+	if x != nil {
+		return x.Events
+	}
+	return nil
+}
+
+func (x *Prologue) GetComplete() bool {
+	if x != nil {
+		return x.Complete
+	}
+	return false
+}
+
+type PrologueEvent struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Event         *Event                 `protobuf:"bytes,1,opt,name=event,proto3" json:"event,omitempty"`                           // without its payload
+	Plain         []byte                 `protobuf:"bytes,2,opt,name=plain,proto3" json:"plain,omitempty"`                           // Message
+	ExpiresMs     int64                  `protobuf:"varint,3,opt,name=expires_ms,json=expiresMs,proto3" json:"expires_ms,omitempty"` // 0: never
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *PrologueEvent) Reset() {
+	*x = PrologueEvent{}
+	mi := &file_demes_proto_msgTypes[69]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *PrologueEvent) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*PrologueEvent) ProtoMessage() {}
+
+func (x *PrologueEvent) ProtoReflect() protoreflect.Message {
+	mi := &file_demes_proto_msgTypes[69]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use PrologueEvent.ProtoReflect.Descriptor instead.
+func (*PrologueEvent) Descriptor() ([]byte, []int) {
+	return file_demes_proto_rawDescGZIP(), []int{69}
+}
+
+func (x *PrologueEvent) GetEvent() *Event {
+	if x != nil {
+		return x.Event
+	}
+	return nil
+}
+
+func (x *PrologueEvent) GetPlain() []byte {
+	if x != nil {
+		return x.Plain
+	}
+	return nil
+}
+
+func (x *PrologueEvent) GetExpiresMs() int64 {
+	if x != nil {
+		return x.ExpiresMs
+	}
+	return 0
+}
+
 // Retitled is the last change of a chat's title or of a part of its board, with its
 // plaintext, because a joiner has no keys to read it.
 type Retitled struct {
@@ -5749,7 +5939,7 @@ type Retitled struct {
 
 func (x *Retitled) Reset() {
 	*x = Retitled{}
-	mi := &file_demes_proto_msgTypes[67]
+	mi := &file_demes_proto_msgTypes[70]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5761,7 +5951,7 @@ func (x *Retitled) String() string {
 func (*Retitled) ProtoMessage() {}
 
 func (x *Retitled) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[67]
+	mi := &file_demes_proto_msgTypes[70]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5774,7 +5964,7 @@ func (x *Retitled) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Retitled.ProtoReflect.Descriptor instead.
 func (*Retitled) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{67}
+	return file_demes_proto_rawDescGZIP(), []int{70}
 }
 
 func (x *Retitled) GetEvent() *Event {
@@ -5850,7 +6040,7 @@ type Frame struct {
 
 func (x *Frame) Reset() {
 	*x = Frame{}
-	mi := &file_demes_proto_msgTypes[68]
+	mi := &file_demes_proto_msgTypes[71]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5862,7 +6052,7 @@ func (x *Frame) String() string {
 func (*Frame) ProtoMessage() {}
 
 func (x *Frame) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[68]
+	mi := &file_demes_proto_msgTypes[71]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5875,7 +6065,7 @@ func (x *Frame) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Frame.ProtoReflect.Descriptor instead.
 func (*Frame) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{68}
+	return file_demes_proto_rawDescGZIP(), []int{71}
 }
 
 func (x *Frame) GetChat() []byte {
@@ -6505,7 +6695,7 @@ type CallPresence struct {
 
 func (x *CallPresence) Reset() {
 	*x = CallPresence{}
-	mi := &file_demes_proto_msgTypes[69]
+	mi := &file_demes_proto_msgTypes[72]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6517,7 +6707,7 @@ func (x *CallPresence) String() string {
 func (*CallPresence) ProtoMessage() {}
 
 func (x *CallPresence) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[69]
+	mi := &file_demes_proto_msgTypes[72]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6530,7 +6720,7 @@ func (x *CallPresence) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CallPresence.ProtoReflect.Descriptor instead.
 func (*CallPresence) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{69}
+	return file_demes_proto_rawDescGZIP(), []int{72}
 }
 
 func (x *CallPresence) GetRole() CallPresence_Role {
@@ -6659,7 +6849,7 @@ type CallBeat struct {
 
 func (x *CallBeat) Reset() {
 	*x = CallBeat{}
-	mi := &file_demes_proto_msgTypes[70]
+	mi := &file_demes_proto_msgTypes[73]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6671,7 +6861,7 @@ func (x *CallBeat) String() string {
 func (*CallBeat) ProtoMessage() {}
 
 func (x *CallBeat) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[70]
+	mi := &file_demes_proto_msgTypes[73]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6684,7 +6874,7 @@ func (x *CallBeat) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CallBeat.ProtoReflect.Descriptor instead.
 func (*CallBeat) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{70}
+	return file_demes_proto_rawDescGZIP(), []int{73}
 }
 
 func (x *CallBeat) GetSession() uint64 {
@@ -6782,7 +6972,7 @@ type CallFeedback struct {
 
 func (x *CallFeedback) Reset() {
 	*x = CallFeedback{}
-	mi := &file_demes_proto_msgTypes[71]
+	mi := &file_demes_proto_msgTypes[74]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6794,7 +6984,7 @@ func (x *CallFeedback) String() string {
 func (*CallFeedback) ProtoMessage() {}
 
 func (x *CallFeedback) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[71]
+	mi := &file_demes_proto_msgTypes[74]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6807,7 +6997,7 @@ func (x *CallFeedback) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CallFeedback.ProtoReflect.Descriptor instead.
 func (*CallFeedback) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{71}
+	return file_demes_proto_rawDescGZIP(), []int{74}
 }
 
 func (x *CallFeedback) GetMissing() []uint32 {
@@ -6837,7 +7027,7 @@ type Desk struct {
 
 func (x *Desk) Reset() {
 	*x = Desk{}
-	mi := &file_demes_proto_msgTypes[72]
+	mi := &file_demes_proto_msgTypes[75]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6849,7 +7039,7 @@ func (x *Desk) String() string {
 func (*Desk) ProtoMessage() {}
 
 func (x *Desk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[72]
+	mi := &file_demes_proto_msgTypes[75]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6862,7 +7052,7 @@ func (x *Desk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Desk.ProtoReflect.Descriptor instead.
 func (*Desk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{72}
+	return file_demes_proto_rawDescGZIP(), []int{75}
 }
 
 func (x *Desk) GetHash() []byte {
@@ -6904,7 +7094,7 @@ type DeletionsAsk struct {
 
 func (x *DeletionsAsk) Reset() {
 	*x = DeletionsAsk{}
-	mi := &file_demes_proto_msgTypes[73]
+	mi := &file_demes_proto_msgTypes[76]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6916,7 +7106,7 @@ func (x *DeletionsAsk) String() string {
 func (*DeletionsAsk) ProtoMessage() {}
 
 func (x *DeletionsAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[73]
+	mi := &file_demes_proto_msgTypes[76]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6929,7 +7119,7 @@ func (x *DeletionsAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeletionsAsk.ProtoReflect.Descriptor instead.
 func (*DeletionsAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{73}
+	return file_demes_proto_rawDescGZIP(), []int{76}
 }
 
 func (x *DeletionsAsk) GetHeld() *Head {
@@ -6957,7 +7147,7 @@ type Deletions struct {
 
 func (x *Deletions) Reset() {
 	*x = Deletions{}
-	mi := &file_demes_proto_msgTypes[74]
+	mi := &file_demes_proto_msgTypes[77]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6969,7 +7159,7 @@ func (x *Deletions) String() string {
 func (*Deletions) ProtoMessage() {}
 
 func (x *Deletions) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[74]
+	mi := &file_demes_proto_msgTypes[77]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6982,7 +7172,7 @@ func (x *Deletions) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Deletions.ProtoReflect.Descriptor instead.
 func (*Deletions) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{74}
+	return file_demes_proto_rawDescGZIP(), []int{77}
 }
 
 func (x *Deletions) GetFrom() uint64 {
@@ -7017,7 +7207,7 @@ type Deletion struct {
 
 func (x *Deletion) Reset() {
 	*x = Deletion{}
-	mi := &file_demes_proto_msgTypes[75]
+	mi := &file_demes_proto_msgTypes[78]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7029,7 +7219,7 @@ func (x *Deletion) String() string {
 func (*Deletion) ProtoMessage() {}
 
 func (x *Deletion) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[75]
+	mi := &file_demes_proto_msgTypes[78]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7042,7 +7232,7 @@ func (x *Deletion) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Deletion.ProtoReflect.Descriptor instead.
 func (*Deletion) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{75}
+	return file_demes_proto_rawDescGZIP(), []int{78}
 }
 
 func (x *Deletion) GetEvent() *Event {
@@ -7070,7 +7260,7 @@ type Knock struct {
 
 func (x *Knock) Reset() {
 	*x = Knock{}
-	mi := &file_demes_proto_msgTypes[76]
+	mi := &file_demes_proto_msgTypes[79]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7082,7 +7272,7 @@ func (x *Knock) String() string {
 func (*Knock) ProtoMessage() {}
 
 func (x *Knock) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[76]
+	mi := &file_demes_proto_msgTypes[79]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7095,7 +7285,7 @@ func (x *Knock) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Knock.ProtoReflect.Descriptor instead.
 func (*Knock) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{76}
+	return file_demes_proto_rawDescGZIP(), []int{79}
 }
 
 func (x *Knock) GetAsk() *JoinAsk {
@@ -7125,7 +7315,7 @@ type SignedHead struct {
 
 func (x *SignedHead) Reset() {
 	*x = SignedHead{}
-	mi := &file_demes_proto_msgTypes[77]
+	mi := &file_demes_proto_msgTypes[80]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7137,7 +7327,7 @@ func (x *SignedHead) String() string {
 func (*SignedHead) ProtoMessage() {}
 
 func (x *SignedHead) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[77]
+	mi := &file_demes_proto_msgTypes[80]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7150,7 +7340,7 @@ func (x *SignedHead) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SignedHead.ProtoReflect.Descriptor instead.
 func (*SignedHead) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{77}
+	return file_demes_proto_rawDescGZIP(), []int{80}
 }
 
 func (x *SignedHead) GetBody() []byte {
@@ -7184,7 +7374,7 @@ type HeadBody struct {
 
 func (x *HeadBody) Reset() {
 	*x = HeadBody{}
-	mi := &file_demes_proto_msgTypes[78]
+	mi := &file_demes_proto_msgTypes[81]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7196,7 +7386,7 @@ func (x *HeadBody) String() string {
 func (*HeadBody) ProtoMessage() {}
 
 func (x *HeadBody) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[78]
+	mi := &file_demes_proto_msgTypes[81]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7209,7 +7399,7 @@ func (x *HeadBody) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HeadBody.ProtoReflect.Descriptor instead.
 func (*HeadBody) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{78}
+	return file_demes_proto_rawDescGZIP(), []int{81}
 }
 
 func (x *HeadBody) GetChat() []byte {
@@ -7236,7 +7426,7 @@ type ContinueAsk struct {
 
 func (x *ContinueAsk) Reset() {
 	*x = ContinueAsk{}
-	mi := &file_demes_proto_msgTypes[79]
+	mi := &file_demes_proto_msgTypes[82]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7248,7 +7438,7 @@ func (x *ContinueAsk) String() string {
 func (*ContinueAsk) ProtoMessage() {}
 
 func (x *ContinueAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[79]
+	mi := &file_demes_proto_msgTypes[82]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7261,7 +7451,7 @@ func (x *ContinueAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ContinueAsk.ProtoReflect.Descriptor instead.
 func (*ContinueAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{79}
+	return file_demes_proto_rawDescGZIP(), []int{82}
 }
 
 // KeysAsk asks for the GroupInfo that an external commit needs.
@@ -7274,7 +7464,7 @@ type KeysAsk struct {
 
 func (x *KeysAsk) Reset() {
 	*x = KeysAsk{}
-	mi := &file_demes_proto_msgTypes[80]
+	mi := &file_demes_proto_msgTypes[83]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7286,7 +7476,7 @@ func (x *KeysAsk) String() string {
 func (*KeysAsk) ProtoMessage() {}
 
 func (x *KeysAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[80]
+	mi := &file_demes_proto_msgTypes[83]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7299,7 +7489,7 @@ func (x *KeysAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use KeysAsk.ProtoReflect.Descriptor instead.
 func (*KeysAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{80}
+	return file_demes_proto_rawDescGZIP(), []int{83}
 }
 
 func (x *KeysAsk) GetEpoch() uint64 {
@@ -7319,7 +7509,7 @@ type KeysInfo struct {
 
 func (x *KeysInfo) Reset() {
 	*x = KeysInfo{}
-	mi := &file_demes_proto_msgTypes[81]
+	mi := &file_demes_proto_msgTypes[84]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7331,7 +7521,7 @@ func (x *KeysInfo) String() string {
 func (*KeysInfo) ProtoMessage() {}
 
 func (x *KeysInfo) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[81]
+	mi := &file_demes_proto_msgTypes[84]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7344,7 +7534,7 @@ func (x *KeysInfo) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use KeysInfo.ProtoReflect.Descriptor instead.
 func (*KeysInfo) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{81}
+	return file_demes_proto_rawDescGZIP(), []int{84}
 }
 
 func (x *KeysInfo) GetEpoch() uint64 {
@@ -7372,7 +7562,7 @@ type Rejoin struct {
 
 func (x *Rejoin) Reset() {
 	*x = Rejoin{}
-	mi := &file_demes_proto_msgTypes[82]
+	mi := &file_demes_proto_msgTypes[85]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7384,7 +7574,7 @@ func (x *Rejoin) String() string {
 func (*Rejoin) ProtoMessage() {}
 
 func (x *Rejoin) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[82]
+	mi := &file_demes_proto_msgTypes[85]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7397,7 +7587,7 @@ func (x *Rejoin) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Rejoin.ProtoReflect.Descriptor instead.
 func (*Rejoin) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{82}
+	return file_demes_proto_rawDescGZIP(), []int{85}
 }
 
 func (x *Rejoin) GetEpoch() uint64 {
@@ -7425,7 +7615,7 @@ type Judge struct {
 
 func (x *Judge) Reset() {
 	*x = Judge{}
-	mi := &file_demes_proto_msgTypes[83]
+	mi := &file_demes_proto_msgTypes[86]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7437,7 +7627,7 @@ func (x *Judge) String() string {
 func (*Judge) ProtoMessage() {}
 
 func (x *Judge) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[83]
+	mi := &file_demes_proto_msgTypes[86]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7450,7 +7640,7 @@ func (x *Judge) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Judge.ProtoReflect.Descriptor instead.
 func (*Judge) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{83}
+	return file_demes_proto_rawDescGZIP(), []int{86}
 }
 
 func (x *Judge) GetEvent() []byte {
@@ -7480,7 +7670,7 @@ type RevealAsk struct {
 
 func (x *RevealAsk) Reset() {
 	*x = RevealAsk{}
-	mi := &file_demes_proto_msgTypes[84]
+	mi := &file_demes_proto_msgTypes[87]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7492,7 +7682,7 @@ func (x *RevealAsk) String() string {
 func (*RevealAsk) ProtoMessage() {}
 
 func (x *RevealAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[84]
+	mi := &file_demes_proto_msgTypes[87]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7505,7 +7695,7 @@ func (x *RevealAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RevealAsk.ProtoReflect.Descriptor instead.
 func (*RevealAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{84}
+	return file_demes_proto_rawDescGZIP(), []int{87}
 }
 
 func (x *RevealAsk) GetFrom() uint64 {
@@ -7549,7 +7739,7 @@ type Revealed struct {
 
 func (x *Revealed) Reset() {
 	*x = Revealed{}
-	mi := &file_demes_proto_msgTypes[85]
+	mi := &file_demes_proto_msgTypes[88]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7561,7 +7751,7 @@ func (x *Revealed) String() string {
 func (*Revealed) ProtoMessage() {}
 
 func (x *Revealed) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[85]
+	mi := &file_demes_proto_msgTypes[88]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7574,7 +7764,7 @@ func (x *Revealed) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Revealed.ProtoReflect.Descriptor instead.
 func (*Revealed) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{85}
+	return file_demes_proto_rawDescGZIP(), []int{88}
 }
 
 func (x *Revealed) GetFrom() uint64 {
@@ -7624,7 +7814,7 @@ type Content struct {
 
 func (x *Content) Reset() {
 	*x = Content{}
-	mi := &file_demes_proto_msgTypes[86]
+	mi := &file_demes_proto_msgTypes[89]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7636,7 +7826,7 @@ func (x *Content) String() string {
 func (*Content) ProtoMessage() {}
 
 func (x *Content) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[86]
+	mi := &file_demes_proto_msgTypes[89]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7649,7 +7839,7 @@ func (x *Content) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Content.ProtoReflect.Descriptor instead.
 func (*Content) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{86}
+	return file_demes_proto_rawDescGZIP(), []int{89}
 }
 
 func (x *Content) GetDevice() []byte {
@@ -7685,7 +7875,7 @@ type Raft struct {
 
 func (x *Raft) Reset() {
 	*x = Raft{}
-	mi := &file_demes_proto_msgTypes[87]
+	mi := &file_demes_proto_msgTypes[90]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7697,7 +7887,7 @@ func (x *Raft) String() string {
 func (*Raft) ProtoMessage() {}
 
 func (x *Raft) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[87]
+	mi := &file_demes_proto_msgTypes[90]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7710,7 +7900,7 @@ func (x *Raft) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Raft.ProtoReflect.Descriptor instead.
 func (*Raft) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{87}
+	return file_demes_proto_rawDescGZIP(), []int{90}
 }
 
 func (x *Raft) GetMessage() []byte {
@@ -7736,7 +7926,7 @@ type Events struct {
 
 func (x *Events) Reset() {
 	*x = Events{}
-	mi := &file_demes_proto_msgTypes[88]
+	mi := &file_demes_proto_msgTypes[91]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7748,7 +7938,7 @@ func (x *Events) String() string {
 func (*Events) ProtoMessage() {}
 
 func (x *Events) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[88]
+	mi := &file_demes_proto_msgTypes[91]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7761,7 +7951,7 @@ func (x *Events) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Events.ProtoReflect.Descriptor instead.
 func (*Events) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{88}
+	return file_demes_proto_rawDescGZIP(), []int{91}
 }
 
 func (x *Events) GetEvents() []*Event {
@@ -7782,7 +7972,7 @@ type Appended struct {
 
 func (x *Appended) Reset() {
 	*x = Appended{}
-	mi := &file_demes_proto_msgTypes[89]
+	mi := &file_demes_proto_msgTypes[92]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7794,7 +7984,7 @@ func (x *Appended) String() string {
 func (*Appended) ProtoMessage() {}
 
 func (x *Appended) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[89]
+	mi := &file_demes_proto_msgTypes[92]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7807,7 +7997,7 @@ func (x *Appended) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Appended.ProtoReflect.Descriptor instead.
 func (*Appended) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{89}
+	return file_demes_proto_rawDescGZIP(), []int{92}
 }
 
 func (x *Appended) GetMarks() []*Mark {
@@ -7834,7 +8024,7 @@ type Settled struct {
 
 func (x *Settled) Reset() {
 	*x = Settled{}
-	mi := &file_demes_proto_msgTypes[90]
+	mi := &file_demes_proto_msgTypes[93]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7846,7 +8036,7 @@ func (x *Settled) String() string {
 func (*Settled) ProtoMessage() {}
 
 func (x *Settled) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[90]
+	mi := &file_demes_proto_msgTypes[93]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7859,7 +8049,7 @@ func (x *Settled) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Settled.ProtoReflect.Descriptor instead.
 func (*Settled) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{90}
+	return file_demes_proto_rawDescGZIP(), []int{93}
 }
 
 func (x *Settled) GetTerm() uint64 {
@@ -7937,7 +8127,7 @@ type SettledEntry struct {
 
 func (x *SettledEntry) Reset() {
 	*x = SettledEntry{}
-	mi := &file_demes_proto_msgTypes[91]
+	mi := &file_demes_proto_msgTypes[94]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7949,7 +8139,7 @@ func (x *SettledEntry) String() string {
 func (*SettledEntry) ProtoMessage() {}
 
 func (x *SettledEntry) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[91]
+	mi := &file_demes_proto_msgTypes[94]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7962,7 +8152,7 @@ func (x *SettledEntry) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SettledEntry.ProtoReflect.Descriptor instead.
 func (*SettledEntry) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{91}
+	return file_demes_proto_rawDescGZIP(), []int{94}
 }
 
 func (x *SettledEntry) GetTerm() uint64 {
@@ -8070,7 +8260,7 @@ type Have struct {
 
 func (x *Have) Reset() {
 	*x = Have{}
-	mi := &file_demes_proto_msgTypes[92]
+	mi := &file_demes_proto_msgTypes[95]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8082,7 +8272,7 @@ func (x *Have) String() string {
 func (*Have) ProtoMessage() {}
 
 func (x *Have) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[92]
+	mi := &file_demes_proto_msgTypes[95]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8095,7 +8285,7 @@ func (x *Have) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Have.ProtoReflect.Descriptor instead.
 func (*Have) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{92}
+	return file_demes_proto_rawDescGZIP(), []int{95}
 }
 
 func (x *Have) GetHead() *Head {
@@ -8196,7 +8386,7 @@ type Power struct {
 
 func (x *Power) Reset() {
 	*x = Power{}
-	mi := &file_demes_proto_msgTypes[93]
+	mi := &file_demes_proto_msgTypes[96]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8208,7 +8398,7 @@ func (x *Power) String() string {
 func (*Power) ProtoMessage() {}
 
 func (x *Power) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[93]
+	mi := &file_demes_proto_msgTypes[96]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8221,7 +8411,7 @@ func (x *Power) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Power.ProtoReflect.Descriptor instead.
 func (*Power) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{93}
+	return file_demes_proto_rawDescGZIP(), []int{96}
 }
 
 func (x *Power) GetAsleep() bool {
@@ -8269,7 +8459,7 @@ type PowerHeard struct {
 
 func (x *PowerHeard) Reset() {
 	*x = PowerHeard{}
-	mi := &file_demes_proto_msgTypes[94]
+	mi := &file_demes_proto_msgTypes[97]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8281,7 +8471,7 @@ func (x *PowerHeard) String() string {
 func (*PowerHeard) ProtoMessage() {}
 
 func (x *PowerHeard) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[94]
+	mi := &file_demes_proto_msgTypes[97]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8294,7 +8484,7 @@ func (x *PowerHeard) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PowerHeard.ProtoReflect.Descriptor instead.
 func (*PowerHeard) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{94}
+	return file_demes_proto_rawDescGZIP(), []int{97}
 }
 
 func (x *PowerHeard) GetNumber() uint64 {
@@ -8316,7 +8506,7 @@ type Version struct {
 
 func (x *Version) Reset() {
 	*x = Version{}
-	mi := &file_demes_proto_msgTypes[95]
+	mi := &file_demes_proto_msgTypes[98]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8328,7 +8518,7 @@ func (x *Version) String() string {
 func (*Version) ProtoMessage() {}
 
 func (x *Version) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[95]
+	mi := &file_demes_proto_msgTypes[98]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8341,7 +8531,7 @@ func (x *Version) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Version.ProtoReflect.Descriptor instead.
 func (*Version) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{95}
+	return file_demes_proto_rawDescGZIP(), []int{98}
 }
 
 func (x *Version) GetRelease() uint32 {
@@ -8375,7 +8565,7 @@ type Versions struct {
 
 func (x *Versions) Reset() {
 	*x = Versions{}
-	mi := &file_demes_proto_msgTypes[96]
+	mi := &file_demes_proto_msgTypes[99]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8387,7 +8577,7 @@ func (x *Versions) String() string {
 func (*Versions) ProtoMessage() {}
 
 func (x *Versions) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[96]
+	mi := &file_demes_proto_msgTypes[99]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8400,7 +8590,7 @@ func (x *Versions) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Versions.ProtoReflect.Descriptor instead.
 func (*Versions) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{96}
+	return file_demes_proto_rawDescGZIP(), []int{99}
 }
 
 func (x *Versions) GetDevices() []*VersionKnown {
@@ -8421,7 +8611,7 @@ type VersionKnown struct {
 
 func (x *VersionKnown) Reset() {
 	*x = VersionKnown{}
-	mi := &file_demes_proto_msgTypes[97]
+	mi := &file_demes_proto_msgTypes[100]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8433,7 +8623,7 @@ func (x *VersionKnown) String() string {
 func (*VersionKnown) ProtoMessage() {}
 
 func (x *VersionKnown) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[97]
+	mi := &file_demes_proto_msgTypes[100]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8446,7 +8636,7 @@ func (x *VersionKnown) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use VersionKnown.ProtoReflect.Descriptor instead.
 func (*VersionKnown) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{97}
+	return file_demes_proto_rawDescGZIP(), []int{100}
 }
 
 func (x *VersionKnown) GetDevice() []byte {
@@ -8481,7 +8671,7 @@ type Fetch struct {
 
 func (x *Fetch) Reset() {
 	*x = Fetch{}
-	mi := &file_demes_proto_msgTypes[98]
+	mi := &file_demes_proto_msgTypes[101]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8493,7 +8683,7 @@ func (x *Fetch) String() string {
 func (*Fetch) ProtoMessage() {}
 
 func (x *Fetch) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[98]
+	mi := &file_demes_proto_msgTypes[101]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8506,7 +8696,7 @@ func (x *Fetch) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Fetch.ProtoReflect.Descriptor instead.
 func (*Fetch) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{98}
+	return file_demes_proto_rawDescGZIP(), []int{101}
 }
 
 func (x *Fetch) GetFrom() uint64 {
@@ -8535,7 +8725,7 @@ type Suspicion struct {
 
 func (x *Suspicion) Reset() {
 	*x = Suspicion{}
-	mi := &file_demes_proto_msgTypes[99]
+	mi := &file_demes_proto_msgTypes[102]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8547,7 +8737,7 @@ func (x *Suspicion) String() string {
 func (*Suspicion) ProtoMessage() {}
 
 func (x *Suspicion) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[99]
+	mi := &file_demes_proto_msgTypes[102]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8560,7 +8750,7 @@ func (x *Suspicion) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Suspicion.ProtoReflect.Descriptor instead.
 func (*Suspicion) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{99}
+	return file_demes_proto_rawDescGZIP(), []int{102}
 }
 
 func (x *Suspicion) GetTerm() uint64 {
@@ -8595,7 +8785,7 @@ type Latency struct {
 
 func (x *Latency) Reset() {
 	*x = Latency{}
-	mi := &file_demes_proto_msgTypes[100]
+	mi := &file_demes_proto_msgTypes[103]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8607,7 +8797,7 @@ func (x *Latency) String() string {
 func (*Latency) ProtoMessage() {}
 
 func (x *Latency) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[100]
+	mi := &file_demes_proto_msgTypes[103]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8620,7 +8810,7 @@ func (x *Latency) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Latency.ProtoReflect.Descriptor instead.
 func (*Latency) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{100}
+	return file_demes_proto_rawDescGZIP(), []int{103}
 }
 
 func (x *Latency) GetReports() []*Report {
@@ -8645,7 +8835,7 @@ type Report struct {
 
 func (x *Report) Reset() {
 	*x = Report{}
-	mi := &file_demes_proto_msgTypes[101]
+	mi := &file_demes_proto_msgTypes[104]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8657,7 +8847,7 @@ func (x *Report) String() string {
 func (*Report) ProtoMessage() {}
 
 func (x *Report) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[101]
+	mi := &file_demes_proto_msgTypes[104]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8670,7 +8860,7 @@ func (x *Report) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Report.ProtoReflect.Descriptor instead.
 func (*Report) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{101}
+	return file_demes_proto_rawDescGZIP(), []int{104}
 }
 
 func (x *Report) GetFrom() []byte {
@@ -8738,7 +8928,7 @@ type Status struct {
 
 func (x *Status) Reset() {
 	*x = Status{}
-	mi := &file_demes_proto_msgTypes[102]
+	mi := &file_demes_proto_msgTypes[105]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8750,7 +8940,7 @@ func (x *Status) String() string {
 func (*Status) ProtoMessage() {}
 
 func (x *Status) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[102]
+	mi := &file_demes_proto_msgTypes[105]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8763,7 +8953,7 @@ func (x *Status) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Status.ProtoReflect.Descriptor instead.
 func (*Status) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{102}
+	return file_demes_proto_rawDescGZIP(), []int{105}
 }
 
 func (x *Status) GetTerm() uint64 {
@@ -8829,7 +9019,7 @@ type StatusDelta struct {
 
 func (x *StatusDelta) Reset() {
 	*x = StatusDelta{}
-	mi := &file_demes_proto_msgTypes[103]
+	mi := &file_demes_proto_msgTypes[106]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8841,7 +9031,7 @@ func (x *StatusDelta) String() string {
 func (*StatusDelta) ProtoMessage() {}
 
 func (x *StatusDelta) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[103]
+	mi := &file_demes_proto_msgTypes[106]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8854,7 +9044,7 @@ func (x *StatusDelta) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use StatusDelta.ProtoReflect.Descriptor instead.
 func (*StatusDelta) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{103}
+	return file_demes_proto_rawDescGZIP(), []int{106}
 }
 
 func (x *StatusDelta) GetNumber() uint64 {
@@ -8897,7 +9087,7 @@ type Cells struct {
 
 func (x *Cells) Reset() {
 	*x = Cells{}
-	mi := &file_demes_proto_msgTypes[104]
+	mi := &file_demes_proto_msgTypes[107]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8909,7 +9099,7 @@ func (x *Cells) String() string {
 func (*Cells) ProtoMessage() {}
 
 func (x *Cells) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[104]
+	mi := &file_demes_proto_msgTypes[107]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8922,7 +9112,7 @@ func (x *Cells) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Cells.ProtoReflect.Descriptor instead.
 func (*Cells) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{104}
+	return file_demes_proto_rawDescGZIP(), []int{107}
 }
 
 func (x *Cells) GetColumn() Cells_Column {
@@ -8959,7 +9149,7 @@ type Forward struct {
 
 func (x *Forward) Reset() {
 	*x = Forward{}
-	mi := &file_demes_proto_msgTypes[105]
+	mi := &file_demes_proto_msgTypes[108]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8971,7 +9161,7 @@ func (x *Forward) String() string {
 func (*Forward) ProtoMessage() {}
 
 func (x *Forward) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[105]
+	mi := &file_demes_proto_msgTypes[108]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8984,7 +9174,7 @@ func (x *Forward) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Forward.ProtoReflect.Descriptor instead.
 func (*Forward) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{105}
+	return file_demes_proto_rawDescGZIP(), []int{108}
 }
 
 func (x *Forward) GetFrame() []byte {
@@ -9026,7 +9216,7 @@ type Forwarded struct {
 
 func (x *Forwarded) Reset() {
 	*x = Forwarded{}
-	mi := &file_demes_proto_msgTypes[106]
+	mi := &file_demes_proto_msgTypes[109]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9038,7 +9228,7 @@ func (x *Forwarded) String() string {
 func (*Forwarded) ProtoMessage() {}
 
 func (x *Forwarded) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[106]
+	mi := &file_demes_proto_msgTypes[109]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9051,7 +9241,7 @@ func (x *Forwarded) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Forwarded.ProtoReflect.Descriptor instead.
 func (*Forwarded) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{106}
+	return file_demes_proto_rawDescGZIP(), []int{109}
 }
 
 func (x *Forwarded) GetNumber() uint64 {
@@ -9081,7 +9271,7 @@ type Held struct {
 
 func (x *Held) Reset() {
 	*x = Held{}
-	mi := &file_demes_proto_msgTypes[107]
+	mi := &file_demes_proto_msgTypes[110]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9093,7 +9283,7 @@ func (x *Held) String() string {
 func (*Held) ProtoMessage() {}
 
 func (x *Held) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[107]
+	mi := &file_demes_proto_msgTypes[110]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9106,7 +9296,7 @@ func (x *Held) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Held.ProtoReflect.Descriptor instead.
 func (*Held) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{107}
+	return file_demes_proto_rawDescGZIP(), []int{110}
 }
 
 func (x *Held) GetDevice() []byte {
@@ -9147,7 +9337,7 @@ type KnownMarks struct {
 
 func (x *KnownMarks) Reset() {
 	*x = KnownMarks{}
-	mi := &file_demes_proto_msgTypes[108]
+	mi := &file_demes_proto_msgTypes[111]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9159,7 +9349,7 @@ func (x *KnownMarks) String() string {
 func (*KnownMarks) ProtoMessage() {}
 
 func (x *KnownMarks) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[108]
+	mi := &file_demes_proto_msgTypes[111]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9172,7 +9362,7 @@ func (x *KnownMarks) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use KnownMarks.ProtoReflect.Descriptor instead.
 func (*KnownMarks) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{108}
+	return file_demes_proto_rawDescGZIP(), []int{111}
 }
 
 func (x *KnownMarks) GetDevices() []*Held {
@@ -9201,7 +9391,7 @@ type Marks struct {
 
 func (x *Marks) Reset() {
 	*x = Marks{}
-	mi := &file_demes_proto_msgTypes[109]
+	mi := &file_demes_proto_msgTypes[112]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9213,7 +9403,7 @@ func (x *Marks) String() string {
 func (*Marks) ProtoMessage() {}
 
 func (x *Marks) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[109]
+	mi := &file_demes_proto_msgTypes[112]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9226,7 +9416,7 @@ func (x *Marks) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Marks.ProtoReflect.Descriptor instead.
 func (*Marks) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{109}
+	return file_demes_proto_rawDescGZIP(), []int{112}
 }
 
 func (x *Marks) GetHeld() uint64 {
@@ -9301,7 +9491,7 @@ type Goodbye struct {
 
 func (x *Goodbye) Reset() {
 	*x = Goodbye{}
-	mi := &file_demes_proto_msgTypes[110]
+	mi := &file_demes_proto_msgTypes[113]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9313,7 +9503,7 @@ func (x *Goodbye) String() string {
 func (*Goodbye) ProtoMessage() {}
 
 func (x *Goodbye) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[110]
+	mi := &file_demes_proto_msgTypes[113]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9326,7 +9516,7 @@ func (x *Goodbye) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Goodbye.ProtoReflect.Descriptor instead.
 func (*Goodbye) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{110}
+	return file_demes_proto_rawDescGZIP(), []int{113}
 }
 
 // Handover is a host's signed permission for a device to campaign at once.
@@ -9341,7 +9531,7 @@ type Handover struct {
 
 func (x *Handover) Reset() {
 	*x = Handover{}
-	mi := &file_demes_proto_msgTypes[111]
+	mi := &file_demes_proto_msgTypes[114]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9353,7 +9543,7 @@ func (x *Handover) String() string {
 func (*Handover) ProtoMessage() {}
 
 func (x *Handover) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[111]
+	mi := &file_demes_proto_msgTypes[114]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9366,7 +9556,7 @@ func (x *Handover) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Handover.ProtoReflect.Descriptor instead.
 func (*Handover) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{111}
+	return file_demes_proto_rawDescGZIP(), []int{114}
 }
 
 func (x *Handover) GetBody() []byte {
@@ -9402,7 +9592,7 @@ type HandoverBody struct {
 
 func (x *HandoverBody) Reset() {
 	*x = HandoverBody{}
-	mi := &file_demes_proto_msgTypes[112]
+	mi := &file_demes_proto_msgTypes[115]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9414,7 +9604,7 @@ func (x *HandoverBody) String() string {
 func (*HandoverBody) ProtoMessage() {}
 
 func (x *HandoverBody) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[112]
+	mi := &file_demes_proto_msgTypes[115]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9427,7 +9617,7 @@ func (x *HandoverBody) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HandoverBody.ProtoReflect.Descriptor instead.
 func (*HandoverBody) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{112}
+	return file_demes_proto_rawDescGZIP(), []int{115}
 }
 
 func (x *HandoverBody) GetChat() []byte {
@@ -9466,7 +9656,7 @@ type Typing struct {
 
 func (x *Typing) Reset() {
 	*x = Typing{}
-	mi := &file_demes_proto_msgTypes[113]
+	mi := &file_demes_proto_msgTypes[116]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9478,7 +9668,7 @@ func (x *Typing) String() string {
 func (*Typing) ProtoMessage() {}
 
 func (x *Typing) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[113]
+	mi := &file_demes_proto_msgTypes[116]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9491,7 +9681,7 @@ func (x *Typing) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Typing.ProtoReflect.Descriptor instead.
 func (*Typing) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{113}
+	return file_demes_proto_rawDescGZIP(), []int{116}
 }
 
 // Hint goes through a voter to the members that have no link to its author (spec/log.md#links-in-large-chats).
@@ -9505,7 +9695,7 @@ type Hint struct {
 
 func (x *Hint) Reset() {
 	*x = Hint{}
-	mi := &file_demes_proto_msgTypes[114]
+	mi := &file_demes_proto_msgTypes[117]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9517,7 +9707,7 @@ func (x *Hint) String() string {
 func (*Hint) ProtoMessage() {}
 
 func (x *Hint) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[114]
+	mi := &file_demes_proto_msgTypes[117]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9530,7 +9720,7 @@ func (x *Hint) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Hint.ProtoReflect.Descriptor instead.
 func (*Hint) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{114}
+	return file_demes_proto_rawDescGZIP(), []int{117}
 }
 
 func (x *Hint) GetAuthor() []byte {
@@ -9558,7 +9748,7 @@ type Realtime struct {
 
 func (x *Realtime) Reset() {
 	*x = Realtime{}
-	mi := &file_demes_proto_msgTypes[115]
+	mi := &file_demes_proto_msgTypes[118]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9570,7 +9760,7 @@ func (x *Realtime) String() string {
 func (*Realtime) ProtoMessage() {}
 
 func (x *Realtime) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[115]
+	mi := &file_demes_proto_msgTypes[118]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9583,7 +9773,7 @@ func (x *Realtime) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Realtime.ProtoReflect.Descriptor instead.
 func (*Realtime) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{115}
+	return file_demes_proto_rawDescGZIP(), []int{118}
 }
 
 func (x *Realtime) GetApp() *EventRef {
@@ -9610,7 +9800,7 @@ type HandoverAsk struct {
 
 func (x *HandoverAsk) Reset() {
 	*x = HandoverAsk{}
-	mi := &file_demes_proto_msgTypes[116]
+	mi := &file_demes_proto_msgTypes[119]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9622,7 +9812,7 @@ func (x *HandoverAsk) String() string {
 func (*HandoverAsk) ProtoMessage() {}
 
 func (x *HandoverAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[116]
+	mi := &file_demes_proto_msgTypes[119]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9635,7 +9825,7 @@ func (x *HandoverAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HandoverAsk.ProtoReflect.Descriptor instead.
 func (*HandoverAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{116}
+	return file_demes_proto_rawDescGZIP(), []int{119}
 }
 
 func (x *HandoverAsk) GetTo() []byte {
@@ -9661,7 +9851,7 @@ type Mailbox struct {
 
 func (x *Mailbox) Reset() {
 	*x = Mailbox{}
-	mi := &file_demes_proto_msgTypes[117]
+	mi := &file_demes_proto_msgTypes[120]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9673,7 +9863,7 @@ func (x *Mailbox) String() string {
 func (*Mailbox) ProtoMessage() {}
 
 func (x *Mailbox) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[117]
+	mi := &file_demes_proto_msgTypes[120]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9686,7 +9876,7 @@ func (x *Mailbox) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Mailbox.ProtoReflect.Descriptor instead.
 func (*Mailbox) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{117}
+	return file_demes_proto_rawDescGZIP(), []int{120}
 }
 
 func (x *Mailbox) GetRelays() []string {
@@ -9750,7 +9940,7 @@ type Letter struct {
 
 func (x *Letter) Reset() {
 	*x = Letter{}
-	mi := &file_demes_proto_msgTypes[118]
+	mi := &file_demes_proto_msgTypes[121]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9762,7 +9952,7 @@ func (x *Letter) String() string {
 func (*Letter) ProtoMessage() {}
 
 func (x *Letter) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[118]
+	mi := &file_demes_proto_msgTypes[121]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9775,7 +9965,7 @@ func (x *Letter) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Letter.ProtoReflect.Descriptor instead.
 func (*Letter) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{118}
+	return file_demes_proto_rawDescGZIP(), []int{121}
 }
 
 func (x *Letter) GetBody() []byte {
@@ -9827,7 +10017,7 @@ type LetterBody struct {
 
 func (x *LetterBody) Reset() {
 	*x = LetterBody{}
-	mi := &file_demes_proto_msgTypes[119]
+	mi := &file_demes_proto_msgTypes[122]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9839,7 +10029,7 @@ func (x *LetterBody) String() string {
 func (*LetterBody) ProtoMessage() {}
 
 func (x *LetterBody) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[119]
+	mi := &file_demes_proto_msgTypes[122]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9852,7 +10042,7 @@ func (x *LetterBody) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LetterBody.ProtoReflect.Descriptor instead.
 func (*LetterBody) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{119}
+	return file_demes_proto_rawDescGZIP(), []int{122}
 }
 
 func (x *LetterBody) GetChat() []byte {
@@ -10006,7 +10196,7 @@ type Subscription struct {
 
 func (x *Subscription) Reset() {
 	*x = Subscription{}
-	mi := &file_demes_proto_msgTypes[120]
+	mi := &file_demes_proto_msgTypes[123]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10018,7 +10208,7 @@ func (x *Subscription) String() string {
 func (*Subscription) ProtoMessage() {}
 
 func (x *Subscription) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[120]
+	mi := &file_demes_proto_msgTypes[123]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10031,7 +10221,7 @@ func (x *Subscription) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Subscription.ProtoReflect.Descriptor instead.
 func (*Subscription) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{120}
+	return file_demes_proto_rawDescGZIP(), []int{123}
 }
 
 func (x *Subscription) GetEndpoint() string {
@@ -10062,7 +10252,7 @@ type Side struct {
 
 func (x *Side) Reset() {
 	*x = Side{}
-	mi := &file_demes_proto_msgTypes[121]
+	mi := &file_demes_proto_msgTypes[124]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10074,7 +10264,7 @@ func (x *Side) String() string {
 func (*Side) ProtoMessage() {}
 
 func (x *Side) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[121]
+	mi := &file_demes_proto_msgTypes[124]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10087,7 +10277,7 @@ func (x *Side) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Side.ProtoReflect.Descriptor instead.
 func (*Side) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{121}
+	return file_demes_proto_rawDescGZIP(), []int{124}
 }
 
 func (x *Side) GetLines() *Lines {
@@ -10139,7 +10329,7 @@ type CouncilLetter struct {
 
 func (x *CouncilLetter) Reset() {
 	*x = CouncilLetter{}
-	mi := &file_demes_proto_msgTypes[122]
+	mi := &file_demes_proto_msgTypes[125]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10151,7 +10341,7 @@ func (x *CouncilLetter) String() string {
 func (*CouncilLetter) ProtoMessage() {}
 
 func (x *CouncilLetter) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[122]
+	mi := &file_demes_proto_msgTypes[125]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10164,7 +10354,7 @@ func (x *CouncilLetter) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CouncilLetter.ProtoReflect.Descriptor instead.
 func (*CouncilLetter) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{122}
+	return file_demes_proto_rawDescGZIP(), []int{125}
 }
 
 func (x *CouncilLetter) GetState() *VoterState {
@@ -10216,7 +10406,7 @@ type VoterState struct {
 
 func (x *VoterState) Reset() {
 	*x = VoterState{}
-	mi := &file_demes_proto_msgTypes[123]
+	mi := &file_demes_proto_msgTypes[126]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10228,7 +10418,7 @@ func (x *VoterState) String() string {
 func (*VoterState) ProtoMessage() {}
 
 func (x *VoterState) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[123]
+	mi := &file_demes_proto_msgTypes[126]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10241,7 +10431,7 @@ func (x *VoterState) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use VoterState.ProtoReflect.Descriptor instead.
 func (*VoterState) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{123}
+	return file_demes_proto_rawDescGZIP(), []int{126}
 }
 
 func (x *VoterState) GetLine() uint64 {
@@ -10332,7 +10522,7 @@ type Dispatch struct {
 
 func (x *Dispatch) Reset() {
 	*x = Dispatch{}
-	mi := &file_demes_proto_msgTypes[124]
+	mi := &file_demes_proto_msgTypes[127]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10344,7 +10534,7 @@ func (x *Dispatch) String() string {
 func (*Dispatch) ProtoMessage() {}
 
 func (x *Dispatch) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[124]
+	mi := &file_demes_proto_msgTypes[127]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10357,7 +10547,7 @@ func (x *Dispatch) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Dispatch.ProtoReflect.Descriptor instead.
 func (*Dispatch) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{124}
+	return file_demes_proto_rawDescGZIP(), []int{127}
 }
 
 func (x *Dispatch) GetFrame() *Frame {
@@ -10385,7 +10575,7 @@ type AccountSync struct {
 
 func (x *AccountSync) Reset() {
 	*x = AccountSync{}
-	mi := &file_demes_proto_msgTypes[125]
+	mi := &file_demes_proto_msgTypes[128]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10397,7 +10587,7 @@ func (x *AccountSync) String() string {
 func (*AccountSync) ProtoMessage() {}
 
 func (x *AccountSync) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[125]
+	mi := &file_demes_proto_msgTypes[128]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10410,7 +10600,7 @@ func (x *AccountSync) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AccountSync.ProtoReflect.Descriptor instead.
 func (*AccountSync) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{125}
+	return file_demes_proto_rawDescGZIP(), []int{128}
 }
 
 func (x *AccountSync) GetConsent() [][]byte {
@@ -10441,7 +10631,7 @@ type FileLetter struct {
 
 func (x *FileLetter) Reset() {
 	*x = FileLetter{}
-	mi := &file_demes_proto_msgTypes[126]
+	mi := &file_demes_proto_msgTypes[129]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10453,7 +10643,7 @@ func (x *FileLetter) String() string {
 func (*FileLetter) ProtoMessage() {}
 
 func (x *FileLetter) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[126]
+	mi := &file_demes_proto_msgTypes[129]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10466,7 +10656,7 @@ func (x *FileLetter) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FileLetter.ProtoReflect.Descriptor instead.
 func (*FileLetter) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{126}
+	return file_demes_proto_rawDescGZIP(), []int{129}
 }
 
 func (x *FileLetter) GetChat() []byte {
@@ -10507,16 +10697,17 @@ func (x *FileLetter) GetWants() [][]byte {
 // EnclosureAsk asks for what only its sender may read.
 type EnclosureAsk struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
-	Key           []byte                 `protobuf:"bytes,1,opt,name=key,proto3" json:"key,omitempty"`           // X-Wing
-	Contents      []*EventRef            `protobuf:"bytes,2,rep,name=contents,proto3" json:"contents,omitempty"` // that the sender has no keys for
-	History       uint64                 `protobuf:"varint,3,opt,name=history,proto3" json:"history,omitempty"`  // the index up to which it needs the log from before it joined; 0: it does not
+	Key           []byte                 `protobuf:"bytes,1,opt,name=key,proto3" json:"key,omitempty"`            // X-Wing
+	Contents      []*EventRef            `protobuf:"bytes,2,rep,name=contents,proto3" json:"contents,omitempty"`  // that the sender has no keys for
+	History       uint64                 `protobuf:"varint,3,opt,name=history,proto3" json:"history,omitempty"`   // the index up to which it needs the log from before it joined; 0: it does not
+	Prologue      bool                   `protobuf:"varint,4,opt,name=prologue,proto3" json:"prologue,omitempty"` // it needs the prologue
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *EnclosureAsk) Reset() {
 	*x = EnclosureAsk{}
-	mi := &file_demes_proto_msgTypes[127]
+	mi := &file_demes_proto_msgTypes[130]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10528,7 +10719,7 @@ func (x *EnclosureAsk) String() string {
 func (*EnclosureAsk) ProtoMessage() {}
 
 func (x *EnclosureAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[127]
+	mi := &file_demes_proto_msgTypes[130]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10541,7 +10732,7 @@ func (x *EnclosureAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EnclosureAsk.ProtoReflect.Descriptor instead.
 func (*EnclosureAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{127}
+	return file_demes_proto_rawDescGZIP(), []int{130}
 }
 
 func (x *EnclosureAsk) GetKey() []byte {
@@ -10565,6 +10756,13 @@ func (x *EnclosureAsk) GetHistory() uint64 {
 	return 0
 }
 
+func (x *EnclosureAsk) GetPrologue() bool {
+	if x != nil {
+		return x.Prologue
+	}
+	return false
+}
+
 // Enclosure is a part of a letter that is encrypted to the key of an ask.
 type Enclosure struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -10577,7 +10775,7 @@ type Enclosure struct {
 
 func (x *Enclosure) Reset() {
 	*x = Enclosure{}
-	mi := &file_demes_proto_msgTypes[128]
+	mi := &file_demes_proto_msgTypes[131]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10589,7 +10787,7 @@ func (x *Enclosure) String() string {
 func (*Enclosure) ProtoMessage() {}
 
 func (x *Enclosure) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[128]
+	mi := &file_demes_proto_msgTypes[131]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10602,7 +10800,7 @@ func (x *Enclosure) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Enclosure.ProtoReflect.Descriptor instead.
 func (*Enclosure) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{128}
+	return file_demes_proto_rawDescGZIP(), []int{131}
 }
 
 func (x *Enclosure) GetKeyHash() []byte {
@@ -10630,13 +10828,14 @@ type Enclosed struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	History       []*SettledEntry        `protobuf:"bytes,1,rep,name=history,proto3" json:"history,omitempty"` // from index 1 on
 	Contents      []*Content             `protobuf:"bytes,2,rep,name=contents,proto3" json:"contents,omitempty"`
+	Prologue      *Prologue              `protobuf:"bytes,3,opt,name=prologue,proto3" json:"prologue,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *Enclosed) Reset() {
 	*x = Enclosed{}
-	mi := &file_demes_proto_msgTypes[129]
+	mi := &file_demes_proto_msgTypes[132]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10648,7 +10847,7 @@ func (x *Enclosed) String() string {
 func (*Enclosed) ProtoMessage() {}
 
 func (x *Enclosed) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[129]
+	mi := &file_demes_proto_msgTypes[132]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10661,7 +10860,7 @@ func (x *Enclosed) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Enclosed.ProtoReflect.Descriptor instead.
 func (*Enclosed) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{129}
+	return file_demes_proto_rawDescGZIP(), []int{132}
 }
 
 func (x *Enclosed) GetHistory() []*SettledEntry {
@@ -10674,6 +10873,13 @@ func (x *Enclosed) GetHistory() []*SettledEntry {
 func (x *Enclosed) GetContents() []*Content {
 	if x != nil {
 		return x.Contents
+	}
+	return nil
+}
+
+func (x *Enclosed) GetPrologue() *Prologue {
+	if x != nil {
+		return x.Prologue
 	}
 	return nil
 }
@@ -10694,7 +10900,7 @@ type Beat struct {
 
 func (x *Beat) Reset() {
 	*x = Beat{}
-	mi := &file_demes_proto_msgTypes[130]
+	mi := &file_demes_proto_msgTypes[133]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10706,7 +10912,7 @@ func (x *Beat) String() string {
 func (*Beat) ProtoMessage() {}
 
 func (x *Beat) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[130]
+	mi := &file_demes_proto_msgTypes[133]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10719,7 +10925,7 @@ func (x *Beat) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Beat.ProtoReflect.Descriptor instead.
 func (*Beat) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{130}
+	return file_demes_proto_rawDescGZIP(), []int{133}
 }
 
 func (x *Beat) GetSeq() uint64 {
@@ -10777,7 +10983,7 @@ type Hosting struct {
 
 func (x *Hosting) Reset() {
 	*x = Hosting{}
-	mi := &file_demes_proto_msgTypes[131]
+	mi := &file_demes_proto_msgTypes[134]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10789,7 +10995,7 @@ func (x *Hosting) String() string {
 func (*Hosting) ProtoMessage() {}
 
 func (x *Hosting) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[131]
+	mi := &file_demes_proto_msgTypes[134]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10802,7 +11008,7 @@ func (x *Hosting) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Hosting.ProtoReflect.Descriptor instead.
 func (*Hosting) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{131}
+	return file_demes_proto_rawDescGZIP(), []int{134}
 }
 
 func (x *Hosting) GetChat() []byte {
@@ -10861,7 +11067,7 @@ type JoinAsk struct {
 
 func (x *JoinAsk) Reset() {
 	*x = JoinAsk{}
-	mi := &file_demes_proto_msgTypes[132]
+	mi := &file_demes_proto_msgTypes[135]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10873,7 +11079,7 @@ func (x *JoinAsk) String() string {
 func (*JoinAsk) ProtoMessage() {}
 
 func (x *JoinAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[132]
+	mi := &file_demes_proto_msgTypes[135]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10886,7 +11092,7 @@ func (x *JoinAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JoinAsk.ProtoReflect.Descriptor instead.
 func (*JoinAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{132}
+	return file_demes_proto_rawDescGZIP(), []int{135}
 }
 
 func (x *JoinAsk) GetRequest() *JoinRequest {
@@ -10990,7 +11196,7 @@ type Card struct {
 
 func (x *Card) Reset() {
 	*x = Card{}
-	mi := &file_demes_proto_msgTypes[133]
+	mi := &file_demes_proto_msgTypes[136]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11002,7 +11208,7 @@ func (x *Card) String() string {
 func (*Card) ProtoMessage() {}
 
 func (x *Card) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[133]
+	mi := &file_demes_proto_msgTypes[136]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11015,7 +11221,7 @@ func (x *Card) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Card.ProtoReflect.Descriptor instead.
 func (*Card) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{133}
+	return file_demes_proto_rawDescGZIP(), []int{136}
 }
 
 func (x *Card) GetChat() []byte {
@@ -11128,7 +11334,7 @@ type Admission struct {
 
 func (x *Admission) Reset() {
 	*x = Admission{}
-	mi := &file_demes_proto_msgTypes[134]
+	mi := &file_demes_proto_msgTypes[137]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11140,7 +11346,7 @@ func (x *Admission) String() string {
 func (*Admission) ProtoMessage() {}
 
 func (x *Admission) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[134]
+	mi := &file_demes_proto_msgTypes[137]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11153,7 +11359,7 @@ func (x *Admission) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Admission.ProtoReflect.Descriptor instead.
 func (*Admission) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{134}
+	return file_demes_proto_rawDescGZIP(), []int{137}
 }
 
 func (x *Admission) GetBody() []byte {
@@ -11191,7 +11397,7 @@ type AdmissionBody struct {
 
 func (x *AdmissionBody) Reset() {
 	*x = AdmissionBody{}
-	mi := &file_demes_proto_msgTypes[135]
+	mi := &file_demes_proto_msgTypes[138]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11203,7 +11409,7 @@ func (x *AdmissionBody) String() string {
 func (*AdmissionBody) ProtoMessage() {}
 
 func (x *AdmissionBody) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[135]
+	mi := &file_demes_proto_msgTypes[138]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11216,7 +11422,7 @@ func (x *AdmissionBody) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AdmissionBody.ProtoReflect.Descriptor instead.
 func (*AdmissionBody) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{135}
+	return file_demes_proto_rawDescGZIP(), []int{138}
 }
 
 func (x *AdmissionBody) GetChat() []byte {
@@ -11274,7 +11480,7 @@ type DeviceAsk struct {
 
 func (x *DeviceAsk) Reset() {
 	*x = DeviceAsk{}
-	mi := &file_demes_proto_msgTypes[136]
+	mi := &file_demes_proto_msgTypes[139]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11286,7 +11492,7 @@ func (x *DeviceAsk) String() string {
 func (*DeviceAsk) ProtoMessage() {}
 
 func (x *DeviceAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[136]
+	mi := &file_demes_proto_msgTypes[139]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11299,7 +11505,7 @@ func (x *DeviceAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeviceAsk.ProtoReflect.Descriptor instead.
 func (*DeviceAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{136}
+	return file_demes_proto_rawDescGZIP(), []int{139}
 }
 
 func (x *DeviceAsk) GetProof() []byte {
@@ -11344,7 +11550,7 @@ type JoinAnswer struct {
 
 func (x *JoinAnswer) Reset() {
 	*x = JoinAnswer{}
-	mi := &file_demes_proto_msgTypes[137]
+	mi := &file_demes_proto_msgTypes[140]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11356,7 +11562,7 @@ func (x *JoinAnswer) String() string {
 func (*JoinAnswer) ProtoMessage() {}
 
 func (x *JoinAnswer) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[137]
+	mi := &file_demes_proto_msgTypes[140]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11369,7 +11575,7 @@ func (x *JoinAnswer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JoinAnswer.ProtoReflect.Descriptor instead.
 func (*JoinAnswer) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{137}
+	return file_demes_proto_rawDescGZIP(), []int{140}
 }
 
 func (x *JoinAnswer) GetState() JoinAnswer_State {
@@ -11470,7 +11676,7 @@ type DeviceAdded struct {
 
 func (x *DeviceAdded) Reset() {
 	*x = DeviceAdded{}
-	mi := &file_demes_proto_msgTypes[138]
+	mi := &file_demes_proto_msgTypes[141]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11482,7 +11688,7 @@ func (x *DeviceAdded) String() string {
 func (*DeviceAdded) ProtoMessage() {}
 
 func (x *DeviceAdded) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[138]
+	mi := &file_demes_proto_msgTypes[141]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11495,7 +11701,7 @@ func (x *DeviceAdded) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeviceAdded.ProtoReflect.Descriptor instead.
 func (*DeviceAdded) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{138}
+	return file_demes_proto_rawDescGZIP(), []int{141}
 }
 
 func (x *DeviceAdded) GetCert() *DeviceCert {
@@ -11548,7 +11754,7 @@ type AddedChat struct {
 
 func (x *AddedChat) Reset() {
 	*x = AddedChat{}
-	mi := &file_demes_proto_msgTypes[139]
+	mi := &file_demes_proto_msgTypes[142]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11560,7 +11766,7 @@ func (x *AddedChat) String() string {
 func (*AddedChat) ProtoMessage() {}
 
 func (x *AddedChat) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[139]
+	mi := &file_demes_proto_msgTypes[142]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11573,7 +11779,7 @@ func (x *AddedChat) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AddedChat.ProtoReflect.Descriptor instead.
 func (*AddedChat) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{139}
+	return file_demes_proto_rawDescGZIP(), []int{142}
 }
 
 func (x *AddedChat) GetChat() []byte {
@@ -11640,7 +11846,7 @@ type Contact struct {
 
 func (x *Contact) Reset() {
 	*x = Contact{}
-	mi := &file_demes_proto_msgTypes[140]
+	mi := &file_demes_proto_msgTypes[143]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11652,7 +11858,7 @@ func (x *Contact) String() string {
 func (*Contact) ProtoMessage() {}
 
 func (x *Contact) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[140]
+	mi := &file_demes_proto_msgTypes[143]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11665,7 +11871,7 @@ func (x *Contact) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Contact.ProtoReflect.Descriptor instead.
 func (*Contact) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{140}
+	return file_demes_proto_rawDescGZIP(), []int{143}
 }
 
 func (x *Contact) GetDevice() []byte {
@@ -11735,7 +11941,7 @@ type Ways struct {
 
 func (x *Ways) Reset() {
 	*x = Ways{}
-	mi := &file_demes_proto_msgTypes[141]
+	mi := &file_demes_proto_msgTypes[144]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11747,7 +11953,7 @@ func (x *Ways) String() string {
 func (*Ways) ProtoMessage() {}
 
 func (x *Ways) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[141]
+	mi := &file_demes_proto_msgTypes[144]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11760,7 +11966,7 @@ func (x *Ways) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Ways.ProtoReflect.Descriptor instead.
 func (*Ways) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{141}
+	return file_demes_proto_rawDescGZIP(), []int{144}
 }
 
 func (x *Ways) GetAddresses() []string {
@@ -11842,7 +12048,7 @@ type Sleep struct {
 
 func (x *Sleep) Reset() {
 	*x = Sleep{}
-	mi := &file_demes_proto_msgTypes[142]
+	mi := &file_demes_proto_msgTypes[145]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11854,7 +12060,7 @@ func (x *Sleep) String() string {
 func (*Sleep) ProtoMessage() {}
 
 func (x *Sleep) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[142]
+	mi := &file_demes_proto_msgTypes[145]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11867,7 +12073,7 @@ func (x *Sleep) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Sleep.ProtoReflect.Descriptor instead.
 func (*Sleep) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{142}
+	return file_demes_proto_rawDescGZIP(), []int{145}
 }
 
 func (x *Sleep) GetSeq() uint64 {
@@ -11979,7 +12185,7 @@ type FileAsk struct {
 
 func (x *FileAsk) Reset() {
 	*x = FileAsk{}
-	mi := &file_demes_proto_msgTypes[143]
+	mi := &file_demes_proto_msgTypes[146]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11991,7 +12197,7 @@ func (x *FileAsk) String() string {
 func (*FileAsk) ProtoMessage() {}
 
 func (x *FileAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[143]
+	mi := &file_demes_proto_msgTypes[146]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12004,7 +12210,7 @@ func (x *FileAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FileAsk.ProtoReflect.Descriptor instead.
 func (*FileAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{143}
+	return file_demes_proto_rawDescGZIP(), []int{146}
 }
 
 func (x *FileAsk) GetChat() []byte {
@@ -12081,7 +12287,7 @@ type ListChanges struct {
 
 func (x *ListChanges) Reset() {
 	*x = ListChanges{}
-	mi := &file_demes_proto_msgTypes[144]
+	mi := &file_demes_proto_msgTypes[147]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12093,7 +12299,7 @@ func (x *ListChanges) String() string {
 func (*ListChanges) ProtoMessage() {}
 
 func (x *ListChanges) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[144]
+	mi := &file_demes_proto_msgTypes[147]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12106,7 +12312,7 @@ func (x *ListChanges) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListChanges.ProtoReflect.Descriptor instead.
 func (*ListChanges) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{144}
+	return file_demes_proto_rawDescGZIP(), []int{147}
 }
 
 func (x *ListChanges) GetRows() []*ListRow {
@@ -12133,7 +12339,7 @@ type ListRow struct {
 
 func (x *ListRow) Reset() {
 	*x = ListRow{}
-	mi := &file_demes_proto_msgTypes[145]
+	mi := &file_demes_proto_msgTypes[148]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12145,7 +12351,7 @@ func (x *ListRow) String() string {
 func (*ListRow) ProtoMessage() {}
 
 func (x *ListRow) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[145]
+	mi := &file_demes_proto_msgTypes[148]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12158,7 +12364,7 @@ func (x *ListRow) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListRow.ProtoReflect.Descriptor instead.
 func (*ListRow) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{145}
+	return file_demes_proto_rawDescGZIP(), []int{148}
 }
 
 func (x *ListRow) GetFile() []byte {
@@ -12186,7 +12392,7 @@ type ListAnswer struct {
 
 func (x *ListAnswer) Reset() {
 	*x = ListAnswer{}
-	mi := &file_demes_proto_msgTypes[146]
+	mi := &file_demes_proto_msgTypes[149]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12198,7 +12404,7 @@ func (x *ListAnswer) String() string {
 func (*ListAnswer) ProtoMessage() {}
 
 func (x *ListAnswer) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[146]
+	mi := &file_demes_proto_msgTypes[149]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12211,7 +12417,7 @@ func (x *ListAnswer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListAnswer.ProtoReflect.Descriptor instead.
 func (*ListAnswer) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{146}
+	return file_demes_proto_rawDescGZIP(), []int{149}
 }
 
 func (x *ListAnswer) GetSame() bool {
@@ -12241,7 +12447,7 @@ type FileAnswer struct {
 
 func (x *FileAnswer) Reset() {
 	*x = FileAnswer{}
-	mi := &file_demes_proto_msgTypes[147]
+	mi := &file_demes_proto_msgTypes[150]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12253,7 +12459,7 @@ func (x *FileAnswer) String() string {
 func (*FileAnswer) ProtoMessage() {}
 
 func (x *FileAnswer) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[147]
+	mi := &file_demes_proto_msgTypes[150]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12266,7 +12472,7 @@ func (x *FileAnswer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FileAnswer.ProtoReflect.Descriptor instead.
 func (*FileAnswer) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{147}
+	return file_demes_proto_rawDescGZIP(), []int{150}
 }
 
 func (x *FileAnswer) GetList() []byte {
@@ -12308,7 +12514,7 @@ type FilesHeld struct {
 
 func (x *FilesHeld) Reset() {
 	*x = FilesHeld{}
-	mi := &file_demes_proto_msgTypes[148]
+	mi := &file_demes_proto_msgTypes[151]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12320,7 +12526,7 @@ func (x *FilesHeld) String() string {
 func (*FilesHeld) ProtoMessage() {}
 
 func (x *FilesHeld) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[148]
+	mi := &file_demes_proto_msgTypes[151]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12333,7 +12539,7 @@ func (x *FilesHeld) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FilesHeld.ProtoReflect.Descriptor instead.
 func (*FilesHeld) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{148}
+	return file_demes_proto_rawDescGZIP(), []int{151}
 }
 
 func (x *FilesHeld) GetFiles() [][]byte {
@@ -12362,7 +12568,7 @@ type ConfirmAsk struct {
 
 func (x *ConfirmAsk) Reset() {
 	*x = ConfirmAsk{}
-	mi := &file_demes_proto_msgTypes[149]
+	mi := &file_demes_proto_msgTypes[152]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12374,7 +12580,7 @@ func (x *ConfirmAsk) String() string {
 func (*ConfirmAsk) ProtoMessage() {}
 
 func (x *ConfirmAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[149]
+	mi := &file_demes_proto_msgTypes[152]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12387,7 +12593,7 @@ func (x *ConfirmAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConfirmAsk.ProtoReflect.Descriptor instead.
 func (*ConfirmAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{149}
+	return file_demes_proto_rawDescGZIP(), []int{152}
 }
 
 func (x *ConfirmAsk) GetAfter() *Head {
@@ -12423,7 +12629,7 @@ type Confirmation struct {
 
 func (x *Confirmation) Reset() {
 	*x = Confirmation{}
-	mi := &file_demes_proto_msgTypes[150]
+	mi := &file_demes_proto_msgTypes[153]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12435,7 +12641,7 @@ func (x *Confirmation) String() string {
 func (*Confirmation) ProtoMessage() {}
 
 func (x *Confirmation) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[150]
+	mi := &file_demes_proto_msgTypes[153]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12448,7 +12654,7 @@ func (x *Confirmation) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Confirmation.ProtoReflect.Descriptor instead.
 func (*Confirmation) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{150}
+	return file_demes_proto_rawDescGZIP(), []int{153}
 }
 
 func (x *Confirmation) GetBody() []byte {
@@ -12487,7 +12693,7 @@ type ConfirmationBody struct {
 
 func (x *ConfirmationBody) Reset() {
 	*x = ConfirmationBody{}
-	mi := &file_demes_proto_msgTypes[151]
+	mi := &file_demes_proto_msgTypes[154]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12499,7 +12705,7 @@ func (x *ConfirmationBody) String() string {
 func (*ConfirmationBody) ProtoMessage() {}
 
 func (x *ConfirmationBody) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[151]
+	mi := &file_demes_proto_msgTypes[154]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12512,7 +12718,7 @@ func (x *ConfirmationBody) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConfirmationBody.ProtoReflect.Descriptor instead.
 func (*ConfirmationBody) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{151}
+	return file_demes_proto_rawDescGZIP(), []int{154}
 }
 
 func (x *ConfirmationBody) GetChat() []byte {
@@ -12576,7 +12782,7 @@ type JourneyAsk struct {
 
 func (x *JourneyAsk) Reset() {
 	*x = JourneyAsk{}
-	mi := &file_demes_proto_msgTypes[152]
+	mi := &file_demes_proto_msgTypes[155]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12588,7 +12794,7 @@ func (x *JourneyAsk) String() string {
 func (*JourneyAsk) ProtoMessage() {}
 
 func (x *JourneyAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[152]
+	mi := &file_demes_proto_msgTypes[155]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12601,7 +12807,7 @@ func (x *JourneyAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JourneyAsk.ProtoReflect.Descriptor instead.
 func (*JourneyAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{152}
+	return file_demes_proto_rawDescGZIP(), []int{155}
 }
 
 func (x *JourneyAsk) GetMessage() *EventRef {
@@ -12631,7 +12837,7 @@ type JourneyAnswer struct {
 
 func (x *JourneyAnswer) Reset() {
 	*x = JourneyAnswer{}
-	mi := &file_demes_proto_msgTypes[153]
+	mi := &file_demes_proto_msgTypes[156]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12643,7 +12849,7 @@ func (x *JourneyAnswer) String() string {
 func (*JourneyAnswer) ProtoMessage() {}
 
 func (x *JourneyAnswer) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[153]
+	mi := &file_demes_proto_msgTypes[156]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12656,7 +12862,7 @@ func (x *JourneyAnswer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JourneyAnswer.ProtoReflect.Descriptor instead.
 func (*JourneyAnswer) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{153}
+	return file_demes_proto_rawDescGZIP(), []int{156}
 }
 
 func (x *JourneyAnswer) GetLack() JourneyAnswer_Lack {
@@ -12705,7 +12911,7 @@ type JourneyNote struct {
 
 func (x *JourneyNote) Reset() {
 	*x = JourneyNote{}
-	mi := &file_demes_proto_msgTypes[154]
+	mi := &file_demes_proto_msgTypes[157]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12717,7 +12923,7 @@ func (x *JourneyNote) String() string {
 func (*JourneyNote) ProtoMessage() {}
 
 func (x *JourneyNote) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[154]
+	mi := &file_demes_proto_msgTypes[157]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12730,7 +12936,7 @@ func (x *JourneyNote) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JourneyNote.ProtoReflect.Descriptor instead.
 func (*JourneyNote) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{154}
+	return file_demes_proto_rawDescGZIP(), []int{157}
 }
 
 func (x *JourneyNote) GetWhat() uint32 {
@@ -12765,7 +12971,7 @@ type JourneyPermit struct {
 
 func (x *JourneyPermit) Reset() {
 	*x = JourneyPermit{}
-	mi := &file_demes_proto_msgTypes[155]
+	mi := &file_demes_proto_msgTypes[158]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12777,7 +12983,7 @@ func (x *JourneyPermit) String() string {
 func (*JourneyPermit) ProtoMessage() {}
 
 func (x *JourneyPermit) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[155]
+	mi := &file_demes_proto_msgTypes[158]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12790,7 +12996,7 @@ func (x *JourneyPermit) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JourneyPermit.ProtoReflect.Descriptor instead.
 func (*JourneyPermit) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{155}
+	return file_demes_proto_rawDescGZIP(), []int{158}
 }
 
 func (x *JourneyPermit) GetDevice() []byte {
@@ -12818,7 +13024,7 @@ type FilesWanted struct {
 
 func (x *FilesWanted) Reset() {
 	*x = FilesWanted{}
-	mi := &file_demes_proto_msgTypes[156]
+	mi := &file_demes_proto_msgTypes[159]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12830,7 +13036,7 @@ func (x *FilesWanted) String() string {
 func (*FilesWanted) ProtoMessage() {}
 
 func (x *FilesWanted) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[156]
+	mi := &file_demes_proto_msgTypes[159]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12843,7 +13049,7 @@ func (x *FilesWanted) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FilesWanted.ProtoReflect.Descriptor instead.
 func (*FilesWanted) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{156}
+	return file_demes_proto_rawDescGZIP(), []int{159}
 }
 
 func (x *FilesWanted) GetFiles() []*FileWanted {
@@ -12863,7 +13069,7 @@ type FileWanted struct {
 
 func (x *FileWanted) Reset() {
 	*x = FileWanted{}
-	mi := &file_demes_proto_msgTypes[157]
+	mi := &file_demes_proto_msgTypes[160]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12875,7 +13081,7 @@ func (x *FileWanted) String() string {
 func (*FileWanted) ProtoMessage() {}
 
 func (x *FileWanted) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[157]
+	mi := &file_demes_proto_msgTypes[160]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12888,7 +13094,7 @@ func (x *FileWanted) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FileWanted.ProtoReflect.Descriptor instead.
 func (*FileWanted) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{157}
+	return file_demes_proto_rawDescGZIP(), []int{160}
 }
 
 func (x *FileWanted) GetId() []byte {
@@ -12916,7 +13122,7 @@ type FilesKnown struct {
 
 func (x *FilesKnown) Reset() {
 	*x = FilesKnown{}
-	mi := &file_demes_proto_msgTypes[158]
+	mi := &file_demes_proto_msgTypes[161]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12928,7 +13134,7 @@ func (x *FilesKnown) String() string {
 func (*FilesKnown) ProtoMessage() {}
 
 func (x *FilesKnown) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[158]
+	mi := &file_demes_proto_msgTypes[161]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12941,7 +13147,7 @@ func (x *FilesKnown) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FilesKnown.ProtoReflect.Descriptor instead.
 func (*FilesKnown) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{158}
+	return file_demes_proto_rawDescGZIP(), []int{161}
 }
 
 func (x *FilesKnown) GetDevices() [][]byte {
@@ -12971,7 +13177,7 @@ type FileKnown struct {
 
 func (x *FileKnown) Reset() {
 	*x = FileKnown{}
-	mi := &file_demes_proto_msgTypes[159]
+	mi := &file_demes_proto_msgTypes[162]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12983,7 +13189,7 @@ func (x *FileKnown) String() string {
 func (*FileKnown) ProtoMessage() {}
 
 func (x *FileKnown) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[159]
+	mi := &file_demes_proto_msgTypes[162]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12996,7 +13202,7 @@ func (x *FileKnown) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FileKnown.ProtoReflect.Descriptor instead.
 func (*FileKnown) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{159}
+	return file_demes_proto_rawDescGZIP(), []int{162}
 }
 
 func (x *FileKnown) GetId() []byte {
@@ -13049,7 +13255,7 @@ type Link struct {
 
 func (x *Link) Reset() {
 	*x = Link{}
-	mi := &file_demes_proto_msgTypes[160]
+	mi := &file_demes_proto_msgTypes[163]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13061,7 +13267,7 @@ func (x *Link) String() string {
 func (*Link) ProtoMessage() {}
 
 func (x *Link) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[160]
+	mi := &file_demes_proto_msgTypes[163]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13074,7 +13280,7 @@ func (x *Link) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Link.ProtoReflect.Descriptor instead.
 func (*Link) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{160}
+	return file_demes_proto_rawDescGZIP(), []int{163}
 }
 
 func (x *Link) GetChat() []byte {
@@ -13132,7 +13338,7 @@ type DeviceLink struct {
 
 func (x *DeviceLink) Reset() {
 	*x = DeviceLink{}
-	mi := &file_demes_proto_msgTypes[161]
+	mi := &file_demes_proto_msgTypes[164]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13144,7 +13350,7 @@ func (x *DeviceLink) String() string {
 func (*DeviceLink) ProtoMessage() {}
 
 func (x *DeviceLink) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[161]
+	mi := &file_demes_proto_msgTypes[164]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13157,7 +13363,7 @@ func (x *DeviceLink) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeviceLink.ProtoReflect.Descriptor instead.
 func (*DeviceLink) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{161}
+	return file_demes_proto_rawDescGZIP(), []int{164}
 }
 
 func (x *DeviceLink) GetAccount() []byte {
@@ -13295,7 +13501,7 @@ const file_demes_proto_rawDesc = "" +
 	"\x04kind\"C\n" +
 	"\vKeeperPlace\x12\x16\n" +
 	"\x06device\x18\x01 \x01(\fR\x06device\x12\x1c\n" +
-	"\taddresses\x18\x02 \x03(\tR\taddresses\"\x8f\x01\n" +
+	"\taddresses\x18\x02 \x03(\tR\taddresses\"\xac\x01\n" +
 	"\x06Invite\x12\x1d\n" +
 	"\n" +
 	"invite_key\x18\x01 \x01(\fR\tinviteKey\x12\x12\n" +
@@ -13303,7 +13509,8 @@ const file_demes_proto_rawDesc = "" +
 	"\fnot_after_ms\x18\x03 \x01(\x03R\n" +
 	"notAfterMs\x12\x18\n" +
 	"\ahistory\x18\x04 \x01(\bR\ahistory\x12\x16\n" +
-	"\x06keeper\x18\x14 \x01(\bR\x06keeper\"A\n" +
+	"\x06keeper\x18\x14 \x01(\bR\x06keeper\x12\x1b\n" +
+	"\bprologue\x18\x84\a \x01(\bR\bprologue\"A\n" +
 	"\x06Revoke\x12\x1d\n" +
 	"\n" +
 	"invite_key\x18\x01 \x01(\fR\tinviteKey\x12\x18\n" +
@@ -13601,7 +13808,7 @@ const file_demes_proto_rawDesc = "" +
 	"HistoryEnd\x12\"\n" +
 	"\x04head\x18\x01 \x01(\v2\x0e.demes.v1.HeadR\x04head\x12\x1d\n" +
 	"\n" +
-	"state_hash\x18\x02 \x01(\fR\tstateHash\"\xa6\x03\n" +
+	"state_hash\x18\x02 \x01(\fR\tstateHash\"\xdd\x03\n" +
 	"\x04Base\x12%\n" +
 	"\x05state\x18\x01 \x01(\v2\x0f.demes.v1.StateR\x05state\x12%\n" +
 	"\x05lines\x18\x02 \x01(\v2\x0f.demes.v1.LinesR\x05lines\x12%\n" +
@@ -13613,7 +13820,20 @@ const file_demes_proto_rawDesc = "" +
 	"\tadmission\x18\b \x01(\v2\x13.demes.v1.AdmissionR\tadmission\x12-\n" +
 	"\bremovals\x18\t \x03(\v2\x11.demes.v1.RemovalR\bremovals\x12)\n" +
 	"\x05board\x18\xf4\x03 \x03(\v2\x12.demes.v1.RetitledR\x05board\x120\n" +
-	"\tmailboxes\x18\xf5\x03 \x03(\v2\x11.demes.v1.MailboxR\tmailboxes\"]\n" +
+	"\tmailboxes\x18\xf5\x03 \x03(\v2\x11.demes.v1.MailboxR\tmailboxes\x125\n" +
+	"\bprologue\x18\x84\a \x01(\v2\x18.demes.v1.PrologueGrantsR\bprologue\"X\n" +
+	"\x0ePrologueGrants\x12\x18\n" +
+	"\ainvites\x18\x01 \x03(\fR\ainvites\x12\x1a\n" +
+	"\baccounts\x18\x02 \x03(\fR\baccounts\x12\x10\n" +
+	"\x03ask\x18\x03 \x01(\bR\x03ask\"W\n" +
+	"\bPrologue\x12/\n" +
+	"\x06events\x18\x01 \x03(\v2\x17.demes.v1.PrologueEventR\x06events\x12\x1a\n" +
+	"\bcomplete\x18\x02 \x01(\bR\bcomplete\"k\n" +
+	"\rPrologueEvent\x12%\n" +
+	"\x05event\x18\x01 \x01(\v2\x0f.demes.v1.EventR\x05event\x12\x14\n" +
+	"\x05plain\x18\x02 \x01(\fR\x05plain\x12\x1d\n" +
+	"\n" +
+	"expires_ms\x18\x03 \x01(\x03R\texpiresMs\"]\n" +
 	"\bRetitled\x12%\n" +
 	"\x05event\x18\x01 \x01(\v2\x0f.demes.v1.EventR\x05event\x12\x14\n" +
 	"\x05plain\x18\x02 \x01(\fR\x05plain\x12\x14\n" +
@@ -13998,18 +14218,20 @@ const file_demes_proto_rawDesc = "" +
 	"\x06number\x18\x02 \x01(\x04R\x06number\x12\x16\n" +
 	"\x06sealed\x18\x03 \x01(\fR\x06sealed\x12\x14\n" +
 	"\x05holds\x18\x04 \x03(\fR\x05holds\x12\x14\n" +
-	"\x05wants\x18\x05 \x03(\fR\x05wants\"j\n" +
+	"\x05wants\x18\x05 \x03(\fR\x05wants\"\x86\x01\n" +
 	"\fEnclosureAsk\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\fR\x03key\x12.\n" +
 	"\bcontents\x18\x02 \x03(\v2\x12.demes.v1.EventRefR\bcontents\x12\x18\n" +
-	"\ahistory\x18\x03 \x01(\x04R\ahistory\"R\n" +
+	"\ahistory\x18\x03 \x01(\x04R\ahistory\x12\x1a\n" +
+	"\bprologue\x18\x04 \x01(\bR\bprologue\"R\n" +
 	"\tEnclosure\x12\x19\n" +
 	"\bkey_hash\x18\x01 \x01(\fR\akeyHash\x12\x16\n" +
 	"\x06sealed\x18\x02 \x01(\fR\x06sealed\x12\x12\n" +
-	"\x04seed\x18\x03 \x01(\fR\x04seed\"k\n" +
+	"\x04seed\x18\x03 \x01(\fR\x04seed\"\x9b\x01\n" +
 	"\bEnclosed\x120\n" +
 	"\ahistory\x18\x01 \x03(\v2\x16.demes.v1.SettledEntryR\ahistory\x12-\n" +
-	"\bcontents\x18\x02 \x03(\v2\x11.demes.v1.ContentR\bcontents\"\xc7\x01\n" +
+	"\bcontents\x18\x02 \x03(\v2\x11.demes.v1.ContentR\bcontents\x12.\n" +
+	"\bprologue\x18\x03 \x01(\v2\x12.demes.v1.PrologueR\bprologue\"\xc7\x01\n" +
 	"\x04Beat\x12\x10\n" +
 	"\x03seq\x18\x01 \x01(\x04R\x03seq\x12\x1f\n" +
 	"\vinterval_ms\x18\x02 \x01(\rR\n" +
@@ -14271,7 +14493,7 @@ func file_demes_proto_rawDescGZIP() []byte {
 }
 
 var file_demes_proto_enumTypes = make([]protoimpl.EnumInfo, 9)
-var file_demes_proto_msgTypes = make([]protoimpl.MessageInfo, 162)
+var file_demes_proto_msgTypes = make([]protoimpl.MessageInfo, 165)
 var file_demes_proto_goTypes = []any{
 	(CallStep_Kind)(0),        // 0: demes.v1.CallStep.Kind
 	(CallPresence_Role)(0),    // 1: demes.v1.CallPresence.Role
@@ -14349,101 +14571,104 @@ var file_demes_proto_goTypes = []any{
 	(*KnownDevice)(nil),       // 73: demes.v1.KnownDevice
 	(*HistoryEnd)(nil),        // 74: demes.v1.HistoryEnd
 	(*Base)(nil),              // 75: demes.v1.Base
-	(*Retitled)(nil),          // 76: demes.v1.Retitled
-	(*Frame)(nil),             // 77: demes.v1.Frame
-	(*CallPresence)(nil),      // 78: demes.v1.CallPresence
-	(*CallBeat)(nil),          // 79: demes.v1.CallBeat
-	(*CallFeedback)(nil),      // 80: demes.v1.CallFeedback
-	(*Desk)(nil),              // 81: demes.v1.Desk
-	(*DeletionsAsk)(nil),      // 82: demes.v1.DeletionsAsk
-	(*Deletions)(nil),         // 83: demes.v1.Deletions
-	(*Deletion)(nil),          // 84: demes.v1.Deletion
-	(*Knock)(nil),             // 85: demes.v1.Knock
-	(*SignedHead)(nil),        // 86: demes.v1.SignedHead
-	(*HeadBody)(nil),          // 87: demes.v1.HeadBody
-	(*ContinueAsk)(nil),       // 88: demes.v1.ContinueAsk
-	(*KeysAsk)(nil),           // 89: demes.v1.KeysAsk
-	(*KeysInfo)(nil),          // 90: demes.v1.KeysInfo
-	(*Rejoin)(nil),            // 91: demes.v1.Rejoin
-	(*Judge)(nil),             // 92: demes.v1.Judge
-	(*RevealAsk)(nil),         // 93: demes.v1.RevealAsk
-	(*Revealed)(nil),          // 94: demes.v1.Revealed
-	(*Content)(nil),           // 95: demes.v1.Content
-	(*Raft)(nil),              // 96: demes.v1.Raft
-	(*Events)(nil),            // 97: demes.v1.Events
-	(*Appended)(nil),          // 98: demes.v1.Appended
-	(*Settled)(nil),           // 99: demes.v1.Settled
-	(*SettledEntry)(nil),      // 100: demes.v1.SettledEntry
-	(*Have)(nil),              // 101: demes.v1.Have
-	(*Power)(nil),             // 102: demes.v1.Power
-	(*PowerHeard)(nil),        // 103: demes.v1.PowerHeard
-	(*Version)(nil),           // 104: demes.v1.Version
-	(*Versions)(nil),          // 105: demes.v1.Versions
-	(*VersionKnown)(nil),      // 106: demes.v1.VersionKnown
-	(*Fetch)(nil),             // 107: demes.v1.Fetch
-	(*Suspicion)(nil),         // 108: demes.v1.Suspicion
-	(*Latency)(nil),           // 109: demes.v1.Latency
-	(*Report)(nil),            // 110: demes.v1.Report
-	(*Status)(nil),            // 111: demes.v1.Status
-	(*StatusDelta)(nil),       // 112: demes.v1.StatusDelta
-	(*Cells)(nil),             // 113: demes.v1.Cells
-	(*Forward)(nil),           // 114: demes.v1.Forward
-	(*Forwarded)(nil),         // 115: demes.v1.Forwarded
-	(*Held)(nil),              // 116: demes.v1.Held
-	(*KnownMarks)(nil),        // 117: demes.v1.KnownMarks
-	(*Marks)(nil),             // 118: demes.v1.Marks
-	(*Goodbye)(nil),           // 119: demes.v1.Goodbye
-	(*Handover)(nil),          // 120: demes.v1.Handover
-	(*HandoverBody)(nil),      // 121: demes.v1.HandoverBody
-	(*Typing)(nil),            // 122: demes.v1.Typing
-	(*Hint)(nil),              // 123: demes.v1.Hint
-	(*Realtime)(nil),          // 124: demes.v1.Realtime
-	(*HandoverAsk)(nil),       // 125: demes.v1.HandoverAsk
-	(*Mailbox)(nil),           // 126: demes.v1.Mailbox
-	(*Letter)(nil),            // 127: demes.v1.Letter
-	(*LetterBody)(nil),        // 128: demes.v1.LetterBody
-	(*Subscription)(nil),      // 129: demes.v1.Subscription
-	(*Side)(nil),              // 130: demes.v1.Side
-	(*CouncilLetter)(nil),     // 131: demes.v1.CouncilLetter
-	(*VoterState)(nil),        // 132: demes.v1.VoterState
-	(*Dispatch)(nil),          // 133: demes.v1.Dispatch
-	(*AccountSync)(nil),       // 134: demes.v1.AccountSync
-	(*FileLetter)(nil),        // 135: demes.v1.FileLetter
-	(*EnclosureAsk)(nil),      // 136: demes.v1.EnclosureAsk
-	(*Enclosure)(nil),         // 137: demes.v1.Enclosure
-	(*Enclosed)(nil),          // 138: demes.v1.Enclosed
-	(*Beat)(nil),              // 139: demes.v1.Beat
-	(*Hosting)(nil),           // 140: demes.v1.Hosting
-	(*JoinAsk)(nil),           // 141: demes.v1.JoinAsk
-	(*Card)(nil),              // 142: demes.v1.Card
-	(*Admission)(nil),         // 143: demes.v1.Admission
-	(*AdmissionBody)(nil),     // 144: demes.v1.AdmissionBody
-	(*DeviceAsk)(nil),         // 145: demes.v1.DeviceAsk
-	(*JoinAnswer)(nil),        // 146: demes.v1.JoinAnswer
-	(*DeviceAdded)(nil),       // 147: demes.v1.DeviceAdded
-	(*AddedChat)(nil),         // 148: demes.v1.AddedChat
-	(*Contact)(nil),           // 149: demes.v1.Contact
-	(*Ways)(nil),              // 150: demes.v1.Ways
-	(*Sleep)(nil),             // 151: demes.v1.Sleep
-	(*FileAsk)(nil),           // 152: demes.v1.FileAsk
-	(*ListChanges)(nil),       // 153: demes.v1.ListChanges
-	(*ListRow)(nil),           // 154: demes.v1.ListRow
-	(*ListAnswer)(nil),        // 155: demes.v1.ListAnswer
-	(*FileAnswer)(nil),        // 156: demes.v1.FileAnswer
-	(*FilesHeld)(nil),         // 157: demes.v1.FilesHeld
-	(*ConfirmAsk)(nil),        // 158: demes.v1.ConfirmAsk
-	(*Confirmation)(nil),      // 159: demes.v1.Confirmation
-	(*ConfirmationBody)(nil),  // 160: demes.v1.ConfirmationBody
-	(*JourneyAsk)(nil),        // 161: demes.v1.JourneyAsk
-	(*JourneyAnswer)(nil),     // 162: demes.v1.JourneyAnswer
-	(*JourneyNote)(nil),       // 163: demes.v1.JourneyNote
-	(*JourneyPermit)(nil),     // 164: demes.v1.JourneyPermit
-	(*FilesWanted)(nil),       // 165: demes.v1.FilesWanted
-	(*FileWanted)(nil),        // 166: demes.v1.FileWanted
-	(*FilesKnown)(nil),        // 167: demes.v1.FilesKnown
-	(*FileKnown)(nil),         // 168: demes.v1.FileKnown
-	(*Link)(nil),              // 169: demes.v1.Link
-	(*DeviceLink)(nil),        // 170: demes.v1.DeviceLink
+	(*PrologueGrants)(nil),    // 76: demes.v1.PrologueGrants
+	(*Prologue)(nil),          // 77: demes.v1.Prologue
+	(*PrologueEvent)(nil),     // 78: demes.v1.PrologueEvent
+	(*Retitled)(nil),          // 79: demes.v1.Retitled
+	(*Frame)(nil),             // 80: demes.v1.Frame
+	(*CallPresence)(nil),      // 81: demes.v1.CallPresence
+	(*CallBeat)(nil),          // 82: demes.v1.CallBeat
+	(*CallFeedback)(nil),      // 83: demes.v1.CallFeedback
+	(*Desk)(nil),              // 84: demes.v1.Desk
+	(*DeletionsAsk)(nil),      // 85: demes.v1.DeletionsAsk
+	(*Deletions)(nil),         // 86: demes.v1.Deletions
+	(*Deletion)(nil),          // 87: demes.v1.Deletion
+	(*Knock)(nil),             // 88: demes.v1.Knock
+	(*SignedHead)(nil),        // 89: demes.v1.SignedHead
+	(*HeadBody)(nil),          // 90: demes.v1.HeadBody
+	(*ContinueAsk)(nil),       // 91: demes.v1.ContinueAsk
+	(*KeysAsk)(nil),           // 92: demes.v1.KeysAsk
+	(*KeysInfo)(nil),          // 93: demes.v1.KeysInfo
+	(*Rejoin)(nil),            // 94: demes.v1.Rejoin
+	(*Judge)(nil),             // 95: demes.v1.Judge
+	(*RevealAsk)(nil),         // 96: demes.v1.RevealAsk
+	(*Revealed)(nil),          // 97: demes.v1.Revealed
+	(*Content)(nil),           // 98: demes.v1.Content
+	(*Raft)(nil),              // 99: demes.v1.Raft
+	(*Events)(nil),            // 100: demes.v1.Events
+	(*Appended)(nil),          // 101: demes.v1.Appended
+	(*Settled)(nil),           // 102: demes.v1.Settled
+	(*SettledEntry)(nil),      // 103: demes.v1.SettledEntry
+	(*Have)(nil),              // 104: demes.v1.Have
+	(*Power)(nil),             // 105: demes.v1.Power
+	(*PowerHeard)(nil),        // 106: demes.v1.PowerHeard
+	(*Version)(nil),           // 107: demes.v1.Version
+	(*Versions)(nil),          // 108: demes.v1.Versions
+	(*VersionKnown)(nil),      // 109: demes.v1.VersionKnown
+	(*Fetch)(nil),             // 110: demes.v1.Fetch
+	(*Suspicion)(nil),         // 111: demes.v1.Suspicion
+	(*Latency)(nil),           // 112: demes.v1.Latency
+	(*Report)(nil),            // 113: demes.v1.Report
+	(*Status)(nil),            // 114: demes.v1.Status
+	(*StatusDelta)(nil),       // 115: demes.v1.StatusDelta
+	(*Cells)(nil),             // 116: demes.v1.Cells
+	(*Forward)(nil),           // 117: demes.v1.Forward
+	(*Forwarded)(nil),         // 118: demes.v1.Forwarded
+	(*Held)(nil),              // 119: demes.v1.Held
+	(*KnownMarks)(nil),        // 120: demes.v1.KnownMarks
+	(*Marks)(nil),             // 121: demes.v1.Marks
+	(*Goodbye)(nil),           // 122: demes.v1.Goodbye
+	(*Handover)(nil),          // 123: demes.v1.Handover
+	(*HandoverBody)(nil),      // 124: demes.v1.HandoverBody
+	(*Typing)(nil),            // 125: demes.v1.Typing
+	(*Hint)(nil),              // 126: demes.v1.Hint
+	(*Realtime)(nil),          // 127: demes.v1.Realtime
+	(*HandoverAsk)(nil),       // 128: demes.v1.HandoverAsk
+	(*Mailbox)(nil),           // 129: demes.v1.Mailbox
+	(*Letter)(nil),            // 130: demes.v1.Letter
+	(*LetterBody)(nil),        // 131: demes.v1.LetterBody
+	(*Subscription)(nil),      // 132: demes.v1.Subscription
+	(*Side)(nil),              // 133: demes.v1.Side
+	(*CouncilLetter)(nil),     // 134: demes.v1.CouncilLetter
+	(*VoterState)(nil),        // 135: demes.v1.VoterState
+	(*Dispatch)(nil),          // 136: demes.v1.Dispatch
+	(*AccountSync)(nil),       // 137: demes.v1.AccountSync
+	(*FileLetter)(nil),        // 138: demes.v1.FileLetter
+	(*EnclosureAsk)(nil),      // 139: demes.v1.EnclosureAsk
+	(*Enclosure)(nil),         // 140: demes.v1.Enclosure
+	(*Enclosed)(nil),          // 141: demes.v1.Enclosed
+	(*Beat)(nil),              // 142: demes.v1.Beat
+	(*Hosting)(nil),           // 143: demes.v1.Hosting
+	(*JoinAsk)(nil),           // 144: demes.v1.JoinAsk
+	(*Card)(nil),              // 145: demes.v1.Card
+	(*Admission)(nil),         // 146: demes.v1.Admission
+	(*AdmissionBody)(nil),     // 147: demes.v1.AdmissionBody
+	(*DeviceAsk)(nil),         // 148: demes.v1.DeviceAsk
+	(*JoinAnswer)(nil),        // 149: demes.v1.JoinAnswer
+	(*DeviceAdded)(nil),       // 150: demes.v1.DeviceAdded
+	(*AddedChat)(nil),         // 151: demes.v1.AddedChat
+	(*Contact)(nil),           // 152: demes.v1.Contact
+	(*Ways)(nil),              // 153: demes.v1.Ways
+	(*Sleep)(nil),             // 154: demes.v1.Sleep
+	(*FileAsk)(nil),           // 155: demes.v1.FileAsk
+	(*ListChanges)(nil),       // 156: demes.v1.ListChanges
+	(*ListRow)(nil),           // 157: demes.v1.ListRow
+	(*ListAnswer)(nil),        // 158: demes.v1.ListAnswer
+	(*FileAnswer)(nil),        // 159: demes.v1.FileAnswer
+	(*FilesHeld)(nil),         // 160: demes.v1.FilesHeld
+	(*ConfirmAsk)(nil),        // 161: demes.v1.ConfirmAsk
+	(*Confirmation)(nil),      // 162: demes.v1.Confirmation
+	(*ConfirmationBody)(nil),  // 163: demes.v1.ConfirmationBody
+	(*JourneyAsk)(nil),        // 164: demes.v1.JourneyAsk
+	(*JourneyAnswer)(nil),     // 165: demes.v1.JourneyAnswer
+	(*JourneyNote)(nil),       // 166: demes.v1.JourneyNote
+	(*JourneyPermit)(nil),     // 167: demes.v1.JourneyPermit
+	(*FilesWanted)(nil),       // 168: demes.v1.FilesWanted
+	(*FileWanted)(nil),        // 169: demes.v1.FileWanted
+	(*FilesKnown)(nil),        // 170: demes.v1.FilesKnown
+	(*FileKnown)(nil),         // 171: demes.v1.FileKnown
+	(*Link)(nil),              // 172: demes.v1.Link
+	(*DeviceLink)(nil),        // 173: demes.v1.DeviceLink
 }
 var file_demes_proto_depIdxs = []int32{
 	11,  // 0: demes.v1.EventBody.after:type_name -> demes.v1.Mark
@@ -14490,7 +14715,7 @@ var file_demes_proto_depIdxs = []int32{
 	52,  // 41: demes.v1.Amend.action:type_name -> demes.v1.Action
 	59,  // 42: demes.v1.Amend.board:type_name -> demes.v1.BoardChange
 	60,  // 43: demes.v1.BoardChange.portrait:type_name -> demes.v1.Portrait
-	126, // 44: demes.v1.BoardChange.mailbox:type_name -> demes.v1.Mailbox
+	129, // 44: demes.v1.BoardChange.mailbox:type_name -> demes.v1.Mailbox
 	13,  // 45: demes.v1.Portrait.cert:type_name -> demes.v1.DeviceCert
 	9,   // 46: demes.v1.Entry.event:type_name -> demes.v1.Event
 	17,  // 47: demes.v1.Entry.record:type_name -> demes.v1.Record
@@ -14512,155 +14737,159 @@ var file_demes_proto_depIdxs = []int32{
 	67,  // 63: demes.v1.Base.state:type_name -> demes.v1.State
 	66,  // 64: demes.v1.Base.lines:type_name -> demes.v1.Lines
 	9,   // 65: demes.v1.Base.found:type_name -> demes.v1.Event
-	76,  // 66: demes.v1.Base.title:type_name -> demes.v1.Retitled
-	143, // 67: demes.v1.Base.admission:type_name -> demes.v1.Admission
+	79,  // 66: demes.v1.Base.title:type_name -> demes.v1.Retitled
+	146, // 67: demes.v1.Base.admission:type_name -> demes.v1.Admission
 	33,  // 68: demes.v1.Base.removals:type_name -> demes.v1.Removal
-	76,  // 69: demes.v1.Base.board:type_name -> demes.v1.Retitled
-	126, // 70: demes.v1.Base.mailboxes:type_name -> demes.v1.Mailbox
-	9,   // 71: demes.v1.Retitled.event:type_name -> demes.v1.Event
-	96,  // 72: demes.v1.Frame.raft:type_name -> demes.v1.Raft
-	97,  // 73: demes.v1.Frame.events:type_name -> demes.v1.Events
-	99,  // 74: demes.v1.Frame.settled:type_name -> demes.v1.Settled
-	101, // 75: demes.v1.Frame.have:type_name -> demes.v1.Have
-	107, // 76: demes.v1.Frame.fetch:type_name -> demes.v1.Fetch
-	108, // 77: demes.v1.Frame.suspicion:type_name -> demes.v1.Suspicion
-	66,  // 78: demes.v1.Frame.lines:type_name -> demes.v1.Lines
-	88,  // 79: demes.v1.Frame.continue_ask:type_name -> demes.v1.ContinueAsk
-	109, // 80: demes.v1.Frame.latency:type_name -> demes.v1.Latency
-	111, // 81: demes.v1.Frame.status:type_name -> demes.v1.Status
-	119, // 82: demes.v1.Frame.goodbye:type_name -> demes.v1.Goodbye
-	120, // 83: demes.v1.Frame.handover:type_name -> demes.v1.Handover
-	125, // 84: demes.v1.Frame.handover_ask:type_name -> demes.v1.HandoverAsk
-	122, // 85: demes.v1.Frame.typing:type_name -> demes.v1.Typing
-	118, // 86: demes.v1.Frame.marks:type_name -> demes.v1.Marks
-	98,  // 87: demes.v1.Frame.appended:type_name -> demes.v1.Appended
-	89,  // 88: demes.v1.Frame.keys_ask:type_name -> demes.v1.KeysAsk
-	90,  // 89: demes.v1.Frame.keys_info:type_name -> demes.v1.KeysInfo
-	91,  // 90: demes.v1.Frame.rejoin:type_name -> demes.v1.Rejoin
-	92,  // 91: demes.v1.Frame.judge:type_name -> demes.v1.Judge
-	93,  // 92: demes.v1.Frame.reveal_ask:type_name -> demes.v1.RevealAsk
-	94,  // 93: demes.v1.Frame.revealed:type_name -> demes.v1.Revealed
-	86,  // 94: demes.v1.Frame.head:type_name -> demes.v1.SignedHead
-	85,  // 95: demes.v1.Frame.knock:type_name -> demes.v1.Knock
-	82,  // 96: demes.v1.Frame.deletions_ask:type_name -> demes.v1.DeletionsAsk
-	83,  // 97: demes.v1.Frame.deletions:type_name -> demes.v1.Deletions
-	124, // 98: demes.v1.Frame.realtime:type_name -> demes.v1.Realtime
-	102, // 99: demes.v1.Frame.power:type_name -> demes.v1.Power
-	103, // 100: demes.v1.Frame.power_heard:type_name -> demes.v1.PowerHeard
-	81,  // 101: demes.v1.Frame.desk:type_name -> demes.v1.Desk
-	78,  // 102: demes.v1.Frame.call:type_name -> demes.v1.CallPresence
-	126, // 103: demes.v1.Frame.mailbox:type_name -> demes.v1.Mailbox
-	169, // 104: demes.v1.Frame.offer:type_name -> demes.v1.Link
-	150, // 105: demes.v1.Frame.ways:type_name -> demes.v1.Ways
-	134, // 106: demes.v1.Frame.account_sync:type_name -> demes.v1.AccountSync
-	114, // 107: demes.v1.Frame.forward:type_name -> demes.v1.Forward
-	115, // 108: demes.v1.Frame.forwarded:type_name -> demes.v1.Forwarded
-	123, // 109: demes.v1.Frame.hint:type_name -> demes.v1.Hint
-	15,  // 110: demes.v1.Frame.news:type_name -> demes.v1.AccountNews
-	1,   // 111: demes.v1.CallPresence.role:type_name -> demes.v1.CallPresence.Role
-	61,  // 112: demes.v1.CallPresence.message:type_name -> demes.v1.EventRef
-	2,   // 113: demes.v1.CallPresence.picture:type_name -> demes.v1.CallPresence.Picture
-	12,  // 114: demes.v1.DeletionsAsk.held:type_name -> demes.v1.Head
-	84,  // 115: demes.v1.Deletions.deletions:type_name -> demes.v1.Deletion
-	9,   // 116: demes.v1.Deletion.event:type_name -> demes.v1.Event
-	141, // 117: demes.v1.Knock.ask:type_name -> demes.v1.JoinAsk
-	12,  // 118: demes.v1.HeadBody.head:type_name -> demes.v1.Head
-	61,  // 119: demes.v1.RevealAsk.pending:type_name -> demes.v1.EventRef
-	95,  // 120: demes.v1.Revealed.contents:type_name -> demes.v1.Content
-	34,  // 121: demes.v1.Revealed.removals:type_name -> demes.v1.RemovalNote
-	120, // 122: demes.v1.Raft.note:type_name -> demes.v1.Handover
-	9,   // 123: demes.v1.Events.events:type_name -> demes.v1.Event
-	11,  // 124: demes.v1.Appended.marks:type_name -> demes.v1.Mark
-	100, // 125: demes.v1.Settled.entries:type_name -> demes.v1.SettledEntry
-	12,  // 126: demes.v1.Settled.head:type_name -> demes.v1.Head
-	86,  // 127: demes.v1.Settled.signed:type_name -> demes.v1.SignedHead
-	9,   // 128: demes.v1.SettledEntry.event:type_name -> demes.v1.Event
-	17,  // 129: demes.v1.SettledEntry.record:type_name -> demes.v1.Record
-	11,  // 130: demes.v1.SettledEntry.held:type_name -> demes.v1.Mark
-	12,  // 131: demes.v1.Have.head:type_name -> demes.v1.Head
-	11,  // 132: demes.v1.Have.marks:type_name -> demes.v1.Mark
-	12,  // 133: demes.v1.Have.remembered_head:type_name -> demes.v1.Head
-	104, // 134: demes.v1.Have.version:type_name -> demes.v1.Version
-	34,  // 135: demes.v1.Have.removals:type_name -> demes.v1.RemovalNote
-	102, // 136: demes.v1.Have.power:type_name -> demes.v1.Power
-	106, // 137: demes.v1.Versions.devices:type_name -> demes.v1.VersionKnown
-	104, // 138: demes.v1.VersionKnown.version:type_name -> demes.v1.Version
-	110, // 139: demes.v1.Latency.reports:type_name -> demes.v1.Report
-	116, // 140: demes.v1.Status.held:type_name -> demes.v1.Held
-	110, // 141: demes.v1.Status.reports:type_name -> demes.v1.Report
-	86,  // 142: demes.v1.Status.head:type_name -> demes.v1.SignedHead
-	112, // 143: demes.v1.Status.delta:type_name -> demes.v1.StatusDelta
-	113, // 144: demes.v1.StatusDelta.cells:type_name -> demes.v1.Cells
-	3,   // 145: demes.v1.Cells.column:type_name -> demes.v1.Cells.Column
-	116, // 146: demes.v1.KnownMarks.devices:type_name -> demes.v1.Held
-	12,  // 147: demes.v1.Marks.head:type_name -> demes.v1.Head
-	11,  // 148: demes.v1.Marks.read_ahead:type_name -> demes.v1.Mark
-	61,  // 149: demes.v1.Hint.app:type_name -> demes.v1.EventRef
-	61,  // 150: demes.v1.Realtime.app:type_name -> demes.v1.EventRef
-	101, // 151: demes.v1.LetterBody.have:type_name -> demes.v1.Have
-	9,   // 152: demes.v1.LetterBody.events:type_name -> demes.v1.Event
-	99,  // 153: demes.v1.LetterBody.order:type_name -> demes.v1.Settled
-	136, // 154: demes.v1.LetterBody.ask:type_name -> demes.v1.EnclosureAsk
-	137, // 155: demes.v1.LetterBody.enclosures:type_name -> demes.v1.Enclosure
-	141, // 156: demes.v1.LetterBody.join:type_name -> demes.v1.JoinAsk
-	131, // 157: demes.v1.LetterBody.council:type_name -> demes.v1.CouncilLetter
-	130, // 158: demes.v1.LetterBody.side:type_name -> demes.v1.Side
-	77,  // 159: demes.v1.LetterBody.keys:type_name -> demes.v1.Frame
-	66,  // 160: demes.v1.Side.lines:type_name -> demes.v1.Lines
-	132, // 161: demes.v1.CouncilLetter.state:type_name -> demes.v1.VoterState
-	99,  // 162: demes.v1.CouncilLetter.settled:type_name -> demes.v1.Settled
-	4,   // 163: demes.v1.VoterState.role:type_name -> demes.v1.VoterState.Role
-	77,  // 164: demes.v1.Dispatch.frame:type_name -> demes.v1.Frame
-	148, // 165: demes.v1.AccountSync.chats:type_name -> demes.v1.AddedChat
-	61,  // 166: demes.v1.EnclosureAsk.contents:type_name -> demes.v1.EventRef
-	100, // 167: demes.v1.Enclosed.history:type_name -> demes.v1.SettledEntry
-	95,  // 168: demes.v1.Enclosed.contents:type_name -> demes.v1.Content
-	140, // 169: demes.v1.Beat.hosting:type_name -> demes.v1.Hosting
-	12,  // 170: demes.v1.Hosting.head:type_name -> demes.v1.Head
-	42,  // 171: demes.v1.JoinAsk.request:type_name -> demes.v1.JoinRequest
-	145, // 172: demes.v1.JoinAsk.device:type_name -> demes.v1.DeviceAsk
-	169, // 173: demes.v1.JoinAsk.offer:type_name -> demes.v1.Link
-	148, // 174: demes.v1.JoinAsk.own:type_name -> demes.v1.AddedChat
-	148, // 175: demes.v1.JoinAsk.place:type_name -> demes.v1.AddedChat
-	142, // 176: demes.v1.JoinAsk.card:type_name -> demes.v1.Card
-	14,  // 177: demes.v1.JoinAsk.revocations:type_name -> demes.v1.Revocation
-	12,  // 178: demes.v1.Card.head:type_name -> demes.v1.Head
-	143, // 179: demes.v1.Card.admission:type_name -> demes.v1.Admission
-	34,  // 180: demes.v1.Card.removals:type_name -> demes.v1.RemovalNote
-	5,   // 181: demes.v1.JoinAnswer.state:type_name -> demes.v1.JoinAnswer.State
-	75,  // 182: demes.v1.JoinAnswer.base:type_name -> demes.v1.Base
-	149, // 183: demes.v1.JoinAnswer.contacts:type_name -> demes.v1.Contact
-	147, // 184: demes.v1.JoinAnswer.added:type_name -> demes.v1.DeviceAdded
-	142, // 185: demes.v1.JoinAnswer.card:type_name -> demes.v1.Card
-	13,  // 186: demes.v1.DeviceAdded.cert:type_name -> demes.v1.DeviceCert
-	148, // 187: demes.v1.DeviceAdded.chats:type_name -> demes.v1.AddedChat
-	149, // 188: demes.v1.AddedChat.contacts:type_name -> demes.v1.Contact
-	6,   // 189: demes.v1.Ways.nat:type_name -> demes.v1.Ways.NAT
-	7,   // 190: demes.v1.Sleep.minder:type_name -> demes.v1.Sleep.Minder
-	157, // 191: demes.v1.FileAsk.held:type_name -> demes.v1.FilesHeld
-	165, // 192: demes.v1.FileAsk.wanted:type_name -> demes.v1.FilesWanted
-	158, // 193: demes.v1.FileAsk.confirm:type_name -> demes.v1.ConfirmAsk
-	161, // 194: demes.v1.FileAsk.journey:type_name -> demes.v1.JourneyAsk
-	153, // 195: demes.v1.FileAsk.held_changes:type_name -> demes.v1.ListChanges
-	153, // 196: demes.v1.FileAsk.wanted_changes:type_name -> demes.v1.ListChanges
-	154, // 197: demes.v1.ListChanges.rows:type_name -> demes.v1.ListRow
-	12,  // 198: demes.v1.ConfirmAsk.after:type_name -> demes.v1.Head
-	12,  // 199: demes.v1.ConfirmAsk.last:type_name -> demes.v1.Head
-	12,  // 200: demes.v1.ConfirmationBody.after:type_name -> demes.v1.Head
-	12,  // 201: demes.v1.ConfirmationBody.last:type_name -> demes.v1.Head
-	61,  // 202: demes.v1.JourneyAsk.message:type_name -> demes.v1.EventRef
-	164, // 203: demes.v1.JourneyAsk.permits:type_name -> demes.v1.JourneyPermit
-	8,   // 204: demes.v1.JourneyAnswer.lack:type_name -> demes.v1.JourneyAnswer.Lack
-	163, // 205: demes.v1.JourneyAnswer.notes:type_name -> demes.v1.JourneyNote
-	166, // 206: demes.v1.FilesWanted.files:type_name -> demes.v1.FileWanted
-	168, // 207: demes.v1.FilesKnown.files:type_name -> demes.v1.FileKnown
-	149, // 208: demes.v1.Link.contacts:type_name -> demes.v1.Contact
-	149, // 209: demes.v1.DeviceLink.contacts:type_name -> demes.v1.Contact
-	210, // [210:210] is the sub-list for method output_type
-	210, // [210:210] is the sub-list for method input_type
-	210, // [210:210] is the sub-list for extension type_name
-	210, // [210:210] is the sub-list for extension extendee
-	0,   // [0:210] is the sub-list for field type_name
+	79,  // 69: demes.v1.Base.board:type_name -> demes.v1.Retitled
+	129, // 70: demes.v1.Base.mailboxes:type_name -> demes.v1.Mailbox
+	76,  // 71: demes.v1.Base.prologue:type_name -> demes.v1.PrologueGrants
+	78,  // 72: demes.v1.Prologue.events:type_name -> demes.v1.PrologueEvent
+	9,   // 73: demes.v1.PrologueEvent.event:type_name -> demes.v1.Event
+	9,   // 74: demes.v1.Retitled.event:type_name -> demes.v1.Event
+	99,  // 75: demes.v1.Frame.raft:type_name -> demes.v1.Raft
+	100, // 76: demes.v1.Frame.events:type_name -> demes.v1.Events
+	102, // 77: demes.v1.Frame.settled:type_name -> demes.v1.Settled
+	104, // 78: demes.v1.Frame.have:type_name -> demes.v1.Have
+	110, // 79: demes.v1.Frame.fetch:type_name -> demes.v1.Fetch
+	111, // 80: demes.v1.Frame.suspicion:type_name -> demes.v1.Suspicion
+	66,  // 81: demes.v1.Frame.lines:type_name -> demes.v1.Lines
+	91,  // 82: demes.v1.Frame.continue_ask:type_name -> demes.v1.ContinueAsk
+	112, // 83: demes.v1.Frame.latency:type_name -> demes.v1.Latency
+	114, // 84: demes.v1.Frame.status:type_name -> demes.v1.Status
+	122, // 85: demes.v1.Frame.goodbye:type_name -> demes.v1.Goodbye
+	123, // 86: demes.v1.Frame.handover:type_name -> demes.v1.Handover
+	128, // 87: demes.v1.Frame.handover_ask:type_name -> demes.v1.HandoverAsk
+	125, // 88: demes.v1.Frame.typing:type_name -> demes.v1.Typing
+	121, // 89: demes.v1.Frame.marks:type_name -> demes.v1.Marks
+	101, // 90: demes.v1.Frame.appended:type_name -> demes.v1.Appended
+	92,  // 91: demes.v1.Frame.keys_ask:type_name -> demes.v1.KeysAsk
+	93,  // 92: demes.v1.Frame.keys_info:type_name -> demes.v1.KeysInfo
+	94,  // 93: demes.v1.Frame.rejoin:type_name -> demes.v1.Rejoin
+	95,  // 94: demes.v1.Frame.judge:type_name -> demes.v1.Judge
+	96,  // 95: demes.v1.Frame.reveal_ask:type_name -> demes.v1.RevealAsk
+	97,  // 96: demes.v1.Frame.revealed:type_name -> demes.v1.Revealed
+	89,  // 97: demes.v1.Frame.head:type_name -> demes.v1.SignedHead
+	88,  // 98: demes.v1.Frame.knock:type_name -> demes.v1.Knock
+	85,  // 99: demes.v1.Frame.deletions_ask:type_name -> demes.v1.DeletionsAsk
+	86,  // 100: demes.v1.Frame.deletions:type_name -> demes.v1.Deletions
+	127, // 101: demes.v1.Frame.realtime:type_name -> demes.v1.Realtime
+	105, // 102: demes.v1.Frame.power:type_name -> demes.v1.Power
+	106, // 103: demes.v1.Frame.power_heard:type_name -> demes.v1.PowerHeard
+	84,  // 104: demes.v1.Frame.desk:type_name -> demes.v1.Desk
+	81,  // 105: demes.v1.Frame.call:type_name -> demes.v1.CallPresence
+	129, // 106: demes.v1.Frame.mailbox:type_name -> demes.v1.Mailbox
+	172, // 107: demes.v1.Frame.offer:type_name -> demes.v1.Link
+	153, // 108: demes.v1.Frame.ways:type_name -> demes.v1.Ways
+	137, // 109: demes.v1.Frame.account_sync:type_name -> demes.v1.AccountSync
+	117, // 110: demes.v1.Frame.forward:type_name -> demes.v1.Forward
+	118, // 111: demes.v1.Frame.forwarded:type_name -> demes.v1.Forwarded
+	126, // 112: demes.v1.Frame.hint:type_name -> demes.v1.Hint
+	15,  // 113: demes.v1.Frame.news:type_name -> demes.v1.AccountNews
+	1,   // 114: demes.v1.CallPresence.role:type_name -> demes.v1.CallPresence.Role
+	61,  // 115: demes.v1.CallPresence.message:type_name -> demes.v1.EventRef
+	2,   // 116: demes.v1.CallPresence.picture:type_name -> demes.v1.CallPresence.Picture
+	12,  // 117: demes.v1.DeletionsAsk.held:type_name -> demes.v1.Head
+	87,  // 118: demes.v1.Deletions.deletions:type_name -> demes.v1.Deletion
+	9,   // 119: demes.v1.Deletion.event:type_name -> demes.v1.Event
+	144, // 120: demes.v1.Knock.ask:type_name -> demes.v1.JoinAsk
+	12,  // 121: demes.v1.HeadBody.head:type_name -> demes.v1.Head
+	61,  // 122: demes.v1.RevealAsk.pending:type_name -> demes.v1.EventRef
+	98,  // 123: demes.v1.Revealed.contents:type_name -> demes.v1.Content
+	34,  // 124: demes.v1.Revealed.removals:type_name -> demes.v1.RemovalNote
+	123, // 125: demes.v1.Raft.note:type_name -> demes.v1.Handover
+	9,   // 126: demes.v1.Events.events:type_name -> demes.v1.Event
+	11,  // 127: demes.v1.Appended.marks:type_name -> demes.v1.Mark
+	103, // 128: demes.v1.Settled.entries:type_name -> demes.v1.SettledEntry
+	12,  // 129: demes.v1.Settled.head:type_name -> demes.v1.Head
+	89,  // 130: demes.v1.Settled.signed:type_name -> demes.v1.SignedHead
+	9,   // 131: demes.v1.SettledEntry.event:type_name -> demes.v1.Event
+	17,  // 132: demes.v1.SettledEntry.record:type_name -> demes.v1.Record
+	11,  // 133: demes.v1.SettledEntry.held:type_name -> demes.v1.Mark
+	12,  // 134: demes.v1.Have.head:type_name -> demes.v1.Head
+	11,  // 135: demes.v1.Have.marks:type_name -> demes.v1.Mark
+	12,  // 136: demes.v1.Have.remembered_head:type_name -> demes.v1.Head
+	107, // 137: demes.v1.Have.version:type_name -> demes.v1.Version
+	34,  // 138: demes.v1.Have.removals:type_name -> demes.v1.RemovalNote
+	105, // 139: demes.v1.Have.power:type_name -> demes.v1.Power
+	109, // 140: demes.v1.Versions.devices:type_name -> demes.v1.VersionKnown
+	107, // 141: demes.v1.VersionKnown.version:type_name -> demes.v1.Version
+	113, // 142: demes.v1.Latency.reports:type_name -> demes.v1.Report
+	119, // 143: demes.v1.Status.held:type_name -> demes.v1.Held
+	113, // 144: demes.v1.Status.reports:type_name -> demes.v1.Report
+	89,  // 145: demes.v1.Status.head:type_name -> demes.v1.SignedHead
+	115, // 146: demes.v1.Status.delta:type_name -> demes.v1.StatusDelta
+	116, // 147: demes.v1.StatusDelta.cells:type_name -> demes.v1.Cells
+	3,   // 148: demes.v1.Cells.column:type_name -> demes.v1.Cells.Column
+	119, // 149: demes.v1.KnownMarks.devices:type_name -> demes.v1.Held
+	12,  // 150: demes.v1.Marks.head:type_name -> demes.v1.Head
+	11,  // 151: demes.v1.Marks.read_ahead:type_name -> demes.v1.Mark
+	61,  // 152: demes.v1.Hint.app:type_name -> demes.v1.EventRef
+	61,  // 153: demes.v1.Realtime.app:type_name -> demes.v1.EventRef
+	104, // 154: demes.v1.LetterBody.have:type_name -> demes.v1.Have
+	9,   // 155: demes.v1.LetterBody.events:type_name -> demes.v1.Event
+	102, // 156: demes.v1.LetterBody.order:type_name -> demes.v1.Settled
+	139, // 157: demes.v1.LetterBody.ask:type_name -> demes.v1.EnclosureAsk
+	140, // 158: demes.v1.LetterBody.enclosures:type_name -> demes.v1.Enclosure
+	144, // 159: demes.v1.LetterBody.join:type_name -> demes.v1.JoinAsk
+	134, // 160: demes.v1.LetterBody.council:type_name -> demes.v1.CouncilLetter
+	133, // 161: demes.v1.LetterBody.side:type_name -> demes.v1.Side
+	80,  // 162: demes.v1.LetterBody.keys:type_name -> demes.v1.Frame
+	66,  // 163: demes.v1.Side.lines:type_name -> demes.v1.Lines
+	135, // 164: demes.v1.CouncilLetter.state:type_name -> demes.v1.VoterState
+	102, // 165: demes.v1.CouncilLetter.settled:type_name -> demes.v1.Settled
+	4,   // 166: demes.v1.VoterState.role:type_name -> demes.v1.VoterState.Role
+	80,  // 167: demes.v1.Dispatch.frame:type_name -> demes.v1.Frame
+	151, // 168: demes.v1.AccountSync.chats:type_name -> demes.v1.AddedChat
+	61,  // 169: demes.v1.EnclosureAsk.contents:type_name -> demes.v1.EventRef
+	103, // 170: demes.v1.Enclosed.history:type_name -> demes.v1.SettledEntry
+	98,  // 171: demes.v1.Enclosed.contents:type_name -> demes.v1.Content
+	77,  // 172: demes.v1.Enclosed.prologue:type_name -> demes.v1.Prologue
+	143, // 173: demes.v1.Beat.hosting:type_name -> demes.v1.Hosting
+	12,  // 174: demes.v1.Hosting.head:type_name -> demes.v1.Head
+	42,  // 175: demes.v1.JoinAsk.request:type_name -> demes.v1.JoinRequest
+	148, // 176: demes.v1.JoinAsk.device:type_name -> demes.v1.DeviceAsk
+	172, // 177: demes.v1.JoinAsk.offer:type_name -> demes.v1.Link
+	151, // 178: demes.v1.JoinAsk.own:type_name -> demes.v1.AddedChat
+	151, // 179: demes.v1.JoinAsk.place:type_name -> demes.v1.AddedChat
+	145, // 180: demes.v1.JoinAsk.card:type_name -> demes.v1.Card
+	14,  // 181: demes.v1.JoinAsk.revocations:type_name -> demes.v1.Revocation
+	12,  // 182: demes.v1.Card.head:type_name -> demes.v1.Head
+	146, // 183: demes.v1.Card.admission:type_name -> demes.v1.Admission
+	34,  // 184: demes.v1.Card.removals:type_name -> demes.v1.RemovalNote
+	5,   // 185: demes.v1.JoinAnswer.state:type_name -> demes.v1.JoinAnswer.State
+	75,  // 186: demes.v1.JoinAnswer.base:type_name -> demes.v1.Base
+	152, // 187: demes.v1.JoinAnswer.contacts:type_name -> demes.v1.Contact
+	150, // 188: demes.v1.JoinAnswer.added:type_name -> demes.v1.DeviceAdded
+	145, // 189: demes.v1.JoinAnswer.card:type_name -> demes.v1.Card
+	13,  // 190: demes.v1.DeviceAdded.cert:type_name -> demes.v1.DeviceCert
+	151, // 191: demes.v1.DeviceAdded.chats:type_name -> demes.v1.AddedChat
+	152, // 192: demes.v1.AddedChat.contacts:type_name -> demes.v1.Contact
+	6,   // 193: demes.v1.Ways.nat:type_name -> demes.v1.Ways.NAT
+	7,   // 194: demes.v1.Sleep.minder:type_name -> demes.v1.Sleep.Minder
+	160, // 195: demes.v1.FileAsk.held:type_name -> demes.v1.FilesHeld
+	168, // 196: demes.v1.FileAsk.wanted:type_name -> demes.v1.FilesWanted
+	161, // 197: demes.v1.FileAsk.confirm:type_name -> demes.v1.ConfirmAsk
+	164, // 198: demes.v1.FileAsk.journey:type_name -> demes.v1.JourneyAsk
+	156, // 199: demes.v1.FileAsk.held_changes:type_name -> demes.v1.ListChanges
+	156, // 200: demes.v1.FileAsk.wanted_changes:type_name -> demes.v1.ListChanges
+	157, // 201: demes.v1.ListChanges.rows:type_name -> demes.v1.ListRow
+	12,  // 202: demes.v1.ConfirmAsk.after:type_name -> demes.v1.Head
+	12,  // 203: demes.v1.ConfirmAsk.last:type_name -> demes.v1.Head
+	12,  // 204: demes.v1.ConfirmationBody.after:type_name -> demes.v1.Head
+	12,  // 205: demes.v1.ConfirmationBody.last:type_name -> demes.v1.Head
+	61,  // 206: demes.v1.JourneyAsk.message:type_name -> demes.v1.EventRef
+	167, // 207: demes.v1.JourneyAsk.permits:type_name -> demes.v1.JourneyPermit
+	8,   // 208: demes.v1.JourneyAnswer.lack:type_name -> demes.v1.JourneyAnswer.Lack
+	166, // 209: demes.v1.JourneyAnswer.notes:type_name -> demes.v1.JourneyNote
+	169, // 210: demes.v1.FilesWanted.files:type_name -> demes.v1.FileWanted
+	171, // 211: demes.v1.FilesKnown.files:type_name -> demes.v1.FileKnown
+	152, // 212: demes.v1.Link.contacts:type_name -> demes.v1.Contact
+	152, // 213: demes.v1.DeviceLink.contacts:type_name -> demes.v1.Contact
+	214, // [214:214] is the sub-list for method output_type
+	214, // [214:214] is the sub-list for method input_type
+	214, // [214:214] is the sub-list for extension type_name
+	214, // [214:214] is the sub-list for extension extendee
+	0,   // [0:214] is the sub-list for field type_name
 }
 
 func init() { file_demes_proto_init() }
@@ -14714,7 +14943,7 @@ func file_demes_proto_init() {
 		(*Entry_Event)(nil),
 		(*Entry_Record)(nil),
 	}
-	file_demes_proto_msgTypes[68].OneofWrappers = []any{
+	file_demes_proto_msgTypes[71].OneofWrappers = []any{
 		(*Frame_Raft)(nil),
 		(*Frame_Events)(nil),
 		(*Frame_Settled)(nil),
@@ -14754,7 +14983,7 @@ func file_demes_proto_init() {
 		(*Frame_Forwarded)(nil),
 		(*Frame_Hint)(nil),
 	}
-	file_demes_proto_msgTypes[91].OneofWrappers = []any{
+	file_demes_proto_msgTypes[94].OneofWrappers = []any{
 		(*SettledEntry_Event)(nil),
 		(*SettledEntry_Record)(nil),
 		(*SettledEntry_Held)(nil),
@@ -14765,7 +14994,7 @@ func file_demes_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_demes_proto_rawDesc), len(file_demes_proto_rawDesc)),
 			NumEnums:      9,
-			NumMessages:   162,
+			NumMessages:   165,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

@@ -2844,6 +2844,8 @@ export interface components {
              * @description How many people can join with it. Default: 10.
              */
             uses?: number;
+            /** @description People who join with it get neither the shared imports nor what the founder wrote alone. Refused with history, and until a first guest has joined, who always gets everything. */
+            without_past?: boolean;
         };
         InvitesOutput: {
             /** @description Those that expire first come first. */
@@ -3329,6 +3331,8 @@ export interface components {
             id: string;
             /** @description Only a keeper can join with it. */
             keeper: boolean;
+            /** @description People who join with it get the shared imports, and what the founder wrote alone. */
+            past?: boolean;
             /**
              * Format: int64
              * @description How many more can join with it.

@@ -211,10 +211,11 @@ func setPrefs(ctx context.Context, n *node.Node, in *deskInput) (*route.Answer[d
 type inviteInput struct {
 	route.ChatPath
 	Body *struct {
-		Uses      int  `json:"uses,omitempty" minimum:"1" maximum:"10000" doc:"How many people can join with it. Default: 10."`
-		ExpiresIn int  `json:"expires_in_s,omitempty" minimum:"1" maximum:"31536000" doc:"Seconds until it stops working. Default: 7 days."`
-		History   bool `json:"history,omitempty" doc:"People who join with it can see earlier messages."`
-		Keeper    bool `json:"keeper,omitempty" doc:"Only one keeper can join with it, within 7 days. The other fields have no effect then."`
+		Uses        int  `json:"uses,omitempty" minimum:"1" maximum:"10000" doc:"How many people can join with it. Default: 10."`
+		ExpiresIn   int  `json:"expires_in_s,omitempty" minimum:"1" maximum:"31536000" doc:"Seconds until it stops working. Default: 7 days."`
+		History     bool `json:"history,omitempty" doc:"People who join with it can see earlier messages."`
+		WithoutPast bool `json:"without_past,omitempty" doc:"People who join with it get neither the shared imports nor what the founder wrote alone. Refused with history, and until a first guest has joined, who always gets everything."`
+		Keeper      bool `json:"keeper,omitempty" doc:"Only one keeper can join with it, within 7 days. The other fields have no effect then."`
 	}
 }
 
@@ -227,6 +228,13 @@ func makeInvite(ctx context.Context, n *node.Node, in *inviteInput) (*route.Answ
 	history := false
 	if in.Body != nil {
 		uses, seconds, history = in.Body.Uses, in.Body.ExpiresIn, in.Body.History
+	}
+	if in.Body != nil && in.Body.WithoutPast {
+		if history {
+			return nil, problem.BadField("body.without_past", "cannot be combined with history")
+		}
+		link, expires, err := n.InviteWithoutPast(ctx, in.ChatID(), uses, time.Duration(seconds)*time.Second)
+		return route.Answered(chatInviteView(n, link, n.WebApp(), expires), err)
 	}
 	link, expires, err := n.Invite(ctx, in.ChatID(), uses, time.Duration(seconds)*time.Second, history)
 	return route.Answered(chatInviteView(n, link, n.WebApp(), expires), err)

@@ -47,6 +47,7 @@ type Contents struct {
 	index    *amends.Index
 	aside    *Aside
 	fetcher  *Fetcher
+	prologue *Prologue
 	timers   *Timers
 	views    *Views
 
@@ -74,6 +75,7 @@ func New(
 	})
 	c.aside = &Aside{facts: facts, roster: roster, out: out, index: c.index, contents: c}
 	c.fetcher = &Fetcher{facts: facts, roster: roster, peers: peers, out: out, keys: keys, metadata: c.metadata, contents: c}
+	c.prologue = &Prologue{facts: facts, roster: roster, peers: peers, out: out, contents: c}
 	c.timers = &Timers{facts: facts, peers: peers, out: out, outbox: own, contents: c}
 	c.views = &Views{
 		facts: facts, roster: roster, peers: peers, reads: reads,
@@ -291,6 +293,9 @@ func (c *Contents) OpenSettled(entry *journal.Entry) {
 	if e.Kind == demes.KindCommit {
 		c.metadata.PrunePortraits()
 	}
+	if entry.Void == "" && !c.facts.IsKeeper() {
+		c.prologue.recordSettled(e)
+	}
 	if held := c.facts.Pending().Get(e.ID); entry.Void != "" && held != nil && held.Hash == e.Hash {
 		c.timers.expire(held, c.timers.unsettledExpiry(held))
 	}
@@ -336,6 +341,8 @@ func (c *Contents) settleContent(entry *journal.Entry) {
 	if e.Kind == demes.KindAmend {
 		c.applyAmend(e, entry.Index)
 		c.changes.Opened(entry)
+	} else {
+		c.prologue.recordImport(e)
 	}
 }
 
@@ -467,6 +474,7 @@ func (c *Contents) Restore(values map[string][]byte) error {
 func (c *Contents) restoreStored(values map[string][]byte) (err error) {
 	c.hasAmends, c.fetcher.unopened.revealed = len(values["amended"]) > 0, len(values[revealedValue]) > 0
 	c.fetcher.restoreMissed(values)
+	c.prologue.restore(values)
 	c.restoreCleared(values[clearedValue])
 	c.restoreHealing(values)
 	if b := c.out.BatchSoFar(); b != nil && b.Unsettle != nil { // this device enters again

@@ -109,7 +109,8 @@ func (vs *Views) fillContent(v *demes.MessageView, e *demes.Event, index uint64)
 			v.ReplyTo = wire.GetRef(content.GetReplyTo()).String()
 		}
 		if !slices.ContainsFunc(amends, amend.Deletes) {
-			vs.features.ShowMessage(v, feature.Message{ID: e.ID, Content: content, Changes: amends, Incomplete: vs.lacksAfter(index)})
+			incomplete := vs.lacksAfter(index) || index == 0 && vs.contents.prologue.has(e.ID)
+			vs.features.ShowMessage(v, feature.Message{ID: e.ID, Content: content, Changes: amends, Incomplete: incomplete})
 		}
 	}
 	vs.showAmends(v, amends)

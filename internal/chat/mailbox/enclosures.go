@@ -23,6 +23,7 @@ const (
 type enclosures struct {
 	from     demes.DeviceID
 	contents []*wire.Content
+	prologue *wire.Prologue
 }
 
 // missingContents returns a request for the message contents and chat history that this device lacks, and the
@@ -36,9 +37,9 @@ func (m *Mailbox) missingContents() (*wire.EnclosureAsk, []byte) {
 	if isAdopting {
 		return nil, nil
 	}
-	ask := &wire.EnclosureAsk{Contents: m.contents.Fetcher().MissingRefs(), History: history.MissingUpTo()}
+	ask := &wire.EnclosureAsk{Contents: m.contents.Fetcher().MissingRefs(), History: history.MissingUpTo(), Prologue: m.contents.Prologue().IsWanted()}
 	ask.Contents = append(ask.Contents, m.contents.Fetcher().AwaitingKeys(maxRequested-len(ask.Contents))...)
-	if len(ask.Contents) == 0 && ask.History == 0 {
+	if len(ask.Contents) == 0 && ask.History == 0 && !ask.Prologue {
 		return nil, nil
 	}
 	sum := demes.Sum(wire.Marshal(ask))
@@ -102,7 +103,7 @@ func (m *Mailbox) Welcomed(guest demes.DeviceID, key []byte, index uint64) {
 		return
 	}
 	m.recipient(guest).Welcomed = true
-	m.recipient(guest).Ask = wire.Marshal(&wire.EnclosureAsk{Key: key, History: index})
+	m.recipient(guest).Ask = wire.Marshal(&wire.EnclosureAsk{Key: key, History: index, Prologue: m.contents.Prologue().IsOwedTo(guest)})
 	m.repostAfter(index)
 	m.Flush()
 }
@@ -141,7 +142,10 @@ func (m *Mailbox) buildEnclosure(to demes.DeviceID, ask *wire.EnclosureAsk) *wir
 		return nil
 	}
 	out, refs := &wire.Enclosed{}, ask.GetContents()
-	entries, room := m.history.ReadWhole(to, ask.GetHistory(), MaxEnclosed)
+	if ask.GetPrologue() {
+		out.Prologue = m.contents.Prologue().ForMail(to)
+	}
+	entries, room := m.history.ReadWhole(to, ask.GetHistory(), MaxEnclosed-len(wire.Marshal(out)))
 	for _, entry := range entries {
 		out.History = append(out.History, session.PutEntry(entry, false))
 	}
@@ -151,7 +155,7 @@ func (m *Mailbox) buildEnclosure(to demes.DeviceID, ask *wire.EnclosureAsk) *wir
 		}
 	}
 	out.Contents = m.contents.Fetcher().Supply(to, refs, room)
-	if len(out.Contents)+len(out.History) == 0 {
+	if len(out.Contents)+len(out.History) == 0 && out.Prologue == nil {
 		return nil
 	}
 	return out
@@ -182,7 +186,7 @@ func (m *Mailbox) readEnclosures(l *letter) {
 	for _, one := range l.GetEnclosures() {
 		if enclosed := (&wire.Enclosed{}); one.IsFor(key.PublicKey().Bytes()) && one.Open(key, enclosed) == nil {
 			_ = m.history.ApplyWhole(l.from, enclosed.GetHistory()) // an invalid history is dropped, and requested again
-			m.enclosures = enclosures{l.from, append([]*wire.Content{}, enclosed.GetContents()...)}
+			m.enclosures = enclosures{l.from, append([]*wire.Content{}, enclosed.GetContents()...), enclosed.GetPrologue()}
 			return
 		}
 	}
@@ -196,6 +200,7 @@ func (m *Mailbox) applyEnclosure() {
 		return
 	}
 	m.contents.Fetcher().StoreSupplied(m.enclosures.from, m.enclosures.contents)
+	m.contents.Prologue().Receive(m.enclosures.prologue)
 	m.enclosures, m.stored.Seed, m.changed = enclosures{}, nil, true
 	m.schedule.scheduleGapCheck(m.now())
 }

@@ -68,7 +68,7 @@ func (m *Mailbox) openForRemaining(l *letter) {
 // queueUnasked queues the decrypted contents of a letter for storeUnasked, once their events have been accepted.
 func (m *Mailbox) queueUnasked(l *letter) {
 	if n := len(l.contents); n > 0 && l.contents[n-1].GetSeq() <= m.lastSeqOf(l.from) {
-		m.inbox.unasked = append(m.inbox.unasked, enclosures{l.from, l.contents})
+		m.inbox.unasked = append(m.inbox.unasked, enclosures{from: l.from, contents: l.contents})
 		l.contents = nil
 	}
 }

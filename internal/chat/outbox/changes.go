@@ -129,6 +129,12 @@ func (o *Outbox) Invite(key ed25519.PublicKey, uses uint32, validForMs int64, hi
 	return o.invite(&wire.Invite{InviteKey: key, Uses: uses, History: history}, validForMs)
 }
 
+// InviteWithPrologue queues an invite whose guests get the chat's prologue, but no other earlier messages
+// (spec/members.md#the-prologue). It returns the invite's expiry in Unix ms.
+func (o *Outbox) InviteWithPrologue(key ed25519.PublicKey, uses uint32, validForMs int64) (notAfter int64, err error) {
+	return o.invite(&wire.Invite{InviteKey: key, Uses: uses, Prologue: true}, validForMs)
+}
+
 // InviteKeeper queues a single-use invite for a keeper (storage-only peer), and returns its expiry in Unix ms.
 // Redeeming the invite grants no membership, not even to the keeper's operator.
 func (o *Outbox) InviteKeeper(key ed25519.PublicKey) (notAfter int64, err error) {

@@ -27,10 +27,10 @@ const (
 
 // inviteFlags are the flags of demes invite.
 type inviteFlags struct {
-	uses                         int
-	again                        string
-	expires                      humanparse.Span
-	history, keeper, message, qr bool
+	uses                                      int
+	again                                     string
+	expires                                   humanparse.Span
+	history, withoutPast, keeper, message, qr bool
 }
 
 // Invite makes "demes invite".
@@ -53,9 +53,9 @@ demes chat mailbox.
 On a terminal, the link comes in a message to send, which says where to get
 DeMes. A pipe or a file gets only the link, unless you add --message.
 
-New members see messages from the moment they join. The first guest of a new chat
-also sees what you wrote alone. With --history, guests see what any member has
-written by the time they join.
+New members see messages from the moment they join, the shared imports, and what
+the founder wrote alone. --without-past keeps the last two from them, once a first
+guest has joined. With --history, guests see all earlier messages.
 
 With --keeper, the link is for one device that runs "demes run --keeper". Nobody
 can use it to read the chat.`,
@@ -74,13 +74,15 @@ func (f *inviteFlags) addTo(command *cobra.Command) {
 	command.Flags().IntVar(&f.uses, "uses", 0, "let this `NUMBER` of people join")
 	cmdline.SpanFlag(command, &f.expires, "expires", "stop working after this `TIME`, such as 24h or 7d")
 	command.Flags().BoolVar(&f.history, "history", false, "share everybody's earlier messages too")
+	command.Flags().BoolVar(&f.withoutPast, "without-past", false, "share neither imports nor what the founder wrote alone")
+	command.MarkFlagsMutuallyExclusive("history", "without-past")
 	command.Flags().BoolVar(&f.keeper, "keeper", false, "let one keeper join, which cannot read messages")
 	command.Flags().BoolVar(&f.message, "message", false, "print the whole invitation, also into a pipe or a file")
 	command.Flags().StringVar(&f.again, "again", "", "print this open `LINK` again, with today's members; - reads it from standard input")
-	for _, other := range []string{"uses", "expires", "history", "keeper"} {
+	for _, other := range []string{"uses", "expires", "history", "without-past", "keeper"} {
 		command.MarkFlagsMutuallyExclusive("again", other)
 	}
-	for _, other := range []string{"message", "uses", "expires", "history"} {
+	for _, other := range []string{"message", "uses", "expires", "history", "without-past"} {
 		command.MarkFlagsMutuallyExclusive("keeper", other)
 	}
 	cmdline.AddQRFlag(command, &f.qr)
@@ -110,6 +112,9 @@ func (f *inviteFlags) request() map[string]any {
 	}
 	if f.history {
 		body["history"] = true
+	}
+	if f.withoutPast {
+		body["without_past"] = true
 	}
 	return body
 }
@@ -255,6 +260,8 @@ use demes chat invites cancel.`,
 			history := "not shared"
 			if i.History {
 				history = "shared"
+			} else if !i.Past && !i.Keeper {
+				history = "not shared, nor imports"
 			}
 			rows = append(rows, []string{wording.Short(i.ID), i.By.Name, wording.Minute(i.ExpiresAt), invitees(i), history})
 		}

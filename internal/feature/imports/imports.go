@@ -23,6 +23,8 @@ import (
 // MaxImports limits the local imports of a chat and, separately, the shared imports that it lists.
 const MaxImports = 20
 
+var errTooMany = demes.Problem(demes.CodeTooMany, "This chat has as many imports as it can have", "Delete one of them first.")
+
 // Node is the part of a node that imports use.
 type Node interface {
 	Describe() demes.NodeView
@@ -162,7 +164,7 @@ func (im *Imports) storeExport(ctx context.Context, chat demes.ChatID, export *p
 		v.Existing = true
 		return v, err
 	case len(slices.DeleteFunc(all, func(one item) bool { return one.own == nil })) >= MaxImports:
-		return v, demes.Problem(demes.CodeTooMany, "This chat has as many imports as it can have", "Delete one of them first.")
+		return v, errTooMany
 	}
 	from, to := io.Pipe()
 	go func() { to.CloseWithError(export.Write(to)) }()
@@ -193,9 +195,13 @@ func (im *Imports) storeExport(ctx context.Context, chat demes.ChatID, export *p
 // ShareImport sends the chat's members a history that the user imported from another messenger, unless it was
 // already sent. The members receive its photos without location data.
 func (im *Imports) ShareImport(ctx context.Context, chat demes.ChatID, id string) (demes.ImportView, error) {
-	one, err := im.find(ctx, chat, id)
+	all, err := im.list(ctx, chat)
+	one, err := findByID(all, id, err)
 	if err != nil || one.Message != "" {
 		return one.ImportView, err
+	}
+	if len(slices.DeleteFunc(all, func(other item) bool { return other.Message == "" })) >= MaxImports {
+		return one.ImportView, errTooMany
 	}
 	if why := one.Problem; why != nil {
 		return one.ImportView, demes.Problem(why.Code, why.Title, why.Detail)
@@ -221,12 +227,18 @@ func (im *Imports) ShareImport(ctx context.Context, chat demes.ChatID, id string
 }
 
 // shareKey returns the idempotency key for the message that sends the imported chat history f to the members.
-func shareKey(f file) string { return "import " + f.ID.String() }
+func shareKey(f file) string {
+	if f.Refusals > 0 {
+		return fmt.Sprintf("import %s %d", f.ID, f.Refusals)
+	}
+	return "import " + f.ID.String()
+}
 
 // ReconcileImports cleans up the histories imported into a chat from other messengers. If the message that shared
-// a history is deleted or expired, it deletes the local copy too. sentWithKey finds a sent message by idempotency
-// key, and isGone reports whether a message is deleted or expired.
-func (im *Imports) ReconcileImports(chat demes.ChatID, sentWithKey func(string) (demes.EventID, bool), isGone func(demes.EventID) (bool, error)) error {
+// a history is deleted or expired, it deletes the local copy too. If that message has failed, the history counts as
+// not shared again. sentWithKey finds a sent message by idempotency key. find returns a message, or the zero value if
+// it is unknown.
+func (im *Imports) ReconcileImports(chat demes.ChatID, sentWithKey func(string) (demes.EventID, bool), find func(demes.EventID) (demes.MessageView, error)) error {
 	if im.local == nil {
 		return nil
 	}
@@ -240,10 +252,12 @@ func (im *Imports) ReconcileImports(chat demes.ChatID, sentWithKey func(string) 
 		if !isShared {
 			continue
 		}
-		gone, err := isGone(message)
+		sent, err := find(message)
 		switch {
 		case err != nil:
-		case gone:
+		case sent.State == demes.StateFailed:
+			err = im.local.update(f.ID, func(f *file) { f.Message, f.Refusals = "", f.Refusals+1 })
+		case sent.Deleted:
 			err = im.local.remove(chat, func(other file) bool { return other.ID == f.ID })
 		default:
 			err = im.local.setMessageID(f.ID, message.String())

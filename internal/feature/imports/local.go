@@ -32,6 +32,8 @@ type file struct {
 	// Message is the id of the message that shared the import; empty: none is known. The local copy is deleted when
 	// that message is deleted or expires.
 	Message string `json:",omitempty"`
+	// Refusals counts the messages that shared the import and failed. Each attempt needs its own idempotency key.
+	Refusals int `json:",omitempty"`
 }
 
 // localStore holds the local imports: encrypted files, and a persisted list of them. A file that is not in the
@@ -111,14 +113,22 @@ func (s *localStore) save(kept []file) error {
 // setMessageID persists the id of the chat message that shared an imported history with the members. The argument
 // id identifies the history's local file.
 func (s *localStore) setMessageID(id demes.Hash, message string) error {
+	return s.update(id, func(f *file) { f.Message = message })
+}
+
+// update applies change to the record of a file, if the list has it, and persists any difference.
+func (s *localStore) update(id demes.Hash, change func(*file)) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	at := slices.IndexFunc(s.files, func(f file) bool { return f.ID == id })
-	if at < 0 || s.files[at].Message == message {
+	if at < 0 {
 		return nil
 	}
 	kept := slices.Clone(s.files)
-	kept[at].Message = message
+	change(&kept[at])
+	if kept[at] == s.files[at] {
+		return nil
+	}
 	return s.save(kept)
 }
 

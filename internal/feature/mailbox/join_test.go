@@ -55,6 +55,19 @@ func TestAGuestWithoutTheRightGetsNoHistory(t *testing.T) {
 	})
 }
 
+func TestASecondGuestGetsThePrologueByMail(t *testing.T) {
+	inWorld(t, func(w *world) {
+		ann, bo, cy := w.founder("Ann"), w.offline("Bo"), w.offline("Cy")
+		w.visit(ann, w.says(ann, "Welcome"))
+		w.joinByMail(ann, bo)
+		var link string
+		w.visit(ann, w.says(ann, "Only for Bo"), func() { link = ann.Link(w.chat) })
+		w.visit(cy, func() { w.join(cy, link) })
+		w.visit(ann, w.says(ann, "For all"))
+		w.visit(cy, w.sees(cy, "Welcome", "For all"))
+	})
+}
+
 func TestAGuestJoinsThroughAnInviterWithoutAVote(t *testing.T) {
 	inWorld(t, func(w *world) {
 		ann, bo, cy := w.founder("Ann"), w.offline("Bo"), w.offline("Cy")

@@ -7,7 +7,7 @@
 //
 //	encryption           key.go
 //	archive format       backup.go
-//	writing, reading     write.go, restore.go
+//	writing, reading     write.go, restore.go, imports.go
 //	scheduled backups    schedule.go, folder.go
 package backup
 
@@ -24,10 +24,11 @@ import (
 
 // Entry names in the tar archive. It contains the account, then each chat with its files, then an end marker.
 const (
-	accountName = "account.json"
-	chatPrefix  = "chats/" // the chat's id, "/", a number, ".json": a part
-	filePrefix  = "files/" // the file's id, ".", its size: its list of hashes, then its encrypted chunks
-	endName     = "end.json"
+	accountName  = "account.json"
+	chatPrefix   = "chats/"   // the chat's id, "/", a number, ".json": a part
+	filePrefix   = "files/"   // the file's id, ".", its size: its list of hashes, then its encrypted chunks
+	importPrefix = "imports/" // the chat's id, "/", a number, ".zip": an import that was not shared
+	endName      = "end.json"
 
 	// version is the archive format version. In version 2 an event may lack its payload.
 	version = 2

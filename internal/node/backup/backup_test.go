@@ -145,6 +145,30 @@ func TestABackupRestoresEverythingWithNobodyLeft(t *testing.T) {
 	})
 }
 
+func TestABackupHasTheImportsThatWereNotShared(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		ctx, w := t.Context(), nodetest.ForTest(t)
+		ann := w.Add("Ann")
+		chat := w.Group("Ducks", ann)
+		for _, text := range []string{"13/01/2024, 09:00 - Mum: private", "14/01/2024, 09:00 - Dad: shared"} {
+			_, err := ann.Import(ctx, chat, demes.NewImport{Share: strings.HasSuffix(text, "shared")}, -1, strings.NewReader(text))
+			must(t, err)
+		}
+		rest()
+		file := save(t, ann)
+		ann.Kill()
+
+		again := restore(t, w, "newer", save(t, restore(t, w, "new", file)))
+		all, err := again.ListImports(ctx, chat)
+		if err != nil || len(all) != 2 || all[0].Message != "" || all[1].Message == "" {
+			t.Fatalf("the imports are %+v, %v", all, err)
+		}
+		if page, err := again.ImportedMessages(ctx, chat, all[0].ID, 0, 10); err != nil || page.Messages[0].Text != "private" {
+			t.Errorf("it reads %+v, %v", page, err)
+		}
+	})
+}
+
 func TestARestoredChatOfTwoKnowsWhoTheUserIs(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w := nodetest.ForTest(t)

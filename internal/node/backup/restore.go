@@ -25,6 +25,9 @@ const valueRestoring = "restoring"
 
 // Reader reads a backup that was opened with the correct passphrase.
 type Reader struct {
+	// Imports, if not nil, gets the imports during Restore.
+	Imports ImportRestorer
+
 	plain   io.Reader
 	archive *tar.Reader
 	draft   profile.Draft
@@ -117,6 +120,10 @@ func (r *Reader) Restore(ctx context.Context, store journal.Store, files *blob.S
 	}
 	to := &restorer{Reader: r, store: store, files: files}
 	err := to.restoreAll(ctx)
+	if r.Imports != nil {
+		name, list := r.Imports.Value()
+		r.draft[name] = list
+	}
 	if err == nil {
 		err = profile.Replace(store, r.draft)
 	}
@@ -124,6 +131,9 @@ func (r *Reader) Restore(ctx context.Context, store journal.Store, files *blob.S
 		_ = DropUnfinished(store)
 		for _, id := range to.added {
 			_ = files.Remove(id)
+		}
+		if r.Imports != nil {
+			r.Imports.Discard()
 		}
 		if ctx.Err() == nil { // after cancellation nobody may see the error, so leave the marker set
 			_ = profile.EndRestore(store)
@@ -159,6 +169,8 @@ func (r *restorer) restoreAll(ctx context.Context) error {
 			err = r.restorePart(header)
 		case strings.HasPrefix(header.Name, filePrefix) && r.files != nil:
 			err = r.restoreFile(header)
+		case strings.HasPrefix(header.Name, importPrefix) && r.Imports != nil:
+			err = r.restoreImport(header)
 		}
 		if err != nil {
 			return err

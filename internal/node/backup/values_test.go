@@ -39,9 +39,9 @@ var fates = map[string]string{
 
 	"account": inAccount, "name": inAccount, "portrait": inAccount, "returns": inAccount, "revocations": inAccount, "device names": inAccount,
 
-	"view: prefsName(d.id)": withChat, "miniapp: name": withChat,
+	"view: prefsName(d.id)": withChat, "miniapp: name": withChat, "imports": withChat,
 
-	"backups": isToldLost, "imports": isToldLost,
+	"backups": isToldLost,
 
 	"addresses": ofDevice, "backup-saved": ofDevice, "cert": ofDevice, "device": ofDevice, "dht nodes": ofDevice, "invite addresses": ofDevice,
 	"keeper": ofDevice, "link previews": ofDevice, "mailboxes": ofDevice, "last seen": ofDevice, "name-guessed": ofDevice, "name chosen": ofDevice, "offers": ofDevice, "open-lobby": ofDevice, "p2p-port": ofDevice,

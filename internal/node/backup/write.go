@@ -34,7 +34,8 @@ const (
 type Source struct {
 	Account []byte // an exported account, unencrypted
 	Store   journal.Store
-	Files   *blob.Store // nil if the node has no file store
+	Files   *blob.Store  // nil if the node has no file store
+	Imports ImportSource // may be nil
 	Chats   []demes.ChatID
 	// Begin returns a snapshot of a chat to back up, or nil if the chat was deleted.
 	Begin func(ctx context.Context, id demes.ChatID) (*Chat, error)
@@ -139,6 +140,9 @@ func (w *writer) writeAll(ctx context.Context) (err error) {
 		err := chat.ErrMoved
 		for attempt := 0; attempt < maxAttempts && errors.Is(err, chat.ErrMoved); attempt++ {
 			err = w.writeChat(ctx, id, attempt > 0)
+		}
+		if err == nil {
+			err = w.writeImports(ctx, id)
 		}
 		if err != nil {
 			return err

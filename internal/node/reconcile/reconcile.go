@@ -18,6 +18,7 @@ import (
 	"github.com/demes-chat/demes/internal/feature/schedule"
 	"github.com/demes-chat/demes/internal/journal"
 	"github.com/demes-chat/demes/internal/node/view"
+	"github.com/demes-chat/demes/internal/wire"
 )
 
 // Reconciler reconciles the scheduled messages and imports of one chat with its log. Only the chat's goroutine
@@ -43,9 +44,16 @@ func (r *Reconciler) Invalidate() { r.isCurrent = false }
 func (r *Reconciler) Observe(out *session.Output) {
 	// Examples are deleting a message, and sending or cancelling a scheduled one.
 	clears := slices.ContainsFunc(out.Notices, func(n session.Notice) bool { return n.Kind == session.NoticeCleared })
-	if clears || out.Batch != nil && amendsOrErases(out.Batch) {
+	isRelevant := out.Batch != nil && (amendsOrErases(out.Batch) || slices.ContainsFunc(out.Batch.Settled, sharesImport))
+	if clears || isRelevant {
 		r.Invalidate()
 	}
+}
+
+// sharesImport reports whether a log entry is the message of a shared import. Its place in the log decides whether
+// its author was allowed to post it.
+func sharesImport(entry journal.Entry) bool {
+	return entry.Event != nil && wire.IsImport(entry.Event.Plain)
 }
 
 // amendsOrErases reports whether a write batch contains a message edit, deletion, reaction or tombstone.
@@ -65,13 +73,13 @@ func (r *Reconciler) Run(c *chat.Chat) {
 		seq, known := r.FindKey(key)
 		return demes.EventID{Device: c.Facts().Self(), Seq: seq}, known
 	}
-	isGone := func(message demes.EventID) (bool, error) {
-		v, known, err := r.Feed.Messages().Find(c, message)
-		return known && v.Deleted, err // an unknown message may still arrive
+	find := func(message demes.EventID) (demes.MessageView, error) {
+		v, _, err := r.Feed.Messages().Find(c, message) // an unknown message may still arrive
+		return v, err
 	}
 	err := errors.Join(
 		schedule.Reconcile(c, r.Feed, sentWithKey),
-		r.Imports.ReconcileImports(c.Facts().ChatID(), sentWithKey, isGone),
+		r.Imports.ReconcileImports(c.Facts().ChatID(), sentWithKey, find),
 		r.Imports.DeleteStaleIndexes(c.Facts().ChatID(), r.HasFile),
 	)
 	r.isCurrent = err == nil
