@@ -31,7 +31,8 @@ var errUnknown = demes.Problem(demes.CodeUnknownImport, "This chat has no such i
 // imported on this device come first, followed by those that members sent as attachments.
 func (im *Imports) sources(ctx context.Context, chat demes.ChatID) (all []item, err error) {
 	me := im.node.Describe()
-	if _, err := im.node.Chat(ctx, chat); err != nil || im.local == nil || me.Keeper {
+	hasImports := im.local != nil && !me.Keeper && slices.Contains(me.Capabilities, demes.CanImport)
+	if _, err := im.node.Chat(ctx, chat); err != nil || !hasImports {
 		return nil, err
 	}
 	own, err := im.local.filesOf(chat)
