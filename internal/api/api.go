@@ -254,18 +254,19 @@ func (s *Server) Shut() {
 
 // worksLocked are the calls that need no node.
 var worksLocked = map[string]bool{
-	"/healthz":                        true,
-	"/metrics":                        true,
-	route.BasePath + "/session":       true,
-	route.BasePath + "/session/codes": true,
-	route.BasePath + "/browsers":      true,
-	route.BasePath + "/openapi.json":  true,
-	route.BasePath + "/contact":       true,
-	route.BasePath + "/shutdown":      true,
-	route.BasePath + "/desktop":       true,
-	route.BasePath + "/desktop/show":  true,
-	route.BasePath + "/lock":          true,
-	route.BasePath + "/unlock":        true,
+	"/healthz":                          true,
+	"/metrics":                          true,
+	route.BasePath + "/session":         true,
+	route.BasePath + "/session/codes":   true,
+	route.BasePath + "/session/allowed": true,
+	route.BasePath + "/browsers":        true,
+	route.BasePath + "/openapi.json":    true,
+	route.BasePath + "/contact":         true,
+	route.BasePath + "/shutdown":        true,
+	route.BasePath + "/desktop":         true,
+	route.BasePath + "/desktop/show":    true,
+	route.BasePath + "/lock":            true,
+	route.BasePath + "/unlock":          true,
 }
 
 // refuseIfLocked returns the "locked" problem if the path needs a node and none is open, and nil otherwise.

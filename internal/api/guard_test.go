@@ -164,6 +164,45 @@ func TestCodesWorkOnceAndFor60Seconds(t *testing.T) {
 	refused(t, s, 401, problem.CodeSession, enter(oldest))
 }
 
+func TestOnlyTheTokenAllowsABrowsersOwnCode(t *testing.T) {
+	now := time.Unix(1000, 0)
+	s := New(Config{Port: testPort, Token: testToken, Now: func() time.Time { return now }})
+	defer s.Close()
+	const code, digest = "abc", "ba7816bf8f01cfea4141" // FIPS 180-4's example
+	enter := func(code string) ask {
+		return ask{method: "POST", path: "session", token: "-", body: `{"code":"` + code + `"}`}
+	}
+	allow := ask{method: "POST", path: "session/allowed", body: `{"digest":"` + digest + `"}`}
+	foreign := map[string]string{"Origin": "http://localhost:8080"}
+
+	byStranger, byOtherPage := allow, allow
+	byStranger.token, byOtherPage.header = "-", foreign
+	want(t, s, 401, byStranger, nil)
+	want(t, s, 403, byOtherPage, nil)
+	refused(t, s, 401, problem.CodeSession, enter(code))
+
+	want(t, s, 202, allow, nil)
+	want(t, s, 202, allow, nil)
+	refused(t, s, 401, problem.CodeSession, enter(digest)) // what the process list shows
+	fromOtherPage := enter(code)
+	fromOtherPage.header = foreign
+	want(t, s, 403, fromOtherPage, nil)
+	var session sessionOutput
+	want(t, s, 200, enter(code), &session)
+	if session.Token != testToken {
+		t.Errorf("got token %q", session.Token)
+	}
+	refused(t, s, 401, problem.CodeSession, enter(code))
+
+	want(t, s, 202, allow, nil)
+	now = now.Add(codeLife)
+	refused(t, s, 401, problem.CodeSession, enter(code))
+	for _, wrong := range []string{"", "ba", "not hexadecimal text"} {
+		allow.body = `{"digest":"` + wrong + `"}`
+		refused(t, s, 400, demes.CodeBadInput, allow)
+	}
+}
+
 func TestContactIsForProgramsOfThisMachine(t *testing.T) {
 	s, ann := newTestServer(t)
 	pagesAreRefused := func() {

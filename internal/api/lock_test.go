@@ -92,7 +92,7 @@ func TestLockedNodeAnswersNothingElse(t *testing.T) {
 		t.Fatal(err)
 	}
 	open := map[string]bool{"/session": true, "/session/codes": true, "/browsers": true, "/openapi.json": true, "/contact": true, "/lock": true, "/unlock": true, "/shutdown": true,
-		"/browsers/{id}": true, "/desktop": true, "/desktop/show": true}
+		"/browsers/{id}": true, "/session/allowed": true, "/desktop": true, "/desktop/show": true}
 	for path, calls := range spec.Paths {
 		for method := range calls {
 			if !open[path] {

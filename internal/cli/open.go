@@ -14,12 +14,14 @@ import (
 	"github.com/demes-chat/demes/internal/api/client"
 	"github.com/demes-chat/demes/internal/api/signin"
 	"github.com/demes-chat/demes/internal/cli/cmdline"
+	"github.com/demes-chat/demes/internal/cli/console"
 	"github.com/demes-chat/demes/internal/platform/desktop"
 	"github.com/demes-chat/demes/internal/text/pasted"
 )
 
 func openCommand(p *program) *cobra.Command {
 	var show bool
+	var request string
 	command := &cobra.Command{
 		Use:   "open [LINK]",
 		Short: "Open your node in the browser",
@@ -29,9 +31,18 @@ standard input.
 
 If DeMes cannot open your browser, use --print. It prints an address that signs
 one browser in within 60 seconds. With demes run --ui-origin, it is the address
-behind your proxy.`,
+behind your proxy.
+
+A browser that is not signed in shows a command with --allow. It gives that
+browser all your chats, so run it only for a page that you have opened yourself.`,
 		Args: cmdline.OrPasted(cmdline.AtMostOne("link")),
 		RunE: func(cmd *cobra.Command, args []string) error {
+			if cmd.Flags().Changed("allow") {
+				if show || len(args) > 0 {
+					return console.Usagef("--allow takes neither a link nor --print")
+				}
+				return p.allowBrowser(cmd, request)
+			}
 			link, err := p.ReadLink(cmd.Context(), strings.Join(args, " "))
 			if err != nil {
 				return err
@@ -54,6 +65,7 @@ behind your proxy.`,
 		},
 	}
 	command.Flags().BoolVar(&show, "print", false, "print the address instead of opening it")
+	command.Flags().StringVar(&request, "allow", "", "sign in the browser whose page shows this `CODE`")
 	return command
 }
 

@@ -110,6 +110,34 @@ func TestBrowserGetsACodeThatWorksOnce(t *testing.T) {
 	}
 }
 
+func TestAllowFindsTheProfileByItsPort(t *testing.T) {
+	home := t.TempDir()
+	first, _ := runNode(t, "--data", filepath.Join(home, "demes", "bob"), "--no-browser")
+	port := regexp.MustCompile(`:(\d+)/`).FindStringSubmatch(first)[1]
+	const digest = "-ba7816bf8f01cfea4141" // of "abc"
+	for _, c := range []struct {
+		args   []string
+		status int
+	}{
+		{[]string{port + digest, "--profile", "carol"}, 401},
+		{[]string{"1" + digest}, 401},
+		{[]string{port + "-ba78"}, 401},
+		{[]string{port + digest}, 200},
+	} {
+		term := newTerminal()
+		term.variables["XDG_DATA_HOME"], term.variables["HOME"] = home, ""
+		code := term.execute(t.Context(), append([]string{"open", "--allow"}, c.args...))
+		res, err := http.Post("http://127.0.0.1:"+port+"/api/v1/session", "application/json", strings.NewReader(`{"code":"abc"}`))
+		if err != nil {
+			t.Fatal(err)
+		}
+		_ = res.Body.Close()
+		if res.StatusCode != c.status || (code == exitOK) != (c.status == 200) {
+			t.Errorf("%v: exit code %d, and the browser gets %d; want %d\n%s", c.args, code, res.StatusCode, c.status, term.err.String())
+		}
+	}
+}
+
 // addressIn is where a page that is a file leads to.
 func addressIn(t *testing.T, file string) string {
 	info, err := os.Stat(file)

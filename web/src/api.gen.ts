@@ -1825,6 +1825,23 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/session/allowed": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** Let a code that a browser has chosen sign it in, once and within 60 seconds */
+        post: operations["allow-code"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/session/codes": {
         parameters: {
             query?: never;
@@ -1976,6 +1993,10 @@ export interface components {
             seq: number;
             /** @enum {string} */
             type: "account";
+        };
+        AllowInputBody: {
+            /** @description The first 10 bytes of the code's SHA-256, in hexadecimal. The page of a browser that is not signed in shows it. */
+            digest: string;
         };
         Apart: {
             code?: string;
@@ -9127,6 +9148,37 @@ export interface operations {
                 content: {
                     "application/json": components["schemas"]["SessionOutput"];
                 };
+            };
+            /** @description Error */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    "allow-code": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["AllowInputBody"];
+            };
+        };
+        responses: {
+            /** @description Accepted */
+            202: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content?: never;
             };
             /** @description Error */
             default: {

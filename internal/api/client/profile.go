@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"os"
 	"path/filepath"
 	"regexp"
 	"runtime"
@@ -82,6 +83,21 @@ func (p Profile) Find() (*Client, error) {
 	}
 	node.Gone = p.NotRunning()
 	return node, nil
+}
+
+// ProfileNames lists the user's profiles that have a data folder.
+func ProfileNames(env func(string) string) (names []string) {
+	base, err := dataHome(env)
+	if err != nil {
+		return nil
+	}
+	entries, _ := os.ReadDir(filepath.Join(base, "demes")) // without the folder, there are none
+	for _, entry := range entries {
+		if profileName.MatchString(entry.Name()) {
+			names = append(names, entry.Name())
+		}
+	}
+	return names
 }
 
 // NotRunning is the error when no node of the profile is running.

@@ -8,6 +8,7 @@ import (
 	"crypto/sha256"
 	"crypto/subtle"
 	"encoding/base64"
+	"encoding/hex"
 	"log/slog"
 	"net/http"
 	"strings"
@@ -53,6 +54,8 @@ func New(r *route.Registry, cfg Config) *Sessions {
 	open := route.Operation("open-session", http.MethodPost, "/session", http.StatusOK, "Sign in with a single-use code, or as a browser that stays signed in")
 	open.Security = []map[string][]string{}
 	route.RegisterWithoutNode(r, open, s.openSession)
+	allow := route.Operation("allow-code", http.MethodPost, "/session/allowed", http.StatusAccepted, "Let a code that a browser has chosen sign it in, once and within 60 seconds")
+	route.RegisterWithoutNode(r, allow, s.allowCode)
 	s.registerBrowsers(r)
 	s.registerPairing(r)
 	return s
@@ -67,6 +70,23 @@ func (s *Sessions) HasBrowser(id string) bool { return s.browsers.has(id) }
 // NewCode makes a single-use code that a browser exchanges for the token
 // within 60 seconds.
 func (s *Sessions) NewCode() string { return s.codes.add(s.start) }
+
+type allowInput struct {
+	Body struct {
+		Digest string `json:"digest" maxLength:"20" doc:"The first 10 bytes of the code's SHA-256, in hexadecimal. The page of a browser that is not signed in shows it."`
+	}
+}
+
+// allowCode accepts a code that only a waiting browser knows. Until then, the node stores nothing about that
+// browser, so a stranger can neither prompt the user nor displace a request.
+func (s *Sessions) allowCode(ctx context.Context, in *allowInput) (*route.Empty, error) {
+	raw, err := hex.DecodeString(in.Body.Digest)
+	if err != nil || len(raw) != digestSize {
+		return nil, problem.BadField("body.digest", "is not 20 hexadecimal digits")
+	}
+	s.codes.allow(digest(raw), GrantOf(ctx))
+	return &route.Empty{}, nil
+}
 
 type sessionInput struct {
 	from caller

@@ -78,16 +78,18 @@ func (p *Profile) Node() (*client.Client, error) {
 // RunningNode is the node of the profile if it answers, and nil otherwise.
 func (p *Profile) RunningNode(ctx context.Context) *client.Client {
 	node, err := p.Node()
-	if err != nil {
-		return nil
-	}
-	ctx, cancel := context.WithTimeout(ctx, probeTimeout)
-	defer cancel()
-	// A locked node answers this too. After a crash, another program may have the port.
-	if lock, err := client.Get[struct{ Locked *bool }](ctx, node, "/lock"); err != nil || lock.Locked == nil {
+	if err != nil || !Responds(ctx, node) {
 		return nil
 	}
 	return node
+}
+
+// Responds reports whether a node runs, locked or not. After a crash, another program may have its port.
+func Responds(ctx context.Context, node *client.Client) bool {
+	ctx, cancel := context.WithTimeout(ctx, probeTimeout)
+	defer cancel()
+	lock, err := client.Get[struct{ Locked *bool }](ctx, node, "/lock")
+	return err == nil && lock.Locked != nil
 }
 
 // IsNew reports whether a data folder does not exist, or has nothing but what the desktop keeps.
