@@ -56,7 +56,8 @@ browser opens. Press Ctrl-C to stop the node: it hands over the chats that it
 hosts and leaves. A second Ctrl-C ends it at once.
 
 When the node is ready, the first line on standard output is the address of the
-page. Logs go to standard error.
+page. Logs go to standard error. On a terminal, a line there also says when a
+chat has a new host.
 
 --join accepts:
 
@@ -164,6 +165,9 @@ func (p *program) run(ctx context.Context, flags runFlags) error {
 	}
 	hasScreen, _ := desktop.CanBrowse(p.Env)
 	defer p.addDesktop(ctx, &cfg, hasScreen && flags.isLikeDesktop(), false)()
+	if console.IsTerminal(p.Stderr) { // a log must not have names or titles
+		cfg.NewHost = p.printHost
+	}
 	cfg.Ready = func(page daemon.Page) {
 		if cfg.KeyLog != nil { // before the address, which tells scripts that the start is over
 			cfg.Log.Warn("the key log is on: whoever has this file can decrypt a capture of this node's connections", "file", cfg.KeyLog.Path())
@@ -258,6 +262,15 @@ func (p *program) printPage(page daemon.Page) {
 	} else { // others may read it in a log
 		p.Printf("demes: %s\n", page.URL())
 	}
+}
+
+// printHost says who hosts a chat now.
+func (p *program) printHost(chat demes.ChatView) {
+	who := console.Plain(chat.Host.Name) + " hosts"
+	if chat.Host.Device == chat.Me {
+		who = "you host"
+	}
+	_, _ = fmt.Fprintf(p.Stderr, "demes: %s “%s” now\n", who, console.Plain(chat.Title))
 }
 
 // openFirst opens the page of a node that has just started, or logs why it cannot.

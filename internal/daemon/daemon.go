@@ -77,10 +77,11 @@ type Config struct {
 	KeyLog *traffic.KeyLog // gets the keys of all connections; nil: nobody does
 	tap    *traffic.Tap    // from the transport to the API
 
-	Ready   func(Page)   // called once, when the page is served
-	Notify  Notifier     // shows the notifications that no page shows; nil: none
-	Unread  func(Unread) // called one at a time when that may have changed; must return at once; nil: nothing is counted
-	Desktop api.Desktop  // nil: none
+	Ready   func(Page)           // called once, when the page is served
+	Notify  Notifier             // shows the notifications that no page shows; nil: none
+	Unread  func(Unread)         // called one at a time when that may have changed; must return at once; nil: nothing is counted
+	NewHost func(demes.ChatView) // called when a chat of several devices has a new host; nil: nobody is told
+	Desktop api.Desktop          // nil: none
 	Log     *slog.Logger
 
 	reserve *reserve      // set by Run; nil: there is none

@@ -122,6 +122,24 @@ func TestNotificationsAreShownWhileNoPageIsOpen(t *testing.T) {
 	})
 }
 
+func TestEachNewHostIsReportedOnce(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		node := &teller{events: make(chan demes.LiveEvent)}
+		var reported string
+		go reportHosts(t.Context(), node, func(chat demes.ChatView) { reported += chat.ID + ":" + chat.Host.Device + " " })
+		for _, host := range []*demes.Peer{{Device: "ann"}, {Device: "ann"}, nil, {Device: "bo"}} {
+			node.chats = []demes.ChatView{
+				{ID: "group", Host: host, Members: make([]demes.MemberView, 3)},
+				{ID: "notes", Host: host, Members: make([]demes.MemberView, 1)},
+			}
+			node.tell(demes.LiveEvent{Type: "host"})
+		}
+		if want := "group:ann group:bo "; reported != want {
+			t.Errorf("reported %q, want %q", reported, want)
+		}
+	})
+}
+
 func TestUnreadIsCountedAsThePageDoes(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		node := &teller{events: make(chan demes.LiveEvent), chats: []demes.ChatView{

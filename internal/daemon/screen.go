@@ -5,6 +5,7 @@ import (
 	"log/slog"
 	"sync"
 
+	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/node"
 	"github.com/demes-chat/demes/internal/p2p"
 )
@@ -30,13 +31,14 @@ type Attended struct {
 // Redial has a sleeping node dial missing devices now.
 func (a Attended) Redial() { a.transport.Redial() }
 
-// screen is what the user sees of a node outside the page: notifications, and what is unread.
+// screen is what the user sees of a node outside the page: notifications, what is unread, and who hosts.
 // Whoever has the locker's turn calls open and lock.
 type screen struct {
 	notifier Notifier // nil: none
 	log      *slog.Logger
-	unread   func(Unread) // nil: nothing is counted
-	phone    Phone        // nil: none
+	unread   func(Unread)         // nil: nothing is counted
+	newHost  func(demes.ChatView) // nil: hosts are not reported
+	phone    Phone                // nil: none
 
 	shown   context.Context // ends when the node is locked
 	stop    context.CancelFunc
@@ -44,7 +46,7 @@ type screen struct {
 }
 
 func newScreen(cfg Config) *screen {
-	return &screen{notifier: cfg.Notify, log: cfg.Log, unread: cfg.Unread, phone: cfg.Phone, stop: func() {}}
+	return &screen{notifier: cfg.Notify, log: cfg.Log, unread: cfg.Unread, newHost: cfg.NewHost, phone: cfg.Phone, stop: func() {}}
 }
 
 // open shows a node until lock is called or the context ends.
@@ -57,6 +59,9 @@ func (s *screen) open(ctx context.Context, node chatSource, choose chooser) {
 	}
 	if s.unread != nil {
 		s.running.Go(func() { countUnread(ctx, node, s.unread) })
+	}
+	if s.newHost != nil {
+		go reportHosts(ctx, node, s.newHost) // locking does not wait for a paused terminal
 	}
 }
 

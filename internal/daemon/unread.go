@@ -31,17 +31,24 @@ type chatSource interface {
 	Chats(ctx context.Context) ([]demes.ChatView, error)
 }
 
-// countUnread reports what is unread whenever that may have changed. It returns when the context ends.
-func countUnread(ctx context.Context, node chatSource, report func(Unread)) {
+// watch returns a channel that signals live events of the given types, until the context ends. Events that arrive
+// before a signal is received are merged into it.
+func watch(ctx context.Context, node eventSource, types ...string) <-chan struct{} {
 	changed := make(chan struct{}, 1)
 	go follow(ctx, node, func(event demes.LiveEvent) { // ends with the context
-		if slices.Contains([]string{"hello", "reset", "desk", "members", "deleted"}, event.Type) {
+		if slices.Contains(types, event.Type) {
 			select {
 			case changed <- struct{}{}:
 			default:
 			}
 		}
 	})
+	return changed
+}
+
+// countUnread reports what is unread whenever that may have changed. It returns when the context ends.
+func countUnread(ctx context.Context, node chatSource, report func(Unread)) {
+	changed := watch(ctx, node, "hello", "reset", "desk", "members", "deleted")
 	var unmuted <-chan time.Time
 	for {
 		select {

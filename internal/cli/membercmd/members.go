@@ -114,6 +114,9 @@ func pathTo(m demes.MemberView) string {
 func hostOrder(chat demes.ChatView, device string) string {
 	var order []string
 	if chat.Host != nil {
+		if chat.Host.Device == device {
+			return "1 (host)"
+		}
 		order = append(order, chat.Host.Device)
 	}
 	for _, rank := range chat.Succession {
