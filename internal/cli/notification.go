@@ -50,6 +50,9 @@ func notification(n demes.NotifyView, in desktop.Language) (title, text string) 
 		from, said = isolated(from), isolated(said)
 	}
 	text = from + ": " + said
+	if n.From == n.Title && n.Count <= 1 { // a private chat has the sender's name as its title
+		text = said
+	}
 	if n.Change != nil {
 		text = fmt.Sprintf(in.Translate("%s joined"), from)
 	}

@@ -11,6 +11,7 @@ func TestANotificationIsOnePlainLine(t *testing.T) {
 	for want, n := range map[string]demes.NotifyView{
 		"Hike|Bo: hello\ufffd[31m":                       {Title: "Hike", From: "Bo", Text: "hello\x1b[31m", Count: 1},
 		"Hike|3 new messages, the last one from Cy: bye": {Title: "Hike", From: "Cy", Text: "bye", Count: 3},
+		"Bo|ring me": {Title: "Bo", From: "Bo", Text: "ring me", Count: 1},
 	} {
 		if title, text := notification(n, "en"); title+"|"+text != want {
 			t.Errorf("shown %q and %q, want %q", title, text, want)

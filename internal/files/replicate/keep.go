@@ -29,7 +29,7 @@ type Limits struct {
 }
 
 // DefaultLimits are those of a laptop: pictures reach everybody, and a chat cannot fill the disk.
-var DefaultLimits = Limits{Small: 5 << 20, Asleep: chunks.Size, Total: 20 << 30, MinFree: 1 << 30, AnnounceGrace: 5 * time.Second}
+var DefaultLimits = Limits{Small: 5 << 20, Asleep: chunks.Size, Total: 20e9, MinFree: 1 << 30, AnnounceGrace: 5 * time.Second}
 
 // chatQuota returns how many bytes the files of one chat may use.
 func (l Limits) chatQuota() int64 { return l.Total / 4 }
