@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict'
 import { axe } from './axe.mjs'
 import { member, until } from './member.mjs'
-import { composer, log, row, say, settled } from './page.mjs'
+import { closePanel, composer, log, openAdvanced, row, say, settled } from './page.mjs'
 
 const SOON_MS = 60_000
 
@@ -16,17 +16,11 @@ async function open(browser, url, name, watch) {
 }
 
 async function details(page) {
-  await page.getByRole('button', { name: 'More', exact: true }).click()
-  await page.getByRole('menuitem', { name: 'Chat details' }).click()
+  await openAdvanced(page)
   await page.getByRole('heading', { name: 'End-to-end encrypted' }).waitFor()
 }
 
 const code = async (page) => (await page.getByRole('group', { name: 'Encryption code' }).textContent())?.trim()
-
-async function closeDetails(page) {
-  await page.keyboard.press('Escape')
-  await page.getByRole('heading', { name: 'End-to-end encrypted' }).waitFor({ state: 'detached' })
-}
 
 async function changeLines(page) {
   await log(page).getByText('alice removed carol').waitFor()
@@ -118,19 +112,22 @@ export async function amends({ browser, nodes, watch, step }) {
   assert.deepEqual(await axe(alice, 'details of the founder'), [])
   assert.deepEqual(await axe(bob, 'details of a member'), [])
   assert.equal(await bob.getByRole('combobox').count(), 0, 'a member is offered to change the rules')
-  await closeDetails(bob)
+  await closePanel(bob)
 
   step('amends: the timer, the title and a role')
   await alice.getByRole('combobox', { name: 'Disappearing messages' }).selectOption({ label: 'After 1 day' })
   await bob.getByText('Messages disappear after 1 day').waitFor({ state: 'attached' })
+  await alice.getByRole('button', { name: 'Edit group' }).click()
   await alice.getByRole('textbox', { name: 'Chat name' }).fill('Ridge & <b>lake</b>')
   await alice.getByRole('button', { name: 'Save', exact: true }).click()
   await bob.getByRole('heading', { name: 'Ridge & <b>lake</b>', level: 1 }).waitFor()
-  await closeDetails(alice)
+  await alice.getByRole('dialog').waitFor({ state: 'detached' })
+  await closePanel(alice)
   await log(alice).getByRole('button', { name: /^(About )?bob$/ }).last().click()
   await alice.getByRole('button', { name: 'Make admin' }).click()
   await until('bob is an admin', async () => (await member(nodes.urls.bob).call('GET', `/chats/${id}`)).members.some((one) => one.name === 'bob' && one.role === 'admin'))
-  await closeDetails(alice)
+  await alice.keyboard.press('Escape')
+  await alice.getByRole('dialog').waitFor({ state: 'detached' })
   await say(alice, 'gone tomorrow')
   const stays = row(bob, 'gone tomorrow').locator('time')
   await stays.waitFor()
@@ -138,7 +135,7 @@ export async function amends({ browser, nodes, watch, step }) {
   await until('it says when it goes', async () => /Disappears in (?:1 day|23 hours)/.test(await stays.getAttribute('title') ?? ''))
   await details(bob)
   await bob.getByRole('combobox', { name: 'Disappearing messages' }).waitFor()
-  await closeDetails(bob)
+  await closePanel(bob)
 
   step('amends: what disappears is gone from both screens')
   await member(nodes.urls.alice).call('PATCH', `/chats/${id}`, { settings: { disappear_after_s: 2 } })

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict'
 import { axe } from './axe.mjs'
 import { member, until } from './member.mjs'
-import { chatIn, composer, row } from './page.mjs'
+import { chatIn, closePanel, composer, openAdvanced, row } from './page.mjs'
 
 const MEETING = 'We meet on Saturday at ten, at the old bridge. Bring oats or peas, because bread is bad for ducks, and boots if it rains.'
 
@@ -47,13 +47,12 @@ export async function board({ browser, nodes, watch, step }) {
   await until('the pinned message is on the screen', () => row(alice, 'old bridge').evaluate((element) => element.getBoundingClientRect().top > 0))
   step('the bar goes to each pinned message in turn')
 
-  await alice.getByRole('button', { name: 'More', exact: true }).click()
-  await alice.getByRole('menuitem', { name: 'Chat details' }).click()
-  await alice.getByRole('checkbox', { name: 'Only the founder and admins can post' }).press('Space')
+  await openAdvanced(alice)
+  await alice.getByRole('checkbox', { name: 'Only admins can post' }).press('Space')
   await bob.getByText('Only admins can post in this chat').waitFor()
   assert.equal(await composer(bob).count(), 0)
   await check(alice, 'switch')
-  await alice.keyboard.press('Escape')
+  await closePanel(alice)
   await check(bob, 'member')
   const phone = await open('bob', { viewport: { width: 375, height: 700 }, locale: 'fa', colorScheme: 'dark', hasTouch: true })
   await bar(phone).waitFor()

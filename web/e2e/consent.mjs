@@ -24,8 +24,8 @@ export async function consent({ browser, nodes, watch, step }) {
   step('a new chat tells, and asks nobody')
   await page.getByLabel('Chat name').fill('Quiet')
   await page.getByRole('button', { name: 'Create chat' }).click()
-  await page.getByText(/Strangers may then see its internet address/).waitFor()
-  assert.equal(await page.locator('.invite-text').count(), 0)
+  await page.getByText(/show strangers your internet address/).waitFor()
+  assert.equal(await page.locator('.invite-address').count(), 0)
   assert.deepEqual([await search(), questions], ['idle', 0])
 
   step('an invite starts the search')
@@ -35,6 +35,7 @@ export async function consent({ browser, nodes, watch, step }) {
   await asked
 
   step('the switch stops it, by keyboard')
+  await page.getByRole('button', { name: 'Options' }).press('Enter')
   await page.locator('summary', { hasText: 'Network settings' }).press('Enter')
   await page.getByText(/^For an invite, DeMes looks for your guests in the BitTorrent network/).waitFor()
   assert.ok(await page.getByLabel('Ask my router to open a port').isDisabled(), 'a test never asks the router')

@@ -4,7 +4,7 @@ import assert from 'node:assert/strict'
 import { axe } from './axe.mjs'
 import { member, until } from './member.mjs'
 import { look, noticed } from './notices.mjs'
-import { chatIn, composer, log, row } from './page.mjs'
+import { chatIn, composer, log, newChat, row } from './page.mjs'
 import { ofTwo, secondDevice } from './people.mjs'
 import { copied, writing } from './writing.mjs'
 
@@ -213,7 +213,7 @@ export async function everyday({ browser, nodes, watch, step }) {
   const bob = await open(browser, nodes.urls.bob, 'bob', watch)
 
   step('everyday: a new chat begins with its composer; an invitation is copied, and pasted as a whole')
-  await alice.keyboard.press('Alt+n')
+  await newChat(alice, 'New group')
   await alice.keyboard.type('Second')
   await alice.keyboard.press('Enter')
   await composer(alice).fill('who is first?')
@@ -223,7 +223,7 @@ export async function everyday({ browser, nodes, watch, step }) {
   for (const name of ['Create invite link', 'Copy invite']) await alice.getByRole('button', { name }).click()
   const invitation = await copied(alice)
   assert.match(invitation, /^alice invites you to “Second” on DeMes/)
-  await bob.keyboard.press('Alt+n')
+  await newChat(bob, 'Join a chat')
   await bob.getByLabel('Invite link', { exact: true }).fill(invitation)
   await bob.getByRole('button', { name: 'Join', exact: true }).click()
   await row(bob, 'who is first?').waitFor()

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict'
 import { axe } from './axe.mjs'
 import { member, until } from './member.mjs'
-import { chatIn, log, memberIn, row, say } from './page.mjs'
+import { chatIn, closePanel, log, memberIn, row, say } from './page.mjs'
 import { open, startChat } from './running.mjs'
 
 const button = (within, name) => within.getByRole('button', { name, exact: true })
@@ -58,12 +58,14 @@ async function pictures({ alice, bob, step }) {
   await shows('alice sees it at his message', row(alice, 'Hello'))
 
   await alice.locator('.bar .face-button').click()
+  await button(alice, 'Edit group').click()
   await choose(alice, 'Choose a picture', await photo(alice, ['#f2d49b', '#3c6e47']))
   await alice.getByRole('textbox', { name: 'Description' }).fill('Saturdays at <b>nine</b>.\nBring water.')
-  await button(alice, 'Save description').click()
   await button(alice, 'Change picture').waitFor()
   await check(alice, 'details')
-  await close(alice)
+  await button(alice, 'Save').click()
+  await gone(alice.getByRole('dialog'))
+  await closePanel(alice)
   for (const place of ['.bar', '.list-item']) await shows(`bob sees the chat’s picture in ${place}`, bob.locator(place))
   await button(bob, 'Members').click()
   await bob.getByText('Saturdays at <b>nine</b>.').waitFor()
@@ -98,7 +100,7 @@ async function card({ alice, bob, step }) {
   await row(alice, 'only us').waitFor()
   await alice.locator('.bar-sub').getByText('online', { exact: true }).waitFor()
   await shows('the chat has his face', alice.locator('.bar'))
-  assert.doesNotMatch(await alice.getByRole('main').innerText(), /founder|joined|\d of \d/)
+  assert.doesNotMatch(await alice.getByRole('main').innerText(), /admin|host|joined|\d of \d/)
   assert.equal(await button(alice, 'Invite').count(), 0)
   assert.doesNotMatch(await chatIn(alice, /^bob/).innerText(), /bob:/)
   await check(alice, 'two')

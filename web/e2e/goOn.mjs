@@ -4,7 +4,7 @@ import assert from 'node:assert/strict'
 import { isDeepStrictEqual } from 'node:util'
 import { axe } from './axe.mjs'
 import { member, until } from './member.mjs'
-import { composer, log, row, say, settled } from './page.mjs'
+import { closePanel, composer, log, openAdvanced, panel, row, say, settled } from './page.mjs'
 
 const SOON_MS = 60_000
 /** The node waits for a while before it offers to go on without somebody. */
@@ -44,11 +44,10 @@ export async function goOn({ browser, nodes, watch, step }) {
   await say(page, 'is anybody there?')
   const line = page.getByRole('region', { name: 'Offline members' })
   await line.getByText(`${voter} is offline. 1 message waits here and goes out when they’re back.`).waitFor()
-  await page.getByRole('button', { name: 'More', exact: true }).click()
-  await page.getByRole('menuitem', { name: 'Chat details' }).click()
-  const question = page.getByRole('dialog', { name: 'Chat details' }).getByRole('button', { name: 'Is that device gone for good?' })
+  await openAdvanced(page)
+  const question = panel(page).getByRole('button', { name: 'Is that device gone for good?' })
   await question.waitFor({ timeout: OFFER_MS })
-  assert.equal(await page.locator('.banner-waiting button').count(), 0, 'the waiting line does not press to continue')
+  assert.equal(await line.getByRole('button').count(), 0, 'the waiting line does not press to continue')
   await question.click()
   await page.getByRole('dialog', { name: `Continue without ${voter}?` }).waitFor()
   assert.deepEqual(await axe(page, 'go on without'), [])
@@ -58,7 +57,7 @@ export async function goOn({ browser, nodes, watch, step }) {
   await page.keyboard.press('Tab')
   await page.keyboard.press('Enter')
   await page.getByRole('heading', { name: 'Missing devices', includeHidden: true }).waitFor({ state: 'detached' })
-  await page.getByRole('dialog', { name: 'Chat details' }).getByRole('button', { name: 'Close' }).click()
+  await closePanel(page)
   await settled(page, 'is anybody there?')
   await line.waitFor({ state: 'detached' })
   await say(page, 'I go on alone')

@@ -5,7 +5,7 @@ import { attackBites, hostilePages } from './attack.mjs'
 import { guard, harmless, shown, strange } from './harmless.mjs'
 import { hostileFinds } from './hostileFinds.mjs'
 import { member, until } from './member.mjs'
-import { catchUp } from './page.mjs'
+import { catchUp, closePanel, newChat, openAdvanced } from './page.mjs'
 import { EMOJI, PASTED, short, TEXTS } from './payloads.mjs'
 
 const SOON_MS = 60_000
@@ -47,15 +47,14 @@ async function hostileTitles({ page, alice, bob, id, step }) {
   const { account } = await bob.call('GET', '/node')
   await alice.call('PUT', `/chats/${id}/members/${account}/role`, { role: 'admin' })
   await until('bob is an admin', async () => (await bob.call('GET', `/chats/${id}`)).members.some((one) => one.account === account && one.role === 'admin'))
-  await page.getByRole('button', { name: 'More', exact: true }).click()
-  await page.getByRole('menuitem', { name: 'Chat details' }).click()
+  await openAdvanced(page)
   await page.getByRole('heading', { name: 'End-to-end encrypted' }).waitFor()
   for (const title of short(100).filter((text) => /^[ -~]+$/.test(text)).slice(0, TITLES)) {
     await bob.call('PATCH', `/chats/${id}`, { title })
-    await until(`the title ${title}`, async () => (await page.getByRole('textbox', { name: 'Chat name' }).inputValue()) === title)
+    await until(`the title ${title}`, async () => (await page.locator('.details-name').textContent()) === title)
     await harmless(page, `the title ${title}`)
   }
-  await page.keyboard.press('Escape')
+  await closePanel(page)
 }
 
 async function hostileMember({ browser, nodes, watch, step, problems }) {
@@ -132,7 +131,7 @@ async function hostileMember({ browser, nodes, watch, step, problems }) {
   }
 
   step('hostile: what one is talked into pasting, and the words of errors')
-  await page.getByRole('button', { name: /start or join/i }).first().click()
+  await newChat(page, 'Join a chat')
   for (const pasted of PASTED) {
     const field = page.getByLabel('Invite link', { exact: true })
     await field.fill(pasted)

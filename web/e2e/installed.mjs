@@ -7,7 +7,7 @@ import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { axe } from './axe.mjs'
 import { member, until } from './member.mjs'
-import { row, say, settled } from './page.mjs'
+import { inviteLink, row, say, settled } from './page.mjs'
 
 const SOON_MS = 60_000
 const ZBARIMG = process.env.ZBARIMG ?? '/usr/bin/zbarimg'
@@ -47,7 +47,7 @@ async function invite({ alice, bob, open, nodes, step }) {
   await alice.getByLabel('Chat name').fill('کوهنوردی $(reboot) "'.repeat(5))
   await button(alice, 'Create chat').click()
   await button(alice, 'Create invite link').click()
-  const link = (await alice.locator('.invite-text').inputValue()).split('\n').at(-1)
+  const link = await inviteLink(alice)
   await check(alice, 'invitation')
   await button(alice, 'Show QR code').press('Enter')
   const scanned = await scan(alice)
@@ -109,7 +109,7 @@ async function keeper({ alice, bob, nodes, step }) {
   const hint = bob.getByRole('region', { name: 'Messages that wait' })
   await hint.waitFor()
   await check(bob, 'hint')
-  await button(hint, 'Add a keeper').press('Enter')
+  await button(hint, 'Add an always-on computer').press('Enter')
   await check(bob, 'guide')
   await button(bob, 'Create a link for the keeper').press('Enter')
   await bob.getByLabel('Docker or Podman').check()

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict'
 import { axe } from './axe.mjs'
 import { member, until } from './member.mjs'
-import { chatIn, log, row, say } from './page.mjs'
+import { chatIn, invitationText, log, openAdvanced, row, say } from './page.mjs'
 import { missingRelay, startRelay } from './relay.mjs'
 
 /** Returns a grainy picture of 2,400 by 1,600 pixels, which is too large for a letter. */
@@ -58,8 +58,9 @@ export async function mailbox({ browser, nodes, watch, step }) {
     await question(page).waitFor()
     await axe(page, 'the question')
     await page.keyboard.press('Enter')
+    const invitation = await invitationText(page)
     await page.getByText('Guests can open this link while you’re offline.').waitFor()
-    return page.getByLabel('Send this to the people you want to invite').inputValue()
+    return invitation
   })
 
   step('mailbox: the guest is asked too, and his request waits')
@@ -99,8 +100,7 @@ export async function mailbox({ browser, nodes, watch, step }) {
     await chatIn(page, /^Family/).click()
     await row(page, 'Lovely').waitFor()
     await row(page, 'Look at the lake').getByRole('button', { name: /^(?:Delivered|Read by everyone)/ }).waitFor()
-    await page.getByRole('button', { name: 'More', exact: true }).click()
-    await page.getByRole('menuitem', { name: 'Chat details' }).click()
+    await openAdvanced(page)
     await page.getByRole('list', { name: 'Servers' }).getByText('Works').waitFor()
     await axe(page, 'the relays')
   })

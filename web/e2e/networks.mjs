@@ -2,7 +2,7 @@
 //   node networks.mjs '{"url": "http://…#code=…", "read": "a text", "write": "another", "paths": {"Ann": "direct"}}'
 // After each step it prints a line that says what works.
 import { launch, watch } from './browser.mjs'
-import { composer, row, say, settled } from './page.mjs'
+import { composer, openAdvanced, row, say, settled } from './page.mjs'
 
 const SOON_MS = 30_000
 
@@ -22,7 +22,7 @@ try {
   await say(page, write)
   await settled(page, write)
   console.log('a message written there settles')
-  await page.getByRole('button', { name: 'Members' }).click()
+  await openAdvanced(page)
   await page.locator('summary', { hasText: 'Connection' }).click()
   for (const [name, path] of Object.entries(paths)) {
     const member = page.locator('.paths > div').filter({ has: page.locator('dt', { hasText: name }) })

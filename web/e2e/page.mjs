@@ -23,3 +23,36 @@ export const catchUp = (page, last) => until('the last message is read', async (
   if (await skip.isVisible()) return void await skip.click({ timeout: 2000 }).catch(() => undefined) // it may go by itself
   return last.isVisible()
 })
+
+/** The panel of the open chat: a column, or on a narrow screen a dialog. */
+export const panel = (page) => page.getByRole('complementary', { name: 'Chat details' }).or(page.getByRole('dialog', { name: 'Chat details' }))
+
+/** Opens the panel of the open chat, and unfolds its advanced settings. */
+export async function openAdvanced(page) {
+  await page.getByRole('button', { name: 'More', exact: true }).click()
+  await page.getByRole('menuitem', { name: 'Chat details' }).click()
+  const fold = panel(page).getByRole('button', { name: 'Advanced' })
+  if ((await fold.getAttribute('aria-expanded')) === 'false') await fold.click()
+}
+
+export async function closePanel(page) {
+  await page.keyboard.press('Alt+m')
+  await page.locator('.panel-parts').waitFor({ state: 'detached' })
+}
+
+/** The link on an invite card. */
+export const inviteLink = (within) => within.getByLabel('Your link', { exact: true }).inputValue()
+
+/** Unfolds the options of an invite card, and returns the whole invitation. */
+export async function invitationText(page) {
+  await inviteLink(page)
+  await page.getByRole('button', { name: 'Options', exact: true }).click()
+  return page.getByLabel('Send this to the people you want to invite').inputValue()
+}
+
+/** Opens a form of the dialog for new chats: "New group" or "Join a chat". */
+export async function newChat(page, form) {
+  await page.keyboard.press('Alt+n')
+  await page.getByRole('dialog').getByRole('button', { name: form }).click()
+  await page.locator('.new-chat > form input:focus').waitFor()
+}

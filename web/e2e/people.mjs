@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict'
 import { axe } from './axe.mjs'
 import { until } from './member.mjs'
-import { chatIn, composer, log, memberIn, row, say, settled } from './page.mjs'
+import { chatIn, composer, log, memberIn, newChat, row, say, settled } from './page.mjs'
 
 export async function ofTwo({ alice, bob, step }) {
   step('everyday: alice messages bob: a chat of two, without a link')
@@ -24,9 +24,10 @@ export async function ofTwo({ alice, bob, step }) {
   await alice.getByRole('dialog').waitFor({ state: 'detached' })
   await row(alice, 'just the two of us').waitFor()
   assert.ok(await composer(alice).evaluate((field) => field === document.activeElement), 'one can write at once')
-  await alice.keyboard.press('Alt+n')
+  await newChat(alice, 'New group')
   await alice.keyboard.type('Third')
   await alice.keyboard.press('Enter')
+  await alice.getByRole('button', { name: 'Add people you know' }).click()
   await alice.getByRole('button', { name: 'Add bob' }).click()
   await chatIn(bob, /^Third/).waitFor()
   await alice.getByText('bob is online').waitFor()

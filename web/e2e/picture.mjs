@@ -1,5 +1,5 @@
-// Takes the README's picture from four real nodes, and with a folder as argument every screen that people see daily, in three
-// widths, light and dark, with axe on each: `DEMES_BIN=./demes node e2e/picture.mjs [folder [language]]`.
+// Takes the pictures of the README and the guide from four real nodes, or with a folder as argument every screen of screens.mjs, in
+// two widths, light and dark, with axe on each: `DEMES_BIN=./demes node e2e/picture.mjs [folder [language]]`.
 import { mkdirSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
 import { axe } from './axe.mjs'
@@ -7,10 +7,12 @@ import { launch, watch } from './browser.mjs'
 import { landscape } from './landscape.mjs'
 import { member, until } from './member.mjs'
 import { realNodes } from './nodes.mjs'
+import { SCREENS } from './screens.mjs'
 
 const readme = fileURLToPath(new URL('../../docs/ui.png', import.meta.url))
+const guide = fileURLToPath(new URL('../../docs/pictures', import.meta.url))
 const [folder, locale = 'en-GB'] = process.argv.slice(2)
-const SIZES = { 390: { width: 390, height: 780 }, 1100: { width: 1100, height: 760 }, 1440: { width: 1440, height: 900 } }
+const SIZES = { 390: { width: 390, height: 780 }, 1280: { width: 1280, height: 800 } }
 const pause = (ms) => new Promise((resolve) => { setTimeout(resolve, ms) })
 
 /** Chats that only the list shows, the oldest first: title, who wrote last, what, and whether Ana has read it. */
@@ -48,11 +50,12 @@ async function found(founder, title, guests) {
   return id
 }
 
-/** Fills Ana's list: the side chats, the hike, and for the gallery a chat in which she is alone. */
+/** Fills Ana's list: the side chats, the hike, and a chat in which she is alone. */
 async function talk(urls, photo) {
   const people = Object.fromEntries(Object.entries(urls).map(([name, url]) => [name, member(url)]))
   const { alice: ana, Ben: ben, Cleo: cleo, Dev: dev } = people
   await ana.call('PATCH', '/node', { name: 'Ana Lima' })
+  await ana.call('POST', '/chats', { title: 'Garden' })
   for (const [title, name, text, state] of SIDE_CHATS) {
     const chat = await found(ana, title, [ben, cleo])
     await people[name].call('POST', `/chats/${chat}/messages`, { text })
@@ -60,7 +63,6 @@ async function talk(urls, photo) {
     if (state === 'read') await markRead(ana, chat)
   }
   const id = await found(ana, 'Saturday hike', [ben, cleo, dev])
-  if (folder !== undefined) await ana.call('POST', '/chats', { title: 'Garden' })
   const say = async (who, text, more) => {
     await who.call('POST', `/chats/${id}/messages`, { text, ...more })
     return settled(ana, id, text)
@@ -113,31 +115,34 @@ async function open(browser, url, options) {
   return page
 }
 
+/** Shows each screen in turn, checks it with axe, and saves it under the path that `pathOf` returns for its name. */
+async function takeScreens(page, screens, pathOf, problems) {
+  watch(page, 'the page', problems)
+  await page.evaluate(() => localStorage.setItem('asked notify', 'yes'))
+  for (const [name, { show }] of screens) {
+    await page.evaluate(() => { localStorage.removeItem('panel'); sessionStorage.removeItem('chat') })
+    await page.reload()
+    await page.locator('.list-item').first().waitFor({ state: 'attached' })
+    await show(page)
+    await page.mouse.move(0, 0)
+    problems.push(...(await axe(page, pathOf(name))))
+    await page.screenshot({ path: pathOf(name) })
+  }
+  await page.context().close()
+}
+
+/** Takes the guide's pictures, at the width of a phone. */
+async function guidePictures(browser, url, problems) {
+  const page = await open(browser, url, { viewport: { width: 390, height: 800 } })
+  await takeScreens(page, Object.entries(SCREENS).filter(([, { inGuide }]) => inGuide), (name) => `${guide}/${name}.png`, problems)
+}
+
 async function gallery(browser, url, problems) {
   mkdirSync(folder, { recursive: true })
   for (const [size, viewport] of Object.entries(SIZES)) {
     for (const colorScheme of ['light', 'dark']) {
-      const page = await open(browser, url, { viewport, colorScheme, deviceScaleFactor: size === '390' ? 2 : 1 })
-      watch(page, size, problems)
-      const shot = async (what) => {
-        await pause(250)
-        problems.push(...(await axe(page, `${what} ${size} ${colorScheme}`)))
-        await page.screenshot({ path: `${folder}/${what}-${size}-${colorScheme}.png` })
-      }
-      await shot('chat')
-      await page.keyboard.press('Alt+m')
-      await shot('people')
-      await page.keyboard.press(size === '390' ? 'Escape' : 'Alt+m')
-      await page.keyboard.press('Alt+i')
-      await page.getByRole('dialog').getByRole('button', { name: 'Create invite link' }).click()
-      await page.locator('.invite-text').waitFor()
-      await shot('invite')
-      await page.keyboard.press('Escape')
-      await page.getByRole('dialog').waitFor({ state: 'detached' })
-      await page.keyboard.press('Alt+ArrowDown')
-      await page.getByRole('heading', { level: 1, name: 'Garden' }).waitFor()
-      await shot('alone')
-      await page.context().close()
+      const page = await open(browser, url, { viewport, colorScheme })
+      await takeScreens(page, Object.entries(SCREENS), (name) => `${folder}/${name}-${size}-${colorScheme}.png`, problems)
     }
   }
 }
@@ -147,7 +152,8 @@ const nodes = await realNodes(process.env.DEMES_BIN, { guests: ['Ben', 'Cleo', '
 const browser = await launch()
 try {
   await talk(nodes.urls, await landscape(browser, PHOTO))
-  await (folder === undefined ? portrait(browser, nodes.urls.alice) : gallery(browser, nodes.urls.alice, problems))
+  if (folder === undefined) await portrait(browser, nodes.urls.alice)
+  await (folder === undefined ? guidePictures : gallery)(browser, nodes.urls.alice, problems)
 } finally {
   await browser.close()
   nodes.close()

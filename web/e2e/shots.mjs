@@ -63,7 +63,7 @@ const SHOTS = {
   },
   lobby: {
     scene: 'lobby', who: 'alice',
-    act: async (page) => { await openChat(page); await page.getByRole('button', { name: 'Let in' }).waitFor(); await page.locator('.network-notice').waitFor() },
+    act: async (page) => { await openChat(page); await page.getByRole('button', { name: 'Let in' }).waitFor(); await page.locator('.invite-card').waitFor() },
   },
   'lobby-guest': { scene: 'lobby', who: 'bob', act: openChat },
   chat: { scene: 'chat', who: 'alice', act: async (page) => { await openChat(page); await page.getByRole('log').getByText('See you there').waitFor() } },
@@ -74,12 +74,12 @@ const SHOTS = {
   },
   panel: {
     scene: 'chat', who: 'carol',
-    act: async (page) => { await openChat(page); await page.getByRole('button', { name: 'Members' }).click(); await page.locator('summary', { hasText: 'Connection' }).click(); await page.getByText('To host', { exact: true }).waitFor(); await pause(600) },
+    act: async (page) => { await openChat(page); await page.getByRole('button', { name: 'Members' }).click(); await page.getByText('Advanced').click(); await page.locator('summary', { hasText: 'Connection' }).click(); await page.getByText('To host', { exact: true }).waitFor(); await pause(600) },
   },
-  invite: { scene: 'chat', who: 'alice', act: async (page) => { await openChat(page); await page.locator('.bar-title').waitFor(); await page.keyboard.press('Alt+KeyI'); await page.locator('[role=dialog] .invite-card > button').click(); await page.locator('.invite-text').waitFor() } },
-  'invite-network': { scene: 'chat', who: 'alice', act: async (page) => { await openChat(page); await page.keyboard.press('Alt+i'); await page.locator('.network-notice summary').click() } },
+  invite: { scene: 'chat', who: 'alice', act: async (page) => { await openChat(page); await page.locator('.bar-title').waitFor(); await page.keyboard.press('Alt+KeyI'); await page.locator('[role=dialog] .invite-card > button').click(); await page.locator('.invite-address').waitFor() } },
+  'invite-network': { scene: 'chat', who: 'alice', act: async (page) => { await openChat(page); await page.keyboard.press('Alt+i'); await page.locator('.invite-folds .fold-button').last().click(); await page.locator('.network-notice summary').click() } },
   menu: { scene: 'chat', who: 'alice', act: async (page) => { await openChat(page); await page.locator('.bar .icon-menu').click(); await page.getByRole('menu').waitFor() } },
-  details: { scene: 'chat', who: 'alice', act: async (page) => { await openChat(page); await page.locator('.bar .icon-menu').click(); await page.locator('.menu .icon-settings').click(); await page.locator('.details').waitFor() } },
+  details: { scene: 'chat', who: 'alice', act: async (page) => { await openChat(page); await page.locator('.bar .icon-menu').click(); await page.locator('.menu .icon-settings').click(); await page.locator('.panel-parts').waitFor() } },
   add: { scene: 'chat', who: 'alice', act: async (page) => { await openChat(page); await page.locator('.composer-add').click(); await page.getByRole('menu').waitFor() } },
   poll: { scene: 'chat', who: 'alice', act: async (page) => { await openChat(page); await page.locator('.composer-add').click(); await page.locator('.menu .icon-poll').click(); await page.getByRole('dialog').waitFor() } },
   search: { scene: 'chat', who: 'alice', act: async (page) => { await openChat(page); await page.keyboard.press('Control+f'); await page.locator('.search > input').fill('the'); await page.locator('.search-hit').first().waitFor() } },
@@ -97,7 +97,7 @@ const SHOTS = {
     },
   },
   shortcuts: { scene: 'chat', who: 'alice', act: async (page) => { await openChat(page); await page.keyboard.press('Control+/') } },
-  switcher: { scene: 'chat', who: 'alice', act: async (page) => { await openChat(page); await page.keyboard.press('Control+k') } },
+  matches: { scene: 'chat', who: 'alice', act: async (page) => { await openChat(page); await page.keyboard.press('Control+k'); await page.getByRole('searchbox').fill('the'); await page.locator('.search-hit').first().waitFor() } },
   handover: {
     scene: 'chat', who: 'alice',
     act: async (page, _size, nodes) => {
@@ -121,7 +121,7 @@ const SHOTS = {
       nodes.say('say Esra The train is late, 20 minutes')
       await page.getByLabel('Message', { exact: true }).fill('No hurry. I hold a seat for everybody.')
       await page.keyboard.press('Control+Enter')
-      await page.locator('.banner-waiting').waitFor()
+      await page.locator('.waiting-line').waitFor()
       await pause(700)
     },
   },

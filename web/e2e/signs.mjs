@@ -87,7 +87,7 @@ async function opening({ page, bob, ann, chat, writes, step }) {
 async function notLooking({ page, writes, step }) {
   const covers = {
     'in a hidden tab': [() => hide(page, true), () => hide(page, false)],
-    'under a dialog': [() => page.keyboard.press('Control+k'), () => page.keyboard.press('Escape')],
+    'under a dialog': [() => page.keyboard.press('Control+/'), () => page.keyboard.press('Escape')],
   }
   for (const [where, [cover, uncover]] of Object.entries(covers)) {
     step(`signs: nothing is read ${where}, and the list goes back to the first unread message`)
@@ -137,6 +137,7 @@ async function alone({ page, nodes, step }) {
 
   step('signs: without its node, the page says nothing of who is online or hosts')
   await composer(page).press('Alt+m')
+  await page.getByRole('button', { name: 'Advanced' }).click()
   await page.getByText('Connection', { exact: true }).click()
   const claims = () => page.locator('.app').evaluate((app) => `${app.textContent} ${app.querySelector('textarea').placeholder}`.match(/.{0,60}(?:(?<!are both )online|(?<!who are )offline|last seen|host).{0,30}/gi) ?? [])
   assert.notDeepEqual(await claims(), [])

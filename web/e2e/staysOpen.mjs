@@ -59,7 +59,7 @@ export async function staysOpen({ browser, nodes, watch, step }) {
   await tab.getByRole('heading', { name: 'Sign in to DeMes' }).waitFor()
 
   step('staysOpen: a wrong address is refused with words, and the right one opens')
-  const terminal = tab.getByRole('button', { name: 'I started DeMes in a terminal' })
+  const terminal = tab.getByRole('button', { name: 'Other ways' })
   const address = tab.getByLabel('Or paste the address from the terminal')
   for (const wrong of [bookmark, `${bookmark}#token=old`]) {
     await terminal.click()
@@ -72,5 +72,14 @@ export async function staysOpen({ browser, nodes, watch, step }) {
   await address.fill(nodes.urls.alice)
   await tab.getByRole('button', { name: 'Open', exact: true }).click()
   await ready(tab)
+
+  step('staysOpen: another browser gets in by the command that its page shows, and a third one does not')
+  const [other, stranger] = await Promise.all([0, 1].map(async () => (await browser.newContext()).newPage()))
+  for (const page of [other, stranger]) await page.goto(bookmark)
+  const [, ...command] = (await other.locator('.allow-command').textContent()).split(' ')
+  nodes.command('alice', command)
+  await ready(other)
+  const answer = await stranger.waitForResponse((each) => each.url().endsWith('/session'))
+  assert.equal(answer.status(), 401)
 }
 staysOpen.guests = []

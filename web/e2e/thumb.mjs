@@ -48,7 +48,7 @@ async function back({ page, depth, go, entries, title, id, nodes, step }) {
   step('thumb: buttons, a mini app, a reload and an address leave no entries behind')
   await button(page, 'More').tap()
   await item(page, 'Chat details').tap()
-  await page.locator('.details').waitFor()
+  await page.locator('.panel-parts').waitFor()
   await depth(2)
   await button(page, 'Close').tap()
   await depth(1)

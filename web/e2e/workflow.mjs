@@ -3,7 +3,7 @@ import assert from 'node:assert/strict'
 import { isDeepStrictEqual } from 'node:util'
 import { axe } from './axe.mjs'
 import { member, until } from './member.mjs'
-import { composer, log, say } from './page.mjs'
+import { composer, invitationText, log, say } from './page.mjs'
 
 const SOON_MS = 60_000
 /** Members tell now and then how far they hold the chat. */
@@ -53,7 +53,7 @@ async function invited({ alice, ...others }) {
   await alice.getByLabel('Chat name').fill('Trio')
   await alice.getByRole('button', { name: 'Create chat' }).click()
   await alice.getByRole('button', { name: 'Create invite link' }).click()
-  const invitation = await alice.getByLabel('Send this to the people you want to invite').inputValue()
+  const invitation = await invitationText(alice)
   for (const page of Object.values(others)) {
     await page.getByLabel('Invite link', { exact: true }).fill(invitation)
     await page.getByRole('button', { name: 'Join', exact: true }).click()

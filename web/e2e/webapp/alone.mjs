@@ -1,12 +1,12 @@
 // Three browsers chat without any installed device. One is removed and comes back, and then they lose their founder.
 import assert from 'node:assert/strict'
-import { composer, log, memberIn, row, say, settled } from '../page.mjs'
+import { closePanel, composer, inviteLink, log, memberIn, openAdvanced, panel, row, say, settled } from '../page.mjs'
 import { startSite, WEBAPP_TEST } from './site.mjs'
-import { button, chatMenu, choose, closeDialog, introduce, join, newVisitor, ordinaryLink, startChat } from './visitor.mjs'
+import { button, choose, closeDialog, introduce, join, newVisitor, ordinaryLink, startChat } from './visitor.mjs'
 
 async function createLink(within) {
   await button(within, 'Create invite link').click()
-  return (await within.getByLabel('Send this to the people you want to invite').inputValue()).split('\n').at(-1)
+  return inviteLink(within)
 }
 
 /** Each says something, and all read it. */
@@ -43,11 +43,11 @@ async function loss({ ana, ben, cleo, step }) {
   await ana.context().close()
   const texts = await talk([ben, cleo], 'Without Ana')
   step('webapp alone: Ben continues without her')
-  await chatMenu(ben, 'Chat details')
-  await button(ben.getByRole('dialog'), 'Is that device gone for good?').click()
+  await openAdvanced(ben)
+  await button(panel(ben), 'Is that device gone for good?').click()
   await button(ben, 'Continue without them').click()
   await ben.getByRole('dialog', { name: /^Continue without/ }).waitFor({ state: 'detached' })
-  await closeDialog(ben)
+  await closePanel(ben)
   texts.push(...await talk([ben, cleo], 'We go on'))
   for (const page of [ben, cleo]) for (const text of texts) await settled(page, text)
 }

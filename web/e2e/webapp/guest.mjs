@@ -1,10 +1,10 @@
 // Ben opens Alice's link, joins her installed DeMes from his browser, and does what people do every day.
 import assert from 'node:assert/strict'
 import { photo } from '../mailbox.mjs'
-import { chatIn, composer, log, memberIn, row, say, settled } from '../page.mjs'
+import { chatIn, closePanel, composer, inviteLink, log, memberIn, openAdvanced, row, say, settled } from '../page.mjs'
 import { backUp, linkDevice, restore } from './account.mjs'
 import { startSite, WEBAPP_TEST } from './site.mjs'
-import { button, chatMenu, choose, closeDialog, eventually, heading, installedMember, introduce, look, newTab, newVisitor } from './visitor.mjs'
+import { button, choose, eventually, heading, installedMember, introduce, look, newTab, newVisitor } from './visitor.mjs'
 
 /** demes.MaxMailedFile. */
 const MAX_MAILED = 256 * 1024
@@ -15,7 +15,7 @@ async function invite({ alice, site, step }) {
   await button(alice, 'Create invite link').click()
   await alice.getByText('Guests can join in a browser, if you keep DeMes open until they are in.').waitFor()
   await look(alice, 'invite card')
-  const link = (await alice.getByLabel('Send this to the people you want to invite').inputValue()).split('\n').at(-1)
+  const link = await inviteLink(alice)
   assert.ok(link.startsWith(`${site.home}#join=`), link)
   return link
 }
@@ -110,10 +110,10 @@ async function privately({ alice, ben, api, step }) {
   await say(ben, 'Just between us')
   await chatIn(alice, /^.?Ben/u).click()
   await row(alice, 'Just between us').waitFor()
-  await chatMenu(ben, 'Chat details')
+  await openAdvanced(ben)
   await ben.getByLabel('Disappearing messages').selectOption({ index: 1 })
   await alice.locator('.bar-timer').waitFor()
-  await closeDialog(ben)
+  await closePanel(ben)
   await say(ben, 'Gone soon')
   const { id } = (await api.call('GET', '/chats')).chats.find(({ title }) => title !== 'Family')
   await eventually('the message has a timer', async () => (await api.call('GET', `/chats/${id}/messages`)).messages.some(({ text, expires_at: at }) => text === 'Gone soon' && at))

@@ -111,24 +111,35 @@ function sentenceOf(settings: NetworkSettings | null): Text {
 }
 
 /** Says the same for somebody who knows neither routers nor BitTorrent. */
-function gistOf(settings: NetworkSettings | null, byMail: boolean): Text {
+function gistOf(settings: NetworkSettings | null): Text {
   const { dht, port_mapping: router } = settings ?? { dht: true, port_mapping: true }
   if (dht) return 'DeMes makes this device reachable, so that guests elsewhere can join. Strangers may then see its internet address, but never your messages.'
   if (router) return 'DeMes makes this device reachable, so that guests elsewhere can join.'
-  return byMail ? 'Guests who are not in your network join through the mailbox.' : 'Guests who are not in your network may be unable to join.'
+  return 'Guests who are not in your network may be unable to join.'
+}
+
+function Details(state: ReturnType<typeof useNetworkSettings>) {
+  return (
+    <details>
+      <summary><Icon name="chevron" /> {t('Network settings')}</summary>
+      <p className="hint">{t(sentenceOf(state.settings))}</p>
+      <Switches {...state} />
+    </details>
+  )
+}
+
+/** Whom an invite makes this node ask, with the switches. */
+export function NetworkDetails() {
+  return <div className="network-notice"><Details {...useNetworkSettings()} /></div>
 }
 
 /** What the user should know before creating an invite, with the switches. */
-export function NetworkNotice({ id, byMail = false }: { id: string; byMail?: boolean }) {
+export function NetworkNotice({ id }: { id: string }) {
   const state = useNetworkSettings()
   return (
     <div className="network-notice">
-      <p id={id} className="hint">{t(gistOf(state.settings, byMail))}</p>
-      <details>
-        <summary><Icon name="chevron" /> {t('Network settings')}</summary>
-        <p className="hint">{t(sentenceOf(state.settings))}</p>
-        <Switches {...state} />
-      </details>
+      <p id={id} className="hint">{t(gistOf(state.settings))}</p>
+      <Details {...state} />
     </div>
   )
 }

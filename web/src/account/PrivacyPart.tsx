@@ -12,9 +12,9 @@ const settings = (): { name: keyof Privacy; label: string; hint: string }[] => [
     name: 'hide_last_seen',
     label: t('Hide when you were last seen'),
     hint: t('Asks the members’ DeMes not to show it, for all your devices. They still see when you’re online, and an older or changed DeMes can note that.')
-      + ' ' + t('A message’s journey still shows when you came back online, unless you also choose the next setting on each device.'),
+      + ' ' + t('A message’s details still show when you came back online, unless you also choose the next setting on each device.'),
   },
-  { name: 'hide_times', label: t('Hide when messages reach this device'), hint: t('A message’s journey can tell members when you came online.') },
+  { name: 'hide_times', label: t('Hide when messages reach this device'), hint: t('A message’s details can tell members when you came online.') },
 ]
 
 /** What the user keeps from the members of their chats. */

@@ -9,7 +9,7 @@ import { useRequest } from './useRequest'
 const GB = 1e9
 const LIMITS: readonly number[] = [1 * GB, 5 * GB, 20 * GB, 50 * GB, 200 * GB, 1000 * GB]
 
-/** The present limit takes the place of one that is nearly the same: the default, 20 GiB, of 20 GB. */
+/** The present limit takes the place of one that is nearly the same: 20 GiB of 20 GB, for example. */
 const choices = (limit: number) => [...LIMITS.filter((each) => Math.abs(each - limit) > limit / 10), limit].toSorted((a, b) => a - b)
 
 /** How much space files take on this device, and how much they may take. */

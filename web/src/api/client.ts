@@ -120,8 +120,8 @@ export class Api {
   setBlocked = async (account: string, blocked: boolean) =>
     (await this.#call<{ blocked: Blocked[] }>(`/blocked/${part(account)}`, { method: blocked ? 'PUT' : 'DELETE' })).blocked
   deleteChat = (chat: string) => this.#call<void>(`/chats/${part(chat)}`, { method: 'DELETE', timeoutMs: SLOW_TIMEOUT_MS })
-  invite = (chat: string, history = false) =>
-    this.#post<Invite>(`/chats/${part(chat)}/invites`, history ? { history } : {})
+  invite = (chat: string, options: { history?: boolean; without_past?: boolean } = {}) =>
+    this.#post<Invite>(`/chats/${part(chat)}/invites`, options)
   /** Returns an open link again, with today's members. */
   inviteAgain = (chat: string, link: string) => this.#call<Invite>(`/chats/${part(chat)}/invites`, { method: 'PUT', body: { link } })
   mailbox = (chat: string) => this.#call<Mailbox>(`/chats/${part(chat)}/mailbox`)

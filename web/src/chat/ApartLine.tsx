@@ -58,7 +58,7 @@ function Step({ chat, apart, onInvite }: { chat: Chat; apart: Apart; onInvite: (
   const waits = apart.step === 'moving' || apart.step === 'knocking'
   const [only] = apart.people.length > 0 && names.length === 1 ? names : []
   return (
-    <section className={`banner banner-apart${waits ? '' : ' banner-warn'}`} aria-label={t('Another copy of this chat')}>
+    <section className={`banner banner-apart${waits ? ' banner-progress' : ' banner-warn'}`} aria-label={t('Another copy of this chat')}>
       <Icon name={waits ? 'clock' : 'people'} />
       <div className="apart-words">
         <p>{sentence(apart, names)}</p>

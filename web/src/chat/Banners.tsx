@@ -13,7 +13,7 @@ import { StaleCopy } from './StaleCopy'
 function History({ history }: { history: Progress }) {
   const progress = t('{done} of {total}', { done: history.done, total: history.total })
   return (
-    <div className="banner" aria-live="off">
+    <div className="banner banner-progress" aria-live="off">
       <Icon name="down" />
       <p>{t('Loading earlier messages…')} {progress}</p>
       <progress className="meter" max={history.total} value={history.done} aria-label={`${t('Earlier messages')}: ${progress}`} />
@@ -70,7 +70,7 @@ export function Banners({ chat }: { chat: Chat }) {
         </div>
       )}
       {live && chat.catching_up !== undefined && (
-        <div className="banner">
+        <div className="banner banner-progress">
           <Icon name="down" />
           <p>{t('Catching up')}: {t('{done} of {total}', { done: chat.catching_up.done, total: chat.catching_up.total })}</p>
           <progress className="meter" max={chat.catching_up.total} value={chat.catching_up.done} aria-label={t('Catching up')} />

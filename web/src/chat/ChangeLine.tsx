@@ -35,7 +35,7 @@ function words(change: Change, by: ReactNode, who: ReactNode): ReactNode {
     case 'device_removed':
       return by === null ? tRich('A device of {who} is no longer in the chat', { who }) : tRich('{by} removed a device of {who}', { by, who })
     case 'role':
-      if (change.role === 'founder') return tRich('{who} is now the founder', { who })
+      if (change.role === 'founder') return tRich('{who} now chooses the admins', { who })
       return change.role === 'admin' ? tRich('{by} made {who} an admin', { by, who }) : tRich('{by} made {who} an ordinary member', { by, who })
     case 'name':
       return tRich('{former} is now called {who}', { former: <Name>{harmlessName(change.former_name ?? '')}</Name>, who })
@@ -46,9 +46,9 @@ function words(change: Change, by: ReactNode, who: ReactNode): ReactNode {
       return seconds === 0 ? tRich('{by} turned off disappearing messages', { by }) : tRich('{by} set messages to disappear after {time}', { by, time: formatDuration(seconds) })
     }
     case 'keeper_added':
-      return tRich('The keeper {who} was added. It stores messages and can’t read them', { who })
+      return tRich('The always-on computer {who} was added. It stores messages and can’t read them', { who })
     case 'keeper_removed':
-      return tRich('{by} removed the keeper {who}', { by, who })
+      return tRich('{by} removed the always-on computer {who}', { by, who })
     case 'started':
       return t('The chat has started')
   }

@@ -6,10 +6,11 @@ import { OpenCard } from '../members/PersonLink'
 import { headcount, presence, usesBrowser } from '../members/presence'
 import { whyApart } from '../members/versions'
 import { useCan, useSession, useChatTitle } from '../shell/context'
-import { useIsConnected } from '../shell/presence'
+import { useIsConnected, useKnowsPresence } from '../shell/presence'
 import { useMedia } from '../shell/useMedia'
+import { showsHost } from '../state/host'
 import { isGroup, partnerOf } from '../state/partner'
-import { people } from '../state/people'
+import { isSamePerson, people } from '../state/people'
 import { unreachableState } from '../state/unreachable'
 import { displayName } from '../text/namesakes'
 import { formatDuration, formatList, lastSeen } from '../text/time'
@@ -63,6 +64,19 @@ function Presence({ chat, me, names }: Pick<ChatBarProps, 'chat' | 'me' | 'names
   return <span>{tRich('{name} is offline', { name })}{other.lastSeen !== null && ` · ${lastSeen(other.lastSeen, Date.now())}`}</span>
 }
 
+/** Names the host of a group. */
+function Host({ chat, me, names }: Pick<ChatBarProps, 'chat' | 'me' | 'names'>) {
+  const knows = useKnowsPresence()
+  const { host } = chat
+  if (host === null || !knows || !showsHost(chat)) return null
+  return (
+    <span className="bar-host">
+      <Icon name="crown" className="host-sign" />
+      <span>{isSamePerson(chat, me, host.device) ? t('You host') : tRich('{name} hosts', { name: <Name>{displayName(names, host)}</Name> })}</span>
+    </span>
+  )
+}
+
 /** Shows that messages disappear, and after what time. */
 function Timer({ seconds }: { seconds: number }) {
   if (seconds === 0) return null
@@ -85,25 +99,25 @@ export function ChatBar({ chat, me, names, panelOpen, onPanel, onInvite, onSearc
   const openCard = useContext(OpenCard)
   const invite = live && isGroup(chat) ? onInvite : undefined
   const isNarrow = useMedia(NARROW_BAR)
-  const about = partner !== undefined ? () => openCard?.(partner) : live ? onDetails : undefined
+  const about = partner !== undefined ? () => openCard?.(partner) : onDetails
   return (
     <header className="bar">
       <IconButton label={t('All chats')} icon="back" className="only-narrow" onClick={() => session.select(null)} />
-      <button type="button" className="face-button" aria-haspopup="dialog" disabled={about === undefined} onClick={about}>
+      <button type="button" className="face-button" aria-haspopup="dialog" onClick={about}>
         <ChatFace chat={chat} /><span className="visually-hidden">{t('About {name}', { name: title })}</span>
       </button>
       <div className="bar-words">
         <div className="bar-head">
-          <h1 className="bar-title"><bdi role="presentation" className={about && 'person-link'} onClick={about}>{title}</bdi></h1>
+          <h1 className="bar-title"><bdi role="presentation" className="person-link" onClick={about}>{title}</bdi></h1>
           <Timer seconds={chat.settings.disappear_after_s} />
         </div>
-        <p className="bar-sub"><Presence chat={chat} me={me} names={names} /></p>
+        <p className="bar-sub"><span><Presence chat={chat} me={me} names={names} /></span> <Host chat={chat} me={me} names={names} /></p>
       </div>
       <CallButton chat={chat} />
       <IconButton label={t('Search messages')} keys="Ctrl+F" icon="search" onClick={onSearch} />
       {invite !== undefined && !isNarrow && <Button look="quiet" icon="link" className="bar-invite" aria-label={t('Invite')} title={`${t('Invite')} (Alt+I)`} onClick={invite}><span>{t('Invite')}</span></Button>}
-      {chat.notes !== true && <IconButton label={panelName(chat)} keys="Alt+M" icon={isGroup(chat) ? 'people' : 'info'} aria-pressed={panelOpen} onClick={onPanel} />}
-      <ChatMenu chat={chat} onInvite={isNarrow ? invite : undefined} onDetails={live ? onDetails : undefined} onDate={onDate} />
+      <IconButton label={panelName(chat)} keys="Alt+M" icon={isGroup(chat) ? 'people' : 'info'} aria-pressed={panelOpen} onClick={onPanel} />
+      <ChatMenu chat={chat} onInvite={isNarrow ? invite : undefined} onDetails={onDetails} onDate={onDate} />
     </header>
   )
 }

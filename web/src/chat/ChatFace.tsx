@@ -18,11 +18,11 @@ function initials(title: string): string {
 export function ChatFace({ chat, huge = false }: { chat: Chat; huge?: boolean }) {
   const hue = useHue(chat.id)
   const partner = partnerOf(chat)
-  if (chat.notes === true) return <span className="tile tile-notes" aria-hidden="true"><Icon name="pen" /></span>
+  if (chat.notes === true) return <span className={`tile tile-notes${huge ? ' tile-huge' : ''}`} aria-hidden="true"><Icon name="pen" /></span>
   if (partner === undefined) {
     return <span className={`tile hue-${hue}${huge ? ' tile-huge' : ''}`} aria-hidden="true">{initials(harmlessName(chat.title))}<Picture id={chat.id} /></span>
   }
   const person = people(chat, chat.me).find(({ account }) => account === partner.account)
-  const here = chat.phase === 'live' && person?.online === true
-  return <Avatar account={partner.account} name={harmlessName(partner.name)} size="tile" online={here || undefined} asleep={here && person.asleep} />
+  const here = !huge && chat.phase === 'live' && person?.online === true
+  return <Avatar account={partner.account} name={harmlessName(partner.name)} size={huge ? 'huge' : 'tile'} online={here || undefined} asleep={here && person.asleep} />
 }

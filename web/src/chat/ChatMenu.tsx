@@ -1,5 +1,5 @@
 import { useState } from 'react'
-import type { Chat, Desk, DeskChange } from '../api/types'
+import type { Chat, DeskChange } from '../api/types'
 import { FolderChoice, NameDialog } from '../folders/FolderChoice'
 import { ImportDialog } from '../imports/useDrop'
 import { BlockDialog } from '../members/BlockDialog'
@@ -8,41 +8,16 @@ import { useCan, useSession, useStore, usePersonName } from '../shell/context'
 import { StarsDialog } from '../stars/StarsDialog'
 import { accountOf, people } from '../state/people'
 import { looksUnread } from '../state/state'
-import { shortTime } from '../text/time'
 import { IconButton } from '../ui/Button'
 import { download } from '../ui/download'
-import type { IconName } from '../ui/Icon'
 import { Menu, MenuChoice, MenuGroup, MenuItem, MenuLine } from '../ui/Menu'
 import { laterDialog } from '../ui/later'
 import { t } from '../words/words'
 import { ClearDialog } from './ClearDialog'
 import { DeleteChatDialog } from './DeleteChatDialog'
+import { currentNotifications, notificationChange, notificationOptions } from './muting'
 
 const GalleryDialog = laterDialog(async () => (await import('../gallery/GalleryDialog')).GalleryDialog)
-
-const HOUR_MS = 3_600_000
-/** The menu offers to mute a chat for this many hours. */
-const MUTE_HOURS = [1, 8] as const
-
-type Notifications = Desk['notify'] | 'muted' | `${(typeof MUTE_HOURS)[number]}`
-
-/** Returns the choices. A chat that is muted for a while also shows until when. */
-function notificationOptions({ muted_until }: Desk): { value: Notifications; label: string; icon: IconName }[] {
-  return [
-    { value: 'all', label: t('All messages'), icon: 'bell' },
-    { value: 'mentions', label: t('Only when I’m mentioned'), icon: 'people' },
-    ...(muted_until === undefined ? [] : [{ value: 'muted' as const, label: t('Muted until {time}', { time: shortTime(muted_until, Date.now()) }), icon: 'mute' as const }]),
-    ...MUTE_HOURS.map((n) => ({ value: `${n}` as const, label: t('Mute for {n} hours', { n }), icon: 'clock' as const })),
-    { value: 'none', label: t('Mute until I turn it back on'), icon: 'mute' },
-  ]
-}
-
-/** Returns the change for a choice. Choosing a level also unmutes the chat. */
-function notificationChange(choice: Notifications, now: number): DeskChange {
-  const hours = MUTE_HOURS.find((each) => `${each}` === choice)
-  if (hours !== undefined) return { muted_until: new Date(now + hours * HOUR_MS).toISOString() }
-  return choice === 'muted' ? {} : { notify: choice as Desk['notify'], muted_until: new Date(0).toISOString() }
-}
 
 function UnreadItem({ chat }: { chat: Chat }) {
   const session = useSession()
@@ -90,7 +65,7 @@ export function useChatMenu({ chat, onInvite, onDetails, onDate }: ChatMenuProps
       <MenuChoice
         icon={desk.muted_until === undefined && desk.notify !== 'none' ? 'bell' : 'mute'}
         label={t('Notifications')}
-        value={desk.muted_until === undefined ? desk.notify : 'muted'}
+        value={currentNotifications(desk)}
         options={notificationOptions(desk)}
         onChange={(choice) => change(notificationChange(choice, Date.now()))}
       />

@@ -7,7 +7,6 @@ import { KeeperHint } from '../keeper/KeeperHint'
 import { Knocks } from '../lobby/Knocks'
 import { MailboxHint } from '../mailbox/MailboxHint'
 import { MailLine } from '../mailbox/MailLine'
-import { panelName } from '../members/panelName'
 import { PersonCards } from '../members/PersonCard'
 import { Partner } from '../members/PersonLink'
 import { ScheduledLine } from '../scheduled/ScheduledLine'
@@ -21,6 +20,7 @@ import { Messages } from '../threads/Messages'
 import { Boundary } from '../ui/Boundary'
 import { Dialog } from '../ui/Dialog'
 import { later, laterDialog } from '../ui/later'
+import { t } from '../words/words'
 import { ApartLine } from './ApartLine'
 import { Banners } from './Banners'
 import { BlockedBar } from './BlockedBar'
@@ -34,20 +34,19 @@ import { useComposerTarget } from './useComposerTarget'
 
 const Panel = later(async () => (await import('../members/Panel')).Panel)
 const InviteDialog = laterDialog(async () => (await import('../members/InviteDialog')).InviteDialog)
-const DetailsDialog = laterDialog(async () => (await import('../details/DetailsDialog')).DetailsDialog)
 
-/** The members' panel: a column on wide screens, which stays open, and a dialog on others. */
-function usePanel(exists: boolean) {
+/** The chat's panel: a column on wide screens, which stays open, and a dialog on others. */
+function usePanel() {
   const beside = useMedia(PANEL_BESIDE)
   const [column, setColumn] = useState(storedPanel.get)
   const [dialog, setDialog] = useState(false)
   const toggle = () => {
-    if (!exists) return
     if (!beside) return setDialog((open) => !open)
     storedPanel.set(!column)
     setColumn(!column)
   }
-  return { beside, open: exists && (beside ? column : dialog), toggle, close: () => setDialog(false) }
+  const open = beside ? column : dialog
+  return { beside, open, toggle, close: () => setDialog(false) }
 }
 
 function useChatKeys(keys: Record<string, () => void>): void {
@@ -73,9 +72,8 @@ export function ChatScreen({ room, onSearch }: { room: Room; onSearch: () => voi
   const { chat } = room
   const names = useNames(chat)
   const me = ownDevice(chat, node)
-  const panel = usePanel(chat.notes !== true)
+  const panel = usePanel()
   const [inviting, setInviting] = useState(false)
-  const [detailsOpen, setDetailsOpen] = useState(false)
   const [choosingDate, setChoosingDate] = useState(false)
   const target = useComposerTarget(room, me)
   const live = chat.phase === 'live'
@@ -92,14 +90,13 @@ export function ChatScreen({ room, onSearch }: { room: Room; onSearch: () => voi
           onPanel={panel.toggle}
           onInvite={() => setInviting(true)}
           onSearch={onSearch}
-          onDetails={() => setDetailsOpen(true)}
+          onDetails={() => panel.open || panel.toggle()}
           onDate={() => setChoosingDate(true)}
         />
         <Boundary><ChatCall chat={chat} names={names} /></Boundary>
         <Banners chat={chat} />
         <Knocks chat={chat} />
         <ApartLine chat={chat} onInvite={() => setInviting(true)} />
-        {chat.notes !== true && <WaitingLine room={room} names={names} me={me} />}
         {chat.notes !== true && (
           <UnreachableLine chat={chat} names={names}>
             <MailboxHint room={room}><KeeperHint room={room} names={names} me={me} /></MailboxHint>
@@ -109,6 +106,7 @@ export function ChatScreen({ room, onSearch }: { room: Room; onSearch: () => voi
         <Boundary>
           <Messages room={room} names={names} me={me} onReply={target.reply} onEdit={target.edit} choosingDate={choosingDate} onChooseDate={setChoosingDate} />
         </Boundary>
+        {chat.notes !== true && <WaitingLine room={room} names={names} me={me} />}
         <MailLine room={room} names={names} />
         <Boundary><ScheduledLine chat={chat} /></Boundary>
         <Typing typing={room.typing} names={names} />
@@ -124,12 +122,11 @@ export function ChatScreen({ room, onSearch }: { room: Room; onSearch: () => voi
         )}
       </main>
       {panel.beside && panel.open && (
-        <aside className="panel" aria-label={panelName(chat)} data-region tabIndex={0}>{content}</aside>
+        <aside className="panel" aria-label={t('Chat details')} data-region tabIndex={0}>{content}</aside>
       )}
       {!panel.beside && (
-        <Dialog open={panel.open} onClose={panel.close} title={panelName(chat)} shape="side">{content}</Dialog>
+        <Dialog open={panel.open} onClose={panel.close} title={t('Chat details')} shape="side">{content}</Dialog>
       )}
-      <DetailsDialog chat={chat} names={names} me={me} open={detailsOpen} onClose={() => setDetailsOpen(false)} />
       <InviteDialog chat={chat} open={inviting} onClose={() => setInviting(false)} />
     </Faces>
   )

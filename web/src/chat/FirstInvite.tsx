@@ -10,7 +10,6 @@ export function FirstInvite({ chat }: { chat: Chat }) {
   return (
     <section className="alone card" aria-labelledby="alone">
       <h2 id="alone">{t('Invite people')}</h2>
-      <p className="hint">{t('You can start writing now. The first guest of a new chat will see what you wrote.')}</p>
       <InviteCard key={chat.id} chat={chat} />
     </section>
   )

@@ -17,7 +17,7 @@ import { MessageText } from './MessageText'
 export function placeholderFor(message: Message): { icon: IconName; title: string; detail: string } | null {
   if (message.deleted_here === true) return { icon: 'trash', title: t('Deleted from this device'), detail: t('You deleted it only here.') }
   if (hasDisappeared(message, Date.now())) return { icon: 'hourglass', title: t('Message disappeared'), detail: t('Its timer ran out.') }
-  if (message.deleted === true) return { icon: 'trash', title: t('Message deleted'), detail: t('Deleted by its author, the founder or an admin.') }
+  if (message.deleted === true) return { icon: 'trash', title: t('Message deleted'), detail: t('Deleted by its author or an admin.') }
   if (isReadable(message)) return null
   if (message.problem?.code === 'no-keys') {
     return { icon: 'lock', title: t('Waiting for this message…'), detail: fromNode(message.problem.detail) }
@@ -34,7 +34,7 @@ export function MessageBody({ message }: { message: Message }) {
   if (instead === null && message.call !== undefined) return <CallLine message={message} />
   if (instead === null) {
     const { location, link_preview: preview } = message
-    const text = location === undefined ? (isOnlyImport(message) ? '' : message.text) : location.label ?? ''
+    const text = location === undefined && !isOnlyImport(message) ? message.text : ''
     return (
       <>
         {message.app !== undefined && message.files?.[0] !== undefined && <AppCard message={message} app={message.app} file={message.files[0]} />}
@@ -43,7 +43,7 @@ export function MessageBody({ message }: { message: Message }) {
           : <MessageFiles chat={message.chat} files={message.files} members={message.members} sentAt={message.sent_at} said={message} />)}
         {location !== undefined && <PlaceCard place={location} />}
         {preview !== undefined && <LinkCard preview={preview} />}
-        {text !== '' && <MessageText text={text} tree={location === undefined ? message.tree : undefined} />}
+        {text !== '' && <MessageText text={text} tree={message.tree} />}
         {message.imported?.missing === true && <p className="message-placeholder">{t('The export lacks this file.')}</p>}
         {message.newer === true && <p className="message-placeholder">{t('A part of this needs a newer version of DeMes')}</p>}
       </>

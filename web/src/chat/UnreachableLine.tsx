@@ -40,7 +40,7 @@ export function UnreachableLine({ chat, names, children }: UnreachableLineProps)
             <p role="status"><strong>{title}</strong> {unreachableAdvice(chat, byMail)}</p>
             <div className="banner-actions">
               <MailboxOffer chat={chat} />
-              <Button aria-haspopup="dialog" onClick={() => setGuiding(true)}>{t('Add a keeper')}</Button>
+              <Button aria-haspopup="dialog" onClick={() => setGuiding(true)}>{t('Add an always-on computer')}</Button>
             </div>
           </div>
           <IconButton label={t('Dismiss')} icon="close" onClick={dismiss} />

@@ -7,14 +7,14 @@ import { Icon } from '../ui/Icon'
 import { t } from '../words/words'
 import { ContinueLink } from './ContinueLink'
 
-/** Says who is missing while something waits for them. */
+/** Says who is missing while something waits for them. It is a banner only if the user has to decide. */
 export function WaitingLine({ room, names, me }: { room: Room; names: Map<string, string>; me: string }) {
   const waiting = waitingIn(room, names, me, useStore((state) => usesMailbox(state, room.chat)))
   const knows = useKnowsPresence()
   const isConnected = useIsConnected()
   if (waiting === null || !isConnected) return null
   return (
-    <section className={`banner banner-waiting${waiting.stalled ? ' banner-warn' : ''}`} aria-label={waiting.stalled || !knows ? t('Missing devices') : t('Offline members')}>
+    <section className={waiting.stuck ? 'banner banner-waiting banner-warn' : 'waiting-line'} aria-label={waiting.stalled || !knows ? t('Missing devices') : t('Offline members')}>
       <Icon name="clock" />
       <div className="waiting-words">
         <p>

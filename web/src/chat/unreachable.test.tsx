@@ -73,7 +73,7 @@ describe('a member whose network cannot connect', () => {
 
   it('makes the page say who can turn on the mailbox', async () => {
     await show(line, withBob(), { mayChange: false })
-    await screen.findByText('The founder or an admin can turn on the mailbox.')
+    await screen.findByText('Admins can turn on the mailbox.')
     expect(screen.queryByRole('button', { name: 'Turn on the mailbox' })).toBeNull()
   })
 
@@ -95,8 +95,8 @@ describe('a guest whose network cannot connect', () => {
 
   it('gets a new link once the inviter has turned on the mailbox', async () => {
     await show((shown) => <InviteCard chat={shown} />, withBob())
-    await screen.findByText('A guest has tried to join, but your networks can’t connect.')
+    await screen.findByText('A guest couldn’t connect: send a new link once the mailbox is on.')
     await press('Turn on the mailbox')
-    expect((await screen.findByLabelText<HTMLTextAreaElement>('Send this to the people you want to invite')).value).toContain('link-with-1-relays')
+    expect((await screen.findByLabelText<HTMLInputElement>('Your link')).value).toContain('link-with-1-relays')
   })
 })

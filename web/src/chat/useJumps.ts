@@ -27,9 +27,13 @@ export function useJumps(room: Room, thread: Thread | undefined, scroll: Scroll,
   const latest = useRef(room)
   latest.current = room
   const { go } = scroll
-  const { depart, back } = useWayBack(room, inThread, scroll, loader)
+  const { depart, forget, back } = useWayBack(room, inThread, scroll, loader)
 
-  const toNewest = useCallback(() => go('end', inThread ? undefined : loader.loadLatest()), [inThread, loader, go])
+  const toEnd = useCallback(() => go('end', inThread ? undefined : loader.loadLatest()), [inThread, loader, go])
+  const toNewest = useCallback(() => {
+    forget()
+    return toEnd()
+  }, [forget, toEnd])
   const toMessage = useCallback(async (message: string, position: number | null = null) => {
     if (inThread && !latest.current.messages.some((each) => each.id === message)) return session.showMessage(id, message, position)
     depart()
@@ -39,7 +43,7 @@ export function useJumps(room: Room, thread: Thread | undefined, scroll: Scroll,
     const first = await firstSince(session, id, day)
     if (first !== null) return toMessage(first.id, first.position)
     depart()
-    return toNewest()
+    return toEnd()
   }
   const toUnread = useCallback(() => {
     const now = latest.current

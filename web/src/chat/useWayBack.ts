@@ -55,6 +55,9 @@ export function useWayBack(room: Room, inThread: boolean, { go, view, lastSeen, 
     if (origin !== null) setOrigins((old) => (isInRow && old.length > 0 ? old : [...old, origin].slice(-ORIGINS_LIMIT)))
   }, [view, here])
 
+  /** Drops all ways back. */
+  const forget = useCallback(() => setOrigins((old) => (old.length === 0 ? old : [])), [])
+
   const last = origins.at(-1)
   const goBack = async (origin: Origin) => {
     setOrigins(origins.slice(0, -1))
@@ -64,7 +67,7 @@ export function useWayBack(room: Room, inThread: boolean, { go, view, lastSeen, 
     const { spot } = origin
     return go(spot, inThread ? undefined : loader.loadMessage(spot.message, spot.position))
   }
-  return { depart, back: last === undefined || (atEnd && leadsToEnd(last)) ? null : () => void goBack(last) }
+  return { depart, forget, back: last === undefined || (atEnd && leadsToEnd(last)) ? null : () => void goBack(last) }
 }
 
 const leadsToEnd = (origin: Origin) => 'atEnd' in origin && origin.atEnd

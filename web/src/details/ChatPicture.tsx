@@ -5,7 +5,7 @@ import { useSession } from '../shell/context'
 import { t } from '../words/words'
 
 /** The picture of a group. It changes when the change is settled. */
-export function ChatPicture({ chat, canEdit }: { chat: Chat; canEdit: boolean }) {
+export function ChatPicture({ chat }: { chat: Chat }) {
   const session = useSession()
   const change = async (picture: Blob | null) => {
     await session.api.setPicture(picture, chat.id)
@@ -14,7 +14,7 @@ export function ChatPicture({ chat, canEdit }: { chat: Chat; canEdit: boolean })
   return (
     <div className="picture-editor">
       <ChatFace chat={chat} huge />
-      {canEdit && <PictureButtons has={chat.picture !== undefined} onChange={change} />}
+      <PictureButtons has={chat.picture !== undefined} onChange={change} />
     </div>
   )
 }

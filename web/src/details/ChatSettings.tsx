@@ -89,13 +89,13 @@ export function ChatSettings({ chat, canEdit }: { chat: Chat; canEdit: boolean }
           {isGroup(chat) && (
             <label className="check">
               <input type="checkbox" checked={settings.admins_invite} onChange={(event) => void change({ admins_invite: event.target.checked })} />
-              <span>{t('Only the founder and admins can invite people')}</span>
+              <span>{t('Only admins can invite people')}</span>
             </label>
           )}
           {(isGroup(chat) || chat.settings.admins_post === true) && (
             <label className="check">
               <input type="checkbox" checked={settings.admins_post === true} onChange={(event) => void change({ admins_post: event.target.checked })} />
-              <span>{t('Only the founder and admins can post')}</span>
+              <span>{t('Only admins can post')}</span>
             </label>
           )}
           {settings.admins_post === true && <UnseenWriters chat={chat} />}
@@ -104,8 +104,8 @@ export function ChatSettings({ chat, canEdit }: { chat: Chat; canEdit: boolean }
         <dl className="facts">
           <div><dt>{t('Disappearing messages')}</dt><dd>{timerName(settings.disappear_after_s)}</dd></div>
           {hasLargeFiles && <div><dt>{t('Copies of large files')}</dt><dd>{formatNumber(settings.copies)}</dd></div>}
-          {isGroup(chat) && <div><dt>{t('Who can invite people')}</dt><dd>{settings.admins_invite ? t('founder and admins') : t('everyone')}</dd></div>}
-          {isGroup(chat) && <div><dt>{t('Who can post')}</dt><dd>{settings.admins_post === true ? t('founder and admins') : t('everyone')}</dd></div>}
+          {isGroup(chat) && <div><dt>{t('Who can invite people')}</dt><dd>{settings.admins_invite ? t('admins') : t('everyone')}</dd></div>}
+          {isGroup(chat) && <div><dt>{t('Who can post')}</dt><dd>{settings.admins_post === true ? t('admins') : t('everyone')}</dd></div>}
         </dl>
       )}
     </section>

@@ -2,28 +2,47 @@ import { cleanup, fireEvent, screen } from '@testing-library/react'
 import { afterEach, describe, expect, it, vi } from 'vitest'
 import type { Api } from '../api/client'
 import type { Chat } from '../api/types'
+import { Panel } from '../members/Panel'
 import { draw } from '../testing/draw'
 import { chat, member } from '../testing/samples'
 import { displayNames } from '../text/namesakes'
-import { DetailsDialog } from './DetailsDialog'
 
 afterEach(cleanup)
 
 const api = {
   changeChat: vi.fn(() => Promise.resolve()), setRole: vi.fn(() => Promise.resolve()), removeMember: vi.fn(() => Promise.resolve()),
+  setDesk: vi.fn(() => Promise.resolve()), mailbox: () => Promise.resolve({ relays: [], may_change: true }),
   invites: () => Promise.resolve({ invites: [] }),
 }
 
-function show(of: Chat, me = 'dev-alice') {
+const press = (name: string) => fireEvent.click(screen.getByRole('button', { name }))
+
+function showPanel(of: Chat, me = 'dev-alice') {
   vi.clearAllMocks()
   const drawn = draw(<></>)
   Object.defineProperty(drawn.session, 'api', { value: api as unknown as Api })
-  drawn.draw(<DetailsDialog chat={of} names={displayNames(of.members)} me={me} open onClose={vi.fn()} />)
+  drawn.draw(<Panel chat={of} names={displayNames(of.members)} me={me} />)
+}
+
+function show(of: Chat, me = 'dev-alice') {
+  showPanel(of, me)
+  press('Advanced')
 }
 
 describe('the details of a chat', () => {
+  it('begin with the members, media and muting, and no form', () => {
+    showPanel(chat())
+    expect(screen.getAllByRole('button').slice(-4).map((button) => button.textContent.trim())).toEqual(['Add people', 'Media, files and links', 'Mute this chat', 'Advanced'])
+    expect(document.querySelector('input, select, textarea')).toBeNull()
+    expect(document.body.textContent).not.toMatch(/keeper|always-on|founder/i)
+    press('Mute this chat')
+    press('Mute until I turn it back on')
+    expect(api.setDesk).toHaveBeenCalledWith('c1', expect.objectContaining({ notify: 'none' }))
+  })
+
   it('change the title', () => {
-    show(chat())
+    showPanel(chat())
+    press('Edit group')
     const title = screen.getByRole<HTMLInputElement>('textbox', { name: 'Chat name' })
     fireEvent.change(title, { target: { value: ' Ridge <b> ' } })
     fireEvent.click(screen.getByRole('button', { name: 'Save' }))
@@ -34,7 +53,7 @@ describe('the details of a chat', () => {
     show(chat())
     fireEvent.change(screen.getByRole('combobox', { name: 'Disappearing messages' }), { target: { value: '86400' } })
     expect(api.changeChat).toHaveBeenLastCalledWith('c1', { settings: { disappear_after_s: 86_400 } })
-    fireEvent.click(screen.getByRole('checkbox', { name: 'Only the founder and admins can invite people' }))
+    fireEvent.click(screen.getByRole('checkbox', { name: 'Only admins can invite people' }))
     expect(api.changeChat).toHaveBeenLastCalledWith('c1', { settings: { disappear_after_s: 86_400, admins_invite: true } })
   })
 
@@ -57,14 +76,9 @@ describe('the details of a chat', () => {
     expect(screen.getByText('After 1 hour')).toBeTruthy()
   })
 
-  it('leave the members to their own list', () => {
-    show(chat())
-    expect(screen.queryByText('bob')).toBeNull()
-  })
-
-  it('say nothing of a name, a founder or invites in a chat of two', () => {
+  it('say nothing of admins or invites in a chat of two', () => {
     show(chat({ untitled: true, title: 'alice', me: 'dev-bob', members: [member('alice', { role: 'founder' }), member('bob')] }), 'dev-bob')
-    expect(screen.getByRole('dialog').textContent).not.toMatch(/founder|invite|alice/i)
+    expect(document.body.textContent).not.toMatch(/founder|admin|invite|Edit group|Add people/i)
   })
 
   it('show the encryption and a code in groups of five', () => {

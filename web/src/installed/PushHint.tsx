@@ -1,11 +1,11 @@
-import { useState } from 'react'
+import { type ReactNode, useState } from 'react'
 import { storedAnswers } from '../state/storage'
 import { Button } from '../ui/Button'
 import { t } from '../words/words'
 import { PushDialog } from './PushDialog'
 
-/** Offers push once. A phone shows notifications in no other way. */
-export function PushHint() {
+/** Offers push once. A phone shows notifications in no other way. Afterwards it shows its children. */
+export function PushHint({ children }: { children?: ReactNode }) {
   const [step, setStep] = useState<'offered' | 'explained' | 'done'>(() => (storedAnswers.get('push') ? 'done' : 'offered'))
   const answer = (next: typeof step) => {
     storedAnswers.set('push')
@@ -13,7 +13,7 @@ export function PushHint() {
   }
   return (
     <>
-      {step !== 'done' && (
+      {step === 'done' ? children : (
         <section className="list-hint" aria-label={t('Notifications')}>
           <p>{t('Get notified about new messages?')}</p>
           <div className="account-buttons">

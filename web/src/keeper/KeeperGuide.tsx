@@ -2,7 +2,7 @@ import { useId } from 'react'
 import { NetworkNotice } from '../account/NetworkPart'
 import { useRequest } from '../account/useRequest'
 import type { Chat, Member } from '../api/types'
-import { LocalOnlyHint } from '../members/InviteCard'
+import { LocalOnlyHint } from '../members/LocalOnlyHint'
 import { useSession, useStore } from '../shell/context'
 import { people } from '../state/people'
 import { canInvite } from '../state/rights'
@@ -41,7 +41,7 @@ function WhomToAsk({ chat, names, me }: About) {
   const admins = people(chat, me).filter(({ primary }) => primary.role !== 'member').map(({ primary }) => displayName(names, primary))
   return (
     <p>
-      <strong>{t('In this chat, only the founder and admins can add a keeper.')}</strong>{' '}
+      <strong>{t('In this chat, only admins can add one.')}</strong>{' '}
       {admins.length > 0 && t('Who can do it: {names}.', { names: formatList(admins) })}
     </p>
   )
@@ -152,7 +152,7 @@ export function KeeperGuide({ open, onClose, ...about }: About & { open: boolean
     <Dialog
       open={open}
       onClose={close}
-      title={t('Add a keeper')}
+      title={t('Add an always-on computer')}
       description={t('A keeper is a computer that is always on. It holds messages for people who are offline, and can’t read them.')}
       first=".keeper-first, input:checked"
     >

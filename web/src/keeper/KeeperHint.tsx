@@ -47,10 +47,10 @@ export function KeeperHint({ room, names, me }: { room: Room; names: Map<string,
           <div className="waiting-words">
             <p>
               {!hasKeeper
-                ? t('Messages wait until people are online together. A keeper, a computer that is always on, can pass them on without reading them.')
-                : t('Messages wait because the keeper can’t be reached. Check that its computer and yours are online.')}
+                ? t('Messages wait until people are online together.')
+                : t('Messages wait because the always-on computer can’t be reached.')}
             </p>
-            <Button look="quiet" onClick={() => setGuiding(true)}>{t('Add a keeper')}</Button>
+            <Button look="quiet" onClick={() => setGuiding(true)}>{t('Add an always-on computer')}</Button>
             <Button look="quiet" onClick={dismiss}>{t('Don’t show again')}</Button>
           </div>
         </section>

@@ -2,13 +2,13 @@ import { execFileSync } from 'node:child_process'
 import { act, cleanup, fireEvent, screen } from '@testing-library/react'
 import { afterEach, describe, expect, it, vi } from 'vitest'
 import type { Chat, Message, OpenInvite } from '../api/types'
-import { Keepers } from '../members/Keepers'
 import { lacksKeeper } from '../state/waiting'
 import { draw } from '../testing/draw'
 import { publish } from '../testing/published'
 import { after, chat, loaded, member, message, node, roomOf, settled, who } from '../testing/samples'
 import { displayNames } from '../text/namesakes'
 import { installDeb, joinInContainer, startKeeper } from './commands'
+import { AddKeeper } from './AddKeeper'
 import { KeeperHint, PATIENCE_MS } from './KeeperHint'
 
 afterEach(() => {
@@ -68,9 +68,9 @@ describe('the guide to a keeper', () => {
       networkSettings: async () => ({ dht: true, port_mapping: true }),
     }
     Object.defineProperty(drawn.session, 'api', { get: () => api })
-    const redraw = (next: Chat) => drawn.draw(<Keepers chat={next} names={displayNames(next.members)} me={me} />)
+    const redraw = (next: Chat) => drawn.draw(<AddKeeper chat={next} names={displayNames(next.members)} me={me} />)
     redraw(here)
-    fireEvent.click(screen.getByRole('button', { name: 'Add a keeper' }))
+    fireEvent.click(screen.getByRole('button', { name: 'Add an always-on computer' }))
     return { open, redraw, session: drawn.session }
   }
   const create = async () => {

@@ -29,7 +29,7 @@ function Guest({ member, name, you }: { member: Member; name: string; you: boole
         <span className="guest-name"><Name you={you}>{name}</Name></span>
       </PersonLink>
       <span className="hint">
-        {member.leaving === true ? t('left') : member.role === 'founder' ? t('founder') : knows && presence}
+        {member.leaving === true ? t('left') : member.role === 'founder' ? t('admin') : knows && presence}
       </span>
     </li>
   )
@@ -115,7 +115,7 @@ export function LobbyScreen({ room }: { room: Room }) {
           </ul>
           <StartPart
             chat={chat}
-            founder={names.get(founder?.device ?? '') ?? t('the founder')}
+            founder={names.get(founder?.device ?? '') ?? t('an admin')}
             here={founder?.online ?? false}
             gone={founder === undefined || founder.leaving === true}
             mine={mine}

@@ -95,13 +95,13 @@ export function MailboxPart({ chat }: { chat: Chat }) {
     <section className="details-part" aria-labelledby={id}>
       <h3 id={id}>{t('Mailbox')}</h3>
       <p className="hint">
-        {on ? t('Messages wait on these servers, encrypted, for members who are offline.') : t('Off. Messages arrive only while members are online together, or through a keeper.')}
+        {on ? t('Messages wait on these servers, encrypted, for members who are offline.') : t('Off: members must be online together, unless a computer stays on for them.')}
       </p>
       {on && <Relays relays={relays} label={t('Servers')} />}
       {spares.length > 0 && <p className="hint">{t('If none of them works, members use these:')}</p>}
       {spares.length > 0 && <Relays relays={spares} label={t('Spare servers')} />}
       {settings.mailboxes !== true && !fixed && (on || mayChange) && <Question />}
-      {mayChange ? <Choices chat={chat.id} relays={relays} onChange={setMailbox} /> : <p className="hint">{t('Only the founder and admins can change that.')}</p>}
+      {mayChange ? <Choices chat={chat.id} relays={relays} onChange={setMailbox} /> : <p className="hint">{t('Only admins can change that.')}</p>}
     </section>
   )
 }

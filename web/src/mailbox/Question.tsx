@@ -1,7 +1,8 @@
 import { type KeyboardEvent, useId, useState } from 'react'
-import { useSession, useStore } from '../shell/context'
+import { useCan, useSession, useStore } from '../shell/context'
 import { changeNetwork, isUnasked } from '../state/mailbox'
 import { Button } from '../ui/Button'
+import { Fold } from '../ui/Fold'
 import { t } from '../words/words'
 
 /** Whether the user has yet to answer the question. */
@@ -20,6 +21,7 @@ interface QuestionProps {
 export function Question({ takesFocus = false, onAnswer }: QuestionProps) {
   const session = useSession()
   const id = useId()
+  const canConnect = useCan('connections')
   const [busy, setBusy] = useState(false)
   const answer = async (yes: boolean) => {
     if (busy) return
@@ -30,11 +32,15 @@ export function Question({ takesFocus = false, onAnswer }: QuestionProps) {
   return (
     <div className="mailbox-question" role="group" aria-labelledby={id} aria-describedby={`${id}-about`}>
       <strong id={id}>{t('Deliver messages while you are offline?')}</strong>
-      <p id={`${id}-about`}>{t('DeMes leaves them, encrypted, on up to three public servers run by others. These see your IP address, and when and how much is sent. They cannot read messages or names.')}</p>
+      <p id={`${id}-about`}>{t('They wait, encrypted, on public servers that see your IP address and who talks with whom.')}</p>
       <div className="banner-actions">
         <Button look="primary" autoFocus={takesFocus} onKeyDown={ignoreHeldKey} onClick={() => void answer(true)}>{t('Yes')}</Button>
         <Button onClick={() => void answer(false)}>{t('No')}</Button>
       </div>
+      <Fold title={t('Details')}>
+        <p>{t('Other people run these servers. They also see when and how much is sent, but cannot read messages or names.')}</p>
+        <p>{canConnect ? t('With No, messages arrive only while you are online together.') : t('With No, DeMes in a browser can’t send or receive.')}</p>
+      </Fold>
     </div>
   )
 }

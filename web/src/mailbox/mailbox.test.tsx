@@ -46,7 +46,11 @@ async function show(part: (room: ReturnType<typeof roomOf>) => ReactNode, more: 
 }
 
 const press = async (name: string) => fireEvent.click(await screen.findByRole('button', { name }))
-const invitation = async () => (await screen.findByLabelText<HTMLTextAreaElement>('Send this to the people you want to invite')).value
+async function invitation() {
+  await screen.findByLabelText('Your link')
+  await press('Options')
+  return screen.getByLabelText<HTMLTextAreaElement>('Send this to the people you want to invite').value
+}
 
 describe('an invite', () => {
   const card = (room: { chat: Chat }) => <InviteCard chat={room.chat} />

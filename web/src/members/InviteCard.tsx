@@ -1,102 +1,70 @@
-import { useEffect, useId, useState } from 'react'
-import { NetworkNotice } from '../account/NetworkPart'
-import type { Chat, Invite, Network } from '../api/types'
+import { useId, useState } from 'react'
+import { NetworkDetails } from '../account/NetworkPart'
+import type { Chat, Invite } from '../api/types'
 import { MailboxOffer } from '../mailbox/MailboxOffer'
 import { Question } from '../mailbox/Question'
 import { useCan, useSession, useStore } from '../shell/context'
+import type { GuestsRead } from '../state/invites'
 import { prepareInvite, turnOn, usesMailbox } from '../state/mailbox'
+import { knownPeople } from '../state/people'
 import { harmlessName } from '../text/harmless'
-import { invitation, isWebLink } from '../text/invitation'
-import { formatDate } from '../text/time'
+import { invitation } from '../text/invitation'
 import { Button } from '../ui/Button'
 import { CopyButton } from '../ui/Copy'
+import { Fold } from '../ui/Fold'
 import { t } from '../words/words'
 import { AddKnown } from './AddKnown'
-import { BrowserGuests } from './BrowserGuests'
 import { InviteQr } from './InviteQr'
+import { inviteSentences, needsMailbox } from './inviteWords'
+import { PastChoices } from './PastChoices'
+import { useNetwork } from './useNetwork'
 
-/** How often to check who can reach this node, which can change while the dialog is open. */
-const CHECK_MS = 15_000
-/** How many people a link lets in. It is the API's default. */
-const USES = 10
-
-/** Returns how this node is connected, and keeps that current; null until it is loaded. */
-function useNetwork(): Network | null {
+/** Creates a chat's invite link, after the question about mailboxes if that is open. */
+function useInviteLink(chat: Chat) {
   const session = useSession()
-  const [network, setNetwork] = useState<Network | null>(null)
-  useEffect(() => {
-    const check = () => session.inBackground(session.api.network().then(setNetwork))
-    check()
-    const timer = setInterval(check, CHECK_MS)
-    return () => clearInterval(timer)
-  }, [session])
-  return network
+  const [invite, setInvite] = useState<Invite | null>(null)
+  const [reads, setReads] = useState<GuestsRead>('past')
+  const [busy, setBusy] = useState(false)
+  /** What the user has pressed before the question. */
+  const [asking, setAsking] = useState<'link' | 'mailbox' | null>(null)
+  const create = async (wanted = reads) => {
+    setBusy(true)
+    // Both at once: the button that takes the focus must be visible.
+    const worked = await session.attempt(session.invite(chat.id, wanted).then((made) => { setInvite(made); setBusy(false) }))
+    setBusy(false)
+    return worked
+  }
+  const begin = async () => {
+    setBusy(true)
+    const ready = await prepareInvite(session, chat).catch(() => true) // the link works without a mailbox too
+    if (ready) return void (await create())
+    setAsking('link')
+    setBusy(false)
+  }
+  const answered = async (yes: boolean) => {
+    setAsking(null)
+    if (!yes && asking === 'mailbox') return
+    setBusy(true)
+    if (yes) await turnOn(session, chat.id)
+    await create()
+  }
+  const changeReads = async (wanted: GuestsRead) => {
+    if (busy) return // the checkboxes must match the link that is being created
+    setReads(wanted)
+    if (invite !== null && !(await create(wanted))) setReads(reads)
+  }
+  return { invite, reads, busy, isAsking: asking !== null, ask: () => setAsking('mailbox'), create, begin, answered, changeReads }
 }
 
-/** Says so if the invite link only works on the local network. */
-export function LocalOnlyHint() {
-  const network = useNetwork()
-  if (network?.reach !== 'near' || network.search === 'idle' || network.search === 'starting') return null
-  return <p className="hint">{t('Right now, this link only works on your network. Other people can join once a member they can reach is online.')}</p>
-}
-
-/** Says so if a guest could not connect, and offers the mailbox. Only a new link tells the guest of it. */
-function UnreachableGuest({ chat, onMailbox }: { chat: Chat; onMailbox: () => void }) {
-  if (useNetwork()?.unreachable_guest !== true) return null
-  return (
-    <div className="banner banner-warn unreachable-guest">
-      <div className="banner-words">
-        <p role="status"><strong>{t('A guest has tried to join, but your networks can’t connect.')}</strong> {t('Try another network, or send a new link once the mailbox is on.')}</p>
-        <MailboxOffer chat={chat} onDone={onMailbox} />
-      </div>
-    </div>
-  )
-}
-
-function InviteText({ chat, invite, primary }: { chat: string; invite: Invite; primary: boolean }) {
+/** The whole message that the main button copies. */
+function Invitation({ text, link }: { text: string; link: string }) {
   const id = useId()
-  const name = useStore((state) => state.node?.name ?? '')
-  const title = useStore((state) => state.rooms[chat]?.chat.title ?? '')
-  const byMail = useStore((state) => usesMailbox(state, state.rooms[chat]?.chat))
-  const canConnect = useCan('connections')
-  const text = invitation(harmlessName(name), harmlessName(title), invite.link, byMail)
   return (
-    <div className="invite">
+    <>
       <label htmlFor={id}>{t('Send this to the people you want to invite')}</label>
-      <textarea
-        id={id}
-        className="input invite-text"
-        readOnly
-        rows={byMail && isWebLink(invite.link) ? 5 : 10}
-        value={text}
-        spellCheck={false}
-        onFocus={(event) => event.target.select()}
-      />
-      <div className="invite-buttons">
-        <CopyButton autoFocus look={primary ? 'primary' : 'plain'} text={text} label={t('Copy invite')} />
-        <CopyButton text={invite.link} label={t('Copy link only')} />
-        <InviteQr link={invite.link} byMail={byMail} />
-      </div>
-      <p className="hint">{t('Up to {n} people can join with this link, until {date}.', { n: USES, date: formatDate(invite.expires_at) })}</p>
-      {byMail && !isWebLink(invite.link) && <p className="hint">{t('Guests can open this link while you’re offline. They are told who has to open DeMes to let them in.')}</p>}
-      {!byMail && canConnect && invite.only_here === true && <p className="hint">{t('This link names only this device. While it is offline, guests wait, unless another member is in their network. Once others have joined, send the invitation again.')}</p>}
-      {!byMail && canConnect && <LocalOnlyHint />}
-    </div>
-  )
-}
-
-function ShareHistory({ shared, onChange }: { shared: boolean; onChange: (shared: boolean) => void }) {
-  const hint = useId()
-  return (
-    <div className="share-history">
-      <label className="check">
-        <input type="checkbox" checked={shared} aria-describedby={hint} onChange={(event) => onChange(event.target.checked)} />
-        <span>{t('Share everybody’s earlier messages')}</span>
-      </label>
-      <p id={hint} className="hint">
-        {t('Your guests can then read what any member has written by the time they join. All members see who can.')}
-      </p>
-    </div>
+      <textarea id={id} className="input invite-text" readOnly rows={6} value={text} spellCheck={false} onFocus={(event) => event.target.select()} />
+      <div className="invite-buttons"><CopyButton text={link} label={t('Copy link only')} /></div>
+    </>
   )
 }
 
@@ -109,64 +77,51 @@ interface InviteCardProps {
 
 /**
  * Invites people by name, or by a link in a message to send. A link takes a click, because an invite makes the node ask others.
- * Only the user's choice shares earlier messages, also in an empty chat: a guest may come after others have written.
+ * Only the user's choice shares everybody's earlier messages, also in an empty chat: a guest may come after others have written.
  */
 export function InviteCard({ chat, primary = true, takesFocus = false }: InviteCardProps) {
-  const session = useSession()
-  const [invite, setInvite] = useState<Invite | null>(null)
-  const [shared, setShared] = useState(false)
-  const [busy, setBusy] = useState(false)
-  const [asking, setAsking] = useState(false)
-  const notice = useId()
+  const { invite, reads, busy, isAsking, ask, create, begin, answered, changeReads } = useInviteLink(chat)
+  const id = useId()
+  const name = useStore((state) => state.node?.name ?? '')
   const byMail = useStore((state) => usesMailbox(state, chat))
+  const asksStrangers = useStore((state) => state.network?.dht !== false)
+  const knowsOthers = useStore((state) => chat.phase !== 'lobby' && knownPeople(state.rooms, chat).length > 0)
   const canConnect = useCan('connections')
-  const isReachable = canConnect || byMail // otherwise nobody could use the link
-  const create = async (history: boolean) => {
-    setBusy(true)
-    // Both at once: the button that takes the focus must be visible.
-    const worked = await session.attempt(session.invite(chat.id, history).then((made) => { setInvite(made); setBusy(false) }))
-    setBusy(false)
-    return worked
-  }
-  const begin = async () => {
-    setBusy(true)
-    const ready = await prepareInvite(session, chat).catch(() => true) // the link works without a mailbox too
-    if (ready) return void (await create(shared))
-    setAsking(true)
-    setBusy(false)
-  }
-  const answered = async (yes: boolean) => {
-    setAsking(false)
-    setBusy(true)
-    if (yes) await turnOn(session, chat.id)
-    await create(shared)
-  }
-  const changeHistory = async (history: boolean) => {
-    if (busy) return // the checkbox must match the link that is being created
-    setShared(history)
-    if (invite !== null && !(await create(history))) setShared(!history)
-  }
+  const state = { chat, invite, network: useNetwork(), byMail, canConnect, asksStrangers }
+  if (isAsking) return <div className="invite-card"><Question takesFocus onAnswer={(yes) => void answered(yes)} /></div>
+
+  const [sentence, ...details] = inviteSentences(state)
+  const link = canConnect || byMail ? invite?.link : undefined // otherwise nobody could use it
+  const text = link === undefined ? '' : invitation(harmlessName(name), harmlessName(chat.title), link, byMail)
+  const look = primary ? 'primary' : 'plain'
+  const linkClass = busy ? 'invite invite-busy' : 'invite' // an outdated link would share the wrong messages
   return (
     <div className="invite-card">
-      {chat.phase === 'live' && !byMail && !asking && <UnreachableGuest chat={chat} onMailbox={() => void create(shared)} />}
-      {chat.phase !== 'lobby' && (
-        <>
-          <ShareHistory shared={shared} onChange={(history) => void changeHistory(history)} />
-          <AddKnown chat={chat} history={shared} />
-        </>
-      )}
-      {invite !== null && isReachable && (
-        // Not usable while another link is being created, because it would share the wrong messages.
-        <div className={busy ? 'invite-busy' : undefined}><InviteText chat={chat.id} invite={invite} primary={primary} /></div>
-      )}
-      {invite !== null && isWebLink(invite.link) && chat.phase === 'live' && <BrowserGuests chat={chat} byMail={byMail} onMailbox={() => void create(shared)} />}
-      {asking && <Question takesFocus onAnswer={(yes) => void answered(yes)} />}
-      {invite === null && !asking && (
-        <Button look={primary ? 'primary' : 'plain'} icon="link" autoFocus={takesFocus} aria-describedby={canConnect ? notice : undefined} disabled={busy} onClick={() => void begin()}>
+      <p id={id} role="status" className="hint">{sentence}</p>
+      {needsMailbox(state) && <MailboxOffer chat={chat} onAsk={ask} onDone={() => void create()} />}
+      {invite === null && (
+        <Button look={look} icon="link" autoFocus={takesFocus} aria-describedby={id} disabled={busy} onClick={() => void begin()}>
           {busy ? t('Creating link…') : t('Create invite link')}
         </Button>
       )}
-      {canConnect && <NetworkNotice id={notice} byMail={byMail} />}
+      {link !== undefined && (
+        <div className={linkClass}>
+          <input className="input invite-address" aria-label={t('Your link')} dir="ltr" readOnly value={link} onFocus={(event) => event.target.select()} />
+          <div className="invite-buttons">
+            <CopyButton autoFocus look={look} text={text} label={t('Copy invite')} />
+            <InviteQr link={link} byMail={byMail} />
+          </div>
+        </div>
+      )}
+      <div className="invite-folds">
+        {knowsOthers && <Fold title={t('Add people you know')}><AddKnown chat={chat} history={reads === 'history'} /></Fold>}
+        <Fold title={t('Options')}>
+          {chat.phase !== 'lobby' && <PastChoices chat={chat} value={reads} onChange={(wanted) => void changeReads(wanted)} />}
+          {link !== undefined && <div className={linkClass}><Invitation text={text} link={link} /></div>}
+          {details.map((detail) => <p key={detail} className="hint">{detail}</p>)}
+          {canConnect && <NetworkDetails />}
+        </Fold>
+      </div>
     </div>
   )
 }

@@ -1,6 +1,5 @@
 import { useState } from 'react'
 import type { Chat, Member } from '../api/types'
-import { AddKeeper } from '../keeper/AddKeeper'
 import { useCan, useSession } from '../shell/context'
 import { useKnowsPresence } from '../shell/presence'
 import { canRemove } from '../state/rights'
@@ -20,13 +19,12 @@ export function Keepers({ chat, names, me }: { chat: Chat; names: Map<string, st
   const knows = useKnowsPresence()
   const keepers = chat.members.filter((member) => member.keeper)
   const canConnect = useCan('connections')
-  const canAdd = canConnect && chat.phase === 'live' && !keepers.some((keeper) => keeper.device === me)
-  if (keepers.length === 0 && !canAdd) return null
+  if (keepers.length === 0) return null
   const nameOf = (keeper: Member) => names.get(keeper.device) ?? ''
   return (
     <section className="panel-part" aria-labelledby="keepers">
-      <h2 id="keepers">{t('Keepers')}</h2>
-      <ul className="members" hidden={keepers.length === 0}>
+      <h2 id="keepers">{t('Always-on computers')}</h2>
+      <ul className="members">
         {keepers.map((keeper) => (
           <li key={keeper.device} className={keeper.online || !canConnect ? 'member' : 'member member-away'}>
             <Avatar account={keeper.account} name={nameOf(keeper)} online={canConnect ? keeper.online : undefined} />
@@ -40,8 +38,7 @@ export function Keepers({ chat, names, me }: { chat: Chat; names: Map<string, st
           </li>
         ))}
       </ul>
-      <p className="hint">{t('A keeper is a computer that stays on. It holds messages for members who are offline, and cannot read them.')}</p>
-      {canAdd && <AddKeeper chat={chat} names={names} me={me} />}
+      <p className="hint">{t('They hold messages for members who are offline, and can’t read them.')}</p>
       <ConfirmDialog
         open={removing !== null}
         title={t('Remove {name}?', { name: names.get(shown?.device ?? '') ?? '' })}

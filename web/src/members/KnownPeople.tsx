@@ -49,7 +49,6 @@ export function KnownPeople({ title, outside, label, onChoose }: KnownPeopleProp
   const found = fitting(known, words, 'inside', ({ name }) => name)
   return (
     <section className="known" aria-label={title}>
-      <h3 className="small-title">{title}</h3>
       {known.length > FIND_FROM && (
         <input className="input" aria-label={t('Find a person')} placeholder={t('Find a person')} value={words} dir={directionOfField(words)} onChange={(event) => setWords(event.target.value)} />
       )}

@@ -7,6 +7,7 @@ import { people, type Person } from '../state/people'
 import { displayName } from '../text/namesakes'
 import { formatDate, fullTime } from '../text/time'
 import { Avatar } from '../ui/Avatar'
+import { Icon } from '../ui/Icon'
 import { Name } from '../ui/Name'
 import { t } from '../words/words'
 import { PersonCards } from './PersonCard'
@@ -18,6 +19,8 @@ interface MembersProps {
   chat: Chat
   names: Map<string, string>
   me: string
+  /** Shown below the list. */
+  children?: ReactNode
 }
 
 /** A row that opens the card of a person. */
@@ -30,8 +33,8 @@ function Row({ who, online, children }: { who: Named; online: boolean; children:
   )
 }
 
-/** One member with all their devices. Only the role stands beside the name, which needs the room. */
-function OnePerson({ person, name, group }: { person: Person; name: string; group: boolean }) {
+/** One member with all their devices. Only the role and the host’s mark stand beside the name, which needs the room. */
+function OnePerson({ person, name, group, hosts }: { person: Person; name: string; group: boolean; hosts: boolean }) {
   const { primary, devices, online, you } = person
   const back = devices.find((device) => device.rejoined_at !== undefined)?.rejoined_at
   const version = versionNote(devices)
@@ -43,7 +46,6 @@ function OnePerson({ person, name, group }: { person: Person; name: string; grou
     devices.length > 1 && t('{n} devices', { n: devices.length }),
     primary.verified && t('verified'),
     primary.blocked === true && t('blocked'),
-    group && devices.some((device) => device.history === true) && t('full history'),
   ]
   return (
     <Row who={primary} online={online || !canConnect}>
@@ -56,6 +58,7 @@ function OnePerson({ person, name, group }: { person: Person; name: string; grou
           <span className="hint member-back" title={fullTime(back)}>{t('rejoined with new keys on {date}', { date: formatDate(back) })}</span>
         )}
       </span>
+      {hosts && <span className="tag tag-host"><Icon name="crown" className="host-sign" />{t('host')}</span>}
       {group && primary.role !== 'member' && <span className="tag">{roleName(primary.role)}</span>}
     </Row>
   )
@@ -69,17 +72,18 @@ function sorted(all: Person[]): Person[] {
 }
 
 /** The one list of a chat's members. In a chat of two, it has only the other person. */
-export function Members({ chat, names, me }: MembersProps) {
+export function Members({ chat, names, me, children }: MembersProps) {
   const group = isGroup(chat)
   const all = sorted(people(chat, me)).filter((person) => group || !person.you)
   const knows = useKnowsPresence()
   const here = all.filter((person) => person.online).length
+  const host = knows && chat.phase === 'live' ? people(chat, me).find(({ devices }) => devices.some(({ device }) => device === chat.host?.device)) : undefined
   return (
     <PersonCards chat={chat} me={me}>
       <section className="panel-part" aria-labelledby={group ? 'members' : undefined}>
-        {group && <h2 id="members"><span className="members-word">{t('Members')} </span>{knows && <span className="hint">{t('{here} of {n} online', { here, n: all.length })}</span>}</h2>}
+        {group && <h2 id="members">{t('Members')} {knows && <span className="hint">{t('{here} of {n} online', { here, n: all.length })}</span>}</h2>}
         <ul className="members">
-          {all.map((person) => <OnePerson key={person.account} person={person} name={names.get(person.primary.device) ?? ''} group={group} />)}
+          {all.map((person) => <OnePerson key={person.account} person={person} name={names.get(person.primary.device) ?? ''} group={group} hosts={person.account === host?.account} />)}
           {chat.invited?.map((who) => (
             <Row key={who.account} who={who} online={false}>
               <Avatar account={who.account} name={displayName(names, who)} />
@@ -87,6 +91,8 @@ export function Members({ chat, names, me }: MembersProps) {
             </Row>
           ))}
         </ul>
+        {host?.you === true && <p className="hint">{t('You host: your device puts this chat’s messages in order.')}</p>}
+        {children}
       </section>
     </PersonCards>
   )

@@ -1,13 +1,18 @@
+import { useState } from 'react'
 import type { Chat } from '../api/types'
-import { Description } from '../details/Description'
-import { useKnowsPresence } from '../shell/presence'
-import { displayName } from '../text/namesakes'
+import { Advanced } from '../details/Advanced'
+import { ChatHead } from '../details/ChatHead'
+import { Mute } from '../details/Mute'
+import { isGroup } from '../state/partner'
+import { Button } from '../ui/Button'
 import { Icon } from '../ui/Icon'
+import { laterDialog } from '../ui/later'
 import { t } from '../words/words'
 import { Keepers } from './Keepers'
 import { Members } from './Members'
-import { Paths } from './Paths'
-import { Succession } from './Succession'
+
+const GalleryDialog = laterDialog(async () => (await import('../gallery/GalleryDialog')).GalleryDialog)
+const InviteDialog = laterDialog(async () => (await import('./InviteDialog')).InviteDialog)
 
 interface PanelProps {
   chat: Chat
@@ -15,46 +20,32 @@ interface PanelProps {
   me: string
 }
 
-/** Technical details, for comparing two screens. */
-function Facts({ chat, names }: Pick<PanelProps, 'chat' | 'names'>) {
-  const council = chat.members.filter((member) => member.council).map((member) => displayName(names, member))
-  const facts: [string, string | number][] = [
-    [t('Settled messages'), chat.position],
-    [t('Council'), council.join(', ')],
-    [t('Term'), chat.term],
-    [t('Head'), `${chat.head.index} · ${chat.head.hash.slice(0, 8)}`],
-  ]
-  return (
-    <dl className="facts">
-      {facts.map(([term, value]) => (
-        <div key={term}><dt>{term}</dt><dd>{value}</dd></div>
-      ))}
-    </dl>
-  )
-}
-
-/** Everything about connections and the host. It is closed until the user opens it. */
-function Connection(props: PanelProps) {
-  return (
-    <details className="connection">
-      <summary><Icon name="chevron" /> {t('Connection')}</summary>
-      <div className="connection-parts">
-        <Paths {...props} />
-        <Succession {...props} />
-        <Facts chat={props.chat} names={props.names} />
-      </div>
-    </details>
-  )
-}
-
+/** Everything about a chat: its picture, members, media and notifications, and then the advanced settings. */
 export function Panel(props: PanelProps) {
-  const knows = useKnowsPresence()
+  const { chat, me } = props
+  const [dialog, setDialog] = useState<'gallery' | 'invite' | null>(null)
+  const close = () => setDialog(null)
+  const live = chat.phase === 'live'
   return (
     <div className="panel-parts">
-      <Description chat={props.chat} />
-      <Members {...props} />
+      <ChatHead chat={chat} me={me} />
+      {chat.notes !== true && (
+        <Members {...props}>
+          {live && isGroup(chat) && <Button icon="plus" aria-haspopup="dialog" onClick={() => setDialog('invite')}>{t('Add people')}</Button>}
+        </Members>
+      )}
       <Keepers {...props} />
-      {props.chat.phase === 'live' && knows && <Connection {...props} />}
+      <div className="panel-rows">
+        <div className="fold fold-line">
+          <button type="button" className="fold-button" aria-haspopup="dialog" onClick={() => setDialog('gallery')}>
+            <Icon name="picture" /><span className="fold-words">{t('Media, files and links')}</span>
+          </button>
+        </div>
+        {live && chat.notes !== true && <Mute chat={chat} />}
+        {live && <Advanced {...props} />}
+      </div>
+      <GalleryDialog chat={chat.id} open={dialog === 'gallery'} onClose={close} />
+      <InviteDialog chat={chat} open={dialog === 'invite'} onClose={close} />
     </div>
   )
 }

@@ -34,7 +34,7 @@ function RoleAction({ chat, member, name }: { chat: Chat; member: Member; name: 
     session.toast(promotes ? t('{name} will be an admin', { name }) : t('{name} will no longer be an admin', { name }))
   }
   return (
-    <Action icon="crown" onClick={() => void change()}>
+    <Action icon="settings" onClick={() => void change()}>
       <span className="member-words">
         {promotes ? t('Make admin') : t('Remove as admin')}
         <span className="hint">{t('Admins can change the chat’s name and settings, delete messages and remove members.')}</span>

@@ -5,6 +5,7 @@ import { FirstInvite } from '../chat/FirstInvite'
 import { draw } from '../testing/draw'
 import { chat, member } from '../testing/samples'
 import { displayNames } from '../text/namesakes'
+import { Connection } from './Connection'
 import { InviteDialog } from './InviteDialog'
 import { Members } from './Members'
 import { Panel } from './Panel'
@@ -14,7 +15,12 @@ afterEach(cleanup)
 /** A node whose invites are good for whom `reach` says. */
 const reachedFrom = (reach: Network['reach']) => vi.fn(() => Promise.resolve({ reach }))
 
-const create = () => fireEvent.click(screen.getByRole('button', { name: 'Create invite link' }))
+const press = (name: string) => fireEvent.click(screen.getByRole('button', { name }))
+
+function create() {
+  press('Options')
+  press('Create invite link')
+}
 
 describe('an invite', () => {
   it('is not made before the user could read whom it asks, and turn that off', async () => {
@@ -24,7 +30,8 @@ describe('an invite', () => {
     const api = { invite: vi.fn(), network: reachedFrom('everywhere'), networkSettings: async () => settings, changeNetwork: async (change: object) => ({ ...Object.assign(kept, change) }) }
     Object.defineProperty(drawn.session, 'api', { get: () => api })
     drawn.draw(<InviteDialog chat={chat()} open onClose={() => undefined} />)
-    screen.getByRole('button', { name: 'Create invite link', description: /reachable.*Strangers may then see its internet address/ })
+    screen.getByRole('button', { name: 'Create invite link', description: /show strangers your internet address/ })
+    press('Options')
     screen.getByText(/your router.*BitTorrent/, { selector: 'details p' })
     fireEvent.click(await screen.findByLabelText('Find people through the BitTorrent network'))
     await screen.findByText('For an invite, DeMes asks your router to open a port.')
@@ -35,8 +42,8 @@ describe('an invite', () => {
 
   it('shares what was said before only if the user says so', async () => {
     const drawn = draw(<></>)
-    const invite = vi.fn((_chat: string, history: boolean) => Promise.resolve({
-      link: history ? 'demes://join#past' : 'demes://join#plain', qr_svg: '<svg/>', expires_at: '2126-01-01T00:00:00Z',
+    const invite = vi.fn((_chat: string, { history }: { history?: boolean }) => Promise.resolve({
+      link: history === true ? 'demes://join#past' : 'demes://join#plain', qr_svg: '<svg/>', expires_at: '2126-01-01T00:00:00Z',
     }))
     Object.defineProperty(drawn.session, 'api', { get: () => ({ invite, inviteAgain: async (_chat: string, link: string) => ({ link, qr_svg: '', expires_at: '2999-01-01T00:00:00Z' }), network: reachedFrom('everywhere') }) })
     drawn.draw(<InviteDialog chat={chat()} open onClose={() => undefined} />)
@@ -49,7 +56,7 @@ describe('an invite', () => {
     expect(box.checked).toBe(true)
     fireEvent.click(box)
     await waitFor(() => expect(shown.value).toMatch(/\ndemes:\/\/join#plain$/))
-    expect(invite.mock.calls).toEqual([['c1', false], ['c1', true]])
+    expect(invite.mock.calls).toEqual([['c1', {}], ['c1', { history: true }]])
   })
 
   const alone = chat({ members: [member('alice')] })
@@ -67,10 +74,11 @@ describe('an invite', () => {
     drawn.draw(shown)
     create()
     await screen.findByLabelText('Send this to the people you want to invite')
-    fireEvent.click(await screen.findByRole('button', { name: 'Add dee' }))
+    press('Add people you know')
+    press('Add dee')
     fireEvent.click(screen.getByRole('checkbox', { name: 'Share everybody’s earlier messages' }))
     fireEvent.click(screen.getByRole('button', { name: 'Add dee' }))
-    expect(invite.mock.calls).toEqual([['c1', false], ['c1', true]])
+    expect(invite.mock.calls).toEqual([['c1', {}], ['c1', { history: true }]])
     expect(addPeople.mock.calls).toEqual([['c1', ['d'], false], ['c1', ['d'], true]])
   })
 
@@ -107,7 +115,7 @@ describe('a keeper', () => {
     draw(<Panel chat={room} names={displayNames(room.members)} me="dev-alice" />)
     expect(screen.getByRole('region', { name: /^Members/ }).textContent).toMatch(/2 of 2 online.*alice.*bob/)
     expect(screen.getByRole('region', { name: /^Members/ }).textContent).not.toContain('box')
-    expect(screen.getByRole('region', { name: 'Keepers' }).textContent).toContain('box')
+    expect(screen.getByRole('region', { name: 'Always-on computers' }).textContent).toContain('box')
   })
 })
 
@@ -118,7 +126,7 @@ describe('the connection', () => {
       member('dave', { path: 'relayed' }), member('erin', { path: null, online: false }),
       member('fay', { path: 'relayed', through: 'bob' }), member('fay', { device: 'dev-pad' }),
     ] })
-    const { container } = draw(<Panel chat={here} names={displayNames(here.members)} me="dev-alice" />)
+    const { container } = draw(<Connection chat={here} names={displayNames(here.members)} me="dev-alice" />)
     expect(container.querySelector('details')?.open).toBe(false)
     expect([...container.querySelectorAll('details .paths > div')].map((row) => [...row.children].map((part) => part.textContent).join(': '))).toEqual([
       'bob: direct', 'carol: via bob', 'dave: via another member', 'erin: offline', 'fay: direct',
@@ -139,7 +147,15 @@ describe('the members', () => {
   it('show who may read what was said before, and who came back with new keys', () => {
     const here = chat({ members: [member('alice'), member('bob', { history: true }), member('carol', { rejoined_at: '2026-11-20T10:00:00Z' })] })
     draw(<Members chat={here} names={displayNames(here.members)} me="dev-alice" />)
-    expect(screen.getAllByText(/full history/)).toHaveLength(1)
     expect(screen.getByText(/^rejoined with new keys on .*2026/)).toBeTruthy()
+    fireEvent.click(screen.getByRole('button', { name: /^bob/ }))
+    expect(screen.getByRole('dialog').textContent).toContain('Can read earlier messages')
+  })
+
+  it.each([['bob', false], ['alice', true]])('mark %s as the host, and tell the host’s own user', (name, isOwn) => {
+    const here = chat({ host: { device: `dev-${name}`, name } })
+    draw(<Members chat={here} names={displayNames(here.members)} me="dev-alice" />)
+    expect(screen.getByText('host').closest('li')?.textContent).toContain(name)
+    expect(screen.queryByText(/^You host/) !== null).toBe(isOwn)
   })
 })

@@ -25,7 +25,7 @@ function open(of: Chat, name: string, api: object = {}) {
 
 describe('the card of a person', () => {
   it.each([
-    ['the founder', chat(), 'bob', ['Message bob', 'Verify safety number', 'Make admin', 'Remove from chat', 'Block bob']],
+    ['an admin', chat(), 'bob', ['Message bob', 'Verify safety number', 'Make admin', 'Remove from chat', 'Block bob']],
     ['a member', chat({ me: 'dev-bob' }), 'alice', ['Message alice', 'Verify safety number', 'Block alice']],
     ['a chat of two', chat({ untitled: true, members: [alice, bob] }), 'bob', ['Verify safety number', 'Block bob']],
     ['who has blocked them', chat({ me: 'dev-bob', members: [{ ...alice, blocked: true }, bob] }), 'alice', ['Verify safety number', 'Unblock alice']],

@@ -8,7 +8,7 @@ import { t } from '../words/words'
 import { whyApart } from './versions'
 
 export function roleName(role: Member['role']): string {
-  return role === 'founder' ? t('founder') : role === 'admin' ? t('admin') : t('member')
+  return role === 'member' ? t('member') : t('admin')
 }
 
 export function presence(person: Pick<Person, 'devices' | 'online' | 'asleep' | 'lastSeen'>): string {

@@ -12,7 +12,6 @@ import { chatTitle } from '../state/directory'
 import { forgetInvite } from '../state/opening'
 import { isolate } from '../text/direction'
 import { useToday } from '../text/today'
-import { NewChatDialog } from '../welcome/NewChatDialog'
 import { useRefusals } from '../welcome/useRefusals'
 import { drawPicture } from '../members/Picture'
 import { selectedRoom, totalUnread } from '../state/state'
@@ -30,13 +29,14 @@ import { useSession, useStore } from './context'
 import { KeyLogWarning } from './KeyLogWarning'
 import { SignInScreen } from './SignInScreen'
 import { PassphraseScreen } from './PassphraseScreen'
-import { Switcher } from './Switcher'
 import { Toasts } from './Toasts'
+import { ONE_COLUMN } from './useMedia'
 import { useNotifications } from './useNotifications'
 import { type DialogName, useShortcuts } from './useShortcuts'
 
 const Welcome = later(async () => (await import('../welcome/Welcome')).Welcome)
 const PairScreen = later(async () => (await import('../installed/PairScreen')).PairScreen)
+const NewChatDialog = laterDialog(async () => (await import('../welcome/NewChatDialog')).NewChatDialog)
 const ShortcutSheet = laterDialog(async () => (await import('./ShortcutSheet')).ShortcutSheet)
 const LobbyScreen = later(async () => (await import('../lobby/LobbyScreen')).LobbyScreen)
 
@@ -79,11 +79,17 @@ function MainView() {
   const selected = useStore((state) => state.selected)
   const invitedBy = useStore((state) => state.invitedBy)
   const [searches, setSearches] = useState(0)
-  // The search is no dialog: it stays while chats and dialogs come and go.
+  const [finds, setFinds] = useState(0)
+  // The searches are no dialogs: they stay while chats and dialogs come and go.
   const show = useCallback((name: DialogName) => {
-    setDialog(name === 'search' ? null : name)
+    setDialog(name === 'search' || name === 'find' ? null : name)
     if (name === 'search') setSearches((count) => count + 1)
-  }, [])
+    if (name !== 'find') return
+    // The list with its field may be hidden behind the other search, or behind a chat.
+    setSearches(0)
+    if (matchMedia(ONE_COLUMN).matches) session.select(null)
+    setFinds((count) => count + 1)
+  }, [session])
   useShortcuts(show)
   useDesktop()
   usePush()
@@ -107,7 +113,7 @@ function MainView() {
         <Welcome />
       ) : (
         <div className={selected !== null ? 'app app-chosen' : 'app'}>
-          <Boundary><ChatList onOpen={show} /></Boundary>
+          <Boundary><ChatList focusCount={finds} onOpen={show} /></Boundary>
           <Boundary key={selected}><SelectedChat onSearch={() => show('search')} /></Boundary>
           <Boundary><Search asked={searches} onClose={() => setSearches(0)} /></Boundary>
         </div>
@@ -115,7 +121,6 @@ function MainView() {
       <Boundary><AppWindow /></Boundary>
       <Boundary><ShareDialog /></Boundary>
       <ShortcutSheet open={dialog === 'shortcuts'} onClose={close} />
-      <Switcher open={dialog === 'switcher'} onClose={close} />
       <NewChatDialog open={dialog === 'new'} onClose={close} />
     </>
   )

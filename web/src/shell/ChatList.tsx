@@ -9,12 +9,13 @@ import { Logo } from '../ui/Logo'
 import { t } from '../words/words'
 import { ChatListItem } from './ChatListItem'
 import { useStore } from './context'
+import { ListSearch } from './ListSearch'
 import { Returning } from './Returning'
 import { WaitingJoins } from './WaitingJoins'
 import { UserMenu } from './UserMenu'
 import type { DialogName } from './useShortcuts'
 
-export function ChatList({ onOpen }: { onOpen: (dialog: DialogName) => void }) {
+export function ChatList({ focusCount, onOpen }: { focusCount: number; onOpen: (dialog: DialogName) => void }) {
   const rooms = useStore((state) => state.rooms)
   const selected = useStore((state) => state.selected)
   const [showArchived, setShowArchived] = useState(false)
@@ -28,21 +29,22 @@ export function ChatList({ onOpen }: { onOpen: (dialog: DialogName) => void }) {
       <header className="list-head">
         <Logo />
         <span className="list-brand">DeMes</span>
-        <IconButton label={t('Find a chat')} keys="Ctrl+K" icon="search" onClick={() => onOpen('switcher')} />
         <IconButton label={t('Start or join a chat')} keys="Alt+N" icon="plus" onClick={() => onOpen('new')} />
       </header>
-      <FolderRow shown={folder} />
-      <ul className="list-chats">
-        {shown.map((room) => <ChatListItem key={room.chat.id} room={room} selected={room.chat.id === selected} />)}
-        {archived.length > 0 && (
-          <li>
-            <Button look="quiet" className="list-archive" aria-expanded={showArchived} onClick={() => setShowArchived(!showArchived)}>
-              <Icon name="archive" /> {t('Archived ({n})', { n: archived.length })}
-              {unread > 0 && <span className="badge badge-quiet">{formatNumber(unread)}<span className="visually-hidden"> {t('unread')}</span></span>}
-            </Button>
-          </li>
-        )}
-      </ul>
+      <ListSearch focusCount={focusCount}>
+        <FolderRow shown={folder} />
+        <ul className="list-chats">
+          {shown.map((room) => <ChatListItem key={room.chat.id} room={room} selected={room.chat.id === selected} />)}
+          {archived.length > 0 && (
+            <li>
+              <Button look="quiet" className="list-archive" aria-expanded={showArchived} onClick={() => setShowArchived(!showArchived)}>
+                <Icon name="archive" /> {t('Archived ({n})', { n: archived.length })}
+                {unread > 0 && <span className="badge badge-quiet">{formatNumber(unread)}<span className="visually-hidden"> {t('unread')}</span></span>}
+              </Button>
+            </li>
+          )}
+        </ul>
+      </ListSearch>
       <Returning />
       <WaitingJoins />
       <UserMenu onOpen={onOpen} />

@@ -14,7 +14,7 @@ import { useStore } from './context'
 const SHOWN_LIMIT = 9
 
 /** Returns the chats whose title fits, the best first, and then those with a member whose name does. */
-function matching(rooms: readonly Room[], words: string): Room[] {
+export function matching(rooms: readonly Room[], words: string): Room[] {
   const byTitle = fitting(rooms, words, 'inside', (room) => room.chat.title)
   const names = [...new Set(rooms.flatMap((room) => room.chat.members.map(({ name }) => name)))]
   const byMember = fitting(names, words, 'begins', (name) => name).flatMap((name) => rooms.filter((room) => room.chat.members.some((member) => member.name === name)))

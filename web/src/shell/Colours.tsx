@@ -12,9 +12,9 @@ function accountsOf({ members }: Chat): string {
   return known
 }
 
-/** Gives each person and each chat the same colour everywhere in the page. */
+/** Gives each person the same colour everywhere in the page. A chat's colour depends on its id alone, so that it never changes. */
 export function Colours({ children }: { children: ReactNode }) {
-  const groups = useStore(({ rooms }) => [Object.keys(rooms).join(' '), ...Object.values(rooms).map(({ chat }) => accountsOf(chat))].join('\n'))
+  const groups = useStore(({ rooms }) => Object.values(rooms).map(({ chat }) => accountsOf(chat)).join('\n'))
   const hues = useMemo(() => huesOf(groups.split('\n').map((group) => group.split(' '))), [groups])
   return <Hues value={hues}>{children}</Hues>
 }

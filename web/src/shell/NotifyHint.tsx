@@ -1,4 +1,4 @@
-import { useState } from 'react'
+import { type ReactNode, useState } from 'react'
 import { canPush } from '../installed/push'
 import { hasIcon, isRemote } from '../state/desktop'
 import { storedAnswers } from '../state/storage'
@@ -6,6 +6,7 @@ import { isOwn } from '../state/people'
 import type { State } from '../state/state'
 import { Button } from '../ui/Button'
 import { later } from '../ui/later'
+import { useLastValue } from '../ui/useLastValue'
 import { t } from '../words/words'
 import { useStore } from './context'
 import { canNotify } from './notify'
@@ -15,12 +16,12 @@ const PushHint = later(async () => (await import('../installed/PushHint')).PushH
 const somebodyWrote = (state: State) =>
   Object.values(state.rooms).some(({ chat, last }) => last !== null && !isOwn(chat, chat.me, last))
 
-/** Offers notifications once, after the first message from somebody else. */
-export function NotifyHint() {
-  const wrote = useStore((state) => !hasIcon(state) && somebodyWrote(state))
+/** Offers notifications once, from the first message of somebody else until the user answers. Otherwise it shows its children. */
+export function NotifyHint({ children }: { children?: ReactNode }) {
+  const wrote = useLastValue(useStore((state) => (!hasIcon(state) && somebodyWrote(state)) || null)) !== null
   const [open, setOpen] = useState(() => canNotify() && Notification.permission === 'default' && !storedAnswers.get('notify'))
-  if (isRemote() && canPush()) return <PushHint />
-  if (!open || !wrote) return null
+  if (isRemote() && canPush()) return <PushHint>{children}</PushHint>
+  if (!open || !wrote) return children
   const done = () => {
     storedAnswers.set('notify')
     setOpen(false)

@@ -6,7 +6,7 @@ const GROUPS: { title: Text; keys: [string[], Text][] }[] = [
   {
     title: 'Anywhere',
     keys: [
-      [['Ctrl', 'K'], 'Find a chat'],
+      [['Ctrl', 'K'], 'Find chats, people and messages'],
       [['Ctrl', 'F'], 'Search messages'],
       [['F3'], 'Next result'],
       [['Shift', 'F3'], 'Previous result'],

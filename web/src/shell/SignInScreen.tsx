@@ -4,10 +4,13 @@ import { storedChat } from '../state/storage'
 import { Button } from '../ui/Button'
 import { Field } from '../ui/Field'
 import { Fold } from '../ui/Fold'
+import { later } from '../ui/later'
 import { Logo } from '../ui/Logo'
 import { ProblemText } from '../ui/ProblemText'
 import { tRich, t } from '../words/words'
 import { useSession } from './context'
+
+const AllowCommand = later(async () => (await import('./AllowCommand')).AllowCommand)
 
 /** Returns the fragment of a pasted sign-in address, or one for a token alone. */
 export function fragmentOf(pasted: string): string {
@@ -43,11 +46,12 @@ export function SignInScreen({ problem }: { problem: Problem | null }) {
         <Logo />
         <h1>{t('Sign in to DeMes')}</h1>
         <p>
-          {t('This browser isn’t signed in. Open DeMes with its icon, like any other program.')}
-          {storedChat.get() !== null && ` ${t('Anything you typed is still there.')}`}
+          {t('Open DeMes with its icon, or run this in a terminal to use this browser:')}
         </p>
+        <AllowCommand />
+        {storedChat.get() !== null && <p className="hint">{t('Anything you typed is still there.')}</p>}
         {!refused && <ProblemText problem={problem} />}
-        <Fold title={t('I started DeMes in a terminal')}>
+        <Fold title={t('Other ways')}>
           <p>
             {tRich('Run {command}.', { command: option('demes open') })}{' '}
             {tRich('If you started DeMes with {profile} or {data}, add the same.', { profile: option('--profile'), data: option('--data') })}
@@ -62,7 +66,7 @@ export function SignInScreen({ problem }: { problem: Problem | null }) {
             autoComplete="off"
             spellCheck={false}
           />
-          <Button look="primary" type="submit" disabled={address.trim() === ''}>{t('Open')}</Button>
+          <Button type="submit" disabled={address.trim() === ''}>{t('Open')}</Button>
         </Fold>
       </form>
     </main>

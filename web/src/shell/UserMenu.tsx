@@ -5,7 +5,7 @@ import { DeviceHint } from '../account/DeviceHint'
 import { useAccount } from '../account/useAccount'
 import { useDevices } from '../account/useDevices'
 import { inApp } from '../android/port'
-import { AutostartItem, AutostartOffer, offersAutostart } from '../desktop/Autostart'
+import { AutostartItem, AutostartOffer } from '../desktop/Autostart'
 import { Outdated } from '../desktop/Outdated'
 import { QuitDialog } from '../desktop/Quit'
 import { OwnPictureDialog } from '../members/OwnPicture'
@@ -78,7 +78,6 @@ export function UserMenu({ onOpen }: { onOpen: (dialog: DialogName) => void }) {
   const [starsOpen, setStarsOpen] = useState(false)
   const [quitting, setQuitting] = useState(false)
   const [setting, setSetting] = useState<'picture' | 'pair' | 'notify' | null>(null)
-  const offer = useStore(offersAutostart) ? <AutostartOffer /> : <NotifyHint />
   const [canPair, canQuit] = [useCan('pairing') && !inApp(), useCan('quit')]
   const [theme, setTheme] = useState<Theme>(storedTheme.get())
   if (node === null) return null
@@ -90,13 +89,15 @@ export function UserMenu({ onOpen }: { onOpen: (dialog: DialogName) => void }) {
     setGroup(at)
     setAccountOpen(true)
   }
-  const hint = isWebapp() ? <EvictionHint onBackup={() => openAccount('recovery')}>{offer}</EvictionHint> : offer
+  const hint = isWebapp() ? <EvictionHint onBackup={() => openAccount('recovery')} /> : <AutostartOffer />
   const pending = devices?.devices.pending
   const unsaved = account !== null && account.account.has_words && !account.account.words_saved
   return (
     <footer className="me">
       {pending !== undefined && !accountOpen && !comparing && <DeviceHint pending={pending} onOpen={() => setComparing(true)} />}
-      <Outdated>{reminder === undefined ? hint : <AccountHint reminder={reminder} onOpen={() => openAccount(reminder.group)} onLater={remindLater} />}</Outdated>
+      <NotifyHint>
+        <Outdated>{reminder === undefined ? hint : <AccountHint reminder={reminder} onOpen={() => openAccount(reminder.group)} onLater={remindLater} />}</Outdated>
+      </NotifyHint>
       <Menu
         side="top"
         align="start"

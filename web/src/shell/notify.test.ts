@@ -14,6 +14,11 @@ it('tells what the node wants to be told', () => {
   expect(notificationIn(state, notify('another', 'dev-bob/8'))?.body).toBe('bob: another')
 })
 
+it('does not repeat the name in a private chat', () => {
+  const ofTwo = after(chat({ untitled: true, members: chat().members.slice(0, 2) }))
+  expect(notificationIn(ofTwo, notify('ring me', told.id))?.body).toBe('ring me')
+})
+
 it('is silent about a message by itself: the node knows what its user wants', () => {
   expect(notificationIn(state, { type: 'message', seq: 9, run: 'r1', chat: 'c1', message: told })).toBeNull()
 })

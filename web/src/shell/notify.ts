@@ -3,6 +3,7 @@ import { inApp } from '../android/port'
 import type { LiveEvent } from '../api/types'
 import { lengthText } from '../files/kinds'
 import { chatTitle, everybody } from '../state/directory'
+import { partnerOf } from '../state/partner'
 import type { State } from '../state/state'
 import { harmlessName, harmlessText } from '../text/harmless'
 import { displayName, displayNames } from '../text/namesakes'
@@ -45,6 +46,8 @@ function bodyOf(state: State, chat: string, note: Note): string {
   const account = change?.member?.account ?? state.rooms[chat]?.chat.members.find(({ device }) => note.message.startsWith(device))?.account
   const who = displayName(displayNames([], everybody(state.rooms)), { account, name: from })
   if (change !== undefined) return t('{who} joined', { who })
+  const room = state.rooms[chat]
+  if (n <= 1 && room !== undefined && partnerOf(room.chat) !== undefined) return said(note) // the title has the name
   const last = `${inSentence(who)}: ${inSentence(said(note))}`
   return n > 1 ? t('{n} new messages, the last one from {last}', { n, last }) : last
 }

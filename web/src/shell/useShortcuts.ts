@@ -7,7 +7,7 @@ import { looksUnread, unarchivedRooms } from '../state/state'
 import { isComposing } from '../ui/composing'
 import { useSession } from './context'
 
-export type DialogName = 'shortcuts' | 'switcher' | 'new' | 'search'
+export type DialogName = 'shortcuts' | 'find' | 'new' | 'search'
 
 const REGIONS = '[data-region]'
 
@@ -34,7 +34,7 @@ function nextRegion(by: 1 | -1): void {
 /** Returns what a key does, or null if it is not a shortcut. */
 function meaning(event: KeyboardEvent, session: Session, show: (dialog: DialogName) => void): (() => void) | null {
   const control = event.ctrlKey || event.metaKey
-  if (control && !event.altKey && event.key.toLowerCase() === 'k') return () => show('switcher')
+  if (control && !event.altKey && event.key.toLowerCase() === 'k') return () => show('find')
   // A second time opens the browser's own search.
   if (control && !event.altKey && !event.shiftKey && event.key.toLowerCase() === 'f' && document.activeElement?.matches('.search > input') !== true) return () => show('search')
   if (control && event.key === '/') return () => show('shortcuts')

@@ -3,6 +3,10 @@ import type { Api } from '../api/client'
 import { problemOf } from '../api/request'
 import type { Invite } from '../api/types'
 
+/** What a link's guests get of earlier times: nothing; shared imports and what the founder wrote alone; or everybody's messages. */
+const GUESTS_READ = { nothing: { without_past: true }, past: {}, history: { history: true } }
+export type GuestsRead = keyof typeof GUESTS_READ
+
 /** A link is shown again if it is valid for at least this long. */
 const MARGIN_MS = 24 * 3_600_000
 
@@ -19,16 +23,16 @@ async function again(api: Api, chat: string, known: Invite): Promise<Invite | nu
 export class Invites {
   readonly #made = new Map<string, Invite>()
 
-  async get(api: Api, chat: string, history: boolean): Promise<Invite> {
-    const kind = `${chat} ${history}`
+  async get(api: Api, chat: string, reads: GuestsRead): Promise<Invite> {
+    const kind = `${chat} ${reads}`
     const known = this.#made.get(kind)
     const good = known !== undefined && Date.parse(known.expires_at) - Date.now() > MARGIN_MS
-    const invite = (good ? await again(api, chat, known) : null) ?? await api.invite(chat, history)
+    const invite = (good ? await again(api, chat, known) : null) ?? await api.invite(chat, GUESTS_READ[reads])
     this.#made.set(kind, invite)
     return invite
   }
 
   forget(chat: string): void {
-    for (const history of [true, false]) this.#made.delete(`${chat} ${history}`)
+    for (const reads of Object.keys(GUESTS_READ)) this.#made.delete(`${chat} ${reads}`)
   }
 }

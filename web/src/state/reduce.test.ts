@@ -180,14 +180,15 @@ describe('a muted chat', () => {
 
 describe('notices', () => {
   const away = [member('alice', { online: false }), member('bob'), member('carol')]
-  const kinds = (state: ReturnType<typeof after>) => roomOf(state).notices.map((notice) => notice.gapMs)
+  const kinds = (state: ReturnType<typeof after>) => roomOf(state).notices.map((notice) => notice.gapMs).filter((gapMs) => gapMs > 0)
 
-  it('are silent about a new host', () => {
+  it('name only the last of several new hosts, without a pause', () => {
     const state = after(
       chat(), live({ type: 'host', detail: chat({ host: null, members: away }) }, 1_000),
       live({ type: 'host', detail: chat({ host: who('bob'), members: away }) }, 1_700),
+      live({ type: 'host', detail: chat({ host: who('carol'), members: away }) }, 9_000),
     )
-    expect(kinds(state)).toEqual([])
+    expect(roomOf(state).notices).toMatchObject([{ gapMs: 0, host: { name: 'carol', isOwn: false } }])
   })
 
   it('tell of a pause that somebody may have noticed', () => {

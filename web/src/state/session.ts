@@ -10,7 +10,7 @@ import { Connection } from './connection'
 import { Desk } from './desk'
 import { loadDesktop } from './desktop'
 import { forgetDeleted } from './forgetDeleted'
-import { Invites } from './invites'
+import { type GuestsRead, Invites } from './invites'
 import { followJoin, joinChanged, loadJoins } from './joining'
 import { loadNetwork, turnOnIfNew } from './mailbox'
 import { storedChat, storedToken } from './storage'
@@ -254,8 +254,8 @@ export class Session {
   }
 
   /** Returns an invite link: a valid one from before, or a new one. */
-  async invite(chat: string, history = false): Promise<Invite> {
-    const invite = await this.#invites.get(this.api, chat, history)
+  async invite(chat: string, reads: GuestsRead = 'past'): Promise<Invite> {
+    const invite = await this.#invites.get(this.api, chat, reads)
     this.store.dispatch({ type: 'invited', chat })
     return invite
   }

@@ -40,7 +40,6 @@ describe('what a chat waits for', () => {
   })
 
   it.each<[Partial<Chat>, string]>([
-    [{}, 'The order of the latest messages becomes final when 2 of bob, carol and you are online together, or with the next change of members.'],
     [{ joining: [{ account: 'acc-di', name: 'di' }] }, 'di is joining. The change of members'],
     [{ members_changing: true, removing: [{ account: 'acc-carol', name: 'carol' }] }, 'carol is being removed. The change of members'],
     [{ members_changing: true, removing: [{ account: 'acc-alice', name: 'alice' }] }, 'You are being removed from this chat. The change of members'],
@@ -64,12 +63,11 @@ describe('what a chat waits for', () => {
     expect(words(alone({ members: two }), loaded(unsent(1), unsent(2)))).toBe('bob: 2 messages wait here and go out when they’re back.')
   })
 
-  it('says that only the order waits, if others get the messages', () => {
+  it('is nothing if only the order waits, since the user can do nothing about that', () => {
     const members = [...alone().members, member('dora', { council: false })]
-    const atOnce = 'bob+carol: Everyone who is online gets messages at once. The order becomes final when one of them is back.'
-    expect(words(alone({ members }), loaded(message('alice', 1)))).toBe(atOnce)
-    expect(words(alone({ members }), loaded(unsent(1)))).toBe(atOnce)
-    expect(words(alone(), loaded(message('bob', 1)))).toBe('bob+carol: The order of the latest messages becomes final when one of them is back.')
+    expect(words(alone({ members }), loaded(message('alice', 1)))).toBeNull()
+    expect(words(alone({ members }), loaded(unsent(1)))).toBeNull()
+    expect(words(alone(), loaded(message('bob', 1)))).toBeNull()
   })
 
   it('promises nothing at once without keys, or with only a keeper online', () => {
@@ -112,7 +110,7 @@ describe('what a chat waits for', () => {
       member('bob', { online: false }), member('pad', { name: 'bob', account: 'acc-bob', online: false }),
       member('carol', { council: false }), member('phone', { name: 'carol', account: 'acc-carol', online: false }),
     ]
-    expect(waiting(alone({ members }), loaded(unsent(1)))?.away).toEqual(['your other device', 'bob', 'carol’s other device'])
+    expect(waiting(alone({ members, members_changing: true }))?.away).toEqual(['your other device', 'bob', 'carol’s other device'])
   })
 
   it('says “it” for a device', () => {

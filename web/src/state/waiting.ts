@@ -96,21 +96,13 @@ function majorityOf(chat: Chat, names: ReadonlyMap<string, string>): { n: number
   return { n: Math.floor(voters.length / 2) + 1, who }
 }
 
-/** Says what happens to messages that have no position. They reach who is online at once; only their order has to wait. */
-function aboutMessages(room: Room, names: ReadonlyMap<string, string>, me: string, when: string, byMail: boolean): string[] {
+/** Says how many messages nobody has got. That the order of the others is not final yet is no news for the user. */
+function aboutMessages(room: Room, me: string, when: string, byMail: boolean): string[] {
   const { chat } = room
-  const unordered = room.messages.filter((message) => awaitsPosition(message) && message.deleted !== true)
-  const queued = room.outbox.filter((item) => item.echo === undefined && item.problem === undefined).length
-  if (unordered.length + queued === 0) return []
+  const pending = room.messages.filter((message) => awaitsPosition(message) && message.deleted !== true && message.state === 'pending').length
+  const unsent = pending + room.outbox.filter((item) => item.echo === undefined && item.problem === undefined).length
   const isHeard = chat.keys.state !== 'lost' && chat.members.some((member) => member.online && !member.keeper && !isSamePerson(chat, me, member.device))
-  const majority = byMail ? majorityOf(chat, names) : null // several voters order no texts by mail, unless something else needs the order
-  if (majority !== null) {
-    return isChanging(chat) ? [] : [t('The order of the latest messages becomes final when {n} of {who} are online together, or with the next change of members.', majority)]
-  }
-  if (isHeard) return [t('Everyone who is online gets messages at once. The order becomes final {when}.', { when })]
-  const unsent = unordered.filter((message) => message.state === 'pending').length + queued
-  if (unsent > 0 && !byMail) return [t('{n} messages wait here and go out {when}.', { n: unsent, when })]
-  return [t('The order of the latest messages becomes final {when}.', { when })]
+  return unsent === 0 || isHeard || byMail ? [] : [t('{n} messages wait here and go out {when}.', { n: unsent, when })]
 }
 
 /** A change of members needs a majority of the voters: in turns if they vote by mail, and otherwise together. */
@@ -142,7 +134,7 @@ function aboutPeople(chat: Chat, names: ReadonlyMap<string, string>): string[] {
 function sentences(room: Room, names: ReadonlyMap<string, string>, me: string, when: string, byMail: boolean): string[] {
   const knocks = room.chat.knocks?.length ?? 0
   return [
-    ...aboutMessages(room, names, me, when, byMail),
+    ...aboutMessages(room, me, when, byMail),
     ...(room.invited ? [t('Your invite link will work {when}.', { when })] : []),
     ...(isChanging(room.chat) ? [...aboutPeople(room.chat, names), aboutMembers(room.chat, names, when, byMail)] : []),
     ...(knocks > 0 ? [t('{n} people can join {when}.', { n: knocks, when })] : []),
@@ -164,7 +156,8 @@ export function waitingIn(room: Room, names: ReadonlyMap<string, string>, me: st
   if (chat.mode !== 'provisional' || missing.away.length === 0) return null
   const words = sentences(room, names, me, missing.when, byMail)
   const keysWait = chat.keys.state === 'lost' && missing.without.length > 0
-  return words.length > 0 || keysWait ? { ...missing, words: words.join(' '), stuck: keysWait } : null
+  const updateHelps = missing.why.some((why) => why === 'older' || why === 'newer') && room.messages.some(awaitsPosition)
+  return words.length > 0 || keysWait || updateHelps ? { ...missing, words: words.join(' '), stuck: keysWait } : null
 }
 
 /** Whether messages wait because people are not online together, and no keeper is there to take them. */

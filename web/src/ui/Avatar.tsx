@@ -15,7 +15,7 @@ function initial(name: string): string {
   return first.toLocaleUpperCase()
 }
 
-/** Gives each account or chat one colour. Two that are seen in a group get the same only if they have more neighbours than there are colours. */
+/** Gives each account one colour. Two that are seen in a group get the same only if they have more neighbours than there are colours. */
 export function huesOf(groups: readonly (readonly string[])[]): Map<string, number> {
   const takenIn = new Map<string, Set<number>[]>()
   for (const group of groups) {
@@ -33,7 +33,7 @@ export function huesOf(groups: readonly (readonly string[])[]): Map<string, numb
   return hues
 }
 
-/** The colours for the avatars inside, by account or chat. */
+/** The colours for the avatars inside, by account. */
 export const Hues = createContext<ReadonlyMap<string, number>>(new Map())
 
 export function useHue(id: string): number {

@@ -5,7 +5,7 @@ import { t } from '../words/words'
 import { EVICTION_WARNING, mayBeEvicted } from './persistence'
 
 /** Warns that the browser has refused persistent storage, until the user dismisses that. Otherwise it shows its children. */
-export function EvictionHint({ onBackup, children }: { onBackup: () => void; children: ReactNode }) {
+export function EvictionHint({ onBackup, children }: { onBackup: () => void; children?: ReactNode }) {
   const [dismissed, setDismissed] = useState(() => storedAnswers.get(EVICTION_WARNING))
   if (!mayBeEvicted.useValue() || dismissed) return children
   const dismiss = () => {

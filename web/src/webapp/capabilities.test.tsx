@@ -8,8 +8,8 @@ import { ChatBar } from '../chat/ChatBar'
 import { Composer } from '../chat/Composer'
 import { ChatSettings } from '../details/ChatSettings'
 import { attach, takeAttached } from '../files/uploads'
-import { BrowserGuests } from '../members/BrowserGuests'
 import { InviteCard } from '../members/InviteCard'
+import { inviteSentences } from '../members/inviteWords'
 import { Members } from '../members/Members'
 import { draw } from '../testing/draw'
 import { chat, member, node } from '../testing/samples'
@@ -78,9 +78,8 @@ it.each([true, false])('has no setting for large files, editable: %s', (canEdit)
 })
 
 it.each([[false, 'if you keep DeMes open'], [true, 'They are told who']])('promises a guest by the inviter alone unless another device votes: %s', (council, words) => {
-  const shown = withBob({ council })
-  const { container } = show(node, shown, <BrowserGuests chat={shown} byMail onMailbox={nothing} />)
-  expect(container.textContent).toContain(words)
+  const invite = { link: 'https://chat.example/#join=abc', expires_at: '2030-01-01T00:00:00Z' } as Invite
+  expect(inviteSentences({ chat: withBob({ council }), invite, network: null, byMail: true, canConnect: true, asksStrangers: true }).join(' ')).toContain(words)
 })
 
 it('shows no link that nobody could use', async () => {

@@ -28,7 +28,7 @@ export function JoinForm({ onDeviceLink, onDone }: { onDeviceLink?: (words: stri
     <form className="stack" onSubmit={(event) => void submit(event)}>
       <Field
         label={t('Invite link')}
-        hint={canConnect ? t('Paste the link or the whole message. On the same network, an address such as localhost:3000 works too.') : t('Paste the link or the whole message.')}
+        hint={t('Paste the link or the whole message.')}
         dir="ltr"
         placeholder={canConnect ? 'demes://join#…' : 'https://…'}
         value={words}

@@ -1,33 +1,64 @@
-import { useState } from 'react'
+import { useEffect, useRef, useState } from 'react'
 import { useStore } from '../shell/context'
+import { Button } from '../ui/Button'
 import { Dialog } from '../ui/Dialog'
+import { Icon, type IconName } from '../ui/Icon'
 import { isTouchScreen } from '../ui/touchScreen'
 import { t } from '../words/words'
 import { JoinForm } from './JoinForm'
 import { People } from './People'
 import { StartForm } from './StartForm'
 
-/** Opens a chat with a person, or starts or joins a group. */
-export function NewChatDialog({ open, onClose }: { open: boolean; onClose: () => void }) {
-  const invitedBy = useStore((state) => state.invitedBy)
-  const [invited, setInvited] = useState(false) // stays while the link is used
-  if (open && invitedBy !== null && !invited) setInvited(true)
-  if (!open && invited) setInvited(false)
-  const choices = [
-    <section key="start" className="choice">
-      <h3>{t('Start a chat')}</h3>
-      <StartForm onDone={onClose} />
-    </section>,
-    <section key="join" className="choice">
-      <h3>{t('Join a chat')}</h3>
-      {invited && <p className="hint">{t('Your invite link is filled in.')}</p>}
-      <JoinForm onDone={onClose} />
-    </section>,
-  ]
+type Step = 'choose' | 'group' | 'join'
+
+const FIRST_CONTROL = '.new-chat :is(input, button)'
+
+function Choice({ icon, label, onClick }: { icon: IconName; label: string; onClick: () => void }) {
   return (
-    <Dialog open={open} onClose={onClose} title={t('New chat')} first={isTouchScreen() ? undefined : '.choice input'} last=".composer-field">
-      {!invited && <People onDone={onClose} />}
-      <div className="choices choices-narrow">{invited ? choices.toReversed() : choices}</div>
+    <button type="button" className="member row-button" onClick={onClick}>
+      <span className="avatar tile-notes" aria-hidden="true"><Icon name={icon} /></span><span className="member-name">{label}</span>
+    </button>
+  )
+}
+
+/** Opens a chat with a person, or leads to the one form that starts or joins a group. */
+export function NewChatDialog({ open, onClose }: { open: boolean; onClose: () => void }) {
+  const isInvited = useStore((state) => state.invitedBy !== null)
+  const isJoining = useStore((state) => state.join !== null)
+  const [step, setStep] = useState<Step>('choose')
+  const [wasOpen, setWasOpen] = useState(false)
+  if (open !== wasOpen) {
+    setWasOpen(open)
+    if (open) setStep(isJoining ? 'join' : 'choose')
+  } else if (open && isInvited && step !== 'join') {
+    setStep('join')
+  }
+  const hasStepped = useRef(false)
+  const go = (next: Step) => {
+    hasStepped.current = true
+    setStep(next)
+  }
+  useEffect(() => {
+    if (hasStepped.current) document.querySelector<HTMLElement>(FIRST_CONTROL)?.focus() // the pressed button is gone
+    hasStepped.current = false
+  }, [step])
+  const titles = { choose: t('New chat'), group: t('New group'), join: t('Join a chat') }
+  return (
+    <Dialog open={open} onClose={onClose} title={titles[step]} first={isTouchScreen() ? undefined : FIRST_CONTROL} last=".composer-field">
+      <div className="new-chat">
+        {step === 'choose' && (
+          <People onDone={onClose}>
+            <div className="people-list">
+              <Choice icon="people" label={titles.group} onClick={() => go('group')} />
+              <Choice icon="link" label={titles.join} onClick={() => go('join')} />
+            </div>
+          </People>
+        )}
+        {step === 'group' && <StartForm onDone={onClose} />}
+        {step === 'join' && isInvited && <p className="hint">{t('Your invite link is filled in.')}</p>}
+        {step === 'join' && <JoinForm onDone={onClose} />}
+        {step !== 'choose' && !isInvited && <Button look="quiet" icon="back" onClick={() => go('choose')}>{t('Back')}</Button>}
+      </div>
     </Dialog>
   )
 }

@@ -1,4 +1,4 @@
-import { type FormEvent, useRef, useState } from 'react'
+import { type FormEvent, type ReactNode, useRef, useState } from 'react'
 import type { Named } from '../api/types'
 import { useSession, useStore } from '../shell/context'
 import { everybody, sharedChats } from '../state/directory'
@@ -9,11 +9,13 @@ import { formatList } from '../text/time'
 import { Avatar } from '../ui/Avatar'
 import { Icon } from '../ui/Icon'
 import { t } from '../words/words'
+import { useInviteCatcher } from './useInviteCatcher'
 
 /** Stands for the user's notes among the people. No account is empty. */
 const NOTES = ''
 
-function Words({ person: { account, name } }: { person: Named }) {
+/** The face and name of a person, with the chats that the user shares with them. */
+export function PersonWords({ person: { account, name } }: { person: Named }) {
   const rooms = useStore((state) => state.rooms)
   if (account === NOTES) {
     return <><span className="avatar tile-notes" aria-hidden="true"><Icon name="pen" /></span><span className="member-name">{name}</span></>
@@ -31,11 +33,12 @@ function Words({ person: { account, name } }: { person: Named }) {
   )
 }
 
-/** Everybody whom the user can message without a link, themselves included. Enter in the field chooses the first. */
-export function People({ onDone }: { onDone: () => void }) {
+/** Everybody whom the user can message without a link, themselves included. Enter in the field chooses the first. The children show until the user types. */
+export function People({ onDone, children }: { onDone: () => void; children: ReactNode }) {
   const session = useSession()
   const rooms = useStore((state) => state.rooms)
   const [words, setWords] = useState('')
+  const changeWords = useInviteCatcher(setWords)
   const busy = useRef(false)
   const known = knownPeople(rooms)
   const found = fitting([{ account: NOTES, name: t('Note to self') }, ...known], words, 'inside', ({ name }) => name)
@@ -53,12 +56,13 @@ export function People({ onDone }: { onDone: () => void }) {
     <section className="people" aria-label={t('Message someone you know')}>
       {known.length > 0 && (
         <form onSubmit={chooseFirst}>
-          <input className="input" aria-label={t('Find a person')} placeholder={t('Find a person')} autoComplete="off" value={words} dir={directionOfField(words)} onChange={(event) => setWords(event.target.value)} />
+          <input className="input" aria-label={t('Find a person')} placeholder={t('Find a person')} autoComplete="off" value={words} dir={directionOfField(words)} onChange={(event) => changeWords(event.target.value)} />
         </form>
       )}
+      {words.trim() === '' && children}
       <ul className="people-list">
         {found.map((person) => (
-          <li key={person.account}><button type="button" className="member row-button" onClick={() => void choose(person)}><Words person={person} /></button></li>
+          <li key={person.account}><button type="button" className="member row-button" onClick={() => void choose(person)}><PersonWords person={person} /></button></li>
         ))}
       </ul>
       <p role="status" className="hint">{found.length === 0 ? t('Nobody in your chats has this name.') : ''}</p>

@@ -52,15 +52,16 @@ interface ChooseProps {
 
 function ChooseStep({ account, name, onRename, onDeviceLink }: ChooseProps) {
   const invited = useLastValue(useStore((state) => state.invitedBy)) !== null
+  const isJoining = useStore((state) => state.join !== null)
   const choices = [
-    <section key="start" className="card choice">
+    !isJoining && <section key="start" className="card choice">
       <h2>{t('Start a chat')}</h2>
       <p className="hint">{t('Give it a name, then invite people.')}</p>
       <StartForm />
     </section>,
     <section key="join" className="card choice">
       <h2>{t('Join a chat')}</h2>
-      <p className="hint">{invited ? t('Your invite link is filled in.') : t('Did someone send you an invite link?')}</p>
+      {!isJoining && <p className="hint">{invited ? t('Your invite link is filled in.') : t('Did someone send you an invite link?')}</p>}
       <JoinForm onDeviceLink={onDeviceLink} />
     </section>,
   ]

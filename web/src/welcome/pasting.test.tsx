@@ -21,11 +21,13 @@ afterEach(() => {
 })
 
 describe('what is pasted', () => {
-  it('goes from the chat’s name to the form for joining if it is an invitation, which then comes first', () => {
+  it('goes from the chat’s name to the form for joining if it is an invitation', () => {
     draw(<NewChatDialog open onClose={() => {}} />)
+    expect(screen.queryByRole('textbox')).toBeNull()
+    fireEvent.click(screen.getByRole('button', { name: 'New group' }))
     const invitation = 'Ann invites you. demes://join#abc'
     fireEvent.change(screen.getByLabelText('Chat name'), { target: { value: invitation } })
-    expect(screen.getAllByRole<HTMLInputElement>('textbox').map((field) => field.value)).toEqual([invitation, ''])
+    expect(screen.getAllByRole<HTMLInputElement>('textbox').map((field) => field.value)).toEqual([invitation])
     screen.getByText('Your invite link is filled in.')
   })
 

@@ -4,8 +4,8 @@
  * words.ts; the compiler then lists what to translate. What the node says is in node.json.
  *
  * One word for one thing: a *chat* has *members*, who use *devices*. People *join* with an *invite link*, or ask to join and
- * are *let in* or *declined*. *DeMes* is the program on this device. The *host* and everything about it belongs to the
- * "Connection" details.
+ * are *let in* or *declined*. *DeMes* is the program on this device. The founder is called an *admin*. The *host* is named,
+ * but how it is chosen belongs to the "Connection" details.
  */
 import { account } from './account'
 import { alerts } from './alerts'

@@ -98,8 +98,6 @@ export const chats = {
     '{n} پیام اینجا می‌ماند و {when} ارسال می‌شود.',
     { one: '{n} message waits here and goes out {when}.', other: '{n} messages wait here and go out {when}.' },
   ],
-  'Everyone who is online gets messages at once. The order becomes final {when}.': ['Wer online ist, bekommt Nachrichten sofort. Ihre Reihenfolge steht fest, {when}.', 'هر کس آنلاین است پیام‌ها را بی‌درنگ می‌گیرد. ترتیب پیام‌ها {when} قطعی می‌شود.'],
-  'The order of the latest messages becomes final {when}.': ['Die Reihenfolge der letzten Nachrichten steht fest, {when}.', 'ترتیب آخرین پیام‌ها {when} قطعی می‌شود.'],
   'Your invite link will work {when}.': ['Dein Einladungslink funktioniert, {when}.', 'لینک دعوت شما {when} کار می‌کند.'],
   'The change of members takes effect {when}.': ['Die Änderung der Mitglieder gilt, {when}.', 'تغییر اعضا {when} اعمال می‌شود.'],
   '{n} people can join {when}.': [

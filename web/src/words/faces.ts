@@ -12,10 +12,6 @@ export const faces = {
     'Admins können Name und Einstellungen des Chats ändern, Nachrichten löschen und Mitglieder entfernen.',
     'مدیران می‌توانند نام و تنظیمات گفتگو را تغییر دهند، پیام‌ها را پاک کنند و اعضا را حذف کنند.',
   ],
-  'Only the person who started this chat can change its settings.': [
-    'Nur wer diesen Chat begonnen hat, kann seine Einstellungen ändern.',
-    'فقط کسی که این گفتگو را آغاز کرده می‌تواند تنظیماتش را تغییر دهد.',
-  ],
   'gets your messages when you’re both online': ['bekommt deine Nachrichten, sobald ihr beide online seid', 'وقتی هر دو آنلاین باشید پیام‌هایتان را می‌گیرد'],
   'Nobody else is here': ['Sonst ist niemand hier', 'کس دیگری اینجا نیست'],
   'Empty chat': ['Leerer Chat', 'گفتگوی خالی'],
@@ -30,8 +26,6 @@ export const faces = {
   'The picture changes when more members are online': ['Das Bild ändert sich, sobald mehr Mitglieder online sind', 'عکس وقتی اعضای بیشتری آنلاین شوند تغییر می‌کند'],
   'Description': ['Beschreibung', 'توضیحات'],
   'What is this chat about?': ['Worum geht es in diesem Chat?', 'این گفتگو دربارهٔ چیست؟'],
-  'Save description': ['Beschreibung speichern', 'ذخیرهٔ توضیحات'],
-  'The description is being saved': ['Die Beschreibung wird gespeichert', 'توضیحات در حال ذخیره است'],
   'A description has at most {n} characters.': ['Eine Beschreibung hat höchstens {n} Zeichen.', 'توضیحات حداکثر {n} نویسه دارد.'],
 
   'Note to self': ['Notiz an mich', 'یادداشت برای خودم'],

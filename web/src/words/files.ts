@@ -26,7 +26,6 @@ export const files = {
   'Stop loading {name}': ['Laden von {name} abbrechen', 'توقف بارگیری {name}'],
   'Previous picture': ['Vorheriges Bild', 'تصویر قبلی'],
   'Next picture': ['Nächstes Bild', 'تصویر بعدی'],
-  'Kept by {n} of {members}, and by a keeper': ['Auf {n} von {members} Geräten, und auf einem Verwahrer', 'روی {n} دستگاه از {members} دستگاه، و روی یک نگهدارنده'],
   'Copies of large files': ['Kopien großer Dateien', 'نسخه‌های فایل‌های بزرگ'],
   'How many devices keep each file larger than 5 MB. Every device keeps the smaller ones.': ['So viele Geräte der Mitglieder behalten eine Datei mit mehr als 5 MB. Kleinere Dateien sind auf allen.', 'فایل‌های بزرگ‌تر از ۵ مگابایت روی این تعداد از دستگاه‌های اعضا نگه داشته می‌شوند. فایل‌های کوچک‌تر روی همه هستند.'],
   'Files on this device': ['Dateien auf diesem Gerät', 'فایل‌ها روی این دستگاه'],
@@ -37,4 +36,5 @@ export const files = {
   '{n} GB': ['{n} GB', '{n} گیگابایت'],
   '{n} MB': ['{n} MB', '{n} مگابایت'],
   '{n} KB': ['{n} KB', '{n} کیلوبایت'],
+  'Kept by {n} of {members}, and by an always-on computer': ['Bei {n} von {members} und auf einem ständig laufenden Computer', 'نزد {n} از {members}، و یک رایانهٔ همیشه‌روشن'],
 } satisfies Record<string, Translations>

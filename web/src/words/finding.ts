@@ -26,15 +26,6 @@ export const finding = {
   'Passphrase, read receipts, blocked people': ['Passphrase, Lesebestätigungen, blockierte Personen', 'عبارت عبور، رسید خواندن، افراد مسدود'],
   'Storage and network': ['Speicher und Netzwerk', 'فضای ذخیره و شبکه'],
   'Space for files, reaching other networks': ['Platz für Dateien, andere Netzwerke erreichen', 'فضای فایل‌ها، دسترسی به شبکه‌های دیگر'],
-  'A keeper is a computer that stays on. It holds messages for members who are offline, and cannot read them.': [
-    'Ein Verwahrer ist ein Computer, der immer läuft. Er bewahrt Nachrichten für Mitglieder auf, die offline sind, und kann sie nicht lesen.',
-    'نگهدارنده رایانه‌ای است که همیشه روشن می‌ماند. پیام‌ها را برای اعضای آفلاین نگه می‌دارد و نمی‌تواند آن‌ها را بخواند.',
-  ],
-  'This browser isn’t signed in. Open DeMes with its icon, like any other program.': [
-    'Dieser Browser ist nicht angemeldet. Öffne DeMes über sein Symbol, wie jedes andere Programm.',
-    'این مرورگر وارد نشده است. DeMes را مانند هر برنامهٔ دیگری با نمادش باز کنید.',
-  ],
-  'I started DeMes in a terminal': ['Ich habe DeMes in einem Terminal gestartet', 'DeMes را در ترمینال اجرا کرده‌ام'],
   'Run {command}.': ['Führe {command} aus.', 'فرمان {command} را اجرا کنید.'],
   'DeMes makes this device reachable, so that guests elsewhere can join. Strangers may then see its internet address, but never your messages.': [
     'DeMes macht dieses Gerät erreichbar, damit Gäste von anderswo beitreten können. Fremde sehen dann vielleicht seine Internetadresse, aber nie deine Nachrichten.',

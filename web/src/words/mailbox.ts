@@ -4,7 +4,6 @@ import type { Translations } from './words'
 export const mailbox = {
   'Mailbox': ['Briefkasten', 'صندوق پستی'],
   'Deliver messages while you are offline?': ['Nachrichten zustellen, während du offline bist?', 'پیام‌ها وقتی آفلاین هستید هم رسانده شوند؟'],
-  'DeMes leaves them, encrypted, on up to three public servers run by others. These see your IP address, and when and how much is sent. They cannot read messages or names.': ['DeMes hinterlegt sie verschlüsselt auf bis zu drei öffentlichen Servern, die andere betreiben. Diese sehen deine IP-Adresse und wann wie viel gesendet wird. Nachrichten und Namen können sie nicht lesen.', 'برنامهٔ DeMes آن‌ها را رمزگذاری‌شده روی حداکثر سه سرور عمومی می‌گذارد که دیگران اداره می‌کنند. این سرورها نشانی IP شما و زمان و حجم ارسال را می‌بینند، ولی نمی‌توانند پیام‌ها یا نام‌ها را بخوانند.'],
   'Yes': ['Ja', 'بله'],
   'No': ['Nein', 'نه'],
   'Deliver messages while I am offline': ['Nachrichten zustellen, während ich offline bin', 'رساندن پیام‌ها وقتی آفلاین هستم'],
@@ -46,7 +45,6 @@ export const mailbox = {
   'Your request is in the mailbox. You can close DeMes: write the code down, and paste the same link here again once you have confirmed.': ['Deine Anfrage liegt im Briefkasten. Du kannst DeMes schließen: Notiere den Code und füge denselben Link hier wieder ein, sobald du bestätigt hast.', 'درخواستتان در صندوق پستی است. می‌توانید DeMes را ببندید: کد را یادداشت کنید و پس از تأیید، همان پیوند را دوباره اینجا بچسبانید.'],
   'Your request is in the mailbox': ['Deine Anfrage liegt im Briefkasten', 'درخواستتان در صندوق پستی است'],
   'Guests can open this link while you’re offline. They are told who has to open DeMes to let them in.': ['Gäste können diesen Link öffnen, während du offline bist. Sie erfahren, wer DeMes öffnen muss, damit sie hereinkommen.', 'مهمان‌ها می‌توانند وقتی آفلاین هستید این پیوند را باز کنند. به آن‌ها گفته می‌شود چه کسی باید DeMes را باز کند تا وارد شوند.'],
-  'Guests who are not in your network join through the mailbox.': ['Gäste, die nicht in deinem Netzwerk sind, treten über den Briefkasten bei.', 'مهمان‌هایی که در شبکهٔ شما نیستند از راه صندوق پستی می‌پیوندند.'],
   'Messages that are in a mailbox arrive all the same.': ['Nachrichten, die in einem Briefkasten liegen, kommen trotzdem an.', 'پیام‌هایی که در صندوق پستی‌اند به هر حال می‌رسند.'],
   '3. Go to “Join a chat” and paste this whole message.': ['3. Geh zu „Einem Chat beitreten“ und füge diese ganze Nachricht ein.', '۳. به «پیوستن به گفتگو» بروید و کل این پیام را بچسبانید.'],
   '{who} are reached by mailbox.': [
@@ -61,16 +59,10 @@ export const mailbox = {
   'What you write may reach nobody.': ['Was du schreibst, erreicht vielleicht niemanden.', 'آنچه می‌نویسید شاید به کسی نرسد.'],
   'You can close DeMes.': ['Du kannst DeMes schließen.', 'می‌توانید DeMes را ببندید.'],
   '{names} and you': ['{names} und dir', '{names} و شما'],
-  'The order of the latest messages becomes final when {n} of {who} are online together, or with the next change of members.': [
-    'Die Reihenfolge der letzten Nachrichten steht fest, sobald {n} von {who} gleichzeitig online sind, oder mit der nächsten Änderung der Mitglieder.',
-    'ترتیب آخرین پیام‌ها وقتی قطعی می‌شود که {n} نفر از {who} هم‌زمان آنلاین باشند، یا با تغییر بعدی اعضا.',
-  ],
   'The change of members takes effect when {n} of {who} have opened DeMes a few times, in turns.': ['Die Änderung der Mitglieder gilt, sobald {n} von {who} DeMes ein paar Mal abwechselnd geöffnet haben.', 'تغییر اعضا وقتی اعمال می‌شود که {n} نفر از {who} چند بار به نوبت DeMes را باز کنند.'],
   'The change of members takes effect when {n} of {who} are online together.': ['Die Änderung der Mitglieder gilt, sobald {n} von {who} gleichzeitig online sind.', 'تغییر اعضا وقتی اعمال می‌شود که {n} نفر از {who} هم‌زمان آنلاین باشند.'],
   'gets your messages after joining': ['bekommt deine Nachrichten nach dem Beitritt', 'پس از پیوستن، پیام‌هایتان را می‌گیرد'],
   'Messages wait on these servers, encrypted, for members who are offline.': ['Auf diesen Servern warten Nachrichten verschlüsselt auf Mitglieder, die offline sind.', 'پیام‌ها رمزگذاری‌شده روی این سرورها منتظر اعضای آفلاین می‌مانند.'],
-  'Off. Messages arrive only while members are online together, or through a keeper.': ['Aus. Nachrichten kommen nur an, wenn Mitglieder gleichzeitig online sind, oder über einen Verwahrer.', 'خاموش. پیام‌ها فقط وقتی اعضا هم‌زمان آنلاین‌اند یا از راه نگهدارنده می‌رسند.'],
-  'Only the founder and admins can change that.': ['Das können nur das Gründungsmitglied und Admins ändern.', 'فقط بنیان‌گذار و مدیران می‌توانند این را تغییر دهند.'],
   'Servers': ['Server', 'سرورها'],
   'Not used by this device': ['Von diesem Gerät nicht genutzt', 'این دستگاه استفاده نمی‌کند'],
   'Works': ['Funktioniert', 'کار می‌کند'],
@@ -84,4 +76,10 @@ export const mailbox = {
   'If none of them works, members use these:': ['Wenn keiner davon funktioniert, nutzen die Mitglieder diese:', 'اگر هیچ‌کدام کار نکند، اعضا از این‌ها استفاده می‌کنند:'],
   'Spare servers': ['Ersatzserver', 'سرورهای یدکی'],
   'Use these servers': ['Diese Server verwenden', 'استفاده از این سرورها'],
+  'They wait, encrypted, on public servers that see your IP address and who talks with whom.': ['Sie warten verschlüsselt auf öffentlichen Servern, die deine IP-Adresse sehen und wer mit wem schreibt.', 'پیام‌ها رمزگذاری‌شده روی سرورهای عمومی می‌مانند که نشانی IP شما و اینکه چه کسی با چه کسی حرف می‌زند را می‌بینند.'],
+  'Other people run these servers. They also see when and how much is sent, but cannot read messages or names.': ['Andere betreiben diese Server. Sie sehen auch, wann und wie viel gesendet wird, können aber weder Nachrichten noch Namen lesen.', 'این سرورها را دیگران اداره می‌کنند. آن‌ها زمان و حجم ارسال را هم می‌بینند، اما نمی‌توانند پیام‌ها یا نام‌ها را بخوانند.'],
+  'With No, messages arrive only while you are online together.': ['Bei Nein kommen Nachrichten nur an, während ihr gleichzeitig online seid.', 'با «نه»، پیام‌ها فقط وقتی می‌رسند که هم‌زمان آنلاین باشید.'],
+  'With No, DeMes in a browser can’t send or receive.': ['Bei Nein kann DeMes im Browser weder senden noch empfangen.', 'با «نه»، DeMes در مرورگر نمی‌تواند چیزی بفرستد یا دریافت کند.'],
+  'Only admins can change that.': ['Nur Admins können das ändern.', 'فقط مدیران می‌توانند این را تغییر دهند.'],
+  'Off: members must be online together, unless a computer stays on for them.': ['Aus: Mitglieder müssen gleichzeitig online sein, außer ein Computer bleibt für sie an.', 'خاموش: اعضا باید هم‌زمان آنلاین باشند، مگر رایانه‌ای برایشان روشن بماند.'],
 } satisfies Record<string, Translations>

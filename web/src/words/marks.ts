@@ -19,10 +19,6 @@ export const marks = {
   'Asks the members’ DeMes not to show it, for all your devices. They still see when you’re online, and an older or changed DeMes can note that.': [
     'Bittet das DeMes der Mitglieder, es nicht zu zeigen, für all deine Geräte. Sie sehen weiterhin, wenn du online bist, und ein älteres oder verändertes DeMes kann sich das merken.',
     'از DeMes اعضا می‌خواهد آن را برای هیچ‌یک از دستگاه‌های شما نشان ندهد. آن‌ها همچنان آنلاین بودن شما را می‌بینند و یک DeMes قدیمی‌تر یا دستکاری‌شده می‌تواند آن را ثبت کند.'],
-  'A message’s journey still shows when you came back online, unless you also choose the next setting on each device.': [
-    'Der Weg einer Nachricht zeigt weiterhin, wann du wieder online warst, außer du wählst auf jedem Gerät auch die nächste Einstellung.',
-    'مسیر یک پیام همچنان نشان می‌دهد کی دوباره آنلاین شده‌اید، مگر اینکه تنظیم بعدی را هم در هر دستگاه انتخاب کنید.',
-  ],
-  'A message’s journey can tell members when you came online.': [
-    'Der Weg einer Nachricht kann Mitgliedern verraten, wann du online gekommen bist.', 'مسیر یک پیام می‌تواند به اعضا بگوید چه زمانی آنلاین شده‌اید.'],
+  'A message’s details still show when you came back online, unless you also choose the next setting on each device.': ['Die Details einer Nachricht zeigen weiter, wann du wieder online warst, außer du wählst auf jedem Gerät auch die nächste Einstellung.', 'جزئیات پیام همچنان نشان می‌دهد کی دوباره آنلاین شدید، مگر اینکه در هر دستگاه تنظیم بعدی را هم انتخاب کنید.'],
+  'A message’s details can tell members when you came online.': ['Die Details einer Nachricht können Mitgliedern verraten, wann du online gekommen bist.', 'جزئیات پیام می‌تواند به اعضا بگوید کی آنلاین شدید.'],
 } satisfies Record<string, Translations>

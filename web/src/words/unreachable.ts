@@ -11,7 +11,6 @@ export const unreachable = {
   'Calls and large files need another network, such as a home Wi-Fi, or an always-on computer.': ['Anrufe und große Dateien brauchen ein anderes Netzwerk, etwa ein WLAN zu Hause, oder einen Computer, der immer läuft.', 'تماس‌ها و فایل‌های بزرگ به شبکه‌ای دیگر، مثل وای‌فای خانه، یا رایانه‌ای همیشه‌روشن نیاز دارند.'],
   'Try another network, such as a home Wi-Fi: the mailbox helps only once both sides have heard of it and agreed to it.': ['Versuch ein anderes Netzwerk, etwa ein WLAN zu Hause: Der Briefkasten hilft erst, wenn beide Seiten von ihm wissen und ihm zugestimmt haben.', 'شبکه‌ای دیگر، مثل وای‌فای خانه، را امتحان کنید: صندوق پستی فقط وقتی کمک می‌کند که هر دو طرف از آن باخبر شده و با آن موافقت کرده باشند.'],
   'Connect once in another network, such as a home Wi-Fi: from then on, a mailbox or an always-on computer keeps you in touch.': ['Verbindet euch einmal in einem anderen Netzwerk, etwa einem WLAN zu Hause: Danach hält euch ein Briefkasten oder ein Computer, der immer läuft, in Kontakt.', 'یک بار در شبکه‌ای دیگر، مثل وای‌فای خانه، به هم وصل شوید: از آن پس صندوق پستی یا رایانه‌ای همیشه‌روشن ارتباطتان را نگه می‌دارد.'],
-  'The founder or an admin can turn on the mailbox.': ['Das Gründungsmitglied oder ein Admin kann den Briefkasten einschalten.', 'بنیان‌گذار یا یکی از مدیران می‌تواند صندوق پستی را روشن کند.'],
   'Message (sent when you can connect)': ['Nachricht (wird gesendet, sobald ihr verbunden seid)', 'پیام (وقتی وصل شوید ارسال می‌شود)'],
   'Some may get this only when you can connect.': ['Manche bekommen es vielleicht erst, wenn ihr euch verbinden könnt.', 'شاید برخی آن را فقط وقتی دریافت کنند که بتوانید به هم وصل شوید.'],
   'The others get it when they can be reached.': ['Die anderen bekommen sie, sobald sie erreichbar sind.', 'دیگران وقتی در دسترس باشند آن را دریافت می‌کنند.'],
@@ -20,6 +19,5 @@ export const unreachable = {
   '{who} can’t be reached from this network.': ['Aus diesem Netzwerk nicht erreichbar: {who}.', 'از این شبکه به {who} دسترسی نیست.'],
   'That needs another network, or an always-on computer.': ['Dazu braucht es ein anderes Netzwerk oder einen Computer, der immer läuft.', 'برای این کار شبکه‌ای دیگر یا رایانه‌ای همیشه‌روشن لازم است.'],
   'Your networks can’t connect. Still trying…': ['Eure Netzwerke können sich nicht verbinden. Neuer Versuch …', 'شبکه‌هایتان به هم وصل نمی‌شوند. در حال تلاش…'],
-  'A guest has tried to join, but your networks can’t connect.': ['Ein Gast wollte beitreten, aber eure Netzwerke können sich nicht verbinden.', 'مهمانی خواسته بپیوندد، اما شبکه‌هایتان به هم وصل نمی‌شوند.'],
-  'Try another network, or send a new link once the mailbox is on.': ['Versuch ein anderes Netzwerk, oder schick einen neuen Link, sobald der Briefkasten eingeschaltet ist.', 'شبکه‌ای دیگر را امتحان کنید، یا پس از روشن شدن صندوق پستی لینک تازه‌ای بفرستید.'],
+  'Admins can turn on the mailbox.': ['Admins können den Briefkasten einschalten.', 'مدیران می‌توانند صندوق پستی را روشن کنند.'],
 } satisfies Record<string, Translations>

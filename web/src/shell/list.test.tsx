@@ -1,0 +1,40 @@
+import { act, cleanup, fireEvent, screen, within } from '@testing-library/react'
+import { afterEach, expect, it, vi } from 'vitest'
+import { chat, live, member, message, who } from '../testing/samples'
+import { withApi } from '../testing/withApi'
+import { ListSearch } from './ListSearch'
+import { NotifyHint } from './NotifyHint'
+
+afterEach(() => {
+  cleanup()
+  vi.unstubAllGlobals()
+})
+
+it('finds chats, people and messages with one field', async () => {
+  const hit = { chat: 'c1', message: 'dev-bob/1', position: 7, author: who('bob'), sent_at: '2022-05-01T10:00:00Z', parts: [{ text: 'a carousel' }] }
+  const chats = [chat({ title: 'Carpool', members: [member('alice'), member('bob'), member('carol')] })]
+  const { session } = withApi({ search: async () => ({ hits: [hit] }) }, <ListSearch focusCount={0}>the list</ListSearch>, chats)
+  const showMessage = vi.spyOn(session, 'showMessage').mockReturnValue()
+  const field = screen.getByRole('searchbox')
+  fireEvent.change(field, { target: { value: 'car' } })
+  fireEvent.click(within(await screen.findByRole('group', { name: 'Messages' })).getByRole('button'))
+  expect(showMessage).toHaveBeenCalledWith('c1', 'dev-bob/1', 7)
+  expect(screen.getByRole('group', { name: 'Chats' }).textContent).toContain('Carpool')
+  expect(screen.getByRole('group', { name: 'People' }).textContent).toContain('carol')
+  expect(screen.queryByText('the list')).toBeNull()
+  fireEvent.keyDown(field, { key: 'Escape' })
+  screen.getByText('the list')
+})
+
+it('offers notifications at the first incoming message, before any other hint, and also after a reply', async () => {
+  vi.stubGlobal('Notification', { permission: 'default' })
+  const { session } = withApi({}, <NotifyHint>another hint</NotifyHint>)
+  screen.getByText('another hint')
+  session.store.dispatch(live({ type: 'message', message: message('bob', 1) }))
+  await screen.findByText('Get notified about new messages?')
+  session.store.dispatch(live({ type: 'message', message: message('alice', 1) }))
+  act(() => session.toast('redraws at once'))
+  expect(screen.queryByText('another hint')).toBeNull()
+  fireEvent.click(screen.getByRole('button', { name: 'Not now' }))
+  screen.getByText('another hint')
+})
