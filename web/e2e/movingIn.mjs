@@ -25,7 +25,7 @@ export async function movingIn({ browser, nodes, watch, step }) {
   const { id } = await alice.call('POST', '/chats', { title: 'Family' })
   await bob.call('POST', '/joins', { link: (await alice.call('POST', `/chats/${id}/invites`, {})).link })
   await until('Bob has joined', async () => (await bob.call('GET', '/chats')).chats.some((each) => each.id === id))
-  const [page, other] = await Promise.all(['alice', 'bob'].map(async (name) => {
+  const open = async (name) => {
     const context = await browser.newContext({ viewport: { width: 1100, height: 800 }, locale: 'en-GB', permissions: ['geolocation'], geolocation: { latitude: 52.52, longitude: 13.4, accuracy: 20 } })
     const opened = await context.newPage()
     opened.setDefaultTimeout(60_000)
@@ -33,7 +33,8 @@ export async function movingIn({ browser, nodes, watch, step }) {
     await opened.goto(nodes.urls[name])
     await chatIn(opened, /^Family/).click()
     return opened
-  }))
+  }
+  const [page, other] = await Promise.all(['alice', 'bob'].map(open))
   const dialog = page.getByRole('dialog')
 
   step('movingIn: a dropped export is looked at, and imported')
@@ -79,6 +80,17 @@ export async function movingIn({ browser, nodes, watch, step }) {
     return row(page, 'Found it').isVisible()
   })
 
+  step('movingIn: a later guest has the past too, and jumps to its first day')
+  const carol = member(nodes.urls.carol)
+  await carol.call('POST', '/joins', { link: (await alice.call('POST', `/chats/${id}/invites`, {})).link })
+  const late = await open('carol')
+  await log(late).getByRole('group', { name: 'Imported from WhatsApp by alice' }).waitFor()
+  await log(late).getByRole('heading').getByRole('button').last().click()
+  await late.getByRole('dialog').locator('input[type=date]').fill('2021-04-01')
+  await late.keyboard.press('Enter')
+  await log(late).locator('article:focus', { hasText: 'flowerpot' }).waitFor()
+  await late.context().close()
+
   step('movingIn: a message waits for its time, or until she sends it')
   await composer(page).fill('Happy birthday')
   await press(page, 'Add a file or poll')
@@ -122,5 +134,5 @@ export async function movingIn({ browser, nodes, watch, step }) {
   await past.waitFor({ state: 'detached' })
   await row(other, 'Found it').getByText('In reply to an earlier message').waitFor()
 }
-movingIn.guests = ['bob']
+movingIn.guests = ['bob', 'carol']
 movingIn.lobby = false

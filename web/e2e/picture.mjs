@@ -2,6 +2,7 @@
 // two widths, light and dark, with axe on each: `DEMES_BIN=./demes node e2e/picture.mjs [folder [language]]`.
 import { mkdirSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
+import { archiveOf } from './archive.mjs'
 import { axe } from './axe.mjs'
 import { launch, watch } from './browser.mjs'
 import { landscape } from './landscape.mjs'
@@ -50,11 +51,28 @@ async function found(founder, title, guests) {
   return id
 }
 
+/** Creates a chat that has moved in from WhatsApp with 5,000 messages, in which a guest replies to the last one. */
+async function moveIn(ana, guest, photo) {
+  const { id } = await ana.call('POST', '/chats', { title: 'Cousins' })
+  const day = (at) => new Date(Date.UTC(2022, 0, 13 + Math.floor(at / 10))).toLocaleDateString('en-GB', { timeZone: 'UTC' })
+  const older = Array.from({ length: 4_997 }, (_, at) => `${day(at)}, 10:0${at % 10} - ${['Ana Lima', 'Ben', 'Cleo'][at % 3]}: Message ${at + 1}`)
+  const last = ['Cleo: IMG-1.jpg (file attached)', 'Ana Lima: We *have* to go back', 'Cleo: Next summer?'].map((line, at) => `21/08/2023, 18:3${at} - ${line}`)
+  const me = new URLSearchParams({ share: 'true', member: `${(await ana.call('GET', '/node')).account}=Ana Lima` })
+  await ana.upload(`/chats/${id}/imports?${me}`, archiveOf({ 'WhatsApp Chat with Cousins.txt': [...older, ...last].join('\n'), 'IMG-1.jpg': photo }))
+  await guest.call('POST', '/joins', { link: (await ana.call('POST', `/chats/${id}/invites`, {})).link })
+  await until('a guest is in Cousins', async () => (await guest.call('GET', '/chats')).chats.some((chat) => chat.id === id && chat.phase === 'live'))
+  const [{ last_message: question }] = (await ana.call('GET', `/chats/${id}/imports`)).imports
+  await guest.call('POST', `/chats/${id}/messages`, { text: 'Better late than never', reply_to: question })
+  await settled(ana, id, 'Better late than never')
+  await markRead(ana, id)
+}
+
 /** Fills Ana's list: the side chats, the hike, and a chat in which she is alone. */
 async function talk(urls, photo) {
   const people = Object.fromEntries(Object.entries(urls).map(([name, url]) => [name, member(url)]))
   const { alice: ana, Ben: ben, Cleo: cleo, Dev: dev } = people
   await ana.call('PATCH', '/node', { name: 'Ana Lima' })
+  await moveIn(ana, ben, photo)
   await ana.call('POST', '/chats', { title: 'Garden' })
   for (const [title, name, text, state] of SIDE_CHATS) {
     const chat = await found(ana, title, [ben, cleo])

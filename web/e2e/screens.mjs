@@ -27,6 +27,22 @@ export const SCREENS = {
       await page.locator('.messages img[src^="blob:"]').waitFor()
     },
   },
+  imported: {
+    inGuide: true,
+    async show(page) {
+      await openChat(page, 'Cousins')
+      await page.locator('.import-line').waitFor()
+      await page.locator('.messages img[src^="blob:"]').waitFor()
+    },
+  },
+  'imported-hit': {
+    async show(page) {
+      await openChat(page)
+      await page.getByRole('searchbox').fill('Message 1234')
+      await page.locator('.search-hit').first().click()
+      await page.locator('.message', { hasText: 'Message 1234' }).waitFor()
+    },
+  },
   panel: { inGuide: true, show: openPanel },
   advanced: {
     async show(page) {

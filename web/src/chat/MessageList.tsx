@@ -1,5 +1,6 @@
 import { useMemo, useRef, useState } from 'react'
 import type { Chat, Message } from '../api/types'
+import { ImportOffer } from '../imports/ImportOffer'
 import { useSession } from '../shell/context'
 import { people } from '../state/people'
 import { countDelivered, type Room, type Thread, UNREAD_LIMIT, unreadOf } from '../state/state'
@@ -92,6 +93,7 @@ export function MessageList({ room, thread, names, me, onReply, onEdit, choosing
           <div className="messages-top" />
           {importsProblem !== null && <p className="inline-problem" role="alert"><strong>{t('Imported chats are left out.')}</strong> {fromNode(importsProblem.title)}.</p>}
           {alone && !hasPast && <FirstInvite chat={room.chat} />}
+          {alone && !hasPast && <ImportOffer chat={room.chat} />}
           {(hasOlder || span.above > 0) && <p className="quiet">{t('Loading earlier messages…')}</p>}
           <MessageRows
             chat={id} rows={span.rows} messages={messages} members={members} names={names} me={me} deliveryOf={deliveryOf}

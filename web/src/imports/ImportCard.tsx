@@ -14,7 +14,7 @@ export function ImportCard({ message: { chat, id } }: { message: Message }) {
   if (!useCan('imports')) return <p className="message-placeholder">{t('This needs the installed DeMes')}</p>
   return (
     <div className="import-card" dir={currentDirection()}>
-      <Button icon="import" onClick={() => void session.attempt(show())}>{t('Show the imported chat')}</Button>
+      <Button icon="past" onClick={() => void session.attempt(show())}>{t('Show the imported chat')}</Button>
     </div>
   )
 }

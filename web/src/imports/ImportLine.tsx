@@ -17,7 +17,7 @@ export function ImportLine({ chat: id, past }: { chat: string; past: Import }) {
   const note = problem !== undefined ? `${fromNode(problem.title)}. ${fromNode(problem.detail)}` : past.message === undefined && t('Only this device has it.')
   return (
     <div className="import-line" role="group" aria-label={title}>
-      <p><Icon name="import" /> {title}</p>
+      <p><Icon name="past" /> {title}</p>
       {note !== false && <p>{note}</p>}
       <PastActions chat={chat} past={past} />
     </div>

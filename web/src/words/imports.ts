@@ -3,6 +3,7 @@ import type { Translations } from './words'
 
 export const imports = {
   'Import a chat': ['Chat importieren', 'وارد کردن گفتگو'],
+  'Import from WhatsApp or Telegram': ['Aus WhatsApp oder Telegram importieren', 'وارد کردن از واتس‌اپ یا تلگرام'],
   'Import': ['Importieren', 'وارد کردن'],
   'In WhatsApp, choose “Export chat”, with or without media. In Telegram Desktop, choose “Export chat history”, as JSON. For its media, make a ZIP of the folder.': [
     'Wähle in WhatsApp „Chat exportieren“, mit oder ohne Medien. Wähle in Telegram Desktop „Chatverlauf exportieren“, als JSON. Für dessen Medien packe den Ordner in ein ZIP.',
