@@ -46,6 +46,7 @@ const (
 	CodeNoCall         Code = "no-call"
 	CodeOverdue        Code = "overdue"
 	CodeUnknownImport  Code = "unknown-import"
+	CodeChatAmbiguous  Code = "chat-ambiguous"
 	CodeDatesAmbiguous Code = "dates-ambiguous"
 	CodeIndexing       Code = "indexing"
 

@@ -263,6 +263,7 @@ const (
 // NewImport is what the user says about an export of another messenger.
 type NewImport struct {
 	Dates   DateOrder            // empty: as the file shows
+	From    string               // the title of one chat, if the file has several
 	Members map[string]AccountID // by name in the file, whom the user takes that person for
 	Share   bool                 // the members get it
 	DryRun  bool                 // only say what the file has
@@ -279,7 +280,10 @@ type ImportView struct {
 	Last     time.Time      `json:"last,omitzero"`
 	Files    int            `json:"files" doc:"Pictures, voice messages and other files that came with it."`
 	Missing  int            `json:"missing" doc:"Messages whose file the export lacks."`
-	Skipped  int            `json:"skipped" doc:"Lines of the other messenger itself, such as who joined. They are not imported."`
+	Skipped  int            `json:"skipped" doc:"How much of the file is not imported, such as the other messenger's lines about who joined."`
+	LeftOut  []LeftOut      `json:"left_out,omitempty" doc:"Only in the answer to an import: what skipped counts, by reason."`
+	Known    int            `json:"known,omitempty" doc:"Only in the answer to an import: messages of the file that the user's earlier imports have. They are not added again."`
+	Chats    []ExportedChat `json:"chats,omitempty" doc:"Only after a dry run of a file with several chats: choose one with from. All else is empty then."`
 	Dates    []DateReading  `json:"dates,omitempty" doc:"Only after a dry run of a file whose dates can be read in several ways: choose one."`
 	By       *Peer          `json:"by,omitempty" doc:"Who imported it. That person vouches for it, and nobody else."`
 	Mine     bool           `json:"mine,omitempty" doc:"The user imported it."`
@@ -290,6 +294,36 @@ type ImportView struct {
 	Place    Place          `json:"place,omitempty" doc:"Only in the answer that shares it: what became of the place where its photos and videos were taken. With unsure, some were sent as they are: warn the user."`
 
 	LastMessage string `json:"last_message,omitempty" doc:"The id of its last message. The others have the same first part, and their numbers as the second."`
+}
+
+// LeftOutReason says why a part of an export is not imported.
+type LeftOutReason string
+
+// The reasons.
+const (
+	LeftOutNotice  LeftOutReason = "notice"  // a line of the messenger itself, such as who joined or called
+	LeftOutDeleted LeftOutReason = "deleted" // what stands for a deleted message
+	LeftOutEmpty   LeftOutReason = "empty"   // a message of which the export has no content
+	LeftOutHeading LeftOutReason = "heading" // a line before the first message
+)
+
+// LeftOut is all that is not imported for one reason.
+type LeftOut struct {
+	Reason LeftOutReason `json:"reason" enum:"notice,deleted,empty,heading" doc:"notice: the messenger's own lines. deleted: deleted messages. empty: messages without content in the export. heading: lines before the first message."`
+	Count  int           `json:"count"`
+	Lines  []LeftOutLine `json:"lines" doc:"The first 1,000."`
+}
+
+// LeftOutLine is a line or message of an export that is not imported.
+type LeftOutLine struct {
+	Number int    `json:"number" doc:"Of the line in WhatsApp's text, or of the message in Telegram's chat, from 1."`
+	Text   string `json:"text" doc:"Its first 300 characters."`
+}
+
+// ExportedChat is one of the chats in a file.
+type ExportedChat struct {
+	Title    string `json:"title" doc:"No other chat of the file has it."`
+	Messages int    `json:"messages" doc:"With the messenger's own lines."`
 }
 
 // ImportAuthor is somebody whom an import names.

@@ -32,6 +32,12 @@ func TestAChatIsImportedFromTheShell(t *testing.T) {
 		s.wantShown("chat imports", "the members")
 		s.run("chat", "imports", "delete", "--yes")
 		s.wantShown("chat imports", "has no imports")
+
+		const said = `"messages": [{"type": "service", "actor": "Mum", "action": "create_group"}, {"date": "2024-01-13T09:00:00", "from": "Mum", "text": "hi"}]`
+		s.must(os.WriteFile("result.json", []byte(`{"chats": {"list": [{"name": "Trip", `+said+`}, {"name": "Work", `+said+`}]}}`), 0o600))
+		s.wantShown("chat import result.json", `"Trip", "Work"`, "--from", "exit 1")
+		s.wantShown("chat import result.json --dry-run", "Trip (2)", "Work (2)")
+		s.wantShown("chat import result.json --from work --left-out", "lines of the messenger itself: 1", "Mum: create_group", "Imported as")
 	})
 }
 

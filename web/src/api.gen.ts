@@ -680,7 +680,7 @@ export interface paths {
         /** The imports of a chat: this device's, and those that members have shared */
         get: operations["list-imports"];
         put?: never;
-        /** Import the export of a WhatsApp or Telegram chat, for this device. The call returns when that is done. The same file again adds nothing */
+        /** Import the export of a WhatsApp or Telegram chat, for this device. The call returns when that is done. It adds only the messages that the user's earlier imports lack */
         post: operations["import-chat"];
         delete?: never;
         options?: never;
@@ -2553,6 +2553,15 @@ export interface components {
             /** @description A name for the file. */
             name: string;
         };
+        ExportedChat: {
+            /**
+             * Format: int64
+             * @description With the messenger's own lines.
+             */
+            messages: number;
+            /** @description No other chat of the file has it. */
+            title: string;
+        };
         FaultInput: {
             cut?: boolean;
             /** Format: double */
@@ -2712,6 +2721,8 @@ export interface components {
             authors: components["schemas"]["ImportAuthor"][];
             /** @description Who imported it. That person vouches for it, and nobody else. */
             by?: components["schemas"]["Peer"];
+            /** @description Only after a dry run of a file with several chats: choose one with from. All else is empty then. */
+            chats?: components["schemas"]["ExportedChat"][];
             /** @description Only after a dry run of a file whose dates can be read in several ways: choose one. */
             dates?: components["schemas"]["DateReading"][];
             /** @description The chat had this import already, so nothing was added. */
@@ -2725,10 +2736,17 @@ export interface components {
             first?: string;
             /** @description Empty after a dry run. */
             id: string;
+            /**
+             * Format: int64
+             * @description Only in the answer to an import: messages of the file that the user's earlier imports have. They are not added again.
+             */
+            known?: number;
             /** Format: date-time */
             last?: string;
             /** @description The id of its last message. The others have the same first part, and their numbers as the second. */
             last_message?: string;
+            /** @description Only in the answer to an import: what skipped counts, by reason. */
+            left_out?: components["schemas"]["LeftOut"][];
             /** @description The message with which it was shared. Without one, only this device has it. */
             message?: string;
             /** Format: int64 */
@@ -2750,7 +2768,7 @@ export interface components {
             problem?: components["schemas"]["ProblemNote"];
             /**
              * Format: int64
-             * @description Lines of the other messenger itself, such as who joined. They are not imported.
+             * @description How much of the file is not imported, such as the other messenger's lines about who joined.
              */
             skipped: number;
             /**
@@ -2978,6 +2996,26 @@ export interface components {
         Latency: {
             devices: string[];
             rtt_ms: (number | null)[][];
+        };
+        LeftOut: {
+            /** Format: int64 */
+            count: number;
+            /** @description The first 1,000. */
+            lines: components["schemas"]["LeftOutLine"][];
+            /**
+             * @description notice: the messenger's own lines. deleted: deleted messages. empty: messages without content in the export. heading: lines before the first message.
+             * @enum {string}
+             */
+            reason: "notice" | "deleted" | "empty" | "heading";
+        };
+        LeftOutLine: {
+            /**
+             * Format: int64
+             * @description Of the line in WhatsApp's text, or of the message in Telegram's chat, from 1.
+             */
+            number: number;
+            /** @description Its first 300 characters. */
+            text: string;
         };
         LinkFault: {
             cut: boolean;
@@ -5998,6 +6036,8 @@ export interface operations {
                 name?: string;
                 /** @description The order of day, month and year. Needed only if the file leaves that open: then the call fails without it, with dates-ambiguous. */
                 dates?: "dmy" | "mdy" | "ymd";
+                /** @description The title of one chat, if the file has several, as Telegram's export of an account does. Without it, such a call fails with chat-ambiguous, and a dry run lists the chats. */
+                from?: string;
                 /** @description ACCOUNT=NAME: the user takes this name in the file for that member. Can be repeated. */
                 member?: string[];
                 /** @description Also send it to the members. */

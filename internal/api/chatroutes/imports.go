@@ -17,7 +17,7 @@ import (
 func registerImports(r *route.Registry) {
 	bytes := map[string]*huma.MediaType{"application/octet-stream": route.RawBytes()}
 	add := route.Operation("import-chat", http.MethodPost, "/chats/{chat}/imports", http.StatusOK,
-		"Import the export of a WhatsApp or Telegram chat, for this device. The call returns when that is done. The same file again adds nothing")
+		"Import the export of a WhatsApp or Telegram chat, for this device. The call returns when that is done. It adds only the messages that the user's earlier imports lack")
 	add.RequestBody = &huma.RequestBody{Required: true, Description: "WhatsApp's text or ZIP, or Telegram's result.json, alone or with its folder in a ZIP. Up to 2 GB.", Content: bytes}
 	add.BodyReadTimeout = -1 // a large file takes minutes
 	route.RegisterLong(r, add, importChat)
@@ -48,6 +48,7 @@ type importInput struct {
 	route.ChatPath
 	Name    string   `query:"name" maxLength:"1024" doc:"The name of the file. Its content decides how it is read."`
 	Dates   string   `query:"dates" enum:"dmy,mdy,ymd" doc:"The order of day, month and year. Needed only if the file leaves that open: then the call fails without it, with dates-ambiguous."`
+	From    string   `query:"from" maxLength:"1024" doc:"The title of one chat, if the file has several, as Telegram's export of an account does. Without it, such a call fails with chat-ambiguous, and a dry run lists the chats."`
 	Members []string `query:"member,explode" maxItems:"1024" doc:"ACCOUNT=NAME: the user takes this name in the file for that member. Can be repeated."`
 	Share   bool     `query:"share" doc:"Also send it to the members."`
 	DryRun  bool     `query:"dry_run" doc:"Only say what the file has, and how its dates can be read."`
@@ -62,7 +63,7 @@ func (in *importInput) Resolve(ctx huma.Context) []error {
 }
 
 func importChat(ctx context.Context, n *node.Node, in *importInput) (*route.Answer[demes.ImportView], error) {
-	how := demes.NewImport{Dates: demes.DateOrder(in.Dates), Share: in.Share, DryRun: in.DryRun, Members: map[string]demes.AccountID{}}
+	how := demes.NewImport{Dates: demes.DateOrder(in.Dates), From: in.From, Share: in.Share, DryRun: in.DryRun, Members: map[string]demes.AccountID{}}
 	for _, pair := range in.Members {
 		account, name, _ := strings.Cut(pair, "=")
 		id, err := demes.ParseAccountID(account)

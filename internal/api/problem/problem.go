@@ -50,6 +50,7 @@ var Statuses = map[demes.Code]int{
 	demes.CodeUnknownFile:    http.StatusNotFound,
 	demes.CodeUnknownImport:  http.StatusNotFound,
 	demes.CodeIndexing:       http.StatusServiceUnavailable,
+	demes.CodeChatAmbiguous:  http.StatusUnprocessableEntity,
 	demes.CodeDatesAmbiguous: http.StatusUnprocessableEntity,
 	demes.CodeNoCall:         http.StatusNotFound,
 	demes.CodeFileTooLarge:   http.StatusRequestEntityTooLarge,

@@ -2,6 +2,7 @@
 package importcmd
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -28,7 +29,8 @@ const maxShownPeople = 30
 var orders = map[demes.DateOrder]string{demes.DayFirst: "day, month, year", demes.MonthFirst: "month, day, year", demes.YearFirst: "year, month, day"}
 
 type flags struct {
-	dates         string
+	dates, from   string
+	leftOut       bool
 	as            []string
 	share, dryRun bool
 }
@@ -44,13 +46,17 @@ imported by you. FILE is WhatsApp's export (a text, or a ZIP with media), or the
 result.json of Telegram Desktop. For Telegram's media, make a ZIP of its folder.
 
 A terminal first shows what was found, and asks. Only this device has the import,
-unless you share it. The same file again adds nothing. Times without a zone are
-taken to be in that of the node. To read or delete an import: demes chat imports.`,
+unless you share it. A later export of the same chat adds only what is new. Times
+without a zone are taken to be in that of the node. To read or delete an import:
+demes chat imports.`,
 		Example: `  demes chat import "WhatsApp Chat with Family.zip" --share
-  demes chat import chat.txt --dates dmy --as "Mum=Ann"`,
+  demes chat import chat.txt --dates dmy --as "Mum=Ann"
+  demes chat import result.json --from Family --dry-run --left-out`,
 		Args: cmdline.Needs("the file of an export"),
 	}
 	command.Flags().StringVar(&f.dates, "dates", "", "read dates in this `ORDER`, if the file leaves that open: dmy, mdy or ymd")
+	command.Flags().StringVar(&f.from, "from", "", "take the chat with this `TITLE`, if the file has several")
+	command.Flags().BoolVar(&f.leftOut, "left-out", false, "list the lines that are not imported")
 	command.Flags().StringArrayVar(&f.as, "as", nil, "take a name in the file for a member, as `NAME=MEMBER`; can be repeated")
 	command.Flags().BoolVar(&f.share, "share", false, "send it to the members too")
 	command.Flags().BoolVar(&f.dryRun, "dry-run", false, "only show what the file has")
@@ -77,8 +83,9 @@ func (f *flags) run(ctx context.Context, t *task.Task) error {
 	}
 	asks := t.IsInteractive() && !t.JSON && !f.dryRun
 	found, err := send(f.dryRun || asks)
+	asks = asks && len(found.Chats) == 0
 	if err == nil && asks && !found.Existing {
-		t.Printf("%s", summary(found))
+		t.Printf("%s", summary(found, f.leftOut))
 		if yes, err := confirm(ctx, t, found, query); err != nil || !yes {
 			return err
 		}
@@ -89,16 +96,23 @@ func (f *flags) run(ctx context.Context, t *task.Task) error {
 	switch {
 	case isAmbiguous(err):
 		return task.WithAdvice(err, "Add --dates and one of these.")
+	case errors.Is(err, &demes.Error{Code: demes.CodeChatAmbiguous}):
+		return task.WithAdvice(err, "Add --from and a title. With --dry-run alone, you see all.")
 	case err != nil:
 		return err
+	case len(found.Chats) > 0:
+		t.PrintResult(found, "%s", listOfChats(found.Chats))
+		if !f.dryRun {
+			return console.Usagef("the file has several chats: add --from and a title")
+		}
 	case f.dryRun:
-		t.PrintResult(found, "%s", summary(found))
+		t.PrintResult(found, "%s", summary(found, f.leftOut))
 	case found.Existing:
 		t.PrintResult(found, "The chat has this import already, as %s. Nothing was added, and to match other names, delete it first. %s.\n", wording.Short(found.ID), whoHas(found))
 	case asks:
 		t.PrintResult(found, "Imported as %s. %s.\n", wording.Short(found.ID), whoHas(found))
 	default:
-		t.PrintResult(found, "%sImported as %s. %s.\n", summary(found), wording.Short(found.ID), whoHas(found))
+		t.PrintResult(found, "%sImported as %s. %s.\n", summary(found, f.leftOut), wording.Short(found.ID), whoHas(found))
 	}
 	warnOfPlace(t, found)
 	return nil
@@ -116,6 +130,9 @@ func isAmbiguous(err error) bool { return errors.Is(err, &demes.Error{Code: deme
 
 func (f *flags) query(t *task.Task) (url.Values, error) {
 	query := url.Values{"name": {filepath.Base(t.Args[0])}, "share": {fmt.Sprint(f.share)}}
+	if f.from != "" {
+		query.Set("from", f.from)
+	}
 	if dates := strings.ToLower(f.dates); orders[demes.DateOrder(dates)] != "" {
 		query.Set("dates", dates)
 	} else if dates != "" {
@@ -150,8 +167,22 @@ func confirm(ctx context.Context, t *task.Task, found demes.ImportView, query ur
 	return false, nil
 }
 
-// summary says what an export has.
-func summary(v demes.ImportView) string {
+// listOfChats lists the chats of a file that has several.
+func listOfChats(chats []demes.ExportedChat) string {
+	var out strings.Builder
+	for _, c := range chats {
+		fmt.Fprintf(&out, "%-10s%s (%d)\n", "Chat", console.Plain(c.Title), c.Messages)
+	}
+	return out.String()
+}
+
+var reasons = map[demes.LeftOutReason]string{
+	demes.LeftOutNotice: "lines of the messenger itself", demes.LeftOutDeleted: "deleted messages",
+	demes.LeftOutEmpty: "messages without content", demes.LeftOutHeading: "lines before the first message",
+}
+
+// summary says what an export has. If withLines is true, it lists the lines that are left out.
+func summary(v demes.ImportView, withLines bool) string {
 	var out strings.Builder
 	line := func(name, format string, args ...any) {
 		fmt.Fprintf(&out, "%-10s"+format+"\n", slices.Concat([]any{name}, args)...)
@@ -169,8 +200,22 @@ func summary(v demes.ImportView) string {
 	if more := len(v.Authors) - maxShownPeople; more > 0 {
 		line("", "and %d more", more)
 	}
-	if v.Missing+v.Skipped > 0 {
-		line("Left out", "files that the export lacks: %d; lines of %s itself: %d", v.Missing, messenger(v), v.Skipped)
+	if v.Known > 0 {
+		line("Known", "%d more are in an earlier import", v.Known)
+	}
+	if v.Missing > 0 {
+		line("Missing", "files that the export lacks: %d", v.Missing)
+	}
+	for _, l := range v.LeftOut {
+		line("Left out", "%s: %d", cmp.Or(reasons[l.Reason], string(l.Reason)), l.Count)
+		for _, one := range l.Lines {
+			if withLines {
+				line("", "%d  %s", one.Number, console.Plain(strings.ReplaceAll(one.Text, "\n", " ")))
+			}
+		}
+	}
+	if len(v.LeftOut) > 0 && !withLines {
+		line("", "to see them, add --dry-run --left-out")
 	}
 	if v.Overlaps {
 		line("Twice?", "the chat has another import of these people and days. Delete one of them: demes chat imports")

@@ -6,7 +6,6 @@
 package imports
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -108,11 +107,16 @@ func (im *Imports) Import(ctx context.Context, chat demes.ChatID, how demes.NewI
 		return v, err
 	}
 	defer func() { _ = content.Close() }()
-	export, err := parse.Read(content, upload.Size, parse.Reading{Dates: how.Dates, Now: time.UnixMilli(im.now().Wall)})
-	if err == nil {
-		err = export.Match(how.Members)
+	export, err := parse.Read(content, upload.Size, parse.Reading{Dates: how.Dates, From: how.From, Now: time.UnixMilli(im.now().Wall)})
+	switch {
+	case err != nil:
+		return v, err
+	case len(export.Summary.Chats) > 0 && how.DryRun:
+		return demes.ImportView{Source: export.Summary.Source, People: []string{}, Authors: []demes.ImportAuthor{}, Chats: export.Summary.Chats}, nil
+	case len(export.Summary.Chats) > 0:
+		return v, parse.Several(export.Summary.Chats)
 	}
-	if err != nil {
+	if err := export.Match(how.Members); err != nil {
 		return v, err
 	}
 	return im.storeExport(ctx, chat, export, how)
@@ -136,60 +140,6 @@ func (im *Imports) validate(ctx context.Context, chat demes.ChatID, how demes.Ne
 		}
 	}
 	return nil
-}
-
-// storeExport saves a chat history parsed from another messenger's export file, and returns its summary. If the
-// user already imported the same history into chat, no second copy is saved. If how.Share is set, it also sends
-// the history to the chat's members. If how.DryRun is set, it saves and sends nothing.
-func (im *Imports) storeExport(ctx context.Context, chat demes.ChatID, export *parse.Export, how demes.NewImport) (v demes.ImportView, err error) {
-	v = export.Summary
-	if len(v.Dates) > 0 && !how.DryRun {
-		return demes.ImportView{}, parse.Ambiguous(v.Dates)
-	}
-	all, err := im.list(ctx, chat)
-	if err != nil {
-		return v, err
-	}
-	at := slices.IndexFunc(all, func(one item) bool { return one.Mine && one.digest == export.Digest })
-	overlaps := at < 0 && slices.ContainsFunc(all, func(one item) bool { return parse.Overlap(export.Summary, one.ImportView) })
-	switch {
-	case how.DryRun:
-		v.Existing, v.Overlaps = at >= 0 && len(v.Dates) == 0, overlaps
-		return v, nil
-	case at >= 0:
-		v = all[at].ImportView
-		if how.Share {
-			v, err = im.ShareImport(ctx, chat, v.ID)
-		}
-		v.Existing = true
-		return v, err
-	case len(slices.DeleteFunc(all, func(one item) bool { return one.own == nil })) >= MaxImports:
-		return v, errTooMany
-	}
-	from, to := io.Pipe()
-	go func() { to.CloseWithError(export.Write(to)) }()
-	kept, err := im.local.add(from, parse.MaxSize)
-	_ = from.Close()
-	if errors.Is(err, blob.ErrTooLarge) {
-		return v, parse.ErrTooLarge
-	} else if err != nil {
-		return v, err
-	}
-	defer im.local.removeUnregistered(kept)
-	if err := cmp.Or(ctx.Err(), im.local.register(ctx, chat, kept)); err != nil {
-		return v, err
-	}
-	if how.Share {
-		v, err = im.ShareImport(ctx, chat, kept.ID.String())
-	} else {
-		v, err = im.GetImport(ctx, chat, kept.ID.String())
-	}
-	if err != nil {
-		return v, errors.Join(err, im.local.remove(chat, func(f file) bool { return f.ID == kept.ID }))
-	}
-	v.Overlaps = overlaps
-	_, _ = im.ListImports(ctx, chat) // starts the indexing
-	return v, nil
 }
 
 // ShareImport sends the chat's members a history that the user imported from another messenger, unless it was

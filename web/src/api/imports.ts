@@ -16,6 +16,8 @@ export interface NewImport {
   /** Only say what it has. */
   dryRun?: boolean
   dates?: DateOrder | undefined
+  /** The title of one chat, if the file has several. */
+  from?: string | undefined
   /** Accounts, by name in the file. */
   members?: ReadonlyMap<string, string>
   share?: boolean
@@ -27,9 +29,10 @@ const SLOW_MS = 600_000
 const part = encodeURIComponent
 const path = (chat: string, id?: string) => `/chats/${part(chat)}/imports${id === undefined ? '' : `/${part(id)}`}`
 
-function queryOf(file: File, { dryRun = false, dates, members, share = false }: NewImport): URLSearchParams {
+function queryOf(file: File, { dryRun = false, dates, from, members, share = false }: NewImport): URLSearchParams {
   const query = new URLSearchParams({ name: file.name, dry_run: String(dryRun), share: String(share) })
   if (dates !== undefined) query.set('dates', dates)
+  if (from !== undefined) query.set('from', from)
   for (const [name, account] of members ?? []) if (account !== '') query.append('member', `${account}=${name}`)
   return query
 }

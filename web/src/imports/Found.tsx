@@ -7,6 +7,7 @@ import { canPost } from '../state/rights'
 import { harmlessName } from '../text/harmless'
 import { formatNumber } from '../text/time'
 import { Button } from '../ui/Button'
+import { Fold } from '../ui/Fold'
 import { t } from '../words/words'
 import { messengerOf, period, placeHint } from './describe'
 
@@ -15,18 +16,42 @@ const NAMES = 10
 
 const ORDERS = { dmy: 'Day, month, year', mdy: 'Month, day, year', ymd: 'Year, month, day' } as const
 
-function Counts({ found }: { found: Import }) {
-  const { messages, files, missing, skipped } = found
+const REASONS = {
+  notice: 'Lines of the messenger itself', deleted: 'Deleted messages', empty: 'Messages without content', heading: 'Lines before the first message',
+} as const
+
+/** Says what else an export has, and shows what is left out. */
+function Details({ found }: { found: Import }) {
+  const { files, missing, known = 0, left_out: leftOut = [] } = found
   return (
     <ul className="import-counts">
-      <li><strong>{t('{n} messages from {messenger}', { n: messages, messenger: messengerOf(found) })}</strong></li>
-      {found.dates === undefined && <li>{period(found)}</li>}
       {files > 0 && <li>{t('{n} pictures, voice messages or other files', { n: files })}</li>}
+      {files > 0 && <li className="hint">{placeHint()}</li>}
       {missing > 0 && <li className="hint">{t('{n} files are missing in the export.', { n: missing })}</li>}
-      {skipped > 0 && <li className="hint">{t('{n} lines of the messenger itself, such as who joined, are left out.', { n: skipped })}</li>}
+      {known > 0 && <li className="hint">{t('Imported earlier: {n}', { n: known })}</li>}
       <li className="hint">{t('Reactions, and what answers what, are not imported.')}</li>
+      {leftOut.map(({ reason, count, lines }) => (
+        <li key={reason}>
+          <Fold title={t('Left out: {what} ({n})', { what: t(REASONS[reason]), n: count })}>
+            <ul className="import-lines">{lines.map(({ number, text }) => <li key={number} dir="auto">{text}</li>)}</ul>
+          </Fold>
+        </li>
+      ))}
     </ul>
   )
+}
+
+const comparable = (name: string) => name.normalize('NFC').replace(/^~\s*/u, '').trim().toLowerCase()
+
+/** Matches each name to the member that an earlier import has chosen, or else to the only member of that name. */
+function matchNames(chat: Chat, found: Import): Map<string, string> {
+  const all = people(chat, chat.me)
+  return new Map(found.authors.flatMap(({ name, account }) => {
+    const earlier = all.find((person) => person.account === account)
+    const namesakes = all.filter(({ primary }) => comparable(primary.name) === comparable(name))
+    const match = earlier ?? (namesakes.length === 1 ? namesakes[0] : undefined)
+    return match === undefined ? [] : [[name, match.account] as const]
+  }))
 }
 
 function Names({ chat, found, members, onChange }: { chat: Chat; found: Import; members: ReadonlyMap<string, string>; onChange: (name: string, account: string) => void }) {
@@ -34,8 +59,7 @@ function Names({ chat, found, members, onChange }: { chat: Chat; found: Import; 
   const [count, setCount] = useState(NAMES)
   const options = people(chat, chat.me).map(({ account, primary, you }) => <option key={account} value={account}>{you ? t('You') : nameOf(primary)}</option>)
   return (
-    <fieldset className="import-part">
-      <legend>{t('Who is who? You can leave this open.')}</legend>
+    <div className="import-part">
       {found.authors.slice(0, count).map(({ name, messages }) => (
         <label key={name} className="import-name">
           <span><bdi>{harmlessName(name)}</bdi> <span className="hint">({formatNumber(messages)})</span></span>
@@ -46,7 +70,7 @@ function Names({ chat, found, members, onChange }: { chat: Chat; found: Import; 
         </label>
       ))}
       {found.authors.length > count && <Button look="quiet" onClick={() => setCount(count + NAMES)}>{t('More names ({n})', { n: found.authors.length - count })}</Button>}
-    </fieldset>
+    </div>
   )
 }
 
@@ -61,20 +85,25 @@ interface FoundProps {
 export function Found({ chat, found, onImport, onCancel }: FoundProps) {
   const id = useId()
   const [dates, setDates] = useState<DateOrder>()
-  const [members, setMembers] = useState<ReadonlyMap<string, string>>(new Map())
-  const [share, setShare] = useState(false)
+  const [members, setMembers] = useState<ReadonlyMap<string, string>>(() => matchNames(chat, found))
+  const mayShare = canPost(chat, chat.me)
+  const [share, setShare] = useState(mayShare && people(chat, chat.me).length === 1)
+  const isAddition = found.known !== undefined
   const submit = (event: FormEvent) => {
     event.preventDefault()
     onImport({ dates, members, share })
   }
   return (
     <form className="stack" onSubmit={submit}>
-      <Counts found={found} />
-      {found.existing === true && <p><strong>{t('You have imported this already. Nothing will be added.')}</strong></p>}
-      {found.overlaps === true && <p><strong>{t('This chat has another import of these people and days. Delete one of them, or messages show twice.')}</strong></p>}
+      <ul className="import-counts">
+        <li><strong>{t(isAddition ? '{n} new messages from {messenger}' : '{n} messages from {messenger}', { n: found.messages, messenger: messengerOf(found) })}</strong></li>
+        {found.dates === undefined && <li>{period(found)}</li>}
+      </ul>
+      {found.existing === true && <p><strong>{t('You have imported all of this already.')}</strong></p>}
+      {found.overlaps === true && <p><strong>{t('Another import has the same days, so messages may show twice.')}</strong></p>}
       {found.dates !== undefined && (
         <fieldset className="import-part">
-          <legend>{t('Its dates can be read in several ways. Which is right?')}</legend>
+          <legend>{t('Which dates are right?')}</legend>
           {found.dates.map((reading) => (
             <label key={reading.order} className="check">
               <input type="radio" name={id} checked={dates === reading.order} onChange={() => setDates(reading.order)} />
@@ -83,17 +112,20 @@ export function Found({ chat, found, onImport, onCancel }: FoundProps) {
           ))}
         </fieldset>
       )}
-      {found.existing !== true && <Names chat={chat} found={found} members={members} onChange={(name, account) => setMembers(new Map(members).set(name, account))} />}
-      {canPost(chat, chat.me) && (
-        <div>
-          <label className="check">
-            <input type="checkbox" checked={share} aria-describedby={id} onChange={(event) => setShare(event.target.checked)} />
-            {t('Share it with the members')}
-          </label>
-          <p id={id} className="hint">{t('Otherwise only this device has it. You can share it later.')}</p>
-          {share && found.files > 0 && <p className="hint">{placeHint()}</p>}
-        </div>
+      {mayShare && (
+        <label className="check">
+          <input type="checkbox" checked={share} onChange={(event) => setShare(event.target.checked)} />
+          {t('Share it with the members')}
+        </label>
       )}
+      <div className="import-part">
+        {found.existing !== true && (
+          <Fold title={t('Who is who')}>
+            <Names chat={chat} found={found} members={members} onChange={(name, account) => setMembers(new Map(members).set(name, account))} />
+          </Fold>
+        )}
+        <Fold title={found.skipped > 0 ? t('Details, and what is left out') : t('Details')}><Details found={found} /></Fold>
+      </div>
       <div className="dialog-actions">
         <Button onClick={onCancel}>{t('Cancel')}</Button>
         <Button look="primary" type="submit" disabled={found.dates !== undefined && dates === undefined}>{t('Import')}</Button>

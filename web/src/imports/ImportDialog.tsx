@@ -6,9 +6,11 @@ import type { Chat, Problem } from '../api/types'
 import { LARGEST, sizeText } from '../files/size'
 import { useSession } from '../shell/context'
 import { setAskBeforeLeaving } from '../shell/leaving'
-import { harmlessFileName } from '../text/harmless'
+import { harmlessFileName, harmlessName } from '../text/harmless'
+import { formatNumber } from '../text/time'
 import { Button } from '../ui/Button'
 import { Dialog } from '../ui/Dialog'
+import { Fold } from '../ui/Fold'
 import { Icon } from '../ui/Icon'
 import { ProblemText } from '../ui/ProblemText'
 import { t } from '../words/words'
@@ -59,10 +61,29 @@ function Choose({ onChoose }: { onChoose: (file: File) => void }) {
   })
   return (
     <>
-      <p>{t('In WhatsApp, choose “Export chat”, with or without media. In Telegram Desktop, choose “Export chat history”, as JSON. For its media, make a ZIP of the folder.')}</p>
+      <p>{t('Bring in the messages of a chat from WhatsApp or Telegram.')}</p>
       <input ref={input} type="file" hidden onChange={({ target }) => { if (target.files?.[0] !== undefined) onChoose(target.files[0]); target.value = '' }} />
       <Button look="primary" icon="file" onClick={() => input.current?.click()}>{t('Choose the export')}</Button>
+      <Fold title={t('How to export a chat')}>
+        <p className="hint">{t('In WhatsApp, choose “Export chat”, with or without media. In Telegram Desktop, choose “Export chat history”, as JSON. For its media, make a ZIP of the folder.')}</p>
+      </Fold>
     </>
+  )
+}
+
+/** Asks which chat to take from a file that has several. */
+function ChooseChat({ chats, onChoose }: { chats: NonNullable<Import['chats']>; onChoose: (title: string) => void }) {
+  const [chosen, setChosen] = useState(chats[0]?.title ?? '')
+  return (
+    <form className="stack" onSubmit={(event) => { event.preventDefault(); onChoose(chosen) }}>
+      <label className="import-part">
+        {t('Which chat do you want to import?')}
+        <select className="input" value={chosen} onChange={(event) => setChosen(event.target.value)}>
+          {chats.map(({ title, messages }) => <option key={title} value={title}>{harmlessName(title)} ({formatNumber(messages)})</option>)}
+        </select>
+      </label>
+      <div className="dialog-actions"><Button look="primary" type="submit">{t('Next')}</Button></div>
+    </form>
   )
 }
 
@@ -77,14 +98,16 @@ function Steps({ chat, dropped, onClose }: ImportProps) {
   const session = useSession()
   const [file, setFile] = useState(dropped?.file)
   const [found, setFound] = useState<Import | null>(null)
+  const [from, setFrom] = useState<string>()
   const { progress, problem, send, stop } = useSending(chat.id)
   const busy = progress !== null
-  const look = async (chosen: File) => {
+  const look = async (chosen: File, title?: string) => {
     setFile(chosen)
-    setFound(await send(chosen, { dryRun: true }))
+    setFrom(title)
+    setFound(await send(chosen, { dryRun: true, from: title }) ?? found)
   }
   const keep = async (how: NewImport) => {
-    const done = file === undefined ? null : await send(file, how)
+    const done = file === undefined ? null : await send(file, { ...how, from })
     if (done === null) return
     session.toast(done.existing === true ? t('This chat was imported already') : t('{n} imported messages', { n: done.messages }), t('They are above the first message.'))
     const warning = placeWarning(done)
@@ -94,7 +117,7 @@ function Steps({ chat, dropped, onClose }: ImportProps) {
   // Each step takes away the button that had the focus.
   const steps = useRef<HTMLDivElement>(null)
   useEffect(() => steps.current?.focus(), [busy])
-  const doing = found === null ? t('Reading the export…') : t('Importing…')
+  const doing = found === null || found.chats !== undefined ? t('Reading the export…') : t('Importing…')
   return (
     <div ref={steps} className="stack import-steps" tabIndex={-1}>
       {file !== undefined && <p className="file"><Icon name="file" /> <bdi>{harmlessFileName(file.name)}</bdi> <span className="file-size">{sizeText(file.size)}</span></p>}
@@ -106,10 +129,16 @@ function Steps({ chat, dropped, onClose }: ImportProps) {
           <Button onClick={stop}>{t('Cancel')}</Button>
         </>
       )}
-      {found !== null && <div hidden={busy}><Found chat={chat} found={found} onImport={(how) => void keep(how)} onCancel={onClose} /></div>}
+      {found !== null && file !== undefined && (
+        <div hidden={busy}>
+          {found.chats === undefined
+            ? <Found chat={chat} found={found} onImport={(how) => void keep(how)} onCancel={onClose} />
+            : <ChooseChat chats={found.chats} onChoose={(title) => void look(file, title)} />}
+        </div>
+      )}
       {found === null && !busy && (dropped === undefined ? <Choose onChoose={(chosen) => void look(chosen)} /> : (
         <>
-          <p>{t('This looks like a chat from another messenger. You see what it has before anything is imported.')}</p>
+          <p>{t('This looks like a chat from another messenger.')}</p>
           <div className="dialog-actions">
             <Button onClick={() => { dropped.onSend(); onClose() }}>{t('Send as a file')}</Button>
             <Button look="primary" icon="import" onClick={() => void look(dropped.file)}>{t('Import a chat')}</Button>

@@ -29,9 +29,9 @@ it.each([
   expect(await looksLikeExport(new File([content], name))).toBe(does)
 })
 
-function drop(add: (how: NewImport, signal: AbortSignal) => Promise<Import>) {
+function drop(add: (how: NewImport, signal: AbortSignal) => Promise<Import>, into = chat()) {
   const imports = { add: (_chat: string, _file: File, how: NewImport, _progress: unknown, signal: AbortSignal) => add(how, signal) }
-  withApi({ imports }, <ImportDialog chat={chat()} dropped={{ file: new File(['x'], '_chat.txt'), onSend: vi.fn() }} open onClose={vi.fn()} />)
+  withApi({ imports }, <ImportDialog chat={into} dropped={{ file: new File(['x'], '_chat.txt'), onSend: vi.fn() }} open onClose={vi.fn()} />)
   press('Import a chat')
 }
 
@@ -40,9 +40,28 @@ it('imports ambiguous dates only in the order that the user has chosen', async (
   drop(add)
   expect((await screen.findByText<HTMLButtonElement>('Import')).disabled).toBe(true)
   fireEvent.click(screen.getByLabelText(/Month, day, year/u))
+  fireEvent.click(screen.getByRole('button', { name: 'Who is who' }))
   fireEvent.change(screen.getByLabelText(/^Mum/u), { target: { value: 'acc-carol' } })
   press('Import')
   expect(add.mock.calls.map(([how]) => how)).toEqual([{ dryRun: true }, { dates: 'mdy', members: new Map([['Mum', 'acc-carol']]), share: false }])
+})
+
+it('asks for one chat of an account, shows what is left out, and preselects for a founder who is alone', async () => {
+  const alone = chat()
+  alone.members = alone.members.filter(({ device }) => device === alone.me)
+  const { name = '', account = '' } = alone.members[0] ?? {}
+  const one: Import = {
+    ...past, authors: [{ name: name.toUpperCase(), messages: 999 }, { name: 'Mum', messages: 1 }], skipped: 1, left_out: [{ reason: 'notice', count: 1, lines: [{ number: 1, text: 'Mum left' }] }],
+  }
+  const add = vi.fn((how: NewImport) => Promise.resolve(how.from === undefined ? { ...past, chats: [{ title: 'Work', messages: 2 }, { title: 'Trip', messages: 1 }] } : one))
+  drop(add, alone)
+  fireEvent.change(await screen.findByLabelText(/^Which chat/u), { target: { value: 'Trip' } })
+  press('Next')
+  fireEvent.click(await screen.findByRole('button', { name: 'Details, and what is left out' }))
+  fireEvent.click(screen.getByRole('button', { name: 'Left out: Lines of the messenger itself (1)' }))
+  screen.getByText('Mum left')
+  press('Import')
+  expect(add.mock.calls.at(-1)?.[0]).toEqual({ from: 'Trip', members: new Map([[name.toUpperCase(), account]]), share: true })
 })
 
 it('cancels an upload without an error', async () => {

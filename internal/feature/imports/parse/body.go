@@ -3,98 +3,191 @@ package parse
 import (
 	"regexp"
 	"strings"
+
+	"github.com/demes-chat/demes"
 )
 
-// WhatsApp writes its own words into messages, in the phone's language. They are told from the users' by their form:
-// an iPhone puts a direction mark before them, Android puts them into brackets. Where the form alone leaves a doubt, a
-// known word has to be among them. Otherwise the text stays as it is.
-
-const leftToRight = "\u200e"
+// This file tells WhatsApp's own words in a message from the user's. An iPhone puts a direction mark before them, and
+// Android puts them into brackets. People can type both, so the file's dialect has to agree. Otherwise the text stays
+// as it is.
 
 var (
 	// "<attached: 0001-PHOTO.jpg>", perhaps after a caption or the name of a document.
 	attachedOnIPhone = regexp.MustCompile(`<[^<>:\n]{1,40}: ?([^<>\n]+\.[\pL\d]{1,8})\p{Cf}*>`)
 	// "IMG-20231231-WA0001.jpg (file attached)", and a caption in the next lines. Old iPhones have angle brackets.
-	attachedOnAndroid = regexp.MustCompile(`^([^\n]+\.[\pL\d]{1,8})\p{Cf}* [(<]([^()<>\n]{1,40})[)>](?:\n|$)`)
-	madeByWhatsApp    = regexp.MustCompile(`-WA\d{4}|^\d{8}-`)
-	trailingTag       = regexp.MustCompile(`\s*\p{Cf}*<([^<>\n]{2,80})>\p{Cf}*$`)
+	attachedOnAndroid = regexp.MustCompile(`^([^\n]+\.[\pL\d]{0,8})\p{Cf}* [(<]([^()<>\n]{1,40})[)>]$`)
+	trailingTag       = regexp.MustCompile(`\s*(\p{Cf}*)<([^<>\n]{2,80})>\p{Cf}*$`)
+	// omittedInEnglish is what an English iPhone writes for a file that is left out.
+	omittedInEnglish = regexp.MustCompile(`^(?:image|video|audio|sticker|GIF|document|Contact card) omitted$`)
 
-	attachedWords = words(`attach|angehängt|anhang|adjunt|anex|joint|allegat|bijge|bifog|vedh|vedlagt|liite|ekli|załącz|terlampir|добавлен|прикреп|پیوست|ضمیمه|مرفق|מצורף|附件|添付|첨부`)
-	omittedWords  = words(`omit|omis|omess|ausgeschlossen|weggelassen|weggelaten|ocult|absent|pominię|utelat|uteläm|udeladt|jätetty|vynech|dahil edil|tidak disertakan|` +
-		`без медиа|отсутств|пропущ|حذف شد|استبعاد|استثناء|لم يتم إدراج|לא נכלל|הושמט|省略|忽略|略去|メディアなし|미디어 파일 제외|मीडिया के बिना`)
 	editedWords = words(`edited|bearbeitet|modifi|edit[óa]|bewerkt|edytow|düzenlen|diedit|изменен|ویرایش|تعديل|נערכה|编辑|編集|편집`)
-	systemWords = words(`\b(added|removed|left|joined|created|changed|deleted|pinned|turned o|missed|call|admin|security code|encrypted|contact|disappearing)|` +
-		`hinzugefügt|entfernt|verlassen|beigetreten|erstellt|geändert|gelöscht|anruf|verschlüsselt|añadi|elimin|salió|creó|cambi|llamada|adicion|remov|saiu|criou|mudou|apagad|chamada|` +
-		`ajouté|retiré|quitté|créé|supprimé|appel|chiffr|aggiunt|abbandon|toegevoegd|verwijderd|добавил|удал|покинул|звонок`)
-	greetingWords = words(`end-to-end|ende-zu-ende|de extremo a extremo|de ponta a ponta|de bout en bout`)
 )
 
-func words(list string) *regexp.Regexp { return regexp.MustCompile(`(?i)` + list) }
-
-// isGreeting reports whether a first message is WhatsApp's note on encryption, in a file that has lost its direction marks.
-func isGreeting(text string) bool { return len(text) > 60 && greetingWords.MatchString(text) }
+// maxOmittedWords is how many words an iPhone needs to say that a file is left out.
+const maxOmittedWords = 6
 
 func trim(text string) string {
 	return strings.TrimFunc(text, func(r rune) bool { return isMark(r) || r == ' ' || r == '\n' })
 }
 
-// readBody reads what follows a name. has reports whether the export has a file.
-func readBody(name, text string, r record, has func(file string) bool) (e entry) {
+// wholeTag returns the words in angle brackets that fill the first line of a body, or "".
+func wholeTag(body string) string {
+	first, _, _ := strings.Cut(body, "\n")
+	tag, isOpened := strings.CutPrefix(trim(first), "<")
+	tag, isClosed := strings.CutSuffix(tag, ">")
+	if !isOpened || !isClosed || strings.ContainsAny(tag, "<>:") {
+		return ""
+	}
+	return trim(tag)
+}
+
+// cutAttachment splits a body whose first line has the form of a file on Android. Otherwise file is "".
+func cutAttachment(body string) (file, label, caption string) {
+	first, caption, _ := strings.Cut(body, "\n")
+	if !strings.HasSuffix(first, ")") && !strings.HasSuffix(first, ">") {
+		return "", "", ""
+	}
+	parts := attachedOnAndroid.FindStringSubmatch(first)
+	if parts == nil {
+		return "", "", ""
+	}
+	return trim(parts[1]), parts[2], trim(caption)
+}
+
+// readBody reads what follows a name.
+func (d *dialect) readBody(r record, name, body string) (e entry) {
 	e.Name = cleanName(name)
-	isIPhone := r.shape.end != ' '
-	hasIPhoneMarker := r.isMarked || strings.Contains(text, leftToRight) || strings.HasSuffix(text, " omitted")
-	mayBeAnnotated := strings.ContainsAny(text, "<(") || isIPhone && hasIPhoneMarker
-	if !mayBeAnnotated {
-		e.Text = text
+	e.Text, e.Edited = d.cutEdited(body)
+	if d.isIPhone && d.readIPhoneFile(&e, r) || d.readAndroidFile(&e) {
 		return e
 	}
-	if at := trailingTag.FindStringSubmatchIndex(text); at != nil && at[0] > 0 {
-		if tag := text[at[2]:at[3]]; editedWords.MatchString(tag) && !strings.Contains(tag, ":") {
-			text, e.Edited = text[:at[0]], true
-		}
-	}
-	if at := attachedOnIPhone.FindStringSubmatchIndex(text); at != nil && isIPhone {
-		if name := trim(text[at[2]:at[3]]); has(name) || madeByWhatsApp.MatchString(name) || attachedWords.MatchString(text[at[0]:at[2]]) {
-			e.attached, e.Text = name, trim(text[:at[0]]+text[at[1]:])
-			return e
-		}
-	}
-	if at := attachedOnAndroid.FindStringSubmatchIndex(text); at != nil {
-		if name := trim(text[at[2]:at[3]]); has(name) || madeByWhatsApp.MatchString(name) || attachedWords.MatchString(text[at[4]:at[5]]) {
-			e.attached, e.Text = name, trim(text[at[1]:])
-			return e
-		}
-	}
-	first, caption, _ := strings.Cut(text, "\n")
-	if at := trailingTag.FindStringSubmatchIndex(first); at != nil && at[0] == 0 && omittedWords.MatchString(first) {
-		e.Missing, e.Text = true, trim(caption)
-		return e
-	}
-	e.Text = text
-	if isIPhone {
-		e.readMarked(r)
+	e.leftOut = d.reasonToLeaveOut(r, name, e.Text)
+	switch {
+	case e.leftOut != "":
+		e.Text = ""
+	case d.isIPhone && strings.HasPrefix(e.Text, d.mark): // a place, a poll, or dictated text
+		e.Text = strings.ReplaceAll(e.Text, d.mark, "")
 	}
 	return e
 }
 
-// readMarked reads what an iPhone has written behind a direction mark: that a file is left out, or a line of its own.
-// Places and polls stay as text.
-func (e *entry) readMarked(r record) {
-	at := strings.LastIndex(e.Text, leftToRight)
-	before, words := e.Text[:max(at, 0)], trim(e.Text[max(at, 0):])
-	isShort := !strings.ContainsAny(words, "\n:") && len(strings.Fields(words)) <= 5
-	isOnlyMarker := r.isMarked && trim(before) == ""
-	switch {
-	case at < 0:
-		if kind, is := strings.CutSuffix(words, " omitted"); is && strings.Contains(" image video audio sticker GIF document ", " "+kind+" ") {
-			e.Missing, e.Text = true, ""
-		}
-	case isShort && (omittedWords.MatchString(words) || isOnlyMarker):
-		e.Missing, e.Text = true, trim(before)
-	case !strings.HasPrefix(e.Text, leftToRight):
-	case strings.Contains(e.Text, "\n") || strings.Contains(e.Text, "://"):
-		e.Text = strings.ReplaceAll(e.Text, leftToRight, "")
-	default: // a user's text may begin with the mark too, and to lose one is worse than to show a line too many
-		e.isSystem, e.Text = r.isByGroup || strings.Contains(words, e.Name) || systemWords.MatchString(words), trim(e.Text)
+// cutEdited removes the note that a message was edited, and reports whether there was one.
+func (d *dialect) cutEdited(body string) (text string, isEdited bool) {
+	if !strings.HasSuffix(trim(body), ">") {
+		return body, false
 	}
+	at := trailingTag.FindStringSubmatchIndex(body)
+	if at == nil || at[0] == 0 {
+		return body, false
+	}
+	tag := body[at[4]:at[5]]
+	isMarked := d.isIPhone && at[3] > at[2] && !strings.Contains(tag, ":")
+	if isPhrase(d.edited, tag) || isMarked && editedWords.MatchString(tag) {
+		return body[:at[0]], true
+	}
+	return body, false
 }
+
+// readAndroidFile reads a body that stands for a file in the way of Android, and reports whether it is one.
+func (d *dialect) readAndroidFile(e *entry) bool {
+	if tag := wholeTag(e.Text); tag != "" && d.isOmittedTag(tag) {
+		_, caption, _ := strings.Cut(e.Text, "\n")
+		e.Missing, e.Text = true, trim(caption)
+		return true
+	}
+	file, label, caption := cutAttachment(e.Text)
+	if file == "" || !d.isAttachedLabel(file, label) {
+		return false
+	}
+	e.attached, e.Text = file, caption
+	if !d.isFile(file) && !strings.Contains(caption, file) { // nothing else is left of it
+		e.Text = trim(file + "\n" + caption)
+	}
+	return true
+}
+
+func (d *dialect) isOmittedTag(tag string) bool {
+	isLearned := d.omittedTag != "" && phraseOf(tag) == d.omittedTag
+	isOfOldIPhone := d.isIPhone && omittedInEnglish.MatchString(tag)
+	return isLearned || isPhrase(d.omitted, tag) || isOfOldIPhone
+}
+
+// isAttachedLabel reports whether the words in brackets after the name of a file are WhatsApp's.
+func (d *dialect) isAttachedLabel(file, label string) bool {
+	isLearned := d.attachedLabel != "" && phraseOf(label) == d.attachedLabel
+	isOfOtherLanguage := d.isFile(file) && languageOfLabel(label) != nil
+	return isLearned || isPhrase(d.attached, label) || isOfOtherLanguage
+}
+
+// readIPhoneFile reads a body that stands for a file in the way of an iPhone, and reports whether it is one. Such a
+// record has a direction mark before its stamp, unless an editor has removed the marks.
+func (d *dialect) readIPhoneFile(e *entry, r record) bool {
+	isMarkedRecord := strings.HasPrefix(r.stamp, d.mark)
+	if open := strings.LastIndexByte(e.Text, '<'); open >= 0 {
+		if at := attachedOnIPhone.FindStringSubmatchIndex(e.Text[open:]); at != nil && at[0] == 0 {
+			before, tag := e.Text[:open], e.Text[open:]
+			if file := trim(tag[at[2]:at[3]]); d.isFile(file) || isMarkedRecord && strings.HasSuffix(before, d.mark) {
+				e.attached, e.Text = file, trim(before+tag[at[1]:])
+				return true
+			}
+		}
+	}
+	at := strings.LastIndex(e.Text, d.mark)
+	if at < 0 && !strings.HasSuffix(e.Text, " omitted") {
+		return false
+	}
+	caption, ownWords := trim(e.Text[:max(at, 0)]), trim(e.Text[max(at, 0):])
+	isShort := !strings.ContainsAny(ownWords, "\n:") && len(strings.Fields(ownWords)) <= maxOmittedWords
+	isMarked := isMarkedRecord && at >= 0 && !isPhrase(d.deleted, ownWords)
+	isOwn := isMarked && isShort && ownWords != ""
+	if isOwn || omittedInEnglish.MatchString(ownWords) {
+		e.Missing, e.Text = true, caption
+		return true
+	}
+	return false
+}
+
+// reasonToLeaveOut returns why a body is no message of a person, or "" if it is or may be one.
+func (d *dialect) reasonToLeaveOut(r record, name, body string) demes.LeftOutReason {
+	isMarked := d.isIPhone && strings.HasPrefix(body, d.mark)
+	mayBeGreeting := r.isFirst && (isMarked || strings.Contains(body, "WhatsApp")) // an editor may have removed the mark
+	switch {
+	case trim(body) == "" || body == null && d.writesNull():
+		return demes.LeftOutEmpty
+	case mayBeGreeting && d.isGreeting(body):
+		return demes.LeftOutNotice
+	case d.isIPhone && !isMarked:
+		return ""
+	case isPhrase(d.deleted, body):
+		return demes.LeftOutDeleted
+	case isPhrase(d.waiting, body):
+		return demes.LeftOutEmpty
+	case isPhrase(d.missedCalls, body), isMarked && d.isIPhoneNotice(name, body):
+		return demes.LeftOutNotice
+	}
+	return ""
+}
+
+// isIPhoneNotice reports whether a body that begins with a direction mark is about the chat or a call. Dictated text
+// can begin with the mark too.
+func (d *dialect) isIPhoneNotice(name, body string) bool {
+	text := withoutMarks(body)
+	if strings.Contains(text, "\n") || strings.Contains(text, "://") {
+		return false
+	}
+	first, _, hasSentences := strings.Cut(trim(body), d.mark)
+	first = strings.TrimRight(first, ", ")
+	isCall := isPhrase(d.calls, first) || isPhrase(d.missedCalls, first)
+	// As in "Your security code has changed. Tap to learn more."
+	hasTwoParts := hasSentences && strings.HasPrefix(body, d.mark+d.mark) && strings.Contains(text, cleanName(name))
+	kind := noticeIn(text)
+	isAboutAuthor := kind == likelyNotice && strings.Contains(text, cleanName(name))
+	hasWords := kind == certainNotice || isAboutAuthor || isCall
+	return name == d.group || hasTwoParts || hasWords
+}
+
+// null is what Android writes for a message that can be viewed once.
+const null = "null"
+
+// writesNull reports whether null is WhatsApp's word in this file. In German it is a number.
+func (d *dialect) writesNull() bool { return !d.isIPhone && d.language != german }

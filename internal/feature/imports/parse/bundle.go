@@ -51,12 +51,14 @@ type stored struct {
 // Write writes the export as a bundle, which is a ZIP archive.
 func (e *Export) Write(to io.Writer) error {
 	w := &writer{Writer: zip.NewWriter(to), files: map[*zip.File]stored{}}
-	_, err := e.messages(w.add)
+	summary := e.Summary
+	summary.LeftOut, summary.Known = nil, 0 // they are for the importer alone
+	err := e.messages(w.add, func(entry) {})
 	if err == nil {
 		err = w.endPage()
 	}
 	if err == nil {
-		err = w.putJSON(manifestName, Manifest{format, e.Digest, e.Summary, w.pages})
+		err = w.putJSON(manifestName, Manifest{format, e.Digest, summary, w.pages})
 	}
 	return explain(cmp.Or(err, w.Close()))
 }

@@ -85,8 +85,8 @@ func newDates(now time.Time) *dates {
 }
 
 // addStamp tests a line's timestamp against each candidate date order. The messenger's own lines (isMessage is
-// false) may be out of order.
-func (ds *dates) addStamp(s stamp, line int, isMessage bool) {
+// false) may be out of order. So may a line that is not trusted, because it may have been typed.
+func (ds *dates) addStamp(s stamp, line int, isMessage, isTrusted bool) {
 	if ds.first.date == [3]int{} {
 		ds.first = s
 	}
@@ -111,10 +111,11 @@ func (ds *dates) addStamp(s stamp, line int, isMessage bool) {
 			continue
 		}
 		t.differs = t.differs || !at.Equal(byFirst)
-		outOfRange := at.Year() < firstYear || at.After(ds.now.Add(2*day))
-		runsBackwards := at.Before(t.previous.Add(-2 * day))
-		t.isOdd = t.isOdd || outOfRange || runsBackwards
-		t.previous = at
+		if isTrusted {
+			outOfRange := at.Year() < firstYear || at.After(ds.now.Add(2*day))
+			runsBackwards := at.Before(t.previous.Add(-2 * day))
+			t.isOdd, t.previous = t.isOdd || outOfRange || runsBackwards, at
+		}
 		if t.First.IsZero() || at.Before(t.First) {
 			t.First = at.UTC()
 		}
@@ -177,4 +178,30 @@ func Ambiguous(readings []demes.DateReading) error {
 	}
 	return demes.Problem(demes.CodeDatesAmbiguous, "The dates of this export can be read in several ways",
 		fmt.Sprintf("Say in which order day, month and year are: %s.", strings.Join(ways, ", ")))
+}
+
+// clock notices a 12-hour clock whose words are not understood. To read it as one of 24 hours would be a guess.
+type clock struct {
+	has24   bool
+	unknown [2]string
+}
+
+// addStamp records whether a timestamp proves a 24-hour clock, or has an unknown word beside its time.
+func (c *clock) addStamp(s stamp) {
+	switch {
+	case s.hasPeriod:
+	case s.hour == 0 || s.hour > 12:
+		c.has24 = true
+	case c.unknown[0] == "":
+		c.unknown[0] = s.unknown
+	case s.unknown != c.unknown[0] && s.unknown != "":
+		c.unknown[1] = s.unknown
+	}
+}
+
+func (c *clock) check() error {
+	if c.has24 || c.unknown[1] == "" {
+		return nil
+	}
+	return refuse("DeMes does not know which times of day %.40q and %.40q are. Set the phone to a 24-hour clock, and export the chat again.", c.unknown[0], c.unknown[1])
 }

@@ -4,12 +4,16 @@
 // Its one idea: an import is a file, not a part of the log. So it can never pass for something that its people have
 // signed, and sharing it is sending a file: deletion, expiry, blocking and who may post need no rules of their own.
 //
-//	parse.go     finds the chat in the user's file, and summarises it
-//	whatsapp.go  WhatsApp's lines; stamp.go has their times, dates.go the order of day and month, body.go their texts
-//	telegram.go  Telegram's JSON
+//	parse.go     reads the user's file, and summarises it; archive.go finds the chat in a ZIP
+//	survey.go    where WhatsApp's records begin; stamp.go has their times, and dates.go the order of day and month
+//	whatsapp.go  its records; names.go has their authors, and body.go their texts
+//	dialect.go   how a file words WhatsApp's own parts; language.go has the phrases
+//	telegram.go  Telegram's JSON; telegram_message.go has one message of it
+//	later.go     what a later export adds to earlier ones
 //	bundle.go    writes and reads the file
 //
-// An export is read as a stream, several times over, so its size hardly matters for memory.
+// Where a reader is unsure, it keeps the text, and it lists all that it leaves out. An export is read as a stream,
+// several times over, so it needs only some bytes of memory for each message.
 package parse
 
 import (
@@ -23,12 +27,10 @@ import (
 	"fmt"
 	"io"
 	"maps"
-	"path"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
-
-	"golang.org/x/text/unicode/norm"
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/text/plaintext"
@@ -51,7 +53,10 @@ const maxName = 100
 type entry struct {
 	demes.ImportedMessage
 	attached string // the path of its file, from the folder of the chat's text
-	isSystem bool
+	// leftOut says why it is not imported; empty: it is a message.
+	leftOut  demes.LeftOutReason
+	number   int    // of its line or message in the export
+	original string // what the user is shown if it is left out
 }
 
 // source is the chat in one messenger's format.
@@ -69,11 +74,14 @@ type Export struct {
 
 	source source
 	files  map[string]*zip.File // by fileKey
+	used   map[*zip.File]bool   // those that messages name
+	known  *knownMessages       // nil: all messages are new
 }
 
 // Reading is how an export is read.
 type Reading struct {
 	Dates demes.DateOrder // empty: as the file shows
+	From  string          // the title of one chat, if the file has several
 	Now   time.Time       // times without a zone are in this one's
 }
 
@@ -88,25 +96,73 @@ func tooLarge(detail string, args ...any) error {
 // ErrTooLarge is for a file beyond MaxSize.
 var ErrTooLarge = tooLarge("An export can have up to 2 GB, also when it is unpacked. Export the chat without media.")
 
+var errManyMessages = tooLarge("A chat can have up to 1,000,000 messages.")
+
 // Read finds out what an export has. If its dates can be read in several ways, Summary.Dates lists them, and
-// the first counts for the rest. Errors are for the user.
+// the first counts for the rest. If it has several chats and none is chosen, Summary has only Chats. Errors are for the
+// user.
 func Read(file io.ReaderAt, size int64, how Reading) (*Export, error) {
-	e := &Export{}
-	open := func() (io.ReadCloser, error) { return io.NopCloser(io.NewSectionReader(file, 0, size)), nil }
 	if head := make([]byte, 2); readFull(file, head) && string(head) == "PK" {
-		text, err := e.unpack(file, size)
-		if err != nil {
-			return nil, err
-		}
-		open, size = text.Open, int64(text.UncompressedSize64)
+		return readArchive(file, size, how)
 	}
+	open := func() (io.ReadCloser, error) { return io.NopCloser(io.NewSectionReader(file, 0, size)), nil }
+	return readText(text{open}, uint64(size), nil, how)
+}
+
+// readText reads the text or JSON of a chat. files are those beside it.
+func readText(t text, size uint64, files map[string]*zip.File, how Reading) (*Export, error) {
 	if size > MaxText {
 		return nil, tooLarge("The text of a chat can have up to 500 MB.")
 	}
-	if err := e.recognise(text{open}, how); err != nil {
+	e := &Export{files: files}
+	if err := e.recognise(t, how); err != nil {
 		return nil, explain(err)
 	}
-	return e, explain(e.count())
+	if len(e.Summary.Chats) > 0 {
+		return e, nil
+	}
+	if err := e.count(); err != nil {
+		return nil, explain(err)
+	}
+	if e.Summary.Messages == 0 {
+		return nil, errNoMessages
+	}
+	return e, nil
+}
+
+var errNoMessages = refuse("It has no messages.")
+
+// maxListedChats is how many titles a problem names.
+const maxListedChats = 20
+
+// Several returns the problem of a file with several chats, of which the user has chosen none that it has.
+func Several(chats []demes.ExportedChat) error {
+	var titles []string
+	for _, c := range chats[:min(len(chats), maxListedChats)] {
+		titles = append(titles, strconv.Quote(c.Title))
+	}
+	if len(chats) > maxListedChats {
+		titles = append(titles, "…")
+	}
+	return demes.Problem(demes.CodeChatAmbiguous, "Choose one of the chats in this file", fmt.Sprintf("Its chats are: %s.", strings.Join(titles, ", ")))
+}
+
+// chooseChat returns the index of the chat with a title. Without a title it returns -1, unless there is only one chat.
+func chooseChat(chats []demes.ExportedChat, title string) (int, error) {
+	if title == "" && len(chats) == 1 {
+		return 0, nil
+	}
+	if title == "" {
+		return -1, nil
+	}
+	at := slices.IndexFunc(chats, func(c demes.ExportedChat) bool { return c.Title == title })
+	if at < 0 {
+		at = slices.IndexFunc(chats, func(c demes.ExportedChat) bool { return fileKey(c.Title) == fileKey(cleanName(title)) })
+	}
+	if at < 0 {
+		return at, Several(chats)
+	}
+	return at, nil
 }
 
 func readFull(file io.ReaderAt, into []byte) bool {
@@ -161,8 +217,7 @@ func (e *Export) recognise(t text, how Reading) error {
 	}
 	switch {
 	case bytes.HasPrefix(head, []byte("{")):
-		e.Summary.Source, e.source = "telegram", &telegram{t, how.Now.Location()}
-		return nil
+		return e.readTelegram(t, how)
 	case bytes.HasPrefix(head, []byte("<")):
 		return errHTML
 	}
@@ -179,124 +234,62 @@ func (e *Export) recognise(t text, how Reading) error {
 
 var errHTML = refuse("It is a web page. In Telegram Desktop, export the chat again, and choose the format JSON.")
 
-// fileKey names a file as any system may spell it.
-func fileKey(name string) string {
-	return strings.ToLower(norm.NFC.String(withoutMarks(strings.ReplaceAll(name, `\`, "/"))))
-}
-
-// unpack lists the files of an archive, and returns the one with the chat.
-func (e *Export) unpack(file io.ReaderAt, size int64) (*zip.File, error) {
-	archive, err := openZip(file, size, MaxEntries)
-	if err != nil {
-		return nil, explain(err)
-	}
-	var chat *zip.File
-	var unpacked uint64
-	for _, f := range archive.File {
-		unpacked += min(f.UncompressedSize64, MaxSize+1)
-		if unpacked > MaxSize {
-			return nil, ErrTooLarge
-		}
-		if f.Flags&1 != 0 {
-			return nil, refuse("The archive has a password. Use the file as the messenger made it.")
-		}
-		if rank := rankOf(f.Name); rank > 0 && (chat == nil || rank > rankOf(chat.Name)) {
-			chat = f
-		}
-	}
-	if chat == nil {
-		return nil, refuse("The archive has neither WhatsApp's text of a chat nor Telegram's result.json.")
-	}
-	folder, _ := path.Split(fileKey(chat.Name))
-	e.files = map[string]*zip.File{}
-	for _, f := range archive.File {
-		if name, inside := strings.CutPrefix(fileKey(f.Name), folder); inside && f != chat && !f.FileInfo().IsDir() {
-			e.files[name] = f
-		}
-	}
-	return chat, nil
-}
-
-// rankOf says how likely a file of an archive is the chat, and not something that was sent in it. 0: it is not.
-func rankOf(name string) int {
-	name = fileKey(name)
-	base, depth := path.Base(name), min(strings.Count(name, "/"), 9)
-	switch ending := path.Ext(base); {
-	case strings.HasPrefix(base, "._"): // macOS adds these
-		return 0
-	case base == "_chat.txt":
-		return 60 - depth
-	case ending == ".txt" && strings.Contains(base, "whatsapp"):
-		return 50 - depth
-	case base == "result.json":
-		return 40 - depth
-	case base == "messages.html":
-		return 30 - depth
-	case ending == ".txt" || ending == ".json":
-		return 20 - depth
-	}
-	return 0
-}
-
-// openZip reads the directory of an archive, unless that is too long.
-func openZip(file io.ReaderAt, size int64, entries int) (*zip.Reader, error) {
-	errMany := tooLarge("An archive can have up to 100,000 files. Export the chat without media.")
-	bounded := &budget{ReaderAt: file, left: int64(entries) * 300, err: errMany}
-	archive, err := zip.NewReader(bounded, size)
-	if bounded.left < 0 || archive != nil && len(archive.File) > entries {
-		return nil, errMany
-	}
-	bounded.err = nil
-	if errors.Is(err, zip.ErrInsecurePath) { // no name becomes a path
-		err = nil
-	}
-	return archive, err
-}
-
-// budget is a ReaderAt that fails with err after a number of bytes, unless err is nil.
-type budget struct {
-	io.ReaderAt
-	left int64
-	err  error
-}
-
-func (b *budget) ReadAt(p []byte, at int64) (int, error) {
-	if b.err != nil {
-		b.left -= int64(len(p))
-		if b.left < 0 {
-			return 0, b.err
-		}
-	}
-	return b.ReaderAt.ReadAt(p, at)
-}
-
-// messages calls do for each message, with its file if the export has that.
-func (e *Export) messages(do func(demes.ImportedMessage, *zip.File) error) (skipped int, err error) {
-	number := 0
-	err = e.source.each(func(one entry) error {
+// messages calls do for each new message, with its file if the export has that. It passes all other entries to skip.
+func (e *Export) messages(do func(demes.ImportedMessage, *zip.File) error, skip func(entry)) error {
+	number, known := 0, e.known.matcher()
+	return e.source.each(func(one entry) error {
 		m, file := one.ImportedMessage, e.files[fileKey(one.attached)]
-		m.Missing = m.Missing || one.attached != "" && file == nil
+		m.Name, m.Missing = cleanName(m.Name), m.Missing || one.attached != "" && file == nil
 		isEmpty := m.Text == "" && file == nil && !m.Missing
+		if isEmpty && one.leftOut == "" {
+			one.leftOut = demes.LeftOutEmpty
+		}
 		switch {
-		case one.isSystem || isEmpty:
-			skipped++
+		case one.leftOut != "" || known.consume(m, file != nil):
+			skip(one)
 			return nil
 		case number == MaxMessages:
-			return tooLarge("A chat can have up to 1,000,000 messages.")
+			return errManyMessages
 		case len(m.Text) > MaxMessage:
 			return errLongMessage
 		}
 		number++
-		m.Number, m.Name = number, cleanName(m.Name)
+		m.Number = number
 		return do(m, file)
 	})
-	return skipped, err
 }
 
-// count fills in the summary.
-func (e *Export) count() (err error) {
+const (
+	// maxLeftOutLines is how many lines a summary shows for each reason.
+	maxLeftOutLines = 1000
+	// maxLeftOutText is how many characters it shows of each.
+	maxLeftOutText = 300
+)
+
+// countSkipped adds an entry that is not imported to the summary.
+func (e *Export) countSkipped(one entry) {
+	s := &e.Summary
+	if one.leftOut == "" {
+		s.Known++
+		return
+	}
+	s.Skipped++
+	at := slices.IndexFunc(s.LeftOut, func(l demes.LeftOut) bool { return l.Reason == one.leftOut })
+	if at < 0 {
+		at, s.LeftOut = len(s.LeftOut), append(s.LeftOut, demes.LeftOut{Reason: one.leftOut})
+	}
+	l := &s.LeftOut[at]
+	l.Count++
+	if len(l.Lines) < maxLeftOutLines {
+		l.Lines = append(l.Lines, demes.LeftOutLine{Number: one.number, Text: fmt.Sprintf("%.*s", maxLeftOutText, withoutMarks(one.original))})
+	}
+}
+
+// count fills in the summary anew.
+func (e *Export) count() error {
+	e.Summary, e.used = demes.ImportView{Source: e.Summary.Source, Dates: e.Summary.Dates}, map[*zip.File]bool{}
 	s, written, digest := &e.Summary, map[string]int{}, sha256.New()
-	s.Skipped, err = e.messages(func(m demes.ImportedMessage, file *zip.File) error {
+	err := e.messages(func(m demes.ImportedMessage, file *zip.File) error {
 		written[m.Name]++
 		if len(written) > MaxPeople {
 			return tooLarge("A chat can have up to 10,000 people.")
@@ -310,18 +303,19 @@ func (e *Export) count() (err error) {
 		}
 		if file != nil {
 			s.Files++
+			e.used[file] = true
 		} else if m.Missing {
 			s.Missing++
 		}
 		_, _ = fmt.Fprintf(digest, "%q %s %q %t\n", m.Name, m.SentAt.Format(time.DateTime), m.Text, file != nil)
 		return nil
-	})
-	if err == nil && s.Messages == 0 {
-		return refuse("It has no messages.")
-	}
+	}, e.countSkipped)
 	s.People = slices.SortedFunc(maps.Keys(written), func(a, b string) int { return cmp.Or(cmp.Compare(written[b], written[a]), cmp.Compare(a, b)) })
 	for _, name := range s.People {
 		s.Authors = append(s.Authors, demes.ImportAuthor{Name: name, Messages: written[name]})
+	}
+	if s.Known > 0 { // it differs from an import of the same messages that stands alone
+		_, _ = fmt.Fprintf(digest, "after %d\n", s.Known)
 	}
 	e.Digest = hex.EncodeToString(digest.Sum(nil))
 	return err

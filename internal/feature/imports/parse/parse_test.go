@@ -62,7 +62,8 @@ func TestARefusalNamesTheCause(t *testing.T) {
 		"an older encoding":   {line + "Gr\xfc\xdfe\n", "UTF-8"},
 		"a clock's new words": {"13/01/2024, 9:00 foo - Ann: a\n13/01/2024, 9:00 bar - Ann: b\n", `"foo" and "bar"`},
 		"a web page":          {zipOf("messages.html", "<!DOCTYPE html>"), "format JSON"},
-		"a whole account":     {`{"about": "x", "chats": {"list": []}}`, "whole Telegram account"},
+		"an empty account":    {`{"about": "x", "chats": {"list": []}}`, "no messages"},
+		"names of months":     {"19:23, 28 Aug 2013 - Ann: hi\n", "names of months"},
 		"other JSON":          {`{"a": 1}`, "neither a chat"},
 		"JSON that is cut":    {result[:300], "cut short"},
 		"a message's date":    {`{"messages": [{"type": "message", "text": "a", "date": "today"}]}`, "number 1 has no date"},
@@ -105,7 +106,7 @@ func TestAnExportAtTheEdgeOfItsCounts(t *testing.T) {
 	refused(t, "one more file", archive.String(), "100,000 files")
 	var e Export
 	e.source = repeated(MaxMessages + 1)
-	if _, err := e.messages(func(demes.ImportedMessage, *zip.File) error { return nil }); !errors.Is(err, &demes.Error{Code: demes.CodeFileTooLarge}) {
+	if err := e.messages(func(demes.ImportedMessage, *zip.File) error { return nil }, func(entry) {}); !errors.Is(err, &demes.Error{Code: demes.CodeFileTooLarge}) {
 		t.Errorf("one more message: %v", err)
 	}
 }

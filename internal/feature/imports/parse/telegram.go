@@ -9,68 +9,52 @@ import (
 	"io"
 	"slices"
 	"strconv"
-	"strings"
 	"time"
+
+	"github.com/demes-chat/demes"
 )
 
-// telegram is the result.json that Telegram Desktop writes for one chat.
+// telegram is one chat in the result.json that Telegram Desktop writes for a chat or for a whole account.
 type telegram struct {
 	text text
 	zone *time.Location
+	chat int // which chat of the file, from 0
 }
 
-// telegramMessage has the fields of a message that are imported.
-type telegramMessage struct {
-	Type   string
-	Date   string
-	Unix   json.Number `json:"date_unixtime"` // older exports lack it
-	Edited string
-	From   string          // null for a deleted account
-	FromID json.RawMessage `json:"from_id"`        // a number in older exports
-	Source json.RawMessage `json:"forwarded_from"` // a name, or null
-	Text   telegramText
-	Photo  string
-	File   string
-	Emoji  string `json:"sticker_emoji"`
-	Poll   *struct {
-		Question telegramText
-		Answers  []struct {
-			Text   telegramText
-			Voters int
+// maxChats limits the chats of an account's export.
+const maxChats = 100_000
+
+// readTelegram selects the chosen chat of a Telegram export. If it has several and none is chosen, it lists them in the
+// summary.
+func (e *Export) readTelegram(t text, how Reading) error {
+	var chats []demes.ExportedChat
+	var places []int // of those in the file
+	titles, place := namesakes{}, -1
+	err := eachChat(t, func(title string, v *values) error {
+		place++
+		count, err := v.skipList()
+		if count > 0 {
+			chats, places = append(chats, demes.ExportedChat{Title: titles.name(title, strconv.Itoa(place)), Messages: count}), append(places, place)
 		}
-	}
-	Place   *struct{ Latitude, Longitude float64 } `json:"location_information"`
-	Contact *struct {
-		First string `json:"first_name"`
-		Last  string `json:"last_name"`
-		Phone string `json:"phone_number"`
-	} `json:"contact_information"`
-}
-
-// telegramText is a string, or a list of strings and formatted parts.
-type telegramText string
-
-func (t *telegramText) UnmarshalJSON(raw []byte) error {
-	var parts []json.RawMessage
-	if raw[0] != '[' {
-		return json.Unmarshal(raw, (*string)(t))
-	} else if err := json.Unmarshal(raw, &parts); err != nil {
+		if len(chats) > maxChats {
+			return tooLarge("It has more than 100,000 chats. Export only the one chat.")
+		}
+		return err
+	})
+	if err != nil {
 		return err
 	}
-	var text strings.Builder
-	for _, raw := range parts {
-		var part struct{ Text, Href string }
-		if json.Unmarshal(raw, &part.Text) != nil {
-			if err := json.Unmarshal(raw, &part); err != nil {
-				return err
-			}
-		}
-		text.WriteString(part.Text)
-		if part.Href != "" && part.Href != part.Text {
-			text.WriteString(" (" + part.Href + ")")
-		}
+	if len(chats) == 0 {
+		return errNoMessages
 	}
-	*t = telegramText(text.String())
+	e.Summary.Source = "telegram"
+	at, err := chooseChat(chats, how.From)
+	if at < 0 {
+		slices.SortStableFunc(chats, func(a, b demes.ExportedChat) int { return b.Messages - a.Messages })
+		e.Summary.Chats = chats
+		return err
+	}
+	e.source = &telegram{t, how.Now.Location(), places[at]}
 	return nil
 }
 
@@ -91,34 +75,87 @@ func (v *values) next(into any) error {
 	return errLongMessage
 }
 
-func (v *values) expect(want json.Delim) error {
+func (v *values) token() (json.Token, error) {
+	v.bounded.N = maxValueSize
 	token, err := v.Token()
+	if v.bounded.N <= 0 {
+		return nil, errLongMessage
+	}
+	return token, err
+}
+
+func (v *values) expect(want json.Delim) error {
+	token, err := v.token()
 	if err == nil && token != want {
 		return errNoExport
 	}
 	return err
 }
 
-func (t *telegram) each(do func(entry) error) error {
-	err := t.text.read(func(r *bufio.Reader) error {
-		v := &values{bounded: io.LimitedReader{R: r, N: maxValueSize}}
-		v.Decoder = json.NewDecoder(&v.bounded)
-		if err := v.expect('{'); err != nil {
+// skip reads past a value of any size.
+func (v *values) skip() error {
+	for depth := 0; ; {
+		token, err := v.token()
+		switch token {
+		case json.Delim('{'), json.Delim('['):
+			depth++
+		case json.Delim('}'), json.Delim(']'):
+			depth--
+		}
+		if err != nil || depth == 0 {
 			return err
 		}
-		for v.More() {
-			key, err := v.Token()
-			switch {
-			case err != nil:
-				return err
-			case key == "messages":
-				return t.list(v, do)
-			case key == "chats" || key == "contacts" || key == "personal_information":
-				return refuse("It is the export of a whole Telegram account. Open the one chat in Telegram Desktop, and choose Export chat history in its menu.")
-			}
-			if err := v.next(new(json.RawMessage)); err != nil {
-				return err
-			}
+	}
+}
+
+// list calls element for each element of a list, which must read it.
+func (v *values) list(element func() error) error {
+	if err := v.expect('['); err != nil {
+		return err
+	}
+	for v.More() {
+		if err := element(); err != nil {
+			return err
+		}
+	}
+	return v.expect(']')
+}
+
+// skipList reads past a list, and returns its length.
+func (v *values) skipList() (count int, err error) {
+	var element json.RawMessage
+	err = v.list(func() error {
+		count++
+		return v.next(&element)
+	})
+	return count, err
+}
+
+// object calls field for each key of an object, which must read its value.
+func (v *values) object(field func(key any) error) error {
+	if err := v.expect('{'); err != nil {
+		return err
+	}
+	for v.More() {
+		key, err := v.token()
+		if err == nil {
+			err = field(key)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return v.expect('}')
+}
+
+// eachChat calls visit for each chat of an export. visit must read the list of its messages from v.
+func eachChat(t text, visit func(title string, v *values) error) error {
+	err := t.read(func(r *bufio.Reader) error {
+		v := &values{bounded: io.LimitedReader{R: r, N: maxValueSize}}
+		v.Decoder = json.NewDecoder(&v.bounded)
+		w := &chatWalker{v: v, visit: visit}
+		if err := w.chat(true); err != nil || w.isExport {
+			return err
 		}
 		return errNoExport
 	})
@@ -133,28 +170,81 @@ func (t *telegram) each(do func(entry) error) error {
 	return err
 }
 
-func (t *telegram) list(v *values, do func(entry) error) error {
-	if err := v.expect('['); err != nil {
-		return err
+// chatWalker finds the chats in an export.
+type chatWalker struct {
+	v        *values
+	visit    func(title string, v *values) error
+	isExport bool
+}
+
+// chat reads the object of a chat. The outermost one may instead be an account, with lists of chats.
+func (w *chatWalker) chat(isOutermost bool) error {
+	var name, kind string
+	return w.v.object(func(key any) error {
+		switch {
+		case key == "name":
+			return w.v.next(&name)
+		case key == "type":
+			return w.v.next(&kind)
+		case key == "messages":
+			w.isExport = true
+			return w.visit(cmp.Or(name, untitled[kind], deletedAccount), w.v)
+		case isOutermost && (key == "chats" || key == "left_chats"):
+			w.isExport = true
+			return w.v.object(w.listOfChats)
+		}
+		return w.v.skip()
+	})
+}
+
+func (w *chatWalker) listOfChats(key any) error {
+	if key != "list" {
+		return w.v.skip()
 	}
-	people := namesakes{}
-	for number := 1; v.More(); number++ {
+	return w.v.list(func() error { return w.chat(false) })
+}
+
+// untitled names the kinds of chats that have no name in an export.
+var untitled = map[string]string{"saved_messages": "Saved Messages", "replies": "Replies", "verification_codes": "Verification Codes"}
+
+// errChatRead ends the walk after the chosen chat.
+var errChatRead = errors.New("the chat has been read")
+
+func (t *telegram) each(do func(entry) error) error {
+	place := -1
+	err := eachChat(t.text, func(_ string, v *values) error {
+		place++
+		if place < t.chat {
+			_, err := v.skipList()
+			return err
+		}
+		return cmp.Or(t.messages(v, do), errChatRead)
+	})
+	if errors.Is(err, errChatRead) {
+		return nil
+	}
+	return err
+}
+
+// messages calls do for each element of a chat's list of messages.
+func (t *telegram) messages(v *values, do func(entry) error) error {
+	people, number := namesakes{}, 0
+	return v.list(func() error {
+		number++
 		var m telegramMessage
 		if err := v.next(&m); err != nil {
 			return err
 		}
-		e, hasDate := t.entryOf(m)
-		if m.From != "" && !e.isSystem {
-			e.Name = people.name(m.From, string(m.FromID))
+		e, hasDate := m.entry(t.zone)
+		e.number = number
+		if name, id := m.author(); name != "" && e.leftOut == "" {
+			e.Name = people.name(name, id)
 		}
-		if !hasDate && !e.isSystem {
+		if !hasDate && e.leftOut == "" {
 			return refuse("Its message number %d has no date that can be read.", number)
 		}
-		if err := do(e); err != nil {
-			return err
-		}
-	}
-	return v.expect(']')
+		return do(e)
+	})
 }
 
 // namesakes has the ids of the people with each name.
@@ -172,33 +262,4 @@ func (n namesakes) name(name, id string) string {
 		return name
 	}
 	return fmt.Sprintf("%.90s #%d", name, at+1)
-}
-
-func (t *telegram) entryOf(m telegramMessage) (e entry, hasDate bool) {
-	e.isSystem, e.attached = m.Type != "message" && m.Type != "", cmp.Or(m.Photo, m.File) // a file that is left out has a sentence for a path
-	e.Name, e.Edited = cmp.Or(m.From, "Deleted Account"), m.Edited != "" && !strings.HasPrefix(m.Edited, "1970")
-	lines := []string{cmp.Or(string(m.Text), m.Emoji)}
-	if p := m.Poll; p != nil {
-		lines = append(lines, string(p.Question))
-		for _, a := range p.Answers {
-			lines = append(lines, fmt.Sprintf("- %s (%d)", a.Text, a.Voters))
-		}
-	}
-	if p := m.Place; p != nil {
-		lines = append(lines, fmt.Sprintf("geo:%.6f,%.6f", p.Latitude, p.Longitude))
-	}
-	if c := m.Contact; c != nil {
-		lines = append(lines, strings.Join(strings.Fields(c.First+" "+c.Last+" "+c.Phone), " "))
-	}
-	e.Text = strings.Trim(strings.Join(lines, "\n"), "\n")
-	if source := "Deleted Account"; m.Source != nil && json.Unmarshal(m.Source, &source) == nil {
-		e.Text = strings.TrimSuffix("↪ "+cleanName(source)+"\n"+e.Text, "\n") // a sign needs no translation
-	}
-	var err error
-	if seconds, bad := strconv.ParseInt(m.Unix.String(), 10, 64); bad == nil {
-		e.SentAt = time.Unix(seconds, 0).UTC()
-	} else {
-		e.SentAt, err = time.ParseInLocation("2006-01-02T15:04:05", m.Date, t.zone)
-	}
-	return e, err == nil && e.SentAt.Year() >= 1970 && e.SentAt.Year() < 2100
 }

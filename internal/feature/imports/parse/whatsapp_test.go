@@ -17,7 +17,7 @@ import (
 var now = time.Date(2026, 6, 15, 12, 0, 0, 0, time.UTC)
 
 func read(file string, dates demes.DateOrder) (*Export, error) {
-	return Read(strings.NewReader(file), int64(len(file)), Reading{dates, now})
+	return Read(strings.NewReader(file), int64(len(file)), Reading{Dates: dates, Now: now})
 }
 
 // bundleOf imports a file that leaves nothing open.
@@ -80,7 +80,7 @@ func TestStampsOfManyLanguages(t *testing.T) {
 			"31.12.2023 klo 23.59 - ", "31/12/23 23.59 - ", "2023-12-31, 11:59 p.m. - ", "2023/12/31 下午11:59 - ", "2023/12/31 晚上11:59 - ", "2023. 12. 31. 오후 11:59 - ", "23. 12. 31. 오후 11:59 - ",
 			"31.12.23, 11:59 abends - ", "31/12/2023 11:59 da noite - ", "31.12.23 г., 23:59 ч. - ", "31.12.2023 ÖS 11:59 - ", "23:59, 31/12/2023 - ", "31. 12. 2023 23:59 – ",
 			"٣١\u200f/١٢\u200f/٢٠٢٣، ١١:٥٩ م - ", "\u200f۲۰۲۳/۱۲/۳۱،\u200f ۲۳:۵۹ - ", "३१/१२/२३, रात ११:५९ - ", "31/12/66 23:59 - ", "2023-12-31 23 h 59 - ",
-			"[31.12.23, 23:59:01] ", "[12/31/23, 11:59:01\u202fPM] ", "[31/12/2566 BE, 23:59:01] ", "[۱۴۰۲/۱۰/۱۰، ۲۳:۵۹:۰۱] ", "[23:59:01 31/12/2023] ", "31/12/23 23:59:01: ", "\ufeff[2023/12/31 23:59:01] ",
+			"[31.12.23, 23:59:01] ", "[12/31/23, 11:59:01\u202fPM] ", "[31/12/2566 BE, 23:59:01] ", "[12/31/R5, 23:59:01] ", "[۱۴۰۲/۱۰/۱۰، ۲۳:۵۹:۰۱] ", "[23:59:01 31/12/2023] ", "31/12/23 23:59:01: ", "\ufeff[2023/12/31 23:59:01] ",
 		},
 		"2024-01-13 00:05": {"1/13/24, 12:05 AM - ", "13.01.24, 12:05 nachts - ", "2024/1/13 凌晨12:05 - ", "13/01/2024, 24:05 - ", "13/1/24, रात 12:05 - "},
 		"2024-01-13 12:05": {"1/13/24, 12:05 pm - ", "13.01.24, 12:05 mittags - ", "2024/1/13 中午12:05 - ", "13/01/2024 12:05 - "},
@@ -225,7 +225,7 @@ func TestAFileThatWasSavedAgainIsTheSame(t *testing.T) {
 
 func TestTwoNamesThatBeginAlike(t *testing.T) {
 	const at = "13/03/2011, 10:00 - "
-	if got := shown(t, at+"Work: Bob: one\n"+at+"Work: Bob: two\n"+at+"Work: Sue: three\n", false); got != "Work: Bob|one\nWork: Bob|two\nWork: Sue|three" {
+	if got := shown(t, at+"Work: Bob: one\n"+at+"Work: Bob: two\n"+at+"Work: Sue: <Media omitted>\n", false); got != "Work: Bob|one\nWork: Bob|two\nWork: Sue||missing" {
 		t.Error(got)
 	}
 }

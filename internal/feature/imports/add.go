@@ -1,0 +1,145 @@
+package imports
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"io"
+	"slices"
+
+	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/feature/imports/parse"
+	"github.com/demes-chat/demes/internal/files/blob"
+)
+
+// addition is what an export adds to a chat.
+type addition struct {
+	*parse.Export        // only its new messages
+	earlier       []item // the user's imports that have the others
+	overlaps      bool   // some messages may show twice
+}
+
+// storeExport saves the messages of an export that the user's earlier imports lack, and returns their summary. If
+// how.Share is set, it also sends the export's messages to the members. If how.DryRun is set, it saves and sends nothing.
+func (im *Imports) storeExport(ctx context.Context, chat demes.ChatID, export *parse.Export, how demes.NewImport) (v demes.ImportView, err error) {
+	if len(export.Summary.Dates) > 0 && !how.DryRun {
+		return v, parse.Ambiguous(export.Summary.Dates)
+	}
+	all, err := im.list(ctx, chat)
+	if err != nil {
+		return v, err
+	}
+	add, err := im.additionOf(ctx, chat, export, all, how.Share)
+	if err != nil {
+		return v, err
+	}
+	isKnown := add.Export == nil
+	switch {
+	case how.DryRun && isKnown:
+		v = export.Summary
+	case how.DryRun:
+		v = add.Summary
+	case isKnown:
+		v, err = im.shareAll(ctx, chat, add.earlier, how.Share)
+	case len(slices.DeleteFunc(all, func(one item) bool { return one.own == nil })) >= MaxImports:
+		return v, errTooMany
+	default:
+		v, err = im.storeAddition(ctx, chat, add, how.Share)
+	}
+	v.Existing, v.Overlaps = isKnown, add.overlaps
+	return v, err
+}
+
+// additionOf compares an export with the chat's imports. The result has no Export if nothing is new.
+func (im *Imports) additionOf(ctx context.Context, chat demes.ChatID, export *parse.Export, all []item, share bool) (addition, error) {
+	overlapping := slices.DeleteFunc(slices.Clone(all), func(one item) bool { return !parse.Overlap(export.Summary, one.ImportView) })
+	if len(export.Summary.Dates) > 0 { // the times are not known yet
+		return addition{Export: export, overlaps: len(overlapping) > 0}, nil
+	}
+	if same := slices.IndexFunc(all, func(one item) bool { return one.Mine && one.digest == export.Digest }); same >= 0 {
+		return addition{earlier: all[same : same+1]}, nil
+	}
+	add := addition{Export: export}
+	var bundles []*parse.Bundle
+	for _, one := range overlapping {
+		if !one.Mine {
+			continue
+		}
+		b, err := im.open(ctx, chat, one)
+		if err != nil {
+			return add, err
+		}
+		defer func() { _ = b.Close() }()
+		// The members get this export's messages with the earlier import, so that must have no others.
+		if share && one.Message == "" && !isPartOf(b.Bundle, export) {
+			continue
+		}
+		bundles, add.earlier = append(bundles, b.Bundle), append(add.earlier, one)
+	}
+	if len(bundles) > 0 {
+		rest, err := export.Without(bundles...)
+		if err != nil || rest.Summary.Messages == 0 {
+			return addition{earlier: add.earlier}, err
+		}
+		add.Export = rest
+	}
+	add.overlaps = slices.ContainsFunc(overlapping, func(one item) bool {
+		isCompared := slices.ContainsFunc(add.earlier, func(other item) bool { return other.ID == one.ID })
+		isWithin := add.Summary.First.Before(one.Last) && !one.First.After(add.Summary.Last)
+		return !isCompared || add.Summary.Known == 0 || isWithin
+	})
+	return add, nil
+}
+
+// isPartOf reports whether an export has all messages of an import, and as many files.
+func isPartOf(earlier *parse.Bundle, export *parse.Export) bool {
+	rest, err := export.Without(earlier)
+	return err == nil && rest.Summary.Known >= earlier.Summary.Messages && export.Summary.Files-rest.Summary.Files >= earlier.Summary.Files
+}
+
+// shareAll sends the members the imports that have the messages of an export, if share is true. It returns the last.
+func (im *Imports) shareAll(ctx context.Context, chat demes.ChatID, imports []item, share bool) (last demes.ImportView, err error) {
+	isUnsure := false
+	for _, one := range imports {
+		last = one.ImportView
+		if share {
+			last, err = im.ShareImport(ctx, chat, one.ID)
+		}
+		if err != nil {
+			return last, err
+		}
+		isUnsure = isUnsure || last.Place == demes.PlaceUnsure
+	}
+	if isUnsure {
+		last.Place = demes.PlaceUnsure
+	}
+	return last, nil
+}
+
+// storeAddition saves the new messages of an export as an import, and shares it if share is true. After an error, that
+// import does not exist.
+func (im *Imports) storeAddition(ctx context.Context, chat demes.ChatID, add addition, share bool) (v demes.ImportView, err error) {
+	from, to := io.Pipe()
+	go func() { to.CloseWithError(add.Write(to)) }()
+	kept, err := im.local.add(from, parse.MaxSize)
+	_ = from.Close()
+	if errors.Is(err, blob.ErrTooLarge) {
+		return v, parse.ErrTooLarge
+	} else if err != nil {
+		return v, err
+	}
+	defer im.local.removeUnregistered(kept)
+	if err := cmp.Or(ctx.Err(), im.local.register(ctx, chat, kept)); err != nil {
+		return v, err
+	}
+	stored, err := im.find(ctx, chat, kept.ID.String())
+	if err == nil {
+		v, err = im.shareAll(ctx, chat, append(add.earlier, stored), share)
+	}
+	if err != nil {
+		return v, errors.Join(err, im.local.remove(chat, func(f file) bool { return f.ID == kept.ID }))
+	}
+	v.LeftOut, v.Known = add.Summary.LeftOut, add.Summary.Known
+	_, _ = im.ListImports(ctx, chat) // starts the indexing
+	return v, nil
+}
