@@ -51,10 +51,12 @@ async function found(founder, title, guests) {
   return id
 }
 
+/** The date of an imported message: ten on each day. */
+const day = (at) => new Date(Date.UTC(2022, 0, 13 + Math.floor(at / 10))).toLocaleDateString('en-GB', { timeZone: 'UTC' })
+
 /** Creates a chat that has moved in from WhatsApp with 5,000 messages, in which a guest replies to the last one. */
 async function moveIn(ana, guest, photo) {
   const { id } = await ana.call('POST', '/chats', { title: 'Cousins' })
-  const day = (at) => new Date(Date.UTC(2022, 0, 13 + Math.floor(at / 10))).toLocaleDateString('en-GB', { timeZone: 'UTC' })
   const older = Array.from({ length: 4_997 }, (_, at) => `${day(at)}, 10:0${at % 10} - ${['Ana Lima', 'Ben', 'Cleo'][at % 3]}: Message ${at + 1}`)
   const last = ['Cleo: IMG-1.jpg (file attached)', 'Ana Lima: We *have* to go back', 'Cleo: Next summer?'].map((line, at) => `21/08/2023, 18:3${at} - ${line}`)
   const me = new URLSearchParams({ share: 'true', member: `${(await ana.call('GET', '/node')).account}=Ana Lima` })
