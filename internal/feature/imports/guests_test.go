@@ -177,3 +177,16 @@ func TestARefusedShareIsNotListedAndCanBeRepeated(t *testing.T) {
 		w.has(w.ann, 1, 0)
 	})
 }
+
+func TestALaterGuestsGalleryHasWhatTheFounderSentAlone(t *testing.T) {
+	alone(t, func(w *world) {
+		w.ann.Say(w.chat, "https://example.org/rules")
+		link := w.ann.Link(w.chat)
+		w.bo.Enter(link)
+		cy := w.guest("Cy", link)
+		w.sees(cy, "Ann: https://example.org/rules")
+		if page, err := cy.Gallery(ctx, w.chat, demes.GalleryLinks, 0, 9); err != nil || len(page.Items) != 1 {
+			t.Errorf("the links are %+v, %v", page, err)
+		}
+	})
+}

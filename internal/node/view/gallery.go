@@ -34,7 +34,7 @@ func (m Messages) Gallery(c *chat.Chat, kind demes.GalleryKind, beforePosition u
 	for read, hit := range hits {
 		if read == maxGalleryReads || limit == 0 {
 			page.Next = last
-			break
+			return page, nil
 		}
 		v, known, err := m.Find(c, hit.Message())
 		if err != nil || isCleared(c, v) {
@@ -48,7 +48,11 @@ func (m Messages) Gallery(c *chat.Chat, kind demes.GalleryKind, beforePosition u
 			page.Items, limit = append(page.Items, items...), limit-1
 		}
 	}
-	return page, nil
+	aside, err := c.Contents().Aside().Aside() // they have no position, so the last page has them
+	for _, v := range slices.Backward(aside) {
+		page.Items = append(page.Items, GalleryItems(m.complete(c, v), kind)...)
+	}
+	return page, err
 }
 
 // GalleryItems returns a message's attachments or links of the given gallery kind.
