@@ -41,7 +41,7 @@ async function checklist({ pages, step }) {
     const [first, ...rest] = await seen()
     return first.includes('1 of 3 done') && first.includes('<b>Honey</b>') && rest.every((each) => each === first)
   })
-  await until('the chat says how things stand', () => row(pages.bob, '✓ 1/3').count())
+  await until('the chat says how things stand', () => row(pages.bob, /✓ 1\/3 · \S.*, \S/u).count())
   for (const [name, page] of Object.entries(pages)) {
     assert.deepEqual(await axe(page, `checklist, ${name}`), [])
     assert.deepEqual(await axe(page.mainFrame().childFrames()[0], `checklist, the app, ${name}`), [])

@@ -121,8 +121,17 @@ async function onPhone({ browser, nodes, watch, step }) {
 }
 
 async function inThread({ page, alice, bob, id, step }) {
-  step('finding: a reply that is seen in its open thread is read')
+  step('finding: going to the latest messages ends the way back')
+  await page.keyboard.press('Control+f')
+  await field(page).fill('duck 190')
+  await page.getByRole('option', { name: /duck 190\./ }).click()
+  await inView(page, 'duck 190.')
+  await field(page).press('Escape')
+  await button(page, 'Back to where you were').waitFor()
   await button(page, 'Latest messages').click()
+  await button(page, 'Back to where you were').waitFor({ state: 'detached' })
+
+  step('finding: a reply that is seen in its open thread is read')
   const root = await row(page, `duck ${MANY}.`).getAttribute('data-message')
   const reply = (text) => bob.call('POST', `/chats/${id}/messages`, { text, reply_to: root })
   await until('bob has all', async () => (await bob.call('GET', `/chats/${id}`)).position >= MANY)

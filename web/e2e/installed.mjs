@@ -124,7 +124,7 @@ async function keeper({ alice, bob, nodes, step }) {
   step('installed: her page comes back with her node, and she learns of the keeper')
   await nodes.restart('alice')
   await row(alice, 'while she is away').waitFor()
-  await alice.getByText(/^The keeper .* was added/).waitFor()
+  await alice.getByText(/^The always-on computer .* was added/).waitFor()
 
   step('installed: they are not online together, and the keeper brings the message')
   await stop(nodes, 'alice')

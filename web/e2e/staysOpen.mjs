@@ -1,5 +1,6 @@
 // A page that was opened once opens again: its tab after a restart of the node, and a bookmark without any key.
 import assert from 'node:assert/strict'
+import { axe } from './axe.mjs'
 import { member } from './member.mjs'
 
 const SOON_MS = 60_000
@@ -77,6 +78,7 @@ export async function staysOpen({ browser, nodes, watch, step }) {
   const [other, stranger] = await Promise.all([0, 1].map(async () => (await browser.newContext()).newPage()))
   for (const page of [other, stranger]) await page.goto(bookmark)
   const [, ...command] = (await other.locator('.allow-command').textContent()).split(' ')
+  assert.deepEqual(await axe(other, 'signing in'), [])
   nodes.command('alice', command)
   await ready(other)
   const answer = await stranger.waitForResponse((each) => each.url().endsWith('/session'))

@@ -125,7 +125,16 @@ async function run({ browser, nodes, watch, step }, comeTogether) {
   await say(living[0], 'said right after the kill')
   await allSee(living, 'said right after the kill')
   for (const name of Object.keys(survivors)) await until(`${name} has another host`, async () => ![host, undefined].includes(await hostOf(nodes.urls[name])))
-  for (const page of living) assert.equal(await log(page).locator('.notice', { hasText: /host/ }).count(), 0, 'a change of the host is no news')
+  await until('both pages name the new host, and its own user is told', async () => {
+    const next = await hostOf(nodes.urls[Object.keys(survivors)[0]])
+    const told = await Promise.all(Object.entries(survivors).map(async ([name, page]) => {
+      const words = name === next ? 'You host' : `${next} hosts`
+      return (await page.locator('.bar-host', { hasText: words }).count()) === 1 && (await log(page).locator('.notice', { hasText: words }).count()) > 0
+    }))
+    return told.every(Boolean)
+  })
+  assert.deepEqual(await axe(living[0], 'a new host'), [])
+  if (process.env.SHOTS) await living[0].screenshot({ path: `${process.env.SHOTS}/workflow-new-host.png` })
   await pages[host].getByText('DeMes isn’t responding').waitFor()
 
   step('the talk goes on and is settled')

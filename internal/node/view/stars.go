@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat"
@@ -77,12 +78,21 @@ func StarredHit(v demes.MessageView) demes.HitView {
 	return hitView(asAlbum(v), tokenize.Query{}, demes.FileView.Label)
 }
 
-// asAlbum returns v with its files collapsed into one entry named "N photos", if it has several files and all are
-// pictures.
+// asAlbum returns v with its files collapsed into one entry such as "3 photos", if it has several files and all
+// are pictures or videos.
 func asAlbum(v demes.MessageView) demes.MessageView {
-	if len(v.Files) > 1 && !slices.ContainsFunc(v.Files, func(f demes.FileView) bool { return !f.IsPicture() }) {
-		v.Files = []demes.FileView{{Name: fmt.Sprintf("%d photos", len(v.Files))}}
+	isVideo := func(f demes.FileView) bool { return strings.HasPrefix(f.Type, "video/") }
+	if len(v.Files) < 2 || slices.ContainsFunc(v.Files, func(f demes.FileView) bool { return !f.IsPicture() && !isVideo(f) }) {
+		return v
 	}
+	kinds := "photos and videos"
+	switch {
+	case !slices.ContainsFunc(v.Files, isVideo):
+		kinds = "photos"
+	case !slices.ContainsFunc(v.Files, demes.FileView.IsPicture):
+		kinds = "videos"
+	}
+	v.Files = []demes.FileView{{Name: fmt.Sprintf("%d %s", len(v.Files), kinds)}}
 	return v
 }
 

@@ -2,6 +2,7 @@ import { act, cleanup, fireEvent, screen } from '@testing-library/react'
 import { afterEach, expect, it, vi } from 'vitest'
 import { ApiError } from '../api/request'
 import { withApi } from '../testing/withApi'
+import { PlaceCard } from './PlaceCard'
 import { PlaceDialog } from './PlaceDialog'
 import { PAUSE_MS } from './usePastedPlace'
 
@@ -54,4 +55,10 @@ it('keeps a refusal when an earlier text is answered late', async () => {
   expect(screen.getByRole('alert').textContent).toContain('This is not a place')
   expect(screen.getByRole('button', { name: 'Send' })).toHaveProperty('disabled', true)
   expect(onSend).not.toHaveBeenCalled()
+})
+
+it('heads a place with its label', () => {
+  const { container } = withApi({}, <PlaceCard place={{ latitude: 52.52, longitude: 13.405, label: 'The station' }} />)
+  expect(container.querySelector('.link-title')?.textContent).toBe('The station')
+  expect(container.textContent).toContain('52.52, 13.405')
 })

@@ -1,7 +1,9 @@
 import { act, cleanup, fireEvent, screen, within } from '@testing-library/react'
 import { afterEach, expect, it, vi } from 'vitest'
+import { ChatFace } from '../chat/ChatFace'
 import { chat, live, member, message, who } from '../testing/samples'
 import { withApi } from '../testing/withApi'
+import { Colours } from './Colours'
 import { ListSearch } from './ListSearch'
 import { NotifyHint } from './NotifyHint'
 
@@ -37,4 +39,12 @@ it('offers notifications at the first incoming message, before any other hint, a
   expect(screen.queryByText('another hint')).toBeNull()
   fireEvent.click(screen.getByRole('button', { name: 'Not now' }))
   screen.getByText('another hint')
+})
+
+it('keeps a chat’s colour when others are added', () => {
+  const shown = chat({ id: 'z' })
+  const { session, container } = withApi({}, <Colours><ChatFace chat={shown} /></Colours>, [shown])
+  const before = container.innerHTML
+  act(() => session.store.dispatch({ type: 'chat', asOf: 0, at: 0, chat: chat({ id: 'b' }) })) // the same hash as "z"
+  expect(container.innerHTML).toBe(before)
 })

@@ -42,6 +42,7 @@ export function NewChatDialog({ open, onClose }: { open: boolean; onClose: () =>
     if (hasStepped.current) document.querySelector<HTMLElement>(FIRST_CONTROL)?.focus() // the pressed button is gone
     hasStepped.current = false
   }, [step])
+  const canGoBack = step === 'group' || (step === 'join' && !isInvited && !isJoining) // a join's progress has its own button
   const titles = { choose: t('New chat'), group: t('New group'), join: t('Join a chat') }
   return (
     <Dialog open={open} onClose={onClose} title={titles[step]} first={isTouchScreen() ? undefined : FIRST_CONTROL} last=".composer-field">
@@ -57,7 +58,7 @@ export function NewChatDialog({ open, onClose }: { open: boolean; onClose: () =>
         {step === 'group' && <StartForm onDone={onClose} />}
         {step === 'join' && isInvited && <p className="hint">{t('Your invite link is filled in.')}</p>}
         {step === 'join' && <JoinForm onDone={onClose} />}
-        {step !== 'choose' && !isInvited && <Button look="quiet" icon="back" onClick={() => go('choose')}>{t('Back')}</Button>}
+        {canGoBack && <Button look="quiet" icon="back" onClick={() => go('choose')}>{t('Back')}</Button>}
       </div>
     </Dialog>
   )

@@ -113,4 +113,5 @@ export const details = {
   'admins': ['Admins', 'مدیران'],
   'an admin': ['ein Admin', 'یک مدیر'],
   'For one always-on computer': ['Für einen ständig laufenden Computer', 'برای یک رایانهٔ همیشه‌روشن'],
+  'Shares only imports and the first messages': ['Teilt nur Importe und die ersten Nachrichten', 'فقط گفتگوهای واردشده و نخستین پیام‌ها را به اشتراک می‌گذارد'],
 } satisfies Record<string, Translations>

@@ -74,7 +74,17 @@ function draw(items) {
   status.textContent = items.length === 0 ? words.empty : fill(words.done, { done: number.format(doneOf(items)), all: number.format(items.length) })
 }
 
-const act = together({ begin: () => [], apply, draw, summary: (items) => `✓ ${doneOf(items)}/${items.length}` })
+/** The node's limit for a summary, in characters. */
+const MAX_SUMMARY = 60
+
+/** Returns the line that the chat shows: the progress, and as many open items as fit. */
+function summary(items) {
+  const open = items.filter((item) => !item.done).map((item) => item.text).join(', ')
+  const letters = [...`✓ ${doneOf(items)}/${items.length}${open === '' ? '' : ` · ${open}`}`]
+  return letters.length > MAX_SUMMARY ? `${letters.slice(0, MAX_SUMMARY - 1).join('')}…` : letters.join('')
+}
+
+const act = together({ begin: () => [], apply, draw, summary })
 
 document.getElementById('add').onsubmit = (event) => {
   event.preventDefault()

@@ -20,6 +20,7 @@ document.documentElement.style.colorScheme = window.webxdc.colorScheme ?? ''
 export function together({ begin, apply, summary, news = () => undefined, calls = () => undefined, draw }) {
   const settled = begin()
   let waiting = []
+  let isCorrected = false
   const expected = () => {
     const state = structuredClone(settled)
     for (const deed of waiting) apply(state, deed)
@@ -29,11 +30,15 @@ export function together({ begin, apply, summary, news = () => undefined, calls 
     if (payload !== null) {
       apply(settled, { ...payload, by: sender.address, name: sender.name })
       waiting = waiting.filter(({ id }) => id !== payload.id)
+      isCorrected = false
     }
     if (serial !== max_serial) return
     draw(expected())
-    // Somebody else was faster, so what was said of the state is not true.
-    if (sender.address === me && waiting.length === 0 && said !== summary(settled)) window.webxdc.sendUpdate({ payload: null, summary: summary(settled) })
+    // Somebody else was faster, so what was said of the state is not true. Once for each state, because the node may alter a summary.
+    const isOwnLast = sender.address === me && waiting.length === 0
+    if (!isOwnLast || isCorrected || said === summary(settled)) return
+    isCorrected = true
+    window.webxdc.sendUpdate({ payload: null, summary: summary(settled) })
   })
   draw(expected())
   return (deed) => {
