@@ -49,11 +49,14 @@ async function hostileTitles({ page, alice, bob, id, step }) {
   await until('bob is an admin', async () => (await bob.call('GET', `/chats/${id}`)).members.some((one) => one.account === account && one.role === 'admin'))
   await openAdvanced(page)
   await page.getByRole('heading', { name: 'End-to-end encrypted' }).waitFor()
+  await page.getByRole('button', { name: 'Edit group' }).click()
   for (const title of short(100).filter((text) => /^[ -~]+$/.test(text)).slice(0, TITLES)) {
     await bob.call('PATCH', `/chats/${id}`, { title })
-    await until(`the title ${title}`, async () => (await page.locator('.details-name').textContent()) === title)
+    await until(`the title ${title}`, async () => (await page.getByRole('textbox', { name: 'Chat name' }).inputValue()) === title)
     await harmless(page, `the title ${title}`)
   }
+  await page.keyboard.press('Escape')
+  await page.getByRole('dialog').waitFor({ state: 'detached' })
   await closePanel(page)
 }
 

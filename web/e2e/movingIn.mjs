@@ -116,7 +116,7 @@ export async function movingIn({ browser, nodes, watch, step }) {
   await dialog.getByRole('link', { name: /^52\.52, 13\.4/ }).waitFor()
   await dialog.getByLabel('Label').fill('the car')
   await press(dialog, 'Send')
-  assert.match(await row(other, 'the car').getByRole('link', { name: /^52\.52, 13\.4/ }).getAttribute('href'), /52\.52.+13\.4/)
+  assert.match(await row(other, 'the car').getByRole('link', { name: /^the car 52\.52, 13\.4/ }).getAttribute('href'), /52\.52.+13\.4/)
   await chatIn(other, /Place: the car/).waitFor()
 
   step('movingIn: a folder')

@@ -5,10 +5,10 @@ import { useSession } from '../shell/context'
 import { people } from '../state/people'
 import { countDelivered, type Room, type Thread, UNREAD_LIMIT, unreadOf } from '../state/state'
 import { Button } from '../ui/Button'
+import { later } from '../ui/later'
 import { fromNode } from '../words/fromNode'
 import { t } from '../words/words'
 import { DateDialog } from './DateDialog'
-import { FirstInvite } from './FirstInvite'
 import { FloatingDay } from './FloatingDay'
 import { MessageRows } from './MessageRows'
 import type { Delivery } from './MessageState'
@@ -24,6 +24,8 @@ import { useMessageKeys } from './useMessageKeys'
 import { useReading } from './useReading'
 import { useRows } from './useRows'
 import { useScroll } from './useScroll'
+
+const FirstInvite = later(async () => (await import('./FirstInvite')).FirstInvite)
 
 export interface MessageListProps {
   room: Room
