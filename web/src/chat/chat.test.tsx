@@ -287,8 +287,8 @@ describe('the head of the chat', () => {
     return document.querySelector('.bar-sub')?.textContent
   }
 
-  it('counts people, not devices', () => expect(words({ members: [...chat().members, member('bob', { device: 'dev-bob2' })] })).toBe('3 of 3 online'))
-  it('names the other one in a chat of two', () => expect(words({ members: [member('alice'), member('bob', { online: false })] })).toBe('bob is offline'))
+  it('counts people, not devices', () => expect(words({ members: [...chat().members, member('bob', { device: 'dev-bob2' })] })).toBe('3 of 3 online You host'))
+  it('names the other one in a chat of two', () => expect(words({ members: [member('alice'), member('bob', { online: false })] })).toBe('bob is offline You host'))
   it('says when the other one was last online', () => {
     const yesterday = new Date(Date.now() - 86_400_000).toISOString()
     const bob = member('bob', { online: false, last_seen: yesterday })
