@@ -1,1 +1,0 @@
-export{t as AddDeviceDialog}from"./AddDeviceDialog-C8dOoZH9.js";

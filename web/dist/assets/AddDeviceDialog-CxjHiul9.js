@@ -1,0 +1,1 @@
+export{t as AddDeviceDialog}from"./AddDeviceDialog-I9k1bBya.js";

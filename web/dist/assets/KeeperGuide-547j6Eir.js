@@ -1,0 +1,1 @@
+export{t as KeeperGuide}from"./KeeperGuide-BB9a63c9.js";

@@ -1,1 +1,0 @@
-export{t as KeeperGuide}from"./KeeperGuide-DfkpnoMN.js";

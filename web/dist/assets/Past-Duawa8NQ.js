@@ -1,1 +1,0 @@
-export{t as Past}from"./Past-BYizRIwF.js";

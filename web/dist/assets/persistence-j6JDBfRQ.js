@@ -1,1 +1,0 @@
-import{Q as e,vr as t}from"./app.js";var n=`eviction`,r=e(!1);async function i(){if(t.get(`eviction`))return;let e=await navigator.storage.persist?.().catch(()=>!1);r.set(e!==!0)}export{r as n,i as r,n as t};
