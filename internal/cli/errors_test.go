@@ -70,10 +70,9 @@ func TestAFailedRequestIsNotShownAsAnEmptyAnswer(t *testing.T) {
 	inScene(t, func(t *testing.T, s *scene) {
 		s.Group("Ducks", s.ann, s.Add("Bo"))
 		s.run("send", "quack")
-		got := s.runTampered("/search/imports", timesOut, "search honk")
+		got := s.runTampered("/search", timesOut, "search honk")
 		says(t, got, "did not finish in time", "Nothing was found")
 		says(t, got, "exit 1", "Nothing was found")
-		says(t, s.runTampered("/search/imports", timesOut, "search quack"), "Ann: quack", "Nothing was found")
 		says(t, s.runTampered("/account", timesOut, "status"), "backups were not checked", "exit 2")
 		says(t, s.runTampered("/joins", timesOut, "status"), "joins were not checked", "exit 2")
 		says(t, s.runTampered("/export", breaksAfter(10), "chat export ducks.html"), "broke off", "No node is running")

@@ -28,6 +28,11 @@ func TestAnImportThatCannotBeReadIsNeitherEmptyNorShared(t *testing.T) {
 		if err != nil || len(found.Skipped) != 1 || found.Skipped[0].Import != own.ID {
 			w.t.Errorf("the search has %+v, %v", found, err)
 		}
+		w.ann.Say(w.chat, "quack")
+		hits, skipped, err := w.ann.SearchWithImports(ctx, demes.SearchQuery{Text: "quack", Chat: w.chat, Limit: 10})
+		if err != nil || len(hits) != 1 || len(skipped) != 1 {
+			w.t.Errorf("the search of all messages has %+v without %+v, %v", hits, skipped, err)
+		}
 	})
 }
 

@@ -61,11 +61,11 @@ func (im *Imports) search(ctx context.Context, q demes.SearchQuery, wait time.Du
 	deadline := time.Now().Add(wait)
 	for _, chat := range chats {
 		all, err := im.list(ctx, chat)
-		if err != nil && !q.Chat.IsZero() {
-			return nil, nil, err
-		}
-		if !errors.Is(err, &demes.Error{Code: demes.CodeUnknownChat}) { // it was deleted meanwhile
+		switch {
+		case !errors.Is(err, &demes.Error{Code: demes.CodeUnknownChat}):
 			skipped = appendSkipped(skipped, chat, "", err)
+		case !q.Chat.IsZero(): // otherwise it was deleted meanwhile
+			return nil, nil, err
 		}
 		for _, one := range all {
 			incomplete := im.awaitIndex(ctx, chat, one, deadline)
