@@ -15,11 +15,11 @@ import (
 // addition is what an export adds to a chat.
 type addition struct {
 	*parse.Export        // only its new messages
-	earlier       []item // the user's imports that have the others
+	earlier       []item // the imports that have the others
 	overlaps      bool   // some messages may show twice
 }
 
-// storeExport saves the messages of an export that the user's earlier imports lack, and returns their summary. If
+// storeExport saves the messages of an export that the chat's earlier imports lack, and returns their summary. If
 // how.Share is set, it also sends the export's messages to the members. If how.DryRun is set, it saves and sends nothing.
 func (im *Imports) storeExport(ctx context.Context, chat demes.ChatID, export *parse.Export, how demes.NewImport) (v demes.ImportView, err error) {
 	if len(export.Summary.Dates) > 0 && !how.DryRun {
@@ -30,6 +30,10 @@ func (im *Imports) storeExport(ctx context.Context, chat demes.ChatID, export *p
 		return v, err
 	}
 	add, err := im.additionOf(ctx, chat, export, all, how.Share)
+	if err != nil && ctx.Err() == nil { // another member's import may be out of reach
+		add, err = im.additionOf(ctx, chat, export, slices.DeleteFunc(slices.Clone(all), func(one item) bool { return !one.Mine }), how.Share)
+		add.overlaps = true
+	}
 	if err != nil {
 		return v, err
 	}
@@ -62,9 +66,6 @@ func (im *Imports) additionOf(ctx context.Context, chat demes.ChatID, export *pa
 	add := addition{Export: export}
 	var bundles []*parse.Bundle
 	for _, one := range overlapping {
-		if !one.Mine {
-			continue
-		}
 		b, err := im.open(ctx, chat, one)
 		if err != nil {
 			return add, err

@@ -51,6 +51,17 @@ func TestALaterExportAddsOnlyWhatIsNew(t *testing.T) {
 	})
 }
 
+func TestAnotherMembersLaterExportAddsOnlyWhatIsNew(t *testing.T) {
+	inWorld(t, func(w *world) {
+		w.imports(w.ann, january, demes.NewImport{Share: true})
+		w.has(w.bo, 1, 0)
+		w.imports(w.bo, january+february, demes.NewImport{Share: true})
+		if got := w.texts(w.ann, 2, 1); got != "[[hi ok ok] [ok later]]" {
+			t.Errorf("Ann has %s", got)
+		}
+	})
+}
+
 func TestSharingALaterExportSharesNothingThatItLacks(t *testing.T) {
 	inWorld(t, func(w *world) {
 		w.imports(w.ann, "13/01/2024, 08:00 - Mum: private\n"+january, demes.NewImport{})

@@ -60,7 +60,8 @@ func TestEveryGuestGetsTheImportsAndWhatTheFounderWroteAlone(t *testing.T) {
 		w.ann.Say(w.chat, "Only for Bo")
 		w.must(errors.Join(w.ann.EditMessage(ctx, w.chat, welcome, "Welcome"), w.ann.DeleteMessage(ctx, w.chat, regret)))
 		time.Sleep(5 * time.Second)
-		w.imports(w.bo, export("honk"), demes.NewImport{Share: true})
+		otherDay := "[14.01.24, 09:00:00] Mum: honk\n[14.01.24, 09:01:00] Dad: <attached: 00000001-PHOTO.png>\n"
+		w.imports(w.bo, zipOf(map[string]string{"_chat.txt": otherDay, "00000001-PHOTO.png": photo}), demes.NewImport{Share: true})
 		time.Sleep(5 * time.Second)
 		w.must(w.ann.SetSettings(ctx, w.chat, demes.SettingsChange{AdminsPost: new(true)}))
 		time.Sleep(5 * time.Second)

@@ -130,9 +130,14 @@ func TestAnImportedMessageIsRepliedToAndStarredButNeverSigned(t *testing.T) {
 		if page := w.past(w.bo, demes.PastQuery{Limit: 2}); err != nil || len(stars) != 1 || stars[0].Imported == nil || page.Messages[0].Starred || !page.Messages[1].Starred {
 			t.Errorf("the stars are %+v, %v, in %+v", stars, err, page)
 		}
+	})
+}
 
-		if own := w.imports(w.bo, diary(2022, 2), demes.NewImport{}); own.LastMessage == v.LastMessage {
-			t.Error("another member's import has the same ids")
+func TestTwoMembersImportsOfOneFileHaveDifferentIDs(t *testing.T) {
+	inWorld(t, func(w *world) {
+		anns, bos := w.imports(w.ann, january, demes.NewImport{}), w.imports(w.bo, january, demes.NewImport{})
+		if anns.LastMessage == bos.LastMessage {
+			t.Errorf("both end with %s", bos.LastMessage)
 		}
 	})
 }
@@ -141,12 +146,14 @@ func TestOneSearchFindsOwnAndImportedMessages(t *testing.T) {
 	inWorld(t, func(w *world) {
 		w.imports(w.ann, diary(1998, 1_100), demes.NewImport{})
 		w.imports(w.ann, export("y1998 is ||secret||"), demes.NewImport{})
+		w.imports(w.ann, "13/01/2024, 09:00 - Ann Lee: y1998 of Ann\n13/01/2024, 09:00 - Jo: of Jo\n", demes.NewImport{})
 		w.ann.Say(w.chat, "y1998 was good")
 		first := w.past(w.ann, demes.PastQuery{Since: time.Unix(1, 0), Limit: 1}).Messages[0].SentAt
 		for want, q := range map[string]demes.SearchQuery{
 			"[y1998 was good y1998 n1100 y1998 n1099]": {Text: "Y199", Before: time.Now().Add(time.Hour)},
 			"[y1998 n1]":           {Text: "n1", From: "mu", Before: first.Add(time.Minute)},
 			"[y1998 n4 y1998 n2]":  {From: "Dad", Since: first, Before: first.Add(4 * time.Hour)},
+			"[y1998 of Ann]":       {From: w.ann.AccountID.String(), Text: "of"},
 			"[00000001-PHOTO.png]": {Files: true},
 			"[]":                   {Text: "secret"},
 		} {

@@ -67,9 +67,10 @@ func (im *Imports) search(ctx context.Context, q demes.SearchQuery, wait time.Du
 		case !q.Chat.IsZero(): // otherwise it was deleted meanwhile
 			return nil, nil, err
 		}
+		author := im.authorFilter(ctx, chat, q.From)
 		for _, one := range all {
 			incomplete := im.awaitIndex(ctx, chat, one, deadline)
-			found, err := im.searchOne(chat, one, q, words)
+			found, err := im.searchOne(chat, one, q, words, author)
 			hits = append(hits, found...)
 			skipped = appendSkipped(skipped, chat, one.ID, cmp.Or(err, incomplete))
 		}
@@ -91,9 +92,22 @@ func (im *Imports) chatsToSearch(ctx context.Context, chat demes.ChatID) (ids []
 	return ids, err
 }
 
+// authorFilter returns the beginnings of the names that a search for one person's messages accepts. For a member's
+// account that is the member's name, because most members join after the import, and are matched to nobody.
+func (im *Imports) authorFilter(ctx context.Context, chat demes.ChatID, from string) tokenize.Query {
+	if from == "" {
+		return tokenize.Query{}
+	}
+	current, _ := im.node.Chat(ctx, chat) // listing the imports has reported any error
+	if at := slices.IndexFunc(current.Members, func(m demes.MemberView) bool { return m.Account == from }); at >= 0 {
+		from = current.Members[at].Name
+	}
+	return tokenize.ParseBeginnings(from)
+}
+
 // searchOne returns the hits in the index of one import, newest first.
-func (im *Imports) searchOne(chat demes.ChatID, one item, q demes.SearchQuery, words tokenize.Query) (hits []demes.HitView, err error) {
-	ask, canMatch := indexQuery(one, q, words)
+func (im *Imports) searchOne(chat demes.ChatID, one item, q demes.SearchQuery, words, author tokenize.Query) (hits []demes.HitView, err error) {
+	ask, canMatch := indexQuery(one, q, words, author)
 	if !canMatch {
 		return nil, nil
 	}
@@ -117,7 +131,7 @@ func (im *Imports) searchOne(chat demes.ChatID, one item, q demes.SearchQuery, w
 }
 
 // indexQuery translates a search for the index of an import. canMatch is false if nothing in the import can match.
-func indexQuery(one item, q demes.SearchQuery, words tokenize.Query) (ask journal.ImportQuery, canMatch bool) {
+func indexQuery(one item, q demes.SearchQuery, words, name tokenize.Query) (ask journal.ImportQuery, canMatch bool) {
 	ask = journal.ImportQuery{Terms: words.Terms(), From: firstKeyAt(q.Since), To: math.MaxInt64, Limit: q.Limit}
 	if !q.Before.IsZero() {
 		ask.To = firstKeyAt(q.Before) - 1
@@ -129,7 +143,6 @@ func indexQuery(one item, q demes.SearchQuery, words tokenize.Query) (ask journa
 		return ask, one.Problem == nil
 	}
 	var authors []string
-	name := tokenize.ParseBeginnings(q.From)
 	for _, author := range one.Authors {
 		if author.Account == q.From || len(name.Find(author.Name)) > 0 {
 			authors = append(authors, authorTag(author.Name))

@@ -72,7 +72,7 @@ function Host({ chat, me, names }: Pick<ChatBarProps, 'chat' | 'me' | 'names'>) 
   return (
     <span className="bar-host">
       <Icon name="crown" className="host-sign" />
-      <span>{isSamePerson(chat, me, host.device) ? t('You host') : tRich('{name} hosts', { name: <Name>{displayName(names, host)}</Name> })}</span>
+      {isSamePerson(chat, me, host.device) ? <span>{t('You host')}</span> : <span className="bar-host-other">{tRich('{name} hosts', { name: <Name>{displayName(names, host)}</Name> })}</span>}
     </span>
   )
 }

@@ -45,6 +45,8 @@ function usePanel() {
     storedPanel.set(!column)
     setColumn(!column)
   }
+  const isJumping = useStore((state) => state.wanted !== null)
+  if (isJumping && dialog) setDialog(false) // it would cover the message
   const open = beside ? column : dialog
   return { beside, open, toggle, close: () => setDialog(false) }
 }

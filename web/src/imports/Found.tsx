@@ -10,6 +10,7 @@ import { Button } from '../ui/Button'
 import { Fold } from '../ui/Fold'
 import { t } from '../words/words'
 import { messengerOf, period, placeHint } from './describe'
+import { useImports } from './useImports'
 
 /** So many names are listed at first, and added each time. */
 const NAMES = 10
@@ -25,11 +26,10 @@ function Details({ found }: { found: Import }) {
   const { files, missing, known = 0, left_out: leftOut = [] } = found
   return (
     <ul className="import-counts">
-      {files > 0 && <li>{t('{n} pictures, voice messages or other files', { n: files })}</li>}
       {files > 0 && <li className="hint">{placeHint()}</li>}
       {missing > 0 && <li className="hint">{t('{n} files are missing in the export.', { n: missing })}</li>}
       {known > 0 && <li className="hint">{t('Imported earlier: {n}', { n: known })}</li>}
-      <li className="hint">{t('Reactions, and what answers what, are not imported.')}</li>
+      <li className="hint">{t('Reactions and quotes are not imported.')}</li>
       {leftOut.map(({ reason, count, lines }) => (
         <li key={reason}>
           <Fold title={t('Left out: {what} ({n})', { what: t(REASONS[reason]), n: count })}>
@@ -42,13 +42,15 @@ function Details({ found }: { found: Import }) {
 }
 
 const comparable = (name: string) => name.normalize('NFC').replace(/^~\s*/u, '').trim().toLowerCase()
+const firstName = (name: string) => comparable(name).split(' ')[0]
 
-/** Matches each name to the member that an earlier import has chosen, or else to the only member of that name. */
+/** Matches each name to the member that an earlier import has chosen, or else to the only member of that name or first name. */
 function matchNames(chat: Chat, found: Import): Map<string, string> {
   const all = people(chat, chat.me)
   return new Map(found.authors.flatMap(({ name, account }) => {
     const earlier = all.find((person) => person.account === account)
-    const namesakes = all.filter(({ primary }) => comparable(primary.name) === comparable(name))
+    const isOnlyWithFirstName = found.authors.filter((other) => firstName(other.name) === firstName(name)).length === 1
+    const namesakes = all.filter(({ primary }) => comparable(primary.name) === comparable(name) || (isOnlyWithFirstName && comparable(primary.name) === firstName(name)))
     const match = earlier ?? (namesakes.length === 1 ? namesakes[0] : undefined)
     return match === undefined ? [] : [[name, match.account] as const]
   }))
@@ -87,8 +89,12 @@ export function Found({ chat, found, onImport, onCancel }: FoundProps) {
   const [dates, setDates] = useState<DateOrder>()
   const [members, setMembers] = useState<ReadonlyMap<string, string>>(() => matchNames(chat, found))
   const mayShare = canPost(chat, chat.me)
-  const [share, setShare] = useState(mayShare && people(chat, chat.me).length === 1)
   const isAddition = found.known !== undefined
+  const continuesShared = useImports(chat.id, isAddition).imports?.every((one) => one.message !== undefined) === true
+  const [chosenShare, setShare] = useState<boolean>()
+  const share = mayShare && (chosenShare ?? (continuesShared || people(chat, chat.me).length === 1))
+  const lacksDates = found.dates !== undefined && dates === undefined
+  const addsNothing = found.existing === true && !share
   const submit = (event: FormEvent) => {
     event.preventDefault()
     onImport({ dates, members, share })
@@ -97,9 +103,10 @@ export function Found({ chat, found, onImport, onCancel }: FoundProps) {
     <form className="stack" onSubmit={submit}>
       <ul className="import-counts">
         <li><strong>{t(isAddition ? '{n} new messages from {messenger}' : '{n} messages from {messenger}', { n: found.messages, messenger: messengerOf(found) })}</strong></li>
+        {found.files > 0 && <li>{t('{n} pictures, voice messages or other files', { n: found.files })}</li>}
         {found.dates === undefined && <li>{period(found)}</li>}
       </ul>
-      {found.existing === true && <p><strong>{t('You have imported all of this already.')}</strong></p>}
+      {found.existing === true && <p><strong>{t('All of this is imported already.')}</strong></p>}
       {found.overlaps === true && <p><strong>{t('Another import has the same days, so messages may show twice.')}</strong></p>}
       {found.dates !== undefined && (
         <fieldset className="import-part">
@@ -128,7 +135,7 @@ export function Found({ chat, found, onImport, onCancel }: FoundProps) {
       </div>
       <div className="dialog-actions">
         <Button onClick={onCancel}>{t('Cancel')}</Button>
-        <Button look="primary" type="submit" disabled={found.dates !== undefined && dates === undefined}>{t('Import')}</Button>
+        <Button look="primary" type="submit" disabled={lacksDates || addsNothing}>{t('Import')}</Button>
       </div>
     </form>
   )

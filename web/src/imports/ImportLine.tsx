@@ -3,10 +3,10 @@ import { usePersonName, useStore } from '../shell/context'
 import { Icon } from '../ui/Icon'
 import { fromNode } from '../words/fromNode'
 import { t } from '../words/words'
-import { messengerOf } from './describe'
+import { extent, messengerOf } from './describe'
 import { PastActions } from './PastActions'
 
-/** The line after the last message of an import. It says who imported it, and has the buttons to share and delete it. */
+/** The line after the last message of an import. It says who imported it, and gives that person the buttons to share and delete it. */
 export function ImportLine({ chat: id, past }: { chat: string; past: Import }) {
   const chat = useStore((state) => state.rooms[id]?.chat)
   const nameOf = usePersonName()
@@ -18,8 +18,9 @@ export function ImportLine({ chat: id, past }: { chat: string; past: Import }) {
   return (
     <div className="import-line" role="group" aria-label={title}>
       <p><Icon name="past" /> {title}</p>
+      {problem === undefined && <p>{extent(past)}</p>}
       {note !== false && <p>{note}</p>}
-      <PastActions chat={chat} past={past} />
+      {mine && <PastActions chat={chat} past={past} />}
     </div>
   )
 }

@@ -2,20 +2,20 @@ import { useState } from 'react'
 import type { Import } from '../api/imports'
 import type { Chat } from '../api/types'
 import { useSession } from '../shell/context'
-import { canManage, canPost } from '../state/rights'
+import { canPost } from '../state/rights'
 import { Button } from '../ui/Button'
 import { ConfirmDialog } from '../ui/ConfirmDialog'
 import { t } from '../words/words'
-import { placeHint, placeWarning } from './describe'
+import { extent, placeHint, placeWarning } from './describe'
 import { importsChanged } from './useImports'
 
-/** The buttons that share and delete an import, and their questions. */
+/** The buttons that share and delete one of the user's imports, and their questions. */
 export function PastActions({ chat, past }: { chat: Chat; past: Import }) {
   const session = useSession()
   const [asking, setAsking] = useState<'share' | 'delete' | null>(null)
   const [wantsAll, setWantsAll] = useState(false)
   const isShared = past.message !== undefined
-  const mayAll = isShared && chat.phase === 'live' && (past.mine === true || canManage(chat, chat.me))
+  const mayAll = isShared && chat.phase === 'live'
   const forAll = mayAll && wantsAll
   const close = () => setAsking(null)
   const attempt = (work: Promise<unknown>) => session.attempt(work.finally(importsChanged))
@@ -40,6 +40,7 @@ export function PastActions({ chat, past }: { chat: Chat; past: Import }) {
             : t('Only this device has it. To get it back, import the file again.')}
         onConfirm={() => attempt(session.api.imports.remove(chat.id, past.id, !forAll))} onClose={close}
       >
+        {past.problem === undefined && <p><strong>{extent(past)}</strong></p>}
         {mayAll && <label className="check"><input type="checkbox" checked={wantsAll} onChange={(event) => setWantsAll(event.target.checked)} /> {t('Delete for everyone')}</label>}
       </ConfirmDialog>
     </div>

@@ -15,3 +15,6 @@ export const messengerOf = ({ source }: Pick<Import, 'source'>) => (source === '
 
 /** Says from when to when a chat went. */
 export const period = ({ first = '', last = '' }: Pick<Import, 'first' | 'last'>) => t('{first} to {last}', { first: formatDate(first), last: formatDate(last) })
+
+/** Tells an import from the others of its chat. */
+export const extent = (past: Import) => `${t('{n} imported messages', { n: past.messages })} · ${period(past)}`

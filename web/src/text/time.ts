@@ -21,6 +21,10 @@ const FULL = { dateStyle: 'full', timeStyle: 'short' } as const
 const WEEKDAY = { weekday: 'short' } as const
 const WEEKDAY_AND_TIME = { weekday: 'short', hour: 'numeric', minute: '2-digit' } as const
 const SHORT = { day: 'numeric', month: 'short' } as const
+const SHORT_WITH_YEAR = { ...SHORT, year: 'numeric' } as const
+
+/** A day of another year is shown with its year. */
+const shortDay = (date: Date, now: number) => (date.getFullYear() === new Date(now).getFullYear() ? SHORT : SHORT_WITH_YEAR)
 
 const DAY_MS = 86_400_000
 const WEEK_MS = 7 * DAY_MS
@@ -70,7 +74,7 @@ export function dayName(time: string, now: number): string {
 export function shortTime(time: string, now: number): string {
   const date = valid(time)
   if (date === null || isDay(time, now)) return clockTime(time)
-  return Math.abs(date.getTime() - now) < WEEK_MS - DAY_MS ? format(WEEKDAY_AND_TIME).format(date) : format(SHORT).format(date)
+  return format(Math.abs(date.getTime() - now) < WEEK_MS - DAY_MS ? WEEKDAY_AND_TIME : shortDay(date, now)).format(date)
 }
 
 /** Says when somebody was last online: "last seen today at 14:03". */
@@ -129,5 +133,5 @@ export function listTime(time: string, now: number): string {
   const date = valid(time)
   if (date === null) return ''
   if (isDay(time, now)) return clockTime(time)
-  return format(now - date.getTime() < WEEK_MS - DAY_MS ? WEEKDAY : SHORT).format(date)
+  return format(now - date.getTime() < WEEK_MS - DAY_MS ? WEEKDAY : shortDay(date, now)).format(date)
 }

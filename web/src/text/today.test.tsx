@@ -37,4 +37,5 @@ it('knows yesterday when the clocks were changed', () => {
 
 it('names no weekday for a time long ago', () => {
   expect(shortTime('2026-03-10T12:00:00Z', Date.parse('2026-11-22T12:00:00Z'))).toBe('Mar 10')
+  expect(shortTime('2022-03-10T12:00:00Z', Date.parse('2026-11-22T12:00:00Z'))).toBe('Mar 10, 2022')
 })

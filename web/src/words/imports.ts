@@ -15,7 +15,7 @@ export const imports = {
   'This looks like a chat from another messenger.': ['Das sieht nach einem Chat aus einem anderen Messenger aus.', 'به نظر می‌رسد این گفتگویی از پیام‌رسان دیگری است.'],
   'Which chat do you want to import?': ['Welchen Chat willst du importieren?', 'کدام گفتگو را می‌خواهید وارد کنید؟'],
   'Next': ['Weiter', 'بعدی'],
-  'You have imported all of this already.': ['Das hast du alles schon importiert.', 'همهٔ این را قبلاً وارد کرده‌اید.'],
+  'All of this is imported already.': ['All das ist schon importiert.', 'همهٔ این‌ها قبلاً وارد شده است.'],
   'Another import has the same days, so messages may show twice.': ['Ein anderer Import hat dieselben Tage, daher können Nachrichten doppelt erscheinen.', 'گفتگوی واردشدهٔ دیگری همین روزها را دارد، پس ممکن است پیام‌ها دو بار دیده شوند.'],
   'Which dates are right?': ['Welche Daten stimmen?', 'کدام تاریخ‌ها درست‌اند؟'],
   'Who is who': ['Wer ist wer', 'هر نام کدام عضو است'],
@@ -46,7 +46,7 @@ export const imports = {
   '{n} files are missing in the export.': [
     { one: 'Eine Datei fehlt im Export.', other: '{n} Dateien fehlen im Export.' }, '{n} فایل در خروجی نیست.', { one: '{n} file is missing in the export.', other: '{n} files are missing in the export.' },
   ],
-  'Reactions, and what answers what, are not imported.': ['Reaktionen, und was worauf antwortet, werden nicht importiert.', 'واکنش‌ها، و اینکه کدام پیام پاسخ کدام است، وارد نمی‌شود.'],
+  'Reactions and quotes are not imported.': ['Reaktionen und Zitate werden nicht importiert.', 'واکنش‌ها و نقل‌قول‌ها وارد نمی‌شوند.'],
   'Day, month, year': ['Tag, Monat, Jahr', 'روز، ماه، سال'],
   'Month, day, year': ['Monat, Tag, Jahr', 'ماه، روز، سال'],
   'Year, month, day': ['Jahr, Monat, Tag', 'سال، ماه، روز'],
@@ -71,7 +71,6 @@ export const imports = {
   'All members get it, with its files, as a message from you.': ['Alle Mitglieder bekommen ihn mit seinen Dateien, als Nachricht von dir.', 'همهٔ اعضا آن را همراه فایل‌هایش، به صورت پیامی از شما می‌گیرند.'],
   'Delete the imported chat?': ['Den importierten Chat löschen?', 'گفتگوی واردشده حذف شود؟'],
   'Only this device has it. To get it back, import the file again.': ['Nur dieses Gerät hat ihn. Um ihn zurückzubekommen, importiere die Datei noch einmal.', 'فقط روی این دستگاه است. برای بازگرداندن آن، فایل را دوباره وارد کنید.'],
-  'Show the imported chat': ['Importierten Chat anzeigen', 'نمایش گفتگوی واردشده'],
   'This imported chat is not here any more.': ['Dieser importierte Chat ist nicht mehr da.', 'این گفتگوی واردشده دیگر اینجا نیست.'],
   '{name} imported this from {messenger}. DeMes can’t check who wrote it.': [
     '{name} hat das aus {messenger} importiert. DeMes kann nicht prüfen, wer es geschrieben hat.', '{name} این را از {messenger} وارد کرده است. DeMes نمی‌تواند بررسی کند چه کسی آن را نوشته است.',

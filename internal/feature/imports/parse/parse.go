@@ -33,6 +33,7 @@ import (
 	"time"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/files/filetype"
 	"github.com/demes-chat/demes/internal/text/plaintext"
 )
 
@@ -104,6 +105,9 @@ var errManyMessages = tooLarge("A chat can have up to 1,000,000 messages.")
 func Read(file io.ReaderAt, size int64, how Reading) (*Export, error) {
 	if head := make([]byte, 2); readFull(file, head) && string(head) == "PK" {
 		return readArchive(file, size, how)
+	}
+	if kind, _, _ := strings.Cut(filetype.Of(file, size, ""), "/"); kind == "image" || kind == "video" {
+		return nil, errNoExport
 	}
 	open := func() (io.ReadCloser, error) { return io.NopCloser(io.NewSectionReader(file, 0, size)), nil }
 	return readText(text{open}, uint64(size), nil, how)

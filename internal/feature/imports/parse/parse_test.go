@@ -195,3 +195,9 @@ func BenchmarkImport100000(b *testing.B) {
 		}
 	}
 }
+
+func TestAPhotoIsNoExport(t *testing.T) {
+	if _, err := read("\xff\xd8\xff\xe0\x00\x10JFIF\x00\x01\x01\x00\xff\xdb", ""); err != errNoExport {
+		t.Errorf("got %v", err)
+	}
+}

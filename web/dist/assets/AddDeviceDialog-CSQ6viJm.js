@@ -1,0 +1,1 @@
+export{t as AddDeviceDialog}from"./AddDeviceDialog-7cy5oXka.js";

@@ -1,1 +1,0 @@
-export{t as AddDeviceDialog}from"./AddDeviceDialog-I9k1bBya.js";

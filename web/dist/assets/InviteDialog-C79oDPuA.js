@@ -1,1 +1,0 @@
-import{Gt as e,Ln as t,gi as n}from"./app.js";import{t as r}from"./InviteCard-B9qsvkvj.js";var i=t();function a({chat:t,open:a,onClose:o}){return(0,i.jsx)(e,{open:a,onClose:o,title:n(`Invite people`),children:(0,i.jsx)(r,{chat:t,takesFocus:!0},t.id)})}export{a as InviteDialog};

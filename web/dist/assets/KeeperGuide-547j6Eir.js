@@ -1,1 +1,0 @@
-export{t as KeeperGuide}from"./KeeperGuide-BB9a63c9.js";

@@ -1,0 +1,1 @@
+export{t as KeeperGuide}from"./KeeperGuide-CNumFq4m.js";
