@@ -676,6 +676,7 @@ schema = {
     [9] = { name = "removals", form = "message", encoding = 2, repeated = true, inner = "removal" },
     [500] = { name = "board", form = "message", encoding = 2, repeated = true, inner = "retitled" },
     [501] = { name = "mailboxes", form = "message", encoding = 2, repeated = true, inner = "mailbox" },
+    [900] = { name = "prologue", form = "message", encoding = 2, inner = "prologue_grants" },
   },
   ["beat"] = {
     [1] = { name = "seq", form = "uint", encoding = 0 },
@@ -1180,6 +1181,11 @@ schema = {
   },
   ["power_heard"] = {
     [1] = { name = "number", form = "uint", encoding = 0 },
+  },
+  ["prologue_grants"] = {
+    [1] = { name = "invites", form = "size", encoding = 2, repeated = true },
+    [2] = { name = "accounts", form = "size", encoding = 2, repeated = true },
+    [3] = { name = "ask", form = "bool", encoding = 0 },
   },
   ["raft"] = {
     [1] = { name = "message", form = "message", encoding = 2, inner = "raft_message" },
