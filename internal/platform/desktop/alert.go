@@ -2,18 +2,21 @@ package desktop
 
 import (
 	"context"
-	"html/template"
+	"html"
 	"os"
 )
 
-var alertPage = template.Must(template.New("alert").Parse(`<!doctype html>
+// alertPage returns a page that shows a failure.
+func alertPage(title, text string) string {
+	return `<!doctype html>
 <meta charset="utf-8">
 <meta name="color-scheme" content="light dark">
 <title>DeMes</title>
 <body style="font-family: sans-serif; max-width: 40em; margin: 4em auto">
-<h1 dir="auto">{{.Title}}</h1>
-<p dir="auto" style="white-space: pre-wrap">{{.Text}}</p>
-`))
+<h1 dir="auto">` + html.EscapeString(title) + `</h1>
+<p dir="auto" style="white-space: pre-wrap">` + html.EscapeString(text) + `</p>
+`
+}
 
 // Alert shows a failure to a user who has no terminal: as the system does, or else in the browser.
 func Alert(title, text string) error {
@@ -25,7 +28,7 @@ func Alert(title, text string) error {
 		return err
 	}
 	defer func() { _ = page.Close() }()
-	if err := alertPage.Execute(page, map[string]string{"Title": title, "Text": text}); err != nil {
+	if _, err := page.WriteString(alertPage(title, text)); err != nil {
 		return err
 	}
 	if err = showFile(context.Background(), page.Name()); err != nil {

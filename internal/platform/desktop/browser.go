@@ -1,10 +1,10 @@
 package desktop
 
 import (
-	"bytes"
 	"context"
+	"errors"
 	"fmt"
-	"html/template"
+	"html"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -86,17 +86,20 @@ type Redirect struct {
 	Named string
 }
 
-// redirect is what the browser opens first.
-var redirect = template.Must(template.New("open").Parse(`<!doctype html>
+// redirectPage returns the page that the browser opens first. Both addresses must be http or https.
+func redirectPage(to Redirect) string {
+	address, named := html.EscapeString(to.Address), html.EscapeString(to.Named)
+	return `<!doctype html>
 <meta charset="utf-8">
 <title>DeMes</title>
-<noscript><meta http-equiv="refresh" content="0;url={{.Address}}"></noscript>
-<a href="{{.Address}}" data-named="{{.Named}}">Open DeMes</a>
+<noscript><meta http-equiv="refresh" content="0;url=` + address + `"></noscript>
+<a href="` + address + `" data-named="` + named + `">Open DeMes</a>
 <script>
 const [link] = document.links
 location.replace(/ (Firefox|\w*Chrome)\//.test(navigator.userAgent) ? link.dataset.named : link.href)
 </script>
-`))
+`
+}
 
 // WriteRedirect writes a page for OpenBrowser that leads to an address, and that only this
 // user can read. The address may contain a secret, and other users of the machine can see
@@ -107,11 +110,14 @@ func WriteRedirect(dir string, to Redirect, env func(string) string) (file strin
 }
 
 func writeRedirect(file string, to Redirect) error {
-	var page bytes.Buffer
-	if err := redirect.Execute(&page, to); err != nil {
-		return err
+	if !isWebAddress(to.Address) || to.Named != "" && !isWebAddress(to.Named) {
+		return errors.New("the page's address is neither http nor https")
 	}
-	return atomicfile.Write(file, page.Bytes())
+	return atomicfile.Write(file, []byte(redirectPage(to)))
+}
+
+func isWebAddress(address string) bool {
+	return strings.HasPrefix(address, "http://") || strings.HasPrefix(address, "https://")
 }
 
 // redirectPath is where the browser finds the page: in the data folder, or in the home folder

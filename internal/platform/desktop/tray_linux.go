@@ -3,21 +3,20 @@
 package desktop
 
 import (
-	"bytes"
 	"context"
-	"image/png"
+	"errors"
 	"log/slog"
-	"runtime"
 	"slices"
 	"strings"
-	"sync/atomic"
 	"time"
 
-	"fyne.io/systray"
 	"github.com/godbus/dbus/v5"
 
 	"github.com/demes-chat/demes/internal/platform/timing"
 )
+
+// The tray is a StatusNotifierItem (tray_item_linux.go) with a D-Bus menu (tray_menu_linux.go). Both are exported as
+// method tables: dbus.Conn.Export finds methods by reflection, which makes the linker keep all methods of the program.
 
 const (
 	panelService = "org.kde.StatusNotifierWatcher"
@@ -26,60 +25,44 @@ const (
 	maxPanelDelay = 16 * time.Second
 )
 
-// The library ties the main goroutine to its thread, which only macOS needs.
-func init() { runtime.UnlockOSThread() }
-
-// tray is a StatusNotifierItem.
-type tray struct {
-	open, quit *systray.MenuItem
-	chats      [MaxTrayChats]*systray.MenuItem // hidden while they have no chat
-	shown      atomic.Pointer[TrayView]
-}
-
 func runTray(ctx context.Context, views <-chan TrayView, do TrayActions) {
-	bus, err := openBus() // the library would start a bus of its own
+	bus, err := openBus()
 	if err != nil {
 		return
 	}
-	_ = bus.Close()
-	defer func() {
-		if cause := recover(); cause != nil { // the library panics when the bus is gone
-			slog.Warn("the tray has ended", "cause", cause)
-		}
-	}()
-	var t *tray
-	for {
+	defer func() { _ = bus.Close() }()
+	t := &tray{bus: bus, do: do}
+	for isExported := false; ; isExported = true {
 		select {
 		case view := <-views:
-			if t != nil {
-				t.show(view)
-				continue
-			}
-			t = newTray(ctx, do)
 			t.show(view)
-			begin, _ := systray.RunWithExternalLoop(nil, nil) // its end would close the bus that the keychain uses too
-			begin()
-			go stayInPanel(ctx) // ends with the context
 		case <-ctx.Done():
 			return
 		}
+		if isExported {
+			continue
+		}
+		if err := errors.Join(t.exportItem(), t.exportMenu()); err != nil {
+			slog.Warn("the tray cannot be shown", "err", err)
+			return
+		}
+		go stayInPanel(ctx, bus) // ends with the context or the bus
 	}
 }
 
 // panelBackoff spaces the attempts to register with a panel. They end at maxPanelDelay.
 var panelBackoff = timing.Backoff[time.Duration]{Min: minPanelDelay, Max: timing.Unbounded}
 
-// stayInPanel registers the tray with a panel that has missed it. The library asks each new panel
-// once, and some take their name on the bus before they can answer.
-func stayInPanel(ctx context.Context) {
-	bus, err := dbus.SessionBus() // the library's: a panel knows an item by its connection
-	if err != nil {
+// stayInPanel registers the tray with the panel, and with each that replaces it. It retries, because some panels take
+// their name on the bus before they can answer.
+func stayInPanel(ctx context.Context, bus *dbus.Conn) {
+	signals := make(chan *dbus.Signal)
+	bus.Signal(signals)
+	if bus.AddMatchSignal(dbus.WithMatchSender("org.freedesktop.DBus"), dbus.WithMatchMember("NameOwnerChanged"), dbus.WithMatchArg(0, panelService)) != nil {
 		return
 	}
-	signals := make(chan *dbus.Signal, 1)
-	bus.Signal(signals) // the library has subscribed to the changes of the panel's name
-	defer bus.RemoveSignal(signals)
-	pause, again := minPanelDelay, time.After(minPanelDelay)
+	var pause time.Duration
+	again := time.After(0)
 	for {
 		select {
 		case signal, open := <-signals:
@@ -87,7 +70,7 @@ func stayInPanel(ctx context.Context) {
 				return
 			}
 			if len(signal.Body) > 0 && signal.Body[0] == panelService {
-				pause, again = minPanelDelay, time.After(minPanelDelay)
+				pause, again = 0, time.After(0)
 			}
 		case <-again:
 			pause = panelBackoff.Next(pause)
@@ -106,79 +89,8 @@ func enterPanel(ctx context.Context, bus *dbus.Conn) bool {
 	defer cancel()
 	panel := bus.Object(panelService, "/StatusNotifierWatcher")
 	var items []string // each begins with a name on the bus; panels differ in what follows
-	if panel.CallWithContext(ctx, "org.freedesktop.DBus.Properties.Get", 0, panelService, "RegisteredStatusNotifierItems").Store(&items) != nil {
-		return false
-	}
-	return slices.ContainsFunc(items, func(item string) bool {
-		return slices.Contains(bus.Names(), item[:strings.IndexAny(item+"/", "/@")])
-	}) || panel.CallWithContext(ctx, panelService+".RegisterStatusNotifierItem", 0, "/StatusNotifierItem").Err == nil
-}
-
-func newTray(ctx context.Context, do TrayActions) *tray {
-	t := &tray{}
-	add := func(click func()) *systray.MenuItem {
-		item := systray.AddMenuItem("", "")
-		go func() { // ends with the context
-			for {
-				select {
-				case <-item.ClickedCh:
-					click()
-				case <-ctx.Done():
-					return
-				}
-			}
-		}()
-		return item
-	}
-	systray.SetTitle("DeMes")
-	systray.SetOnTapped(func() { go do.Open("") }) // the panel waits for the answer
-	t.open = add(func() { do.Open("") })
-	for i := range t.chats {
-		t.chats[i] = add(func() {
-			if chats := t.shown.Load().Chats; i < len(chats) {
-				do.Open(chats[i].ID)
-			}
-		})
-	}
-	systray.AddSeparator()
-	t.quit = add(do.Quit)
-	return t
-}
-
-// show changes what differs from the last view: each change makes the panel read the menu again.
-func (t *tray) show(view TrayView) {
-	before := t.shown.Swap(&view)
-	first := before == nil
-	if first {
-		before = &TrayView{Chats: make([]TrayChat, MaxTrayChats)}
-		t.open.SetTitle(view.Open)
-		t.quit.SetTitle(view.Quit)
-	}
-	if first || view.Unread != before.Unread {
-		systray.SetIcon(trayIcon(view.Unread))
-	}
-	if view.Tooltip != before.Tooltip {
-		systray.SetTooltip(view.Tooltip)
-	}
-	for i, item := range t.chats {
-		has, had := i < len(view.Chats), i < len(before.Chats)
-		switch {
-		case has && (!had || view.Chats[i] != before.Chats[i]):
-			item.SetTitle(strings.ReplaceAll(view.Chats[i].Label, "_", "__")) // one would mark a shortcut
-			item.Show()
-		case had && !has:
-			item.Hide()
-		}
-	}
-}
-
-// trayIcon has no half-transparent pixels, whose colours the library gets wrong.
-func trayIcon(unread bool) []byte {
-	picture := Picture(64, unread)
-	for alpha := 3; alpha < len(picture.Pix); alpha += 4 {
-		picture.Pix[alpha] = picture.Pix[alpha] >> 7 * 0xff
-	}
-	var file bytes.Buffer
-	_ = png.Encode(&file, picture) // a buffer takes everything
-	return file.Bytes()
+	// A panel without this list still takes the registration.
+	_ = panel.CallWithContext(ctx, propertiesInterface+".Get", 0, panelService, "RegisteredStatusNotifierItems").Store(&items)
+	isOwn := func(item string) bool { return slices.Contains(bus.Names(), item[:strings.IndexAny(item+"/", "/@")]) }
+	return slices.ContainsFunc(items, isOwn) || panel.CallWithContext(ctx, panelService+".RegisterStatusNotifierItem", 0, string(itemPath)).Err == nil
 }
