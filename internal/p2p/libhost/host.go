@@ -18,18 +18,12 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/libp2p/go-libp2p"
-	coreconnmgr "github.com/libp2p/go-libp2p/core/connmgr"
+	"github.com/libp2p/go-libp2p/core/connmgr"
 	"github.com/libp2p/go-libp2p/core/crypto"
 	"github.com/libp2p/go-libp2p/core/host"
 	"github.com/libp2p/go-libp2p/core/network"
-	"github.com/libp2p/go-libp2p/core/transport"
 	"github.com/libp2p/go-libp2p/p2p/muxer/yamux"
-	"github.com/libp2p/go-libp2p/p2p/net/connmgr"
-	"github.com/libp2p/go-libp2p/p2p/net/swarm"
 	libp2ptls "github.com/libp2p/go-libp2p/p2p/security/tls"
-	libp2pquic "github.com/libp2p/go-libp2p/p2p/transport/quic"
-	"github.com/libp2p/go-libp2p/p2p/transport/tcp"
 	ma "github.com/multiformats/go-multiaddr"
 	"github.com/pbnjay/memory"
 
@@ -42,7 +36,7 @@ type Config struct {
 	Key      crypto.PrivKey
 	Port     int
 	Loopback bool // listen on this machine only
-	Gater    coreconnmgr.ConnectionGater
+	Gater    connmgr.ConnectionGater
 	Rank     network.DialRanker
 	KeyLog   io.Writer // if not nil, receives the keys of all connections
 	Sockets  *Sockets
@@ -71,40 +65,18 @@ func New(cfg Config) (host.Host, error) {
 	if err != nil {
 		return nil, err
 	}
-	trimmer, err := connmgr.NewConnManager(MaxConns-1, MaxConns)
+	h, s, err := assemble(cfg, limits)
 	if err != nil {
-		return nil, err
+		return nil, errors.Join(fmt.Errorf("assemble libp2p: %w", err), limits.Close())
 	}
-	options := []libp2p.Option{
-		libp2p.Identity(cfg.Key),
-		libp2p.ListenAddrStrings(listenAddresses(cfg.Port, cfg.Loopback)...),
-		libp2p.NoTransports,
-		libp2p.Transport(libp2pquic.NewTransport, libp2pquic.WithTLSIdentityOption(nonExpiringCert()),
-			libp2pquic.WithTLSIdentityOption(libp2ptls.WithKeyLogWriter(cfg.KeyLog))),
-		libp2p.QUICReuse(cfg.Sockets.newConnManager, cfg.Sockets.options(limits)...),
-		libp2p.Transport(func(upgrader transport.Upgrader, limits network.ResourceManager) (*tcp.TcpTransport, error) {
-			cfg.Circuits.upgrader = upgrader // libp2p hands it only to the makers of transports
-			return tcp.NewTCPTransport(upgrader, limits, nil)
-		}),
-		// Not TLS, which libp2p offers over TCP only with certificates that expire.
-		noiseSecurity(cfg.KeyLog),
-		libp2p.Muxer(yamux.ID, yamuxWithoutPings()),
-		libp2p.ConnectionGater(cfg.Gater),
-		libp2p.ResourceManager(limits),
-		libp2p.ConnectionManager(trimmer),
-		libp2p.DisableRelay(), // circuits.go takes its place
-		// A night of dialling sleeping members is no sign of a blocked protocol.
-		libp2p.UDPBlackHoleSuccessCounter(nil),
-		libp2p.IPv6BlackHoleSuccessCounter(nil),
-		libp2p.AddrsFactory(publishable),
-		libp2p.UserAgent("demes"),
-		libp2p.DisableMetrics(),
-		libp2p.SwarmOpts(swarm.WithDialRanker(cfg.Rank)),
-		libp2p.Ping(false),
+	err = errors.Join(addQUIC(s, cfg), addTCP(s, cfg))
+	if err == nil {
+		err = listen(s, cfg)
 	}
-	h, err := libp2p.New(options...)
+	h.observed.Start(s)
+	h.Start() // also after an error, because Close waits for what this starts
 	if err != nil {
-		return nil, fmt.Errorf("start libp2p: %w", err)
+		return nil, errors.Join(fmt.Errorf("start libp2p: %w", err), h.Close(), cfg.Sockets.Close())
 	}
 	return h, nil
 }
@@ -121,19 +93,6 @@ func yamuxWithoutPings() *yamux.Transport {
 // what libp2p's identify protocol advertises.
 func publishable(addrs []ma.Multiaddr) []ma.Multiaddr {
 	return ma.FilterAddrs(addrs, func(addr ma.Multiaddr) bool { return address.RankOf(addr) != address.RankUseless })
-}
-
-func listenAddresses(port int, loopback bool) []string {
-	ip4, ip6 := "0.0.0.0", "::"
-	if loopback {
-		ip4, ip6 = "127.0.0.1", "::1"
-	}
-	return []string{
-		fmt.Sprintf("/ip4/%s/udp/%d/quic-v1", ip4, port),
-		fmt.Sprintf("/ip6/%s/udp/%d/quic-v1", ip6, port),
-		fmt.Sprintf("/ip4/%s/tcp/%d", ip4, port),
-		fmt.Sprintf("/ip6/%s/tcp/%d", ip6, port),
-	}
 }
 
 // maxPortTries bounds the search for a port that is free for both TCP and UDP.

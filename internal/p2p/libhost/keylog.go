@@ -10,10 +10,8 @@ import (
 	"reflect"
 
 	"github.com/flynn/noise"
-	"github.com/libp2p/go-libp2p"
 	"github.com/libp2p/go-libp2p/core/crypto"
 	"github.com/libp2p/go-libp2p/core/peer"
-	"github.com/libp2p/go-libp2p/core/protocol"
 	"github.com/libp2p/go-libp2p/core/sec"
 	"github.com/libp2p/go-libp2p/p2p/net/upgrader"
 	libp2pnoise "github.com/libp2p/go-libp2p/p2p/security/noise"
@@ -23,16 +21,14 @@ import (
 // capture. With offload, the capture would show several QUIC packets as one datagram.
 func disableGSO() error { return os.Setenv("QUIC_GO_DISABLE_GSO", "true") }
 
-// noiseSecurity returns the libp2p option that secures TCP and relayed connections with Noise. It writes their
-// keys to keyLog unless that is nil.
-func noiseSecurity(keyLog io.Writer) libp2p.Option {
-	if keyLog == nil {
-		return libp2p.Security(libp2pnoise.ID, libp2pnoise.New)
+// newNoise returns the Noise handshake for TCP and relayed connections. It writes their keys to keyLog unless that
+// is nil.
+func newNoise(key crypto.PrivKey, muxers []upgrader.StreamMuxer, keyLog io.Writer) (sec.SecureTransport, error) {
+	security, err := libp2pnoise.New(libp2pnoise.ID, key, muxers)
+	if err != nil || keyLog == nil {
+		return security, err
 	}
-	return libp2p.Security(libp2pnoise.ID, func(id protocol.ID, key crypto.PrivKey, muxers []upgrader.StreamMuxer) (*loggedNoise, error) {
-		inner, err := libp2pnoise.New(id, key, muxers)
-		return &loggedNoise{inner, keyLog}, err
-	})
+	return &loggedNoise{security, keyLog}, nil
 }
 
 // loggedNoise is Noise with a key log. The NSS format has no labels for Noise, so it adds two,

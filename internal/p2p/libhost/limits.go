@@ -5,13 +5,13 @@ import (
 	"net/netip"
 	"sync"
 
-	"github.com/libp2p/go-libp2p"
 	"github.com/libp2p/go-libp2p/core/network"
 	"github.com/libp2p/go-libp2p/core/peer"
 	"github.com/libp2p/go-libp2p/core/protocol"
 	rcmgr "github.com/libp2p/go-libp2p/p2p/host/resource-manager"
 	circuit "github.com/libp2p/go-libp2p/p2p/protocol/circuitv2/proto"
 	"github.com/libp2p/go-libp2p/p2p/protocol/circuitv2/relay"
+	"github.com/libp2p/go-libp2p/p2p/protocol/identify"
 	"github.com/libp2p/go-libp2p/x/rate"
 
 	"github.com/demes-chat/demes/internal/p2p/nat"
@@ -24,6 +24,8 @@ const (
 	// maxPeerStreams bounds the streams one peer can hold open: two frame streams, heartbeats, joins and libp2p's own,
 	// on two connections. Relayed connections are not counted.
 	maxPeerStreams = 48
+	// maxIdentifyStreams bounds one peer's streams of libp2p's identify protocol, in each direction.
+	maxIdentifyStreams = 16
 	// MaxAddressConns bounds the connections from one IPv4 address: a whole
 	// office or a provider's NAT may sit behind it.
 	MaxAddressConns = 512
@@ -49,14 +51,13 @@ func circuitsFor(memory uint64) int {
 // it allows more peers behind one IP address, more relayed connections on a small machine, and fewer resources per
 // peer. memory is the machine's total RAM in bytes.
 func newLimits(memory uint64) (network.ResourceManager, error) {
-	defaults := rcmgr.DefaultLimits
-	libp2p.SetDefaultServiceLimits(&defaults)
 	streams := func(n int) rcmgr.ResourceLimits { // in each direction
 		return rcmgr.ResourceLimits{Streams: rcmgr.LimitVal(2 * n), StreamsInbound: rcmgr.LimitVal(n), StreamsOutbound: rcmgr.LimitVal(n)}
 	}
 	// The system's limit on memory holds for relayed connections, too.
 	relayed, relayedOfPeer := streams(circuitsFor(memory)), streams(nat.MaxPeerCircuits)
 	relayed.Memory, relayedOfPeer.Memory = rcmgr.Unlimited64, rcmgr.Unlimited64
+	identifying := streams(maxIdentifyStreams)
 	const ofPeer = maxPeerStreams + nat.MaxPeerCircuits
 	all := rcmgr.LimitVal(4*MaxConns) + relayed.Streams
 	limits := rcmgr.PartialLimitConfig{
@@ -74,10 +75,10 @@ func newLimits(memory uint64) (network.ResourceManager, error) {
 		},
 		ProtocolDefault: streams(MaxConns), // a voter has one of each protocol with every member
 		Service:         map[string]rcmgr.ResourceLimits{relay.ServiceName: relayed},
-		ServicePeer:     map[string]rcmgr.ResourceLimits{relay.ServiceName: relayedOfPeer},
+		ServicePeer:     map[string]rcmgr.ResourceLimits{relay.ServiceName: relayedOfPeer, identify.ServiceName: identifying},
 		Protocol:        map[protocol.ID]rcmgr.ResourceLimits{circuit.ProtoIDv2Hop: relayed, circuit.ProtoIDv2Stop: relayed},
-		ProtocolPeer:    map[protocol.ID]rcmgr.ResourceLimits{circuit.ProtoIDv2Hop: relayedOfPeer, circuit.ProtoIDv2Stop: relayedOfPeer},
-	}.Build(defaults.AutoScale())
+		ProtocolPeer:    map[protocol.ID]rcmgr.ResourceLimits{circuit.ProtoIDv2Hop: relayedOfPeer, circuit.ProtoIDv2Stop: relayedOfPeer, identify.ID: identifying, identify.IDPush: identifying},
+	}.Build(rcmgr.DefaultLimits.AutoScale())
 	manager, err := rcmgr.NewResourceManager(rcmgr.NewFixedLimiter(limits),
 		rcmgr.WithMetricsDisabled(),
 		rcmgr.WithLimitPerSubnet(
