@@ -14,11 +14,12 @@ import (
 var embedded embed.FS
 
 // Dist returns the built user interface: index.html and what it loads, by their paths relative to the
-// page ("index.html", "assets/app.js", "assets/app.css").
+// page ("index.html", "assets/app.js", "assets/app.css"). Scripts, styles and data are embedded
+// compressed, and that form can be read as NAME.gz.
 func Dist() fs.FS {
 	dist, err := fs.Sub(embedded, "dist")
 	if err != nil {
 		panic("web: the embedded dist folder is missing: " + err.Error())
 	}
-	return dist
+	return inflated{dist}
 }

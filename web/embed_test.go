@@ -15,7 +15,7 @@ import (
 )
 
 // hashed names the files that decide what dist contains; vite.config.ts has the same list.
-var hashed = []string{"src", "public", "index.html", "package-lock.json", "vite.config.ts", "../internal/text/tokenize/letters.json"}
+var hashed = []string{"src", "public", "index.html", "package-lock.json", "vite.config.ts", "compress.ts", "../internal/text/tokenize/letters.json"}
 
 // sourceFiles returns the slash-separated paths of all files below the given roots, sorted by bytes.
 func sourceFiles(t *testing.T, roots []string) []string {
@@ -89,5 +89,28 @@ func TestPageHasNothingInline(t *testing.T) {
 	}
 	if regexp.MustCompile(`<style|\sstyle=|\son[a-z]+=`).Match(page) {
 		t.Error("index.html has an inline style or event handler, which the page's policy blocks")
+	}
+}
+
+func TestACompressedFileIsListedAndReadUnderItsPlainName(t *testing.T) {
+	const script = "assets/app.js"
+	plain, err := fs.ReadFile(Dist(), script)
+	packed, packedErr := fs.ReadFile(Dist(), script+gzipSuffix)
+	if err != nil || packedErr != nil || len(packed) > len(plain)/2 {
+		t.Fatalf("%d bytes are stored as %d: %v, %v", len(plain), len(packed), err, packedErr)
+	}
+	var listed int64
+	err = fs.WalkDir(Dist(), ".", func(path string, entry fs.DirEntry, err error) error {
+		if strings.HasSuffix(path, gzipSuffix) {
+			t.Errorf("%s is listed", path)
+		}
+		if path == script {
+			info, _ := entry.Info()
+			listed = info.Size()
+		}
+		return err
+	})
+	if err != nil || listed != int64(len(plain)) {
+		t.Errorf("it is listed with %d bytes: %v", listed, err)
 	}
 }

@@ -3,13 +3,14 @@ import { readFileSync, readdirSync, statSync, writeFileSync } from 'node:fs'
 import { join, relative } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { build, defineConfig, type Plugin } from 'vite'
+import { compressDist, readBuilt } from './compress.ts'
 import { emojiFiles } from './src/emoji/build.ts'
 import { catalogue } from './src/words/catalogue.ts'
 
 const root = fileURLToPath(new URL('.', import.meta.url))
 
 /** The files that decide what dist contains. embed_test.go walks the same list. */
-const hashed = ['src', 'public', 'index.html', 'package-lock.json', 'vite.config.ts', '../internal/text/tokenize/letters.json']
+const hashed = ['src', 'public', 'index.html', 'package-lock.json', 'vite.config.ts', 'compress.ts', '../internal/text/tokenize/letters.json']
 
 function filesUnder(path: string): string[] {
   if (!statSync(path).isDirectory()) return [path]
@@ -117,7 +118,7 @@ const copyDecoder: Plugin = {
   },
   configureServer(server) {
     for (const [path, type] of [['/assets/heic.js', 'text/javascript'], ['/assets/libheif.wasm', 'application/wasm']] as const) {
-      server.middlewares.use(path, (_, answer) => answer.setHeader('Content-Type', type).end(readFileSync(join(root, 'dist', path))))
+      server.middlewares.use(path, (_, answer) => answer.setHeader('Content-Type', type).end(readBuilt(join(root, 'dist', path))))
     }
   },
 }
@@ -136,6 +137,7 @@ export default defineConfig({
     writeEmoji,
     writePairingManifest,
     writeSourceHash,
+    compressDist(join(root, 'dist')),
   ],
   build: {
     ...onePage,

@@ -1,6 +1,8 @@
 package wire
 
 import (
+	"bytes"
+	"compress/gzip"
 	"encoding/json"
 	"os"
 	"strings"
@@ -26,12 +28,16 @@ func TestEmojiThatBeginLikeTextAreReactions(t *testing.T) {
 }
 
 func TestEveryEmojiOfThePageIsAReaction(t *testing.T) {
-	data, err := os.ReadFile("../../web/dist/assets/emoji-en.json")
+	packed, err := os.ReadFile("../../web/dist/assets/emoji-en.json.gz")
+	if err != nil {
+		t.Fatal(err)
+	}
+	data, err := gzip.NewReader(bytes.NewReader(packed))
 	if err != nil {
 		t.Fatal(err)
 	}
 	var rows [][7]any // see web/src/emoji/rows.ts
-	if err := json.Unmarshal(data, &rows); err != nil || len(rows) < 1900 {
+	if err := json.NewDecoder(data).Decode(&rows); err != nil || len(rows) < 1900 {
 		t.Fatalf("%d emoji: %v", len(rows), err)
 	}
 	for _, row := range rows {

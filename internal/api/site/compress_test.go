@@ -20,9 +20,9 @@ func get(u *UI, path, encodings string) *httptest.ResponseRecorder {
 
 func TestThePageIsCompressedForThoseWhoAskSo(t *testing.T) {
 	u := NewUI(web.Dist())
-	want, _ := fs.ReadFile(web.Dist(), "index.html")
+	want, _ := fs.ReadFile(web.Dist(), "assets/app.css")
 	for encodings, compressed := range map[string]bool{"": false, "br": false, "gzip;q=0": false, "gzip": true, "deflate, GZIP; q=0.5, zstd": true} {
-		w := get(u, "/", encodings)
+		w := get(u, "/assets/app.css", encodings)
 		var body io.Reader = w.Body
 		if (w.Header().Get("Content-Encoding") == "gzip") != compressed {
 			t.Fatalf("%q: %v", encodings, w.Header())
@@ -30,7 +30,7 @@ func TestThePageIsCompressedForThoseWhoAskSo(t *testing.T) {
 			body, _ = gzip.NewReader(body)
 		}
 		if got, err := io.ReadAll(body); err != nil || string(got) != string(want) {
-			t.Errorf("%q: %q, %v", encodings, got, err)
+			t.Errorf("%q: %.80q, %v", encodings, got, err)
 		}
 	}
 }

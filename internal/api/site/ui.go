@@ -2,7 +2,6 @@ package site
 
 import (
 	"bytes"
-	"compress/gzip"
 	"crypto/sha256"
 	"encoding/hex"
 	"html"
@@ -10,7 +9,6 @@ import (
 	"mime"
 	"net/http"
 	"path"
-	"slices"
 	"strconv"
 	"strings"
 	"sync"
@@ -41,19 +39,19 @@ type UI struct {
 	files map[string]*uiFile // by request path
 }
 
-// uiFile is read for each request. Only its compressed form is kept, from the first request for it on.
+// uiFile is read for each request.
 type uiFile struct {
 	media      string
 	read       func() []byte
 	tag        func() string
-	compressed func() []byte // nil: its format is compressed already
+	compressed func() []byte // with gzip; nil if the build has not compressed it
 }
 
 // NewUI lists the files of a built page.
 func NewUI(dist fs.FS) *UI {
 	u := &UI{files: map[string]*uiFile{}}
 	for _, name := range archive.OwnNames {
-		u.add("/apps/"+name+archive.Extension, archive.Type, func() []byte { return archive.Own(name) })
+		u.add("/apps/"+name+archive.Extension, archive.Type, func() []byte { return archive.Own(name) }, nil)
 	}
 	if dist == nil {
 		return u
@@ -69,7 +67,7 @@ func NewUI(dist fs.FS) *UI {
 					return withHome(content, project.Home)
 				}
 				return content
-			})
+			}, compressedForm(dist, name))
 		}
 		return nil
 	})
@@ -85,21 +83,27 @@ func withHome(page []byte, home string) []byte {
 	return bytes.Replace(page, []byte(tag), []byte(tag+html.EscapeString(home)), 1)
 }
 
-func (u *UI) add(address, media string, read func() []byte) {
-	f := &uiFile{media: media, read: read, tag: sync.OnceValue(func() string {
-		sum := sha256.Sum256(read())
+// add serves a file at an address. compressed may be nil.
+func (u *UI) add(address, media string, read, compressed func() []byte) {
+	hashed := read
+	if compressed != nil {
+		hashed = compressed // which need not be decompressed
+	}
+	u.files[address] = &uiFile{media: media, read: read, compressed: compressed, tag: sync.OnceValue(func() string {
+		sum := sha256.Sum256(hashed())
 		return hex.EncodeToString(sum[:16])
 	})}
-	if !slices.Contains([]string{".png", ".woff2", archive.Extension}, path.Ext(address)) {
-		f.compressed = sync.OnceValue(func() []byte {
-			var out bytes.Buffer
-			w, _ := gzip.NewWriterLevel(&out, gzip.BestCompression) // the level is valid, and a buffer never fails
-			_, _ = w.Write(read())
-			_ = w.Close()
-			return bytes.Clone(out.Bytes())
-		})
+}
+
+// compressedForm returns a function that reads the file NAME.gz, or nil if the build has none.
+func compressedForm(dist fs.FS, name string) func() []byte {
+	if _, err := fs.Stat(dist, name+".gz"); err != nil {
+		return nil
 	}
-	u.files[address] = f
+	return func() []byte {
+		content, _ := fs.ReadFile(dist, name+".gz") // it is part of the program
+		return content
+	}
 }
 
 // content returns a file; nil if the build has none at that path.

@@ -1,1 +1,0 @@
-export{t as AddDeviceDialog}from"./AddDeviceDialog-7cy5oXka.js";

@@ -1,1 +1,0 @@
-import{qt as e,vi as t,zn as n}from"./app.js";import{t as r}from"./InviteCard-f9I0kU6e.js";var i=n();function a({chat:n,open:a,onClose:o}){return(0,i.jsx)(e,{open:a,onClose:o,title:t(`Invite people`),children:(0,i.jsx)(r,{chat:n,takesFocus:!0},n.id)})}export{a as InviteDialog};

@@ -1,1 +1,0 @@
-export{t as KeeperGuide}from"./KeeperGuide-CNumFq4m.js";

@@ -1,1 +1,0 @@
-import{Br as e,kt as t}from"./app.js";var n=`eviction`,r=t(!1);async function i(){if(e.get(`eviction`))return;let t=await navigator.storage.persist?.().catch(()=>!1);r.set(t!==!0)}export{r as n,i as r,n as t};

@@ -1,1 +1,0 @@
-import{Xn as e,vi as t,vr as n}from"./app.js";function r(r){let i=n();return n=>{if(!e(n))return r(n);i.store.dispatch({type:`lasting`,change:{invitedBy:n}}),i.toast(t(`That is an invitation. It waits under “Join a chat”.`))}}export{r as t};
