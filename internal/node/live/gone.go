@@ -1,6 +1,7 @@
 package live
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -21,7 +22,7 @@ func messagesIn(event demes.LiveEvent) []demes.MessageView {
 	return append(slices.Clone(event.Messages), *event.Message)
 }
 
-// count updates the replay buffer's byte size and its reference count for each undeleted message in event. Pass by
+// count updates the replay buffer's byte size and its references to each undeleted message in event. Pass by
 // = 1 when the event enters the buffer, and -1 when it leaves.
 func (h *Hub) count(event demes.LiveEvent, by int) {
 	h.bytes += by * sizeOf(event)
@@ -30,8 +31,12 @@ func (h *Hub) count(event demes.LiveEvent, by int) {
 			continue
 		}
 		key := messageKey{event.Chat, m.ID}
-		h.messageRefs[key] += by
-		if h.messageRefs[key] == 0 {
+		refs := slices.DeleteFunc(h.messageRefs[key], func(seq uint64) bool { return seq == event.Seq })
+		if by > 0 {
+			refs = append(refs, event.Seq)
+		}
+		h.messageRefs[key] = refs
+		if len(refs) == 0 {
 			delete(h.messageRefs, key)
 		}
 	}
@@ -40,22 +45,15 @@ func (h *Hub) count(event demes.LiveEvent, by int) {
 // replaceDeleted keeps deleted messages from being replayed. For each message that event reports as deleted, it
 // replaces the buffered copies by a tombstone.
 func (h *Hub) replaceDeleted(event demes.LiveEvent) {
-	var gone map[string]demes.MessageView
-	for _, m := range messagesIn(event) {
-		if m.Deleted && h.messageRefs[messageKey{event.Chat, m.ID}] > 0 {
-			if gone == nil {
-				gone = map[string]demes.MessageView{}
-			}
-			gone[m.ID] = m
+	for _, tombstone := range messagesIn(event) {
+		if !tombstone.Deleted {
+			continue
+		}
+		for _, seq := range slices.Clone(h.messageRefs[messageKey{event.Chat, tombstone.ID}]) {
+			at, _ := slices.BinarySearchFunc(h.buffered, seq, func(e demes.LiveEvent, seq uint64) int { return cmp.Compare(e.Seq, seq) })
+			h.replace(at, func(m *demes.MessageView) (demes.MessageView, bool) { return tombstone, m.ID == tombstone.ID })
 		}
 	}
-	if len(gone) == 0 {
-		return
-	}
-	h.replace(func(chat string, m *demes.MessageView) (demes.MessageView, bool) {
-		now, is := gone[m.ID]
-		return now, is && chat == event.Chat
-	})
 }
 
 // Expire replaces each expired message in the replay buffer by a tombstone. This is needed when the computer has
@@ -63,37 +61,42 @@ func (h *Hub) replaceDeleted(event demes.LiveEvent) {
 func (h *Hub) Expire(now time.Time) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	h.replace(func(_ string, m *demes.MessageView) (demes.MessageView, bool) {
+	expired := func(m *demes.MessageView) (demes.MessageView, bool) {
 		return demes.MessageView{
 			ID: m.ID, Chat: m.Chat, Position: m.Position, Author: m.Author, SentAt: m.SentAt, State: m.State, HeldBy: m.HeldBy, Members: m.Members,
 			Deleted: true, ExpiresAt: m.ExpiresAt,
 		}, m.ExpiresAt != nil && !m.ExpiresAt.After(now)
-	})
+	}
+	for at := range h.buffered {
+		h.replace(at, expired)
+	}
 }
 
-// replace passes each undeleted message in the replay buffer to the callback. If the callback returns true, the
-// message that it returns replaces the buffered one. Changed events are copied first, since listeners may still be
-// reading them.
-func (h *Hub) replace(gone func(chat string, m *demes.MessageView) (demes.MessageView, bool)) {
-	for i := range h.buffered {
-		was := h.buffered[i]
-		next, changed := was, false
-		if was.Message != nil && !was.Message.Deleted {
-			if m, is := gone(was.Chat, was.Message); is {
-				next.Message, changed = &m, true
-			}
+// replace passes each undeleted message of the buffered event at an index to the callback. If the callback returns
+// true, the tombstone that it returns replaces the message. A changed event is copied first, since listeners may
+// still be reading it.
+func (h *Hub) replace(at int, gone func(*demes.MessageView) (demes.MessageView, bool)) {
+	was := h.buffered[at]
+	next, isCopied := was, false
+	if was.Message != nil && !was.Message.Deleted {
+		if m, is := gone(was.Message); is {
+			next.Message = &m
 		}
-		for j := range was.Messages {
-			if m, is := gone(was.Chat, &was.Messages[j]); is && !was.Messages[j].Deleted {
-				next.Messages, changed = slices.Clone(next.Messages), true
-				next.Messages[j] = m
-			}
+	}
+	for i := range was.Messages {
+		m, is := gone(&was.Messages[i])
+		if !is || was.Messages[i].Deleted {
+			continue
 		}
-		if changed {
-			h.count(was, -1)
-			h.count(next, 1)
-			h.buffered[i] = next
+		if !isCopied {
+			next.Messages, isCopied = slices.Clone(was.Messages), true
 		}
+		next.Messages[i] = m
+	}
+	if isCopied || next.Message != was.Message {
+		h.count(was, -1)
+		h.count(next, 1)
+		h.buffered[at] = next
 	}
 }
 

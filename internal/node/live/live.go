@@ -39,11 +39,11 @@ type Hub struct {
 	run string // identifies this start of the program; sequence numbers count within it
 
 	mu          sync.Mutex
-	seq         uint64             // of the last event
-	buffered    []demes.LiveEvent  // the replay buffer, oldest first
-	bytes       int                // approximate size of buffered
-	messageRefs map[messageKey]int // how often each undeleted message occurs in buffered
-	evicted     uint64             // seq of the newest event that was evicted from buffered
+	seq         uint64                  // of the last event
+	buffered    []demes.LiveEvent       // the replay buffer, oldest first
+	bytes       int                     // approximate size of buffered
+	messageRefs map[messageKey][]uint64 // for each undeleted message, the Seq of the buffered events that have it
+	evicted     uint64                  // seq of the newest event that was evicted from buffered
 	listeners   map[*listener]struct{}
 	closed      bool
 }
@@ -56,7 +56,7 @@ type listener struct {
 // NewHub returns a broadcaster of UI updates that has no listeners yet. Each hub has a random id, so that a
 // reconnecting listener can detect a restart.
 func NewHub() *Hub {
-	return &Hub{run: rand.Text(), messageRefs: map[messageKey]int{}, listeners: map[*listener]struct{}{}}
+	return &Hub{run: rand.Text(), messageRefs: map[messageKey][]uint64{}, listeners: map[*listener]struct{}{}}
 }
 
 // HasListeners reports whether the hub has any subscriber.
