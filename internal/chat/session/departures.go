@@ -94,8 +94,8 @@ func (ro *Roster) PendingDeparture(account demes.AccountID) (first *demes.Event)
 // IsDeparting reports whether account is in the process of leaving the chat. Either its leave event is
 // uncommitted, or one of its devices still awaits removal.
 func (ro *Roster) IsDeparting(account demes.AccountID) bool {
-	for d, m := range ro.facts.state.Members {
-		if m.Account == account && ro.Departed(d) {
+	for d := range ro.leavers {
+		if m := ro.facts.state.Members[d]; m != nil && m.Account == account && ro.Departed(d) {
 			return true
 		}
 	}

@@ -27,6 +27,7 @@ type Roster struct {
 	out   *Turn
 
 	devices  map[demes.DeviceID]*wire.KnownDevice // current and former members
+	leavers  map[demes.DeviceID]bool              // those of devices that have ever had a LeftAt, so that no check visits all members
 	names    map[demes.AccountID]*wire.Profile    // the name that each person chose last
 	excluded *wire.Exclusions                     // removals and cancelled invites, from any line
 	blocked  []byte                               // see blockedValue
@@ -69,8 +70,17 @@ func (ro *Roster) RecordDevice(known *wire.KnownDevice) {
 	if ro.facts.IsKeeper() || proto.Equal(known, old) {
 		return
 	}
-	ro.devices[d] = known
+	ro.setDevice(known)
 	ro.out.Put(rosterName+d.String(), wire.Marshal(known))
+}
+
+// setDevice replaces the record of a device in memory.
+func (ro *Roster) setDevice(known *wire.KnownDevice) {
+	d := wire.Device(known.GetCert().GetDevice())
+	ro.devices[d] = known
+	if known.GetLeftAt() != 0 {
+		ro.leavers[d] = true
+	}
 }
 
 // RestoreRoster loads the roster, people's chosen names and the chat's blocked state from the persisted values.
@@ -85,7 +95,7 @@ func (ro *Roster) RestoreRoster(values map[string][]byte) error {
 		if err := wire.Unmarshal(value, known); err != nil {
 			return fmt.Errorf("read %s: %w", name, err)
 		}
-		ro.devices[wire.Device(known.GetCert().GetDevice())] = known
+		ro.setDevice(known)
 	}
 	return nil
 }

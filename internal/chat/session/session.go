@@ -35,7 +35,7 @@ type Session struct {
 func New(cfg Config, now demes.Now, state *ledger.State) (*Session, Owner) {
 	facts := newFacts(cfg, now, state)
 	out := &Turn{facts: facts}
-	roster := &Roster{facts: facts, out: out, devices: map[demes.DeviceID]*wire.KnownDevice{}, excluded: &wire.Exclusions{}}
+	roster := &Roster{facts: facts, out: out, devices: map[demes.DeviceID]*wire.KnownDevice{}, leavers: map[demes.DeviceID]bool{}, excluded: &wire.Exclusions{}}
 	reads := &Reads{facts: facts, out: out, roster: roster, marks: newMarks()}
 	peers := &Peers{
 		facts: facts, out: out, roster: roster, reads: reads,
