@@ -92,6 +92,9 @@ func (s source) open(flags sqlite3.OpenFlag) (*conn, error) {
 	if err == nil {
 		err = errors.Join(db.BusyTimeout(busyTimeout), fts5.Register(db))
 	}
+	if err == nil { // stable query plans: otherwise SQLite prepares some statements again for each new argument
+		_, err = db.Config(sqlite3.DBCONFIG_ENABLE_QPSG, true)
+	}
 	if err != nil {
 		return nil, errors.Join(fmt.Errorf("key database: %w", err), db.Close())
 	}

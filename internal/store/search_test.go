@@ -241,14 +241,14 @@ func TestAFirstSearchWaitsForFewTexts(t *testing.T) {
 	}
 }
 
-func BenchmarkSearch300k(b *testing.B) {
+// storeWithTexts returns a store that has indexed so many messages. Every 50th has a file.
+func storeWithTexts(b *testing.B, messages uint64) *store.Store {
 	s, err := store.Open(b.TempDir())
 	if err != nil {
 		b.Fatal(err)
 	}
-	defer s.Close()
+	b.Cleanup(func() { s.Close() })
 	random := rand.New(rand.NewPCG(1, 1))
-	const messages = 300_000
 	for n := uint64(0); n < messages; {
 		batch := &journal.Batch{Chat: chatID}
 		for range 500 {
@@ -267,6 +267,11 @@ func BenchmarkSearch300k(b *testing.B) {
 	if _, err := s.Search(journal.Query{Terms: []string{"first"}, Limit: 1}); err != nil { // it indexes what is new
 		b.Fatal(err)
 	}
+	return s
+}
+
+func BenchmarkSearch300k(b *testing.B) {
+	s := storeWithTexts(b, 300_000)
 	for _, query := range []struct {
 		words string
 		journal.Query
@@ -283,6 +288,19 @@ func BenchmarkSearch300k(b *testing.B) {
 				}
 			}
 		})
+	}
+}
+
+// BenchmarkDeleteAmong100k deletes one indexed text in each commit.
+func BenchmarkDeleteAmong100k(b *testing.B) {
+	const messages = 100_000
+	s := storeWithTexts(b, messages)
+	n := uint64(0)
+	for b.Loop() {
+		n = (n + 7_919) % messages // a prime, so that no text repeats
+		if err := s.Commit([]*journal.Batch{{Chat: chatID, Forget: []demes.EventID{canaryEvent(n)}}}); err != nil {
+			b.Fatal(err)
+		}
 	}
 }
 
