@@ -1,4 +1,4 @@
-package view_test
+package node_test
 
 import (
 	"fmt"
@@ -8,11 +8,13 @@ import (
 	"time"
 
 	"github.com/demes-chat/demes/internal/longtest"
+	"github.com/demes-chat/demes/internal/node"
 	"github.com/demes-chat/demes/internal/node/nodetest"
+	sqlite "github.com/demes-chat/demes/internal/store"
 )
 
 // The simulator's budgets leave out the store, the views and the search index, so this test runs
-// whole nodes. It must not be parallel: Go counts allocations for the whole process.
+// whole nodes on SQLite. It must not be parallel: Go counts allocations for the whole process.
 func TestAMessageKeepsToItsBudgetOfAllocations(t *testing.T) {
 	longtest.Only(t)
 	for _, c := range []struct {
@@ -36,7 +38,11 @@ func allocationsOf(t *testing.T, members int) uint64 {
 	w := nodetest.ForTest(t)
 	var all []*nodetest.Person
 	for i := range members {
-		all = append(all, w.Add(fmt.Sprint("Member ", i)))
+		disk, err := sqlite.Open(t.TempDir())
+		if err != nil {
+			t.Fatal(err)
+		}
+		all = append(all, w.Add(fmt.Sprint("Member ", i), func(c *node.Config) { c.Store = disk }))
 	}
 	id := w.Group("Ducks", all...)
 	for _, p := range all {
@@ -50,7 +56,7 @@ func allocationsOf(t *testing.T, members int) uint64 {
 	if _, err := all[0].SendMessage(t.Context(), id, "A reply", &last, ""); err != nil {
 		t.Fatal(err)
 	}
-	time.Sleep(lull)
+	time.Sleep(time.Minute) // until the council has formed
 	var before, after runtime.MemStats
 	runtime.ReadMemStats(&before)
 	for i := range messages {
