@@ -203,7 +203,7 @@ func (p *program) configure(ctx context.Context, flags runFlags) (cfg daemon.Con
 	}
 	folder := p.Folder
 	if flags.inMemory {
-		folder = p.NewMemoryFolder
+		folder = p.newMemoryFolder
 	}
 	if cfg.Dir, err = folder(); err != nil {
 		return cfg, err
@@ -262,6 +262,16 @@ func (p *program) printPage(page daemon.Page) {
 	} else { // others may read it in a log
 		p.Printf("demes: %s\n", page.URL())
 	}
+}
+
+// newMemoryFolder returns the folder of a node that leaves no trace on the disk. It removes what a node that was killed
+// has left there.
+func (p *program) newMemoryFolder() (string, error) {
+	dir, err := p.MemoryFolder()
+	if err != nil {
+		return "", err
+	}
+	return dir, daemon.ClearMemoryFolder(dir)
 }
 
 // printHost says who hosts a chat now.

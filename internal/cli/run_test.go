@@ -397,3 +397,9 @@ func TestAProfileGivesItsNameAlsoInAnotherFolder(t *testing.T) {
 		t.Errorf("status says %q", got)
 	}
 }
+
+func TestACommandWaitsAsLongAsANodeMayTakeToStop(t *testing.T) {
+	if task.StopTimeout < daemon.StopTimeout {
+		t.Errorf("it waits %v of %v", task.StopTimeout, daemon.StopTimeout)
+	}
+}

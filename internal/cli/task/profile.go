@@ -13,7 +13,6 @@ import (
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/api/client"
 	"github.com/demes-chat/demes/internal/cli/console"
-	"github.com/demes-chat/demes/internal/daemon"
 	"github.com/demes-chat/demes/internal/platform/desktop"
 	"github.com/demes-chat/demes/internal/platform/timing"
 )
@@ -50,16 +49,12 @@ func (p *Profile) Folder() (string, error) {
 	return dir, err
 }
 
-// NewMemoryFolder chooses the folder of a node that leaves no trace on the disk. It
-// removes what a node that was killed has left there.
-func (p *Profile) NewMemoryFolder() (dir string, err error) {
+// MemoryFolder returns the folder of a node that leaves no trace on the disk.
+func (p *Profile) MemoryFolder() (string, error) {
 	if p.Data != "" {
 		return "", console.Usagef("--in-memory and --data cannot be used together")
 	}
-	if dir, err = p.Place().MemoryFolder(); err != nil {
-		return "", err
-	}
-	return dir, daemon.ClearMemoryFolder(dir)
+	return p.Place().MemoryFolder()
 }
 
 // Node finds the running node of the profile. The node may have been killed: see RunningNode.
@@ -101,12 +96,16 @@ func IsNew(dir string) bool {
 	return len(entries) == 0 || len(entries) == 1 && entries[0].Name() == desktop.FolderName
 }
 
+// StopTimeout is how long a command waits for a node to end. It is at least daemon.StopTimeout. This package does not
+// import that, so that the tests of the commands need not link a whole node.
+const StopTimeout = 13 * time.Second
+
 // Stop stops a node, and waits until it has ended.
 func (p *Profile) Stop(ctx context.Context, node *client.Client) error {
 	if err := node.Call(ctx, "POST", "/shutdown", nil, nil); err != nil {
 		return err
 	}
-	ctx, cancel := context.WithTimeout(ctx, daemon.StopTimeout)
+	ctx, cancel := context.WithTimeout(ctx, StopTimeout)
 	defer cancel()
 	for { // the last thing that a node does is to remove its token
 		if now, err := p.Node(); err != nil || now.Token != node.Token {
