@@ -85,9 +85,13 @@ async function opening({ page, bob, ann, chat, writes, step }) {
 }
 
 async function notLooking({ page, writes, step }) {
+  const openShortcuts = async () => {
+    await page.keyboard.press('Control+/')
+    await page.getByRole('dialog').waitFor() // its code is loaded first
+  }
   const covers = {
     'in a hidden tab': [() => hide(page, true), () => hide(page, false)],
-    'under a dialog': [() => page.keyboard.press('Control+/'), () => page.keyboard.press('Escape')],
+    'under a dialog': [openShortcuts, () => page.keyboard.press('Escape')],
   }
   for (const [where, [cover, uncover]] of Object.entries(covers)) {
     step(`signs: nothing is read ${where}, and the list goes back to the first unread message`)
