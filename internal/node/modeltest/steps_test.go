@@ -9,6 +9,8 @@ import (
 	"image"
 	"image/png"
 	"slices"
+	"strconv"
+	"strings"
 	"time"
 
 	"github.com/demes-chat/demes"
@@ -189,13 +191,16 @@ var updateApp = onMessage(isApp, func(w *world, d *device, id demes.EventID, _ *
 	w.decide(d, d.UpdateApp(ctx, w.chat, id, demes.AppUpdate{Payload: json.RawMessage(fmt.Sprint(w.step))}))
 })
 
-// whatsAppExport returns an export with one word and one photo.
+// whatsAppExport returns an export with one word and one photo. The photo has a minute of its own for each word, because
+// an import leaves out the messages that an earlier one has.
 func whatsAppExport(word string) []byte {
 	var out bytes.Buffer
 	archive := zip.NewWriter(&out)
 	_, tagged := photo()
 	text, _ := archive.Create("_chat.txt") // a buffer takes everything
-	fmt.Fprintf(text, "[13.01.99, 09:00:00] Mum: %s\n[13.01.99, 09:01:00] Dad: <attached: 00000001-PHOTO.png>\n", word)
+	number, _ := strconv.Atoi(strings.Trim(word, "zqx"))
+	sent := time.Date(1999, 1, 13, 9, 1+number, 0, 0, time.UTC).Format("02.01.06, 15:04:05")
+	fmt.Fprintf(text, "[13.01.99, 09:00:00] Mum: %s\n[%s] Dad: <attached: 00000001-PHOTO.png>\n", word, sent)
 	picture, _ := archive.Create("00000001-PHOTO.png")
 	_, _ = picture.Write(tagged)
 	_ = archive.Close()
