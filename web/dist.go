@@ -22,16 +22,16 @@ func (d inflated) Open(name string) (fs.File, error) {
 	if !errors.Is(err, fs.ErrNotExist) {
 		return file, err
 	}
-	packed, packedErr := d.stored.Open(name + gzipSuffix)
-	if packedErr != nil {
+	compressed, compressedErr := d.stored.Open(name + gzipSuffix)
+	if compressedErr != nil {
 		return nil, err
 	}
-	defer func() { _ = packed.Close() }()
-	info, err := packed.Stat()
+	defer func() { _ = compressed.Close() }()
+	info, err := compressed.Stat()
 	if err != nil {
 		return nil, err
 	}
-	reader, err := gzip.NewReader(packed)
+	reader, err := gzip.NewReader(compressed)
 	if err != nil {
 		return nil, err
 	}
@@ -46,7 +46,7 @@ func (d inflated) Open(name string) (fs.File, error) {
 func (d inflated) ReadDir(name string) ([]fs.DirEntry, error) {
 	entries, err := fs.ReadDir(d.stored, name)
 	for i, entry := range entries {
-		if plain, isPacked := strings.CutSuffix(entry.Name(), gzipSuffix); isPacked {
+		if plain, isCompressed := strings.CutSuffix(entry.Name(), gzipSuffix); isCompressed {
 			entries[i] = inflatedEntry{entry, d, strings.TrimPrefix(name+"/"+plain, "./")}
 		}
 	}

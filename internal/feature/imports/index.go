@@ -1,6 +1,7 @@
 package imports
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -29,14 +30,14 @@ const (
 	maxExpansion = 100
 )
 
-var errTooDense = demes.Problem(demes.CodeFileTooLarge, "This import has too much text to be searched", "Only its latest messages are found.")
+var errIndexLimit = demes.Problem(demes.CodeFileTooLarge, "This import has too much text to be searched", "Only its latest messages are found.")
 
 // indexer runs the jobs that index imports.
 type indexer struct {
-	ctx     context.Context
-	stop    context.CancelFunc
-	running sync.WaitGroup
-	turn    chan struct{} // one page is indexed at a time
+	ctx       context.Context
+	stop      context.CancelFunc
+	running   sync.WaitGroup
+	semaphore chan struct{} // one page is indexed at a time
 
 	mu   sync.Mutex
 	jobs map[importKey]*job
@@ -55,7 +56,7 @@ type job struct {
 }
 
 func newIndexer() *indexer {
-	x := &indexer{turn: make(chan struct{}, 1), jobs: map[importKey]*job{}}
+	x := &indexer{semaphore: make(chan struct{}, 1), jobs: map[importKey]*job{}}
 	x.ctx, x.stop = context.WithCancel(context.Background())
 	return x
 }
@@ -158,7 +159,7 @@ func (im *Imports) buildIndex(ctx context.Context, chat demes.ChatID, one item) 
 		case err != nil || state.Pages >= len(b.Pages):
 			return err
 		case one.own == nil && state.Bytes > min(maxExpansion*one.size, 2*parse.MaxText):
-			return errTooDense
+			return errIndexLimit
 		}
 		messages, err := b.Page(len(b.Pages) - 1 - state.Pages)
 		if err == nil {
@@ -173,8 +174,8 @@ func (im *Imports) buildIndex(ctx context.Context, chat demes.ChatID, one item) 
 // indexPage adds one page of an import to its index.
 func (im *Imports) indexPage(ctx context.Context, chat demes.ChatID, one item, messages []demes.ImportedMessage) error {
 	select {
-	case im.indexer.turn <- struct{}{}:
-		defer func() { <-im.indexer.turn }()
+	case im.indexer.semaphore <- struct{}{}:
+		defer func() { <-im.indexer.semaphore }()
 	case <-ctx.Done():
 		return ctx.Err()
 	}
@@ -186,7 +187,7 @@ func (im *Imports) indexPage(ctx context.Context, chat demes.ChatID, one item, m
 		}
 		rows[i] = journal.ImportRow{Key: firstKeyAt(m.SentAt) | int64(m.Number), Terms: termsOf(one.Source, m), Data: data}
 	}
-	slices.SortFunc(rows, func(a, b journal.ImportRow) int { return -newestFirst(a, b) })
+	slices.SortFunc(rows, func(a, b journal.ImportRow) int { return cmp.Compare(a.Key, b.Key) })
 	return im.store.IndexImportPage(chat, one.ID, rows)
 }
 
@@ -229,7 +230,7 @@ func (im *Imports) DeleteStaleIndexes(chat demes.ChatID, hasFile func(demes.Hash
 
 // deleteIndexes erases the search indexes and cached summaries of those imports of a chat whose id satisfies isGone.
 func (im *Imports) deleteIndexes(chat demes.ChatID, isGone func(id string) bool) error {
-	im.summaries.forget(chat, isGone)
+	im.summaries.evict(chat, isGone)
 	all, err := im.store.ImportIndexes(chat)
 	all = slices.DeleteFunc(all, func(x journal.ImportIndex) bool { return !isGone(x.Import) })
 	if len(all) == 0 {

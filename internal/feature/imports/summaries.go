@@ -31,8 +31,8 @@ func (s *summaries) put(key importKey, m parse.Manifest) {
 	s.all[key] = m
 }
 
-// forget drops the manifests of those imports of a chat whose id satisfies isGone.
-func (s *summaries) forget(chat demes.ChatID, isGone func(id string) bool) {
+// evict drops the manifests of those imports of a chat whose id satisfies isGone.
+func (s *summaries) evict(chat demes.ChatID, isGone func(id string) bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	maps.DeleteFunc(s.all, func(key importKey, _ parse.Manifest) bool { return key.chat == chat && isGone(key.id) })

@@ -46,23 +46,23 @@ func runTray(ctx context.Context, views <-chan TrayView, do TrayActions) {
 			slog.Warn("the tray cannot be shown", "err", err)
 			return
 		}
-		go stayInPanel(ctx, bus) // ends with the context or the bus
+		go keepRegistered(ctx, bus) // ends with the context or the bus
 	}
 }
 
 // panelBackoff spaces the attempts to register with a panel. They end at maxPanelDelay.
 var panelBackoff = timing.Backoff[time.Duration]{Min: minPanelDelay, Max: timing.Unbounded}
 
-// stayInPanel registers the tray with the panel, and with each that replaces it. It retries, because some panels take
+// keepRegistered registers the tray with the panel, and with each that replaces it. It retries, because some panels take
 // their name on the bus before they can answer.
-func stayInPanel(ctx context.Context, bus *dbus.Conn) {
+func keepRegistered(ctx context.Context, bus *dbus.Conn) {
 	signals := make(chan *dbus.Signal)
 	bus.Signal(signals)
 	if bus.AddMatchSignal(dbus.WithMatchSender("org.freedesktop.DBus"), dbus.WithMatchMember("NameOwnerChanged"), dbus.WithMatchArg(0, panelService)) != nil {
 		return
 	}
-	var pause time.Duration
-	again := time.After(0)
+	var delay time.Duration
+	retry := time.After(0)
 	for {
 		select {
 		case signal, open := <-signals:
@@ -70,12 +70,12 @@ func stayInPanel(ctx context.Context, bus *dbus.Conn) {
 				return
 			}
 			if len(signal.Body) > 0 && signal.Body[0] == panelService {
-				pause, again = 0, time.After(0)
+				delay, retry = 0, time.After(0)
 			}
-		case <-again:
-			pause = panelBackoff.Next(pause)
-			if !enterPanel(ctx, bus) && pause <= maxPanelDelay {
-				again = time.After(pause)
+		case <-retry:
+			delay = panelBackoff.Next(delay)
+			if !registerWithPanel(ctx, bus) && delay <= maxPanelDelay {
+				retry = time.After(delay)
 			}
 		case <-ctx.Done():
 			return
@@ -83,8 +83,8 @@ func stayInPanel(ctx context.Context, bus *dbus.Conn) {
 	}
 }
 
-// enterPanel registers the tray unless the panel has it, and reports whether it has it afterwards.
-func enterPanel(ctx context.Context, bus *dbus.Conn) bool {
+// registerWithPanel registers the tray unless the panel has it, and reports whether it has it afterwards.
+func registerWithPanel(ctx context.Context, bus *dbus.Conn) bool {
 	ctx, cancel := context.WithTimeout(ctx, notifyTimeout)
 	defer cancel()
 	panel := bus.Object(panelService, "/StatusNotifierWatcher")
