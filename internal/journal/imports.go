@@ -13,7 +13,7 @@ type ImportIndexes interface {
 	CreateImportIndex(chat demes.ChatID, id string) error
 
 	// IndexImportPage adds the rows of one page, in ascending order of keys, and counts the page. It fails with
-	// ErrNoImportIndex if the index was deleted.
+	// ErrUnknownImport if the index was deleted.
 	IndexImportPage(chat demes.ChatID, id string, rows []ImportRow) error
 
 	// SearchImport returns the rows that match a query, highest key first, without their terms. An import without an
@@ -24,8 +24,8 @@ type ImportIndexes interface {
 	DeleteImportIndex(chat demes.ChatID, id string) error
 }
 
-// ErrNoImportIndex means that the index of an import was deleted.
-var ErrNoImportIndex = demes.Problem(demes.CodeUnknownImport, "This chat has no such import", "It may have been deleted.")
+// ErrUnknownImport means that an import, or its index, does not exist.
+var ErrUnknownImport = demes.Problem(demes.CodeUnknownImport, "This chat has no such import", "It may have been deleted.")
 
 // ImportIndex says how much of an import is indexed.
 type ImportIndex struct {

@@ -118,7 +118,7 @@ func (s *Store) IndexImportPage(chat demes.ChatID, id string, rows []journal.Imp
 		return c.insertImportRows(found[0], rows)
 	})
 	if err == nil && isDeleted {
-		return journal.ErrNoImportIndex
+		return journal.ErrUnknownImport
 	}
 	return err
 }

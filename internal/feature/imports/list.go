@@ -10,6 +10,7 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/feature/imports/parse"
+	"github.com/demes-chat/demes/internal/journal"
 )
 
 // fetchTimeout is how long listing waits for imports that are not stored locally.
@@ -25,7 +26,7 @@ type item struct {
 	pages  int   // 0 if it cannot be read
 }
 
-var errUnknown = demes.Problem(demes.CodeUnknownImport, "This chat has no such import", "It may have been deleted.")
+var errUnknown = journal.ErrUnknownImport
 
 // sources lists the histories imported into a chat from other messengers, without opening their files. Those
 // imported on this device come first, followed by those that members sent as attachments.

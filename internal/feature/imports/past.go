@@ -5,13 +5,12 @@ import (
 	"slices"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/node/view"
 )
 
 // past is all readable imports of a chat as one list of messages. The import that begins first comes first. An
 // offset counts the messages before one in that list.
 type past []item
-
-var errUnknownMessage = demes.Problem(demes.CodeUnknownMessage, "There is no such message", "Open the chat again.")
 
 // pastOf returns the imported past of a chat.
 func (im *Imports) pastOf(ctx context.Context, chat demes.ChatID) (past, error) {
@@ -36,7 +35,7 @@ func (p past) offsetOf(id demes.EventID) (int, error) {
 			return p[:i].length() + int(id.Seq) - 1, nil
 		}
 	}
-	return 0, errUnknownMessage
+	return 0, view.ErrUnknownMessage
 }
 
 // ImportedPast returns a page of the messages that were imported into a chat, oldest first. With an empty query it

@@ -54,7 +54,7 @@ func (m *MemoryStore) IndexImportPage(chat demes.ChatID, id string, rows []journ
 	}
 	x := m.imports[importKey{chat, id}]
 	if x == nil {
-		return journal.ErrNoImportIndex
+		return journal.ErrUnknownImport
 	}
 	x.Pages++
 	x.rows = append(x.rows, rows...)

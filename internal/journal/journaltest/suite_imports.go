@@ -56,7 +56,7 @@ func testImportIndexes(s *storeTest) {
 	s.restarted(func() {
 		finds(chat, ducks)
 		finds(other, ducks, "other ducks")
-		if err := s.IndexImportPage(chat, "x", nil); !errors.Is(err, journal.ErrNoImportIndex) {
+		if err := s.IndexImportPage(chat, "x", nil); !errors.Is(err, journal.ErrUnknownImport) {
 			s.Errorf("a page for a deleted index: %v", err)
 		}
 	})

@@ -13,6 +13,9 @@ import (
 	"github.com/demes-chat/demes/internal/wire"
 )
 
+// ErrUnknownMessage is the error for an id that names no message of the chat.
+var ErrUnknownMessage = demes.Problem(demes.CodeUnknownMessage, "There is no such message", "Open the chat again.")
+
 // Page is one page of a chat's messages.
 type Page struct {
 	Messages []demes.MessageView
@@ -172,7 +175,7 @@ func (m Messages) pending(c *chat.Chat, id demes.EventID) (v demes.MessageView, 
 func (m Messages) Lookup(c *chat.Chat, id demes.EventID) (demes.MessageView, error) {
 	v, known, err := m.Find(c, id)
 	if err == nil && !known {
-		err = demes.Problem(demes.CodeUnknownMessage, "There is no such message", "Open the chat again.")
+		err = ErrUnknownMessage
 	}
 	return v, err
 }
