@@ -265,3 +265,20 @@ func TestTheBrowserAppListsNoImports(t *testing.T) {
 		}
 	})
 }
+
+func TestIndexingResumesAfterARestart(t *testing.T) {
+	inWorld(t, func(w *world) {
+		v := w.imports(w.ann, diary(2022, 1_100), demes.NewImport{})
+		w.hasIndexes(w.ann, 1)
+		w.ann.Stop()
+		w.ann.Store.Reopen()
+		// An index that has only the newest page. That is left empty, which shows whether it is indexed again.
+		w.must(w.ann.Store.DeleteImportIndex(w.chat, v.ID))
+		w.must(w.ann.Store.CreateImportIndex(w.chat, v.ID))
+		w.must(w.ann.Store.IndexImportPage(w.chat, v.ID, nil))
+		w.ann.Start()
+		if got := fmt.Sprint(w.finds(w.ann, demes.SearchQuery{Text: "y2022"})); got != "[y2022 n1000 y2022 n999 y2022 n998]" {
+			t.Errorf("the search finds %s", got)
+		}
+	})
+}
