@@ -7,7 +7,8 @@ import { useImports } from './useImports'
 /** Leads from the message that carries a shared import to the end of that import. */
 export function ImportCard({ message: { chat, id } }: { message: Message }) {
   const session = useSession()
-  const shared = useImports(chat, true).imports?.find((one) => one.message === id)
+  const { imports } = useImports(chat, true)
+  const shared = imports?.find((one) => one.message === id)
   const show = () => {
     if (shared?.last_message !== undefined) session.showMessage(chat, shared.last_message, null)
     else session.report(shared?.problem ?? { code: 'unknown-import', title: t('This imported chat is not here any more.'), detail: '' })
@@ -15,7 +16,7 @@ export function ImportCard({ message: { chat, id } }: { message: Message }) {
   if (!useCan('imports')) return <p className="message-placeholder">{t('This needs the installed DeMes')}</p>
   return (
     <div className="import-card" dir={currentDirection()}>
-      <Button icon="past" onClick={show}>{shared?.last_message === undefined ? t('Imported chat') : t('{n} imported messages', { n: shared.messages })}</Button>
+      <Button icon="past" disabled={imports === null} onClick={show}>{shared?.last_message === undefined ? t('Imported chat') : t('{n} imported messages', { n: shared.messages })}</Button>
     </div>
   )
 }
