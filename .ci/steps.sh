@@ -108,7 +108,7 @@ step_race() {
   for arithmetic in crypto/internal/fips140/{edwards25519,mlkem} github.com/{oasisprotocol/curve25519-voi,decred/dcrd,ncruces/go-sqlite3-wasm}; do
     race+=("-gcflags=$arithmetic/...=-race=false -d=checkptr=0 -dwarf=false")
   done
-  local features='internal/feature/(calls|mailbox|imports|schedule|linkpreview|export|miniapp)$' # their tests start nodes
+  local features='internal/feature/(featuretest|mailbox|imports|linkpreview)$' # their tests have virtual time
   go_test race "${race[@]}" $(packages_but "$(pure)|$features|internal/sim|internal/compat|internal/repotest|release/manual|docs/models|test|internal/node|internal/cli|internal/daemon|internal/platform/desktop") ./mls/interop
   # One thread each: the detector itself can abort in tests with virtual time, probably only with more threads.
   # The two longest come first, so that neither runs alone at the end. Package modeltest would add a minute and a half.

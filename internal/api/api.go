@@ -170,7 +170,7 @@ func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	if s.sessions.ServeSignInStep(w, r) {
 		return
 	}
-	if !route.IsCall(r.URL.Path) {
+	if !site.IsCall(r.URL.Path) {
 		s.guard.AllowApps(w.Header(), r)
 		s.ui.ServeHTTP(w, r)
 		return

@@ -19,7 +19,7 @@ func Guarded(port int, page fs.FS, calls *http.ServeMux) *http.Server {
 		if refusal := g.Place(r); refusal != nil {
 			refusal.Detail = "Open the address that demes printed when it started."
 			problem.Write(w, refusal)
-		} else if !route.IsCall(r.URL.Path) {
+		} else if !site.IsCall(r.URL.Path) {
 			files.ServeHTTP(w, r)
 		} else if refusal := route.Unroutable(calls, w, r); refusal != nil {
 			if refusal.Code == problem.CodeNotFound {

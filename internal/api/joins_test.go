@@ -1,11 +1,13 @@
 package api
 
 import (
+	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/api/chatroutes"
 	"github.com/demes-chat/demes/internal/node/nodetest"
 )
 
@@ -36,4 +38,20 @@ func TestJoinsAreListedAndCancelled(t *testing.T) {
 			t.Errorf("after joining, the list is %#v", list.Joins)
 		}
 	})
+}
+
+func TestAKnockOnThisMachineTakesTheLoopback(t *testing.T) {
+	got := chatroutes.PreferredAddress(demes.Contact{PeerID: "peer", Addresses: []string{"/ip4/10.0.0.1/tcp/1", "/ip4/127.0.0.1/tcp/1"}})
+	if wanted := "/ip4/127.0.0.1/tcp/1/p2p/peer"; got != wanted {
+		t.Errorf("knocks at %q, want %q", got, wanted)
+	}
+}
+
+func TestQRRefusesWhatDoesNotFit(t *testing.T) {
+	s := serverOf(t, nodetest.ForTest(t).Add("Ann"))
+	for _, letter := range []string{"x", "é"} {
+		most := strings.Repeat(letter, 2952/len(letter))
+		want(t, s, 200, posting("qr", map[string]any{"text": most}), nil)
+		refused(t, s, 400, demes.CodeBadInput, posting("qr", map[string]any{"text": most + "xx"}))
+	}
 }

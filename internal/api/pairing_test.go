@@ -169,3 +169,9 @@ func TestPushIsOffUntilTurnedOnAndEndsWithLockAndSignOut(t *testing.T) {
 		gets("signed out", 0, rest)
 	})
 }
+
+func TestACodeIsReadHoweverItIsTyped(t *testing.T) {
+	if got := signin.NormalizeCode("oIl۷ – ٣ab9"); got != "01173AB9" {
+		t.Errorf("a typed code is read as %s", got)
+	}
+}

@@ -41,7 +41,7 @@ func resolveAddress(ctx context.Context, self, address string) (string, error) {
 	if contact.Device == self {
 		return "", demes.Problem(demes.CodeBadInput, "This is the address of your own node", "Use the address of the person you want to join.")
 	}
-	return preferredAddress(contact), nil
+	return PreferredAddress(contact), nil
 }
 
 func isLoopback(host string) bool {
@@ -49,8 +49,8 @@ func isLoopback(host string) bool {
 	return strings.EqualFold(host, "localhost") || ip != nil && ip.IsLoopback()
 }
 
-// preferredAddress returns the contact's address to dial from this machine: the loopback address if it has one.
-func preferredAddress(c demes.Contact) string {
+// PreferredAddress returns the contact's address to dial from this machine: the loopback address if it has one.
+func PreferredAddress(c demes.Contact) string {
 	best := ""
 	for _, address := range c.Addresses {
 		if best == "" || strings.Contains(address, "127.0.0.1") && !strings.Contains(best, "127.0.0.1") {

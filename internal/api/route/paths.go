@@ -13,15 +13,6 @@ func NotFound() *problem.Problem {
 		"All calls are listed at "+BasePath+"/openapi.json.")
 }
 
-// IsCall reports whether a path belongs to the API rather than to a file of the UI.
-func IsCall(path string) bool {
-	switch path {
-	case "/healthz", "/metrics", "/api", "/debug":
-		return true
-	}
-	return strings.HasPrefix(path, "/api/") || strings.HasPrefix(path, "/debug/")
-}
-
 // Unroutable finds out what is wrong with a request that no handler takes.
 func Unroutable(calls *http.ServeMux, w http.ResponseWriter, r *http.Request) *problem.Problem {
 	if !isClean(r.URL.Path) {

@@ -17,6 +17,7 @@ import (
 
 	"github.com/demes-chat/demes/internal/api/problem"
 	"github.com/demes-chat/demes/internal/api/route"
+	"github.com/demes-chat/demes/internal/api/site"
 )
 
 // The page is at localhost, where other programs have been before. A service worker that one of
@@ -119,7 +120,7 @@ func (s *Sessions) ServeSignInStep(w http.ResponseWriter, r *http.Request) (serv
 		serveWorker(w)
 	case r.URL.Path == sweepPath:
 		e.serveSweep(w, r)
-	case isNavigation && e.has(hostName(r)) && !route.IsCall(r.URL.Path):
+	case isNavigation && e.has(hostName(r)) && !site.IsCall(r.URL.Path):
 		e.serveEntrance(w, r) // a browser stays signed in under one name only, the one that people type
 	default:
 		return false

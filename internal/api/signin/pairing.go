@@ -84,7 +84,7 @@ func (p *pairing) redeem(code string, now time.Time) bool {
 		return false
 	}
 	isRight := sha256.Sum256([]byte(code)) == p.long
-	if typed := asTyped(code); len(typed) == typedLength && p.triesLeft > 0 {
+	if typed := NormalizeCode(code); len(typed) == typedLength && p.triesLeft > 0 {
 		p.triesLeft--
 		isRight = sha256.Sum256([]byte(typed)) == p.typed
 	}
@@ -103,9 +103,9 @@ func (p *pairing) view(now time.Time) PairingView {
 	return PairingView{Waiting: true, TriesLeft: p.triesLeft}
 }
 
-// asTyped reads a code however a keyboard writes it: in any case, with spaces and dashes, with
+// NormalizeCode reads a code however a keyboard writes it: in any case, with spaces and dashes, with
 // Persian or Arabic digits, and with the letters that look like 0 and 1.
-func asTyped(code string) string {
+func NormalizeCode(code string) string {
 	return strings.Map(func(r rune) rune {
 		r = unicode.ToUpper(r)
 		switch {

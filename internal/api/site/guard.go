@@ -8,7 +8,6 @@ import (
 	"strings"
 
 	"github.com/demes-chat/demes/internal/api/problem"
-	"github.com/demes-chat/demes/internal/api/route"
 )
 
 // pagePolicy lets the page run what the node serves, talk to the node, and
@@ -80,7 +79,7 @@ func (g *Guard) sameOrigin(r *http.Request) bool {
 	if named && (len(origins) != 1 || !strings.EqualFold(origins[0], g.pages[strings.ToLower(r.Host)])) {
 		return false
 	}
-	if !route.IsCall(r.URL.Path) {
+	if !IsCall(r.URL.Path) {
 		return true // a link from elsewhere to the page itself is harmless
 	}
 	for _, site := range r.Header["Sec-Fetch-Site"] {
@@ -99,4 +98,13 @@ func FromBrowser(r *http.Request) bool {
 		}
 	}
 	return false
+}
+
+// IsCall reports whether a path belongs to the API rather than to a file of the UI.
+func IsCall(path string) bool {
+	switch path {
+	case "/healthz", "/metrics", "/api", "/debug":
+		return true
+	}
+	return strings.HasPrefix(path, "/api/") || strings.HasPrefix(path, "/debug/")
 }

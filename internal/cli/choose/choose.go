@@ -130,3 +130,28 @@ func OwnAccount(chat demes.ChatView) string {
 	}
 	return ""
 }
+
+// Device returns the id of the one device whose name is text, or whose id begins with it. If there is none, it
+// returns text, and the node reports the error.
+func Device(all []demes.DeviceView, text string) (string, error) {
+	if slices.ContainsFunc(all, func(d demes.DeviceView) bool { return d.Device == text }) { // no name can hide an id
+		return text, nil
+	}
+	found := Only(all, func(d demes.DeviceView) bool { return d.Name == text || strings.HasPrefix(d.Device, text) })
+	if len(found) == 0 {
+		found = tokenize.Best(all, text, tokenize.Folded, func(d demes.DeviceView) string { return d.Name })
+	}
+	var names []string
+	for _, d := range found {
+		names = append(names, wording.NameOf(&demes.Peer{Device: d.Device, Name: d.Name}))
+	}
+	switch {
+	case text == "":
+		return "", console.Usagef("the device is empty")
+	case len(found) > 1:
+		return "", demes.Problem(demes.CodeBadInput, "This fits several of your devices", "Nothing was changed. Use the start of the id instead: "+strings.Join(names, ", "))
+	case len(found) == 1:
+		return found[0].Device, nil
+	}
+	return text, nil
+}

@@ -4,8 +4,6 @@ package devicecmd
 import (
 	"context"
 	"fmt"
-	"slices"
-	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -18,7 +16,6 @@ import (
 	"github.com/demes-chat/demes/internal/cli/task"
 	"github.com/demes-chat/demes/internal/cli/wording"
 	"github.com/demes-chat/demes/internal/platform/timing"
-	"github.com/demes-chat/demes/internal/text/tokenize"
 )
 
 const devicesPath = "/account/devices"
@@ -210,38 +207,13 @@ func changeDevice(ctx context.Context, t *task.Task, method string, body any) er
 	if err != nil {
 		return err
 	}
-	device, err := findDevice(before.Devices, t.Args[0])
+	device, err := choose.Device(before.Devices, t.Args[0])
 	if err != nil {
 		return err
 	}
 	var after demes.DevicesView
 	err = t.Node.Call(ctx, method, devicesPath+client.Path(device), body, &after)
 	return showDevices(t, after, err)
-}
-
-// findDevice returns the id of the one device that has a name, or whose id begins so. If there is none, the
-// node is left to say that.
-func findDevice(all []demes.DeviceView, text string) (string, error) {
-	if slices.ContainsFunc(all, func(d demes.DeviceView) bool { return d.Device == text }) { // no name can hide an id
-		return text, nil
-	}
-	found := choose.Only(all, func(d demes.DeviceView) bool { return d.Name == text || strings.HasPrefix(d.Device, text) })
-	if len(found) == 0 {
-		found = tokenize.Best(all, text, tokenize.Folded, func(d demes.DeviceView) string { return d.Name })
-	}
-	var names []string
-	for _, d := range found {
-		names = append(names, wording.NameOf(&demes.Peer{Device: d.Device, Name: d.Name}))
-	}
-	switch {
-	case text == "":
-		return "", console.Usagef("the device is empty")
-	case len(found) > 1:
-		return "", demes.Problem(demes.CodeBadInput, "This fits several of your devices", "Nothing was changed. Use the start of the id instead: "+strings.Join(names, ", "))
-	case len(found) == 1:
-		return found[0].Device, nil
-	}
-	return text, nil
 }
 
 func renewDeviceCommand(p *task.Program) *cobra.Command {

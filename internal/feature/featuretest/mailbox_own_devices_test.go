@@ -1,0 +1,78 @@
+package featuretest
+
+import (
+	"testing"
+	"time"
+
+	"github.com/demes-chat/demes/internal/node/nodetest"
+)
+
+// visitInTurn lets devices visit one after the other, for some rounds.
+func (w *mailWorld) visitInTurn(rounds int, devices ...*nodetest.Person) {
+	for range rounds {
+		for _, p := range devices {
+			w.visit(p, func() { time.Sleep(time.Minute) })
+		}
+	}
+}
+
+func TestALaterChatReachesTheOtherDeviceByMail(t *testing.T) {
+	inMailWorld(t, func(w *mailWorld) {
+		laptop, phone, bo := w.twoDevices()
+		w.visit(laptop, w.begins(laptop, "Geese", "Hello", bo), func() { time.Sleep(time.Minute) })
+		w.visitInTurn(2, phone, bo, laptop)
+		w.visit(phone, w.sees(phone, "Hello"))
+	})
+}
+
+func TestAnOfferedChatIsARequestOnEveryDevice(t *testing.T) {
+	for name, bothAsk := range map[string]bool{"one device asks": false, "both ask": true} {
+		t.Run(name, func(t *testing.T) {
+			inMailWorld(t, func(w *mailWorld) {
+				laptop, phone, bo := w.twoDevices()
+				w.visit(bo, w.begins(bo, "", "A secret", laptop), func() { time.Sleep(time.Minute) })
+				w.visitInTurn(1, laptop)
+				if bothAsk {
+					w.visitInTurn(1, phone)
+				}
+				w.visitInTurn(1, bo, laptop)
+				w.visitInTurn(2, phone, bo, laptop)
+				for _, p := range []*nodetest.Person{laptop, phone} {
+					w.visit(p, w.sees(p, "A secret"), func() {
+						if p.View(w.chat).Request == nil {
+							t.Errorf("the chat is no request on the device of %s", p.Name)
+						}
+					})
+				}
+			})
+		})
+	}
+}
+
+func TestABlockFollowsItsPersonByMailAndIsPostedOnce(t *testing.T) {
+	inMailWorld(t, func(w *mailWorld) {
+		laptop, phone, bo := w.twoDevices()
+		postsOfVisits := func() int {
+			w.visitInTurn(2, laptop, phone)
+			before := w.posts()
+			w.visitInTurn(2, laptop, phone)
+			return w.posts() - before
+		}
+		usual := postsOfVisits()
+		for _, blocked := range []bool{true, false} {
+			w.visit(laptop, func() {
+				w.must(laptop.SetBlocked(ctx, w.accountOf(bo), blocked))
+				time.Sleep(time.Minute)
+			})
+			w.visit(phone, func() {
+				time.Sleep(time.Minute)
+				if got := len(phone.Blocked(ctx)) == 1; got != blocked {
+					t.Errorf("Bo is blocked on the phone: %t, want %t", got, blocked)
+				}
+			})
+		}
+		if posts := postsOfVisits(); posts > usual {
+			t.Errorf("later visits post %d notes, and earlier ones %d", posts, usual)
+		}
+	})
+}

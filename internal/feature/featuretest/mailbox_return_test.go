@@ -1,0 +1,99 @@
+package featuretest
+
+import (
+	"bytes"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/demes-chat/demes/internal/journal"
+	"github.com/demes-chat/demes/internal/node/nodetest"
+)
+
+const backupPassphrase = "a passphrase for the backup"
+
+// backUp has somebody write a backup during a visit.
+func (w *mailWorld) backUp(p *nodetest.Person) *bytes.Buffer {
+	var file bytes.Buffer
+	w.visit(p, func() { w.must(p.WriteBackup(ctx, &file, backupPassphrase)) })
+	return &file
+}
+
+// restored returns a new device with the account and the chats of a backup. It is offline, and has not answered the
+// question about mailboxes.
+func (w *mailWorld) restored(name string, file *bytes.Buffer) *nodetest.Person {
+	p := w.undecided(name)
+	_, err := p.RestoreFile(ctx, file, backupPassphrase)
+	w.must(err)
+	w.must(p.Store.Commit([]*journal.Batch{{Chat: w.chat}})) // this store does not sync chats along with values
+	p.Stop()
+	return p
+}
+
+// explains checks the advice that a restored chat shows.
+func (w *mailWorld) explains(p *nodetest.Person, want string) func() {
+	return func() {
+		w.t.Helper()
+		time.Sleep(4 * time.Second)
+		if why := p.View(w.chat).Problem; why == nil || !strings.Contains(why.Detail+why.Title, want) {
+			w.t.Fatalf("the chat of %s says %+v, want %q", p.Name, why, want)
+		}
+	}
+}
+
+func TestABackupThatIsMonthsOldReturnsByMail(t *testing.T) {
+	inMailWorld(t, func(w *mailWorld) {
+		ann, bo := w.founder("Ann"), w.offline("Bo")
+		w.joinByMail(ann, bo)
+		w.visit(bo, w.says(bo, "Before"))
+		w.visit(ann)
+		file := w.backUp(bo)
+		time.Sleep(100 * day)
+		w.visit(ann, w.says(ann, "After"))
+
+		phone := w.restored("Bo's new phone", file)
+		dials := w.relays[0].Stats().Dials
+		w.visit(phone, func() { time.Sleep(time.Minute) }, w.explains(phone, "allow mailboxes"), func() {
+			if w.relays[0].Stats().Dials != dials {
+				t.Error("a relay was contacted before the user agreed")
+			}
+			w.agree(phone, true)
+		}, w.explains(phone, "when Ann next opens DeMes"))
+		w.visit(ann)
+		w.visit(phone, w.sees(phone, "Before", "After"), w.says(phone, "Back"))
+		w.visit(ann, w.sees(ann, "Before", "After", "Back"))
+		if names, _ := phone.Store.ValueNames(); slices.Contains(names, "return-keys/"+w.chat.String()) {
+			t.Error("the secrets of the key package are still stored")
+		}
+	})
+}
+
+func TestTheBackupOfARemovedPersonIsRefusedByMail(t *testing.T) {
+	inMailWorld(t, func(w *mailWorld) {
+		ann, bo := w.founder("Ann"), w.offline("Bo")
+		w.joinByMail(ann, bo)
+		file := w.backUp(bo)
+		w.visit(ann, func() { w.must(ann.RemoveMember(ctx, w.chat, bo.DeviceID)) })
+		phone := w.restored("Bo's new phone", file)
+		w.visit(phone, func() { w.agree(phone, true) })
+		w.visit(ann, func() {
+			if members := ann.View(w.chat).Members; len(members) != 1 {
+				t.Errorf("the chat has %v", members)
+			}
+		})
+		w.visit(phone, w.explains(phone, "You are no longer in this chat"))
+	})
+}
+
+func TestARestoredChatDoesNotWaitForTheLostDevice(t *testing.T) {
+	inMailWorld(t, func(w *mailWorld) {
+		_, bo, _ := w.settledFamily()
+		phone := w.restored("Bo's new phone", w.backUp(bo))
+		w.visit(phone, func() { w.agree(phone, true) }, w.explains(phone, "most of these members"), func() {
+			if detail := phone.View(w.chat).Problem.Detail; strings.Contains(detail, "Bo") {
+				t.Errorf("Bo is told %q", detail)
+			}
+		})
+	})
+}
