@@ -5,6 +5,8 @@ import (
 	"errors"
 	"slices"
 	"testing"
+
+	"github.com/demes-chat/demes/internal/longtest"
 )
 
 // Attacks that need no crafted commit; insider_test.go has those that do.
@@ -118,6 +120,7 @@ func lyingWelcome(t *testing.T, lie func(e *epoch)) (welcome []byte, secrets *Ke
 }
 
 func TestLyingWelcomesAreRefused(t *testing.T) {
+	longtest.Only(t)
 	rehash := func(e *epoch) { e.context.TreeHash = e.tree.treeHash() }
 	parent := func(e *epoch, x nodeIndex, change func(*parentNode)) {
 		p := *e.tree.nodes[x].parent

@@ -9,6 +9,8 @@ import (
 	"slices"
 	"testing"
 	"time"
+
+	"github.com/demes-chat/demes/internal/longtest"
 )
 
 // long is what DEMES_LONG=1 asks for: every seed and every suite of every test.
@@ -91,6 +93,7 @@ func TestCommitterMayChangeItsLeaf(t *testing.T) {
 // Random commits of random members reach trees with blanks, unmerged leaves and
 // every width; agree validates each of them as a joiner would.
 func TestRandomHistoriesKeepTheTreeValid(t *testing.T) {
+	longtest.Only(t)
 	for seed := range seeds(4) {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
 			random := rand.New(rand.NewPCG(seed, 0))
@@ -485,6 +488,7 @@ func TestMessagesOutOfOrder(t *testing.T) {
 }
 
 func TestRecordsOfAMessageStaySmall(t *testing.T) {
+	longtest.Only(t)
 	w := newWorld(t, X25519)
 	alice := w.found("alice")
 	var joiners []*member

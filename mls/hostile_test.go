@@ -6,6 +6,8 @@ import (
 	"fmt"
 	"runtime"
 	"testing"
+
+	"github.com/demes-chat/demes/internal/longtest"
 )
 
 // entrance is a way into the package for bytes that somebody else made.
@@ -70,6 +72,7 @@ func entrances(t testing.TB) []entrance {
 // place, and each is doubled, in part or whole. Nothing of that may be accepted or
 // leave a trace; the message itself is accepted in the end.
 func TestEveryByteOfEveryMessageCounts(t *testing.T) {
+	longtest.Only(t)
 	for _, e := range entrances(t) {
 		t.Run(e.name, func(t *testing.T) {
 			before := ""
@@ -183,6 +186,7 @@ func TestLengthsHaveOneForm(t *testing.T) {
 }
 
 func TestLongMessagesAreRefusedUnread(t *testing.T) {
+	longtest.Only(t)
 	w := crowd(t, X25519, 2)
 	long := append(encodeMessage(WirePrivate, func(*writer) {}), make([]byte, MaxMessage)...)
 	_, err := w.members[0].group.Receive(long, w.now)
@@ -210,6 +214,7 @@ func TestProposalsAreLimited(t *testing.T) {
 // Storage that was damaged is refused or reads as a group that works; it never
 // brings the reader down.
 func TestDamagedRecords(t *testing.T) {
+	longtest.Only(t)
 	w := crowd(t, X25519, 3)
 	w.talk()
 	m := w.members[0]
@@ -259,6 +264,7 @@ func TestDamagedRecords(t *testing.T) {
 // A stranger's bytes cost no more memory than a few times their length, whatever they
 // claim to hold: they are authenticated before they are decoded in full.
 func TestUnauthenticatedMessagesDoNotAllocate(t *testing.T) {
+	longtest.Only(t)
 	w := crowd(t, X25519, 2)
 	g := w.members[0].group
 	o := w.observe()

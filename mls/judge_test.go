@@ -7,6 +7,8 @@ import (
 	"slices"
 	"testing"
 	"time"
+
+	"github.com/demes-chat/demes/internal/longtest"
 )
 
 // Members and observers judge commits alike, as far as public data tells.
@@ -25,6 +27,7 @@ func hidden(err error) bool {
 // A commit that anybody changed on its way is refused, except for its tags: they
 // are not signed, and to check them takes secrets.
 func TestObserverSeesEveryByteButTheTags(t *testing.T) {
+	longtest.Only(t)
 	for _, e := range entrances(t) {
 		h := must[Header](t)(Inspect(e.message))
 		if h.WireFormat != WirePublic || h.ContentType != ContentCommit {

@@ -8,6 +8,8 @@ import (
 	"slices"
 	"sync"
 	"testing"
+
+	"github.com/demes-chat/demes/internal/longtest"
 )
 
 // observer observes the member's own epoch under its own policy.
@@ -52,6 +54,7 @@ func (w *world) watch(o *Observer, message []byte) (*Observer, *Observed) {
 }
 
 func TestObserverFollowsRandomHistories(t *testing.T) {
+	longtest.Only(t)
 	for seed := range seeds(4) {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
 			random := rand.New(rand.NewPCG(seed, 1))

@@ -6,6 +6,8 @@ import (
 	"math/rand/v2"
 	"slices"
 	"testing"
+
+	"github.com/demes-chat/demes/internal/longtest"
 )
 
 // fromOutside frames a proposal of one who is not a member.
@@ -163,6 +165,7 @@ func TestCommitOfNothingThatWaitsIsAnEmptyOne(t *testing.T) {
 
 // Whatever waits, a member can commit it: the others accept what was picked.
 func TestAnyProposalsCanBeCommitted(t *testing.T) {
+	longtest.Only(t)
 	for seed := range seeds(12) {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
 			random := rand.New(rand.NewPCG(seed, 1))

@@ -4,9 +4,12 @@ import (
 	"fmt"
 	"slices"
 	"testing"
+
+	"github.com/demes-chat/demes/internal/longtest"
 )
 
 func TestASubsetMessageOpensForAllButTheExcluded(t *testing.T) {
+	longtest.Only(t)
 	eachSuite(t, func(t *testing.T, s Suite) {
 		w := crowd(t, s, 8)
 		w.commit(w.members[0], Commit{}, w.newMember("unmerged"), w.newMember("unmerged too"))

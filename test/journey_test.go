@@ -10,6 +10,7 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/lab/group"
+	"github.com/demes-chat/demes/internal/longtest"
 )
 
 func traceOf(t *testing.T, asker *group.Node, message demes.MessageView) (trace demes.Trace) {
@@ -23,6 +24,7 @@ func traceOf(t *testing.T, asker *group.Node, message demes.MessageView) (trace 
 // TestAJourneyShowsTheDelaysOfItsHops has real nodes whose clocks are hours apart. A busy machine only adds
 // to a hop, so every hop has at least its delay, and those of some message have little more.
 func TestAJourneyShowsTheDelaysOfItsHops(t *testing.T) {
+	longtest.Only(t)
 	t.Parallel()
 	g := lobby(t, 1)
 	for _, skew := range []string{"5h", "-3h"} {

@@ -8,6 +8,7 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/lab/group"
+	"github.com/demes-chat/demes/internal/longtest"
 	"github.com/demes-chat/demes/internal/store"
 	"github.com/demes-chat/demes/internal/wire"
 )
@@ -15,6 +16,7 @@ import (
 // TestAKeeperBringsMessagesToWhoIsNeverOnlineTogether has Ann and Bo take turns. Only the
 // keeper is always there, and nothing of what they say is on its disk.
 func TestAKeeperBringsMessagesToWhoIsNeverOnlineTogether(t *testing.T) {
+	longtest.Only(t)
 	t.Parallel()
 	g := group.New(t, binary, t.TempDir())
 	t.Cleanup(g.Close)

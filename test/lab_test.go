@@ -21,6 +21,7 @@ import (
 
 	"github.com/demes-chat/demes/internal/lab"
 	"github.com/demes-chat/demes/internal/lab/group"
+	"github.com/demes-chat/demes/internal/longtest"
 )
 
 // labRun is demes lab as a shell starts it: in a process group of its own.
@@ -171,6 +172,7 @@ func runs(pid int) bool {
 }
 
 func TestALabLeavesNoProcessAndNoFile(t *testing.T) {
+	longtest.Only(t)
 	for name, end := range map[string]func(*labRun){
 		"Ctrl-C":       func(r *labRun) { r.signal(syscall.SIGINT) },
 		"SIGTERM":      func(r *labRun) { r.signal(syscall.SIGTERM) },

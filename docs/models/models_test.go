@@ -9,6 +9,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/demes-chat/demes/internal/longtest"
 )
 
 // The models, with the sizes that are checked here.
@@ -21,6 +23,7 @@ var (
 )
 
 func TestRulesHold(t *testing.T) {
+	longtest.Only(t)
 	for name, model := range map[string][]string{
 		"lines: two people":   pair,
 		"lines: three people": {"lines.pml", "-DPEOPLE=3"},
@@ -41,6 +44,7 @@ func TestRulesHold(t *testing.T) {
 // TestPlantedMistakesAreFound shows that the models look at what they should: each
 // mistake of README.md breaks its own rule, with all other rules switched off.
 func TestPlantedMistakesAreFound(t *testing.T) {
+	longtest.Only(t)
 	for mistake, c := range map[string]struct {
 		model  []string
 		breaks string

@@ -11,11 +11,13 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/api/route"
+	"github.com/demes-chat/demes/internal/longtest"
 	"github.com/demes-chat/demes/internal/node"
 	"github.com/demes-chat/demes/internal/node/nodetest"
 )
 
 func TestAChatGoesOnWithoutThoseWhoAreGone(t *testing.T) {
+	longtest.OrRace(t)
 	for _, body := range []string{"", "{}", `{"without":[]}`, `{"without":null}`, `{"without":["BO","CY"]}`} {
 		synctest.Test(t, func(t *testing.T) {
 			w := nodetest.ForTest(t)
@@ -80,6 +82,7 @@ func TestAChatGoesOnWithoutAStalledHost(t *testing.T) {
 
 // TestADeviceJoinsTheOthersOnItsUsersWord: Cy came while Ann was away, and Bo, who knew both, has left.
 func TestADeviceJoinsTheOthersOnItsUsersWord(t *testing.T) {
+	longtest.OrRace(t)
 	synctest.Test(t, func(t *testing.T) {
 		w := nodetest.ForTest(t)
 		ann, bo, cy := w.Add("Ann"), w.Add("Bo"), w.Add("Cy")

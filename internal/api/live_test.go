@@ -20,6 +20,7 @@ import (
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/api/problem"
 	"github.com/demes-chat/demes/internal/api/route"
+	"github.com/demes-chat/demes/internal/longtest"
 	"github.com/demes-chat/demes/internal/node/nodetest"
 )
 
@@ -274,6 +275,7 @@ func TestClosingEndsLiveSockets(t *testing.T) {
 
 // TestClosingDoesNotWaitForAClientThatIsBusy as long as the WebSocket library would: five seconds.
 func TestClosingDoesNotWaitForAClientThatIsBusy(t *testing.T) {
+	longtest.OrRace(t)
 	t.Parallel()
 	s, _, address := liveServer(t)
 	expect(t, follow(t, address, ""), "hello@0")
@@ -287,6 +289,7 @@ func TestClosingDoesNotWaitForAClientThatIsBusy(t *testing.T) {
 }
 
 func TestManySocketsAndCallsLeaveNoGoroutine(t *testing.T) {
+	longtest.OrRace(t)
 	_, _, address := liveServer(t)
 	expect(t, follow(t, address, ""), "hello@0")
 	before, heapBefore := runtime.NumGoroutine(), heapInUse()

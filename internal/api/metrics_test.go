@@ -15,6 +15,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus/testutil/promlint"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/longtest"
 	"github.com/demes-chat/demes/internal/node"
 	"github.com/demes-chat/demes/internal/node/nodetest"
 	"github.com/demes-chat/demes/internal/store"
@@ -140,6 +141,7 @@ func TestMetricsMeasureDelays(t *testing.T) {
 }
 
 func TestMetricsShowQueues(t *testing.T) {
+	longtest.OrRace(t)
 	synctest.Test(t, func(t *testing.T) {
 		w, chat, host, one, other := trio(t)
 		s := serverOf(t, one)
@@ -165,6 +167,7 @@ func TestMetricsShowQueues(t *testing.T) {
 }
 
 func TestMetricsShowTheStore(t *testing.T) {
+	longtest.OrRace(t)
 	kept, err := store.Open(t.TempDir())
 	if err != nil {
 		t.Fatal(err)

@@ -11,9 +11,11 @@ import (
 	"testing"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/longtest"
 )
 
 func TestPhotosWithoutAPreviewGetOneThatFillsTheirMessage(t *testing.T) {
+	longtest.OrRace(t)
 	s, _ := newTestServer(t)
 	chat := started(t, s)
 	noise := image.NewGray(image.Rect(0, 0, 240, 180))

@@ -8,10 +8,12 @@ import (
 	"time"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/longtest"
 	"github.com/demes-chat/demes/internal/node/nodetest"
 )
 
 func TestPreviewsBeginWithTheLatestChat(t *testing.T) {
+	longtest.OrRace(t)
 	synctest.Test(t, func(t *testing.T) {
 		w := nodetest.ForTest(t)
 		ann, bo, cy := w.Add("Ann"), w.Add("Bo"), w.Add("Cy")
@@ -52,6 +54,7 @@ func memberAt(v demes.ChatView) int {
 }
 
 func TestTheDeskSaysWhetherSomethingUnreadIsForTheUser(t *testing.T) {
+	longtest.OrRace(t)
 	synctest.Test(t, func(t *testing.T) {
 		w := nodetest.ForTest(t)
 		ann, bo := w.Add("Ann"), w.Add("Bo")

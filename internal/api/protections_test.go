@@ -5,11 +5,13 @@ import (
 	"testing/synctest"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/longtest"
 	"github.com/demes-chat/demes/internal/node/nodetest"
 	"github.com/demes-chat/demes/internal/platform/datadir"
 )
 
 func TestAChangeThatIsNotStoredNamesTheFullDisk(t *testing.T) {
+	longtest.OrRace(t)
 	synctest.Test(t, func(t *testing.T) {
 		w := nodetest.ForTest(t)
 		ann, bo, cy := w.Add("Ann"), w.Add("Bo"), w.Add("Cy")

@@ -6,6 +6,7 @@ import (
 
 	"github.com/demes-chat/demes/internal/chat/hosting"
 	"github.com/demes-chat/demes/internal/ledger/ledgertest"
+	"github.com/demes-chat/demes/internal/longtest"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
@@ -13,6 +14,7 @@ import (
 // that log time is, too. As soon as they are right again, joiners come in, keys are
 // renewed, and who lost its keys comes back, though nobody says anything.
 func TestAfterAWrongClockEverythingGoesOn(t *testing.T) {
+	longtest.Only(t)
 	const ahead = 300 * 24 * hour
 	right := func(r *room) {
 		r.ahead = 0

@@ -148,6 +148,7 @@ func TestAPersonHasOneVote(t *testing.T) {
 // TestTheCouncilReplacesWhoSleeps has the voters of a chat of four go to sleep one
 // after the other: as long as three are there, the chat goes on.
 func TestTheCouncilReplacesWhoSleeps(t *testing.T) {
+	longtest.Only(t)
 	r := newRoom(t, 4)
 	all := slices.Clone(r.guests)
 	for range 5 {

@@ -96,6 +96,7 @@ func TestWhatAKeeperMaySend(t *testing.T) {
 // TestAKeeperCannotMakeUpAnOrder has a keeper tell a member without a host that somebody
 // became host. That counts only if a voter has signed it: a voter could tell it by itself.
 func TestAKeeperCannotMakeUpAnOrder(t *testing.T) {
+	longtest.Only(t)
 	for _, c := range []struct {
 		name  string
 		signs func(r *room, keeper *guest) *guest

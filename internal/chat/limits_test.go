@@ -89,6 +89,7 @@ func TestAFullOutboxTakesNothingMore(t *testing.T) {
 // TestNobodyWritesFasterThanTheGroupFollows lets a member write much more than the host has
 // settled. All of it arrives, but never more than a window at a time.
 func TestNobodyWritesFasterThanTheGroupFollows(t *testing.T) {
+	longtest.Only(t)
 	r := newRoom(t, 3)
 	host := r.host()
 	for _, g := range r.guests {

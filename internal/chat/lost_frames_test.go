@@ -46,6 +46,7 @@ func TestWhoLostFramesCatchesUp(t *testing.T) {
 // TestAHostThatCameLaterIsNotAskedForEver: it left and came in again, and so it does not have
 // what somebody lacks who was away. Others have it.
 func TestAHostThatCameLaterIsNotAskedForEver(t *testing.T) {
+	longtest.Only(t)
 	r := newRoom(t, 8)
 	host, away := r.host(), r.guests[7]
 	away.busy = true

@@ -369,6 +369,7 @@ func account(of *guest) demes.AccountID {
 // TestTheLastEditIsFound has a message edited again while the first edit settles. Everybody's search
 // must know the last text, and no longer those before it.
 func TestTheLastEditIsFound(t *testing.T) {
+	longtest.Only(t)
 	for between := range 12 { // turns
 		r := newRoom(t, 3)
 		author := r.guests[1]
@@ -534,6 +535,7 @@ func TestMessagesDisappearWhenTheirTimeIsOver(t *testing.T) {
 // TestAnEditLastsAsLongAsItsMessage edits one message from before the rule, and one that
 // disappears.
 func TestAnEditLastsAsLongAsItsMessage(t *testing.T) {
+	longtest.Only(t)
 	r := newRoom(t, 4)
 	founder, author, away := r.guests[0], r.guests[1], r.guests[3]
 	stays := r.says(author, "from before")

@@ -57,6 +57,7 @@ func (r *room) skipsTo(at int64) {
 }
 
 func TestAPostponedMessageIsStoredInTime(t *testing.T) {
+	longtest.Only(t)
 	for name, then := range map[string]func(from, to *guest){
 		"when its receipt is due, even if nobody gets that": func(from, to *guest) {
 			to.chat.links.Disconnected(to.room.clock(), from.ID)
@@ -223,6 +224,7 @@ func TestRememberedHashesAreThoseOfTheLog(t *testing.T) {
 }
 
 func TestAHostCanHandOverRightAfterAFlood(t *testing.T) {
+	longtest.Only(t)
 	r := newRoom(t, 3)
 	host := r.host()
 	for range session.CheckpointInterval + 50 { // no time passes, so no report is due by the clock

@@ -11,6 +11,7 @@ import (
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat/session"
 	"github.com/demes-chat/demes/internal/journal"
+	"github.com/demes-chat/demes/internal/longtest"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
@@ -191,6 +192,7 @@ func (r *faultyRoom) hasLostNothing() {
 // TestAFailedReadStopsTheTurn plays each scene once for every read in it, and has that read fail. Nothing
 // may be stored, sent or shown that rests on the missing answer (session.Output.Err).
 func TestAFailedReadStopsTheTurn(t *testing.T) {
+	longtest.Only(t)
 	prepared := newRoom(t, 2)
 	host, other := prepared.host(), prepared.backup()
 	edited := prepared.says(other, "a draft")

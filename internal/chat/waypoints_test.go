@@ -7,6 +7,7 @@ import (
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat/snapshots"
 	"github.com/demes-chat/demes/internal/journal"
+	"github.com/demes-chat/demes/internal/longtest"
 )
 
 // firstRead notes the lowest index from which a log is read in bulk.
@@ -25,6 +26,7 @@ func (l firstRead) Settled(chat demes.ChatID, from uint64, maxBytes int) ([]jour
 // TestGoingBackDoesNotReplayTheWholeChat: a device takes its log back when the others have gone on
 // without it. For that, it reads only the end of a long log, also after a restart.
 func TestGoingBackDoesNotReplayTheWholeChat(t *testing.T) {
+	longtest.Only(t)
 	r := newRoom(t, 2)
 	host := r.host()
 	for host.chat.facts.State().Head.Index < snapshots.WaypointInterval+2*snapshots.SaveInterval {

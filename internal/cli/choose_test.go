@@ -8,6 +8,7 @@ import (
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/cli/choose"
 	"github.com/demes-chat/demes/internal/cli/wording"
+	"github.com/demes-chat/demes/internal/longtest"
 	"github.com/demes-chat/demes/internal/node/nodetest"
 )
 
@@ -27,6 +28,7 @@ func (s *scene) says(want string, args ...string) {
 }
 
 func TestOthersDoNotChangeWhichChatIsMeant(t *testing.T) {
+	longtest.OrRace(t)
 	inScene(t, func(t *testing.T, s *scene) {
 		cy := s.of(s.Add("Cy"))
 		s.Group("Saturday hike", s.ann, cy.ann)
@@ -70,6 +72,7 @@ func TestAPersonIsChosenByAnyDeviceAndNotByATakenName(t *testing.T) {
 }
 
 func TestAnArgumentWithTwoReadingsIsRefused(t *testing.T) {
+	longtest.OrRace(t)
 	t.Chdir(t.TempDir())
 	inScene(t, func(t *testing.T, s *scene) {
 		s.Group("Ducks", s.ann, s.Add("minutes"))

@@ -7,6 +7,8 @@ import (
 	"runtime"
 	"syscall"
 	"testing"
+
+	"github.com/demes-chat/demes/internal/longtest"
 )
 
 // smallDisk mounts a disk that only this goroutine and its processes see. fill takes all that is free on it.
@@ -39,6 +41,7 @@ func smallDisk(t *testing.T, dir string) (fill func()) {
 }
 
 func TestAFullDiskIsEmptiedByDeleting(t *testing.T) {
+	longtest.OrRace(t)
 	h := newHome(t)
 	fill, film := smallDisk(t, filepath.Join(h.dir, "data")), filepath.Join(h.dir, "film.bin")
 	if err := os.WriteFile(film, make([]byte, 3<<20), 0o600); err != nil {

@@ -5,9 +5,12 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"github.com/demes-chat/demes/internal/longtest"
 )
 
 func TestTheShellSendsAVoiceMessageAndListsTheGallery(t *testing.T) {
+	longtest.OrRace(t)
 	h := newHome(t)
 	_, people := h.group("ann")
 	as := func(args ...string) []string { return append(people[0], args...) }

@@ -8,10 +8,13 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"github.com/demes-chat/demes/internal/longtest"
 )
 
 // TestAPhotoIsSentWithoutItsPlace unless the original is asked for. Of other formats the shell warns.
 func TestAPhotoIsSentWithoutItsPlace(t *testing.T) {
+	longtest.OrRace(t)
 	h := newHome(t)
 	_, people := h.group("ann")
 	ann := people[0]

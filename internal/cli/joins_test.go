@@ -4,9 +4,12 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/demes-chat/demes/internal/longtest"
 )
 
 func TestAJoinThatNobodyAnswersGoesOnInTheNode(t *testing.T) {
+	longtest.OrRace(t)
 	inScene(t, func(t *testing.T, s *scene) {
 		bo := s.Add("Bo")
 		link := bo.Link(s.Group("Ducks", bo))

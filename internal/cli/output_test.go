@@ -11,6 +11,8 @@ import (
 	"time"
 
 	"github.com/spf13/cobra"
+
+	"github.com/demes-chat/demes/internal/longtest"
 )
 
 // fullOutput refuses every write, also an empty one, as /dev/full does.
@@ -24,6 +26,7 @@ func (f *fullOutput) Write(text []byte) (int, error) {
 // TestEveryCommandPrintsJSONAndReportsLostOutput runs all commands that have --json. Some only
 // refuse in this scene.
 func TestEveryCommandPrintsJSONAndReportsLostOutput(t *testing.T) {
+	longtest.OrRace(t)
 	arguments := map[string]string{
 		"new": "--notes", "join": "localhost:x", "send": "hi", "thread": "1", "search": "quack", "star": "1", "trace": "1", "react": "1 👍",
 		"pin-message": "1", "edit": "1 quacks", "delete": "4", "clear": "--yes", "get": "a.txt -o new.txt", "poll": "Tea? yes no", "claim": "2 1",

@@ -19,6 +19,7 @@ import (
 
 	"github.com/demes-chat/demes/internal/api/client"
 	"github.com/demes-chat/demes/internal/identity"
+	"github.com/demes-chat/demes/internal/longtest"
 )
 
 // TestMain lets the test binary be demes itself, so that tests run it as a
@@ -102,6 +103,7 @@ func (h home) startTold(input string, args ...string) *process {
 }
 
 func TestStartErrorsOfTheBinary(t *testing.T) {
+	longtest.OrRace(t)
 	taken, err := net.Listen("tcp4", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)

@@ -16,6 +16,7 @@ import (
 	"github.com/demes-chat/demes/internal/cli/invitecmd"
 	"github.com/demes-chat/demes/internal/cli/wording"
 	"github.com/demes-chat/demes/internal/identity"
+	"github.com/demes-chat/demes/internal/longtest"
 )
 
 // atTerminal runs a dialogue on a pseudo-terminal. Each of the inputs is entered once the text
@@ -57,6 +58,7 @@ func atTerminal(t *testing.T, dialogue func(*console.Console), shownThenEntered 
 }
 
 func TestPromptsReadAllOfAPaste(t *testing.T) {
+	longtest.OrRace(t)
 	words, _ := identity.Phrase([]byte("thirty-two bytes make an account"))
 	columns := strings.ReplaceAll(wording.InColumns(words), "\n", "\r")
 	half := strings.Index(columns, "13.")

@@ -14,6 +14,7 @@ import (
 	"github.com/demes-chat/demes/internal/api/qrcode"
 	"github.com/demes-chat/demes/internal/cli/choose"
 	"github.com/demes-chat/demes/internal/cli/wording"
+	"github.com/demes-chat/demes/internal/longtest"
 	"github.com/demes-chat/demes/internal/node"
 	"github.com/demes-chat/demes/internal/node/nodetest"
 )
@@ -33,6 +34,7 @@ func TestScripts(t *testing.T) {
 
 // TestWhileOthersAreAway plays conversations in chats whose other members are away.
 func TestWhileOthersAreAway(t *testing.T) {
+	longtest.OrRace(t)
 	play(t, "away/continue.script")
 	play(t, "away/people.script")
 }
@@ -40,6 +42,7 @@ func TestWhileOthersAreAway(t *testing.T) {
 // TestWhileMembersAreApart plays conversations in chats that go on in two copies, or whose host
 // does nothing.
 func TestWhileMembersAreApart(t *testing.T) {
+	longtest.OrRace(t)
 	play(t, "away/apart.script")
 	play(t, "away/stalled.script")
 }

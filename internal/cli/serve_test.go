@@ -93,6 +93,7 @@ func TestServeMakesANewProfileAKeeperAndChangesNoOther(t *testing.T) {
 }
 
 func TestServeRunsOnWithABrokenLinkAndTakenPorts(t *testing.T) {
+	longtest.OrRace(t)
 	first := startServer(t, t.TempDir(), "serve")
 	dir := t.TempDir()
 	second := startServer(t, dir, "serve", "no link")
@@ -184,6 +185,7 @@ func TestCommandsFindTheServiceOfAUserWithoutANode(t *testing.T) {
 }
 
 func TestMistakesWithAKeeperAreExplained(t *testing.T) {
+	longtest.OrRace(t)
 	service, home, ann := filepath.Join(t.TempDir(), "service"), t.TempDir(), t.TempDir()
 	expect := func(want string, args ...string) {
 		t.Helper()

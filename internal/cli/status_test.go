@@ -4,9 +4,12 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/demes-chat/demes/internal/longtest"
 )
 
 func TestCommandsSayWhatWaitsOrIsMissing(t *testing.T) {
+	longtest.OrRace(t)
 	inScene(t, func(t *testing.T, s *scene) {
 		s.says("You share no chat with anybody", "block", "fred")
 		bo, cy := s.Add("Bo"), s.Add("Cy")

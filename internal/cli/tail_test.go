@@ -14,11 +14,13 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/cli/wording"
+	"github.com/demes-chat/demes/internal/longtest"
 	"github.com/demes-chat/demes/internal/node"
 )
 
 // TestTailSinceShowsMoreThanOnePage has more messages than the API returns at once.
 func TestTailSinceShowsMoreThanOnePage(t *testing.T) {
+	longtest.OrRace(t)
 	inScene(t, func(t *testing.T, s *scene) {
 		const sent = 2*1000 + 1 // the API returns 1000 at once
 		chat := s.ann.Found("Ducks")

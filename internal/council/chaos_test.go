@@ -4,11 +4,14 @@ import (
 	"fmt"
 	"slices"
 	"testing"
+
+	"github.com/demes-chat/demes/internal/longtest"
 )
 
 // TestOrderSurvivesEverything breaks things at random for a minute, and then repairs
 // them for half a minute. The checker looks at the invariants at every step.
 func TestOrderSurvivesEverything(t *testing.T) {
+	longtest.Only(t)
 	seeds := seeds(120)
 	moves, settledEntries := 0, 0
 	for seed := range seeds {

@@ -1,8 +1,13 @@
 package council
 
-import "testing"
+import (
+	"testing"
+
+	"github.com/demes-chat/demes/internal/longtest"
+)
 
 func TestADeposedHostStaysOutForTenMinutes(t *testing.T) {
+	longtest.Only(t)
 	w := settled(t, 4, 3, 3)
 	liar := w.host()
 	for _, n := range []int{2, 3} {

@@ -237,6 +237,7 @@ func TestBadLinksMoveNoHost(t *testing.T) {
 }
 
 func TestAFlappingHostMovesTheHostOnce(t *testing.T) {
+	longtest.Only(t)
 	for seed := range uint64(10) {
 		w := settled(t, seed, 3, 3)
 		for range 60 {

@@ -128,6 +128,7 @@ func moments(t *testing.T, test func(t *testing.T, ago int64)) {
 // TestWhileAVoterIsReplaced tries everything that can happen during a change, at every
 // moment of it.
 func TestWhileAVoterIsReplaced(t *testing.T) {
+	longtest.Only(t)
 	goesOn := func(t *testing.T, w *world, ago, within int64, council ...int) {
 		t.Helper()
 		if !w.runUntil(within, func() bool { return w.host() != nil && w.host().group.replica.log.appliedTerm == w.host().group.Term() }) {

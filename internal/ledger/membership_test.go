@@ -9,6 +9,7 @@ import (
 	"github.com/demes-chat/demes/internal/council"
 	"github.com/demes-chat/demes/internal/ledger"
 	"github.com/demes-chat/demes/internal/ledger/ledgertest"
+	"github.com/demes-chat/demes/internal/longtest"
 	"github.com/demes-chat/demes/internal/wire"
 	"github.com/demes-chat/demes/mls"
 )
@@ -370,6 +371,7 @@ func TestWaitsEndWhenLogTimeStandsStill(t *testing.T) {
 }
 
 func TestRecordsAreTheHostsOfTheirTerm(t *testing.T) {
+	longtest.Only(t)
 	plan := func() *wire.RecordBody {
 		return ledgertest.PlanRecord(ledger.Rank{Device: ledgertest.NewAuthor(1).ID, ScoreUs: 5})
 	}

@@ -34,6 +34,7 @@ func revokePayload(key ed25519.PrivateKey) []byte {
 
 // TestWhoMayDoWhat has each role try each action.
 func TestWhoMayDoWhat(t *testing.T) {
+	longtest.Only(t)
 	const founder, admin, otherAdmin, member, otherMember = 0, 1, 2, 3, 4
 	for _, c := range []struct {
 		what string

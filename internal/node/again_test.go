@@ -186,6 +186,7 @@ func TestWhatIsKeptStillExpires(t *testing.T) {
 // TestEnteringAgainKeepsWhatNobodyElseHas: Alice's laptop is lost, and Erin is away. The other line has removed
 // the one and never knew the other, so it takes the messages of neither. When Erin comes, hers settles after all.
 func TestEnteringAgainKeepsWhatNobodyElseHas(t *testing.T) {
+	longtest.OrRace(t)
 	synctest.Test(t, func(t *testing.T) {
 		l := newLeftBehind(t)
 		erin := l.add("Erin")

@@ -206,6 +206,7 @@ func TestEpochCodesAreEqualAndChangeWithTheKeys(t *testing.T) {
 // A newcomer has no keys for what was said before it came, and the new title was
 // said then.
 func TestWhoComesAfterARenameSeesTheNewTitle(t *testing.T) {
+	longtest.OrRace(t)
 	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(t)
 		id, all := w.group("Alice", "Bob", "Carol")
@@ -256,6 +257,7 @@ func TestWhoComesAfterARenameSeesTheNewTitle(t *testing.T) {
 // A newcomer asks members for what was said before it came. Nobody can show what was
 // deleted, or has disappeared, and somebody is always away.
 func TestDeletedMessagesHideNothingFromWhoComesLater(t *testing.T) {
+	longtest.OrRace(t)
 	synctest.Test(t, func(t *testing.T) {
 		w, ctx := newWorld(t), t.Context()
 		id, all := w.group("Alice", "Bob", "Carol", "Eve")

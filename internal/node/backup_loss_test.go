@@ -10,6 +10,7 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/feature/export/transcript"
+	"github.com/demes-chat/demes/internal/longtest"
 	"github.com/demes-chat/demes/internal/node/nodetest"
 )
 
@@ -18,6 +19,7 @@ func writable(p *nodetest.Person, chat demes.ChatID) func() bool {
 }
 
 func TestThePartnerDropsALostDeviceUnasked(t *testing.T) {
+	longtest.OrRace(t)
 	for _, story := range []string{"online", "restarted", "offline until later"} {
 		t.Run(story, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
@@ -149,6 +151,7 @@ func TestTheDoorTakesOnlyRevocationsOfKnownPeople(t *testing.T) {
 }
 
 func TestARestoredChatSaysThatItsUserIsOut(t *testing.T) {
+	longtest.OrRace(t)
 	for name, goOut := range map[string]func(t *testing.T, chat demes.ChatID, ana, ben *nodetest.Person){
 		"left": func(t *testing.T, chat demes.ChatID, ana, _ *nodetest.Person) {
 			must(t, ana.LeaveChat(t.Context(), chat))

@@ -16,6 +16,7 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/files/chunks"
+	"github.com/demes-chat/demes/internal/longtest"
 	"github.com/demes-chat/demes/internal/node"
 	"github.com/demes-chat/demes/internal/node/backup"
 	"github.com/demes-chat/demes/internal/node/nodetest"
@@ -260,6 +261,7 @@ type meddler struct {
 func (m *meddler) Write(p []byte) (int, error) { m.meddle(); return m.Buffer.Write(p) }
 
 func TestABackupIsOfOneMomentWhileTheChatGoesOn(t *testing.T) {
+	longtest.OrRace(t)
 	synctest.Test(t, func(t *testing.T) {
 		w := nodetest.ForTest(t)
 		ann := w.Add("Ann")
@@ -354,6 +356,7 @@ func TestARestoreThatIsCutShortLeavesNothing(t *testing.T) {
 }
 
 func TestTheScheduleKeepsTheLastAndCatchesUp(t *testing.T) {
+	longtest.OrRace(t)
 	synctest.Test(t, func(t *testing.T) {
 		const day = 24 * time.Hour
 		ctx, w, dir := context.Background(), nodetest.ForTest(t), filepath.Join(t.TempDir(), "backups")

@@ -8,10 +8,12 @@ import (
 	"time"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/longtest"
 	"github.com/demes-chat/demes/internal/node/nodetest"
 )
 
 func TestABackupHasWhatWasWrittenWhileNobodyWasOnline(t *testing.T) {
+	longtest.OrRace(t)
 	for _, sent := range []bool{false, true} {
 		synctest.Test(t, func(t *testing.T) {
 			w := nodetest.ForTest(t)

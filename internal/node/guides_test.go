@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/longtest"
 	"github.com/demes-chat/demes/internal/node"
 	"github.com/demes-chat/demes/internal/node/nodetest"
 	"github.com/demes-chat/demes/internal/wire"
@@ -101,6 +102,7 @@ func TestTheRefusalOfAKeeperEndsNoJoin(t *testing.T) {
 }
 
 func TestOnlyAValidInviteLearnsWhereTheMembersAre(t *testing.T) {
+	longtest.OrRace(t)
 	for name, spoil := range map[string]func(*testing.T, firstLink) (*nodetest.Person, string){
 		"a wrong secret": func(t *testing.T, f firstLink) (*nodetest.Person, string) {
 			parsed, _ := wire.GetLink(f.link)

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/longtest"
 )
 
 // isNotified checks the notifications and withdrawals since the last call, once none is held any more.
@@ -33,6 +34,7 @@ func (p *party) isNotified(when, want string) {
 }
 
 func TestOnlyWhatIsUnreadOnAllDevicesIsToldAndOnce(t *testing.T) {
+	longtest.OrRace(t)
 	synctest.Test(t, func(t *testing.T) {
 		w, ctx := newWorld(t), t.Context()
 		id, all := w.group("Ann", "Bo", "Cy")

@@ -19,6 +19,7 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/feature/export/transcript"
+	"github.com/demes-chat/demes/internal/longtest"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
@@ -176,6 +177,7 @@ func newGateScene(t *testing.T, names []string) *gateScene {
 
 // TestTheGate sends every kind of thing in each state of its author, and looks at every reader.
 func TestTheGate(t *testing.T) {
+	longtest.OrRace(t)
 	ctx := context.Background()
 	only := func(names ...string) func(string) bool {
 		return func(name string) bool {

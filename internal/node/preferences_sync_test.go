@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/longtest"
 	"github.com/demes-chat/demes/internal/node"
 	"github.com/demes-chat/demes/internal/wire"
 )
@@ -113,6 +114,7 @@ func TestADeskFollowsItsPerson(t *testing.T) {
 }
 
 func TestADraftTravelsEncryptedAfterAPauseAndWakesNobody(t *testing.T) {
+	longtest.OrRace(t)
 	synctest.Test(t, func(t *testing.T) {
 		ann, id := diary(t)
 		w := ann.w

@@ -102,6 +102,7 @@ func TestARemovalOutlivesARestart(t *testing.T) {
 
 // TestALinkThatWaitedOfflineIsCancelledToo has Bob make a link while he is offline. Xavier may have got it.
 func TestALinkThatWaitedOfflineIsCancelledToo(t *testing.T) {
+	longtest.OrRace(t)
 	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(t)
 		id, all := w.group("Alice", "Bob", "Carol", "Dora", "Xavier")

@@ -17,6 +17,7 @@ import (
 	"github.com/demes-chat/demes/internal/chat/amends"
 	"github.com/demes-chat/demes/internal/journal"
 	"github.com/demes-chat/demes/internal/journal/journaltest"
+	"github.com/demes-chat/demes/internal/longtest"
 	"github.com/demes-chat/demes/internal/node"
 	"github.com/demes-chat/demes/internal/platform/keystore"
 	sqlite "github.com/demes-chat/demes/internal/store"
@@ -66,6 +67,7 @@ func (s readStore) Replies(id demes.ChatID, root demes.EventID) ([]journal.Reply
 }
 
 func TestWhatAMemberRepeatsIsNotReadAgain(t *testing.T) {
+	longtest.OrRace(t)
 	synctest.Test(t, func(t *testing.T) {
 		w, read := newWorld(t), new(atomic.Int64)
 		ann := w.add("Ann")
@@ -99,6 +101,7 @@ func TestWhatAMemberRepeatsIsNotReadAgain(t *testing.T) {
 
 // TestAmendsAddUpAsInAModel has people react, vote and edit at random, also while nothing can settle.
 func TestAmendsAddUpAsInAModel(t *testing.T) {
+	longtest.OrRace(t)
 	for seed := range uint64(2) {
 		synctest.Test(t, func(t *testing.T) {
 			w, ctx, random := newWorld(t), t.Context(), rand.New(rand.NewPCG(seed, 0))

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/longtest"
 )
 
 // pausing is a context that stops its call until resume is closed. A call first looks at its context
@@ -104,6 +105,7 @@ func (p *party) inChat(id demes.ChatID, message demes.EventID) calls {
 
 // TestCallsGoOnInAChatThatIsEnteredAgain: none fails, leaves the chat out, or is carried out twice.
 func TestCallsGoOnInAChatThatIsEnteredAgain(t *testing.T) {
+	longtest.OrRace(t)
 	for name, choose := range map[string]func(leftBehind, demes.EventID) calls{
 		"across chats": func(l leftBehind, _ demes.EventID) calls { return l.carol.acrossChats(1, "early") },
 		"in the chat":  func(l leftBehind, early demes.EventID) calls { return l.carol.inChat(l.id, early) },

@@ -9,6 +9,7 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/journal"
+	"github.com/demes-chat/demes/internal/longtest"
 	"github.com/demes-chat/demes/internal/node"
 	"github.com/demes-chat/demes/internal/wire"
 )
@@ -65,6 +66,7 @@ func (f *fullLinks) Send(to demes.DeviceID, frame []byte) bool {
 }
 
 func TestStatsCountFramesThatALinkRefuses(t *testing.T) {
+	longtest.OrRace(t)
 	synctest.Test(t, func(t *testing.T) {
 		w, links := newWorld(t), &fullLinks{}
 		ann := w.add("Ann", func(c *node.Config) {

@@ -91,6 +91,7 @@ func TestAnExportProvesItself(t *testing.T) {
 
 // TestAChangedExportIsNoticed changes a file in the ways in which a liar would.
 func TestAChangedExportIsNoticed(t *testing.T) {
+	longtest.OrRace(t)
 	_, id, all := minuted(t)
 	m, err := all[0].Transcript(context.Background(), id, transcript.Part{From: 2})
 	if err != nil {
@@ -228,6 +229,7 @@ func TestALatecomerSignsFromItsFirstMessageOn(t *testing.T) {
 
 // TestAnExportKeepsSecrets looks into the proofs, which nobody reads in the page.
 func TestAnExportKeepsSecrets(t *testing.T) {
+	longtest.OrRace(t)
 	w := newWorld(t)
 	w.files = true
 	id, all := w.group("Ann", "Bo")

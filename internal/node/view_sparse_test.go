@@ -177,6 +177,7 @@ func (s *sparseChat) visit(r *rand.Rand, users []*sparseUser) {
 }
 
 func TestWhatADeviceHoldsIsShownCountedAndNotifiedOnce(t *testing.T) {
+	longtest.OrRace(t)
 	seeds := 1
 	if os.Getenv("DEMES_LONG") != "" {
 		seeds = 6
@@ -224,6 +225,7 @@ func TestALongWaitNotifiesOnce(t *testing.T) {
 }
 
 func TestWhatWasReadAheadIsReadOnOtherDevicesAndToldWhenItSettles(t *testing.T) {
+	longtest.OrRace(t)
 	synctest.Test(t, func(t *testing.T) {
 		s := newSparseChat(t, 3, true)
 		ann, bo, cy := s.users[0], s.users[1], s.users[2]
@@ -312,6 +314,7 @@ func TestSignsAndBoardAreTrueWithoutAMajority(t *testing.T) {
 
 // TestMembersInDifferentEpochsReadEachOtherWithoutAHost has Di miss a change of keys, by more than a day.
 func TestMembersInDifferentEpochsReadEachOtherWithoutAHost(t *testing.T) {
+	longtest.OrRace(t)
 	synctest.Test(t, func(t *testing.T) {
 		s := newSparseChat(t, 4, false)
 		s.start(s.users...)
@@ -357,6 +360,7 @@ func TestASettingThatWaitsIsNotUndoneByTheNext(t *testing.T) {
 
 // TestAGuestIsNotRefusedWhileACommitMayAddIt has the link cancelled after Cy has let the guest in, and before that has settled.
 func TestAGuestIsNotRefusedWhileACommitMayAddIt(t *testing.T) {
+	longtest.OrRace(t)
 	synctest.Test(t, func(t *testing.T) {
 		s, ctx := newSparseChat(t, 3, true), t.Context()
 		ann, bo, cy := s.users[0], s.users[1], s.users[2]

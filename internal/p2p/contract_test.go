@@ -6,6 +6,7 @@ import (
 	"os"
 	"testing"
 
+	"github.com/demes-chat/demes/internal/longtest"
 	"github.com/demes-chat/demes/internal/node"
 	"github.com/demes-chat/demes/internal/node/transporttest"
 	"github.com/demes-chat/demes/internal/p2p"
@@ -31,6 +32,7 @@ func openLoopback(t testing.TB, key ed25519.PrivateKey, handler node.Handler) no
 }
 
 func TestLibp2pKeepsTheContract(t *testing.T) {
+	longtest.OrRace(t)
 	t.Parallel() // it mostly waits
 	transporttest.TestTransport(t, false, openLoopback)
 }

@@ -20,6 +20,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/longtest"
 	"github.com/demes-chat/demes/internal/node/transporttest"
 	"github.com/demes-chat/demes/internal/p2p"
 	"github.com/demes-chat/demes/internal/p2p/libhost"
@@ -230,6 +231,7 @@ func TestOversizedQuestionIsNotRead(t *testing.T) {
 const places = 64
 
 func TestStrangersAreFew(t *testing.T) {
+	longtest.OrRace(t)
 	victim := newDevice(t, false)
 	const strangers = places + 4
 	inside, release := make(chan struct{}, strangers), make(chan struct{})
@@ -384,6 +386,7 @@ func TestMemberThatNeverReadsHoldsItsQueueOnly(t *testing.T) {
 }
 
 func TestSilentStrangersMakeRoom(t *testing.T) {
+	longtest.OrRace(t)
 	victim := newDevice(t, false)
 	info := infoOf(t, victim)
 	for range places {
@@ -399,6 +402,7 @@ func TestSilentStrangersMakeRoom(t *testing.T) {
 }
 
 func TestReconnectStormLeavesRoomForOthers(t *testing.T) {
+	longtest.OrRace(t)
 	victim, friend := newDevice(t, false), newDevice(t, false)
 	stranger := newAttacker(t, nil)
 	info := infoOf(t, victim)
@@ -446,6 +450,7 @@ func TestTwoConnectionsOfOneDevice(t *testing.T) {
 }
 
 func TestNothingLeaksOverManyConnections(t *testing.T) {
+	longtest.OrRace(t)
 	hub := newDevice(t, false)
 	round := func() {
 		_, key, err := ed25519.GenerateKey(nil)

@@ -17,6 +17,7 @@ import (
 	libp2pquic "github.com/libp2p/go-libp2p/p2p/transport/quic"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/longtest"
 	"github.com/demes-chat/demes/internal/node/transporttest"
 	"github.com/demes-chat/demes/internal/p2p"
 )
@@ -88,6 +89,7 @@ func relayAddress(d *device) string {
 }
 
 func TestMembersRelayAndThenGoDirect(t *testing.T) {
+	longtest.OrRace(t)
 	relay, a, b := newDevice(t, true), newDevice(t, false), newDevice(t, false)
 	relay.SetPeers(map[demes.DeviceID][]string{a.id: nil, b.id: nil})
 	a.SetPeers(map[demes.DeviceID][]string{relay.id: relay.Addresses(), b.id: nil})

@@ -10,6 +10,7 @@ import (
 	"github.com/libp2p/go-libp2p/p2p/protocol/circuitv2/client"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/longtest"
 	"github.com/demes-chat/demes/internal/node/transporttest"
 	"github.com/demes-chat/demes/internal/wire"
 )
@@ -97,6 +98,7 @@ func talk(t *testing.T, a, b *device) {
 }
 
 func TestLinksMoveThroughTheMinderAndBackWithoutLosingAFrame(t *testing.T) {
+	longtest.OrRace(t)
 	t.Parallel()
 	all := newDevices(t, 3)
 	sleeper, member, keeper := all[1], all[0], all[2]
@@ -152,6 +154,7 @@ func TestWhoComesLaterReachesASleeperThroughItsMinder(t *testing.T) {
 }
 
 func TestASleeperTakesAnotherMinder(t *testing.T) {
+	longtest.OrRace(t)
 	t.Parallel()
 	for name, lose := range map[string]func(keeper *device, others []*device){
 		"closes": func(keeper *device, _ []*device) { _ = keeper.Close() },

@@ -7,6 +7,7 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat/session"
+	"github.com/demes-chat/demes/internal/longtest"
 	"github.com/demes-chat/demes/internal/planted"
 	"github.com/demes-chat/demes/internal/wire"
 )
@@ -51,6 +52,7 @@ func (n *Node) isBack() bool {
 }
 
 func TestANewcomerOfAnAbandonedLineNeedsNoInvite(t *testing.T) {
+	longtest.Only(t)
 	w, late := admittedApart(t, 11, lan.Planted)
 	w.Partition()
 	awaits(t, w, 60_000, "the newcomer is back", late.isBack)

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/demes-chat/demes/internal/chat/session"
+	"github.com/demes-chat/demes/internal/longtest"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
@@ -48,6 +49,7 @@ func TestAClaimAloneMakesNobodyHost(t *testing.T) {
 // lies, settles what that one tells after a while. Once it meets the others it has
 // their order again.
 func TestWhoWasAloneWithALiarFindsBack(t *testing.T) {
+	longtest.Only(t)
 	for seed := range worlds(10) { // in half of them, the lie is as long as what the others settle before it is back
 		t.Run(fmt.Sprint("seed ", 53+seed), func(t *testing.T) { aloneWithALiar(t, 53+seed) })
 	}

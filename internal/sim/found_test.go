@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"github.com/demes-chat/demes/internal/journal"
+	"github.com/demes-chat/demes/internal/longtest"
 )
 
 // What follows are defects that seeds found, played as short scripts.
@@ -11,6 +12,7 @@ import (
 // TestWhoIsLeftAloneGoesOnAfterARestart has the last one restart: nobody is there to
 // compare memories with.
 func TestWhoIsLeftAloneGoesOnAfterARestart(t *testing.T) {
+	longtest.Only(t)
 	for _, people := range []int{2, 3} {
 		for last := range people {
 			w := live(t, uint64(500+last), people, lan)

@@ -290,6 +290,7 @@ func TestARemovedMemberCommitsNothing(t *testing.T) {
 // TestAWelcomeThatDoesNotFit gives joiners everything but the way into the group:
 // they come in by an external commit.
 func TestAWelcomeThatDoesNotFit(t *testing.T) {
+	longtest.Only(t)
 	for i, spoil := range []func(b *wire.Base){
 		func(b *wire.Base) { b.Welcome = nil },
 		func(b *wire.Base) { b.Welcome = []byte("come in") },

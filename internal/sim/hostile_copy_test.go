@@ -8,6 +8,7 @@ import (
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat/session"
 	"github.com/demes-chat/demes/internal/ledger"
+	"github.com/demes-chat/demes/internal/longtest"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
@@ -94,6 +95,7 @@ func TestAnOldCopyStaysOneAfterARestart(t *testing.T) {
 // written all that it ever wrote. To the host of that time it had acknowledged
 // more than it has now: it catches up with the next host.
 func TestABackupThatMissedNothingGoesOn(t *testing.T) {
+	longtest.Only(t)
 	w := live(t, 80, 3, lan)
 	settleQuiet(t, w)
 	n := others(w, w.Host())[0]
@@ -119,6 +121,7 @@ func TestABackupThatMissedNothingGoesOn(t *testing.T) {
 // TestNoHostKeepsNamingWhoGaveUpItsVote restores the backup of a voter, of which the others remember a
 // newer head. It never votes again, though the council has room for it.
 func TestNoHostKeepsNamingWhoGaveUpItsVote(t *testing.T) {
+	longtest.Only(t)
 	for _, members := range []int{3, 5} {
 		w := live(t, 80, members, lan)
 		w.Run(30_000) // the council is complete
@@ -193,6 +196,7 @@ func TestTwoClonesAreOneTooMany(t *testing.T) {
 // moment, it gives the host a shorter branch, which settles. The answer depends on events that nobody
 // has any more.
 func TestAForkMakesNobodyMute(t *testing.T) {
+	longtest.Only(t)
 	for _, reachesHost := range []bool{true, false} {
 		t.Run(fmt.Sprint("the proof reaches the host directly: ", reachesHost), func(t *testing.T) {
 			w, v := besieged(t, 120, 5)
@@ -264,6 +268,7 @@ func TestAForkSilencesItsAuthor(t *testing.T) {
 // TestAForkedAuthorMutesNobody has a member show one branch of its log, far ahead
 // in lamports, to one, and another to the rest.
 func TestAForkedAuthorMutesNobody(t *testing.T) {
+	longtest.Only(t)
 	for i, lead := range []uint64{ledger.MaxLamportLead, ledger.MaxPendingLead} {
 		w, v := besieged(t, 100+uint64(i), 6)
 		victim := others(w, w.Host())[0]

@@ -7,6 +7,7 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat"
+	"github.com/demes-chat/demes/internal/longtest"
 )
 
 // keep adds a keeper to a live chat.
@@ -129,6 +130,7 @@ func keeperInALosingLine(t *testing.T) (*World, *Node) {
 
 // TestAKeeperThatHasTrimmedItsLogLeavesALine: it has deleted only what both lines share.
 func TestAKeeperThatHasTrimmedItsLogLeavesALine(t *testing.T) {
+	longtest.Only(t)
 	w, keeper := keeperInALosingLine(t)
 	trims(t, keeper)
 	keeper.Crash()
@@ -141,6 +143,7 @@ func TestAKeeperThatHasTrimmedItsLogLeavesALine(t *testing.T) {
 
 // TestAKeeperThatHasTrimmedItsLogEntersALine: that line begins at the last entry that it has deleted.
 func TestAKeeperThatHasTrimmedItsLogEntersALine(t *testing.T) {
+	longtest.Only(t)
 	w, keeper := informedKeeper(t)
 	founder, rest := w.Nodes[0], w.Nodes[1:5]
 	goesOnAlone(t, w)
@@ -155,6 +158,7 @@ func TestAKeeperThatHasTrimmedItsLogEntersALine(t *testing.T) {
 
 // TestAKeeperThatIsLeftBehindReturnsByAnInvite: the entries at which the lines part have expired.
 func TestAKeeperThatIsLeftBehindReturnsByAnInvite(t *testing.T) {
+	longtest.Only(t)
 	w, keeper := keeperInALosingLine(t)
 	w.skip(chat.RetentionPeriod + day)
 	w.Run(chat.PruneInterval)

@@ -7,6 +7,7 @@ import (
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/journal"
 	"github.com/demes-chat/demes/internal/ledger"
+	"github.com/demes-chat/demes/internal/longtest"
 )
 
 // loseKeys restarts a node whose store cannot open its keys any more.
@@ -27,6 +28,7 @@ func (n *Node) hasKeys() bool {
 // TestACommitOfALineThatIsLeftChangesNoKeys has the chat go on in two parts, in each
 // of which a commit wins the same epoch. Then they meet.
 func TestACommitOfALineThatIsLeftChangesNoKeys(t *testing.T) {
+	longtest.Only(t)
 	for seed := uint64(300); seed < 300+worlds(5); seed++ {
 		cryptotest.SetGlobalRandom(t, seed)
 		w := live(t, seed, 5, lan)

@@ -4,12 +4,15 @@ import (
 	"fmt"
 	"slices"
 	"testing"
+
+	"github.com/demes-chat/demes/internal/longtest"
 )
 
 // TestALateVoterTakesTheCouncilAsItIs: a voter is cut off while the council grows from three to
 // five. When it is back, the two new voters are lost. It cannot reach them, but the chat needs its vote,
 // so it has to accept the new council.
 func TestALateVoterTakesTheCouncilAsItIs(t *testing.T) {
+	longtest.Only(t)
 	w := live(t, 3, 5, lan)
 	host := w.Host()
 	three := func() bool { return len(host.chat.Hosts().Raft().Group().Voters()) == 3 }
@@ -85,6 +88,7 @@ func oldVoterContinues(t *testing.T, wait int64) {
 // TestAHostThatCannotSettleRequestsPendingContents: a voter has missed the change that gave another member its vote.
 // She elects him, and then refuses his entries. He is never without a host for long, and lacks the keys of her epoch.
 func TestAHostThatCannotSettleRequestsPendingContents(t *testing.T) {
+	longtest.Only(t)
 	w := linked(t, 3, 4, lan.Planted)
 	w.Run(120_000)
 	host := w.Host()

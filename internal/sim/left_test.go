@@ -6,6 +6,7 @@ import (
 
 	"github.com/demes-chat/demes/internal/journal"
 	"github.com/demes-chat/demes/internal/journal/journaltest"
+	"github.com/demes-chat/demes/internal/longtest"
 )
 
 // TestWhoReturnsFindsTheOnlyOneLeft: while C is away, B leaves and A goes on alone. B's
@@ -75,6 +76,7 @@ func TestAVoterFindsTheOnlyOneLeft(t *testing.T) {
 // TestWhoReturnsFindsAHostThatItDoesNotKnow has a device come back when only one of those that
 // it knows is still a member, and follows a host who has joined meanwhile.
 func TestWhoReturnsFindsAHostThatItDoesNotKnow(t *testing.T) {
+	longtest.Only(t)
 	w := live(t, 3, 3, lan)
 	a, b, c := w.Nodes[0], w.Nodes[1], w.Nodes[2]
 	secret := []byte("sixteen bytes !!")

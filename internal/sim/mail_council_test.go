@@ -7,6 +7,7 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat/keys"
+	"github.com/demes-chat/demes/internal/longtest"
 	"github.com/demes-chat/demes/internal/planted"
 	"github.com/demes-chat/demes/internal/wire"
 )
@@ -210,6 +211,7 @@ func TestALostLeaderByMailIsReplaced(t *testing.T) {
 }
 
 func TestARemovedVoterIsReplacedByMail(t *testing.T) {
+	longtest.Only(t)
 	p := partedChat(t, 1, 4, lan.Planted)
 	ann, bo, out := p.voters[0], p.voters[1], p.voters[2]
 	spare := slices.DeleteFunc(slices.Clone(p.Nodes), func(n *Node) bool { return slices.Contains(p.voters, n) })[0]

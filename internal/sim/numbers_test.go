@@ -7,6 +7,7 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/journal/journaltest"
+	"github.com/demes-chat/demes/internal/longtest"
 	"github.com/demes-chat/demes/internal/planted"
 )
 
@@ -92,6 +93,7 @@ func signTwice(t *testing.T, seed uint64, removed bool, bugs planted.Bugs) error
 }
 
 func TestAMessageStaysWhenItsNumberIsUsedAgain(t *testing.T) {
+	longtest.Only(t)
 	for _, removed := range []bool{true, false} {
 		if err := signTwice(t, 1, removed, lan.Planted); err != nil {
 			t.Errorf("removed %t: %v", removed, err)

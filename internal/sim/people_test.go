@@ -86,6 +86,7 @@ func TestAStolenDeviceIsRevoked(t *testing.T) {
 
 // TestOneOfTwoLeavesAndClosesTheProgram at any moment after that.
 func TestOneOfTwoLeavesAndClosesTheProgram(t *testing.T) {
+	longtest.Only(t)
 	for _, online := range []int64{0, 20, 100, 300} {
 		for leaver := range 2 {
 			t.Run(fmt.Sprintf("%d after %d ms", leaver, online), func(t *testing.T) {

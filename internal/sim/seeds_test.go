@@ -146,6 +146,7 @@ func seedsIn(t *testing.T, text string) (run []uint64) {
 }
 
 func TestOneSeedReproducesEverything(t *testing.T) {
+	longtest.Only(t)
 	var traces [2]strings.Builder
 	for i := range traces {
 		t.Run(fmt.Sprint(i), func(t *testing.T) {

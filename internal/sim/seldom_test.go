@@ -6,6 +6,7 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat/recovery"
+	"github.com/demes-chat/demes/internal/longtest"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
@@ -111,6 +112,7 @@ func TestRemovalsAndRolesWaitForAMajority(t *testing.T) {
 // TestWhoMissedARemovalGetsWhatFollows: a member answers a question that never settles, because its author is
 // removed. Somebody who has missed all of that meets her while there is no host.
 func TestWhoMissedARemovalGetsWhatFollows(t *testing.T) {
+	longtest.Only(t)
 	w := linked(t, 1, 7, lan.Planted)
 	founder := w.Nodes[0]
 	rest := slices.DeleteFunc(slices.Clone(w.Nodes[1:]), func(n *Node) bool { return n.chat.Facts().HasVote() })

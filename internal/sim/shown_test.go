@@ -6,6 +6,7 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat/session"
+	"github.com/demes-chat/demes/internal/longtest"
 	"github.com/demes-chat/demes/internal/planted"
 )
 
@@ -86,6 +87,7 @@ func (w *World) comesInAt(n, door *Node) {
 // TestEnteringAgainKeepsWhatBuildsOnTheLost: a newcomer answers a question that is still pending. Its author
 // is lost, and nobody else has his earlier events. So the answer can never settle as it was signed.
 func TestEnteringAgainKeepsWhatBuildsOnTheLost(t *testing.T) {
+	longtest.Only(t)
 	w := linked(t, 4, 5, lan.Planted)
 	a, b, asks, carol := w.Nodes[0], w.Nodes[1], w.Nodes[4], w.addLate(1)[0]
 	goesOnAlone(t, w, asks.index, carol.index)
@@ -151,6 +153,7 @@ func TestMovingDropsUnreadEventsOfStrangers(t *testing.T) {
 // TestEnteringAgainKeepsAMessageSent: a newcomer's message has settled in a line that is given up. After she has
 // entered again it is pending, and another device still has it.
 func TestEnteringAgainKeepsAMessageSent(t *testing.T) {
+	longtest.Only(t)
 	w, late := admittedApart(t, 11, lan.Planted)
 	w.Partition()
 	id := late.Sent[0]

@@ -191,6 +191,7 @@ func TestADeviceThatWaitsForItsUpdateCostsNothing(t *testing.T) {
 // TestARemovalWaitsForNoOldDevice removes somebody while an old device holds the rules back, and the old
 // device itself when it has been left behind.
 func TestARemovalWaitsForNoOldDevice(t *testing.T) {
+	longtest.Only(t)
 	w := live(t, 1, 5, lan)
 	w.Run(30_000)
 	founder, old, unwanted := w.Nodes[0], w.Nodes[3], w.Nodes[4]

@@ -87,6 +87,7 @@ func everything(s *store.Store) (parts map[string]any, err error) {
 }
 
 func TestChangedRowsAreReported(t *testing.T) {
+	longtest.OrRace(t)
 	whole := richProfile(t)
 	for _, change := range []string{
 		`UPDATE profile SET data = flip(data)`,

@@ -14,6 +14,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/longtest"
 	"github.com/demes-chat/demes/internal/store"
 )
 
@@ -22,6 +23,7 @@ func init() {
 }
 
 func TestFullDiskLosesNothing(t *testing.T) {
+	longtest.OrRace(t)
 	if got := runChild(t, "full", t.TempDir()); got != "ok" {
 		t.Fatal(got)
 	}

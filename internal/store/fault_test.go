@@ -14,6 +14,7 @@ import (
 	"github.com/ncruces/go-sqlite3/vfs"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/longtest"
 	"github.com/demes-chat/demes/internal/store"
 	"github.com/demes-chat/demes/internal/store/redo"
 )
@@ -272,6 +273,7 @@ const (
 // TestFailingChangesAreReportedAndGoneOnFrom lets one write, truncation or sync
 // after the other fail once.
 func TestFailingChangesAreReportedAndGoneOnFrom(t *testing.T) {
+	longtest.OrRace(t)
 	disk := faulty()
 	for code, failing := range map[demes.Code]error{
 		demes.CodeStorage:     syscall.EIO,
@@ -388,6 +390,7 @@ func powerTrial(t *testing.T, random *rand.Rand, lazySync bool) error {
 }
 
 func TestAcknowledgedBatchesSurvivePowerLoss(t *testing.T) {
+	longtest.OrRace(t)
 	seed := anySeed()
 	for trial := range trials(80) {
 		random := rand.New(rand.NewPCG(seed, uint64(trial)))

@@ -146,6 +146,7 @@ func TestStartThatFailsAnywhereIsNotRestoring(t *testing.T) {
 }
 
 func TestRestoredDatabaseIsNoticed(t *testing.T) {
+	longtest.OrRace(t)
 	for name, restore := range map[string]func(backup, dir string){
 		"put back into its folder":       func(backup, dir string) { move(t, backup, dir, "demes.db") },
 		"put back with its mark's loss":  func(_, dir string) { os.Remove(filepath.Join(dir, "mark")) },

@@ -227,6 +227,7 @@ func TestAWordIsFoundByItsBeginning(t *testing.T) {
 
 // TestAFirstSearchWaitsForFewTexts brings a long history in large steps, as a new device gets it.
 func TestAFirstSearchWaitsForFewTexts(t *testing.T) {
+	longtest.OrRace(t)
 	s := openStore(t, t.TempDir())
 	for n := uint64(0); n < store.FreshMost+8000; {
 		batch := &journal.Batch{Chat: chatID}

@@ -167,6 +167,7 @@ func firstReleaseProfile(t testing.TB, entries int) string {
 }
 
 func TestLongMigrationShowsProgress(t *testing.T) {
+	longtest.OrRace(t)
 	const entries = store.UpgradeTell + store.UpgradeTell/4
 	var said bytes.Buffer
 	s := openStore(t, firstReleaseProfile(t, entries), store.WithLog(slog.New(slog.NewTextHandler(&said, nil))))

@@ -11,6 +11,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/demes-chat/demes/internal/longtest"
 	"github.com/demes-chat/demes/mls"
 )
 
@@ -160,6 +161,7 @@ func description(kind string) proposalDescription { return proposalDescription{T
 var required = []extension{{3, []byte{0, 0, 0}}, {5, []byte{0}}}
 
 func TestEveryProposalByReferenceAndByValue(t *testing.T) {
+	longtest.OrRace(t)
 	eachMode(t, func(r *runner) {
 		r.create("alice")
 		r.externalJoin("alice", "bob", externalJoinRequest{})
@@ -212,6 +214,7 @@ func TestWhoLostItsStateComesBack(t *testing.T) {
 }
 
 func TestProposalsOfWhoIsNotAMember(t *testing.T) {
+	longtest.OrRace(t)
 	eachMode(t, func(r *runner) {
 		r.create("alice")
 		info := do[groupInfoResponse](r, "alice", "GroupInfo", groupInfoRequest{State: r.states["alice"]})
@@ -239,6 +242,7 @@ func TestProposalsOfWhoIsNotAMember(t *testing.T) {
 }
 
 func TestReInitAndBranch(t *testing.T) {
+	longtest.OrRace(t)
 	eachMode(t, func(r *runner) {
 		r.create("alice")
 		r.externalJoin("alice", "bob", externalJoinRequest{})

@@ -85,6 +85,7 @@ func TestAccountsAreRestored(t *testing.T) {
 // TestGuestsGoOn has a log that today's rules would judge differently from the first release's: who
 // sees the founder's notes, and who is founder after her.
 func TestGuestsGoOn(t *testing.T) {
+	longtest.Only(t)
 	inEachRelease(t, "guests", func(w *world) {
 		notes, bo, cy, di := w.chat("Notes"), w.open("Bo"), w.open("Cy"), w.open("Di")
 		saw := slices.Contains(bo.texts(notes), "A note to myself")

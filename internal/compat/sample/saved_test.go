@@ -10,6 +10,7 @@ import (
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/compat"
 	"github.com/demes-chat/demes/internal/compat/sample"
+	"github.com/demes-chat/demes/internal/longtest"
 )
 
 // inSavedSince runs a test on the scene "saved" of the releases from a format on.
@@ -21,6 +22,7 @@ func inSavedSince(t *testing.T, format int, test func(*world)) {
 
 // TestBackupsAreRestored begins with the third release. The earlier ones saved only the account: see TestAccountsAreRestored.
 func TestBackupsAreRestored(t *testing.T) {
+	longtest.Only(t)
 	inSavedSince(t, 3, func(w *world) {
 		t, garden, old := w.t, w.chat("Garden"), w.Profile("Ann")
 		ann := w.blank("Ann").start("Ann")
@@ -49,6 +51,7 @@ func TestBackupsAreRestored(t *testing.T) {
 
 // TestPlansAreCarriedOut has a join that waits, and a message that is due a week after the update.
 func TestPlansAreCarriedOut(t *testing.T) {
+	longtest.Only(t)
 	inSavedSince(t, 4, func(w *world) {
 		garden, ann, bo, cy := w.chat("Garden"), w.open("Ann"), w.open("Bo"), w.open("Cy")
 		w.until("Ann has joined", func() bool { return len(must(ann.Chats(w.t.Context()))(w.t)) == 2 })

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/demes-chat/demes/internal/compat"
+	"github.com/demes-chat/demes/internal/longtest"
 )
 
 // withPrograms are the releases whose Go names conflict.
@@ -24,6 +25,7 @@ func checkProgram(t *testing.T, r compat.Release, module string) {
 }
 
 func TestGoProgramsOfReleasesRun(t *testing.T) {
+	longtest.Only(t)
 	for _, r := range withPrograms {
 		t.Run(r.String(), func(t *testing.T) { checkProgram(t, r, root) })
 	}
@@ -40,6 +42,7 @@ func TestGoProgramsPrintTheSameWithTheirReleases(t *testing.T) {
 
 // Nothing fills Head.Generation. That is harmless as long as a program gets no Head from us.
 func TestNoFunctionHandsOutAHead(t *testing.T) {
+	longtest.Only(t)
 	for name, what := range must(GoAPI(root))(t) {
 		words := strings.FieldsFunc(what, func(r rune) bool { return strings.ContainsRune(" ,()[]*", r) })
 		for _, word := range words {

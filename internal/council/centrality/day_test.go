@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/demes-chat/demes/internal/council/centrality"
+	"github.com/demes-chat/demes/internal/longtest"
 )
 
 // world8 is a group of eight in virtual time. It has fixed distances, a load at each
@@ -120,6 +121,7 @@ func (w *world8) run(t *testing.T, days int64, total *trial) {
 // TestSteeringMovesAboutOnceADay checks the numbers in steering.go. The best member by
 // raw measurements changes thousands of times a day.
 func TestSteeringMovesAboutOnceADay(t *testing.T) {
+	longtest.Only(t)
 	seeds := []uint64{1}
 	if long {
 		seeds = []uint64{0, 1, 2, 3}

@@ -17,6 +17,7 @@ import (
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/feature/calls/player"
 	"github.com/demes-chat/demes/internal/feature/calls/sframe"
+	"github.com/demes-chat/demes/internal/longtest"
 	"github.com/demes-chat/demes/internal/node"
 	"github.com/demes-chat/demes/internal/node/live"
 	"github.com/demes-chat/demes/internal/node/nodetest"
@@ -130,6 +131,7 @@ func (h tapped) Packet(from demes.DeviceID, packet []byte) {
 }
 
 func TestAKeeperForwardsWithoutKeysAndARemovalChangesThem(t *testing.T) {
+	longtest.OrRace(t)
 	t.Parallel()
 	w := nodetest.ForTest(t)
 	var epoch atomic.Uint64 // in the KID of the last voice that the keeper got
@@ -240,6 +242,7 @@ func TestTheLinesOfCallsOfTwo(t *testing.T) {
 }
 
 func TestWhoMayStartACallAndWhoIsNotDisturbed(t *testing.T) {
+	longtest.OrRace(t)
 	t.Parallel()
 	w := nodetest.ForTest(t)
 	ann, bo := w.Add("Ann"), w.Add("Bo")
@@ -291,6 +294,7 @@ func TestADeviceIsInOneCallAndKeepsNothingOfIt(t *testing.T) {
 }
 
 func TestAnOfferForOneCallJoinsNoOther(t *testing.T) {
+	longtest.OrRace(t)
 	t.Parallel()
 	w := nodetest.ForTest(t)
 	ann, bo := w.Add("Ann"), w.Add("Bo")

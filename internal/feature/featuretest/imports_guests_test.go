@@ -10,6 +10,7 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/feature/imports"
+	"github.com/demes-chat/demes/internal/longtest"
 	"github.com/demes-chat/demes/internal/node/nodetest"
 )
 
@@ -140,6 +141,7 @@ func TestAGuestsCopyOfThePastExpiresWithTheOthers(t *testing.T) {
 }
 
 func TestOneSharedImportTooManyIsRefused(t *testing.T) {
+	longtest.OrRace(t)
 	inImportWorld(t, func(w *importWorld) {
 		for i := range imports.MaxImports {
 			w.imports(w.ann, export(fmt.Sprint(i)), demes.NewImport{Share: true})
@@ -153,6 +155,7 @@ func TestOneSharedImportTooManyIsRefused(t *testing.T) {
 }
 
 func TestARefusedShareIsNotListedAndCanBeRepeated(t *testing.T) {
+	longtest.OrRace(t)
 	inImportWorld(t, func(w *importWorld) {
 		cy := w.guest("Cy", w.ann.Link(w.chat))
 		w.Ready(w.chat, w.ann, w.bo, cy)

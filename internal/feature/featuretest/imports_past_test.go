@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/longtest"
 	"github.com/demes-chat/demes/internal/node/nodetest"
 )
 
@@ -215,6 +216,7 @@ func TestAnIndexIsErasedWithItsImport(t *testing.T) {
 }
 
 func TestAMemberSearchesALargeImportThatItDoesNotHave(t *testing.T) {
+	longtest.OrRace(t)
 	inImportWorld(t, func(w *importWorld) {
 		members := []*nodetest.Person{w.bo, w.Add("Cy"), w.Add("Di"), w.Add("Ed")}
 		w.chat = w.Group("Geese", append(members, w.ann)...)
@@ -241,6 +243,7 @@ func TestAMemberSearchesALargeImportThatItDoesNotHave(t *testing.T) {
 }
 
 func TestASmallSharedArchiveCannotFillTheDisk(t *testing.T) {
+	longtest.OrRace(t)
 	inImportWorld(t, func(w *importWorld) {
 		line := "[13.01.24, 09:00:00] Mum: " + string(bytes.Repeat([]byte("."), 130_000)) + " quack\n"
 		w.imports(w.ann, strings.Repeat(line, 6), demes.NewImport{Share: true})

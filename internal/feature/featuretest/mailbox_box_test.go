@@ -9,6 +9,7 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/feature/mailbox/relaytest"
+	"github.com/demes-chat/demes/internal/longtest"
 )
 
 // authors returns the keys with which the notes were signed that a relay gets while something is done.
@@ -22,6 +23,7 @@ func (w *mailWorld) authors(do func()) map[string]bool {
 }
 
 func TestABoxGetsNewKeysEachWeekAndAfterARemoval(t *testing.T) {
+	longtest.OrRace(t)
 	inMailWorld(t, func(w *mailWorld) {
 		ann, bo, cy := w.founder("Ann"), w.offline("Bo"), w.offline("Cy")
 		w.joinByMail(ann, bo)
@@ -52,6 +54,7 @@ func TestABoxGetsNewKeysEachWeekAndAfterARemoval(t *testing.T) {
 }
 
 func TestWhoMissedANewSecretForAMonthFindsIt(t *testing.T) {
+	longtest.OrRace(t)
 	inMailWorld(t, func(w *mailWorld) {
 		ann, bo, cy := w.founder("Ann"), w.offline("Bo"), w.offline("Cy")
 		w.joinByMail(ann, bo)
@@ -65,6 +68,7 @@ func TestWhoMissedANewSecretForAMonthFindsIt(t *testing.T) {
 }
 
 func TestAMemberWhoIsAwayFollowsTheMailboxToOtherRelays(t *testing.T) {
+	longtest.OrRace(t)
 	inMailWorld(t, func(w *mailWorld) {
 		ann, bo := w.founder("Ann"), w.offline("Bo")
 		w.joinByMail(ann, bo)
@@ -82,6 +86,7 @@ func TestAMemberWhoIsAwayFollowsTheMailboxToOtherRelays(t *testing.T) {
 }
 
 func TestAMailboxThatIsOffIsNotContacted(t *testing.T) {
+	longtest.OrRace(t)
 	inMailWorld(t, func(w *mailWorld) {
 		ann, bo := w.founder("Ann"), w.offline("Bo")
 		w.joinByMail(ann, bo)
@@ -123,6 +128,7 @@ func TestOnlyAdminsChooseRelaysAndOnlyOnesThatWork(t *testing.T) {
 }
 
 func TestACopyWaitsForAMembersWordByMail(t *testing.T) {
+	longtest.OrRace(t)
 	inMailWorld(t, func(w *mailWorld) {
 		ann, bo := w.founder("Ann"), w.offline("Bo")
 		w.joinByMail(ann, bo)
@@ -153,6 +159,7 @@ func TestAMailboxHasAsManyRelaysAsMayBe(t *testing.T) {
 }
 
 func TestWhoHasLeftContactsNoRelay(t *testing.T) {
+	longtest.OrRace(t)
 	for _, hostLeaves := range []bool{false, true} {
 		t.Run(fmt.Sprint("the host: ", hostLeaves), func(t *testing.T) {
 			inMailWorld(t, func(w *mailWorld) {
@@ -180,6 +187,7 @@ func TestWhoHasLeftContactsNoRelay(t *testing.T) {
 }
 
 func TestOffAndOnAgainReachesWhoWasAway(t *testing.T) {
+	longtest.OrRace(t)
 	inMailWorld(t, func(w *mailWorld) {
 		ann, bo := w.founder("Ann"), w.offline("Bo")
 		w.joinByMail(ann, bo)

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/longtest"
 	"github.com/demes-chat/demes/internal/node"
 	"github.com/demes-chat/demes/internal/node/nodetest"
 )
@@ -48,6 +49,7 @@ func (w *mailWorld) wantVoters(by *nodetest.Person, want ...string) {
 }
 
 func TestABrowserVotesOnlyWhileNoInstalledDeviceCan(t *testing.T) {
+	longtest.OrRace(t)
 	inMailWorld(t, func(w *mailWorld) {
 		ann, bo, web, cy := w.person("Ann"), w.person("Bo"), w.browser("Web"), w.person("Cy")
 		w.found(ann)
@@ -95,6 +97,7 @@ func (w *mailWorld) wantHost(want string, people ...*nodetest.Person) {
 }
 
 func TestABrowserPassesItsOnlyVoteToAnInstalledGuest(t *testing.T) {
+	longtest.OrRace(t)
 	inMailWorld(t, func(w *mailWorld) {
 		web, tab, ann, bo := w.browser("Web"), w.browser("Tab"), w.person("Ann"), w.person("Bo")
 		w.found(web)
@@ -113,6 +116,7 @@ func TestABrowserPassesItsOnlyVoteToAnInstalledGuest(t *testing.T) {
 
 // The handover begins when the browser reads the guest's first letter. One of the two is killed before, during or after it.
 func TestPassingTheVoteSurvivesKills(t *testing.T) {
+	longtest.OrRace(t)
 	for step := range 8 {
 		t.Run(strconv.Itoa(step), func(t *testing.T) {
 			inMailWorld(t, func(w *mailWorld) {
@@ -143,6 +147,7 @@ func TestPassingTheVoteSurvivesKills(t *testing.T) {
 }
 
 func TestALeaderByMailReplacesABrowserByAnInstalledDevice(t *testing.T) {
+	longtest.OrRace(t)
 	inMailWorld(t, func(w *mailWorld) {
 		ann, bo, web, cy := w.person("Ann"), w.person("Bo"), w.browser("Web"), w.offline("Cy")
 		w.found(ann)
@@ -160,6 +165,7 @@ func TestALeaderByMailReplacesABrowserByAnInstalledDevice(t *testing.T) {
 }
 
 func TestABrowserThatReturnsByMailIsMarkedAtOnce(t *testing.T) {
+	longtest.OrRace(t)
 	inMailWorld(t, func(w *mailWorld) {
 		ann, bo := w.founder("Ann"), w.offline("Bo")
 		w.joinByMail(ann, bo)

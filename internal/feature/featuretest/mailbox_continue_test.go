@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/longtest"
 	"github.com/demes-chat/demes/internal/node/nodetest"
 )
 
@@ -54,6 +55,7 @@ func (w *mailWorld) lineOf(p *nodetest.Person) (line uint64) {
 }
 
 func TestContinueBringsTheOthersAlongByMail(t *testing.T) {
+	longtest.OrRace(t)
 	inMailWorld(t, func(w *mailWorld) {
 		people := w.apart("Ann", "Ben", "Cy")
 		ann, ben, cy, eve := people[0], people[1], people[2], w.offline("Eve")
@@ -72,6 +74,7 @@ func TestContinueBringsTheOthersAlongByMail(t *testing.T) {
 }
 
 func TestContinueBringsAlongWhoLacksTheEndOfTheOldLine(t *testing.T) {
+	longtest.OrRace(t)
 	inMailWorld(t, func(w *mailWorld) {
 		people := w.apart("Ann", "Ben", "Cy")
 		ann, ben, cy := people[0], people[1], people[2]
@@ -95,6 +98,7 @@ func TestContinueByMailAfterMostVotersAreLost(t *testing.T) {
 }
 
 func TestContinueByMailFinishesARemovalThatWaited(t *testing.T) {
+	longtest.OrRace(t)
 	inMailWorld(t, func(w *mailWorld) {
 		people := w.apart("Ann", "Ben", "Cy", "Dan")
 		ann, ben, cy, dan := people[0], people[1], people[2], people[3]
@@ -118,6 +122,7 @@ func TestContinueByMailFinishesARemovalThatWaited(t *testing.T) {
 
 // Each of the two changes the keys and the mailbox's secret in a line of its own, so one has to rejoin by mail.
 func TestTwoWhoContinueAtOnceMeetInOneLineByMail(t *testing.T) {
+	longtest.OrRace(t)
 	inMailWorld(t, func(w *mailWorld) {
 		people := w.apart("Ann", "Ben", "Cy", "Dan", "Eve", "Fay")
 		ann, ben, cy, dan := people[0], people[1], people[2], people[3]
@@ -149,6 +154,7 @@ func TestTwoWhoContinueAtOnceMeetInOneLineByMail(t *testing.T) {
 }
 
 func TestAContinueThatNobodyFollowedEndsWhenTheFounderWrites(t *testing.T) {
+	longtest.OrRace(t)
 	inMailWorld(t, func(w *mailWorld) {
 		people := w.apart("Ann", "Ben", "Cy")
 		ann, ben, cy := people[0], people[1], people[2]
@@ -162,6 +168,7 @@ func TestAContinueThatNobodyFollowedEndsWhenTheFounderWrites(t *testing.T) {
 }
 
 func TestByMailTooTheUserIsAskedAboutASideOfStrangers(t *testing.T) {
+	longtest.OrRace(t)
 	inMailWorld(t, func(w *mailWorld) {
 		people := w.apart("Ann", "Ben", "Cy")
 		ann, ben, cy := people[0], people[1], people[2]

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/longtest"
 	"github.com/demes-chat/demes/internal/node/nodetest"
 )
 
@@ -99,6 +100,7 @@ func TestALateYesSaysThatItWaitsForAMember(t *testing.T) {
 }
 
 func TestASilentChatPostsNothing(t *testing.T) {
+	longtest.OrRace(t)
 	inMailWorld(t, func(w *mailWorld) {
 		ann, bo, cy := w.settledFamily()
 		everybodyVisits := func() {

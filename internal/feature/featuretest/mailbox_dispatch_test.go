@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/longtest"
 	"github.com/demes-chat/demes/internal/node/nodetest"
 )
 
@@ -76,6 +77,7 @@ func TestAPrivateMessageArrivesByMail(t *testing.T) {
 }
 
 func TestANewGroupOfKnownPeopleFormsByMail(t *testing.T) {
+	longtest.OrRace(t)
 	inMailWorld(t, func(w *mailWorld) {
 		ann, bo, cy := w.family()
 		w.visit(cy, w.begins(cy, "Party", "Saturday?", ann, bo))
@@ -88,6 +90,7 @@ func TestANewGroupOfKnownPeopleFormsByMail(t *testing.T) {
 }
 
 func TestAnInvitationThatTheRelaysLostIsPostedAgain(t *testing.T) {
+	longtest.OrRace(t)
 	inMailWorld(t, func(w *mailWorld) {
 		ann, _, cy := w.family()
 		w.visit(cy, w.begins(cy, "", "A secret", ann))
@@ -100,6 +103,7 @@ func TestAnInvitationThatTheRelaysLostIsPostedAgain(t *testing.T) {
 }
 
 func TestAnInvitationIsEncryptedAgainForANewKey(t *testing.T) {
+	longtest.OrRace(t)
 	inMailWorld(t, func(w *mailWorld) {
 		ann, bo, cy := w.founder("Ann"), w.offline("Bo"), w.offline("Cy")
 		w.joinByMail(ann, bo)
@@ -119,6 +123,7 @@ func TestAnInvitationIsEncryptedAgainForANewKey(t *testing.T) {
 }
 
 func TestAnInvitationThatWaitsIsPostedOnce(t *testing.T) {
+	longtest.OrRace(t)
 	inMailWorld(t, func(w *mailWorld) {
 		ann, _, cy := w.family()
 		w.visit(cy, w.begins(cy, "", "A secret", ann))
@@ -172,6 +177,7 @@ func (w *mailWorld) hasPrefs(p *nodetest.Person, draft string, pinned bool) func
 }
 
 func TestADraftAndSettingsFollowTheirPersonByMail(t *testing.T) {
+	longtest.OrRace(t)
 	inMailWorld(t, func(w *mailWorld) {
 		laptop, phone, bo := w.twoDevices()
 		laptop.Start()
@@ -216,6 +222,7 @@ func (w *mailWorld) readBy(observer, reader *nodetest.Person) uint64 {
 }
 
 func TestAReadReceiptTravelsByMailUnlessItIsHidden(t *testing.T) {
+	longtest.OrRace(t)
 	for name, hidden := range map[string]bool{"shown": false, "hidden": true} {
 		t.Run(name, func(t *testing.T) {
 			inMailWorld(t, func(w *mailWorld) {
@@ -237,6 +244,7 @@ func TestAReadReceiptTravelsByMailUnlessItIsHidden(t *testing.T) {
 }
 
 func TestADeliveredMessageStaysDeliveredAfterARestart(t *testing.T) {
+	longtest.OrRace(t)
 	inMailWorld(t, func(w *mailWorld) {
 		_, bo, cy := w.family()
 		heldByTwo := func() {

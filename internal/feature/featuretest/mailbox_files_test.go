@@ -13,6 +13,7 @@ import (
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/feature/mailbox"
 	"github.com/demes-chat/demes/internal/feature/mailbox/relaytest"
+	"github.com/demes-chat/demes/internal/longtest"
 	"github.com/demes-chat/demes/internal/node/nodetest"
 )
 
@@ -166,6 +167,7 @@ func TestMembersWhoAreTogetherPostNoFiles(t *testing.T) {
 }
 
 func TestAFileIsPostedAgainIfTheRelaysLoseIt(t *testing.T) {
+	longtest.OrRace(t)
 	for name, lose := range map[string]func(*mailWorld){"wiped": (*mailWorld).forget, "expired": func(*mailWorld) { time.Sleep(15 * day) }} {
 		t.Run(name, func(t *testing.T) {
 			inPair(t, func(w *mailWorld, ana, ben *nodetest.Person) {
@@ -180,6 +182,7 @@ func TestAFileIsPostedAgainIfTheRelaysLoseIt(t *testing.T) {
 }
 
 func TestAFileSurvivesKillsOfBothSides(t *testing.T) {
+	longtest.OrRace(t)
 	for _, after := range []time.Duration{0, 300 * time.Millisecond, 900 * time.Millisecond, 1500 * time.Millisecond} {
 		t.Run(after.String(), func(t *testing.T) {
 			inPair(t, func(w *mailWorld, ana, ben *nodetest.Person) {
@@ -204,6 +207,7 @@ func TestAFileSurvivesKillsOfBothSides(t *testing.T) {
 
 // Ben has the file, and Ana never returns. Cy finds only the message.
 func TestAMissingFileIsRequestedFromAnyMember(t *testing.T) {
+	longtest.OrRace(t)
 	inMailWorld(t, func(w *mailWorld) {
 		ana, ben, cy := w.person("Ana"), w.person("Ben"), w.person("Cy")
 		w.together(ana, ben, cy)
@@ -236,6 +240,7 @@ func TestADeletedFileIsNotPosted(t *testing.T) {
 }
 
 func TestFilesKeepToTheDailyBudgetAndTextsGoFirst(t *testing.T) {
+	longtest.OrRace(t)
 	inPair(t, func(w *mailWorld, ana, ben *nodetest.Person) {
 		const fit = mailbox.DailyFileBytes / demes.MaxMailedFile
 		time.Sleep(time.Until(time.Now().Truncate(day).Add(day)))
@@ -287,6 +292,7 @@ func TestABlockedPersonsFileIsNotStored(t *testing.T) {
 }
 
 func TestALargePhotoArrivesAsAReducedCopy(t *testing.T) {
+	longtest.OrRace(t)
 	pixels := image.NewGray(image.Rect(0, 0, 2000, 1000))
 	for i, grain := range noise(len(pixels.Pix)) {
 		pixels.Pix[i] = byte(i%2000/10) + grain%16

@@ -10,6 +10,7 @@ import (
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat/mailbox"
 	"github.com/demes-chat/demes/internal/feature/mailbox/nip01"
+	"github.com/demes-chat/demes/internal/longtest"
 	"github.com/demes-chat/demes/internal/node/nodetest"
 )
 
@@ -43,6 +44,7 @@ func TestAGuestIsInAfterTheInvitersNextVisitWithTheHistory(t *testing.T) {
 }
 
 func TestAGuestWithoutTheRightGetsNoHistory(t *testing.T) {
+	longtest.OrRace(t)
 	inMailWorld(t, func(w *mailWorld) {
 		ann, bo, cy := w.founder("Ann"), w.offline("Bo"), w.offline("Cy")
 		w.joinByMail(ann, bo)
@@ -56,6 +58,7 @@ func TestAGuestWithoutTheRightGetsNoHistory(t *testing.T) {
 }
 
 func TestASecondGuestGetsThePrologueByMail(t *testing.T) {
+	longtest.OrRace(t)
 	inMailWorld(t, func(w *mailWorld) {
 		ann, bo, cy := w.founder("Ann"), w.offline("Bo"), w.offline("Cy")
 		w.visit(ann, w.says(ann, "Welcome"))
@@ -69,6 +72,7 @@ func TestASecondGuestGetsThePrologueByMail(t *testing.T) {
 }
 
 func TestAGuestJoinsThroughAnInviterWithoutAVote(t *testing.T) {
+	longtest.OrRace(t)
 	inMailWorld(t, func(w *mailWorld) {
 		ann, bo, cy := w.founder("Ann"), w.offline("Bo"), w.offline("Cy")
 		w.joinByMail(ann, bo)
@@ -96,6 +100,7 @@ func (w *mailWorld) isTold(p *nodetest.Person, want string) func() {
 }
 
 func TestAGuestIsToldOfACouncilThatHasGrownSinceTheLink(t *testing.T) {
+	longtest.OrRace(t)
 	inMailWorld(t, func(w *mailWorld) {
 		ann, bo, cy, di := w.person("Ann"), w.person("Bo"), w.person("Cy"), w.offline("Di")
 		w.chat = w.Group("Ducks", ann, bo)
@@ -145,6 +150,7 @@ func TestAnInviteAndItsFirstUseSettleInOneRound(t *testing.T) {
 }
 
 func TestAGuestWhoseWelcomeHasExpiredGetsInWithKeys(t *testing.T) {
+	longtest.OrRace(t)
 	inMailWorld(t, func(w *mailWorld) {
 		ann, bo, cy := w.founder("Ann"), w.offline("Bo"), w.offline("Cy")
 		w.joinByMail(ann, bo)
@@ -198,6 +204,7 @@ func TestACancelledLinkIsRefusedByMail(t *testing.T) {
 }
 
 func TestARepeatedRequestDoesNotBringBackWhoHasLeft(t *testing.T) {
+	longtest.OrRace(t)
 	inMailWorld(t, func(w *mailWorld) {
 		ann, bo := w.founder("Ann"), w.offline("Bo")
 		var link string
@@ -253,6 +260,7 @@ func TestNoRelayIsContactedBeforeTheUserAgrees(t *testing.T) {
 }
 
 func TestAHistoryThatIsTooLargeComesOverALink(t *testing.T) {
+	longtest.OrRace(t)
 	inMailWorld(t, func(w *mailWorld) {
 		ann, bo := w.founder("Ann"), w.offline("Bo")
 		text := strings.Repeat("x", demes.MaxText)

@@ -10,6 +10,7 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/feature/mailbox/relaytest"
+	"github.com/demes-chat/demes/internal/longtest"
 	"github.com/demes-chat/demes/internal/node/nodetest"
 )
 
@@ -60,6 +61,7 @@ func TestTwoWhoCannotConnectSeeEachOthersMessages(t *testing.T) {
 }
 
 func TestMembersWhoAreTogetherPostNoMessages(t *testing.T) {
+	longtest.OrRace(t)
 	inMailWorld(t, func(w *mailWorld) {
 		people := []*nodetest.Person{w.person("Ann"), w.person("Bo"), w.person("Cy")}
 		w.chat = w.Group("Ducks", people...)
@@ -136,6 +138,7 @@ func TestAnOrderlyStopPostsWhatWasJustWritten(t *testing.T) {
 }
 
 func TestThreeVotersReadEachOtherWithoutAMajority(t *testing.T) {
+	longtest.OrRace(t)
 	inMailWorld(t, func(w *mailWorld) {
 		ann, bo, cy := w.person("Ann"), w.person("Bo"), w.person("Cy")
 		w.together(ann, bo, cy)
@@ -159,6 +162,7 @@ func TestThreeVotersReadEachOtherWithoutAMajority(t *testing.T) {
 }
 
 func TestLostLettersArePostedAgain(t *testing.T) {
+	longtest.OrRace(t)
 	t.Run("by their author's next visit", func(t *testing.T) {
 		inMailWorld(t, func(w *mailWorld) {
 			ann, bo := w.person("Ann"), w.person("Bo")
@@ -221,6 +225,7 @@ func TestLostLettersArePostedAgain(t *testing.T) {
 }
 
 func TestBadRelaysLoseAndAlterNothing(t *testing.T) {
+	longtest.OrRace(t)
 	for name, faults := range map[string][3]relaytest.Faults{
 		"dropping, forging, cutting": {{Drop: true}, {Alter: true}, {Page: 1, Repeat: true, Forge: true}},
 		"unpaid, silent, slow":       {{Payment: true}, {Silent: true}, {Delay: 200 * time.Millisecond}},
@@ -280,6 +285,7 @@ func TestRelaysLearnNoNamesIDsKeysOrTexts(t *testing.T) {
 
 // A message that was sealed before a change of keys, and posted days after it, has no key any more.
 func TestALateMessageIsAskedForByMail(t *testing.T) {
+	longtest.OrRace(t)
 	inMailWorld(t, func(w *mailWorld) {
 		ann, bo := w.founder("Ann"), w.offline("Bo")
 		w.joinByMail(ann, bo)

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/longtest"
 	"github.com/demes-chat/demes/internal/node/nodetest"
 )
 
@@ -51,6 +52,7 @@ func TestARefusalByMailStaysUntilItIsDismissed(t *testing.T) {
 }
 
 func TestARefusalIsDroppedWhenTheGuestGetsIn(t *testing.T) {
+	longtest.OrRace(t)
 	inMailWorld(t, func(w *mailWorld) {
 		ann, bo := w.founder("Ann"), w.offline("Bo")
 		w.refusedByMail(ann, bo)

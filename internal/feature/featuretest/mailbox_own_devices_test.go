@@ -4,6 +4,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/demes-chat/demes/internal/longtest"
 	"github.com/demes-chat/demes/internal/node/nodetest"
 )
 
@@ -17,6 +18,7 @@ func (w *mailWorld) visitInTurn(rounds int, devices ...*nodetest.Person) {
 }
 
 func TestALaterChatReachesTheOtherDeviceByMail(t *testing.T) {
+	longtest.OrRace(t)
 	inMailWorld(t, func(w *mailWorld) {
 		laptop, phone, bo := w.twoDevices()
 		w.visit(laptop, w.begins(laptop, "Geese", "Hello", bo), func() { time.Sleep(time.Minute) })
@@ -26,6 +28,7 @@ func TestALaterChatReachesTheOtherDeviceByMail(t *testing.T) {
 }
 
 func TestAnOfferedChatIsARequestOnEveryDevice(t *testing.T) {
+	longtest.OrRace(t)
 	for name, bothAsk := range map[string]bool{"one device asks": false, "both ask": true} {
 		t.Run(name, func(t *testing.T) {
 			inMailWorld(t, func(w *mailWorld) {
@@ -50,6 +53,7 @@ func TestAnOfferedChatIsARequestOnEveryDevice(t *testing.T) {
 }
 
 func TestABlockFollowsItsPersonByMailAndIsPostedOnce(t *testing.T) {
+	longtest.OrRace(t)
 	inMailWorld(t, func(w *mailWorld) {
 		laptop, phone, bo := w.twoDevices()
 		postsOfVisits := func() int {

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/longtest"
 	"github.com/demes-chat/demes/internal/node/nodetest"
 )
 
@@ -29,6 +30,7 @@ func (w *mailWorld) apart(names ...string) []*nodetest.Person {
 }
 
 func TestWhileARemovalWaitsTheOthersReadEachOtherAtOnce(t *testing.T) {
+	longtest.OrRace(t)
 	inMailWorld(t, func(w *mailWorld) {
 		people := w.apart("Ann", "Ben", "Cy", "Dan")
 		ann, ben, cy, dan := people[0], people[1], people[2], people[3]

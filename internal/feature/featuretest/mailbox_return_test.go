@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/demes-chat/demes/internal/journal"
+	"github.com/demes-chat/demes/internal/longtest"
 	"github.com/demes-chat/demes/internal/node/nodetest"
 )
 
@@ -43,6 +44,7 @@ func (w *mailWorld) explains(p *nodetest.Person, want string) func() {
 }
 
 func TestABackupThatIsMonthsOldReturnsByMail(t *testing.T) {
+	longtest.OrRace(t)
 	inMailWorld(t, func(w *mailWorld) {
 		ann, bo := w.founder("Ann"), w.offline("Bo")
 		w.joinByMail(ann, bo)
@@ -70,6 +72,7 @@ func TestABackupThatIsMonthsOldReturnsByMail(t *testing.T) {
 }
 
 func TestTheBackupOfARemovedPersonIsRefusedByMail(t *testing.T) {
+	longtest.OrRace(t)
 	inMailWorld(t, func(w *mailWorld) {
 		ann, bo := w.founder("Ann"), w.offline("Bo")
 		w.joinByMail(ann, bo)
@@ -87,6 +90,7 @@ func TestTheBackupOfARemovedPersonIsRefusedByMail(t *testing.T) {
 }
 
 func TestARestoredChatDoesNotWaitForTheLostDevice(t *testing.T) {
+	longtest.OrRace(t)
 	inMailWorld(t, func(w *mailWorld) {
 		_, bo, _ := w.settledFamily()
 		phone := w.restored("Bo's new phone", w.backUp(bo))

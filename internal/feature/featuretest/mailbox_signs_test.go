@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/longtest"
 	"github.com/demes-chat/demes/internal/node/nodetest"
 )
 
@@ -20,6 +21,7 @@ func (w *mailWorld) waitsForNoJoin(p *nodetest.Person) func() {
 }
 
 func TestAnOfferEndsOnceTheDeviceIsIn(t *testing.T) {
+	longtest.OrRace(t)
 	inMailWorld(t, func(w *mailWorld) {
 		_, bo, cy := w.family()
 		w.visit(bo, w.begins(bo, "", "Hi", cy))
@@ -54,6 +56,7 @@ func (w *mailWorld) seesPending(p *nodetest.Person, joining, removing string) fu
 }
 
 func TestARemovalStopsOnlyGuestsWhoAreNotShownAsJoining(t *testing.T) {
+	longtest.OrRace(t)
 	inMailWorld(t, func(w *mailWorld) {
 		ann, bo, cy := w.settledFamily()
 		di, ed := w.offline("Di"), w.offline("Ed")
@@ -79,6 +82,7 @@ func TestARemovalStopsOnlyGuestsWhoAreNotShownAsJoining(t *testing.T) {
 }
 
 func TestTheSignsOfARemovalByMailAreTrue(t *testing.T) {
+	longtest.OrRace(t)
 	inMailWorld(t, func(w *mailWorld) {
 		ann, bo, cy := w.settledFamily()
 		w.visit(ann, func() { w.must(ann.RemoveMember(ctx, w.chat, cy.DeviceID)) })

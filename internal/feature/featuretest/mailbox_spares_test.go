@@ -7,6 +7,7 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/feature/mailbox/relaytest"
+	"github.com/demes-chat/demes/internal/longtest"
 	"github.com/demes-chat/demes/internal/node/nodetest"
 )
 
@@ -30,6 +31,7 @@ func (w *mailWorld) promises(p, reader *nodetest.Person, want bool) func() {
 }
 
 func TestNothingIsPromisedAtRelaysThatTheReaderCannotKnow(t *testing.T) {
+	longtest.OrRace(t)
 	inMailWorld(t, func(w *mailWorld) {
 		people := w.apart("Ann", "Ben")
 		ann, ben := people[0], people[1]
@@ -42,6 +44,7 @@ func TestNothingIsPromisedAtRelaysThatTheReaderCannotKnow(t *testing.T) {
 }
 
 func TestMembersWhoNeverMeetFindEachOtherAtTheSpareRelays(t *testing.T) {
+	longtest.OrRace(t)
 	for name, fail := range map[string]func(*mailWorld){"down": func(w *mailWorld) { w.setDown(true) }, "refusing": (*mailWorld).refuseAll} {
 		t.Run(name, func(t *testing.T) {
 			inMailWorld(t, func(w *mailWorld) {
@@ -78,6 +81,7 @@ func TestMembersWhoNeverMeetFindEachOtherAtTheSpareRelays(t *testing.T) {
 }
 
 func TestNothingIsPromisedAtASpareThatTheReaderDoesNotKnow(t *testing.T) {
+	longtest.OrRace(t)
 	inMailWorld(t, func(w *mailWorld) {
 		people := w.apart("Ann", "Ben")
 		ann, ben := people[0], people[1]

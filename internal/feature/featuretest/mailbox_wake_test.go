@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/longtest"
 	"github.com/demes-chat/demes/internal/node"
 	"github.com/demes-chat/demes/internal/node/nodetest"
 	"github.com/demes-chat/demes/internal/notify/push"
@@ -83,6 +84,7 @@ func TestAClosedBrowserIsWokenIfBothHaveAgreed(t *testing.T) {
 }
 
 func TestAMutedChatWakesNoBrowser(t *testing.T) {
+	longtest.OrRace(t)
 	inWakeWorld(t, func(w *wakeWorld) {
 		w.annAgrees()
 		w.web.Start()
@@ -94,6 +96,7 @@ func TestAMutedChatWakesNoBrowser(t *testing.T) {
 }
 
 func TestARemovalReplacesTheKeyOfASubscription(t *testing.T) {
+	longtest.OrRace(t)
 	inWakeWorld(t, func(w *wakeWorld) {
 		w.web.Start()
 		before := w.wakeView()

@@ -20,6 +20,7 @@ import (
 	"time"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/longtest"
 	"github.com/demes-chat/demes/internal/platform/publicnet"
 )
 
@@ -86,6 +87,7 @@ func TestNothingIsFetchedUntilTheUserTurnsItOn(t *testing.T) {
 }
 
 func TestPreviewsAtTheEdgeOfTheirLimits(t *testing.T) {
+	longtest.OrRace(t)
 	u, _, address := site(t)
 	const full, noPage, notPublic = "example.com|Ducks & <b>geese</b>, süß|All about them|", "does not answer", "only public addresses"
 	for path, want := range map[string]string{
@@ -115,6 +117,7 @@ func TestPreviewsAtTheEdgeOfTheirLimits(t *testing.T) {
 }
 
 func TestAPictureThatNeedsTooMuchMemoryIsLeftOut(t *testing.T) {
+	longtest.OrRace(t)
 	u, _, _ := site(t)
 	side := int(math.Sqrt(MaxDecoded / 4))
 	for side, want := range map[int]bool{side / 4: true, side + 1: false} {

@@ -12,6 +12,7 @@ import (
 	"testing"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/longtest"
 )
 
 func clean(t testing.TB, content, name, mediaType string) (string, demes.Place) {
@@ -156,6 +157,7 @@ func holdsForAnyBytes(t *testing.T, content []byte) {
 }
 
 func TestDamagedFiles(t *testing.T) {
+	longtest.Only(t)
 	random := rand.New(rand.NewPCG(1, 2))
 	for _, s := range samples() {
 		for range 2000 {

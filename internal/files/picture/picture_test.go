@@ -15,6 +15,7 @@ import (
 	"testing"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/longtest"
 )
 
 // photo returns a white JPEG whose stored top left quarter is black, with an orientation and a comment.
@@ -61,6 +62,7 @@ func TestAPhotoIsTurnedAsItsExifSays(t *testing.T) {
 }
 
 func TestAPhotoOfTwelveMegapixelsIsShrunk(t *testing.T) {
+	longtest.Only(t)
 	pixels := made(t, photo(t, 4000, 3000, 6))
 	if pixels.Bounds() != image.Rect(0, 0, 256, 256) || !isDark(pixels.At(200, 50)) || isDark(pixels.At(50, 50)) {
 		t.Errorf("got %v, want 256 pixels with the dark quarter at the top right", pixels.Bounds())

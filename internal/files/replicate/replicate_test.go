@@ -330,6 +330,7 @@ func TestAFileComesFromAMemberWhoIsNotConnectedYet(t *testing.T) {
 
 // TestAFetchGoesOnWhereItWasInterrupted restarts the reader twice.
 func TestAFetchGoesOnWhereItWasInterrupted(t *testing.T) {
+	longtest.OrRace(t)
 	g, all := newGroup(t, 'a', 'b')
 	ann, bo := all[0], all[1]
 	const count = 100
@@ -365,6 +366,7 @@ func TestAFetchGoesOnWhereItWasInterrupted(t *testing.T) {
 }
 
 func TestALyingMembersChunksAreFetchedElsewhere(t *testing.T) {
+	longtest.OrRace(t)
 	g, all := newGroup(t, 'a', 'b', 'c')
 	ann, bo, cy := all[0], all[1], all[2]
 	id, key, plain := g.send(ann, 20*chunks.Size)

@@ -13,6 +13,7 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/journal"
+	"github.com/demes-chat/demes/internal/longtest"
 )
 
 // Open opens the store that is kept in a folder, or makes one there. The suite
@@ -299,6 +300,7 @@ func testApart(s *storeTest) {
 }
 
 func testLarge(s *storeTest) {
+	longtest.OrRace(s.T)
 	id := chatID(1)
 	a := newAuthor(id, 1)
 	held := a.message(bytes.Repeat([]byte("held"), demes.MaxLargeCommitPayload/4))
@@ -320,6 +322,7 @@ func testLarge(s *storeTest) {
 }
 
 func testMany(s *storeTest) {
+	longtest.OrRace(s.T)
 	const count, step = 10_000, 500
 	id := chatID(1)
 	a := newAuthor(id, 1)

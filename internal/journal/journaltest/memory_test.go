@@ -30,6 +30,7 @@ func TestAPowerCutTakesBackRelaxedBatches(t *testing.T) {
 	}
 }
 
+// With DEMES_LONG=1 the suite adds its large cases, and draws more histories.
 func TestMemoryStoreKeepsTheContract(t *testing.T) {
 	disks := map[string]*MemoryStore{}
 	TestStore(t, func(_ *testing.T, dir string) journal.Store {

@@ -49,6 +49,7 @@ func (w *world) restoreNow(d *device) *device {
 }
 
 func TestAScheduledMessageThatALostDeviceHasSentIsNotOfferedAgain(t *testing.T) {
+	longtest.Only(t)
 	scene(t, func(w *world, phone, laptop, _, _ *device) {
 		w.play(phone, "schedule", "schedule")
 		laptop.stop()
@@ -58,6 +59,7 @@ func TestAScheduledMessageThatALostDeviceHasSentIsNotOfferedAgain(t *testing.T) 
 }
 
 func TestABackupDoesNotBringBackAScheduledMessage(t *testing.T) {
+	longtest.Only(t)
 	scene(t, func(w *world, _, _, _, cy *device) {
 		w.play(cy, "schedule", "schedule", "backup", "cancel")
 		w.pass(2 * time.Minute)
@@ -67,6 +69,7 @@ func TestABackupDoesNotBringBackAScheduledMessage(t *testing.T) {
 }
 
 func TestACancellationReachesTheSenderThroughAnotherMember(t *testing.T) {
+	longtest.Only(t)
 	scene(t, func(w *world, phone, laptop, _, _ *device) {
 		w.play(laptop, "schedule", "stop")
 		w.play(phone, "cancel", "stop")
@@ -77,6 +80,7 @@ func TestACancellationReachesTheSenderThroughAnotherMember(t *testing.T) {
 }
 
 func TestAComputerThatWakesUpDoesNotSendWhatWasCancelled(t *testing.T) {
+	longtest.Only(t)
 	scene(t, func(w *world, phone, laptop, _, _ *device) {
 		w.play(laptop, "schedule")
 		w.whileSuspended(laptop, func() {
@@ -87,6 +91,7 @@ func TestAComputerThatWakesUpDoesNotSendWhatWasCancelled(t *testing.T) {
 }
 
 func TestAWaitingJoinDoesNotUndoLeaving(t *testing.T) {
+	longtest.Only(t)
 	for _, pastesAgain := range []bool{false, true} {
 		t.Run(map[bool]string{false: "it ends", true: "unless the user repeats it"}[pastesAgain], func(t *testing.T) {
 			scene(t, func(w *world, phone, laptop, _, _ *device) {
@@ -110,6 +115,7 @@ func TestAWaitingJoinDoesNotUndoLeaving(t *testing.T) {
 }
 
 func TestAPersonWhoHasLeftOnTwoDevicesAtOnceComesBack(t *testing.T) {
+	longtest.Only(t)
 	scene(t, func(w *world, phone, laptop, _, _ *device) {
 		w.do(phone, "leave")
 		w.must(laptop.LeaveChat(ctx, w.chat)) // it is silenced before this settles
@@ -123,6 +129,7 @@ func TestAPersonWhoHasLeftOnTwoDevicesAtOnceComesBack(t *testing.T) {
 }
 
 func TestAHostThatIsKilledWhileItHandsOverStillLeaves(t *testing.T) {
+	longtest.Only(t)
 	scene(t, func(w *world, _, _, ben, cy *device) {
 		w.pass(time.Minute)
 		w.must(ben.Handover(ctx, w.chat, &cy.id))
@@ -136,6 +143,7 @@ func TestAHostThatIsKilledWhileItHandsOverStillLeaves(t *testing.T) {
 }
 
 func TestAJoinThatWaitsForAMajorityDoesNotUndoLeaving(t *testing.T) {
+	longtest.Only(t)
 	scene(t, func(w *world, phone, laptop, ben, cy *device) {
 		w.play(phone, "leave")
 		w.sync()
@@ -155,6 +163,7 @@ func TestAJoinThatWaitsForAMajorityDoesNotUndoLeaving(t *testing.T) {
 }
 
 func TestADeviceThatHasMetNobodySinceItsStartContinuesWithoutNames(t *testing.T) {
+	longtest.Only(t)
 	scene(t, func(w *world, _, _, ben, _ *device) {
 		w.pass(time.Minute)
 		w.close()
@@ -169,6 +178,7 @@ func TestADeviceThatHasMetNobodySinceItsStartContinuesWithoutNames(t *testing.T)
 }
 
 func TestAnOldOfferDoesNotUndoLeaving(t *testing.T) {
+	longtest.Only(t)
 	scene(t, func(w *world, phone, laptop, ben, cy *device) {
 		laptop.stop()
 		phone.stop()
@@ -202,6 +212,7 @@ func TestAnOldOfferDoesNotUndoLeaving(t *testing.T) {
 }
 
 func TestADeviceFollowsItsUserBackIntoADeletedChat(t *testing.T) {
+	longtest.Only(t)
 	scene(t, func(w *world, phone, _, _, _ *device) {
 		w.play(phone, "delete chat")
 		w.pass(time.Minute)
@@ -211,6 +222,7 @@ func TestADeviceFollowsItsUserBackIntoADeletedChat(t *testing.T) {
 }
 
 func TestADeviceFollowsOneThatHasNeverSeenItInTheChat(t *testing.T) {
+	longtest.Only(t)
 	scene(t, func(w *world, phone, laptop, ben, _ *device) {
 		laptop.stop()
 		other, err := ben.FoundLive(ctx, "Geese")
@@ -235,6 +247,7 @@ func TestADeviceFollowsOneThatHasNeverSeenItInTheChat(t *testing.T) {
 }
 
 func TestChangesThatABackupHasUnsentAreSent(t *testing.T) {
+	longtest.Only(t)
 	for _, change := range []string{"delete", "edit", "react", "pin", "vote", "retitle", "describe", "update app"} {
 		t.Run(change, func(t *testing.T) {
 			if change != "delete" {
@@ -264,6 +277,7 @@ func TestChangesThatABackupHasUnsentAreSent(t *testing.T) {
 }
 
 func TestAnUnsentEditOfABackupDoesNotUndoALaterOne(t *testing.T) {
+	longtest.Only(t)
 	scene(t, func(w *world, phone, laptop, ben, _ *device) {
 		w.play(phone, "say")
 		w.restartOffline(phone)
@@ -278,6 +292,7 @@ func TestAnUnsentEditOfABackupDoesNotUndoALaterOne(t *testing.T) {
 }
 
 func TestTheExportOfARestoredChatAgreesWithItBeforeAnyMemberIsOnline(t *testing.T) {
+	longtest.Only(t)
 	scene(t, func(w *world, _, _, _, cy *device) {
 		w.play(cy, "say")
 		w.restartOffline(cy)
@@ -294,6 +309,7 @@ func TestTheExportOfARestoredChatAgreesWithItBeforeAnyMemberIsOnline(t *testing.
 }
 
 func TestASharedImportGoesWithItsMessage(t *testing.T) {
+	longtest.Only(t)
 	for name, story := range map[string]func(w *world, phone, laptop *device){
 		"deleted on another device": func(w *world, phone, laptop *device) {
 			w.play(laptop, "share import", "stop")
@@ -311,6 +327,7 @@ func TestASharedImportGoesWithItsMessage(t *testing.T) {
 }
 
 func TestOpeningAFileThatNobodyOnlineHasWaitsWithoutABusyLoop(t *testing.T) {
+	longtest.Only(t)
 	scene(t, func(w *world, phone, _, ben, _ *device) {
 		w.play(phone, "file")
 		for _, d := range w.devices() {

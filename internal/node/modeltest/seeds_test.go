@@ -184,7 +184,7 @@ func seedRange(t *testing.T) (first, last uint64) {
 	case chosen == "" && os.Getenv("DEMES_LONG") != "":
 		return 0, 24
 	case chosen == "":
-		return 0, 1
+		return 0, 0
 	}
 	if _, err := fmt.Sscanf(chosen, "%d-%d", &first, &last); err != nil {
 		t.Fatalf("the seeds %q: %v", chosen, err)

@@ -11,6 +11,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/demes-chat/demes/internal/longtest"
 	"github.com/demes-chat/demes/internal/p2p/dht/dhttest"
 	"github.com/demes-chat/demes/internal/p2p/dht/krpc"
 )
@@ -115,6 +116,7 @@ func TestTheEntryIsAskedWhenAllKnownNodesAreGone(t *testing.T) {
 }
 
 func TestTablesAreBounded(t *testing.T) {
+	longtest.OrRace(t)
 	synctest.Test(t, func(t *testing.T) {
 		network := dhttest.New(dhttest.Config{Bits: 22, Forgers: 0.2})
 		c := clientOf(network)

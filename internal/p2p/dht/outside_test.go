@@ -6,6 +6,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/demes-chat/demes/internal/longtest"
 	"github.com/demes-chat/demes/internal/p2p/dht/dhttest"
 	"github.com/demes-chat/demes/internal/wire"
 )
@@ -23,6 +24,7 @@ func strictClientOf(network *dhttest.Network) (c *Client) {
 
 // Behind a strict NAT, forgers are the only nodes that agree on a port.
 func TestForgersDoNotChooseTheExternalAddressOrTheKindOfNAT(t *testing.T) {
+	longtest.OrRace(t)
 	clients := map[wire.Ways_NAT]func(*dhttest.Network) *Client{wire.Ways_EASY: clientOf, wire.Ways_STRICT: strictClientOf}
 	for kind, newClient := range clients {
 		synctest.Test(t, func(t *testing.T) {

@@ -61,7 +61,10 @@ for (let round = 0; round <= KILLS; round++) {
 }
 console.log(`ok  ${KILLS} kills lost none of ${acknowledged} acknowledged steps`)
 
-const { lines, exitCode } = await run({ args: ['-test.v', '-test.timeout=30m', `-test.run=^(${TESTS.join('|')})$`] })
+const { lines, exitCode } = await run({
+  args: ['-test.v', '-test.timeout=30m', '-rapid.checks=20', `-test.run=^(${TESTS.join('|')})$`],
+  env: { DEMES_LONG: process.env.DEMES_LONG ?? '' },
+})
 assert.equal(exitCode, 0, lines.join('\n'))
 const passed = lines.filter((line) => line.startsWith('--- PASS'))
 assert.equal(passed.length, TESTS.length, lines.join('\n'))

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/longtest"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
@@ -128,6 +129,7 @@ func TestACallOfTwoWaitsForALostDevice(t *testing.T) {
 }
 
 func TestAGroupDoesNotRingAndNobodyStaysAloneForEver(t *testing.T) {
+	longtest.Only(t)
 	w := newWorld(2, 3)
 	for _, d := range w.devices {
 		d.learn()

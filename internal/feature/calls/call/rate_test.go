@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/longtest"
 	"github.com/demes-chat/demes/internal/planted"
 )
 
@@ -63,6 +64,7 @@ func TestVoiceComesBeforePictures(t *testing.T) {
 }
 
 func TestOneSlowMemberDoesNotSlowTheOthers(t *testing.T) {
+	longtest.Only(t)
 	w := newWorld(4, 4).gather()
 	rest := without(w.devices, agreed(t, w.devices))
 	source, fast, slow := rest[0], rest[1], rest[2]
@@ -109,6 +111,7 @@ func TestALineTooNarrowForAnyPictureKeepsTheVoice(t *testing.T) {
 }
 
 func TestFilesGetWhatTheCallLeaves(t *testing.T) {
+	longtest.Only(t)
 	for _, narrow := range []string{"up", "down"} {
 		w := newWorld(6, 2).gather()
 		a, b := w.devices[0], w.devices[1]

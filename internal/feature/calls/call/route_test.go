@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/longtest"
 	"github.com/demes-chat/demes/internal/planted"
 )
 
@@ -94,6 +95,7 @@ func TestTheNextTakesOverFromAKilledForwarder(t *testing.T) {
 }
 
 func TestEverybodyLeavesInAnyOrderAndTheLastTwoTalk(t *testing.T) {
+	longtest.Only(t)
 	for seed := range uint64(12) {
 		w := newWorld(seed, 4).gather()
 		left := slices.Clone(w.devices)
@@ -158,6 +160,7 @@ func TestASplitCallGoesOnInBothPartsAndComesTogether(t *testing.T) {
 }
 
 func TestAForwarderWithTooLittleUploadHandsOver(t *testing.T) {
+	longtest.Only(t)
 	w := newWorld(8, 4).gather()
 	first := agreed(t, w.devices)
 	first.up.rate = 1_200_000

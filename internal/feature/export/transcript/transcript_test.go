@@ -6,6 +6,7 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/feature/export/transcript"
+	"github.com/demes-chat/demes/internal/longtest"
 )
 
 // The tests with real messages are in internal/node.
@@ -15,6 +16,7 @@ func header() transcript.Header {
 }
 
 func TestAFileHasALimit(t *testing.T) {
+	longtest.Only(t)
 	for _, n := range []int{transcript.MaxEntries, transcript.MaxEntries + 1} {
 		_, err := transcript.Read(header(), make([]transcript.Proof, n))
 		if err == nil || strings.Contains(err.Error(), "too many") != (n > transcript.MaxEntries) {

@@ -22,6 +22,7 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/feature/export/transcript"
+	"github.com/demes-chat/demes/internal/longtest"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
@@ -187,6 +188,7 @@ func (e *endless) Read(p []byte) (int, error) {
 }
 
 func TestAnEndlessFileIsRefusedWhileItIsRead(t *testing.T) {
+	longtest.Only(t)
 	page, lines := export(t)
 	for _, c := range []struct {
 		begin, then string

@@ -8,9 +8,12 @@ import (
 	"errors"
 	"testing"
 	"time"
+
+	"github.com/demes-chat/demes/internal/longtest"
 )
 
 func TestTheLargestLetterArrivesAndHoldsUpNoOther(t *testing.T) {
+	longtest.OrRace(t)
 	t.Parallel()
 	inWorld(t, 1, func(w *world) {
 		ann, large := w.open(), letters(1, MaxLetter)[0]
@@ -30,6 +33,7 @@ func TestTheLargestLetterArrivesAndHoldsUpNoOther(t *testing.T) {
 }
 
 func TestALargeBoxComesInBatchesAndStallsNoOther(t *testing.T) {
+	longtest.OrRace(t)
 	t.Parallel()
 	inWorld(t, 2, func(w *world) {
 		sent := letters(3*maxWindow/40_000, 40_000)
@@ -54,6 +58,7 @@ func TestALargeBoxComesInBatchesAndStallsNoOther(t *testing.T) {
 }
 
 func TestALargeBoxSurvivesLostConnectionsAndReopening(t *testing.T) {
+	longtest.OrRace(t)
 	t.Parallel()
 	inWorld(t, 1, func(w *world) {
 		sent := letters(2*maxWindow/40_000+20, 40_000)
@@ -84,6 +89,7 @@ func TestALargeBoxSurvivesLostConnectionsAndReopening(t *testing.T) {
 }
 
 func TestNewLettersThatFindNoRoomAreFetchedLater(t *testing.T) {
+	longtest.OrRace(t)
 	t.Parallel()
 	inWorld(t, 1, func(w *world) {
 		b := w.open()

@@ -8,6 +8,7 @@ import (
 
 	"github.com/demes-chat/demes/internal/feature/mailbox/nip01"
 	"github.com/demes-chat/demes/internal/feature/mailbox/relaytest"
+	"github.com/demes-chat/demes/internal/longtest"
 )
 
 var badRelays = map[string]relaytest.Faults{
@@ -31,6 +32,7 @@ var badRelays = map[string]relaytest.Faults{
 }
 
 func TestABadRelayHarmsNothingThatAGoodOneHas(t *testing.T) {
+	longtest.OrRace(t)
 	for name, faults := range badRelays {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

@@ -8,6 +8,7 @@ import (
 
 	"github.com/demes-chat/demes/internal/feature/mailbox/nip01"
 	"github.com/demes-chat/demes/internal/feature/mailbox/relaytest"
+	"github.com/demes-chat/demes/internal/longtest"
 )
 
 func localClient(t *testing.T) *Client {
@@ -18,6 +19,7 @@ func localClient(t *testing.T) *Client {
 
 // DEMES_RELAY may name another relay program on this computer, such as strfry.
 func TestWithARealRelay(t *testing.T) {
+	longtest.OrRace(t)
 	t.Parallel()
 	url := os.Getenv("DEMES_RELAY")
 	if url == "" {
@@ -79,6 +81,7 @@ func TestWithARealRelay(t *testing.T) {
 }
 
 func TestARealRelayAcceptsTheSignInAndAMinedEvent(t *testing.T) {
+	longtest.OrRace(t)
 	t.Parallel()
 	urls := []string{relaytest.RealWithSignIn(t)}
 	b := localClient(t).Open(urls, []Secret{secret}, nil)

@@ -16,6 +16,7 @@ import (
 	"testing"
 
 	"github.com/demes-chat/demes/internal/feature/miniapp/archive"
+	"github.com/demes-chat/demes/internal/longtest"
 )
 
 // packed makes an archive of paths and contents.
@@ -39,6 +40,7 @@ func packed(t testing.TB, files ...string) []byte {
 }
 
 func TestHostileArchivesAreRefused(t *testing.T) {
+	longtest.Only(t)
 	page := []string{"index.html", "<p>"}
 	many := slices.Clone(page)
 	for i := range archive.MaxFiles {
