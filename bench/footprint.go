@@ -53,12 +53,14 @@ func (b *bench) silence(g *group.Group) string {
 	}
 	begin := time.Now()
 	<-time.After(idleDuration)
-	worstMB, worstCPU := 0.0, 0.0
+	var privateMB, residentMB, worstCPU float64
 	for i, n := range nodes {
 		worstCPU = max(worstCPU, 100*(n.ProcessorTime().Seconds()-before[i])/time.Since(begin).Seconds())
-		worstMB = max(worstMB, b.memoryMB(n.PID(), "VmRSS:"))
+		privateMB = max(privateMB, b.memoryMB(n.PID(), "RssAnon:"))
+		residentMB = max(residentMB, b.memoryMB(n.PID(), "VmRSS:"))
 	}
-	return fmt.Sprintf("%s: %.0f MB RSS, %.2f %% of a core (the worst node)", online, b.record(online+", MB", worstMB), b.record(online+", % of a core", worstCPU))
+	return fmt.Sprintf("%s: %.0f MB private, %.0f MB with the program file, %.2f %% of a core (the worst node)",
+		online, b.record(online+", private MB", privateMB), residentMB, b.record(online+", % of a core", worstCPU))
 }
 
 // renewed is when the last of three members has renewed its keys. A chat takes one renewal in RefreshGap.
@@ -68,8 +70,8 @@ const renewed = (keys.FirstRefreshDelay + keys.RefreshJitter + 2*ledger.RefreshG
 // a minute after its last message. It goes idle a little later.
 const idleDelay = 80 * time.Second
 
-// memoryMB returns a line of what the system says about a process: "VmRSS:" is the memory that it
-// has now, "VmHWM:" the most that it ever had.
+// memoryMB returns a line of what the system says about a process: "VmRSS:" is its resident memory,
+// "RssAnon:" the private part of that, and "VmHWM:" the most that was ever resident.
 func (b *bench) memoryMB(pid int, line string) float64 {
 	status, err := os.ReadFile(fmt.Sprintf("/proc/%d/status", pid))
 	if err != nil {
