@@ -208,7 +208,10 @@ func sources(t *testing.T) map[string]*ast.File {
 	})
 }
 
-// parseFiles parses those Go files of the module that are wanted, by path.
+// parsed caches the syntax trees of parseFiles, by path.
+var parsed = map[string]*ast.File{}
+
+// parseFiles parses those Go files of the module that are wanted, by path. The caller must not modify them.
 func parseFiles(t *testing.T, wanted func(path string) bool) map[string]*ast.File {
 	t.Helper()
 	out := map[string]*ast.File{}
@@ -221,11 +224,14 @@ func parseFiles(t *testing.T, wanted func(path string) bool) map[string]*ast.Fil
 		case !strings.HasSuffix(path, ".go") || !wanted(path):
 			return nil
 		}
-		file, err := parser.ParseFile(token.NewFileSet(), path, nil, parser.SkipObjectResolution|parser.ParseComments)
-		if err != nil {
-			return err
+		if parsed[path] == nil {
+			file, err := parser.ParseFile(token.NewFileSet(), path, nil, parser.SkipObjectResolution|parser.ParseComments)
+			if err != nil {
+				return err
+			}
+			parsed[path] = file
 		}
-		out[path] = file
+		out[path] = parsed[path]
 		return nil
 	})
 	if err != nil {

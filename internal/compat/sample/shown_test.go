@@ -16,6 +16,7 @@ import (
 	"github.com/demes-chat/demes/internal/compat"
 	"github.com/demes-chat/demes/internal/compat/sample"
 	"github.com/demes-chat/demes/internal/feature/export/transcript"
+	"github.com/demes-chat/demes/internal/longtest"
 	"github.com/demes-chat/demes/mls"
 )
 
@@ -164,6 +165,7 @@ func TestExportsOfChatsVerify(t *testing.T) {
 }
 
 func TestSavedGroupsGoOn(t *testing.T) {
+	longtest.Only(t)
 	for _, r := range compat.All() {
 		var groups []savedGroup
 		must(0, json.Unmarshal(must(sample.ReadPacked(filepath.Join(folder(r), sample.MLSFile)))(t), &groups))(t)
