@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"crypto/ed25519"
 	"fmt"
+	"strings"
 	"unicode"
 	"unicode/utf8"
 
@@ -389,6 +390,16 @@ func isOnlyNewer(kind demes.Kind, c *MessageContent) bool {
 func TextIn(plain []byte) string {
 	content := readStored(plain)
 	return TextOf(content) + content.GetAmend().GetEdit()
+}
+
+// SearchableIn returns the results of TextIn, NamesIn and OptionsIn. It decodes the content once.
+func SearchableIn(plain []byte) (text, names, options string) {
+	content := readStored(plain)
+	text = TextOf(content) + content.GetAmend().GetEdit()
+	if len(Files(content)) > 0 {
+		names = NamesIn(plain)
+	}
+	return text, names, strings.Join(content.GetActivity().GetPoll().GetOptions(), "\n")
 }
 
 // readStored decodes a content that was validated before it was stored; nil if it is a tombstone.

@@ -20,6 +20,15 @@ func TestPlainWordsGetTheSameTermsQuickly(t *testing.T) {
 			t.Fatalf("%q has the terms %q, want %q", text.String(), got, want)
 		}
 	}
+	for range 5_000 {
+		ascii := make([]byte, random.IntN(12))
+		for i := range ascii {
+			ascii[i] = []byte{'a', 'B', '-', '\'', byte(random.IntN(128))}[random.IntN(5)]
+		}
+		if got, want := Of(string(ascii)), termsOf(string(ascii), false); !slices.Equal(got, want) {
+			t.Fatalf("%q has the terms %q, want %q", ascii, got, want)
+		}
+	}
 	text := strings.Repeat("We meet at the harbour after lunch, and bring bread. ", 4)
 	if n := testing.AllocsPerRun(10, func() { Of(text) }); n > 60 {
 		t.Errorf("a text of 40 words takes %.0f allocations, want at most 60", n)

@@ -237,6 +237,31 @@ func Of(text string) []string { return termsOf(text, true) }
 
 func termsOf(text string, quickly bool) []string {
 	out := make([]string, 0, min(len(text)/2, 256))
+	if quickly && isASCII(text) {
+		out = appendASCII(out, text)
+	} else {
+		out = appendPieces(out, text, quickly)
+	}
+	slices.Sort(out)
+	return slices.Compact(slices.DeleteFunc(out, func(term string) bool { return term == "" }))
+}
+
+// appendASCII adds the terms of an ASCII text. Only words with joints need to be split into pieces.
+func appendASCII(out []string, text string) []string {
+	const joints = `'"-`
+	isGap := func(r rune) bool { return kindOf(r) == gap && !strings.ContainsRune(joints, r) }
+	for word := range strings.FieldsFuncSeq(text, isGap) {
+		if strings.ContainsAny(word, joints) {
+			out = appendPieces(out, word, true)
+		} else {
+			out = appendPlain(out, strings.ToLower(word))
+		}
+	}
+	return out
+}
+
+// appendPieces adds the terms of any text.
+func appendPieces(out []string, text string, quickly bool) []string {
 	for p := range pieces(text) {
 		if p.kind == run {
 			out = append(out, pairs(spell(p.letters), false)...)
@@ -255,8 +280,7 @@ func termsOf(text string, quickly bool) []string {
 			out = append(out, cut(inner+end))
 		}
 	}
-	slices.Sort(out)
-	return slices.Compact(slices.DeleteFunc(out, func(term string) bool { return term == "" }))
+	return out
 }
 
 func isASCII(text string) bool {
