@@ -27,6 +27,10 @@ type Store interface {
 	// edit of one. A content leaves the index in the commit that deletes or replaces it.
 	Search(q Query) ([]Hit, error)
 
+	// IndexQueued adds one batch of new contents to the search index, and returns about how many are left. Search
+	// indexes all of them first, so a caller that must not block for long calls this until few are left.
+	IndexQueued() (left int, err error)
+
 	// ThreadOf returns the root message of an event's thread, by following the reply references of stored contents.
 	// The root itself need not be stored.
 	ThreadOf(chat demes.ChatID, event demes.EventID) (demes.EventID, error)

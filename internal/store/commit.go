@@ -28,21 +28,13 @@ func (s *Store) Commit(batches []*journal.Batch) error {
 	}
 	batches = slices.DeleteFunc(slices.Clone(batches), func(b *journal.Batch) bool { return b == nil }) // a turn with nothing to persist
 	strict := slices.ContainsFunc(batches, func(b *journal.Batch) bool { return !b.Relaxed })
-	return s.write("commit", !strict, func(c *conn) error {
+	return s.write("commit", !strict, func(*conn) error {
 		for _, b := range batches {
-			before := c.fresh
 			if err := s.writer.apply(b); err != nil {
 				return fmt.Errorf("chat %s: %w", b.Chat.Short(), err)
 			}
-			if c.fresh > maxFresh && !b.Imported {
-				s.writer.indexDebt += c.fresh - before
-			}
 		}
 		s.lastUsed = time.Now()
-		if owed := s.writer.indexDebt; owed >= 4*freshBatch {
-			s.writer.indexDebt = 0
-			return c.indexFresh(owed)
-		}
 		return nil
 	})
 }
@@ -117,6 +109,7 @@ func (c change) apply() error {
 		{"settle", change.settle},
 		{"drop settled entries", change.dropSettled},
 		{"keep the past", change.putPast},
+		{"reset the search index", change.resetIndexForErased},
 		{"keep contents", change.putContents},
 		{"forget contents", change.forgetContents},
 		{"remove outdated texts from the search", change.unindexOutdated},

@@ -17,6 +17,13 @@ func (c change) deleteContents() error {
 	if err != nil {
 		return err
 	}
+	isReset, err := c.resetIndexIfCheaper(len(indexed))
+	if err != nil {
+		return wrap("reset the search index", err)
+	}
+	if isReset {
+		indexed = nil
+	}
 	for _, id := range indexed {
 		if err := c.reindex(id, nil, 0); err != nil {
 			return wrap("remove from the search", err)

@@ -83,14 +83,11 @@ func (s *Store) NotIndexed() (n int) {
 	return n
 }
 
-// FreshMost is how many texts may wait for the search index.
-const FreshMost = maxFresh
-
-// Fresh returns about how many wait.
-func (s *Store) Fresh() int {
+// StopIdleIndexing leaves queued texts to the next search. Call it before the first commit.
+func (s *Store) StopIdleIndexing() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return s.writer.fresh
+	s.indexing = true
 }
 
 // ChangedRows returns how many rows SQLite has changed since the store was opened.

@@ -15,7 +15,8 @@ import (
 )
 
 // New texts are queued in the table fresh, and indexed in batches while the store is idle: indexing them one by
-// one would double the cost of a message. A search drains the queue first.
+// one would double the cost of a message. However long the queue grows, a commit never indexes. A search drains the
+// queue first.
 //
 // The search index has a row in the table found for each content with text, and its terms in the FTS5 table terms.
 // That table is contentless: deleting a row requires its original terms. So a content is removed from the index
@@ -37,7 +38,8 @@ const (
 	searchValue    = "search" // profile value: the version, once the index is complete
 	rowsBits       = 6        // 64 row numbers per second: denser numbers make the index smaller
 	freshBatch     = 64       // queued texts indexed per batch, in about 5 ms
-	maxFresh       = 1 << 14  // queued texts, not counting an imported history: a search then takes up to a second longer
+	searchBatch    = 256      // the same while a search waits; a commit waits for at most one batch
+	maxScanned     = 1 << 12  // queued texts that an edit scans; a longer queue gets an index
 	maxCompletions = 32       // terms that a query lists for one prefix; finding one takes about 50 µs
 
 	// indexIdle is how long the store must be unused before queued texts are indexed, since indexing blocks other
@@ -86,11 +88,11 @@ func (c *conn) openSearch() (complete bool, err error) {
 func searchTerms(chat int64, id demes.EventID, plain []byte, originalFiles string) string {
 	// The terms come from the text, poll options and attachment names. Synthetic terms are added for filtering, such
 	// as by chat or author.
-	text, files := wire.TextIn(plain), wire.NamesIn(plain)
+	text, files, options := wire.SearchableIn(plain)
 	if text != "" {
 		files += originalFiles
 	}
-	row := tokenize.Of(text + "\n" + files + "\n" + wire.OptionsIn(plain))
+	row := tokenize.Of(text + "\n" + files + "\n" + options)
 	if files != "" {
 		row = append(row, fileTerm)
 	}
@@ -160,17 +162,26 @@ func (s *Store) indexWhenIdle() {
 	}
 }
 
+// IndexQueued implements journal.Store.
+func (s *Store) IndexQueued() (left int, err error) {
+	err = s.write("index", true, func(c *conn) error {
+		err := c.indexFresh(searchBatch)
+		left = c.fresh
+		return err
+	})
+	return left, err
+}
+
 // indexAll adds all queued messages to the search index. It works in batches, so that other writers can run in
 // between.
 func (s *Store) indexAll() (err error) {
-	const part = 16 * freshBatch
 	for left := math.MaxInt; left > 0 && err == nil; {
 		err = s.write("index", true, func(c *conn) error {
-			left = min(left, c.fresh) - part // texts queued meanwhile cannot prolong the loop
+			left = min(left, c.fresh) - searchBatch // texts queued meanwhile cannot prolong the loop
 			if left <= 0 {
 				return c.indexFresh(math.MaxInt)
 			}
-			return c.indexFresh(part)
+			return c.indexFresh(searchBatch)
 		})
 	}
 	return err
@@ -205,6 +216,9 @@ func (c *conn) indexFresh(limit int) error {
 		}
 		err = c.exec(sqlFreshDone, last)
 	}
+	if err == nil && c.fresh == 0 {
+		err = c.exec(sqlFreshIndexDrop)
+	}
 	return wrap("index new texts", err)
 }
 
@@ -216,7 +230,8 @@ func (c *conn) indexMissing(r contentRow) error {
 		return err
 	}
 	in := change{conn: c, chat: r.chat}
-	if _, _, there, err := in.lookupIndexed(r.id); err != nil || there != "" {
+	there, err := in.countIndexed([]demes.EventID{r.id})
+	if err != nil || there > 0 {
 		return err
 	}
 	return in.index(r.id, row, files, r.sentMs)
@@ -285,7 +300,12 @@ func (c change) unindexOutdated() error {
 		}
 		seqs[id.Device] = append(seqs[id.Device], fmt.Sprint(clampInt64(id.Seq)))
 	}
-	for _, d := range demes.SortedDevices(seqs) { // one statement per device, because each scans the whole queue
+	if len(seqs) > 0 && c.fresh > maxScanned {
+		if err := c.exec(sqlFreshIndex); err != nil {
+			return err
+		}
+	}
+	for _, d := range demes.SortedDevices(seqs) { // one statement per device, because each may scan the whole queue
 		if err := c.exec(sqlFreshDelete, c.chat, d[:], "["+strings.Join(seqs[d], ",")+"]"); err != nil {
 			return err
 		}
@@ -469,6 +489,9 @@ const (
 	sqlFreshDelete     = `DELETE FROM fresh WHERE chat = ? AND device = ? AND seq IN (SELECT value FROM json_each(?))`
 	sqlFreshDeleteLast = `DELETE FROM fresh WHERE chat = ? AND device = ? AND seq = ? AND number > (SELECT max(number) FROM fresh) - ?`
 	sqlFreshDone       = `DELETE FROM fresh WHERE number <= ?`
+	// A short queue has no index, which would slow down every message.
+	sqlFreshIndex     = `CREATE INDEX IF NOT EXISTS fresh_event ON fresh (chat, device, seq)`
+	sqlFreshIndexDrop = `DROP INDEX IF EXISTS fresh_event`
 
 	sqlFoundContent = `SELECT f.number, c.data, c.expires, c.target, f.files FROM found f JOIN content c
 		ON c.chat = f.chat AND c.device = f.device AND c.seq = f.seq WHERE f.chat = ? AND f.device = ? AND f.seq = ?`

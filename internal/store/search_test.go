@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/identity/bip39"
 	"github.com/demes-chat/demes/internal/journal"
 	"github.com/demes-chat/demes/internal/longtest"
 	"github.com/demes-chat/demes/internal/store"
@@ -225,23 +226,6 @@ func TestAWordIsFoundByItsBeginning(t *testing.T) {
 	}
 }
 
-// TestAFirstSearchWaitsForFewTexts brings a long history in large steps, as a new device gets it.
-func TestAFirstSearchWaitsForFewTexts(t *testing.T) {
-	longtest.OrRace(t)
-	s := openStore(t, t.TempDir())
-	for n := uint64(0); n < store.FreshMost+8000; {
-		batch := &journal.Batch{Chat: chatID}
-		for range 4000 {
-			batch.Contents = append(batch.Contents, needleContent(n))
-			n++
-		}
-		commit(t, s, batch)
-	}
-	if n := s.Fresh(); n > store.FreshMost {
-		t.Errorf("%d texts wait for the index, want at most %d", n, store.FreshMost)
-	}
-}
-
 // storeWithTexts returns a store that has indexed so many messages. Every 50th has a file.
 func storeWithTexts(b *testing.B, messages uint64) *store.Store {
 	s, err := store.Open(b.TempDir())
@@ -302,6 +286,29 @@ func BenchmarkDeleteAmong100k(b *testing.B) {
 		if err := s.Commit([]*journal.Batch{{Chat: chatID, Forget: []demes.EventID{canaryEvent(n)}}}); err != nil {
 			b.Fatal(err)
 		}
+	}
+}
+
+// BenchmarkIndexBacklog indexes queued texts of 200 bytes, as after a catch-up.
+func BenchmarkIndexBacklog(b *testing.B) {
+	s := openStore(b, b.TempDir())
+	random := rand.New(rand.NewPCG(1, 1))
+	batch := &journal.Batch{Chat: chatID}
+	for n := range uint64(b.N) {
+		text := fmt.Sprint(n)
+		for len(text) < 200 {
+			text += " " + bip39.English[random.IntN(len(bip39.English))]
+		}
+		plain, _ := wire.PutContent([16]byte{1}, &wire.MessageContent{Text: text})
+		batch.Contents = append(batch.Contents, journal.Content{Event: canaryEvent(n), Plain: plain, SentMs: int64(n) * 1000})
+	}
+	commit(b, s, batch)
+	b.ResetTimer()
+	if _, err := s.Search(journal.Query{Terms: []string{"first"}, Limit: 1}); err != nil {
+		b.Fatal(err)
+	}
+	if err := s.Checkpoint(); err != nil {
+		b.Fatal(err)
 	}
 }
 

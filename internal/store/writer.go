@@ -31,7 +31,6 @@ type writer struct {
 	lastChange statementLog                // the statements of the latest change
 	chats      map[demes.ChatID]*knownChat // cache, valid for the open transaction
 	size       sizeLimit
-	indexDebt  int // texts queued for search indexing while the queue was full; Commit indexes that many to compensate
 }
 
 // knownChat caches a chat's row number and high-water marks.

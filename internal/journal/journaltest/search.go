@@ -10,6 +10,9 @@ import (
 	"github.com/demes-chat/demes/internal/wire"
 )
 
+// IndexQueued implements journal.Store. A MemoryStore has no index.
+func (m *MemoryStore) IndexQueued() (left int, err error) { return 0, nil }
+
 // Search implements journal.Store.
 func (m *MemoryStore) Search(q journal.Query) (hits []journal.Hit, err error) {
 	m.mu.Lock()

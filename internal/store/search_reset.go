@@ -1,0 +1,77 @@
+package store
+
+import (
+	"slices"
+
+	"github.com/demes-chat/demes"
+)
+
+// Removing a text from the search index rewrites a page for each of its terms, which takes milliseconds, and the
+// chat waits for it. So a commit that erases a large share of the indexed texts empties the index instead, and
+// queues the other texts again. Either way, the erased terms leave the index in that commit.
+
+const (
+	// minResetTexts is the number of erased texts from which a reset is considered.
+	minResetTexts = 64
+	// removalCost is about how many texts can be indexed in the time that it takes to remove one.
+	removalCost = 64
+)
+
+// resetIndexForErased resets the search index if that is cheaper than removing each text that the batch erases.
+func (c change) resetIndexForErased() error {
+	erased := slices.Clone(c.batch.Forget)
+	for i := range c.batch.Contents {
+		if len(c.batch.Contents[i].Plain) == 1 { // a tombstone
+			erased = append(erased, c.batch.Contents[i].Event)
+		}
+	}
+	if len(erased) < minResetTexts {
+		return nil
+	}
+	indexed, err := c.countIndexed(erased)
+	if err != nil {
+		return err
+	}
+	_, err = c.resetIndexIfCheaper(indexed)
+	return err
+}
+
+// countIndexed returns how many of the chat's given events are in the search index.
+func (c change) countIndexed(ids []demes.EventID) (count int, err error) {
+	for _, id := range ids {
+		err = c.each(sqlIsFound, func(row) error { count++; return nil }, c.chat, id.Device[:], clampInt64(id.Seq))
+		if err != nil {
+			return 0, err
+		}
+	}
+	return count, nil
+}
+
+// resetIndexIfCheaper empties the search index and queues all its texts, unless indexing them again would cost more
+// than the given number of removals. It reports whether it has reset the index.
+func (c *conn) resetIndexIfCheaper(removals int) (isReset bool, err error) {
+	if removals < minResetTexts {
+		return false, nil
+	}
+	affordable, texts := removals*removalCost, 0
+	err = c.each(sqlFoundCount, func(r row) error { texts = r.ColumnInt(0); return nil }, int64(affordable+1))
+	if err != nil || texts > affordable {
+		return false, err
+	}
+	c.fresh += texts
+	c.stale = true
+	for _, statement := range []string{sqlFreshFromFound, sqlFoundDeleteAll, sqlTermsDeleteAll} {
+		if err := c.exec(statement); err != nil {
+			return false, err
+		}
+	}
+	return true, nil
+}
+
+const (
+	sqlIsFound        = `SELECT 1 FROM found WHERE chat = ? AND device = ? AND seq = ?`
+	sqlFoundCount     = `SELECT count(*) FROM (SELECT 1 FROM found LIMIT ?)`
+	sqlFreshFromFound = `INSERT INTO fresh (chat, device, seq, sent) SELECT chat, device, seq, (number >> 6) * 1000 FROM found ORDER BY number`
+	sqlFoundDeleteAll = `DELETE FROM found`
+	sqlTermsDeleteAll = `INSERT INTO terms (terms) VALUES ('delete-all')`
+)
