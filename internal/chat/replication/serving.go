@@ -255,9 +255,13 @@ type acceptedEvent struct {
 	at    int64 // Mono ms
 }
 
-// withholdTimeout is how long the host of a large chat waits for an event to settle before it sends the event to
-// non-voters, in ms. If it settles in time, each of them receives one frame instead of two.
-const withholdTimeout = 25
+const (
+	// withholdTimeout is how long the host of a large or busy chat waits for an event to settle before it sends the
+	// event to non-voters, in ms. If it settles in time, each of them receives one frame instead of two.
+	withholdTimeout = 25
+	// BusyThreshold is the number of unsettled events above which a chat is busy. People who type never reach it.
+	BusyThreshold = 8
+)
 
 // RelayAt returns the time at which Relay must send the events that it has delayed for batching, in monotonic ms,
 // or 0 if there are none.
@@ -286,9 +290,10 @@ func (v *serving) drainAccepted(mayWait bool) []acceptedEvent {
 }
 
 // Relay forwards newly accepted events and newly committed entries to the peers that need them. large is true in a
-// large chat, where the Raft leader batches events briefly.
+// large chat. There, and in a busy chat, the Raft leader batches events briefly.
 func (v *serving) Relay(large bool) {
-	fresh, news := v.fresh, v.drainAccepted(large && v.hosts.Raft().IsHost())
+	mayWait := v.hosts.Raft().IsHost() && (large || v.facts.Pending().Len() > BusyThreshold)
+	fresh, news := v.fresh, v.drainAccepted(mayWait)
 	v.fresh, v.accepted = nil, nil
 	if len(fresh) == 0 && len(news) == 0 {
 		return
