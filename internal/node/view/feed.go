@@ -20,6 +20,9 @@ const (
 	// unobservedBatchInterval replaces batchInterval while no UI is subscribed: a new subscriber fetches the chat
 	// anyway.
 	unobservedBatchInterval = 5_000
+	// settleDelay is how long the unread count waits for a new message to settle, in milliseconds. If it settles in
+	// time, the chat's view is built once instead of twice.
+	settleDelay = 100
 	// maxEventMessages limits the messages in one live event, so that a catch-up of thousands is sent in parts.
 	maxEventMessages = 100
 )
@@ -204,7 +207,7 @@ func (f *Feed) publishViews(c *chat.Chat, views ...demes.MessageView) {
 	f.notify(c, views)
 	f.clearSentDraft(c, views)
 	if slices.ContainsFunc(views, func(v demes.MessageView) bool { return v.Position == nil && !v.Mine }) {
-		f.scheduleUpdate() // the number of unread messages
+		f.scheduleUpdateAfter(settleDelay) // the number of unread messages
 	}
 }
 
@@ -272,10 +275,11 @@ func (f *Feed) publishKnock(c *chat.Chat, device demes.DeviceID) {
 
 // scheduleUpdate schedules a rate-limited rebuild of the chat's UI state. Pending member and latency changes are
 // sent to the UI at that time.
-func (f *Feed) scheduleUpdate() {
-	if f.pending.due == 0 {
-		f.pending.due = max(f.cfg.Now().Mono, f.pending.next)
-	}
+func (f *Feed) scheduleUpdate() { f.scheduleUpdateAfter(0) }
+
+// scheduleUpdateAfter is like scheduleUpdate, for a change that can wait delayMs.
+func (f *Feed) scheduleUpdateAfter(delayMs int64) {
+	f.pending.due = session.Earlier(f.pending.due, max(f.cfg.Now().Mono+delayMs, f.pending.next))
 }
 
 // Due returns the time at which the next batched UI update or delayed notification is due, in monotonic ms, or 0
