@@ -408,7 +408,7 @@ type ImportedHit struct {
 
 // Skipped is a chat or an import that a search had to leave out, so it may have further hits.
 type Skipped struct {
-	Chat    string      `json:"chat"`
+	Chat    string      `json:"chat" doc:"Empty if a search of all chats waits for the index."`
 	Import  string      `json:"import,omitempty" doc:"Missing if the whole chat, or all its imports, were left out."`
 	Problem ProblemView `json:"problem"`
 }

@@ -21,6 +21,8 @@ const (
 
 	eventShow = "show" // for pages only
 	eventQuit = "quit" // for pages only
+
+	eventPlaced = "placed" // for clients that ask for brief events
 )
 
 // The shapes of live events, for the description of the API: what is sent is
@@ -40,6 +42,22 @@ type MessageEvent struct {
 	Message  *demes.MessageView  `json:"message,omitempty"`
 	Messages []demes.MessageView `json:"messages,omitempty"`
 	Text     string              `json:"text,omitempty"`
+}
+
+// PlacedEvent replaces a settled event for a client that has asked for brief events, if it has received each of the
+// messages in a message event of the same connection.
+type PlacedEvent struct {
+	EventPlace
+	Type   string         `json:"type" enum:"placed"`
+	Chat   string         `json:"chat"`
+	Places []MessagePlace `json:"places" nullable:"false" doc:"The state of these messages is now settled. All else is as in their last message event."`
+}
+
+// MessagePlace is what changes in a message when it settles.
+type MessagePlace struct {
+	ID       string `json:"id"`
+	Position uint64 `json:"position"`
+	HeldBy   int    `json:"held_by"`
 }
 
 // ChatEvent tells that something of a chat changed. Detail may be missing in
@@ -163,6 +181,7 @@ var eventTypes = []reflect.Type{
 	reflect.TypeFor[JoinEvent](), reflect.TypeFor[DeviceEvent](), reflect.TypeFor[TypingEvent](), reflect.TypeFor[DeskEvent](), reflect.TypeFor[NotifyEvent](),
 	reflect.TypeFor[DeletedEvent](), reflect.TypeFor[ChangesEvent](), reflect.TypeFor[StreamEvent](), reflect.TypeFor[AccountEvent](),
 	reflect.TypeFor[ShowEvent](), reflect.TypeFor[QuitEvent](), reflect.TypeFor[WithdrawEvent](), reflect.TypeFor[CallEvent](),
+	reflect.TypeFor[PlacedEvent](),
 }
 
 // describeLive adds the live stream and the shapes of its events.
@@ -180,6 +199,7 @@ func describeLive(spec *huma.OpenAPI) {
 	op.Parameters = []*huma.Param{
 		{Name: "since", In: "query", Description: "The last event that the client has seen. Without it, the stream starts now.", Schema: &huma.Schema{Type: huma.TypeInteger, Format: "int64"}},
 		{Name: "run", In: "query", Description: "The run that since belongs to.", Schema: &huma.Schema{Type: huma.TypeString}},
+		{Name: "brief", In: "query", Description: "Send placed instead of settled for messages that this connection has carried already.", Schema: &huma.Schema{Type: huma.TypeBoolean}},
 	}
 	op.Responses = map[string]*huma.Response{
 		"101":     {Description: "The stream starts", Content: map[string]*huma.MediaType{"application/json": {Schema: &huma.Schema{Ref: "#/components/schemas/LiveEvent"}}}},

@@ -33,7 +33,8 @@ func (s *Server) Follow(r *http.Request, emit func(event []byte)) error {
 	defer s.sockets.release()
 	shows, leave := s.pages.enter()
 	defer leave()
-	s.feed(r.Context(), n, listener{sink: callback(emit), grant: grant, shows: shows}, r.URL.Query().Get("run"), since)
+	to := listener{sink: callback(emit), grant: grant, shows: shows, prepare: eventFormat(r.URL.Query())}
+	s.feed(r.Context(), n, to, r.URL.Query().Get("run"), since)
 	return nil
 }
 

@@ -60,7 +60,7 @@ func (s *Server) serveLive(w http.ResponseWriter, r *http.Request) {
 		s.cfg.Log.Debug("a live socket was not accepted", "error", err)
 		return
 	}
-	to := listener{sink: socket{conn, cork}, grant: signin.GrantOf(r.Context())}
+	to := listener{sink: socket{conn, cork}, grant: signin.GrantOf(r.Context()), prepare: eventFormat(r.URL.Query())}
 	if site.FromBrowser(r) {
 		shows, leave := s.pages.enter()
 		defer leave()
@@ -118,7 +118,18 @@ func resumePoint(query url.Values) (since uint64, refusal *problem.Problem) {
 	if len(query.Get("run")) > 128 {
 		return 0, problem.BadField("query.run", "is longer than 128 characters")
 	}
+	if !slices.Contains([]string{"", "true", "false"}, query.Get("brief")) {
+		return 0, problem.BadField("query.brief", "must be true or false")
+	}
 	return since, nil
+}
+
+// eventFormat returns the function that prepares the events of one connection, in the form that its query asks for.
+func eventFormat(query url.Values) func(demes.LiveEvent) any {
+	if query.Get("brief") == "true" {
+		return sentViews{}.abbreviate
+	}
+	return func(event demes.LiveEvent) any { return shownEvent(event) }
 }
 
 // sink carries live events to one client.
@@ -138,6 +149,8 @@ type listener struct {
 	sink
 	grant *signin.Grant
 	shows <-chan ShowEvent // nil: it is no page
+	// prepare converts an event to what this client receives.
+	prepare func(demes.LiveEvent) any
 }
 
 // feed writes events until there are no more, or the browser is signed out. Pings
@@ -164,7 +177,7 @@ func (s *Server) feed(gone context.Context, n *node.Node, to listener, run strin
 				event, missed = asReset(event), false
 			}
 			at, shows = EventPlace{event.Seq, event.Run}, to.shows
-			if to.write(shownEvent(event), len(events) > 0) != nil {
+			if to.write(to.prepare(event), len(events) > 0) != nil {
 				return
 			}
 		case show := <-shows:

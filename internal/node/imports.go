@@ -112,8 +112,16 @@ func (n *Node) starredImports(ctx context.Context, id demes.ChatID) ([]demes.Mes
 	return found, err
 }
 
-// SearchWithImports is like Search, and includes imported messages. It also returns what it has left out.
+// SearchWithImports is like Search, and includes imported messages. It also returns what it has left out. While
+// many messages are not indexed yet, it indexes some and returns only its progress, as a demes.CodeIndexing problem.
 func (n *Node) SearchWithImports(ctx context.Context, q demes.SearchQuery) ([]demes.HitView, []demes.Skipped, error) {
+	if _, err := parseQuery(q); err != nil {
+		return nil, nil, err
+	}
+	left := n.indexBacklog(ctx, batchesPerRequest)
+	if left > 0 {
+		return nil, []demes.Skipped{indexingProgress(q.Chat, left)}, nil
+	}
 	hits, err := n.Search(ctx, q)
 	if err != nil {
 		return nil, nil, err

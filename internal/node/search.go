@@ -2,6 +2,8 @@ package node
 
 import (
 	"context"
+	"fmt"
+	"math"
 	"slices"
 
 	"github.com/demes-chat/demes"
@@ -9,11 +11,64 @@ import (
 	"github.com/demes-chat/demes/internal/text/tokenize"
 )
 
-// Search returns the messages whose current text matches a full-text query, newest first.
-func (cs *chats) Search(ctx context.Context, q demes.SearchQuery) ([]demes.HitView, error) {
+const (
+	// maxUnindexed is how many texts a search may leave for the chat's goroutine to index, in some tens of
+	// milliseconds.
+	maxUnindexed = 256
+	// batchesPerRequest is how many batches a search indexes before it reports its progress, in about a second.
+	batchesPerRequest = 16
+)
+
+// parseQuery returns the words of q, or a user-facing error if q names nothing to search for.
+func parseQuery(q demes.SearchQuery) (tokenize.Query, error) {
 	words := tokenize.Parse(q.Text)
 	if words.Empty() && q.From == "" && !q.Files {
-		return nil, demes.Problem(demes.CodeBadInput, "There is no word to search for", "Use letters or numbers, or choose a person or files.")
+		return words, demes.Problem(demes.CodeBadInput, "There is no word to search for", "Use letters or numbers, or choose a person or files.")
+	}
+	return words, nil
+}
+
+// indexBacklog adds up to maxBatches of queued texts to the search index. It runs on the caller's goroutine, so
+// that no chat waits for it. It returns how many texts are left, or 0 if a search can proceed.
+func (cs *chats) indexBacklog(ctx context.Context, maxBatches int) (left int) {
+	for range maxBatches {
+		var err error
+		left, err = cs.store.IndexQueued()
+		if err != nil || left <= maxUnindexed { // on a full disk, the store still searches what it has indexed
+			return 0
+		}
+		if ctx.Err() != nil {
+			break
+		}
+	}
+	return left
+}
+
+// awaitIndex indexes queued texts until a search can proceed, or ctx ends.
+func (cs *chats) awaitIndex(ctx context.Context) error {
+	cs.indexBacklog(ctx, math.MaxInt)
+	return ctx.Err()
+}
+
+// indexingProgress reports that a search of chat id, or of all chats if id is zero, waits for the index.
+func indexingProgress(id demes.ChatID, left int) demes.Skipped {
+	problem := demes.Problem(demes.CodeIndexing, "The search is being prepared", fmt.Sprintf("%d messages are left.", left))
+	skipped := demes.Skipped{Problem: *problem.View()}
+	if !id.IsZero() {
+		skipped.Chat = id.String()
+	}
+	return skipped
+}
+
+// Search returns the messages whose current text matches a full-text query, newest first. It waits until new
+// messages are indexed.
+func (cs *chats) Search(ctx context.Context, q demes.SearchQuery) ([]demes.HitView, error) {
+	words, err := parseQuery(q)
+	if err != nil {
+		return nil, err
+	}
+	if err := cs.awaitIndex(ctx); err != nil {
+		return nil, err
 	}
 	hits, err := cs.collectHits(ctx, q.Chat, func(r *runner, c *chat.Chat) ([]demes.HitView, error) { return r.messages.Search(c, q, words) })
 	return hits[:min(len(hits), q.Limit)], err

@@ -20,7 +20,7 @@ type searchInput struct {
 	Since    pastTime `query:"since" doc:"Only messages from this time on."`
 	Before   pastTime `query:"before" doc:"Only messages from before this time."`
 	Files    bool     `query:"files" doc:"Only messages with files. Their names are searched too."`
-	Imported bool     `query:"imported" doc:"Include messages that were imported from other messengers. While an import is being indexed, skipped lists it with the code indexing: ask again."`
+	Imported bool     `query:"imported" doc:"Include messages that were imported from other messengers. While an import or many new messages are being indexed, skipped has an entry with the code indexing: ask again."`
 	Limit    int      `query:"limit" minimum:"1" maximum:"2000" default:"50" doc:"The number of results."`
 }
 

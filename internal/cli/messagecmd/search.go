@@ -124,7 +124,7 @@ func hitRows(hits []demes.HitView, chats []demes.ChatView) (rows [][]string) {
 	return rows
 }
 
-// getHits requests a list of hits. While imports are being indexed, it shows their progress and retries.
+// getHits requests a list of hits. While messages are being indexed, it shows the progress and retries.
 func getHits(ctx context.Context, t *task.Task, path string) (hitList, error) {
 	for shown := ""; ; {
 		found, err := client.Get[hitList](ctx, t.Node, path) // the node waits a second for the index
@@ -134,7 +134,7 @@ func getHits(ctx context.Context, t *task.Task, path string) (hitList, error) {
 		}
 		if progress := found.Skipped[at].Problem.Detail; progress != shown && console.IsTerminal(t.Stderr) {
 			shown = progress
-			_, _ = fmt.Fprintln(t.Stderr, "Reading an import for the search.", progress)
+			_, _ = fmt.Fprintln(t.Stderr, "Preparing the search.", progress)
 		}
 	}
 }
