@@ -1,6 +1,7 @@
 package main
 
 import (
+	"context"
 	"fmt"
 	"time"
 
@@ -59,10 +60,24 @@ func (b *bench) throughput(nodes int) string {
 	g.UntilSettled(traffic.Accepted())
 	all := time.Since(begin)
 	spent := g.ProcessorTime().Seconds() - before
+	b.completeIndex(g.Nodes...)
+	indexed := g.ProcessorTime().Seconds() - before
 	traffic.CheckSettled(g.UntilEqual())
 	n := float64(traffic.Accepted())
-	return fmt.Sprintf("%.0f/s (%.0f accepted in %s, all settled after %s), %.2f ms of processor time a node and message",
-		b.record("messages/s", n/all.Seconds()), n, short(sent), short(all), b.record(perMessage, 1000*spent/n/float64(nodes)))
+	return fmt.Sprintf("%.0f/s (%.0f accepted in %s, all settled after %s), %.2f ms of processor time a node and message, %.2f with the search index",
+		b.record("messages/s", n/all.Seconds()), n, short(sent), short(all),
+		b.record(perMessage, 1000*spent/n/float64(nodes)), b.record(withIndex, 1000*indexed/n/float64(nodes)))
+}
+
+// withIndex names a processor time that includes indexing the messages.
+const withIndex = "the same with the search index"
+
+// completeIndex searches at each node, which makes it index all its messages.
+func (b *bench) completeIndex(nodes ...*group.Node) {
+	for _, n := range nodes {
+		_, err := n.API().Read(context.Background(), "/search?q=nowhere")
+		b.must(err)
+	}
 }
 
 // steady measures the processor time per message while one member writes at a fixed interval.
@@ -127,6 +142,11 @@ func catchUp(b *bench) string {
 	all := time.Since(begin)
 	b.record("s", all.Seconds())
 	spent := away.ProcessorTime()
+	b.completeIndex(away)
+	indexed := away.ProcessorTime()
+	b.record("processor ms a message", 1000*spent.Seconds()/float64(traffic.Accepted()))
+	b.record(withIndex, 1000*indexed.Seconds()/float64(traffic.Accepted()))
 	traffic.CheckSettled(g.UntilEqual())
-	return fmt.Sprintf("%s, of which %s to start (%d messages), %s of processor time", short(all), short(up), traffic.Accepted(), short(spent))
+	return fmt.Sprintf("%s, of which %s to start (%d messages), %s of processor time, %s with the search index",
+		short(all), short(up), traffic.Accepted(), short(spent), short(indexed))
 }
