@@ -159,5 +159,6 @@ export default defineConfig({
     setupFiles: ['src/testing/offline.ts', 'src/testing/timeouts.ts'],
     include: ['src/**/*.test.{ts,tsx}'],
     testTimeout: 30_000, // a busy machine is no failure
+    hookTimeout: 30_000,
   },
 } as Parameters<typeof defineConfig>[0])

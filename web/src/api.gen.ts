@@ -3041,7 +3041,7 @@ export interface components {
             on: boolean;
         };
         /** @description An event of the live stream. Its type says which one. */
-        LiveEvent: components["schemas"]["MessageEvent"] | components["schemas"]["ChatEvent"] | components["schemas"]["KnockEvent"] | components["schemas"]["JoinEvent"] | components["schemas"]["DeviceEvent"] | components["schemas"]["TypingEvent"] | components["schemas"]["DeskEvent"] | components["schemas"]["NotifyEvent"] | components["schemas"]["DeletedEvent"] | components["schemas"]["ChangesEvent"] | components["schemas"]["StreamEvent"] | components["schemas"]["AccountEvent"] | components["schemas"]["ShowEvent"] | components["schemas"]["QuitEvent"] | components["schemas"]["WithdrawEvent"] | components["schemas"]["CallEvent"];
+        LiveEvent: components["schemas"]["MessageEvent"] | components["schemas"]["ChatEvent"] | components["schemas"]["KnockEvent"] | components["schemas"]["JoinEvent"] | components["schemas"]["DeviceEvent"] | components["schemas"]["TypingEvent"] | components["schemas"]["DeskEvent"] | components["schemas"]["NotifyEvent"] | components["schemas"]["DeletedEvent"] | components["schemas"]["ChangesEvent"] | components["schemas"]["StreamEvent"] | components["schemas"]["AccountEvent"] | components["schemas"]["ShowEvent"] | components["schemas"]["QuitEvent"] | components["schemas"]["WithdrawEvent"] | components["schemas"]["CallEvent"] | components["schemas"]["PlacedEvent"];
         Location: {
             /**
              * Format: int64
@@ -3209,6 +3209,13 @@ export interface components {
             text?: string;
             /** @enum {string} */
             type: "message" | "settled";
+        };
+        MessagePlace: {
+            /** Format: int64 */
+            held_by: number;
+            id: string;
+            /** Format: int64 */
+            position: number;
         };
         Network: {
             /** Format: int64 */
@@ -3477,6 +3484,20 @@ export interface components {
         };
         Pins: {
             messages: components["schemas"]["Message"][];
+        };
+        PlacedEvent: {
+            chat: string;
+            /** @description The state of these messages is now settled. All else is as in their last message event. */
+            places: components["schemas"]["MessagePlace"][];
+            /** @description Identifies one start of the node. Sequence numbers are only valid in their own run. */
+            run: string;
+            /**
+             * Format: int64
+             * @description The number of the event in this run. To resume, pass the last one as since.
+             */
+            seq: number;
+            /** @enum {string} */
+            type: "placed";
         };
         Poll: {
             closed_by?: components["schemas"]["Peer"];
@@ -3903,6 +3924,7 @@ export interface components {
             name: string;
         };
         Skipped: {
+            /** @description Empty if a search of all chats waits for the index. */
             chat: string;
             /** @description Missing if the whole chat, or all its imports, were left out. */
             import?: string;
@@ -8196,6 +8218,8 @@ export interface operations {
                 since?: number;
                 /** @description The run that since belongs to. */
                 run?: string;
+                /** @description Send placed instead of settled for messages that this connection has carried already. */
+                brief?: boolean;
             };
             header?: never;
             path?: never;
@@ -9101,7 +9125,7 @@ export interface operations {
                 before?: string;
                 /** @description Only messages with files. Their names are searched too. */
                 files?: boolean;
-                /** @description Include messages that were imported from other messengers. While an import is being indexed, skipped lists it with the code indexing: ask again. */
+                /** @description Include messages that were imported from other messengers. While an import or many new messages are being indexed, skipped has an entry with the code indexing: ask again. */
                 imported?: boolean;
                 /** @description The number of results. */
                 limit?: number;

@@ -1,6 +1,7 @@
 /** The client of the node's local API. */
 import type { GalleryKind, GalleryPage } from '../gallery/types'
 import type { Prepared } from '../files/prepare'
+import { eventExpander } from './brief'
 import { callRoutes } from './calls'
 import { importRoutes } from './imports'
 import { type Call, send } from './request'
@@ -10,7 +11,7 @@ import { fetchBackup, type Passphrases, sendBackup } from './backupFile'
 import { download, post, upload } from './transfer'
 import type { LiveListener, OnProgress, Transport } from './transport'
 import type {
-  Account, AppRun, AppUpdates, Backups, Blocked, Browser, Change, Chat, ChatChange, ChatFile, ChatList, Desk, DeskChange, Desktop, Devices, Found, Hit, Invite, Join, JoinTarget, LinkPreview, Lock, Mailbox, Message, MessagePage, Network, NetworkChange, NetworkSettings, NewBackupSchedule, NewPoll, NewSubscription, NewUpdate, Node, NotifyOffer, NotifySettings, OpenInvite, Pairing, PairingCode, Place, Preview, Privacy, Push, RestoreFrom, Safety, SearchQuery, Storage, ThreadPage, Trace, Wake,
+  Account, AppRun, AppUpdates, Backups, Blocked, Browser, Change, Chat, ChatChange, ChatFile, ChatList, Desk, DeskChange, Desktop, Devices, Found, Hit, Invite, Join, JoinTarget, LinkPreview, LiveEvent, Lock, Mailbox, Message, MessagePage, Network, NetworkChange, NetworkSettings, NewBackupSchedule, NewPoll, NewSubscription, NewUpdate, Node, NotifyOffer, NotifySettings, OpenInvite, Pairing, PairingCode, Place, Preview, Privacy, Push, RestoreFrom, Safety, SearchQuery, Storage, ThreadPage, Trace, Wake,
 } from './types'
 
 /** For requests that take longer: a passphrase is slow on purpose, and the node gives a search or clearing a history 30 s. */
@@ -265,8 +266,9 @@ export class Api {
   }
 
   /** Subscribes to live events. They start after `from`, or now. */
-  live(from: { run: string; seq: number } | null, listener: LiveListener): () => void {
-    const query = from === null ? '' : new URLSearchParams({ since: String(from.seq), run: from.run }).toString()
-    return this.#transport.live(query, listener)
+  live(from: { run: string; seq: number } | null, listener: LiveListener<LiveEvent>): () => void {
+    const query = new URLSearchParams({ ...(from !== null && { since: String(from.seq), run: from.run }), brief: 'true' }).toString()
+    const expand = eventExpander()
+    return this.#transport.live(query, { opened: () => listener.opened(), event: (event) => listener.event(expand(event)), closed: () => listener.closed() })
   }
 }

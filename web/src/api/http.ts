@@ -1,6 +1,6 @@
 /** The transport to an installed node: HTTP requests and a WebSocket. */
 import { BASE, type LiveListener, type Transport, type UploadOptions, type UploadResponse } from './transport'
-import type { LiveEvent } from './types'
+import type { BriefEvent } from './types'
 
 function base64url(text: string): string {
   const bytes = new TextEncoder().encode(text)
@@ -28,7 +28,7 @@ function openSocket(token: string, query: string, listener: LiveListener): () =>
   url.search = query
   const socket = new WebSocket(url, ['demes.v1', `token.${base64url(token)}`])
   socket.addEventListener('open', () => listener.opened())
-  socket.addEventListener('message', (frame) => listener.event(JSON.parse(String(frame.data)) as LiveEvent))
+  socket.addEventListener('message', (frame) => listener.event(JSON.parse(String(frame.data)) as BriefEvent))
   socket.addEventListener('close', () => listener.closed())
   return () => socket.close()
 }

@@ -1,5 +1,5 @@
 /** How requests reach the node. Every call of the page goes through a Transport; http.ts has the one for an installed node. */
-import type { LiveEvent } from './types'
+import type { BriefEvent } from './types'
 
 /** The prefix of the API's paths. A Transport takes paths without it. */
 export const BASE = '/api/v1'
@@ -21,9 +21,9 @@ export interface UploadResponse {
   text: string
 }
 
-export interface LiveListener {
+export interface LiveListener<Event = BriefEvent> {
   opened(): void
-  event(event: LiveEvent): void
+  event(event: Event): void
   closed(): void
 }
 

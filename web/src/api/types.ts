@@ -103,7 +103,9 @@ export type Invite = Schemas['Invite']
 export type OpenInvite = Schemas['OpenInvite']
 export type Join = Schemas['Join']
 export type JoinState = Join['state']
-export type LiveEvent = Schemas['LiveEvent']
+/** An event as the node sends it. The page expands `placed` at once: see ./brief.ts. */
+export type BriefEvent = Schemas['LiveEvent']
+export type LiveEvent = Exclude<BriefEvent, { type: 'placed' }>
 
 /** An error in words for the user. `status` is missing if there was no answer. */
 export type Problem = Schemas['ProblemNote'] & { status?: number }

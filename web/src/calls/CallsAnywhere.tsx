@@ -1,65 +1,13 @@
-import { type ReactNode, useEffect, useState } from 'react'
-import type { Chat } from '../api/types'
 import { VoiceStrip } from '../files/VoiceStrip'
-import { useChatTitle, useSession, useStore } from '../shell/context'
-import { Button } from '../ui/Button'
+import { useSession } from '../shell/context'
 import { ConfirmDialog } from '../ui/ConfirmDialog'
-import { Icon } from '../ui/Icon'
+import { soon } from '../ui/later'
 import { t } from '../words/words'
-import { CallStatus, HangUpButton, MediaButtons } from './Controls'
-import type { OwnCallState } from './ownCall'
-import { Ringing } from './Ringing'
-import { SmallTiles } from './Tiles'
-import { RING_BACK, useTone } from './tones'
-import { useCalls } from './useCalls'
+import { useCalls, useChat } from './useCalls'
 
-/** After this tab has hung up, the node takes a moment to say that the device has left. */
-const LEAVING_MS = 1_000
-
-const useChat = (id: string | undefined) => useStore(({ rooms }) => (id === undefined ? undefined : rooms[id]?.chat))
-
-function Strip({ chat, words, pictures, children }: { chat: Chat; words: ReactNode; pictures?: ReactNode; children: ReactNode }) {
-  const session = useSession()
-  const title = useChatTitle(chat)
-  return (
-    <section className="call-strip" aria-label={t('Your call')} data-region tabIndex={-1}>
-      <button type="button" className="call-back" title={t('Go to the call')} onClick={() => session.select(chat.id)}>
-        <Icon name="call" />
-        <span className="visually-hidden">{t('Go to the call')}: </span>
-        <bdi>{title}</bdi>
-      </button>
-      <p className="call-words">{words}</p>
-      {pictures}
-      <div className="call-buttons">{children}</div>
-    </section>
-  )
-}
-
-/** The controls of this tab's call, while another chat is open. */
-function OwnStrip({ own }: { own: OwnCallState }) {
-  const chat = useChat(own.chat)
-  const isShown = useStore((state) => state.selected === own.chat)
-  useTone(RING_BACK, own.phase === 'on' && own.view?.waiting === true && own.view.unreachable !== true)
-  if (chat === undefined || isShown) return null
-  return <Strip chat={chat} words={<CallStatus own={own} />} pictures={<SmallTiles chat={chat} own={own} />}><MediaButtons own={own} /><HangUpButton /></Strip>
-}
-
-function ElsewhereStrip() {
-  const { calls } = useSession()
-  const chat = useChat(useCalls(({ views }) => views.joined()?.chat))
-  const [isSure, setSure] = useState(false)
-  useEffect(() => {
-    const timer = setTimeout(() => setSure(true), LEAVING_MS)
-    return () => clearTimeout(timer)
-  }, [])
-  if (chat === undefined || !isSure) return null
-  return (
-    <Strip chat={chat} words={t('You’re in this call in another tab or program')}>
-      <Button onClick={() => calls.answer(chat.id)}>{t('Continue here')}</Button>
-      <Button look="danger" onClick={() => calls.hangUpElsewhere()}>{t('Hang up')}</Button>
-    </Strip>
-  )
-}
+const OwnStrip = soon(async () => (await import('./Strips')).OwnStrip)
+const ElsewhereStrip = soon(async () => (await import('./Strips')).ElsewhereStrip)
+const Ringing = soon(async () => (await import('./Ringing')).Ringing)
 
 function SwitchDialog() {
   const { calls } = useSession()

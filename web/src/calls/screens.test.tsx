@@ -1,5 +1,5 @@
 import { act, cleanup, fireEvent, screen, waitFor, within } from '@testing-library/react'
-import { afterEach, expect, it, vi } from 'vitest'
+import { afterEach, beforeAll, expect, it, vi } from 'vitest'
 import type { Chat, Message } from '../api/types'
 import { App } from '../shell/App'
 import { notificationIn } from '../shell/notify'
@@ -7,12 +7,14 @@ import { rightsFor } from '../state/rights'
 import { caller, FakeBrowser, FakeNode } from '../testing/calling'
 import { draw } from '../testing/draw'
 import { after, chat, loaded, member, node as alice, settled } from '../testing/samples'
+import { preloadParts } from '../ui/later'
 import { setLanguage } from '../words/words'
 import { callText } from './lineText'
 import { JOINED, LEFT, RING_BACK, WAITING } from './tones'
 
 vi.mock('../installed/usePush', () => ({ usePush: () => undefined }))
 
+beforeAll(preloadParts)
 afterEach(() => {
   cleanup()
   setLanguage('en')

@@ -29,3 +29,6 @@ export function useGoesOn(message: Message | null): boolean | undefined {
   return useSyncExternalStore(line === null ? never : calls.subscribe, () =>
     (line === null || !calls.views.known ? undefined : calls.views.goingOn(line.chat)?.message === line.id))
 }
+
+/** Returns the chat that a call belongs to. */
+export const useChat = (id: string | undefined) => useStore(({ rooms }) => (id === undefined ? undefined : rooms[id]?.chat))

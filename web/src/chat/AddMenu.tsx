@@ -8,8 +8,8 @@ import { IconButton } from '../ui/Button'
 import { laterDialog } from '../ui/later'
 import { Menu, MenuItem } from '../ui/Menu'
 import { t } from '../words/words'
-import { NewPoll } from './NewPoll'
 
+const NewPoll = laterDialog(async () => (await import('./NewPoll')).NewPoll)
 const LaterDialog = laterDialog(async () => (await import('../scheduled/LaterDialog')).LaterDialog)
 const PlaceDialog = laterDialog(async () => (await import('../places/PlaceDialog')).PlaceDialog)
 

@@ -5,9 +5,11 @@ import { isHostStalled } from '../state/waiting'
 import { Icon } from '../ui/Icon'
 import { UpdateLink } from '../ui/ProjectLink'
 import { fromNode } from '../words/fromNode'
+import { soon } from '../ui/later'
 import { t } from '../words/words'
-import { RequestBanner } from './RequestBanner'
-import { StaleCopy } from './StaleCopy'
+
+const RequestBanner = soon(async () => (await import('./RequestBanner')).RequestBanner)
+const StaleCopy = soon(async () => (await import('./StaleCopy')).StaleCopy)
 
 /** The progress of loading earlier messages. It is not announced, because it changes often. */
 function History({ history }: { history: Progress }) {

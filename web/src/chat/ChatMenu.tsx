@@ -5,7 +5,6 @@ import { ImportDialog } from '../imports/useDrop'
 import { BlockDialog } from '../members/BlockDialog'
 import { LeaveDialog } from '../members/LeaveDialog'
 import { useCan, useSession, useStore, usePersonName } from '../shell/context'
-import { StarsDialog } from '../stars/StarsDialog'
 import { accountOf, people } from '../state/people'
 import { looksUnread } from '../state/state'
 import { IconButton } from '../ui/Button'
@@ -17,6 +16,7 @@ import { ClearDialog } from './ClearDialog'
 import { DeleteChatDialog } from './DeleteChatDialog'
 import { currentNotifications, notificationChange, notificationOptions } from './muting'
 
+const StarsDialog = laterDialog(async () => (await import('../stars/StarsDialog')).StarsDialog)
 const GalleryDialog = laterDialog(async () => (await import('../gallery/GalleryDialog')).GalleryDialog)
 
 function UnreadItem({ chat }: { chat: Chat }) {

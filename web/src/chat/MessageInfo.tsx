@@ -1,6 +1,6 @@
 import type { Message } from '../api/types'
 import { CopiesFact } from '../files/Copies'
-import { PersonCards } from '../members/PersonCard'
+import { PersonCards } from '../members/PersonCards'
 import { PersonLink } from '../members/PersonLink'
 import { messengerOf } from '../imports/describe'
 import { useCan, useStore } from '../shell/context'

@@ -2,13 +2,9 @@ import type { Chat, Message } from '../api/types'
 import { invitedSign, mailedSign } from '../mailbox/signs'
 import { useStore } from '../shell/context'
 import { isOnlyHere, usesMailbox } from '../state/mailbox'
-import { unreachableDevices } from '../state/unreachable'
 import { Icon, type IconName } from '../ui/Icon'
-import { AnchoredPopover } from '../ui/Popover'
-import { useLastValue } from '../ui/useLastValue'
 import { fromNode } from '../words/fromNode'
 import { t } from '../words/words'
-import { Recipients } from './MessageInfo'
 
 /** How many of the other people have received a message, and whether all have read it. */
 export interface Delivery {
@@ -27,7 +23,7 @@ function onlyHere(message: Message, chat: Chat): OnlyHere {
   return others.length > 0 || (chat.invited ?? []).length > 0 ? 'waits' : 'alone'
 }
 
-function useOnlyHere(message: Message | undefined): OnlyHere {
+export function useOnlyHere(message: Message | undefined): OnlyHere {
   return useStore((state) => {
     const chat = message?.only_here === true ? state.rooms[message.chat]?.chat : undefined
     return message === undefined || chat === undefined ? null : onlyHere(message, chat)
@@ -37,7 +33,7 @@ function useOnlyHere(message: Message | undefined): OnlyHere {
 /** For a message that goes by a mailbox and has reached nobody: its sign once a relay has it, and false until then. */
 type Mail = string | false | null
 
-function useMail(message: Message | undefined): Mail {
+export function useMail(message: Message | undefined): Mail {
   return useStore((state) => {
     const chat = state.rooms[message?.chat ?? '']?.chat
     if (message === undefined || chat === undefined || !isOnlyHere(chat, message)) return null
@@ -47,7 +43,7 @@ function useMail(message: Message | undefined): Mail {
 }
 
 /** Returns the icon, name and explanation of a message's state. */
-function stateOf(message: Message, { delivered, others, read }: Delivery, here: OnlyHere, mail: Mail, isCutOff = false): { icon: IconName; title: string; detail: string } {
+export function stateOf(message: Message, { delivered, others, read }: Delivery, here: OnlyHere, mail: Mail, isCutOff = false): { icon: IconName; title: string; detail: string } {
   const later = isCutOff ? t('The others get it when they can be reached.') : t('Members who are offline will get it later.')
   const soon = isCutOff ? t('It will be sent as soon as you can connect.') : t('It will be sent as soon as someone is online.')
   if (message.state === 'failed') return { icon: 'failed', title: fromNode(message.problem?.title ?? t('Not sent')), detail: fromNode(message.problem?.detail ?? '') }
@@ -84,31 +80,4 @@ export function MessageState({ message, delivery, onOpen }: MessageStateProps) {
 export interface AnchoredMessage {
   message: Message
   anchor: HTMLElement
-}
-
-interface StateCardProps {
-  open: AnchoredMessage | null
-  deliveryOf: (message: Message) => Delivery
-  names: Map<string, string>
-  me: string
-  onClose: () => void
-}
-
-/** Explains a tick and lists who has received the message. All messages share one card. */
-export function StateCard({ open, deliveryOf, names, me, onClose }: StateCardProps) {
-  const shown = useLastValue(open)
-  const here = useOnlyHere(shown?.message)
-  const mail = useMail(shown?.message)
-  const isCutOff = useStore((state) => {
-    const chat = state.rooms[shown?.message.chat ?? '']?.chat
-    return chat !== undefined && unreachableDevices(chat).length > 0
-  })
-  if (shown === null) return null
-  const { title, detail } = stateOf(shown.message, deliveryOf(shown.message), here, mail, isCutOff)
-  return (
-    <AnchoredPopover open={open !== null} anchor={shown.anchor} title={title} onClose={onClose}>
-      {detail !== '' && <p className="hint">{detail}</p>}
-      <Recipients message={shown.message} names={names} me={me} />
-    </AnchoredPopover>
-  )
 }

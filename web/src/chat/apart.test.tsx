@@ -1,5 +1,5 @@
 import { act, cleanup, fireEvent, screen, waitFor, within } from '@testing-library/react'
-import { afterEach, expect, it, vi } from 'vitest'
+import { afterEach, beforeAll, expect, it, vi } from 'vitest'
 import type { Apart, Chat, LiveEvent } from '../api/types'
 import { MissingDevices } from '../details/MissingDevices'
 import { useStore } from '../shell/context'
@@ -7,9 +7,11 @@ import { missingFrom } from '../state/room'
 import { draw } from '../testing/draw'
 import { chat, live, node, who } from '../testing/samples'
 import { displayNames } from '../text/namesakes'
+import { preloadParts } from '../ui/later'
 import { ApartLine } from './ApartLine'
 import { Banners } from './Banners'
 
+beforeAll(preloadParts)
 afterEach(cleanup)
 
 const parted = (step: Apart['step'], people: Apart['people'] = [who('bob'), who('zoe')], more: Partial<Chat> = {}) => chat({ apart: { step, people }, ...more })

@@ -1,9 +1,11 @@
 import { cleanup, fireEvent, screen, waitFor } from '@testing-library/react'
-import { afterEach, describe, expect, it, vi } from 'vitest'
+import { afterEach, beforeAll, describe, expect, it, vi } from 'vitest'
 import { draw } from '../testing/draw'
 import { chat } from '../testing/samples'
+import { preloadParts } from '../ui/later'
 import { Banners } from './Banners'
 
+beforeAll(preloadParts)
 afterEach(cleanup)
 
 const stale = chat({ mode: 'provisional', problem: { code: 'stale-copy', title: 'This device’s copy of the chat is old', detail: 'demes device renew' } })

@@ -1,10 +1,11 @@
 import { cleanup, fireEvent, screen } from '@testing-library/react'
-import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
+import { afterEach, beforeAll, beforeEach, describe, expect, it, vi } from 'vitest'
 import type { Message } from '../api/types'
 import { rightsFor } from '../state/rights'
 import { draw } from '../testing/draw'
 import { chat, member, message, settled, who } from '../testing/samples'
 import { displayNames } from '../text/namesakes'
+import { preloadParts } from '../ui/later'
 import { Banners } from './Banners'
 import { ChatBar } from './ChatBar'
 import { Composer } from './Composer'
@@ -15,6 +16,7 @@ beforeEach(() => {
   sessionStorage.clear()
   vi.clearAllMocks()
 })
+beforeAll(preloadParts)
 afterEach(cleanup)
 
 describe('the composer', () => {

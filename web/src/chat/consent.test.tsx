@@ -1,11 +1,13 @@
 import { cleanup, fireEvent, screen, waitFor } from '@testing-library/react'
-import { afterEach, expect, it, vi } from 'vitest'
+import { afterEach, beforeAll, expect, it, vi } from 'vitest'
 import { totalUnread } from '../state/state'
 import { timeline } from '../state/timeline'
 import { draw } from '../testing/draw'
 import { after, chat, live, loaded, roomOf, settled } from '../testing/samples'
+import { preloadParts } from '../ui/later'
 import { Banners } from './Banners'
 
+beforeAll(preloadParts)
 afterEach(cleanup)
 
 const request = chat({ request: { account: 'acc-bob', name: 'bob' } })

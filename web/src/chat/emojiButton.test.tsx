@@ -1,11 +1,13 @@
 import { cleanup, fireEvent, render, screen } from '@testing-library/react'
 import { useRef, useState } from 'react'
-import { afterEach, expect, it, vi } from 'vitest'
+import { afterEach, beforeAll, expect, it, vi } from 'vitest'
+import { preloadParts } from '../ui/later'
 import { EmojiButton } from './EmojiButton'
 
 vi.mock('../emoji/EmojiPicker', () => ({
   EmojiPicker: ({ onChoose }: { onChoose: (emoji: string) => void }) => <button type="button" onClick={() => onChoose('🦆')}>duck</button>,
 }))
+beforeAll(preloadParts)
 afterEach(cleanup)
 
 function Line() {

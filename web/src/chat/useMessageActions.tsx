@@ -9,6 +9,7 @@ import type { Room } from '../state/state'
 import { plainText } from '../text/plain'
 import { ThreadItem } from '../threads/Replies'
 import { Button } from '../ui/Button'
+import { Once, soon } from '../ui/later'
 import { useLayer } from '../ui/layers'
 import { type Anchor, AnchoredMenu, MenuItem, MenuLine } from '../ui/Menu'
 import { OwnWords } from '../ui/OwnWords'
@@ -16,13 +17,16 @@ import { isTouchScreen } from '../ui/touchScreen'
 import { useLastValue } from '../ui/useLastValue'
 import { t } from '../words/words'
 import { DeleteDialog } from './DeleteDialog'
-import { ForwardDialog } from './ForwardDialog'
 import { placeholderFor } from './MessageBody'
-import { InfoDialog } from './MessageInfo'
 import type { MessageAction } from './MessageRow'
-import { type AnchoredMessage, type Delivery, StateCard } from './MessageState'
-import { QuickReactions, ReactionPicker } from './ReactionPicker'
+import type { AnchoredMessage, Delivery } from './MessageState'
+import { QuickReactions } from './QuickReactions'
 import { SelectTextDialog } from './SelectTextDialog'
+
+const ForwardDialog = soon(async () => (await import('./ForwardDialog')).ForwardDialog)
+const InfoDialog = soon(async () => (await import('./MessageInfo')).InfoDialog)
+const ReactionPicker = soon(async () => (await import('./ReactionPicker')).ReactionPicker)
+const StateCard = soon(async () => (await import('./StateCard')).StateCard)
 
 interface OpenMenu {
   message: Message
@@ -128,13 +132,13 @@ export function useMessageActions({ room, listed, names, me, rights, isMine, del
           </>
         )}
       </AnchoredMenu>
-      <ReactionPicker open={reacting} onClose={() => setReacting(null)} />
-      <StateCard open={state} deliveryOf={deliveryOf} names={names} me={me} onClose={() => setState(null)} />
+      <Once when={reacting !== null}><ReactionPicker open={reacting} onClose={() => setReacting(null)} /></Once>
+      <Once when={state !== null}><StateCard open={state} deliveryOf={deliveryOf} names={names} me={me} onClose={() => setState(null)} /></Once>
       <DeleteDialog message={deleting} own={deleting !== null && isMine(deleting)} here={false} onClose={() => setDeleting(null)} />
       <DeleteDialog message={deletingHere} own={false} here onClose={() => setDeletingHere(null)} />
-      <InfoDialog message={info} names={names} me={me} onClose={() => setInfo(null)} />
+      <Once when={info !== null}><InfoDialog message={info} names={names} me={me} onClose={() => setInfo(null)} /></Once>
       <SelectTextDialog message={reading} onClose={() => setReading(null)} />
-      <ForwardDialog messages={forwarding} onClose={() => setForwarding([])} />
+      <Once when={forwarding.length > 0}><ForwardDialog messages={forwarding} onClose={() => setForwarding([])} /></Once>
       {selected !== null && (
         <div className="selection-bar" role="toolbar" aria-label={t('Selected messages')}>
           <span role="status">{t('{n} selected', { n: selected.size })}</span>

@@ -4,6 +4,7 @@ import type { ChatFile } from '../api/types'
 import { useStore } from '../shell/context'
 import { harmlessFileName } from '../text/harmless'
 import { Icon } from '../ui/Icon'
+import { Once, soon } from '../ui/later'
 import { t } from '../words/words'
 import { isVideo, lengthText } from './kinds'
 import { isAwaited, reducedOr } from './Original'
@@ -11,7 +12,9 @@ import { SMALL } from './size'
 import { previewOf, useFile } from './useFile'
 import { usePicture } from './usePicture'
 import { useSeen } from './useSeen'
-import { type Said, Viewer } from './Viewer'
+import type { Said } from './Viewer'
+
+const Viewer = soon(async () => (await import('./Viewer')).Viewer)
 
 interface TileProps {
   chat: string
@@ -83,7 +86,7 @@ export function Album({ chat, files, said }: { chat: string; files: readonly Cha
           className={alone ? '' : `one-of-${inRow[at]}`}
         />
       ))}
-      <Viewer chat={chat} files={files} said={said} shown={shown} onShow={setShown} />
+      <Once when={shown !== null}><Viewer chat={chat} files={files} said={said} shown={shown} onShow={setShown} /></Once>
     </div>
   )
 }

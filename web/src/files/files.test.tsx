@@ -1,9 +1,10 @@
 import { act, cleanup, fireEvent, screen } from '@testing-library/react'
-import { afterEach, expect, it, vi } from 'vitest'
+import { afterEach, beforeAll, expect, it, vi } from 'vitest'
 import type { ChatFile } from '../api/types'
 import { plainText } from '../text/plain'
 import { draw } from '../testing/draw'
 import { message } from '../testing/samples'
+import { preloadParts } from '../ui/later'
 import { albumRows } from './Album'
 import { Attachments, FileInput } from './Attachments'
 import { CopiesFact } from './Copies'
@@ -11,6 +12,7 @@ import { MessageFiles } from './MessageFiles'
 import { LARGE, LARGEST, sizeText } from './size'
 import { attach } from './uploads'
 
+beforeAll(preloadParts)
 afterEach(cleanup)
 URL.createObjectURL = () => 'blob:file'
 URL.revokeObjectURL = () => undefined

@@ -1,12 +1,14 @@
 import { act, cleanup, fireEvent, renderHook, screen, waitFor } from '@testing-library/react'
-import { afterEach, expect, it, vi } from 'vitest'
+import { afterEach, beforeAll, expect, it, vi } from 'vitest'
 import type { Api } from '../api/client'
 import type { ChatFile } from '../api/types'
 import { draw } from '../testing/draw'
+import { preloadParts } from '../ui/later'
 import { Album } from './Album'
 import { attach, detach, useUploads } from './uploads'
 import { usePicture } from './usePicture'
 
+beforeAll(preloadParts)
 afterEach(() => {
   cleanup()
   vi.unstubAllGlobals()

@@ -1,11 +1,13 @@
 import { cleanup, fireEvent, screen } from '@testing-library/react'
-import { afterEach, expect, it } from 'vitest'
+import { afterEach, beforeAll, expect, it } from 'vitest'
 import type { Chat, ChatFile } from '../api/types'
 import { draw } from '../testing/draw'
 import { chat, message, node } from '../testing/samples'
+import { preloadParts } from '../ui/later'
 import { MessageFiles } from './MessageFiles'
 import { framed, SCALE_LIMIT, WHOLE, zoomed } from './zoom'
 
+beforeAll(preloadParts)
 afterEach(cleanup)
 URL.createObjectURL = () => 'blob:file'
 URL.revokeObjectURL = () => undefined

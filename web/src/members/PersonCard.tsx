@@ -1,5 +1,5 @@
 /** The card of a person: who they are, and all that the user can do with them. */
-import { type ReactNode, useCallback, useState } from 'react'
+import { type ReactNode, useState } from 'react'
 import type { Chat, Member, Named } from '../api/types'
 import { usePersonName, useSession, useStore } from '../shell/context'
 import { useIsConnected, useKnowsPresence } from '../shell/presence'
@@ -14,7 +14,6 @@ import { Icon, type IconName } from '../ui/Icon'
 import { t } from '../words/words'
 import { BlockDialog } from './BlockDialog'
 import { OwnPictureButtons } from './OwnPicture'
-import { OpenCard } from './PersonLink'
 import { devicePresence, presence, roleName, usesBrowser } from './presence'
 import { Safety } from './Safety'
 import { versionNote } from './versions'
@@ -138,7 +137,7 @@ function OwnActions({ onClose }: Pick<CardProps, 'onClose'>) {
   )
 }
 
-function PersonCard({ open, ...card }: CardProps & { open: boolean }) {
+export function PersonCard({ open, ...card }: CardProps & { open: boolean }) {
   const { chat, me, who, onClose } = card
   const person = people(chat, me).find(({ account }) => account === who.account)
   const own = useStore((state) => state.node?.account) === who.account || person?.you === true
@@ -153,17 +152,5 @@ function PersonCard({ open, ...card }: CardProps & { open: boolean }) {
       {own ? <OwnActions onClose={onClose} /> : <Actions {...card} who={person?.primary ?? who} member={person?.primary} name={name} />}
       {person !== undefined && <Devices person={person} me={me} />}
     </Dialog>
-  )
-}
-
-/** Lets the faces and names inside open cards. A dialog needs one of its own, so that the card opens above it. */
-export function PersonCards({ chat, me, children }: { chat: Chat; me: string; children: ReactNode }) {
-  const [card, setCard] = useState<{ who: Named; open: boolean } | null>(null)
-  const open = useCallback((who: Named) => setCard({ who, open: true }), [])
-  return (
-    <OpenCard value={open}>
-      {children}
-      {card !== null && <PersonCard key={card.who.account} chat={chat} me={me} {...card} onClose={() => setCard({ ...card, open: false })} />}
-    </OpenCard>
   )
 }

@@ -1,13 +1,15 @@
 import { cleanup, fireEvent, screen, waitFor, within } from '@testing-library/react'
-import { afterEach, describe, expect, it, vi } from 'vitest'
+import { afterEach, beforeAll, describe, expect, it, vi } from 'vitest'
 import type { Chat } from '../api/types'
 import { isGroup, partnerOf } from '../state/partner'
 import { pictureOf } from '../state/pictures'
 import { draw } from '../testing/draw'
 import { after, chat, member, node } from '../testing/samples'
-import { PersonCards } from './PersonCard'
+import { preloadParts } from '../ui/later'
+import { PersonCards } from './PersonCards'
 import { PersonLink } from './PersonLink'
 
+beforeAll(preloadParts)
 afterEach(cleanup)
 
 const [alice, bob] = [member('alice', { role: 'founder' }), member('bob')]

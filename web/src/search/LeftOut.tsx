@@ -6,6 +6,8 @@ import { t } from '../words/words'
 
 const Line = ({ what, why }: { what: string; why: Pick<Problem, 'title'> }) => <p className="inline-problem" role="alert"><strong>{what}</strong> {fromNode(why.title)}.</p>
 
+const progressOf = ({ import: from, problem }: Skipped) => (from === undefined ? fromNode(`${problem.title}. ${problem.detail}`) : t('Still searching older imported messages…'))
+
 /** Says what a list of hits lacks, and why. */
 export function LeftOut({ skipped }: { skipped: Skipped[] }) {
   const rooms = useStore((state) => state.rooms)
@@ -13,7 +15,7 @@ export function LeftOut({ skipped }: { skipped: Skipped[] }) {
     <>
       {skipped.map((one) => {
         const key = `${one.chat} ${one.import}`
-        if (one.problem.code === 'indexing') return <p key={key} className="hint">{t('Still searching older imported messages…')}</p>
+        if (one.problem.code === 'indexing') return <p key={key} className="hint">{progressOf(one)}</p>
         const title = harmlessName(rooms[one.chat]?.chat.title ?? '')
         return <Line key={key} what={one.import === undefined ? t('“{title}” is left out.', { title }) : t('An import of “{title}” is left out.', { title })} why={one.problem} />
       })}

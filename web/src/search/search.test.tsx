@@ -119,6 +119,15 @@ it('does not say that nothing was found if an import was left out', async () => 
   expect(screen.queryByText('No messages found.')).toBeNull()
 })
 
+it('shows the progress while many new messages are being indexed', async () => {
+  let skipped: Skipped[] = [{ chat: '', problem: { code: 'indexing', title: 'The search is being prepared', detail: '900 messages are left.' } }]
+  show(async () => [], () => skipped)
+  type('dinner')
+  await screen.findByText('The search is being prepared. 900 messages are left.')
+  skipped = []
+  await screen.findByText('No messages found.')
+})
+
 it('asks again while an import is being indexed, and only then says that nothing was found', async () => {
   let skipped: Skipped[] = [{ chat: 'c1', import: 'i1', problem: { ...slow, code: 'indexing' } }]
   show(async () => [], () => skipped)

@@ -26,7 +26,7 @@ const NOTHING: Answer = { key: '', hits: [], more: false, skipped: [], problem: 
 /** Whether a query says what to look for. The node rejects others. */
 const isAsking = ({ q = '', from = '', files = false }: SearchQuery) => /[\p{L}\p{N}\p{So}]/u.test(q) || from !== '' || files
 
-/** Whether an import is still being indexed, so that a later search finds more. */
+/** Whether messages are still being indexed, so that a later search finds more. */
 export const isIndexing = (skipped: readonly Skipped[]) => skipped.some(({ problem }) => problem.code === 'indexing')
 
 /** Returns the messages that fit a query, while the search is `active`. The last ones stay until new ones are there. */

@@ -1,5 +1,4 @@
 import { type ReactNode, useCallback, useEffect, useState, useSyncExternalStore } from 'react'
-import { AppWindow } from '../apps/AppWindow'
 import { CallsAnywhere } from '../calls/CallsAnywhere'
 import { useWhoCalls } from '../calls/useCalls'
 import { ChatScreen } from '../chat/ChatScreen'
@@ -19,15 +18,13 @@ import { formatUnread } from '../text/time'
 import { Pictures } from '../ui/Avatar'
 import { Boundary } from '../ui/Boundary'
 import { Logo } from '../ui/Logo'
-import { later, laterDialog } from '../ui/later'
+import { later, laterDialog, Once, soon } from '../ui/later'
 import { onLanguageChange, tRich, currentLanguage, t } from '../words/words'
-import { Search } from '../search/Search'
-import { ShareDialog } from '../share/ShareDialog'
+import { useShare } from '../share/offer'
 import { ChatList } from './ChatList'
 import { ConnectionPill } from './ConnectionPill'
 import { useSession, useStore } from './context'
 import { KeyLogWarning } from './KeyLogWarning'
-import { SignInScreen } from './SignInScreen'
 import { PassphraseScreen } from './PassphraseScreen'
 import { Toasts } from './Toasts'
 import { ONE_COLUMN } from './useMedia'
@@ -35,10 +32,14 @@ import { useNotifications } from './useNotifications'
 import { type DialogName, useShortcuts } from './useShortcuts'
 
 const Welcome = later(async () => (await import('../welcome/Welcome')).Welcome)
+const SignInScreen = later(async () => (await import('./SignInScreen')).SignInScreen)
 const PairScreen = later(async () => (await import('../installed/PairScreen')).PairScreen)
 const NewChatDialog = laterDialog(async () => (await import('../welcome/NewChatDialog')).NewChatDialog)
 const ShortcutSheet = laterDialog(async () => (await import('./ShortcutSheet')).ShortcutSheet)
 const LobbyScreen = later(async () => (await import('../lobby/LobbyScreen')).LobbyScreen)
+const Search = soon(async () => (await import('../search/Search')).Search)
+const AppWindow = soon(async () => (await import('../apps/AppWindow')).AppWindow)
+const ShareDialog = soon(async () => (await import('../share/ShareDialog')).ShareDialog)
 
 /** Shows in the tab's title who is calling, or else the open chat, and the number of unread messages. */
 function useTitle(): void {
@@ -78,6 +79,8 @@ function MainView() {
   const empty = useStore((state) => Object.keys(state.rooms).length === 0)
   const selected = useStore((state) => state.selected)
   const invitedBy = useStore((state) => state.invitedBy)
+  const runsApp = useStore((state) => state.app !== null)
+  const share = useShare()
   const [searches, setSearches] = useState(0)
   const [finds, setFinds] = useState(0)
   // The searches are no dialogs: they stay while chats and dialogs come and go.
@@ -115,11 +118,11 @@ function MainView() {
         <div className={selected !== null ? 'app app-chosen' : 'app'}>
           <Boundary><ChatList focusCount={finds} onOpen={show} /></Boundary>
           <Boundary key={selected}><SelectedChat onSearch={() => show('search')} /></Boundary>
-          <Boundary><Search asked={searches} onClose={() => setSearches(0)} /></Boundary>
+          <Once when={searches > 0}><Search asked={searches} onClose={() => setSearches(0)} /></Once>
         </div>
       )}
-      <Boundary><AppWindow /></Boundary>
-      <Boundary><ShareDialog /></Boundary>
+      <Once when={runsApp}><AppWindow /></Once>
+      <Once when={share !== null}><ShareDialog /></Once>
       <ShortcutSheet open={dialog === 'shortcuts'} onClose={close} />
       <NewChatDialog open={dialog === 'new'} onClose={close} />
     </>

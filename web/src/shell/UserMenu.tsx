@@ -9,7 +9,6 @@ import { AutostartItem, AutostartOffer } from '../desktop/Autostart'
 import { Outdated } from '../desktop/Outdated'
 import { QuitDialog } from '../desktop/Quit'
 import { OwnPictureDialog } from '../members/OwnPicture'
-import { StarsDialog } from '../stars/StarsDialog'
 import { storedLanguage, storedTheme, type Theme } from '../state/storage'
 import { harmlessName } from '../text/harmless'
 import { Avatar } from '../ui/Avatar'
@@ -27,6 +26,7 @@ import { NotifyHint } from './NotifyHint'
 import { chooseTheme } from './theme'
 import type { DialogName } from './useShortcuts'
 
+const StarsDialog = laterDialog(async () => (await import('../stars/StarsDialog')).StarsDialog)
 const EvictionHint = later(async () => (await import('../webapp/EvictionHint')).EvictionHint)
 const NotifyDialog = laterDialog(async () => (await import('./NotifyDialog')).NotifyDialog)
 const PairDialog = laterDialog(async () => (await import('../installed/PairDialog')).PairDialog)

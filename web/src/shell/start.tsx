@@ -8,6 +8,7 @@ import { hasIcon } from '../state/desktop'
 import { Session } from '../state/session'
 import { Store } from '../state/store'
 import { Boundary } from '../ui/Boundary'
+import { preloadParts } from '../ui/later'
 import { App } from './App'
 import { Colours } from './Colours'
 import { SessionContext } from './context'
@@ -16,9 +17,22 @@ import { followHistory } from './history'
 /** The icon replaces its old window meanwhile. Chromium keeps one for good that reloads while it is being closed. */
 const REPLACED_MS = 30_000
 
+/** Fetches the parts that the first screen does not need, once the chats are shown. */
+function preloadWhenReady(store: Store): void {
+  let hasBegun = false
+  const check = () => {
+    if (hasBegun || store.get().gate.kind !== 'ready') return
+    hasBegun = true
+    setTimeout(() => void preloadParts())
+  }
+  store.subscribe(check)
+  check()
+}
+
 /** Renders the messenger for a session, with a dialog over it if one is given. */
 export function showMessenger(root: Root, session: Session, dialog?: ReactNode): void {
   followHistory(session)
+  preloadWhenReady(session.store)
   root.render(
     <SessionContext value={session}>
       <Boundary><Colours><App />{dialog}</Colours></Boundary>

@@ -1,6 +1,6 @@
 /** The transport to the node in this browser's Web Worker. */
 import { BASE, type FetchOptions, type Transport } from '../api/transport'
-import type { LiveEvent } from '../api/types'
+import type { BriefEvent } from '../api/types'
 import type { NodePort } from './node/bridge'
 
 /**
@@ -45,7 +45,7 @@ export function portTransport(port: NodePort): Transport {
         const isFirst = state === 'connecting'
         state = 'open'
         if (isFirst) listener.opened()
-        listener.event(JSON.parse(json) as LiveEvent)
+        listener.event(JSON.parse(json) as BriefEvent)
       }
       const unsubscribe = port.live(query, handleEvent, close)
       return () => {
