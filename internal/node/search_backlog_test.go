@@ -66,7 +66,7 @@ func TestASearchOverABacklogReportsProgressAndBlocksNoChat(t *testing.T) {
 // BenchmarkExpiry has 2,100 indexed messages expire at once, on a whole node with the real store. It measures how
 // long the chat's next input waits, since a chat erases what has expired before it takes any.
 func BenchmarkExpiry(b *testing.B) {
-	for _, staying := range []int{0, 20_000} {
+	for _, staying := range []int{0, 50_000} {
 		b.Run(fmt.Sprint(staying, " stay"), func(b *testing.B) {
 			for range b.N {
 				b.StopTimer()
@@ -84,7 +84,8 @@ func expireAtOnce(b *testing.B, expiring, staying int) {
 	}
 	var skew atomic.Int64
 	clock := node.Clock(0)
-	ann := nodetest.ForTest(b).Add("Ann", func(c *node.Config) {
+	w := nodetest.ForTest(b)
+	ann := w.Add("Ann", func(c *node.Config) {
 		c.Store = disk
 		c.Now = func() demes.Now {
 			now := clock()
@@ -99,6 +100,7 @@ func expireAtOnce(b *testing.B, expiring, staying int) {
 		b.Fatal(err)
 	}
 	sayMany(b, ann, id, expiring)
+	w.Settle(id, ann.Say(id, "Good night"), ann) // a timer begins when its message settles
 	countHits := func() int {
 		hits, err := ann.Search(b.Context(), demes.SearchQuery{Text: fmt.Sprint("of", expiring), Limit: 10})
 		if err != nil {

@@ -4,11 +4,15 @@ import (
 	"bytes"
 	"strings"
 	"testing"
+	"testing/synctest"
+	"time"
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/journal"
 	"github.com/demes-chat/demes/internal/longtest"
 	"github.com/demes-chat/demes/internal/store"
+	"github.com/demes-chat/demes/internal/text/tokenize"
+	"github.com/demes-chat/demes/internal/wire"
 )
 
 // commitNeedles stores the texts with the numbers from first to before end in one batch.
@@ -41,6 +45,10 @@ func TestACatchUpIndexesNothingAndASearchFindsEverything(t *testing.T) {
 		if got := find(t, s, needle(n)); got != want {
 			t.Errorf("text %d is found %d times, want %d", n, got, want)
 		}
+	}
+	forgetNeedles(t, s, 300) // less than a 64th
+	if n := s.NotIndexed(); n < texts-300 {
+		t.Errorf("%d texts are queued after 300 were erased: the index was not reset", n)
 	}
 }
 
@@ -120,4 +128,86 @@ func TestErasingASmallShareKeepsTheIndex(t *testing.T) {
 	if n := s.NotIndexed(); n != 0 {
 		t.Errorf("%d texts are queued again, want none", n)
 	}
+}
+
+// forgetNeedles erases the texts with the numbers below end in one batch.
+func forgetNeedles(t *testing.T, s *store.Store, end uint64) {
+	t.Helper()
+	batch := &journal.Batch{Chat: chatID}
+	for n := range end {
+		batch.Forget = append(batch.Forget, canaryEvent(n))
+	}
+	commit(t, s, batch)
+}
+
+func TestAResetKeepsEditsTimesAndRestoredTexts(t *testing.T) {
+	longtest.OrRace(t)
+	s := openStore(t, t.TempDir())
+	s.StopIdleIndexing()
+	commitNeedles(t, s, chatID, 0, 100)
+	original := canaryEvent(1000)
+	file := &wire.File{Id: make([]byte, 32), Key: make([]byte, 32), Name: "harbour.jpg", Type: "image/jpeg"}
+	caption, _ := wire.PutContent([16]byte{1}, &wire.MessageContent{Text: "duck", File: file})
+	edit, _ := wire.PutContent([16]byte{1}, &wire.MessageContent{Amend: &wire.Amend{Target: wire.PutRef(original), Kind: &wire.Amend_Edit{Edit: "goose"}}})
+	commit(t, s, &journal.Batch{Chat: chatID, Contents: []journal.Content{{Event: original, Plain: caption}}})
+	commit(t, s, &journal.Batch{
+		Chat: chatID, Outdated: []demes.EventID{original},
+		Contents: []journal.Content{{Event: canaryEvent(1001), Plain: edit, Amends: true, Target: &original}},
+	})
+	commit(t, s, &journal.Batch{Chat: chatID, Imported: true, Contents: []journal.Content{needleContent(200)}})
+	find(t, s, "tonight") // has them indexed
+	commit(t, s, &journal.Batch{Chat: chatID, Imported: true, Contents: []journal.Content{needleContent(300)}})
+	forgetNeedles(t, s, 100)
+	if n := s.NotIndexed(); n < 100 {
+		t.Fatalf("%d texts are queued: the index was not reset", n)
+	}
+	terms := func(words string) []string { return tokenize.Parse(words).Terms() }
+	for name, c := range map[string]struct {
+		query journal.Query
+		want  int
+	}{
+		"the edit by its file's name": {journal.Query{Terms: terms("goose harbour")}, 1},
+		"the edit among the files":    {journal.Query{Files: true}, 1},
+		"the outdated caption":        {journal.Query{Terms: terms("duck")}, 0},
+		"the restored texts":          {journal.Query{Terms: terms("tonight")}, 2},
+		"a text by its time":          {journal.Query{Terms: terms("tonight"), FromMs: 200_000, ToMs: 201_000}, 1},
+	} {
+		c.query.Limit = 10
+		hits, err := s.Search(c.query)
+		if err != nil || len(hits) != c.want {
+			t.Errorf("%s: %d hits, %v; want %d", name, len(hits), err, c.want)
+		}
+	}
+}
+
+func TestAResetDuringARebuildLosesNothing(t *testing.T) {
+	longtest.Only(t)
+	const texts = 3000
+	dir := t.TempDir()
+	s := openStore(t, dir)
+	commitNeedles(t, s, chatID, 0, texts)
+	if err := s.SetValue("search", []byte("of another release")); err != nil {
+		t.Fatal(err)
+	}
+	s.Close()
+	synctest.Test(t, func(t *testing.T) {
+		s := openStore(t, dir)
+		s.StopIdleIndexing()
+		time.Sleep(200 * time.Millisecond) // a third of the batches
+		forgetNeedles(t, s, texts/2)
+		if n := s.NotIndexed(); n == 0 || n >= texts {
+			t.Fatalf("%d texts are queued, want those of a partial index", n)
+		}
+		s.AwaitIndex()
+		hits, err := s.Search(journal.Query{Terms: []string{"tonight"}, Limit: texts})
+		if err != nil || len(hits) != texts/2 {
+			t.Errorf("%d texts are found, %v; want %d", len(hits), err, texts/2)
+		}
+		if err := s.Erase(); err != nil {
+			t.Fatal(err)
+		}
+		if n := termsOnDisk(t, dir, 0, 300); n != 0 {
+			t.Errorf("the terms of %d erased texts are on the disk", n)
+		}
+	})
 }

@@ -1,6 +1,7 @@
 package store
 
 import (
+	"math"
 	"slices"
 
 	"github.com/demes-chat/demes"
@@ -15,6 +16,9 @@ const (
 	minResetTexts = 64
 	// removalCost is about how many texts can be indexed in the time that it takes to remove one.
 	removalCost = 64
+	// alwaysResetTexts is the number of erased texts from which an index of any size is reset. FTS5 scans a term's
+	// rows to remove one, so in a large index this many removals would block the chat for seconds.
+	alwaysResetTexts = 256
 )
 
 // resetIndexForErased resets the search index if that is cheaper than removing each text that the batch erases.
@@ -47,13 +51,16 @@ func (c change) countIndexed(ids []demes.EventID) (count int, err error) {
 	return count, nil
 }
 
-// resetIndexIfCheaper empties the search index and queues all its texts, unless indexing them again would cost more
-// than the given number of removals. It reports whether it has reset the index.
+// resetIndexIfCheaper empties the search index and queues all its texts, unless the given number of removals is
+// small for its size. It reports whether it has reset the index.
 func (c *conn) resetIndexIfCheaper(removals int) (isReset bool, err error) {
 	if removals < minResetTexts {
 		return false, nil
 	}
 	affordable, texts := removals*removalCost, 0
+	if removals >= alwaysResetTexts {
+		affordable = math.MaxInt32 - 1
+	}
 	err = c.each(sqlFoundCount, func(r row) error { texts = r.ColumnInt(0); return nil }, int64(affordable+1))
 	if err != nil || texts > affordable {
 		return false, err
