@@ -332,7 +332,7 @@ func (e *Endpoint) SetHosting(to demes.DeviceID, hosting []*wire.Hosting) {
 	e.net.mu.Lock()
 	defer e.net.mu.Unlock()
 	e.hosting[to] = hosting
-	e.net.beatNow(e)
+	e.net.beatNow(e, to)
 }
 
 // SetBeatInterval requests a heartbeat interval for the link to a peer, and triggers heartbeats at once.
@@ -340,16 +340,15 @@ func (e *Endpoint) SetBeatInterval(to demes.DeviceID, intervalMs uint32) {
 	e.net.mu.Lock()
 	defer e.net.mu.Unlock()
 	e.beatIntervals[to] = intervalMs
-	e.net.beatNow(e)
+	e.net.beatNow(e, to)
 }
 
-// beatNow triggers an immediate heartbeat in both directions on every link of e. n.mu must be held.
-func (n *Network) beatNow(e *Endpoint) {
-	for _, link := range n.links {
-		if slices.Contains(link.ends[:], e) { // the other end responds
-			link.halves[0].beat.Reset(0)
-			link.halves[1].beat.Reset(0)
-		}
+// beatNow triggers an immediate heartbeat in both directions on the link of e to a peer, if there is one. n.mu must
+// be held.
+func (n *Network) beatNow(e *Endpoint, to demes.DeviceID) {
+	if link := n.links[linkKey(e.id, to)]; link != nil {
+		link.halves[0].beat.Reset(0)
+		link.halves[1].beat.Reset(0) // the other end responds
 	}
 }
 
