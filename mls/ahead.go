@@ -37,7 +37,7 @@ func (g *Group) OpenAhead(messages [][]byte) {
 		}
 	}
 	g.opened = make(map[string]opened, len(all))
-	for i, valid := range g.epoch.suite.verifyAll(signed, &g.policy) {
+	for i, valid := range g.epoch.suite.verifyAll(signed, &g.policy, nil) {
 		if valid {
 			g.opened[names[i]] = all[i]
 		}

@@ -182,7 +182,7 @@ func (c *change) verifySuccessor(l, previous *LeafNode, i LeafIndex, source Leaf
 	if previous != nil && bytes.Equal(l.EncryptionKey, previous.EncryptionKey) {
 		return fmt.Errorf("encryption key was kept: %w", ErrDuplicateKey)
 	}
-	if err := l.verifySignature(c.suite, c.groupID, i); err != nil {
+	if err := l.verifySignature(c.suite, c.groupID, i, c.policy.cache()); err != nil {
 		return err
 	}
 	return c.checkSuccessor(l, previous, i, reason)

@@ -109,7 +109,7 @@ func BenchmarkFloor(b *testing.B) {
 	})
 	b.Run("verify", func(b *testing.B) {
 		for b.Loop() {
-			key.suite.verify(signed)
+			key.suite.verify(signed, nil)
 		}
 	})
 	for _, suite := range []Suite{X25519, XWing} {

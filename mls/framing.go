@@ -170,9 +170,9 @@ func (a *authenticated) sign(key *SigningKey, context []byte) error {
 	return nil
 }
 
-// verify checks the signature (RFC 9420 §6.1).
-func (a *authenticated) verify(s *suite, public, context []byte) error {
-	if !s.verify(a.toVerify(public, context)) {
+// verify checks the signature (RFC 9420 §6.1). cache may be nil.
+func (a *authenticated) verify(s *suite, public, context []byte, cache *signature.Cache) error {
+	if !s.verify(a.toVerify(public, context), cache) {
 		return fmt.Errorf("message: %w", ErrSignature)
 	}
 	return nil

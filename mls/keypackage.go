@@ -183,10 +183,10 @@ func (k *KeyPackage) check(s *suite, policy *Policy, at time.Time) error {
 	if err := k.Leaf.Lifetime.check(at, policy.MaxLifetime); err != nil {
 		return err
 	}
-	if err := k.Leaf.verifySignature(s, nil, 0); err != nil {
+	if err := k.Leaf.verifySignature(s, nil, 0, policy.cache()); err != nil {
 		return err
 	}
-	if !s.verifyWithLabel(k.Leaf.SignatureKey, "KeyPackageTBS", k.encoded[:k.signed], k.Signature) {
+	if !s.verify(signedWithLabel(k.Leaf.SignatureKey, "KeyPackageTBS", k.encoded[:k.signed], k.Signature), policy.cache()) {
 		return fmt.Errorf("key package: %w", ErrSignature)
 	}
 	return nil

@@ -94,7 +94,7 @@ func (k *SigningKey) signWithLabel(name string, content []byte) ([]byte, error) 
 
 // verifyWithLabel is VerifyWithLabel of RFC 9420 §5.1.2.
 func (s *suite) verifyWithLabel(public []byte, name string, content, signature []byte) bool {
-	return s.verify(signedWithLabel(public, name, content, signature))
+	return s.verify(signedWithLabel(public, name, content, signature), nil)
 }
 
 // signedWithLabel is what VerifyWithLabel of RFC 9420 §5.1.2 checks.

@@ -234,8 +234,8 @@ func (l *LeafNode) sign(key *SigningKey, groupID []byte, index LeafIndex) error 
 }
 
 // verifySignature is the second step of RFC 9420 §7.3.
-func (l *LeafNode) verifySignature(s *suite, groupID []byte, index LeafIndex) error {
-	if !s.verify(l.toVerify(groupID, index)) {
+func (l *LeafNode) verifySignature(s *suite, groupID []byte, index LeafIndex, cache *signature.Cache) error {
+	if !s.verify(l.toVerify(groupID, index), cache) {
 		return fmt.Errorf("leaf: %w", ErrSignature)
 	}
 	return nil

@@ -19,7 +19,7 @@ import (
 //
 // An Observer is never changed after it was made: Commit returns the next one,
 // which shares the tree nodes that stay the same. Goroutines may share it if they
-// may share Policy.Credential.
+// may share Policy.Credential, and Policy.Signatures is nil.
 type Observer struct {
 	policy Policy
 	epoch  publicEpoch
@@ -181,7 +181,7 @@ func (o *Observer) open(message []byte) (*publicMessage, error) {
 	if err := o.epoch.addressed(m.content.groupID, m.content.epoch); err != nil {
 		return nil, err
 	}
-	if err := o.epoch.verifySender(&m.authenticated); err != nil {
+	if err := o.epoch.verifySender(&m.authenticated, &o.policy); err != nil {
 		return nil, err
 	}
 	if m, err = decodeFor(o.epoch.tree.leaves(), bytes.Clone(message[4:]), decodePublicMessage); err != nil {

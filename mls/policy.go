@@ -3,6 +3,8 @@ package mls
 import (
 	"fmt"
 	"time"
+
+	"github.com/demes-chat/demes/internal/identity/signature"
 )
 
 // Policy holds the decisions that RFC 9420 leaves to the application. It must
@@ -28,9 +30,20 @@ type Policy struct {
 	// SameMember says whether a leaf of a group and one of its successor belong to the
 	// same member (see Group.OpenSuccessor). Nil means that their credentials are equal.
 	SameMember func(before, after *LeafNode) bool
+	// Signatures, if set, spares a second check of the same signature on a leaf, a key
+	// package or a public message. It is for a client that follows one group both as a
+	// member and with an Observer. Whatever shares it is for one goroutine at a time.
+	Signatures *SignatureCache
 
 	opens PSKUsage // set while this member opens a successor: the usage of its PSK
 }
+
+// SignatureCache remembers the last one to two thousand valid Ed25519 signatures. It
+// changes no verdict, and holds nothing of a private message. The zero value is empty.
+type SignatureCache signature.Cache
+
+// cache returns the cache of valid signatures, or nil.
+func (p *Policy) cache() *signature.Cache { return (*signature.Cache)(p.Signatures) }
 
 // Reason says how a leaf comes into the group.
 type Reason uint8

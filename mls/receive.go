@@ -100,7 +100,7 @@ func (g *Group) receivePublic(b []byte, at time.Time) (*Received, error) {
 	if m.content.sender == memberSender(e.self) {
 		return nil, ErrOwnMessage
 	}
-	if err := e.verifySender(&m.authenticated); err != nil {
+	if err := e.verifySender(&m.authenticated, &g.policy); err != nil {
 		return nil, err
 	}
 	if m, err = decodeFor(e.tree.leaves(), bytes.Clone(b), decodePublicMessage); err != nil {
@@ -110,12 +110,12 @@ func (g *Group) receivePublic(b []byte, at time.Time) (*Received, error) {
 }
 
 // verifySender verifies the signature of a public message (RFC 9420 §6.1).
-func (e *publicEpoch) verifySender(a *authenticated) error {
+func (e *publicEpoch) verifySender(a *authenticated, policy *Policy) error {
 	key, err := e.senderKey(a)
 	if err != nil {
 		return err
 	}
-	return a.verify(e.suite, key, e.encoded)
+	return a.verify(e.suite, key, e.encoded, policy.cache())
 }
 
 // senderKey finds the key that must have signed a public message (RFC 9420 §6.1).
@@ -178,7 +178,7 @@ func (g *Group) receivePrivate(b []byte, at time.Time) (*Received, error) {
 		if o.content, err = m.openContent(e.suite, o.from, key); err != nil {
 			return nil, err
 		}
-		if err := o.content.verify(e.suite, e.tree.leaf(o.from.leaf).SignatureKey, e.encoded); err != nil {
+		if err := o.content.verify(e.suite, e.tree.leaf(o.from.leaf).SignatureKey, e.encoded, nil); err != nil {
 			return nil, err
 		}
 	}

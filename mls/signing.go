@@ -92,22 +92,23 @@ func (k *SigningKey) sign(content []byte) ([]byte, error) {
 
 // verify checks one signature. Every signature in this package goes through here or
 // through verifyAll, which give the same answers: members must agree on whether a commit
-// is valid (docs/design.md#valid-signatures).
-func (s *suite) verify(m signature.Signed) bool {
+// is valid (docs/design.md#valid-signatures). cache may be nil.
+func (s *suite) verify(m signature.Signed, cache *signature.Cache) bool {
 	if s.scheme == ed25519Scheme {
-		return m.Valid()
+		return cache.Valid(m)
 	}
 	key, err := ecdsa.ParseUncompressedPublicKey(s.curve, m.Key)
 	return err == nil && ecdsa.VerifyASN1(key, s.digest(m.Message), m.Signature)
 }
 
-// verifyAll checks many signatures, and returns for each whether it is valid.
-func (s *suite) verifyAll(all []signature.Signed, p *Policy) []bool {
+// verifyAll checks many signatures, and returns for each whether it is valid. cache
+// may be nil.
+func (s *suite) verifyAll(all []signature.Signed, p *Policy, cache *signature.Cache) []bool {
 	if s.scheme == ed25519Scheme {
-		return signature.Check(all, p.Parallel)
+		return cache.Check(all, p.Parallel)
 	}
 	valid := make([]bool, len(all))
-	p.each(len(all), func(i int) { valid[i] = s.verify(all[i]) })
+	p.each(len(all), func(i int) { valid[i] = s.verify(all[i], nil) })
 	return valid
 }
 

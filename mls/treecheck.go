@@ -222,7 +222,7 @@ func (t *tree) validate(groupID []byte, extensions []Extension, policy *Policy) 
 	if err != nil {
 		return err
 	}
-	for k, valid := range t.suite.verifyAll(signed, policy) {
+	for k, valid := range t.suite.verifyAll(signed, policy, policy.cache()) {
 		if !valid {
 			return fmt.Errorf("leaf %d: %w", all[k].index, ErrSignature)
 		}

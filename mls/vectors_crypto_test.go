@@ -222,7 +222,7 @@ func (v messageProtectionCase) openPublic(s *suite, message []byte) (*authentica
 	if err := m.checkMembership(s, v.MembershipKey, v.context()); err != nil {
 		return nil, err
 	}
-	return &m.authenticated, m.verify(s, v.SignaturePub, v.context())
+	return &m.authenticated, m.verify(s, v.SignaturePub, v.context(), nil)
 }
 
 // openPrivate opens a PrivateMessage of leaf 1 as a receiver would.
@@ -243,7 +243,7 @@ func (v messageProtectionCase) openPrivate(s *suite, message []byte) (*authentic
 	if err != nil {
 		return nil, err
 	}
-	return a, a.verify(s, v.SignaturePub, v.context())
+	return a, a.verify(s, v.SignaturePub, v.context(), nil)
 }
 
 func TestVectorsMessageProtection(t *testing.T) {

@@ -145,7 +145,7 @@ func TestVectorsTreeKEM(t *testing.T) {
 			equal(t, "update path", encode(path.encode), u.UpdatePath)
 			after := before.clone()
 			steps := must[[]step](t)(after.applyPath(LeafIndex(u.Sender), path, nil))
-			check(t, path.leaf.verifySignature(s, v.GroupID, LeafIndex(u.Sender)))
+			check(t, path.leaf.verifySignature(s, v.GroupID, LeafIndex(u.Sender), nil))
 			equal(t, "tree hash", after.treeHash(), u.TreeHashAfter)
 			for i, ring := range rings {
 				if i == LeafIndex(u.Sender) {

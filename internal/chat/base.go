@@ -13,29 +13,41 @@ import (
 // CheckBase validates the snapshot that a device receives when it joins a chat. The snapshot must be complete,
 // match the given chat ID, and list this device and the inviter, if any, as members (spec/members.md#joining).
 func CheckBase(base *wire.Base, id demes.ChatID, self demes.DeviceID, inviter *demes.AccountID) error {
+	_, err := checkMemberBase(base, id, self, inviter)
+	return err
+}
+
+// checkMemberBase validates a member's join snapshot, and returns its state.
+func checkMemberBase(base *wire.Base, id demes.ChatID, self demes.DeviceID, inviter *demes.AccountID) (*ledger.State, error) {
 	found, err := wire.OpenEvent(base.GetFound())
 	if err != nil || found.Chat != id || found.Kind != demes.KindFound {
-		return fmt.Errorf("the base does not begin with this chat's found event: %w", wire.ErrInvalid)
+		return nil, fmt.Errorf("the base does not begin with this chat's found event: %w", wire.ErrInvalid)
 	}
 	if _, err := metadata.OpenTitle(id, base.GetTitle()); err != nil {
-		return fmt.Errorf("the base's title: %w", err)
+		return nil, fmt.Errorf("the base's title: %w", err)
 	}
 	state, err := checkState(base, id, inviter)
 	if err == nil && state.Members[self] == nil {
-		err = fmt.Errorf("the base does not have this device as a member: %w", wire.ErrInvalid)
+		return nil, fmt.Errorf("the base does not have this device as a member: %w", wire.ErrInvalid)
 	}
-	return err
+	return state, err
 }
 
 // CheckKeeperBase validates the snapshot that a device receives when it joins a chat as a keeper (storage-only
 // peer). The snapshot must match the given chat ID, and list this device as a keeper and the inviter as a member.
 func CheckKeeperBase(base *wire.Base, id demes.ChatID, self demes.DeviceID, inviter *demes.AccountID) error {
+	_, err := checkKeeperBase(base, id, self, inviter)
+	return err
+}
+
+// checkKeeperBase validates a keeper's join snapshot, and returns its state.
+func checkKeeperBase(base *wire.Base, id demes.ChatID, self demes.DeviceID, inviter *demes.AccountID) (*ledger.State, error) {
 	// The chat's first event is not required: it contains the title, which keepers must not learn.
 	state, err := checkState(base, id, inviter)
 	if err == nil && state.Keepers[self] == nil {
-		err = fmt.Errorf("the base does not have this device as a keeper: %w", wire.ErrInvalid)
+		return nil, fmt.Errorf("the base does not have this device as a keeper: %w", wire.ErrInvalid)
 	}
-	return err
+	return state, err
 }
 
 // checkState decodes and validates the chat state in base, the snapshot sent to a joining device. The state must

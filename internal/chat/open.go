@@ -62,6 +62,29 @@ func Enter(cfg session.Config, now demes.Now, base *wire.Base, secrets *mls.KeyP
 	if err != nil {
 		return nil, fmt.Errorf("enter chat: %w", err)
 	}
+	return enterState(cfg, now, state, base, secrets)
+}
+
+// CheckAndEnter validates a base (join snapshot) and returns the chat that this device has joined with it. It is
+// cheaper than CheckBase followed by Enter, because the chat inherits the cache of valid signatures. If secrets is
+// nil, this device joins as a keeper.
+func CheckAndEnter(cfg session.Config, now demes.Now, base *wire.Base, id demes.ChatID, inviter *demes.AccountID, secrets *mls.KeyPackageSecrets) (*Chat, error) {
+	check := checkMemberBase
+	if secrets == nil {
+		check = checkKeeperBase
+	}
+	state, err := check(base, id, demes.DeviceID(cfg.Key.Public().(ed25519.PublicKey)), inviter)
+	if err != nil {
+		return nil, err
+	}
+	if err := checkRules(base.GetState(), cfg); err != nil {
+		return nil, err
+	}
+	return enterState(cfg, now, state, base, secrets)
+}
+
+// enterState builds a newly joined chat from a join snapshot and the state decoded from it.
+func enterState(cfg session.Config, now demes.Now, state *ledger.State, base *wire.Base, secrets *mls.KeyPackageSecrets) (*Chat, error) {
 	if state.FirstRelease() { // such a line has no host, and a malicious sender must not be able to activate its rules
 		return nil, wire.ErrFirstRelease
 	}

@@ -20,10 +20,10 @@ import (
 func (c *Chat) HandleVisitResponse(now demes.Now, from demes.DeviceID, answer *wire.JoinAnswer) *Chat {
 	welcome := c.At(now).recovery.HandleVisitResponse(from, answer)
 	c.updatePhase()
-	if welcome == nil || CheckBase(welcome.Base, c.facts.ChatID(), c.facts.Self(), nil) != nil {
+	if welcome == nil {
 		return nil
 	}
-	next, err := Enter(*c.facts.Config(), now, welcome.Base, welcome.Secrets)
+	next, err := CheckAndEnter(*c.facts.Config(), now, welcome.Base, c.facts.ChatID(), nil, welcome.Secrets)
 	if err != nil || next.facts.Phase() != demes.PhaseLive && next.facts.Phase() != demes.PhaseLobby {
 		return nil
 	}

@@ -129,12 +129,9 @@ func (r *room) comesIn(g, by *guest, address string, ask *wire.JoinAsk, secrets 
 		}
 		base := &wire.Base{}
 		_ = wire.Unmarshal(wire.Marshal(answer.GetBase()), base)
-		if err := CheckBase(base, by.chat.facts.ChatID(), g.ID, nil); err != nil {
-			r.t.Fatalf("%s refuses its base: %v", g.Name, err)
-		}
-		c, err := Enter(g.config(), r.clock(), base, secrets)
+		c, err := CheckAndEnter(g.config(), r.clock(), base, by.chat.facts.ChatID(), nil, secrets)
 		if err != nil {
-			r.t.Fatal(err)
+			r.t.Fatalf("%s refuses its base: %v", g.Name, err)
 		}
 		if !g.disk.Chat.IsZero() { // it was a member before
 			if err := c.Inherit(g.disk.Load(), false); err != nil {

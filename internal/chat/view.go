@@ -8,7 +8,6 @@ import (
 	"github.com/demes-chat/demes/internal/chat/session"
 	"github.com/demes-chat/demes/internal/journal"
 	"github.com/demes-chat/demes/internal/ledger"
-	"github.com/demes-chat/demes/internal/wire"
 	"github.com/demes-chat/demes/mls"
 )
 
@@ -204,7 +203,7 @@ func memberViews(c *Chat) []demes.MemberView {
 	}
 	for _, d := range demes.SortedDevices(c.facts.State().Keepers) {
 		k := c.facts.State().Keepers[d]
-		_, account, _ := wire.OpenCert(k.Cert) // verified when the keeper joined
+		_, account, _ := c.facts.Checker().OpenCert(k.Cert) // verified when the keeper joined
 		out = append(out, demes.MemberView{
 			Device: d.String(), Account: account.String(), Name: k.Name, Online: c.hosts.Online(d), Role: demes.RoleMember, Keeper: true,
 			Held: c.reads.HeldBy(d), Asleep: c.hosts.IsAsleep(d),

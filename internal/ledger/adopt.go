@@ -14,7 +14,7 @@ import (
 //
 // The chat continues with new MLS keys, on the log branch whose number is given as the line argument.
 func (s *State) Adopt(line uint64, heir *wire.Found) error {
-	device, account, err := wire.OpenCert(heir.GetCert())
+	device, account, err := s.Checker.OpenCert(heir.GetCert())
 	if err != nil {
 		return err
 	}

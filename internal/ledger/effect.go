@@ -15,7 +15,7 @@ func (s *State) applyFound(entry Entry) (Outcome, string) {
 	if !isGenesis || exceedsBy(e.Lamport, 0, MaxLamportLead) || wire.Unmarshal(e.Payload, found) != nil {
 		return Ignored, ""
 	}
-	device, account, err := wire.OpenCert(found.GetCert())
+	device, account, err := s.Checker.OpenCert(found.GetCert())
 	if err != nil || device != e.ID.Device || found.GetFormat() != Format {
 		return Ignored, ""
 	}

@@ -13,9 +13,12 @@ import (
 // a device with a valid account certificate, and only the same device may replace the leaf
 // (spec/members.md#identity). The chat id is passed by pointer because it is not known yet when the founder
 // creates the first leaf.
-func LeafPolicy(chat *demes.ChatID) mls.Policy {
-	return mls.Policy{MaxLifetime: -1, Credential: func(a mls.Admission) error {
-		bearer, err := bearerOf(chat, a.Leaf, a.GroupID)
+func LeafPolicy(chat *demes.ChatID) mls.Policy { return LeafPolicyWith(wire.Checker{}, chat) }
+
+// LeafPolicyWith returns a LeafPolicy that skips the signatures in the checker's cache.
+func LeafPolicyWith(checker wire.Checker, chat *demes.ChatID) mls.Policy {
+	return mls.Policy{MaxLifetime: -1, Signatures: (*mls.SignatureCache)(checker.Cache), Credential: func(a mls.Admission) error {
+		bearer, err := bearerOf(checker, chat, a.Leaf, a.GroupID)
 		if err != nil {
 			return err
 		}
@@ -31,11 +34,11 @@ func LeafPolicy(chat *demes.ChatID) mls.Policy {
 }
 
 // bearerOf verifies the credential of an MLS leaf, and returns the device and account that it names.
-func bearerOf(chat *demes.ChatID, leaf *mls.LeafNode, groupID []byte) (wire.Bearer, error) {
+func bearerOf(checker wire.Checker, chat *demes.ChatID, leaf *mls.LeafNode, groupID []byte) (wire.Bearer, error) {
 	if leaf.Credential.Type != mls.CredentialBasic {
 		return wire.Bearer{}, fmt.Errorf("credential of type %d: %w", leaf.Credential.Type, wire.ErrInvalid)
 	}
-	return wire.OpenCredential(leaf.Credential.Identity, leaf.SignatureKey, chat[:], groupID)
+	return checker.OpenCredential(leaf.Credential.Identity, leaf.SignatureKey, chat[:], groupID)
 }
 
 // LeafDevice returns the device that an MLS leaf belongs to, or the zero id if leaf is nil. It does not verify the
@@ -50,7 +53,7 @@ func LeafDevice(leaf *mls.LeafNode) demes.DeviceID {
 // openGroup parses and validates the MLS group in found, the payload of a chat's genesis event. The founder must
 // be the group's only member, and the group id must equal the payload's nonce.
 func (s *State) openGroup(found *wire.Found) (*mls.Observer, error) {
-	group, err := mls.Observe(found.GetMls(), nil, LeafPolicy(&s.Chat))
+	group, err := mls.Observe(found.GetMls(), nil, LeafPolicyWith(s.Checker, &s.Chat))
 	if err != nil {
 		return nil, err
 	}

@@ -38,7 +38,7 @@ func (s *State) applyKeeperChange(author *Member, payload []byte) (void string) 
 // reason if the request is rejected, or "". Any member may submit the request, because the invite in it is the
 // authorization.
 func (s *State) addKeeper(request *wire.JoinRequest) (void string) {
-	body, device, err := wire.OpenJoin(request)
+	body, device, err := s.Checker.OpenJoin(request)
 	if err != nil || demes.ChatID(wire.HashOf(body.GetChat())) != s.Chat {
 		return VoidMalformed
 	}
@@ -109,8 +109,8 @@ func (k *Keeper) encode() *wire.KeeperState {
 	return &wire.KeeperState{Device: k.Device[:], Cert: k.Cert, Name: k.Name, Addresses: k.Addresses, SinceIndex: k.SinceIndex, By: k.By[:]}
 }
 
-func decodeKeeper(m *wire.KeeperState) (*Keeper, error) {
-	device, _, err := wire.OpenCert(m.GetCert())
+func (s *State) decodeKeeper(m *wire.KeeperState) (*Keeper, error) {
+	device, _, err := s.Checker.OpenCert(m.GetCert())
 	if err != nil {
 		return nil, err
 	}

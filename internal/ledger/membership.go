@@ -10,7 +10,7 @@ import (
 // rejected, or "". It consumes the matching MLS proposals from p. A device that replaces another device of its
 // account inherits the role.
 func (s *State) addMember(author *Member, request *wire.JoinRequest, p *proposals) (void string) {
-	body, device, err := wire.OpenJoin(request)
+	body, device, err := s.Checker.OpenJoin(request)
 	if err != nil || demes.ChatID(wire.HashOf(body.GetChat())) != s.Chat {
 		return VoidMalformed
 	}
@@ -20,7 +20,7 @@ func (s *State) addMember(author *Member, request *wire.JoinRequest, p *proposal
 	if !p.consumeAdd(device, body.GetKeyPackageHash()) {
 		return VoidKeys
 	}
-	_, account, _ := wire.OpenCert(body.GetCert())
+	_, account, _ := s.Checker.OpenCert(body.GetCert())
 	member := &Member{
 		Device: device, Account: account, Cert: body.GetCert(), Name: body.GetName(), Role: s.roleOfAccount(account),
 		SinceIndex: s.Head.Index, SinceMs: s.LogMs, SinceEpoch: s.Epoch + 1, Addresses: body.GetAddresses(),
@@ -127,7 +127,7 @@ func (s *State) CheckJoin(author demes.DeviceID, body *wire.JoinBody, device dem
 	if s.Includes(device) || s.Gone[device].Revoked || body.GetKeeper() {
 		return VoidRight
 	}
-	_, account, err := wire.OpenCert(body.GetCert())
+	_, account, err := s.Checker.OpenCert(body.GetCert())
 	if err != nil {
 		return VoidMalformed
 	}

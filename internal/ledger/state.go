@@ -42,6 +42,9 @@ type State struct {
 	// Council are the voters that the newest host record names, sorted.
 	Council []demes.DeviceID
 
+	// Checker caches the valid signatures that this state and its copies have met. It is local to the device, and
+	// changes no result.
+	Checker wire.Checker
 	Planted planted.Bugs
 }
 
@@ -249,11 +252,16 @@ func (m *Member) encode() *wire.MemberState {
 // only the tree's hash. If trusted is set, the leaves of the tree are not verified again; use that only for data
 // that this device wrote or has already verified.
 func Decode(state *wire.State, tree []byte, trusted bool) (*State, error) {
-	s, err := decode(state)
+	return DecodeWith(wire.NewChecker(), state, tree, trusted)
+}
+
+// DecodeWith is Decode for a chat that already has a cache of valid signatures. The new state shares that cache.
+func DecodeWith(checker wire.Checker, state *wire.State, tree []byte, trusted bool) (*State, error) {
+	s, err := decode(checker, state)
 	if err != nil {
 		return nil, err
 	}
-	if s.Group, err = mls.ParseObserver(state.GetGroup(), tree, LeafPolicy(&s.Chat), trusted); err != nil {
+	if s.Group, err = mls.ParseObserver(state.GetGroup(), tree, LeafPolicyWith(checker, &s.Chat), trusted); err != nil {
 		return nil, fmt.Errorf("the state's keys: %w", err)
 	}
 	if s.Group.Suite() != s.Suite || s.Group.Epoch() != s.Epoch || !s.LeavesAreMembers(s.Group) {
@@ -263,8 +271,9 @@ func Decode(state *wire.State, tree []byte, trusted bool) (*State, error) {
 }
 
 // decode builds a State from its wire form, except for the MLS group, and checks the size limits.
-func decode(state *wire.State) (*State, error) {
+func decode(checker wire.Checker, state *wire.State) (*State, error) {
 	s := New(demes.ChatID(wire.HashOf(state.GetChat())))
+	s.Checker = checker
 	s.Format, s.Suite, s.Title, s.Founder = state.GetFormat(), mls.Suite(state.GetSuite()), state.GetTitle(), wire.Device(state.GetFounder())
 	s.Head = demes.Head{Line: state.GetLine(), Index: state.GetIndex(), Hash: wire.HashOf(state.GetHash())}
 	s.Slot, s.Position, s.Term, s.Host = state.GetSlot(), state.GetPosition(), state.GetTerm(), wire.Device(state.GetHost())
@@ -277,14 +286,14 @@ func decode(state *wire.State) (*State, error) {
 		return nil, wire.ErrTooLarge
 	}
 	for _, m := range state.GetMembers() {
-		member, err := decodeMember(m)
+		member, err := s.decodeMember(m)
 		if err != nil {
 			return nil, err
 		}
 		s.Members[member.Device] = member
 	}
 	for _, k := range state.GetKeepers() {
-		keeper, err := decodeKeeper(k)
+		keeper, err := s.decodeKeeper(k)
 		if err != nil {
 			return nil, err
 		}
@@ -306,8 +315,8 @@ func decode(state *wire.State) (*State, error) {
 	return s, nil
 }
 
-func decodeMember(m *wire.MemberState) (*Member, error) {
-	device, account, err := wire.OpenCert(m.GetCert())
+func (s *State) decodeMember(m *wire.MemberState) (*Member, error) {
+	device, account, err := s.Checker.OpenCert(m.GetCert())
 	if err != nil {
 		return nil, err
 	}
@@ -325,6 +334,7 @@ func decodeMember(m *wire.MemberState) (*Member, error) {
 func New(chat demes.ChatID) *State {
 	return &State{
 		Chat: chat, Members: map[demes.DeviceID]*Member{}, Keepers: map[demes.DeviceID]*Keeper{}, Gone: map[demes.DeviceID]Gone{}, Invites: map[[32]byte]*Invite{},
+		Checker: wire.NewChecker(),
 	}
 }
 

@@ -67,14 +67,7 @@ func (e *joinChats) Enter(ctx context.Context, id demes.ChatID, from demes.Devic
 	if e.restoring.Load() {
 		return errRestoring
 	}
-	check := chat.CheckBase
-	if keys == nil {
-		check = chat.CheckKeeperBase
-	}
-	if err := check(base, id, e.me.Device, inviter); err != nil {
-		return err
-	}
-	c, err := chat.Enter(e.chatConfig(), e.now(), base, keys)
+	c, err := chat.CheckAndEnter(e.chatConfig(), e.now(), base, id, inviter, keys)
 	if err != nil {
 		return err
 	}

@@ -29,7 +29,7 @@ func leafBody(scope, leafKey []byte) []byte {
 
 // OpenCredential checks the chain from the account to the leaf key, for one of the scopes,
 // and returns the owner.
-func OpenCredential(identity, leafKey []byte, scopes ...[]byte) (Bearer, error) {
+func (ch Checker) OpenCredential(identity, leafKey []byte, scopes ...[]byte) (Bearer, error) {
 	c := &Credential{}
 	if len(identity) > demes.MaxOtherPayload {
 		return Bearer{}, fmt.Errorf("credential: %w", ErrTooLarge)
@@ -37,12 +37,12 @@ func OpenCredential(identity, leafKey []byte, scopes ...[]byte) (Bearer, error) 
 	if err := Unmarshal(identity, c); err != nil {
 		return Bearer{}, fmt.Errorf("credential: %w", err)
 	}
-	device, account, err := OpenCert(c.GetCert())
+	device, account, err := ch.OpenCert(c.GetCert())
 	if err != nil {
 		return Bearer{}, fmt.Errorf("credential: %w", err)
 	}
 	for _, scope := range scopes {
-		if len(scope) != 0 && Verify(device[:], LabelLeaf, leafBody(scope, leafKey), c.GetSignature()) {
+		if len(scope) != 0 && ch.verify(device[:], LabelLeaf, leafBody(scope, leafKey), c.GetSignature()) {
 			return Bearer{Account: account, Device: device, N: c.GetCert().GetN()}, nil
 		}
 	}

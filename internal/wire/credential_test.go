@@ -16,10 +16,10 @@ func TestCredentialsThatAreRefused(t *testing.T) {
 	cert := func() *DeviceCert { return SealCert(account, deviceOf(device), 3) }
 	raw := SealCredential(device, cert(), chat, leaf)
 	want := Bearer{Account: demes.AccountID(deviceOf(account)), Device: deviceOf(device), N: 3}
-	if got, err := OpenCredential(raw, leaf, chat, group); err != nil || got != want {
+	if got, err := (Checker{}).OpenCredential(raw, leaf, chat, group); err != nil || got != want {
 		t.Fatalf("a good credential is of %v, %v", got, err)
 	}
-	if got, err := OpenCredential(SealCredential(device, cert(), group, leaf), leaf, chat, group); err != nil || got != want {
+	if got, err := (Checker{}).OpenCredential(SealCredential(device, cert(), group, leaf), leaf, chat, group); err != nil || got != want {
 		t.Fatalf("a good credential in the other scope is of %v, %v", got, err)
 	}
 	if a, d := CredentialBearer(raw); a != want.Account || d != want.Device || CredentialDevice(raw) != want.Device {
@@ -60,7 +60,7 @@ func TestCredentialsThatAreRefused(t *testing.T) {
 		{"with a byte moved from scope to key", SealCredential(device, cert(), chat[:31], append([]byte{chat[31]}, leaf...)), leaf, [][]byte{chat}, ErrSignature},
 		{"that is too large", append(raw, make([]byte, demes.MaxOtherPayload)...), leaf, [][]byte{chat}, ErrTooLarge},
 	} {
-		if got, err := OpenCredential(c.raw, c.leaf, c.scopes...); !errors.Is(err, c.want) || got != (Bearer{}) {
+		if got, err := (Checker{}).OpenCredential(c.raw, c.leaf, c.scopes...); !errors.Is(err, c.want) || got != (Bearer{}) {
 			t.Errorf("a credential %s is of %v, %v; want %v", c.name, got, err, c.want)
 		}
 	}

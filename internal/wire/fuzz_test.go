@@ -98,7 +98,7 @@ func FuzzOpenCredential(f *testing.F) {
 	f.Add(all["credential"])
 	f.Add(all["voucher"])
 	f.Fuzz(func(t *testing.T, raw []byte) {
-		if bearer, err := OpenCredential(raw, []byte("leaf key"), scope[:]); err == nil {
+		if bearer, err := (Checker{}).OpenCredential(raw, []byte("leaf key"), scope[:]); err == nil {
 			if account, device := CredentialBearer(raw); bearer.Device.IsZero() || account != bearer.Account || device != bearer.Device {
 				t.Fatalf("a credential names two: %v and %v", bearer, device)
 			}

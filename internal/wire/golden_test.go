@@ -138,7 +138,7 @@ func TestWhatWasSignedOpens(t *testing.T) {
 			return err
 		},
 		"credential": func(raw []byte) error {
-			_, err := OpenCredential(raw, []byte("leaf key"), chat[:])
+			_, err := (Checker{}).OpenCredential(raw, []byte("leaf key"), chat[:])
 			return err
 		},
 		"voucher": func(raw []byte) error { _, err := OpenVoucher(raw, chat, 7, []byte("leaf key")); return err },

@@ -29,13 +29,16 @@ func SealCert(account ed25519.PrivateKey, device demes.DeviceID, n uint64) *Devi
 }
 
 // OpenCert checks a certificate and returns its device and account.
-func OpenCert(c *DeviceCert) (demes.DeviceID, demes.AccountID, error) {
+func OpenCert(c *DeviceCert) (demes.DeviceID, demes.AccountID, error) { return Checker{}.OpenCert(c) }
+
+// OpenCert checks a certificate and returns its device and account.
+func (ch Checker) OpenCert(c *DeviceCert) (demes.DeviceID, demes.AccountID, error) {
 	device, ok1 := Bytes32(c.GetDevice())
 	account, ok2 := Bytes32(c.GetAccount())
 	if !ok1 || !ok2 || c.GetVersion() != 1 {
 		return demes.DeviceID{}, demes.AccountID{}, fmt.Errorf("device certificate: %w", ErrMalformed)
 	}
-	if !Verify(c.GetAccount(), LabelCert, certBody(c), c.GetSignature()) {
+	if !ch.verify(c.GetAccount(), LabelCert, certBody(c), c.GetSignature()) {
 		return demes.DeviceID{}, demes.AccountID{}, fmt.Errorf("device certificate: %w", ErrSignature)
 	}
 	return demes.DeviceID(device), demes.AccountID(account), nil
@@ -137,7 +140,10 @@ const NotReady = "not ready yet"
 
 // OpenJoin checks the form and signatures of a join request. Whether the invite is valid
 // depends on the log.
-func OpenJoin(r *JoinRequest) (*JoinBody, demes.DeviceID, error) {
+func OpenJoin(r *JoinRequest) (*JoinBody, demes.DeviceID, error) { return Checker{}.OpenJoin(r) }
+
+// OpenJoin checks the form and signatures of a join request, and returns its body and device.
+func (ch Checker) OpenJoin(r *JoinRequest) (*JoinBody, demes.DeviceID, error) {
 	if len(r.GetBody()) > demes.MaxOtherPayload {
 		return nil, demes.DeviceID{}, fmt.Errorf("join request: %w", ErrTooLarge)
 	}
@@ -145,18 +151,18 @@ func OpenJoin(r *JoinRequest) (*JoinBody, demes.DeviceID, error) {
 	if err := Unmarshal(r.GetBody(), body); err != nil {
 		return nil, demes.DeviceID{}, err
 	}
-	device, _, err := OpenCert(body.GetCert())
+	device, _, err := ch.OpenCert(body.GetCert())
 	if err != nil {
 		return nil, demes.DeviceID{}, err
 	}
-	if !Verify(device[:], LabelJoinDevice, r.GetBody(), r.GetDeviceSignature()) {
+	if !ch.verify(device[:], LabelJoinDevice, r.GetBody(), r.GetDeviceSignature()) {
 		return nil, device, fmt.Errorf("join request: %w", ErrSignature)
 	}
 	knock := len(body.GetInviteKey()) == 0
 	if knock && len(r.GetInviteSignature()) != 0 {
 		return nil, device, fmt.Errorf("a knock with the signature of an invite: %w", ErrMalformed)
 	}
-	if !knock && !Verify(body.GetInviteKey(), LabelJoinInvite, r.GetBody(), r.GetInviteSignature()) {
+	if !knock && !ch.verify(body.GetInviteKey(), LabelJoinInvite, r.GetBody(), r.GetInviteSignature()) {
 		return nil, device, fmt.Errorf("join request is not signed by its invite: %w", ErrSignature)
 	}
 	if !ValidName(body.GetName()) || !ValidAddresses(body.GetAddresses()) {

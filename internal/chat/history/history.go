@@ -132,7 +132,7 @@ func (h *History) Restore(values map[string][]byte) error {
 	state := &wire.State{}
 	err := wire.Unmarshal(values["history.fold"], state)
 	if err == nil {
-		h.replayed, err = ledger.Decode(state, values["history.tree"], true)
+		h.replayed, err = ledger.DecodeWith(h.facts.Checker(), state, values["history.tree"], true)
 	}
 	if err != nil {
 		return fmt.Errorf("history: %w", err)
@@ -266,6 +266,7 @@ func (h *History) Step(from demes.DeviceID, m *wire.Settled) error {
 	h.awaited, h.nextAt = demes.DeviceID{}, h.facts.Now().Mono+BatchInterval
 	if h.replayed == nil {
 		h.replayed = ledger.New(h.facts.ChatID())
+		h.replayed.Checker = h.facts.Checker()
 	}
 	if h.senders == nil {
 		h.senders = map[demes.DeviceID]bool{}

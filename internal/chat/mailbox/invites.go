@@ -164,7 +164,7 @@ type MailedJoin struct {
 // CheckJoin validates a join request that was read from the box with the given secret. It returns false if the
 // request is invalid or needs no answer any more.
 func (m *Mailbox) CheckJoin(from demes.DeviceID, box demes.Hash, ask *wire.JoinAsk) (MailedJoin, bool) {
-	body, device, err := wire.OpenJoin(ask.GetRequest())
+	body, device, err := m.facts.Checker().OpenJoin(ask.GetRequest())
 	isPlainJoin := !body.GetKeeper() && ask.GetCard() == nil
 	if err != nil || device != from || !isPlainJoin {
 		return MailedJoin{}, false

@@ -143,7 +143,7 @@ func (m *Membership) DropChanges(commit *wire.Commit) {
 			continue
 		}
 		adds = true
-		if _, device, err := wire.OpenJoin(change.GetAdd()); err == nil {
+		if _, device, err := m.facts.Checker().OpenJoin(change.GetAdd()); err == nil {
 			delete(m.admitted, device)
 		}
 	}
@@ -169,7 +169,7 @@ func (m *Membership) leaves() map[demes.DeviceID]mls.LeafIndex {
 func (m *Membership) addAdmitted(commit *wire.Commit, order *mls.Commit, leaves map[demes.DeviceID]mls.LeafIndex, trial *ledger.State) {
 	for _, d := range demes.SortedDevices(m.admitted) {
 		who := m.admitted[d]
-		body, device, err := wire.OpenJoin(who.request)
+		body, device, err := m.facts.Checker().OpenJoin(who.request)
 		if err != nil || !m.isStillAdmissible(d, device, body, who.beganMs) {
 			delete(m.admitted, d)
 			continue

@@ -8,7 +8,7 @@ import (
 // MayLearnAddresses reports whether the sender of a join request may learn the members' network addresses, which
 // requires an invite. The check works on keepers (storage-only peers) as well as on members.
 func (m *Membership) MayLearnAddresses(from demes.DeviceID, request *wire.JoinRequest) bool {
-	body, device, err := wire.OpenJoin(request)
+	body, device, err := m.facts.Checker().OpenJoin(request)
 	valid := err == nil && device == from && demes.ChatID(wire.HashOf(body.GetChat())) == m.facts.ChatID()
 	if !valid || m.facts.Gone() {
 		return false

@@ -36,7 +36,7 @@ type JoinServer struct {
 // HandleJoin validates a join request and returns the response. The joiner repeats the identical request until it
 // is refused or has joined (spec/members.md#joining).
 func (js *JoinServer) HandleJoin(from demes.DeviceID, address string, ask *wire.JoinAsk) *wire.JoinAnswer {
-	body, device, err := wire.OpenJoin(ask.GetRequest())
+	body, device, err := js.facts.Checker().OpenJoin(ask.GetRequest())
 	valid := err == nil && device == from && demes.ChatID(wire.HashOf(body.GetChat())) == js.facts.ChatID()
 	if !valid || js.facts.Gone() || js.facts.IsKeeper() {
 		return refuse(demes.CodeRefused)
@@ -76,7 +76,7 @@ func (js *JoinServer) isBeingAdded(device demes.DeviceID) bool { return js.isBei
 // isBeingAddedFrom reports whether a pending MLS commit for the given epoch, or a later one, adds the device.
 func (js *JoinServer) isBeingAddedFrom(device demes.DeviceID, epoch uint64) bool {
 	addsIt := func(change *wire.Change) bool {
-		_, added, err := wire.OpenJoin(change.GetAdd())
+		_, added, err := js.facts.Checker().OpenJoin(change.GetAdd())
 		return err == nil && added == device
 	}
 	for author, seq := range js.facts.Pending().Commits {

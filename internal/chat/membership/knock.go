@@ -66,7 +66,7 @@ func (js *JoinServer) recordKnock(device demes.DeviceID, address string, who *ap
 		if len(js.knocks) >= MaxKnocks && !js.evictKnock(js.facts.Now().Mono) {
 			return nil
 		}
-		body, _, _ := wire.OpenJoin(who.request) // the caller has opened it before, so it is valid
+		body, _, _ := js.facts.Checker().OpenJoin(who.request) // the caller has opened it before, so it is valid
 		k = &knock{request: who, name: body.GetName(), address: address, via: via}
 		js.knocks[device] = k
 		js.out.Notify(session.Notice{Kind: session.NoticeKnock, Peer: device})
@@ -83,7 +83,7 @@ func (js *JoinServer) recordKnock(device demes.DeviceID, address string, who *ap
 // StepKnock stores a knock (join request without an invite) that another member forwarded. The request is
 // validated as if it had been made to this device.
 func (js *JoinServer) StepKnock(from demes.DeviceID, msg *wire.Knock) error {
-	body, device, err := wire.OpenJoin(msg.GetAsk().GetRequest())
+	body, device, err := js.facts.Checker().OpenJoin(msg.GetAsk().GetRequest())
 	forThisChat := err == nil && demes.ChatID(wire.HashOf(body.GetChat())) == js.facts.ChatID()
 	if !forThisChat || !isKnock(js.facts.State(), body) || len(msg.GetAddress()) > maxKnockAddress {
 		return fmt.Errorf("knock told by %s: %w", from.Short(), wire.ErrInvalid)

@@ -53,7 +53,7 @@ func (m *Membership) removalsOfEarlyReturns(e *demes.Event, commit *wire.Commit)
 			continue
 		}
 		for _, change := range m.joinServer.commitAt(back.SinceIndex).GetChanges() {
-			join, d, err := wire.OpenJoin(change.GetAdd())
+			join, d, err := m.facts.Checker().OpenJoin(change.GetAdd())
 			if err == nil && d == back.Device && slices.ContainsFunc(body.GetInvites(), func(key []byte) bool { return slices.Equal(key, join.GetInviteKey()) }) {
 				out = append(out, m.roster.Removals(back, true, by.Device)...)
 			}

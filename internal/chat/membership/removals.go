@@ -146,7 +146,7 @@ func (m *Membership) joinedUninvited(device demes.DeviceID, e *demes.Event) bool
 	commit := &wire.Commit{}
 	_ = wire.Unmarshal(e.Payload, commit) // it has taken effect
 	for _, change := range commit.GetChanges() {
-		if body, d, err := wire.OpenJoin(change.GetAdd()); err == nil && d == device {
+		if body, d, err := m.facts.Checker().OpenJoin(change.GetAdd()); err == nil && d == device {
 			key, invited := wire.Bytes32(body.GetInviteKey())
 			gone := m.Cancelled(key)
 			later := gone.GetLine() == m.facts.State().Head.Line && gone.GetIndex() >= m.facts.State().Head.Index // the log is applied again

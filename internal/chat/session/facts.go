@@ -134,10 +134,13 @@ func (fs *Facts) Gone() bool {
 	return me.Leaving && (fs.raft.group == nil || !fs.raft.group.IsVoter())
 }
 
+// Checker returns the checker that has this chat's cache of valid signatures.
+func (fs *Facts) Checker() wire.Checker { return fs.state.Checker }
+
 // Policy returns the policy for validating this chat's MLS leaf nodes. They are validated concurrently if
 // Config.Parallel is set.
 func (fs *Facts) Policy() mls.Policy {
-	p := ledger.LeafPolicy(&fs.chatID)
+	p := ledger.LeafPolicyWith(fs.Checker(), &fs.chatID)
 	p.Parallel = fs.config.Parallel
 	return p
 }

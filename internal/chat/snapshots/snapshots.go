@@ -139,7 +139,7 @@ func (n *Snapshots) StartState() (*ledger.State, error) {
 	if err := wire.Unmarshal(n.start.state, state); err != nil {
 		return nil, err
 	}
-	return ledger.Decode(state, n.start.tree, true)
+	return ledger.DecodeWith(n.facts.Checker(), state, n.start.tree, true)
 }
 
 // StateAt rebuilds the chat's state at a log index by replaying the log. The index must not precede the initial
@@ -165,7 +165,7 @@ func (n *Snapshots) stateFrom(start lineStart, index uint64) (*ledger.State, err
 	if err := wire.Unmarshal(start.state, state); err != nil {
 		return nil, fmt.Errorf("fold again: %w", err)
 	}
-	f, err := ledger.Decode(state, start.tree, true)
+	f, err := ledger.DecodeWith(n.facts.Checker(), state, start.tree, true)
 	if err != nil {
 		return nil, fmt.Errorf("fold again: %w", err)
 	}
@@ -200,7 +200,7 @@ func (n *Snapshots) Earliest() (*ledger.State, error) {
 		state := &wire.State{}
 		err := wire.Unmarshal(start.state, state)
 		if err == nil && state.GetIndex()+1 >= max(n.facts.Log().First(), 2) && state.GetIndex() < first.Head.Index {
-			first, err = ledger.Decode(state, start.tree, true)
+			first, err = ledger.DecodeWith(n.facts.Checker(), state, start.tree, true)
 		}
 		if err != nil {
 			return nil, fmt.Errorf("read where a line began: %w", err)

@@ -70,7 +70,7 @@ func (l *Snapshot) followEvent(entry *journal.Entry) {
 		l.TimerMs = payload(e.Payload, &wire.Settings{}).GetDisappearAfterMs()
 	case demes.KindKeeper:
 		change := payload(e.Payload, &wire.KeeperChange{})
-		if body, d, err := wire.OpenJoin(change.GetAdd()); err == nil {
+		if body, d, is := joinerIn(change.GetAdd()); is {
 			l.set(d, Device{Name: body.GetName(), SinceIndex: entry.Index})
 		}
 		delete(l.Devices, wire.Device(change.GetRemove()))
@@ -80,8 +80,8 @@ func (l *Snapshot) followEvent(entry *journal.Entry) {
 func (l *Snapshot) followCommit(entry *journal.Entry, commit *wire.Commit) {
 	for _, change := range commit.GetChanges() {
 		delete(l.Devices, wire.Device(change.GetRemove()))
-		body, d, err := wire.OpenJoin(change.GetAdd())
-		if err != nil {
+		body, d, is := joinerIn(change.GetAdd())
+		if !is {
 			continue // a removal
 		}
 		m := Device{Account: accountIn(body.GetCert()), Name: body.GetName(), Role: demes.RoleMember, SinceIndex: entry.Index, SinceEpoch: commit.GetEpoch() + 1}
@@ -140,10 +140,18 @@ func payload[M proto.Message](raw []byte, into M) M {
 	return into
 }
 
+// joinerIn returns the body and device of a join request that the ledger has verified. It returns false for nil.
+func joinerIn(request *wire.JoinRequest) (*wire.JoinBody, demes.DeviceID, bool) {
+	body := payload(request.GetBody(), &wire.JoinBody{})
+	device := wire.Device(body.GetCert().GetDevice())
+	return body, device, !device.IsZero()
+}
+
+// accountIn returns the account of a certificate that the ledger has verified, or "" for a damaged one.
 func accountIn(cert *wire.DeviceCert) string {
-	_, account, err := wire.OpenCert(cert)
-	if err != nil {
+	account, ok := wire.Bytes32(cert.GetAccount())
+	if !ok {
 		return ""
 	}
-	return account.String()
+	return demes.AccountID(account).String()
 }

@@ -31,23 +31,24 @@ func (s Signed) Valid() bool {
 // returns when all are done; nil: they are called one after the other.
 func Check(all []Signed, parallel func(n int, f func(int))) []bool {
 	valid := make([]bool, len(all))
-	parts := (len(all) + batch - 1) / batch
-	check := func(i int) {
-		from, to := i*len(all)/parts, (i+1)*len(all)/parts
-		checkTogether(all[from:to], valid[from:to])
-	}
-	if parallel != nil && parts > 1 {
-		parallel(parts, check)
-		return valid
-	}
-	for i := range parts {
-		check(i)
-	}
+	inBatches(len(all), parallel, func(from, to int) { checkTogether(all[from:to], valid[from:to]) })
 	return valid
 }
 
-// checkTogether checks a batch. If something is wrong in it, each signature is checked alone:
-// so bad ones cost little more than without a batch, however many there are.
+// inBatches divides 0 to n-1 into batches of equal size, and calls do for each. parallel is as for Check.
+func inBatches(n int, parallel func(n int, f func(int)), do func(from, to int)) {
+	parts := (n + batch - 1) / batch
+	doPart := func(i int) { do(i*n/parts, (i+1)*n/parts) }
+	if parallel != nil && parts > 1 {
+		parallel(parts, doPart)
+		return
+	}
+	for i := range parts {
+		doPart(i)
+	}
+}
+
+// checkTogether checks a batch of signatures, and writes the results to valid.
 func checkTogether(all []Signed, valid []bool) {
 	equations := make([]equation, 0, len(all))
 	for i, s := range all {
@@ -56,14 +57,22 @@ func checkTogether(all []Signed, valid []bool) {
 			equations = append(equations, e)
 		}
 	}
-	if len(equations) > 1 && hold(equations) {
-		return
-	}
+	var results [batch]bool
+	held := results[:len(equations)]
+	holdEach(equations, held)
 	for i := range all {
 		if valid[i] {
-			valid[i] = equations[0].holds()
-			equations = equations[1:]
+			valid[i], held = held[0], held[1:]
 		}
+	}
+}
+
+// holdEach checks a batch of equations, and writes the results to held. If something is wrong in it, each is
+// checked alone: so bad ones cost little more than without a batch, however many there are.
+func holdEach(all []equation, held []bool) {
+	allHold := len(all) > 1 && hold(all)
+	for i := range all {
+		held[i] = allHold || all[i].holds()
 	}
 }
 
