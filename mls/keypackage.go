@@ -171,7 +171,7 @@ func (k *KeyPackage) check(s *suite, policy *Policy, at time.Time) error {
 	if bytes.Equal(k.InitKey, k.Leaf.EncryptionKey) {
 		return fmt.Errorf("init key equals encryption key: %w", ErrDuplicateKey)
 	}
-	if _, err := s.kem.NewPublicKey(k.InitKey); err != nil {
+	if !s.isPublicKey(k.InitKey) {
 		return fmt.Errorf("init key: %w", ErrKey)
 	}
 	if err := checkUniqueExtensions(k.Extensions); err != nil {

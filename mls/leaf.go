@@ -249,7 +249,7 @@ func (l *LeafNode) toVerify(groupID []byte, index LeafIndex) signature.Signed {
 // checkNew is checkContent for a leaf that enters the group now: its encryption
 // key must be one that can be encrypted to.
 func (l *LeafNode) checkNew(s *suite) error {
-	if _, err := s.kem.NewPublicKey(l.EncryptionKey); err != nil {
+	if !s.isPublicKey(l.EncryptionKey) {
 		return fmt.Errorf("leaf encryption key: %w", ErrKey)
 	}
 	return l.checkContent(s)

@@ -173,7 +173,7 @@ func (t *tree) applyPath(i LeafIndex, path *updatePath, added []LeafIndex) ([]st
 		if len(n.secrets) != len(t.recipients(steps[k].copath, added)) {
 			return nil, fmt.Errorf("path node %d has %d secrets: %w", k, len(n.secrets), ErrPath)
 		}
-		if _, err := t.suite.kem.NewPublicKey(n.encryptionKey); err != nil {
+		if !t.suite.isPublicKey(n.encryptionKey) {
 			return nil, fmt.Errorf("path node %d: %w", k, ErrKey)
 		}
 		keys[k] = bytes.Clone(n.encryptionKey)
