@@ -175,11 +175,21 @@ func (w *writer) uint8(v uint8)   { w.b = append(w.b, v) }
 func (w *writer) uint16(v uint16) { w.b = binary.BigEndian.AppendUint16(w.b, v) }
 func (w *writer) uint32(v uint32) { w.b = binary.BigEndian.AppendUint32(w.b, v) }
 func (w *writer) uint64(v uint64) { w.b = binary.BigEndian.AppendUint64(w.b, v) }
-func (w *writer) raw(b []byte)    { w.b = append(w.b, b...) }
+
+// doubleFrom is the length from which a writer doubles its buffer. append would add
+// only a quarter, and so copy a large tree or commit about four times.
+const doubleFrom = 8 << 10
+
+func (w *writer) raw(b []byte) {
+	if len(w.b) >= doubleFrom && len(b) > cap(w.b)-len(w.b) {
+		w.b = slices.Grow(w.b, max(len(b), len(w.b)))
+	}
+	w.b = append(w.b, b...)
+}
 
 func (w *writer) vector(b []byte) {
 	w.b = appendLength(w.b, len(b))
-	w.b = append(w.b, b...)
+	w.raw(b)
 }
 
 func (w *writer) text(s string) {
