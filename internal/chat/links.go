@@ -36,6 +36,7 @@ type Links struct {
 	heartbeat   *heartbeat.Rate
 
 	reach          reach
+	nonVoters      nonVoters
 	rules          rulesSeen
 	drowsiness     drowsiness
 	powerBroadcast powerBroadcast

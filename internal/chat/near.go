@@ -1,6 +1,7 @@
 package chat
 
 import (
+	"iter"
 	"maps"
 	"slices"
 
@@ -61,18 +62,34 @@ func (l *Links) reachOut() {
 }
 
 // NeedlessPeers returns, sorted, the members to which this device needs no connection. It lets the non-voters of a
-// large chat drop their connections to each other while there is a Raft leader.
-func (l *Links) NeedlessPeers() (out []demes.DeviceID) {
+// large chat drop their connections to each other while there is a Raft leader. The caller must not modify the
+// result.
+func (l *Links) NeedlessPeers() []demes.DeviceID {
 	host, known := l.hosts.CurrentHost()
 	if !known || !l.limitsConnections() {
 		return nil
 	}
 	// Two non-voters need no connection if either is in low-power sleep or the chat is very large. The user's own
 	// devices stay connected.
-	among := l.hosts.AsleepByHost()
-	if l.peers.PowerOf(l.facts.Self()).IsAsleep() || l.needsOnlyVoters(host) {
-		among = maps.Keys(l.facts.State().Members)
+	if !l.peers.PowerOf(l.facts.Self()).IsAsleep() && !l.needsOnlyVoters(host) {
+		return l.nonVotersAmong(l.hosts.AsleepByHost(), host)
 	}
+	if state := l.facts.State(); l.nonVoters.head != state.Head || l.nonVoters.host != host {
+		l.nonVoters = nonVoters{state.Head, host, l.nonVotersAmong(maps.Keys(state.Members), host)}
+	}
+	return l.nonVoters.devices
+}
+
+// nonVoters caches the result of nonVotersAmong for all members, which every turn of a very large chat needs. It
+// is valid for one head of the log and one host.
+type nonVoters struct {
+	head    demes.Head
+	host    demes.DeviceID
+	devices []demes.DeviceID
+}
+
+// nonVotersAmong returns, sorted, the given devices that are other people's members, and neither host nor voter.
+func (l *Links) nonVotersAmong(among iter.Seq[demes.DeviceID], host demes.DeviceID) (out []demes.DeviceID) {
 	for d := range among {
 		isNonVoter := l.facts.State().IsMember(d) && d != host && !l.facts.State().Votes(d)
 		if isNonVoter && !l.roster.IsMine(d) {

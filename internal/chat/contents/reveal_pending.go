@@ -48,7 +48,7 @@ func (fr *Fetcher) retryPending() {
 // requestPendingAt returns the time at which the next request for the plaintext of pending events is due, in
 // monotonic ms, or 0 if none is.
 func (fr *Fetcher) requestPendingAt() int64 {
-	if fr.unopened.tries == 0 || fr.facts.IsKeeper() || len(fr.peers.ConnectedMembers()) == 0 {
+	if fr.unopened.tries == 0 || fr.facts.IsKeeper() || !fr.peers.AnyMemberConnected() {
 		return 0
 	}
 	at := max(fr.unopened.requestedAt+RevealTimeout, 1)

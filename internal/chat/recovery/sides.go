@@ -96,13 +96,13 @@ func (r *Recovery) RankOf(line uint64) Rank { return r.rankOf(line, r.hostClaims
 // rankOf measures the partition on the given line (fork of the chat's log). It counts the people on that fork, and
 // those among them who follow a Raft leader. claims holds each device's latest report of its fork and leader.
 func (r *Recovery) rankOf(line uint64, claims []hostClaim) Rank {
-	newest := map[demes.AccountID]demes.DeviceID{}
+	newest := make(map[demes.AccountID]demes.DeviceID, len(r.facts.State().Members))
 	for d, m := range r.facts.State().Members {
 		if other, has := newest[m.Account]; !r.roster.IsOut(d) && (!has || r.facts.Lines().Stands[d].Newer(r.facts.Lines().Stands[other])) {
 			newest[m.Account] = d
 		}
 	}
-	stands, followers := map[demes.AccountID]bool{}, map[demes.AccountID]bool{}
+	stands, followers := make(map[demes.AccountID]bool, len(newest)), make(map[demes.AccountID]bool, len(claims))
 	for account, d := range newest {
 		stands[account] = r.facts.Lines().Stands[d].Line == line
 	}
@@ -139,10 +139,11 @@ func (r *Recovery) ownRank() Rank {
 // log.
 func (r *Recovery) sides() (out []*side) {
 	all := map[uint64]*side{}
-	for _, w := range r.hostClaims() {
+	claims := r.hostClaims()
+	for _, w := range claims {
 		s := all[w.line]
 		if s == nil {
-			known := r.RankOf(w.line)
+			known := r.rankOf(w.line, claims)
 			s = &side{line: w.line, host: w.host, known: known, claimed: known, forgives: w.line == r.facts.State().Head.Line && r.hosts.DistrustsHost()}
 			all[w.line] = s
 		}

@@ -25,6 +25,16 @@ func (ps *Peers) All() map[demes.DeviceID]*Peer { return ps.all }
 // ConnectedMembers returns the connected members, sorted.
 func (ps *Peers) ConnectedMembers() []demes.DeviceID { return ps.connected(ps.facts.state.IsMember) }
 
+// AnyMemberConnected reports whether a member is connected.
+func (ps *Peers) AnyMemberConnected() bool {
+	for d, p := range ps.all {
+		if p.connected && ps.facts.state.IsMember(d) {
+			return true
+		}
+	}
+	return false
+}
+
 // ConnectedPeers returns the connected members and keepers (storage-only peers), sorted.
 func (ps *Peers) ConnectedPeers() []demes.DeviceID { return ps.connected(ps.facts.state.Includes) }
 
