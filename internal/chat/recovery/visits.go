@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/chat/fanout"
 	"github.com/demes-chat/demes/internal/chat/session"
 	"github.com/demes-chat/demes/internal/wire"
 )
@@ -63,6 +64,19 @@ func (r *Recovery) isConnectedInLine(d demes.DeviceID) bool {
 	return r.exchangesFrames(d) && r.peers.SameLine(d)
 }
 
+// isUnlinkedOnSameSide reports whether d is an unconnected member of a very large chat, and its card names this
+// device's line and working host. Such members need no link, so no frames will confirm that they are on one side.
+func (r *Recovery) isUnlinkedOnSameSide(d demes.DeviceID, theirs *card) bool {
+	state := r.facts.State()
+	if len(state.Members) <= fanout.Threshold || r.peers.IsConnected(d) || !r.hasWorkingHost() {
+		return false
+	}
+	host, _ := r.hosts.CurrentHost()
+	mutualMembers := state.IsMember(d) && theirs.GetKnows()
+	followsSameHost := theirs.GetFollowers() > 0 && wire.Device(theirs.GetHost()) == host
+	return mutualMembers && followsSameHost && theirs.GetHead().GetLine() == state.Head.Line
+}
+
 // toVisit returns the devices to probe because they may be in another partition of the chat, sorted.
 func (r *Recovery) toVisit() []demes.DeviceID {
 	set := map[demes.DeviceID]bool{}
@@ -97,6 +111,12 @@ func (r *Recovery) toVisit() []demes.DeviceID {
 // changes.
 func (r *Recovery) planVisits(ownSize Rank) {
 	c := &r.cards
+	for d, theirs := range c.received {
+		if r.isUnlinkedOnSameSide(d, theirs) {
+			delete(c.received, d)
+			delete(c.reached, d)
+		}
+	}
 	maps.DeleteFunc(c.received, func(d demes.DeviceID, heard *card) bool {
 		return r.isConnectedInLine(d) || r.elapsed(heard.at, maxVisitInterval+AttemptTimeout)
 	})
