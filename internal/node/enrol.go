@@ -110,17 +110,18 @@ func (e *Enrolment) pause(ctx context.Context) error {
 // noHandler is the handler of a device without an account: it ignores everything.
 type noHandler struct{}
 
-func (noHandler) Connected(demes.DeviceID, []string)           {}
-func (noHandler) Found(demes.DeviceID, []string)               {}
-func (noHandler) Disconnected(demes.DeviceID)                  {}
-func (noHandler) Reached(demes.DeviceID)                       {}
-func (noHandler) Foreign(demes.DeviceID, demes.Release)        {}
-func (noHandler) Unreachable(demes.DeviceID)                   {}
-func (noHandler) Frame(demes.DeviceID, []byte)                 {}
-func (noHandler) Beat(demes.DeviceID, uint32, []*wire.Hosting) {}
-func (noHandler) Delay(demes.DeviceID, float64, bool, bool)    {}
-func (noHandler) Packet(demes.DeviceID, []byte)                {}
-func (noHandler) Files(_ demes.DeviceID, s wire.Stream)        { _ = s.Close() }
+func (noHandler) Connected(demes.DeviceID, []string)              {}
+func (noHandler) Found(demes.DeviceID, []string)                  {}
+func (noHandler) Disconnected(demes.DeviceID)                     {}
+func (noHandler) Reached(demes.DeviceID)                          {}
+func (noHandler) Foreign(demes.DeviceID, demes.Release)           {}
+func (noHandler) Unreachable(demes.DeviceID)                      {}
+func (noHandler) Frame(demes.DeviceID, []byte)                    {}
+func (noHandler) Beat(demes.DeviceID, uint32, []*wire.Hosting)    {}
+func (noHandler) Delay(demes.DeviceID, float64, bool, bool)       {}
+func (noHandler) Packet(demes.DeviceID, []byte)                   {}
+func (noHandler) Files(_ demes.DeviceID, s wire.Stream)           { _ = s.Close() }
+func (noHandler) AwaitDial(context.Context, demes.DeviceID) error { return nil }
 func (noHandler) HandleJoin(context.Context, demes.DeviceID, string, []byte) []byte {
 	return refusal(demes.CodeRefused)
 }

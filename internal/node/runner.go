@@ -169,6 +169,7 @@ func (r *runner) run() {
 	defer r.setLoad(load{})
 	timer := time.NewTimer(0) // the first turn handles the chat's output from opening
 	defer timer.Stop()
+	var due time.Time // when the timer fires; zero: it is stopped
 	for {
 		timed := false
 		select {
@@ -178,6 +179,9 @@ func (r *runner) run() {
 		case <-r.inbox.wakeup:
 		case <-timer.C:
 			timed = true
+		}
+		if !due.IsZero() {
+			r.links.RecordLag(time.Since(due))
 		}
 		r.stats.wakeUps.Add(1)
 		did := r.guard(r.turn)
@@ -195,8 +199,10 @@ func (r *runner) run() {
 			r.emptyTurns = 0
 		}
 		if wait, wanted := r.nextWakeup(); wanted {
+			due = time.Now().Add(max(wait, 0))
 			timer.Reset(wait)
 		} else {
+			due = time.Time{}
 			timer.Stop()
 		}
 	}
@@ -306,6 +312,9 @@ func (r *runner) apply(now demes.Now, beats []links.Beat) {
 	if frames == nil {
 		frames = r.inbox.drainFrames()
 		r.chat.VerifyAhead(frames.senders)
+	}
+	if len(frames) > 0 {
+		r.links.RecordLag(time.Since(frames[0].at))
 	}
 	if changed || len(frames) > 0 {
 		r.activeAt = now.Mono

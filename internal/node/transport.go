@@ -122,6 +122,9 @@ type Handler interface {
 	// Found reports the addresses that a connected device advertises, best first.
 	Found(device demes.DeviceID, addresses []string)
 	Disconnected(device demes.DeviceID)
+	// AwaitDial blocks until a disconnected device may be dialled, which an overloaded node delays. It returns an error
+	// if ctx ends first. It may run concurrently with other callbacks for the device.
+	AwaitDial(ctx context.Context, device demes.DeviceID) error
 	// Reached reports that a device was dialled successfully. No link follows if it rejects this device. It may run
 	// concurrently with other callbacks for the device.
 	Reached(device demes.DeviceID)

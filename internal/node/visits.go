@@ -92,8 +92,11 @@ func (v *visits) start(r *runner, due []recovery.Visit) {
 }
 
 // request sends a join protocol request to a device, and returns the first response, or nil if none arrives. It
-// tries all of the device's addresses concurrently, with staggered starts.
+// tries all of the device's addresses concurrently, with staggered starts. An overloaded node delays the request.
 func (v *visits) request(to demes.DeviceID, addresses []string, payload []byte) (first *wire.JoinAnswer) {
+	if v.chats.links.AwaitVisit(v.ctx) != nil {
+		return nil
+	}
 	ctx, cancel := context.WithTimeout(v.ctx, visitTimeout)
 	defer cancel()
 	addresses = append([]string{""}, trimAddresses(addresses)...) // the transport may know a newer one

@@ -174,9 +174,20 @@ func (d *dialer) attempt(ctx context.Context) {
 		}
 	case relayedOnly && !c.keepRelayed:
 		d.pair.upgradeToDirect(ctx, c.initiateDirect)
-	case !linked && !c.noDial:
+	case !linked && !c.noDial && d.awaitTurn(ctx, c):
 		d.reconnect(ctx, c)
 	}
+}
+
+// awaitTurn blocks while the handler delays the dial, and reports whether the peer still has to be dialled. A
+// sleeping node does not wait, because its dials are aligned with those of its peers.
+func (d *dialer) awaitTurn(ctx context.Context, c dialPolicy) bool {
+	if c.slow {
+		return true
+	}
+	err := d.pair.t.handler.AwaitDial(ctx, d.pair.device)
+	linked, _ := d.pair.linked()
+	return err == nil && !linked
 }
 
 // dialBackoff spaces the dials of one device. Unless this node sleeps, the delay is capped at maxDialDelay.

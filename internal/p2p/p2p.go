@@ -60,6 +60,9 @@ type Handler interface {
 	Found(device demes.DeviceID, addresses []string)
 	// Disconnected reports that the link to a device has ended. Frames in flight may be lost.
 	Disconnected(device demes.DeviceID)
+	// AwaitDial returns when a disconnected device may be dialled, or with an error when the context ends. It may block
+	// until then, and run concurrently with other calls about the device.
+	AwaitDial(ctx context.Context, device demes.DeviceID) error
 	// Reached reports that a dial to a device succeeded. No link follows if the device rejects this node. It may run
 	// concurrently with other calls about the device.
 	Reached(device demes.DeviceID)

@@ -34,6 +34,8 @@ type Table struct {
 
 	begun atomic.Uint64 // number of links established so far; written under mu
 
+	overload overload
+
 	mu      sync.Mutex
 	up      map[demes.DeviceID]*link
 	chats   []*Chat                     // oldest first
@@ -83,7 +85,7 @@ func NewTable(self demes.DeviceID, now func() demes.Now) *Table {
 	return &Table{
 		self: self, now: now, wake: make(chan struct{}, 1),
 		up: map[demes.DeviceID]*link{}, reached: map[demes.DeviceID][]string{}, wanted: map[demes.DeviceID]int64{},
-		asleep: map[demes.DeviceID]int{},
+		asleep: map[demes.DeviceID]int{}, overload: overload{dials: newThrottle(), visits: newThrottle()},
 	}
 }
 

@@ -121,6 +121,9 @@ func (r *Recorder) Beat(from demes.DeviceID, intervalMs uint32, hosting []*wire.
 	})
 }
 
+// AwaitDial allows the dial at once.
+func (r *Recorder) AwaitDial(context.Context, demes.DeviceID) error { return nil }
+
 // Reached records that the transport dialled device successfully, even if device then rejected the connection.
 func (r *Recorder) Reached(device demes.DeviceID) {
 	r.update(device, func(h *Observed) { h.Reached = true })
