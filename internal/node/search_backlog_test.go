@@ -94,13 +94,12 @@ func expireAtOnce(b *testing.B, expiring, staying int) {
 		}
 	})
 	id := ann.Found("Ducks")
-	sayMany(b, ann, id, staying)
+	sayMany(w, ann, id, staying)
 	err = ann.SetSettings(b.Context(), id, demes.SettingsChange{DisappearAfterS: new(int64(3600))})
 	if err != nil {
 		b.Fatal(err)
 	}
-	sayMany(b, ann, id, expiring)
-	w.Settle(id, ann.Say(id, "Good night"), ann) // a timer begins when its message settles
+	sayMany(w, ann, id, expiring)
 	countHits := func() int {
 		hits, err := ann.Search(b.Context(), demes.SearchQuery{Text: fmt.Sprint("of", expiring), Limit: 10})
 		if err != nil {
@@ -120,20 +119,16 @@ func expireAtOnce(b *testing.B, expiring, staying int) {
 	}
 }
 
-// sayMany sends count messages concurrently, so that they share commits.
-func sayMany(b *testing.B, p *nodetest.Person, id demes.ChatID, count int) {
-	const senders = 50
-	var all sync.WaitGroup
-	for sender := range senders {
-		all.Go(func() {
-			for i := sender; i < count; i += senders {
-				_, err := p.SendMessage(b.Context(), id, fmt.Sprintf("We feed the ducks by the harbour, part %d of%d", i, count), nil, "")
-				if err != nil {
-					b.Error(err)
-					return
-				}
-			}
-		})
+// sayMany sends count messages, and waits until they have settled, which starts their timers. It sends them in
+// concurrent rounds, which share commits and fit into the outbox.
+func sayMany(w *nodetest.World, p *nodetest.Person, id demes.ChatID, count int) {
+	const round = 100
+	for first := 0; first < count; first += round {
+		var all sync.WaitGroup
+		for i := first; i < min(first+round, count); i++ {
+			all.Go(func() { p.Say(id, fmt.Sprintf("We feed the ducks by the harbour, part %d of%d", i, count)) })
+		}
+		all.Wait()
+		w.Settle(id, p.Say(id, "And so on"), p)
 	}
-	all.Wait()
 }
