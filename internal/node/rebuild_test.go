@@ -5,6 +5,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/node/live"
 	"github.com/demes-chat/demes/internal/node/nodetest"
 )
@@ -14,10 +15,13 @@ func TestAMessageThatSettlesChangesTheUnreadCountOnce(t *testing.T) {
 		w := nodetest.ForTest(t)
 		ann, bo, cy := w.Add("Ann"), w.Add("Bo"), w.Add("Cy")
 		id := w.Group("Ducks", ann, bo, cy)
+		for _, p := range w.People() { // so that a message is shown before it settles
+			noError(t, p.SetFaults(t.Context(), []demes.LinkFault{{Peer: "*", DelayMs: 10}}))
+		}
 		time.Sleep(time.Minute) // until the chat is quiet
 		events, _ := cy.Live(t.Context(), "", live.FromNow)
-		w.Settle(id, bo.Say(id, "a duck"), ann, bo, cy)
-		time.Sleep(time.Second)
+		bo.Say(id, "a duck")
+		time.Sleep(time.Second) // without polling, which would build the view
 		counts := 0
 		for len(events) > 0 {
 			event := <-events
