@@ -1,5 +1,5 @@
 import { cleanup, fireEvent, screen, waitFor } from '@testing-library/react'
-import { afterEach, describe, expect, it, vi } from 'vitest'
+import { afterEach, beforeAll, describe, expect, it, vi } from 'vitest'
 import { ApiError } from '../api/request'
 import type { Account, Lock, Safety as SafetyNumber } from '../api/types'
 import { Members } from '../members/Members'
@@ -7,9 +7,11 @@ import { PassphraseScreen } from '../shell/PassphraseScreen'
 import { draw } from '../testing/draw'
 import { chat, member } from '../testing/samples'
 import { displayNames } from '../text/namesakes'
+import { preloadParts } from '../ui/later'
 import { AccountDialog } from './AccountDialog'
 import type { Session } from '../state/session'
 
+beforeAll(preloadParts)
 afterEach(cleanup)
 
 const open: Lock = { locked: false, has_passphrase: false, key: 'key-file' }

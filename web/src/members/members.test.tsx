@@ -1,15 +1,17 @@
 import { act, cleanup, fireEvent, screen, waitFor } from '@testing-library/react'
-import { afterEach, describe, expect, it, vi } from 'vitest'
+import { afterEach, beforeAll, describe, expect, it, vi } from 'vitest'
 import type { Network } from '../api/types'
 import { FirstInvite } from '../chat/FirstInvite'
 import { draw } from '../testing/draw'
 import { chat, member } from '../testing/samples'
 import { displayNames } from '../text/namesakes'
+import { preloadParts } from '../ui/later'
 import { Connection } from './Connection'
 import { InviteDialog } from './InviteDialog'
 import { Members } from './Members'
 import { Panel } from './Panel'
 
+beforeAll(preloadParts)
 afterEach(cleanup)
 
 /** A node whose invites are good for whom `reach` says. */

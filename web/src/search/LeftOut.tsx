@@ -6,7 +6,7 @@ import { t } from '../words/words'
 
 const Line = ({ what, why }: { what: string; why: Pick<Problem, 'title'> }) => <p className="inline-problem" role="alert"><strong>{what}</strong> {fromNode(why.title)}.</p>
 
-const progressOf = ({ import: from, problem }: Skipped) => (from === undefined ? fromNode(`${problem.title}. ${problem.detail}`) : t('Still searching older imported messages…'))
+const progressOf = ({ import: from, problem }: Skipped) => (from === undefined ? `${fromNode(problem.title)}. ${fromNode(problem.detail)}` : t('Still searching older imported messages…'))
 
 /** Says what a list of hits lacks, and why. */
 export function LeftOut({ skipped }: { skipped: Skipped[] }) {
