@@ -10,14 +10,8 @@ import (
 	"github.com/demes-chat/demes/internal/wire"
 )
 
-// CheckBase validates the snapshot that a device receives when it joins a chat. The snapshot must be complete,
+// checkMemberBase validates the snapshot that a joining device receives, and returns its state. It must be complete,
 // match the given chat ID, and list this device and the inviter, if any, as members (spec/members.md#joining).
-func CheckBase(base *wire.Base, id demes.ChatID, self demes.DeviceID, inviter *demes.AccountID) error {
-	_, err := checkMemberBase(base, id, self, inviter)
-	return err
-}
-
-// checkMemberBase validates a member's join snapshot, and returns its state.
 func checkMemberBase(base *wire.Base, id demes.ChatID, self demes.DeviceID, inviter *demes.AccountID) (*ledger.State, error) {
 	found, err := wire.OpenEvent(base.GetFound())
 	if err != nil || found.Chat != id || found.Kind != demes.KindFound {
@@ -33,14 +27,8 @@ func checkMemberBase(base *wire.Base, id demes.ChatID, self demes.DeviceID, invi
 	return state, err
 }
 
-// CheckKeeperBase validates the snapshot that a device receives when it joins a chat as a keeper (storage-only
+// checkKeeperBase validates the snapshot that a device receives when it joins a chat as a keeper (storage-only
 // peer). The snapshot must match the given chat ID, and list this device as a keeper and the inviter as a member.
-func CheckKeeperBase(base *wire.Base, id demes.ChatID, self demes.DeviceID, inviter *demes.AccountID) error {
-	_, err := checkKeeperBase(base, id, self, inviter)
-	return err
-}
-
-// checkKeeperBase validates a keeper's join snapshot, and returns its state.
 func checkKeeperBase(base *wire.Base, id demes.ChatID, self demes.DeviceID, inviter *demes.AccountID) (*ledger.State, error) {
 	// The chat's first event is not required: it contains the title, which keepers must not learn.
 	state, err := checkState(base, id, inviter)

@@ -51,14 +51,14 @@ func TestAJoinerChecksItsBase(t *testing.T) {
 	} {
 		base := r.base(r.host())
 		k.change(base)
-		if err := CheckBase(base, c.facts.ChatID(), self, k.inviter); (err == nil) != k.good {
+		if _, err := checkMemberBase(base, c.facts.ChatID(), self, k.inviter); (err == nil) != k.good {
 			t.Errorf("a base %s: %v", k.name, err)
 		}
 	}
-	if err := CheckBase(r.base(r.host()), c.facts.ChatID(), evil.ID, nil); err == nil {
+	if _, err := checkMemberBase(r.base(r.host()), c.facts.ChatID(), evil.ID, nil); err == nil {
 		t.Error("a base in which the joiner is no member is accepted")
 	}
-	if err := CheckBase(r.base(r.host()), demes.ChatID{1}, self, nil); err == nil {
+	if _, err := checkMemberBase(r.base(r.host()), demes.ChatID{1}, self, nil); err == nil {
 		t.Error("a base of another chat is accepted")
 	}
 }

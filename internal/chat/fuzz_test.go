@@ -129,7 +129,10 @@ func FuzzCheckBase(f *testing.F) {
 	self := r.guests[1].ID
 	f.Fuzz(func(t *testing.T, raw []byte) {
 		base := &wire.Base{}
-		if wire.Unmarshal(raw, base) != nil || CheckBase(base, c.facts.ChatID(), self, nil) != nil {
+		if wire.Unmarshal(raw, base) != nil {
+			return
+		}
+		if _, err := checkMemberBase(base, c.facts.ChatID(), self, nil); err != nil {
 			return
 		}
 		if _, err := Enter((&guest{Author: r.guests[1].Author, room: r, disk: journaltest.NewDisk()}).config(), demes.Now{Mono: 1}, base, nil); err != nil {

@@ -36,7 +36,7 @@ func (r *room) keeps(g, by *guest, invite ed25519.PrivateKey) {
 		}
 		base := &wire.Base{}
 		_ = wire.Unmarshal(wire.Marshal(answer.GetBase()), base)
-		if err := CheckKeeperBase(base, by.chat.facts.ChatID(), g.ID, nil); err != nil {
+		if _, err := checkKeeperBase(base, by.chat.facts.ChatID(), g.ID, nil); err != nil {
 			r.t.Fatalf("%s refuses its base: %v", g.Name, err)
 		}
 		c, err := Enter(g.config(), r.clock(), base, nil)

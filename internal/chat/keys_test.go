@@ -358,7 +358,7 @@ func TestAWelcomeIsForOneDevice(t *testing.T) {
 	if c := enter(nil); c.keys.Group() != nil {
 		t.Error("nobody's key package opens the welcome")
 	}
-	if err := CheckBase(base, r.guests[0].chat.facts.ChatID(), thief.ID, nil); err == nil {
+	if _, err := checkMemberBase(base, r.guests[0].chat.facts.ChatID(), thief.ID, nil); err == nil {
 		t.Error("the base is good for who is no member")
 	}
 }

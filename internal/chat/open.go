@@ -52,8 +52,8 @@ func Create(cfg session.Config, now demes.Now, title, name string, nonce [16]byt
 	return c, nil
 }
 
-// Enter returns the chat that this device has just joined, built from a base (join snapshot) that CheckBase has
-// accepted. secrets belong to the MLS key package in its join request.
+// Enter returns the chat that this device has just joined, built from a base (join snapshot) that it trusts:
+// see CheckAndEnter. secrets belong to the MLS key package in its join request.
 func Enter(cfg session.Config, now demes.Now, base *wire.Base, secrets *mls.KeyPackageSecrets) (*Chat, error) {
 	if err := checkRules(base.GetState(), cfg); err != nil {
 		return nil, err
@@ -65,9 +65,8 @@ func Enter(cfg session.Config, now demes.Now, base *wire.Base, secrets *mls.KeyP
 	return enterState(cfg, now, state, base, secrets)
 }
 
-// CheckAndEnter validates a base (join snapshot) and returns the chat that this device has joined with it. It is
-// cheaper than CheckBase followed by Enter, because the chat inherits the cache of valid signatures. If secrets is
-// nil, this device joins as a keeper.
+// CheckAndEnter validates a base (join snapshot) and returns the chat that this device has joined with it. The
+// chat inherits the cache of valid signatures. If secrets is nil, this device joins as a keeper.
 func CheckAndEnter(cfg session.Config, now demes.Now, base *wire.Base, id demes.ChatID, inviter *demes.AccountID, secrets *mls.KeyPackageSecrets) (*Chat, error) {
 	check := checkMemberBase
 	if secrets == nil {

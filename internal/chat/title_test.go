@@ -77,7 +77,7 @@ func TestAJoinerChecksTheTitle(t *testing.T) {
 	} {
 		base := r.base(founder)
 		base.Title = c.title
-		if err := CheckBase(base, id, joiner.ID, nil); (err == nil) != c.good {
+		if _, err := checkMemberBase(base, id, joiner.ID, nil); (err == nil) != c.good {
 			t.Errorf("a base with %s: %v, want good %v", c.name, err, c.good)
 		}
 	}

@@ -301,15 +301,7 @@ func (w *World) requestJoin(n *Node, contact int, request *wire.JoinAsk) {
 			if w.welcoming != nil {
 				w.welcoming(answer.GetBase())
 			}
-			check := chat.CheckBase
-			if n.keeper {
-				check = chat.CheckKeeperBase
-			}
-			if err := check(answer.GetBase(), w.Chat, n.ID, nil); err != nil {
-				w.check.fail("joiner %s refuses its base: %v", n.Name, err)
-				return
-			}
-			c, err := chat.Enter(n.config(), n.clock(), answer.GetBase(), n.keys)
+			c, err := chat.CheckAndEnter(n.config(), n.clock(), answer.GetBase(), w.Chat, nil, n.keys)
 			if err != nil {
 				w.check.fail("joiner %s cannot enter: %v", n.Name, err)
 				return
