@@ -12,11 +12,8 @@ import (
 // LeafPolicy returns the validation policy for the leaves of the chat's MLS group. A leaf's key must be signed by
 // a device with a valid account certificate, and only the same device may replace the leaf
 // (spec/members.md#identity). The chat id is passed by pointer because it is not known yet when the founder
-// creates the first leaf.
-func LeafPolicy(chat *demes.ChatID) mls.Policy { return LeafPolicyWith(wire.Checker{}, chat) }
-
-// LeafPolicyWith returns a LeafPolicy that skips the signatures in the checker's cache.
-func LeafPolicyWith(checker wire.Checker, chat *demes.ChatID) mls.Policy {
+// creates the first leaf. Signatures in the checker's cache are not verified again.
+func LeafPolicy(checker wire.Checker, chat *demes.ChatID) mls.Policy {
 	return mls.Policy{MaxLifetime: -1, Signatures: (*mls.SignatureCache)(checker.Cache), Credential: func(a mls.Admission) error {
 		bearer, err := bearerOf(checker, chat, a.Leaf, a.GroupID)
 		if err != nil {
@@ -53,7 +50,7 @@ func LeafDevice(leaf *mls.LeafNode) demes.DeviceID {
 // openGroup parses and validates the MLS group in found, the payload of a chat's genesis event. The founder must
 // be the group's only member, and the group id must equal the payload's nonce.
 func (s *State) openGroup(found *wire.Found) (*mls.Observer, error) {
-	group, err := mls.Observe(found.GetMls(), nil, LeafPolicyWith(s.Checker, &s.Chat))
+	group, err := mls.Observe(found.GetMls(), nil, LeafPolicy(s.Checker, &s.Chat))
 	if err != nil {
 		return nil, err
 	}

@@ -18,14 +18,14 @@ func TestLogBeginsWithAGoodFoundEvent(t *testing.T) {
 	founder := ledgertest.NewAuthor(0)
 	var none demes.ChatID
 	good := func() (wire.Draft, *wire.Found) {
-		_, found := ledgertest.Founding(t, founder, mls.X25519, ledger.LeafPolicy(&none))
+		_, found := ledgertest.Founding(t, founder, mls.X25519, ledger.LeafPolicy(wire.Checker{}, &none))
 		return wire.Draft{ID: demes.EventID{Device: founder.ID, Seq: 1}, Kind: demes.KindFound, Lamport: 1}, found
 	}
 	other, stranger := ledgertest.NewAuthor(0), ledgertest.NewAuthor(1)
 	other.Account = ledgertest.KeyOf(77)
 	groupOf := func(by *ledgertest.Author, suite mls.Suite, change func(g *mls.Group) []byte) func(*wire.Draft, *wire.Found) {
 		return func(_ *wire.Draft, f *wire.Found) {
-			group, _ := ledgertest.Founding(t, by, suite, ledger.LeafPolicy(&none))
+			group, _ := ledgertest.Founding(t, by, suite, ledger.LeafPolicy(wire.Checker{}, &none))
 			f.Mls = change(group)
 		}
 	}
@@ -38,14 +38,14 @@ func TestLogBeginsWithAGoodFoundEvent(t *testing.T) {
 		{"good", func(*wire.Draft, *wire.Found) {}, ledger.Consumed},
 		{"of another format", func(_ *wire.Draft, f *wire.Found) { f.Format++ }, ledger.Ignored},
 		{"of the post-quantum suite", func(_ *wire.Draft, f *wire.Found) {
-			_, other := ledgertest.Founding(t, founder, mls.XWing, ledger.LeafPolicy(&none))
+			_, other := ledgertest.Founding(t, founder, mls.XWing, ledger.LeafPolicy(wire.Checker{}, &none))
 			f.Suite, f.Mls = other.Suite, other.Mls
 		}, ledger.Consumed},
 		{"of an unknown suite", func(_ *wire.Draft, f *wire.Found) { f.Suite = 9 }, ledger.Ignored},
 		{"of suite 0, which encrypts nothing", func(_ *wire.Draft, f *wire.Found) { f.Suite, f.Mls = 0, nil }, ledger.Ignored},
 		{"of another suite than its group", func(_ *wire.Draft, f *wire.Found) { f.Suite = uint32(mls.XWing) }, ledger.Ignored},
 		{"of a suite that chats do not use", func(_ *wire.Draft, f *wire.Found) {
-			_, other := ledgertest.Founding(t, founder, mls.P256, ledger.LeafPolicy(&none))
+			_, other := ledgertest.Founding(t, founder, mls.P256, ledger.LeafPolicy(wire.Checker{}, &none))
 			f.Suite, f.Mls = other.Suite, other.Mls
 		}, ledger.Ignored},
 		{"without a group", func(_ *wire.Draft, f *wire.Found) { f.Mls = nil }, ledger.Ignored},
@@ -71,7 +71,7 @@ func TestLogBeginsWithAGoodFoundEvent(t *testing.T) {
 		}), ledger.Ignored},
 		{"with a group that has extensions", func(_ *wire.Draft, f *wire.Found) {
 			nonce := []byte("sixteen bytes...")
-			g, err := mls.Create(nonce, ledgertest.KeyPackage(t, founder.Profile(t, mls.X25519, nonce)), ledger.LeafPolicy(&none), mls.RequiredCapabilities{}.Extension())
+			g, err := mls.Create(nonce, ledgertest.KeyPackage(t, founder.Profile(t, mls.X25519, nonce)), ledger.LeafPolicy(wire.Checker{}, &none), mls.RequiredCapabilities{}.Extension())
 			if err != nil {
 				t.Fatal(err)
 			}

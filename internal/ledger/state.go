@@ -261,7 +261,7 @@ func DecodeWith(checker wire.Checker, state *wire.State, tree []byte, trusted bo
 	if err != nil {
 		return nil, err
 	}
-	if s.Group, err = mls.ParseObserver(state.GetGroup(), tree, LeafPolicyWith(checker, &s.Chat), trusted); err != nil {
+	if s.Group, err = mls.ParseObserver(state.GetGroup(), tree, LeafPolicy(checker, &s.Chat), trusted); err != nil {
 		return nil, fmt.Errorf("the state's keys: %w", err)
 	}
 	if s.Group.Suite() != s.Suite || s.Group.Epoch() != s.Epoch || !s.LeavesAreMembers(s.Group) {

@@ -140,7 +140,7 @@ func (fs *Facts) Checker() wire.Checker { return fs.state.Checker }
 // Policy returns the policy for validating this chat's MLS leaf nodes. They are validated concurrently if
 // Config.Parallel is set.
 func (fs *Facts) Policy() mls.Policy {
-	p := ledger.LeafPolicyWith(fs.Checker(), &fs.chatID)
+	p := ledger.LeafPolicy(fs.Checker(), &fs.chatID)
 	p.Parallel = fs.config.Parallel
 	return p
 }

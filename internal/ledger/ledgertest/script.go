@@ -81,7 +81,7 @@ func NewScriptIn(t testing.TB, suite mls.Suite, n uint64) *Script {
 }
 
 // Policy returns the validation policy that members apply to MLS leaves.
-func (s *Script) Policy() mls.Policy { return ledger.LeafPolicy(&s.Chat) }
+func (s *Script) Policy() mls.Policy { return ledger.LeafPolicy(wire.Checker{}, &s.Chat) }
 
 // Time returns s.Now, the timestamp of the next entry, as a time.Time.
 func (s *Script) Time() time.Time { return time.UnixMilli(s.Now) }
