@@ -392,7 +392,8 @@ func TextIn(plain []byte) string {
 	return TextOf(content) + content.GetAmend().GetEdit()
 }
 
-// SearchableIn returns the results of TextIn, NamesIn and OptionsIn. It decodes the content once.
+// SearchableIn returns what a search can find in a stored content: the results of TextIn and NamesIn, and the
+// options of its poll, one on each line.
 func SearchableIn(plain []byte) (text, names, options string) {
 	content := readStored(plain)
 	text = TextOf(content) + content.GetAmend().GetEdit()

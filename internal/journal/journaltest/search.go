@@ -46,14 +46,14 @@ func (m *MemoryStore) Search(q journal.Query) (hits []journal.Hit, err error) {
 }
 
 func (d *Disk) matches(q journal.Query, c journal.Content) bool {
-	text, files := wire.TextIn(c.Plain), wire.NamesIn(c.Plain)
+	text, files, options := wire.SearchableIn(c.Plain)
 	if c.Target != nil && text != "" {
 		files = wire.NamesIn(d.Contents[*c.Target].Plain)
 	}
 	if q.Links && !tokenize.MayLink(text) {
 		return false
 	}
-	has := tokenize.Of(text + "\n" + files + "\n" + wire.OptionsIn(c.Plain))
+	has := tokenize.Of(text + "\n" + files + "\n" + options)
 	for _, term := range q.Terms {
 		if !tokenize.Has(has, term) {
 			return false
