@@ -158,6 +158,11 @@ func run(only, against string, rounds int) error {
 	if err != nil {
 		return err
 	}
+	if profiles != "" {
+		if err := os.MkdirAll(profiles, 0o755); err != nil {
+			return err
+		}
+	}
 	dir, err := os.MkdirTemp("", "demes-bench")
 	if err != nil {
 		return err
