@@ -15,7 +15,7 @@ import (
 )
 
 // parrot answers a question with the question.
-type parrot struct{ Handler }
+type parrot struct{ nopHandler }
 
 func (parrot) HandleJoin(_ context.Context, _ demes.DeviceID, _ string, ask []byte) []byte {
 	return ask

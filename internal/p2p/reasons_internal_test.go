@@ -30,7 +30,7 @@ func TestAConnectedMemberNeedsTheRouterOnlyIfItIsOutside(t *testing.T) {
 
 func TestAMemberIsSearchedWhereverItWasAndAFormerOneNever(t *testing.T) {
 	_, key := newKey(t)
-	node, err := Open(Config{Key: key, Handler: struct{ Handler }{}, Log: slog.New(slog.DiscardHandler), Loopback: true})
+	node, err := Open(Config{Key: key, Handler: nopHandler{}, Log: slog.New(slog.DiscardHandler), Loopback: true})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -59,7 +59,7 @@ func TestTheDHTSeesTheSocketOfTheMembers(t *testing.T) {
 	}
 	defer func() { _ = conn.Close() }()
 	invite, key := newKey(t)
-	node, err := Open(Config{Key: key, Handler: struct{ Handler }{}, Log: slog.New(slog.DiscardHandler), Loopback: true, DHT: []string{conn.LocalAddr().String()}})
+	node, err := Open(Config{Key: key, Handler: nopHandler{}, Log: slog.New(slog.DiscardHandler), Loopback: true, DHT: []string{conn.LocalAddr().String()}})
 	if err != nil {
 		t.Fatal(err)
 	}
