@@ -33,7 +33,7 @@ function Screen() {
 /** A chat whose node refuses the files that are named in `refused`. `sent` has a line for each message that it takes. */
 function open() {
   const drawn = draw(<div />, { type: 'opened', node, chats: [chat({ position: 2 }), chat({ id: 'c2', title: 'Second' })], asOf: 0, at: 0 },
-    { type: 'page', chat: 'c1', page: { messages: EARLIER, head: { generation: 0, position: 2, hash: '' } }, where: 'latest', full: false })
+    { type: 'page', chat: 'c1', page: { messages: EARLIER, head: { generation: 0, position: 2, hash: '' } }, where: 'latest', full: false, at: 0 })
   const [sent, refused] = [[] as string[], new Set<string>()]
   const take = (to: string, ...parts: unknown[]) => message('alice', 10 + sent.push([to, ...parts].filter(Boolean).join(' ')), { chat: to })
   const api: Partial<Api> = {

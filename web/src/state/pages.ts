@@ -54,7 +54,7 @@ export class Pages {
       const now = this.#store.get().rooms[id]
       if (now === undefined || (scrolling && rangeOf(now, where, around).after !== range.after)) return // the user has jumped elsewhere
       const full = page.messages.length >= range.limit && (where !== 'older' || range.after > 0)
-      this.#store.dispatch({ type: 'page', chat: id, page, where, full })
+      this.#store.dispatch({ type: 'page', chat: id, page, where, full, at: Date.now() })
     } finally {
       this.#loading.delete(id + where)
     }
@@ -93,6 +93,6 @@ export class Pages {
     if (after === null || this.#holes.has(hole)) return
     this.#holes.add(hole)
     const page = await this.#api().messages(room.chat.id, { after, limit: PAGE_LIMIT })
-    this.#store.dispatch({ type: 'page', chat: room.chat.id, page, where: 'older', full: room.hasOlder })
+    this.#store.dispatch({ type: 'page', chat: room.chat.id, page, where: 'older', full: room.hasOlder, at: Date.now() })
   }
 }

@@ -74,7 +74,7 @@ describe('messages', () => {
 
   it('do not join a window that has left the newest behind', () => {
     const many = Array.from({ length: WINDOW_LIMIT + 50 }, (_, at) => settled('bob', at + 1, at + 1))
-    const older = { type: 'page' as const, chat: 'c1', where: 'older' as const, full: false, page: { messages: many.slice(0, 100), head: { generation: 1, position: 0, hash: '' } } }
+    const older = { type: 'page' as const, chat: 'c1', where: 'older' as const, full: false, at: 0, page: { messages: many.slice(0, 100), head: { generation: 1, position: 0, hash: '' } } }
     let state = after(chat({ position: many.length }), loaded(...many.slice(100)), older)
     expect(roomOf(state).hasNewer).toBe(true)
     const end = roomOf(state).messages.at(-1)?.position
@@ -224,7 +224,7 @@ describe('after a break in the connection', () => {
   })
 
   it('does not end a window at a page that is older than what came meanwhile', () => {
-    const page = { type: 'page' as const, chat: 'c1', full: false, page: { messages: [settled('bob', 1, 1)], head: { generation: 1, position: 1, hash: '' } } }
+    const page = { type: 'page' as const, chat: 'c1', full: false, at: 0, page: { messages: [settled('bob', 1, 1)], head: { generation: 1, position: 1, hash: '' } } }
     const state = after(chat({ position: 200 }), { ...page, where: 'around' }, live({ type: 'settled', messages: [settled('bob', 201, 201)] }), { ...page, where: 'newer' })
     expect(roomOf(state).hasNewer).toBe(true)
   })
@@ -327,7 +327,7 @@ describe('a message that changed', () => {
   it('stays out of a window that does not reach back to it', () => {
     const room = after(
       chat({ position: 300 }),
-      { type: 'page', chat: 'c1', where: 'latest', full: true, page: { messages: [settled('bob', 300, 300)], head: { generation: 1, position: 300, hash: '' } } },
+      { type: 'page', chat: 'c1', where: 'latest', full: true, at: 0, page: { messages: [settled('bob', 300, 300)], head: { generation: 1, position: 300, hash: '' } } },
       live({ type: 'message', message: edited }),
     )
     expect(roomOf(room).messages.map((each) => each.position)).toEqual([300])

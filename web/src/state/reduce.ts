@@ -178,7 +178,7 @@ function change(state: State, action: Action): State {
       return inRoom(state, action.chat.id, (room) => withChat(room, action.chat, asOf, action.at))
     }
     case 'page':
-      return inRoom(state, action.chat, (room) => withPage(room, action.page, action.where, action.full))
+      return inRoom(state, action.chat, (room) => withPage(room, action.page, action.where, action.full, action.at))
     case 'changes':
       return inRoom(state, action.chat, (room) => ({ ...room, changes: action.changes }))
     case 'previews':

@@ -1,6 +1,7 @@
 /** Pure functions that return the next state of one room. */
 import type { Chat, Desk, LiveEvent, Message, MessagePage, Preview } from '../api/types'
-import { awaitsPosition, cutWindow, firstPosition, lastPosition, mergeLive, mergePage } from './messages'
+import { follows, isHidden, limitWindow } from './hidden'
+import { awaitsPosition, firstPosition, lastPosition, mergeLive, mergePage } from './messages'
 import { noticesAfter } from './notices'
 import { isOwn } from './people'
 import { type PageWhere, QUOTED_LIMIT, type Queued, type Room, unsettledUnread, WINDOW_LIMIT } from './state'
@@ -147,7 +148,7 @@ export function withMessages(room: Room, incoming: readonly Message[], me: strin
     lastActivity: news ? at : room.lastActivity,
   }
   if (!room.loaded) return { ...base, earlyMessages: [...room.earlyMessages, ...incoming].slice(-WINDOW_LIMIT) }
-  const window = cutWindow(mergeLive(room.messages, inWindow(room, incoming)), 'newer')
+  const window = limitWindow(mergeLive(room.messages, inWindow(room, incoming)), 'newer', at)
   return { ...base, messages: window.messages, hasOlder: room.hasOlder || window.cutOlder }
 }
 
@@ -159,7 +160,7 @@ function fitting(early: readonly Message[], page: readonly Message[]): Message[]
 }
 
 /** Adds a page of messages. `full` means that there may be more in that direction. */
-export function withPage(room: Room, page: MessagePage, where: PageWhere, full: boolean): Room {
+export function withPage(room: Room, page: MessagePage, where: PageWhere, full: boolean, at: number): Room {
   if (where === 'around') {
     const messages = mergePage([], page.messages)
     const hasNewer = page.messages.length > 0 && (lastPosition(messages) ?? 0) < room.chat.position
@@ -170,7 +171,7 @@ export function withPage(room: Room, page: MessagePage, where: PageWhere, full: 
     const first = page.messages.find((message) => message.position !== null)?.position ?? 1
     const joins = room.loaded && !room.hasNewer && room.messages.some((m) => m.position !== null && m.position >= first - 1)
     const incoming = joins ? mergePage(room.messages, page.messages) : mergePage([], page.messages)
-    const window = cutWindow(mergeLive(incoming, fitting(room.earlyMessages, incoming)), 'newer')
+    const window = limitWindow(mergeLive(incoming, fitting(room.earlyMessages, incoming)), 'newer', at)
     return {
       ...room,
       earlyMessages: [],
@@ -178,10 +179,10 @@ export function withPage(room: Room, page: MessagePage, where: PageWhere, full: 
       loaded: true,
       hasNewer: false,
       hasOlder: window.cutOlder || (joins ? room.hasOlder : first > 1),
-      last: window.messages.findLast(isShown) ?? room.last,
+      last: window.messages.findLast((message) => !isHidden(message, at)) ?? room.last,
     }
   }
-  const window = cutWindow(mergePage(room.messages, page.messages), where)
+  const window = limitWindow(mergePage(room.messages, page.messages), where, at)
   // More messages may have arrived since the request.
   const behind = page.messages.length > 0 && (lastPosition(window.messages) ?? 0) < room.chat.position
   return {
@@ -195,10 +196,10 @@ export function withPage(room: Room, page: MessagePage, where: PageWhere, full: 
 /** Returns the position after which messages are missing in the middle of the window; null if none are. */
 export function findGap(room: Room): number | null {
   let last: number | null = null
-  for (const { position } of room.messages) {
-    if (position === null) continue
-    if (last !== null && position > last + 1) return last
-    last = position
+  for (const message of room.messages) {
+    if (message.position === null) continue
+    if (last !== null && !follows(last, message)) return last
+    last = message.position
   }
   return null
 }

@@ -221,7 +221,7 @@ export type Action =
   | { type: 'network'; settings: NetworkSettings }
   | { type: 'live'; event: LiveEvent; at: number }
   | { type: 'chat'; chat: Chat; asOf: number; at: number }
-  | { type: 'page'; chat: string; page: MessagePage; where: PageWhere; full: boolean }
+  | { type: 'page'; chat: string; page: MessagePage; where: PageWhere; full: boolean; at: number }
   | { type: 'changes'; chat: string; changes: Change[] }
   | { type: 'previews'; previews: Preview[]; asOf: number; at: number }
   | { type: 'selected'; chat: string | null }

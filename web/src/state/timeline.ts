@@ -2,7 +2,7 @@
 import type { Import } from '../api/imports'
 import type { Change, Message } from '../api/types'
 import { dayKey } from '../text/time'
-import { hasDisappeared } from './gone'
+import { isHidden } from './hidden'
 import { firstPosition, lastPosition } from './messages'
 import type { Notice, Queued, Room } from './state'
 
@@ -82,7 +82,7 @@ export function timeline(room: Timeline, isMine: (message: Message) => boolean):
   if (!room.hasOlder) rows.push(...(notices.get(null) ?? []).map(noticeRow))
   for (const message of room.messages) {
     addChanges((change) => standsAbove(change, message))
-    if (message.discarded === true || hasDisappeared(message, now)) {
+    if (isHidden(message, now)) {
       rows.push(...(notices.get(message.id) ?? []).map(noticeRow))
       continue
     }

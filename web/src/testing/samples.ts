@@ -60,7 +60,7 @@ export function roomOf(state: State): Room {
 }
 
 export const loaded = (...messages: Message[]): Action => ({
-  type: 'page', chat: 'c1', where: 'latest', full: false,
+  type: 'page', chat: 'c1', where: 'latest', full: false, at: 0,
   page: { messages, head: { generation: 1, position: messages.length, hash: '' } },
 })
 
