@@ -12,10 +12,10 @@ import { download } from '../ui/download'
 import { Menu, MenuChoice, MenuGroup, MenuItem, MenuLine } from '../ui/Menu'
 import { laterDialog } from '../ui/later'
 import { t } from '../words/words'
-import { ClearDialog } from './ClearDialog'
-import { DeleteChatDialog } from './DeleteChatDialog'
 import { currentNotifications, notificationChange, notificationOptions } from './muting'
 
+const ClearDialog = laterDialog(async () => (await import('./ClearDialog')).ClearDialog)
+const DeleteChatDialog = laterDialog(async () => (await import('./DeleteChatDialog')).DeleteChatDialog)
 const StarsDialog = laterDialog(async () => (await import('../stars/StarsDialog')).StarsDialog)
 const GalleryDialog = laterDialog(async () => (await import('../gallery/GalleryDialog')).GalleryDialog)
 

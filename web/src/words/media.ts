@@ -40,6 +40,7 @@ export const media = {
   'Show in the chat': ['Im Chat zeigen', 'نمایش در گفتگو'],
   'Show older ones': ['Ältere zeigen', 'نمایش قدیمی‌ترها'],
   'Loading…': ['Wird geladen …', 'در حال بارگیری…'],
+  'It appears when DeMes answers again.': ['Er erscheint, sobald DeMes wieder antwortet.', 'وقتی DeMes دوباره پاسخ دهد، نمایش داده می‌شود.'],
   'This part can’t be shown.': ['Dieser Teil kann nicht angezeigt werden.', 'این بخش را نمی‌توان نشان داد.'],
   'Try again': ['Noch einmal versuchen', 'تلاش دوباره'],
 } satisfies Record<string, Translations>
