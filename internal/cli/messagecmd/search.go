@@ -91,10 +91,24 @@ func listHits(ctx context.Context, t *task.Task, path string, query url.Values, 
 	for _, one := range found.Skipped {
 		warnOfSkipped(t, one, list.Chats)
 	}
-	if len(found.Hits)+len(found.Skipped) == 0 && !t.JSON {
+	behind := catchingUp(list.Chats, query.Get("chat"))
+	for _, chat := range behind {
+		t.Warn(console.InQuotes(chat.Title)+" is still catching up", fmt.Sprintf("It is at %d of %d. Try again in a moment to find more.", chat.CatchingUp.Done, chat.CatchingUp.Total))
+	}
+	if len(found.Hits)+len(found.Skipped)+len(behind) == 0 && !t.JSON {
 		t.Warn(none, advice)
 	}
 	return nil
+}
+
+// catchingUp returns the chats whose messages are still arriving. If id is set, it considers only that chat.
+func catchingUp(chats []demes.ChatView, id string) (behind []demes.ChatView) {
+	for _, chat := range chats {
+		if chat.CatchingUp != nil && (id == "" || chat.ID == id) {
+			behind = append(behind, chat)
+		}
+	}
+	return behind
 }
 
 func warnOfSkipped(t *task.Task, one demes.Skipped, chats []demes.ChatView) {

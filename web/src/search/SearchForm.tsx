@@ -4,6 +4,7 @@ import { Button } from '../ui/Button'
 import { isComposing } from '../ui/composing'
 import { ProblemText } from '../ui/ProblemText'
 import { t } from '../words/words'
+import { CatchingUp } from './CatchingUp'
 import { FilterFold } from './Filters'
 import { Result } from './Result'
 import { LeftOut } from './LeftOut'
@@ -60,6 +61,7 @@ export function SearchForm({ search, onShown, children }: SearchFormProps) {
       <div className="search-line"><Count search={search} />{hits.length > 0 && children}</div>
       <ProblemText problem={problem} />
       {problem === null && search.key !== '' && <LeftOut skipped={search.skipped} />}
+      {search.key !== '' && <CatchingUp everywhere={search.everywhere} />}
       <div role="listbox" id={id} aria-label={t('Messages')} className="search-list" onScroll={scrolled}>
         {hits.map((hit, place) => (
           <div key={keyOf(hit)} role="option" id={`${id}-${place}`} aria-selected={place === at} tabIndex={-1} className="search-hit" onClick={() => choose(place)} onKeyDown={pressed}>

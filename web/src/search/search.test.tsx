@@ -1,6 +1,6 @@
-import { cleanup, fireEvent, screen, waitFor } from '@testing-library/react'
+import { act, cleanup, fireEvent, screen, waitFor } from '@testing-library/react'
 import { afterEach, expect, it, vi } from 'vitest'
-import type { Hit, SearchQuery, Skipped } from '../api/types'
+import type { Chat, Hit, SearchQuery, Skipped } from '../api/types'
 import { ONE_COLUMN } from '../shell/useMedia'
 import { draw } from '../testing/draw'
 import { chat, node, who } from '../testing/samples'
@@ -126,6 +126,19 @@ it('shows the progress while many new messages are being indexed', async () => {
   await screen.findByText('The search is being prepared. 900 messages are left.')
   skipped = []
   await screen.findByText('No messages found.')
+})
+
+it('says that a chat is catching up, and searches again when it has', async () => {
+  let hits: Hit[] = []
+  const { session } = show(async () => hits)
+  const update = (more: Partial<Chat>) => act(() => session.store.dispatch({ type: 'chat', chat: chat(more), asOf: 0, at: 0 }))
+  update({ catching_up: { done: 10, total: 3000 } })
+  type('dinner')
+  await screen.findByText(/Catching up: 10 of 3,?000/u)
+  hits = [hit(7, 'dinner')]
+  update({})
+  await screen.findByText('1 message found')
+  expect(screen.queryByText(/Catching up/u)).toBeNull()
 })
 
 it('asks again while an import is being indexed, and only then says that nothing was found', async () => {
