@@ -11,15 +11,8 @@ import (
 	"github.com/libp2p/go-libp2p/core/peerstore"
 	ma "github.com/multiformats/go-multiaddr"
 
-	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/node/transporttest"
 )
-
-// parrot answers a question with the question.
-type parrot struct{ nopHandler }
-
-func (parrot) HandleJoin(_ context.Context, _ demes.DeviceID, _ string, ask []byte) []byte {
-	return ask
-}
 
 // tardyConn has streams that end their writing only after the other side has stopped reading.
 type tardyConn struct{ network.Conn }
@@ -44,7 +37,7 @@ func (s tardyStream) CloseWrite() error {
 func TestAnAnswerCountsThatComesBeforeTheQuestionIsClosed(t *testing.T) {
 	open := func() *Transport {
 		_, key := newKey(t)
-		node, err := Open(Config{Key: key, Handler: parrot{}, Log: slog.New(slog.DiscardHandler), Loopback: true})
+		node, err := Open(Config{Key: key, Handler: transporttest.NewRecorder(), Log: slog.New(slog.DiscardHandler), Loopback: true})
 		if err != nil {
 			t.Fatal(err)
 		}

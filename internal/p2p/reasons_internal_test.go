@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/node/transporttest"
 	"github.com/demes-chat/demes/internal/p2p/address"
 	"github.com/demes-chat/demes/internal/p2p/dht/krpc"
 	"github.com/demes-chat/demes/internal/wire"
@@ -30,7 +31,7 @@ func TestAConnectedMemberNeedsTheRouterOnlyIfItIsOutside(t *testing.T) {
 
 func TestAMemberIsSearchedWhereverItWasAndAFormerOneNever(t *testing.T) {
 	_, key := newKey(t)
-	node, err := Open(Config{Key: key, Handler: nopHandler{}, Log: slog.New(slog.DiscardHandler), Loopback: true})
+	node, err := Open(Config{Key: key, Handler: transporttest.NewRecorder(), Log: slog.New(slog.DiscardHandler), Loopback: true})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -59,7 +60,7 @@ func TestTheDHTSeesTheSocketOfTheMembers(t *testing.T) {
 	}
 	defer func() { _ = conn.Close() }()
 	invite, key := newKey(t)
-	node, err := Open(Config{Key: key, Handler: nopHandler{}, Log: slog.New(slog.DiscardHandler), Loopback: true, DHT: []string{conn.LocalAddr().String()}})
+	node, err := Open(Config{Key: key, Handler: transporttest.NewRecorder(), Log: slog.New(slog.DiscardHandler), Loopback: true, DHT: []string{conn.LocalAddr().String()}})
 	if err != nil {
 		t.Fatal(err)
 	}
