@@ -1,6 +1,6 @@
 /** Pure functions that return the next state of one room. */
 import type { Chat, Desk, LiveEvent, Message, MessagePage, Preview } from '../api/types'
-import { follows, isHidden, limitWindow } from './hidden'
+import { isContiguous, isHidden, limitWindow } from './hidden'
 import { awaitsPosition, firstPosition, lastPosition, mergeLive, mergePage } from './messages'
 import { noticesAfter } from './notices'
 import { isOwn } from './people'
@@ -198,7 +198,7 @@ export function findGap(room: Room): number | null {
   let last: number | null = null
   for (const message of room.messages) {
     if (message.position === null) continue
-    if (last !== null && !follows(last, message)) return last
+    if (last !== null && !isContiguous(last, message)) return last
     last = message.position
   }
   return null
