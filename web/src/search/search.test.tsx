@@ -141,6 +141,23 @@ it('says that a chat is catching up, and searches again when it has', async () =
   expect(screen.queryByText(/Catching up/u)).toBeNull()
 })
 
+it('keeps its hits while the node is down, and searches again after its restart', async () => {
+  const search = vi.fn(async () => [hit(7, 'dinner')])
+  const { session } = show(search)
+  act(() => session.store.dispatch({ type: 'connection', to: 'open', at: 0 }))
+  type('dinner')
+  await screen.findByText('1 message found')
+  search.mockRejectedValue(new Error('the node has stopped'))
+  vi.useFakeTimers()
+  act(() => session.store.dispatch({ type: 'connection', to: 'lost', at: 0 }))
+  await act(() => vi.advanceTimersByTimeAsync(1_000))
+  vi.useRealTimers()
+  expect(screen.queryByText('1 message found')).not.toBeNull()
+  search.mockResolvedValue([hit(8, 'dinner'), hit(7, 'dinner')])
+  act(() => session.store.dispatch({ type: 'live', event: { type: 'hello', run: 'another', seq: 0 }, at: 0 }))
+  await screen.findByText('2 messages found')
+})
+
 it('asks again while an import is being indexed, and only then says that nothing was found', async () => {
   let skipped: Skipped[] = [{ chat: 'c1', import: 'i1', problem: { ...slow, code: 'indexing' } }]
   show(async () => [], () => skipped)

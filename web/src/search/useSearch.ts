@@ -34,8 +34,9 @@ export function useSearch(query: SearchQuery, active: boolean) {
   const session = useSession()
   const [answer, setAnswer] = useState(NOTHING)
   const erasures = useStore((state) => state.erasures)
-  // The search runs again after a reconnect, and when a chat has caught up.
-  const arrivals = useStore((state) => `${state.connection === 'open'} ${Object.values(state.rooms).filter(({ chat }) => chat.catching_up !== undefined).length}`)
+  // A restart of the node and the end of a catch-up both invalidate the hits.
+  const run = useStore((state) => state.run)
+  const chatsCatchingUp = useStore((state) => Object.values(state.rooms).filter(({ chat }) => chat.catching_up !== undefined).length)
   const changedImports = importChanges.useValue()
   const key = JSON.stringify(query)
   const [grown, setGrown] = useState({ key, count: FIRST_PAGE })
@@ -54,7 +55,7 @@ export function useSearch(query: SearchQuery, active: boolean) {
       over = true
       clearTimeout(timer)
     }
-  }, [session, key, count, active, erasures, arrivals, changedImports])
+  }, [session, key, count, active, erasures, run, chatsCatchingUp, changedImports])
   const canLoad = answer.more && answer.key === key && answer.hits.length < HITS_LIMIT
   return { ...answer, isStale: answer.key !== key, loadMore: canLoad ? () => setGrown({ key, count: 2 * answer.hits.length }) : undefined }
 }
