@@ -42,7 +42,7 @@ type State struct {
 	// Council are the voters that the newest host record names, sorted.
 	Council []demes.DeviceID
 
-	// Checker caches the valid signatures that this state and its copies have met. It is local to the device, and
+	// Checker caches the valid signatures that this state and its copies have verified. It is local to the device, and
 	// changes no result.
 	Checker wire.Checker
 	Planted planted.Bugs

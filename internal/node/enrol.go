@@ -55,7 +55,7 @@ func Enrol(ctx context.Context, e Enrolment) error {
 	if err := e.prepareMail(mail, key); err != nil {
 		return err
 	}
-	transport, err := e.OpenTransport(key, noHandler{})
+	transport, err := e.OpenTransport(key, nopHandler{})
 	if err != nil {
 		return err
 	}
@@ -107,21 +107,21 @@ func (e *Enrolment) pause(ctx context.Context) error {
 	}
 }
 
-// noHandler is the handler of a device without an account: it ignores everything.
-type noHandler struct{}
+// nopHandler is the handler of a device without an account: it ignores everything.
+type nopHandler struct{}
 
-func (noHandler) Connected(demes.DeviceID, []string)              {}
-func (noHandler) Found(demes.DeviceID, []string)                  {}
-func (noHandler) Disconnected(demes.DeviceID)                     {}
-func (noHandler) Reached(demes.DeviceID)                          {}
-func (noHandler) Foreign(demes.DeviceID, demes.Release)           {}
-func (noHandler) Unreachable(demes.DeviceID)                      {}
-func (noHandler) Frame(demes.DeviceID, []byte)                    {}
-func (noHandler) Beat(demes.DeviceID, uint32, []*wire.Hosting)    {}
-func (noHandler) Delay(demes.DeviceID, float64, bool, bool)       {}
-func (noHandler) Packet(demes.DeviceID, []byte)                   {}
-func (noHandler) Files(_ demes.DeviceID, s wire.Stream)           { _ = s.Close() }
-func (noHandler) AwaitDial(context.Context, demes.DeviceID) error { return nil }
-func (noHandler) HandleJoin(context.Context, demes.DeviceID, string, []byte) []byte {
+func (nopHandler) Connected(demes.DeviceID, []string)              {}
+func (nopHandler) Found(demes.DeviceID, []string)                  {}
+func (nopHandler) Disconnected(demes.DeviceID)                     {}
+func (nopHandler) Reached(demes.DeviceID)                          {}
+func (nopHandler) Foreign(demes.DeviceID, demes.Release)           {}
+func (nopHandler) Unreachable(demes.DeviceID)                      {}
+func (nopHandler) Frame(demes.DeviceID, []byte)                    {}
+func (nopHandler) Beat(demes.DeviceID, uint32, []*wire.Hosting)    {}
+func (nopHandler) Delay(demes.DeviceID, float64, bool, bool)       {}
+func (nopHandler) Packet(demes.DeviceID, []byte)                   {}
+func (nopHandler) Files(_ demes.DeviceID, s wire.Stream)           { _ = s.Close() }
+func (nopHandler) AwaitDial(context.Context, demes.DeviceID) error { return nil }
+func (nopHandler) HandleJoin(context.Context, demes.DeviceID, string, []byte) []byte {
 	return refusal(demes.CodeRefused)
 }

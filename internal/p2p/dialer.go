@@ -174,14 +174,14 @@ func (d *dialer) attempt(ctx context.Context) {
 		}
 	case relayedOnly && !c.keepRelayed:
 		d.pair.upgradeToDirect(ctx, c.initiateDirect)
-	case !linked && !c.noDial && d.awaitTurn(ctx, c):
+	case !linked && !c.noDial && d.awaitRateLimit(ctx, c):
 		d.reconnect(ctx, c)
 	}
 }
 
-// awaitTurn blocks while the handler delays the dial, and reports whether the peer still has to be dialled. A
+// awaitRateLimit blocks while the handler delays the dial, and reports whether the peer still has to be dialled. A
 // sleeping node does not wait, because its dials are aligned with those of its peers.
-func (d *dialer) awaitTurn(ctx context.Context, c dialPolicy) bool {
+func (d *dialer) awaitRateLimit(ctx context.Context, c dialPolicy) bool {
 	if c.slow {
 		return true
 	}

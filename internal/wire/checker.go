@@ -2,7 +2,7 @@ package wire
 
 import "github.com/demes-chat/demes/internal/identity/signature"
 
-// Checker opens certificates, credentials and join requests, which several layers of a chat meet in turn. It skips
+// Checker opens certificates, credentials and join requests, which several layers of a chat each verify. It skips
 // the signatures that are in its cache. The zero value has no cache.
 type Checker struct{ Cache *signature.Cache }
 

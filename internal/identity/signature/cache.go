@@ -4,18 +4,18 @@ package signature
 // checks three signatures for each member, so one generation covers a chat of over 300.
 const generationSize = 1024
 
-// Cache remembers the most recent valid signatures, so that code which meets one again does not repeat the check.
-// It never changes a result. The zero value is an empty cache, and a nil Cache remembers nothing. It is not safe
+// Cache holds the most recent valid signatures, so that each is verified only once.
+// It never changes a result. The zero value is an empty cache, and a nil Cache stores nothing. It is not safe
 // for concurrent use.
 type Cache struct {
 	recent, older map[cacheKey]struct{}
 	stats         Stats
 }
 
-// Stats counts the well-formed signatures that a Cache was given.
+// Stats counts a Cache's misses and hits. Malformed signatures are neither.
 type Stats struct {
-	Checked int // not in the cache
-	Skipped int // in the cache
+	Checked int // misses
+	Skipped int // hits
 }
 
 // cacheKey holds an equation's k and s. k is the hash of R, the public key and the message, of which only the
