@@ -248,10 +248,10 @@ func termsOf(text string, quickly bool) []string {
 
 // appendASCII adds the terms of an ASCII text. Only words with joints need to be split into pieces.
 func appendASCII(out []string, text string) []string {
-	const joints = `'"-`
-	isGap := func(r rune) bool { return kindOf(r) == gap && !strings.ContainsRune(joints, r) }
+	isJoint := func(r rune) bool { return r == '\'' || r == '"' || r == '-' }
+	isGap := func(r rune) bool { return kindOf(r) == gap && !isJoint(r) }
 	for word := range strings.FieldsFuncSeq(text, isGap) {
-		if strings.ContainsAny(word, joints) {
+		if strings.ContainsFunc(word, isJoint) {
 			out = appendPieces(out, word, true)
 		} else {
 			out = appendPlain(out, strings.ToLower(word))
@@ -289,7 +289,7 @@ func isASCII(text string) bool {
 
 // appendPlain adds the terms of a word that has only one spelling, and one byte for each letter.
 func appendPlain(terms []string, word string) []string {
-	if len(word) <= maxLetters && !strings.ContainsAny(word, "0123456789") {
+	if len(word) <= maxLetters && !strings.ContainsFunc(word, unicode.IsDigit) {
 		for at := minStem; at+minEnding <= len(word); at++ {
 			terms = append(terms, inner+word[at:])
 		}
