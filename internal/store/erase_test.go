@@ -2,11 +2,13 @@ package store_test
 
 import (
 	"bytes"
+	"encoding/binary"
 	"fmt"
 	"io/fs"
 	"math/rand/v2"
 	"os"
 	"path/filepath"
+	"slices"
 	"testing"
 
 	"github.com/demes-chat/demes"
@@ -185,10 +187,28 @@ func trace(t *testing.T, seed uint64, erase bool, spoil func(*store.Store) error
 			found = append(found, w.what+" in the log")
 		}
 	}
+	if hasUnscrubbedPage(database) {
+		found = append(found, "stale bytes in a page's unallocated space")
+	}
 	if err := s.Close(); err != nil {
 		t.Fatal(err)
 	}
 	return found
+}
+
+// hasUnscrubbedPage reports whether a leaf page has anything but zeros between its cell pointers and its cells.
+func hasUnscrubbedPage(database []byte) bool {
+	const pageSize, headerSize, indexLeaf, tableLeaf = 4096, 8, 10, 13
+	for page := range slices.Chunk(database, pageSize) {
+		if page[0] != indexLeaf && page[0] != tableLeaf {
+			continue
+		}
+		cells, firstCell := binary.BigEndian.Uint16(page[3:]), binary.BigEndian.Uint16(page[5:])
+		if len(bytes.Trim(page[headerSize+2*cells:firstCell], "\x00")) > 0 {
+			return true
+		}
+	}
+	return false
 }
 
 func nothing(*store.Store) error { return nil }
@@ -219,7 +239,7 @@ func TestErasingIsNeeded(t *testing.T) {
 		"secure_delete is off": {true, func(s *store.Store) error {
 			return s.ExecWriter("PRAGMA secure_delete = OFF")
 		}, nil},
-		"copies that page splits leave are not scrubbed": {true, nothing, []store.Option{store.WithVFS("unscrubbed")}},
+		"pages are not scrubbed": {true, nothing, []store.Option{store.WithVFS("unscrubbed")}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			for seed := range uint64(10) {

@@ -102,3 +102,12 @@ func (s *Store) ChangedRows() int64 {
 func (s *Store) SleepInWrite(d time.Duration) error {
 	return s.write("sleep", false, func(*conn) error { time.Sleep(d); return nil })
 }
+
+// IndexPageKeys returns the terms, or prefixes of terms, by which FTS5 finds the pages of the search index.
+func (s *Store) IndexPageKeys() (keys []string, err error) {
+	const sql = "SELECT substr(term, 2) FROM terms_idx" // the first byte selects the main or a prefix index
+	err = s.read("list keys", func(c *conn) error {
+		return c.each(sql, func(r row) error { keys = append(keys, r.ColumnText(0)); return nil })
+	})
+	return keys, err
+}

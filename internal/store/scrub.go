@@ -7,11 +7,10 @@ import (
 	"github.com/ncruces/go-sqlite3/vfs"
 )
 
-// scrub is a VFS layer above the encryption that closes a gap in secure_delete. SQLite overwrites a deleted row,
-// but not the copies that it leaves behind when it splits a page and moves half of the rows. Those copies lie in
-// the page's unallocated space, between the cell pointer array and the cells
-// (https://sqlite.org/fileformat2.html#b_tree_pages). scrub zeroes that space whenever a page is written to the
-// database.
+// scrub is a VFS layer above the encryption that complements secure_delete. SQLite overwrites a deleted row, but
+// does not clear all of a page's unallocated space, between the cell pointer array and the cells
+// (https://sqlite.org/fileformat2.html#b_tree_pages). Depending on its version, a page split leaves copies of rows
+// there. scrub zeroes that space whenever a page is written to the database.
 //
 // The write-ahead log is not scrubbed, since its checksums cover whole pages. Erase truncates it instead.
 type scrub struct{ vfs.VFS }

@@ -60,7 +60,7 @@ func (c *conn) openSearch() (complete bool, err error) {
 		return true, nil
 	}
 	err = c.transact("BEGIN IMMEDIATE", func() error {
-		err := c.db.Exec(sqlSearchTables + sqlReplyTables)
+		err := c.db.Exec(sqlSearchTables + sqlTuneIndex + sqlReplyTables)
 		complete = true
 		if err == nil {
 			err = c.setProfileValue(searchValue, nil) // so that no version mistakes a partial index for its own
@@ -359,6 +359,9 @@ const (
 		CREATE VIRTUAL TABLE terms USING fts5(text, content='', columnsize=0, detail=none, tokenize='ascii', prefix='1');
 		INSERT INTO terms (terms, rank) VALUES ('secure-delete', 1);
 		CREATE VIRTUAL TABLE term USING fts5vocab(terms, instance);`
+	// To remove a row, FTS5 seeks each of its terms in every segment, and scans whole pages. Smaller pages and earlier
+	// merges save milliseconds there, and cost microseconds for each new text. Four such pages fit a database page.
+	sqlTuneIndex = `INSERT INTO terms (terms, rank) VALUES ('pgsz', 980), ('automerge', 3);`
 
 	sqlAnyContent = `SELECT 1 FROM content LIMIT 1`
 

@@ -180,6 +180,35 @@ func TestAResetKeepsEditsTimesAndRestoredTexts(t *testing.T) {
 	}
 }
 
+func TestAnIndexWithStaleKeysIsResetOnce(t *testing.T) {
+	const texts, staleKey = 200, "zzdeleted"
+	dir := t.TempDir()
+	s := openStore(t, dir)
+	commitNeedles(t, s, chatID, 0, texts)
+	find(t, s, "tonight") // indexes them
+	settle(t, s)
+	err := s.ExecWriter(`DELETE FROM terms_config WHERE k = 'pgsz';
+		INSERT INTO terms_idx (segid, term, pgno) VALUES (1, CAST('0` + staleKey + `' AS BLOB), 4)`)
+	if err != nil {
+		t.Fatal(err)
+	}
+	s.Close()
+
+	s = openStore(t, dir)
+	if hits := find(t, s, "tonight"); hits != texts {
+		t.Errorf("the first search has %d hits, want %d", hits, texts)
+	}
+	s.Close()
+	s = openStore(t, dir)
+	if n := s.NotIndexed(); n != 0 {
+		t.Errorf("the second start queues %d texts again", n)
+	}
+	database, log := deciphered(t, dir)
+	if bytes.Contains(database, []byte(staleKey)) || bytes.Contains(log, []byte(staleKey)) {
+		t.Error("the stale key is still on the disk")
+	}
+}
+
 func TestAResetDuringARebuildLosesNothing(t *testing.T) {
 	longtest.Only(t)
 	const texts = 3000

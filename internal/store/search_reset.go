@@ -1,7 +1,6 @@
 package store
 
 import (
-	"math"
 	"slices"
 
 	"github.com/demes-chat/demes"
@@ -57,22 +56,43 @@ func (c *conn) resetIndexIfCheaper(removals int) (isReset bool, err error) {
 	if removals < minResetTexts {
 		return false, nil
 	}
-	affordable, texts := removals*removalCost, 0
-	if removals >= alwaysResetTexts {
-		affordable = math.MaxInt32 - 1
-	}
-	err = c.each(sqlFoundCount, func(r row) error { texts = r.ColumnInt(0); return nil }, int64(affordable+1))
-	if err != nil || texts > affordable {
-		return false, err
-	}
-	c.fresh += texts
-	c.stale = true
-	for _, statement := range []string{sqlFreshFromFound, sqlFoundDeleteAll, sqlTermsDeleteAll} {
-		if err := c.exec(statement); err != nil {
+	if removals < alwaysResetTexts {
+		affordable, texts := removals*removalCost, 0
+		err = c.each(sqlFoundCount, func(r row) error { texts = r.ColumnInt(0); return nil }, int64(affordable+1))
+		if err != nil || texts > affordable {
 			return false, err
 		}
 	}
-	return true, nil
+	err = c.resetIndex()
+	return err == nil, err
+}
+
+// resetIndex empties the search index and queues all its texts.
+func (c *conn) resetIndex() error {
+	if err := c.exec(sqlFreshFromFound); err != nil {
+		return err
+	}
+	c.fresh += int(c.db.Changes())
+	c.stale = true
+	if err := c.exec(sqlFoundDeleteAll); err != nil {
+		return err
+	}
+	return c.exec(sqlTermsDeleteAll)
+}
+
+// migrateIndex resets and tunes a search index that has no page size set. Such an index comes from SQLite before
+// 3.55, which left prefixes of deleted terms in the keys of its pages. Unlike a new searchVersion, a reset keeps
+// searches and threads complete meanwhile.
+func (c *conn) migrateIndex() error {
+	isCurrent := false
+	err := c.each(sqlHasPageSize, func(row) error { isCurrent = true; return nil })
+	if err != nil || isCurrent {
+		return err
+	}
+	if err := c.resetIndex(); err != nil {
+		return err
+	}
+	return c.exec(sqlTuneIndex)
 }
 
 const (
@@ -81,4 +101,5 @@ const (
 	sqlFreshFromFound = `INSERT INTO fresh (chat, device, seq, sent) SELECT chat, device, seq, (number >> 6) * 1000 FROM found ORDER BY number`
 	sqlFoundDeleteAll = `DELETE FROM found`
 	sqlTermsDeleteAll = `INSERT INTO terms (terms) VALUES ('delete-all')`
+	sqlHasPageSize    = `SELECT 1 FROM terms_config WHERE k = 'pgsz'`
 )

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"math/rand/v2"
+	"slices"
 	"strings"
 	"testing"
 
@@ -102,6 +103,47 @@ func TestWordsLeaveTheIndexPhysically(t *testing.T) {
 			t.Errorf("%s: %d deleted words are still in the index", test.name, left)
 		}
 		s.Close()
+	}
+}
+
+// TestADeletedWordIsNoKeyOfTheIndex deletes the words that begin a page of the index. FTS5 copies a prefix of each
+// into another table, and that is the whole word if its neighbour differs only in the last letter.
+func TestADeletedWordIsNoKeyOfTheIndex(t *testing.T) {
+	dir := t.TempDir()
+	s := openStore(t, dir)
+	events := map[string]demes.EventID{}
+	batch := &journal.Batch{Chat: chatID}
+	for n := range uint64(2000) {
+		word := fmt.Sprint("pin", 100_000+n)
+		events[word] = canaryEvent(n)
+		plain, _ := wire.PutContent([16]byte{1}, &wire.MessageContent{Text: word})
+		batch.Contents = append(batch.Contents, journal.Content{Event: events[word], Plain: plain, SentMs: int64(n) * 1000})
+	}
+	commit(t, s, batch)
+	find(t, s, "pin") // indexes them
+	settle(t, s)
+	keys, err := s.IndexPageKeys()
+	deleted := slices.DeleteFunc(keys, func(key string) bool { return events[key] == demes.EventID{} })
+	if err != nil || len(deleted) == 0 {
+		t.Fatalf("no whole word is a key: %v", err)
+	}
+	for _, word := range deleted {
+		commit(t, s, &journal.Batch{Chat: chatID, Forget: []demes.EventID{events[word]}})
+		delete(events, word)
+	}
+	if err := s.Erase(); err != nil {
+		t.Fatal(err)
+	}
+	database, log := deciphered(t, dir)
+	for _, word := range deleted {
+		if bytes.Contains(database, []byte(word)) || bytes.Contains(log, []byte(word)) {
+			t.Errorf("%s is still on the disk", word)
+		}
+	}
+	for word := range events {
+		if hits := find(t, s, word); hits != 1 {
+			t.Fatalf("%s was kept, and has %d hits", word, hits)
+		}
 	}
 }
 

@@ -164,16 +164,18 @@ func open(dir string, o options) (_ *Store, err error) {
 	writer.size.limit = int(o.limit / blockSize)
 	writer.stale = true // a crashed run may have left a write-ahead log
 	s := &Store{
-		mu:   newMutex(),
+		mu: newMutex(), lastUsed: time.Now(),
 		lock: p.lock, writer: writer, checkpoints: &writer.checkpoints, replied: writer.replied,
 		readers: newPool(source), log: o.log, restored: restored, copyID: p.copyID, maxWait: o.wait, closing: make(chan struct{}),
+	}
+	if err := s.write("migrate search index", true, (*conn).migrateIndex); err != nil {
+		s.log.Warn("cannot migrate the search index; the next start retries", "err", err) // a profile opens on a full disk
 	}
 	if !indexed {
 		s.background.Go(s.buildIndex)
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.lastUsed = time.Now()
 	s.scheduleIndexing()
 	return s, nil
 }
