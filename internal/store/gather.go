@@ -22,8 +22,9 @@ func (g gather) OpenFilename(name *vfs.Filename, flags vfs.OpenFlag) (vfs.File, 
 // The write-ahead log is a header and then frames of one size, each with one page
 // (https://sqlite.org/fileformat2.html#the_write_ahead_log).
 const (
-	logHeaderSize = 32
-	logFrameSize  = 24 + blockSize
+	logHeaderSize   = 32
+	frameHeaderSize = 24
+	logFrameSize    = frameHeaderSize + blockSize
 )
 
 // maxGathered is the buffer size, in bytes, that triggers a flush. Larger writes would save nothing more.
@@ -35,20 +36,29 @@ const maxGathered = 64 << 10
 type gatherFile struct {
 	vfs.File
 	buffered []byte
-	offset   int64 // file offset of buffered
-	last     int64 // end of the frame in which the last sync fell
+	page     []byte // the next frame's page, which SQLite writes before that frame's header; or empty
+	offset   int64  // file offset of buffered
+	last     int64  // end of the frame in which the last sync fell
 }
 
 // WriteAt buffers sequential writes to SQLite's write-ahead log. It flushes when the offset jumps or the buffer is
 // full.
 func (f *gatherFile) WriteAt(p []byte, offset int64) (int, error) {
-	if offset != f.end() {
+	completesFrame := offset == f.end() && len(p) == frameHeaderSize
+	if len(f.page) > 0 && !completesFrame {
 		if err := f.flush(); err != nil {
 			return 0, err
 		}
-		f.offset, f.last = offset, 0
 	}
-	f.buffered = append(f.buffered, p...)
+	isPage := len(p) == blockSize && (offset-logHeaderSize)%logFrameSize == frameHeaderSize
+	if isPage && offset != f.end() {
+		return f.bufferPage(p, offset)
+	}
+	if err := f.seek(offset); err != nil {
+		return 0, err
+	}
+	f.buffered = append(append(f.buffered, p...), f.page...)
+	f.page = f.page[:0]
 	// If the last Sync fell inside a WAL frame, write the rest of that frame at once: other connections may already
 	// read it.
 	if len(f.buffered) >= maxGathered || f.end() <= f.last {
@@ -57,18 +67,40 @@ func (f *gatherFile) WriteAt(p []byte, offset int64) (int, error) {
 	return len(p), nil
 }
 
+// bufferPage keeps a frame's page until its header is written.
+func (f *gatherFile) bufferPage(page []byte, offset int64) (int, error) {
+	if err := f.seek(offset - frameHeaderSize); err != nil {
+		return 0, err
+	}
+	f.page = append(f.page, page...)
+	return len(page), nil
+}
+
+// seek makes the buffer end at offset. It flushes a buffer that ends elsewhere.
+func (f *gatherFile) seek(offset int64) error {
+	if offset == f.end() {
+		return nil
+	}
+	err := f.flush()
+	f.offset, f.last = offset, 0
+	return err
+}
+
 // end returns the file offset that follows the buffered bytes.
 func (f *gatherFile) end() int64 { return f.offset + int64(len(f.buffered)) }
 
-// flush writes out the buffer. On error the buffer is discarded, because SQLite then rolls back the transaction
-// that it belongs to.
-func (f *gatherFile) flush() error {
-	if len(f.buffered) == 0 {
-		return nil
+// flush writes out the buffer, and a page that has no header yet. On error both are discarded, because SQLite then
+// rolls back the transaction that they belong to.
+func (f *gatherFile) flush() (err error) {
+	if len(f.buffered) > 0 {
+		_, err = f.File.WriteAt(f.buffered, f.offset)
 	}
-	_, err := f.File.WriteAt(f.buffered, f.offset)
 	f.offset = f.end()
-	f.buffered = f.buffered[:0]
+	if len(f.page) > 0 && err == nil {
+		_, err = f.File.WriteAt(f.page, f.offset+frameHeaderSize)
+		f.offset += logFrameSize
+	}
+	f.buffered, f.page = f.buffered[:0], f.page[:0]
 	return err
 }
 
