@@ -113,19 +113,20 @@ func (d *chatPrefs) loadUnread(c *chat.Chat, v *demes.ChatView) error {
 		*u = unread{read: read, at: read, line: v.Generation, filling: filling, phase: v.Phase}
 	}
 	for u.at < v.Position && len(u.ids) < maxUnread {
-		after, before := u.at, uint64(0)
+		after, before, end := u.at, uint64(0), v.Position
 		if after == 0 { // 0 alone would select the newest messages
-			before = v.Position + 1
+			end = min(end, maxUnread)
+			before = end + 1
 		}
 		entries, err := d.cfg.Store.Messages(d.id, after, before, maxUnread)
 		if err != nil {
 			return err
 		}
-		u.at = v.Position
+		u.at = end
 		for _, e := range entries {
 			d.addUnread(c, e)
 		}
-		if n := len(entries); n == maxUnread && after != 0 {
+		if n := len(entries); n == maxUnread {
 			u.at = entries[n-1].Position
 		}
 	}
