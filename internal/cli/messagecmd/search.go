@@ -93,7 +93,7 @@ func listHits(ctx context.Context, t *task.Task, path string, query url.Values, 
 	}
 	behind := catchingUp(list.Chats, query.Get("chat"))
 	for _, chat := range behind {
-		t.Warn(console.InQuotes(chat.Title)+" is still catching up", fmt.Sprintf("It is at %d of %d. Try again in a moment to find more.", chat.CatchingUp.Done, chat.CatchingUp.Total))
+		t.Warn(console.InQuotes(chat.Title)+" is still catching up", fmt.Sprintf("It has %d of %d messages and changes. Try again in a moment to find more.", chat.CatchingUp.Done, chat.CatchingUp.Total))
 	}
 	if len(found.Hits)+len(found.Skipped)+len(behind) == 0 && !t.JSON {
 		t.Warn(none, advice)
