@@ -162,6 +162,14 @@ func (c *Chat) HandleInviteState(now demes.Now, from demes.DeviceID, sent *Chat)
 	return false, nil
 }
 
+// WasRemovedSince reports whether sent is an earlier state of this device's own log, which has removed the device
+// since. The sender has missed that removal, and entering its state would roll the log back.
+func (c *Chat) WasRemovedSince(sent *Chat) bool {
+	head := sent.facts.State().Head
+	hash, isKnown := c.facts.HashAt(head.Index)
+	return isKnown && hash == head.Hash && !c.facts.State().Includes(c.facts.Self())
+}
+
 // keeperFollows reports whether this keeper (storage-only peer) should replace its copy of the chat with the one
 // that a member sent. It should if the members have moved to a fork of the log that the keeper cannot catch up
 // with.

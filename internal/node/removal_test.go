@@ -100,6 +100,38 @@ func TestARemovalOutlivesARestart(t *testing.T) {
 	})
 }
 
+// TestAMemberWhoMissedARemovalCannotUndoIt has Xavier ask Bob, in whose state he is still a member.
+func TestAMemberWhoMissedARemovalCannotUndoIt(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		w := newWorld(t)
+		id, all := w.group("Alice", "Bob", "Carol", "Xavier")
+		alice, bob, carol, x := all[0], all[1], all[2], all[3]
+		old := bob.invite(id)
+		time.Sleep(time.Second)
+		bob.close()
+		alice.remove(id, x.device())
+		w.until("Xavier is out", func() bool { return x.chat(id).Phase == demes.PhaseRemoved })
+		alice.close()
+		carol.close()
+		bob.open()
+		join, err := x.Join(t.Context(), old, "", "")
+		if err != nil {
+			t.Fatal(err)
+		}
+		state := func() demes.JoinState {
+			v, _ := x.JoinStatus(t.Context(), join)
+			return v.State
+		}
+		time.Sleep(5 * time.Second)
+		if phase := x.chat(id).Phase; phase != demes.PhaseRemoved || state() != demes.JoinWaiting {
+			t.Fatalf("Xavier's chat is %s, and his join is %s", phase, state())
+		}
+		alice.open()
+		carol.open()
+		w.until("Xavier is refused", func() bool { return state() == demes.JoinRefused })
+	})
+}
+
 // TestALinkThatWaitedOfflineIsCancelledToo has Bob make a link while he is offline. Xavier may have got it.
 func TestALinkThatWaitedOfflineIsCancelledToo(t *testing.T) {
 	longtest.OrRace(t)

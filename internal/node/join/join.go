@@ -53,7 +53,7 @@ type Network interface {
 }
 
 // ErrEarly means that a member sent a join snapshot that this device cannot use yet.
-var ErrEarly = errors.New("the member has not heard that this device left")
+var ErrEarly = errors.New("the member has not heard that this device has left or was removed")
 
 // Chats gives joins access to the node's chats.
 type Chats interface {
