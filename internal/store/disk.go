@@ -52,13 +52,12 @@ func (f diskFile) WriteAt(p []byte, offset int64) (int, error) {
 	return n, mapDiskFull(err)
 }
 
-func (f diskFile) Sync(flags vfs.SyncFlag) error  { return mapDiskFull(f.File.Sync(flags)) }
-func (f diskFile) Truncate(size int64) error      { return mapDiskFull(f.File.Truncate(size)) }
-func (f diskFile) SizeHint(size int64) error      { return mapDiskFull(vfsutil.WrapSizeHint(f.File, size)) }
-func (f diskFile) SharedMemory() vfs.SharedMemory { return vfsutil.WrapSharedMemory(f.File) }
-func (f diskFile) HasMoved() (bool, error)        { return vfsutil.WrapHasMoved(f.File) }
-func (f diskFile) LockState() vfs.LockLevel       { return vfsutil.WrapLockState(f.File) }
-func (f diskFile) Unwrap() vfs.File               { return f.File }
+func (f diskFile) Sync(flags vfs.SyncFlag) error { return mapDiskFull(f.File.Sync(flags)) }
+func (f diskFile) Truncate(size int64) error     { return mapDiskFull(f.File.Truncate(size)) }
+func (f diskFile) SizeHint(size int64) error     { return mapDiskFull(vfsutil.WrapSizeHint(f.File, size)) }
+func (f diskFile) HasMoved() (bool, error)       { return vfsutil.WrapHasMoved(f.File) }
+func (f diskFile) LockState() vfs.LockLevel      { return vfsutil.WrapLockState(f.File) }
+func (f diskFile) Unwrap() vfs.File              { return f.File }
 
 // blockSize is the encryption's unit: SQLite's page.
 const blockSize = 4096
