@@ -162,8 +162,8 @@ func (c *Chat) HandleInviteState(now demes.Now, from demes.DeviceID, sent *Chat)
 	return false, nil
 }
 
-// WasRemovedSince reports whether sent is an earlier state of this device's own log, which has removed the device
-// since. The sender has missed that removal, and entering its state would roll the log back.
+// WasRemovedSince reports whether sent is a stale snapshot of the local log, from before this device's removal.
+// Installing it would roll the log back.
 func (c *Chat) WasRemovedSince(sent *Chat) bool {
 	head := sent.facts.State().Head
 	hash, isKnown := c.facts.HashAt(head.Index)

@@ -89,8 +89,9 @@ func (e *joinChats) Enter(ctx context.Context, id demes.ChatID, from demes.Devic
 		return e.enterDeleted(ctx, id, c)
 	}
 	if old := e.runner(id); old != nil { // this device was a member before
+		// The error of a stopped chat is ignored, so that a join can replace it.
 		isStale, _ := submitToRunner(ctx, old, nil, func(own *chat.Chat) (bool, error) { return own.WasRemovedSince(c), nil })
-		if isStale { // never for a chat that has stopped, which a join may repair
+		if isStale {
 			return join.ErrEarly
 		}
 		return e.replace(ctx, old, c, stayed)

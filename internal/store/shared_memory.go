@@ -8,7 +8,7 @@ import (
 	"github.com/ncruces/go-sqlite3/vfs"
 )
 
-// SharedMemory returns the index of the write-ahead log. It implements vfs.FileSharedMemory.
+// SharedMemory returns the WAL index. It implements vfs.FileSharedMemory.
 func (f diskFile) SharedMemory() vfs.SharedMemory {
 	shared := vfsutil.WrapSharedMemory(f.File)
 	if shared != nil && runtime.GOOS == "windows" {
