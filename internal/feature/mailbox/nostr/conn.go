@@ -146,7 +146,7 @@ func (c *conn) handleEvent(sub *subscription, m nip01.Message) bool {
 		return false
 	}
 	author := sub.keys[e.Author]
-	if author == nil { // the subscription of a ping has no keys
+	if author == nil { // see randomAuthor
 		return false
 	}
 	n := author.open(&e)

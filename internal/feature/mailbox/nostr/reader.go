@@ -1,18 +1,12 @@
 package nostr
 
-import (
-	"math/rand/v2"
-	"time"
-)
+import "time"
 
 const (
 	// maxLiveBytes bounds the live events buffered for a reader. It fetches the excess later.
 	maxLiveBytes = 1 << 20
 	// rereadDelay keeps a relay that repeats events from making a reader query it in a tight loop.
 	rereadDelay = time.Second
-	// scanJitter makes a scan start up to this many seconds earlier. Some relays serve a repeated request from a
-	// cache, without the newer events.
-	scanJitter = 256
 )
 
 // A reader reads one box at one relay: first the stored events, then the live ones. The client's lock guards it.
@@ -151,7 +145,7 @@ func (rd *reader) catchUp(c *conn) {
 		if rd.through > began {
 			rd.through = 0 // the relay's clock was wrong, or is
 		}
-		s.from = max(rd.through, began-seconds(EventTTL)) - rand.Int64N(scanJitter)
+		s.from = max(rd.through, began-seconds(EventTTL))
 	})
 	for done := c.checkClock() != nil; !done && rd.awaitRoom(c); {
 		var notes []*relayEvent

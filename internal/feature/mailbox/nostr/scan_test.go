@@ -50,6 +50,24 @@ func TestACrowdedSecondIsRead(t *testing.T) {
 	}
 }
 
+func TestARelayThatCachesQueriesHidesNothing(t *testing.T) {
+	inWorld(t, 1, func(w *world) {
+		w.relays[0].SetFaults(relaytest.Faults{Cache: true})
+		c := w.client()
+		readRepeatedly := func(want ...[]byte) {
+			for range 60 { // enough for a collision, if queries vary too little
+				b := c.Open(w.urls, []Secret{secret}, nil)
+				wantLetters(w, readAll(w, b).Letters, want...)
+				b.Close()
+			}
+		}
+		readRepeatedly()
+		sent := letters(1, 10)
+		fill(sent, w.relays...)
+		readRepeatedly(sent...)
+	})
+}
+
 func TestPagesOfUnreadableNotesHideNothing(t *testing.T) {
 	inWorld(t, 1, func(w *world) {
 		w.relays[0].SetFaults(relaytest.Faults{Page: 2})

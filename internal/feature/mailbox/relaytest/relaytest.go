@@ -26,6 +26,7 @@ type Faults struct {
 	Forge     bool          // sends altered copies before each event
 	Alter     bool          // sends only the altered copies
 	Page      int           // silently truncates results after this many events
+	Cache     bool          // responds to a repeated filter with its first result
 	Flood     bool          // responds to a request with endless junk
 	Endless   bool          // responds to a request by repeating its newest event forever
 	Giant     bool          // responds to a request with a message of 4 MiB
@@ -77,6 +78,7 @@ type Relay struct {
 	stats       Stats
 	signers     []string // the keys that clients have authenticated with
 	sessions    map[*session]bool
+	cache       map[string][]*nip01.Event // by filter; see Faults.Cache
 }
 
 // SetFaults sets the misbehaviors that the fake relay simulates, replacing the earlier ones.
@@ -155,6 +157,21 @@ func (r *Relay) store(e *nip01.Event) {
 			}
 		}
 	}
+}
+
+// query returns the relay's response to f, which may be stale if Faults.Cache is set.
+func (r *Relay) query(f nip01.Filter) []*nip01.Event {
+	if !r.faults.Cache {
+		return r.find(f)
+	}
+	if r.cache == nil {
+		r.cache = map[string][]*nip01.Event{}
+	}
+	key := string(nip01.Encode(f))
+	if _, cached := r.cache[key]; !cached {
+		r.cache[key] = r.find(f)
+	}
+	return r.cache[key]
 }
 
 // find returns one page of the stored events that match f, in NIP-01 order: newest first, then by id.

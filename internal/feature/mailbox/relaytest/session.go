@@ -212,7 +212,7 @@ func (s *session) request(id string, f nip01.Filter) {
 		return
 	}
 	r.requestedAt = append(r.requestedAt, time.Now())
-	page := r.find(f)
+	page := r.query(f)
 	switch limit := r.faults.Limits.Subscriptions; {
 	case r.faults.Closed != "":
 		s.send("CLOSED", id, r.faults.Closed)
