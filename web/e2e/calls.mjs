@@ -8,6 +8,10 @@ const NAMES = ['alice', 'bob', 'carol']
 /** Both browsers' fake microphones give more than this within a second, and silence never does. */
 const AUDIBLE = 0.001
 const FRAMES = 3
+const DIAGNOSTIC_FIELDS = [
+  'name', 'forwarder', 'people', 'session', 'picture', 'paused', 'poor', 'peers', 'state', 'streams',
+  'packetsSent', 'framesEncoded', 'packetsReceived', 'packetsLost', 'framesDecoded', 'pliCount',
+]
 
 /** Runs in each page. It keeps the connections and tracks for the test, and makes the fake devices cheap. */
 function observe() {
@@ -52,6 +56,17 @@ async function decoded({ page }, from, chat) {
   }, session)
 }
 
+/** Returns the counters of a page's RTP streams and its node's view of the call, which show where a stream stops. */
+async function diagnose({ page, name, call }, chat) {
+  const { forwarder, people } = await call('GET', `/chats/${chat}/call`)
+  const peers = await page.evaluate(() => Promise.all(window.seen.peers.filter((peer) => peer.signalingState !== 'closed').map(async (peer) => ({
+    session: peer.session,
+    state: peer.connectionState,
+    streams: [...(await peer.getStats()).values()].filter(({ type }) => type === 'inbound-rtp' || type === 'outbound-rtp'),
+  }))))
+  return JSON.stringify({ name, forwarder, people, peers }, DIAGNOSTIC_FIELDS)
+}
+
 /** Waits until a page decodes more of somebody than so far. */
 async function gets(what, enough, to, from, chat) {
   let least = Infinity // a new connection counts from zero
@@ -59,6 +74,9 @@ async function gets(what, enough, to, from, chat) {
     const now = (await decoded(to, from, chat))[what]
     least = Math.min(least, now)
     return now >= least + enough
+  }).catch(async (error) => {
+    error.message += ` ${await diagnose(to, chat)} ${await diagnose(from, chat)}`
+    throw error
   })
 }
 
@@ -110,10 +128,17 @@ async function inGroup({ people, chat, check, step, kind }) {
   await bob.page.getByRole('region', { name: 'Your call' }).getByRole('button', { name: 'Unmute' }).click()
   await eachPair([alice, bob], hears, chat)
   await check(bob, 'other-chat')
-  await bob.page.getByRole('button', { name: /^Go to the call/ }).click()
   step('mute is silent, and the call goes on in another chat')
 
-  await Promise.all(people.map((each) => button(each, 'Turn camera on').click()))
+  const muteButtonBoxes = () => Promise.all([bob, carol].map((each) => button(each, 'Mute').boundingBox()))
+  const beforeVideo = await muteButtonBoxes()
+  await button(alice, 'Turn camera on').click()
+  await Promise.all([bob, carol].map((each) => sees(each, alice, chat)))
+  assert.deepEqual(await muteButtonBoxes(), beforeVideo)
+  await bob.page.getByRole('button', { name: /^Go to the call/ }).click()
+  step('the buttons stay in place when a video appears, in the call’s chat and in another')
+
+  await Promise.all([bob, carol].map((each) => button(each, 'Turn camera on').click()))
   await eachPair(people, sees, chat)
   if (kind === 'chromium') {
     await button(carol, 'Share your screen').click()

@@ -3,6 +3,7 @@ import type { Chat } from '../api/types'
 import { useChatTitle } from '../shell/context'
 import { displayName } from '../text/namesakes'
 import { IconButton } from '../ui/Button'
+import { useDoubleClickGuard } from '../ui/doubleClickGuard'
 import { useLayer } from '../ui/layers'
 import { t } from '../words/words'
 import { CallStatus, HangUpButton, MediaButtons } from './Controls'
@@ -39,6 +40,7 @@ export function CallPanel(props: CallPanelProps) {
   const title = useChatTitle(chat)
   const [full, setFull] = useFullScreen()
   const [choosing, setChoosing] = useState(false)
+  const guard = useDoubleClickGuard()
   const panel = useRef<HTMLElement>(null)
   useEffect(() => {
     if (document.activeElement === document.body) panel.current?.focus() // the button that began it is gone
@@ -50,8 +52,8 @@ export function CallPanel(props: CallPanelProps) {
       data-region tabIndex={-1} onKeyDown={({ key }) => key === 'Escape' && !choosing && setFull(false)}
     >
       {full && <h1 className="visually-hidden">{title}</h1>}
-      <Tiles {...props} />
-      <div className="call-foot">
+      {/* Above the tiles, whose height depends on the other callers: a button must not move during a click. */}
+      <div className="call-toolbar" onClickCapture={guard}>
         <p className="call-words">
           <CallStatus own={own} />
           {forwarder !== undefined && (
@@ -67,6 +69,7 @@ export function CallPanel(props: CallPanelProps) {
           <HangUpButton />
         </div>
       </div>
+      <Tiles {...props} />
       <DevicesDialog open={choosing} onClose={() => setChoosing(false)} />
     </section>
   )

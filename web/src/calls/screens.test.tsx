@@ -55,6 +55,22 @@ it('lets a member join but not start where only admins post', async () => {
   expect(within(screen.getByRole('navigation')).getByRole('button', { name: /Hike.*Ongoing call/u })).toBeTruthy()
 })
 
+it('takes a double click on Join or Hang up for one click, though the other appears under the pointer', async () => {
+  const { session, set, node } = await show()
+  const secondClick = async (name: string) => fireEvent.click(await screen.findByRole('button', { name }), { detail: 2 })
+  set({ people: [caller('bob')] })
+  await click('Join')
+  await waitFor(() => expect(node.own('c1')).toBeDefined())
+  await secondClick('Hang up')
+  expect(session.calls.own).not.toBeNull()
+  await click('Mute')
+  await secondClick('Unmute')
+  expect(session.calls.own?.muted).toBe(false)
+  await click('Hang up')
+  await secondClick('Join with video')
+  expect(session.calls.own).toBeNull()
+})
+
 it('shows who speaks, is muted or has trouble, and who forwards', async () => {
   const { node, set } = await show()
   await click('Start a call')
