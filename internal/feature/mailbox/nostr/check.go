@@ -2,7 +2,6 @@ package nostr
 
 import (
 	"context"
-	"crypto/rand"
 	"errors"
 	"strings"
 	"time"
@@ -94,9 +93,7 @@ func (r *relay) retest(c *conn) {
 // test checks that the relay stores events, by posting one on c and reading it back. A sleeping device skips the
 // test if it needs proof of work.
 func (r *relay) test(c *conn) error {
-	var secret Secret
-	rand.Read(secret[:])
-	k := newKeys(secret)
+	k := randomKeys()
 	r.client.locked(r.sender.throttle.consume)
 	err := r.publish(c, k, *k.seal(newLabel(nil, 0), 0, nil, c.clock.now()-1, testEventTTL))
 	if errors.Is(err, errAsleep) {

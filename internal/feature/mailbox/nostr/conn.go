@@ -146,7 +146,7 @@ func (c *conn) handleEvent(sub *subscription, m nip01.Message) bool {
 		return false
 	}
 	author := sub.keys[e.Author]
-	if author == nil { // see randomAuthor
+	if author == nil { // the random author of a query or ping
 		return false
 	}
 	n := author.open(&e)

@@ -42,6 +42,13 @@ func newKeys(secret Secret) *keys {
 	return &keys{secret, nip01.NewKey(derive("demes mail 1 sign")), must(cipher.NewGCMWithRandomNonce(block))}
 }
 
+// randomKeys returns ephemeral keys, whose author has no events yet.
+func randomKeys() *keys {
+	var secret Secret
+	rand.Read(secret[:])
+	return newKeys(secret)
+}
+
 // must returns v, and panics if err is not nil. It is for calls that fail only on arguments of a wrong size.
 func must[T any](v T, err error) T {
 	if err != nil {

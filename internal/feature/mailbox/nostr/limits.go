@@ -19,7 +19,7 @@ const (
 	safeEventSize = 5 << 10
 
 	eventEnvelope  = 512 // more than the JSON around an event's content
-	filterEnvelope = 256 // more than the JSON around a filter's authors, with the random one of a query
+	filterEnvelope = 256 // more than the JSON around a filter's authors, plus a query's cache-busting author
 	authorLength   = 67  // in hex, with quotes and a comma
 )
 

@@ -2,7 +2,6 @@ package nostr
 
 import (
 	"context"
-	"crypto/rand"
 	"errors"
 	"slices"
 	"strconv"
@@ -131,19 +130,12 @@ func (c *conn) unsubscribe(sub *subscription) error {
 // concurrent queries.
 func (c *conn) query(ring keyring, f nip01.Filter, onEvent func(*relayEvent)) error {
 	// Some relays cache results by filter, across clients. A unique filter cannot get a stale result.
-	f.Authors = append(slices.Clip(f.Authors), randomAuthor())
+	f.Authors = append(slices.Clip(f.Authors), randomKeys().signer.Author)
 	sub, err := c.subscribe(ring, f, onEvent)
 	if err != nil {
 		return err
 	}
 	return c.unsubscribe(sub)
-}
-
-// randomAuthor returns an author that no event has. It is a valid public key, for relays that check that.
-func randomAuthor() string {
-	var secret Secret
-	rand.Read(secret[:])
-	return newKeys(secret).signer.Author
 }
 
 // withSlot waits for one of the connection's limited query slots, and runs f while holding it.
@@ -186,7 +178,7 @@ func (c *conn) probe(timeout time.Duration) error {
 	if !c.pingsByQuery {
 		return c.withTimeout(timeout, c.socket.Ping)
 	}
-	filter := nip01.Filter{Kinds: []int{Kind}, Authors: []string{randomAuthor()}, Limit: 1}
+	filter := nip01.Filter{Kinds: []int{Kind}, Authors: []string{randomKeys().signer.Author}, Limit: 1}
 	sub := &subscription{filter: filter, ended: make(chan error, 1)}
 	return c.withSlot(func() error {
 		if c.request(sub, timeout) != nil {
