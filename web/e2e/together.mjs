@@ -116,8 +116,7 @@ async function deciding({ alice, others, id, step }) {
   const pollOf = async (who) => (await who.call('GET', `/chats/${id}/messages?limit=3`)).messages.find((each) => each.poll !== undefined)
   await until('all have the list', async () => (await Promise.all(Object.values(others).map(pollOf))).every((each) => each?.position))
   const { id: message } = await pollOf(others.bob)
-  // By keyboard: the others' votes can move the option between the press and the release of a click.
-  await Promise.all([option.press('Enter'), ...['bob', 'carol', 'dora'].map((name) => others[name].call('POST', `/chats/${id}/polls/${message}/choices`, { option: 'opera' }))])
+  await Promise.all([option.click(), ...['bob', 'carol', 'dora'].map((name) => others[name].call('POST', `/chats/${id}/polls/${message}/choices`, { option: 'opera' }))])
   const results = async () => (await Promise.all(Object.values(others).map(pollOf))).map(({ poll }) => JSON.stringify(poll.options))
   await until('all see three names and a fourth', async () => {
     const [first, ...rest] = await results()
