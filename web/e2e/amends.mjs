@@ -17,6 +17,7 @@ async function open(browser, url, name, watch) {
 
 async function details(page) {
   await openAdvanced(page)
+  for (const name of ['Disappearing messages', 'Chat settings']) await page.getByRole('button', { name }).click()
   await page.getByRole('heading', { name: 'End-to-end encrypted' }).waitFor()
 }
 

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict'
 import { axe } from './axe.mjs'
 import { member, until } from './member.mjs'
-import { chatIn, closePanel, composer, openAdvanced, row } from './page.mjs'
+import { chatIn, closePanel, composer, openDetails, row } from './page.mjs'
 
 const MEETING = 'We meet on Saturday at ten, at the old bridge. Bring oats or peas, because bread is bad for ducks, and boots if it rains.'
 
@@ -47,7 +47,7 @@ export async function board({ browser, nodes, watch, step }) {
   await until('the pinned message is on the screen', () => row(alice, 'old bridge').evaluate((element) => element.getBoundingClientRect().top > 0))
   step('the bar goes to each pinned message in turn')
 
-  await openAdvanced(alice)
+  await openDetails(alice, 'Chat settings')
   await alice.getByRole('checkbox', { name: 'Only admins can post' }).press('Space')
   await bob.getByText('Only admins can post in this chat').waitFor()
   assert.equal(await composer(bob).count(), 0)

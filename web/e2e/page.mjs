@@ -27,13 +27,15 @@ export const catchUp = (page, last) => until('the last message is read', async (
 /** The panel of the open chat: a column, or on a narrow screen a dialog. */
 export const panel = (page) => page.getByRole('complementary', { name: 'Chat details' }).or(page.getByRole('dialog', { name: 'Chat details' }))
 
-/** Opens the panel of the open chat, and unfolds its advanced settings. */
-export async function openAdvanced(page) {
+/** Opens the panel of the open chat, and unfolds one of its rows. */
+export async function openDetails(page, name) {
   await page.getByRole('button', { name: 'More', exact: true }).click()
   await page.getByRole('menuitem', { name: 'Chat details' }).click()
-  const fold = panel(page).getByRole('button', { name: 'Advanced' })
+  const fold = panel(page).getByRole('button', { name })
   if ((await fold.getAttribute('aria-expanded')) === 'false') await fold.click()
 }
+
+export const openAdvanced = (page) => openDetails(page, 'Advanced')
 
 export async function closePanel(page) {
   await page.keyboard.press('Alt+m')

@@ -27,7 +27,7 @@ export async function ofTwo({ alice, bob, step }) {
   await newChat(alice, 'New group')
   await alice.keyboard.type('Third')
   await alice.keyboard.press('Enter')
-  await alice.getByRole('button', { name: 'Add people you know' }).click()
+  await alice.getByRole('dialog').waitFor({ state: 'detached' })
   await alice.getByRole('button', { name: 'Add bob' }).click()
   await chatIn(bob, /^Third/).waitFor()
   await alice.getByText('bob is online').waitFor()

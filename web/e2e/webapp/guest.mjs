@@ -1,7 +1,7 @@
 // Ben opens Alice's link, joins her installed DeMes from his browser, and does what people do every day.
 import assert from 'node:assert/strict'
 import { photo } from '../mailbox.mjs'
-import { chatIn, closePanel, composer, inviteLink, log, memberIn, openAdvanced, row, say, settled } from '../page.mjs'
+import { chatIn, closePanel, composer, inviteLink, log, memberIn, openDetails, row, say, settled } from '../page.mjs'
 import { backUp, linkDevice, restore } from './account.mjs'
 import { startSite, WEBAPP_TEST } from './site.mjs'
 import { button, choose, eventually, heading, installedMember, introduce, look, newTab, newVisitor } from './visitor.mjs'
@@ -110,7 +110,7 @@ async function privately({ alice, ben, api, step }) {
   await say(ben, 'Just between us')
   await chatIn(alice, /^.?Ben/u).click()
   await row(alice, 'Just between us').waitFor()
-  await openAdvanced(ben)
+  await openDetails(ben, 'Disappearing messages')
   await ben.getByLabel('Disappearing messages').selectOption({ index: 1 })
   await alice.locator('.bar-timer').waitFor()
   await closePanel(ben)

@@ -3,23 +3,20 @@ import { AddKeeper } from '../keeper/AddKeeper'
 import { MailboxPart } from '../mailbox/MailboxPart'
 import { Connection } from '../members/Connection'
 import { useKnowsPresence } from '../shell/presence'
-import { canManage } from '../state/rights'
 import { Fold } from '../ui/Fold'
 import { t } from '../words/words'
-import { ChatSettings } from './ChatSettings'
 import { Encryption } from './Encryption'
 import { MissingDevices } from './MissingDevices'
 import { OpenLinks } from './OpenLinks'
 
-/** The settings, mailbox, invite links, encryption and connections of a live chat, folded away. */
+/** The mailbox, invite links, encryption and connections of a live chat, folded away. */
 export function Advanced(props: { chat: Chat; names: Map<string, string>; me: string }) {
-  const { chat, names, me } = props
+  const { chat, names } = props
   const knows = useKnowsPresence()
   return (
-    <Fold icon="settings" title={t('Advanced')}>
+    <Fold icon="info" title={t('Advanced')}>
       <div className="details">
         <MissingDevices {...props} />
-        <ChatSettings chat={chat} canEdit={canManage(chat, me)} />
         <OpenLinks chat={chat} names={names} />
         <MailboxPart chat={chat} />
         <AddKeeper {...props} />

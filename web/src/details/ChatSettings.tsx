@@ -4,6 +4,7 @@ import { useCan, useSession } from '../shell/context'
 import { isGroup } from '../state/partner'
 import { harmlessName } from '../text/harmless'
 import { formatNumber, formatDuration } from '../text/time'
+import { Fold } from '../ui/Fold'
 import { inSentence, t } from '../words/words'
 import { CustomTimer } from './CustomTimer'
 
@@ -16,6 +17,9 @@ function UnseenWriters({ chat }: { chat: Chat }) {
   const names = [...new Set(writers.map(({ name }) => inSentence(harmlessName(name))))].join(', ')
   return names === '' ? null : <p className="hint" role="status">{t('With an older DeMes, these can still write, but you won’t see it: {names}', { names })}</p>
 }
+
+/** A chat of two shows the rule only while it is on, so that it can be turned off. */
+const hasPostingRule = (chat: Chat) => isGroup(chat) || chat.settings.admins_post === true
 
 function timerName(seconds: number): string {
   return seconds === 0 ? t('Off') : t('After {time}', { time: formatDuration(seconds) })
@@ -40,16 +44,16 @@ function useSettings(chat: Chat) {
 }
 
 function Timer({ seconds, onChange }: { seconds: number; onChange: (seconds: number) => void }) {
-  const id = useId()
-  const [custom, setCustom] = useState(!TIMERS.includes(seconds))
+  /** The setting that was in force when the user chose a custom time. */
+  const [customAt, setCustomAt] = useState<number | null>(null)
+  const custom = customAt === seconds || !TIMERS.includes(seconds)
   const choose = (value: string) => {
-    setCustom(value === 'custom')
+    setCustomAt(value === 'custom' ? seconds : null)
     if (value !== 'custom') onChange(Number(value))
   }
   return (
     <div className="field">
-      <label htmlFor={id}>{t('Disappearing messages')}</label>
-      <select id={id} className="input" value={custom ? 'custom' : seconds} onChange={(event) => choose(event.target.value)}>
+      <select aria-label={t('Disappearing messages')} className="input" value={custom ? 'custom' : seconds} onChange={(event) => choose(event.target.value)}>
         {TIMERS.map((each) => <option key={each} value={each}>{timerName(each)}</option>)}
         <option value="custom">{TIMERS.includes(seconds) ? t('Custom time…') : timerName(seconds)}</option>
       </select>
@@ -75,39 +79,66 @@ function Copies({ count, onChange }: { count: number; onChange: (count: number) 
   )
 }
 
-/** Disappearing messages, copies of files, and who can invite people and post. */
-export function ChatSettings({ chat, canEdit }: { chat: Chat; canEdit: boolean }) {
-  const { settings, change } = useSettings(chat)
+interface RulesProps {
+  chat: Chat
+  settings: Settings
+  onChange: (part: Partial<Settings>) => void
+}
+
+/** Who can invite people and post, and the copies of files, as controls. */
+function EditableRules({ chat, settings, onChange }: RulesProps) {
   const hasLargeFiles = useCan('connections')
   return (
-    <section className="details-part" aria-labelledby="settings">
-      <h3 id="settings">{t('Settings')}</h3>
-      {canEdit ? (
-        <>
-          <Timer key={settings.disappear_after_s} seconds={settings.disappear_after_s} onChange={(seconds) => void change({ disappear_after_s: seconds })} />
-          {hasLargeFiles && <Copies count={settings.copies} onChange={(copies) => void change({ copies })} />}
+    <>
+      {hasPostingRule(chat) && (
+        <div>
           {isGroup(chat) && (
             <label className="check">
-              <input type="checkbox" checked={settings.admins_invite} onChange={(event) => void change({ admins_invite: event.target.checked })} />
+              <input type="checkbox" checked={settings.admins_invite} onChange={(event) => onChange({ admins_invite: event.target.checked })} />
               <span>{t('Only admins can invite people')}</span>
             </label>
           )}
-          {(isGroup(chat) || chat.settings.admins_post === true) && (
-            <label className="check">
-              <input type="checkbox" checked={settings.admins_post === true} onChange={(event) => void change({ admins_post: event.target.checked })} />
-              <span>{t('Only admins can post')}</span>
-            </label>
-          )}
+          <label className="check">
+            <input type="checkbox" checked={settings.admins_post === true} onChange={(event) => onChange({ admins_post: event.target.checked })} />
+            <span>{t('Only admins can post')}</span>
+          </label>
           {settings.admins_post === true && <UnseenWriters chat={chat} />}
-        </>
-      ) : (
-        <dl className="facts">
-          <div><dt>{t('Disappearing messages')}</dt><dd>{timerName(settings.disappear_after_s)}</dd></div>
-          {hasLargeFiles && <div><dt>{t('Copies of large files')}</dt><dd>{formatNumber(settings.copies)}</dd></div>}
-          {isGroup(chat) && <div><dt>{t('Who can invite people')}</dt><dd>{settings.admins_invite ? t('admins') : t('everyone')}</dd></div>}
-          {isGroup(chat) && <div><dt>{t('Who can post')}</dt><dd>{settings.admins_post === true ? t('admins') : t('everyone')}</dd></div>}
-        </dl>
+        </div>
       )}
-    </section>
+      {hasLargeFiles && <Copies count={settings.copies} onChange={(copies) => onChange({ copies })} />}
+    </>
+  )
+}
+
+/** The chat's rules for a member who cannot change them. */
+function ReadOnlyRules({ chat, settings }: Omit<RulesProps, 'onChange'>) {
+  const hasLargeFiles = useCan('connections')
+  return (
+    <dl className="facts">
+      {isGroup(chat) && <div><dt>{t('Who can invite people')}</dt><dd>{settings.admins_invite ? t('admins') : t('everyone')}</dd></div>}
+      {hasPostingRule(chat) && <div><dt>{t('Who can post')}</dt><dd>{settings.admins_post === true ? t('admins') : t('everyone')}</dd></div>}
+      {hasLargeFiles && <div><dt>{t('Copies of large files')}</dt><dd>{formatNumber(settings.copies)}</dd></div>}
+    </dl>
+  )
+}
+
+/** Two rows of a chat's panel: disappearing messages, and its other settings. */
+export function ChatSettings({ chat, canEdit }: { chat: Chat; canEdit: boolean }) {
+  const { settings, change } = useSettings(chat)
+  const hasLargeFiles = useCan('connections')
+  const seconds = settings.disappear_after_s
+  return (
+    <>
+      <Fold icon="hourglass" title={t('Disappearing messages')} hint={timerName(seconds)}>
+        {canEdit
+          ? <Timer seconds={seconds} onChange={(next) => void change({ disappear_after_s: next })} />
+          : <p className="hint">{isGroup(chat) ? t('Only admins can change this.') : t('Only the other person can change this.')}</p>}
+      </Fold>
+      {(hasPostingRule(chat) || hasLargeFiles) && (
+        <Fold icon="settings" title={t('Chat settings')}>
+          {canEdit ? <EditableRules chat={chat} settings={settings} onChange={(part) => void change(part)} /> : <ReadOnlyRules chat={chat} settings={settings} />}
+        </Fold>
+      )}
+    </>
   )
 }

@@ -15,7 +15,7 @@ const api = {
   invites: () => Promise.resolve({ invites: [] }),
 }
 
-const press = (name: string) => fireEvent.click(screen.getByRole('button', { name }))
+const press = (name: string | RegExp) => fireEvent.click(screen.getByRole('button', { name }))
 
 function showPanel(of: Chat, me = 'dev-alice') {
   vi.clearAllMocks()
@@ -26,13 +26,13 @@ function showPanel(of: Chat, me = 'dev-alice') {
 
 function show(of: Chat, me = 'dev-alice') {
   showPanel(of, me)
-  press('Advanced')
+  for (const row of [/^Disappearing messages/, 'Chat settings', 'Advanced']) press(row)
 }
 
 describe('the details of a chat', () => {
   it('begin with the members, media and muting, and no form', () => {
     showPanel(chat())
-    expect(screen.getAllByRole('button').slice(-4).map((button) => button.textContent.trim())).toEqual(['Add people', 'Media, files and links', 'Mute this chat', 'Advanced'])
+    expect(screen.getAllByRole('button').slice(-6).map((button) => button.textContent.trim())).toEqual(['Add people', 'Media, files and links', 'Mute this chat', 'Disappearing messages Off', 'Chat settings', 'Advanced'])
     expect(document.querySelector('input, select, textarea')).toBeNull()
     expect(document.body.textContent).not.toMatch(/keeper|always-on|founder/i)
     press('Mute this chat')

@@ -6,7 +6,6 @@ import { Question } from '../mailbox/Question'
 import { useCan, useSession, useStore } from '../shell/context'
 import type { GuestsRead } from '../state/invites'
 import { prepareInvite, turnOn, usesMailbox } from '../state/mailbox'
-import { knownPeople } from '../state/people'
 import { harmlessName } from '../text/harmless'
 import { invitation } from '../text/invitation'
 import { Button } from '../ui/Button'
@@ -85,7 +84,6 @@ export function InviteCard({ chat, primary = true, takesFocus = false }: InviteC
   const name = useStore((state) => state.node?.name ?? '')
   const byMail = useStore((state) => usesMailbox(state, chat))
   const asksStrangers = useStore((state) => state.network?.dht !== false)
-  const knowsOthers = useStore((state) => chat.phase !== 'lobby' && knownPeople(state.rooms, chat).length > 0)
   const canConnect = useCan('connections')
   const state = { chat, invite, network: useNetwork(), byMail, canConnect, asksStrangers }
   if (isAsking) return <div className="invite-card"><Question takesFocus onAnswer={(yes) => void answered(yes)} /></div>
@@ -97,6 +95,7 @@ export function InviteCard({ chat, primary = true, takesFocus = false }: InviteC
   const linkClass = busy ? 'invite invite-busy' : 'invite' // an outdated link would share the wrong messages
   return (
     <div className="invite-card">
+      {chat.phase !== 'lobby' && <AddKnown chat={chat} history={reads === 'history'} />}
       <p id={id} role="status" className="hint">{sentence}</p>
       {needsMailbox(state) && <MailboxOffer chat={chat} onAsk={ask} onDone={() => void create()} />}
       {invite === null && (
@@ -114,7 +113,6 @@ export function InviteCard({ chat, primary = true, takesFocus = false }: InviteC
         </div>
       )}
       <div className="invite-folds">
-        {knowsOthers && <Fold title={t('Add people you know')}><AddKnown chat={chat} history={reads === 'history'} /></Fold>}
         <Fold title={t('Options')}>
           {chat.phase !== 'lobby' && <PastChoices chat={chat} value={reads} onChange={(wanted) => void changeReads(wanted)} />}
           {link !== undefined && <div className={linkClass}><Invitation text={text} link={link} /></div>}

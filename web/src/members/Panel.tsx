@@ -2,8 +2,10 @@ import { useState } from 'react'
 import type { Chat } from '../api/types'
 import { Advanced } from '../details/Advanced'
 import { ChatHead } from '../details/ChatHead'
+import { ChatSettings } from '../details/ChatSettings'
 import { Mute } from '../details/Mute'
 import { isGroup } from '../state/partner'
+import { canManage } from '../state/rights'
 import { Button } from '../ui/Button'
 import { Icon } from '../ui/Icon'
 import { laterDialog } from '../ui/later'
@@ -20,7 +22,7 @@ interface PanelProps {
   me: string
 }
 
-/** Everything about a chat: its picture, members, media and notifications, and then the advanced settings. */
+/** Everything about a chat: its picture, members, media, notifications and settings. */
 export function Panel(props: PanelProps) {
   const { chat, me } = props
   const [dialog, setDialog] = useState<'gallery' | 'invite' | null>(null)
@@ -42,6 +44,7 @@ export function Panel(props: PanelProps) {
           </button>
         </div>
         {live && chat.notes !== true && <Mute chat={chat} />}
+        {live && <ChatSettings chat={chat} canEdit={canManage(chat, me)} />}
         {live && <Advanced {...props} />}
       </div>
       <GalleryDialog chat={chat.id} open={dialog === 'gallery'} onClose={close} />

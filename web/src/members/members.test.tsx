@@ -76,7 +76,6 @@ describe('an invite', () => {
     drawn.draw(shown)
     create()
     await screen.findByLabelText('Send this to the people you want to invite')
-    press('Add people you know')
     press('Add dee')
     fireEvent.click(screen.getByRole('checkbox', { name: 'Share everybody’s earlier messages' }))
     fireEvent.click(screen.getByRole('button', { name: 'Add dee' }))

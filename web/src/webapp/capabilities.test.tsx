@@ -73,6 +73,7 @@ it('offers the original only of a photo that fits', () => {
 
 it.each([true, false])('has no setting for large files, editable: %s', (canEdit) => {
   const { container } = show(IN_BROWSER, chat(), <ChatSettings chat={chat()} canEdit={canEdit} />)
+  act(() => screen.getByRole('button', { name: 'Chat settings' }).click())
   expect(container.textContent).toContain('Disappearing messages')
   expect(container.textContent).not.toContain('large files')
 })

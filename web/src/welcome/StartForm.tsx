@@ -1,20 +1,23 @@
 import { type FormEvent, useState } from 'react'
+import { KnownPeople } from '../members/KnownPeople'
 import { useSession } from '../shell/context'
 import { Button } from '../ui/Button'
 import { Field } from '../ui/Field'
 import { t } from '../words/words'
 import { useInviteCatcher } from './useInviteCatcher'
 
-/** Creates a chat. */
+/** Creates a group, with the people whom the user selects. */
 export function StartForm({ onDone }: { onDone?: () => void }) {
   const session = useSession()
   const [title, setTitle] = useState('')
   const changeTitle = useInviteCatcher(setTitle)
+  const [people, setPeople] = useState<string[]>([])
+  const toggle = (account: string) => setPeople(people.includes(account) ? people.filter((each) => each !== account) : [...people, account])
   const [busy, setBusy] = useState(false)
   const create = async (event: FormEvent) => {
     event.preventDefault()
     setBusy(true)
-    if (await session.createChat(title.trim())) onDone?.()
+    if (await session.createChat(title.trim(), people)) onDone?.()
     setBusy(false)
   }
   return (
@@ -26,6 +29,7 @@ export function StartForm({ onDone }: { onDone?: () => void }) {
         onChange={changeTitle}
         autoComplete="off"
       />
+      <KnownPeople title={t('Add people you know')} label={(name) => t('Add {name}', { name })} selected={people} onChoose={toggle} />
       <Button look="primary" type="submit" disabled={busy || title.trim() === ''}>{t('Create chat')}</Button>
     </form>
   )

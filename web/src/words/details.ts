@@ -114,4 +114,7 @@ export const details = {
   'an admin': ['ein Admin', 'یک مدیر'],
   'For one always-on computer': ['Für einen ständig laufenden Computer', 'برای یک رایانهٔ همیشه‌روشن'],
   'Shares only imports and the first messages': ['Teilt nur Importe und die ersten Nachrichten', 'فقط گفتگوهای واردشده و نخستین پیام‌ها را به اشتراک می‌گذارد'],
+  'Chat settings': ['Chat-Einstellungen', 'تنظیمات گفتگو'],
+  'Only admins can change this.': ['Nur Admins können das ändern.', 'فقط مدیران می‌توانند این را تغییر دهند.'],
+  'Only the other person can change this.': ['Nur die andere Person kann das ändern.', 'فقط طرف مقابل می‌تواند این را تغییر دهد.'],
 } satisfies Record<string, Translations>
