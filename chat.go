@@ -191,6 +191,10 @@ type ChatView struct {
 	// Joining and Removing name the people whose admission or removal waits for those in WaitingFor.
 	Joining  []PersonView `json:"joining,omitempty" doc:"People whom a member has let in. That takes effect with those in waiting_for."`
 	Removing []PersonView `json:"removing,omitempty" doc:"People whose removal waits for those in waiting_for, perhaps the user. They get no new messages, and theirs may reach nobody."`
+	// WaitingCount is how many of WaitingFor have to return.
+	WaitingCount int `json:"waiting_count,omitempty" doc:"How many of those in waiting_for have to return."`
+	// HostChanges are the latest elections, oldest first.
+	HostChanges []HostChangeView `json:"host_changes,omitempty" doc:"Who became host and why: the last 8 times, oldest first."`
 }
 
 // RestoreFrom is what a person has of an account that they used before: its words, an exported

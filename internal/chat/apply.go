@@ -18,7 +18,7 @@ func (c *Chat) apply(s ledger.Entry) ledger.Outcome {
 	if wire.RulesIn(s.Record) > c.facts.Config().Rules {
 		panic("chat: an entry with unknown rules was accepted") // voters and catch-up both reject such entries
 	}
-	council := c.facts.State().Council
+	council, host := c.facts.State().Council, c.facts.State().Host
 	removals := c.roster.RemovalsIn(s.Event) // evaluated against the members before the entry
 	c.roster.RecordMembersBefore(s.Event, c.facts.State())
 	if s.Event != nil && s.Event.Kind == demes.KindCommit {
@@ -36,6 +36,7 @@ func (c *Chat) apply(s ledger.Entry) ledger.Outcome {
 		c.recordSettled(s, void, before)
 		if s.Record != nil {
 			c.voting.CouncilNamed(council, s.Term, s.Slot)
+			c.elections.Settled(s.Record, host)
 		}
 	case ledger.Early:
 		c.requeueEarly(s.Event)
@@ -162,6 +163,7 @@ func (c *Chat) afterApply(s ledger.Entry, void string) {
 	}
 	if s.Event.Kind == demes.KindStart && void == "" {
 		c.hosting.Started()
+		c.elections.Started()
 		c.out.Notify(session.Notice{Kind: session.NoticeMode})
 	}
 }
@@ -247,6 +249,7 @@ func (c *Chat) rollBack(to uint64) error {
 	c.contents.Aside().RecordSettled(loose)
 	c.setAsideRefused(tail, func(e *demes.Event) bool { return e.Plain != nil })
 	c.changes.Unsettle(to)
+	c.elections.Unsettle(to)
 	c.outbox.Restore()
 	c.membership.Unsettle()
 	c.mailbox.Unsettle(to)

@@ -6,6 +6,7 @@ import (
 	"github.com/demes-chat/demes/internal/chat/barrier"
 	"github.com/demes-chat/demes/internal/chat/changes"
 	"github.com/demes-chat/demes/internal/chat/contents"
+	"github.com/demes-chat/demes/internal/chat/elections"
 	"github.com/demes-chat/demes/internal/chat/fanout"
 	"github.com/demes-chat/demes/internal/chat/heartbeat"
 	"github.com/demes-chat/demes/internal/chat/history"
@@ -43,6 +44,7 @@ type Chat struct {
 	contents    *contents.Contents
 	metadata    *metadata.Metadata
 	changes     *changes.Changes
+	elections   *elections.Elections
 	history     *history.History
 	membership  *membership.Membership
 	hosting     *hosting.Hosting
@@ -86,6 +88,7 @@ func newChat(cfg session.Config, now demes.Now, state *ledger.State) *Chat {
 	c.retention = &retention{facts: c.facts, peers: c.peers, hosts: c.hosts, status: c.status, out: c.out, snapshots: c.snapshots, pruneAt: now.Mono + PruneInterval}
 	c.heartbeat = heartbeat.New(c.facts, c.peers, c.hosts)
 	c.changes = changes.New(c.facts, c.roster, c.out)
+	c.elections = elections.New(c.facts, c.roster, c.peers, c.out)
 	c.contents = contents.New(c.facts, c.roster, c.peers, c.hosts, c.reads, c.out, c.outbox, c.keys, c.changes)
 	c.metadata = c.contents.Metadata()
 	c.history = history.New(c.facts, c.roster, c.peers, c.verifier, c.status, c.out, c.contents, c.changes)

@@ -237,6 +237,7 @@ func (c *Chat) readValues(values map[string][]byte) error {
 	c.voting.Restore(values)
 	c.snapshots.Restore(values)
 	c.retention.restore(values)
+	c.elections.Restore(values)
 	c.outbox.ReadMarks().RestoreRead(values)
 	c.outbox.RestoreSent(values)
 	c.contents.Features().Restore(values)

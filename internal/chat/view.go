@@ -68,9 +68,10 @@ func (c *Chat) View() demes.ChatView {
 		}
 		v.Succession = append(v.Succession, rank)
 	}
-	v.Next = nextHost(c, host, known)
+	v.Next, v.HostChanges = nextHost(c, host, known), c.elections.Views()
 	if c.facts.Mode() == demes.ModeProvisional && !c.facts.IsOutdated() && !c.facts.Gone() {
-		v.WaitingFor, v.WaitingText = waitingFor(c)
+		absent := c.hosts.WaitsFor()
+		v.WaitingFor, v.WaitingCount, v.WaitingText = absent.Names, absent.Needed, cmp.Or(absent.String(), "the election of a host")
 		v.Joining, v.Removing = joiningPeople(c), removedPeople(c)
 		v.MembersChanging = len(v.Removing) > 0 || membersChanging(c)
 		v.DecidesByMail, v.AwaitsMember = c.mailbox.CanDecide(), c.mailbox.AwaitsMember()
@@ -211,16 +212,6 @@ func memberViews(c *Chat) []demes.MemberView {
 		c.links.showVersion(&out[len(out)-1], d)
 	}
 	return out
-}
-
-// waitingFor returns the names of the members that a chat without a quorum is waiting for, and a summary for the
-// user.
-func waitingFor(c *Chat) (names []string, text string) {
-	names, text = c.hosts.WaitsFor()
-	if text == "" {
-		text = "the election of a host"
-	}
-	return names, text
 }
 
 // membersChanging reports whether this device knows of an uncommitted member removal or role change.

@@ -279,6 +279,11 @@ func (g *Group) Complain(now demes.Now, host demes.DeviceID) {
 // voter, the target may be any member and replaces it as the voter. In that case the caller must ensure that the
 // target has the committed log.
 func (g *Group) Handover(now demes.Now, to demes.DeviceID) error {
+	return g.HandoverFor(now, to, wire.HostRecord_UNSTATED)
+}
+
+// HandoverFor starts a leadership transfer whose signed note states a cause. Handover describes the conditions.
+func (g *Group) HandoverFor(now demes.Now, to demes.DeviceID, cause wire.HostRecord_Cause) error {
 	g.clock.set(now)
 	p := g.peers.member(to)
 	switch {
@@ -295,5 +300,5 @@ func (g *Group) Handover(now demes.Now, to demes.DeviceID) error {
 	if g.detector.silent(p) || lacksLog {
 		return fmt.Errorf("hand over: %w: %s is not caught up", ErrBusy, to.Short())
 	}
-	return g.handover.begin(p.id)
+	return g.handover.begin(p.id, cause)
 }

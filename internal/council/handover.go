@@ -67,8 +67,8 @@ func (h *handover) deadline() int64 {
 
 // begin starts a leadership transfer to the member with the given Raft id. If this device is the only voter, begin
 // proposes a configuration change in which the target replaces it as the only voter.
-func (h *handover) begin(to uint64) error {
-	next := plan{stage: transferring, to: to, since: h.clock.now, note: h.signNote(to)}
+func (h *handover) begin(to uint64, cause wire.HostRecord_Cause) error {
+	next := plan{stage: transferring, to: to, since: h.clock.now, note: h.signNote(to, cause)}
 	if h.replica.isSoleVoter() {
 		if err := h.hosting.proposeChange([]uint64{to}); err != nil {
 			return err
@@ -111,10 +111,10 @@ func (h *handover) promptSuccessor(lastHost uint64) {
 }
 
 // signNote returns this leader's signed permission for the member with the given Raft id to campaign at once.
-func (h *handover) signNote(to uint64) *wire.Handover {
+func (h *handover) signNote(to uint64, cause wire.HostRecord_Cause) *wire.Handover {
 	device := h.peers.device(to)
 	body, err := proto.MarshalOptions{Deterministic: true}.Marshal(&wire.HandoverBody{
-		Chat: h.cfg.Chat[:], Line: h.cfg.Line, Term: h.replica.view.term, To: device[:],
+		Chat: h.cfg.Chat[:], Line: h.cfg.Line, Term: h.replica.view.term, To: device[:], Cause: cause,
 	})
 	if err != nil {
 		panic("council: a hand-over note cannot be encoded: " + err.Error())
@@ -138,6 +138,13 @@ func (h *handover) campaign(host uint64, note *wire.Handover) error {
 // namedByLastHost reports whether the leader of the previous term has signed a leadership transfer to this device.
 func (h *handover) namedByLastHost() bool {
 	return h.granted != nil && h.grantedTerm+1 == h.replica.view.term
+}
+
+// HandoverCause returns the cause that the previous leader stated. It is meaningful only if HandedOver is true.
+func (g *Group) HandoverCause() wire.HostRecord_Cause {
+	body := &wire.HandoverBody{}
+	_ = wire.Unmarshal(g.handover.granted.GetBody(), body) // the guard has checked it
+	return body.GetCause()
 }
 
 // attachmentFor returns the signed leadership transfer to attach to the outgoing Raft message m, or nil if m needs

@@ -25,6 +25,68 @@ const (
 	_ = protoimpl.EnforceVersion(protoimpl.MaxVersion - 20)
 )
 
+// Cause says why the author has taken over. It is only displayed (spec/log.md#causes).
+type HostRecord_Cause int32
+
+const (
+	HostRecord_UNSTATED  HostRecord_Cause = 0
+	HostRecord_LOST      HostRecord_Cause = 1
+	HostRecord_DEPARTED  HostRecord_Cause = 2
+	HostRecord_OUTRANKED HostRecord_Cause = 3
+	HostRecord_REQUESTED HostRecord_Cause = 4
+	HostRecord_RESTING   HostRecord_Cause = 5
+	HostRecord_CONTINUED HostRecord_Cause = 6
+)
+
+// Enum value maps for HostRecord_Cause.
+var (
+	HostRecord_Cause_name = map[int32]string{
+		0: "UNSTATED",
+		1: "LOST",
+		2: "DEPARTED",
+		3: "OUTRANKED",
+		4: "REQUESTED",
+		5: "RESTING",
+		6: "CONTINUED",
+	}
+	HostRecord_Cause_value = map[string]int32{
+		"UNSTATED":  0,
+		"LOST":      1,
+		"DEPARTED":  2,
+		"OUTRANKED": 3,
+		"REQUESTED": 4,
+		"RESTING":   5,
+		"CONTINUED": 6,
+	}
+)
+
+func (x HostRecord_Cause) Enum() *HostRecord_Cause {
+	p := new(HostRecord_Cause)
+	*p = x
+	return p
+}
+
+func (x HostRecord_Cause) String() string {
+	return protoimpl.X.EnumStringOf(x.Descriptor(), protoreflect.EnumNumber(x))
+}
+
+func (HostRecord_Cause) Descriptor() protoreflect.EnumDescriptor {
+	return file_demes_proto_enumTypes[0].Descriptor()
+}
+
+func (HostRecord_Cause) Type() protoreflect.EnumType {
+	return &file_demes_proto_enumTypes[0]
+}
+
+func (x HostRecord_Cause) Number() protoreflect.EnumNumber {
+	return protoreflect.EnumNumber(x)
+}
+
+// Deprecated: Use HostRecord_Cause.Descriptor instead.
+func (HostRecord_Cause) EnumDescriptor() ([]byte, []int) {
+	return file_demes_proto_rawDescGZIP(), []int{10, 0}
+}
+
 type CallStep_Kind int32
 
 const (
@@ -58,11 +120,11 @@ func (x CallStep_Kind) String() string {
 }
 
 func (CallStep_Kind) Descriptor() protoreflect.EnumDescriptor {
-	return file_demes_proto_enumTypes[0].Descriptor()
+	return file_demes_proto_enumTypes[1].Descriptor()
 }
 
 func (CallStep_Kind) Type() protoreflect.EnumType {
-	return &file_demes_proto_enumTypes[0]
+	return &file_demes_proto_enumTypes[1]
 }
 
 func (x CallStep_Kind) Number() protoreflect.EnumNumber {
@@ -110,11 +172,11 @@ func (x CallPresence_Role) String() string {
 }
 
 func (CallPresence_Role) Descriptor() protoreflect.EnumDescriptor {
-	return file_demes_proto_enumTypes[1].Descriptor()
+	return file_demes_proto_enumTypes[2].Descriptor()
 }
 
 func (CallPresence_Role) Type() protoreflect.EnumType {
-	return &file_demes_proto_enumTypes[1]
+	return &file_demes_proto_enumTypes[2]
 }
 
 func (x CallPresence_Role) Number() protoreflect.EnumNumber {
@@ -159,11 +221,11 @@ func (x CallPresence_Picture) String() string {
 }
 
 func (CallPresence_Picture) Descriptor() protoreflect.EnumDescriptor {
-	return file_demes_proto_enumTypes[2].Descriptor()
+	return file_demes_proto_enumTypes[3].Descriptor()
 }
 
 func (CallPresence_Picture) Type() protoreflect.EnumType {
-	return &file_demes_proto_enumTypes[2]
+	return &file_demes_proto_enumTypes[3]
 }
 
 func (x CallPresence_Picture) Number() protoreflect.EnumNumber {
@@ -211,11 +273,11 @@ func (x Cells_Column) String() string {
 }
 
 func (Cells_Column) Descriptor() protoreflect.EnumDescriptor {
-	return file_demes_proto_enumTypes[3].Descriptor()
+	return file_demes_proto_enumTypes[4].Descriptor()
 }
 
 func (Cells_Column) Type() protoreflect.EnumType {
-	return &file_demes_proto_enumTypes[3]
+	return &file_demes_proto_enumTypes[4]
 }
 
 func (x Cells_Column) Number() protoreflect.EnumNumber {
@@ -263,11 +325,11 @@ func (x VoterState_Role) String() string {
 }
 
 func (VoterState_Role) Descriptor() protoreflect.EnumDescriptor {
-	return file_demes_proto_enumTypes[4].Descriptor()
+	return file_demes_proto_enumTypes[5].Descriptor()
 }
 
 func (VoterState_Role) Type() protoreflect.EnumType {
-	return &file_demes_proto_enumTypes[4]
+	return &file_demes_proto_enumTypes[5]
 }
 
 func (x VoterState_Role) Number() protoreflect.EnumNumber {
@@ -321,11 +383,11 @@ func (x JoinAnswer_State) String() string {
 }
 
 func (JoinAnswer_State) Descriptor() protoreflect.EnumDescriptor {
-	return file_demes_proto_enumTypes[5].Descriptor()
+	return file_demes_proto_enumTypes[6].Descriptor()
 }
 
 func (JoinAnswer_State) Type() protoreflect.EnumType {
-	return &file_demes_proto_enumTypes[5]
+	return &file_demes_proto_enumTypes[6]
 }
 
 func (x JoinAnswer_State) Number() protoreflect.EnumNumber {
@@ -371,11 +433,11 @@ func (x Ways_NAT) String() string {
 }
 
 func (Ways_NAT) Descriptor() protoreflect.EnumDescriptor {
-	return file_demes_proto_enumTypes[6].Descriptor()
+	return file_demes_proto_enumTypes[7].Descriptor()
 }
 
 func (Ways_NAT) Type() protoreflect.EnumType {
-	return &file_demes_proto_enumTypes[6]
+	return &file_demes_proto_enumTypes[7]
 }
 
 func (x Ways_NAT) Number() protoreflect.EnumNumber {
@@ -420,11 +482,11 @@ func (x Sleep_Minder) String() string {
 }
 
 func (Sleep_Minder) Descriptor() protoreflect.EnumDescriptor {
-	return file_demes_proto_enumTypes[7].Descriptor()
+	return file_demes_proto_enumTypes[8].Descriptor()
 }
 
 func (Sleep_Minder) Type() protoreflect.EnumType {
-	return &file_demes_proto_enumTypes[7]
+	return &file_demes_proto_enumTypes[8]
 }
 
 func (x Sleep_Minder) Number() protoreflect.EnumNumber {
@@ -485,11 +547,11 @@ func (x JourneyAnswer_Lack) String() string {
 }
 
 func (JourneyAnswer_Lack) Descriptor() protoreflect.EnumDescriptor {
-	return file_demes_proto_enumTypes[8].Descriptor()
+	return file_demes_proto_enumTypes[9].Descriptor()
 }
 
 func (JourneyAnswer_Lack) Type() protoreflect.EnumType {
-	return &file_demes_proto_enumTypes[8]
+	return &file_demes_proto_enumTypes[9]
 }
 
 func (x JourneyAnswer_Lack) Number() protoreflect.EnumNumber {
@@ -1256,7 +1318,8 @@ func (*RecordBody_Rules) isRecordBody_Kind() {}
 // a term, and precedes each change of the council.
 type HostRecord struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
-	Council       [][]byte               `protobuf:"bytes,1,rep,name=council,proto3" json:"council,omitempty"` // devices
+	Council       [][]byte               `protobuf:"bytes,1,rep,name=council,proto3" json:"council,omitempty"`                             // devices
+	Cause         HostRecord_Cause       `protobuf:"varint,2,opt,name=cause,proto3,enum=demes.v1.HostRecord_Cause" json:"cause,omitempty"` // in the first record of a term
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1296,6 +1359,13 @@ func (x *HostRecord) GetCouncil() [][]byte {
 		return x.Council
 	}
 	return nil
+}
+
+func (x *HostRecord) GetCause() HostRecord_Cause {
+	if x != nil {
+		return x.Cause
+	}
+	return HostRecord_UNSTATED
 }
 
 // PlanRecord sets the succession, best first.
@@ -9586,6 +9656,7 @@ type HandoverBody struct {
 	Line          uint64                 `protobuf:"varint,2,opt,name=line,proto3" json:"line,omitempty"`
 	Term          uint64                 `protobuf:"varint,3,opt,name=term,proto3" json:"term,omitempty"`
 	To            []byte                 `protobuf:"bytes,4,opt,name=to,proto3" json:"to,omitempty"`
+	Cause         HostRecord_Cause       `protobuf:"varint,5,opt,name=cause,proto3,enum=demes.v1.HostRecord_Cause" json:"cause,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -9646,6 +9717,13 @@ func (x *HandoverBody) GetTo() []byte {
 		return x.To
 	}
 	return nil
+}
+
+func (x *HandoverBody) GetCause() HostRecord_Cause {
+	if x != nil {
+		return x.Cause
+	}
+	return HostRecord_UNSTATED
 }
 
 type Typing struct {
@@ -13458,10 +13536,19 @@ const file_demes_proto_rawDesc = "" +
 	"\x04host\x18\x04 \x01(\v2\x14.demes.v1.HostRecordH\x00R\x04host\x12*\n" +
 	"\x04plan\x18\x05 \x01(\v2\x14.demes.v1.PlanRecordH\x00R\x04plan\x12-\n" +
 	"\x05rules\x18\x06 \x01(\v2\x15.demes.v1.RulesRecordH\x00R\x05rulesB\x06\n" +
-	"\x04kind\"&\n" +
+	"\x04kind\"\xc1\x01\n" +
 	"\n" +
 	"HostRecord\x12\x18\n" +
-	"\acouncil\x18\x01 \x03(\fR\acouncil\"2\n" +
+	"\acouncil\x18\x01 \x03(\fR\acouncil\x120\n" +
+	"\x05cause\x18\x02 \x01(\x0e2\x1a.demes.v1.HostRecord.CauseR\x05cause\"g\n" +
+	"\x05Cause\x12\f\n" +
+	"\bUNSTATED\x10\x00\x12\b\n" +
+	"\x04LOST\x10\x01\x12\f\n" +
+	"\bDEPARTED\x10\x02\x12\r\n" +
+	"\tOUTRANKED\x10\x03\x12\r\n" +
+	"\tREQUESTED\x10\x04\x12\v\n" +
+	"\aRESTING\x10\x05\x12\r\n" +
+	"\tCONTINUED\x10\x06\"2\n" +
 	"\n" +
 	"PlanRecord\x12$\n" +
 	"\x05ranks\x18\x01 \x03(\v2\x0e.demes.v1.RankR\x05ranks\"#\n" +
@@ -14116,12 +14203,13 @@ const file_demes_proto_rawDesc = "" +
 	"\bHandover\x12\x12\n" +
 	"\x04body\x18\x01 \x01(\fR\x04body\x12\x16\n" +
 	"\x06device\x18\x02 \x01(\fR\x06device\x12\x1c\n" +
-	"\tsignature\x18\x03 \x01(\fR\tsignature\"Z\n" +
+	"\tsignature\x18\x03 \x01(\fR\tsignature\"\x8c\x01\n" +
 	"\fHandoverBody\x12\x12\n" +
 	"\x04chat\x18\x01 \x01(\fR\x04chat\x12\x12\n" +
 	"\x04line\x18\x02 \x01(\x04R\x04line\x12\x12\n" +
 	"\x04term\x18\x03 \x01(\x04R\x04term\x12\x0e\n" +
-	"\x02to\x18\x04 \x01(\fR\x02to\"\b\n" +
+	"\x02to\x18\x04 \x01(\fR\x02to\x120\n" +
+	"\x05cause\x18\x05 \x01(\x0e2\x1a.demes.v1.HostRecord.CauseR\x05cause\"\b\n" +
 	"\x06Typing\"D\n" +
 	"\x04Hint\x12\x16\n" +
 	"\x06author\x18\x01 \x01(\fR\x06author\x12$\n" +
@@ -14492,404 +14580,407 @@ func file_demes_proto_rawDescGZIP() []byte {
 	return file_demes_proto_rawDescData
 }
 
-var file_demes_proto_enumTypes = make([]protoimpl.EnumInfo, 9)
+var file_demes_proto_enumTypes = make([]protoimpl.EnumInfo, 10)
 var file_demes_proto_msgTypes = make([]protoimpl.MessageInfo, 165)
 var file_demes_proto_goTypes = []any{
-	(CallStep_Kind)(0),        // 0: demes.v1.CallStep.Kind
-	(CallPresence_Role)(0),    // 1: demes.v1.CallPresence.Role
-	(CallPresence_Picture)(0), // 2: demes.v1.CallPresence.Picture
-	(Cells_Column)(0),         // 3: demes.v1.Cells.Column
-	(VoterState_Role)(0),      // 4: demes.v1.VoterState.Role
-	(JoinAnswer_State)(0),     // 5: demes.v1.JoinAnswer.State
-	(Ways_NAT)(0),             // 6: demes.v1.Ways.NAT
-	(Sleep_Minder)(0),         // 7: demes.v1.Sleep.Minder
-	(JourneyAnswer_Lack)(0),   // 8: demes.v1.JourneyAnswer.Lack
-	(*Event)(nil),             // 9: demes.v1.Event
-	(*EventBody)(nil),         // 10: demes.v1.EventBody
-	(*Mark)(nil),              // 11: demes.v1.Mark
-	(*Head)(nil),              // 12: demes.v1.Head
-	(*DeviceCert)(nil),        // 13: demes.v1.DeviceCert
-	(*Revocation)(nil),        // 14: demes.v1.Revocation
-	(*AccountNews)(nil),       // 15: demes.v1.AccountNews
-	(*DeviceName)(nil),        // 16: demes.v1.DeviceName
-	(*Record)(nil),            // 17: demes.v1.Record
-	(*RecordBody)(nil),        // 18: demes.v1.RecordBody
-	(*HostRecord)(nil),        // 19: demes.v1.HostRecord
-	(*PlanRecord)(nil),        // 20: demes.v1.PlanRecord
-	(*RulesRecord)(nil),       // 21: demes.v1.RulesRecord
-	(*Rank)(nil),              // 22: demes.v1.Rank
-	(*Found)(nil),             // 23: demes.v1.Found
-	(*Start)(nil),             // 24: demes.v1.Start
-	(*Commit)(nil),            // 25: demes.v1.Commit
-	(*Change)(nil),            // 26: demes.v1.Change
-	(*Leave)(nil),             // 27: demes.v1.Leave
-	(*KeeperChange)(nil),      // 28: demes.v1.KeeperChange
-	(*KeeperPlace)(nil),       // 29: demes.v1.KeeperPlace
-	(*Invite)(nil),            // 30: demes.v1.Invite
-	(*Revoke)(nil),            // 31: demes.v1.Revoke
-	(*Exclusions)(nil),        // 32: demes.v1.Exclusions
-	(*Removal)(nil),           // 33: demes.v1.Removal
-	(*RemovalNote)(nil),       // 34: demes.v1.RemovalNote
-	(*RemovalBody)(nil),       // 35: demes.v1.RemovalBody
-	(*CancelledInvite)(nil),   // 36: demes.v1.CancelledInvite
-	(*Profile)(nil),           // 37: demes.v1.Profile
-	(*Role)(nil),              // 38: demes.v1.Role
-	(*Settings)(nil),          // 39: demes.v1.Settings
-	(*Credential)(nil),        // 40: demes.v1.Credential
-	(*Voucher)(nil),           // 41: demes.v1.Voucher
-	(*JoinRequest)(nil),       // 42: demes.v1.JoinRequest
-	(*JoinBody)(nil),          // 43: demes.v1.JoinBody
-	(*Message)(nil),           // 44: demes.v1.Message
-	(*MessageContent)(nil),    // 45: demes.v1.MessageContent
-	(*LinkPreview)(nil),       // 46: demes.v1.LinkPreview
-	(*Activity)(nil),          // 47: demes.v1.Activity
-	(*Call)(nil),              // 48: demes.v1.Call
-	(*CallStep)(nil),          // 49: demes.v1.CallStep
-	(*App)(nil),               // 50: demes.v1.App
-	(*Poll)(nil),              // 51: demes.v1.Poll
-	(*Action)(nil),            // 52: demes.v1.Action
-	(*AppUpdate)(nil),         // 53: demes.v1.AppUpdate
-	(*AppPart)(nil),           // 54: demes.v1.AppPart
-	(*AppNotice)(nil),         // 55: demes.v1.AppNotice
-	(*Choice)(nil),            // 56: demes.v1.Choice
-	(*File)(nil),              // 57: demes.v1.File
-	(*Amend)(nil),             // 58: demes.v1.Amend
-	(*BoardChange)(nil),       // 59: demes.v1.BoardChange
-	(*Portrait)(nil),          // 60: demes.v1.Portrait
-	(*EventRef)(nil),          // 61: demes.v1.EventRef
-	(*Entry)(nil),             // 62: demes.v1.Entry
-	(*Continuation)(nil),      // 63: demes.v1.Continuation
-	(*Stand)(nil),             // 64: demes.v1.Stand
-	(*StandBody)(nil),         // 65: demes.v1.StandBody
-	(*Lines)(nil),             // 66: demes.v1.Lines
-	(*State)(nil),             // 67: demes.v1.State
-	(*Instant)(nil),           // 68: demes.v1.Instant
-	(*MemberState)(nil),       // 69: demes.v1.MemberState
-	(*KeeperState)(nil),       // 70: demes.v1.KeeperState
-	(*GoneState)(nil),         // 71: demes.v1.GoneState
-	(*InviteState)(nil),       // 72: demes.v1.InviteState
-	(*KnownDevice)(nil),       // 73: demes.v1.KnownDevice
-	(*HistoryEnd)(nil),        // 74: demes.v1.HistoryEnd
-	(*Base)(nil),              // 75: demes.v1.Base
-	(*PrologueGrants)(nil),    // 76: demes.v1.PrologueGrants
-	(*Prologue)(nil),          // 77: demes.v1.Prologue
-	(*PrologueEvent)(nil),     // 78: demes.v1.PrologueEvent
-	(*Retitled)(nil),          // 79: demes.v1.Retitled
-	(*Frame)(nil),             // 80: demes.v1.Frame
-	(*CallPresence)(nil),      // 81: demes.v1.CallPresence
-	(*CallBeat)(nil),          // 82: demes.v1.CallBeat
-	(*CallFeedback)(nil),      // 83: demes.v1.CallFeedback
-	(*Desk)(nil),              // 84: demes.v1.Desk
-	(*DeletionsAsk)(nil),      // 85: demes.v1.DeletionsAsk
-	(*Deletions)(nil),         // 86: demes.v1.Deletions
-	(*Deletion)(nil),          // 87: demes.v1.Deletion
-	(*Knock)(nil),             // 88: demes.v1.Knock
-	(*SignedHead)(nil),        // 89: demes.v1.SignedHead
-	(*HeadBody)(nil),          // 90: demes.v1.HeadBody
-	(*ContinueAsk)(nil),       // 91: demes.v1.ContinueAsk
-	(*KeysAsk)(nil),           // 92: demes.v1.KeysAsk
-	(*KeysInfo)(nil),          // 93: demes.v1.KeysInfo
-	(*Rejoin)(nil),            // 94: demes.v1.Rejoin
-	(*Judge)(nil),             // 95: demes.v1.Judge
-	(*RevealAsk)(nil),         // 96: demes.v1.RevealAsk
-	(*Revealed)(nil),          // 97: demes.v1.Revealed
-	(*Content)(nil),           // 98: demes.v1.Content
-	(*Raft)(nil),              // 99: demes.v1.Raft
-	(*Events)(nil),            // 100: demes.v1.Events
-	(*Appended)(nil),          // 101: demes.v1.Appended
-	(*Settled)(nil),           // 102: demes.v1.Settled
-	(*SettledEntry)(nil),      // 103: demes.v1.SettledEntry
-	(*Have)(nil),              // 104: demes.v1.Have
-	(*Power)(nil),             // 105: demes.v1.Power
-	(*PowerHeard)(nil),        // 106: demes.v1.PowerHeard
-	(*Version)(nil),           // 107: demes.v1.Version
-	(*Versions)(nil),          // 108: demes.v1.Versions
-	(*VersionKnown)(nil),      // 109: demes.v1.VersionKnown
-	(*Fetch)(nil),             // 110: demes.v1.Fetch
-	(*Suspicion)(nil),         // 111: demes.v1.Suspicion
-	(*Latency)(nil),           // 112: demes.v1.Latency
-	(*Report)(nil),            // 113: demes.v1.Report
-	(*Status)(nil),            // 114: demes.v1.Status
-	(*StatusDelta)(nil),       // 115: demes.v1.StatusDelta
-	(*Cells)(nil),             // 116: demes.v1.Cells
-	(*Forward)(nil),           // 117: demes.v1.Forward
-	(*Forwarded)(nil),         // 118: demes.v1.Forwarded
-	(*Held)(nil),              // 119: demes.v1.Held
-	(*KnownMarks)(nil),        // 120: demes.v1.KnownMarks
-	(*Marks)(nil),             // 121: demes.v1.Marks
-	(*Goodbye)(nil),           // 122: demes.v1.Goodbye
-	(*Handover)(nil),          // 123: demes.v1.Handover
-	(*HandoverBody)(nil),      // 124: demes.v1.HandoverBody
-	(*Typing)(nil),            // 125: demes.v1.Typing
-	(*Hint)(nil),              // 126: demes.v1.Hint
-	(*Realtime)(nil),          // 127: demes.v1.Realtime
-	(*HandoverAsk)(nil),       // 128: demes.v1.HandoverAsk
-	(*Mailbox)(nil),           // 129: demes.v1.Mailbox
-	(*Letter)(nil),            // 130: demes.v1.Letter
-	(*LetterBody)(nil),        // 131: demes.v1.LetterBody
-	(*Subscription)(nil),      // 132: demes.v1.Subscription
-	(*Side)(nil),              // 133: demes.v1.Side
-	(*CouncilLetter)(nil),     // 134: demes.v1.CouncilLetter
-	(*VoterState)(nil),        // 135: demes.v1.VoterState
-	(*Dispatch)(nil),          // 136: demes.v1.Dispatch
-	(*AccountSync)(nil),       // 137: demes.v1.AccountSync
-	(*FileLetter)(nil),        // 138: demes.v1.FileLetter
-	(*EnclosureAsk)(nil),      // 139: demes.v1.EnclosureAsk
-	(*Enclosure)(nil),         // 140: demes.v1.Enclosure
-	(*Enclosed)(nil),          // 141: demes.v1.Enclosed
-	(*Beat)(nil),              // 142: demes.v1.Beat
-	(*Hosting)(nil),           // 143: demes.v1.Hosting
-	(*JoinAsk)(nil),           // 144: demes.v1.JoinAsk
-	(*Card)(nil),              // 145: demes.v1.Card
-	(*Admission)(nil),         // 146: demes.v1.Admission
-	(*AdmissionBody)(nil),     // 147: demes.v1.AdmissionBody
-	(*DeviceAsk)(nil),         // 148: demes.v1.DeviceAsk
-	(*JoinAnswer)(nil),        // 149: demes.v1.JoinAnswer
-	(*DeviceAdded)(nil),       // 150: demes.v1.DeviceAdded
-	(*AddedChat)(nil),         // 151: demes.v1.AddedChat
-	(*Contact)(nil),           // 152: demes.v1.Contact
-	(*Ways)(nil),              // 153: demes.v1.Ways
-	(*Sleep)(nil),             // 154: demes.v1.Sleep
-	(*FileAsk)(nil),           // 155: demes.v1.FileAsk
-	(*ListChanges)(nil),       // 156: demes.v1.ListChanges
-	(*ListRow)(nil),           // 157: demes.v1.ListRow
-	(*ListAnswer)(nil),        // 158: demes.v1.ListAnswer
-	(*FileAnswer)(nil),        // 159: demes.v1.FileAnswer
-	(*FilesHeld)(nil),         // 160: demes.v1.FilesHeld
-	(*ConfirmAsk)(nil),        // 161: demes.v1.ConfirmAsk
-	(*Confirmation)(nil),      // 162: demes.v1.Confirmation
-	(*ConfirmationBody)(nil),  // 163: demes.v1.ConfirmationBody
-	(*JourneyAsk)(nil),        // 164: demes.v1.JourneyAsk
-	(*JourneyAnswer)(nil),     // 165: demes.v1.JourneyAnswer
-	(*JourneyNote)(nil),       // 166: demes.v1.JourneyNote
-	(*JourneyPermit)(nil),     // 167: demes.v1.JourneyPermit
-	(*FilesWanted)(nil),       // 168: demes.v1.FilesWanted
-	(*FileWanted)(nil),        // 169: demes.v1.FileWanted
-	(*FilesKnown)(nil),        // 170: demes.v1.FilesKnown
-	(*FileKnown)(nil),         // 171: demes.v1.FileKnown
-	(*Link)(nil),              // 172: demes.v1.Link
-	(*DeviceLink)(nil),        // 173: demes.v1.DeviceLink
+	(HostRecord_Cause)(0),     // 0: demes.v1.HostRecord.Cause
+	(CallStep_Kind)(0),        // 1: demes.v1.CallStep.Kind
+	(CallPresence_Role)(0),    // 2: demes.v1.CallPresence.Role
+	(CallPresence_Picture)(0), // 3: demes.v1.CallPresence.Picture
+	(Cells_Column)(0),         // 4: demes.v1.Cells.Column
+	(VoterState_Role)(0),      // 5: demes.v1.VoterState.Role
+	(JoinAnswer_State)(0),     // 6: demes.v1.JoinAnswer.State
+	(Ways_NAT)(0),             // 7: demes.v1.Ways.NAT
+	(Sleep_Minder)(0),         // 8: demes.v1.Sleep.Minder
+	(JourneyAnswer_Lack)(0),   // 9: demes.v1.JourneyAnswer.Lack
+	(*Event)(nil),             // 10: demes.v1.Event
+	(*EventBody)(nil),         // 11: demes.v1.EventBody
+	(*Mark)(nil),              // 12: demes.v1.Mark
+	(*Head)(nil),              // 13: demes.v1.Head
+	(*DeviceCert)(nil),        // 14: demes.v1.DeviceCert
+	(*Revocation)(nil),        // 15: demes.v1.Revocation
+	(*AccountNews)(nil),       // 16: demes.v1.AccountNews
+	(*DeviceName)(nil),        // 17: demes.v1.DeviceName
+	(*Record)(nil),            // 18: demes.v1.Record
+	(*RecordBody)(nil),        // 19: demes.v1.RecordBody
+	(*HostRecord)(nil),        // 20: demes.v1.HostRecord
+	(*PlanRecord)(nil),        // 21: demes.v1.PlanRecord
+	(*RulesRecord)(nil),       // 22: demes.v1.RulesRecord
+	(*Rank)(nil),              // 23: demes.v1.Rank
+	(*Found)(nil),             // 24: demes.v1.Found
+	(*Start)(nil),             // 25: demes.v1.Start
+	(*Commit)(nil),            // 26: demes.v1.Commit
+	(*Change)(nil),            // 27: demes.v1.Change
+	(*Leave)(nil),             // 28: demes.v1.Leave
+	(*KeeperChange)(nil),      // 29: demes.v1.KeeperChange
+	(*KeeperPlace)(nil),       // 30: demes.v1.KeeperPlace
+	(*Invite)(nil),            // 31: demes.v1.Invite
+	(*Revoke)(nil),            // 32: demes.v1.Revoke
+	(*Exclusions)(nil),        // 33: demes.v1.Exclusions
+	(*Removal)(nil),           // 34: demes.v1.Removal
+	(*RemovalNote)(nil),       // 35: demes.v1.RemovalNote
+	(*RemovalBody)(nil),       // 36: demes.v1.RemovalBody
+	(*CancelledInvite)(nil),   // 37: demes.v1.CancelledInvite
+	(*Profile)(nil),           // 38: demes.v1.Profile
+	(*Role)(nil),              // 39: demes.v1.Role
+	(*Settings)(nil),          // 40: demes.v1.Settings
+	(*Credential)(nil),        // 41: demes.v1.Credential
+	(*Voucher)(nil),           // 42: demes.v1.Voucher
+	(*JoinRequest)(nil),       // 43: demes.v1.JoinRequest
+	(*JoinBody)(nil),          // 44: demes.v1.JoinBody
+	(*Message)(nil),           // 45: demes.v1.Message
+	(*MessageContent)(nil),    // 46: demes.v1.MessageContent
+	(*LinkPreview)(nil),       // 47: demes.v1.LinkPreview
+	(*Activity)(nil),          // 48: demes.v1.Activity
+	(*Call)(nil),              // 49: demes.v1.Call
+	(*CallStep)(nil),          // 50: demes.v1.CallStep
+	(*App)(nil),               // 51: demes.v1.App
+	(*Poll)(nil),              // 52: demes.v1.Poll
+	(*Action)(nil),            // 53: demes.v1.Action
+	(*AppUpdate)(nil),         // 54: demes.v1.AppUpdate
+	(*AppPart)(nil),           // 55: demes.v1.AppPart
+	(*AppNotice)(nil),         // 56: demes.v1.AppNotice
+	(*Choice)(nil),            // 57: demes.v1.Choice
+	(*File)(nil),              // 58: demes.v1.File
+	(*Amend)(nil),             // 59: demes.v1.Amend
+	(*BoardChange)(nil),       // 60: demes.v1.BoardChange
+	(*Portrait)(nil),          // 61: demes.v1.Portrait
+	(*EventRef)(nil),          // 62: demes.v1.EventRef
+	(*Entry)(nil),             // 63: demes.v1.Entry
+	(*Continuation)(nil),      // 64: demes.v1.Continuation
+	(*Stand)(nil),             // 65: demes.v1.Stand
+	(*StandBody)(nil),         // 66: demes.v1.StandBody
+	(*Lines)(nil),             // 67: demes.v1.Lines
+	(*State)(nil),             // 68: demes.v1.State
+	(*Instant)(nil),           // 69: demes.v1.Instant
+	(*MemberState)(nil),       // 70: demes.v1.MemberState
+	(*KeeperState)(nil),       // 71: demes.v1.KeeperState
+	(*GoneState)(nil),         // 72: demes.v1.GoneState
+	(*InviteState)(nil),       // 73: demes.v1.InviteState
+	(*KnownDevice)(nil),       // 74: demes.v1.KnownDevice
+	(*HistoryEnd)(nil),        // 75: demes.v1.HistoryEnd
+	(*Base)(nil),              // 76: demes.v1.Base
+	(*PrologueGrants)(nil),    // 77: demes.v1.PrologueGrants
+	(*Prologue)(nil),          // 78: demes.v1.Prologue
+	(*PrologueEvent)(nil),     // 79: demes.v1.PrologueEvent
+	(*Retitled)(nil),          // 80: demes.v1.Retitled
+	(*Frame)(nil),             // 81: demes.v1.Frame
+	(*CallPresence)(nil),      // 82: demes.v1.CallPresence
+	(*CallBeat)(nil),          // 83: demes.v1.CallBeat
+	(*CallFeedback)(nil),      // 84: demes.v1.CallFeedback
+	(*Desk)(nil),              // 85: demes.v1.Desk
+	(*DeletionsAsk)(nil),      // 86: demes.v1.DeletionsAsk
+	(*Deletions)(nil),         // 87: demes.v1.Deletions
+	(*Deletion)(nil),          // 88: demes.v1.Deletion
+	(*Knock)(nil),             // 89: demes.v1.Knock
+	(*SignedHead)(nil),        // 90: demes.v1.SignedHead
+	(*HeadBody)(nil),          // 91: demes.v1.HeadBody
+	(*ContinueAsk)(nil),       // 92: demes.v1.ContinueAsk
+	(*KeysAsk)(nil),           // 93: demes.v1.KeysAsk
+	(*KeysInfo)(nil),          // 94: demes.v1.KeysInfo
+	(*Rejoin)(nil),            // 95: demes.v1.Rejoin
+	(*Judge)(nil),             // 96: demes.v1.Judge
+	(*RevealAsk)(nil),         // 97: demes.v1.RevealAsk
+	(*Revealed)(nil),          // 98: demes.v1.Revealed
+	(*Content)(nil),           // 99: demes.v1.Content
+	(*Raft)(nil),              // 100: demes.v1.Raft
+	(*Events)(nil),            // 101: demes.v1.Events
+	(*Appended)(nil),          // 102: demes.v1.Appended
+	(*Settled)(nil),           // 103: demes.v1.Settled
+	(*SettledEntry)(nil),      // 104: demes.v1.SettledEntry
+	(*Have)(nil),              // 105: demes.v1.Have
+	(*Power)(nil),             // 106: demes.v1.Power
+	(*PowerHeard)(nil),        // 107: demes.v1.PowerHeard
+	(*Version)(nil),           // 108: demes.v1.Version
+	(*Versions)(nil),          // 109: demes.v1.Versions
+	(*VersionKnown)(nil),      // 110: demes.v1.VersionKnown
+	(*Fetch)(nil),             // 111: demes.v1.Fetch
+	(*Suspicion)(nil),         // 112: demes.v1.Suspicion
+	(*Latency)(nil),           // 113: demes.v1.Latency
+	(*Report)(nil),            // 114: demes.v1.Report
+	(*Status)(nil),            // 115: demes.v1.Status
+	(*StatusDelta)(nil),       // 116: demes.v1.StatusDelta
+	(*Cells)(nil),             // 117: demes.v1.Cells
+	(*Forward)(nil),           // 118: demes.v1.Forward
+	(*Forwarded)(nil),         // 119: demes.v1.Forwarded
+	(*Held)(nil),              // 120: demes.v1.Held
+	(*KnownMarks)(nil),        // 121: demes.v1.KnownMarks
+	(*Marks)(nil),             // 122: demes.v1.Marks
+	(*Goodbye)(nil),           // 123: demes.v1.Goodbye
+	(*Handover)(nil),          // 124: demes.v1.Handover
+	(*HandoverBody)(nil),      // 125: demes.v1.HandoverBody
+	(*Typing)(nil),            // 126: demes.v1.Typing
+	(*Hint)(nil),              // 127: demes.v1.Hint
+	(*Realtime)(nil),          // 128: demes.v1.Realtime
+	(*HandoverAsk)(nil),       // 129: demes.v1.HandoverAsk
+	(*Mailbox)(nil),           // 130: demes.v1.Mailbox
+	(*Letter)(nil),            // 131: demes.v1.Letter
+	(*LetterBody)(nil),        // 132: demes.v1.LetterBody
+	(*Subscription)(nil),      // 133: demes.v1.Subscription
+	(*Side)(nil),              // 134: demes.v1.Side
+	(*CouncilLetter)(nil),     // 135: demes.v1.CouncilLetter
+	(*VoterState)(nil),        // 136: demes.v1.VoterState
+	(*Dispatch)(nil),          // 137: demes.v1.Dispatch
+	(*AccountSync)(nil),       // 138: demes.v1.AccountSync
+	(*FileLetter)(nil),        // 139: demes.v1.FileLetter
+	(*EnclosureAsk)(nil),      // 140: demes.v1.EnclosureAsk
+	(*Enclosure)(nil),         // 141: demes.v1.Enclosure
+	(*Enclosed)(nil),          // 142: demes.v1.Enclosed
+	(*Beat)(nil),              // 143: demes.v1.Beat
+	(*Hosting)(nil),           // 144: demes.v1.Hosting
+	(*JoinAsk)(nil),           // 145: demes.v1.JoinAsk
+	(*Card)(nil),              // 146: demes.v1.Card
+	(*Admission)(nil),         // 147: demes.v1.Admission
+	(*AdmissionBody)(nil),     // 148: demes.v1.AdmissionBody
+	(*DeviceAsk)(nil),         // 149: demes.v1.DeviceAsk
+	(*JoinAnswer)(nil),        // 150: demes.v1.JoinAnswer
+	(*DeviceAdded)(nil),       // 151: demes.v1.DeviceAdded
+	(*AddedChat)(nil),         // 152: demes.v1.AddedChat
+	(*Contact)(nil),           // 153: demes.v1.Contact
+	(*Ways)(nil),              // 154: demes.v1.Ways
+	(*Sleep)(nil),             // 155: demes.v1.Sleep
+	(*FileAsk)(nil),           // 156: demes.v1.FileAsk
+	(*ListChanges)(nil),       // 157: demes.v1.ListChanges
+	(*ListRow)(nil),           // 158: demes.v1.ListRow
+	(*ListAnswer)(nil),        // 159: demes.v1.ListAnswer
+	(*FileAnswer)(nil),        // 160: demes.v1.FileAnswer
+	(*FilesHeld)(nil),         // 161: demes.v1.FilesHeld
+	(*ConfirmAsk)(nil),        // 162: demes.v1.ConfirmAsk
+	(*Confirmation)(nil),      // 163: demes.v1.Confirmation
+	(*ConfirmationBody)(nil),  // 164: demes.v1.ConfirmationBody
+	(*JourneyAsk)(nil),        // 165: demes.v1.JourneyAsk
+	(*JourneyAnswer)(nil),     // 166: demes.v1.JourneyAnswer
+	(*JourneyNote)(nil),       // 167: demes.v1.JourneyNote
+	(*JourneyPermit)(nil),     // 168: demes.v1.JourneyPermit
+	(*FilesWanted)(nil),       // 169: demes.v1.FilesWanted
+	(*FileWanted)(nil),        // 170: demes.v1.FileWanted
+	(*FilesKnown)(nil),        // 171: demes.v1.FilesKnown
+	(*FileKnown)(nil),         // 172: demes.v1.FileKnown
+	(*Link)(nil),              // 173: demes.v1.Link
+	(*DeviceLink)(nil),        // 174: demes.v1.DeviceLink
 }
 var file_demes_proto_depIdxs = []int32{
-	11,  // 0: demes.v1.EventBody.after:type_name -> demes.v1.Mark
-	12,  // 1: demes.v1.EventBody.seen:type_name -> demes.v1.Head
-	13,  // 2: demes.v1.Revocation.revoked:type_name -> demes.v1.DeviceCert
-	13,  // 3: demes.v1.Revocation.by:type_name -> demes.v1.DeviceCert
-	14,  // 4: demes.v1.AccountNews.revocations:type_name -> demes.v1.Revocation
-	13,  // 5: demes.v1.AccountNews.elsewhere:type_name -> demes.v1.DeviceCert
-	16,  // 6: demes.v1.AccountNews.names:type_name -> demes.v1.DeviceName
-	13,  // 7: demes.v1.DeviceName.cert:type_name -> demes.v1.DeviceCert
-	19,  // 8: demes.v1.RecordBody.host:type_name -> demes.v1.HostRecord
-	20,  // 9: demes.v1.RecordBody.plan:type_name -> demes.v1.PlanRecord
-	21,  // 10: demes.v1.RecordBody.rules:type_name -> demes.v1.RulesRecord
-	22,  // 11: demes.v1.PlanRecord.ranks:type_name -> demes.v1.Rank
-	13,  // 12: demes.v1.Found.cert:type_name -> demes.v1.DeviceCert
-	26,  // 13: demes.v1.Commit.changes:type_name -> demes.v1.Change
-	34,  // 14: demes.v1.Commit.notes:type_name -> demes.v1.RemovalNote
-	42,  // 15: demes.v1.Change.add:type_name -> demes.v1.JoinRequest
-	42,  // 16: demes.v1.KeeperChange.add:type_name -> demes.v1.JoinRequest
-	29,  // 17: demes.v1.KeeperChange.moved:type_name -> demes.v1.KeeperPlace
-	33,  // 18: demes.v1.Exclusions.removals:type_name -> demes.v1.Removal
-	36,  // 19: demes.v1.Exclusions.invites:type_name -> demes.v1.CancelledInvite
-	34,  // 20: demes.v1.Removal.note:type_name -> demes.v1.RemovalNote
-	13,  // 21: demes.v1.Credential.cert:type_name -> demes.v1.DeviceCert
-	13,  // 22: demes.v1.JoinBody.cert:type_name -> demes.v1.DeviceCert
-	61,  // 23: demes.v1.MessageContent.reply_to:type_name -> demes.v1.EventRef
-	58,  // 24: demes.v1.MessageContent.amend:type_name -> demes.v1.Amend
-	57,  // 25: demes.v1.MessageContent.file:type_name -> demes.v1.File
-	47,  // 26: demes.v1.MessageContent.activity:type_name -> demes.v1.Activity
-	57,  // 27: demes.v1.MessageContent.more_files:type_name -> demes.v1.File
-	46,  // 28: demes.v1.MessageContent.link_preview:type_name -> demes.v1.LinkPreview
-	51,  // 29: demes.v1.Activity.poll:type_name -> demes.v1.Poll
-	50,  // 30: demes.v1.Activity.app:type_name -> demes.v1.App
-	48,  // 31: demes.v1.Activity.call:type_name -> demes.v1.Call
-	0,   // 32: demes.v1.CallStep.kind:type_name -> demes.v1.CallStep.Kind
-	13,  // 33: demes.v1.Action.cert:type_name -> demes.v1.DeviceCert
-	56,  // 34: demes.v1.Action.choice:type_name -> demes.v1.Choice
-	53,  // 35: demes.v1.Action.app_update:type_name -> demes.v1.AppUpdate
-	54,  // 36: demes.v1.Action.app_part:type_name -> demes.v1.AppPart
-	49,  // 37: demes.v1.Action.call_step:type_name -> demes.v1.CallStep
-	55,  // 38: demes.v1.AppUpdate.notices:type_name -> demes.v1.AppNotice
-	53,  // 39: demes.v1.AppPart.rest:type_name -> demes.v1.AppUpdate
-	61,  // 40: demes.v1.Amend.target:type_name -> demes.v1.EventRef
-	52,  // 41: demes.v1.Amend.action:type_name -> demes.v1.Action
-	59,  // 42: demes.v1.Amend.board:type_name -> demes.v1.BoardChange
-	60,  // 43: demes.v1.BoardChange.portrait:type_name -> demes.v1.Portrait
-	129, // 44: demes.v1.BoardChange.mailbox:type_name -> demes.v1.Mailbox
-	13,  // 45: demes.v1.Portrait.cert:type_name -> demes.v1.DeviceCert
-	9,   // 46: demes.v1.Entry.event:type_name -> demes.v1.Event
-	17,  // 47: demes.v1.Entry.record:type_name -> demes.v1.Record
-	12,  // 48: demes.v1.Continuation.base:type_name -> demes.v1.Head
-	23,  // 49: demes.v1.Continuation.heir:type_name -> demes.v1.Found
-	64,  // 50: demes.v1.Lines.stands:type_name -> demes.v1.Stand
-	69,  // 51: demes.v1.State.members:type_name -> demes.v1.MemberState
-	71,  // 52: demes.v1.State.gone:type_name -> demes.v1.GoneState
-	72,  // 53: demes.v1.State.invites:type_name -> demes.v1.InviteState
-	22,  // 54: demes.v1.State.plan:type_name -> demes.v1.Rank
-	39,  // 55: demes.v1.State.settings:type_name -> demes.v1.Settings
-	68,  // 56: demes.v1.State.refreshed:type_name -> demes.v1.Instant
-	70,  // 57: demes.v1.State.keepers:type_name -> demes.v1.KeeperState
-	13,  // 58: demes.v1.MemberState.cert:type_name -> demes.v1.DeviceCert
-	68,  // 59: demes.v1.MemberState.rejoined:type_name -> demes.v1.Instant
-	13,  // 60: demes.v1.KeeperState.cert:type_name -> demes.v1.DeviceCert
-	13,  // 61: demes.v1.KnownDevice.cert:type_name -> demes.v1.DeviceCert
-	12,  // 62: demes.v1.HistoryEnd.head:type_name -> demes.v1.Head
-	67,  // 63: demes.v1.Base.state:type_name -> demes.v1.State
-	66,  // 64: demes.v1.Base.lines:type_name -> demes.v1.Lines
-	9,   // 65: demes.v1.Base.found:type_name -> demes.v1.Event
-	79,  // 66: demes.v1.Base.title:type_name -> demes.v1.Retitled
-	146, // 67: demes.v1.Base.admission:type_name -> demes.v1.Admission
-	33,  // 68: demes.v1.Base.removals:type_name -> demes.v1.Removal
-	79,  // 69: demes.v1.Base.board:type_name -> demes.v1.Retitled
-	129, // 70: demes.v1.Base.mailboxes:type_name -> demes.v1.Mailbox
-	76,  // 71: demes.v1.Base.prologue:type_name -> demes.v1.PrologueGrants
-	78,  // 72: demes.v1.Prologue.events:type_name -> demes.v1.PrologueEvent
-	9,   // 73: demes.v1.PrologueEvent.event:type_name -> demes.v1.Event
-	9,   // 74: demes.v1.Retitled.event:type_name -> demes.v1.Event
-	99,  // 75: demes.v1.Frame.raft:type_name -> demes.v1.Raft
-	100, // 76: demes.v1.Frame.events:type_name -> demes.v1.Events
-	102, // 77: demes.v1.Frame.settled:type_name -> demes.v1.Settled
-	104, // 78: demes.v1.Frame.have:type_name -> demes.v1.Have
-	110, // 79: demes.v1.Frame.fetch:type_name -> demes.v1.Fetch
-	111, // 80: demes.v1.Frame.suspicion:type_name -> demes.v1.Suspicion
-	66,  // 81: demes.v1.Frame.lines:type_name -> demes.v1.Lines
-	91,  // 82: demes.v1.Frame.continue_ask:type_name -> demes.v1.ContinueAsk
-	112, // 83: demes.v1.Frame.latency:type_name -> demes.v1.Latency
-	114, // 84: demes.v1.Frame.status:type_name -> demes.v1.Status
-	122, // 85: demes.v1.Frame.goodbye:type_name -> demes.v1.Goodbye
-	123, // 86: demes.v1.Frame.handover:type_name -> demes.v1.Handover
-	128, // 87: demes.v1.Frame.handover_ask:type_name -> demes.v1.HandoverAsk
-	125, // 88: demes.v1.Frame.typing:type_name -> demes.v1.Typing
-	121, // 89: demes.v1.Frame.marks:type_name -> demes.v1.Marks
-	101, // 90: demes.v1.Frame.appended:type_name -> demes.v1.Appended
-	92,  // 91: demes.v1.Frame.keys_ask:type_name -> demes.v1.KeysAsk
-	93,  // 92: demes.v1.Frame.keys_info:type_name -> demes.v1.KeysInfo
-	94,  // 93: demes.v1.Frame.rejoin:type_name -> demes.v1.Rejoin
-	95,  // 94: demes.v1.Frame.judge:type_name -> demes.v1.Judge
-	96,  // 95: demes.v1.Frame.reveal_ask:type_name -> demes.v1.RevealAsk
-	97,  // 96: demes.v1.Frame.revealed:type_name -> demes.v1.Revealed
-	89,  // 97: demes.v1.Frame.head:type_name -> demes.v1.SignedHead
-	88,  // 98: demes.v1.Frame.knock:type_name -> demes.v1.Knock
-	85,  // 99: demes.v1.Frame.deletions_ask:type_name -> demes.v1.DeletionsAsk
-	86,  // 100: demes.v1.Frame.deletions:type_name -> demes.v1.Deletions
-	127, // 101: demes.v1.Frame.realtime:type_name -> demes.v1.Realtime
-	105, // 102: demes.v1.Frame.power:type_name -> demes.v1.Power
-	106, // 103: demes.v1.Frame.power_heard:type_name -> demes.v1.PowerHeard
-	84,  // 104: demes.v1.Frame.desk:type_name -> demes.v1.Desk
-	81,  // 105: demes.v1.Frame.call:type_name -> demes.v1.CallPresence
-	129, // 106: demes.v1.Frame.mailbox:type_name -> demes.v1.Mailbox
-	172, // 107: demes.v1.Frame.offer:type_name -> demes.v1.Link
-	153, // 108: demes.v1.Frame.ways:type_name -> demes.v1.Ways
-	137, // 109: demes.v1.Frame.account_sync:type_name -> demes.v1.AccountSync
-	117, // 110: demes.v1.Frame.forward:type_name -> demes.v1.Forward
-	118, // 111: demes.v1.Frame.forwarded:type_name -> demes.v1.Forwarded
-	126, // 112: demes.v1.Frame.hint:type_name -> demes.v1.Hint
-	15,  // 113: demes.v1.Frame.news:type_name -> demes.v1.AccountNews
-	1,   // 114: demes.v1.CallPresence.role:type_name -> demes.v1.CallPresence.Role
-	61,  // 115: demes.v1.CallPresence.message:type_name -> demes.v1.EventRef
-	2,   // 116: demes.v1.CallPresence.picture:type_name -> demes.v1.CallPresence.Picture
-	12,  // 117: demes.v1.DeletionsAsk.held:type_name -> demes.v1.Head
-	87,  // 118: demes.v1.Deletions.deletions:type_name -> demes.v1.Deletion
-	9,   // 119: demes.v1.Deletion.event:type_name -> demes.v1.Event
-	144, // 120: demes.v1.Knock.ask:type_name -> demes.v1.JoinAsk
-	12,  // 121: demes.v1.HeadBody.head:type_name -> demes.v1.Head
-	61,  // 122: demes.v1.RevealAsk.pending:type_name -> demes.v1.EventRef
-	98,  // 123: demes.v1.Revealed.contents:type_name -> demes.v1.Content
-	34,  // 124: demes.v1.Revealed.removals:type_name -> demes.v1.RemovalNote
-	123, // 125: demes.v1.Raft.note:type_name -> demes.v1.Handover
-	9,   // 126: demes.v1.Events.events:type_name -> demes.v1.Event
-	11,  // 127: demes.v1.Appended.marks:type_name -> demes.v1.Mark
-	103, // 128: demes.v1.Settled.entries:type_name -> demes.v1.SettledEntry
-	12,  // 129: demes.v1.Settled.head:type_name -> demes.v1.Head
-	89,  // 130: demes.v1.Settled.signed:type_name -> demes.v1.SignedHead
-	9,   // 131: demes.v1.SettledEntry.event:type_name -> demes.v1.Event
-	17,  // 132: demes.v1.SettledEntry.record:type_name -> demes.v1.Record
-	11,  // 133: demes.v1.SettledEntry.held:type_name -> demes.v1.Mark
-	12,  // 134: demes.v1.Have.head:type_name -> demes.v1.Head
-	11,  // 135: demes.v1.Have.marks:type_name -> demes.v1.Mark
-	12,  // 136: demes.v1.Have.remembered_head:type_name -> demes.v1.Head
-	107, // 137: demes.v1.Have.version:type_name -> demes.v1.Version
-	34,  // 138: demes.v1.Have.removals:type_name -> demes.v1.RemovalNote
-	105, // 139: demes.v1.Have.power:type_name -> demes.v1.Power
-	109, // 140: demes.v1.Versions.devices:type_name -> demes.v1.VersionKnown
-	107, // 141: demes.v1.VersionKnown.version:type_name -> demes.v1.Version
-	113, // 142: demes.v1.Latency.reports:type_name -> demes.v1.Report
-	119, // 143: demes.v1.Status.held:type_name -> demes.v1.Held
-	113, // 144: demes.v1.Status.reports:type_name -> demes.v1.Report
-	89,  // 145: demes.v1.Status.head:type_name -> demes.v1.SignedHead
-	115, // 146: demes.v1.Status.delta:type_name -> demes.v1.StatusDelta
-	116, // 147: demes.v1.StatusDelta.cells:type_name -> demes.v1.Cells
-	3,   // 148: demes.v1.Cells.column:type_name -> demes.v1.Cells.Column
-	119, // 149: demes.v1.KnownMarks.devices:type_name -> demes.v1.Held
-	12,  // 150: demes.v1.Marks.head:type_name -> demes.v1.Head
-	11,  // 151: demes.v1.Marks.read_ahead:type_name -> demes.v1.Mark
-	61,  // 152: demes.v1.Hint.app:type_name -> demes.v1.EventRef
-	61,  // 153: demes.v1.Realtime.app:type_name -> demes.v1.EventRef
-	104, // 154: demes.v1.LetterBody.have:type_name -> demes.v1.Have
-	9,   // 155: demes.v1.LetterBody.events:type_name -> demes.v1.Event
-	102, // 156: demes.v1.LetterBody.order:type_name -> demes.v1.Settled
-	139, // 157: demes.v1.LetterBody.ask:type_name -> demes.v1.EnclosureAsk
-	140, // 158: demes.v1.LetterBody.enclosures:type_name -> demes.v1.Enclosure
-	144, // 159: demes.v1.LetterBody.join:type_name -> demes.v1.JoinAsk
-	134, // 160: demes.v1.LetterBody.council:type_name -> demes.v1.CouncilLetter
-	133, // 161: demes.v1.LetterBody.side:type_name -> demes.v1.Side
-	80,  // 162: demes.v1.LetterBody.keys:type_name -> demes.v1.Frame
-	66,  // 163: demes.v1.Side.lines:type_name -> demes.v1.Lines
-	135, // 164: demes.v1.CouncilLetter.state:type_name -> demes.v1.VoterState
-	102, // 165: demes.v1.CouncilLetter.settled:type_name -> demes.v1.Settled
-	4,   // 166: demes.v1.VoterState.role:type_name -> demes.v1.VoterState.Role
-	80,  // 167: demes.v1.Dispatch.frame:type_name -> demes.v1.Frame
-	151, // 168: demes.v1.AccountSync.chats:type_name -> demes.v1.AddedChat
-	61,  // 169: demes.v1.EnclosureAsk.contents:type_name -> demes.v1.EventRef
-	103, // 170: demes.v1.Enclosed.history:type_name -> demes.v1.SettledEntry
-	98,  // 171: demes.v1.Enclosed.contents:type_name -> demes.v1.Content
-	77,  // 172: demes.v1.Enclosed.prologue:type_name -> demes.v1.Prologue
-	143, // 173: demes.v1.Beat.hosting:type_name -> demes.v1.Hosting
-	12,  // 174: demes.v1.Hosting.head:type_name -> demes.v1.Head
-	42,  // 175: demes.v1.JoinAsk.request:type_name -> demes.v1.JoinRequest
-	148, // 176: demes.v1.JoinAsk.device:type_name -> demes.v1.DeviceAsk
-	172, // 177: demes.v1.JoinAsk.offer:type_name -> demes.v1.Link
-	151, // 178: demes.v1.JoinAsk.own:type_name -> demes.v1.AddedChat
-	151, // 179: demes.v1.JoinAsk.place:type_name -> demes.v1.AddedChat
-	145, // 180: demes.v1.JoinAsk.card:type_name -> demes.v1.Card
-	14,  // 181: demes.v1.JoinAsk.revocations:type_name -> demes.v1.Revocation
-	12,  // 182: demes.v1.Card.head:type_name -> demes.v1.Head
-	146, // 183: demes.v1.Card.admission:type_name -> demes.v1.Admission
-	34,  // 184: demes.v1.Card.removals:type_name -> demes.v1.RemovalNote
-	5,   // 185: demes.v1.JoinAnswer.state:type_name -> demes.v1.JoinAnswer.State
-	75,  // 186: demes.v1.JoinAnswer.base:type_name -> demes.v1.Base
-	152, // 187: demes.v1.JoinAnswer.contacts:type_name -> demes.v1.Contact
-	150, // 188: demes.v1.JoinAnswer.added:type_name -> demes.v1.DeviceAdded
-	145, // 189: demes.v1.JoinAnswer.card:type_name -> demes.v1.Card
-	13,  // 190: demes.v1.DeviceAdded.cert:type_name -> demes.v1.DeviceCert
-	151, // 191: demes.v1.DeviceAdded.chats:type_name -> demes.v1.AddedChat
-	152, // 192: demes.v1.AddedChat.contacts:type_name -> demes.v1.Contact
-	6,   // 193: demes.v1.Ways.nat:type_name -> demes.v1.Ways.NAT
-	7,   // 194: demes.v1.Sleep.minder:type_name -> demes.v1.Sleep.Minder
-	160, // 195: demes.v1.FileAsk.held:type_name -> demes.v1.FilesHeld
-	168, // 196: demes.v1.FileAsk.wanted:type_name -> demes.v1.FilesWanted
-	161, // 197: demes.v1.FileAsk.confirm:type_name -> demes.v1.ConfirmAsk
-	164, // 198: demes.v1.FileAsk.journey:type_name -> demes.v1.JourneyAsk
-	156, // 199: demes.v1.FileAsk.held_changes:type_name -> demes.v1.ListChanges
-	156, // 200: demes.v1.FileAsk.wanted_changes:type_name -> demes.v1.ListChanges
-	157, // 201: demes.v1.ListChanges.rows:type_name -> demes.v1.ListRow
-	12,  // 202: demes.v1.ConfirmAsk.after:type_name -> demes.v1.Head
-	12,  // 203: demes.v1.ConfirmAsk.last:type_name -> demes.v1.Head
-	12,  // 204: demes.v1.ConfirmationBody.after:type_name -> demes.v1.Head
-	12,  // 205: demes.v1.ConfirmationBody.last:type_name -> demes.v1.Head
-	61,  // 206: demes.v1.JourneyAsk.message:type_name -> demes.v1.EventRef
-	167, // 207: demes.v1.JourneyAsk.permits:type_name -> demes.v1.JourneyPermit
-	8,   // 208: demes.v1.JourneyAnswer.lack:type_name -> demes.v1.JourneyAnswer.Lack
-	166, // 209: demes.v1.JourneyAnswer.notes:type_name -> demes.v1.JourneyNote
-	169, // 210: demes.v1.FilesWanted.files:type_name -> demes.v1.FileWanted
-	171, // 211: demes.v1.FilesKnown.files:type_name -> demes.v1.FileKnown
-	152, // 212: demes.v1.Link.contacts:type_name -> demes.v1.Contact
-	152, // 213: demes.v1.DeviceLink.contacts:type_name -> demes.v1.Contact
-	214, // [214:214] is the sub-list for method output_type
-	214, // [214:214] is the sub-list for method input_type
-	214, // [214:214] is the sub-list for extension type_name
-	214, // [214:214] is the sub-list for extension extendee
-	0,   // [0:214] is the sub-list for field type_name
+	12,  // 0: demes.v1.EventBody.after:type_name -> demes.v1.Mark
+	13,  // 1: demes.v1.EventBody.seen:type_name -> demes.v1.Head
+	14,  // 2: demes.v1.Revocation.revoked:type_name -> demes.v1.DeviceCert
+	14,  // 3: demes.v1.Revocation.by:type_name -> demes.v1.DeviceCert
+	15,  // 4: demes.v1.AccountNews.revocations:type_name -> demes.v1.Revocation
+	14,  // 5: demes.v1.AccountNews.elsewhere:type_name -> demes.v1.DeviceCert
+	17,  // 6: demes.v1.AccountNews.names:type_name -> demes.v1.DeviceName
+	14,  // 7: demes.v1.DeviceName.cert:type_name -> demes.v1.DeviceCert
+	20,  // 8: demes.v1.RecordBody.host:type_name -> demes.v1.HostRecord
+	21,  // 9: demes.v1.RecordBody.plan:type_name -> demes.v1.PlanRecord
+	22,  // 10: demes.v1.RecordBody.rules:type_name -> demes.v1.RulesRecord
+	0,   // 11: demes.v1.HostRecord.cause:type_name -> demes.v1.HostRecord.Cause
+	23,  // 12: demes.v1.PlanRecord.ranks:type_name -> demes.v1.Rank
+	14,  // 13: demes.v1.Found.cert:type_name -> demes.v1.DeviceCert
+	27,  // 14: demes.v1.Commit.changes:type_name -> demes.v1.Change
+	35,  // 15: demes.v1.Commit.notes:type_name -> demes.v1.RemovalNote
+	43,  // 16: demes.v1.Change.add:type_name -> demes.v1.JoinRequest
+	43,  // 17: demes.v1.KeeperChange.add:type_name -> demes.v1.JoinRequest
+	30,  // 18: demes.v1.KeeperChange.moved:type_name -> demes.v1.KeeperPlace
+	34,  // 19: demes.v1.Exclusions.removals:type_name -> demes.v1.Removal
+	37,  // 20: demes.v1.Exclusions.invites:type_name -> demes.v1.CancelledInvite
+	35,  // 21: demes.v1.Removal.note:type_name -> demes.v1.RemovalNote
+	14,  // 22: demes.v1.Credential.cert:type_name -> demes.v1.DeviceCert
+	14,  // 23: demes.v1.JoinBody.cert:type_name -> demes.v1.DeviceCert
+	62,  // 24: demes.v1.MessageContent.reply_to:type_name -> demes.v1.EventRef
+	59,  // 25: demes.v1.MessageContent.amend:type_name -> demes.v1.Amend
+	58,  // 26: demes.v1.MessageContent.file:type_name -> demes.v1.File
+	48,  // 27: demes.v1.MessageContent.activity:type_name -> demes.v1.Activity
+	58,  // 28: demes.v1.MessageContent.more_files:type_name -> demes.v1.File
+	47,  // 29: demes.v1.MessageContent.link_preview:type_name -> demes.v1.LinkPreview
+	52,  // 30: demes.v1.Activity.poll:type_name -> demes.v1.Poll
+	51,  // 31: demes.v1.Activity.app:type_name -> demes.v1.App
+	49,  // 32: demes.v1.Activity.call:type_name -> demes.v1.Call
+	1,   // 33: demes.v1.CallStep.kind:type_name -> demes.v1.CallStep.Kind
+	14,  // 34: demes.v1.Action.cert:type_name -> demes.v1.DeviceCert
+	57,  // 35: demes.v1.Action.choice:type_name -> demes.v1.Choice
+	54,  // 36: demes.v1.Action.app_update:type_name -> demes.v1.AppUpdate
+	55,  // 37: demes.v1.Action.app_part:type_name -> demes.v1.AppPart
+	50,  // 38: demes.v1.Action.call_step:type_name -> demes.v1.CallStep
+	56,  // 39: demes.v1.AppUpdate.notices:type_name -> demes.v1.AppNotice
+	54,  // 40: demes.v1.AppPart.rest:type_name -> demes.v1.AppUpdate
+	62,  // 41: demes.v1.Amend.target:type_name -> demes.v1.EventRef
+	53,  // 42: demes.v1.Amend.action:type_name -> demes.v1.Action
+	60,  // 43: demes.v1.Amend.board:type_name -> demes.v1.BoardChange
+	61,  // 44: demes.v1.BoardChange.portrait:type_name -> demes.v1.Portrait
+	130, // 45: demes.v1.BoardChange.mailbox:type_name -> demes.v1.Mailbox
+	14,  // 46: demes.v1.Portrait.cert:type_name -> demes.v1.DeviceCert
+	10,  // 47: demes.v1.Entry.event:type_name -> demes.v1.Event
+	18,  // 48: demes.v1.Entry.record:type_name -> demes.v1.Record
+	13,  // 49: demes.v1.Continuation.base:type_name -> demes.v1.Head
+	24,  // 50: demes.v1.Continuation.heir:type_name -> demes.v1.Found
+	65,  // 51: demes.v1.Lines.stands:type_name -> demes.v1.Stand
+	70,  // 52: demes.v1.State.members:type_name -> demes.v1.MemberState
+	72,  // 53: demes.v1.State.gone:type_name -> demes.v1.GoneState
+	73,  // 54: demes.v1.State.invites:type_name -> demes.v1.InviteState
+	23,  // 55: demes.v1.State.plan:type_name -> demes.v1.Rank
+	40,  // 56: demes.v1.State.settings:type_name -> demes.v1.Settings
+	69,  // 57: demes.v1.State.refreshed:type_name -> demes.v1.Instant
+	71,  // 58: demes.v1.State.keepers:type_name -> demes.v1.KeeperState
+	14,  // 59: demes.v1.MemberState.cert:type_name -> demes.v1.DeviceCert
+	69,  // 60: demes.v1.MemberState.rejoined:type_name -> demes.v1.Instant
+	14,  // 61: demes.v1.KeeperState.cert:type_name -> demes.v1.DeviceCert
+	14,  // 62: demes.v1.KnownDevice.cert:type_name -> demes.v1.DeviceCert
+	13,  // 63: demes.v1.HistoryEnd.head:type_name -> demes.v1.Head
+	68,  // 64: demes.v1.Base.state:type_name -> demes.v1.State
+	67,  // 65: demes.v1.Base.lines:type_name -> demes.v1.Lines
+	10,  // 66: demes.v1.Base.found:type_name -> demes.v1.Event
+	80,  // 67: demes.v1.Base.title:type_name -> demes.v1.Retitled
+	147, // 68: demes.v1.Base.admission:type_name -> demes.v1.Admission
+	34,  // 69: demes.v1.Base.removals:type_name -> demes.v1.Removal
+	80,  // 70: demes.v1.Base.board:type_name -> demes.v1.Retitled
+	130, // 71: demes.v1.Base.mailboxes:type_name -> demes.v1.Mailbox
+	77,  // 72: demes.v1.Base.prologue:type_name -> demes.v1.PrologueGrants
+	79,  // 73: demes.v1.Prologue.events:type_name -> demes.v1.PrologueEvent
+	10,  // 74: demes.v1.PrologueEvent.event:type_name -> demes.v1.Event
+	10,  // 75: demes.v1.Retitled.event:type_name -> demes.v1.Event
+	100, // 76: demes.v1.Frame.raft:type_name -> demes.v1.Raft
+	101, // 77: demes.v1.Frame.events:type_name -> demes.v1.Events
+	103, // 78: demes.v1.Frame.settled:type_name -> demes.v1.Settled
+	105, // 79: demes.v1.Frame.have:type_name -> demes.v1.Have
+	111, // 80: demes.v1.Frame.fetch:type_name -> demes.v1.Fetch
+	112, // 81: demes.v1.Frame.suspicion:type_name -> demes.v1.Suspicion
+	67,  // 82: demes.v1.Frame.lines:type_name -> demes.v1.Lines
+	92,  // 83: demes.v1.Frame.continue_ask:type_name -> demes.v1.ContinueAsk
+	113, // 84: demes.v1.Frame.latency:type_name -> demes.v1.Latency
+	115, // 85: demes.v1.Frame.status:type_name -> demes.v1.Status
+	123, // 86: demes.v1.Frame.goodbye:type_name -> demes.v1.Goodbye
+	124, // 87: demes.v1.Frame.handover:type_name -> demes.v1.Handover
+	129, // 88: demes.v1.Frame.handover_ask:type_name -> demes.v1.HandoverAsk
+	126, // 89: demes.v1.Frame.typing:type_name -> demes.v1.Typing
+	122, // 90: demes.v1.Frame.marks:type_name -> demes.v1.Marks
+	102, // 91: demes.v1.Frame.appended:type_name -> demes.v1.Appended
+	93,  // 92: demes.v1.Frame.keys_ask:type_name -> demes.v1.KeysAsk
+	94,  // 93: demes.v1.Frame.keys_info:type_name -> demes.v1.KeysInfo
+	95,  // 94: demes.v1.Frame.rejoin:type_name -> demes.v1.Rejoin
+	96,  // 95: demes.v1.Frame.judge:type_name -> demes.v1.Judge
+	97,  // 96: demes.v1.Frame.reveal_ask:type_name -> demes.v1.RevealAsk
+	98,  // 97: demes.v1.Frame.revealed:type_name -> demes.v1.Revealed
+	90,  // 98: demes.v1.Frame.head:type_name -> demes.v1.SignedHead
+	89,  // 99: demes.v1.Frame.knock:type_name -> demes.v1.Knock
+	86,  // 100: demes.v1.Frame.deletions_ask:type_name -> demes.v1.DeletionsAsk
+	87,  // 101: demes.v1.Frame.deletions:type_name -> demes.v1.Deletions
+	128, // 102: demes.v1.Frame.realtime:type_name -> demes.v1.Realtime
+	106, // 103: demes.v1.Frame.power:type_name -> demes.v1.Power
+	107, // 104: demes.v1.Frame.power_heard:type_name -> demes.v1.PowerHeard
+	85,  // 105: demes.v1.Frame.desk:type_name -> demes.v1.Desk
+	82,  // 106: demes.v1.Frame.call:type_name -> demes.v1.CallPresence
+	130, // 107: demes.v1.Frame.mailbox:type_name -> demes.v1.Mailbox
+	173, // 108: demes.v1.Frame.offer:type_name -> demes.v1.Link
+	154, // 109: demes.v1.Frame.ways:type_name -> demes.v1.Ways
+	138, // 110: demes.v1.Frame.account_sync:type_name -> demes.v1.AccountSync
+	118, // 111: demes.v1.Frame.forward:type_name -> demes.v1.Forward
+	119, // 112: demes.v1.Frame.forwarded:type_name -> demes.v1.Forwarded
+	127, // 113: demes.v1.Frame.hint:type_name -> demes.v1.Hint
+	16,  // 114: demes.v1.Frame.news:type_name -> demes.v1.AccountNews
+	2,   // 115: demes.v1.CallPresence.role:type_name -> demes.v1.CallPresence.Role
+	62,  // 116: demes.v1.CallPresence.message:type_name -> demes.v1.EventRef
+	3,   // 117: demes.v1.CallPresence.picture:type_name -> demes.v1.CallPresence.Picture
+	13,  // 118: demes.v1.DeletionsAsk.held:type_name -> demes.v1.Head
+	88,  // 119: demes.v1.Deletions.deletions:type_name -> demes.v1.Deletion
+	10,  // 120: demes.v1.Deletion.event:type_name -> demes.v1.Event
+	145, // 121: demes.v1.Knock.ask:type_name -> demes.v1.JoinAsk
+	13,  // 122: demes.v1.HeadBody.head:type_name -> demes.v1.Head
+	62,  // 123: demes.v1.RevealAsk.pending:type_name -> demes.v1.EventRef
+	99,  // 124: demes.v1.Revealed.contents:type_name -> demes.v1.Content
+	35,  // 125: demes.v1.Revealed.removals:type_name -> demes.v1.RemovalNote
+	124, // 126: demes.v1.Raft.note:type_name -> demes.v1.Handover
+	10,  // 127: demes.v1.Events.events:type_name -> demes.v1.Event
+	12,  // 128: demes.v1.Appended.marks:type_name -> demes.v1.Mark
+	104, // 129: demes.v1.Settled.entries:type_name -> demes.v1.SettledEntry
+	13,  // 130: demes.v1.Settled.head:type_name -> demes.v1.Head
+	90,  // 131: demes.v1.Settled.signed:type_name -> demes.v1.SignedHead
+	10,  // 132: demes.v1.SettledEntry.event:type_name -> demes.v1.Event
+	18,  // 133: demes.v1.SettledEntry.record:type_name -> demes.v1.Record
+	12,  // 134: demes.v1.SettledEntry.held:type_name -> demes.v1.Mark
+	13,  // 135: demes.v1.Have.head:type_name -> demes.v1.Head
+	12,  // 136: demes.v1.Have.marks:type_name -> demes.v1.Mark
+	13,  // 137: demes.v1.Have.remembered_head:type_name -> demes.v1.Head
+	108, // 138: demes.v1.Have.version:type_name -> demes.v1.Version
+	35,  // 139: demes.v1.Have.removals:type_name -> demes.v1.RemovalNote
+	106, // 140: demes.v1.Have.power:type_name -> demes.v1.Power
+	110, // 141: demes.v1.Versions.devices:type_name -> demes.v1.VersionKnown
+	108, // 142: demes.v1.VersionKnown.version:type_name -> demes.v1.Version
+	114, // 143: demes.v1.Latency.reports:type_name -> demes.v1.Report
+	120, // 144: demes.v1.Status.held:type_name -> demes.v1.Held
+	114, // 145: demes.v1.Status.reports:type_name -> demes.v1.Report
+	90,  // 146: demes.v1.Status.head:type_name -> demes.v1.SignedHead
+	116, // 147: demes.v1.Status.delta:type_name -> demes.v1.StatusDelta
+	117, // 148: demes.v1.StatusDelta.cells:type_name -> demes.v1.Cells
+	4,   // 149: demes.v1.Cells.column:type_name -> demes.v1.Cells.Column
+	120, // 150: demes.v1.KnownMarks.devices:type_name -> demes.v1.Held
+	13,  // 151: demes.v1.Marks.head:type_name -> demes.v1.Head
+	12,  // 152: demes.v1.Marks.read_ahead:type_name -> demes.v1.Mark
+	0,   // 153: demes.v1.HandoverBody.cause:type_name -> demes.v1.HostRecord.Cause
+	62,  // 154: demes.v1.Hint.app:type_name -> demes.v1.EventRef
+	62,  // 155: demes.v1.Realtime.app:type_name -> demes.v1.EventRef
+	105, // 156: demes.v1.LetterBody.have:type_name -> demes.v1.Have
+	10,  // 157: demes.v1.LetterBody.events:type_name -> demes.v1.Event
+	103, // 158: demes.v1.LetterBody.order:type_name -> demes.v1.Settled
+	140, // 159: demes.v1.LetterBody.ask:type_name -> demes.v1.EnclosureAsk
+	141, // 160: demes.v1.LetterBody.enclosures:type_name -> demes.v1.Enclosure
+	145, // 161: demes.v1.LetterBody.join:type_name -> demes.v1.JoinAsk
+	135, // 162: demes.v1.LetterBody.council:type_name -> demes.v1.CouncilLetter
+	134, // 163: demes.v1.LetterBody.side:type_name -> demes.v1.Side
+	81,  // 164: demes.v1.LetterBody.keys:type_name -> demes.v1.Frame
+	67,  // 165: demes.v1.Side.lines:type_name -> demes.v1.Lines
+	136, // 166: demes.v1.CouncilLetter.state:type_name -> demes.v1.VoterState
+	103, // 167: demes.v1.CouncilLetter.settled:type_name -> demes.v1.Settled
+	5,   // 168: demes.v1.VoterState.role:type_name -> demes.v1.VoterState.Role
+	81,  // 169: demes.v1.Dispatch.frame:type_name -> demes.v1.Frame
+	152, // 170: demes.v1.AccountSync.chats:type_name -> demes.v1.AddedChat
+	62,  // 171: demes.v1.EnclosureAsk.contents:type_name -> demes.v1.EventRef
+	104, // 172: demes.v1.Enclosed.history:type_name -> demes.v1.SettledEntry
+	99,  // 173: demes.v1.Enclosed.contents:type_name -> demes.v1.Content
+	78,  // 174: demes.v1.Enclosed.prologue:type_name -> demes.v1.Prologue
+	144, // 175: demes.v1.Beat.hosting:type_name -> demes.v1.Hosting
+	13,  // 176: demes.v1.Hosting.head:type_name -> demes.v1.Head
+	43,  // 177: demes.v1.JoinAsk.request:type_name -> demes.v1.JoinRequest
+	149, // 178: demes.v1.JoinAsk.device:type_name -> demes.v1.DeviceAsk
+	173, // 179: demes.v1.JoinAsk.offer:type_name -> demes.v1.Link
+	152, // 180: demes.v1.JoinAsk.own:type_name -> demes.v1.AddedChat
+	152, // 181: demes.v1.JoinAsk.place:type_name -> demes.v1.AddedChat
+	146, // 182: demes.v1.JoinAsk.card:type_name -> demes.v1.Card
+	15,  // 183: demes.v1.JoinAsk.revocations:type_name -> demes.v1.Revocation
+	13,  // 184: demes.v1.Card.head:type_name -> demes.v1.Head
+	147, // 185: demes.v1.Card.admission:type_name -> demes.v1.Admission
+	35,  // 186: demes.v1.Card.removals:type_name -> demes.v1.RemovalNote
+	6,   // 187: demes.v1.JoinAnswer.state:type_name -> demes.v1.JoinAnswer.State
+	76,  // 188: demes.v1.JoinAnswer.base:type_name -> demes.v1.Base
+	153, // 189: demes.v1.JoinAnswer.contacts:type_name -> demes.v1.Contact
+	151, // 190: demes.v1.JoinAnswer.added:type_name -> demes.v1.DeviceAdded
+	146, // 191: demes.v1.JoinAnswer.card:type_name -> demes.v1.Card
+	14,  // 192: demes.v1.DeviceAdded.cert:type_name -> demes.v1.DeviceCert
+	152, // 193: demes.v1.DeviceAdded.chats:type_name -> demes.v1.AddedChat
+	153, // 194: demes.v1.AddedChat.contacts:type_name -> demes.v1.Contact
+	7,   // 195: demes.v1.Ways.nat:type_name -> demes.v1.Ways.NAT
+	8,   // 196: demes.v1.Sleep.minder:type_name -> demes.v1.Sleep.Minder
+	161, // 197: demes.v1.FileAsk.held:type_name -> demes.v1.FilesHeld
+	169, // 198: demes.v1.FileAsk.wanted:type_name -> demes.v1.FilesWanted
+	162, // 199: demes.v1.FileAsk.confirm:type_name -> demes.v1.ConfirmAsk
+	165, // 200: demes.v1.FileAsk.journey:type_name -> demes.v1.JourneyAsk
+	157, // 201: demes.v1.FileAsk.held_changes:type_name -> demes.v1.ListChanges
+	157, // 202: demes.v1.FileAsk.wanted_changes:type_name -> demes.v1.ListChanges
+	158, // 203: demes.v1.ListChanges.rows:type_name -> demes.v1.ListRow
+	13,  // 204: demes.v1.ConfirmAsk.after:type_name -> demes.v1.Head
+	13,  // 205: demes.v1.ConfirmAsk.last:type_name -> demes.v1.Head
+	13,  // 206: demes.v1.ConfirmationBody.after:type_name -> demes.v1.Head
+	13,  // 207: demes.v1.ConfirmationBody.last:type_name -> demes.v1.Head
+	62,  // 208: demes.v1.JourneyAsk.message:type_name -> demes.v1.EventRef
+	168, // 209: demes.v1.JourneyAsk.permits:type_name -> demes.v1.JourneyPermit
+	9,   // 210: demes.v1.JourneyAnswer.lack:type_name -> demes.v1.JourneyAnswer.Lack
+	167, // 211: demes.v1.JourneyAnswer.notes:type_name -> demes.v1.JourneyNote
+	170, // 212: demes.v1.FilesWanted.files:type_name -> demes.v1.FileWanted
+	172, // 213: demes.v1.FilesKnown.files:type_name -> demes.v1.FileKnown
+	153, // 214: demes.v1.Link.contacts:type_name -> demes.v1.Contact
+	153, // 215: demes.v1.DeviceLink.contacts:type_name -> demes.v1.Contact
+	216, // [216:216] is the sub-list for method output_type
+	216, // [216:216] is the sub-list for method input_type
+	216, // [216:216] is the sub-list for extension type_name
+	216, // [216:216] is the sub-list for extension extendee
+	0,   // [0:216] is the sub-list for field type_name
 }
 
 func init() { file_demes_proto_init() }
@@ -14993,7 +15084,7 @@ func file_demes_proto_init() {
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_demes_proto_rawDesc), len(file_demes_proto_rawDesc)),
-			NumEnums:      9,
+			NumEnums:      10,
 			NumMessages:   165,
 			NumExtensions: 0,
 			NumServices:   0,

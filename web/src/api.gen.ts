@@ -2304,6 +2304,8 @@ export interface components {
             head: components["schemas"]["Head"];
             history?: components["schemas"]["Progress"];
             host: components["schemas"]["Peer"] | null;
+            /** @description Who became host and why: the last 8 times, oldest first. */
+            host_changes?: components["schemas"]["HostChange"][];
             id: string;
             invited?: components["schemas"]["Person"][];
             invited_by_mail?: boolean;
@@ -2345,6 +2347,11 @@ export interface components {
             term: number;
             title: string;
             untitled?: boolean;
+            /**
+             * Format: int64
+             * @description How many of those in waiting_for have to return.
+             */
+            waiting_count?: number;
             waiting_for?: string[];
             waiting_text?: string;
         };
@@ -2715,6 +2722,31 @@ export interface components {
             hits: components["schemas"]["Hit"][];
             /** @description The chats that were left out because they have stopped, and the imports that were not searched to the end. */
             skipped?: components["schemas"]["Skipped"][];
+        };
+        HostChange: {
+            /** Format: int64 */
+            after_position: number;
+            /** Format: date-time */
+            at: string;
+            /**
+             * @description Why there was an election. Later releases may add causes.
+             * @enum {string}
+             */
+            cause: "started" | "lost" | "departed" | "outranked" | "requested" | "resting" | "continued" | "unknown";
+            host: components["schemas"]["Peer"];
+            id: string;
+            /**
+             * @description best: the best connected of those who could host. close: nobody is clearly better. interim: somebody seems to be, and may take over soon.
+             * @enum {string}
+             */
+            merit?: "best" | "close" | "interim";
+            /** @description Missing if the chat was started or continued. */
+            previous?: components["schemas"]["Peer"];
+            /**
+             * Format: double
+             * @description The sum of the host's one-way delays to all members at that time.
+             */
+            score_ms?: number;
         };
         Import: {
             /** @description More about the same people. */

@@ -9,7 +9,10 @@ import (
 
 // Depart transfers Raft leadership to the next eligible member, because this device is leaving. It reports whether
 // a transfer is in progress; call it again until it returns false.
-func (h *Hosting) Depart() (busy bool) {
+func (h *Hosting) Depart() (busy bool) { return h.handoverToNext(wire.HostRecord_DEPARTED) }
+
+// handoverToNext starts or continues a transfer to the next eligible member, and reports whether one is in progress.
+func (h *Hosting) handoverToNext(cause wire.HostRecord_Cause) (busy bool) {
 	if !h.hosts.Raft().IsHost() || h.facts.Moving() {
 		return false
 	}
@@ -21,7 +24,7 @@ func (h *Hosting) Depart() (busy bool) {
 	}
 	next, any := h.nextSuccessor()
 	if any {
-		h.startHandover(next)
+		h.startHandover(next, cause)
 	}
 	return any
 }
@@ -67,7 +70,7 @@ func (h *Hosting) Handover(target *demes.DeviceID) error {
 // best candidate is chosen. It fails if the member cannot lead now.
 func (h *Hosting) handoverAsHost(target *demes.DeviceID) error {
 	if target == nil {
-		if next, any := h.nextSuccessor(); (!any || h.checkHostCandidate(next, h.facts.Self()) == nil) && h.Depart() {
+		if next, any := h.nextSuccessor(); (!any || h.checkHostCandidate(next, h.facts.Self()) == nil) && h.handoverToNext(wire.HostRecord_REQUESTED) {
 			return nil
 		}
 		return demes.Problem(demes.CodeUnreachable, "Nobody can take over now", "Try again when another member is online.")
@@ -75,7 +78,7 @@ func (h *Hosting) handoverAsHost(target *demes.DeviceID) error {
 	if !h.voters.mayVote(*target, true) {
 		return demes.Problem(demes.CodeUnreachable, h.roster.Name(*target)+" cannot be host now", "This device has just connected, or is still catching up. Try again in a moment.")
 	}
-	h.startHandover(*target)
+	h.startHandover(*target, wire.HostRecord_REQUESTED)
 	h.steering.Moved(h.facts.Now().Mono)
 	return nil
 }
@@ -100,8 +103,8 @@ func (h *Hosting) StepHandoverAsk(from demes.DeviceID, m *wire.HandoverAsk) erro
 }
 
 // startHandover begins to transfer Raft leadership to a device.
-func (h *Hosting) startHandover(to demes.DeviceID) {
-	h.successor, h.successorAt = to, h.facts.Now().Mono
+func (h *Hosting) startHandover(to demes.DeviceID, cause wire.HostRecord_Cause) {
+	h.successor, h.successorAt, h.cause = to, h.facts.Now().Mono, cause
 	h.continueHandover()
 	h.hosts.ScheduleDuties(0)
 }
@@ -109,7 +112,7 @@ func (h *Hosting) startHandover(to demes.DeviceID) {
 // HandOverByMail begins to pass this browser's only vote to a device that has no link to it.
 func (h *Hosting) HandOverByMail(to demes.DeviceID) {
 	if h.successor.IsZero() {
-		h.startHandover(to)
+		h.startHandover(to, wire.HostRecord_RESTING)
 	}
 }
 
@@ -137,7 +140,7 @@ func (h *Hosting) continueHandover() bool {
 	// The target must become a voter before it can lead. If this device is the only voter, the target replaces it.
 	switch {
 	case slices.Contains(voters, h.successor):
-		_ = g.Handover(h.facts.Now(), h.successor) // if the successor still lags, the next call retries
+		_ = g.HandoverFor(h.facts.Now(), h.successor, h.cause) // if the successor still lags, the next call retries
 		return true
 	case len(voters) > 1:
 		return false // adjustCouncil gives it a vote
@@ -147,6 +150,6 @@ func (h *Hosting) continueHandover() bool {
 		_ = g.PassVote(h.facts.Now(), h.successor) // the next call retries
 		return true
 	}
-	_ = g.Handover(h.facts.Now(), h.successor)
+	_ = g.HandoverFor(h.facts.Now(), h.successor, h.cause)
 	return true
 }

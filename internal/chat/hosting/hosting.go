@@ -79,9 +79,10 @@ type Hosting struct {
 	lastHost    demes.DeviceID // the host before this one
 	steering    centrality.Steering
 	survey      survey
-	urgent      bool           // something important changed (a start, a join, a return, a latency): steering need not wait
-	successor   demes.DeviceID // target of the handover in progress; zero: none
-	successorAt int64          // Mono ms when the handover began
+	urgent      bool                  // something important changed (a start, a join, a return, a latency): steering need not wait
+	successor   demes.DeviceID        // target of the handover in progress; zero: none
+	successorAt int64                 // Mono ms when the handover began
+	cause       wire.HostRecord_Cause // of that handover
 	yielding    yielding
 	movedAt     int64 // Mono ms of the last handover that a member requested
 
@@ -140,7 +141,11 @@ func (h *Hosting) openTerm() bool {
 // voters). It reports whether Raft accepted the proposal. Such a record opens each term and precedes each change
 // of voters (spec/log.md#council).
 func (h *Hosting) proposeCouncil(voters []demes.DeviceID) bool {
-	if !h.sequencer.proposeRecord(HostRecord(voters)) {
+	record := HostRecord(voters)
+	if opensTerm := h.term != h.hosts.HostTerm(); opensTerm {
+		record.GetHost().Cause = h.takeoverCause()
+	}
+	if !h.sequencer.proposeRecord(record) {
 		return false
 	}
 	h.voters.announced, h.voters.announcedAt = voters, h.facts.Now().Mono

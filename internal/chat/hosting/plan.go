@@ -169,7 +169,7 @@ func (h *Hosting) steerHost() {
 	case centrality.Survey:
 		h.startSurvey()
 	case centrality.Move:
-		h.startHandover(to)
+		h.startHandover(to, wire.HostRecord_OUTRANKED)
 	}
 	if h.steering.HasRivals() {
 		h.hosts.ScheduleDuties(h.steering.NextCheckIn(h.facts.Now().Mono))

@@ -91,7 +91,7 @@ func (h *Hosting) yield() {
 	y.to = heirs[(slices.Index(heirs, y.to)+1)%len(heirs)]
 	y.wait = handoverBackoff.Next(y.wait)
 	y.at = now + y.wait
-	h.startHandover(y.to)
+	h.startHandover(y.to, wire.HostRecord_RESTING)
 }
 
 // yieldCandidates returns the devices that could take over Raft leadership from this device, best first. It is

@@ -67,29 +67,40 @@ func (hs *Hosts) RecordAsleep(devices [][]byte) {
 	}
 }
 
-// WaitsFor returns the names of the offline members that a leaderless chat is waiting for, and a summary to show
-// the user. Normally these members are the Raft voters needed for a quorum.
-func (hs *Hosts) WaitsFor() (names []string, text string) {
-	names, text = hs.Missing(hs.facts.state.Council)
-	if g := hs.Raft().Group(); text == "" && g != nil && !g.IsMajority(hs.peers.Present) {
-		names, text = hs.Missing(g.Voters()) // the former voters have yet to confirm a change of the council
+// Absent names offline members, of whom Needed have to return. It is zero if nobody has to.
+type Absent struct {
+	Names  []string
+	Needed int
+}
+
+// String returns a summary for the user, such as "2 of Ann, Bo, Cy".
+func (a Absent) String() string {
+	if a.Needed == len(a.Names) {
+		return strings.Join(a.Names, " and ")
+	}
+	return fmt.Sprintf("%d of %s", a.Needed, strings.Join(a.Names, ", "))
+}
+
+// WaitsFor returns the offline members that a leaderless chat is waiting for. Normally these members are the Raft
+// voters needed for a quorum.
+func (hs *Hosts) WaitsFor() Absent {
+	absent := hs.Missing(hs.facts.state.Council)
+	if g := hs.Raft().Group(); absent.Needed == 0 && g != nil && !g.IsMajority(hs.peers.Present) {
+		absent = hs.Missing(g.Voters()) // the former voters have yet to confirm a change of the council
 	}
 	// If no voter is missing, list all offline members in two cases: this device needs a peer to confirm that its data
 	// is current, or a peer's longer log suggests that the voters have changed.
 	unheard := !hs.facts.checked && len(hs.peers.ConnectedPeers()) == 0
-	if text != "" || !unheard && !hs.peers.FurtherThan(hs.facts.state.Head.Index) {
-		return names, text
+	if absent.Needed > 0 || !unheard && !hs.peers.FurtherThan(hs.facts.state.Head.Index) {
+		return absent
 	}
 	for _, d := range demes.SortedDevices(hs.facts.state.Members) {
 		if !hs.peers.Present(d) {
-			names = append(names, hs.roster.Name(d))
+			absent.Names = append(absent.Names, hs.roster.Name(d))
 		}
 	}
-	text = strings.Join(names, ", ")
-	if len(names) > 1 {
-		text = "1 of " + text
-	}
-	return names, text
+	absent.Needed = min(1, len(absent.Names))
+	return absent
 }
 
 // votesWithThisDevice reports whether connected voter d counts towards a Raft quorum with this device. It must
@@ -99,9 +110,9 @@ func (hs *Hosts) votesWithThisDevice(d demes.DeviceID) bool {
 	return hs.facts.state.IsMember(d) && hs.peers.SameLine(d) && hs.peers.all[d].answered
 }
 
-// Missing returns the names of the offline devices among the given Raft voters. text states how many of them a
-// quorum still needs, such as "2 of Ann, Bo, Cy". Both results are empty if a quorum is present.
-func (hs *Hosts) Missing(devices []demes.DeviceID) (names []string, text string) {
+// Missing returns the offline devices among the given Raft voters, and how many of them a quorum still needs.
+func (hs *Hosts) Missing(devices []demes.DeviceID) Absent {
+	var names []string
 	need := len(devices)/2 + 1
 	isAway := func(d demes.DeviceID) bool {
 		return !hs.peers.IsConnected(d) || hs.peers.all[d].goodbye || hs.facts.config.Planted.Has(planted.Blaming)
@@ -115,11 +126,8 @@ func (hs *Hosts) Missing(devices []demes.DeviceID) (names []string, text string)
 			need--
 		}
 	}
-	switch {
-	case need <= 0 || len(names) == 0:
-		return nil, ""
-	case need >= len(names):
-		return names, strings.Join(names, " and ")
+	if need <= 0 {
+		return Absent{}
 	}
-	return names, fmt.Sprintf("%d of %s", need, strings.Join(names, ", "))
+	return Absent{Names: names, Needed: min(need, len(names))}
 }
