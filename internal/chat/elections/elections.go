@@ -15,8 +15,8 @@ import (
 const (
 	// value is the storage key of the results.
 	value = "elections"
-	// MaxResults bounds the results that are retained, because each view of the chat includes them all.
-	MaxResults = 8
+	// maxResults bounds the results that are retained, because each view of the chat includes them all.
+	maxResults = 8
 )
 
 // Elections holds the results of a chat's latest elections.
@@ -98,7 +98,7 @@ func (e *Elections) add(r result) {
 	r.Line, r.Index, r.Position, r.LogMs = state.Head.Line, state.Head.Index, state.Position, state.LogMs
 	r.Host, r.ScoreUs = slices.Clone(state.Host[:]), scoreOf(state.Plan, state.Host)
 	e.results = append(e.results, r)
-	e.results = e.results[max(0, len(e.results)-MaxResults):]
+	e.results = e.results[max(0, len(e.results)-maxResults):]
 	e.save()
 	e.out.Notify(session.Notice{Kind: session.NoticeHost})
 }

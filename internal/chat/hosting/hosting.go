@@ -141,11 +141,11 @@ func (h *Hosting) openTerm() bool {
 // voters). It reports whether Raft accepted the proposal. Such a record opens each term and precedes each change
 // of voters (spec/log.md#council).
 func (h *Hosting) proposeCouncil(voters []demes.DeviceID) bool {
-	record := HostRecord(voters)
+	cause := wire.HostRecord_UNSTATED
 	if opensTerm := h.term != h.hosts.HostTerm(); opensTerm {
-		record.GetHost().Cause = h.takeoverCause()
+		cause = h.takeoverCause()
 	}
-	if !h.sequencer.proposeRecord(record) {
+	if !h.sequencer.proposeRecord(HostRecord(voters, cause)) {
 		return false
 	}
 	h.voters.announced, h.voters.announcedAt = voters, h.facts.Now().Mono
@@ -153,9 +153,9 @@ func (h *Hosting) proposeCouncil(voters []demes.DeviceID) bool {
 }
 
 // HostRecord sorts voters, and returns the body of the record with which a Raft leader names them as the council.
-func HostRecord(voters []demes.DeviceID) *wire.RecordBody {
+func HostRecord(voters []demes.DeviceID, cause wire.HostRecord_Cause) *wire.RecordBody {
 	slices.SortFunc(voters, demes.DeviceID.Compare)
-	record := &wire.HostRecord{}
+	record := &wire.HostRecord{Cause: cause}
 	for _, d := range voters[:min(len(voters), council.MaxVoters)] {
 		record.Council = append(record.Council, d[:])
 	}

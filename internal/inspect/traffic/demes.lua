@@ -961,6 +961,7 @@ schema = {
     [2] = { name = "line", form = "uint", encoding = 0 },
     [3] = { name = "term", form = "uint", encoding = 0 },
     [4] = { name = "to", form = "id", encoding = 2 },
+    [5] = { name = "cause", form = "enum", encoding = 0, names = { [0] = "UNSTATED", [1] = "LOST", [2] = "DEPARTED", [3] = "OUTRANKED", [4] = "REQUESTED", [5] = "RESTING", [6] = "CONTINUED", } },
   },
   ["have"] = {
     [1] = { name = "head", form = "message", encoding = 2, inner = "head" },
@@ -997,6 +998,7 @@ schema = {
   },
   ["host_record"] = {
     [1] = { name = "council", form = "id", encoding = 2, repeated = true },
+    [2] = { name = "cause", form = "enum", encoding = 0, names = { [0] = "UNSTATED", [1] = "LOST", [2] = "DEPARTED", [3] = "OUTRANKED", [4] = "REQUESTED", [5] = "RESTING", [6] = "CONTINUED", } },
   },
   ["hosting"] = {
     [1] = { name = "chat", form = "id", encoding = 2 },
