@@ -38,3 +38,17 @@ type HostChangeView struct {
 	Merit         HostMerit `json:"merit,omitempty" doc:"best: the best connected of those who could host. close: nobody is clearly better. interim: somebody seems to be, and may take over soon."`
 	ScoreMs       *float64  `json:"score_ms,omitempty" doc:"The sum of the host's one-way delays to all members at that time."`
 }
+
+// Election returns the election that the present host has won. ok is false if this device knows of none.
+func (c ChatView) Election() (change HostChangeView, ok bool) {
+	last := len(c.HostChanges) - 1
+	if last < 0 || c.Host == nil || c.HostChanges[last].Host.Device != c.Host.Device {
+		return change, false
+	}
+	return c.HostChanges[last], true
+}
+
+// AwaitsQuorum reports whether a started chat can order nothing until members in WaitingFor are online.
+func (c ChatView) AwaitsQuorum() bool {
+	return c.Phase == PhaseLive && c.Host == nil && c.WaitingCount > 0 && !c.DecidesByMail
+}

@@ -166,3 +166,13 @@ func (term *terminal) shows(t *testing.T, dir string, args []string, input strin
 	}
 	return text
 }
+
+// containsAll fails for each part that an output lacks.
+func containsAll(t *testing.T, output string, parts ...string) {
+	t.Helper()
+	for _, part := range parts {
+		if !strings.Contains(output, part) {
+			t.Errorf("%q is missing in:\n%s", part, output)
+		}
+	}
+}

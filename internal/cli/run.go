@@ -44,6 +44,7 @@ type runFlags struct {
 	inMemory   bool
 	passphrase string
 	invite     string // an invite link that the page asks about; set by demes open
+	sentences  bool   // a person reads standard error, and has not asked for logs
 }
 
 func runCommand(p *program) *cobra.Command {
@@ -56,8 +57,8 @@ browser opens. Press Ctrl-C to stop the node: it hands over the chats that it
 hosts and leaves. A second Ctrl-C ends it at once.
 
 When the node is ready, the first line on standard output is the address of the
-page. Logs go to standard error. On a terminal, a line there also says when a
-chat has a new host.
+page. On a terminal, sentences follow that say what happens, such as who hosts a
+chat and why. In a pipe or with --verbose, standard error has logs.
 
 --join accepts:
 
@@ -159,20 +160,28 @@ func (p *program) run(ctx context.Context, flags runFlags) error {
 			return p.openPage(ctx, node, "", false)
 		}
 	}
+	flags.sentences = console.IsTerminal(p.Stderr) && !p.Verbose
 	cfg, err := p.configure(ctx, flags)
 	if err != nil {
 		return err
 	}
 	hasScreen, _ := desktop.CanBrowse(p.Env)
 	defer p.addDesktop(ctx, &cfg, hasScreen && flags.isLikeDesktop(), false)()
+	narrate := &narrator{console: &p.Console}
 	if console.IsTerminal(p.Stderr) { // a log must not have names or titles
-		cfg.NewHost = p.printHost
+		cfg.NewHost = narrate.reportHost
+	}
+	if flags.sentences {
+		cfg.Joining = narrate.reportJoin
 	}
 	cfg.Ready = func(page daemon.Page) {
 		if cfg.KeyLog != nil { // before the address, which tells scripts that the start is over
 			cfg.Log.Warn("the key log is on: whoever has this file can decrypt a capture of this node's connections", "file", cfg.KeyLog.Path())
 		}
 		p.printPage(page)
+		if flags.sentences {
+			p.Say("DeMes is running. Press Ctrl-C to stop it.")
+		}
 		if !flags.noBrowser {
 			p.openFirst(cfg, page, flags.invite)
 		}
@@ -192,6 +201,9 @@ func (p *program) configure(ctx context.Context, flags runFlags) (cfg daemon.Con
 		P2PPort: flags.p2pPort, Public: flags.net.public, DHT: flags.net.dht(), Loopback: flags.net.loopback, NoPortMapping: flags.net.noMapping,
 		LocalMailboxes: flags.net.localMailboxes, SuggestedRelays: flags.net.relays,
 		Faults: flags.faults, Log: p.Logger(),
+	}
+	if flags.sentences {
+		cfg.Log = p.SentenceLogger()
 	}
 	if flags.keyLog != nil {
 		if cfg.KeyLog, err = cmdline.OpenKeyLog(*flags.keyLog, cfg.Log); err != nil {
@@ -272,15 +284,6 @@ func (p *program) newMemoryFolder() (string, error) {
 		return "", err
 	}
 	return dir, daemon.ClearMemoryFolder(dir)
-}
-
-// printHost says who hosts a chat now.
-func (p *program) printHost(chat demes.ChatView) {
-	who := console.Plain(chat.Host.Name) + " hosts"
-	if chat.Host.Device == chat.Me {
-		who = "you host"
-	}
-	_, _ = fmt.Fprintf(p.Stderr, "demes: %s “%s” now\n", who, console.Plain(chat.Title))
 }
 
 // openFirst opens the page of a node that has just started, or logs why it cannot.

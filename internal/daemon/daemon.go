@@ -80,7 +80,8 @@ type Config struct {
 	Ready   func(Page)           // called once, when the page is served
 	Notify  Notifier             // shows the notifications that no page shows; nil: none
 	Unread  func(Unread)         // called one at a time when that may have changed; must return at once; nil: nothing is counted
-	NewHost func(demes.ChatView) // called when a chat of several devices has a new host; nil: nobody is told
+	NewHost func(demes.ChatView) // called when a chat of several devices has a new host, or waits for one; nil: nobody is told
+	Joining func(demes.JoinView) // called when Join makes progress; nil: that is logged
 	Desktop api.Desktop          // nil: none
 	Log     *slog.Logger
 
@@ -216,8 +217,8 @@ func (s service) serve(ctx context.Context) error {
 		screen.open(ctx, running.node, server.NotifyBySystem)
 		screen.attend(Attended{running.node, running.transport})
 		if join != (Target{}) {
-			go joinFromStart(ctx, running.node, join, log) // ends with the context
-			join = Target{}                                // not again after each unlocking
+			go joinFromStart(ctx, running.node, join, log, s.cfg.Joining) // ends with the context
+			join = Target{}                                               // not again after each unlocking
 		}
 	}
 	if running := s.locker.current(); running != nil {

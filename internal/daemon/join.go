@@ -26,9 +26,12 @@ const (
 // Target is a chat to join: by an invite link, or by asking the node at an address.
 type Target struct{ Link, Address string }
 
-// joinFromStart joins a chat, and logs its progress. It tries again while the
+// joinFromStart joins a chat, and passes its progress to report, or logs it if that is nil. It tries again while the
 // other node is not there.
-func joinFromStart(ctx context.Context, n *node.Node, target Target, log *slog.Logger) {
+func joinFromStart(ctx context.Context, n *node.Node, target Target, log *slog.Logger, report func(demes.JoinView)) {
+	if report == nil {
+		report = func(view demes.JoinView) { logJoin(log, view) }
+	}
 	for end := time.Now().Add(joinTimeout); ; {
 		join, err := retryJoin(ctx, log, func() (string, error) { return chatroutes.Join(ctx, n, target.Link, target.Address, "") })
 		if err != nil {
@@ -37,7 +40,7 @@ func joinFromStart(ctx context.Context, n *node.Node, target Target, log *slog.L
 			}
 			return
 		}
-		last := logJoin(ctx, n, join, log)
+		last := followJoin(ctx, n, join, log, report)
 		unreachable := last.State == demes.JoinFailed && last.Problem != nil && last.Problem.Code == demes.CodeUnreachable
 		if !unreachable || time.Now().After(end) || !timing.Sleep(ctx, joinRetryInterval) {
 			return
@@ -64,8 +67,8 @@ func retryJoin(ctx context.Context, log *slog.Logger, join func() (string, error
 	}
 }
 
-// logJoin logs the progress of a join until it ends, and returns how it ended.
-func logJoin(ctx context.Context, n *node.Node, join string, log *slog.Logger) (last demes.JoinView) {
+// followJoin reports the progress of a join until it ends, and returns how it ended.
+func followJoin(ctx context.Context, n *node.Node, join string, log *slog.Logger, report func(demes.JoinView)) (last demes.JoinView) {
 	for pause := pollInterval; timing.Sleep(ctx, pause); {
 		view, err := n.JoinStatus(ctx, join)
 		if err != nil {
@@ -73,17 +76,7 @@ func logJoin(ctx context.Context, n *node.Node, join string, log *slog.Logger) (
 			return last
 		}
 		if progressOf(view) != progressOf(last) {
-			attributes := []any{"state", view.State}
-			if view.Code != "" {
-				attributes = append(attributes, "code", view.Code)
-			}
-			if view.Chat != "" {
-				attributes = append(attributes, "chat", view.Chat)
-			}
-			if view.Problem != nil {
-				attributes = append(attributes, "problem", view.Problem.Title, "help", view.Problem.Detail)
-			}
-			log.Info("joining", attributes...)
+			report(view)
 		}
 		if view.Unanswered {
 			pause = slowPollInterval
@@ -95,6 +88,21 @@ func logJoin(ctx context.Context, n *node.Node, join string, log *slog.Logger) (
 		}
 	}
 	return last
+}
+
+// logJoin logs how far a join is.
+func logJoin(log *slog.Logger, view demes.JoinView) {
+	attributes := []any{"state", view.State}
+	if view.Code != "" {
+		attributes = append(attributes, "code", view.Code)
+	}
+	if view.Chat != "" {
+		attributes = append(attributes, "chat", view.Chat)
+	}
+	if view.Problem != nil {
+		attributes = append(attributes, "problem", view.Problem.Title, "help", view.Problem.Detail)
+	}
+	log.Info("joining", attributes...)
 }
 
 // progress is how far a join is. Each change of it is logged.

@@ -140,6 +140,23 @@ func TestEachNewHostIsReportedOnce(t *testing.T) {
 	})
 }
 
+func TestAStartAndAMissingHostAreReported(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		node, ann := &teller{events: make(chan demes.LiveEvent)}, demes.Peer{Device: "ann"}
+		reports := 0
+		go reportHosts(t.Context(), node, func(demes.ChatView) { reports++ })
+		started := demes.ChatView{Host: &ann, HostChanges: []demes.HostChangeView{{ID: "start", Host: ann}}}
+		for i, chat := range []demes.ChatView{{Host: &ann}, started, {Phase: demes.PhaseLive, WaitingCount: 1, WaitingText: "Ann"}, started} {
+			chat.Members = make([]demes.MemberView, 3)
+			node.chats = []demes.ChatView{chat}
+			node.tell(demes.LiveEvent{Type: "mode"})
+			if reports != i+1 {
+				t.Fatalf("%d reports after %d changes", reports, i+1)
+			}
+		}
+	})
+}
+
 func TestUnreadIsCountedAsThePageDoes(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		node := &teller{events: make(chan demes.LiveEvent), chats: []demes.ChatView{

@@ -111,8 +111,8 @@ func Start(p *task.Program) *cobra.Command {
 measures the connections between all members, and the best connected one becomes
 the host.
 
-The command ends when the chat has started. From then on people need an invite
-to join.`,
+The command ends when the chat has started, and says who hosts and why. From
+then on people need an invite to join.`,
 	}, func(ctx context.Context, t *task.Task) error {
 		if err := t.Node.Call(ctx, "POST", t.InChat("start"), nil, nil); err != nil {
 			return err
@@ -126,6 +126,7 @@ to join.`,
 			}
 			if chat.Phase != demes.PhaseLobby {
 				t.PrintResult(chat, "")
+				printWinner(ctx, t, chat)
 				return nil
 			}
 			if !timing.Sleep(ctx, task.PollInterval) {
@@ -133,6 +134,27 @@ to join.`,
 			}
 		}
 	})
+}
+
+// interimTimeout is how long demes chat start waits for a better connected member to take over from the founder.
+const interimTimeout = 5 * time.Second
+
+// printWinner says who hosts a chat that has just started, and why.
+func printWinner(ctx context.Context, t *task.Task, chat demes.ChatView) {
+	if t.JSON {
+		return
+	}
+	ctx, cancel := context.WithTimeout(ctx, interimTimeout)
+	defer cancel()
+	changes := chat.HostChanges
+	for len(changes) == 1 && changes[0].Merit == demes.MeritInterim && timing.Sleep(ctx, task.PollInterval) {
+		if later, err := client.Get[demes.ChatView](ctx, t.Node, t.InChat()); err == nil {
+			changes = later.HostChanges
+		}
+	}
+	for _, change := range changes {
+		t.Printf("%s\n", wording.Election(change))
+	}
 }
 
 // Leave makes "demes chat leave".

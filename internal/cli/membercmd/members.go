@@ -45,6 +45,9 @@ Keepers store and relay messages, and cannot read them.`,
 				wording.Milliseconds(m.RTTms), fmt.Sprint(m.Held), fmt.Sprint(m.Read), hostOrder(t.Chat, m.Device)})
 		}
 		t.PrintResultTable(t.Chat, rows)
+		if text := wording.NoHost(t.Chat); text != "" && !t.JSON {
+			t.Say(text)
+		}
 		t.WarnOfUnreachable(ctx)
 		t.WarnOfPendingChanges()
 		return nil
@@ -110,22 +113,15 @@ func pathTo(m demes.MemberView) string {
 	return string(*m.Path)
 }
 
-// hostOrder is a member's place in the order of hosts. The first one hosts now.
+// hostOrder is a member's place in line to host. As in the page, the host has no number, and its successor has 1.
 func hostOrder(chat demes.ChatView, device string) string {
-	var order []string
-	if chat.Host != nil {
-		if chat.Host.Device == device {
-			return "1 (host)"
-		}
-		order = append(order, chat.Host.Device)
+	isHost := func(d string) bool { return chat.Host != nil && chat.Host.Device == d }
+	if isHost(device) {
+		return "(host)"
 	}
-	for _, rank := range chat.Succession {
-		if !slices.Contains(order, rank.Device) {
-			order = append(order, rank.Device)
-		}
-	}
-	if place := slices.Index(order, device); place >= 0 {
-		return fmt.Sprint(place + 1)
+	line := choose.Only(chat.Succession, func(rank demes.RankView) bool { return !isHost(rank.Device) })
+	if at := slices.IndexFunc(line, func(rank demes.RankView) bool { return rank.Device == device }); at >= 0 {
+		return fmt.Sprint(at + 1)
 	}
 	return "-"
 }

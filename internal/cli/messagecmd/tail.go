@@ -80,6 +80,7 @@ type tail struct {
 
 	between tailChanges
 	calls   tailCalls
+	noHost  string // the line that was printed about a missing host; empty while there is one
 }
 
 // begin prints the latest messages, or all since a time.
@@ -316,6 +317,7 @@ func (t *tail) handleEvent(ctx context.Context, event client.Event) error {
 		if err := t.begin(ctx); err != nil {
 			return err
 		}
+		t.printNoHost(t.Chat)
 	}
 	if err := t.show(ctx, event); err != nil || event.Type != "reset" {
 		return err
@@ -372,6 +374,7 @@ func (t *tail) show(ctx context.Context, event client.Event) error {
 	for _, m := range event.Messages {
 		t.printOrHold(m)
 	}
+	t.followHost(event)
 	if event.Text != "" {
 		t.Printf("%6s  %s\n", "*", console.Plain(event.Text))
 	}
