@@ -107,3 +107,11 @@ func stringLiterals(t *testing.T, path string) (values []string) {
 	}
 	return values
 }
+
+func TestImportNamesTheCommandsThatSaveItsFiles(t *testing.T) {
+	for _, arg := range []string{"--help", filepath.Join(t.TempDir(), "missing")} {
+		term := newTerminal()
+		term.execute(t.Context(), []string{"account", "import", arg, "--data", t.TempDir()})
+		containsAll(t, term.out.String()+term.err.String(), "demes account backup save", "demes account export")
+	}
+}

@@ -157,7 +157,7 @@ func readHeader(purpose Purpose, sealed []byte) (c cost, err error) {
 		return c, &demes.Error{Code: demes.CodeBadInput, Title: "The file was saved by a newer version of DeMes", Detail: "Update DeMes, then try again.", Cause: ErrNewer}
 	}
 	if Purpose(fields[1]) != purpose {
-		return c, badSealed("This file is for something else", "Choose a file that demes chat export has saved.")
+		return c, badSealed("This file is for something else", "Choose a file that demes account export has saved.")
 	}
 	c = cost{binary.BigEndian.Uint32(fields[2:]), binary.BigEndian.Uint32(fields[6:]), fields[10]}
 	if !c.bounded() {

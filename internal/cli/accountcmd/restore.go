@@ -80,10 +80,11 @@ func Import(p *task.Program) *cobra.Command {
 	return &cobra.Command{
 		Use:   "import FILE [-]",
 		Short: "Restore a backup, or an exported account",
-		Long: `Restore a file that demes account backup or demes chat export has saved, in a new profile. The
-messages and files of a backup can be read at once, without any other member.
-You rejoin each of your chats automatically, as soon as one of its members is
-online: see demes chats. If your old device still works, you can use both.` + task.AboutPassphrase,
+		Long: `Restore a file that demes account backup save or demes account export has saved,
+in a new profile. The messages and files of a backup can be read at once,
+without any other member. You rejoin each of your chats automatically, as soon
+as one of its members is online: see demes chats. If your old device still
+works, you can use both.` + task.AboutPassphrase,
 		Args: cmdline.WordsAndDash("a file"),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			name := localfile.Path(args[0])
@@ -117,7 +118,7 @@ online: see demes chats. If your old device still works, you can use both.` + ta
 }
 
 func unreadableExport(name string, err error) error {
-	return demes.Problem(demes.CodeBadInput, name+" cannot be read: "+localfile.Reason(err), "Choose a file that demes account backup or demes chat export has saved.")
+	return demes.Problem(demes.CodeBadInput, name+" cannot be read: "+localfile.Reason(err), "Choose a file that demes account backup save or demes account export has saved.")
 }
 
 // What a restore does not bring back.

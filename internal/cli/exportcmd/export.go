@@ -74,7 +74,7 @@ func ExportAccount(p *task.Program) *cobra.Command {
 		Short: "Save your account to an encrypted file",
 		Long: `Save your account to an encrypted file, which demes account import restores on
 another device. It contains who you are, whom you verified and the list of your
-chats, but no messages: demes account backup saves those too.
+chats, but no messages: for those, use demes account backup save.
 
 You choose a passphrase for the file. If your profile has a passphrase, you are
 asked for that one first. "-" reads both from standard input, one line each.`,
