@@ -23,6 +23,7 @@ var scenes = []struct {
 	{name: "crowd", only: 1, play: crowd},
 	{name: "unknown", only: 2, play: unknown},
 	{name: "saved", since: 3, play: saved},
+	{name: "prologue", since: 5, play: prologue},
 }
 
 // friends has a bit of everything. Ann has two devices. Cy is killed early and misses much, Di comes
@@ -148,6 +149,29 @@ func guests(s *stage) {
 	if !bytes.Contains(di.Chats, []byte(`"history":{`)) {
 		check("kill Di in time", fmt.Errorf("she has the history already: %s", di.Chats))
 	}
+}
+
+// prologue has a second guest, Cy, who gets the founder's first messages without the history. Before he joins, the
+// first guest votes on one of them.
+func prologue(s *stage) {
+	ann, bo, cy := s.add("Ann"), s.add("Bo"), s.add("Cy")
+	trip := begin("Trip", ann)
+	poll := field[string](ann.call("POST", trip.at("/polls"), body{"question": "When?", "options": []string{"Saturday", "Sunday"}}), "id")
+	ann.call("PATCH", trip.message("messages", ann.sendText(trip, "Bring bots")), body{"text": "Bring boots"})
+	ann.call("PUT", trip.message("messages", poll)+"/pin", nil)
+	s.Invite = ann.invite(trip, false)
+	bo.join(s.Invite)
+	awaitAgreement(trip, ann, bo)
+	bo.call("POST", trip.message("polls", poll)+"/choices", body{"option": 1})
+	bo.sendText(trip, "Cy does not get this")
+	cy.join(s.Invite)
+	cy.sendText(trip, "Hello")
+	until("Cy has the prologue", func() bool { return len(field[[]fields](cy.call("GET", trip.at("/messages"), nil), "messages")) == 3 })
+	awaitAgreement(trip, ann, bo, cy)
+	for _, n := range []*node{cy, bo, ann} {
+		n.stop()
+	}
+	s.addToSample(ann, bo, cy)
 }
 
 // crowd has seven electors of the first release, who part. The first three of the sample are most of

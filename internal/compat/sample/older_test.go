@@ -14,7 +14,7 @@ import (
 	"github.com/demes-chat/demes/internal/lab/group"
 )
 
-// olderPrograms returns the binaries of the releases that do not know today's format of profiles.
+// olderPrograms returns the binaries of the releases. None of them knows today's format of profiles.
 func olderPrograms(t *testing.T) (binaries []string) {
 	if os.Getenv("DEMES_LONG") == "" {
 		t.Skip("builds and runs the releases: DEMES_LONG=1")
@@ -22,7 +22,7 @@ func olderPrograms(t *testing.T) (binaries []string) {
 	if !group.Offline() {
 		t.Skip("old releases look for the router: run this in a network namespace")
 	}
-	for _, r := range compat.All()[:2] {
+	for _, r := range compat.All() {
 		binary, err := r.Binary()
 		if errors.Is(err, compat.ErrUnavailable) {
 			t.Skip(err)

@@ -1,0 +1,2 @@
+-- No table changes. The values of a chat now include the amends of its prologue, its history setting and receipts
+-- with gaps, which earlier programs would misread.
