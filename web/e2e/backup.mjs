@@ -35,7 +35,7 @@ export async function backup({ browser, nodes, watch, step }) {
   await settled(alice, 'the hut is booked')
   await settled(alice, 'route.txt')
   await alice.getByRole('button', { name: /your profile/ }).click()
-  await alice.getByRole('menuitem', { name: 'Your account' }).click()
+  await alice.getByRole('menuitem', { name: 'Settings' }).click()
   await alice.getByRole('button', { name: /^Backup and recovery/ }).click()
   await alice.getByRole('button', { name: 'Save a backup' }).press('Enter')
   const [saved] = await Promise.all([alice.waitForEvent('download'), typePassphrase(alice)])

@@ -48,7 +48,7 @@ async function check(page, name) {
 async function pictures({ alice, bob, step }) {
   step('faces: bob chooses his picture, and alice the picture and description of the chat')
   await bob.locator('.me-button').click()
-  await bob.getByRole('menuitem', { name: 'Your picture' }).click()
+  await bob.getByRole('menuitem', { name: 'Settings' }).click()
   await choose(bob, 'Choose a picture', { name: 'notes.jpg', mimeType: 'image/jpeg', buffer: Buffer.from('no picture') })
   await bob.getByRole('dialog').getByRole('alert').waitFor()
   await choose(bob, 'Choose a picture', await photo(bob, ['#8fc1e3', '#b5651d']))

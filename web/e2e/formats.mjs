@@ -34,7 +34,7 @@ async function asPortrait({ sender, other, kind, nodes }, isTeal) {
   const alice = member(nodes.urls.alice)
   const own = async () => (await alice.call('GET', '/node')).picture
   await sender.getByRole('button', { name: /your profile and settings/ }).click()
-  await sender.getByRole('menuitem', { name: /picture/ }).click()
+  await sender.getByRole('menuitem', { name: 'Settings' }).click()
   for (const name of kind === 'resisting' ? ['placed.heic'] : ['placed.heic', 'placed.avif']) { // AVIF needs a true canvas
     await sender.getByRole('button', { name: 'Choose a picture' }).waitFor()
     await sender.locator('.picture-buttons input').setInputFiles({ name, mimeType: 'application/octet-stream', buffer: sample(name) })

@@ -140,7 +140,7 @@ export async function mailbox({ browser, nodes, watch, step }) {
   step('mailbox: a second device is linked while the first is off, and asks for the chats')
   const pairing = await visit('alice', async (page) => {
     await page.locator('.me-button').click()
-    await page.getByRole('menuitem', { name: 'Your account' }).click()
+    await page.getByRole('menuitem', { name: 'Settings' }).click()
     await page.getByRole('button', { name: /^Devices/ }).click()
     await page.getByRole('button', { name: 'Add a device' }).click()
     await page.getByRole('button', { name: 'They aren’t online together' }).click()

@@ -31,7 +31,7 @@ export async function marks({ browser, nodes, watch, step }) {
   }
 
   step('marks: hidden read receipts follow him, and Alice gets none')
-  await choose(/your profile and settings/, 'Your account')
+  await choose(/your profile and settings/, 'Settings')
   await page.getByRole('button', { name: /^Privacy and security/ }).press('Enter')
   await page.getByLabel('Hide read receipts').press('Space')
   await until('the phone hides them too', async () => (await phone.call('GET', '/privacy')).hide_read === true)

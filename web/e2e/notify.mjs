@@ -47,7 +47,8 @@ export async function notify({ browser, nodes, watch, step }) {
 
   step('notify: the settings ask for the permission, by keyboard')
   await first.getByRole('button', { name: /your profile/ }).press('Enter')
-  await first.getByRole('menuitem', { name: 'Notifications' }).press('Enter')
+  await first.getByRole('menuitem', { name: 'Settings' }).press('Enter')
+  await first.getByRole('dialog').getByRole('button', { name: 'Notifications' }).press('Enter')
   await first.getByLabel('Play a sound').waitFor()
   assert.deepEqual(await axe(first, 'settings of notifications'), [])
   await first.getByRole('button', { name: 'Allow notifications' }).press('Enter')

@@ -38,7 +38,7 @@ export async function secondDevice({ alice, bob, browser, nodes, open, watch, st
   step('everyday: alice uses DeMes already: her second device takes a link, and both show one code')
   const laptop = await open(browser, await nodes.add('laptop'), 'laptop', watch)
   await alice.locator('.me-button').click()
-  await alice.getByRole('menuitem', { name: 'Your account' }).click()
+  await alice.getByRole('menuitem', { name: 'Settings' }).click()
   await alice.getByRole('button', { name: /^Devices/ }).click()
   await alice.getByRole('button', { name: 'Add a device' }).click()
   const link = await alice.getByLabel(/^On the new device/).inputValue()

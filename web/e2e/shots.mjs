@@ -84,7 +84,7 @@ const SHOTS = {
   poll: { scene: 'chat', who: 'alice', act: async (page) => { await openChat(page); await page.locator('.composer-add').click(); await page.locator('.menu .icon-poll').click(); await page.getByRole('dialog').waitFor() } },
   search: { scene: 'chat', who: 'alice', act: async (page) => { await openChat(page); await page.keyboard.press('Control+f'); await page.locator('.search > input').fill('the'); await page.locator('.search-hit').first().waitFor() } },
   date: { scene: 'chat', who: 'alice', act: async (page) => { await openChat(page); await page.locator('.day button').first().click(); await page.getByRole('dialog').waitFor() } },
-  account: { scene: 'chat', who: 'alice', act: async (page) => { await page.locator('.me-button').click(); await page.locator('.menu .icon-people').click(); await page.locator('.account').waitFor() } },
+  account: { scene: 'chat', who: 'alice', act: async (page) => { await page.locator('.me-button').click(); await page.locator('.menu .icon-settings').click(); await page.locator('.settings').waitFor() } },
   backup: { scene: 'chat', who: 'alice', act: async (page) => { await SHOTS.account.act(page); await page.getByText('Backup and recovery').click(); await page.getByText('Your 24 words', { exact: true }).waitFor() } },
   'signed-out': {
     scene: 'chat', who: 'alice',

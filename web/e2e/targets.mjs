@@ -54,11 +54,11 @@ async function walker({ page, devtools, go, entries, depth }, faults) {
     await page.locator(ready).last().waitFor()
     await check(names.join(' '))
   }
-  /** Goes back until so many entries are left. */
-  const backTo = async (n) => {
+  /** Goes back until so many entries and dialogs are left. */
+  const backTo = async (n, dialogs = Math.max(0, n - 1)) => {
     await go(n + 1 - (await entries()).currentIndex)
     await depth(n)
-    await page.locator('[role=dialog], [role=menu]').nth(Math.max(0, n - 1)).waitFor({ state: 'detached' })
+    await page.locator('[role=dialog], [role=menu]').nth(dialogs).waitFor({ state: 'detached' })
   }
   await turn(UPRIGHT, { width: 360, height: 740 })
   return { check, turn, open, backTo }
@@ -75,10 +75,16 @@ async function inList({ page, check, open, backTo }) {
   await open(['Start or join a chat'])
   await visit(['New group'])
   await open([/your profile/], '[role=menu]')
-  await visit(['Change your name'])
-  await visit([/your profile/, 'Your picture'])
-  await visit([/your profile/, 'Quit DeMes'])
-  await open([/your profile/, 'Your account', /^Privacy and security/, 'Set a passphrase', /^Backup and recovery/, 'Back up automatically', 'Create account file', /^Storage and network/])
+  await visit(['Quit DeMes'])
+  await open([/your profile/, 'Settings'], '.settings')
+  const sections = [
+    ['Profile'], ['General'], ['Privacy and security', 'Set a passphrase'], ['Storage and network'],
+    ['Backup and recovery', 'Back up automatically', 'Back up without messages', 'Create account file'],
+  ]
+  for (const taps of sections) {
+    await open(taps)
+    await backTo(1, 1)
+  }
   await visit([/^Devices/, 'Add a device'], '.invite-link')
 }
 

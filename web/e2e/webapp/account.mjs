@@ -10,13 +10,15 @@ const PASSPHRASE = 'grüne Enten + 100%'
 export async function backUp({ ben, nodes, step }) {
   step('webapp guest: the menu has only what works here, and a backup is saved')
   await button(ben, /your profile/).click()
-  await ben.getByRole('menuitem', { name: 'Your account' }).waitFor()
+  await ben.getByRole('menuitem', { name: 'Settings' }).waitFor()
   assert.equal(await ben.getByRole('menuitem', { name: /Quit|Open on a phone/ }).count(), 0)
-  await ben.getByRole('menuitem', { name: 'Your account' }).click()
-  const account = ben.getByRole('dialog', { name: 'Your account' })
-  for (const group of [/^Storage and network/, /^Privacy and security/, /^Backup and recovery/]) await button(account, group).click()
-  await button(account, 'Save a backup').waitFor()
-  assert.doesNotMatch(await account.innerText(), /router|BitTorrent|automatically|Link previews|Set a passphrase/u)
+  await ben.getByRole('menuitem', { name: 'Settings' }).click()
+  const account = ben.getByRole('dialog', { name: 'Settings' })
+  for (const [section, loaded] of [['Storage and network', /mailbox/i], ['Privacy and security', 'Hide read receipts'], ['Backup and recovery', 'Save a backup']]) {
+    await button(account, section).click()
+    await account.getByText(loaded).first().waitFor()
+    assert.doesNotMatch(await account.innerText(), /router|BitTorrent|automatically|Link previews|Set a passphrase/u)
+  }
   await look(ben, 'account')
   await button(account, 'Save a backup').click()
   await ben.getByLabel('Passphrase for the backup').fill(PASSPHRASE)

@@ -1,9 +1,9 @@
 import { useState } from 'react'
 import type { Account, Devices } from '../api/types'
+import type { SectionName } from '../settings/useOpenSection'
 import { storedAnswers } from '../state/storage'
 import { Button } from '../ui/Button'
 import { t, type Text } from '../words/words'
-import type { AccountGroup } from './AccountDialog'
 
 interface Reminder {
   /** The name under which "Not now" is remembered. */
@@ -13,9 +13,11 @@ interface Reminder {
   text: Text
   action: Text
   /** Where in the account's settings the action leads. */
-  group: AccountGroup
+  group: SectionName
   /** "Not now" lasts only while the page is open. */
   returns?: boolean
+  /** Something has gone wrong, so it is shown as a warning. */
+  warns?: boolean
   /** `used`: the user has something to lose. */
   isDue: (account: Account, devices: Devices | undefined, used: boolean) => boolean
 }
@@ -23,12 +25,12 @@ interface Reminder {
 /** The most urgent comes first. */
 const REMINDERS: Reminder[] = [
   {
-    id: 'lost device', label: 'Your devices', title: 'Have you lost a device?', text: 'It gets your messages until you remove it.', action: 'Show devices', group: 'devices',
+    id: 'lost device', label: 'Your devices', title: 'Have you lost a device?', text: 'It gets your messages until you remove it.', action: 'Show devices', group: 'devices', warns: true,
     isDue: (account, devices) => account.recovered === true &&
       devices?.devices.some((device) => device.revoked !== true && Date.parse(device.added_at) < account.device_number * 1000) === true,
   },
   {
-    id: 'backup failed', label: 'Backup', title: 'Your last backup failed.', text: 'DeMes tries again every hour.', action: 'Show why', group: 'recovery', returns: true,
+    id: 'backup failed', label: 'Backup', title: 'Your last backup failed.', text: 'DeMes tries again every hour.', action: 'Show why', group: 'recovery', returns: true, warns: true,
     isDue: (account) => account.backup_failed === true,
   },
   {
@@ -58,10 +60,10 @@ export function useReminder(account: Account | undefined, devices: Devices | und
 /** Reminds the user of one thing that protects their account. */
 export function AccountHint({ reminder, onOpen, onLater }: { reminder: Reminder; onOpen: () => void; onLater: () => void }) {
   return (
-    <aside className="words-hint" aria-label={t(reminder.label)}>
+    <aside className={reminder.warns === true ? 'words-hint' : 'list-hint'} aria-label={t(reminder.label)}>
       <p><strong>{t(reminder.title)}</strong> {t(reminder.text)}</p>
       <div className="account-buttons">
-        <Button look="primary" onClick={onOpen}>{t(reminder.action)}</Button>
+        <Button look={reminder.warns === true ? 'primary' : 'plain'} onClick={onOpen}>{t(reminder.action)}</Button>
         <Button look="quiet" onClick={onLater}>{t('Not now')}</Button>
       </div>
     </aside>

@@ -8,12 +8,7 @@ import { useRequest } from './useRequest'
 
 const settings = (): { name: keyof Privacy; label: string; hint: string }[] => [
   { name: 'hide_read', label: t('Hide read receipts'), hint: t('Other people aren’t told what you read from now on. This holds for all your devices.') },
-  {
-    name: 'hide_last_seen',
-    label: t('Hide when you were last seen'),
-    hint: t('Asks the members’ DeMes not to show it, for all your devices. They still see when you’re online, and an older or changed DeMes can note that.')
-      + ' ' + t('A message’s details still show when you came back online, unless you also choose the next setting on each device.'),
-  },
+  { name: 'hide_last_seen', label: t('Hide when you were last seen'), hint: t('Members still see when you’re online, and can note it.') },
   { name: 'hide_times', label: t('Hide when messages reach this device'), hint: t('A message’s details can tell members when you came online.') },
 ]
 

@@ -5,10 +5,10 @@ import type { Account, Lock, Safety as SafetyNumber } from '../api/types'
 import { Members } from '../members/Members'
 import { PassphraseScreen } from '../shell/PassphraseScreen'
 import { draw } from '../testing/draw'
-import { chat, member } from '../testing/samples'
+import { chat, member, node } from '../testing/samples'
 import { displayNames } from '../text/namesakes'
 import { preloadParts } from '../ui/later'
-import { AccountDialog } from './AccountDialog'
+import { SettingsDialog } from '../settings/SettingsDialog'
 import type { Session } from '../state/session'
 
 beforeAll(preloadParts)
@@ -47,7 +47,7 @@ describe('the lock screen', () => {
 
 describe('the account', () => {
   it('opens as a short list, with its ids under Details', () => {
-    draw(<AccountDialog state={{ account: mine, lock: open, refresh: vi.fn() }} devices={null} open onClose={() => undefined} />)
+    draw(<SettingsDialog node={node} onSection={vi.fn()} account={{ account: mine, lock: open, refresh: vi.fn() }} devices={null} section="list" open onClose={() => undefined} />)
     expect([screen.queryAllByRole('heading', { level: 3 }), screen.queryByText('Account ID')]).toEqual([[], null])
     fireEvent.click(screen.getByRole('button', { name: 'Details' }))
     screen.getByText('Account ID')
@@ -57,7 +57,7 @@ describe('the account', () => {
     const refresh = vi.fn()
     const drawn = draw(<div />)
     withApi(drawn.session, { privacy: async () => ({ hide_times: false }), linkPreviews: async () => ({ on: false }), blocked: async () => [], backups: async () => ({}), storage: async () => ({ limit: 1, used: 0, free: 1 }), networkSettings: async () => ({ dht: true, port_mapping: true, dht_fixed: false, port_mapping_fixed: false }), ...api })
-    drawn.draw(<AccountDialog state={{ account, lock, refresh }} devices={null} group="recovery" open onClose={() => undefined} />)
+    drawn.draw(<SettingsDialog node={node} onSection={vi.fn()} account={{ account, lock, refresh }} devices={null} section="recovery" open onClose={() => undefined} />)
     fireEvent.click(screen.getByRole('button', { name: /^Privacy and security/u }))
     return refresh
   }

@@ -67,9 +67,9 @@ async function show(devices: Devices, more: object = {}) {
 
 async function openAccount() {
   fireEvent.click(await screen.findByRole('button', { name: /your profile and settings/ }))
-  fireEvent.click(await screen.findByRole('menuitem', { name: 'Your account' }))
+  fireEvent.click(await screen.findByRole('menuitem', { name: 'Settings' }))
   const group = await screen.findByRole('button', { name: /^Devices/ })
-  if (group.getAttribute('aria-expanded') === 'false') fireEvent.click(group)
+  fireEvent.click(group)
   return within(await screen.findByRole('region', { name: 'Your devices' }))
 }
 

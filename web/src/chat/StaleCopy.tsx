@@ -45,7 +45,7 @@ export function StaleCopy({ problem }: { problem: Pick<Problem, 'title'> }) {
       )}
       {can === false && (
         <p>
-          {tRich('To set it up again, you need the device that has your 24 words. There, open “Your account”, choose “Add a device” and run the command here with {option} and a new name. Then remove this device.', { option: <code>--profile</code> })}
+          {tRich('To set it up again, you need the device that has your 24 words. There, open “Settings”, choose “Add a device” and run the command here with {option} and a new name. Then remove this device.', { option: <code>--profile</code> })}
         </p>
       )}
     </div>

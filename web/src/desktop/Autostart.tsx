@@ -3,7 +3,6 @@ import { useSession, useStore } from '../shell/context'
 import { canAutostart, loadDesktop } from '../state/desktop'
 import type { State } from '../state/state'
 import { Button } from '../ui/Button'
-import { MenuSwitch } from '../ui/Menu'
 import { t } from '../words/words'
 
 /** The node remembers the answer, so no other browser asks again. */
@@ -38,10 +37,9 @@ export function AutostartOffer() {
   )
 }
 
-/** The setting on the first screen, which has no menu. */
-export function AutostartCheck() {
+export function AutostartSetting() {
   const { available, on, set } = useAutostart()
-  if (useStore(offersAutostart) || !available) return null
+  if (!available) return null
   return (
     <label className="check">
       <input type="checkbox" checked={on} onChange={(event) => set(event.target.checked)} />
@@ -50,7 +48,7 @@ export function AutostartCheck() {
   )
 }
 
-export function AutostartItem() {
-  const { available, on, set } = useAutostart()
-  return available && <MenuSwitch icon="system" on={on} onChange={set}>{t('Start with the computer')}</MenuSwitch>
+/** The setting on the first screen, unless the offer is shown there. */
+export function AutostartCheck() {
+  return !useStore(offersAutostart) && <AutostartSetting />
 }

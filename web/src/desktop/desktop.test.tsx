@@ -87,8 +87,12 @@ describe('the first start', () => {
     await press(button)
     await waitFor(() => expect(screen.queryByText('Start DeMes with your computer?')).toBeNull(), SOON)
     expect(running.desktop).toEqual({ autostart, autostart_asked: true })
-    if (chats.length > 0) fireEvent.click(screen.getByRole('button', { name: /your profile/ }))
-    fireEvent.click(await screen.findByRole(chats.length > 0 ? 'menuitemcheckbox' : 'checkbox', { name: 'Start with the computer' }, SOON))
+    if (chats.length > 0) {
+      fireEvent.click(screen.getByRole('button', { name: /your profile/ }))
+      fireEvent.click(await screen.findByRole('menuitem', { name: 'Settings' }, SOON))
+      await press('General')
+    }
+    fireEvent.click(await screen.findByRole('checkbox', { name: 'Start with the computer' }, SOON))
     await waitFor(() => expect(running.desktop.autostart).not.toBe(autostart), SOON)
   })
 

@@ -109,17 +109,6 @@ export function MenuEmoji({ emoji, label, on, onClick }: { emoji: string; label:
   return <Base.CheckboxItem className="picker-emoji menu-emoji" aria-label={label} checked={on} onCheckedChange={onClick} closeOnClick>{emoji}</Base.CheckboxItem>
 }
 
-/** A menu item that is on or off. */
-export function MenuSwitch({ icon, on, onChange, children }: { icon: IconName; on: boolean; onChange: (on: boolean) => void; children: ReactNode }) {
-  return (
-    <Base.CheckboxItem className="menu-item" checked={on} onCheckedChange={(next) => onChange(next)}>
-      <Icon name={icon} />
-      <span className="menu-words">{children}</span>
-      <span className="menu-switch" aria-hidden="true" />
-    </Base.CheckboxItem>
-  )
-}
-
 interface ChoiceProps<T extends string> {
   icon: IconName
   label: string

@@ -14,7 +14,7 @@ export function Recovered() {
       <p>{t('The 24 words don’t contain your chats. To get them back:')}</p>
       <ol>
         <li>{t('Ask someone for an invite link, and paste it below.')}</li>
-        <li>{t('Remove your lost device under “Your account”. Its other chats with these people then come here by themselves.')}</li>
+        <li>{t('Remove your lost device under “Settings”. Its other chats with these people then come here by themselves.')}</li>
         <li>{t('Ask for invite links to the remaining chats.')}</li>
       </ol>
       <p className="hint">{t('If you have a backup file, choose “I already use DeMes” again: it brings back your chats without invites.')}</p>

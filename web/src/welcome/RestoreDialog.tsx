@@ -105,7 +105,7 @@ function RestoreForm({ begin }: { begin: string }) {
           id={field} className="input restore-words" rows={4} autoComplete="off" spellCheck={false} disabled={file !== null}
           value={words} onChange={(event) => setWords(event.target.value)} aria-describedby={`${field}-hint`}
         />
-        <p id={`${field}-hint`} className="hint">{t('To get a link, choose “Add a device” under “Your account” on your other device.')}</p>
+        <p id={`${field}-hint`} className="hint">{t('To get a link, choose “Add a device” under “Settings” on your other device.')}</p>
       </div>
       {byWords && (
         <Field

@@ -2,7 +2,6 @@
 import type { Translations } from './words'
 
 export const account = {
-  'Your account': ['Dein Konto', 'حساب شما'],
   'Account ID': ['Konto-ID', 'شناسهٔ حساب'],
   'Device ID': ['Geräte-ID', 'شناسهٔ دستگاه'],
   'Your passphrase protects your chats on this device.': ['Deine Passphrase schützt deine Chats auf diesem Gerät.', 'عبارت عبور از گفتگوهایتان روی این دستگاه محافظت می‌کند.'],
@@ -31,7 +30,7 @@ export const account = {
   'Your account is restored': ['Dein Konto ist wiederhergestellt', 'حساب شما بازیابی شد'],
   'The 24 words don’t contain your chats. To get them back:': ['Die 24 Wörter enthalten deine Chats nicht. So bekommst du sie zurück:', 'گفتگوهای شما در ۲۴ واژه نیست. برای برگرداندن آن‌ها:'],
   'Ask someone for an invite link, and paste it below.': ['Bitte jemanden um einen Einladungslink und füge ihn unten ein.', 'از کسی لینک دعوت بخواهید و آن را در پایین بچسبانید.'],
-  'Remove your lost device under “Your account”. Its other chats with these people then come here by themselves.': ['Entferne dein verlorenes Gerät unter „Dein Konto“. Seine anderen Chats mit diesen Leuten kommen dann von selbst hierher.', 'دستگاه گم‌شده را در «حساب شما» حذف کنید. گفتگوهای دیگرش با این افراد خودبه‌خود به اینجا می‌آیند.'],
+  'Remove your lost device under “Settings”. Its other chats with these people then come here by themselves.': ['Entferne dein verlorenes Gerät unter „Einstellungen“. Seine anderen Chats mit diesen Leuten kommen dann von selbst hierher.', 'دستگاه گم‌شده را در «تنظیمات» حذف کنید. گفتگوهای دیگرش با این افراد خودبه‌خود به اینجا می‌آیند.'],
   'Ask for invite links to the remaining chats.': ['Bitte um Einladungslinks für die übrigen Chats.', 'برای گفتگوهای باقی‌مانده لینک دعوت بخواهید.'],
   'If you have a backup file, choose “I already use DeMes” again: it brings back your chats without invites.': ['Wenn du eine Sicherungsdatei hast, wähle noch einmal „Ich nutze DeMes schon“: Sie bringt deine Chats ohne Einladungen zurück.', 'اگر فایل پشتیبان دارید، دوباره «از قبل DeMes دارم» را انتخاب کنید: گفتگوهایتان را بدون دعوت برمی‌گرداند.'],
   'Add a device': ['Gerät hinzufügen', 'افزودن دستگاه'],
@@ -44,7 +43,7 @@ export const account = {
   'I already use DeMes': ['Ich nutze DeMes schon', 'از قبل DeMes دارم'],
   'Use the same account here.': ['Nutze hier dasselbe Konto.', 'همان حساب را اینجا استفاده کنید.'],
   'Device link or 24 words': ['Gerätelink oder 24 Wörter', 'لینک دستگاه یا ۲۴ واژه'],
-  'To get a link, choose “Add a device” under “Your account” on your other device.': ['Den Link bekommst du auf deinem anderen Gerät: „Dein Konto“, dann „Gerät hinzufügen“.', 'برای گرفتن لینک، در دستگاه دیگرتان در «حساب شما»، «افزودن دستگاه» را انتخاب کنید.'],
+  'To get a link, choose “Add a device” under “Settings” on your other device.': ['Den Link bekommst du auf deinem anderen Gerät: „Einstellungen“, dann „Gerät hinzufügen“.', 'برای گرفتن لینک، در دستگاه دیگرتان در «تنظیمات»، «افزودن دستگاه» را انتخاب کنید.'],
   'Confirm on your other device that it shows this code': ['Bestätige auf deinem anderen Gerät, dass es diesen Code zeigt', 'در دستگاه دیگرتان تأیید کنید که همین کد را نشان می‌دهد'],
   'Copy command': ['Befehl kopieren', 'کپی فرمان'],
   'The link works once and expires in {time}. Both devices then show a code for you to compare.': ['Der Link gilt einmal und noch {time}. Danach zeigen beide Geräte einen Code zum Vergleichen.', 'این لینک یک بار کار می‌کند و تا {time} دیگر اعتبار دارد. سپس هر دو دستگاه کدی برای مقایسه نشان می‌دهند.'],
@@ -96,4 +95,13 @@ export const account = {
   'Unlock': ['Entsperren', 'باز کردن قفل'],
   'Forgot it? Then no one can open these chats. With your 24 words or your backup file, you can {start}.': ['Vergessen? Dann kann niemand diese Chats öffnen. Mit deinen 24 Wörtern oder deiner Sicherungsdatei kannst du {start}.', 'فراموش کرده‌اید؟ دیگر کسی نمی‌تواند این گفتگوها را باز کند. با ۲۴ واژه یا فایل پشتیبان می‌توانید {start}.'],
   'start again with your account': ['mit deinem Konto neu anfangen', 'با حسابتان از نو شروع کنید'],
+  'Members still see when you’re online, and can note it.': [
+    'Mitglieder sehen weiter, wann du online bist, und können es sich merken.',
+    'اعضا همچنان می‌بینند کی آنلاین هستید و می‌توانند آن را ثبت کنند.',
+  ],
+  'Profile': ['Profil', 'نمایه'],
+  'General': ['Allgemein', 'عمومی'],
+  'All settings': ['Alle Einstellungen', 'همهٔ تنظیمات'],
+  'Your name is changed': ['Dein Name ist geändert', 'نام شما تغییر کرد'],
+  'Back up without messages': ['Ohne Nachrichten sichern', 'پشتیبان‌گیری بدون پیام‌ها'],
 } satisfies Record<string, Translations>

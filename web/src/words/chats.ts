@@ -164,7 +164,7 @@ export const chats = {
   'Setting up…': ['Wird eingerichtet …', 'در حال راه‌اندازی…'],
   'This is a new device now': ['Das ist jetzt ein neues Gerät', 'این حالا یک دستگاه جدید است'],
   'It rejoins your chats as soon as other members are online.': ['Es ist wieder in deinen Chats, sobald andere Mitglieder online sind.', 'همین که اعضای دیگر آنلاین شوند، به گفتگوهایتان برمی‌گردد.'],
-  'To set it up again, you need the device that has your 24 words. There, open “Your account”, choose “Add a device” and run the command here with {option} and a new name. Then remove this device.': ['Um es neu einzurichten, brauchst du das Gerät mit deinen 24 Wörtern. Öffne dort „Dein Konto“, wähle „Gerät hinzufügen“ und führe den Befehl hier mit {option} und einem neuen Namen aus. Entferne dann dieses Gerät.', 'برای راه‌اندازی دوباره، به دستگاهی نیاز دارید که ۲۴ واژهٔ شما روی آن است. آنجا «حساب شما» را باز کنید، «افزودن دستگاه» را بزنید و فرمان را اینجا با {option} و نامی جدید اجرا کنید. سپس این دستگاه را حذف کنید.'],
+  'To set it up again, you need the device that has your 24 words. There, open “Settings”, choose “Add a device” and run the command here with {option} and a new name. Then remove this device.': ['Um es neu einzurichten, brauchst du das Gerät mit deinen 24 Wörtern. Öffne dort „Einstellungen“, wähle „Gerät hinzufügen“ und führe den Befehl hier mit {option} und einem neuen Namen aus. Entferne dann dieses Gerät.', 'برای راه‌اندازی دوباره، به دستگاهی نیاز دارید که ۲۴ واژهٔ شما روی آن است. آنجا «تنظیمات» را باز کنید، «افزودن دستگاه» را بزنید و فرمان را اینجا با {option} و نامی جدید اجرا کنید. سپس این دستگاه را حذف کنید.'],
 
   // The chat as a whole
   'All chats': ['Alle Chats', 'همهٔ گفتگوها'],

@@ -19,13 +19,9 @@ export const finding = {
   'Manage chat': ['Chat verwalten', 'مدیریت گفتگو'],
   'Details': ['Details', 'جزئیات'],
   'Backup and recovery': ['Sicherung und Wiederherstellung', 'پشتیبان و بازیابی'],
-  'Your 24 words, backups, account file': ['Deine 24 Wörter, Sicherungen, Kontodatei', '۲۴ واژهٔ شما، پشتیبان‌ها، فایل حساب'],
   'Devices': ['Geräte', 'دستگاه‌ها'],
-  'Add, rename or remove one': ['Hinzufügen, umbenennen oder entfernen', 'افزودن، تغییر نام یا حذف'],
   'Privacy and security': ['Privatsphäre und Sicherheit', 'حریم خصوصی و امنیت'],
-  'Passphrase, read receipts, blocked people': ['Passphrase, Lesebestätigungen, blockierte Personen', 'عبارت عبور، رسید خواندن، افراد مسدود'],
   'Storage and network': ['Speicher und Netzwerk', 'فضای ذخیره و شبکه'],
-  'Space for files, reaching other networks': ['Platz für Dateien, andere Netzwerke erreichen', 'فضای فایل‌ها، دسترسی به شبکه‌های دیگر'],
   'Run {command}.': ['Führe {command} aus.', 'فرمان {command} را اجرا کنید.'],
   'DeMes makes this device reachable, so that guests elsewhere can join. Strangers may then see its internet address, but never your messages.': [
     'DeMes macht dieses Gerät erreichbar, damit Gäste von anderswo beitreten können. Fremde sehen dann vielleicht seine Internetadresse, aber nie deine Nachrichten.',

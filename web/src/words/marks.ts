@@ -16,9 +16,5 @@ export const marks = {
   'Other people aren’t told what you read from now on. This holds for all your devices.': [
     'Andere erfahren nicht, was du von jetzt an liest. Das gilt für all deine Geräte.', 'از این پس به دیگران گفته نمی‌شود چه خوانده‌اید. این برای همهٔ دستگاه‌های شماست.'],
   'Hide when you were last seen': ['Verbergen, wann du zuletzt online warst', 'پنهان کردن آخرین بازدید'],
-  'Asks the members’ DeMes not to show it, for all your devices. They still see when you’re online, and an older or changed DeMes can note that.': [
-    'Bittet das DeMes der Mitglieder, es nicht zu zeigen, für all deine Geräte. Sie sehen weiterhin, wenn du online bist, und ein älteres oder verändertes DeMes kann sich das merken.',
-    'از DeMes اعضا می‌خواهد آن را برای هیچ‌یک از دستگاه‌های شما نشان ندهد. آن‌ها همچنان آنلاین بودن شما را می‌بینند و یک DeMes قدیمی‌تر یا دستکاری‌شده می‌تواند آن را ثبت کند.'],
-  'A message’s details still show when you came back online, unless you also choose the next setting on each device.': ['Die Details einer Nachricht zeigen weiter, wann du wieder online warst, außer du wählst auf jedem Gerät auch die nächste Einstellung.', 'جزئیات پیام همچنان نشان می‌دهد کی دوباره آنلاین شدید، مگر اینکه در هر دستگاه تنظیم بعدی را هم انتخاب کنید.'],
   'A message’s details can tell members when you came online.': ['Die Details einer Nachricht können Mitgliedern verraten, wann du online gekommen bist.', 'جزئیات پیام می‌تواند به اعضا بگوید کی آنلاین شدید.'],
 } satisfies Record<string, Translations>

@@ -36,7 +36,6 @@ export const shell = {
   'Language': ['Sprache', 'زبان'],
   'your profile and settings': ['dein Profil und deine Einstellungen', 'نمایه و تنظیمات شما'],
   'Your name': ['Dein Name', 'نام شما'],
-  'Change your name': ['Namen ändern', 'تغییر نام'],
   'Other members see this name.': ['So sehen dich andere Mitglieder.', 'اعضای دیگر این نام را می‌بینند.'],
   'What’s your name?': ['Wie heißt du?', 'نام شما چیست؟'],
   'You’re {name}': ['Du bist {name}', 'شما {name} هستید'],

@@ -86,8 +86,6 @@ export const webapp = {
   'Too large: in a browser, a file can have up to {size}.': ['Zu groß: Im Browser darf eine Datei bis zu {size} haben.', 'بیش از حد بزرگ است: در مرورگر هر فایل می‌تواند تا {size} باشد.'],
   'Too large for a browser. This needs the installed DeMes': ['Zu groß für den Browser. Dafür braucht es das installierte DeMes', 'برای مرورگر بیش از حد بزرگ است. این به DeMes نصب‌شده نیاز دارد'],
   'A smaller copy. The original needs the installed DeMes': ['Eine kleinere Kopie. Für das Original braucht es das installierte DeMes', 'نسخه‌ای کوچک‌تر. اصل آن به DeMes نصب‌شده نیاز دارد'],
-  'Read receipts, blocked people': ['Lesebestätigungen, blockierte Personen', 'رسید خواندن، افراد مسدودشده'],
-  'Space for files, mailboxes': ['Platz für Dateien, Briefkästen', 'فضای فایل‌ها، صندوق‌های پستی'],
   'Send and receive messages': ['Nachrichten senden und empfangen', 'ارسال و دریافت پیام‌ها'],
   'This chat has no mailbox yet': ['Dieser Chat hat noch keinen Briefkasten', 'این گفتگو هنوز صندوق پستی ندارد'],
 

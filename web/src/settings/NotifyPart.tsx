@@ -6,14 +6,13 @@ import type { NotifySettings } from '../api/types'
 import { PushPart } from '../installed/PushDialog'
 import { isRemote } from '../state/desktop'
 import { Button } from '../ui/Button'
-import { Dialog } from '../ui/Dialog'
 import { later } from '../ui/later'
 import { ProblemText } from '../ui/ProblemText'
 import { isWebapp } from '../webapp/site'
 import { t } from '../words/words'
-import { chime } from './chime'
-import { useSession } from './context'
-import { canNotify } from './notify'
+import { chime } from '../shell/chime'
+import { useSession } from '../shell/context'
+import { canNotify } from '../shell/notify'
 
 const WakePart = later(async () => (await import('../webapp/WakePart')).WakePart)
 
@@ -79,21 +78,20 @@ function Permission() {
 }
 
 /** The settings of this device's notifications. Those of one chat are in its menu. */
-export function NotifyDialog({ open, onClose }: { open: boolean; onClose: () => void }) {
+export function NotifyPart() {
   const push = useId()
   return (
-    <Dialog open={open} onClose={onClose} title={t('Notifications')} description={t('For all chats on this device. To mute one chat, use its menu.')}>
-      <div className="notify-settings">
-        <Settings />
-        {canNotify() && <Permission />}
-        {inApp() ? <StayConnected /> : (
-          <section className="account-part" aria-labelledby={push}>
-            <h3 id={push}>{t('Push notifications')}</h3>
-            <p>{t('Get notified in this browser while the page is closed.')}</p>
-            {isWebapp() ? <WakePart /> : <PushPart />}
-          </section>
-        )}
-      </div>
-    </Dialog>
+    <div className="notify-settings">
+      <p className="hint">{t('For all chats on this device. To mute one chat, use its menu.')}</p>
+      <Settings />
+      {canNotify() && <Permission />}
+      {inApp() ? <StayConnected /> : (
+        <section className="account-part" aria-labelledby={push}>
+          <h3 id={push}>{t('Push notifications')}</h3>
+          <p>{t('Get notified in this browser while the page is closed.')}</p>
+          {isWebapp() ? <WakePart /> : <PushPart />}
+        </section>
+      )}
+    </div>
   )
 }
