@@ -18,6 +18,14 @@ export async function writing({ alice, bob, step }) {
   await list.getByRole('button', { name: 'Copy code' }).click()
   assert.equal(await copied(alice), 'grep -r "<b>" .')
 
+  step('everyday: keys format the text, and the browser undoes that')
+  await composer(bob).fill('so loud')
+  for (const [key, text] of [['b', 'so **loud**'], ['i', 'so **_loud_**'], ['z', 'so **loud**']]) {
+    await composer(bob).press(`Control+${key}`)
+    assert.equal(await composer(bob).inputValue(), text)
+  }
+  await composer(bob).fill('')
+
   step('everyday: names and emoji are completed, a single emoji is large')
   await composer(bob).pressSequentially('ask @al')
   await bob.getByRole('option', { name: 'alice' }).waitFor()

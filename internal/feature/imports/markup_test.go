@@ -15,8 +15,18 @@ func TestWhatsAppsMarksBecomeTheChatsOwn(t *testing.T) {
 		if got := shownText("whatsapp", typed); got != want {
 			t.Errorf("%q is shown as %q, want %q", typed, got, want)
 		}
-		if got := shownText("telegram", typed); got != typed {
-			t.Errorf("%q from Telegram is shown as %q", typed, got)
+	}
+}
+
+func TestTelegramsItalicsStayItalic(t *testing.T) {
+	for stored, want := range map[string]string{
+		"*a* *b c*, **d** ~e~": "_a_ _b c_, **d** ~e~",
+		"`a *b* c` 2 * 3 * 4":  "`a *b* c` 2 * 3 * 4",
+		"* milk\n* eggs":       "* milk\n* eggs",
+		"***both*** 2*3*4":     "***both*** 2*3*4",
+	} {
+		if got := shownText("telegram", stored); got != want {
+			t.Errorf("%q is shown as %q, want %q", stored, got, want)
 		}
 	}
 }

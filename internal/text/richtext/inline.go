@@ -14,7 +14,7 @@ var marks = []struct {
 	mark string
 	kind demes.TextKind
 }{
-	{"**", demes.TextBold}, {"~~", demes.TextStruck}, {"*", demes.TextItalic}, {"_", demes.TextItalic},
+	{"**", demes.TextBold}, {"~~", demes.TextStruck}, {"*", demes.TextBold}, {"_", demes.TextItalic},
 }
 
 // opened is a mark that waits for its other half.
@@ -146,7 +146,8 @@ func (w *writer) mark(text string) int {
 		if !unicode.IsSpace(w.before) && !within(after) && w.close(each.mark, each.kind) {
 			return len(each.mark)
 		}
-		if !unicode.IsSpace(after) && !within(w.before) && w.opened(each.mark) < 0 {
+		startsWord := !unicode.IsSpace(after) && !within(w.before)
+		if startsWord && w.opened(each.mark) < 0 && !isLiteral(w.before, text) {
 			w.open = append(w.open, opened{each.mark, len(w.nodes)})
 		}
 		w.add(demes.TextNode{Kind: demes.TextPlain, Text: each.mark})
@@ -171,6 +172,9 @@ func (w *writer) close(mark string, kind demes.TextKind) bool {
 	i := w.opened(mark)
 	if i < 0 || w.open[i].at == len(w.nodes)-1 || w.opened(spoilerMark) > i {
 		return false
+	}
+	if outer := w.opened("**"); mark == "*" && outer >= 0 && outer < i {
+		kind = demes.TextItalic // the text is bold already, as in ***both***
 	}
 	at := w.open[i].at
 	inner := joined(append([]demes.TextNode(nil), w.nodes[at+1:]...))

@@ -1,5 +1,5 @@
-// Package richtext reads the marks that people type in messages: **bold**,
-// *italic*, ~~struck~~, ||spoilers||, `code`, code blocks, lists, quotes, links and @mentions.
+// Package richtext reads the marks that people type in messages: *bold* or **bold**,
+// _italic_, ~~struck~~, ||spoilers||, `code`, code blocks, lists, quotes, links and @mentions.
 // The result is a tree of plain strings. Nothing in it is markup, so whoever
 // shows it has nothing to clean.
 //
@@ -8,7 +8,6 @@
 package richtext
 
 import (
-	"slices"
 	"strconv"
 	"strings"
 
@@ -29,30 +28,6 @@ func Parse(text string, people ...Person) []demes.TextNode {
 		return nil
 	}
 	return tree
-}
-
-// blockKinds are the parts of a text that stand on lines of their own.
-var blockKinds = []demes.TextKind{demes.TextParagraph, demes.TextCodeBlock, demes.TextQuote, demes.TextList, demes.TextItem}
-
-// Plain returns a message without its marks and with its spoilers masked, for previews.
-func Plain(text string) string {
-	tree := Parse(text)
-	if tree == nil {
-		return text
-	}
-	var out strings.Builder
-	var write func([]demes.TextNode)
-	write = func(nodes []demes.TextNode) {
-		for _, node := range nodes {
-			out.WriteString(node.Text)
-			write(node.Children)
-			if slices.Contains(blockKinds, node.Kind) && !strings.HasSuffix(out.String(), "\n") {
-				out.WriteByte('\n')
-			}
-		}
-	}
-	write(tree)
-	return strings.TrimSpace(out.String())
 }
 
 // blocks divides lines into code blocks, quotes, lists and paragraphs.
@@ -123,7 +98,7 @@ func quote(lines []string, depth int, people aliases) (block demes.TextNode, use
 	var inner []string
 	for _, line := range lines {
 		rest, quoted := strings.CutPrefix(line, ">")
-		if !quoted {
+		if !quoted || isFace('>', rest) {
 			break
 		}
 		inner = append(inner, strings.TrimPrefix(rest, " "))

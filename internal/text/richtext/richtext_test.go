@@ -29,13 +29,15 @@ func show(nodes []demes.TextNode) string {
 
 func TestMarksWithinAParagraph(t *testing.T) {
 	for text, want := range map[string]string{
-		"**bold** and *italic* and _too_": `bold("bold") " and " italic("italic") " and " italic("too")`,
+		"**bold** and *too* and _italic_": `bold("bold") " and " bold("too") " and " italic("italic")`,
+		"*_both_* _*ways*_":               `bold(italic("both")) " " italic(bold("ways"))`,
+		`_so_ ¯\_(ツ)_/¯`:                  `italic("so") " ¯\\_(ツ)_/¯"`,
 		"~~gone~~ `a*b*`":                 `struck("gone") " " code(a*b*)`,
 		"这是**重点**内容_一_二":                  `"这是" bold("重点") "内容_一_二"`,
 		"***both***":                      `bold(italic("both"))`,
 		"**a *b* c**":                     `bold("a " italic("b") " c")`,
 		"``a`b``":                         "code(a`b)",
-		"*(aside)*, he said":              `italic("(aside)") ", he said"`,
+		"*(aside)*, he said":              `bold("(aside)") ", he said"`,
 		"hi @Ann, and @Bo\u00a0Li.":       "\"hi \" mention(@Ann) \", and \" mention(@Bo\u00a0Li) \".\"",
 		"**see www.example.org/a_b_**":    `bold("see " link(www.example.org/a_b_ = https://www.example.org/a_b_))`,
 	} {
@@ -50,6 +52,7 @@ func TestWhatOnlyLooksLikeMarksIsText(t *testing.T) {
 		"", "hello", "two\nlines", "2 * 3 * 4", "snake_case_name", "** not bold **", "*open", "a ` b", "``", "````", "****",
 		"> ", ">", "-5 degrees", "- ", "1.5 litres", "2026. was", "```\nnever closed", "@", "a@", "me@home", "[x](javascript:y)",
 		"javascript:alert(1)", "data:text/html,x", "https://bank.example@evil.example/", "http:// https://", "main.go and notes.md", "e.g. this", "<b>x</b>",
+		`¯\_(ツ)_/¯`, "-_- or -_-", "^_^ hi ^_^", ">_< oh >_<", "*_*", "*-* wow *.*", `C:\*.txt and D:\*.md`,
 	} {
 		if tree := Parse(text); tree != nil {
 			t.Errorf("%q was read as %s", text, show(tree))
@@ -75,13 +78,14 @@ func TestBlocks(t *testing.T) {
 	}
 }
 
-func TestPlainTextHasNoMarks(t *testing.T) {
+func TestPlainTextKeepsOnlyMarksThatChangeTheMeaning(t *testing.T) {
 	for text, want := range map[string]string{
 		"a * b":                                  "a * b",
-		"**bold *and* more**, ~~gone~~ `a*b*`":   "bold and more, gone a*b*",
+		"**bold *and* more**, ~~gone~~ `a*b*`":   "bold and more, ~~gone~~ a*b*",
 		"see https://example.org/a_b, @Ann":      "see https://example.org/a_b, @Ann",
-		"to buy:\n- **milk**\n- bread\n\nthanks": "to buy:\nmilk\nbread\nthanks",
-		"> said\n> > before\n```go\nx := 1\n```": "said\nbefore\nx := 1",
+		"to buy:\n- **milk**\n- bread\n\nthanks": "to buy:\n• milk\n• bread\nthanks",
+		"3. Oktober\n4. Oktober":                 "3. Oktober\n4. Oktober",
+		"> said\n> > before\n```go\nx := 1\n```": "“said\n“before””\nx := 1",
 	} {
 		if got := Plain(text); got != want {
 			t.Errorf("%q: got %q, want %q", text, got, want)

@@ -13,7 +13,7 @@ func TestSpoilersAreMasked(t *testing.T) {
 		"he is ||the **killer**||, or ||a||": "he is ▒▒▒, or ▒▒▒",
 		"**||bold||** ||a||||b||":            "▒▒▒ ▒▒▒▒▒▒",
 		"||two\n\nparagraphs||":              "▒▒▒",
-		"> ||quoted||\n- ||listed||":         "▒▒▒\n▒▒▒",
+		"> ||quoted||\n- ||listed||":         "“▒▒▒”\n• ▒▒▒",
 		"||Hund||e ||a || b||":               "▒▒▒e ▒▒▒",
 		"凶手是||他||吗":                          "凶手是▒▒▒吗",
 		"||https://a.example/end||,see":      "▒▒▒,see",

@@ -20,6 +20,7 @@ import { t } from '../words/words'
 import { AddMenu } from './AddMenu'
 import { ComposerAbout } from './ComposerAbout'
 import { EmojiButton } from './EmojiButton'
+import { formatByKey } from './formatting'
 import { pastedFiles } from './pasted'
 import { type Suggestion, useCompletion, withEmoji } from './useCompletion'
 
@@ -169,9 +170,9 @@ export function Composer(props: ComposerProps) {
     else onReplyEnd()
     write()
   }
-  const pressed = (event: KeyboardEvent) => {
+  const pressed = (event: KeyboardEvent<HTMLTextAreaElement>) => {
     if (isComposing(event.nativeEvent)) return
-    if (keyPressed(event)) return event.preventDefault()
+    if (keyPressed(event) || formatByKey(event)) return event.preventDefault()
     if (isSendKey(event)) send()
     else if (event.key === 'Escape' && (replyTo !== null || editing !== null)) cancel()
     else if (event.key === 'ArrowUp' && text === '' && editing === null && !event.altKey) onEditLast()

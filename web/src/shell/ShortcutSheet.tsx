@@ -23,6 +23,9 @@ const GROUPS: { title: Text; keys: [string[], Text][] }[] = [
     keys: [
       [['Enter'], 'Send'],
       [['Shift', 'Enter'], 'New line'],
+      [['Ctrl', 'B'], 'Bold'],
+      [['Ctrl', 'I'], 'Italic'],
+      [['Ctrl', 'Shift', 'X'], 'Strikethrough'],
       [['↑'], 'Edit your last message'],
       [['Esc'], 'Cancel replying or editing'],
       [['Alt', 'I'], 'Invite'],

@@ -6,10 +6,18 @@ import { isOnlyImport } from '../imports/kinds'
 import { t } from '../words/words'
 import { harmlessName, harmlessText } from './harmless'
 
-const BLOCKS = new Set<TextNode['kind']>(['paragraph', 'code-block', 'quote', 'list', 'item'])
+const letters = (nodes: readonly TextNode[] = []) => nodes.map(flatten).join('')
 
-function letters(nodes: readonly TextNode[]): string {
-  return nodes.map((node) => (node.text ?? '') + letters(node.children ?? []) + (BLOCKS.has(node.kind) ? '\n' : '')).join('')
+/** Keeps strikethrough, quotes and list markers as characters, like `richtext.Plain`: the text means something else without them. */
+function flatten({ kind, text = '', children = [], start = 0 }: TextNode): string {
+  switch (kind) {
+    case 'struck': return `~~${letters(children)}~~`
+    case 'quote': return `“${letters(children).trim()}”\n`
+    case 'list': return children.map((item, at) => `${start === 0 ? '•' : `${start + at}.`} ${letters(item.children)}\n`).join('')
+    case 'paragraph':
+    case 'code-block': return `${text}${letters(children)}\n`
+    default: return text + letters(children)
+  }
 }
 
 export function plainText({ text, tree, files = [], app, call, location }: Pick<Message, 'text' | 'tree' | 'files' | 'app' | 'call' | 'location'>): string {

@@ -35,4 +35,7 @@ export const expression = {
   'Close poll…': ['Umfrage beenden …', 'بستن نظرسنجی…'],
   'Close poll': ['Umfrage beenden', 'بستن نظرسنجی'],
   'Nobody can answer after this. It can’t be undone.': ['Danach kann niemand mehr antworten. Das lässt sich nicht rückgängig machen.', 'پس از این کسی نمی‌تواند پاسخ دهد. این کار برگشت‌پذیر نیست.'],
+  'Bold': ['Fett', 'پررنگ'],
+  'Italic': ['Kursiv', 'مورب'],
+  'Strikethrough': ['Durchgestrichen', 'خط‌خورده'],
 } satisfies Record<string, Translations>
