@@ -130,7 +130,7 @@ type CallView struct {
 	CutOff      bool `json:"cut_off,omitempty" doc:"With the ends hung_up and alone: no goodbye came. The others were lost, or are in a new call."`
 }
 
-// CallerView is one device in a call. Outside the call, only who it is is known.
+// CallerView is one device in a call. Outside the call, only who it is is known, and while it rings its Picture.
 type CallerView struct {
 	Peer
 	Session  string      `json:"session" doc:"Names this joining of the device, for POST /chats/{chat}/call/feeds."`

@@ -168,6 +168,8 @@ async function withoutForwarder({ people, chat, nodes, step }) {
   const two = people.filter((each) => each !== forwarder)
   await tile(two[0], forwarder).waitFor({ state: 'detached' }) // by now, nothing that it has sent is left to play
   await Promise.all([eachPair(two, hears, chat), eachPair(two, sees, chat)])
+  await until('the own tile is much smaller than the partner’s', () => two[0].page.locator('.call-tiles > .call-tile')
+    .evaluateAll((tiles) => tiles.length === 2 && tiles[0].clientWidth > 2 * tiles[1].clientWidth))
   await Promise.all(two.map((each) => button(each, 'Hang up').click()))
   await Promise.all(two.map(released))
   await log(two[0].page).getByText(/^Call ended/).waitFor()
@@ -177,13 +179,13 @@ async function withoutForwarder({ people, chat, nodes, step }) {
 
 async function ringing([caller, called], chat, { check, step }) {
   await chatIn(caller.page, new RegExp(`^${called.name}`)).click()
-  const ring = async () => {
+  const ring = async (start = 'Start a call', words = `${caller.name} is calling`) => {
     await caller.page.getByRole('heading', { level: 1, name: called.name }).waitFor()
-    await button(caller, 'Start a call').click()
-    await called.page.getByText(`${caller.name} is calling`).waitFor()
+    await button(caller, start).click()
+    await called.page.getByText(words).waitFor()
     await caller.page.getByText('Calling…').waitFor()
   }
-  await ring()
+  await ring('Start a video call', `Video call from ${caller.name}`)
   await check(called, 'ringing')
   await told(caller, 'Your call was declined.', () => called.page.keyboard.press('Alt+Shift+KeyH'))
   await log(caller.page).getByText('Declined call').waitFor()

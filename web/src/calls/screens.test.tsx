@@ -103,6 +103,12 @@ it('offers only the voice in the Android app', async () => {
   inApp.mockRestore()
 })
 
+it('rings as a video call if the caller’s camera is on', async () => {
+  const { set } = await show()
+  set({ people: [{ ...caller('bob'), picture: 'camera' }], ringing: true }, 'c2')
+  expect(screen.getByRole('region', { name: 'Incoming call' }).textContent).toContain('Video call from bob')
+})
+
 it('rings in another chat without taking the focus, and is declined or answered by keys', async () => {
   const { session, node, set } = await show()
   const field = screen.getByRole('textbox', { name: 'Message' })

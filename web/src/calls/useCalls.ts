@@ -17,7 +17,8 @@ export function useCalls<T>(select: (calls: Calls) => T): T {
 export function useWhoCalls(): string | undefined {
   const caller = useCalls((calls) => calls.ringing()?.people[0])
   const name = useStore(({ gate, rooms }) => (caller === undefined || gate.kind !== 'ready' ? undefined : displayName(displayNames([], everybody(rooms)), caller)))
-  return name === undefined ? undefined : t('{name} is calling', { name })
+  if (name === undefined) return undefined
+  return caller?.picture === 'camera' ? t('Video call from {name}', { name }) : t('{name} is calling', { name })
 }
 
 const never = () => () => undefined

@@ -117,4 +117,5 @@ export const calls = {
     'Erlaube deinem Browser in den Systemeinstellungen, den Bildschirm aufzunehmen, und versuche es noch einmal.',
     'در تنظیمات سیستم به مرورگر اجازهٔ ضبط صفحه بدهید و دوباره تلاش کنید.',
   ],
+  'Video call from {name}': ['Videoanruf von {name}', 'تماس تصویری از {name}'],
 } satisfies Record<string, Translations>

@@ -104,6 +104,9 @@ func (c *Call) Change(now int64, change demes.CallChange) {
 	}
 	if shows, named := pictures[change.Picture]; named && shows != c.own.shows {
 		c.own.shows, c.own.wantsKey, c.sender.keyAt = shows, true, 0
+		if c.isCalling() {
+			clear(c.presenceSentAt) // the devices that ring are no peers yet
+		}
 	}
 	c.schedulePresences()
 }
@@ -189,6 +192,9 @@ func (c *Call) anyPeerHasRole(mine bool, role wire.CallPresence_Role) bool {
 		return matches && (p.isIn() || wire.GetRef(p.presence.GetMessage()) == c.notice.message)
 	})
 }
+
+// isCalling reports whether this device is in a call of two that has not been answered.
+func (c *Call) isCalling() bool { return c.Session() != 0 && c.room.Pair && !c.notice.answered }
 
 func (c *Call) isRinging() bool {
 	if mayRing := c.room.Pair && !c.room.Quiet && !c.me().Keeper; !mayRing || c.IsActive() || c.notice.answered {

@@ -42,6 +42,15 @@ func (w *world) wantQuiet(t *testing.T) {
 	}
 }
 
+func TestARingingCallShowsWhetherTheCallerHasVideo(t *testing.T) {
+	w, ann, bo, _ := ringing(t)
+	ann.call.Change(ann.call.now, demes.CallChange{Picture: demes.PictureCamera})
+	w.run(500)
+	if got := bo.view().People[0].Picture; got != demes.PictureCamera {
+		t.Errorf("Ann has turned on her camera, and Bo's ringing call shows the picture %q", got)
+	}
+}
+
 func TestACallOfTwoIsAnsweredOnOneDeviceAndEndsForBoth(t *testing.T) {
 	w, ann, bo, phone := ringing(t)
 	bo.join()

@@ -204,7 +204,7 @@ func (c *Call) presenceInterval(d demes.DeviceID, m Member) int64 {
 }
 
 // presence builds this device's presence. next is the time until the next one. Media and link details are included
-// only for a recipient inside the call.
+// only for a recipient inside the call, except that a call that rings names its video source.
 func (c *Call) presence(next int64, inside bool) *wire.CallPresence {
 	said := &wire.CallPresence{Role: c.role, Session: uint64(c.own.session), Message: wire.PutRef(c.notice.message)}
 	if !c.IsActive() {
@@ -213,10 +213,13 @@ func (c *Call) presence(next int64, inside bool) *wire.CallPresence {
 	}
 	said.NextMs, said.AgeMs, said.Answered = uint32(next), uint32(min(c.now-c.notice.began, math.MaxUint32)), c.notice.answered
 	said.AnsweredMs = uint32(min(c.notice.answeredAt, math.MaxUint32))
+	if inside || c.isCalling() {
+		said.Picture = c.own.shows
+	}
 	if !inside {
 		return said
 	}
-	said.Muted, said.Picture, said.Cost = c.muted, c.own.shows, c.cost
+	said.Muted, said.Cost = c.muted, c.cost
 	said.Poor, said.Lossy = c.now < c.poorUntil, c.now < c.lossyUntil
 	for _, p := range c.peers {
 		if p.alive && p.isActive() {

@@ -24,7 +24,7 @@ func (c *Call) View(now int64) (v demes.CallView, times Times) {
 	in := c.Session() != 0
 	v.Message, v.Ringing = c.notice.message.String(), c.isRinging()
 	if in {
-		v.Session, v.Waiting = c.own.session.String(), c.room.Pair && !c.notice.answered
+		v.Session, v.Waiting = c.own.session.String(), c.isCalling()
 		v.Unreachable = v.Waiting && !c.reached
 		v.Lost = c.room.Pair && c.notice.answered && c.aloneSince != 0
 		v.People = append(v.People, demes.CallerView{
@@ -41,6 +41,9 @@ func (c *Call) View(now int64) (v demes.CallView, times Times) {
 			continue
 		}
 		caller := demes.CallerView{Peer: c.name(p.device), Session: p.session.String()}
+		if v.Ringing {
+			caller.Picture = pictureOf(p.shows)
+		}
 		if in {
 			caller.Muted, caller.Speaking, caller.Picture, caller.Paused = p.presence.GetMuted(), p.speaks(now) && !p.presence.GetMuted(), pictureOf(p.shows), p.isPaused(now)
 			caller.Poor = p.presence.GetPoor() || now > max(p.aliveAt, p.since)+suspectTimeout
