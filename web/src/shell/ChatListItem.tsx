@@ -11,6 +11,7 @@ import { hasDisappeared } from '../state/gone'
 import { isGroup, partnerOf } from '../state/partner'
 import { isOwn, people } from '../state/people'
 import { isMuted, ownDevice, type Room, unreadOf } from '../state/state'
+import { storedDraft } from '../state/storage'
 import { harmlessName, harmlessText } from '../text/harmless'
 import { displayName } from '../text/namesakes'
 import { formatUnread, listTime } from '../text/time'
@@ -41,7 +42,7 @@ function usePresence(chat: Chat, me: string): string {
   return chat.phase === 'lobby' ? t('Not started · {n} online', { n: here }) : t('{here} of {n} online', { here, n: all.length })
 }
 
-function Preview({ room, names, me }: { room: Room; names: Map<string, string>; me: string }) {
+function Preview({ room, names, me, selected }: ChatListItemProps & { names: Map<string, string>; me: string }) {
   const { chat, last } = room
   const here = usePresence(chat, me)
   const summary = useSummary(last)
@@ -50,6 +51,9 @@ function Preview({ room, names, me }: { room: Room; names: Map<string, string>; 
   if (knock !== undefined) return <span>{tRich('{name} wants to join', { name: <bdi>{harmlessName(knock.name)}</bdi> })}</span>
   const you = chat.notes !== true && <><span>{t('You')}:</span> </>
   if (waiting?.problem !== undefined) return <><span>{t('Not sent')}:</span> <OwnWords>{harmlessText(waiting.text)}</OwnWords></>
+  const draft = (storedDraft.get(chat.id) ?? chat.desk.draft ?? '').trim()
+  const showsDraft = draft !== '' && !selected && chat.phase === 'live' && unreadOf(room) === 0
+  if (showsDraft) return <><span className="list-draft">{t('Draft')}:</span> <OwnWords>{harmlessText(draft)}</OwnWords></>
   if (waiting !== undefined) return <>{you}<OwnWords>{waiting.text === '' ? t('Waiting to send') : harmlessText(waiting.text)}</OwnWords></>
   if (last === null || hasDisappeared(last, Date.now()) || chat.phase !== 'live') return <span>{here}</span>
   const author = isOwn(chat, me, last) ? you : isGroup(chat) && <><span><bdi>{displayName(names, last.author)}</bdi>:</span> </>
@@ -134,7 +138,7 @@ export const ChatListItem = memo(function ChatListItem({ room, selected }: ChatL
             {room.last !== null && !over && <span className="list-time">{listTime(room.last.sent_at, Date.now())}</span>}
           </span>
           <span className="list-line">
-            <span className="list-preview"><Preview room={room} names={names} me={me} /></span>
+            <span className="list-preview"><Preview room={room} names={names} me={me} selected={selected} /></span>
             {chat.desk.scheduled !== undefined && <ScheduledSign chat={chat} />}
             {chat.request !== undefined && <span className="tag">{t('Request')}</span>}
             {chat.blocked === true && <span className="tag">{t('blocked')}</span>}

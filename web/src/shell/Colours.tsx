@@ -1,6 +1,7 @@
-import { type ReactNode, useMemo } from 'react'
+import { type ReactNode, useEffect, useMemo } from 'react'
 import type { Chat } from '../api/types'
-import { Hues, huesOf } from '../ui/Avatar'
+import { storedHues } from '../state/storage'
+import { hashOf, Hues, huesOf } from '../ui/Avatar'
 import { useStore } from './context'
 
 const accounts = new WeakMap<Chat['members'], string>()
@@ -12,9 +13,18 @@ function accountsOf({ members }: Chat): string {
   return known
 }
 
-/** Gives each person the same colour everywhere in the page. A chat's colour depends on its id alone, so that it never changes. */
+/** Returns the stored colours, with one for each newcomer. People who have left keep theirs. */
+function assignHues(groups: string[][]): Map<number, number> {
+  const hues = storedHues.get()
+  for (const [account, hue] of huesOf(groups, hues)) hues.set(hashOf(account), hue)
+  return hues
+}
+
+/** Gives each person one lasting colour everywhere in the page. A chat's colour depends on its id alone, so that it never changes. */
 export function Colours({ children }: { children: ReactNode }) {
   const groups = useStore(({ rooms }) => Object.values(rooms).map(({ chat }) => accountsOf(chat)).join('\n'))
-  const hues = useMemo(() => huesOf(groups.split('\n').map((group) => group.split(' '))), [groups])
-  return <Hues value={hues}>{children}</Hues>
+  const hues = useMemo(() => assignHues(groups.split('\n').filter(Boolean).map((group) => group.split(' '))), [groups])
+  useEffect(() => storedHues.set(hues), [hues])
+  const byAccount = useMemo(() => ({ get: (account: string) => hues.get(hashOf(account)) }), [hues])
+  return <Hues value={byAccount}>{children}</Hues>
 }

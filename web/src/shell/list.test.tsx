@@ -3,6 +3,8 @@ import { afterEach, expect, it, vi } from 'vitest'
 import { ChatFace } from '../chat/ChatFace'
 import { chat, live, member, message, who } from '../testing/samples'
 import { withApi } from '../testing/withApi'
+import { Avatar } from '../ui/Avatar'
+import { ChatListItem } from './ChatListItem'
 import { Colours } from './Colours'
 import { ListSearch } from './ListSearch'
 import { NotifyHint } from './NotifyHint'
@@ -47,4 +49,22 @@ it('keeps a chat’s colour when others are added', () => {
   const before = container.innerHTML
   act(() => session.store.dispatch({ type: 'chat', asOf: 0, at: 0, chat: chat({ id: 'b' }) })) // the same hash as "z"
   expect(container.innerHTML).toBe(before)
+})
+
+it('keeps a person’s colour when somebody joins, also after a reload', () => {
+  const [alice, newcomer] = [member('alice', { account: 'z' }), member('bob', { account: 'b' })] // the same hash
+  const face = <Colours><Avatar account="z" name="alice" /></Colours>
+  const { session, container } = withApi({}, face, [chat({ members: [alice] })])
+  const before = container.innerHTML
+  const joined = chat({ members: [newcomer, alice] })
+  act(() => session.store.dispatch({ type: 'chat', asOf: 0, at: 0, chat: joined }))
+  expect(container.innerHTML).toBe(before)
+  cleanup()
+  expect(withApi({}, face, [joined]).container.innerHTML).toBe(before)
+})
+
+it.each([false, true])('marks a draft unless its chat is open: %s', (selected) => {
+  const { session, container, draw } = withApi({}, null, [chat({ desk: { ...chat().desk, draft: 'half a thought' } })])
+  draw(Object.values(session.store.get().rooms).map((room) => <ChatListItem key={room.chat.id} room={room} selected={selected} />))
+  expect(container.textContent.includes('Draft: half a thought')).toBe(!selected)
 })

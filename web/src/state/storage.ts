@@ -1,6 +1,6 @@
 /**
  * What the page stores in the browser. Message texts, the token and the selected chat go to `sessionStorage`, which ends with
- * the tab. Only settings, recent emoji and read positions go to `localStorage`.
+ * the tab. Only settings, colours, recent emoji and read positions go to `localStorage`.
  */
 import { type Language, isLanguage } from '../words/words'
 import type { Queued } from './state'
@@ -67,6 +67,12 @@ function isQueued(item: unknown): item is Queued {
 export const storedEmoji = {
   get: (what: 'tone' | 'recent') => read(localStorage, `emoji ${what}`) ?? '',
   set: (what: 'tone' | 'recent', value: string) => write(localStorage, `emoji ${what}`, value === '' ? null : value),
+}
+
+/** People's colours, by a 16-bit hash of their account. That bounds the size, and stores no list of contacts. */
+export const storedHues = {
+  get: () => new Map(Array.from((read(localStorage, 'hues') ?? '').matchAll(/(\d+),(\d+)/gu), ([, hash, hue]) => [Number(hash), Number(hue)])),
+  set: (hues: ReadonlyMap<number, number>) => write(localStorage, 'hues', [...hues].join(' ')),
 }
 
 export type Theme = 'system' | 'light' | 'dark'

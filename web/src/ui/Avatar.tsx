@@ -4,29 +4,39 @@ import { graphemes } from '../text/graphemes'
 
 const HUES = 12
 
-function hueOf(account: string): number {
+/** A 16-bit hash, which stands for an account in the browser's storage. */
+export function hashOf(account: string): number {
   let sum = 0
   for (const letter of account) sum = (sum * 31 + (letter.codePointAt(0) ?? 0)) % 65521
-  return sum % HUES
+  return sum
 }
+
+const hueOf = (account: string) => hashOf(account) % HUES
 
 function initial(name: string): string {
   const [first = '?'] = graphemes(name)
   return first.toLocaleUpperCase()
 }
 
-/** Gives each account one colour. Two that are seen in a group get the same only if they have more neighbours than there are colours. */
-export function huesOf(groups: readonly (readonly string[])[]): Map<string, number> {
+/**
+ * Gives each account one colour. An account keeps the colour that `assigned` has for its hash. A new one gets a colour that nobody
+ * has, or else one that nobody in its groups has, if there is any.
+ */
+export function huesOf(groups: readonly (readonly string[])[], assigned: ReadonlyMap<number, number> = new Map()): Map<string, number> {
   const takenIn = new Map<string, Set<number>[]>()
   for (const group of groups) {
     const taken = new Set<number>()
     for (const id of group) takenIn.set(id, [...(takenIn.get(id) ?? []), taken])
   }
   const hues = new Map<string, number>()
-  for (const id of [...takenIn.keys()].sort()) {
+  const used = new Set<number>()
+  const isNew = (id: string) => Number(!assigned.has(hashOf(id)))
+  for (const id of [...takenIn.keys()].sort().sort((a, b) => isNew(a) - isNew(b))) {
     const around = takenIn.get(id) ?? []
     const choices = Array.from({ length: HUES }, (_, step) => (hueOf(id) + 5 * step) % HUES)
-    const hue = choices.find((each) => !around.some((taken) => taken.has(each))) ?? hueOf(id)
+    const free = choices.filter((each) => !around.some((taken) => taken.has(each)))
+    const hue = assigned.get(hashOf(id)) ?? free.find((each) => !used.has(each)) ?? free[0] ?? hueOf(id)
+    used.add(hue)
     for (const taken of around) taken.add(hue)
     hues.set(id, hue)
   }
@@ -34,7 +44,7 @@ export function huesOf(groups: readonly (readonly string[])[]): Map<string, numb
 }
 
 /** The colours for the avatars inside, by account. */
-export const Hues = createContext<ReadonlyMap<string, number>>(new Map())
+export const Hues = createContext<Pick<ReadonlyMap<string, number>, 'get'>>(new Map())
 
 export function useHue(id: string): number {
   return useContext(Hues).get(id) ?? hueOf(id)

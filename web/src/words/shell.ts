@@ -72,4 +72,5 @@ export const shell = {
   'Nothing found.': ['Nichts gefunden.', 'چیزی پیدا نشد.'],
   'Find chats, people and messages': ['Chats, Personen und Nachrichten suchen', 'جستجوی گفتگوها، افراد و پیام‌ها'],
   'New group': ['Neue Gruppe', 'گروه تازه'],
+  'Draft': ['Entwurf', 'پیش‌نویس'],
 } satisfies Record<string, Translations>
