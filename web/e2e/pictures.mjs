@@ -39,6 +39,21 @@ async function sees(page) {
   return picture
 }
 
+/** A message's buttons do not cover its author's name, however narrow the chat is. */
+async function toolsLeaveTheName(page) {
+  const size = page.viewportSize()
+  const message = page.locator('.message:has(.message-author):has(img)').last()
+  for (const width of [390, 860, size.width]) {
+    await page.setViewportSize({ ...size, width })
+    await message.hover()
+    const overlaps = await message.evaluate((element) => {
+      const [name, tools] = ['.message-author .name', '.message-tools'].map((part) => element.querySelector(part).getBoundingClientRect())
+      return tools.left < name.right && name.left < tools.right && tools.top < name.bottom && name.top < tools.bottom
+    })
+    assert.ok(!overlaps, `the buttons cover the name at ${width} px`)
+  }
+}
+
 export async function pictures({ browser, kind, nodes, watch, step }) {
   const alice = member(nodes.urls.alice)
   await until('three members', async () => (await alice.call('GET', '/chats')).chats[0]?.members.length === 3)
@@ -63,6 +78,8 @@ export async function pictures({ browser, kind, nodes, watch, step }) {
   const bob = await open('bob')
   const picture = await sees(bob)
   await log(bob).getByText('our lake').waitFor()
+
+  await toolsLeaveTheName(bob)
 
   step('pictures: bob opens it with the keyboard')
   await picture.focus()
