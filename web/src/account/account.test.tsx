@@ -25,6 +25,13 @@ function withApi(session: Session, api: object): void {
 }
 
 describe('the lock screen', () => {
+  it('says how to start again, without citing a file', () => {
+    const { container } = draw(<PassphraseScreen />)
+    fireEvent.click(screen.getByRole('button', { name: 'Forgot your passphrase?' }))
+    expect(container.textContent).toContain('I already use DeMes')
+    expect(container.textContent).not.toContain('.md')
+  })
+
   it('unlocks with the keyboard only, and says when the passphrase is wrong', async () => {
     const { session } = draw(<PassphraseScreen />)
     const unlock = vi.fn().mockRejectedValueOnce(wrong).mockResolvedValueOnce({})
@@ -53,12 +60,11 @@ describe('the account', () => {
     screen.getByText('Account ID')
   })
 
-  const show = (account: Account, lock: Lock, api: object) => {
+  const show = (account: Account, lock: Lock, api: object, section: 'recovery' | 'privacy' = 'recovery') => {
     const refresh = vi.fn()
     const drawn = draw(<div />)
     withApi(drawn.session, { privacy: async () => ({ hide_times: false }), linkPreviews: async () => ({ on: false }), blocked: async () => [], backups: async () => ({}), storage: async () => ({ limit: 1, used: 0, free: 1 }), networkSettings: async () => ({ dht: true, port_mapping: true, dht_fixed: false, port_mapping_fixed: false }), ...api })
-    drawn.draw(<SettingsDialog node={node} onSection={vi.fn()} account={{ account, lock, refresh }} devices={null} section="recovery" open onClose={() => undefined} />)
-    fireEvent.click(screen.getByRole('button', { name: /^Privacy and security/u }))
+    drawn.draw(<SettingsDialog node={node} onSection={vi.fn()} account={{ account, lock, refresh }} devices={null} section={section} open onClose={() => undefined} />)
     return refresh
   }
 
@@ -93,7 +99,7 @@ describe('the account', () => {
 
   it('sets a passphrase that was typed twice', async () => {
     const setPassphrase = vi.fn().mockResolvedValue({})
-    const refresh = show(mine, open, { setPassphrase })
+    const refresh = show(mine, open, { setPassphrase }, 'privacy')
     fireEvent.click(screen.getByRole('button', { name: 'Set a passphrase' }))
     const save = screen.getByRole<HTMLButtonElement>('button', { name: 'Save' })
     const type = (label: string, value: string) => fireEvent.change(screen.getByLabelText(label), { target: { value } })
@@ -109,7 +115,7 @@ describe('the account', () => {
 
   it('removes a passphrase with the one that is set', async () => {
     const setPassphrase = vi.fn().mockResolvedValue({})
-    show(mine, guarded, { setPassphrase })
+    show(mine, guarded, { setPassphrase }, 'privacy')
     fireEvent.click(screen.getByRole('button', { name: 'Remove' }))
     fireEvent.change(screen.getByLabelText('Current passphrase'), { target: { value: 'old one' } })
     fireEvent.click(screen.getByRole('button', { name: 'Remove passphrase' }))

@@ -8,7 +8,7 @@ export function InviteQr({ link, byMail }: { link: string; byMail: boolean }) {
     <QrButton
       text={shortInvitation(link, byMail)}
       title={t('The invitation as a QR code')}
-      description={byMail && isWebLink(link) ? t('Anyone who scans the code can join.') : t('Your guest scans it, copies the text and follows its steps. Anyone who sees the code can join.')}
+      description={byMail && isWebLink(link) ? t('Anyone who scans the code can join.') : t('Your guest scans it, and pastes the text under “Join a chat” in DeMes, on a computer or Android. Anyone who sees the code can join.')}
     />
   )
 }

@@ -3,11 +3,12 @@ import type { Problem } from '../api/types'
 import { QuitButton } from '../desktop/Quit'
 import { Button } from '../ui/Button'
 import { Field } from '../ui/Field'
+import { Fold } from '../ui/Fold'
 import { Logo } from '../ui/Logo'
-import { ManualLink } from '../ui/ProjectLink'
 import { ProblemText } from '../ui/ProblemText'
-import { tRich, t } from '../words/words'
+import { t } from '../words/words'
 import { useSession } from './context'
+import { StartAgain } from './StartAgain'
 
 /** Asks for the passphrase of a locked node. */
 export function PassphraseScreen() {
@@ -45,11 +46,7 @@ export function PassphraseScreen() {
         <Button look="primary" type="submit" aria-disabled={busy || passphrase === ''}>
           {busy ? t('Unlocking…') : t('Unlock')}
         </Button>
-        <p className="hint">
-          {tRich('Forgot it? Then no one can open these chats. With your 24 words or your backup file, you can {start}.', {
-            start: <ManualLink page="docs/install.md#every-day">{t('start again with your account')}</ManualLink>,
-          })}
-        </p>
+        <Fold title={t('Forgot your passphrase?')}><StartAgain /></Fold>
       </form>
       <QuitButton />
     </main>

@@ -17,14 +17,19 @@ describe.each(['en', 'de', 'fa'] as const)('an invitation in %s', (language) => 
 
   it('has three steps, and its link only on the last line', () => {
     const link = `demes://join#${'Ab-_9'.repeat(40)}`
+    expect(both(link)[0].match(/^\p{Nd}\./gmu)).toHaveLength(3)
     for (const text of both(link)) {
       const lines = text.split('\n')
-      expect(lines.filter((line) => /^\p{Nd}\./u.test(line))).toHaveLength(3)
       expect(lines).toContain(DOWNLOADS)
       expect(lines.pop()).toBe(link)
       // Nothing else looks like an address, to a messenger or to an older release.
       expect(lines.filter((line) => /\w\.\w|:\/\//u.test(line) && line !== DOWNLOADS && line !== INSTALL_GUIDE)).toEqual([])
     }
+  })
+
+  it('adds little to the link in a QR code', () => {
+    const [, short] = both('')
+    expect(new TextEncoder().encode(short).length).toBeLessThan(110)
   })
 
   it('begins each sentence in its own script, by which messengers choose the direction', () => {

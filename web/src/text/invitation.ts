@@ -22,7 +22,7 @@ export function invitation(name: string, title: string, link: string, byMail = f
       : t('{name} invites you to “{title}” on DeMes, a private group chat without a server.', { name, title }),
     '',
     ...(at === null ? [t('1. Ask me for DeMes for Windows, Mac, Linux or Android (a preview). It has no download page yet.')] : [t('1. Download DeMes for Windows, Mac, Linux or Android (a preview):'), downloadsAt(at)]),
-    t('• iPhone: no app, only a window to DeMes on your own always-on computer'),
+    t('• There is no iPhone app. Please use a computer.'),
     '',
     ...(at === null
       ? [t('2. Install it and open it.')]
@@ -36,16 +36,10 @@ export function invitation(name: string, title: string, link: string, byMail = f
 
 /**
  * The invitation for a QR code: as short as can be, because a camera has to read it. A link that opens the browser app
- * needs no more. Any other comes with steps, since a phone without DeMes can do nothing with it alone.
+ * needs no more. Any other says what it is for, since a phone without DeMes can do nothing with it alone.
  */
 export function shortInvitation(link: string, byMail = false): string {
   if (byMail && isWebLink(link)) return link
   const at = home()
-  return [
-    t('On an iPhone? Send this to your computer.'),
-    ...(at === null ? [t('1. Ask me for DeMes (computer, or Android preview).')] : [t('1. Download DeMes (computer, or Android preview):'), downloadsAt(at)]),
-    t('2. Install it and open it.'),
-    lastStep(byMail),
-    link,
-  ].join('\n')
+  return [t('Paste this into DeMes:'), ...(at === null ? [] : [downloadsAt(at)]), link].join('\n')
 }

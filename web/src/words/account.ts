@@ -93,8 +93,6 @@ export const account = {
   'No messages arrive until you enter your passphrase. Don’t let the browser save it.': ['Bis du deine Passphrase eingibst, kommen keine Nachrichten an. Lass den Browser sie nicht speichern.', 'تا عبارت عبور را وارد نکنید پیامی نمی‌رسد. نگذارید مرورگر آن را ذخیره کند.'],
   'Unlocking…': ['Wird entsperrt …', 'در حال باز کردن…'],
   'Unlock': ['Entsperren', 'باز کردن قفل'],
-  'Forgot it? Then no one can open these chats. With your 24 words or your backup file, you can {start}.': ['Vergessen? Dann kann niemand diese Chats öffnen. Mit deinen 24 Wörtern oder deiner Sicherungsdatei kannst du {start}.', 'فراموش کرده‌اید؟ دیگر کسی نمی‌تواند این گفتگوها را باز کند. با ۲۴ واژه یا فایل پشتیبان می‌توانید {start}.'],
-  'start again with your account': ['mit deinem Konto neu anfangen', 'با حسابتان از نو شروع کنید'],
   'Members still see when you’re online, and can note it.': [
     'Mitglieder sehen weiter, wann du online bist, und können es sich merken.',
     'اعضا همچنان می‌بینند کی آنلاین هستید و می‌توانند آن را ثبت کنند.',
@@ -104,4 +102,21 @@ export const account = {
   'All settings': ['Alle Einstellungen', 'همهٔ تنظیمات'],
   'Your name is changed': ['Dein Name ist geändert', 'نام شما تغییر کرد'],
   'Back up without messages': ['Ohne Nachrichten sichern', 'پشتیبان‌گیری بدون پیام‌ها'],
+  'Forgot your passphrase?': ['Passphrase vergessen?', 'عبارت عبور را فراموش کرده‌اید؟'],
+  'Then no one can open these chats. With your 24 words or your backup file, you can start again with your account.': [
+    'Dann kann niemand diese Chats öffnen. Mit deinen 24 Wörtern oder deiner Sicherungsdatei kannst du mit deinem Konto neu anfangen.',
+    'در این صورت هیچ‌کس نمی‌تواند این گفتگوها را باز کند. با ۲۴ واژه یا فایل پشتیبان می‌توانید با حساب خود از نو شروع کنید.',
+  ],
+  'Clear the storage of DeMes in Android’s settings. That deletes the chats on this phone.': [
+    'Lösche den Speicher von DeMes in den Android-Einstellungen. Das löscht die Chats auf diesem Telefon.',
+    'در تنظیمات اندروید، حافظهٔ DeMes را پاک کنید. این کار گفتگوهای این گوشی را حذف می‌کند.',
+  ],
+  'Quit DeMes, and rename the folder with its data. It is usually here:': [
+    'Beende DeMes und benenne den Ordner mit seinen Daten um. Er liegt meistens hier:',
+    'از DeMes خارج شوید و نام پوشهٔ داده‌هایش را تغییر دهید. معمولاً اینجاست:',
+  ],
+  'Then open DeMes, and choose “I already use DeMes”.': [
+    'Öffne dann DeMes und wähle „Ich nutze DeMes schon“.',
+    'سپس DeMes را باز کنید و «از قبل DeMes دارم» را انتخاب کنید.',
+  ],
 } satisfies Record<string, Translations>

@@ -82,4 +82,13 @@ export const installed = {
   'Allow them for DeMes in the settings of your browser or phone.': ['Erlaube sie für DeMes in den Einstellungen deines Browsers oder Handys.', 'در تنظیمات مرورگر یا گوشی، آن‌ها را برای DeMes مجاز کنید.'],
   'This browser doesn’t stay signed in': ['Dieser Browser bleibt nicht angemeldet', 'این مرورگر واردشده نمی‌ماند'],
   'Allow it to store data for this page.': ['Erlaube ihm, Daten für diese Seite zu speichern.', 'به آن اجازه دهید داده‌های این صفحه را ذخیره کند.'],
+  '• There is no iPhone app. Please use a computer.': [
+    '• Es gibt keine iPhone-App. Bitte nimm einen Computer.',
+    '• برای آیفون برنامه‌ای نیست. لطفاً از رایانه استفاده کنید.',
+  ],
+  'Paste this into DeMes:': ['Füge das in DeMes ein:', 'این را در DeMes بچسبانید:'],
+  'Your guest scans it, and pastes the text under “Join a chat” in DeMes, on a computer or Android. Anyone who sees the code can join.': [
+    'Dein Gast scannt ihn und fügt den Text in DeMes unter „Einem Chat beitreten“ ein, am Computer oder auf Android. Wer den Code sieht, kann beitreten.',
+    'مهمان شما آن را اسکن می‌کند و متن را در DeMes، روی رایانه یا اندروید، در «پیوستن به گفتگو» می‌چسباند. هر کس کد را ببیند می‌تواند بپیوندد.',
+  ],
 } satisfies Record<string, Translations>

@@ -29,17 +29,12 @@ export const joining = {
   'Create invite link': ['Einladungslink erstellen', 'ساخت لینک دعوت'],
   '{name} invites you to “{title}” on DeMes, a private group chat without a server.': ['{name} lädt dich zu „{title}“ auf DeMes ein, einem privaten Gruppenchat ohne Server.', '{name} شما را به «{title}» در DeMes دعوت کرده است: گفتگوی گروهی خصوصی و بدون سرور.'],
   '1. Download DeMes for Windows, Mac, Linux or Android (a preview):': ['1. Lade DeMes für Windows, Mac, Linux oder Android (eine Vorschau) herunter:', '۱. برنامهٔ DeMes را برای ویندوز، مک، لینوکس یا اندروید (نسخهٔ آزمایشی) دانلود کنید:'],
-  '• iPhone: no app, only a window to DeMes on your own always-on computer': ['• iPhone: keine App, nur ein Fenster zu DeMes auf deinem eigenen Computer, der immer läuft', '• آیفون: برنامه ندارد، فقط پنجره‌ای به DeMes روی رایانهٔ همیشه‌روشن خودتان'],
   '2. Install it and open it. This page says which file to take, and what to do if your system warns you:': ['2. Installiere und öffne es. Hier steht, welche Datei du brauchst und was zu tun ist, falls dein System warnt:', '۲. آن را نصب و باز کنید. این صفحه می‌گوید کدام فایل را بردارید و اگر سیستم هشدار داد چه کنید:'],
   '3. Go to “Join a chat” and paste this whole message, while one of us is online.': ['3. Geh zu „Einem Chat beitreten“ und füge diese ganze Nachricht ein, während jemand von uns online ist.', '۳. وقتی یکی از ما آنلاین است، به «پیوستن به گفتگو» بروید و کل این پیام را بچسبانید.'],
-  'On an iPhone? Send this to your computer.': ['iPhone? Schick das an deinen Computer.', 'آیفون دارید؟ این را به رایانه‌تان بفرستید.'],
-  '1. Download DeMes (computer, or Android preview):': ['1. Lade DeMes herunter (Computer oder Android-Vorschau):', '۱. دانلود DeMes (رایانه، یا اندروید آزمایشی):'],
   '1. Ask me for DeMes for Windows, Mac, Linux or Android (a preview). It has no download page yet.': ['1. Frag mich nach DeMes für Windows, Mac, Linux oder Android (eine Vorschau). Es gibt noch keine Seite zum Herunterladen.', '۱. برنامهٔ DeMes را برای ویندوز، مک، لینوکس یا اندروید (نسخهٔ آزمایشی) از من بخواهید. هنوز صفحهٔ دانلود ندارد.'],
-  '1. Ask me for DeMes (computer, or Android preview).': ['1. Frag mich nach DeMes (Computer oder Android-Vorschau).', '۱. برنامه را از من بخواهید (رایانه، یا اندروید آزمایشی).'],
   '2. Install it and open it.': ['2. Installiere und öffne es.', '۲. نصب و باز کنید.'],
   'Show QR code': ['QR-Code zeigen', 'نمایش کد QR'],
   'The invitation as a QR code': ['Die Einladung als QR-Code', 'دعوت به صورت کد QR'],
-  'Your guest scans it, copies the text and follows its steps. Anyone who sees the code can join.': ['Dein Gast scannt ihn, kopiert den Text und folgt den Schritten darin. Wer den Code sieht, kann beitreten.', 'مهمان شما آن را اسکن می‌کند، متن را کپی می‌کند و مراحل آن را انجام می‌دهد. هر کس این کد را ببیند می‌تواند عضو شود.'],
 
   // Starting and joining a chat
   'New chat': ['Neuer Chat', 'گفتگوی جدید'],
