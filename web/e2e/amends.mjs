@@ -25,7 +25,7 @@ const code = async (page) => (await page.getByRole('group', { name: 'Encryption 
 
 async function changeLines(page) {
   await log(page).getByText('alice removed carol').waitFor()
-  return log(page).locator('.change').allTextContents()
+  return log(page).locator('.change:not(.host-line)').allTextContents()
 }
 
 /** Everybody in, and the chat live: by the API, for the page's part of it is tested elsewhere. */

@@ -44,6 +44,22 @@ export const SCREENS = {
     },
   },
   panel: { inGuide: true, show: openPanel },
+  host: {
+    inGuide: true,
+    async show(page) {
+      await openChat(page, 'Saturday hike')
+      await page.locator('.bar-host').click()
+      await page.locator('.ranking').waitFor()
+    },
+  },
+  backup: {
+    inGuide: true,
+    async show(page) {
+      await openChat(page)
+      for (const control of ['.me-button', '.menu .icon-settings', '[data-section=recovery]']) await page.locator(control).click()
+      await page.locator('.backup-standing').waitFor()
+    },
+  },
   advanced: {
     async show(page) {
       await openPanel(page)

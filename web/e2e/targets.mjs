@@ -94,6 +94,7 @@ async function inChat({ page, finger, title, check, open, backTo }) {
   assert.deepEqual(await axe(page, 'chat on a phone'), [])
   await open(['More'], '[role=menu]')
   await visit(['Chat details', /^Mute this chat/, /^Disappearing messages/, 'Chat settings', 'Advanced', 'Details'])
+  await visit([page.locator('.bar-host')], '.ranking')
   await visit(['Members', 'Edit group'], '.edit-group')
   await visit(['More', 'Jump to a date'])
   await visit(['More', 'Manage chat', 'Leave chat'])

@@ -29,7 +29,7 @@ async function sameOrder(pages) {
   return one
 }
 
-/** The host's name, as a node says it. The page keeps it under "Connection". */
+/** The host's name, as a node says it. */
 async function hostOf(url) {
   const { chats } = await member(url).call('GET', '/chats')
   return chats[0]?.host?.name
@@ -67,6 +67,7 @@ async function fromLobby(pages) {
   await pages.alice.getByRole('heading', { name: '3 online' }).waitFor()
   assert.deepEqual(await axe(pages.alice, 'lobby'), [])
   await pages.alice.getByRole('button', { name: 'Start chat' }).click()
+  for (const page of Object.values(pages)) await log(page).locator('.host-line', { hasText: /hosts?\b.* connection/ }).first().waitFor()
 }
 
 export const workflow = (test) => run(test, fromLobby)
@@ -136,6 +137,16 @@ async function run({ browser, nodes, watch, step }, comeTogether) {
   assert.deepEqual(await axe(living[0], 'a new host'), [])
   if (process.env.SHOTS) await living[0].screenshot({ path: `${process.env.SHOTS}/workflow-new-host.png` })
   await pages[host].getByText('DeMes isn’t responding').waitFor()
+
+  step('the reason survives a reload, and the crown opens the ranking')
+  await living[0].reload()
+  await log(living[0]).getByText(`${host} stopped answering`).last().waitFor()
+  await living[0].locator('.bar-host').press('Enter')
+  const ranking = living[0].getByRole('dialog', { name: 'Who hosts this chat' })
+  await ranking.getByRole('table').waitFor()
+  assert.deepEqual(await axe(living[0], 'ranking'), [])
+  await ranking.getByRole('button', { name: 'Close' }).press('Enter')
+  await living[0].locator('.bar-host:focus').waitFor()
 
   step('the talk goes on and is settled')
   await say(living[1], 'still here')

@@ -1,16 +1,16 @@
 import { useContext } from 'react'
 import type { Chat } from '../api/types'
 import { CallButton } from '../calls/CallButton'
+import { Crown } from '../host/Crown'
 import { panelName } from '../members/panelName'
 import { OpenCard } from '../members/PersonLink'
 import { headcount, presence, usesBrowser } from '../members/presence'
 import { whyApart } from '../members/versions'
 import { useCan, useSession, useChatTitle } from '../shell/context'
-import { useIsConnected, useKnowsPresence } from '../shell/presence'
+import { useIsConnected } from '../shell/presence'
 import { useMedia } from '../shell/useMedia'
-import { showsHost } from '../state/host'
 import { isGroup, partnerOf } from '../state/partner'
-import { isSamePerson, people } from '../state/people'
+import { people } from '../state/people'
 import { unreachableState } from '../state/unreachable'
 import { displayName } from '../text/namesakes'
 import { formatDuration, formatList, lastSeen } from '../text/time'
@@ -64,19 +64,6 @@ function Presence({ chat, me, names }: Pick<ChatBarProps, 'chat' | 'me' | 'names
   return <span>{tRich('{name} is offline', { name })}{other.lastSeen !== null && ` · ${lastSeen(other.lastSeen, Date.now())}`}</span>
 }
 
-/** Names the host of a group. */
-function Host({ chat, me, names }: Pick<ChatBarProps, 'chat' | 'me' | 'names'>) {
-  const knows = useKnowsPresence()
-  const { host } = chat
-  if (host === null || !knows || !showsHost(chat)) return null
-  return (
-    <span className="bar-host">
-      <Icon name="crown" className="host-sign" />
-      {isSamePerson(chat, me, host.device) ? <span>{t('You host')}</span> : <span className="bar-host-other">{tRich('{name} hosts', { name: <Name>{displayName(names, host)}</Name> })}</span>}
-    </span>
-  )
-}
-
 /** Shows that messages disappear, and after what time. */
 function Timer({ seconds }: { seconds: number }) {
   if (seconds === 0) return null
@@ -111,7 +98,7 @@ export function ChatBar({ chat, me, names, panelOpen, onPanel, onInvite, onSearc
           <h1 className="bar-title"><bdi role="presentation" className="person-link" onClick={about}>{title}</bdi></h1>
           <Timer seconds={chat.settings.disappear_after_s} />
         </div>
-        <p className="bar-sub"><span><Presence chat={chat} me={me} names={names} /></span> <Host chat={chat} me={me} names={names} /></p>
+        <p className="bar-sub"><span><Presence chat={chat} me={me} names={names} /></span> <Crown chat={chat} me={me} names={names} /></p>
       </div>
       <CallButton chat={chat} />
       <IconButton label={t('Search messages')} keys="Ctrl+F" icon="search" onClick={onSearch} />

@@ -3,6 +3,7 @@ import type { Chat } from '../api/types'
 import { AdminsPostBar } from '../board/AdminsPostBar'
 import { PinnedBar } from '../board/PinnedBar'
 import { ChatCall } from '../calls/ChatCall'
+import { RankingProvider } from '../host/RankingProvider'
 import { KeeperHint } from '../keeper/KeeperHint'
 import { Knocks } from '../lobby/Knocks'
 import { MailboxHint } from '../mailbox/MailboxHint'
@@ -64,9 +65,9 @@ function useChatKeys(keys: Record<string, () => void>): void {
   })
 }
 
-/** Gives the faces and names of a chat their cards. */
+/** Gives the faces and names of a chat their cards, and the crown its ranking. */
 function Faces({ chat, me, children }: { chat: Chat; me: string; children: ReactNode }) {
-  return <Partner value={partnerOf(chat)?.account}><PersonCards chat={chat} me={me}>{children}</PersonCards></Partner>
+  return <Partner value={partnerOf(chat)?.account}><PersonCards chat={chat} me={me}><RankingProvider chat={chat} me={me}>{children}</RankingProvider></PersonCards></Partner>
 }
 
 export function ChatScreen({ room, onSearch }: { room: Room; onSearch: () => void }) {

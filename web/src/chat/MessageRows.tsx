@@ -1,5 +1,6 @@
 import { memo } from 'react'
 import type { Message } from '../api/types'
+import { HostLine } from '../host/HostLine'
 import type { Row } from '../state/timeline'
 import { dayName } from '../text/time'
 import { Boundary } from '../ui/Boundary'
@@ -55,6 +56,8 @@ export const MessageRows = memo(function MessageRows(props: MessageRowsProps) {
         return <NoticeLine key={row.key} notice={row.notice} />
       case 'change':
         return <ChangeLine key={row.key} change={row.change} names={names} />
+      case 'host':
+        return <HostLine key={row.key} chat={chat} change={row.change} names={names} />
       case 'import':
         return <ImportLine key={row.key} chat={chat} past={row.import} />
       case 'queued':

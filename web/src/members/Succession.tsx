@@ -1,5 +1,6 @@
 import { useState } from 'react'
 import type { Chat } from '../api/types'
+import { noHostText } from '../host/noHost'
 import { useSession } from '../shell/context'
 import { displayName } from '../text/namesakes'
 import { formatDelay } from '../text/time'
@@ -19,7 +20,7 @@ interface SuccessionProps {
 /** Says who is the host and why. */
 function Why({ chat, names, me }: SuccessionProps) {
   const { host } = chat
-  if (host === null) return <p>{chat.mode === 'provisional' ? t('There is no host while too many members are offline.') : t('The next member in line is taking over.')}</p>
+  if (host === null) return <p>{chat.decides_by_mail === true ? t('There is no host while too many members are offline.') : noHostText(chat)}</p>
   const score = chat.succession.find((ranked) => ranked.device === host.device)?.score_ms ?? null
   const best = chat.succession[0]?.device === host.device
   const name = <bdi><strong>{displayName(names, host)}</strong></bdi>
@@ -79,16 +80,25 @@ function Line({ chat, names, me }: SuccessionProps) {
   )
 }
 
+/** Explains the host, and lists the members next in line. */
+export function Ranking(props: SuccessionProps) {
+  return (
+    <>
+      <Why {...props} />
+      {props.chat.succession.length > 0 && <Line {...props} />}
+      <p className="hint">{t('“To host” is the round trip to the host. “To all” adds up the one-way times to all members; the lowest goes first.')} {t('A small lead does not change the host.')}</p>
+      <HandOver {...props} />
+    </>
+  )
+}
+
 /** Shows the host and the members next in line, as a diagram and as a table. */
 export function Succession(props: SuccessionProps) {
   return (
     <section className="panel-part" aria-labelledby="succession">
       <h2 id="succession">{t('Host')}</h2>
       <Diagram {...props} />
-      <Why {...props} />
-      {props.chat.succession.length > 0 && <Line {...props} />}
-      <p className="hint">{t('“To host” is the round trip to the host. “To all” adds up the one-way times to all members; the lowest goes first.')}</p>
-      <HandOver {...props} />
+      <Ranking {...props} />
     </section>
   )
 }

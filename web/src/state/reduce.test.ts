@@ -182,13 +182,13 @@ describe('notices', () => {
   const away = [member('alice', { online: false }), member('bob'), member('carol')]
   const kinds = (state: ReturnType<typeof after>) => roomOf(state).notices.map((notice) => notice.gapMs).filter((gapMs) => gapMs > 0)
 
-  it('name only the last of several new hosts, without a pause', () => {
+  it('leave new hosts without a pause to the node’s record', () => {
     const state = after(
       chat(), live({ type: 'host', detail: chat({ host: null, members: away }) }, 1_000),
       live({ type: 'host', detail: chat({ host: who('bob'), members: away }) }, 1_700),
       live({ type: 'host', detail: chat({ host: who('carol'), members: away }) }, 9_000),
     )
-    expect(roomOf(state).notices).toMatchObject([{ gapMs: 0, host: { name: 'carol', isOwn: false } }])
+    expect(roomOf(state).notices).toEqual([])
   })
 
   it('tell of a pause that somebody may have noticed', () => {

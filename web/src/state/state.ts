@@ -46,10 +46,8 @@ export interface Notice {
   at: number
   /** The id of the message above it; null at the beginning. */
   after: string | null
-  /** How long messages were delayed; 0 if nobody can have noticed. */
+  /** How long messages were delayed. */
   gapMs: number
-  /** Set if the chat has a new host. */
-  host?: { name: string; account: string; isOwn: boolean }
 }
 
 export interface Typist extends Device {

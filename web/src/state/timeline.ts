@@ -3,6 +3,7 @@ import type { Import } from '../api/imports'
 import type { Change, Message } from '../api/types'
 import { dayKey } from '../text/time'
 import { isHidden } from './hidden'
+import type { HostChange } from './host'
 import { firstPosition, lastPosition } from './messages'
 import type { Notice, Queued, Room } from './state'
 
@@ -14,6 +15,7 @@ export type Row =
   | { kind: 'new'; key: string }
   | { kind: 'notice'; key: string; notice: Notice }
   | { kind: 'change'; key: string; change: Change }
+  | { kind: 'host'; key: string; change: HostChange }
   | { kind: 'message'; key: string; message: Message; first: boolean; last: boolean }
   | { kind: 'import'; key: string; import: Import }
   | { kind: 'queued'; key: string; item: Queued }
@@ -45,17 +47,32 @@ export function grouped(rows: Row[], isMine: (message: Message) => boolean): Row
 }
 
 /** What the rows depend on. Other news about a room leaves them as they are. */
-export type Timeline = Pick<Room, 'messages' | 'changes' | 'notices' | 'outbox' | 'newAfter' | 'newSkips' | 'hasOlder' | 'hasNewer'>
+export type Timeline = Pick<Room, 'messages' | 'changes' | 'notices' | 'outbox' | 'newAfter' | 'newSkips' | 'hasOlder' | 'hasNewer'> & { hostChanges?: HostChange[] }
+
+type AnyChange = Change | HostChange
+
+/** Inserts the changes of host among the others, by position and then by time. Each list keeps its order, whatever the clocks say. */
+function mergeChanges(changes: readonly Change[], hostChanges: readonly HostChange[]): AnyChange[] {
+  const merged: AnyChange[] = [...changes]
+  for (const change of hostChanges) {
+    const precedes = (other: AnyChange) => {
+      if (other.after_position !== change.after_position) return other.after_position < change.after_position
+      return 'host' in other || other.kind === 'started' || Date.parse(other.at) <= Date.parse(change.at)
+    }
+    merged.splice(merged.findLastIndex(precedes) + 1, 0, change)
+  }
+  return merged
+}
 
 /** Returns the changes that stand between the messages of the window, or right before or after them. */
-function changesInWindow({ messages, changes, hasOlder, hasNewer }: Timeline): Change[] {
+function changesInWindow({ messages, changes, hostChanges = [], hasOlder, hasNewer }: Timeline): AnyChange[] {
   const from = hasOlder ? (firstPosition(messages) ?? 1) - 1 : 0
   const to = hasNewer ? (lastPosition(messages) ?? 0) : Infinity
-  return changes.filter((change) => change.after_position >= from && change.after_position <= to)
+  return mergeChanges(changes, hostChanges).filter((change) => change.after_position >= from && change.after_position <= to)
 }
 
 /** Changes are settled, so they stand above what is not. A message that was set aside is from before them. */
-function standsAbove(change: Change, message: Message): boolean {
+function standsAbove(change: AnyChange, message: Message): boolean {
   return message.position === null ? message.state !== 'settled' : change.after_position < message.position
 }
 
@@ -72,10 +89,10 @@ export function timeline(room: Timeline, isMine: (message: Message) => boolean):
   }
   const changes = changesInWindow(room)
   let next = 0
-  const addChanges = (isDue: (change: Change) => boolean) => {
+  const addChanges = (isDue: (change: AnyChange) => boolean) => {
     for (let change = changes[next]; change !== undefined && isDue(change); change = changes[++next]) {
       addDay(change.at, change.id)
-      rows.push({ kind: 'change', key: `change-${change.id}`, change })
+      rows.push('host' in change ? { kind: 'host', key: `host-${change.id}`, change } : { kind: 'change', key: `change-${change.id}`, change })
     }
   }
   let newShown = room.newAfter === null

@@ -5,7 +5,7 @@
  *
  * One word for one thing: a *chat* has *members*, who use *devices*. People *join* with an *invite link*, or ask to join and
  * are *let in* or *declined*. *DeMes* is the program on this device. The founder is called an *admin*. The *host* is named,
- * but how it is chosen belongs to the "Connection" details.
+ * with the reason, but councils and terms belong to the "Connection" details.
  */
 import { account } from './account'
 import { alerts } from './alerts'
@@ -21,6 +21,7 @@ import { extras } from './extras'
 import { faces } from './faces'
 import { files } from './files'
 import { finding } from './finding'
+import { host } from './host'
 import { imports } from './imports'
 import { installed } from './installed'
 import { joining } from './joining'
@@ -54,6 +55,7 @@ export const catalogue = {
   ...faces,
   ...files,
   ...finding,
+  ...host,
   ...imports,
   ...installed,
   ...joining,

@@ -1,0 +1,38 @@
+import { useContext } from 'react'
+import type { Chat } from '../api/types'
+import { useKnowsPresence } from '../shell/presence'
+import { showsHost } from '../state/host'
+import { isSamePerson } from '../state/people'
+import { displayName } from '../text/namesakes'
+import { Icon } from '../ui/Icon'
+import { Name } from '../ui/Name'
+import { t, tRich } from '../words/words'
+import { noHostText } from './noHost'
+import { OpenRanking } from './RankingProvider'
+
+interface CrownProps {
+  chat: Chat
+  me: string
+  names: Map<string, string>
+}
+
+function Label({ chat, me, names }: CrownProps) {
+  const { host } = chat
+  if (host === null) return <span className={chat.decides_by_mail === true ? undefined : 'bar-no-host'}>{noHostText(chat)}</span>
+  if (isSamePerson(chat, me, host.device)) return <span>{t('You host')}</span>
+  return <span className="bar-host-other">{tRich('{name} hosts', { name: <Name>{displayName(names, host)}</Name> })}</span>
+}
+
+/** Names a group's host in its bar, or whom the group waits for, and opens the ranking. */
+export function Crown(props: CrownProps) {
+  const { chat } = props
+  const knows = useKnowsPresence()
+  const openRanking = useContext(OpenRanking)
+  if (!knows || !showsHost(chat)) return null
+  return (
+    <button type="button" className="bar-host" aria-haspopup="dialog" title={t('Show ranking')} onClick={() => openRanking?.()}>
+      <Icon name="crown" className={chat.host === null ? undefined : 'host-sign'} />
+      <Label {...props} />
+    </button>
+  )
+}
