@@ -45,7 +45,6 @@ export const SCREENS = {
   },
   panel: { inGuide: true, show: openPanel },
   host: {
-    inGuide: true,
     async show(page) {
       await openChat(page, 'Saturday hike')
       await page.locator('.bar-host').click()

@@ -67,7 +67,7 @@ async function fromLobby(pages) {
   await pages.alice.getByRole('heading', { name: '3 online' }).waitFor()
   assert.deepEqual(await axe(pages.alice, 'lobby'), [])
   await pages.alice.getByRole('button', { name: 'Start chat' }).click()
-  for (const page of Object.values(pages)) await log(page).locator('.host-line', { hasText: /hosts?\b.* connection/ }).first().waitFor()
+  for (const page of Object.values(pages)) await log(page).locator('.host-line', { hasText: /became the host.* connection/ }).first().waitFor()
 }
 
 export const workflow = (test) => run(test, fromLobby)
@@ -130,7 +130,8 @@ async function run({ browser, nodes, watch, step }, comeTogether) {
     const next = await hostOf(nodes.urls[Object.keys(survivors)[0]])
     const told = await Promise.all(Object.entries(survivors).map(async ([name, page]) => {
       const words = name === next ? 'You host' : `${next} hosts`
-      return (await page.locator('.bar-host', { hasText: words }).count()) === 1 && (await log(page).locator('.notice', { hasText: words }).count()) > 0
+      const line = new RegExp(`${name === next ? 'You' : next} (took over as|became the) host`)
+      return (await page.locator('.bar-host', { hasText: words }).count()) === 1 && (await log(page).locator('.notice', { hasText: line }).count()) > 0
     }))
     return told.every(Boolean)
   })

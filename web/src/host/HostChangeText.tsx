@@ -27,13 +27,13 @@ function causeText({ cause, previous }: HostChange) {
 
 /** Returns the sentence about the new host, for others and for its own user. It claims only the merit that the node reports. */
 function meritTexts({ cause, merit }: HostChange) {
-  if (merit === 'close') return ['{name} hosts: nobody has a clearly better connection.', 'You host: nobody has a clearly better connection.'] as const
-  if (merit === 'interim') return ['{name} hosts while the connections are compared.', 'You host while the connections are compared.'] as const
-  if (merit !== 'best') return ['{name} hosts now.', 'You host now.'] as const
+  if (merit === 'close') return ['{name} became the host: nobody had a clearly better connection.', 'You became the host: nobody had a clearly better connection.'] as const
+  if (merit === 'interim') return ['{name} became the host while the connections were compared.', 'You became the host while the connections were compared.'] as const
+  if (merit !== 'best') return ['{name} took over as host.', 'You took over as host.'] as const
   const allCompeted = cause === 'started' || cause === 'outranked'
   return allCompeted
-    ? ['{name} hosts, with the best connection to everyone.', 'You host, with the best connection to everyone.'] as const
-    : ['{name} hosts now, with the best connection among the rest.', 'You host now, with the best connection among the rest.'] as const
+    ? ['{name} became the host, with the best connection to everyone.', 'You became the host, with the best connection to everyone.'] as const
+    : ['{name} took over as host, with the best connection among the rest.', 'You took over as host, with the best connection among the rest.'] as const
 }
 
 function useIsOwn(id: string, peer: HostChange['previous']): boolean {
@@ -43,7 +43,7 @@ function useIsOwn(id: string, peer: HostChange['previous']): boolean {
   })
 }
 
-/** Says who became the host, and why. */
+/** Says who became the host, and why. It uses the past tense, which stays true when that host is gone. */
 export function HostChangeText({ chat, change, names }: HostChangeProps) {
   const { host, previous, score_ms: score } = change
   const isOwn = useIsOwn(chat, host)

@@ -23,12 +23,12 @@ function show(more: Partial<Chat>) {
 const lines = () => [...screen.getByRole('log').querySelectorAll('.host-line')].map((line) => line.textContent)
 
 it.each<[Partial<HostChange>, string]>([
-  [{ cause: 'started', previous: undefined, merit: 'best', score_ms: 12 }, 'bob hosts, with the best connection to everyone. Total delay to all: 12'],
-  [{ cause: 'started', previous: undefined, merit: 'close', host: who('alice') }, 'You host: nobody has a clearly better connection.'],
-  [{ merit: 'best' }, 'carol stopped answering. bob hosts now, with the best connection among the rest.'],
-  [{ previous: who('alice') }, 'Your device stopped answering. bob hosts now.'],
-  [{ cause: 'outranked', merit: 'best' }, 'carol handed over. bob hosts, with the best connection to everyone.'],
-  [{ cause: 'unknown' }, 'carol was the host. bob hosts now.'],
+  [{ cause: 'started', previous: undefined, merit: 'best', score_ms: 12 }, 'bob became the host, with the best connection to everyone. Total delay to all: 12'],
+  [{ cause: 'started', previous: undefined, merit: 'close', host: who('alice') }, 'You became the host: nobody had a clearly better connection.'],
+  [{ merit: 'best' }, 'carol stopped answering. bob took over as host, with the best connection among the rest.'],
+  [{ previous: who('alice') }, 'Your device stopped answering. bob took over as host.'],
+  [{ cause: 'outranked', merit: 'best' }, 'carol handed over. bob became the host, with the best connection to everyone.'],
+  [{ cause: 'unknown' }, 'carol was the host. bob took over as host.'],
 ])('says who hosts and why: %j', (more, words) => {
   show({ host_changes: [change(more)] })
   expect(lines()).toEqual([expect.stringContaining(words)])

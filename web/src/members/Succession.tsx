@@ -33,15 +33,16 @@ function HandOver({ chat, names, me }: SuccessionProps) {
   const session = useSession()
   const [busy, setBusy] = useState(false)
   if (chat.next === null || chat.mode === 'provisional') return null
-  const name = chat.next.device === me ? t('you') : displayName(names, chat.next)
+  const isOwn = chat.next.device === me
+  const name = displayName(names, chat.next)
   const move = async () => {
     setBusy(true)
-    if (await session.attempt(session.api.handover(chat.id))) session.toast(t('{name} is taking over as host', { name }))
+    if (await session.attempt(session.api.handover(chat.id))) session.toast(isOwn ? t('You’re taking over as host') : t('{name} is taking over as host', { name }))
     setBusy(false)
   }
   return (
     <Button icon="crown" disabled={busy} onClick={() => void move()}>
-      <span>{tRich('Make {name} the host', { name: <Name>{name}</Name> })}</span>
+      <span>{isOwn ? t('Take over as host') : tRich('Make {name} the host', { name: <Name>{name}</Name> })}</span>
     </Button>
   )
 }

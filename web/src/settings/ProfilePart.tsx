@@ -25,7 +25,7 @@ function RenameForm({ name }: { name: string }) {
   return (
     <form onSubmit={(event) => void save(event)} className="stack">
       <Field label={t('Your name')} hint={t('Other members see this name.')} value={typed ?? name} onChange={setTyped} autoComplete="off" />
-      <Button look="primary" type="submit" aria-disabled={!canSave}>{t('Save')}</Button>
+      <Button look={canSave ? 'primary' : 'plain'} type="submit" aria-disabled={!canSave}>{t('Save')}</Button>
     </form>
   )
 }

@@ -23,24 +23,26 @@ export const host = {
   '{name} handed over at a member’s request.': ['{name} hat auf Wunsch eines Mitglieds übergeben.', '{name} به درخواست یکی از اعضا میزبانی را واگذار کرد.'],
   '{name} handed over to save power.': ['{name} hat übergeben, um Strom zu sparen.', '{name} برای صرفه‌جویی در انرژی میزبانی را واگذار کرد.'],
   '{name} was the host.': ['{name} war Host.', '{name} میزبان بود.'],
-  '{name} hosts: nobody has a clearly better connection.': [
-    '{name} ist Host: Niemand hat eine deutlich bessere Verbindung.',
-    '{name} میزبان است: کسی اتصال آشکارا بهتری ندارد.',
+  '{name} became the host: nobody had a clearly better connection.': [
+    '{name} wurde Host: Niemand hatte eine deutlich bessere Verbindung.',
+    '{name} میزبان شد: کسی اتصال آشکارا بهتری نداشت.',
   ],
-  'You host: nobody has a clearly better connection.': ['Du bist Host: Niemand hat eine deutlich bessere Verbindung.', 'شما میزبانید: کسی اتصال آشکارا بهتری ندارد.'],
-  '{name} hosts while the connections are compared.': ['{name} ist Host, während die Verbindungen verglichen werden.', 'تا اتصال‌ها مقایسه شوند، {name} میزبان است.'],
-  'You host while the connections are compared.': ['Du bist Host, während die Verbindungen verglichen werden.', 'تا اتصال‌ها مقایسه شوند، شما میزبانید.'],
-  '{name} hosts now.': ['{name} ist jetzt Host.', 'اکنون {name} میزبان است.'],
-  'You host now.': ['Du bist jetzt Host.', 'اکنون شما میزبانید.'],
-  '{name} hosts, with the best connection to everyone.': ['{name} ist Host, mit der besten Verbindung zu allen.', '{name} با بهترین اتصال به همه میزبان است.'],
-  'You host, with the best connection to everyone.': ['Du bist Host, mit der besten Verbindung zu allen.', 'شما با بهترین اتصال به همه میزبانید.'],
-  '{name} hosts now, with the best connection among the rest.': [
-    '{name} ist jetzt Host, mit der besten Verbindung unter den Übrigen.',
-    'اکنون {name} با بهترین اتصال در میان بقیه میزبان است.',
+  'You became the host: nobody had a clearly better connection.': ['Du wurdest Host: Niemand hatte eine deutlich bessere Verbindung.', 'شما میزبان شدید: کسی اتصال آشکارا بهتری نداشت.'],
+  '{name} became the host while the connections were compared.': ['{name} wurde Host, während die Verbindungen verglichen wurden.', 'تا اتصال‌ها مقایسه شوند، {name} میزبان شد.'],
+  'You became the host while the connections were compared.': ['Du wurdest Host, während die Verbindungen verglichen wurden.', 'تا اتصال‌ها مقایسه شوند، شما میزبان شدید.'],
+  '{name} took over as host.': ['{name} hat als Host übernommen.', '{name} میزبان شد.'],
+  'You took over as host.': ['Du bhat als Host übernommen.', 'شما میزبان شدید.'],
+  '{name} became the host, with the best connection to everyone.': ['{name} wurde Host, mit der besten Verbindung zu allen.', '{name} با بهترین اتصال به همه میزبان شد.'],
+  'You became the host, with the best connection to everyone.': ['Du wurdest Host, mit der besten Verbindung zu allen.', 'شما با بهترین اتصال به همه میزبان شدید.'],
+  '{name} took over as host, with the best connection among the rest.': [
+    '{name} hat als Host übernommen, mit der besten Verbindung unter den Übrigen.',
+    '{name} با بهترین اتصال در میان بقیه میزبان شد.',
   ],
-  'You host now, with the best connection among the rest.': [
-    'Du bist jetzt Host, mit der besten Verbindung unter den Übrigen.',
-    'اکنون شما با بهترین اتصال در میان بقیه میزبانید.',
+  'You took over as host, with the best connection among the rest.': [
+    'Du bhat als Host übernommen, mit der besten Verbindung unter den Übrigen.',
+    'شما با بهترین اتصال در میان بقیه میزبان شدید.',
   ],
   'Total delay to all: {time}.': ['Gesamte Laufzeit zu allen: {time}.', 'مجموع تأخیر تا همه: {time}.'],
+  'Take over as host': ['Als Host übernehmen', 'میزبان شوید'],
+  'You’re taking over as host': ['Du übernimmst als Host', 'شما میزبان می‌شوید'],
 } satisfies Record<string, Translations>
