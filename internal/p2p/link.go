@@ -65,6 +65,8 @@ type link struct {
 	over        chan struct{} // closed when the other side has sent its last frame
 	dropped     chan struct{} // closed when the pair has removed the link
 
+	dialLifeline func() // set before up is closed
+
 	once     sync.Once
 	overOnce sync.Once
 
@@ -160,6 +162,9 @@ func (l *link) close(reason string) {
 
 // run sets the link up and then writes its frames until it ends.
 func (l *link) run() {
+	ctx, cancel := context.WithCancel(l.pair.t.ctx)
+	defer cancel()
+	l.dialLifeline = l.prepareLifeline(ctx)
 	stream, err := l.open()
 	if err != nil {
 		l.close(err.Error())

@@ -42,6 +42,7 @@ import (
 	"github.com/demes-chat/demes/internal/p2p/faults"
 	"github.com/demes-chat/demes/internal/p2p/holepunch"
 	"github.com/demes-chat/demes/internal/p2p/libhost"
+	"github.com/demes-chat/demes/internal/p2p/lifeline"
 	"github.com/demes-chat/demes/internal/p2p/nat"
 	"github.com/demes-chat/demes/internal/p2p/outreach"
 	"github.com/demes-chat/demes/internal/p2p/packets"
@@ -145,6 +146,7 @@ type Transport struct {
 	joins          *joinServer
 	sleep          *sleep
 	circuits       libhost.Circuits
+	lifelines      lifeline.Acceptor
 	peerLog        logLimiter
 	packets        *packets.Carrier
 	knockListeners knockListeners
@@ -215,6 +217,7 @@ func Open(cfg Config) (*Transport, error) {
 	}
 	if t.host, err = libhost.New(libhost.Config{
 		Key: key, Port: port, Loopback: cfg.Loopback, Gater: t.gater, Rank: t.rankAddresses, KeyLog: cfg.KeyLog, Sockets: t.sockets, Circuits: &t.circuits,
+		Lifelines: &t.lifelines,
 	}); err != nil {
 		t.cancel()
 		return nil, err

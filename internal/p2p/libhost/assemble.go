@@ -119,7 +119,7 @@ func addTCP(s *swarm.Swarm, cfg Config) (err error) {
 	if err != nil {
 		return err
 	}
-	transport, err := tcp.NewTCPTransport(cfg.Circuits.upgrader, s.ResourceManager(), nil)
+	transport, err := tcp.NewTCPTransport(cfg.Lifelines.Wrap(cfg.Circuits.upgrader), s.ResourceManager(), nil)
 	if err != nil {
 		return err
 	}

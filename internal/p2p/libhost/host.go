@@ -29,6 +29,7 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/p2p/address"
+	"github.com/demes-chat/demes/internal/p2p/lifeline"
 )
 
 // Config configures the libp2p host.
@@ -41,6 +42,8 @@ type Config struct {
 	KeyLog   io.Writer // if not nil, receives the keys of all connections
 	Sockets  *Sockets
 	Circuits *Circuits // the caller adds it to the new host
+
+	Lifelines *lifeline.Acceptor // shares the TCP port
 }
 
 // New starts a libp2p host with only the features that a private group needs.
