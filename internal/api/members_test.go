@@ -51,6 +51,7 @@ func TestMembersTypeReadHostAndAreRemoved(t *testing.T) {
 		in := "chats/" + chat
 		followPipe(t, s, "").drain()
 		boHears := followPipe(t, serverOf(t, bo), "")
+		want(t, s, 202, ask{method: "POST", path: in + "/watch"}, nil)
 		want(t, s, 202, ask{method: "POST", path: in + "/typing"}, nil)
 		for boHears.next().Type != "typing" {
 		}

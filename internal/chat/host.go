@@ -50,6 +50,7 @@ func (w *hostWatch) trackHost() {
 		w.replication.RetryNow()
 		w.out.Notify(session.Notice{Kind: session.NoticeMode})
 	}
+	w.links.reviewWatch()
 	w.heartbeat.Update()
 	w.compareWithBest()
 	w.notifyHostless()

@@ -34,6 +34,7 @@ type Links struct {
 	audit       *audit.Audit
 	replication *replication.Replication
 	heartbeat   *heartbeat.Rate
+	watch       *heartbeat.Watch
 
 	reach          reach
 	nonVoters      nonVoters
@@ -80,7 +81,8 @@ func (l *Links) Beat() *wire.Hosting {
 	if !known || isStopped || l.recovery.IsHostFailing() {
 		return nil
 	}
-	return &wire.Hosting{Chat: l.facts.RawChatID(), Line: l.facts.State().Head.Line, Term: l.hosts.CurrentTerm(), Host: host[:], Head: l.audit.HeadForBeat()}
+	watched := host == l.facts.Self() && l.watch.IsLeased()
+	return &wire.Hosting{Chat: l.facts.RawChatID(), Line: l.facts.State().Head.Line, Term: l.hosts.CurrentTerm(), Host: host[:], Head: l.audit.HeadForBeat(), Watched: watched}
 }
 
 // SmallChat is the largest chat in which all members send heartbeats as often as voters do.
@@ -150,6 +152,9 @@ func (l *Links) BeatSchedule() wire.BeatSchedule {
 	p := wire.BeatSchedule{Others: wire.SlowBeat, Asleep: h.Asleep()}
 	if h.WasQuiet() && !h.IsSeekingHost() {
 		p.Others = wire.QuietBeat
+	}
+	if l.watch.IsOn() { // unless a case below applies
+		p.Interval, p.With = l.watch.Interval(), []demes.DeviceID{l.facts.State().Host}
 	}
 	hurries := h.WantsFastBeats()
 	if p.Others == wire.QuietBeat && !hurries {

@@ -59,6 +59,7 @@ var memberTimers = []timer{
 	{at: func(c *Chat) int64 { return c.barrier.SyncAt() }},
 	{at: func(c *Chat) int64 { return c.replication.ReceiptsAt() }},
 	{at: func(c *Chat) int64 { return c.heartbeat.Due() }},
+	{at: func(c *Chat) int64 { return c.links.watch.Due() }},
 	{at: func(c *Chat) int64 { return c.replication.RelayAt() }},
 	{at: func(c *Chat) int64 { return c.fanout.Deadline() }},
 	{at: moveAt},

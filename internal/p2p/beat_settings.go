@@ -27,10 +27,11 @@ func (t *Transport) SetHosting(to demes.DeviceID, hosting []*wire.Hosting) {
 }
 
 // sameHost reports whether two heartbeat entries name the same leader and term, in the same Raft group of the same
-// chat. It ignores their log positions, since a new position can usually wait for the next heartbeat.
+// chat. They must also agree on being watched.
+// It ignores their log positions, since a new position can usually wait for the next heartbeat.
 func sameHost(a, b *wire.Hosting) bool {
 	sameLeader := bytes.Equal(a.GetHost(), b.GetHost()) && a.GetLine() == b.GetLine() && a.GetTerm() == b.GetTerm()
-	return bytes.Equal(a.GetChat(), b.GetChat()) && sameLeader
+	return bytes.Equal(a.GetChat(), b.GetChat()) && sameLeader && a.GetWatched() == b.GetWatched()
 }
 
 // hostingOf returns the list of chat hosts (Raft leaders) that this node reports in its heartbeats to a device.

@@ -9,13 +9,16 @@ func TestAFlappingNetworkCostsLittle(t *testing.T) {
 	onlyLong(t)
 	const flaps, mostEntries, mostElections = 50, 2 * 50, 5
 	for seed := range worlds(5) {
-		for _, isHost := range []bool{false, true} {
+		for _, c := range []struct{ isHost, watched bool }{{false, false}, {true, false}, {true, true}} {
 			w := live(t, seed, 5, Net{DelayMin: 1, DelayMax: 20, Jitter: 2, Fsync: 2})
 			w.Run(30_000)
 			who := 0
 			for i, n := range w.Nodes {
-				if (n == w.Host()) == isHost {
+				if (n == w.Host()) == c.isHost {
 					who = i
+				}
+				if c.watched {
+					keepWatching(n)
 				}
 			}
 			head, term := w.Host().chat.Facts().State().Head, w.Host().chat.View().Term
@@ -28,8 +31,8 @@ func TestAFlappingNetworkCostsLittle(t *testing.T) {
 			settle(t, w, 30_000)
 			entries, elections := w.Host().chat.Facts().State().Head.Index-head.Index, w.Host().chat.View().Term-term
 			if entries > mostEntries || elections > mostElections {
-				t.Errorf("seed %d, the host's network: %v: %d entries and %d elections, want at most %d and %d",
-					seed, isHost, entries, elections, mostEntries, mostElections)
+				t.Errorf("seed %d, %+v: %d entries and %d elections, want at most %d and %d",
+					seed, c, entries, elections, mostEntries, mostElections)
 			}
 		}
 	}

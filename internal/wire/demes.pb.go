@@ -11054,7 +11054,8 @@ type Hosting struct {
 	Line          uint64                 `protobuf:"varint,2,opt,name=line,proto3" json:"line,omitempty"`
 	Term          uint64                 `protobuf:"varint,3,opt,name=term,proto3" json:"term,omitempty"`
 	Host          []byte                 `protobuf:"bytes,4,opt,name=host,proto3" json:"host,omitempty"`
-	Head          *Head                  `protobuf:"bytes,5,opt,name=head,proto3" json:"head,omitempty"` // the sender's settled head, if it votes; changes at most once a second
+	Head          *Head                  `protobuf:"bytes,5,opt,name=head,proto3" json:"head,omitempty"`        // the sender's settled head, if it votes; changes at most once a second
+	Watched       bool                   `protobuf:"varint,6,opt,name=watched,proto3" json:"watched,omitempty"` // the sender hosts, and its user looks at the chat
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -11122,6 +11123,13 @@ func (x *Hosting) GetHead() *Head {
 		return x.Head
 	}
 	return nil
+}
+
+func (x *Hosting) GetWatched() bool {
+	if x != nil {
+		return x.Watched
+	}
+	return false
 }
 
 // JoinAsk asks to join a chat. Without a request and a device, it asks which chat
@@ -14327,13 +14335,14 @@ const file_demes_proto_rawDesc = "" +
 	"\x04echo\x18\x03 \x01(\x04R\x04echo\x12\"\n" +
 	"\recho_delay_us\x18\x04 \x01(\x04R\vechoDelayUs\x12'\n" +
 	"\x0fhosting_version\x18\x05 \x01(\x04R\x0ehostingVersion\x12+\n" +
-	"\ahosting\x18\x06 \x03(\v2\x11.demes.v1.HostingR\ahosting\"}\n" +
+	"\ahosting\x18\x06 \x03(\v2\x11.demes.v1.HostingR\ahosting\"\x97\x01\n" +
 	"\aHosting\x12\x12\n" +
 	"\x04chat\x18\x01 \x01(\fR\x04chat\x12\x12\n" +
 	"\x04line\x18\x02 \x01(\x04R\x04line\x12\x12\n" +
 	"\x04term\x18\x03 \x01(\x04R\x04term\x12\x12\n" +
 	"\x04host\x18\x04 \x01(\fR\x04host\x12\"\n" +
-	"\x04head\x18\x05 \x01(\v2\x0e.demes.v1.HeadR\x04head\"\xab\x03\n" +
+	"\x04head\x18\x05 \x01(\v2\x0e.demes.v1.HeadR\x04head\x12\x18\n" +
+	"\awatched\x18\x06 \x01(\bR\awatched\"\xab\x03\n" +
 	"\aJoinAsk\x12/\n" +
 	"\arequest\x18\x01 \x01(\v2\x15.demes.v1.JoinRequestR\arequest\x12\x1f\n" +
 	"\vkey_package\x18\x02 \x01(\fR\n" +

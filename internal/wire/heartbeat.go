@@ -9,9 +9,10 @@ import (
 
 // Heartbeat intervals in ms (spec/log.md#beats).
 const (
-	FastBeat   = 100 // in the council while somebody waits for the host
-	ActiveBeat = 150 // between the host and the council of a chat that was busy a moment ago
-	SlowBeat   = 2000
+	FastBeat    = 100 // in the council while somebody waits for the host
+	ActiveBeat  = 150 // between the host and the council of a chat that was busy a moment ago
+	WatchedBeat = 600 // between the host and a device whose user looks at the chat
+	SlowBeat    = 2000
 	// QuietBeat is for a chat in which nobody has written for a while. Some routers forget a
 	// connection after 20 s.
 	QuietBeat = 12_000

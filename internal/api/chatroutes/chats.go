@@ -59,6 +59,8 @@ func registerChats(r *route.Registry) {
 		onChat((*node.Node).DeleteChat))
 	route.Register(r, route.Operation("say-typing", http.MethodPost, "/chats/{chat}/typing", http.StatusAccepted, "Tell the other members that the user is typing"),
 		onChat((*node.Node).Typing))
+	route.Register(r, route.Operation("watch-chat", http.MethodPost, "/chats/{chat}/watch", http.StatusAccepted,
+		"Say that the user looks at the chat: for 25 seconds, a failure of its host is noticed sooner. Repeat it every 10 seconds"), onChat((*node.Node).WatchChat))
 	route.Register(r, route.Operation("mark-read", http.MethodPost, "/chats/{chat}/read", http.StatusAccepted, "Tell the other members up to which message the user has read"), markRead)
 	route.Register(r, route.Operation("set-desk", http.MethodPatch, "/chats/{chat}/desk", http.StatusOK, "Save a draft, choose the notifications of a chat, pin it or archive it"), setPrefs)
 	route.Register(r, route.Operation("make-invite", http.MethodPost, "/chats/{chat}/invites", http.StatusCreated, "Create an invite link"), makeInvite)

@@ -277,6 +277,7 @@ func (t *tail) follow(ctx context.Context) error {
 	ctx, stop := context.WithCancel(ctx)
 	defer stop()
 	defer t.release()
+	go t.Node.Watch(ctx, t.Chat.ID)
 	events := make(chan client.Event)
 	var ended error
 	go func() {

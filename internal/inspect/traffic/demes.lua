@@ -1006,6 +1006,7 @@ schema = {
     [3] = { name = "term", form = "uint", encoding = 0 },
     [4] = { name = "host", form = "id", encoding = 2 },
     [5] = { name = "head", form = "message", encoding = 2, inner = "head" },
+    [6] = { name = "watched", form = "bool", encoding = 0 },
   },
   ["instant"] = {
     [1] = { name = "ms", form = "int", encoding = 0 },

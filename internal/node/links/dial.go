@@ -183,7 +183,7 @@ func (p *plan) addContacts(c *Chat, inLAN bool) {
 	p.invites = append(p.invites, c.contacts.Invites...)
 	for d, addresses := range c.contacts.Addresses {
 		if c.hosting != nil { // former members too: only a host can notify them of their removal
-			p.hosting[d] = append(p.hosting[d], c.hosting)
+			p.hosting[d] = append(p.hosting[d], c.hostingFor(d))
 		}
 		if c.contacts.Former[d] {
 			p.former[d] = true

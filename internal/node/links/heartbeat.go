@@ -81,3 +81,13 @@ func (c *Chat) Survey() {
 	t.mu.Unlock()
 	t.wakeDialer()
 }
+
+// hostingFor returns the chat's entry in the heartbeats to d. Each change of it is sent at once, so only voters that
+// are awake learn that the chat is watched. table.mu must be held.
+func (c *Chat) hostingFor(d demes.DeviceID) *wire.Hosting {
+	h := c.hosting
+	if !h.GetWatched() || slices.Contains(c.council, d) && !c.table.isAsleep(d) {
+		return h
+	}
+	return &wire.Hosting{Chat: h.Chat, Line: h.Line, Term: h.Term, Host: h.Host, Head: h.Head}
+}

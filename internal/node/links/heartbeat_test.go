@@ -36,3 +36,19 @@ func TestALinkThatSleepsHasBeatsOnlyForAChatThatWaits(t *testing.T) {
 		t.Errorf("when nobody says any more that it sleeps: a beat every %d ms", got)
 	}
 }
+
+func TestOnlyAVoterThatIsAwakeLearnsThatTheHostWatches(t *testing.T) {
+	c := NewTable(self, func() demes.Now { return demes.Now{} }).Chat(ducks, func() {})
+	c.SetHosting(&wire.Hosting{Watched: true}, nil, nil)
+	if c.hostingFor(bo).GetWatched() {
+		t.Error("a member without a vote learns it")
+	}
+	c.SetHosting(&wire.Hosting{Watched: true}, []demes.DeviceID{bo}, nil)
+	if !c.hostingFor(bo).GetWatched() {
+		t.Error("a voter does not learn it")
+	}
+	c.SetHeartbeatIntervals(wire.BeatSchedule{Asleep: []demes.DeviceID{bo}})
+	if c.hostingFor(bo).GetWatched() {
+		t.Error("a sleeper learns it")
+	}
+}

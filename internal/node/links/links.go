@@ -74,10 +74,11 @@ type claim struct {
 	host       demes.DeviceID
 	line, term uint64
 	head       demes.Head // of a council member
+	watched    bool
 }
 
 func claimOf(h *wire.Hosting) claim {
-	return claim{wire.Device(h.GetHost()), h.GetLine(), h.GetTerm(), wire.GetHead(h.GetHead())}
+	return claim{wire.Device(h.GetHost()), h.GetLine(), h.GetTerm(), wire.GetHead(h.GetHead()), h.GetWatched()}
 }
 
 // NewTable returns an empty connection table for the device self.

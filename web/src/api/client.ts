@@ -131,6 +131,7 @@ export class Api {
   deleteMailbox = (chat: string) => this.#call<void>(`/chats/${part(chat)}/mailbox`, { method: 'DELETE' })
   inviteKeeper = (chat: string) => this.#post<Invite>(`/chats/${part(chat)}/invites`, { keeper: true })
   join = (target: JoinTarget) => this.#post<{ join: string }>('/joins', target)
+  watch = (chat: string) => this.#post<void>(`/chats/${part(chat)}/watch`)
   typing = (chat: string) => this.#post<void>(`/chats/${part(chat)}/typing`)
   read = (chat: string, position: number) => this.#post<void>(`/chats/${part(chat)}/read`, { position })
   readThrough = (chat: string, message: string) => this.#post<void>(`/chats/${part(chat)}/read`, { position: 0, message })

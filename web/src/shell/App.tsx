@@ -30,6 +30,7 @@ import { Toasts } from './Toasts'
 import { ONE_COLUMN } from './useMedia'
 import { useNotifications } from './useNotifications'
 import { type DialogName, useShortcuts } from './useShortcuts'
+import { useWatching } from './useWatching'
 
 const Welcome = later(async () => (await import('../welcome/Welcome')).Welcome)
 const SignInScreen = later(async () => (await import('./SignInScreen')).SignInScreen)
@@ -68,6 +69,7 @@ function NoChat() {
 
 function SelectedChat({ onSearch }: { onSearch: () => void }) {
   const room = useStore(selectedRoom)
+  useWatching(room?.chat.id)
   if (room === null) return <NoChat />
   if (room.chat.phase === 'lobby') return <LobbyScreen key={room.chat.id} room={room} />
   return <ChatScreen key={room.chat.id} room={room} onSearch={onSearch} />
