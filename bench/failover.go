@@ -17,16 +17,13 @@ type gap struct {
 type gaps struct{ hosts, settled times }
 
 func (c gaps) String() string {
-	if len(c.settled) == 0 {
-		return "new host known to both: " + c.hosts.String()
-	}
 	return fmt.Sprintf("first message settled: %s; new host known to both: %s", c.settled, c.hosts)
 }
 
 // failover takes the host out by down, again and again, and brings it back by
-// up. Its chat is active: the others have just been sending. If they write, somebody also
+// up. Its chat is active: the others have just been sending. Somebody also
 // sends a message in that moment.
-func (b *bench) failover(n int, write bool, down, up func(*group.Node)) (all gaps) {
+func (b *bench) failover(n int, down, up func(*group.Node)) (all gaps) {
 	g := b.live(3)
 	for i := range n {
 		host := g.UntilWhole()
@@ -39,11 +36,9 @@ func (b *bench) failover(n int, write bool, down, up func(*group.Node)) (all gap
 			return nil
 		})
 		traffic.Stop()
-		cost := b.measureFailover(g, i, write, host, others, down)
+		cost := b.measureFailover(g, i, true, host, others, down)
 		all.hosts = append(all.hosts, cost.host)
-		if write {
-			all.settled = append(all.settled, cost.settled)
-		}
+		all.settled = append(all.settled, cost.settled)
 		up(host)
 		traffic.CheckSettled(g.UntilEqual())
 	}
@@ -79,13 +74,7 @@ func (b *bench) measureFailover(g *group.Group, i int, write bool, host *group.N
 }
 
 func failoverKill(b *bench) string {
-	return b.failover(kills, true, (*group.Node).Kill, func(n *group.Node) { n.Start() }).String()
-}
-
-// failoverSilent measures failover while nobody writes, so that only missed heartbeats reveal that the host is
-// down.
-func failoverSilent(b *bench) string {
-	return b.failover(kills, false, (*group.Node).Kill, func(n *group.Node) { n.Start() }).String()
+	return b.failover(kills, (*group.Node).Kill, func(n *group.Node) { n.Start() }).String()
 }
 
 // failoverStop measures failover from a paused host, first with a new group each time and then with one group for
@@ -96,16 +85,16 @@ func failoverStop(b *bench) string {
 	}
 	var fresh gaps
 	for range stops {
-		one := b.failover(1, true, (*group.Node).Pause, (*group.Node).Kill)
+		one := b.failover(1, (*group.Node).Pause, (*group.Node).Kill)
 		fresh.hosts, fresh.settled = append(fresh.hosts, one.hosts...), append(fresh.settled, one.settled...)
 		b.groups[len(b.groups)-1].Close()
 	}
-	again := b.failover(stops, true, (*group.Node).Pause, (*group.Node).Resume)
+	again := b.failover(stops, (*group.Node).Pause, (*group.Node).Resume)
 	return fmt.Sprintf("%s; again and again in one group: %s", fresh, again.settled)
 }
 
 func failoverLeave(b *bench) string {
-	return b.failover(leaves, true, (*group.Node).Leave, func(n *group.Node) {
+	return b.failover(leaves, (*group.Node).Leave, func(n *group.Node) {
 		if code := n.ExitCode(); code != 0 {
 			b.Fatalf("%s left with exit code %d", n.Name, code)
 		}
