@@ -45,6 +45,8 @@ func (n *narrator) hostNews(chat demes.ChatView) string {
 func (n *narrator) reportJoin(join demes.JoinView) {
 	text := wording.JoinProgress(join)
 	switch {
+	case join.State == demes.JoinJoined:
+		text = "you have joined the chat."
 	case join.State == demes.JoinKnocking && join.Problem == nil:
 		text += ". Ask them to press “Let in”"
 	case text == "" && join.Problem != nil:

@@ -44,6 +44,7 @@ func TestRunNarratesJoinsAndElections(t *testing.T) {
 	hosted := demes.ChatView{Title: "Ducks", Phase: demes.PhaseLive, Host: &bo, HostChanges: []demes.HostChangeView{lost}}
 	got := runAtTerminal(t, func(cfg daemon.Config) {
 		cfg.Joining(demes.JoinView{State: demes.JoinKnocking, Code: "123456"})
+		cfg.Joining(demes.JoinView{State: demes.JoinJoined, Code: "123456"})
 		cfg.NewHost(hosted)
 		for count := 1; count <= 3; count++ {
 			cfg.NewHost(demes.ChatView{Phase: demes.PhaseLive, WaitingFor: []string{"Ann", "Bo", "Cy"}, WaitingCount: count})
@@ -51,5 +52,5 @@ func TestRunNarratesJoinsAndElections(t *testing.T) {
 		cfg.NewHost(hosted)
 	})
 	containsAll(t, got, "123456. Ask them to press “Let in”", "Bo took over as host from Ann, who stopped answering. Bo has the best",
-		"until Ann, Bo or Cy returns.", "until 2 of Ann, Bo and Cy return.", "until Ann, Bo and Cy return.", "“Ducks”: Bo hosts.")
+		"until Ann, Bo or Cy returns.", "until 2 of Ann, Bo and Cy return.", "until Ann, Bo and Cy return.", "“Ducks”: Bo hosts.", "joined the chat.\r\n")
 }
