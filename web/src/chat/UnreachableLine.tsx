@@ -1,16 +1,16 @@
 import { type ReactNode, useState } from 'react'
 import type { Chat } from '../api/types'
-import { MailboxOffer } from '../mailbox/MailboxOffer'
 import { useStore } from '../shell/context'
 import { useKnowsPresence } from '../shell/presence'
 import { usesMailbox } from '../state/mailbox'
 import { allUseMailbox, unreachableAdvice, unreachableTitle } from '../state/unreachable'
 import { Button, IconButton } from '../ui/Button'
 import { Icon } from '../ui/Icon'
-import { laterDialog } from '../ui/later'
+import { laterDialog, soon } from '../ui/later'
 import { isTouchScreen } from '../ui/touchScreen'
 import { t } from '../words/words'
 
+const MailboxOffer = soon(async () => (await import('../mailbox/MailboxOffer')).MailboxOffer)
 const KeeperGuide = laterDialog(async () => (await import('../keeper/KeeperGuide')).KeeperGuide)
 
 interface UnreachableLineProps {

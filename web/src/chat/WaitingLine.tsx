@@ -4,8 +4,10 @@ import { usesMailbox } from '../state/mailbox'
 import type { Room } from '../state/state'
 import { absences, waitingIn } from '../state/waiting'
 import { Icon } from '../ui/Icon'
+import { soon } from '../ui/later'
 import { t } from '../words/words'
-import { ContinueLink } from './ContinueLink'
+
+const ContinueLink = soon(async () => (await import('./ContinueLink')).ContinueLink)
 
 /** Says who is missing while something waits for them. It is a banner only if the user has to decide. */
 export function WaitingLine({ room, names, me }: { room: Room; names: Map<string, string>; me: string }) {

@@ -1,6 +1,6 @@
 import { act, cleanup, fireEvent, screen } from '@testing-library/react'
 import type { ReactNode } from 'react'
-import { afterEach, describe, expect, it } from 'vitest'
+import { afterEach, beforeAll, describe, expect, it } from 'vitest'
 import type { CallView } from '../api/calls'
 import type { Chat, ChatFile, Join, Mailbox, Member } from '../api/types'
 import { whyEnded } from '../calls/problems'
@@ -11,8 +11,10 @@ import { absences, missingIn } from '../state/waiting'
 import { chat, member } from '../testing/samples'
 import { withApi } from '../testing/withApi'
 import { JoinProgress } from '../welcome/JoinProgress'
+import { preloadParts } from '../ui/later'
 import { UnreachableLine } from './UnreachableLine'
 
+beforeAll(preloadParts)
 afterEach(cleanup)
 
 const withBob = (bob: Partial<Member> = {}, more: Partial<Chat> = {}) => chat({ members: [member('alice'), member('bob', { online: false, unreachable: true, ...bob })], ...more })

@@ -1,10 +1,12 @@
 import { cleanup, fireEvent, screen, waitFor } from '@testing-library/react'
-import { afterEach, expect, it, vi } from 'vitest'
+import { afterEach, beforeAll, expect, it, vi } from 'vitest'
 import { draw } from '../testing/draw'
 import { after, chat, loaded, member, message, roomOf, who } from '../testing/samples'
 import { displayNames } from '../text/namesakes'
+import { preloadParts } from '../ui/later'
 import { WaitingLine } from './WaitingLine'
 
+beforeAll(preloadParts)
 afterEach(cleanup)
 
 const members = [member('alice', { council: false }), member('bob', { online: false })]

@@ -2,7 +2,6 @@ import { type ReactNode, useCallback, useEffect, useState, useSyncExternalStore 
 import { CallsAnywhere } from '../calls/CallsAnywhere'
 import { useWhoCalls } from '../calls/useCalls'
 import { ChatScreen } from '../chat/ChatScreen'
-import { QuitScreen } from '../desktop/Quit'
 import { useDesktop } from '../desktop/useDesktop'
 import { usePush } from '../installed/usePush'
 import { MailOffWarning } from '../mailbox/MailOffWarning'
@@ -25,7 +24,6 @@ import { ChatList } from './ChatList'
 import { ConnectionPill } from './ConnectionPill'
 import { useSession, useStore } from './context'
 import { KeyLogWarning } from './KeyLogWarning'
-import { PassphraseScreen } from './PassphraseScreen'
 import { Toasts } from './Toasts'
 import { ONE_COLUMN } from './useMedia'
 import { useNotifications } from './useNotifications'
@@ -38,6 +36,8 @@ const PairScreen = later(async () => (await import('../installed/PairScreen')).P
 const NewChatDialog = laterDialog(async () => (await import('../welcome/NewChatDialog')).NewChatDialog)
 const ShortcutSheet = laterDialog(async () => (await import('./ShortcutSheet')).ShortcutSheet)
 const LobbyScreen = later(async () => (await import('../lobby/LobbyScreen')).LobbyScreen)
+const PassphraseScreen = soon(async () => (await import('./PassphraseScreen')).PassphraseScreen)
+const QuitScreen = soon(async () => (await import('../desktop/Quit')).QuitScreen)
 const Search = soon(async () => (await import('../search/Search')).Search)
 const AppWindow = soon(async () => (await import('../apps/AppWindow')).AppWindow)
 const ShareDialog = soon(async () => (await import('../share/ShareDialog')).ShareDialog)

@@ -5,19 +5,23 @@ import { looksUnread, sortedRooms, unarchivedRooms } from '../state/state'
 import { formatNumber } from '../text/time'
 import { Button, IconButton } from '../ui/Button'
 import { Icon } from '../ui/Icon'
+import { soon } from '../ui/later'
 import { Logo } from '../ui/Logo'
 import { t } from '../words/words'
 import { ChatListItem } from './ChatListItem'
 import { useStore } from './context'
 import { ListSearch } from './ListSearch'
-import { Returning } from './Returning'
-import { WaitingJoins } from './WaitingJoins'
 import { UserMenu } from './UserMenu'
 import type { DialogName } from './useShortcuts'
+
+const Returning = soon(async () => (await import('./Returning')).Returning)
+const WaitingJoins = soon(async () => (await import('./WaitingJoins')).WaitingJoins)
 
 export function ChatList({ focusCount, onOpen }: { focusCount: number; onOpen: (dialog: DialogName) => void }) {
   const rooms = useStore((state) => state.rooms)
   const selected = useStore((state) => state.selected)
+  const isRejoining = useStore((state) => state.returning.length > 0)
+  const hasJoins = useStore((state) => state.joins.length > 0)
   const [showArchived, setShowArchived] = useState(false)
   const chosen = chosenFolder.useValue()
   const folder = useMemo(() => shownFolder(rooms, chosen), [rooms, chosen])
@@ -45,8 +49,8 @@ export function ChatList({ focusCount, onOpen }: { focusCount: number; onOpen: (
           )}
         </ul>
       </ListSearch>
-      <Returning />
-      <WaitingJoins />
+      {isRejoining && <Returning />}
+      {hasJoins && <WaitingJoins />}
       <UserMenu onOpen={onOpen} />
     </nav>
   )

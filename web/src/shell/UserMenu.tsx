@@ -6,7 +6,6 @@ import { useDevices } from '../account/useDevices'
 import { inApp } from '../android/port'
 import { AutostartOffer } from '../desktop/Autostart'
 import { Outdated } from '../desktop/Outdated'
-import { QuitDialog } from '../desktop/Quit'
 import { useOwnPicture } from '../members/useOwnPicture'
 import { useOpenSection } from '../settings/useOpenSection'
 import { harmlessName } from '../text/harmless'
@@ -22,6 +21,7 @@ import type { DialogName } from './useShortcuts'
 
 const StarsDialog = laterDialog(async () => (await import('../stars/StarsDialog')).StarsDialog)
 const EvictionHint = later(async () => (await import('../webapp/EvictionHint')).EvictionHint)
+const QuitDialog = laterDialog(async () => (await import('../desktop/Quit')).QuitDialog)
 const PairDialog = laterDialog(async () => (await import('../installed/PairDialog')).PairDialog)
 const AddDeviceDialog = laterDialog(async () => (await import('../account/AddDeviceDialog')).AddDeviceDialog)
 const SettingsDialog = laterDialog(async () => (await import('../settings/SettingsDialog')).SettingsDialog)

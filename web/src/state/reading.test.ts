@@ -80,6 +80,6 @@ describe('time away is not a delay of messages', () => {
   })
 
   it('after the node was gone', () => {
-    expect(roomOf(after(chat(), hostless, { type: 'connection', to: 'lost', at: 2_000 }, back())).notices).toMatchObject([{ gapMs: 0, host: { name: 'bob' } }])
+    expect(roomOf(after(chat(), hostless, { type: 'connection', to: 'lost', at: 2_000 }, back())).notices).toEqual([])
   })
 })
