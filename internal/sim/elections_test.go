@@ -50,4 +50,8 @@ func TestAChatWithoutAHostSaysHowManyMustReturn(t *testing.T) {
 	if v := last.chat.View(); v.WaitingCount != 1 || len(v.WaitingFor) != 2 {
 		t.Errorf("it waits for %d of %v, want 1 of 2", v.WaitingCount, v.WaitingFor)
 	}
+	goOn(t, w, last)
+	if got := last.chat.View().HostChanges; len(got) < 2 || got[1].Cause != demes.CauseContinued {
+		t.Errorf("after continuing, the elections are %+v", got)
+	}
 }

@@ -31,6 +31,10 @@ func TestTheMemberInTheMiddleHosts(t *testing.T) {
 	if first := middle.chat.View().Succession[0]; first.Device != middle.ID.String() {
 		t.Errorf("first in the succession is %s", first.Name)
 	}
+	w.Run(1_000)
+	if got := middle.chat.View().HostChanges; len(got) != 2 || got[0].Merit != "interim" || got[1].Cause != "outranked" {
+		t.Errorf("the elections are %+v, want an interim founder who is outranked", got)
+	}
 }
 
 func TestHostMovesWhenAnotherStandsMarkedlyBetter(t *testing.T) {
