@@ -96,7 +96,7 @@ func (sg *signer) prepareLeave() bool {
 		return false
 	}
 	leave, own, said := sg.outbox.Unsigned()[0], sg.facts.Pending().Logs[sg.facts.Self()], &wire.Leave{}
-	payload := sg.facts.State().Departure(sg.facts.Self())
+	payload := sg.facts.State().Departure(sg.facts.Self(), sg.ownJoiningDevices()...)
 	leavesAsPerson := wire.Unmarshal(leave.Payload, said) == nil && said.GetPerson()
 	if !leavesAsPerson || payload == nil {
 		return true
@@ -106,6 +106,21 @@ func (sg *signer) prepareLeave() bool {
 	}
 	sg.outbox.PrependCommit(payload)
 	return true
+}
+
+// ownJoiningDevices returns the user's devices that a pending commit adds. Such a device would leave by itself, but
+// it may never be online again.
+func (sg *signer) ownJoiningDevices() []demes.DeviceID {
+	state, joining := sg.facts.State(), map[demes.DeviceID]bool{}
+	for _, e := range sg.facts.Pending().InOrder() {
+		for _, body := range addedBy(e, state.Epoch) {
+			d, account, err := wire.OpenCert(body.GetCert())
+			if err == nil && account == state.AccountOf(sg.facts.Self()) && !state.IsMember(d) && len(joining) < ledger.MaxDevices {
+				joining[d] = true
+			}
+		}
+	}
+	return demes.SortedDevices(joining)
 }
 
 // isUpToDate reports whether this device has caught up with the log of at least one peer, as it must before it

@@ -13,14 +13,17 @@ import (
 const departureEpoch = math.MaxUint64
 
 // Departure builds the event payload by which a departing device takes its account's other devices out of the
-// chat. It returns nil if there are no other devices.
-func (s *State) Departure(author demes.DeviceID) []byte {
+// chat, with those that are still being added. It returns nil if there are no other devices.
+func (s *State) Departure(author demes.DeviceID, joining ...demes.DeviceID) []byte {
 	// The author sends this payload as an MLS commit event, just before its own leave event.
 	commit := &wire.Commit{Epoch: departureEpoch}
 	for _, d := range demes.SortedDevices(s.Members) {
 		if m := s.Members[d]; d != author && m.Account == s.AccountOf(author) && !m.Leaving {
 			commit.Changes = append(commit.Changes, &wire.Change{Kind: &wire.Change_Remove{Remove: d[:]}})
 		}
+	}
+	for _, d := range joining {
+		commit.Changes = append(commit.Changes, &wire.Change{Kind: &wire.Change_Remove{Remove: d[:]}})
 	}
 	if len(commit.Changes) == 0 {
 		return nil

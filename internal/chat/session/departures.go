@@ -16,12 +16,34 @@ const FollowWindow = 30 * 24 * 3_600_000
 // event. Call it right after applying e to the given state, which may be a past one. If e was rejected, pass the
 // reason as void; otherwise pass "".
 func (ro *Roster) RecordDeparture(e *demes.Event, void string, state *ledger.State) {
+	if e != nil && e.Kind == demes.KindCommit && void == "" {
+		ro.recordAddedWhileLeaving(state)
+	}
 	if void != "" && void != ledger.VoidEpoch || !ledger.LeavesAsPerson(e) {
 		return
 	}
 	for _, d := range demes.SortedDevices(state.Members) {
 		if m := state.Members[d]; m.Account == state.AccountOf(e.ID.Device) {
 			ro.RecordDevice(&wire.KnownDevice{Cert: m.Cert, Name: m.Name, Addresses: m.Addresses, SinceIndex: m.SinceIndex, LeftAt: state.Head.Index})
+		}
+	}
+}
+
+// recordAddedWhileLeaving records a departure for each device that the last commit has added while its person was
+// leaving. The commit's author did not know of the leave.
+func (ro *Roster) recordAddedWhileLeaving(state *ledger.State) {
+	leaving := map[demes.AccountID]bool{}
+	for d := range ro.leavers {
+		if m := state.Members[d]; m != nil && m.Leaving && m.SinceIndex < ro.LeftAt(d) && ro.LeftAt(d) < state.Head.Index {
+			leaving[m.Account] = true
+		}
+	}
+	if len(leaving) == 0 {
+		return
+	}
+	for _, d := range demes.SortedDevices(state.Members) {
+		if m := state.Members[d]; m.SinceIndex == state.Head.Index && leaving[m.Account] {
+			ro.RecordDevice(&wire.KnownDevice{Cert: m.Cert, Name: m.Name, Addresses: m.Addresses, SinceIndex: m.SinceIndex, LeftAt: m.SinceIndex + 1})
 		}
 	}
 }

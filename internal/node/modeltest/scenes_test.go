@@ -345,3 +345,15 @@ func TestOpeningAFileThatNobodyOnlineHasWaitsWithoutABusyLoop(t *testing.T) {
 		}
 	})
 }
+
+func TestLeavingTakesAlongALostDeviceThatWasStillBeingAdded(t *testing.T) {
+	longtest.Only(t)
+	scene(t, func(w *world, phone, laptop, ben, _ *device) {
+		w.play(laptop, "backup")
+		ben.kill()
+		restored := w.restoreFrom(laptop, w.ana.backup)
+		w.pass(30 * time.Second)
+		w.destroy(restored)
+		w.play(phone, "leave")
+	})
+}
