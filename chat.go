@@ -175,6 +175,12 @@ type ChatView struct {
 	Notes bool `json:"notes,omitempty" doc:"The chat holds the user's notes to self. Only their own devices are in it, and nobody can be invited."`
 	// Blocked: the user has blocked everybody else in the chat. What they write is discarded.
 	Blocked bool `json:"blocked,omitempty"`
+	// NextSeesAll: the next person to join gets all earlier messages, whatever the invite says.
+	NextSeesAll bool `json:"next_sees_all,omitempty" doc:"The next person to join gets all earlier messages, whatever the invite says: the chat is a lobby, or has never had a guest."`
+	// Gaps has the last position of each stretch of messages that was not shared with the user.
+	Gaps []uint64 `json:"gaps,omitempty" doc:"The last position of each stretch of messages that was not shared with the user, who joined after it."`
+	// Receipts says how far the user's messages have come.
+	Receipts []ReceiptRun `json:"receipts,omitempty" doc:"How far the user's messages have come, by ascending position. A message before the first run has no audience."`
 	// Description, Picture and Pins are the chat's board.
 	Description string   `json:"description,omitempty" doc:"Plain text, in one or more lines."`
 	Picture     string   `json:"picture,omitempty" doc:"The chat's picture: see GET /pictures/{picture}."`
@@ -283,6 +289,9 @@ type SettingsView struct {
 	Copies          int   `json:"copies"`            // so many members' devices keep a file of more than 5 MB
 	// AdminsPost: only the founder and admins write messages. Everybody can react and vote.
 	AdminsPost bool `json:"admins_post,omitempty"`
+	// History and WithoutPast are the setting "New members see earlier messages", turned on or off.
+	History     bool `json:"history,omitempty" doc:"By default, a new invite shares all earlier messages."`
+	WithoutPast bool `json:"without_past,omitempty" doc:"By default, a new invite shares no earlier message. With neither this nor history, nobody has chosen: it shares the imports, and what the founder wrote alone."`
 }
 
 // SettingsChange changes those rules of a chat that it names.
@@ -291,6 +300,7 @@ type SettingsChange struct {
 	DisappearAfterS *int64 `json:"disappear_after_s,omitempty"`
 	Copies          *int   `json:"copies,omitempty"`
 	AdminsPost      *bool  `json:"admins_post,omitempty"`
+	History         *bool  `json:"history,omitempty"`
 }
 
 // KeysState is how this device's keys of a chat are.

@@ -255,6 +255,7 @@ func (c *Chat) rollBack(to uint64) error {
 	c.mailbox.Unsettle(to)
 	c.metadata.RollBackTitle(to)
 	c.reads.LowerMarks()
+	c.receipts.Unsettle()
 	c.outbox.ReadMarks().UnsettleRead(lost)
 	c.roster.UnsettleDepartures()
 	b.Events = append(b.Events, loose...)

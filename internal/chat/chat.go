@@ -89,6 +89,7 @@ func (c *Chat) Output() (session.Output, bool) {
 		c.membership.Enforce()
 		c.removalWatch.watchRemovals()
 		c.followDeparture()
+		c.metadata.SubmitLobbyChoice()
 		c.signer.seal()
 		c.stageCommit()
 		c.hosting.Sequencer().ProposePending()

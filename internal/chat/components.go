@@ -17,6 +17,7 @@ import (
 	"github.com/demes-chat/demes/internal/chat/membership"
 	"github.com/demes-chat/demes/internal/chat/metadata"
 	"github.com/demes-chat/demes/internal/chat/outbox"
+	"github.com/demes-chat/demes/internal/chat/receipts"
 	"github.com/demes-chat/demes/internal/chat/recovery"
 	"github.com/demes-chat/demes/internal/chat/replication"
 	"github.com/demes-chat/demes/internal/chat/session"
@@ -46,6 +47,7 @@ type Chat struct {
 	changes     *changes.Changes
 	elections   *elections.Elections
 	history     *history.History
+	receipts    *receipts.Receipts
 	membership  *membership.Membership
 	hosting     *hosting.Hosting
 	voting      *voting.Voting
@@ -92,6 +94,7 @@ func newChat(cfg session.Config, now demes.Now, state *ledger.State) *Chat {
 	c.contents = contents.New(c.facts, c.roster, c.peers, c.hosts, c.reads, c.out, c.outbox, c.keys, c.changes)
 	c.metadata = c.contents.Metadata()
 	c.history = history.New(c.facts, c.roster, c.peers, c.verifier, c.status, c.out, c.contents, c.changes)
+	c.receipts = receipts.New(c.facts, c.roster, c.reads, c.changes, c.contents, c.history)
 	c.membership = membership.New(c.facts, c.roster, c.peers, c.hosts, c.out, c.outbox, c.keys)
 	c.hosting = hosting.New(c.facts, c.roster, c.peers, c.hosts, c.reads, c.out, c.outbox, c.keys)
 	c.voting = voting.New(c.facts, c.roster, c.peers, c.hosts, c.verifier, c.status, c.out, func(index uint64, data []byte) bool { return c.audit.AcceptsEntry(index, data) })
@@ -191,3 +194,6 @@ func (c *Chat) Mailbox() *mailbox.Mailbox { return c.mailbox }
 
 // Links returns the chat's interface to the transport: whom to dial, connection changes and heartbeats.
 func (c *Chat) Links() *Links { return c.links }
+
+// Receipts returns the component that works out who has got and read each message.
+func (c *Chat) Receipts() *receipts.Receipts { return c.receipts }

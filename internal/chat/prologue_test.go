@@ -62,7 +62,19 @@ func TestAMemberGetsOnlyAPrologueThatIsGrantedAndGenuine(t *testing.T) {
 		t.Errorf("of a false prologue it shows %q", got)
 	}
 	genuine := encode(welcome, welcome.Signature, welcome.Plain)
-	prologue.Receive(&wire.Prologue{Events: []*wire.PrologueEvent{genuine, genuine}, Complete: true})
+	withState := func(amends ...*wire.PrologueEvent) *wire.Prologue {
+		return &wire.Prologue{
+			Events: []*wire.PrologueEvent{genuine, genuine}, Complete: true, Below: late.chat.facts.State().MayReadFrom(late.ID),
+			States: []*wire.PrologueState{{Message: wire.PutRef(welcome.ID), Amends: amends}},
+		}
+	}
+	smuggled := encode(byGuest, byGuest.Signature, byGuest.Plain)
+	smuggled.Index = 2
+	prologue.Receive(withState(smuggled))
+	if got := shown(); !slices.Equal(got, []string{"welcome"}) || !prologue.IsWanted() {
+		t.Errorf("with a false state it shows %q; still wanted: %v", got, prologue.IsWanted())
+	}
+	prologue.Receive(withState())
 	if got := shown(); !slices.Equal(got, []string{"welcome"}) || prologue.IsWanted() {
 		t.Errorf("of a genuine prologue it shows %q; still wanted: %v", got, prologue.IsWanted())
 	}

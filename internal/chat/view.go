@@ -48,6 +48,7 @@ func (c *Chat) View() demes.ChatView {
 	v.Mailbox = len(c.mailbox.ProvisionalRelays(shown.Unsettled)) > 0
 	c.contents.Features().ShowChat(&v, shown.Unsettled)
 	c.metadata.ShowRights(&v)
+	v.NextSeesAll = f.GivesEverything()
 	v.History, v.Cleared = c.history.Progress(), c.contents.ClearedPosition()
 	host, known := c.hosts.CurrentHost()
 	if v.Problem == nil {

@@ -68,7 +68,7 @@ var nouns = []struct {
 		is("thread", messagecmd.Thread, "reply"), is("edit", messagecmd.Edit), is("delete", messagecmd.Delete), is("react", messagecmd.React),
 		is("star", messagecmd.Star), is("stars", messagecmd.Stars, "starred"), is("pin", messagecmd.Pin), is("pins", messagecmd.Pins),
 		is("poll", messagecmd.Poll), is("vote", messagecmd.Vote), is("close-poll", messagecmd.ClosePoll), is("trace", messagecmd.Trace),
-		is("scheduled", messagecmd.Scheduled, "later", "schedule"),
+		is("receipts", messagecmd.Receipts), is("scheduled", messagecmd.Scheduled, "later", "schedule"),
 	}, []verb{is("send", messagecmd.Send), is("list", messagecmd.Tail), is("search", messagecmd.Search)}},
 	{noun("file", "List and save the files of a chat"), []verb{
 		is("list", filecmd.List), is("save", filecmd.Save, "download"), is("gallery", filecmd.Gallery),

@@ -28,7 +28,7 @@ func (f *fullOutput) Write(text []byte) (int, error) {
 func TestEveryCommandPrintsJSONAndReportsLostOutput(t *testing.T) {
 	longtest.OrRace(t)
 	arguments := map[string]string{
-		"new": "--notes", "join": "localhost:x", "send": "hi", "thread": "1", "search": "quack", "star": "1", "trace": "1", "react": "1 👍",
+		"new": "--notes", "join": "localhost:x", "send": "hi", "thread": "1", "search": "quack", "star": "1", "trace": "1", "receipts": "1", "react": "1 👍",
 		"pin-message": "1", "edit": "1 quacks", "delete": "4", "clear": "--yes", "get": "a.txt -o new.txt", "poll": "Tea? yes no", "claim": "2 1",
 		"close-poll": "2", "app send": "checklist", "app updates": "5", "app update": "5 {}", "export": "new.html", "retitle": "Geese",
 		"chat-picture": "a.txt", "save-picture": "new.png", "continue": "--yes", "join-them": "--yes", "delete-chat": "--yes", "add": "Bo", "remove": "Bo", "unblock": "Bo",

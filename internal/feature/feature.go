@@ -6,6 +6,8 @@
 package feature
 
 import (
+	"slices"
+
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/journal"
 	"github.com/demes-chat/demes/internal/wire"
@@ -36,6 +38,16 @@ type Message struct {
 	Changes []Change
 	// Incomplete is set if this device cannot read an event that has settled since, which may be a change.
 	Incomplete bool
+	// ActionsMissing is set if this device lacks a part of the log after the message. Changes then has no actions,
+	// because a result computed from some of them would be wrong.
+	ActionsMissing bool
+}
+
+// WithoutActions returns the message with ActionsMissing set.
+func (m Message) WithoutActions() Message {
+	m.Changes = slices.DeleteFunc(slices.Clone(m.Changes), func(c Change) bool { return c.Says.GetAction() != nil })
+	m.ActionsMissing = true
+	return m
 }
 
 // Text returns the text of the message after its edits.

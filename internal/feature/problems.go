@@ -25,3 +25,8 @@ func CheckText(text string) error {
 func AdminsOnly() error {
 	return demes.Problem(demes.CodeNotAllowed, "Only the founder and admins may do this", "Ask one of them. The member list shows who they are.")
 }
+
+// StateMissing returns the error for using a poll or a mini app whose earlier actions this device lacks.
+func StateMissing() *demes.Error {
+	return demes.Problem(demes.CodeWrongPhase, "This device does not have what the others did here", "It happened while you were not in the chat. Ask a member how things stand.")
+}

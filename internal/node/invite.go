@@ -27,15 +27,15 @@ const (
 
 // Invite creates an invite link, which works as soon as the invite is committed to the chat's log. A maxUses of 0
 // means 10, and a validFor of 0 means 7 days. If history is true, invitees can read all older messages. Otherwise they
-// get the prologue: the shared imports, and what the founder wrote alone.
+// get the prologue (the shared imports, and what the founder wrote alone), unless the history setting is turned off.
 func (cs *chats) Invite(ctx context.Context, id demes.ChatID, maxUses int, validFor time.Duration, history bool) (link string, expires time.Time, err error) {
 	if err := cs.checkInvitable(id); err != nil {
 		return "", time.Time{}, err
 	}
 	uses, validForMs := inviteLimits(maxUses, validFor)
 	return cs.makeLink(ctx, id, func(c *chat.Chat, now demes.Now, key ed25519.PublicKey) (int64, error) {
-		if history {
-			return c.At(now).Outbox().Invite(key, uses, validForMs, true)
+		if history || c.View().Settings.WithoutPast {
+			return c.At(now).Outbox().Invite(key, uses, validForMs, history)
 		}
 		notAfter, err := c.At(now).Outbox().InviteWithPrologue(key, uses, validForMs)
 		if err == nil {
@@ -43,6 +43,15 @@ func (cs *chats) Invite(ctx context.Context, id demes.ChatID, maxUses int, valid
 		}
 		return notAfter, err
 	})
+}
+
+// SharesHistory returns whether a new invite shares all earlier messages: as chosen or, if that is nil, as the chat's
+// setting says.
+func (cs *chats) SharesHistory(ctx context.Context, id demes.ChatID, chosen *bool) (bool, error) {
+	if chosen != nil {
+		return *chosen, nil
+	}
+	return readChat(ctx, cs, id, func(_ *runner, c *chat.Chat) (bool, error) { return c.View().Settings.History, nil })
 }
 
 // InviteWithoutPast creates an invite link whose guests get no earlier message. It fails while the log's rules give

@@ -313,9 +313,15 @@ func (cs *chats) Retitle(ctx context.Context, id demes.ChatID, title string) err
 // SetSettings updates a chat's settings from the non-nil fields of change.
 func (cs *chats) SetSettings(ctx context.Context, id demes.ChatID, change demes.SettingsChange) error {
 	return cs.mutateAsMember(ctx, id, func(c *chat.Chat, now demes.Now) error {
+		if change.History != nil {
+			err := c.At(now).Metadata().SetHistory(*change.History)
+			if err != nil || change == (demes.SettingsChange{History: change.History}) {
+				return err
+			}
+		}
 		if change.AdminsPost != nil {
 			err := c.At(now).Metadata().SetAdminsPost(*change.AdminsPost)
-			if err != nil || change == (demes.SettingsChange{AdminsPost: change.AdminsPost}) {
+			if err != nil || change == (demes.SettingsChange{AdminsPost: change.AdminsPost, History: change.History}) {
 				return err
 			}
 		}

@@ -5,6 +5,7 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat"
+	"github.com/demes-chat/demes/internal/feature"
 )
 
 // Choose votes for an option of the poll in a message, or retracts the vote.
@@ -12,6 +13,9 @@ func (cs *chats) Choose(ctx context.Context, id demes.ChatID, target demes.Event
 	return cs.changeMessage(ctx, id, target, func(c *chat.Chat, now demes.Now, v demes.MessageView) error {
 		if v.Poll != nil && (v.Poll.ClosedBy != nil || v.Poll.Closing) {
 			return demes.Problem(demes.CodeWrongPhase, "This poll is closed", "Answers cannot be given or changed any more.")
+		}
+		if v.Poll != nil && v.StateMissing {
+			return feature.StateMissing()
 		}
 		option, known := choice.In(v.Poll)
 		if !known {

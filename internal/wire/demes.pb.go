@@ -185,7 +185,7 @@ func (x CallPresence_Role) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use CallPresence_Role.Descriptor instead.
 func (CallPresence_Role) EnumDescriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{72, 0}
+	return file_demes_proto_rawDescGZIP(), []int{73, 0}
 }
 
 type CallPresence_Picture int32
@@ -234,16 +234,18 @@ func (x CallPresence_Picture) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use CallPresence_Picture.Descriptor instead.
 func (CallPresence_Picture) EnumDescriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{72, 1}
+	return file_demes_proto_rawDescGZIP(), []int{73, 1}
 }
 
 type Cells_Column int32
 
 const (
-	Cells_ONLINE Cells_Column = 0 // 1: online; 2: online and asleep
-	Cells_HELD   Cells_Column = 1
-	Cells_READ   Cells_Column = 2
-	Cells_UNSEEN Cells_Column = 3
+	Cells_ONLINE     Cells_Column = 0 // 1: online; 2: online and asleep
+	Cells_HELD       Cells_Column = 1
+	Cells_READ       Cells_Column = 2
+	Cells_UNSEEN     Cells_Column = 3
+	Cells_LACKS_FROM Cells_Column = 4
+	Cells_LACKS_TO   Cells_Column = 5
 )
 
 // Enum value maps for Cells_Column.
@@ -253,12 +255,16 @@ var (
 		1: "HELD",
 		2: "READ",
 		3: "UNSEEN",
+		4: "LACKS_FROM",
+		5: "LACKS_TO",
 	}
 	Cells_Column_value = map[string]int32{
-		"ONLINE": 0,
-		"HELD":   1,
-		"READ":   2,
-		"UNSEEN": 3,
+		"ONLINE":     0,
+		"HELD":       1,
+		"READ":       2,
+		"UNSEEN":     3,
+		"LACKS_FROM": 4,
+		"LACKS_TO":   5,
 	}
 )
 
@@ -286,7 +292,7 @@ func (x Cells_Column) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use Cells_Column.Descriptor instead.
 func (Cells_Column) EnumDescriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{107, 0}
+	return file_demes_proto_rawDescGZIP(), []int{108, 0}
 }
 
 type VoterState_Role int32
@@ -338,7 +344,7 @@ func (x VoterState_Role) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use VoterState_Role.Descriptor instead.
 func (VoterState_Role) EnumDescriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{126, 0}
+	return file_demes_proto_rawDescGZIP(), []int{129, 0}
 }
 
 type JoinAnswer_State int32
@@ -396,7 +402,7 @@ func (x JoinAnswer_State) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use JoinAnswer_State.Descriptor instead.
 func (JoinAnswer_State) EnumDescriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{140, 0}
+	return file_demes_proto_rawDescGZIP(), []int{143, 0}
 }
 
 // NAT says whether the sender's router keeps its external port for all destinations.
@@ -446,7 +452,7 @@ func (x Ways_NAT) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use Ways_NAT.Descriptor instead.
 func (Ways_NAT) EnumDescriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{144, 0}
+	return file_demes_proto_rawDescGZIP(), []int{147, 0}
 }
 
 type Sleep_Minder int32
@@ -495,7 +501,7 @@ func (x Sleep_Minder) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use Sleep_Minder.Descriptor instead.
 func (Sleep_Minder) EnumDescriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{145, 0}
+	return file_demes_proto_rawDescGZIP(), []int{148, 0}
 }
 
 // Why there are no notes, or not all.
@@ -560,7 +566,7 @@ func (x JourneyAnswer_Lack) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use JourneyAnswer_Lack.Descriptor instead.
 func (JourneyAnswer_Lack) EnumDescriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{156, 0}
+	return file_demes_proto_rawDescGZIP(), []int{159, 0}
 }
 
 type Event struct {
@@ -4223,6 +4229,7 @@ type BoardChange struct {
 	//	*BoardChange_AdminsPost
 	//	*BoardChange_Pin
 	//	*BoardChange_Mailbox
+	//	*BoardChange_History
 	Kind          isBoardChange_Kind `protobuf_oneof:"kind"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -4319,6 +4326,15 @@ func (x *BoardChange) GetMailbox() *Mailbox {
 	return nil
 }
 
+func (x *BoardChange) GetHistory() bool {
+	if x != nil {
+		if x, ok := x.Kind.(*BoardChange_History); ok {
+			return x.History
+		}
+	}
+	return false
+}
+
 type isBoardChange_Kind interface {
 	isBoardChange_Kind()
 }
@@ -4347,6 +4363,10 @@ type BoardChange_Mailbox struct {
 	Mailbox *Mailbox `protobuf:"bytes,6,opt,name=mailbox,proto3,oneof"`
 }
 
+type BoardChange_History struct {
+	History bool `protobuf:"varint,7,opt,name=history,proto3,oneof"` // by default, an invite shares all earlier messages, or else none
+}
+
 func (*BoardChange_Description) isBoardChange_Kind() {}
 
 func (*BoardChange_Picture) isBoardChange_Kind() {}
@@ -4358,6 +4378,8 @@ func (*BoardChange_AdminsPost) isBoardChange_Kind() {}
 func (*BoardChange_Pin) isBoardChange_Kind() {}
 
 func (*BoardChange_Mailbox) isBoardChange_Kind() {}
+
+func (*BoardChange_History) isBoardChange_Kind() {}
 
 // Portrait is the picture of the author's person.
 type Portrait struct {
@@ -5886,8 +5908,12 @@ func (x *PrologueGrants) GetAsk() bool {
 // Prologue has the messages from before a guest joined that it gets without the history.
 type Prologue struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
-	Events        []*PrologueEvent       `protobuf:"bytes,1,rep,name=events,proto3" json:"events,omitempty"`      // oldest first; an edit follows its message
-	Complete      bool                   `protobuf:"varint,2,opt,name=complete,proto3" json:"complete,omitempty"` // the sender has all of it
+	Events        []*PrologueEvent       `protobuf:"bytes,1,rep,name=events,proto3" json:"events,omitempty"`                               // oldest first; an edit follows its message
+	Complete      bool                   `protobuf:"varint,2,opt,name=complete,proto3" json:"complete,omitempty"`                          // the sender has all of it
+	States        []*PrologueState       `protobuf:"bytes,3,rep,name=states,proto3" json:"states,omitempty"`                               // of some of these messages
+	Below         uint64                 `protobuf:"varint,4,opt,name=below,proto3" json:"below,omitempty"`                                // the receiver's shown_from, where the states end
+	KnowsStates   bool                   `protobuf:"varint,5,opt,name=knows_states,json=knowsStates,proto3" json:"knows_states,omitempty"` // a state is left out only because of its size
+	Certs         []*DeviceCert          `protobuf:"bytes,6,rep,name=certs,proto3" json:"certs,omitempty"`                                 // of the authors that are no members any more
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -5936,18 +5962,101 @@ func (x *Prologue) GetComplete() bool {
 	return false
 }
 
+func (x *Prologue) GetStates() []*PrologueState {
+	if x != nil {
+		return x.States
+	}
+	return nil
+}
+
+func (x *Prologue) GetBelow() uint64 {
+	if x != nil {
+		return x.Below
+	}
+	return 0
+}
+
+func (x *Prologue) GetKnowsStates() bool {
+	if x != nil {
+		return x.KnowsStates
+	}
+	return false
+}
+
+func (x *Prologue) GetCerts() []*DeviceCert {
+	if x != nil {
+		return x.Certs
+	}
+	return nil
+}
+
+// PrologueState has all amends of a message from before a guest joined, except for its edits.
+type PrologueState struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Message       *EventRef              `protobuf:"bytes,1,opt,name=message,proto3" json:"message,omitempty"`
+	Amends        []*PrologueEvent       `protobuf:"bytes,2,rep,name=amends,proto3" json:"amends,omitempty"` // by index
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *PrologueState) Reset() {
+	*x = PrologueState{}
+	mi := &file_demes_proto_msgTypes[69]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *PrologueState) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*PrologueState) ProtoMessage() {}
+
+func (x *PrologueState) ProtoReflect() protoreflect.Message {
+	mi := &file_demes_proto_msgTypes[69]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use PrologueState.ProtoReflect.Descriptor instead.
+func (*PrologueState) Descriptor() ([]byte, []int) {
+	return file_demes_proto_rawDescGZIP(), []int{69}
+}
+
+func (x *PrologueState) GetMessage() *EventRef {
+	if x != nil {
+		return x.Message
+	}
+	return nil
+}
+
+func (x *PrologueState) GetAmends() []*PrologueEvent {
+	if x != nil {
+		return x.Amends
+	}
+	return nil
+}
+
 type PrologueEvent struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Event         *Event                 `protobuf:"bytes,1,opt,name=event,proto3" json:"event,omitempty"`                           // without its payload
 	Plain         []byte                 `protobuf:"bytes,2,opt,name=plain,proto3" json:"plain,omitempty"`                           // Message
 	ExpiresMs     int64                  `protobuf:"varint,3,opt,name=expires_ms,json=expiresMs,proto3" json:"expires_ms,omitempty"` // 0: never
+	Index         uint64                 `protobuf:"varint,4,opt,name=index,proto3" json:"index,omitempty"`                          // of an amend: where it settled
+	Departure     uint64                 `protobuf:"varint,5,opt,name=departure,proto3" json:"departure,omitempty"`                  // of an action: where its person next left or was removed, if that is before the guest joined
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *PrologueEvent) Reset() {
 	*x = PrologueEvent{}
-	mi := &file_demes_proto_msgTypes[69]
+	mi := &file_demes_proto_msgTypes[70]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5959,7 +6068,7 @@ func (x *PrologueEvent) String() string {
 func (*PrologueEvent) ProtoMessage() {}
 
 func (x *PrologueEvent) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[69]
+	mi := &file_demes_proto_msgTypes[70]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5972,7 +6081,7 @@ func (x *PrologueEvent) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PrologueEvent.ProtoReflect.Descriptor instead.
 func (*PrologueEvent) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{69}
+	return file_demes_proto_rawDescGZIP(), []int{70}
 }
 
 func (x *PrologueEvent) GetEvent() *Event {
@@ -5996,6 +6105,20 @@ func (x *PrologueEvent) GetExpiresMs() int64 {
 	return 0
 }
 
+func (x *PrologueEvent) GetIndex() uint64 {
+	if x != nil {
+		return x.Index
+	}
+	return 0
+}
+
+func (x *PrologueEvent) GetDeparture() uint64 {
+	if x != nil {
+		return x.Departure
+	}
+	return 0
+}
+
 // Retitled is the last change of a chat's title or of a part of its board, with its
 // plaintext, because a joiner has no keys to read it.
 type Retitled struct {
@@ -6009,7 +6132,7 @@ type Retitled struct {
 
 func (x *Retitled) Reset() {
 	*x = Retitled{}
-	mi := &file_demes_proto_msgTypes[70]
+	mi := &file_demes_proto_msgTypes[71]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6021,7 +6144,7 @@ func (x *Retitled) String() string {
 func (*Retitled) ProtoMessage() {}
 
 func (x *Retitled) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[70]
+	mi := &file_demes_proto_msgTypes[71]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6034,7 +6157,7 @@ func (x *Retitled) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Retitled.ProtoReflect.Descriptor instead.
 func (*Retitled) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{70}
+	return file_demes_proto_rawDescGZIP(), []int{71}
 }
 
 func (x *Retitled) GetEvent() *Event {
@@ -6110,7 +6233,7 @@ type Frame struct {
 
 func (x *Frame) Reset() {
 	*x = Frame{}
-	mi := &file_demes_proto_msgTypes[71]
+	mi := &file_demes_proto_msgTypes[72]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6122,7 +6245,7 @@ func (x *Frame) String() string {
 func (*Frame) ProtoMessage() {}
 
 func (x *Frame) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[71]
+	mi := &file_demes_proto_msgTypes[72]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6135,7 +6258,7 @@ func (x *Frame) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Frame.ProtoReflect.Descriptor instead.
 func (*Frame) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{71}
+	return file_demes_proto_rawDescGZIP(), []int{72}
 }
 
 func (x *Frame) GetChat() []byte {
@@ -6765,7 +6888,7 @@ type CallPresence struct {
 
 func (x *CallPresence) Reset() {
 	*x = CallPresence{}
-	mi := &file_demes_proto_msgTypes[72]
+	mi := &file_demes_proto_msgTypes[73]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6777,7 +6900,7 @@ func (x *CallPresence) String() string {
 func (*CallPresence) ProtoMessage() {}
 
 func (x *CallPresence) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[72]
+	mi := &file_demes_proto_msgTypes[73]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6790,7 +6913,7 @@ func (x *CallPresence) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CallPresence.ProtoReflect.Descriptor instead.
 func (*CallPresence) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{72}
+	return file_demes_proto_rawDescGZIP(), []int{73}
 }
 
 func (x *CallPresence) GetRole() CallPresence_Role {
@@ -6919,7 +7042,7 @@ type CallBeat struct {
 
 func (x *CallBeat) Reset() {
 	*x = CallBeat{}
-	mi := &file_demes_proto_msgTypes[73]
+	mi := &file_demes_proto_msgTypes[74]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6931,7 +7054,7 @@ func (x *CallBeat) String() string {
 func (*CallBeat) ProtoMessage() {}
 
 func (x *CallBeat) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[73]
+	mi := &file_demes_proto_msgTypes[74]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6944,7 +7067,7 @@ func (x *CallBeat) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CallBeat.ProtoReflect.Descriptor instead.
 func (*CallBeat) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{73}
+	return file_demes_proto_rawDescGZIP(), []int{74}
 }
 
 func (x *CallBeat) GetSession() uint64 {
@@ -7042,7 +7165,7 @@ type CallFeedback struct {
 
 func (x *CallFeedback) Reset() {
 	*x = CallFeedback{}
-	mi := &file_demes_proto_msgTypes[74]
+	mi := &file_demes_proto_msgTypes[75]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7054,7 +7177,7 @@ func (x *CallFeedback) String() string {
 func (*CallFeedback) ProtoMessage() {}
 
 func (x *CallFeedback) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[74]
+	mi := &file_demes_proto_msgTypes[75]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7067,7 +7190,7 @@ func (x *CallFeedback) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CallFeedback.ProtoReflect.Descriptor instead.
 func (*CallFeedback) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{74}
+	return file_demes_proto_rawDescGZIP(), []int{75}
 }
 
 func (x *CallFeedback) GetMissing() []uint32 {
@@ -7097,7 +7220,7 @@ type Desk struct {
 
 func (x *Desk) Reset() {
 	*x = Desk{}
-	mi := &file_demes_proto_msgTypes[75]
+	mi := &file_demes_proto_msgTypes[76]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7109,7 +7232,7 @@ func (x *Desk) String() string {
 func (*Desk) ProtoMessage() {}
 
 func (x *Desk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[75]
+	mi := &file_demes_proto_msgTypes[76]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7122,7 +7245,7 @@ func (x *Desk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Desk.ProtoReflect.Descriptor instead.
 func (*Desk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{75}
+	return file_demes_proto_rawDescGZIP(), []int{76}
 }
 
 func (x *Desk) GetHash() []byte {
@@ -7164,7 +7287,7 @@ type DeletionsAsk struct {
 
 func (x *DeletionsAsk) Reset() {
 	*x = DeletionsAsk{}
-	mi := &file_demes_proto_msgTypes[76]
+	mi := &file_demes_proto_msgTypes[77]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7176,7 +7299,7 @@ func (x *DeletionsAsk) String() string {
 func (*DeletionsAsk) ProtoMessage() {}
 
 func (x *DeletionsAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[76]
+	mi := &file_demes_proto_msgTypes[77]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7189,7 +7312,7 @@ func (x *DeletionsAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeletionsAsk.ProtoReflect.Descriptor instead.
 func (*DeletionsAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{76}
+	return file_demes_proto_rawDescGZIP(), []int{77}
 }
 
 func (x *DeletionsAsk) GetHeld() *Head {
@@ -7217,7 +7340,7 @@ type Deletions struct {
 
 func (x *Deletions) Reset() {
 	*x = Deletions{}
-	mi := &file_demes_proto_msgTypes[77]
+	mi := &file_demes_proto_msgTypes[78]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7229,7 +7352,7 @@ func (x *Deletions) String() string {
 func (*Deletions) ProtoMessage() {}
 
 func (x *Deletions) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[77]
+	mi := &file_demes_proto_msgTypes[78]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7242,7 +7365,7 @@ func (x *Deletions) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Deletions.ProtoReflect.Descriptor instead.
 func (*Deletions) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{77}
+	return file_demes_proto_rawDescGZIP(), []int{78}
 }
 
 func (x *Deletions) GetFrom() uint64 {
@@ -7277,7 +7400,7 @@ type Deletion struct {
 
 func (x *Deletion) Reset() {
 	*x = Deletion{}
-	mi := &file_demes_proto_msgTypes[78]
+	mi := &file_demes_proto_msgTypes[79]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7289,7 +7412,7 @@ func (x *Deletion) String() string {
 func (*Deletion) ProtoMessage() {}
 
 func (x *Deletion) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[78]
+	mi := &file_demes_proto_msgTypes[79]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7302,7 +7425,7 @@ func (x *Deletion) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Deletion.ProtoReflect.Descriptor instead.
 func (*Deletion) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{78}
+	return file_demes_proto_rawDescGZIP(), []int{79}
 }
 
 func (x *Deletion) GetEvent() *Event {
@@ -7330,7 +7453,7 @@ type Knock struct {
 
 func (x *Knock) Reset() {
 	*x = Knock{}
-	mi := &file_demes_proto_msgTypes[79]
+	mi := &file_demes_proto_msgTypes[80]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7342,7 +7465,7 @@ func (x *Knock) String() string {
 func (*Knock) ProtoMessage() {}
 
 func (x *Knock) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[79]
+	mi := &file_demes_proto_msgTypes[80]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7355,7 +7478,7 @@ func (x *Knock) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Knock.ProtoReflect.Descriptor instead.
 func (*Knock) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{79}
+	return file_demes_proto_rawDescGZIP(), []int{80}
 }
 
 func (x *Knock) GetAsk() *JoinAsk {
@@ -7385,7 +7508,7 @@ type SignedHead struct {
 
 func (x *SignedHead) Reset() {
 	*x = SignedHead{}
-	mi := &file_demes_proto_msgTypes[80]
+	mi := &file_demes_proto_msgTypes[81]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7397,7 +7520,7 @@ func (x *SignedHead) String() string {
 func (*SignedHead) ProtoMessage() {}
 
 func (x *SignedHead) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[80]
+	mi := &file_demes_proto_msgTypes[81]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7410,7 +7533,7 @@ func (x *SignedHead) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SignedHead.ProtoReflect.Descriptor instead.
 func (*SignedHead) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{80}
+	return file_demes_proto_rawDescGZIP(), []int{81}
 }
 
 func (x *SignedHead) GetBody() []byte {
@@ -7444,7 +7567,7 @@ type HeadBody struct {
 
 func (x *HeadBody) Reset() {
 	*x = HeadBody{}
-	mi := &file_demes_proto_msgTypes[81]
+	mi := &file_demes_proto_msgTypes[82]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7456,7 +7579,7 @@ func (x *HeadBody) String() string {
 func (*HeadBody) ProtoMessage() {}
 
 func (x *HeadBody) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[81]
+	mi := &file_demes_proto_msgTypes[82]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7469,7 +7592,7 @@ func (x *HeadBody) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HeadBody.ProtoReflect.Descriptor instead.
 func (*HeadBody) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{81}
+	return file_demes_proto_rawDescGZIP(), []int{82}
 }
 
 func (x *HeadBody) GetChat() []byte {
@@ -7496,7 +7619,7 @@ type ContinueAsk struct {
 
 func (x *ContinueAsk) Reset() {
 	*x = ContinueAsk{}
-	mi := &file_demes_proto_msgTypes[82]
+	mi := &file_demes_proto_msgTypes[83]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7508,7 +7631,7 @@ func (x *ContinueAsk) String() string {
 func (*ContinueAsk) ProtoMessage() {}
 
 func (x *ContinueAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[82]
+	mi := &file_demes_proto_msgTypes[83]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7521,7 +7644,7 @@ func (x *ContinueAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ContinueAsk.ProtoReflect.Descriptor instead.
 func (*ContinueAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{82}
+	return file_demes_proto_rawDescGZIP(), []int{83}
 }
 
 // KeysAsk asks for the GroupInfo that an external commit needs.
@@ -7534,7 +7657,7 @@ type KeysAsk struct {
 
 func (x *KeysAsk) Reset() {
 	*x = KeysAsk{}
-	mi := &file_demes_proto_msgTypes[83]
+	mi := &file_demes_proto_msgTypes[84]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7546,7 +7669,7 @@ func (x *KeysAsk) String() string {
 func (*KeysAsk) ProtoMessage() {}
 
 func (x *KeysAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[83]
+	mi := &file_demes_proto_msgTypes[84]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7559,7 +7682,7 @@ func (x *KeysAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use KeysAsk.ProtoReflect.Descriptor instead.
 func (*KeysAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{83}
+	return file_demes_proto_rawDescGZIP(), []int{84}
 }
 
 func (x *KeysAsk) GetEpoch() uint64 {
@@ -7579,7 +7702,7 @@ type KeysInfo struct {
 
 func (x *KeysInfo) Reset() {
 	*x = KeysInfo{}
-	mi := &file_demes_proto_msgTypes[84]
+	mi := &file_demes_proto_msgTypes[85]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7591,7 +7714,7 @@ func (x *KeysInfo) String() string {
 func (*KeysInfo) ProtoMessage() {}
 
 func (x *KeysInfo) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[84]
+	mi := &file_demes_proto_msgTypes[85]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7604,7 +7727,7 @@ func (x *KeysInfo) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use KeysInfo.ProtoReflect.Descriptor instead.
 func (*KeysInfo) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{84}
+	return file_demes_proto_rawDescGZIP(), []int{85}
 }
 
 func (x *KeysInfo) GetEpoch() uint64 {
@@ -7632,7 +7755,7 @@ type Rejoin struct {
 
 func (x *Rejoin) Reset() {
 	*x = Rejoin{}
-	mi := &file_demes_proto_msgTypes[85]
+	mi := &file_demes_proto_msgTypes[86]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7644,7 +7767,7 @@ func (x *Rejoin) String() string {
 func (*Rejoin) ProtoMessage() {}
 
 func (x *Rejoin) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[85]
+	mi := &file_demes_proto_msgTypes[86]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7657,7 +7780,7 @@ func (x *Rejoin) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Rejoin.ProtoReflect.Descriptor instead.
 func (*Rejoin) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{85}
+	return file_demes_proto_rawDescGZIP(), []int{86}
 }
 
 func (x *Rejoin) GetEpoch() uint64 {
@@ -7685,7 +7808,7 @@ type Judge struct {
 
 func (x *Judge) Reset() {
 	*x = Judge{}
-	mi := &file_demes_proto_msgTypes[86]
+	mi := &file_demes_proto_msgTypes[87]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7697,7 +7820,7 @@ func (x *Judge) String() string {
 func (*Judge) ProtoMessage() {}
 
 func (x *Judge) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[86]
+	mi := &file_demes_proto_msgTypes[87]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7710,7 +7833,7 @@ func (x *Judge) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Judge.ProtoReflect.Descriptor instead.
 func (*Judge) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{86}
+	return file_demes_proto_rawDescGZIP(), []int{87}
 }
 
 func (x *Judge) GetEvent() []byte {
@@ -7740,7 +7863,7 @@ type RevealAsk struct {
 
 func (x *RevealAsk) Reset() {
 	*x = RevealAsk{}
-	mi := &file_demes_proto_msgTypes[87]
+	mi := &file_demes_proto_msgTypes[88]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7752,7 +7875,7 @@ func (x *RevealAsk) String() string {
 func (*RevealAsk) ProtoMessage() {}
 
 func (x *RevealAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[87]
+	mi := &file_demes_proto_msgTypes[88]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7765,7 +7888,7 @@ func (x *RevealAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RevealAsk.ProtoReflect.Descriptor instead.
 func (*RevealAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{87}
+	return file_demes_proto_rawDescGZIP(), []int{88}
 }
 
 func (x *RevealAsk) GetFrom() uint64 {
@@ -7809,7 +7932,7 @@ type Revealed struct {
 
 func (x *Revealed) Reset() {
 	*x = Revealed{}
-	mi := &file_demes_proto_msgTypes[88]
+	mi := &file_demes_proto_msgTypes[89]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7821,7 +7944,7 @@ func (x *Revealed) String() string {
 func (*Revealed) ProtoMessage() {}
 
 func (x *Revealed) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[88]
+	mi := &file_demes_proto_msgTypes[89]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7834,7 +7957,7 @@ func (x *Revealed) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Revealed.ProtoReflect.Descriptor instead.
 func (*Revealed) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{88}
+	return file_demes_proto_rawDescGZIP(), []int{89}
 }
 
 func (x *Revealed) GetFrom() uint64 {
@@ -7884,7 +8007,7 @@ type Content struct {
 
 func (x *Content) Reset() {
 	*x = Content{}
-	mi := &file_demes_proto_msgTypes[89]
+	mi := &file_demes_proto_msgTypes[90]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7896,7 +8019,7 @@ func (x *Content) String() string {
 func (*Content) ProtoMessage() {}
 
 func (x *Content) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[89]
+	mi := &file_demes_proto_msgTypes[90]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7909,7 +8032,7 @@ func (x *Content) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Content.ProtoReflect.Descriptor instead.
 func (*Content) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{89}
+	return file_demes_proto_rawDescGZIP(), []int{90}
 }
 
 func (x *Content) GetDevice() []byte {
@@ -7945,7 +8068,7 @@ type Raft struct {
 
 func (x *Raft) Reset() {
 	*x = Raft{}
-	mi := &file_demes_proto_msgTypes[90]
+	mi := &file_demes_proto_msgTypes[91]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7957,7 +8080,7 @@ func (x *Raft) String() string {
 func (*Raft) ProtoMessage() {}
 
 func (x *Raft) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[90]
+	mi := &file_demes_proto_msgTypes[91]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7970,7 +8093,7 @@ func (x *Raft) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Raft.ProtoReflect.Descriptor instead.
 func (*Raft) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{90}
+	return file_demes_proto_rawDescGZIP(), []int{91}
 }
 
 func (x *Raft) GetMessage() []byte {
@@ -7996,7 +8119,7 @@ type Events struct {
 
 func (x *Events) Reset() {
 	*x = Events{}
-	mi := &file_demes_proto_msgTypes[91]
+	mi := &file_demes_proto_msgTypes[92]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8008,7 +8131,7 @@ func (x *Events) String() string {
 func (*Events) ProtoMessage() {}
 
 func (x *Events) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[91]
+	mi := &file_demes_proto_msgTypes[92]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8021,7 +8144,7 @@ func (x *Events) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Events.ProtoReflect.Descriptor instead.
 func (*Events) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{91}
+	return file_demes_proto_rawDescGZIP(), []int{92}
 }
 
 func (x *Events) GetEvents() []*Event {
@@ -8042,7 +8165,7 @@ type Appended struct {
 
 func (x *Appended) Reset() {
 	*x = Appended{}
-	mi := &file_demes_proto_msgTypes[92]
+	mi := &file_demes_proto_msgTypes[93]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8054,7 +8177,7 @@ func (x *Appended) String() string {
 func (*Appended) ProtoMessage() {}
 
 func (x *Appended) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[92]
+	mi := &file_demes_proto_msgTypes[93]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8067,7 +8190,7 @@ func (x *Appended) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Appended.ProtoReflect.Descriptor instead.
 func (*Appended) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{92}
+	return file_demes_proto_rawDescGZIP(), []int{93}
 }
 
 func (x *Appended) GetMarks() []*Mark {
@@ -8094,7 +8217,7 @@ type Settled struct {
 
 func (x *Settled) Reset() {
 	*x = Settled{}
-	mi := &file_demes_proto_msgTypes[93]
+	mi := &file_demes_proto_msgTypes[94]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8106,7 +8229,7 @@ func (x *Settled) String() string {
 func (*Settled) ProtoMessage() {}
 
 func (x *Settled) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[93]
+	mi := &file_demes_proto_msgTypes[94]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8119,7 +8242,7 @@ func (x *Settled) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Settled.ProtoReflect.Descriptor instead.
 func (*Settled) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{93}
+	return file_demes_proto_rawDescGZIP(), []int{94}
 }
 
 func (x *Settled) GetTerm() uint64 {
@@ -8197,7 +8320,7 @@ type SettledEntry struct {
 
 func (x *SettledEntry) Reset() {
 	*x = SettledEntry{}
-	mi := &file_demes_proto_msgTypes[94]
+	mi := &file_demes_proto_msgTypes[95]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8209,7 +8332,7 @@ func (x *SettledEntry) String() string {
 func (*SettledEntry) ProtoMessage() {}
 
 func (x *SettledEntry) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[94]
+	mi := &file_demes_proto_msgTypes[95]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8222,7 +8345,7 @@ func (x *SettledEntry) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SettledEntry.ProtoReflect.Descriptor instead.
 func (*SettledEntry) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{94}
+	return file_demes_proto_rawDescGZIP(), []int{95}
 }
 
 func (x *SettledEntry) GetTerm() uint64 {
@@ -8330,7 +8453,7 @@ type Have struct {
 
 func (x *Have) Reset() {
 	*x = Have{}
-	mi := &file_demes_proto_msgTypes[95]
+	mi := &file_demes_proto_msgTypes[96]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8342,7 +8465,7 @@ func (x *Have) String() string {
 func (*Have) ProtoMessage() {}
 
 func (x *Have) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[95]
+	mi := &file_demes_proto_msgTypes[96]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8355,7 +8478,7 @@ func (x *Have) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Have.ProtoReflect.Descriptor instead.
 func (*Have) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{95}
+	return file_demes_proto_rawDescGZIP(), []int{96}
 }
 
 func (x *Have) GetHead() *Head {
@@ -8456,7 +8579,7 @@ type Power struct {
 
 func (x *Power) Reset() {
 	*x = Power{}
-	mi := &file_demes_proto_msgTypes[96]
+	mi := &file_demes_proto_msgTypes[97]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8468,7 +8591,7 @@ func (x *Power) String() string {
 func (*Power) ProtoMessage() {}
 
 func (x *Power) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[96]
+	mi := &file_demes_proto_msgTypes[97]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8481,7 +8604,7 @@ func (x *Power) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Power.ProtoReflect.Descriptor instead.
 func (*Power) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{96}
+	return file_demes_proto_rawDescGZIP(), []int{97}
 }
 
 func (x *Power) GetAsleep() bool {
@@ -8529,7 +8652,7 @@ type PowerHeard struct {
 
 func (x *PowerHeard) Reset() {
 	*x = PowerHeard{}
-	mi := &file_demes_proto_msgTypes[97]
+	mi := &file_demes_proto_msgTypes[98]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8541,7 +8664,7 @@ func (x *PowerHeard) String() string {
 func (*PowerHeard) ProtoMessage() {}
 
 func (x *PowerHeard) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[97]
+	mi := &file_demes_proto_msgTypes[98]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8554,7 +8677,7 @@ func (x *PowerHeard) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PowerHeard.ProtoReflect.Descriptor instead.
 func (*PowerHeard) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{97}
+	return file_demes_proto_rawDescGZIP(), []int{98}
 }
 
 func (x *PowerHeard) GetNumber() uint64 {
@@ -8576,7 +8699,7 @@ type Version struct {
 
 func (x *Version) Reset() {
 	*x = Version{}
-	mi := &file_demes_proto_msgTypes[98]
+	mi := &file_demes_proto_msgTypes[99]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8588,7 +8711,7 @@ func (x *Version) String() string {
 func (*Version) ProtoMessage() {}
 
 func (x *Version) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[98]
+	mi := &file_demes_proto_msgTypes[99]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8601,7 +8724,7 @@ func (x *Version) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Version.ProtoReflect.Descriptor instead.
 func (*Version) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{98}
+	return file_demes_proto_rawDescGZIP(), []int{99}
 }
 
 func (x *Version) GetRelease() uint32 {
@@ -8635,7 +8758,7 @@ type Versions struct {
 
 func (x *Versions) Reset() {
 	*x = Versions{}
-	mi := &file_demes_proto_msgTypes[99]
+	mi := &file_demes_proto_msgTypes[100]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8647,7 +8770,7 @@ func (x *Versions) String() string {
 func (*Versions) ProtoMessage() {}
 
 func (x *Versions) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[99]
+	mi := &file_demes_proto_msgTypes[100]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8660,7 +8783,7 @@ func (x *Versions) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Versions.ProtoReflect.Descriptor instead.
 func (*Versions) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{99}
+	return file_demes_proto_rawDescGZIP(), []int{100}
 }
 
 func (x *Versions) GetDevices() []*VersionKnown {
@@ -8681,7 +8804,7 @@ type VersionKnown struct {
 
 func (x *VersionKnown) Reset() {
 	*x = VersionKnown{}
-	mi := &file_demes_proto_msgTypes[100]
+	mi := &file_demes_proto_msgTypes[101]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8693,7 +8816,7 @@ func (x *VersionKnown) String() string {
 func (*VersionKnown) ProtoMessage() {}
 
 func (x *VersionKnown) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[100]
+	mi := &file_demes_proto_msgTypes[101]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8706,7 +8829,7 @@ func (x *VersionKnown) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use VersionKnown.ProtoReflect.Descriptor instead.
 func (*VersionKnown) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{100}
+	return file_demes_proto_rawDescGZIP(), []int{101}
 }
 
 func (x *VersionKnown) GetDevice() []byte {
@@ -8741,7 +8864,7 @@ type Fetch struct {
 
 func (x *Fetch) Reset() {
 	*x = Fetch{}
-	mi := &file_demes_proto_msgTypes[101]
+	mi := &file_demes_proto_msgTypes[102]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8753,7 +8876,7 @@ func (x *Fetch) String() string {
 func (*Fetch) ProtoMessage() {}
 
 func (x *Fetch) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[101]
+	mi := &file_demes_proto_msgTypes[102]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8766,7 +8889,7 @@ func (x *Fetch) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Fetch.ProtoReflect.Descriptor instead.
 func (*Fetch) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{101}
+	return file_demes_proto_rawDescGZIP(), []int{102}
 }
 
 func (x *Fetch) GetFrom() uint64 {
@@ -8795,7 +8918,7 @@ type Suspicion struct {
 
 func (x *Suspicion) Reset() {
 	*x = Suspicion{}
-	mi := &file_demes_proto_msgTypes[102]
+	mi := &file_demes_proto_msgTypes[103]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8807,7 +8930,7 @@ func (x *Suspicion) String() string {
 func (*Suspicion) ProtoMessage() {}
 
 func (x *Suspicion) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[102]
+	mi := &file_demes_proto_msgTypes[103]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8820,7 +8943,7 @@ func (x *Suspicion) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Suspicion.ProtoReflect.Descriptor instead.
 func (*Suspicion) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{102}
+	return file_demes_proto_rawDescGZIP(), []int{103}
 }
 
 func (x *Suspicion) GetTerm() uint64 {
@@ -8855,7 +8978,7 @@ type Latency struct {
 
 func (x *Latency) Reset() {
 	*x = Latency{}
-	mi := &file_demes_proto_msgTypes[103]
+	mi := &file_demes_proto_msgTypes[104]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8867,7 +8990,7 @@ func (x *Latency) String() string {
 func (*Latency) ProtoMessage() {}
 
 func (x *Latency) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[103]
+	mi := &file_demes_proto_msgTypes[104]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8880,7 +9003,7 @@ func (x *Latency) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Latency.ProtoReflect.Descriptor instead.
 func (*Latency) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{103}
+	return file_demes_proto_rawDescGZIP(), []int{104}
 }
 
 func (x *Latency) GetReports() []*Report {
@@ -8905,7 +9028,7 @@ type Report struct {
 
 func (x *Report) Reset() {
 	*x = Report{}
-	mi := &file_demes_proto_msgTypes[104]
+	mi := &file_demes_proto_msgTypes[105]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8917,7 +9040,7 @@ func (x *Report) String() string {
 func (*Report) ProtoMessage() {}
 
 func (x *Report) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[104]
+	mi := &file_demes_proto_msgTypes[105]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8930,7 +9053,7 @@ func (x *Report) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Report.ProtoReflect.Descriptor instead.
 func (*Report) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{104}
+	return file_demes_proto_rawDescGZIP(), []int{105}
 }
 
 func (x *Report) GetFrom() []byte {
@@ -8998,7 +9121,7 @@ type Status struct {
 
 func (x *Status) Reset() {
 	*x = Status{}
-	mi := &file_demes_proto_msgTypes[105]
+	mi := &file_demes_proto_msgTypes[106]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9010,7 +9133,7 @@ func (x *Status) String() string {
 func (*Status) ProtoMessage() {}
 
 func (x *Status) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[105]
+	mi := &file_demes_proto_msgTypes[106]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9023,7 +9146,7 @@ func (x *Status) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Status.ProtoReflect.Descriptor instead.
 func (*Status) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{105}
+	return file_demes_proto_rawDescGZIP(), []int{106}
 }
 
 func (x *Status) GetTerm() uint64 {
@@ -9089,7 +9212,7 @@ type StatusDelta struct {
 
 func (x *StatusDelta) Reset() {
 	*x = StatusDelta{}
-	mi := &file_demes_proto_msgTypes[106]
+	mi := &file_demes_proto_msgTypes[107]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9101,7 +9224,7 @@ func (x *StatusDelta) String() string {
 func (*StatusDelta) ProtoMessage() {}
 
 func (x *StatusDelta) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[106]
+	mi := &file_demes_proto_msgTypes[107]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9114,7 +9237,7 @@ func (x *StatusDelta) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use StatusDelta.ProtoReflect.Descriptor instead.
 func (*StatusDelta) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{106}
+	return file_demes_proto_rawDescGZIP(), []int{107}
 }
 
 func (x *StatusDelta) GetNumber() uint64 {
@@ -9157,7 +9280,7 @@ type Cells struct {
 
 func (x *Cells) Reset() {
 	*x = Cells{}
-	mi := &file_demes_proto_msgTypes[107]
+	mi := &file_demes_proto_msgTypes[108]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9169,7 +9292,7 @@ func (x *Cells) String() string {
 func (*Cells) ProtoMessage() {}
 
 func (x *Cells) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[107]
+	mi := &file_demes_proto_msgTypes[108]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9182,7 +9305,7 @@ func (x *Cells) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Cells.ProtoReflect.Descriptor instead.
 func (*Cells) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{107}
+	return file_demes_proto_rawDescGZIP(), []int{108}
 }
 
 func (x *Cells) GetColumn() Cells_Column {
@@ -9219,7 +9342,7 @@ type Forward struct {
 
 func (x *Forward) Reset() {
 	*x = Forward{}
-	mi := &file_demes_proto_msgTypes[108]
+	mi := &file_demes_proto_msgTypes[109]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9231,7 +9354,7 @@ func (x *Forward) String() string {
 func (*Forward) ProtoMessage() {}
 
 func (x *Forward) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[108]
+	mi := &file_demes_proto_msgTypes[109]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9244,7 +9367,7 @@ func (x *Forward) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Forward.ProtoReflect.Descriptor instead.
 func (*Forward) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{108}
+	return file_demes_proto_rawDescGZIP(), []int{109}
 }
 
 func (x *Forward) GetFrame() []byte {
@@ -9286,7 +9409,7 @@ type Forwarded struct {
 
 func (x *Forwarded) Reset() {
 	*x = Forwarded{}
-	mi := &file_demes_proto_msgTypes[109]
+	mi := &file_demes_proto_msgTypes[110]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9298,7 +9421,7 @@ func (x *Forwarded) String() string {
 func (*Forwarded) ProtoMessage() {}
 
 func (x *Forwarded) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[109]
+	mi := &file_demes_proto_msgTypes[110]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9311,7 +9434,7 @@ func (x *Forwarded) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Forwarded.ProtoReflect.Descriptor instead.
 func (*Forwarded) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{109}
+	return file_demes_proto_rawDescGZIP(), []int{110}
 }
 
 func (x *Forwarded) GetNumber() uint64 {
@@ -9335,13 +9458,14 @@ type Held struct {
 	Held          uint64                 `protobuf:"varint,2,opt,name=held,proto3" json:"held,omitempty"`
 	Read          uint64                 `protobuf:"varint,3,opt,name=read,proto3" json:"read,omitempty"`
 	Unseen        uint64                 `protobuf:"varint,4,opt,name=unseen,proto3" json:"unseen,omitempty"` // as in Marks
+	Lacks         *Positions             `protobuf:"bytes,5,opt,name=lacks,proto3" json:"lacks,omitempty"`    // covers the messages up to held that no device of the person is known to have had
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *Held) Reset() {
 	*x = Held{}
-	mi := &file_demes_proto_msgTypes[110]
+	mi := &file_demes_proto_msgTypes[111]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9353,7 +9477,7 @@ func (x *Held) String() string {
 func (*Held) ProtoMessage() {}
 
 func (x *Held) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[110]
+	mi := &file_demes_proto_msgTypes[111]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9366,7 +9490,7 @@ func (x *Held) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Held.ProtoReflect.Descriptor instead.
 func (*Held) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{110}
+	return file_demes_proto_rawDescGZIP(), []int{111}
 }
 
 func (x *Held) GetDevice() []byte {
@@ -9397,17 +9521,25 @@ func (x *Held) GetUnseen() uint64 {
 	return 0
 }
 
+func (x *Held) GetLacks() *Positions {
+	if x != nil {
+		return x.Lacks
+	}
+	return nil
+}
+
 // KnownMarks are what a device remembers of how far the members are. They are never sent.
 type KnownMarks struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Devices       []*Held                `protobuf:"bytes,1,rep,name=devices,proto3" json:"devices,omitempty"`
+	People        []*Delivered           `protobuf:"bytes,2,rep,name=people,proto3" json:"people,omitempty"` // absent for a person: all up to the held of their devices
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *KnownMarks) Reset() {
 	*x = KnownMarks{}
-	mi := &file_demes_proto_msgTypes[111]
+	mi := &file_demes_proto_msgTypes[112]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9419,7 +9551,7 @@ func (x *KnownMarks) String() string {
 func (*KnownMarks) ProtoMessage() {}
 
 func (x *KnownMarks) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[111]
+	mi := &file_demes_proto_msgTypes[112]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9432,12 +9564,72 @@ func (x *KnownMarks) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use KnownMarks.ProtoReflect.Descriptor instead.
 func (*KnownMarks) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{111}
+	return file_demes_proto_rawDescGZIP(), []int{112}
 }
 
 func (x *KnownMarks) GetDevices() []*Held {
 	if x != nil {
 		return x.Devices
+	}
+	return nil
+}
+
+func (x *KnownMarks) GetPeople() []*Delivered {
+	if x != nil {
+		return x.People
+	}
+	return nil
+}
+
+// Delivered lists the messages whose contents have reached a person.
+type Delivered struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Account       []byte                 `protobuf:"bytes,1,opt,name=account,proto3" json:"account,omitempty"`
+	Ranges        []*Positions           `protobuf:"bytes,2,rep,name=ranges,proto3" json:"ranges,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Delivered) Reset() {
+	*x = Delivered{}
+	mi := &file_demes_proto_msgTypes[113]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Delivered) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Delivered) ProtoMessage() {}
+
+func (x *Delivered) ProtoReflect() protoreflect.Message {
+	mi := &file_demes_proto_msgTypes[113]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Delivered.ProtoReflect.Descriptor instead.
+func (*Delivered) Descriptor() ([]byte, []int) {
+	return file_demes_proto_rawDescGZIP(), []int{113}
+}
+
+func (x *Delivered) GetAccount() []byte {
+	if x != nil {
+		return x.Account
+	}
+	return nil
+}
+
+func (x *Delivered) GetRanges() []*Positions {
+	if x != nil {
+		return x.Ranges
 	}
 	return nil
 }
@@ -9455,13 +9647,14 @@ type Marks struct {
 	Unseen        uint64                 `protobuf:"varint,61,opt,name=unseen,proto3" json:"unseen,omitempty"`                             // odd: the person asks not to be shown as last seen; the highest counts
 	Seatless      bool                   `protobuf:"varint,5,opt,name=seatless,proto3" json:"seatless,omitempty"`                          // the sender may have forgotten how it voted in this line, so it does not vote
 	LacksStatus   bool                   `protobuf:"varint,6,opt,name=lacks_status,json=lacksStatus,proto3" json:"lacks_status,omitempty"` // the sender asks for a StatusDelta that begins with an empty table
+	Lacks         *Positions             `protobuf:"bytes,70,opt,name=lacks,proto3" json:"lacks,omitempty"`                                // covers the messages up to held whose contents the sender may see, and lacks
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *Marks) Reset() {
 	*x = Marks{}
-	mi := &file_demes_proto_msgTypes[112]
+	mi := &file_demes_proto_msgTypes[114]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9473,7 +9666,7 @@ func (x *Marks) String() string {
 func (*Marks) ProtoMessage() {}
 
 func (x *Marks) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[112]
+	mi := &file_demes_proto_msgTypes[114]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9486,7 +9679,7 @@ func (x *Marks) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Marks.ProtoReflect.Descriptor instead.
 func (*Marks) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{112}
+	return file_demes_proto_rawDescGZIP(), []int{114}
 }
 
 func (x *Marks) GetHeld() uint64 {
@@ -9552,6 +9745,66 @@ func (x *Marks) GetLacksStatus() bool {
 	return false
 }
 
+func (x *Marks) GetLacks() *Positions {
+	if x != nil {
+		return x.Lacks
+	}
+	return nil
+}
+
+// Positions is a range of message positions, with both ends.
+type Positions struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	From          uint64                 `protobuf:"varint,1,opt,name=from,proto3" json:"from,omitempty"`
+	To            uint64                 `protobuf:"varint,2,opt,name=to,proto3" json:"to,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Positions) Reset() {
+	*x = Positions{}
+	mi := &file_demes_proto_msgTypes[115]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Positions) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Positions) ProtoMessage() {}
+
+func (x *Positions) ProtoReflect() protoreflect.Message {
+	mi := &file_demes_proto_msgTypes[115]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Positions.ProtoReflect.Descriptor instead.
+func (*Positions) Descriptor() ([]byte, []int) {
+	return file_demes_proto_rawDescGZIP(), []int{115}
+}
+
+func (x *Positions) GetFrom() uint64 {
+	if x != nil {
+		return x.From
+	}
+	return 0
+}
+
+func (x *Positions) GetTo() uint64 {
+	if x != nil {
+		return x.To
+	}
+	return 0
+}
+
 // Goodbye says that the sender goes offline on purpose.
 type Goodbye struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -9561,7 +9814,7 @@ type Goodbye struct {
 
 func (x *Goodbye) Reset() {
 	*x = Goodbye{}
-	mi := &file_demes_proto_msgTypes[113]
+	mi := &file_demes_proto_msgTypes[116]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9573,7 +9826,7 @@ func (x *Goodbye) String() string {
 func (*Goodbye) ProtoMessage() {}
 
 func (x *Goodbye) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[113]
+	mi := &file_demes_proto_msgTypes[116]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9586,7 +9839,7 @@ func (x *Goodbye) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Goodbye.ProtoReflect.Descriptor instead.
 func (*Goodbye) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{113}
+	return file_demes_proto_rawDescGZIP(), []int{116}
 }
 
 // Handover is a host's signed permission for a device to campaign at once.
@@ -9601,7 +9854,7 @@ type Handover struct {
 
 func (x *Handover) Reset() {
 	*x = Handover{}
-	mi := &file_demes_proto_msgTypes[114]
+	mi := &file_demes_proto_msgTypes[117]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9613,7 +9866,7 @@ func (x *Handover) String() string {
 func (*Handover) ProtoMessage() {}
 
 func (x *Handover) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[114]
+	mi := &file_demes_proto_msgTypes[117]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9626,7 +9879,7 @@ func (x *Handover) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Handover.ProtoReflect.Descriptor instead.
 func (*Handover) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{114}
+	return file_demes_proto_rawDescGZIP(), []int{117}
 }
 
 func (x *Handover) GetBody() []byte {
@@ -9663,7 +9916,7 @@ type HandoverBody struct {
 
 func (x *HandoverBody) Reset() {
 	*x = HandoverBody{}
-	mi := &file_demes_proto_msgTypes[115]
+	mi := &file_demes_proto_msgTypes[118]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9675,7 +9928,7 @@ func (x *HandoverBody) String() string {
 func (*HandoverBody) ProtoMessage() {}
 
 func (x *HandoverBody) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[115]
+	mi := &file_demes_proto_msgTypes[118]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9688,7 +9941,7 @@ func (x *HandoverBody) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HandoverBody.ProtoReflect.Descriptor instead.
 func (*HandoverBody) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{115}
+	return file_demes_proto_rawDescGZIP(), []int{118}
 }
 
 func (x *HandoverBody) GetChat() []byte {
@@ -9734,7 +9987,7 @@ type Typing struct {
 
 func (x *Typing) Reset() {
 	*x = Typing{}
-	mi := &file_demes_proto_msgTypes[116]
+	mi := &file_demes_proto_msgTypes[119]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9746,7 +9999,7 @@ func (x *Typing) String() string {
 func (*Typing) ProtoMessage() {}
 
 func (x *Typing) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[116]
+	mi := &file_demes_proto_msgTypes[119]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9759,7 +10012,7 @@ func (x *Typing) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Typing.ProtoReflect.Descriptor instead.
 func (*Typing) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{116}
+	return file_demes_proto_rawDescGZIP(), []int{119}
 }
 
 // Hint goes through a voter to the members that have no link to its author (spec/log.md#links-in-large-chats).
@@ -9773,7 +10026,7 @@ type Hint struct {
 
 func (x *Hint) Reset() {
 	*x = Hint{}
-	mi := &file_demes_proto_msgTypes[117]
+	mi := &file_demes_proto_msgTypes[120]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9785,7 +10038,7 @@ func (x *Hint) String() string {
 func (*Hint) ProtoMessage() {}
 
 func (x *Hint) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[117]
+	mi := &file_demes_proto_msgTypes[120]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9798,7 +10051,7 @@ func (x *Hint) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Hint.ProtoReflect.Descriptor instead.
 func (*Hint) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{117}
+	return file_demes_proto_rawDescGZIP(), []int{120}
 }
 
 func (x *Hint) GetAuthor() []byte {
@@ -9826,7 +10079,7 @@ type Realtime struct {
 
 func (x *Realtime) Reset() {
 	*x = Realtime{}
-	mi := &file_demes_proto_msgTypes[118]
+	mi := &file_demes_proto_msgTypes[121]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9838,7 +10091,7 @@ func (x *Realtime) String() string {
 func (*Realtime) ProtoMessage() {}
 
 func (x *Realtime) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[118]
+	mi := &file_demes_proto_msgTypes[121]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9851,7 +10104,7 @@ func (x *Realtime) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Realtime.ProtoReflect.Descriptor instead.
 func (*Realtime) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{118}
+	return file_demes_proto_rawDescGZIP(), []int{121}
 }
 
 func (x *Realtime) GetApp() *EventRef {
@@ -9878,7 +10131,7 @@ type HandoverAsk struct {
 
 func (x *HandoverAsk) Reset() {
 	*x = HandoverAsk{}
-	mi := &file_demes_proto_msgTypes[119]
+	mi := &file_demes_proto_msgTypes[122]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9890,7 +10143,7 @@ func (x *HandoverAsk) String() string {
 func (*HandoverAsk) ProtoMessage() {}
 
 func (x *HandoverAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[119]
+	mi := &file_demes_proto_msgTypes[122]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9903,7 +10156,7 @@ func (x *HandoverAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HandoverAsk.ProtoReflect.Descriptor instead.
 func (*HandoverAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{119}
+	return file_demes_proto_rawDescGZIP(), []int{122}
 }
 
 func (x *HandoverAsk) GetTo() []byte {
@@ -9929,7 +10182,7 @@ type Mailbox struct {
 
 func (x *Mailbox) Reset() {
 	*x = Mailbox{}
-	mi := &file_demes_proto_msgTypes[120]
+	mi := &file_demes_proto_msgTypes[123]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9941,7 +10194,7 @@ func (x *Mailbox) String() string {
 func (*Mailbox) ProtoMessage() {}
 
 func (x *Mailbox) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[120]
+	mi := &file_demes_proto_msgTypes[123]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9954,7 +10207,7 @@ func (x *Mailbox) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Mailbox.ProtoReflect.Descriptor instead.
 func (*Mailbox) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{120}
+	return file_demes_proto_rawDescGZIP(), []int{123}
 }
 
 func (x *Mailbox) GetRelays() []string {
@@ -10018,7 +10271,7 @@ type Letter struct {
 
 func (x *Letter) Reset() {
 	*x = Letter{}
-	mi := &file_demes_proto_msgTypes[121]
+	mi := &file_demes_proto_msgTypes[124]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10030,7 +10283,7 @@ func (x *Letter) String() string {
 func (*Letter) ProtoMessage() {}
 
 func (x *Letter) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[121]
+	mi := &file_demes_proto_msgTypes[124]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10043,7 +10296,7 @@ func (x *Letter) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Letter.ProtoReflect.Descriptor instead.
 func (*Letter) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{121}
+	return file_demes_proto_rawDescGZIP(), []int{124}
 }
 
 func (x *Letter) GetBody() []byte {
@@ -10089,13 +10342,14 @@ type LetterBody struct {
 	Keys          *Frame                 `protobuf:"bytes,18,opt,name=keys,proto3" json:"keys,omitempty"`                 // a KeysAsk, KeysInfo or Rejoin, for any member of the sender's line
 	Believes      [][]byte               `protobuf:"bytes,19,rep,name=believes,proto3" json:"believes,omitempty"`         // with join: the devices whose answer the joiner accepts
 	Subscription  []byte                 `protobuf:"bytes,20,opt,name=subscription,proto3" json:"subscription,omitempty"` // only from a browser: a Subscription
+	Lacks         *Positions             `protobuf:"bytes,21,opt,name=lacks,proto3" json:"lacks,omitempty"`               // as in Marks
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *LetterBody) Reset() {
 	*x = LetterBody{}
-	mi := &file_demes_proto_msgTypes[122]
+	mi := &file_demes_proto_msgTypes[125]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10107,7 +10361,7 @@ func (x *LetterBody) String() string {
 func (*LetterBody) ProtoMessage() {}
 
 func (x *LetterBody) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[122]
+	mi := &file_demes_proto_msgTypes[125]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10120,7 +10374,7 @@ func (x *LetterBody) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LetterBody.ProtoReflect.Descriptor instead.
 func (*LetterBody) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{122}
+	return file_demes_proto_rawDescGZIP(), []int{125}
 }
 
 func (x *LetterBody) GetChat() []byte {
@@ -10263,6 +10517,13 @@ func (x *LetterBody) GetSubscription() []byte {
 	return nil
 }
 
+func (x *LetterBody) GetLacks() *Positions {
+	if x != nil {
+		return x.Lacks
+	}
+	return nil
+}
+
 // Subscription lets the members wake a browser by Web Push (spec/members.md#waking).
 type Subscription struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -10274,7 +10535,7 @@ type Subscription struct {
 
 func (x *Subscription) Reset() {
 	*x = Subscription{}
-	mi := &file_demes_proto_msgTypes[123]
+	mi := &file_demes_proto_msgTypes[126]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10286,7 +10547,7 @@ func (x *Subscription) String() string {
 func (*Subscription) ProtoMessage() {}
 
 func (x *Subscription) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[123]
+	mi := &file_demes_proto_msgTypes[126]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10299,7 +10560,7 @@ func (x *Subscription) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Subscription.ProtoReflect.Descriptor instead.
 func (*Subscription) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{123}
+	return file_demes_proto_rawDescGZIP(), []int{126}
 }
 
 func (x *Subscription) GetEndpoint() string {
@@ -10330,7 +10591,7 @@ type Side struct {
 
 func (x *Side) Reset() {
 	*x = Side{}
-	mi := &file_demes_proto_msgTypes[124]
+	mi := &file_demes_proto_msgTypes[127]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10342,7 +10603,7 @@ func (x *Side) String() string {
 func (*Side) ProtoMessage() {}
 
 func (x *Side) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[124]
+	mi := &file_demes_proto_msgTypes[127]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10355,7 +10616,7 @@ func (x *Side) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Side.ProtoReflect.Descriptor instead.
 func (*Side) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{124}
+	return file_demes_proto_rawDescGZIP(), []int{127}
 }
 
 func (x *Side) GetLines() *Lines {
@@ -10407,7 +10668,7 @@ type CouncilLetter struct {
 
 func (x *CouncilLetter) Reset() {
 	*x = CouncilLetter{}
-	mi := &file_demes_proto_msgTypes[125]
+	mi := &file_demes_proto_msgTypes[128]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10419,7 +10680,7 @@ func (x *CouncilLetter) String() string {
 func (*CouncilLetter) ProtoMessage() {}
 
 func (x *CouncilLetter) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[125]
+	mi := &file_demes_proto_msgTypes[128]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10432,7 +10693,7 @@ func (x *CouncilLetter) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CouncilLetter.ProtoReflect.Descriptor instead.
 func (*CouncilLetter) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{125}
+	return file_demes_proto_rawDescGZIP(), []int{128}
 }
 
 func (x *CouncilLetter) GetState() *VoterState {
@@ -10484,7 +10745,7 @@ type VoterState struct {
 
 func (x *VoterState) Reset() {
 	*x = VoterState{}
-	mi := &file_demes_proto_msgTypes[126]
+	mi := &file_demes_proto_msgTypes[129]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10496,7 +10757,7 @@ func (x *VoterState) String() string {
 func (*VoterState) ProtoMessage() {}
 
 func (x *VoterState) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[126]
+	mi := &file_demes_proto_msgTypes[129]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10509,7 +10770,7 @@ func (x *VoterState) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use VoterState.ProtoReflect.Descriptor instead.
 func (*VoterState) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{126}
+	return file_demes_proto_rawDescGZIP(), []int{129}
 }
 
 func (x *VoterState) GetLine() uint64 {
@@ -10600,7 +10861,7 @@ type Dispatch struct {
 
 func (x *Dispatch) Reset() {
 	*x = Dispatch{}
-	mi := &file_demes_proto_msgTypes[127]
+	mi := &file_demes_proto_msgTypes[130]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10612,7 +10873,7 @@ func (x *Dispatch) String() string {
 func (*Dispatch) ProtoMessage() {}
 
 func (x *Dispatch) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[127]
+	mi := &file_demes_proto_msgTypes[130]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10625,7 +10886,7 @@ func (x *Dispatch) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Dispatch.ProtoReflect.Descriptor instead.
 func (*Dispatch) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{127}
+	return file_demes_proto_rawDescGZIP(), []int{130}
 }
 
 func (x *Dispatch) GetFrame() *Frame {
@@ -10653,7 +10914,7 @@ type AccountSync struct {
 
 func (x *AccountSync) Reset() {
 	*x = AccountSync{}
-	mi := &file_demes_proto_msgTypes[128]
+	mi := &file_demes_proto_msgTypes[131]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10665,7 +10926,7 @@ func (x *AccountSync) String() string {
 func (*AccountSync) ProtoMessage() {}
 
 func (x *AccountSync) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[128]
+	mi := &file_demes_proto_msgTypes[131]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10678,7 +10939,7 @@ func (x *AccountSync) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AccountSync.ProtoReflect.Descriptor instead.
 func (*AccountSync) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{128}
+	return file_demes_proto_rawDescGZIP(), []int{131}
 }
 
 func (x *AccountSync) GetConsent() [][]byte {
@@ -10709,7 +10970,7 @@ type FileLetter struct {
 
 func (x *FileLetter) Reset() {
 	*x = FileLetter{}
-	mi := &file_demes_proto_msgTypes[129]
+	mi := &file_demes_proto_msgTypes[132]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10721,7 +10982,7 @@ func (x *FileLetter) String() string {
 func (*FileLetter) ProtoMessage() {}
 
 func (x *FileLetter) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[129]
+	mi := &file_demes_proto_msgTypes[132]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10734,7 +10995,7 @@ func (x *FileLetter) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FileLetter.ProtoReflect.Descriptor instead.
 func (*FileLetter) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{129}
+	return file_demes_proto_rawDescGZIP(), []int{132}
 }
 
 func (x *FileLetter) GetChat() []byte {
@@ -10785,7 +11046,7 @@ type EnclosureAsk struct {
 
 func (x *EnclosureAsk) Reset() {
 	*x = EnclosureAsk{}
-	mi := &file_demes_proto_msgTypes[130]
+	mi := &file_demes_proto_msgTypes[133]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10797,7 +11058,7 @@ func (x *EnclosureAsk) String() string {
 func (*EnclosureAsk) ProtoMessage() {}
 
 func (x *EnclosureAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[130]
+	mi := &file_demes_proto_msgTypes[133]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10810,7 +11071,7 @@ func (x *EnclosureAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EnclosureAsk.ProtoReflect.Descriptor instead.
 func (*EnclosureAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{130}
+	return file_demes_proto_rawDescGZIP(), []int{133}
 }
 
 func (x *EnclosureAsk) GetKey() []byte {
@@ -10853,7 +11114,7 @@ type Enclosure struct {
 
 func (x *Enclosure) Reset() {
 	*x = Enclosure{}
-	mi := &file_demes_proto_msgTypes[131]
+	mi := &file_demes_proto_msgTypes[134]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10865,7 +11126,7 @@ func (x *Enclosure) String() string {
 func (*Enclosure) ProtoMessage() {}
 
 func (x *Enclosure) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[131]
+	mi := &file_demes_proto_msgTypes[134]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10878,7 +11139,7 @@ func (x *Enclosure) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Enclosure.ProtoReflect.Descriptor instead.
 func (*Enclosure) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{131}
+	return file_demes_proto_rawDescGZIP(), []int{134}
 }
 
 func (x *Enclosure) GetKeyHash() []byte {
@@ -10913,7 +11174,7 @@ type Enclosed struct {
 
 func (x *Enclosed) Reset() {
 	*x = Enclosed{}
-	mi := &file_demes_proto_msgTypes[132]
+	mi := &file_demes_proto_msgTypes[135]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10925,7 +11186,7 @@ func (x *Enclosed) String() string {
 func (*Enclosed) ProtoMessage() {}
 
 func (x *Enclosed) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[132]
+	mi := &file_demes_proto_msgTypes[135]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10938,7 +11199,7 @@ func (x *Enclosed) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Enclosed.ProtoReflect.Descriptor instead.
 func (*Enclosed) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{132}
+	return file_demes_proto_rawDescGZIP(), []int{135}
 }
 
 func (x *Enclosed) GetHistory() []*SettledEntry {
@@ -10978,7 +11239,7 @@ type Beat struct {
 
 func (x *Beat) Reset() {
 	*x = Beat{}
-	mi := &file_demes_proto_msgTypes[133]
+	mi := &file_demes_proto_msgTypes[136]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10990,7 +11251,7 @@ func (x *Beat) String() string {
 func (*Beat) ProtoMessage() {}
 
 func (x *Beat) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[133]
+	mi := &file_demes_proto_msgTypes[136]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11003,7 +11264,7 @@ func (x *Beat) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Beat.ProtoReflect.Descriptor instead.
 func (*Beat) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{133}
+	return file_demes_proto_rawDescGZIP(), []int{136}
 }
 
 func (x *Beat) GetSeq() uint64 {
@@ -11062,7 +11323,7 @@ type Hosting struct {
 
 func (x *Hosting) Reset() {
 	*x = Hosting{}
-	mi := &file_demes_proto_msgTypes[134]
+	mi := &file_demes_proto_msgTypes[137]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11074,7 +11335,7 @@ func (x *Hosting) String() string {
 func (*Hosting) ProtoMessage() {}
 
 func (x *Hosting) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[134]
+	mi := &file_demes_proto_msgTypes[137]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11087,7 +11348,7 @@ func (x *Hosting) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Hosting.ProtoReflect.Descriptor instead.
 func (*Hosting) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{134}
+	return file_demes_proto_rawDescGZIP(), []int{137}
 }
 
 func (x *Hosting) GetChat() []byte {
@@ -11153,7 +11414,7 @@ type JoinAsk struct {
 
 func (x *JoinAsk) Reset() {
 	*x = JoinAsk{}
-	mi := &file_demes_proto_msgTypes[135]
+	mi := &file_demes_proto_msgTypes[138]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11165,7 +11426,7 @@ func (x *JoinAsk) String() string {
 func (*JoinAsk) ProtoMessage() {}
 
 func (x *JoinAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[135]
+	mi := &file_demes_proto_msgTypes[138]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11178,7 +11439,7 @@ func (x *JoinAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JoinAsk.ProtoReflect.Descriptor instead.
 func (*JoinAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{135}
+	return file_demes_proto_rawDescGZIP(), []int{138}
 }
 
 func (x *JoinAsk) GetRequest() *JoinRequest {
@@ -11282,7 +11543,7 @@ type Card struct {
 
 func (x *Card) Reset() {
 	*x = Card{}
-	mi := &file_demes_proto_msgTypes[136]
+	mi := &file_demes_proto_msgTypes[139]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11294,7 +11555,7 @@ func (x *Card) String() string {
 func (*Card) ProtoMessage() {}
 
 func (x *Card) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[136]
+	mi := &file_demes_proto_msgTypes[139]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11307,7 +11568,7 @@ func (x *Card) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Card.ProtoReflect.Descriptor instead.
 func (*Card) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{136}
+	return file_demes_proto_rawDescGZIP(), []int{139}
 }
 
 func (x *Card) GetChat() []byte {
@@ -11420,7 +11681,7 @@ type Admission struct {
 
 func (x *Admission) Reset() {
 	*x = Admission{}
-	mi := &file_demes_proto_msgTypes[137]
+	mi := &file_demes_proto_msgTypes[140]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11432,7 +11693,7 @@ func (x *Admission) String() string {
 func (*Admission) ProtoMessage() {}
 
 func (x *Admission) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[137]
+	mi := &file_demes_proto_msgTypes[140]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11445,7 +11706,7 @@ func (x *Admission) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Admission.ProtoReflect.Descriptor instead.
 func (*Admission) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{137}
+	return file_demes_proto_rawDescGZIP(), []int{140}
 }
 
 func (x *Admission) GetBody() []byte {
@@ -11483,7 +11744,7 @@ type AdmissionBody struct {
 
 func (x *AdmissionBody) Reset() {
 	*x = AdmissionBody{}
-	mi := &file_demes_proto_msgTypes[138]
+	mi := &file_demes_proto_msgTypes[141]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11495,7 +11756,7 @@ func (x *AdmissionBody) String() string {
 func (*AdmissionBody) ProtoMessage() {}
 
 func (x *AdmissionBody) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[138]
+	mi := &file_demes_proto_msgTypes[141]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11508,7 +11769,7 @@ func (x *AdmissionBody) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AdmissionBody.ProtoReflect.Descriptor instead.
 func (*AdmissionBody) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{138}
+	return file_demes_proto_rawDescGZIP(), []int{141}
 }
 
 func (x *AdmissionBody) GetChat() []byte {
@@ -11566,7 +11827,7 @@ type DeviceAsk struct {
 
 func (x *DeviceAsk) Reset() {
 	*x = DeviceAsk{}
-	mi := &file_demes_proto_msgTypes[139]
+	mi := &file_demes_proto_msgTypes[142]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11578,7 +11839,7 @@ func (x *DeviceAsk) String() string {
 func (*DeviceAsk) ProtoMessage() {}
 
 func (x *DeviceAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[139]
+	mi := &file_demes_proto_msgTypes[142]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11591,7 +11852,7 @@ func (x *DeviceAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeviceAsk.ProtoReflect.Descriptor instead.
 func (*DeviceAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{139}
+	return file_demes_proto_rawDescGZIP(), []int{142}
 }
 
 func (x *DeviceAsk) GetProof() []byte {
@@ -11636,7 +11897,7 @@ type JoinAnswer struct {
 
 func (x *JoinAnswer) Reset() {
 	*x = JoinAnswer{}
-	mi := &file_demes_proto_msgTypes[140]
+	mi := &file_demes_proto_msgTypes[143]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11648,7 +11909,7 @@ func (x *JoinAnswer) String() string {
 func (*JoinAnswer) ProtoMessage() {}
 
 func (x *JoinAnswer) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[140]
+	mi := &file_demes_proto_msgTypes[143]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11661,7 +11922,7 @@ func (x *JoinAnswer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JoinAnswer.ProtoReflect.Descriptor instead.
 func (*JoinAnswer) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{140}
+	return file_demes_proto_rawDescGZIP(), []int{143}
 }
 
 func (x *JoinAnswer) GetState() JoinAnswer_State {
@@ -11762,7 +12023,7 @@ type DeviceAdded struct {
 
 func (x *DeviceAdded) Reset() {
 	*x = DeviceAdded{}
-	mi := &file_demes_proto_msgTypes[141]
+	mi := &file_demes_proto_msgTypes[144]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11774,7 +12035,7 @@ func (x *DeviceAdded) String() string {
 func (*DeviceAdded) ProtoMessage() {}
 
 func (x *DeviceAdded) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[141]
+	mi := &file_demes_proto_msgTypes[144]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11787,7 +12048,7 @@ func (x *DeviceAdded) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeviceAdded.ProtoReflect.Descriptor instead.
 func (*DeviceAdded) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{141}
+	return file_demes_proto_rawDescGZIP(), []int{144}
 }
 
 func (x *DeviceAdded) GetCert() *DeviceCert {
@@ -11840,7 +12101,7 @@ type AddedChat struct {
 
 func (x *AddedChat) Reset() {
 	*x = AddedChat{}
-	mi := &file_demes_proto_msgTypes[142]
+	mi := &file_demes_proto_msgTypes[145]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11852,7 +12113,7 @@ func (x *AddedChat) String() string {
 func (*AddedChat) ProtoMessage() {}
 
 func (x *AddedChat) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[142]
+	mi := &file_demes_proto_msgTypes[145]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11865,7 +12126,7 @@ func (x *AddedChat) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AddedChat.ProtoReflect.Descriptor instead.
 func (*AddedChat) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{142}
+	return file_demes_proto_rawDescGZIP(), []int{145}
 }
 
 func (x *AddedChat) GetChat() []byte {
@@ -11932,7 +12193,7 @@ type Contact struct {
 
 func (x *Contact) Reset() {
 	*x = Contact{}
-	mi := &file_demes_proto_msgTypes[143]
+	mi := &file_demes_proto_msgTypes[146]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11944,7 +12205,7 @@ func (x *Contact) String() string {
 func (*Contact) ProtoMessage() {}
 
 func (x *Contact) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[143]
+	mi := &file_demes_proto_msgTypes[146]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11957,7 +12218,7 @@ func (x *Contact) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Contact.ProtoReflect.Descriptor instead.
 func (*Contact) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{143}
+	return file_demes_proto_rawDescGZIP(), []int{146}
 }
 
 func (x *Contact) GetDevice() []byte {
@@ -12027,7 +12288,7 @@ type Ways struct {
 
 func (x *Ways) Reset() {
 	*x = Ways{}
-	mi := &file_demes_proto_msgTypes[144]
+	mi := &file_demes_proto_msgTypes[147]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12039,7 +12300,7 @@ func (x *Ways) String() string {
 func (*Ways) ProtoMessage() {}
 
 func (x *Ways) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[144]
+	mi := &file_demes_proto_msgTypes[147]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12052,7 +12313,7 @@ func (x *Ways) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Ways.ProtoReflect.Descriptor instead.
 func (*Ways) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{144}
+	return file_demes_proto_rawDescGZIP(), []int{147}
 }
 
 func (x *Ways) GetAddresses() []string {
@@ -12134,7 +12395,7 @@ type Sleep struct {
 
 func (x *Sleep) Reset() {
 	*x = Sleep{}
-	mi := &file_demes_proto_msgTypes[145]
+	mi := &file_demes_proto_msgTypes[148]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12146,7 +12407,7 @@ func (x *Sleep) String() string {
 func (*Sleep) ProtoMessage() {}
 
 func (x *Sleep) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[145]
+	mi := &file_demes_proto_msgTypes[148]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12159,7 +12420,7 @@ func (x *Sleep) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Sleep.ProtoReflect.Descriptor instead.
 func (*Sleep) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{145}
+	return file_demes_proto_rawDescGZIP(), []int{148}
 }
 
 func (x *Sleep) GetSeq() uint64 {
@@ -12271,7 +12532,7 @@ type FileAsk struct {
 
 func (x *FileAsk) Reset() {
 	*x = FileAsk{}
-	mi := &file_demes_proto_msgTypes[146]
+	mi := &file_demes_proto_msgTypes[149]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12283,7 +12544,7 @@ func (x *FileAsk) String() string {
 func (*FileAsk) ProtoMessage() {}
 
 func (x *FileAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[146]
+	mi := &file_demes_proto_msgTypes[149]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12296,7 +12557,7 @@ func (x *FileAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FileAsk.ProtoReflect.Descriptor instead.
 func (*FileAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{146}
+	return file_demes_proto_rawDescGZIP(), []int{149}
 }
 
 func (x *FileAsk) GetChat() []byte {
@@ -12373,7 +12634,7 @@ type ListChanges struct {
 
 func (x *ListChanges) Reset() {
 	*x = ListChanges{}
-	mi := &file_demes_proto_msgTypes[147]
+	mi := &file_demes_proto_msgTypes[150]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12385,7 +12646,7 @@ func (x *ListChanges) String() string {
 func (*ListChanges) ProtoMessage() {}
 
 func (x *ListChanges) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[147]
+	mi := &file_demes_proto_msgTypes[150]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12398,7 +12659,7 @@ func (x *ListChanges) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListChanges.ProtoReflect.Descriptor instead.
 func (*ListChanges) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{147}
+	return file_demes_proto_rawDescGZIP(), []int{150}
 }
 
 func (x *ListChanges) GetRows() []*ListRow {
@@ -12425,7 +12686,7 @@ type ListRow struct {
 
 func (x *ListRow) Reset() {
 	*x = ListRow{}
-	mi := &file_demes_proto_msgTypes[148]
+	mi := &file_demes_proto_msgTypes[151]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12437,7 +12698,7 @@ func (x *ListRow) String() string {
 func (*ListRow) ProtoMessage() {}
 
 func (x *ListRow) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[148]
+	mi := &file_demes_proto_msgTypes[151]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12450,7 +12711,7 @@ func (x *ListRow) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListRow.ProtoReflect.Descriptor instead.
 func (*ListRow) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{148}
+	return file_demes_proto_rawDescGZIP(), []int{151}
 }
 
 func (x *ListRow) GetFile() []byte {
@@ -12478,7 +12739,7 @@ type ListAnswer struct {
 
 func (x *ListAnswer) Reset() {
 	*x = ListAnswer{}
-	mi := &file_demes_proto_msgTypes[149]
+	mi := &file_demes_proto_msgTypes[152]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12490,7 +12751,7 @@ func (x *ListAnswer) String() string {
 func (*ListAnswer) ProtoMessage() {}
 
 func (x *ListAnswer) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[149]
+	mi := &file_demes_proto_msgTypes[152]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12503,7 +12764,7 @@ func (x *ListAnswer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListAnswer.ProtoReflect.Descriptor instead.
 func (*ListAnswer) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{149}
+	return file_demes_proto_rawDescGZIP(), []int{152}
 }
 
 func (x *ListAnswer) GetSame() bool {
@@ -12533,7 +12794,7 @@ type FileAnswer struct {
 
 func (x *FileAnswer) Reset() {
 	*x = FileAnswer{}
-	mi := &file_demes_proto_msgTypes[150]
+	mi := &file_demes_proto_msgTypes[153]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12545,7 +12806,7 @@ func (x *FileAnswer) String() string {
 func (*FileAnswer) ProtoMessage() {}
 
 func (x *FileAnswer) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[150]
+	mi := &file_demes_proto_msgTypes[153]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12558,7 +12819,7 @@ func (x *FileAnswer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FileAnswer.ProtoReflect.Descriptor instead.
 func (*FileAnswer) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{150}
+	return file_demes_proto_rawDescGZIP(), []int{153}
 }
 
 func (x *FileAnswer) GetList() []byte {
@@ -12600,7 +12861,7 @@ type FilesHeld struct {
 
 func (x *FilesHeld) Reset() {
 	*x = FilesHeld{}
-	mi := &file_demes_proto_msgTypes[151]
+	mi := &file_demes_proto_msgTypes[154]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12612,7 +12873,7 @@ func (x *FilesHeld) String() string {
 func (*FilesHeld) ProtoMessage() {}
 
 func (x *FilesHeld) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[151]
+	mi := &file_demes_proto_msgTypes[154]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12625,7 +12886,7 @@ func (x *FilesHeld) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FilesHeld.ProtoReflect.Descriptor instead.
 func (*FilesHeld) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{151}
+	return file_demes_proto_rawDescGZIP(), []int{154}
 }
 
 func (x *FilesHeld) GetFiles() [][]byte {
@@ -12654,7 +12915,7 @@ type ConfirmAsk struct {
 
 func (x *ConfirmAsk) Reset() {
 	*x = ConfirmAsk{}
-	mi := &file_demes_proto_msgTypes[152]
+	mi := &file_demes_proto_msgTypes[155]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12666,7 +12927,7 @@ func (x *ConfirmAsk) String() string {
 func (*ConfirmAsk) ProtoMessage() {}
 
 func (x *ConfirmAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[152]
+	mi := &file_demes_proto_msgTypes[155]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12679,7 +12940,7 @@ func (x *ConfirmAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConfirmAsk.ProtoReflect.Descriptor instead.
 func (*ConfirmAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{152}
+	return file_demes_proto_rawDescGZIP(), []int{155}
 }
 
 func (x *ConfirmAsk) GetAfter() *Head {
@@ -12715,7 +12976,7 @@ type Confirmation struct {
 
 func (x *Confirmation) Reset() {
 	*x = Confirmation{}
-	mi := &file_demes_proto_msgTypes[153]
+	mi := &file_demes_proto_msgTypes[156]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12727,7 +12988,7 @@ func (x *Confirmation) String() string {
 func (*Confirmation) ProtoMessage() {}
 
 func (x *Confirmation) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[153]
+	mi := &file_demes_proto_msgTypes[156]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12740,7 +13001,7 @@ func (x *Confirmation) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Confirmation.ProtoReflect.Descriptor instead.
 func (*Confirmation) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{153}
+	return file_demes_proto_rawDescGZIP(), []int{156}
 }
 
 func (x *Confirmation) GetBody() []byte {
@@ -12779,7 +13040,7 @@ type ConfirmationBody struct {
 
 func (x *ConfirmationBody) Reset() {
 	*x = ConfirmationBody{}
-	mi := &file_demes_proto_msgTypes[154]
+	mi := &file_demes_proto_msgTypes[157]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12791,7 +13052,7 @@ func (x *ConfirmationBody) String() string {
 func (*ConfirmationBody) ProtoMessage() {}
 
 func (x *ConfirmationBody) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[154]
+	mi := &file_demes_proto_msgTypes[157]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12804,7 +13065,7 @@ func (x *ConfirmationBody) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConfirmationBody.ProtoReflect.Descriptor instead.
 func (*ConfirmationBody) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{154}
+	return file_demes_proto_rawDescGZIP(), []int{157}
 }
 
 func (x *ConfirmationBody) GetChat() []byte {
@@ -12868,7 +13129,7 @@ type JourneyAsk struct {
 
 func (x *JourneyAsk) Reset() {
 	*x = JourneyAsk{}
-	mi := &file_demes_proto_msgTypes[155]
+	mi := &file_demes_proto_msgTypes[158]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12880,7 +13141,7 @@ func (x *JourneyAsk) String() string {
 func (*JourneyAsk) ProtoMessage() {}
 
 func (x *JourneyAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[155]
+	mi := &file_demes_proto_msgTypes[158]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12893,7 +13154,7 @@ func (x *JourneyAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JourneyAsk.ProtoReflect.Descriptor instead.
 func (*JourneyAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{155}
+	return file_demes_proto_rawDescGZIP(), []int{158}
 }
 
 func (x *JourneyAsk) GetMessage() *EventRef {
@@ -12923,7 +13184,7 @@ type JourneyAnswer struct {
 
 func (x *JourneyAnswer) Reset() {
 	*x = JourneyAnswer{}
-	mi := &file_demes_proto_msgTypes[156]
+	mi := &file_demes_proto_msgTypes[159]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12935,7 +13196,7 @@ func (x *JourneyAnswer) String() string {
 func (*JourneyAnswer) ProtoMessage() {}
 
 func (x *JourneyAnswer) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[156]
+	mi := &file_demes_proto_msgTypes[159]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12948,7 +13209,7 @@ func (x *JourneyAnswer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JourneyAnswer.ProtoReflect.Descriptor instead.
 func (*JourneyAnswer) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{156}
+	return file_demes_proto_rawDescGZIP(), []int{159}
 }
 
 func (x *JourneyAnswer) GetLack() JourneyAnswer_Lack {
@@ -12997,7 +13258,7 @@ type JourneyNote struct {
 
 func (x *JourneyNote) Reset() {
 	*x = JourneyNote{}
-	mi := &file_demes_proto_msgTypes[157]
+	mi := &file_demes_proto_msgTypes[160]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13009,7 +13270,7 @@ func (x *JourneyNote) String() string {
 func (*JourneyNote) ProtoMessage() {}
 
 func (x *JourneyNote) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[157]
+	mi := &file_demes_proto_msgTypes[160]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13022,7 +13283,7 @@ func (x *JourneyNote) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JourneyNote.ProtoReflect.Descriptor instead.
 func (*JourneyNote) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{157}
+	return file_demes_proto_rawDescGZIP(), []int{160}
 }
 
 func (x *JourneyNote) GetWhat() uint32 {
@@ -13057,7 +13318,7 @@ type JourneyPermit struct {
 
 func (x *JourneyPermit) Reset() {
 	*x = JourneyPermit{}
-	mi := &file_demes_proto_msgTypes[158]
+	mi := &file_demes_proto_msgTypes[161]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13069,7 +13330,7 @@ func (x *JourneyPermit) String() string {
 func (*JourneyPermit) ProtoMessage() {}
 
 func (x *JourneyPermit) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[158]
+	mi := &file_demes_proto_msgTypes[161]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13082,7 +13343,7 @@ func (x *JourneyPermit) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JourneyPermit.ProtoReflect.Descriptor instead.
 func (*JourneyPermit) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{158}
+	return file_demes_proto_rawDescGZIP(), []int{161}
 }
 
 func (x *JourneyPermit) GetDevice() []byte {
@@ -13110,7 +13371,7 @@ type FilesWanted struct {
 
 func (x *FilesWanted) Reset() {
 	*x = FilesWanted{}
-	mi := &file_demes_proto_msgTypes[159]
+	mi := &file_demes_proto_msgTypes[162]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13122,7 +13383,7 @@ func (x *FilesWanted) String() string {
 func (*FilesWanted) ProtoMessage() {}
 
 func (x *FilesWanted) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[159]
+	mi := &file_demes_proto_msgTypes[162]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13135,7 +13396,7 @@ func (x *FilesWanted) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FilesWanted.ProtoReflect.Descriptor instead.
 func (*FilesWanted) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{159}
+	return file_demes_proto_rawDescGZIP(), []int{162}
 }
 
 func (x *FilesWanted) GetFiles() []*FileWanted {
@@ -13155,7 +13416,7 @@ type FileWanted struct {
 
 func (x *FileWanted) Reset() {
 	*x = FileWanted{}
-	mi := &file_demes_proto_msgTypes[160]
+	mi := &file_demes_proto_msgTypes[163]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13167,7 +13428,7 @@ func (x *FileWanted) String() string {
 func (*FileWanted) ProtoMessage() {}
 
 func (x *FileWanted) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[160]
+	mi := &file_demes_proto_msgTypes[163]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13180,7 +13441,7 @@ func (x *FileWanted) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FileWanted.ProtoReflect.Descriptor instead.
 func (*FileWanted) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{160}
+	return file_demes_proto_rawDescGZIP(), []int{163}
 }
 
 func (x *FileWanted) GetId() []byte {
@@ -13208,7 +13469,7 @@ type FilesKnown struct {
 
 func (x *FilesKnown) Reset() {
 	*x = FilesKnown{}
-	mi := &file_demes_proto_msgTypes[161]
+	mi := &file_demes_proto_msgTypes[164]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13220,7 +13481,7 @@ func (x *FilesKnown) String() string {
 func (*FilesKnown) ProtoMessage() {}
 
 func (x *FilesKnown) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[161]
+	mi := &file_demes_proto_msgTypes[164]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13233,7 +13494,7 @@ func (x *FilesKnown) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FilesKnown.ProtoReflect.Descriptor instead.
 func (*FilesKnown) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{161}
+	return file_demes_proto_rawDescGZIP(), []int{164}
 }
 
 func (x *FilesKnown) GetDevices() [][]byte {
@@ -13263,7 +13524,7 @@ type FileKnown struct {
 
 func (x *FileKnown) Reset() {
 	*x = FileKnown{}
-	mi := &file_demes_proto_msgTypes[162]
+	mi := &file_demes_proto_msgTypes[165]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13275,7 +13536,7 @@ func (x *FileKnown) String() string {
 func (*FileKnown) ProtoMessage() {}
 
 func (x *FileKnown) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[162]
+	mi := &file_demes_proto_msgTypes[165]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13288,7 +13549,7 @@ func (x *FileKnown) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FileKnown.ProtoReflect.Descriptor instead.
 func (*FileKnown) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{162}
+	return file_demes_proto_rawDescGZIP(), []int{165}
 }
 
 func (x *FileKnown) GetId() []byte {
@@ -13341,7 +13602,7 @@ type Link struct {
 
 func (x *Link) Reset() {
 	*x = Link{}
-	mi := &file_demes_proto_msgTypes[163]
+	mi := &file_demes_proto_msgTypes[166]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13353,7 +13614,7 @@ func (x *Link) String() string {
 func (*Link) ProtoMessage() {}
 
 func (x *Link) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[163]
+	mi := &file_demes_proto_msgTypes[166]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13366,7 +13627,7 @@ func (x *Link) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Link.ProtoReflect.Descriptor instead.
 func (*Link) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{163}
+	return file_demes_proto_rawDescGZIP(), []int{166}
 }
 
 func (x *Link) GetChat() []byte {
@@ -13424,7 +13685,7 @@ type DeviceLink struct {
 
 func (x *DeviceLink) Reset() {
 	*x = DeviceLink{}
-	mi := &file_demes_proto_msgTypes[164]
+	mi := &file_demes_proto_msgTypes[167]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13436,7 +13697,7 @@ func (x *DeviceLink) String() string {
 func (*DeviceLink) ProtoMessage() {}
 
 func (x *DeviceLink) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[164]
+	mi := &file_demes_proto_msgTypes[167]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13449,7 +13710,7 @@ func (x *DeviceLink) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeviceLink.ProtoReflect.Descriptor instead.
 func (*DeviceLink) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{164}
+	return file_demes_proto_rawDescGZIP(), []int{167}
 }
 
 func (x *DeviceLink) GetAccount() []byte {
@@ -13774,7 +14035,7 @@ const file_demes_proto_rawDesc = "" +
 	"\x05title\x18\x06 \x01(\tH\x00R\x05title\x12*\n" +
 	"\x06action\x18P \x01(\v2\x10.demes.v1.ActionH\x00R\x06action\x12,\n" +
 	"\x05board\x18\xf4\x03 \x01(\v2\x15.demes.v1.BoardChangeR\x05boardB\x06\n" +
-	"\x04kind\"\xed\x01\n" +
+	"\x04kind\"\x89\x02\n" +
 	"\vBoardChange\x12\"\n" +
 	"\vdescription\x18\x01 \x01(\tH\x00R\vdescription\x12\x1a\n" +
 	"\apicture\x18\x02 \x01(\fH\x00R\apicture\x120\n" +
@@ -13782,7 +14043,8 @@ const file_demes_proto_rawDesc = "" +
 	"\vadmins_post\x18\x04 \x01(\bH\x00R\n" +
 	"adminsPost\x12\x12\n" +
 	"\x03pin\x18\x05 \x01(\bH\x00R\x03pin\x12-\n" +
-	"\amailbox\x18\x06 \x01(\v2\x11.demes.v1.MailboxH\x00R\amailboxB\x06\n" +
+	"\amailbox\x18\x06 \x01(\v2\x11.demes.v1.MailboxH\x00R\amailbox\x12\x1a\n" +
+	"\ahistory\x18\a \x01(\bH\x00R\ahistoryB\x06\n" +
 	"\x04kind\"k\n" +
 	"\bPortrait\x12(\n" +
 	"\x04cert\x18\x01 \x01(\v2\x14.demes.v1.DeviceCertR\x04cert\x12\x18\n" +
@@ -13920,15 +14182,24 @@ const file_demes_proto_rawDesc = "" +
 	"\x0ePrologueGrants\x12\x18\n" +
 	"\ainvites\x18\x01 \x03(\fR\ainvites\x12\x1a\n" +
 	"\baccounts\x18\x02 \x03(\fR\baccounts\x12\x10\n" +
-	"\x03ask\x18\x03 \x01(\bR\x03ask\"W\n" +
+	"\x03ask\x18\x03 \x01(\bR\x03ask\"\xed\x01\n" +
 	"\bPrologue\x12/\n" +
 	"\x06events\x18\x01 \x03(\v2\x17.demes.v1.PrologueEventR\x06events\x12\x1a\n" +
-	"\bcomplete\x18\x02 \x01(\bR\bcomplete\"k\n" +
+	"\bcomplete\x18\x02 \x01(\bR\bcomplete\x12/\n" +
+	"\x06states\x18\x03 \x03(\v2\x17.demes.v1.PrologueStateR\x06states\x12\x14\n" +
+	"\x05below\x18\x04 \x01(\x04R\x05below\x12!\n" +
+	"\fknows_states\x18\x05 \x01(\bR\vknowsStates\x12*\n" +
+	"\x05certs\x18\x06 \x03(\v2\x14.demes.v1.DeviceCertR\x05certs\"n\n" +
+	"\rPrologueState\x12,\n" +
+	"\amessage\x18\x01 \x01(\v2\x12.demes.v1.EventRefR\amessage\x12/\n" +
+	"\x06amends\x18\x02 \x03(\v2\x17.demes.v1.PrologueEventR\x06amends\"\x9f\x01\n" +
 	"\rPrologueEvent\x12%\n" +
 	"\x05event\x18\x01 \x01(\v2\x0f.demes.v1.EventR\x05event\x12\x14\n" +
 	"\x05plain\x18\x02 \x01(\fR\x05plain\x12\x1d\n" +
 	"\n" +
-	"expires_ms\x18\x03 \x01(\x03R\texpiresMs\"]\n" +
+	"expires_ms\x18\x03 \x01(\x03R\texpiresMs\x12\x14\n" +
+	"\x05index\x18\x04 \x01(\x04R\x05index\x12\x1c\n" +
+	"\tdeparture\x18\x05 \x01(\x04R\tdeparture\"]\n" +
 	"\bRetitled\x12%\n" +
 	"\x05event\x18\x01 \x01(\v2\x0f.demes.v1.EventR\x05event\x12\x14\n" +
 	"\x05plain\x18\x02 \x01(\fR\x05plain\x12\x14\n" +
@@ -14168,18 +14439,21 @@ const file_demes_proto_rawDesc = "" +
 	"\x06number\x18\x01 \x01(\x04R\x06number\x12\x14\n" +
 	"\x05after\x18\x02 \x01(\x04R\x05after\x12\x14\n" +
 	"\x05added\x18\x03 \x03(\fR\x05added\x12%\n" +
-	"\x05cells\x18\x04 \x03(\v2\x0f.demes.v1.CellsR\x05cells\"\x97\x01\n" +
+	"\x05cells\x18\x04 \x03(\v2\x0f.demes.v1.CellsR\x05cells\"\xb5\x01\n" +
 	"\x05Cells\x12.\n" +
 	"\x06column\x18\x01 \x01(\x0e2\x16.demes.v1.Cells.ColumnR\x06column\x12\x14\n" +
 	"\x05value\x18\x02 \x01(\x04R\x05value\x12\x12\n" +
-	"\x04runs\x18\x03 \x03(\rR\x04runs\"4\n" +
+	"\x04runs\x18\x03 \x03(\rR\x04runs\"R\n" +
 	"\x06Column\x12\n" +
 	"\n" +
 	"\x06ONLINE\x10\x00\x12\b\n" +
 	"\x04HELD\x10\x01\x12\b\n" +
 	"\x04READ\x10\x02\x12\n" +
 	"\n" +
-	"\x06UNSEEN\x10\x03\"e\n" +
+	"\x06UNSEEN\x10\x03\x12\x0e\n" +
+	"\n" +
+	"LACKS_FROM\x10\x04\x12\f\n" +
+	"\bLACKS_TO\x10\x05\"e\n" +
 	"\aForward\x12\x14\n" +
 	"\x05frame\x18\x01 \x01(\fR\x05frame\x12\x1c\n" +
 	"\tsignature\x18\x02 \x01(\fR\tsignature\x12\x0e\n" +
@@ -14187,15 +14461,20 @@ const file_demes_proto_rawDesc = "" +
 	"\x06number\x18\x04 \x01(\x04R\x06number\"A\n" +
 	"\tForwarded\x12\x16\n" +
 	"\x06number\x18\x01 \x01(\x04R\x06number\x12\x1c\n" +
-	"\tunreached\x18\x02 \x01(\fR\tunreached\"^\n" +
+	"\tunreached\x18\x02 \x01(\fR\tunreached\"\x89\x01\n" +
 	"\x04Held\x12\x16\n" +
 	"\x06device\x18\x01 \x01(\fR\x06device\x12\x12\n" +
 	"\x04held\x18\x02 \x01(\x04R\x04held\x12\x12\n" +
 	"\x04read\x18\x03 \x01(\x04R\x04read\x12\x16\n" +
-	"\x06unseen\x18\x04 \x01(\x04R\x06unseen\"6\n" +
+	"\x06unseen\x18\x04 \x01(\x04R\x06unseen\x12)\n" +
+	"\x05lacks\x18\x05 \x01(\v2\x13.demes.v1.PositionsR\x05lacks\"c\n" +
 	"\n" +
 	"KnownMarks\x12(\n" +
-	"\adevices\x18\x01 \x03(\v2\x0e.demes.v1.HeldR\adevices\"\x8d\x02\n" +
+	"\adevices\x18\x01 \x03(\v2\x0e.demes.v1.HeldR\adevices\x12+\n" +
+	"\x06people\x18\x02 \x03(\v2\x13.demes.v1.DeliveredR\x06people\"R\n" +
+	"\tDelivered\x12\x18\n" +
+	"\aaccount\x18\x01 \x01(\fR\aaccount\x12+\n" +
+	"\x06ranges\x18\x02 \x03(\v2\x13.demes.v1.PositionsR\x06ranges\"\xb8\x02\n" +
 	"\x05Marks\x12\x12\n" +
 	"\x04held\x18\x01 \x01(\x04R\x04held\x12\x12\n" +
 	"\x04read\x18\x02 \x01(\x04R\x04read\x12\"\n" +
@@ -14206,7 +14485,11 @@ const file_demes_proto_rawDesc = "" +
 	"read_ahead\x18> \x03(\v2\x0e.demes.v1.MarkR\treadAhead\x12\x16\n" +
 	"\x06unseen\x18= \x01(\x04R\x06unseen\x12\x1a\n" +
 	"\bseatless\x18\x05 \x01(\bR\bseatless\x12!\n" +
-	"\flacks_status\x18\x06 \x01(\bR\vlacksStatus\"\t\n" +
+	"\flacks_status\x18\x06 \x01(\bR\vlacksStatus\x12)\n" +
+	"\x05lacks\x18F \x01(\v2\x13.demes.v1.PositionsR\x05lacks\"/\n" +
+	"\tPositions\x12\x12\n" +
+	"\x04from\x18\x01 \x01(\x04R\x04from\x12\x0e\n" +
+	"\x02to\x18\x02 \x01(\x04R\x02to\"\t\n" +
 	"\aGoodbye\"T\n" +
 	"\bHandover\x12\x12\n" +
 	"\x04body\x18\x01 \x01(\fR\x04body\x12\x16\n" +
@@ -14238,7 +14521,7 @@ const file_demes_proto_rawDesc = "" +
 	"\x06Letter\x12\x12\n" +
 	"\x04body\x18\x01 \x01(\fR\x04body\x12\x16\n" +
 	"\x06device\x18\x02 \x01(\fR\x06device\x12\x1c\n" +
-	"\tsignature\x18\x03 \x01(\fR\tsignature\"\x94\x05\n" +
+	"\tsignature\x18\x03 \x01(\fR\tsignature\"\xbf\x05\n" +
 	"\n" +
 	"LetterBody\x12\x12\n" +
 	"\x04chat\x18\x01 \x01(\fR\x04chat\x12\x16\n" +
@@ -14265,7 +14548,8 @@ const file_demes_proto_rawDesc = "" +
 	"\x04side\x18\x11 \x01(\v2\x0e.demes.v1.SideR\x04side\x12#\n" +
 	"\x04keys\x18\x12 \x01(\v2\x0f.demes.v1.FrameR\x04keys\x12\x1a\n" +
 	"\bbelieves\x18\x13 \x03(\fR\bbelieves\x12\"\n" +
-	"\fsubscription\x18\x14 \x01(\fR\fsubscription\"<\n" +
+	"\fsubscription\x18\x14 \x01(\fR\fsubscription\x12)\n" +
+	"\x05lacks\x18\x15 \x01(\v2\x13.demes.v1.PositionsR\x05lacks\"<\n" +
 	"\fSubscription\x12\x1a\n" +
 	"\bendpoint\x18\x01 \x01(\tR\bendpoint\x12\x10\n" +
 	"\x03key\x18\x02 \x01(\fR\x03key\"\x8b\x01\n" +
@@ -14590,7 +14874,7 @@ func file_demes_proto_rawDescGZIP() []byte {
 }
 
 var file_demes_proto_enumTypes = make([]protoimpl.EnumInfo, 10)
-var file_demes_proto_msgTypes = make([]protoimpl.MessageInfo, 165)
+var file_demes_proto_msgTypes = make([]protoimpl.MessageInfo, 168)
 var file_demes_proto_goTypes = []any{
 	(HostRecord_Cause)(0),     // 0: demes.v1.HostRecord.Cause
 	(CallStep_Kind)(0),        // 1: demes.v1.CallStep.Kind
@@ -14671,102 +14955,105 @@ var file_demes_proto_goTypes = []any{
 	(*Base)(nil),              // 76: demes.v1.Base
 	(*PrologueGrants)(nil),    // 77: demes.v1.PrologueGrants
 	(*Prologue)(nil),          // 78: demes.v1.Prologue
-	(*PrologueEvent)(nil),     // 79: demes.v1.PrologueEvent
-	(*Retitled)(nil),          // 80: demes.v1.Retitled
-	(*Frame)(nil),             // 81: demes.v1.Frame
-	(*CallPresence)(nil),      // 82: demes.v1.CallPresence
-	(*CallBeat)(nil),          // 83: demes.v1.CallBeat
-	(*CallFeedback)(nil),      // 84: demes.v1.CallFeedback
-	(*Desk)(nil),              // 85: demes.v1.Desk
-	(*DeletionsAsk)(nil),      // 86: demes.v1.DeletionsAsk
-	(*Deletions)(nil),         // 87: demes.v1.Deletions
-	(*Deletion)(nil),          // 88: demes.v1.Deletion
-	(*Knock)(nil),             // 89: demes.v1.Knock
-	(*SignedHead)(nil),        // 90: demes.v1.SignedHead
-	(*HeadBody)(nil),          // 91: demes.v1.HeadBody
-	(*ContinueAsk)(nil),       // 92: demes.v1.ContinueAsk
-	(*KeysAsk)(nil),           // 93: demes.v1.KeysAsk
-	(*KeysInfo)(nil),          // 94: demes.v1.KeysInfo
-	(*Rejoin)(nil),            // 95: demes.v1.Rejoin
-	(*Judge)(nil),             // 96: demes.v1.Judge
-	(*RevealAsk)(nil),         // 97: demes.v1.RevealAsk
-	(*Revealed)(nil),          // 98: demes.v1.Revealed
-	(*Content)(nil),           // 99: demes.v1.Content
-	(*Raft)(nil),              // 100: demes.v1.Raft
-	(*Events)(nil),            // 101: demes.v1.Events
-	(*Appended)(nil),          // 102: demes.v1.Appended
-	(*Settled)(nil),           // 103: demes.v1.Settled
-	(*SettledEntry)(nil),      // 104: demes.v1.SettledEntry
-	(*Have)(nil),              // 105: demes.v1.Have
-	(*Power)(nil),             // 106: demes.v1.Power
-	(*PowerHeard)(nil),        // 107: demes.v1.PowerHeard
-	(*Version)(nil),           // 108: demes.v1.Version
-	(*Versions)(nil),          // 109: demes.v1.Versions
-	(*VersionKnown)(nil),      // 110: demes.v1.VersionKnown
-	(*Fetch)(nil),             // 111: demes.v1.Fetch
-	(*Suspicion)(nil),         // 112: demes.v1.Suspicion
-	(*Latency)(nil),           // 113: demes.v1.Latency
-	(*Report)(nil),            // 114: demes.v1.Report
-	(*Status)(nil),            // 115: demes.v1.Status
-	(*StatusDelta)(nil),       // 116: demes.v1.StatusDelta
-	(*Cells)(nil),             // 117: demes.v1.Cells
-	(*Forward)(nil),           // 118: demes.v1.Forward
-	(*Forwarded)(nil),         // 119: demes.v1.Forwarded
-	(*Held)(nil),              // 120: demes.v1.Held
-	(*KnownMarks)(nil),        // 121: demes.v1.KnownMarks
-	(*Marks)(nil),             // 122: demes.v1.Marks
-	(*Goodbye)(nil),           // 123: demes.v1.Goodbye
-	(*Handover)(nil),          // 124: demes.v1.Handover
-	(*HandoverBody)(nil),      // 125: demes.v1.HandoverBody
-	(*Typing)(nil),            // 126: demes.v1.Typing
-	(*Hint)(nil),              // 127: demes.v1.Hint
-	(*Realtime)(nil),          // 128: demes.v1.Realtime
-	(*HandoverAsk)(nil),       // 129: demes.v1.HandoverAsk
-	(*Mailbox)(nil),           // 130: demes.v1.Mailbox
-	(*Letter)(nil),            // 131: demes.v1.Letter
-	(*LetterBody)(nil),        // 132: demes.v1.LetterBody
-	(*Subscription)(nil),      // 133: demes.v1.Subscription
-	(*Side)(nil),              // 134: demes.v1.Side
-	(*CouncilLetter)(nil),     // 135: demes.v1.CouncilLetter
-	(*VoterState)(nil),        // 136: demes.v1.VoterState
-	(*Dispatch)(nil),          // 137: demes.v1.Dispatch
-	(*AccountSync)(nil),       // 138: demes.v1.AccountSync
-	(*FileLetter)(nil),        // 139: demes.v1.FileLetter
-	(*EnclosureAsk)(nil),      // 140: demes.v1.EnclosureAsk
-	(*Enclosure)(nil),         // 141: demes.v1.Enclosure
-	(*Enclosed)(nil),          // 142: demes.v1.Enclosed
-	(*Beat)(nil),              // 143: demes.v1.Beat
-	(*Hosting)(nil),           // 144: demes.v1.Hosting
-	(*JoinAsk)(nil),           // 145: demes.v1.JoinAsk
-	(*Card)(nil),              // 146: demes.v1.Card
-	(*Admission)(nil),         // 147: demes.v1.Admission
-	(*AdmissionBody)(nil),     // 148: demes.v1.AdmissionBody
-	(*DeviceAsk)(nil),         // 149: demes.v1.DeviceAsk
-	(*JoinAnswer)(nil),        // 150: demes.v1.JoinAnswer
-	(*DeviceAdded)(nil),       // 151: demes.v1.DeviceAdded
-	(*AddedChat)(nil),         // 152: demes.v1.AddedChat
-	(*Contact)(nil),           // 153: demes.v1.Contact
-	(*Ways)(nil),              // 154: demes.v1.Ways
-	(*Sleep)(nil),             // 155: demes.v1.Sleep
-	(*FileAsk)(nil),           // 156: demes.v1.FileAsk
-	(*ListChanges)(nil),       // 157: demes.v1.ListChanges
-	(*ListRow)(nil),           // 158: demes.v1.ListRow
-	(*ListAnswer)(nil),        // 159: demes.v1.ListAnswer
-	(*FileAnswer)(nil),        // 160: demes.v1.FileAnswer
-	(*FilesHeld)(nil),         // 161: demes.v1.FilesHeld
-	(*ConfirmAsk)(nil),        // 162: demes.v1.ConfirmAsk
-	(*Confirmation)(nil),      // 163: demes.v1.Confirmation
-	(*ConfirmationBody)(nil),  // 164: demes.v1.ConfirmationBody
-	(*JourneyAsk)(nil),        // 165: demes.v1.JourneyAsk
-	(*JourneyAnswer)(nil),     // 166: demes.v1.JourneyAnswer
-	(*JourneyNote)(nil),       // 167: demes.v1.JourneyNote
-	(*JourneyPermit)(nil),     // 168: demes.v1.JourneyPermit
-	(*FilesWanted)(nil),       // 169: demes.v1.FilesWanted
-	(*FileWanted)(nil),        // 170: demes.v1.FileWanted
-	(*FilesKnown)(nil),        // 171: demes.v1.FilesKnown
-	(*FileKnown)(nil),         // 172: demes.v1.FileKnown
-	(*Link)(nil),              // 173: demes.v1.Link
-	(*DeviceLink)(nil),        // 174: demes.v1.DeviceLink
+	(*PrologueState)(nil),     // 79: demes.v1.PrologueState
+	(*PrologueEvent)(nil),     // 80: demes.v1.PrologueEvent
+	(*Retitled)(nil),          // 81: demes.v1.Retitled
+	(*Frame)(nil),             // 82: demes.v1.Frame
+	(*CallPresence)(nil),      // 83: demes.v1.CallPresence
+	(*CallBeat)(nil),          // 84: demes.v1.CallBeat
+	(*CallFeedback)(nil),      // 85: demes.v1.CallFeedback
+	(*Desk)(nil),              // 86: demes.v1.Desk
+	(*DeletionsAsk)(nil),      // 87: demes.v1.DeletionsAsk
+	(*Deletions)(nil),         // 88: demes.v1.Deletions
+	(*Deletion)(nil),          // 89: demes.v1.Deletion
+	(*Knock)(nil),             // 90: demes.v1.Knock
+	(*SignedHead)(nil),        // 91: demes.v1.SignedHead
+	(*HeadBody)(nil),          // 92: demes.v1.HeadBody
+	(*ContinueAsk)(nil),       // 93: demes.v1.ContinueAsk
+	(*KeysAsk)(nil),           // 94: demes.v1.KeysAsk
+	(*KeysInfo)(nil),          // 95: demes.v1.KeysInfo
+	(*Rejoin)(nil),            // 96: demes.v1.Rejoin
+	(*Judge)(nil),             // 97: demes.v1.Judge
+	(*RevealAsk)(nil),         // 98: demes.v1.RevealAsk
+	(*Revealed)(nil),          // 99: demes.v1.Revealed
+	(*Content)(nil),           // 100: demes.v1.Content
+	(*Raft)(nil),              // 101: demes.v1.Raft
+	(*Events)(nil),            // 102: demes.v1.Events
+	(*Appended)(nil),          // 103: demes.v1.Appended
+	(*Settled)(nil),           // 104: demes.v1.Settled
+	(*SettledEntry)(nil),      // 105: demes.v1.SettledEntry
+	(*Have)(nil),              // 106: demes.v1.Have
+	(*Power)(nil),             // 107: demes.v1.Power
+	(*PowerHeard)(nil),        // 108: demes.v1.PowerHeard
+	(*Version)(nil),           // 109: demes.v1.Version
+	(*Versions)(nil),          // 110: demes.v1.Versions
+	(*VersionKnown)(nil),      // 111: demes.v1.VersionKnown
+	(*Fetch)(nil),             // 112: demes.v1.Fetch
+	(*Suspicion)(nil),         // 113: demes.v1.Suspicion
+	(*Latency)(nil),           // 114: demes.v1.Latency
+	(*Report)(nil),            // 115: demes.v1.Report
+	(*Status)(nil),            // 116: demes.v1.Status
+	(*StatusDelta)(nil),       // 117: demes.v1.StatusDelta
+	(*Cells)(nil),             // 118: demes.v1.Cells
+	(*Forward)(nil),           // 119: demes.v1.Forward
+	(*Forwarded)(nil),         // 120: demes.v1.Forwarded
+	(*Held)(nil),              // 121: demes.v1.Held
+	(*KnownMarks)(nil),        // 122: demes.v1.KnownMarks
+	(*Delivered)(nil),         // 123: demes.v1.Delivered
+	(*Marks)(nil),             // 124: demes.v1.Marks
+	(*Positions)(nil),         // 125: demes.v1.Positions
+	(*Goodbye)(nil),           // 126: demes.v1.Goodbye
+	(*Handover)(nil),          // 127: demes.v1.Handover
+	(*HandoverBody)(nil),      // 128: demes.v1.HandoverBody
+	(*Typing)(nil),            // 129: demes.v1.Typing
+	(*Hint)(nil),              // 130: demes.v1.Hint
+	(*Realtime)(nil),          // 131: demes.v1.Realtime
+	(*HandoverAsk)(nil),       // 132: demes.v1.HandoverAsk
+	(*Mailbox)(nil),           // 133: demes.v1.Mailbox
+	(*Letter)(nil),            // 134: demes.v1.Letter
+	(*LetterBody)(nil),        // 135: demes.v1.LetterBody
+	(*Subscription)(nil),      // 136: demes.v1.Subscription
+	(*Side)(nil),              // 137: demes.v1.Side
+	(*CouncilLetter)(nil),     // 138: demes.v1.CouncilLetter
+	(*VoterState)(nil),        // 139: demes.v1.VoterState
+	(*Dispatch)(nil),          // 140: demes.v1.Dispatch
+	(*AccountSync)(nil),       // 141: demes.v1.AccountSync
+	(*FileLetter)(nil),        // 142: demes.v1.FileLetter
+	(*EnclosureAsk)(nil),      // 143: demes.v1.EnclosureAsk
+	(*Enclosure)(nil),         // 144: demes.v1.Enclosure
+	(*Enclosed)(nil),          // 145: demes.v1.Enclosed
+	(*Beat)(nil),              // 146: demes.v1.Beat
+	(*Hosting)(nil),           // 147: demes.v1.Hosting
+	(*JoinAsk)(nil),           // 148: demes.v1.JoinAsk
+	(*Card)(nil),              // 149: demes.v1.Card
+	(*Admission)(nil),         // 150: demes.v1.Admission
+	(*AdmissionBody)(nil),     // 151: demes.v1.AdmissionBody
+	(*DeviceAsk)(nil),         // 152: demes.v1.DeviceAsk
+	(*JoinAnswer)(nil),        // 153: demes.v1.JoinAnswer
+	(*DeviceAdded)(nil),       // 154: demes.v1.DeviceAdded
+	(*AddedChat)(nil),         // 155: demes.v1.AddedChat
+	(*Contact)(nil),           // 156: demes.v1.Contact
+	(*Ways)(nil),              // 157: demes.v1.Ways
+	(*Sleep)(nil),             // 158: demes.v1.Sleep
+	(*FileAsk)(nil),           // 159: demes.v1.FileAsk
+	(*ListChanges)(nil),       // 160: demes.v1.ListChanges
+	(*ListRow)(nil),           // 161: demes.v1.ListRow
+	(*ListAnswer)(nil),        // 162: demes.v1.ListAnswer
+	(*FileAnswer)(nil),        // 163: demes.v1.FileAnswer
+	(*FilesHeld)(nil),         // 164: demes.v1.FilesHeld
+	(*ConfirmAsk)(nil),        // 165: demes.v1.ConfirmAsk
+	(*Confirmation)(nil),      // 166: demes.v1.Confirmation
+	(*ConfirmationBody)(nil),  // 167: demes.v1.ConfirmationBody
+	(*JourneyAsk)(nil),        // 168: demes.v1.JourneyAsk
+	(*JourneyAnswer)(nil),     // 169: demes.v1.JourneyAnswer
+	(*JourneyNote)(nil),       // 170: demes.v1.JourneyNote
+	(*JourneyPermit)(nil),     // 171: demes.v1.JourneyPermit
+	(*FilesWanted)(nil),       // 172: demes.v1.FilesWanted
+	(*FileWanted)(nil),        // 173: demes.v1.FileWanted
+	(*FilesKnown)(nil),        // 174: demes.v1.FilesKnown
+	(*FileKnown)(nil),         // 175: demes.v1.FileKnown
+	(*Link)(nil),              // 176: demes.v1.Link
+	(*DeviceLink)(nil),        // 177: demes.v1.DeviceLink
 }
 var file_demes_proto_depIdxs = []int32{
 	12,  // 0: demes.v1.EventBody.after:type_name -> demes.v1.Mark
@@ -14814,7 +15101,7 @@ var file_demes_proto_depIdxs = []int32{
 	53,  // 42: demes.v1.Amend.action:type_name -> demes.v1.Action
 	60,  // 43: demes.v1.Amend.board:type_name -> demes.v1.BoardChange
 	61,  // 44: demes.v1.BoardChange.portrait:type_name -> demes.v1.Portrait
-	130, // 45: demes.v1.BoardChange.mailbox:type_name -> demes.v1.Mailbox
+	133, // 45: demes.v1.BoardChange.mailbox:type_name -> demes.v1.Mailbox
 	14,  // 46: demes.v1.Portrait.cert:type_name -> demes.v1.DeviceCert
 	10,  // 47: demes.v1.Entry.event:type_name -> demes.v1.Event
 	18,  // 48: demes.v1.Entry.record:type_name -> demes.v1.Record
@@ -14836,160 +15123,169 @@ var file_demes_proto_depIdxs = []int32{
 	68,  // 64: demes.v1.Base.state:type_name -> demes.v1.State
 	67,  // 65: demes.v1.Base.lines:type_name -> demes.v1.Lines
 	10,  // 66: demes.v1.Base.found:type_name -> demes.v1.Event
-	80,  // 67: demes.v1.Base.title:type_name -> demes.v1.Retitled
-	147, // 68: demes.v1.Base.admission:type_name -> demes.v1.Admission
+	81,  // 67: demes.v1.Base.title:type_name -> demes.v1.Retitled
+	150, // 68: demes.v1.Base.admission:type_name -> demes.v1.Admission
 	34,  // 69: demes.v1.Base.removals:type_name -> demes.v1.Removal
-	80,  // 70: demes.v1.Base.board:type_name -> demes.v1.Retitled
-	130, // 71: demes.v1.Base.mailboxes:type_name -> demes.v1.Mailbox
+	81,  // 70: demes.v1.Base.board:type_name -> demes.v1.Retitled
+	133, // 71: demes.v1.Base.mailboxes:type_name -> demes.v1.Mailbox
 	77,  // 72: demes.v1.Base.prologue:type_name -> demes.v1.PrologueGrants
-	79,  // 73: demes.v1.Prologue.events:type_name -> demes.v1.PrologueEvent
-	10,  // 74: demes.v1.PrologueEvent.event:type_name -> demes.v1.Event
-	10,  // 75: demes.v1.Retitled.event:type_name -> demes.v1.Event
-	100, // 76: demes.v1.Frame.raft:type_name -> demes.v1.Raft
-	101, // 77: demes.v1.Frame.events:type_name -> demes.v1.Events
-	103, // 78: demes.v1.Frame.settled:type_name -> demes.v1.Settled
-	105, // 79: demes.v1.Frame.have:type_name -> demes.v1.Have
-	111, // 80: demes.v1.Frame.fetch:type_name -> demes.v1.Fetch
-	112, // 81: demes.v1.Frame.suspicion:type_name -> demes.v1.Suspicion
-	67,  // 82: demes.v1.Frame.lines:type_name -> demes.v1.Lines
-	92,  // 83: demes.v1.Frame.continue_ask:type_name -> demes.v1.ContinueAsk
-	113, // 84: demes.v1.Frame.latency:type_name -> demes.v1.Latency
-	115, // 85: demes.v1.Frame.status:type_name -> demes.v1.Status
-	123, // 86: demes.v1.Frame.goodbye:type_name -> demes.v1.Goodbye
-	124, // 87: demes.v1.Frame.handover:type_name -> demes.v1.Handover
-	129, // 88: demes.v1.Frame.handover_ask:type_name -> demes.v1.HandoverAsk
-	126, // 89: demes.v1.Frame.typing:type_name -> demes.v1.Typing
-	122, // 90: demes.v1.Frame.marks:type_name -> demes.v1.Marks
-	102, // 91: demes.v1.Frame.appended:type_name -> demes.v1.Appended
-	93,  // 92: demes.v1.Frame.keys_ask:type_name -> demes.v1.KeysAsk
-	94,  // 93: demes.v1.Frame.keys_info:type_name -> demes.v1.KeysInfo
-	95,  // 94: demes.v1.Frame.rejoin:type_name -> demes.v1.Rejoin
-	96,  // 95: demes.v1.Frame.judge:type_name -> demes.v1.Judge
-	97,  // 96: demes.v1.Frame.reveal_ask:type_name -> demes.v1.RevealAsk
-	98,  // 97: demes.v1.Frame.revealed:type_name -> demes.v1.Revealed
-	90,  // 98: demes.v1.Frame.head:type_name -> demes.v1.SignedHead
-	89,  // 99: demes.v1.Frame.knock:type_name -> demes.v1.Knock
-	86,  // 100: demes.v1.Frame.deletions_ask:type_name -> demes.v1.DeletionsAsk
-	87,  // 101: demes.v1.Frame.deletions:type_name -> demes.v1.Deletions
-	128, // 102: demes.v1.Frame.realtime:type_name -> demes.v1.Realtime
-	106, // 103: demes.v1.Frame.power:type_name -> demes.v1.Power
-	107, // 104: demes.v1.Frame.power_heard:type_name -> demes.v1.PowerHeard
-	85,  // 105: demes.v1.Frame.desk:type_name -> demes.v1.Desk
-	82,  // 106: demes.v1.Frame.call:type_name -> demes.v1.CallPresence
-	130, // 107: demes.v1.Frame.mailbox:type_name -> demes.v1.Mailbox
-	173, // 108: demes.v1.Frame.offer:type_name -> demes.v1.Link
-	154, // 109: demes.v1.Frame.ways:type_name -> demes.v1.Ways
-	138, // 110: demes.v1.Frame.account_sync:type_name -> demes.v1.AccountSync
-	118, // 111: demes.v1.Frame.forward:type_name -> demes.v1.Forward
-	119, // 112: demes.v1.Frame.forwarded:type_name -> demes.v1.Forwarded
-	127, // 113: demes.v1.Frame.hint:type_name -> demes.v1.Hint
-	16,  // 114: demes.v1.Frame.news:type_name -> demes.v1.AccountNews
-	2,   // 115: demes.v1.CallPresence.role:type_name -> demes.v1.CallPresence.Role
-	62,  // 116: demes.v1.CallPresence.message:type_name -> demes.v1.EventRef
-	3,   // 117: demes.v1.CallPresence.picture:type_name -> demes.v1.CallPresence.Picture
-	13,  // 118: demes.v1.DeletionsAsk.held:type_name -> demes.v1.Head
-	88,  // 119: demes.v1.Deletions.deletions:type_name -> demes.v1.Deletion
-	10,  // 120: demes.v1.Deletion.event:type_name -> demes.v1.Event
-	145, // 121: demes.v1.Knock.ask:type_name -> demes.v1.JoinAsk
-	13,  // 122: demes.v1.HeadBody.head:type_name -> demes.v1.Head
-	62,  // 123: demes.v1.RevealAsk.pending:type_name -> demes.v1.EventRef
-	99,  // 124: demes.v1.Revealed.contents:type_name -> demes.v1.Content
-	35,  // 125: demes.v1.Revealed.removals:type_name -> demes.v1.RemovalNote
-	124, // 126: demes.v1.Raft.note:type_name -> demes.v1.Handover
-	10,  // 127: demes.v1.Events.events:type_name -> demes.v1.Event
-	12,  // 128: demes.v1.Appended.marks:type_name -> demes.v1.Mark
-	104, // 129: demes.v1.Settled.entries:type_name -> demes.v1.SettledEntry
-	13,  // 130: demes.v1.Settled.head:type_name -> demes.v1.Head
-	90,  // 131: demes.v1.Settled.signed:type_name -> demes.v1.SignedHead
-	10,  // 132: demes.v1.SettledEntry.event:type_name -> demes.v1.Event
-	18,  // 133: demes.v1.SettledEntry.record:type_name -> demes.v1.Record
-	12,  // 134: demes.v1.SettledEntry.held:type_name -> demes.v1.Mark
-	13,  // 135: demes.v1.Have.head:type_name -> demes.v1.Head
-	12,  // 136: demes.v1.Have.marks:type_name -> demes.v1.Mark
-	13,  // 137: demes.v1.Have.remembered_head:type_name -> demes.v1.Head
-	108, // 138: demes.v1.Have.version:type_name -> demes.v1.Version
-	35,  // 139: demes.v1.Have.removals:type_name -> demes.v1.RemovalNote
-	106, // 140: demes.v1.Have.power:type_name -> demes.v1.Power
-	110, // 141: demes.v1.Versions.devices:type_name -> demes.v1.VersionKnown
-	108, // 142: demes.v1.VersionKnown.version:type_name -> demes.v1.Version
-	114, // 143: demes.v1.Latency.reports:type_name -> demes.v1.Report
-	120, // 144: demes.v1.Status.held:type_name -> demes.v1.Held
-	114, // 145: demes.v1.Status.reports:type_name -> demes.v1.Report
-	90,  // 146: demes.v1.Status.head:type_name -> demes.v1.SignedHead
-	116, // 147: demes.v1.Status.delta:type_name -> demes.v1.StatusDelta
-	117, // 148: demes.v1.StatusDelta.cells:type_name -> demes.v1.Cells
-	4,   // 149: demes.v1.Cells.column:type_name -> demes.v1.Cells.Column
-	120, // 150: demes.v1.KnownMarks.devices:type_name -> demes.v1.Held
-	13,  // 151: demes.v1.Marks.head:type_name -> demes.v1.Head
-	12,  // 152: demes.v1.Marks.read_ahead:type_name -> demes.v1.Mark
-	0,   // 153: demes.v1.HandoverBody.cause:type_name -> demes.v1.HostRecord.Cause
-	62,  // 154: demes.v1.Hint.app:type_name -> demes.v1.EventRef
-	62,  // 155: demes.v1.Realtime.app:type_name -> demes.v1.EventRef
-	105, // 156: demes.v1.LetterBody.have:type_name -> demes.v1.Have
-	10,  // 157: demes.v1.LetterBody.events:type_name -> demes.v1.Event
-	103, // 158: demes.v1.LetterBody.order:type_name -> demes.v1.Settled
-	140, // 159: demes.v1.LetterBody.ask:type_name -> demes.v1.EnclosureAsk
-	141, // 160: demes.v1.LetterBody.enclosures:type_name -> demes.v1.Enclosure
-	145, // 161: demes.v1.LetterBody.join:type_name -> demes.v1.JoinAsk
-	135, // 162: demes.v1.LetterBody.council:type_name -> demes.v1.CouncilLetter
-	134, // 163: demes.v1.LetterBody.side:type_name -> demes.v1.Side
-	81,  // 164: demes.v1.LetterBody.keys:type_name -> demes.v1.Frame
-	67,  // 165: demes.v1.Side.lines:type_name -> demes.v1.Lines
-	136, // 166: demes.v1.CouncilLetter.state:type_name -> demes.v1.VoterState
-	103, // 167: demes.v1.CouncilLetter.settled:type_name -> demes.v1.Settled
-	5,   // 168: demes.v1.VoterState.role:type_name -> demes.v1.VoterState.Role
-	81,  // 169: demes.v1.Dispatch.frame:type_name -> demes.v1.Frame
-	152, // 170: demes.v1.AccountSync.chats:type_name -> demes.v1.AddedChat
-	62,  // 171: demes.v1.EnclosureAsk.contents:type_name -> demes.v1.EventRef
-	104, // 172: demes.v1.Enclosed.history:type_name -> demes.v1.SettledEntry
-	99,  // 173: demes.v1.Enclosed.contents:type_name -> demes.v1.Content
-	78,  // 174: demes.v1.Enclosed.prologue:type_name -> demes.v1.Prologue
-	144, // 175: demes.v1.Beat.hosting:type_name -> demes.v1.Hosting
-	13,  // 176: demes.v1.Hosting.head:type_name -> demes.v1.Head
-	43,  // 177: demes.v1.JoinAsk.request:type_name -> demes.v1.JoinRequest
-	149, // 178: demes.v1.JoinAsk.device:type_name -> demes.v1.DeviceAsk
-	173, // 179: demes.v1.JoinAsk.offer:type_name -> demes.v1.Link
-	152, // 180: demes.v1.JoinAsk.own:type_name -> demes.v1.AddedChat
-	152, // 181: demes.v1.JoinAsk.place:type_name -> demes.v1.AddedChat
-	146, // 182: demes.v1.JoinAsk.card:type_name -> demes.v1.Card
-	15,  // 183: demes.v1.JoinAsk.revocations:type_name -> demes.v1.Revocation
-	13,  // 184: demes.v1.Card.head:type_name -> demes.v1.Head
-	147, // 185: demes.v1.Card.admission:type_name -> demes.v1.Admission
-	35,  // 186: demes.v1.Card.removals:type_name -> demes.v1.RemovalNote
-	6,   // 187: demes.v1.JoinAnswer.state:type_name -> demes.v1.JoinAnswer.State
-	76,  // 188: demes.v1.JoinAnswer.base:type_name -> demes.v1.Base
-	153, // 189: demes.v1.JoinAnswer.contacts:type_name -> demes.v1.Contact
-	151, // 190: demes.v1.JoinAnswer.added:type_name -> demes.v1.DeviceAdded
-	146, // 191: demes.v1.JoinAnswer.card:type_name -> demes.v1.Card
-	14,  // 192: demes.v1.DeviceAdded.cert:type_name -> demes.v1.DeviceCert
-	152, // 193: demes.v1.DeviceAdded.chats:type_name -> demes.v1.AddedChat
-	153, // 194: demes.v1.AddedChat.contacts:type_name -> demes.v1.Contact
-	7,   // 195: demes.v1.Ways.nat:type_name -> demes.v1.Ways.NAT
-	8,   // 196: demes.v1.Sleep.minder:type_name -> demes.v1.Sleep.Minder
-	161, // 197: demes.v1.FileAsk.held:type_name -> demes.v1.FilesHeld
-	169, // 198: demes.v1.FileAsk.wanted:type_name -> demes.v1.FilesWanted
-	162, // 199: demes.v1.FileAsk.confirm:type_name -> demes.v1.ConfirmAsk
-	165, // 200: demes.v1.FileAsk.journey:type_name -> demes.v1.JourneyAsk
-	157, // 201: demes.v1.FileAsk.held_changes:type_name -> demes.v1.ListChanges
-	157, // 202: demes.v1.FileAsk.wanted_changes:type_name -> demes.v1.ListChanges
-	158, // 203: demes.v1.ListChanges.rows:type_name -> demes.v1.ListRow
-	13,  // 204: demes.v1.ConfirmAsk.after:type_name -> demes.v1.Head
-	13,  // 205: demes.v1.ConfirmAsk.last:type_name -> demes.v1.Head
-	13,  // 206: demes.v1.ConfirmationBody.after:type_name -> demes.v1.Head
-	13,  // 207: demes.v1.ConfirmationBody.last:type_name -> demes.v1.Head
-	62,  // 208: demes.v1.JourneyAsk.message:type_name -> demes.v1.EventRef
-	168, // 209: demes.v1.JourneyAsk.permits:type_name -> demes.v1.JourneyPermit
-	9,   // 210: demes.v1.JourneyAnswer.lack:type_name -> demes.v1.JourneyAnswer.Lack
-	167, // 211: demes.v1.JourneyAnswer.notes:type_name -> demes.v1.JourneyNote
-	170, // 212: demes.v1.FilesWanted.files:type_name -> demes.v1.FileWanted
-	172, // 213: demes.v1.FilesKnown.files:type_name -> demes.v1.FileKnown
-	153, // 214: demes.v1.Link.contacts:type_name -> demes.v1.Contact
-	153, // 215: demes.v1.DeviceLink.contacts:type_name -> demes.v1.Contact
-	216, // [216:216] is the sub-list for method output_type
-	216, // [216:216] is the sub-list for method input_type
-	216, // [216:216] is the sub-list for extension type_name
-	216, // [216:216] is the sub-list for extension extendee
-	0,   // [0:216] is the sub-list for field type_name
+	80,  // 73: demes.v1.Prologue.events:type_name -> demes.v1.PrologueEvent
+	79,  // 74: demes.v1.Prologue.states:type_name -> demes.v1.PrologueState
+	14,  // 75: demes.v1.Prologue.certs:type_name -> demes.v1.DeviceCert
+	62,  // 76: demes.v1.PrologueState.message:type_name -> demes.v1.EventRef
+	80,  // 77: demes.v1.PrologueState.amends:type_name -> demes.v1.PrologueEvent
+	10,  // 78: demes.v1.PrologueEvent.event:type_name -> demes.v1.Event
+	10,  // 79: demes.v1.Retitled.event:type_name -> demes.v1.Event
+	101, // 80: demes.v1.Frame.raft:type_name -> demes.v1.Raft
+	102, // 81: demes.v1.Frame.events:type_name -> demes.v1.Events
+	104, // 82: demes.v1.Frame.settled:type_name -> demes.v1.Settled
+	106, // 83: demes.v1.Frame.have:type_name -> demes.v1.Have
+	112, // 84: demes.v1.Frame.fetch:type_name -> demes.v1.Fetch
+	113, // 85: demes.v1.Frame.suspicion:type_name -> demes.v1.Suspicion
+	67,  // 86: demes.v1.Frame.lines:type_name -> demes.v1.Lines
+	93,  // 87: demes.v1.Frame.continue_ask:type_name -> demes.v1.ContinueAsk
+	114, // 88: demes.v1.Frame.latency:type_name -> demes.v1.Latency
+	116, // 89: demes.v1.Frame.status:type_name -> demes.v1.Status
+	126, // 90: demes.v1.Frame.goodbye:type_name -> demes.v1.Goodbye
+	127, // 91: demes.v1.Frame.handover:type_name -> demes.v1.Handover
+	132, // 92: demes.v1.Frame.handover_ask:type_name -> demes.v1.HandoverAsk
+	129, // 93: demes.v1.Frame.typing:type_name -> demes.v1.Typing
+	124, // 94: demes.v1.Frame.marks:type_name -> demes.v1.Marks
+	103, // 95: demes.v1.Frame.appended:type_name -> demes.v1.Appended
+	94,  // 96: demes.v1.Frame.keys_ask:type_name -> demes.v1.KeysAsk
+	95,  // 97: demes.v1.Frame.keys_info:type_name -> demes.v1.KeysInfo
+	96,  // 98: demes.v1.Frame.rejoin:type_name -> demes.v1.Rejoin
+	97,  // 99: demes.v1.Frame.judge:type_name -> demes.v1.Judge
+	98,  // 100: demes.v1.Frame.reveal_ask:type_name -> demes.v1.RevealAsk
+	99,  // 101: demes.v1.Frame.revealed:type_name -> demes.v1.Revealed
+	91,  // 102: demes.v1.Frame.head:type_name -> demes.v1.SignedHead
+	90,  // 103: demes.v1.Frame.knock:type_name -> demes.v1.Knock
+	87,  // 104: demes.v1.Frame.deletions_ask:type_name -> demes.v1.DeletionsAsk
+	88,  // 105: demes.v1.Frame.deletions:type_name -> demes.v1.Deletions
+	131, // 106: demes.v1.Frame.realtime:type_name -> demes.v1.Realtime
+	107, // 107: demes.v1.Frame.power:type_name -> demes.v1.Power
+	108, // 108: demes.v1.Frame.power_heard:type_name -> demes.v1.PowerHeard
+	86,  // 109: demes.v1.Frame.desk:type_name -> demes.v1.Desk
+	83,  // 110: demes.v1.Frame.call:type_name -> demes.v1.CallPresence
+	133, // 111: demes.v1.Frame.mailbox:type_name -> demes.v1.Mailbox
+	176, // 112: demes.v1.Frame.offer:type_name -> demes.v1.Link
+	157, // 113: demes.v1.Frame.ways:type_name -> demes.v1.Ways
+	141, // 114: demes.v1.Frame.account_sync:type_name -> demes.v1.AccountSync
+	119, // 115: demes.v1.Frame.forward:type_name -> demes.v1.Forward
+	120, // 116: demes.v1.Frame.forwarded:type_name -> demes.v1.Forwarded
+	130, // 117: demes.v1.Frame.hint:type_name -> demes.v1.Hint
+	16,  // 118: demes.v1.Frame.news:type_name -> demes.v1.AccountNews
+	2,   // 119: demes.v1.CallPresence.role:type_name -> demes.v1.CallPresence.Role
+	62,  // 120: demes.v1.CallPresence.message:type_name -> demes.v1.EventRef
+	3,   // 121: demes.v1.CallPresence.picture:type_name -> demes.v1.CallPresence.Picture
+	13,  // 122: demes.v1.DeletionsAsk.held:type_name -> demes.v1.Head
+	89,  // 123: demes.v1.Deletions.deletions:type_name -> demes.v1.Deletion
+	10,  // 124: demes.v1.Deletion.event:type_name -> demes.v1.Event
+	148, // 125: demes.v1.Knock.ask:type_name -> demes.v1.JoinAsk
+	13,  // 126: demes.v1.HeadBody.head:type_name -> demes.v1.Head
+	62,  // 127: demes.v1.RevealAsk.pending:type_name -> demes.v1.EventRef
+	100, // 128: demes.v1.Revealed.contents:type_name -> demes.v1.Content
+	35,  // 129: demes.v1.Revealed.removals:type_name -> demes.v1.RemovalNote
+	127, // 130: demes.v1.Raft.note:type_name -> demes.v1.Handover
+	10,  // 131: demes.v1.Events.events:type_name -> demes.v1.Event
+	12,  // 132: demes.v1.Appended.marks:type_name -> demes.v1.Mark
+	105, // 133: demes.v1.Settled.entries:type_name -> demes.v1.SettledEntry
+	13,  // 134: demes.v1.Settled.head:type_name -> demes.v1.Head
+	91,  // 135: demes.v1.Settled.signed:type_name -> demes.v1.SignedHead
+	10,  // 136: demes.v1.SettledEntry.event:type_name -> demes.v1.Event
+	18,  // 137: demes.v1.SettledEntry.record:type_name -> demes.v1.Record
+	12,  // 138: demes.v1.SettledEntry.held:type_name -> demes.v1.Mark
+	13,  // 139: demes.v1.Have.head:type_name -> demes.v1.Head
+	12,  // 140: demes.v1.Have.marks:type_name -> demes.v1.Mark
+	13,  // 141: demes.v1.Have.remembered_head:type_name -> demes.v1.Head
+	109, // 142: demes.v1.Have.version:type_name -> demes.v1.Version
+	35,  // 143: demes.v1.Have.removals:type_name -> demes.v1.RemovalNote
+	107, // 144: demes.v1.Have.power:type_name -> demes.v1.Power
+	111, // 145: demes.v1.Versions.devices:type_name -> demes.v1.VersionKnown
+	109, // 146: demes.v1.VersionKnown.version:type_name -> demes.v1.Version
+	115, // 147: demes.v1.Latency.reports:type_name -> demes.v1.Report
+	121, // 148: demes.v1.Status.held:type_name -> demes.v1.Held
+	115, // 149: demes.v1.Status.reports:type_name -> demes.v1.Report
+	91,  // 150: demes.v1.Status.head:type_name -> demes.v1.SignedHead
+	117, // 151: demes.v1.Status.delta:type_name -> demes.v1.StatusDelta
+	118, // 152: demes.v1.StatusDelta.cells:type_name -> demes.v1.Cells
+	4,   // 153: demes.v1.Cells.column:type_name -> demes.v1.Cells.Column
+	125, // 154: demes.v1.Held.lacks:type_name -> demes.v1.Positions
+	121, // 155: demes.v1.KnownMarks.devices:type_name -> demes.v1.Held
+	123, // 156: demes.v1.KnownMarks.people:type_name -> demes.v1.Delivered
+	125, // 157: demes.v1.Delivered.ranges:type_name -> demes.v1.Positions
+	13,  // 158: demes.v1.Marks.head:type_name -> demes.v1.Head
+	12,  // 159: demes.v1.Marks.read_ahead:type_name -> demes.v1.Mark
+	125, // 160: demes.v1.Marks.lacks:type_name -> demes.v1.Positions
+	0,   // 161: demes.v1.HandoverBody.cause:type_name -> demes.v1.HostRecord.Cause
+	62,  // 162: demes.v1.Hint.app:type_name -> demes.v1.EventRef
+	62,  // 163: demes.v1.Realtime.app:type_name -> demes.v1.EventRef
+	106, // 164: demes.v1.LetterBody.have:type_name -> demes.v1.Have
+	10,  // 165: demes.v1.LetterBody.events:type_name -> demes.v1.Event
+	104, // 166: demes.v1.LetterBody.order:type_name -> demes.v1.Settled
+	143, // 167: demes.v1.LetterBody.ask:type_name -> demes.v1.EnclosureAsk
+	144, // 168: demes.v1.LetterBody.enclosures:type_name -> demes.v1.Enclosure
+	148, // 169: demes.v1.LetterBody.join:type_name -> demes.v1.JoinAsk
+	138, // 170: demes.v1.LetterBody.council:type_name -> demes.v1.CouncilLetter
+	137, // 171: demes.v1.LetterBody.side:type_name -> demes.v1.Side
+	82,  // 172: demes.v1.LetterBody.keys:type_name -> demes.v1.Frame
+	125, // 173: demes.v1.LetterBody.lacks:type_name -> demes.v1.Positions
+	67,  // 174: demes.v1.Side.lines:type_name -> demes.v1.Lines
+	139, // 175: demes.v1.CouncilLetter.state:type_name -> demes.v1.VoterState
+	104, // 176: demes.v1.CouncilLetter.settled:type_name -> demes.v1.Settled
+	5,   // 177: demes.v1.VoterState.role:type_name -> demes.v1.VoterState.Role
+	82,  // 178: demes.v1.Dispatch.frame:type_name -> demes.v1.Frame
+	155, // 179: demes.v1.AccountSync.chats:type_name -> demes.v1.AddedChat
+	62,  // 180: demes.v1.EnclosureAsk.contents:type_name -> demes.v1.EventRef
+	105, // 181: demes.v1.Enclosed.history:type_name -> demes.v1.SettledEntry
+	100, // 182: demes.v1.Enclosed.contents:type_name -> demes.v1.Content
+	78,  // 183: demes.v1.Enclosed.prologue:type_name -> demes.v1.Prologue
+	147, // 184: demes.v1.Beat.hosting:type_name -> demes.v1.Hosting
+	13,  // 185: demes.v1.Hosting.head:type_name -> demes.v1.Head
+	43,  // 186: demes.v1.JoinAsk.request:type_name -> demes.v1.JoinRequest
+	152, // 187: demes.v1.JoinAsk.device:type_name -> demes.v1.DeviceAsk
+	176, // 188: demes.v1.JoinAsk.offer:type_name -> demes.v1.Link
+	155, // 189: demes.v1.JoinAsk.own:type_name -> demes.v1.AddedChat
+	155, // 190: demes.v1.JoinAsk.place:type_name -> demes.v1.AddedChat
+	149, // 191: demes.v1.JoinAsk.card:type_name -> demes.v1.Card
+	15,  // 192: demes.v1.JoinAsk.revocations:type_name -> demes.v1.Revocation
+	13,  // 193: demes.v1.Card.head:type_name -> demes.v1.Head
+	150, // 194: demes.v1.Card.admission:type_name -> demes.v1.Admission
+	35,  // 195: demes.v1.Card.removals:type_name -> demes.v1.RemovalNote
+	6,   // 196: demes.v1.JoinAnswer.state:type_name -> demes.v1.JoinAnswer.State
+	76,  // 197: demes.v1.JoinAnswer.base:type_name -> demes.v1.Base
+	156, // 198: demes.v1.JoinAnswer.contacts:type_name -> demes.v1.Contact
+	154, // 199: demes.v1.JoinAnswer.added:type_name -> demes.v1.DeviceAdded
+	149, // 200: demes.v1.JoinAnswer.card:type_name -> demes.v1.Card
+	14,  // 201: demes.v1.DeviceAdded.cert:type_name -> demes.v1.DeviceCert
+	155, // 202: demes.v1.DeviceAdded.chats:type_name -> demes.v1.AddedChat
+	156, // 203: demes.v1.AddedChat.contacts:type_name -> demes.v1.Contact
+	7,   // 204: demes.v1.Ways.nat:type_name -> demes.v1.Ways.NAT
+	8,   // 205: demes.v1.Sleep.minder:type_name -> demes.v1.Sleep.Minder
+	164, // 206: demes.v1.FileAsk.held:type_name -> demes.v1.FilesHeld
+	172, // 207: demes.v1.FileAsk.wanted:type_name -> demes.v1.FilesWanted
+	165, // 208: demes.v1.FileAsk.confirm:type_name -> demes.v1.ConfirmAsk
+	168, // 209: demes.v1.FileAsk.journey:type_name -> demes.v1.JourneyAsk
+	160, // 210: demes.v1.FileAsk.held_changes:type_name -> demes.v1.ListChanges
+	160, // 211: demes.v1.FileAsk.wanted_changes:type_name -> demes.v1.ListChanges
+	161, // 212: demes.v1.ListChanges.rows:type_name -> demes.v1.ListRow
+	13,  // 213: demes.v1.ConfirmAsk.after:type_name -> demes.v1.Head
+	13,  // 214: demes.v1.ConfirmAsk.last:type_name -> demes.v1.Head
+	13,  // 215: demes.v1.ConfirmationBody.after:type_name -> demes.v1.Head
+	13,  // 216: demes.v1.ConfirmationBody.last:type_name -> demes.v1.Head
+	62,  // 217: demes.v1.JourneyAsk.message:type_name -> demes.v1.EventRef
+	171, // 218: demes.v1.JourneyAsk.permits:type_name -> demes.v1.JourneyPermit
+	9,   // 219: demes.v1.JourneyAnswer.lack:type_name -> demes.v1.JourneyAnswer.Lack
+	170, // 220: demes.v1.JourneyAnswer.notes:type_name -> demes.v1.JourneyNote
+	173, // 221: demes.v1.FilesWanted.files:type_name -> demes.v1.FileWanted
+	175, // 222: demes.v1.FilesKnown.files:type_name -> demes.v1.FileKnown
+	156, // 223: demes.v1.Link.contacts:type_name -> demes.v1.Contact
+	156, // 224: demes.v1.DeviceLink.contacts:type_name -> demes.v1.Contact
+	225, // [225:225] is the sub-list for method output_type
+	225, // [225:225] is the sub-list for method input_type
+	225, // [225:225] is the sub-list for extension type_name
+	225, // [225:225] is the sub-list for extension extendee
+	0,   // [0:225] is the sub-list for field type_name
 }
 
 func init() { file_demes_proto_init() }
@@ -15038,12 +15334,13 @@ func file_demes_proto_init() {
 		(*BoardChange_AdminsPost)(nil),
 		(*BoardChange_Pin)(nil),
 		(*BoardChange_Mailbox)(nil),
+		(*BoardChange_History)(nil),
 	}
 	file_demes_proto_msgTypes[53].OneofWrappers = []any{
 		(*Entry_Event)(nil),
 		(*Entry_Record)(nil),
 	}
-	file_demes_proto_msgTypes[71].OneofWrappers = []any{
+	file_demes_proto_msgTypes[72].OneofWrappers = []any{
 		(*Frame_Raft)(nil),
 		(*Frame_Events)(nil),
 		(*Frame_Settled)(nil),
@@ -15083,7 +15380,7 @@ func file_demes_proto_init() {
 		(*Frame_Forwarded)(nil),
 		(*Frame_Hint)(nil),
 	}
-	file_demes_proto_msgTypes[94].OneofWrappers = []any{
+	file_demes_proto_msgTypes[95].OneofWrappers = []any{
 		(*SettledEntry_Event)(nil),
 		(*SettledEntry_Record)(nil),
 		(*SettledEntry_Held)(nil),
@@ -15094,7 +15391,7 @@ func file_demes_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_demes_proto_rawDesc), len(file_demes_proto_rawDesc)),
 			NumEnums:      10,
-			NumMessages:   165,
+			NumMessages:   168,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

@@ -38,6 +38,7 @@ func Register(r *route.Registry) {
 	registerPins(r)
 	registerPictures(r)
 	registerTrace(r)
+	registerReceipts(r)
 	registerJoins(r)
 	registerSafety(r)
 }
@@ -96,16 +97,17 @@ func listChats(ctx context.Context, n *node.Node, _ *route.Empty) (*route.Answer
 
 type foundInput struct {
 	Body struct {
-		Title string   `json:"title,omitempty" doc:"One line, at most 100 characters. With people, it can be empty: then the chat has their names."`
-		Lobby bool     `json:"lobby,omitempty" doc:"Wait in a lobby until the founder starts the chat. Without it, the founder can write at once."`
-		With  []string `json:"with,omitempty" maxItems:"64" doc:"The accounts of people who share another chat with this user. They join by themselves when they are online."`
-		Notes bool     `json:"notes,omitempty" doc:"Open the user's notes to self, a chat of their own devices alone. It is created if there is none. Not with other fields."`
+		Title   string   `json:"title,omitempty" doc:"One line, at most 100 characters. With people, it can be empty: then the chat has their names."`
+		Lobby   bool     `json:"lobby,omitempty" doc:"Wait in a lobby until the founder starts the chat. Without it, the founder can write at once."`
+		With    []string `json:"with,omitempty" maxItems:"64" doc:"The accounts of people who share another chat with this user. They join by themselves when they are online."`
+		Notes   bool     `json:"notes,omitempty" doc:"Open the user's notes to self, a chat of their own devices alone. It is created if there is none. Not with other fields."`
+		History *bool    `json:"history,omitempty" doc:"The chat's setting: by default, an invite shares all earlier messages (true) or none (false). Without it, an invite shares the imports and what the founder wrote alone. The people in with get everything."`
 	}
 }
 
 func foundChat(ctx context.Context, n *node.Node, in *foundInput) (*route.Answer[demes.ChatView], error) {
 	if in.Body.Notes {
-		if in.Body.Title != "" || in.Body.Lobby || len(in.Body.With) > 0 {
+		if in.Body.Title != "" || in.Body.Lobby || len(in.Body.With) > 0 || in.Body.History != nil {
 			return nil, demes.Problem(demes.CodeBadInput, "Notes to self have no title, lobby or other people", "Leave those out, or create a chat instead.")
 		}
 		chat, err := n.Notes(ctx)
@@ -121,15 +123,26 @@ func foundChat(ctx context.Context, n *node.Node, in *foundInput) (*route.Answer
 			return nil, err
 		}
 	}
-	if len(people) > 0 {
-		chat, err := n.Message(ctx, title, people)
+	if title == "" && in.Body.History != nil { // a chat without a title may exist already
+		return nil, problem.BadField("body.history", "needs a title")
+	}
+	var chat demes.ChatView
+	switch {
+	case len(people) > 0:
+		chat, err = n.Message(ctx, title, people)
+	case in.Body.Lobby:
+		chat, err = n.FoundChat(ctx, title)
+	default:
+		chat, err = n.FoundLive(ctx, title)
+	}
+	if err != nil || in.Body.History == nil {
 		return route.Answered(route.WholeChat(chat), err)
 	}
-	found := n.FoundLive
-	if in.Body.Lobby {
-		found = n.FoundChat
+	id, _ := demes.ParseChatID(chat.ID) // the node wrote it
+	if err := n.SetSettings(ctx, id, demes.SettingsChange{History: in.Body.History}); err != nil {
+		return nil, err
 	}
-	chat, err := found(ctx, title)
+	chat, err = n.Chat(ctx, id)
 	return route.Answered(route.WholeChat(chat), err)
 }
 
@@ -213,11 +226,11 @@ func setPrefs(ctx context.Context, n *node.Node, in *deskInput) (*route.Answer[d
 type inviteInput struct {
 	route.ChatPath
 	Body *struct {
-		Uses        int  `json:"uses,omitempty" minimum:"1" maximum:"10000" doc:"How many people can join with it. Default: 10."`
-		ExpiresIn   int  `json:"expires_in_s,omitempty" minimum:"1" maximum:"31536000" doc:"Seconds until it stops working. Default: 7 days."`
-		History     bool `json:"history,omitempty" doc:"People who join with it can see earlier messages."`
-		WithoutPast bool `json:"without_past,omitempty" doc:"People who join with it get neither the shared imports nor what the founder wrote alone. Refused with history, and until a first guest has joined, who always gets everything."`
-		Keeper      bool `json:"keeper,omitempty" doc:"Only one keeper can join with it, within 7 days. The other fields have no effect then."`
+		Uses        int   `json:"uses,omitempty" minimum:"1" maximum:"10000" doc:"How many people can join with it. Default: 10."`
+		ExpiresIn   int   `json:"expires_in_s,omitempty" minimum:"1" maximum:"31536000" doc:"Seconds until it stops working. Default: 7 days."`
+		History     *bool `json:"history,omitempty" doc:"People who join with it can see earlier messages. Default: the chat's setting."`
+		WithoutPast bool  `json:"without_past,omitempty" doc:"People who join with it get neither the shared imports nor what the founder wrote alone. Refused with history, and until a first guest has joined, who always gets everything."`
+		Keeper      bool  `json:"keeper,omitempty" doc:"Only one keeper can join with it, within 7 days. The other fields have no effect then."`
 	}
 }
 
@@ -227,16 +240,20 @@ func makeInvite(ctx context.Context, n *node.Node, in *inviteInput) (*route.Answ
 		return route.Answered(chatInviteView(n, link, "", expires), err)
 	}
 	var uses, seconds int
-	history := false
+	var chosen *bool
 	if in.Body != nil {
-		uses, seconds, history = in.Body.Uses, in.Body.ExpiresIn, in.Body.History
+		uses, seconds, chosen = in.Body.Uses, in.Body.ExpiresIn, in.Body.History
 	}
 	if in.Body != nil && in.Body.WithoutPast {
-		if history {
+		if chosen != nil && *chosen {
 			return nil, problem.BadField("body.without_past", "cannot be combined with history")
 		}
 		link, expires, err := n.InviteWithoutPast(ctx, in.ChatID(), uses, time.Duration(seconds)*time.Second)
 		return route.Answered(chatInviteView(n, link, n.WebApp(), expires), err)
+	}
+	history, err := n.SharesHistory(ctx, in.ChatID(), chosen)
+	if err != nil {
+		return nil, err
 	}
 	link, expires, err := n.Invite(ctx, in.ChatID(), uses, time.Duration(seconds)*time.Second, history)
 	return route.Answered(chatInviteView(n, link, n.WebApp(), expires), err)
@@ -246,7 +263,7 @@ type peopleInput struct {
 	route.ChatPath
 	Body struct {
 		Accounts []string `json:"accounts" minItems:"1" maxItems:"64" doc:"People who share another chat with this user."`
-		History  bool     `json:"history,omitempty" doc:"They can see earlier messages."`
+		History  *bool    `json:"history,omitempty" doc:"They can see earlier messages. Default: the chat's setting."`
 	}
 }
 
@@ -255,7 +272,11 @@ func addPeople(ctx context.Context, n *node.Node, in *peopleInput) (*route.Empty
 	if err != nil {
 		return nil, err
 	}
-	return route.Done(n.AddPeople(ctx, in.ChatID(), people, in.Body.History))
+	history, err := n.SharesHistory(ctx, in.ChatID(), in.Body.History)
+	if err != nil {
+		return nil, err
+	}
+	return route.Done(n.AddPeople(ctx, in.ChatID(), people, history))
 }
 
 func accountIDs(texts []string) (out []demes.AccountID, err error) {

@@ -32,6 +32,7 @@ type RulesInput struct {
 	DisappearAfterS *int64 `json:"disappear_after_s,omitempty" minimum:"0" maximum:"31536000" doc:"New messages are deleted after this many seconds. 0 keeps them."`
 	Copies          *int   `json:"copies,omitempty" minimum:"2" maximum:"256" doc:"So many members' devices keep a file of more than 5 MB, and at least two people. Smaller ones are on all."`
 	AdminsPost      *bool  `json:"admins_post,omitempty" doc:"Only the founder and admins can write messages. Everybody can still react and vote."`
+	History         *bool  `json:"history,omitempty" doc:"By default, a new invite shares all earlier messages (true) or none (false). Existing links keep what they grant."`
 }
 
 func changeChat(ctx context.Context, n *node.Node, in *changeInput) (*route.Empty, error) {

@@ -213,7 +213,7 @@ func (c *Changes) Settled(before *memberlog.Snapshot, entry *journal.Entry) {
 func (c *Changes) Opened(entry *journal.Entry) {
 	if _, is := memberlog.TitleIn(entry); is && entry.Index >= c.facts.Log().First() {
 		// The author's rights are checked as of the entry's log index.
-		c.recordEntry(c.membersAt(entry.Index), entry, c.positionAt(entry.Index))
+		c.recordEntry(c.membersAt(entry.Index), entry, c.PositionAt(entry.Index))
 	}
 }
 
@@ -242,8 +242,8 @@ func (c *Changes) membersAt(index uint64) *memberlog.Snapshot {
 	return r
 }
 
-// positionAt returns the position (ordinal among the chat's messages) of the last message at or below a log index.
-func (c *Changes) positionAt(index uint64) uint64 {
+// PositionAt returns the position (ordinal among the chat's messages) of the last message at or below a log index.
+func (c *Changes) PositionAt(index uint64) uint64 {
 	next := func(e journal.Entry) bool { return e.Index > index && e.Position != 0 }
 	for from := index + 1; from <= c.facts.Log().Durable(); {
 		entries, err := c.facts.Store().Settled(c.facts.ChatID(), from, wire.MaxBatch)
@@ -255,8 +255,10 @@ func (c *Changes) positionAt(index uint64) uint64 {
 		}
 		from = entries[len(entries)-1].Index + 1
 	}
-	if at := slices.IndexFunc(c.out.Batch().Settled, next); at >= 0 {
-		return c.out.Batch().Settled[at].Position - 1
+	if b := c.out.BatchSoFar(); b != nil {
+		if at := slices.IndexFunc(b.Settled, next); at >= 0 {
+			return b.Settled[at].Position - 1
+		}
 	}
 	return c.facts.State().Position
 }

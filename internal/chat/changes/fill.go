@@ -23,7 +23,7 @@ type Reading struct {
 func (c *Changes) Read(before *memberlog.Snapshot, from, to uint64) *Reading {
 	r := &Reading{snapshot: before, next: from, to: to}
 	if from > 1 {
-		r.position = c.positionAt(from - 1)
+		r.position = c.PositionAt(from - 1)
 	}
 	return r
 }

@@ -86,15 +86,16 @@ type amend = amends.Amend
 // isAuthorized reports whether the author of an edit, deletion or reaction was allowed to change message target.
 // Both the author's role and the chat's policy must permit it.
 func (c *Contents) isAuthorized(about amend, target demes.EventID) bool {
-	return c.roster.MayAmend(about.Event.ID.Device, target.Device, about.Says, about.Index) &&
-		c.standingAt(about.Event, about.Index).Allows(c.effectOf(about.Event, about.Says))
+	// A guest does not know the roles from before it joined, so the sender of a prologue has checked those.
+	hasRight := c.roster.MayAmend(about.Event.ID.Device, target.Device, about.Says, about.Index) || c.prologue.indexOf(about.Event) != 0
+	return hasRight && c.standingAt(about.Event, about.Index).Allows(c.effectOf(about.Event, about.Says))
 }
 
 // newIndex returns an index that looks up the edits, deletions and reactions of this chat's messages.
 func (c *Contents) newIndex() *amends.Index {
 	return amends.NewIndex(amends.Chat{
 		Stored:    c.amendsOf,
-		Departure: c.changes.Departure,
+		Departure: c.departure,
 		Pending:   func(id demes.EventID) *demes.Event { return c.facts.Pending().Get(id) },
 		Author: func(about amend, target demes.EventID) (demes.AccountID, bool) {
 			by := about.Event.ID.Device
@@ -180,6 +181,26 @@ func (c *Contents) applyStoredBoard() error {
 		apply(entries)
 		from = entries[len(entries)-1].Index + 1
 	}
+	return err
+}
+
+// historyAppliedValue is the storage key that is set once applyStoredHistorySetting has run.
+const historyAppliedValue = "applied-history-setting"
+
+// applyStoredHistorySetting is a migration that applies the changes of the history setting which an earlier release
+// has stored without knowing them.
+func (c *Contents) applyStoredHistorySetting() error {
+	if !c.hasAmends {
+		return nil
+	}
+	entries, err := c.facts.Store().Amends(c.facts.ChatID(), []demes.EventID{wire.BoardTarget()})
+	for _, about := range amends.Open(entries...) {
+		_, isSetting := about.Says.GetBoard().GetKind().(*wire.BoardChange_History)
+		if isSetting && about.Index >= max(c.facts.Log().First(), 1) && about.Void == "" {
+			c.applyAmend(about.Event, about.Index)
+		}
+	}
+	c.out.Put(historyAppliedValue, []byte{1})
 	return err
 }
 

@@ -397,7 +397,8 @@ func (as *Aside) orderAmends(amends []journal.Entry) []journal.Entry {
 		case as.isAside(entry):
 			// A rolled-back change sorts before everything committed after the rollback.
 			after[id] = as.events.at[id].index
-			// A mini app update keeps its Index, which must be unique.
+			// A mini app update needs a unique Index, which only a prologue gives it.
+			amends[i].Index = as.contents.prologue.indexOf(entry.Event)
 			if said, _ := wire.OpenContent(entry.Event, entry.Event.Plain); !wire.IsOfApp(said.GetAmend().GetAction()) {
 				amends[i].Index = after[id]
 			}

@@ -75,7 +75,7 @@ func New(
 	})
 	c.aside = &Aside{facts: facts, roster: roster, out: out, index: c.index, contents: c}
 	c.fetcher = &Fetcher{facts: facts, roster: roster, peers: peers, out: out, keys: keys, metadata: c.metadata, contents: c}
-	c.prologue = &Prologue{facts: facts, roster: roster, peers: peers, out: out, contents: c}
+	c.prologue = &Prologue{facts: facts, roster: roster, peers: peers, out: out, contents: c, stored: prologueState{States: &receivedStates{}}}
 	c.timers = &Timers{facts: facts, peers: peers, out: out, outbox: own, contents: c}
 	c.views = &Views{
 		facts: facts, roster: roster, peers: peers, reads: reads,
@@ -466,6 +466,9 @@ func (c *Contents) Restore(values map[string][]byte) error {
 		c.out.Put("amended", []byte{amendedWithBoard})
 		err = c.applyStoredBoard()
 	}
+	if err == nil && len(values[historyAppliedValue]) == 0 {
+		err = c.applyStoredHistorySetting()
+	}
 	return err
 }
 
@@ -489,6 +492,14 @@ func (c *Contents) restoreStored(values map[string][]byte) (err error) {
 func (c *Contents) KeysUsedBelow() uint64 {
 	// When a key arrives, the ciphertext is needed to use the key and then delete it.
 	return c.ahead.union(Span{c.waitingFrom, c.waitingFrom}).From
+}
+
+// Unopened returns an index range that covers the committed events whose plaintext has yet to arrive.
+func (c *Contents) Unopened() Span {
+	if c.waitingFrom == 0 {
+		return c.fetcher.missing()
+	}
+	return c.fetcher.missing().union(Span{c.waitingFrom, c.facts.State().Head.Index})
 }
 
 // KeysChanged records that the group keys have changed, so that the next OpenWaiting retries decryption.

@@ -71,6 +71,9 @@ func (r reader) ActionsOf(message demes.EventID) []feature.Change {
 // Stored reads an event from the store, and reports whether it was found.
 func (r reader) Stored(id demes.EventID) (journal.Entry, bool) {
 	entry, known, err := r.c.facts.Store().Event(r.ChatID(), id)
+	if known && entry.Index == 0 {
+		entry.Index = r.c.prologue.indexOf(entry.Event)
+	}
 	return entry, known && err == nil
 }
 
@@ -89,7 +92,7 @@ func (r reader) MayHave(message demes.EventID) bool {
 		return true
 	}
 	_, known := r.Stored(message)
-	return known
+	return known || r.c.aside.events.has(message)
 }
 
 // Shows reports whether the UI displays a message: it is stored on this device, is not deleted, and is not hidden,
@@ -115,7 +118,7 @@ func (r reader) OlderThan(release uint32) (demes.DeviceID, bool) { return r.c.pe
 // Departure returns the log index at which a person first left or was removed after the given index, or 0 if that
 // has not happened.
 func (r reader) Departure(person demes.AccountID, after uint64) uint64 {
-	return r.c.changes.Departure(person, after)
+	return r.c.departure(person, after)
 }
 
 // Certified returns the account that issued cert, and reports whether cert is valid and certifies device d.

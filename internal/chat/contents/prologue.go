@@ -12,8 +12,8 @@ import (
 
 // The prologue of a chat is what its founder wrote alone, and its shared imports. A guest whose invite grants it gets
 // these signed messages from a member, without the log around them, and sets them aside
-// (spec/members.md#the-prologue). This file tracks who is entitled; prologue_serve.go selects the messages, and
-// prologue_fetch.go requests and stores them.
+// (spec/members.md#the-prologue). This file tracks who is entitled; prologue_serve.go selects the messages,
+// prologue_fetch.go requests and stores them, and prologue_state.go does both for their amends.
 
 const (
 	// prologueValue is the storage key of prologueState.
@@ -34,6 +34,7 @@ type prologueState struct {
 	Imports     []demes.EventID `json:",omitempty"` // imports that have settled in this device's log, oldest first
 	WantedUntil int64           `json:",omitempty"` // Unix ms; 0: this device requests nothing
 	Complete    bool            `json:",omitempty"` // it has the whole prologue from before it joined
+	States      *receivedStates `json:",omitempty"` // nil only in what earlier releases have stored
 }
 
 // Prologue gives new guests the chat's prologue, and fetches it for this device.
@@ -67,6 +68,7 @@ func (p *Prologue) restore(values map[string][]byte) {
 	}
 	if !p.isFromBase {
 		p.stored = old
+		p.migrateStates()
 		return
 	}
 	p.stored.Received, p.stored.Imports = old.Received, old.Imports
@@ -153,6 +155,7 @@ func (p *Prologue) ForBase(guest demes.DeviceID) *wire.PrologueGrants {
 // release made the base.
 func (p *Prologue) InitFromBase(grants *wire.PrologueGrants) {
 	p.stored, p.isFromBase = prologueState{Invites: grants.GetInvites(), Accounts: grants.GetAccounts()}, true
+	p.stored.States = &receivedStates{}
 	if grants.GetAsk() {
 		p.stored.WantedUntil = p.facts.Now().Wall + prologueRequestTTL
 	} else {

@@ -74,7 +74,7 @@ const maxQueuedPrologues = 16
 
 // Receive queues a prologue that a member has sent, if this device wants one. It may be nil.
 func (p *Prologue) Receive(response *wire.Prologue) {
-	isValid := response != nil && len(response.GetEvents()) <= maxPrologueEvents
+	isValid := response != nil && len(response.GetEvents()) <= maxPrologueEvents && len(response.GetStates()) <= maxPrologueEvents
 	if isValid && p.IsWanted() && len(p.responses) < maxQueuedPrologues {
 		p.responses = append(p.responses, response)
 	}
@@ -87,13 +87,23 @@ func (p *Prologue) store(response *wire.Prologue) {
 		return
 	}
 	at := anchor{index: 1, position: p.positionAtJoin()}
+	var messages []demes.EventID
 	for _, one := range response.GetEvents() {
-		if e := p.verify(one); e != nil && p.lacks(e) {
+		e := p.verify(one)
+		switch {
+		case e == nil:
+		case e.Kind == demes.KindMessage && p.mayContain(e):
 			p.setAside(e, at, one.GetExpiresMs())
+			messages = append(messages, e.ID)
+		case isEdit(wire.AmendIn(e.Plain)) && slices.Contains(messages, wire.GetRef(wire.AmendIn(e.Plain).GetTarget())):
+			p.setAside(e, p.anchorOfAmend(one), one.GetExpiresMs())
 		}
 	}
-	if response.GetComplete() {
-		p.stored.WantedUntil, p.stored.Complete = 0, true
+	p.recordCerts(response.GetCerts())
+	hasAllStates := p.storeStates(response, messages)
+	p.stored.Complete = p.stored.Complete || response.GetComplete()
+	if response.GetComplete() && (hasAllStates || response.GetKnowsStates() && p.endsAtJoin(response)) {
+		p.stored.WantedUntil = 0
 	}
 	p.save()
 }
@@ -114,7 +124,7 @@ func (p *Prologue) positionAtJoin() uint64 {
 	}
 }
 
-// verify returns the event with its plaintext, or nil if it cannot belong to this chat's prologue.
+// verify returns the event with its plaintext, or nil unless it is a genuine, settled event of this chat.
 func (p *Prologue) verify(one *wire.PrologueEvent) *demes.Event {
 	e, err := wire.OpenBody(one.GetEvent().GetBody(), one.GetEvent().GetSignature())
 	if err != nil || len(one.GetPlain()) > demes.MaxMessagePayload {
@@ -123,23 +133,18 @@ func (p *Prologue) verify(one *wire.PrologueEvent) *demes.Event {
 	if e.Chat != p.facts.ChatID() || !e.Kind.HasContent() || !p.hasSettled(e.ID) {
 		return nil
 	}
-	content, err := wire.OpenContent(e, one.GetPlain())
+	_, err = wire.OpenContent(e, one.GetPlain())
 	if !wire.IsStorable(err) {
 		return nil
 	}
 	e.Plain = one.GetPlain()
-	var belongs bool
-	if a := content.GetAmend(); e.Kind == demes.KindAmend {
-		belongs = a.GetEdit() != "" && a.GetBoard() == nil && p.has(wire.GetRef(a.GetTarget()))
-	} else {
-		// The state does not name the account of a device that is gone.
-		author := p.roster.PersonOf(e.ID.Device)
-		belongs = wire.IsImport(e.Plain) || author == p.founder() || author == demes.AccountID{}
-	}
-	if !belongs {
-		return nil
-	}
 	return e
+}
+
+// mayContain reports whether a message can belong to the prologue.
+func (p *Prologue) mayContain(e *demes.Event) bool {
+	author := p.roster.PersonOf(e.ID.Device) // the state does not name the account of a device that is gone
+	return wire.IsImport(e.Plain) || author == p.founder() || author == demes.AccountID{}
 }
 
 // hasSettled reports whether the state says that an event with this id has settled.
@@ -160,15 +165,23 @@ func (p *Prologue) lacks(e *demes.Event) bool {
 	return !isFull && c.tombstoneOf(e.ID) == nil && !IsDiscarded(c.discardIfBlocked(e, e.Plain))
 }
 
-// setAside stores a verified event of the prologue, and notifies the UI.
+// setAside stores a verified event of the prologue, and notifies the UI. An event that is set aside already only
+// moves to the anchor.
 func (p *Prologue) setAside(e *demes.Event, at anchor, expiresMs int64) {
 	c, b := p.contents, p.out.Batch()
+	if c.aside.events.has(e.ID) {
+		c.aside.events.add(e.ID, at, nil)
+		c.aside.events.changed = true
+	}
+	if !p.lacks(e) {
+		return
+	}
 	b.Events = append(b.Events, e)
 	c.aside.events.add(e.ID, at, nil)
 	c.aside.events.changed = true
 	c.Save(e, e.Plain)
 	c.timers.expire(e, expiresMs)
-	if target := targetOf(e); target != nil {
+	if target := targetOf(e); target != nil && isEdit(wire.AmendIn(e.Plain)) {
 		c.unindexReplacedText(*target, version{e.ID, at.index})
 	}
 	if e.Kind != demes.KindMessage {

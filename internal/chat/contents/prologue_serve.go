@@ -5,6 +5,7 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat/amends"
+	"github.com/demes-chat/demes/internal/chat/session"
 	"github.com/demes-chat/demes/internal/journal"
 	"github.com/demes-chat/demes/internal/wire"
 )
@@ -50,7 +51,7 @@ func (p *Prologue) isFetching() bool {
 
 // IsOwedTo reports whether a guest is entitled to the prologue, and that may have messages.
 func (p *Prologue) IsOwedTo(guest demes.DeviceID) bool {
-	return p.isGrantedTo(guest) && (!p.isComplete() || len(p.build(guest).GetEvents()) > 0)
+	return p.isGrantedTo(guest) && (!p.isComplete() || len(p.messagesBelow(p.facts.State().MayReadFrom(guest))) > 0)
 }
 
 // ForMail returns the prologue for an enclosure. It returns nil if the member is not entitled or this device has only
@@ -85,10 +86,10 @@ func (p *Prologue) respond() {
 }
 
 // build returns the part of the prologue that this device has, from before a member joined. Within the limits,
-// imports take precedence, and then the oldest messages.
+// imports take precedence, then the oldest messages, and then their states.
 func (p *Prologue) build(to demes.DeviceID) *wire.Prologue {
 	since := p.facts.State().MayReadFrom(to)
-	messages := slices.DeleteFunc(p.candidates(), func(entry journal.Entry) bool { return entry.Index >= since || !p.mayPassOn(entry) })
+	messages := p.messagesBelow(since)
 	encoded, room := make([][]*wire.PrologueEvent, len(messages)), maxPrologueBytes
 	take := func(imports bool, limit int) {
 		for i, entry := range messages {
@@ -103,7 +104,20 @@ func (p *Prologue) build(to demes.DeviceID) *wire.Prologue {
 	}
 	take(true, maxPrologueImports)
 	take(false, maxAloneMessages)
-	return &wire.Prologue{Events: slices.Concat(encoded...), Complete: p.isComplete()}
+	var included []journal.Entry
+	for i, entry := range messages {
+		if encoded[i] != nil {
+			included = append(included, entry)
+		}
+	}
+	response := &wire.Prologue{Events: slices.Concat(encoded...), Complete: p.isComplete(), Below: since}
+	p.addStates(response, included, room)
+	return response
+}
+
+// messagesBelow returns the messages of the prologue that settled below an index and may be passed on.
+func (p *Prologue) messagesBelow(index uint64) []journal.Entry {
+	return slices.DeleteFunc(p.candidates(), func(entry journal.Entry) bool { return entry.Index >= index || !p.mayPassOn(entry) })
 }
 
 // candidates returns the stored messages that belong to the prologue, oldest first and each once.
@@ -160,7 +174,7 @@ func (p *Prologue) writtenAlone() (messages []journal.Entry) {
 }
 
 // mayPassOn reports whether a message is readable, shown to all members, and not deleted. The message of a call is
-// left out, because it means nothing without its amends.
+// left out, because a guest of an earlier release gets no steps of it.
 func (p *Prologue) mayPassOn(entry journal.Entry) bool {
 	c, e := p.contents, entry.Event
 	content, err := wire.OpenContent(e, c.timers.unexpiredContent(e))
@@ -173,15 +187,21 @@ func (p *Prologue) mayPassOn(entry journal.Entry) bool {
 
 // withLastEdit encodes a message, followed by its last edit that settled below an index, if it has one.
 func (p *Prologue) withLastEdit(message *demes.Event, below uint64) []*wire.PrologueEvent {
-	encode := func(e *demes.Event) *wire.PrologueEvent {
-		return &wire.PrologueEvent{Event: &wire.Event{Body: e.Body, Signature: e.Signature}, Plain: e.Plain, ExpiresMs: message.ExpiresMs}
-	}
-	events := []*wire.PrologueEvent{encode(message)}
+	events := []*wire.PrologueEvent{encodeForPrologue(journal.Entry{Event: message}, message)}
 	for _, about := range slices.Backward(amends.Open(p.contents.amendsOf(message.ID)...)) {
 		isEarlier := about.Index != 0 && about.Index < below
 		if isEarlier && about.Says.GetEdit() != "" && p.contents.isAuthorized(about, message.ID) {
-			return append(events, encode(about.Event))
+			return append(events, encodeForPrologue(about.Entry, message))
 		}
 	}
 	return events
+}
+
+// encodeForPrologue encodes a message or one of its amends, which expires with the message at the latest.
+func encodeForPrologue(entry journal.Entry, message *demes.Event) *wire.PrologueEvent {
+	e := entry.Event
+	return &wire.PrologueEvent{
+		Event: &wire.Event{Body: e.Body, Signature: e.Signature}, Plain: e.Plain, Index: entry.Index,
+		ExpiresMs: session.Earlier(e.ExpiresMs, message.ExpiresMs),
+	}
 }

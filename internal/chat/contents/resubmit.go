@@ -82,7 +82,7 @@ func (as *Aside) Resubmit(hasHistory bool) {
 	}
 	unstored := as.out.BatchSoFar()
 	allAreStored := unstored == nil || len(unstored.Contents) == 0
-	knowsAllAmends := hasHistory && !as.views.lacksAfter(0) && allAreStored
+	knowsAllAmends := hasHistory && !as.views.awaitsContentAfter(0) && allAreStored
 	for _, a := range as.stranded() {
 		// A deletion is final, so nothing supersedes it. An app's update is not idempotent, so it waits
 		// until its device cannot send it any more.

@@ -52,7 +52,7 @@ func (vs *Views) Message(entry journal.Entry) demes.MessageView {
 	case entry.Position != 0:
 		position := entry.Position
 		v.Position = &position
-		v.HeldBy = vs.countHolders(position)
+		v.HeldBy = vs.countHolders(entry)
 	case vs.aside.isAside(entry):
 		v.HeldBy = 1 // nothing is known of the others
 		vs.aside.showUnsent(&v, e)
@@ -109,21 +109,31 @@ func (vs *Views) fillContent(v *demes.MessageView, e *demes.Event, index uint64)
 			v.ReplyTo = wire.GetRef(content.GetReplyTo()).String()
 		}
 		if !slices.ContainsFunc(amends, amend.Deletes) {
-			incomplete := vs.lacksAfter(index) || index == 0 && vs.contents.prologue.has(e.ID)
-			vs.features.ShowMessage(v, feature.Message{ID: e.ID, Content: content, Changes: amends, Incomplete: incomplete})
+			v.StateMissing = vs.lacksState(e.ID, index)
+			message := feature.Message{ID: e.ID, Content: content, Changes: amends, Incomplete: v.StateMissing || vs.awaitsContentAfter(index)}
+			if v.StateMissing && !wire.IsCall(content) { // each step of a call stays true whatever follows
+				message = message.WithoutActions()
+			}
+			vs.features.ShowMessage(v, message)
 		}
 	}
 	vs.showAmends(v, amends)
 }
 
-// lacksAfter reports whether this device may be missing the content of any committed event after index.
-func (vs *Views) lacksAfter(index uint64) bool {
-	// Keys or plaintext have yet to arrive.
-	if vs.contents.waitingFrom != 0 || vs.fetcher.missing().To > index {
-		return true
+// awaitsContentAfter reports whether keys or plaintext have yet to arrive for a committed event after index.
+func (vs *Views) awaitsContentAfter(index uint64) bool {
+	return vs.contents.waitingFrom != 0 || vs.fetcher.missing().To > index
+}
+
+// lacksState reports whether a message may have amends in a part of the log that this device does not have. index is
+// the message's log index, or 0.
+func (vs *Views) lacksState(id demes.EventID, index uint64) bool {
+	first := vs.facts.Log().First()
+	isBeforeGap := index != 0 && index+1 < first
+	if at, isAside := vs.aside.events.at[id]; isAside && index == 0 {
+		isBeforeGap = at.index < first
 	}
-	// This device was not a member for part of the range.
-	return index != 0 && index+1 < vs.facts.Log().First()
+	return isBeforeGap && !vs.contents.prologue.hasState(id)
 }
 
 // FileView returns the UI view of an attached file, which omits the file's key.
@@ -145,10 +155,14 @@ func FileView(f *wire.File) demes.FileView {
 	return view
 }
 
-// countHolders returns how many members have received all committed messages up to a position.
-func (vs *Views) countHolders(position uint64) (n int) {
-	for d := range vs.facts.State().Members {
-		if vs.reads.HeldBy(d) >= position {
+// countHolders returns how many members' devices have a committed message in their log, and their person its content.
+func (vs *Views) countHolders(entry journal.Entry) (n int) {
+	for d, m := range vs.facts.State().Members {
+		if vs.reads.HeldBy(d) < entry.Position {
+			continue
+		}
+		hasContent := m.VisibleFrom <= entry.Index && vs.reads.DeliveredTo(m.Account).Has(entry.Position)
+		if hasContent || d == vs.facts.Self() {
 			n++
 		}
 	}

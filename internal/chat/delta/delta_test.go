@@ -117,7 +117,7 @@ func TestADeltaAtTheEdgeOfItsLimits(t *testing.T) {
 		"one more":                     {all(MaxRows + 1), ErrBaseMismatch},
 		"a row behind the last":        {with(&wire.Cells{Runs: []uint32{2, 1}}), ErrBaseMismatch},
 		"runs that overflow":           {with(&wire.Cells{Runs: []uint32{math.MaxUint32, 2}}), ErrBaseMismatch},
-		"the same cells over and over": {with(slices.Repeat([]*wire.Cells{{Runs: []uint32{0, 2}}}, 3)...), ErrBaseMismatch},
+		"the same cells over and over": {with(slices.Repeat([]*wire.Cells{{Runs: []uint32{0, 2}}}, len(row{}.cells)-1)...), ErrBaseMismatch},
 		"columns of a newer release":   {with(&wire.Cells{Column: 9, Runs: []uint32{0, 2}}, &wire.Cells{Column: -1, Runs: []uint32{0, 2}}), nil},
 	} {
 		c.delta.Number = 1

@@ -18,7 +18,7 @@ const (
 // row holds one device's values in a status, indexed by wire.Cells_Column.
 type row struct {
 	device demes.DeviceID
-	cells  [wire.Cells_UNSEEN + 1]uint64
+	cells  [wire.Cells_LACKS_TO + 1]uint64
 }
 
 func (r row) isEmpty() bool { return r == row{device: r.device} }
@@ -46,6 +46,8 @@ func tableOf(s *wire.Status) table {
 		set(h.GetDevice(), wire.Cells_HELD, h.GetHeld())
 		set(h.GetDevice(), wire.Cells_READ, h.GetRead())
 		set(h.GetDevice(), wire.Cells_UNSEEN, h.GetUnseen())
+		set(h.GetDevice(), wire.Cells_LACKS_FROM, h.GetLacks().GetFrom())
+		set(h.GetDevice(), wire.Cells_LACKS_TO, h.GetLacks().GetTo())
 	}
 	return slices.DeleteFunc(slices.SortedFunc(maps.Values(rows), byDevice), row.isEmpty)
 }
@@ -62,7 +64,11 @@ func (t table) status() *wire.Status {
 		if cells[wire.Cells_ONLINE] == asleep {
 			s.Asleep = append(s.Asleep, d)
 		}
-		s.Held = append(s.Held, &wire.Held{Device: d, Held: cells[wire.Cells_HELD], Read: cells[wire.Cells_READ], Unseen: cells[wire.Cells_UNSEEN]})
+		held := &wire.Held{Device: d, Held: cells[wire.Cells_HELD], Read: cells[wire.Cells_READ], Unseen: cells[wire.Cells_UNSEEN]}
+		if cells[wire.Cells_LACKS_TO] != 0 {
+			held.Lacks = &wire.Positions{From: cells[wire.Cells_LACKS_FROM], To: cells[wire.Cells_LACKS_TO]}
+		}
+		s.Held = append(s.Held, held)
 	}
 	return s
 }

@@ -12,6 +12,7 @@ type reportedMarks struct {
 	head   demes.Head
 	read   uint64
 	unseen uint64
+	lacks  session.Positions
 	at     int64 // Mono ms; 0: report at once
 }
 
@@ -33,7 +34,12 @@ type Marks struct {
 // hasNewMarks reports whether this device's committed or read position has changed since its last report to the
 // Raft leader.
 func (mk *Marks) hasNewMarks() bool {
-	return mk.reported.head != mk.facts.State().Head || mk.reported.read != mk.outbox.ReadMarks().Receipt() || mk.reported.unseen != mk.reads.UnseenOf(mk.facts.Self())
+	return mk.reported != mk.current(mk.reported.at)
+}
+
+// current returns this device's progress, as if reported at the given time.
+func (mk *Marks) current(at int64) reportedMarks {
+	return reportedMarks{mk.facts.State().Head, mk.outbox.ReadMarks().Receipt(), mk.reads.UnseenOf(mk.facts.Self()), mk.reads.OwnLacks(), at}
 }
 
 // ForceReport makes the next ReportMarks call send this device's log progress to the Raft leader at once, even if
@@ -62,7 +68,7 @@ func (mk *Marks) ReportMarks() {
 		return
 	}
 	if host == mk.facts.Self() { // its own marks are part of the status
-		mk.reported = reportedMarks{mk.facts.State().Head, mk.outbox.ReadMarks().Receipt(), mk.reads.UnseenOf(mk.facts.Self()), mk.facts.Now().Mono}
+		mk.reported = mk.current(mk.facts.Now().Mono)
 		mk.hosting.statusSent = false
 		return
 	}
@@ -70,7 +76,7 @@ func (mk *Marks) ReportMarks() {
 	if !far && mk.reported.at != 0 && mk.facts.Now().Mono-mk.reported.at < mk.facts.ScaledInterval(MarksInterval) {
 		return
 	}
-	mk.reported = reportedMarks{mk.facts.State().Head, mk.outbox.ReadMarks().Receipt(), mk.reads.UnseenOf(mk.facts.Self()), mk.facts.Now().Mono}
+	mk.reported = mk.current(mk.facts.Now().Mono)
 	marks := mk.OwnMarks()
 	marks.LacksStatus = mk.hosting.IsLarge() && !mk.hosting.statusDecoder.Has(mk.facts.State().Head.Line, mk.hosts.CurrentTerm())
 	mk.peers.Send(host, &wire.Frame{Kind: &wire.Frame_Marks{Marks: marks}})
@@ -82,14 +88,14 @@ func (mk *Marks) OwnMarks() *wire.Marks {
 	host, _ := mk.hosts.CurrentHost()
 	return &wire.Marks{
 		Held: mk.facts.State().Position, Read: mk.outbox.ReadMarks().Receipt(), Head: wire.PutHead(mk.facts.State().Head), WallMs: mk.facts.Now().Wall,
-		Seatless: mk.peers.IsNonVotingFor(host), Unseen: mk.reads.UnseenOf(mk.facts.Self()),
+		Seatless: mk.peers.IsNonVotingFor(host), Unseen: mk.reads.UnseenOf(mk.facts.Self()), Lacks: mk.reads.OwnLacks().Wire(),
 	}
 }
 
 // StepMarks stores a member's progress report: how far it has committed and read the log, and its wall clock.
 func (mk *Marks) StepMarks(from demes.DeviceID, m *wire.Marks) {
 	p, l := mk.peers.Peer(from), mk.links.Of(from)
-	mk.reads.RecordMarks(from, m.GetHeld(), m.GetRead())
+	mk.reads.RecordMarks(from, m.GetHeld(), m.GetRead(), session.ReadPositions(m.GetLacks()))
 	mk.reads.RecordOwnRead(from, m.GetOwnRead())
 	mk.reads.RecordUnseen(from, m.GetUnseen())
 	p.RecordHead(wire.GetHead(m.GetHead()))

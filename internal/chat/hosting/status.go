@@ -64,7 +64,7 @@ func (h *Hosting) BroadcastStatus() {
 	if (len(h.facts.State().Council) > 1 || len(h.facts.State().Keepers) > 0) && h.facts.Log().Safe().Line == h.facts.State().Head.Line {
 		status.Head = wire.SealHead(h.facts.Config().Key, h.facts.ChatID(), h.facts.Log().Safe())
 	}
-	status.Held = append(status.Held, &wire.Held{Device: h.facts.RawSelf(), Held: h.facts.State().Position, Read: h.outbox.ReadMarks().Receipt(), Unseen: h.reads.UnseenOf(h.facts.Self())})
+	status.Held = append(status.Held, &wire.Held{Device: h.facts.RawSelf(), Held: h.facts.State().Position, Read: h.outbox.ReadMarks().Receipt(), Unseen: h.reads.UnseenOf(h.facts.Self()), Lacks: h.reads.OwnLacks().Wire()})
 	for _, d := range demes.SortedDevices(h.peers.All()) {
 		if d == h.facts.Self() || !h.facts.State().Includes(d) {
 			continue
@@ -74,7 +74,7 @@ func (h *Hosting) BroadcastStatus() {
 			status.Online = append(status.Online, d[:])
 		}
 		if h.facts.State().IsMember(d) {
-			status.Held = append(status.Held, &wire.Held{Device: d[:], Held: h.reads.HeldBy(d), Read: h.reads.ReadBy(d), Unseen: h.reads.UnseenOf(d)})
+			status.Held = append(status.Held, &wire.Held{Device: d[:], Held: h.reads.HeldBy(d), Read: h.reads.ReadBy(d), Unseen: h.reads.UnseenOf(d), Lacks: h.reads.LacksOf(d).Wire()})
 		}
 	}
 	for _, raw := range status.Online {
@@ -174,7 +174,7 @@ func (h *Hosting) StepStatus(from demes.DeviceID, m *wire.Status) (accepted bool
 	h.hosts.RecordOnline(whole.GetOnline())
 	h.hosts.RecordAsleep(whole.GetAsleep())
 	for _, one := range whole.GetHeld() {
-		h.reads.RecordMarks(wire.Device(one.GetDevice()), one.GetHeld(), one.GetRead())
+		h.reads.RecordMarks(wire.Device(one.GetDevice()), one.GetHeld(), one.GetRead(), session.ReadPositions(one.GetLacks()))
 		h.reads.RecordUnseen(wire.Device(one.GetDevice()), one.GetUnseen())
 	}
 	for _, r := range m.GetReports() {

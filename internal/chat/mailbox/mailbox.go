@@ -131,9 +131,10 @@ type storedState struct {
 	Asked   []byte // hash of what it requested
 	AskedAt int64  // Unix ms
 
-	Dispatched map[string]dispatchRecord `json:",omitempty"` // by topicKey
-	ReadPosted uint64                    `json:",omitempty"` // the read receipt in this device's last letter
-	SidePosted sideNews                  `json:",omitzero"`  // what this device's last letter said of its side
+	Dispatched  map[string]dispatchRecord `json:",omitempty"` // by topicKey
+	ReadPosted  uint64                    `json:",omitempty"` // the read receipt in this device's last letter
+	LacksPosted session.Positions         `json:",omitzero"`  // the missing contents in this device's last letter
+	SidePosted  sideNews                  `json:",omitzero"`  // what this device's last letter said of its side
 
 	Subscription postedSubscription `json:",omitzero"`
 }

@@ -9,7 +9,7 @@ import (
 func (m *Mailbox) recordDelivered(l *letter) {
 	facts := m.facts
 	if l.GetHave().GetHead().GetLine() == facts.State().Head.Line {
-		m.reads.RecordMarks(l.from, l.GetHeld(), l.GetRead())
+		m.reads.RecordMarks(l.from, l.GetHeld(), l.GetRead(), session.ReadPositions(l.GetLacks()))
 	}
 	if own := markOf(l, facts.Self()); m.hasEvent(own) {
 		r := m.recipient(l.from)
@@ -42,9 +42,12 @@ func (m *Mailbox) restoreDelivered() {
 	}
 }
 
-// hasUnpostedRead reports whether the user has a new read receipt to post to the store-and-forward relays.
+// hasUnpostedRead reports whether the user has a new receipt to post to the store-and-forward relays: a read
+// position, or contents that the last letter named as missing.
 func (m *Mailbox) hasUnpostedRead() bool {
-	if m.outbox.ReadMarks().Receipt() <= m.stored.ReadPosted {
+	posted, lacks := m.stored.LacksPosted, m.reads.OwnLacks()
+	gotContents := posted.To != 0 && (lacks.From > posted.From || lacks.To < posted.To)
+	if m.outbox.ReadMarks().Receipt() <= m.stored.ReadPosted && !gotContents {
 		return false
 	}
 	// Only offline members who use the relays need it. Members who are online get read receipts over links.

@@ -227,6 +227,7 @@ func (m *Mailbox) Compose(cursors map[uint64]map[string]int64) *Letter {
 	}
 	body := &wire.LetterBody{Chat: facts.RawChatID(), Number: k.Number, Have: m.have(), Held: facts.State().Position, Events: p.events, More: p.more, Resend: k.Resend}
 	body.Read, body.Spares = m.outbox.ReadMarks().Receipt(), k.sparesMark()
+	body.Lacks = m.reads.OwnLacks().Wire()
 	body.Council, body.Subscription = m.composeCouncil(), m.waking.own
 	for _, e := range m.copyCheck.proofs {
 		body.Events = append(body.Events, wire.PutEvent(e))
@@ -287,6 +288,7 @@ func (m *Mailbox) Posted(l *Letter) {
 		m.scheduleScanForNew()
 	}
 	k.ReadPosted, k.SidePosted = l.body.GetRead(), l.side
+	k.LacksPosted = session.ReadPositions(l.body.GetLacks())
 	if f := l.body.GetKeys(); f != nil && !l.parcel.isOld {
 		m.inbox.rejoins.posted = demes.Sum(wire.Marshal(f))
 	}

@@ -35,7 +35,8 @@ type Metadata struct {
 	title         Title                      // if it was changed
 	board         map[part]posting           // the current change of each field
 	adminsPost    session.Schedule           // 1 where only admins post
-	lacksBoard    bool                       // the base (join snapshot) had none
+	lacksBoard    bool                       // the base (join snapshot) had none, or no history setting
+	lobbyHistory  *wire.BoardChange          // the history setting, until the chat starts
 	boardRequests map[demes.DeviceID]request // by member; not persisted
 }
 
@@ -67,6 +68,7 @@ const (
 	partDescription part = partPrefix + "description"
 	partPicture     part = partPrefix + "picture"
 	partAdminsPost  part = partPrefix + "admins-post"
+	partHistory     part = partPrefix + "history"
 	portraitPrefix       = partPrefix + "portrait:" // followed by an account
 )
 
@@ -95,6 +97,8 @@ func newPosting(e *demes.Event, plain []byte, says *wire.BoardChange, index uint
 		p.part = partDescription
 	case *wire.BoardChange_AdminsPost:
 		p.part = partAdminsPost
+	case *wire.BoardChange_History:
+		p.part = partHistory
 	case *wire.BoardChange_Picture:
 		p.part, p.picture = partPicture, demes.PictureID(kind.Picture)
 	case *wire.BoardChange_Portrait:
@@ -238,12 +242,13 @@ func (md *Metadata) Proofs() (proofs []*wire.Retitled) {
 // LoadBoard initializes the chat's board (description, pictures and who may post) from the signed changes that
 // this device received on joining. It skips invalid changes.
 func (md *Metadata) LoadBoard(proofs []*wire.Retitled) {
-	md.setLacksBoard(len(proofs) == 0)
 	for _, proof := range proofs {
 		if p, err := openPosting(md.facts.ChatID(), proof); err == nil && p.part != "" {
 			md.post(p)
 		}
 	}
+	_, hasHistory := md.board[partHistory]
+	md.setLacksBoard(!hasHistory)
 	if p, is := md.board[partAdminsPost]; is {
 		md.recordAdminsPost(p.proof.GetIndex(), p.change.GetAdminsPost())
 	}
@@ -253,6 +258,7 @@ func (md *Metadata) LoadBoard(proofs []*wire.Retitled) {
 // Restore loads the chat's description, pictures and posting rule from the stored values after a restart.
 func (md *Metadata) Restore(values map[string][]byte) error {
 	md.lacksBoard = len(values[lacksBoardValue]) > 0
+	md.restoreLobbyChoice(values[lobbyHistoryValue])
 	md.adminsPost = session.ReadSchedule(values[adminsPostValue])
 	for name, value := range values {
 		if !strings.HasPrefix(name, partPrefix) {
@@ -278,6 +284,7 @@ func (md *Metadata) Inherit(values map[string][]byte, upTo uint64) {
 	clear(md.board)
 	_ = md.Restore(values) // malformed parts are fetched again
 	md.Unsettle(upTo)
+	md.removePart(partHistory) // it may have been turned off, which the base of an earlier release does not say
 	md.LoadBoard(fresh)
 	md.saveAdminsPost()
 	md.PrunePortraits()

@@ -8,9 +8,9 @@ import (
 	"github.com/demes-chat/demes/internal/wire"
 )
 
-// A base (join snapshot) from release 2b75ff3 has no board. A device that may have received such a base requests
-// the board from members that support it, as a reveal request for an index that no log reaches
-// (spec/contents.md#the-board).
+// A base (join snapshot) from release 2b75ff3 has no board, and one from before historyRelease has no history setting.
+// A device that may have received such a base requests the board from members that support it, as a reveal request
+// for an index that no log reaches (spec/contents.md#the-board).
 
 const (
 	// AskIndex is the From and To of a request for the board and of its response.
@@ -43,7 +43,7 @@ func (md *Metadata) setLacksBoard(lacks bool) {
 // Request asks members for the chat's description, pictures and posting rule, if this device did not receive them
 // on joining. Each member is asked once per connection, until it responds.
 func (md *Metadata) Request() {
-	if !md.lacksBoard || md.facts.IsKeeper() || !md.peers.HasMemberWithoutBoard() {
+	if !md.lacksBoard || md.facts.IsKeeper() || !md.peers.HasMemberBefore(historyRelease) {
 		return
 	}
 	for _, d := range md.peers.ConnectedMembers() {

@@ -19,6 +19,9 @@ type View struct {
 // that their authors were authorized.
 func (md *Metadata) With(unsettled []feature.Change) View {
 	v := View{Title: md.title.Text, board: maps.Clone(md.board)}
+	if md.lobbyHistory != nil {
+		v.board[partHistory] = posting{part: partHistory, change: md.lobbyHistory}
+	}
 	for _, c := range unsettled {
 		if says := c.Says.GetBoard(); says == nil {
 			v.Title = cmp.Or(c.Says.GetTitle(), v.Title)
@@ -29,9 +32,10 @@ func (md *Metadata) With(unsettled []feature.Change) View {
 	return v
 }
 
-// Show copies the description, the chat picture and the members' profile pictures into the chat's UI form v.
+// Show copies the description, the pictures and the history setting into the chat's UI form v.
 func (mv View) Show(v *demes.ChatView) {
 	v.Description, v.Picture = mv.board[partDescription].change.GetDescription(), mv.board[partPicture].picture
+	mv.showHistory(&v.Settings)
 	for i, m := range v.Members {
 		if !m.Keeper && len(mv.board) > 0 {
 			v.Members[i].Picture = mv.board[part(portraitPrefix+m.Account)].picture

@@ -30,14 +30,17 @@ type Reads struct {
 	out    *Turn
 	roster *Roster
 	marks  marks
+
+	ownLacks func() Positions // nil: this device lacks nothing
 }
 
 // marks holds the members' delivery and read positions.
 type marks struct {
-	held   map[demes.DeviceID]uint64
-	read   map[demes.AccountID]uint64
-	unseen map[demes.AccountID]uint64 // see UnseenOf
-	own    uint64                     // the last read position that a device of the user sent only to the user's devices; not persisted
+	held      map[demes.DeviceID]uint64
+	read      map[demes.AccountID]uint64
+	delivered map[demes.AccountID]PositionSet
+	unseen    map[demes.AccountID]uint64 // see UnseenOf
+	own       uint64                     // the last read position that a device of the user sent only to the user's devices; not persisted
 	// ahead holds reports that exceed the local log. They take effect as the log grows and are never persisted, or
 	// else one false report would mark all future messages as read.
 	ahead     map[demes.DeviceID]report
@@ -46,7 +49,10 @@ type marks struct {
 	readMore  bool  // another person's read position has advanced since the last save
 }
 
-type report struct{ held, read uint64 }
+type report struct {
+	held, read uint64
+	lacks      Positions
+}
 
 // markDirty flags the delivery and read receipts as having unsaved changes, and records the time of the first
 // change.
@@ -57,7 +63,10 @@ func (r *marks) markDirty(now demes.Now) {
 }
 
 func newMarks() marks {
-	return marks{held: map[demes.DeviceID]uint64{}, read: map[demes.AccountID]uint64{}, unseen: map[demes.AccountID]uint64{}, ahead: map[demes.DeviceID]report{}}
+	return marks{
+		held: map[demes.DeviceID]uint64{}, read: map[demes.AccountID]uint64{}, unseen: map[demes.AccountID]uint64{}, ahead: map[demes.DeviceID]report{},
+		delivered: map[demes.AccountID]PositionSet{},
+	}
 }
 
 // HeldBy returns the position of the last message that device d is known to have received.
@@ -72,20 +81,24 @@ func (rs *Reads) HeldBy(d demes.DeviceID) uint64 {
 func (rs *Reads) ReadBy(d demes.DeviceID) uint64 { return rs.marks.read[rs.roster.PersonOf(d)] }
 
 // RecordMarks records member d's delivery and read receipts. held and read are the positions of the last messages
-// that d has received and read. Positions beyond the local log take effect as the log grows.
-func (rs *Reads) RecordMarks(d demes.DeviceID, held, read uint64) {
+// that d has received and read, and lacks covers those without a content. Positions beyond the local log take effect
+// as the log grows.
+func (rs *Reads) RecordMarks(d demes.DeviceID, held, read uint64, lacks Positions) {
 	r, m, end := &rs.marks, rs.facts.state.Members[d], rs.facts.state.Position
 	delete(r.ahead, d)
 	if m == nil {
 		return
 	}
 	if max(held, read) > end {
-		r.ahead[d] = report{held, read}
+		r.ahead[d] = report{held, read, lacks}
 	}
 	held = min(held, end)
 	if held > r.held[d] && d != rs.facts.self {
 		r.held[d] = held
 		r.markDirty(rs.facts.now)
+	}
+	if d != rs.facts.self {
+		rs.recordDelivered(m.Account, held, lacks)
 	}
 	read = min(read, end)
 	if read > r.read[m.Account] && !rs.facts.IsKeeper() { // hosts of older releases also send read positions to keepers
@@ -136,7 +149,7 @@ func (rs *Reads) OwnRead() uint64 { return rs.marks.own }
 // effect up to the current end of the local log.
 func (rs *Reads) ReviewMarks() {
 	for _, d := range demes.SortedDevices(rs.marks.ahead) {
-		rs.RecordMarks(d, rs.marks.ahead[d].held, rs.marks.ahead[d].read)
+		rs.RecordMarks(d, rs.marks.ahead[d].held, rs.marks.ahead[d].read, rs.marks.ahead[d].lacks)
 	}
 }
 
@@ -149,6 +162,9 @@ func (rs *Reads) LowerMarks() {
 	}
 	for account := range r.read {
 		r.read[account] = min(r.read[account], rs.facts.state.Position)
+	}
+	for account, set := range r.delivered {
+		r.delivered[account] = set.Within(1, rs.facts.state.Position)
 	}
 	clear(r.ahead)
 	r.own = 0
@@ -182,7 +198,7 @@ func (rs *Reads) SaveMarks() {
 	if rs.SaveMarksAt() == 0 {
 		return
 	}
-	r, all := &rs.marks, &wire.KnownMarks{}
+	r, all := &rs.marks, &wire.KnownMarks{People: rs.encodeDelivered()}
 	maps.DeleteFunc(r.held, func(d demes.DeviceID, _ uint64) bool { return !rs.facts.state.Includes(d) })
 	for _, d := range slices.Concat(demes.SortedDevices(rs.facts.state.Members), demes.SortedDevices(rs.facts.state.Gone), demes.SortedDevices(rs.facts.state.Keepers)) {
 		if held, read, unseen := r.held[d], rs.ReadBy(d), r.unseen[rs.roster.PersonOf(d)]; held != 0 || read != 0 || unseen != 0 {
@@ -204,5 +220,6 @@ func (rs *Reads) RestoreMarks(values map[string][]byte) error {
 		rs.marks.held[d], rs.marks.read[rs.roster.PersonOf(d)] = one.GetHeld(), one.GetRead()
 		rs.marks.unseen[rs.roster.PersonOf(d)] = one.GetUnseen()
 	}
+	rs.restoreDelivered(all)
 	return nil
 }

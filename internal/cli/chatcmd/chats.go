@@ -23,13 +23,14 @@ import (
 
 // New makes "demes new".
 func New(p *task.Program) *cobra.Command {
-	var lobby, notes bool
+	var lobby, notes, history bool
 	var with []string
 	command := &cobra.Command{
 		Use:   "new [TITLE]",
 		Short: "Create a chat",
 		Long: `Create a chat, and print its id. You can write at once: the first person who
-joins also gets the messages from before.
+joins also gets the messages from before. With --history, so does everybody whom
+you invite later.
 
 People whom you share a chat with need no invite link: demes new --with Ben opens
 your chat with Ben. He joins by himself when he is online, or through the mailbox
@@ -47,6 +48,7 @@ With --lobby, people gather first, and the chat begins when you start it.`,
 		},
 	}
 	command.Flags().BoolVar(&lobby, "lobby", false, "wait in a lobby until you start the chat with demes chat start")
+	command.Flags().BoolVar(&history, "history", false, "let new members see earlier messages; --history=false shares none")
 	command.Flags().BoolVar(&notes, "notes", false, "open your notes to self, and create them if there are none")
 	command.Flags().StringSliceVar(&with, "with", nil, "add the person with this `NAME`, whom you know from another chat; can be repeated")
 	return p.NodeCommand(command, func(ctx context.Context, t *task.Task) error {
@@ -57,6 +59,9 @@ With --lobby, people gather first, and the chat begins when you start it.`,
 		body := map[string]any{"title": strings.Join(t.Args, " "), "lobby": lobby, "with": people}
 		if notes { // a node of an earlier release refuses the field
 			body["notes"] = true
+		}
+		if command.Flags().Changed("history") {
+			body["history"] = history
 		}
 		chat, err := client.Post[demes.ChatView](ctx, t.Node, "/chats", body)
 		if err != nil {

@@ -37,11 +37,15 @@ func Settings(p *task.Program) *cobra.Command {
 	var adminsInvite, adminsPost bool
 	var disappear humanparse.Span
 	var copies int
+	var history *bool
 	command := &cobra.Command{
 		Use:   "settings",
 		Short: "Show or change the settings of a chat",
 		Long: `Show the settings of a chat and its encryption. With a flag, change a setting.
 Only the founder and admins can do that.
+
+--history is the default for new invite links: they share all earlier messages,
+or none. Links that exist keep what they share; see demes chat invites.
 
 The encryption code is the same on every member's device. To be sure that nobody
 intercepts the chat, compare it with the others when you meet or talk on the
@@ -58,10 +62,11 @@ phone.`,
 	}
 	command.Flags().BoolVar(&adminsInvite, "admins-invite", false, "let only the founder and admins invite people; --admins-invite=false lets everyone")
 	command.Flags().BoolVar(&adminsPost, "admins-post", false, "let only the founder and admins write messages; --admins-post=false lets everyone")
+	command.Flags().Var(cmdline.OnOff(&history), "history", "let new members see earlier messages: `on|off`")
 	cmdline.SpanFlag(command, &disappear, "disappear", "delete new messages from all devices after this `TIME`, such as 24h or 7d; 0 keeps them")
 	command.Flags().IntVar(&copies, "copies", 0, "keep files of more than 5 MB on this `NUMBER` of members' devices; smaller ones are on all")
 	return p.ChatCommand(command, func(ctx context.Context, t *task.Task) error {
-		change := demes.SettingsChange{}
+		change := demes.SettingsChange{History: history}
 		if command.Flags().Changed("copies") {
 			change.Copies = &copies
 		}
@@ -102,6 +107,21 @@ func warnOfUnseenWriters(t *task.Task) {
 	}
 }
 
+// historyText says what a new member gets by default.
+func historyText(chat demes.ChatView) string {
+	text := "new members see only the imports, and what the founder wrote alone"
+	switch {
+	case chat.Settings.History:
+		return "new members see earlier messages"
+	case chat.Settings.WithoutPast:
+		text = "new members see no earlier messages"
+	}
+	if chat.NextSeesAll {
+		text += "; the first guest sees all"
+	}
+	return text
+}
+
 func showSettings(t *task.Task) {
 	invites, messages, encryption, keys := "by everyone", "kept", "end-to-end, "+t.Chat.Suite, "ok"
 	if t.Chat.Settings.AdminsInvite {
@@ -116,7 +136,7 @@ func showSettings(t *task.Task) {
 	if t.Chat.Keys.State == demes.KeysLost {
 		keys = "lost; this device gets new ones when a member is online"
 	}
-	rows := [][]string{{"title", t.Chat.Title}, {"invites", invites}, {"messages", messages}, {"copies", fmt.Sprintf("large files on %d devices", t.Chat.Settings.Copies)}, {"encryption", encryption}, {"keys", keys}, {"epoch", fmt.Sprint(t.Chat.Epoch)}}
+	rows := [][]string{{"title", t.Chat.Title}, {"invites", invites}, {"history", historyText(t.Chat)}, {"messages", messages}, {"copies", fmt.Sprintf("large files on %d devices", t.Chat.Settings.Copies)}, {"encryption", encryption}, {"keys", keys}, {"epoch", fmt.Sprint(t.Chat.Epoch)}}
 	if t.Chat.Settings.AdminsPost {
 		rows = append(rows, []string{"posts", "by the founder and admins"})
 	}

@@ -31,6 +31,7 @@ type inviteFlags struct {
 	again                                     string
 	expires                                   humanparse.Span
 	history, withoutPast, keeper, message, qr bool
+	namesHistory                              bool // --history was given, perhaps as false
 }
 
 // Invite makes "demes invite".
@@ -53,9 +54,10 @@ demes chat mailbox.
 On a terminal, the link comes in a message to send, which says where to get
 DeMes. A pipe or a file gets only the link, unless you add --message.
 
-New members see messages from the moment they join, the shared imports, and what
-the founder wrote alone. --without-past keeps the last two from them, once a first
-guest has joined. With --history, guests see all earlier messages.
+What guests see of earlier messages depends on demes chat settings --history: all,
+or none. Until an admin has chosen, they see the shared imports, and what the
+founder wrote alone. For this link, --history shares all, and --without-past none.
+The first guest of a chat always sees all.
 
 With --keeper, the link is for one device that runs "demes run --keeper". Nobody
 can use it to read the chat.`,
@@ -66,6 +68,7 @@ can use it to read the chat.`,
 		if !command.Flags().Changed("message") {
 			f.message = console.IsTerminal(t.Stdout) && !f.keeper
 		}
+		f.namesHistory = command.Flags().Changed("history")
 		return f.run(ctx, t)
 	})
 }
@@ -110,8 +113,8 @@ func (f *inviteFlags) request() map[string]any {
 	if now := time.Now(); f.expires.Length() != 0 {
 		body["expires_in_s"] = int(min(f.expires.After(now).Sub(now), maxInviteLifetime).Seconds()) // a leap year is longer
 	}
-	if f.history {
-		body["history"] = true
+	if f.namesHistory {
+		body["history"] = f.history
 	}
 	if f.withoutPast {
 		body["without_past"] = true
@@ -149,7 +152,7 @@ func (f *inviteFlags) run(ctx context.Context, t *task.Task) error {
 	if isWebInvite(made) {
 		warnOfBrowserGuests(t, byMail)
 	}
-	if f.again != "" {
+	if !f.history {
 		warnOfHistory(ctx, t, made)
 	}
 	if made.OnlyHere && !f.keeper && !byMail {
@@ -158,12 +161,12 @@ func (f *inviteFlags) run(ctx context.Context, t *task.Task) error {
 	return nil
 }
 
-// warnOfHistory reminds of a choice that was made with a link, perhaps before anybody had written.
+// warnOfHistory reminds of a choice that was made earlier, with the link or in the chat's settings.
 func warnOfHistory(ctx context.Context, t *task.Task, link demes.InviteView) {
 	open, _ := client.Get[inviteList](ctx, t.Node, t.InChat("invites")) // the link is printed already
 	for _, one := range open.Invites {
 		if one.ID == link.ID && one.History {
-			t.Warn("This link shares everybody's earlier messages", "For one that does not, run: demes invite")
+			t.Warn("This link shares everybody's earlier messages", "For one that does not, run: demes invite --without-past")
 		}
 	}
 }

@@ -61,8 +61,8 @@ func Add(p *task.Program) *cobra.Command {
 		Use:   "add NAME...",
 		Short: "Add people you know to a chat",
 		Long: `Add people whom you share another chat with. They need no invite link, and join by
-themselves when they are online. The command does not wait for that: they read
-only what is written after they have joined, unless you add --history.`,
+themselves when they are online. The command does not wait for that. Whether they
+see earlier messages depends on demes chat settings, unless you add --history.`,
 		Args: cmdline.NeedsAtLeast("a name"),
 	}
 	command.Flags().BoolVar(&history, "history", false, "let them read everybody's earlier messages")
@@ -71,7 +71,11 @@ only what is written after they have joined, unless you add --history.`,
 		if err != nil {
 			return err
 		}
-		return t.Node.Call(ctx, "POST", t.InChat("members"), map[string]any{"accounts": people, "history": history}, nil)
+		body := map[string]any{"accounts": people}
+		if command.Flags().Changed("history") {
+			body["history"] = history
+		}
+		return t.Node.Call(ctx, "POST", t.InChat("members"), body, nil)
 	})
 }
 

@@ -49,8 +49,17 @@ func (t *tail) printChanges(before *uint64) {
 		c := b.waiting[0]
 		if text := c.Sentence(); t.shown[c.ID] != text && c.AfterPosition >= b.from && !c.At.Before(t.since) {
 			t.shown[c.ID] = text
+			t.printGapBefore(c)
 			t.Printf("%6s  %s  %s\n", "*", wording.Minute(c.At), console.Plain(text))
 		}
+	}
+}
+
+// printGapBefore prints a line if a change is the first after messages that were not shared with the user.
+func (t *tail) printGapBefore(c demes.ChangeView) {
+	if at := slices.Index(t.Chat.Gaps, c.AfterPosition); at >= 0 {
+		t.Chat.Gaps = slices.Delete(t.Chat.Gaps, at, at+1)
+		t.Printf("%6s  %s\n", "*", "Messages from before you joined are missing here: they were not shared with you")
 	}
 }
 

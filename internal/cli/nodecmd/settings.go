@@ -46,10 +46,10 @@ messages through their push service, which sees your IP address but no content.`
 		Example: "  demes node network --dht off --port-mapping off",
 		Args:    cmdline.Needs(),
 	}
-	command.Flags().Var(onOff{&change.DHT}, "dht", "look for members in the BitTorrent network: `on|off`")
-	command.Flags().Var(onOff{&change.PortMapping}, "port-mapping", "ask the router to open a port: `on|off`")
-	command.Flags().Var(onOff{&change.Mailboxes}, "mailboxes", "use the mailboxes of chats: `on|off`")
-	command.Flags().Var(onOff{&change.WakeBrowsers}, "wake-browsers", "notify members who use the browser app: `on|off`")
+	command.Flags().Var(cmdline.OnOff(&change.DHT), "dht", "look for members in the BitTorrent network: `on|off`")
+	command.Flags().Var(cmdline.OnOff(&change.PortMapping), "port-mapping", "ask the router to open a port: `on|off`")
+	command.Flags().Var(cmdline.OnOff(&change.Mailboxes), "mailboxes", "use the mailboxes of chats: `on|off`")
+	command.Flags().Var(cmdline.OnOff(&change.WakeBrowsers), "wake-browsers", "notify members who use the browser app: `on|off`")
 	webApp := command.Flags().String("web-app", "", "name the browser app at this `ADDRESS` in invite links; off: none")
 	return p.NodeCommand(command, func(ctx context.Context, t *task.Task) error {
 		if command.Flags().Changed("web-app") {
@@ -84,21 +84,6 @@ func switchText(on, fixed bool) string {
 		return "off, by a flag of demes run"
 	}
 	return "off"
-}
-
-// onOff is a flag that leaves its value nil unless it is given.
-type onOff struct{ value **bool }
-
-func (onOff) String() string { return "" }
-func (onOff) Type() string   { return "on|off" }
-
-func (f onOff) Set(text string) error {
-	on, known := map[string]bool{"on": true, "true": true, "off": false, "false": false}[text]
-	if !known {
-		return errors.New("use on or off")
-	}
-	*f.value = &on
-	return nil
 }
 
 // Storage makes "demes node storage".

@@ -68,6 +68,10 @@ func WholeText(m demes.MessageView) string {
 		return "(cannot be decrypted yet)"
 	case m.Problem != nil && m.Text == "" && len(m.Files) == 0:
 		return "(" + m.Problem.Title + ")"
+	case m.StateMissing && m.Poll != nil:
+		return m.Text + " (a poll; this device does not have its answers)"
+	case m.StateMissing && m.App != nil:
+		return strings.TrimSpace(fmt.Sprintf("[%s; this device does not have what is in it] %s", m.App.Name, m.Text))
 	case m.App != nil:
 		return strings.Join(strings.Fields(fmt.Sprintf("[%s %s] %s", m.App.Name, m.App.Summary, m.Text)), " ")
 	case len(m.Files) > 0:

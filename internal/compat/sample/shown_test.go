@@ -114,7 +114,7 @@ func (p *person) shows(old *sample.Profile) {
 	p.compare("chats", chats, must(p.Chats(t.Context()))(t))
 	for chat, messages := range old.Messages {
 		id := must(demes.ParseChatID(chat))(t)
-		p.compare("messages", messages, p.messages(id))
+		p.compare("messages", p.correctHolders(id, messages), p.messages(id))
 		for _, m := range decode[[]demes.MessageView](t, messages) {
 			p.finds(id, m)
 			p.hasFiles(id, m)

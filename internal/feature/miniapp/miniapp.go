@@ -14,6 +14,7 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat"
+	"github.com/demes-chat/demes/internal/feature"
 	"github.com/demes-chat/demes/internal/feature/miniapp/archive"
 	"github.com/demes-chat/demes/internal/feature/miniapp/realtime"
 	"github.com/demes-chat/demes/internal/journal"
@@ -115,6 +116,9 @@ func (ma *MiniApps) AppUpdates(ctx context.Context, id demes.ChatID, target deme
 			return demes.AppUpdatesView{Updates: []demes.AppUpdateView{}, Generation: c.Facts().State().Head.Line}, nil
 		}
 		if known {
+			if v := c.Views().Message(entry); v.App != nil && v.StateMissing {
+				return demes.AppUpdatesView{}, feature.StateMissing()
+			}
 			if updates, ok := c.Features().Apps.Updates(entry, afterSerial); ok {
 				return updates, nil
 			}
@@ -137,6 +141,9 @@ func (ma *MiniApps) UpdateApp(ctx context.Context, id demes.ChatID, target demes
 	return ma.cfg.Chats.ChangeMessage(ctx, id, target, func(c *chat.Chat, now demes.Now, v demes.MessageView) error {
 		if v.App == nil {
 			return errNoApp
+		}
+		if v.StateMissing {
+			return feature.StateMissing()
 		}
 		if v.App.Full {
 			return demes.Problem(demes.CodeTooMany, "This app is full", "Send it again to go on: the new one begins empty.")

@@ -28,6 +28,18 @@ func (d *Drive) holds(by source, id demes.Hash) bool {
 	return h != nil && (h.held.rows[id] == isStored || h.assumed[id])
 }
 
+// IsHeldByAny reports whether one of the given devices of a chat is known to hold a file. This device may be among them.
+func (d *Drive) IsHeldByAny(chat demes.ChatID, id demes.Hash, devices []demes.DeviceID) bool {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	for _, device := range devices {
+		if device == d.Self && d.Blobs.Has(id) || device != d.Self && d.holds(source{device, chat}, id) {
+			return true
+		}
+	}
+	return false
+}
+
 // lacksRoom reports whether a peer has announced that it should store a file but has no room. d.mu must be held.
 func (d *Drive) lacksRoom(by source, id demes.Hash) bool {
 	h := d.others[by]

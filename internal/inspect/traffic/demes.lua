@@ -720,7 +720,7 @@ schema = {
     [14] = { name = "removals", form = "message", encoding = 2, repeated = true, inner = "removal_note" },
   },
   ["cells"] = {
-    [1] = { name = "column", form = "enum", encoding = 0, names = { [0] = "ONLINE", [1] = "HELD", [2] = "READ", [3] = "UNSEEN", } },
+    [1] = { name = "column", form = "enum", encoding = 0, names = { [0] = "ONLINE", [1] = "HELD", [2] = "READ", [3] = "UNSEEN", [4] = "LACKS_FROM", [5] = "LACKS_TO", } },
     [2] = { name = "value", form = "uint", encoding = 0 },
     [3] = { name = "runs", form = "uint", encoding = 0, repeated = true },
   },
@@ -991,6 +991,7 @@ schema = {
     [2] = { name = "held", form = "uint", encoding = 0 },
     [3] = { name = "read", form = "uint", encoding = 0 },
     [4] = { name = "unseen", form = "uint", encoding = 0 },
+    [5] = { name = "lacks", form = "message", encoding = 2, inner = "positions" },
   },
   ["hint"] = {
     [1] = { name = "author", form = "id", encoding = 2 },
@@ -1155,6 +1156,7 @@ schema = {
     [60] = { name = "own_read", form = "uint", encoding = 0 },
     [61] = { name = "unseen", form = "uint", encoding = 0 },
     [62] = { name = "read_ahead", form = "message", encoding = 2, repeated = true, inner = "mark" },
+    [70] = { name = "lacks", form = "message", encoding = 2, inner = "positions" },
   },
   ["member_state"] = {
     [1] = { name = "device", form = "id", encoding = 2 },
@@ -1174,6 +1176,10 @@ schema = {
   },
   ["plan_record"] = {
     [1] = { name = "ranks", form = "message", encoding = 2, repeated = true, inner = "rank" },
+  },
+  ["positions"] = {
+    [1] = { name = "from", form = "uint", encoding = 0 },
+    [2] = { name = "to", form = "uint", encoding = 0 },
   },
   ["power"] = {
     [1] = { name = "asleep", form = "bool", encoding = 0 },

@@ -28,6 +28,12 @@ func (f *Feed) Build(c *chat.Chat) demes.ChatView {
 	f.addConsent(c, &v)
 	f.all.lastSeen.observe(f.cfg.Now(), c, &v)
 	f.addPaths(&v)
+	v.Receipts = c.Receipts().Audience(c.Facts().Self()).Runs()
+	var err error
+	v.Gaps, err = f.messages.gaps(c)
+	if err != nil {
+		f.handleReadError(&v, err)
+	}
 	if changed, err := f.prefs.addToView(c, &v); err != nil {
 		f.handleReadError(&v, err)
 	} else if changed {

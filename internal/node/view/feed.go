@@ -308,6 +308,7 @@ func (f *Feed) Update(c *chat.Chat) {
 		f.cfg.Hub.Publish(demes.LiveEvent{Type: eventReset})
 	}
 	if before.members {
+		f.publishCompleted(c)
 		f.send(c, demes.LiveEvent{Type: string(session.NoticeMembers), Detail: view})
 	}
 	if before.latency {

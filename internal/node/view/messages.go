@@ -24,12 +24,13 @@ type Page struct {
 
 // Messages reads the messages of one chat. Only the chat's goroutine uses it.
 type Messages struct {
-	store     Store
-	drive     *replicate.Drive // nil: the node has no files
-	chat      demes.ChatID
-	counts    *counts
-	prefs     *chatPrefs
-	openLists map[demes.EventID]bool // open polls with a limit that were shown; they change when a member leaves
+	store      Store
+	drive      *replicate.Drive // nil: the node has no files
+	chat       demes.ChatID
+	counts     *counts
+	prefs      *chatPrefs
+	openLists  map[demes.EventID]bool         // open polls with a limit that were shown; they change when a member leaves
+	incomplete map[demes.EventID]completeness // polls and apps that were shown without all their amends
 }
 
 // view converts a stored log entry to the message view that the UI displays.
@@ -50,10 +51,12 @@ func (m Messages) complete(c *chat.Chat, v demes.MessageView) demes.MessageView 
 	if isOpenList && len(m.openLists) < maxCounts {
 		m.openLists[parseValidEventID(v.ID)] = true
 	}
+	m.trackIncomplete(v)
 	v.Replies = m.countReplies(c, v)
 	for i := range v.Files {
 		m.completeFile(c, &v.Files[i])
 	}
+	v.FilesDelivered = m.countFilesDelivered(c, v)
 	return v
 }
 

@@ -85,7 +85,7 @@ func (all *Feeds) Close() { all.lastSeen.close(all.cfg.Now()) }
 func (all *Feeds) New(id demes.ChatID, onRebuild func(*chat.Chat)) *Feed {
 	cfg := &all.cfg
 	f := &Feed{cfg: cfg, all: all, id: id, built: onRebuild, prefs: openPrefs(cfg, id)}
-	f.messages = Messages{cfg.Store, cfg.Drive, id, newCounts(), &f.prefs, map[demes.EventID]bool{}}
+	f.messages = Messages{cfg.Store, cfg.Drive, id, newCounts(), &f.prefs, map[demes.EventID]bool{}, map[demes.EventID]completeness{}}
 	return f
 }
 

@@ -117,7 +117,11 @@ func (x *Apps) Deleted(demes.EventID) { x.cache = nil }
 
 // ShowMessage adds the mini app, if the message has one.
 func (x *Apps) ShowMessage(v *demes.MessageView, m feature.Message) {
-	if begin := activity.BeginApp(m.Content.GetActivity()); begin != nil {
+	switch begin := activity.BeginApp(m.Content.GetActivity()); {
+	case begin == nil:
+	case m.ActionsMissing:
+		v.App = &demes.AppView{Name: begin.Name}
+	default:
 		v.App = x.view(x.appIn(m.ID, begin), m.Changes)
 	}
 }

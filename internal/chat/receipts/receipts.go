@@ -1,0 +1,144 @@
+// Package receipts works out the audience of each message, and who of them has its content and has read it
+// (spec/contents.md#receipts). It stores nothing: the members' reports are in session.Reads, and their joins in package
+// changes.
+package receipts
+
+import (
+	"math"
+
+	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/chat/changes"
+	"github.com/demes-chat/demes/internal/chat/contents"
+	"github.com/demes-chat/demes/internal/chat/history"
+	"github.com/demes-chat/demes/internal/chat/session"
+)
+
+// maxCachedPositions limits the cache of positions.
+const maxCachedPositions = 8
+
+// Receipts derives the receipts of one chat, and what this device reports as missing.
+type Receipts struct {
+	facts    *session.Facts
+	roster   *session.Roster
+	reads    *session.Reads
+	changes  *changes.Changes
+	contents *contents.Contents
+	history  *history.History
+
+	positions map[uint64]uint64 // cache of positionAt, by log index
+}
+
+// New returns the receipts of a chat, and registers them as the source of what this device lacks.
+func New(
+	facts *session.Facts, roster *session.Roster, reads *session.Reads, changes *changes.Changes, contents *contents.Contents, history *history.History,
+) *Receipts {
+	r := &Receipts{facts: facts, roster: roster, reads: reads, changes: changes, contents: contents, history: history, positions: map[uint64]uint64{}}
+	reads.SetOwnLacks(r.ownLacks)
+	return r
+}
+
+// Unsettle clears the cache after a rollback of the log.
+func (r *Receipts) Unsettle() { clear(r.positions) }
+
+// ownLacks returns a range that covers the messages whose contents this device may see, and lacks.
+func (r *Receipts) ownLacks() session.Positions {
+	unopened := r.contents.Unopened()
+	if fetch := r.history.Progress(); fetch != nil {
+		unopened = contents.Span{From: 1, To: max(fetch.Total, unopened.To)}
+	}
+	if unopened.Empty() {
+		return session.Positions{}
+	}
+	return session.Positions{From: r.positionAt(unopened.From-1) + 1, To: r.positionAt(unopened.To)}
+}
+
+// positionAt returns the position of the last message at or below a log index. The log must be stored above it.
+func (r *Receipts) positionAt(index uint64) uint64 {
+	if index == 0 {
+		return 0
+	}
+	if index >= r.facts.State().Head.Index {
+		return r.facts.State().Position
+	}
+	position, isCached := r.positions[index]
+	if isCached {
+		return position
+	}
+	if len(r.positions) >= maxCachedPositions {
+		clear(r.positions)
+	}
+	r.positions[index] = r.changes.PositionAt(index)
+	return r.positions[index]
+}
+
+// Audience returns the recipients of the messages of a device's person.
+func (r *Receipts) Audience(author demes.DeviceID) Audience {
+	if r.facts.IsKeeper() {
+		return nil
+	}
+	people := map[demes.AccountID]*membership{}
+	for _, d := range demes.SortedDevices(r.facts.State().Members) {
+		m := r.facts.State().Members[d]
+		if people[m.Account] == nil {
+			people[m.Account] = &membership{visibleFrom: math.MaxUint64}
+		}
+		p := people[m.Account]
+		p.devices = append(p.devices, d)
+		p.visibleFrom = min(p.visibleFrom, m.VisibleFrom)
+	}
+	delete(people, r.roster.PersonOf(author))
+	joins := r.lastJoins()
+	var all Audience
+	for account, p := range people {
+		one := Recipient{
+			Account: account, Devices: p.devices, joined: r.joinOf(p, joins[account.String()]), hasHistory: p.visibleFrom <= 1,
+			delivered: r.reads.DeliveredTo(account), read: r.reads.ReadBy(p.devices[0]),
+		}
+		if r.roster.IsMine(p.devices[0]) {
+			one.delivered = r.reads.DeliveredToUser()
+		}
+		all = append(all, one)
+	}
+	return newAudience(all)
+}
+
+// membership is what the ledger state says of a person.
+type membership struct {
+	devices     []demes.DeviceID
+	visibleFrom uint64
+}
+
+// join is where a person joined: a log index, and the position of the last message before it.
+type join struct{ index, position uint64 }
+
+// lastJoins returns the last join of each account in this device's log.
+func (r *Receipts) lastJoins() map[string]join {
+	joins := map[string]join{}
+	for index, all := range r.changes.Between(0, math.MaxUint64) {
+		for i := range all {
+			if change := &all[i]; change.Kind == demes.ChangeJoined {
+				joins[change.Member.Account] = join{index, change.AfterPosition}
+			}
+		}
+	}
+	return joins
+}
+
+// joinOf returns where a person's membership began, given their last join in this device's log. If it began in a part
+// of the log that this device lacks, the result is where they may read from.
+func (r *Receipts) joinOf(p *membership, logged join) join {
+	isLogged := logged.index != 0 && logged.index >= p.visibleFrom
+	if isLogged {
+		return logged
+	}
+	if p.visibleFrom <= 1 {
+		return join{}
+	}
+	// The person joined at visibleFrom, so not after the next change that this device knows.
+	for index, all := range r.changes.Between(p.visibleFrom-1, math.MaxUint64) {
+		if len(all) > 0 {
+			return join{index, all[0].AfterPosition}
+		}
+	}
+	return join{p.visibleFrom, r.facts.State().Position}
+}

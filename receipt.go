@@ -1,0 +1,36 @@
+package demes
+
+// The audience of a message is the other people who were in the chat when it settled, and still are. If there are none,
+// it is the first person who has joined since, if they may see the message.
+
+// ReceiptRun counts the receipts of the user's messages from one position on, up to the next run.
+type ReceiptRun struct {
+	From      uint64 `json:"from"`
+	Audience  int    `json:"audience" doc:"The other people who were in the chat then, and still are. Without any, the first who joined since, if they may see these messages."`
+	Delivered int    `json:"delivered" doc:"Those of them who have got the content."`
+	Read      int    `json:"read" doc:"Those of them who have also read it."`
+}
+
+// ReceiptState is how far a message has come with one person.
+type ReceiptState string
+
+// The states of a receipt.
+const (
+	ReceiptJoinedLater ReceiptState = "joined_later" // the person is not in the message's audience
+	ReceiptWaiting     ReceiptState = "waiting"      // none of their devices is known to have got its content
+	ReceiptLacksFiles  ReceiptState = "lacks_files"  // they have got it, but not all its files
+	ReceiptDelivered   ReceiptState = "delivered"
+	ReceiptRead        ReceiptState = "read"
+)
+
+// ReceiptView is one person's receipt of a message.
+type ReceiptView struct {
+	Account string       `json:"account"`
+	Name    string       `json:"name"`
+	State   ReceiptState `json:"state" enum:"joined_later,waiting,lacks_files,delivered,read"`
+}
+
+// ReceiptsView lists the receipts of a message.
+type ReceiptsView struct {
+	Receipts []ReceiptView `json:"receipts" doc:"One for each person in the chat but the author, by name. Empty if the message has no position."`
+}
