@@ -129,7 +129,7 @@ func (w *world) check() error {
 		}
 	}
 	ben := members[0]
-	checks := []func(s, ben *snapshot) error{w.checkSameChat, w.checkShownOnce, w.checkComplete, w.checkSameMessages, w.checkScheduled, w.checkGone, w.checkFiles}
+	checks := []func(s, ben *snapshot) error{w.checkSameChat, w.checkShownOnce, w.checkComplete, w.checkSameMessages, w.checkWholeViews, w.checkScheduled, w.checkGone, w.checkFiles}
 	for _, check := range checks {
 		for _, s := range members {
 			if err := check(s, ben); err != nil {
@@ -137,7 +137,7 @@ func (w *world) check() error {
 			}
 		}
 	}
-	return cmp.Or(checkSameDesks(members), w.checkSideMessages())
+	return cmp.Or(checkSameDesks(members), w.checkReceipts(members), w.checkReceiptsArrive(members), w.checkSideMessages())
 }
 
 // checkMembers checks that exactly the devices of the people who should be in the group are in it.

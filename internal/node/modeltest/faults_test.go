@@ -85,6 +85,7 @@ func lose(w *world, d *device) {
 
 // destroy takes a device away for good, with what only it knew.
 func (w *world) destroy(d *device) {
+	w.recordWhatItHad(d)
 	d.kill()
 	d.lost = true
 	p := d.owner
@@ -205,6 +206,7 @@ func (w *world) answerPrompts(d *device) {
 	asksForInvite := d.view().Apart != nil && d.view().Apart.Step == demes.ApartAskInvite
 	if d.owner.wantsIn && (d.needsLink && !d.isMember() || asksForInvite) && w.renewLink() == nil {
 		w.tracef("%s gets a new link", d.name)
+		d.owner.hasReturned = d.owner.hasReturned || asksForInvite
 		_, err := d.Join(ctx, w.link, "", "")
 		w.decide(d, err)
 	}

@@ -20,13 +20,15 @@ type person struct {
 	made    int       // how many devices they have had
 	lost    []demes.DeviceID
 
-	wantsIn    bool      // whether they should be in the group
-	membership *decision // that made it so
-	inSince    int       // the step since which they are certainly a member; never: they are not
-	outSince   int       // the same for being out
-	exits      int       // how often they have left
-	hasBlocked bool      // somebody, at some time
-	backup     *backup   // the latest
+	wantsIn     bool            // whether they should be in the group
+	membership  *decision       // that made it so
+	inSince     int             // the step since which they are certainly a member; never: they are not
+	outSince    int             // the same for being out
+	exits       int             // how often they have left
+	hasBlocked  bool            // somebody, at some time
+	hasReturned bool            // they may have been out, and so lack a part of the log
+	had         map[string]bool // the ids of the messages that their lost devices showed
+	backup      *backup         // the latest
 }
 
 const never = 1 << 30
@@ -176,5 +178,6 @@ func (w *world) setMembership(p *person, in bool, made *decision) {
 		return
 	}
 	w.voidUnsynced(func(d *decision) bool { return d.by.owner == p && d != made })
+	p.hasReturned = p.hasReturned || !in
 	p.wantsIn, p.membership, p.inSince, p.outSince = in, made, never, never
 }

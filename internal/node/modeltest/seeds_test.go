@@ -23,7 +23,9 @@ func TestMain(m *testing.M) {
 // would be too rare if all were equally likely.
 type theme struct {
 	steps, faults []string
-	onAna         bool // most of them happen on Ana's two devices, which stay off for longer
+	onAna         bool     // most of them happen on Ana's two devices, which stay off for longer
+	alone         []string // what Ben does before anybody joins
+	reach         int      // how many recent messages a step chooses from; 0: a few
 }
 
 var themes = []theme{
@@ -34,6 +36,10 @@ var themes = []theme{
 	{steps: []string{"import", "share import", "delete import", "timer", "clear"}, faults: []string{"kill", "kill in files", "stop"}},
 	{steps: []string{"say", "delete", "timer", "star", "mailbox", "remove", "invite", "join"}, faults: []string{"absence", "suspend", "kill"}},
 	{}, // everything
+	{
+		steps:  []string{"guest", "guest", "history", "vote", "vote", "close poll", "update app", "react", "pin", "edit", "say", "file", "read", "leave", "join"},
+		faults: []string{"stop", "offline", "restore"}, alone: writtenAlone, reach: stepsPerRun,
+	},
 }
 
 // floodEvery says which seeds may draw a flood, which takes as long as several other runs.
@@ -43,8 +49,9 @@ const stepsPerRun = 50
 
 // runSeed draws and runs the world of a seed.
 func runSeed(t *testing.T, seed uint64) {
-	w := newWorld(t, seed)
-	w.theme = themes[seed%uint64(len(themes))]
+	theme := themes[seed%uint64(len(themes))]
+	w := newWorld(t, seed, theme.alone...)
+	w.theme = theme
 	if seed%floodEvery == firstFlood {
 		w.theme.faults = append(slices.Clone(w.theme.faults), "flood", "flood")
 	}
@@ -60,6 +67,9 @@ func runSeed(t *testing.T, seed uint64) {
 			w.pass(time.Duration(w.IntN(60)) * time.Second)
 		default:
 			w.sync()
+		}
+		if len(theme.alone) > 0 {
+			w.must(w.checkReceiptsNow())
 		}
 	}
 	w.finish()

@@ -3,6 +3,7 @@ package modeltest
 import (
 	"archive/zip"
 	"bytes"
+	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
@@ -35,13 +36,14 @@ var steps = map[string]step{
 	"retitle": retitle, "describe": setDescription, "picture": setPicture, "rename": rename,
 	"timer": toggleTimer, "admins post": toggleAdminsPost, "role": setRole, "hand over": handOver, "mailbox": toggleMailbox,
 	"invite": invite, "cancel invite": cancelInvite, "join": join, "leave": leave, "delete chat": deleteChat, "remove": removeCy,
+	"guest": inviteGuest, "history": toggleHistory, "list": startList,
 	"private": writePrivately, "note": writeNote, "link device": linkDevice, "backup": makeBackup, "sleep": togglePower,
 }
 
 // onMessage returns a step that acts on one of the recent messages that fit.
 func onMessage(fits func(*device, demes.MessageView) bool, act func(w *world, d *device, id demes.EventID, m *message)) step {
 	return func(w *world, d *device) {
-		page, _, _ := d.Messages(ctx, w.chat, 0, 0, 8)
+		page, _, _ := d.Messages(ctx, w.chat, 0, 0, cmp.Or(w.theme.reach, 8))
 		page = slices.DeleteFunc(page, func(v demes.MessageView) bool { return w.modelOf(v) == nil || !fits(d, v) })
 		if len(page) == 0 {
 			return
@@ -140,6 +142,12 @@ func (w *world) recordHiding(d *device, messages ...*message) {
 func startPoll(w *world, d *device) {
 	w.send(d, func(word string) (demes.MessageView, error) {
 		return d.SendPoll(ctx, w.chat, demes.NewPoll{Question: word, Options: []string{"bread", "oats"}}, "")
+	})
+}
+
+func startList(w *world, d *device) {
+	w.send(d, func(word string) (demes.MessageView, error) {
+		return d.SendPoll(ctx, w.chat, demes.NewPoll{Question: word, Options: []string{"front", "back"}, Limit: 1}, "")
 	})
 }
 

@@ -41,7 +41,8 @@ type world struct {
 	began   time.Time
 	trace   strings.Builder
 
-	ana, ben, cy      *person // Ana has two devices
+	ana, ben, cy      *person   // Ana has two devices
+	guests            []*person // who came after the beginning
 	chat              demes.ChatID
 	link              string // Ben's latest
 	linksShareHistory bool
@@ -61,8 +62,8 @@ type world struct {
 	postingMayBeClosed bool // the same for admins-only posting
 }
 
-// newWorld starts all devices, and returns when they are in the group.
-func newWorld(t *testing.T, seed uint64) *world {
+// newWorld starts all devices, and returns when they are in the group. Before the others join, Ben takes the given steps.
+func newWorld(t *testing.T, seed uint64, alone ...string) *world {
 	dir, err := filepath.EvalSymlinks(t.TempDir()) // SQLite names files by their real paths
 	if err != nil {
 		t.Fatal(err)
@@ -72,7 +73,7 @@ func newWorld(t *testing.T, seed uint64) *world {
 		network: transporttest.NewNetwork(), relays: relaytest.NewNetwork(), byWord: map[string]*message{},
 		ana: &person{name: "Ana"}, ben: &person{name: "Ben"}, cy: &person{name: "Cy"},
 	}
-	w.linksShareHistory = seed%2 == 1
+	w.linksShareHistory = (seed+seed/uint64(len(themes)))%2 == 1 // so that each theme has both
 	if os.Getenv("DEMES_TEST_LOG") != "" {
 		w.log = slog.New(slog.NewTextHandler(t.Output(), &slog.HandlerOptions{Level: slog.LevelDebug}))
 	}
@@ -84,6 +85,7 @@ func newWorld(t *testing.T, seed uint64) *world {
 	w.must(err)
 	w.chat, err = demes.ParseChatID(v.ID)
 	w.must(err)
+	w.play(founder, alone...)
 	w.must(w.renewLink())
 	for _, p := range []*person{w.ana, w.ana, w.cy} {
 		_, err := w.addDeviceByWords(p).Join(ctx, w.link, "", "")
@@ -117,12 +119,15 @@ func (w *world) close() {
 	}
 }
 
-func (w *world) people() []*person { return []*person{w.ben, w.ana, w.cy} }
+func (w *world) people() []*person { return append([]*person{w.ben, w.ana, w.cy}, w.guests...) }
 func (w *world) founder() *device  { return w.ben.devices[0] }
 
 // devices returns all that are not lost, Ben's first.
-func (w *world) devices() []*device {
-	return slices.Concat(w.ben.devices, w.ana.devices, w.cy.devices)
+func (w *world) devices() (all []*device) {
+	for _, p := range w.people() {
+		all = append(all, p.devices...)
+	}
+	return all
 }
 
 // renewLink has Ben make a new invite link.

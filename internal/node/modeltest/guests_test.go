@@ -1,0 +1,108 @@
+package modeltest
+
+import (
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/longtest"
+)
+
+// writtenAlone gives a chat a prologue with every kind of state.
+var writtenAlone = []string{"say", "pin", "poll", "list", "app", "update app", "vote"}
+
+var guestNames = []string{"Di", "Ed", "Fay"}
+
+// linkKinds has the ways to make an invite link.
+var linkKinds = []string{"default", "history", "prologue", "without past"}
+
+func toggleHistory(w *world, d *device) {
+	w.decide(d, d.SetSettings(ctx, w.chat, demes.SettingsChange{History: new(w.oneIn(2))}))
+}
+
+func inviteGuest(w *world, d *device) {
+	if len(w.guests) < len(guestNames) {
+		w.addGuest(d, pick(w, linkKinds))
+	}
+}
+
+// addGuest has a member make a link, and a new person use it. It returns nil if the member cannot make one.
+func (w *world) addGuest(inviter *device, kind string) *device {
+	link, err := w.makeLink(inviter, kind)
+	if w.decide(inviter, err) == nil || err != nil {
+		return nil
+	}
+	p := &person{name: guestNames[len(w.guests)]}
+	w.tracef("    %s, by a link of the kind %q", p.name, kind)
+	w.guests = append(w.guests, p)
+	d := w.addDeviceByWords(p)
+	_, err = d.Join(ctx, link, "", "")
+	w.must(err)
+	d.pastedAt = time.Now()
+	w.setMembership(p, true, &decision{by: d, step: w.step}) // if the link fails, Ben gives a new one
+	return d
+}
+
+func (w *world) makeLink(d *device, kind string) (link string, err error) {
+	if kind == "without past" {
+		link, _, err = d.InviteWithoutPast(ctx, w.chat, 0, 0)
+		return link, err
+	}
+	history, err := d.SharesHistory(ctx, w.chat, map[string]*bool{"history": new(true), "prologue": new(false)}[kind])
+	if err != nil {
+		return "", err
+	}
+	link, _, err = d.Invite(ctx, w.chat, 0, 0, history)
+	return link, err
+}
+
+// guestScene is a scene in a chat with a prologue.
+func guestScene(t *testing.T, story func(w *world, ana, ben, cy *device)) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := newWorld(t, 0, writtenAlone...)
+		w.theme.reach = stepsPerRun
+		story(w, w.ana.devices[0], w.founder(), w.cy.devices[0])
+		w.finish()
+	})
+}
+
+func TestALateGuestShowsTheSameStateAndGivesNoReceiptForWhatItLacks(t *testing.T) {
+	guestScene(t, func(w *world, ana, ben, cy *device) {
+		w.play(cy, "vote", "vote", "vote", "react", "update app")
+		w.play(ana, "vote", "vote", "vote", "react", "pin", "say")
+		w.play(cy, "leave")
+		w.play(ana, "close poll")
+		w.must(ben.SetRole(ctx, w.chat, w.ana.account, demes.RoleMember))
+		di := w.addGuest(ben, "default")
+		w.sync()
+		w.play(di, "vote", "update app", "react", "say", "stop")
+		w.start(di)
+		w.must(di.MarkRead(ctx, w.chat, di.view().Position))
+	})
+}
+
+func TestARestoredGuestKeepsTheStateOfThePrologue(t *testing.T) {
+	longtest.Only(t)
+	guestScene(t, func(w *world, ana, ben, _ *device) {
+		w.play(ana, "vote", "vote", "react", "update app", "say")
+		di := w.addGuest(ben, "default")
+		w.sync()
+		w.restoreNow(di)
+		w.play(ana, "vote", "update app")
+	})
+}
+
+func TestARestoredDeviceGivesNoReceiptBeforeItHasTheContents(t *testing.T) {
+	longtest.Only(t)
+	guestScene(t, func(w *world, _, ben, cy *device) {
+		w.play(cy, "backup", "stop")
+		w.play(ben, "say", "file", "say")
+		w.restoreFrom(cy, w.cy.backup)
+		for range 100 {
+			w.pass(delayMs * time.Millisecond)
+			w.must(w.checkReceiptsNow())
+		}
+	})
+}
