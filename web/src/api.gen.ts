@@ -1003,6 +1003,23 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/chats/{chat}/messages/{device}/{seq}/receipts": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** Who has got a message, and who has read it */
+        get: operations["list-receipts"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/chats/{chat}/messages/{device}/{seq}/star": {
         parameters: {
             query?: never;
@@ -2316,6 +2333,8 @@ export interface components {
              */
             final: number;
             founder: string;
+            /** @description The last position of each stretch of messages that was not shared with the user, who joined after it. */
+            gaps?: number[];
             /** Format: int64 */
             generation: number;
             head: components["schemas"]["Head"];
@@ -2342,6 +2361,8 @@ export interface components {
             /** @enum {string} */
             mode: "settled" | "provisional";
             next: components["schemas"]["Peer"] | null;
+            /** @description The next person to join gets all earlier messages, whatever the invite says: the chat is a lobby, or has never had a guest. */
+            next_sees_all?: boolean;
             /** @description The chat holds the user's notes to self. Only their own devices are in it, and nobody can be invited. */
             notes?: boolean;
             /** @enum {string} */
@@ -2354,6 +2375,8 @@ export interface components {
             position: number;
             post_quantum: boolean;
             problem?: components["schemas"]["ProblemNote"];
+            /** @description How far the user's messages have come, by ascending position. A message before the first run has no audience. */
+            receipts?: components["schemas"]["ReceiptRun"][];
             /** @description People whose removal waits for those in waiting_for, perhaps the user. They get no new messages, and theirs may reach nobody. */
             removing?: components["schemas"]["Person"][];
             request?: components["schemas"]["Person"];
@@ -2660,6 +2683,8 @@ export interface components {
             members: number;
         };
         FoundInputBody: {
+            /** @description The chat's setting: by default, an invite shares all earlier messages (true) or none (false). Without it, an invite shares the imports and what the founder wrote alone. The people in with get everything. */
+            history?: boolean;
             /** @description Wait in a lobby until the founder starts the chat. Without it, the founder can write at once. */
             lobby?: boolean;
             /** @description Open the user's notes to self, a chat of their own devices alone. It is created if there is none. Not with other fields. */
@@ -2923,7 +2948,7 @@ export interface components {
              * @description Seconds until it stops working. Default: 7 days.
              */
             expires_in_s?: number;
-            /** @description People who join with it can see earlier messages. */
+            /** @description People who join with it can see earlier messages. Default: the chat's setting. */
             history?: boolean;
             /** @description Only one keeper can join with it, within 7 days. The other fields have no effect then. */
             keeper?: boolean;
@@ -3200,6 +3225,11 @@ export interface components {
             /** Format: date-time */
             expires_at?: string;
             files?: components["schemas"]["File"][];
+            /**
+             * Format: int64
+             * @description Only of the user's settled messages with files: how many people in the audience have all of them. It caps delivered and read in the chat's receipts.
+             */
+            files_delivered?: number;
             /** @description Its author says that it is a copy of another message. */
             forwarded?: boolean;
             /** Format: int64 */
@@ -3241,6 +3271,8 @@ export interface components {
             starred?: boolean;
             /** @enum {string} */
             state: "pending" | "sent" | "settled" | "failed";
+            /** @description It may have been changed in a part of the chat that this device lacks. Its poll has no result and takes no vote, and its app does not open. */
+            state_missing?: boolean;
             text: string;
             tree?: components["schemas"]["TextNode"][];
         };
@@ -3524,7 +3556,7 @@ export interface components {
         PeopleInputBody: {
             /** @description People who share another chat with this user. */
             accounts: string[];
-            /** @description They can see earlier messages. */
+            /** @description They can see earlier messages. Default: the chat's setting. */
             history?: boolean;
         };
         Person: {
@@ -3731,6 +3763,35 @@ export interface components {
             next: number;
             packets: string[];
         };
+        Receipt: {
+            account: string;
+            name: string;
+            /** @enum {string} */
+            state: "joined_later" | "waiting" | "lacks_files" | "delivered" | "read";
+        };
+        ReceiptRun: {
+            /**
+             * Format: int64
+             * @description The other people who were in the chat then, and still are. Without any, the first who joined since, if they may see these messages.
+             */
+            audience: number;
+            /**
+             * Format: int64
+             * @description Those of them who have got the content.
+             */
+            delivered: number;
+            /** Format: int64 */
+            from: number;
+            /**
+             * Format: int64
+             * @description Those of them who have also read it.
+             */
+            read: number;
+        };
+        Receipts: {
+            /** @description One for each person in the chat but the author, by name. Empty if the message has no position. */
+            receipts: components["schemas"]["Receipt"][];
+        };
         ReducedFile: {
             here: boolean;
             id: string;
@@ -3807,6 +3868,8 @@ export interface components {
              * @description New messages are deleted after this many seconds. 0 keeps them.
              */
             disappear_after_s?: number;
+            /** @description By default, a new invite shares all earlier messages (true) or none (false). Existing links keep what they grant. */
+            history?: boolean;
         };
         RunOutput: {
             /** @description What the user is called in this app. */
@@ -3936,6 +3999,10 @@ export interface components {
             copies: number;
             /** Format: int64 */
             disappear_after_s: number;
+            /** @description By default, a new invite shares all earlier messages. */
+            history?: boolean;
+            /** @description By default, a new invite shares no earlier message. With neither this nor history, nobody has chosen: it shares the imports, and what the founder wrote alone. */
+            without_past?: boolean;
         };
         ShowEvent: {
             chat?: string;
@@ -7078,6 +7145,42 @@ export interface operations {
                     [name: string]: unknown;
                 };
                 content?: never;
+            };
+            /** @description Error */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    "list-receipts": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The chat's id. */
+                chat: string;
+                /** @description The first part of the message's id. */
+                device: string;
+                /** @description The second part of the message's id. */
+                seq: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Receipts"];
+                };
             };
             /** @description Error */
             default: {

@@ -13,7 +13,7 @@ async function invite({ alice, site, step }) {
   step('webapp guest: Alice is told what a guest in a browser needs')
   await chatIn(alice, /^Family/).click()
   await button(alice, 'Create invite link').click()
-  await alice.getByText('Guests can join in a browser, if you keep DeMes open until they are in.').waitFor()
+  await alice.getByText('Guests can join in a browser while you keep DeMes open.').waitFor()
   await look(alice, 'invite card')
   const link = await inviteLink(alice)
   assert.ok(link.startsWith(`${site.home}#join=`), link)

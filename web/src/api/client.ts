@@ -11,7 +11,7 @@ import { fetchBackup, type Passphrases, sendBackup } from './backupFile'
 import { download, post, upload } from './transfer'
 import type { LiveListener, OnProgress, Transport } from './transport'
 import type {
-  Account, AppRun, AppUpdates, Backups, Blocked, Browser, Change, Chat, ChatChange, ChatFile, ChatList, Desk, DeskChange, Desktop, Devices, Found, Hit, Invite, Join, JoinTarget, LinkPreview, LiveEvent, Lock, Mailbox, Message, MessagePage, Network, NetworkChange, NetworkSettings, NewBackupSchedule, NewPoll, NewSubscription, NewUpdate, Node, NotifyOffer, NotifySettings, OpenInvite, Pairing, PairingCode, Place, Preview, Privacy, Push, RestoreFrom, Safety, SearchQuery, Storage, ThreadPage, Trace, Wake,
+  Account, AppRun, AppUpdates, Backups, Blocked, Browser, Change, Chat, ChatChange, ChatFile, ChatList, Desk, DeskChange, Desktop, Devices, Found, Hit, Invite, Join, JoinTarget, LinkPreview, LiveEvent, Lock, Mailbox, Message, MessagePage, Network, NetworkChange, NetworkSettings, NewBackupSchedule, NewPoll, NewSubscription, NewUpdate, Node, NotifyOffer, NotifySettings, OpenInvite, Pairing, PairingCode, Place, Preview, Privacy, Push, Receipt, RestoreFrom, Safety, SearchQuery, Storage, ThreadPage, Trace, Wake,
 } from './types'
 
 /** For requests that take longer: a passphrase is slow on purpose, and the node gives a search or clearing a history 30 s. */
@@ -109,10 +109,10 @@ export class Api {
   previews = async () => (await this.#call<{ previews: Preview[] }>('/previews')).previews
   chat = (chat: string) => this.#call<Chat>(`/chats/${part(chat)}`)
   /** With people and no title, the chat has their names, and there is only one of the same people. */
-  createChat = (title: string, people: string[] = []) => this.#post<Chat>('/chats', { title, with: people })
+  createChat = (title: string, people: string[] = [], history?: boolean) => this.#post<Chat>('/chats', { title, with: people, history })
   /** Returns the user's notes to self, which are created if there are none. */
   openNotes = () => this.#post<Chat>('/chats', { notes: true })
-  addPeople = (chat: string, accounts: string[], history: boolean) => this.#post<void>(`/chats/${part(chat)}/members`, { accounts, history })
+  addPeople = (chat: string, accounts: string[]) => this.#post<void>(`/chats/${part(chat)}/members`, { accounts })
   start = (chat: string) => this.#post<void>(`/chats/${part(chat)}/start`)
   leave = (chat: string) => this.#post<void>(`/chats/${part(chat)}/leave`)
   accept = (chat: string) => this.#post<void>(`/chats/${part(chat)}/accept`)
@@ -121,7 +121,7 @@ export class Api {
   setBlocked = async (account: string, blocked: boolean) =>
     (await this.#call<{ blocked: Blocked[] }>(`/blocked/${part(account)}`, { method: blocked ? 'PUT' : 'DELETE' })).blocked
   deleteChat = (chat: string) => this.#call<void>(`/chats/${part(chat)}`, { method: 'DELETE', timeoutMs: SLOW_TIMEOUT_MS })
-  invite = (chat: string, options: { history?: boolean; without_past?: boolean } = {}) =>
+  invite = (chat: string, options: { history?: boolean } = {}) =>
     this.#post<Invite>(`/chats/${part(chat)}/invites`, options)
   /** Returns an open link again, with today's members. */
   inviteAgain = (chat: string, link: string) => this.#call<Invite>(`/chats/${part(chat)}/invites`, { method: 'PUT', body: { link } })
@@ -195,6 +195,7 @@ export class Api {
 
   clearHistory = (chat: string) => this.#call<void>(`/chats/${part(chat)}/history`, { method: 'DELETE', timeoutMs: SLOW_TIMEOUT_MS })
 
+  receipts = (chat: string, message: string) => this.#call<{ receipts: Receipt[] }>(`${messagePath(chat, message)}/receipts`)
   trace = (chat: string, message: string, wake: boolean) => this.#call<Trace>(`${messagePath(chat, message)}/trace?wake=${wake}`)
   star = (chat: string, message: string, on: boolean) => this.#call<void>(`${messagePath(chat, message)}/star`, { method: on ? 'PUT' : 'DELETE' })
   stars = (chat?: string) => this.#call<Found<Hit>>(chat === undefined ? '/stars' : `/stars?chat=${part(chat)}`)

@@ -62,6 +62,7 @@ export type Settings = Schemas['Settings']
 /** How much space files take on this device. */
 export type Storage = Schemas['Storage']
 export type Privacy = Schemas['Privacy']
+export type Receipt = Schemas['Receipt']
 export type Trace = Schemas['Trace']
 export type TraceStep = Schemas['TraceStep']
 export type Reaction = Schemas['Reaction']

@@ -32,7 +32,9 @@ export function titleOf({ name, document }: App): string {
 export function AppCard({ message, app, file }: { message: Message; app: App; file: ChatFile }) {
   const session = useSession()
   const [starting, setStarting] = useState(false)
-  const canRun = useCan('mini_apps')
+  const hasApps = useCan('mini_apps')
+  const canRun = hasApps && message.state_missing !== true
+  const whyNot = hasApps ? t('This device lacks what was done here before you joined, so you can’t open it.') : t('This needs the installed DeMes')
   const start = async (place?: string) => {
     setStarting(true)
     await session.attempt(session.api.startApp(message.chat, message.id).then((run) => session.store.dispatch({ type: 'app', app: { message, place, ...run } })))
@@ -48,7 +50,7 @@ export function AppCard({ message, app, file }: { message: Message; app: App; fi
         {app.summary !== undefined && <bdi className="app-summary">{harmlessLine(app.summary)}</bdi>}
       </p>
       {canRun && <Button look="primary" disabled={starting} aria-label={label} onClick={() => void start()}>{starting ? t('Starting…') : used ? t('Open') : t('Start')}</Button>}
-      {canRun ? <About app={app} onOpen={(place) => void start(place)} /> : <p className="app-note">{t('This needs the installed DeMes')}</p>}
+      {canRun ? <About app={app} onOpen={(place) => void start(place)} /> : <p className="app-note">{whyNot}</p>}
     </div>
   )
 }

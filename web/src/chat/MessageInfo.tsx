@@ -1,21 +1,17 @@
 import type { Message } from '../api/types'
 import { CopiesFact } from '../files/Copies'
-import { PersonCards } from '../members/PersonCards'
-import { PersonLink } from '../members/PersonLink'
 import { messengerOf } from '../imports/describe'
-import { useCan, useStore } from '../shell/context'
-import { authorOf, people } from '../state/people'
+import { useCan } from '../shell/context'
 import { harmlessEmoji } from '../text/harmless'
 import { displayName } from '../text/namesakes'
 import { formatList, fullTime } from '../text/time'
 import { Dialog } from '../ui/Dialog'
 import { Fold } from '../ui/Fold'
-import { Icon } from '../ui/Icon'
-import { Name } from '../ui/Name'
 import { useLastValue } from '../ui/useLastValue'
 import { later } from '../ui/later'
 import { t } from '../words/words'
 import { placeholderFor } from './MessageBody'
+import { Recipients } from './Recipients'
 
 const Journey = later(async () => (await import('./Journey')).Journey)
 
@@ -23,27 +19,6 @@ interface MessageInfoProps {
   message: Message
   names: Map<string, string>
   me: string
-}
-
-/** Lists who has received and read a message. That is only known once it is settled. */
-export function Recipients({ message, names, me }: MessageInfoProps) {
-  const chat = useStore((state) => state.rooms[message.chat]?.chat)
-  const { position } = message
-  if (position === null || chat === undefined) return null
-  const others = people(chat, me).filter((person) => person.account !== authorOf(chat, message))
-  return (
-    <PersonCards chat={chat} me={me}>
-      <ul className="recipients">
-        {others.map(({ account, primary, you, held, read }) => (
-          <li key={account}>
-            <Icon name={held >= position ? (read >= position ? 'checks' : 'check') : 'clock'} />
-            <PersonLink person={primary}><Name you={you}>{names.get(primary.device) ?? ''}</Name></PersonLink>
-            <span className="hint">{held < position ? t('Not delivered yet') : read >= position || you ? t('Read') : t('Delivered')}</span>
-          </li>
-        ))}
-      </ul>
-    </PersonCards>
-  )
 }
 
 /** Shows who has received a message, how it has travelled, and all that its tooltips say: a finger cannot hover. */
@@ -72,6 +47,7 @@ export function InfoDialog({ message, onClose, ...rest }: Omit<MessageInfoProps,
               <div key={emoji}><dt><bdi>{harmlessEmoji(emoji)}</bdi></dt><dd>{formatList(by.map((peer) => displayName(rest.names, peer)))}</dd></div>
             ))}
           </dl>
+          {shown.state_missing === true && <p className="hint">{t('Changes from while you were not in the chat may be missing.')}</p>}
           <Recipients message={shown} {...rest} />
           {shown.deleted !== true && canTrace && <Fold key={shown.id} title={t('Details')}><Journey message={shown} {...rest} /></Fold>}
         </>

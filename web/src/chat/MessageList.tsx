@@ -1,9 +1,10 @@
-import { useMemo, useRef, useState } from 'react'
-import type { Chat, Message } from '../api/types'
+import { useCallback, useMemo, useRef, useState } from 'react'
+import type { Message } from '../api/types'
 import { ImportOffer } from '../imports/ImportOffer'
 import { useSession } from '../shell/context'
 import { people } from '../state/people'
-import { countDelivered, type Room, type Thread, UNREAD_LIMIT, unreadOf } from '../state/state'
+import { deliveryIn } from '../state/receipts'
+import { type Room, type Thread, UNREAD_LIMIT, unreadOf } from '../state/state'
 import { Button } from '../ui/Button'
 import { later } from '../ui/later'
 import { fromNode } from '../words/fromNode'
@@ -11,7 +12,6 @@ import { t } from '../words/words'
 import { DateDialog } from './DateDialog'
 import { FloatingDay } from './FloatingDay'
 import { MessageRows } from './MessageRows'
-import type { Delivery } from './MessageState'
 import { Mentioned } from './MessageText'
 import { messageTouch } from './messageTouch'
 import { NoMessages } from './NoMessages'
@@ -40,18 +40,6 @@ export interface MessageListProps {
   onChooseDate: (open: boolean) => void
 }
 
-/** How far the other people have the messages. */
-function useDelivery(members: Chat['members'], me: string) {
-  return useMemo(() => {
-    const others = people({ members }, me).filter((person) => !person.you)
-    const deliveryOf = (message: Message): Delivery => {
-      const { position } = message
-      return { delivered: countDelivered(message, { members }, others), others: others.length, read: position !== null && others.length > 0 && others.every((person) => person.read >= position) }
-    }
-    return { others, deliveryOf }
-  }, [members, me])
-}
-
 export function MessageList({ room, thread, names, me, onReply, onEdit, choosingDate, onChooseDate }: MessageListProps) {
   const session = useSession()
   const list = useRef<HTMLDivElement>(null)
@@ -59,8 +47,9 @@ export function MessageList({ room, thread, names, me, onReply, onEdit, choosing
   const { rights, isMine } = members
   const { loaded, outbox } = room
   const { rows, listed, messages, hasOlder, hasNewer, onOlder, onNewer, loader, hasPast, importsProblem } = useRows(room, thread !== undefined, isMine)
-  const { id } = room.chat
-  const { others, deliveryOf } = useDelivery(room.chat.members, me)
+  const { id, receipts } = room.chat
+  const others = useMemo(() => people({ members: room.chat.members }, me).filter((person) => !person.you), [room.chat.members, me])
+  const deliveryOf = useCallback((message: Message) => deliveryIn(receipts, message), [receipts])
   const [kept] = useState(() => (thread === undefined ? spotsOf(session).kept.get(id) : undefined))
   const [first] = useState(thread === undefined ? kept : { message: thread.from })
   const scroll = useScroll({ list, rows, loaded, first, hasNewer, onOlder, onNewer })

@@ -1,6 +1,7 @@
 import { memo } from 'react'
 import type { Message } from '../api/types'
 import { HostLine } from '../host/HostLine'
+import { type Delivery, NO_DELIVERY } from '../state/receipts'
 import type { Row } from '../state/timeline'
 import { dayName } from '../text/time'
 import { Boundary } from '../ui/Boundary'
@@ -8,7 +9,6 @@ import { later } from '../ui/later'
 import { t } from '../words/words'
 import { ChangeLine } from './ChangeLine'
 import { MessageRow } from './MessageRow'
-import type { Delivery } from './MessageState'
 import { NoticeLine } from './NoticeLine'
 import { QueuedRow } from './QueuedRow'
 import type { MessageAction } from './MessageRow'
@@ -34,8 +34,6 @@ interface MessageRowsProps {
 
 const ImportLine = later(async () => (await import('../imports/ImportLine')).ImportLine)
 
-const NO_DELIVERY: Delivery = { delivered: 0, others: 0, read: false }
-
 /**
  * The rows of the message list. There are hundreds, so all values here stay the same objects until they change: somebody who
  * types, or a draft, does not render them again.
@@ -52,6 +50,8 @@ export const MessageRows = memo(function MessageRows(props: MessageRowsProps) {
         )
       case 'new':
         return <p key={row.key} className="new-line"><span>{t('New')}</span></p>
+      case 'gap':
+        return <p key={row.key} className="quiet">{t('Messages from before you joined are missing here. They were not shared with you.')}</p>
       case 'notice':
         return <NoticeLine key={row.key} notice={row.notice} />
       case 'change':

@@ -2,16 +2,10 @@ import type { Chat, Message } from '../api/types'
 import { invitedSign, mailedSign } from '../mailbox/signs'
 import { useStore } from '../shell/context'
 import { isOnlyHere, usesMailbox } from '../state/mailbox'
+import type { Delivery } from '../state/receipts'
 import { Icon, type IconName } from '../ui/Icon'
 import { fromNode } from '../words/fromNode'
 import { t } from '../words/words'
-
-/** How many of the other people have received a message, and whether all have read it. */
-export interface Delivery {
-  delivered: number
-  others: number
-  read: boolean
-}
 
 /** A settled message that no other device has: it waits for somebody, or the user is alone in the chat. */
 type OnlyHere = 'waits' | 'alone' | null
@@ -51,8 +45,9 @@ export function stateOf(message: Message, { delivered, others, read }: Delivery,
   if (mail === false) return { icon: 'clock', title: t('Not sent yet. Keep DeMes open.'), detail: t('Neither the mailbox nor a member has taken it yet.') }
   if (mail !== null) return { icon: 'mailbox', title: mail, detail: t('It is in the mailbox, encrypted. Nobody has confirmed it yet.') }
   if (message.state === 'pending' || here === 'waits') return { icon: 'clock', title: t('Waiting to send'), detail: soon }
-  if (message.state === 'sent' || delivered === 0) return { icon: 'check', title: t('Sent'), detail: later }
-  if (delivered < others) return { icon: 'check', title: t('Delivered to {n} of {others}', { n: delivered, others }), detail: later }
+  const rest = message.files_delivered === undefined ? later : t('It counts as delivered to those who have its files too.')
+  if (message.state === 'sent' || delivered === 0) return { icon: 'check', title: t('Sent'), detail: rest }
+  if (delivered < others) return { icon: 'check', title: t('Delivered to {n} of {others}', { n: delivered, others }), detail: rest }
   return read ? { icon: 'read', title: t('Read by everyone'), detail: '' } : { icon: 'checks', title: t('Delivered'), detail: t('Everyone has it.') }
 }
 

@@ -104,11 +104,22 @@ function Closer({ message }: { message: Message }) {
   )
 }
 
+/** A poll whose answers this device lacks. A part of them would give a wrong result. */
+function WithoutResult({ poll }: { poll: PollType }) {
+  return (
+    <div className="poll">
+      <ul>{poll.options.map(({ text }) => <li key={text}><OwnWords className="poll-text">{harmlessLine(text)}</OwnWords></li>)}</ul>
+      <p className="poll-late">{t('This device lacks the answers from before you joined, so you can’t see the result or vote.')}</p>
+    </div>
+  )
+}
+
 /** A poll, or a list from which members claim things. A click chooses an option or gives it back. */
 export function Poll({ message, open }: { message: Message; open: boolean }) {
   const session = useSession()
   const { poll } = message
   if (poll === undefined) return null
+  if (message.state_missing === true) return <WithoutResult poll={poll} />
   const running = open && poll.closed_by === undefined && poll.closing !== true
   return (
     <div className="poll">

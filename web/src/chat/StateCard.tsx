@@ -1,10 +1,11 @@
 import type { Message } from '../api/types'
 import { useStore } from '../shell/context'
+import type { Delivery } from '../state/receipts'
 import { unreachableDevices } from '../state/unreachable'
 import { AnchoredPopover } from '../ui/Popover'
 import { useLastValue } from '../ui/useLastValue'
-import { Recipients } from './MessageInfo'
-import { type AnchoredMessage, type Delivery, stateOf, useMail, useOnlyHere } from './MessageState'
+import { type AnchoredMessage, stateOf, useMail, useOnlyHere } from './MessageState'
+import { Recipients } from './Recipients'
 
 interface StateCardProps {
   open: AnchoredMessage | null

@@ -31,7 +31,8 @@ describe('a message that this device has settled alone', () => {
     ['whose partner has not come yet', { members: [alice], invited: [{ account: 'acc-cleo', name: 'cleo' }] }, 'Waiting to send'],
     ['whose partner is offline', { members: [alice, cleo] }, 'Waiting to send'],
     ['whose keeper has got it since', { members: [alice, cleo, member('box', { keeper: true, held: 1 })] }, 'Sent'],
-    ['whose partner has got it since', { members: [alice, { ...cleo, held: 1 }] }, 'Delivered'],
+    ['whose partner has got it since', { members: [alice, { ...cleo, held: 1 }], receipts: [{ from: 1, audience: 1, delivered: 1, read: 0 }] }, 'Delivered'],
+    ['whose partner has its position, but not its content', { members: [alice, { ...cleo, held: 1, read: 1 }], receipts: [{ from: 1, audience: 1, delivered: 0, read: 0 }] }, 'Sent'],
     ['of one', { members: [alice] }, 'Saved on this device'],
   ])('in a chat %s', (_, more, words) => {
     show(chat({ position: 1, ...more }), alone)
@@ -48,10 +49,17 @@ it.each<[Partial<Chat>, RegExp]>([
   expect(screen.getByText(words)).toBeTruthy()
 })
 
+it('offers no vote on a poll whose state is missing', () => {
+  show(chat(), { ...settled('bob', 1, 1), state_missing: true, poll: { limit: 1, people: [], options: [{ text: 'Front seat', by: [] }] } })
+  expect(screen.getByText('Front seat').closest('button')).toBeNull()
+  expect(screen.queryByText('0 of 1')).toBeNull()
+  expect(screen.getByText(/can’t see the result or vote/)).toBeTruthy()
+})
+
 it('tells by its shape whether a message was sent, delivered or read', () => {
   const shapes = [[1, 0, 0], [1, 1, 0], [1, 1, 1]].map(([bob = 0, cleo = 0, read = 0]) => {
     const members = [member('alice', { held: 1 }), member('bob', { held: bob, read }), member('cleo', { held: cleo, read })]
-    show(chat({ members }), { ...settled('alice', 1, 1), held_by: 1, members: 3 })
+    show(chat({ members, receipts: [{ from: 1, audience: 2, delivered: bob + cleo, read: 2 * read }] }), { ...settled('alice', 1, 1), held_by: 1, members: 3 })
     const shape = document.querySelector('.state path')?.getAttribute('d')
     cleanup()
     return shape

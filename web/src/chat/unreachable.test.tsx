@@ -75,7 +75,7 @@ describe('a member whose network cannot connect', () => {
 
   it('makes the page say who can turn on the mailbox', async () => {
     await show(line, withBob(), { mayChange: false })
-    await screen.findByText('Admins can turn on the mailbox.')
+    await screen.findByText('Mailboxes need an admin.')
     expect(screen.queryByRole('button', { name: 'Turn on the mailbox' })).toBeNull()
   })
 
@@ -97,7 +97,7 @@ describe('a guest whose network cannot connect', () => {
 
   it('gets a new link once the inviter has turned on the mailbox', async () => {
     await show((shown) => <InviteCard chat={shown} />, withBob())
-    await screen.findByText('A guest couldn’t connect: send a new link once the mailbox is on.')
+    await screen.findByText('A guest couldn’t connect. Reinvite with a mailbox.')
     await press('Turn on the mailbox')
     expect((await screen.findByLabelText<HTMLInputElement>('Your link')).value).toContain('link-with-1-relays')
   })

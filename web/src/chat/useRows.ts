@@ -4,15 +4,15 @@ import type { Message } from '../api/types'
 import { pastRows } from '../imports/pastWindow'
 import { usePast } from '../imports/usePast'
 import { useSession } from '../shell/context'
-import { type HostChange, listedHostChanges } from '../state/host'
+import { listedHostChanges } from '../state/host'
 import type { Room } from '../state/state'
 import { grouped, timeline } from '../state/timeline'
 import { useToday } from '../text/today'
 
 /** Returns the same array while its content is the same, because all rows are rebuilt when it changes. */
-function useHostChanges({ chat, loaded }: Room, inThread: boolean): HostChange[] {
-  const json = JSON.stringify(loaded && !inThread ? listedHostChanges(chat) : [])
-  return useMemo(() => JSON.parse(json) as HostChange[], [json])
+function useStable<T>(list: readonly T[]): T[] {
+  const json = JSON.stringify(list)
+  return useMemo(() => JSON.parse(json) as T[], [json])
 }
 
 export function useRows(room: Room, inThread: boolean, isMine: (message: Message) => boolean) {
@@ -21,11 +21,12 @@ export function useRows(room: Room, inThread: boolean, isMine: (message: Message
   const { window: past, listed: listedImports, imports, problem, extend, loader } = usePast(room, inThread)
   const isOnlyPast = past?.has_newer === true
   const today = useToday()
-  const hostChanges = useHostChanges(room, inThread)
+  const hostChanges = useStable(loaded && !inThread ? listedHostChanges(room.chat) : [])
+  const gaps = useStable(room.chat.gaps ?? [])
   const ownRows = useMemo(
-    () => timeline({ messages: room.messages, changes: loaded ? changes : [], hostChanges, notices, outbox, newAfter, newSkips, hasOlder, hasNewer }, isMine),
+    () => timeline({ messages: room.messages, changes: loaded ? changes : [], hostChanges, gaps, notices, outbox, newAfter, newSkips, hasOlder, hasNewer }, isMine),
     // oxlint-disable-next-line exhaustive-deps, memo-dependencies -- where a day begins depends on the zone
-    [room.messages, loaded, changes, hostChanges, notices, outbox, newAfter, newSkips, hasOlder, hasNewer, isMine, today],
+    [room.messages, loaded, changes, hostChanges, gaps, notices, outbox, newAfter, newSkips, hasOlder, hasNewer, isMine, today],
   )
   // oxlint-disable-next-line exhaustive-deps, memo-dependencies -- the same
   const importedRows = useMemo(() => grouped(pastRows(past, listedImports), isMine), [past, listedImports, isMine, today])

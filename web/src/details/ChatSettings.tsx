@@ -1,12 +1,14 @@
 import { useId, useState } from 'react'
 import type { Chat, Settings } from '../api/types'
-import { useCan, useSession } from '../shell/context'
+import { HistoryChoice } from '../members/HistoryChoice'
+import { useCan } from '../shell/context'
 import { isGroup } from '../state/partner'
 import { harmlessName } from '../text/harmless'
 import { formatNumber, formatDuration } from '../text/time'
 import { Fold } from '../ui/Fold'
 import { inSentence, t } from '../words/words'
 import { CustomTimer } from './CustomTimer'
+import { useSettings } from './useSettings'
 
 /** The choices in seconds. */
 const TIMERS: readonly number[] = [0, 3_600, 86_400, 604_800]
@@ -23,24 +25,6 @@ const hasPostingRule = (chat: Chat) => isGroup(chat) || chat.settings.admins_pos
 
 function timerName(seconds: number): string {
   return seconds === 0 ? t('Off') : t('After {time}', { time: formatDuration(seconds) })
-}
-
-/** The settings with the user's changes, which may not be settled yet. */
-function useSettings(chat: Chat) {
-  const session = useSession()
-  const [changes, setChanges] = useState<Partial<Settings>>({})
-  const settled = JSON.stringify(chat.settings)
-  const [seen, setSeen] = useState(settled)
-  if (seen !== settled) {
-    setSeen(settled)
-    setChanges({})
-  }
-  const change = async (part: Partial<Settings>) => {
-    const next = { ...changes, ...part }
-    setChanges(next)
-    if (!(await session.attempt(session.api.changeChat(chat.id, { settings: next })))) setChanges({})
-  }
-  return { settings: { ...chat.settings, ...changes }, change }
 }
 
 function Timer({ seconds, onChange }: { seconds: number; onChange: (seconds: number) => void }) {
@@ -136,6 +120,7 @@ export function ChatSettings({ chat, canEdit }: { chat: Chat; canEdit: boolean }
       </Fold>
       {(hasPostingRule(chat) || hasLargeFiles) && (
         <Fold icon="settings" title={t('Chat settings')}>
+          {isGroup(chat) && <HistoryChoice chat={chat} canChange={canEdit} explains />}
           {canEdit ? <EditableRules chat={chat} settings={settings} onChange={(part) => void change(part)} /> : <ReadOnlyRules chat={chat} settings={settings} />}
         </Fold>
       )}

@@ -29,7 +29,7 @@ export function MailboxOffer({ chat, onAsk, onDone }: MailboxOfferProps) {
     setStep('offering')
   }
   if (settings === null || settings.mailboxes_fixed === true || (hasOne && hasAgreed)) return null
-  if (!hasOne && mailbox?.may_change !== true) return mailbox && <p className="hint">{t('Admins can turn on the mailbox.')}</p>
+  if (!hasOne && mailbox?.may_change !== true) return mailbox && <p className="hint">{t('Mailboxes need an admin.')}</p>
   if (step === 'asking') return <Question takesFocus onAnswer={(yes) => void finish(yes)} />
   return (
     <Button disabled={step === 'busy'} onClick={() => (hasAgreed ? void finish(true) : ask())}>

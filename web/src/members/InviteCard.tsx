@@ -4,8 +4,9 @@ import type { Chat, Invite } from '../api/types'
 import { MailboxOffer } from '../mailbox/MailboxOffer'
 import { Question } from '../mailbox/Question'
 import { useCan, useSession, useStore } from '../shell/context'
-import type { GuestsRead } from '../state/invites'
+import { type GuestsRead, guestsRead } from '../state/invites'
 import { prepareInvite, turnOn, usesMailbox } from '../state/mailbox'
+import { canManage } from '../state/rights'
 import { harmlessName } from '../text/harmless'
 import { invitation } from '../text/invitation'
 import { Button } from '../ui/Button'
@@ -13,25 +14,25 @@ import { CopyButton } from '../ui/Copy'
 import { Fold } from '../ui/Fold'
 import { t } from '../words/words'
 import { AddKnown } from './AddKnown'
+import { HistoryChoice } from './HistoryChoice'
 import { InviteQr } from './InviteQr'
 import { inviteSentences, needsMailbox } from './inviteWords'
-import { PastChoices } from './PastChoices'
 import { useNetwork } from './useNetwork'
 
 /** Creates a chat's invite link, after the question about mailboxes if that is open. */
 function useInviteLink(chat: Chat) {
   const session = useSession()
-  const [invite, setInvite] = useState<Invite | null>(null)
-  const [reads, setReads] = useState<GuestsRead>('past')
+  const [last, setLast] = useState<{ invite: Invite; reads: GuestsRead }>()
+  const reads = guestsRead(chat)
+  const invite = last?.reads === reads ? last.invite : null // another link would not share what the card says
   const [busy, setBusy] = useState(false)
   /** What the user has pressed before the question. */
   const [asking, setAsking] = useState<'link' | 'mailbox' | null>(null)
-  const create = async (wanted = reads) => {
+  const create = async () => {
     setBusy(true)
     // Both at once: the button that takes the focus must be visible.
-    const worked = await session.attempt(session.invite(chat.id, wanted).then((made) => { setInvite(made); setBusy(false) }))
+    await session.attempt(session.invite(chat.id, reads).then((made) => { setLast({ invite: made, reads }); setBusy(false) }))
     setBusy(false)
-    return worked
   }
   const begin = async () => {
     setBusy(true)
@@ -47,12 +48,7 @@ function useInviteLink(chat: Chat) {
     if (yes) await turnOn(session, chat.id)
     await create()
   }
-  const changeReads = async (wanted: GuestsRead) => {
-    if (busy) return // the checkboxes must match the link that is being created
-    setReads(wanted)
-    if (invite !== null && !(await create(wanted))) setReads(reads)
-  }
-  return { invite, reads, busy, isAsking: asking !== null, ask: () => setAsking('mailbox'), create, begin, answered, changeReads }
+  return { invite, busy, isAsking: asking !== null, ask: () => setAsking('mailbox'), create, begin, answered }
 }
 
 /** The whole message that the main button copies. */
@@ -76,10 +72,10 @@ interface InviteCardProps {
 
 /**
  * Invites people by name, or by a link in a message to send. A link takes a click, because an invite makes the node ask others.
- * Only the user's choice shares everybody's earlier messages, also in an empty chat: a guest may come after others have written.
+ * The chat's setting says which earlier messages they get.
  */
 export function InviteCard({ chat, primary = true, takesFocus = false }: InviteCardProps) {
-  const { invite, reads, busy, isAsking, ask, create, begin, answered, changeReads } = useInviteLink(chat)
+  const { invite, busy, isAsking, ask, create, begin, answered } = useInviteLink(chat)
   const id = useId()
   const name = useStore((state) => state.node?.name ?? '')
   const byMail = useStore((state) => usesMailbox(state, chat))
@@ -92,10 +88,11 @@ export function InviteCard({ chat, primary = true, takesFocus = false }: InviteC
   const link = canConnect || byMail ? invite?.link : undefined // otherwise nobody could use it
   const text = link === undefined ? '' : invitation(harmlessName(name), harmlessName(chat.title), link, byMail)
   const look = primary ? 'primary' : 'plain'
-  const linkClass = busy ? 'invite invite-busy' : 'invite' // an outdated link would share the wrong messages
+  const linkClass = busy ? 'invite invite-busy' : 'invite'
   return (
     <div className="invite-card">
-      {chat.phase !== 'lobby' && <AddKnown chat={chat} history={reads === 'history'} />}
+      {chat.phase !== 'lobby' && <HistoryChoice chat={chat} canChange={canManage(chat, chat.me)} />}
+      {chat.phase !== 'lobby' && <AddKnown chat={chat} />}
       <p id={id} role="status" className="hint">{sentence}</p>
       {needsMailbox(state) && <MailboxOffer chat={chat} onAsk={ask} onDone={() => void create()} />}
       {invite === null && (
@@ -114,7 +111,6 @@ export function InviteCard({ chat, primary = true, takesFocus = false }: InviteC
       )}
       <div className="invite-folds">
         <Fold title={t('Options')}>
-          {chat.phase !== 'lobby' && <PastChoices chat={chat} value={reads} onChange={(wanted) => void changeReads(wanted)} />}
           {link !== undefined && <div className={linkClass}><Invitation text={text} link={link} /></div>}
           {details.map((detail) => <p key={detail} className="hint">{detail}</p>)}
           {canConnect && <NetworkDetails />}

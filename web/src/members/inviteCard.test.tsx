@@ -38,11 +38,13 @@ async function show({ link = 'demes://join#abc', more, settings: chosen, network
     changeNetwork: async (change: object) => ({ ...settings, ...change, mailboxes_asked: true }),
     mailbox: async () => ({ relays: [], may_change: mayChange }),
     invite: vi.fn(async () => invite),
+    addPeople: vi.fn(async () => undefined),
+    changeChat: vi.fn(async () => undefined),
     inviteAgain: async () => invite,
   }
-  const { session, container } = withApi(api, <FirstInvite chat={shown} />, [shown, chat({ id: 'c2', members: [member('alice'), member('dora')] })])
+  const { session, container, draw } = withApi(api, <FirstInvite chat={shown} />, [shown, chat({ id: 'c2', members: [member('alice'), member('dora')] })])
   await act(async () => session.store.dispatch({ type: 'network', settings }))
-  return { api, container }
+  return { api, container, draw }
 }
 
 const press = (name: string, role = 'button') => act(async () => void fireEvent.click(screen.getByRole(role, { name })))
@@ -64,11 +66,38 @@ it.each<[string, Scene, string[]]>([
   }
 })
 
-it('makes a new link for each choice of what guests read', async () => {
-  const { api } = await show({ settings: AGREED })
+const HISTORY = 'New members see earlier messages'
+const withHistory = { settings: { ...chat().settings, history: true } }
+
+it('shows only a link that shares what the setting says', async () => {
+  const { api, draw } = await show({ settings: AGREED })
   await press('Create invite link')
-  await press('Options')
-  await press('Share imported chats and the first messages', 'checkbox')
-  await press('Share everybody’s earlier messages', 'checkbox')
-  expect(api.invite.mock.calls).toEqual([['c1', {}], ['c1', { without_past: true }], ['c1', { history: true }]])
+  await press(HISTORY, 'checkbox')
+  expect(api.changeChat.mock.calls).toEqual([['c1', { settings: { history: true } }]])
+  draw(<FirstInvite chat={chat(withHistory)} />)
+  expect(screen.queryByLabelText('Your link')).toBeNull()
+  await press('Create invite link')
+  expect(api.invite.mock.calls).toEqual([['c1', { history: false }], ['c1', { history: true }]])
+})
+
+it('shares nothing unasked, by link or by name, although the user is alone', async () => {
+  const { api } = await show({ settings: AGREED, more: { members: [member('alice', { role: 'founder' })], next_sees_all: true } })
+  await press('Create invite link')
+  await press('Add dora')
+  expect(api.invite.mock.calls).toEqual([['c1', { history: false }]])
+  expect(api.addPeople.mock.calls).toEqual([['c1', [member('dora').account]]])
+  expect(screen.getByText('First guest sees everything.')).toBeTruthy()
+})
+
+it('unchecks the box if the setting cannot be changed', async () => {
+  const { api } = await show({})
+  api.changeChat.mockRejectedValueOnce(new Error('no'))
+  await press(HISTORY, 'checkbox')
+  expect(screen.getByRole<HTMLInputElement>('checkbox', { name: HISTORY }).checked).toBe(false)
+})
+
+it('tells a member the setting, without a switch', async () => {
+  await show({ more: { ...withHistory, me: 'dev-bob' } })
+  expect(screen.getByText(HISTORY)).toBeTruthy()
+  expect(screen.queryByRole('checkbox')).toBeNull()
 })

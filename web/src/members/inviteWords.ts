@@ -30,10 +30,10 @@ function aboutLink(state: InviteState, invite: Invite): (string | false)[] {
   const isDirect = !byMail && canConnect
   const forBrowsers = isForBrowsers(state)
   return [
-    forBrowsers && !byMail && t('To join in a browser, guests need the mailbox.'),
-    forBrowsers && byMail && !othersDecide(chat) && t('Guests can join in a browser, if you keep DeMes open until they are in.'),
+    forBrowsers && !byMail && t('Guests in a browser need the mailbox.'),
+    forBrowsers && byMail && !othersDecide(chat) && t('Guests can join in a browser while you keep DeMes open.'),
     isDirect && isLocalOnly(network) && t('Right now, this link only works on your network.'),
-    t('Up to {n} people can join with this link, until {date}.', { n: USES, date: formatDate(invite.expires_at) }),
+    t('Up to {n} people can use this link until {date}.', { n: USES, date: formatDate(invite.expires_at) }),
     forBrowsers && byMail && othersDecide(chat) && t('Guests can join in a browser. They are told who has to open DeMes to let them in.'),
     byMail && !isWebLink(invite.link) && t('Guests can open this link while you’re offline. They are told who has to open DeMes to let them in.'),
     isDirect && invite.only_here === true && t('This link names only this device. While it is offline, guests wait, unless another member is in their network. Once others have joined, send the invitation again.'),
@@ -45,7 +45,7 @@ export function inviteSentences(state: InviteState): string[] {
   const { chat, invite, canConnect, asksStrangers } = state
   const before = canConnect && asksStrangers ? t('To reach your guests, DeMes may show strangers your internet address, but never your messages.') : t('Anyone with the link can join.')
   return [
-    hasUnreachableGuest(state) && t('A guest couldn’t connect: send a new link once the mailbox is on.'),
+    hasUnreachableGuest(state) && t('A guest couldn’t connect. Reinvite with a mailbox.'),
     ...(invite === null ? [before] : aboutLink(state, invite)),
     canConnect && chat.members.length > 1 && t('While you’re offline, the other members can let people in. If too few are online, your guests wait and join later.'),
   ].filter((sentence) => sentence !== false)

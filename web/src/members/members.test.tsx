@@ -1,7 +1,6 @@
-import { act, cleanup, fireEvent, screen, waitFor } from '@testing-library/react'
+import { act, cleanup, fireEvent, screen } from '@testing-library/react'
 import { afterEach, beforeAll, describe, expect, it, vi } from 'vitest'
 import type { Network } from '../api/types'
-import { FirstInvite } from '../chat/FirstInvite'
 import { draw } from '../testing/draw'
 import { chat, member } from '../testing/samples'
 import { displayNames } from '../text/namesakes'
@@ -40,60 +39,6 @@ describe('an invite', () => {
     fireEvent.click(screen.getByLabelText('Ask my router to open a port'))
     await screen.findByText('DeMes asks neither your router nor the BitTorrent network.')
     expect(api.invite).not.toHaveBeenCalled()
-  })
-
-  it('shares what was said before only if the user says so', async () => {
-    const drawn = draw(<></>)
-    const invite = vi.fn((_chat: string, { history }: { history?: boolean }) => Promise.resolve({
-      link: history === true ? 'demes://join#past' : 'demes://join#plain', qr_svg: '<svg/>', expires_at: '2126-01-01T00:00:00Z',
-    }))
-    Object.defineProperty(drawn.session, 'api', { get: () => ({ invite, inviteAgain: async (_chat: string, link: string) => ({ link, qr_svg: '', expires_at: '2999-01-01T00:00:00Z' }), network: reachedFrom('everywhere') }) })
-    drawn.draw(<InviteDialog chat={chat()} open onClose={() => undefined} />)
-    create()
-    const shown = await screen.findByLabelText<HTMLTextAreaElement>('Send this to the people you want to invite')
-    expect(shown.value).toMatch(/\ndemes:\/\/join#plain$/)
-    const box = screen.getByRole<HTMLInputElement>('checkbox', { name: 'Share everybody’s earlier messages' })
-    fireEvent.click(box)
-    await waitFor(() => expect(shown.value).toMatch(/\ndemes:\/\/join#past$/))
-    expect(box.checked).toBe(true)
-    fireEvent.click(box)
-    await waitFor(() => expect(shown.value).toMatch(/\ndemes:\/\/join#plain$/))
-    expect(invite.mock.calls).toEqual([['c1', {}], ['c1', { history: true }]])
-  })
-
-  const alone = chat({ members: [member('alice')] })
-  it.each([
-    ['the empty chat', <FirstInvite key="card" chat={alone} />],
-    ['the dialog', <InviteDialog key="dialog" chat={alone} open onClose={() => undefined} />],
-  ])('from %s shares nothing unasked, by link or by name, although the user is alone', async (_, shown) => {
-    const drawn = draw(<></>)
-    const invite = vi.fn(() => Promise.resolve({ link: 'demes://join#plain', qr_svg: '<svg/>', expires_at: '2126-01-01T00:00:00Z' }))
-    const addPeople = vi.fn(async () => undefined)
-    const api = { invite, addPeople, network: reachedFrom('everywhere') }
-    Object.defineProperty(drawn.session, 'api', { value: api })
-    const dee = member('dee', { account: 'd', name: 'dee' })
-    drawn.session.store.dispatch({ type: 'chat', asOf: 0, at: 0, chat: chat({ id: 'c2', members: [member('alice'), dee] }) })
-    drawn.draw(shown)
-    create()
-    await screen.findByLabelText('Send this to the people you want to invite')
-    press('Add dee')
-    fireEvent.click(screen.getByRole('checkbox', { name: 'Share everybody’s earlier messages' }))
-    fireEvent.click(screen.getByRole('button', { name: 'Add dee' }))
-    expect(invite.mock.calls).toEqual([['c1', {}], ['c1', { history: true }]])
-    expect(addPeople.mock.calls).toEqual([['c1', ['d'], false], ['c1', ['d'], true]])
-  })
-
-  it('unchecks the box if the link cannot be made', async () => {
-    const drawn = draw(<></>)
-    const invite = vi.fn().mockResolvedValueOnce({ link: 'demes://join#plain', qr_svg: '<svg/>', expires_at: '2126-01-01T00:00:00Z' })
-    invite.mockRejectedValueOnce(new Error('no'))
-    Object.defineProperty(drawn.session, 'api', { get: () => ({ invite, network: reachedFrom('everywhere') }) })
-    drawn.draw(<InviteDialog chat={chat()} open onClose={() => undefined} />)
-    create()
-    await screen.findByLabelText('Send this to the people you want to invite')
-    const box = screen.getByRole<HTMLInputElement>('checkbox', { name: 'Share everybody’s earlier messages' })
-    fireEvent.click(box)
-    await waitFor(() => expect(box.checked).toBe(false))
   })
 
   it.each([['near', 1], ['search', 0], ['everywhere', 0]] as const)('says if it works only nearby: %s', async (reach, lines) => {

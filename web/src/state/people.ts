@@ -13,9 +13,8 @@ export interface Person {
   asleep: boolean
   /** When any of the devices was last online; null while one is online, or if unknown. */
   lastSeen: string | null
-  /** The highest positions that any of the devices has received and read. */
+  /** The highest position that any of the devices has received. */
   held: number
-  read: number
 }
 
 /** Returns the account of a device, or the device itself if it has left the chat. */
@@ -72,7 +71,6 @@ export function people(chat: Pick<Chat, 'members'>, me: string): Person[] {
       you: primary.device === me,
       lastSeen: online ? null : (devices.flatMap((member) => member.last_seen ?? []).sort().at(-1) ?? null),
       held: Math.max(...devices.flatMap((member) => [member.held, member.read])),
-      read: Math.max(...devices.map((member) => member.read)),
     }]
   })
 }

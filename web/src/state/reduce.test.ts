@@ -3,8 +3,7 @@ import type { Desk } from '../api/types'
 import { after, chat, live, loaded, member, message, node, roomOf, settled, who } from '../testing/samples'
 import { reduce } from './reduce'
 import { findGap } from './room'
-import { people } from './people'
-import { sortedRooms, countDelivered, totalUnread, unreadOf, WINDOW_LIMIT } from './state'
+import { sortedRooms, totalUnread, unreadOf, WINDOW_LIMIT } from './state'
 
 const ids = (state: ReturnType<typeof after>) => roomOf(state).messages.map((each) => each.id)
 const queued = { key: 'k1', text: 'hello', at: '2026-11-22T10:00:00Z', sending: false }
@@ -82,20 +81,6 @@ describe('messages', () => {
     expect(roomOf(state).messages.at(-1)?.position).toBe(end)
     expect(roomOf(state).last?.position).toBe(900)
   })
-})
-
-describe('how far a message has come', () => {
-  const second = member('bob', { device: 'dev-bob2', held: 3 })
-  const marks = chat({ members: [member('alice'), member('bob', { held: 1 }), second, member('carol', { held: 2 })] })
-  const others = people(marks, 'dev-alice').filter((person) => !person.you)
-
-  it('is counted in people, by the marks of their devices', () => {
-    expect(others).toHaveLength(2)
-    expect(countDelivered({ ...settled('alice', 1, 2), held_by: 1 }, marks, others)).toBe(2)
-    expect(countDelivered({ ...settled('alice', 1, 3), held_by: 1 }, marks, others)).toBe(1)
-  })
-
-  it('is not known before it has its place', () => expect(countDelivered(message('alice', 1, { held_by: 2 }), marks, others)).toBe(0))
 })
 
 describe('the outbox', () => {

@@ -237,8 +237,8 @@ export class Session {
   }
 
   /** Creates a chat and opens it. People of other chats join by themselves. */
-  async createChat(title: string, people?: string[]): Promise<boolean> {
-    const created = this.api.createChat(title, people)
+  async createChat(title: string, people?: string[], history?: boolean): Promise<boolean> {
+    const created = this.api.createChat(title, people, history)
     const needsMailbox = (people ?? []).length > 0 || !can(this.store.get(), 'connections')
     if (needsMailbox) this.inBackground(created.then((chat) => turnOnIfNew(this, chat)))
     return this.#show(created)

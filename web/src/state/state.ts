@@ -1,6 +1,6 @@
 /** The state of the page. Only `reduce` changes it. */
 import type { AppRun, Change, Chat, Desk, Desktop, Device, Invite, Join, LinkPreview, LiveEvent, Message, MessagePage, NetworkSettings, NewPoll, Node, Preview, Problem } from '../api/types'
-import { isOwn, type Person, readers } from './people'
+import { isOwn } from './people'
 
 /** How many messages of a chat the page keeps. The node has the others. */
 export const WINDOW_LIMIT = 600
@@ -292,14 +292,6 @@ export function unarchivedRooms({ rooms, selected }: Pick<State, 'rooms' | 'sele
 
 export function selectedRoom(state: State): Room | null {
   return state.selected === null ? null : (state.rooms[state.selected] ?? null)
-}
-
-/** Counts the other people who have received a message. */
-export function countDelivered(message: Message, chat: Pick<Chat, 'members'>, others: readonly Person[]): number {
-  const { position } = message
-  if (position === null) return 0
-  if (message.held_by >= Math.max(message.members, readers(chat).length)) return others.length
-  return others.filter((person) => person.held >= position).length
 }
 
 /** This node's device in a chat. */

@@ -13,6 +13,7 @@ const GROUP_MS = 5 * 60_000
 export type Row =
   | { kind: 'day'; key: string; time: string }
   | { kind: 'new'; key: string }
+  | { kind: 'gap'; key: string }
   | { kind: 'notice'; key: string; notice: Notice }
   | { kind: 'change'; key: string; change: Change }
   | { kind: 'host'; key: string; change: HostChange }
@@ -47,7 +48,7 @@ export function grouped(rows: Row[], isMine: (message: Message) => boolean): Row
 }
 
 /** What the rows depend on. Other news about a room leaves them as they are. */
-export type Timeline = Pick<Room, 'messages' | 'changes' | 'notices' | 'outbox' | 'newAfter' | 'newSkips' | 'hasOlder' | 'hasNewer'> & { hostChanges?: HostChange[] }
+export type Timeline = Pick<Room, 'messages' | 'changes' | 'notices' | 'outbox' | 'newAfter' | 'newSkips' | 'hasOlder' | 'hasNewer'> & { hostChanges?: HostChange[]; gaps?: number[] }
 
 type AnyChange = Change | HostChange
 
@@ -88,9 +89,12 @@ export function timeline(room: Timeline, isMine: (message: Message) => boolean):
     day = today
   }
   const changes = changesInWindow(room)
+  const gaps = new Set(room.gaps)
   let next = 0
   const addChanges = (isDue: (change: AnyChange) => boolean) => {
     for (let change = changes[next]; change !== undefined && isDue(change); change = changes[++next]) {
+      const endsGap = gaps.delete(change.after_position)
+      if (endsGap) rows.push({ kind: 'gap', key: `gap-${change.id}` })
       addDay(change.at, change.id)
       rows.push('host' in change ? { kind: 'host', key: `host-${change.id}`, change } : { kind: 'change', key: `change-${change.id}`, change })
     }

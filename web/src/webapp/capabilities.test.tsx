@@ -90,7 +90,7 @@ it('shows no link that nobody could use', async () => {
   vi.spyOn(session, 'invite').mockResolvedValue({ link: 'https://chat.example/#join=abc', expires_at: '2030-01-01T00:00:00Z' } as Invite)
   redraw(<InviteCard chat={chat()} />)
   fireEvent.click(screen.getByRole('button', { name: 'Create invite link' }))
-  await screen.findByText('To join in a browser, guests need the mailbox.')
+  await screen.findByText('Guests in a browser need the mailbox.')
   expect(container.textContent).not.toContain('Copy invite')
 })
 

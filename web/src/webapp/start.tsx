@@ -43,7 +43,7 @@ async function fulfil(session: Session, wish: Wish, introduction: Introduction |
   const isIntroduced = (await session.attempt(changeNetwork(session, { mailboxes: true }))) && (await session.rename(introduction.name))
   if (wish.kind === 'join' && isIntroduced) void session.join({ link: wish.link })
   else if (wish.kind === 'join') offerInvitation(session, wish.link)
-  else if (isIntroduced) void session.createChat(introduction.title)
+  else if (isIntroduced) void session.createChat(introduction.title, [], true)
 }
 
 class Webapp {

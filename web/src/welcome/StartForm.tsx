@@ -1,4 +1,5 @@
 import { type FormEvent, useState } from 'react'
+import { HistorySwitch } from '../members/HistoryChoice'
 import { KnownPeople } from '../members/KnownPeople'
 import { useSession } from '../shell/context'
 import { Button } from '../ui/Button'
@@ -13,11 +14,12 @@ export function StartForm({ onDone }: { onDone?: () => void }) {
   const changeTitle = useInviteCatcher(setTitle)
   const [people, setPeople] = useState<string[]>([])
   const toggle = (account: string) => setPeople(people.includes(account) ? people.filter((each) => each !== account) : [...people, account])
+  const [history, setHistory] = useState(true)
   const [busy, setBusy] = useState(false)
   const create = async (event: FormEvent) => {
     event.preventDefault()
     setBusy(true)
-    if (await session.createChat(title.trim(), people)) onDone?.()
+    if (await session.createChat(title.trim(), people, history)) onDone?.()
     setBusy(false)
   }
   return (
@@ -30,6 +32,8 @@ export function StartForm({ onDone }: { onDone?: () => void }) {
         autoComplete="off"
       />
       <KnownPeople title={t('Add people you know')} label={(name) => t('Add {name}', { name })} selected={people} onChoose={toggle} />
+      <HistorySwitch isOn={history} onChange={setHistory} />
+      {!history && <p className="hint">{people.length > 0 ? t('The people you add now see everything.') : t('First guest sees everything.')}</p>}
       <Button look="primary" type="submit" disabled={busy || title.trim() === ''}>{t('Create chat')}</Button>
     </form>
   )

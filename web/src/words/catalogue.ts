@@ -21,6 +21,7 @@ import { extras } from './extras'
 import { faces } from './faces'
 import { files } from './files'
 import { finding } from './finding'
+import { history } from './history'
 import { host } from './host'
 import { imports } from './imports'
 import { installed } from './installed'
@@ -55,6 +56,7 @@ export const catalogue = {
   ...faces,
   ...files,
   ...finding,
+  ...history,
   ...host,
   ...imports,
   ...installed,

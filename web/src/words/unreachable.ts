@@ -19,5 +19,5 @@ export const unreachable = {
   '{who} can’t be reached from this network.': ['Aus diesem Netzwerk nicht erreichbar: {who}.', 'از این شبکه به {who} دسترسی نیست.'],
   'That needs another network, or an always-on computer.': ['Dazu braucht es ein anderes Netzwerk oder einen Computer, der immer läuft.', 'برای این کار شبکه‌ای دیگر یا رایانه‌ای همیشه‌روشن لازم است.'],
   'Your networks can’t connect. Still trying…': ['Eure Netzwerke können sich nicht verbinden. Neuer Versuch …', 'شبکه‌هایتان به هم وصل نمی‌شوند. در حال تلاش…'],
-  'Admins can turn on the mailbox.': ['Admins können den Briefkasten einschalten.', 'مدیران می‌توانند صندوق پستی را روشن کنند.'],
+  'Mailboxes need an admin.': ['Admins können den Briefkasten einschalten.', 'مدیران می‌توانند صندوق پستی را روشن کنند.'],
 } satisfies Record<string, Translations>

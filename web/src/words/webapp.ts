@@ -114,7 +114,7 @@ export const webapp = {
     '{name} شما را به «{title}» در DeMes، یک گفتگوی گروهی خصوصی، دعوت می‌کند. برای پیوستن این لینک را باز کنید:',
   ],
   'Anyone who scans the code can join.': ['Wer den Code scannt, kann beitreten.', 'هر کس کد را اسکن کند می‌تواند بپیوندد.'],
-  'Guests can join in a browser, if you keep DeMes open until they are in.': [
+  'Guests can join in a browser while you keep DeMes open.': [
     'Gäste können im Browser beitreten, wenn du DeMes geöffnet lässt, bis sie drin sind.',
     'مهمانان می‌توانند در مرورگر بپیوندند، اگر DeMes را تا ورودشان باز نگه دارید.',
   ],
@@ -122,5 +122,5 @@ export const webapp = {
     'Gäste können im Browser beitreten. Sie erfahren, wer DeMes öffnen muss, damit sie hereinkommen.',
     'مهمانان می‌توانند در مرورگر بپیوندند. به آن‌ها گفته می‌شود چه کسی باید DeMes را باز کند تا وارد شوند.',
   ],
-  'To join in a browser, guests need the mailbox.': ['Um im Browser beizutreten, brauchen Gäste den Briefkasten.', 'مهمانان برای پیوستن در مرورگر به صندوق پستی نیاز دارند.'],
+  'Guests in a browser need the mailbox.': ['Um im Browser beizutreten, brauchen Gäste den Briefkasten.', 'مهمانان برای پیوستن در مرورگر به صندوق پستی نیاز دارند.'],
 } satisfies Record<string, Translations>

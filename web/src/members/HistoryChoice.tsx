@@ -1,0 +1,42 @@
+/** The setting "New members see earlier messages". It is the default of new invites. */
+import type { Chat } from '../api/types'
+import { useSettings } from '../details/useSettings'
+import { type GuestsRead, guestsRead } from '../state/invites'
+import { Button } from '../ui/Button'
+import { t, type Text } from '../words/words'
+
+const SENTENCES: Record<GuestsRead, Text> = {
+  history: 'New members see earlier messages',
+  past: 'New members see only imports and the first messages',
+  nothing: 'New members see no earlier messages',
+}
+
+export function HistorySwitch({ isOn, onChange }: { isOn: boolean; onChange: (isOn: boolean) => void }) {
+  return (
+    <label className="check">
+      <input type="checkbox" checked={isOn} onChange={(event) => onChange(event.target.checked)} />
+      <span>{t(SENTENCES.history)}</span>
+    </label>
+  )
+}
+
+/** What guests get although the switch is off. */
+function exception(chat: Chat): string | null {
+  if (chat.next_sees_all === true) return t('First guest sees everything.')
+  return guestsRead(chat) === 'past' ? t('Now: imports, first messages.') : null
+}
+
+/** Shows the setting to a member, and lets an admin change it. */
+export function HistoryChoice({ chat, canChange, explains = false }: { chat: Chat; canChange: boolean; explains?: boolean }) {
+  const { settings, change } = useSettings(chat)
+  const isOn = settings.history === true
+  const hint = canChange ? !isOn && exception(chat) : t(SENTENCES[guestsRead(chat)])
+  return (
+    <div>
+      {canChange && <HistorySwitch isOn={isOn} onChange={(history) => void change({ history })} />}
+      {typeof hint === 'string' && <p className="hint">{hint}</p>}
+      {explains && <p className="hint">{t('This is the default for new invite links. Open links keep what they share, and any member can pass on what they have.')}</p>}
+      {explains && canChange && guestsRead(chat) === 'past' && <Button onClick={() => void change({ history: false })}>{t('Share no earlier messages')}</Button>}
+    </div>
+  )
+}

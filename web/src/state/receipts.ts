@@ -1,0 +1,17 @@
+/** Looks up a message's tick in the receipts that the node has worked out. */
+import type { Chat, Message } from '../api/types'
+
+/** How many people in a message's audience have got it, and whether all have read it. */
+export interface Delivery {
+  delivered: number
+  others: number
+  read: boolean
+}
+
+export const NO_DELIVERY: Delivery = { delivered: 0, others: 0, read: false }
+
+export function deliveryIn(receipts: Chat['receipts'], { position, files_delivered: withFiles = Infinity }: Message): Delivery {
+  const run = position === null ? undefined : receipts?.findLast(({ from }) => from <= position)
+  if (run === undefined) return NO_DELIVERY
+  return { delivered: Math.min(run.delivered, withFiles), others: run.audience, read: Math.min(run.read, withFiles) === run.audience }
+}
