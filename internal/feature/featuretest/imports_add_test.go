@@ -2,6 +2,7 @@ package featuretest
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 
@@ -78,8 +79,12 @@ func TestTelegramsSpoilersStayHidden(t *testing.T) {
 	alone(t, func(w *importWorld) {
 		w.imports(w.ann, `{"messages": [{"date": "2024-01-13T09:00:00", "from": "Mum", "text": ["un", {"type": "spoiler", "text": "secret"}, "s (a)",
 			{"type": "spoiler", "text": "|secret || secret\n\n secret|"}, {"type": "spoiler", "text": "secret"}, " 1", {"type": "strikethrough", "text": "00"}, "80"]}]}`, demes.NewImport{})
-		if shown := richtext.Plain(w.texts(w.ann, 1, 1)); strings.Contains(shown, "secret") || strings.Contains(shown, "~") {
+		if shown := richtext.Plain(w.texts(w.ann, 1, 1)); strings.Contains(shown, "secret") {
 			t.Errorf("it shows %q", shown)
+		}
+		parts := richtext.Parse(w.texts(w.ann, 1, 1))[0].Children
+		if !slices.ContainsFunc(parts, func(part demes.TextNode) bool { return part.Kind == demes.TextStruck }) {
+			t.Errorf("nothing is struck in %+v", parts)
 		}
 	})
 }

@@ -6,7 +6,7 @@ import (
 )
 
 // whatsAppSpan matches WhatsApp's *bold* or ~struck~ text, with the character before and after it.
-var whatsAppSpan = regexp.MustCompile(`(^|[\s(_"])(?:\*([^*\s](?:[^*\n]*[^*\s])?)\*|~([^~\s](?:[^~\n]*[^~\s])?)~)($|[^\pL\pN*~])`)
+var whatsAppSpan = regexp.MustCompile(`(^|[\s(_"\x{200b}])(?:\*([^*\s](?:[^*\n]*[^*\s])?)\*|~([^~\s](?:[^~\n]*[^~\s])?)~)($|[^\pL\pN*~])`)
 
 // markConverters translate the stored marks of each source.
 var markConverters = map[string]func(string) string{"whatsapp": doubleMarks, "telegram": underscoreItalics}

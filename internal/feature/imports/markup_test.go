@@ -20,10 +20,11 @@ func TestWhatsAppsMarksBecomeTheChatsOwn(t *testing.T) {
 
 func TestTelegramsItalicsStayItalic(t *testing.T) {
 	for stored, want := range map[string]string{
-		"*a* *b c*, **d** ~e~": "_a_ _b c_, **d** ~e~",
-		"`a *b* c` 2 * 3 * 4":  "`a *b* c` 2 * 3 * 4",
-		"* milk\n* eggs":       "* milk\n* eggs",
-		"***both*** 2*3*4":     "***both*** 2*3*4",
+		"*a* *b c*, **d** ~e~":   "_a_ _b c_, **d** ~e~",
+		"`a *b* c` 2 * 3 * 4":    "`a *b* c` 2 * 3 * 4",
+		"* milk\n* eggs":         "* milk\n* eggs",
+		"un\u200b*real*\u200bly": "un\u200b_real_\u200bly",
+		"***both*** 2*3*4":       "***both*** 2*3*4",
 	} {
 		if got := shownText("telegram", stored); got != want {
 			t.Errorf("%q is shown as %q, want %q", stored, got, want)
