@@ -142,6 +142,7 @@ async function run({ browser, nodes, watch, step }, comeTogether) {
   step('the reason survives a reload, and the crown opens the ranking')
   await living[0].reload()
   await log(living[0]).getByText(`${host} stopped answering`).last().waitFor()
+  await living[0].bringToFront() // in Firefox, Enter presses a button only in the front window
   await living[0].locator('.bar-host').press('Enter')
   const ranking = living[0].getByRole('dialog', { name: 'Who hosts this chat' })
   await ranking.getByRole('table').waitFor()
