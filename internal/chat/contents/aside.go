@@ -280,6 +280,17 @@ func (as *Aside) reinstate(e *demes.Event) {
 	}
 }
 
+// ApplyAdopted applies the set-aside amends of messages that a fetched history has put into the log. Their contents
+// are here already, so no reveal does that.
+func (as *Aside) ApplyAdopted() {
+	for _, id := range as.events.order {
+		entry := as.contents.findEvent(id)
+		if entry.Index != 0 && entry.Void == "" && isPartOfState(wire.AmendIn(entry.Event.Plain)) {
+			as.contents.applyAmend(entry.Event, entry.Index)
+		}
+	}
+}
+
 // FreeID makes room in the store for e by removing any different, rolled-back event with the same ID. It returns
 // nil unless e itself was rolled back, in which case it returns the stored copy and changes nothing.
 func (as *Aside) FreeID(e *demes.Event) (same *demes.Event) {

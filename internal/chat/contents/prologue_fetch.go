@@ -26,8 +26,8 @@ func (p *Prologue) Continue(hasHistory bool) {
 		return
 	}
 	p.respond()
-	// Only one response is stored in a turn, because the next one is compared with the disk.
-	if unstored := p.out.BatchSoFar(); len(p.responses) > 0 && (unstored == nil || len(unstored.Events) == 0) {
+	// Only one response is stored in a turn, because it is compared with the events and contents on the disk.
+	if unstored := p.out.BatchSoFar(); len(p.responses) > 0 && (unstored == nil || len(unstored.Events)+len(unstored.Contents) == 0) {
 		p.store(p.responses[0])
 		p.responses = p.responses[1:]
 	}
@@ -155,10 +155,13 @@ func (p *Prologue) hasSettled(id demes.EventID) bool {
 	return id.Seq <= p.facts.State().Gone[id.Device].LastSeq
 }
 
-// lacks reports whether e is new to this device, and neither deleted since nor by a blocked person.
+// lacks reports whether the content of e is new to this device, and neither deleted since nor by a blocked person.
 func (p *Prologue) lacks(e *demes.Event) bool {
 	c := p.contents
-	if c.aside.events.has(e.ID) || c.findEvent(e.ID).Event != nil {
+	// The log of an earlier membership may have the event from after the user left, without its content.
+	stored := c.findEvent(e.ID).Event
+	isNew := stored == nil || stored.Plain == nil && stored.Hash == e.Hash
+	if c.aside.events.has(e.ID) || !isNew {
 		return false
 	}
 	isFull := e.Kind == demes.KindMessage && len(p.stored.Received) >= maxAloneMessages+maxPrologueImports
@@ -176,9 +179,11 @@ func (p *Prologue) setAside(e *demes.Event, at anchor, expiresMs int64) {
 	if !p.lacks(e) {
 		return
 	}
-	b.Events = append(b.Events, e)
-	c.aside.events.add(e.ID, at, nil)
-	c.aside.events.changed = true
+	if c.findEvent(e.ID).Event == nil {
+		b.Events = append(b.Events, e)
+		c.aside.events.add(e.ID, at, nil)
+		c.aside.events.changed = true
+	}
 	c.Save(e, e.Plain)
 	c.timers.expire(e, expiresMs)
 	if target := targetOf(e); target != nil && isEdit(wire.AmendIn(e.Plain)) {

@@ -133,7 +133,17 @@ func (vs *Views) lacksState(id demes.EventID, index uint64) bool {
 	if at, isAside := vs.aside.events.at[id]; isAside && index == 0 {
 		isBeforeGap = at.index < first
 	}
-	return isBeforeGap && !vs.contents.prologue.hasState(id)
+	return (isBeforeGap || vs.mayNotReadAfter(index)) && !vs.contents.prologue.hasState(id)
+}
+
+// mayNotReadAfter reports whether the log has contents after index that settled between two memberships of the user,
+// and that nobody will supply.
+func (vs *Views) mayNotReadAfter(index uint64) bool {
+	missing, state := vs.fetcher.missing(), vs.facts.State()
+	if index == 0 || missing.To <= index || !state.IsMember(vs.facts.Self()) {
+		return false
+	}
+	return max(index, missing.From) < state.MayReadFrom(vs.facts.Self())
 }
 
 // FileView returns the UI view of an attached file, which omits the file's key.

@@ -106,3 +106,16 @@ func TestARestoredDeviceGivesNoReceiptBeforeItHasTheContents(t *testing.T) {
 		}
 	})
 }
+
+func TestWhoReturnsGetsTheStateOfThePrologueFromWhileTheyWereLeaving(t *testing.T) {
+	longtest.Only(t)
+	guestScene(t, func(w *world, _, ben, cy *device) {
+		w.do(cy, "leave")
+		for range 8 {
+			w.pass(delayMs * time.Millisecond)
+			w.do(ben, "update app")
+		}
+		w.sync()
+		w.play(cy, "join")
+	})
+}
