@@ -142,7 +142,7 @@ func TestWhoComesBackSeesWhatTheOthersSee(t *testing.T) {
 			if !removed { // first without the history
 				bo.comesBy(ann, id, false)
 				ann.ok(ann.React(ctx, id, meet, "👍", true))
-				w.tell(id, "Ann: at 8 (edited) 👍2 | Ann: (deleted) | Ann: (deleted) | Ann: by bus | Ann: Lunch? [1 0]?", bo)
+				w.tell(id, "Ann: at 8 (edited) 👍2 | Ann: (deleted) | Ann: (deleted) | Ann: by bus | Ann: Lunch? [0 0]?", bo) // a stale result is not shown
 				goes()
 				likes = "👍2"
 			}
