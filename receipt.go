@@ -18,7 +18,7 @@ type ReceiptState string
 const (
 	ReceiptJoinedLater ReceiptState = "joined_later" // the person is not in the message's audience
 	ReceiptWaiting     ReceiptState = "waiting"      // none of their devices is known to have got its content
-	ReceiptLacksFiles  ReceiptState = "lacks_files"  // they have got it, but not all its files
+	ReceiptLacksFiles  ReceiptState = "lacks_files"  // they have got it, and are not known to hold all its files
 	ReceiptDelivered   ReceiptState = "delivered"
 	ReceiptRead        ReceiptState = "read"
 )

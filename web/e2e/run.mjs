@@ -20,6 +20,7 @@ import { goOn } from './goOn.mjs'
 import { installed } from './installed.mjs'
 import { lab } from './lab.mjs'
 import { languages } from './languages.mjs'
+import { lateGuest } from './lateGuest.mjs'
 import { leftWorker } from './leftWorker.mjs'
 import { lostLaptop } from './lostLaptop.mjs'
 import { hostile } from './hostile.mjs'
@@ -50,7 +51,7 @@ import { invitation, workflow } from './workflow.mjs'
 /** The longest ones first. */
 const TESTS = [
   walk, everyday, hostile, calls, lab, installed, phone, goOn, amends, together, apps, hostileApp, builtApps, workflow, invitation, gallery, pictures, languages, leftWorker, media, staysOpen, consent,
-  lostLaptop, seldom, waiting, mailbox, notify, signs, board, marks, faces, backup, expression, habits, finding, movingIn, thumb, targets,
+  lostLaptop, seldom, waiting, mailbox, notify, signs, board, marks, faces, backup, expression, habits, finding, movingIn, thumb, targets, lateGuest,
 ]
 /** Which tests run in which browser. Firefox has those that depend most on the browser; `media` has Chromium beside it. */
 const PLAN = {

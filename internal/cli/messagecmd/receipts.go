@@ -15,7 +15,7 @@ import (
 var receiptTexts = map[demes.ReceiptState]string{
 	demes.ReceiptJoinedLater: "joined later",
 	demes.ReceiptWaiting:     "not delivered yet",
-	demes.ReceiptLacksFiles:  "has the message, but not its files",
+	demes.ReceiptLacksFiles:  "has the message, files not confirmed",
 }
 
 // Receipts makes "demes message receipts".

@@ -13,7 +13,7 @@ import { t, type Text } from '../words/words'
 const SIGNS: Record<Receipt['state'], [IconName, Text]> = {
   joined_later: ['people', 'Joined later'],
   waiting: ['clock', 'Not delivered yet'],
-  lacks_files: ['clock', 'Has the message, but not its files'],
+  lacks_files: ['clock', 'Has the message, files not confirmed'],
   delivered: ['check', 'Delivered'],
   read: ['checks', 'Read'],
 }

@@ -120,7 +120,7 @@ export function ChatSettings({ chat, canEdit }: { chat: Chat; canEdit: boolean }
       </Fold>
       {(hasPostingRule(chat) || hasLargeFiles) && (
         <Fold icon="settings" title={t('Chat settings')}>
-          {isGroup(chat) && <HistoryChoice chat={chat} canChange={canEdit} explains />}
+          {isGroup(chat) && <HistoryChoice chat={chat} isOn={settings.history === true} canChange={canEdit} explains onChange={(history) => void change({ history })} />}
           {canEdit ? <EditableRules chat={chat} settings={settings} onChange={(part) => void change(part)} /> : <ReadOnlyRules chat={chat} settings={settings} />}
         </Fold>
       )}

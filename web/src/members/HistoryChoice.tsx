@@ -1,6 +1,5 @@
 /** The setting "New members see earlier messages". It is the default of new invites. */
 import type { Chat } from '../api/types'
-import { useSettings } from '../details/useSettings'
 import { type GuestsRead, guestsRead } from '../state/invites'
 import { Button } from '../ui/Button'
 import { t, type Text } from '../words/words'
@@ -26,17 +25,24 @@ function exception(chat: Chat): string | null {
   return guestsRead(chat) === 'past' ? t('Now: imports, first messages.') : null
 }
 
+interface HistoryChoiceProps {
+  chat: Chat
+  /** The user's choice, which the node may not have confirmed yet. */
+  isOn: boolean
+  canChange: boolean
+  explains?: boolean
+  onChange: (isOn: boolean) => void
+}
+
 /** Shows the setting to a member, and lets an admin change it. */
-export function HistoryChoice({ chat, canChange, explains = false }: { chat: Chat; canChange: boolean; explains?: boolean }) {
-  const { settings, change } = useSettings(chat)
-  const isOn = settings.history === true
+export function HistoryChoice({ chat, isOn, canChange, explains = false, onChange }: HistoryChoiceProps) {
   const hint = canChange ? !isOn && exception(chat) : t(SENTENCES[guestsRead(chat)])
   return (
     <div>
-      {canChange && <HistorySwitch isOn={isOn} onChange={(history) => void change({ history })} />}
+      {canChange && <HistorySwitch isOn={isOn} onChange={onChange} />}
       {typeof hint === 'string' && <p className="hint">{hint}</p>}
       {explains && <p className="hint">{t('This is the default for new invite links. Open links keep what they share, and any member can pass on what they have.')}</p>}
-      {explains && canChange && guestsRead(chat) === 'past' && <Button onClick={() => void change({ history: false })}>{t('Share no earlier messages')}</Button>}
+      {explains && canChange && guestsRead(chat) === 'past' && <Button onClick={() => onChange(false)}>{t('Share no earlier messages')}</Button>}
     </div>
   )
 }

@@ -1,6 +1,7 @@
 import { useId, useState } from 'react'
 import { NetworkDetails } from '../account/NetworkPart'
 import type { Chat, Invite } from '../api/types'
+import { useSettings } from '../details/useSettings'
 import { MailboxOffer } from '../mailbox/MailboxOffer'
 import { Question } from '../mailbox/Question'
 import { useCan, useSession, useStore } from '../shell/context'
@@ -76,6 +77,9 @@ interface InviteCardProps {
  */
 export function InviteCard({ chat, primary = true, takesFocus = false }: InviteCardProps) {
   const { invite, busy, isAsking, ask, create, begin, answered } = useInviteLink(chat)
+  const { settings, change } = useSettings(chat)
+  const sharesHistory = settings.history === true
+  const isSwitching = sharesHistory !== (chat.settings.history === true)
   const id = useId()
   const name = useStore((state) => state.node?.name ?? '')
   const byMail = useStore((state) => usesMailbox(state, chat))
@@ -88,15 +92,15 @@ export function InviteCard({ chat, primary = true, takesFocus = false }: InviteC
   const link = canConnect || byMail ? invite?.link : undefined // otherwise nobody could use it
   const text = link === undefined ? '' : invitation(harmlessName(name), harmlessName(chat.title), link, byMail)
   const look = primary ? 'primary' : 'plain'
-  const linkClass = busy ? 'invite invite-busy' : 'invite'
+  const linkClass = busy || isSwitching ? 'invite invite-busy' : 'invite' // an outdated link would share the wrong messages
   return (
     <div className="invite-card">
-      {chat.phase !== 'lobby' && <HistoryChoice chat={chat} canChange={canManage(chat, chat.me)} />}
+      {chat.phase !== 'lobby' && <HistoryChoice chat={chat} isOn={sharesHistory} canChange={canManage(chat, chat.me)} onChange={(history) => void change({ history })} />}
       {chat.phase !== 'lobby' && <AddKnown chat={chat} />}
       <p id={id} role="status" className="hint">{sentence}</p>
       {needsMailbox(state) && <MailboxOffer chat={chat} onAsk={ask} onDone={() => void create()} />}
       {invite === null && (
-        <Button look={look} icon="link" autoFocus={takesFocus} aria-describedby={id} disabled={busy} onClick={() => void begin()}>
+        <Button look={look} icon="link" autoFocus={takesFocus} aria-describedby={id} disabled={busy || isSwitching} onClick={() => void begin()}>
           {busy ? t('Creating link…') : t('Create invite link')}
         </Button>
       )}

@@ -89,6 +89,13 @@ it('shares nothing unasked, by link or by name, although the user is alone', asy
   expect(screen.getByText('First guest sees everything.')).toBeTruthy()
 })
 
+it('makes no link until the node has confirmed the switch', async () => {
+  const { api } = await show({ settings: AGREED, more: withHistory })
+  await press(HISTORY, 'checkbox')
+  await press('Create invite link')
+  expect(api.invite).not.toHaveBeenCalled()
+})
+
 it('unchecks the box if the setting cannot be changed', async () => {
   const { api } = await show({})
   api.changeChat.mockRejectedValueOnce(new Error('no'))

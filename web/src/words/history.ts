@@ -26,6 +26,6 @@ export const history = {
     'این دستگاه کارهای پیش از پیوستن شما را ندارد، پس نمی‌توانید آن را باز کنید.',
   ],
   'Changes from while you were not in the chat may be missing.': ['Änderungen aus der Zeit, in der du nicht im Chat warst, können fehlen.', 'ممکن است تغییرات زمانی که در گفتگو نبودید موجود نباشد.'],
-  'Has the message, but not its files': ['Hat die Nachricht, aber nicht ihre Dateien', 'پیام را دارد، اما فایل‌هایش را نه'],
+  'Has the message, files not confirmed': ['Hat die Nachricht, Dateien nicht bestätigt', 'پیام را دارد، فایل‌ها تأیید نشده‌اند'],
   'It counts as delivered to those who have its files too.': ['Als zugestellt gilt sie bei denen, die auch ihre Dateien haben.', 'برای کسانی تحویل‌شده به شمار می‌آید که فایل‌هایش را هم دارند.'],
 } satisfies Record<string, Translations>
