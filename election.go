@@ -30,7 +30,7 @@ const (
 // HostChangeView is the result of one election. It follows from the settled log.
 type HostChangeView struct {
 	ID            string    `json:"id"`
-	At            time.Time `json:"at"`             // log time
+	At            time.Time `json:"at"`             // by the new host's clock, or the log's if that is later
 	AfterPosition uint64    `json:"after_position"` // of the last message before it; 0: there is none
 	Host          Peer      `json:"host"`
 	Previous      *Peer     `json:"previous,omitempty" doc:"Missing if the chat was started or continued."`

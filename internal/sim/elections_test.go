@@ -55,3 +55,15 @@ func TestAChatWithoutAHostSaysHowManyMustReturn(t *testing.T) {
 		t.Errorf("after continuing, the elections are %+v", got)
 	}
 }
+
+func TestATakeoverInASilentChatHasItsOwnTime(t *testing.T) {
+	w := live(t, 1, 3, Net{DelayMin: 5, DelayMax: 6, Fsync: 2})
+	w.Run(300_000)
+	killedAt := w.Host().clock().Wall
+	w.Host().Crash()
+	w.Run(30_000)
+	election, _ := w.Host().chat.View().Election()
+	if early := killedAt - election.At.UnixMilli(); early > 10_000 {
+		t.Errorf("the takeover is dated %d ms before the crash", early)
+	}
+}

@@ -1326,6 +1326,7 @@ type HostRecord struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Council       [][]byte               `protobuf:"bytes,1,rep,name=council,proto3" json:"council,omitempty"`                             // devices
 	Cause         HostRecord_Cause       `protobuf:"varint,2,opt,name=cause,proto3,enum=demes.v1.HostRecord_Cause" json:"cause,omitempty"` // in the first record of a term
+	WallMs        int64                  `protobuf:"varint,3,opt,name=wall_ms,json=wallMs,proto3" json:"wall_ms,omitempty"`                // with cause: the author's clock, since log time may stand still at a takeover
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1372,6 +1373,13 @@ func (x *HostRecord) GetCause() HostRecord_Cause {
 		return x.Cause
 	}
 	return HostRecord_UNSTATED
+}
+
+func (x *HostRecord) GetWallMs() int64 {
+	if x != nil {
+		return x.WallMs
+	}
+	return 0
 }
 
 // PlanRecord sets the succession, best first.
@@ -6875,7 +6883,7 @@ type CallPresence struct {
 	Device     []byte                 `protobuf:"bytes,7,opt,name=device,proto3" json:"device,omitempty"`                             // whose it is, if the sender passes it on
 	Last       bool                   `protobuf:"varint,14,opt,name=last,proto3" json:"last,omitempty"`                               // it has left last, and so written the end of the line
 	AnsweredMs uint32                 `protobuf:"varint,15,opt,name=answered_ms,json=answeredMs,proto3" json:"answered_ms,omitempty"` // the call's age when it was answered; 0: unknown
-	// Only for those in the call.
+	// Only for those in the call; picture also for a device that rings.
 	Muted         bool                 `protobuf:"varint,8,opt,name=muted,proto3" json:"muted,omitempty"`
 	Picture       CallPresence_Picture `protobuf:"varint,9,opt,name=picture,proto3,enum=demes.v1.CallPresence_Picture" json:"picture,omitempty"`
 	Poor          bool                 `protobuf:"varint,10,opt,name=poor,proto3" json:"poor,omitempty"`
@@ -13805,11 +13813,12 @@ const file_demes_proto_rawDesc = "" +
 	"\x04host\x18\x04 \x01(\v2\x14.demes.v1.HostRecordH\x00R\x04host\x12*\n" +
 	"\x04plan\x18\x05 \x01(\v2\x14.demes.v1.PlanRecordH\x00R\x04plan\x12-\n" +
 	"\x05rules\x18\x06 \x01(\v2\x15.demes.v1.RulesRecordH\x00R\x05rulesB\x06\n" +
-	"\x04kind\"\xc1\x01\n" +
+	"\x04kind\"\xda\x01\n" +
 	"\n" +
 	"HostRecord\x12\x18\n" +
 	"\acouncil\x18\x01 \x03(\fR\acouncil\x120\n" +
-	"\x05cause\x18\x02 \x01(\x0e2\x1a.demes.v1.HostRecord.CauseR\x05cause\"g\n" +
+	"\x05cause\x18\x02 \x01(\x0e2\x1a.demes.v1.HostRecord.CauseR\x05cause\x12\x17\n" +
+	"\awall_ms\x18\x03 \x01(\x03R\x06wallMs\"g\n" +
 	"\x05Cause\x12\f\n" +
 	"\bUNSTATED\x10\x00\x12\b\n" +
 	"\x04LOST\x10\x01\x12\f\n" +

@@ -34,7 +34,7 @@ type result struct {
 	Line     uint64          `json:"line"`
 	Index    uint64          `json:"index"`
 	Position uint64          `json:"position"`
-	LogMs    int64           `json:"log_ms"`
+	AtMs     int64           `json:"at_ms"`
 	Host     []byte          `json:"host"`
 	Previous []byte          `json:"previous,omitempty"`
 	Cause    demes.HostCause `json:"cause"`
@@ -89,13 +89,13 @@ func (e *Elections) Settled(record *wire.Record, previous demes.DeviceID) {
 		}
 		cause = demes.CauseUnknown
 	}
-	e.add(result{Previous: previous[:], Cause: cause, Merit: meritAfter(cause, state.Plan, state.Host, previous)})
+	e.add(result{AtMs: body.GetHost().GetWallMs(), Previous: previous[:], Cause: cause, Merit: meritAfter(cause, state.Plan, state.Host, previous)})
 }
 
 // add completes r from the current state, persists it and notifies the UI.
 func (e *Elections) add(r result) {
 	state := e.facts.State()
-	r.Line, r.Index, r.Position, r.LogMs = state.Head.Line, state.Head.Index, state.Position, state.LogMs
+	r.Line, r.Index, r.Position, r.AtMs = state.Head.Line, state.Head.Index, state.Position, max(r.AtMs, state.LogMs)
 	r.Host, r.ScoreUs = slices.Clone(state.Host[:]), scoreOf(state.Plan, state.Host)
 	e.results = append(e.results, r)
 	e.results = e.results[max(0, len(e.results)-maxResults):]
@@ -120,7 +120,7 @@ func (e *Elections) save() {
 func (e *Elections) Views() (views []demes.HostChangeView) {
 	for _, r := range e.results {
 		view := demes.HostChangeView{
-			ID: fmt.Sprintf("host-%d-%d", r.Line, r.Index), At: demes.ChangeTime(r.LogMs), AfterPosition: r.Position,
+			ID: fmt.Sprintf("host-%d-%d", r.Line, r.Index), At: demes.ChangeTime(r.AtMs), AfterPosition: r.Position,
 			Host: *e.roster.PeerView(wire.Device(r.Host)), Cause: r.Cause, Merit: r.Merit,
 		}
 		if previous := wire.Device(r.Previous); !previous.IsZero() {

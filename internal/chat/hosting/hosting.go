@@ -145,7 +145,11 @@ func (h *Hosting) proposeCouncil(voters []demes.DeviceID) bool {
 	if opensTerm := h.term != h.hosts.HostTerm(); opensTerm {
 		cause = h.takeoverCause()
 	}
-	if !h.sequencer.proposeRecord(HostRecord(voters, cause)) {
+	record := HostRecord(voters, cause)
+	if cause != wire.HostRecord_UNSTATED {
+		record.GetHost().WallMs = h.facts.Now().Wall
+	}
+	if !h.sequencer.proposeRecord(record) {
 		return false
 	}
 	h.voters.announced, h.voters.announcedAt = voters, h.facts.Now().Mono

@@ -1000,6 +1000,7 @@ schema = {
   ["host_record"] = {
     [1] = { name = "council", form = "id", encoding = 2, repeated = true },
     [2] = { name = "cause", form = "enum", encoding = 0, names = { [0] = "UNSTATED", [1] = "LOST", [2] = "DEPARTED", [3] = "OUTRANKED", [4] = "REQUESTED", [5] = "RESTING", [6] = "CONTINUED", } },
+    [3] = { name = "wall_ms", form = "int", encoding = 0 },
   },
   ["hosting"] = {
     [1] = { name = "chat", form = "id", encoding = 2 },
