@@ -16,8 +16,8 @@ func isFace(eye rune, rest string) bool {
 	return false
 }
 
-// isLiteral reports whether the mark at the start of text cannot open a span: it follows a backslash, as in
-// ¯\_(ツ)_/¯, or is the first eye or the mouth of an emoticon.
+// isLiteral reports whether the mark at the start of text cannot open a span: it follows a backslash, is an arm
+// of ¯\_(ツ)_/¯, or is the first eye or the mouth of an emoticon.
 func isLiteral(before rune, text string) bool {
-	return before == '\\' || isFace(before, text) || isFace(rune(text[0]), text[1:])
+	return before == '\\' || strings.HasPrefix(text, "_/¯") || isFace(before, text) || isFace(rune(text[0]), text[1:])
 }

@@ -52,7 +52,7 @@ func TestWhatOnlyLooksLikeMarksIsText(t *testing.T) {
 		"", "hello", "two\nlines", "2 * 3 * 4", "snake_case_name", "** not bold **", "*open", "a ` b", "``", "````", "****",
 		"> ", ">", "-5 degrees", "- ", "1.5 litres", "2026. was", "```\nnever closed", "@", "a@", "me@home", "[x](javascript:y)",
 		"javascript:alert(1)", "data:text/html,x", "https://bank.example@evil.example/", "http:// https://", "main.go and notes.md", "e.g. this", "<b>x</b>",
-		`¯\_(ツ)_/¯`, "-_- or -_-", "^_^ hi ^_^", ">_< oh >_<", "*_*", "*-* wow *.*", `C:\*.txt and D:\*.md`,
+		`¯\_(ツ)_/¯`, `¯\_(ツ)_/¯ and ¯\_(ツ)_/¯`, "-_- or -_-", "^_^ hi ^_^", ">_< oh >_<", "*_*", "*-* wow *.*", `C:\*.txt and D:\*.md`,
 	} {
 		if tree := Parse(text); tree != nil {
 			t.Errorf("%q was read as %s", text, show(tree))
