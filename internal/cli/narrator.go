@@ -48,7 +48,7 @@ func (n *narrator) reportJoin(join demes.JoinView) {
 	case join.State == demes.JoinJoined:
 		text = "you have joined the chat."
 	case join.State == demes.JoinKnocking && join.Problem == nil:
-		text += ". Ask them to press “Let in”"
+		text += ". Unless the lobby is open, they have to press “Let in”"
 	case text == "" && join.Problem != nil:
 		text = "could not join: " + join.Problem.Title + ". " + join.Problem.Detail
 	}

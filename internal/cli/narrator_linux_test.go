@@ -51,6 +51,6 @@ func TestRunNarratesJoinsAndElections(t *testing.T) {
 		}
 		cfg.NewHost(hosted)
 	})
-	containsAll(t, got, "123456. Ask them to press “Let in”", "Bo took over as host from Ann, who stopped answering. Bo has the best",
+	containsAll(t, got, "123456. Unless the lobby is open, they have to press “Let in”", "Bo took over as host from Ann, who stopped answering. Bo has the best",
 		"until Ann, Bo or Cy returns.", "until 2 of Ann, Bo and Cy return.", "until Ann, Bo and Cy return.", "“Ducks”: Bo hosts.", "joined the chat.\r\n")
 }

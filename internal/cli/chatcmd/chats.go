@@ -48,7 +48,7 @@ With --lobby, people gather first, and the chat begins when you start it.`,
 		},
 	}
 	command.Flags().BoolVar(&lobby, "lobby", false, "wait in a lobby until you start the chat with demes chat start")
-	command.Flags().BoolVar(&history, "history", false, "let new members see earlier messages; --history=false shares none")
+	command.Flags().BoolVar(&history, "history", false, "let new members see earlier messages; --history=false lets only the first guest")
 	command.Flags().BoolVar(&notes, "notes", false, "open your notes to self, and create them if there are none")
 	command.Flags().StringSliceVar(&with, "with", nil, "add the person with this `NAME`, whom you know from another chat; can be repeated")
 	return p.NodeCommand(command, func(ctx context.Context, t *task.Task) error {

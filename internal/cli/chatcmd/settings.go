@@ -10,6 +10,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/api/client"
 	"github.com/demes-chat/demes/internal/cli/cmdline"
 	"github.com/demes-chat/demes/internal/cli/console"
 	"github.com/demes-chat/demes/internal/cli/task"
@@ -86,11 +87,22 @@ phone.`,
 		} else if err := t.CallInOrder(ctx, "PATCH", t.InChat(), map[string]demes.SettingsChange{"settings": change}); err != nil {
 			return err
 		}
+		if history != nil && !*history {
+			warnOfSharingLinks(ctx, t)
+		}
 		if adminsPost {
 			warnOfUnseenWriters(t)
 		}
 		return nil
 	})
+}
+
+// warnOfSharingLinks says if an open invite link shares earlier messages.
+func warnOfSharingLinks(ctx context.Context, t *task.Task) {
+	open, _ := client.Get[struct{ Invites []demes.OpenInviteView }](ctx, t.Node, t.InChat("invites")) // the setting is changed already
+	if slices.ContainsFunc(open.Invites, func(link demes.OpenInviteView) bool { return link.Past }) {
+		t.Warn("An open invite link still shares earlier messages", "To see and cancel it: demes chat invites")
+	}
 }
 
 // warnOfUnseenWriters names the members whose release does not know that only admins post.

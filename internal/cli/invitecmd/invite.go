@@ -152,6 +152,9 @@ func (f *inviteFlags) run(ctx context.Context, t *task.Task) error {
 	if isWebInvite(made) {
 		warnOfBrowserGuests(t, byMail)
 	}
+	if t.Chat.Settings.WithoutPast && t.Chat.NextSeesAll && !f.keeper {
+		t.Warn("The first guest of a chat always sees all of it", "Delete what they should not see.")
+	}
 	if !f.history {
 		warnOfHistory(ctx, t, made)
 	}

@@ -86,6 +86,7 @@ function Times({ message }: { message: Message }) {
     <>
       {disappears !== '' && <span className="timer" title={disappears}><Icon name="hourglass" /></span>}
       {message.edited_at !== undefined && <span className="edited" title={t('Edited {time}', { time: fullTime(message.edited_at) })}>{t('edited')}</span>}
+      {message.state_missing === true && <span className="edited" title={t('Changes from while you were not in the chat may be missing.')}>{t('may be outdated')}</span>}
       {message.imported?.edited === true && <span className="edited">{t('edited')}</span>}
       <time dateTime={message.sent_at} title={`${fullTime(message.sent_at)}\n${disappears}`.trim()} onPointerEnter={() => setNow(Date.now())}>{clockTime(message.sent_at)}</time>
       {disappears !== '' && <span className="visually-hidden">, {disappears}</span>}

@@ -52,6 +52,7 @@ it.each<[Partial<Chat>, RegExp]>([
 it('offers no vote on a poll whose state is missing', () => {
   show(chat(), { ...settled('bob', 1, 1), state_missing: true, poll: { limit: 1, people: [], options: [{ text: 'Front seat', by: [] }] } })
   expect(screen.getByText('Front seat').closest('button')).toBeNull()
+  expect(screen.getByText('may be outdated')).toBeTruthy()
   expect(screen.queryByText('0 of 1')).toBeNull()
   expect(screen.getByText(/can’t see the result or vote/)).toBeTruthy()
 })

@@ -3,6 +3,7 @@ import type { Chat } from '../api/types'
 import { type GuestsRead, guestsRead } from '../state/invites'
 import { Button } from '../ui/Button'
 import { t, type Text } from '../words/words'
+import { SharingLinks } from './SharingLinks'
 
 const SENTENCES: Record<GuestsRead, Text> = {
   history: 'New members see earlier messages',
@@ -41,6 +42,7 @@ export function HistoryChoice({ chat, isOn, canChange, explains = false, onChang
     <div>
       {canChange && <HistorySwitch isOn={isOn} onChange={onChange} />}
       {typeof hint === 'string' && <p className="hint">{hint}</p>}
+      {canChange && guestsRead(chat) === 'nothing' && <SharingLinks chat={chat.id} />}
       {explains && <p className="hint">{t('This is the default for new invite links. Open links keep what they share, and any member can pass on what they have.')}</p>}
       {explains && canChange && guestsRead(chat) === 'past' && <Button onClick={() => onChange(false)}>{t('Share no earlier messages')}</Button>}
     </div>

@@ -40,6 +40,8 @@ async function show({ link = 'demes://join#abc', more, settings: chosen, network
     invite: vi.fn(async () => invite),
     addPeople: vi.fn(async () => undefined),
     changeChat: vi.fn(async () => undefined),
+    invites: async () => ({ invites: [{ id: 'all', history: true, past: true }, { id: 'none', history: false }] }),
+    cancelInvite: vi.fn(async () => undefined),
     inviteAgain: async () => invite,
   }
   const { session, container, draw } = withApi(api, <FirstInvite chat={shown} />, [shown, chat({ id: 'c2', members: [member('alice'), member('dora')] })])
@@ -94,6 +96,12 @@ it('makes no link until the node has confirmed the switch', async () => {
   await press(HISTORY, 'checkbox')
   await press('Create invite link')
   expect(api.invite).not.toHaveBeenCalled()
+})
+
+it('offers to cancel the links that share more than the setting', async () => {
+  const { api } = await show({ more: { settings: { ...chat().settings, without_past: true } } })
+  await press('Cancel those links')
+  expect(api.cancelInvite.mock.calls).toEqual([['c1', 'all']])
 })
 
 it('unchecks the box if the setting cannot be changed', async () => {

@@ -78,7 +78,7 @@ it.each([true, false])('has no setting for large files, editable: %s', (canEdit)
   expect(container.textContent).not.toContain('large files')
 })
 
-it.each([[false, 'if you keep DeMes open'], [true, 'They are told who']])('promises a guest by the inviter alone unless another device votes: %s', (council, words) => {
+it.each([[false, 'while you keep DeMes open'], [true, 'They are told who']])('promises a guest by the inviter alone unless another device votes: %s', (council, words) => {
   const invite = { link: 'https://chat.example/#join=abc', expires_at: '2030-01-01T00:00:00Z' } as Invite
   expect(inviteSentences({ chat: withBob({ council }), invite, network: null, byMail: true, canConnect: true, asksStrangers: true }).join(' ')).toContain(words)
 })

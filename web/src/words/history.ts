@@ -8,6 +8,10 @@ export const history = {
   'Now: imports, first messages.': ['Zurzeit: Importe und erste Nachrichten.', 'اکنون: گفتگوهای واردشده و نخستین پیام‌ها.'],
   'First guest sees everything.': ['Der erste Gast sieht alles.', 'نخستین مهمان همه‌چیز را می‌بیند.'],
   'The people you add now see everything.': ['Wen du jetzt hinzufügst, sieht alles.', 'کسانی که اکنون اضافه می‌کنید همه‌چیز را می‌بینند.'],
+  'Older links still share earlier messages.': ['Ältere Links teilen weiterhin frühere Nachrichten.', 'پیوندهای قدیمی‌تر همچنان پیام‌های قبلی را به اشتراک می‌گذارند.'],
+  'Cancel those links': ['Diese Links zurückziehen', 'لغو آن پیوندها'],
+  'Guests see shared imports, and what was written before anybody joined.': ['Gäste sehen geteilte Importe und was geschrieben wurde, bevor jemand beitrat.', 'مهمانان گفتگوهای واردشدهٔ مشترک و آنچه پیش از پیوستن دیگران نوشته شده را می‌بینند.'],
+  'may be outdated': ['vielleicht veraltet', 'شاید قدیمی باشد'],
   'Share no earlier messages': ['Keine früheren Nachrichten teilen', 'هیچ پیام قبلی به اشتراک گذاشته نشود'],
   'This is the default for new invite links. Open links keep what they share, and any member can pass on what they have.': [
     'Das ist die Vorgabe für neue Einladungslinks. Offene Links teilen weiterhin dasselbe, und jedes Mitglied kann weitergeben, was es hat.',
