@@ -145,11 +145,7 @@ func (h *Hosting) proposeCouncil(voters []demes.DeviceID) bool {
 	if opensTerm := h.term != h.hosts.HostTerm(); opensTerm {
 		cause = h.takeoverCause()
 	}
-	record := HostRecord(voters, cause)
-	if cause != wire.HostRecord_UNSTATED {
-		record.GetHost().WallMs = h.facts.Now().Wall
-	}
-	if !h.sequencer.proposeRecord(record) {
+	if !h.sequencer.proposeRecord(HostRecord(voters, cause, h.facts.Now())) {
 		return false
 	}
 	h.voters.announced, h.voters.announcedAt = voters, h.facts.Now().Mono
@@ -157,9 +153,12 @@ func (h *Hosting) proposeCouncil(voters []demes.DeviceID) bool {
 }
 
 // HostRecord sorts voters, and returns the body of the record with which a Raft leader names them as the council.
-func HostRecord(voters []demes.DeviceID, cause wire.HostRecord_Cause) *wire.RecordBody {
+func HostRecord(voters []demes.DeviceID, cause wire.HostRecord_Cause, now demes.Now) *wire.RecordBody {
 	slices.SortFunc(voters, demes.DeviceID.Compare)
 	record := &wire.HostRecord{Cause: cause}
+	if cause != wire.HostRecord_UNSTATED {
+		record.WallMs = now.Wall
+	}
 	for _, d := range voters[:min(len(voters), council.MaxVoters)] {
 		record.Council = append(record.Council, d[:])
 	}

@@ -249,5 +249,5 @@ func (r *Raft) repostForStraggler() {
 
 // proposeCouncil appends the record that names this device as the host, and voters as the council.
 func (r *Raft) proposeCouncil(voters []demes.DeviceID) {
-	r.mail().Propose(r.hosting.Sequencer().RecordEntry(hosting.HostRecord(voters, wire.HostRecord_UNSTATED)))
+	r.mail().Propose(r.hosting.Sequencer().RecordEntry(hosting.HostRecord(voters, wire.HostRecord_UNSTATED, r.facts.Now())))
 }
