@@ -3,6 +3,8 @@ package links
 import (
 	"slices"
 
+	"google.golang.org/protobuf/proto"
+
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/council/centrality"
 	"github.com/demes-chat/demes/internal/wire"
@@ -89,5 +91,7 @@ func (c *Chat) hostingFor(d demes.DeviceID) *wire.Hosting {
 	if !h.GetWatched() || slices.Contains(c.council, d) && !c.table.isAsleep(d) {
 		return h
 	}
-	return &wire.Hosting{Chat: h.Chat, Line: h.Line, Term: h.Term, Host: h.Host, Head: h.Head}
+	unwatched := proto.CloneOf(h)
+	unwatched.Watched = false
+	return unwatched
 }
