@@ -50,5 +50,6 @@ func (c ChatView) Election() (change HostChangeView, ok bool) {
 
 // AwaitsQuorum reports whether a started chat can order nothing until members in WaitingFor are online.
 func (c ChatView) AwaitsQuorum() bool {
-	return c.Phase == PhaseLive && c.Host == nil && c.WaitingCount > 0 && !c.DecidesByMail
+	needsHost := c.Phase == PhaseLive && !c.DecidesByMail
+	return needsHost && c.Host == nil && c.WaitingCount > 0
 }

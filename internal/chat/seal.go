@@ -115,7 +115,8 @@ func (sg *signer) ownJoiningDevices() []demes.DeviceID {
 	for _, e := range sg.facts.Pending().InOrder() {
 		for _, body := range addedBy(e, state.Epoch) {
 			d, account, err := wire.OpenCert(body.GetCert())
-			if err == nil && account == state.AccountOf(sg.facts.Self()) && !state.IsMember(d) && len(joining) < ledger.MaxDevices {
+			isOwn := err == nil && account == state.AccountOf(sg.facts.Self())
+			if isOwn && !state.IsMember(d) && len(joining) < ledger.MaxDevices {
 				joining[d] = true
 			}
 		}

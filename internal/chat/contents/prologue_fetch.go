@@ -102,7 +102,8 @@ func (p *Prologue) store(response *wire.Prologue) {
 	p.recordCerts(response.GetCerts())
 	hasAllStates := p.storeStates(response, messages)
 	p.stored.Complete = p.stored.Complete || response.GetComplete()
-	if response.GetComplete() && (hasAllStates || response.GetKnowsStates() && p.endsAtJoin(response)) {
+	retryGivesNoMore := response.GetKnowsStates() && p.endsAtJoin(response)
+	if response.GetComplete() && (hasAllStates || retryGivesNoMore) {
 		p.stored.WantedUntil = 0
 	}
 	p.save()

@@ -62,8 +62,8 @@ func isEdit(a *wire.Amend) bool { return a.GetEdit() != "" && a.GetBoard() == ni
 // isPartOfState reports whether an amend travels in the state of its message. Edits do not, because a guest gets only
 // the last text. a may be nil.
 func isPartOfState(a *wire.Amend) bool {
-	isOfChat := a.GetBoard() != nil && !wire.IsPin(a)
-	return a.GetTarget() != nil && !isEdit(a) && !wire.IsPermanent(a) && !isOfChat
+	isOfMessage := a.GetTarget() != nil && (a.GetBoard() == nil || wire.IsPin(a))
+	return isOfMessage && !isEdit(a) && !wire.IsPermanent(a)
 }
 
 // addStates adds the states of messages to a response, the smallest first, up to room bytes.
@@ -73,8 +73,9 @@ func (p *Prologue) addStates(response *wire.Prologue, messages []journal.Entry, 
 		size  int
 	}
 	var known []sizedState
+	hasAllContents := !p.lacksContentBelow(response.GetBelow())
 	for _, entry := range messages {
-		if !p.contents.views.lacksState(entry.Event.ID, entry.Index) && !p.lacksContentBelow(response.GetBelow()) {
+		if hasAllContents && !p.contents.views.lacksState(entry.Event.ID, entry.Index) {
 			state := p.stateOf(entry.Event, response.GetBelow())
 			known = append(known, sizedState{state, proto.Size(state)})
 		}
@@ -103,7 +104,8 @@ func (p *Prologue) lacksContentBelow(index uint64) bool {
 func (p *Prologue) stateOf(message *demes.Event, below uint64) *wire.PrologueState {
 	c, state := p.contents, &wire.PrologueState{Message: wire.PutRef(message.ID)}
 	for _, about := range amends.Open(c.amendsOf(message.ID)...) {
-		isEarlier := about.Index != 0 && about.Index < below && about.Void == "" && p.hasSettled(about.Event.ID)
+		isSettled := about.Index != 0 && about.Void == "" && p.hasSettled(about.Event.ID)
+		isEarlier := isSettled && about.Index < below
 		if !isEarlier || !isPartOfState(about.Says) || !c.isAuthorized(about, message.ID) {
 			continue
 		}
@@ -185,7 +187,8 @@ func (p *Prologue) verifyState(state *wire.PrologueState, below uint64) (all []a
 	last := uint64(1)
 	for _, one := range state.GetAmends() {
 		e := p.verify(one)
-		if e == nil || e.Kind != demes.KindAmend || one.GetIndex() < last || one.GetIndex() >= below {
+		isInOrder := last <= one.GetIndex() && one.GetIndex() < below
+		if e == nil || e.Kind != demes.KindAmend || !isInOrder {
 			return nil, false
 		}
 		last = one.GetIndex()
@@ -237,7 +240,8 @@ func (p *Prologue) replay(message demes.EventID, earlier []amend) {
 func (c *Contents) departure(person demes.AccountID, after uint64) uint64 {
 	first := c.changes.Departure(person, after)
 	for _, one := range c.prologue.stored.States.Departures {
-		if one.Account == person && one.Index > after && (first == 0 || one.Index < first) {
+		isEarliest := first == 0 || one.Index < first
+		if one.Account == person && one.Index > after && isEarliest {
 			first = one.Index
 		}
 	}

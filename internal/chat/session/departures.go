@@ -34,7 +34,9 @@ func (ro *Roster) RecordDeparture(e *demes.Event, void string, state *ledger.Sta
 func (ro *Roster) recordAddedWhileLeaving(state *ledger.State) {
 	leaving := map[demes.AccountID]bool{}
 	for d := range ro.leavers {
-		if m := state.Members[d]; m != nil && m.Leaving && m.SinceIndex < ro.LeftAt(d) && ro.LeftAt(d) < state.Head.Index {
+		m, leftAt := state.Members[d], ro.LeftAt(d)
+		isLeaving := m != nil && m.Leaving && m.SinceIndex < leftAt
+		if isLeaving && leftAt < state.Head.Index {
 			leaving[m.Account] = true
 		}
 	}

@@ -2,6 +2,7 @@ package replicate
 
 import (
 	"maps"
+	"slices"
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/wire"
@@ -32,12 +33,12 @@ func (d *Drive) holds(by source, id demes.Hash) bool {
 func (d *Drive) IsHeldByAny(chat demes.ChatID, id demes.Hash, devices []demes.DeviceID) bool {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	for _, device := range devices {
-		if device == d.Self && d.Blobs.Has(id) || device != d.Self && d.holds(source{device, chat}, id) {
-			return true
+	return slices.ContainsFunc(devices, func(device demes.DeviceID) bool {
+		if device == d.Self {
+			return d.Blobs.Has(id)
 		}
-	}
-	return false
+		return d.holds(source{device, chat}, id)
+	})
 }
 
 // lacksRoom reports whether a peer has announced that it should store a file but has no room. d.mu must be held.
