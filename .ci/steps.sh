@@ -13,8 +13,8 @@ lint() {
 
 step_lint() {
   lint ./... ./.ci/tally ./.ci/releases
-  roomy go vet -tags planted ./internal/planted ./internal/sim ./internal/feature/calls/call
-  staticcheck -tags planted ./internal/planted ./internal/sim ./internal/feature/calls/call
+  roomy go vet -tags planted ./internal/planted ./internal/sim ./internal/feature/calls/call ./internal/node/modeltest
+  staticcheck -tags planted ./internal/planted ./internal/sim ./internal/feature/calls/call ./internal/node/modeltest
 }
 
 # changed lists the files that differ from the commit DEMES_SINCE. By default that is the last

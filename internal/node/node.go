@@ -77,6 +77,7 @@ import (
 	"github.com/demes-chat/demes/internal/node/live"
 	"github.com/demes-chat/demes/internal/node/profile"
 	"github.com/demes-chat/demes/internal/node/view"
+	"github.com/demes-chat/demes/internal/planted"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
@@ -123,6 +124,8 @@ type Config struct {
 	Log    *slog.Logger     // nil: none
 	Now    func() demes.Now // nil: the real clock
 	Timing session.Timing   // of all chats; zero: the defaults
+
+	Planted planted.Bugs // of all chats, for tests
 }
 
 // Node is a running node. Many of its methods are promoted from embedded components, such as the operations on
@@ -154,6 +157,7 @@ type services struct {
 	clock          *journey.Clock
 	export         Exporter // nil: none
 	timing         session.Timing
+	planted        planted.Bugs
 	store          Store
 	writer         *writer
 	transport      Transport
@@ -199,7 +203,7 @@ func New(cfg Config) (*Node, error) {
 		cfg.Now = Clock(0)
 	}
 	cfg.Phone = cfg.Phone || cfg.Browser
-	s := &services{log: cfg.Log, now: cfg.Now, export: cfg.Export, timing: cfg.Timing, store: cfg.Store, hub: live.NewHub(), uploads: &uploads{}}
+	s := &services{log: cfg.Log, now: cfg.Now, export: cfg.Export, timing: cfg.Timing, planted: cfg.Planted, store: cfg.Store, hub: live.NewHub(), uploads: &uploads{}}
 	s.clock = journey.NewClock()
 	s.traceLimiter = journey.NewLimiter(s.clock)
 	s.power.state = demes.Power{Mode: demes.PowerAwake, Phone: cfg.Phone, Battery: cfg.OnBattery != nil && cfg.OnBattery()}
@@ -351,7 +355,7 @@ func Clock(skew time.Duration) func() demes.Now {
 // chatConfig returns the configuration with which every chat on this device is opened.
 func (s *services) chatConfig() session.Config {
 	return session.Config{
-		Key: s.me.Key, Cert: s.me.Cert, Log: s.store, Rand: rand.Uint64, Timing: s.timing, Parallel: onAllCores, Consent: s.consent,
+		Key: s.me.Key, Cert: s.me.Cert, Log: s.store, Rand: rand.Uint64, Timing: s.timing, Parallel: onAllCores, Consent: s.consent, Planted: s.planted,
 		Salt: func() (salt [16]byte) {
 			_, _ = crand.Read(salt[:]) // never fails
 			return salt

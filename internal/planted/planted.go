@@ -62,3 +62,9 @@ const (
 	StaleCallKey                // V3: a call keeps its first key
 	SameCallKey                 // V4: each joining of a device has the same key
 )
+
+// The bugs that only whole nodes show. Package modeltest tries them.
+const (
+	Backdated = SameCallKey + 1 + iota // T1: a guest gives receipts for messages from before the join
+	Stateless                          // T3: a prologue has its messages without their amends
+)

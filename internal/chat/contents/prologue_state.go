@@ -10,6 +10,7 @@ import (
 	"github.com/demes-chat/demes/internal/chat/amends"
 	"github.com/demes-chat/demes/internal/chat/session"
 	"github.com/demes-chat/demes/internal/journal"
+	"github.com/demes-chat/demes/internal/planted"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
@@ -114,7 +115,9 @@ func (p *Prologue) stateOf(message *demes.Event, below uint64) *wire.PrologueSta
 		if gone := c.departure(person, about.Index); isAction && gone < below {
 			one.Departure = gone
 		}
-		state.Amends = append(state.Amends, one)
+		if !p.facts.Config().Planted.Has(planted.Stateless) {
+			state.Amends = append(state.Amends, one)
+		}
 	}
 	return state
 }

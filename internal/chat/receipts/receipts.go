@@ -11,6 +11,7 @@ import (
 	"github.com/demes-chat/demes/internal/chat/contents"
 	"github.com/demes-chat/demes/internal/chat/history"
 	"github.com/demes-chat/demes/internal/chat/session"
+	"github.com/demes-chat/demes/internal/planted"
 )
 
 // maxCachedPositions limits the cache of positions.
@@ -93,6 +94,9 @@ func (r *Receipts) Audience(author demes.DeviceID) Audience {
 		one := Recipient{
 			Account: account, Devices: p.devices, joined: r.joinOf(p, joins[account.String()]), hasHistory: p.visibleFrom <= 1,
 			delivered: r.reads.DeliveredTo(account), read: r.reads.ReadBy(p.devices[0]),
+		}
+		if r.facts.Config().Planted.Has(planted.Backdated) {
+			one.joined = join{}
 		}
 		if r.roster.IsMine(p.devices[0]) {
 			one.delivered = r.reads.DeliveredToUser()

@@ -90,7 +90,7 @@ func (d *device) open() error {
 	clock := node.Clock(0)
 	n, err := node.New(node.Config{
 		Store: profile, Files: files, OpenTransport: d.openTransport, Restored: profile.Restored(), Version: "test", Log: log,
-		Name: d.firstName(),
+		Name: d.firstName(), Planted: d.world.bugs,
 		Mail: mailbox.Options{Possible: true, Client: nostr.Config{Dial: d.dialRelay}, Suggested: []string{d.world.relay.URL}},
 		Now: func() demes.Now {
 			if frozen := d.frozenAt.Load(); frozen != nil {

@@ -21,6 +21,7 @@ import (
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/feature/mailbox/relaytest"
 	"github.com/demes-chat/demes/internal/node/transporttest"
+	"github.com/demes-chat/demes/internal/planted"
 	"github.com/demes-chat/demes/internal/store"
 )
 
@@ -40,6 +41,7 @@ type world struct {
 	relay   *relaytest.Relay
 	began   time.Time
 	trace   strings.Builder
+	bugs    planted.Bugs // of the devices that start from now on
 
 	ana, ben, cy      *person   // Ana has two devices
 	guests            []*person // who came after the beginning

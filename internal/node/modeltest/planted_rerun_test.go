@@ -1,0 +1,11 @@
+//go:build !planted
+
+package modeltest
+
+import (
+	"testing"
+
+	"github.com/demes-chat/demes/internal/longtest"
+)
+
+func TestPlantedBugsOfNodesAreCaught(t *testing.T) { longtest.RerunWithPlantedBugs(t) }

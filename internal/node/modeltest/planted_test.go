@@ -1,0 +1,42 @@
+//go:build planted
+
+package modeltest
+
+import (
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/demes-chat/demes/internal/planted"
+)
+
+func TestPlantedBugsOfNodesAreCaught(t *testing.T) {
+	err := checkLateGuest(t, planted.Bugs{})
+	if err != nil {
+		t.Fatalf("without a bug: %v", err)
+	}
+	for promise, bug := range map[string]planted.Bug{"T1": planted.Backdated, "T3": planted.Stateless} {
+		err := checkLateGuest(t, planted.Only(bug))
+		if err == nil || !strings.HasPrefix(err.Error(), promise+":") {
+			t.Errorf("the check of %s did not catch its bug: %v", promise, err)
+		}
+	}
+}
+
+// checkLateGuest returns the first broken promise after a guest has joined without the history.
+func checkLateGuest(t *testing.T, bugs planted.Bugs) (broken error) {
+	synctest.Test(t, func(t *testing.T) {
+		w := newWorld(t, 0, writtenAlone...)
+		w.play(w.founder(), "say")
+		w.bugs = bugs
+		for _, d := range w.devices() {
+			d.stop()
+			w.start(d)
+		}
+		w.addGuest(w.founder(), "prologue")
+		w.pass(time.Minute)
+		broken = w.check()
+	})
+	return broken
+}
