@@ -131,7 +131,8 @@ func (vs *Views) lacksState(id demes.EventID, index uint64) bool {
 	first := vs.facts.Log().First()
 	isBeforeGap := index != 0 && index+1 < first
 	if at, isAside := vs.aside.events.at[id]; isAside && index == 0 {
-		isBeforeGap = at.index < first
+		// Entering again moves all anchors to the end of the log, also those of a prologue.
+		isBeforeGap = at.index < first || vs.contents.prologue.has(id)
 	}
 	return (isBeforeGap || vs.mayNotReadAfter(index)) && !vs.contents.prologue.hasState(id)
 }

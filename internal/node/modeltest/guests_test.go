@@ -119,3 +119,30 @@ func TestWhoReturnsGetsTheStateOfThePrologueFromWhileTheyWereLeaving(t *testing.
 		w.play(cy, "join")
 	})
 }
+
+// What a device takes for the whole state, it also passes on to other guests.
+func TestARestoredGuestNeverShowsAPartOfTheStateAsTheWhole(t *testing.T) {
+	longtest.Only(t)
+	synctest.Test(t, func(t *testing.T) {
+		w := newWorld(t, 0, "poll", "vote")
+		ben := w.founder()
+		di := w.addGuest(ben, "prologue")
+		w.sync()
+		w.play(ben, "close poll")
+		w.play(di, "backup")
+		all, err := ben.messages(w.chat)
+		w.must(err)
+		if want := all[0].Poll; len(want.People) != 1 || want.ClosedBy == nil {
+			t.Fatalf("the scene needs a closed poll with a vote: %+v", want)
+		}
+		restored := w.restoreFrom(di, di.owner.backup)
+		for range 500 {
+			w.pass(delayMs * time.Millisecond)
+			v, _ := restored.FindMessage(ctx, w.chat, w.eventID(all[0])) // the chat is closed while it enters again
+			if v.Poll != nil && !v.StateMissing && len(v.Poll.People) != 1 {
+				w.fatalf("T3: the result lacks Ben's vote: %+v", v.Poll)
+			}
+		}
+		w.finish()
+	})
+}
