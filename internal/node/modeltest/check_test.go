@@ -111,25 +111,42 @@ func (w *world) snapshotOf(d *device) (*snapshot, error) {
 
 // check returns the first promise that does not hold now. Each error begins with its name in spec/promises.md.
 func (w *world) check() error {
-	if err := w.checkMembers(); err != nil {
+	members, err := w.checkMemberships()
+	if err != nil {
 		return err
 	}
-	var members []*snapshot
+	err = checkEach(members, w.checkCaughtUp, w.checkSameChat, w.checkSameHead, w.checkShownOnce, w.checkSettled, w.checkComplete,
+		w.checkSameMessages, w.checkWholeViews, w.checkScheduled, w.checkGone, w.checkFiles)
+	if err != nil {
+		return err
+	}
+	return cmp.Or(checkSameDesks(members), w.checkReceipts(members), w.checkReceiptsArrive(members), w.checkSideMessages())
+}
+
+// checkMemberships checks who is in and who is out. It returns what the members show, Ben first.
+func (w *world) checkMemberships() (members []*snapshot, _ error) {
+	if err := w.checkMembers(); err != nil {
+		return nil, err
+	}
 	for _, d := range w.devices() {
 		s, err := w.snapshotOf(d)
 		if err != nil {
-			return fmt.Errorf("%s cannot show the group: %w", d.name, err)
+			return nil, fmt.Errorf("%s cannot show the group: %w", d.name, err)
 		}
 		if d.owner.wantsIn {
 			members = append(members, s)
 			continue
 		}
 		if err := w.checkOutsider(s); err != nil {
-			return err
+			return nil, err
 		}
 	}
+	return members, nil
+}
+
+// checkEach runs each check on every member, and returns the first error.
+func checkEach(members []*snapshot, checks ...func(s, ben *snapshot) error) error {
 	ben := members[0]
-	checks := []func(s, ben *snapshot) error{w.checkSameChat, w.checkShownOnce, w.checkComplete, w.checkSameMessages, w.checkWholeViews, w.checkScheduled, w.checkGone, w.checkFiles}
 	for _, check := range checks {
 		for _, s := range members {
 			if err := check(s, ben); err != nil {
@@ -137,7 +154,7 @@ func (w *world) check() error {
 			}
 		}
 	}
-	return cmp.Or(checkSameDesks(members), w.checkReceipts(members), w.checkReceiptsArrive(members), w.checkSideMessages())
+	return nil
 }
 
 // checkMembers checks that exactly the devices of the people who should be in the group are in it.
@@ -180,12 +197,33 @@ func (w *world) checkOutsider(s *snapshot) error {
 	return nil
 }
 
-func (w *world) checkSameChat(s, ben *snapshot) error {
-	if s.chat.Mode != demes.ModeSettled || s.chat.Problem != nil || s.chat.History != nil || s.chat.CatchingUp != nil {
+func (w *world) checkCaughtUp(s, _ *snapshot) error {
+	lacksHost := w.mail == nil && s.chat.Mode != demes.ModeSettled
+	if lacksHost || s.chat.Problem != nil || s.chat.History != nil || s.chat.CatchingUp != nil {
 		return fmt.Errorf("L2: %s has not caught up", s.name)
 	}
+	return nil
+}
+
+func (w *world) checkSameHead(s, ben *snapshot) error {
+	if s.chat.Head != ben.chat.Head {
+		return fmt.Errorf("S9: %s is at %v, and Ben at %v", s.name, s.chat.Head, ben.chat.Head)
+	}
+	return nil
+}
+
+func (w *world) checkSettled(s, _ *snapshot) error {
+	for _, v := range s.messages {
+		if v.State != demes.StateSettled && v.State != demes.StateFailed {
+			return fmt.Errorf("L2: on %s, %.20q stays %s", s.name, v.Text, v.State)
+		}
+	}
+	return nil
+}
+
+func (w *world) checkSameChat(s, ben *snapshot) error {
 	summary := func(v demes.ChatView) string {
-		return fmt.Sprintf("%v, epoch %s, %d members, %q %q %q %+v", v.Head, v.EpochCode, len(v.Members), v.Title, v.Description, v.Picture, v.Settings)
+		return fmt.Sprintf("epoch %s, %d members, %q %q %q %+v", v.EpochCode, len(v.Members), v.Title, v.Description, v.Picture, v.Settings)
 	}
 	if got, want := summary(s.chat), summary(ben.chat); got != want {
 		return fmt.Errorf("S9: %s shows %s, and Ben %s", s.name, got, want)
@@ -203,8 +241,6 @@ func (w *world) checkShownOnce(s, _ *snapshot) error {
 			return fmt.Errorf("T1: %s shows %s, which was refused", s.name, v.Text)
 		case m != nil && shown[m]:
 			return fmt.Errorf("S3: %s shows %s twice", s.name, m.words[0])
-		case v.State != demes.StateSettled:
-			return fmt.Errorf("L2: on %s, %q stays %s", s.name, v.Text, v.State)
 		default:
 			shown[m] = true
 		}

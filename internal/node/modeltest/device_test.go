@@ -25,18 +25,19 @@ import (
 type device struct {
 	*node.Node // nil: it is off
 
-	world      *world
-	name       string
-	owner      *person
-	id         demes.DeviceID
-	disk       *disk
-	endpoint   atomic.Pointer[transporttest.Endpoint]
-	offline    atomic.Bool               // it has no network, also after a restart
-	frozenAt   atomic.Pointer[demes.Now] // its clock while it is suspended
-	clock      func() demes.Now
-	relayConns sync.Map // of net.Conn
-	lost       bool
-	hasWords   bool // it can make backups, and link devices
+	world       *world
+	name        string
+	owner       *person
+	id          demes.DeviceID
+	disk        *disk
+	endpoint    atomic.Pointer[transporttest.Endpoint]
+	offline     atomic.Bool               // it has no network, also after a restart
+	frozenAt    atomic.Pointer[demes.Now] // its clock while it is suspended
+	clock       func() demes.Now
+	relayConns  sync.Map    // of net.Conn
+	refusesMail atomic.Bool // its user has turned mailboxes off
+	lost        bool
+	hasWords    bool // it can make backups, and link devices
 
 	deletesHere bool      // its user has deleted messages from it, or from the device whose backup it has
 	exitsSeen   int       // how many of its user's exits it is known to have heard of
@@ -90,8 +91,8 @@ func (d *device) open() error {
 	clock := node.Clock(0)
 	n, err := node.New(node.Config{
 		Store: profile, Files: files, OpenTransport: d.openTransport, Restored: profile.Restored(), Version: "test", Log: log,
-		Name: d.firstName(), Planted: d.world.bugs,
-		Mail: mailbox.Options{Possible: true, Client: nostr.Config{Dial: d.dialRelay}, Suggested: []string{d.world.relay.URL}},
+		Name: d.firstName(), Planted: d.world.bugs, Browser: d.isBrowser(),
+		Mail: mailbox.Options{Possible: true, Client: nostr.Config{Dial: d.dialRelay}, Suggested: d.world.suggested},
 		Now: func() demes.Now {
 			if frozen := d.frozenAt.Load(); frozen != nil {
 				return *frozen
@@ -107,7 +108,7 @@ func (d *device) open() error {
 	if err != nil {
 		return err
 	}
-	return n.ChangeNetworkSettings(ctx, demes.NetworkChange{Mailboxes: new(true)})
+	return n.ChangeNetworkSettings(ctx, demes.NetworkChange{Mailboxes: new(!d.refusesMail.Load())})
 }
 
 // firstName returns the name for the first start. Later ones keep the stored name.
@@ -141,7 +142,7 @@ func (d *device) setOffline(offline bool) {
 	if offline || d.disk.isKilled() {
 		d.dropConnections()
 	} else if endpoint != nil {
-		endpoint.SetFaults([]wire.Fault{{DelayMs: delayMs}})
+		endpoint.SetFaults([]wire.Fault{{DelayMs: delayMs, Cut: !d.canConnect()}})
 	}
 }
 
@@ -162,6 +163,9 @@ func (d *device) dropConnections() {
 func (d *device) dialRelay(ctx context.Context, network, address string) (net.Conn, error) {
 	if d.offline.Load() || d.disk.isKilled() {
 		return nil, errors.New("the network is down")
+	}
+	if d.refusesMail.Load() {
+		d.world.t.Errorf("%s contacts %s without its user's consent", d.name, address)
 	}
 	conn, err := d.world.relays.Dial(ctx, network, address)
 	if err == nil {

@@ -12,7 +12,10 @@ import (
 // writtenAlone gives a chat a prologue with every kind of state.
 var writtenAlone = []string{"say", "pin", "poll", "list", "app", "update app", "vote"}
 
-var guestNames = []string{"Di", "Ed", "Fay"}
+var guestNames = []string{"Di", "Ed", "Fay", "Gus", "Hal", "Ida", "Jo"}
+
+// maxGuests is how many guests a seed draws where devices connect.
+const maxGuests = 3
 
 // linkKinds has the ways to make an invite link.
 var linkKinds = []string{"default", "history", "prologue", "without past"}
@@ -22,7 +25,7 @@ func toggleHistory(w *world, d *device) {
 }
 
 func inviteGuest(w *world, d *device) {
-	if len(w.guests) < len(guestNames) {
+	if len(w.guests) < maxGuests {
 		w.addGuest(d, pick(w, linkKinds))
 	}
 }
@@ -33,11 +36,17 @@ func (w *world) addGuest(inviter *device, kind string) *device {
 	if w.decide(inviter, err) == nil || err != nil {
 		return nil
 	}
+	w.tracef("    a link of the kind %q", kind)
+	return w.addGuestByLink(link)
+}
+
+// addGuestByLink has a new person use a link.
+func (w *world) addGuestByLink(link string) *device {
 	p := &person{name: guestNames[len(w.guests)]}
-	w.tracef("    %s, by a link of the kind %q", p.name, kind)
+	w.tracef("%s asks to join", p.name)
 	w.guests = append(w.guests, p)
 	d := w.addDeviceByWords(p)
-	_, err = d.Join(ctx, link, "", "")
+	_, err := d.Join(ctx, link, "", "")
 	w.must(err)
 	d.pastedAt = time.Now()
 	w.setMembership(p, true, &decision{by: d, step: w.step}) // if the link fails, Ben gives a new one

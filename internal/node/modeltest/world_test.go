@@ -1,7 +1,8 @@
 // Package modeltest tests whole nodes against a model of what their users have done. The nodes have the real store
 // and real files, and run in virtual time on a simulated network. A seed draws the steps of users and the faults
 // (steps_test.go, faults_test.go). Whenever all devices are online together, the promises are checked through the
-// node's API (check_test.go). docs/testing.md#whole-nodes says how to run it and how to add a step.
+// node's API (check_test.go). In a second world, they are never online together (mail_world_test.go).
+// docs/testing.md#whole-nodes says how to run it and how to add a step.
 package modeltest
 
 import (
@@ -33,15 +34,16 @@ var ctx = context.Background()
 // hides nothing from itself. So the checks compare Ben with the model, and everybody else with Ben.
 type world struct {
 	*rand.Rand
-	t       *testing.T
-	log     *slog.Logger
-	dir     string
-	network *transporttest.Network
-	relays  *relaytest.Network
-	relay   *relaytest.Relay
-	began   time.Time
-	trace   strings.Builder
-	bugs    planted.Bugs // of the devices that start from now on
+	t         *testing.T
+	log       *slog.Logger
+	dir       string
+	network   *transporttest.Network
+	relays    *relaytest.Network
+	suggested []string   // the relays of a new mailbox
+	mail      *mailWorld // nil: devices that are online together connect
+	began     time.Time
+	trace     strings.Builder
+	bugs      planted.Bugs // of the devices that start from now on
 
 	ana, ben, cy      *person   // Ana has two devices
 	guests            []*person // who came after the beginning
@@ -64,8 +66,8 @@ type world struct {
 	postingMayBeClosed bool // the same for admins-only posting
 }
 
-// newWorld starts all devices, and returns when they are in the group. Before the others join, Ben takes the given steps.
-func newWorld(t *testing.T, seed uint64, alone ...string) *world {
+// newEmptyWorld returns a world without devices and relays.
+func newEmptyWorld(t *testing.T, seed uint64) *world {
 	dir, err := filepath.EvalSymlinks(t.TempDir()) // SQLite names files by their real paths
 	if err != nil {
 		t.Fatal(err)
@@ -79,14 +81,16 @@ func newWorld(t *testing.T, seed uint64, alone ...string) *world {
 	if os.Getenv("DEMES_TEST_LOG") != "" {
 		w.log = slog.New(slog.NewTextHandler(t.Output(), &slog.HandlerOptions{Level: slog.LevelDebug}))
 	}
-	w.relay = w.relays.Add("relay.example")
 	t.Cleanup(w.close)
+	return w
+}
 
+// newWorld starts all devices, and returns when they are in the group. Before the others join, Ben takes the given steps.
+func newWorld(t *testing.T, seed uint64, alone ...string) *world {
+	w := newEmptyWorld(t, seed)
+	w.suggested = []string{w.relays.Add("relay.example").URL}
 	founder := w.addDeviceByWords(w.ben)
-	v, err := founder.FoundLive(ctx, "Ducks")
-	w.must(err)
-	w.chat, err = demes.ParseChatID(v.ID)
-	w.must(err)
+	w.chat = w.chatID(founder.FoundLive(ctx, "Ducks"))
 	w.play(founder, alone...)
 	w.must(w.renewLink())
 	for _, p := range []*person{w.ana, w.ana, w.cy} {
@@ -100,6 +104,15 @@ func newWorld(t *testing.T, seed uint64, alone ...string) *world {
 	w.must(founder.SetRole(ctx, w.chat, w.ana.account, demes.RoleAdmin))
 	w.pass(time.Second)
 	return w
+}
+
+// chatID returns the id of the chat that a call has returned.
+func (w *world) chatID(v demes.ChatView, err error) demes.ChatID {
+	w.t.Helper()
+	w.must(err)
+	id, err := demes.ParseChatID(v.ID)
+	w.must(err)
+	return id
 }
 
 // addDeviceByWords starts a device that has its person's 24 words, and no chats.

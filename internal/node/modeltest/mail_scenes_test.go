@@ -1,0 +1,182 @@
+package modeltest
+
+import (
+	"os"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/longtest"
+)
+
+var (
+	neverMet = mailSetup{browser: "Cy1"}
+	metOnce  = mailSetup{meets: true, browser: "Ana2"}
+)
+
+// mailScene takes chosen steps in a mail world.
+func mailScene(t *testing.T, setup mailSetup, story func(w *mailWorld, ana, phone, ben, cy *device)) {
+	skipIfKnown(t)
+	if os.Getenv("DEMES_KNOWN") == "" {
+		longtest.Only(t)
+	}
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := newMailWorld(t, 0, setup)
+		story(w, w.ana.devices[0], w.ana.devices[1], w.founder(), w.cy.devices[0])
+		w.finish()
+	})
+}
+
+func TestMailReachesWhoWasAwayForWeeksAfterARemoval(t *testing.T) {
+	mailScene(t, neverMet, func(w *mailWorld, ana, _, ben, cy *device) {
+		w.visit(ben, "remove")
+		w.visit(cy)
+		for range 2 {
+			w.pass(11 * day)
+			w.visit(ben, "say")
+		}
+		w.visit(ana, "say")
+	})
+}
+
+func TestMailTellsOfARevocationWhileACommitWaits(t *testing.T) {
+	mailScene(t, metOnce, func(w *mailWorld, ana, phone, ben, _ *device) {
+		w.inviteGuests(1)
+		w.during(ana, func() {
+			w.pass(time.Minute)
+			w.revokeStolen(ana, phone)
+		})
+		w.visit(ben, "say")
+		if w.thefts[0].knownSince[ben] == 0 {
+			w.fatalf("S6: Ben does not read what Ana wrote after the revocation")
+		}
+		w.letThievesRead()
+	})
+}
+
+// writeLongChat has Ben write 2.3 MB.
+func (w *mailWorld) writeLongChat() {
+	w.during(w.founder(), func() {
+		for range 150 {
+			w.sayPadded(w.founder(), 15_000)
+		}
+		w.pass(10 * time.Minute)
+	})
+	w.sync()
+}
+
+func TestMailBringsALongChatToARestoredDevice(t *testing.T) {
+	mailScene(t, neverMet, func(w *mailWorld, _, _, ben, cy *device) {
+		w.writeLongChat()
+		w.visit(cy, "backup")
+		w.visit(ben, "say", "say")
+		w.replaceByBackup(cy)
+	})
+}
+
+func TestMailBringsALongHistoryToABrowser(t *testing.T) {
+	mailScene(t, mailSetup{browser: "Di1"}, func(w *mailWorld, _, _, _, _ *device) {
+		w.writeLongChat()
+		w.linksShareHistory = true
+		w.inviteGuests(1)
+		w.guests[0].inSince = 0 // she is owed everything
+	})
+}
+
+func TestMailBringsBackAChatThatBeganAfterTheBackup(t *testing.T) {
+	mailScene(t, neverMet, func(w *mailWorld, _, _, ben, cy *device) {
+		w.visit(cy, "backup")
+		other := w.startOtherChat(cy)
+		w.sync()
+		w.replaceByBackup(cy)
+		w.during(ben, func() { other.word = w.sayIn(ben, other.id) })
+	})
+}
+
+func TestMailAdmitsAllGuestsOfALinkTogether(t *testing.T) {
+	mailScene(t, metOnce, func(w *mailWorld, ana, _, ben, cy *device) {
+		w.inviteGuests(len(guestNames))
+		w.takeTurns(3, ben, ana, cy)
+		for _, guest := range w.guests {
+			w.during(guest.devices[0], func() {
+				if !guest.devices[0].isMember() {
+					w.fatalf("L6: %s is not in after three visits of each voter", guest.name)
+				}
+			})
+		}
+	})
+}
+
+func TestMailTellsARemovedPersonAfterWeeks(t *testing.T) {
+	mailScene(t, neverMet, func(w *mailWorld, _, _, ben, cy *device) {
+		w.visit(ben, "remove")
+		for range 2 {
+			w.takeTurns(1, w.devicesExcept(cy)...)
+			w.pass(7 * day)
+		}
+	})
+}
+
+func TestMailSettlesTexts(t *testing.T) {
+	mailScene(t, metOnce, func(w *mailWorld, _, _, _, _ *device) {
+		w.takeTurns(3, w.devices()...)
+		w.settles = true
+		for _, d := range w.devices() {
+			w.visit(d, "say")
+		}
+	})
+}
+
+func TestMailShowsTheFirstPrivateMessageAsSent(t *testing.T) {
+	mailScene(t, neverMet, func(w *mailWorld, _, _, ben, cy *device) {
+		w.visit(cy, "private")
+		w.visit(ben)
+		w.during(cy, func() {
+			w.pass(time.Minute)
+			private := w.chatID(cy.Message(ctx, "", []demes.AccountID{w.ben.account}))
+			if sign := cy.sign(private); !strings.Contains(sign, "You can close DeMes") {
+				w.fatalf("T1: Cy is told %q", sign)
+			}
+		})
+		w.during(ben, func() { w.must(w.checkSideMessages()) })
+	})
+}
+
+func TestMailUsesSparesInAPrivateChat(t *testing.T) {
+	mailScene(t, neverMet, func(w *mailWorld, _, _, ben, cy *device) {
+		w.during(ben, func() { w.setRelays(ben, 0, 1) })
+		w.visit(cy, "private")
+		w.sync()
+		w.allRelays[0].SetDown(true)
+		w.during(cy, func() {
+			w.play(cy, "private")
+			w.pass(5 * time.Minute)
+		})
+		w.during(ben, func() { w.must(w.checkSideMessages()) })
+	})
+}
+
+func TestMailReachesABrowserAfterOffAndOn(t *testing.T) {
+	mailScene(t, neverMet, func(w *mailWorld, _, _, ben, cy *device) {
+		w.during(ben, func() { w.turnMailboxOff(ben) })
+		w.visit(cy)
+		w.during(ben, func() { w.setRelays(ben, 0) })
+		w.visit(ben, "say")
+		w.visit(cy, "say")
+	})
+}
+
+func TestMailPromisesNothingForWhoTurnedMailboxesOff(t *testing.T) {
+	mailScene(t, metOnce, func(w *mailWorld, _, _, ben, cy *device) {
+		w.during(cy, func() { w.setConsent(cy, false) })
+		w.during(ben, func() {
+			w.play(ben, "say")
+			if sign := ben.sign(w.chat); !strings.Contains(sign, "Waiting for Ana. ") {
+				w.fatalf("T1: Ben is told %q", sign)
+			}
+		})
+	})
+}

@@ -1,0 +1,185 @@
+package modeltest
+
+import (
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/feature/mailbox/relaytest"
+)
+
+const (
+	day = 24 * time.Hour
+	// A visit lasts readTime before the user acts, and postTime after that.
+	readTime, postTime = 10 * time.Second, 10 * time.Second
+	// maxRounds is after how many daily visits of each device all promises must hold. A decision of the voters takes
+	// three, and a restore needs two in a row, and then the history.
+	maxRounds = 10
+)
+
+// mailWorld is a world whose devices meet at the beginning or never. They are off except for their visits, and only
+// one is online at a time.
+type mailWorld struct {
+	*world
+	mailSetup
+	allRelays []*relaytest.Relay
+	isMeeting bool // devices connect now
+	settles   bool // the checks demand that texts settle
+	thefts    []*theft
+	others    []*otherChat
+}
+
+// mailSetup says how a mail world begins.
+type mailSetup struct {
+	meets   bool   // all join while they are online together, which gives the group three voters
+	browser string // the name of the device that is a browser's node
+}
+
+func (d *device) isBrowser() bool { return d.world.mail != nil && d.world.mail.browser == d.name }
+
+func (d *device) canConnect() bool {
+	return d.world.mail == nil || d.world.mail.isMeeting && !d.isBrowser()
+}
+
+// newMailWorld returns when all devices are in the group, and off.
+func newMailWorld(t *testing.T, seed uint64, setup mailSetup) *mailWorld {
+	w := &mailWorld{world: newEmptyWorld(t, seed), mailSetup: setup, isMeeting: setup.meets}
+	w.mail = w
+	for _, name := range []string{"one", "two", "three"} {
+		w.allRelays = append(w.allRelays, w.relays.Add("wss://"+name+".example"))
+	}
+	w.suggested = []string{w.allRelays[0].URL}
+	ben := w.addDeviceByWords(w.ben)
+	w.chat = w.foundWithMailbox(ben, "Ducks")
+	w.must(w.renewLink())
+	for _, p := range []*person{w.ana, w.cy, w.ana} {
+		if !w.meets {
+			w.stopAll()
+		}
+		_, err := w.addDeviceByWords(p).Join(ctx, w.link, "", "")
+		w.must(err)
+		w.pass(readTime + postTime)
+	}
+	w.close()
+	w.isMeeting = false
+	for _, p := range w.people() {
+		p.wantsIn, p.membership, p.inSince, p.outSince = true, &decision{}, never, never
+	}
+	w.sync()
+	return w
+}
+
+func (w *mailWorld) foundWithMailbox(d *device, title string) demes.ChatID {
+	chat := w.chatID(d.FoundLive(ctx, title))
+	_, err := d.SetMailbox(ctx, chat, nil)
+	w.must(err)
+	return chat
+}
+
+func (w *mailWorld) stopAll() {
+	for _, d := range w.devices() {
+		d.stop()
+	}
+}
+
+// arrive starts a device, and lets it read its mail.
+func (w *mailWorld) arrive(d *device) {
+	w.step++
+	w.tracef("%s visits", d.name)
+	d.setOffline(false)
+	d.start()
+	w.pass(readTime)
+	w.recordNewsOfThefts(d)
+}
+
+// depart lets a device post what is due, and stops it.
+func (w *mailWorld) depart(d *device) {
+	w.pass(postTime)
+	d.stop()
+	w.pass(time.Hour)
+}
+
+// visit has a device online alone, where its user takes some steps.
+func (w *mailWorld) visit(d *device, steps ...string) {
+	w.during(d, func() { w.play(d, steps...) })
+}
+
+// during calls act in the middle of a visit.
+func (w *mailWorld) during(d *device, act func()) {
+	w.arrive(d)
+	act()
+	w.depart(d)
+}
+
+// takeTurns has some devices visit daily.
+func (w *mailWorld) takeTurns(days int, devices ...*device) {
+	for range days {
+		for _, d := range devices {
+			w.visit(d)
+		}
+		w.pass(day)
+	}
+}
+
+// sync ends all faults, and fails the test unless all promises hold within maxRounds.
+func (w *mailWorld) sync() {
+	w.t.Helper()
+	w.tracef("all visit daily")
+	w.mendRelays()
+	for round := 1; ; round++ {
+		w.visitAndStayOffline(round)
+		w.adoptUncertainMemberships(round == maxRounds/2)
+		err := w.check()
+		if err == nil {
+			break
+		}
+		if round == maxRounds {
+			w.fatalf("%v", err)
+		}
+		w.tracef("after round %d: %.150v", round, err)
+		w.stopAll()
+		w.pass(day)
+	}
+	w.recordSync()
+	w.stopAll()
+	w.pass(time.Hour)
+}
+
+// visitAndStayOffline has each device visit. It then runs without a network, so that the checks can read it.
+func (w *mailWorld) visitAndStayOffline(round int) {
+	for _, d := range w.devices() {
+		d.disk.planKill(anywhere, 0)
+		d.refusesMail.Store(false)
+		w.arrive(d)
+		w.answerPrompts(d, round)
+		w.pass(postTime)
+		d.setOffline(true)
+	}
+}
+
+func (w *mailWorld) mendRelays() {
+	for _, r := range w.allRelays {
+		r.SetDown(false)
+		r.SetFaults(relaytest.Faults{})
+	}
+}
+
+// answerPrompts does what the page asks of a user during a sync.
+func (w *mailWorld) answerPrompts(d *device, round int) {
+	for _, lost := range d.owner.lost {
+		_ = d.RevokeDevice(ctx, lost) // refused if this device does not know it, or has revoked it
+	}
+}
+
+// finish checks everything.
+func (w *mailWorld) finish() {
+	w.t.Helper()
+	w.sync()
+	w.letThievesRead()
+	w.must(w.checkDisks())
+}
+
+func (w *mailWorld) devicesExcept(absent ...*device) []*device {
+	return slices.DeleteFunc(w.devices(), func(d *device) bool { return slices.Contains(absent, d) })
+}
