@@ -248,6 +248,7 @@ type RelayView struct {
 	URL    string     `json:"url"`
 	State  RelayState `json:"state" enum:"off,connecting,ready,idle,limited,refused,unreachable"`
 	Detail string     `json:"detail,omitempty" doc:"Why it is in that state. It may quote the relay."`
+	Proxy  string     `json:"proxy,omitempty" doc:"Only after a test: the proxy through which the node reaches it."`
 }
 
 // RelayState says whether this device can use a relay.

@@ -23,6 +23,7 @@ import (
 	"github.com/demes-chat/demes/internal/p2p"
 	"github.com/demes-chat/demes/internal/platform/battery"
 	"github.com/demes-chat/demes/internal/platform/keystore"
+	"github.com/demes-chat/demes/internal/platform/publicnet"
 	"github.com/demes-chat/demes/internal/project"
 	"github.com/demes-chat/demes/internal/store"
 )
@@ -205,7 +206,8 @@ func computerName() string {
 // mailOptions returns which relays the node may use.
 func mailOptions(cfg Config, db *store.Store) mailbox.Options {
 	return mailbox.Options{
-		Possible: !cfg.Loopback || cfg.LocalMailboxes, Client: nostr.Config{Local: cfg.LocalMailboxes, LoopbackOnly: cfg.Loopback},
+		Possible:  !cfg.Loopback || cfg.LocalMailboxes,
+		Client:    nostr.Config{Local: cfg.LocalMailboxes, LoopbackOnly: cfg.Loopback, Proxy: publicnet.ProxyFrom(os.Getenv)},
 		Suggested: cfg.SuggestedRelays, CopyID: db.CopyID(),
 	}
 }

@@ -3801,6 +3801,8 @@ export interface components {
         Relay: {
             /** @description Why it is in that state. It may quote the relay. */
             detail?: string;
+            /** @description Only after a test: the proxy through which the node reaches it. */
+            proxy?: string;
             /** @enum {string} */
             state: "off" | "connecting" | "ready" | "idle" | "limited" | "refused" | "unreachable";
             url: string;

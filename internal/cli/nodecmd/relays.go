@@ -13,7 +13,18 @@ import (
 // testRelays has the node test the relays of its chats.
 func testRelays(ctx context.Context, node *client.Client) []check {
 	tested, err := client.Post[struct{ Relays []demes.RelayView }](ctx, node, "/network/relays/check", nil)
-	return append(checkRelays(tested.Relays, dispensableRelays(ctx, node, tested.Relays)...), unchecked("mailboxes", err)...)
+	relays := checkRelays(tested.Relays, dispensableRelays(ctx, node, tested.Relays)...)
+	return slices.Concat(relays, checkProxy(tested.Relays), unchecked("mailboxes", err))
+}
+
+// checkProxy says what uses the node's proxy and what does not, if a relay is reached through one.
+func checkProxy(relays []demes.RelayView) []check {
+	at := slices.IndexFunc(relays, func(r demes.RelayView) bool { return r.Proxy != "" })
+	if at < 0 {
+		return nil
+	}
+	return []check{{Name: "proxy", OK: true, Detail: "Mailbox servers are reached through " + relays[at].Proxy,
+		Advice: "Connections to members, calls, the BitTorrent network, link previews and push notifications do not use it, and show your address."}}
 }
 
 // dispensableRelays returns the tested relays whose chats all have a relay or a spare that works. It returns none if

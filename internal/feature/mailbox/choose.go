@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"slices"
+	"strings"
 	"sync"
 
 	"github.com/demes-chat/demes"
@@ -217,7 +218,10 @@ func (o Operations) check(ctx context.Context, urls []string) []demes.RelayView 
 	for i, url := range urls {
 		out[i] = (demes.RelayView{URL: url, State: demes.RelayOff})
 		if o.ms.Allowed() {
-			all.Go(func() { out[i] = viewOf(o.ms.client.Check(ctx, url)) })
+			all.Go(func() {
+				out[i] = viewOf(o.ms.client.Check(ctx, url))
+				out[i].Proxy = o.ms.cfg.Client.Proxy.NameFor("http" + strings.TrimPrefix(url, "ws"))
+			})
 		}
 	}
 	all.Wait()

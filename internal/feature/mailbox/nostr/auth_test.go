@@ -48,14 +48,14 @@ func TestADeviceSignsInAsEachBoxThatItPostsToIfItMust(t *testing.T) {
 	})
 }
 
-func TestARelayForMembersGetsOneAttempt(t *testing.T) {
+func TestARelayForMembersIsRetriedWithBackoff(t *testing.T) {
 	inWorld(t, 1, func(w *world) {
 		w.relays[0].SetFaults(relaytest.Faults{SignIn: relaytest.MembersOnly})
 		b := w.open()
 		pass(time.Hour)
 		wantStates(w, b, Refused)
-		if signers := w.relays[0].Signers(); len(signers) != 1 {
-			w.Errorf("the device has signed in %d times", len(signers))
+		if signers := w.relays[0].Signers(); len(signers) > 2*7 {
+			w.Errorf("the device has signed in %d times, want seven attempts to post and to read at most", len(signers))
 		}
 	})
 }

@@ -116,7 +116,7 @@ func (b *Box) Ready(ctx context.Context) error {
 			r := rd.relay
 			usable := r.conn != nil || r.fault == nil && !rd.active
 			if usable && !r.awaitsWaking() {
-				wait = min(wait, r.sender.throttle.wait())
+				wait = min(wait, r.sender.wait())
 			}
 		}
 		return wait == 0, wait
@@ -137,16 +137,32 @@ func (b *Box) Post(ctx context.Context, secret Secret, letter []byte) error {
 
 // PostWithFallback posts like [Box.Post], and reports whether the letter had to go to the spare relays.
 func (b *Box) PostWithFallback(ctx context.Context, secret Secret, letter []byte) (toSpares bool, err error) {
-	err = b.postTo(ctx, false, secret, letter)
+	return b.post(ctx, outgoing{Letter: Letter{secret, letter}})
+}
+
+// PostBulk posts like [Box.Post], but after all other letters, and leaves them a quarter of each relay's burst.
+func (b *Box) PostBulk(ctx context.Context, secret Secret, letter []byte) error {
+	_, err := b.post(ctx, outgoing{Letter: Letter{secret, letter}, isBulk: true})
+	return err
+}
+
+// outgoing is a letter to post, with its priority.
+type outgoing struct {
+	Letter
+	isBulk bool
+}
+
+func (b *Box) post(ctx context.Context, letter outgoing) (toSpares bool, err error) {
+	err = b.postTo(ctx, false, letter)
 	if !errors.Is(err, ErrNotAccepted) {
 		return false, err
 	}
-	return true, b.postTo(ctx, true, secret, letter)
+	return true, b.postTo(ctx, true, letter)
 }
 
 // postTo posts a letter to b's spare relays, or to its other ones.
-func (b *Box) postTo(ctx context.Context, spares bool, secret Secret, letter []byte) error {
-	if len(letter) > MaxLetter {
+func (b *Box) postTo(ctx context.Context, spares bool, letter outgoing) error {
+	if len(letter.Body) > MaxLetter {
 		return ErrTooLarge
 	}
 	c := b.client
@@ -155,7 +171,10 @@ func (b *Box) postTo(ctx context.Context, spares bool, secret Secret, letter []b
 		c.written = max(c.written+1, time.Now().UnixNano())
 		written = c.written
 	})
-	p := &post{keys: newKeys(secret), label: newLabel(letter, written), body: slices.Clone(letter), deadline: wallClock().Add(postTimeout)}
+	p := &post{
+		keys: newKeys(letter.Secret), label: newLabel(letter.Body, written), body: slices.Clone(letter.Body),
+		isBulk: letter.isBulk, deadline: wallClock().Add(postTimeout),
+	}
 	c.mu.Lock()
 	if b.closed {
 		c.mu.Unlock()
@@ -179,6 +198,7 @@ func (b *Box) postTo(ctx context.Context, spares bool, secret Secret, letter []b
 	}
 	for _, e := range errands {
 		e.finished = true
+		e.sender.posted.raise()
 		e.sender.relay.updateDemand()
 	}
 	if err == nil {
@@ -198,7 +218,7 @@ func (b *Box) states() []RelayState {
 	var states []RelayState
 	for _, rd := range b.readers {
 		state := rd.relay.state()
-		if !rd.active && rd.relay.fault == nil {
+		if !rd.active && rd.relay.works() {
 			state.State, state.Detail = Idle, "The relay is read when this device wakes."
 		}
 		states = append(states, state)
@@ -253,7 +273,7 @@ func (b *Box) updateStatus() {
 // counts reports whether reading at a relay can stand for reading the box. A spare relay has no letters while
 // another one works.
 func (b *Box) counts(rd *reader) bool {
-	return !rd.isSpare || !slices.ContainsFunc(b.readers, func(other *reader) bool { return !other.isSpare && other.relay.fault == nil })
+	return !rd.isSpare || !slices.ContainsFunc(b.readers, func(other *reader) bool { return !other.isSpare && other.relay.works() })
 }
 
 // stragglerWait returns how much longer to wait for slow relays before reporting that all stored messages have

@@ -31,7 +31,8 @@ func (c *Client) Check(ctx context.Context, url string) RelayState {
 	r.resetBackoff()
 	r.updateDemand()
 	earlier := r.failures
-	if connected := r.conn; connected != nil && r.sender.rateLimited == nil {
+	mayPost := r.sender.rateLimited == nil && r.sender.ban.wait() == 0
+	if connected := r.conn; connected != nil && mayPost {
 		c.start(func() { r.retest(connected) })
 	}
 	c.mu.Unlock()
@@ -45,7 +46,8 @@ func (c *Client) Check(ctx context.Context, url string) RelayState {
 		state = r.state()
 		failed := r.fault != nil && (r.failures != earlier || time.Until(r.retryAt) > 0)
 		passed := r.conn != nil && !r.tested.Before(began)
-		return failed || state.State == Limited || passed, forever
+		isPaused := state.State == Limited || r.sender.ban.wait() > 0
+		return failed || isPaused || passed, forever
 	})
 	if err != nil {
 		return RelayState{r.url, Unreachable, "The relay has not answered in time."}
@@ -59,18 +61,25 @@ func badAddress(url string, err error) RelayState {
 	return RelayState{sanitize(url), Refused, strings.ToUpper(cause[:1]) + cause[1:] + "."}
 }
 
+// isKnown reports whether the relay was tested or read before. The client's lock must be held.
+func (r *relay) isKnown() bool {
+	for rd := range r.readers {
+		if rd.through > 0 {
+			return true
+		}
+	}
+	return !r.tested.IsZero()
+}
+
 // admit makes c the active connection to the relay, after testing the relay if necessary. It returns an error if
-// the test fails.
+// the relay cannot be read.
 func (r *relay) admit(c *conn) error {
 	r.client.mu.Lock()
 	defer r.client.mu.Unlock()
-	known := !r.tested.IsZero()
-	for rd := range r.readers {
-		known = known || rd.through > 0
-	}
 	// Test a relay that was never used before, or that a call to Client.Check is waiting for. The test posts an event
 	// and reads it back.
-	if !known || r.checks > 0 {
+	needsTest := !r.isKnown() || r.checks > 0
+	if needsTest && r.sender.ban.wait() == 0 {
 		r.client.mu.Unlock()
 		err := r.test(c)
 		r.client.mu.Lock()
@@ -83,16 +92,24 @@ func (r *relay) admit(c *conn) error {
 	return nil
 }
 
-// retest posts a test event on the active connection c and reads it back. It closes c if that fails.
+// retest posts a test event on the active connection c and reads it back. It closes c if that is broken.
 func (r *relay) retest(c *conn) {
 	if err := r.test(c); err != nil {
 		c.fail(err)
 	}
 }
 
-// test checks that the relay stores events, by posting one on c and reading it back. A sleeping device skips the
-// test if it needs proof of work.
+// test checks that the relay stores events, and suspends posting if it refuses them. It returns an error if c should
+// be closed.
 func (r *relay) test(c *conn) error {
+	err := r.postTestEvent(c)
+	r.client.mu.Lock()
+	defer r.client.mu.Unlock()
+	return r.sender.absorbRefusal(c, err)
+}
+
+// postTestEvent posts an event on c and reads it back. A sleeping device skips that if it needs proof of work.
+func (r *relay) postTestEvent(c *conn) error {
 	k := randomKeys()
 	r.client.locked(r.sender.throttle.consume)
 	err := r.publish(c, k, *k.seal(newLabel(nil, 0), 0, nil, c.clock.now()-1, testEventTTL))
@@ -115,6 +132,7 @@ func (r *relay) test(c *conn) error {
 		if found {
 			r.client.locked(func() {
 				r.tested = wallClock()
+				r.sender.liftBan()
 				r.client.broadcast()
 			})
 			return nil

@@ -42,7 +42,13 @@ func (r *relay) dial(ctx context.Context) (*conn, error) {
 	cancel()
 	<-fetched
 
-	if why := checkUsable(r.info.Limits); why != nil {
+	advertised := r.info.Limits
+	r.client.locked(func() {
+		if r.isKnown() { // it may have letters, so read it, and let its responses decide about posting
+			advertised = withoutWritePolicy(advertised)
+		}
+	})
+	if why := checkUsable(advertised); why != nil {
 		r.info, r.infoAt = nip01.Info{}, time.Time{}
 		if err == nil {
 			socket.CloseNow()
@@ -55,7 +61,10 @@ func (r *relay) dial(ctx context.Context) (*conn, error) {
 		}
 		return nil, err
 	}
-	limits := newLimits(r.info.Limits)
+	limits := newLimits(advertised)
+	if r.oneAuthor {
+		limits.authors = 1
+	}
 	if r.crowded {
 		limits.queries = 1
 	}
@@ -66,7 +75,7 @@ func (r *relay) dial(ctx context.Context) (*conn, error) {
 	c := newConn(r.url, socket, limits, relayClock)
 	c.pingsByQuery = r.client.browser
 	c.keepsForever = r.info.LacksExpiry()
-	r.client.locked(func() { r.difficulty = max(0, r.info.Limits.ProofOfWork) })
+	r.client.locked(func() { r.difficulty = max(0, advertised.ProofOfWork) })
 	return c, nil
 }
 

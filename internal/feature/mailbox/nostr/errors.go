@@ -23,9 +23,9 @@ const (
 	maxRetryDelay      = 5 * time.Minute
 	maxSleepRetryDelay = 30 * time.Minute // the maximum for a sleeping device
 	rateLimitDelay     = time.Minute
-	softRefusalDelay   = 10 * time.Minute // after a refusal that may be an accident
-	refusalDelay       = 6 * time.Hour
-	maxRetryAfter      = 24 * time.Hour // the longest Retry-After that is honored
+	softRefusalDelay   = 10 * time.Minute // the maximum after refusals that may be accidents
+	refusalDelay       = 6 * time.Hour    // the maximum after other refusals
+	maxRetryAfter      = 24 * time.Hour   // the longest Retry-After that is honored
 
 	maxQuote = 120 // characters of a relay's own text that are shown
 )
@@ -48,7 +48,7 @@ var (
 type relayError struct {
 	state      string
 	detail     string
-	pause      time.Duration // the minimum delay before a retry
+	pause      time.Duration // the minimum delay before a retry; for a refusal, the limit of its backoff
 	size       bool          // a smaller event might be accepted
 	unanswered bool          // the request got no response
 	auth       bool          // the request might be accepted after authentication
@@ -72,6 +72,9 @@ func classifyError(err error) *relayError {
 		// A captive portal resolves all names to its own address for a while.
 		return &relayError{state: Refused, detail: "The relay's address is not one that this device may contact.", pause: rateLimitDelay}
 	}
+	if publicnet.IsProxyError(err) {
+		return outage("The proxy cannot be used, or does not connect to the relay.")
+	}
 	if _, is := errors.AsType[*tls.CertificateVerificationError](err); is {
 		return outage("The relay's certificate is not valid.")
 	}
@@ -87,6 +90,8 @@ func errorFromReason(reason string) *relayError {
 	prefix, _, _ := strings.Cut(reason, ":")
 	var t *relayError
 	switch {
+	case aboutFilter.MatchString(reason):
+		return errFilter
 	case prefix == "rate-limited":
 		t = &relayError{state: Limited, detail: wantsLess, pause: rateLimitDelay}
 	case strings.Contains(reason, "auth-required"):

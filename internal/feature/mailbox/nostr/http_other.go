@@ -10,19 +10,20 @@ import (
 	"github.com/demes-chat/demes/internal/platform/publicnet"
 )
 
-// newHTTPClient returns a client that uses no proxy and follows no redirect.
+// newHTTPClient returns a client that follows no redirect.
 func newHTTPClient(cfg Config) *http.Client {
 	transport := &http.Transport{
-		DialContext:            publicnet.Dialer{Private: cfg.Local, LoopbackOnly: cfg.LoopbackOnly}.DialContext,
 		DisableKeepAlives:      true,
 		TLSHandshakeTimeout:    dialTimeout,
 		MaxResponseHeaderBytes: maxInfo,
 	}
+	guarded := cfg.Proxy.Transport(transport, publicnet.Dialer{Private: cfg.Local, LoopbackOnly: cfg.LoopbackOnly})
 	if cfg.Dial != nil {
 		transport.DialContext, transport.DialTLSContext = cfg.Dial, cfg.Dial
+		guarded = transport
 	}
 	return &http.Client{
-		Transport:     transport,
+		Transport:     guarded,
 		CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse },
 	}
 }

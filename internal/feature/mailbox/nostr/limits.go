@@ -79,6 +79,15 @@ func checkUsable(advertised nip01.Limits) error {
 	return nil
 }
 
+// withoutWritePolicy returns a relay's advertised limits without the conditions for posting that cannot be met.
+func withoutWritePolicy(l nip01.Limits) nip01.Limits {
+	l.PaymentRequired, l.RestrictedWrites = false, false
+	if l.ProofOfWork > maxDifficulty {
+		l.ProofOfWork = 0
+	}
+	return l
+}
+
 // A sizer learns the maximum event size of a relay that does not advertise it. The result expires, because a bad
 // link causes the same symptoms.
 type sizer struct {

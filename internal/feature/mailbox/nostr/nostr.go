@@ -29,6 +29,8 @@ import (
 	"net/http"
 	"sync"
 	"time"
+
+	"github.com/demes-chat/demes/internal/platform/publicnet"
 )
 
 const (
@@ -59,7 +61,7 @@ const (
 	Ready       = "ready"
 	Idle        = "idle"    // a sleeping device does not listen there
 	Limited     = "limited" // the relay is rate-limiting this device
-	Refused     = "refused" // the relay rejects this device, or its requirements cannot be met
+	Refused     = "refused" // the relay rejects this device or its events, or its requirements cannot be met
 	Unreachable = "unreachable"
 )
 
@@ -81,6 +83,9 @@ type Config struct {
 	Browser bool
 	// TimeURL is a file whose Date header gives the time if a relay's own cannot be read; empty: there is none.
 	TimeURL string
+
+	// Proxy is the proxy through which relays are reached. A browser applies its own.
+	Proxy publicnet.Proxy
 
 	// Dial replaces the network in tests, and with it TLS and the guard on addresses.
 	Dial func(ctx context.Context, network, address string) (net.Conn, error)

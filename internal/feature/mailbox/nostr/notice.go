@@ -9,6 +9,12 @@ var aboutSubscriptions = regexp.MustCompile(`(?i)(too many|maximum) (concurrent 
 // time.
 var errCrowded = &relayError{state: Limited, detail: wantsLess}
 
+// aboutFilter matches the refusal of a strfry that allows only one author in a filter (requireAuthorOrTag).
+var aboutFilter = regexp.MustCompile(`(?i)filter validation failed`)
+
+// errFilter ends a connection on which the relay has refused a filter. The next one names one author in each.
+var errFilter = &relayError{state: Refused, detail: "The relay has refused a request.", pause: softRefusalDelay}
+
 // handleNotice interprets a NOTICE. Some relays refuse a request only in this way, although a notice does not name
 // the request. c.mu must be held.
 func (c *conn) handleNotice(text string) {
@@ -21,6 +27,8 @@ func (c *conn) handleNotice(text string) {
 		} else {
 			c.fail(&relayError{state: Refused, detail: withQuote(tooSmall, text), pause: softRefusalDelay})
 		}
+	case aboutFilter.MatchString(text):
+		c.fail(errFilter)
 	case aboutSize.MatchString(text):
 		for id, verdict := range c.pendingOKs {
 			delete(c.pendingOKs, id)

@@ -27,9 +27,11 @@ type relay struct {
 	url    string
 
 	// Only the goroutine of run uses these.
-	info    nip01.Info
-	infoAt  time.Time
-	crowded bool // it has refused a subscription that its advertised limit allows
+	info      nip01.Info
+	infoAt    time.Time
+	crowded   bool // it has refused a subscription that its advertised limit allows
+	oneAuthor bool // it has refused a filter with several authors
+	refusals  int  // of connections and queries, since the last stable connection
 
 	// The client's lock guards these.
 	readers    map[*reader]bool
@@ -41,7 +43,7 @@ type relay struct {
 	running    bool
 	conn       *conn       // nil unless it is ready for use
 	fault      *relayError // why the last connection ended; nil once there is a new one
-	failedAt   time.Time
+	notBefore  time.Time   // end of the pause that fault imposes
 	failures   int
 	retryAt    time.Time
 
@@ -66,7 +68,7 @@ func (r *relay) needed() bool {
 		}
 	}
 	r.sender.prune()
-	return len(r.sender.queue) > 0 && !r.awaitsWaking() || r.checks > 0
+	return r.sender.hasWork() || r.checks > 0
 }
 
 // updateDemand rechecks whether a connection to the relay is needed, and starts or wakes the goroutine that
@@ -83,6 +85,8 @@ func (r *relay) state() RelayState {
 	switch {
 	case r.fault != nil:
 		return RelayState{r.url, r.fault.state, r.fault.detail}
+	case r.sender.ban.cause != nil:
+		return RelayState{r.url, Refused, r.sender.ban.cause.detail}
 	case r.waiting > 0:
 		return RelayState{r.url, Limited, wantsLess}
 	case r.conn == nil:
@@ -117,7 +121,7 @@ func (r *relay) throttle(by int) {
 // minimum delay that the relay imposed, such as for a rate limit, still applies.
 func (r *relay) resetBackoff() {
 	if r.fault != nil {
-		r.retryAt, r.failures = r.failedAt.Add(r.fault.pause), 0
+		r.retryAt, r.failures = r.notBefore, 0
 		r.needChanged.raise()
 	}
 }
@@ -151,13 +155,16 @@ func (r *relay) awaitBackoff() bool {
 // deliberately, it records the error and schedules the reconnect. lasted is the connection's uptime.
 func (r *relay) handleDisconnect(err error, lasted time.Duration) {
 	if r.conn != nil && lasted >= minStableUptime {
-		r.failures = 0
+		r.failures, r.refusals = 0, 0
 	}
 	r.conn, r.sender.rateLimited = nil, nil
 	for rd := range r.readers {
 		rd.attach(nil)
 	}
-	if errors.Is(err, errUnused) || errors.Is(err, errJumped) || r.client.ctx.Err() != nil {
+	narrowsFilters := errors.Is(err, errFilter) && !r.oneAuthor
+	r.oneAuthor = r.oneAuthor || narrowsFilters
+	isDeliberate := errors.Is(err, errUnused) || errors.Is(err, errJumped) || narrowsFilters
+	if isDeliberate || r.client.ctx.Err() != nil {
 		r.notifyStateChange()
 		return
 	}
@@ -166,12 +173,14 @@ func (r *relay) handleDisconnect(err error, lasted time.Duration) {
 	if r.fault == nil || *r.fault != *t {
 		r.client.log.Info("relay is not usable", "relay", r.url, "state", t.state, "why", t.detail)
 	}
-	r.fault, r.failedAt = t, wallClock()
-	r.retryAt = r.failedAt.Add(t.pause + backoff(r.failures, r.client.asleep))
-	r.failures++
+	pause := t.pause
 	if t.state == Refused {
-		r.sender.giveUp()
+		pause = refusalPause(t, r.refusals)
+		r.refusals++
 	}
+	r.fault, r.notBefore = t, wallClock().Add(pause)
+	r.retryAt = r.notBefore.Add(backoff(r.failures, r.client.asleep))
+	r.failures++
 	r.notifyStateChange()
 }
 

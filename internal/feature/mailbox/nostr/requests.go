@@ -130,7 +130,9 @@ func (c *conn) unsubscribe(sub *subscription) error {
 // concurrent queries.
 func (c *conn) query(ring keyring, f nip01.Filter, onEvent func(*relayEvent)) error {
 	// Some relays cache results by filter, across clients. A unique filter cannot get a stale result.
-	f.Authors = append(slices.Clip(f.Authors), randomKeys().signer.Author)
+	if c.limits.authors > 1 {
+		f.Authors = append(slices.Clip(f.Authors), randomKeys().signer.Author)
+	}
 	sub, err := c.subscribe(ring, f, onEvent)
 	if err != nil {
 		return err

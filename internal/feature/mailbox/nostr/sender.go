@@ -7,7 +7,7 @@ import (
 )
 
 const (
-	// postTimeout is how long sending a letter to a relay is attempted. The largest letter takes 25 minutes at the
+	// postTimeout is how long sending a letter to a relay is attempted. The largest letter takes seven minutes at the
 	// default rate limit.
 	postTimeout = 2 * time.Hour
 	// maxQueued bounds the bytes that wait for one relay. All relays share one copy of a letter.
@@ -21,6 +21,7 @@ type post struct {
 	keys     *keys
 	label    label
 	body     []byte
+	isBulk   bool
 	deadline time.Time
 	readBack int  // length of the prefix that relays have returned
 	accepted bool // relays have returned all of it
@@ -42,7 +43,8 @@ func (e *delivery) cost() int { return len(e.body) + paddingStep }
 func (e *delivery) maySucceed() bool {
 	r := e.sender.relay
 	resting := r.fault != nil && r.fault.state != Limited && r.retryAt.After(e.queued)
-	return !e.finished && !resting && time.Now().Before(e.deadline)
+	isSuspended := resting || e.sender.ban.until.After(e.queued)
+	return !e.finished && !isSuspended && time.Now().Before(e.deadline)
 }
 
 // A sender posts letters to one relay, one event at a time. The client's lock guards it.
@@ -51,6 +53,7 @@ type sender struct {
 	queue       []*delivery
 	posted      signal
 	throttle    throttle
+	ban         writeBan
 	stamper     stamper
 	sizer       sizer
 	rateLimited *relayError // set while the relay is rate-limiting this device
@@ -75,14 +78,11 @@ func (s *sender) add(p *post) *delivery {
 			excess -= other.cost()
 		}
 	}
-	r := s.relay
-	refused := r.fault != nil && r.fault.state == Refused && time.Until(r.retryAt) > 0
-	// The message is not queued if there is still no room, or if the relay refuses this device.
-	e.finished = excess > 0 || refused
+	e.finished = excess > 0
 	if !e.finished {
 		s.queue = append(s.queue, e)
 		s.posted.raise()
-		r.updateDemand()
+		s.relay.updateDemand()
 	}
 	return e
 }
@@ -95,17 +95,18 @@ func (s *sender) prune() {
 	})
 }
 
-func (s *sender) giveUp() {
-	for _, e := range s.queue {
-		e.finished = true
-	}
-	s.prune()
+// hasWork reports whether letters are queued, and posting is not suspended.
+func (s *sender) hasWork() bool {
+	return len(s.queue) > 0 && s.ban.wait() == 0 && !s.relay.awaitsWaking()
 }
+
+// wait returns the time until the rate limit and the backoff after a refusal allow the next event.
+func (s *sender) wait() time.Duration { return max(s.throttle.wait(), s.ban.wait()) }
 
 // busy reports whether an event is in flight to the relay or can be sent right now.
 func (s *sender) busy() bool {
 	s.prune()
-	hasWork := len(s.queue) > 0 && s.relay.fault == nil && !s.relay.awaitsWaking()
+	hasWork := s.hasWork() && s.relay.fault == nil
 	return hasWork && (s.sending || s.throttle.wait() == 0)
 }
 
@@ -116,8 +117,12 @@ func (s *sender) run(c *conn) error {
 		client.mu.Lock()
 		e, wait := s.next(c)
 		if e == nil {
+			untilProbe := s.probeWait()
 			client.mu.Unlock()
-			if !s.posted.wait(c.ctx, wait) {
+			if untilProbe == 0 {
+				s.relay.retest(c)
+			}
+			if c.ctx.Err() != nil || !s.posted.wait(c.ctx, min(wait, untilProbe)) {
 				return nil
 			}
 			continue
@@ -130,7 +135,7 @@ func (s *sender) run(c *conn) error {
 
 		event := e.keys.seal(e.label, e.sent, piece, created, EventTTL)
 		err := s.publishAndReadBack(c, e.post, event, e.sent+len(piece))
-		client.locked(func() { err = s.handleResponse(e, len(piece), err) })
+		client.locked(func() { err = s.absorbRefusal(c, s.handleResponse(e, len(piece), err)) })
 		if err != nil {
 			return err
 		}
@@ -149,7 +154,7 @@ func (s *sender) next(c *conn) (*delivery, time.Duration) {
 	s.prune()
 	s.relay.client.broadcast()
 	s.relay.needChanged.raise()
-	if wait := s.throttle.wait(); wait > 0 && (len(s.queue) > 0 || s.rateLimited != nil) {
+	if wait := s.wait(); wait > 0 && (len(s.queue) > 0 || s.rateLimited != nil) {
 		return nil, wait
 	}
 	if s.rateLimited != nil {
@@ -162,32 +167,50 @@ func (s *sender) next(c *conn) (*delivery, time.Duration) {
 	if s.stamper.last == c.clock.now() {
 		return nil, time.Second
 	}
-	// Letters of one event go first, and longer ones leave a token for them.
-	if at := slices.IndexFunc(s.queue, func(e *delivery) bool { return len(e.body) <= s.pieceSize(c) }); at >= 0 {
-		return s.queue[at], 0
+	first := bulk
+	for _, e := range s.queue {
+		first = min(first, s.classOf(c, e))
 	}
-	if wait := s.throttle.waitForSurplus(); wait > 0 {
+	return s.nextOf(c, first)
+}
+
+func (s *sender) classOf(c *conn, e *delivery) class {
+	switch {
+	case e.isBulk:
+		return bulk
+	case len(e.body) > s.pieceSize(c):
+		return long
+	}
+	return short
+}
+
+// nextOf returns the queued message of a class whose turn it is, or nil and the time until the rate limit has room
+// for that class.
+func (s *sender) nextOf(c *conn, wanted class) (*delivery, time.Duration) {
+	if wait := s.throttle.waitForClass(wanted); wait > 0 {
 		return nil, wait
 	}
+	queue := slices.DeleteFunc(slices.Clone(s.queue), func(e *delivery) bool { return s.classOf(c, e) != wanted })
 	// Every other event is for the second letter in the queue, so that a long letter does not block all others, and
-	// only two are incomplete at a time.
+	// only two of a class are incomplete at a time.
 	s.turn++
-	if s.turn%2 == 0 && len(s.queue) > 1 && s.queue[0].sent > 0 {
-		return s.queue[1], 0
+	if s.turn%2 == 0 && len(queue) > 1 && queue[0].sent > 0 {
+		return queue[1], 0
 	}
-	return s.queue[0], 0
+	return queue[0], 0
 }
 
 // handleResponse handles the relay's verdict on an n-byte fragment of the queued message e. A nil verdict means
 // success, and the fragment is counted as sent. If the relay objects to the rate or the size, the send rate or the
-// fragment size is lowered. A fragment that was not read back is sent once more. handleResponse returns an error if the
-// connection should be closed.
+// fragment size is lowered. A fragment that was not read back is sent once more. handleResponse returns any other
+// verdict.
 func (s *sender) handleResponse(e *delivery, n int, verdict error) error {
 	s.sending = false
 	t, _ := errors.AsType[*relayError](verdict)
 	switch {
 	case verdict == nil:
-		s.sizer.unanswered, s.missing = 0, 0
+		s.sizer.unanswered, s.missing, s.ban.refusals = 0, 0, 0
+		s.liftBan()
 		e.sent += n
 		e.readBack = max(e.readBack, e.sent)
 		if e.sent == len(e.body) {

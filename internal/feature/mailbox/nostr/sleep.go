@@ -50,14 +50,17 @@ func (c *Client) updateActiveReaders() {
 	for b := range c.boxes {
 		// The other readers stay active until the chosen one has caught up.
 		covered := slices.ContainsFunc(b.readers, func(rd *reader) bool { return rd.relay == chosen[b] && rd.reachedEnd })
+		usesSpare := slices.ContainsFunc(b.readers, func(rd *reader) bool { return rd.relay == chosen[b] && rd.isSpare })
 		changed := false
 		for _, rd := range b.readers {
 			rd.tried = rd.tried || rd.reachedEnd || rd.relay.fault != nil
 			// If no relay of the box works, none is chosen and all are tried.
 			isChosen := chosen[b] == nil || chosen[b] == rd.relay
 			awaitsChosen := rd.active && !covered
+			// The others may still post to a relay that refuses only this device.
+			servesOthers := usesSpare && !rd.isSpare && rd.relay.fault == nil
 			// Every relay is read once before it is turned off.
-			active := isChosen || !rd.tried || awaitsChosen
+			active := isChosen || !rd.tried || awaitsChosen || servesOthers
 			changed = rd.setActive(active) || changed
 		}
 		if changed {
@@ -75,7 +78,7 @@ func chooseRelays(boxes []*Box) map[*Box]*relay {
 		serves, listening := map[*relay][]*Box{}, map[*relay]int{}
 		for _, b := range boxes {
 			for _, rd := range b.readers {
-				if chosen[b] == nil && rd.relay.fault == nil && b.counts(rd) {
+				if chosen[b] == nil && rd.relay.works() && b.counts(rd) {
 					serves[rd.relay] = append(serves[rd.relay], b)
 					if rd.reachedEnd {
 						listening[rd.relay]++

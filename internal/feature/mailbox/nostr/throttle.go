@@ -8,12 +8,22 @@ import (
 )
 
 const (
-	burst            = 60               // events that a device may post to a relay at once
-	eventInterval    = 10 * time.Second // after that: six a minute, which a large relay allows
-	maxEventInterval = 3 * time.Minute  // the slowest rate that a relay's rate-limit errors can lead to
-	slowdownTTL      = time.Hour        // after this long without such an error, the default rate applies again
+	burst             = 80               // events that a device may post to a relay at once
+	eventInterval     = 3 * time.Second  // after that: twice what a lively conversation needs
+	slowEventInterval = 20 * time.Second // after a first rate-limit error
+	maxEventInterval  = 3 * time.Minute  // the slowest rate that a relay's rate-limit errors can lead to
+	slowdownTTL       = time.Hour        // after this long without such an error, the default rate applies again
 
 	maxBackdate = 3 * time.Minute // room for a burst, and for chance
+)
+
+// A class is the priority of a letter. Lower classes are posted first.
+type class int
+
+const (
+	short class = iota // a letter of one event
+	long               // it leaves an eighth of the burst to short ones
+	bulk               // it leaves a quarter
 )
 
 // A throttle rate-limits the events that are posted to one relay. It learns the relay's own token bucket from its
@@ -42,9 +52,18 @@ func (t *throttle) current() *rate.Limiter {
 // wait returns the time until the rate limit allows the next event.
 func (t *throttle) wait() time.Duration { return t.waitFor(1) }
 
-// waitForSurplus returns the time until the rate limit allows an event and still has room for another, if the
-// relay allows bursts at all.
-func (t *throttle) waitForSurplus() time.Duration { return t.waitFor(min(2, t.current().Burst())) }
+// waitForClass returns the time until the rate limit allows an event of a class, and still has the reserve for the
+// lower classes, if the relay allows bursts at all.
+func (t *throttle) waitForClass(c class) time.Duration {
+	size, reserve := t.current().Burst(), 0
+	switch c {
+	case long:
+		reserve = max(1, size/8)
+	case bulk:
+		reserve = max(1, size/4)
+	}
+	return t.waitFor(min(1+reserve, size))
+}
 
 func (t *throttle) waitFor(tokens int) time.Duration {
 	limiter := t.current()
@@ -73,7 +92,7 @@ func (t *throttle) slowDown() {
 	size := t.current().Burst()
 	t.sinceFull--
 	if t.interval == 0 {
-		t.interval = 2 * eventInterval
+		t.interval = slowEventInterval
 		size = min(size, t.sinceFull)
 	} else {
 		measured := time.Since(t.complained) / time.Duration(max(1, t.sinceError-1))

@@ -9,19 +9,19 @@ import (
 	"github.com/demes-chat/demes/internal/feature/mailbox/relaytest"
 )
 
-func TestAfterABurstSixNotesGoInAMinute(t *testing.T) {
+func TestAfterABurstTwentyNotesGoInAMinute(t *testing.T) {
 	inWorld(t, 1, func(w *world) {
 		b := w.open()
 		within(w, 0, func() { mustPost(w, b, letters(burst-1, 10)...) }) // and the test note
 		began := time.Now()
-		for _, letter := range letters(6, 10) {
+		for _, letter := range letters(20, 10) {
 			if err := b.Ready(w.Context()); err != nil {
 				w.Fatal(err)
 			}
 			within(w, 0, func() { mustPost(w, b, letter) })
 		}
 		if took := time.Since(began); took != time.Minute {
-			w.Errorf("six more notes took %v", took)
+			w.Errorf("twenty more notes took %v", took)
 		}
 	})
 }
@@ -74,9 +74,6 @@ func TestARelayIsLeftAlone(t *testing.T) {
 		faults relaytest.Faults
 		pause  time.Duration
 	}{
-		"blocked":           {relaytest.Faults{Refuse: "blocked: no"}, refusalDelay},
-		"restricted":        {relaytest.Faults{Closed: "restricted: no"}, refusalDelay},
-		"payment":           {relaytest.Faults{Payment: true}, refusalDelay},
 		"for some seconds":  {retry("7200"), 2 * time.Hour},
 		"until a date":      {retry("Sat, 01 Jan 2000 03:00:00 GMT"), 3 * time.Hour}, // virtual time begins at that midnight
 		"but not for years": {retry("99999999999999"), maxRetryAfter},
@@ -157,5 +154,25 @@ func TestSmallLettersGoBeforeTheRestOfLargeOnes(t *testing.T) {
 		}
 		posts.Wait()
 		w.wantStored(0, append(large, small...)...)
+	})
+}
+
+func TestBulkLeavesTheRateThatAConversationNeeds(t *testing.T) {
+	inWorld(t, 1, func(w *world) {
+		b := w.openAndRead()
+		var posts sync.WaitGroup
+		for _, letter := range letters(burst+10, 10) {
+			posts.Go(func() {
+				if err := b.PostBulk(w.Context(), secret, letter); err != nil {
+					w.Errorf("a bulk letter got %v", err)
+				}
+			})
+		}
+		pass(time.Second)
+		within(w, 0, func() {
+			mustPost(w, b, letters(1, 100_000)...)
+			mustPost(w, b, letters(15, 10)...)
+		})
+		posts.Wait()
 	})
 }

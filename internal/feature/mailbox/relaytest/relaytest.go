@@ -36,6 +36,7 @@ type Faults struct {
 	Payment   bool          // refuses events until they are paid for
 	Refuse    string        // refuses events with this reason
 	Closed    string        // refuses requests with this reason
+	OneAuthor bool          // refuses filters with several authors, like strfry with requireAuthorOrTag
 	Requests  int           // refuses requests beyond this many a minute
 	PerMinute int           // refuses events beyond this rate
 	Bucket    bool          // refuses events beyond the stock rate of khatru: ten, and then two every three minutes

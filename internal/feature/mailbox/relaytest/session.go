@@ -220,6 +220,8 @@ func (s *session) request(id string, f nip01.Filter) {
 		s.send("NOTICE", "ERROR: too many concurrent REQs")
 	case limit > 0 && len(s.filters) >= limit:
 		s.send("CLOSED", id, "error: too many subscriptions")
+	case r.faults.OneAuthor && len(f.Authors) != 1:
+		s.send("CLOSED", id, "ERROR: bad req: filter validation failed")
 	case r.faults.Giant:
 		s.send("NOTICE", strings.Repeat("x", 4<<20))
 	case r.faults.Flood:
