@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/demes-chat/demes"
-	"github.com/demes-chat/demes/internal/chat/mailbox"
+	"github.com/demes-chat/demes/internal/chat/mailbox/dispatch"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
@@ -77,13 +77,13 @@ func (cs *chats) mailSync(ctx context.Context, device demes.DeviceID, carrier de
 			version = append(version, one.GetChat())
 		}
 	}
-	cs.inMailbox(ctx, carrier, func(m *mailbox.Mailbox) {
+	cs.inMailbox(ctx, carrier, func(m *dispatch.Queue) {
 		if len(version) == 0 {
 			m.Withdraw(device, syncTopic)
 			return
 		}
 		frame := &wire.Frame{Kind: &wire.Frame_AccountSync{AccountSync: out}}
-		m.Send(mailbox.Dispatch{To: device, Topic: syncTopic, Version: demes.Sum(version...), Frame: frame, TTL: syncTTL.Milliseconds()})
+		m.Send(dispatch.Dispatch{To: device, Topic: syncTopic, Version: demes.Sum(version...), Frame: frame, TTL: syncTTL.Milliseconds()})
 	})
 }
 

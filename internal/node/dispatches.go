@@ -10,7 +10,7 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat"
-	"github.com/demes-chat/demes/internal/chat/mailbox"
+	"github.com/demes-chat/demes/internal/chat/mailbox/dispatch"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
@@ -19,7 +19,7 @@ const offerTTL = 28 * 24 * time.Hour
 
 // handleMailed handles the frames that arrived through the chat's mailbox, and reports whether there were any.
 func (r *runner) handleMailed() bool {
-	received := r.chat.Mailbox().DrainReceived()
+	received := r.chat.Mailbox().Dispatches().DrainReceived()
 	for _, one := range received {
 		switch kind := one.Frame.GetKind().(type) {
 		case *wire.Frame_Offer:
@@ -96,11 +96,11 @@ func (o offerer) Mail(ctx context.Context, to demes.AccountID, link *wire.Link) 
 	var posted atomic.Bool // the chats' goroutines write it
 	// The link itself travels through the mailboxes of chats that the user already shares with the account.
 	for device, carrier := range o.carriersTo(to) {
-		d := mailbox.Dispatch{
+		d := dispatch.Dispatch{
 			To: device, Topic: offerTopic(id), Version: demes.Sum(wire.Marshal(link)),
 			Frame: &wire.Frame{Kind: &wire.Frame_Offer{Offer: link}}, TTL: offerTTL.Milliseconds(),
 		}
-		o.inMailbox(ctx, carrier, func(m *mailbox.Mailbox) {
+		o.inMailbox(ctx, carrier, func(m *dispatch.Queue) {
 			m.Send(d)
 			if m.IsPosted(d.To, d.Topic) {
 				posted.Store(true)
@@ -113,7 +113,7 @@ func (o offerer) Mail(ctx context.Context, to demes.AccountID, link *wire.Link) 
 // Withdraw stops sending a chat invitation to the given account through store-and-forward relay servers.
 func (o offerer) Withdraw(ctx context.Context, id demes.ChatID, to demes.AccountID) {
 	for device, carrier := range o.carriersTo(to) {
-		o.inMailbox(ctx, carrier, func(m *mailbox.Mailbox) { m.Withdraw(device, offerTopic(id)) })
+		o.inMailbox(ctx, carrier, func(m *dispatch.Queue) { m.Withdraw(device, offerTopic(id)) })
 	}
 }
 
@@ -121,9 +121,9 @@ func offerTopic(id demes.ChatID) string { return "offer " + id.String() }
 
 // inMailbox runs the callback on a chat's goroutine, and passes it the chat's mailbox (its store-and-forward
 // delivery component). A failure is only logged.
-func (cs *chats) inMailbox(ctx context.Context, id demes.ChatID, do func(*mailbox.Mailbox)) {
+func (cs *chats) inMailbox(ctx context.Context, id demes.ChatID, do func(*dispatch.Queue)) {
 	err := cs.mutate(ctx, id, func(c *chat.Chat, now demes.Now) error {
-		do(c.At(now).Mailbox())
+		do(c.At(now).Mailbox().Dispatches())
 		return nil
 	})
 	if err != nil {

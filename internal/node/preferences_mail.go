@@ -2,7 +2,7 @@ package node
 
 import (
 	"github.com/demes-chat/demes"
-	"github.com/demes-chat/demes/internal/chat/mailbox"
+	"github.com/demes-chat/demes/internal/chat/mailbox/dispatch"
 	"github.com/demes-chat/demes/internal/feature/preferences"
 	"github.com/demes-chat/demes/internal/wire"
 )
@@ -33,7 +33,7 @@ func (r *runner) mailPrefs() {
 	if version == (preferences.Preferences{}).Version() {
 		return
 	}
-	d := mailbox.Dispatch{Topic: prefsTopic, Version: version.Hash(), Delay: mailPrefsDelay, TTL: mailedPrefsTTL}
+	d := dispatch.Dispatch{Topic: prefsTopic, Version: version.Hash(), Delay: mailPrefsDelay, TTL: mailedPrefsTTL}
 	switch {
 	case last == mailedPrefs{}:
 		d.Delay = mailPrefsAtStartDelay
@@ -45,7 +45,7 @@ func (r *runner) mailPrefs() {
 		if r.isOwnOtherDevice(device) {
 			d.To = device
 			d.Frame = &wire.Frame{Kind: &wire.Frame_Desk{Desk: &wire.Desk{Hash: d.Version[:], Plain: r.feed.EncodePrefs()}}}
-			box.Send(d)
+			box.Dispatches().Send(d)
 		}
 	}
 }
@@ -62,7 +62,7 @@ func (r *runner) handleMailedPrefs(from demes.DeviceID, msg *wire.Desk) error {
 	if !r.isOwnOtherDevice(from) {
 		return nil
 	}
-	r.chat.Mailbox().MarkDelivered(from, prefsTopic, wire.HashOf(msg.GetHash()))
+	r.chat.Mailbox().Dispatches().MarkDelivered(from, prefsTopic, wire.HashOf(msg.GetHash()))
 	r.reconciler.Invalidate() // the other device may not have read the log as far
 	return r.feed.MergePrefs(r.chat, msg.GetPlain())
 }

@@ -99,7 +99,7 @@ func (r *runner) sendPrefs(to demes.DeviceID, d *wire.Desk) {
 // encrypted to A's key.
 func (r *runner) handlePrefs(from demes.DeviceID, msg *wire.Desk) (err error) {
 	if len(msg.GetHash()) > 0 && r.sharesPrefs(from) {
-		r.chat.Mailbox().MarkDelivered(from, prefsTopic, wire.HashOf(msg.GetHash()))
+		r.chat.Mailbox().Dispatches().MarkDelivered(from, prefsTopic, wire.HashOf(msg.GetHash()))
 	}
 	version, _, known := r.feed.PrefsVersion()
 	if hash := version.Hash(); !r.sharesPrefs(from) || !known || bytes.Equal(msg.GetHash(), hash[:]) {

@@ -3,7 +3,7 @@ package node
 import (
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat"
-	"github.com/demes-chat/demes/internal/chat/mailbox"
+	"github.com/demes-chat/demes/internal/chat/mailbox/dispatch"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
@@ -31,12 +31,12 @@ func (r *runner) signalWriters() {
 // signal passes a member's signal to the transport, or nil to begin, and mails what the transport sends in return.
 func (r *runner) signal(device demes.DeviceID, received *wire.Ways) {
 	r.transport.Signal(device, received, func(w *wire.Ways) {
-		d := mailbox.Dispatch{
+		d := dispatch.Dispatch{
 			To: device, Topic: signalTopic, Version: demes.Sum(wire.Marshal(w)), TTL: wire.PunchRequestMs,
 			Frame: &wire.Frame{Kind: &wire.Frame_Ways{Ways: w}},
 		}
 		r.inbox.putOperation(&operation{done: make(chan struct{}), do: func(c *chat.Chat, now demes.Now) error {
-			c.At(now).Mailbox().Send(d)
+			c.At(now).Mailbox().Dispatches().Send(d)
 			return nil
 		}})
 	})

@@ -4,7 +4,7 @@ import (
 	"testing"
 
 	"github.com/demes-chat/demes"
-	"github.com/demes-chat/demes/internal/chat/mailbox"
+	"github.com/demes-chat/demes/internal/chat/mailbox/dispatch"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
@@ -12,13 +12,13 @@ import (
 func (n *Node) dispatch(to *Node) {
 	frame := &wire.Frame{Kind: &wire.Frame_Desk{Desk: &wire.Desk{}}}
 	n.input(func() {
-		n.chat.At(n.clock()).Mailbox().Send(mailbox.Dispatch{To: to.ID, Topic: "test", Version: demes.Hash{1}, Frame: frame, TTL: day})
+		n.chat.At(n.clock()).Mailbox().Dispatches().Send(dispatch.Dispatch{To: to.ID, Topic: "test", Version: demes.Hash{1}, Frame: frame, TTL: day})
 	})
 }
 
 // received lets a device visit, and returns how many frames it finds.
 func (p *parted) received(n *Node) (frames int) {
-	p.visit(n, func() { n.input(func() { frames = len(n.chat.Mailbox().DrainReceived()) }) })
+	p.visit(n, func() { n.input(func() { frames = len(n.chat.Mailbox().Dispatches().DrainReceived()) }) })
 	return frames
 }
 
@@ -43,7 +43,7 @@ func TestNoDispatchReachesOrComesFromSomebodyWhoIsBeingRemoved(t *testing.T) {
 		ann.dispatch(out)
 	})
 	p.visit(out, func() {
-		if got := out.chat.Mailbox().DrainReceived(); len(got) > 0 {
+		if got := out.chat.Mailbox().Dispatches().DrainReceived(); len(got) > 0 {
 			t.Errorf("the removed device has got %v", got)
 		}
 		out.dispatch(bo)

@@ -89,7 +89,7 @@ func (m *Mailbox) Plan() Plan {
 		p.Boxes = append(p.Boxes, one)
 		p.Invites.Relays = slices.Concat(b.Relays, slices.DeleteFunc(p.Invites.Relays, func(url string) bool { return slices.Contains(b.Relays, url) }))
 	}
-	p.Invites.Secrets = m.joinSecrets()
+	p.Invites.Secrets = m.joinBoxes.Secrets()
 	return p
 }
 
@@ -207,7 +207,7 @@ func (m *Mailbox) addBox(info *wire.Mailbox) {
 	}
 	k.recordRelayChange(k.newest(), b)
 	k.Boxes = append(k.Boxes[max(0, len(k.Boxes)+1-maxBoxes):], b)
-	m.week, m.invitesAt, m.changed = 0, invitesVersion{}, true
+	m.week, m.changed = 0, true
 	m.planChanged()
 	m.publishStatus()
 	m.out.Notify(session.Notice{Kind: session.NoticeMembers})
@@ -233,7 +233,6 @@ func (m *Mailbox) expireWeekly() {
 			b.Secret, b.Week, m.changed = secret[:], now+1-wire.SecretWeeks, true
 		}
 	}
-	m.invitesAt = invitesVersion{}
 	m.planChanged()
 	m.publishStatus()
 }

@@ -11,14 +11,14 @@
 //	recipients.go  the progress of the other devices
 //	copies.go      detecting that this device is an old copy
 //	receipts.go    delivery and read receipts
-//	dispatch.go    frames for one device
+//	dispatch/      frames for one device
 //	enclosures.go  contents and history for one device
 //	council.go     the part of a letter with which voters run Raft
 //	remaining.go   contents for the members who remain, while a removal waits
 //	sides.go       following members into another line
 //	rejoin.go      regaining lost keys
-//	wake.go        which browsers to wake by Web Push
-//	invites.go     the boxes in which guests ask to join
+//	waking/        which browsers to wake by Web Push
+//	joinbox/       the boxes in which guests ask to join
 //
 // The caller reads the boxes of the Plan, and passes their letters to Step. When it has read them to the end, it
 // calls SetRead. While IsDue, it posts what Compose returns, and calls Posted or Failed.
@@ -33,6 +33,9 @@ import (
 	"github.com/demes-chat/demes/internal/chat/contents"
 	"github.com/demes-chat/demes/internal/chat/history"
 	"github.com/demes-chat/demes/internal/chat/keys"
+	"github.com/demes-chat/demes/internal/chat/mailbox/dispatch"
+	"github.com/demes-chat/demes/internal/chat/mailbox/joinbox"
+	"github.com/demes-chat/demes/internal/chat/mailbox/waking"
 	"github.com/demes-chat/demes/internal/chat/mailraft"
 	"github.com/demes-chat/demes/internal/chat/membership"
 	"github.com/demes-chat/demes/internal/chat/outbox"
@@ -91,16 +94,24 @@ type Mailbox struct {
 	schedule   schedule
 	copyCheck  copyCheck
 	enclosures enclosures
-	dispatches dispatches
 	recent     recentMessages
-	waking     waking
-	invitesAt  invitesVersion // when the invites were last listed
+
+	dispatches *dispatch.Queue
+	joinBoxes  *joinbox.Boxes
+	waking     *waking.Schedule
 }
+
+// These name the embedded fields of storedState.
+type (
+	storedDispatches = dispatch.Stored
+	storedJoinBoxes  = joinbox.Stored
+)
 
 // storedState is the part of the mailbox that survives a restart. It is stored as JSON under its field names.
 type storedState struct {
-	Boxes   []*box // oldest first
-	Invites []invite
+	Boxes []*box // oldest first
+	storedJoinBoxes
+	storedDispatches
 
 	// What needs no posting, because the box or every other device has it.
 	Line     uint64                  // of the log that these indexes refer to
@@ -131,30 +142,59 @@ type storedState struct {
 	Asked   []byte // hash of what it requested
 	AskedAt int64  // Unix ms
 
-	Dispatched  map[string]dispatchRecord `json:",omitempty"` // by topicKey
-	ReadPosted  uint64                    `json:",omitempty"` // the read receipt in this device's last letter
-	LacksPosted session.Positions         `json:",omitzero"`  // the missing contents in this device's last letter
-	SidePosted  sideNews                  `json:",omitzero"`  // what this device's last letter said of its side
+	ReadPosted  uint64            `json:",omitempty"` // the read receipt in this device's last letter
+	LacksPosted session.Positions `json:",omitzero"`  // the missing contents in this device's last letter
+	SidePosted  sideNews          `json:",omitzero"`  // what this device's last letter said of its side
 
-	Subscription postedSubscription `json:",omitzero"`
+	Subscription waking.PostedSubscription `json:",omitzero"`
+}
+
+// Components are the other parts of a chat that its Mailbox uses.
+type Components struct {
+	Outbox      *outbox.Outbox
+	Keys        *keys.Keys
+	Contents    *contents.Contents
+	History     *history.History
+	Membership  *membership.Membership
+	Voting      *voting.Voting
+	Recovery    *recovery.Recovery
+	Audit       *audit.Audit
+	Replication *replication.Replication
+	Council     *mailraft.Raft
+	// StepEvents applies the events of a letter, as if its sender had sent them in a frame.
+	StepEvents func(from demes.DeviceID, m *wire.Events) error
 }
 
 // New returns a chat's Mailbox, which exchanges messages with offline members through store-and-forward relays. No
-// relays are set yet. The callback stepEvents applies the events that are read from the relays, as if a peer had
-// sent them directly.
-func New(
-	facts *session.Facts, roster *session.Roster, peers *session.Peers, hosts *session.Hosts, reads *session.Reads, status *session.Status, out *session.Turn,
-	own *outbox.Outbox, k *keys.Keys, reading *contents.Contents, past *history.History, members *membership.Membership, v *voting.Voting, a *audit.Audit, r *replication.Replication,
-	council *mailraft.Raft, sides *recovery.Recovery, stepEvents func(demes.DeviceID, *wire.Events) error,
-) *Mailbox {
+// relays are set yet.
+func New(s *session.Session, c Components) *Mailbox {
 	m := &Mailbox{
-		boxSent: session.NewPerPeer[int64](peers),
-		facts:   facts, roster: roster, peers: peers, hosts: hosts, reads: reads, status: status, out: out,
-		outbox: own, keys: k, contents: reading, history: past, membership: members, voting: v, audit: a, replication: r, council: council, recovery: sides, stepEvents: stepEvents,
+		boxSent: session.NewPerPeer[int64](s.Peers),
+		facts:   s.Facts, roster: s.Roster, peers: s.Peers, hosts: s.Hosts, reads: s.Reads, status: s.Status, out: s.Turn,
+		outbox: c.Outbox, keys: c.Keys, contents: c.Contents, history: c.History, membership: c.Membership, voting: c.Voting,
+		audit: c.Audit, replication: c.Replication, council: c.Council, recovery: c.Recovery, stepEvents: c.StepEvents,
 	}
-	reading.Metadata().OnMailboxChange(m.boxSettled)
+	m.initParts()
+	c.Contents.Metadata().OnMailboxChange(m.boxSettled)
 	return m
 }
+
+// initParts creates the parts that have packages of their own.
+func (m *Mailbox) initParts() {
+	k := &m.stored
+	m.dispatches = dispatch.NewQueue(m.facts, m.roster, &k.storedDispatches, dispatch.Owner{Persist: m.persist, Reschedule: m.scheduleDispatches, IsCutOff: m.isCutOff})
+	m.joinBoxes = joinbox.New(m.facts, m.peers, m.membership, &k.storedJoinBoxes, joinbox.Owner{Persist: m.persist, Replan: m.planChanged, HasArrived: m.hasArrived})
+	m.waking = waking.NewSchedule(m.facts, m.roster, k, &k.Subscription)
+}
+
+// persist makes the next Save store the state. A chat without a mailbox stores none.
+func (m *Mailbox) persist() { m.changed = m.changed || len(m.stored.Boxes) > 0 }
+
+// JoinBoxes returns the boxes in which this device looks for join requests.
+func (m *Mailbox) JoinBoxes() *joinbox.Boxes { return m.joinBoxes }
+
+// IsOn reports whether the chat has relays and the user allows this device to contact them.
+func (m *Mailbox) IsOn() bool { return m.enabled && len(m.Relays()) > 0 }
 
 // Restore loads the persisted state of the mailbox after a restart.
 func (m *Mailbox) Restore(values map[string][]byte) error {
@@ -268,7 +308,7 @@ func (m *Mailbox) Review() {
 	if !m.enabled {
 		return
 	}
-	m.updateInvites()
+	m.joinBoxes.Update(m.outbox.LastOwn())
 	if m.facts.Checked() && !m.stored.Vouches {
 		m.stored.Vouches, m.changed = true, true
 	}
@@ -277,7 +317,9 @@ func (m *Mailbox) Review() {
 	m.storeUnasked()
 	m.stepKeyFrames()
 	m.reviewCouncil()
-	m.reviewWakes()
+	if m.read {
+		m.waking.Review()
+	}
 }
 
 // Save persists the state of the mailbox if it has changed, and schedules the next post to the relays. Call it
@@ -285,7 +327,7 @@ func (m *Mailbox) Review() {
 func (m *Mailbox) Save() {
 	if len(m.stored.Boxes) > 0 && m.hasEnded() {
 		m.stored, m.inbox, m.enclosures, m.changed = storedState{}, inbox{}, enclosures{}, true
-		m.dispatches = dispatches{}
+		m.initParts()
 		m.planChanged()
 		m.publishStatus()
 	}
@@ -325,7 +367,7 @@ func (m *Mailbox) Deadline() int64 {
 		at = session.Earlier(at, m.schedule.earliest())
 	}
 	if m.read {
-		at = session.Earlier(at, m.waking.deadline())
+		at = session.Earlier(at, m.waking.Deadline())
 	}
 	return at
 }

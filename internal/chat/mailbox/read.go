@@ -121,7 +121,7 @@ func (m *Mailbox) apply(l *letter) (done bool) {
 	if len(fresh) > 0 && m.stepEvents(l.from, &wire.Events{Events: fresh}) != nil {
 		fresh = nil // a retry would fail too
 	}
-	m.scheduleWakes(fresh)
+	m.waking.Add(fresh)
 	if l.Order != nil && m.applyOrder(l) {
 		m.storeSignedHead(l.Order.GetSigned())
 		l.Order = nil
@@ -178,11 +178,11 @@ func (m *Mailbox) handleReceipt(l *letter) {
 	r.Number, r.Index, r.HeardAt, m.changed = l.GetNumber(), max(r.Index, index), m.wall(), true
 	r.WroteAt = int64(min(l.GetNumber(), uint64(max(m.wall(), 0))))
 	m.recordOnline(l.from)
-	m.recordSubscription(l, r)
+	r.Subscription = m.waking.HandleLetter(l.from, l.GetSubscription())
 	if id := l.GetResend(); id != 0 && id != r.Resend && !m.roster.IsOut(l.from) {
 		r.Resend, r.Answered, r.Index = id, false, index
 		m.repostAfter(index)
-		m.repostDispatches()
+		m.dispatches.Repost()
 	}
 	m.queueEnclosureRequest(l, r)
 }

@@ -140,7 +140,7 @@ func (m *Mailbox) repostAfter(after uint64) {
 func (m *Mailbox) repostUnacknowledged() {
 	m.updateRecipients()
 	m.stored.Reposted = m.wall()
-	m.repostDispatches()
+	m.dispatches.Repost()
 	m.repostAfter(max(m.minRecipientIndex(func(r *recipient) bool { return m.wall()-r.HeardAt < absenceTimeout }), m.stored.Boxes[0].Index))
 }
 
@@ -166,6 +166,12 @@ func (m *Mailbox) Recheck() { m.inbox.wasRead, m.inbox.lastOwn = false, 0 }
 func (m *Mailbox) WroteRecently(d demes.DeviceID) bool {
 	r := m.stored.Recipients[d]
 	return r != nil && r.Number != 0 && m.wall()-r.WroteAt < letterTTL
+}
+
+// hasArrived reports whether a member has written a letter, or has got an entry, since it was added.
+func (m *Mailbox) hasArrived(d demes.DeviceID) bool {
+	r := m.stored.Recipients[d]
+	return r != nil && (r.Number != 0 || r.Index > m.facts.State().Members[d].SinceIndex)
 }
 
 // isOnline reports whether a device's last letter is younger than onlineWindow.
@@ -217,7 +223,9 @@ func (r *recentMessages) indexOf(position uint64) uint64 {
 // Settled is called for each settled (committed) log entry. If the entry is a chat message, it caches the mapping
 // from message number to log index, because members report their progress by message number.
 func (m *Mailbox) Settled(entry journal.Entry) {
-	m.watchSettledInvite(entry)
+	if len(m.stored.Boxes) > 0 {
+		m.joinBoxes.Settled(entry)
+	}
 	if at := &m.recent[entry.Position%uint64(len(m.recent))]; entry.Position != 0 {
 		at.position, at.index = entry.Position, entry.Index
 	}

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/chat/mailbox/dispatch"
 	"github.com/demes-chat/demes/internal/chat/session"
 	"github.com/demes-chat/demes/internal/platform/timing"
 	"github.com/demes-chat/demes/internal/wire"
@@ -189,7 +190,7 @@ type Letter struct {
 	cursors map[uint64]map[string]int64
 	asked   []byte // hash of its enclosure request
 
-	dispatched map[string]dispatchRecord
+	dispatched dispatch.Records
 	side       sideNews
 	onSpares   bool // only a spare relay has taken it
 }
@@ -228,7 +229,7 @@ func (m *Mailbox) Compose(cursors map[uint64]map[string]int64) *Letter {
 	body := &wire.LetterBody{Chat: facts.RawChatID(), Number: k.Number, Have: m.have(), Held: facts.State().Position, Events: p.events, More: p.more, Resend: k.Resend}
 	body.Read, body.Spares = m.outbox.ReadMarks().Receipt(), k.sparesMark()
 	body.Lacks = m.reads.OwnLacks().Wire()
-	body.Council, body.Subscription = m.composeCouncil(), m.waking.own
+	body.Council, body.Subscription = m.composeCouncil(), m.waking.Subscription()
 	for _, e := range m.copyCheck.proofs {
 		body.Events = append(body.Events, wire.PutEvent(e))
 	}
@@ -246,7 +247,7 @@ func (m *Mailbox) Compose(cursors map[uint64]map[string]int64) *Letter {
 		body.Enclosures = m.sealEnclosures()
 	}
 	if !p.isOld && earlier == nil {
-		body.Dispatches, l.dispatched = m.sealDispatches()
+		body.Dispatches, l.dispatched = m.dispatches.Seal(maxLetterBytes)
 		body.Ask, l.asked = m.enclosureRequest()
 	}
 	m.encloseForRemaining(body)
@@ -292,11 +293,11 @@ func (m *Mailbox) Posted(l *Letter) {
 	if f := l.body.GetKeys(); f != nil && !l.parcel.isOld {
 		m.inbox.rejoins.posted = demes.Sum(wire.Marshal(f))
 	}
-	m.dispatchesPosted(l.dispatched)
+	m.dispatches.Posted(l.dispatched)
 	m.council.Posted(l.body.GetCouncil())
 	m.recordWherePosted(l)
-	m.subscriptionPosted(l.body.GetSubscription())
-	m.scheduleWakes(l.body.GetEvents())
+	m.waking.Posted(l.body.GetSubscription())
+	m.waking.Add(l.body.GetEvents())
 	s.urgent = false
 	s.scheduleGapCheck(m.now())
 	m.publishStatus()

@@ -43,7 +43,7 @@ func (co *Courier) submitJoinRequest(ctx context.Context, d demes.DeviceID, one 
 // now, or nil. isDone means that it never will. It runs in the chat's goroutine, while the courier's waits.
 func (co *Courier) answerJoin(c *chat.Chat, d demes.DeviceID, one *guest) (answer *wire.LetterBody, isDone bool) {
 	ask, self, believes := one.letter.GetJoin(), co.ms.self(), one.believes()
-	join, isOpen := c.Mailbox().CheckJoin(d, demes.Hash(one.box), ask)
+	join, isOpen := c.Mailbox().JoinBoxes().CheckJoin(d, demes.Hash(one.box), ask)
 	if !isOpen {
 		return nil, true
 	}

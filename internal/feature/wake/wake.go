@@ -139,18 +139,18 @@ func (s *Service) Prepare(c *chat.Chat, isMuted func() bool) {
 	if now := s.current(); now.Endpoint != "" && !isMuted() {
 		subscription = &wire.Subscription{Endpoint: now.Endpoint, Key: now.PrivateKey}
 	}
-	c.Mailbox().SetSubscription(subscription)
+	c.Mailbox().Waking().SetSubscription(subscription)
 }
 
 // Update sends the pushes that a chat asks for, and replaces a key that a former member knows. The chat's goroutine
 // calls it after each iteration of its event loop.
 func (s *Service) Update(c *chat.Chat) {
-	if c.Mailbox().IsSubscriptionExposed() {
+	if c.Mailbox().Waking().IsSubscriptionExposed() {
 		if err := s.update(replaceKey); err != nil {
 			s.cfg.Log.Warn("the key of the push subscription was not replaced", "err", err)
 		}
 	}
-	for _, subscription := range c.Mailbox().DrainWakes() {
+	for _, subscription := range c.Mailbox().Waking().DrainWakes() {
 		if s.cfg.Pusher != nil && s.WakesOthers() {
 			s.startPush(subscription)
 		}

@@ -1,0 +1,233 @@
+// Package joinbox tracks the boxes in which a member finds join requests (spec/members.md#joining-by-mail). Each
+// invite has one for its guests. Further devices of members use the chat's return box.
+package joinbox
+
+import (
+	"bytes"
+	"cmp"
+	"slices"
+
+	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/chat/membership"
+	"github.com/demes-chat/demes/internal/chat/session"
+	"github.com/demes-chat/demes/internal/journal"
+	"github.com/demes-chat/demes/internal/wire"
+)
+
+const (
+	// maxInvites bounds the boxes of invites that a device reads for one chat: the newest of its own, and as many of
+	// other members.
+	maxInvites = 16
+	// maxJoinReaders is the number of devices up to which all members read join requests. In a larger chat only the
+	// council does, and an invite's maker.
+	maxJoinReaders = 16
+)
+
+// Boxes is the list of boxes in which this device looks for join requests.
+type Boxes struct {
+	facts      *session.Facts
+	peers      *session.Peers
+	membership *membership.Membership
+	stored     *Stored
+	owner      Owner
+
+	invitesAt invitesVersion // when the invites were last listed
+}
+
+// Stored is the part of Boxes that its owner persists, as JSON.
+type Stored struct {
+	Invites []invite
+}
+
+// Owner has the callbacks of the mailbox that reads the boxes.
+type Owner struct {
+	Persist    func()                    // Stored has changed
+	Replan     func()                    // Secrets has changed
+	HasArrived func(demes.DeviceID) bool // whether a member has been heard of since it was added
+}
+
+// New returns the list of boxes that stored describes.
+func New(facts *session.Facts, peers *session.Peers, members *membership.Membership, stored *Stored, owner Owner) *Boxes {
+	return &Boxes{facts: facts, peers: peers, membership: members, stored: stored, owner: owner}
+}
+
+// invite is an invite whose box this device reads. It is retained after it is used up: a guest may still be
+// waiting for its welcome.
+type invite struct {
+	Key      []byte
+	NotAfter int64  // Unix ms
+	Index    uint64 // of this device's head when it was made, or of its entry; 0: unknown
+	Foreign  bool   `json:",omitempty"` // another device has made it
+	Settled  bool   `json:",omitempty"`
+}
+
+// invitesVersion changes whenever the chat may have a new invite.
+type invitesVersion struct {
+	own     uint64 // this device's last sequence number
+	head    demes.Head
+	pending int
+	week    int64
+	onlyOwn bool // this device reads only the boxes of its own invites
+}
+
+// ReadsAll reports whether this device reads the return box, and the boxes of other members' invites.
+func (b *Boxes) ReadsAll() bool {
+	state := b.facts.State()
+	return len(state.Members) <= maxJoinReaders || slices.Contains(state.Council, b.facts.Self())
+}
+
+// Update refreshes the list of invites whose boxes this device reads. It adds new invites, and drops those
+// that expired long ago. lastOwn is this device's last sequence number.
+func (b *Boxes) Update(lastOwn uint64) {
+	version := invitesVersion{lastOwn, b.facts.State().Head, b.facts.Pending().Len(), b.facts.Now().Wall / wire.WeekMs, !b.ReadsAll()}
+	if b.invitesAt == version {
+		return
+	}
+	if b.invitesAt.onlyOwn != version.onlyOwn {
+		b.owner.Replan()
+	}
+	b.invitesAt = version
+	state := b.facts.State()
+	for _, open := range b.membership.Invites() {
+		one := invite{Key: open.Key[:], NotAfter: open.NotAfter, Foreign: open.Author != b.facts.Self(), Settled: state.Invites[open.Key] != nil}
+		if !one.Foreign {
+			one.Index = state.Head.Index
+		}
+		if !open.Keeper {
+			b.watchInvite(one)
+		}
+	}
+	for key, open := range b.membership.PendingInvites() {
+		if !open.Keeper {
+			b.watchInvite(invite{Key: key[:], NotAfter: open.NotAfter, Index: state.Head.Index, Foreign: open.Author != b.facts.Self()})
+		}
+	}
+	b.evictInvites()
+}
+
+// Settled starts reading the box of the invite that a settled entry creates, if any. The same letter may
+// bring the entry that uses the invite up.
+func (b *Boxes) Settled(entry journal.Entry) {
+	e, made := entry.Event, &wire.Invite{}
+	isInvite := e != nil && e.Kind == demes.KindInvite && entry.Void == ""
+	if !isInvite {
+		return
+	}
+	if wire.Unmarshal(e.Payload, made) == nil && !made.GetKeeper() {
+		b.watchInvite(invite{Key: made.GetInviteKey(), NotAfter: made.GetNotAfterMs(), Index: entry.Index, Foreign: e.ID.Device != b.facts.Self(), Settled: true})
+		b.evictInvites()
+	}
+}
+
+// watchInvite adds an invite to those whose boxes this device reads, or records that a known one has settled.
+func (b *Boxes) watchInvite(one invite) {
+	if known := b.findInvite(one.Key); known != nil {
+		if one.Settled && !known.Settled {
+			known.Settled = true
+			b.owner.Persist()
+		}
+		return
+	}
+	isTooOld := one.NotAfter+wire.InviteBoxMs < b.facts.Now().Wall
+	isCrowdedOut := b.countLater(one) >= maxInvites
+	isLeftToOthers := one.Foreign && !b.ReadsAll()
+	if isTooOld || isCrowdedOut || isLeftToOthers {
+		return
+	}
+	at, _ := slices.BinarySearchFunc(b.stored.Invites, one, compareInvites)
+	b.stored.Invites = slices.Insert(b.stored.Invites, at, one)
+	b.owner.Persist()
+	b.owner.Replan()
+}
+
+// evictInvites stops reading the boxes of invites that expired long ago, or exceed maxInvites.
+func (b *Boxes) evictInvites() {
+	rest := slices.DeleteFunc(slices.Clone(b.stored.Invites), func(i invite) bool {
+		return i.NotAfter+wire.InviteBoxMs < b.facts.Now().Wall || b.countLater(i) >= maxInvites
+	})
+	if len(rest) != len(b.stored.Invites) {
+		b.stored.Invites = rest
+		b.owner.Persist()
+		b.owner.Replan()
+	}
+}
+
+// countLater returns how many watched invites expire after the given one. Own and foreign invites count separately,
+// so that other members cannot crowd out this device's.
+func (b *Boxes) countLater(than invite) (n int) {
+	for _, i := range b.stored.Invites {
+		if i.Foreign == than.Foreign && compareInvites(i, than) > 0 {
+			n++
+		}
+	}
+	return n
+}
+
+func compareInvites(a, b invite) int {
+	return cmp.Or(cmp.Compare(a.NotAfter, b.NotAfter), bytes.Compare(a.Key, b.Key))
+}
+
+// findInvite returns the watched invite with this public key, or nil.
+func (b *Boxes) findInvite(key []byte) *invite {
+	if at := slices.IndexFunc(b.stored.Invites, func(i invite) bool { return bytes.Equal(i.Key, key) }); at >= 0 {
+		return &b.stored.Invites[at]
+	}
+	return nil
+}
+
+// Secrets returns the secrets of all boxes in which this device looks for join requests.
+func (b *Boxes) Secrets() (secrets []demes.Hash) {
+	for _, i := range b.stored.Invites {
+		secrets = append(secrets, wire.InviteSecret(b.facts.ChatID(), i.Key))
+	}
+	if b.ReadsAll() {
+		secrets = append(secrets, b.returnSecrets()...)
+	}
+	return secrets
+}
+
+func (b *Boxes) returnSecrets() []demes.Hash {
+	return wire.ReturnSecrets(wire.ReturnKey(b.facts.Found()), b.facts.Now().Wall)
+}
+
+// MailedJoin describes a valid join request from a relay that may still need an answer.
+type MailedJoin struct {
+	OwnInvite bool // it uses an invite of this device
+	Spent     bool // its invite can no longer let it in
+}
+
+// CheckJoin validates a join request that was read from the box with the given secret. It returns false if the
+// request is invalid or needs no answer any more.
+func (b *Boxes) CheckJoin(from demes.DeviceID, box demes.Hash, ask *wire.JoinAsk) (MailedJoin, bool) {
+	body, device, err := b.facts.Checker().OpenJoin(ask.GetRequest())
+	isPlainJoin := !body.GetKeeper() && ask.GetCard() == nil
+	if err != nil || device != from || !isPlainJoin {
+		return MailedJoin{}, false
+	}
+	key := body.GetInviteKey()
+	if len(key) == 0 { // without returns it would be a knock
+		return MailedJoin{}, ask.GetReturns() && slices.Contains(b.returnSecrets(), box) && b.awaitsAnswer(from, 0)
+	}
+	used := b.findInvite(key)
+	if used == nil || box != wire.InviteSecret(b.facts.ChatID(), key) {
+		return MailedJoin{}, false
+	}
+	spent := used.Settled && b.membership.JoinServer().IsSpent(key, from)
+	return MailedJoin{OwnInvite: !used.Foreign, Spent: spent}, b.awaitsAnswer(from, used.Index)
+}
+
+// awaitsAnswer reports whether a device may still wait for the answer to a join request that it made after the given
+// log index. Relays can replay requests for weeks, so that excludes a device that has finished joining, or has left
+// the chat since that index.
+func (b *Boxes) awaitsAnswer(from demes.DeviceID, made uint64) bool {
+	state := b.facts.State()
+	if member := state.Members[from]; member != nil && member.SinceIndex > made {
+		if member.Leaving || b.peers.IsConnected(from) {
+			return false
+		}
+		neverSeen := !b.owner.HasArrived(from)
+		wasMemberBefore := state.Gone[from].Index != 0
+		return neverSeen || wasMemberBefore
+	}
+	return state.Gone[from].Index <= made
+}
