@@ -91,6 +91,8 @@ type MemberView struct {
 	Unreachable bool `json:"unreachable,omitempty"`
 	// NoMailbox: the chat has a mailbox, and the device is not known to read it.
 	NoMailbox bool `json:"no_mailbox,omitempty"`
+	// MailLimit is the size of the largest file that reaches the device through the mailbox.
+	MailLimit int64 `json:"mail_limit,omitempty" doc:"Only for an offline device in a chat with a mailbox: the largest file that it gets by mail, in bytes. Warn before a larger one is sent. A photo arrives as a reduced copy."`
 	// Browser: the device says that it runs in a browser. It is reached only by mail.
 	Browser bool `json:"browser,omitempty" doc:"The device says that it runs in a browser. It is reached only by mail, and whoever controls the browser app's address could take its keys."`
 	// Picture is that of the device's person; missing: none.

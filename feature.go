@@ -279,6 +279,7 @@ type ImportView struct {
 	First    time.Time      `json:"first,omitzero"`
 	Last     time.Time      `json:"last,omitzero"`
 	Files    int            `json:"files" doc:"Pictures, voice messages and other files that came with it."`
+	Size     int64          `json:"size,omitempty" doc:"About the size of the file that shares it, in bytes. A dry run stops counting above the largest file that travels by mail."`
 	Missing  int            `json:"missing" doc:"Messages whose file the export lacks."`
 	Skipped  int            `json:"skipped" doc:"How much of the file is not imported, such as the other messenger's lines about who joined."`
 	LeftOut  []LeftOut      `json:"left_out,omitempty" doc:"Only in the answer to an import: what skipped counts, by reason."`

@@ -112,15 +112,19 @@ type FileView struct {
 	Voice      bool   `json:"voice,omitempty"`       // a voice message
 	Waveform   []byte `json:"waveform,omitempty"`    // of a sound: up to 64 levels from 0 to 255, in base64
 
-	Waits    FileWait     `json:"waits,omitempty" enum:"connection,mailbox,posting,tomorrow" doc:"What the file waits for. If it is not here, it cannot be read now: it arrives over a connection, or may also arrive by mailbox. If it is here, this device has sent it and a member who is offline lacks it: it needs a connection, is still to be posted to the mailbox (do not say that DeMes can be closed), or is posted tomorrow because today's budget is spent."`
+	Waits    FileWait     `json:"waits,omitempty" enum:"connection,mailbox,posting,tomorrow,later" doc:"What the file waits for. If it is not here, it cannot be read now: it arrives over a connection, or may also arrive by mailbox. If it is here, this device has sent it and a member who is offline lacks it: it needs a connection, is still to be posted to the mailbox (do not say that DeMes can be closed), or is posted tomorrow or later because today's budget is spent."`
 	WaitsFor *Peer        `json:"waits_for,omitempty" doc:"With waits, for a file that is not here: somebody who has it. Missing if that is another device of the user, or nobody is known."`
+	LackedBy []string     `json:"lacked_by,omitempty" doc:"For a file that is here and waits for a connection: the offline devices that lack it."`
 	Reduced  *ReducedFile `json:"reduced,omitempty" doc:"A smaller JPEG of a large photo, which travels by mailbox. It is read like a file, by its id."`
 
 	Path string `json:"path,omitempty" doc:"Only of an imported file: the route of its bytes, below that of its chat."`
 }
 
-// MaxMailedFile is the size of the largest file that travels through a mailbox, in bytes: one chunk.
+// MaxMailedFile is the size of the largest file that travels in one letter, in bytes: one chunk.
 const MaxMailedFile = 256 << 10
+
+// MaxMailedInParts is the size of the largest file that travels through a mailbox, in bytes: eight letters.
+const MaxMailedInParts = 8 * MaxMailedFile
 
 // FileWait says what a file waits for, before it is on this device or on its way to the others.
 type FileWait string
@@ -131,10 +135,13 @@ const (
 	WaitsForMailbox    FileWait = "mailbox"    // it is not here, and may arrive by mailbox or over a connection
 	WaitsForPosting    FileWait = "posting"    // this device still has to post it to the mailbox
 	WaitsForTomorrow   FileWait = "tomorrow"   // this device has posted as many files today as it may
+	WaitsForLater      FileWait = "later"      // other files use up tomorrow's budget too
 )
 
 // IsUnposted reports whether the file waits for this device to post it.
-func (w FileWait) IsUnposted() bool { return w == WaitsForPosting || w == WaitsForTomorrow }
+func (w FileWait) IsUnposted() bool {
+	return w == WaitsForPosting || w == WaitsForTomorrow || w == WaitsForLater
+}
 
 // ReducedFile is the reduced copy of a photo.
 type ReducedFile struct {

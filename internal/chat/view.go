@@ -201,6 +201,9 @@ func memberViews(c *Chat) []demes.MemberView {
 			view.NoMailbox = !c.mailbox.IsReadBy(d)
 		}
 		c.links.showVersion(&view, d)
+		if c.mailbox.IsOn() && !view.Online && !c.roster.IsOut(d) {
+			view.MailLimit = c.peers.MailLimit(d)
+		}
 		out = append(out, view)
 	}
 	for _, d := range demes.SortedDevices(c.facts.State().Keepers) {

@@ -402,7 +402,7 @@ func (x JoinAnswer_State) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use JoinAnswer_State.Descriptor instead.
 func (JoinAnswer_State) EnumDescriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{143, 0}
+	return file_demes_proto_rawDescGZIP(), []int{144, 0}
 }
 
 // NAT says whether the sender's router keeps its external port for all destinations.
@@ -452,7 +452,7 @@ func (x Ways_NAT) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use Ways_NAT.Descriptor instead.
 func (Ways_NAT) EnumDescriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{147, 0}
+	return file_demes_proto_rawDescGZIP(), []int{148, 0}
 }
 
 type Sleep_Minder int32
@@ -501,7 +501,7 @@ func (x Sleep_Minder) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use Sleep_Minder.Descriptor instead.
 func (Sleep_Minder) EnumDescriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{148, 0}
+	return file_demes_proto_rawDescGZIP(), []int{149, 0}
 }
 
 // Why there are no notes, or not all.
@@ -566,7 +566,7 @@ func (x JourneyAnswer_Lack) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use JourneyAnswer_Lack.Descriptor instead.
 func (JourneyAnswer_Lack) EnumDescriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{159, 0}
+	return file_demes_proto_rawDescGZIP(), []int{160, 0}
 }
 
 type Event struct {
@@ -10972,6 +10972,8 @@ type FileLetter struct {
 	Sealed        []byte                 `protobuf:"bytes,3,opt,name=sealed,proto3" json:"sealed,omitempty"`  // the only chunk of a file, encrypted
 	Holds         [][]byte               `protobuf:"bytes,4,rep,name=holds,proto3" json:"holds,omitempty"`    // ids of files that its sender has found in the box, and stores
 	Wants         [][]byte               `protobuf:"bytes,5,rep,name=wants,proto3" json:"wants,omitempty"`    // ids of files that its sender lacks
+	Part          *FilePart              `protobuf:"bytes,6,opt,name=part,proto3" json:"part,omitempty"`
+	HeldParts     []uint32               `protobuf:"varint,7,rep,packed,name=held_parts,json=heldParts,proto3" json:"held_parts,omitempty"` // for each of wants: bit i is set if its sender has chunk i
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -11041,6 +11043,89 @@ func (x *FileLetter) GetWants() [][]byte {
 	return nil
 }
 
+func (x *FileLetter) GetPart() *FilePart {
+	if x != nil {
+		return x.Part
+	}
+	return nil
+}
+
+func (x *FileLetter) GetHeldParts() []uint32 {
+	if x != nil {
+		return x.HeldParts
+	}
+	return nil
+}
+
+// FilePart is one chunk of a file that has several, with the proof that it belongs to the file's id.
+type FilePart struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	List          []byte                 `protobuf:"bytes,1,opt,name=list,proto3" json:"list,omitempty"`  // the hashes of all encrypted chunks
+	Size          uint32                 `protobuf:"varint,2,opt,name=size,proto3" json:"size,omitempty"` // of the file
+	Index         uint32                 `protobuf:"varint,3,opt,name=index,proto3" json:"index,omitempty"`
+	Sealed        []byte                 `protobuf:"bytes,4,opt,name=sealed,proto3" json:"sealed,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *FilePart) Reset() {
+	*x = FilePart{}
+	mi := &file_demes_proto_msgTypes[133]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *FilePart) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*FilePart) ProtoMessage() {}
+
+func (x *FilePart) ProtoReflect() protoreflect.Message {
+	mi := &file_demes_proto_msgTypes[133]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use FilePart.ProtoReflect.Descriptor instead.
+func (*FilePart) Descriptor() ([]byte, []int) {
+	return file_demes_proto_rawDescGZIP(), []int{133}
+}
+
+func (x *FilePart) GetList() []byte {
+	if x != nil {
+		return x.List
+	}
+	return nil
+}
+
+func (x *FilePart) GetSize() uint32 {
+	if x != nil {
+		return x.Size
+	}
+	return 0
+}
+
+func (x *FilePart) GetIndex() uint32 {
+	if x != nil {
+		return x.Index
+	}
+	return 0
+}
+
+func (x *FilePart) GetSealed() []byte {
+	if x != nil {
+		return x.Sealed
+	}
+	return nil
+}
+
 // EnclosureAsk asks for what only its sender may read.
 type EnclosureAsk struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -11054,7 +11139,7 @@ type EnclosureAsk struct {
 
 func (x *EnclosureAsk) Reset() {
 	*x = EnclosureAsk{}
-	mi := &file_demes_proto_msgTypes[133]
+	mi := &file_demes_proto_msgTypes[134]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11066,7 +11151,7 @@ func (x *EnclosureAsk) String() string {
 func (*EnclosureAsk) ProtoMessage() {}
 
 func (x *EnclosureAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[133]
+	mi := &file_demes_proto_msgTypes[134]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11079,7 +11164,7 @@ func (x *EnclosureAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EnclosureAsk.ProtoReflect.Descriptor instead.
 func (*EnclosureAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{133}
+	return file_demes_proto_rawDescGZIP(), []int{134}
 }
 
 func (x *EnclosureAsk) GetKey() []byte {
@@ -11122,7 +11207,7 @@ type Enclosure struct {
 
 func (x *Enclosure) Reset() {
 	*x = Enclosure{}
-	mi := &file_demes_proto_msgTypes[134]
+	mi := &file_demes_proto_msgTypes[135]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11134,7 +11219,7 @@ func (x *Enclosure) String() string {
 func (*Enclosure) ProtoMessage() {}
 
 func (x *Enclosure) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[134]
+	mi := &file_demes_proto_msgTypes[135]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11147,7 +11232,7 @@ func (x *Enclosure) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Enclosure.ProtoReflect.Descriptor instead.
 func (*Enclosure) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{134}
+	return file_demes_proto_rawDescGZIP(), []int{135}
 }
 
 func (x *Enclosure) GetKeyHash() []byte {
@@ -11182,7 +11267,7 @@ type Enclosed struct {
 
 func (x *Enclosed) Reset() {
 	*x = Enclosed{}
-	mi := &file_demes_proto_msgTypes[135]
+	mi := &file_demes_proto_msgTypes[136]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11194,7 +11279,7 @@ func (x *Enclosed) String() string {
 func (*Enclosed) ProtoMessage() {}
 
 func (x *Enclosed) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[135]
+	mi := &file_demes_proto_msgTypes[136]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11207,7 +11292,7 @@ func (x *Enclosed) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Enclosed.ProtoReflect.Descriptor instead.
 func (*Enclosed) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{135}
+	return file_demes_proto_rawDescGZIP(), []int{136}
 }
 
 func (x *Enclosed) GetHistory() []*SettledEntry {
@@ -11247,7 +11332,7 @@ type Beat struct {
 
 func (x *Beat) Reset() {
 	*x = Beat{}
-	mi := &file_demes_proto_msgTypes[136]
+	mi := &file_demes_proto_msgTypes[137]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11259,7 +11344,7 @@ func (x *Beat) String() string {
 func (*Beat) ProtoMessage() {}
 
 func (x *Beat) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[136]
+	mi := &file_demes_proto_msgTypes[137]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11272,7 +11357,7 @@ func (x *Beat) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Beat.ProtoReflect.Descriptor instead.
 func (*Beat) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{136}
+	return file_demes_proto_rawDescGZIP(), []int{137}
 }
 
 func (x *Beat) GetSeq() uint64 {
@@ -11331,7 +11416,7 @@ type Hosting struct {
 
 func (x *Hosting) Reset() {
 	*x = Hosting{}
-	mi := &file_demes_proto_msgTypes[137]
+	mi := &file_demes_proto_msgTypes[138]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11343,7 +11428,7 @@ func (x *Hosting) String() string {
 func (*Hosting) ProtoMessage() {}
 
 func (x *Hosting) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[137]
+	mi := &file_demes_proto_msgTypes[138]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11356,7 +11441,7 @@ func (x *Hosting) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Hosting.ProtoReflect.Descriptor instead.
 func (*Hosting) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{137}
+	return file_demes_proto_rawDescGZIP(), []int{138}
 }
 
 func (x *Hosting) GetChat() []byte {
@@ -11422,7 +11507,7 @@ type JoinAsk struct {
 
 func (x *JoinAsk) Reset() {
 	*x = JoinAsk{}
-	mi := &file_demes_proto_msgTypes[138]
+	mi := &file_demes_proto_msgTypes[139]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11434,7 +11519,7 @@ func (x *JoinAsk) String() string {
 func (*JoinAsk) ProtoMessage() {}
 
 func (x *JoinAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[138]
+	mi := &file_demes_proto_msgTypes[139]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11447,7 +11532,7 @@ func (x *JoinAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JoinAsk.ProtoReflect.Descriptor instead.
 func (*JoinAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{138}
+	return file_demes_proto_rawDescGZIP(), []int{139}
 }
 
 func (x *JoinAsk) GetRequest() *JoinRequest {
@@ -11551,7 +11636,7 @@ type Card struct {
 
 func (x *Card) Reset() {
 	*x = Card{}
-	mi := &file_demes_proto_msgTypes[139]
+	mi := &file_demes_proto_msgTypes[140]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11563,7 +11648,7 @@ func (x *Card) String() string {
 func (*Card) ProtoMessage() {}
 
 func (x *Card) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[139]
+	mi := &file_demes_proto_msgTypes[140]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11576,7 +11661,7 @@ func (x *Card) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Card.ProtoReflect.Descriptor instead.
 func (*Card) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{139}
+	return file_demes_proto_rawDescGZIP(), []int{140}
 }
 
 func (x *Card) GetChat() []byte {
@@ -11689,7 +11774,7 @@ type Admission struct {
 
 func (x *Admission) Reset() {
 	*x = Admission{}
-	mi := &file_demes_proto_msgTypes[140]
+	mi := &file_demes_proto_msgTypes[141]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11701,7 +11786,7 @@ func (x *Admission) String() string {
 func (*Admission) ProtoMessage() {}
 
 func (x *Admission) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[140]
+	mi := &file_demes_proto_msgTypes[141]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11714,7 +11799,7 @@ func (x *Admission) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Admission.ProtoReflect.Descriptor instead.
 func (*Admission) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{140}
+	return file_demes_proto_rawDescGZIP(), []int{141}
 }
 
 func (x *Admission) GetBody() []byte {
@@ -11752,7 +11837,7 @@ type AdmissionBody struct {
 
 func (x *AdmissionBody) Reset() {
 	*x = AdmissionBody{}
-	mi := &file_demes_proto_msgTypes[141]
+	mi := &file_demes_proto_msgTypes[142]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11764,7 +11849,7 @@ func (x *AdmissionBody) String() string {
 func (*AdmissionBody) ProtoMessage() {}
 
 func (x *AdmissionBody) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[141]
+	mi := &file_demes_proto_msgTypes[142]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11777,7 +11862,7 @@ func (x *AdmissionBody) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AdmissionBody.ProtoReflect.Descriptor instead.
 func (*AdmissionBody) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{141}
+	return file_demes_proto_rawDescGZIP(), []int{142}
 }
 
 func (x *AdmissionBody) GetChat() []byte {
@@ -11835,7 +11920,7 @@ type DeviceAsk struct {
 
 func (x *DeviceAsk) Reset() {
 	*x = DeviceAsk{}
-	mi := &file_demes_proto_msgTypes[142]
+	mi := &file_demes_proto_msgTypes[143]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11847,7 +11932,7 @@ func (x *DeviceAsk) String() string {
 func (*DeviceAsk) ProtoMessage() {}
 
 func (x *DeviceAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[142]
+	mi := &file_demes_proto_msgTypes[143]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11860,7 +11945,7 @@ func (x *DeviceAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeviceAsk.ProtoReflect.Descriptor instead.
 func (*DeviceAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{142}
+	return file_demes_proto_rawDescGZIP(), []int{143}
 }
 
 func (x *DeviceAsk) GetProof() []byte {
@@ -11905,7 +11990,7 @@ type JoinAnswer struct {
 
 func (x *JoinAnswer) Reset() {
 	*x = JoinAnswer{}
-	mi := &file_demes_proto_msgTypes[143]
+	mi := &file_demes_proto_msgTypes[144]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11917,7 +12002,7 @@ func (x *JoinAnswer) String() string {
 func (*JoinAnswer) ProtoMessage() {}
 
 func (x *JoinAnswer) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[143]
+	mi := &file_demes_proto_msgTypes[144]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11930,7 +12015,7 @@ func (x *JoinAnswer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JoinAnswer.ProtoReflect.Descriptor instead.
 func (*JoinAnswer) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{143}
+	return file_demes_proto_rawDescGZIP(), []int{144}
 }
 
 func (x *JoinAnswer) GetState() JoinAnswer_State {
@@ -12031,7 +12116,7 @@ type DeviceAdded struct {
 
 func (x *DeviceAdded) Reset() {
 	*x = DeviceAdded{}
-	mi := &file_demes_proto_msgTypes[144]
+	mi := &file_demes_proto_msgTypes[145]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12043,7 +12128,7 @@ func (x *DeviceAdded) String() string {
 func (*DeviceAdded) ProtoMessage() {}
 
 func (x *DeviceAdded) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[144]
+	mi := &file_demes_proto_msgTypes[145]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12056,7 +12141,7 @@ func (x *DeviceAdded) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeviceAdded.ProtoReflect.Descriptor instead.
 func (*DeviceAdded) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{144}
+	return file_demes_proto_rawDescGZIP(), []int{145}
 }
 
 func (x *DeviceAdded) GetCert() *DeviceCert {
@@ -12109,7 +12194,7 @@ type AddedChat struct {
 
 func (x *AddedChat) Reset() {
 	*x = AddedChat{}
-	mi := &file_demes_proto_msgTypes[145]
+	mi := &file_demes_proto_msgTypes[146]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12121,7 +12206,7 @@ func (x *AddedChat) String() string {
 func (*AddedChat) ProtoMessage() {}
 
 func (x *AddedChat) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[145]
+	mi := &file_demes_proto_msgTypes[146]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12134,7 +12219,7 @@ func (x *AddedChat) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AddedChat.ProtoReflect.Descriptor instead.
 func (*AddedChat) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{145}
+	return file_demes_proto_rawDescGZIP(), []int{146}
 }
 
 func (x *AddedChat) GetChat() []byte {
@@ -12201,7 +12286,7 @@ type Contact struct {
 
 func (x *Contact) Reset() {
 	*x = Contact{}
-	mi := &file_demes_proto_msgTypes[146]
+	mi := &file_demes_proto_msgTypes[147]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12213,7 +12298,7 @@ func (x *Contact) String() string {
 func (*Contact) ProtoMessage() {}
 
 func (x *Contact) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[146]
+	mi := &file_demes_proto_msgTypes[147]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12226,7 +12311,7 @@ func (x *Contact) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Contact.ProtoReflect.Descriptor instead.
 func (*Contact) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{146}
+	return file_demes_proto_rawDescGZIP(), []int{147}
 }
 
 func (x *Contact) GetDevice() []byte {
@@ -12296,7 +12381,7 @@ type Ways struct {
 
 func (x *Ways) Reset() {
 	*x = Ways{}
-	mi := &file_demes_proto_msgTypes[147]
+	mi := &file_demes_proto_msgTypes[148]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12308,7 +12393,7 @@ func (x *Ways) String() string {
 func (*Ways) ProtoMessage() {}
 
 func (x *Ways) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[147]
+	mi := &file_demes_proto_msgTypes[148]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12321,7 +12406,7 @@ func (x *Ways) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Ways.ProtoReflect.Descriptor instead.
 func (*Ways) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{147}
+	return file_demes_proto_rawDescGZIP(), []int{148}
 }
 
 func (x *Ways) GetAddresses() []string {
@@ -12403,7 +12488,7 @@ type Sleep struct {
 
 func (x *Sleep) Reset() {
 	*x = Sleep{}
-	mi := &file_demes_proto_msgTypes[148]
+	mi := &file_demes_proto_msgTypes[149]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12415,7 +12500,7 @@ func (x *Sleep) String() string {
 func (*Sleep) ProtoMessage() {}
 
 func (x *Sleep) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[148]
+	mi := &file_demes_proto_msgTypes[149]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12428,7 +12513,7 @@ func (x *Sleep) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Sleep.ProtoReflect.Descriptor instead.
 func (*Sleep) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{148}
+	return file_demes_proto_rawDescGZIP(), []int{149}
 }
 
 func (x *Sleep) GetSeq() uint64 {
@@ -12540,7 +12625,7 @@ type FileAsk struct {
 
 func (x *FileAsk) Reset() {
 	*x = FileAsk{}
-	mi := &file_demes_proto_msgTypes[149]
+	mi := &file_demes_proto_msgTypes[150]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12552,7 +12637,7 @@ func (x *FileAsk) String() string {
 func (*FileAsk) ProtoMessage() {}
 
 func (x *FileAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[149]
+	mi := &file_demes_proto_msgTypes[150]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12565,7 +12650,7 @@ func (x *FileAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FileAsk.ProtoReflect.Descriptor instead.
 func (*FileAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{149}
+	return file_demes_proto_rawDescGZIP(), []int{150}
 }
 
 func (x *FileAsk) GetChat() []byte {
@@ -12642,7 +12727,7 @@ type ListChanges struct {
 
 func (x *ListChanges) Reset() {
 	*x = ListChanges{}
-	mi := &file_demes_proto_msgTypes[150]
+	mi := &file_demes_proto_msgTypes[151]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12654,7 +12739,7 @@ func (x *ListChanges) String() string {
 func (*ListChanges) ProtoMessage() {}
 
 func (x *ListChanges) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[150]
+	mi := &file_demes_proto_msgTypes[151]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12667,7 +12752,7 @@ func (x *ListChanges) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListChanges.ProtoReflect.Descriptor instead.
 func (*ListChanges) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{150}
+	return file_demes_proto_rawDescGZIP(), []int{151}
 }
 
 func (x *ListChanges) GetRows() []*ListRow {
@@ -12694,7 +12779,7 @@ type ListRow struct {
 
 func (x *ListRow) Reset() {
 	*x = ListRow{}
-	mi := &file_demes_proto_msgTypes[151]
+	mi := &file_demes_proto_msgTypes[152]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12706,7 +12791,7 @@ func (x *ListRow) String() string {
 func (*ListRow) ProtoMessage() {}
 
 func (x *ListRow) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[151]
+	mi := &file_demes_proto_msgTypes[152]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12719,7 +12804,7 @@ func (x *ListRow) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListRow.ProtoReflect.Descriptor instead.
 func (*ListRow) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{151}
+	return file_demes_proto_rawDescGZIP(), []int{152}
 }
 
 func (x *ListRow) GetFile() []byte {
@@ -12747,7 +12832,7 @@ type ListAnswer struct {
 
 func (x *ListAnswer) Reset() {
 	*x = ListAnswer{}
-	mi := &file_demes_proto_msgTypes[152]
+	mi := &file_demes_proto_msgTypes[153]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12759,7 +12844,7 @@ func (x *ListAnswer) String() string {
 func (*ListAnswer) ProtoMessage() {}
 
 func (x *ListAnswer) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[152]
+	mi := &file_demes_proto_msgTypes[153]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12772,7 +12857,7 @@ func (x *ListAnswer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListAnswer.ProtoReflect.Descriptor instead.
 func (*ListAnswer) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{152}
+	return file_demes_proto_rawDescGZIP(), []int{153}
 }
 
 func (x *ListAnswer) GetSame() bool {
@@ -12802,7 +12887,7 @@ type FileAnswer struct {
 
 func (x *FileAnswer) Reset() {
 	*x = FileAnswer{}
-	mi := &file_demes_proto_msgTypes[153]
+	mi := &file_demes_proto_msgTypes[154]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12814,7 +12899,7 @@ func (x *FileAnswer) String() string {
 func (*FileAnswer) ProtoMessage() {}
 
 func (x *FileAnswer) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[153]
+	mi := &file_demes_proto_msgTypes[154]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12827,7 +12912,7 @@ func (x *FileAnswer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FileAnswer.ProtoReflect.Descriptor instead.
 func (*FileAnswer) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{153}
+	return file_demes_proto_rawDescGZIP(), []int{154}
 }
 
 func (x *FileAnswer) GetList() []byte {
@@ -12869,7 +12954,7 @@ type FilesHeld struct {
 
 func (x *FilesHeld) Reset() {
 	*x = FilesHeld{}
-	mi := &file_demes_proto_msgTypes[154]
+	mi := &file_demes_proto_msgTypes[155]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12881,7 +12966,7 @@ func (x *FilesHeld) String() string {
 func (*FilesHeld) ProtoMessage() {}
 
 func (x *FilesHeld) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[154]
+	mi := &file_demes_proto_msgTypes[155]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12894,7 +12979,7 @@ func (x *FilesHeld) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FilesHeld.ProtoReflect.Descriptor instead.
 func (*FilesHeld) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{154}
+	return file_demes_proto_rawDescGZIP(), []int{155}
 }
 
 func (x *FilesHeld) GetFiles() [][]byte {
@@ -12923,7 +13008,7 @@ type ConfirmAsk struct {
 
 func (x *ConfirmAsk) Reset() {
 	*x = ConfirmAsk{}
-	mi := &file_demes_proto_msgTypes[155]
+	mi := &file_demes_proto_msgTypes[156]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12935,7 +13020,7 @@ func (x *ConfirmAsk) String() string {
 func (*ConfirmAsk) ProtoMessage() {}
 
 func (x *ConfirmAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[155]
+	mi := &file_demes_proto_msgTypes[156]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12948,7 +13033,7 @@ func (x *ConfirmAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConfirmAsk.ProtoReflect.Descriptor instead.
 func (*ConfirmAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{155}
+	return file_demes_proto_rawDescGZIP(), []int{156}
 }
 
 func (x *ConfirmAsk) GetAfter() *Head {
@@ -12984,7 +13069,7 @@ type Confirmation struct {
 
 func (x *Confirmation) Reset() {
 	*x = Confirmation{}
-	mi := &file_demes_proto_msgTypes[156]
+	mi := &file_demes_proto_msgTypes[157]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12996,7 +13081,7 @@ func (x *Confirmation) String() string {
 func (*Confirmation) ProtoMessage() {}
 
 func (x *Confirmation) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[156]
+	mi := &file_demes_proto_msgTypes[157]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13009,7 +13094,7 @@ func (x *Confirmation) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Confirmation.ProtoReflect.Descriptor instead.
 func (*Confirmation) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{156}
+	return file_demes_proto_rawDescGZIP(), []int{157}
 }
 
 func (x *Confirmation) GetBody() []byte {
@@ -13048,7 +13133,7 @@ type ConfirmationBody struct {
 
 func (x *ConfirmationBody) Reset() {
 	*x = ConfirmationBody{}
-	mi := &file_demes_proto_msgTypes[157]
+	mi := &file_demes_proto_msgTypes[158]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13060,7 +13145,7 @@ func (x *ConfirmationBody) String() string {
 func (*ConfirmationBody) ProtoMessage() {}
 
 func (x *ConfirmationBody) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[157]
+	mi := &file_demes_proto_msgTypes[158]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13073,7 +13158,7 @@ func (x *ConfirmationBody) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConfirmationBody.ProtoReflect.Descriptor instead.
 func (*ConfirmationBody) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{157}
+	return file_demes_proto_rawDescGZIP(), []int{158}
 }
 
 func (x *ConfirmationBody) GetChat() []byte {
@@ -13137,7 +13222,7 @@ type JourneyAsk struct {
 
 func (x *JourneyAsk) Reset() {
 	*x = JourneyAsk{}
-	mi := &file_demes_proto_msgTypes[158]
+	mi := &file_demes_proto_msgTypes[159]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13149,7 +13234,7 @@ func (x *JourneyAsk) String() string {
 func (*JourneyAsk) ProtoMessage() {}
 
 func (x *JourneyAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[158]
+	mi := &file_demes_proto_msgTypes[159]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13162,7 +13247,7 @@ func (x *JourneyAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JourneyAsk.ProtoReflect.Descriptor instead.
 func (*JourneyAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{158}
+	return file_demes_proto_rawDescGZIP(), []int{159}
 }
 
 func (x *JourneyAsk) GetMessage() *EventRef {
@@ -13192,7 +13277,7 @@ type JourneyAnswer struct {
 
 func (x *JourneyAnswer) Reset() {
 	*x = JourneyAnswer{}
-	mi := &file_demes_proto_msgTypes[159]
+	mi := &file_demes_proto_msgTypes[160]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13204,7 +13289,7 @@ func (x *JourneyAnswer) String() string {
 func (*JourneyAnswer) ProtoMessage() {}
 
 func (x *JourneyAnswer) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[159]
+	mi := &file_demes_proto_msgTypes[160]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13217,7 +13302,7 @@ func (x *JourneyAnswer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JourneyAnswer.ProtoReflect.Descriptor instead.
 func (*JourneyAnswer) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{159}
+	return file_demes_proto_rawDescGZIP(), []int{160}
 }
 
 func (x *JourneyAnswer) GetLack() JourneyAnswer_Lack {
@@ -13266,7 +13351,7 @@ type JourneyNote struct {
 
 func (x *JourneyNote) Reset() {
 	*x = JourneyNote{}
-	mi := &file_demes_proto_msgTypes[160]
+	mi := &file_demes_proto_msgTypes[161]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13278,7 +13363,7 @@ func (x *JourneyNote) String() string {
 func (*JourneyNote) ProtoMessage() {}
 
 func (x *JourneyNote) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[160]
+	mi := &file_demes_proto_msgTypes[161]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13291,7 +13376,7 @@ func (x *JourneyNote) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JourneyNote.ProtoReflect.Descriptor instead.
 func (*JourneyNote) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{160}
+	return file_demes_proto_rawDescGZIP(), []int{161}
 }
 
 func (x *JourneyNote) GetWhat() uint32 {
@@ -13326,7 +13411,7 @@ type JourneyPermit struct {
 
 func (x *JourneyPermit) Reset() {
 	*x = JourneyPermit{}
-	mi := &file_demes_proto_msgTypes[161]
+	mi := &file_demes_proto_msgTypes[162]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13338,7 +13423,7 @@ func (x *JourneyPermit) String() string {
 func (*JourneyPermit) ProtoMessage() {}
 
 func (x *JourneyPermit) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[161]
+	mi := &file_demes_proto_msgTypes[162]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13351,7 +13436,7 @@ func (x *JourneyPermit) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JourneyPermit.ProtoReflect.Descriptor instead.
 func (*JourneyPermit) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{161}
+	return file_demes_proto_rawDescGZIP(), []int{162}
 }
 
 func (x *JourneyPermit) GetDevice() []byte {
@@ -13379,7 +13464,7 @@ type FilesWanted struct {
 
 func (x *FilesWanted) Reset() {
 	*x = FilesWanted{}
-	mi := &file_demes_proto_msgTypes[162]
+	mi := &file_demes_proto_msgTypes[163]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13391,7 +13476,7 @@ func (x *FilesWanted) String() string {
 func (*FilesWanted) ProtoMessage() {}
 
 func (x *FilesWanted) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[162]
+	mi := &file_demes_proto_msgTypes[163]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13404,7 +13489,7 @@ func (x *FilesWanted) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FilesWanted.ProtoReflect.Descriptor instead.
 func (*FilesWanted) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{162}
+	return file_demes_proto_rawDescGZIP(), []int{163}
 }
 
 func (x *FilesWanted) GetFiles() []*FileWanted {
@@ -13424,7 +13509,7 @@ type FileWanted struct {
 
 func (x *FileWanted) Reset() {
 	*x = FileWanted{}
-	mi := &file_demes_proto_msgTypes[163]
+	mi := &file_demes_proto_msgTypes[164]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13436,7 +13521,7 @@ func (x *FileWanted) String() string {
 func (*FileWanted) ProtoMessage() {}
 
 func (x *FileWanted) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[163]
+	mi := &file_demes_proto_msgTypes[164]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13449,7 +13534,7 @@ func (x *FileWanted) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FileWanted.ProtoReflect.Descriptor instead.
 func (*FileWanted) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{163}
+	return file_demes_proto_rawDescGZIP(), []int{164}
 }
 
 func (x *FileWanted) GetId() []byte {
@@ -13477,7 +13562,7 @@ type FilesKnown struct {
 
 func (x *FilesKnown) Reset() {
 	*x = FilesKnown{}
-	mi := &file_demes_proto_msgTypes[164]
+	mi := &file_demes_proto_msgTypes[165]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13489,7 +13574,7 @@ func (x *FilesKnown) String() string {
 func (*FilesKnown) ProtoMessage() {}
 
 func (x *FilesKnown) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[164]
+	mi := &file_demes_proto_msgTypes[165]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13502,7 +13587,7 @@ func (x *FilesKnown) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FilesKnown.ProtoReflect.Descriptor instead.
 func (*FilesKnown) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{164}
+	return file_demes_proto_rawDescGZIP(), []int{165}
 }
 
 func (x *FilesKnown) GetDevices() [][]byte {
@@ -13532,7 +13617,7 @@ type FileKnown struct {
 
 func (x *FileKnown) Reset() {
 	*x = FileKnown{}
-	mi := &file_demes_proto_msgTypes[165]
+	mi := &file_demes_proto_msgTypes[166]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13544,7 +13629,7 @@ func (x *FileKnown) String() string {
 func (*FileKnown) ProtoMessage() {}
 
 func (x *FileKnown) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[165]
+	mi := &file_demes_proto_msgTypes[166]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13557,7 +13642,7 @@ func (x *FileKnown) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FileKnown.ProtoReflect.Descriptor instead.
 func (*FileKnown) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{165}
+	return file_demes_proto_rawDescGZIP(), []int{166}
 }
 
 func (x *FileKnown) GetId() []byte {
@@ -13610,7 +13695,7 @@ type Link struct {
 
 func (x *Link) Reset() {
 	*x = Link{}
-	mi := &file_demes_proto_msgTypes[166]
+	mi := &file_demes_proto_msgTypes[167]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13622,7 +13707,7 @@ func (x *Link) String() string {
 func (*Link) ProtoMessage() {}
 
 func (x *Link) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[166]
+	mi := &file_demes_proto_msgTypes[167]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13635,7 +13720,7 @@ func (x *Link) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Link.ProtoReflect.Descriptor instead.
 func (*Link) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{166}
+	return file_demes_proto_rawDescGZIP(), []int{167}
 }
 
 func (x *Link) GetChat() []byte {
@@ -13693,7 +13778,7 @@ type DeviceLink struct {
 
 func (x *DeviceLink) Reset() {
 	*x = DeviceLink{}
-	mi := &file_demes_proto_msgTypes[167]
+	mi := &file_demes_proto_msgTypes[168]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13705,7 +13790,7 @@ func (x *DeviceLink) String() string {
 func (*DeviceLink) ProtoMessage() {}
 
 func (x *DeviceLink) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[167]
+	mi := &file_demes_proto_msgTypes[168]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13718,7 +13803,7 @@ func (x *DeviceLink) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeviceLink.ProtoReflect.Descriptor instead.
 func (*DeviceLink) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{167}
+	return file_demes_proto_rawDescGZIP(), []int{168}
 }
 
 func (x *DeviceLink) GetAccount() []byte {
@@ -14600,14 +14685,22 @@ const file_demes_proto_rawDesc = "" +
 	"notAfterMs\"R\n" +
 	"\vAccountSync\x12\x18\n" +
 	"\aconsent\x18\x01 \x03(\fR\aconsent\x12)\n" +
-	"\x05chats\x18\x02 \x03(\v2\x13.demes.v1.AddedChatR\x05chats\"|\n" +
+	"\x05chats\x18\x02 \x03(\v2\x13.demes.v1.AddedChatR\x05chats\"\xc3\x01\n" +
 	"\n" +
 	"FileLetter\x12\x12\n" +
 	"\x04chat\x18\x01 \x01(\fR\x04chat\x12\x16\n" +
 	"\x06number\x18\x02 \x01(\x04R\x06number\x12\x16\n" +
 	"\x06sealed\x18\x03 \x01(\fR\x06sealed\x12\x14\n" +
 	"\x05holds\x18\x04 \x03(\fR\x05holds\x12\x14\n" +
-	"\x05wants\x18\x05 \x03(\fR\x05wants\"\x86\x01\n" +
+	"\x05wants\x18\x05 \x03(\fR\x05wants\x12&\n" +
+	"\x04part\x18\x06 \x01(\v2\x12.demes.v1.FilePartR\x04part\x12\x1d\n" +
+	"\n" +
+	"held_parts\x18\a \x03(\rR\theldParts\"`\n" +
+	"\bFilePart\x12\x12\n" +
+	"\x04list\x18\x01 \x01(\fR\x04list\x12\x12\n" +
+	"\x04size\x18\x02 \x01(\rR\x04size\x12\x14\n" +
+	"\x05index\x18\x03 \x01(\rR\x05index\x12\x16\n" +
+	"\x06sealed\x18\x04 \x01(\fR\x06sealed\"\x86\x01\n" +
 	"\fEnclosureAsk\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\fR\x03key\x12.\n" +
 	"\bcontents\x18\x02 \x03(\v2\x12.demes.v1.EventRefR\bcontents\x12\x18\n" +
@@ -14883,7 +14976,7 @@ func file_demes_proto_rawDescGZIP() []byte {
 }
 
 var file_demes_proto_enumTypes = make([]protoimpl.EnumInfo, 10)
-var file_demes_proto_msgTypes = make([]protoimpl.MessageInfo, 168)
+var file_demes_proto_msgTypes = make([]protoimpl.MessageInfo, 169)
 var file_demes_proto_goTypes = []any{
 	(HostRecord_Cause)(0),     // 0: demes.v1.HostRecord.Cause
 	(CallStep_Kind)(0),        // 1: demes.v1.CallStep.Kind
@@ -15028,41 +15121,42 @@ var file_demes_proto_goTypes = []any{
 	(*Dispatch)(nil),          // 140: demes.v1.Dispatch
 	(*AccountSync)(nil),       // 141: demes.v1.AccountSync
 	(*FileLetter)(nil),        // 142: demes.v1.FileLetter
-	(*EnclosureAsk)(nil),      // 143: demes.v1.EnclosureAsk
-	(*Enclosure)(nil),         // 144: demes.v1.Enclosure
-	(*Enclosed)(nil),          // 145: demes.v1.Enclosed
-	(*Beat)(nil),              // 146: demes.v1.Beat
-	(*Hosting)(nil),           // 147: demes.v1.Hosting
-	(*JoinAsk)(nil),           // 148: demes.v1.JoinAsk
-	(*Card)(nil),              // 149: demes.v1.Card
-	(*Admission)(nil),         // 150: demes.v1.Admission
-	(*AdmissionBody)(nil),     // 151: demes.v1.AdmissionBody
-	(*DeviceAsk)(nil),         // 152: demes.v1.DeviceAsk
-	(*JoinAnswer)(nil),        // 153: demes.v1.JoinAnswer
-	(*DeviceAdded)(nil),       // 154: demes.v1.DeviceAdded
-	(*AddedChat)(nil),         // 155: demes.v1.AddedChat
-	(*Contact)(nil),           // 156: demes.v1.Contact
-	(*Ways)(nil),              // 157: demes.v1.Ways
-	(*Sleep)(nil),             // 158: demes.v1.Sleep
-	(*FileAsk)(nil),           // 159: demes.v1.FileAsk
-	(*ListChanges)(nil),       // 160: demes.v1.ListChanges
-	(*ListRow)(nil),           // 161: demes.v1.ListRow
-	(*ListAnswer)(nil),        // 162: demes.v1.ListAnswer
-	(*FileAnswer)(nil),        // 163: demes.v1.FileAnswer
-	(*FilesHeld)(nil),         // 164: demes.v1.FilesHeld
-	(*ConfirmAsk)(nil),        // 165: demes.v1.ConfirmAsk
-	(*Confirmation)(nil),      // 166: demes.v1.Confirmation
-	(*ConfirmationBody)(nil),  // 167: demes.v1.ConfirmationBody
-	(*JourneyAsk)(nil),        // 168: demes.v1.JourneyAsk
-	(*JourneyAnswer)(nil),     // 169: demes.v1.JourneyAnswer
-	(*JourneyNote)(nil),       // 170: demes.v1.JourneyNote
-	(*JourneyPermit)(nil),     // 171: demes.v1.JourneyPermit
-	(*FilesWanted)(nil),       // 172: demes.v1.FilesWanted
-	(*FileWanted)(nil),        // 173: demes.v1.FileWanted
-	(*FilesKnown)(nil),        // 174: demes.v1.FilesKnown
-	(*FileKnown)(nil),         // 175: demes.v1.FileKnown
-	(*Link)(nil),              // 176: demes.v1.Link
-	(*DeviceLink)(nil),        // 177: demes.v1.DeviceLink
+	(*FilePart)(nil),          // 143: demes.v1.FilePart
+	(*EnclosureAsk)(nil),      // 144: demes.v1.EnclosureAsk
+	(*Enclosure)(nil),         // 145: demes.v1.Enclosure
+	(*Enclosed)(nil),          // 146: demes.v1.Enclosed
+	(*Beat)(nil),              // 147: demes.v1.Beat
+	(*Hosting)(nil),           // 148: demes.v1.Hosting
+	(*JoinAsk)(nil),           // 149: demes.v1.JoinAsk
+	(*Card)(nil),              // 150: demes.v1.Card
+	(*Admission)(nil),         // 151: demes.v1.Admission
+	(*AdmissionBody)(nil),     // 152: demes.v1.AdmissionBody
+	(*DeviceAsk)(nil),         // 153: demes.v1.DeviceAsk
+	(*JoinAnswer)(nil),        // 154: demes.v1.JoinAnswer
+	(*DeviceAdded)(nil),       // 155: demes.v1.DeviceAdded
+	(*AddedChat)(nil),         // 156: demes.v1.AddedChat
+	(*Contact)(nil),           // 157: demes.v1.Contact
+	(*Ways)(nil),              // 158: demes.v1.Ways
+	(*Sleep)(nil),             // 159: demes.v1.Sleep
+	(*FileAsk)(nil),           // 160: demes.v1.FileAsk
+	(*ListChanges)(nil),       // 161: demes.v1.ListChanges
+	(*ListRow)(nil),           // 162: demes.v1.ListRow
+	(*ListAnswer)(nil),        // 163: demes.v1.ListAnswer
+	(*FileAnswer)(nil),        // 164: demes.v1.FileAnswer
+	(*FilesHeld)(nil),         // 165: demes.v1.FilesHeld
+	(*ConfirmAsk)(nil),        // 166: demes.v1.ConfirmAsk
+	(*Confirmation)(nil),      // 167: demes.v1.Confirmation
+	(*ConfirmationBody)(nil),  // 168: demes.v1.ConfirmationBody
+	(*JourneyAsk)(nil),        // 169: demes.v1.JourneyAsk
+	(*JourneyAnswer)(nil),     // 170: demes.v1.JourneyAnswer
+	(*JourneyNote)(nil),       // 171: demes.v1.JourneyNote
+	(*JourneyPermit)(nil),     // 172: demes.v1.JourneyPermit
+	(*FilesWanted)(nil),       // 173: demes.v1.FilesWanted
+	(*FileWanted)(nil),        // 174: demes.v1.FileWanted
+	(*FilesKnown)(nil),        // 175: demes.v1.FilesKnown
+	(*FileKnown)(nil),         // 176: demes.v1.FileKnown
+	(*Link)(nil),              // 177: demes.v1.Link
+	(*DeviceLink)(nil),        // 178: demes.v1.DeviceLink
 }
 var file_demes_proto_depIdxs = []int32{
 	12,  // 0: demes.v1.EventBody.after:type_name -> demes.v1.Mark
@@ -15133,7 +15227,7 @@ var file_demes_proto_depIdxs = []int32{
 	67,  // 65: demes.v1.Base.lines:type_name -> demes.v1.Lines
 	10,  // 66: demes.v1.Base.found:type_name -> demes.v1.Event
 	81,  // 67: demes.v1.Base.title:type_name -> demes.v1.Retitled
-	150, // 68: demes.v1.Base.admission:type_name -> demes.v1.Admission
+	151, // 68: demes.v1.Base.admission:type_name -> demes.v1.Admission
 	34,  // 69: demes.v1.Base.removals:type_name -> demes.v1.Removal
 	81,  // 70: demes.v1.Base.board:type_name -> demes.v1.Retitled
 	133, // 71: demes.v1.Base.mailboxes:type_name -> demes.v1.Mailbox
@@ -15177,8 +15271,8 @@ var file_demes_proto_depIdxs = []int32{
 	86,  // 109: demes.v1.Frame.desk:type_name -> demes.v1.Desk
 	83,  // 110: demes.v1.Frame.call:type_name -> demes.v1.CallPresence
 	133, // 111: demes.v1.Frame.mailbox:type_name -> demes.v1.Mailbox
-	176, // 112: demes.v1.Frame.offer:type_name -> demes.v1.Link
-	157, // 113: demes.v1.Frame.ways:type_name -> demes.v1.Ways
+	177, // 112: demes.v1.Frame.offer:type_name -> demes.v1.Link
+	158, // 113: demes.v1.Frame.ways:type_name -> demes.v1.Ways
 	141, // 114: demes.v1.Frame.account_sync:type_name -> demes.v1.AccountSync
 	119, // 115: demes.v1.Frame.forward:type_name -> demes.v1.Forward
 	120, // 116: demes.v1.Frame.forwarded:type_name -> demes.v1.Forwarded
@@ -15190,7 +15284,7 @@ var file_demes_proto_depIdxs = []int32{
 	13,  // 122: demes.v1.DeletionsAsk.held:type_name -> demes.v1.Head
 	89,  // 123: demes.v1.Deletions.deletions:type_name -> demes.v1.Deletion
 	10,  // 124: demes.v1.Deletion.event:type_name -> demes.v1.Event
-	148, // 125: demes.v1.Knock.ask:type_name -> demes.v1.JoinAsk
+	149, // 125: demes.v1.Knock.ask:type_name -> demes.v1.JoinAsk
 	13,  // 126: demes.v1.HeadBody.head:type_name -> demes.v1.Head
 	62,  // 127: demes.v1.RevealAsk.pending:type_name -> demes.v1.EventRef
 	100, // 128: demes.v1.Revealed.contents:type_name -> demes.v1.Content
@@ -15232,9 +15326,9 @@ var file_demes_proto_depIdxs = []int32{
 	106, // 164: demes.v1.LetterBody.have:type_name -> demes.v1.Have
 	10,  // 165: demes.v1.LetterBody.events:type_name -> demes.v1.Event
 	104, // 166: demes.v1.LetterBody.order:type_name -> demes.v1.Settled
-	143, // 167: demes.v1.LetterBody.ask:type_name -> demes.v1.EnclosureAsk
-	144, // 168: demes.v1.LetterBody.enclosures:type_name -> demes.v1.Enclosure
-	148, // 169: demes.v1.LetterBody.join:type_name -> demes.v1.JoinAsk
+	144, // 167: demes.v1.LetterBody.ask:type_name -> demes.v1.EnclosureAsk
+	145, // 168: demes.v1.LetterBody.enclosures:type_name -> demes.v1.Enclosure
+	149, // 169: demes.v1.LetterBody.join:type_name -> demes.v1.JoinAsk
 	138, // 170: demes.v1.LetterBody.council:type_name -> demes.v1.CouncilLetter
 	137, // 171: demes.v1.LetterBody.side:type_name -> demes.v1.Side
 	82,  // 172: demes.v1.LetterBody.keys:type_name -> demes.v1.Frame
@@ -15244,57 +15338,58 @@ var file_demes_proto_depIdxs = []int32{
 	104, // 176: demes.v1.CouncilLetter.settled:type_name -> demes.v1.Settled
 	5,   // 177: demes.v1.VoterState.role:type_name -> demes.v1.VoterState.Role
 	82,  // 178: demes.v1.Dispatch.frame:type_name -> demes.v1.Frame
-	155, // 179: demes.v1.AccountSync.chats:type_name -> demes.v1.AddedChat
-	62,  // 180: demes.v1.EnclosureAsk.contents:type_name -> demes.v1.EventRef
-	105, // 181: demes.v1.Enclosed.history:type_name -> demes.v1.SettledEntry
-	100, // 182: demes.v1.Enclosed.contents:type_name -> demes.v1.Content
-	78,  // 183: demes.v1.Enclosed.prologue:type_name -> demes.v1.Prologue
-	147, // 184: demes.v1.Beat.hosting:type_name -> demes.v1.Hosting
-	13,  // 185: demes.v1.Hosting.head:type_name -> demes.v1.Head
-	43,  // 186: demes.v1.JoinAsk.request:type_name -> demes.v1.JoinRequest
-	152, // 187: demes.v1.JoinAsk.device:type_name -> demes.v1.DeviceAsk
-	176, // 188: demes.v1.JoinAsk.offer:type_name -> demes.v1.Link
-	155, // 189: demes.v1.JoinAsk.own:type_name -> demes.v1.AddedChat
-	155, // 190: demes.v1.JoinAsk.place:type_name -> demes.v1.AddedChat
-	149, // 191: demes.v1.JoinAsk.card:type_name -> demes.v1.Card
-	15,  // 192: demes.v1.JoinAsk.revocations:type_name -> demes.v1.Revocation
-	13,  // 193: demes.v1.Card.head:type_name -> demes.v1.Head
-	150, // 194: demes.v1.Card.admission:type_name -> demes.v1.Admission
-	35,  // 195: demes.v1.Card.removals:type_name -> demes.v1.RemovalNote
-	6,   // 196: demes.v1.JoinAnswer.state:type_name -> demes.v1.JoinAnswer.State
-	76,  // 197: demes.v1.JoinAnswer.base:type_name -> demes.v1.Base
-	156, // 198: demes.v1.JoinAnswer.contacts:type_name -> demes.v1.Contact
-	154, // 199: demes.v1.JoinAnswer.added:type_name -> demes.v1.DeviceAdded
-	149, // 200: demes.v1.JoinAnswer.card:type_name -> demes.v1.Card
-	14,  // 201: demes.v1.DeviceAdded.cert:type_name -> demes.v1.DeviceCert
-	155, // 202: demes.v1.DeviceAdded.chats:type_name -> demes.v1.AddedChat
-	156, // 203: demes.v1.AddedChat.contacts:type_name -> demes.v1.Contact
-	7,   // 204: demes.v1.Ways.nat:type_name -> demes.v1.Ways.NAT
-	8,   // 205: demes.v1.Sleep.minder:type_name -> demes.v1.Sleep.Minder
-	164, // 206: demes.v1.FileAsk.held:type_name -> demes.v1.FilesHeld
-	172, // 207: demes.v1.FileAsk.wanted:type_name -> demes.v1.FilesWanted
-	165, // 208: demes.v1.FileAsk.confirm:type_name -> demes.v1.ConfirmAsk
-	168, // 209: demes.v1.FileAsk.journey:type_name -> demes.v1.JourneyAsk
-	160, // 210: demes.v1.FileAsk.held_changes:type_name -> demes.v1.ListChanges
-	160, // 211: demes.v1.FileAsk.wanted_changes:type_name -> demes.v1.ListChanges
-	161, // 212: demes.v1.ListChanges.rows:type_name -> demes.v1.ListRow
-	13,  // 213: demes.v1.ConfirmAsk.after:type_name -> demes.v1.Head
-	13,  // 214: demes.v1.ConfirmAsk.last:type_name -> demes.v1.Head
-	13,  // 215: demes.v1.ConfirmationBody.after:type_name -> demes.v1.Head
-	13,  // 216: demes.v1.ConfirmationBody.last:type_name -> demes.v1.Head
-	62,  // 217: demes.v1.JourneyAsk.message:type_name -> demes.v1.EventRef
-	171, // 218: demes.v1.JourneyAsk.permits:type_name -> demes.v1.JourneyPermit
-	9,   // 219: demes.v1.JourneyAnswer.lack:type_name -> demes.v1.JourneyAnswer.Lack
-	170, // 220: demes.v1.JourneyAnswer.notes:type_name -> demes.v1.JourneyNote
-	173, // 221: demes.v1.FilesWanted.files:type_name -> demes.v1.FileWanted
-	175, // 222: demes.v1.FilesKnown.files:type_name -> demes.v1.FileKnown
-	156, // 223: demes.v1.Link.contacts:type_name -> demes.v1.Contact
-	156, // 224: demes.v1.DeviceLink.contacts:type_name -> demes.v1.Contact
-	225, // [225:225] is the sub-list for method output_type
-	225, // [225:225] is the sub-list for method input_type
-	225, // [225:225] is the sub-list for extension type_name
-	225, // [225:225] is the sub-list for extension extendee
-	0,   // [0:225] is the sub-list for field type_name
+	156, // 179: demes.v1.AccountSync.chats:type_name -> demes.v1.AddedChat
+	143, // 180: demes.v1.FileLetter.part:type_name -> demes.v1.FilePart
+	62,  // 181: demes.v1.EnclosureAsk.contents:type_name -> demes.v1.EventRef
+	105, // 182: demes.v1.Enclosed.history:type_name -> demes.v1.SettledEntry
+	100, // 183: demes.v1.Enclosed.contents:type_name -> demes.v1.Content
+	78,  // 184: demes.v1.Enclosed.prologue:type_name -> demes.v1.Prologue
+	148, // 185: demes.v1.Beat.hosting:type_name -> demes.v1.Hosting
+	13,  // 186: demes.v1.Hosting.head:type_name -> demes.v1.Head
+	43,  // 187: demes.v1.JoinAsk.request:type_name -> demes.v1.JoinRequest
+	153, // 188: demes.v1.JoinAsk.device:type_name -> demes.v1.DeviceAsk
+	177, // 189: demes.v1.JoinAsk.offer:type_name -> demes.v1.Link
+	156, // 190: demes.v1.JoinAsk.own:type_name -> demes.v1.AddedChat
+	156, // 191: demes.v1.JoinAsk.place:type_name -> demes.v1.AddedChat
+	150, // 192: demes.v1.JoinAsk.card:type_name -> demes.v1.Card
+	15,  // 193: demes.v1.JoinAsk.revocations:type_name -> demes.v1.Revocation
+	13,  // 194: demes.v1.Card.head:type_name -> demes.v1.Head
+	151, // 195: demes.v1.Card.admission:type_name -> demes.v1.Admission
+	35,  // 196: demes.v1.Card.removals:type_name -> demes.v1.RemovalNote
+	6,   // 197: demes.v1.JoinAnswer.state:type_name -> demes.v1.JoinAnswer.State
+	76,  // 198: demes.v1.JoinAnswer.base:type_name -> demes.v1.Base
+	157, // 199: demes.v1.JoinAnswer.contacts:type_name -> demes.v1.Contact
+	155, // 200: demes.v1.JoinAnswer.added:type_name -> demes.v1.DeviceAdded
+	150, // 201: demes.v1.JoinAnswer.card:type_name -> demes.v1.Card
+	14,  // 202: demes.v1.DeviceAdded.cert:type_name -> demes.v1.DeviceCert
+	156, // 203: demes.v1.DeviceAdded.chats:type_name -> demes.v1.AddedChat
+	157, // 204: demes.v1.AddedChat.contacts:type_name -> demes.v1.Contact
+	7,   // 205: demes.v1.Ways.nat:type_name -> demes.v1.Ways.NAT
+	8,   // 206: demes.v1.Sleep.minder:type_name -> demes.v1.Sleep.Minder
+	165, // 207: demes.v1.FileAsk.held:type_name -> demes.v1.FilesHeld
+	173, // 208: demes.v1.FileAsk.wanted:type_name -> demes.v1.FilesWanted
+	166, // 209: demes.v1.FileAsk.confirm:type_name -> demes.v1.ConfirmAsk
+	169, // 210: demes.v1.FileAsk.journey:type_name -> demes.v1.JourneyAsk
+	161, // 211: demes.v1.FileAsk.held_changes:type_name -> demes.v1.ListChanges
+	161, // 212: demes.v1.FileAsk.wanted_changes:type_name -> demes.v1.ListChanges
+	162, // 213: demes.v1.ListChanges.rows:type_name -> demes.v1.ListRow
+	13,  // 214: demes.v1.ConfirmAsk.after:type_name -> demes.v1.Head
+	13,  // 215: demes.v1.ConfirmAsk.last:type_name -> demes.v1.Head
+	13,  // 216: demes.v1.ConfirmationBody.after:type_name -> demes.v1.Head
+	13,  // 217: demes.v1.ConfirmationBody.last:type_name -> demes.v1.Head
+	62,  // 218: demes.v1.JourneyAsk.message:type_name -> demes.v1.EventRef
+	172, // 219: demes.v1.JourneyAsk.permits:type_name -> demes.v1.JourneyPermit
+	9,   // 220: demes.v1.JourneyAnswer.lack:type_name -> demes.v1.JourneyAnswer.Lack
+	171, // 221: demes.v1.JourneyAnswer.notes:type_name -> demes.v1.JourneyNote
+	174, // 222: demes.v1.FilesWanted.files:type_name -> demes.v1.FileWanted
+	176, // 223: demes.v1.FilesKnown.files:type_name -> demes.v1.FileKnown
+	157, // 224: demes.v1.Link.contacts:type_name -> demes.v1.Contact
+	157, // 225: demes.v1.DeviceLink.contacts:type_name -> demes.v1.Contact
+	226, // [226:226] is the sub-list for method output_type
+	226, // [226:226] is the sub-list for method input_type
+	226, // [226:226] is the sub-list for extension type_name
+	226, // [226:226] is the sub-list for extension extendee
+	0,   // [0:226] is the sub-list for field type_name
 }
 
 func init() { file_demes_proto_init() }
@@ -15400,7 +15495,7 @@ func file_demes_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_demes_proto_rawDesc), len(file_demes_proto_rawDesc)),
 			NumEnums:      10,
-			NumMessages:   168,
+			NumMessages:   169,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

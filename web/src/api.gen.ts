@@ -2651,6 +2651,8 @@ export interface components {
             id: string;
             /** Format: int64 */
             keepers?: number;
+            /** @description For a file that is here and waits for a connection: the offline devices that lack it. */
+            lacked_by?: string[];
             name: string;
             /** @description Only of an imported file: the route of its bytes, below that of its chat. */
             path?: string;
@@ -2664,10 +2666,10 @@ export interface components {
             type: string;
             voice?: boolean;
             /**
-             * @description What the file waits for. If it is not here, it cannot be read now: it arrives over a connection, or may also arrive by mailbox. If it is here, this device has sent it and a member who is offline lacks it: it needs a connection, is still to be posted to the mailbox (do not say that DeMes can be closed), or is posted tomorrow because today's budget is spent.
+             * @description What the file waits for. If it is not here, it cannot be read now: it arrives over a connection, or may also arrive by mailbox. If it is here, this device has sent it and a member who is offline lacks it: it needs a connection, is still to be posted to the mailbox (do not say that DeMes can be closed), or is posted tomorrow or later because today's budget is spent.
              * @enum {string}
              */
-            waits?: "connection" | "mailbox" | "posting" | "tomorrow";
+            waits?: "connection" | "mailbox" | "posting" | "tomorrow" | "later";
             /** @description With waits, for a file that is not here: somebody who has it. Missing if that is another device of the user, or nobody is known. */
             waits_for?: components["schemas"]["Peer"];
             waveform?: string;
@@ -2840,6 +2842,11 @@ export interface components {
             place?: string;
             /** @description Why it cannot be read. */
             problem?: components["schemas"]["ProblemNote"];
+            /**
+             * Format: int64
+             * @description About the size of the file that shares it, in bytes. A dry run stops counting above the largest file that travels by mail.
+             */
+            size?: number;
             /**
              * Format: int64
              * @description How much of the file is not imported, such as the other messenger's lines about who joined.
@@ -3188,6 +3195,11 @@ export interface components {
             /** Format: date-time */
             last_seen?: string;
             leaving?: boolean;
+            /**
+             * Format: int64
+             * @description Only for an offline device in a chat with a mailbox: the largest file that it gets by mail, in bytes. Warn before a larger one is sent. A photo arrives as a reduced copy.
+             */
+            mail_limit?: number;
             name: string;
             no_mailbox?: boolean;
             online: boolean;
@@ -3947,6 +3959,8 @@ export interface components {
             id: string;
             /** Format: int64 */
             keepers?: number;
+            /** @description For a file that is here and waits for a connection: the offline devices that lack it. */
+            lacked_by?: string[];
             message: string;
             name: string;
             /** @description Only of an imported file: the route of its bytes, below that of its chat. */
@@ -3963,10 +3977,10 @@ export interface components {
             type: string;
             voice?: boolean;
             /**
-             * @description What the file waits for. If it is not here, it cannot be read now: it arrives over a connection, or may also arrive by mailbox. If it is here, this device has sent it and a member who is offline lacks it: it needs a connection, is still to be posted to the mailbox (do not say that DeMes can be closed), or is posted tomorrow because today's budget is spent.
+             * @description What the file waits for. If it is not here, it cannot be read now: it arrives over a connection, or may also arrive by mailbox. If it is here, this device has sent it and a member who is offline lacks it: it needs a connection, is still to be posted to the mailbox (do not say that DeMes can be closed), or is posted tomorrow or later because today's budget is spent.
              * @enum {string}
              */
-            waits?: "connection" | "mailbox" | "posting" | "tomorrow";
+            waits?: "connection" | "mailbox" | "posting" | "tomorrow" | "later";
             /** @description With waits, for a file that is not here: somebody who has it. Missing if that is another device of the user, or nobody is known. */
             waits_for?: components["schemas"]["Peer"];
             waveform?: string;

@@ -54,6 +54,18 @@ func (p *Prologue) IsOwedTo(guest demes.DeviceID) bool {
 	return p.isGrantedTo(guest) && (!p.isComplete() || len(p.messagesBelow(p.facts.State().MayReadFrom(guest))) > 0)
 }
 
+// Audience returns the members who are entitled to the prologue and, if there are any, its messages.
+func (p *Prologue) Audience() (guests []demes.DeviceID, messages []demes.EventID) {
+	guests = slices.DeleteFunc(demes.SortedDevices(p.facts.State().Members), func(d demes.DeviceID) bool { return !p.isGrantedTo(d) })
+	if len(guests) == 0 {
+		return nil, nil
+	}
+	for _, entry := range p.candidates() {
+		messages = append(messages, entry.Event.ID)
+	}
+	return guests, messages
+}
+
 // ForMail returns the prologue for an enclosure. It returns nil if the member is not entitled or this device has only
 // a part: the first enclosure keeps all other members from answering.
 func (p *Prologue) ForMail(to demes.DeviceID) *wire.Prologue {

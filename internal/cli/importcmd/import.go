@@ -84,6 +84,9 @@ func (f *flags) run(ctx context.Context, t *task.Task) error {
 	asks := t.IsInteractive() && !t.JSON && !f.dryRun
 	found, err := send(f.dryRun || asks)
 	asks = asks && len(found.Chats) == 0
+	if err == nil && f.share {
+		warnOfSize(t, found)
+	}
 	if err == nil && asks && !found.Existing {
 		t.Printf("%s", summary(found, f.leftOut))
 		if yes, err := confirm(ctx, t, found, query); err != nil || !yes {
@@ -108,14 +111,21 @@ func (f *flags) run(ctx context.Context, t *task.Task) error {
 	case f.dryRun:
 		t.PrintResult(found, "%s", summary(found, f.leftOut))
 	case found.Existing:
-		t.PrintResult(found, "The chat has this import already, as %s. Nothing was added, and to match other names, delete it first. %s.\n", wording.Short(found.ID), whoHas(found))
+		t.PrintResult(found, "The chat has this import already, as %s. Nothing was added, and to match other names, delete it first. %s.\n", wording.Short(found.ID), whoHas(t.Chat, found))
 	case asks:
-		t.PrintResult(found, "Imported as %s. %s.\n", wording.Short(found.ID), whoHas(found))
+		t.PrintResult(found, "Imported as %s. %s.\n", wording.Short(found.ID), whoHas(t.Chat, found))
 	default:
-		t.PrintResult(found, "%sImported as %s. %s.\n", summary(found, f.leftOut), wording.Short(found.ID), whoHas(found))
+		t.PrintResult(found, "%sImported as %s. %s.\n", summary(found, f.leftOut), wording.Short(found.ID), whoHas(t.Chat, found))
 	}
 	warnOfPlace(t, found)
 	return nil
+}
+
+// warnOfSize says who does not get a shared import by mail.
+func warnOfSize(t *task.Task, found demes.ImportView) {
+	if who, _ := wording.LeftOut(t.Chat, found.Size); who != "" && !t.JSON {
+		t.Warn("This import is too large for the mailbox", console.Plain(who)+" An export without media is smaller.")
+	}
 }
 
 // warnOfPlace warns if an import that was just shared may tell where a photo or video was taken.
@@ -227,7 +237,10 @@ func messenger(v demes.ImportView) string {
 	return map[string]string{"whatsapp": "WhatsApp", "telegram": "Telegram"}[v.Source]
 }
 
-func whoHas(v demes.ImportView) string {
+func whoHas(chat demes.ChatView, v demes.ImportView) string {
+	if who, _ := wording.LeftOut(chat, v.Size); v.Message != "" && who != "" {
+		return "The members who can connect get it"
+	}
 	if v.Message != "" {
 		return "The members get it"
 	}

@@ -69,6 +69,9 @@ whoever imported it. A shared one is deleted for everybody, unless you add --her
 		case "file":
 			return writeFile(ctx, t, one, t.Args[2])
 		case "share":
+			if yes, err := t.ConfirmSize(ctx, "This import", one.Size); err != nil || !yes {
+				return err
+			}
 			shared, err := client.Post[demes.ImportView](ctx, t.Node, t.InChat("imports", one.ID, "share"), nil)
 			warnOfPlace(t, shared)
 			return err

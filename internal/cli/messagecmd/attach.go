@@ -43,6 +43,11 @@ func sendFiles(ctx context.Context, t *task.Task, paths []string, about demes.Ne
 		if err != nil {
 			return err
 		}
+		if stored.Reduced == nil {
+			if yes, err := t.ConfirmSize(ctx, path, stored.Size); err != nil || !yes {
+				return err
+			}
+		}
 		if about.RemovePlace {
 			warnOfPlace(t, path, stored.Place)
 		}

@@ -86,6 +86,10 @@ func isUnposted(m demes.MessageView) bool {
 	return wording.IsUnsent(m) || wording.HasFileWaiting(m, demes.WaitsForPosting)
 }
 
+func isSentReduced(f demes.FileView) bool {
+	return f.Reduced != nil && f.Waits == demes.WaitsForConnection
+}
+
 // reportMailStatus prints whether a waiting message has reached the chat's mailbox.
 func reportMailStatus(t *task.Task, m demes.MessageView) {
 	switch sign := wording.MailSign(t.Chat, m); {
@@ -94,7 +98,7 @@ func reportMailStatus(t *task.Task, m demes.MessageView) {
 		t.Warn(sign, "Your messages follow when you open DeMes again after they have.")
 	case !m.Mailed || isUnposted(m):
 		t.Warn(sign, "The message is saved. To see whether the mailbox has it: demes chat mailbox")
-	case wording.HasFileWaiting(m, demes.WaitsForConnection):
+	case slices.ContainsFunc(m.Files, isSentReduced):
 		t.Warn(sign, "Large files follow in full when you can connect. Until then, a photo arrives as a smaller copy.")
 	default:
 		t.Warn(sign, "")

@@ -49,6 +49,8 @@ func MailSign(chat demes.ChatView, messages ...demes.MessageView) string {
 		return "Not sent yet. It goes out when another member has opened DeMes, and you open it again"
 	case slices.ContainsFunc(messages, IsUnsent) || anyFileWaits(messages, demes.WaitsForPosting):
 		return "Not sent yet. Keep DeMes open"
+	case anyFileWaits(messages, demes.WaitsForLater):
+		return "Files go out over the next days, when DeMes is open: the mailbox has a daily limit"
 	case anyFileWaits(messages, demes.WaitsForTomorrow):
 		return "A file goes out tomorrow, when DeMes is open: today's limit for the mailbox is reached"
 	case slices.ContainsFunc(messages, func(m demes.MessageView) bool { return m.Mailed }):

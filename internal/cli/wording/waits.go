@@ -1,7 +1,9 @@
 package wording
 
 import (
+	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/demes-chat/demes"
 )
@@ -29,12 +31,45 @@ func FileWait(f demes.FileView) string {
 		return "Not sent yet. Keep DeMes open"
 	case f.Waits == demes.WaitsForTomorrow:
 		return "Goes out tomorrow: today's limit for the mailbox is reached"
+	case f.Waits == demes.WaitsForLater:
+		return "Goes out in a few days: other files use up the daily limit for the mailbox"
 	case f.Waits == demes.WaitsForMailbox:
 		return "Arrives by mailbox, or " + when
 	case f.Here:
 		return "Too large for the mailbox: follows in full when you can connect"
 	}
 	return "Arrives " + when
+}
+
+// LeftOut says who does not get a file of some size by mail. It is empty if everybody who is offline does. isForGood is
+// set if one of them uses a browser, and so never gets it.
+func LeftOut(chat demes.ChatView, size int64) (words string, isForGood bool) {
+	var browsers, others, sentences []string
+	for _, m := range chat.Members {
+		switch {
+		case m.MailLimit == 0 || size <= m.MailLimit:
+		case m.Browser:
+			browsers = append(browsers, m.Name)
+		default:
+			others = append(others, m.Name)
+		}
+	}
+	if len(browsers) > 0 {
+		sentences = append(sentences, "It will not reach "+someNames(browsers)+" in a browser.")
+	}
+	if len(others) > 0 {
+		sentences = append(sentences, "It reaches "+someNames(others)+" only when you can connect.")
+	}
+	return strings.Join(sentences, " "), len(browsers) > 0
+}
+
+// someNames joins the first distinct names, and counts the rest.
+func someNames(names []string) string {
+	names = slices.Compact(slices.Sorted(slices.Values(names)))
+	if len(names) > maxNames {
+		return fmt.Sprintf("%s and %d more", strings.Join(names[:maxNames], ", "), len(names)-maxNames)
+	}
+	return listNames(names)
 }
 
 // PreviewHint says how to save what has arrived of a picture whose original is missing. It is empty if nothing has.

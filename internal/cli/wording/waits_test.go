@@ -35,3 +35,18 @@ func TestNothingIsPromisedToWhoIsBeingRemoved(t *testing.T) {
 		t.Errorf("the sign is %q", got)
 	}
 }
+
+func TestWhoIsLeftOutOfALargeFileIsNamed(t *testing.T) {
+	chat := demes.ChatView{Members: []demes.MemberView{
+		{Name: "Ann"}, {Name: "Bo", MailLimit: 10}, {Name: "Bo", MailLimit: 10}, {Name: "Cy", MailLimit: 20, Browser: true},
+	}}
+	for size, want := range map[int64]string{
+		10: "",
+		11: "It reaches Bo only when you can connect.",
+		21: "It will not reach Cy in a browser. It reaches Bo only when you can connect.",
+	} {
+		if got, isForGood := LeftOut(chat, size); got != want || isForGood != (size > 20) {
+			t.Errorf("%d bytes: got %q and %v, want %q", size, got, isForGood, want)
+		}
+	}
+}

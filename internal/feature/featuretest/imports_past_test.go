@@ -255,20 +255,6 @@ func TestASmallSharedArchiveCannotFillTheDisk(t *testing.T) {
 	})
 }
 
-func TestTheBrowserAppListsNoImports(t *testing.T) {
-	inImportWorld(t, func(w *importWorld) {
-		w.imports(w.ann, export("quack"), demes.NewImport{Share: true})
-		w.has(w.bo, 1, 0)
-		w.bo.Stop()
-		w.bo.Config.Browser = true
-		w.bo.Start()
-		w.has(w.bo, 0, 0)
-		if found := w.finds(w.bo, demes.SearchQuery{Text: "quack"}); len(found) > 0 {
-			t.Errorf("it finds %v", found)
-		}
-	})
-}
-
 func TestIndexingResumesAfterARestart(t *testing.T) {
 	inImportWorld(t, func(w *importWorld) {
 		v := w.imports(w.ann, diary(2022, 1_100), demes.NewImport{})

@@ -117,7 +117,7 @@ func TestSmallFilesArriveByMailAndArePostedOnce(t *testing.T) {
 			if sent.Files[0].Waits != demes.WaitsForPosting {
 				t.Errorf("a file that was just sent waits for %q", sent.Files[0].Waits)
 			}
-		}, w.shares(ana, "large", noise(demes.MaxMailedFile+1)), pause(5*time.Second), w.waits(ana, "largest", ""), w.waits(ana, "large", demes.WaitsForConnection))
+		}, w.shares(ana, "large", noise(demes.MaxMailedInParts+1)), pause(5*time.Second), w.waits(ana, "largest", ""), w.waits(ana, "large", demes.WaitsForConnection))
 		w.postsLittle("after the first post", func() {
 			w.visit(ana)
 			for _, reader := range []*nodetest.Person{ben, cy} {
@@ -242,9 +242,10 @@ func TestADeletedFileIsNotPosted(t *testing.T) {
 func TestFilesKeepToTheDailyBudgetAndTextsGoFirst(t *testing.T) {
 	longtest.OrRace(t)
 	inPair(t, func(w *mailWorld, ana, ben *nodetest.Person) {
-		const fit = mailbox.DailyFileBytes / demes.MaxMailedFile
+		const fit = 10 // more notes than a burst allows
+		ana.Config.Mail.Files = mailbox.FileLimits{Daily: fit * demes.MaxMailedFile}
 		time.Sleep(time.Until(time.Now().Truncate(day).Add(day)))
-		content, last := noise(demes.MaxMailedFile), fmt.Sprint(fit)
+		content, last := noise(demes.MaxMailedFile), "0" // the newest go first
 		w.visit(ana, func() {
 			for i := range fit + 1 {
 				w.shares(ana, fmt.Sprint(i), content)()

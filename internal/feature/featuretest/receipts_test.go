@@ -71,7 +71,7 @@ func TestReceiptsByMailWaitForTheFiles(t *testing.T) {
 		ann, bo := w.founder("Ann"), w.offline("Bo")
 		w.visit(ann, w.says(ann, "Welcome"))
 		w.joinByMail(ann, bo)
-		w.visit(ann, w.shares(ann, "small", []byte("oats")), w.shares(ann, "large", make([]byte, demes.MaxMailedFile+1)))
+		w.visit(ann, w.shares(ann, "small", []byte("oats")), w.shares(ann, "large", make([]byte, demes.MaxMailedInParts+1)))
 		w.visit(bo, func() { time.Sleep(time.Minute) })
 		w.visit(ann, func() {
 			for i, want := range []string{"Bo delivered", "Bo delivered", "Bo lacks_files"} {

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"io"
 	"slices"
+	"sync"
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/feature/imports/parse"
@@ -41,8 +42,10 @@ func (im *Imports) storeExport(ctx context.Context, chat demes.ChatID, export *p
 	switch {
 	case how.DryRun && isKnown:
 		v = export.Summary
+		v.Size = sizeOf(export)
 	case how.DryRun:
 		v = add.Summary
+		v.Size = sizeOf(add.Export)
 	case isKnown:
 		v, err = im.shareAll(ctx, chat, add.earlier, how.Share)
 	case len(slices.DeleteFunc(all, func(one item) bool { return one.own == nil })) >= MaxImports:
@@ -52,6 +55,17 @@ func (im *Imports) storeExport(ctx context.Context, chat demes.ChatID, export *p
 	}
 	v.Existing, v.Overlaps = isKnown, add.overlaps
 	return v, err
+}
+
+// sizeOf returns the size that an export would have as an import, or one byte more than travels by mail.
+func sizeOf(export *parse.Export) int64 {
+	from, to := io.Pipe()
+	var writer sync.WaitGroup
+	writer.Go(func() { to.CloseWithError(export.Write(to)) })
+	size, _ := io.CopyN(io.Discard, from, demes.MaxMailedInParts+1) // the import itself reports an error
+	_ = from.Close()
+	writer.Wait()
+	return size
 }
 
 // additionOf compares an export with the chat's imports. The result has no Export if nothing is new.

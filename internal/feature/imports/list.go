@@ -22,6 +22,7 @@ type item struct {
 	digest string
 	own    *file // the local file; nil: the import exists only in a message
 	isHere bool
+	byMail bool  // it is on its way through the mailbox
 	size   int64 // of a shared import's file
 	pages  int   // 0 if it cannot be read
 }
@@ -32,7 +33,7 @@ var errUnknown = journal.ErrUnknownImport
 // imported on this device come first, followed by those that members sent as attachments.
 func (im *Imports) sources(ctx context.Context, chat demes.ChatID) (all []item, err error) {
 	me := im.node.Describe()
-	hasImports := im.local != nil && !me.Keeper && slices.Contains(me.Capabilities, demes.CanImport)
+	hasImports := im.local != nil && !me.Keeper
 	if _, err := im.node.Chat(ctx, chat); err != nil || !hasImports {
 		return nil, err
 	}
@@ -52,7 +53,7 @@ func (im *Imports) sources(ctx context.Context, chat demes.ChatID) (all []item, 
 		hasRoom := len(all) < len(own)+MaxImports
 		if hasRoom && !slices.ContainsFunc(all, func(one item) bool { return one.ID == f.ID }) {
 			summary := demes.ImportView{ID: f.ID, Mine: sent.Author.Account == me.Account, By: &sent.Author, Message: sent.ID}
-			all = append(all, item{ImportView: summary, isHere: f.Here, size: f.Size})
+			all = append(all, item{ImportView: summary, isHere: f.Here, byMail: f.Waits == demes.WaitsForMailbox, size: f.Size})
 		}
 	}
 	return all, nil
@@ -108,10 +109,16 @@ func (im *Imports) describe(ctx context.Context, chat demes.ChatID, one *item) {
 		said.LastMessage = one.messageID(said.Messages).String()
 	case errors.As(err, &known) && (one.isHere || known.Code != demes.CodeUnreachable):
 		said.Problem = &demes.ProblemView{Code: known.Code, Title: known.Title, Detail: known.Detail}
+	case one.byMail:
+		said.Problem = &demes.ProblemView{Code: demes.CodeUnreachable, Title: "This import is not on this device yet", Detail: "It arrives by mailbox."}
 	default:
 		said.Problem = &demes.ProblemView{Code: demes.CodeUnreachable, Title: "This import is not on this device yet", Detail: "It comes when a member who has it can connect."}
 	}
 	said.ID, said.By, said.Mine, said.Message = one.ID, one.By, one.Mine, one.Message
+	said.Size = one.size
+	if one.own != nil {
+		said.Size = one.own.Size
+	}
 	one.ImportView = said
 }
 

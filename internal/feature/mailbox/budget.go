@@ -1,14 +1,26 @@
 package mailbox
 
 import (
+	"cmp"
 	"encoding/json"
 	"sync"
 	"time"
+
+	"github.com/demes-chat/demes"
 )
 
 // DailyFileBytes is how many bytes of files a device posts in one day (UTC), in all its chats together. It covers
-// an album of ten photos.
-const DailyFileBytes = 2 << 20
+// two albums of ten photos, the largest file, and some voice messages.
+const DailyFileBytes = 8 << 20
+
+// FileLimits lets tests lower the limits on files in letters. Sizes are in bytes, and zero means the default.
+type FileLimits struct {
+	MaxFile int64 // at most demes.MaxMailedInParts
+	Daily   int64 // in place of DailyFileBytes; it must hold one part
+}
+
+func (l FileLimits) maxFile() int64 { return cmp.Or(l.MaxFile, demes.MaxMailedInParts) }
+func (l FileLimits) daily() int64   { return cmp.Or(l.Daily, DailyFileBytes) }
 
 // valueBudget is the key under which the profile stores today's usage of DailyFileBytes.
 const valueBudget = "mailed file bytes"
@@ -18,6 +30,7 @@ const day = 24 * time.Hour
 // budget enforces DailyFileBytes across restarts. It is safe for concurrent use.
 type budget struct {
 	store Store
+	limit int64
 	mu    sync.Mutex
 	usage struct {
 		Day   time.Time
@@ -26,8 +39,8 @@ type budget struct {
 }
 
 // loadBudget returns the budget with its persisted usage. If that cannot be read, the day begins anew.
-func loadBudget(store Store) *budget {
-	b := &budget{store: store}
+func loadBudget(store Store, limit int64) *budget {
+	b := &budget{store: store, limit: limit}
 	if raw, err := store.Value(valueBudget); err == nil {
 		_ = json.Unmarshal(raw, &b.usage) // there is none before the first file
 	}
@@ -39,7 +52,7 @@ func (b *budget) left() int64 {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	b.rollOver()
-	return DailyFileBytes - b.usage.Bytes
+	return b.limit - b.usage.Bytes
 }
 
 // rollOver resets the usage if it is that of another day. b.mu must be held.
@@ -58,7 +71,7 @@ func (b *budget) spend(size int64) bool {
 	charged := b.usage
 	charged.Bytes += size
 	raw, _ := json.Marshal(charged) // never fails
-	if charged.Bytes > DailyFileBytes || b.store.SetValue(valueBudget, raw) != nil {
+	if charged.Bytes > b.limit || b.store.SetValue(valueBudget, raw) != nil {
 		return false
 	}
 	b.usage = charged

@@ -93,7 +93,7 @@ type openBox struct {
 func (ms *Mailboxes) Courier(id demes.ChatID, call Call, drive *replicate.Drive) *Courier {
 	co := &Courier{ms: ms, id: id, call: call, wake: make(chan struct{}, 1), results: make(chan func(), 1)}
 	if drive != nil {
-		co.files = &fileMail{chat: id, self: drive.Self, drive: drive, store: ms.cfg.Store, log: ms.cfg.Log}
+		co.files = &fileMail{chat: id, self: drive.Self, drive: drive, limits: ms.cfg.Files, store: ms.cfg.Store, log: ms.cfg.Log}
 	}
 	return co
 }

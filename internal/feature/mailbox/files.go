@@ -16,23 +16,25 @@ import (
 
 // Small files travel in file letters, which the chat's core never sees (spec/members.md#files-in-letters). A file is
 // already encrypted with a key that only its message holds, and its id verifies it, so one letter serves all members.
+// A letter has one part of a file: a chunk, which is verified, stored, requested and repeated by itself.
 
-// maxEarlyBytes bounds the files of one chat that wait in memory for their messages. The oldest is evicted, and is
+// maxEarlyBytes bounds the parts of one chat that wait in memory for their messages. The oldest is evicted, and is
 // requested if its message arrives.
-const maxEarlyBytes = 4 << 20
+const maxEarlyBytes = DailyFileBytes
 
 // fileMail tracks which files of one chat are in its mailbox, and applies received file letters. Only the courier's
 // goroutine uses it.
 type fileMail struct {
-	chat  demes.ChatID
-	self  demes.DeviceID
-	drive *replicate.Drive
-	store Store
-	log   *slog.Logger
+	chat   demes.ChatID
+	self   demes.DeviceID
+	drive  *replicate.Drive
+	limits FileLimits
+	store  Store
+	log    *slog.Logger
 
 	stored storedFiles
 	saved  []byte      // stored, as it was last persisted
-	early  []earlyFile // oldest first
+	early  []earlyPart // oldest first
 
 	checked bool  // the relays were checked for losses since they were last unreachable
 	lastOwn int64 // the highest number of this device's letters that were read until then
@@ -44,19 +46,10 @@ type storedFiles struct {
 	Last  int64                  `json:",omitempty"` // the number of this device's last file letter that a relay took
 }
 
-// fileRecord is what the mailbox has carried about one file. All times are numbers of letters, in Unix ms.
-type fileRecord struct {
-	Posted    int64  `json:",omitempty"` // the newest letter that has the file
-	Confirmed int64  `json:",omitempty"` // the value of Posted for which this device owes no receipt
-	Requested int64  `json:",omitempty"` // the newest request by another device
-	Requester string `json:",omitempty"` // that device
-	Asked     int64  `json:",omitempty"` // this device's last request
-}
-
-// earlyFile is a received file that is not stored yet.
-type earlyFile struct {
+// earlyPart is a received part that is not stored yet.
+type earlyPart struct {
+	chunks.Part
 	id     demes.Hash
-	sealed []byte
 	posted int64
 	own    bool // this device posted it
 }
@@ -129,15 +122,16 @@ func (m *fileMail) split(letters [][]byte) (others [][]byte, files []wire.Opened
 	return others, files
 }
 
-// apply processes a file letter. Its file verifies itself, and so counts whoever has signed the letter. Receipts
+// apply processes a file letter. Its part verifies itself, and so counts whoever has signed the letter. Receipts
 // and requests count only from a member.
 func (m *fileMail) apply(l wire.OpenedFileLetter) {
 	number := int64(l.GetNumber())
 	if number <= 0 || number > time.Now().Add(day).UnixMilli() {
 		return
 	}
-	if list, size, err := chunks.Single(l.GetSealed()); err == nil {
-		m.enqueue(earlyFile{id: list.ID(size), sealed: l.GetSealed(), posted: number, own: l.From == m.self})
+	part := partIn(l.FileLetter)
+	if id, err := part.Verify(); err == nil && part.Size <= demes.MaxMailedInParts {
+		m.enqueue(earlyPart{Part: part, id: id, posted: number, own: l.From == m.self})
 	}
 	if _, isMember := m.drive.Network.Chat(m.chat).Peers[l.From]; !isMember {
 		return
@@ -146,24 +140,46 @@ func (m *fileMail) apply(l wire.OpenedFileLetter) {
 	for _, id := range l.GetHolds() {
 		holds = append(holds, wire.HashOf(id))
 	}
-	for _, raw := range l.GetWants() {
-		if id := wire.HashOf(raw); m.drive.Blobs.Has(id) && number > m.get(id).Requested {
-			r := m.edit(id)
-			r.Requested, r.Requester, lacks = number, l.From.String(), append(lacks, id)
+	held := make([]uint32, len(l.GetWants())) // earlier releases list none
+	copy(held, l.GetHeldParts())
+	for i, raw := range l.GetWants() {
+		id := wire.HashOf(raw)
+		if !m.drive.Blobs.Has(id) {
+			continue
+		}
+		if m.edit(id).recordRequest(l.From, number, m.drive.HeldParts(id)&^held[i]) {
+			lacks = append(lacks, id)
 		}
 	}
 	m.drive.RecordReceipt(m.chat, l.From, holds, lacks)
 }
 
-// enqueue stores a received file, or else holds it in memory, within maxEarlyBytes.
-func (m *fileMail) enqueue(f earlyFile) {
+// partIn returns the unverified part in a file letter. It is zero if there is none.
+func partIn(l *wire.FileLetter) chunks.Part {
+	if list, size, err := chunks.Single(l.GetSealed()); err == nil {
+		return chunks.Part{List: list, Size: size, Sealed: l.GetSealed()}
+	}
+	p := l.GetPart()
+	return chunks.Part{List: p.GetList(), Size: int64(p.GetSize()), Index: int(p.GetIndex()), Sealed: p.GetSealed()}
+}
+
+// letterWith returns the file letter for a part. A file's only part has the form that earlier releases read.
+func letterWith(p chunks.Part) *wire.FileLetter {
+	if p.List.Len() == 1 {
+		return &wire.FileLetter{Sealed: p.Sealed}
+	}
+	return &wire.FileLetter{Part: &wire.FilePart{List: p.List, Size: uint32(p.Size), Index: uint32(p.Index), Sealed: p.Sealed}}
+}
+
+// enqueue stores a received part, or else holds it in memory, within maxEarlyBytes.
+func (m *fileMail) enqueue(f earlyPart) {
 	if m.tryStore(f) {
 		return
 	}
-	m.early = append(slices.DeleteFunc(m.early, func(old earlyFile) bool { return old.id == f.id }), f)
+	m.early = append(slices.DeleteFunc(m.early, func(old earlyPart) bool { return old.id == f.id && old.Index == f.Index }), f)
 	size := 0
 	for i, one := range slices.Backward(m.early) {
-		size += max(len(one.sealed), 4<<10) // tiny files are bounded too
+		size += max(len(one.Sealed), 4<<10) // tiny files are bounded too
 		if size > maxEarlyBytes {
 			m.early = slices.Delete(m.early, 0, i+1)
 			return
@@ -171,9 +187,9 @@ func (m *fileMail) enqueue(f earlyFile) {
 	}
 }
 
-// tryStore passes a received file to the drive. It returns false if that has to be retried.
-func (m *fileMail) tryStore(f earlyFile) (done bool) {
-	err := m.drive.StoreSealed(m.chat, f.sealed)
+// tryStore passes a received part to the drive. It returns false if that has to be retried.
+func (m *fileMail) tryStore(f earlyPart) (done bool) {
+	err := m.drive.StorePart(m.chat, f.Part)
 	if errors.Is(err, replicate.ErrNotYet) {
 		return false
 	}
@@ -182,16 +198,19 @@ func (m *fileMail) tryStore(f earlyFile) (done bool) {
 		return true
 	}
 	r := m.edit(f.id)
-	r.Posted = max(r.Posted, f.posted)
+	p := r.editPart(f.Index)
+	if f.posted > p.Posted {
+		p.Posted, r.Asks = f.posted, 0
+	}
 	if f.own {
 		r.Confirmed = max(r.Confirmed, f.posted)
 	}
 	return true
 }
 
-// storeEarly stores the waiting files whose messages are among the chat's small files now.
+// storeEarly stores the waiting parts whose messages are among the chat's small files now.
 func (m *fileMail) storeEarly(known map[demes.Hash]replicate.SmallFile) {
-	m.early = slices.DeleteFunc(m.early, func(f earlyFile) bool {
+	m.early = slices.DeleteFunc(m.early, func(f earlyPart) bool {
 		_, isKnown := known[f.id]
 		return isKnown && m.tryStore(f)
 	})
@@ -209,7 +228,7 @@ func (m *fileMail) checkForLoss() {
 	}
 	m.stored.Last = 0
 	for _, r := range m.stored.Files {
-		r.Posted, r.Asked = 0, 0
+		r.forgetLetters()
 	}
 }
 

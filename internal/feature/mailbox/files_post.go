@@ -10,7 +10,6 @@ import (
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat"
 	"github.com/demes-chat/demes/internal/feature/mailbox/nostr"
-	"github.com/demes-chat/demes/internal/files/chunks"
 	"github.com/demes-chat/demes/internal/files/replicate"
 	"github.com/demes-chat/demes/internal/platform/timing"
 	"github.com/demes-chat/demes/internal/wire"
@@ -24,9 +23,10 @@ var fileBackoff = timing.Backoff[time.Duration]{Min: 30 * time.Second, Max: time
 
 // filePoster schedules and posts the file letters of one chat, one at a time. Only the courier's goroutine uses it.
 type filePoster struct {
-	origins map[demes.Hash]origin // cached once the message is out
-	timer   *time.Timer           // wakes the courier
-	results chan func()           // the continuation of the running post
+	origins map[demes.Hash]origin             // cached once the message is out
+	peers   map[demes.DeviceID]replicate.Peer // the members for whom origins is valid
+	timer   *time.Timer                       // wakes the courier
+	results chan func()                       // the continuation of the running post
 
 	cancel  context.CancelFunc // of the running post; nil: there is none
 	posting demes.Hash         // its file; zero for receipts and requests
@@ -60,12 +60,16 @@ func (co *Courier) reviewFiles(ctx context.Context) {
 	if m == nil || !co.snapshot().hasMailbox() {
 		return
 	}
+	if peers := m.drive.Network.Chat(co.id).Peers; !maps.Equal(peers, p.peers) {
+		p.peers = peers
+		maps.DeleteFunc(p.origins, func(_ demes.Hash, o origin) bool { return o.readers != nil })
+	}
 	files, ok := co.currentFiles()
 	if !ok || !co.loadOrigins(ctx, files) {
 		return
 	}
 	a := m.plan(files, p.origins)
-	m.drive.SetPostStatus(co.id, m.postStatus(files, a, co.ms.budget.left()))
+	m.drive.SetPostStatus(co.id, m.postStatus(files, p.origins, a, co.ms.budget.left()))
 	m.save()
 	if len(files) == 0 {
 		return
@@ -116,7 +120,7 @@ func (co *Courier) currentFiles() (files []replicate.SmallFile, ok bool) {
 func (co *Courier) loadOrigins(ctx context.Context, files []replicate.SmallFile) bool {
 	files = slices.DeleteFunc(slices.Clone(files), func(f replicate.SmallFile) bool {
 		o, cached := co.poster.origins[f.ID]
-		isTooOld := o.listed && !o.isCurrent()
+		isTooOld := o.listed && !o.isRecent()
 		isFinal := cached && (o.out || isTooOld)
 		return isFinal || !co.files.isInvolved(f)
 	})
@@ -125,8 +129,9 @@ func (co *Courier) loadOrigins(ctx context.Context, files []replicate.SmallFile)
 	}
 	found := map[demes.Hash]origin{}
 	err := co.call(ctx, nil, func(c *chat.Chat) error {
+		finder := newOriginFinder(c)
 		for _, f := range files {
-			found[f.ID] = originOf(c, f)
+			found[f.ID] = finder.find(f)
 		}
 		return nil
 	})
@@ -154,10 +159,10 @@ func (co *Courier) postNextFileLetter(ctx context.Context, a agenda) {
 	mayRespond := hasElapsed(&p.respondAt, slices.ContainsFunc(a.posts, isForeign), holderDelay+rand.N(holderDelay))
 	for _, f := range a.posts {
 		isMyTurn := mayRespond || !isForeign(f)
-		if !f.out || f.size > left || !isMyTurn {
+		if !f.out || f.partSize(f.parts[0]) > left || !isMyTurn {
 			continue
 		}
-		if co.postFile(ctx, f) {
+		if co.postPart(ctx, f, f.parts[0]) {
 			return
 		}
 	}
@@ -178,10 +183,11 @@ func hasElapsed(at *time.Time, condition bool, delay time.Duration) bool {
 func (co *Courier) postReceipts(ctx context.Context, a agenda) {
 	m, body, confirmed := co.files, &wire.FileLetter{}, map[demes.Hash]int64{}
 	for _, id := range a.receipts {
-		body.Holds, confirmed[id] = append(body.Holds, id[:]), m.get(id).Posted
+		body.Holds, confirmed[id] = append(body.Holds, id[:]), m.get(id).lastPosted()
 	}
 	for _, id := range a.requests {
 		body.Wants = append(body.Wants, id[:])
+		body.HeldParts = append(body.HeldParts, m.drive.HeldParts(id))
 	}
 	co.poster.receiptsAt = time.Time{}
 	co.postFileLetter(ctx, demes.Hash{}, body, func(number int64) {
@@ -189,31 +195,34 @@ func (co *Courier) postReceipts(ctx context.Context, a agenda) {
 			m.edit(id).Confirmed = posted
 		}
 		for _, id := range a.requests {
-			m.edit(id).Asked = number
+			r := m.edit(id)
+			r.Asked = number
+			r.Asks++
 		}
 	})
 }
 
-// postFile starts posting a file, and charges it to the daily budget. It returns false if the file's message was
+// postPart starts posting a part, and charges it to the daily budget. It returns false if the file's message was
 // deleted meanwhile, the file is unreadable or not of the stated size, or the budget is spent.
-func (co *Courier) postFile(ctx context.Context, f dueFile) bool {
+func (co *Courier) postPart(ctx context.Context, f dueFile, index int) bool {
 	m := co.files
 	delete(co.poster.origins, f.ID)
-	if !co.loadOrigins(ctx, []replicate.SmallFile{f.SmallFile}) || !co.poster.origins[f.ID].isCurrent() {
+	if !co.loadOrigins(ctx, []replicate.SmallFile{f.SmallFile}) || !co.poster.origins[f.ID].listed {
 		return false
 	}
-	sealed, err := m.drive.ReadSealed(f.ID)
-	if err != nil || len(sealed) != chunks.SealedLen(0, f.size) {
+	part, err := m.drive.ReadPart(f.ID, index)
+	if err != nil || part.Size != f.size {
 		m.log.Debug("a file was not posted", "chat", co.id.Short(), "err", err)
 		return false
 	}
-	if !co.ms.budget.spend(f.size) {
+	if !co.ms.budget.spend(f.partSize(index)) {
 		return false
 	}
-	co.postFileLetter(ctx, f.ID, &wire.FileLetter{Sealed: sealed}, func(number int64) {
+	co.postFileLetter(ctx, f.ID, letterWith(part), func(number int64) {
 		r := m.edit(f.ID)
-		r.Posted = max(r.Posted, r.Requested, number)
-		r.Confirmed = r.Posted
+		p := r.editPart(index)
+		p.Posted = max(p.Posted, p.Requested, number)
+		r.Confirmed = r.lastPosted()
 	})
 	return true
 }
@@ -229,7 +238,7 @@ func (co *Courier) postFileLetter(ctx context.Context, file demes.Hash, body *wi
 	ctx, p.cancel = context.WithCancel(ctx)
 	p.posting = file
 	co.work.Go(func() {
-		err := box.mail.Post(ctx, nostr.Secret(secret), raw)
+		err := box.mail.PostBulk(ctx, nostr.Secret(secret), raw)
 		wasCanceled := ctx.Err() != nil
 		p.results <- func() {
 			p.cancel()

@@ -5,7 +5,8 @@
 //	mailbox.go  the user's consent; no relay is contacted without it
 //	choose.go   the user's operations on the mailbox of a chat
 //	courier.go  one chat's goroutine, which reads and posts letters
-//	files.go    small files in letters; files_due.go decides which, files_post.go posts them
+//	files.go    files in letters; files_record.go and files_origin.go have the facts, files_due.go decides,
+//	            files_post.go posts
 //	budget.go   the daily limit on posted files
 //	guests.go   the members' side of joining through a mailbox; guests_answer.go decides the responses
 //	join.go     the side of the device that joins
@@ -40,7 +41,8 @@ type Options struct {
 	Possible  bool // mailboxes may be used if the user consents
 	Client    nostr.Config
 	Suggested []string // replaces the relays that package nostr suggests
-	CopyID    string   // changes whenever the profile is detected to be a copy; empty if it never was
+	Files     FileLimits
+	CopyID    string // changes whenever the profile is detected to be a copy; empty if it never was
 }
 
 // Store is the subset of the profile's store that this package uses; see journal.Store.
@@ -84,7 +86,7 @@ type Mailboxes struct {
 func Open(cfg Config) *Mailboxes {
 	cfg.Client.Log = cfg.Log
 	ms := &Mailboxes{cfg: cfg, client: nostr.New(cfg.Client), changed: make(chan struct{}), couriers: map[demes.ChatID]*Courier{}}
-	ms.budget = loadBudget(cfg.Store)
+	ms.budget = loadBudget(cfg.Store, cfg.Files.daily())
 	answer, err := cfg.Store.Value(valueConsent)
 	ms.asked = err == nil && len(answer) == 1
 	ms.allowed.Store(ms.asked && answer[0] == 1 && cfg.Possible)

@@ -129,3 +129,23 @@ func (l List) CheckChunk(index int, sealed []byte) error {
 	}
 	return nil
 }
+
+// A Part is one encrypted chunk with all that is needed to verify it alone.
+type Part struct {
+	List   List
+	Size   int64 // of the file
+	Index  int
+	Sealed []byte
+}
+
+// Verify returns the id of the file that the part belongs to, or ErrAltered if it belongs to none.
+func (p Part) Verify() (demes.Hash, error) {
+	id := p.List.ID(p.Size)
+	if err := errors.Join(p.List.Check(id, p.Size), p.List.CheckChunk(p.Index, p.Sealed)); err != nil {
+		return demes.Hash{}, err
+	}
+	if len(p.Sealed) != SealedLen(p.Index, p.Size) {
+		return demes.Hash{}, fmt.Errorf("chunk of %d bytes: %w", len(p.Sealed), ErrAltered)
+	}
+	return id, nil
+}

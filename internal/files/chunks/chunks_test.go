@@ -110,3 +110,21 @@ func FuzzOpen(f *testing.F) {
 		_ = list.Check(list.ID(int64(index)), int64(index))
 	})
 }
+
+func TestAPartProvesItsFile(t *testing.T) {
+	first, last := make([]byte, SealedSize), make([]byte, SealedLen(1, Size+1))
+	var list List
+	list.Add(first)
+	list.Add(last)
+	if id, err := (Part{list, Size + 1, 1, last}).Verify(); err != nil || id != list.ID(Size+1) {
+		t.Errorf("a good part has the id %v: %v", id, err)
+	}
+	for name, bad := range map[string]Part{
+		"empty": {}, "misplaced": {list, Size + 1, 0, last}, "beyond the end": {list, Size + 1, 2, last},
+		"of another size": {list, Size + 2, 1, last}, "with a long list": {list, Size, 0, first},
+	} {
+		if _, err := bad.Verify(); !errors.Is(err, ErrAltered) {
+			t.Errorf("a part that is %s got %v", name, err)
+		}
+	}
+}

@@ -9,7 +9,7 @@ import (
 	"github.com/demes-chat/demes/internal/files/chunks"
 )
 
-// SmallFile is a file of a chat that fits into a letter.
+// SmallFile is a file of a chat that fits into letters.
 type SmallFile struct {
 	ID      demes.Hash
 	Message demes.EventID // a message that references it; one of this device, if there is any
@@ -17,14 +17,14 @@ type SmallFile struct {
 	NoRoom  bool          // it does not fit into this device's quotas
 }
 
-// SmallFiles returns the files of a chat that have at most demes.MaxMailedFile bytes. ok is false until the drive
+// SmallFiles returns the files of a chat that have at most demes.MaxMailedInParts bytes. ok is false until the drive
 // has loaded which peers hold them.
 func (d *Drive) SmallFiles(chat demes.ChatID) (files []SmallFile, ok bool) {
 	isOpen := d.Network.Chat(chat).Open
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	for id, f := range d.files {
-		if message, isIn := d.messageOf(f, chat); isIn && f.size <= demes.MaxMailedFile {
+		if message, isIn := d.messageOf(f, chat); isIn && f.size <= demes.MaxMailedInParts {
 			files = append(files, SmallFile{ID: id, Message: message, Here: d.Blobs.Has(id), NoRoom: f.noRoom})
 		}
 	}
@@ -122,17 +122,33 @@ func (d *Drive) RecordReceipt(chat demes.ChatID, from demes.DeviceID, holds, lac
 	}
 }
 
-// ReadSealed returns the verified ciphertext of a stored file that has one chunk.
-func (d *Drive) ReadSealed(id demes.Hash) ([]byte, error) {
+// ReadPart returns a verified chunk of a stored file.
+func (d *Drive) ReadPart(id demes.Hash, index int) (chunks.Part, error) {
 	disk, err := d.Blobs.Open(id)
 	if err != nil {
-		return nil, err
+		return chunks.Part{}, err
 	}
 	defer disk.Close()
-	if disk.List.Len() != 1 {
-		return nil, errors.New("the file is larger than its message says")
+	if index >= disk.List.Len() {
+		return chunks.Part{}, errors.New("the file is smaller than its message says")
 	}
-	return disk.Read(0, make([]byte, chunks.SealedLen(0, disk.Size)))
+	sealed, err := disk.Read(index, make([]byte, chunks.SealedLen(index, disk.Size)))
+	return chunks.Part{List: disk.List, Size: disk.Size, Index: index, Sealed: sealed}, err
+}
+
+// HeldParts returns which of a file's first 32 chunks are stored, as a bit mask.
+func (d *Drive) HeldParts(id demes.Hash) (mask uint32) {
+	disk, err := d.Blobs.Open(id)
+	if err != nil {
+		return 0
+	}
+	defer disk.Close()
+	for i := range min(disk.List.Len(), 32) {
+		if disk.Has(i) {
+			mask |= 1 << i
+		}
+	}
+	return mask
 }
 
 // ErrNotYet means that a file cannot be stored now, but may be later: no message of the chat references it, or it
@@ -142,21 +158,17 @@ var ErrNotYet = errors.New("the file cannot be stored yet")
 // errNoRoom means that a file exceeds a quota.
 var errNoRoom = errors.New("the file does not fit into the quotas")
 
-// StoreSealed durably stores a file of one chunk, given as its ciphertext, if a message of the chat references it
-// and it fits into the quotas of a background fetch.
-func (d *Drive) StoreSealed(chat demes.ChatID, sealed []byte) error {
-	list, size, err := chunks.Single(sealed)
-	if err != nil {
-		return err
-	}
-	id := list.ID(size)
-	f, err := d.reserve(chat, id, size)
+// StorePart stores a verified part of a file, if a message of the chat references the file and it fits into the
+// quotas of a background fetch. With its last part, the file is durable.
+func (d *Drive) StorePart(chat demes.ChatID, part chunks.Part) error {
+	id := part.List.ID(part.Size)
+	f, err := d.reserve(chat, id, part.Size)
 	if f == nil {
 		return err
 	}
-	disk, err := d.Blobs.Begin(id, list, size)
+	disk, err := d.Blobs.Begin(id, part.List, part.Size)
 	if err == nil {
-		err = disk.Write(0, sealed)
+		err = disk.Write(part.Index, part.Sealed)
 		err = errors.Join(err, disk.Close())
 	}
 	d.RemoveIfUnused(id) // its message may have been deleted meanwhile

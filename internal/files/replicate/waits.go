@@ -22,7 +22,8 @@ func (d *Drive) SetMailbox(chat demes.ChatID, inUse bool) {
 }
 
 // SetPostStatus records what each small file that this device has sent to a chat waits for, before it is in the
-// chat's mailbox. A file that is not listed counts as waiting to be posted.
+// chat's mailbox. A file that is not listed counts as waiting to be posted. A missing file is listed if it does not
+// come by mail.
 func (d *Drive) SetPostStatus(chat demes.ChatID, status map[demes.Hash]demes.FileWait) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -37,13 +38,14 @@ func (d *Drive) SetPostStatus(chat demes.ChatID, status map[demes.Hash]demes.Fil
 func (d *Drive) waitOf(in Chat, chat demes.ChatID, f *file, c Copies) (wait demes.FileWait, holder demes.DeviceID) {
 	message, _ := d.messageOf(f, chat)
 	status, hasMailbox := d.mailed[chat]
-	isSmall := f.size <= demes.MaxMailedFile
+	isSmall := f.size <= demes.MaxMailedInParts
 	if !c.Here {
 		if len(in.Peers) == 0 || d.mayFetch(in, chat, f.id, c) {
 			return "", holder
 		}
 		holder = d.preferredHolder(in, chat, f.id, message.Device)
-		if hasMailbox && isSmall && !f.noRoom {
+		comesByMail := hasMailbox && isSmall && status[f.id] != demes.WaitsForConnection
+		if comesByMail && !f.noRoom {
 			return demes.WaitsForMailbox, holder
 		}
 		return demes.WaitsForConnection, holder
@@ -53,9 +55,9 @@ func (d *Drive) waitOf(in Chat, chat demes.ChatID, f *file, c Copies) (wait deme
 	}
 	wait, isListed := status[f.id]
 	switch {
-	case !isSmall && c.Members+c.Keepers == 1:
+	case !isSmall:
 		wait = demes.WaitsForConnection
-	case isSmall && !isListed:
+	case !isListed:
 		wait = demes.WaitsForPosting
 	}
 	if wait == "" || len(d.offlineWithout(in, chat, f.id)) == 0 {

@@ -1,6 +1,9 @@
 package view
 
 import (
+	"slices"
+	"time"
+
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat"
 	"github.com/demes-chat/demes/internal/wire"
@@ -8,7 +11,7 @@ import (
 
 // completeFile fills in who stores a file, and what it waits for. A photo waits for the mailbox, or to be posted,
 // while its reduced copy does.
-func (m Messages) completeFile(c *chat.Chat, f *demes.FileView) {
+func (m Messages) completeFile(c *chat.Chat, f *demes.FileView, sentAt time.Time) {
 	id, err := demes.ParseHash(f.ID)
 	if err != nil || m.drive == nil {
 		return
@@ -18,6 +21,9 @@ func (m Messages) completeFile(c *chat.Chat, f *demes.FileView) {
 	if holder := copies.Holder; holder != (demes.DeviceID{}) && !c.Roster().IsMine(holder) {
 		f.WaitsFor = &demes.Peer{Device: holder.String(), Account: c.Roster().PersonOf(holder).String(), Name: wire.GetLine(c.Roster().Name(holder))}
 	}
+	if f.Here && f.Waits == demes.WaitsForConnection {
+		m.completeLacking(c, f, id, sentAt)
+	}
 	if f.Reduced == nil {
 		return
 	}
@@ -26,6 +32,26 @@ func (m Messages) completeFile(c *chat.Chat, f *demes.FileView) {
 	f.Reduced.Here = reduced.Here
 	bothMissing := !f.Here && f.Waits != "" && reduced.Waits == demes.WaitsForMailbox
 	if bothMissing || f.Here && reduced.Waits.IsUnposted() {
-		f.Waits = reduced.Waits
+		f.Waits, f.LackedBy = reduced.Waits, nil
+	}
+}
+
+// completeLacking names the offline readers that lack a file which the mailbox does not carry. Once another device
+// has the file, it waits only for them, and not at all if they get a reduced copy.
+func (m Messages) completeLacking(c *chat.Chat, f *demes.FileView, id demes.Hash, sentAt time.Time) {
+	state := c.Facts().State()
+	for _, d := range m.drive.OfflineWithout(m.chat, id) {
+		member := state.Members[d]
+		if member == nil {
+			continue
+		}
+		if member.SinceMs <= sentAt.UnixMilli() || state.MayReadFrom(d) == 1 {
+			f.LackedBy = append(f.LackedBy, d.String())
+		}
+	}
+	slices.Sort(f.LackedBy)
+	isShared := f.Copies+f.Keepers > 1
+	if isShared && (len(f.LackedBy) == 0 || f.Reduced != nil) {
+		f.Waits, f.LackedBy = "", nil
 	}
 }

@@ -6,8 +6,8 @@ import { backUp, linkDevice, restore } from './account.mjs'
 import { startSite, WEBAPP_TEST } from './site.mjs'
 import { button, choose, eventually, heading, installedMember, introduce, look, newTab, newVisitor } from './visitor.mjs'
 
-/** demes.MaxMailedFile. */
-const MAX_MAILED = 256 * 1024
+/** demes.MaxMailedFile and demes.MaxMailedInParts. */
+const [ONE_LETTER, MAX_MAILED] = [256 * 1024, 2 * 1024 ** 2]
 
 async function invite({ alice, site, step }) {
   step('webapp guest: Alice is told what a guest in a browser needs')
@@ -55,7 +55,7 @@ async function sendsFiles({ alice, ben, fileOf, step }) {
   await say(ben, 'Hear me')
   await eventually('alice has both files', async () => (await fileOf('The lake'))?.here && (await fileOf('Hear me'))?.here)
   const [lake, voice] = [await fileOf('The lake'), await fileOf('Hear me')]
-  assert.ok(lake.size <= MAX_MAILED && lake.width >= 1024, JSON.stringify({ ...lake, preview: undefined }))
+  assert.ok(lake.size <= ONE_LETTER && lake.width >= 1024, JSON.stringify({ ...lake, preview: undefined }))
   assert.ok(voice.voice && voice.duration_ms >= 1000, JSON.stringify(voice))
   for (const page of [alice, ben]) await eventually('the photo is shown', () => row(page, 'The lake').locator('img').evaluate((image) => image.naturalWidth >= 1024))
   await button(row(alice, 'Hear me'), /^Play/).waitFor()

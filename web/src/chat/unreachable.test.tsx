@@ -81,7 +81,7 @@ describe('a member whose network cannot connect', () => {
 
   it('is why a large file and a call need another network', async () => {
     const file = { here: false, type: 'application/pdf', waits: 'connection', waits_for: { device: 'dev-bob', name: 'bob' } } as ChatFile
-    await show(() => <Waits files={[file]} />, withBob())
+    await show(() => <Waits chat="c1" files={[file]} />, withBob())
     screen.getByText(/can connect\. That needs another network/u)
     expect(whyEnded('no_answer', { unreachable: true } as CallView, withBob())[1]).toMatch(/bob’s can’t connect\. Calls and large files need/u)
   })

@@ -6,12 +6,13 @@ import { Icon } from '../ui/Icon'
 import { isTouchScreen } from '../ui/touchScreen'
 import { t } from '../words/words'
 import { isVideo } from './kinds'
-import { fileLimit, isTooLarge, tooLargeText } from './limit'
+import { fileLimit, isTooLarge, MAILED_PHOTO, sizeByMail, tooLargeText } from './limit'
 import { mayHavePlace, placeQuestion } from './place'
 import { LARGE, sizeText } from './size'
 import { attach, changeUpload, detach, type Upload, useUploads } from './uploads'
 import { usePicture } from './usePicture'
 import { VoicePlayer } from './VoicePlayer'
+import { LeftOut } from './Waits'
 import type { Sound } from './waveform'
 
 /** What the user should know before sending a file. */
@@ -102,9 +103,11 @@ export function Attachments({ chat, onEmpty }: { chat: string; onEmpty?: () => v
   const limit = useStore(fileLimit)
   if (uploads.length === 0) return null
   const photos = uploads.filter(({ file }) => mayHavePlace(file) && file.size <= limit)
+  const largest = Math.max(...uploads.filter((upload) => !isTooLarge(upload, limit)).map(sizeByMail))
   return (
     <div className="attachments">
       <ul aria-label={t('Files to send')}>{uploads.map((upload) => <Attachment key={upload.key} owner={chat} upload={upload} onEmpty={onEmpty} />)}</ul>
+      {largest > MAILED_PHOTO && <LeftOut chat={chat} size={largest} />}
       {photos.length > 0 && <Original chat={chat} uploads={photos} />}
     </div>
   )

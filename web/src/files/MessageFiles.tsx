@@ -47,7 +47,7 @@ interface FileLineProps {
 
 /** A voice message, or any other file as a line. One that cannot be read now has no button, and says when it arrives. */
 export function FileLine(props: FileLineProps) {
-  const { file } = props
+  const { chat, file } = props
   if (!isAwaited(file)) return <ReadableLine {...props} />
   return (
     <div className="file">
@@ -56,7 +56,7 @@ export function FileLine(props: FileLineProps) {
         <bdi>{file.voice === true ? fileLabel(file) : harmlessFileName(file.name)}</bdi>
         {file.voice !== true && <span className="file-size">{sizeText(file.size)}</span>}
       </span>
-      <Waits files={[file]} />
+      <Waits chat={chat} files={[file]} />
     </div>
   )
 }
@@ -79,7 +79,7 @@ function ReadableLine({ chat, file, savable = false }: FileLineProps) {
           {saving}
         </>
       )}
-      <Waits files={[file]} />
+      <Waits chat={chat} files={[file]} />
       {loaded.problem !== null && <p className="file-problem" role="status">{fromNode(loaded.problem.title)}. {fromNode(loaded.problem.detail)}</p>}
     </div>
   )
@@ -105,7 +105,7 @@ export function MessageFiles({ chat, files, members, sentAt = '', said }: Messag
   return (
     <div className="message-file">
       {album.length > 0 && <Album chat={chat} files={album} said={said} />}
-      <Waits files={album} />
+      <Waits chat={chat} files={album} />
       {files.filter((file) => !isInAlbum(file)).map((file) => <FileLine key={file.id} chat={chat} file={file} />)}
       {!waiting && !isOut && <AtRisk files={files} members={members} sentAt={sentAt} />}
     </div>

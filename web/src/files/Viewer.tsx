@@ -154,7 +154,7 @@ export function Viewer({ chat, files, said, shown, onShow, children }: ViewerPro
   return (
     <Dialog open={shown !== null} onClose={() => onShow(null)} title={<Title file={file} said={last.current.said} />} shape="picture">
       <Shown key={file.id} chat={chat} file={file} zoom={zoom} onSwipe={turnRight} onLoaded={setUrl} />
-      {sent !== undefined && isAwaited(sent) && <Waits files={[sent]} />}
+      {sent !== undefined && isAwaited(sent) && <Waits chat={chat} files={[sent]} />}
       <Caption text={last.current.said?.text} tree={last.current.said?.tree} />
       <div className="viewer-tools">
         {files.length > 1 && (

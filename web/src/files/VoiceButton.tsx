@@ -1,5 +1,5 @@
 import { useEffect, useRef, useState } from 'react'
-import { useCan, useSession } from '../shell/context'
+import { useCan, useSession, useStore } from '../shell/context'
 import { IconButton } from '../ui/Button'
 import { t } from '../words/words'
 import { Bars } from './Bars'
@@ -37,6 +37,7 @@ interface VoiceButtonProps {
 export function VoiceButton(props: VoiceButtonProps) {
   const session = useSession()
   const maxBytes = useCan('connections') ? undefined : MAX_MAILED
+  const mailLimit = useStore((state) => Math.min(...(state.rooms[props.chat]?.chat.members ?? []).map((member) => member.mail_limit ?? Infinity)))
   const latest = useRef(props)
   latest.current = props
   const current = useRef<Take>(null)
@@ -69,7 +70,8 @@ export function VoiceButton(props: VoiceButtonProps) {
           current.current = null
           setShown(null)
           if (recorded !== null && own.ending !== 'discard') attach(chat, [recorded.file], recorded.sound)
-          if (recorded !== null && own.ending === 'send') latest.current.onSend()
+          // One that not everybody would get stays attached, with a warning.
+          if (recorded !== null && own.ending === 'send' && recorded.file.size <= mailLimit) latest.current.onSend()
           if (own.abandoned !== true) requestAnimationFrame(latest.current.onAttached) // the field is hidden until then
         },
       }, maxBytes)

@@ -1,15 +1,19 @@
 /** Puts into words what the node says that files wait for. */
 import type { ChatFile } from '../api/types'
 import { useCan, usePersonName, useStore } from '../shell/context'
+import { later } from '../ui/later'
 import { t } from '../words/words'
 import { isOnlyPreview } from './Original'
 
+export const LeftOut = later(async () => (await import('./LeftOut')).LeftOut)
+
 /** Of several files, the one whose wait comes first here is told. */
-const ORDER = ['posting', 'tomorrow', 'mailbox', 'connection'] as const
+const ORDER = ['posting', 'later', 'tomorrow', 'mailbox', 'connection'] as const
 
 function sentWait({ waits, reduced }: ChatFile): string {
   if (waits === 'posting') return t('Not in the mailbox yet')
   if (waits === 'tomorrow') return t('Goes out tomorrow: today’s limit for the mailbox is reached')
+  if (waits === 'later') return t('Goes out in a few days: the mailbox has a daily limit')
   return reduced === undefined ? t('Too large for the mailbox. Goes out when you can connect') : t('Sent as a smaller copy. The original follows when you can connect')
 }
 
@@ -22,12 +26,14 @@ function arrival(file: ChatFile, name: string | undefined): string {
 }
 
 function withoutConnections(file: ChatFile): string {
-  return file.reduced === undefined ? t('Too large for a browser. This needs the installed DeMes') : t('A smaller copy. The original needs the installed DeMes')
+  return file.reduced?.here !== true ? t('Too large or too old for the mailbox. Ask for a new or smaller one') : t('A smaller copy')
 }
 
 /** One line for all the files; nothing if none waits. */
-export function Waits({ files }: { files: readonly ChatFile[] }) {
+export function Waits({ chat, files }: { chat: string; files: readonly ChatFile[] }) {
   const file = ORDER.flatMap((wait) => files.filter(({ waits }) => waits === wait))[0]
+  const large = files.find(({ lacked_by: lacking, reduced }) => lacking !== undefined && reduced === undefined)
+  if (large !== undefined && file?.waits === 'connection') return <LeftOut chat={chat} size={large.size} among={large.lacked_by} />
   return file === undefined ? null : <Wait file={file} />
 }
 

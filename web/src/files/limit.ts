@@ -4,8 +4,10 @@ import type { State } from '../state/state'
 import { t } from '../words/words'
 import { LARGEST, sizeText } from './size'
 
-/** The largest file that travels through a mailbox: demes.MaxMailedFile. */
-export const MAX_MAILED = 256 * 1024
+/** The largest file that travels through a mailbox: demes.MaxMailedInParts. */
+export const MAX_MAILED = 2 * 1024 ** 2
+/** What a photo is scaled down to, so that it takes one letter: demes.MaxMailedFile. */
+export const MAILED_PHOTO = 256 * 1024
 
 export const fileLimit = (state: State) => (can(state, 'connections') ? LARGEST : MAX_MAILED)
 
@@ -15,6 +17,12 @@ export const isScalable = ({ name, type }: Pick<File, 'name' | 'type'>) => /^ima
 /** Reports whether a file cannot be sent. A photo is scaled down for the mailbox, unless the user wants the original. */
 export function isTooLarge({ file, original }: { file: File; original: boolean }, limit: number): boolean {
   return file.size > (original || !isScalable(file) ? limit : LARGEST)
+}
+
+/** Returns how many bytes of a file have to travel by mail. A picture goes as a smaller copy, if the node or the page can read it. */
+export function sizeByMail({ file, original }: { file: File; original: boolean }): number {
+  const isReduced = /^image\/(jpeg|png|webp|gif)$/u.test(file.type) || (!original && isScalable(file) && file.type !== 'image/avif')
+  return isReduced ? MAILED_PHOTO : file.size
 }
 
 export function tooLargeText(limit: number): string {

@@ -2,7 +2,7 @@
 import { ApiError } from '../api/request'
 import { t } from '../words/words'
 import { canvasIsTrue, encode, longerSide, scaled } from './canvas'
-import { isScalable, tooLargeText } from './limit'
+import { isScalable, MAILED_PHOTO, tooLargeText } from './limit'
 import { pixelsOf, type Prepared } from './prepare'
 
 /** The longer side of a photo in pixels. The first at which it fits is taken. */
@@ -21,12 +21,12 @@ async function scaleDown(photo: Prepared, limit: number): Promise<Prepared | nul
   return null
 }
 
-/** Returns a photo with at most `limit` bytes. It rejects any other file, with an error that names the limit. */
+/** Scales a photo down to one letter. It rejects any other file of more than `limit` bytes, with an error that names the limit. */
 export async function shrink(file: Prepared, limit: number): Promise<Prepared> {
   const mayScale = file.original !== true && isScalable(file)
   // A browser that resists fingerprinting would spoil the photo. The node then mails a reduced copy.
   if (mayScale && !(await canvasIsTrue().catch(() => false))) return file
-  const smaller = mayScale ? await scaleDown(file, limit).catch(() => null) : null
-  if (smaller === null) throw new ApiError({ code: 'bad-input', title: t('Not sent'), detail: tooLargeText(limit) })
-  return smaller
+  const smaller = mayScale ? await scaleDown(file, MAILED_PHOTO).catch(() => null) : null
+  if (smaller === null && file.content.size > limit) throw new ApiError({ code: 'bad-input', title: t('Not sent'), detail: tooLargeText(limit) })
+  return smaller ?? file
 }

@@ -5,6 +5,7 @@
 import { useSyncExternalStore } from 'react'
 import type { Api } from '../api/client'
 import type { ChatFile } from '../api/types'
+import { MAILED_PHOTO, MAX_MAILED } from './limit'
 import { mayHavePlace, mayTellPlace } from './place'
 import { prepare, type Prepared } from './prepare'
 import { previewBytes, previewRoom } from './preview'
@@ -75,8 +76,11 @@ export function takeAttached(chat: string): readonly Upload[] {
   return all
 }
 
-/** Returns a file of a message, to be sent again. The members of the other chat get keys of their own. */
-export function copyOf(chat: string, file: ChatFile): Upload {
+/** Returns a file of a message, or the reduced copy of one that is out of reach, to be sent again. The members of the other chat get keys of their own. */
+export function copyOf(chat: string, shown: ChatFile): Upload {
+  const { reduced } = shown
+  const hasOnlyCopy = !shown.here && shown.waits !== undefined && reduced?.here === true
+  const file = hasOnlyCopy ? { ...shown, ...reduced, name: shown.name.replace(/\.\w+$/u, '') + '.jpg', type: 'image/jpeg' } : shown
   return { ...newUpload(new File([], file.name, { type: file.type })), from: { chat, file } }
 }
 
@@ -97,7 +101,7 @@ const mayGetPreview = ({ file }: Upload) => mayHavePlace(file) || /\.xdc$/iu.tes
 
 /**
  * Hands the files of a queued message to the node, and returns their ids. Those that the user removes meanwhile are left out.
- * A photo of more than `limit` bytes is scaled down, and any other such file is refused.
+ * Where all goes by mail, photos are scaled down. Any other file of more than `limit` bytes is refused.
  */
 export async function storeUploads(api: Api, message: string, caption: string, limit: number): Promise<string[]> {
   const all = get(message)
@@ -139,7 +143,8 @@ async function forwarded(api: Api, { chat, file }: NonNullable<Upload['from']>, 
 
 async function store(api: Api, message: string, { key, file, from, sound, original, stop: { signal } }: Upload, room: number, limit: number): Promise<ChatFile> {
   const whole = from === undefined ? { ...(await prepare(file, original, room)), ...sound } : await forwarded(api, from, room, signal)
-  const prepared = whole.content.size <= limit ? whole : await (await import('./shrink')).shrink(whole, limit)
+  const fits = whole.content.size <= (limit === MAX_MAILED ? MAILED_PHOTO : limit)
+  const prepared = fits ? whole : await (await import('./shrink')).shrink(whole, limit)
   signal.throwIfAborted()
   const stored = await api.upload(prepared, (progress) => changeUpload(message, key, { progress }), signal)
   if (!original && mayTellPlace(stored.place) && !signal.aborted) await ask(message, key, signal)

@@ -1,6 +1,7 @@
 import { type FormEvent, useId, useState } from 'react'
 import type { DateOrder, Import, NewImport } from '../api/imports'
 import type { Chat } from '../api/types'
+import { LeftOut } from '../files/LeftOut'
 import { usePersonName } from '../shell/context'
 import { people } from '../state/people'
 import { canPost } from '../state/rights'
@@ -125,6 +126,7 @@ export function Found({ chat, found, onImport, onCancel }: FoundProps) {
           {t('Share it with the members')}
         </label>
       )}
+      {share && <LeftOut chat={chat.id} size={found.size ?? 0} />}
       <div className="import-part">
         {found.existing !== true && (
           <Fold title={t('Who is who')}>

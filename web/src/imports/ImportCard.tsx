@@ -1,5 +1,5 @@
 import type { Message } from '../api/types'
-import { useCan, useSession } from '../shell/context'
+import { useSession } from '../shell/context'
 import { Button } from '../ui/Button'
 import { currentDirection, t } from '../words/words'
 import { useImports } from './useImports'
@@ -13,7 +13,6 @@ export function ImportCard({ message: { chat, id } }: { message: Message }) {
     if (shared?.last_message !== undefined) session.showMessage(chat, shared.last_message, null)
     else session.report(shared?.problem ?? { code: 'unknown-import', title: t('This imported chat is not here any more.'), detail: '' })
   }
-  if (!useCan('imports')) return <p className="message-placeholder">{t('This needs the installed DeMes')}</p>
   return (
     <div className="import-card" dir={currentDirection()}>
       <Button icon="past" disabled={imports === null} onClick={show}>{shared?.last_message === undefined ? t('Imported chat') : t('{n} imported messages', { n: shared.messages })}</Button>

@@ -1,6 +1,7 @@
 import { useState } from 'react'
 import type { Import } from '../api/imports'
 import type { Chat } from '../api/types'
+import { LeftOut } from '../files/LeftOut'
 import { useSession } from '../shell/context'
 import { canPost } from '../state/rights'
 import { Button } from '../ui/Button'
@@ -31,6 +32,7 @@ export function PastActions({ chat, past }: { chat: Chat; past: Import }) {
         open={asking === 'share'} title={t('Share the imported chat?')} description={t('All members get it, with its files, as a message from you.')}
         action={t('Share')} look="primary" onConfirm={() => attempt(share())} onClose={close}
       >
+        <LeftOut chat={chat.id} size={past.size ?? 0} />
         {past.files > 0 && <p className="hint">{placeHint()}</p>}
       </ConfirmDialog>
       <ConfirmDialog

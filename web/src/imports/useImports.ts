@@ -3,7 +3,6 @@ import type { Import } from '../api/imports'
 import { problemOf } from '../api/request'
 import type { Problem } from '../api/types'
 import { useSession, useStore } from '../shell/context'
-import { can } from '../state/capabilities'
 import type { Room } from '../state/state'
 import { shared } from '../ui/shared'
 import { carriesImport } from './kinds'
@@ -35,7 +34,7 @@ export function useImports(chat: string, isNeeded: boolean): Listed {
   const changes = importChanges.useValue()
   const news = useStore((state) => `${state.connection} ${state.erasures} ${carriers(state.rooms[chat])}`)
   useEffect(() => {
-    if (!isNeeded || !can(session.store.get(), 'imports')) return undefined
+    if (!isNeeded) return undefined
     let over = false
     let again: ReturnType<typeof setTimeout> | undefined
     const load = async () => {

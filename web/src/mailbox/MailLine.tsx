@@ -23,7 +23,8 @@ export function MailLine({ room, names }: { room: Room; names: Map<string, strin
   // With somebody online, a message is there in a moment.
   const needsMailbox = waits.has('posting') || waiting.some((message) => message.mailed === true)
   const shown = uses && isConnected && (needsMailbox || (alone && waiting.length > 0))
-  const posted = waits.has('tomorrow') ? t('A file goes out tomorrow, when DeMes is open.') : mailedSign(chat, names)
+  const deferred = waits.has('later') ? t('Files go out over the next days, when DeMes is open.') : t('A file goes out tomorrow, when DeMes is open.')
+  const posted = waits.has('later') || waits.has('tomorrow') ? deferred : mailedSign(chat, names)
   return (
     <div role="status" className="mail-line">
       {shown && !inCall && <p><Icon name={unsent ? 'clock' : 'mailbox'} /><span>{unsent ? unsentSign(chat) : invited ?? posted}</span></p>}

@@ -54,17 +54,27 @@ it('leaves mini apps and sending later out of the menu', async () => {
 it('refuses a file that is too large for mail, and names the limit', () => {
   const { container } = show(IN_BROWSER, chat(), <Composer chat={chat()} names={names} replyTo={null} editing={null} onReplyEnd={nothing} onEditEnd={nothing} onEditLast={nothing} />)
   const send = () => screen.getByRole<HTMLButtonElement>('button', { name: 'Send' })
-  act(() => attach('c1', [new File([new Uint8Array(256 * 1024)], 'ticket.pdf', { type: 'application/pdf' })]))
+  act(() => attach('c1', [new File([new Uint8Array(2 * 1024 ** 2)], 'ticket.pdf', { type: 'application/pdf' })]))
   expect(send().disabled).toBe(false)
-  act(() => attach('c1', [new File([new Uint8Array(256 * 1024 + 1)], 'atlas.pdf', { type: 'application/pdf' })]))
+  act(() => attach('c1', [new File([new Uint8Array(2 * 1024 ** 2 + 1)], 'atlas.pdf', { type: 'application/pdf' })]))
   expect(send().disabled).toBe(true)
-  expect(container.textContent).toMatch(/a file can have up to .?262 KB/u)
+  expect(container.textContent).toMatch(/a file can have up to .?2\.1 MB/u)
+  act(() => void takeAttached('c1'))
+})
+
+it('names a member in a browser before a file is sent that would not reach them', async () => {
+  const shown = withBob({ browser: true, mail_limit: 300_000 })
+  show(node, shown, <Composer chat={shown} names={names} replyTo={null} editing={null} onReplyEnd={nothing} onEditEnd={nothing} onEditLast={nothing} />)
+  act(() => attach('c1', [new File([new Uint8Array(300_000)], 'ticket.pdf'), new File([new Uint8Array(300_001)], 'atlas.pdf')]))
+  await screen.findByText(/It won’t reach .?bob.? in a browser/u)
+  fireEvent.click(screen.getByRole('button', { name: /^Remove .?atlas/u }))
+  expect(screen.queryByText(/Too large/u)).toBeNull()
   act(() => void takeAttached('c1'))
 })
 
 it('offers the original only of a photo that fits', () => {
   show(IN_BROWSER, chat(), <Composer chat={chat()} names={names} replyTo={null} editing={null} onReplyEnd={nothing} onEditEnd={nothing} onEditLast={nothing} />)
-  act(() => attach('c1', [new File([new Uint8Array(256 * 1024 + 1)], 'large.heic')]))
+  act(() => attach('c1', [new File([new Uint8Array(2 * 1024 ** 2 + 1)], 'large.heic')]))
   expect(screen.queryByLabelText(/^Send the original/u)).toBeNull()
   act(() => attach('c1', [new File([new Uint8Array(1)], 'small.heic')]))
   expect(screen.getByLabelText('Send the original')).toBeDefined()

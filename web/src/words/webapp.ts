@@ -84,8 +84,8 @@ export const webapp = {
   'Waiting for {who}.': ['Wartet auf {who}.', 'در انتظار {who}.'],
   'This needs the installed DeMes': ['Dafür braucht es das installierte DeMes', 'این به DeMes نصب‌شده نیاز دارد'],
   'Too large: in a browser, a file can have up to {size}.': ['Zu groß: Im Browser darf eine Datei bis zu {size} haben.', 'بیش از حد بزرگ است: در مرورگر هر فایل می‌تواند تا {size} باشد.'],
-  'Too large for a browser. This needs the installed DeMes': ['Zu groß für den Browser. Dafür braucht es das installierte DeMes', 'برای مرورگر بیش از حد بزرگ است. این به DeMes نصب‌شده نیاز دارد'],
-  'A smaller copy. The original needs the installed DeMes': ['Eine kleinere Kopie. Für das Original braucht es das installierte DeMes', 'نسخه‌ای کوچک‌تر. اصل آن به DeMes نصب‌شده نیاز دارد'],
+  'Too large or too old for the mailbox. Ask for a new or smaller one': ['Zu groß oder zu alt für den Briefkasten. Bitte um eine neue oder kleinere Datei', 'برای صندوق پستی خیلی بزرگ یا خیلی قدیمی است. نسخه‌ای تازه یا کوچک‌تر بخواهید'],
+  'A smaller copy': ['Eine kleinere Kopie', 'نسخه‌ای کوچک‌تر'],
   'Send and receive messages': ['Nachrichten senden und empfangen', 'ارسال و دریافت پیام‌ها'],
   'This chat has no mailbox yet': ['Dieser Chat hat noch keinen Briefkasten', 'این گفتگو هنوز صندوق پستی ندارد'],
 

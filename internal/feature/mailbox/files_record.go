@@ -1,0 +1,82 @@
+package mailbox
+
+import (
+	"time"
+
+	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/files/chunks"
+)
+
+const (
+	// maxFileParts is how many letters the largest file takes.
+	maxFileParts = demes.MaxMailedInParts / chunks.Size
+	// crossingTime is how long after a part was posted a request counts as having crossed it.
+	crossingTime = time.Minute
+)
+
+// fileRecord is what the mailbox has carried about one file. All times are numbers of letters, in Unix ms.
+type fileRecord struct {
+	partRecord              // of the first part, where earlier releases stored it
+	Rest       []partRecord `json:",omitempty"` // of the other parts, as far as anything is known
+
+	Confirmed int64 `json:",omitempty"` // the value of lastPosted for which this device owes no receipt
+	Asked     int64 `json:",omitempty"` // this device's last request
+	Asks      int   `json:",omitempty"` // its requests since a part last arrived
+}
+
+// partRecord is what the mailbox has carried about one part of a file.
+type partRecord struct {
+	Posted    int64  `json:",omitempty"` // the newest letter that has the part
+	Requested int64  `json:",omitempty"` // the newest request by another device
+	Requester string `json:",omitempty"` // that device
+}
+
+// isRequested reports whether a request for the part has no response yet.
+func (p partRecord) isRequested() bool { return p.Requested > p.Posted+crossingTime.Milliseconds() }
+
+// parts returns a copy of the records of all parts that a file can have.
+func (r fileRecord) parts() []partRecord {
+	all := make([]partRecord, maxFileParts)
+	all[0] = r.partRecord
+	copy(all[1:], r.Rest)
+	return all
+}
+
+// editPart returns a part's record for modification, and creates it if needed.
+func (r *fileRecord) editPart(index int) *partRecord {
+	if index == 0 {
+		return &r.partRecord
+	}
+	for len(r.Rest) < index {
+		r.Rest = append(r.Rest, partRecord{})
+	}
+	return &r.Rest[index-1]
+}
+
+// lastPosted returns the newest letter that has any part of the file.
+func (r fileRecord) lastPosted() (number int64) {
+	for _, p := range r.parts() {
+		number = max(number, p.Posted)
+	}
+	return number
+}
+
+// recordRequest records that a device wants the parts in a bit mask, and reports whether that is news.
+func (r *fileRecord) recordRequest(from demes.DeviceID, number int64, wanted uint32) (isNew bool) {
+	for i, old := range r.parts() {
+		if wanted&(1<<i) != 0 && number > old.Requested {
+			p := r.editPart(i)
+			p.Requested, p.Requester = number, from.String()
+			isNew = true
+		}
+	}
+	return isNew
+}
+
+// forgetLetters resets what was posted and what this device has requested, after the relays have lost it.
+func (r *fileRecord) forgetLetters() {
+	r.Asked = 0
+	for i := range 1 + len(r.Rest) {
+		r.editPart(i).Posted = 0
+	}
+}

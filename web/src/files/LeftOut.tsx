@@ -1,0 +1,36 @@
+/** Names the members whom the mailbox does not bring a large file. */
+import type { Chat } from '../api/types'
+import { usePersonName, useStore } from '../shell/context'
+import { formatList, formatNumber } from '../text/time'
+import { t } from '../words/words'
+
+const MAX_NAMES = 5
+
+function listed(all: string[]): string {
+  const names = [...new Set(all)]
+  return names.length > MAX_NAMES ? `${formatList(names.slice(0, MAX_NAMES))} (+${formatNumber(names.length - MAX_NAMES)})` : formatList(names)
+}
+
+interface LeftOutProps {
+  chat: string
+  size: number
+  /** Only these devices count: the others have the file. */
+  among?: readonly string[]
+}
+
+/** One line; nothing if everybody gets a file of this size. */
+export function LeftOut({ chat, size, among }: LeftOutProps) {
+  const nameOf = usePersonName()
+  const members: Chat['members'] = useStore((state) => state.rooms[chat]?.chat.members) ?? []
+  const left = members.filter(({ device, mail_limit: limit = Infinity }) => size > limit && among?.includes(device) !== false)
+  const browsers = left.filter(({ browser }) => browser === true).map((member) => nameOf(member))
+  const others = left.filter(({ browser }) => browser !== true).map((member) => nameOf(member))
+  if (left.length === 0) return null
+  return (
+    <p className={among === undefined ? 'left-out' : 'file-original'} role={among === undefined ? 'status' : undefined} dir="auto">
+      {t('Too large for the mailbox.')}
+      {browsers.length > 0 && ` ${t('It won’t reach {who} in a browser.', { who: listed(browsers) })}`}
+      {others.length > 0 && ` ${t('It reaches {who} only when you can connect.', { who: listed(others) })}`}
+    </p>
+  )
+}
