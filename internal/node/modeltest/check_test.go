@@ -410,7 +410,7 @@ func (w *world) readEverything(s *snapshot, words []string) (map[string]string, 
 func (w *world) checkFiles(s, _ *snapshot) error {
 	for _, m := range w.messages {
 		v := s.byID[m.id]
-		if !s.isOwed(m) || len(v.Files) == 0 {
+		if !s.isOwed(m) || len(v.Files) == 0 || w.mail.isTooOld(v) {
 			continue
 		}
 		content, err := w.readFile(s, m, v)

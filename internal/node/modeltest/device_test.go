@@ -42,6 +42,8 @@ type device struct {
 	deletesHere bool      // its user has deleted messages from it, or from the device whose backup it has
 	exitsSeen   int       // how many of its user's exits it is known to have heard of
 	pastedAt    time.Time // when its user last pasted a link
+	pastedLink  string    // the last that its user got during a sync by mail
+	awayUntil   time.Time // it makes no everyday visit before
 	needsLink   bool      // it need not follow its person into the chat by itself
 	isRestored  bool      // from a backup, which has no disappearing messages
 }

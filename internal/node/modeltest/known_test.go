@@ -7,6 +7,8 @@ import (
 
 // knownFailures names the fault of each test that fails today. The fix of a fault deletes its line.
 var knownFailures = map[string]string{
+	"TestMailWorldsKeepThePromises": "most seeds meet one of the faults below",
+
 	"TestMailReachesWhoWasAwayForWeeksAfterARemoval":  "the secret of the new mailbox expires after three weeks",
 	"TestMailTellsOfARevocationWhileACommitWaits":     "a revocation travels only with the commit that removes the device",
 	"TestMailBringsALongChatToARestoredDevice":        "a history above 2 MiB is never posted",

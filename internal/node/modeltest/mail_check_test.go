@@ -24,6 +24,14 @@ func (w *mailWorld) check() error {
 	return cmp.Or(err, w.checkReceiptsArrive(members))
 }
 
+// maxFileAge is for how long a mailbox carries a file (docs/limits.md).
+const maxFileAge = 30 * day
+
+// isTooOld reports whether a file is missing, and passes maxFileAge before this sync has to end.
+func (w *mailWorld) isTooOld(v demes.MessageView) bool {
+	return w != nil && !v.Files[0].Here && w.syncDeadline.Sub(v.SentAt) > maxFileAge
+}
+
 // finds reports whether a device shows a word in any of its chats.
 func (d *device) finds(word string) bool {
 	chats, _ := d.Chats(ctx) // none if it was killed

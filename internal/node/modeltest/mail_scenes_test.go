@@ -97,17 +97,7 @@ func TestMailBringsBackAChatThatBeganAfterTheBackup(t *testing.T) {
 }
 
 func TestMailAdmitsAllGuestsOfALinkTogether(t *testing.T) {
-	mailScene(t, metOnce, func(w *mailWorld, ana, _, ben, cy *device) {
-		w.inviteGuests(len(guestNames))
-		w.takeTurns(3, ben, ana, cy)
-		for _, guest := range w.guests {
-			w.during(guest.devices[0], func() {
-				if !guest.devices[0].isMember() {
-					w.fatalf("L6: %s is not in after three visits of each voter", guest.name)
-				}
-			})
-		}
-	})
+	mailScene(t, metOnce, func(w *mailWorld, _, _, _, _ *device) { w.admitInThreeRounds(len(guestNames)) })
 }
 
 func TestMailTellsARemovedPersonAfterWeeks(t *testing.T) {

@@ -104,10 +104,12 @@ func (w *mailWorld) setRelays(d *device, relay int, spares ...int) {
 		urls = append(urls, w.allRelays[spare].URL)
 	}
 	_, err := d.SetMailbox(ctx, w.chat, []string{w.allRelays[relay].URL}, urls...)
-	w.decide(d, err)
+	if w.decide(d, err) != nil {
+		w.isMailboxOff = false
+	}
 }
 
 func (w *mailWorld) turnMailboxOff(d *device) {
 	w.tracef("%s turns the mailbox off", d.name)
-	w.decide(d, d.DeleteMailbox(ctx, w.chat))
+	w.isMailboxOff = w.decide(d, d.DeleteMailbox(ctx, w.chat)) != nil
 }

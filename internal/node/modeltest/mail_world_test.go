@@ -23,11 +23,14 @@ const (
 type mailWorld struct {
 	*world
 	mailSetup
-	allRelays []*relaytest.Relay
-	isMeeting bool // devices connect now
-	settles   bool // the checks demand that texts settle
-	thefts    []*theft
-	others    []*otherChat
+	allRelays    []*relaytest.Relay
+	isMeeting    bool      // devices connect now
+	settles      bool      // the checks demand that texts settle
+	isMailboxOff bool      // by Ben's last decision
+	hasFreshLink bool      // Ben has made one during this sync
+	syncDeadline time.Time // of the latest sync
+	thefts       []*theft
+	others       []*otherChat
 }
 
 // mailSetup says how a mail world begins.
@@ -51,13 +54,16 @@ func newMailWorld(t *testing.T, seed uint64, setup mailSetup) *mailWorld {
 	}
 	w.suggested = []string{w.allRelays[0].URL}
 	ben := w.addDeviceByWords(w.ben)
+	ben.needsLink = false
 	w.chat = w.foundWithMailbox(ben, "Ducks")
 	w.must(w.renewLink())
 	for _, p := range []*person{w.ana, w.cy, w.ana} {
 		if !w.meets {
 			w.stopAll()
 		}
-		_, err := w.addDeviceByWords(p).Join(ctx, w.link, "", "")
+		d := w.addDeviceByWords(p)
+		d.needsLink = false
+		_, err := d.Join(ctx, w.link, "", "")
 		w.must(err)
 		w.pass(readTime + postTime)
 	}
@@ -127,8 +133,9 @@ func (w *mailWorld) sync() {
 	w.t.Helper()
 	w.tracef("all visit daily")
 	w.mendRelays()
+	w.hasFreshLink, w.syncDeadline = false, time.Now().Add(maxRounds*day)
 	for round := 1; ; round++ {
-		w.visitAndStayOffline(round)
+		w.visitAndStayOffline()
 		w.adoptUncertainMemberships(round == maxRounds/2)
 		err := w.check()
 		if err == nil {
@@ -147,28 +154,22 @@ func (w *mailWorld) sync() {
 }
 
 // visitAndStayOffline has each device visit. It then runs without a network, so that the checks can read it.
-func (w *mailWorld) visitAndStayOffline(round int) {
+func (w *mailWorld) visitAndStayOffline() {
 	for _, d := range w.devices() {
 		d.disk.planKill(anywhere, 0)
 		d.refusesMail.Store(false)
 		w.arrive(d)
-		w.answerPrompts(d, round)
+		w.answerPrompts(d)
 		w.pass(postTime)
 		d.setOffline(true)
 	}
 }
 
 func (w *mailWorld) mendRelays() {
+	w.tracef("all relays work")
 	for _, r := range w.allRelays {
 		r.SetDown(false)
 		r.SetFaults(relaytest.Faults{})
-	}
-}
-
-// answerPrompts does what the page asks of a user during a sync.
-func (w *mailWorld) answerPrompts(d *device, round int) {
-	for _, lost := range d.owner.lost {
-		_ = d.RevokeDevice(ctx, lost) // refused if this device does not know it, or has revoked it
 	}
 }
 
@@ -178,6 +179,7 @@ func (w *mailWorld) finish() {
 	w.sync()
 	w.letThievesRead()
 	w.must(w.checkDisks())
+	w.logTrace()
 }
 
 func (w *mailWorld) devicesExcept(absent ...*device) []*device {

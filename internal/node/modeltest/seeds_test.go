@@ -88,6 +88,11 @@ func (w *world) finish() {
 	}
 	w.close()
 	w.must(w.checkDisks())
+	w.logTrace()
+}
+
+// logTrace prints the trace of a single seed in a verbose run.
+func (w *world) logTrace() {
 	if testing.Verbose() && os.Getenv("DEMES_SEED") != "" {
 		w.t.Log("\n" + w.trace.String())
 	}
@@ -185,14 +190,14 @@ func (w *world) do(d *device, name string) {
 	d.reap()
 }
 
-// seedRange returns the first and the last seed of this run.
-func seedRange(t *testing.T) (first, last uint64) {
+// seedRange returns the first and the last seed of this run. A long run ends at lastLong.
+func seedRange(t *testing.T, lastLong uint64) (first, last uint64) {
 	chosen := os.Getenv("DEMES_SEEDS")
 	switch {
 	case os.Getenv("DEMES_SEED") != "":
 		chosen = strings.Repeat(os.Getenv("DEMES_SEED")+"-", 2)
 	case chosen == "" && os.Getenv("DEMES_LONG") != "":
-		return 0, 24
+		return 0, lastLong
 	case chosen == "":
 		return 0, 0
 	}
@@ -203,7 +208,7 @@ func seedRange(t *testing.T) (first, last uint64) {
 }
 
 func TestDrawnWorldsKeepThePromises(t *testing.T) {
-	first, last := seedRange(t)
+	first, last := seedRange(t, firstFlood)
 	for seed := first; seed <= last; seed++ {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) { runSeed(t, seed) })

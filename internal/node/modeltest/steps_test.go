@@ -169,7 +169,11 @@ func (w *world) share(d *device, file demes.NewFile, content, want []byte) {
 }
 
 func sendFile(w *world, d *device) {
-	content := bytes.Repeat([]byte(w.newWord()), 1+w.IntN(chunks.Size/4))
+	maxWords := chunks.Size / 4
+	if w.mail != nil {
+		maxWords = 2000 // each reader fetches a file, and large ones would take most of a seed's time
+	}
+	content := bytes.Repeat([]byte(w.newWord()), 1+w.IntN(maxWords))
 	w.share(d, demes.NewFile{Name: "notes.txt", Type: "text/plain"}, content, content)
 }
 

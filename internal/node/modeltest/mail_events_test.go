@@ -1,0 +1,230 @@
+package modeltest
+
+import (
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/feature/mailbox/relaytest"
+)
+
+// mailEvents has what happens in a mail world besides everyday visits, by the name that the trace shows. An event
+// begins and ends with all devices off.
+var mailEvents = map[string]func(*mailWorld){
+	"absence": goAway, "kill": killDuringVisit, "close": closeWhenAllowed, "bulk": writeBulk,
+	"relay forgets": func(w *mailWorld) { w.drawRelay().Forget() },
+	"relay down":    func(w *mailWorld) { w.drawRelay().SetDown(true) },
+	"relay drops":   func(w *mailWorld) { w.drawRelay().SetFaults(relaytest.Faults{DropEvery: 2 + w.IntN(3)}) },
+	"relay refuses": func(w *mailWorld) { w.drawRelay().SetFaults(relaytest.Faults{Refuse: "blocked: not today"}) },
+	"mailbox off":   switchMailbox, "move mailbox": moveMailbox, "consent": toggleConsent,
+	"remove": func(w *mailWorld) { w.visit(w.founder(), "remove", "say") },
+	"leave":  func(w *mailWorld) { w.visit(w.cy.devices[0], "leave") },
+	"return": inviteCyAgain, "guests": inviteSeveral, "second chat": drawOtherChat,
+	"backup":  func(w *mailWorld) { w.visit(w.cy.devices[0], "backup") },
+	"restore": restoreCy, "theft": stealFromAna,
+}
+
+func goAway(w *mailWorld) {
+	d, days := w.drawVisitor(), 15+w.IntN(30)
+	w.tracef("    %s, for %d days", d.name, days)
+	d.awayUntil = time.Now().Add(time.Duration(days) * day)
+}
+
+func killDuringVisit(w *mailWorld) {
+	d := w.drawVisitor()
+	planKill(w.world, d)
+	w.visit(d, "say")
+	d.disk.planKill(anywhere, 0)
+}
+
+// drawRelay returns mostly the relay with which all chats begin.
+func (w *mailWorld) drawRelay() *relaytest.Relay {
+	relay := w.allRelays[pick(w.world, []int{0, 0, 0, 1, 2})]
+	w.tracef("    %s", relay.URL)
+	return relay
+}
+
+// closeWhenAllowed kills a device as soon as it says "You can close DeMes", and leaves it off. Each reader must get
+// the message at one visit before the note expires.
+func closeWhenAllowed(w *mailWorld) {
+	w.sync()
+	d := w.drawVisitor()
+	if !d.owner.wantsIn {
+		return
+	}
+	w.arrive(d)
+	word := w.sayPadded(d, 0).words[0]
+	for began := time.Now(); !strings.Contains(d.sign(w.chat), "You can close DeMes"); w.pass(time.Second / 4) {
+		if time.Since(began) > time.Minute {
+			w.fatalf("L2: the relays work, and %s is told %q", d.name, d.sign(w.chat))
+		}
+	}
+	d.kill()
+	w.pass(time.Duration(w.IntN(13*24)) * time.Hour)
+	for _, reader := range w.devicesExcept(d) {
+		w.during(reader, func() {
+			if reader.owner.wantsIn && !reader.finds(word) {
+				w.fatalf("T1: %s was told that it can close, and %s does not get %s", d.name, reader.name, word)
+			}
+		})
+	}
+}
+
+// writeBulk has somebody write several long texts.
+func writeBulk(w *mailWorld) {
+	d := w.drawVisitor()
+	w.during(d, func() {
+		for range 6 {
+			w.sayPadded(d, 4000)
+		}
+	})
+}
+
+// switchMailbox has Ben turn the mailbox off, or on again.
+func switchMailbox(w *mailWorld) {
+	ben := w.founder()
+	w.during(ben, func() {
+		if w.isMailboxOff {
+			w.setRelays(ben, 0)
+		} else {
+			w.turnMailboxOff(ben)
+		}
+	})
+}
+
+func moveMailbox(w *mailWorld) {
+	order := w.Perm(len(w.allRelays))
+	w.during(w.founder(), func() { w.setRelays(w.founder(), order[0], order[1:1+w.IntN(2)]...) })
+}
+
+func toggleConsent(w *mailWorld) {
+	d := w.drawVisitor()
+	w.during(d, func() { w.setConsent(d, d.refusesMail.Load()) })
+}
+
+func inviteCyAgain(w *mailWorld) {
+	if w.cy.wantsIn {
+		return
+	}
+	w.sync()
+	w.visit(w.founder(), "invite")
+	w.visit(w.cy.devices[0], "join")
+	w.cy.devices[0].needsLink = true
+}
+
+// inviteSeveral has guests use one link. Either all members then visit daily, or the link may expire unanswered.
+func inviteSeveral(w *mailWorld) {
+	if len(w.guests) > 0 {
+		return
+	}
+	if w.oneIn(2) {
+		w.sync()
+		w.admitInThreeRounds(maxGuests)
+		return
+	}
+	w.inviteGuests(2)
+	for _, guest := range w.guests {
+		guest.devices[0].needsLink = true
+	}
+}
+
+// admitInThreeRounds fails the test unless the guests of one link are all in after three visits of each member.
+func (w *mailWorld) admitInThreeRounds(count int) {
+	members := w.devices()
+	w.inviteGuests(count)
+	w.takeTurns(3, members...)
+	for _, guest := range w.devicesExcept(members...) {
+		w.during(guest, func() {
+			if !guest.isMember() {
+				w.fatalf("L6: %s is not in after three visits of each member", guest.name)
+			}
+		})
+	}
+}
+
+func drawOtherChat(w *mailWorld) {
+	if len(w.others) == 0 {
+		w.sync()
+		w.startOtherChat(w.cy.devices[0])
+		w.sync()
+	}
+}
+
+// restoreCy replaces Cy's device by his latest backup, if he has been a member since he made it.
+func restoreCy(w *mailWorld) {
+	d := w.cy.devices[0]
+	if w.cy.backup == nil {
+		w.visit(d, "backup")
+	}
+	if w.cy.inSince > w.cy.backup.step {
+		return
+	}
+	w.replaceByBackup(d)
+	for _, other := range w.others {
+		w.during(w.founder(), func() { other.word = w.sayIn(w.founder(), other.id) })
+	}
+}
+
+func stealFromAna(w *mailWorld) {
+	if len(w.ana.devices) < 2 {
+		return
+	}
+	kept := w.IntN(2)
+	d, stolen := w.ana.devices[kept], w.ana.devices[1-kept]
+	w.during(d, func() { w.revokeStolen(d, stolen) })
+	w.visit(w.drawVisitor(), "say")
+	w.letThievesRead()
+}
+
+// answerPrompts does what the page asks of a user during a sync.
+func (w *mailWorld) answerPrompts(d *device) {
+	for _, lost := range d.owner.lost {
+		_ = d.RevokeDevice(ctx, lost) // refused if this device does not know it, or has revoked it
+	}
+	if d.owner == w.ben {
+		w.answerFoundersPrompts(d)
+	}
+	if apart := d.view().Apart; apart != nil && apart.Step == demes.ApartConfirm {
+		w.tracef("%s joins the others", d.name)
+		w.decide(d, d.JoinThem(ctx, w.chat))
+	}
+	if d.mayNeedLink() && !d.isMember() && d.pastedLink != w.link && w.hasFreshLink {
+		w.tracef("%s gets a new link", d.name)
+		d.pastedLink = w.link
+		_, err := d.Join(ctx, w.link, "", "")
+		w.decide(d, err)
+	}
+}
+
+func (d *device) mayNeedLink() bool { return d.owner.wantsIn && d.needsLink }
+
+func (w *mailWorld) answerFoundersPrompts(ben *device) {
+	if w.isMailboxOff {
+		w.setRelays(ben, 0)
+	}
+	v := ben.view()
+	if len(v.CanContinue) > 0 && w.hasLostQuorum(v) {
+		w.tracef("Ben continues without %v", v.CanContinue)
+		w.decide(ben, ben.ContinueChat(ctx, w.chat, nil))
+	}
+	mayInvite := v.Mailbox && len(v.Removing) == 0
+	if !w.hasFreshLink && mayInvite && slices.ContainsFunc(w.devices(), (*device).mayNeedLink) {
+		w.hasFreshLink = w.renewLink() == nil
+	}
+}
+
+// hasLostQuorum reports whether at least half of the voters are lost or out.
+func (w *mailWorld) hasLostQuorum(v demes.ChatView) bool {
+	var voters, present int
+	for _, m := range v.Members {
+		if !m.Council {
+			continue
+		}
+		voters++
+		if slices.ContainsFunc(w.devices(), func(d *device) bool { return d.id.String() == m.Device && d.owner.wantsIn }) {
+			present++
+		}
+	}
+	return 2*present <= voters
+}

@@ -1,0 +1,79 @@
+package modeltest
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"testing"
+	"testing/synctest"
+	"time"
+)
+
+const mailRunTime = 90 * day
+
+// everydaySteps are what users do during their visits.
+var everydaySteps = []string{
+	"say", "say", "say", "say", "reply", "edit", "delete", "react", "pin", "poll", "vote", "photo", "file", "read", "retitle", "private",
+}
+
+// mailThemes name the events that a run mostly draws.
+var mailThemes = [][]string{
+	{"absence", "absence", "remove", "leave", "return"},
+	{"guests", "theft", "close"},
+	{"backup", "second chat", "bulk", "restore"},
+	{"mailbox off", "move mailbox", "consent", "absence", "close"},
+	{"relay forgets", "relay drops", "relay refuses", "relay down", "kill", "remove", "guests"},
+	slices.Sorted(maps.Keys(mailEvents)),
+}
+
+// runMailSeed draws and runs the mail world of a seed.
+func runMailSeed(t *testing.T, seed uint64) {
+	count := uint64(len(mailThemes))
+	theme, variant := mailThemes[seed%count], seed/count
+	w := newMailWorld(t, seed, mailSetup{meets: variant%2 == 1, browser: []string{"Cy1", "Ana2"}[variant/2%2]})
+	w.linksShareHistory = w.oneIn(2)
+	w.tracef("%+v, history %v", w.mailSetup, w.linksShareHistory)
+	for time.Since(w.began) < mailRunTime {
+		switch n := w.IntN(100); {
+		case n < 70:
+			w.visit(w.drawVisitor(), pick(w.world, everydaySteps), pick(w.world, everydaySteps))
+		case n < 90:
+			w.happen(pick(w.world, theme))
+		case n < 94:
+			w.happen(pick(w.world, mailThemes[count-1]))
+		case n < 98:
+			w.mendRelays()
+			w.letThievesRead()
+		default:
+			w.sync()
+		}
+		w.pass(time.Duration(w.IntN(5*24)) * time.Hour)
+	}
+	w.finish()
+}
+
+func (w *mailWorld) happen(event string) {
+	w.tracef("event: %s", event)
+	mailEvents[event](w)
+}
+
+// drawVisitor returns a device whose user is not away; Ben's if all are.
+func (w *mailWorld) drawVisitor() *device {
+	present := slices.DeleteFunc(w.devices(), func(d *device) bool { return time.Now().Before(d.awayUntil) })
+	if len(present) == 0 {
+		return w.founder()
+	}
+	return pick(w.world, present)
+}
+
+func TestMailWorldsKeepThePromises(t *testing.T) {
+	skipIfKnown(t)
+	first, last := seedRange(t, uint64(len(mailThemes)-1))
+	for seed := first; seed <= last; seed++ {
+		t.Run(fmt.Sprint(seed), func(t *testing.T) {
+			skipIfKnown(t)
+			t.Parallel()
+			synctest.Test(t, func(t *testing.T) { runMailSeed(t, seed) })
+		})
+	}
+}
