@@ -100,13 +100,13 @@ func (c *Chat) recordSettled(s ledger.Entry, void string, before *memberlog.Snap
 // committed event that conflicts with them, or nil if there is none.
 func (c *Chat) dropEvents(log []*demes.Event, settled *demes.Event) {
 	var ids []demes.EventID
-	var shown []*demes.Event
+	var shown, deleted []*demes.Event
 	// Events that were once committed and then rolled back are kept for display.
 	for _, e := range log {
 		if c.contents.Aside().HadSettled(e) && (settled == nil || e.ID != settled.ID) {
 			shown = append(shown, e)
 		} else {
-			ids = append(ids, e.ID)
+			ids, deleted = append(ids, e.ID), append(deleted, e)
 		}
 	}
 	c.contents.Aside().SetAside(shown)
@@ -122,9 +122,10 @@ func (c *Chat) dropEvents(log []*demes.Event, settled *demes.Event) {
 		return dropped
 	})
 	b.Drop = append(b.Drop, ids...)
-	for _, id := range ids {
-		if settled == nil || id != settled.ID || settled.Plain == nil {
-			b.Forget = append(b.Forget, id)
+	for _, e := range deleted {
+		if settled == nil || e.ID != settled.ID || settled.Plain == nil {
+			b.Forget = append(b.Forget, e.ID)
+			e.Plain, e.ExpiresMs = nil, 0 // the Raft log may share e, and settle it after its author has returned
 		}
 	}
 }

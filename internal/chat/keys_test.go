@@ -554,6 +554,20 @@ func TestWhoComesBackTakesNoTextAway(t *testing.T) {
 	}
 }
 
+// A voter that catches up drops the pending events of an author who left. If the author has returned, the same events
+// settle later from its Raft log.
+func TestADroppedMessageThatSettlesLaterIsRequestedAgain(t *testing.T) {
+	r := newRoom(t, 3)
+	author, g := r.guests[0], r.guests[1]
+	logged := g.entry(r.says(author, "back again"))
+	g.chat.dropEvents([]*demes.Event{logged.Event}, nil)
+	*g.chat.out.Batch() = journal.Batch{} // that turn ends, and the store deletes the text
+	g.chat.contents.OpenSettled(&logged)
+	if missing := g.chat.contents.Fetcher().NoKeys(); missing.To != logged.Index {
+		t.Errorf("it requests the texts %v, want that of entry %d", missing, logged.Index)
+	}
+}
+
 // TestWhoIsBehindDoesNotDenyContents asks a device for contents that it has not settled yet.
 func TestWhoIsBehindDoesNotDenyContents(t *testing.T) {
 	r := newRoom(t, 3)
