@@ -152,6 +152,7 @@ func (c *Chat) stepHave(from demes.DeviceID, m *wire.Have) error {
 	}
 	c.replication.StepHave(from, m)
 	c.outbox.SaveSettledSent(from)
+	c.outbox.SaveAcknowledged()
 	return nil
 }
 

@@ -57,6 +57,16 @@ func (o *Outbox) SaveSent() {
 	if _, known := o.hosts.CurrentHost(); known && o.facts.Now().Wall-own[0].SentAt < usualSettleTime {
 		return
 	}
+	o.SaveAcknowledged()
+}
+
+// SaveAcknowledged persists the sent state of pending events, however young they are. Call it after an explicit
+// acknowledgement: the UI shows that at once, and no further turn may follow.
+func (o *Outbox) SaveAcknowledged() {
+	own := o.facts.Pending().Logs[o.facts.Self()]
+	if len(own) == 0 {
+		return
+	}
 	before, held := o.sent, o.heldUpTo()
 	for _, e := range own[max(o.sentUpTo()+1, own[0].ID.Seq)-own[0].ID.Seq:] {
 		if e.ID.Seq > held {
