@@ -73,8 +73,8 @@ func (v *serving) push(to demes.DeviceID, theirs map[demes.DeviceID]uint64) (sen
 		}
 		return size <= maxPushBytes
 	}
-	// While the chat has no Raft leader, committed events are sent too, ahead of the pending ones.
-	if _, known := v.hosts.CurrentHost(); !known {
+	// A device that may get no log from a Raft leader is sent committed events too, ahead of the pending ones.
+	if !v.knowsHost(to) {
 		for _, e := range v.settledAfter(to) {
 			if !add(e) {
 				break
@@ -91,6 +91,14 @@ func (v *serving) push(to demes.DeviceID, theirs map[demes.DeviceID]uint64) (sen
 	}
 	v.peers.SendEvents(to, lacking)
 	return len(lacking) > 0
+}
+
+// knowsHost reports whether the chat has a Raft leader that is a member in the committed log of device d.
+func (v *serving) knowsHost(d demes.DeviceID) bool {
+	host, known := v.hosts.CurrentHost()
+	hostSince, _ := v.facts.State().JoinedAt(host)
+	since, _ := v.facts.State().JoinedAt(d)
+	return known && hostSince <= max(v.peers.SettledBy(d), since)
 }
 
 // settledAfter returns the events from the part of the committed log that a device lacks, up to about
