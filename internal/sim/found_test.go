@@ -3,6 +3,7 @@ package sim
 import (
 	"testing"
 
+	"github.com/demes-chat/demes/internal/chat"
 	"github.com/demes-chat/demes/internal/journal"
 	"github.com/demes-chat/demes/internal/longtest"
 )
@@ -72,5 +73,123 @@ func TestAVoterThatLeftServesAfterARestart(t *testing.T) {
 		}
 		_ = w.Nodes[0].Say("who is there?")
 		settle(t, w, 30_000)
+	}
+}
+
+func TestAMessageThatIsAcknowledgedAtOnceStaysSentAfterARestart(t *testing.T) {
+	w := live(t, 520, 3, lan)
+	w.Run(10_000)
+	host := w.Host()
+	author, holder := others(w, host)[0], others(w, host)[1]
+	host.Pause()
+	_ = author.Say("bye")
+	w.Run(30)
+	holder.input(func() { holder.chat.Peers().SendHaveNow(author.ID) })
+	w.Run(30)
+	id := author.Sent[0]
+	if !author.chat.Outbox().IsSent(id.Seq) {
+		t.Fatal("the scene needs an acknowledgement")
+	}
+	restarted, err := chat.Open(author.config(), author.clock(), author.disk.Load())
+	if err != nil {
+		t.Fatal(err)
+	}
+	if !restarted.Outbox().IsSent(id.Seq) {
+		t.Error("after a restart, the message waits again")
+	}
+}
+
+// admitGuest has a new device join by a link of the founder.
+func admitGuest(t *testing.T, w *World) *Node {
+	t.Helper()
+	if err := w.Invite(0, oldLink); err != nil {
+		t.Fatal(err)
+	}
+	guest := w.addLate(1)[0]
+	w.JoinBy(guest.index, 0, oldLink)
+	w.Run(10_000)
+	if !w.Live(guest.index) {
+		t.Fatalf("the guest is not in\n%s", w.Describe())
+	}
+	return guest
+}
+
+// The one who returns knows only one member on the host's side, and that one had no vote.
+func TestSettledMessagesReachWhoDoesNotKnowTheHost(t *testing.T) {
+	w := live(t, 521, 2, lan)
+	w.Run(10_000)
+	founder := w.Nodes[0]
+	admitGuest(t, w)
+	admitGuest(t, w)
+	var witness, absent *Node
+	for _, n := range others(w, founder) {
+		if founder.chat.Facts().State().Votes(n.ID) {
+			absent = n
+		} else {
+			witness = n
+		}
+	}
+	absent.Crash()
+	host := admitGuest(t, w)
+	admitGuest(t, w)
+	_ = founder.Say("while you were away")
+	w.Run(60_000)
+	old := w.Host()
+	old.input(func() { _ = old.chat.At(old.clock()).Hosting().Handover(&host.ID) })
+	if !w.Until(20_000, func() bool { return w.Host() == host }) {
+		t.Fatalf("the scene needs a newcomer as host\n%s", w.Describe())
+	}
+	w.Run(1_000)
+	w.Partition(absent.index)
+	w.cut(absent, witness, false)
+	startAll(t, []*Node{absent})
+	if !w.Until(noticeTimeout, func() bool { return w.check.hasHad(absent, founder.Sent[0]) }) {
+		t.Fatalf("%s does not get the message from %s\n%s", absent.Name, witness.Name, w.Describe())
+	}
+}
+
+// A known limit of P5: the carrier does not know the guest, so it takes the answer without the guest's question. The
+// reader knows the guest, and waits for the question.
+func TestAnAnswerToAGuestWaitsIfItsCarrierDoesNotKnowTheGuest(t *testing.T) {
+	w := live(t, 522, 5, lan)
+	w.Run(20_000)
+	author, carrier, reader := w.Nodes[0], w.Nodes[1], w.Nodes[2]
+	carrier.Crash()
+	guest := admitGuest(t, w)
+	meet := func(pair ...*Node) {
+		for _, n := range w.Nodes {
+			n.Crash()
+		}
+		w.Run(5_000)
+		startAll(t, pair)
+		w.Run(5_000)
+	}
+	meet(author, guest)
+	for _, n := range []*Node{guest, author} {
+		_ = n.Say("hello")
+		w.Run(1_000)
+	}
+	answer := author.Sent[0]
+	meet(author, carrier)
+	meet(carrier, reader)
+	if reader.chat.Facts().Pending().Buffered[answer] == nil {
+		t.Fatalf("the answer does not wait: update docs/limits.md\n%s", w.Describe())
+	}
+	meet(author, reader)
+	if !w.check.hasHad(reader, answer) {
+		t.Fatalf("the answer does not arrive with the question\n%s", w.Describe())
+	}
+}
+
+func TestARenewedDeviceJoinsAfterTheOldOneHasLeft(t *testing.T) {
+	w := live(t, 523, 3, lan)
+	w.relinks = true
+	old := w.Nodes[2]
+	old.input(func() { _ = old.chat.Leave(old.clock()) })
+	w.Run(20_000)
+	old.deleteChat()
+	old.renew(w.Nodes[0])
+	if !w.Until(20_000, w.entered) {
+		t.Fatalf("the new device is not let in\n%s", w.Describe())
 	}
 }

@@ -124,7 +124,12 @@ func (w *World) relink(n, contact *Node, ask *wire.JoinAsk) *wire.JoinAsk {
 	maker := w.links[string(key[:])]
 	makerIsGone := w.lost[maker] || maker != nil && contact.chat.Roster().Departed(maker.ID)
 	endedWithMaker := makerIsGone && contact.chat.Facts().State().Invites[key] == nil
-	needsNewLink := cancelled || endedWithMaker
+	// The contact may have been behind when the user chose the device to replace.
+	replacesNobody := len(body.GetReplaces()) > 0 && !contact.chat.Facts().State().IsMember(wire.Device(body.GetReplaces()))
+	if replacesNobody {
+		body.Replaces = nil
+	}
+	needsNewLink := cancelled || endedWithMaker || replacesNobody
 	if err != nil || !invited || !needsNewLink {
 		return ask
 	}
