@@ -282,7 +282,9 @@ func (r *runner) turn() (did bool) {
 			if r.handleMailed() {
 				continue // persist what they have changed
 			}
-			r.reconciler.Run(r.chat)
+			if r.reconciler.Run(r.chat) {
+				continue
+			}
 			r.announcePrefs()
 			r.mailPrefs()
 			r.signalWriters()

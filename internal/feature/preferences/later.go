@@ -27,6 +27,8 @@ type Later struct {
 	ReplyTo string    `json:"reply_to,omitempty"`
 	// Refused says why it could not be sent. It waits for the user then.
 	Refused *demes.ProblemView `json:"refused,omitempty"`
+	// Unlogged: it was cancelled while the log was not writable, and still needs its tombstone.
+	Unlogged bool `json:"unlogged,omitempty"`
 }
 
 // precedence orders two versions of a scheduled message: a sent or cancelled one wins, otherwise the later stamp.

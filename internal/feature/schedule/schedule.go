@@ -200,7 +200,7 @@ func (s *Scheduler) CancelScheduled(ctx context.Context, id demes.ChatID, messag
 		case !isWaiting(c, message, desk.Later[message]):
 			return errUnknown
 		case c.Outbox().CheckWritable() != nil:
-			return markOver(c, f, message) // the log is not writable, so only the preferences record it
+			return setUnlogged(c, f, message, true)
 		}
 		return writeTombstone(c, message)
 	})

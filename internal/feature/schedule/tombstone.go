@@ -2,6 +2,8 @@ package schedule
 
 import (
 	"encoding/binary"
+	"errors"
+	"maps"
 	"slices"
 
 	"github.com/demes-chat/demes"
@@ -57,6 +59,34 @@ func Reconcile(c *chat.Chat, f *view.Feed, sentWithKey func(key string) (demes.E
 		return nil
 	}
 	return markOver(c, f, ended...)
+}
+
+// WriteOwedTombstones queues the tombstones of messages that were cancelled while the log was not writable, as after
+// a restore. It reports whether it has queued any; the caller must then persist them, and call it again without
+// mayWrite, which only clears the marks of those that are written.
+func WriteOwedTombstones(c *chat.Chat, f *view.Feed, mayWrite bool) (queued bool, _ error) {
+	desk, err := f.Prefs()
+	if err != nil {
+		return false, err
+	}
+	for _, message := range slices.Sorted(maps.Keys(desk.Later)) {
+		switch {
+		case !desk.Later[message].Unlogged:
+		case hasTombstone(c, message):
+			err = errors.Join(err, setUnlogged(c, f, message, false))
+		case mayWrite && writeTombstone(c, message) == nil:
+			queued = true
+		}
+	}
+	return queued, err
+}
+
+// setUnlogged marks a scheduled message as cancelled, and records whether its tombstone is still to be written.
+func setUnlogged(c *chat.Chat, f *view.Feed, message string, unlogged bool) error {
+	return f.EditPrefs(c, func(d preferences.Preferences, now preferences.Stamp) (preferences.Preferences, error) {
+		over := preferences.Later{Over: true, Unlogged: unlogged, At: now.After(d.Later[message].At)}
+		return d.WithLater(map[string]preferences.Later{message: over}), nil
+	})
 }
 
 // markOver marks scheduled messages as finished (sent or cancelled) and erases their texts. Both are stored in the

@@ -68,6 +68,17 @@ func TestABackupDoesNotBringBackAScheduledMessage(t *testing.T) {
 	})
 }
 
+func TestACancellationRightAfterARestoreOutlivesTheDevice(t *testing.T) {
+	longtest.Only(t)
+	scene(t, func(w *world, _, _, _, cy *device) {
+		w.play(cy, "schedule")
+		restored := w.restoreNow(cy)
+		w.do(restored, "cancel")
+		w.sync()
+		w.restoreFrom(restored, w.cy.backup)
+	})
+}
+
 func TestACancellationReachesTheSenderThroughAnotherMember(t *testing.T) {
 	longtest.Only(t)
 	scene(t, func(w *world, phone, laptop, _, _ *device) {

@@ -32,6 +32,7 @@ type Reconciler struct {
 	HasFile func(demes.Hash) bool
 	Log     *slog.Logger
 
+	hasQueued bool // the last Run has queued tombstones
 	isCurrent bool
 }
 
@@ -64,10 +65,15 @@ func amendsOrErases(b *journal.Batch) bool {
 
 // Run updates the chat's scheduled messages and imported history to reflect what the log shows as sent, cancelled
 // or deleted. It does nothing unless they may be stale. Call it when all of the chat's writes are persisted. After
-// an error, the next call retries.
-func (r *Reconciler) Run(c *chat.Chat) {
+// an error, the next call retries. It reports whether it has queued events, which the caller must persist.
+func (r *Reconciler) Run(c *chat.Chat) (queued bool) {
 	if r.isCurrent || r.Feed.Hidden() {
-		return
+		return false
+	}
+	queued, err := schedule.WriteOwedTombstones(c, r.Feed, !r.hasQueued)
+	r.hasQueued = queued
+	if queued {
+		return true
 	}
 	sentWithKey := func(key string) (demes.EventID, bool) {
 		seq, known := r.FindKey(key)
@@ -77,7 +83,8 @@ func (r *Reconciler) Run(c *chat.Chat) {
 		v, _, err := r.Feed.Messages().Find(c, message) // an unknown message may still arrive
 		return v, err
 	}
-	err := errors.Join(
+	err = errors.Join(
+		err,
 		schedule.Reconcile(c, r.Feed, sentWithKey),
 		r.Imports.ReconcileImports(c.Facts().ChatID(), sentWithKey, find),
 		r.Imports.DeleteStaleIndexes(c.Facts().ChatID(), r.HasFile),
@@ -86,4 +93,5 @@ func (r *Reconciler) Run(c *chat.Chat) {
 	if err != nil {
 		r.Log.Debug("the state beside the log is stale", "chat", c.Facts().ChatID().Short(), "err", err)
 	}
+	return false
 }
