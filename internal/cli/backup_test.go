@@ -6,7 +6,9 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/longtest"
+	"github.com/demes-chat/demes/internal/node"
 )
 
 func TestMessagesAndFilesComeBackFromABackup(t *testing.T) {
@@ -75,4 +77,31 @@ func TestStatusAndDoctorTellOfAFailedBackup(t *testing.T) {
 		s.run("backup", "now")
 		told(false)
 	})
+}
+
+func TestABackupCountsOnlyWhenItsFileIsSaved(t *testing.T) {
+	folder := t.TempDir()
+	blocked := filepath.Join(folder, "blocked")
+	// While the node makes the backup, a folder takes the file's name. So the last step of saving fails.
+	blockFile := func(c *node.Config) {
+		clock := node.Clock(0)
+		c.Now = func() demes.Now {
+			if begun, _ := filepath.Glob(blocked + "?*"); len(begun) > 0 {
+				_ = os.Mkdir(blocked, 0o700) // it may be there already
+			}
+			return clock()
+		}
+	}
+	inScene(t, func(t *testing.T, s *scene) {
+		if got := s.tell("of the file\n", "backup", "save", blocked, "-"); !strings.Contains(got, "cannot be written") {
+			t.Fatalf("the scene needs a failure:\n%s", got)
+		}
+		if got := s.run("backup"); !strings.Contains(got, "none yet") {
+			t.Errorf("after a failure:\n%s", got)
+		}
+		s.tell("of the file\n", "backup", "save", filepath.Join(folder, "free"), "-")
+		if got := s.run("account"); !strings.Contains(got, "saved with your messages") {
+			t.Errorf("after a success:\n%s", got)
+		}
+	}, blockFile)
 }

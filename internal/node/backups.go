@@ -34,6 +34,18 @@ func (n *Node) Backups(context.Context) demes.BackupView { return n.backups.View
 
 // WriteBackup writes a passphrase-encrypted backup of the account and all chats, with their messages and files.
 func (n *Node) WriteBackup(ctx context.Context, to io.Writer, passphrase string) error {
+	err := n.WriteUnconfirmedBackup(ctx, to, passphrase)
+	if err == nil {
+		n.ConfirmBackup(ctx)
+	}
+	return err
+}
+
+// ConfirmBackup records that the last unconfirmed backup is saved.
+func (n *Node) ConfirmBackup(context.Context) { n.backups.ConfirmSaved() }
+
+// WriteUnconfirmedBackup writes a backup for a receiver that may still fail to save it. It counts after ConfirmBackup.
+func (n *Node) WriteUnconfirmedBackup(ctx context.Context, to io.Writer, passphrase string) error {
 	if err := n.checkBackup(passphrase); err != nil {
 		return err
 	}

@@ -74,11 +74,11 @@ func (a accounts) showWords(ctx context.Context, n *node.Node, in *wordsInput) (
 	return route.Answered(wordsOutput{route.List(words)}, err)
 }
 
-type exportInput struct {
-	Body struct {
-		Passphrase string `json:"passphrase" doc:"The passphrase of the file. At least 8 characters."`
-		Current    string `json:"current,omitempty" doc:"The passphrase of the profile, if it has one."`
-	}
+type exportInput struct{ Body exportInputBody }
+
+type exportInputBody struct {
+	Passphrase string `json:"passphrase" doc:"The passphrase of the file. At least 8 characters."`
+	Current    string `json:"current,omitempty" doc:"The passphrase of the profile, if it has one."`
 }
 
 type restoreInput struct {

@@ -26,6 +26,11 @@ func (a accounts) registerBackup() {
 		"An encrypted backup of the account and all chats, with messages and files. If it fails on the way, the connection breaks, and get-backup says why")
 	write.Responses = map[string]*huma.Response{"200": {Description: "The backup.", Content: map[string]*huma.MediaType{route.AnyType: route.RawBytes()}}}
 	route.RegisterLong(a.routes, write, a.makeBackup)
+	route.Register(a.routes, route.Operation("confirm-backup", http.MethodPost, "/backup/saved", http.StatusOK, "Record that the last unconfirmed backup is saved"),
+		func(ctx context.Context, n *node.Node, _ *route.Empty) (*route.Answer[demes.BackupView], error) {
+			n.ConfirmBackup(ctx)
+			return backupsAfter(ctx, n, nil)
+		})
 	route.Register(a.routes, route.Operation("schedule-backups", http.MethodPut, "/backup/schedule", http.StatusOK, "Have the node make backups by itself. The first one begins now"), a.scheduleBackups)
 	route.Register(a.routes, route.Operation("run-backup-schedule", http.MethodPost, "/backup/schedule/run", http.StatusOK, "Begin the schedule's next backup now"),
 		func(ctx context.Context, n *node.Node, _ *route.Empty) (*route.Answer[demes.BackupView], error) {
@@ -55,14 +60,23 @@ func (a accounts) checkExport(ctx context.Context, passphrase, current string) e
 	return a.profile.Check(ctx, current)
 }
 
-func (a accounts) makeBackup(ctx context.Context, n *node.Node, in *exportInput) (*huma.StreamResponse, error) {
+type backupInput struct {
+	Unconfirmed bool `query:"unconfirmed" doc:"The backup counts only after confirm-backup. Without this, it counts once the node has sent it."`
+	Body        exportInputBody
+}
+
+func (a accounts) makeBackup(ctx context.Context, n *node.Node, in *backupInput) (*huma.StreamResponse, error) {
 	if err := a.checkExport(ctx, in.Body.Passphrase, in.Body.Current); err != nil {
 		return nil, err
+	}
+	write := n.WriteBackup
+	if in.Unconfirmed {
+		write = n.WriteUnconfirmedBackup
 	}
 	return &huma.StreamResponse{Body: func(stream huma.Context) {
 		_, w := humago.Unwrap(stream)
 		out := &attachment{to: w, name: backup.Name(a.now())}
-		switch err := n.WriteBackup(ctx, out, in.Body.Passphrase); {
+		switch err := write(ctx, out, in.Body.Passphrase); {
 		case err != nil && out.begun:
 			panic(http.ErrAbortHandler) // so that nobody takes a part for the whole
 		case err != nil:

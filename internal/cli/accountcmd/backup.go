@@ -115,6 +115,7 @@ func saveBackupCommand(p *task.Program) *cobra.Command {
 		if err := backup.WriteFile(name, func(file io.Writer) error { return copyBackup(ctx, t, file, passphrases) }); err != nil {
 			return err
 		}
+		_ = t.Node.Call(ctx, "POST", "/backup/saved", nil, nil) // an earlier release lacks the route, and has counted the backup
 		return backupMade(ctx, t, name)
 	})
 }

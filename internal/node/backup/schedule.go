@@ -61,6 +61,7 @@ type Backups struct {
 	mu      sync.Mutex
 	state   state
 	running *demes.Progress
+	unsaved *demes.BackupResult // the last manual backup, until its receiver confirms that it is saved
 }
 
 // New returns a Backups with the persisted schedule loaded. The schedule does not run until Start is called.
@@ -137,7 +138,7 @@ func (b *Backups) updateState(change func(*state), backupEnded bool) error {
 }
 
 // Make writes a backup, encrypted with the passphrase, to the given writer. It fails if another backup is in
-// progress.
+// progress. The backup counts as the last one only after ConfirmSaved.
 func (b *Backups) Make(ctx context.Context, to io.Writer, passphrase string) error {
 	key, err := NewKey(passphrase)
 	if err != nil {
@@ -153,12 +154,31 @@ func (b *Backups) Make(ctx context.Context, to io.Writer, passphrase string) err
 	defer cancel()
 	defer context.AfterFunc(b.ctx, cancel)()
 	result, err := b.write(ctx, to, key)
-	b.recordResult(ctx, result, err, func(s *state) {
+	if err != nil {
+		b.recordResult(ctx, result, err, func(*state) {})
+		return err
+	}
+	defer b.cfg.Changed()
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	b.running, b.unsaved = nil, &result
+	return nil
+}
+
+// ConfirmSaved records the backup that Make wrote last as saved. It does nothing if none awaits that.
+func (b *Backups) ConfirmSaved() {
+	b.mu.Lock()
+	result := b.unsaved
+	b.unsaved = nil
+	b.mu.Unlock()
+	if result == nil {
+		return
+	}
+	b.recordResult(b.ctx, *result, nil, func(s *state) {
 		if s.Schedule != nil {
-			s.Failure = cmp.Or(s.Failure, s.ScheduleFailure)
+			s.Failure = s.ScheduleFailure
 		}
 	})
-	return err
 }
 
 // write writes one backup, encrypted to key, and records its progress for the UI.

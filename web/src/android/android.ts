@@ -28,12 +28,16 @@ function takeShare(port: Port, values: URLSearchParams): void {
 }
 
 /** Saves a file if the page is in the app, whose WebView cannot download a blob. Returns whether it is. */
-export function saveInApp(name: string, content: Blob): boolean {
+export function saveInApp(name: string, content: Blob, onSaved?: () => void): boolean {
   if (app === null) return false
   const { port, session } = app
   const shown = { name: harmlessFileName(name) }
   port.inTurn((ask) => writeChosen(ask, name, content)).then(
-    (saved) => saved && session.toast(t('{name} is saved', shown)),
+    (saved) => {
+      if (!saved) return
+      session.toast(t('{name} is saved', shown))
+      onSaved?.()
+    },
     (error: unknown) => session.report({ code: 'save', title: t('{name} wasn’t saved', shown), detail: error instanceof Error ? error.message : String(error) }),
   )
   return true

@@ -13,7 +13,7 @@ export interface Passphrases {
 export async function fetchBackup(transport: Transport, passphrases: Passphrases, signal: AbortSignal): Promise<{ name: string; content: Blob }> {
   const lost = (): never => { throw signal.aborted ? (signal.reason as Error) : new ApiError(unreachable()) }
   const headers = { 'Content-Type': 'application/json' }
-  const response = await transport.fetch('/backup', { method: 'POST', headers, body: JSON.stringify(passphrases), signal }).catch(lost)
+  const response = await transport.fetch('/backup?unconfirmed=true', { method: 'POST', headers, body: JSON.stringify(passphrases), signal }).catch(lost)
   if (!response.ok) throw new ApiError(readProblem(response, await response.text()))
   return { name: nameOf(response), content: await response.blob().catch(lost) }
 }

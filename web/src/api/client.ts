@@ -67,6 +67,7 @@ export class Api {
   restoreAccount = (from: RestoreFrom) => this.#slow<{ done: boolean; code?: string; mailed?: boolean }>('POST', '/account/restore', from)
   backups = () => this.#call<Backups>('/backup')
   makeBackup = (passphrases: Passphrases, signal: AbortSignal) => fetchBackup(this.#transport, passphrases, signal)
+  confirmBackup = () => this.#post<Backups>('/backup/saved')
   scheduleBackups = (schedule: NewBackupSchedule) => this.#slow<Backups>('PUT', '/backup/schedule', schedule)
   runBackupSchedule = () => this.#post<Backups>('/backup/schedule/run')
   endBackupSchedule = () => this.#call<Backups>('/backup/schedule', { method: 'DELETE' })

@@ -54,7 +54,8 @@ function Planned({ backups: { schedule, next_at: next, running } }: { backups: B
 
 /** Saves a backup through the browser. It is called off when the form or the dialog closes. */
 function useSaving(onSaved: () => void) {
-  const { api } = useSession()
+  const session = useSession()
+  const { api } = session
   const [saving, setSaving] = useState<AbortController | null>(null)
   useEffect(() => () => saving?.abort(), [saving])
   const save = async (passphrases: Passphrases) => {
@@ -62,7 +63,7 @@ function useSaving(onSaved: () => void) {
     setSaving(request)
     try {
       const file = await api.makeBackup(passphrases, request.signal)
-      download(file.name, file.content)
+      download(file.name, file.content, () => void session.attempt(api.confirmBackup()))
       onSaved()
     } catch (error) {
       // The node breaks the connection if it fails on the way, and then says why.
