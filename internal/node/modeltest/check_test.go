@@ -222,8 +222,13 @@ func (w *world) checkSettled(s, _ *snapshot) error {
 }
 
 func (w *world) checkSameChat(s, ben *snapshot) error {
+	// By mail, a silent chat posts nothing, so a key refresh waits for the next letter.
+	mayLackRefresh := w.mail != nil && s.chat.Head != ben.chat.Head
+	if s.chat.EpochCode != ben.chat.EpochCode && !mayLackRefresh {
+		return fmt.Errorf("S9: %s shows another epoch code than Ben", s.name)
+	}
 	summary := func(v demes.ChatView) string {
-		return fmt.Sprintf("epoch %s, %d members, %q %q %q %+v", v.EpochCode, len(v.Members), v.Title, v.Description, v.Picture, v.Settings)
+		return fmt.Sprintf("%d members, mailbox %v, %q %q %q %+v", len(v.Members), v.Mailbox, v.Title, v.Description, v.Picture, v.Settings)
 	}
 	if got, want := summary(s.chat), summary(ben.chat); got != want {
 		return fmt.Errorf("S9: %s shows %s, and Ben %s", s.name, got, want)

@@ -15,13 +15,22 @@ func (w *mailWorld) check() error {
 	if err != nil {
 		return err
 	}
-	err = checkEach(members, w.checkComplete, w.checkCaughtUp, w.checkSameChat, w.checkShownOnce, w.checkGone, w.checkFiles)
+	err = checkEach(members, w.checkComplete, w.checkCaughtUp, w.checkSameChat, w.checkSameRelays, w.checkShownOnce, w.checkGone, w.checkFiles)
 	err = cmp.Or(err, w.checkReceipts(members), w.checkSideMessages(), w.checkOtherChats())
 	if err != nil || !w.settles {
 		return err
 	}
 	err = checkEach(members, w.checkSettled, w.checkSameMessages, w.checkWholeViews)
 	return cmp.Or(err, w.checkReceiptsArrive(members))
+}
+
+// checkSameRelays checks that the device has the mailbox that Ben chose last.
+func (w *mailWorld) checkSameRelays(s, _ *snapshot) error {
+	v, err := s.Mailbox(ctx, w.chat)
+	if err != nil || len(v.Relays) != 1 || v.Relays[0].URL != w.chosenRelay {
+		return fmt.Errorf("S9: %s has the relays %v, want %s: %v", s.name, v.Relays, w.chosenRelay, err)
+	}
+	return nil
 }
 
 // maxFileAge is for how long a mailbox carries a file (docs/limits.md).

@@ -85,7 +85,7 @@ func writeBulk(w *mailWorld) {
 func switchMailbox(w *mailWorld) {
 	ben := w.founder()
 	w.during(ben, func() {
-		if w.isMailboxOff {
+		if w.chosenRelay == "" {
 			w.setRelays(ben, 0)
 		} else {
 			w.turnMailboxOff(ben)
@@ -200,7 +200,7 @@ func (w *mailWorld) answerPrompts(d *device) {
 func (d *device) mayNeedLink() bool { return d.owner.wantsIn && d.needsLink }
 
 func (w *mailWorld) answerFoundersPrompts(ben *device) {
-	if w.isMailboxOff {
+	if w.chosenRelay == "" {
 		w.setRelays(ben, 0)
 	}
 	v := ben.view()

@@ -105,11 +105,13 @@ func (w *mailWorld) setRelays(d *device, relay int, spares ...int) {
 	}
 	_, err := d.SetMailbox(ctx, w.chat, []string{w.allRelays[relay].URL}, urls...)
 	if w.decide(d, err) != nil {
-		w.isMailboxOff = false
+		w.chosenRelay = w.allRelays[relay].URL
 	}
 }
 
 func (w *mailWorld) turnMailboxOff(d *device) {
 	w.tracef("%s turns the mailbox off", d.name)
-	w.isMailboxOff = w.decide(d, d.DeleteMailbox(ctx, w.chat)) != nil
+	if w.decide(d, d.DeleteMailbox(ctx, w.chat)) != nil {
+		w.chosenRelay = ""
+	}
 }

@@ -26,7 +26,7 @@ type mailWorld struct {
 	allRelays    []*relaytest.Relay
 	isMeeting    bool      // devices connect now
 	settles      bool      // the checks demand that texts settle
-	isMailboxOff bool      // by Ben's last decision
+	chosenRelay  string    // by Ben's last decision; empty: the mailbox is off
 	hasFreshLink bool      // Ben has made one during this sync
 	syncDeadline time.Time // of the latest sync
 	thefts       []*theft
@@ -52,7 +52,8 @@ func newMailWorld(t *testing.T, seed uint64, setup mailSetup) *mailWorld {
 	for _, name := range []string{"one", "two", "three"} {
 		w.allRelays = append(w.allRelays, w.relays.Add("wss://"+name+".example"))
 	}
-	w.suggested = []string{w.allRelays[0].URL}
+	w.chosenRelay = w.allRelays[0].URL
+	w.suggested = []string{w.chosenRelay}
 	ben := w.addDeviceByWords(w.ben)
 	ben.needsLink = false
 	w.chat = w.foundWithMailbox(ben, "Ducks")
