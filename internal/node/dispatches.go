@@ -150,17 +150,3 @@ func (cs *chats) carriersTo(account demes.AccountID) map[demes.DeviceID]demes.Ch
 	}
 	return carriers
 }
-
-// inheritMailbox sets up a new chat's mailbox (store-and-forward relay servers), so that people who are never
-// online together can join and write. It copies the servers from a chat that the user shares with an invitee, if
-// any has them.
-func (cs *chats) inheritMailbox(ctx context.Context, id demes.ChatID, people []demes.AccountID) error {
-	for _, account := range people {
-		carriers := cs.carriersTo(account)
-		if devices := demes.SortedDevices(carriers); len(devices) > 0 {
-			relays := cs.mail.Relays(carriers[devices[0]])
-			return cs.mutate(ctx, id, func(c *chat.Chat, now demes.Now) error { return c.At(now).Mailbox().SetRelays(relays) })
-		}
-	}
-	return nil
-}

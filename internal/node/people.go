@@ -64,6 +64,9 @@ func (cs *chats) Message(ctx context.Context, title string, people []demes.Accou
 		if err := cs.checkCanInviteDirectly(account); err != nil {
 			return demes.ChatView{}, err
 		}
+		if cs.usesOnlyBrowsers(account) && len(cs.carriersTo(account)) == 0 {
+			return demes.ChatView{}, errNeedsMailbox
+		}
 	}
 	v, err := cs.FoundLive(ctx, title)
 	if err != nil {
@@ -128,6 +131,9 @@ func (cs *chats) AddPeople(ctx context.Context, id demes.ChatID, people []demes.
 		}
 		if slices.ContainsFunc(r.feed.Last().Members, func(m demes.MemberView) bool { return m.Account == account.String() }) {
 			continue
+		}
+		if err := cs.ensureMailboxFor(ctx, id, account); err != nil {
+			return err
 		}
 		person := demes.PersonView{Account: account.String(), Name: cs.nameOf(account.String())}
 		if err := cs.offers.Add(ctx, id, person, history); err != nil {

@@ -75,6 +75,12 @@ func openMailbox(ctx context.Context, t *task.Task, relays, spares []string) err
 }
 
 func closeMailbox(ctx context.Context, t *task.Task) error {
+	if who := wording.CutOff(t.Chat); who != "" && !t.JSON {
+		t.Warn("Without the mailbox, nothing reaches "+console.Plain(who), "They use a browser, or cannot connect from their network.")
+		if yes, err := t.ConfirmUnlessScript(ctx, "Turn it off?"); err != nil || !yes {
+			return err
+		}
+	}
 	if err := t.Node.Call(ctx, "DELETE", t.InChat("mailbox"), nil, nil); err != nil {
 		return err
 	}

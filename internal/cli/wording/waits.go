@@ -63,6 +63,20 @@ func LeftOut(chat demes.ChatView, size int64) (words string, isForGood bool) {
 	return strings.Join(sentences, " "), len(browsers) > 0
 }
 
+// CutOff names the members whom only the chat's mailbox reaches. It is empty if there are none.
+func CutOff(chat demes.ChatView) string {
+	var names []string
+	for _, m := range chat.Members {
+		if m.MailLimit > 0 && (m.Browser || m.Unreachable) {
+			names = append(names, m.Name)
+		}
+	}
+	if len(names) == 0 {
+		return ""
+	}
+	return someNames(names)
+}
+
 // someNames joins the first distinct names, and counts the rest.
 func someNames(names []string) string {
 	names = slices.Compact(slices.Sorted(slices.Values(names)))

@@ -104,17 +104,26 @@ func TestABrowserPassesItsOnlyVoteToAnInstalledGuest(t *testing.T) {
 		w.admit(web, tab)
 		w.wantHost("Web", web, tab)
 		w.admit(web, ann)
+		w.wantHost("Web", web, tab, ann) // she may be passing by
+		w.Close()
+		time.Sleep(day)
+		for _, p := range []*nodetest.Person{web, tab, ann, bo} {
+			p.Start()
+		}
+		time.Sleep(5 * time.Second)
+		ann.Say(w.chat, "Back")
+		time.Sleep(time.Minute)
 		w.wantHost("Ann", web, tab, ann)
 		w.admit(web, bo) // with the link of a device that has no vote
 		web.Say(w.chat, "Hello")
 		time.Sleep(time.Minute)
 		for _, p := range []*nodetest.Person{web, tab, ann, bo} {
-			w.sees(p, "Hello")()
+			w.sees(p, "Back", "Hello")()
 		}
 	})
 }
 
-// The handover begins when the browser reads the guest's first letter. One of the two is killed before, during or after it.
+// The handover begins when the browser reads the guest's first letter of the next day. One of the two is killed before, during or after it.
 func TestPassingTheVoteSurvivesKills(t *testing.T) {
 	longtest.OrRace(t)
 	for step := range 8 {
@@ -122,8 +131,13 @@ func TestPassingTheVoteSurvivesKills(t *testing.T) {
 			inMailWorld(t, func(w *mailWorld) {
 				web, ann := w.browser("Web"), w.person("Ann")
 				w.found(web)
-				w.join(ann, w.invite(web, 1))
-				time.Sleep(time.Duration(step/2) * 5 * time.Second)
+				w.admit(web, ann)
+				w.Close()
+				time.Sleep(day)
+				web.Start()
+				ann.Start()
+				ann.Say(w.chat, "Back")
+				time.Sleep(time.Duration(step/2) * 2 * time.Second)
 				first := []*nodetest.Person{web, ann}[step%2]
 				first.Kill()
 				time.Sleep(10 * time.Second)

@@ -101,3 +101,21 @@ func TestARestoredChatDoesNotWaitForTheLostDevice(t *testing.T) {
 		})
 	})
 }
+
+func TestARestoredFounderDoesNotWaitForTheDeviceThatSheHasRevoked(t *testing.T) {
+	longtest.OrRace(t)
+	inMailWorld(t, func(w *mailWorld) {
+		ann, bo := w.founder("Ann"), w.offline("Bo")
+		w.joinByMail(ann, bo)
+		w.visit(ann)
+		phone := w.restored("Ann's new phone", w.backUp(ann))
+		w.visit(phone, func() { w.agree(phone, true) }, w.explains(phone, "revoke it"),
+			func() { w.must(phone.RevokeDevice(ctx, ann.DeviceID)) }, w.explains(phone, "when a member next opens DeMes"))
+		w.visit(bo, pause(time.Minute))
+		w.visit(phone, func() {
+			if why := phone.View(w.chat).Problem; why != nil {
+				t.Errorf("after Bo's visit, the chat says %+v", why)
+			}
+		})
+	})
+}

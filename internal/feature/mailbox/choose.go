@@ -92,6 +92,27 @@ func (ms *Mailboxes) relayStates(id demes.ChatID) (out []demes.RelayView) {
 	return out
 }
 
+// RelaysToInherit returns the relays and spares of a chat, for a new chat. While all its relays fail, the two swap
+// places, because guests do not use spares.
+func (ms *Mailboxes) RelaysToInherit(id demes.ChatID) (relays, spares []string) {
+	ms.mu.Lock()
+	co := ms.couriers[id]
+	ms.mu.Unlock()
+	if co == nil {
+		return nil, nil
+	}
+	s, states := co.snapshot(), ms.relayStates(id)
+	mayWork := func(url string) bool {
+		return !slices.ContainsFunc(states, func(r demes.RelayView) bool {
+			return r.URL == url && (r.State == demes.RelayUnreachable || r.State == demes.RelayRefused)
+		})
+	}
+	if !slices.ContainsFunc(s.relays, mayWork) && slices.ContainsFunc(s.spares, mayWork) {
+		return s.spares, s.relays
+	}
+	return s.relays, s.spares
+}
+
 func viewOf(s nostr.RelayState) demes.RelayView {
 	return demes.RelayView{URL: s.URL, State: demes.RelayState(s.State), Detail: s.Detail}
 }

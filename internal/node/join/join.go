@@ -137,8 +137,9 @@ type join struct {
 
 	mu       sync.Mutex
 	view     demes.JoinView
-	contacts contacts // the devices that requests are sent to
-	voters   []string // the names of those whom a request by mail waits for
+	contacts contacts       // the devices that requests are sent to
+	ownVoter demes.DeviceID // the voter that has the user's name, if any
+	voters   []string       // the names of those whom a request by mail waits for
 
 	// These do not change once the goroutine runs.
 	link      *wire.Link     // the invite link; nil for other joins

@@ -97,10 +97,14 @@ func (j *join) handleMailProgress(posted bool, voters []*wire.Contact) {
 // device of the user.
 func (j *join) setVoters(all []*wire.Contact) {
 	var names []string
+	var own demes.DeviceID
 	for _, c := range all {
 		name := c.GetName()
 		if !wire.ValidName(name) {
 			name = j.name
+		}
+		if c.GetVotes() && name == j.name {
+			own = wire.Device(c.GetDevice())
 		}
 		if c.GetVotes() && len(names) < maxVoters {
 			names = append(names, name)
@@ -109,7 +113,7 @@ func (j *join) setVoters(all []*wire.Contact) {
 	j.mu.Lock()
 	defer j.mu.Unlock()
 	if len(names) > 0 {
-		j.voters = names
+		j.voters, j.ownVoter = names, own
 	}
 }
 
@@ -135,6 +139,7 @@ func (j *join) awaitedByMail(inviter string) string {
 	switch {
 	case len(j.voters) > 1:
 		return "You will join when most of these members have opened DeMes, some of them more than once: " + strings.Join(j.otherVoters(), ", ") + "."
+	case j.returns && j.joins.cfg.Revoked.Has(j.joins.cfg.Profile.Account, j.ownVoter): // any member goes on without it
 	case j.returns && slices.Contains(j.voters, j.name):
 		return "You will join when your other device next opens DeMes. If it is lost, revoke it, or ask a member of this chat to go on without it."
 	case len(j.voters) == 1:

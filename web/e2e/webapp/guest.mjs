@@ -65,6 +65,39 @@ async function sendsFiles({ alice, ben, fileOf, step }) {
   await button(ben, /^Remove .?atlas/u).click()
 }
 
+const attachPdf = (page, name, size) => page.locator('input[type=file]').setInputFiles({ name, mimeType: 'application/pdf', buffer: Buffer.alloc(size) })
+
+async function getsFiles({ alice, ben, fileOf, step }) {
+  step('webapp guest: documents of several parts and an import arrive, and Alice is warned of what would not')
+  await attachPdf(ben, 'form.pdf', ONE_LETTER + 1)
+  await say(ben, 'The form')
+  await attachPdf(alice, 'ticket.pdf', ONE_LETTER + 1)
+  await say(alice, 'The ticket')
+  await eventually('alice has the form', async () => (await fileOf('The form'))?.here)
+  await eventually('ben has the ticket', async () => (await fileOf('The ticket'))?.copies === 2)
+  await attachPdf(alice, 'atlas.pdf', MAX_MAILED + 1)
+  await alice.getByText(/It won’t reach .?Ben.? in a browser/u).waitFor()
+  await look(alice, 'too large')
+  await say(alice, 'The atlas')
+  await row(alice, 'The atlas').getByText(/It won’t reach/u).waitFor()
+  await look(alice, 'left out')
+
+  await button(alice, 'More').click()
+  await alice.getByRole('menuitem', { name: /^Import a chat/u }).click()
+  const dialog = alice.getByRole('dialog')
+  await dialog.locator('input[type=file]').setInputFiles({ name: 'chat.txt', mimeType: 'text/plain', buffer: Buffer.from('20/03/2024, 10:00 - Mum: Long ago\n') })
+  await dialog.getByLabel('Share it with the members').check()
+  await button(dialog, 'Import').click()
+  await button(ben, /1 imported message/u).waitFor()
+  await look(ben, 'import')
+
+  await openDetails(alice, 'Advanced')
+  await button(alice, 'Turn off for everyone').click()
+  await alice.getByText(/This cuts off .?Ben/u).waitFor()
+  await look(alice, 'mailbox off')
+  await alice.reload()
+}
+
 async function messageMenu(page, text, name) {
   await row(page, text).first().locator('.bubble').click({ button: 'right' })
   await page.getByRole('menuitem', { name }).click()
@@ -152,6 +185,7 @@ export async function webappGuest({ browser, kind, nodes, watch, step }) {
   await sendsFiles(scene)
   if (kind === 'chromium') {
     await amends(scene)
+    await getsFiles(scene)
     await privately(scene)
     scene.backup = await backUp(scene)
     await linkDevice(scene)

@@ -1,19 +1,21 @@
-import { useStore } from '../shell/context'
+import { useCan, useStore } from '../shell/context'
 import { useIsConnected, useKnowsPresence } from '../shell/presence'
 import { usesMailbox } from '../state/mailbox'
 import type { Room } from '../state/state'
-import { absences, waitingIn } from '../state/waiting'
+import { absences, isChanging, waitingIn } from '../state/waiting'
 import { Icon } from '../ui/Icon'
-import { soon } from '../ui/later'
+import { later, soon } from '../ui/later'
 import { t } from '../words/words'
 
 const ContinueLink = soon(async () => (await import('./ContinueLink')).ContinueLink)
+const WithoutOnlyVoter = later(async () => (await import('../details/MissingDevices')).WithoutOnlyVoter)
 
 /** Says who is missing while something waits for them. It is a banner only if the user has to decide. */
 export function WaitingLine({ room, names, me }: { room: Room; names: Map<string, string>; me: string }) {
   const waiting = waitingIn(room, names, me, useStore((state) => usesMailbox(state, room.chat)))
   const knows = useKnowsPresence()
   const isConnected = useIsConnected()
+  const mayBeAbandoned = !useCan('connections') && isChanging(room.chat)
   if (waiting === null || !isConnected) return null
   return (
     <section className={waiting.stuck ? 'banner banner-waiting banner-warn' : 'waiting-line'} aria-label={waiting.stalled || !knows ? t('Missing devices') : t('Offline members')}>
@@ -24,6 +26,7 @@ export function WaitingLine({ room, names, me }: { room: Room; names: Map<string
           <span role="status">{absences(waiting, knows)}</span> {waiting.words}
         </p>
         {waiting.stuck && <ContinueLink key={room.chat.id} chat={room.chat.id} missing={waiting} />}
+        {!waiting.stuck && mayBeAbandoned && <WithoutOnlyVoter key={room.chat.id} chat={room.chat} names={names} me={me} />}
       </div>
     </section>
   )

@@ -4,6 +4,12 @@ import { useCan } from '../shell/context'
 import { absences, missingIn } from '../state/waiting'
 import { t } from '../words/words'
 
+interface MissingProps {
+  chat: Chat
+  names: Map<string, string>
+  me: string
+}
+
 /** The voters that a chat without a host lacks, if one of them has written to the mailbox lately. The node offers nothing then, but a phone can be lost after its last letter. */
 function awaitedByMail(chat: Chat): Device[] {
   const away = chat.members.filter((member) => member.council && !member.online)
@@ -11,11 +17,22 @@ function awaitedByMail(chat: Chat): Device[] {
   return waits && away.some((member) => member.by_mail === true) ? away.map(({ device, name }) => ({ device, name })) : []
 }
 
-/** The way to continue without devices. The waiting line shows it only while nothing can be sent. */
-export function MissingDevices({ chat, names, me }: { chat: Chat; names: Map<string, string>; me: string }) {
-  const canConnect = useCan('connections')
+function missingOf({ chat, names, me }: MissingProps) {
   const byMail = awaitedByMail(chat)
-  const missing = missingIn(byMail.length > 0 ? { ...chat, can_continue: byMail } : chat, names, me)
+  return missingIn(byMail.length > 0 ? { ...chat, can_continue: byMail } : chat, names, me)
+}
+
+/** Only the link, for a browser whose change of members waits for a single device. */
+export function WithoutOnlyVoter(props: MissingProps) {
+  const missing = missingOf(props)
+  const hasOneVoter = props.chat.members.filter((member) => member.council).length === 1
+  return hasOneVoter && missing.without.length > 0 && <ContinueLink chat={props.chat.id} missing={missing} />
+}
+
+/** The way to continue without devices, among a chat's details. */
+export function MissingDevices({ chat, names, me }: MissingProps) {
+  const canConnect = useCan('connections')
+  const missing = missingOf({ chat, names, me })
   if (missing.without.length === 0) return null
   return (
     <section className="details-part">

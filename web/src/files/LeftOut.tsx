@@ -6,7 +6,8 @@ import { t } from '../words/words'
 
 const MAX_NAMES = 5
 
-function listed(all: string[]): string {
+/** Joins the first distinct names, and counts the rest. */
+export function someNames(all: string[]): string {
   const names = [...new Set(all)]
   return names.length > MAX_NAMES ? `${formatList(names.slice(0, MAX_NAMES))} (+${formatNumber(names.length - MAX_NAMES)})` : formatList(names)
 }
@@ -29,8 +30,8 @@ export function LeftOut({ chat, size, among }: LeftOutProps) {
   return (
     <p className={among === undefined ? 'left-out' : 'file-original'} role={among === undefined ? 'status' : undefined} dir="auto">
       {t('Too large for the mailbox.')}
-      {browsers.length > 0 && ` ${t('It won’t reach {who} in a browser.', { who: listed(browsers) })}`}
-      {others.length > 0 && ` ${t('It reaches {who} only when you can connect.', { who: listed(others) })}`}
+      {browsers.length > 0 && ` ${t('It won’t reach {who} in a browser.', { who: someNames(browsers) })}`}
+      {others.length > 0 && ` ${t('It reaches {who} only when you can connect.', { who: someNames(others) })}`}
     </p>
   )
 }

@@ -10,6 +10,7 @@ import { ProblemText } from '../ui/ProblemText'
 import { fromNode } from '../words/fromNode'
 import { t, type Text } from '../words/words'
 import { Question } from './Question'
+import { TurnOff } from './TurnOff'
 import { useMailbox } from './useMailbox'
 
 const STATES: Record<Relay['state'], Text> = {
@@ -61,20 +62,17 @@ function OwnRelays({ relays, busy, onSave }: { relays: readonly Relay[]; busy: b
 }
 
 /** The buttons of somebody who may change the mailbox. */
-function Choices({ chat, relays, onChange }: { chat: string; relays: readonly Relay[]; onChange: (mailbox: Mailbox) => void }) {
+function Choices({ chat, relays, onChange }: { chat: Chat; relays: readonly Relay[]; onChange: (mailbox: Mailbox) => void }) {
   const { api } = useSession()
   const agreed = useStore((state) => state.network?.mailboxes === true)
   const { problem, busy, run } = useRequest()
   const on = relays.length > 0
   const canConnect = useCan('connections') // without, turning it off would cut this device off for good
-  const save = (urls?: string[]) => void (busy || run(async () => onChange(await api.setMailbox(chat, urls))))
-  const turnOff = () => void (busy || run(async () => {
-    await api.deleteMailbox(chat)
-    onChange({ relays: [], may_change: true })
-  }))
+  const save = (urls?: string[]) => void (busy || run(async () => onChange(await api.setMailbox(chat.id, urls))))
   return (
     <>
-      {(on ? canConnect : agreed) && <Button aria-disabled={busy} onClick={() => (on ? turnOff() : save())}>{on ? t('Turn off for everyone') : t('Turn on the mailbox')}</Button>}
+      {on && canConnect && <TurnOff chat={chat} onDone={() => onChange({ relays: [], may_change: true })} />}
+      {!on && agreed && <Button aria-disabled={busy} onClick={() => save()}>{t('Turn on the mailbox')}</Button>}
       {agreed && <Fold title={t('Choose your own servers')}><OwnRelays relays={relays} busy={busy} onSave={save} /></Fold>}
       {busy && <p role="status" className="hint">{t('Checking servers…')}</p>}
       <ProblemText problem={problem} />
@@ -101,7 +99,7 @@ export function MailboxPart({ chat }: { chat: Chat }) {
       {spares.length > 0 && <p className="hint">{t('If none of them works, members use these:')}</p>}
       {spares.length > 0 && <Relays relays={spares} label={t('Spare servers')} />}
       {settings.mailboxes !== true && !fixed && (on || mayChange) && <Question />}
-      {mayChange ? <Choices chat={chat.id} relays={relays} onChange={setMailbox} /> : <p className="hint">{t('Only admins can change that.')}</p>}
+      {mayChange ? <Choices chat={chat} relays={relays} onChange={setMailbox} /> : <p className="hint">{t('Only admins can change that.')}</p>}
     </section>
   )
 }

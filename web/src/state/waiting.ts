@@ -27,7 +27,7 @@ export interface Missing {
 export interface Waiting extends Missing {
   /** What waits for them: "3 messages wait here and go out when they’re back." */
   words: string
-  /** Nothing can be sent, whoever else is online. Only then does the line offer to continue; the details always do. */
+  /** Nothing can be sent, whoever else is online. The line then offers to continue; the details always do. */
   stuck: boolean
 }
 
@@ -114,7 +114,7 @@ function aboutMembers(chat: Chat, names: ReadonlyMap<string, string>, when: stri
 }
 
 /** Whether a join, a removal or a change of role waits. */
-function isChanging({ members_changing: changing, joining = [] }: Chat): boolean {
+export function isChanging({ members_changing: changing, joining = [] }: Chat): boolean {
   return changing === true || joining.length > 0
 }
 

@@ -6,13 +6,14 @@ import type { Invite, Node } from '../api/types'
 import { AddMenu } from '../chat/AddMenu'
 import { ChatBar } from '../chat/ChatBar'
 import { Composer } from '../chat/Composer'
+import { WaitingLine } from '../chat/WaitingLine'
 import { ChatSettings } from '../details/ChatSettings'
 import { attach, takeAttached } from '../files/uploads'
 import { InviteCard } from '../members/InviteCard'
 import { inviteSentences } from '../members/inviteWords'
 import { Members } from '../members/Members'
 import { draw } from '../testing/draw'
-import { chat, member, node } from '../testing/samples'
+import { after, chat, member, node, roomOf } from '../testing/samples'
 import { invitation, shortInvitation } from '../text/invitation'
 
 afterEach(cleanup)
@@ -70,6 +71,14 @@ it('names a member in a browser before a file is sent that would not reach them'
   fireEvent.click(screen.getByRole('button', { name: /^Remove .?atlas/u }))
   expect(screen.queryByText(/Too large/u)).toBeNull()
   act(() => void takeAttached('c1'))
+})
+
+it('leads to the remedy while a change of members waits for the only voter', async () => {
+  const members = [member('alice', { council: false }), member('bob', { online: false, by_mail: true })]
+  const shown = chat({ mode: 'provisional', host: null, members, members_changing: true })
+  show(IN_BROWSER, shown, <WaitingLine room={roomOf(after(shown))} names={names} me="dev-alice" />)
+  fireEvent.click(await screen.findByRole('button', { name: 'Is that device gone for good?' }))
+  expect(await screen.findByRole('dialog', { name: 'Continue without bob?' })).toBeDefined()
 })
 
 it('offers the original only of a photo that fits', () => {

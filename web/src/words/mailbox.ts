@@ -12,6 +12,10 @@ export const mailbox = {
   'You can try again in the chat’s details.': ['Du kannst es in den Chatdetails noch einmal versuchen.', 'می‌توانید در جزئیات گفتگو دوباره امتحان کنید.'],
   'A message has waited for an hour. With a mailbox, messages arrive while you are offline too.': ['Eine Nachricht wartet seit einer Stunde. Mit einem Briefkasten kommen Nachrichten auch an, während du offline bist.', 'پیامی یک ساعت است که منتظر مانده. با صندوق پستی، پیام‌ها وقتی آفلاین هستید هم می‌رسند.'],
   'Turn on the mailbox': ['Briefkasten einschalten', 'روشن کردن صندوق پستی'],
+  'Turn off the mailbox?': ['Briefkasten ausschalten?', 'صندوق پستی خاموش شود؟'],
+  'Messages then travel only between members who are connected.': ['Nachrichten gehen dann nur noch zwischen verbundenen Mitgliedern hin und her.', 'از آن پس پیام‌ها فقط میان اعضایی که به هم وصل‌اند جابه‌جا می‌شوند.'],
+  'This cuts off {who}: only the mailbox reaches them.': ['Das schneidet {who} ab: Nur der Briefkasten führt dorthin.', 'با این کار ارتباط {who} قطع می‌شود: تنها راه دسترسی، صندوق پستی است.'],
+  'You now reach {who} by mailbox.': ['Zurzeit erreichst du {who} über den Briefkasten.', 'اکنون از راه صندوق پستی به {who} دسترسی دارید.'],
   'Turn off for everyone': ['Für alle ausschalten', 'خاموش کردن برای همه'],
   'Checking servers…': ['Server werden geprüft…', 'در حال بررسی سرورها…'],
   'Waiting for {who} to join. You can close DeMes. Your messages follow when you open it again after that.': [

@@ -1,0 +1,62 @@
+package node
+
+import (
+	"context"
+	"slices"
+
+	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/chat"
+	"github.com/demes-chat/demes/internal/feature/mailbox"
+)
+
+var errNeedsMailbox = demes.Problem(demes.CodeUnreachable, "Somebody who uses a browser can join only through a mailbox",
+	"Turn on the mailbox in this chat and on this device, and add them again.")
+
+// inheritMailbox gives a chat the relays and spares of a chat that the user shares with an invitee, so that people
+// who are never online together can join and write. It does nothing if there is no such chat, or no consent.
+func (cs *chats) inheritMailbox(ctx context.Context, id demes.ChatID, people []demes.AccountID) error {
+	for _, account := range people {
+		carriers := cs.carriersTo(account)
+		if devices := demes.SortedDevices(carriers); len(devices) > 0 {
+			relays, spares := cs.mail.RelaysToInherit(carriers[devices[0]])
+			return cs.mutate(ctx, id, func(c *chat.Chat, now demes.Now) error { return c.At(now).Mailbox().SetRelays(relays, spares...) })
+		}
+	}
+	return nil
+}
+
+// mailboxStatus is what decides whether adding a person turns on a chat's mailbox.
+type mailboxStatus struct{ isOn, wasOn, mayChange bool }
+
+// ensureMailboxFor turns on a chat's mailbox for an invitee who is not connected, unless somebody has turned it off.
+// It returns an error if the invitee could never join.
+func (cs *chats) ensureMailboxFor(ctx context.Context, id demes.ChatID, account demes.AccountID) error {
+	if len(cs.onlineDevicesOf(account.String())) > 0 {
+		return nil
+	}
+	status, err := readChat(ctx, cs, id, func(_ *runner, c *chat.Chat) (mailboxStatus, error) {
+		return mailboxStatus{isOn: len(mailbox.Chosen(c)) > 0, wasOn: c.Mailbox().Version() > 0, mayChange: c.Mailbox().MaySetRelays()}, nil
+	})
+	if err != nil || status.isOn && cs.mail.Allowed() {
+		return err
+	}
+	mayTurnOn := status.mayChange && !status.wasOn
+	if mayTurnOn && len(cs.carriersTo(account)) > 0 {
+		return cs.inheritMailbox(ctx, id, []demes.AccountID{account})
+	}
+	if cs.usesOnlyBrowsers(account) {
+		return errNeedsMailbox
+	}
+	return nil
+}
+
+// usesOnlyBrowsers reports whether all known devices of a person run in a browser.
+func (cs *chats) usesOnlyBrowsers(account demes.AccountID) bool {
+	var isBrowser []bool
+	cs.forEachMember(func(m demes.MemberView) {
+		if m.Account == account.String() && !m.Revoked {
+			isBrowser = append(isBrowser, m.Browser)
+		}
+	})
+	return len(isBrowser) > 0 && !slices.Contains(isBrowser, false)
+}
